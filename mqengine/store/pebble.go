@@ -24,6 +24,7 @@ const (
 	openFiles  = 256
 	unflushed  = 4  // memory tables' worth of data that may wait for the disk before Apply waits
 	sublevels  = 24 // overlapping files that a read may have to look into before Apply waits
+	mergeAt    = 8  // overlapping files that are merged together: a merge rewrites a whole deep queue's keys
 	closeWait  = 5 * time.Second
 	blobAge    = time.Minute // so old a file of bodies is when it may be written anew without what was deleted
 )
@@ -217,6 +218,7 @@ func (p *Pebble) options(exists bool) *pebble.Options {
 	// Each file of a flush costs a sync, during which the log's syncs wait: do not split them.
 	o.TargetFileSizes[0], o.TargetFileSizes[1] = unflushed*memTable, memTable
 	o.FlushSplitBytes = 1 << 30
+	o.L0CompactionThreshold = 2 * mergeAt // the database counts each overlapping file twice
 	// Bodies go to files of their own when a memory table is flushed: compaction
 	// then moves their keys only, and a scan of the keys does not read them.
 	o.Experimental.ValueSeparationPolicy = func() pebble.ValueSeparationPolicy {
@@ -238,15 +240,18 @@ func (p *Pebble) options(exists bool) *pebble.Options {
 }
 
 // spanPolicy keeps everything but bodies where the keys are: a restart reads it all.
+// Each space has tables of its own. A table with a few headers and a channel's record
+// would overlap all headers between them, and merging it would rewrite those.
 func spanPolicy(key []byte) (policy pebble.SpanPolicy, end []byte, err error) {
-	lower, end := SpaceBody.bounds()
-	switch {
-	case bytes.Compare(key, lower) < 0:
-		return pebble.SpanPolicy{ValueStoragePolicy: pebble.ValueStorageLowReadLatency}, lower, nil
-	case bytes.Compare(key, end) < 0:
-		return pebble.SpanPolicy{}, end, nil
+	if len(key) == 0 || Space(key[0]) != SpaceBody {
+		policy.ValueStoragePolicy = pebble.ValueStorageLowReadLatency
 	}
-	return pebble.SpanPolicy{ValueStoragePolicy: pebble.ValueStorageLowReadLatency}, nil, nil
+	for _, s := range [...]Space{SpaceBody, SpaceMessage, SpaceRecord} {
+		if lower, _ := s.bounds(); bytes.Compare(key, lower) < 0 {
+			return policy, lower, nil
+		}
+	}
+	return policy, nil, nil
 }
 
 // Failed is closed when the store has failed and takes nothing any more.

@@ -2,6 +2,7 @@ package store
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 )
@@ -67,17 +68,21 @@ func (p *Pebble) commit(u *Unit) (err error) {
 	return nil
 }
 
-// addOps adds the writes of bodies first, then the others. Keys then follow each other, and
-// the memory table need not search for each. Writes of one key keep their order.
+// addOps adds the writes of headers last, queue by queue. Keys then follow each
+// other, and the memory table need not search for each. Writes of one key keep their order.
 func addOps(b *pebble.Batch, ops []Op) error {
-	for _, bodies := range []bool{true, false} {
-		for i := range ops {
-			if kind := ops[i].Kind; (kind == OpSetBody || kind == OpDeleteBody) != bodies {
-				continue
-			}
-			if err := addOp(b, &ops[i]); err != nil {
-				return err
-			}
+	headers := make([]uint64, 0, 256) // the queue in the upper half, the index in the lower
+	for i := range ops {
+		if op := &ops[i]; op.Kind == OpSetMessage || op.Kind == OpDeleteMessage {
+			headers = append(headers, uint64(op.Queue)<<32|uint64(i))
+		} else if err := addOp(b, op); err != nil {
+			return err
+		}
+	}
+	slices.Sort(headers)
+	for _, h := range headers {
+		if err := addOp(b, &ops[uint32(h)]); err != nil {
+			return err
 		}
 	}
 	return nil
