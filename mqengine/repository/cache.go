@@ -12,18 +12,22 @@ type cache struct {
 	*roles
 
 	records map[recordKey]*Record
-	queues  map[string][]*Record // by queue name, of all clusters, sorted
-	qmgrs   map[string][]*Record // by cluster: channels of queue managers, sorted
+	queues  index[string] // by queue name, of all clusters, sorted
+	qmgrs   index[string] // by cluster: channels of queue managers, sorted
 	hosted  map[hostKey]map[string]struct{}
 	// byChannel are the channels of queue managers of all clusters by the channel's name, sorted.
-	byChannel map[string][]*Record
-	gone      map[goneKey][]*Record // tombstones by what they are about, sorted
+	byChannel index[string]
+	byHost    index[hostKey] // the channels of one queue manager
+	fullOf    index[string]  // by cluster: the channels of full repositories
+	gone      index[goneKey] // tombstones by what they are about, sorted
 
 	logs    changeLogs
 	sweepAt time.Time // when the first record or subscription is due
 }
 
 type hostKey struct{ cluster, qmid string }
+
+func (r *Record) host() hostKey { return hostKey{r.Cluster, r.QMID} }
 
 type goneKey struct {
 	kind RecordKind
@@ -37,22 +41,27 @@ func compareRecords(a, b *Record) int {
 	return cmp.Or(cmp.Compare(a.Cluster, b.Cluster), cmp.Compare(a.QMgr, b.QMgr), cmp.Compare(a.QMID, b.QMID), cmp.Compare(a.Name, b.Name))
 }
 
-func insert(list []*Record, rec *Record) []*Record {
+// index has sorted lists of records. A list is never changed in place: readers may hold it.
+type index[K comparable] map[K][]*Record
+
+func (x index[K]) add(k K, rec *Record) {
+	list := x[k]
 	i, found := slices.BinarySearchFunc(list, rec, compareRecords)
+	rest := list[i:]
 	if found {
-		// A new slice: readers may hold the old one.
-		list = slices.Clone(list)
-		list[i] = rec
-		return list
+		rest = rest[1:]
 	}
-	return slices.Insert(slices.Clone(list), i, rec)
+	x[k] = slices.Clip(slices.Concat(list[:i], []*Record{rec}, rest))
 }
 
-func remove(list []*Record, rec *Record) []*Record {
-	if i, found := slices.BinarySearchFunc(list, rec, compareRecords); found {
-		return slices.Delete(slices.Clone(list), i, i+1)
+func (x index[K]) remove(k K, rec *Record) {
+	list := x[k]
+	switch i, found := slices.BinarySearchFunc(list, rec, compareRecords); {
+	case found && len(list) == 1:
+		delete(x, k)
+	case found:
+		x[k] = slices.Clip(slices.Concat(list[:i], list[i+1:]))
 	}
-	return list
 }
 
 // hold puts a record into the maps; the one it replaces is returned.
@@ -64,7 +73,7 @@ func (ca *cache) hold(rec *Record) *Record {
 	}
 	ca.records[k] = rec
 	rec.wasFull = old != nil && old.Full
-	if old != nil && (old.Deleted != rec.Deleted || old.QMgr != rec.QMgr) {
+	if old != nil && (old.Deleted != rec.Deleted || old.QMgr != rec.QMgr || old.Full != rec.Full) {
 		ca.unindex(old)
 	}
 	ca.index(rec)
@@ -74,17 +83,20 @@ func (ca *cache) hold(rec *Record) *Record {
 
 func (ca *cache) index(rec *Record) {
 	if rec.Deleted {
-		k := rec.goneKey()
-		ca.gone[k] = insert(ca.gone[k], rec)
+		ca.gone.add(rec.goneKey(), rec)
 		return
 	}
 	if rec.Kind == QMgrRecord {
-		ca.qmgrs[rec.Cluster] = insert(ca.qmgrs[rec.Cluster], rec)
-		ca.byChannel[rec.Name] = insert(ca.byChannel[rec.Name], rec)
+		ca.qmgrs.add(rec.Cluster, rec)
+		ca.byChannel.add(rec.Name, rec)
+		ca.byHost.add(rec.host(), rec)
+		if rec.Full {
+			ca.fullOf.add(rec.Cluster, rec)
+		}
 		return
 	}
-	ca.queues[rec.Name] = insert(ca.queues[rec.Name], rec)
-	h := hostKey{rec.Cluster, rec.QMID}
+	ca.queues.add(rec.Name, rec)
+	h := rec.host()
 	if ca.hosted[h] == nil {
 		ca.hosted[h] = map[string]struct{}{}
 	}
@@ -93,25 +105,18 @@ func (ca *cache) index(rec *Record) {
 
 func (ca *cache) unindex(rec *Record) {
 	if rec.Deleted {
-		k := rec.goneKey()
-		if ca.gone[k] = remove(ca.gone[k], rec); len(ca.gone[k]) == 0 {
-			delete(ca.gone, k)
-		}
+		ca.gone.remove(rec.goneKey(), rec)
 		return
 	}
 	if rec.Kind == QMgrRecord {
-		if ca.qmgrs[rec.Cluster] = remove(ca.qmgrs[rec.Cluster], rec); len(ca.qmgrs[rec.Cluster]) == 0 {
-			delete(ca.qmgrs, rec.Cluster)
-		}
-		if ca.byChannel[rec.Name] = remove(ca.byChannel[rec.Name], rec); len(ca.byChannel[rec.Name]) == 0 {
-			delete(ca.byChannel, rec.Name)
-		}
+		ca.qmgrs.remove(rec.Cluster, rec)
+		ca.byChannel.remove(rec.Name, rec)
+		ca.byHost.remove(rec.host(), rec)
+		ca.fullOf.remove(rec.Cluster, rec)
 		return
 	}
-	if ca.queues[rec.Name] = remove(ca.queues[rec.Name], rec); len(ca.queues[rec.Name]) == 0 {
-		delete(ca.queues, rec.Name)
-	}
-	h := hostKey{rec.Cluster, rec.QMID}
+	ca.queues.remove(rec.Name, rec)
+	h := rec.host()
 	delete(ca.hosted[h], rec.Name)
 	if len(ca.hosted[h]) == 0 {
 		delete(ca.hosted, h)
@@ -147,13 +152,8 @@ func (ca *cache) store(now time.Time, rec *Record, fx *Effects) {
 
 // countOf is how many records of a queue manager there are in a cluster, without tombstones.
 func (ca *cache) countOf(cluster, qmid string) int {
-	n := len(ca.hosted[hostKey{cluster, qmid}])
-	for _, rec := range ca.qmgrs[cluster] {
-		if rec.QMID == qmid {
-			n++
-		}
-	}
-	return n
+	h := hostKey{cluster, qmid}
+	return len(ca.hosted[h]) + len(ca.byHost[h])
 }
 
 func (ca *cache) ownRecords(cluster string) []*Record {
@@ -177,17 +177,12 @@ func comparePublished(a, b *Record) int {
 
 // knows reports whether a channel of that queue manager is known in the cluster.
 func (ca *cache) knows(cluster, qmid string) bool {
-	return slices.ContainsFunc(ca.qmgrs[cluster], func(rec *Record) bool { return rec.QMID == qmid })
+	return len(ca.byHost[hostKey{cluster, qmid}]) > 0
 }
 
 // recordsOf is what there is of one queue manager, without tombstones.
 func (ca *cache) recordsOf(cluster, qmid string) []*Record {
-	var out []*Record
-	for _, rec := range ca.qmgrs[cluster] {
-		if rec.QMID == qmid {
-			out = append(out, rec)
-		}
-	}
+	out := slices.Clone(ca.byHost[hostKey{cluster, qmid}])
 	for _, name := range sortedKeys(ca.hosted[hostKey{cluster, qmid}], strings.Compare) {
 		out = append(out, ca.records[recordKey{QueueRecord, cluster, name, qmid}])
 	}
@@ -196,13 +191,18 @@ func (ca *cache) recordsOf(cluster, qmid string) []*Record {
 
 // fullRecords are the channels of the full repositories of a cluster.
 func (ca *cache) fullRecords(now time.Time, cluster string) []*Record {
-	var out []*Record
-	for _, rec := range ca.qmgrs[cluster] {
-		if rec.Full && rec.live(now) {
-			out = append(out, rec)
-		}
+	return slices.Clone(live(now, ca.fullOf[cluster]))
+}
+
+// named are the channels of the queue managers with this name.
+func (ca *cache) named(cluster, qmgr string) []*Record {
+	list := ca.qmgrs[cluster]
+	from, _ := slices.BinarySearchFunc(list, qmgr, func(rec *Record, name string) int { return strings.Compare(rec.QMgr, name) })
+	to := from
+	for to < len(list) && list[to].QMgr == qmgr {
+		to++
 	}
-	return out
+	return list[from:to]
 }
 
 // allRecords is all there is of a cluster, tombstones too.
@@ -236,8 +236,8 @@ func (ca *cache) withHosts(now time.Time, records []*Record) []*Record {
 		if rec.Kind != QueueRecord {
 			continue
 		}
-		for _, m := range ca.qmgrs[rec.Cluster] {
-			if m.QMID == rec.QMID && !rec.Deleted && m.live(now) {
+		for _, m := range ca.byHost[rec.host()] {
+			if !rec.Deleted && m.live(now) {
 				add(m)
 			}
 		}
@@ -257,8 +257,8 @@ func (ca *cache) about(now time.Time, k askKey, asker string) []*Record {
 			out = append(out, rec)
 		}
 	}
-	for _, rec := range ca.qmgrs[k.cluster] {
-		if rec.QMgr == k.name && rec.QMID != asker && rec.live(now) {
+	for _, rec := range ca.named(k.cluster, k.name) {
+		if rec.QMID != asker && rec.live(now) {
 			out = append(out, rec)
 		}
 	}

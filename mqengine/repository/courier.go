@@ -29,25 +29,21 @@ func (co *courier) targets(now time.Time, cluster string) []target {
 		return nil
 	}
 	var manual, auto []target
-	known := map[string]bool{}
-	for _, rec := range co.qmgrs[cluster] {
-		if rec.QMID == co.qmid {
-			continue
-		}
+	for _, rec := range live(now, co.fullOf[cluster]) {
 		t := target{sentKey{cluster, rec.Name}, rec.QMID, rec.QMgr}
-		if co.hasSender(cluster, rec.Name) {
-			// A CLUSSDR to a queue manager that is known not to keep a full repository is a mistake.
-			known[rec.Name] = true
-			if rec.Full && rec.live(now) {
-				manual = append(manual, t)
-			}
-		} else if rec.Full && rec.live(now) {
+		switch {
+		case rec.QMID == co.qmid:
+		case co.hasSender(cluster, rec.Name):
+			manual = append(manual, t)
+		default:
 			auto = append(auto, t)
 		}
 	}
+	// A CLUSSDR to a queue manager that is known not to keep a full repository is a mistake.
+	other := func(rec *Record) bool { return rec.Cluster == cluster && rec.QMID != co.qmid }
 	var unknown []target
 	for _, s := range co.senders {
-		if slices.Contains(s.Clusters, cluster) && !known[s.Channel] {
+		if slices.Contains(s.Clusters, cluster) && !slices.ContainsFunc(co.byChannel[s.Channel], other) {
 			unknown = append(unknown, target{key: sentKey{cluster, s.Channel}})
 		}
 	}
@@ -107,8 +103,8 @@ func (co *courier) tellAgain(c *Command, fx *Effects) {
 // targetOf finds the way to a known queue manager.
 func (co *courier) targetOf(cluster, qmid string) (target, bool) {
 	var found *Record
-	for _, rec := range co.qmgrs[cluster] {
-		if rec.QMID == qmid && (found == nil || co.hasSender(cluster, rec.Name)) {
+	for _, rec := range co.byHost[hostKey{cluster, qmid}] {
+		if found == nil || co.hasSender(cluster, rec.Name) {
 			found = rec
 		}
 	}

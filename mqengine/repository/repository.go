@@ -21,8 +21,9 @@ type Repository struct {
 func New(qmgr, qmid string) *Repository {
 	ca := &cache{
 		roles: &roles{qmgr: qmgr, qmid: qmid, suspend: map[string]bool{}}, logs: changeLogs{},
-		records: map[recordKey]*Record{}, queues: map[string][]*Record{}, qmgrs: map[string][]*Record{},
-		hosted: map[hostKey]map[string]struct{}{}, byChannel: map[string][]*Record{}, gone: map[goneKey][]*Record{},
+		records: map[recordKey]*Record{}, queues: index[string]{}, qmgrs: index[string]{},
+		hosted: map[hostKey]map[string]struct{}{}, byChannel: index[string]{}, gone: index[goneKey]{},
+		byHost: index[hostKey]{}, fullOf: index[string]{},
 	}
 	r := &Repository{cache: ca}
 	r.courier = &courier{cache: ca, sent: map[sentKey]string{}}

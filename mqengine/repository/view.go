@@ -34,13 +34,7 @@ func (r *Repository) Queues(now time.Time) []*Record {
 
 // Hosts gives the channels to a queue manager in a cluster.
 func (r *Repository) Hosts(now time.Time, cluster, qmid string) []*Record {
-	var out []*Record
-	for _, rec := range r.qmgrs[cluster] {
-		if rec.QMID == qmid && rec.live(now) {
-			out = append(out, rec)
-		}
-	}
-	return out
+	return slices.Clone(live(now, r.byHost[hostKey{cluster, qmid}]))
 }
 
 // QMgrs gives every live channel record of every cluster, sorted.
@@ -56,11 +50,7 @@ func (r *Repository) QMgrs(now time.Time) []*Record {
 func (r *Repository) QMgrNamed(now time.Time, name string) []*Record {
 	var out []*Record
 	for _, c := range sortedKeys(r.qmgrs, strings.Compare) {
-		for _, rec := range r.qmgrs[c] {
-			if rec.QMgr == name && rec.live(now) {
-				out = append(out, rec)
-			}
-		}
+		out = append(out, live(now, r.named(c, name))...)
 	}
 	return out
 }
@@ -99,10 +89,8 @@ func (r *Repository) AllClusters() []string {
 // cluster, also of those whose publications have expired.
 func (r *Repository) QMIDs(cluster, name string) []string {
 	var out []string
-	for _, rec := range r.qmgrs[cluster] {
-		if rec.QMgr == name {
-			out = append(out, rec.QMID)
-		}
+	for _, rec := range r.named(cluster, name) {
+		out = append(out, rec.QMID)
 	}
 	slices.Sort(out)
 	return slices.Compact(out)
@@ -111,8 +99,8 @@ func (r *Repository) QMIDs(cluster, name string) []string {
 // FullRepositories gives the live channels to other full repositories of a
 // cluster, and the CLUSSDRs for it.
 func (r *Repository) FullRepositories(now time.Time, cluster string) (channels []string) {
-	for _, rec := range r.qmgrs[cluster] {
-		if rec.Full && rec.QMID != r.qmid && rec.live(now) {
+	for _, rec := range r.fullOf[cluster] {
+		if rec.QMID != r.qmid && rec.live(now) {
 			channels = append(channels, rec.Name)
 		}
 	}
