@@ -83,6 +83,14 @@ func (a *actor) run() {
 		a.take(t, a.step)
 		clear(a.items)
 		a.items = a.items[:0]
+		a.readAhead()
+	}
+}
+
+// readAhead uses the time until the next event.
+func (a *actor) readAhead() {
+	for more := !a.over; more && len(a.mailbox.wake) == 0; {
+		more = a.bodies.ahead.readSpare(a.bodies.reader)
 	}
 }
 

@@ -1,6 +1,10 @@
 package mqengine
 
-import "github.com/situationd/situationd/mqengine/store"
+import (
+	"slices"
+
+	"github.com/situationd/situationd/mqengine/store"
+)
 
 const (
 	// aheadMost and aheadSize bound what is read along with one body, numbers after
@@ -9,6 +13,8 @@ const (
 	aheadSize = 128 << 10
 	// aheadRuns is how many readers at different places are told from each other.
 	aheadRuns = 4
+	// aheadSpare is how many reads are made before anybody asks: enough for a channel's window.
+	aheadSpare = 2
 )
 
 // bodyPrefetcher reads bodies that are not in memory. Deep queues and transmission queues drain
@@ -26,6 +32,9 @@ type aheadRun struct {
 	bodies map[store.BodyID][]byte
 	used   int // how often one of them was asked for
 	next   int // how many numbers after it were looked at
+
+	spare [][]store.Body // the reads that follow, made in advance
+	end   store.BodyID   // the last body that was read; 0 if there is no use in reading on
 }
 
 func (a *bodyPrefetcher) read(from bodyReader, id store.BodyID) ([]byte, error) {
@@ -57,15 +66,60 @@ func (r *aheadRun) goOn(from bodyReader, id store.BodyID) ([]byte, error) {
 	if 2*r.used < len(r.bodies) {
 		next = r.next / 2
 	}
-	list, err := from.Bodies(id, next, aheadSize)
-	if err != nil {
-		return nil, err
+	list, at := r.takeSpare(id)
+	if list == nil {
+		var err error
+		if list, err = from.Bodies(id, next, aheadSize); err != nil {
+			return nil, err
+		}
+		r.end = endOf(list)
 	}
-	*r = aheadRun{last: id, bodies: make(map[store.BodyID][]byte, len(list)), used: 1, next: next}
+	r.last, r.bodies, r.used, r.next = id, make(map[store.BodyID][]byte, len(list)), 1, next
 	for _, b := range list {
 		if len(b.Data) <= aheadSize { // the one asked for may be of any length, and is not kept then
 			r.bodies[b.ID] = b.Data
 		}
 	}
-	return list[0].Data, nil
+	return list[at].Data, nil
+}
+
+// takeSpare returns the spare read that has a body, and the body's place in it. The reads
+// before it are dropped; all are, if none has it.
+func (r *aheadRun) takeSpare(id store.BodyID) (list []store.Body, at int) {
+	for len(r.spare) > 0 {
+		list = r.spare[0]
+		r.spare = slices.Delete(r.spare, 0, 1)
+		if at = slices.IndexFunc(list, func(b store.Body) bool { return b.ID == id }); at >= 0 {
+			return list, at
+		}
+	}
+	return nil, 0
+}
+
+// readSpare makes one read for a reader that takes nearly every body, and reports whether
+// there was one. The actor calls it while it has nothing to do, so a channel's next
+// batches are read while the other end stores the last ones.
+func (a *bodyPrefetcher) readSpare(from bodyReader) bool {
+	for i := range a.runs {
+		r := &a.runs[i]
+		if r.next < aheadMost || r.end == 0 || len(r.spare) >= aheadSpare {
+			continue
+		}
+		// A read must begin with a stored body. An error comes again if somebody needs the bodies.
+		list, err := from.Bodies(r.end, aheadMost, aheadSize)
+		if r.end = endOf(list); err == nil && r.end != 0 {
+			r.spare = append(r.spare, list[1:])
+		}
+		return true
+	}
+	return false
+}
+
+// endOf is the body to read on from. That one is read twice, which pays only among many.
+func endOf(list []store.Body) store.BodyID {
+	const many = 8
+	if len(list) < many {
+		return 0
+	}
+	return list[len(list)-1].ID
 }
