@@ -3,6 +3,7 @@ package channel
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/situationd/situationd/mqengine/internal/wire"
 )
@@ -61,6 +62,7 @@ func AppendFrame(dst []byte, f *Frame, body func(BodyRef) []byte) []byte {
 			dst = appendFates(dst, f.Fates)
 		}
 	case FrameBatch:
+		dst = slices.Grow(dst, batchRoom(f))
 		dst = wire.AppendUint(dst, f.Batch)
 		dst = wire.AppendUint(dst, uint64(len(f.Messages)))
 		for i := range f.Messages {
@@ -73,6 +75,16 @@ func AppendFrame(dst []byte, f *Frame, body func(BodyRef) []byte) []byte {
 	default: // heartbeats say nothing
 	}
 	return dst
+}
+
+// batchRoom is enough room for an encoded batch, so that its bodies are copied once.
+func batchRoom(f *Frame) int {
+	const numbers = 24 // of the batch, and of each message
+	room := numbers
+	for i := range f.Messages {
+		room += numbers + len(f.Messages[i].Header) + f.Messages[i].Body.Len
+	}
+	return room
 }
 
 // DecodeFrame reads one frame that takes up all of b. newBody is called for

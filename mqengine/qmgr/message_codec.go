@@ -1,6 +1,7 @@
 package qmgr
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"time"
@@ -208,7 +209,8 @@ func decodeHeader(header []byte, words *interner) (*message, error) {
 	if err := r.Done(); err != nil {
 		return nil, fmt.Errorf("message header: %w", err)
 	}
-	msg.md = packMD(md, origin)
+	msg.md = packLike(words.common, &md, origin)
+	words.common = msg.md.common
 	return msg, nil
 }
 
@@ -286,7 +288,8 @@ func transmissionHeader(now time.Time, msg *message) []byte {
 		// An expired message still has one millisecond to live: 0 would be for ever.
 		out.expiresAt = max(out.expiresAt-now.UnixMilli(), 1)
 	}
-	return appendHeader(make([]byte, 0, usualHeader), &out)
+	var room [usualHeader]byte
+	return bytes.Clone(appendHeader(room[:0], &out))
 }
 
 // receivedMessage is the message that a transmission header and a numbered body
@@ -311,7 +314,10 @@ const maxExpiryMillis = (1<<31 - 1) * 100
 
 // interner keeps one copy of words that many messages share. It forgets
 // everything when it is full: what is in use stays alive by its users.
-type interner struct{ words map[string]string }
+type interner struct {
+	words  map[string]string
+	common shared[commonFields] // of the last header; the next one most often has the same
+}
 
 const maxInterned = 4096
 

@@ -22,16 +22,17 @@ const (
 // move is one unit of a redistribution under way. First everything is planned,
 // then carried out in the same step: nothing can come between.
 type move struct {
-	req    *MoveReq
-	from   *queue
-	skip   map[MoveKey]struct{}
-	res    *MoveResult
-	stayed stayed
-	plan   []planned
-	budget int
-	room   *moveRoom
-	origin *movedFrom // of every message of the unit
-	fate   *MoveFate  // of the run; nil if it is not followed
+	req     *MoveReq
+	from    *queue
+	skip    map[MoveKey]struct{}
+	res     *MoveResult
+	stayed  stayed
+	plan    []planned
+	budget  int
+	room    *moveRoom
+	wayHome int        // the longest message that could come back
+	origin  *movedFrom // of every message of the unit
+	fate    *MoveFate  // of the run; nil if it is not followed
 	// families are the groups met by this unit, by how that ended.
 	families map[mqi.MsgId]familyFate
 }
@@ -62,7 +63,7 @@ func (ss *sessions) moveCall(fx *Effects, c *conn, tag uint64, req *MoveReq) {
 		return
 	}
 	v := &move{
-		req: req, from: from, res: &MoveResult{Horizon: req.Until}, budget: moveScan, room: newMoveRoom(req.Room),
+		req: req, from: from, res: &MoveResult{Horizon: req.Until}, budget: moveScan, room: newMoveRoom(req.Room), wayHome: ss.catalog.wayHome(),
 		origin: &movedFrom{run: req.Run, qmgr: ss.catalog.name, queue: from.name}, fate: ss.queues.moves.of(req.Run, !req.DryRun),
 	}
 	if req.Until == 0 {
@@ -206,11 +207,10 @@ func (ss *sessions) routeMove(fx *Effects, v *move, met *message, group []*messa
 		longest = max(longest, msg.length())
 	}
 	v.room.full, v.room.tooLong = false, false
-	home := ss.catalog.wayHome()
 	to := ss.resolver.route(fx, routeRequest{
 		Name: v.name(), Bind: bindNotFixed, Peek: v.req.DryRun, Deadline: true,
 		Takes: func(host *repository.Record) bool {
-			return v.room.takes(host.QMID, len(group), longest, leastLimit(host.Workload.MaxMsgL, home))
+			return v.room.takes(host.QMID, len(group), longest, leastLimit(host.Workload.MaxMsgL, v.wayHome))
 		},
 	})
 	if to.Status != routeTransmit && (v.room.full || v.room.tooLong) {
