@@ -19,7 +19,12 @@ type backlogKey struct {
 type backlog struct {
 	key   backlogKey
 	lanes [maxPriority + 1]fifo
+	// filled is where a cluster sender's backlog is listed while it may have messages; else nil.
+	filled filledBacklogs
 }
+
+// filledBacklogs spares a full repository, which has a sender for each member, a look at the idle ones.
+type filledBacklogs map[*backlog]struct{}
 
 // fifo is a queue of messages with ascending seq.
 type fifo struct {
@@ -59,7 +64,12 @@ func (f *fifo) pop() {
 }
 
 // add notes a message that may be sent.
-func (b *backlog) add(msg *message) { b.lanes[msg.lane].add(msg) }
+func (b *backlog) add(msg *message) {
+	b.lanes[msg.lane].add(msg)
+	if b.filled != nil {
+		b.filled[b] = struct{}{}
+	}
+}
 
 // waits reports whether the entry is still what it was.
 func (b *backlog) waits(msg *message) bool {
@@ -114,16 +124,21 @@ func (ch *channels) backlogOf(q *queue, channel string) *backlog {
 	b := ch.backlogs[k]
 	if b == nil {
 		b = &backlog{key: k}
+		if channel != "" {
+			b.filled = ch.filled
+		}
 		ch.backlogs[k] = b
 	}
 	return b
 }
 
-// readyBacklogs returns the sorted keys of the cluster senders' backlogs that have a message to send.
-func readyBacklogs(m map[backlogKey]*backlog) (keys []backlogKey) {
-	for k, b := range m {
-		if k.channel != "" && b.ready() {
-			keys = append(keys, k)
+// ready returns the sorted keys of the cluster senders' backlogs that have a message to send.
+func (f filledBacklogs) ready() (keys []backlogKey) {
+	for b := range f {
+		if b.ready() {
+			keys = append(keys, b.key)
+		} else {
+			delete(f, b)
 		}
 	}
 	slices.SortFunc(keys, func(a, b backlogKey) int {

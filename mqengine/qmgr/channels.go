@@ -31,6 +31,7 @@ type channels struct {
 	receivers map[receiverKey]*receiver
 	links     map[LinkID]linkUser
 	backlogs  map[backlogKey]*backlog
+	filled    filledBacklogs
 	records   map[string][]byte // by key without prefix
 	stopped   map[string]bool   // receiving channels stopped by command
 	lastLink  LinkID
@@ -44,7 +45,7 @@ type receiverKey struct{ channel, qmid string }
 
 func (ch *channels) init() {
 	ch.senders, ch.receivers = map[string]*sender{}, map[receiverKey]*receiver{}
-	ch.links, ch.backlogs = map[LinkID]linkUser{}, map[backlogKey]*backlog{}
+	ch.links, ch.backlogs, ch.filled = map[LinkID]linkUser{}, map[backlogKey]*backlog{}, filledBacklogs{}
 	ch.records, ch.stopped = map[string][]byte{}, map[string]bool{}
 }
 
@@ -134,7 +135,7 @@ func (ch *channels) restartChannels(fx *Effects) {
 			ch.runSender(fx, s, channel.Start{})
 		}
 	}
-	for _, k := range readyBacklogs(ch.backlogs) {
+	for _, k := range ch.filled.ready() {
 		ch.wake(fx, k.channel)
 	}
 	ch.initiatePending(fx)

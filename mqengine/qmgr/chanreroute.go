@@ -19,7 +19,7 @@ func (ch *channels) rerouteLater(b *backlog) {
 // rerouteTroubled looks for other ways for what waits for channels in trouble: an
 // instance elsewhere was enabled, or is new.
 func (ch *channels) rerouteTroubled(now time.Time) {
-	for _, k := range readyBacklogs(ch.backlogs) {
+	for _, k := range ch.filled.ready() {
 		if b := ch.backlogs[k]; !slices.Contains(ch.reroute, b) && ch.inTrouble(now, k.channel) {
 			ch.rerouteLater(b)
 		}
@@ -209,7 +209,10 @@ func (b *backlog) together(msg *message, ms int64) []*message {
 // changed: where nothing defines the channel any more another way is looked
 // for, where it is defined again it starts.
 func (ch *channels) rerouteOrphans(fx *Effects) {
-	for _, k := range readyBacklogs(ch.backlogs) {
+	for _, k := range ch.filled.ready() {
+		if ch.senders[k.channel] != nil && ch.member.repo.Channel(fx.now, k.channel) != nil {
+			continue // the usual case, in which a definition need not be made
+		}
 		b := ch.backlogs[k]
 		if def, _ := ch.senderDefinition(fx.now, k.channel); def == nil {
 			ch.rerouteLater(b)
