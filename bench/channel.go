@@ -58,12 +58,12 @@ var (
 	channelRace = race{
 		name: "channel", title: "G4a: %d messages of 1 KiB over a channel between two processes, beside the shovel plugin",
 		ours:  func(s *suite) func(context.Context, string) (*moving, error) { return s.channelPair },
-		goals: map[string]goal{"rabbitmq-quorum": {2, 3}},
+		goals: map[string]goal{"rabbitmq-quorum": {2.44, 3}},
 	}
 	redistributeRace = race{
 		name: "redistribute", title: "G4b: %d messages of 1 KiB redistributed to another process, beside the shovel plugin",
 		ours:  func(s *suite) func(context.Context, string) (*moving, error) { return s.stranded },
-		goals: map[string]goal{"rabbitmq-quorum": {1, 2}, "rabbitmq-classic": {2, 4}},
+		goals: map[string]goal{"rabbitmq-quorum": {1.87, 2.5}, "rabbitmq-classic": {2, 4}},
 	}
 )
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
@@ -29,28 +30,41 @@ func dimensions() []dimension {
 	}
 }
 
-// growth prints the cost of each step at two sizes. Each size has a process of its own.
+const growthRounds = 3
+
+// growth prints the median cost of each step at two sizes. Each size has a process of its own.
 func (s *suite) growth(ctx context.Context) error {
 	fmt.Fprint(s.out, "\n### Growth: ten times as many\n\n| | step | processor time, ms | ratio | live heap after it, MiB | ratio |\n|---|---|---|---|---|---|\n")
 	for _, d := range dimensions() {
-		small, err := s.grown(ctx, d.name, d.count)
-		if err != nil {
-			return err
-		}
-		large, err := s.grown(ctx, d.name, 10*d.count)
-		if err != nil {
-			return err
+		var sizes [2][]map[string]string
+		for range growthRounds {
+			for i, count := range []int{d.count, 10 * d.count} {
+				figures, err := s.grown(ctx, d.name, count)
+				if err != nil {
+					return err
+				}
+				sizes[i] = append(sizes[i], figures)
+			}
 		}
 		for i, step := range d.steps {
 			fmt.Fprintf(s.out, "| %d and %d %s | %s |", d.count, 10*d.count, d.name, step)
 			for _, key := range []string{"ms", "mib"} {
-				a, b := number(small, key+strconv.Itoa(i)), number(large, key+strconv.Itoa(i))
+				a, b := medianOf(sizes[0], key+strconv.Itoa(i)), medianOf(sizes[1], key+strconv.Itoa(i))
 				fmt.Fprintf(s.out, " %.1f and %.1f | %.1f |", a, b, b/a)
 			}
 			fmt.Fprintln(s.out)
 		}
 	}
 	return nil
+}
+
+func medianOf(rounds []map[string]string, key string) float64 {
+	var values []float64
+	for _, figures := range rounds {
+		values = append(values, number(figures, key))
+	}
+	slices.Sort(values)
+	return median(values)
 }
 
 func (s *suite) grown(ctx context.Context, name string, count int) (_ map[string]string, err error) {

@@ -10,6 +10,7 @@ work=$(mktemp -d "${BENCH_DIR:-/tmp}/bench.XXXXXX"); data=$work/d
 trap 'kill $(jobs -p) 2>/dev/null || true; wait 2>/dev/null || true; rm -rf "$work"' EXIT
 (cd .. && CGO_ENABLED=0 go build -o "$work/situationd" ./cmd/situationd)
 CGO_ENABLED=0 go build -o "$work/bench" .
+sync # or the system writes out the new programs during the measurement
 ready() { for _ in $(seq 600); do "$@" >/dev/null 2>&1 && return 0; sleep 0.1; done; echo "not ready: $*" >&2; return 1; }
 mq() { # NAME PORT MQSC...
   local n=$1 p=$2; shift 2; printf '%s\n' "$@" >"$work/$n.mqsc"

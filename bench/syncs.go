@@ -33,7 +33,9 @@ func countSyncs(ctx context.Context, s *server, dir string, do func() error) (in
 		return 0, err
 	}
 	defer p.kill()
-	attached := func() bool { return strings.Count(p.out.String(), " attached") >= len(pids) }
+	// "attached", or "attach:" and an error for a child that has ended. If it is the server
+	// itself, too few syncs are counted and the round is void.
+	attached := func() bool { return strings.Count(p.out.String(), " attach") >= len(pids) }
 	if err := p.until(ctx, "strace", attached); err != nil {
 		return 0, err
 	}
