@@ -27,6 +27,7 @@ type Calls struct {
 
 	mu      sync.Mutex
 	waiting map[uint64]*Call
+	givenUp int // calls whose answers are still to come
 	lastTag uint64
 	err     error // why there will be no more answers
 	spare   []*Call
@@ -105,14 +106,25 @@ func (cs *Calls) abandon(tag uint64) (answered bool) {
 		return true
 	}
 	delete(cs.waiting, tag)
+	cs.givenUp++
 	return false
 }
 
-// Late receives answers that no caller waits for any more.
+// unanswered reports whether an answer is still to come.
+func (cs *Calls) unanswered() bool {
+	cs.mu.Lock()
+	defer cs.mu.Unlock()
+	return len(cs.waiting)+cs.givenUp > 0
+}
+
+// Late receives answers that no caller waits for any more. It frees only the slot of a call
+// that was given up: any other still has a caller, who frees it.
 func (cs *Calls) Late() {
-	select {
-	case <-cs.slots:
-	default:
+	cs.mu.Lock()
+	defer cs.mu.Unlock()
+	if cs.givenUp > 0 {
+		cs.givenUp--
+		<-cs.slots
 	}
 }
 

@@ -6,6 +6,6 @@
 // The package corresponds to the local bindings of the MQI, without IBM's wire format. It does
 // not carry out the calls, and does not link the store.
 //
-// A SocketPort owns one goroutine that reads replies, and one for each watch. Leave and Close wait
-// for them.
+// A SocketPort owns one goroutine that reads the replies which no caller reads itself, and one
+// for each watch. Leave and Close wait for them.
 package local

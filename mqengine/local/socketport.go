@@ -13,14 +13,14 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// SocketPort is a connection to a queue manager of another process. One
-// goroutine reads its answers.
+// SocketPort is a connection to a queue manager of another process.
 type SocketPort struct {
 	link     transport.Link
 	name     string
 	qmid     string
 	has      Feature // of both sides
 	calls    *Calls
+	answers  answers
 	reader   sync.WaitGroup
 	bufs     sync.Pool
 	once     sync.Once
@@ -64,30 +64,9 @@ func Greet(link transport.Link, name string, appl api.Appl) (*SocketPort, error)
 	p := &SocketPort{link: link, name: w.QMgr, qmid: w.QMID, has: w.Features, calls: NewCalls(), hub: NewWatchHub()}
 	p.bufs.New = func() any { return new([]byte) }
 	p.ctx, p.cancel = context.WithCancel(context.Background())
-	p.reader.Go(p.read)
+	p.answers = answers{link: link, calls: p.calls, hub: p.hub, lose: p.lose, turn: make(chan struct{}, 1), names: make(Interner)}
+	p.reader.Go(func() { p.answers.run(p.ctx) })
 	return p, nil
-}
-
-// read is the reader's goroutine: it gives answers to their calls.
-func (p *SocketPort) read() {
-	names := make(Interner)
-	for {
-		frame, err := p.link.Receive()
-		if err != nil {
-			p.lose(ConnectionBroken("the queue manager ended the connection"))
-			return
-		}
-		rep, list, err := DecodeAnswer(frame, names)
-		switch {
-		case err != nil:
-			p.lose(ConnectionBroken("an answer of the queue manager is not valid: " + err.Error()))
-			return
-		case list != nil:
-			p.hub.Tell(list)
-		case !p.calls.Finish(rep):
-			p.calls.Late()
-		}
-	}
 }
 
 // lose ends everything that waits. The reader does it, and the disconnect.
@@ -118,6 +97,7 @@ func (p *SocketPort) RoundTrip(ctx context.Context, req api.Request, body []byte
 	if MayWait(req) {
 		cancel = func() error { return p.send(0, api.CancelReq{Tag: tag}, nil) }
 	}
+	p.answers.fetch(ctx, c)
 	return p.calls.Wait(ctx, c, tag, cancel)
 }
 
@@ -186,6 +166,7 @@ func (p *SocketPort) ask(ctx context.Context, frame func(b []byte, tag uint64) [
 		_, _ = p.calls.end(c)
 		return Reply{}, err
 	}
+	p.answers.fetch(ctx, c)
 	return p.calls.Wait(ctx, c, tag, nil)
 }
 
@@ -241,6 +222,7 @@ func (p *SocketPort) Subscribe(ctx context.Context) (<-chan Change, error) {
 		return nil, ConnectionBroken("the connection has ended")
 	}
 	if !p.watches {
+		p.answers.events.Store(true) // also if the call is given up: events may come all the same
 		if _, err := p.ask(ctx, func(b []byte, tag uint64) []byte { return AppendHead(b, KindWatch, tag) }); err != nil {
 			w.Cancel()
 			return nil, err
