@@ -24,7 +24,6 @@ const (
 	openFiles  = 256
 	unflushed  = 4  // memory tables' worth of data that may wait for the disk before Apply waits
 	sublevels  = 24 // overlapping files that a read may have to look into before Apply waits
-	mergeAt    = 8  // overlapping files that are merged together: a merge rewrites a whole deep queue's keys
 	closeWait  = 5 * time.Second
 	blobAge    = time.Minute // so old a file of bodies is when it may be written anew without what was deleted
 )
@@ -218,7 +217,9 @@ func (p *Pebble) options(exists bool) *pebble.Options {
 	// Each file of a flush costs a sync, during which the log's syncs wait: do not split them.
 	o.TargetFileSizes[0], o.TargetFileSizes[1] = unflushed*memTable, memTable
 	o.FlushSplitBytes = 1 << 30
-	o.L0CompactionThreshold = 2 * mergeAt // the database counts each overlapping file twice
+	// Any two files that overlap must be merged. Files that each overlap only the next count
+	// towards sublevels, and with a higher threshold Apply would wait for a merge for ever.
+	o.L0CompactionThreshold = 4
 	// Bodies go to files of their own when a memory table is flushed: compaction
 	// then moves their keys only, and a scan of the keys does not read them.
 	o.Experimental.ValueSeparationPolicy = func() pebble.ValueSeparationPolicy {
