@@ -102,7 +102,11 @@ func TestCluster_Settle_FollowsChanges(t *testing.T) {
 	settle(t, c)
 	for _, from := range []string{"QM1", "QM4"} {
 		if err := puts(from); err != nil {
-			t.Errorf("%s: %v", from, err)
+			t.Fatalf("%s: %v", from, err)
+		}
+		// A message that is still on its way would go to the next instance that is defined.
+		if _, err := c.QMgr("QM3").Get(testContext(t), "Q"); err != nil {
+			t.Fatalf("%s: %v", from, err)
 		}
 	}
 	must(t, c.QMgr("QM3"), "ALTER QLOCAL(Q) PUT(DISABLED)")
