@@ -70,7 +70,7 @@ func (e *executor) external(s *step, refusal string, act func(args []string) out
 	if !e.acquireProgram(s) {
 		return
 	}
-	defer e.places.done(s.place())
+	defer e.places.done(s.place)
 	if err := e.begin(s, flightOf(s), nil); err != nil {
 		return
 	}
@@ -107,7 +107,7 @@ type notice struct {
 
 func noticeOf(s *step) notice {
 	n := notice{
-		ID: s.en.id(s.index), Attempt: s.en.p.Attempt, Time: time.Now().UTC(), Situation: s.en.in.Key.Situation,
+		ID: s.en.id(s.index), Attempt: s.en.p.Attempt, Time: time.Now().UTC(), Situation: s.en.key().Situation,
 		QMgr: s.tg.QMgr, Queue: s.tg.Item().Queue(), Channel: s.tg.Item().Channel(), Item: s.tg.Item().Other(),
 		Edge: s.en.in.Edge, Since: s.en.in.At.UTC(),
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/situationd/situationd/actions/program"
@@ -96,7 +97,8 @@ func (p Progress) clone() Progress {
 // is set its worker alone moves it on.
 type entry struct {
 	in     situations.Intent
-	seq    uint64 // order of arrival
+	naming sync.Mutex // held beside the engine's lock while in.Key changes
+	seq    uint64     // order of arrival
 	target Target
 	p      Progress
 

@@ -127,7 +127,7 @@ func (e *executor) event(s *step) {
 		e.failed(s, fmt.Errorf("journal: %w", err))
 		return
 	}
-	e.log.Info("universal message", "situation", s.en.in.Key.Situation, "queue", s.tg.Queue, "message", text)
+	e.log.Info("universal message", "situation", s.en.key().Situation, "queue", s.tg.Queue, "message", text)
 	e.mu.Lock()
 	e.stats.add(situations.VerbEvent, journal.Done)
 	s.en.advance()

@@ -12,14 +12,14 @@ import (
 
 // line makes the journal's entry for a step.
 func (s *step) line(r journal.Result, reason string) journal.Entry {
-	en := s.en
+	en, key := s.en, s.en.key()
 	a, row := s.action(), &s.row
 	if row.Env == nil {
 		row = &en.in.Row // nothing was decided on a sample of its own
 	}
 	line := journal.Entry{
 		Time: time.Now().UTC(), ID: en.id(s.index), Attempt: max(en.p.Attempt, 1),
-		Situation: en.in.Key.Situation, QMgr: en.in.Key.QMgr, Queue: en.in.Key.Item().Queue(), Channel: en.in.Key.Item().Channel(), Item: en.in.Key.Item().Other(),
+		Situation: key.Situation, QMgr: key.QMgr, Queue: key.Item().Queue(), Channel: key.Item().Channel(), Item: key.Item().Other(),
 		Edge: en.in.Edge, Action: describe(a, row), By: "rule", Result: r, Reason: reason,
 	}
 	if en.in.By != "" {

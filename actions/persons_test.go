@@ -383,6 +383,41 @@ func TestRename_GoesOn(t *testing.T) {
 	})
 }
 
+// commandFunc runs in place of a command.
+type commandFunc func()
+
+func (f commandFunc) Command(context.Context, string) error {
+	f()
+	return nil
+}
+
+// The renames go on while the attempt ends, for the race detector.
+func TestRename_WhileACommandRuns_FreesItsPlace(t *testing.T) {
+	from := situations.Key{Situation: "Old", QMgr: here.QMgr, Queue: queueName}
+	to := situations.Key{Situation: "New", QMgr: here.QMgr, Queue: queueName}
+	renamed := make(chan struct{}, 1)
+	bubble(t, func(w *world) {
+		w.opt.Commands = commandFunc(func() {
+			w.engine.Rename(from, to)
+			begun := make(chan struct{})
+			go func() {
+				close(begun)
+				for range 1000 {
+					w.engine.Rename(to, to)
+				}
+				renamed <- struct{}{}
+			}()
+			<-begun
+		})
+	}, func(t *testing.T, w *world) {
+		w.tick(w.intent("Old", open, situations.Action{Verb: situations.VerbMQSC, Value: "PING QMGR"}))
+		w.pass(2)
+		if taken := w.engine.executor.places.taken; len(renamed) == 0 || len(taken) > 0 {
+			t.Errorf("%d commands ran; places still taken: %v", len(renamed), taken)
+		}
+	})
+}
+
 // TestRename_InTheStore: in the transaction in which the item gets its new name.
 func TestRename_InTheStore(t *testing.T) {
 	t.Parallel()

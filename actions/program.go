@@ -32,21 +32,19 @@ func (e *executor) exec(s *step) {
 	})
 }
 
-// place names the room that a program or call needs: all items of a situation share
-// that of its action.
-func (s *step) place() string { return fmt.Sprintf("%s.%d", s.en.in.Key.Situation, s.index) }
-
 // acquireProgram waits for room; a reversed edge ends the wait, not the program.
 // Whoever has said otherwise meanwhile is heard.
 func (e *executor) acquireProgram(s *step) bool {
 	ctx, cancel := context.WithCancel(e.work)
 	defer cancel()
-	ok := e.interruptible(s, cancel) && e.places.take(ctx, s.place())
+	// All items of a situation share the room of its action.
+	s.place = fmt.Sprintf("%s.%d", s.en.key().Situation, s.index)
+	ok := e.interruptible(s, cancel) && e.places.take(ctx, s.place)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	s.en.interrupt = nil
 	if ok && !e.stands(s) {
-		e.places.done(s.place())
+		e.places.done(s.place)
 		ok = false
 	}
 	if !ok {

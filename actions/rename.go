@@ -14,7 +14,9 @@ func (e *Engine) Rename(from, to situations.Key) {
 		if en.in.Key != from {
 			continue
 		}
+		en.naming.Lock()
 		en.in.Key = to
+		en.naming.Unlock()
 		if en.p.Flight != nil && en.p.Flight.Owner == from.Situation {
 			en.p.Flight.Owner = to.Situation
 			e.outbox.changed[en] = true
@@ -23,6 +25,13 @@ func (e *Engine) Rename(from, to situations.Key) {
 	t := Target{QMgr: from.QMgr, Queue: from.Queue}
 	e.own.rename(t, from.Situation, to.Situation)
 	e.poke()
+}
+
+// key is the intent's key for a worker that does not hold the engine's lock.
+func (en *entry) key() situations.Key {
+	en.naming.Lock()
+	defer en.naming.Unlock()
+	return en.in.Key
 }
 
 // rename lets a claim's holder be called otherwise.

@@ -36,6 +36,7 @@ type step struct {
 	told   bool      // the journal knows how it ended
 	over   string    // why the intent is superseded
 	reason string    // of the line that says that it begins
+	place  string    // the action whose place it took; a rename does not change it
 	budget time.Time // when the budget was taken for it, zero if it was not
 	at     time.Time
 }
