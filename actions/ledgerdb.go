@@ -61,7 +61,6 @@ func (db *DB) AppendLedger(queue string, entries []redistribute.LedgerEntry) err
 		if err != nil {
 			return err
 		}
-		b.FillPercent = 0.9 // message ids mostly ascend, so half-empty pages would stay so
 		for _, e := range entries {
 			if err := b.Put(e.Key, binary.BigEndian.AppendUint64(nil, uint64(e.At.UnixMilli()))); err != nil {
 				return err

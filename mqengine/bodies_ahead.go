@@ -105,7 +105,7 @@ func (a *bodyPrefetcher) readSpare(from bodyReader) bool {
 		if r.next < aheadMost || r.end == 0 || len(r.spare) >= aheadSpare {
 			continue
 		}
-		// A read must begin with a stored body. An error comes again if somebody needs the bodies.
+		// A read must begin with a stored body. Errors are left to the read that needs the bodies.
 		list, err := from.Bodies(r.end, aheadMost, aheadSize)
 		if r.end = endOf(list); err == nil && r.end != 0 {
 			r.spare = append(r.spare, list[1:])

@@ -17,7 +17,7 @@ type answers struct {
 	lose  func(error)
 
 	events  atomic.Bool   // they were asked for, and may come at any time
-	reading atomic.Bool   // somebody has the turn to read; it stays set once the link is lost
+	reading atomic.Bool   // set while a goroutine has the turn to read, and after the link is lost
 	turn    chan struct{} // passes that turn to run
 	names   Interner      // belongs to whoever has the turn
 }

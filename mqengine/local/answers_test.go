@@ -74,7 +74,7 @@ func (s *scripted) answer(tag uint64, length int) {
 	s.check(errors.Join(err, s.far.Send(data)))
 }
 
-// An answer that nobody reads shows as a deadlock.
+// An unread answer fails the test with a deadlock.
 func TestAnswers_AreReadWhoeverHasTheTurn(t *testing.T) {
 	t.Parallel()
 	for name, play := range map[string]func(context.Context, *scripted){
@@ -98,6 +98,10 @@ func TestAnswers_AreReadWhoeverHasTheTurn(t *testing.T) {
 			s.check(<-done)
 			synctest.Wait()
 			s.answer(tag, 0)
+		},
+		"a lone caller needs no reader": func(_ context.Context, s *scripted) {
+			s.port.cancel()
+			s.port.reader.Wait()
 		},
 		"a long answer": func(ctx context.Context, s *scripted) {
 			tag, done := s.call(ctx)
