@@ -19,36 +19,14 @@ func (p *Pebble) Bodies(id BodyID, next, size int) ([]Body, error) {
 	return reading(p, func() ([]Body, error) { return p.bodies(id, next, size) })
 }
 
-// reading reads in a goroutine of its own, because a failed read does not come
-// back. It fails the store where the database panics, as it does when a file of
-// bodies is missing: it must not be called again then, not even to close it.
+// reading reads bodies while Close waits.
 func reading[T any](p *Pebble, read func() (T, error)) (none T, err error) {
 	p.reading.RLock()
 	defer p.reading.RUnlock()
 	if p.closed {
 		return none, ErrClosed
 	}
-	type answer struct {
-		value T
-		err   error
-	}
-	answers := make(chan answer, 1)
-	go func() {
-		var a answer
-		defer func() {
-			if r := recover(); r != nil {
-				a.err = p.failure.set(fmt.Errorf("bodies: %w", &damageError{fmt.Errorf("database panicked: %v", r)}))
-			}
-			answers <- a
-		}()
-		a.value, a.err = read()
-	}()
-	select {
-	case a := <-answers:
-		return a.value, a.err
-	case <-p.guard.frozen:
-		return none, p.failure.get()
-	}
+	return startRead(p, "bodies", read)()
 }
 
 func (p *Pebble) body(id BodyID) ([]byte, error) {

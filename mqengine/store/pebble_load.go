@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -13,7 +12,7 @@ import (
 var errTwice = errors.New("store: loaded before")
 
 // Load visits records and headers and gives the bodies' numbers a new epoch. It
-// does not read a body: a million messages are there in half a second.
+// does not read a body.
 func (p *Pebble) Load(v Visitor) (maxBody BodyID, err error) {
 	p.applying.Lock()
 	defer p.applying.Unlock()
@@ -26,7 +25,7 @@ func (p *Pebble) Load(v Visitor) (maxBody BodyID, err error) {
 		return 0, p.failure.get()
 	}
 	p.loaded = true
-	if maxBody, err = p.nextEpoch(); err != nil {
+	if maxBody, err = startRead(p, "load", p.nextEpoch)(); err != nil {
 		return 0, p.harmed(fmt.Errorf("store %s: load: %w", p.dir, err))
 	}
 	if err = p.eachRecord(v); err == nil {
@@ -40,44 +39,21 @@ func (p *Pebble) Load(v Visitor) (maxBody BodyID, err error) {
 }
 
 func (p *Pebble) eachRecord(v Visitor) error {
-	return p.scan(SpaceRecord, func(key []byte, it *pebble.Iterator) error {
-		value, err := it.ValueAndErr()
-		if err != nil {
-			return err
-		}
-		return v.Record(string(key[1:]), bytes.Clone(value))
-	})
+	return p.scan(SpaceRecord, func(key, value []byte) error { return v.Record(string(key[1:]), value) })
 }
 
 func (p *Pebble) eachMessage(v Visitor, maxBody BodyID) error {
-	return p.scan(SpaceMessage, func(key []byte, it *pebble.Iterator) error {
+	return p.scan(SpaceMessage, func(key, value []byte) error {
 		if len(key) != messageKeyLen {
 			return fmt.Errorf("message key of %d bytes", len(key))
 		}
-		value, err := it.ValueAndErr()
-		if err != nil {
-			return err
-		}
 		queue, seq := binary.BigEndian.Uint32(key[1:]), binary.BigEndian.Uint64(key[5:])
-		id, err := v.Message(queue, seq, bytes.Clone(value))
+		id, err := v.Message(queue, seq, value)
 		if err == nil && id > maxBody {
 			err = &damageError{fmt.Errorf("message %d of queue %d names body %d, which was never given", seq, queue, id)}
 		}
 		return err
 	})
-}
-
-// scan calls f with every key of a space. The key is only valid in the call.
-func (p *Pebble) scan(s Space, f func(key []byte, it *pebble.Iterator) error) error {
-	lower, upper := s.bounds()
-	it, err := p.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
-	if err != nil {
-		return err
-	}
-	for ok := it.First(); ok && err == nil; ok = it.Next() {
-		err = f(it.Key(), it)
-	}
-	return errors.Join(err, it.Error(), it.Close())
 }
 
 // nextEpoch makes sure that no number given before this load is given again,
