@@ -39,9 +39,14 @@ type commandServer struct {
 	may  func(user string) bool
 	said mqi.Reason // the last trouble with the queue, told once
 	wg   sync.WaitGroup
+
+	tried     chan struct{} // closed after the first attempt to open the queue
+	triedOnce sync.Once
 }
 
-func newCommandServer(q *QueueManager) *commandServer { return &commandServer{qm: q} }
+func newCommandServer(q *QueueManager) *commandServer {
+	return &commandServer{qm: q, tried: make(chan struct{})}
+}
 
 // start begins to serve, unless SCMDSERV(MANUAL) left the command server out.
 func (s *commandServer) start() {
@@ -51,6 +56,21 @@ func (s *commandServer) start() {
 	s.may = administrators(s.qm.socket)
 	s.wg.Go(func() { s.run(context.Background()) }) // every call ends with the connection
 }
+
+// awaitOpen waits until the command server has opened its queue, or has failed to.
+// Before that, DISPLAY QMSTATUS would report it as stopped.
+func (s *commandServer) awaitOpen(ctx context.Context) {
+	if s == nil {
+		return
+	}
+	select {
+	case <-s.tried:
+	case <-s.qm.ending:
+	case <-ctx.Done():
+	}
+}
+
+func (s *commandServer) markTried() { s.triedOnce.Do(func() { close(s.tried) }) }
 
 // wait waits for the goroutine; the queue manager must have ended its connections.
 func (s *commandServer) wait() {
@@ -70,6 +90,7 @@ func (s *commandServer) run(ctx context.Context) {
 			err = s.serve(ctx)
 			_ = conn.Disconnect(ctx) // it may be gone
 		}
+		s.markTried()
 		switch reason := mqi.ReasonOf(err); {
 		case reason == mqi.MQRC_Q_MGR_QUIESCING, reason == mqi.MQRC_Q_MGR_STOPPING:
 			return
@@ -91,6 +112,7 @@ func (s *commandServer) serve(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	s.markTried()
 	gmo := mqi.GMO{
 		Options:   mqi.MQGMO_WAIT | mqi.MQGMO_NO_SYNCPOINT | mqi.MQGMO_FAIL_IF_QUIESCING,
 		MaxLength: -1, WaitInterval: mqi.MQWI_UNLIMITED,

@@ -351,13 +351,22 @@ func TestCommandServer_GetDisabled_Waits(t *testing.T) {
 	})
 }
 
+func TestCommandServer_RunsWhenStartReturns(t *testing.T) {
+	t.Parallel()
+	for range 20 {
+		c := connectTo(t, startMemory(t, foundMemory(t)))
+		if got := layout(run(t, c, "DISPLAY QMSTATUS CMDSERV")); !strings.Contains(got, "CMDSERV(RUNNING)") {
+			t.Fatal(got)
+		}
+	}
+}
+
 func TestCommandServer_Manual_DoesNotStart(t *testing.T) {
 	t.Parallel()
 	s := foundMemory(t)
 	q := startMemory(t, s)
 	c := connectTo(t, q)
 	status := func(c Conn) string { return layout(run(t, c, "DISPLAY QMSTATUS CMDSERV")) }
-	eventually(t, "the command server runs", func() bool { return strings.Contains(status(c), "CMDSERV(RUNNING)") })
 	run(t, c, "ALTER QMGR SCMDSERV(MANUAL)")
 	if err := q.Stop(context.Background()); err != nil {
 		t.Fatal(err)

@@ -67,7 +67,8 @@ type QueueManager struct {
 }
 
 // Start starts a queue manager that was created before. It returns when the
-// listener is bound and local applications can connect. ctx bounds the start only.
+// listener is bound, local applications can connect, and the command server, if there
+// is one, has tried to open its queue. ctx bounds the start only.
 func Start(ctx context.Context, o Options) (*QueueManager, error) {
 	q, err := assemble(ctx, o.withDefaults())
 	if err != nil {
@@ -93,6 +94,7 @@ func Start(ctx context.Context, o Options) (*QueueManager, error) {
 	if qmgr.AllAddresses(q.addr) {
 		q.say(mqi.ListensToAll, "%s", mqi.AMQ(mqi.ListensToAll, qmgr.OwnListener))
 	}
+	q.commands.awaitOpen(ctx)
 	q.say("AMQ8003I", "IBM MQ queue manager '%s' started, process %d, listener %s.", o.Name, os.Getpid(), cmp.Or(q.addr, NoListener))
 	return q, nil
 }
