@@ -30,6 +30,7 @@ func FuzzCommands(f *testing.F) {
 	}
 	f.Add("DEF NL(N) NAMES(C1,C2)\nDEF QL(Q) CLUSNL(N)\nALT NL(N) NAMES(' ')\nDEL NL(N)\nALTER QL(Q) CLUSNL(' ') CLUSTER(N)\nDEL QL(Q) PURGE")
 	f.Add("DEF QA(A) TARGET(A)\nDEF QR(R) RNAME(R) RQMNAME(QM1)\nALT QA(A) TARGET(R) FORCE\nDEF CHL(C) CHLTYPE(RCVR)\nDEF CHL(C) CHLTYPE(SDR) XMITQ(X) CONNAME(H) REPLACE\nSTOP CHL(C)\nSTART CHL(C)\nRESET CHL(C) SEQNUM(5)\nRESOLVE CHL(C) ACTION(BACKOUT)")
+	f.Add("DEF QL(Q)\n\x9d")
 	f.Fuzz(func(t *testing.T, script string) {
 		r := newRig(t)
 		r.cfg.Creating = true // listeners are answered without a network
@@ -38,7 +39,8 @@ func FuzzCommands(f *testing.F) {
 		reader := mqsc.NewReader(strings.NewReader(script))
 		for {
 			it, err := reader.Next()
-			if errors.Is(err, io.EOF) {
+			var notText *mqsc.NotTextError
+			if errors.Is(err, io.EOF) || errors.As(err, &notText) {
 				break
 			}
 			if err != nil {
