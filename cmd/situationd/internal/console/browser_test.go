@@ -23,8 +23,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// browserTime bounds the test: it takes half a minute on an idle machine.
-var browserTime = flag.Duration("browser.time", 2*time.Minute, "how long the browser test may take")
+// browserTime ends a browser that hangs. The test takes half a minute on an idle machine, and over two on a busy one.
+var browserTime = flag.Duration("browser.time", 8*time.Minute, "how long the browser test may take")
 
 // incident is a bad night: one item with a problem of its own, many with the same,
 // one that is handled, a channel that retries, and names as people choose them.
