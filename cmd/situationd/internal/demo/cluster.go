@@ -31,6 +31,7 @@ type cluster struct {
 	dir     string // the data folder
 	qm1     *mqengine.QueueManager
 	daemons map[string]*app.App
+	begin   chan struct{} // the daemons sample once it is closed
 	wait    sync.WaitGroup
 	stop    context.CancelFunc
 
@@ -78,7 +79,7 @@ func startCluster(ctx context.Context, o *Options) (_ *cluster, err error) {
 		return nil, err
 	}
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
-	c := &cluster{dir: dir, daemons: map[string]*app.App{}, stop: stop, ends: map[string]error{}}
+	c := &cluster{dir: dir, daemons: map[string]*app.App{}, begin: make(chan struct{}), stop: stop, ends: map[string]error{}}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, c.close())
@@ -192,7 +193,12 @@ func (c *cluster) startDaemon(ctx context.Context, name string, port int, rules 
 	}
 	c.daemons[name] = daemon
 	c.wait.Go(func() {
-		err := daemon.Run(ctx)
+		var err error
+		select {
+		case <-c.begin:
+			err = daemon.Run(ctx)
+		case <-ctx.Done():
+		}
 		err = errors.Join(err, daemon.Close(), log.Close())
 		if err != nil {
 			c.mu.Lock()

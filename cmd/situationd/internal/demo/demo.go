@@ -146,8 +146,8 @@ func (s *show) perform(ctx context.Context) error {
 	}
 	defer func() { _ = s.putter.Disconnect(context.WithoutCancel(ctx)) }() // nothing of it is open by then
 	for _, stage := range []func(context.Context) (bool, error){
-		s.openReaders, s.waitEnabled, s.seat, s.firstBatch, s.fillSecond, s.stopReader, s.secondBatch, s.waitDisabled,
-		s.waitRead, s.returnReader, s.waitEnabled, s.finalChecks,
+		s.openReaders, s.runDaemons, s.waitEnabled, s.seat, s.firstBatch, s.fillSecond, s.stopReader, s.secondBatch,
+		s.waitDisabled, s.waitRead, s.returnReader, s.waitEnabled, s.finalChecks,
 	} {
 		ok, err := stage(ctx)
 		if err != nil {
@@ -161,7 +161,6 @@ func (s *show) perform(ctx context.Context) error {
 }
 
 func (s *show) openReaders(ctx context.Context) (bool, error) {
-	s.graceEnd = time.Now().Add(s.interval * 5 / 2) // grace lasts two intervals at most
 	for _, name := range []string{deadQM, servedQM} {
 		r, err := startReader(ctx, s.cluster, name, s.notes)
 		if err != nil {
@@ -171,6 +170,18 @@ func (s *show) openReaders(ctx context.Context) (bool, error) {
 		s.say("reader", name, "a reader opens %s", queueName)
 	}
 	return true, nil
+}
+
+// runDaemons comes after the readers: a daemon that had sampled a queue without its
+// reader could disable the instance while the first messages are put.
+func (s *show) runDaemons(ctx context.Context) (bool, error) {
+	close(s.cluster.begin)
+	ok, err := s.cluster.until(ctx, patience, func() (bool, error) { return s.cluster.daemons[deadQM].Ready() == nil, nil })
+	if err == nil && !ok {
+		s.missed("the daemon of %s takes its first sample", deadQM)
+	}
+	s.graceEnd = time.Now().Add(s.interval * 5 / 2) // grace lasts two intervals at most
+	return ok, err
 }
 
 // seen waits until QM1 sees the wanted PUT of both instances.
