@@ -84,13 +84,18 @@ func (e *executor) stopConnections(s *step) {
 		return
 	}
 	hung, next := hungReaders(list, order.Idle)
+	e.mu.Lock()
+	again, cleared := s.en.p.Attempt > 0, s.en.p.Parting
+	e.mu.Unlock()
 	switch {
+	case again && !slices.ContainsFunc(list, func(c ReaderConn) bool { return !c.Own }):
+		e.stopsNobody(s, "no reader is left", 1) // the attempt before may have ended it
+		return
+	case cleared:
+		e.stopsNobody(s, "the situation has cleared", 0)
+		return
 	case len(hung) == 0 && next == 0:
-		s.d.Reason = "no reader hangs"
-		e.mu.Lock()
-		e.guards.refund(s)
-		e.mu.Unlock()
-		e.pass(s)
+		e.stopsNobody(s, "no reader hangs", 0)
 		return
 	case len(hung) == 0:
 		e.mu.Lock()
@@ -109,14 +114,30 @@ func (e *executor) stopConnections(s *step) {
 	}
 	list, err = e.opt.Connections.Stop(ctx, order)
 	stopped := slices.DeleteFunc(list, func(c ReaderConn) bool { return !c.Stopped })
-	out := outcome{err: err, reason: "ended the connection of " + describeReaders(stopped), next: func() {
-		s.en.p.Ended += len(stopped)
-		s.en.advance()
-	}}
+	out := outcome{err: err, reason: "ended the connection of " + describeReaders(stopped), next: func() { s.en.ended(len(stopped)) }}
 	if len(stopped) == 0 {
 		out.result, out.reason = journal.NoChange, "the reader asked for a message again"
 	}
 	e.settle(s, out)
+}
+
+// stopsNobody goes on to the next action without an attempt; earlier ones count for so
+// many ended connections.
+func (e *executor) stopsNobody(s *step, reason string, ended int) {
+	e.settle(s, outcome{result: journal.NoChange, reason: reason, next: func() {
+		e.guards.refund(s)
+		s.en.ended(ended)
+	}})
+}
+
+// ended goes on after a stop_connection that ended so many connections. If the situation
+// cleared meanwhile without that, the intent is over. The lock is held.
+func (en *entry) ended(connections int) {
+	en.p.Ended += connections
+	en.advance()
+	if en.p.Parting && en.p.Ended == 0 && en.superseded == "" {
+		en.superseded = edgeReversed
+	}
 }
 
 // hungReaders are those that hang, and how long until the next one may; 0 if all others
@@ -152,9 +173,10 @@ func describeReaders(list []ReaderConn) string {
 
 // outlives reports whether an intent goes on although its situation cleared: a formula
 // that asks for readers is false as soon as the hung one is gone, and the messages behind
-// it still have to move.
+// it still have to move. A sample may show that before the attempt has its answer.
 func (en *entry) outlives(in *situations.Intent) bool {
-	return en.p.Ended > 0 && in.Edge == situations.EdgeClear && len(in.Actions) == 0 &&
+	ending := en.p.Attempt > 0 && en.action() != nil && en.action().Verb == situations.VerbStopConnection
+	return (en.p.Ended > 0 || ending) && in.Edge == situations.EdgeClear && len(in.Actions) == 0 &&
 		slices.ContainsFunc(en.in.Actions, func(a situations.Action) bool { return a.Verb == situations.VerbRedistribute && !a.Never })
 }
 

@@ -18,6 +18,10 @@ type hungWorld struct {
 	w    *world
 	list []ReaderConn
 	asks int
+	// These apply to the first Stop only.
+	lag    time.Duration // before it answers
+	fault  error         // that it returns
+	spares bool          // it ends no connection
 }
 
 func (h *hungWorld) Readers(_ context.Context, queue string) ([]ReaderConn, error) {
@@ -35,7 +39,24 @@ func (h *hungWorld) Readers(_ context.Context, queue string) ([]ReaderConn, erro
 	return out, nil
 }
 
-func (h *hungWorld) Stop(ctx context.Context, o StopOrder) ([]ReaderConn, error) {
+func (h *hungWorld) Stop(ctx context.Context, o StopOrder) (list []ReaderConn, err error) {
+	lag, fault, spares := h.lag, h.fault, h.spares
+	h.lag, h.fault, h.spares = 0, nil, false
+	if !spares {
+		list, err = h.stop(ctx, o)
+	}
+	select {
+	case <-time.After(lag):
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	if fault != nil {
+		return nil, fault
+	}
+	return list, err
+}
+
+func (h *hungWorld) stop(ctx context.Context, o StopOrder) ([]ReaderConn, error) {
 	list, err := h.Readers(ctx, o.Queue)
 	h.w.mu.Lock()
 	defer h.w.mu.Unlock()
@@ -102,6 +123,43 @@ func TestStopConnection_MessagesMoveAfterTheSituationCleared(t *testing.T) {
 			t.Errorf("%d items are still followed", n)
 		}
 	})
+}
+
+// A sample may clear the situation before the attempt has its answer. The messages move if
+// the reader was ended; if it was not, nothing more is done.
+func TestStopConnection_ClearsDuringTheAttempt(t *testing.T) {
+	lost := errors.New("no answer")
+	for name, c := range map[string]struct {
+		world          hungWorld
+		want           []string // after the attempt's first line
+		readers, depth int
+	}{
+		"ended":             {hungWorld{}, []string{"stop_connection 5s done", "redistribute started", "redistribute done"}, 0, 0},
+		"ended, no answer":  {hungWorld{fault: lost}, []string{"stop_connection 5s failed", "stop_connection 5s no_change", "redistribute started", "redistribute done"}, 0, 0},
+		"spared":            {hungWorld{spares: true}, []string{"stop_connection 5s no_change", "redistribute superseded"}, 1, 50},
+		"spared, no answer": {hungWorld{spares: true, fault: lost}, []string{"stop_connection 5s failed", "stop_connection 5s no_change", "redistribute superseded"}, 1, 50},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := &c.world
+			h.lag = 2 * time.Second
+			bubble(t, withReader(h), func(t *testing.T, w *world) {
+				w.sleep(5 * time.Second)
+				w.tick(w.intent("Hung", open, hang(5*time.Second), moving))
+				w.tick(w.intent("Hung", closed))
+				if got := w.results(); len(got) != 1 {
+					t.Fatalf("the attempt is not under way: %v", got)
+				}
+				w.pass(10)
+				if diff := cmp.Diff(c.want, w.results()[1:]); diff != "" {
+					t.Error(diff)
+				}
+				w.wantDepth(c.depth)
+				if kept := len(w.engine.Kept()); w.readers != c.readers || kept != 0 {
+					t.Errorf("%d readers, %d items are still followed", w.readers, kept)
+				}
+			})
+		})
+	}
 }
 
 // A reader that waits for a message works, whatever the rule thinks of the queue.

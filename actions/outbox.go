@@ -53,6 +53,8 @@ func (b *outbox) abandon() {
 	}
 }
 
+const edgeReversed = "the situation's edge reversed"
+
 // admit takes an intent in and ends those that it replaces. A restart does it
 // again with all that the outbox holds, in the same order.
 func (b *outbox) admit(en *entry) {
@@ -80,7 +82,7 @@ func (b *outbox) admit(en *entry) {
 		case old.in.Key == in.Key && old.outlives(in):
 			old.p.Parting, b.changed[old] = true, true
 		case old.in.Key == in.Key:
-			b.supersede(old, "the situation's edge reversed")
+			b.supersede(old, edgeReversed)
 		case old.opposes(in):
 			b.supersede(old, fmt.Sprintf("%s decided otherwise", in.Key.Situation))
 		}
