@@ -418,6 +418,28 @@ func TestRename_WhileACommandRuns_FreesItsPlace(t *testing.T) {
 	})
 }
 
+func TestRename_WhileACommandWaits_FreesItsPlace(t *testing.T) {
+	from := situations.Key{Situation: "Old", QMgr: here.QMgr, Queue: queueName}
+	to := situations.Key{Situation: "New", QMgr: here.QMgr, Queue: queueName}
+	ran := 0
+	bubble(t, func(w *world) { w.opt.Commands = commandFunc(func() { ran++ }) }, func(t *testing.T, w *world) {
+		places := w.engine.executor.places
+		for range placesEach {
+			places.take(t.Context(), "Old.0")
+		}
+		if w.tick(w.intent("Old", open, situations.Action{Verb: situations.VerbMQSC, Value: "PING QMGR"})); ran > 0 {
+			t.Fatal("the command did not wait")
+		}
+		w.engine.Rename(from, to)
+		for range placesEach {
+			places.done("Old.0")
+		}
+		if w.pass(2); ran != 1 || len(places.taken) > 0 {
+			t.Errorf("%d commands ran; places still taken: %v", ran, places.taken)
+		}
+	})
+}
+
 // TestRename_InTheStore: in the transaction in which the item gets its new name.
 func TestRename_InTheStore(t *testing.T) {
 	t.Parallel()
