@@ -200,6 +200,12 @@ func TurnIn(rows []map[string]string) Turn {
 	return t
 }
 
+// ReadTurn reads whose turn it is. Unlike a sample it does not wait for the repository.
+func (c *Conn) ReadTurn(ctx context.Context) (Turn, error) {
+	result, err := c.one(ctx, display("NAMELIST", turnName))
+	return TurnIn(Rows(result)), err
+}
+
 // TakeTurn writes whose turn it is. The zero Turn gives it back.
 func (c *Conn) TakeTurn(ctx context.Context, t Turn) error {
 	if t == (Turn{}) {

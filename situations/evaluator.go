@@ -78,6 +78,9 @@ type liveSituation struct {
 // active says that the sample of this tick is for the situation.
 func (s *liveSituation) active() bool { return s.due || s.extra }
 
+// tooOld says that a sample of this age tells nothing of the situation.
+func (s *liveSituation) tooOld(age time.Duration) bool { return age > 2*s.tickInterval }
+
 // judgedAt is the time that the machine counts a sample with: one that was due
 // counts from when it was, not from when it came, which is a moment later and
 // never the same. Else three intervals are as often as not a hair less than

@@ -87,6 +87,8 @@ const (
 	changeShare  = 4
 	minChangeGap = time.Millisecond
 	maxChangeGap = time.Second
+
+	ageWarningEvery = 10 * time.Minute
 )
 
 // Runner samples one queue manager, steps the state machines of its items, stores their state
@@ -105,6 +107,7 @@ type Runner struct {
 	last      *Observation
 	sampleErr string
 	commitErr string
+	warnedAge time.Time
 	marked    time.Time // when it last looked which situations are due
 }
 
@@ -273,11 +276,7 @@ func (r *Runner) sample(ctx context.Context, kind SampleKind) {
 	if ctx.Err() != nil {
 		return // a sample that was cut off at the end says nothing
 	}
-	now := time.Now()
-	if now.Sub(obs.At) > longestSleep {
-		r.log.Debug("the sample is old", "at", obs.At)
-	}
-	r.work(ctx, obs, kind, now)
+	r.work(ctx, obs, kind, time.Now())
 }
 
 // take asks the source, within the timeout.
@@ -321,6 +320,7 @@ func (r *Runner) work(ctx context.Context, obs *Observation, kind SampleKind, no
 	owed := r.evaluator.owed
 	taken := Sampled{Observation: obs, Kind: kind, Now: now, Due: r.marked, Anchor: r.evaluator.anchor, Every: r.evaluator.every}
 	r.noteSample(obs)
+	r.noteAge(now, now.Sub(obs.At))
 	r.mu.Unlock()
 
 	intents, ok := r.commit(ctx, &out, &owed)
@@ -363,6 +363,21 @@ func (r *Runner) noteSample(obs *Observation) {
 		}
 	}
 	r.sampleErr = text
+}
+
+// noteAge warns of a sample that came too late for a situation.
+func (r *Runner) noteAge(now time.Time, age time.Duration) {
+	if now.Sub(r.warnedAge) < ageWarningEvery {
+		return
+	}
+	for _, s := range r.evaluator.live {
+		if s.active() && s.tooOld(age) {
+			r.warnedAge = now
+			r.log.Warn("the sample took more than two intervals and decides nothing; raise the situation's sample",
+				"qmgr", r.opts.QMgr, "situation", s.Name, "took", age.Round(time.Millisecond), "sample", s.tickInterval)
+			return
+		}
+	}
 }
 
 // commit records a tick. Without the record nothing of it holds: the next sample

@@ -247,7 +247,7 @@ func (t *tickRun) row(sl *slot, row *Row, doubled bool) {
 			t.missed(sl, it)
 			continue
 		}
-		if doubled || t.age > 2*s.tickInterval {
+		if doubled || s.tooOld(t.age) {
 			t.judge(sl, it, Unknown, row)
 			continue
 		}

@@ -12,6 +12,7 @@ import (
 // recorder is a connection that keeps records in its queue manager.
 type recorder interface {
 	Keep(ctx context.Context, k ibmmq.Kept) error
+	ReadTurn(ctx context.Context) (ibmmq.Turn, error)
 	TakeTurn(ctx context.Context, t ibmmq.Turn) error
 	Lock(ctx context.Context) (held, can bool, err error)
 }
@@ -31,15 +32,24 @@ var kinds = map[situations.Group]string{
 	situations.GroupQueue: "QUEUE", situations.GroupChannel: "CHANNEL", situations.GroupQMgr: "QMGR",
 }
 
-// Keep replaces the record of one item.
-func (k *Keeper) Keep(ctx context.Context, t actions.Target, lowered []actions.Out) error {
+// recorder returns the connection of the moment, if it keeps records.
+func (k *Keeper) recorder() (Conn, recorder, error) {
 	conn, _, err := k.link.Conn()
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	r, ok := conn.(recorder)
 	if !ok {
-		return unsupported("keep records")
+		return nil, nil, unsupported("keep records")
+	}
+	return conn, r, nil
+}
+
+// Keep replaces the record of one item.
+func (k *Keeper) Keep(ctx context.Context, t actions.Target, lowered []actions.Out) error {
+	conn, r, err := k.recorder()
+	if err != nil {
+		return err
 	}
 	item := t.Item()
 	record := ibmmq.Kept{Kind: kinds[item.Group], Name: item.Name}
@@ -56,15 +66,20 @@ func (k *Keeper) Keep(ctx context.Context, t actions.Target, lowered []actions.O
 	return nil
 }
 
+// ReadTurn reads which daemon acts for the queue manager.
+func (k *Keeper) ReadTurn(ctx context.Context) (ibmmq.Turn, error) {
+	_, r, err := k.recorder()
+	if err != nil {
+		return ibmmq.Turn{}, err
+	}
+	return r.ReadTurn(ctx)
+}
+
 // TakeTurn writes which daemon acts for the queue manager.
 func (k *Keeper) TakeTurn(ctx context.Context, t ibmmq.Turn) error {
-	conn, _, err := k.link.Conn()
+	conn, r, err := k.recorder()
 	if err != nil {
 		return err
-	}
-	r, ok := conn.(recorder)
-	if !ok {
-		return unsupported("keep records")
 	}
 	if err := r.TakeTurn(ctx, t); err != nil {
 		return unavailable(k.link, conn, err)

@@ -23,19 +23,25 @@ import (
 // its own entry has stood for one renewal: by then every daemon that saw the old one has
 // written what it was going to write. Clocks of different hosts are never compared.
 //
+// The entry comes with every sample. While a sample takes long, as when a repository
+// answers slowly, the daemon reads the entry by itself.
+//
 // Some ways to connect hold a lock in the queue manager besides, which is free as soon as
 // the daemon is gone. Then another one doesn't wait for the entry to stand still.
 type turn struct {
 	owner, host string
 	renew       func() time.Duration
+	read        func(context.Context) (ibmmq.Turn, error)
 	write       func(context.Context, ibmmq.Turn) error
 	lock        func(context.Context) (held, can bool, err error) // nil: there are no locks
 	sample      func()                                            // asks for a sample soon
+	blind       func() bool                                       // the last sample failed, or none was taken
 	log         hclog.Logger
 
 	mu       sync.Mutex
-	observed time.Time  // last sample
-	seen     ibmmq.Turn // in it
+	observed time.Time  // when the latest look at the entry began
+	seen     ibmmq.Turn // by it
+	slow     bool       // even the entry alone was too old when it came
 	since    time.Time  // when seen was first seen
 	started  int64      // of the queue manager, at the last sample
 	fresh    bool       // it restarted since seen last changed
@@ -43,6 +49,8 @@ type turn struct {
 	beatAt   time.Time
 	tried    time.Time // last write, successful or not
 	claimed  time.Time // when it took over, zero before
+	began    time.Time // of its turn or its connection, whichever is later
+	sampled  time.Time // only a sample after began shows all that the daemon before has lowered
 	sure     time.Time // until when nobody else can act
 	unable   error     // the queue manager refuses the entry
 	locked   bool      // this daemon holds the lock
@@ -79,17 +87,43 @@ func newTurn(owner string) *turn {
 func (t *turn) observe(at time.Time, started int64, entry ibmmq.Turn) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if started != t.started && t.started != 0 {
+	if started != t.started && t.started != 0 && !t.since.After(at) {
 		t.fresh = true
 	}
-	t.observed, t.started = at, started
-	if entry != t.seen || t.since.IsZero() {
-		t.seen, t.since, t.fresh = entry, at, false
+	t.sampled, t.started = at, started
+	t.see(at, entry)
+}
+
+// glance reads the entry alone, unless samples fail: a blind daemon leaves the turn to another.
+func (t *turn) glance(ctx context.Context) {
+	if t.blind() {
+		return
+	}
+	at := time.Now()
+	reading, cancel := context.WithTimeout(ctx, patienceUsual*t.renew())
+	defer cancel()
+	entry, err := t.read(reading)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.slow = time.Since(at) > t.renew()/2
+	if err == nil {
+		t.see(at, entry)
+	}
+}
+
+// see takes the entry of a look that began at the time given, perhaps before another that
+// has ended already. The lock is held.
+func (t *turn) see(at time.Time, entry ibmmq.Turn) {
+	if !at.Before(t.observed) {
+		t.observed = at
+		if entry != t.seen || t.since.IsZero() {
+			t.seen, t.since, t.fresh = entry, at, false
+		}
 	}
 	switch {
 	case entry.Owner != t.owner:
 		t.sure = time.Time{}
-	case entry == t.written && !at.Before(t.claimed.Add(t.renew())):
+	case entry == t.written && entry == t.seen && !at.Before(t.claimed.Add(t.renew())):
 		t.sure = t.beatAt.Add((patienceUsual - 1) * t.renew())
 	}
 }
@@ -99,7 +133,7 @@ func (t *turn) observe(at time.Time, started int64, entry ibmmq.Turn) {
 func (t *turn) reconnected(platform string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.sure, t.platform, t.locked = time.Time{}, platform, false
+	t.sure, t.began, t.platform, t.locked = time.Time{}, time.Now(), platform, false
 }
 
 // inactive says why this daemon may not act now, blank if it may.
@@ -111,12 +145,14 @@ func (t *turn) inactive() string {
 	switch {
 	case t.unproven() != "":
 		return "changes on " + t.unproven() + " were never tested, so this daemon only watches there until situationd accept has passed"
-	case now.Before(t.sure):
+	case now.Before(t.sure) && !t.sampled.Before(t.began):
 		return ""
 	case other && now.Sub(t.since) < patienceUsual*t.renew():
 		return fmt.Sprintf("the daemon on %s acts for this queue manager", t.seen.Host)
 	case t.unable != nil:
 		return "" // without an entry nothing but the daemon's folder keeps two from acting
+	case t.slow:
+		return fmt.Sprintf("the queue manager takes more than %v to show which daemon acts for it; let the rules sample less often", t.renew()/2)
 	}
 	return "this daemon is checking that no other one acts for the queue manager"
 }
@@ -200,15 +236,17 @@ func (t *turn) run(ctx context.Context) {
 		t.mu.Lock()
 		renew := t.renew()
 		old := now.Sub(t.observed) > renew/2
+		t.slow = t.slow && old
 		t.mu.Unlock()
 		if old {
 			// Rules may look less often than the entry is renewed. A queue manager that
 			// can't be sampled is not asked all the time.
-			if now.Sub(asked) >= renew/4 {
-				t.sample()
-				asked = now
+			if now.Sub(asked) < renew/4 {
+				continue
 			}
-			continue
+			asked = now
+			t.sample()
+			t.glance(ctx)
 		}
 		t.tryLock(ctx)
 		if entry, claims, ok := t.due(time.Now()); ok {
@@ -240,6 +278,9 @@ func (t *turn) put(ctx context.Context, entry ibmmq.Turn, claims bool) {
 		return
 	}
 	t.written, t.beatAt, t.unable = entry, begun, nil
+	if claims {
+		t.began = begun
+	}
 	if claims && prompt {
 		t.claimed = time.Time{}
 	} else if claims {

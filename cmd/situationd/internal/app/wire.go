@@ -195,19 +195,24 @@ func (a *App) keeper(owner string) actions.Keeper {
 	}
 	keeper := adapt.NewKeeper(a.link)
 	a.turn = newTurn(owner)
-	a.turn.renew, a.turn.write, a.turn.lock, a.turn.log = a.pace.turnRenewal, keeper.TakeTurn, keeper.Lock, a.logger.Named("turn")
+	a.turn.read, a.turn.write, a.turn.lock = keeper.ReadTurn, keeper.TakeTurn, keeper.Lock
+	a.turn.renew, a.turn.log = a.pace.turnRenewal, a.logger.Named("turn")
 	a.turn.shown = func(platform string) bool {
 		report, _ := lastAccepted(a.data, a.qmgr)
 		return a.trial || report != nil && report.Passed() && report.Platform == platform
 	}
 	a.turn.sample = func() { a.runner.SampleSoon() }
+	a.turn.blind = func() bool {
+		latest := a.source.Latest()
+		return latest == nil || latest.Stale
+	}
 	a.source.SetAutomation(a.config.Automation)
 	a.source.SetRecorded(func(at time.Time, started int64, r *adapt.Records) {
-		a.turn.observe(at, started, r.Turn)
 		a.engine.Automated(r.Automated)
 		if a.turn.inactive() != "" { // what an acting daemon lowers it knows itself
 			a.runner.Assume(openedBy(a.engine.Adopt(r.Lowered)))
 		}
+		a.turn.observe(at, started, r.Turn) // last: the sample that begins a turn is adopted, too
 	})
 	return keeper
 }
