@@ -172,7 +172,7 @@ func (r *Runner) process(ctx context.Context, script string) (report, error) {
 		return report{}, r.notStarted(err)
 	}
 	endGroup(cmd) // whatever the command line left running
-	rep := report{stdout: stdout.String(), stderr: stderr.String(), exit: cmd.ProcessState.ExitCode()}
+	rep := report{stdout: stdout.kept.String(), stderr: stderr.kept.String(), exit: cmd.ProcessState.ExitCode()}
 	switch {
 	case ctx.Err() != nil:
 		return rep, ctx.Err()
@@ -234,7 +234,8 @@ func firstLine(s string) string {
 
 // boundedBuffer keeps the first bytes of a stream and reads the rest away.
 type boundedBuffer struct {
-	bytes.Buffer
+	// kept is not embedded: io.Copy would call its ReadFrom instead of Write, and ignore the limit.
+	kept bytes.Buffer
 	most int
 	full bool
 }
@@ -242,9 +243,9 @@ type boundedBuffer struct {
 // Write never fails, so that the writing process can go on to its end.
 func (b *boundedBuffer) Write(p []byte) (int, error) {
 	keep := p
-	if room := b.most - b.Len(); len(keep) > room {
+	if room := b.most - b.kept.Len(); len(keep) > room {
 		keep, b.full = keep[:room], true
 	}
-	b.Buffer.Write(keep)
+	b.kept.Write(keep)
 	return len(p), nil
 }
