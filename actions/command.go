@@ -71,7 +71,7 @@ func (e *executor) external(s *step, refusal string, act func(args []string) out
 		return
 	}
 	defer e.places.done(s.place)
-	if err := e.begin(s, flightOf(s), nil); err != nil {
+	if err := e.begin(s, flightOf(s), nil); err != nil || e.withdrawn(s) {
 		return
 	}
 	out := act(args)

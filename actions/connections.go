@@ -68,6 +68,8 @@ type Connections interface {
 	Stop(ctx context.Context, o StopOrder) ([]ReaderConn, error)
 }
 
+const situationCleared = "the situation has cleared"
+
 // stopConnections ends the connections of readers that hang. The journal names them,
 // with their units of work, before anything is done.
 func (e *executor) stopConnections(s *step) {
@@ -92,7 +94,7 @@ func (e *executor) stopConnections(s *step) {
 		e.stopsNobody(s, "no reader is left", 1) // the attempt before may have ended it
 		return
 	case cleared:
-		e.stopsNobody(s, "the situation has cleared", 0)
+		e.stopsNobody(s, situationCleared, 0)
 		return
 	case len(hung) == 0 && next == 0:
 		e.stopsNobody(s, "no reader hangs", 0)
@@ -106,7 +108,7 @@ func (e *executor) stopConnections(s *step) {
 		return
 	}
 	s.reason = "ends the connection of " + describeReaders(hung)
-	if err := e.begin(s, flightOf(s), nil); err != nil {
+	if err := e.begin(s, flightOf(s), nil); err != nil || e.withdrawn(s) {
 		return
 	}
 	for i := range hung {

@@ -86,9 +86,14 @@ type memJournal struct {
 	mu    sync.Mutex
 	lines []journal.Entry
 	bad   bool
+
+	syncTakes time.Duration // for a line that starts an attempt
 }
 
 func (j *memJournal) Append(e journal.Entry, _ bool) error {
+	if j.syncTakes > 0 && e.Result == journal.Started {
+		<-time.After(j.syncTakes)
+	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if j.bad {

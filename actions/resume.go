@@ -111,7 +111,7 @@ func (e *workers) nextFlight(tg *target, en *entry, now time.Time) *step {
 		if !made { // somebody changed it since, and it is his
 			s.d.Changes, s.kind = nil, stepClosed
 		}
-	case journal.InDoubt: // an earlier start found the change not made, so this value is not ours
+	case journal.InDoubt, journal.Superseded: // the change was not made, so this value is not ours
 		s.kind, s.told = stepClosed, true
 	case journal.Failed:
 		if s.kind, s.told = stepClosed, true; made {

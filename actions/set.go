@@ -34,6 +34,9 @@ func (e *executor) set(s *step) {
 		return
 	}
 	e.keepAhead(s)
+	if s.d.Kind != kindRaising && e.withdrawn(s) {
+		return
+	}
 	err := e.change(s)
 	now := time.Now()
 	e.mu.Lock()

@@ -37,7 +37,7 @@ func (j *Journal) Ends() map[string]Result {
 		case Started:
 			// What ended before it began, a look that failed, had no number of its own.
 			delete(out, AttemptKey(e.ID, e.Attempt))
-		case Done, Failed, InDoubt:
+		case Done, Failed, InDoubt, Superseded:
 			out[AttemptKey(e.ID, e.Attempt)] = e.Result
 		default:
 		}

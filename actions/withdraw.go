@@ -1,0 +1,49 @@
+package actions
+
+import (
+	"time"
+
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/situations"
+)
+
+// withdrawn ends an attempt that was overruled while its start was being recorded, and
+// reports whether it did. A slow disk can stretch that wait over several samples.
+func (e *executor) withdrawn(s *step) bool {
+	e.mu.Lock()
+	reason, superseded := e.overruled(s), s.en.superseded != ""
+	e.mu.Unlock()
+	if reason == "" {
+		return false
+	}
+	e.journal(s, journal.Superseded, reason)
+	e.mu.Lock()
+	s.en.p.Flight, s.en.told = nil, superseded
+	if s.en.p.Tries == 0 { // a failed attempt may have made the change; the next sample shows it
+		e.own.undoClaims(s)
+	}
+	if len(s.d.Changes) > 0 {
+		e.own.keeping.changed(s.tg.Target) // keepAhead has recorded the lowering
+	}
+	e.guards.refund(s)
+	e.guards.unpublish(s.tg.Target)
+	e.mu.Unlock()
+	e.save(s.en)
+	return true
+}
+
+// overruled returns why a step must not act any more, or "". The lock is held.
+func (e *executor) overruled(s *step) string {
+	f := e.facts(s.tg, s.en, s.action(), time.Now())
+	switch {
+	case s.en.superseded != "":
+		return s.en.superseded
+	case s.en.p.Parting && s.action().Verb == situations.VerbStopConnection:
+		return situationCleared
+	case f.Inactive != "":
+		return f.Inactive
+	case s.en.in.By == "":
+		return sentence(standing(f))
+	}
+	return ""
+}
