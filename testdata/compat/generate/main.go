@@ -1,8 +1,9 @@
-// Command generate writes Go files that use every exported name in a file of
+// Command generate records the exported names of a release. It reads a file of
 // export data, which `apidiff -m -w` wrote:
 //
-//	go run . ../6e43e69/api.zip ../outside
+//	go run . all.zip ../VERSION/api.zip ../outside/VERSION
 //
+// It writes the export data of the public packages, and Go files that use each of their names.
 // The files compile only while each name keeps its type. Names are referred to
 // as an outside program does it, so a type that moved behind an alias still fits.
 package main
@@ -24,19 +25,25 @@ import (
 )
 
 func main() {
-	if len(os.Args) != 3 {
-		fmt.Fprintln(os.Stderr, "usage: generate EXPORT-DATA FOLDER")
+	if len(os.Args) != 4 {
+		fmt.Fprintln(os.Stderr, "usage: generate EXPORT-DATA RECORD FOLDER")
 		os.Exit(2)
 	}
-	if err := run(os.Args[1], os.Args[2]); err != nil {
+	if err := run(os.Args[1], os.Args[2], os.Args[3]); err != nil {
 		fmt.Fprintln(os.Stderr, "generate:", err)
 		os.Exit(1)
 	}
 }
 
-func run(data, folder string) error {
+func run(data, record, folder string) error {
 	pkgs, module, err := read(data)
 	if err != nil {
+		return err
+	}
+	if err := write(record, module, pkgs); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return err
 	}
 	for _, pkg := range pkgs {
@@ -53,7 +60,32 @@ func run(data, folder string) error {
 	return nil
 }
 
-// read returns the packages of the module in the order of their paths.
+// write stores export data as apidiff does, but without the paths of source files.
+func write(name, module string, pkgs []*types.Package) error {
+	var data bytes.Buffer
+	archive := zip.NewWriter(&data)
+	entry, err := archive.Create("module")
+	if err != nil {
+		return err
+	}
+	if _, err := io.WriteString(entry, module); err != nil {
+		return err
+	}
+	for _, pkg := range pkgs {
+		if entry, err = archive.Create(pkg.Path() + ".x"); err != nil {
+			return err
+		}
+		if err := gcexportdata.Write(entry, token.NewFileSet(), pkg); err != nil {
+			return fmt.Errorf("%s: %w", pkg.Path(), err)
+		}
+	}
+	if err := archive.Close(); err != nil {
+		return err
+	}
+	return os.WriteFile(name, data.Bytes(), 0o644)
+}
+
+// read returns the public packages of the module in the order of their paths.
 func read(name string) ([]*types.Package, string, error) {
 	archive, err := zip.OpenReader(name)
 	if err != nil {
@@ -81,7 +113,9 @@ func read(name string) ([]*types.Package, string, error) {
 		if err != nil {
 			return nil, "", fmt.Errorf("%s: %w", path, err)
 		}
-		pkgs = append(pkgs, pkg)
+		if pkg.Name() != "main" && !strings.Contains(path+"/", "/internal/") {
+			pkgs = append(pkgs, pkg)
+		}
 	}
 	sort.Slice(pkgs, func(i, j int) bool { return pkgs[i].Path() < pkgs[j].Path() })
 	return pkgs, module, nil
