@@ -1,9 +1,12 @@
 package main
 
 import (
+	"crypto/x509/pkix"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
+	"io/fs"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -13,70 +16,141 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/cmd/situationd/internal/accept"
+	"github.com/situationd/situationd/cmd/situationd/internal/clusterfile"
+	"github.com/situationd/situationd/cmd/situationd/internal/clusterlint"
+	"github.com/situationd/situationd/cmd/situationd/internal/consumers"
+	"github.com/situationd/situationd/cmd/situationd/internal/doctor"
 	"github.com/situationd/situationd/cmd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/cmd/situationd/internal/replay"
+	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/transport/tlstest"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// released is the folder of the version whose users must find everything that they use.
-const released = "../../testdata/compat/6e43e69"
+// releasedRecords has a folder for each version whose users must find everything that they use.
+const releasedRecords = "../../testdata/compat"
 
-// releasedWrite writes today's list instead of comparing it, for the next release.
-var releasedWrite = flag.String("released.write", "", "write verbs, flags, JSON keys and attributes to this file")
+var releasedWrite = flag.String("released.write", "", "write today's lists to the record of this new version")
 
-// programs.txt lists what scripts and programs use of situationd. A line may be
-// added with a release; a line that fails here is a broken promise.
-func TestReleased_NothingVanishes(t *testing.T) {
-	t.Parallel()
-	today := slices.Concat(verbsAndFlags(newRoot(&cliEnv{}), ""), jsonKeys(), attributeNames())
-	if *releasedWrite != "" {
-		if err := os.WriteFile(*releasedWrite, []byte(strings.Join(today, "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
+// eachRelease runs a subtest for each record that has the file.
+func eachRelease(t *testing.T, file string, test func(t *testing.T, record string)) {
+	t.Helper()
+	found, err := filepath.Glob(filepath.Join(releasedRecords, "*", file))
+	if err != nil || len(found) == 0 {
+		t.Fatalf("no record has %s: %v", file, err)
 	}
-	text, err := os.ReadFile(filepath.Join(released, "programs.txt"))
+	for _, name := range found {
+		record := filepath.Dir(name)
+		t.Run(filepath.Base(record), func(t *testing.T) {
+			t.Parallel()
+			test(t, record)
+		})
+	}
+}
+
+// recordedLines reads a file of a record without its comments and empty lines.
+func recordedLines(t *testing.T, record, file string) []string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(record, file))
 	if err != nil {
 		t.Fatal(err)
 	}
-	checked := map[string]int{}
+	var lines []string
 	for line := range strings.Lines(string(text)) {
-		line = strings.TrimSpace(line)
-		kind, rest, _ := strings.Cut(line, " ")
-		if line == "" || kind == "#" {
-			continue
-		}
-		checked[kind]++
-		switch kind {
-		case "exit":
-			code, command, _ := strings.Cut(rest, " ")
-			if got := call(t, t.TempDir(), strings.Fields(command)...); strconv.Itoa(got.code) != code {
-				t.Errorf("%s: exit %d, was %s: %s", command, got.code, code, got.stderr)
-			}
-		case "q":
-			if _, err := parseQ(strings.Fields(rest)); err != nil {
-				t.Errorf("q %s: %v", rest, err)
-			}
-		case "route":
-			method, path, _ := strings.Cut(rest, " ")
-			if !served(method, path) {
-				t.Errorf("%s: this route is gone", rest)
-			}
-		default:
-			if !slices.Contains(today, line) {
-				t.Errorf("%s: this is gone or changed", line)
-			}
+		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
+			lines = append(lines, line)
 		}
 	}
-	for _, kind := range []string{"verb", "flag", "q", "exit", "route", "json", "attribute"} {
-		if checked[kind] == 0 {
-			t.Errorf("programs.txt has no line of kind %s", kind)
+	if len(lines) == 0 {
+		t.Fatalf("%s of %s is empty", file, record)
+	}
+	return lines
+}
+
+// extendRecord appends lines to a file of the record that -released.write names.
+func extendRecord(t *testing.T, record, file string, lines []string) {
+	t.Helper()
+	if filepath.Base(record) != *releasedWrite {
+		return
+	}
+	const heading = "# Written by -released.write\n"
+	name := filepath.Join(record, file)
+	text, err := os.ReadFile(name)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		t.Fatal(err)
+	}
+	kept, _, _ := strings.Cut(string(text), heading)
+	lines = slices.Compact(slices.Sorted(slices.Values(lines)))
+	if err := os.WriteFile(name, []byte(kept+heading+strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// programs.txt lists what scripts and programs use of situationd. A line that
+// fails here is a broken promise.
+func TestReleased_NothingVanishes(t *testing.T) {
+	t.Parallel()
+	today := slices.Concat(verbsAndFlags(newRoot(&cliEnv{}), ""), jsonKeys(), attributeNames(), fileKeys(t))
+	for link := range links {
+		today = append(today, "link "+link)
+	}
+	eachRelease(t, "programs.txt", func(t *testing.T, record string) {
+		extendRecord(t, record, "programs.txt", today)
+		checked := map[string]bool{}
+		for _, line := range recordedLines(t, record, "programs.txt") {
+			kind, _, _ := strings.Cut(line, " ")
+			checked[kind] = true
+			checkPromise(t, line, today)
+		}
+		for _, kind := range []string{"verb", "flag", "q", "exit", "json", "attribute"} {
+			if !checked[kind] {
+				t.Errorf("programs.txt has no line of kind %s", kind)
+			}
+		}
+	})
+}
+
+func checkPromise(t *testing.T, line string, today []string) {
+	t.Helper()
+	switch kind, rest, _ := strings.Cut(line, " "); kind {
+	case "exit":
+		code, command, _ := strings.Cut(rest, " ")
+		if got := call(t, t.TempDir(), strings.Fields(command)...); strconv.Itoa(got.code) != code {
+			t.Errorf("%s: exit %d, was %s: %s", command, got.code, code, got.stderr)
+		}
+	case "q":
+		if _, err := parseQ(strings.Fields(rest)); err != nil {
+			t.Errorf("q %s: %v", rest, err)
+		}
+	case "route":
+		method, path, _ := strings.Cut(rest, " ")
+		if !served(method, path) {
+			t.Errorf("%s: this route is gone", rest)
+		}
+	default:
+		if !slices.Contains(today, line) && (kind != "attribute" || !hasAttribute(today, line)) {
+			t.Errorf("%s: this is gone or changed", line)
 		}
 	}
+}
+
+// hasAttribute reports whether an attribute still has its recorded values. It may have more.
+func hasAttribute(today []string, line string) bool {
+	was := strings.Fields(line)
+	name, values := strings.Join(was[:len(was)-1], " ")+" ", strings.Split(was[len(was)-1], "|")
+	return len(was) > 4 && slices.ContainsFunc(today, func(is string) bool {
+		rest, ok := strings.CutPrefix(is, name)
+		return ok && !slices.ContainsFunc(values, func(v string) bool { return !slices.Contains(strings.Split(rest, "|"), v) })
+	})
 }
 
 // verbsAndFlags lists the command's verbs, also the hidden ones, with their flags.
@@ -116,6 +190,17 @@ var releasedDocuments = map[string]any{
 	"dspmq":                qmgrLine{},
 	"version":              buildInfo{},
 	"attribute":            situations.Attribute{},
+	"accept":               accept.Report{},
+	"check":                yamlfile.Problem{},
+	"cluster-commands":     clusterfile.Entry{},
+	"cluster-lint":         clusterlint.Report{},
+	"cluster-log":          clusterfile.Logged{},
+	"cluster-reload":       clusterfile.Change{},
+	"consumers":            consumers.View{},
+	"doctor":               doctor.Report{},
+	"explain-routing":      qmgr.Explanation{},
+	"replay":               replay.Event{},
+	"test":                 situations.TestReport{},
 }
 
 func jsonKeys() []string {
@@ -186,16 +271,105 @@ func served(method, path string) (found bool) {
 	return false
 }
 
-// Rule and daemon files with every key of the released version are still right.
-func TestReleased_FilesAreAccepted(t *testing.T) {
-	t.Parallel()
-	for _, name := range []string{"rules.yaml", "situationd.yaml"} {
-		got := call(t, t.TempDir(), "check", filepath.Join(released, "files", name))
-		if got.code != 0 {
-			t.Errorf("check %s: exit %d\n%s%s", name, got.code, got.stdout, got.stderr)
+// fileKeys lists the keys of rule, rule-test and daemon files, with the words that each allows.
+func fileKeys(t *testing.T) []string {
+	t.Helper()
+	var lines []string
+	for _, kind := range []string{"rules", "tests", "config"} {
+		got := call(t, t.TempDir(), "schema", kind)
+		var schema any
+		if err := json.Unmarshal([]byte(got.stdout), &schema); err != nil {
+			t.Fatalf("schema %s: %v: %s", kind, err, got.stderr)
+		}
+		walkSchema(schema, schema, "", nil, func(path string, node map[string]any) {
+			if path == "" {
+				return
+			}
+			lines = append(lines, "key "+kind+" "+path)
+			words, _ := node["enum"].([]any)
+			for _, word := range words {
+				lines = append(lines, fmt.Sprintf("key %s %s = %v", kind, path, word))
+			}
+		})
+	}
+	return lines
+}
+
+// walkSchema visits the nodes of a JSON Schema with the path of the value that each describes.
+// The references in open are being followed; skipping them ends a recursive schema.
+func walkSchema(root, schema any, path string, open []string, visit func(path string, node map[string]any)) {
+	node, ok := schema.(map[string]any)
+	if !ok {
+		return
+	}
+	visit(path, node)
+	if ref, ok := node["$ref"].(string); ok && !slices.Contains(open, ref) {
+		walkSchema(root, jsonAt(root, strings.Split(ref, "/")[1:]...), path, append(slices.Clip(open), ref), visit)
+	}
+	for _, word := range []string{"allOf", "anyOf", "oneOf"} {
+		forms, _ := node[word].([]any)
+		for _, form := range forms {
+			walkSchema(root, form, path, open, visit)
 		}
 	}
-	if got := call(t, t.TempDir(), "test", filepath.Join(released, "files", "rules_test.yaml")); got.code != 0 {
-		t.Errorf("test: exit %d\n%s%s", got.code, got.stdout, got.stderr)
+	for word, step := range map[string]string{"then": "", "else": "", "items": "[]", "additionalProperties": "{}"} {
+		walkSchema(root, node[word], path+step, open, visit)
+	}
+	for key, value := range jsonObject(node, "properties") {
+		walkSchema(root, value, path+"."+key, open, visit)
+	}
+}
+
+// jsonAt returns the value under a path of keys, nil if there is none.
+func jsonAt(value any, keys ...string) any {
+	for _, key := range keys {
+		object, _ := value.(map[string]any)
+		value = object[key]
+	}
+	return value
+}
+
+func jsonObject(value any, keys ...string) map[string]any {
+	object, _ := jsonAt(value, keys...).(map[string]any)
+	return object
+}
+
+// Files with every key of a released version are still right.
+func TestReleased_FilesAreAccepted(t *testing.T) {
+	t.Parallel()
+	eachRelease(t, "files", func(t *testing.T, record string) {
+		dir := t.TempDir()
+		if err := os.CopyFS(dir, os.DirFS(filepath.Join(record, "files"))); err != nil {
+			t.Fatal(err)
+		}
+		issueCertificate(t, dir)
+		files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
+		if err != nil || len(files) == 0 {
+			t.Fatalf("the record has no YAML files: %v", err)
+		}
+		for _, file := range files {
+			verb, name := "check", filepath.Base(file)
+			switch {
+			case name == "wrong.yaml", name == "web.yaml": // programs.txt and situationd.yaml name them
+				continue
+			case strings.HasSuffix(name, "_test.yaml"):
+				verb = "test"
+			}
+			if got := call(t, t.TempDir(), verb, file); got.code != 0 {
+				t.Errorf("%s %s: exit %d\n%s%s", verb, name, got.code, got.stdout, got.stderr)
+			}
+		}
+	})
+}
+
+// issueCertificate writes the certificate that the recorded files name; a recorded one would expire.
+func issueCertificate(t *testing.T, dir string) {
+	t.Helper()
+	authority, err := tlstest.NewAuthority("released")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := authority.Issue(dir, pkix.Name{CommonName: "localhost"}, time.Now().Add(time.Hour)); err != nil {
+		t.Fatal(err)
 	}
 }
