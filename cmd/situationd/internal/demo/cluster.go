@@ -228,10 +228,10 @@ func (c *cluster) connect(ctx context.Context, name, tag string) (mqengine.Conn,
 	return mqengine.Dial(ctx, folder, name, qmgr.Appl{Tag: tag})
 }
 
-// putStates is what a queue manager sees: the PUT of every instance of the
-// queue, by queue manager.
-func putStates(ctx context.Context, conn mqengine.Conn) (map[string]string, error) {
-	cmd, bad := mqsc.Parse("DISPLAY QCLUSTER(" + queueName + ") CLUSQMGR PUT")
+// byMember runs a DISPLAY and returns one attribute of each answer, by the queue manager
+// that the answer is about.
+func byMember(ctx context.Context, conn mqengine.Conn, display, attribute string) (map[string]string, error) {
+	cmd, bad := mqsc.Parse(display + " " + attribute)
 	if bad != nil {
 		return nil, bad
 	}
@@ -248,14 +248,19 @@ func putStates(ctx context.Context, conn mqengine.Conn) (map[string]string, erro
 			}
 		}
 		if fields["CLUSQMGR"] != "" {
-			states[fields["CLUSQMGR"]] = fields["PUT"]
+			states[fields["CLUSQMGR"]] = fields[attribute]
 		}
 	}
 	return states, nil
 }
 
 // depth is CURDEPTH of the queue at one of the daemons' queue managers.
-func depth(ctx context.Context, conn mqengine.Conn) (int, error) {
+func (c *cluster) depth(ctx context.Context, name string) (_ int, err error) {
+	conn, err := c.connect(ctx, name, "demo")
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, conn.Disconnect(ctx)) }()
 	sample, err := conn.Sample(ctx, 0)
 	if err != nil {
 		return 0, err

@@ -11,7 +11,6 @@ import (
 	"github.com/situationd/situationd/cmd/situationd/internal/app"
 	"github.com/situationd/situationd/cmd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
-	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -77,7 +76,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	stop()
 	followers.Wait()
-	if err := s.endReaders(); err != nil {
+	if err := s.endReaders(ctx); err != nil {
 		return err
 	}
 	if !o.Keep || len(s.failed) > 0 {
@@ -128,10 +127,8 @@ func (s *show) readRules(o *Options) (time.Duration, error) {
 	return longest, nil
 }
 
-// limit is how long a stage may take that waits for the rules: grace, the
-// sample that sees the change, a dwell of two intervals, and what is slow on a
-// busy machine.
-func (s *show) limit() time.Duration { return 6*s.interval + 3*time.Second }
+// limit ends a stage that waits for the rules and hangs.
+func (s *show) limit() time.Duration { return patience + idleSamples*s.interval }
 
 func (s *show) missed(format string, args ...any) {
 	s.failed = append(s.failed, fmt.Sprintf(format, args...))
@@ -146,7 +143,7 @@ func (s *show) perform(ctx context.Context) error {
 	}
 	defer func() { _ = s.putter.Disconnect(context.WithoutCancel(ctx)) }() // nothing of it is open by then
 	for _, stage := range []func(context.Context) (bool, error){
-		s.openReaders, s.runDaemons, s.waitEnabled, s.seat, s.firstBatch, s.fillSecond, s.stopReader, s.secondBatch,
+		s.openReaders, s.runDaemons, s.waitChannels, s.waitEnabled, s.seat, s.firstBatch, s.secondBatch, s.stopReader,
 		s.waitDisabled, s.waitRead, s.returnReader, s.waitEnabled, s.finalChecks,
 	} {
 		ok, err := stage(ctx)
@@ -160,211 +157,10 @@ func (s *show) perform(ctx context.Context) error {
 	return nil
 }
 
-func (s *show) openReaders(ctx context.Context) (bool, error) {
-	for _, name := range []string{deadQM, servedQM} {
-		r, err := startReader(ctx, s.cluster, name, s.notes)
-		if err != nil {
-			return false, err
-		}
-		s.readers[name] = r
-		s.say("reader", name, "a reader opens %s", queueName)
-	}
-	return true, nil
-}
-
-// runDaemons comes after the readers: a daemon that had sampled a queue without its
-// reader could disable the instance while the first messages are put.
-func (s *show) runDaemons(ctx context.Context) (bool, error) {
-	close(s.cluster.begin)
-	ok, err := s.cluster.until(ctx, patience, func() (bool, error) { return s.cluster.daemons[deadQM].Ready() == nil, nil })
-	if err == nil && !ok {
-		s.missed("the daemon of %s takes its first sample", deadQM)
-	}
-	s.graceEnd = time.Now().Add(s.interval * 5 / 2) // grace lasts two intervals at most
-	return ok, err
-}
-
-// seen waits until QM1 sees the wanted PUT of both instances.
-func (s *show) seen(ctx context.Context, limit time.Duration, dead, served string) (map[string]string, bool, error) {
-	var states map[string]string
-	ok, err := s.cluster.until(ctx, limit, func() (bool, error) {
-		var err error
-		states, err = putStates(ctx, s.putter)
-		return err == nil && states[deadQM] == dead && states[servedQM] == served, err
-	})
-	return states, ok, err
-}
-
-func (s *show) waitEnabled(ctx context.Context) (bool, error) {
-	states, ok, err := s.seen(ctx, patience+s.limit(), "ENABLED", "ENABLED")
-	if err != nil {
-		return false, err
-	}
-	if !ok {
-		s.missed("%s sees both instances ENABLED; it sees %s", putterQM, told(states))
-		return false, nil
-	}
-	s.say("seen", putterQM, "sees %s PUT(ENABLED) on %s and %s", queueName, deadQM, servedQM)
-	return true, s.scene(ctx)
-}
-
-// put puts the messages from+1 to from+batch, one by one or in the unit of work
-// that the putter has open. Every message finds its own instance: the handle is not bound.
-func (s *show) put(ctx context.Context, from int, options int32) error {
-	handle, _, err := s.putter.Open(ctx, mqi.OD{ObjectName: queueName}, mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED)
-	if err != nil {
-		return err
-	}
-	for i := from + 1; i <= from+batch; i++ {
-		msg := &mqengine.Message{MD: mqi.NewMD(), Body: fmt.Appendf(nil, "message %d", i)}
-		if _, err := s.putter.Put(ctx, handle, msg, mqi.PMO{Options: options}); err != nil {
-			return err
-		}
-	}
-	return s.putter.Close(ctx, handle, 0)
-}
-
-func (s *show) firstBatch(ctx context.Context) (bool, error) {
-	if err := s.put(ctx, 0, mqi.MQPMO_NO_SYNCPOINT); err != nil {
-		return false, err
-	}
-	s.say("put", putterQM, "puts %d messages", batch)
-	ok, err := s.cluster.until(ctx, patience, func() (bool, error) {
-		distinct, _, _ := s.notes.count(deadQM)
-		return distinct == batch, nil
-	})
-	if err != nil {
-		return false, err
-	}
-	distinct, _, dead := s.notes.count(deadQM)
-	_, _, served := s.notes.count(servedQM)
-	if !ok {
-		s.missed("the first %d messages are read; %d are", batch, distinct)
-		return false, nil
-	}
-	s.say("read", "", "read: %d on %s, %d on %s", dead, deadQM, served, servedQM)
-	if dead == 0 || served == 0 {
-		s.missed("the first %d messages go to both instances; %s got %d, %s %d", batch, deadQM, dead, servedQM, served)
-	}
-	return true, nil
-}
-
-// fillSecond puts the second batch without committing it: on a busy machine the
-// interval in which nobody has noticed would be too short for a hundred puts.
-func (s *show) fillSecond(ctx context.Context) (bool, error) {
-	return true, s.put(ctx, batch, mqi.MQPMO_SYNCPOINT)
-}
-
-// stopReader stops the reader just after a sample, so that a whole interval
-// passes before anybody notices.
-func (s *show) stopReader(ctx context.Context) (bool, error) {
-	daemon := s.cluster.daemons[deadQM]
-	before := time.Now()
-	if s.graceEnd.After(before) {
-		before = s.graceEnd
-	}
-	ok, err := s.cluster.until(ctx, s.limit(), func() (bool, error) { return daemon.SampledAt().After(before), nil })
-	if err != nil {
-		return false, err
-	}
-	if !ok {
-		s.missed("the daemon of %s samples it", deadQM)
-		return false, nil
-	}
-	r := s.readers[deadQM]
-	delete(s.readers, deadQM)
-	if err := r.end(); err != nil {
-		return false, fmt.Errorf("the reader on %s: %w", deadQM, err)
-	}
-	s.say("reader", deadQM, "the reader stops")
-	return true, nil
-}
-
-func (s *show) secondBatch(ctx context.Context) (bool, error) {
-	if err := s.putter.Commit(ctx); err != nil {
-		return false, err
-	}
-	s.say("put", putterQM, "puts %d messages more", batch)
-	return true, nil
-}
-
-func (s *show) waitDisabled(ctx context.Context) (bool, error) {
-	begin := time.Now()
-	states, ok, err := s.seen(ctx, s.limit(), "DISABLED", "ENABLED")
-	if err != nil {
-		return false, err
-	}
-	if !ok {
-		s.missed("%s sees PUT(DISABLED) on %s and PUT(ENABLED) on %s within %v; it sees %s", putterQM, deadQM, servedQM, s.limit(), told(states))
-		return false, nil
-	}
-	s.say("seen", putterQM, "sees %s PUT(DISABLED) on %s, PUT(ENABLED) on %s, %.1fs after the last put", queueName, deadQM, servedQM, time.Since(begin).Seconds())
-	return true, nil
-}
-
-func (s *show) waitRead(ctx context.Context) (bool, error) {
-	ok, err := s.cluster.until(ctx, patience+s.limit(), func() (bool, error) {
-		distinct, _, _ := s.notes.count(deadQM)
-		return distinct == 2*batch, nil
-	})
-	if err != nil {
-		return false, err
-	}
-	distinct, _, dead := s.notes.count(deadQM)
-	_, _, served := s.notes.count(servedQM)
-	if !ok {
-		s.missed("all %d messages are read; %d are", 2*batch, distinct)
-		return false, nil
-	}
-	s.say("read", "", "read: %d on %s, %d on %s", dead, deadQM, served, servedQM)
-	return true, s.scene(ctx)
-}
-
-func (s *show) returnReader(ctx context.Context) (bool, error) {
-	r, err := startReader(ctx, s.cluster, deadQM, s.notes)
-	if err != nil {
-		return false, err
-	}
-	s.readers[deadQM] = r
-	s.say("reader", deadQM, "the reader returns")
-	return true, nil
-}
-
-// finalChecks are those that are looked at once everything is over.
-func (s *show) finalChecks(ctx context.Context) (bool, error) {
-	moved, err := s.journals[deadQM].moved(ctx)
-	if err != nil {
-		return false, err
-	}
-	if moved == 0 {
-		s.missed("at least one stranded message is moved from %s", deadQM)
-	}
-	if distinct, reads, _ := s.notes.count(deadQM); distinct != 2*batch || reads != 2*batch {
-		s.missed("each of %d messages is read exactly once; %d distinct ones were read %d times", 2*batch, distinct, reads)
-	}
-	for _, name := range []string{deadQM, servedQM} {
-		conn, err := s.cluster.connect(ctx, name, "demo")
-		if err != nil {
-			return false, err
-		}
-		left, err := depth(ctx, conn)
-		if err = errors.Join(err, conn.Disconnect(ctx)); err != nil {
-			return false, err
-		}
-		if left != 0 {
-			s.missed("%s on %s is empty; its depth is %d", queueName, name, left)
-		}
-	}
-	if len(s.failed) == 0 {
-		s.say("checked", "", "%d messages, each read exactly once; %d of them moved from %s", 2*batch, moved, deadQM)
-	}
-	return true, nil
-}
-
-func (s *show) endReaders() error {
+func (s *show) endReaders(ctx context.Context) error {
 	var errs []error
 	for name, r := range s.readers {
-		if err := r.end(); err != nil {
+		if err := r.end(ctx); err != nil {
 			errs = append(errs, fmt.Errorf("the reader on %s: %w", name, err))
 		}
 	}

@@ -67,8 +67,8 @@ func (f *follower) moved(ctx context.Context) (int, error) {
 
 func (f *follower) tell(t *timeline, e *journal.Entry) {
 	switch {
-	case e.Result == "started":
-		return // its end follows
+	case e.Result == journal.Started, e.Result == journal.NoChange:
+		return // an end follows the first, and the second is no part of the story
 	case e.Moved > 0:
 		t.say("action", f.qmgr, "%s: %s %s, %d messages moved", e.Situation, e.Action, e.Result, e.Moved)
 	case e.Reason != "":

@@ -47,5 +47,9 @@ const MaxSpeed = 1000
 // longWait is the longest sample interval that the demo plays at its own pace.
 const longWait = 5 * time.Second
 
-// patience bounds a stage that does not depend on the rules.
-const patience = 15 * time.Second
+// patience ends a stage that hangs. It is no claim of speed.
+const patience = time.Minute
+
+// idleSamples is how many samples the rules get to decide something: two of grace, two of
+// dwell, one that sees the change, and one to spare.
+const idleSamples = 6

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"sync"
-	"time"
 
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -43,8 +42,10 @@ func (l *ledger) count(qmgr string) (distinct, reads, there int) {
 
 // reader is an application that reads the queue on one queue manager.
 type reader struct {
-	stop context.CancelFunc
-	done chan error
+	conn   mqengine.Conn
+	cancel context.CancelFunc
+	done   chan struct{} // closed after its last get
+	err    error         // that ended its gets early
 }
 
 // startReader connects, opens the queue for input and reads until it is stopped.
@@ -57,9 +58,14 @@ func startReader(ctx context.Context, c *cluster, qmgr string, notes *ledger) (*
 	if err != nil {
 		return nil, errors.Join(err, conn.Disconnect(ctx))
 	}
-	reading, stop := context.WithCancel(ctx)
-	r := &reader{stop: stop, done: make(chan error, 1)}
-	go func() { r.done <- read(reading, conn, handle, qmgr, notes) }()
+	reading, cancel := context.WithCancel(ctx)
+	r := &reader{conn: conn, cancel: cancel, done: make(chan struct{})}
+	go func() {
+		defer close(r.done)
+		if err := read(reading, conn, handle, qmgr, notes); reading.Err() == nil {
+			r.err = err
+		}
+	}()
 	return r, nil
 }
 
@@ -70,30 +76,28 @@ func read(ctx context.Context, conn mqengine.Conn, handle mqengine.Handle, qmgr 
 		Options:      mqi.MQGMO_WAIT | mqi.MQGMO_SYNCPOINT | mqi.MQGMO_FAIL_IF_QUIESCING,
 		WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1,
 	}
-	var failure error
-	for failure == nil {
+	for {
 		msg, err := conn.Get(ctx, handle, mqi.NewMD(), gmo)
 		if err != nil {
-			failure = err
-			break
+			return err
 		}
 		if err := conn.Commit(context.WithoutCancel(ctx)); err != nil {
-			failure = err
-			break
+			return err
 		}
 		notes.note(string(msg.Body), qmgr)
 	}
-	ending, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
-	defer cancel()
-	err := conn.Disconnect(ending)
-	if ctx.Err() != nil {
-		return err // it was stopped
-	}
-	return errors.Join(failure, err)
+}
+
+// hang ends the reader's gets and leaves its queue open.
+func (r *reader) hang() {
+	r.cancel()
+	<-r.done
 }
 
 // end stops the reader and waits until it has closed the queue.
-func (r *reader) end() error {
-	r.stop()
-	return <-r.done
+func (r *reader) end(ctx context.Context) error {
+	r.hang()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+	defer cancel()
+	return errors.Join(r.err, r.conn.Disconnect(ctx))
 }
