@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // Property 9: what the claims on an attribute come to does not depend on the
@@ -19,7 +20,7 @@ import (
 // is there, and in the end what was found is back.
 func TestProperty_ClaimsDoNotDependOnOrder(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		values := rapid.SliceOfN(rapid.SampledFrom([]string{"0", "3"}), 2, 4).Draw(rt, "values")
 		order := rapid.Permutation(seq(len(values))).Draw(rt, "order")
 		leave := rapid.Permutation(seq(len(values))).Draw(rt, "leave")
@@ -91,7 +92,7 @@ func seq(n int) []int {
 func TestProperty_DryRunDecidesTheSame(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		rapid.Check(struct{ testing.TB }{t}, func(rt *rapid.T) {
+		testseed.Check(struct{ testing.TB }{t}, func(rt *rapid.T) {
 			kind := ruleKind(rapid.IntRange(0, int(availabilityPut)).Draw(rt, "kind"))
 			walk := rapid.SliceOfN(rapid.IntRange(0, 1), 2, 12).Draw(rt, "readers")
 			run := func(observe bool) []string {
@@ -135,7 +136,7 @@ func TestProperty_DryRunDecidesTheSame(t *testing.T) {
 func TestProperty_BudgetHolds(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		rapid.Check(struct{ testing.TB }{t}, func(rt *rapid.T) {
+		testseed.Check(struct{ testing.TB }{t}, func(rt *rapid.T) {
 			w := newWorld(failer{t, rt})
 			w.opt.Budget = rapid.IntRange(1, 5).Draw(rt, "budget")
 			w.run()

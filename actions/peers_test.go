@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/situations"
 	"pgregory.net/rapid"
 )
@@ -208,7 +209,7 @@ func TestPeers(t *testing.T) {
 // TestPeersNeverBothLower runs the protocol of two daemons in every order.
 func TestPeersNeverBothLower(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		type daemon struct {
 			qmid             string
 			step             int // 0 look, 1 publish, 2 ask, 3 lowered

@@ -10,13 +10,15 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // Whatever hangs and is given up: an action never has more places than it may, an
 // action with none gets one as long as there is any, and all come back.
 func TestPlaces(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		hanging := rapid.IntRange(0, 12).Draw(rt, "actions that hang")
 		each := rapid.IntRange(1, 2*placesEach).Draw(rt, "items of each")
 		synctest.Test(t, func(t *testing.T) {

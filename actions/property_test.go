@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -254,7 +255,7 @@ func TestEngine(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		// Without the type: rapid would ask a *testing.T for its deadline, which a bubble forbids.
-		rapid.Check(struct{ testing.TB }{t}, func(rt *rapid.T) { oneLife(t, rt) })
+		testseed.Check(struct{ testing.TB }{t}, func(rt *rapid.T) { oneLife(t, rt) })
 	})
 }
 

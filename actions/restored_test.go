@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/situations"
 	"pgregory.net/rapid"
 )
@@ -338,7 +339,7 @@ func TestLostState_TheJournalTellsWhatTheStateDoes(t *testing.T) {
 		return a
 	}
 	synctest.Test(t, func(t *testing.T) {
-		rapid.Check(struct{ testing.TB }{t}, func(rt *rapid.T) {
+		testseed.Check(struct{ testing.TB }{t}, func(rt *rapid.T) {
 			w := newWorld(failer{t, rt})
 			verbs := []situations.Verb{situations.VerbRank, situations.VerbPriority}
 			if rapid.Bool().Draw(rt, "channel") {

@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/store"
 )
 
@@ -47,7 +48,7 @@ func TestSpareReads_AChannelsWindow_NeedsNoRead(t *testing.T) {
 // Numbers have gaps, the reader jumps, and bodies are deleted behind it.
 func TestSpareReads_GiveTheRightBodies(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		r := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 0))
 		disk := bodyMap{}
 		for id := range 1500 {

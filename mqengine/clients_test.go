@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -202,7 +203,7 @@ func TestSession_HostileFrames_HurtNobody(t *testing.T) {
 	c := dialTo(t, folder)
 	run(t, c, "DEFINE QLOCAL(Q)")
 	h := open(t, c, "Q", outputAndInput)
-	seed := rand.Uint64()
+	seed := testseed.Seed(t)
 	r := rand.New(rand.NewPCG(seed, 1))
 	frames := validFrames(t)
 	for range 150 {

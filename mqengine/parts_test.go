@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
 )
@@ -103,7 +104,7 @@ func TestBodiesAreReadAhead(t *testing.T) {
 // However long the bodies are that are read in order, what is kept of them is bounded.
 func TestBodiesReadAheadAreBounded(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		disk := bodyMap{}
 		for id := range store.BodyID(rapid.IntRange(1, 40).Draw(t, "bodies")) {
 			disk[id+1] = strings.Repeat("x", rapid.SampledFrom([]int{0, 1, 1000, aheadSize / 2, aheadSize, aheadSize + 1, 3 * aheadSize}).Draw(t, "length"))
@@ -131,7 +132,7 @@ func TestBodiesReadAheadAreBounded(t *testing.T) {
 // and nothing stays of what was dropped.
 func TestBodyTable_Model(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		var applied atomic.Uint64
 		disk := bodyMap{}
 		const budget = 100
@@ -381,7 +382,7 @@ func TestDataDir(t *testing.T) {
 
 func TestFolderName_RoundTrip(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		name := rapid.StringMatching(`[A-Za-z0-9._%/]{1,48}`).Draw(t, "name")
 		folder, err := FolderName(name)
 		if name == "." || name == ".." {

@@ -9,13 +9,15 @@ import (
 	"testing/synctest"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // Whatever the shares, everything is allotted, and nobody is more than one
 // message away from his part.
 func TestAllot(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(0, 100_000).Draw(t, "n")
 		weights := rapid.SliceOfN(rapid.IntRange(1, 99), 1, 12).Draw(t, "weights")
 		sum := 0
@@ -42,7 +44,7 @@ func TestAllot(t *testing.T) {
 // Nobody gets more than fits, and nothing stays as long as somebody has room.
 func TestFit(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(0, 10_000).Draw(t, "n")
 		share, room, all, unbounded := map[string]float64{}, map[string]int{}, 0, false
 		for i, part := range rapid.SliceOfN(rapid.IntRange(1, 9), 1, 5).Draw(t, "parts") {
@@ -155,7 +157,7 @@ func TestRunLimit(t *testing.T) {
 		}
 		runLimit(t, groups, 300, UnitSize)
 		// Without the type: rapid would ask a *testing.T for its deadline, which a bubble forbids.
-		rapid.Check(struct{ testing.TB }{t}, func(t *rapid.T) {
+		testseed.Check(struct{ testing.TB }{t}, func(t *rapid.T) {
 			q := limited(t)
 			runLimit(t, q, rapid.IntRange(1, len(q.here)+20).Draw(t, "limit"), rapid.IntRange(1, 60).Draw(t, "unit"))
 		})

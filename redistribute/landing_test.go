@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // Whatever room the other instance has, whether it is up and what it makes of
@@ -13,7 +15,7 @@ import (
 // the run sends few that are not taken.
 func TestLanding_AddsUp(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		depth := rapid.IntRange(1, 400).Draw(rt, "depth")
 		away := &elsewhere{
 			room: rapid.IntRange(0, 500).Draw(rt, "room"), pace: rapid.SampledFrom([]int{0, 3, 20, 100}).Draw(rt, "pace"),

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 func messageKey(n int) Key { return Key{PutDateTime: int64(n) + 1} }
@@ -29,7 +31,7 @@ func known(t interface{ Fatal(...any) }, l *Ledger, queue string, now time.Time)
 // one that lives on, whatever the store has forgotten meanwhile.
 func TestLedger_RestartsChangeNothing(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		store := &fakeStore{}
 		lasting, stored := NewLedger(time.Minute, nil), NewLedger(time.Minute, store)
 		now, sent := time.Unix(2_000_000_000, 0), 0

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // departure is messages that moved together.
@@ -64,7 +66,7 @@ func paced(t *rapid.T, rules Rules, depth, longest int, slowest time.Duration) (
 // unit counts with its length.
 func TestRateIsNeverExceeded(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		rate := rapid.IntRange(1, 5000).Draw(t, "rate")
 		depth := rapid.IntRange(1, 400).Draw(t, "depth")
 		longest := rapid.SampledFrom([]int{0, 0, 60, 300}).Draw(t, "longest group")
@@ -104,7 +106,7 @@ func TestRate_PauseSavesNothingUp(t *testing.T) {
 // not at a tenth of it.
 func TestRateIsReached(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		rate := rapid.IntRange(1, 2000).Draw(t, "rate")
 		depth := rapid.IntRange(50, 400).Draw(t, "depth")
 		_, took := paced(t, Rules{Rate: rate}, depth, 0, 0)

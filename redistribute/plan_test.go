@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // TestMoving runs many runs over a queue with every fault there is and checks
@@ -14,7 +16,7 @@ import (
 // past a reader or without another instance.
 func TestMoving(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		q := newFakeQueue(0)
 		q.inFlight = rapid.IntRange(1, 4).Draw(t, "in flight")
 		q.backTo = rapid.Bool().Draw(t, "back")
@@ -101,7 +103,7 @@ func TestMoving(t *testing.T) {
 // flight move.
 func TestReaderStopsAtUnit(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		q := newFakeQueue(rapid.IntRange(1, 2000).Draw(t, "depth"))
 		at := rapid.IntRange(1, 30).Draw(t, "at")
 		q.inFlight = rapid.IntRange(1, 4).Draw(t, "in flight")
@@ -122,7 +124,7 @@ func TestReaderStopsAtUnit(t *testing.T) {
 // units of work, or that must stay. Its report says what was met, each once.
 func TestRunIsThorough(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		q := newFakeQueue(0)
 		q.inFlight = rapid.IntRange(1, 4).Draw(t, "in flight")
 		q.scan = rapid.SampledFrom([]int{0, 3, 8, 50}).Draw(t, "scan")

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // conditions runs a word of samples and gives its edges: O, C, R, x for removed,
@@ -90,7 +92,7 @@ func TestMachine_Maintenance(t *testing.T) {
 // Property 7: no action inside a window, and with property 6 one that is right after it.
 func TestProperty_NoActionInsideAWindow(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		l := limitsGen(t)
 		word := string(walkGen(t, "TFHUG"))
 		from := rapid.IntRange(0, len(word)).Draw(t, "from")
@@ -106,7 +108,7 @@ func TestProperty_NoActionInsideAWindow(t *testing.T) {
 // situation that was ended does not open before it was false.
 func TestProperty_UntilAlternates(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		l := limitsGen(t)
 		l.again = ActAgain{}
 		l.until = time.Duration(rapid.IntRange(0, 5).Draw(t, "until")) * minute

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // bench is an evaluator with a store, for tests that look at what is recorded.
@@ -184,7 +186,7 @@ situations:
 // neither the edges nor their order, and no id comes twice.
 func TestProperty_CrashLosesAndDoublesNothing(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		rules, _ := inGroup(rt, fmt.Sprintf(idleRule, rapid.IntRange(1, 3).Draw(rt, "for"), rapid.IntRange(1, 3).Draw(rt, "clear")))
 		walk := walkGen(rt, "TFUG")
 		calm, stormy := newEvaluatorBench(t, rules), newEvaluatorBench(t, rules)
@@ -227,7 +229,7 @@ func TestProperty_CrashLosesAndDoublesNothing(t *testing.T) {
 // gives no edge.
 func TestProperty_SameRulesReloaded_ChangeNothing(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		rules, _ := inGroup(rt, fmt.Sprintf(idleRule, 2, 2))
 		b, plain := newEvaluatorBench(t, rules), newEvaluatorBench(t, rules)
 		for _, letter := range walkGen(rt, "TFUG") {
@@ -253,7 +255,7 @@ func TestProperty_SameRulesReloaded_ChangeNothing(t *testing.T) {
 // Property 20: other numbers, texts and severities never act by themselves.
 func TestProperty_EditedNumbers_DoNotAct(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		g := rapid.SampledFrom(Groups()).Draw(rt, "group")
 		first, _ := groupRule(g, fmt.Sprintf(idleRule, 1, 1))
 		b := newEvaluatorBench(t, first)

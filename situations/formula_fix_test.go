@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // proposal is the formula that check proposes for a wrong one, empty if none.
@@ -76,7 +78,7 @@ func TestProperty_Proposal_KeepsTheMeaning(t *testing.T) {
 	habits := []struct{ from, to string }{
 		{"==", "="}, {"!=", "<>"}, {">=", "=>"}, {" and ", " AND "}, {" or ", " OR "}, {"not (", "NOT ("}, {"IPPROCS", "ipprocs"}, {"!=", "is not"}, {"in [1, 2, 4100]", "in (1, 2, 4100)"},
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		src := conditionGen(2).Draw(t, "formula")
 		want, err := NewFormula(src, Lever{})
 		if err != nil {

@@ -9,6 +9,8 @@ import (
 	"github.com/expr-lang/expr"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 func sampleRow() Row {
@@ -286,7 +288,7 @@ func conditionGen(depth int) *rapid.Generator[string] {
 // expr's language is what the documents promise.
 func TestProperty_EvaluatesAsExprDoes(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		src := conditionGen(3).Draw(t, "formula")
 		f, err := NewFormula(src, Lever{})
 		if err != nil {
@@ -317,7 +319,7 @@ func TestProperty_EvaluatesAsExprDoes(t *testing.T) {
 // Property 17: whatever value a formula names is taken away, the verdict is unknown.
 func TestProperty_MissingValue_Unknown(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		src := conditionGen(3).Draw(t, "formula")
 		f, err := NewFormula(src, Lever{})
 		if err != nil {

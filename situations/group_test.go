@@ -7,12 +7,14 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // TestItem: names of items go there and back, and the three never meet.
 func TestItem(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		name := rapid.StringMatching(`[A-Za-z0-9./_%]{1,48}`).Draw(rt, "name")
 		for _, g := range Groups() {
 			item := Item{g, name}

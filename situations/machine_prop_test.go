@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // limitsGen draws what a situation may ask of its items.
@@ -56,7 +58,7 @@ func run(l limits, walk []rune) []fired {
 // Property 1: per epoch, open and clear alternate, open first; ids never repeat.
 func TestProperty_OpenAndClearAlternate(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		l := limitsGen(t)
 		w := newWalk(l)
 		open := false
@@ -91,7 +93,7 @@ func TestProperty_OpenAndClearAlternate(t *testing.T) {
 // changes no edge.
 func TestProperty_UnknownChangesNothing(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		l := limitsGen(t)
 		l.again.After = 0 // counted in time, which unknown samples take
 		var with, without []rune
@@ -117,7 +119,7 @@ func TestProperty_UnknownChangesNothing(t *testing.T) {
 // samples of its kind, neither before nor after.
 func TestProperty_EdgeAtTheNthSample(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		l := limitsGen(t)
 		l.again = ActAgain{}
 		walk := walkGen(t, "TFH")
@@ -149,7 +151,7 @@ func TestProperty_EdgeAtTheNthSample(t *testing.T) {
 // Property 5: a hold sample gives no edge, and neither does an unknown one.
 func TestProperty_HoldAndUnknownGiveNoEdge(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		w := newWalk(limitsGen(t))
 		for _, v := range walkGen(t, "TFHU") {
 			if o := w.sample(v); o.edge != "" && (v == 'H' || v == 'U') {
@@ -163,7 +165,7 @@ func TestProperty_HoldAndUnknownGiveNoEdge(t *testing.T) {
 // edge agree with it, and flapping ends.
 func TestProperty_ConstantConditionSettles(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		l := limitsGen(t)
 		l.again = ActAgain{}
 		w := newWalk(l)
@@ -193,7 +195,7 @@ func TestProperty_ConstantConditionSettles(t *testing.T) {
 // after a removal the first edge is open.
 func TestProperty_GoneNeverActs(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		l := limitsGen(t)
 		w := newWalk(l)
 		first := false

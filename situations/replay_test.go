@@ -14,6 +14,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // scriptedDay is a source whose queue has readers and messages by the time of the day.
@@ -175,7 +177,7 @@ func TestReplay_LeavesOutWhatRests(t *testing.T) {
 	t.Parallel()
 	rules := mustLoad(t, steadyRules)
 	decided := 0
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		all, some := NewReplay("QM2", rules), NewReplay("QM2", rules)
 		begun := time.Unix(1_700_000_000, 0)
 		var rows []Row // of the last good sample; changed in place while the names stay

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // someRules draws a rule file with up to two situations over the queues A, B and C.
@@ -73,7 +75,7 @@ func (b *evaluatorBench) done() string {
 // of the items is not.
 func TestProperty_OtherRules_ReloadAndRestartAgree(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		rules := someRules(rt)
 		up, down := newEvaluatorBench(t, rules), newEvaluatorBench(t, rules)
 		for range rapid.IntRange(1, 12).Draw(rt, "steps") {

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // drawNames draws a list of queues for watch.
@@ -21,7 +23,7 @@ func TestWatchers_FindAllThatMatch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		rules := &RuleSet{}
 		for i := range rapid.IntRange(0, 8).Draw(t, "situations") {
 			s := &Situation{Name: fmt.Sprint("S", i), Enabled: true, Distribution: NewNames("all"), Formula: formula, Watch: Watch{Queue: NewNames(drawNames(t, "names")...)}}

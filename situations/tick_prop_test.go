@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 const pairRule = `version: 1
@@ -24,7 +26,7 @@ situations:
 // both true, and never both without a verdict while the other has one.
 func TestProperty_ComplementaryNeverBoth(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		rules, name := inGroup(rt, pairRule)
 		b := newEvaluatorBench(t, rules)
 		for _, letter := range walkGen(rt, "TFUG") {
@@ -48,7 +50,7 @@ func TestProperty_ComplementaryNeverBoth(t *testing.T) {
 // leaves no record and no alert, and one intent ends what its actions hold.
 func TestProperty_RemovalEndsEverything(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		rules, name := inGroup(rt, `version: 1
 situations:
   - name: idle

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 func TestWatch_Match(t *testing.T) {
@@ -54,7 +56,7 @@ func patternGen() *rapid.Generator[string] {
 
 func TestProperty_GlobIsItsRegexp(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		p, name := patternGen().Draw(t, "pattern"), rapid.StringMatching(`[ab]{0,8}`).Draw(t, "name")
 		re := "^" + strings.NewReplacer("*", ".*", "?", ".").Replace(p) + "$"
 		if got, want := glob(p, name), regexp.MustCompile(re).MatchString(name); got != want {
@@ -77,7 +79,7 @@ func TestProperty_PatternsMeet(t *testing.T) {
 			names = append(names, string(name))
 		}
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		a, b := rapid.StringMatching(`[ab*?]{0,4}`).Draw(t, "a"), rapid.StringMatching(`[ab*?]{0,4}`).Draw(t, "b")
 		want := false
 		for _, name := range names {

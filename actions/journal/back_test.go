@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // Whatever the lengths of the lines and the number of files, the way back gives
@@ -18,7 +20,7 @@ import (
 // that was asked for.
 func TestReadBack_IsTheWayForthReversed(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		dir, err := os.MkdirTemp(t.TempDir(), "journal")
 		if err != nil {
 			rt.Fatal(err)

@@ -10,6 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // However the journal is rotated, however large the pages and whatever the filter:
@@ -17,7 +19,7 @@ import (
 func TestFind_BothWaysGiveWhatIsPicked(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		path := filepath.Join(dir, rapid.StringMatching("[a-z]{12}").Draw(t, "name"))
 		begin := time.Date(2026, 11, 30, 10, 0, 0, 0, time.UTC)
 		filter := Filter{

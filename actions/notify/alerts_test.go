@@ -17,6 +17,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/common/config"
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/situations"
 	"pgregory.net/rapid"
 )
@@ -364,7 +365,7 @@ func TestNotifierOverHTTP(t *testing.T) {
 // as open is in the end sent as resolved.
 func TestFeed(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		now := time.Date(2026, 11, 30, 10, 0, 0, 0, time.UTC)
 		table := newAlertTable(nil)
 		ends := map[string]time.Time{}

@@ -4,10 +4,12 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"sort"
 	"strconv"
@@ -26,6 +28,7 @@ const modulePath = "github.com/situationd/situationd"
 // more: see testOnly.
 var mayImport = map[string][]string{
 	"internal/textfile":   {},
+	"internal/testseed":   {},
 	"internal/httpconfig": {"internal/textfile"},
 
 	"mqengine/mqi":           {},
@@ -111,7 +114,7 @@ var mayImport = map[string][]string{
 }
 
 // testOnly are packages that no shipped code may import.
-var testOnly = []string{"mqengine/enginetest", "mqengine/local/conntest", "ibmmq/mqi/mqitest", "mqengine/store/storetest", "mqengine/transport/tlstest", "cmd/situationd/internal/proctest", "cmd/situationd/internal/killtest", "cmd/situationd/internal/simtest"}
+var testOnly = []string{"internal/testseed", "mqengine/enginetest", "mqengine/local/conntest", "ibmmq/mqi/mqitest", "mqengine/store/storetest", "mqengine/transport/tlstest", "cmd/situationd/internal/proctest", "cmd/situationd/internal/killtest", "cmd/situationd/internal/simtest"}
 
 // pure packages decide and do nothing else; files with one of the prefixes are their shells.
 var pure = map[string][]string{
@@ -374,6 +377,25 @@ func TestArch_TestsDoNotSleep(t *testing.T) {
 		})
 	}
 }
+
+// A test with chance of its own would pass in one run of a commit and fail in the next.
+func TestArch_TestsUseTheSeed(t *testing.T) {
+	t.Parallel()
+	for _, file := range sourceFiles(t) {
+		// The ports of scripts differ on purpose: two runs on one host must not meet.
+		if !file.test || file.path == "cmd/situationd/script_text_test.go" {
+			continue
+		}
+		ast.Inspect(file.syntax, func(n ast.Node) bool {
+			if call, ok := n.(*ast.CallExpr); ok && unseeded.MatchString(types.ExprString(call.Fun)) {
+				t.Errorf("%s: %s has no seed; use package testseed", file.fset.Position(n.Pos()), types.ExprString(call.Fun))
+			}
+			return true
+		})
+	}
+}
+
+var unseeded = regexp.MustCompile(`^(rapid\.(Make)?Check|rand\.(Int|Uint|Float|N$|Perm|Shuffle)\w*)$`)
 
 // A container may have no time zone files, which a test on a host with them cannot notice.
 func TestArch_TimeZonesAreInTheBinary(t *testing.T) {

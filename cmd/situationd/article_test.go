@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // TestArticle runs the test of a cluster without readers with the program's own actions: all levers
@@ -17,7 +19,7 @@ func TestArticle(t *testing.T) {
 	if !slowScripts() {
 		t.Skip("needs -script.slow")
 	}
-	for _, v := range []struct {
+	for i, v := range []struct {
 		name                 string
 		hosted, swap, random bool
 	}{
@@ -29,7 +31,7 @@ func TestArticle(t *testing.T) {
 			t.Parallel()
 			names := plainNames()
 			if v.random {
-				names = randomNames()
+				names = randomNames(rand.New(rand.NewPCG(testseed.Seed(t), uint64(i))))
 				t.Logf("%v", names)
 			}
 			// The reader that dies, and the one that lives, by their queue managers.
@@ -72,15 +74,15 @@ func plainNames() map[string]string {
 }
 
 // randomNames draws every name, each another one, from all characters that names may have.
-func randomNames() map[string]string {
+func randomNames(r *rand.Rand) map[string]string {
 	const first = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
 	const later = first + "._%/._%/"
 	var taken []string
 	draw := func(most int) string {
 		for {
-			b := []byte{first[rand.IntN(len(first))]}
-			for n := 3 + rand.IntN(most-3); len(b) < n; {
-				b = append(b, later[rand.IntN(len(later))])
+			b := []byte{first[r.IntN(len(first))]}
+			for n := 3 + r.IntN(most-3); len(b) < n; {
+				b = append(b, later[r.IntN(len(later))])
 			}
 			// Names that differ in case only are two names to MQ, and one to a reader of this test.
 			if name := string(b); !slices.ContainsFunc(taken, func(t string) bool { return strings.EqualFold(t, name) }) {

@@ -3,31 +3,23 @@ package mqi
 import (
 	"flag"
 	"fmt"
-	"math/rand/v2"
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/local/conntest"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-var (
-	kills    = flag.Int("mqi.kills", 8, "how often the helper is killed while it moves messages")
-	killSeed = flag.Uint64("mqi.seed", 0, "seed of the moments; 0 chooses one")
-)
+var kills = flag.Int("mqi.kills", 8, "how often the helper is killed while it moves messages")
 
 // However often the helper dies while it moves messages, each of them is at the end on
 // one of the two queues, once.
 func TestTransfer_HelperKilled_NothingLostOrDoubled(t *testing.T) {
 	t.Parallel()
-	seed := *killSeed
-	if seed == 0 {
-		seed = rand.Uint64()
-	}
-	t.Logf("-mqi.seed=%d", seed)
-	r := rand.New(rand.NewPCG(seed, 1))
+	r := testseed.Rand(t)
 	x := newCluster(t, "")
 	o := options(t, x.data)
 	h := conntest.Open(t, x.c1, "Q", mqi.MQOO_OUTPUT)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"pgregory.net/rapid"
 )
@@ -161,7 +162,7 @@ func (w *pair) refusals() string {
 // end every message that one of the two ends has is at the receiver in the end, and
 // comes at most once more for each restore.
 func TestRestored_NothingVanishes(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		p, rp := defaults()
 		p.BatchSz = rapid.IntRange(1, 4).Draw(t, "batchsz")
 		w := newPair(t, p, rp)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/store"
 	"pgregory.net/rapid"
@@ -345,7 +346,7 @@ func defaults() (SenderParams, ReceiverParams) {
 // Whatever is cut and whoever crashes, and however much of what was not synced
 // is lost: every message arrives once and in order.
 func TestExactlyOnce(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		p, rp := defaults()
 		p.BatchSz = rapid.IntRange(1, 4).Draw(t, "batchsz")
 		w := newPair(t, p, rp)

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/internal/wire"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -56,7 +57,7 @@ func TestMD_RoundTrip(t *testing.T) {
 	if b := appendMD(nil, &defaultMD); len(b) != 1 {
 		t.Errorf("a default descriptor takes %d bytes", len(b))
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		want := drawMD(t)
 		r := wire.NewReader(appendMD(nil, &want))
 		var got mqi.MD
@@ -122,7 +123,7 @@ func drawRequest(t *rapid.T) (req api.Request, body []byte) {
 
 func TestRequest_RoundTrip(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		req, body := drawRequest(t)
 		tag := rapid.Uint64().Draw(t, "tag")
 		if cancel, ok := req.(api.CancelReq); ok {

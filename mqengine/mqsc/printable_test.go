@@ -7,13 +7,15 @@ import (
 	"unicode/utf8"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // Whatever an application or another queue manager says that it is called: a
 // report has its lines and nothing that a terminal would obey.
 func TestAppendText_AnyWords_Printable(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		word := func(label string) string {
 			return string(rapid.SliceOfN(rapid.SampledFrom([]byte("aB.\x00\x07\x1b\n\r\t\x7f\x9b\xc2\x9b\xff")), 0, 60).Draw(t, label))
 		}

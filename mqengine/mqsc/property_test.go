@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/object"
 	"pgregory.net/rapid"
 )
@@ -181,7 +182,7 @@ func drawCondition(t *rapid.T, a *object.Attr) string {
 
 // Parse of what String prints is the same command, so printing is idempotent.
 func TestPrintParse(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		text := drawCommand(t)
 		c, err := Parse(text)
 		if err != nil {
@@ -214,7 +215,7 @@ func checkCanonical(t fataler, c *Command) {
 
 // A command spread over lines by either continuation reads as on one line.
 func TestContinuationIsTransparent(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		c, err := Parse(drawCommand(t))
 		if err != nil {
 			t.Fatal(err)
@@ -265,7 +266,7 @@ func drawField(t *rapid.T) Field {
 }
 
 func TestLayoutComesBack(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		var want []Response
 		for range rapid.IntRange(0, 4).Draw(t, "responses") {
 			r := Reply(rapid.SampledFrom([]string{"AMQ8409I", "AMQ8450I", "AMQ8550I", "AMQ8276I", "AMQ8006I"}).Draw(t, "id"))
@@ -293,7 +294,7 @@ func TestLayoutComesBack(t *testing.T) {
 
 // The same records, each in one line as command servers send them.
 func TestLineComesBack(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		want := Reply(rapid.SampledFrom([]string{"AMQ8409I", "AMQ8450I", "AMQ8006I"}).Draw(t, "id"))
 		want.Fields = []Field{{Key: "QUEUE", Values: []string{"A.B"}}}
 		for range rapid.IntRange(0, 8).Draw(t, "fields") {

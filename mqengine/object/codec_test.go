@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/internal/wire"
 	"pgregory.net/rapid"
 )
@@ -52,7 +53,7 @@ func drawObject(t *rapid.T) *Object {
 }
 
 func TestStoredFormComesBack(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		o := drawObject(t)
 		b, err := o.AppendBinary([]byte("prefix"))
 		if err != nil {
@@ -70,7 +71,7 @@ func TestStoredFormComesBack(t *testing.T) {
 
 // Setting what is shown changes nothing: DISPLAY and DEFINE agree.
 func TestShownValuesCanBeSet(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		o := drawObject(t)
 		p := New(o.Kind(), o.Name)
 		for _, a := range Attrs(o.Kind()) {

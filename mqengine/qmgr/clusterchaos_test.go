@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -127,7 +128,7 @@ func (c *chaos) everywhere() []string {
 // Whatever crashes, is cut or put-inhibited: no persistent message that was
 // answered is lost, and none is there twice.
 func TestClusterChaos(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		w, qm1, qm2, qm3 := threeMembers(t)
 		c := &chaos{t: rt, w: w, handles: map[*netNode]uint32{}}
 		actions := []struct {

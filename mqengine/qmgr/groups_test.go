@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -272,7 +273,7 @@ func TestBackoutGoesBackInTheGroup(t *testing.T) {
 // each group whole and in order, and with ALL_MSGS_AVAILABLE no incomplete one.
 func TestLogicalOrderOfAnything(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		r := newRig(t)
 		r.define("DEFINE QLOCAL(Q)")
 		c := r.connect(1, "app")

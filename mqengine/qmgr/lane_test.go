@@ -4,12 +4,14 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // TestLaneAgainstSlice drives a lane and a plain slice with the same operations.
 func TestLaneAgainstSlice(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		var pool chunkPool
 		var l lane
 		var model []*message

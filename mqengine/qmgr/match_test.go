@@ -5,13 +5,14 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 // TestIndexAgreesWithScan: a get by id finds the same message with an index as by looking at every message.
 func TestIndexAgreesWithScan(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		m := New(Config{Name: "QM1"})
 		q := &queue{name: "Q", attr: &queueAttr{}}
 		q.index = newMatchIndex(q)

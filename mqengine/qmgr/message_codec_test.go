@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/store"
 )
@@ -65,7 +66,7 @@ func drawMessage(t *rapid.T) *message {
 
 func TestHeaderComesBack(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		msg := drawMessage(t)
 		header := appendHeader(nil, msg)
 		a := arena{free: make([]byte, 0, usualHeader)}

@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -329,7 +330,7 @@ func (x *modelRun) doInhibit(t *rapid.T) {
 func TestMachineAgainstModel(t *testing.T) {
 	t.Parallel()
 	met := map[string]int{}
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		x := newModelRun(t)
 		x.met = met
 		actions := map[string]func(*rapid.T){

@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -91,7 +92,7 @@ func TestReaders_WaitThatWasRefused(t *testing.T) {
 // Whoever crashes and connects again, IPPROCS and the list of handles show the open input handles.
 func TestProperty_ReadersAreOpenHandles(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		r := newRig(t)
 		r.define("DEFINE QLOCAL(Q)", "DEFINE QALIAS(A) TARGET(Q)")
 		open := map[ConnID][]uint32{}

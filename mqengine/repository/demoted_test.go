@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // TestRolesOfOthers_AreKnownToAll has queue managers become full repositories,
@@ -13,7 +15,7 @@ import (
 // so. That a full repository gave up its role has to reach those who were told
 // only because it had it, and so has that it left afterwards.
 func TestRolesOfOthers_AreKnownToAll(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		w := newNetwork(t)
 		for _, n := range []string{"F1", "F2", "M1", "M2", "M3"} {
 			w.add(n)

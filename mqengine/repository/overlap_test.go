@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // overlapping is two clusters with gateways: FR1 keeps the full repositories of
@@ -50,7 +52,7 @@ func (n *node) in(cluster string) bool {
 // restored from backups with their clocks behind, refresh what they know: when
 // all is said every member of a cluster sees what its owners say.
 func TestConvergence_OverlappingClusters(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		w, partial, full := overlapping(t)
 		names, clusters := []string{"A", "B"}, []string{"C1", "C2"}
 		backups := map[*node]backup{}

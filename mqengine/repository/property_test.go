@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/object"
 	"pgregory.net/rapid"
 )
@@ -32,7 +33,7 @@ func (n *node) work(rt *rapid.T, w *network, name string) {
 // However commands are delayed, repeated and reordered between queue managers,
 // and whoever restarts: in the end everybody sees what there is.
 func TestConvergence(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		w := newNetwork(t)
 		for i := range 5 {
 			w.add(fmt.Sprintf("QM%d", i+1))

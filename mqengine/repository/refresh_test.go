@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // Whoever knows nothing but its CLUSSDR hears who the full repositories are,
@@ -113,7 +115,7 @@ func TestAsk_NamesWithoutEnd_AreBounded(t *testing.T) {
 // told everything again, everybody knows what there is.
 func TestTellAgain(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		w := newNetwork(t)
 		for i := range 4 {
 			w.add(fmt.Sprintf("QM%d", i+1))

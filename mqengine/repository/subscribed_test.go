@@ -6,12 +6,14 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // While weeks pass, queues are altered and members restart, a member that has an
 // answer for a name sees every change of it, whether it uses the name or not.
 func TestSubscribed_SeesEveryChange(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	testseed.Check(t, func(rt *rapid.T) {
 		w := newNetwork(t)
 		for i := range 4 {
 			w.add(fmt.Sprintf("QM%d", i+1))

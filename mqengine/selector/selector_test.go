@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 type bag map[string]Value
@@ -144,7 +146,7 @@ func mustCompile(t testing.TB, text string) *Selector {
 // TestLikeAgainstSlowMatcher: the matcher agrees with plain backtracking.
 func TestLikeAgainstSlowMatcher(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		pat := rapid.StringMatching("[ab%_]{0,8}").Draw(t, "pattern")
 		s := rapid.StringMatching("[abä]{0,10}").Draw(t, "text")
 		p, _ := newPattern(pat, "")

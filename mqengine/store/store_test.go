@@ -6,6 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/store"
 	"github.com/situationd/situationd/mqengine/store/storetest"
 )
@@ -28,6 +29,7 @@ func (d *memoryDisk) Crash(rng *rand.Rand) {
 
 func TestMemory(t *testing.T) {
 	t.Parallel()
+	testseed.SeedRapid(t)
 	storetest.Run(t, func() storetest.Disk { return &memoryDisk{store.NewMemory()} })
 }
 
@@ -63,5 +65,6 @@ func (d *pebbleDisk) Crash(rng *rand.Rand) {
 
 func TestPebble(t *testing.T) {
 	t.Parallel()
+	testseed.SeedRapid(t)
 	storetest.Run(t, func() storetest.Disk { return &pebbleDisk{fs: crashableFS()} })
 }

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 func (s *share) granted() bool {
@@ -20,7 +22,7 @@ func (s *share) granted() bool {
 // all comes back.
 func TestBudget_Model(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		const size = 10
 		b := NewBudget(size)
 		var waiting, holding []*share

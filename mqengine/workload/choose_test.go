@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"pgregory.net/rapid"
 )
@@ -156,7 +157,7 @@ func genCandidates(t *rapid.T) []Candidate {
 // Nobody may ever be chosen past a better rank, put-disabled, or suspended or
 // of lower priority while an equal is there.
 func TestNeverViolated(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		cands := genCandidates(t)
 		req := &Request{UseAny: rapid.Bool().Draw(t, "any"), FromCluster: rapid.Bool().Draw(t, "from")}
 		got, reason := Choose(req, cands, nil)
@@ -224,7 +225,7 @@ func beaten(cands []Candidate, open func(*Candidate) bool, c *Candidate) bool {
 
 // Over many choices each channel gets its share by weight.
 func TestWeights(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		weights := rapid.SliceOfN(rapid.SampledFrom([]int{1, 2, 4, 5, 10, 20, 25, 50}), 2, 5).Draw(t, "weights")
 		counters, got, sum := NewCounters(), make([]int, len(weights)), 0
 		cands := make([]Candidate, len(weights))

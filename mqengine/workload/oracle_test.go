@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"pgregory.net/rapid"
 )
@@ -196,7 +197,7 @@ func drawCluster(t *rapid.T) (*Request, []Candidate) {
 
 // In both orders, at every step, the same ones are left as by the reference.
 func TestChooseAgreesWithOracle(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		req, cands := drawCluster(t)
 		after, winner, reason := oracle(req, cands)
 		var tr Trace
@@ -254,7 +255,7 @@ func checkShares(t *rapid.T, tr *Trace, after map[StepName][]int, cands []Candid
 
 // The shares of a trace are what many choices come to.
 func TestSharesComeTrue(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		weights := rapid.SliceOfN(rapid.IntRange(1, 99), 2, 5).Draw(t, "weights")
 		counters, cands := NewCounters(), make([]Candidate, len(weights))
 		for i, w := range weights {

@@ -5,13 +5,15 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // However long a line or a message is: what is shown of it is short, and the
 // carets stand under the place.
 func TestFormatText_LongLine_ShowsThePlace(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		n := rapid.SampledFrom([]int{1, maxShown, maxShown + 1, 5000, 1_000_000}).Draw(t, "length")
 		column := rapid.IntRange(1, n).Draw(t, "column")
 		line := strings.Repeat("a", column-1) + "X" + strings.Repeat("b", n-column)

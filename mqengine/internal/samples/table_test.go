@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
@@ -21,7 +22,7 @@ func gone(number uint32) *Row {
 // Samples since a revision, applied one after the other, always give the present state.
 func TestTable_Model(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		table := NewTable(time.Now())
 		want, have := map[string]int{}, map[string]int{}
 		var since uint64

@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/redistribute"
@@ -37,7 +38,7 @@ func (p *pair) foresee(t *testing.T, change func(*actions.Order)) redistribute.F
 func TestForesee_AgreesWithTheRun(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, "BOTHRESH(2) HARDENBO")
-	seed := uint64(time.Now().UnixNano())
+	seed := testseed.Seed(t)
 	for i, n := range []int{4500, 300, 40, 300} {
 		seed := seed + uint64(i)
 		t.Logf("seed %d, %d messages", seed, n)

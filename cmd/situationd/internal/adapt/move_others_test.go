@@ -6,9 +6,9 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/qmgr"
@@ -29,8 +29,7 @@ func (p *pair) byRank(t *testing.T) func(*actions.Order) {
 // one unit of work and the next, and holds the report to what they did.
 func TestMove_OthersTakeAndBring(t *testing.T) {
 	t.Parallel()
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.Seed(t)
 	rng := rand.New(rand.NewPCG(seed, seed))
 	p := newPair(t, "BOTHRESH(9)")
 	h := open(t, p.c2, "DCQ1", mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED)

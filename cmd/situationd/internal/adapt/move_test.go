@@ -11,26 +11,20 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/redistribute"
 )
 
-var (
-	moveMessages = flag.Int("move.messages", 2500, "how many messages of every kind TestMove_EveryKind strands on QM2")
-	moveSeed     = flag.Uint64("move.seed", 0, "seed of TestMove_EveryKind; 0 takes the time")
-)
+var moveMessages = flag.Int("move.messages", 2500, "how many messages of every kind TestMove_EveryKind strands on QM2")
 
 // TestMove_EveryKind strands messages of every kind on QM2 and has them moved
 // over a real channel. What moves is what may; the report adds up, reason by
 // reason; no message changes but for where it is.
 func TestMove_EveryKind(t *testing.T) {
 	t.Parallel()
-	seed := *moveSeed
-	if seed == 0 {
-		seed = uint64(time.Now().UnixNano())
-	}
-	t.Logf("-move.seed=%d", seed)
+	seed := testseed.Seed(t)
 	p := newPair(t, "BOTHRESH(2) HARDENBO")
 	x := newPopulation(t, p, seed)
 	x.draw(*moveMessages)

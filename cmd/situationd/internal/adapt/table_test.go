@@ -12,6 +12,7 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/situations"
@@ -30,7 +31,7 @@ func plainRow(q mqengine.QueueStatus, at time.Time) situations.Row {
 // and no slice that was handed on changes afterwards.
 func TestTable_AnyChanges_EqualAFullSample(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		var tab table
 		queues := map[string]mqengine.QueueStatus{}
 		answer := map[string]instances{}

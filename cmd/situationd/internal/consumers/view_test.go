@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
@@ -60,7 +61,7 @@ func (w *world) ask(_ context.Context, qmgr string, cmds ...*mqsc.Command) ([]mq
 // Whatever comes, goes and crashes: the readers are the handles that are open.
 func TestProperty_ReadersAreOpenHandles(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		w := &world{handles: map[string][]string{"QM1": nil, "QM2": nil, "QM3": nil}, down: map[string]bool{}}
 		for range rapid.IntRange(1, 30).Draw(t, "steps") {
 			name := rapid.SampledFrom([]string{"QM1", "QM2", "QM3"}).Draw(t, "qmgr")

@@ -12,12 +12,14 @@ import (
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // Whatever stands in labels, help texts and values, Prometheus reads what was meant.
 func TestFamily_ReadBackByPrometheus(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		text := rapid.OneOf(rapid.String(), rapid.StringOf(rapid.SampledFrom([]rune{'\\', '"', '\n', 'a', '{', ',', 'é'})))
 		f := Family{Name: "situationd_test", Help: "(" + text.Draw(t, "help") + ")", Kind: rapid.SampledFrom([]Kind{Gauge, Counter, Untyped}).Draw(t, "kind"), Labels: []string{"zone", "area"}}
 		for i := range rapid.IntRange(1, 5).Draw(t, "points") {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/cmd/situationd/internal/proctest"
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -222,7 +223,7 @@ func empty(ctx context.Context, m *proctest.QMgr, name string) (err error) {
 
 func TestKill_ChannelDeliversExactlyOnce(t *testing.T) {
 	t.Parallel()
-	r := chance(t)
+	r := testseed.Rand(t)
 	if *rounds == 0 {
 		exactlyOnce(t, r, layouts[r.IntN(len(layouts))], 2)
 		return

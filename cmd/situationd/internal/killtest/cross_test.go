@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/cmd/situationd/internal/proctest"
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -22,7 +23,7 @@ var crossing = layout{name: "crossing", full: []int{0, 1}, channels: " BATCHSZ(2
 // form. What was put is what is read, each once.
 func TestKill_MessagesCross(t *testing.T) {
 	t.Parallel()
-	r := chance(t)
+	r := testseed.Rand(t)
 	blows, messages := 4, int64(400)
 	if *rounds > 0 {
 		blows, messages = *rounds, 200*int64(*rounds)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/cmd/situationd/internal/proctest"
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -211,7 +212,7 @@ func TestKill_DaemonsRedistributionMovesEachMessageOnce(t *testing.T) {
 			if *rounds == 0 && v.name != "redistribute" {
 				t.Skip("needs -kill.rounds")
 			}
-			r := chance(t)
+			r := testseed.Rand(t)
 			w := newWard(t, v.rules, v.hosted)
 			want := roundsOr(1)
 			hits, kills := 0, 0

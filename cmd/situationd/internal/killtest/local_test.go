@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/cmd/situationd/internal/proctest"
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -157,7 +158,7 @@ func (s *single) fresh(t *testing.T) {
 // again, and after every restart the ledger balances.
 func TestKill_AnsweredWorkSurvivesLocally(t *testing.T) {
 	t.Parallel()
-	r := chance(t)
+	r := testseed.Rand(t)
 	s := &single{book: newBook(), got: newBook()}
 	s.qm = proctest.NewQMgr(t, &program, dataFolder(t), "LOC1", localQueues, nil)
 	s.qm.Start(t)

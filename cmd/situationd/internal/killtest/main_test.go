@@ -10,10 +10,7 @@ import (
 	"github.com/situationd/situationd/cmd/situationd/internal/proctest"
 )
 
-var (
-	rounds = flag.Int("kill.rounds", 0, "kills per test; 0 is the short form")
-	seed   = flag.Uint64("kill.seed", 0, "seed of the moments and victims; 0 chooses one")
-)
+var rounds = flag.Int("kill.rounds", 0, "kills per test; 0 is the short form")
 
 // program is the binary under test, built once.
 var program proctest.Program
@@ -23,16 +20,6 @@ func TestMain(m *testing.M) {
 	code := m.Run()
 	program.Remove()
 	os.Exit(code)
-}
-
-// chance is a test's own randomness; the seed is printed, so that a failure can be tried again.
-func chance(t *testing.T) *rand.Rand {
-	s := *seed
-	if s == 0 {
-		s = rand.Uint64()
-	}
-	t.Logf("-kill.seed=%d", s)
-	return rand.New(rand.NewPCG(s, 1))
 }
 
 // roundsOr is the number of kills: of the flag, or of the short form.

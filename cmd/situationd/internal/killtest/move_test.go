@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/situationd/situationd/cmd/situationd/internal/proctest"
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -141,7 +142,7 @@ func once(t *testing.T, put, read []string) {
 
 func TestKill_RedistributionByHandMovesEachMessageOnce(t *testing.T) {
 	t.Parallel()
-	r := chance(t)
+	r := testseed.Rand(t)
 	c := newTrio(t, dcq1)
 	var put, read []string
 	want := roundsOr(1)
@@ -177,7 +178,7 @@ const volatileQ = "DEFINE QLOCAL(DCQ1) CLUSTER(C1) DEFBIND(NOTFIXED) DEFPSIST(NO
 // who redistributes them has to know. Persistent ones on the same queue do.
 func TestKill_RestartLosesWhatIsNotPersistent(t *testing.T) {
 	t.Parallel()
-	r := chance(t)
+	r := testseed.Rand(t)
 	c := newTrioOf(t, volatileQ, layouts[1])
 	qm2 := c.qm[1]
 	kept, volatile := names(0, 200, "k"), names(0, 200, "v")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/cmd/situationd/internal/proctest"
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 // expectation is how the journal has to end an attempt that was under way at a death.
@@ -143,7 +144,7 @@ func (a *act) toldOthers(t *testing.T, starts map[string]int) {
 // ended. The short form takes one point of each way to write the rule.
 func TestKill_DaemonAtEveryStep(t *testing.T) {
 	t.Parallel()
-	r := chance(t)
+	r := testseed.Rand(t)
 	counts := make(chan map[string]int, len(ways))
 	t.Run("ways", func(t *testing.T) {
 		for _, w := range ways {

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -78,7 +79,7 @@ var comparable = cmp.Options{
 // What is read is what was written, whatever changed between two samples.
 func TestCodec_RoundTrip(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		e := NewEncoder()
 		d := testDecoder(t)
 		var last, written []situations.Row

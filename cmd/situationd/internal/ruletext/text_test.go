@@ -5,6 +5,8 @@ import (
 
 	"gopkg.in/yaml.v3"
 	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
 )
 
 func TestValue_QuotesOnlyWhatYAMLMisreads(t *testing.T) {
@@ -31,7 +33,7 @@ func TestValue_QuotesOnlyWhatYAMLMisreads(t *testing.T) {
 // Whatever is written reads back as the same text.
 func TestProperty_TextsReadBack(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testseed.Check(t, func(t *rapid.T) {
 		texts := rapid.SliceOfN(rapid.StringMatching(`[ -~äé]{0,12}`), 1, 4).Draw(t, "texts")
 		source := "value: " + Value(texts[0]) + "\nlist: " + List(texts) + "\n"
 		var got struct {
