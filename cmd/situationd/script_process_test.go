@@ -16,7 +16,6 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/situationd/situationd/cmd/situationd/internal/proctest"
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
 )
 
@@ -31,7 +30,6 @@ type crewKey struct{}
 type crew struct {
 	dir   string
 	procs map[string]*crewProcess
-	marks map[string]time.Time
 	// authorities give out certificates, by the names that the script calls them.
 	authorities map[string]*tlstest.Authority
 }
@@ -46,7 +44,7 @@ type crewProcess struct {
 // newCrew makes the crew of a script. When the script ends all are killed, and
 // after a failure what they said is shown.
 func newCrew(e *testscript.Env) {
-	c := &crew{dir: e.WorkDir, procs: map[string]*crewProcess{}, marks: map[string]time.Time{}, authorities: map[string]*tlstest.Authority{}}
+	c := &crew{dir: e.WorkDir, procs: map[string]*crewProcess{}, authorities: map[string]*tlstest.Authority{}}
 	e.Values[crewKey{}] = c
 	e.Defer(func() {
 		for _, p := range c.procs {
@@ -232,31 +230,14 @@ func await(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// mark notes a moment, for timeouts that count from it: mark NAME.
-func mark(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) != 1 {
-		ts.Fatalf("usage: mark name")
-	}
-	crewOf(ts).marks[args[0]] = time.Now()
-}
-
-// deadline takes the timeout off the front of a command's arguments: -DURATION
-// from now, or -DURATION@MARK from a moment that mark noted.
+// deadline takes a timeout, -DURATION, off the front of a command's arguments.
 func deadline(ts *testscript.TestScript, args []string, standard time.Duration) (time.Time, []string) {
 	if len(args) == 0 || !strings.HasPrefix(args[0], "-") {
 		return time.Now().Add(standard), args
 	}
-	text, name, marked := strings.Cut(args[0][1:], "@")
-	d, err := time.ParseDuration(text)
+	d, err := time.ParseDuration(args[0][1:])
 	ts.Check(err)
-	from := time.Now()
-	if marked {
-		var ok bool
-		if from, ok = crewOf(ts).marks[name]; !ok {
-			ts.Fatalf("no mark %q", name)
-		}
-	}
-	return from.Add(d), args[1:]
+	return time.Now().Add(d), args[1:]
 }
 
 // until polls a condition.
@@ -272,27 +253,7 @@ func until(ts *testscript.TestScript, what string, condition func() bool) {
 	}
 }
 
-// lasting checks that the output of a command matches all the time: lasting
-// DURATION REGEXP COMMAND ARG... With ! it must never match.
-func lasting(ts *testscript.TestScript, neg bool, args []string) {
-	if len(args) < 3 {
-		ts.Fatalf("usage: lasting duration regexp command args...")
-	}
-	d, err := time.ParseDuration(args[0])
-	ts.Check(err)
-	want, err := regexp.Compile("(?m)" + args[1])
-	ts.Check(err)
-	begin := time.Now()
-	for time.Since(begin) < d {
-		out := observe(ts, args[2:])
-		if want.Match(out) == neg {
-			ts.Fatalf("after %v the output of %v is\n%s", time.Since(begin).Round(time.Millisecond), args[2:], out)
-		}
-		proctest.Backoff(begin)
-	}
-}
-
-// waitFile polls a file until its content matches: waitfile [-TIMEOUT[@MARK]] REGEXP FILE.
+// waitFile polls a file until its content matches: waitfile [-TIMEOUT] REGEXP FILE.
 // It gives up at once if FILE is the output of a process that has ended.
 func waitFile(ts *testscript.TestScript, neg bool, args []string) {
 	begin := time.Now()
@@ -325,7 +286,7 @@ func waitFile(ts *testscript.TestScript, neg bool, args []string) {
 }
 
 // waitPage polls an address until what it answers matches: waitpage
-// [-TIMEOUT[@MARK]] REGEXP URL.
+// [-TIMEOUT] REGEXP URL.
 func waitPage(ts *testscript.TestScript, neg bool, args []string) {
 	begin := time.Now()
 	end, args := deadline(ts, args, patience)

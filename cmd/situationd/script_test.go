@@ -30,8 +30,7 @@ var longScripts = flag.Bool("script.long", false, "run scripts in their long for
 
 var withSlow = flag.Bool("script.slow", proctest.RaceEnabled, "also run the scripts that take longest")
 
-// slowScripts reports whether the scripts run that a plain go test leaves out. CI runs them
-// under the race detector and without it.
+// slowScripts reports whether the scripts run that a plain go test leaves out.
 func slowScripts() bool { return *withSlow || *longScripts || *scriptWays != "" }
 
 // TestMain lets scripts call the program by its own name and by its links: the
@@ -102,35 +101,33 @@ func scriptParams(dir string) testscript.Params {
 			"status":  exitStatus,
 			"hangup":  hangUp,
 
-			"mark":     mark,
 			"spawn":    spawn,
 			"feed":     feed,
 			"slay":     slay,
 			"await":    await,
 			"lasting":  lasting,
 			"settled":  settled,
-			"rest":     rest,
+			"samples":  samples,
 			"waitfile": waitFile,
 			"waitpage": waitPage,
 
-			"pace":        pace,
-			"pager":       pager,
-			"ports":       ports,
-			"justsampled": justSampled,
-			"expand":      expand,
-			"replace":     replace,
-			"capture":     capture,
-			"bodies":      bodies,
-			"waitlines":   waitLines,
-			"sameset":     sameSet,
-			"beyond":      beyond,
-			"issue":       issue,
-			"library":     library,
+			"pace":      pace,
+			"pager":     pager,
+			"ports":     ports,
+			"expand":    expand,
+			"replace":   replace,
+			"capture":   capture,
+			"bodies":    bodies,
+			"waitlines": waitLines,
+			"sameset":   sameSet,
+			"beyond":    beyond,
+			"issue":     issue,
+			"library":   library,
 		},
 	}
 }
 
-// waitFor polls a command until its stdout matches: waitfor [-TIMEOUT[@MARK]]
+// waitFor polls a command until its stdout matches: waitfor [-TIMEOUT]
 // REGEXP COMMAND ARG... With ! it waits until stdout does not match. A command that fails counts as one without output.
 func waitFor(ts *testscript.TestScript, neg bool, args []string) {
 	begin := time.Now()

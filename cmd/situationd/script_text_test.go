@@ -218,40 +218,12 @@ func pace(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: pace name=duration...")
 	}
 	times := slowness(ts)
-	ts.Setenv("PACE", strconv.Itoa(times))
 	for _, arg := range args {
 		name, text, _ := strings.Cut(arg, "=")
 		d, err := time.ParseDuration(text)
 		ts.Check(err)
 		ts.Setenv(name, (d * time.Duration(times)).String())
 	}
-}
-
-// justSampled waits until the daemon's sample of its own queues is younger than 0.4
-// seconds, or than one or two where everything is slow: justsampled QMGR.
-func justSampled(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) != 1 {
-		ts.Fatalf("usage: justsampled qmgr")
-	}
-	age := `0\.[0-3]`
-	switch ts.Getenv("PACE") {
-	case "", "1":
-	case "2", "3":
-		age = `0\.`
-	default:
-		age = `[01]\.`
-	}
-	waitFor(ts, false, []string{`"qmgr":"` + args[0] + `","source":"own",.*"age_s":` + age, "situationd", "status", "--qmgr", args[0], "-o", "jsonl"})
-}
-
-// rest lets time pass, for checks that nothing happened meanwhile: rest DURATION.
-func rest(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) != 1 {
-		ts.Fatalf("usage: rest duration")
-	}
-	d, err := time.ParseDuration(args[0])
-	ts.Check(err)
-	<-time.After(d)
 }
 
 // settled waits until every attempt in the journal has its end: settled [OPTION...] of actions.
