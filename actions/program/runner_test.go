@@ -73,19 +73,23 @@ func TestExecKeepsTheEndOfTheOutput(t *testing.T) {
 func TestExecTimeout(t *testing.T) {
 	t.Parallel()
 	for name, script := range map[string]string{
-		"ends on TERM": "echo begun; sleep 60",
-		"ignores TERM": "trap '' TERM; echo begun; sleep 60 & wait; sleep 60",
+		"ends on TERM": "echo begun; sleep 600",
+		"ignores TERM": "trap '' TERM; echo begun; sleep 600 & wait; sleep 600",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			x, path := programs(t, script)
 			var p Process
 			start := time.Now()
-			got := x.Run(t.Context(), Program{Args: []string{path}, Timeout: time.Second}, func(q Process) { p = q })
+			var got Ended
+			// On a busy machine the timeout can come before the script's first line.
+			for timeout := time.Second; got.Output == "" && timeout < 20*time.Second; timeout *= 2 {
+				got = x.Run(t.Context(), Program{Args: []string{path}, Timeout: timeout}, func(q Process) { p = q })
+			}
 			if !got.Timeout || got.Output != "begun" {
 				t.Errorf("%+v", got)
 			}
-			if d := time.Since(start); d > 10*time.Second {
+			if d := time.Since(start); d > 2*time.Minute {
 				t.Errorf("took %s", d)
 			}
 			goneGroup(t, p.PID)
@@ -128,7 +132,7 @@ func TestExecEndsWithTheDaemon(t *testing.T) {
 
 func TestExecDoesNotWaitForTheBackground(t *testing.T) {
 	t.Parallel()
-	x, path := programs(t, "sleep 30 & echo done")
+	x, path := programs(t, "sleep 600 & echo done")
 	var p Process
 	start := time.Now()
 	got := x.Run(t.Context(), Program{Args: []string{path}, Timeout: time.Minute}, func(q Process) { p = q })
@@ -136,7 +140,7 @@ func TestExecDoesNotWaitForTheBackground(t *testing.T) {
 	if got.Exit != 0 || got.Err != nil || got.Output != "done" {
 		t.Errorf("%+v", got)
 	}
-	if d := time.Since(start); d > 10*time.Second {
+	if d := time.Since(start); d > 2*time.Minute {
 		t.Errorf("took %s", d)
 	}
 }

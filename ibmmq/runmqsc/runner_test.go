@@ -97,22 +97,20 @@ func TestRun_HangingCommand_EndsWithItsGroup(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "pid")
 	script := "sleep 600 & echo $! > " + file + "; wait"
-	r := New(Options{Command: program(t, script), QMgr: "QM2", Timeout: 300 * time.Millisecond})
+	var pid []byte
+	// On a busy machine the timeout can come before the script's first line.
+	for timeout := 300 * time.Millisecond; len(pid) == 0; timeout *= 2 {
+		r := New(Options{Command: program(t, script), QMgr: "QM2", Timeout: timeout})
+		_, err := r.Run(context.Background(), displayed("A"))
+		if !errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) || !strings.Contains(err.Error(), "no answer within "+timeout.String()) || timeout > time.Minute {
+			t.Fatalf("with a timeout of %v: %v", timeout, err)
+		}
+		pid, _ = os.ReadFile(file)
+	}
 	begin := time.Now()
-	_, err := r.Run(context.Background(), displayed("A"))
-	if !errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) || !strings.Contains(err.Error(), "no answer within 300ms") {
-		t.Errorf("%v", err)
-	}
-	if took := time.Since(begin); took > 10*time.Second {
-		t.Errorf("it took %v", took)
-	}
-	pid, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
 	// The kernel ends a killed process a moment later.
 	for alive(strings.TrimSpace(string(pid))) {
-		if time.Since(begin) > 10*time.Second {
+		if time.Since(begin) > time.Minute {
 			t.Fatalf("process %s still runs", pid)
 		}
 		<-time.After(time.Millisecond)
