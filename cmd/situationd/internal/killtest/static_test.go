@@ -2,20 +2,21 @@ package killtest
 
 import (
 	"debug/elf"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
+	"slices"
 	"syscall"
 	"testing"
-
-	"github.com/situationd/situationd/cmd/situationd/internal/proctest"
 )
 
 // The program needs nothing of the system that it runs on: no loader, no C library. Only
 // its helper situationd-mqi does.
 func TestProgram_IsStatic(t *testing.T) {
-	if proctest.RaceEnabled {
-		t.Skip("the race detector needs the C library")
+	if info, _ := debug.ReadBuildInfo(); slices.Contains(info.Settings, debug.BuildSetting{Key: "CGO_ENABLED", Value: "1"}) {
+		t.Skip("with cgo Go links the C library; releases are built with CGO_ENABLED=0, so run this test with that")
 	}
 	t.Parallel()
 	path := program.Path(t)
@@ -29,9 +30,6 @@ func TestProgram_IsStatic(t *testing.T) {
 			t.Errorf("the program is linked dynamically: %v", p.Type)
 		}
 	}
-	if os.Geteuid() != 0 {
-		t.Skip("only root can start it in another root folder")
-	}
 	root := t.TempDir()
 	if err := copyFile(path, filepath.Join(root, "situationd")); err != nil {
 		t.Fatal(err)
@@ -39,7 +37,11 @@ func TestProgram_IsStatic(t *testing.T) {
 	for _, args := range [][]string{{"version"}, {"crtmqm", "QM1", "--data", "/data"}} {
 		cmd := exec.Command("/situationd", args...)
 		cmd.Dir, cmd.Env, cmd.SysProcAttr = "/", []string{}, &syscall.SysProcAttr{Chroot: root}
-		if out, err := cmd.CombinedOutput(); err != nil {
+		out, err := cmd.CombinedOutput()
+		if errors.Is(err, syscall.EPERM) {
+			t.Skip("only root can start it in another root folder")
+		}
+		if err != nil {
 			t.Errorf("situationd %v in an empty root folder: %v\n%s", args, err, out)
 		}
 	}
