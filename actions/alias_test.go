@@ -1,0 +1,115 @@
+package actions
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// addressedManager notes the object of each attribute that is set or read back.
+type addressedManager struct {
+	QueueManager
+	w     *world
+	calls []string
+}
+
+func (m *addressedManager) note(verb, queue, typ, attr string) {
+	m.w.mu.Lock()
+	defer m.w.mu.Unlock()
+	m.calls = append(m.calls, verb+" "+typ+"("+queue+") "+attr)
+}
+
+func (m *addressedManager) Set(ctx context.Context, queue, typ string, values []Value) error {
+	for _, v := range values {
+		m.note("ALTER", queue, typ, v.Attr)
+	}
+	return m.QueueManager.Set(ctx, queue, typ, values)
+}
+
+func (m *addressedManager) ReadBack(ctx context.Context, queue, typ string, attrs []string) ([]Value, error) {
+	for _, attr := range attrs {
+		m.note("DISPLAY", queue, typ, attr)
+	}
+	return m.QueueManager.ReadBack(ctx, queue, typ, attrs)
+}
+
+// The priority belongs to an alias and CLWLUSEQ to its base queue, on every way down and back.
+func TestAlias_EachAttribute_IsSetOnItsQueue(t *testing.T) {
+	t.Parallel()
+	down := priority("0")
+	down.UseQ = "any"
+	once := []string{"ALTER QALIAS(DCQ1) CLWLPRTY", "DISPLAY QALIAS(DCQ1) CLWLPRTY", "ALTER QLOCAL(DCQ1.BASE) CLWLUSEQ", "DISPLAY QLOCAL(DCQ1.BASE) CLWLUSEQ"}
+	for name, tt := range map[string]struct {
+		down situations.Action
+		back func(*testing.T, *world)
+	}{
+		"another rule": {down, func(_ *testing.T, w *world) { w.tick(w.intent("D", closed), w.intent("E", open, priority("1"))) }},
+		"on clear":     {claimed(down), func(_ *testing.T, w *world) { w.tick(w.intent("D", closed, revert)) }},
+		"a person":     {down, func(t *testing.T, w *world) { revertNow(t, w, "anna") }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(w *world) { w.typ, w.values[attrPriority], w.others[0].ClwlPrty = "QALIAS", "1", 1 }, func(t *testing.T, w *world) {
+				m := &addressedManager{QueueManager: w.engine.opt.Manager, w: w}
+				w.engine.opt.Manager = m
+				w.tick(w.intent("D", open, tt.down))
+				w.pass(1)
+				tt.back(t, w)
+				w.pass(1)
+				w.want(attrUseQ, "QMGR")
+				if diff := cmp.Diff(slices.Concat(once, once), m.calls); diff != "" {
+					t.Error(diff)
+				}
+			})
+		})
+	}
+}
+
+// baseReaders notes the queues whose readers are listed or stopped. It has no readers.
+type baseReaders struct{ asked []string }
+
+func (b *baseReaders) Readers(_ context.Context, queue string) ([]ReaderConn, error) {
+	b.asked = append(b.asked, queue)
+	return nil, nil
+}
+
+func (b *baseReaders) Stop(ctx context.Context, o StopOrder) ([]ReaderConn, error) {
+	return b.Readers(ctx, o.Queue)
+}
+
+func TestAlias_StopConnection_AsksForReadersOfTheBase(t *testing.T) {
+	b := &baseReaders{}
+	bubble(t, func(w *world) { w.typ, w.readers, w.opt.Connections = "QALIAS", 1, b }, func(t *testing.T, w *world) {
+		w.tick(w.intent("Hung", open, hang(time.Second)))
+		if got := slices.Compact(b.asked); !slices.Equal(got, []string{"DCQ1.BASE"}) {
+			t.Errorf("asked for the readers of %q", got)
+		}
+	})
+}
+
+// baseFollower notes the queues of messages in transit.
+type baseFollower struct {
+	*fakeMover
+	asked string
+}
+
+func (b *baseFollower) Landed(ctx context.Context, queue string, l *Landing) (Landing, bool) {
+	b.asked = l.Base + " to " + queue
+	return b.fakeMover.Landed(ctx, queue, l)
+}
+
+func TestAlias_Move_TakesMessagesFromTheBase(t *testing.T) {
+	bubble(t, func(w *world) { w.typ, w.depth = "QALIAS", 10 }, func(t *testing.T, w *world) {
+		b := &baseFollower{fakeMover: w.mover}
+		w.engine.opt.Mover, w.mover.onTheWay = b, 3
+		w.tick(w.intent("S", open, moving))
+		w.pass(3)
+		if o := w.mover.orders; len(o) == 0 || o[0].Queue != "DCQ1" || o[0].Base != "DCQ1.BASE" || o[0].Type != "QALIAS" || b.asked != "DCQ1.BASE to DCQ1" {
+			t.Errorf("orders %+v, messages in transit from %s", o, b.asked)
+		}
+	})
+}
