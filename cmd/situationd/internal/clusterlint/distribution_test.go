@@ -1,0 +1,15 @@
+package clusterlint
+
+import "testing"
+
+// All members may have the same rule file, and a rule counts only where it runs.
+func TestJudge_Rule_CountsWhereItRuns(t *testing.T) {
+	t.Parallel()
+	views := sound()
+	for _, v := range views {
+		v.Rules = rules(t, "  - {name: Idle, distribution: [QM4], watch: {queue: PAY}, formula: IPPROCS == 0, actions: [{priority: 0}]}\n")
+	}
+	if found := Judge(views).Findings; len(found) != 1 || found[0].Check != "local-under-priority" || found[0].QMgr != "QM4" {
+		t.Errorf("findings %+v, want one for QM4", found)
+	}
+}

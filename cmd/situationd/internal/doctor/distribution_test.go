@@ -1,0 +1,32 @@
+package doctor
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// A situation that runs elsewhere changes no finding, although it would change some here.
+func TestJudge_SituationElsewhere_ChangesNothing(t *testing.T) {
+	t.Parallel()
+	const here = "{name: Here, watch: {queue: 'OTHER.*'}, formula: CURDEPTH > 5, severity: minor}"
+	findings := func(rules string) []Finding {
+		f := facts(t, rules, func(_ *situations.Row, a *situations.Attributes) { a.DEFBIND, a.CLWLUSEQ = "OPEN", "LOCAL" })
+		f.Rights["Q"], f.Attributes["CMDEV"] = []string{"DSP"}, "ENABLED"
+		r := &Report{QMgr: "QM2"}
+		Judge(r, f)
+		return r.Findings
+	}
+	alone := findings(here)
+	for _, rule := range []string{lowerByPut, lowerByPriority, moveAway} {
+		for where, runs := range map[string]bool{"distribution: [QM2]": true, "distribution: [QM3]": false, "enabled: false": false} {
+			got := findings(here + "\n  - " + strings.Replace(rule, "{", "{sample: 1m, "+where+", ", 1))
+			if diff := cmp.Diff(alone, got); (diff != "") != runs {
+				t.Errorf("%s with %s:\n%s", rule, where, diff)
+			}
+		}
+	}
+}
