@@ -50,7 +50,11 @@ func TestAlias_EachAttribute_IsSetOnItsQueue(t *testing.T) {
 	}{
 		"another rule": {down, func(_ *testing.T, w *world) { w.tick(w.intent("D", closed), w.intent("E", open, priority("1"))) }},
 		"on clear":     {claimed(down), func(_ *testing.T, w *world) { w.tick(w.intent("D", closed, revert)) }},
-		"a person":     {down, func(t *testing.T, w *world) { revertNow(t, w, "anna") }},
+		"a guard": {down, func(_ *testing.T, w *world) {
+			w.others[0].Put = false // no other instance takes messages
+			w.pass(5)
+		}},
+		"a person": {down, func(t *testing.T, w *world) { revertNow(t, w, "anna") }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble(t, func(w *world) { w.typ, w.values[attrPriority], w.others[0].ClwlPrty = "QALIAS", "1", 1 }, func(t *testing.T, w *world) {

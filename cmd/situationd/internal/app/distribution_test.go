@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -81,5 +82,15 @@ func TestDistribution_DecidesEveryEffect(t *testing.T) {
 				t.Errorf("%s: the warning is %q", where, warning)
 			}
 		}
+	}
+}
+
+func TestExplain_SituationElsewhere_NamesTheReason(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, hostedFile, "version: 1\nsituations: [{name: S, distribution: [QM3], watch: {queue: Q}, formula: IPPROCS == 0, severity: minor}]\n")
+	d := w.start(Options{Observe: true})
+	w.eventually("a sample", func() bool { return d.Ready() == nil })
+	if _, err := d.api.Explain("S", ""); err == nil || !strings.Contains(err.Error(), "S is not distributed to QM2") {
+		t.Error(err)
 	}
 }

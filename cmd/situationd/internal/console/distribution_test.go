@@ -1,0 +1,24 @@
+package console
+
+import (
+	"testing"
+
+	"github.com/situationd/situationd/situations"
+)
+
+func TestSituationRows_OnlyThoseThatRunHere(t *testing.T) {
+	t.Parallel()
+	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(`version: 1
+situations:
+  - {name: Here, distribution: [QM1], watch: {queue: Q}, formula: IPPROCS == 0, severity: minor}
+  - {name: Elsewhere, distribution: [QM2], watch: {queue: Q}, formula: IPPROCS == 0, severity: minor}
+  - {name: Disabled, enabled: false, watch: {queue: Q}, formula: IPPROCS == 0, severity: minor}
+`)})
+	if rules == nil {
+		t.Fatal(problems)
+	}
+	b := &board{Facts: Facts{QMgr: "QM1", Rules: rules}}
+	if rows := b.situationRows(); len(rows) != 1 || rows[0].Situation != "Here" {
+		t.Errorf("rows %+v", rows)
+	}
+}
