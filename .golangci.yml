@@ -86,6 +86,10 @@ linters:
       - path: cmd/situationd-mqi/layout\.go # the structures are C's, and every field has its place
         linters: [unused]
         text: ^field
+      # These tools have no stream but the standard output.
+      - path: ^(bench|packaging/build)/
+        linters: [forbidigo]
+        text: fmt\.Print
       # Tests of processes look at what is left behind, not at what Close says.
       - path: (_test\.go|/(enginetest|storetest|proctest)/)
         linters: [errcheck, exhaustive]

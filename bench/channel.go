@@ -278,7 +278,7 @@ func curDepth(ctx context.Context, conn mqengine.Conn, queue string) (int, error
 	}
 	for _, q := range all.Queues {
 		if q.Name == queue {
-			return int(q.CurDepth), nil
+			return q.CurDepth, nil
 		}
 	}
 	return 0, fmt.Errorf("there is no queue %s", queue)

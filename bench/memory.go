@@ -73,7 +73,7 @@ func heapHosted(ctx context.Context, o options, qm *mqengine.QueueManager) error
 	if err != nil {
 		return err
 	}
-	defer conn.Disconnect(context.WithoutCancel(ctx))
+	defer func() { _ = conn.Disconnect(context.WithoutCancel(ctx)) }() // the figures are taken by then
 	h, _, err := conn.Open(ctx, mqi.OD{ObjectName: o.queue}, mqi.MQOO_OUTPUT)
 	if err != nil {
 		return err

@@ -22,12 +22,12 @@ func reaction(ctx context.Context, o options) error {
 	if err != nil {
 		return err
 	}
-	defer reader.Disconnect(context.WithoutCancel(ctx))
+	defer func() { _ = reader.Disconnect(context.WithoutCancel(ctx)) }() // the figures are taken by then
 	watcher, err := mqengine.Dial(ctx, o.remote, "", qmgr.Appl{Tag: "bench.putter"})
 	if err != nil {
 		return err
 	}
-	defer watcher.Disconnect(context.WithoutCancel(ctx))
+	defer func() { _ = watcher.Disconnect(context.WithoutCancel(ctx)) }() // the figures are taken by then
 	changes, err := watcher.Watch(ctx)
 	if err != nil {
 		return err

@@ -34,7 +34,7 @@ func sampleHosted(ctx context.Context, o options, qm *mqengine.QueueManager) err
 	if err != nil {
 		return err
 	}
-	defer conn.Disconnect(context.WithoutCancel(ctx))
+	defer func() { _ = conn.Disconnect(context.WithoutCancel(ctx)) }() // the figures are taken by then
 	putters, err := connectAll(ctx, o, o.clients, situationdPutter)
 	defer func() {
 		for _, p := range putters {

@@ -20,6 +20,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -59,9 +60,9 @@ func incident(t testing.TB) *world {
 	}}}
 	w.facts.Actions.Jobs = []actions.Job{{Target: target, Moved: 42000, Remaining: 6210, Rate: 50, State: actions.RunMoving}}
 	enabled, disabled := "ENABLED", "DISABLED"
-	w.journal(t, &actions.Entry{ID: "1", Attempt: 1, QMgr: "QM2", Queue: "DCQ1", Situation: "NoReader", Edge: "open", Action: "put DISABLED", By: "rule", Before: &enabled, After: &disabled, Result: "done", DurationMS: 6, Time: w.facts.At.Add(-20 * time.Minute)})
-	w.journal(t, &actions.Entry{ID: "2", Attempt: 1, QMgr: "QM2", Queue: "DCQ1", Situation: "NoReader", Edge: "open", Action: "redistribute", By: "rule", Result: "started", Time: w.facts.At.Add(-19 * time.Minute)})
-	w.journal(t, &actions.Entry{ID: "3", Attempt: 1, QMgr: "QM2", Queue: "SHOP.ORDERS.01", Edge: "manual", Action: "hold", By: "bruno", Result: "done", Reason: "reader update"})
+	w.journal(t, &journal.Entry{ID: "1", Attempt: 1, QMgr: "QM2", Queue: "DCQ1", Situation: "NoReader", Edge: "open", Action: "put DISABLED", By: "rule", Before: &enabled, After: &disabled, Result: "done", DurationMS: 6, Time: w.facts.At.Add(-20 * time.Minute)})
+	w.journal(t, &journal.Entry{ID: "2", Attempt: 1, QMgr: "QM2", Queue: "DCQ1", Situation: "NoReader", Edge: "open", Action: "redistribute", By: "rule", Result: "started", Time: w.facts.At.Add(-19 * time.Minute)})
+	w.journal(t, &journal.Entry{ID: "3", Attempt: 1, QMgr: "QM2", Queue: "SHOP.ORDERS.01", Edge: "manual", Action: "hold", By: "bruno", Result: "done", Reason: "reader update"})
 	w.displays = map[string][]map[string]string{
 		"QSTATUS HANDLE": {{"APPLTAG": "قارئ الفواتير", "USERID": "app", "PID": "17", "INPUT": "SHARED"}, {"APPLTAG": "<script>=1+1", "USERID": "app", "PID": "18", "OUTPUT": "YES"}},
 		"CLUSQMGR": {
