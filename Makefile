@@ -1,5 +1,4 @@
-# What CI runs, one word each. `make help` lists the words.
-export CGO_ENABLED ?= 0
+# Builds and checks, one word each. `make help` lists the words.
 GO ?= go
 BIN := bin
 LINT_VERSION := v2.15.0
@@ -15,8 +14,8 @@ help: ## list the targets
 	@grep -E '^[a-z]+:.*##' Makefile | sed 's/:.*## /\t/'
 
 build: ## the static binary and its helper for IBM MQ in bin/
-	$(GO) build -trimpath -o $(BIN)/situationd ./cmd/situationd
-	$(GO) build -trimpath -o $(BIN)/situationd-mqi ./cmd/situationd-mqi
+	CGO_ENABLED=0 $(GO) build -trimpath -o $(BIN)/situationd ./cmd/situationd
+	CGO_ENABLED=0 $(GO) build -trimpath -o $(BIN)/situationd-mqi ./cmd/situationd-mqi
 
 test: ## the tests that need nothing but Go
 	$(GO) test ./...
@@ -24,8 +23,8 @@ test: ## the tests that need nothing but Go
 scripts: ## all scripts of commands, also the slow ones that `go test ./...` leaves out
 	$(GO) test ./cmd/situationd -count=1 -script.slow
 
-race: ## the same under the race detector (needs a C compiler)
-	CGO_ENABLED=1 $(GO) test -race ./...
+race: ## all tests under the race detector (needs a C compiler)
+	CGO_ENABLED=1 $(GO) test -race -timeout 30m ./...
 
 integration: ## the tests that need Debian's prometheus and prometheus-alertmanager, Maven and a JDK
 	$(GO) test -tags integration ./...
@@ -47,22 +46,24 @@ $(BROWSER)/node_modules: $(BROWSER)/package-lock.json
 	npm ci --prefix $(BROWSER) --no-audit --no-fund
 	touch $@
 
-lint: $(BIN)/golangci-lint ## vet, format and linter
-	$(GO) vet ./...
-	test -z "$$(gofmt -l actions bench cmd ibmmq internal mqengine packaging redistribute situations)"
-	$(BIN)/golangci-lint run ./...
+# The tags bring in the tests that only the soak runs.
+lint: $(BIN)/golangci-lint ## gofmt, go vet and the other linters on all modules
+	for module in . bench packaging/build packaging/kubernetes; do \
+		(cd $$module && $(CURDIR)/$(BIN)/golangci-lint run --build-tags integration,browser ./...) || exit; \
+	done
+	cc -std=gnu11 -O1 -Wall -Wextra -Werror -shared -fPIC -o /dev/null ibmmq/mqi/mqitest/standin/*.c
 
 $(BIN)/golangci-lint:
 	GOBIN=$(CURDIR)/$(BIN) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINT_VERSION)
 
-api: $(BIN)/apidiff ## the exported Go names of the released version still compile
+api: $(BIN)/apidiff ## the exported Go names of the released versions still compile
 	.ci/api
 
 $(BIN)/apidiff:
 	GOBIN=$(CURDIR)/$(BIN) $(GO) install golang.org/x/exp/cmd/apidiff@$(APIDIFF_VERSION)
 
-long: ## .ci/run with the long numbers: over an hour
-	LONG=1 .ci/run
+long: ## all sections of .ci/soak: about two hours
+	.ci/soak
 
 fuzz: ## every fuzz target for FUZZTIME
 	.ci/fuzz $(FUZZTIME)
