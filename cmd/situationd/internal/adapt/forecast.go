@@ -49,7 +49,7 @@ func (m *Mover) queue(o actions.Order) (movable, error) {
 	run, room := rand.Uint64()|1, newRoom(m.rooms)
 	_, err := m.link.movers()
 	if !errors.Is(err, ErrCannotMove) {
-		return &movingQueue{link: m.link, order: o, run: run, room: room}, nil // its first look reports a lost connection
+		return newMovingQueue(m.link, o, run, room), nil // its first look reports a lost connection
 	}
 	if _, _, err := m.link.library(); err != nil {
 		return nil, err

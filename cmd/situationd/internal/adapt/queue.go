@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"sync"
 	"time"
 
 	"github.com/situationd/situationd/actions"
@@ -28,8 +27,14 @@ type movingQueue struct {
 	run   uint64 // by which the queue manager follows the messages that move
 	room  *room
 
-	mu   sync.Mutex // one look reads the definition, those beside it wait
-	read moveDefinition
+	// reading admits one look to read. It is held across calls, so it is not a mutex: a look
+	// that waits must end with its context, and a mutex would stop the virtual time of tests.
+	reading chan struct{}
+	read    moveDefinition
+}
+
+func newMovingQueue(link *Link, o actions.Order, run uint64, room *room) *movingQueue {
+	return &movingQueue{link: link, order: o, run: run, room: room, reading: make(chan struct{}, 1)}
 }
 
 // moveDefinition is what the definition says of moving.
@@ -93,8 +98,12 @@ func (q *movingQueue) ready(ctx context.Context, conn mover) (int, bool, error) 
 // readDefinition reads what the definition says of moving: whether messages can
 // be got, how handles are bound, and whether the choice looks at other instances.
 func (q *movingQueue) readDefinition(ctx context.Context) (moveDefinition, error) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
+	select {
+	case q.reading <- struct{}{}:
+		defer func() { <-q.reading }()
+	case <-ctx.Done():
+		return moveDefinition{}, ctx.Err()
+	}
 	if time.Since(q.read.at) < definitionEvery {
 		return q.read, nil
 	}
