@@ -1,36 +1,17 @@
 package ibmmq
 
 import (
-	"os"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
-	_ "time/tzdata" // for hosts without a zone database
+
+	"github.com/situationd/situationd/internal/testzone"
 )
-
-// testZone is five and a half hours ahead of UTC all year.
-const testZone = "Asia/Kolkata"
-
-// inTestZone reports whether time.Local is testZone. If not, it runs the test again in a
-// process with that zone, because other tests of this process read time.Local.
-func inTestZone(t *testing.T) bool {
-	t.Helper()
-	if os.Getenv("TZ") == testZone {
-		return true
-	}
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.timeout=1m")
-	cmd.Env = append(os.Environ(), "TZ="+testZone, "GORACE=atexit_sleep_ms=0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Errorf("with TZ=%s: %v\n%s", testZone, err, out)
-	}
-	return false
-}
 
 // The daemon that reads a record may run in another zone than the daemon that wrote it.
 func TestKept_AnyZone_IsRecordedInUTC(t *testing.T) {
 	t.Parallel()
-	if !inTestZone(t) {
+	if !testzone.Entered(t) {
 		return
 	}
 	at := time.Date(2026, 3, 14, 23, 0, 1, 0, time.UTC)
@@ -47,7 +28,7 @@ func TestKept_AnyZone_IsRecordedInUTC(t *testing.T) {
 // Samples have exact moments, and displayed times are in the zone of this process.
 func TestTimes_OfAnyHost_AreConverted(t *testing.T) {
 	t.Parallel()
-	if !inTestZone(t) {
+	if !testzone.Entered(t) {
 		return
 	}
 	const date, clock = "2020-03-14", "20.00.00"

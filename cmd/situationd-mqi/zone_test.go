@@ -3,37 +3,17 @@
 package main
 
 import (
-	"os"
-	"os/exec"
 	"testing"
 	"time"
-	_ "time/tzdata" // for hosts without a zone database
 
+	"github.com/situationd/situationd/internal/testzone"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
-
-// testZone is five and a half hours ahead of UTC all year.
-const testZone = "Asia/Kolkata"
-
-// inTestZone reports whether time.Local is testZone. If not, it runs the test again in a
-// process with that zone, because other tests of this process read time.Local.
-func inTestZone(t *testing.T) bool {
-	t.Helper()
-	if os.Getenv("TZ") == testZone {
-		return true
-	}
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.timeout=1m")
-	cmd.Env = append(os.Environ(), "TZ="+testZone, "GORACE=atexit_sleep_ms=0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Errorf("with TZ=%s: %v\n%s", testZone, err, out)
-	}
-	return false
-}
 
 // PutDate and PutTime of an MQMD are in UTC on every host.
 func TestMD_AnyZone_PutTimeIsUTC(t *testing.T) {
 	t.Parallel()
-	if !inTestZone(t) {
+	if !testzone.Entered(t) {
 		return
 	}
 	at := time.Date(2026, 3, 14, 23, 0, 1, 250e6, time.UTC).UnixMilli()

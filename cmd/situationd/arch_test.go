@@ -29,6 +29,7 @@ const modulePath = "github.com/situationd/situationd"
 var mayImport = map[string][]string{
 	"internal/textfile":   {},
 	"internal/testseed":   {},
+	"internal/testzone":   {},
 	"internal/httpconfig": {"internal/textfile"},
 
 	"mqengine/mqi":           {},
@@ -114,7 +115,7 @@ var mayImport = map[string][]string{
 }
 
 // testOnly are packages that no shipped code may import.
-var testOnly = []string{"internal/testseed", "mqengine/enginetest", "mqengine/local/conntest", "ibmmq/mqi/mqitest", "mqengine/store/storetest", "mqengine/transport/tlstest", "cmd/situationd/internal/proctest", "cmd/situationd/internal/killtest", "cmd/situationd/internal/simtest"}
+var testOnly = []string{"internal/testseed", "internal/testzone", "mqengine/enginetest", "mqengine/local/conntest", "ibmmq/mqi/mqitest", "mqengine/store/storetest", "mqengine/transport/tlstest", "cmd/situationd/internal/proctest", "cmd/situationd/internal/killtest", "cmd/situationd/internal/simtest"}
 
 // pure packages decide and do nothing else; files with one of the prefixes are their shells.
 var pure = map[string][]string{

@@ -1,36 +1,17 @@
 package replay
 
 import (
-	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
-	_ "time/tzdata" // for hosts without a zone database
+
+	"github.com/situationd/situationd/internal/testzone"
 )
-
-// testZone is five and a half hours ahead of UTC all year.
-const testZone = "Asia/Kolkata"
-
-// inTestZone reports whether time.Local is testZone. If not, it runs the test again in a
-// process with that zone, because other tests of this process read time.Local.
-func inTestZone(t *testing.T) bool {
-	t.Helper()
-	if os.Getenv("TZ") == testZone {
-		return true
-	}
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.timeout=1m")
-	cmd.Env = append(os.Environ(), "TZ="+testZone, "GORACE=atexit_sleep_ms=0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Errorf("with TZ=%s: %v\n%s", testZone, err, out)
-	}
-	return false
-}
 
 // The name of a file is its begin in UTC, and Read uses it to skip earlier files.
 func TestLog_AnyZone_NamesAreUTC(t *testing.T) {
 	t.Parallel()
-	if !inTestZone(t) {
+	if !testzone.Entered(t) {
 		return
 	}
 	dir := t.TempDir()

@@ -1,0 +1,26 @@
+package testzone
+
+import (
+	"os"
+	"os/exec"
+	"testing"
+	_ "time/tzdata" // for hosts without a zone database
+)
+
+// Name is a zone that is five and a half hours ahead of UTC all year.
+const Name = "Asia/Kolkata"
+
+// Entered reports whether time.Local is that zone. If not, it runs the test again in a
+// process with the zone, because other tests of this process read time.Local.
+func Entered(t *testing.T) bool {
+	t.Helper()
+	if os.Getenv("TZ") == Name {
+		return true
+	}
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.timeout=1m")
+	cmd.Env = append(os.Environ(), "TZ="+Name, "GORACE=atexit_sleep_ms=0")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("with TZ=%s: %v\n%s", Name, err, out)
+	}
+	return false
+}
