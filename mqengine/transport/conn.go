@@ -77,9 +77,7 @@ func newConn(nc net.Conn, opt Options, name string, server bool) *conn {
 
 // greet checks the other side's preface.
 func (c *conn) greet(deadline time.Time) error {
-	if err := c.nc.SetReadDeadline(deadline); err != nil {
-		return err
-	}
+	c.deadline(deadline)
 	if err := readPreface(c.r, c.opt.Protocol); err != nil {
 		return err
 	}

@@ -79,3 +79,14 @@ func TestGreetingThatIsNeverRead(t *testing.T) {
 		})
 	}
 }
+
+// A pipe that has ended takes no deadline. That must not hide how it ended.
+func TestGreetingAfterTheOtherSideClosed(t *testing.T) {
+	t.Parallel()
+	near, far := net.Pipe()
+	_ = far.Close()
+	_, err := dial(t.Context(), Options{Protocol: ProtocolLocal}.withDefaults(), "there", func(context.Context) (net.Conn, error) { return near, nil })
+	if !errors.Is(err, ErrForeign) {
+		t.Errorf("dial: %v, want ErrForeign", err)
+	}
+}
