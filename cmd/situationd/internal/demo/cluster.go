@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -71,9 +72,20 @@ const (
 	instance       = "DEFINE QLOCAL(" + queueName + ") CLUSTER(" + clusterName + ") DEFBIND(NOTFIXED) DEFPSIST(YES)\n"
 )
 
-// startCluster makes the files, starts everything, and leaves nothing running
+// startCluster starts again with other ports if a connection took a free one before its listener did.
+func startCluster(ctx context.Context, o *Options) (*cluster, error) {
+	const attempts = 5
+	for attempt := 1; ; attempt++ {
+		c, err := startOnFreePorts(ctx, o)
+		if !errors.Is(err, syscall.EADDRINUSE) || attempt == attempts {
+			return c, err
+		}
+	}
+}
+
+// startOnFreePorts makes the files, starts everything, and leaves nothing running
 // when it fails.
-func startCluster(ctx context.Context, o *Options) (_ *cluster, err error) {
+func startOnFreePorts(ctx context.Context, o *Options) (_ *cluster, err error) {
 	dir, err := makeFolder(o.Data)
 	if err != nil {
 		return nil, err
