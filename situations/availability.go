@@ -40,6 +40,9 @@ func (l *loader) readAvailability(n *yaml.Node, entries yamlfile.Entries) {
 		For: settings.openAfter, ClearFor: settings.clearAfter, FlapMemory: flapMemory, Actions: []Action{lower},
 		File: l.Name, Line: n.Line, Column: n.Column, doc: l.Document, nameNode: nameNode, lever: lever,
 	}
+	if o := keys.Get("observe"); o != nil {
+		idle.Observe = l.Boolean(o, "observe")
+	}
 	if r := keys.Get("redistribute"); r != nil || l.version == 1 {
 		idle.Actions = append(idle.Actions, l.readAvailabilityMove(r, lever))
 	}

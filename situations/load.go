@@ -387,6 +387,9 @@ func (l *loader) readNameAndEnabled(n *yaml.Node, s *Situation, entries yamlfile
 	if e := entries.Get("enabled"); e != nil {
 		s.Enabled = l.Boolean(e, "enabled")
 	}
+	if o := entries.Get("observe"); o != nil {
+		s.Observe = l.Boolean(o, "observe")
+	}
 }
 
 // readActionsAndAlert reads the situation's actions and alert.

@@ -114,6 +114,9 @@ func (p *printer) printSituation() {
 	if !s.Enabled {
 		p.printLine("enabled: false")
 	}
+	if s.Observe {
+		p.printLine("observe: true")
+	}
 	watch := string(s.Watch.group()) + ": " + s.Watch.names().toYAML("*")
 	if s.Watch.group() == GroupProbe {
 		watch = s.Watch.probeYAML()
@@ -149,6 +152,9 @@ func (p *printer) printAvailability() {
 	}
 	p.printLine("distribution: %s", s.Distribution.toYAML("all"))
 	p.printLine("by: %s", s.lever.Verb)
+	if s.Observe {
+		p.printLine("observe: true")
+	}
 	p.printLine("max_wait: %s   # alerts and moves %s after the instance was last served", yamlfile.FormatDuration(s.MaxWait), yamlfile.FormatDuration(s.overdueAfter()))
 	p.printLine("sample: %s", yamlSchedule(&s.Schedule))
 	p.printLine("for: %s", s.For.toYAML())

@@ -30,8 +30,10 @@ type Situation struct {
 	Name        string
 	Description string
 	Enabled     bool
-	Watch       Watch
-	Schedule    Schedule
+	// Observe is set by `observe: true`: the rule journals what it would do, and changes nothing.
+	Observe  bool
+	Watch    Watch
+	Schedule Schedule
 	// Distribution names the queue managers on which the situation runs.
 	Distribution Names
 	FirstItem    bool // act_on: first_item

@@ -102,6 +102,8 @@ func (l *loader) buildServiceSituation(s *Situation, keys yamlfile.Entries, sett
 	s.Guard.DwellSet = true // no dwell: it would delay a lowering, and doubling clear_for already prevents flapping
 	s.Alert = &Alert{Severity: "warning", Summary: outageSummary, Description: s.Description}
 	switch n := keys.Get("alert"); {
+	case n == nil && s.Observe:
+		s.Alert = nil
 	case n == nil:
 	case yamlfile.Follow(n).Kind != yaml.ScalarNode:
 		l.readAlertMap(s.Alert, n)
