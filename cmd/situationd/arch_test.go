@@ -88,6 +88,7 @@ var mayImport = map[string][]string{
 	"internal/tools/schema": {"situations", "situations/yamlfile", "internal/config"},
 	"internal/tools/accept": {"mqengine", "mqengine/mqi", "ibmmq", "internal/config", "internal/datadir"},
 	"internal/console":      {"internal/atomicfile", "situations", "actions", "actions/journal", "internal/httpapi"},
+	"internal/members":      {"internal/textfile", "internal/wording", "mqengine/object", "situations/yamlfile"},
 	"internal/lease":        {"actions", "ibmmq"},
 	"internal/probe":        {"situations", "actions/program"},
 	"internal/peers":        {"internal/wording", "situations", "actions", "internal/backend", "internal/config", "internal/httpapi", "internal/httpconfig"},
@@ -161,6 +162,7 @@ var pure = map[string][]string{
 	"internal/tools/doctor":      {"gather"},
 	"internal/wording":           nil,
 	"internal/protection":        nil,
+	"internal/members":           {"load"},
 }
 
 // impure are imports that a pure file may not have, and calls into package time

@@ -32,6 +32,7 @@ type yamlScanner struct {
 	indents     indentTracker
 	atLineStart bool // no dash or key of this line was read yet
 	quoteCol    int  // where the last quoted text began, from 0
+	quoteChar   rune // the quote with which it began
 }
 
 type openBracket struct {
@@ -138,7 +139,7 @@ func (s *yamlScanner) scanValue() {
 			s.skipBlock()
 			return
 		case r == '"' || r == '\'':
-			s.openQuote, s.quoteCol = &Place{s.line, s.pos + 1, 1}, s.pos
+			s.openQuote, s.quoteCol, s.quoteChar = &Place{s.line, s.pos + 1, 1}, s.pos, r
 			s.pos++
 			if !s.scanQuoted(s.runes) {
 				return
@@ -237,7 +238,7 @@ func (s *yamlScanner) scanClosingBracket() {
 
 // scanQuoted scans to the end of a quoted text, and reports whether it ends on this line.
 func (s *yamlScanner) scanQuoted(rs []rune) bool {
-	quoteChar := []rune(s.d.line(s.openQuote.Line))[s.openQuote.Column-1]
+	quoteChar := s.quoteChar
 	for ; s.pos < len(rs); s.pos++ {
 		switch {
 		case quoteChar == '"' && rs[s.pos] == '\\':
