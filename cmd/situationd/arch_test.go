@@ -128,6 +128,7 @@ var mayImport = map[string][]string{
 	"internal/protection":        {"situations", "actions", "internal/config", "internal/wording"},
 	"internal/rulecheck":         {"situations", "situations/yamlfile", "actions/program", "mqengine/mqsc", "internal/backend", "internal/config", "internal/datadir", "internal/wording"},
 	"internal/wording":           {},
+	"internal/estate":            {"internal/httpapi", "internal/wording"},
 	"internal/tools/consumers":   {"ibmmq", "mqengine/mqsc"},
 	"internal/tools/clusterfile": {"ibmmq", "situations/yamlfile", "mqengine", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/transport", "internal/atomicfile", "internal/connect"},
 }

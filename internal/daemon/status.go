@@ -56,6 +56,7 @@ func (d *Daemon) baseStatus(runner *situations.Status, include func(queue string
 			Error: d.reloads.lastError(),
 		},
 	}
+	out.Waits, out.SampleError = coordination{d}.inactiveReason(), runner.SampleErr
 	if err := d.Ready(); err != nil {
 		out.Ready, out.NotReady = false, err.Error()
 	}

@@ -15,6 +15,10 @@ type Status struct {
 	NotReady string `json:"not_ready"`
 	// Standby is set if the queue manager is active on another host, and this daemon waits to take over.
 	Standby bool `json:"standby"`
+	// Waits is the reason why the daemon does not act although it may, such as the lease of another daemon.
+	Waits string `json:"waits,omitempty"`
+	// SampleError is the reason why the last sample failed, or empty.
+	SampleError string `json:"sample_error,omitempty"`
 	// Accepted is a one-line summary of the newest report of situationd accept, or "".
 	Accepted string `json:"accepted"`
 	Observe  bool   `json:"observe"`

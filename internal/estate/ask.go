@@ -1,0 +1,93 @@
+package estate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"sync"
+	"time"
+)
+
+// The defaults of Options.
+const (
+	DefaultTimeout  = 5 * time.Second
+	defaultParallel = 64
+	defaultMaxBytes = 8 << 20
+)
+
+// Member is a queue manager with its daemons.
+type Member struct {
+	QMgr      string // "" if the name is known only from the answer
+	Labels    map[string]string
+	Endpoints []Endpoint
+}
+
+// Options are the bounds of Ask. A zero field selects the default.
+type Options struct {
+	// Timeout limits the time in which a daemon must identify itself.
+	Timeout time.Duration
+	// Work limits the time of the request that follows. It is never less than Timeout.
+	Work time.Duration
+	// Parallel is the number of members that are asked at a time.
+	Parallel int
+	// MaxBytes limits the size of one response.
+	MaxBytes int64
+	// Progress receives the number of finished members after each one. Its calls do not overlap.
+	Progress func(done, total int)
+}
+
+// Request asks one daemon, which has answered under the member's name. Calls run concurrently.
+type Request[T any] func(ctx context.Context, d *Daemon) (T, error)
+
+// Ask runs a request on every daemon of every member, and returns the answers in the order of the members.
+// If ctx ends, the remaining members fail with its cause.
+func Ask[T any](ctx context.Context, members []Member, o Options, request Request[T]) []Answer[T] {
+	o.Timeout = cmp.Or(o.Timeout, DefaultTimeout)
+	o.Work, o.MaxBytes = max(o.Work, o.Timeout), cmp.Or(o.MaxBytes, defaultMaxBytes)
+	var (
+		answers = make([]Answer[T], len(members))
+		slots   = make(chan struct{}, cmp.Or(o.Parallel, defaultParallel))
+		running sync.WaitGroup
+		mu      sync.Mutex
+		done    int
+	)
+	for i := range members {
+		slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-slots }()
+			answers[i] = askMember(ctx, &members[i], &o, request)
+			mu.Lock()
+			defer mu.Unlock()
+			if done++; o.Progress != nil {
+				o.Progress(done, len(members))
+			}
+		})
+	}
+	running.Wait()
+	return answers
+}
+
+func askMember[T any](ctx context.Context, m *Member, o *Options, request Request[T]) Answer[T] {
+	a := Answer[T]{QMgr: m.QMgr, Labels: m.Labels, Replies: make([]Reply[T], len(m.Endpoints))}
+	var running sync.WaitGroup
+	for i, e := range m.Endpoints {
+		running.Go(func() {
+			r := &a.Replies[i]
+			r.Daemon = Daemon{Endpoint: e, maxBytes: o.MaxBytes}
+			greeting, cancel := within(ctx, o.Timeout)
+			defer cancel()
+			if r.Err = r.identify(greeting, m.QMgr); r.Err != nil {
+				return
+			}
+			work, cancel := within(ctx, o.Work)
+			defer cancel()
+			r.Value, r.Err = request(work, &r.Daemon)
+		})
+	}
+	running.Wait()
+	return a
+}
+
+func within(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("no answer within %v", limit))
+}
