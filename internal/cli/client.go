@@ -38,11 +38,15 @@ var errTooLong = fmt.Errorf("longer than %d MiB", maxAnswer>>20)
 // daemonFlags select the daemon that a command calls.
 type daemonFlags struct {
 	qmgr, url, data string
+	httpConfig      string
+	members         memberFlags // only for commands that call registerMembers
 }
 
 func (f *daemonFlags) register(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.qmgr, "qmgr", "", "queue manager of the daemon (optional if only one daemon runs)")
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error { return f.check(cmd) }
+	cmd.Flags().Var(qmgrFlag{f}, "qmgr", "queue manager of the daemon (optional if only one daemon runs)")
 	cmd.Flags().StringVar(&f.url, "url", "", "address of the daemon, such as http://127.0.0.1:9420")
+	cmd.Flags().StringVar(&f.httpConfig, "http-config", "", "`file` with the login and certificates for a daemon's port: basic_auth, tls_config ...")
 	cmd.Flags().StringVar(&f.data, "data", "", "data folder (default SITUATIOND_DATA, else the system's folder)")
 }
 
@@ -70,10 +74,12 @@ func (f *daemonFlags) find(env *cmdutil.Env) (*daemonClient, error) {
 			return nil, cmdutil.Usagef("--url is an address such as http://127.0.0.1:9420")
 		}
 		base := strings.TrimSuffix(address.String(), "/")
-		return &daemonClient{
-			http: &http.Client{Timeout: clientTimeout, CheckRedirect: neverAsGet},
-			base: base, name: address.Redacted(), unverified: true,
-		}, nil
+		client, _, err := f.portClient(env)
+		if err != nil {
+			return nil, err
+		}
+		client.Timeout = clientTimeout
+		return &daemonClient{http: client, base: base, name: address.Redacted(), unverified: true}, nil
 	}
 	data, err := mqengine.DataDir(f.data, env.Getenv, env.UID)
 	if err != nil {
@@ -175,7 +181,7 @@ func (c *daemonClient) ask(ctx context.Context, method, path string, request io.
 		response := &statusError{code: answer.StatusCode, text: problem.Error}
 		switch answer.StatusCode {
 		case http.StatusUnauthorized:
-			return cmdutil.Refusedf("the daemon %s refuses: %w; name a user of its web configuration: --url https://USER:PASSWORD@HOST:PORT", c.name, response)
+			return cmdutil.Refusedf("the daemon %s refuses: %w; name a user of its web configuration as basic_auth in a file for --http-config", c.name, response)
 		case http.StatusForbidden, http.StatusConflict:
 			return cmdutil.Refusedf("the daemon %s refuses: %w", c.name, response)
 		case http.StatusServiceUnavailable:

@@ -28,20 +28,25 @@ func Load(name string) (*Config, []yamlfile.Problem, error) { return load(name, 
 func LoadWithoutRules(name string) (*Config, []yamlfile.Problem, error) { return load(name, true) }
 
 func load(name string, withoutRules bool) (*Config, []yamlfile.Problem, error) {
-	file, err := os.Open(name)
+	text, err := readFile(name)
 	if err != nil {
 		return nil, nil, err
 	}
-	defer file.Close()
-	text, err := io.ReadAll(io.LimitReader(file, maxFileSize+1))
-	if err != nil {
-		return nil, nil, err // the error already names the file
-	}
-	if len(text) > maxFileSize {
-		return nil, nil, fmt.Errorf("%s is larger than %d bytes", name, maxFileSize)
-	}
 	cfg, problems := parse(name, text, withoutRules)
 	return cfg, problems, nil
+}
+
+func readFile(name string) ([]byte, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	text, err := io.ReadAll(io.LimitReader(file, maxFileSize+1))
+	if len(text) > maxFileSize {
+		return nil, fmt.Errorf("%s is larger than %d bytes", name, maxFileSize)
+	}
+	return text, err // the error already names the file
 }
 
 // Parse validates the text of a daemon file. Its paths are relative to the folder of name. The Config

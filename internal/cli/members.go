@@ -1,0 +1,190 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"os/signal"
+	"strings"
+	"syscall"
+	"time"
+
+	promconfig "github.com/prometheus/common/config"
+	"github.com/spf13/cobra"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/estate"
+	"github.com/situationd/situationd/internal/httpconfig"
+	"github.com/situationd/situationd/internal/members"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// memberFlags select the queue managers of a members file.
+type memberFlags struct {
+	file    string
+	only    []string
+	qmgrs   []string
+	scheme  string
+	timeout time.Duration
+}
+
+// qmgrFlag is --qmgr. With --members it can be repeated, or have a list.
+type qmgrFlag struct{ flags *daemonFlags }
+
+func (q qmgrFlag) String() string { return q.flags.qmgr }
+func (qmgrFlag) Type() string     { return "string" }
+
+func (q qmgrFlag) Set(value string) error {
+	q.flags.qmgr = value
+	q.flags.members.qmgrs = append(q.flags.members.qmgrs, strings.Split(value, ",")...)
+	return nil
+}
+
+// registerMembers adds the flags of a command that can ask many daemons. It follows register.
+func (f *daemonFlags) registerMembers(cmd *cobra.Command) {
+	m, flags := &f.members, cmd.Flags()
+	flags.StringVar(&m.file, "members", "", "members `file`: ask the daemons of all its queue managers")
+	flags.StringArrayVar(&m.only, "only", nil, "with --members, only those with this `LABEL=VALUE`; can be repeated")
+	flags.StringVar(&m.scheme, "scheme", "", "with --members, http or https (default: https if --http-config has a tls_config)")
+	flags.DurationVar(&m.timeout, "timeout", estate.DefaultTimeout, "with --members, how long to wait for each answer of a daemon")
+	flags.Lookup("qmgr").Usage += "; with --members, only these: QM1,QM2"
+}
+
+// many reports whether the command asks the daemons of a members file.
+func (f *daemonFlags) many() bool { return f.members.file != "" }
+
+// check rejects the flags that would have no effect.
+func (f *daemonFlags) check(cmd *cobra.Command) error {
+	verb, m := cmdutil.VerbOf(cmd), &f.members
+	switch {
+	case cmd.Flags().Changed("members") && !f.many(): // an unset variable must not turn a command for all into one for this host
+		return cmdutil.Usagef("%s: --members needs the name of a file", verb)
+	case f.httpConfig != "" && f.url == "" && !f.many():
+		return cmdutil.Usagef("%s: --http-config is for a daemon's port; name the daemon with --url, or leave it out to use daemon.sock", verb)
+	case cmd.Flags().Lookup("members") == nil:
+		return nil
+	case !f.many():
+		for _, name := range []string{"only", "scheme", "timeout"} {
+			if cmd.Flags().Changed(name) {
+				return cmdutil.Usagef("%s: --%s needs --members FILE", verb, name)
+			}
+		}
+	case m.scheme != "" && m.scheme != "http" && m.scheme != "https":
+		return cmdutil.Usagef("%s: --scheme is http or https, not %q", verb, m.scheme)
+	case m.timeout <= 0:
+		return cmdutil.Usagef("%s: --timeout is a duration such as 10s", verb)
+	}
+	return f.notWithMembers(cmd, "url", "data")
+}
+
+// notWithMembers rejects the named flags beside --members.
+func (f *daemonFlags) notWithMembers(cmd *cobra.Command, names ...string) error {
+	for _, name := range names {
+		if f.many() && cmd.Flags().Changed(name) {
+			return cmdutil.Usagef("%s: --%s is for one daemon; leave out --%s or --members", cmdutil.VerbOf(cmd), name, name)
+		}
+	}
+	return nil
+}
+
+// portClient returns the client for the ports of daemons, and the scheme that --http-config implies.
+func (f *daemonFlags) portClient(env *cmdutil.Env) (client *http.Client, scheme string, err error) {
+	if f.httpConfig == "" {
+		return &http.Client{CheckRedirect: neverAsGet}, "http", nil
+	}
+	file, problems, err := config.LoadClient(f.httpConfig)
+	if err != nil {
+		return nil, "", cmdutil.Usagef("--http-config: %w", err)
+	}
+	if _, err := env.Stderr.Write(yamlfile.FormatText(problems)); err != nil {
+		return nil, "", cmdutil.Failedf("%w", err)
+	}
+	if file == nil {
+		return nil, "", cmdutil.ExitSilently(cmdutil.ExitUsage)
+	}
+	if client, err = httpconfig.NewClient(file.HTTP, "command", promconfig.WithUserAgent("situationd")); err != nil {
+		return nil, "", cmdutil.Usagef("--http-config %s: %w", f.httpConfig, err)
+	}
+	if file.HTTP.FollowRedirects {
+		client.CheckRedirect = neverAsGet
+	}
+	return client, file.Scheme, nil
+}
+
+// chosenMembers returns the members that the flags select.
+func (f *daemonFlags) chosenMembers(env *cmdutil.Env) ([]estate.Member, error) {
+	all, err := members.Load(f.members.file)
+	if err == nil {
+		all, err = members.Select(all, f.members.only, f.members.qmgrs)
+	}
+	if err != nil {
+		return nil, cmdutil.Usagef("%w", err)
+	}
+	if f.httpConfig == "" { // as a daemon's peers: no proxy from the environment, and no redirects
+		client := &http.Client{Transport: &http.Transport{}, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+		return withEndpoints(all, cmp.Or(f.members.scheme, "http"), client), nil
+	}
+	client, scheme, err := f.portClient(env)
+	return withEndpoints(all, cmp.Or(f.members.scheme, scheme), client), err
+}
+
+func withEndpoints(all []members.Member, scheme string, client *http.Client) []estate.Member {
+	out := make([]estate.Member, len(all))
+	for i, m := range all {
+		out[i] = estate.Member{QMgr: m.QMgr, Labels: m.Labels}
+		for _, target := range m.Targets {
+			out[i].Endpoints = append(out[i].Endpoints, estate.Endpoint{URL: scheme + "://" + target, HTTP: client})
+		}
+	}
+	return out
+}
+
+// askEstate runs a request on the daemons of the chosen members, with a progress line on a terminal. After an
+// interrupt it returns the answers so far, and the other members count as silent.
+func askEstate[T any](ctx context.Context, env *cmdutil.Env, f *daemonFlags, o estate.Options, request estate.Request[T]) ([]estate.Answer[T], error) {
+	chosen, err := f.chosenMembers(env)
+	if err != nil {
+		return nil, err
+	}
+	defer chosen[0].Endpoints[0].HTTP.CloseIdleConnections() // all members share one client
+	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM)
+	defer stop()
+	o.Timeout = f.members.timeout
+	if cmdutil.IsTerminalWriter(env.Stderr) {
+		o.Progress = func(done, total int) { showMemberProgress(env.Stderr, done, total) }
+		o.Progress(0, len(chosen))
+	}
+	return estate.Ask(ctx, chosen, o, request), nil
+}
+
+// showMemberProgress redraws the progress line, and clears it at the end.
+func showMemberProgress(w io.Writer, done, total int) {
+	line := "\r\x1b[K"
+	if done < total {
+		line += fmt.Sprintf("asked %d of %d queue managers", done, total)
+	}
+	fmt.Fprint(w, line)
+}
+
+// nameSilent names each member for which reason returns a text, and then returns the error for exit code 4.
+// reason is Answer.Silence, or Answer.Failures if every host must answer.
+func nameSilent[T any](env *cmdutil.Env, answers []estate.Answer[T], reason func(*estate.Answer[T]) string) error {
+	silent := 0
+	for i := range answers {
+		if text := reason(&answers[i]); text != "" {
+			silent++
+			fmt.Fprintln(env.Stderr, cmdutil.OneLine("no answer: "+answers[i].QMgr+": "+text))
+		}
+	}
+	return silentError(silent, len(answers))
+}
+
+func silentError(silent, total int) error {
+	if silent == 0 {
+		return nil
+	}
+	return cmdutil.Unreachablef("no answer from %d of %d queue managers; the result is incomplete", silent, total)
+}
