@@ -26,8 +26,8 @@ type Room struct {
 }
 
 // Rooms asks the other daemons about their instances of a queue. Daemons that do not answer are
-// left out.
-type Rooms func(ctx context.Context, queue string) []Room
+// left out. qmgrs names the queue managers that have an instance.
+type Rooms func(ctx context.Context, queue string, qmgrs []string) []Room
 
 const (
 	// reportTTL is how long the peers' reports are used. If they show too little free space, the peers are
@@ -94,6 +94,13 @@ func (c *capacity) setInstances(row *situations.Row, lever actions.Lever) []stri
 		}
 	}
 	return ready
+}
+
+// otherQMgrs returns the queue managers with another instance of the queue.
+func (c *capacity) otherQMgrs() []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Sorted(maps.Keys(c.qmids))
 }
 
 // readyInstances returns the queue managers that ReadyElsewhere counts. It tests one instance at a time,
@@ -197,7 +204,7 @@ func (c *capacity) refresh(ctx context.Context, count int) {
 	if !due {
 		return
 	}
-	reports := c.askPeers(ctx, c.queue)
+	reports := c.askPeers(ctx, c.queue, c.otherQMgrs())
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	inTransit := -settled
@@ -251,7 +258,7 @@ func (c *capacity) forecast(ctx context.Context) (limits []api.MoveRoom, free ma
 		return nil, nil
 	}
 	free = map[string]int{}
-	for _, r := range c.askPeers(ctx, c.queue) {
+	for _, r := range c.askPeers(ctx, c.queue, c.otherQMgrs()) {
 		limits = append(limits, api.MoveRoom{QMID: r.QMID, Messages: unlimited, MaxMsgL: r.MaxMsgL})
 		free[r.QMgr] = max(r.Free, 0)
 	}

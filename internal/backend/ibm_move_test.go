@@ -252,7 +252,7 @@ func TestIBMQueue_Targets_AvoidUnsuitableInstances(t *testing.T) {
 		"both unsteady":    {&unsteady, &unsteady, actions.ConfirmServed, nil, 50},
 		"neither suitable": {&unserved, &halfFull, actions.ConfirmServed, nil, 0},
 	} {
-		rooms := func(context.Context, string) (out []Room) {
+		rooms := func(context.Context, string, []string) (out []Room) {
 			for qmgr, r := range map[string]*Room{"QM2": tt.qm2, "QM3": tt.qm3} {
 				if r != nil {
 					out = append(out, *r)
@@ -286,7 +286,7 @@ func TestMove_Embedded_Version2_FillsAServedTargetToHalf(t *testing.T) {
 		reason   string
 	}{{true, 0, "QM3 is not served"}, {false, 20, ""}, {false, 0, "QM3 is half full"}} {
 		mover := NewMover(p.link, p.ledger)
-		mover.SetRooms(func(context.Context, string) []Room {
+		mover.SetRooms(func(context.Context, string, []string) []Room {
 			return []Room{{QMgr: "QM3", QMID: qmid, MaxDepth: 40, Free: 40 - depth(t, p.c3, "DCQ1"), Unserved: tt.unserved}}
 		})
 		ctx, stop := context.WithCancel(t.Context())

@@ -94,7 +94,7 @@ func (m *modelMQ) with(f func()) {
 	f()
 }
 
-func (m *modelMQ) rooms(_ context.Context, queue string) (out []Room) {
+func (m *modelMQ) rooms(_ context.Context, queue string, _ []string) (out []Room) {
 	time.Sleep(modelCommand)
 	m.with(func() {
 		out = []Room{{QMgr: "QM2", QMID: "ID2", Free: m.maxDepth - m.there[queue], MaxDepth: m.maxDepth, Unserved: m.unserved}}

@@ -26,6 +26,7 @@ const (
 	testFile
 	daemonFile
 	clusterFile
+	membersFile
 )
 
 // kindOf recognizes the kind of a file by its top-level keys, so that check reads it as run and test would.
@@ -42,6 +43,9 @@ func kindOf(text []byte) fileKind {
 			return clusterFile
 		}
 	}
+	if isMembersFile(text) {
+		return membersFile
+	}
 	return ruleFile
 }
 
@@ -52,7 +56,7 @@ func newCheckCommand(env *cmdutil.Env) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "check [--print] [--config FILE] [-o text|json|jsonl|github] FILE...",
-		Short: "Check rule files, rule-test files, daemon files and cluster files",
+		Short: "Check rule files, rule-test files, daemon files, members files and cluster files",
 		Long: "Check rule files, rule-test files and daemon files. A daemon file is checked together with all\n" +
 			"its rule files, as the daemon reads them. A rule file is checked alone.",
 		Args: cmdutil.AtLeast(1),
@@ -153,6 +157,8 @@ func checkFile(name string, std situations.Standards) (checked, error) {
 		return checkDaemonFile(name)
 	case clusterFile:
 		return checkClusterFile(name, text), nil
+	case membersFile:
+		return checkMembersFile(name, text), nil
 	case testFile:
 		_, problems, err := runRuleTests(name, text, std) // only the command test reports whether the tests pass
 		return checked{problems: problems, effective: text, files: 1}, err
@@ -201,6 +207,9 @@ func checkDaemonFile(name string) (checked, error) {
 		return out, err
 	}
 	out.problems = slices.Concat(problems, daemon.CheckWeb(cfg), rulecheck.Daemon(cfg, rules), found)
+	if err := out.addMembersFiles(cfg); err != nil {
+		return out, err
+	}
 	var effective bytes.Buffer
 	err = cfg.Print(&effective)
 	out.effective = effective.Bytes()

@@ -159,6 +159,8 @@ func TestParse_Mistakes_AreToldWithPositionAndFix(t *testing.T) {
 		{good + "alertmanagers: [{url: \"127.0.0.1:9093\"}]\n", "3:23: error: url is an http or https address, not 127.0.0.1:9093 [url]"},
 		{good + "alertmanagers: [{url: \"http://me:secret@h\"}]\n", "3:23: error: url has a password in it; passwords do not belong in this file [secret]"},
 		{good + "peers: [{url: \"ftp://h\"}]\n", "3:15: error: url is an http or https address, not ftp://h [url]"},
+		{good + "peers: [{file: rules.yaml, url: \"http://h\"}]\n", "3:9: error: a peer has either a url or a file [twice]"},
+		{good + "peers: [{url: \"http://h\", scheme: https}]\n", "3:35: error: scheme belongs to a members file [scheme]"},
 		{good + "peers: [{}]\n", "3:9: error: a peer has no url [missing]"},
 		{good + "peers: [{url: \"http://h\"}, {url: \"http://h/\"}]\n", "3:28: error: http://h is listed twice [twice]"},
 		{good + "limits: {budget: many}\n", "3:18: error: budget is a whole number from 1 to 100000, not many [range]"},

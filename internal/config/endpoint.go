@@ -13,8 +13,10 @@ import (
 
 // Endpoint is an HTTP server that the daemon calls, with the settings of the client.
 type Endpoint struct {
-	URL  string
-	HTTP promconfig.HTTPClientConfig
+	URL string
+	// File and Scheme replace URL in an item of peers that names a members file.
+	File, Scheme string
+	HTTP         promconfig.HTTPClientConfig
 }
 
 // NewEndpoint returns an Endpoint with the default client settings.
@@ -23,7 +25,7 @@ func NewEndpoint(address string) Endpoint {
 }
 
 // endpoint reads a url and the keys of Prometheus's HTTP clients. Secrets can only come from files.
-func (l *loader) endpoint(n *yaml.Node, place string) Endpoint {
+func (l *loader) endpoint(n *yaml.Node, place string, more ...key) Endpoint {
 	e := NewEndpoint("")
 	h := &e.HTTP
 	// Webhooks and peers do not follow redirects by default, so that a request reaches only the
@@ -39,7 +41,7 @@ func (l *loader) endpoint(n *yaml.Node, place string) Endpoint {
 		{"enable_http2", l.boolean("enable_http2", &h.EnableHTTP2)},
 		{"http_headers", func(v *yaml.Node) { h.HTTPHeaders = l.headers(v) }},
 	}
-	l.mapping(n, place, append(keys, l.transportKeys(&h.TLSConfig, &h.ProxyConfig)...)...)
+	l.mapping(n, place, slices.Concat(keys, l.transportKeys(&h.TLSConfig, &h.ProxyConfig), more)...)
 	if err := h.Validate(); err != nil && !l.failed() {
 		l.errorf(n, "client", "", "%s: %v", place, err)
 	}

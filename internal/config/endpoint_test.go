@@ -36,6 +36,7 @@ alertmanagers:
 peers:
   - url: https://qm3.example.com:9420
     bearer_token_file: pw
+  - {file: more-a.yaml, scheme: https, bearer_token_file: pw}
 webhooks:
   - url: https://hooks.example.com/mq/
     authorization: {type: Token, credentials_file: pw}
@@ -94,9 +95,9 @@ func TestParse_Endpoints_TakeTheKeysOfPrometheus(t *testing.T) {
 		return promconfig.HTTPClientConfig{Authorization: &promconfig.Authorization{Type: kind, CredentialsFile: in("pw")}, EnableHTTP2: true}
 	}
 	want := map[string][]Endpoint{
-		"alertmanagers": {{"https://am.example.com/alerts", first}, {"https://am2.example.com", second}},
-		"peers":         {{"https://qm3.example.com:9420", token("Bearer")}},
-		"webhooks": {{"https://hooks.example.com/mq", token("Token")}, {"https://hooks.example.com", promconfig.HTTPClientConfig{
+		"alertmanagers": {{URL: "https://am.example.com/alerts", HTTP: first}, {URL: "https://am2.example.com", HTTP: second}},
+		"peers":         {{URL: "https://qm3.example.com:9420", HTTP: token("Bearer")}, {File: in("more-a.yaml"), Scheme: "https", HTTP: token("Bearer")}},
+		"webhooks": {{URL: "https://hooks.example.com/mq", HTTP: token("Token")}, {URL: "https://hooks.example.com", HTTP: promconfig.HTTPClientConfig{
 			OAuth2: &promconfig.OAuth2{
 				ClientID: "mq", ClientSecretFile: in("pw"), TokenURL: "https://login.example.com/token",
 				Scopes: []string{"post"}, EndpointParams: map[string]string{"audience": "hooks"},
@@ -136,6 +137,29 @@ func TestParse_EndpointMistakes_AreTold(t *testing.T) {
 			if len(problems) != 1 || !strings.Contains(fmt.Sprint(problems[0].Message, problems[0].Help), test.want) || problems[0].Line != 3 {
 				t.Errorf("%s with %s: %v, want one problem with %q", list, test.keys, problems, test.want)
 			}
+		}
+	}
+}
+
+func TestParse_MembersFile_SchemeAndWarnings(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(folderWithSecrets(t), "d.yaml")
+	for _, c := range []struct{ http, peer, scheme, warning string }{
+		{"", "", "http", ""},
+		{"", ", tls_config: {ca_file: ca.pem}", "https", ""},
+		{"", ", tls_config: {ca_file: ca.pem}, scheme: http", "http", "scheme"},
+		{", web_config: web.yml", "", "http", "operators"},
+		{", web_config: web.yml, operators: []", "", "http", ""},
+		{", web_config: web.yml, operators: [alice, peer]", ", basic_auth: {username: peer}", "http", "operators"},
+	} {
+		text := "queue_manager: {name: QM2}\nrules: [rules.yaml]\nhttp: {listen: 'localhost:9420'" + c.http + "}\npeers: [{file: more-a.yaml" + c.peer + "}]"
+		cfg, problems := Parse(file, []byte(text))
+		codes := ""
+		for _, p := range problems {
+			codes += p.Code
+		}
+		if cfg == nil || cfg.MemberFiles()[0].Scheme != c.scheme || codes != c.warning {
+			t.Errorf("%s:\n%+v, %v", text, cfg, problems)
 		}
 	}
 }

@@ -148,8 +148,14 @@ func clientKeys() []yamlfile.Key {
 		{placePeer, "address of the other daemon's http port", "false"},
 		{placeWebhook, "address, or the beginning of addresses up to a slash; the longest match counts", "false"},
 	} {
+		out = append(out, entry(server.place, "url", "URL", "", server.doc))
+		if server.place == placePeer {
+			out = append(out,
+				entry(placePeer, "file", "file", "", "instead of url: a members file, which is read again when it changes"),
+				entry(placePeer, "scheme", "http or https", "https with a tls_config, else http", "how the targets of the members file are reached"),
+			)
+		}
 		out = append(out,
-			entry(server.place, "url", "URL", "", server.doc),
 			entry(server.place, "basic_auth", "map", "", "user and password"),
 			entry(server.place, "authorization", "map", "", "a token"),
 			entry(server.place, "bearer_token_file", "file", "", "the same as authorization: {credentials_file}"),

@@ -66,8 +66,10 @@ type (
 		GroupsHeader string   `yaml:"groups_header,omitempty"`
 	}
 	effectiveServer struct {
-		URL  string                      `yaml:"url"`
-		HTTP promconfig.HTTPClientConfig `yaml:",inline"`
+		URL    string                      `yaml:"url,omitempty"`
+		File   string                      `yaml:"file,omitempty"`
+		Scheme string                      `yaml:"scheme,omitempty"`
+		HTTP   promconfig.HTTPClientConfig `yaml:",inline"`
 	}
 	effectiveJournal struct {
 		Path      string `yaml:"path"`

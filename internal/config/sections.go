@@ -21,29 +21,6 @@ func (l *loader) alertmanagers(n *yaml.Node) {
 	})
 }
 
-// maxPeers limits the peers, because the daemon may ask all of them before a lowering.
-const maxPeers = 100
-
-// peers reads the other daemons, which act on other instances of the same queues.
-func (l *loader) peers(n *yaml.Node) {
-	l.list(n, "peers", func(item *yaml.Node) {
-		e := l.endpoint(item, placePeer)
-		switch {
-		case e.URL == "":
-			if !l.failed() {
-				l.errorf(item, "missing", `write - url: "http://127.0.0.1:9421"`, "a peer has no url")
-			}
-		case hasURL(l.cfg.Peers, e.URL):
-			l.errorf(item, "twice", "", "%s is listed twice", e.URL)
-		case len(l.cfg.Peers) >= maxPeers:
-			l.errorf(item, "too-long", "", "there are more than %d peers", maxPeers)
-		default:
-			l.cfg.Peers = append(l.cfg.Peers, e)
-		}
-	})
-	l.peersNode = n
-}
-
 func hasURL(list []Endpoint, address string) bool {
 	return slices.ContainsFunc(list, func(e Endpoint) bool { return e.URL == address })
 }
@@ -64,13 +41,6 @@ func (l *loader) webhooks(n *yaml.Node) {
 			l.cfg.Webhooks = append(l.cfg.Webhooks, e)
 		}
 	})
-}
-
-// checkPeers warns if a daemon has peers but no port on which they could reach it.
-func (l *loader) checkPeers() {
-	if len(l.cfg.Peers) > 0 && l.cfg.HTTP == nil && !l.failed() {
-		l.warnf(l.peersNode, "peers", `write http: {listen: "127.0.0.1:9420"}`, "this daemon has peers, but no port where they can reach it")
-	}
 }
 
 func (l *loader) journal(n *yaml.Node) {

@@ -24,6 +24,7 @@ import (
 	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/lease"
+	"github.com/situationd/situationd/internal/members"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/probe"
 	"github.com/situationd/situationd/internal/rulecheck"
@@ -170,6 +171,11 @@ func (d *Daemon) loadInitialRules() (*situations.RuleSet, error) {
 	}
 	for _, p := range problems {
 		d.logger.Warn(p.String())
+	}
+	for _, e := range d.config.MemberFiles() {
+		if _, err := members.Load(e.File); err != nil {
+			return nil, fmt.Errorf("%w: %w", ErrBadFiles, err)
+		}
 	}
 	if d.config.HTTP != nil {
 		if err := httpapi.CheckWebConfig(d.config.HTTP.WebConfig); err != nil {

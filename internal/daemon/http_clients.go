@@ -24,7 +24,7 @@ func newWebhookClient(cfg *config.Config) (actions.Hooks, error) {
 	}
 	var servers []notify.WebhookServer
 	for _, e := range cfg.Webhooks {
-		servers = append(servers, notify.WebhookServer(e))
+		servers = append(servers, notify.WebhookServer{URL: e.URL, HTTP: e.HTTP})
 	}
 	return notify.NewWebhooksFor(servers)
 }

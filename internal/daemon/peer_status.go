@@ -19,9 +19,6 @@ const (
 	peerQueryTimeout = time.Second
 )
 
-// warnMarooned is the code of the warning about messages on an unreachable queue manager.
-const warnMarooned = "marooned"
-
 // peerReporter reports this member's queues, and its view of the cluster, to other daemons.
 type peerReporter struct {
 	qmgr     string

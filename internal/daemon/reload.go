@@ -73,9 +73,9 @@ func (r *reloads) last() (ok bool, loadedAt time.Time) {
 	return r.ok, r.loadedAt
 }
 
-// Reload reads the rule files again and activates them. If a file has errors, the old rules stay in
+// reloadRules reads the rule files again and activates them. If a file has errors, the old rules stay in
 // force. The text lists the changes or the errors.
-func (d *Daemon) Reload(ctx context.Context, by string) (string, error) {
+func (d *Daemon) reloadRules(ctx context.Context, by string) (string, error) {
 	d.reloads.reloadMu.Lock()
 	defer d.reloads.reloadMu.Unlock()
 	defer d.systemd.reportReload()()
@@ -133,7 +133,7 @@ func (d *Daemon) watchRuleFiles(ctx context.Context) {
 		if current == d.reloads.lastDigest() || !stable {
 			continue
 		}
-		_, _ = d.Reload(ctx, "changed files") // Reload logs the error, and the status shows it
+		_, _ = d.reloadRules(ctx, "changed files") // it logs the error, and the status shows it
 	}
 }
 

@@ -162,6 +162,7 @@ func (w *warnings) update(ctx context.Context, now time.Time) {
 	for _, channel := range w.unencrypted.find(ctx, w.channels, now) {
 		add(warnNoTLS, "", "%s", unencryptedWarning(channel))
 	}
+	memberWarnings(w.peers, add)
 	for _, text := range w.peers.Marooned(now) {
 		add(warnMarooned, "", "%s", text)
 	}

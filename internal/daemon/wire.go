@@ -162,7 +162,14 @@ func (d *Daemon) wirePeers() (err error) {
 	if len(d.config.Peers) == 0 {
 		return nil
 	}
+	neighbours := &peers.Neighbours{Rows: func() []situations.Row {
+		if latest := d.source.Latest(); latest != nil {
+			return latest.Observation.Rows
+		}
+		return nil
+	}}
 	d.peers, err = peers.New(peers.Options{
+		QMgr: d.qmgr, Neighbours: neighbours.Of,
 		Peers: d.config.Peers, PollInterval: d.intervals.peerPoll, MaxSampleAge: d.intervals.peerValidity, SharedQueues: d.queuesSharedWith,
 		Observing: d.observe, Transport: d.outside.transport(), Logger: d.logger.Named("peers"),
 	})

@@ -31,8 +31,10 @@ func OwnFamilies(s Status, c Counts) []Family {
 	samples := Family{Name: "situationd_samples_total", Help: "Samples of the queue manager by result.", Kind: Counter, Labels: []string{"result"}}
 	samples.Add(float64(c.SamplesOK), "ok")
 	samples.Add(float64(c.SamplesFailed), "failed")
+	rules := Family{Name: "situationd_rules_info", Help: "Always 1; the label has the revision of the rules in force.", Labels: []string{"revision"}}
+	rules.Add(1, s.Rules.Revision)
 	families := []Family{
-		info, samples,
+		info, samples, rules,
 		one("observe_only", "1 if the daemon only observes.", Gauge, Truth(s.Observe)),
 		one("ready", "1 once rules are loaded and the queue manager was sampled.", Gauge, Truth(s.Ready)),
 		one("rules_situations", "Situations in force on this queue manager.", Gauge, float64(s.Rules.Situations)),

@@ -63,7 +63,7 @@ func TestMistakesHavePlaceAndFix(t *testing.T) {
 		{"[]", "m.yaml:1:1: the list of members is empty"},
 		{"targets: [a:1]", "a members file is a list; this is a map"},
 		{"<html>", "a members file is a list; this is a single value"},
-		{one("a:1", "__qmgr: A") + one("b:1", "__qmgr: A"), "m.yaml:2:39: the queue manager A is listed twice; the first is on line 1; list all hosts"},
+		{one("a:1", "__qmgr: A") + one("a:1", "__qmgr: A"), "m.yaml:2:39: the queue manager A is listed twice; the first is on line 1; list all hosts"},
 		{one("a:1", "__qmgr: A") + one("A:01", "__qmgr: B"), "m.yaml:2:14: the target A:01 is listed twice; the first is on line 1"},
 		{one("a:1", "site: x"), "m.yaml:1:3: a member has no label __qmgr with the name of its queue manager; write labels: {__qmgr: NAME}"},
 		{one("a:1", "__qmgr: ~"), "a member has no label __qmgr"},

@@ -103,6 +103,9 @@ func (r *reader) member(item *yaml.Node) Member {
 		m.QMgr = m.Labels[QMgrLabel]
 		r.checkQMgr(m.QMgr, item, labels)
 	}
+	if r.FailedSince(before) {
+		return m // a member that was pasted twice is one mistake
+	}
 	if n := entries.Get("targets"); n != nil {
 		m.Targets = r.targetList(n)
 	} else {

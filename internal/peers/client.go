@@ -1,9 +1,11 @@
 package peers
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -15,12 +17,12 @@ import (
 	"github.com/situationd/situationd/internal/httpconfig"
 )
 
-// pollPauseFactor bounds the load on a peer: the pause between two polls is at least this many times
-// the duration of the last one.
-const pollPauseFactor = 10
+// maxQueries bounds the peers that one query asks at the same time.
+const maxQueries = 64
 
 // Options of a Client.
 type Options struct {
+	QMgr  string // this daemon's queue manager
 	Peers []config.Endpoint
 	// PollInterval returns the time between two polls of a peer. MaxSampleAge returns the age up to which
 	// a peer's sample is valid.
@@ -28,6 +30,9 @@ type Options struct {
 	// SharedQueues lists the local queues that also have an instance on the given queue manager. Its
 	// daemon is polled only about these queues.
 	SharedQueues func(qmgr, qmid string) []string
+	// Neighbours lists the other queue managers with an instance of a local queue, or of any local queue if
+	// queue is "". Only these members are asked. It is required if an item of Peers is a members file.
+	Neighbours func(queue string) []string
 	// Observing is set if this daemon only observes. Other observing daemons then count as
 	// witnesses, so that the journal shows what would happen if all of them acted.
 	Observing bool
@@ -37,13 +42,17 @@ type Options struct {
 
 // Client asks the other daemons of the cluster.
 type Client struct {
-	opt   Options
-	peers []*peer // in the order of the daemon file
+	opt    Options
+	peers  []*peer // the urls of the daemon file, in its order
+	roster *roster
+	// polls and retries limit the concurrent polls; see maxPolls.
+	polls, retries chan struct{}
 }
 
 // peer is one other daemon.
 type peer struct {
 	address string
+	qmgr    string // the name in the members file; "" for a url
 	http    *http.Client
 	slots   chan struct{} // limits concurrent requests
 
@@ -54,41 +63,36 @@ type peer struct {
 	noRouteUntil time.Time
 }
 
-// pollResult is the result of the last poll of a peer. After an error it keeps the last answer.
-type pollResult struct {
-	err   string
-	pause time.Duration // until the next poll
-
-	at         time.Time
-	aliveAt    time.Time // when the peer last reported a running queue manager; if it never did, its first answer
-	qmgr, qmid string
-	role       httpapi.PeerRole
-	stale      bool                         // the queue manager does not answer its daemon
-	queues     map[string]httpapi.PeerQueue // never changed, only replaced
+func newPeer(address, qmgr string, client *http.Client) *peer {
+	return &peer{address: address, qmgr: qmgr, http: client, slots: make(chan struct{}, maxRequests)}
 }
 
-// New returns a Client. It sends no request until one of its methods is called.
+// New returns a Client, and reads its members files. It sends no request until one of its methods is called.
 func New(o Options) (*Client, error) {
-	c := &Client{opt: o}
+	c := &Client{
+		opt: o, roster: &roster{own: o.QMgr, listed: map[string]bool{}, logger: o.Logger},
+		polls: make(chan struct{}, maxPolls), retries: make(chan struct{}, maxPolls),
+	}
 	for i := range o.Peers {
 		e := &o.Peers[i]
 		client := &http.Client{Transport: o.Transport}
 		if o.Transport == nil {
 			var err error
 			if client, err = httpconfig.NewClient(e.HTTP, "peer", promconfig.WithUserAgent("situationd")); err != nil {
-				return nil, fmt.Errorf("peer %s: %w", e.URL, err)
+				return nil, fmt.Errorf("peer %s: %w", cmp.Or(e.URL, e.File), err)
 			}
 		}
-		client.Timeout = requestTimeout
-		c.peers = append(c.peers, &peer{address: e.URL, http: client, slots: make(chan struct{}, maxRequests)})
+		if e.File != "" {
+			c.roster.files = append(c.roster.files, &memberFile{path: e.File, scheme: e.Scheme, client: client})
+		} else {
+			c.peers, c.roster.listed[e.URL] = append(c.peers, newPeer(e.URL, "", client)), true
+		}
+	}
+	c.roster.list.Store(&memberList{})
+	if _, err := c.roster.load(false); err != nil {
+		return nil, err
 	}
 	return c, nil
-}
-
-// Run polls the peers until ctx ends.
-func (c *Client) Run(ctx context.Context) {
-	c.forEachPeer(func(_ int, p *peer) { c.pollLoop(ctx, p) })
-	c.CloseIdle()
 }
 
 // CloseIdle closes the connections that no request uses.
@@ -96,41 +100,62 @@ func (c *Client) CloseIdle() {
 	for _, p := range c.peers {
 		p.http.CloseIdleConnections()
 	}
+	for _, f := range c.roster.files {
+		f.client.CloseIdleConnections()
+	}
 }
 
-// forEachPeer calls fn for all peers concurrently, and waits for the calls to return.
-func (c *Client) forEachPeer(fn func(i int, p *peer)) {
+// all returns the urls and all members, whether or not they may be asked.
+func (c *Client) all() []*peer { return slices.Concat(c.peers, c.roster.list.Load().peers) }
+
+// membersOf returns the daemons that the members files list for some queue managers.
+func (c *Client) membersOf(qmgrs []string) []*peer {
+	var out []*peer
+	byQMgr := c.roster.list.Load().byQMgr
+	for _, name := range qmgrs {
+		out = append(out, byQMgr[name]...)
+	}
+	return out
+}
+
+// candidates returns the peers that may be daemons of some queue managers: the urls and those members.
+func (c *Client) candidates(qmgrs ...string) []*peer {
+	return append(slices.Clip(c.peers), c.membersOf(qmgrs)...)
+}
+
+// sharing returns the peers to ask about a queue, or about any queue if queue is "". more names queue
+// managers with an instance that the samples may lack.
+func (c *Client) sharing(queue string, more ...string) []*peer {
+	if len(c.roster.files) == 0 {
+		return c.peers
+	}
+	qmgrs := slices.Concat(c.opt.Neighbours(queue), more)
+	slices.Sort(qmgrs)
+	return c.candidates(slices.Compact(qmgrs)...)
+}
+
+// askEach calls ask for the peers, maxQueries at a time, and returns the results in the order of the
+// peers. Those whose last poll failed are asked last, so that they cannot use up the caller's time.
+func askEach[T any](peers []*peer, ask func(*peer) T) []T {
+	var healthy, failed []int
+	for i, p := range peers {
+		if p.lastPoll().err == "" {
+			healthy = append(healthy, i)
+		} else {
+			failed = append(failed, i)
+		}
+	}
+	results, slots := make([]T, len(peers)), make(chan struct{}, maxQueries)
 	var wg sync.WaitGroup
-	for i, p := range c.peers {
-		wg.Go(func() { fn(i, p) })
+	for _, i := range append(healthy, failed...) {
+		slots <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-slots }()
+			results[i] = ask(peers[i])
+		})
 	}
 	wg.Wait()
-}
-
-func (c *Client) pollLoop(ctx context.Context, p *peer) {
-	timer := time.NewTimer(0)
-	defer timer.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-timer.C:
-		}
-		last, begin := p.lastPoll(), time.Now()
-		status, err := p.requestReports(ctx, c.opt.SharedQueues(last.qmgr, last.qmid), false)
-		if ctx.Err() != nil {
-			return
-		}
-		pause := c.opt.PollInterval()
-		if err == nil {
-			pause = max(pause, pollPauseFactor*time.Since(begin))
-		}
-		c.recordPoll(p, &status, err, pause)
-		if err == nil && last.qmgr == "" {
-			pause = 0 // poll again at once: the shared queues depend on the name that this answer supplied
-		}
-		timer.Reset(pause)
-	}
+	return results
 }
 
 // Answer is the result of polling one peer.
@@ -141,48 +166,20 @@ type Answer struct {
 	Err     error
 }
 
-// Refresh polls all peers once, about all their queues. It is for one-off commands that never call Run.
-func (c *Client) Refresh(ctx context.Context) []Answer {
-	answers := make([]Answer, len(c.peers))
-	c.forEachPeer(func(i int, p *peer) {
+// Refresh polls the urls once, about all their queues. It is for one-off commands that never call Run.
+func (c *Client) Refresh(ctx context.Context) []Answer { return c.refresh(ctx, c.peers) }
+
+// RefreshMembers is like Refresh, for the members of the given queue managers.
+func (c *Client) RefreshMembers(ctx context.Context, qmgrs []string) []Answer {
+	return c.refresh(ctx, c.membersOf(qmgrs))
+}
+
+func (c *Client) refresh(ctx context.Context, peers []*peer) []Answer {
+	return askEach(peers, func(p *peer) Answer {
 		status, err := p.requestReports(ctx, []string{httpapi.AllQueues}, false)
 		c.recordPoll(p, &status, err, 0)
-		answers[i] = Answer{Address: p.address, QMgr: status.QMgr, Role: status.Role, Err: err}
+		return Answer{Address: p.address, QMgr: cmp.Or(p.qmgr, status.QMgr), Role: status.Role, Err: err}
 	})
-	return answers
-}
-
-func (p *peer) lastPoll() pollResult {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.last
-}
-
-// recordPoll stores the result of a poll, and logs when a peer stops or resumes answering.
-func (c *Client) recordPoll(p *peer, status *httpapi.PeerStatus, err error, pause time.Duration) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	last := &p.last
-	last.pause = pause
-	if err != nil {
-		if last.err == "" {
-			c.opt.Logger.Warn("a peer does not answer, and is no witness meanwhile", "peer", p.address, "error", err)
-		}
-		last.err = err.Error()
-		return
-	}
-	if last.err != "" {
-		c.opt.Logger.Info("the peer answers again", "peer", p.address)
-	}
-	last.err, last.at = "", time.Now()
-	last.qmgr, last.qmid, last.role, last.stale = status.QMgr, status.QMID, status.Role, status.Stale
-	if !last.stale || last.aliveAt.IsZero() {
-		last.aliveAt = last.at
-	}
-	last.queues = make(map[string]httpapi.PeerQueue, len(status.Queues))
-	for _, q := range status.Queues {
-		last.queues[q.Queue] = q
-	}
 }
 
 // SameQMgr compares two queue managers by name and QMID. A blank QMID matches any.

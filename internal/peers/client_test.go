@@ -130,7 +130,7 @@ func TestPeers_LiveReportFallsBackToThePoll(t *testing.T) {
 	t.Cleanup(server.Close)
 	p := peersAt(t, config.NewEndpoint(server.URL), "A")
 	go p.Run(t.Context())
-	eventually(t, "a report on A", func() bool { return len(p.LiveReports(t.Context(), "A")) == 1 })
+	eventually(t, "a report on A", func() bool { return len(p.LiveReports(t.Context(), "A", nil)) == 1 })
 }
 
 // The client logs in at a peer's port that has users and a private certificate.

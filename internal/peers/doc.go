@@ -5,10 +5,15 @@
 // answers of the peers that can be witnesses (witnesses.go) to package actions, which counts them. A peer
 // that does not answer is left out, and does not block an action.
 //
+// A peer is a url of the daemon file, or a target of a members file (roster.go). A member is asked only
+// while the cluster shows an instance of a local queue on its queue manager (neighbours.go), and only
+// an answer under that name counts.
+//
 // A Reporter builds this daemon's own answers.
 //
 // Daemons of earlier releases can be peers, too. Release c6d1481 reports neither its role nor whether an
 // instance is served. Release 6e43e69 lacks /api/v1/peer, so /api/v1/status is read instead.
 //
-// Run and each query start one goroutine for each peer, and wait for them.
+// Run and each query start one goroutine for each peer that they ask, and wait for them. They bound the
+// concurrent requests.
 package peers

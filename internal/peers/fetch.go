@@ -1,6 +1,8 @@
 package peers
 
 import (
+	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -23,12 +25,25 @@ const (
 	routeRetryInterval = time.Minute
 )
 
-// errNotFound means that the peer does not serve the requested path.
-var errNotFound = errors.New("404 Not Found")
-
 // requestReports requests a peer's reports on some queues. If live is set, the peer reads their current
-// depths instead of using its last sample.
+// depths instead of using its last sample. The answer of a member under another name is an error.
 func (p *peer) requestReports(ctx context.Context, queues []string, live bool) (httpapi.PeerStatus, error) {
+	status, err := p.fetchReports(ctx, queues, live)
+	switch {
+	case errors.Is(err, errNotFound):
+		err = fmt.Errorf("%w: this is not a daemon; %s", err, checkPort)
+	case err != nil:
+	case status.QMgr == "":
+		err = fmt.Errorf("%s: this is not an answer of a daemon; %s", p.address, checkPort)
+	case p.qmgr != "" && status.QMgr != p.qmgr:
+		err = &wrongNameError{address: p.address, listed: p.qmgr, answered: status.QMgr}
+	default:
+		return status, nil
+	}
+	return httpapi.PeerStatus{}, err
+}
+
+func (p *peer) fetchReports(ctx context.Context, queues []string, live bool) (httpapi.PeerStatus, error) {
 	if p.lacksRoute() {
 		return p.reportsFromStatus(ctx, queues)
 	}
@@ -40,14 +55,14 @@ func (p *peer) requestReports(ctx context.Context, queues []string, live bool) (
 		query = url.Values{"queue": {httpapi.AllQueues}}.Encode()
 	}
 	status, err := fetch[httpapi.PeerStatus](ctx, p, "/api/v1/peer?"+query)
-	if errors.Is(err, errNotFound) {
+	if !errors.Is(err, errNotFound) {
+		return status, err
+	}
+	// A proxy also answers 404 while its daemon restarts, so only a status proves an earlier release.
+	if status, err = p.reportsFromStatus(ctx, queues); err == nil {
 		p.mu.Lock()
 		p.noRouteUntil = time.Now().Add(routeRetryInterval)
 		p.mu.Unlock()
-		return p.reportsFromStatus(ctx, queues)
-	}
-	if err == nil && status.QMgr == "" {
-		err = fmt.Errorf("%s: this is not an answer of a daemon", p.address)
 	}
 	return status, err
 }
@@ -71,9 +86,6 @@ func (p *peer) reportsFromStatus(ctx context.Context, queues []string) (httpapi.
 	if err != nil {
 		return httpapi.PeerStatus{}, err
 	}
-	if status.QMgr == "" {
-		return httpapi.PeerStatus{}, fmt.Errorf("%s%s: this is not the status of a daemon", p.address, target)
-	}
 	out := httpapi.PeerStatus{QMgr: status.QMgr, QMID: status.QMID, Intents: status.Intents}
 	for i := range status.Queues {
 		q := &status.Queues[i]
@@ -90,33 +102,44 @@ func (p *peer) reportsFromStatus(ctx context.Context, queues []string) (httpapi.
 
 // fetch reads a JSON document from a peer.
 func fetch[T any](ctx context.Context, p *peer, path string) (value T, err error) {
+	err = p.get(ctx, path, func(body io.Reader) error {
+		buffered := bufio.NewReader(io.LimitReader(body, maxResponseBytes))
+		start, _ := buffered.Peek(16) // the decoder meets the same error
+		start = bytes.Clone(start)
+		if err := json.NewDecoder(buffered).Decode(&value); err != nil {
+			return bodyCause(start, err)
+		}
+		return nil
+	})
+	return value, err
+}
+
+// get requests a path, and passes the body of a good answer to read. An error has the address and the cause.
+func (p *peer) get(ctx context.Context, path string, read func(io.Reader) error) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	target := p.address + path
+	defer func() {
+		if err != nil {
+			err = fmt.Errorf("%s: %w", p.address, err)
+		}
+	}()
 	select {
 	case p.slots <- struct{}{}:
 		defer func() { <-p.slots }()
 	case <-ctx.Done():
-		return value, fmt.Errorf("%s: %w", target, ctx.Err())
+		return transportCause(ctx.Err())
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, target, http.NoBody)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, p.address+path, http.NoBody)
 	if err != nil {
-		return value, err
+		return err
 	}
 	resp, err := p.http.Do(req)
 	if err != nil {
-		return value, err
+		return transportCause(err)
 	}
 	defer resp.Body.Close()
-	switch resp.StatusCode {
-	case http.StatusOK:
-	case http.StatusNotFound:
-		return value, fmt.Errorf("%s: %w", target, errNotFound)
-	default:
-		return value, fmt.Errorf("%s: %s", target, resp.Status)
+	if resp.StatusCode != http.StatusOK {
+		return statusCause(resp)
 	}
-	if err := json.NewDecoder(io.LimitReader(resp.Body, maxResponseBytes)).Decode(&value); err != nil {
-		return value, fmt.Errorf("%s: this is not an answer of a daemon: %w", target, err)
-	}
-	return value, nil
+	return read(resp.Body)
 }

@@ -20,7 +20,7 @@ func (c *Client) Marooned(now time.Time) []string {
 		return nil
 	}
 	var out []string
-	for _, p := range c.peers {
+	for _, p := range c.all() {
 		last := p.lastPoll()
 		if last.err == "" && !last.stale || last.aliveAt.IsZero() || now.Sub(last.aliveAt) < max(minOutage, c.opt.MaxSampleAge()+last.pause) {
 			continue
@@ -51,7 +51,7 @@ func (c *Client) Marooned(now time.Time) []string {
 
 // isLive reports whether any peer had a sample of a queue manager at its last poll.
 func (c *Client) isLive(qmgr string) bool {
-	return slices.ContainsFunc(c.peers, func(p *peer) bool {
+	return slices.ContainsFunc(c.candidates(qmgr), func(p *peer) bool {
 		last := p.lastPoll()
 		return last.qmgr == qmgr && last.qmid != "" && last.err == "" && !last.stale
 	})

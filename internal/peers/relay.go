@@ -2,9 +2,8 @@ package peers
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"io"
-	"net/http"
 	"net/url"
 	"slices"
 
@@ -21,31 +20,20 @@ type Page struct {
 	Err     error
 }
 
-// Pages reads the same page from the consoles of all peers.
+// Pages reads the same page from the consoles of the peers that may share a queue with this daemon.
 func (c *Client) Pages(ctx context.Context, path string) []Page {
-	pages := make([]Page, len(c.peers))
-	c.forEachPeer(func(i int, p *peer) {
-		pages[i].Address = p.address
-		pages[i].Body, pages[i].Err = p.fetchPage(ctx, path)
+	return askEach(c.sharing(""), func(p *peer) Page {
+		page := Page{Address: p.address}
+		if last := p.lastPoll(); last.wrongName {
+			page.Err = errors.New(last.err)
+			return page
+		}
+		page.Err = p.get(ctx, path, func(body io.Reader) (err error) {
+			page.Body, err = io.ReadAll(io.LimitReader(body, maxPage))
+			return err
+		})
+		return page
 	})
-	return pages
-}
-
-func (p *peer) fetchPage(ctx context.Context, path string) ([]byte, error) {
-	target := p.address + path
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, target, http.NoBody)
-	if err != nil {
-		return nil, err
-	}
-	resp, err := p.http.Do(req)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s: %s", target, resp.Status)
-	}
-	return io.ReadAll(io.LimitReader(resp.Body, maxPage))
 }
 
 // Views asks each peer how its queue manager sees an instance. Peers that do not answer, failed
@@ -55,14 +43,13 @@ func (c *Client) Views(ctx context.Context, queue, qmgr string) []httpapi.PeerVi
 		return nil
 	}
 	path := "/api/v1/peer/instance?" + url.Values{"queue": {queue}, "qmgr": {qmgr}}.Encode()
-	views := make([]httpapi.PeerView, len(c.peers))
-	c.forEachPeer(func(i int, p *peer) {
+	views := askEach(c.sharing(""), func(p *peer) httpapi.PeerView {
 		if p.lacksRoute() || p.lastPoll().err != "" {
-			return
+			return httpapi.PeerView{}
 		}
-		if view, err := fetch[httpapi.PeerView](ctx, p, path); err == nil {
-			views[i] = view
-		}
+		view, err := fetch[httpapi.PeerView](ctx, p, path)
+		view.Known = view.Known && err == nil && (p.qmgr == "" || view.QMgr == p.qmgr)
+		return view
 	})
 	return slices.DeleteFunc(views, func(v httpapi.PeerView) bool { return !v.Known })
 }

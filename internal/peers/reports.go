@@ -48,7 +48,7 @@ func (c *Client) Latest(queue, qmgr, qmid string, now time.Time) (best Report, f
 	if c == nil {
 		return best, false
 	}
-	for _, p := range c.peers {
+	for _, p := range c.candidates(qmgr) {
 		last := p.lastPoll()
 		if last.stale || !SameQMgr(last.qmgr, last.qmid, qmgr, qmid) {
 			continue
@@ -79,23 +79,23 @@ func (c *Client) Describe(queue string, in *situations.Instance, at time.Time) {
 // LiveReports asks the peers about their instances of a queue, with current depths. It returns one report
 // for each queue manager whose daemon has a fresh sample. A peer whose last poll failed is skipped,
 // because waiting for it would slow down every unit of work of a move.
-func (c *Client) LiveReports(ctx context.Context, queue string) []Report {
-	found := make([][]Report, len(c.peers))
-	c.forEachPeer(func(i int, p *peer) {
+// qmgrs names the queue managers on which the caller has found an instance.
+func (c *Client) LiveReports(ctx context.Context, queue string, qmgrs []string) []Report {
+	found := askEach(c.sharing(queue, qmgrs...), func(p *peer) []Report {
 		last := p.lastPoll()
 		if last.err != "" {
-			return
+			return nil
 		}
 		if status, err := p.requestReports(ctx, []string{queue}, true); err == nil {
-			found[i] = c.freshReports(&status, queue)
-		}
-		if len(found[i]) > 0 {
-			return
+			if reports := c.freshReports(&status, queue); len(reports) > 0 {
+				return reports
+			}
 		}
 		// Without a report the instance would count as served, with unlimited room.
 		if r, ok := c.Latest(queue, last.qmgr, last.qmid, time.Now()); ok {
-			found[i] = []Report{r}
+			return []Report{r}
 		}
+		return nil
 	})
 	var out []Report
 	for _, r := range slices.Concat(found...) {
@@ -111,9 +111,9 @@ func (c *Client) LiveReports(ctx context.Context, queue string) []Report {
 
 // Rooms asks the peers whether the other instances of a queue are served, and how much free space they
 // have. A served instance without a known MAXDEPTH is left out, as if its daemon had not answered.
-func (c *Client) Rooms(ctx context.Context, queue string) []backend.Room {
+func (c *Client) Rooms(ctx context.Context, queue string, qmgrs []string) []backend.Room {
 	var out []backend.Room
-	for _, r := range c.LiveReports(ctx, queue) {
+	for _, r := range c.LiveReports(ctx, queue, qmgrs) {
 		served := r.Served() || r.Service == string(situations.ServiceUnknown) && r.IPProcs > 0
 		if r.MaxDepth > 0 || !served {
 			out = append(out, backend.Room{

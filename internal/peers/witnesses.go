@@ -3,6 +3,7 @@ package peers
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -24,11 +25,10 @@ type reply struct {
 	last    pollResult
 }
 
-// Look asks all peers about a queue, or about all queues if queue is "". It implements actions.Peers. A
+// Look asks the peers about a queue, or about all queues if queue is "". It implements actions.Peers. A
 // peer that cannot be a witness is listed in Absent, and does not cause an error.
 func (c *Client) Look(ctx context.Context, queue string) (actions.PeerLook, error) {
-	replies := make([]reply, len(c.peers))
-	c.forEachPeer(func(i int, p *peer) {
+	replies := askEach(c.sharing(queue), func(p *peer) reply {
 		r, timeout := reply{address: p.address, last: p.lastPoll()}, requestTimeout
 		if r.last.err != "" {
 			timeout = failedPeerTimeout
@@ -36,7 +36,7 @@ func (c *Client) Look(ctx context.Context, queue string) (actions.PeerLook, erro
 		reqCtx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
 		r.status, r.err = p.requestReports(reqCtx, []string{cmp.Or(queue, httpapi.AllQueues)}, false)
-		replies[i] = r
+		return r
 	})
 	var look actions.PeerLook
 	for i := range replies {
@@ -62,6 +62,8 @@ func (c *Client) whyNotWitness(r *reply, all []reply) string {
 	s := &r.status
 	daemon := fmt.Sprintf("the daemon of %s at %s", s.QMgr, r.address)
 	switch {
+	case errors.As(r.err, new(*wrongNameError)):
+		return r.err.Error()
 	case r.err != nil:
 		return "a peer cannot be reached: " + r.err.Error()
 	case s.QMID == "" || s.Stale:

@@ -128,7 +128,7 @@ func TestLostHost_DelaysLittle(t *testing.T) {
 		client := answers{"a": hangs, "b": current(httpapi.PeerActs, "served", 0, 5)}.client(t, false)
 		client.Refresh(t.Context())
 		begin := time.Now()
-		if now := client.LiveReports(t.Context(), "PAY"); len(now) != 1 || !now[0].Served() || time.Since(begin) > 0 {
+		if now := client.LiveReports(t.Context(), "PAY", nil); len(now) != 1 || !now[0].Served() || time.Since(begin) > 0 {
 			t.Errorf("Now took %s: %+v", time.Since(begin), now)
 		}
 		if look, _ := client.Look(t.Context(), "PAY"); len(look.Instances) != 1 || time.Since(begin) > failedPeerTimeout {

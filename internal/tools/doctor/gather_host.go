@@ -9,15 +9,12 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"time"
 
-	"github.com/hashicorp/go-hclog"
 	"golang.org/x/sys/unix"
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/httpconfig"
-	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/rulecheck"
 )
 
@@ -109,30 +106,4 @@ func isReady(ctx context.Context, e *config.Endpoint) error {
 		return fmt.Errorf("it answers %s", answer.Status)
 	}
 	return nil
-}
-
-// askPeers asks each peer once. A silent peer is only a warning: the findings about each queue
-// show whether a rule needs it.
-func (x *examination) askPeers(ctx context.Context) {
-	if len(x.cfg.Peers) == 0 {
-		return
-	}
-	long := func() time.Duration { return time.Minute }
-	var err error
-	x.peers, err = peers.New(peers.Options{
-		Peers: x.cfg.Peers, PollInterval: long, MaxSampleAge: long,
-		SharedQueues: func(string, string) []string { return nil }, Logger: hclog.NewNullLogger(),
-	})
-	if err != nil {
-		x.report.Add(Missing, "peer", "", "%v", err)
-		return
-	}
-	defer x.peers.CloseIdle()
-	for _, answer := range x.peers.Refresh(ctx) {
-		if answer.Err != nil {
-			x.report.Add(Warning, "peer", "", "%s: %v", answer.Address, answer.Err)
-		} else {
-			x.report.Add(OK, "peer", "", "%s is the daemon of %s", answer.Address, answer.QMgr)
-		}
-	}
 }

@@ -72,6 +72,7 @@ func (x *examination) inspect(ctx context.Context, link *backend.Link, ask conne
 	if err := x.sample(ctx, link, f); err != nil {
 		return err
 	}
+	x.askMembers(ctx, f.Sample)
 	drained := protection.MoveSources(x.rules, f.Sample)
 	definitions, err := backend.ReadDefinitions(ctx, link, drained)
 	if err != nil {

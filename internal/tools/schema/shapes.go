@@ -109,7 +109,7 @@ var shapes = map[string]node{
 	"proxy":           required("from"),
 	"hosted":          when(required("web_config"), required("rest")),
 	"an alertmanager": required("url"),
-	"a peer":          required("url"),
+	"a peer":          both(exactlyOne("url", "file"), when(required("scheme"), required("file"))),
 	"a webhook":       required("url"),
 	"basic_auth":      anyRequired("username", "username_file"),
 	"authorization":   required("credentials_file"),

@@ -226,6 +226,7 @@ var ownValues = map[string]node{
 	"a header.files":                listOf(refTo("some-text")),
 	"oauth2.scopes":                 listOf(refTo("some-text")),
 	"an alertmanager.http_headers":  {"type": "object", "additionalProperties": refTo("a header")},
+	"a peer.scheme":                 words("http", "https"),
 	"a peer.http_headers":           {"type": "object", "additionalProperties": refTo("a header")},
 	"a webhook.http_headers":        {"type": "object", "additionalProperties": refTo("a header")},
 	"an alertmanager.proxy_url":     proxyURL,

@@ -1,0 +1,67 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers"
+)
+
+// Codes of the warnings about peers.
+const (
+	warnMarooned   = "marooned"    // messages wait on an unreachable queue manager
+	warnWrongPeer  = "wrong-peer"  // a member's target is the daemon of another queue manager
+	warnBadMembers = "bad-members" // a members file has an error
+)
+
+// maxWrongPeers bounds the warnings about wrong names: a shifted list makes every member wrong.
+const maxWrongPeers = 20
+
+// memberWarnings calls add for each wrong members file, and for each member that answers under another name.
+func memberWarnings(client *peers.Client, add func(code, situation, format string, args ...any)) {
+	for _, err := range client.FileErrors() {
+		add(warnBadMembers, "", "the previous members stay in force: %v", err)
+	}
+	wrong := 0
+	for _, s := range client.States() {
+		if s.WrongName == "" {
+			continue
+		}
+		if wrong++; wrong <= maxWrongPeers {
+			add(warnWrongPeer, "", "%s", s.WrongName)
+		}
+	}
+	if wrong > maxWrongPeers {
+		add(warnWrongPeer, "", "%d more members answer under another name", wrong-maxWrongPeers)
+	}
+}
+
+// Reload reads the rule files and the members files again. Each kind is activated unless one of its own
+// files has errors. The text lists the changes, or the errors of the rules.
+func (d *Daemon) Reload(ctx context.Context, by string) (string, error) {
+	text, err := d.reloadRules(ctx, by)
+	change, membersErr := d.peers.Reload()
+	if change != "" || membersErr != nil {
+		text = strings.Replace(text, "nothing changed\n", "the rules are unchanged\n", 1)
+	}
+	if change != "" {
+		text += change + "\n"
+	}
+	if membersErr != nil {
+		err = errors.Join(err, fmt.Errorf("%w: the previous members stay in force: %w", ErrBadFiles, membersErr))
+	}
+	d.warnings.requestUpdate()
+	return text, err
+}
+
+// peerFamily returns the metric of the peers that the daemon polls.
+func peerFamily(client *peers.Client) httpapi.Family {
+	up := httpapi.Family{Name: "situationd_peer_up", Help: "1 if the peer answered its last poll under the right name.", Labels: []string{"peer", "peer_qmgr"}}
+	for _, s := range client.States() {
+		up.Add(httpapi.Truth(s.Up), s.Address, s.QMgr)
+	}
+	return up
+}

@@ -1,0 +1,79 @@
+package peers
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"strings"
+)
+
+// errNotFound means that the peer does not serve the requested path.
+var errNotFound = errors.New("404 Not Found")
+
+const checkPort = "check that this is the port of the daemon's http.listen"
+
+// wrongNameError means that a target of the members file is the daemon of another queue manager.
+type wrongNameError struct{ address, listed, answered string }
+
+func (e *wrongNameError) Error() string {
+	return fmt.Sprintf("%s answers as the daemon of %.48s, but the members file lists it for %s", e.address, e.answered, e.listed)
+}
+
+// transportCause shortens the error of a request to its cause. The text must not depend on the path or on
+// the local port, so that one outage has one text.
+func transportCause(err error) error {
+	var request *url.Error
+	if errors.As(err, &request) {
+		err = request.Err
+	}
+	var call *os.SyscallError
+	var lookup *net.DNSError
+	switch {
+	case errors.As(err, &lookup):
+		return fmt.Errorf("cannot look up the host %s: %s", lookup.Name, lookup.Err[strings.LastIndex(lookup.Err, ": ")+1:])
+	case errors.Is(err, context.DeadlineExceeded):
+		return fmt.Errorf("timeout: no complete answer within %s", requestTimeout)
+	case errors.Is(err, http.ErrSchemeMismatch):
+		return errors.New("this port has no TLS; write http as the scheme, or add tls_server_config to that daemon's web_config")
+	case errors.As(err, &call):
+		return call.Err
+	}
+	return err
+}
+
+// statusCause explains an answer whose status is not 200.
+func statusCause(resp *http.Response) error {
+	start, _ := io.ReadAll(io.LimitReader(resp.Body, 512)) // without the body, the status alone is the cause
+	switch code := resp.StatusCode; {
+	case code == http.StatusNotFound:
+		return errNotFound
+	case code == http.StatusUnauthorized:
+		return fmt.Errorf("%s: the login is refused; basic_auth under peers must be a user of that daemon's web_config", resp.Status)
+	case bytes.Contains(start, []byte("HTTP request to an HTTPS server")):
+		return errors.New("this port needs TLS; write https as the scheme")
+	case isWebPage(start), code/100 == 3:
+		return fmt.Errorf("%s: the answer is a web page or a redirect, not that of a daemon; %s", resp.Status, checkPort)
+	}
+	return errors.New(resp.Status)
+}
+
+// bodyCause explains a body that is not the expected JSON. start is its beginning.
+func bodyCause(start []byte, err error) error {
+	switch {
+	case isWebPage(start):
+		return errors.New("the answer is a web page, not that of a daemon; " + checkPort)
+	case errors.Is(err, context.DeadlineExceeded), errors.As(err, new(*net.OpError)):
+		return transportCause(err)
+	}
+	return fmt.Errorf("this is not an answer of a daemon: %w", err)
+}
+
+func isWebPage(start []byte) bool {
+	return bytes.HasPrefix(bytes.TrimLeft(start, "\ufeff \t\r\n"), []byte("<"))
+}

@@ -1,0 +1,208 @@
+package peers
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/situationd/situationd/internal/httpapi"
+)
+
+const (
+	// pollPauseFactor bounds the load on a peer: the pause between two polls is at least this many times
+	// the duration of the last one.
+	pollPauseFactor = 10
+	// maxPolls bounds the concurrent polls. Peers whose last poll failed have as many of their own, so
+	// that hosts that are down cannot delay the others.
+	maxPolls = 32
+	// neighbourInterval is the longest time until a change of the members or of the cluster starts or ends polls.
+	neighbourInterval = 500 * time.Millisecond
+	// maxLoggedCauses bounds the log lines about one outage of a peer.
+	maxLoggedCauses = 3
+)
+
+// pollResult is the result of the last poll of a peer. After an error it keeps the last answer.
+type pollResult struct {
+	err       string
+	wrongName bool          // err is a wrongNameError
+	causes    []string      // the errors of this outage that were logged
+	pause     time.Duration // until the next poll
+
+	at         time.Time
+	aliveAt    time.Time // when the peer last reported a running queue manager; if it never did, its first answer
+	qmgr, qmid string
+	role       httpapi.PeerRole
+	stale      bool                         // the queue manager does not answer its daemon
+	queues     map[string]httpapi.PeerQueue // never changed, only replaced
+}
+
+// Run polls the peers and watches the members files until ctx ends.
+func (c *Client) Run(ctx context.Context) {
+	var wg sync.WaitGroup
+	for _, p := range c.peers {
+		wg.Go(func() { c.pollLoop(ctx, p) })
+	}
+	if len(c.roster.files) > 0 {
+		wg.Go(func() { c.roster.watch(ctx) })
+		c.pollNeighbours(ctx)
+	}
+	wg.Wait()
+	c.CloseIdle()
+}
+
+// pollNeighbours runs a pollLoop for each member while it shares a queue with this daemon.
+func (c *Client) pollNeighbours(ctx context.Context) {
+	running := map[*peer]func(){} // the function ends the loop, and waits for it
+	ticker := time.NewTicker(neighbourInterval)
+	defer ticker.Stop()
+	for ctx.Err() == nil {
+		wanted := map[*peer]bool{}
+		for _, p := range c.membersOf(c.opt.Neighbours("")) {
+			if wanted[p] = true; running[p] == nil {
+				running[p] = c.startPolls(ctx, p)
+			}
+		}
+		for p, stop := range running {
+			if !wanted[p] {
+				stop()
+				delete(running, p)
+				p.forget()
+			}
+		}
+		select {
+		case <-ctx.Done():
+		case <-ticker.C:
+		}
+	}
+	for _, stop := range running {
+		stop()
+	}
+}
+
+func (c *Client) startPolls(ctx context.Context, p *peer) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var loop sync.WaitGroup
+	loop.Go(func() { c.pollLoop(ctx, p) })
+	return func() {
+		cancel()
+		loop.Wait()
+	}
+}
+
+func (c *Client) pollLoop(ctx context.Context, p *peer) {
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-timer.C:
+		}
+		timer.Reset(c.poll(ctx, p))
+	}
+}
+
+// poll asks a peer about the shared queues, and returns the pause until the next poll.
+func (c *Client) poll(ctx context.Context, p *peer) time.Duration {
+	last, slots := p.lastPoll(), c.polls
+	if last.err != "" {
+		slots = c.retries
+	}
+	pause := c.opt.PollInterval()
+	select {
+	case slots <- struct{}{}:
+		defer func() { <-slots }()
+	case <-ctx.Done():
+		return pause
+	}
+	qmgr, begin := cmp.Or(p.qmgr, last.qmgr), time.Now()
+	status, err := p.requestReports(ctx, c.opt.SharedQueues(qmgr, last.qmid), false)
+	if ctx.Err() != nil {
+		return pause
+	}
+	if err == nil {
+		pause = max(pause, pollPauseFactor*time.Since(begin))
+	}
+	c.recordPoll(p, &status, err, pause)
+	if err == nil && qmgr == "" {
+		return 0 // the shared queues depend on the name that this answer supplied
+	}
+	return pause
+}
+
+func (p *peer) lastPoll() pollResult {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.last
+}
+
+// forget drops the last poll of a member that is no longer polled.
+func (p *peer) forget() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.last = pollResult{}
+}
+
+// recordPoll stores the result of a poll, and logs when a peer stops or resumes answering.
+func (c *Client) recordPoll(p *peer, status *httpapi.PeerStatus, err error, pause time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	last := &p.last
+	last.pause, last.wrongName = pause, errors.As(err, new(*wrongNameError))
+	if err != nil {
+		last.err = err.Error()
+		if last.wrongName { // the warning wrong-peer logs this cause
+			last.queues = nil
+		} else if len(last.causes) < maxLoggedCauses && !slices.Contains(last.causes, last.err) {
+			last.causes = append(last.causes, last.err)
+			c.opt.Logger.Warn("a peer does not answer, and is no witness meanwhile", "peer", p.address, "error", err)
+		}
+		return
+	}
+	if last.err != "" {
+		c.opt.Logger.Info("the peer answers again", "peer", p.address)
+	}
+	last.err, last.causes, last.at = "", nil, time.Now()
+	last.qmgr, last.qmid, last.role, last.stale = status.QMgr, status.QMID, status.Role, status.Stale
+	if !last.stale || last.aliveAt.IsZero() {
+		last.aliveAt = last.at
+	}
+	last.queues = make(map[string]httpapi.PeerQueue, len(status.Queues))
+	for _, q := range status.Queues {
+		last.queues[q.Queue] = q
+	}
+}
+
+// State is the result of the last poll of a peer.
+type State struct {
+	Address string
+	// QMgr is the name in the members file, or else the name in the peer's last answer, if there was one.
+	QMgr string
+	Up   bool
+	// WrongName is a warning if the daemon of another queue manager has answered, and else "".
+	WrongName string
+}
+
+// States describes the peers that are polled and have had their first poll.
+func (c *Client) States() []State {
+	if c == nil {
+		return nil
+	}
+	var out []State
+	for _, p := range c.all() {
+		last := p.lastPoll()
+		if last.err == "" && last.at.IsZero() {
+			continue
+		}
+		s := State{Address: p.address, QMgr: cmp.Or(p.qmgr, last.qmgr), Up: last.err == ""}
+		if last.wrongName {
+			s.WrongName = fmt.Sprintf("%s, so it is no witness; correct the members file", last.err)
+		}
+		out = append(out, s)
+	}
+	return out
+}

@@ -1,0 +1,71 @@
+package doctor
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// askPeers reads the members files, and asks each url once. The members are asked after the sample,
+// which shows the ones that share a queue.
+func (x *examination) askPeers(ctx context.Context) {
+	if len(x.cfg.Peers) == 0 {
+		return
+	}
+	long := func() time.Duration { return time.Minute }
+	var err error
+	x.peers, err = peers.New(peers.Options{QMgr: x.report.QMgr, Peers: x.cfg.Peers, MaxSampleAge: long, Logger: hclog.NewNullLogger()})
+	if err != nil {
+		x.report.Add(Missing, "peer", "", "%v", err)
+		return
+	}
+	defer x.peers.CloseIdle()
+	x.addAnswers(x.peers.Refresh(ctx))
+	if len(x.cfg.MemberFiles()) == 0 {
+		return
+	}
+	all := x.peers.Members()
+	if slices.ContainsFunc(all, func(m peers.Member) bool { return m.QMgr == x.report.QMgr }) {
+		x.report.Add(OK, "members", "", "%s; the daemon asks those that share a queue with %s", wording.Count(len(all), "member"), x.report.QMgr)
+	} else {
+		x.report.Add(Warning, "members", "add it to the members file on every host",
+			"%s is not among the %s, so other daemons do not ask this one", x.report.QMgr, wording.Count(len(all), "member"))
+	}
+}
+
+// askMembers asks the members that share a queue in the sample, and adds their reports to it.
+func (x *examination) askMembers(ctx context.Context, obs *situations.Observation) {
+	if x.peers == nil {
+		return
+	}
+	defer x.peers.CloseIdle()
+	neighbours := peers.Neighbours{Rows: func() []situations.Row { return obs.Rows }}
+	x.addAnswers(x.peers.RefreshMembers(ctx, neighbours.Of("")))
+	now := time.Now()
+	for i := range obs.Rows {
+		row := &obs.Rows[i]
+		for j := range row.Instances {
+			if in := &row.Instances[j]; !in.Local {
+				x.peers.Describe(row.Queue, in, now)
+			}
+		}
+	}
+}
+
+// addAnswers reports each peer. A silent peer is only a warning: the findings about each queue show
+// whether a rule needs it.
+func (x *examination) addAnswers(answers []peers.Answer) {
+	for _, answer := range answers {
+		if answer.Err != nil {
+			x.report.Add(Warning, "peer", "", "%v", answer.Err)
+		} else {
+			x.report.Add(OK, "peer", "", "%s is the daemon of %s", answer.Address, answer.QMgr)
+		}
+	}
+}
