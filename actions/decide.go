@@ -51,6 +51,9 @@ func unknownDecision(format string, args ...any) decision {
 // decide returns the decision on one action of an intent. It is pure.
 func decide(in *situations.Intent, index int, f *Facts) decision {
 	a := &in.Actions[index]
+	if d, ok := decideRestoreOnHold(in, index, f); ok {
+		return d
+	}
 	if !f.Sampled {
 		return unknownDecision("waiting for a sample")
 	}
@@ -101,6 +104,18 @@ func decide(in *situations.Intent, index int, f *Facts) decision {
 	default:
 		return decideByGuards(in, a, f, kindNeutral)
 	}
+}
+
+// decideRestoreOnHold returns the decision on an action that a hold with AllowRestore lets through. Only the
+// decision itself shows whether a change raises or lowers.
+func decideRestoreOnHold(in *situations.Intent, index int, f *Facts) (decision, bool) {
+	if f.Person == nil || !f.Person.AllowRestore || !altersAttributes(&in.Actions[index]) {
+		return decision{}, false
+	}
+	free := *f
+	free.Person = nil
+	d := decide(in, index, &free)
+	return d, d.Result == doNoChange || d.Result == doAct && d.Kind == kindRaising
 }
 
 // checkOnlyIf reports whether an action's only_if is true. If not, it returns the decision. The condition

@@ -19,17 +19,25 @@ type PersonHold struct {
 	Reason string    `json:"reason,omitempty"`
 	Since  time.Time `json:"since"`
 	Until  time.Time `json:"until,omitzero"` // zero: until it is released
+	// AllowRestore lets instances come back: changes that raise a value still run.
+	AllowRestore bool `json:"allow_restore,omitempty"`
 	// Shared is set once the hold has a record in the queue manager, where every daemon sees it.
 	Shared bool `json:"shared,omitempty"`
 }
 
 func (h *PersonHold) expired(now time.Time) bool { return !h.Until.IsZero() && !now.Before(h.Until) }
 
+// blocks reports whether the hold stops an action of this kind. h may be nil.
+func (h *PersonHold) blocks(k kind) bool { return h != nil && (k != kindRaising || !h.AllowRestore) }
+
 // Sentence describes the hold.
 func (h *PersonHold) Sentence() string {
 	s := "held by " + h.By + " since " + h.Since.UTC().Format(time.RFC3339)
 	if !h.Until.IsZero() {
 		s += " until " + h.Until.UTC().Format(time.RFC3339)
+	}
+	if h.AllowRestore {
+		s += ", restoring is allowed"
 	}
 	if h.Reason != "" {
 		s += ": " + h.Reason
@@ -62,19 +70,20 @@ func newHolds(stored []PersonHold) personHolds {
 	return personHolds{list: stored, writeSlot: make(chan struct{}, 1)}
 }
 
-// HoldOf returns the hold that covers a queue, or nil.
+// HoldOf returns the strictest hold that covers a queue, or nil.
 func HoldOf(list []PersonHold, queue string, now time.Time) *PersonHold {
+	var strictest *PersonHold
 	for i := range list {
 		p := &list[i]
-		if p.expired(now) {
+		if p.expired(now) || strictest != nil && (p.AllowRestore || !strictest.AllowRestore) {
 			continue
 		}
 		if names := situations.NewNames(p.Queue); names.Match(queue) {
 			found := *p
-			return &found
+			strictest = &found
 		}
 	}
-	return nil
+	return strictest
 }
 
 // flush returns the holds to store, or nil if they have not changed.
@@ -94,25 +103,31 @@ func (h *personHolds) flush() *[]PersonHold {
 // The hold is stored on this host first, and then recorded in the queue manager. If that fails,
 // the hold is not Shared, and the engine tries again after each sample.
 func (e *Engine) Hold(by, queue, reason string, until time.Time) error {
-	now := time.Now().UTC()
+	_, err := e.SetHold(PersonHold{Queue: queue, By: by, Reason: reason, Until: until})
+	return err
+}
+
+// SetHold is like Hold, but takes all fields that a person can set. It returns the hold as it is stored.
+func (e *Engine) SetHold(h PersonHold) (PersonHold, error) {
+	h.Since, h.Shared = time.Now().UTC(), false
 	e.mu.Lock()
-	e.guards.holds.list = slices.DeleteFunc(e.guards.holds.list, func(p PersonHold) bool { return p.Queue == queue })
+	e.guards.holds.list = slices.DeleteFunc(e.guards.holds.list, func(p PersonHold) bool { return p.Queue == h.Queue })
 	if len(e.guards.holds.list) >= maxHolds {
 		e.mu.Unlock()
-		return ErrTooMany
+		return h, ErrTooMany
 	}
-	h := PersonHold{Queue: queue, By: by, Reason: reason, Since: now, Until: until}
 	e.guards.holds.list = append(e.guards.holds.list, h)
 	e.guards.holds.dirty = true
 	e.outbox.haltMovesOnHold(&h)
 	e.mu.Unlock()
-	e.journalRequest("hold", by, queue, h.Sentence(), now)
+	e.journalRequest("hold", h.By, h.Queue, h.Sentence(), h.Since)
 	if err := e.trySave(); err != nil {
-		return err
+		return h, err
 	}
 	e.shareHolds(context.Background())
 	e.save()
-	return nil
+	h.Shared = slices.ContainsFunc(e.Holds(), func(p PersonHold) bool { return p.Queue == h.Queue && p.Shared })
+	return h, nil
 }
 
 // haltMovesOnHold ends the runs that move messages off held queues. The lock is held.

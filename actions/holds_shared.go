@@ -126,7 +126,7 @@ func (e *Engine) mergeHolds(at time.Time, r *Records) {
 		record, exists := recorded[p.Queue]
 		delete(recorded, p.Queue)
 		switch {
-		case !p.Shared, exists && record.Since.Unix() == p.Since.Unix(): // prefer the local copy, because the record may shorten the reason
+		case !p.Shared, exists && record.Since.Unix() == p.Since.Unix() && record.AllowRestore == p.AllowRestore: // prefer the local copy, because the record may shorten the reason
 			list = append(list, p)
 		case exists:
 			list = append(list, record)

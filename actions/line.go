@@ -27,6 +27,8 @@ func (s *step) journalEntry(r journal.Result, reason string) journal.Entry {
 	}
 	if reason == "" {
 		line.Reason = en.intent.Reason
+	} else if en.intent.By != "" && en.intent.Reason != "" {
+		line.Reason += "; requested for: " + en.intent.Reason
 	}
 	switch {
 	case s.kind == stepPutBack:

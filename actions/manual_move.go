@@ -13,6 +13,7 @@ import (
 type MoveRequest struct {
 	By          string
 	Queue       string
+	Reason      string // for the journal
 	EvenIfBound bool
 	Rate        int           // messages a second, 0 for no limit
 	Limit       int           // messages, 0 for all
@@ -135,7 +136,7 @@ func (e *Engine) Redistribute(r MoveRequest) (MoveRun, error) {
 	t := Target{QMgr: e.opt.QMgr, Queue: r.Queue}
 	in := situations.Intent{
 		ID:  fmt.Sprintf("%s:%s:redistribute:%d", t.QMgr, t.Queue, now.UnixNano()),
-		Key: situations.Key{QMgr: t.QMgr, Queue: t.Queue}, Edge: situations.EdgeManual, At: now.UTC(), By: r.By,
+		Key: situations.Key{QMgr: t.QMgr, Queue: t.Queue}, Edge: situations.EdgeManual, At: now.UTC(), By: r.By, Reason: r.Reason,
 		Actions: []situations.Action{{Verb: situations.VerbRedistribute, EvenIfBound: r.EvenIfBound, Rate: r.Rate, Limit: r.Limit, Timeout: r.Timeout}},
 		Row:     situations.Row{Queue: t.Queue},
 	}

@@ -160,7 +160,7 @@ func (st *state) factsFor(tg *target, en *entry, a *situations.Action, now time.
 // the meantime. Otherwise the step is decided again. The lock is held.
 func (st *state) stillWanted(s *step) bool {
 	cancelled := s.entry.progress.Cancelled != "" && s.action().Verb == situations.VerbRedistribute
-	held := (s.entry.intent.By == "" || s.entry.isManualRun()) && HoldOf(st.guards.holds.list, s.target.Queue, time.Now()) != nil
+	held := (s.entry.intent.By == "" || s.entry.isManualRun()) && HoldOf(st.guards.holds.list, s.target.Queue, time.Now()).blocks(s.decision.Kind)
 	return s.entry.live() && !st.stopping && !cancelled && !held
 }
 

@@ -124,7 +124,7 @@ func (e *Engine) Overdue() time.Time {
 		}
 		for t, rec := range k.records {
 			pending = pending || slices.ContainsFunc(rec.lowered, func(o Out) bool { return e.causeOf(&o, o.Situation).Gone }) &&
-				HoldOf(e.guards.holds.list, t.Queue, time.Now()) == nil
+				!HoldOf(e.guards.holds.list, t.Queue, time.Now()).blocks(kindRaising)
 		}
 	}
 	if !pending {

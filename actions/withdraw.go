@@ -43,6 +43,9 @@ func (e *executor) withdrawIfOverruled(s *step) bool {
 // overruleReason returns why a step must not act any more, or "". The lock is held.
 func (e *executor) overruleReason(s *step) string {
 	f := e.factsFor(s.target, s.entry, s.action(), time.Now())
+	if !f.Person.blocks(s.decision.Kind) {
+		f.Person = nil
+	}
 	switch {
 	case !s.entry.live():
 		return s.entry.endReason

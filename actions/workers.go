@@ -179,8 +179,8 @@ func (e *workers) nextStepOf(tg *target, en *entry, now time.Time) *step {
 	case en.mustPutBack && len(en.progress.Lowered) > 0:
 		l := en.progress.Lowered[0]
 		f := e.factsFor(tg, en, &en.intent.Actions[l.Action], now)
-		if !f.Sampled || !f.Present || f.Person != nil || f.Inactive != "" {
-			return nil // a person's hold also stops raising
+		if !f.Sampled || !f.Present || f.Person.blocks(kindRaising) || f.Inactive != "" {
+			return nil // a person's hold may also stop raising
 		}
 		return &step{kind: stepPutBack, index: l.Action, row: f.Row}
 	}

@@ -8,8 +8,9 @@ import (
 )
 
 const (
-	holdPrefix  = "SITD.HOLD"
-	maxByLength = 128 // bytes of Hold.By
+	holdPrefix       = "SITD.HOLD"
+	allowRestoreName = "ALLOW.RESTORE"
+	maxByLength      = 128 // bytes of Hold.By
 )
 
 // Hold is the stored record of an operator's hold, which pauses the actions on matching items. It applies to
@@ -17,10 +18,11 @@ const (
 //
 // It is stored as a namelist. DESCR has the beginning of the reason, and NAMES has the other fields:
 //
-//	AT.20260314.060001, UNTIL.20260314.080001, ON.1.PAY.%2A, BY.1.anna
+//	AT.20260314.060001, UNTIL.20260314.080001, ALLOW.RESTORE, ON.1.PAY.%2A, BY.1.anna
 type Hold struct {
 	Pattern, By, Reason string
 	Since, Until        time.Time // Until is zero for a hold without an end
+	AllowRestore        bool
 }
 
 func holdName(pattern string) string {
@@ -35,6 +37,9 @@ func (h *Hold) names() []string {
 	if !h.Until.IsZero() { // round up, so that no daemon ends the hold early
 		names = append(names, "UNTIL."+h.Until.Add(time.Second-1).UTC().Format(recordTimeLayout))
 	}
+	if h.AllowRestore {
+		names = append(names, allowRestoreName)
+	}
 	return slices.Concat(names, encodeText("ON", h.Pattern), encodeText("BY", truncate(h.By, maxByLength)))
 }
 
@@ -47,6 +52,9 @@ func parseHold(row map[string]string) (Hold, bool) {
 	h, rest := Hold{Since: since, Reason: strings.TrimSpace(row["DESCR"])}, names[1:]
 	if until, err := time.Parse("UNTIL."+recordTimeLayout, rest[0]); err == nil {
 		h.Until, rest = until, rest[1:]
+	}
+	if len(rest) > 0 && rest[0] == allowRestoreName {
+		h.AllowRestore, rest = true, rest[1:]
 	}
 	h.Pattern, rest = decodeText("ON", rest)
 	h.By, rest = decodeText("BY", rest)

@@ -107,6 +107,8 @@ func TestHold_ReadBack_IsTheSame(t *testing.T) {
 	for _, h := range []Hold{
 		{Pattern: "*", By: "anna", Reason: "it's patch day"},
 		{Pattern: "CHANNEL(TO.?%*)", By: "Jürgen via 10.0.0.1", Until: recordedAt.Add(time.Hour)},
+		{Pattern: "*", By: "anna", AllowRestore: true},
+		{Pattern: "ALLOW.RESTORE", Until: recordedAt.Add(time.Hour), AllowRestore: true},
 		{Pattern: "PROCESS(" + strings.Repeat("java-*", 30) + ")"},
 	} {
 		h.Since = recordedAt

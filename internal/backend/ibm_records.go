@@ -61,7 +61,7 @@ func (k *Keeper) Keep(ctx context.Context, t actions.Target, lowered []actions.O
 
 // KeepHold writes the record of a hold.
 func (k *Keeper) KeepHold(ctx context.Context, h actions.PersonHold) error {
-	record := ibmmq.Hold{Pattern: h.Queue, By: h.By, Reason: h.Reason, Since: h.Since, Until: h.Until}
+	record := ibmmq.Hold{Pattern: h.Queue, By: h.By, Reason: h.Reason, Since: h.Since, Until: h.Until, AllowRestore: h.AllowRestore}
 	return k.withConn(func(c *ibmmq.Conn) error { return c.KeepHold(ctx, record) })
 }
 
@@ -145,7 +145,7 @@ func parseRecords(qmgr string, sample *ibmmq.Sample) *Records {
 		}
 	}
 	for _, h := range ibmmq.HoldsIn(rows) {
-		r.Holds = append(r.Holds, actions.PersonHold{Queue: h.Pattern, By: h.By, Reason: h.Reason, Since: h.Since, Until: h.Until})
+		r.Holds = append(r.Holds, actions.PersonHold{Queue: h.Pattern, By: h.By, Reason: h.Reason, Since: h.Since, Until: h.Until, AllowRestore: h.AllowRestore})
 	}
 	for _, d := range ibmmq.DamagedIn(rows) {
 		if d.Kind == "CHANNEL" && d.Name == qmgr { // both kinds have names of the same form

@@ -23,6 +23,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/mqengine"
 )
 
@@ -135,8 +136,8 @@ func (c *daemonClient) recognize(ctx context.Context) error {
 	}
 	c.unverified = true
 	reason := "the answer names no queue manager"
-	if response := (*statusError)(nil); errors.As(err, &response) {
-		reason = "it answers " + response.text
+	if response := (*estate.StatusError)(nil); errors.As(err, &response) {
+		reason = "it answers " + response.Text
 	}
 	return cmdutil.Unreachablef("%s is not the address of a daemon (http: {listen} in its file): %s", c.name, reason)
 }
@@ -178,7 +179,7 @@ func (c *daemonClient) ask(ctx context.Context, method, path string, request io.
 				problem.Error += "; give --url " + to.Scheme + "://" + to.Host
 			}
 		}
-		response := &statusError{code: answer.StatusCode, text: problem.Error}
+		response := &estate.StatusError{Code: answer.StatusCode, Text: problem.Error}
 		switch answer.StatusCode {
 		case http.StatusUnauthorized:
 			return cmdutil.Refusedf("the daemon %s refuses: %w; name a user of its web configuration as basic_auth in a file for --http-config", c.name, response)
@@ -187,6 +188,9 @@ func (c *daemonClient) ask(ctx context.Context, method, path string, request io.
 		case http.StatusServiceUnavailable:
 			return cmdutil.Unreachablef("the daemon %s: %w", c.name, response)
 		case http.StatusBadRequest:
+			if flag := unknownFlag(response); flag != "" {
+				return cmdutil.Failedf("the daemon %s has done nothing: %s", c.name, tooOldFor(flag))
+			}
 			if method == http.MethodPost {
 				return cmdutil.Usagef("%w", response)
 			}
@@ -199,19 +203,18 @@ func (c *daemonClient) ask(ctx context.Context, method, path string, request io.
 	return nil
 }
 
-// statusError is an error response of a daemon.
-type statusError struct {
-	code int
-	text string
+// unknownFlag returns the flag whose key a daemon has rejected as unknown, or "".
+func unknownFlag(err error) string {
+	_, key, _ := strings.Cut(err.Error(), `json: unknown field "`)
+	return strings.ReplaceAll(strings.TrimSuffix(key, `"`), "_", "-")
 }
 
-func (a *statusError) Error() string { return a.text }
+func tooOldFor(flag string) string {
+	return "its release does not know --" + flag + "; upgrade the daemon, or leave out the flag"
+}
 
 // isStatus reports whether err is a response with the given HTTP status.
-func isStatus(err error, code int) bool {
-	var response *statusError
-	return errors.As(err, &response) && response.code == code
-}
+func isStatus(err error, code int) bool { return estate.IsStatus(err, code) }
 
 // within returns a copy of the client with another timeout.
 func (c *daemonClient) within(timeout time.Duration) *daemonClient {

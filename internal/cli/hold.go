@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -16,24 +17,21 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 		format string
 	)
 	cmd := &cobra.Command{
-		Use:   "hold QUEUE [--for DURATION] [--reason TEXT]",
+		Use:   "hold QUEUE [--allow-restore] [--for DURATION] [--reason TEXT]",
 		Short: "Stop all actions on a queue until it is released",
 		Long: "hold stops all actions on a queue: lowering, raising, programs and moving of messages. Rules go on,\n" +
 			"and status shows their waiting actions with the guard hold. QUEUE can be a pattern in quotes,\n" +
-			"'CHANNEL(NAME)' or 'QMGR(NAME)'; '*' holds everything. A hold survives restarts of the daemon.",
+			"'CHANNEL(NAME)' or 'QMGR(NAME)'; '*' holds everything. A hold survives restarts of the daemon.\n" +
+			"With --allow-restore, lowered instances still come back. This is the change freeze.",
 		Example: "situationd hold DCQ1 --for 2h --reason 'patching the servers'",
 		Args:    cmdutil.Exactly(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := checkFormat("hold", format); err != nil {
 				return err
 			}
-			client, err := which.find(env)
-			if err != nil {
-				return err
-			}
 			ask.Queue = args[0]
-			var held httpapi.Held
-			if err := client.post(cmd.Context(), "/api/v1/hold", ask, &held); err != nil {
+			held, err := holdOne(cmd.Context(), env, &which, ask)
+			if err != nil {
 				return err
 			}
 			if held.Note != "" {
@@ -43,10 +41,41 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	which.register(cmd)
+	cmd.Flags().BoolVar(&ask.AllowRestore, "allow-restore", false, "block lowering, moving, programs and commands, but restore lowered instances")
 	cmd.Flags().StringVar(&ask.For, "for", "", "duration such as 30m or 2h (default: until it is released)")
 	cmd.Flags().StringVar(&ask.Reason, "reason", "", "reason, shown by status")
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	return cmd
+}
+
+// holdOne sets a hold in the running daemon, or else in its stored state.
+func holdOne(ctx context.Context, env *cmdutil.Env, which *daemonFlags, ask httpapi.HoldRequest) (held httpapi.Held, err error) {
+	client, offline, err := which.findOrOpen(env)
+	switch {
+	case err != nil:
+	case offline != nil:
+		held, err = offline.Hold(person(), ask)
+		err = closeOffline(offline, err)
+	default:
+		err = client.post(ctx, "/api/v1/hold", ask, &held)
+	}
+	return held, err
+}
+
+// releaseOne ends a hold in the running daemon, or else in its stored state.
+func releaseOne(ctx context.Context, env *cmdutil.Env, which *daemonFlags, ask httpapi.ReleaseRequest) (released httpapi.Released, err error) {
+	client, offline, err := which.findOrOpen(env)
+	switch {
+	case err != nil:
+	case offline != nil:
+		ctx, cancel := context.WithTimeout(ctx, revertTimeout)
+		defer cancel()
+		released, err = offline.Release(ctx, person(), ask)
+		err = closeOffline(offline, err)
+	default:
+		err = client.post(ctx, "/api/v1/release", ask, &released)
+	}
+	return released, err
 }
 
 func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
@@ -74,12 +103,8 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 			default:
 				return cmdutil.Usagef("release takes a queue, --all or --situation; usage: %s", cmd.UseLine())
 			}
-			client, err := which.find(env)
+			released, err := releaseOne(cmd.Context(), env, &which, ask)
 			if err != nil {
-				return err
-			}
-			var released httpapi.Released
-			if err := client.post(cmd.Context(), "/api/v1/release", ask, &released); err != nil {
 				return err
 			}
 			if ask.Situation != "" && format == "table" {
@@ -104,19 +129,25 @@ func printHolds(env *cmdutil.Env, format, what string, holds []httpapi.Held) err
 		return writeLines(env, holds)
 	}
 	for i := range holds {
-		h := &holds[i]
-		text := fmt.Sprintf("%s %s by %s since %s", what, h.Queue, h.By, moment(&h.Since))
-		if h.Until != nil {
-			text += " until " + moment(h.Until)
-		}
-		if h.Reason != "" {
-			text += ": " + h.Reason
-		}
-		if _, err := fmt.Fprintln(env.Stdout, cmdutil.OneLine(text)); err != nil {
+		if _, err := fmt.Fprintln(env.Stdout, what, cmdutil.OneLine(holdText(&holds[i]))); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func holdText(h *httpapi.Held) string {
+	text := fmt.Sprintf("%s by %s since %s", h.Queue, h.By, moment(&h.Since))
+	if h.Until != nil {
+		text += " until " + moment(h.Until)
+	}
+	if h.AllowRestore {
+		text += ", restoring is allowed"
+	}
+	if h.Reason != "" {
+		text += ": " + h.Reason
+	}
+	return text
 }
 
 // writeLines writes a list with one JSON value per line.

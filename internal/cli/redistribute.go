@@ -60,6 +60,7 @@ func newRedistributeCommand(env *cmdutil.Env) *cobra.Command {
 	flags.IntVar(&f.ask.Limit, "limit", 0, "maximum number of messages to move, 0 for all; a group moves whole or stays")
 	flags.BoolVar(&f.ask.EvenIfBound, "even-if-bound", false, "also move messages that are bound to this instance (MQOO_BIND_ON_OPEN)")
 	flags.StringVar(&f.ask.Timeout, "timeout", "", "end the run after this time, such as 30s or 10m")
+	flags.StringVar(&f.ask.Reason, "reason", "", "reason, for the journal")
 	flags.StringVarP(&f.format, "output", "o", "table", "table, json or jsonl")
 	return cmd
 }
@@ -75,6 +76,8 @@ func (f *redistributeFlags) check() error {
 		return cmdutil.Usagef("redistribute: use either --dry-run or --cancel")
 	case (f.dryRun || f.cancel) && (f.ask.Rate != 0 || f.ask.Limit != 0 || f.ask.Timeout != ""):
 		return cmdutil.Usagef("redistribute: --rate, --limit and --timeout have no effect with --dry-run and --cancel; leave them out")
+	case f.cancel && f.ask.Reason != "":
+		return cmdutil.Usagef("redistribute: --reason has no effect with --cancel; leave it out")
 	case f.cancel && f.ask.EvenIfBound:
 		return cmdutil.Usagef("redistribute: --even-if-bound has no effect with --cancel; leave it out")
 	case f.config != "" && (f.which.qmgr != "" || f.which.url != ""):

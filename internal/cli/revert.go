@@ -26,7 +26,7 @@ func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 		wait   time.Duration
 	)
 	cmd := &cobra.Command{
-		Use:     "revert QUEUE | --all [--wait-propagated DURATION]",
+		Use:     "revert QUEUE | --all [--reason TEXT] [--wait-propagated DURATION]",
 		Example: "situationd revert DCQ1\nsituationd revert 'ORDERS.*'",
 		Short:   "Restore what the daemon lowered",
 		Long: "revert restores the values that the daemon found. It changes only values that are still as the\n" +
@@ -56,7 +56,7 @@ func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 			}
 			var answer httpapi.Reverted
 			if offline != nil {
-				answer, err = revertOffline(cmd.Context(), offline, ask.Queue)
+				answer, err = revertOffline(cmd.Context(), offline, ask)
 			} else {
 				err = client.post(cmd.Context(), "/api/v1/revert", ask, &answer)
 			}
@@ -72,25 +72,32 @@ func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 	}
 	which.register(cmd)
 	cmd.Flags().BoolVar(&ask.All, "all", false, "restore everything that the daemon lowered")
+	cmd.Flags().StringVar(&ask.Reason, "reason", "", "reason, for the journal")
 	cmd.Flags().DurationVar(&wait, "wait-propagated", 0, "wait until every member of the cluster knows the restored values, and name them")
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	return cmd
 }
 
-func revertOffline(ctx context.Context, offline *daemon.Offline, queue string) (httpapi.Reverted, error) {
+func revertOffline(ctx context.Context, offline *daemon.Offline, ask httpapi.RevertRequest) (httpapi.Reverted, error) {
 	ctx, cancel := context.WithTimeout(ctx, revertTimeout)
 	defer cancel()
-	answer, err := offline.Revert(ctx, person(), queue)
-	err = errors.Join(err, offline.Close())
-	switch {
+	answer, err := offline.Revert(ctx, person(), ask)
+	return answer, closeOffline(offline, err)
+}
+
+// closeOffline closes a daemon's state after a change, and gives the change's error its exit code.
+func closeOffline(offline *daemon.Offline, err error) error {
+	switch err = errors.Join(err, offline.Close()); {
 	case errors.Is(err, daemon.ErrUnreachable):
-		return answer, cmdutil.Unreachablef("%w", err)
+		return cmdutil.Unreachablef("%w", err)
 	case errors.Is(err, httpapi.ErrRefused):
-		return answer, cmdutil.Refusedf("%s", httpapi.Text(err))
+		return cmdutil.Refusedf("%s", httpapi.Text(err))
+	case errors.Is(err, httpapi.ErrBadRequest):
+		return cmdutil.Usagef("%s", httpapi.Text(err))
 	case err != nil:
-		return answer, cmdutil.Failedf("%w", err)
+		return cmdutil.Failedf("%s", httpapi.Text(err))
 	}
-	return answer, nil
+	return nil
 }
 
 // person returns the name of the calling user, for the journal.

@@ -285,15 +285,7 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 		line("dead letters on %s: %s for %s, %s%s", d.Queue, wording.Count(d.Count, "message"), strings.TrimSuffix(d.DestQueue+" on "+d.DestQMgr, " on "), d.Reason, origin(d))
 	}
 	for i := range s.Holds {
-		h := &s.Holds[i]
-		until, reason := "", ""
-		if h.Until != nil {
-			until = " until " + moment(h.Until)
-		}
-		if h.Reason != "" {
-			reason = ": " + h.Reason
-		}
-		line("held: %s by %s since %s%s%s", h.Queue, h.By, moment(&h.Since), until, reason)
+		line("held: %s", holdText(&s.Holds[i]))
 	}
 	for _, name := range s.Breaker {
 		line("the breaker of %s is open: too many items at once; situationd release --situation %s continues its actions", name, name)

@@ -102,7 +102,7 @@ func (s *site) changePage(w http.ResponseWriter, r *http.Request) {
 
 const maxItemLength = 64
 
-var changeFields = []string{"queue", "situation", "for", "reason", "even_if_bound"}
+var changeFields = []string{"queue", "situation", "for", "reason", "even_if_bound", "allow_restore"}
 
 // pageAfterChange returns the page that shows the result of a change.
 func pageAfterChange(qmgr, item string) string {
@@ -150,7 +150,7 @@ func confirmHold(_ *site, r *http.Request, snap *snapshot, item string) (*Questi
 }
 
 func doHold(s *site, r *http.Request, by, item string) error {
-	_, err := s.operations.Hold(by, httpapi.HoldRequest{Queue: item, Reason: r.PostForm.Get("reason"), For: r.PostForm.Get("for")})
+	_, err := s.operations.Hold(by, httpapi.HoldRequest{Queue: item, Reason: r.PostForm.Get("reason"), For: r.PostForm.Get("for"), AllowRestore: r.PostForm.Get("allow_restore") == "true"})
 	return err
 }
 
@@ -242,7 +242,7 @@ func confirmMove(s *site, r *http.Request, snap *snapshot, item string) (*Questi
 	if err != nil {
 		return nil, err
 	}
-	q := &Question{Title: "Move the messages of", Button: "Move", Bound: f.Skipped.Bound > 0 || r.Form.Get("even_if_bound") == "true"}
+	q := &Question{Title: "Move the messages of", Button: "Move", Reason: true, Bound: f.Skipped.Bound > 0 || r.Form.Get("even_if_bound") == "true"}
 	var to []string
 	for _, qmgr := range slices.Sorted(maps.Keys(f.To)) {
 		to = append(to, formatCount(f.To[qmgr])+" to "+qmgr)
@@ -262,7 +262,7 @@ func confirmMove(s *site, r *http.Request, snap *snapshot, item string) (*Questi
 }
 
 func doMove(s *site, r *http.Request, by, item string) error {
-	_, err := s.operations.Redistribute(r.Context(), by, httpapi.RedistributeRequest{Queue: item, EvenIfBound: r.PostForm.Get("even_if_bound") == "true"})
+	_, err := s.operations.Redistribute(r.Context(), by, httpapi.RedistributeRequest{Queue: item, Reason: r.PostForm.Get("reason"), EvenIfBound: r.PostForm.Get("even_if_bound") == "true"})
 	return err
 }
 

@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -135,14 +136,14 @@ func (o *Offline) Lowered() (httpapi.Lowered, error) {
 	return httpapi.Lowered{Lowered: toLoweredItems(stored.Lowered())}, nil
 }
 
-// Revert restores the lowered values of one queue, or of all if queue is "". It starts a hosted queue
+// Revert restores the lowered values of one queue, or of all if r names none. It starts a hosted queue
 // manager for this, and stops it afterwards.
-func (o *Offline) Revert(ctx context.Context, by, queue string) (_ httpapi.Reverted, err error) {
+func (o *Offline) Revert(ctx context.Context, by string, r httpapi.RevertRequest) (_ httpapi.Reverted, err error) {
 	before, err := o.Lowered()
 	if err == nil {
-		err = checkLoweredName(before.Lowered, queue)
+		err = cmp.Or(checkReason(r.Reason), checkLoweredName(before.Lowered, r.Queue))
 	}
-	if err != nil || len(filterItems(before.Lowered, queue)) == 0 {
+	if err != nil || len(filterItems(before.Lowered, r.Queue)) == 0 {
 		return httpapi.Reverted{Reverted: []httpapi.LoweredItem{}, Left: []httpapi.LoweredItem{}}, err
 	}
 	dial, stop, err := o.connect(ctx)
@@ -155,7 +156,7 @@ func (o *Offline) Revert(ctx context.Context, by, queue string) (_ httpapi.Rever
 		return httpapi.Reverted{}, err
 	}
 	defer func() { err = errors.Join(err, journal.Close()) }()
-	return o.runRevert(ctx, dial, journal, by, queue)
+	return o.runRevert(ctx, dial, journal, by, r)
 }
 
 func filterItems(list []httpapi.LoweredItem, queue string) []httpapi.LoweredItem {
@@ -171,7 +172,7 @@ func filterItems(list []httpapi.LoweredItem, queue string) []httpapi.LoweredItem
 
 // runRevert runs an engine that does nothing but the revert.
 func (o *Offline) runRevert(
-	ctx context.Context, dial func(context.Context) (backend.Conn, error), journal *journal.Journal, by, queue string,
+	ctx context.Context, dial func(context.Context) (backend.Conn, error), journal *journal.Journal, by string, r httpapi.RevertRequest,
 ) (out httpapi.Reverted, err error) {
 	p := offlineParts{link: o.newLink(dial)}
 	err = p.buildEngine(o, actions.Options{Journal: journal})
@@ -182,8 +183,8 @@ func (o *Offline) runRevert(
 		if err := p.refuseIfAnotherActs(ctx); err != nil {
 			return err
 		}
-		reverted, err := p.engine.Revert(ctx, by, queue)
-		out.Reverted, out.Left = toLoweredItems(reverted), toLoweredItems(filterByQueue(p.engine.Lowered(), queue))
+		reverted, err := p.engine.RevertFor(ctx, by, r.Reason, r.Queue)
+		out.Reverted, out.Left = toLoweredItems(reverted), toLoweredItems(filterByQueue(p.engine.Lowered(), r.Queue))
 		if errors.Is(err, context.DeadlineExceeded) {
 			out.Reason, err = "not everything is restored yet; the daemon continues after its next start", nil
 		}

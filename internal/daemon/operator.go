@@ -54,32 +54,47 @@ func badRequest(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", httpapi.ErrBadRequest, fmt.Sprintf(format, args...))
 }
 
-// Hold suspends all actions on a queue, or on the queues that match a pattern.
-func (op *operator) Hold(by string, r httpapi.HoldRequest) (httpapi.Held, error) {
-	until := time.Time{}
-	switch {
-	case !holdNamePattern().MatchString(r.Queue):
-		return httpapi.Held{}, badRequest("hold needs a queue, CHANNEL(NAME), QMGR(NAME) or a pattern, not %q", r.Queue)
-	case len(r.Reason) > maxReasonLength:
-		return httpapi.Held{}, badRequest("the reason has more than %d characters", maxReasonLength)
-	case r.For != "":
+func checkReason(reason string) error {
+	if len(reason) > maxReasonLength {
+		return badRequest("the reason has more than %d characters", maxReasonLength)
+	}
+	return nil
+}
+
+// CheckHold returns the error with which a daemon would reject the request.
+func CheckHold(r httpapi.HoldRequest) error {
+	_, err := holdFor("", r)
+	return err
+}
+
+// holdFor validates a request, and returns its hold.
+func holdFor(by string, r httpapi.HoldRequest) (actions.PersonHold, error) {
+	h := actions.PersonHold{Queue: r.Queue, By: by, Reason: r.Reason, AllowRestore: r.AllowRestore}
+	if !holdNamePattern().MatchString(r.Queue) {
+		return h, badRequest("hold needs a queue, CHANNEL(NAME), QMGR(NAME) or a pattern, not %q", r.Queue)
+	}
+	if r.For != "" {
 		d, err := situations.ParseDuration(r.For)
 		if err != nil || d <= 0 || d > maxHoldDuration {
-			return httpapi.Held{}, badRequest("the duration of a hold is a value such as 30m or 2h, at most %d days, not %s", int(maxHoldDuration.Hours()/24), r.For)
+			return h, badRequest("the duration of a hold is a value such as 30m or 2h, at most %d days, not %s", int(maxHoldDuration.Hours()/24), r.For)
 		}
-		until = time.Now().Add(d).UTC()
+		h.Until = time.Now().Add(d).UTC()
 	}
-	if err := op.engine.Hold(by, r.Queue, r.Reason, until); err != nil {
+	return h, checkReason(r.Reason)
+}
+
+// Hold suspends the actions on a queue, or on the queues that match a pattern.
+func (op *operator) Hold(by string, r httpapi.HoldRequest) (httpapi.Held, error) {
+	h, err := holdFor(by, r)
+	if err == nil {
+		h, err = op.engine.SetHold(h)
+	}
+	if err != nil {
 		return httpapi.Held{}, err
 	}
-	for _, h := range op.engine.Holds() {
-		if h.Queue == r.Queue {
-			held := toHeld(&h)
-			held.Note = cmp.Or(op.noteIfLocalOnly(&h), op.noteIfUnwatched(&h))
-			return held, nil
-		}
-	}
-	return httpapi.Held{}, errors.New("there is no such hold")
+	held := toHeld(&h)
+	held.Note = cmp.Or(op.noteIfLocalOnly(&h), op.noteIfUnwatched(&h))
+	return held, nil
 }
 
 // noteIfLocalOnly returns a note if a hold does not reach the other daemons of the queue manager.
@@ -105,7 +120,7 @@ func (op *operator) noteIfUnwatched(h *actions.PersonHold) string {
 }
 
 func toHeld(h *actions.PersonHold) httpapi.Held {
-	out := httpapi.Held{Queue: h.Queue, By: h.By, Reason: h.Reason, Since: h.Since}
+	out := httpapi.Held{Queue: h.Queue, By: h.By, Reason: h.Reason, Since: h.Since, AllowRestore: h.AllowRestore, Shared: h.Shared}
 	if !h.Until.IsZero() {
 		out.Until = &h.Until
 	}
@@ -114,16 +129,21 @@ func toHeld(h *actions.PersonHold) httpapi.Held {
 
 // Release ends a hold, or closes a breaker.
 func (op *operator) Release(by string, r httpapi.ReleaseRequest) (httpapi.Released, error) {
+	defer op.runner.SampleSoon() // the suspended actions need a fresh sample
+	return releaseIn(op.engine, by, r)
+}
+
+func releaseIn(engine *actions.Engine, by string, r httpapi.ReleaseRequest) (httpapi.Released, error) {
 	out := httpapi.Released{Holds: []httpapi.Held{}}
 	var err error
 	switch {
 	case r.Queue == "" && r.Situation == "" || r.Queue != "" && r.Situation != "":
 		return out, badRequest("release needs a queue as it was held, or a situation that the breaker holds")
 	case r.Situation != "":
-		err = op.engine.ReleaseBreaker(by, r.Situation)
+		err = engine.ReleaseBreaker(by, r.Situation)
 	default:
 		var released []actions.PersonHold
-		released, err = op.engine.Release(by, r.Queue)
+		released, err = engine.Release(by, r.Queue)
 		for i := range released {
 			out.Holds = append(out.Holds, toHeld(&released[i]))
 		}
@@ -134,7 +154,6 @@ func (op *operator) Release(by string, r httpapi.ReleaseRequest) (httpapi.Releas
 	if errors.Is(err, actions.ErrStillHeld) {
 		err = fmt.Errorf("%w: %w; release it on the host of the acting daemon", httpapi.ErrRefused, err)
 	}
-	op.runner.SampleSoon() // the suspended actions need a fresh sample
 	return out, err
 }
 
@@ -232,8 +251,8 @@ func (op *operator) Revert(ctx context.Context, by string, r httpapi.RevertReque
 	case op.observe && len(engine.Lowered()) == 0:
 		return httpapi.Reverted{}, fmt.Errorf("%w: this daemon only observes; it has changed nothing", httpapi.ErrRefused)
 	}
-	if len(r.Reason) > maxReasonLength {
-		return httpapi.Reverted{}, badRequest("the reason has more than %d characters", maxReasonLength)
+	if err := checkReason(r.Reason); err != nil {
+		return httpapi.Reverted{}, err
 	}
 	if err := checkLoweredName(toLoweredItems(engine.Lowered()), r.Queue); err != nil {
 		return httpapi.Reverted{}, fmt.Errorf("%w: %w", httpapi.ErrNotFound, err)

@@ -146,7 +146,10 @@ func (p *movePlanner) forecast(ctx context.Context, queue string, evenIfBound bo
 
 // MoveRequest validates a manual request and converts it for the engine.
 func MoveRequest(by string, r httpapi.RedistributeRequest) (actions.MoveRequest, error) {
-	out := actions.MoveRequest{By: by, Queue: r.Queue, EvenIfBound: r.EvenIfBound, Rate: r.Rate, Limit: r.Limit}
+	out := actions.MoveRequest{By: by, Queue: r.Queue, EvenIfBound: r.EvenIfBound, Rate: r.Rate, Limit: r.Limit, Reason: r.Reason}
+	if err := checkReason(r.Reason); err != nil {
+		return out, err
+	}
 	if r.Rate < 0 || r.Rate > situations.MaxRate {
 		return out, badRequest("the rate is a number of messages a second up to %d, or 0 for no limit", situations.MaxRate)
 	}

@@ -39,6 +39,8 @@ type HoldRequest struct {
 	Queue  string `json:"queue"`
 	Reason string `json:"reason"`
 	For    string `json:"for"` // a duration; "" holds until a release
+	// AllowRestore lets lowered instances come back during the hold.
+	AllowRestore bool `json:"allow_restore,omitempty"`
 }
 
 // ReleaseRequest ends a hold, or closes the breaker of a situation.
@@ -61,6 +63,10 @@ type Held struct {
 	Reason string     `json:"reason"`
 	Since  time.Time  `json:"since"`
 	Until  *time.Time `json:"until"` // null if the hold lasts until a release
+	// AllowRestore is set if lowered instances may come back during the hold.
+	AllowRestore bool `json:"allow_restore,omitempty"`
+	// Shared is set if the hold has a record in the queue manager, so that it counts for all its daemons.
+	Shared bool `json:"shared,omitempty"`
 	// Note is a remark for the person who set the hold, or empty.
 	Note string `json:"note,omitempty"`
 }

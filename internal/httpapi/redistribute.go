@@ -37,9 +37,10 @@ var (
 type RedistributeRequest struct {
 	Queue       string `json:"queue"`
 	EvenIfBound bool   `json:"even_if_bound"`
-	Rate        int    `json:"rate"`    // messages per second; 0 for no limit
-	Limit       int    `json:"limit"`   // maximum number of messages; 0 for all
-	Timeout     string `json:"timeout"` // a duration, "" for none
+	Rate        int    `json:"rate"`             // messages per second; 0 for no limit
+	Limit       int    `json:"limit"`            // maximum number of messages; 0 for all
+	Timeout     string `json:"timeout"`          // a duration, "" for none
+	Reason      string `json:"reason,omitempty"` // for the journal
 }
 
 // CancelRequest names the queue whose run should stop.
