@@ -95,6 +95,7 @@ func (e *executor) checkTransit(s *step) {
 	}
 	e.mu.Lock()
 	s.entry.progress.Landings = stillInTransit
+	e.runs.updateTransit(s.target.Target, stillInTransit, s.entry.progress.Moved+arrived)
 	s.entry.progress.Moved += arrived
 	e.stats.moved += uint64(max(arrived, 0))
 	e.mu.Unlock()

@@ -330,6 +330,10 @@ type Job struct {
 	Skipped   Skipped
 	Left      journal.Left
 	By        string // the person who requested the run, blank for a rule
+	// The last three fields describe the newest report of a run.
+	At         time.Time
+	Reason     string // why the run ended or could not begin; may be blank
+	Progressed bool   // the run sent messages
 }
 
 // fillSkipped copies Left into the deprecated field Skipped, for callers that still read it.
@@ -347,6 +351,7 @@ func (e *executor) publishRun(s *step, m Moved, state string) {
 	e.runs.jobs[s.target.Target] = &Job{
 		Target: s.target.Target, Moved: s.entry.progress.Moved + m.Moved, Remaining: m.Remaining,
 		Rate: m.Rate, State: state, Skipped: m.Skipped, Left: m.Left, By: s.entry.intent.By,
+		At: time.Now(), Reason: m.Reason, Progressed: m.Moved+m.Left.InTransit > 0,
 	}
 	e.runs.manual.update(s.entry.intent.ID, func(r *MoveRun) { r.State, r.Why, r.Report = state, "", m })
 }

@@ -8,3 +8,15 @@ type runs struct {
 }
 
 func newRuns() runs { return runs{jobs: map[Target]*Job{}} }
+
+// updateTransit corrects the counts of a finished run after a check of its messages in transit.
+func (r *runs) updateTransit(t Target, inTransit []Landing, moved int) {
+	job := r.jobs[t]
+	if job == nil || job.State == RunMoving {
+		return
+	}
+	job.Moved, job.Left.InTransit = moved, 0
+	for i := range inTransit {
+		job.Left.InTransit += inTransit[i].Left.InTransit
+	}
+}

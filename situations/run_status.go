@@ -15,12 +15,20 @@ func (r *Runner) Snapshot() Status {
 // SnapshotOf is Snapshot for the items that keep selects; the others cost almost nothing. keep is
 // called with the runner's lock held.
 func (r *Runner) SnapshotOf(keep func(Key, Phase) bool) Status {
-	return r.snapshot(keep, true)
+	return r.snapshot(func(k Key, phase Phase, _ Verdict) bool { return keep(k, phase) }, true)
+}
+
+// Unsettled is Snapshot for the items that are not inactive or have no verdict. also is called for each other item,
+// with the runner's lock held, and may select it too.
+func (r *Runner) Unsettled(also func(Key) bool) Status {
+	return r.snapshot(func(k Key, phase Phase, verdict Verdict) bool {
+		return phase != Inactive || verdict == Unknown || also(k)
+	}, true)
 }
 
 // Outline is Snapshot without the attribute values, which take most of its time and memory.
 func (r *Runner) Outline() Status {
-	return r.snapshot(func(Key, Phase) bool { return true }, false)
+	return r.snapshot(func(Key, Phase, Verdict) bool { return true }, false)
 }
 
 // CommitErr is the reason why the last write of the state failed; blank if it worked.
@@ -30,7 +38,7 @@ func (r *Runner) CommitErr() string {
 	return r.commitErr
 }
 
-func (r *Runner) snapshot(keep func(Key, Phase) bool, withValues bool) Status {
+func (r *Runner) snapshot(keep func(Key, Phase, Verdict) bool, withValues bool) Status {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	ev := r.evaluator
@@ -49,7 +57,7 @@ func (r *Runner) snapshot(keep func(Key, Phase) bool, withValues bool) Status {
 			if it.state != nil {
 				phase = it.state.Phase
 			}
-			if keep(ev.key(it.situation, it.slot.queue), phase) {
+			if keep(ev.key(it.situation, it.slot.queue), phase, it.verdict) {
 				item := ev.statusWithoutValues(it)
 				if withValues {
 					item = ev.status(it, row)

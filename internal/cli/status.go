@@ -182,6 +182,9 @@ func fingerprint(s httpapi.Status) []byte {
 		queues[i].AgeS = 0
 	}
 	s.Queues = queues
+	if a := s.Attention; a != nil {
+		s.Attention = &httpapi.Attention{Headline: a.Headline, NeedYou: a.NeedYou, Elsewhere: a.Elsewhere}
+	}
 	var b bytes.Buffer
 	if err := writeJSONLine(&b, s); err != nil {
 		return nil // unreachable: a status can always be encoded
@@ -254,6 +257,7 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 		}
 		fmt.Fprintln(b, text)
 	}
+	writeAttention(s.Attention, line)
 	if s.NotReady != "" {
 		line("not ready: %s", s.NotReady)
 	}

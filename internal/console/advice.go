@@ -41,10 +41,14 @@ func (snap *snapshot) describeProblem(it *judgedItem) Text {
 	switch {
 	case it.Blind, it.Verdict == situations.Unknown:
 		return snap.describeUnknown(it)
+	case it.Phase == situations.Inactive, it.rule != nil && snap.benign[it.rule]:
+		return Text{plain("The problem is over, but an action has not finished.")}
+	case it.Phase == situations.Recovering:
+		return Text{plain("The condition is no longer true.")}
 	case it.hasNoReader():
-		return append(Text{plain("No application reads this queue.")}, snap.describeBacklog(it)...)
+		return slices.Concat(describeNoReader(it), snap.describeBacklog(it), describeReadersElsewhere(it.row))
 	case it.Reason != "":
-		return append(Text{plain(toSentence(it.Reason))}, snap.describeBacklog(it)...)
+		return slices.Concat(Text{plain(toSentence(it.Reason))}, snap.describeBacklog(it), describeReadersElsewhere(it.row))
 	}
 	if it.row != nil && it.Verdict == situations.True {
 		switch env := it.row.Env.(type) {
@@ -62,6 +66,31 @@ func (snap *snapshot) describeProblem(it *judgedItem) Text {
 		return Text{plain(toSentence(it.rule.Description))}
 	}
 	return Text{plain("The condition is true: "), code(formulaOf(it.rule)), plain(".")}
+}
+
+// describeNoReader names the instance without a reader, because other instances of the queue may have one.
+func describeNoReader(it *judgedItem) Text {
+	if row := it.row; row != nil && len(row.Clusters) > 0 && (!row.InstancesKnown || slices.ContainsFunc(row.Instances, isRemote)) {
+		return Text{plain("No application reads the instance on " + it.Key.QMgr + ".")}
+	}
+	return Text{plain("No application reads this queue.")}
+}
+
+func isRemote(in situations.Instance) bool { return !in.Local }
+
+// describeReadersElsewhere names the other instances that their daemons report as served.
+func describeReadersElsewhere(row *situations.Row) Text {
+	var names []string
+	for i := 0; row != nil && i < len(row.Instances); i++ {
+		if in := &row.Instances[i]; !in.Local && in.Peer.Service == situations.ServiceServed {
+			names = append(names, in.QMgr)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	slices.Sort(names)
+	return Text{plain(" The queue is served on " + joinNames(slices.Compact(names)) + ".")}
 }
 
 func formulaOf(s *situations.Situation) string {
@@ -108,10 +137,7 @@ func (snap *snapshot) describeBacklog(it *judgedItem) Text {
 	if !ok || !it.messagesKnown || it.messages == 0 {
 		return nil
 	}
-	text := " " + pluralize(it.messages, "message") + " wait"
-	if it.messages == 1 {
-		text += "s"
-	}
+	text := " " + pluralize(it.messages, "message") + verbFor(it.messages, " waits", " wait")
 	if env.PUT == situations.Enabled && !snap.Observe {
 		text += ", and new ones can still arrive"
 	}
@@ -132,18 +158,35 @@ func channelProblem(env *situations.ChannelAttributes, it *judgedItem) Text {
 		out = Text{plain("The channel to the full repository "), nameSpan(env.RQMNAME), plain(" is " + env.STATUS + ".")}
 	}
 	if it.messagesKnown && it.messages > 0 {
-		out = append(out, plain(" "+pluralize(it.messages, "message")+" wait for it."))
+		out = append(out, plain(" "+pluralize(it.messages, "message")+verbFor(it.messages, " waits", " wait")+" for it."))
 	}
 	return out
 }
 
-// describeResponse describes the daemon's actions for an item, or the reason why it has not acted.
+// describeResponse describes the daemon's actions for an item, and the reason why messages stay.
 func (snap *snapshot) describeResponse(it *judgedItem) Text {
+	out := snap.describeActions(it)
+	if last := len(out) - 1; last >= 0 {
+		out[last].Text = strings.TrimRight(out[last].Text, " ")
+	}
+	if it.stranded != nil && it.state == StateOpen && !snap.Observe && !it.observes() {
+		out = append(out, plain(verbFor(it.waiting, " The message stays: ", " The messages stay: ")), strong(strings.TrimSuffix(it.stranded.why, ".")), plain("."))
+	}
+	if it.stray > 0 {
+		out = append(out, plain(" "), strong(pluralize(it.stray, "moved message")+" did not arrive"), plain("."))
+	}
+	return out
+}
+
+// describeActions describes the daemon's actions for an item, or the reason why it has not acted.
+func (snap *snapshot) describeActions(it *judgedItem) Text {
 	intended := phraseOf(it.action.Intent).infinitive
 	done := snap.describeLowerings(it)
 	switch {
 	case it.state == StateUnknown:
 		return Text{plain("Nothing. It does not act on unknown values.")}
+	case it.observes() && it.Phase == situations.Open && hasRemedy(it.rule):
+		return Text{plain("Nothing: the rule only observes. It would " + strings.Join(actionPhrases(it.rule), ", ") + ".")}
 	case it.state == StateFailed:
 		return append(done, plain("Tried to "+intended+attemptsSuffix(it.action.Attempt)+": "), strong(it.action.Failure), plain("."))
 	case len(it.action.Held) > 0:
@@ -167,6 +210,10 @@ func (snap *snapshot) describeResponse(it *judgedItem) Text {
 		return Text{plain("Nothing. The rule has no action.")}
 	case len(done) > 0:
 		return done
+	case it.rule.Availability != "":
+		return Text{plain("The instance is not lowered: it had the lowest value already, or was restored.")}
+	case it.stranded != nil:
+		return Text{plain("Changed nothing.")}
 	}
 	return Text{plain("Ran the rule's actions: " + strings.Join(actionPhrases(it.rule), ", ") + ".")}
 }
@@ -197,18 +244,25 @@ func blockReason(it *judgedItem) string {
 
 // describeLowerings describes the lowered values of an item, and its running move.
 func (snap *snapshot) describeLowerings(it *judgedItem) Text {
-	if snap.Observe {
+	if snap.Observe || it.observes() {
 		return nil
 	}
-	var out Text
+	var done []string
 	for _, s := range snap.lowered[it.Key.Queue] {
-		out = append(out, plain(phraseOf(s.Action).past))
-		if to := snap.destinations(it.row); len(to) > 0 && s.Attr == situations.AttrPut {
-			out = append(out, plain(": new messages go to "+joinNames(to)))
+		// CLWLUSEQ is set together with the priority, and has no action of its own.
+		if text := phraseOf(s.Action).past; text != "" && !slices.Contains(done, text) {
+			done = append(done, text)
 		}
-		out = append(out, plain(". "))
 	}
-	if job := snap.jobs[it.Key.Queue]; job != nil && job.Moved+job.Remaining > 0 {
+	var out Text
+	if len(done) > 0 {
+		text := strings.Join(done, ". ")
+		if to := snap.destinations(it.row); len(to) > 0 {
+			text += ": new messages go to " + joinNames(to)
+		}
+		out = Text{plain(text + ". ")}
+	}
+	if job := snap.lastRun(it); job != nil && (job.Moved > 0 || job.State == actions.RunMoving) {
 		out = append(out, plain(describeMove(job)+" "))
 	}
 	return out
@@ -269,12 +323,22 @@ func (snap *snapshot) adviceFor(it *judgedItem) Text {
 		return snap.diagnosisAdvice(it)
 	}
 	for _, h := range it.action.Holds {
-		if t := snap.guardAdvice(it, h.Code); t != nil {
+		if t := snap.guardAdvice(it, h.Code); t != nil && it.state == StateHeld {
 			return t
 		}
 	}
-	if it.hasNoReader() {
-		start := Text{plain("Start the reader on " + it.Key.QMgr + ".")}
+	if it.state == StateFailed && !it.isUnserved() {
+		return Text{plain("Remove the cause of the failure; see "), link("the attempts", itemPath(it.Key)), plain(". situationd tries again.")}
+	}
+	if it.stray > 0 {
+		return Text{plain("Look at the dead-letter queues and at the channels of the "), link("cluster", "cluster"), plain(".")}
+	}
+	if it.hasNoReader() || it.isUnserved() {
+		start := Text{plain(readerRemedy(it))}
+		if it.stranded != nil && it.stranded.remedy != nil {
+			start = slices.Concat(start, Text{plain(", or ")}, it.stranded.remedy)
+		}
+		start = append(start, plain("."))
 		if it.state == StateHandled && snap.willRestore(it) {
 			start = append(start, plain(" situationd then restores what it changed."))
 		}
@@ -289,6 +353,21 @@ func (snap *snapshot) adviceFor(it *judgedItem) Text {
 		}
 	}
 	return Text{plain("See "), link("why it is open", itemPath(it.Key)), plain(".")}
+}
+
+// readerRemedy returns the step that makes an unserved instance served again, without a full stop.
+func readerRemedy(it *judgedItem) string {
+	switch env, _ := envOf(it.row); {
+	case env.GET == situations.Disabled && !slices.Contains(it.row.Missing, "GET") && it.row.Type != "QALIAS", it.row != nil && it.row.BaseGetDisabled:
+		return "Enable get on " + it.Key.QMgr
+	case env.IPPROCS > 0:
+		return "Find out why the reader on " + it.Key.QMgr + " does not take the messages"
+	}
+	return "Start the reader on " + it.Key.QMgr
+}
+
+func releaseLink(text, pattern string) Span {
+	return link(text, "change/release?queue="+url.QueryEscape(pattern))
 }
 
 // willRestore reports whether the rule will restore the lowered values by itself.
@@ -356,9 +435,9 @@ func (snap *snapshot) guardAdvice(it *judgedItem, guard actions.Code) Text {
 	case actions.HoldFlapping:
 		return Text{plain("Find out why it "), link("comes and goes", itemPath(it.Key)), plain(".")}
 	case actions.HoldPerson:
-		return Text{link("Release the hold", "change/release?queue="+url.QueryEscape(snap.holdPatternFor(it.Key.Queue))), plain(" when the work is done.")}
+		return Text{releaseLink("Release the hold", snap.holdPatternFor(it.Key.Queue)), plain(" when the work is done.")}
 	case actions.HoldMaintenance, actions.HoldGrace, actions.HoldBudget, actions.HoldDwell, actions.HoldUnknown:
-		return Text{plain("Nothing to do: this hold ends by itself.")}
+		return Text{plain("Nothing to do: the action is blocked only for a while.")}
 	case actions.HoldChannelType:
 		return Text{plain("Change the rule: the channel has no such value.")}
 	}

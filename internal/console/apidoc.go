@@ -154,7 +154,7 @@ type explainAnswer struct {
 
 // paramDocs describes the parameters of the views.
 var paramDocs = map[string]string{
-	"state":      "only items of this group: need-you, handled, pending, unknown or normal",
+	"state":      "only items of this group: need-you, handled, pending, observed, unknown or normal",
 	"q":          "only items with this text in their name, queue manager, cluster or situation",
 	"sort":       "column to sort by; a - in front sorts in descending order",
 	"page":       "number of the page, from 1",

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,6 +16,8 @@ type Source interface {
 	Inquirer
 	// Facts returns a copy of the daemon's current state.
 	Facts() Facts
+	// BriefFacts is a cheaper Facts. It may omit Queues, and the inactive items that have a verdict and no action.
+	BriefFacts() Facts
 	// Tests counts the rule tests that name a situation, by file.
 	Tests(situation string) []TestFile
 	// ReadJournalBackwards yields the lines of the journal backwards from until, or from the end if until is zero. It
@@ -44,11 +47,17 @@ type Facts struct {
 	QMgr    string
 	Version string
 	Observe bool
+	Standby bool // the queue manager is active on another host
+	V6      bool // the queue manager uses the workload algorithm of MQ 6 and 7
+	// CannotMove is the way to connect if it cannot move messages, or "".
+	CannotMove string
 
 	Runner situations.Status
-	Next   time.Time // when the next sample is due; zero if none is scheduled
-	Rules  *situations.RuleSet
-	Reload string // the error of the last reload, or ""
+	// OmittedItems is the number of items that BriefFacts left out.
+	OmittedItems int
+	Next         time.Time // when the next sample is due; zero if none is scheduled
+	Rules        *situations.RuleSet
+	Reload       string // the error of the last reload, or ""
 
 	Actions       actions.Snapshot
 	Blocked       []actions.Blocked
@@ -67,6 +76,10 @@ type Facts struct {
 	// Sample is the last successful sample, or nil.
 	Sample *situations.Observation
 	Queues []httpapi.Queue // every known instance, with its source and age
+	// Elsewhere lists the other instances that need a person, according to their daemons.
+	Elsewhere []httpapi.Concern
+	// Unreported lists the queue managers with an instance on which no daemon reports, sorted.
+	Unreported []string
 }
 
 // snapshotTTL is how long requests share one snapshot.
@@ -78,6 +91,10 @@ type snapshotCache struct {
 
 	mu   sync.Mutex
 	last *snapshot
+
+	notesMu sync.Mutex
+	notes   map[string]string // see notesByQueue
+	notesAt time.Time
 
 	benignCache atomic.Pointer[benignSet]
 }
@@ -114,12 +131,28 @@ func (cache *snapshotCache) current() *snapshot {
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 	if cache.last == nil || time.Since(cache.last.At) > snapshotTTL {
-		cache.last = cache.build()
+		cache.last = cache.judge(cache.source.Facts())
 	}
 	return cache.last
 }
 
-func (cache *snapshotCache) build() *snapshot {
-	f := cache.source.Facts()
+func (cache *snapshotCache) judge(f Facts) *snapshot {
 	return newSnapshot(f, cache.benignSituations(f.Rules))
+}
+
+// notesTTL is how long peers share one result of notesByQueue.
+const notesTTL = time.Second
+
+// notesByQueue returns the note of the worst item of each queue that needs a person.
+func (cache *snapshotCache) notesByQueue() map[string]string {
+	cache.notesMu.Lock()
+	defer cache.notesMu.Unlock()
+	if cache.notes == nil || time.Since(cache.notesAt) > notesTTL {
+		snap := cache.judge(cache.source.BriefFacts())
+		cache.notes, cache.notesAt = map[string]string{}, snap.At
+		for _, it := range slices.Backward(snap.items[:snap.counts[GroupNeedsYou]]) {
+			cache.notes[it.Key.Queue] = it.note()
+		}
+	}
+	return cache.notes
 }

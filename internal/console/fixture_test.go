@@ -36,6 +36,8 @@ var _ Source = (*world)(nil)
 
 func (w *world) Facts() Facts { return w.facts }
 
+func (w *world) BriefFacts() Facts { return w.facts }
+
 func (w *world) ReadJournalBackwards(until time.Time, yield func([]byte) bool) error {
 	for i := len(w.lines) - 1; i >= 0; i-- {
 		var e journal.Entry

@@ -98,7 +98,7 @@ var overviewView = &view{
 		}
 		o := snap.overview(q, recent)
 		title := "situationd " + snap.QMgr
-		if n := snap.counts[GroupNeedsYou]; n > 0 {
+		if n := o.Headline.NeedYou; n > 0 {
 			title = "(" + formatCount(n) + ") " + title
 		}
 		return o, title, nil

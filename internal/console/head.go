@@ -1,8 +1,10 @@
 package console
 
 import (
+	"slices"
 	"time"
 
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -44,6 +46,7 @@ type Notice struct {
 	Severity string `json:"severity"` // bad or warn
 	Title    string `json:"title"`
 	Text     Text   `json:"text"`
+	NeedsYou bool   `json:"needs_you"` // the headline counts it
 }
 
 func (snap *snapshot) head(user User) Head {
@@ -72,25 +75,50 @@ func (snap *snapshot) notices() []Notice {
 	out := []Notice{}
 	add := func(applies bool, severity, title string, text ...Span) {
 		if applies {
-			out = append(out, Notice{severity, title, text})
+			out = append(out, Notice{Severity: severity, Title: title, Text: text, NeedsYou: severity == "bad"})
 		}
 	}
-	stale := snap.Sample != nil && !snap.Sample.Repository && hasClusterQueue(snap.Sample.Rows)
-	add(snap.Runner.SampleErr != "", "bad", "No answer", plain(snap.QMgr+" cannot be sampled, so nothing is decided: "), nameSpan(snap.Runner.SampleErr))
+	stale := !snap.Standby && snap.Sample != nil && !snap.Sample.Repository && hasClusterQueue(snap.Sample.Rows)
+	add(snap.Standby, "warn", "Standby", plain(snap.QMgr+" is active on another host. This daemon acts once "+snap.QMgr+" runs here."))
+	add(snap.sampleIsLate(), "bad", "Sample overdue", plain(snap.QMgr+" has not answered since "+snap.Runner.SampledAt.Local().Format("15:04:05")+", so nothing is decided."))
+	add(snap.Runner.SampleErr != "" && !snap.Standby, "bad", "No answer", plain(snap.QMgr+" cannot be sampled, so nothing is decided: "), nameSpan(snap.Runner.SampleErr))
 	add(snap.Runner.CommitErr != "", "bad", "State not written", plain("The daemon cannot write its state, so nothing is decided: "), nameSpan(snap.Runner.CommitErr))
 	add(!snap.Journal, "bad", "Journal not written", plain("The journal cannot be written. Make room on its disk."))
-	add(stale, "bad", "Repository stale", plain(snap.QMgr+" reaches no full repository. It still routes messages by its last known data. situationd disables nothing until a repository is back."))
+	add(stale, "bad", "Repository stale", plain(snap.QMgr+" reaches no full repository. It still routes messages by its last known data. situationd lowers nothing until a repository is back."))
 	add(snap.Reload != "", "bad", "Rules not loaded", plain("The last reload failed, and the rules before it stay in force: "), nameSpan(snap.Reload))
 	add(snap.Observe, "warn", "Observing only", plain("situationd changes nothing on "+snap.QMgr+". It records what it would do."))
 	for i := range snap.Holds {
 		if h := &snap.Holds[i]; h.Queue == "*" && (h.Until.IsZero() || snap.At.Before(h.Until)) {
-			add(true, "warn", "Everything is held", plain("By "+h.By+": nothing is done until the hold is released. "), nameSpan(h.Reason))
+			add(true, "warn", "Everything is on hold", plain("By "+h.By+": nothing is done until the hold is released. "), nameSpan(h.Reason))
 		}
 	}
 	for _, t := range snap.Tripped {
-		add(true, "warn", "Too many at once", link(t.Situation, situationPath(t.Situation)), plain(" opened for "+formatCount(t.Opened)+" of "+formatCount(t.Items)+" items within one interval. Its actions wait for a person."))
+		add(true, "bad", "Too many at once", link(t.Situation, situationPath(t.Situation)), plain(" opened for "+formatCount(t.Opened)+" of "+formatCount(t.Items)+" items within one interval. Its actions wait for a person."))
+	}
+	return append(out, warningNotices(snap.Warnings)...)
+}
+
+// warningNotices returns one notice for each kind of warning that needs a person.
+func warningNotices(warnings []httpapi.Warning) []Notice {
+	var out []Notice
+	for _, kind := range [][2]string{{httpapi.Marooned, "Messages out of reach"}, {httpapi.BadRecord, "Bad record"}, {httpapi.LoweredWhileObserving, "Still lowered"}} {
+		found := slices.DeleteFunc(slices.Clone(warnings), func(w httpapi.Warning) bool { return w.Code != kind[0] })
+		if len(found) == 0 {
+			continue
+		}
+		text := Text{nameSpan(toSentence(found[0].Text))}
+		if len(found) > 1 {
+			text = append(text, plain(" The overview lists "+formatCount(len(found)-1)+" more."))
+		}
+		out = append(out, Notice{Severity: "bad", Title: kind[1], Text: text, NeedsYou: true})
 	}
 	return out
+}
+
+// sampleIsLate reports whether a sample hangs. The runner schedules the next sample before it takes one, so
+// that time passes only if a sample lasts longer than an interval.
+func (snap *snapshot) sampleIsLate() bool {
+	return snap.Runner.SampleErr == "" && !snap.Runner.SampledAt.IsZero() && !snap.Next.IsZero() && snap.At.Sub(snap.Next) > minPatience
 }
 
 func hasClusterQueue(rows []situations.Row) bool {

@@ -17,7 +17,7 @@ type State string
 const (
 	StateFailed  State = "failed"  // open, and the last attempt failed
 	StateHeld    State = "held"    // open, and a guard blocks the action
-	StateOpen    State = "open"    // open, and no action is left to try
+	StateOpen    State = "open"    // open, and no action is left to try, or messages are stranded
 	StateUnknown State = "unknown" // no verdict
 	StatePending State = "pending" // not confirmed, or about to act
 	StateHandled State = "handled" // open, and its actions are done or running
@@ -34,11 +34,12 @@ const (
 	GroupNeedsYou Group = "need-you"
 	GroupHandled  Group = "handled"
 	GroupPending  Group = "pending"
+	GroupObserved Group = "observed" // open under a rule that only observes, and no message is stranded
 	GroupUnknown  Group = "unknown"
 	GroupNormal   Group = "normal"
 )
 
-var groups = []Group{GroupNeedsYou, GroupHandled, GroupPending, GroupUnknown, GroupNormal}
+var groups = []Group{GroupNeedsYou, GroupHandled, GroupPending, GroupObserved, GroupUnknown, GroupNormal}
 
 // judgedItem is one item of one situation with its state.
 type judgedItem struct {
@@ -52,6 +53,10 @@ type judgedItem struct {
 	messages      int // the number of messages that wait for the item
 	messagesKnown bool
 	benign        bool // see isBenign
+	// waiting is the number of messages on the queue if it is unserved, else 0. stranded is set if they stay there.
+	waiting  int
+	stranded *stranding
+	stray    int // see strayMessages
 }
 
 // snapshot holds the facts of one moment, with the state of each item and with indexes.
@@ -100,14 +105,32 @@ func newSnapshot(f Facts, benign map[*situations.Situation]bool) *snapshot {
 	for i := range f.Actions.Jobs {
 		snap.jobs[f.Actions.Jobs[i].Target.Queue] = &f.Actions.Jobs[i]
 	}
-	all := make([]judgedItem, len(f.Runner.Items))
-	for i := range f.Runner.Items {
-		status, it := &f.Runner.Items[i], &all[i]
-		*it = judgedItem{ItemStatus: status, rule: snap.rules[status.Key.Situation], row: snap.rows[status.Key.Queue], action: f.Actions.Items[status.Key]}
+	snap.judgeItems()
+	snap.revision = snap.digest()
+	return snap
+}
+
+// judgeItems finds the state of each item, and sorts the items.
+func (snap *snapshot) judgeItems() {
+	all := make([]judgedItem, len(snap.Runner.Items))
+	active := map[string][]*judgedItem{} // by queue
+	for i := range snap.Runner.Items {
+		status, it := &snap.Runner.Items[i], &all[i]
+		*it = judgedItem{ItemStatus: status, rule: snap.rules[status.Key.Situation], row: snap.rows[status.Key.Queue], action: snap.Actions.Items[status.Key]}
+		it.messages, it.messagesKnown = waitingMessages(it.row)
+		if it.benign = snap.benign[it.rule]; it.Phase != situations.Inactive && !it.benign {
+			active[it.Key.Queue] = append(active[it.Key.Queue], it)
+		}
+	}
+	for i := range all {
+		it := &all[i]
+		if !it.benign && !snap.Standby {
+			snap.judgeMessages(it, active[it.Key.Queue])
+		}
 		it.state, it.group = snap.classify(it)
 		it.rank = slices.Index(groups, it.group)*len(stateOrder) + slices.Index(stateOrder, it.state)
-		it.messages, it.messagesKnown = waitingMessages(it.row)
-		if it.benign = benign[it.rule]; it.benign {
+		// A benign situation is a problem too if its action cannot restore an instance.
+		if it.benign = it.benign && (it.group != GroupNeedsYou || it.state != StateFailed && it.state != StateHeld); it.benign {
 			snap.benignItems = append(snap.benignItems, it)
 			continue
 		}
@@ -115,8 +138,38 @@ func newSnapshot(f Facts, benign map[*situations.Situation]bool) *snapshot {
 		snap.counts[it.group]++
 	}
 	slices.SortFunc(snap.items, worstFirst)
-	snap.revision = snap.digest()
-	return snap
+}
+
+// judgeMessages finds out whether messages wait on an unserved instance, and whether they stay there.
+func (snap *snapshot) judgeMessages(it *judgedItem, active []*judgedItem) {
+	if it.observes() && hasActingRule(snap, it, active) {
+		return // the item of the acting rule has the conclusion
+	}
+	it.stray = snap.strayMessages(it)
+	if !it.isUnserved() || !it.messagesKnown {
+		return
+	}
+	it.waiting = it.messages
+	if job := snap.lastRun(it); job != nil && job.At.After(snap.Sample.At) && actions.Outcome(job.State) == actions.MoveEmpty {
+		it.waiting, it.messages = 0, 0 // the run is newer than the sample
+	}
+	if it.waiting > 0 {
+		it.stranded = moveOutlook{snap, it, active}.obstacle()
+	}
+}
+
+// observes reports whether the item's own rule only observes, whatever the mode of the daemon.
+func (it *judgedItem) observes() bool { return it.rule != nil && it.rule.Observe }
+
+// hasActingRule reports whether a rule that does not observe looks after the readers of an item's queue.
+func hasActingRule(snap *snapshot, it *judgedItem, active []*judgedItem) bool {
+	if it.row == nil || it.Phase == situations.Inactive {
+		return false
+	}
+	return slices.ContainsFunc(active, func(o *judgedItem) bool { return !o.observes() && o.isUnserved() }) ||
+		slices.ContainsFunc(snap.Rules.Situations, func(s *situations.Situation) bool {
+			return s.Availability != "" && !s.Observe && s.Runs(snap.QMgr) && s.Watch.Match(it.row)
+		})
 }
 
 // findItems returns the items that match.
@@ -148,32 +201,44 @@ func worstFirst(x, y *judgedItem) int {
 // classify returns the state and the group of an item.
 func (snap *snapshot) classify(it *judgedItem) (State, Group) {
 	switch {
+	case snap.Standby:
+		return StateUnknown, GroupUnknown
 	case it.Blind:
-		if snap.Runner.SampleErr != "" { // a queue manager that does not answer is one problem, not one per item
+		// A queue manager that does not answer is one problem, not one per item.
+		if snap.Runner.SampleErr != "" || it.observes() {
 			return StateUnknown, GroupUnknown
 		}
 		return StateUnknown, GroupNeedsYou
+	case it.observes():
+	case it.action.Failure != "" && !it.action.Running: // in every phase, because restoring can fail too
+		return StateFailed, GroupNeedsYou
+	case snap.blocked[it.Key] != nil, it.waitsForPerson():
+		return StateHeld, GroupNeedsYou
+	}
+	switch {
 	case it.Phase == situations.Pending, it.Phase == situations.Recovering:
 		return StatePending, GroupPending
 	case it.Phase == situations.Inactive && it.Verdict == situations.Unknown:
 		return StateUnknown, GroupUnknown
 	case it.Phase == situations.Inactive:
 		return StateNormal, GroupNormal
-	case it.action.Failure != "" && !it.action.Running:
-		return StateFailed, GroupNeedsYou
-	case len(it.action.Held) > 0:
-		if snap.blocked[it.Key] != nil {
-			return StateHeld, GroupNeedsYou
-		}
-		return StateHeld, GroupPending
-	case len(it.Suppressed) > 0:
+	case it.stranded != nil, it.stray > 0:
+		return StateOpen, GroupNeedsYou
+	case it.observes() && it.rule.Alert == nil:
+		return StateOpen, GroupObserved
+	case len(it.action.Held) > 0, len(it.Suppressed) > 0:
 		return StateHeld, GroupPending
 	case it.action.Intent != "" && !it.action.Running:
 		return StatePending, GroupPending
-	case snap.Observe, !hasRemedy(it.rule), snap.noneAvailable(it):
+	case snap.Observe, it.observes(), !hasRemedy(it.rule), noneAvailable(it):
 		return StateOpen, GroupNeedsYou
 	}
 	return StateHandled, GroupHandled
+}
+
+// waitsForPerson reports whether a guard blocks the item's action until a person releases it.
+func (it *judgedItem) waitsForPerson() bool {
+	return slices.ContainsFunc(it.action.Holds, func(h actions.Hold) bool { return h.Code == actions.HoldPerson || h.Code == actions.HoldBreaker })
 }
 
 // hasRemedy reports whether the rule acts on the cause. Events and webhooks only notify.
@@ -185,7 +250,7 @@ func hasRemedy(s *situations.Situation) bool {
 
 // noneAvailable reports whether no instance of the item's queue accepts messages. The problem then
 // does not count as handled, whatever the daemon did.
-func (snap *snapshot) noneAvailable(it *judgedItem) bool {
+func noneAvailable(it *judgedItem) bool {
 	if it.row == nil || !it.row.InstancesKnown || len(it.row.Instances) == 0 {
 		return false
 	}

@@ -10,15 +10,17 @@ import (
 // Overview is the first page. It shows the problems that need a person, and the latest actions.
 type Overview struct {
 	Head
-	Headline Headline      `json:"headline"`
-	Counts   []GroupCount  `json:"counts"`
-	Show     Group         `json:"show"` // the group that problems lists
-	Start    []Step        `json:"start_here"`
-	Problems []Problem     `json:"problems"`
-	Handled  []Problem     `json:"handled"`
-	Actions  []Action      `json:"actions"`
-	Queues   QueueList     `json:"queues"`
-	Rules    SituationList `json:"situations"`
+	Headline Headline     `json:"headline"`
+	Counts   []GroupCount `json:"counts"`
+	Show     Group        `json:"show"` // the group that problems lists
+	Start    []Step       `json:"start_here"`
+	Problems []Problem    `json:"problems"`
+	// Elsewhere lists the first other instances of the queues that need a person.
+	Elsewhere []httpapi.Concern `json:"elsewhere"`
+	Handled   []Problem         `json:"handled"`
+	Actions   []Action          `json:"actions"`
+	Queues    QueueList         `json:"queues"`
+	Rules     SituationList     `json:"situations"`
 	// Omitted is the number of problems that do not fit on the page.
 	Omitted         int       `json:"left_out"`
 	NothingHappened bool      `json:"nothing_happened_yet"`
@@ -27,13 +29,6 @@ type Overview struct {
 	Warnings []httpapi.Warning `json:"warnings"`
 	// Missing lists the unmet requirements, with their fixes, while the daemon cannot work.
 	Missing []httpapi.Check `json:"missing"`
-}
-
-// Headline states whether anything needs a person.
-type Headline struct {
-	Good bool   `json:"good"`
-	Text string `json:"text"`
-	More string `json:"more"`
 }
 
 // GroupCount is the number of items in a group.
@@ -85,9 +80,13 @@ func (snap *snapshot) overview(q *query, recent []Action) *Overview {
 	o := &Overview{Head: snap.head(q.user), Show: GroupNeedsYou, Start: []Step{}, Problems: []Problem{}, Handled: []Problem{}, Actions: recent}
 	if q.state != "" {
 		o.Show = q.state
+	} else if snap.counts[GroupNeedsYou] == 0 && slices.ContainsFunc(snap.items, func(it *judgedItem) bool { return it.group == GroupPending && it.waiting > 0 }) {
+		o.Show = GroupPending // the headline counts their messages
 	}
 	for _, g := range groups {
-		o.Counts = append(o.Counts, GroupCount{g, snap.counts[g]})
+		if g != GroupObserved || snap.counts[g] > 0 {
+			o.Counts = append(o.Counts, GroupCount{g, snap.counts[g]})
+		}
 	}
 	if q.all == "" && q.search == "" && q.watched == "" { // otherwise the user is searching for a queue or a situation
 		o.Problems, o.Omitted = snap.problems(o.Show)
@@ -97,43 +96,14 @@ func (snap *snapshot) overview(q *query, recent []Action) *Overview {
 	}
 	o.Start = snap.firstSteps()
 	o.Headline = snap.headline()
+	o.Elsewhere = append([]httpapi.Concern{}, snap.Elsewhere[:min(len(snap.Elsewhere), maxConcerns)]...)
 	o.Queues = snap.queues(q)
 	o.Rules = snap.situations(q)
-	o.NothingHappened = len(recent) == 0 && snap.counts[GroupNeedsYou]+snap.counts[GroupHandled] == 0 && !snap.Runner.SampledAt.IsZero()
+	o.NothingHappened = len(recent) == 0 && o.Headline.NeedYou+snap.counts[GroupHandled] == 0 && !snap.Runner.SampledAt.IsZero()
 	o.Unwatched = snap.unwatched()
 	o.Warnings = append([]httpapi.Warning{}, snap.Warnings...)
 	o.Missing = slices.DeleteFunc(append([]httpapi.Check{}, snap.Checks...), func(c httpapi.Check) bool { return c.State != "missing" })
 	return o
-}
-
-func (snap *snapshot) headline() Headline {
-	needPerson, handled := snap.counts[GroupNeedsYou], snap.counts[GroupHandled]
-	h := Headline{Good: needPerson == 0, Text: "Nothing needs you"}
-	switch {
-	case snap.Runner.SampledAt.IsZero():
-		h.Good, h.Text, h.More = false, "Not sampled yet", "situationd has not reached "+snap.QMgr+" since it started."
-		return h
-	case snap.Runner.SampleErr != "":
-		h.Good, h.Text, h.More = false, snap.QMgr+" does not answer", "The data below is from the last successful sample."
-		return h
-	case needPerson == 1:
-		h.Text = "1 problem needs you"
-	case needPerson > 1:
-		h.Text = formatCount(needPerson) + " problems need you"
-	}
-	switch {
-	case handled == 1 && needPerson > 0:
-		h.More = "One more is handled."
-	case handled > 0 && needPerson > 0:
-		h.More = formatCount(handled) + " more are handled."
-	case handled == 1:
-		h.More = "One problem is handled. Its cause is still there."
-	case handled > 0:
-		h.More = formatCount(handled) + " problems are handled. Their causes are still there."
-	case needPerson == 0:
-		h.More = "situationd has watched " + snap.QMgr + " for " + formatDuration(snap.At.Sub(snap.Started)) + "."
-	}
-	return h
 }
 
 // problems lists the items of a group, and merges similar items into one row. omitted is the number of
@@ -148,6 +118,8 @@ func (snap *snapshot) problems(g Group) (out []Problem, omitted int) {
 		c := cause{situation: it.Key.Situation, state: it.state}
 		if len(it.action.Held) > 0 {
 			c.guard = it.action.Held[0]
+		} else if it.stranded != nil {
+			c.guard = it.stranded.why
 		}
 		return c
 	}
@@ -221,12 +193,12 @@ func (snap *snapshot) mergeProblems(similar []*judgedItem, maxListed int) Proble
 		first.Advice = snap.adviceFor(similar[0])
 	}
 	if similar[0].hasNoReader() {
-		first.Problem = Text{plain("No application reads these queues.")}
+		first.Problem = Text{plain("No application reads these queues on " + snap.QMgr + ".")}
 	}
 	if known {
 		first.Messages = &total
 		if total > 0 && similar[0].hasNoReader() {
-			first.Problem = append(first.Problem, plain(" "+pluralize(total, "message")+" wait."))
+			first.Problem = append(first.Problem, plain(" "+pluralize(total, "message")+verbFor(total, " waits.", " wait.")))
 		}
 	}
 	return first

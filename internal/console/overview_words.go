@@ -7,6 +7,7 @@ var groupLabels = map[Group][2]string{
 	GroupNeedsYou: {"need you", "Needs you"},
 	GroupHandled:  {"handled", "Handled"},
 	GroupPending:  {"pending", "Pending"},
+	GroupObserved: {"only observed", "Only observed"},
 	GroupUnknown:  {"unknown", "Unknown"},
 	GroupNormal:   {"normal", "Normal"},
 }

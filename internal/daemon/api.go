@@ -32,7 +32,7 @@ func (d *Daemon) wireAPI(v6 bool) {
 			runner: d.runner, engine: d.engine, followers: d.followers, rules: d.rules.Load,
 		},
 		peerReporter: &peerReporter{
-			qmgr: d.qmgr, link: d.link, witness: d.witness,
+			qmgr: d.qmgr, link: d.link, witness: d.witness, needsPerson: func() map[string]string { return d.console.NeedsPerson() },
 			reporter: &peers.Reporter{
 				QMgr: d.qmgr, Role: d.peerRole, MaxSampleAge: d.intervals.peerValidity, Intents: d.engine.Publishing, Latest: d.source.Latest, Service: d.runner.Service,
 			},
@@ -41,5 +41,5 @@ func (d *Daemon) wireAPI(v6 bool) {
 	d.exporter = &exporter{qmgr: d.qmgr, config: d.config, link: d.link, source: d.source, runner: d.runner}
 	d.metrics = httpapi.NewMetrics(d.metricFamilies)
 	d.consoleURL = consoleAddress(d.config, d.Addr())
-	d.console = console.New(consoleSource{d}, d.api, filepath.Join(d.dir, "console.json"), d.logger.Named("console"))
+	d.console = console.New(consoleSource{daemon: d, v6: v6}, d.api, filepath.Join(d.dir, "console.json"), d.logger.Named("console"))
 }

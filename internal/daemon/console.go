@@ -3,28 +3,62 @@ package daemon
 import (
 	"time"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/situations"
 )
 
 // consoleSource implements console.Source.
-type consoleSource struct{ daemon *Daemon }
+type consoleSource struct {
+	daemon *Daemon
+	v6     bool // the queue manager uses the workload algorithm of MQ 6 and 7
+}
 
 var _ console.Source = consoleSource{}
 
 // Facts returns a copy of the current state of the daemon's parts.
 func (s consoleSource) Facts() console.Facts {
+	d := s.daemon
+	f := s.factsWith(d.runner.Snapshot(), d.engine.Snapshot())
+	if latest := d.source.Latest(); latest != nil {
+		f.Sample, f.Queues = latest.Observation, queueStatus(latest, d.peers, f.At, func(*situations.Row) bool { return true })
+	}
+	return f
+}
+
+// BriefFacts leaves out the items that are certainly normal, because their values are most of the cost of Facts.
+func (s consoleSource) BriefFacts() console.Facts {
+	d, omitted := s.daemon, 0
+	engine := d.engine.Snapshot()
+	runner := d.runner.Unsettled(func(k situations.Key) bool {
+		_, acting := engine.Items[k]
+		if !acting {
+			omitted++
+		}
+		return acting
+	})
+	f := s.factsWith(runner, engine)
+	f.OmittedItems = omitted
+	return f
+}
+
+// factsWith adds the state of the other parts to that of the runner and the engine.
+func (s consoleSource) factsWith(runner situations.Status, engine actions.Snapshot) console.Facts {
 	d, now := s.daemon, time.Now()
 	f := console.Facts{
-		At: now, Started: d.started, QMgr: d.qmgr, Version: d.version.Version, Observe: d.observe,
-		Runner: d.runner.Snapshot(), Next: d.runner.Next(), Rules: d.rules.Load(), Reload: d.reloads.lastError(),
-		Actions: d.engine.Snapshot(), Blocked: d.engine.Blocked(now), Holds: d.engine.Holds(), Tripped: d.engine.Tripped(),
+		At: now, Started: d.started, QMgr: d.qmgr, Version: d.version.Version, Observe: d.observe, Standby: d.link.Standby(), V6: s.v6,
+		Runner: runner, Next: d.runner.Next(), Rules: d.rules.Load(), Reload: d.reloads.lastError(),
+		Actions: engine, Blocked: d.engine.Blocked(now), Holds: d.engine.Holds(), Tripped: d.engine.Tripped(),
 		Lowered: d.engine.Lowered(), Journal: d.journal.Ready(), Lines: d.journal.Lines(), Alertmanagers: len(d.config.Alertmanagers),
 	}
 	f.Warnings, f.Checks = d.warnings.current(), d.checkup.current()
+	if !d.features.Messages {
+		f.CannotMove = string(d.config.QueueManager.Connect)
+	}
 	if latest := d.source.Latest(); latest != nil {
-		f.Sample, f.Queues = latest.Observation, queueStatus(latest, d.peers, now, func(*situations.Row) bool { return true })
+		f.Sample = latest.Observation
+		f.Elsewhere, f.Unreported = otherInstances(f.Sample, d.peers, now)
 	}
 	return f
 }

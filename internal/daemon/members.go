@@ -12,7 +12,7 @@ import (
 
 // Codes of the warnings about peers.
 const (
-	warnMarooned   = "marooned"    // messages wait on an unreachable queue manager
+	warnMarooned   = httpapi.Marooned    // messages wait on an unreachable queue manager
 	warnWrongPeer  = "wrong-peer"  // a member's target is the daemon of another queue manager
 	warnBadMembers = "bad-members" // a members file has an error
 )

@@ -25,12 +25,21 @@ type peerReporter struct {
 	link     *backend.Link
 	reporter *peers.Reporter
 	witness  actions.Witness
+	// needsPerson returns a note for each queue that needs a person.
+	needsPerson func() map[string]string
 }
 
 // Peer returns the status of the given queues for another daemon. If live is set and there are only a few
 // queues, it reads their current depths.
 func (p *peerReporter) Peer(ctx context.Context, queues []string, live bool) httpapi.PeerStatus {
 	out := p.reporter.Status(queues)
+	if !live && len(out.Queues) > 0 { // a move waits for a live answer, and has no use for the notes
+		notes := p.needsPerson()
+		for i := range out.Queues {
+			note := notes[out.Queues[i].Queue]
+			out.Queues[i].NeedsPerson = &note
+		}
+	}
 	if live && len(out.Queues) > 0 && len(out.Queues) <= maxFreshDepths {
 		p.readCurrentDepths(ctx, p.reporter.Latest().Observation.Rows, out.Queues)
 	}

@@ -29,6 +29,7 @@ func (d *Daemon) StatusOf(f httpapi.StatusFilter) httpapi.Status {
 	}
 	include := func(queue string) bool { return allQueues || queues[queue] }
 	out := d.baseStatus(&runner, include)
+	out.Attention = d.console.Attention()
 	if latest := d.source.Latest(); latest != nil {
 		out.Queues = queueStatus(latest, d.peers, now, func(row *situations.Row) bool { return include(row.Queue) })
 	}

@@ -29,8 +29,8 @@ const (
 	warnRestart         = "restart-needed"
 	warnNoTLS           = "channel-without-tls"
 	warnUnreadable      = "unreadable"
-	warnBadRecord       = "bad-record"
-	warnLowered         = "lowered-while-observing"
+	warnBadRecord       = httpapi.BadRecord
+	warnLowered         = httpapi.LoweredWhileObserving
 	warnStateNotWritten = "state-not-written"
 	maxUnreadable       = 20 // lines for one sample; missing authority may affect thousands of queues
 	maxLoggedWarnings   = 20 // new warnings that get a line each; the rest are counted

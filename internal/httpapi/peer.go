@@ -59,6 +59,8 @@ type PeerQueue struct {
 	// Withdrawn is set if the queue manager is suspended from a cluster of the queue, or its
 	// cluster receivers are stopped.
 	Withdrawn bool `json:"withdrawn,omitempty"`
+	// NeedsPerson is the reason why the instance needs a person, or "". Daemons of earlier releases leave it out.
+	NeedsPerson *string `json:"needs_person,omitempty"`
 	// Receiver is left out unless a rule of this daemon watches channels.
 	Receiver *PeerReceiver `json:"receiver,omitempty"`
 }

@@ -31,6 +31,8 @@ type Status struct {
 	Breaker []string          `json:"breaker"` // situations whose breaker is open
 	// Warnings lists rules, alerts and files that have no effect.
 	Warnings []Warning `json:"warnings"`
+	// Attention covers all items, whatever the filter. Daemons of earlier releases leave it out.
+	Attention *Attention `json:"attention,omitempty"`
 	// Checks are the findings of situationd doctor. The list is empty while the daemon works.
 	Checks []Check `json:"checks"`
 	// DeadLetters are the causes of messages on the dead-letter queue, the most frequent

@@ -9,6 +9,13 @@ const WatchesNothing = "watches-nothing"
 // In these warnings, Since is the time of the change.
 const UnseenChange = "unseen-change"
 
+// The codes of warnings that need a person.
+const (
+	BadRecord             = "bad-record"              // a record in the queue manager cannot be used
+	LoweredWhileObserving = "lowered-while-observing" // no daemon will restore a lowered value
+	Marooned              = "marooned"                // messages wait on a queue manager that cannot be reached
+)
+
 // Warning reports a setting that looks fine but has no effect, such as a rule that matches no queue.
 type Warning struct {
 	Code      string    `json:"code"`

@@ -1,0 +1,140 @@
+package console
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/situations"
+)
+
+// outage returns a world in which PAY has lost its reader ten seconds ago and is lowered. keys are added to its rule.
+func outage(t *testing.T, keys string, depth int) *world {
+	t.Helper()
+	w := newWorld(t, "version: 2\nsituations:\n  - availability: {queue: PAY, by: priority, max_wait: 1m"+keys+"}\n")
+	w.queue("PAY", func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH, a.CLWLUSEQ = 0, depth, "ANY" }, "QM3")
+	other := &w.facts.Sample.Rows[0].Instances[1]
+	other.ClwlPrty, other.Peer = 5, situations.PeerReport{Known: true, ServiceReport: situations.ServiceReport{Service: situations.ServiceServed}}
+	w.judge()
+	it := &w.facts.Runner.Items[0]
+	it.Verdict, it.Phase, it.Opened, it.Values = situations.True, situations.Open, w.facts.At.Add(-10*time.Second), map[string]any{"IPPROCS": 0}
+	target := actions.Target{QMgr: "QM2", Queue: "PAY"}
+	w.facts.Lowered = []actions.Standing{
+		{Out: actions.Out{Target: target, Attr: "CLWLPRTY", Before: "5", After: "0", Action: "priority 0", At: it.Opened}, Claimed: true},
+		{Out: actions.Out{Target: target, Attr: "CLWLUSEQ", Before: "QMGR", After: "ANY", At: it.Opened}, Claimed: true},
+	}
+	return w
+}
+
+// ran adds a run that ended after the last sample.
+func ran(job actions.Job) func(*Facts) {
+	return func(f *Facts) {
+		job.Target, job.At = actions.Target{QMgr: "QM2", Queue: "PAY"}, f.At
+		f.Actions.Jobs = []actions.Job{job}
+	}
+}
+
+func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
+	t.Parallel()
+	const (
+		moves    = ", redistribute: true"
+		good     = "Nothing needs you"
+		waiting  = "5 messages wait on 1 unserved queue"
+		needsYou = "1 problem needs you"
+	)
+	act := func(state actions.ItemState) func(*Facts) {
+		return func(f *Facts) { f.Actions.Items[f.Runner.Items[0].Key] = state }
+	}
+	guard := func(code actions.Code) actions.ItemState {
+		return actions.ItemState{Intent: "priority 0", Held: []string{string(code)}, Holds: []actions.Hold{{Code: code, Text: "the guard's reason"}}}
+	}
+	for _, c := range []struct {
+		name, keys string
+		depth      int
+		change     func(*Facts)
+		headline   string
+		text       string // in the overview and in the status
+	}{
+		{"lowered and empty", moves, 0, nil, good, "One problem is handled"},
+		{"before the move", moves, 5, nil, waiting, ""},
+		{"not confirmed", "", 5, func(f *Facts) { f.Runner.Items[0].Phase = situations.Pending }, waiting, ""},
+		{"moving", moves, 5, ran(actions.Job{State: actions.RunMoving, Remaining: 5}), waiting, ""},
+		{"moved since the sample", moves, 5, ran(actions.Job{State: "empty", Moved: 5}), good, ""},
+		{"more arrived during the run", moves, 5, ran(actions.Job{State: "left", Moved: 9, Progressed: true}), waiting, ""},
+		{"refused", moves, 5, ran(actions.Job{State: "refused", Reason: "DEFBIND(OPEN) binds them"}), needsYou, "The messages stay: DEFBIND(OPEN) binds them."},
+		{"unmovable", moves, 5, ran(actions.Job{State: "left", Progressed: true, Left: journal.Left{Poison: 5}}), needsYou, "BOTHRESH"},
+		{"cancelled", moves, 5, ran(actions.Job{State: "cancelled"}), needsYou, "their move was stopped"},
+		{"dead letters", moves, 0, ran(actions.Job{State: "empty", Left: journal.Left{DeadLetter: 2}}), needsYou, "2 moved messages did not arrive"},
+		{"the move never began", moves, 5, func(f *Facts) { f.Runner.Items[0].Opened = f.At.Add(-time.Minute) }, needsYou, "has not begun"},
+		{"no move in the rule", "", 5, nil, needsYou, "Set the priority to 0: new messages go to QM3. The messages stay: no rule moves them."},
+		{"redistribute: never", ", redistribute: never", 1, nil, needsYou, "The message stays: no rule moves them."},
+		{"runmqsc", moves, 5, func(f *Facts) { f.CannotMove = "runmqsc" }, needsYou, "connect: runmqsc cannot move messages"},
+		{"no target", moves, 5, func(f *Facts) { f.Sample.Rows[0].Instances[1].Put = false }, needsYou, "no other instance can take them"},
+		{"on hold", moves, 5, func(f *Facts) { f.Holds = []actions.PersonHold{{Queue: "P*"}} }, needsYou, "the queue is on hold"},
+		{"the daemon observes", moves, 5, func(f *Facts) { f.Observe = true }, needsYou, "it only observes"},
+		{"the rule observes", ", observe: true", 5, nil, needsYou, "the rule only observes"},
+		{"the rule observes an empty queue", ", observe: true", 0, nil, good, "One problem is only observed"},
+		{"an action is on hold", moves, 0, act(guard(actions.HoldPerson)), needsYou, "Release the hold"},
+		{"an action waits for the grace", moves, 0, act(guard(actions.HoldGrace)), good, "One change is pending"},
+		{"restoring fails", moves, 0, func(f *Facts) {
+			f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, situations.False
+			act(actions.ItemState{Intent: "revert", Failure: "not authorized"})(f)
+		}, needsYou, "not authorized"},
+		{"the breaker is open", moves, 0, func(f *Facts) { f.Tripped = []actions.Trip{{Situation: "PAY.idle"}} }, needsYou, "wait for a person"},
+		{"the journal is full", moves, 0, func(f *Facts) { f.Journal = false }, needsYou, "Make room"},
+		{"marooned", moves, 0, func(f *Facts) { f.Warnings = []httpapi.Warning{{Code: httpapi.Marooned, Text: "7 are on QM4"}} }, needsYou, "7 are on QM4."},
+		{"another instance", moves, 0, func(f *Facts) {
+			f.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "Its messages are stranded."}}
+		}, needsYou, "One is on QM3."},
+		{"a silent peer", moves, 0, func(f *Facts) { f.Unreported = []string{"QM3"} }, good, "on QM3 is unknown here"},
+		{"a sample hangs", moves, 0, func(f *Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},
+		{"standby", "", 5, func(f *Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "stands by"},
+		{"no items", moves, 0, func(f *Facts) { f.Runner.Items = nil }, "Nothing is watched", ""},
+	} {
+		w := outage(t, c.keys, c.depth)
+		if c.change != nil {
+			c.change(&w.facts)
+		}
+		var o Overview
+		w.view(t, "/api/v1/overview", &o)
+		_, text := w.get(t, "/api/v1/overview")
+		if h := o.Headline; h.Text != c.headline || h.Good != (c.headline == good) || !strings.Contains(text, c.text) {
+			t.Errorf("%s: want %q with %q, got %s", c.name, c.headline, c.text, text)
+		}
+		a := New(w, w, "", hclog.NewNullLogger()).Attention()
+		said := a.More
+		for _, p := range a.Problems {
+			said += p.Problem + p.Did + p.Helps
+		}
+		if a.Headline != c.headline || a.NeedYou+a.Elsewhere != o.Headline.NeedYou || len(a.Problems) != o.Headline.NeedYou || !strings.Contains(said, c.text) {
+			t.Errorf("%s: the status differs from the overview: %+v", c.name, a)
+		}
+	}
+}
+
+// The survey watches every queue, and must not count a queue again that an acting rule handles.
+func TestHeadline_SurveyBesideActingRule(t *testing.T) {
+	t.Parallel()
+	w := outage(t, ", redistribute: true}\n  - availability: {name: survey, queue: \"*\", by: priority, observe: true", 5)
+	items := w.facts.Runner.Items
+	key := items[1].Key
+	items[1] = items[0]
+	items[1].Key = key
+	if h := w.overview(t, "/api/v1/overview").Headline; h.Text != "5 messages wait on 1 unserved queue" {
+		t.Errorf("%+v", h)
+	}
+}
+
+func TestQueue_NamesTheInstanceWithoutReader(t *testing.T) {
+	t.Parallel()
+	var v QueueView
+	outage(t, "", 1).view(t, "/api/v1/queues/PAY", &v)
+	if got := v.Problem.String(); !strings.HasPrefix(got, "No application reads the instance on QM2. 1 message waits") || !strings.HasSuffix(got, "The queue is served on QM3.") {
+		t.Error(got)
+	}
+}

@@ -1,0 +1,50 @@
+package daemon
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// otherInstances goes through the peers' latest reports on the other instances of the sampled queues. It returns
+// the instances that need a person, and the queue managers on which no daemon reports.
+func otherInstances(sample *situations.Observation, client *peers.Client, now time.Time) (concerns []httpapi.Concern, unreported []string) {
+	for i := range sample.Rows {
+		row := &sample.Rows[i]
+		for j := range row.Instances {
+			in := &row.Instances[j]
+			if in.Local || slices.ContainsFunc(row.Instances[:j], func(o situations.Instance) bool { return o.QMgr == in.QMgr }) {
+				continue // overlapping clusters list an instance more than once
+			}
+			report, ok := client.Latest(row.Queue, in.QMgr, in.QMID, now)
+			if !ok && !slices.Contains(unreported, in.QMgr) {
+				unreported = append(unreported, in.QMgr)
+			}
+			if note := noteOf(&report); ok && note != "" {
+				concerns = append(concerns, httpapi.Concern{
+					QMgr: in.QMgr, Item: row.Queue, Note: "on " + in.QMgr + ": " + note,
+					Problem: "The instance on " + in.QMgr + " needs a person: " + note + ".", Helps: "Open the console of " + in.QMgr + ".",
+				})
+			}
+		}
+	}
+	slices.Sort(unreported)
+	return concerns, unreported
+}
+
+// noteOf returns the reason why a peer's instance needs a person, or "". A daemon of an earlier release draws no
+// conclusion, so messages on its unserved instance count as stranded.
+func noteOf(r *peers.Report) string {
+	switch unserved := r.Service != "" && !r.Served(); {
+	case r.NeedsPerson != nil:
+		return *r.NeedsPerson
+	case unserved && r.CurDepth > 0:
+		return fmt.Sprintf("it is unserved and has %s, and its daemon is too old to report whether they will move", wording.Count(r.CurDepth, "message"))
+	}
+	return ""
+}
