@@ -65,6 +65,8 @@ type Row struct {
 	// Moved is the last time, in Unix milliseconds, at which the daemon moved messages off the base
 	// queue. It is 0 if that was long ago.
 	Moved int64 `json:",omitempty"`
+	// Host is the name of the daemon's host, for ${HOST}. Recorded samples and rule tests have none.
+	Host string `json:",omitempty"`
 }
 
 // Triggered reports whether the queue manager starts the readers of the queue when messages arrive.

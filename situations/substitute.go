@@ -1,6 +1,7 @@
 package situations
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"slices"
@@ -17,6 +18,33 @@ type substitution struct {
 	from, to int // bytes
 	name     string
 	attr     *Attribute // nil if unknown
+}
+
+// Names that only texts have. A formula writes percent(CURDEPTH, MAXDEPTH), and needs no host name.
+var (
+	hostInText = Attribute{Name: "HOST", Type: typeText,
+		text: func(e *evaluation) string { return cmp.Or(e.row.Host, "localhost") }}
+	percentFullInText = Attribute{Name: "PERCENT_FULL", Type: typeText,
+		bit: queueTable.lookup("CURDEPTH").bit | queueTable.lookup("MAXDEPTH").bit,
+		text: func(e *evaluation) string {
+			if e.attrs.MAXDEPTH == 0 {
+				return "100.0" // the queue takes no message
+			}
+			return strconv.FormatFloat(100*float64(e.attrs.CURDEPTH)/float64(e.attrs.MAXDEPTH), 'f', 1, 64)
+		}}
+)
+
+// lookupInText returns the attribute behind ${NAME}, or nil.
+func (t *attributeTable) lookupInText(name string) *Attribute {
+	switch a := t.lookup(name); {
+	case a != nil:
+		return a
+	case name == hostInText.Name:
+		return &hostInText
+	case name == percentFullInText.Name && t.group == GroupQueue:
+		return &percentFullInText
+	}
+	return nil
 }
 
 // substitutions finds the placeholders in a text. An unclosed brace is plain text.
@@ -38,7 +66,7 @@ func (t *attributeTable) substitutions(text string) []substitution {
 		if text[i] == '&' {
 			s.attr = t.lookup(tivoliNames[name])
 		} else {
-			s.attr = t.lookup(name)
+			s.attr = t.lookupInText(name)
 		}
 		out = append(out, s)
 		i += end

@@ -3,6 +3,7 @@ package backend
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -68,6 +69,7 @@ type Source struct {
 	records       *Records // of the last sample, nil if there are none
 	onRecords     func(*situations.Observation, *Records)
 	automation    []string
+	host          string
 
 	wants        atomic.Pointer[Wants]
 	metricsUntil atomic.Int64 // samples include the data for metrics until this time, in Unix nanoseconds
@@ -121,6 +123,7 @@ func NewSource(link *Link, o SourceOptions) *Source {
 		link: link, qmgr: o.QMgr, owner: o.Owner,
 		addPeerReport: o.AddPeerReport, measureHost: o.MeasureHost, openedSince: o.OpenedSince, lastMoveTimes: o.LastMoveTimes, onRecords: o.OnRecords, automation: o.Automation,
 	}
+	s.host, _ = os.Hostname() // texts fall back to localhost
 	s.SetWants(o.Wants)
 	return s
 }
@@ -180,7 +183,7 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 	_, qmid := conn.QMgr()
 	obs := &situations.Observation{
 		QMgr: s.qmgr, QMID: qmid, At: at, Connected: c.since,
-		Complete: s.table.full, Repository: s.reposReachable, Rows: s.withMoveTimes(s.withPeerReports(at)), Others: s.others,
+		Complete: s.table.full, Repository: s.reposReachable, Rows: s.withMoveTimes(s.withPeerReports(at)), Others: slices.Clone(s.others),
 	}
 	if s.measureHost != nil {
 		var rows []situations.Row
@@ -188,6 +191,9 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 			obs.Others = slices.Concat(obs.Others, rows)
 		}
 		slices.SortFunc(obs.Others, func(a, b situations.Row) int { return strings.Compare(a.Queue, b.Queue) })
+	}
+	for i := range obs.Others {
+		obs.Others[i].Host = s.host
 	}
 	if s.table.started != 0 {
 		obs.Started = time.UnixMilli(s.table.started)
@@ -216,7 +222,7 @@ func (s *Source) resetCache(conn Conn) {
 // queueRow converts a queue to the form that formulas use.
 func (s *Source) queueRow(q mqengine.QueueStatus, at time.Time) situations.Row {
 	row := situations.Row{
-		Queue: q.Name, Base: q.Base, Type: q.Type,
+		Queue: q.Name, Base: q.Base, Type: q.Type, Host: s.host,
 		System: strings.HasPrefix(q.Name, "SYSTEM."),
 	}
 	if row.Base == "" {

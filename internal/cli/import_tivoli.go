@@ -22,7 +22,7 @@ func newImportTivoliCommand(env *cmdutil.Env) *cobra.Command {
 		Use:   "tivoli [--distribution QM,...|all] [--scripts DIR] FILE.xml...",
 		Short: "Print the rules for exported Tivoli situations",
 		Long: "Print the rules for situations that tacmd bulkExportSit or viewSit wrote, and for private situation files.\n" +
-			"Exit 1 if a situation could not be imported, 2 if a file is no export.",
+			"Exit 1 if a situation, or a part such as its action, could not be imported; 2 if a file is no export.",
 		Args: cmdutil.AtLeast(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			opt := tivoli.Options{}
@@ -72,7 +72,7 @@ func importTivoli(env *cmdutil.Env, files []tivoli.File, opt tivoli.Options) err
 		fmt.Fprintln(env.Stderr, cmdutil.OneLine(note))
 	}
 	fmt.Fprintln(env.Stderr, result.Totals())
-	if result.Refused > 0 {
+	if result.Refused > 0 || result.Incomplete > 0 {
 		return cmdutil.ExitSilently(cmdutil.ExitFailed)
 	}
 	return nil

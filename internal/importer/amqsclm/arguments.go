@@ -46,15 +46,7 @@ func isProgram(word string) bool {
 // Parse reads command lines. The program's name may stand before each, and divides
 // them. read gives the text of the file that -f names.
 func Parse(args []string, read func(name string) (string, error)) ([]*Command, error) {
-	var lines [][]string
-	for i, a := range args {
-		if isProgram(a) || i == 0 {
-			lines = append(lines, nil)
-		}
-		if !isProgram(a) {
-			lines[len(lines)-1] = append(lines[len(lines)-1], a)
-		}
-	}
+	lines := splitLines(args)
 	if len(lines) == 0 {
 		return nil, errors.New("there are no arguments; give those of a running AMQSCLM: -m QM2 -c C1 -q DCQ1 -t")
 	}
@@ -76,6 +68,23 @@ func Parse(args []string, read func(name string) (string, error)) ([]*Command, e
 		out = append(out, c)
 	}
 	return out, nil
+}
+
+// splitLines cuts arguments at the program's name. The value of an option is never that name, even if a
+// folder or queue is called after the program.
+func splitLines(args []string) (lines [][]string) {
+	isValue := false
+	for i, a := range args {
+		program := !isValue && isProgram(a)
+		if program || i == 0 {
+			lines = append(lines, nil)
+		}
+		if !program {
+			lines[len(lines)-1] = append(lines[len(lines)-1], a)
+		}
+		isValue = !isValue && len(a) == 2 && a[0] == '-' && strings.IndexByte(withValue, a[1]) >= 0
+	}
+	return lines
 }
 
 func (c *Command) sameRule(o *Command) bool {

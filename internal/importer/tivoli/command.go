@@ -63,10 +63,19 @@ func (r *rule) substitute(text string, names *regexp.Regexp) (string, error) {
 			return r.name
 		}
 		_, name, _ := strings.Cut(inner, ".")
-		a := attributes[r.group][name]
-		if name == "Origin_Node" && names == eventName { // QM2::MQ; for a person the queue manager
-			a.ours = "QMGR"
+		switch {
+		case name == "Origin_Node" && names == eventName: // a person wants the queue manager
+			return mark("QMGR")
+		case name == "Origin_Node", inner == "_SITNODE":
+			r.notef("%s became ${QMGR}::MQ; add the agent's name between the colons if it has one", found)
+			return mark("QMGR") + "::MQ"
+		case name == "Host_Name":
+			r.notef("%s became ${HOST}, the daemon's host; over a client connection that is not the queue manager's", found)
+			return mark("HOST")
+		case name == "Percent_Full" && r.group == situations.GroupQueue:
+			return mark("PERCENT_FULL")
 		}
+		a := attributes[r.group][name]
 		if _, ok := ourAttributes[r.group][a.ours]; !ok {
 			if missing == "" {
 				missing = found

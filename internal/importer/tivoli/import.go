@@ -37,6 +37,8 @@ type Result struct {
 	// Notes are lines for a person: NAME: note: TEXT, or NAME: not imported: REASON.
 	Notes             []string
 	Imported, Refused int
+	// Incomplete counts the imported situations that do less than in Tivoli.
+	Incomplete int
 }
 
 // NotAnExportError is a file that holds no situations.
@@ -73,7 +75,14 @@ type rule struct {
 	summary      string
 	runbook      string
 	notes        []string
+	incomplete   bool
 	refused      string
+}
+
+// losef notes a part of the situation that the rule lacks.
+func (r *rule) losef(format string, args ...any) {
+	r.incomplete = true
+	r.notes = appendNew(r.notes, "not imported: "+fmt.Sprintf(format, args...))
 }
 
 func (r *rule) notef(format string, args ...any) {
@@ -107,6 +116,9 @@ func Import(files []File, opt Options) (*Result, error) {
 			continue
 		}
 		out.Imported++
+		if r.incomplete {
+			out.Incomplete++
+		}
 		for _, n := range r.notes {
 			out.Notes = append(out.Notes, r.name+": "+n)
 		}
@@ -266,10 +278,10 @@ func (r *rule) runs(opt *Options) {
 	}
 	switch {
 	case len(lists) > 0 && len(r.distribution) > 0:
-		r.notef("the members of the list %s are not in the file; add them to distribution", strings.Join(lists, ", "))
+		r.losef("the members of the list %s: they are not in the file; add them to distribution", strings.Join(lists, ", "))
 	case len(lists) > 0:
 		r.enabled = false
-		r.notef("written with enabled: false, because the members of the list %s are not in the file; import with --distribution QM1,QM2", strings.Join(lists, ", "))
+		r.losef("the members of the list %s: they are not in the file, so the rule has enabled: false; import with --distribution QM1,QM2", strings.Join(lists, ", "))
 	case len(r.distribution) == 0:
 		r.enabled = false
 		r.notef("written with enabled: false, because the file names no queue manager; import with --distribution QM1,QM2 or --distribution all")
@@ -302,12 +314,12 @@ func (r *rule) act(opt *Options) {
 	}
 	letters := strings.ToUpper(r.source.field("autosopt")) + "NNN"
 	if strings.Trim(letters, "YN") != "" {
-		r.notes = append(r.notes, "not imported: the action: AUTOSOPT is "+r.source.field("autosopt")+", and only the letters Y and N are known")
+		r.losef("the action: AUTOSOPT is %s, and only the letters Y and N are known", r.source.field("autosopt"))
 		return
 	}
 	if err := r.command(command, opt); err != nil {
 		r.actions = nil
-		r.notes = append(r.notes, "not imported: the action: "+err.Error())
+		r.losef("the action: %v", err)
 		return
 	}
 	if letters[0] != 'Y' {
@@ -349,7 +361,7 @@ func (r *rule) alert(info map[string]string) {
 	if text := slotMessage(r.source.event); text != "" {
 		summary, err := r.substitute(text, eventName)
 		if err != nil {
-			r.notef("the text of its event is left out: %v", err)
+			r.losef("the text of its event: %v", err)
 			return
 		}
 		r.summary = summary
@@ -369,14 +381,20 @@ func slotMessage(e *element) string {
 	return ""
 }
 
+var asksForTransmission = regexp.MustCompile(`USAGE (== "XMITQ"|!= "NORMAL"|in \[[^]]*"XMITQ")`)
+
 // patterns names the items that a pattern of ours does not cover.
 func (r *rule) patterns() {
 	for _, p := range r.watch {
 		if !strings.ContainsAny(p, "*?") {
 			continue
 		}
-		system := strings.HasPrefix(p, "*") || strings.HasPrefix(p, "SYSTEM.")
+		system := strings.HasPrefix(p, "*")
 		switch {
+		case r.group != situations.GroupQMgr && strings.HasPrefix(p, "SYSTEM."):
+			r.losef("the %ss of %s: a pattern never covers SYSTEM.*; name them exactly in watch", r.group, p)
+		case r.group == situations.GroupQueue && asksForTransmission.MatchString(r.formula):
+			r.losef("the transmission queues of %s: a pattern never covers them; name them exactly in watch", p)
 		case r.group == situations.GroupQueue && system:
 			r.notef("the pattern %s does not cover SYSTEM.*, dynamic and transmission queues; name them exactly", p)
 		case r.group == situations.GroupQueue:

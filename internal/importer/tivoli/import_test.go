@@ -158,11 +158,12 @@ func TestImport_Commands(t *testing.T) {
 		`/opt/mq/page "no reader of &{Queue_Data.Queue_Name}" &{Queue_Data.Current_Depth} &{_SITNAME}`:          `- exec: [/opt/mq/page, "no reader of ${QUEUE}", "${CURDEPTH}", S]`,
 		`echo "ALTER QLOCAL(&{Queue_Data.Queue_Name}) PUT(DISABLED)" | runmqsc OTHER`:                           "",
 		`/opt/mq/page &{Queue_Data.Queue_Name} > /tmp/log`:                                                      "",
-		`/opt/mq/page $HOME`:                       "",
-		`/opt/mq/page &{Queue_Data.Percent_Full}`:  "",
-		`D:\mq\page.bat &{Queue_Data.Queue_Name}`:  "",
-		`scripts/page.sh &{Queue_Data.Queue_Name}`: "",
-		`/opt/mq/page "&{Queue_Data.Queue_Name}`:   "",
+		`/opt/mq/page $HOME`:                     "",
+		`/opt/mq/page &{Queue_Data.Total_Opens}`: "",
+		`page &Queue_Data.Host_Name is &Queue_Data.Percent_Full % full &{_SITNODE}`:                          `- exec: [page, "${HOST}", is, "${PERCENT_FULL}", "%", full, "${QMGR}::MQ"]`,
+		`D:\mq\page.bat &{Queue_Data.Queue_Name}`:                                                            "",
+		`scripts/page.sh &{Queue_Data.Queue_Name}`:                                                           "",
+		`/opt/mq/page "&{Queue_Data.Queue_Name}`:                                                             "",
 		`echo "ALTER QLOCAL(&{Queue_Data.Queue_Name}) PUT(DISABLED)" | runmqsc QM1; /opt/mq/drain.sh PAY.IN`: "",
 	} {
 		rules, notes := imported(t, export("S", noReader, "CMD", command, "AUTOSOPT", "YNN"), Options{})
@@ -212,6 +213,33 @@ func TestImport_Distribution(t *testing.T) {
 		rules := string(r.Rules)
 		if line(rules, "distribution") != want || (line(rules, "enabled") == "false") != (want == "") {
 			t.Errorf("%q gave\n%s", systems, rules)
+		}
+	}
+}
+
+func TestImport_CountsRulesThatDoLess(t *testing.T) {
+	t.Parallel()
+	here := func(formula string, fields ...string) string {
+		return export("S", formula, append(fields, "DISTRIBUTION", "QM2::MQ")...)
+	}
+	const deep = " *AND *VALUE Queue_Data.Current_Depth *GT 9"
+	event := `</ROW><ROW><ID>S</ID><MAP><![CDATA[<situation name="S"><slot slotName="msg"><literalString value="$Queue_Data.Highest_Depth$" /></slot></situation>]]></MAP></ROW>`
+	for lost, text := range map[string]string{
+		"":                              here(noReader, "CMD", "/bin/page &Queue_Data.Host_Name"),
+		"the action":                    here(noReader, "CMD", "/bin/page | mail"),
+		"until the situation Other":     here(noReader + " *UNTIL ( *SIT Other )"),
+		"the text of its event":         strings.Replace(here(noReader), "</ROW>", event, 1),
+		"the members of the list PAY":   export("S", noReader, "DISTRIBUTION", "PAY"),
+		"the queues of SYSTEM.CLUSTER*": here("*IF *STR Queue_Data.Queue_Name *EQ 1,'SYSTEM.CLUSTER'" + deep),
+		"the transmission queues of *":  here("*IF *VALUE Queue_Data.Queue_Usage *EQ Transmission" + deep),
+	} {
+		r, err := Import([]File{{"x.xml", []byte(text)}}, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		named := slices.ContainsFunc(r.Notes, func(n string) bool { return strings.HasPrefix(n, "S: not imported: "+lost) })
+		if want := lost != ""; r.Imported != 1 || named != want || (r.Incomplete == 1) != want {
+			t.Errorf("lost %q: %s\n%q", lost, r.Totals(), r.Notes)
 		}
 	}
 }

@@ -59,7 +59,7 @@ func sentence(p situations.Problem) string {
 func (r *rule) settled(all []*rule) {
 	if r.until != "" {
 		if other := byName(all, r.until); other == nil {
-			r.notef("until the situation %s is left out, because it is not imported", r.until)
+			r.losef("until the situation %s: that situation is not imported", r.until)
 		} else if !other.enabled {
 			r.notef("until the situation %s is left out, because it is not enabled", r.until)
 		}
@@ -102,6 +102,9 @@ func (r *Result) Totals() string {
 	noun := "situations"
 	if r.Imported == 1 {
 		noun = "situation"
+	}
+	if r.Incomplete > 0 {
+		return fmt.Sprintf("%d %s imported (%d incomplete), %d not imported", r.Imported, noun, r.Incomplete, r.Refused)
 	}
 	return fmt.Sprintf("%d %s imported, %d not imported", r.Imported, noun, r.Refused)
 }
