@@ -83,13 +83,19 @@ func (v *clusterView) findMember(qmid, cluster string) map[string]string {
 	return v.members[i]
 }
 
-// temporaryPrefix starts the placeholder name of a repository that has not been contacted yet.
-const temporaryPrefix = "SYSTEM.TEMPQMGR."
+// UnmetAddress returns the address in the placeholder name that DISPLAY CLUSQMGR shows for a repository
+// that has never answered. ok is false for the name of a real member.
+func UnmetAddress(name string) (address string, ok bool) {
+	if address, ok = strings.CutPrefix(name, "SYSTEM.TEMPQMGR."); ok {
+		return address, true
+	}
+	return strings.CutPrefix(name, "SYSTEM.TEMPUUID.")
+}
 
 // repositoryState reports whether the queue manager is a full repository, and whether it can reach one.
 func (v *clusterView) repositoryState(qmid string) (isRepository, reachable bool) {
 	for _, m := range v.members {
-		if m["QMTYPE"] != "REPOS" || strings.HasPrefix(m["CLUSQMGR"], temporaryPrefix) {
+		if _, unmet := UnmetAddress(m["CLUSQMGR"]); unmet || m["QMTYPE"] != "REPOS" {
 			continue
 		}
 		if m["QMID"] == qmid {

@@ -124,7 +124,7 @@ var mayImport = map[string][]string{
 	"internal/importer/tivoli":   {"internal/textfile", "situations", "mqengine/mqsc", "internal/importer/ruletext"},
 	"internal/importer/amqsclm":  {"internal/importer/ruletext"},
 
-	"internal/tools/clusterlint": {"situations", "ibmmq", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/connect", "internal/rulecheck"},
+	"internal/tools/clusterlint": {"situations", "ibmmq", "internal/wording", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/connect", "internal/rulecheck"},
 	"internal/protection":        {"situations", "actions", "internal/config", "internal/wording"},
 	"internal/rulecheck":         {"situations", "situations/yamlfile", "actions/program", "mqengine/mqsc", "internal/backend", "internal/config", "internal/datadir", "internal/wording"},
 	"internal/wording":           {},

@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/tools/clusterlint"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/mqengine"
 )
 
@@ -44,7 +45,7 @@ func newClusterLintCommand(env *cmdutil.Env) *cobra.Command {
 		if format == "json" {
 			err = writeJSON(env.Stdout, report)
 		} else {
-			err = printLint(env, report, len(views))
+			err = printLint(env, report)
 		}
 		if err != nil {
 			return cmdutil.Failedf("cluster lint: %w", err)
@@ -97,7 +98,7 @@ func lintViews(ctx context.Context, env *cmdutil.Env, data string, files, names 
 	return views, nil
 }
 
-func printLint(env *cmdutil.Env, report *clusterlint.Report, asked int) error {
+func printLint(env *cmdutil.Env, report *clusterlint.Report) error {
 	var b bytes.Buffer
 	errs := 0
 	for i := range report.Findings {
@@ -109,7 +110,7 @@ func printLint(env *cmdutil.Env, report *clusterlint.Report, asked int) error {
 	for _, note := range report.Notes {
 		fmt.Fprintln(env.Stderr, note)
 	}
-	fmt.Fprintf(env.Stderr, "%d queue managers, %d errors, %d warnings\n", asked, errs, len(report.Findings)-errs)
+	fmt.Fprintf(env.Stderr, "%s, %s, %s\n", wording.Count(report.Asked, "queue manager"), wording.Count(errs, "error"), wording.Count(len(report.Findings)-errs, "warning"))
 	_, err := b.WriteTo(env.Stdout)
 	return err
 }

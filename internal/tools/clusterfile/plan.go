@@ -213,7 +213,8 @@ func (p *Plan) strangers(members, queues [][]mqsc.Field) []Change {
 	var out []Change
 	for _, m := range members {
 		name := valueOf(m, "CLUSQMGR")
-		if valueOf(m, "CLUSTER") == p.file.Cluster && p.file.Member(name) == nil && !strings.HasPrefix(name, "SYSTEM.TEMPQMGR.") && p.member.Full {
+		_, unmet := ibmmq.UnmetAddress(name)
+		if valueOf(m, "CLUSTER") == p.file.Cluster && p.file.Member(name) == nil && !unmet && p.member.Full {
 			out = append(out, p.change("CLUSQMGR("+name+")", "", "it is in the cluster, and not in the file"))
 		}
 	}

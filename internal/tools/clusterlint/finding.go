@@ -49,6 +49,8 @@ type Report struct {
 	Findings []Finding `json:"findings"`
 	// Notes name the data that could not be read.
 	Notes []string `json:"notes"`
+	// Asked is the number of queue managers that were asked.
+	Asked int `json:"asked"`
 }
 
 // Errors reports whether a finding is an error.

@@ -74,10 +74,13 @@ func askView(ctx context.Context, conn backend.Conn) (view *View, err error) {
 		into             *[]Row
 	}{
 		{"QMGR", "", "", &self},
-		{"QLOCAL", "*", "CLUSTER CLUSNL MAXDEPTH MAXMSGL BOTHRESH BOQNAME USAGE CURDEPTH IPPROCS OPPROCS SHARE CLWLUSEQ", &view.Queues},
-		{"QREMOTE", "*", "RQMNAME XMITQ", &view.Remotes},
-		{"CHANNEL", "*", "CHLTYPE XMITQ", &view.Channels},
-		{"CLUSQMGR", "*", "CHANNEL CLUSTER CONNAME QMID QMTYPE", &view.Members},
+		{"QLOCAL", "*", "CLUSTER CLUSNL MAXDEPTH MAXMSGL BOTHRESH BOQNAME USAGE CURDEPTH IPPROCS OPPROCS SHARE CLWLUSEQ PUT GET", &view.Queues},
+		{"QREMOTE", "*", "CLUSTER CLUSNL RQMNAME XMITQ", &view.Remotes},
+		{"QALIAS", "*", "CLUSTER CLUSNL TARGET TARGTYPE", &view.Aliases},
+		{"QMODEL", "*", "DEFTYPE", &view.Models},
+		{"NAMELIST", "*", "NAMES", &view.Namelists},
+		{"CHANNEL", "*", "CHLTYPE XMITQ CLUSTER CLUSNL MAXMSGL", &view.Channels},
+		{"CLUSQMGR", "*", "CHANNEL CLUSTER CONNAME DEFTYPE QMID QMTYPE", &view.Members},
 		{"QCLUSTER", "*", "CLUSTER CLUSQMGR QMID DEFBIND DEFPRTY DEFPSIST DEFPRESP", &view.Instances},
 	} {
 		*question.into, err = displayed(ctx, conn, question.noun, question.name, strings.Fields(question.show))
@@ -86,6 +89,7 @@ func askView(ctx context.Context, conn backend.Conn) (view *View, err error) {
 		case errors.As(err, &refusal) && question.noun != "QMGR" && question.noun != "CLUSQMGR": // no check works without these two
 			view.Refused = append(view.Refused, refusal.Error())
 			view.QueuesHidden = view.QueuesHidden || strings.HasPrefix(question.noun, "Q")
+			view.NamelistsHidden = view.NamelistsHidden || question.noun == "NAMELIST"
 		case err != nil:
 			return nil, err
 		}

@@ -2,22 +2,32 @@ package clusterlint
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
+
+	"github.com/situationd/situationd/internal/wording"
 )
 
 // Judge checks the views of one or more queue managers.
 func Judge(views []*View) *Report {
 	r := &Report{Findings: []Finding{}, Notes: []string{}}
-	for _, c := range clusters(views) {
-		if c.name == "" {
-			continue
-		}
+	views = distinct(views)
+	r.Asked = len(views)
+	// A cluster without members is a misspelt name, which membership reports.
+	known := slices.DeleteFunc(clusters(views), func(c *cluster) bool { return c.name == "" || len(c.members)+len(c.unmet) == 0 })
+	for _, c := range known {
 		if !c.seenWhole {
 			r.Notes = append(r.Notes, fmt.Sprintf("cluster %s: no full repository was asked, and the others know only the queues that they use", c.name))
 		}
+		if left := c.where(func(m member) bool { return !wasAsked(m) }); len(left) > 0 {
+			r.Notes = append(r.Notes, fmt.Sprintf("cluster %s: not asked, so their own definitions are unchecked: %s", c.name, wording.List(namesOf(left), 20)))
+		}
 		r.repositories(c)
+		r.links(c)
 		r.addresses(c)
+		r.sharedAddresses(c)
+		r.shadows(c)
 		r.channelNames(c)
 		r.twins(c)
 		r.differing(c, views)
@@ -27,7 +37,11 @@ func Judge(views []*View) *Report {
 		r.Notes = append(r.Notes, v.Refused...)
 		r.deadLetters(v)
 		r.transmission(v)
-		r.backout(v)
+		r.backout(v, known)
+		r.aliasTargets(v, known)
+		r.membership(v)
+		r.systemQueues(v)
+		r.messageLength(v)
 		r.levers(v)
 	}
 	return r
@@ -43,7 +57,7 @@ func namesOf(members []member) []string {
 
 // repositories checks the number, the hosts and the queues of the full repositories.
 func (r *Report) repositories(c *cluster) {
-	full := slices.DeleteFunc(slices.Clone(c.members), func(m member) bool { return !m.full })
+	full := c.where(isFull)
 	f := Finding{Severity: Warning, Check: "full-repositories", Cluster: c.name, Object: named(namesOf(full))}
 	switch {
 	case len(full) == 0 && len(c.unmet) > 0 && !c.seenWhole:
@@ -110,6 +124,40 @@ func (r *Report) addresses(c *cluster) {
 			Reason:      fmt.Sprintf("the CLUSRCVR %s has CONNAME(%s), and other members are on other hosts", m.channel, m.hosts[0]),
 			Consequence: "their messages for " + m.name + " go to their own host; write the address by which the others reach it",
 		})
+	}
+}
+
+// sharedAddresses finds members that advertise one address, as after a copied script.
+func (r *Report) sharedAddresses(c *cluster) {
+	byAddress := map[string][]member{}
+	for _, m := range c.members {
+		if a := firstAddress(m.conname); a != "" {
+			byAddress[a] = append(byAddress[a], m)
+		}
+	}
+	for _, address := range slices.Sorted(maps.Keys(byAddress)) {
+		if names := slices.Compact(namesOf(byAddress[address])); len(names) > 1 {
+			r.add(Finding{
+				Severity: Error, Check: "duplicate-address", Cluster: c.name, Object: address,
+				Reason:      fmt.Sprintf("the CLUSRCVRs of %s have the same CONNAME, %s", named(names), address),
+				Consequence: "only one queue manager listens there, and messages for the others wait; each CLUSRCVR needs the address of its own queue manager",
+			})
+		}
+	}
+}
+
+// shadows finds local queues outside the cluster that have the name of a cluster queue.
+func (r *Report) shadows(c *cluster) {
+	for _, m := range c.where(wasAsked) {
+		for _, q := range m.view.Queues {
+			if name := q["QUEUE"]; q["CLUSTER"]+q["CLUSNL"] == "" && len(c.instances[name]) > 0 && !strings.HasPrefix(name, "SYSTEM.") {
+				r.add(Finding{
+					Severity: Warning, Check: "unshared-instance", Cluster: c.name, QMgr: m.name, Object: name,
+					Reason:      fmt.Sprintf("%s is a cluster queue elsewhere, but the local queue of that name is in no cluster", name),
+					Consequence: "programs on " + m.name + " put to the local queue, and other members never do; add CLUSTER if it is meant as an instance",
+				})
+			}
+		}
 	}
 }
 

@@ -32,6 +32,14 @@ func sound() []*View {
 			QMgr: name, Self: Row{"QMNAME": name, "QMID": name + "_1", "DEADQ": "DLQ", "CLWLUSEQ": "LOCAL"},
 			Queues: []Row{{"QUEUE": "DLQ", "USAGE": "NORMAL"}}, Members: members(),
 		}
+		for _, m := range v.Members {
+			m["DEFTYPE"] = "CLUSSDRA"
+			if m["CLUSQMGR"] == name {
+				m["DEFTYPE"] = "CLUSRCVR"
+			} else if m["CLUSQMGR"] == "QM1" || name == "QM1" && m["CLUSQMGR"] == "QM2" {
+				m["DEFTYPE"] = "CLUSSDRB"
+			}
+		}
 		for _, host := range []string{"QM3", "QM4"} {
 			v.Instances = append(v.Instances, Row{"QUEUE": "PAY", "CLUSTER": "C1", "CLUSQMGR": host, "QMID": host + "_1", "DEFBIND": "NOTFIXED", "DEFPSIST": "YES"})
 			if host == name {
@@ -54,6 +62,15 @@ func set(views []*View, member, attr, value string) {
 	}
 }
 
+func backOutThroughAlias(v *View, target string) {
+	v.Queues = append(v.Queues, Row{"QUEUE": "APP", "BOTHRESH": "3", "BOQNAME": "APP.BO"})
+	v.Aliases = []Row{{"QUEUE": "APP.BO", "TARGET": target, "TARGTYPE": "QUEUE"}}
+}
+
+func addUnmet(v *View, channel, address string) {
+	v.Members = append(v.Members, Row{"CLUSQMGR": "SYSTEM.TEMPUUID." + address, "CLUSTER": "C1", "CHANNEL": channel, "CONNAME": address, "DEFTYPE": "CLUSSDR", "QMTYPE": "REPOS"})
+}
+
 func rules(t *testing.T, text string) *situations.RuleSet {
 	t.Helper()
 	out, problems := situations.Load(situations.File{Name: "r", Data: []byte("version: 1\nsituations:\n" + text)})
@@ -74,12 +91,16 @@ func TestJudge(t *testing.T) {
 		"nothing wrong": {func(*testing.T, []*View) {}, "", "", ""},
 		"no full repository": {func(_ *testing.T, v []*View) { set(v, "QM1", "QMTYPE", "NORMAL"); set(v, "QM2", "QMTYPE", "NORMAL") },
 			"full-repositories", "error: the cluster has no full repository", ""},
-		"one full repository": {func(_ *testing.T, v []*View) { set(v, "QM2", "QMTYPE", "NORMAL") },
+		"one full repository": {func(_ *testing.T, v []*View) {
+			set(v, "QM2", "QMTYPE", "NORMAL")
+			v[0].Members[1]["DEFTYPE"] = "CLUSSDRA"
+		},
 			"full-repositories", "QM1 is the only full repository", ""},
 		"three full repositories": {func(_ *testing.T, v []*View) {
 			for _, view := range v {
-				view.Members = append(view.Members, Row{"CLUSQMGR": "QM5", "QMID": "QM5_1", "CLUSTER": "C1", "QMTYPE": "REPOS", "CHANNEL": "C1.QM5", "CONNAME": "host5(1414)"})
+				view.Members = append(view.Members, Row{"CLUSQMGR": "QM5", "QMID": "QM5_1", "CLUSTER": "C1", "QMTYPE": "REPOS", "DEFTYPE": "CLUSSDRA", "CHANNEL": "C1.QM5", "CONNAME": "host5(1414)"})
 			}
+			v[0].Members[4]["DEFTYPE"], v[1].Members[4]["DEFTYPE"] = "CLUSSDRB", "CLUSSDRB"
 		}, "full-repositories", "3 queue managers are full repositories: QM1, QM2 and QM5", ""},
 		"both on one host": {func(_ *testing.T, v []*View) { set(v, "QM2", "CONNAME", "HOST1(1415)") },
 			"repositories-one-host", "QM1 and QM2, are on the host host1", ""},
@@ -127,6 +148,54 @@ func TestJudge(t *testing.T) {
 		"CLWLUSEQ(LOCAL) under a priority rule": {func(t *testing.T, v []*View) {
 			v[2].Rules = rules(t, "  - {name: Idle, watch: {queue: PAY, cluster: C1}, formula: IPPROCS == 0, actions: [{priority: 0}]}\n")
 		}, "local-under-priority", "QM3: warning: the rule Idle lowers the priority of PAY, which has CLWLUSEQ(LOCAL)", ""},
+		"a backout queue behind an alias": {func(_ *testing.T, v []*View) { backOutThroughAlias(v[0], "DLQ") }, "", "", ""},
+		"a backout queue in the cluster":  {func(_ *testing.T, v []*View) { backOutThroughAlias(v[0], "PAY") }, "", "", ""},
+		"an alias of a missing backout queue": {func(_ *testing.T, v []*View) { backOutThroughAlias(v[0], "GONE") },
+			"backout-queue", "an alias of GONE", "DEFINE QLOCAL('GONE')"},
+		"a queue that backs out to itself": {func(_ *testing.T, v []*View) { backOutThroughAlias(v[0], "APP") }, "backout-queue", "the queue itself", ""},
+		"a dead-letter queue that is an alias": {func(_ *testing.T, v []*View) {
+			v[0].Self["DEADQ"], v[0].Aliases = "DEAD", []Row{{"QUEUE": "DEAD", "TARGET": "DLQ"}}
+		}, "no-dead-letter-queue", "no such local queue", ""},
+		"a clustered alias without a queue": {func(_ *testing.T, v []*View) { v[2].Aliases = []Row{{"QUEUE": "A", "CLUSTER": "C1", "TARGET": "GONE"}} },
+			"alias-target", "A has TARGET(GONE)", ""},
+		"a cluster in two halves": {func(_ *testing.T, v []*View) {
+			for i, view := range v {
+				view.Members = []Row{view.Members[i%2], view.Members[i%2+2]}
+			}
+			v[3].Members[0]["DEFTYPE"] = "CLUSSDRB"
+		}, "split-cluster", "one part has QM1 and QM3; another has QM2 and QM4", ""},
+		"no sender between the repositories": {func(_ *testing.T, v []*View) { v[0].Members[1]["DEFTYPE"] = "CLUSSDRA" },
+			"repositories-unlinked", "QM1: error: the full repository has no CLUSSDR to the full repository QM2",
+			"DEFINE CHANNEL('C1.QM2') CHLTYPE(CLUSSDR) CONNAME('host2(1414)') CLUSTER('C1')"},
+		"a member without a sender": {func(_ *testing.T, v []*View) { v[2].Members[0]["DEFTYPE"] = "CLUSSDRA" },
+			"no-cluster-sender", "QM3: warning", ""},
+		"a sender to a partial repository": {func(_ *testing.T, v []*View) { v[2].Members[3]["DEFTYPE"] = "CLUSSDRB" },
+			"sender-to-partial", "QM3: error: the CLUSSDR C1.QM4 leads to QM4", ""},
+		"the same, never answered": {func(_ *testing.T, v []*View) { addUnmet(v[2], "C1.QM4", "host4") }, "sender-to-partial", "leads to QM4", ""},
+		"a sender with another name": {func(_ *testing.T, v []*View) { addUnmet(v[2], "TO.QM2", "HOST2") },
+			"sender-unanswered", "the CLUSRCVR of QM2 at that address is named C1.QM2", ""},
+		"a sender with another address": {func(_ *testing.T, v []*View) { addUnmet(v[2], "C1.QM2", "host2(1515)") },
+			"sender-unanswered", "QM2 has that CLUSRCVR at host2(1414)", ""},
+		"one address twice": {func(_ *testing.T, v []*View) { set(v, "QM4", "CONNAME", "Host3") }, "duplicate-address", "QM3 and QM4 have the same CONNAME", ""},
+		"a queue in another cluster": {func(_ *testing.T, v []*View) { v[2].Queues[0]["CLUSTER"] = "c1" },
+			"not-a-member", "the cluster c1, which is named by QUEUE(DLQ)", ""},
+		"the same through a namelist": {func(_ *testing.T, v []*View) {
+			v[0].Self["REPOSNL"], v[0].Namelists = "ALL", []Row{{"NAMELIST": "ALL", "NAMES": "C1,C2"}}
+		}, "not-a-member", "the cluster C2", ""},
+		"a missing namelist": {func(_ *testing.T, v []*View) { v[2].Queues[0]["CLUSNL"] = "ALL" }, "no-cluster", "the namelist ALL", ""},
+		"a cluster channel without a cluster": {func(_ *testing.T, v []*View) {
+			v[2].Channels = []Row{{"CHANNEL": "TO.X", "CHLTYPE": "CLUSSDR"}, {"CHANNEL": "SYSTEM.DEF.CLUSSDR", "CHLTYPE": "CLUSSDR"}}
+		}, "no-cluster", "TO.X has neither", ""},
+		"an instance outside the cluster": {func(_ *testing.T, v []*View) { v[0].Queues = append(v[0].Queues, Row{"QUEUE": "PAY"}) },
+			"unshared-instance", "QM1: warning: PAY is a cluster queue elsewhere", ""},
+		"a disabled queue of the cluster itself": {func(_ *testing.T, v []*View) {
+			v[2].Queues = append(v[2].Queues, Row{"QUEUE": "SYSTEM.CLUSTER.COMMAND.QUEUE", "PUT": "ENABLED", "GET": "DISABLED"})
+		}, "cluster-queue-disabled", "GET(DISABLED)", ""},
+		"the cluster's transmission queue as the default": {func(_ *testing.T, v []*View) { v[2].Self["DEFXMITQ"] = "SYSTEM.CLUSTER.TRANSMIT.QUEUE" },
+			"default-transmission-queue", "DEFXMITQ", ""},
+		"a channel for shorter messages": {func(_ *testing.T, v []*View) {
+			v[2].Channels = []Row{{"CHANNEL": "C1.QM3", "CHLTYPE": "CLUSRCVR", "CLUSTER": "C1", "MAXMSGL": "32768"}}
+		}, "message-length", "MAXMSGL(32768), less than PAY", ""},
 		"the same with useq": {func(t *testing.T, v []*View) {
 			v[2].Rules = rules(t, "  - availability: {queue: PAY, cluster: C1, by: priority}\n")
 		}, "", "", ""},
@@ -176,8 +245,18 @@ func TestJudge_NeverReachedARepository(t *testing.T) {
 func TestJudge_SaysWhatItCannotSee(t *testing.T) {
 	t.Parallel()
 	report := Judge(sound()[2:])
-	if len(report.Findings) != 0 || len(report.Notes) != 1 || !strings.Contains(report.Notes[0], "no full repository was asked") {
+	if len(report.Findings) != 0 || len(report.Notes) != 2 || !strings.Contains(report.Notes[0], "no full repository was asked") ||
+		!strings.HasSuffix(report.Notes[1], "unchecked: QM1, QM2") {
 		t.Errorf("%+v", report)
+	}
+}
+
+func TestJudge_MemberAskedTwice_CountsOnce(t *testing.T) {
+	t.Parallel()
+	views := sound()
+	views[0].Self["DEADQ"] = ""
+	if r := Judge(append(views, views[0])); len(r.Findings) != 1 || r.Asked != 4 {
+		t.Errorf("%+v", r)
 	}
 }
 

@@ -3,6 +3,7 @@ package clusterlint
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/situationd/situationd/situations"
@@ -18,13 +19,15 @@ func (r *Report) deadLetters(v *View) {
 	switch dead := v.Self["DEADQ"]; {
 	case dead == "":
 		f.Reason = "the queue manager has no dead-letter queue"
-		if v.queue(usual) == nil {
+		if !v.defines(usual) && !v.QueuesHidden {
 			f.MQSC = append(f.MQSC, "DEFINE QLOCAL("+usual+") DEFPSIST(YES)")
 		}
 		f.MQSC = append(f.MQSC, "ALTER QMGR DEADQ("+usual+")")
 	case v.lacks(dead):
 		f.Reason = fmt.Sprintf("DEADQ names %s, and there is no such local queue", dead)
-		f.MQSC = []string{"DEFINE QLOCAL('" + dead + "') DEFPSIST(YES)"}
+		if !v.defines(dead) {
+			f.MQSC = []string{"DEFINE QLOCAL('" + dead + "') DEFPSIST(YES)"}
+		}
 	default:
 		return
 	}
@@ -76,36 +79,100 @@ const (
 )
 
 // backout finds queues that have a backout threshold and no backout queue.
-func (r *Report) backout(v *View) {
+func (r *Report) backout(v *View, known []*cluster) {
 	for _, q := range v.Queues {
 		name, threshold, target := q["QUEUE"], q["BOTHRESH"], q["BOQNAME"]
-		if threshold == "" || threshold == "0" || target != "" && !v.lacks(target) || strings.HasPrefix(name, "SYSTEM.") {
+		if threshold == "" || threshold == "0" || strings.HasPrefix(name, "SYSTEM.") {
 			continue
 		}
 		f := Finding{
 			Severity: Warning, Check: "backout-queue", QMgr: v.QMgr, Object: name,
-			Reason: fmt.Sprintf("%s has BOTHRESH(%s) and no BOQNAME", name, threshold),
 			Consequence: "a message that makes its reader fail has no place to go after so many attempts: the reader gets it again and again, " +
 				"or the client library makes it a dead letter",
 		}
-		if target != "" {
-			if slices.ContainsFunc(v.Remotes, func(o Row) bool { return o["QUEUE"] == target }) || inCluster(v, target) {
-				continue
-			}
+		base := v.baseOf(target)
+		switch {
+		case target == "":
+			f.Reason = fmt.Sprintf("%s has BOTHRESH(%s) and no BOQNAME", name, threshold)
+			f.MQSC = v.addBackoutQueue(q)
+		case base == name:
+			f.Reason = fmt.Sprintf("%s has BOQNAME(%s), which is the queue itself", name, target)
+		case v.isMissing(base, known):
 			f.Reason = fmt.Sprintf("%s has BOQNAME(%s), and there is no such queue", name, target)
-			f.MQSC = []string{defineLike(target, q)}
-		} else if target = name + backoutEnd; len(target) <= nameLength {
-			if v.queue(target) == nil {
-				f.MQSC = append(f.MQSC, defineLike(target, q))
+			if base != target {
+				f.Reason = fmt.Sprintf("%s has BOQNAME(%s), an alias of %s, and there is no such queue", name, target, base)
 			}
-			f.MQSC = append(f.MQSC, fmt.Sprintf("ALTER QLOCAL('%s') BOQNAME('%s')", name, target))
+			f.MQSC = []string{defineLike(base, q)}
+		default:
+			continue
 		}
 		r.add(f)
 	}
 }
 
-func inCluster(v *View, queue string) bool {
-	return slices.ContainsFunc(v.Instances, func(i Row) bool { return i["QUEUE"] == queue })
+// addBackoutQueue returns the commands that give q a backout queue, or nil if the usual name does not fit.
+func (v *View) addBackoutQueue(q Row) (commands []string) {
+	target := q["QUEUE"] + backoutEnd
+	if len(target) > nameLength {
+		return nil
+	}
+	if !v.defines(target) {
+		commands = append(commands, defineLike(target, q))
+	}
+	return append(commands, fmt.Sprintf("ALTER QLOCAL('%s') BOQNAME('%s')", q["QUEUE"], target))
+}
+
+// baseOf returns the queue that an alias points to. Any other name is its own base.
+func (v *View) baseOf(name string) string {
+	if a := find(v.Aliases, "QUEUE", name); a != nil && a["TARGTYPE"] != "TOPIC" && a["TARGET"] != "" {
+		return a["TARGET"]
+	}
+	return name
+}
+
+// isMissing reports whether a name is neither a queue of the queue manager nor one of a known cluster.
+func (v *View) isMissing(name string, known []*cluster) bool {
+	return v.lacks(name) && !v.defines(name) && !slices.ContainsFunc(known, func(c *cluster) bool { return len(c.instances[name]) > 0 })
+}
+
+// aliasTargets finds clustered aliases that lead nowhere.
+func (r *Report) aliasTargets(v *View, known []*cluster) {
+	if slices.ContainsFunc(known, func(c *cluster) bool { return !c.seenWhole }) {
+		return // the target may be a cluster queue that no asked member has used
+	}
+	for _, a := range v.Aliases {
+		name := a["QUEUE"]
+		if base := v.baseOf(name); a["CLUSTER"]+a["CLUSNL"] != "" && v.isMissing(base, known) {
+			r.add(Finding{
+				Severity: Error, Check: "alias-target", QMgr: v.QMgr, Object: name,
+				Reason:      fmt.Sprintf("the clustered alias %s has TARGET(%s), and there is no such queue", name, base),
+				Consequence: "other members send it messages, which become dead letters here; define the queue or correct TARGET",
+			})
+		}
+	}
+}
+
+// messageLength finds cluster queues that accept longer messages than the channel to them.
+func (r *Report) messageLength(v *View) {
+	for _, c := range v.Channels {
+		limit, _ := strconv.Atoi(c["MAXMSGL"]) // 0 stands for the queue manager's limit
+		if c["CHLTYPE"] != "CLUSRCVR" || c["CLUSTER"] == "" || limit == 0 {
+			continue
+		}
+		var longer []string
+		for _, q := range v.Queues {
+			if n, _ := strconv.Atoi(q["MAXMSGL"]); n > limit && q["CLUSTER"] == c["CLUSTER"] {
+				longer = append(longer, q["QUEUE"])
+			}
+		}
+		if len(longer) > 0 {
+			r.add(Finding{
+				Severity: Warning, Check: "message-length", Cluster: c["CLUSTER"], QMgr: v.QMgr, Object: c["CHANNEL"],
+				Reason:      fmt.Sprintf("the CLUSRCVR %s has MAXMSGL(%d), less than %s", c["CHANNEL"], limit, named(longer)),
+				Consequence: "a longer message becomes a dead letter at its sender; raise MAXMSGL of the channel, and of the senders' transmission queues",
+			})
+		}
+	}
 }
 
 // defineLike defines a queue that takes the same messages. LIKE would advertise it in

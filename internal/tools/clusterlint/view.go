@@ -1,9 +1,11 @@
 package clusterlint
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -16,12 +18,15 @@ type View struct {
 	Self      Row   // DISPLAY QMGR
 	Queues    []Row // DISPLAY QLOCAL
 	Remotes   []Row // DISPLAY QREMOTE
+	Aliases   []Row // DISPLAY QALIAS
+	Models    []Row // DISPLAY QMODEL
+	Namelists []Row // DISPLAY NAMELIST
 	Channels  []Row // DISPLAY CHANNEL
 	Instances []Row // DISPLAY QCLUSTER
 	Members   []Row // DISPLAY CLUSQMGR
-	// Refused has a line for each inquiry that failed. With QueuesHidden a queue may exist without a row.
-	Refused      []string
-	QueuesHidden bool
+	// Refused has a line for each inquiry that failed. A hidden object may exist without a row.
+	Refused                       []string
+	QueuesHidden, NamelistsHidden bool
 	// Rules of the daemon beside it, nil if there is none.
 	Rules *situations.RuleSet
 }
@@ -32,20 +37,43 @@ func (v *View) lacks(name string) bool {
 }
 
 // queue finds a local queue, nil if there is none.
-func (v *View) queue(name string) Row {
-	for _, q := range v.Queues {
-		if q["QUEUE"] == name {
-			return q
+func (v *View) queue(name string) Row { return find(v.Queues, "QUEUE", name) }
+
+// defines reports whether a queue of any type has a name, so that DEFINE QLOCAL would fail.
+func (v *View) defines(name string) bool {
+	return slices.ContainsFunc([][]Row{v.Queues, v.Aliases, v.Remotes, v.Models}, func(rows []Row) bool { return find(rows, "QUEUE", name) != nil })
+}
+
+// find returns the first row in which an attribute has a value, or nil.
+func find(rows []Row, attr, value string) Row {
+	for _, row := range rows {
+		if row[attr] == value {
+			return row
 		}
 	}
 	return nil
 }
 
+// distinct returns one view for each queue manager. Several daemon files may name one repository.
+func distinct(views []*View) []*View {
+	var out []*View
+	for _, v := range views {
+		switch i := slices.IndexFunc(out, func(o *View) bool { return o.QMgr == v.QMgr && o.Self["QMID"] == v.Self["QMID"] }); {
+		case i < 0:
+			out = append(out, v)
+		case out[i].Rules == nil:
+			out[i] = v
+		}
+	}
+	return out
+}
+
 // member is a queue manager in one cluster.
 type member struct {
-	name, qmid, channel string
-	full                bool
-	hosts               []string // of CONNAME
+	name, qmid, channel, conname string
+	full                         bool
+	hosts                        []string // of CONNAME
+	view                         *View    // nil if the member was not asked
 }
 
 // cluster is one cluster, joined from all views.
@@ -56,9 +84,6 @@ type cluster struct {
 	seenWhole bool             // a full repository is among the views
 	unmet     []string         // addresses of repositories that a member never reached
 }
-
-// temporary is the prefix of the names of members that were never contacted.
-const temporary = "SYSTEM.TEMPQMGR."
 
 // clusters joins the views. A queue manager's data about itself overrides the data of others about
 // it.
@@ -77,13 +102,14 @@ func clusters(views []*View) []*cluster {
 	for _, own := range []bool{true, false} {
 		for _, v := range views {
 			for _, m := range v.Members {
-				if own && strings.HasPrefix(m["CLUSQMGR"], temporary) {
-					c := get(m["CLUSTER"])
-					c.unmet = append(c.unmet, strings.TrimPrefix(m["CLUSQMGR"], temporary))
-				}
-				isSelf := m["QMID"] == v.Self["QMID"]
-				if isSelf == own && !strings.HasPrefix(m["CLUSQMGR"], temporary) {
-					get(m["CLUSTER"]).addMember(m, isSelf)
+				c, isSelf := get(m["CLUSTER"]), m["QMID"] == v.Self["QMID"]
+				switch address, unmet := ibmmq.UnmetAddress(m["CLUSQMGR"]); {
+				case unmet && own:
+					c.unmet = append(c.unmet, address)
+				case !unmet && isSelf && own:
+					c.addMember(m, v)
+				case !unmet && !isSelf && !own:
+					c.addMember(m, nil)
 				}
 			}
 			for _, q := range v.Instances {
@@ -100,14 +126,25 @@ func clusters(views []*View) []*cluster {
 	return out
 }
 
-func (c *cluster) addMember(m Row, self bool) {
+func (c *cluster) addMember(m Row, own *View) {
 	full := m["QMTYPE"] == "REPOS"
-	c.seenWhole = c.seenWhole || self && full
+	c.seenWhole = c.seenWhole || own != nil && full
 	if slices.ContainsFunc(c.members, func(o member) bool { return o.qmid == m["QMID"] }) {
 		return
 	}
-	c.members = append(c.members, member{name: m["CLUSQMGR"], qmid: m["QMID"], channel: m["CHANNEL"], full: full, hosts: hosts(m["CONNAME"])})
+	c.members = append(c.members, member{
+		name: m["CLUSQMGR"], qmid: m["QMID"], channel: m["CHANNEL"], conname: m["CONNAME"],
+		full: full, hosts: hosts(m["CONNAME"]), view: own,
+	})
 }
+
+// where returns the members that match.
+func (c *cluster) where(matches func(member) bool) []member {
+	return slices.DeleteFunc(slices.Clone(c.members), func(m member) bool { return !matches(m) })
+}
+
+func isFull(m member) bool   { return m.full }
+func wasAsked(m member) bool { return m.view != nil }
 
 func (c *cluster) addInstance(q Row) {
 	name := q["QUEUE"]
@@ -138,6 +175,16 @@ func hosts(conname string) []string {
 		}
 	}
 	return out
+}
+
+// firstAddress returns the first address of a CONNAME in one spelling: host(port). It is blank without a host.
+func firstAddress(conname string) string {
+	first, _, _ := strings.Cut(strings.ToLower(strings.ReplaceAll(conname, " ", "")), ",")
+	host, port, _ := strings.Cut(strings.TrimSuffix(first, ")"), "(")
+	if host == "" {
+		return ""
+	}
+	return host + "(" + cmp.Or(port, "1414") + ")"
 }
 
 // isLoopback reports whether an address leads to the host that uses it.
