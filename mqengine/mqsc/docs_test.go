@@ -74,19 +74,30 @@ func renderDocs() string {
 		fmt.Fprintf(&b, "| %s %s | %s |\n", strings.ReplaceAll(a.verbs, " ", ", "), a.noun, a.why)
 	}
 	fmt.Fprintf(&b, "| channels with CHLTYPE %s | they are not in this queue manager |\n", strings.Join(slices.Sorted(maps.Keys(absentChannels)), ", "))
-	b.WriteString("\nA value for a missing feature is refused (AMQ8425E) if ignoring it would do harm. Otherwise it is stored, and the\nremark SIT0003W in the reply says that it has no effect.\n")
-	b.WriteString("\n## Attributes of definitions\n\n*read-only*: the queue manager sets the value. *cluster*: the other queue managers of the cluster receive it.\n")
-	for k := object.QLocal; k <= object.QMgr; k++ {
-		title := k.String()
+	b.WriteString("\n## Attributes of definitions\n\n*read-only*: the queue manager sets the value. *cluster*: the other queue managers of the cluster receive it.\n" +
+		"An attribute exists for all types unless its row names some. Without a default, it is blank.\n\n" +
+		"Attributes of missing features follow each table, with their defaults. They have IBM MQ's ranges. Another value is refused (AMQ8425E)\n" +
+		"if ignoring it would do harm. Otherwise it is stored without effect, and the reply has the remark SIT0003W.\n")
+	renderKinds(&b, "Queues", object.QLocal, object.QAlias, object.QRemote, object.QModel)
+	var channels, others []object.Kind
+	for k := object.QModel + 1; k <= object.QMgr; k++ {
 		if k.IsChannel() {
-			title = "CHANNEL CHLTYPE(" + title + ")"
-		}
-		fmt.Fprintf(&b, "\n### %s\n\n| attribute | values | default | |\n|---|---|---|---|\n", title)
-		for _, a := range object.Attrs(k) {
-			fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", attrName(a), attrValues(a), attrDefault(a, k), attrNotes(a))
+			channels = append(channels, k)
+		} else {
+			others = append(others, k)
 		}
 	}
-	b.WriteString("\n## What status displays show\n")
+	renderKinds(&b, "Channels", channels...)
+	for _, k := range others {
+		renderKinds(&b, k.String(), k)
+	}
+	b.WriteString("\n## Attributes of status displays\n")
+	described := map[string]bool{}
+	for k := object.QLocal; k <= object.QMgr; k++ {
+		for _, a := range object.Attrs(k) {
+			described[a.Keyword+a.Doc] = true
+		}
+	}
 	for _, v := range []struct {
 		title string
 		view  object.View
@@ -97,11 +108,68 @@ func renderDocs() string {
 		{"QMSTATUS", object.ViewQMStatus}, {"LSSTATUS", object.ViewLsStatus}, {"CLUSLOG", object.ViewClusLog},
 	} {
 		fmt.Fprintf(&b, "\n### %s\n\n| attribute | values | |\n|---|---|---|\n", v.title)
+		var repeated []string
 		for _, a := range v.view.Attrs() {
+			if described[a.Keyword+a.Doc] {
+				repeated = append(repeated, a.Keyword)
+				continue
+			}
+			described[a.Keyword+a.Doc] = true
 			fmt.Fprintf(&b, "| %s | %s | %s |\n", attrName(a), attrValues(a), a.Doc)
+		}
+		if len(repeated) > 0 {
+			fmt.Fprintf(&b, "\nAs above: %s.\n", strings.Join(repeated, ", "))
 		}
 	}
 	return b.String()
+}
+
+// renderKinds writes one table for several kinds of objects. Kinds share a row where all its cells agree.
+func renderKinds(b *strings.Builder, title string, kinds ...object.Kind) {
+	type row struct{ name, values, notes string }
+	var rows []row
+	having, missing := map[row][]string{}, map[string][]string{}
+	for _, k := range kinds {
+		for _, a := range object.Attrs(k) {
+			if why := missingFeature(a); why != "" {
+				missing[why] = append(missing[why], strings.TrimSuffix(attrName(a)+"("+a.DefaultFor(k)+")", "()"))
+				continue
+			}
+			r := row{attrName(a), attrValues(a), attrNotes(a)}
+			if d := a.DefaultFor(k); d != "" && !a.Live && !a.Key {
+				r.values += "; default " + d
+			}
+			if having[r] == nil {
+				rows = append(rows, r)
+			}
+			having[r] = append(having[r], k.String())
+		}
+	}
+	slices.SortStableFunc(rows, func(x, y row) int { return strings.Compare(x.name, y.name) })
+	fmt.Fprintf(b, "\n### %s\n\n| attribute | values | |\n|---|---|---|\n", title)
+	for _, r := range rows {
+		name := r.name
+		if len(having[r]) < len(kinds) {
+			name += " (" + strings.Join(having[r], ", ") + ")"
+		}
+		fmt.Fprintf(b, "| %s | %s | %s |\n", name, r.values, r.notes)
+	}
+	if len(missing) > 0 {
+		b.WriteString("\n")
+	}
+	for _, why := range slices.Sorted(maps.Keys(missing)) {
+		fmt.Fprintf(b, "- %s: %s.\n", why, strings.Join(slices.Compact(slices.Sorted(slices.Values(missing[why]))), ", "))
+	}
+}
+
+func missingFeature(a *object.Attr) string {
+	switch {
+	case a.Absent != "":
+		return "Refused, as " + a.Absent
+	case a.Idle != "":
+		return "Without effect, as " + a.Idle
+	}
+	return ""
 }
 
 func shortWords() string {
@@ -163,7 +231,7 @@ func attrName(a *object.Attr) string {
 func attrValues(a *object.Attr) string {
 	switch a.Type {
 	case object.Int:
-		s := fmt.Sprintf("%d to %d", a.Min, a.Max)
+		s := fmt.Sprintf("%d–%d", a.Min, a.Max)
 		for _, w := range a.Words {
 			s += ", " + w.Name
 		}
@@ -182,16 +250,6 @@ func attrValues(a *object.Attr) string {
 	return fmt.Sprintf("text, %d", a.MaxLen)
 }
 
-func attrDefault(a *object.Attr, k object.Kind) string {
-	if a.Live || a.Key {
-		return ""
-	}
-	if d := a.DefaultFor(k); d != "" {
-		return d
-	}
-	return "blank"
-}
-
 func attrNotes(a *object.Attr) string {
 	s := a.Doc
 	if a.ReadOnly || a.Live {
@@ -199,12 +257,6 @@ func attrNotes(a *object.Attr) string {
 	}
 	if a.Cluster && !a.Key {
 		s += " *cluster*"
-	}
-	if a.Absent != "" {
-		s += " Other values are refused: " + a.Absent + " here."
-	}
-	if a.Idle != "" {
-		s += " Other values are stored without effect: " + a.Idle + " here."
 	}
 	if a.Force {
 		s += " Needs FORCE while the object is open."
