@@ -20,6 +20,8 @@
 // connects to a queue manager. decide_groups.go decides the changes of channels and of the queue
 // manager, and scope.go finds the instances that such a change affects.
 //
+// The intents of rules with `observe: true` go to a second engine inside the first one; see observer.go.
+//
 // The subpackages contain the journal (journal), alerts and webhooks (notify), and the programs that
 // rules run (program).
 //

@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -90,6 +91,7 @@ type Engine struct {
 	workers    workers
 	reconciler reconciler
 	done       chan struct{} // closed when Run returns
+	observer   *Engine       // the engine of observing rules; nil in that engine itself
 }
 
 // target is the engine's state for one queue, channel or queue manager.
@@ -128,7 +130,14 @@ func New(opt Options) (*Engine, error) {
 	if err != nil {
 		return nil, fmt.Errorf("load the outbox: %w", err)
 	}
-	st := newState(&opt, &stored)
+	acting, observed := stored.splitObserved()
+	e := newEngine(&opt, &acting)
+	e.observer = newObserver(opt, &observed)
+	return e, nil
+}
+
+func newEngine(opt *Options, stored *Stored) *Engine {
+	st := newState(opt, stored)
 	x := newExecutor(st)
 	e := &Engine{state: st, executor: x, workers: workers{state: st, executor: x}, reconciler: reconciler{st}, done: make(chan struct{})}
 	for i := range stored.Intents {
@@ -147,7 +156,7 @@ func New(opt Options) (*Engine, error) {
 	e.outbox.abandonManualRuns()
 	x.readJournaledResults()
 	x.applyJournaledChanges()
-	return e, nil
+	return e
 }
 
 // simulateValue records, in observe mode, the value that an attribute would have now.
@@ -160,6 +169,15 @@ func (tg *target) simulateValue(attr, value string) {
 // Programs get the Drain time, then SIGTERM, then SIGKILL. Unfinished intents stay in the outbox for
 // the next start.
 func (e *Engine) Run(ctx context.Context) error {
+	var observing sync.WaitGroup
+	var observerErr error
+	observing.Go(func() { observerErr = e.observer.run(ctx) })
+	err := e.run(ctx)
+	observing.Wait()
+	return cmp.Or(err, observerErr)
+}
+
+func (e *Engine) run(ctx context.Context) error {
 	work, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	now := time.Now()
@@ -195,6 +213,16 @@ func (e *Engine) Run(ctx context.Context) error {
 
 // Dispatch accepts confirmed intents that the runner has stored. It does not block.
 func (e *Engine) Dispatch(_ context.Context, intents []situations.Intent) {
+	observes := func(in situations.Intent) bool { return in.Observer != "" }
+	if !slices.ContainsFunc(intents, observes) {
+		e.dispatchAll(intents)
+		return
+	}
+	e.dispatchAll(slices.DeleteFunc(slices.Clone(intents), observes))
+	e.observer.dispatchAll(slices.DeleteFunc(slices.Clone(intents), func(in situations.Intent) bool { return !observes(in) }))
+}
+
+func (e *Engine) dispatchAll(intents []situations.Intent) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	now := time.Now()
@@ -210,7 +238,7 @@ func (e *Engine) dispatch(in *situations.Intent, now time.Time) {
 		return // the runner dispatched a stored intent again
 	}
 	e.outbox.admit(&entry{intent: *in, afterSample: e.guards.view.sampleCount})
-	e.workers.startWorker(e.outbox.targetOf(Target{QMgr: in.Key.QMgr, Queue: in.Key.Queue}), now)
+	e.workers.startWorker(e.outbox.targetOf(targetOfIntent(in)), now)
 }
 
 // Concerns reports whether an item of the group has an unfinished action or a changed value. Such a

@@ -85,6 +85,10 @@ func (e *executor) removeIntent(s *step) {
 	}
 	e.mu.Lock()
 	e.guards.unpublish(s.target.Target)
+	if s.entry.intent.Forget {
+		e.own.dropValues(s.target.Target)
+		s.target.simulated = nil
+	}
 	e.outbox.remove(s.entry)
 	e.mu.Unlock()
 	e.wakeLoop()

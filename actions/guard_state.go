@@ -17,6 +17,8 @@ type guards struct {
 	published publications
 	// changedByAutomation maps each recently changed queue to whether automation made its last change.
 	changedByAutomation map[string]bool
+	// restoring is set only in the observer. It has the items that the acting engine is still restoring.
+	restoring map[situations.Key]bool
 }
 
 func newGuards(opt *Options, stored *Stored) guards {

@@ -20,7 +20,7 @@ func (s *step) journalEntry(r journal.Result, reason string) journal.Entry {
 	line := journal.Entry{
 		Time: time.Now().UTC(), ID: en.id(s.index), Attempt: max(en.progress.Attempt, 1),
 		Situation: key.Situation, QMgr: key.QMgr, Queue: key.Item().Queue(), Channel: key.Item().Channel(), Item: key.Item().Other(),
-		Edge: en.intent.Edge, Action: describeAction(a, row), By: "rule", Result: r, Reason: reason,
+		Edge: en.intent.Edge, Action: describeAction(a, row), By: "rule", Result: r, Reason: reason, Observe: en.intent.Observer != "",
 	}
 	if en.intent.By != "" {
 		line.By = en.intent.By

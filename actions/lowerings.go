@@ -188,12 +188,13 @@ func (e *Engine) Touched(queue string) time.Time {
 // Lowered lists the values that a stopped daemon changed and would restore. It includes lowerings that
 // were under way when the daemon died, which may or may not have been made.
 func (s *Stored) Lowered() []Standing {
-	lowerings := newLowerings(s.Out)
-	for i := range s.Intents {
-		in := &s.Intents[i].Intent
-		lowerings.addInFlight(Target{QMgr: in.Key.QMgr, Queue: in.Key.Queue}, in, s.Intents[i].Progress.Flight)
+	acting, _ := s.splitObserved()
+	lowerings := newLowerings(acting.Out)
+	for i := range acting.Intents {
+		in := &acting.Intents[i].Intent
+		lowerings.addInFlight(targetOfIntent(in), in, acting.Intents[i].Progress.Flight)
 	}
-	return mergeChangedValues(s.Claims, lowerings.byKey)
+	return mergeChangedValues(acting.Claims, lowerings.byKey)
 }
 
 // revertibleValues lists the values that revert restores. With Options.Manual it includes the

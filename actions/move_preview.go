@@ -20,6 +20,9 @@ func (e *executor) wouldMove(s *step) bool {
 		return true
 	}
 	m, stopped := e.moveObstacle(&s.entry.intent, s.action(), &s.row)
+	if s.target.Observer != "" && !stopped && !s.row.InstancesKnown { // Preview would subscribe to the queue
+		m.Outcome, m.Reason, stopped = MoveWaiting, "the other instances of "+s.row.Queue+" are not known, and an observing rule does not subscribe to them", true
+	}
 	if mover, ok := e.opt.Mover.(Previewer); ok && !stopped {
 		if !acquire(e.workCtx, e.moveSlots) {
 			e.finishRun(s, Moved{Outcome: MoveCancelled}, false)

@@ -11,6 +11,11 @@ import (
 
 // Observe accepts a sample and decides all waiting intents again. It does not block.
 func (e *Engine) Observe(obs *situations.Observation) {
+	e.acceptSample(obs)
+	e.passToObserver(obs)
+}
+
+func (e *Engine) acceptSample(obs *situations.Observation) {
 	now := time.Now()
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -134,6 +139,7 @@ func (e *Engine) detectForeignChanges(tg *target, obs *situations.Observation) {
 		return
 	}
 	tg.missingSamples = 0
+	e.forgetSimulated(tg, &row)
 	if e.opt.Observe || !obs.At.After(tg.changedAt) || !obs.At.After(tg.programEndedAt) || tg.isBeingChanged() {
 		return
 	}

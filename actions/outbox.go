@@ -26,7 +26,7 @@ func newOutbox() outbox {
 func (b *outbox) add(en *entry) {
 	b.seq++
 	en.seq = b.seq
-	en.target = Target{QMgr: en.intent.Key.QMgr, Queue: en.intent.Key.Queue}
+	en.target = targetOfIntent(&en.intent)
 	en.intent.Row.Instances, en.intent.Row.Readers = nil, nil // decisions use the newest sample instead
 	b.entries[en.intent.ID] = en
 	tg := b.targetOf(en.target)
@@ -58,7 +58,7 @@ const edgeReversed = "the situation opened or cleared in the meantime"
 // admitted again in their original order.
 func (b *outbox) admit(en *entry) {
 	in := &en.intent
-	tg := b.targetOf(Target{QMgr: in.Key.QMgr, Queue: in.Key.Queue})
+	tg := b.targetOf(targetOfIntent(in))
 	for _, old := range tg.entries {
 		if !old.live() {
 			continue

@@ -13,7 +13,12 @@ import (
 
 // Target is the object of an action: a queue, a channel or the queue manager itself. Queue is the
 // item's name (see situations.Group). A target has one worker, so its actions never overlap.
-type Target struct{ QMgr, Queue string }
+type Target struct {
+	QMgr, Queue string
+	// Observer is set for the simulated copy of an item that observing rules work on. See
+	// situations.Intent.Observer.
+	Observer string `json:",omitempty"`
+}
 
 // Item returns the target's group and name.
 func (t Target) Item() situations.Item { return situations.ParseItem(t.Queue) }

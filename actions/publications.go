@@ -28,7 +28,7 @@ func newPublications(stored []StoredIntent, now time.Time) publications {
 	ps := publications{}
 	for i := range stored {
 		in, flight := &stored[i].Intent, stored[i].Progress.Flight
-		t := Target{QMgr: in.Key.QMgr, Queue: in.Key.Queue}
+		t := targetOfIntent(in)
 		if flight == nil || flight.Kind != kindLowering || flight.Index >= len(in.Actions) {
 			continue
 		}

@@ -8,6 +8,11 @@ import (
 // Rename moves the intents and claims of an item to the new name of its situation. The runner has
 // already renamed them in the store.
 func (e *Engine) Rename(from, to situations.Key) {
+	e.rename(from, to)
+	e.observer.rename(from, to)
+}
+
+func (e *Engine) rename(from, to situations.Key) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, en := range e.outbox.entries {
@@ -54,6 +59,6 @@ func (e *Engine) Suppress(intents []situations.Intent) {
 	for i := range intents {
 		in := &intents[i]
 		s := &step{entry: &entry{intent: *in}, row: in.Row, at: in.At}
-		e.journalStep(s, journal.Blocked, "a maintenance window is open")
+		e.engineFor(in).journalStep(s, journal.Blocked, "a maintenance window is open")
 	}
 }

@@ -29,16 +29,18 @@ func (st *state) causeOf(out *Out, rule string) situations.Cause {
 
 // restoreIfCauseGone restores the recorded values of a target whose cause is gone. Usually a rule's
 // clear edge does that first. But that edge never comes after a takeover, a loss of the state, or a
-// change of the rules, so this check runs on every sample. The lock is held.
+// change of the rules, so this check runs on every sample. Without records it restores only the values of rules
+// that have begun to observe. The lock is held.
 func (e *reconciler) restoreIfCauseGone(tg *target, obs *situations.Observation) {
 	k := &e.own.cache
-	if !k.role.Acting || e.opt.Observe || e.opt.Manual || !tg.comparedAt.Equal(obs.At) || !e.own.owns(tg.Target) {
+	if !e.ownsRecords() || e.opt.Observe || e.opt.Manual || !tg.comparedAt.Equal(obs.At) || !e.own.owns(tg.Target) {
 		return
 	}
 	var due []Out
 	claims, lowered := e.own.copyOf(tg.Target)
 	for _, s := range mergeChangedValues(claims, lowered.byKey) {
-		if s.Record != RecordMissing && !s.Program && e.causeIsGone(&s) {
+		applies := k.role.Acting && !s.Program || e.causeOf(&s.Out, s.Situation).Observes
+		if applies && s.Record != RecordMissing && e.causeIsGone(&s) {
 			due = append(due, s.Out)
 		}
 	}
@@ -64,6 +66,9 @@ func (e *reconciler) restoreIfCauseGone(tg *target, obs *situations.Observation)
 		// This intent has no rule to take an interval from. This value makes the current sample count
 		// as fresh, however long it took.
 		Interval: time.Since(obs.At),
+	}
+	if cause.Observes {
+		in.Reason = situations.ReasonObserves
 	}
 	e.outbox.unsavedIntents = append(e.outbox.unsavedIntents, in)
 	e.outbox.add(&entry{intent: in, afterSample: e.guards.view.sampleCount - 1})

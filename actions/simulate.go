@@ -44,20 +44,27 @@ func NewSimulator(qmgr string, grace time.Duration, move MoveSimulation) (*Simul
 	if err != nil {
 		return nil, err
 	}
-	s.engine.workCtx = context.Background()
+	s.engine.workCtx, s.engine.observer.workCtx = context.Background(), context.Background()
 	return s, nil
 }
 
 // Simulate processes a sample and its intents. It returns every action that is done, unnecessary or held.
 func (s *Simulator) Simulate(now time.Time, obs *situations.Observation, intents []situations.Intent, items situations.ActorItems) []situations.ActionOutcome {
-	e := s.engine
 	s.now, s.out, s.items = now, nil, items
 	for i := range intents {
+		e := s.engine.engineFor(&intents[i])
 		e.outbox.admit(&entry{intent: intents[i], afterSample: e.guards.view.sampleCount})
 	}
-	e.Observe(obs)
-	steps := 0
-	for _, tg := range s.targets() {
+	s.engine.Observe(obs)
+	s.runSteps(s.engine)
+	s.runSteps(s.engine.observer)
+	return s.out
+}
+
+// runSteps runs all steps of one engine that are due.
+func (s *Simulator) runSteps(e *Engine) {
+	now, steps := s.now, 0
+	for _, tg := range sortedTargets(e) {
 		for st := e.workers.nextStep(tg, now); st != nil && steps < maxSimulatedSteps; st = e.workers.nextStep(tg, now) {
 			steps++
 			s.step = st
@@ -69,7 +76,6 @@ func (s *Simulator) Simulate(now time.Time, obs *situations.Observation, intents
 			s.reportHeld(tg, en)
 		}
 	}
-	return s.out
 }
 
 // reportHeld reports a held intent with its reason. Unlike the journal, it repeats this for every sample.
@@ -78,7 +84,7 @@ func (s *Simulator) reportHeld(tg *target, en *entry) {
 	if a == nil || !en.live() {
 		return
 	}
-	d := decide(&en.intent, en.progress.Next, s.engine.factsFor(tg, en, a, s.now))
+	d := decide(&en.intent, en.progress.Next, s.engine.engineFor(&en.intent).factsFor(tg, en, a, s.now))
 	reason := describeHolds(d.Holds)
 	if reason == "" {
 		reason = d.Reason
@@ -89,10 +95,10 @@ func (s *Simulator) reportHeld(tg *target, en *entry) {
 	})
 }
 
-// targets returns the targets in the order of their oldest intent.
-func (s *Simulator) targets() []*target {
-	all := make(map[*target]bool, len(s.engine.outbox.targets))
-	for _, tg := range s.engine.outbox.targets {
+// sortedTargets returns the targets in the order of their oldest intent.
+func sortedTargets(e *Engine) []*target {
+	all := make(map[*target]bool, len(e.outbox.targets))
+	for _, tg := range e.outbox.targets {
 		all[tg] = true
 	}
 	return sortByOldestIntent(all)
@@ -113,8 +119,8 @@ func (s *Simulator) useVirtualTime(tg *target, en *entry) {
 	if en.intent.Version >= 2 { // tests of version 1 rules may leave moved messages in their rows
 		clamp(&en.move.endedAt)
 	}
-	if raised, ok := s.engine.own.raisedAt[tg.Target]; ok && raised.After(s.now) {
-		s.engine.own.raisedAt[tg.Target] = s.now
+	if raisedAt := s.engine.engineFor(&en.intent).own.raisedAt; raisedAt[tg.Target].After(s.now) {
+		raisedAt[tg.Target] = s.now
 	}
 	for i := range en.progress.Lowered {
 		clamp(&en.progress.Lowered[i].At)
@@ -135,7 +141,7 @@ func (s *Simulator) recordLine(line *journal.Entry) {
 		Result: string(line.Result), Reason: line.Reason, Moved: line.Moved,
 	}
 	applied := s.step.decision.Changes
-	if i := slices.IndexFunc(applied, func(c change) bool { return c.Attr != attrUseQ }); i >= 0 && line.Result == journal.Done {
+	if i := slices.IndexFunc(applied, func(c change) bool { return c.Attr != attrUseQ }); i >= 0 && (line.Result == journal.Done || line.Result == journal.Would) {
 		o.Verb, o.Value = verbOf(applied[i].Attr, applied[i].After), applied[i].After // for a revert or an undone lowering, report the value that was set
 	}
 	if i := slices.IndexFunc(applied, func(c change) bool { return c.Attr == attrUseQ }); i >= 0 && line.Result == journal.Done {

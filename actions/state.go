@@ -17,6 +17,10 @@ type state struct {
 	log  hclog.Logger
 	wake chan struct{} // wakes the engine's loop
 
+	// saveLater leaves save to the engine's loop, which stores the work of many steps in one transaction. After
+	// a crash the last steps may run again, so only the observer sets it.
+	saveLater bool
+
 	saving sync.Mutex // held while a transaction is written; taken before mu
 
 	mu       sync.Mutex
@@ -44,6 +48,15 @@ func (st *state) dirty() bool { return st.own.dirty() || st.guards.dirty() || st
 // save stores all changes, and the progress of the given entries. After an error it logs and keeps the
 // changes for the next save, because the actions have happened and must not be forgotten.
 func (st *state) save(entries ...*entry) {
+	if st.saveLater && len(entries) > 0 {
+		st.mu.Lock()
+		defer st.mu.Unlock()
+		for _, en := range entries {
+			st.outbox.unsavedProgress[en] = true
+		}
+		st.wakeLoop()
+		return
+	}
 	if err := st.trySave(entries...); err != nil {
 		st.log.Error("state could not be stored", "error", err)
 	}
@@ -99,6 +112,8 @@ func (st *state) writeJournal(line journal.Entry, verb situations.Verb) {
 	log := st.log.Info
 	if line.Result == journal.Failed || line.Result == journal.InDoubt {
 		log = st.log.Warn
+	} else if line.Observe {
+		log = st.log.Debug // one rule may observe thousands of queues
 	}
 	kind, name := subjectOf(&line)
 	log(string(line.Result), "action", line.Action, kind, name, "situation", line.Situation,
@@ -140,6 +155,9 @@ func (st *state) factsFor(tg *target, en *entry, a *situations.Action, now time.
 	f.Sampled = now.Sub(good.At) <= maxAge && good.At.After(en.freshAfter) && st.guards.view.sampleCount > en.afterSample
 	if altersAttributes(a) && !good.At.After(tg.programEndedAt) {
 		f.Sampled = false // a program may have changed the queue after this sample
+	}
+	if st.guards.restoring[en.intent.Key] {
+		f.Sampled = false // the sample still shows the rule's own lowering from the time when it acted
 	}
 	f.Repository = good.Repository
 	f.Row, f.Present = rowOf(good, tg.Queue)

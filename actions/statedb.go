@@ -50,6 +50,7 @@ var (
 	bucketOutbox    = []byte("outbox")
 	bucketProgress  = []byte("progress")
 	bucketClaims    = []byte("claims")
+	bucketSimulated = []byte("simulated") // the claims of observing rules, which earlier releases must not take for real
 	bucketRaised    = []byte("raised")
 	bucketLedger    = []byte("ledger")
 	bucketAlerts    = []byte("alerts")
@@ -107,7 +108,7 @@ func (db *DB) prepare(tx *bolt.Tx) error {
 	} else if n := binary.BigEndian.Uint32(v); n != dbVersion {
 		return fmt.Errorf("has format %d, this program knows %d; use the version that wrote it", n, dbVersion)
 	}
-	for _, name := range [][]byte{bucketItems, bucketOutbox, bucketProgress, bucketClaims, bucketRaised, bucketLedger, bucketAlerts, bucketLowerings} {
+	for _, name := range [][]byte{bucketItems, bucketOutbox, bucketProgress, bucketClaims, bucketSimulated, bucketRaised, bucketLedger, bucketAlerts, bucketLowerings} {
 		if _, err := tx.CreateBucketIfNotExists(name); err != nil {
 			return err
 		}
@@ -281,15 +282,15 @@ func (db *DB) LoadActions() (Stored, error) {
 		if err := loadHoldsAndLowerings(tx, &out); err != nil {
 			return err
 		}
-		err := tx.Bucket(bucketClaims).ForEach(func(k, v []byte) error {
+		load := func(k, v []byte) error {
 			var c Claim
 			if err := json.Unmarshal(v, &c); err != nil {
 				return fmt.Errorf("claim %q: %w", k, ErrDamaged)
 			}
 			out.Claims = append(out.Claims, c)
 			return nil
-		})
-		if err != nil {
+		}
+		if err := errors.Join(tx.Bucket(bucketClaims).ForEach(load), tx.Bucket(bucketSimulated).ForEach(load)); err != nil {
 			return err
 		}
 		return tx.Bucket(bucketRaised).ForEach(func(k, v []byte) error {
@@ -365,14 +366,13 @@ func (db *DB) SaveActions(u Update) error {
 				return err
 			}
 		}
-		claims := tx.Bucket(bucketClaims)
 		for _, c := range u.Claims {
-			if err := putJSON(claims, claimID(&c), c); err != nil {
+			if err := putJSON(claimBucket(tx, &c), claimID(&c), c); err != nil {
 				return err
 			}
 		}
 		for _, c := range u.Unclaimed {
-			if err := claims.Delete(claimID(&c)); err != nil {
+			if err := claimBucket(tx, &c).Delete(claimID(&c)); err != nil {
 				return err
 			}
 		}
@@ -404,7 +404,19 @@ func saveRaised(b *bolt.Bucket, raised map[Target]time.Time) error {
 	return nil
 }
 
-func claimID(c *Claim) []byte { return joinKey(c.Target.QMgr, c.Target.Queue, c.Attr) }
+func claimBucket(tx *bolt.Tx, c *Claim) *bolt.Bucket {
+	if c.Target.Observer != "" {
+		return tx.Bucket(bucketSimulated)
+	}
+	return tx.Bucket(bucketClaims)
+}
+
+func claimID(c *Claim) []byte {
+	if c.Target.Observer != "" {
+		return joinKey(c.Target.QMgr, c.Target.Queue, c.Attr, c.Target.Observer)
+	}
+	return joinKey(c.Target.QMgr, c.Target.Queue, c.Attr)
+}
 
 func putJSON(b *bolt.Bucket, key []byte, v any) error {
 	data, err := json.Marshal(v)

@@ -43,18 +43,25 @@ func newCounters() counters { return counters{counts: map[countKey]uint64{}} }
 
 func (c *counters) add(v situations.Verb, r journal.Result) { c.counts[countKey{v, r}]++ }
 
-// Stats returns a copy of the counters.
+// Stats returns a copy of the counters. Observing rules add only their `would` results and their store errors.
 func (e *Engine) Stats() Stats {
+	e.observer.mu.Lock()
+	counts, storeErrors := maps.Clone(e.observer.stats.counts), e.observer.stats.storeErrors
+	e.observer.mu.Unlock()
+	maps.DeleteFunc(counts, func(k countKey, _ uint64) bool { return k.result != journal.Would })
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	for k, n := range e.stats.counts {
+		counts[k] += n
+	}
 	st := Stats{
-		Moved: e.stats.moved, StoreErrors: e.stats.storeErrors, Waiting: len(e.outbox.entries),
+		Moved: e.stats.moved, StoreErrors: e.stats.storeErrors + storeErrors, Waiting: len(e.outbox.entries),
 		Held: map[string]int{}, Claims: len(e.own.claims.byKey),
 	}
-	for _, k := range slices.SortedFunc(maps.Keys(e.stats.counts), func(a, b countKey) int {
+	for _, k := range slices.SortedFunc(maps.Keys(counts), func(a, b countKey) int {
 		return strings.Compare(string(a.verb)+" "+string(a.result), string(b.verb)+" "+string(b.result))
 	}) {
-		st.Counts = append(st.Counts, Count{Verb: k.verb, Result: k.result, N: e.stats.counts[k]})
+		st.Counts = append(st.Counts, Count{Verb: k.verb, Result: k.result, N: counts[k]})
 	}
 	for _, en := range e.outbox.entries {
 		if en.running() {
@@ -85,8 +92,18 @@ type Snapshot struct {
 	Publish []PeerIntent
 }
 
-// Snapshot returns a copy of the engine's current work.
+// Snapshot returns a copy of the engine's current work. Only its Items include observing rules.
 func (e *Engine) Snapshot() Snapshot {
+	snap := e.snapshot()
+	for key, item := range e.observer.snapshot().Items {
+		if _, restoring := snap.Items[key]; !restoring {
+			snap.Items[key] = item
+		}
+	}
+	return snap
+}
+
+func (e *Engine) snapshot() Snapshot {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	snap := Snapshot{Items: make(map[situations.Key]ItemState, len(e.outbox.entries))}

@@ -172,7 +172,7 @@ func (c *Conn) collect(ctx context.Context, need Need) (*sampleBuilder, *Sample,
 			sb.repository = &repositoryView
 		}
 		sb.addInstances(out)
-		c.subscribe(ctx, out)
+		c.subscribe(ctx, out, need.Subscribe)
 	}
 	slices.Sort(out.Problems)
 	return sb, out, nil

@@ -45,10 +45,16 @@ func checkAcrossSituations(rs *RuleSet, budget int) {
 	checkProbes(rs)
 	checkRenamed(rs.Situations)
 	w := &checkBudget{remaining: budget}
-	idx := indexWatches(rs.Situations, func(*Situation) bool { return true })
-	undoers := indexWatches(rs.Situations, func(s *Situation) bool { return mayUndoLowering(s.Actions) || mayUndoLowering(s.OnClear) })
+	idx := indexWatches(rs.Situations, func(s *Situation) bool { return !s.Observe })
+	undoers := indexWatches(rs.Situations, func(s *Situation) bool {
+		return !s.Observe && (mayUndoLowering(s.Actions) || mayUndoLowering(s.OnClear))
+	})
 	for i, s := range rs.Situations {
 		if !s.Enabled {
+			continue
+		}
+		if s.Observe { // it changes nothing, so it conflicts with no other rule
+			checkLevers(s, s)
 			continue
 		}
 		for _, j := range idx.candidates(s, i) {

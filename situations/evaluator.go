@@ -56,6 +56,7 @@ type liveSituation struct {
 	evalOrder        int // position in the evaluation order
 	fingerprint      uint64
 	claimName        string
+	observerName     string    // see Intent.Observer
 	historyCallCount int       // number of history functions in the formula and the recovery
 	nextDue          time.Time // when the next sample is due
 	due, extra       bool      // this tick is a scheduled or an extra sample for the situation
@@ -162,7 +163,7 @@ func liveSituations(qmgr string, rules *RuleSet) []*liveSituation {
 	var out []*liveSituation
 	for _, s := range rules.Situations {
 		if s.Runs(qmgr) {
-			out = append(out, &liveSituation{Situation: s, index: len(out), fingerprint: s.fingerprint(), claimName: s.Claims()})
+			out = append(out, &liveSituation{Situation: s, index: len(out), fingerprint: s.fingerprint(), claimName: s.Claims(), observerName: s.observer()})
 		}
 	}
 	return out
@@ -227,6 +228,7 @@ func (ev *evaluator) loadRecords(records []ItemRecord) error {
 			}
 		}
 		switch s := byName[r.Key.Situation]; {
+		case s != nil && ev.unstored.endIfModeChanged(r.Key, &st, s, ev.anchor):
 		case s != nil:
 			sl := ev.ensureSlot(r.Key.Item())
 			it := &item{situation: s, slot: sl, state: &st, reapply: s.storedByVersion1Rule(&st)}
@@ -331,6 +333,9 @@ func (ev *evaluator) moveItems(sl *slot, successors []*liveSituation, renamed ma
 			}
 			it.situation, it.settled = n, false
 			sl.put(it)
+			if it.state != nil && ev.unstored.endIfModeChanged(k, it.state, n, now) {
+				it.state, it.reapply = nil, false
+			}
 			if it.state != nil {
 				it.reapply = it.reapply || n.storedByVersion1Rule(it.state)
 				ev.unstored.adaptAndStore(k, it.state, n)
@@ -366,7 +371,9 @@ func (ev *evaluator) reviewDisabledStates(byName map[string]*liveSituation, rena
 			ev.renameLoadedState(&k, st, name)
 			ev.disabledStates[k] = st
 		}
-		if n := byName[k.Situation]; n != nil {
+		if n := byName[k.Situation]; n != nil && ev.unstored.endIfModeChanged(k, st, n, now) {
+			delete(ev.disabledStates, k)
+		} else if n != nil {
 			ev.unstored.adaptAndStore(k, st, n)
 			sl := ev.ensureSlot(k.Item())
 			it := &item{situation: n, slot: sl, state: st}
@@ -418,7 +425,7 @@ func (b *batch) adaptAndStore(k Key, st *State, s *liveSituation) {
 func (b *batch) drop(k Key, st *State, now time.Time, reason string) {
 	b.changes = append(b.changes, ItemChange{Key: k})
 	if st.isOpen() {
-		b.decisions = append(b.decisions, Decision{Key: k, Edge: EdgeClear})
+		b.decisions = append(b.decisions, Decision{Key: k, Edge: EdgeClear, Observe: st.observer != ""})
 	}
 	intent := Intent{
 		ID: intentID(k, st.Epoch, st.Sequence+1), Key: k, Edge: EdgeClear, At: now,
@@ -426,6 +433,8 @@ func (b *batch) drop(k Key, st *State, now time.Time, reason string) {
 	}
 	claim := Key{Situation: st.Claim, QMgr: k.QMgr, Queue: k.Queue}
 	switch {
+	case st.observer != "":
+		intent.Observer, intent.Forget = st.observer, true
 	case st.Claim != "" && !b.revertedClaims[claim]:
 		if b.revertedClaims == nil {
 			b.revertedClaims = map[Key]bool{}

@@ -116,6 +116,11 @@ type Intent struct {
 	Version int `json:",omitempty"`
 	// MaxWait is the max_wait of an availability rule. It is 0 for other rules, and in version 1 rule files.
 	MaxWait time.Duration `json:",omitempty"`
+	// Observer is set if the rule only observes, so that its actions must not run. Intents with the same Observer
+	// share their simulated values.
+	Observer string `json:",omitempty"`
+	// Forget is set if an observing rule has stopped observing the item. Its simulated values end.
+	Forget bool `json:",omitempty"`
 }
 
 // ClaimKey is the key under which the original value is recorded. The two situations of an availability share

@@ -28,10 +28,24 @@ type Needs struct {
 	Watched             []string
 	// Host and Processes are set if formulas use HOST or PROCESSES.
 	Host, Processes bool
+	// Observes is set if a rule only observes. Such a rule opens no queue, so a source may then subscribe to the
+	// instances of the names and patterns in Subscribe only.
+	Observes  bool
+	Subscribe []string
 }
 
 // Needs collects the needs of the situations that run on a queue manager.
 func (rs *RuleSet) Needs(qmgr string) Needs {
+	n := rs.collectNeeds(qmgr)
+	if n.Observes {
+		if acting := rs.Acting().collectNeeds(qmgr); acting.Clustered {
+			n.Subscribe = acting.Queues
+		}
+	}
+	return n
+}
+
+func (rs *RuleSet) collectNeeds(qmgr string) Needs {
 	var (
 		n    Needs
 		uses uint64
@@ -40,6 +54,7 @@ func (rs *RuleSet) Needs(qmgr string) Needs {
 		if !s.Runs(qmgr) {
 			continue
 		}
+		n.Observes = n.Observes || s.Observe
 		for _, m := range s.hostRefs() {
 			n.Host, n.Processes = n.Host || m.kind == "HOST", n.Processes || m.kind == "PROCESSES"
 		}

@@ -23,10 +23,13 @@ type Decision struct {
 	Actions []string `json:"actions,omitempty"` // as the journal shows them
 	// Held is set if a maintenance window suppressed the actions.
 	Held bool `json:"held,omitempty"`
+	// Observe is set if the rule only observed.
+	Observe bool `json:"observe,omitempty"`
 }
 
-func newDecision(k Key, edge Edge, actions []Action, suppressed bool) Decision {
-	d := Decision{Key: k, Edge: edge, Held: suppressed}
+// newDecision returns a decision of the situation.
+func (s *Situation) newDecision(k Key, edge Edge, actions []Action, suppressed bool) Decision {
+	d := Decision{Key: k, Edge: edge, Held: suppressed, Observe: s.Observe}
 	for i := range actions {
 		d.Actions = append(d.Actions, actions[i].String())
 	}
@@ -137,7 +140,7 @@ func (r *Replay) initEvaluator(s *Sampled) error {
 	if r.evaluator == nil && s.Memory != nil {
 		for _, record := range s.Memory() {
 			if found, _ := r.rules.Known(record.Key.Situation); len(found) > 0 && found[0].isIdleSituation() {
-				r.states[record.Key] = record.Data
+				r.states[record.Key] = withObserver(record.Data, found[0].observer())
 			}
 		}
 	}

@@ -133,10 +133,10 @@ func (s *Situation) Claims() string {
 }
 
 // NeverRedistribute reports whether a rule sets `redistribute: never` for this queue, which
-// overrides every other rule.
+// overrides every other rule. Observing rules do not count.
 func (rs *RuleSet) NeverRedistribute(qmgr string, row *Row) bool {
 	for _, s := range rs.Situations {
-		if !s.Runs(qmgr) {
+		if !s.Runs(qmgr) || s.Observe {
 			continue
 		}
 		for i := range s.Actions {

@@ -71,7 +71,10 @@ func (o *ActionOutcome) String() string {
 	return o.Action
 }
 
-func (o *ActionOutcome) happened() bool { return o.Result == "done" || o.Result == "would" }
+func (o *ActionOutcome) happened() bool { return o.Result == "done" }
+
+// simulated reports whether an observing rule would have done the action.
+func (o *ActionOutcome) simulated() bool { return o.Result == "would" }
 
 // skipped reports whether the action was needed but did not happen.
 func (o *ActionOutcome) skipped() bool {

@@ -48,6 +48,7 @@ type expectation struct {
 	active   *[]string
 	actions  *[]string
 	skipped  *[]string
+	would    *[]string
 	alerts   *[]map[string]string
 	stale    *bool
 }
@@ -343,6 +344,7 @@ func (l *testLoader) readExpectation(t *ruleTest, n *yaml.Node) {
 		}
 	}
 	x.active, x.actions, x.skipped = l.readTexts(entries, "active"), l.readExpectedActions(entries, "actions"), l.readExpectedActions(entries, "skipped")
+	x.would = l.readExpectedActions(entries, "would")
 	if a := entries.Get("alerts"); a != nil {
 		x.alerts = l.readExpectedAlerts(a)
 	}

@@ -375,6 +375,11 @@ func (w *testCluster) checkExpectation(x *expectation) []TestFailure {
 			mismatch("actions", *x.actions, outcomeTexts(got))
 		}
 	}
+	if x.would != nil {
+		if got := w.actionOutcomes(x.item, (*ActionOutcome).simulated); !slices.Equal(*x.would, outcomeTexts(got)) {
+			mismatch("would", *x.would, outcomeTexts(got))
+		}
+	}
 	if x.skipped != nil {
 		got := w.actionOutcomes(x.item, (*ActionOutcome).skipped)
 		if !skippedMatch(*x.skipped, got) {

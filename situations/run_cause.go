@@ -16,6 +16,8 @@ type Cause struct {
 	Gone bool
 	// Holders are the claim names of the open situations that need the value.
 	Holders []string
+	// Observes is set if that rule only observes now.
+	Observes bool
 }
 
 // truncatedNameLength is the length to which older daemons cut the name of a rule in their records.
@@ -39,11 +41,14 @@ func (ev *evaluator) cause(rule, name, attr, value string) Cause {
 	var c Cause
 	situation := ev.findRecordedRule(rule, items)
 	if situation != nil {
-		c.Rule, c.Claim = situation.Name, situation.Claims()
+		c.Rule, c.Claim, c.Observes = situation.Name, situation.Claims(), situation.Observe && situation.Enabled
 	}
 	needed, watched, cleared := false, false, false
 	for _, it := range items {
 		s, isOpen := it.situation, it.state != nil && it.state.isOpen()
+		if s.Observe {
+			continue
+		}
 		if !it.isSettledFalse() && slices.ContainsFunc(s.Actions, func(a Action) bool { return a.setsValue(attr, value) }) {
 			needed = true
 			if isOpen && s.claimName != "" {

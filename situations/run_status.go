@@ -47,6 +47,11 @@ func (r *Runner) snapshot(keep func(Key, Phase, Verdict) bool, withValues bool) 
 		LoadedAt: r.loadedAt, SampleErr: r.sampleErr, CommitErr: r.commitErr,
 	}
 	st.SampledAt = ev.samples.at
+	for _, s := range ev.live {
+		if s.Observe {
+			st.Observing++
+		}
+	}
 	for _, sl := range ev.slots {
 		row := ev.lastRow(sl)
 		for _, it := range sl.items {
@@ -95,7 +100,7 @@ func (ev *evaluator) status(it *item, row *Row) ItemStatus {
 func (ev *evaluator) statusWithoutValues(it *item) ItemStatus {
 	out := ItemStatus{
 		Key: ev.key(it.situation, it.slot.queue), Verdict: it.verdict, Since: it.verdictSince,
-		Blind: it.unknownSamples >= unknownSamplesToBlind,
+		Blind: it.unknownSamples >= unknownSamplesToBlind, Observe: it.situation.Observe,
 	}
 	if st := it.state; st != nil {
 		out.Phase, out.Opened, out.Flapping, out.Acted = st.Phase, st.Opened, st.Flapping, st.Acted
@@ -268,7 +273,7 @@ func (r *Runner) Blind() []BlindItem {
 	var out []BlindItem
 	for _, sl := range ev.slots {
 		for _, it := range sl.items {
-			if it != nil && it.unknownSamples >= unknownSamplesToBlind {
+			if it != nil && it.unknownSamples >= unknownSamplesToBlind && !it.situation.isSilent() {
 				out = append(out, BlindItem{Key: ev.key(it.situation, it.slot.queue), Since: it.history.unknownSince})
 			}
 		}
@@ -314,7 +319,7 @@ func (r *Runner) FlappingItems() []FlappingItem {
 	var out []FlappingItem
 	for _, sl := range ev.slots {
 		for _, it := range sl.items {
-			if it == nil || it.state == nil || !it.state.Flapping {
+			if it == nil || it.state == nil || !it.state.Flapping || it.situation.isSilent() {
 				continue
 			}
 			since := ev.anchor

@@ -31,7 +31,7 @@ type PeerReport struct {
 
 // Service reports whether the local instance of a queue was served at the last sample. Only availability
 // rules in version 2 rule files look at gets and message ages. Without such a rule, a queue is served while
-// an application can get from it.
+// an application can get from it. Observing rules do not count, because the peers act on the report.
 func (r *Runner) Service(queue string) ServiceReport {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -45,7 +45,7 @@ func (ev *evaluator) service(queue string) ServiceReport {
 	}
 	var report ServiceReport
 	for _, it := range ev.slots[i].items {
-		if f := it.existingTracker(); f != nil && it.situation.isIdleSituation() {
+		if f := it.existingTracker(); f != nil && it.situation.isIdleSituation() && !it.situation.Observe {
 			report.Growing = f.newest.depthRises >= backlogRises
 			if it.situation.checksService() {
 				if it.verdict != Unknown && it.verdict != Gone {

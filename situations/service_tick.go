@@ -132,7 +132,7 @@ func (t *tickRun) updateTracker(it *item) bool {
 		tracker.scheduled = tracker.newest
 	}
 	tracker.scheduled.storedFindings = tracker.newest.storedFindings
-	if tracker.newest.needsFasterSampling(s.MaxWait) && s.checksService() && s.movesMessages() {
+	if tracker.newest.needsFasterSampling(s.MaxWait) && s.checksService() && s.movesMessages() && !s.Observe {
 		t.recheckAfter = s.tickInterval / fastSamplesPerInterval
 	}
 	if tracker.newest.reason.service() == ServiceServed || !s.readersExpected || tracker.lastServedAt.IsZero() {

@@ -40,6 +40,9 @@ type State struct {
 	Summary     string
 	Description string
 
+	// observer is Intent.Observer of the rule that built up this state.
+	observer string
+
 	// Only the situation NAME.idle of an availability rule uses these two fields.
 	relapses relapses
 	outage   outage
@@ -93,6 +96,7 @@ type storedState struct {
 	Overdue     bool           `json:"overdue,omitempty"`
 	Lever       Verb           `json:"lever,omitempty"`
 	Move        string         `json:"move,omitempty"`
+	Observer    string         `json:"observer,omitempty"`
 }
 
 // encode returns the stored form.
@@ -104,7 +108,7 @@ func (s *State) encode() ([]byte, error) {
 		Disarmed: s.Disarmed, Claim: s.Claim, Fingerprint: s.Fingerprint, Cluster: s.Cluster, Summary: s.Summary, Description: s.Description,
 		Relapses: s.relapses.count, Restored: toUnixNanos(s.relapses.restoredAt),
 		Marks: s.outage.findings, Served: toUnixNanos(s.outage.lastServedAt), Reader: s.outage.lastReader, Overdue: s.outage.overdue,
-		Lever: s.outage.lever, Move: s.outage.move,
+		Lever: s.outage.lever, Move: s.outage.move, Observer: s.observer,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("encode the state of an item: %w", err)
@@ -132,7 +136,7 @@ func decodeState(b []byte) (State, error) {
 		Phase: s.Phase, Count: s.Count, Held: time.Duration(s.Held), LastGood: fromUnixNanos(s.LastGood),
 		Opened: fromUnixNanos(s.Opened), Acted: s.Acted, LastActed: fromUnixNanos(s.LastActed), Epoch: s.Epoch, Sequence: s.Sequence,
 		Gone: s.Gone, History: s.History & (1<<flapWindow - 1), Flapping: s.Flapping, Disarmed: s.Disarmed, Claim: s.Claim,
-		Fingerprint: s.Fingerprint, Cluster: s.Cluster, Summary: s.Summary, Description: s.Description,
+		Fingerprint: s.Fingerprint, Cluster: s.Cluster, Summary: s.Summary, Description: s.Description, observer: s.Observer,
 		relapses: relapses{count: s.Relapses, restoredAt: fromUnixNanos(s.Restored)},
 		outage:   outage{findings: s.Marks, lastServedAt: fromUnixNanos(s.Served), lastReader: s.Reader, overdue: s.Overdue, lever: s.Lever, move: s.Move},
 	}, nil

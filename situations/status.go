@@ -7,6 +7,7 @@ type Status struct {
 	QMgr       string
 	Revision   string    // revision of the active rules
 	Situations int       // number of situations that run here
+	Observing  int       // how many of them only observe
 	LoadedAt   time.Time // when these rules took effect
 	SampledAt  time.Time // last good sample, zero before the first
 	SampleErr  string    // why the last sample failed, empty if it did not
@@ -27,6 +28,7 @@ type ItemStatus struct {
 	Blind    bool           // unknown for three samples or more
 	Flapping bool
 	Acted    bool
+	Observe  bool // the rule only observes
 	// LastActed is when an edge of the item was last dispatched, zero for never.
 	LastActed time.Time
 	// Disarmed is set if the rule's until key ended the item. It reopens only after its formula has been

@@ -331,7 +331,7 @@ func (t *tickRun) applyVerdict(sl *slot, it *item, v Verdict, row *Row) {
 // otherwise the effect of its actions would stay forever.
 func (t *tickRun) recoverLostState(it *item, queue string, v Verdict) {
 	k := t.key(it.situation, queue)
-	if !t.assumedOpen[k] {
+	if !t.assumedOpen[k] || it.situation.Observe {
 		return
 	}
 	delete(t.assumedOpen, k)
@@ -371,7 +371,7 @@ func (it *item) countUnknown(v Verdict, due bool, at time.Time) {
 // runStateMachine runs the state machine and adds the result to the batch.
 func (t *tickRun) runStateMachine(sl *slot, it *item, v Verdict, row *Row) {
 	s := it.situation
-	before := State{Fingerprint: s.fingerprint}
+	before := State{Fingerprint: s.fingerprint, observer: s.observerName}
 	if it.state != nil {
 		before = *it.state
 	}
@@ -478,12 +478,12 @@ func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, r
 	intent, ok := t.buildIntent(k, it.situation, &after, result.edge, row)
 	switch {
 	case result.edge != "":
-		t.out.decisions = append(t.out.decisions, newDecision(k, result.edge, intent.Actions, false))
+		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, result.edge, intent.Actions, false))
 	case result.suppressed != "" || before.isOpen() == after.isOpen(): // recordSuppressed handles a suppressed edge
 	case after.isOpen():
-		t.out.decisions = append(t.out.decisions, Decision{Key: k, Edge: EdgeOpen})
+		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, EdgeOpen, nil, false))
 	default: // an item that opened in a maintenance window has nothing to undo
-		t.out.decisions = append(t.out.decisions, Decision{Key: k, Edge: EdgeClear})
+		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, EdgeClear, nil, false))
 	}
 	if ok {
 		if intent.Reason = it.outageReason(); result.endedByUntil {
@@ -506,7 +506,7 @@ func (t *tickRun) recordSuppressed(it *item, st *State, edge Edge, row *Row) {
 	next.Sequence++
 	k := t.key(it.situation, it.slot.queue)
 	intent, ok := t.buildIntent(k, it.situation, &next, edge, row)
-	t.out.decisions = append(t.out.decisions, newDecision(k, edge, intent.Actions, true))
+	t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, edge, intent.Actions, true))
 	if ok && len(intent.Actions) > 0 {
 		t.out.suppressed = append(t.out.suppressed, intent)
 	}
@@ -527,7 +527,7 @@ func (t *tickRun) buildIntent(k Key, s *liveSituation, st *State, edge Edge, row
 	}
 	intent := Intent{
 		ID: intentID(k, st.Epoch, st.Sequence), Key: k, Edge: edge, At: t.at,
-		Actions: actions, Interval: s.tickInterval, Guard: s.Guard,
+		Actions: actions, Interval: s.tickInterval, Guard: s.Guard, Observer: s.observerName,
 	}
 	if s.Version >= 2 {
 		intent.Version = s.Version

@@ -35,7 +35,7 @@ func (rs *RuleSet) Unfound(obs *Observation) []Unfound {
 	rows, others := sortedRows(obs.Rows), sortedRows(obs.Others)
 	var out []Unfound
 	for _, s := range rs.Situations {
-		if !s.Runs(obs.QMgr) || len(s.Expect) > 0 || len(out) >= maxUnmatched {
+		if !s.Runs(obs.QMgr) || len(s.Expect) > 0 || s.isSurvey() || len(out) >= maxUnmatched {
 			continue
 		}
 		f := itemFinder{s: s, qmgr: obs.QMgr, rows: rows, suggestSimilar: len(out) < maxExplained}

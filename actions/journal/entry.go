@@ -6,8 +6,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Entry is one line of the journal. The keys channel, item, attribute, left and unseen_by are omitted
-// when empty. All other keys are always present, and null means unknown. For a channel, queue is
+// Entry is one line of the journal. The keys channel, item, attribute, left, unseen_by, observe and rules are
+// omitted when empty. All other keys are always present, and null means unknown. For a channel, queue is
 // empty. For the queue manager itself, both channel and queue are empty.
 type Entry struct {
 	Time      time.Time `json:"time"`
@@ -39,6 +39,8 @@ type Entry struct {
 	// UnseenBy lists the queue managers that do not see a lowering yet, and so still send messages to
 	// this instance. SeenBy lists those that see it.
 	UnseenBy []string `json:"unseen_by,omitempty"`
+	// Observe is set in the lines of a rule that has `observe: true`.
+	Observe bool `json:"observe,omitempty"`
 }
 
 // Result is the state of an attempt, as the journal spells it.

@@ -67,10 +67,10 @@ func (s *Source) readOtherGroups(ctx context.Context, at time.Time) ([]situation
 
 // readInstances subscribes to the watched cluster queues, and reads their instances from the repository.
 func (s *Source) readInstances(ctx context.Context, conn mqengine.Conn, at time.Time) error {
-	names := s.watchedQueues()
+	names, observed := s.watchedQueues()
 	changed := !slices.Equal(names, s.subscribed)
 	req := qmgr.InstancesReq{Queues: names, Since: s.instancesRev}
-	if changed {
+	if changed || !slices.Equal(observed, s.observed) {
 		req.Since = 0
 	}
 	if changed || at.Sub(s.subscribedAt) >= resubscribeInterval {
@@ -87,7 +87,21 @@ func (s *Source) readInstances(ctx context.Context, conn mqengine.Conn, at time.
 	if result.Unchanged {
 		return nil
 	}
-	byQueue := make(map[string]instances, len(names))
+	byQueue := make(map[string]instances, len(names)+len(observed))
+	addInstances(byQueue, names, result)
+	if s.observed = observed; len(observed) > 0 {
+		if result, err = conn.Instances(ctx, qmgr.InstancesReq{Queues: observed}); err != nil {
+			return fmt.Errorf("instances of observed cluster queues: %w", err)
+		}
+		addInstances(byQueue, observed, result)
+	}
+	s.instancesByQueue = byQueue
+	s.table.setInstances(byQueue)
+	return nil
+}
+
+// addInstances adds the answer about the named queues to byQueue.
+func addInstances(byQueue map[string]instances, names []string, result *qmgr.InstancesResult) {
 	for i, name := range names {
 		byQueue[name] = instances{known: i < len(result.Known) && result.Known[i]}
 	}
@@ -97,26 +111,24 @@ func (s *Source) readInstances(ctx context.Context, conn mqengine.Conn, at time.
 		entry.list = append(entry.list, toInstance(in))
 		byQueue[in.Queue] = entry
 	}
-	s.instancesByQueue = byQueue
-	s.table.setInstances(byQueue)
-	return nil
 }
 
-// watchedQueues returns the sorted names of the cluster queues that the rules watch.
-func (s *Source) watchedQueues() []string {
+// watchedQueues returns the sorted names of the cluster queues that the rules watch, and of those that they only
+// observe.
+func (s *Source) watchedQueues() (names, observed []string) {
 	wants := s.wants.Load()
-	if wants.Watch == nil {
-		return nil
-	}
 	if !s.table.membershipChanged && wants == s.subscribedWants {
-		return s.subscribed
+		return s.subscribed, s.observed
 	}
 	s.subscribedWants, s.table.membershipChanged = wants, false
-	var names []string
 	for i := range s.table.rows {
-		if row := &s.table.rows[i]; len(row.Clusters) > 0 && wants.Watch(row) {
+		switch row := &s.table.rows[i]; {
+		case len(row.Clusters) == 0:
+		case wants.Watch != nil && wants.Watch(row):
 			names = append(names, row.Queue)
+		case wants.Observe != nil && wants.Observe(row):
+			observed = append(observed, row.Queue)
 		}
 	}
-	return names
+	return names, observed
 }

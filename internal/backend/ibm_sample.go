@@ -33,6 +33,12 @@ func toSampleNeed(n *situations.Needs) ibmmq.Need {
 			return slices.Contains([]string{"UNCOM", "MSGAGE", "LGETAGE", "LPUTAGE"}, a)
 		}),
 	}
+	if n.Observes {
+		names := ibmmq.Generic(n.Subscribe, ibmmq.MaxNames)
+		need.Subscribe = func(queue string) bool {
+			return slices.ContainsFunc(names, func(name string) bool { return ibmmq.Covers(name, queue) })
+		}
+	}
 	if n.Channels {
 		need.Displays = append(need.Displays, allChannelStatus, allChannels)
 	}

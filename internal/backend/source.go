@@ -42,6 +42,9 @@ type SourceOptions struct {
 type Wants struct {
 	// Watch selects the queues that rules watch. The embedded engine subscribes to the clustered ones.
 	Watch func(*situations.Row) bool
+	// Observe selects further queues. The embedded engine reports their instances as far as it knows them, and does
+	// not subscribe to them.
+	Observe func(*situations.Row) bool
 	// Groups selects the groups other than queues that the embedded engine is asked for.
 	Groups func(situations.Group) bool
 	// Needs returns the queues, attributes and groups that IBM MQ is asked for.
@@ -81,6 +84,7 @@ type Source struct {
 
 	subscribedWants  *Wants   // the filter that produced subscribed
 	subscribed       []string // the cluster queues in the last call of Instances
+	observed         []string // the cluster queues that only Wants.Observe selects
 	instancesRev     uint64
 	subscribedAt     time.Time
 	instancesByQueue map[string]instances
@@ -216,6 +220,7 @@ func (s *Source) markStale() {
 
 func (s *Source) resetCache(conn Conn) {
 	s.conn, s.table, s.problems, s.refused, s.records = conn, table{}, nil, nil, nil
+	s.observed = nil
 	s.subscribed, s.instancesRev, s.instancesByQueue, s.reposReachable, s.subscribedWants = nil, 0, nil, false, nil
 }
 

@@ -17,7 +17,7 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "doctor --config FILE [-o text|json]",
 		Short: "Check everything that the daemon needs from its queue manager and host",
-		Long: "Each line begins with ok, missing, warning or unknown, and ends with the command that helps, if there\n" +
+		Long: "Each line begins with ok, missing, warning, note or unknown, and ends with the command that helps, if there\n" +
 			"is one. For each watched queue doctor reports whether it is protected, and if not, why. It changes\n" +
 			"nothing. The exit code is 1 if something is missing: a rule cannot do all that it asks.",
 		Example: "situationd doctor --config /etc/situationd/situationd.yaml",

@@ -128,7 +128,9 @@ func explainLines(x *httpapi.Explanation) [][2]string {
 	for i := range x.Lowered {
 		l := &x.Lowered[i]
 		what := fmt.Sprintf("%s(%s), found %s, since %s, by %s", l.Attribute, l.Value, text(l.Before), moment(l.Since), strings.TrimSpace(loweredBy(l)))
-		if l.Back == httpapi.BackWould {
+		if l.Back == httpapi.BackWould && x.Observe {
+			what += "; not done: the rule only observes"
+		} else if l.Back == httpapi.BackWould {
 			what += "; " + notDone
 		}
 		add("lowered", what)

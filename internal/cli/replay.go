@@ -18,6 +18,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/rulecheck"
 	"github.com/situationd/situationd/internal/tools/replay"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"
@@ -36,6 +37,8 @@ type replayOptions struct {
 	samples              int
 	first, last          time.Time
 	same, added, removed int
+	observed             int // edges of observing rules that are not among the replayed rules
+	coverage             *replayCoverage
 }
 
 func newReplayCommand(env *cmdutil.Env) *cobra.Command {
@@ -93,6 +96,10 @@ func (o *replayOptions) run(ctx context.Context, env *cmdutil.Env, files []strin
 	}
 	if err := printReplay(env, o.format, rules, o.qmgr, events); err != nil {
 		return cmdutil.Failedf("replay: %w", err)
+	}
+	o.coverage.warn(env.Stderr)
+	if o.observed > 0 {
+		fmt.Fprintf(env.Stderr, "left out: %s of observing rules that are not in these files\n", wording.Count(o.observed, "edge"))
 	}
 	fmt.Fprintf(env.Stderr, "%s: %d samples from %s to %s; %d edges as they were, %d added, %d removed\n", o.qmgr, o.samples,
 		o.first.Format(time.RFC3339), o.last.Format(time.RFC3339), o.same, o.added, o.removed)
@@ -215,6 +222,11 @@ func (o *replayOptions) find(env *cmdutil.Env) error {
 // read evaluates the rules on the samples, and yields the edges within the requested time.
 func (o *replayOptions) read(ctx context.Context, env *cmdutil.Env, rules *situations.RuleSet, yield func(*replay.Event) error) error {
 	stepper, comparison := situations.NewReplay(o.qmgr, rules), replay.Comparison{}
+	o.coverage = newReplayCoverage(rules, o.qmgr)
+	replayed := map[string]bool{}
+	for _, s := range rules.Situations {
+		replayed[s.Name] = true
+	}
 	return replay.Read(daemon.SamplesDir(o.folder), o.qmgr, o.from, o.to, func(r *replay.Record) error {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -232,8 +244,13 @@ func (o *replayOptions) read(ctx context.Context, env *cmdutil.Env, rules *situa
 			o.first = at
 			noteCoarse(env, rules, o.qmgr, r)
 		}
+		o.coverage.add(&r.Sampled, o.samples == 0)
 		o.samples, o.last = o.samples+1, at
 		for i := range events {
+			if events[i].Observe && !replayed[events[i].Situation] { // such as the survey, which changed nothing
+				o.observed++
+				continue
+			}
 			switch events[i].Change {
 			case replay.Same:
 				o.same++

@@ -44,6 +44,9 @@ func printReplay(env *cmdutil.Env, format string, rules *situations.RuleSet, qmg
 
 func actionsOf(e *replay.Event) string {
 	text := strings.Join(e.Actions, ", ")
+	if e.Observe && text != "" {
+		text = "would " + text
+	}
 	if e.Held {
 		text = strings.TrimSpace(text + " (held by a maintenance window)")
 	}

@@ -212,7 +212,8 @@ func writeStatusTable(w io.Writer, s *httpapi.Status, width int) error {
 	writeStatusHead(&b, s, width)
 	items := cmdutil.NewTable(cmdutil.Column{Head: "SITUATION", Least: 12}, cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "STATE"},
 		cmdutil.Column{Head: "VERDICT", Spare: true}, cmdutil.Column{Head: "SINCE", Times: true, Spare: true}, cmdutil.Column{Head: "INTENT", Least: 10}, cmdutil.Column{Head: "HELD", Wrap: true})
-	for _, i := range s.Items {
+	shown, leftOut := shortenObserved(s.Items)
+	for _, i := range shown {
 		items.Add(i.Situation, i.Name(), flapping(i), i.Verdict, moment(i.Since), orDash(i.Intent), orDash(strings.Join(i.Held, ", ")))
 	}
 	for _, name := range findNothing(s) {
@@ -220,6 +221,7 @@ func writeStatusTable(w io.Writer, s *httpapi.Status, width int) error {
 	}
 	b.WriteByte('\n')
 	_ = items.Write(&b, width) // writing to a buffer cannot fail
+	b.WriteString(leftOut)
 	queues := cmdutil.NewTable(cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "CLUSTER", Least: 8, Spare: true}, cmdutil.Column{Head: "QMGR", Least: 8}, cmdutil.Column{Head: "SOURCE"},
 		cmdutil.Column{Head: "IPPROCS"}, cmdutil.Column{Head: "OPPROCS", Spare: true}, cmdutil.Column{Head: "CURDEPTH"}, cmdutil.Column{Head: "PUT"},
 		cmdutil.Column{Head: "CLWLRANK", Spare: true}, cmdutil.Column{Head: "CLWLPRTY", Spare: true}, cmdutil.Column{Head: "AGE", Spare: true})
@@ -245,7 +247,7 @@ func writeStatusTable(w io.Writer, s *httpapi.Status, width int) error {
 
 // writeStatusHead prints the daemon's state, and everything that needs attention.
 func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
-	fmt.Fprintf(b, "%s: %s%s, %s, rules %s", s.QMgr, readiness(s), observing(s.Observe), wording.Count(s.Rules.Situations, "situation"), orDash(short(s.Rules.Revision)))
+	fmt.Fprintf(b, "%s: %s%s, %s, rules %s", s.QMgr, readiness(s), observing(s.Observe), wording.Count(s.Rules.Situations, "situation")+observingRules(&s.Rules), orDash(short(s.Rules.Revision)))
 	if !s.Rules.LoadedAt.IsZero() {
 		fmt.Fprintf(b, " of %s", s.Rules.LoadedAt.UTC().Format(time.RFC3339))
 	}
@@ -351,6 +353,9 @@ func observing(observe bool) string {
 }
 
 func flapping(i httpapi.Item) string {
+	if i.Observe {
+		return i.State + " (observing)"
+	}
 	if i.Flapping {
 		return i.State + " (flapping)"
 	}

@@ -195,9 +195,18 @@ func (op *operator) markSimulated(list []httpapi.LoweredItem) []httpapi.LoweredI
 	return list
 }
 
+// simulatedBy lists the values that an observing rule would have changed on an item.
+func (op *operator) simulatedBy(rule, item string) []httpapi.LoweredItem {
+	list := toLoweredItems(op.engine.Simulated(rule, item))
+	for i := range list {
+		list[i].Back = httpapi.BackWould
+	}
+	return list
+}
+
 func isWatched(rules *situations.RuleSet, qmgr string, row *situations.Row) bool {
 	for _, s := range rules.Situations {
-		if s.Runs(qmgr) && s.Watch.Match(row) {
+		if s.Runs(qmgr) && !s.Observe && s.Watch.Match(row) {
 			return true
 		}
 	}
@@ -369,6 +378,9 @@ func (op *operator) Explain(name, queue string) ([]httpapi.Explanation, error) {
 			x.Remarks = append(x.Remarks, op.whyUnknown(found)...)
 		}
 		x.Lowered = op.markSimulated(x.Lowered)
+		if items[i].Observe {
+			x.Lowered = append(x.Lowered, op.simulatedBy(cmp.Or(found[0].Availability, found[0].Name), items[i].Key.Queue)...)
+		}
 		out = append(out, x)
 	}
 	return out, nil
@@ -417,7 +429,7 @@ func toExplanation(x *situations.Explained, engine actions.ItemState, lowered []
 		Since: optionalTime(x.Since), Opened: optionalTime(x.Opened), Sampled: optionalTime(x.Sampled), Next: optionalTime(x.Next), Acted: optionalTime(x.LastActed),
 		Formula:  toExplainedFormula(x.Formula, x.Result, x.Parts),
 		Progress: x.Progress, Intent: engine.Intent, Held: []httpapi.ExplainHold{}, Failure: engine.Failure,
-		Remarks: itemRemarks(x), Lowered: toLoweredItems(lowered),
+		Remarks: itemRemarks(x), Observe: x.Observe, Lowered: toLoweredItems(lowered),
 	}
 	if x.Recovery != nil {
 		recovery := toExplainedFormula(x.Recovery, x.RecoveryResult, x.RecoveryParts)
@@ -458,6 +470,7 @@ func itemRemarks(x *situations.Explained) []string {
 			out = append(out, text)
 		}
 	}
+	add(x.Observe, "the rule only observes: it journals what it would do, and changes nothing")
 	add(x.Blind, "its verdict has been unknown for three intervals or more")
 	add(x.Flapping, "it changes too often; only an availability rule lowers it meanwhile")
 	add(x.Disarmed, "the key until ended it; it can open again once its formula was false")

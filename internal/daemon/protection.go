@@ -58,7 +58,7 @@ func (p *protector) run(ctx context.Context) {
 			continue
 		}
 		lastRead, revision = time.Now(), rules.Revision
-		if !rules.Needs(p.config.QueueManager.Name).Clustered {
+		if !rules.Acting().Needs(p.config.QueueManager.Name).Clustered {
 			continue // no rule lowers or moves
 		}
 		readCtx, cancel := context.WithTimeout(ctx, time.Minute)

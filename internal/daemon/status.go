@@ -53,7 +53,7 @@ func (d *Daemon) baseStatus(runner *situations.Status, include func(queue string
 	out := httpapi.Status{
 		QMgr: d.qmgr, Ready: true, Standby: d.link.Standby(), Observe: d.observe,
 		Rules: httpapi.Rules{
-			Revision: runner.Revision, LoadedAt: runner.LoadedAt.UTC(), Situations: runner.Situations,
+			Revision: runner.Revision, LoadedAt: runner.LoadedAt.UTC(), Situations: runner.Situations, Observing: runner.Observing,
 			Error: d.reloads.lastError(),
 		},
 	}
@@ -114,7 +114,7 @@ func (d *Daemon) settledItems(pending map[situations.Key]actions.ItemState) map[
 func itemStatus(i *situations.ItemStatus, engine map[situations.Key]actions.ItemState) httpapi.Item {
 	item := httpapi.Item{
 		Situation: i.Key.Situation, QMgr: i.Key.QMgr, Queue: i.Key.Item().Queue(), Channel: i.Key.Item().Channel(), Other: i.Key.Item().Other(),
-		State: i.Phase.String(), Verdict: i.Verdict.String(), Values: i.Values, Flapping: i.Flapping,
+		State: i.Phase.String(), Verdict: i.Verdict.String(), Values: i.Values, Flapping: i.Flapping, Observe: i.Observe,
 	}
 	if !i.Since.IsZero() {
 		since := i.Since.UTC()

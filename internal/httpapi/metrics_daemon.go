@@ -62,12 +62,16 @@ func OwnFamilies(s Status, c Counts) []Family {
 // itemFamilies counts the items by state, and reports for each item whether it is open. An item with
 // an unknown verdict has no series unless it is open.
 func itemFamilies(s Status) []Family {
-	count := map[string]int{}
+	count, observed := map[string]int{}, map[string]int{}
 	unknown, held := 0, 0
 	labels := []string{"situation", "qmgr", "queue"}
 	open := Family{Name: "situationd_item_open", Help: "1 while the situation is open for the item.", Labels: labels}
 	for i := range s.Items {
 		item := &s.Items[i]
+		if item.Observe {
+			observed[item.State]++
+			continue
+		}
 		count[item.State]++
 		if len(item.Held) > 0 {
 			held++
@@ -82,8 +86,10 @@ func itemFamilies(s Status) []Family {
 		open.Add(Truth(isOpen), item.Situation, item.QMgr, item.Name())
 	}
 	items := Family{Name: "situationd_items", Help: "Items of all situations by state.", Labels: []string{"state"}}
+	observing := Family{Name: "situationd_observed_items", Help: "Items of observing rules by state; no other metric counts them.", Labels: items.Labels}
 	for _, state := range states {
 		items.Add(float64(count[state]), state)
+		observing.Add(float64(observed[state]), state)
 	}
 	unknowns := Family{Name: "situationd_items_unknown", Help: "Items that the last sample could not judge."}
 	unknowns.Add(float64(unknown))
@@ -95,7 +101,7 @@ func itemFamilies(s Status) []Family {
 			put.Add(Truth(*q.Put == "ENABLED"), q.Queue, q.Cluster, q.QMgr)
 		}
 	}
-	return []Family{items, unknowns, holds, open, put}
+	return []Family{items, observing, unknowns, holds, open, put}
 }
 
 func jobFamilies(s Status) []Family {

@@ -136,6 +136,8 @@ type Explanation struct {
 	Failure  string        `json:"failure"` // of the last attempt
 	Remarks  []string      `json:"remarks"`
 	Lowered  []LoweredItem `json:"lowered"`
+	// Observe is set if the rule only observes.
+	Observe bool `json:"observe,omitempty"`
 }
 
 // ExplainedFormula is a condition with the result of each part.

@@ -80,6 +80,8 @@ type Rules struct {
 	LoadedAt   time.Time `json:"loaded_at"`
 	Situations int       `json:"situations"`
 	Error      string    `json:"error"`
+	// Observing is how many of the situations only observe.
+	Observing int `json:"observing"`
 }
 
 // Item is one item of one situation.
@@ -96,6 +98,8 @@ type Item struct {
 	Held      []string       `json:"held"`
 	Flapping  bool           `json:"flapping"`
 	Intent    string         `json:"intent"`
+	// Observe is set if the rule only observes. Intent and Held then describe what it would do.
+	Observe bool `json:"observe,omitempty"`
 }
 
 // Name returns the item's name as holds, tests and commands use it.

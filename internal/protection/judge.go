@@ -49,7 +49,7 @@ func Judge(f *Facts) []Queue {
 		}
 		c := checker{Facts: f, row: row, env: &env, Queue: Queue{Name: row.Queue}}
 		if rules, watched := c.actingRules(); len(rules) > 0 || watched && len(row.Clusters) > 0 {
-			c.checkAll(rules)
+			c.checkActing(rules)
 			out = append(out, c.Queue)
 		}
 	}
@@ -62,7 +62,7 @@ func MoveSources(rules *situations.RuleSet, sample *situations.Observation) []*s
 	for i := range sample.Rows {
 		row := &sample.Rows[i]
 		if slices.ContainsFunc(rules.Situations, func(s *situations.Situation) bool {
-			return moveAction(s) != nil && s.Runs(sample.QMgr) && s.Watch.Match(row)
+			return moveAction(s) != nil && !s.Observe && s.Runs(sample.QMgr) && s.Watch.Match(row)
 		}) && !rules.NeverRedistribute(sample.QMgr, row) {
 			out = append(out, row)
 		}
@@ -98,7 +98,7 @@ func (r *rule) lever() situations.Lever {
 // from waiting.
 func (r *rule) isAvailabilityRule() bool { return r.Availability != "" }
 
-// actingRules returns the rules that act on the queue, and whether any situation watches it.
+// actingRules returns the rules that act on the queue or would, and whether any situation watches it.
 func (c *checker) actingRules() (rules []rule, watched bool) {
 	for _, s := range c.Rules.Situations {
 		if !s.Runs(c.Sample.QMgr) || !s.Watch.Match(c.row) {

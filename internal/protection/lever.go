@@ -114,7 +114,8 @@ func (c *checker) checkAllZero(r *rule) bool {
 	if verb != situations.VerbRank && verb != situations.VerbPriority || c.currentValue(verb) > 0 || c.Lowered[c.Name] {
 		return false
 	}
-	if len(c.row.Clusters) > 0 && !c.row.InstancesKnown || len(c.otherQMgrs(func(in *situations.Instance) bool { return valueOf(in, verb) > 0 })) > 0 {
+	// An observing rule may never learn of the other instances.
+	if len(c.row.Clusters) > 0 && !c.row.InstancesKnown && !r.Observe || len(c.otherQMgrs(func(in *situations.Instance) bool { return valueOf(in, verb) > 0 })) > 0 {
 		return false // this instance may be a deliberate standby for the others
 	}
 	c.addGap(LeverAtZero, Missing, "on all instances at the same time: "+c.alterCommand(verb, 5), "the %s is 0 and cannot be lowered", verb)

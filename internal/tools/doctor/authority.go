@@ -100,6 +100,9 @@ func (f *Facts) watchGrants(l *grantList) {
 func (f *Facts) actGrants(l *grantList) {
 	library, acts := f.Config.QueueManager.Connect == config.MQI, false
 	for _, s := range f.running() {
+		if s.Observe {
+			continue
+		}
 		acts = acts || len(s.Actions)+len(s.OnClear) > 0
 		sets := uses(s, situations.VerbPut, situations.VerbRank, situations.VerbPriority, situations.VerbWeight)
 		controls, suspends := uses(s, situations.VerbStartChannel, situations.VerbStopChannel), uses(s, situations.VerbSuspend, situations.VerbResume)
@@ -191,7 +194,7 @@ func (j *judge) authorities() {
 }
 
 func (j *judge) lockQueue() {
-	if !j.NoLockQueue || !slices.ContainsFunc(j.running(), func(s *situations.Situation) bool { return len(s.Actions) > 0 }) {
+	if !j.NoLockQueue || !slices.ContainsFunc(j.running(), func(s *situations.Situation) bool { return len(s.Actions) > 0 && !s.Observe }) {
 		return
 	}
 	state := Missing

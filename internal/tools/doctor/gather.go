@@ -75,7 +75,7 @@ func (x *examination) ruleEffects() {
 	}
 	var silent []string
 	for _, s := range x.rules.Situations {
-		if s.Runs(x.report.QMgr) && s.Version < 2 && s.Alert == nil && s.Name == s.Availability+".idle" {
+		if s.Runs(x.report.QMgr) && s.Version < 2 && !s.Observe && s.Alert == nil && s.Name == s.Availability+".idle" {
 			silent = append(silent, s.Availability)
 		}
 	}

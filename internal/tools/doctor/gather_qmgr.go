@@ -113,10 +113,11 @@ var judged = []string{"MONQ", "DEFBIND", "CLWLUSEQ", "MSGAGE"}
 // have had their time to answer.
 func (x *examination) sample(ctx context.Context, link *backend.Link, f *Facts) error {
 	qmgr, features := x.report.QMgr, x.cfg.QueueManager.Features()
-	needs, watched := x.rules.Needs(qmgr), x.rules.Selector(qmgr)
+	needs, watched := x.rules.Needs(qmgr), x.rules.Acting().Selector(qmgr)
 	needs.Attributes = slices.Concat(needs.Attributes, judged)
 	opt := backend.SourceOptions{QMgr: qmgr, Wants: backend.Wants{
-		Watch: watched, Needs: func() situations.Needs { return needs }, Groups: func(g situations.Group) bool { return x.rules.Watches(qmgr, g) },
+		Watch: watched, Observe: x.rules.Observing().Selector(qmgr),
+		Needs: func() situations.Needs { return needs }, Groups: func(g situations.Group) bool { return x.rules.Watches(qmgr, g) },
 	}}
 	if x.peers != nil {
 		opt.AddPeerReport = x.peers.Describe

@@ -156,7 +156,11 @@ var states = map[protection.Level]State{protection.Missing: Missing, protection.
 // protection reports for each queue that it is protected, or its gaps.
 func (j *judge) protection() {
 	var all grouped
+	observed := j.observed()
 	for _, q := range protection.Judge(&j.Facts.Facts) {
+		if observed[q.Name] {
+			continue
+		}
 		if q.State() == protection.Protected {
 			all.add(q.Name, Finding{State: OK, Check: "protection", Text: queuesMark + ": protected"})
 		}

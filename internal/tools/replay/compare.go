@@ -27,6 +27,8 @@ type Event struct {
 	Edge      situations.Edge `json:"edge"`
 	Actions   []string        `json:"actions"`
 	Held      bool            `json:"held"` // by a maintenance window
+	// Observe is set if the rule only observes, so that its actions do not run.
+	Observe bool `json:"observe,omitempty"`
 }
 
 // Comparison sets decisions of a replay against the live ones, sample by sample.
@@ -76,7 +78,7 @@ func equal(a, b *situations.Decision) bool {
 func event(r *Record, change Found, d *situations.Decision) Event {
 	e := Event{
 		Time: r.Observation.At.UTC(), Change: change, Situation: d.Key.Situation, QMgr: d.Key.QMgr, Queue: d.Key.Queue,
-		Edge: d.Edge, Actions: d.Actions, Held: d.Held,
+		Edge: d.Edge, Actions: d.Actions, Held: d.Held, Observe: d.Observe,
 	}
 	if e.Actions == nil {
 		e.Actions = []string{}

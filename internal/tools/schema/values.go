@@ -202,6 +202,7 @@ var ownValues = map[string]node{
 	"an expectation.note":    {}, // nobody reads it
 	"an expectation.active":  refTo("loose-words"),
 	"an expectation.actions": refTo("loose-words"),
+	"an expectation.would":   refTo("loose-words"),
 	"an expectation.skipped": refTo("loose-words"),
 	"an expectation.alerts":  listOf(node{"type": "object", "additionalProperties": refTo("text")}),
 

@@ -1,0 +1,116 @@
+package actions
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/situations"
+)
+
+// newObserver returns the engine for the rules that have `observe: true`. It decides as the acting engine would,
+// and writes `would` instead of acting. The two engines share no lock, claim, budget, breaker or planned
+// lowering, so an observing rule cannot influence an acting one.
+func newObserver(opt Options, stored *Stored) *Engine {
+	opt.Observe, opt.Breaker = true, 0
+	opt.Keeper, opt.Inactive, opt.Confirm, opt.Reapply = nil, nil, nil, nil
+	opt.Store, opt.Journal = observerStore{opt.Store}, observerJournal{opt.Journal, make(chan struct{}, 1)}
+	e := newEngine(&opt, stored)
+	e.saveLater = true
+	return e
+}
+
+// targetOfIntent returns the target of an intent's actions.
+func targetOfIntent(in *situations.Intent) Target {
+	return Target{QMgr: in.Key.QMgr, Queue: in.Key.Queue, Observer: in.Observer}
+}
+
+// engineFor returns the engine that carries out an intent.
+func (e *Engine) engineFor(in *situations.Intent) *Engine {
+	if in.Observer != "" {
+		return e.observer
+	}
+	return e
+}
+
+// splitObserved separates the state of observing rules from that of all others.
+func (s *Stored) splitObserved() (acting, observed Stored) {
+	acting = Stored{Budget: s.Budget, Holds: s.Holds, Tripped: s.Tripped, Out: s.Out}
+	partOf := func(observer string) *Stored {
+		if observer != "" {
+			return &observed
+		}
+		return &acting
+	}
+	for i := range s.Intents {
+		part := partOf(s.Intents[i].Intent.Observer)
+		part.Intents = append(part.Intents, s.Intents[i])
+	}
+	for i := range s.Claims {
+		part := partOf(s.Claims[i].Target.Observer)
+		part.Claims = append(part.Claims, s.Claims[i])
+	}
+	acting.Raised = s.Raised // observerStore stores no dwell times
+	return acting, observed
+}
+
+// passToObserver gives the observer a sample, together with the facts that only the acting engine has.
+func (e *Engine) passToObserver(obs *situations.Observation) {
+	e.mu.Lock()
+	holds, restoring := slices.Clone(e.guards.holds.list), map[situations.Key]bool{}
+	for _, en := range e.outbox.entries {
+		if en.intent.Reason == situations.ReasonObserves && (en.willChange() || !obs.At.After(e.outbox.targetOf(en.target).changedAt)) {
+			restoring[en.intent.Key] = true
+		}
+	}
+	e.mu.Unlock()
+	o := e.observer
+	o.mu.Lock()
+	o.guards.holds.list, o.guards.restoring = holds, restoring
+	o.mu.Unlock()
+	o.acceptSample(obs)
+}
+
+// forgetSimulated removes the simulated values that equal the real ones and are not claimed. They would
+// otherwise hide a later change by a person. The lock is held.
+func (st *state) forgetSimulated(tg *target, row *situations.Row) {
+	tg.simulated = slices.DeleteFunc(tg.simulated, func(v Value) bool {
+		value, _ := sampledValue(row, v.Attr)
+		return value == v.Value && st.own.claims.get(tg.Target, v.Attr) == nil
+	})
+}
+
+// Simulated lists the values that the observing rule with this name would have changed on an item. For an
+// availability, the name is that of the rule, not of its situation.
+func (e *Engine) Simulated(rule, item string) []Standing {
+	o := e.observer
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	claims, _ := o.own.copyOf(Target{QMgr: o.opt.QMgr, Queue: item, Observer: rule})
+	return mergeChangedValues(claims, nil)
+}
+
+// observerStore stores the observer's intents and claims. All other stored data belongs to the acting engine.
+type observerStore struct{ Store }
+
+// SaveActions stores the observer's part of an update.
+func (s observerStore) SaveActions(u Update) error {
+	u = Update{Progress: u.Progress, Finished: u.Finished, Claims: u.Claims, Unclaimed: u.Unclaimed}
+	if u.empty() {
+		return nil
+	}
+	return s.Store.SaveActions(u)
+}
+
+// observerJournal lets the observer's workers write one at a time. Thousands of them would otherwise wait for the
+// journal ahead of an acting rule.
+type observerJournal struct {
+	Recorder
+	turn chan struct{}
+}
+
+// Append writes one line.
+func (j observerJournal) Append(e journal.Entry, sync bool) error {
+	j.turn <- struct{}{}
+	defer func() { <-j.turn }()
+	return j.Recorder.Append(e, sync)
+}

@@ -1,0 +1,51 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// replayCoverage finds the rules that watch no item of any recorded sample. Their replay has no edges, which
+// would look as if all had been well.
+type replayCoverage struct {
+	unseen []*situations.Situation
+}
+
+func newReplayCoverage(rules *situations.RuleSet, qmgr string) *replayCoverage {
+	return &replayCoverage{slices.DeleteFunc(slices.Clone(rules.Situations), func(s *situations.Situation) bool { return !s.Runs(qmgr) })}
+}
+
+// add removes the rules that watch an item of the sample. It looks only at the rows that may have changed.
+func (c *replayCoverage) add(s *situations.Sampled, first bool) {
+	if len(c.unseen) == 0 {
+		return
+	}
+	match := func(row *situations.Row) {
+		c.unseen = slices.DeleteFunc(c.unseen, func(rule *situations.Situation) bool { return rule.Watch.Match(row) })
+	}
+	obs := s.Observation
+	for i := range obs.Rows {
+		if first || len(s.Fresh) != len(obs.Rows) || s.Fresh[i] {
+			match(&obs.Rows[i])
+		}
+	}
+	for i := range obs.Others {
+		match(&obs.Others[i])
+	}
+}
+
+// warn prints one line for each rule that saw nothing.
+func (c *replayCoverage) warn(w io.Writer) {
+	last := ""
+	for _, s := range c.unseen {
+		if name := cmp.Or(s.Availability, s.Name); name != last {
+			last = name
+			fmt.Fprintf(w, "warning: %s: no recorded sample has a %s that it watches, so the replay shows nothing about it; "+
+				"check the names, or load the rule with observe: true to record them\n", name, cmp.Or(s.Watch.Group, situations.GroupQueue))
+		}
+	}
+}

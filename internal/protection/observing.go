@@ -1,0 +1,37 @@
+package protection
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// Preview returns the gaps that observing rules would have if they acted. It covers the queues that only such
+// rules lower or drain.
+func Preview(f *Facts) []Queue {
+	var out []Queue
+	for i := range f.Sample.Rows {
+		row := &f.Sample.Rows[i]
+		env, ok := row.Env.(situations.Attributes)
+		if !ok {
+			continue
+		}
+		c := checker{Facts: f, row: row, env: &env, Queue: Queue{Name: row.Queue}}
+		if rules, _ := c.actingRules(); len(rules) > 0 && !slices.ContainsFunc(rules, acts) {
+			c.checkAll(rules)
+			out = append(out, c.Queue)
+		}
+	}
+	return out
+}
+
+func acts(r rule) bool { return !r.Observe }
+
+// checkActing is checkAll for the rules that act. An observing rule protects nothing, and its limits are not gaps.
+func (c *checker) checkActing(rules []rule) {
+	if len(rules) > 0 && !slices.ContainsFunc(rules, acts) {
+		c.addGap(Observe, Off, "", "its rules only observe")
+		return
+	}
+	c.checkAll(slices.DeleteFunc(rules, func(r rule) bool { return r.Observe }))
+}

@@ -1,0 +1,49 @@
+package doctor
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/internal/protection"
+)
+
+// observed reports the queues that only observing rules cover, with the obstacles that these rules would meet if
+// they acted. None of this is a fault today, so all findings are notes. It returns the names of the queues.
+func (j *judge) observed() map[string]bool {
+	var all grouped
+	names := map[string]bool{}
+	for _, q := range protection.Preview(&j.Facts.Facts) {
+		names[q.Name] = true
+		all.add(q.Name, Finding{State: Note, Check: "protection", Text: queuesMark + ": not protected, only observed"})
+		for _, gap := range q.Gaps {
+			if gap.Level == protection.Missing && checks[gap.Code] != "" {
+				all.add(q.Name, Finding{State: Note, Check: checks[gap.Code], Text: queuesMark + ": before the rule acts: " + gap.Text, Fix: gap.Fix})
+			}
+		}
+	}
+	all.findings = mergeBeyond(all.findings, maxNamed)
+	all.addTo(j.Report)
+	return names
+}
+
+// mergeBeyond merges the findings that differ only in their fix, if there are more of them than limit. A survey
+// of thousands of queues would otherwise print a command for each.
+func mergeBeyond(findings []Finding, limit int) []Finding {
+	count := map[string]int{}
+	for _, f := range findings {
+		count[f.Text]++
+	}
+	var out []Finding
+	for _, f := range findings {
+		i := slices.IndexFunc(out, func(o Finding) bool { return o.Text == f.Text })
+		switch {
+		case count[f.Text] <= limit:
+			out = append(out, f)
+		case i < 0:
+			f.Fix = "for example " + f.Fix
+			out = append(out, f)
+		default:
+			out[i].Queues = append(out[i].Queues, f.Queues...)
+		}
+	}
+	return out
+}

@@ -1,0 +1,78 @@
+package situations
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// sharedObserver is the Observer of all observing situations that do not restore their own changes. One of them
+// may undo what another would have done, so they share their simulated values. The colon keeps the name apart
+// from those of situations.
+const sharedObserver = ":shared"
+
+// observer returns Intent.Observer for the situation's intents.
+func (s *Situation) observer() string {
+	if !s.Observe {
+		return ""
+	}
+	return cmp.Or(s.Availability, s.Claims(), sharedObserver)
+}
+
+// Acting returns the rules without those that only observe.
+func (rs *RuleSet) Acting() *RuleSet { return rs.subset(false) }
+
+// Observing returns only the rules that have `observe: true`.
+func (rs *RuleSet) Observing() *RuleSet { return rs.subset(true) }
+
+func (rs *RuleSet) subset(observe bool) *RuleSet {
+	out := *rs
+	out.Situations = slices.DeleteFunc(slices.Clone(rs.Situations), func(s *Situation) bool { return s.Observe != observe })
+	return &out
+}
+
+// isSurvey reports whether the situation observes every item of its group. It is normal for such a rule to find
+// none.
+func (s *Situation) isSurvey() bool {
+	names := s.Watch.names()
+	return s.Observe && (names.all || slices.Contains(names.patterns, "*"))
+}
+
+// isSilent reports whether the daemon must not alert about the situation's items.
+func (s *Situation) isSilent() bool { return s.Observe && s.Alert == nil }
+
+// endIfModeChanged drops the state of an item whose rule has changed from acting to observing or back, and
+// reports whether it did. The item then starts again. A rule that acted first ends as if it had cleared.
+func (b *batch) endIfModeChanged(k Key, st *State, s *liveSituation, now time.Time) bool {
+	if st.observer == s.observerName {
+		return false
+	}
+	intents := len(b.intents)
+	b.drop(k, st, now, ReasonObserves)
+	ownList := !slices.ContainsFunc(s.OnClear, func(a Action) bool { return a.Verb == VerbRevert })
+	if st.observer == "" && st.Acted && ownList && len(b.intents) > intents {
+		in := &b.intents[intents]
+		in.Actions, in.Interval, in.Guard = slices.Concat(in.Actions, s.OnClear), s.Schedule.Interval(now), s.Guard
+		if s.Version >= 2 {
+			in.Version = s.Version
+		}
+	}
+	return true
+}
+
+// ReasonObserves is the Reason of the intents that restore a rule's changes because the rule has begun to observe.
+const ReasonObserves = "the rule changed to observe: true"
+
+// withObserver returns a stored state as a rule in the other mode would have stored it. A replay uses it, so that
+// a rule that was recorded while it observed can be tried as an acting rule. Invalid data stays as it is.
+func withObserver(data []byte, observer string) []byte {
+	st, err := decodeState(data)
+	if err != nil || st.observer == observer {
+		return data
+	}
+	st.observer = observer
+	if changed, err := st.encode(); err == nil {
+		return changed
+	}
+	return data
+}
