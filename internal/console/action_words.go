@@ -3,6 +3,8 @@ package console
 import (
 	"strings"
 
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -12,9 +14,10 @@ var outcomes = map[string]struct{ label, iconClass string }{
 	"done":       {"done", "done"},
 	"no_change":  {"not needed", "normal"},
 	"superseded": {"not needed", "normal"},
-	"blocked":    {"held", "held"},
+	"blocked":    {"blocked", "held"},
 	"failed":     {"failed", "failed"},
 	"would":      {"only observed", "normal"},
+	"in_transit": {"in transit", "pending"},
 	"in_doubt":   {"in doubt", "unknown"},
 }
 
@@ -42,7 +45,7 @@ func (a *Action) Words() string {
 func (a *Action) Change() Text {
 	verb, _, _ := strings.Cut(a.Action, " ")
 	switch {
-	case verb == string(situations.VerbRedistribute) && a.Result != "blocked":
+	case verb == string(situations.VerbRedistribute) && (a.Result != "blocked" || a.Moved > 0):
 		if a.Moved == 0 && a.Remaining == 0 {
 			return nil
 		}
@@ -60,7 +63,43 @@ func (a *Action) Change() Text {
 	if attribute == "" {
 		attribute = situations.Verb(verb).Attr()
 	}
-	return Text{plain(attribute + ": " + *a.Before + " → "), strong(*a.After)}
+	before := map[string]string{}
+	for _, v := range splitValues(attribute, *a.Before) {
+		before[v.Attr] = v.Value
+	}
+	var out Text
+	for _, v := range splitValues(attribute, *a.After) {
+		if old, known := before[v.Attr]; old != v.Value {
+			out = append(out, plain(textIf(out != nil, ", ")+textIf(v.Attr != "", v.Attr+": ")+textIf(known, old+" → ")), strong(v.Value))
+		}
+	}
+	return out
+}
+
+// splitValues splits a journal value such as `0 CLWLUSEQ(ANY)`, in which the first attribute has no name.
+func splitValues(first, text string) (out []actions.Value) {
+	for i, field := range strings.Fields(text) {
+		switch open := strings.LastIndexByte(field, '('); {
+		case i == 0:
+			out = append(out, actions.Value{Attr: first, Value: field})
+		case open > 0:
+			out = append(out, actions.Value{Attr: field[:open], Value: strings.TrimSuffix(field[open+1:], ")")})
+		}
+	}
+	return out
+}
+
+// isIdle reports whether the attempt had nothing to do. An attempt that left somebody else's value in place is not
+// idle: it explains why an instance was not restored.
+func (a *Action) isIdle() bool {
+	switch a.Result {
+	case journal.NoChange, journal.Superseded:
+		return a.Moved == 0 && !strings.HasPrefix(a.Reason, "somebody else")
+	case journal.Done:
+		return strings.HasPrefix(a.Action, string(situations.VerbRedistribute)) && a.By == "rule" && a.Moved+a.Remaining == 0 && a.Reason == ""
+	default:
+		return false
+	}
 }
 
 // Cause describes the edge that caused the action, such as "opened" or "cleared".

@@ -25,6 +25,7 @@ type actionFilter struct {
 	item, action, result, by string
 	from, to, before         time.Time
 	format                   string
+	idle                     string // no leaves out the attempts that had nothing to do
 	limit                    int
 }
 
@@ -55,6 +56,7 @@ func (f *actionFilter) matches(a *Action) bool {
 	case f.item != "" && !strings.Contains(strings.ToLower(a.Item()), f.item):
 	case f.action != "" && !slices.Contains(actionChoices[f.action], verb):
 	case f.result != "" && strings.ReplaceAll(a.Outcome(), " ", "-") != f.result:
+	case f.idle == "no" && f.result == "" && a.isIdle():
 	case f.by == "rules" && a.By != "rule", f.by == "people" && a.By == "rule":
 	default:
 		return true
@@ -83,7 +85,13 @@ var actionParams = map[string]param{
 	"action": func(q *query, v string) error {
 		return parseChoice("action", v, &q.actions.action, slices.Sorted(maps.Keys(actionChoices))...)
 	},
-	"result": func(q *query, v string) error { return parseChoice("result", v, &q.actions.result, resultChoices()...) },
+	"result": func(q *query, v string) error {
+		if v == "held" { // the released name
+			v = "blocked"
+		}
+		return parseChoice("result", v, &q.actions.result, resultChoices()...)
+	},
+	"idle":   func(q *query, v string) error { return parseChoice("idle", v, &q.actions.idle, "yes", "no") },
 	"by":     func(q *query, v string) error { return parseChoice("by", v, &q.actions.by, "rules", "people") },
 	"from":   func(q *query, v string) error { return parseTimeParam("from", v, &q.actions.from) },
 	"to":     func(q *query, v string) error { return parseTimeParam("to", v, &q.actions.to) },
@@ -112,7 +120,7 @@ func parseTimeParam(name, v string, dst *time.Time) error {
 }
 
 var actionsView = &view{
-	name: "actions", nav: "actions", params: actionParams,
+	name: "actions", nav: "actions", params: actionParams, pageDefaults: map[string]string{"idle": "no"},
 	document: func(s *site, _ *http.Request, snap *snapshot, q *query) (any, string, error) {
 		limit := maxRows
 		if q.actions.limit > 0 {
@@ -286,15 +294,16 @@ func (*ActionsView) ChoiceWord(s string) string {
 	return strings.ReplaceAll(s, "-", " ")
 }
 
-// latestActions returns the newest attempts of one item, or of all items if item is "".
+// latestActions returns the newest attempts of one item, or of all items if item is "". It leaves out the
+// attempts that had nothing to do.
 func (s *site) latestActions(snap *snapshot, item string, limit int) ([]Action, error) {
 	j := s.journalReader(snap)
 	if item == "" {
-		found, _, err := j.search(&actionFilter{}, limit)
+		found, _, err := j.search(&actionFilter{idle: "no"}, limit)
 		return found, err
 	}
 	var out []Action
-	found, _, err := j.search(&actionFilter{item: strings.ToLower(item)}, maxRows)
+	found, _, err := j.search(&actionFilter{item: strings.ToLower(item), idle: "no"}, maxRows)
 	for i := range found {
 		if found[i].Item() == item && len(out) < limit {
 			out = append(out, found[i])

@@ -29,14 +29,15 @@ type Operations interface {
 type change struct {
 	confirmPage func(s *site, r *http.Request, snap *snapshot, item string) (*Question, error)
 	apply       func(s *site, r *http.Request, by, item string) error
+	command     func(form url.Values, item string) []string // the arguments of the equivalent command line
 }
 
 var changes = map[string]change{
-	"hold":         {confirmHold, doHold},
-	"release":      {confirmRelease, doRelease},
-	"revert":       {confirmRevert, doRevert},
-	"redistribute": {confirmMove, doMove},
-	"cancel":       {confirmCancel, doCancel},
+	"hold":         {confirmHold, doHold, holdCommand},
+	"release":      {confirmRelease, doRelease, releaseCommand},
+	"revert":       {confirmRevert, doRevert, revertCommand},
+	"redistribute": {confirmMove, doMove, moveCommand},
+	"cancel":       {confirmCancel, doCancel, cancelCommand},
 }
 
 // Question is the confirmation page of a change. It shows the commands, their effects and a button.
@@ -92,7 +93,7 @@ func (s *site) changePage(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodPost {
 		if failure = kind.apply(s, r, by, item); failure == nil {
 			s.logger.Debug("changed over the console", "change", r.PathValue("change"), "item", item, "by", by)
-			w.Header().Set("Location", rootPath(r)+pageAfterChange(s.snapshots.current().QMgr, item))
+			w.Header().Set("Location", rootPath(r)+pageAfterChange(s.snapshots.current(), item))
 			w.WriteHeader(http.StatusSeeOther)
 			return
 		}
@@ -105,11 +106,11 @@ const maxItemLength = 64
 var changeFields = []string{"queue", "situation", "for", "reason", "even_if_bound", "allow_restore"}
 
 // pageAfterChange returns the page that shows the result of a change.
-func pageAfterChange(qmgr, item string) string {
-	if item == "" || strings.ContainsAny(item, "*?") {
-		return "actions"
+func pageAfterChange(snap *snapshot, item string) string {
+	if to := itemPath(situations.Key{QMgr: snap.QMgr, Queue: item}); hasPage(snap, User{}, to) {
+		return to
 	}
-	return itemPath(situations.Key{QMgr: qmgr, Queue: item})
+	return "actions"
 }
 
 func (s *site) renderConfirmation(w http.ResponseWriter, r *http.Request, kind change, item string, failure error) {
@@ -125,9 +126,12 @@ func (s *site) renderConfirmation(w http.ResponseWriter, r *http.Request, kind c
 		code, q.Failed = httpStatusOf(failure), toSentence(httpapi.Text(failure))
 	}
 	by, isOperator := s.caller(r)
-	q.Head, q.Item, q.Back = snap.head(User{by, isOperator}), item, pageAfterChange(snap.QMgr, item)
+	q.Head, q.Item, q.Back = snap.head(User{by, isOperator}), item, pageAfterChange(snap, item)
 	if item == "" {
 		q.Back = ""
+	}
+	if q.Refused == nil {
+		q.Facts = append(q.Facts, Fact{"Same as", Text{code(commandLine(kind.command(r.Form, item), snap.QMgr)), plain(q.commandNote())}})
 	}
 	q.Facts = append(q.Facts, Fact{"Recorded", Text{plain("in the actions, with your name: "), nameSpan(by)}})
 	s.render(w, r, code, "change", &page{
@@ -144,7 +148,7 @@ func confirmHold(_ *site, r *http.Request, snap *snapshot, item string) (*Questi
 		{"Afterwards", Text{plain("situationd decides again with a fresh sample")}},
 	}
 	if h := snap.activeHold(item); item != "" && h != nil {
-		q.Warn = Text{plain("It is held already, by " + h.By + ". A new hold with the same name replaces the old one.")}
+		q.Warn = Text{plain("It is on hold already, set by " + h.By + ". A new hold with the same name replaces the old one.")}
 	}
 	return q, nil
 }
@@ -156,17 +160,17 @@ func doHold(s *site, r *http.Request, by, item string) error {
 
 func confirmRelease(_ *site, r *http.Request, snap *snapshot, item string) (*Question, error) {
 	if name := r.Form.Get("situation"); name != "" {
-		q := &Question{Title: "Let the actions of " + name + " go on", Button: "Go on"}
+		q := &Question{Title: "Continue the actions of " + name, Button: "Continue"}
 		q.Facts = []Fact{{"Starts", Text{plain("the actions that wait because too many items opened at once")}}}
 		if !slices.ContainsFunc(snap.Tripped, func(t actions.Trip) bool { return t.Situation == name }) {
-			q.Refused = Text{plain("The breaker does not hold the actions of this situation.")}
+			q.Refused = Text{plain("The breaker does not block the actions of this situation.")}
 		}
 		return q, nil
 	}
 	q := &Question{Title: "Release", Button: "Release"}
 	for i := range snap.Holds {
 		if h := &snap.Holds[i]; h.Queue == item || item == "*" {
-			q.Facts = append(q.Facts, Fact{"Ends", Text{plain("the hold of "), nameSpan(h.Queue), plain(" by "), nameSpan(h.By), plain(" since " + h.Since.Local().Format("2 Jan 15:04:05") + ". "), nameSpan(h.Reason)}})
+			q.Facts = append(q.Facts, Fact{"Ends", Text{plain("the hold of "), nameSpan(h.Queue), plain(" by "), nameSpan(h.By), plain(" since " + formatClock(h.Since, snap.At) + textIf(h.Reason != "", ": ")), nameSpan(h.Reason)}})
 		}
 	}
 	if len(q.Facts) == 0 {
@@ -191,7 +195,7 @@ func confirmRevert(_ *site, _ *http.Request, snap *snapshot, item string) (*Ques
 		for _, s := range snap.lowered[target] {
 			q.Facts = append(q.Facts,
 				Fact{"Runs on " + snap.QMgr, Text{code(snap.restoreCommand(s))}},
-				Fact{"Changes", Text{plain(s.Attr + ": " + s.After + " → "), strong(s.Before), plain(", the value from before " + s.At.Local().Format("2 Jan 15:04:05"))}})
+				Fact{"Changes", Text{plain(s.Attr + ": " + s.After + " → "), strong(s.Before), plain(textIf(!s.At.IsZero(), ", its value until "+formatClock(s.At, snap.At)))}})
 		}
 	}
 	switch {
@@ -203,7 +207,7 @@ func confirmRevert(_ *site, _ *http.Request, snap *snapshot, item string) (*Ques
 	if job := snap.jobs[item]; job != nil && job.State == actions.RunMoving {
 		q.Facts = append(q.Facts, Fact{"Stops", Text{plain("moving messages: " + formatCount(job.Remaining) + " stay on " + snap.QMgr)}})
 	}
-	if env, ok := envOf(snap.rows[item]); ok && env.IPPROCS == 0 {
+	if env, ok := envOf(snap.rows[item]); ok && env.IPPROCS == 0 && !slices.Contains(snap.rows[item].Missing, "IPPROCS") {
 		q.Warn = Text{plain("No application reads it on " + snap.QMgr + ". New messages would go there and wait.")}
 	}
 	q.Facts = append(q.Facts, Fact{"Rules", Text{plain("do not lower it again until the condition has cleared and returned")}})
@@ -220,7 +224,11 @@ func (snap *snapshot) restoreCommand(s *actions.Standing) string {
 	case item.Group == situations.GroupChannel && s.Attr == situations.AttrStatus:
 		return "START CHANNEL(" + item.Name + ")"
 	case item.Group == situations.GroupChannel:
-		return "ALTER CHANNEL(" + item.Name + ") " + s.Attr + "(" + s.Before + ")"
+		kind := ""
+		if row := snap.rows[s.Target.Queue]; row != nil && row.Type != "" {
+			kind = "CHLTYPE(" + row.Type + ") "
+		}
+		return "ALTER CHANNEL(" + item.Name + ") " + kind + s.Attr + "(" + s.Before + ")"
 	}
 	kind := "QLOCAL"
 	if row := snap.rows[item.Name]; row != nil && row.Type != "" {
@@ -254,7 +262,7 @@ func confirmMove(s *site, r *http.Request, snap *snapshot, item string) (*Questi
 	for _, r := range f.Staying() {
 		q.Facts = append(q.Facts, Fact{"Would stay", Text{plain(formatCount(r.Count) + ", " + r.Text)}})
 	}
-	q.Facts = append(q.Facts, Fact{"Runs on " + snap.QMgr, Text{plain("no command: messages are got and put again in units of work. Their order is not kept.")}})
+	q.Facts = append(q.Facts, Fact{"Runs on " + snap.QMgr, Text{plain("no MQSC: messages are got and put again in units of work. Their order is not kept.")}})
 	if f.Prevented != nil {
 		q.Refused = Text{plain(toSentence(f.Prevented.Reason))}
 	}

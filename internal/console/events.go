@@ -28,6 +28,7 @@ const (
 // Pulse is a cheap summary of the daemon's state. It changes whenever the pages would change.
 type Pulse struct {
 	Sampled time.Time
+	Failed  uint64 // samples that failed
 	Lines   uint64 // lines written to the journal
 	Busy    int    // running attempts
 }
@@ -168,9 +169,7 @@ func (c *Console) Run(ctx context.Context) {
 		if p == last {
 			continue
 		}
-		if p.Sampled != last.Sampled {
-			c.recordHistory()
-		}
+		c.recordHistory(last, p)
 		last = p
 		if c.hub.listeners() > 0 {
 			snap := c.snapshots.current()
@@ -183,12 +182,20 @@ func (c *Console) Run(ctx context.Context) {
 	}
 }
 
-func (c *Console) recordHistory() {
+// recordHistory records the changes between two pulses.
+func (c *Console) recordHistory(last, now Pulse) {
+	h := c.history()
+	if now.Failed != last.Failed {
+		h.interrupt()
+	}
 	sample := c.source.Sample()
 	if sample == nil {
 		return
 	}
-	c.history().recordSample(c.source.Active(c.history().lastRecordedAt(), c.snapshots.isProblem), sample)
+	if recorded := h.lastRecordedAt(); !sample.At.Equal(recorded) {
+		h.recordSample(c.source.Active(recorded, c.snapshots.isProblem), sample)
+	}
+	h.recordLowerings(c.source.Lowered(), time.Now())
 }
 
 func (h *History) lastRecordedAt() time.Time {
@@ -213,6 +220,7 @@ func (c *Console) loadHistory() {
 		c.logger.Warn("cannot read the console's history; starting an empty one", "file", c.file, "error", err)
 		return
 	}
+	h.interrupt() // the daemon did not run
 	c.historyPtr.Store(h)
 }
 

@@ -30,6 +30,7 @@ type world struct {
 	peer     func(path string) json.RawMessage // what another daemon answers
 	done     []string                          // changes that were carried out
 	refuse   error
+	history  *History // nil for an empty one
 }
 
 var _ Source = (*world)(nil)
@@ -110,6 +111,8 @@ func (w *world) Peers(_ context.Context, path string) []PeerAnswer {
 }
 
 func (w *world) Pulse() Pulse { return Pulse{Sampled: w.facts.Sample.At} }
+
+func (w *world) Lowered() []actions.Standing { return w.facts.Lowered }
 
 func (w *world) Sample() *situations.Observation { return w.facts.Sample }
 
@@ -265,13 +268,22 @@ func (w *world) get(t testing.TB, path string) (int, string) {
 	return w.do(t, r, "")
 }
 
-func (w *world) do(t testing.TB, r *http.Request, user string) (int, string) {
-	t.Helper()
+// handler serves the console to a user, who is an operator unless the name is empty.
+func (w *world) handler(user string) http.Handler {
 	next := http.NewServeMux()
 	next.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "the list of routes") })
-	handler := New(w, w, "", hclog.NewNullLogger()).Layer(next, func(*http.Request) (string, bool) { return user, user != "" })
+	next.HandleFunc("GET /api/v1/lowered", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") })
+	c := New(w, w, "", hclog.NewNullLogger())
+	if w.history != nil {
+		c.historyPtr.Store(w.history)
+	}
+	return c.Layer(next, func(*http.Request) (string, bool) { return user, user != "" })
+}
+
+func (w *world) do(t testing.TB, r *http.Request, user string) (int, string) {
+	t.Helper()
 	rec := httptest.NewRecorder()
-	handler.ServeHTTP(rec, r)
+	w.handler(user).ServeHTTP(rec, r)
 	answer := rec.Result()
 	defer answer.Body.Close()
 	text, err := io.ReadAll(answer.Body)

@@ -81,12 +81,14 @@ func (c *Console) Layer(next *http.ServeMux, caller httpapi.Caller) http.Handler
 
 // view describes one view: its template, its parameters, and the function that builds its data.
 type view struct {
-	name        string // the template's name
-	nav         string
-	params      map[string]param
-	defaults    query
-	queriesLive bool // the view queries the queue manager or peers, which may be slow
-	document    func(s *site, r *http.Request, snap *snapshot, q *query) (doc any, title string, err error)
+	name     string // the template's name
+	nav      string
+	params   map[string]param
+	defaults query
+	// pageDefaults are parameters that only the page assumes. The JSON keeps its released defaults.
+	pageDefaults map[string]string
+	queriesLive  bool // the view queries the queue manager or peers, which may be slow
+	document     func(s *site, r *http.Request, snap *snapshot, q *query) (doc any, title string, err error)
 }
 
 var overviewView = &view{
@@ -154,6 +156,7 @@ func (c *Console) acquireRenderSlot() func() {
 
 func (s *site) page(v *view) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
+		r = withDefaults(r, v.pageDefaults)
 		doc, title, q, err := s.build(v, r)
 		if err != nil {
 			s.failPage(w, r, err)
@@ -163,6 +166,19 @@ func (s *site) page(v *view) http.HandlerFunc {
 			Head: doc.(hasHead).header(), Doc: doc, View: v.nav, Title: title, Query: q, JSON: jsonPath(r),
 		})
 	}
+}
+
+// withDefaults returns a request that also has the given parameters, unless it sets them itself.
+func withDefaults(r *http.Request, defaults map[string]string) *http.Request {
+	values := r.URL.Query()
+	for name, value := range defaults {
+		if values.Get(name) == "" {
+			values.Set(name, value)
+			r = r.Clone(r.Context())
+			r.URL.RawQuery = values.Encode()
+		}
+	}
+	return r
 }
 
 // hasHead is implemented by the document of every view, through its embedded Head.
@@ -176,10 +192,6 @@ func jsonPath(r *http.Request) string {
 	switch view, rest, _ := strings.Cut(r.URL.EscapedPath()[1:], "/"); view {
 	case "":
 		to = "api/v1/overview"
-	case "actions":
-		if r.URL.RawQuery == "" { // without a parameter, the API returns the oldest lines first
-			return "api/v1/actions?order=newest"
-		}
 	case "item", "queue", "situation":
 		to = "api/v1/" + view + "s/" + rest
 	}
@@ -199,7 +211,7 @@ func rootPath(r *http.Request) string {
 const contentSecurityPolicy = "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
 func (s *site) render(w http.ResponseWriter, r *http.Request, code int, name string, p *page) {
-	p.Root = rootPath(r)
+	p.Root, p.snap = rootPath(r), s.snapshots.current()
 	var b bytes.Buffer
 	release := s.acquireRenderSlot()
 	err := templates()[name].ExecuteTemplate(&b, "frame", p)

@@ -1,7 +1,9 @@
 package console
 
 import (
+	"cmp"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -15,21 +17,29 @@ const (
 	maxHistoryItems        = 10000 // items that were ever open
 	maxPeriodsPerItem      = 100
 	maxResultsPerSituation = 50 // results per situation
-	maxDepthQueues         = 2000
-	depthStep              = 5 * time.Minute
-	coarseDepthStep        = time.Hour // the step for points older than a day
 )
 
+// historyVersion is the version of the history's file. Version 1 had no such key.
+const historyVersion = 2
+
 // History records the facts that the journal lacks: when situations opened and cleared, with which values,
-// and the depths of queues. It is updated after each sample. An update costs almost nothing if the sample
-// is unchanged.
+// and the depths, readers and levers of queue instances. It is updated after each sample. An update costs
+// almost nothing if the sample is unchanged.
 type History struct {
-	mu         sync.Mutex
-	Items      map[string]*ItemHistory `json:"items"`  // by situation and item
-	Runs       map[string][]Run        `json:"runs"`   // by situation, oldest first
-	Depths     map[string]*Depth       `json:"depths"` // by queue
-	recordedAt time.Time
-	firstRow   *situations.Row // the first row of the last sample, to detect an unchanged sample
+	mu        sync.Mutex
+	Version   int                     `json:"version"`
+	Items     map[string]*ItemHistory `json:"items"`     // by situation and item
+	Runs      map[string][]Run        `json:"runs"`      // by situation, oldest first
+	Series    map[string][]*series    `json:"series"`    // by queue
+	Lowerings map[string][]Lowering   `json:"lowerings"` // by item, oldest first
+	Gaps      []Period                `json:"gaps"`      // the periods without samples
+	Sampled   time.Time               `json:"sampled"`   // the time of the last sample
+	// OldDepths is written empty, because a daemon that knows only version 1 ignores a file without it.
+	OldDepths map[string]oldDepths `json:"depths"`
+
+	recordedAt  time.Time
+	seriesCount int
+	firstRow    *situations.Row // the first row of the last sample, to detect an unchanged sample
 }
 
 // ItemHistory is the history of one item of one situation.
@@ -45,6 +55,11 @@ type Period struct {
 	Values map[string]any `json:"values,omitempty"`
 }
 
+// endOr returns the end of the period, or now if it has not ended.
+func (p Period) endOr(now time.Time) time.Time { return cmp.Or(p.To, now) }
+
+func (p Period) endedBefore(t time.Time) bool { return !p.To.IsZero() && p.To.Before(t) }
+
 // Run is a series of equal results of one item.
 type Run struct {
 	Item   string         `json:"item"`
@@ -54,26 +69,16 @@ type Run struct {
 	Values map[string]any `json:"values"`
 }
 
-// Depth is the depth of a queue over time. Each point holds the maximum within its step, and the depth
-// at the step's end. That depth applies until the next point.
-type Depth struct {
-	Points []DepthPoint `json:"p"`
-}
-
-// DepthPoint is the depth from one time until the next point.
-type DepthPoint struct {
-	At   int64 `json:"t"` // Unix seconds, a multiple of the step
-	Max  int   `json:"m"`
-	Last int   `json:"l"`
-}
-
 func newHistory() *History {
-	return &History{Items: map[string]*ItemHistory{}, Runs: map[string][]Run{}, Depths: map[string]*Depth{}}
+	return &History{
+		Version: historyVersion, Items: map[string]*ItemHistory{}, Runs: map[string][]Run{},
+		Series: map[string][]*series{}, Lowerings: map[string][]Lowering{}, OldDepths: map[string]oldDepths{},
+	}
 }
 
 func historyKey(situation, item string) string { return situation + "\x00" + item }
 
-// recordSample records a sample: the active items and the depths.
+// recordSample records a sample: the active items and the queue instances.
 func (h *History) recordSample(active []situations.ItemStatus, sample *situations.Observation) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -111,7 +116,7 @@ func (h *History) recordSample(active []situations.ItemStatus, sample *situation
 			item.Open[last].To = now
 		}
 	}
-	h.recordDepths(sample)
+	h.recordLevels(sample)
 	h.recordedAt = now
 }
 
@@ -151,116 +156,18 @@ func valuesAt(sample *situations.Observation, item string) map[string]any {
 	return nil
 }
 
-// recordDepths records the depths of all queues. An unchanged sample shares its rows with the previous one,
-// and is skipped.
-func (h *History) recordDepths(sample *situations.Observation) {
-	if len(sample.Rows) == 0 || h.firstRow == &sample.Rows[0] {
-		return
-	}
-	h.firstRow = &sample.Rows[0]
-	at := sample.At.Truncate(depthStep).Unix()
-	for i := range sample.Rows {
-		env, ok := envOf(&sample.Rows[i])
-		if !ok || sample.Rows[i].System {
-			continue
-		}
-		d := h.Depths[env.QUEUE]
-		if d == nil {
-			if env.CURDEPTH == 0 || len(h.Depths) >= maxDepthQueues {
-				continue
-			}
-			d = &Depth{}
-			h.Depths[env.QUEUE] = d
-		}
-		d.add(at, env.CURDEPTH)
-	}
-}
-
-func (d *Depth) add(at int64, depth int) {
-	if n := len(d.Points); n > 0 {
-		last := &d.Points[n-1]
-		switch {
-		case last.At == at:
-			last.Max, last.Last = max(last.Max, depth), depth
-			return
-		case last.Last == depth && last.Max == depth:
-			return // the previous point still applies
-		}
-	}
-	d.Points = append(d.Points, DepthPoint{At: at, Max: depth, Last: depth})
-}
-
-// compact drops expired data, and merges points older than a day into one point per hour.
+// compact drops expired data.
 func (h *History) compact(now time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	oldest := now.Add(-historyRetention)
 	for key, item := range h.Items {
-		item.Open = slices.DeleteFunc(item.Open, func(p Period) bool { return !p.To.IsZero() && p.To.Before(oldest) })
+		item.Open = slices.DeleteFunc(item.Open, func(p Period) bool { return p.endedBefore(oldest) })
 		if len(item.Open) == 0 {
 			delete(h.Items, key)
 		}
 	}
-	for queue, d := range h.Depths {
-		if d.compact(oldest.Unix(), now.Add(-24*time.Hour).Unix()); len(d.Points) == 0 {
-			delete(h.Depths, queue)
-		}
-	}
-}
-
-func (d *Depth) compact(oldest, day int64) {
-	step := int64(coarseDepthStep / time.Second)
-	var out []DepthPoint
-	for i, p := range d.Points {
-		next := int64(1) << 62
-		if i+1 < len(d.Points) {
-			next = d.Points[i+1].At
-		}
-		if next <= oldest {
-			continue // the next point already covers the oldest time
-		}
-		if p.At < day {
-			p.At -= p.At % step
-			if n := len(out); n > 0 && out[n-1].At == p.At {
-				out[n-1].Max, out[n-1].Last = max(out[n-1].Max, p.Max), p.Last
-				continue
-			}
-		}
-		out = append(out, p)
-	}
-	if len(out) == 1 && out[0].At < oldest && out[0].Max == 0 {
-		out = nil
-	}
-	d.Points = out
-}
-
-// resample divides a time span into n equal parts, and returns the maximum depth of each, or -1 if it
-// is unknown.
-func (d *Depth) resample(from, to time.Time, n int) []int {
-	out := make([]int, n)
-	for i := range out {
-		out[i] = -1
-	}
-	if d == nil {
-		return out
-	}
-	width := to.Sub(from).Seconds() / float64(n)
-	part := func(at int64) int { return int((float64(at) - float64(from.Unix())) / width) }
-	for i, p := range d.Points {
-		end := to.Unix()
-		if i+1 < len(d.Points) {
-			end = d.Points[i+1].At
-		}
-		first, last := part(p.At), min(part(end-1), n-1)
-		for at := max(first, 0); at <= last; at++ {
-			value := p.Last
-			if at == first {
-				value = p.Max
-			}
-			out[at] = max(out[at], value)
-		}
-	}
-	return out
+	h.expireInstances(oldest)
 }
 
 // openPeriods returns the periods since the given time in which an item was open.
@@ -271,14 +178,7 @@ func (h *History) openPeriods(situation, item string, since time.Time) []Period 
 	if found == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(found.Open), func(p Period) bool { return !p.To.IsZero() && p.To.Before(since) })
-}
-
-// depthSeries returns the maximum depths of one queue in n equal parts of a time span.
-func (h *History) depthSeries(queue string, from, to time.Time, n int) []int {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.Depths[queue].resample(from, to, n)
+	return slices.DeleteFunc(slices.Clone(found.Open), func(p Period) bool { return p.endedBefore(since) })
 }
 
 // recentResults returns the last results of a situation, newest first.
@@ -297,26 +197,24 @@ func (h *History) encode() ([]byte, error) {
 	return json.Marshal(h)
 }
 
-// decodeHistory is the inverse of encode.
+// decodeHistory is the inverse of encode. It also reads version 1.
 func decodeHistory(text []byte) (*History, error) {
 	h := newHistory()
 	if err := json.Unmarshal(text, h); err != nil {
 		return nil, err
 	}
-	for _, missing := range []bool{h.Items == nil, h.Runs == nil, h.Depths == nil} {
-		if missing {
-			return newHistory(), nil
-		}
+	if h.Version > historyVersion {
+		return nil, fmt.Errorf("the file has version %d, and this program reads up to version %d", h.Version, historyVersion)
+	}
+	if h.Items == nil || h.Runs == nil || h.Series == nil || h.Lowerings == nil {
+		return newHistory(), nil
 	}
 	for key, item := range h.Items {
 		if item == nil {
 			delete(h.Items, key)
 		}
 	}
-	for queue, d := range h.Depths {
-		if d == nil {
-			delete(h.Depths, queue)
-		}
-	}
+	h.expireInstances(time.Time{})
+	h.adoptOldDepths()
 	return h, nil
 }

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"os"
 	"slices"
 	"testing"
 	"time"
@@ -43,7 +44,7 @@ func TestHistory_RemembersWhatWasOpen(t *testing.T) {
 	if got := h.openPeriods("NoReader", "DCQ1", begin.Add(time.Hour)); len(got) != 0 {
 		t.Errorf("an hour later it was still open: %+v", got)
 	}
-	if diff := cmp.Diff([]int{-1, 70, 70, 0}, h.depthSeries("DCQ1", begin, begin.Add(40*time.Minute), 4)); diff != "" {
+	if diff := cmp.Diff([]int{0, 70, 70, 0}, depths(h, "DCQ1", begin, 40*time.Minute, 4)); diff != "" {
 		t.Errorf("messages, -want +got:\n%s", diff)
 	}
 	var results []string
@@ -71,33 +72,86 @@ func TestHistory_SeesWhatWasShort(t *testing.T) {
 	}
 }
 
-// Whatever happens on a queue, its line stays short, and a week later it is gone.
-func TestDepth_IsBounded(t *testing.T) {
+// depths returns the depths of the local instance in n equal parts of a span.
+func depths(h *History, queue string, from time.Time, length time.Duration, n int) []int {
+	span := &TimeSpan{From: from, To: from.Add(length)}
+	return newPlotter(span, span.To, resample(h.pointsOf(queue, ""), h.gaps(), span, n), nil).column(depthOf)
+}
+
+// A failed sample, a missing value and a deleted queue each leave a hole.
+func TestHistory_UnknownIsAHole(t *testing.T) {
 	t.Parallel()
+	begin := time.Date(2026, 12, 24, 3, 0, 0, 0, time.UTC)
 	h := newHistory()
-	begin := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
-	h.Depths["Q"] = &Depth{}
-	at := begin
-	for i := range 10 * 24 * 60 {
-		at = begin.Add(time.Duration(i) * time.Minute)
-		h.Depths["Q"].add(at.Truncate(depthStep).Unix(), i%7)
-		if i%60 == 0 {
-			h.compact(at)
+	sample := func(minute int, rows ...situations.Row) {
+		h.recordSample(nil, &situations.Observation{At: begin.Add(time.Duration(minute) * time.Minute), Rows: rows})
+	}
+	row := situations.Row{Queue: "Q", Env: situations.Attributes{CURDEPTH: 7}}
+	sample(1, row)
+	h.interrupt()
+	sample(3, row)
+	sample(4, situations.Row{Queue: "Q", Env: situations.Attributes{}, Missing: []string{"CURDEPTH"}})
+	sample(5, row)
+	sample(6)
+	sample(7, row)
+	h.interrupt()
+	if diff := cmp.Diff([]int{-1, 7, -1, 7, -1, 7, -1, 7, -1}, depths(h, "Q", begin, 9*time.Minute, 9)); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}
+
+func TestHistory_OpensEveryVersion(t *testing.T) {
+	t.Parallel()
+	begin := time.Date(2026, 12, 24, 3, 0, 0, 0, time.UTC)
+	for _, name := range []string{"v1.json", "v2.json"} {
+		text, err := os.ReadFile("testdata/history/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		h, err := decodeHistory(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := depths(h, "DCQ1", begin, 40*time.Minute, 4); !slices.Equal(got, []int{-1, 70, 70, 0}) ||
+			len(h.openPeriods("NoReader", "DCQ1", begin)) != 1 || len(h.recentResults("NoReader")) != 1 {
+			t.Errorf("%s: depths %v in %+v", name, got, h)
 		}
 	}
-	if n := len(h.Depths["Q"].Points); n > 24*12+6*24+24 {
-		t.Errorf("%d points after ten days", n)
+	if _, err := decodeHistory([]byte(`{"version":3}`)); err == nil {
+		t.Error("a file of a later version was read")
 	}
-	h.Depths["Q"].add(at.Add(depthStep).Unix(), 0)
-	h.compact(at.Add(8 * 24 * time.Hour))
-	if len(h.Depths) != 0 {
-		t.Errorf("%+v is left of a queue that has been empty for a week", h.Depths["Q"])
+}
+
+// A busy queue's series stays short. It keeps an old peak and an old outage, and the last minutes in detail.
+func TestSeries_IsBounded(t *testing.T) {
+	t.Parallel()
+	const step, samples, limit = 10_000, 3 * 24 * 360, 400
+	var s series
+	for i := range int64(samples) {
+		l := levels{Depth: int32(i % 7), Readers: 1}
+		if i == 1000 {
+			l = levels{Depth: 500}
+		}
+		if s.add(i*step, l, limit); len(s.Points) > limit {
+			t.Fatalf("%d points", len(s.Points))
+		}
+	}
+	if !slices.Contains(s.Points, point{1000 * step, levels{Depth: 500}}) || !slices.ContainsFunc(s.Points, func(p point) bool { return p.At == 1001*step }) {
+		t.Error("the outage has lost its start or its end")
+	}
+	if got := s.Points[len(s.Points)-20].At; got != (samples-20)*step {
+		t.Errorf("the last 20 points begin %d samples ago", samples-got/step)
+	}
+	s.add(samples*step, unknownLevels, limit)
+	if s.expire((samples + 1) * step) {
+		t.Errorf("%d points of a deleted queue are left", len(s.Points))
 	}
 }
 
 func FuzzDecodeHistory(f *testing.F) {
 	f.Add([]byte(`{"items":{"a\u0000b":{"open":[{"from":"2026-12-24T03:00:00Z"}]}},"runs":{"a":[{"item":"b"}]},"depths":{"Q":{"p":[{"t":1,"m":2,"l":3}]}}}`))
 	f.Add([]byte(`{"items":{"a":null},"runs":{},"depths":{"Q":null}}`))
+	f.Add([]byte(`{"series":{"Q":[null,{"points":[{"t":9,"d":-7},{"t":1}]}]},"gaps":[{"from":"2026-12-24T03:00:00Z"}],"lowerings":{"Q":null}}`))
 	f.Add([]byte(`{}`))
 	f.Fuzz(func(_ *testing.T, text []byte) {
 		h, err := decodeHistory(text)
@@ -106,8 +160,8 @@ func FuzzDecodeHistory(f *testing.F) {
 		}
 		now := time.Now()
 		h.compact(now)
-		for queue := range h.Depths {
-			h.depthSeries(queue, now.Add(-time.Hour), now, 10)
+		for queue := range h.Series {
+			depths(h, queue, now.Add(-time.Hour), time.Hour, 10)
 		}
 	})
 }

@@ -89,7 +89,7 @@ type HoldRow struct {
 // attributeTitles lists the attributes that an item's page shows first, each with its display name.
 var attributeTitles = map[situations.Group][][2]string{
 	situations.GroupQueue: {
-		{"IPPROCS", "Readers"}, {"CURDEPTH", "Messages"}, {"MAXDEPTH", "Room for"}, {"MSGAGE", "Oldest message"}, {"PUT", "Put"}, {"GET", "Get"},
+		{"IPPROCS", "Readers"}, {"CURDEPTH", "Messages"}, {"MAXDEPTH", "Maximum depth"}, {"MSGAGE", "Oldest message"}, {"PUT", "Put"}, {"GET", "Get"},
 		{"OPPROCS", "Writers"}, {"CLWLRANK", "Rank"}, {"CLWLPRTY", "Priority"}, {"UNCOM", "Not committed"}, {"LGETAGE", "Last get"}, {"LPUTAGE", "Last put"},
 	},
 	situations.GroupChannel: {
@@ -113,9 +113,7 @@ var groupNouns = map[situations.Group]string{
 
 var itemView = &view{
 	name: "item", nav: "queues", defaults: query{page: 1, span: "24h"},
-	params: map[string]param{
-		"range": func(q *query, v string) error { return parseChoice("range", v, &q.span, "1h", "6h", "24h", "7d") },
-	},
+	params: map[string]param{"range": rangeParam}, pageDefaults: map[string]string{"range": incidentRange},
 	document: func(s *site, r *http.Request, snap *snapshot, q *query) (any, string, error) {
 		qmgr, item := r.PathValue("qmgr"), r.PathValue("item")
 		v, err := snap.buildItemView(q, s.source, qmgr, item)
@@ -283,7 +281,7 @@ func (v *ItemView) StateWord() string {
 	if v.State == "" {
 		return "not watched"
 	}
-	return string(v.State)
+	return v.State.Word()
 }
 
 // IconClass returns the CSS class of a condition's result. True is a problem, unless benign marks a

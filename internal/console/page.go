@@ -44,6 +44,7 @@ type page struct {
 	Root  string // the path from this page to the console's root, such as "" or "../"
 	JSON  string // the address of the same data as JSON, relative to the root
 	Query *query
+	snap  *snapshot
 }
 
 // Link resolves an address relative to the root. It leaves an absolute URL unchanged.
@@ -82,7 +83,7 @@ func (p *page) Text(t Text) template.HTML {
 		case Name:
 			b.WriteString(string(p.Name(s.Text)))
 		case Link:
-			b.WriteString(`<a href="` + html.EscapeString(p.Link(s.To)) + `">` + safe + "</a>")
+			b.WriteString(string(p.anchor(s.To, template.HTML(safe))))
 		case Plain:
 			b.WriteString(safe)
 		}
@@ -94,11 +95,11 @@ func (p *page) Text(t Text) template.HTML {
 func (p *page) Item(qmgr, item string) template.HTML {
 	named := situations.ParseItem(item)
 	to := itemPath(situations.Key{QMgr: qmgr, Queue: item})
-	a := `<a href="` + html.EscapeString(p.Link(to)) + `">` + string(p.Name(named.Name)) + "</a>"
+	a := p.anchor(to, p.Name(named.Name))
 	if named.Group == situations.GroupQMgr {
-		return template.HTML(a)
+		return a
 	}
-	return template.HTML(a + " on " + html.EscapeString(qmgr))
+	return a + template.HTML(" on "+html.EscapeString(qmgr))
 }
 
 // Queue and Situation return the addresses of their pages.
@@ -133,11 +134,7 @@ func (p *page) Clock(t any) template.HTML {
 	if !ok {
 		return "–"
 	}
-	layout := "15:04:05"
-	if now, at := p.local(p.Now), p.local(at); now.YearDay() != at.YearDay() || now.Year() != at.Year() {
-		layout = "2 Jan 15:04:05"
-	}
-	return template.HTML(`<time datetime="` + at.UTC().Format(time.RFC3339) + `">` + p.local(at).Format(layout) + `</time>`)
+	return template.HTML(`<time datetime="` + at.UTC().Format(time.RFC3339) + `">` + formatClock(at, p.Now) + `</time>`)
 }
 
 func timeOf(t any) (time.Time, bool) {
@@ -252,7 +249,7 @@ func (p *page) Badge(s State) template.HTML {
 	if s == "" {
 		return `<span class="na">not watched</span>`
 	}
-	return template.HTML(fmt.Sprintf(`<span class="st %s">%s</span>`, html.EscapeString(string(s)), html.EscapeString(string(s))))
+	return template.HTML(fmt.Sprintf(`<span class="st %s">%s</span>`, html.EscapeString(string(s)), html.EscapeString(s.Word())))
 }
 
 // partialArg is the argument of a shared template: a list together with its page.
@@ -347,6 +344,14 @@ func (p *page) List(names []string) string { return joinNames(names) }
 
 // ResultShape returns the CSS class of a result.
 func (p *page) ResultShape(result string) string { return PartRow{Result: result}.IconClass(false) }
+
+// ResultWord returns a verdict in words. The verdict hold has nothing to do with a person's hold.
+func (p *page) ResultWord(result string) string {
+	if result == situations.Hold.String() {
+		return "false, but not recovered"
+	}
+	return result
+}
 
 // Plural formats a number with its noun.
 func (p *page) Plural(n int, noun string) string { return pluralize(n, noun) }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -32,7 +33,9 @@ type QueueView struct {
 	// AppsKnown is set if the local queue manager has reported its open handles.
 	AppsKnown bool     `json:"applications_known"`
 	Hold      *HoldRow `json:"hold"`
-	Buttons   []Button `json:"-"`
+	// Past is the history of the instances, or null with first_hand.
+	Past    *QueuePast `json:"history"`
+	Buttons []Button   `json:"-"`
 }
 
 // Instance is one instance of a queue.
@@ -57,6 +60,8 @@ type Instance struct {
 	AgeS    float64 `json:"age_s"`
 	// PutBy is the party that disabled put, or "" if unknown.
 	PutBy string `json:"put_by"`
+	// Lowerings lists the periods in which its own daemon had lowered the instance, or is null if unknown.
+	Lowerings []Lowering `json:"lowerings"`
 }
 
 // Move is a run that moves messages off the local instance.
@@ -92,7 +97,8 @@ type Application struct {
 }
 
 var queueView = &view{
-	name: "queue", nav: "queues", queriesLive: true, params: map[string]param{"first_hand": firstHandParam},
+	name: "queue", nav: "queues", queriesLive: true, defaults: query{span: incidentRange},
+	params: map[string]param{"first_hand": firstHandParam, "range": rangeParam},
 	document: func(s *site, r *http.Request, snap *snapshot, q *query) (any, string, error) {
 		name := r.PathValue("queue")
 		v, err := s.queue(snap, q, name)
@@ -117,6 +123,7 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 		}
 	}
 	v.Instances = snap.instances(row, v.State)
+	v.Instances[0].Lowerings = s.history().loweringsOf(name)
 	if job := snap.jobs[name]; job != nil {
 		v.Move = moveOf(job)
 	}
@@ -126,6 +133,9 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 	if !q.localOnly && len(row.Clusters) > 0 {
 		s.addPeerData(snap, v)
 	}
+	if !q.localOnly {
+		v.Past = s.history().queuePast(snap, name, q.span, v.Instances)
+	}
 	return v, nil
 }
 
@@ -133,12 +143,14 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 func (snap *snapshot) instances(row *situations.Row, state State) []Instance {
 	local := Instance{QMgr: snap.QMgr, State: state, Source: "own", AgeS: snap.At.Sub(snap.Sample.At).Seconds()}
 	if env, ok := envOf(row); ok {
-		local.Cluster, local.Readers, local.Writers, local.Messages, local.MaxDepth = env.CLUSTER, &env.IPPROCS, &env.OPPROCS, &env.CURDEPTH, &env.MAXDEPTH
-		local.Put, local.Get, local.Rank, local.Priority = &env.PUT, &env.GET, &env.CLWLRANK, &env.CLWLPRTY
+		local.Cluster, local.Readers, local.Writers = env.CLUSTER, httpapi.Sampled(row, "IPPROCS", env.IPPROCS), httpapi.Sampled(row, "OPPROCS", env.OPPROCS)
+		local.Messages, local.MaxDepth = httpapi.Sampled(row, "CURDEPTH", env.CURDEPTH), httpapi.Sampled(row, "MAXDEPTH", env.MAXDEPTH)
+		local.Put, local.Get = httpapi.Sampled(row, "PUT", env.PUT), httpapi.Sampled(row, "GET", env.GET)
+		local.Rank, local.Priority = httpapi.Sampled(row, "CLWLRANK", env.CLWLRANK), httpapi.Sampled(row, "CLWLPRTY", env.CLWLPRTY)
 		if env.CURDEPTH > 0 && !slices.Contains(row.Missing, "MSGAGE") {
 			local.OldestS = &env.MSGAGE
 		}
-		if env.PUT == situations.Disabled {
+		if local.Put != nil && env.PUT == situations.Disabled {
 			local.PutBy = "somebody else"
 			if s := snap.ownLowering(row.Queue, snap.QMgr, situations.AttrPut); s != nil {
 				local.PutBy = "situationd"
@@ -347,6 +359,16 @@ func (i *Instance) Full() *Bar {
 		b.Class = "high"
 	}
 	return b
+}
+
+// LoweredFrom returns the value that an attribute had before situationd lowered it, or "" if it is not lowered.
+func (i *Instance) LoweredFrom(attribute string) string {
+	for k := range i.Lowerings {
+		if l := &i.Lowerings[k]; l.Attribute == attribute && l.To.IsZero() {
+			return l.Before
+		}
+	}
+	return ""
 }
 
 // Trouble reports whether the channel to the instance cannot carry messages.

@@ -34,11 +34,34 @@ type SituationView struct {
 	Counts []StateRow `json:"counts"`
 	Items  []ItemRow  `json:"items"`
 	// Results lists the latest results, newest first. Consecutive equal results are merged.
-	Results []Run  `json:"results"`
-	Total   int    `json:"total"` // the number of items that match the filter
-	Page    int    `json:"page"`
-	Pages   int    `json:"pages"`
-	Sort    string `json:"sort"`
+	Results []ResultRow `json:"results"`
+	Total   int         `json:"total"` // the number of items that match the filter
+	Page    int         `json:"page"`
+	Pages   int         `json:"pages"`
+	Sort    string      `json:"sort"`
+}
+
+// ResultRow is a series of equal results. Its values are those of the first sample.
+type ResultRow struct {
+	Run
+	// Now has the values of the last sample, or is null if the item has another result by now, or is gone.
+	Now map[string]any `json:"values_now"`
+}
+
+// resultRows adds the current values to the results that still apply.
+func resultRows(runs []Run, items []*judgedItem) []ResultRow {
+	byName := make(map[string]*judgedItem, len(items))
+	for _, it := range items {
+		byName[it.Key.Queue] = it
+	}
+	rows := make([]ResultRow, len(runs))
+	for i, run := range runs {
+		rows[i].Run = run
+		if it := byName[run.Item]; it != nil && run.To.IsZero() && it.Verdict.String() == run.Result {
+			rows[i].Now = it.Values
+		}
+	}
+	return rows
 }
 
 // AlertRow is the alert that a situation sends to Alertmanager.
@@ -98,7 +121,7 @@ var situationView = &view{
 		if err != nil {
 			return nil, "", err
 		}
-		v.Results = s.history().recentResults(name)
+		v.Results = resultRows(s.history().recentResults(name), snap.findItems(func(it *judgedItem) bool { return it.Key.Situation == name }))
 		v.Tests = append([]TestFile{}, s.source.Tests(name)...)
 		return v, bidiIsolate(name) + ", situationd " + snap.QMgr, nil
 	},
@@ -180,7 +203,7 @@ func (snap *snapshot) describeWait(it *judgedItem) Text {
 	return Text{plain("the condition to end")}
 }
 
-// formatPersistence formats how long a condition must hold, such as "2 samples and 90 s".
+// formatPersistence formats how long a condition must be true, such as "2 samples and 90 s".
 func formatPersistence(p situations.Persistence) string {
 	var parts []string
 	if p.Samples > 1 || p.Duration == 0 {
@@ -277,7 +300,7 @@ func (v *SituationView) Summary() string {
 	}
 	var parts []string
 	for _, c := range v.Counts {
-		parts = append(parts, formatCount(c.Items)+" "+string(c.State))
+		parts = append(parts, formatCount(c.Items)+" "+c.State.Word())
 	}
 	return strings.Join(parts, ", ") + "."
 }

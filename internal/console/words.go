@@ -48,17 +48,27 @@ func phraseOf(action string) phrase {
 	case situations.VerbStopConnection:
 		return phrase{"end the connections of readers that hang", "Ended the connections of readers that hang"}
 	case situations.VerbRevert:
-		return phrase{"restore the values from before", "Restored the values from before"}
+		return phrase{"restore the lowered values", "Restored the lowered values"}
 	}
 	switch verb {
 	case "hold":
-		return phrase{"hold", "Hold"}
+		return phrase{"set a hold", "Set a hold"}
 	case "release":
-		return phrase{"release", "Release"}
+		return phrase{"release the hold", "Released the hold"}
+	case "load":
+		return phrase{"load the rules", "Loaded the rules"}
 	case "cancel":
 		return phrase{"stop moving messages", "Stopped moving messages"}
 	}
 	return phrase{action, action}
+}
+
+// Word returns a state as the pages show it. In JSON a blocked item has its released value, held.
+func (s State) Word() string {
+	if s == StateHeld {
+		return "blocked"
+	}
+	return string(s)
 }
 
 // planPhrases lists the rule's actions in words, such as "disable put, move the messages, alert".

@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"slices"
 	"time"
 
 	"github.com/situationd/situationd/actions"
@@ -76,8 +77,8 @@ func (s consoleSource) Explain(situation, item string) []situations.Explained {
 // Pulse returns the counters from which the console detects changes. It must be cheap, because the console
 // calls it twice a second.
 func (s consoleSource) Pulse() console.Pulse {
-	_, _, sampled, _ := s.daemon.samples.stats()
-	return console.Pulse{Sampled: sampled, Lines: s.daemon.journal.Lines(), Busy: s.daemon.engine.Stats().Running}
+	_, failed, sampled, _ := s.daemon.samples.stats()
+	return console.Pulse{Sampled: sampled, Failed: failed, Lines: s.daemon.journal.Lines(), Busy: s.daemon.engine.Stats().Running}
 }
 
 // Sample returns the last successful sample, or nil.
@@ -86,6 +87,17 @@ func (s consoleSource) Sample() *situations.Observation {
 		return latest.Observation
 	}
 	return nil
+}
+
+// Lowered lists the lowered values, without those that are only simulated.
+func (s consoleSource) Lowered() []actions.Standing {
+	if s.daemon.observe {
+		return nil
+	}
+	rules := s.daemon.rules.Load()
+	return slices.DeleteFunc(s.daemon.engine.Lowered(), func(l actions.Standing) bool {
+		return slices.ContainsFunc(rules.Situations, func(r *situations.Situation) bool { return r.Observe && r.Name == l.Situation })
+	})
 }
 
 // Active lists the items in any state except inactive, and those whose verdict changed after the given

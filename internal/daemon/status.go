@@ -156,8 +156,8 @@ func queueStatus(latest *backend.Latest, peerClient *peers.Client, now time.Time
 		}
 		out = append(out, httpapi.Queue{
 			Queue: row.Queue, Cluster: env.CLUSTER, QMgr: latest.Observation.QMgr, Source: "own",
-			IPProcs: &env.IPPROCS, OPProcs: &env.OPPROCS, CurDepth: &env.CURDEPTH,
-			Put: &env.PUT, ClwlRank: &env.CLWLRANK, ClwlPrty: &env.CLWLPRTY, AgeS: age,
+			IPProcs: httpapi.Sampled(row, "IPPROCS", env.IPPROCS), OPProcs: httpapi.Sampled(row, "OPPROCS", env.OPPROCS), CurDepth: httpapi.Sampled(row, "CURDEPTH", env.CURDEPTH),
+			Put: httpapi.Sampled(row, "PUT", env.PUT), ClwlRank: httpapi.Sampled(row, "CLWLRANK", env.CLWLRANK), ClwlPrty: httpapi.Sampled(row, "CLWLPRTY", env.CLWLPRTY), AgeS: age,
 		})
 		for j := range row.Instances {
 			in := &row.Instances[j]

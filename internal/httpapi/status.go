@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"slices"
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
@@ -131,6 +132,14 @@ type Queue struct {
 	ClwlRank *int    `json:"CLWLRANK"`
 	ClwlPrty *int    `json:"CLWLPRTY"`
 	AgeS     float64 `json:"age_s"`
+}
+
+// Sampled returns a pointer to an attribute's value, or nil if the row lacks that attribute.
+func Sampled[T any](row *situations.Row, attribute string, value T) *T {
+	if slices.Contains(row.Missing, attribute) {
+		return nil
+	}
+	return &value
 }
 
 // Job is a run that is moving messages.

@@ -1,0 +1,52 @@
+package console
+
+import (
+	"cmp"
+	"net/url"
+	"strings"
+)
+
+func holdCommand(_ url.Values, item string) []string { return []string{"hold", cmp.Or(item, "QUEUE")} }
+
+func releaseCommand(form url.Values, item string) []string {
+	switch {
+	case form.Get("situation") != "":
+		return []string{"release", "--situation", form.Get("situation")}
+	case item == "*":
+		return []string{"release", "--all"}
+	}
+	return []string{"release", item}
+}
+
+func revertCommand(_ url.Values, item string) []string {
+	return []string{"revert", cmp.Or(item, "--all")}
+}
+
+func moveCommand(form url.Values, item string) []string {
+	if form.Get("even_if_bound") == "true" {
+		return []string{"redistribute", item, "--even-if-bound"}
+	}
+	return []string{"redistribute", item}
+}
+
+func cancelCommand(_ url.Values, item string) []string {
+	return []string{"redistribute", item, "--cancel"}
+}
+
+// commandLine returns a command that can be pasted into a shell.
+func commandLine(args []string, qmgr string) string {
+	const unquoted = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._/%-"
+	line := "situationd"
+	for _, arg := range append(args, "--qmgr", qmgr) {
+		if arg == "" || strings.Trim(arg, unquoted) != "" {
+			arg = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
+		}
+		line += " " + arg
+	}
+	return line
+}
+
+// commandNote names the flags that the fields of the form add to the command.
+func (q *Question) commandNote() string {
+	return textIf(q.For, ", with --for and --reason as you choose below")
+}

@@ -1,0 +1,188 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/situations"
+)
+
+// Limits of the instances' history. All series share one budget, so few queues get much detail.
+const (
+	maxSeries          = 20000
+	maxPoints          = 400000
+	maxPointsPerSeries = 800
+	maxGaps            = 500
+)
+
+// Lowering is a period in which an attribute of an item was lowered.
+type Lowering struct {
+	Attribute string `json:"attribute"`
+	Before    string `json:"before"`
+	Value     string `json:"value"`
+	Period
+}
+
+// recordLevels records all queue instances of a sample.
+func (h *History) recordLevels(sample *situations.Observation) {
+	if n := len(h.Gaps); n > 0 && h.Gaps[n-1].To.IsZero() {
+		h.Gaps[n-1].To = sample.At
+	}
+	h.Sampled = sample.At
+	if len(sample.Rows) > 0 && h.firstRow == &sample.Rows[0] {
+		return // an unchanged sample shares its rows with the previous one
+	}
+	at, limit := sample.At.UnixMilli(), min(maxPointsPerSeries, maxPoints/max(1, h.seriesCount))
+	record := func(queue, qmgr string, l levels) {
+		if s := h.seriesOf(queue, qmgr); s != nil && s.seenAt != at { // an instance has one entry per cluster
+			s.seenAt = at
+			s.add(at, l, limit)
+		}
+	}
+	h.firstRow = nil
+	for i := range sample.Rows {
+		h.firstRow = &sample.Rows[0]
+		row := &sample.Rows[i]
+		env, ok := envOf(row)
+		if !ok || row.Absent || row.Dynamic {
+			continue
+		}
+		record(row.Queue, "", localLevels(row, &env))
+		for j := range row.Instances {
+			if in := &row.Instances[j]; !in.Local {
+				record(row.Queue, in.QMgr, remoteLevels(in))
+			}
+		}
+	}
+	for _, list := range h.Series {
+		for _, s := range list {
+			if s.seenAt != at {
+				s.add(at, unknownLevels, limit)
+			}
+		}
+	}
+}
+
+// seriesOf returns the series of an instance. It creates a missing one, or returns nil at the limit.
+func (h *History) seriesOf(queue, qmgr string) *series {
+	for _, s := range h.Series[queue] {
+		if s.QMgr == qmgr {
+			return s
+		}
+	}
+	if h.seriesCount >= maxSeries {
+		return nil
+	}
+	s := &series{QMgr: qmgr}
+	h.Series[queue] = append(h.Series[queue], s)
+	h.seriesCount++
+	return s
+}
+
+// interrupt starts a gap after the last recorded sample. The next sample ends the gap.
+func (h *History) interrupt() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if n := len(h.Gaps); !h.Sampled.IsZero() && (n == 0 || !h.Gaps[n-1].To.IsZero()) {
+		h.Gaps = append(h.Gaps[max(0, n+1-maxGaps):], Period{From: h.Sampled})
+	}
+}
+
+// recordLowerings starts a period for each new lowering, and ends those that were restored.
+func (h *History) recordLowerings(standing []actions.Standing, now time.Time) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	type key struct{ item, attribute, value string }
+	inForce := map[key]bool{}
+	for i := range standing {
+		s := &standing[i]
+		item, list := s.Target.Queue, h.Lowerings[s.Target.Queue]
+		inForce[key{item, s.Attr, s.After}] = true
+		known := slices.ContainsFunc(list, func(l Lowering) bool { return l.To.IsZero() && l.Attribute == s.Attr && l.Value == s.After })
+		if known || s.Attr == attrUseQ || list == nil && len(h.Lowerings) >= maxHistoryItems {
+			continue
+		}
+		list = append(list, Lowering{s.Attr, s.Before, s.After, Period{From: cmp.Or(s.At, now).UTC()}})
+		h.Lowerings[item] = list[max(0, len(list)-maxPeriodsPerItem):]
+	}
+	for item, list := range h.Lowerings {
+		for i := range list {
+			if l := &list[i]; l.To.IsZero() && !inForce[key{item, l.Attribute, l.Value}] {
+				l.To = now.UTC()
+			}
+		}
+	}
+}
+
+// attrUseQ is set together with a lowered priority or rank. It is no lowering of its own.
+const attrUseQ = "CLWLUSEQ"
+
+// expireInstances drops the levels, gaps and lowerings that ended before oldest, and counts the series.
+func (h *History) expireInstances(oldest time.Time) {
+	h.seriesCount = 0
+	for queue, list := range h.Series {
+		h.Series[queue] = slices.DeleteFunc(list, func(s *series) bool { return s == nil || !s.expire(oldest.UnixMilli()) })
+		if h.seriesCount += len(h.Series[queue]); len(h.Series[queue]) == 0 {
+			delete(h.Series, queue)
+		}
+	}
+	for item, list := range h.Lowerings {
+		if h.Lowerings[item] = slices.DeleteFunc(list, func(l Lowering) bool { return l.endedBefore(oldest) }); len(h.Lowerings[item]) == 0 {
+			delete(h.Lowerings, item)
+		}
+	}
+	h.Gaps = slices.DeleteFunc(h.Gaps, func(p Period) bool { return p.endedBefore(oldest) })
+}
+
+// pointsOf returns a copy of an instance's points. qmgr is "" for the daemon's own instance.
+func (h *History) pointsOf(queue, qmgr string) []point {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, s := range h.Series[queue] {
+		if s.QMgr == qmgr {
+			return slices.Clone(s.Points)
+		}
+	}
+	return nil
+}
+
+// gaps returns the periods without samples.
+func (h *History) gaps() []Period {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.Clone(h.Gaps)
+}
+
+// loweringsOf returns the periods in which this daemon had lowered an item, oldest first.
+func (h *History) loweringsOf(item string) []Lowering {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return append([]Lowering{}, h.Lowerings[item]...)
+}
+
+// oldDepths is the depth of a queue in a file of version 1: the maximum and the last depth of each step.
+type oldDepths struct {
+	Points []struct {
+		At   int64 `json:"t"` // Unix seconds
+		Max  int32 `json:"m"`
+		Last int32 `json:"l"`
+	} `json:"p"`
+}
+
+// adoptOldDepths converts the depths of a version 1 file to series.
+func (h *History) adoptOldDepths() {
+	const step = 5 * time.Minute
+	for queue, old := range h.OldDepths {
+		s := h.seriesOf(queue, "")
+		for i := 0; s != nil && i < len(old.Points); i++ {
+			p, l := old.Points[i], unknownLevels
+			l.Depth = p.Max
+			s.add(p.At*1000, l, maxPointsPerSeries)
+			l.Depth = p.Last
+			s.add(p.At*1000+step.Milliseconds()-1, l, maxPointsPerSeries)
+		}
+	}
+	h.OldDepths = map[string]oldDepths{}
+}

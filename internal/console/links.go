@@ -1,0 +1,52 @@
+package console
+
+import (
+	"html"
+	"html/template"
+	"net/url"
+	"slices"
+	"strings"
+)
+
+// anchor links markup to an address. The journal and the history also name queues that were deleted and
+// rules that were removed, so it returns the markup alone if the user would get no page there.
+func (p *page) anchor(to string, markup template.HTML) template.HTML {
+	if !hasPage(p.snap, p.User, to) {
+		return markup
+	}
+	return template.HTML(`<a href="`+html.EscapeString(p.Link(to))+`">`) + markup + "</a>"
+}
+
+// hasPage reports whether an address, relative to the console's root, leads to a page.
+func hasPage(snap *snapshot, user User, to string) bool {
+	path, _, _ := strings.Cut(to, "?")
+	path, _, _ = strings.Cut(path, "#")
+	parts := strings.Split(path, "/")
+	for i := range parts {
+		if plain, err := url.PathUnescape(parts[i]); err == nil {
+			parts[i] = plain
+		}
+	}
+	name := parts[len(parts)-1]
+	switch parts[0] {
+	case "change":
+		return user.Operator
+	case "situation":
+		return snap.rules[name] != nil
+	case "queue":
+		return snap.rows[name] != nil
+	case "item":
+		named := func(it *judgedItem) bool { return it.Key.Queue == name }
+		return len(parts) == 3 && parts[1] == snap.QMgr &&
+			(snap.rows[name] != nil || slices.ContainsFunc(snap.items, named) || slices.ContainsFunc(snap.benignItems, named))
+	}
+	return true
+}
+
+// QueueLink formats a queue's name, with a link if the queue has a page.
+func (p *page) QueueLink(name string) template.HTML { return p.anchor(queuePath(name), p.Name(name)) }
+
+// SituationLink formats a situation's name, with a link if the rule is loaded.
+func (p *page) SituationLink(name string) template.HTML {
+	return p.anchor(situationPath(name), p.Name(name))
+}

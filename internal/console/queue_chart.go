@@ -1,0 +1,131 @@
+package console
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// maxChartedInstances limits the size of a queue's page.
+const maxChartedInstances = 8
+
+// QueuePast is the history of a queue's instances within a time span.
+type QueuePast struct {
+	TimeSpan
+	// Instances begins with the local instance. Those that were lowered follow.
+	Instances []InstancePast `json:"instances"`
+	Omitted   int            `json:"left_out"` // the number of instances that do not fit on the page
+}
+
+// InstancePast is the history of one instance, as this daemon sampled it.
+type InstancePast struct {
+	QMgr    string `json:"qmgr"`
+	Summary string `json:"summary"`
+	// Depths holds the maximum depth in each equal part of the time span, or -1 if unknown.
+	Depths []int `json:"messages"`
+	// Readers holds the minimum number of readers in each part, or -1 if unknown.
+	Readers   []int      `json:"readers"`
+	Lowerings []Lowering `json:"lowerings"`
+	Chart     chart      `json:"-"`
+}
+
+// queuePast builds the charts of a queue. instances begins with the local instance.
+func (h *History) queuePast(snap *snapshot, queue, rangeName string, instances []Instance) *QueuePast {
+	points, lowerings := make([][]point, len(instances)), make([][]Lowering, len(instances))
+	var troubles, lowered []Period
+	for i := range instances {
+		points[i], lowerings[i] = h.pointsOf(queue, textIf(i > 0, instances[i].QMgr)), instances[i].Lowerings
+		if lowerings[i] == nil {
+			lowerings[i] = inferLowerings(points[i])
+		}
+		lowered = append(lowered, periodsOf(lowerings[i])...)
+		troubles = append(troubles, withCauses(periodsOf(lowerings[i]), points[i])...)
+	}
+	troubles = append(troubles, withCauses(h.troublesOf(snap, queue), points[0])...)
+	past := &QueuePast{TimeSpan: chooseSpan(rangeName, snap.At, troubles, lowered)}
+
+	type row struct {
+		qmgr string
+		*plotter
+	}
+	var rows []row
+	gaps := h.gaps()
+	for i := range instances {
+		rows = append(rows, row{instances[i].QMgr, newPlotter(&past.TimeSpan, snap.At, resample(points[i], gaps, &past.TimeSpan, chartParts), lowerings[i])})
+	}
+	slices.SortStableFunc(rows[1:], func(x, y row) int { return min(len(y.lowerings), 1) - min(len(x.lowerings), 1) })
+	past.Omitted = max(0, len(rows)-maxChartedInstances)
+	rows = rows[:len(rows)-past.Omitted]
+	top := 0
+	for _, r := range rows {
+		top = max(top, r.peak())
+	}
+	for _, r := range rows {
+		past.Instances = append(past.Instances, InstancePast{
+			QMgr: r.qmgr, Summary: r.summary(), Depths: r.column(depthOf), Readers: r.column(readersOf), Lowerings: append([]Lowering{}, r.lowerings...),
+			Chart: chart{Lanes: []lane{r.depthLane(top), r.readersLane()}, Ticks: past.ticks()},
+		})
+	}
+	return past
+}
+
+func periodsOf(lowerings []Lowering) (out []Period) {
+	for i := range lowerings {
+		out = append(out, lowerings[i].Period)
+	}
+	return out
+}
+
+// troublesOf returns the periods in which a situation was open for an item, or is about to open.
+func (h *History) troublesOf(snap *snapshot, item string) (out []Period) {
+	for _, it := range snap.findItems(func(it *judgedItem) bool { return it.Key.Queue == item && !it.benign }) {
+		out = append(out, h.openPeriods(it.Key.Situation, item, time.Time{})...)
+		if it.state != StateNormal && it.state != StateUnknown && !it.Since.IsZero() {
+			out = append(out, Period{From: it.Since})
+		}
+	}
+	return out
+}
+
+// inferLowerings finds the lowerings of an instance whose daemon does not report them: the periods after a
+// lever fell to its lowest value.
+func inferLowerings(points []point) (out []Lowering) {
+	for _, v := range levers {
+		previous, open := unknown, false
+		for _, p := range points {
+			level, at := v.level(p.levels), time.UnixMilli(p.At).UTC()
+			switch {
+			case level < 0:
+				continue
+			case level == 0 && previous > 0:
+				out, open = append(out, Lowering{v.attribute, v.spell(previous), v.spell(0), Period{From: at}}), true
+			case level > 0 && open:
+				out[len(out)-1].To, open = at, false
+			}
+			previous = level
+		}
+	}
+	slices.SortStableFunc(out, func(x, y Lowering) int { return x.From.Compare(y.From) })
+	return out
+}
+
+// summary describes an instance's chart in sentences.
+func (p *plotter) summary() string {
+	var sentences []string
+	readers := p.stretches(readersOf)
+	unread := slices.DeleteFunc(slices.Clone(readers), func(s stretch) bool { return s.value != 0 })
+	if n := len(unread); n > 0 {
+		sentences = append(sentences, "No reader "+lastOf(n)+describePeriod(unread[n-1].Period, p.now)+".")
+	}
+	if n := len(p.lowerings); n > 0 {
+		l := &p.lowerings[n-1]
+		sentences = append(sentences, "Lowered "+lastOf(n)+describePeriod(l.Period, p.now)+": "+l.words()+".")
+	}
+	if p.peak() < 0 && len(readers) == 1 && readers[0].value < 0 {
+		return strings.Join(append(sentences, "No daemon reported its messages and readers."), " ")
+	}
+	return strings.Join(append(sentences, p.describePeak()), " ")
+}
+
+// lastOf introduces the last of n periods.
+func lastOf(n int) string { return textIf(n > 1, formatCount(n)+" times, last ") }
