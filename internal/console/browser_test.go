@@ -146,23 +146,3 @@ func TestBrowser_EveryView(t *testing.T) {
 		"sorted": []string{"/?all=queues", "/situation/NoReader"},
 	})
 }
-
-var shots = flag.String("shots", "", "a folder for the screenshots of the manual")
-
-// TestScreenshots_Manual draws the pictures of docs/console.md; see make screenshots.
-func TestScreenshots_Manual(t *testing.T) {
-	if *shots == "" {
-		t.Skip("no folder is named by -shots")
-	}
-	dir, err := filepath.Abs(*shots)
-	if err != nil {
-		t.Fatal(err)
-	}
-	shot := func(name, path, scheme string, width, height int) map[string]any {
-		return map[string]any{"name": name, "path": path, "scheme": scheme, "width": width, "height": height}
-	}
-	inBrowser(t, &changing{world: incident(t)}, "shots.mjs", map[string]any{"dir": dir, "shots": []any{
-		shot("console-overview", "/", "light", 1280, 900), shot("console-queue", "/queue/DCQ1", "dark", 1280, 900),
-		shot("console-routing", "/routing?queue=DCQ1", "light", 1280, 700), shot("console-phone", "/", "light", 390, 844),
-	}})
-}

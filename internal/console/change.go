@@ -121,9 +121,9 @@ func (s *site) renderConfirmation(w http.ResponseWriter, r *http.Request, kind c
 		s.failPage(w, r, errors.Join(failure, err))
 		return
 	}
-	code := http.StatusOK
+	status := http.StatusOK
 	if failure != nil {
-		code, q.Failed = httpStatusOf(failure), toSentence(httpapi.Text(failure))
+		status, q.Failed = httpStatusOf(failure), toSentence(httpapi.Text(failure))
 	}
 	by, isOperator := s.caller(r)
 	q.Head, q.Item, q.Back = snap.head(User{by, isOperator}), item, pageAfterChange(snap, item)
@@ -134,7 +134,7 @@ func (s *site) renderConfirmation(w http.ResponseWriter, r *http.Request, kind c
 		q.Facts = append(q.Facts, Fact{"Same as", Text{code(commandLine(kind.command(r.Form, item), snap.QMgr)), plain(q.commandNote())}})
 	}
 	q.Facts = append(q.Facts, Fact{"Recorded", Text{plain("in the actions, with your name: "), nameSpan(by)}})
-	s.render(w, r, code, "change", &page{
+	s.render(w, r, status, "change", &page{
 		Head: q.Head, Doc: q, View: "queues", Title: q.Title + " " + bidiIsolate(nameOf(item)) + ", situationd " + snap.QMgr,
 		Query: &query{values: r.Form}, JSON: "api/v1/lowered",
 	})

@@ -14,6 +14,9 @@ func (p *page) anchor(to string, markup template.HTML) template.HTML {
 	if !hasPage(p.snap, p.User, to) {
 		return markup
 	}
+	if _, err := url.Parse(to); err != nil { // the address of a runbook may contain a queue's name with a %
+		to = strings.ReplaceAll(to, "%", "%25")
+	}
 	return template.HTML(`<a href="`+html.EscapeString(p.Link(to))+`">`) + markup + "</a>"
 }
 

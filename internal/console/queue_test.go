@@ -38,7 +38,7 @@ func TestQueue_KnowsOthersThroughTheirDaemons(t *testing.T) {
 	if other := v.Instances[1]; other.Source != "repository" || other.Readers != nil || other.Messages != nil || other.Put == nil {
 		t.Errorf("the other instance without its daemon: %+v", other)
 	}
-	if _, page := here.get(t, "/queue/DCQ1"); !strings.Contains(page, `<td class="n na">–</td>`) {
+	if _, page := here.get(t, "/queue/DCQ1"); !strings.Contains(page, `data-l="Readers">–</td>`) {
 		t.Error("what is not known is not shown as –")
 	}
 

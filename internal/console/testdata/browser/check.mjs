@@ -1,9 +1,9 @@
-// check.mjs reads {base, views, sorted} as JSON on stdin, drives every view, and
-// prints one line for each fault. Exit 0 means that there was none.
+// check.mjs reads {base, views, sorted, headers, hold} as JSON on stdin, drives every view, follows every
+// link, and prints one line for each fault. Exit 0 means that there was none.
 import { readFileSync } from "node:fs";
 import { audit, launch } from "./browser.mjs";
 
-const { base, views, sorted } = JSON.parse(readFileSync(0, "utf8"));
+const { base, views, sorted, headers = {}, hold } = JSON.parse(readFileSync(0, "utf8"));
 const faults = new Set();
 const fault = (where, what) => {
   const line = `${where}: ${what}`;
@@ -17,6 +17,7 @@ const part = async (name, run) => {
 };
 
 const browser = await launch();
+const newContext = (options) => browser.newContext({ extraHTTPHeaders: headers, ...options });
 
 // open gives a page that reports what a browser complains of.
 async function open(context, path, where) {
@@ -31,7 +32,7 @@ async function open(context, path, where) {
 // Everything is reachable and readable: wide and narrow, light and dark. What the
 // colours change is contrast alone.
 async function look() {
-  const context = await browser.newContext({ colorScheme: "light" });
+  const context = await newContext({ colorScheme: "light" });
   for (const path of views) {
     const page = await open(context, path, path);
     for (const width of [1280, 390]) {
@@ -43,6 +44,8 @@ async function look() {
       }
       const wide = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
       if (wide > 0) fault(`${path} ${width}`, `the page is ${wide} pixels wider than the screen`);
+      const hidden = await page.locator("#instances td").evaluateAll((cells) => cells.filter((c) => c.getBoundingClientRect().right > innerWidth).map((c) => c.dataset.l));
+      if (hidden.length) fault(`${path} ${width}`, `these values of an instance are off the screen: ${hidden}`);
     }
     await page.close();
   }
@@ -51,7 +54,7 @@ async function look() {
 
 // Without a script the same is there: its text is that of the page with one, but for what ticks.
 async function withoutScript() {
-  const off = await browser.newContext({ javaScriptEnabled: false });
+  const off = await newContext({ javaScriptEnabled: false });
   for (const path of views) {
     const page = await off.newPage();
     await page.goto(base + path);
@@ -64,7 +67,7 @@ async function withoutScript() {
 
 // A click on a column sorts by it, and a second one the other way round.
 async function sorts() {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
+  const context = await newContext({ viewport: { width: 1280, height: 900 } });
   for (const path of sorted) {
     const page = await open(context, path, path);
     const columns = await page.locator("th a[href*='sort=']").count();
@@ -94,7 +97,7 @@ async function sorts() {
 // By keyboard: the first stop skips to the content, every stop can be seen, and the
 // navigation works with Enter.
 async function keyboard() {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
+  const context = await newContext({ viewport: { width: 1280, height: 900 } });
   const page = await open(context, "/", "keyboard");
   const focused = () => page.evaluate(() => {
     const e = document.activeElement, s = getComputedStyle(e);
@@ -113,9 +116,48 @@ async function keyboard() {
   await context.close();
 }
 
+// Every link leads to a page. Filters and sort orders combine, so one address for each parameter value is enough.
+async function links() {
+  const context = await newContext({ javaScriptEnabled: false });
+  const page = await context.newPage(), seen = new Set(), todo = [{ from: "the start", to: new URL(base + "/") }];
+  const isNew = (u) => {
+    const before = seen.size;
+    seen.add(u.pathname);
+    for (const [name, value] of u.searchParams) seen.add(`${u.pathname}?${u.searchParams.get("queue")}&${name}=${value}`);
+    return seen.size > before;
+  };
+  for (const { from, to } of todo) {
+    const isFile = to.searchParams.has("format") || to.pathname.startsWith("/api/");
+    const answer = await (isFile ? context.request.get(to.href) : page.goto(to.href, { waitUntil: "domcontentloaded" }));
+    if (!answer.ok()) fault(from, `${answer.status()} for the link to ${to.href}`);
+    if (isFile) continue;
+    for (const href of await page.evaluate(() => [...document.links].map((a) => a.href))) {
+      const next = new URL(href);
+      next.hash = "";
+      if (next.origin === to.origin && isNew(next)) todo.push({ from: to.href, to: next });
+    }
+  }
+  console.error(`followed ${todo.length} links`);
+  await context.close();
+}
+
+// An operator sets a hold with the form, and a page that is open shows it without being loaded again.
+async function holds() {
+  const context = await newContext();
+  const watching = await open(context, "/", "hold"), form = await open(context, `/change/hold?queue=${hold}`, "hold");
+  await form.getByLabel("Reason").fill("change freeze");
+  await Promise.all([form.waitForNavigation(), form.locator("button.go").click()]);
+  try {
+    await watching.getByText("change freeze").first().waitFor({ timeout: 30000 });
+  } catch {
+    fault("hold", "the overview does not show the new hold");
+  }
+  await context.close();
+}
+
 // The page follows the daemon without being loaded again.
 async function live() {
-  const context = await browser.newContext();
+  const context = await newContext();
   const page = await open(context, "/", "live");
   const before = await page.locator("h1").textContent();
   await fetch(base + "/test/more", { method: "POST" });
@@ -132,7 +174,10 @@ try {
   await part("without script", withoutScript);
   await part("sorts", sorts);
   await part("keyboard", keyboard);
-  await part("live", live);
+  if (hold) { // a real daemon
+    await part("links", links);
+    await part("hold", holds);
+  } else await part("live", live);
 } finally {
   await browser.close();
 }
