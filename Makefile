@@ -39,12 +39,12 @@ gameday: ## the named outages with all contenders; ARGS='-o json' or '-o markdow
 CONSOLE := internal/console
 BROWSER := $(CONSOLE)/testdata/browser
 
-browser: $(BROWSER)/node_modules ## the web console in Debian's chromium (needs node and npm)
-	$(GO) test -tags browser -count=1 -v -run Browser ./$(CONSOLE)
+browser: $(BROWSER)/node_modules ## the web console in Debian's chromium (needs node, npm and a C compiler)
+	$(GO) test -tags browser -count=1 -v -p 1 -run Browser ./$(CONSOLE) ./cmd/situationd
 
 screenshots: $(BROWSER)/node_modules ## the pictures of docs/console.md
 	mkdir -p docs/images
-	$(GO) test -tags browser -count=1 -run Screenshots ./$(CONSOLE) -shots $(CURDIR)/docs/images
+	$(GO) test -tags browser -count=1 -run Screenshots ./cmd/situationd -shots $(CURDIR)/docs/images
 
 $(BROWSER)/node_modules: $(BROWSER)/package-lock.json
 	npm ci --prefix $(BROWSER) --no-audit --no-fund

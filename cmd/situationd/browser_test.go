@@ -1,0 +1,73 @@
+//go:build browser
+
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"flag"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/rogpeppe/go-internal/testscript"
+)
+
+var (
+	browserTime = flag.Duration("browser.time", 8*time.Minute, "how long the browser may take")
+	shotsFolder = flag.String("shots", "", "a folder for the screenshots of the manual")
+)
+
+// inBrowser runs a script of the console's browser tests as the operator alice.
+func inBrowser(ctx context.Context, ts *testscript.TestScript, script string, spec map[string]any) {
+	ctx, cancel := context.WithTimeout(ctx, *browserTime)
+	defer cancel()
+	spec["headers"] = map[string]string{operatorHeader: "alice"}
+	text, err := json.Marshal(spec)
+	ts.Check(err)
+	node := exec.CommandContext(ctx, "node", script)
+	node.Dir, node.Stdin = "../../internal/console/testdata/browser", bytes.NewReader(text)
+	out, err := node.CombinedOutput()
+	ts.Logf("%s", out)
+	ts.Check(err)
+}
+
+// A browser finds no fault in the console of a daemon that reaches its queue manager through the library.
+func TestBrowser_BesideIBMMQ(t *testing.T) {
+	playIncident(t, "mqi", quickTimes, func(ts *testscript.TestScript, consoles []string) {
+		inBrowser(t.Context(), ts, "check.mjs", map[string]any{
+			"base": consoles[0],
+			"views": []string{
+				"/", "/queue/PAY.IN", "/queue/ORDERS.IN?range=24h", "/item/QM2/PAY.IN", "/situation/Payments.idle", "/actions",
+				"/routing?queue=PAY.IN", "/cluster", "/change/revert?queue=PAY.IN",
+			},
+			"sorted": []string{"/?all=queues"},
+			"hold":   "*",
+		})
+	})
+}
+
+// TestScreenshots_Manual draws the pictures of the manual; see make screenshots.
+func TestScreenshots_Manual(t *testing.T) {
+	if *shotsFolder == "" {
+		t.Skip("no folder is named by -shots")
+	}
+	dir, err := filepath.Abs(*shotsFolder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	shot := func(name, path, scheme string, width int, until string) map[string]any {
+		return map[string]any{"name": name, "path": path, "scheme": scheme, "width": width, "until": until}
+	}
+	playIncident(t, "mqi", "max_wait: 1m, sample: 2s, for: 20s", func(ts *testscript.TestScript, consoles []string) {
+		inBrowser(t.Context(), ts, "shots.mjs", map[string]any{"base": consoles[0], "dir": dir, "shots": []any{
+			shot("console-overview", "/", "light", 1200, "#recent"),
+			shot("console-queue", "/queue/PAY.IN", "light", 1200, "#history"),
+			shot("console-timeline", "/item/QM2/PAY.IN", "dark", 1200, "#history"),
+			shot("console-routing", "/routing?queue=PAY.IN", "light", 1200, "main"),
+			shot("console-phone", "/queue/PAY.IN", "light", 390, "#history"),
+		}})
+	})
+}

@@ -1,0 +1,71 @@
+package main
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/situationd/situationd/internal/e2e/proctest"
+)
+
+// operatorHeader names the user, as the proxy in the incident's daemon files would.
+const operatorHeader = "X-User"
+
+// quickTimes makes the rules of the incident act within seconds.
+const quickTimes = "max_wait: 6s"
+
+// playIncident runs testdata/console/incident.txtar over one way to connect. In the middle of the incident it calls
+// visit with the consoles of QM2 and QM3. Rules with other times than quickTimes get a longer lead-in, for pictures.
+func playIncident(t *testing.T, way, times string, visit func(ts *testscript.TestScript, consoles []string)) {
+	t.Helper()
+	params := scriptParams("testdata/console")
+	setup := params.Setup
+	params.Setup = func(e *testscript.Env) error {
+		e.Setenv("CONNECT", way)
+		e.Setenv("TIMES", times)
+		return errors.Join(setup(e), enforceAuthorities(e))
+	}
+	params.Condition = func(name string) (bool, error) { return name == way || name == "shots" && times != quickTimes, nil }
+	params.Cmds["visit"] = func(ts *testscript.TestScript, _ bool, args []string) { visit(ts, args) }
+	testscript.Run(t, params)
+}
+
+// asUser sends requests in a user's name, or anonymously if the name is empty.
+type asUser string
+
+func (u asUser) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r = r.Clone(r.Context()); u != "" {
+		r.Header.Set(operatorHeader, string(u))
+	}
+	return http.DefaultTransport.RoundTrip(r)
+}
+
+// With every way to connect, no link of the console is dead and no sentence is broken.
+func TestScript_Console(t *testing.T) {
+	if !slowScripts() {
+		t.Skip("needs -script.slow")
+	}
+	t.Parallel()
+	for _, way := range []string{"mqi", "runmqsc", "mqweb"} {
+		t.Run(way, func(t *testing.T) {
+			t.Parallel()
+			playIncident(t, way, quickTimes, func(ts *testscript.TestScript, consoles []string) {
+				for _, c := range []struct {
+					console string
+					user    asUser
+				}{{consoles[0], "alice"}, {consoles[0], ""}, {consoles[1], "alice"}} {
+					visited, faults, err := proctest.Crawl(t.Context(), &http.Client{Transport: c.user, Timeout: proctest.Patience}, c.console+"/")
+					ts.Check(err)
+					if len(faults) > 0 || !slices.Contains(visited, "/queue/PAY.IN") || slices.Contains(visited, "/change/hold?queue=PAY.IN") != (c.user != "") {
+						ts.Fatalf("user %q:\n%s\nvisited %q", c.user, strings.Join(faults, "\n"), visited)
+					}
+					ts.Logf("user %q followed %d links", c.user, len(visited))
+				}
+			})
+		})
+	}
+}
