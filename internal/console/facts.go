@@ -30,7 +30,7 @@ type Source interface {
 	// Active lists the items of the wanted situations that are not inactive, or whose verdict changed
 	// after the given time. Items with an older verdict may lack Values.
 	Active(after time.Time, wanted func(*situations.Situation) bool) []situations.ItemStatus
-	// Lowered lists the values that are lowered on the queue manager, without those of rules that only observe.
+	// Lowered lists the values that are lowered on the queue manager. It leaves out simulated ones.
 	Lowered() []actions.Standing
 	// Explain returns the reasons for the state of an item in a situation.
 	Explain(situation, item string) []situations.Explained

@@ -1,7 +1,6 @@
 package daemon
 
 import (
-	"slices"
 	"time"
 
 	"github.com/situationd/situationd/actions"
@@ -89,15 +88,12 @@ func (s consoleSource) Sample() *situations.Observation {
 	return nil
 }
 
-// Lowered lists the lowered values, without those that are only simulated.
+// Lowered lists the lowered values, or nothing if the daemon only simulates its actions.
 func (s consoleSource) Lowered() []actions.Standing {
 	if s.daemon.observe {
 		return nil
 	}
-	rules := s.daemon.rules.Load()
-	return slices.DeleteFunc(s.daemon.engine.Lowered(), func(l actions.Standing) bool {
-		return slices.ContainsFunc(rules.Situations, func(r *situations.Situation) bool { return r.Observe && r.Name == l.Situation })
-	})
+	return s.daemon.engine.Lowered()
 }
 
 // Active lists the items in any state except inactive, and those whose verdict changed after the given
