@@ -15,6 +15,9 @@ import (
 // a state, not a fault.
 var ErrStandby = errors.New("the queue manager is active on another host")
 
+// ErrEnded is the error of a Source whose queue manager was ended in an orderly way.
+var ErrEnded = errors.New("the queue manager was ended")
+
 // Source is where a runner gets its samples.
 type Source interface {
 	// Sample reads the queue manager's state once. An error, or an Observation with Err, makes every
@@ -373,6 +376,8 @@ func (r *Runner) recordSampleResult(obs *Observation) {
 	if text != r.sampleErr {
 		if errors.Is(obs.Err, ErrStandby) {
 			r.log.Info("the queue manager is active on another host; nothing is decided here", "qmgr", r.opts.QMgr)
+		} else if errors.Is(obs.Err, ErrEnded) {
+			r.log.Info("the queue manager was ended; no decisions until it answers", "qmgr", r.opts.QMgr, "reason", text)
 		} else if text != "" {
 			r.log.Warn("cannot sample the queue manager; no decisions until it answers", "qmgr", r.opts.QMgr, "error", text)
 		} else {

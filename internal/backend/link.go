@@ -26,11 +26,12 @@ var ErrNotConnected = errors.New("not connected to the queue manager")
 // Link is the daemon's connection to its queue manager. It reconnects whenever the connection is lost.
 // It is safe for concurrent use.
 type Link struct {
-	dial      func(context.Context) (Conn, error)
-	timeout   time.Duration // for one attempt to connect
-	retry     func() time.Duration
-	logger    hclog.Logger
-	onConnect func()
+	dial         func(context.Context) (Conn, error)
+	timeout      time.Duration // for one attempt to connect
+	retry        func() time.Duration
+	logger       hclog.Logger
+	onConnect    func()
+	endedInOrder func() bool
 
 	changes   chan struct{}
 	tried     chan struct{} // closed when the first attempt to connect has ended
@@ -41,10 +42,11 @@ type Link struct {
 	backend     backend // the backend for conn
 	connectedAt time.Time
 	lastErr     error
+	ending      bool          // lastErr comes from an orderly end of the queue manager
 	lost        chan struct{} // closed when conn is dropped
 }
 
-// LinkOptions configure a Link. All but DialTimeout are required.
+// LinkOptions configure a Link. All but DialTimeout and EndedInOrder are required.
 type LinkOptions struct {
 	Dial func(context.Context) (Conn, error)
 	// DialTimeout limits one attempt to connect; 0 for 5 seconds.
@@ -55,6 +57,9 @@ type LinkOptions struct {
 	Logger hclog.Logger
 	// Up is called after each new connection.
 	Up func()
+	// EndedInOrder reports whether the queue manager is known to have been ended with endmqm, although
+	// its errors do not show that.
+	EndedInOrder func() bool
 }
 
 // NewLink returns a Link that connects once Run is called.
@@ -62,7 +67,7 @@ func NewLink(o LinkOptions) *Link {
 	if o.DialTimeout == 0 {
 		o.DialTimeout = dialTimeout
 	}
-	return &Link{dial: o.Dial, timeout: o.DialTimeout, retry: o.Retry, logger: o.Logger, onConnect: o.Up, changes: make(chan struct{}, 1), tried: make(chan struct{})}
+	return &Link{dial: o.Dial, timeout: o.DialTimeout, retry: o.Retry, logger: o.Logger, onConnect: o.Up, endedInOrder: o.EndedInOrder, changes: make(chan struct{}, 1), tried: make(chan struct{})}
 }
 
 // Changes signals a new connection, or a change of readers, attributes, depth events or remote
@@ -185,17 +190,20 @@ func (l *Link) acquire(ctx context.Context) (Conn, <-chan struct{}, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if err != nil {
-		switch repeated := l.lastErr != nil && l.lastErr.Error() == err.Error(); {
+		wasEnding := l.ending
+		l.ending = l.isOrderlyEnd(err)
+		switch repeated := l.lastErr != nil && l.lastErr.Error() == err.Error() && l.ending == wasEnding; {
 		case repeated:
 		case isStandby(err):
 			l.logger.Info("the queue manager is active on another host; this daemon is on standby", "reason", err)
 		default:
-			l.logger.Warn("cannot connect to the queue manager; retrying", "error", err)
+			l.logger.Log(levelOfLoss(l.ending), "cannot connect to the queue manager; retrying", "error", err)
 		}
 		l.lastErr = err
 		return nil, nil, err
 	}
 	l.logger.Info("connected to the queue manager")
+	l.ending = false
 	l.conn, l.backend, l.connectedAt, l.lastErr, l.lost = conn, backend, time.Now(), nil, make(chan struct{})
 	return conn, l.lost, nil
 }
@@ -229,10 +237,11 @@ func (l *Link) drop(conn Conn, err error) {
 		l.mu.Unlock()
 		return
 	}
-	l.conn, l.lastErr = nil, err
+	ending := l.isOrderlyEnd(err)
+	l.conn, l.lastErr, l.ending = nil, err, ending
 	close(l.lost)
 	l.mu.Unlock()
-	l.logger.Warn("lost the connection to the queue manager", "error", err)
+	l.logger.Log(levelOfLoss(ending), "lost the connection to the queue manager", "error", err)
 	ctx, cancel := context.WithTimeout(context.Background(), dialTimeout)
 	defer cancel()
 	_ = conn.Disconnect(ctx) // it is broken; this only frees its resources

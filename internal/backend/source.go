@@ -172,7 +172,7 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 		if isStandby(err) {
 			err = fmt.Errorf("%w: %w", situations.ErrStandby, err)
 		}
-		return nil, err
+		return nil, s.link.markIfEnded(err)
 	}
 	conn := c.conn
 	if conn != s.conn {
@@ -182,7 +182,7 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 		s.markStale()
 		s.link.DropIfBroken(conn, err)
 		s.resetCache(nil) // the next sample must not build on a partial one
-		return nil, err
+		return nil, s.link.markIfEnded(err)
 	}
 	_, qmid := conn.QMgr()
 	obs := &situations.Observation{

@@ -106,6 +106,15 @@ func (d *Dialer) Timeout() time.Duration {
 	return defaultTimeout
 }
 
+// EndedInOrder reports whether an embedded queue manager is quiescing or has ended normally.
+func (d *Dialer) EndedInOrder() bool {
+	if d.qmgr.Connect.IBM() {
+		return false
+	}
+	info, err := mqengine.Look(d.opt.Data, d.qmgr.Name)
+	return err == nil && (info.Status == mqengine.StatusQuiescing || info.Status == mqengine.StatusEnded)
+}
+
 func (d *Dialer) dialEngine(ctx context.Context) (mqengine.Conn, error) {
 	appl := d.appl()
 	if d.opt.OpenEngine != nil {

@@ -36,6 +36,7 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 	dialer := d.dialer(owner)
 	d.link = backend.NewLink(backend.LinkOptions{
 		Dial: dialer.Dial, DialTimeout: dialer.Timeout(), Retry: d.intervals.reconnect, Logger: d.logger.Named("connection"), Up: d.onConnect,
+		EndedInOrder: dialer.EndedInOrder,
 	})
 	if err := d.wirePeers(); err != nil {
 		return err

@@ -1,0 +1,44 @@
+package backend
+
+import (
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/situations"
+)
+
+// isOrderlyEnd reports whether err comes from a queue manager that somebody has ended. One that was
+// never reached does not count, because the daemon file may be wrong. The caller holds l.mu.
+func (l *Link) isOrderlyEnd(err error) bool {
+	switch reason := mqi.ReasonOf(err); {
+	case reason == mqi.MQRC_Q_MGR_QUIESCING, reason == mqi.MQRC_CONNECTION_QUIESCING:
+		return true
+	case l.ending && (reason == mqi.MQRC_Q_MGR_STOPPING || reason == mqi.MQRC_Q_MGR_NOT_AVAILABLE):
+		return true
+	default:
+		return !l.connectedAt.IsZero() && l.endedInOrder != nil && l.endedInOrder()
+	}
+}
+
+// levelOfLoss returns the log level for a missing connection.
+func levelOfLoss(orderly bool) hclog.Level {
+	if orderly {
+		return hclog.Info
+	}
+	return hclog.Warn
+}
+
+// markIfEnded makes the error of a sample match situations.ErrEnded during an orderly end.
+func (l *Link) markIfEnded(err error) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.ending {
+		return endedError{err}
+	}
+	return err
+}
+
+// endedError keeps the text of its cause, which the status shows.
+type endedError struct{ error }
+
+func (e endedError) Unwrap() []error { return []error{e.error, situations.ErrEnded} }
