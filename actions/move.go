@@ -48,6 +48,9 @@ func (e *executor) redistribute(s *step) {
 		started = true
 		return nil
 	}, func(m Moved) { e.publishRun(s, m, RunMoving) })
+	if res.Outcome == MoveRefused && res.Start == 0 { // the mover did not read the queue
+		res.Start, res.Remaining = depthOf(&s.row), depthOf(&s.row)
+	}
 	e.finishRun(s, res, started)
 }
 
