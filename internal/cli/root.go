@@ -72,6 +72,9 @@ func NewRoot(env *cmdutil.Env) *cobra.Command {
 	root.SetOut(env.Stdout)
 	root.SetErr(env.Stderr)
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		if words := cmd.Flags().Args(); len(words) > 0 && cmd.HasSubCommands() {
+			return unknownVerb(cmd, words[0]) // the flag belongs to the verb that was meant
+		}
 		if cmd == root {
 			return cmdutil.Usagef("%w; see situationd --help", cmdutil.FlagError(err))
 		}
@@ -121,15 +124,4 @@ func newHelpCommand(env *cmdutil.Env) *cobra.Command {
 			return found.Help()
 		},
 	}
-}
-
-func unknownVerb(root *cobra.Command, typed string) error {
-	root.SuggestionsMinimumDistance = 2
-	if typed == "runmqsc" {
-		return cmdutil.Usagef("there is no verb %s; did you mean mqsc?", typed)
-	}
-	if near := root.SuggestionsFor(typed); len(near) > 0 && len(near[0]) > root.SuggestionsMinimumDistance {
-		return cmdutil.Usagef("there is no verb %s; did you mean %s?", typed, near[0])
-	}
-	return cmdutil.Usagef("there is no verb %s; see situationd --help", typed)
 }
