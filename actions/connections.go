@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -41,7 +42,7 @@ func (c *ReaderConn) String() string {
 	case c.Uncommitted == 0:
 		return text + ", no open unit of work"
 	case c.Uncommitted > 0:
-		text += fmt.Sprintf(", %d uncommitted messages", c.Uncommitted)
+		text += ", " + wording.Count(c.Uncommitted, "uncommitted message")
 	default:
 		text += ", an open unit of work"
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -233,7 +234,7 @@ func lastInstanceHolds(f *Facts, a *situations.Action, lever Lever, in *situatio
 		return nil
 	}
 	if more > 0 {
-		first.Text += fmt.Sprintf(", and the same is true of %d more queues", more)
+		first.Text += ", and the same is true of " + wording.Count(more, "more queue")
 	}
 	if g != situations.GroupQueue {
 		first.Text += "; " + string(a.Verb) + " takes all queues of " + f.Target.QMgr + " away"
@@ -260,7 +261,7 @@ func holdIfTooFew(row *situations.Row, need int, lever Lever) *Hold {
 	case ready == 0:
 		return newHold("no other instance of %s could be chosen", row.Queue)
 	case ready < need:
-		return newHold("%d other instances of %s could be chosen, and %d must be left", ready, row.Queue, need)
+		return newHold("%s of %s could be chosen, and %d must be left", wording.Count(ready, "other instance"), row.Queue, need)
 	}
 	return nil
 }

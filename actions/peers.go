@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -41,9 +42,10 @@ func decideByWitnesses(q *witnessQuery, reply *PeerLook) (peerDecision, string) 
 	if ready := ReadyElsewhere(row, q.lever); ready < q.need {
 		state := "could be chosen"
 		if q.servedOnly {
-			state += " and are served,"
+			state += " and " + wording.Agree(ready, "is", "are") + " served,"
 		}
-		return peersTooFew, fmt.Sprintf("%d other instances of %s %s as their own daemons see it, and %d must be left", ready, row.Queue, state, q.need)
+		return peersTooFew, fmt.Sprintf("%s of %s %s as %s it, and %d must be left",
+			wording.Count(ready, "other instance"), row.Queue, state, wording.Agree(ready, "its own daemon sees", "their own daemons see"), q.need)
 	}
 	// countWitnesses counts the ready instances whose daemon answered, and published either no intent
 	// or a harmless intent.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/atomicfile"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/mqengine/object"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"
@@ -111,22 +112,22 @@ func lossesOf(found *store.Findings, s *qmgr.Salvage, remade []string) *Losses {
 		say("lost: everything: all definitions and messages")
 	}
 	for _, q := range slices.Sorted(maps.Keys(found.Bodies)) {
-		say("lost: %d messages of %s, whose bodies cannot be read", found.Bodies[q], s.Queue(q))
+		say("lost: %s of %s, whose %s cannot be read", wording.Count(found.Bodies[q], "message"), s.Queue(q), wording.Agree(found.Bodies[q], "body", "bodies"))
 	}
 	for _, q := range slices.Sorted(maps.Keys(found.Headers)) {
-		say("lost: %d messages of %s, whose headers cannot be read", found.Headers[q], s.Queue(q))
+		say("lost: %s of %s, whose %s cannot be read", wording.Count(found.Headers[q], "message"), s.Queue(q), wording.Agree(found.Headers[q], "header", "headers"))
 	}
 	for _, gap := range found.Gaps {
 		say("lost: %s", l.gap(gap))
 	}
 	strays := s.Strays()
 	for _, q := range slices.Sorted(maps.Keys(strays)) {
-		say("out of reach: %d messages of %s; they stay in the store and cannot be got", strays[q], s.Queue(q))
+		say("out of reach: %s of %s; %s in the store and cannot be got", wording.Count(strays[q], "message"), s.Queue(q), wording.Agree(strays[q], "it stays", "they stay"))
 	}
 	for _, name := range remade {
 		say("as new: %s, whose definition is lost", name)
 	}
-	say("whole: %d definitions and states, %d messages", found.Records, found.Messages)
+	say("whole: %d definitions and states, %s", found.Records, wording.Count(found.Messages, "message"))
 	return l
 }
 

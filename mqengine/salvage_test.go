@@ -124,7 +124,7 @@ func TestLosses_DefinitionLost_MessagesOutOfReachAreCounted(t *testing.T) {
 		}
 	}
 	lines := strings.Join(lossesOf(&store.Findings{Messages: 3}, s, nil).Lines, "\n")
-	want := "out of reach: 1 messages of the queue of number 7, whose definition is lost; they stay in the store and cannot be got\n" +
+	want := "out of reach: 1 message of the queue of number 7, whose definition is lost; it stays in the store and cannot be got\n" +
 		"out of reach: 2 messages of the queue of number 9, whose definition is lost; they stay in the store and cannot be got\n"
 	if !strings.HasPrefix(lines, want) {
 		t.Errorf("got %q, want %q", lines, want)

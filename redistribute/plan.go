@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/situationd/situationd/internal/wording"
 )
 
 // Rules are the limits of a run.
@@ -355,7 +357,7 @@ func (p *Plan) finalOutcome(s State, err error) End {
 		return *p.end
 	}
 	if p.rules.Limit > 0 && p.tracker.sent >= p.rules.Limit {
-		return End{Outcome: Left, Limited: true, Reason: fmt.Sprintf("the limit of %d messages is reached", p.rules.Limit)}
+		return End{Outcome: Left, Limited: true, Reason: "the limit of " + wording.Count(p.rules.Limit, "message") + " is reached"}
 	}
 	return End{Outcome: Left, Reason: p.describeRemaining(s)}
 }
@@ -383,7 +385,7 @@ func (p *Plan) describeRemaining(s State) string {
 		return ""
 	}
 	if len(parts) == 0 {
-		return fmt.Sprintf("%d skipped messages are no longer on the queue", p.skipped.Total())
+		return wording.CountAs(p.skipped.Total(), "skipped message is", "skipped messages are") + " no longer on the queue"
 	}
 	return strings.Join(parts, ", ")
 }

@@ -377,7 +377,7 @@ func (c *compiler) compileIn(n *ast.BinaryNode) term {
 			return term{}
 		}
 		if !isConstant(item) || t.kind == kindBool || (t.kind == kindText) != (left.kind == kindText) {
-			return c.fail(item, "type", "", "the list after in holds constants of the same type as %s", c.source(n.Left))
+			return c.fail(item, "type", "", "the list after in needs constants of the same type as %s", c.source(n.Left))
 		}
 		if t.kind == kindText {
 			if !c.checkPossibleValue(left, t) {

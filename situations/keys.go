@@ -196,7 +196,7 @@ var testKeys = []KeyDoc{
 	keyDoc(placeExpect, "active", "list", "", "all open situations"),
 	keyDoc(placeExpect, "actions", "list", "", "all actions at this time"),
 	keyDoc(placeExpect, "would", "list", "", "all actions that observing rules would run at this time"),
-	keyDoc(placeExpect, "skipped", "list", "", "held and refused actions at this time"),
+	keyDoc(placeExpect, "skipped", "list", "", "blocked and failed actions at this time"),
 	keyDoc(placeExpect, "alerts", "list", "", "open alerts, by their labels; empty for none"),
 	keyDoc(placeExpect, "stale", "true or false", "", "whether the item is unknown"),
 	keyDoc(placeExpect, "note", "text", "", "for people"),

@@ -26,7 +26,7 @@ func (l actionLoader) readActions(n *yaml.Node, key string, lever Lever) ([]Acti
 	var nodes []*yaml.Node
 	for i, item := range list.Content {
 		if i >= maxActions {
-			l.Fail(l.At(item), "too-long", "", "%s holds more than %d actions", key, maxActions)
+			l.Fail(l.At(item), "too-long", "", "%s has more than %d actions", key, maxActions)
 			break
 		}
 		if a, ok := l.readAction(item, lever); ok {

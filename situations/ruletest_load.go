@@ -172,7 +172,7 @@ func (l *testLoader) readItems(t *ruleTest, n *yaml.Node) {
 	})
 	for _, v := range seriesNodes {
 		if got := len(expandSeries(v.Value)); got != t.columns && got != 1 {
-			l.Fail(l.At(v), "series", fmt.Sprintf("write %d values, or one that holds throughout", t.columns),
+			l.Fail(l.At(v), "series", fmt.Sprintf("write %d values, or one for all columns", t.columns),
 				"this series has %d values, another has %d", got, t.columns)
 		}
 	}
@@ -269,7 +269,7 @@ func (l *testLoader) readSeries(table *attributeTable, name, value *yaml.Node) [
 			continue
 		}
 		if _, err := strconv.Atoi(s); a.Type == typeNumber && err != nil {
-			l.Fail(l.At(value), "series", "a series holds numbers, _ for no answer, ? for no value, - for no queue, and 1x6 for six times 1", "%s is not a number", s)
+			l.Fail(l.At(value), "series", "a series has numbers, _ for no answer, ? for no value, - for no queue, and 1x6 for six times 1", "%s is not a number", s)
 			return nil
 		}
 		if len(a.Values) == 0 {

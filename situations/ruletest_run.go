@@ -467,6 +467,9 @@ func sameSet(want, got []string) bool {
 	return slices.Equal(slices.Sorted(slices.Values(want)), slices.Sorted(slices.Values(got)))
 }
 
+// singular updates a reason that a test file has copied from an earlier release.
+var singular = strings.NewReplacer("(1 other instances ", "(1 other instance ")
+
 // skippedMatch reports whether the skipped actions match the expected ones. The reason in parentheses is
 // optional.
 func skippedMatch(want []string, got []ActionOutcome) bool {
@@ -475,7 +478,7 @@ func skippedMatch(want []string, got []ActionOutcome) bool {
 	}
 	plain, full := outcomeTexts(got), withReasons(got)
 	for i := range want {
-		if want[i] != plain[i] && want[i] != full[i] {
+		if want[i] != plain[i] && singular.Replace(want[i]) != full[i] {
 			return false
 		}
 	}

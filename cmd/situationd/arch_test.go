@@ -25,7 +25,7 @@ const modulePath = "github.com/situationd/situationd"
 
 // mayImport names, per package, which packages of ours it may import. A package
 // that is not listed here does not belong in the tree. Test files may import
-// more: see testOnly.
+// more: see testOnly. Every package may import internal/wording.
 var mayImport = map[string][]string{
 	"internal/textfile":   {},
 	"internal/testseed":   {},
@@ -284,7 +284,7 @@ func TestArch_ImportsPointDownwards(t *testing.T) {
 			if slices.Contains(testOnly, ours) && !slices.Contains(testOnly, file.pkg) {
 				t.Errorf("%s imports %s, which is for tests only", file.path, ours)
 			}
-			if !slices.Contains(allowed, ours) && !slices.Contains(allowed, "*") {
+			if !slices.Contains(allowed, ours) && !slices.Contains(allowed, "*") && ours != "internal/wording" {
 				t.Errorf("%s may not import %s", file.path, ours)
 			}
 		}

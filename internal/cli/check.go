@@ -14,6 +14,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/rulecheck"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -57,9 +58,11 @@ func newCheckCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check [--print] [--config FILE] [-o text|json|jsonl|github] FILE...",
 		Short: "Check rule files, rule-test files, daemon files, members files and cluster files",
-		Long: "Check rule files, rule-test files and daemon files. A daemon file is checked together with all\n" +
-			"its rule files, as the daemon reads them. A rule file is checked alone.",
-		Args: cmdutil.AtLeast(1),
+		Long: "check reports errors, which a daemon refuses, and warnings about rules that probably do not work as\n" +
+			"intended. A daemon file is checked together with all its rule files, as the daemon reads them. A rule\n" +
+			"file is checked alone. The exit code is 1 if there is an error, and 2 if a file cannot be read.\n\n" + standardsHelp,
+		Example: "  situationd check /etc/situationd/situationd.yaml\n  situationd check --print --config situationd.yaml rules.yaml",
+		Args:    cmdutil.AtLeast(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			show, ok := problemFormats[format]
 			if !ok {
@@ -130,7 +133,7 @@ func summary(env *cmdutil.Env, files int, problems []situations.Problem) error {
 			warnings++
 		}
 	}
-	fmt.Fprintf(env.Stderr, "%d files, %d errors, %d warnings\n", files, errs, warnings)
+	fmt.Fprintf(env.Stderr, "%s, %s, %s\n", wording.Count(files, "file"), wording.Count(errs, "error"), wording.Count(warnings, "warning"))
 	if errs > 0 {
 		return cmdutil.ExitSilently(cmdutil.ExitFailed)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/connect"
 	"github.com/situationd/situationd/internal/tools/consumers"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -168,7 +169,7 @@ func printConsumers(env *cmdutil.Env, format string, view *consumers.View) error
 		return err
 	}
 	if view.Free != nil {
-		fmt.Fprintf(&b, "room for %d messages in the instances that take any\n", *view.Free)
+		fmt.Fprintf(&b, "room for %s in the instances that take any\n", wording.Count(*view.Free, "message"))
 	}
 	_, err := b.WriteTo(env.Stdout)
 	return err

@@ -19,7 +19,8 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 		Short: "Check everything that the daemon needs from its queue manager and host",
 		Long: "Each line begins with ok, missing, warning, note or unknown, and ends with the command that helps, if there\n" +
 			"is one. For each watched queue doctor reports whether it is protected, and if not, why. It changes\n" +
-			"nothing. The exit code is 1 if something is missing: a rule cannot do all that it asks.",
+			"nothing. The exit code is 1 if something is missing: a rule cannot do all that it asks. Warnings and\n" +
+			"unknown results leave the exit code at 0.",
 		Example: "situationd doctor --config /etc/situationd/situationd.yaml",
 		Args:    cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {

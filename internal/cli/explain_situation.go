@@ -21,7 +21,7 @@ func newExplainSituationCommand(env *cmdutil.Env) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "situation NAME [QUEUE]",
-		Short: "Show why a rule acted or not: formula, values, and what holds an action",
+		Short: "Show why a rule acted or not: formula, values, and the guards that block an action",
 		Long: "NAME is a situation, or the name of an availability for both of its situations. Without QUEUE, all\n" +
 			"items of the situation are explained.",
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -119,7 +119,7 @@ func explainLines(x *httpapi.Explanation) [][2]string {
 	}
 	add("intent", x.Intent)
 	for _, h := range x.Held {
-		add("held", h.Guard+": "+h.Reason)
+		add("blocked", h.Guard+": "+h.Reason)
 	}
 	add("failure", x.Failure)
 	for _, r := range x.Remarks {

@@ -19,9 +19,9 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hold QUEUE [--allow-restore] [--for DURATION] [--reason TEXT]",
 		Short: "Stop all actions on a queue until it is released",
-		Long: "hold stops all actions on a queue: lowering, raising, programs and moving of messages. Rules go on,\n" +
+		Long: "hold stops all actions on a queue: lowering, restoring, programs and moving of messages. Rules go on,\n" +
 			"and status shows their waiting actions with the guard hold. QUEUE can be a pattern in quotes,\n" +
-			"'CHANNEL(NAME)' or 'QMGR(NAME)'; '*' holds everything. A hold survives restarts of the daemon.\n" +
+			"'CHANNEL(NAME)' or 'QMGR(NAME)'; '*' puts everything on hold. A hold survives restarts of the daemon.\n" +
 			"With --allow-restore, lowered instances still come back. This is the change freeze.",
 		Example: "situationd hold DCQ1 --for 2h --reason 'patching the servers'",
 		Args:    cmdutil.Exactly(1),
@@ -89,7 +89,7 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 		Use:   "release QUEUE | --all | --situation NAME",
 		Short: "End a hold; waiting actions are decided on the next sample",
 		Long: "Write QUEUE as in the hold. --all ends every hold. --situation continues the actions of a situation\n" +
-			"that the guard breaker holds.",
+			"that the guard breaker blocks.",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := checkFormat("release", format); err != nil {
 				return err
@@ -116,7 +116,7 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 	}
 	which.register(cmd)
 	cmd.Flags().BoolVar(&all, "all", false, "end every hold")
-	cmd.Flags().StringVar(&ask.Situation, "situation", "", "continue the actions of a situation that the breaker holds")
+	cmd.Flags().StringVar(&ask.Situation, "situation", "", "continue the actions of a situation that the breaker blocks")
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	return cmd
 }

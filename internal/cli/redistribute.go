@@ -14,6 +14,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/wording"
 )
 
 // redistributeFlags are the flags of the command redistribute.
@@ -35,7 +36,7 @@ func newRedistributeCommand(env *cmdutil.Env) *cobra.Command {
 		Long: "redistribute moves the waiting messages of this instance to other instances of the cluster queue,\n" +
 			"in units of work, and reports which messages stayed and why. It moves the messages that are there\n" +
 			"at the start, once. It refuses if an application reads the queue, no other instance can take\n" +
-			"messages, moved messages would return here, a person holds the queue, or a rule sets\n" +
+			"messages, moved messages would return here, the queue is on hold, or a rule sets\n" +
 			"redistribute: never.\n" +
 			"\n" +
 			"The daemon does the work; a queue has one run at a time. Without a running daemon, the command does\n" +
@@ -166,7 +167,7 @@ func (f *redistributeFlags) runByDaemon(ctx context.Context, env *cmdutil.Env, c
 				continue
 			}
 			progress.end()
-			return fmt.Errorf("%w; at least %d messages moved; situationd actions shows the full record", err, run.Moved)
+			return fmt.Errorf("%w; at least %s moved; situationd actions shows the full record", err, wording.Count(run.Moved, "message"))
 		}
 		progress.step(&run, time.Now())
 	}

@@ -121,8 +121,8 @@ func sum(r *httpapi.Redistribution) string {
 		}
 	}
 	add(r.Moved, "moved")
-	add(r.Left.InTransit, "on their way")
-	add(r.Left.DeadLetter, "dead letters")
+	add(r.Left.InTransit, wording.Agree(r.Left.InTransit, "on its way", "on their way"))
+	add(r.Left.DeadLetter, wording.Agree(r.Left.DeadLetter, "dead letter", "dead letters"))
 	add(r.Expired, "expired")
 	add(r.Taken, "taken by others")
 	parts = append(parts, fmt.Sprintf("%d there now", r.Remaining))

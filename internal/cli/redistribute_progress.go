@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/wording"
 )
 
 // moveProgress shows the progress of a run on stderr: as a bar on a terminal, or else as a line every
@@ -44,7 +45,7 @@ func (p *moveProgress) step(r *httpapi.Redistribution, now time.Time) {
 		_ = p.bar.Set(r.Moved) // a failure to draw the bar must not fail the run
 	case now.Sub(p.last) >= cmdutil.ProgressEvery:
 		p.last = now
-		fmt.Fprintf(p.out, "%s: %s, %d moved, %d remain, %.0f a second\n", r.Queue, cmdutil.OneLine(what), r.Moved, r.Remaining, r.Rate)
+		fmt.Fprintf(p.out, "%s: %s, %d moved, %s, %.0f a second\n", r.Queue, cmdutil.OneLine(what), r.Moved, wording.CountAs(r.Remaining, "remains", "remain"), r.Rate)
 	}
 }
 

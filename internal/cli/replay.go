@@ -101,8 +101,8 @@ func (o *replayOptions) run(ctx context.Context, env *cmdutil.Env, files []strin
 	if o.observed > 0 {
 		fmt.Fprintf(env.Stderr, "left out: %s of observing rules that are not in these files\n", wording.Count(o.observed, "edge"))
 	}
-	fmt.Fprintf(env.Stderr, "%s: %d samples from %s to %s; %d edges as they were, %d added, %d removed\n", o.qmgr, o.samples,
-		o.first.Format(time.RFC3339), o.last.Format(time.RFC3339), o.same, o.added, o.removed)
+	fmt.Fprintf(env.Stderr, "%s: %s from %s to %s; %s, %d added, %d removed\n", o.qmgr, wording.Count(o.samples, "sample"),
+		o.first.Format(time.RFC3339), o.last.Format(time.RFC3339), wording.CountAs(o.same, "edge as it was", "edges as they were"), o.added, o.removed)
 	return nil
 }
 

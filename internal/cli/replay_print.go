@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/tools/replay"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -48,7 +49,7 @@ func actionsOf(e *replay.Event) string {
 		text = "would " + text
 	}
 	if e.Held {
-		text = strings.TrimSpace(text + " (held by a maintenance window)")
+		text = strings.TrimSpace(text + " (blocked by a maintenance window)")
 	}
 	return text
 }
@@ -106,7 +107,7 @@ func writeJUnit(w io.Writer, rules *situations.RuleSet, qmgr string, events []re
 		}
 		differences[e.Situation]++
 		c.Failure.Text += line
-		c.Failure.Message = fmt.Sprintf("%d edges differ from what the daemon decided", differences[e.Situation])
+		c.Failure.Message = wording.CountAs(differences[e.Situation], "edge differs", "edges differ") + " from what the daemon decided"
 	}
 	suite.Tests = len(suite.Cases)
 	if _, err := io.WriteString(w, xml.Header); err != nil {

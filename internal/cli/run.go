@@ -30,7 +30,9 @@ func newRunCommand(env *cmdutil.Env) *cobra.Command {
 		Use:   "run --config FILE [--observe]",
 		Short: "Run the daemon beside one queue manager",
 		Long: "run keeps the daemon in the foreground until SIGINT or SIGTERM, or until the queue manager that it\n" +
-			"hosts ends. SIGHUP reads the rule files again. The log goes to stderr.",
+			"hosts ends. SIGHUP reads the rule files again. The log goes to stderr.\n" +
+			"Beside IBM MQ the daemon only observes until its file has observe: false. Beside an embedded queue\n" +
+			"manager it acts by default.",
 		Example: "situationd run --config examples/situationd.yaml --observe",
 		Args:    cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -9,7 +9,11 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-const standardsFlagUsage = "daemon file whose kind of queue manager sets the defaults of rule files of version 1"
+const (
+	standardsFlagUsage = "daemon file whose kind of queue manager sets the defaults of rule files of version 1"
+	standardsHelp      = "Rule files of version 1 have other defaults on IBM MQ (sample: 30s, for: 2m) than on an embedded queue\n" +
+		"manager (sample: 5m, for: 1 sample). Without a daemon file, those of the embedded one apply."
+)
 
 // standards are the defaults for rule files of version 1, which depend on the daemon.
 type standards struct {

@@ -211,7 +211,7 @@ func writeStatusTable(w io.Writer, s *httpapi.Status, width int) error {
 	var b bytes.Buffer
 	writeStatusHead(&b, s, width)
 	items := cmdutil.NewTable(cmdutil.Column{Head: "SITUATION", Least: 12}, cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "STATE"},
-		cmdutil.Column{Head: "VERDICT", Spare: true}, cmdutil.Column{Head: "SINCE", Times: true, Spare: true}, cmdutil.Column{Head: "INTENT", Least: 10}, cmdutil.Column{Head: "HELD", Wrap: true})
+		cmdutil.Column{Head: "VERDICT", Spare: true}, cmdutil.Column{Head: "SINCE", Times: true, Spare: true}, cmdutil.Column{Head: "INTENT", Least: 10}, cmdutil.Column{Head: "BLOCKED", Wrap: true})
 	shown, leftOut := shortenObserved(s.Items)
 	for _, i := range shown {
 		items.Add(i.Situation, i.Name(), flapping(i), i.Verdict, moment(i.Since), orDash(i.Intent), orDash(strings.Join(i.Held, ", ")))

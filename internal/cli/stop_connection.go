@@ -12,6 +12,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -172,7 +173,7 @@ func unitOfWork(r *httpapi.QueueReader) string {
 	}
 	text := "open"
 	if r.Uncommitted != nil {
-		text = fmt.Sprintf("%d messages", *r.Uncommitted)
+		text = wording.Count(*r.Uncommitted, "message")
 	}
 	if r.Since != nil {
 		text += " since " + moment(r.Since)

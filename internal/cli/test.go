@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -18,7 +19,11 @@ func newTestCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "test [--config FILE] [-o text|json|jsonl] FILE...",
 		Short: "Run rule tests on a virtual clock",
-		Args:  cmdutil.AtLeast(1),
+		Long: "test runs the rules on the values of each rule-test file, and needs no queue manager. For each failed\n" +
+			"expectation it prints the state of the situations, their formulas with values, and the count or time\n" +
+			"that they wait for. The exit code is 1 if a test fails or a file has an error.\n\n" + standardsHelp,
+		Example: "  situationd test rules_test.yaml",
+		Args:    cmdutil.AtLeast(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			if format != "text" {
 				if err := checkFormat("test", format); err != nil || format == "table" {
@@ -67,7 +72,7 @@ func runTests(env *cmdutil.Env, names []string, std standards) ([]*situations.Te
 			return nil, cmdutil.Usagef("test: %w", err)
 		}
 		if kindOf(text) != testFile {
-			return nil, cmdutil.Usagef("test: %s holds no tests; check it with situationd check", name)
+			return nil, cmdutil.Usagef("test: %s has no tests; check it with situationd check", name)
 		}
 		report, problems, err := runRuleTests(name, text, std.Standards)
 		if err != nil {
@@ -131,7 +136,7 @@ func writeReports(env *cmdutil.Env, reports []*situations.TestReport) error {
 				failed++
 				word = "FAIL"
 			}
-			if _, err := fmt.Fprintf(env.Stdout, "%s  %s: %s (%d expectations)\n", word, report.File, test.Name, test.Checked); err != nil {
+			if _, err := fmt.Fprintf(env.Stdout, "%s  %s: %s (%s)\n", word, report.File, test.Name, wording.Count(test.Checked, "expectation")); err != nil {
 				return err
 			}
 			for i := range test.Failures {
@@ -141,6 +146,6 @@ func writeReports(env *cmdutil.Env, reports []*situations.TestReport) error {
 			}
 		}
 	}
-	_, err := fmt.Fprintf(env.Stdout, "%d tests, %d expectations, %d tests failed\n", tests, checked, failed)
+	_, err := fmt.Fprintf(env.Stdout, "%s, %s, %s failed\n", wording.Count(tests, "test"), wording.Count(checked, "expectation"), wording.Count(failed, "test"))
 	return err
 }

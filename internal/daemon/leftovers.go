@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/lease"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -148,7 +149,7 @@ func (l *leftovers) warnings() (texts []string) {
 			s.Target.Queue, s.Attr, s.After, s.Before))
 	}
 	if omitted := len(lowered) - maxLeftoverWarnings; omitted > 0 {
-		texts = append(texts, fmt.Sprintf("%d more values are lowered; situationd lowered lists them", omitted))
+		texts = append(texts, wording.CountAs(omitted, "more value is", "more values are")+" lowered; situationd lowered lists all")
 	}
 	return texts
 }

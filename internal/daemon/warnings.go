@@ -19,6 +19,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/rulecheck"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -179,7 +180,7 @@ func failedInquiries(latest *backend.Latest) []string {
 		return nil
 	}
 	if omitted := len(latest.Problems) - maxUnreadable; omitted > 0 {
-		return append(slices.Clone(latest.Problems[:maxUnreadable]), fmt.Sprintf("%d more inquiries have failed", omitted))
+		return append(slices.Clone(latest.Problems[:maxUnreadable]), wording.CountAs(omitted, "more inquiry has", "more inquiries have")+" failed")
 	}
 	return latest.Problems
 }

@@ -39,11 +39,12 @@ func (c *Client) Marooned(now time.Time) []string {
 			continue
 		}
 		slices.Sort(queues)
-		format := "%d messages of %s were on %s when its daemon last answered, at %s; if the queue manager is down, they wait until it is back"
+		format := "%s of %s %s on %s when its daemon last answered, at %s; if the queue manager is down, %s until it is back"
 		if last.err == "" {
-			format = "%d messages of %s were on %s, which has not answered its daemon since %s; they wait until it is back"
+			format = "%s of %s %s on %s, which has not answered its daemon since %s; %s until it is back"
 		}
-		out = append(out, fmt.Sprintf(format, messages, wording.List(queues, 3), last.qmgr, last.aliveAt.UTC().Format(time.RFC3339)))
+		out = append(out, fmt.Sprintf(format, wording.Count(messages, "message"), wording.List(queues, 3), wording.Agree(messages, "was", "were"),
+			last.qmgr, last.aliveAt.UTC().Format(time.RFC3339), wording.Agree(messages, "the message waits", "they wait")))
 	}
 	slices.Sort(out)
 	return out

@@ -15,9 +15,15 @@ func List(names []string, most int) string {
 }
 
 // Count returns a number with its noun: "1 file", "2 files".
-func Count(n int, noun string) string {
+func Count(n int, noun string) string { return CountAs(n, noun, noun+"s") }
+
+// CountAs returns a number with the words that agree with it: "1 entry is", "2 entries are".
+func CountAs(n int, one, many string) string { return strconv.Itoa(n) + " " + Agree(n, one, many) }
+
+// Agree returns the singular or the plural form for a number.
+func Agree(n int, one, many string) string {
 	if n == 1 {
-		return "1 " + noun
+		return one
 	}
-	return strconv.Itoa(n) + " " + noun + "s"
+	return many
 }

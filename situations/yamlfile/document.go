@@ -8,6 +8,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/textfile"
+	"github.com/situationd/situationd/internal/wording"
 )
 
 // maxProblems limits the problems that are reported for one file.
@@ -158,7 +159,7 @@ func (d *Document) Problems() []Problem {
 			return severityOrder(a.Severity) - severityOrder(b.Severity)
 		})
 		last := d.problems[maxProblems]
-		last.Code, last.Message, last.Help = "too-many", fmt.Sprintf("%d more like these are not shown", excess), nil
+		last.Code, last.Message, last.Help = "too-many", wording.CountAs(excess, "more like these is", "more like these are")+" not shown", nil
 		d.problems = append(d.problems[:maxProblems:maxProblems], last)
 	}
 	return d.problems

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -53,7 +54,7 @@ func (r *qRun) move(ctx context.Context) error {
 			return err
 		}
 	}
-	r.verbosef(1, "%d messages moved", r.done)
+	r.verbosef(1, "%s moved", wording.Count(r.done, "message"))
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/wording"
 )
 
 // qProgress shows the progress of a run on stderr, if that is a terminal or --progress is set. The
@@ -44,5 +45,5 @@ func (p *qProgress) end(done int, now time.Time) {
 
 func (p *qProgress) verbosef(done int, now time.Time) {
 	d := now.Sub(p.begin)
-	fmt.Fprintf(p.out, "q: %d messages in %v, %.0f a second\n", done, d.Round(time.Second), float64(done)/max(d.Seconds(), 0.001))
+	fmt.Fprintf(p.out, "q: %s in %v, %.0f a second\n", wording.Count(done, "message"), d.Round(time.Second), float64(done)/max(d.Seconds(), 0.001))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -278,7 +279,7 @@ func (r *qRun) flush(ctx context.Context) error {
 			return err
 		}
 	}
-	r.verbosef(3, "%d messages committed", r.unit)
+	r.verbosef(3, "%s committed", wording.Count(r.unit, "message"))
 	r.unit = 0
 	return nil
 }

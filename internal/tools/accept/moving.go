@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -229,7 +230,7 @@ func (r *run) empty(ctx context.Context, stay int) error {
 		if err != nil {
 			return false, err.Error()
 		}
-		return moved.Remaining <= stay, fmt.Sprintf("%d messages are left, %s", moved.Remaining, moved.Reason)
+		return moved.Remaining <= stay, wording.CountAs(moved.Remaining, "message is", "messages are") + " left, " + moved.Reason
 	})
 }
 
@@ -301,7 +302,7 @@ func (r *run) movingAlias(ctx context.Context) (string, error) {
 			return false, err.Error()
 		}
 		refused = strings.Contains(moved.Reason, "MQRC_NOT_AUTHORIZED")
-		return moved.Remaining == 0 || refused, fmt.Sprintf("%d messages are left, %s", moved.Remaining, moved.Reason)
+		return moved.Remaining == 0 || refused, wording.CountAs(moved.Remaining, "message is", "messages are") + " left, " + moved.Reason
 	})
 	switch {
 	case err != nil:

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -121,7 +122,7 @@ func (r *run) defineClustered(ctx context.Context, site *Site) error {
 func (r *run) reading(ctx context.Context) (string, error) {
 	if r.Site.Connect == nil {
 		if q, _ := r.Daemon.Queue(lowerQueue); q.Depth != 0 || q.Readers != 0 {
-			return "", fmt.Errorf("the daemon sees %d messages and %d readers of an empty queue", q.Depth, q.Readers)
+			return "", fmt.Errorf("the daemon sees %s of an empty queue", depthAndReaders(q.Depth, q.Readers))
 		}
 		return "no messages and no readers; this way to connect cannot put any", nil
 	}
@@ -155,9 +156,9 @@ func (r *run) reading(ctx context.Context) (string, error) {
 }
 
 func (r *run) sees(ctx context.Context, depth, readers int) error {
-	return r.until(ctx, fmt.Sprintf("%d messages and %d readers", depth, readers), func() (bool, string) {
+	return r.until(ctx, depthAndReaders(depth, readers), func() (bool, string) {
 		q, ok := r.Daemon.Queue(lowerQueue)
-		return ok && q.Depth == depth && q.Readers == readers, fmt.Sprintf("the daemon sees %d messages and %d readers", q.Depth, q.Readers)
+		return ok && q.Depth == depth && q.Readers == readers, "the daemon sees " + depthAndReaders(q.Depth, q.Readers)
 	})
 }
 
@@ -242,4 +243,8 @@ func (r *run) watchRestart(ctx context.Context) (seen string, err error) {
 			}
 		}
 	}
+}
+
+func depthAndReaders(depth, readers int) string {
+	return wording.Count(depth, "message") + " and " + wording.Count(readers, "reader")
 }

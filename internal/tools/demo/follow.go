@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/wording"
 )
 
 // follower prints the journal of a daemon as it grows.
@@ -70,7 +71,7 @@ func (f *follower) tell(t *timeline, e *journal.Entry) {
 	case e.Result == journal.Started, e.Result == journal.NoChange:
 		return // an end follows the first, and the second is no part of the story
 	case e.Moved > 0:
-		t.say("action", f.qmgr, "%s: %s %s, %d messages moved", e.Situation, e.Action, e.Result, e.Moved)
+		t.say("action", f.qmgr, "%s: %s %s, %s moved", e.Situation, e.Action, e.Result, wording.Count(e.Moved, "message"))
 	case e.Reason != "":
 		t.say("action", f.qmgr, "%s: %s %s (%s)", e.Situation, e.Action, e.Result, e.Reason)
 	default:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -185,7 +186,7 @@ func (j *judge) authorities() {
 		before := len(j.Findings)
 		j.lockQueue()
 		if unasked := j.lacking(); unasked > 0 {
-			j.Add(Unknown, "authority", example, "the authorities of %s on %d objects were not checked", j.User, unasked)
+			j.Add(Unknown, "authority", example, "the authorities of %s on %s were not checked", j.User, wording.Count(unasked, "object"))
 		}
 		if len(j.Findings) == before {
 			j.Add(OK, "authority", "", "%s has all that the rules need", j.User)

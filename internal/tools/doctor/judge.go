@@ -6,6 +6,7 @@ import (
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -90,7 +91,7 @@ func (j *judge) commandServer() {
 	case state == "":
 		j.Add(Unknown, "command server", "", "the queue manager does not report whether it runs")
 	default:
-		j.Add(Missing, "command server", "strmqcsv "+j.Sample.QMgr, "is %s, and answers commands", state)
+		j.Add(Missing, "command server", "strmqcsv "+j.Sample.QMgr, "is %s, so no command of the daemon gets an answer", state)
 	}
 }
 
@@ -101,9 +102,9 @@ func (j *judge) replies() {
 	case j.ReplyDepth == 0:
 	case j.ReplyDepth <= queues:
 		j.Add(Missing, "reply queue", fmt.Sprintf("ALTER QMODEL(%s) MAXDEPTH(%d)", replyModel(&j.Config.QueueManager), 2*queues),
-			"it holds %d messages, and the answers about %d queues need more", j.ReplyDepth, queues)
+			"it has room for %s, and the answers about %s need more", wording.Count(j.ReplyDepth, "message"), wording.Count(queues, "queue"))
 	default:
-		j.Add(OK, "reply queue", "", "holds %d messages", j.ReplyDepth)
+		j.Add(OK, "reply queue", "", "has room for %s", wording.Count(j.ReplyDepth, "message"))
 	}
 }
 
@@ -119,7 +120,7 @@ func (j *judge) commandEvents() {
 		}
 	}
 	j.Add(Warning, "command events", "ALTER QMGR CMDEV(NODISPLAY)",
-		"CMDEV(ENABLED) makes an event message of every successful inquiry, and the rules sample %d times a day", perDay)
+		"CMDEV(ENABLED) makes an event message of every successful inquiry, and the rules sample %s a day", wording.Count(perDay, "time"))
 }
 
 // configEvents warns if every renewal of the lease makes event messages.

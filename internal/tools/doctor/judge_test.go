@@ -96,9 +96,9 @@ func TestJudge_FindsWhatIsMissing(t *testing.T) {
 			}},
 		{name: "a pattern without a queue", rule: lowerByPut + strings.Replace(hangs, "Q}", "'NONE.*'}", 1), want: "missing: queues: Hangs finds no"},
 		{name: "no command server", rule: moveAway, facts: func(f *Facts) { f.Status["CMDSERV"] = "STOPPED" },
-			want: "missing: command server: is STOPPED, and answers commands: strmqcsv QM2"},
+			want: "missing: command server: is STOPPED, so no command of the daemon gets an answer: strmqcsv QM2"},
 		{name: "a small reply queue", rule: moveAway, facts: func(f *Facts) { f.ReplyDepth = 1 },
-			want: "missing: reply queue: it holds 1 messages, and the answers about 1 queues need more: ALTER QMODEL(SYSTEM.DEFAULT.MODEL.QUEUE) MAXDEPTH(2)"},
+			want: "missing: reply queue: it has room for 1 message, and the answers about 1 queue need more: ALTER QMODEL(SYSTEM.DEFAULT.MODEL.QUEUE) MAXDEPTH(2)"},
 		{name: "z/OS", rule: moveAway, facts: func(f *Facts) { f.Unproven = "z/OS" }, want: "missing: platform: changes on z/OS were never tested"},
 		{name: "automation", rule: moveAway, facts: func(f *Facts) {
 			f.Config.Automation, f.Rights[Object{"QUEUE", "SYSTEM.ADMIN.CONFIG.EVENT"}] = []string{"ansible"}, []string{"BROWSE"}
