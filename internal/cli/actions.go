@@ -45,6 +45,9 @@ func newActionsCommand(env *cmdutil.Env) *cobra.Command {
 			if err := f.check(time.Now()); err != nil {
 				return err
 			}
+			if f.which.many() {
+				return f.printOfMembers(cmd.Context(), env)
+			}
 			client, err := f.which.find(env)
 			if err != nil {
 				return err
@@ -53,6 +56,7 @@ func newActionsCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	f.which.register(cmd)
+	f.which.registerMembers(cmd)
 	flags := cmd.Flags()
 	flags.StringVarP(&f.format, "output", "o", "table", "table, json or jsonl")
 	flags.IntVar(&f.last, "last", 0, "only the newest N lines")
@@ -121,7 +125,7 @@ type journalPage struct {
 }
 
 // readLast reads the journal from its end.
-func (f *actionsFlags) readLast(ctx context.Context, client *daemonClient) ([]json.RawMessage, error) {
+func (f *actionsFlags) readLast(ctx context.Context, client journalSource) ([]json.RawMessage, error) {
 	var pages [][]json.RawMessage
 	query := f.query()
 	for left := f.last; left > 0; {
@@ -147,7 +151,7 @@ func (f *actionsFlags) readLast(ctx context.Context, client *daemonClient) ([]js
 
 // readLastByScan finds the last lines by reading the whole journal. Daemons of the first release
 // cannot read backwards.
-func (f *actionsFlags) readLastByScan(ctx context.Context, client *daemonClient) ([]json.RawMessage, error) {
+func (f *actionsFlags) readLastByScan(ctx context.Context, client journalSource) ([]json.RawMessage, error) {
 	var last []json.RawMessage
 	err := f.read(ctx, client, func(lines []json.RawMessage) error {
 		last = append(last, lines...)
@@ -159,7 +163,7 @@ func (f *actionsFlags) readLastByScan(ctx context.Context, client *daemonClient)
 
 // read pages through the journal, and passes the matching lines to each in batches. For an empty
 // journal it calls each once, with no lines.
-func (f *actionsFlags) read(ctx context.Context, client *daemonClient, each func([]json.RawMessage) error) error {
+func (f *actionsFlags) read(ctx context.Context, client journalSource, each func([]json.RawMessage) error) error {
 	query, path := f.query(), "/api/v1/journal?"
 	query.Set("limit", strconv.Itoa(actionsPageSize))
 	lines := []json.RawMessage{}

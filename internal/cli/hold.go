@@ -23,13 +23,17 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 			"and status shows their waiting actions with the guard hold. QUEUE can be a pattern in quotes,\n" +
 			"'CHANNEL(NAME)' or 'QMGR(NAME)'; '*' puts everything on hold. A hold survives restarts of the daemon.\n" +
 			"With --allow-restore, lowered instances still come back. This is the change freeze.",
-		Example: "situationd hold DCQ1 --for 2h --reason 'patching the servers'",
-		Args:    cmdutil.Exactly(1),
+		Example: "situationd hold DCQ1 --for 2h --reason 'patching the servers'\n" +
+			"situationd hold '*' --members members.yaml --only site=zurich --allow-restore --for 4h --reason CHG0012345 --yes",
+		Args: cmdutil.Exactly(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := checkFormat("hold", format); err != nil {
 				return err
 			}
 			ask.Queue = args[0]
+			if which.many() {
+				return holdMembers(cmd.Context(), env, &which, format, ask)
+			}
 			held, err := holdOne(cmd.Context(), env, &which, ask)
 			if err != nil {
 				return err
@@ -41,6 +45,7 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	which.register(cmd)
+	which.registerChange(cmd)
 	cmd.Flags().BoolVar(&ask.AllowRestore, "allow-restore", false, "block lowering, moving, programs and commands, but restore lowered instances")
 	cmd.Flags().StringVar(&ask.For, "for", "", "duration such as 30m or 2h (default: until it is released)")
 	cmd.Flags().StringVar(&ask.Reason, "reason", "", "reason, shown by status")
@@ -103,6 +108,9 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 			default:
 				return cmdutil.Usagef("release takes a queue, --all or --situation; usage: %s", cmd.UseLine())
 			}
+			if which.many() {
+				return releaseMembers(cmd.Context(), env, &which, format, ask)
+			}
 			released, err := releaseOne(cmd.Context(), env, &which, ask)
 			if err != nil {
 				return err
@@ -115,6 +123,7 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	which.register(cmd)
+	which.registerChange(cmd)
 	cmd.Flags().BoolVar(&all, "all", false, "end every hold")
 	cmd.Flags().StringVar(&ask.Situation, "situation", "", "continue the actions of a situation that the breaker blocks")
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")

@@ -24,7 +24,7 @@ func newLoweredCommand(env *cmdutil.Env) *cobra.Command {
 		format string
 	)
 	cmd := &cobra.Command{
-		Use:   "lowered [-o table|json|jsonl]",
+		Use:   "lowered [--members FILE] [-o table|json|jsonl]",
 		Short: "List lowered queues: since when, by whom, and how to restore them",
 		Long: "lowered lists every attribute that the daemon lowered and has not restored, and the watched queues\n" +
 			"that others have disabled. Without a running daemon it reads the daemon's state.",
@@ -32,6 +32,9 @@ func newLoweredCommand(env *cmdutil.Env) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := checkFormat("lowered", format); err != nil {
 				return err
+			}
+			if which.many() {
+				return loweredOfMembers(cmd.Context(), env, &which, format)
 			}
 			client, offline, err := which.findOrOpen(env)
 			if err != nil {
@@ -51,6 +54,7 @@ func newLoweredCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	which.register(cmd)
+	which.registerMembers(cmd)
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	return cmd
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpconfig"
 	"github.com/situationd/situationd/internal/members"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -29,6 +30,7 @@ type memberFlags struct {
 	qmgrs   []string
 	scheme  string
 	timeout time.Duration
+	yes     bool
 }
 
 // qmgrFlag is --qmgr. With --members it can be repeated, or have a list.
@@ -142,22 +144,30 @@ func withEndpoints(all []members.Member, scheme string, client *http.Client) []e
 	return out
 }
 
-// askEstate runs a request on the daemons of the chosen members, with a progress line on a terminal. After an
-// interrupt it returns the answers so far, and the other members count as silent.
+// askEstate runs a request on all daemons of the chosen members.
 func askEstate[T any](ctx context.Context, env *cmdutil.Env, f *daemonFlags, o estate.Options, request estate.Request[T]) ([]estate.Answer[T], error) {
 	chosen, err := f.chosenMembers(env)
 	if err != nil {
 		return nil, err
 	}
-	defer chosen[0].Endpoints[0].HTTP.CloseIdleConnections() // all members share one client
+	ctx, o, end := f.beginAsking(ctx, env, chosen, o)
+	defer end()
+	return estate.Ask(ctx, chosen, o, request), nil
+}
+
+// beginAsking adds the time limit to o, and a progress line on a terminal. An interrupt ends the returned
+// context, so the command prints the answers so far and counts the other members as silent.
+func (f *daemonFlags) beginAsking(ctx context.Context, env *cmdutil.Env, chosen []estate.Member, o estate.Options) (_ context.Context, _ estate.Options, end func()) {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM)
-	defer stop()
 	o.Timeout = f.members.timeout
 	if cmdutil.IsTerminalWriter(env.Stderr) {
 		o.Progress = func(done, total int) { showMemberProgress(env.Stderr, done, total) }
 		o.Progress(0, len(chosen))
 	}
-	return estate.Ask(ctx, chosen, o, request), nil
+	return ctx, o, func() {
+		stop()
+		chosen[0].Endpoints[0].HTTP.CloseIdleConnections() // all members share one client
+	}
 }
 
 // showMemberProgress redraws the progress line, and clears it at the end.
@@ -172,19 +182,22 @@ func showMemberProgress(w io.Writer, done, total int) {
 // nameSilent names each member for which reason returns a text, and then returns the error for exit code 4.
 // reason is Answer.Silence, or Answer.Failures if every host must answer.
 func nameSilent[T any](env *cmdutil.Env, answers []estate.Answer[T], reason func(*estate.Answer[T]) string) error {
-	silent := 0
+	var silent []string
 	for i := range answers {
 		if text := reason(&answers[i]); text != "" {
-			silent++
+			silent = append(silent, answers[i].QMgr)
 			fmt.Fprintln(env.Stderr, cmdutil.OneLine("no answer: "+answers[i].QMgr+": "+text))
 		}
 	}
 	return silentError(silent, len(answers))
 }
 
-func silentError(silent, total int) error {
-	if silent == 0 {
+// maxNamed limits the queue managers that the last line of a command names. Earlier lines name all of them.
+const maxNamed = 20
+
+func silentError(silent []string, total int) error {
+	if len(silent) == 0 {
 		return nil
 	}
-	return cmdutil.Unreachablef("no answer from %d of %d queue managers; the result is incomplete", silent, total)
+	return cmdutil.Unreachablef("no answer from %d of %s: %s", len(silent), wording.Count(total, "queue manager"), wording.List(silent, maxNamed))
 }

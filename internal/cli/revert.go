@@ -47,6 +47,12 @@ func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 			if wait < 0 {
 				return cmdutil.Usagef("revert: --wait-propagated is a duration such as 5s")
 			}
+			if err := which.notWithMembers(cmd, "wait-propagated"); err != nil {
+				return err
+			}
+			if which.many() {
+				return revertMembers(cmd.Context(), env, &which, format, ask)
+			}
 			client, offline, err := which.findOrOpen(env)
 			if wait > 0 && offline != nil {
 				return errors.Join(cmdutil.Usagef("revert: --wait-propagated needs a running daemon"), offline.Close())
@@ -71,6 +77,7 @@ func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	which.register(cmd)
+	which.registerChange(cmd)
 	cmd.Flags().BoolVar(&ask.All, "all", false, "restore everything that the daemon lowered")
 	cmd.Flags().StringVar(&ask.Reason, "reason", "", "reason, for the journal")
 	cmd.Flags().DurationVar(&wait, "wait-propagated", 0, "wait until every member of the cluster knows the restored values, and name them")

@@ -35,12 +35,15 @@ func newStatusCommand(env *cmdutil.Env) *cobra.Command {
 		filter httpapi.StatusFilter
 	)
 	cmd := &cobra.Command{
-		Use:   "status [--queue Q] [--situation S] [--state S] [--watch] [--wait DURATION] [-o table|json|jsonl]",
+		Use:   "status [--queue Q] [--situation S] [--state S] [--watch] [--wait DURATION] [--members FILE] [-o table|json|jsonl]",
 		Short: "Print situations, queues and moving messages",
 		Args:  cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := checkFormat("status", format); err != nil {
 				return err
+			}
+			if which.many() {
+				return statusOfMembers(cmd, env, &which, format)
 			}
 			client, err := which.find(env)
 			if wait > 0 {
@@ -61,6 +64,7 @@ func newStatusCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	which.register(cmd)
+	which.registerMembers(cmd)
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	cmd.Flags().StringVar(&filter.Queue, "queue", "", "only this queue, CHANNEL(NAME) or QMGR(NAME)")
 	cmd.Flags().StringVar(&filter.Situation, "situation", "", "only items of this situation")

@@ -19,15 +19,52 @@ type Answer[T any] struct {
 	Replies []Reply[T]
 }
 
+// Daemons are the daemons of a member, which have only been identified.
+type Daemons = Answer[struct{}]
+
+// byRole lists the replies of the daemons that have identified themselves, the best informed one first.
+func (a *Answer[T]) byRole() []*Reply[T] {
+	var out []*Reply[T]
+	for _, role := range []Role{Acts, Observes, Waits, NotReady, StandsBy} {
+		for i := range a.Replies {
+			if a.Replies[i].Role() == role {
+				out = append(out, &a.Replies[i])
+			}
+		}
+	}
+	return out
+}
+
 // Speaker returns the reply of the daemon that knows most about the queue manager, or nil if no daemon has
 // identified itself. Its request may have failed.
 func (a *Answer[T]) Speaker() *Reply[T] {
-	for _, role := range []Role{Acts, Observes, Waits, NotReady, StandsBy} {
-		if i := slices.IndexFunc(a.Replies, func(r Reply[T]) bool { return r.Role() == role }); i >= 0 {
-			return &a.Replies[i]
-		}
+	if replies := a.byRole(); len(replies) > 0 {
+		return replies[0]
 	}
 	return nil
+}
+
+// Answering lists the daemons that have identified themselves, the Speaker first.
+func (a *Answer[T]) Answering() []*Daemon {
+	var out []*Daemon
+	for _, r := range a.byRole() {
+		out = append(out, &r.Daemon)
+	}
+	return out
+}
+
+// ActiveMissing reports whether the daemon that acts for the queue manager may be one that has not answered.
+func (a *Answer[T]) ActiveMissing() bool {
+	r := a.Speaker()
+	return r == nil || r.Role() == StandsBy || r.Role() != Acts && r.Role() != Observes && a.Failures() != ""
+}
+
+// hostOf returns the shortest name that distinguishes a daemon from the member's others.
+func (a *Answer[T]) hostOf(r *Reply[T]) string {
+	if slices.ContainsFunc(a.Replies, func(other Reply[T]) bool { return other.URL != r.URL && other.host() == r.host() }) {
+		return r.Address()
+	}
+	return r.host()
 }
 
 // Failures names each daemon whose request failed, with the reason. It returns "" if all have answered. Use
@@ -58,7 +95,7 @@ func (a *Answer[T]) Silence() string {
 		reason = "the daemon is not ready: " + clip(r.Status.NotReady)
 	case r.Status.SampleError != "":
 		reason = "the queue manager does not answer its daemon: " + clip(r.Status.SampleError)
-	case role == Waits && failures != "":
+	case a.ActiveMissing():
 		reason = "the daemon waits, and no acting daemon answers"
 	default:
 		return ""

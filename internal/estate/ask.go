@@ -42,10 +42,26 @@ type Request[T any] func(ctx context.Context, d *Daemon) (T, error)
 // Ask runs a request on every daemon of every member, and returns the answers in the order of the members.
 // If ctx ends, the remaining members fail with its cause.
 func Ask[T any](ctx context.Context, members []Member, o Options, request Request[T]) []Answer[T] {
+	return forEach(members, &o, func(m *Member) Answer[T] { return askMember(ctx, m, &o, request) })
+}
+
+// Each identifies the daemons of each member, and then passes them to work. It is for a change in which the
+// request to one daemon depends on the answer of another. Options.Work limits each call.
+func Each[T any](ctx context.Context, members []Member, o Options, work func(context.Context, *Daemons) T) []T {
+	return forEach(members, &o, func(m *Member) T {
+		daemons := askMember(ctx, m, &o, func(context.Context, *Daemon) (struct{}, error) { return struct{}{}, nil })
+		ctx, cancel := within(ctx, o.Work)
+		defer cancel()
+		return work(ctx, &daemons)
+	})
+}
+
+// forEach fills in the defaults of o, and calls do for a bounded number of members at a time.
+func forEach[T any](members []Member, o *Options, do func(*Member) T) []T {
 	o.Timeout = cmp.Or(o.Timeout, DefaultTimeout)
 	o.Work, o.MaxBytes = max(o.Work, o.Timeout), cmp.Or(o.MaxBytes, defaultMaxBytes)
 	var (
-		answers = make([]Answer[T], len(members))
+		results = make([]T, len(members))
 		slots   = make(chan struct{}, cmp.Or(o.Parallel, defaultParallel))
 		running sync.WaitGroup
 		mu      sync.Mutex
@@ -55,7 +71,7 @@ func Ask[T any](ctx context.Context, members []Member, o Options, request Reques
 		slots <- struct{}{}
 		running.Go(func() {
 			defer func() { <-slots }()
-			answers[i] = askMember(ctx, &members[i], &o, request)
+			results[i] = do(&members[i])
 			mu.Lock()
 			defer mu.Unlock()
 			if done++; o.Progress != nil {
@@ -64,7 +80,7 @@ func Ask[T any](ctx context.Context, members []Member, o Options, request Reques
 		})
 	}
 	running.Wait()
-	return answers
+	return results
 }
 
 func askMember[T any](ctx context.Context, m *Member, o *Options, request Request[T]) Answer[T] {

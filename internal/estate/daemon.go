@@ -35,7 +35,7 @@ func (e *Endpoint) Address() string {
 	return u.Host
 }
 
-// host returns a short name that distinguishes the daemons of one queue manager.
+// host returns the host's name without its domain.
 func (e *Endpoint) host() string {
 	name, _, err := net.SplitHostPort(e.Address())
 	if _, notIP := netip.ParseAddr(name); err != nil || notIP == nil || name == "localhost" {
@@ -83,6 +83,10 @@ func (d *Daemon) Role() Role {
 	}
 	return Acts
 }
+
+// Current reports whether the daemon is newer than release c6d1481, which knows neither a hold's allow_restore
+// nor its record in the queue manager. Status must not be nil.
+func (d *Daemon) Current() bool { return d.Status.Attention != nil }
 
 // StatusError is an error response of a server.
 type StatusError struct {

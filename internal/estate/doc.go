@@ -6,7 +6,7 @@
 // manager, never receives the request itself. A highly available queue manager has several daemons: Ask
 // asks all of them, and Answer picks the one that speaks for the queue manager.
 //
-// Survey builds the table of members from routes that release c6d1481 serves, too.
+// NewTable is pure: it turns the answers to ReadFacts into the table of status --members and of the console.
 //
 // Text from a member is data. Errors are cut to a bounded length here; callers escape them for their medium.
 //

@@ -1,0 +1,208 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/estate"
+	"github.com/situationd/situationd/internal/wording"
+)
+
+// changeTimeout limits a change on one member. It is longer than a daemon's own limit for a revert.
+const changeTimeout = 12 * time.Second
+
+// registerChange adds the flags of a command that can change many queue managers. It follows register.
+func (f *daemonFlags) registerChange(cmd *cobra.Command) {
+	f.registerMembers(cmd)
+	cmd.Flags().BoolVar(&f.members.yes, "yes", false, "with --members, make the change; without it, the command only lists what it would do")
+}
+
+// outcome is the result of a change on one queue manager, or its forecast.
+type outcome struct {
+	QMgr string `json:"qmgr"`
+	// OK is set if the queue manager is in the requested state, or would be.
+	OK      bool     `json:"ok"`
+	Changes []string `json:"changes"`
+	Notes   []string `json:"notes,omitempty"`
+	// Address and Error name the daemon that has failed, and the reason.
+	Address string `json:"address,omitempty"`
+	Error   string `json:"error,omitempty"`
+	code    int    // the exit code for Error
+}
+
+// fail records why the change is incomplete. The first reason stays, and others follow it with their address.
+func (o *outcome) fail(d *estate.Daemon, code int, format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	if o.Error == "" {
+		o.Address, o.Error, o.code = d.Address(), text, code
+		return
+	}
+	o.Error, o.code = o.Error+"; "+d.Address()+": "+text, worseCode(o.code, code)
+}
+
+// failRequest records the error of a request that changes something.
+func (o *outcome) failRequest(d *estate.Daemon, err error) {
+	var response *estate.StatusError
+	switch {
+	case !errors.As(err, &response):
+		o.fail(d, cmdutil.ExitUnreachable, "%v; it is unknown whether the daemon has made the change", err)
+	case unknownFlag(err) != "":
+		o.fail(d, cmdutil.ExitFailed, "%s", tooOldFor(unknownFlag(err)))
+	case response.Code == http.StatusUnauthorized, response.Code == http.StatusForbidden, response.Code == http.StatusConflict:
+		o.fail(d, cmdutil.ExitRefused, "%v", err)
+	case response.Code > http.StatusInternalServerError:
+		o.fail(d, cmdutil.ExitUnreachable, "%v", err)
+	default:
+		o.fail(d, cmdutil.ExitFailed, "%v", err)
+	}
+}
+
+// failSilent records the daemons that have not identified themselves.
+func (o *outcome) failSilent(m *estate.Daemons) {
+	for i := range m.Replies {
+		if r := &m.Replies[i]; r.Err != nil {
+			o.fail(&r.Daemon, cmdutil.ExitUnreachable, "%v", r.Err)
+		}
+	}
+}
+
+// failUnlessActive records that no daemon on the queue manager's active host has answered, if that may be so.
+func (o *outcome) failUnlessActive(m *estate.Daemons) {
+	if !m.ActiveMissing() {
+		return
+	}
+	o.failSilent(m)
+	if s := m.Speaker(); s != nil && s.Role() == estate.StandsBy {
+		o.fail(&s.Daemon, cmdutil.ExitUnreachable, "the daemon stands by, and no daemon answers for the active host")
+	}
+}
+
+func (o *outcome) add(change string) {
+	if !slices.Contains(o.Changes, change) {
+		o.Changes = append(o.Changes, change)
+	}
+}
+
+// worseCode returns the exit code for two failures. Silence comes first, because it hides the state.
+func worseCode(x, y int) int {
+	order := []int{cmdutil.ExitOK, cmdutil.ExitFailed, cmdutil.ExitRefused, cmdutil.ExitUnreachable}
+	return order[max(slices.Index(order, x), slices.Index(order, y))]
+}
+
+// changeReport is the output of a change on many queue managers.
+type changeReport struct {
+	DryRun  bool      `json:"dry_run"`
+	Total   int       `json:"total"`
+	OK      int       `json:"ok"`
+	Members []outcome `json:"members"`
+}
+
+// memberChange is one kind of change.
+type memberChange struct {
+	verb, done string // such as hold and held
+	// unlisted is set if the changes are the same everywhere, so that only the forecast lists them.
+	unlisted bool
+	// apply changes one queue manager. Without --yes, it only records what it would do.
+	apply func(ctx context.Context, m *estate.Daemons, o *outcome)
+}
+
+// run applies the change to the chosen members, and prints the outcomes.
+func (c *memberChange) run(ctx context.Context, env *cmdutil.Env, which *daemonFlags, format string) (*changeReport, error) {
+	chosen, err := which.chosenMembers(env)
+	if err != nil {
+		return nil, err
+	}
+	ctx, options, end := which.beginAsking(ctx, env, chosen, estate.Options{Work: changeTimeout})
+	report := &changeReport{DryRun: !which.members.yes, Total: len(chosen)}
+	report.Members = estate.Each(ctx, chosen, options, func(ctx context.Context, m *estate.Daemons) outcome {
+		o := outcome{QMgr: m.QMgr, Changes: []string{}}
+		c.apply(ctx, m, &o)
+		o.OK = o.Error == ""
+		return o
+	})
+	end()
+	code, failed := cmdutil.ExitOK, []string(nil)
+	for i := range report.Members {
+		if o := &report.Members[i]; !o.OK {
+			code, failed = worseCode(code, o.code), append(failed, o.QMgr)
+		}
+	}
+	report.OK = report.Total - len(failed)
+	switch format {
+	case "json":
+		err = writeJSON(env.Stdout, report)
+	case "jsonl":
+		err = writeLines(env, report.Members)
+	default:
+		err = c.print(env, report)
+	}
+	if err != nil || len(failed) == 0 {
+		return report, err
+	}
+	state := "is"
+	if report.DryRun {
+		state = "would be"
+	}
+	return report, &cmdutil.ExitError{Code: code, Err: fmt.Errorf("%s %s incomplete on %s", c.verb, state, wording.List(failed, maxNamed))}
+}
+
+func (c *memberChange) print(env *cmdutil.Env, report *changeReport) error {
+	var b bytes.Buffer
+	t, rows := cmdutil.NewTable(cmdutil.Column{Head: "QMGR"}, cmdutil.Column{Head: "CHANGE", Wrap: true}), 0
+	for i := range report.Members {
+		for _, change := range report.Members[i].Changes {
+			t.Add(report.Members[i].QMgr, change)
+			rows++
+		}
+	}
+	if rows > 0 && (report.DryRun || !c.unlisted) {
+		width, _ := cmdutil.TerminalSize(env.Stdout)
+		_ = t.Write(&b, width) // writing to a buffer cannot fail
+	}
+	done, notDone := c.done, "not "+c.done
+	if report.DryRun {
+		done, notDone = "would "+c.verb, "would not "+c.verb
+	}
+	fmt.Fprintf(&b, "%s on %d of %s\n", done, report.OK, wording.Count(report.Total, "queue manager"))
+	for i := range report.Members {
+		if o := &report.Members[i]; !o.OK {
+			fmt.Fprintln(&b, cmdutil.OneLine(fmt.Sprintf("%s: %s (%s): %s", notDone, o.QMgr, o.Address, o.Error)))
+		}
+	}
+	writeNotes(&b, report.Members)
+	if report.DryRun {
+		b.WriteString("nothing was changed; add --yes to make the change\n")
+	}
+	_, err := b.WriteTo(env.Stdout)
+	return err
+}
+
+// writeNotes prints each distinct note once, with its queue managers.
+func writeNotes(b *bytes.Buffer, outcomes []outcome) {
+	var order []string
+	qmgrs := map[string][]string{}
+	for i := range outcomes {
+		for _, note := range outcomes[i].Notes {
+			if qmgrs[note] == nil {
+				order = append(order, note)
+			}
+			qmgrs[note] = append(qmgrs[note], outcomes[i].QMgr)
+		}
+	}
+	for _, note := range order {
+		fmt.Fprintln(b, cmdutil.OneLine("note: "+wording.List(qmgrs[note], 5)+": "+note))
+	}
+}
+
+// isEmpty reports whether no queue manager had anything to change.
+func (r *changeReport) isEmpty() bool {
+	return !slices.ContainsFunc(r.Members, func(o outcome) bool { return len(o.Changes) > 0 })
+}

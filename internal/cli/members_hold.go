@@ -1,0 +1,161 @@
+package cli
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/daemon"
+	"github.com/situationd/situationd/internal/estate"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/situations"
+)
+
+// holdMembers sets a hold on all chosen queue managers.
+func holdMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, format string, ask httpapi.HoldRequest) error {
+	if err := daemon.CheckHold(ask); err != nil {
+		return cmdutil.Usagef("%s", httpapi.Text(err))
+	}
+	c := memberChange{verb: "hold", done: "held", unlisted: true, apply: memberHold(ask).forecast}
+	if which.members.yes {
+		c.apply = memberHold(ask).apply
+	}
+	_, err := c.run(ctx, env, which, format)
+	return err
+}
+
+// memberHold is a hold for one queue manager of many.
+type memberHold httpapi.HoldRequest
+
+func (h memberHold) String() string {
+	text := "hold " + h.Queue + " until it is released"
+	if h.For != "" {
+		text = "hold " + h.Queue + " for " + h.For
+	}
+	if h.AllowRestore {
+		text += ", restoring is allowed"
+	}
+	return text
+}
+
+func (h memberHold) forecast(ctx context.Context, m *estate.Daemons, o *outcome) {
+	if o.failUnlessActive(m); o.Error != "" {
+		return
+	}
+	for _, d := range m.Answering() {
+		if h.AllowRestore && !d.Current() {
+			o.fail(d, cmdutil.ExitFailed, "%s", tooOldFor("allow-restore"))
+			return
+		}
+	}
+	d, text := m.Answering()[0], h.String()
+	if i := slices.IndexFunc(d.Status.Holds, func(old httpapi.Held) bool { return old.Queue == h.Queue }); i >= 0 {
+		text += "; replaces the hold of " + holdText(&d.Status.Holds[i])
+	}
+	o.add(text)
+	if failures := m.Failures(); failures != "" {
+		o.Notes = append(o.Notes, failures)
+	}
+	var status httpapi.Status
+	if !strings.ContainsAny(h.Queue, "*?") && d.Get(ctx, "/api/v1/status?queue="+url.QueryEscape(h.Queue), &status) == nil && len(status.Items) == 0 {
+		o.Notes = append(o.Notes, "no rule watches "+h.Queue+" now; names are case-sensitive")
+	}
+}
+
+// apply sets the hold on every daemon that could act without it. A daemon that will read the hold's record gets
+// no copy of its own, because that copy would outlive a release on the acting daemon.
+func (h memberHold) apply(ctx context.Context, m *estate.Daemons, o *outcome) {
+	shared := false
+	for _, d := range m.Answering() {
+		if shared && d.Current() && d.Role() != estate.Acts {
+			continue
+		}
+		var held httpapi.Held
+		switch err := d.Post(ctx, "/api/v1/hold", httpapi.HoldRequest(h), &held); {
+		case err != nil:
+			o.failRequest(d, err)
+			continue
+		case held.Queue != h.Queue:
+			o.fail(d, cmdutil.ExitFailed, "the answer does not confirm the hold")
+			continue
+		}
+		shared = shared || held.Shared
+		o.add(h.String())
+		if strings.HasPrefix(held.Note, "no rule") { // the other notes ask to repeat the command on the other hosts
+			o.Notes = []string{strings.Replace(held.Note, " of "+m.QMgr+" ", " ", 1)}
+		}
+	}
+	switch failures := m.Failures(); {
+	case shared && failures != "":
+		o.Notes = append(o.Notes, failures+"; that daemon reads the hold from the queue manager")
+	case failures != "" && !m.ActiveMissing():
+		o.failSilent(m)
+		o.Error += "; only the other daemon has the hold"
+	case !shared:
+		o.failUnlessActive(m)
+	}
+}
+
+// releaseMembers ends a hold, or closes a breaker, on all chosen queue managers.
+func releaseMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, format string, ask httpapi.ReleaseRequest) error {
+	c := memberChange{verb: "release", done: "released", apply: memberRelease{ask, which.members.yes}.apply}
+	report, err := c.run(ctx, env, which, format)
+	switch {
+	case err != nil || !report.isEmpty() || ask.Queue == "*":
+		return err
+	case ask.Situation != "":
+		return cmdutil.Failedf("release: the breaker of %s is open on none of these queue managers", ask.Situation)
+	}
+	return cmdutil.Failedf("release: none of these queue managers has a hold named %s; write the name as in the hold", ask.Queue)
+}
+
+// memberRelease is a release for one queue manager of many.
+type memberRelease struct {
+	httpapi.ReleaseRequest
+	yes bool
+}
+
+func (r memberRelease) ends(h httpapi.Held) bool { return r.Queue == "*" || r.Queue == h.Queue }
+
+func (r memberRelease) apply(ctx context.Context, m *estate.Daemons, o *outcome) {
+	allShared := true
+	for i, d := range m.Answering() {
+		// The first daemon deletes the records, and the others then drop their copies of these holds.
+		holds := slices.DeleteFunc(slices.Clone(d.Status.Holds), func(h httpapi.Held) bool { return !r.ends(h) || i > 0 && h.Shared })
+		breaker := slices.Contains(d.Status.Breaker, r.Situation)
+		if r.yes && (i == 0 || len(holds) > 0 || breaker) {
+			var released httpapi.Released
+			err := d.Post(ctx, "/api/v1/release", r.ReleaseRequest, &released)
+			expected := len(holds) > 0 || breaker
+			if err != nil && (expected || !estate.IsStatus(err, http.StatusNotFound)) {
+				o.failRequest(d, err)
+			}
+			holds, breaker = released.Holds, err == nil && r.Situation != ""
+		}
+		for j := range holds {
+			o.add("release " + holdText(&holds[j]))
+			allShared = allShared && holds[j].Shared
+		}
+		if breaker {
+			o.add("close the breaker of " + r.Situation)
+		}
+	}
+	switch failures := m.Failures(); {
+	case m.ActiveMissing():
+		o.failUnlessActive(m)
+		return
+	case failures != "" && !allShared:
+		o.failSilent(m)
+		o.Error += "; that daemon may still have the hold"
+	case failures != "":
+		o.Notes = append(o.Notes, failures)
+	}
+	for _, h := range m.Answering()[0].Status.Holds {
+		if names := situations.NewNames(h.Queue); r.Queue != "" && !r.ends(h) && names.Match(r.Queue) {
+			o.Notes = append(o.Notes, r.Queue+" stays on hold as "+h.Queue)
+		}
+	}
+}

@@ -1,0 +1,113 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/estate"
+	"github.com/situationd/situationd/internal/httpapi"
+)
+
+// statusOfMembers prints one row for each chosen queue manager.
+func statusOfMembers(cmd *cobra.Command, env *cmdutil.Env, which *daemonFlags, format string) error {
+	if err := which.notWithMembers(cmd, "queue", "situation", "state", "watch", "wait"); err != nil {
+		return err
+	}
+	answers, err := askEstate(cmd.Context(), env, which, estate.Options{}, estate.ReadFacts)
+	if err != nil {
+		return err
+	}
+	table := estate.NewTable(answers)
+	switch format {
+	case "json":
+		err = writeJSON(env.Stdout, table)
+	case "jsonl":
+		err = writeLines(env, table.Members)
+	default:
+		err = writeMembersTable(env.Stdout, table)
+	}
+	if err != nil {
+		return err
+	}
+	return silentError(table.Silent(), table.Total)
+}
+
+// writeMembersTable prints the queue managers that are not normal, and counts the others.
+func writeMembersTable(w io.Writer, table *estate.Table) error {
+	var b bytes.Buffer
+	width, _ := cmdutil.TerminalSize(w)
+	b.WriteString(cmdutil.Folded(table.Summary+"\n", width))
+	t := cmdutil.NewTable(cmdutil.Column{Head: "QMGR"}, cmdutil.Column{Head: "DAEMON", Least: 12}, cmdutil.Column{Head: "RULES", Spare: true},
+		cmdutil.Column{Head: "NEED YOU"}, cmdutil.Column{Head: "LOWERED"}, cmdutil.Column{Head: "NOTE", Wrap: true})
+	normal := 0
+	for i := range table.Members {
+		if r := &table.Members[i]; r.Normal {
+			normal++
+		} else {
+			t.Add(r.QMgr, r.Daemon, orDash(r.Revision()), count(r.NeedYou), count(r.Lowered), r.Note)
+		}
+	}
+	more, verb := "", "are"
+	if normal < table.Total {
+		more = " more"
+		_ = t.Write(&b, width) // writing to a buffer cannot fail
+	}
+	if normal == 1 {
+		verb = "is"
+	}
+	if normal > 0 {
+		fmt.Fprintf(&b, "%d%s %s normal; -o json has all.\n", normal, more, verb)
+	}
+	_, err := b.WriteTo(w)
+	return err
+}
+
+// loweredOfMembers lists the lowered values of all chosen queue managers.
+func loweredOfMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, format string) error {
+	answers, err := askEstate(ctx, env, which, estate.Options{}, estate.ReadLowered)
+	if err != nil {
+		return err
+	}
+	var all []httpapi.LoweredItem
+	answering := 0
+	for i := range answers {
+		a := &answers[i]
+		if a.Silence() == "" {
+			answering++
+		}
+		all = append(all, loweredOn(a)...)
+	}
+	if len(all) == 0 && answering < len(answers) && format == "table" {
+		_, err = fmt.Fprintf(env.Stdout, "%d of %d queue managers answer and list no instance; the state of the others is unknown\n", answering, len(answers))
+	} else {
+		err = printLowered(env.Stdout, env, format, all)
+	}
+	if err != nil {
+		return err
+	}
+	return nameSilent(env, answers, (*estate.Answer[[]httpapi.LoweredItem]).Silence)
+}
+
+// loweredOn returns the values that the speaker of a queue manager lists, and those of a second acting daemon.
+func loweredOn(a *estate.Answer[[]httpapi.LoweredItem]) []httpapi.LoweredItem {
+	speaker := a.Speaker()
+	if speaker == nil {
+		return nil
+	}
+	list := slices.Clone(speaker.Value)
+	for i := range a.Replies {
+		if r := &a.Replies[i]; r != speaker && r.Role() == estate.Acts {
+			list = append(list, slices.DeleteFunc(slices.Clone(r.Value), func(l httpapi.LoweredItem) bool { return stillLowered(speaker.Value, &l) })...)
+		}
+	}
+	for i := range list {
+		list[i].QMgr = a.QMgr // a daemon reports only for its own queue manager
+	}
+	return list
+}

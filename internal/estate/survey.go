@@ -1,0 +1,81 @@
+package estate
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+
+	"github.com/situationd/situationd/internal/httpapi"
+)
+
+// Facts is a daemon's data for the table, beyond its status. A nil value is unknown.
+type Facts struct {
+	// Attention is the conclusion of the daemon's console.
+	Attention *httpapi.Attention
+	Lowered   []httpapi.LoweredItem
+}
+
+// ReadFacts is the Request for NewTable.
+func ReadFacts(ctx context.Context, d *Daemon) (f Facts, err error) {
+	if d.Role() == StandsBy {
+		return f, nil
+	}
+	if f.Lowered, err = ReadLowered(ctx, d); err != nil && !IsStatus(err, http.StatusNotFound) && !errors.Is(err, errNoList) {
+		return f, err
+	}
+	if f.Attention = d.Status.Attention; f.Attention != nil {
+		return f, nil
+	}
+	f.Attention, err = attentionFromOverview(ctx, d)
+	return f, err
+}
+
+var errNoList = errors.New("the answer is not that of a daemon: it has no list of lowered instances")
+
+// ReadLowered is the Request for the lowered values. A standby has none to report.
+func ReadLowered(ctx context.Context, d *Daemon) ([]httpapi.LoweredItem, error) {
+	if d.Role() == StandsBy {
+		return nil, nil
+	}
+	var answer httpapi.Lowered
+	if err := d.Get(ctx, "/api/v1/lowered", &answer); err != nil {
+		return nil, err
+	}
+	if answer.Lowered == nil {
+		return nil, errNoList
+	}
+	return answer.Lowered, nil
+}
+
+// attentionFromOverview reads the console of release c6d1481, whose status lacks the conclusion. It returns
+// nil for a daemon without a console.
+func attentionFromOverview(ctx context.Context, d *Daemon) (*httpapi.Attention, error) {
+	type count struct {
+		Group string `json:"group"`
+		Items int    `json:"items"`
+	}
+	var overview struct {
+		Counts   []count `json:"counts"`
+		Problems []struct {
+			Item      string `json:"item"`
+			Situation string `json:"situation"`
+			State     string `json:"state"`
+		} `json:"problems"`
+	}
+	if err := d.Get(ctx, "/api/v1/overview", &overview); err != nil && !IsStatus(err, http.StatusNotFound) {
+		return nil, err
+	}
+	i := slices.IndexFunc(overview.Counts, func(c count) bool { return c.Group == "need-you" })
+	if i < 0 {
+		return nil, nil
+	}
+	a := &httpapi.Attention{NeedYou: overview.Counts[i].Items}
+	for _, p := range overview.Problems {
+		if p.State == "held" {
+			p.State = "blocked"
+		}
+		a.Problems = append(a.Problems, httpapi.Concern{QMgr: d.Status.QMgr, Item: p.Item, Note: p.Situation + " is " + p.State})
+	}
+	return a, nil
+}
