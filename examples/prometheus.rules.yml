@@ -4,7 +4,7 @@
 #
 #   scrape_configs:
 #     - job_name: situationd
-#       static_configs: [{targets: ["mqhost2:9420", "mqhost3:9420"]}]
+#       file_sd_configs: [{files: [members.yaml]}]
 #
 # What each is about is in docs/metrics.md.
 # prometheus.rules_test.yml holds the tests: promtool test rules FILE.
@@ -71,13 +71,34 @@ groups:
           summary: "situationd at {{ $labels.instance }} has a part that does nothing: {{ $labels.code }} {{ $labels.situation }}"
           description: "A rule finds nothing to watch, an alert has no receiver, or a changed daemon file waits for a restart; situationd status says which."
 
+      # One alert for the peer, however many daemons ask it.
+      - alert: SituationdPeerDown
+        expr: count by (job, peer, peer_qmgr) (situationd_peer_up == 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the daemon at {{ $labels.peer }} does not answer {{ $value }} of its peers"
+          description: "It is no witness for them, and its instances count as served. situationd doctor on a peer shows the cause."
+
+      # A queue that is only observed or on hold is a person's choice, and so is a limit of its rule.
+      - alert: SituationdQueueUnprotected
+        expr: |
+          situationd_queue_protected == 0
+            and on (job, instance, queue) situationd_queue_protection_gap{level=~"missing|unknown"}
+            unless on (job, instance, queue) situationd_queue_protection_gap{level="off"}
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.queue }} on {{ $labels.qmgr }} is not protected"
+          description: "Its rule cannot work as written. situationd doctor shows the reason and the fix."
+
       - alert: SituationdReloadFailed
         expr: situationd_config_last_reload_successful == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "the rules on the disk of {{ $labels.instance }} are wrong"
-          description: "The rules from before are in force; situationd check says what is wrong."
+          summary: "a rule file or members file of {{ $labels.instance }} has errors"
+          description: "The previous version stays in force; situationd check shows the errors."
 
       - alert: SituationdObserveOnly
         expr: situationd_observe_only == 1

@@ -147,8 +147,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: situationd, instance: a}
             exp_annotations:
-              summary: the rules on the disk of a are wrong
-              description: The rules from before are in force; situationd check says what is wrong.
+              summary: a rule file or members file of a has errors
+              description: The previous version stays in force; situationd check shows the errors.
       - {alertname: SituationdObserveOnly, eval_time: 23h}
       - alertname: SituationdObserveOnly
         eval_time: 24h
@@ -304,3 +304,39 @@ tests:
               summary: "situationd at a has a part that does nothing: watches-nothing Deep"
               description: "A rule finds nothing to watch, an alert has no receiver, or a changed daemon file waits for a restart; situationd status says which."
       - {alertname: SituationdWarning, eval_time: 50m}
+
+  - name: a peer that is down gives one alert, and a restart gives none
+    interval: 1m
+    input_series:
+      - {series: 'situationd_peer_up{job="situationd", instance="a", peer="http://c:9420", peer_qmgr="QM3"}', values: '1 0 0 1 1 0x10'}
+      - {series: 'situationd_peer_up{job="situationd", instance="b", peer="http://c:9420", peer_qmgr="QM3"}', values: '1 0 0 1 1 0x10'}
+      - {series: 'situationd_peer_up{job="situationd", instance="a", peer="http://b:9420", peer_qmgr="QM2"}', values: '1x15'}
+    alert_rule_test:
+      - {alertname: SituationdPeerDown, eval_time: 9m}
+      - alertname: SituationdPeerDown
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: situationd, peer: "http://c:9420", peer_qmgr: QM3}
+            exp_annotations:
+              summary: the daemon at http://c:9420 does not answer 2 of its peers
+              description: It is no witness for them, and its instances count as served. situationd doctor on a peer shows the cause.
+
+  - name: an unprotected queue, beside one that is only observed and one with a limit
+    interval: 1m
+    input_series:
+      - {series: 'situationd_queue_protected{job="situationd", instance="a", qmgr="QM2", queue="PAY"}', values: '0x40'}
+      - {series: 'situationd_queue_protection_gap{job="situationd", instance="a", qmgr="QM2", queue="PAY", level="missing"}', values: '1x40'}
+      - {series: 'situationd_queue_protected{job="situationd", instance="a", qmgr="QM2", queue="SURVEYED"}', values: '0x40'}
+      - {series: 'situationd_queue_protection_gap{job="situationd", instance="a", qmgr="QM2", queue="SURVEYED", level="missing"}', values: '1x40'}
+      - {series: 'situationd_queue_protection_gap{job="situationd", instance="a", qmgr="QM2", queue="SURVEYED", level="off"}', values: '1x40'}
+      - {series: 'situationd_queue_protected{job="situationd", instance="a", qmgr="QM2", queue="ORDERED"}', values: '0x40'}
+      - {series: 'situationd_queue_protection_gap{job="situationd", instance="a", qmgr="QM2", queue="ORDERED", level="limit"}', values: '1x40'}
+    alert_rule_test:
+      - {alertname: SituationdQueueUnprotected, eval_time: 29m}
+      - alertname: SituationdQueueUnprotected
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: situationd, instance: a, qmgr: QM2, queue: PAY}
+            exp_annotations:
+              summary: PAY on QM2 is not protected
+              description: Its rule cannot work as written. situationd doctor shows the reason and the fix.

@@ -22,7 +22,9 @@ contents:
   - {src: "${STAGE}/root/usr", dst: /usr, type: tree, expand: true}
   - {src: packaging/etc/situationd.yaml, dst: /etc/situationd/situationd.yaml, type: config|noreplace, file_info: {mode: 0644}}
   - {src: packaging/etc/rules.yaml, dst: /etc/situationd/rules.yaml, type: config|noreplace, file_info: {mode: 0644}}
-  # It has hashes of passwords. The scripts give it to the group of the daemon.
+  - {src: packaging/etc/members.yaml, dst: /etc/situationd/members.yaml, type: config|noreplace, file_info: {mode: 0644}}
+  # These get passwords and their hashes. The scripts give them to the group of the daemon.
+  - {src: packaging/etc/peer.password, dst: /etc/situationd/peer.password, type: config|noreplace, file_info: {mode: 0640}}
   - {src: packaging/etc/web.yaml, dst: /etc/situationd/web.yaml, type: config|noreplace, file_info: {mode: 0640}}
   # Where Red Hat's zsh looks.
   - {src: /usr/share/zsh/vendor-completions/_situationd, dst: /usr/share/zsh/site-functions/_situationd, type: symlink, packager: rpm}
@@ -37,9 +39,11 @@ scripts:
 overrides:
   deb:
     depends: [passwd, libc6]
+    recommends: [apache2-utils, openssl]
     suggests: [prometheus, prometheus-alertmanager]
   rpm:
     depends: [shadow-utils]
+    recommends: [httpd-tools, openssl]
 
 deb:
   compression: gzip

@@ -53,7 +53,7 @@ func TestMain(m *testing.M) {
 		applyAuthorities()
 		main()
 	}
-	commands := map[string]func(){"situationd": run}
+	commands := map[string]func(){"situationd": run, "htpasswd": htpasswd}
 	for link := range cli.Links {
 		commands[link] = run
 	}

@@ -42,7 +42,7 @@ func (l *loader) http(n *yaml.Node) {
 	if h.Proxy != nil && h.ExternalURL == nil && !l.failed() {
 		l.errorf(proxy, "missing", "write external_url: https://mq.example.com/", "http.proxy needs external_url: the daemon accepts changes of a browser only from there")
 	}
-	if operators != nil && h.WebConfig == "" && h.Proxy == nil && !l.failed() {
+	if len(h.Operators) > 0 && h.WebConfig == "" && h.Proxy == nil && !l.failed() {
 		l.warnf(operators, "nobody", "name a web_config with users, or a proxy", "nobody can log in on the port, so operators has no effect")
 	}
 }

@@ -415,7 +415,7 @@ func (d *Daemon) Ready() error {
 	}
 	if d.source.Latest() == nil {
 		if _, _, err := d.link.Conn(); err != nil {
-			return fmt.Errorf("no sample of %s yet: %w", d.qmgr, err)
+			return fmt.Errorf("no sample of %s yet: %w%s", d.qmgr, err, d.systemd.dropInHint(d.config.QueueManager.Connect))
 		}
 		return fmt.Errorf("no sample of %s yet", d.qmgr)
 	}

@@ -58,7 +58,7 @@ var (
 	promWord      = regexp.MustCompile(`[a-zA-Z_:][a-zA-Z0-9_:]*`)
 	promMatcher   = regexp.MustCompile(`([a-z_]+)=`)
 	promGuards    = regexp.MustCompile(`guard=~?"([^"]*)"`)
-	promLanguage  = []string{"absent", "and", "changes", "increase", "or", "time", "unless"}
+	promLanguage  = []string{"absent", "and", "changes", "count", "increase", "or", "time", "unless"}
 	scrapeLabels  = []string{"job", "instance"}
 	scrapeMetrics = []string{"up"} // Prometheus's own
 )

@@ -9,6 +9,9 @@ import (
 
 	systemd "github.com/coreos/go-systemd/v22/daemon"
 	"github.com/hashicorp/go-hclog"
+	"golang.org/x/sys/unix"
+
+	"github.com/situationd/situationd/internal/config"
 )
 
 // Systemd is the service manager of a daemon that runs in a unit with Type=notify.
@@ -17,6 +20,8 @@ type Systemd struct {
 	Send func(message string) error
 	// Watchdog is the time without a keep-alive after which systemd restarts the daemon, or 0 for never.
 	Watchdog time.Duration
+	// Restricted is set if the unit has NoNewPrivileges, which the drop-in for IBM MQ turns off.
+	Restricted bool
 }
 
 // FromSystemd returns the service manager from the environment, or nil.
@@ -28,10 +33,20 @@ func FromSystemd() *Systemd {
 	if err != nil {
 		watchdog = 0 // treat an invalid setting as no watchdog
 	}
-	return &Systemd{Watchdog: watchdog, Send: func(message string) error {
+	noNewPrivileges, _ := unix.PrctlRetInt(unix.PR_GET_NO_NEW_PRIVS, 0, 0, 0, 0) // an error only loses a hint
+	return &Systemd{Watchdog: watchdog, Restricted: noNewPrivileges == 1, Send: func(message string) error {
 		_, err := systemd.SdNotify(false, message)
 		return err
 	}}
+}
+
+// dropInHint returns an addition to the error of a failed connection if the unit may be its cause. doctor
+// cannot find this cause, because it runs outside the unit.
+func (s *Systemd) dropInHint(connect config.Connect) string {
+	if s == nil || !s.Restricted || connect != config.MQI && connect != config.RunMQSC {
+		return ""
+	}
+	return "; the systemd unit lacks the drop-in for IBM MQ: see /usr/share/doc/situationd/examples/systemd/ibm-mq.conf"
 }
 
 // statusInterval is the longest interval between updates of the line in `systemctl status`.

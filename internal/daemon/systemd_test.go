@@ -90,3 +90,14 @@ func TestSystemd_NoSignOfLifeFromAStuckLoop(t *testing.T) {
 		}
 	})
 }
+
+func TestSystemd_ARestrictedUnitIsNamedWhenTheLibraryCannotConnect(t *testing.T) {
+	t.Parallel()
+	for _, restricted := range []bool{true, false} {
+		w := newWorld(t, "queue_manager: {name: QM2, connect: mqi, mqi: {library: rules.yaml}}\nrules: [rules.yaml]\n", idleRules)
+		d := w.start(Options{Systemd: &Systemd{Restricted: restricted, Send: func(string) error { return nil }}})
+		if err := d.Ready(); err == nil || strings.Contains(err.Error(), "ibm-mq.conf") != restricted {
+			t.Errorf("restricted %v: %v", restricted, err)
+		}
+	}
+}

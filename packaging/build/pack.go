@@ -152,12 +152,16 @@ func (s *stage) tarball(arch string) (string, error) {
 		if err != nil {
 			return err
 		}
-		for _, config := range []string{"situationd.yaml", "rules.yaml", "web.yaml"} {
+		for _, config := range []string{"situationd.yaml", "rules.yaml", "members.yaml", "web.yaml", "peer.password"} {
 			text, err := os.ReadFile("packaging/etc/" + config)
 			if err != nil {
 				return err
 			}
-			if err := add("etc/"+config, 0o644, text); err != nil {
+			mode := fs.FileMode(0o644)
+			if config == "web.yaml" || config == "peer.password" {
+				mode = 0o640
+			}
+			if err := add("etc/"+config, mode, text); err != nil {
 				return err
 			}
 		}

@@ -140,6 +140,7 @@ var copies = []struct{ from, pattern, to string }{
 	{"examples", "*.yml", examples},
 	{"examples", "*.mqsc", examples},
 	{"examples", "exec/*", examples},
+	{"examples", "ibm-mq/*", examples},
 	{"examples", "openmq/*", examples},
 	{"docs", "*.md", docs},
 }

@@ -1,29 +1,32 @@
 # yaml-language-server: $schema=/usr/share/situationd/schema/config.schema.json
 #
-# EXAMPLE of a daemon file. Write the name of your queue manager here and those of your
-# queues into rules.yaml, then:
+# The daemon file for IBM MQ on this host. Write the name of the queue manager here, all queue
+# managers into members.yaml, and the queues into rules.yaml. Then, as root:
 #
-#   situationd check /etc/situationd/situationd.yaml
+#   cd /etc/situationd
+#   openssl rand -hex 16 | tee peer.password | htpasswd -niBC 10 peer | sed 's/\(.*\):/  \1: /' >> web.yaml
+#   install -Dm644 /usr/share/doc/situationd/examples/systemd/ibm-mq.conf /etc/systemd/system/situationd.service.d/ibm-mq.conf
 #   systemctl enable --now situationd
-#   situationd doctor --config /etc/situationd/situationd.yaml
+#   situationd doctor --config situationd.yaml
 #
+# The other hosts get a copy of this folder, with their own name below, and the last three commands.
 # All keys: /usr/share/doc/situationd/daemon-file.md
 queue_manager:
   name: QM1
-  connect: local                # an embedded queue manager: systemctl enable --now situationd-qmgr@QM1
-  # IBM MQ on this host, with the drop-in /usr/share/doc/situationd/examples/systemd/ibm-mq.conf:
-  # connect: mqi
-  # IBM MQ on another host:
-  # connect: mqi
-  # mqi: {channel: SITD.SVRCONN, host: "mq1.example.com(1414)", user: sitd, password_file: password}
+  connect: mqi                  # local for an embedded queue manager: systemctl enable --now situationd-qmgr@QM1
+  # IBM MQ on another host, or without the group mqm: /usr/share/doc/situationd/examples/ibm-mq
+  # mqi: {channel: SITD.SVRCONN, host: "mq1.example.com(1414)", user: sitd, password_file: mq.password}
 rules: [rules.yaml]
 
 # The daemon decides and journals everything, and changes nothing. Read `situationd actions` for
 # some days: each `would` should be right. Then write false.
 observe: true
 
-# Console, API and metrics ask for a login: add users to web.yaml.
-http: {listen: "127.0.0.1:9420", web_config: web.yaml}
+# The other daemons, Prometheus and browsers use this port, with a login of web.yaml. Only the
+# operators may make changes there: operators: [alice]. Commands on this host need no login.
+http: {listen: ":9420", web_config: web.yaml, operators: []}
+
+peers:
+  - {file: members.yaml, basic_auth: {username: peer, password_file: peer.password}}
 
 alertmanagers: []               # - url: "http://127.0.0.1:9093"
-peers: []                       # the daemons of the other instances: - url: "http://mq2.example.com:9420"

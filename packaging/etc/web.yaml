@@ -1,9 +1,11 @@
-# Who may use the daemon's port: a web configuration as Prometheus has it, with users and TLS.
-# Nobody knows the password of the first user. Replace the line by your users, for example with
+# The users of the daemon's port, in the format of Prometheus' web configuration. Append a user with
 #
-#   htpasswd -nBC 10 alice      (package apache2-utils or httpd-tools)
+#   htpasswd -nBC 10 alice | sed 's/\(.*\):/  \1: /' >> web.yaml      (package apache2-utils or httpd-tools)
 #
-# The file is read again for each request. Local commands such as `situationd status` need no user.
+# A user can only read, unless `operators` in situationd.yaml names it. The file is read again for each
+# request. Nobody knows the password of the first user, which keeps the port closed until you add one.
+#
+# Without TLS, passwords cross the network unencrypted. With it, `peers` needs scheme: https.
+# tls_server_config: {cert_file: /etc/situationd/cert.pem, key_file: /etc/situationd/key.pem}
 basic_auth_users:
   nobody: "$2b$10$mM4NUco0DAjb7fAN9lVhVOHfVOx8pQXTNULZG5oCJZSaknHb3jusC"
-# tls_server_config: {cert_file: /etc/situationd/cert.pem, key_file: /etc/situationd/key.pem}

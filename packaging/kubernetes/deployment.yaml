@@ -22,7 +22,7 @@ data:
       mqi: {channel: SITD.SVRCONN, host: "qm1-ibm-mq(1414)", user: sitd, password_file: /run/secrets/situationd/password}
     rules: [rules.yaml]
     observe: true          # read `situationd actions` for some days, then write false
-    http: {listen: "127.0.0.1:9420"}
+    http: {listen: "127.0.0.1:9420", operators: []}   # a login that you add for peers can only read
   rules.yaml: |
     version: 2
     situations:

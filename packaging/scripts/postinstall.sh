@@ -13,7 +13,10 @@ getent passwd situationd >/dev/null ||
 	useradd --system --gid situationd --home-dir /var/lib/situationd --no-create-home \
 		--shell /usr/sbin/nologin --comment "situationd" situationd
 
-[ "$first" = no ] || chgrp situationd /etc/situationd/web.yaml
+# An upgrade can unpack these files too. A group that the administrator chose stays.
+for file in /etc/situationd/web.yaml /etc/situationd/peer.password; do
+	[ "$(stat -c %g "$file" 2>/dev/null)" != 0 ] || chgrp situationd "$file"
+done
 [ -d /var/lib/situationd ] || install -d -m 0750 -o situationd -g situationd /var/lib/situationd
 
 # Where systemd runs. A new installation is not started: its files are examples.

@@ -41,6 +41,8 @@ working() {
 	grep -q '^observe: true' "$root/etc/situationd/situationd.yaml" || fail "the shipped file acts"
 	[ "$(inside stat -c '%a %U' /var/lib/situationd)" = "750 situationd" ] || fail "the data folder"
 	[ "$(inside stat -c '%a %G' /etc/situationd/web.yaml)" = "640 situationd" ] || fail "web.yaml"
+	[ "$(inside stat -c '%a %G' /etc/situationd/peer.password)" = "640 situationd" ] || fail "peer.password"
+	as_user situationd check /usr/share/doc/situationd/examples/ibm-mq/situationd.yaml
 	[ -e "$root/usr/share/man/man8/situationd.8.gz" ] && [ -e "$root/usr/share/situationd/schema/rules.schema.json" ] ||
 		fail "manual or schema"
 	for page in "$root"/usr/share/man/man?/situationd*; do

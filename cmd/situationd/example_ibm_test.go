@@ -1,0 +1,142 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"golang.org/x/crypto/bcrypt"
+)
+
+// htpasswd stands in for htpasswd -niBC COST USER, which few hosts have.
+func htpasswd() {
+	password, err := io.ReadAll(os.Stdin)
+	if err != nil {
+		panic(err)
+	}
+	hash, err := bcrypt.GenerateFromPassword(bytes.TrimSpace(password), bcrypt.MinCost)
+	if err != nil {
+		panic(err)
+	}
+	fmt.Printf("%s:%s\n\n", os.Args[len(os.Args)-1], hash)
+}
+
+// ibmExampleCluster is the cluster that the README expects, and the function that changes to one of its
+// hosts. Each host has its own folders, and the package installed.
+const ibmExampleCluster = `
+top=$MANUAL_ROOT
+for n in 1 2 3; do
+	case $n in 1) port=@1414;; 2) port=@1415;; 3) port=@1416;; esac
+	role="ALTER QMGR REPOS(C1)"
+	[ $n = 1 ] || role="DEFINE CHANNEL(C1.QM1) CHLTYPE(CLUSSDR) CONNAME('127.0.0.1(@1414)') CLUSTER(C1) SHORTTMR(1)"
+	printf '%s\n' "DEFINE CHANNEL(C1.QM$n) CHLTYPE(CLUSRCVR) CONNAME('127.0.0.1($port)') CLUSTER(C1)" "$role" >qm$n.mqsc
+	SITUATIOND_DATA=$top/mq situationd strmqm QM$n --create --listen 127.0.0.1:$port --mqsc qm$n.mqsc >qm$n.log 2>&1 &
+	until grep -qs ^ready qm$n.log; do sleep 0.1; done
+	mkdir -p mq$n/host/etc/situationd mq$n/host/etc/systemd/system
+	ln -s $top/host/run mq$n/host/run
+	sed -n 's|^ExecStart=/usr/bin/\(.*\) /etc|ExecStart=\1 '$top/mq$n'/host/etc|p' $PACKAGING/systemd/situationd.service >mq$n/host/etc/systemd/system/situationd.service
+done
+on() { export MANUAL_ROOT=$top/$1 SITUATIOND_DATA=$top/$1/data MQSTANDIN_QMGRS=$top/mq/qmgrs SITUATIOND_PRINCIPAL=sitd; }
+systemctl() {
+	MQSTANDIN_USER=$(cat $MANUAL_ROOT/login) command systemctl "$@"
+	mv $top/host/run/situationd.pid $top/host/run/$QMGR.pid
+	mv $top/host/run/situationd.log $top/$QMGR.log
+}
+cd examples/ibm-mq
+`
+
+// readmeSteps returns the commands of the example's README by heading, with the paths of the test.
+func readmeSteps(t *testing.T) map[string]string {
+	t.Helper()
+	text, err := os.ReadFile("../../examples/ibm-mq/README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	paths := strings.NewReplacer(
+		" /etc/", " $MANUAL_ROOT/host/etc/", " /usr/share/doc/situationd/examples/systemd/", " $PACKAGING/systemd/",
+		" /opt/mqm/bin/", " $STANDINS/", " /opt/mqm/samp/bin/", " $STANDINS/",
+	)
+	steps, heading := map[string]string{}, ""
+	for line := range strings.Lines(string(text)) {
+		if title, ok := strings.CutPrefix(line, "## "); ok {
+			heading = strings.TrimSpace(title)
+		} else if command, ok := strings.CutPrefix(line, "    "); ok {
+			if command = paths.Replace(command); regexp.MustCompile(`[ >]/[a-z]+/`).MatchString(command) {
+				t.Fatalf("this command would use a path of the real host: %s", command)
+			}
+			steps[heading] += command
+		}
+	}
+	if len(steps) != 4 {
+		t.Fatalf("the README has commands under %d headings, and the test knows 4", len(steps))
+	}
+	return steps
+}
+
+// The files and commands of examples/ibm-mq lead to moved messages, on the stand-in for IBM's library.
+// Only hosts, ports and paths are changed.
+func TestExample_IBMMQ(t *testing.T) {
+	t.Parallel()
+	if !slowScripts() {
+		t.Skip("needs -script.slow")
+	}
+	for _, program := range []string{"cc", "openssl"} {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skip(err)
+		}
+	}
+	library, helper, err := standIn.Make()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var alerted atomic.Bool
+	alertmanager := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if body, err := io.ReadAll(r.Body); err == nil && strings.Contains(string(body), `"queue":"APP.TRIAL"`) {
+			alerted.Store(true)
+		}
+	}))
+	defer alertmanager.Close()
+	here, err := filepath.Abs(".")
+	if err != nil {
+		t.Fatal(err)
+	}
+	m, steps := newManual(t), readmeSteps(t)
+	m.choosePorts("@1414", "@1415", "@1416", "@mq1", "@mq2", "@mq3")
+	script := fmt.Sprintf("PACKAGING=%q STANDINS=%q\n", here+"/../../packaging", here+"/testdata/ibm-mq") +
+		"cp $STANDINS/chpasswd " + m.bin + "\n" + ibmExampleCluster +
+		fmt.Sprintf("cp %q/* .\n", here+"/../../examples/ibm-mq") +
+		"sed -i 's|mq1.example.com:9420|127.0.0.1:@mq1|; s|mq2.example.com:9420|127.0.0.1:@mq2|; s|mq3.example.com:9420|127.0.0.1:@mq3|' members.yaml\n" +
+		fmt.Sprintf("sed -i 's|http://monitor.example.com:9093|%s|; s|mqi: {|&library: %s, helper: %s, |' situationd.yaml\n", alertmanager.URL, library, helper) +
+		steps["Make the passwords"]
+	for _, n := range []string{"1", "2", "3"} {
+		script += "on mq" + n + "\nsed -i 's|listen: \"[^\"]*\"|listen: \"127.0.0.1:@mq" + n + "\"|' situationd.yaml\n" +
+			strings.Replace(steps["Set up each host"], "QMGR=QM1", "QMGR=QM"+n, 1)
+	}
+	script += "on mq2\n" + strings.TrimSpace(steps["See messages move"]) + " >$top/read &\n" +
+		"until [ $(grep -s '^order from' $top/read | sort -u | wc -l) = 3 ]; do sleep 0.2; done\n" +
+		"on mq1\nuntil situationd actions -o jsonl | grep '\"moved\":1' >/dev/null; do sleep 0.2; done\n" +
+		steps["Look at the result"]
+	m.run(m.ports.Replace(script))
+
+	out, err := os.ReadFile(filepath.Join(m.root, "out"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{`ok: peer: .*is the daemon of QM2`, `ok: peer: .*is the daemon of QM3`, `3 of 3 queue managers answer.* 2 instances are lowered`} {
+		if !regexp.MustCompile(want).Match(out) {
+			t.Errorf("the commands do not print %s:\n%s", want, out)
+		}
+	}
+	if !alerted.Load() {
+		t.Error("the Alertmanager got no alert about the queue")
+	}
+}
