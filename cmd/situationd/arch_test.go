@@ -91,7 +91,7 @@ var mayImport = map[string][]string{
 	"internal/members":      {"internal/textfile", "internal/wording", "mqengine/object", "situations/yamlfile"},
 	"internal/lease":        {"actions", "ibmmq"},
 	"internal/probe":        {"situations", "actions/program"},
-	"internal/peers":        {"internal/members", "internal/wording", "situations", "actions", "internal/backend", "internal/config", "internal/httpapi", "internal/httpconfig"},
+	"internal/peers":        {"internal/members", "internal/wording", "mqengine/object", "situations", "actions", "internal/backend", "internal/config", "internal/httpapi", "internal/httpconfig"},
 	"internal/backend": {
 		"situations", "actions", "actions/journal", "actions/program", "redistribute", "ibmmq", "mqengine", "mqengine/api", "mqengine/deadletter", "mqengine/mqi", "mqengine/object", "mqengine/mqsc", "mqengine/qmgr", "mqengine/workload",
 	},

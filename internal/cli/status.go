@@ -280,6 +280,9 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 		}
 		line("%s: %s: %s%s", c.State, c.Check, c.Text, fix)
 	}
+	for _, text := range silentPeerLines(s.SilentPeers) {
+		line("%s", text)
+	}
 	for i := range s.Warnings {
 		switch w := &s.Warnings[i]; {
 		case w.Situation != "":

@@ -27,11 +27,11 @@ func memberWarnings(client *peers.Client, add func(code, situation, format strin
 	}
 	wrong := 0
 	for _, s := range client.States() {
-		if s.WrongName == "" {
+		if !s.WrongName {
 			continue
 		}
 		if wrong++; wrong <= maxWrongPeers {
-			add(warnWrongPeer, "", "%s", s.WrongName)
+			add(warnWrongPeer, "", "%s, so it is no witness; correct the members file", s.Err)
 		}
 	}
 	if wrong > maxWrongPeers {
@@ -57,11 +57,22 @@ func (d *Daemon) Reload(ctx context.Context, by string) (string, error) {
 	return text, err
 }
 
+// silentPeers lists the peers whose last poll failed, except those that a warning names.
+func silentPeers(client *peers.Client) []httpapi.SilentPeer {
+	var out []httpapi.SilentPeer
+	for _, s := range client.States() {
+		if s.Err != "" && !s.WrongName {
+			out = append(out, httpapi.SilentPeer{QMgr: s.QMgr, Address: s.Address, Error: s.Err})
+		}
+	}
+	return out
+}
+
 // peerFamily returns the metric of the peers that the daemon polls.
 func peerFamily(client *peers.Client) httpapi.Family {
 	up := httpapi.Family{Name: "situationd_peer_up", Help: "1 if the peer answered its last poll under the right name.", Labels: []string{"peer", "peer_qmgr"}}
 	for _, s := range client.States() {
-		up.Add(httpapi.Truth(s.Up), s.Address, s.QMgr)
+		up.Add(httpapi.Truth(s.Err == ""), s.Address, s.QMgr)
 	}
 	return up
 }

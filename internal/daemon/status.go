@@ -67,6 +67,7 @@ func (d *Daemon) baseStatus(runner *situations.Status, include func(queue string
 		}
 	}
 	out.Warnings, out.Checks, out.DeadLetters = d.warnings.current(), d.checkup.current(), d.deadLetters.current()
+	out.SilentPeers = silentPeers(d.peers)
 	out.Protection = d.protector.current(include, d.settledItems(engine.Items))
 	out.Items = make([]httpapi.Item, len(runner.Items))
 	for i := range runner.Items {

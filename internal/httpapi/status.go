@@ -32,6 +32,8 @@ type Status struct {
 	Breaker []string          `json:"breaker"` // situations whose breaker is open
 	// Warnings lists rules, alerts and files that have no effect.
 	Warnings []Warning `json:"warnings"`
+	// SilentPeers lists the peers whose last poll failed.
+	SilentPeers []SilentPeer `json:"silent_peers,omitempty"`
 	// Attention covers all items, whatever the filter. Daemons of earlier releases leave it out.
 	Attention *Attention `json:"attention,omitempty"`
 	// Checks are the findings of situationd doctor. The list is empty while the daemon works.
@@ -197,4 +199,11 @@ func (s Status) withLists() Status {
 		s.Intents = []PlannedLowering{}
 	}
 	return s
+}
+
+// SilentPeer is a peer that gives no valid answer.
+type SilentPeer struct {
+	QMgr    string `json:"qmgr,omitempty"` // unknown for a url that has never answered
+	Address string `json:"address"`
+	Error   string `json:"error"` // the address and the cause
 }

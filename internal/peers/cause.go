@@ -11,6 +11,8 @@ import (
 	"net/url"
 	"os"
 	"strings"
+
+	"github.com/situationd/situationd/mqengine/object"
 )
 
 // errNotFound means that the peer does not serve the requested path.
@@ -22,7 +24,11 @@ const checkPort = "check that this is the port of the daemon's http.listen"
 type wrongNameError struct{ address, listed, answered string }
 
 func (e *wrongNameError) Error() string {
-	return fmt.Sprintf("%s answers as the daemon of %.48s, but the members file lists it for %s", e.address, e.answered, e.listed)
+	answered := e.answered
+	if object.CheckName(object.QMgr, answered) != nil { // the name reaches terminals and logs
+		answered = fmt.Sprintf("%.48q", answered)
+	}
+	return fmt.Sprintf("%s answers as the daemon of %s, but the members file lists it for %s", e.address, answered, e.listed)
 }
 
 // transportCause shortens the error of a request to its cause. The text must not depend on the path or on

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -182,9 +181,10 @@ type State struct {
 	Address string
 	// QMgr is the name in the members file, or else the name in the peer's last answer, if there was one.
 	QMgr string
-	Up   bool
-	// WrongName is a warning if the daemon of another queue manager has answered, and else "".
-	WrongName string
+	// Err has the address and the cause if the poll failed, and else "".
+	Err string
+	// WrongName is set if the daemon of another queue manager has answered.
+	WrongName bool
 }
 
 // States describes the peers that are polled and have had their first poll.
@@ -198,11 +198,7 @@ func (c *Client) States() []State {
 		if last.err == "" && last.at.IsZero() {
 			continue
 		}
-		s := State{Address: p.address, QMgr: cmp.Or(p.qmgr, last.qmgr), Up: last.err == ""}
-		if last.wrongName {
-			s.WrongName = fmt.Sprintf("%s, so it is no witness; correct the members file", last.err)
-		}
-		out = append(out, s)
+		out = append(out, State{Address: p.address, QMgr: cmp.Or(p.qmgr, last.qmgr), Err: last.err, WrongName: last.wrongName})
 	}
 	return out
 }

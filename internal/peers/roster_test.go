@@ -151,7 +151,7 @@ func TestMembers_OnlyThoseWithASharedQueueAreAsked(t *testing.T) {
 		s.setRows(rowOn("ORDERS"), situations.Row{Queue: "PAY"})
 		wait()
 		step("one instance is deleted, and the repository is silent about the other", "QM900", wait)
-		if got := c.States(); len(got) != 1 || got[0] != (State{Address: "http://qm900:1", QMgr: "QM900", Up: true}) {
+		if got := c.States(); len(got) != 1 || got[0] != (State{Address: "http://qm900:1", QMgr: "QM900"}) {
 			t.Errorf("states: %+v", got)
 		}
 	})
@@ -192,7 +192,7 @@ func TestMembers_AnotherNameIsNoWitness(t *testing.T) {
 		s.setRows(rowOn("PAY", "QM2", "QM3"))
 		time.Sleep(2 * time.Second)
 		const cause = "http://qm3:1 answers as the daemon of QM3, but the members file lists it for QM2"
-		if got := c.States(); len(got) != 1 || got[0].Up || !strings.HasPrefix(got[0].WrongName, cause) {
+		if got := c.States(); len(got) != 1 || !got[0].WrongName || got[0].Err != cause {
 			t.Errorf("states: %+v", got)
 		}
 		if look, err := c.Look(t.Context(), "PAY"); err != nil || len(look.Instances) > 0 || !slices.Equal(look.Absent, []string{cause}) {

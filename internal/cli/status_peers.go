@@ -1,0 +1,25 @@
+package cli
+
+import (
+	"fmt"
+
+	"github.com/situationd/situationd/internal/httpapi"
+)
+
+// maxSilentPeers bounds the lines about peers in a status: a site that is cut off silences all of its members.
+const maxSilentPeers = 5
+
+func silentPeerLines(peers []httpapi.SilentPeer) []string {
+	var lines []string
+	for i, p := range peers {
+		switch {
+		case i == maxSilentPeers:
+			return append(lines, fmt.Sprintf("silent peers: %d more; -o json has all", len(peers)-i))
+		case p.QMgr == "":
+			lines = append(lines, "silent peer: "+p.Error)
+		default:
+			lines = append(lines, fmt.Sprintf("silent peer: %s at %s", p.QMgr, p.Error))
+		}
+	}
+	return lines
+}
