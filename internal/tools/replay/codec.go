@@ -40,6 +40,7 @@ func headOf(qmgr string, std situations.Standards) ([]byte, error) {
 	for kind, c := range newEditor().names {
 		h.Columns[kindNames[kind]] = c
 	}
+	h.Columns[kindNames[kindQueue]] = withPeerColumns(h.Columns[kindNames[kindQueue]])
 	text, err := json.Marshal(h)
 	if err != nil {
 		return nil, fmt.Errorf("write the head of a sample log: %w", err)
@@ -108,6 +109,9 @@ type processes struct {
 type Record struct {
 	situations.Sampled
 	Open []situations.Key
+	// Changed reports for each row of a record that was read whether more than its ages differs from the last
+	// good sample.
+	Changed []bool
 }
 
 // memory is what records are a difference to. Writer and reader keep the same.
@@ -134,6 +138,7 @@ type Encoder struct {
 	lists     [2][]situations.Row // of the last good sample
 	aging     [2]bool             // a row of the list may have an age that grows
 	was, next *editor
+	loads     loadChanges
 }
 
 // NewEncoder begins a file.
@@ -246,6 +251,7 @@ func (d *Decoder) Decode(data []byte) (*Record, error) {
 			d.lists[i].read(r, d, seconds)
 		}
 		obs.Rows, obs.Others, out.Fresh = d.lists[0].rows, d.lists[1].rows, d.lists[0].fresh
+		out.Changed = d.lists[0].changed
 	}
 	if r.err == nil && len(r.data) > 0 {
 		r.fail("something follows its last row")

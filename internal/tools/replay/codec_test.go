@@ -48,6 +48,12 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 			env.LastGet = int(at.UnixMilli())
 			row.Env = env
 		}
+		if i < 3 { // the last one has more instances than there are columns
+			row.Instances = make([]situations.Instance, 1+i*peerColumns/2)
+			peer := &row.Instances[len(row.Instances)-1].Peer
+			n := rapid.IntRange(0, 17).Draw(t, "report")
+			peer.CurDepth, peer.Growing, peer.Unsteady, peer.Known = n/4*300, n&1 != 0, n&2 != 0, n < 16
+		}
 		obs.Rows = append(obs.Rows, row)
 	}
 	if obs.Err == nil {
@@ -115,9 +121,10 @@ func TestCodec_RoundTrip(t *testing.T) {
 			}
 			if want.Observation.Err == nil { // the next good one is compared with the last good one
 				checkFresh(t, last, got)
-				got.Fresh, last = nil, slices.Clone(got.Observation.Rows)
+				got.Fresh, got.Changed, last = nil, nil, slices.Clone(got.Observation.Rows)
 				for i := range last {
 					last[i].Env = *last[i].Env.(*situations.Attributes) // the next sample changes it
+					last[i].Instances = slices.Clone(last[i].Instances)
 				}
 			}
 			if diff := cmp.Diff(want, got, comparable); diff != "" {
@@ -158,11 +165,15 @@ func TestCodec_OnlyChangesAreWritten(t *testing.T) {
 	for step := range 3 {
 		obs := &situations.Observation{At: at.Add(time.Duration(step) * time.Second)}
 		for i := range 1000 {
-			depth := 5
-			if step == 2 && i%10 == 0 {
+			depth, elsewhere := 5, 5
+			if step == 2 && i%20 == 0 {
 				depth = 6
+			} else if step == 2 && i%10 == 0 {
+				elsewhere = 6
 			}
-			obs.Rows = append(obs.Rows, queueRow(fmt.Sprintf("Q%04d", i), depth, 100+step))
+			row := queueRow(fmt.Sprintf("Q%04d", i), depth, 100+step)
+			row.Instances = []situations.Instance{{Local: true}, {QMgr: "QM2", Peer: situations.PeerReport{Known: true, CurDepth: elsewhere}}}
+			obs.Rows = append(obs.Rows, row)
 		}
 		data, err := e.Append(nil, &Record{Sampled: situations.Sampled{Observation: obs}})
 		if err != nil {

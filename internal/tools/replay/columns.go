@@ -2,6 +2,7 @@ package replay
 
 import (
 	"encoding/binary"
+	"math/bits"
 	"reflect"
 	"slices"
 
@@ -130,11 +131,12 @@ func growAll(seconds int, ages ...*int) (aging bool) {
 // layout is how a file's columns fit the attributes of this release.
 type layout struct {
 	places  []int    // of each number in the editor, -1 for one that is no attribute any more
+	peers   int      // the column of the first instance's load, -1 in a file without such columns
 	missing []string // attributes that the file does not have
 }
 
 func layoutOf(now, file columns) layout {
-	l := layout{places: make([]int, len(file.Numbers))}
+	l := layout{places: make([]int, len(file.Numbers)), peers: slices.Index(file.Numbers, peerColumnPrefix+"0")}
 	for i, name := range file.Numbers {
 		l.places[i] = slices.Index(now.Numbers, name)
 	}
@@ -148,8 +150,8 @@ func layoutOf(now, file columns) layout {
 
 // difference compares a row with what the editor holds, its predecessor. It gives a set of
 // columns and a value for each; it fails if anything but numbers differs.
-func (e *editor) difference(dst []byte, kind int, after *editor) ([]byte, bool) {
-	set := uint64(0)
+func (e *editor) difference(dst []byte, kind int, after *editor, loads *loadChanges) ([]byte, bool) {
+	set := loads.set << len(e.numbers[kind])
 	var room [64]byte
 	values := room[:0]
 	for i, n := range e.numbers[kind] {
@@ -162,22 +164,22 @@ func (e *editor) difference(dst []byte, kind int, after *editor) ([]byte, bool) 
 	if !e.holds(kind, after.value(kind)) {
 		return dst, false // a text
 	}
-	return append(binary.AppendUvarint(dst, set), values...), true
+	return append(append(binary.AppendUvarint(dst, set), values...), loads.values...), true
 }
 
 // apply is the way back. Almost all changes are of queues, so those go to the row at once.
-func (e *editor) apply(r *reader, kind int, queue *situations.Attributes, layouts []layout) {
+func (e *editor) apply(r *reader, kind int, queue *situations.Attributes, instances []situations.Instance, layouts []layout) {
 	set := r.uvarint()
 	if kind == kindOther || set>>len(layouts[kind].places) != 0 {
 		r.fail("a column that the file does not have")
 		return
 	}
 	l, row := &layouts[kind], reflect.ValueOf(queue)
-	for i, place := range l.places {
-		if set&(1<<i) == 0 {
-			continue
-		}
-		switch d := r.varint(); {
+	for ; set != 0; set &= set - 1 {
+		i := bits.TrailingZeros64(set)
+		switch d, place := r.varint(), l.places[i]; {
+		case l.peers >= 0 && i >= l.peers && i < l.peers+peerColumns:
+			addLoad(r, instances, i-l.peers, d)
 		case place < 0:
 		case queue != nil:
 			number := row.Elem().Field(e.fields[place])

@@ -5,6 +5,6 @@
 // the queue manager and the columns; compressed records follow, one for each sample. The first
 // record of a file has every row, the next ones have what changed. Each file can be read alone.
 //
-// Encoder, Decoder and Comparison are pure. Log and Read, in the files that begin with file,
+// Encoder, Decoder and Comparison are pure. Log, Read and Scan, in the files that begin with file,
 // do the input and output.
 package replay

@@ -339,20 +339,11 @@ var (
 // come to the state that they would have had then. A file that is cut off ends with its last
 // whole record.
 func Read(dir, qmgr string, since, until time.Time, yield func(*Record) error) error {
-	files, err := list(dir)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	files, err := filesSince(dir, since)
+	if err != nil {
 		return err
 	}
-	if len(files) == 0 {
-		return fmt.Errorf("%w in %s", ErrNone, dir)
-	}
-	first := 0
-	for i, path := range files {
-		if begun, err := time.Parse(nameForm+suffix, filepath.Base(path)); err == nil && begun.Before(since) {
-			first = i
-		}
-	}
-	for _, path := range files[max(0, first-1):] {
+	for _, path := range files {
 		more, err := readFile(path, qmgr, until, yield)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // the daemon has just removed it
@@ -362,6 +353,30 @@ func Read(dir, qmgr string, since, until time.Time, yield func(*Record) error) e
 		}
 	}
 	return nil
+}
+
+// filesSince lists the files from the one before that which covers since.
+func filesSince(dir string, since time.Time) ([]string, error) {
+	files, err := list(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	if len(files) == 0 {
+		return nil, fmt.Errorf("%w in %s", ErrNone, dir)
+	}
+	first := 0
+	for i, path := range files {
+		if begun, ok := beginningOf(path); ok && begun.Before(since) {
+			first = i
+		}
+	}
+	return files[max(0, first-1):], nil
+}
+
+// beginningOf returns the time in the name of a file.
+func beginningOf(path string) (time.Time, bool) {
+	begun, err := time.Parse(nameForm+suffix, filepath.Base(path))
+	return begun, err == nil
 }
 
 // Standards returns the defaults for version 1 of the daemon that wrote the newest file. It reports

@@ -60,10 +60,10 @@ func (e *Encoder) rows(dst []byte, list int, now []situations.Row, seconds int) 
 
 // row adds the difference between two rows of one name, if there is any.
 func (e *Encoder) row(w *rowWriter, before, now *situations.Row, seconds int) error {
-	if !alike(before, now) {
+	kind := e.was.load(before.Env)
+	if !alike(before, now) || !e.loads.compare(before.Instances, now.Instances) || e.loads.set != 0 && kind != kindQueue {
 		return w.whole(opReplace, now)
 	}
-	kind := e.was.load(before.Env)
 	if kind == kindOther {
 		if reflect.DeepEqual(before.Env, now.Env) {
 			w.same++
@@ -72,12 +72,12 @@ func (e *Encoder) row(w *rowWriter, before, now *situations.Row, seconds int) er
 		return w.whole(opReplace, now)
 	}
 	w.aging = e.was.grow(kind, seconds) || w.aging
-	if e.was.holds(kind, now.Env) {
+	if e.loads.set == 0 && e.was.holds(kind, now.Env) {
 		w.same++
 		return nil
 	}
 	if e.next.load(now.Env) == kind {
-		if numbers, ok := e.was.difference(nil, kind, e.next); ok {
+		if numbers, ok := e.was.difference(nil, kind, e.next, &e.loads); ok {
 			w.begin(opNumbers)
 			w.ops = append(w.ops, numbers...)
 			return nil
@@ -122,12 +122,12 @@ func placesOf(rows []situations.Row) map[string]int {
 	return out
 }
 
-// alike compares all of two rows but their attributes.
+// alike compares all of two rows but their attributes and instances.
 func alike(a, b *situations.Row) bool {
 	return a.Base == b.Base && a.Type == b.Type && a.InstancesKnown == b.InstancesKnown && a.V6 == b.V6 && a.Absent == b.Absent &&
 		a.System == b.System && a.Dynamic == b.Dynamic && a.Transmission == b.Transmission &&
 		a.OnDemand == b.OnDemand && a.BaseGetDisabled == b.BaseGetDisabled && a.Moved == b.Moved &&
-		slices.Equal(a.Clusters, b.Clusters) && slices.Equal(a.Missing, b.Missing) && slices.Equal(a.Instances, b.Instances) &&
+		slices.Equal(a.Clusters, b.Clusters) && slices.Equal(a.Missing, b.Missing) &&
 		slices.Equal(a.Readers, b.Readers) && slices.Equal(a.Suspended, b.Suspended)
 }
 
@@ -137,22 +137,24 @@ type rowList struct {
 	rows  []situations.Row
 	aging []bool // it has an age that grows
 	fresh []bool // it differs from the sample before
+	// changed is like fresh, but ignores ages that grew.
+	changed []bool
 }
 
-func (l *rowList) add(row situations.Row, aging, fresh bool) { //nolint:gocritic // it is copied anyway
-	l.rows, l.aging, l.fresh = append(l.rows, row), append(l.aging, aging), append(l.fresh, fresh)
+func (l *rowList) add(row situations.Row, aging bool) { //nolint:gocritic // it is copied anyway
+	l.rows, l.aging, l.fresh, l.changed = append(l.rows, row), append(l.aging, aging), append(l.fresh, true), append(l.changed, true)
 }
 
 // numbers takes differences of a row's numbers. Those of a queue are changed in place.
 func (l *rowList) numbers(r *reader, d *Decoder, i int) {
 	l.fresh[i] = true
 	if queue, ok := l.rows[i].Env.(*situations.Attributes); ok {
-		d.editor.apply(r, kindQueue, queue, d.layouts[:])
+		d.editor.apply(r, kindQueue, queue, l.rows[i].Instances, d.layouts[:])
 		l.aging[i] = growQueue(queue, 0)
 		return
 	}
 	kind := d.editor.load(l.rows[i].Env)
-	if d.editor.apply(r, kind, nil, d.layouts[:]); r.err == nil {
+	if d.editor.apply(r, kind, nil, nil, d.layouts[:]); r.err == nil {
 		l.rows[i].Env, l.aging[i] = d.editor.value(kind), d.editor.grow(kind, 0)
 	}
 }
@@ -172,6 +174,7 @@ func (l *rowList) grow(d *Decoder, i, seconds int) {
 // read brings the rows up to the next sample.
 func (l *rowList) read(r *reader, d *Decoder, seconds int) {
 	clear(l.fresh)
+	clear(l.changed)
 	for i := range l.aging {
 		if l.aging[i] && seconds > 0 {
 			l.grow(d, i, seconds)
@@ -197,6 +200,7 @@ func (l *rowList) read(r *reader, d *Decoder, seconds int) {
 
 // change takes a new row, or new numbers.
 func (l *rowList) change(r *reader, d *Decoder, i int, op uint64) {
+	l.changed[i] = true
 	switch op {
 	case opReplace:
 		name := l.rows[i].Queue
@@ -222,6 +226,7 @@ func (l *rowList) rebuild(r *reader, d *Decoder, count uint64) {
 		}
 		l.rows = append(l.rows, before.rows[i:i+n]...)
 		l.aging, l.fresh = append(l.aging, before.aging[i:i+n]...), append(l.fresh, before.fresh[i:i+n]...)
+		l.changed = append(l.changed, before.changed[i:i+n]...)
 		i += n
 	}
 	for ; count > 0 && r.err == nil; count-- {
@@ -233,7 +238,7 @@ func (l *rowList) rebuild(r *reader, d *Decoder, count uint64) {
 		switch op &= 1<<opBits - 1; op {
 		case opInsert:
 			row, aging := r.row(d)
-			l.add(row, aging, true)
+			l.add(row, aging)
 		case opDrop:
 			if i++; i > uint64(len(before.rows)) {
 				r.fail("the end of a row that was not there")
