@@ -21,7 +21,7 @@ func addVerbs(root *cobra.Command, env *cmdutil.Env) {
 	group("daemon", "Run the daemon:",
 		newDemoCommand, newRunCommand, newDoctorCommand, newAcceptCommand, newHealthcheckCommand, newReloadCommand)
 	group("operate", "Operate it:",
-		newStatusCommand, newActionsCommand, newLoweredCommand, newExplainCommand, newHoldCommand, newReleaseCommand,
+		newStatusCommand, newActionsCommand, newLoweredCommand, newReportCommand, newExplainCommand, newHoldCommand, newReleaseCommand,
 		newRevertCommand, newRedistributeCommand, newStopConnectionCommand)
 	group("rules", "Write rules:",
 		newCheckCommand, newTestCommand, newReplayCommand, newAttributesCommand, newSchemaCommand, newImportCommand)

@@ -3,6 +3,7 @@ package console
 import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/tools/report"
 )
 
 // endpoint describes one route. The OpenAPI document and the tables of docs/http-api.md are generated
@@ -56,6 +57,7 @@ var (
 	readCodes   = map[int]string{400: badRequest}
 	lookupCodes = map[int]string{400: badRequest, 404: notFoundText}
 	queryCodes  = map[int]string{400: badRequest, 404: notFoundText, 503: unreachable}
+	reportCodes = map[int]string{400: badRequest, 503: "too many requests wait for a report, or the daemon ends"}
 	changeCodes = map[int]string{400: badRequest, 403: forbidden, 404: notFoundText, 503: unreachable}
 	moveCodes   = map[int]string{400: badRequest, 403: forbidden, 404: notFoundText, 409: conflict, 503: unreachable}
 )
@@ -89,6 +91,7 @@ var endpoints = []endpoint{
 			{name: "result", kind: "string", doc: "only lines with this result"}, {name: "since", kind: "string", doc: "only lines since a time, or of the last 2h"},
 		}},
 	{method: "GET", path: "/api/v1/lowered", section: sectionRead, summary: "Lowered instances: since when, by whom, and what restores them", answer: httpapi.Lowered{}},
+	{method: "GET", path: "/api/v1/report", section: sectionRead, summary: "This daemon's part of `situationd report`: when each instance was unserved or unknown", view: partView, answer: report.Part{}, codes: reportCodes},
 	{method: "GET", path: "/api/v1/readers", section: sectionRead, summary: "The applications that read a queue here, with their last get and open unit of work", answer: httpapi.Readers{}, codes: queryCodes,
 		params: []parameter{{name: "queue", kind: "string", doc: "the queue", required: true}}},
 	{method: "GET", path: "/api/v1/explain/situation", section: sectionRead, summary: "Why a situation acted or not: formula, values, blocked actions", answer: explainAnswer{}, codes: lookupCodes,
@@ -122,6 +125,7 @@ var endpoints = []endpoint{
 	{method: "GET", path: "/actions", section: sectionConsole, summary: "The journal; with format=csv or format=jsonl as a file", content: htmlType, view: actionsView, codes: readCodes},
 	{method: "GET", path: "/routing", section: sectionConsole, summary: "Where a message goes", content: htmlType, view: routingView, codes: queryCodes},
 	{method: "GET", path: "/cluster", section: sectionConsole, summary: "The cluster", content: htmlType, view: clusterView, codes: queryCodes},
+	{method: "GET", path: "/report", section: sectionConsole, summary: "The report; with format=csv, json, rules or mqsc as a file", content: htmlType, view: reportView, codes: reportCodes},
 	{method: "GET", path: "/change/{change}", section: sectionConsole, summary: "The confirmation page of a change: hold, release, revert, redistribute or cancel", operator: true, content: htmlType, codes: changeCodes},
 	{method: "POST", path: "/change/{change}", section: sectionConsole, summary: "The change, sent by the form of that page", operator: true, content: htmlType,
 		codes: map[int]string{303: "done; the next page shows the result", 400: badRequest, 403: forbidden, 404: notFoundText, 409: conflict, 503: unreachable}},
@@ -174,7 +178,11 @@ var paramDocs = map[string]string{
 	"to":         "the latest time",
 	"before":     "for actions: older of the previous page; for the journal: prev of the previous page",
 	"order":      "newest: the latest attempts first",
-	"format":     "csv or jsonl: a file to save",
+	"format":     "a file to save: csv or jsonl of actions; csv, json, rules or mqsc of the report",
+	"since":      "the beginning: a time, or a duration before now; 7d by default",
+	"until":      "the end, in the same form; now by default",
+	"wait":       "after this time, answer with the progress, and continue the work for the next request",
+	"advice":     "only queues with this advice: protect, prepare, acts, leave or unknown",
 	"limit":      "maximum number",
 	"name":       "the situation",
 	"qmgr":       "the queue manager",

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"context"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/tools/report"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -32,6 +34,8 @@ type Source interface {
 	Active(after time.Time, wanted func(*situations.Situation) bool) []situations.ItemStatus
 	// Lowered lists the values that are lowered on the queue manager. It leaves out simulated ones.
 	Lowered() []actions.Standing
+	// Report returns the daemon's part of a report, or its progress if ctx ends first.
+	Report(ctx context.Context, r report.Request) (*report.Part, error)
 	// Explain returns the reasons for the state of an item in a situation.
 	Explain(situation, item string) []situations.Explained
 }

@@ -32,6 +32,7 @@ type Console struct {
 	logger      hclog.Logger
 	hub         hub
 	renderSlots chan struct{}
+	reportSlots chan struct{}
 	file        string // the history's file; "" if it is not stored
 	historyPtr  atomic.Pointer[History]
 }
@@ -39,6 +40,7 @@ type Console struct {
 // New returns a Console that stores its history in file. If file is "", the history is not stored.
 func New(source Source, operations Operations, file string, logger hclog.Logger) *Console {
 	c := &Console{source: source, operations: operations, snapshots: snapshotCache{source: source}, file: file, logger: logger, renderSlots: make(chan struct{}, maxRenders)}
+	c.reportSlots = make(chan struct{}, maxReports)
 	c.historyPtr.Store(newHistory())
 	return c
 }
@@ -74,6 +76,8 @@ func (c *Console) Layer(next *http.ServeMux, caller httpapi.Caller) http.Handler
 	mux.HandleFunc("POST /change/{change}", s.changePage)
 	mux.HandleFunc("GET /actions", s.actionsPage)
 	mux.HandleFunc("GET /api/v1/actions", s.actionsAPI)
+	mux.HandleFunc("GET /report", s.reportPage)
+	mux.HandleFunc("GET /api/v1/report", s.reportAPI)
 	mux.HandleFunc("GET /assets/{file}", s.asset)
 	mux.HandleFunc("/", s.serveOther)
 	return mux
@@ -192,6 +196,8 @@ func jsonPath(r *http.Request) string {
 	switch view, rest, _ := strings.Cut(r.URL.EscapedPath()[1:], "/"); view {
 	case "":
 		to = "api/v1/overview"
+	case "report":
+		return "report?format=json&" + r.URL.RawQuery
 	case "item", "queue", "situation":
 		to = "api/v1/" + view + "s/" + rest
 	}

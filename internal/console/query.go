@@ -20,6 +20,7 @@ type query struct {
 	watched                          string
 	actions                          actionFilter
 	queue, from, bind, cluster, span string
+	report                           reportQuery
 	localOnly                        bool
 	values                           url.Values
 }

@@ -29,6 +29,7 @@ import (
 	"github.com/situationd/situationd/internal/probe"
 	"github.com/situationd/situationd/internal/rulecheck"
 	"github.com/situationd/situationd/internal/tools/replay"
+	"github.com/situationd/situationd/internal/tools/report"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/situations"
 )
@@ -60,6 +61,7 @@ type Daemon struct {
 	source        *backend.Source
 	samples       *sampleCounter
 	sampleLog     *replay.Log // nil if samples are not recorded
+	reports       *report.Service
 	meter         *probe.Meter
 	programRunner *ownPrograms
 	grace         *graceSampler
@@ -385,6 +387,7 @@ func (d *Daemon) startBackground(startPart func(name string, run func(context.Co
 		startPart("dead letters", func(ctx context.Context) error { d.deadLetters.run(ctx); return nil })
 		startPart("protection", func(ctx context.Context) error { d.protector.run(ctx); return nil })
 	}
+	startPart("reports", func(ctx context.Context) error { d.reports.Run(ctx); return nil })
 	startPart("checkup", func(ctx context.Context) error { d.checkup.run(ctx); return nil })
 	startPart("warnings", func(ctx context.Context) error { d.warnings.run(ctx); return nil })
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"strconv"
 	"sync"
 	"time"
 
@@ -32,6 +33,7 @@ const (
 	settingConnect  = "connect"
 	settingWorkload = "workload"
 	settingConfig   = "config"
+	settingObserve  = "observe"
 )
 
 // saveSettings saves the settings for offline commands.
@@ -41,6 +43,7 @@ func (d *Daemon) saveSettings() error {
 		d.state.Note(settingJournal, d.journalPath()),
 		d.state.Note(settingConnect, string(q.Connect)),
 		d.state.Note(settingWorkload, q.Hosted.Workload),
+		d.state.Note(settingObserve, strconv.FormatBool(d.observe)),
 		d.state.Note(settingConfig, absolutePath(d.config.Path)),
 	)
 }

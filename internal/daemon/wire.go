@@ -52,7 +52,7 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 	if err := d.wireEngine(owner, v6, keeper, state, journal); err != nil {
 		return err
 	}
-	d.sampleLog = newSampleLog(d)
+	d.sampleLog, d.reports = newSampleLog(d), newReportService(d)
 	d.runner, err = situations.New(situations.Options{
 		QMgr: d.qmgr, Source: d.samples, Store: state, Sink: sink{d}, Rules: rules,
 		Logger: d.logger.Named("situations"), SampleTimeout: d.features.SampleTimeout, Record: d.sampleLog.Add,
@@ -223,6 +223,9 @@ func (d *Daemon) applyRules(rules *situations.RuleSet) {
 	d.meter.Want(needs, rules.ProbesOf(d.qmgr))
 	if d.peers != nil || d.config.HTTP != nil { // reports to peers include capacity and service
 		needs.Attributes = append(slices.Clone(needs.Attributes), "GET", "MAXDEPTH")
+	}
+	if d.sampleLog != nil { // the report reads them from the recorded samples
+		needs.Attributes = append(slices.Clone(needs.Attributes), "GET", "DEFBIND")
 	}
 	// Samples also cover items that no rule watches any more, until their values are restored.
 	d.source.SetWants(backend.Wants{

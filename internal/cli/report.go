@@ -1,0 +1,131 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/tools/report"
+)
+
+// reportFlags are the flags of the command report.
+type reportFlags struct {
+	which                daemonFlags
+	since, until, format string
+	config               string
+	period               report.Period
+}
+
+func newReportCommand(env *cmdutil.Env) *cobra.Command {
+	f := &reportFlags{}
+	cmd := &cobra.Command{
+		Use:   "report [--since 7d] [--members FILE] [-o table|csv|json|rules|mqsc]",
+		Short: "List each queue's gaps, what was or would have been done, and the next step",
+		Long: "report reads the recorded samples and the journal, and changes nothing. It needs no running daemon.\n\n" +
+			"A gap is a time in which one instance was unserved while another was served. STRANDED adds up the\n" +
+			"greatest depth of each gap. SHORT counts lowerings whose reader was back within a minute. Time without\n" +
+			"samples is unknown, never a gap. Without --members, the other instances are known only from the peers.\n\n" +
+			"ADVICE is the first that fits:\n" +
+			"  unknown   there are samples for less than 90 % of the time\n" +
+			"  acts      the queue has an acting rule\n" +
+			"  leave     it has one instance, is triggered, or an instance is read less than 90 % of the time\n" +
+			"  prepare   its definition is in the way of lowering or moving; -o mqsc prints commands\n" +
+			"  protect   it is ready for a rule; -o rules prints a rule file that observes",
+		Example: "  situationd report\n  situationd report --members members.yaml --since 7d -o csv > report.csv\n" +
+			"  situationd report --members members.yaml -o rules > protect.yaml",
+		Args: cmdutil.Exactly(0),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := f.which.notWithMembers(cmd, "config"); err != nil {
+				return err
+			}
+			if err := f.check(time.Now()); err != nil {
+				return err
+			}
+			return f.run(cmd.Context(), env)
+		},
+	}
+	f.which.register(cmd)
+	f.which.registerMembers(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&f.since, "since", "7d", "begin then: 7d, or 2026-01-31T08:00:00Z")
+	flags.StringVar(&f.until, "until", "", "end then (default now)")
+	flags.StringVar(&f.config, "config", "", "daemon `file`: read its rules, samples and journal instead of asking the daemon")
+	flags.StringVarP(&f.format, "output", "o", "table", "table, csv, json, rules or mqsc")
+	return cmd
+}
+
+func (f *reportFlags) check(now time.Time) (err error) {
+	switch {
+	case !slices.Contains([]string{"table", "csv", "json", "rules", "mqsc"}, f.format):
+		return cmdutil.Usagef("report: -o is table, csv, json, rules or mqsc, not %q", f.format)
+	case f.config != "" && f.which.url != "":
+		return cmdutil.Usagef("report: --url and --config both name the daemon; use one of them")
+	}
+	if f.period, err = report.ParsePeriod(f.since, f.until, now, httpapi.Moment); err != nil {
+		return cmdutil.Usagef("report: --%w", err)
+	}
+	return nil
+}
+
+func (f *reportFlags) run(ctx context.Context, env *cmdutil.Env) error {
+	merger, scope := report.NewMerger(f.period), report.Scope{Asked: 1}
+	if f.which.many() {
+		var err error
+		if scope, err = f.askMembers(ctx, env, merger); err != nil {
+			return err
+		}
+	} else {
+		part, err := f.onePart(ctx, env)
+		if err != nil {
+			return err
+		}
+		merger.Add(part)
+	}
+	r := merger.Report(scope)
+	if err := printReport(env, f.format, r); err != nil {
+		return cmdutil.Failedf("report: %w", err)
+	}
+	width, _ := cmdutil.TerminalSize(env.Stderr)
+	for _, note := range r.Notes {
+		fmt.Fprint(env.Stderr, cmdutil.Folded(cmdutil.OneLine(note)+"\n", width))
+	}
+	var silent []string
+	for _, s := range r.Silent {
+		silent = append(silent, s.QMgr)
+		fmt.Fprintln(env.Stderr, cmdutil.OneLine("no answer: "+s.QMgr+": "+s.Reason))
+	}
+	return silentError(silent, r.Asked)
+}
+
+func printReport(env *cmdutil.Env, format string, r *report.Report) error {
+	switch format {
+	case "json":
+		return writeJSON(env.Stdout, r)
+	case "csv":
+		return r.WriteCSV(env.Stdout)
+	case "rules":
+		return r.WriteRules(env.Stdout)
+	case "mqsc":
+		return r.WriteMQSC(env.Stdout)
+	}
+	if len(r.Queues) == 0 {
+		_, err := fmt.Fprintln(env.Stdout, r.Headline()+"\nNo sample of this time has a cluster queue.")
+		return err
+	}
+	t := cmdutil.NewTable(cmdutil.Column{Head: "QUEUE", Least: 20}, cmdutil.Column{Head: "INSTANCES", Spare: true}, cmdutil.Column{Head: "RULE", Least: 8, Spare: true},
+		cmdutil.Column{Head: "GAPS"}, cmdutil.Column{Head: "LONGEST"}, cmdutil.Column{Head: "STRANDED"}, cmdutil.Column{Head: "LOWERED"},
+		cmdutil.Column{Head: "SHORT", Spare: true}, cmdutil.Column{Head: "MOVED", Spare: true}, cmdutil.Column{Head: "ADVICE", Wrap: true})
+	for i := range r.Queues {
+		c := r.Queues[i].Cells()
+		t.Add(c.Queue, c.Instances, c.Rule, c.Gaps, c.Longest, c.Stranded, c.Lowered, c.Short, c.Moved, c.Advice)
+	}
+	width, _ := cmdutil.TerminalSize(env.Stdout)
+	_, err := fmt.Fprintln(env.Stdout, r.Headline())
+	return errors.Join(err, t.Write(env.Stdout, width))
+}

@@ -1,0 +1,101 @@
+package console
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/internal/tools/report"
+)
+
+// Report has one gap for DCQ1, and a queue whose name is markup. A report of two days never finishes.
+func (w *world) Report(_ context.Context, r report.Request) (*report.Part, error) {
+	part := &report.Part{Version: report.Version, QMgr: w.facts.QMgr, Period: r.Period}
+	switch r.To.Sub(r.From) {
+	case 48 * time.Hour:
+		part.Progress = new(41)
+		return part, nil
+	case 72 * time.Hour:
+		return nil, report.ErrBusy
+	}
+	from := r.From.UnixMilli()
+	part.Sampled = []report.Span{{From: from, To: r.To.UnixMilli()}}
+	for name, priority := range map[string]int{"DCQ1": 5, "=<b>&'": 0} {
+		local := report.PartInstance{QMgr: part.QMgr, Definition: report.Definition{Priority: priority}, Unserved: []report.Span{{From: from, To: from + 70_000, Depth: 1204}}}
+		part.Queues = append(part.Queues, report.PartQueue{
+			Name: name, Type: "QLOCAL", Clusters: []string{"C1"}, Rule: "survey", InstancesKnown: true,
+			Instances: []report.PartInstance{local, {QMgr: "QM3", Definition: local.Definition}},
+		})
+	}
+	return part, nil
+}
+
+func TestReport(t *testing.T) {
+	t.Parallel()
+	w := lowered(t)
+	for _, c := range []struct {
+		path         string
+		code         int
+		want, absent string
+	}{
+		{"/report", 200, `data-l="Stranded">1,204</td>`, "<b>&'"},
+		{"/report?advice=prepare", 200, "=&lt;b&gt;&amp;&#39;", `href="queue/`},
+		{"/report?q=dcq", 200, `href="queue/DCQ1"`, "CLWLPRTY is 0"},
+		{"/report?since=2d", 200, "41&nbsp;% done", "<table"},
+		{"/report?since=soon", 400, "is neither a duration", "<table"},
+		{"/report?format=csv&q=dcq", 200, "\n'=<b>&',2,survey,1,70,1204,", "<html"},
+		{"/report?format=rules", 200, "        - DCQ1\n", "redistribute"},
+		{"/report?format=mqsc", 200, "not a name", "ALTER"},
+		{"/report?format=json", 200, `"advice":"protect"`, `"unserved"`},
+		{"/report?format=csv&since=2d", 503, "not finished", "queue,"},
+		{"/api/v1/report", 200, `"depth":1204`, "progress"},
+		{"/api/v1/report?since=2d&wait=1s", 200, `"progress":41`, "DCQ1"},
+		{"/api/v1/report?since=3d", 503, "too many requests", "DCQ1"},
+		{"/api/v1/report?since=1h&until=2h", 400, "is not before", "DCQ1"},
+	} {
+		code, body := w.get(t, c.path)
+		if code != c.code || !strings.Contains(body, c.want) || strings.Contains(body, c.absent) {
+			t.Errorf("%s: status %d, want %d with %q and without %q:\n%s", c.path, code, c.code, c.want, c.absent, body)
+		}
+		if strings.HasPrefix(body, "<!doctype") {
+			checkMarkup(t, c.path, body)
+		}
+	}
+}
+
+// slowReport takes longer than the server allows for a response.
+type slowReport struct {
+	*world
+	takes time.Duration
+}
+
+func (s slowReport) Report(ctx context.Context, r report.Request) (*report.Part, error) {
+	work, cancel := context.WithTimeout(ctx, s.takes)
+	defer cancel()
+	<-work.Done()
+	return s.world.Report(ctx, r)
+}
+
+func TestReport_OutlastsTheServersTimeLimit(t *testing.T) {
+	t.Parallel()
+	w := lowered(t)
+	c := New(slowReport{w, 400 * time.Millisecond}, w, "", hclog.NewNullLogger())
+	server := httptest.NewUnstartedServer(c.Layer(http.NewServeMux(), func(*http.Request) (string, bool) { return "", false }))
+	server.Config.WriteTimeout = 200 * time.Millisecond
+	server.Start()
+	defer server.Close()
+	answer, err := server.Client().Get(server.URL + "/api/v1/report")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer answer.Body.Close()
+	if body, err := io.ReadAll(answer.Body); err != nil || !strings.Contains(string(body), "DCQ1") {
+		t.Errorf("%s, %v", body, err)
+	}
+}

@@ -1,0 +1,62 @@
+package daemon
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/rulecheck"
+	"github.com/situationd/situationd/internal/tools/report"
+)
+
+// newReportService returns the service behind /api/v1/report.
+func newReportService(d *Daemon) *report.Service {
+	return report.NewService(d.qmgr, func() *report.Sources {
+		return &report.Sources{
+			QMgr: d.qmgr, Samples: SamplesDir(d.dir), Journal: d.journalPath(), Rules: d.rules.Load(), Observe: d.observe,
+			Keep: d.config.Samples.Keep, Size: d.config.Samples.Size,
+		}
+	})
+}
+
+// Report returns the daemon's part of a report.
+func (s consoleSource) Report(ctx context.Context, r report.Request) (*report.Part, error) {
+	return s.daemon.reports.Part(ctx, r)
+}
+
+// StoredSources returns the sources of a report from a daemon's folder. It takes no lock and writes nothing.
+// Without cfg it reads the daemon file of the last run. An error means only that the rules are unknown; the
+// sources are usable anyway.
+func StoredSources(dir, qmgr string, cfg *config.Config) (*report.Sources, error) {
+	notes, err := actions.ReadNotes(datadir.StatePath(dir), settingJournal, settingConfig, settingObserve)
+	s := &report.Sources{QMgr: qmgr, Samples: SamplesDir(dir), Journal: notes[settingJournal]}
+	if _, err := os.Stat(s.Journal); errors.Is(err, fs.ErrNotExist) { // the folder may be a copy from another host
+		s.Journal = filepath.Join(dir, "actions.jsonl")
+	}
+	if cfg == nil {
+		if err != nil || notes[settingConfig] == "" {
+			return s, cmp.Or(err, errors.New("the daemon's state names no daemon file"))
+		}
+		if cfg, _, err = config.LoadWithoutRules(notes[settingConfig]); cfg == nil {
+			return s, cmp.Or(err, fmt.Errorf("%s has errors", notes[settingConfig]))
+		}
+	} else if s.Journal = cfg.Journal.Path; !filepath.IsAbs(s.Journal) {
+		s.Journal = filepath.Join(dir, s.Journal)
+	}
+	s.Observe, s.Keep, s.Size = cfg.Observe || notes[settingObserve] == "true", cfg.Samples.Keep, cfg.Samples.Size
+	files, err := cfg.RuleFiles()
+	if err != nil {
+		return s, err
+	}
+	if s.Rules, _, err = rulecheck.Load(cfg, files); s.Rules == nil {
+		return s, cmp.Or(err, errors.New("the rule files have errors"))
+	}
+	return s, nil
+}

@@ -1,0 +1,273 @@
+package report
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/tools/replay"
+	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// maxQueues limits the queues of a part.
+const maxQueues = 50_000
+
+// collector reduces the samples of one daemon to timelines. Its memory does not grow with their number.
+type collector struct {
+	rules     ruleIndex
+	assessor  situations.Assessor
+	timelines timelines
+	queues    map[string]*localQueue
+	// names and byRow belong to the rows of the last sample. A queue is nil if the report ignores it.
+	names []string
+	byRow []*localQueue
+
+	sampled     []Span // the last one is open
+	last, every int64  // the time of the last good sample, and its interval
+	lastFailure error  // of a sample in the period
+	tooMany     bool
+}
+
+// localQueue is the state of one queue. It has no timelines until it is in a cluster or a rule acts on it.
+type localQueue struct {
+	row       situations.Row // without values; for matching rules
+	history   *situations.ServiceHistory
+	instances []*timeline // the local one first
+	present   bool        // the last sample had a row
+}
+
+func newCollector(p Period, rules ruleIndex) *collector {
+	return &collector{rules: rules, queues: map[string]*localQueue{}, timelines: timelines{period: p.span(), limit: maxSpans, most: maxSpans}}
+}
+
+// add takes the next record.
+func (c *collector) add(r *replay.Record) {
+	obs, period := r.Observation, c.timelines.period
+	at := obs.At.UnixMilli()
+	switch {
+	case at > period.To:
+		c.assessor = situations.Assessor{} // so that the next sample within the period is a break
+		return
+	case obs.Err != nil:
+		if at >= period.From {
+			c.lastFailure = obs.Err
+		}
+		return
+	}
+	continues := c.assessor.Begin(&r.Sampled)
+	if !continues {
+		c.interrupt(at)
+	}
+	c.last, c.every = at, r.Every.Milliseconds()
+	aligned := c.align(obs)
+	for i, q := range c.byRow {
+		switch {
+		case q == nil:
+		case !continues || !aligned || r.Changed[i]:
+			c.takeDefinitions(q, &obs.Rows[i])
+			c.assess(q, &obs.Rows[i])
+		case q.history != nil && !c.assessor.Skip(q.history):
+			c.assess(q, &obs.Rows[i])
+		}
+	}
+	c.timelines.compact()
+}
+
+// end returns the time until which the last sample applies.
+func (c *collector) end() int64 { return c.last + c.every }
+
+// interrupt begins a new stretch of samples.
+func (c *collector) interrupt(at int64) {
+	if n := len(c.sampled); n > 0 {
+		c.sampled[n-1].To = c.end()
+		c.timelines.interrupt(c.end(), at)
+	}
+	c.sampled = append(c.sampled, Span{From: at})
+	for _, q := range c.queues {
+		if q.history != nil {
+			q.history.Interrupt()
+		}
+	}
+}
+
+// align finds the queue of each row. It reports whether the sample has the same rows as the last one.
+func (c *collector) align(obs *situations.Observation) (same bool) {
+	same = len(obs.Rows) == len(c.names)
+	for i := 0; same && i < len(c.names); i++ {
+		same = obs.Rows[i].Queue == c.names[i]
+	}
+	if same {
+		return true
+	}
+	for _, q := range c.queues {
+		q.present = false
+	}
+	c.names, c.byRow = c.names[:0], c.byRow[:0]
+	for i := range obs.Rows {
+		c.names, c.byRow = append(c.names, obs.Rows[i].Queue), append(c.byRow, c.queueOf(&obs.Rows[i]))
+	}
+	for name, q := range c.queues {
+		switch {
+		case q.present:
+		case q.history == nil:
+			delete(c.queues, name)
+		default:
+			c.lose(q, obs.Complete)
+		}
+	}
+	return false
+}
+
+func (c *collector) queueOf(row *situations.Row) *localQueue {
+	if row.System || row.Dynamic || row.Transmission || row.Absent {
+		return nil
+	}
+	q := c.queues[row.Queue]
+	if q == nil {
+		if len(c.queues) >= maxQueues {
+			c.tooMany = true
+			return nil
+		}
+		q = &localQueue{}
+		c.queues[row.Queue] = q
+	}
+	q.present = true
+	return q
+}
+
+// lose records that a sample lacks a queue.
+func (c *collector) lose(q *localQueue, deleted bool) {
+	q.history.Interrupt()
+	for _, t := range q.instances {
+		c.timelines.set(t, c.last, situations.ServiceUnknown, 0)
+	}
+	if local := q.instances[0]; deleted && !local.Deleted {
+		local.Deleted, local.Seen = true, c.last
+	}
+}
+
+func (c *collector) assess(q *localQueue, row *situations.Row) {
+	if q.history != nil {
+		state, depth := c.assessor.Assess(q.history, withKnownGet(row))
+		c.timelines.set(q.instances[0], c.last, state, depth)
+	}
+}
+
+// withKnownGet corrects a row of an earlier release, which recorded GET(DISABLED) if no rule made it ask
+// IBM MQ for GET. Such a row lacks DEFBIND and MAXDEPTH too.
+func withKnownGet(row *situations.Row) *situations.Row {
+	if env, ok := row.Env.(*situations.Attributes); !ok || env.GET != situations.Disabled || env.DEFBIND != "" || env.MAXDEPTH != 0 {
+		return row
+	}
+	corrected := *row
+	corrected.Missing, corrected.BaseGetDisabled = append(slices.Clone(row.Missing), "GET"), false
+	return &corrected
+}
+
+// takeDefinitions reads all of a row but the service of the local instance.
+func (c *collector) takeDefinitions(q *localQueue, row *situations.Row) {
+	env, ok := row.Env.(*situations.Attributes)
+	readable := ok && !slices.Contains(row.Missing, "CLWLPRTY")
+	if readable && (q.row.Queue == "" || q.row.Type != row.Type || !slices.Equal(q.row.Clusters, row.Clusters)) {
+		q.row = situations.Row{Queue: row.Queue, Type: row.Type, Clusters: row.Clusters}
+		rule := c.rules.of(&q.row)
+		if q.history == nil && (len(row.Clusters) > 0 || rule != nil) {
+			q.history, q.instances = situations.NewServiceHistory(rule), []*timeline{c.timelines.add(c.rules.qmgr)}
+		}
+	}
+	if q.history == nil {
+		return
+	}
+	if readable {
+		row, q.row.InstancesKnown = withKnownGet(row), row.InstancesKnown
+		q.instances[0].Definition = Definition{
+			Seen: c.last, Priority: env.CLWLPRTY, DefBind: env.DEFBIND, Triggered: row.Triggered(),
+			GetDisabled: row.BaseGetDisabled || row.Type != "QALIAS" && env.GET == situations.Disabled && !slices.Contains(row.Missing, "GET"),
+		}
+	}
+	c.takeRemote(q, row)
+}
+
+// takeRemote reads the other instances of a row, with the reports of their daemons.
+func (c *collector) takeRemote(q *localQueue, row *situations.Row) {
+	listed := 0
+	for i := range row.Instances {
+		in := &row.Instances[i]
+		if in.Local {
+			if local := q.instances[0]; local.DefBind == "" {
+				local.DefBind = in.DefBind // samples have the queue's own DEFBIND only if a rule needs it
+			}
+			continue
+		}
+		n := slices.IndexFunc(q.instances[1:], func(t *timeline) bool { return t.QMgr == in.QMgr }) + 1
+		if n == 0 {
+			n, q.instances = len(q.instances), append(q.instances, c.timelines.add(in.QMgr))
+		}
+		if n > listed { // the listed instances gather at the front; one in several clusters is listed again
+			listed++
+			q.instances[listed], q.instances[n] = q.instances[n], q.instances[listed]
+			q.instances[listed].Definition = Definition{Seen: c.last, Priority: in.ClwlPrty, DefBind: in.DefBind}
+			c.timelines.set(q.instances[listed], c.last, reportedService(in), in.Peer.CurDepth)
+		}
+	}
+	for _, t := range q.instances[listed+1:] {
+		c.timelines.set(t, c.last, situations.ServiceUnknown, 0)
+		if row.InstancesKnown && !t.Deleted {
+			t.Deleted, t.Seen = true, c.last
+		}
+	}
+}
+
+// reportedService returns a peer's report. Samples of the first release have only the number of readers.
+func reportedService(in *situations.Instance) situations.Service {
+	switch {
+	case in.Peer.Known || !in.ReadersKnown:
+		return in.Peer.Service
+	case in.Readers > 0:
+		return situations.ServiceServed
+	}
+	return situations.ServiceUnserved
+}
+
+// part ends the collection.
+func (c *collector) part(p Period, done *tally) *Part {
+	if n := len(c.sampled); n > 0 {
+		c.sampled[n-1].To = c.end()
+	}
+	sampled := union(c.sampled).and(spans{c.timelines.period})
+	out := &Part{Version: Version, QMgr: c.rules.qmgr, Period: p, Sampled: append([]Span{}, sampled...), Queues: []PartQueue{}, Notes: []string{}}
+	var cut []string
+	for _, name := range slices.Sorted(maps.Keys(c.queues)) {
+		q := c.queues[name]
+		if q.history == nil || len(sampled) == 0 {
+			continue
+		}
+		entry := PartQueue{Name: name, Type: q.row.Type, Clusters: q.row.Clusters, InstancesKnown: q.row.InstancesKnown}
+		entry.Rule, entry.Acts = c.rules.describe(&q.row)
+		done.fill(&entry)
+		slices.SortFunc(q.instances[1:], func(a, b *timeline) int { return strings.Compare(a.QMgr, b.QMgr) })
+		for _, t := range q.instances {
+			if q.present && !t.Deleted && t.state != situations.ServiceUnknown {
+				t.Seen = c.last // unchanged rows were not read
+			}
+			entry.Instances = append(entry.Instances, c.timelines.finish(t, c.end(), sampled))
+		}
+		if slices.ContainsFunc(q.instances, func(t *timeline) bool { return t.cutAt != 0 }) {
+			cut = append(cut, name)
+		}
+		out.Queues = append(out.Queues, entry)
+	}
+	if len(cut) > 0 {
+		out.addNote("the readers of %s came and went too often for one report, so the end of their time is unknown; choose a shorter time", wording.List(cut, 3))
+	}
+	if c.tooMany {
+		out.addNote("the samples have more than %d queues, and the others are left out", maxQueues)
+	}
+	return out
+}
+
+func (p *Part) addNote(format string, args ...any) {
+	p.Notes = append(p.Notes, fmt.Sprintf(format, args...))
+}

@@ -1,0 +1,120 @@
+package report
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/tools/replay"
+	"github.com/situationd/situationd/situations"
+)
+
+// The operations on spans agree with those on single moments.
+func TestSpans(t *testing.T) {
+	t.Parallel()
+	testseed.Check(t, func(t *rapid.T) {
+		lists := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) Span {
+			return Span{From: rapid.Int64Range(0, 20).Draw(t, "from"), To: rapid.Int64Range(0, 20).Draw(t, "to")}
+		}), 0, 5)
+		a, b := lists.Draw(t, "a"), lists.Draw(t, "b")
+		for at := range int64(21) {
+			has := func(list []Span) bool {
+				return slices.ContainsFunc(list, func(s Span) bool { return s.From <= at && at < s.To })
+			}
+			if has(union(a, b)) != (has(a) || has(b)) || has(union(a).and(union(b))) != (has(a) && has(b)) || has(union(a).without(union(b))) != (has(a) && !has(b)) {
+				t.Fatalf("wrong at %d", at)
+			}
+		}
+	})
+}
+
+// collect passes a sample for each minute to a collector with the given limit of spans.
+func collect(t *testing.T, p Period, limit int, rows func(minute int) []situations.Row) *Part {
+	t.Helper()
+	c := newCollector(p, newRuleIndex("QM1", rulesOf(t, surveyRules), false))
+	c.timelines.limit, c.timelines.most = limit, limit
+	for minute := range int(p.To.Sub(p.From) / time.Minute) {
+		obs := &situations.Observation{At: p.From.Add(time.Duration(minute) * time.Minute), Complete: true, Rows: rows(minute)}
+		for i := range obs.Rows {
+			obs.Rows[i].Env = new(obs.Rows[i].Env.(situations.Attributes)) // as the decoder returns it
+		}
+		c.add(&replay.Record{Sampled: situations.Sampled{Observation: obs, Every: time.Minute}, Changed: slices.Repeat([]bool{true}, len(obs.Rows))})
+		if c.timelines.count > limit {
+			t.Fatalf("%d spans in minute %d", c.timelines.count, minute)
+		}
+	}
+	return c.part(p, newTally(p))
+}
+
+// At the limit, a queue that flaps becomes unknown, and the others keep their gaps.
+func TestCollector_Limit(t *testing.T) {
+	t.Parallel()
+	flapping := testQueue{qmgrs: "QM1 QM2", down: only("QM1", func(m int) int { return m % 2 })}
+	growing := testQueue{qmgrs: "QM1 QM2", down: only("QM1", func(m int) int { return during(m, 0, 100) + during(m, 22*hour, 5) })}
+	r := merge(collect(t, hours(23), 64, func(m int) []situations.Row {
+		return []situations.Row{flapping.row("A", "QM1", m, true), growing.row("B", "QM1", m, true)}
+	}))
+	if b := r.Queues[0].Cells(); b.Gaps != "2" || b.Longest != "100m" || b.Stranded != "1,050" || b.Advice != "protect" {
+		t.Errorf("B: %+v", b)
+	}
+	if r.Queues[1].Advice != Unknown || len(r.Notes) != 1 || !strings.Contains(r.Notes[0], "the readers of A came and went too often") {
+		t.Errorf("A: %+v, notes %q", r.Queues[1].Cells(), r.Notes)
+	}
+}
+
+func TestCollector_Rows(t *testing.T) {
+	t.Parallel()
+	define := func(change func(*situations.Attributes)) func(int, *situations.Row) bool {
+		return func(_ int, row *situations.Row) bool {
+			env := row.Env.(situations.Attributes)
+			change(&env)
+			row.Env = env
+			return true
+		}
+	}
+	for name, c := range map[string]struct {
+		change func(minute int, row *situations.Row) (present bool)
+		want   string // the row; blank for none
+	}{
+		"deleted":    {func(m int, _ *situations.Row) bool { return m < 50 }, ""},
+		"new":        {func(m int, _ *situations.Row) bool { return m >= 30 }, "Q 2 survey 0 - 0 would 0 0 - unknown: samples for 50 % of the time"},
+		"no cluster": {func(_ int, row *situations.Row) bool { row.Clusters = nil; return true }, ""},
+		"unreadable": {func(m int, row *situations.Row) bool {
+			if m >= 57 {
+				*row = situations.Row{Queue: "Q", Env: situations.Attributes{}, Missing: []string{"CLWLPRTY", "IPPROCS", "CURDEPTH"}}
+			}
+			return true
+		}, "Q 2 survey 0 - 0 would 0 0 - protect"},
+		"an instance is deleted": {func(m int, row *situations.Row) bool { row.Instances = row.Instances[:2-m/50]; return true }, "Q 1 survey 0 - 0 would 0 0 - leave: one instance"},
+		"instances unknown": {func(_ int, row *situations.Row) bool { row.Instances, row.InstancesKnown = nil, false; return true },
+			"Q - survey - - - would 0 0 - unknown: no sample shows other instances"},
+		"a reserve at 0":  {func(_ int, row *situations.Row) bool { row.Instances[1].ClwlPrty = 0; return true }, "Q 2 survey 0 - 0 would 0 0 - prepare: CLWLPRTY is 0 on QM2"},
+		"GET disabled":    {define(func(a *situations.Attributes) { a.GET = "DISABLED" }), "Q 2 survey 1 60m 0 would 0 0 - leave: read 0 % of the time"},
+		"GET not sampled": {define(func(a *situations.Attributes) { a.GET, a.DEFBIND = "DISABLED", "" }), "Q 2 survey 0 - 0 would 0 0 - protect"},
+		"a reader hangs": {func(m int, row *situations.Row) bool {
+			row.Missing = nil
+			return define(func(a *situations.Attributes) {
+				a.CURDEPTH, a.MSGAGE, a.LGETAGE, a.LastGet = during(m, 55, 5), 60*during(m, 55, 5), 60+60*m, 1
+			})(m, row)
+		}, "Q 2 survey 1 4m 5 would 0 0 - protect"},
+		"a reader polls": {func(m int, row *situations.Row) bool {
+			row.Missing = nil
+			return define(func(a *situations.Attributes) { a.IPPROCS, a.LGETAGE, a.LastGet = 0, 5+60*(m%10), 1+(m+9)/10 })(m, row)
+		}, "Q 2 survey 1 60s 0 would 0 0 - protect"}, // the first sample cannot show a get
+	} {
+		q := testQueue{qmgrs: "QM1 QM2"}
+		r := merge(collect(t, hours(1), maxSpans, func(m int) []situations.Row {
+			if row := q.row("Q", "QM1", m, true); c.change(m, &row) {
+				return []situations.Row{row}
+			}
+			return nil
+		}))
+		if got := strings.Join(rowsOf(r), "\n"); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

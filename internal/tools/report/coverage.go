@@ -1,0 +1,57 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// enough is the share of the time, in percent, for which an advice needs samples, and in which a queue must
+// be read to be worth protecting.
+const enough = 90
+
+// shortage returns the reason and the remedy if a part has too few samples, and the daemon knows them.
+// stored is the size of the files of the period.
+func shortage(part *Part, s *Sources, stored int64, lastFailure error) string {
+	period, sampled := part.span(), spans(part.Sampled)
+	switch {
+	case percent(sampled.length(), period.length()) >= enough:
+		return ""
+	case s.Keep > 0 && s.Size == 0:
+		return "the daemon records no samples; remove samples: {size: off} from its file, and restart it"
+	case lastFailure != nil && strings.Contains(lastFailure.Error(), situations.ErrStandby.Error()): // a record has only the text
+		return ""
+	case len(sampled) == 0 && lastFailure == nil:
+		return "no samples were recorded in this time; the daemon records them while it runs with a rule, such as the one in survey.yaml"
+	case len(sampled) > 0 && percent(period.To-sampled[0].From, period.length()) < enough:
+		return lateStart(s, stored, time.Duration(period.To-sampled[0].From)*time.Millisecond)
+	case lastFailure != nil:
+		return fmt.Sprintf("too many samples failed, the last one with: %v; run situationd doctor", lastFailure)
+	}
+	return ""
+}
+
+// lateStart explains why the samples reach back only for the given time.
+func lateStart(s *Sources, stored int64, recorded time.Duration) string {
+	switch {
+	case s.Size > 0 && stored >= s.Size*3/4:
+		return "the sample log is full, so its oldest samples were removed; raise samples: {size} in the daemon file"
+	case s.Keep > 0 && recorded >= s.Keep:
+		return "the oldest samples were removed; raise samples: {keep} in the daemon file"
+	}
+	return "the samples begin later than the report; wait until the daemon has recorded more"
+}
+
+// sufficientSince returns the earliest time from which there are enough samples until the end, or 0.
+func sufficientSince(sampled spans, end int64) int64 {
+	rest := sampled.length()
+	for _, s := range sampled {
+		if percent(rest, end-s.From) >= enough {
+			return s.From
+		}
+		rest -= s.length()
+	}
+	return 0
+}

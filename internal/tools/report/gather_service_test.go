@@ -1,0 +1,60 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// A job outlasts short requests, runs once for all of them, and has a limited number of waiters.
+func TestService(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		jobs := 0
+		s := NewService("QM1", func() *Sources {
+			jobs++
+			time.Sleep(5 * time.Minute)
+			return &Sources{QMgr: "QM1", Samples: dir, Journal: dir + "/none"}
+		})
+		ctx, stop := context.WithCancel(t.Context())
+		var running sync.WaitGroup
+		running.Go(func() { s.Run(ctx) })
+		ask := func(key string, wait time.Duration) (*Part, error) {
+			ctx, cancel := context.WithTimeout(t.Context(), wait)
+			defer cancel()
+			return s.Part(ctx, Request{Key: key, Period: hours(1)})
+		}
+		if part, err := ask("a", time.Second); err != nil || part.Progress == nil {
+			t.Fatalf("a short request: %+v, %v", part, err)
+		}
+		var waiters sync.WaitGroup
+		for i := range maxWaiting {
+			waiters.Go(func() {
+				if part, err := ask([]string{"a", "b"}[i%2], time.Hour); err != nil || part.Progress != nil {
+					t.Errorf("a long request: %+v, %v", part, err)
+				}
+			})
+		}
+		synctest.Wait()
+		if _, err := ask("a", time.Second); !errors.Is(err, ErrBusy) {
+			t.Errorf("one request too many: %v", err)
+		}
+		waiters.Wait()
+		if part, err := ask("a", time.Second); err != nil || part.Progress != nil || jobs != 2 {
+			t.Errorf("a repeated request: %+v, %v after %d jobs", part, err, jobs)
+		}
+		time.Sleep(longestReuse)
+		if part, err := ask("a", time.Second); err != nil || part.Progress == nil {
+			t.Errorf("a request for an old part: %+v, %v", part, err)
+		}
+		stop()
+		running.Wait()
+		if _, err := ask("c", time.Hour); !errors.Is(err, ErrEnded) {
+			t.Errorf("after the end: %v", err)
+		}
+	})
+}

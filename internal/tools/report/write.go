@@ -1,0 +1,95 @@
+package report
+
+import (
+	"cmp"
+	"encoding/csv"
+	"fmt"
+	"io"
+	"math"
+	"strconv"
+	"strings"
+)
+
+// noValue is a cell whose value is unknown or does not apply.
+const noValue = "-"
+
+// Cells are the texts of a queue's row, for people.
+type Cells struct{ Queue, Instances, Rule, Gaps, Longest, Stranded, Lowered, Short, Moved, Advice string }
+
+// Cells formats the row.
+func (q *Queue) Cells() Cells {
+	c := Cells{
+		Queue: q.Name, Instances: grouped(q.Instances), Rule: cmp.Or(q.Rule, noValue), Gaps: grouped(q.Gaps), Longest: noValue, Stranded: grouped(q.Stranded),
+		Lowered: grouped(&q.Lowered), Short: grouped(&q.Short), Moved: grouped(q.Moved), Advice: q.AdviceText(),
+	}
+	if valueOf(q.Gaps) > 0 {
+		c.Longest = roughDuration(*q.Longest)
+	}
+	switch {
+	case !q.observed():
+	case q.Rule == "" && q.Would == 0: // no rule could have lowered it
+		c.Lowered, c.Short = noValue, noValue
+	default:
+		c.Lowered = "would " + grouped(&q.Would)
+	}
+	return c
+}
+
+// grouped formats a count with commas between the thousands.
+func grouped(n *int) string {
+	if n == nil {
+		return noValue
+	}
+	text := strconv.Itoa(*n)
+	for i := len(text) - 3; i > 0 && *n > 0; i -= 3 {
+		text = text[:i] + "," + text[i:]
+	}
+	return text
+}
+
+// roughDuration uses the largest unit of which there are at least two.
+func roughDuration(seconds float64) string {
+	for _, unit := range []struct {
+		letter  string
+		seconds float64
+	}{{"d", 86400}, {"h", 3600}, {"m", 60}} {
+		if seconds >= 2*unit.seconds {
+			return fmt.Sprint(math.Round(seconds/unit.seconds), unit.letter)
+		}
+	}
+	return fmt.Sprint(max(math.Round(seconds), 1), "s")
+}
+
+// WriteCSV writes one line for each queue, with the keys of the JSON as column names. Numbers have no
+// separators, and a null is empty.
+func (r *Report) WriteCSV(w io.Writer) error {
+	lines := [][]string{{"queue", "instances", "rule", "gaps", "longest_seconds", "stranded", "lowered", "would", "short", "moved", "advice", "reason", "clusters"}}
+	for i := range r.Queues {
+		q := &r.Queues[i]
+		longest := ""
+		if q.Longest != nil {
+			longest = strconv.FormatFloat(*q.Longest, 'f', -1, 64)
+		}
+		lines = append(lines, []string{
+			spreadsheetText(q.Name), plain(q.Instances), spreadsheetText(q.Rule), plain(q.Gaps), longest, plain(q.Stranded), plain(&q.Lowered), plain(&q.Would),
+			plain(&q.Short), plain(q.Moved), string(q.Advice), spreadsheetText(q.Reason), spreadsheetText(strings.Join(q.Clusters, " ")),
+		})
+	}
+	return csv.NewWriter(w).WriteAll(lines)
+}
+
+func plain(n *int) string {
+	if n == nil {
+		return ""
+	}
+	return strconv.Itoa(*n)
+}
+
+// spreadsheetText marks a text that a spreadsheet would take for a formula or, like the queue 007, for a number.
+func spreadsheetText(s string) string {
+	trimmed := strings.TrimLeft(s, " \t\r\n")
+	if s != "" && (trimmed != s || strings.ContainsRune("=+-@", rune(s[0])) || strings.Trim(s, "0123456789./%Ee") == "" && strings.ContainsAny(s, "0123456789")) {
+		return "'" + s
+	}
+	return s
+}

@@ -1,0 +1,110 @@
+package report
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+)
+
+// proposedPriority leaves room for a reserve below it and a primary above it. doctor proposes the same.
+const proposedPriority = 5
+
+// commentWidth is the longest line of a comment. Some platforms read only 72 characters of a line.
+const commentWidth = 72
+
+// script is MQSC text.
+type script struct{ strings.Builder }
+
+// comment wraps a text. No line ends with a sign that continues it.
+func (s *script) comment(text string) {
+	line := "*"
+	for _, word := range strings.Fields(printable(text)) {
+		if len(line)+1+len(word) >= commentWidth && line != "*" {
+			s.endComment(line)
+			line = "*"
+		}
+		line += " " + word[:min(len(word), 1000)]
+	}
+	s.endComment(line)
+}
+
+func (s *script) endComment(line string) {
+	if strings.HasSuffix(line, "+") || strings.HasSuffix(line, "-") {
+		line += "."
+	}
+	s.WriteString(strings.ReplaceAll(line, ";", ",") + "\n") // a semicolon ends a command
+}
+
+// WriteMQSC writes the commands that give queues a priority that can be lowered, grouped by queue.
+func (r *Report) WriteMQSC(w io.Writer) error {
+	var s script
+	r.writePreface(s.comment)
+	s.comment("Nothing was run. Run the command of a queue on all its queue managers at the same time: " +
+		"until all instances have the priority, the messages go to those that have it.")
+	preface := s.Len()
+	for _, q := range slices.SortedStableFunc(slices.Values(r.Queues), func(a, b Queue) int { return strings.Compare(a.Name, b.Name) }) {
+		if q.Advice != Leave && !q.triggered() && (len(q.Details) > 1 || !q.complete) {
+			s.queue(&q)
+		}
+	}
+	if s.Len() == preface {
+		s.comment("No queue needs a change.")
+	}
+	_, err := io.WriteString(w, s.String())
+	return err
+}
+
+// queue writes the group of one queue, if it needs a command or a comment.
+func (s *script) queue(q *Queue) {
+	var remarks, priorities, kinds []string
+	same := true
+	for _, in := range q.Details {
+		same = same && in.Priority == q.Details[0].Priority
+		priorities = append(priorities, fmt.Sprintf("%d on %s", in.Priority, in.QMgr))
+		if slices.Contains([]string{"QLOCAL", "QALIAS", "QREMOTE"}, in.Type) {
+			kinds = append(kinds, in.Type)
+		}
+	}
+	propose := false
+	switch {
+	case !same:
+		remarks = append(remarks, "CLWLPRTY is "+strings.Join(priorities, ", ")+". This may be a primary and its reserve, so nothing is proposed. A reserve needs at least 1.")
+	case q.Details[0].Priority != 0:
+	case !q.complete:
+		remarks = append(remarks, "CLWLPRTY is 0, but nothing is proposed, because the cluster may have further instances.")
+	case q.Lowered > 0:
+		remarks = append(remarks, "CLWLPRTY is 0, but nothing is proposed, because a rule may have lowered it. See situationd lowered.")
+	case !mqName.MatchString(q.Name):
+		remarks = append(remarks, "CLWLPRTY is 0, but nothing is proposed, because this is not a name of IBM MQ.")
+	default:
+		if propose = true; !q.confirmed {
+			remarks = append(remarks, "Check first with DISPLAY QCLUSTER on a full repository that no queue manager outside the members file has an instance.")
+		}
+	}
+	if bound := q.where(func(in *Instance) bool { return in.DefBind != "" && in.DefBind != "NOTFIXED" }); len(bound) > 0 {
+		remarks = append(remarks, "DEFBIND is not NOTFIXED on "+strings.Join(bound, ", ")+": a program that has the queue open goes on sending to a lowered instance. "+
+			"With NOTFIXED its messages may go to several instances, in any order, so the application's owner decides.")
+	}
+	if !propose && len(remarks) == 0 {
+		return
+	}
+	s.WriteString("\n")
+	s.comment(q.Name + " on " + strings.Join(q.where(func(*Instance) bool { return true }), ", "))
+	for _, text := range remarks {
+		s.comment(text)
+	}
+	if propose {
+		s.alter(q, sortedSet(kinds))
+	}
+}
+
+// alter writes one command for each type of the queue's instances.
+func (s *script) alter(q *Queue, kinds []string) {
+	for _, kind := range kinds {
+		if len(kinds) > 1 {
+			s.comment("Only on " + strings.Join(q.where(func(in *Instance) bool { return in.Type == kind }), ", ") + ":")
+		}
+		fmt.Fprintf(s, "ALTER %s('%s') CLWLPRTY(%d)\n", kind, q.Name, proposedPriority)
+	}
+}

@@ -1,0 +1,140 @@
+package report
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/situationd/situationd/mqengine/mqsc"
+	"github.com/situationd/situationd/situations"
+)
+
+// servedPart returns a part of QM1 whose queues were always served there and on QM2.
+func servedPart(here, there Definition, names ...string) *Part {
+	p := &Part{QMgr: "QM1", Period: hours(1), Sampled: []Span{hours(1).span()}}
+	for _, name := range names {
+		p.Queues = append(p.Queues, PartQueue{
+			Name: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
+			Instances: []PartInstance{{QMgr: "QM1", Definition: here}, {QMgr: "QM2", Definition: there}},
+		})
+	}
+	return p
+}
+
+func written(t *testing.T, write func(io.Writer) error) string {
+	t.Helper()
+	var b strings.Builder
+	if err := write(&b); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+var (
+	oddNames     = []string{"%A", ".5", "007", "1e3", "NULL", "a/b_c", "no", "true"}
+	invalidNames = []string{"", "*", "!A", "$(X)", "${QUEUE}", "A') PUT(DISABLED", "A\nDELETE QLOCAL(B)", "A;DELETE QLOCAL(B) +", "A: {"}
+)
+
+func TestWriteRules(t *testing.T) {
+	t.Parallel()
+	names := slices.Clone(oddNames)
+	for i := range 2 * namesPerRule {
+		names = append(names, fmt.Sprint("Q.", i))
+	}
+	ready := Definition{Priority: 5}
+	part := servedPart(ready, ready, slices.Concat(names, invalidNames, []string{"all"})...)
+	part.Notes = []string{"one\nversion: 3"}
+	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(written(t, merge(part).WriteRules))})
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	index := newRuleIndex("QM1", rules, false)
+	for _, name := range append(names, "OTHER") {
+		rule := index.of(&situations.Row{Queue: name, Clusters: []string{"C1"}})
+		if (rule == nil) != (name == "OTHER") || rule != nil && (!rule.Observe || len(rule.Actions) != 1) {
+			t.Fatalf("%s has the rule %+v", name, rule)
+		}
+	}
+	rulesOf(t, written(t, merge(servedPart(ready, ready)).WriteRules))
+}
+
+// commandsOf returns the lines that are no comments.
+func commandsOf(t *testing.T, r *Report) (commands []string) {
+	t.Helper()
+	for line := range strings.Lines(written(t, r.WriteMQSC)) {
+		line = strings.TrimSuffix(line, "\n")
+		if strings.HasSuffix(line, "+") || strings.HasSuffix(line, "-") || strings.Contains(line, ";") {
+			t.Errorf("this line continues or ends a command: %s", line)
+		}
+		if line != "" && line[0] != '*' {
+			commands = append(commands, line)
+		}
+	}
+	return commands
+}
+
+func TestWriteMQSC_NamesStayText(t *testing.T) {
+	t.Parallel()
+	var got []string
+	for _, text := range commandsOf(t, merge(servedPart(Definition{}, Definition{}, slices.Concat(oddNames, invalidNames)...))) {
+		command, err := mqsc.Parse(text)
+		if err != nil {
+			t.Fatal(text, err)
+		}
+		got = append(got, command.Name)
+	}
+	if diff := cmp.Diff(oddNames, got); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestWriteMQSC_OnlyIfAllInstancesHave0(t *testing.T) {
+	t.Parallel()
+	for want, change := range map[string]func(*PartQueue){
+		"a primary and its reserve": func(q *PartQueue) { q.Instances[1].Priority = 3 },
+		"further instances":         func(q *PartQueue) { q.InstancesKnown = false },
+		"may have lowered it":       func(q *PartQueue) { q.Lowered = []int64{1} },
+		"No queue needs a change":   func(q *PartQueue) { q.Instances[0].Triggered = true },
+		"DEFBIND is not NOTFIXED on QM2": func(q *PartQueue) {
+			q.Instances[0].Priority, q.Instances[1].Definition = 5, Definition{Priority: 5, DefBind: "OPEN"}
+		},
+	} {
+		part := servedPart(Definition{}, Definition{}, "Q")
+		change(&part.Queues[0])
+		r := merge(part)
+		if text := written(t, r.WriteMQSC); len(commandsOf(t, r)) > 0 || !strings.Contains(strings.ReplaceAll(text, "\n* ", " "), want) {
+			t.Errorf("want only a comment with %q:\n%s", want, text)
+		}
+	}
+}
+
+func TestWriteCSV(t *testing.T) {
+	t.Parallel()
+	ready := Definition{Priority: 5}
+	part := servedPart(ready, ready, "007", `=A1,"x"`, "E")
+	part.Queues[2].Rule = "@rule"
+	want := "queue,instances,rule,gaps,longest_seconds,stranded,lowered,would,short,moved,advice,reason,clusters\n" +
+		"'007,2,,0,0,0,0,0,0,,protect,,C1\n" +
+		`"'=A1,""x""",2,,0,0,0,0,0,0,,protect,,C1` + "\n" +
+		"E,2,'@rule,0,0,0,0,0,0,,protect,,C1\n"
+	if diff := cmp.Diff(want, written(t, merge(part).WriteCSV)); diff != "" {
+		t.Error(diff)
+	}
+}
+
+// Queues of one name in clusters that have nothing to do with each other are different queues.
+func TestMerger_SeparateClusters(t *testing.T) {
+	t.Parallel()
+	ready := Definition{Priority: 5}
+	production, test := servedPart(ready, ready, "Q"), servedPart(ready, ready, "Q")
+	test.QMgr, test.Queues[0].Clusters = "T1", []string{"TEST"}
+	test.Queues[0].Instances = []PartInstance{{QMgr: "T1", Unserved: test.Sampled}}
+	want := []string{"Q 2 - 0 - 0 - - - protect", "Q 1 - 0 - 0 - - - leave: one instance"}
+	if diff := cmp.Diff(want, rowsOf(merge(production, test))); diff != "" {
+		t.Error(diff)
+	}
+}
