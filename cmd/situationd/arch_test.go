@@ -88,7 +88,7 @@ var mayImport = map[string][]string{
 	"internal/tools/report": {"situations", "situations/yamlfile", "actions/journal", "internal/tools/replay", "internal/importer/ruletext", "internal/wording"},
 	"internal/tools/schema": {"situations", "situations/yamlfile", "internal/config"},
 	"internal/tools/accept": {"mqengine", "mqengine/mqi", "ibmmq", "internal/config", "internal/datadir"},
-	"internal/console":      {"internal/tools/report", "internal/atomicfile", "situations", "actions", "actions/journal", "internal/httpapi"},
+	"internal/console":      {"internal/estate", "internal/tools/report", "internal/atomicfile", "situations", "actions", "actions/journal", "internal/httpapi"},
 	"internal/members":      {"internal/textfile", "internal/wording", "mqengine/object", "situations/yamlfile"},
 	"internal/lease":        {"actions", "ibmmq"},
 	"internal/probe":        {"situations", "actions/program"},

@@ -123,6 +123,7 @@ func scriptParams(dir string) testscript.Params {
 			"pace":      pace,
 			"pager":     pager,
 			"ports":     ports,
+			"mocks":     mockDaemons,
 			"expand":    expand,
 			"replace":   replace,
 			"capture":   capture,
@@ -172,7 +173,7 @@ func observe(ts *testscript.TestScript, args []string) []byte {
 	}
 	args = slices.Clone(args)
 	for i := 1; i < len(args); i++ {
-		if args[i-1] == "-f" || args[i-1] == "--data" || args[i-1] == "--config" {
+		if slices.Contains([]string{"-f", "--data", "--config", "--members", "--http-config"}, args[i-1]) {
 			args[i] = ts.MkAbs(args[i])
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/wording"
 )
 
 // statusOfMembers prints one row for each chosen queue manager.
@@ -53,16 +54,13 @@ func writeMembersTable(w io.Writer, table *estate.Table) error {
 			t.Add(r.QMgr, r.Daemon, orDash(r.Revision()), count(r.NeedYou), count(r.Lowered), r.Note)
 		}
 	}
-	more, verb := "", "are"
+	more := ""
 	if normal < table.Total {
 		more = " more"
 		_ = t.Write(&b, width) // writing to a buffer cannot fail
 	}
-	if normal == 1 {
-		verb = "is"
-	}
 	if normal > 0 {
-		fmt.Fprintf(&b, "%d%s %s normal; -o json has all.\n", normal, more, verb)
+		fmt.Fprintf(&b, "%d%s %s normal; -o json has all.\n", normal, more, wording.Agree(normal, "is", "are"))
 	}
 	_, err := b.WriteTo(w)
 	return err
@@ -84,7 +82,7 @@ func loweredOfMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags,
 		all = append(all, loweredOn(a)...)
 	}
 	if len(all) == 0 && answering < len(answers) && format == "table" {
-		_, err = fmt.Fprintf(env.Stdout, "%d of %d queue managers answer and list no instance; the state of the others is unknown\n", answering, len(answers))
+		_, err = fmt.Fprintf(env.Stdout, "the state of %d of %s is unknown; the others list no instance\n", len(answers)-answering, wording.Count(len(answers), "queue manager"))
 	} else {
 		err = printLowered(env.Stdout, env, format, all)
 	}

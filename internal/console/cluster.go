@@ -1,7 +1,6 @@
 package console
 
 import (
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +16,10 @@ type ClusterView struct {
 	Channels []ChannelsOf `json:"channels"`
 	Advice   []Text       `json:"helps"`
 	Omitted  int          `json:"left_out"` // the number of members that do not fit on the page
+	// Daemons is the state of the daemons of all members and peers. It is left out if there are none.
+	Daemons *Daemons `json:"daemons,omitempty"`
+	// Unavailable is the reason why the lists of the queue manager are empty.
+	Unavailable string `json:"unavailable,omitempty"`
 }
 
 // Member is a queue manager of a cluster.
@@ -61,13 +64,7 @@ var clusterView = &view{
 		"first_hand": firstHandParam,
 		"cluster":    func(q *query, v string) error { return parseNameParam("cluster", v, &q.cluster) },
 	},
-	document: func(s *site, _ *http.Request, snap *snapshot, q *query) (any, string, error) {
-		v, err := s.cluster(snap, q)
-		if err != nil {
-			return nil, "", err
-		}
-		return v, strings.TrimSpace("Cluster "+strings.Join(v.Clusters, ", ")) + ", situationd " + snap.QMgr, nil
-	},
+	document: clusterDocument,
 }
 
 func (s *site) cluster(snap *snapshot, q *query) (*ClusterView, error) {

@@ -9,5 +9,5 @@
 // Text from the queue manager is never trusted as markup. Templates escape it, names are isolated from
 // the surrounding text direction, and the Content-Security-Policy forbids inline scripts and styles.
 //
-// The package starts no goroutines. net/http owns those of the requests.
+// net/http owns the goroutines of the requests. The cluster page starts one more, and waits for it.
 package console

@@ -16,6 +16,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 )
@@ -28,6 +29,7 @@ type world struct {
 	// displays are the answers of the queue manager by noun, with HANDLE for open handles.
 	displays map[string][]map[string]string
 	peer     func(path string) json.RawMessage // what another daemon answers
+	members  func() *estate.Table              // nil for a daemon without members
 	done     []string                          // changes that were carried out
 	refuse   error
 	history  *History // nil for an empty one
@@ -97,6 +99,13 @@ func (w *world) Route(_ context.Context, from, queue, bind string) (*Route, erro
 		},
 		Notes: []string{"If QM2 were put-enabled: QM2 50 %, QM3 50 %."},
 	}, nil
+}
+
+func (w *world) Members(context.Context) *estate.Table {
+	if w.members == nil {
+		return nil
+	}
+	return w.members()
 }
 
 func (*world) Neighbours() []string { return nil }

@@ -27,6 +27,7 @@ var assetFiles embed.FS
 type Console struct {
 	snapshots   snapshotCache
 	answers     answerCache
+	members     membersCache
 	source      Source
 	operations  Operations
 	logger      hclog.Logger

@@ -89,7 +89,8 @@ func (snap *snapshot) notices() []Notice {
 	add(snap.Observe, "warn", "Observing only", plain("situationd changes nothing on "+snap.QMgr+". It records what it would do."))
 	for i := range snap.Holds {
 		if h := &snap.Holds[i]; h.Queue == "*" && (h.Until.IsZero() || snap.At.Before(h.Until)) {
-			add(true, "warn", "Everything is on hold", plain("By "+h.By+": nothing is done until the hold is released. "), nameSpan(h.Reason))
+			add(!h.AllowRestore, "warn", "Everything is on hold", plain("By "+h.By+": nothing is done until the hold is released. "), nameSpan(h.Reason))
+			add(h.AllowRestore, "warn", "Everything is on hold", plain("By "+h.By+": lowered instances are restored, and nothing else is done until the hold ends. "), nameSpan(h.Reason))
 		}
 	}
 	for _, t := range snap.Tripped {

@@ -84,6 +84,8 @@ type HoldRow struct {
 	Reason string     `json:"reason"`
 	Since  *time.Time `json:"since"`
 	Until  *time.Time `json:"until"` // null if the hold lasts until a release
+	// AllowRestore is set if a lowered instance may come back during the hold.
+	AllowRestore bool `json:"allow_restore"`
 }
 
 // attributeTitles lists the attributes that an item's page shows first, each with its display name.
@@ -263,14 +265,11 @@ func (snap *snapshot) valuesOf(group situations.Group, row *situations.Row, it *
 }
 
 func (snap *snapshot) activeHold(item string) *HoldRow {
-	for i := range snap.Holds {
-		h := &snap.Holds[i]
-		names := situations.NewNames(h.Queue)
-		if (h.Until.IsZero() || snap.At.Before(h.Until)) && names.Match(item) {
-			return &HoldRow{h.Queue, h.By, h.Reason, optionalTime(h.Since), optionalTime(h.Until)}
-		}
+	h := actions.HoldOf(snap.Holds, item, snap.At)
+	if h == nil {
+		return nil
 	}
-	return nil
+	return &HoldRow{h.Queue, h.By, h.Reason, optionalTime(h.Since), optionalTime(h.Until), h.AllowRestore}
 }
 
 // Title returns the capitalized kind of the item.

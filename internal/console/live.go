@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
@@ -23,6 +24,8 @@ type Inquirer interface {
 	Neighbours() []string
 	// Peers requests a path from all other daemons of the cluster.
 	Peers(ctx context.Context, path string) []PeerAnswer
+	// Members asks all members and peers for their state. It returns nil if there are none.
+	Members(ctx context.Context) *estate.Table
 }
 
 // ErrElsewhere is wrapped when this daemon cannot query a queue manager.

@@ -12,9 +12,9 @@ import (
 
 // Codes of the warnings about peers.
 const (
-	warnMarooned   = httpapi.Marooned    // messages wait on an unreachable queue manager
-	warnWrongPeer  = "wrong-peer"  // a member's target is the daemon of another queue manager
-	warnBadMembers = "bad-members" // a members file has an error
+	warnMarooned   = httpapi.Marooned // messages wait on an unreachable queue manager
+	warnWrongPeer  = "wrong-peer"     // a member's target is the daemon of another queue manager
+	warnBadMembers = "bad-members"    // a members file has an error
 )
 
 // maxWrongPeers bounds the warnings about wrong names: a shifted list makes every member wrong.

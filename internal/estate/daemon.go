@@ -2,6 +2,7 @@ package estate
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -22,15 +23,15 @@ const maxText = 300
 
 // Endpoint is the HTTP port of one daemon, with the client that may log in there.
 type Endpoint struct {
-	URL  string // without a trailing slash
+	URL  string // without a trailing slash; "" for the daemon that asks
 	HTTP *http.Client
 }
 
 // Address returns the endpoint's host and port.
 func (e *Endpoint) Address() string {
 	u, err := url.Parse(e.URL)
-	if err != nil {
-		return e.URL
+	if err != nil || u.Host == "" {
+		return cmp.Or(e.URL, "this host")
 	}
 	return u.Host
 }

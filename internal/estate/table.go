@@ -91,15 +91,15 @@ func worstFirst(x, y Row) int {
 }
 
 func (t *Table) summary(partial int) string {
-	text := fmt.Sprintf("%d of %s %s.", t.Answering, wording.Count(t.Total, "queue manager"), plural(t.Total, "answers", "answer"))
+	text := fmt.Sprintf("%d of %s %s.", t.Answering, wording.Count(t.Total, "queue manager"), wording.Agree(t.Total, "answers", "answer"))
 	if t.Answering == 0 {
 		return text
 	}
-	text += fmt.Sprintf(" %d %s you, %d %s lowered, %d only %s", t.NeedYou, plural(t.NeedYou, "needs", "need"),
-		t.Lowered, plural(t.Lowered, "instance is", "instances are"), t.Observing, plural(t.Observing, "observes", "observe"))
+	text += fmt.Sprintf(" %d %s you, %d %s lowered, %d only %s", t.NeedYou, wording.Agree(t.NeedYou, "needs", "need"),
+		t.Lowered, wording.Agree(t.Lowered, "instance is", "instances are"), t.Observing, wording.Agree(t.Observing, "observes", "observe"))
 	text += ", rules in " + wording.Count(t.Revisions, "revision") + "."
 	if t.OnHold > 0 {
-		text += fmt.Sprintf(" %d %s a hold.", t.OnHold, plural(t.OnHold, "has", "have"))
+		text += fmt.Sprintf(" %d %s a hold.", t.OnHold, wording.Agree(t.OnHold, "has", "have"))
 	}
 	if partial > 0 {
 		text += fmt.Sprintf(" The numbers of %d are incomplete.", partial)
@@ -116,13 +116,6 @@ func (t *Table) Silent() []string {
 		}
 	}
 	return names
-}
-
-func plural(n int, one, many string) string {
-	if n == 1 {
-		return one
-	}
-	return many
 }
 
 func oneIf(condition bool) int {
