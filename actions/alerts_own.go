@@ -34,7 +34,7 @@ func BlockedAlerts(blocked []Blocked) []notify.Alert {
 		if b.Conflict {
 			name = notify.AlertConflict
 		}
-		out = append(out, notify.OwnAlert(name, b.Key, b.Since, fmt.Sprintf("%s of %s is held", b.Action, notify.Place(b.Key)), b.Reason))
+		out = append(out, notify.OwnAlert(name, b.Key, b.Since, fmt.Sprintf("%s of %s is blocked", b.Action, notify.Place(b.Key)), b.Reason))
 	}
 	return out
 }

@@ -117,7 +117,7 @@ func (e *Engine) resetIdleBreakers() {
 	for _, t := range slices.Clone(b.tripped) {
 		if !hasOpenItem[t.Situation] {
 			b.reset(t.Situation)
-			e.log.Info("the breaker closed: it holds no open item", "situation", t.Situation)
+			e.log.Info("the breaker closed: it blocks no open item", "situation", t.Situation)
 		}
 	}
 }

@@ -152,7 +152,7 @@ func decideSet(in *situations.Intent, a *situations.Action, f *Facts) decision {
 	cl := f.Claims.get(f.Target, attr)
 	if a.Claim && cl != nil && !cl.Foreign {
 		if other := cl.conflictingHolder(owner, a.Value); other != nil {
-			return holdDecision(Hold{Code: HoldConflict, Text: fmt.Sprintf("%s holds %s(%s), and this wants %s", other.Owner, attr, other.Value, a.Value)})
+			return holdDecision(Hold{Code: HoldConflict, Text: fmt.Sprintf("%s has set %s(%s), and this rule wants %s", other.Owner, attr, other.Value, a.Value)})
 		}
 	}
 	if a.Claim && cl != nil && cl.Foreign {

@@ -23,7 +23,7 @@ func decideChannelOrQMgr(in *situations.Intent, a *situations.Action, f *Facts) 
 		cl := f.Claims.get(f.Target, attr)
 		if a.Claim && cl != nil && !cl.Foreign {
 			if other := cl.conflictingHolder(d.Owner, a.Wanted()); other != nil {
-				return holdDecision(Hold{Code: HoldConflict, Text: fmt.Sprintf("%s holds %s(%s), and this wants %s", other.Owner, attr, other.Value, a.Wanted())})
+				return holdDecision(Hold{Code: HoldConflict, Text: fmt.Sprintf("%s has set %s(%s), and this rule wants %s", other.Owner, attr, other.Value, a.Wanted())})
 			}
 		}
 		if a.Claim && cl != nil && cl.Foreign {

@@ -147,7 +147,7 @@ func (e *Engine) Release(by, queue string) (released []PersonHold, err error) {
 	matches := func(p PersonHold) bool { return p.Queue == queue || queue == "*" }
 	if !slices.ContainsFunc(held, matches) {
 		if covering := HoldOf(held, queue, now); covering != nil {
-			return nil, fmt.Errorf("%w by this name; %s is held as %s", ErrNothingHeld, queue, covering.Queue)
+			return nil, fmt.Errorf("%w by this name; %s is on hold as %s", ErrNothingHeld, queue, covering.Queue)
 		}
 		return nil, ErrNothingHeld
 	}

@@ -67,7 +67,7 @@ func (b *outbox) admit(en *entry) {
 		case en.isManualRun():
 			// A manual run only moves messages. It replaces nothing and waits for its turn.
 		case isManualRevert(in):
-			b.supersede(old, "given back by "+in.By)
+			b.supersede(old, "restored by "+in.By)
 		case old.isManualRun() && raisesInstance(in):
 			b.supersede(old, in.Key.Situation+" puts the instance back into the balancing")
 		case old.intent.Key == in.Key && in.Edge == situations.EdgeRepeat:

@@ -86,7 +86,7 @@ func (e *Engine) RevertFor(ctx context.Context, by, reason, queue string) ([]Sta
 	}
 	e.mu.Unlock()
 	if err := e.trySave(); err != nil {
-		return nil, fmt.Errorf("give back: %w", err)
+		return nil, fmt.Errorf("restore: %w", err)
 	}
 	e.mu.Lock()
 	for t := range requested {

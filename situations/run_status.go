@@ -104,7 +104,7 @@ func (ev *evaluator) statusWithoutValues(it *item) ItemStatus {
 	}
 	if st := it.state; st != nil {
 		out.Phase, out.Opened, out.Flapping, out.Acted = st.Phase, st.Opened, st.Flapping, st.Acted
-		out.Disarmed, out.LastActed = st.Disarmed, st.LastActed
+		out.Disarmed, out.LastActed, out.Alerting = st.Disarmed, st.LastActed, it.isAlerting()
 	}
 	out.Suppressed = it.suppressedActions()
 	return out

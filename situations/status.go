@@ -29,6 +29,8 @@ type ItemStatus struct {
 	Flapping bool
 	Acted    bool
 	Observe  bool // the rule only observes
+	// Alerting is set while the item has an open alert. That can begin later than the item opened.
+	Alerting bool
 	// LastActed is when an edge of the item was last dispatched, zero for never.
 	LastActed time.Time
 	// Disarmed is set if the rule's until key ended the item. It reopens only after its formula has been

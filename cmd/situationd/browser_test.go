@@ -7,8 +7,15 @@ import (
 	"context"
 	"encoding/json"
 	"flag"
+	"image"
+	"image/color"
+	"image/draw"
+	"image/png"
+	"maps"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -67,7 +74,38 @@ func TestScreenshots_Manual(t *testing.T) {
 			shot("console-queue", "/queue/PAY.IN", "light", 1200, "#history"),
 			shot("console-timeline", "/item/QM2/PAY.IN", "dark", 1200, "#history"),
 			shot("console-routing", "/routing?queue=PAY.IN", "light", 1200, "main"),
-			shot("console-phone", "/queue/PAY.IN", "light", 390, "#history"),
+			shot("console-phone", "/queue/PAY.IN", "light", 390, "#history .chart"),
 		}})
+		files, err := filepath.Glob(filepath.Join(dir, "console-*.png"))
+		ts.Check(err)
+		for _, name := range files {
+			ts.Check(reduceColours(name))
+		}
 	})
+}
+
+// reduceColours rewrites a picture with its 256 most frequent colours, which makes the file much smaller.
+func reduceColours(name string) error {
+	data, err := os.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	full, err := png.Decode(bytes.NewReader(data))
+	if err != nil {
+		return err
+	}
+	counts, box := map[color.Color]int{}, full.Bounds()
+	for y := range box.Dy() {
+		for x := range box.Dx() {
+			counts[full.At(x, y)]++
+		}
+	}
+	colours := slices.SortedFunc(maps.Keys(counts), func(x, y color.Color) int { return counts[y] - counts[x] })
+	small := image.NewPaletted(box, colours[:min(256, len(colours))])
+	draw.Draw(small, box, full, box.Min, draw.Src)
+	var out bytes.Buffer
+	if err := (&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&out, small); err != nil {
+		return err
+	}
+	return os.WriteFile(name, out.Bytes(), 0o644)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/wording"
 )
 
 func newExplainSituationCommand(env *cmdutil.Env) *cobra.Command {
@@ -69,7 +70,7 @@ func printExplanations(env *cmdutil.Env, list []httpapi.Explanation) error {
 			b.WriteByte('\n')
 		}
 		x := &list[i]
-		fmt.Fprintf(&b, "%s of %s on %s: %s, %s since %s\n", x.Situation, x.Name(), x.QMgr, x.State, x.Verdict, moment(x.Since))
+		fmt.Fprintf(&b, "%s of %s on %s: %s, %s since %s\n", x.Situation, x.Name(), x.QMgr, x.State, wording.Verdict(x.Verdict), moment(x.Since))
 		t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 		explainFormula(t, "formula", &x.Formula)
 		if x.Recovery != nil {

@@ -218,7 +218,7 @@ func writeStatusTable(w io.Writer, s *httpapi.Status, width int) error {
 		cmdutil.Column{Head: "VERDICT", Spare: true}, cmdutil.Column{Head: "SINCE", Times: true, Spare: true}, cmdutil.Column{Head: "INTENT", Least: 10}, cmdutil.Column{Head: "BLOCKED", Wrap: true})
 	shown, leftOut := shortenObserved(s.Items)
 	for _, i := range shown {
-		items.Add(i.Situation, i.Name(), flapping(i), i.Verdict, moment(i.Since), orDash(i.Intent), orDash(strings.Join(i.Held, ", ")))
+		items.Add(i.Situation, i.Name(), flapping(i), wording.Verdict(i.Verdict), moment(i.Since), orDash(i.Intent), orDash(strings.Join(i.Held, ", ")))
 	}
 	for _, name := range findNothing(s) {
 		items.Add(name, "-", "finds nothing", "-", "-", "-", "-")
@@ -298,7 +298,7 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 		line("dead letters on %s: %s for %s, %s%s", d.Queue, wording.Count(d.Count, "message"), strings.TrimSuffix(d.DestQueue+" on "+d.DestQMgr, " on "), d.Reason, origin(d))
 	}
 	for i := range s.Holds {
-		line("held: %s", holdText(&s.Holds[i]))
+		line("on hold: %s", holdText(&s.Holds[i]))
 	}
 	for _, name := range s.Breaker {
 		line("the breaker of %s is open: too many items at once; situationd release --situation %s continues its actions", name, name)

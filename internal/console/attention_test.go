@@ -71,7 +71,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"cancelled", moves, 5, ran(actions.Job{State: "cancelled"}), needsYou, "their move was stopped"},
 		{"dead letters", moves, 0, ran(actions.Job{State: "empty", Left: journal.Left{DeadLetter: 2}}), needsYou, "2 moved messages did not arrive"},
 		{"the move never began", moves, 5, func(f *Facts) { f.Runner.Items[0].Opened = f.At.Add(-time.Minute) }, needsYou, "has not begun"},
-		{"no move in the rule", "", 5, nil, needsYou, "Set the priority to 0: new messages go to QM3. The messages stay: no rule moves them."},
+		{"no move in the rule", "", 5, nil, needsYou, "Lowered the priority to 0: new messages go to QM3. The messages stay: no rule moves them."},
 		{"redistribute: never", ", redistribute: never", 1, nil, needsYou, "The message stays: no rule moves them."},
 		{"runmqsc", moves, 5, func(f *Facts) { f.CannotMove = "runmqsc" }, needsYou, "connect: runmqsc cannot move messages"},
 		{"no target", moves, 5, func(f *Facts) { f.Sample.Rows[0].Instances[1].Put = false }, needsYou, "no other instance can take them"},

@@ -131,9 +131,9 @@ func (s *site) renderConfirmation(w http.ResponseWriter, r *http.Request, kind c
 		q.Back = ""
 	}
 	if q.Refused == nil {
-		q.Facts = append(q.Facts, Fact{"Same as", Text{code(commandLine(kind.command(r.Form, item), snap.QMgr)), plain(q.commandNote())}})
+		q.Facts = append(q.Facts, Fact{"Same as", Text{code(commandLine(kind.command(r.Form, item), snap.QMgr)), plain(q.commandNote())}},
+			Fact{"Recorded", Text{plain("in the actions, with your name: "), nameSpan(by)}})
 	}
-	q.Facts = append(q.Facts, Fact{"Recorded", Text{plain("in the actions, with your name: "), nameSpan(by)}})
 	s.render(w, r, status, "change", &page{
 		Head: q.Head, Doc: q, View: "queues", Title: q.Title + " " + bidiIsolate(nameOf(item)) + ", situationd " + snap.QMgr,
 		Query: &query{values: r.Form}, JSON: "api/v1/lowered",
@@ -247,6 +247,9 @@ func doRevert(s *site, r *http.Request, by, item string) error {
 
 func confirmMove(s *site, r *http.Request, snap *snapshot, item string) (*Question, error) {
 	f, err := s.operations.Foresee(r.Context(), item, r.Form.Get("even_if_bound") == "true")
+	if errors.Is(err, httpapi.ErrRefused) {
+		return &Question{Title: "Move the messages of", Refused: Text{plain(toSentence(httpapi.Text(err)))}}, nil
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -316,7 +319,7 @@ func (snap *snapshot) buttons(item string, user User) []Button {
 	switch job := snap.jobs[item]; {
 	case job != nil && job.State == actions.RunMoving:
 		out = append(out, Button{"Stop moving…", changeURL("cancel", item)})
-	case isQueue && env.CURDEPTH > 0 && len(snap.rows[item].Clusters) > 0 && !snap.Observe:
+	case isQueue && env.CURDEPTH > 0 && len(snap.rows[item].Clusters) > 0 && !snap.Observe && snap.CannotMove == "":
 		out = append(out, Button{"Move messages…", changeURL("redistribute", item)})
 	}
 	return out

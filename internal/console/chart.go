@@ -31,9 +31,9 @@ type lane struct {
 type bar struct {
 	X, Width string
 	Class    string // level, lowered, trouble, alert or hole
-	Label    string // "" if the bar is too narrow for it
-	Minor    bool   // the label fits only on a wide screen
-	Tip      string
+	// Label is for a wide screen, and Short for a narrow one. Each is "" if nothing fits.
+	Label, Short string
+	Tip          string
 }
 
 // depthShape holds SVG paths for a box of chartParts by 100 units.
@@ -54,16 +54,19 @@ func newPlotter(span *TimeSpan, now time.Time, parts []levels, lowerings []Lower
 // bar places a period. It uses the first label that fits.
 func (p *plotter) bar(period Period, class, tip string, labels ...string) bar {
 	const (
-		minWidth                       = 0.3 // a narrower bar would be invisible
-		wideCharacter, narrowCharacter = 0.95, 2.1
+		minWidth                       = 0.3      // a narrower bar would be invisible
+		wideCharacter, narrowCharacter = 1.1, 2.1 // the width of a character, in percent
 	)
 	x := min(p.span.position(period.From), 100-minWidth)
 	width := max(minWidth, p.span.position(period.endOr(p.span.To))-x)
 	b := bar{X: percent(x), Width: percent(width), Class: class, Tip: tip + " " + describePeriod(period, p.now)}
-	for _, label := range labels {
-		if size := float64(len(label) + 1); width >= size*wideCharacter {
-			b.Label, b.Minor = label, width < size*narrowCharacter
-			break
+	for _, label := range slices.Backward(labels) {
+		size := float64(len(label) + 1)
+		if width >= size*wideCharacter {
+			b.Label = label
+		}
+		if width >= size*narrowCharacter {
+			b.Short = label
 		}
 	}
 	return b

@@ -73,7 +73,7 @@ func TestItem_TimelineOpensAtTheIncident(t *testing.T) {
 	t.Parallel()
 	w := nineMinutes(t)
 	_, page := w.get(t, "/item/QM2/DCQ1")
-	for _, want := range []string{`aria-current="true">Latest incident`, ">Readers<", ">Priority<", ">Rank<", ">Put<", ">lowered to 0<", "items/QM2/DCQ1?range=incident"} {
+	for _, want := range []string{`aria-current="true">Incident`, ">Readers<", ">Priority<", ">Rank<", ">Put<", ">lowered to 0<", "items/QM2/DCQ1?range=incident"} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
 		}

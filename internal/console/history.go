@@ -51,6 +51,8 @@ type ItemHistory struct {
 type Period struct {
 	From time.Time `json:"from"`
 	To   time.Time `json:"to,omitzero"` // zero while the item is still open
+	// Alerted is when the alert began, or zero if there was none.
+	Alerted time.Time `json:"alerted,omitzero"`
 	// Values are from the sample that opened the item.
 	Values map[string]any `json:"values,omitempty"`
 }
@@ -102,14 +104,7 @@ func (h *History) recordSample(active []situations.ItemStatus, sample *situation
 			item = &ItemHistory{}
 			h.Items[key] = item
 		}
-		if n := len(item.Open); n > 0 && item.Open[n-1].To.IsZero() {
-			if !it.Opened.After(item.Open[n-1].From) {
-				continue
-			}
-			item.Open[n-1].To = it.Opened // the item cleared and opened again between two calls
-		}
-		item.Open = append(item.Open, Period{From: it.Opened, Values: valuesAt(sample, it.Key.Queue)})
-		item.Open = item.Open[max(0, len(item.Open)-maxPeriodsPerItem):]
+		item.recordOpen(it, sample)
 	}
 	for key, item := range h.Items {
 		if last := len(item.Open) - 1; last >= 0 && item.Open[last].To.IsZero() && !seen[key] {
@@ -118,6 +113,21 @@ func (h *History) recordSample(active []situations.ItemStatus, sample *situation
 	}
 	h.recordLevels(sample)
 	h.recordedAt = now
+}
+
+// recordOpen records that an item is open in a sample.
+func (item *ItemHistory) recordOpen(it *situations.ItemStatus, sample *situations.Observation) {
+	n, alerted := len(item.Open), sample.At
+	if n > 0 && item.Open[n-1].To.IsZero() && it.Opened.After(item.Open[n-1].From) {
+		item.Open[n-1].To = it.Opened // the item cleared and opened again between two calls
+	}
+	if n == 0 || !item.Open[n-1].To.IsZero() {
+		item.Open = append(item.Open[max(0, n+1-maxPeriodsPerItem):], Period{From: it.Opened, Values: valuesAt(sample, it.Key.Queue)})
+		alerted = it.Opened
+	}
+	if last := &item.Open[len(item.Open)-1]; it.Alerting && last.Alerted.IsZero() {
+		last.Alerted = alerted
+	}
 }
 
 // recordVerdict starts a new Run when an item's verdict changes.

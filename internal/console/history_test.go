@@ -22,7 +22,7 @@ func TestHistory_RemembersWhatWasOpen(t *testing.T) {
 		row := situations.Row{Queue: "DCQ1", Env: situations.Attributes{QUEUE: "DCQ1", IPPROCS: readers, CURDEPTH: depth, PUT: "ENABLED"}}
 		it := situations.ItemStatus{Key: situations.Key{Situation: "NoReader", QMgr: "QM2", Queue: "DCQ1"}, Verdict: situations.False, Since: at}
 		if readers == 0 {
-			it.Phase, it.Verdict, it.Opened = situations.Open, situations.True, begin.Add(10*time.Minute)
+			it.Phase, it.Verdict, it.Opened, it.Alerting = situations.Open, situations.True, begin.Add(10*time.Minute), minute > 10
 		}
 		h.recordSample([]situations.ItemStatus{it}, &situations.Observation{At: at, Rows: []situations.Row{row}})
 	}
@@ -40,6 +40,9 @@ func TestHistory_RemembersWhatWasOpen(t *testing.T) {
 	open := h.openPeriods("NoReader", "DCQ1", begin)
 	if len(open) != 1 || !open[0].From.Equal(begin.Add(10*time.Minute)) || !open[0].To.Equal(begin.Add(30*time.Minute)) || open[0].Values["CURDEPTH"] != 40.0 {
 		t.Errorf("open: %+v", open)
+	}
+	if got := open[0].Alerted; !got.Equal(begin.Add(11 * time.Minute)) {
+		t.Errorf("the alert began at %v", got)
 	}
 	if got := h.openPeriods("NoReader", "DCQ1", begin.Add(time.Hour)); len(got) != 0 {
 		t.Errorf("an hour later it was still open: %+v", got)

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -345,13 +346,8 @@ func (p *page) List(names []string) string { return joinNames(names) }
 // ResultShape returns the CSS class of a result.
 func (p *page) ResultShape(result string) string { return PartRow{Result: result}.IconClass(false) }
 
-// ResultWord returns a verdict in words. The verdict hold has nothing to do with a person's hold.
-func (p *page) ResultWord(result string) string {
-	if result == situations.Hold.String() {
-		return "false, but not recovered"
-	}
-	return result
-}
+// ResultWord returns a verdict in words.
+func (p *page) ResultWord(result string) string { return wording.Verdict(result) }
 
 // Plural formats a number with its noun.
 func (p *page) Plural(n int, noun string) string { return pluralize(n, noun) }

@@ -30,7 +30,7 @@ type Past struct {
 // Opened is a period in which a situation was open for the item.
 type Opened struct {
 	Situation string `json:"situation"`
-	Alert     bool   `json:"alert"` // it raised an alert
+	Alert     bool   `json:"alert"` // its rule has an alert
 	Period
 }
 
@@ -145,7 +145,7 @@ func (a *Action) details() Text {
 	}
 	if a.Reason != "" {
 		if len(out) > 0 {
-			out = append(out, plain(", "))
+			out = append(out, plain(". Reason: "))
 		}
 		out = append(out, nameSpan(a.Reason))
 	}
@@ -178,8 +178,8 @@ func (p *Past) lanes(plot *plotter, group situations.Group) []lane {
 	var open, alerts []bar
 	for _, o := range p.Opened {
 		open = append(open, plot.bar(o.Period, "trouble", o.Situation+" open", o.Situation))
-		if o.Alert {
-			alerts = append(alerts, plot.bar(o.Period, "alert", "Alert of "+o.Situation))
+		if !o.Alerted.IsZero() {
+			alerts = append(alerts, plot.bar(Period{From: o.Alerted, To: o.To}, "alert", "Alert of "+o.Situation, "alert"))
 		}
 	}
 	lanes := []lane{barLane("Situation open", open), barLane("Alert", alerts)}

@@ -16,7 +16,7 @@ type rangeChoice struct {
 }
 
 var rangeChoices = []rangeChoice{
-	{incidentRange, "Latest incident", 0},
+	{incidentRange, "Incident", 0},
 	{"1h", "1 hour", time.Hour}, {"6h", "6 hours", 6 * time.Hour}, {"24h", "24 hours", 24 * time.Hour}, {"7d", "7 days", 7 * 24 * time.Hour},
 }
 
@@ -129,12 +129,12 @@ func (s *TimeSpan) partStart(i, n int) time.Time {
 	return s.From.Add(s.To.Sub(s.From) / time.Duration(n) * time.Duration(i))
 }
 
-// Words describes the span, such as "from 10:02:11 until now".
+// Words describes the span, such as "From 10:02:11 until now."
 func (s *TimeSpan) Words(now time.Time) string {
 	if s.endsNow {
-		return "from " + formatClock(s.From, now) + " until now"
+		return "From " + formatClock(s.From, now) + " until now."
 	}
-	return describePeriod(Period{From: s.From, To: s.To}, now)
+	return toSentence(describePeriod(Period{From: s.From, To: s.To}, now))
 }
 
 // describePeriod describes a period, such as "since 10:02:11".

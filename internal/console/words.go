@@ -21,11 +21,11 @@ func phraseOf(action string) phrase {
 		}
 		return phrase{"disable put", "Disabled put"}
 	case situations.VerbRank:
-		return phrase{"set the rank to " + rest, "Set the rank to " + rest}
+		return settingPhrase("rank", rest)
 	case situations.VerbPriority:
-		return phrase{"set the priority to " + rest, "Set the priority to " + rest}
+		return settingPhrase("priority", rest)
 	case situations.VerbWeight:
-		return phrase{"set the weight to " + rest, "Set the weight to " + rest}
+		return settingPhrase("weight", rest)
 	case situations.VerbRedistribute:
 		return phrase{"move the messages", "Moved messages"}
 	case situations.VerbExec:
@@ -61,6 +61,14 @@ func phraseOf(action string) phrase {
 		return phrase{"stop moving messages", "Stopped moving messages"}
 	}
 	return phrase{action, action}
+}
+
+// settingPhrase avoids the verb set, whose past tense would read as an order to the operator.
+func settingPhrase(noun, value string) phrase {
+	if value == "0" {
+		return phrase{"lower the " + noun + " to 0", "Lowered the " + noun + " to 0"}
+	}
+	return phrase{"change the " + noun + " to " + value, "Changed the " + noun + " to " + value}
 }
 
 // Word returns a state as the pages show it. In JSON a blocked item has its released value, held.

@@ -9,7 +9,7 @@ func (d *Daemon) actionFamilies() []httpapi.Family {
 	for _, c := range stats.Counts {
 		attempts.Add(float64(c.N), string(c.Verb), string(c.Result))
 	}
-	held := httpapi.Family{Name: "situationd_actions_held", Help: "Held actions by guard.", Labels: []string{"guard"}}
+	held := httpapi.Family{Name: "situationd_actions_held", Help: "Blocked actions by guard.", Labels: []string{"guard"}}
 	for code, n := range stats.Held {
 		held.Add(float64(n), code)
 	}

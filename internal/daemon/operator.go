@@ -138,7 +138,7 @@ func releaseIn(engine *actions.Engine, by string, r httpapi.ReleaseRequest) (htt
 	var err error
 	switch {
 	case r.Queue == "" && r.Situation == "" || r.Queue != "" && r.Situation != "":
-		return out, badRequest("release needs a queue as it was held, or a situation that the breaker holds")
+		return out, badRequest("release needs the name that the hold has, or a situation that the breaker blocks")
 	case r.Situation != "":
 		err = engine.ReleaseBreaker(by, r.Situation)
 	default:

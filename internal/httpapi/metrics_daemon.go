@@ -93,7 +93,7 @@ func itemFamilies(s Status) []Family {
 	}
 	unknowns := Family{Name: "situationd_items_unknown", Help: "Items that the last sample could not judge."}
 	unknowns.Add(float64(unknown))
-	holds := Family{Name: "situationd_items_held", Help: "Items with an action that a guard holds."}
+	holds := Family{Name: "situationd_items_held", Help: "Items with an action that a guard blocks."}
 	holds.Add(float64(held))
 	put := Family{Name: "situationd_cluster_queue_put_enabled", Help: "1 if this queue manager sees the instance as put-enabled.", Labels: []string{"queue", "cluster", "qmgr"}}
 	for i := range s.Queues {
