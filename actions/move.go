@@ -60,6 +60,7 @@ func (e *executor) orderOf(s *step) Order {
 		Queue: s.target.Queue, Base: s.row.Base, Type: s.row.Type, Lever: LeverOf(s.entry.intent.Actions, e.opt.V6),
 		EvenIfBound: a.EvenIfBound, Nonpersistent: a.Nonpersistent, Rate: a.Rate, Limit: a.Limit, Timeout: a.Timeout, Interval: s.entry.intent.Interval,
 		Version: s.entry.intent.Version, Confirm: requiredConfirmation(&s.entry.intent, a, e.opt.Careful && s.row.Type == "QALIAS"), Address: a.Address,
+		ID: s.entry.id(s.index), Situation: s.entry.key().Situation,
 	}
 }
 

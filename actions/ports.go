@@ -68,6 +68,8 @@ type Order struct {
 	Confirm Confirmation
 	// Address allows the mover to name the target queue manager of a clustered alias.
 	Address bool
+	// ID is the id of the run's lines in the journal. Situation is the name of its rule.
+	ID, Situation string
 }
 
 // Confirmation selects the instances that may get moved messages.

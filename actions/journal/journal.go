@@ -97,8 +97,11 @@ func lastLineEnd(r io.ReaderAt, end int64) (int64, error) {
 }
 
 // Append writes one line. With sync, the line is on disk when Append returns.
-func (j *Journal) Append(e Entry, sync bool) error {
-	line, err := json.Marshal(e)
+func (j *Journal) Append(e Entry, sync bool) error { return j.AppendValue(e, sync) }
+
+// AppendValue is Append for a file whose lines are of another type than Entry.
+func (j *Journal) AppendValue(value any, sync bool) error {
+	line, err := json.Marshal(value)
 	if err != nil {
 		return fmt.Errorf("journal: %w", err)
 	}

@@ -81,6 +81,9 @@ func (s *server) run() error {
 			return errors.Join(s.conn.back(), s.conn.disconnect())
 		case f.Kind == local.KindDisconnect:
 			s.begin(f.Tag)
+			if err := s.mover.Abandon(); err != nil {
+				return s.answer(local.Reply{Tag: f.Tag}, err) // exit without MQDISC, which might commit the unit
+			}
 			return s.answer(local.Reply{Tag: f.Tag}, s.conn.disconnect())
 		default:
 			s.begin(f.Tag)

@@ -82,7 +82,7 @@ var mayImport = map[string][]string{
 	"actions":               {"internal/atomicfile", "situations", "redistribute", "actions/journal", "actions/notify", "actions/program"},
 	"redistribute":          {},
 	"internal/config":       {"internal/httpconfig", "situations/yamlfile", "mqengine/object"},
-	"internal/httpapi":      {"internal/httpconfig", "situations", "actions", "actions/journal", "redistribute"},
+	"internal/httpapi":      {"internal/httpconfig", "internal/trail", "situations", "actions", "actions/journal", "redistribute"},
 	"internal/tools/doctor": {"situations", "ibmmq", "ibmmq/mqi", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/connect", "internal/httpapi", "internal/httpconfig", "internal/peers", "internal/protection", "internal/rulecheck", "internal/tools/accept", "internal/wording"},
 	"internal/tools/replay": {"situations"},
 	"internal/tools/report": {"situations", "situations/yamlfile", "actions/journal", "internal/tools/replay", "internal/importer/ruletext", "internal/wording"},
@@ -94,9 +94,10 @@ var mayImport = map[string][]string{
 	"internal/probe":        {"situations", "actions/program"},
 	"internal/peers":        {"internal/members", "internal/wording", "mqengine/object", "situations", "actions", "internal/backend", "internal/config", "internal/httpapi", "internal/httpconfig"},
 	"internal/backend": {
-		"situations", "actions", "actions/journal", "actions/program", "redistribute", "ibmmq", "mqengine", "mqengine/api", "mqengine/deadletter", "mqengine/mqi", "mqengine/object", "mqengine/mqsc", "mqengine/qmgr", "mqengine/workload",
+		"situations", "actions", "actions/journal", "actions/program", "internal/trail", "redistribute", "ibmmq", "mqengine", "mqengine/api", "mqengine/deadletter", "mqengine/mqi", "mqengine/object", "mqengine/mqsc", "mqengine/qmgr", "mqengine/workload",
 	},
 	"internal/atomicfile": {},
+	"internal/trail":      {"actions/journal"},
 	"internal/datadir":    {"internal/atomicfile", "mqengine"},
 	"internal/connect": {
 		"internal/backend", "internal/config", "ibmmq", "ibmmq/mqi", "ibmmq/mqweb", "ibmmq/runmqsc", "mqengine", "mqengine/api", "mqengine/mqi", "mqengine/mqsc",

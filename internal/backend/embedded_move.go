@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"sync/atomic"
 	"time"
 
 	"github.com/situationd/situationd/actions"
@@ -31,6 +32,8 @@ type embeddedSource struct {
 	order    actions.Order
 	runID    uint64 // the queue manager tracks the moved messages under this id
 	capacity *capacity
+	trail    runTrail
+	lastFate atomic.Pointer[qmgr.MoveFate] // of the latest Look
 
 	// definitionLock is a semaphore that guards definition. It is held across calls to the queue manager,
 	// so it is not a mutex: a waiting caller must be able to give up when its context ends, and a mutex
@@ -42,6 +45,7 @@ type embeddedSource struct {
 func (e *embedded) openMoveSource(m *Mover, o actions.Order) (moveSource, error) {
 	return &embeddedSource{
 		link: e.link, conn: e.conn, order: o, runID: newRunID(), capacity: newCapacity(m.rooms, &o), definitionLock: make(chan struct{}, 1),
+		trail: m.trailOf(&o),
 	}, nil
 }
 
@@ -63,11 +67,23 @@ func (q *embeddedSource) rules() redistribute.Rules {
 }
 
 func (q *embeddedSource) waitToStart(context.Context) bool { return true }
-func (q *embeddedSource) completeReport(m *actions.Moved)  { m.Run = q.runID }
 func (q *embeddedSource) close()                           {} // the daemon owns the connection
 
-// InFlight allows several units. The engine runs them in order, so they can share a disk sync.
-func (q *embeddedSource) InFlight() int { return redistribute.MaxInFlight }
+func (q *embeddedSource) completeReport(m *actions.Moved) {
+	m.Run = q.runID
+	if fate := q.lastFate.Load(); fate != nil {
+		q.trail.recordReturned(fate.Back)
+	}
+}
+
+// InFlight allows several units, which can share a disk sync. Recorded units run one at a time, because
+// their plans would all list the same messages.
+func (q *embeddedSource) InFlight() int {
+	if q.trail.writer != nil {
+		return 1
+	}
+	return redistribute.MaxInFlight
+}
 
 // Look reads the depth, the readers and the other instances, and the definition once its cached copy has
 // expired.
@@ -88,6 +104,7 @@ func (q *embeddedSource) Look(ctx context.Context) (redistribute.State, error) {
 		Fate: toFate(counts.Fate), Follows: true,
 	}
 	q.capacity.recordOutcomes(state.Fate)
+	q.lastFate.Store(counts.Fate)
 	return state, q.readInstances(ctx, &state)
 }
 
@@ -162,7 +179,7 @@ func (q *embeddedSource) MoveUnit(ctx context.Context, u redistribute.Unit) (red
 		req.Room, release = q.capacity.reserve(ctx, u.Max)
 		defer release()
 	}
-	moved, err := q.conn.Move(ctx, req)
+	moved, err := q.trail.move(ctx, q.conn, req)
 	if err != nil {
 		return redistribute.Result{}, fmt.Errorf("move from %s: %w", q.order.Base, wrapUnavailable(q.link, q.conn, err))
 	}

@@ -30,6 +30,7 @@ type ibmSource struct {
 	runID       uint64
 	runs        *ibmRuns
 	capacity    *capacity
+	trail       runTrail
 	holdsSerial bool
 
 	survey            queueSurvey
@@ -55,7 +56,7 @@ func (b *ibm) openMoveSource(m *Mover, o actions.Order) (moveSource, error) {
 	}
 	m.ibm.join()
 	return &ibmSource{
-		link: b.link, conn: b.conn, lib: lib, order: o, runID: newRunID(), runs: m.ibm, capacity: newCapacity(m.rooms, &o),
+		link: b.link, conn: b.conn, lib: lib, order: o, runID: newRunID(), runs: m.ibm, capacity: newCapacity(m.rooms, &o), trail: m.trailOf(&o),
 		transit: new(transit), earlierTransit: m.ibm.history(o.Base).transit, paths: map[string]*pathState{}, minPathRead: m.ibm.paths.reads.Load(),
 	}, nil
 }
@@ -225,7 +226,7 @@ func (q *ibmSource) MoveUnit(ctx context.Context, u redistribute.Unit) (redistri
 func (q *ibmSource) transfer(ctx context.Context, req api.TransferReq) (*api.TransferResult, error) {
 	const tries = 3
 	for try := 1; ; try++ {
-		res, err := q.runs.transfer(ctx, q.lib, req)
+		res, err := q.runs.transfer(ctx, q.lib, q.trail, req)
 		if err != nil || res.Stopped != api.StoppedByLocalRoute || try == tries {
 			return res, err
 		}

@@ -93,7 +93,7 @@ func disconnect(carriers []ibmmq.Carrier) {
 }
 
 // transfer runs one unit of work on a free carrier, and connects one if there is none.
-func (s *ibmRuns) transfer(ctx context.Context, lib ibmmq.Library, req api.TransferReq) (*api.TransferResult, error) {
+func (s *ibmRuns) transfer(ctx context.Context, lib ibmmq.Library, record runTrail, req api.TransferReq) (*api.TransferResult, error) {
 	select {
 	case s.slots <- struct{}{}:
 		defer func() { <-s.slots }()
@@ -107,7 +107,7 @@ func (s *ibmRuns) transfer(ctx context.Context, lib ibmmq.Library, req api.Trans
 	if !req.DryRun {
 		defer s.markOpen(req.From)()
 	}
-	res, err := carrier.Transfer(ctx, req)
+	res, err := record.transfer(ctx, carrier, req)
 	s.mu.Lock()
 	s.idle = append(s.idle, carrier)
 	var suspect []ibmmq.Carrier

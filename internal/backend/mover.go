@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/trail"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
@@ -23,6 +24,7 @@ type Mover struct {
 	rooms  Rooms
 	ibm    *ibmRuns
 	times  moveTimes
+	trail  *trail.Writer // nil if moved messages are not recorded
 }
 
 // moveSource is the queue from which one run or forecast takes its messages.
@@ -59,6 +61,11 @@ var leverAttributes = map[situations.Verb]string{
 
 // Move runs one order.
 func (m *Mover) Move(ctx context.Context, o actions.Order, started func() error, progress func(actions.Moved)) actions.Moved {
+	if m.trail != nil {
+		if err := m.trail.Ready(); err != nil {
+			return actions.Moved{Outcome: actions.MoveRefused, Reason: err.Error()}
+		}
+	}
 	source, err := m.openSource(o)
 	switch {
 	case errors.Is(err, ErrCannotMove):

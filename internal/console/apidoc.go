@@ -117,6 +117,8 @@ var endpoints = []endpoint{
 	{method: "GET", path: "/api/v1/redistribute/run", section: sectionMoving, summary: "Progress of a run; the daemon remembers the last 64", answer: httpapi.Redistribution{}, codes: lookupCodes,
 		params: []parameter{{name: "id", kind: "string", doc: "the id of the run", required: true}, {name: "wait", kind: "string", doc: "time to wait for its end, at most 5s"}}},
 	{method: "POST", path: "/api/v1/redistribute/cancel", section: sectionMoving, summary: "End the run of a queue, also that of a rule", operator: true, body: httpapi.CancelRequest{}, answer: httpapi.Cancelled{}, codes: changeCodes},
+	{method: "GET", path: "/api/v1/messages", section: sectionMoving, summary: "Where a message went: moved, backed out or in doubt", answer: httpapi.MessageMoves{}, codes: readCodes,
+		params: []parameter{{name: "id", kind: "string", doc: "its MsgId or CorrelId in hex digits", required: true}}},
 
 	{method: "GET", path: "/", section: sectionConsole, summary: "The overview; programs get the list of routes", content: htmlType, view: overviewView, codes: readCodes},
 	{method: "GET", path: "/queue/{queue}", section: sectionConsole, summary: "A queue", content: htmlType, view: queueView, codes: lookupCodes},

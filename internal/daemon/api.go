@@ -13,6 +13,7 @@ type API struct {
 	*Daemon
 	*operator
 	*manualMoves
+	*messageFinder
 	*peerReporter
 }
 
@@ -31,6 +32,7 @@ func (d *Daemon) wireAPI(v6 bool) {
 			qmgr: d.qmgr, observe: d.observe, v6: v6, link: d.link, mover: d.mover,
 			runner: d.runner, engine: d.engine, followers: d.followers, rules: d.rules.Load,
 		},
+		messageFinder: &messageFinder{qmgr: d.qmgr, trail: d.trail},
 		peerReporter: &peerReporter{
 			qmgr: d.qmgr, link: d.link, witness: d.witness, needsPerson: func() map[string]string { return d.console.NeedsPerson() },
 			reporter: &peers.Reporter{

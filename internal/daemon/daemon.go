@@ -30,6 +30,7 @@ import (
 	"github.com/situationd/situationd/internal/rulecheck"
 	"github.com/situationd/situationd/internal/tools/replay"
 	"github.com/situationd/situationd/internal/tools/report"
+	"github.com/situationd/situationd/internal/trail"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/situations"
 )
@@ -56,6 +57,7 @@ type Daemon struct {
 	recovered     []actions.Out          // lowered values recovered from the journal after state.db was lost
 	state         *actions.DB
 	journal       *journal.Journal
+	trail         *trail.Writer
 	link          *backend.Link
 	conns         *backend.Connections
 	source        *backend.Source
@@ -223,6 +225,8 @@ func (d *Daemon) openFolder() (binDir string, err error) {
 		return "", err
 	}
 	d.onClose("journal", d.journal.Close)
+	d.trail = openTrail(d.dir, d.journalPath(), d.config, d.logger)
+	d.onClose("file of moved messages", d.trail.Close)
 	if err := d.recoverLowerings(); err != nil {
 		return "", err
 	}

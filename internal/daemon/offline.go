@@ -110,14 +110,20 @@ func (o *Offline) lockAndOpen() (err error) {
 	return nil
 }
 
+// defaultJournal is the journal's name in the daemon's folder.
+const defaultJournal = "actions.jsonl"
+
+// journalPath returns the journal that the daemon wrote.
+func (o *Offline) journalPath() (string, error) {
+	path, err := o.state.Noted(settingJournal)
+	return cmp.Or(path, filepath.Join(o.dir, defaultJournal)), err
+}
+
 // openJournal opens the journal that the daemon wrote.
 func (o *Offline) openJournal() (*journal.Journal, error) {
-	path, err := o.state.Noted(settingJournal)
+	path, err := o.journalPath()
 	if err != nil {
 		return nil, err
-	}
-	if path == "" {
-		path = filepath.Join(o.dir, "actions.jsonl")
 	}
 	return journal.Open(path)
 }

@@ -28,7 +28,7 @@ var ErrRules = errors.New("the rules cannot be read, and one of them might set r
 type offlineMover struct {
 	offlineParts
 	offline *Offline
-	observe bool // the daemon file forbids changes
+	config  *config.Config // nil if no daemon file is known
 	planner movePlanner
 	journal *journal.Journal
 }
@@ -125,7 +125,7 @@ func (o *Offline) newMover(override *config.Config) (*offlineMover, error) {
 	}
 	link := o.newLink(o.dial)
 	return &offlineMover{
-		offlineParts: offlineParts{link: link}, offline: o, observe: cfg != nil && cfg.Observe,
+		offlineParts: offlineParts{link: link}, offline: o, config: cfg,
 		planner: movePlanner{qmgr: o.qmgr, link: link, mover: backend.NewMover(link, ledger), rules: rules, v6: workload == "v6"},
 	}, nil
 }
@@ -157,13 +157,20 @@ func (o *Offline) Redistribute(
 	if err != nil {
 		return run, err
 	}
-	if m.observe {
+	if m.config != nil && m.config.Observe {
 		return run, fmt.Errorf("%w: %w; its file has observe: true", httpapi.ErrRefused, actions.ErrObserves)
 	}
 	if err := m.prepareRun(); err != nil {
 		return run, err
 	}
 	defer func() { err = errors.Join(err, m.journal.Close()) }()
+	journalPath, err := o.journalPath()
+	if err != nil {
+		return run, err
+	}
+	moved := openTrail(o.dir, journalPath, m.config, o.logger)
+	defer func() { err = errors.Join(err, moved.Close()) }()
+	m.planner.mover.SetTrail(moved)
 	err = m.runWith(ctx, func(ctx context.Context) error {
 		if run, err = startRun(ctx, &m.planner, m.engine, request); err != nil {
 			return err

@@ -46,6 +46,7 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 	ttl := time.Duration(float64(d.config.Limits.LedgerTTL) / d.speed)
 	state, journal := d.storage()
 	d.mover = backend.NewMover(d.link, redistribute.NewLedger(ttl, state))
+	d.mover.SetTrail(d.trail)
 	keeper := d.wireLease(owner)
 	d.source = d.newSource(owner)
 	d.samples = &sampleCounter{Source: d.source, changes: d.source.Changes}

@@ -81,6 +81,7 @@ func newHandler(daemon Daemon, metrics http.Handler, who Caller, external *url.U
 	mux.HandleFunc("GET /api/v1/propagation", a.propagation)
 	a.operate(mux)
 	a.redistribute(mux)
+	a.findMessages(mux)
 	mux.HandleFunc("GET /{$}", a.index)
 	var handler http.Handler = mux
 	for _, layer := range front {
@@ -93,7 +94,7 @@ func (a *api) index(w http.ResponseWriter, _ *http.Request) {
 	a.text(w, http.StatusOK, "situationd\n\n/-/healthy\n/-/ready\n/-/reload (POST)\n/metrics\n/api/v1/status\n/api/v1/actions\n"+
 		"/api/v1/overview\n/api/v1/queues/QUEUE\n/api/v1/situations/SITUATION\n/api/v1/items/QMGR/ITEM\n/api/v1/routing?queue=&from=\n/api/v1/cluster\n"+
 		"/api/v1/report?since=\n/api/v1/lowered\n/api/v1/explain/situation?name=&queue=\n/api/v1/hold (POST)\n/api/v1/release (POST)\n/api/v1/revert (POST)\n"+
-		"/api/v1/redistribute?queue= (GET: what would move; POST)\n/api/v1/redistribute/run?id=\n/api/v1/redistribute/cancel (POST)\n"+
+		"/api/v1/redistribute?queue= (GET: what would move; POST)\n/api/v1/redistribute/run?id=\n/api/v1/redistribute/cancel (POST)\n/api/v1/messages?id=\n"+
 		"/api/v1/peer?queue=\n/api/v1/peer/instance?queue=&qmgr=\n/api/v1/propagation?queue=&PUT=\n/api/v1/journal?last=&since=\n")
 }
 

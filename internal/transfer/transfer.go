@@ -45,9 +45,10 @@ type transfer struct {
 
 // Mover moves messages over one connection. It belongs to one goroutine.
 type Mover struct {
-	conn   Conn
-	qmgr   string
-	resume resumePoint
+	conn     Conn
+	qmgr     string
+	resume   resumePoint
+	prepared *transfer // the unit that waits for its commit, or nil
 }
 
 // NewMover returns a Mover for a connection to the named queue manager.
@@ -55,8 +56,8 @@ func NewMover(conn Conn, qmgr string) *Mover {
 	return &Mover{conn: conn, qmgr: qmgr}
 }
 
-// Transfer moves messages in one unit of work. An error leaves the unit in doubt.
-func (m *Mover) Transfer(req *api.TransferReq) (*api.TransferResult, error) {
+// start begins a unit of work, and runs it until it is committed or prepared.
+func (m *Mover) start(req *api.TransferReq) (*api.TransferResult, error) {
 	t := &transfer{
 		Mover: m, req: req, res: new(api.TransferResult), limit: min(max(req.Max, 1), maxUnitMessages),
 		skip: make(map[api.MoveKey]bool, len(req.Skip)), rejected: map[api.MoveKey]mqi.Reason{}, taken: map[api.MoveKey]bool{},
@@ -78,10 +79,16 @@ func (m *Mover) Transfer(req *api.TransferReq) (*api.TransferResult, error) {
 		*t.res = api.TransferResult{Rejections: t.res.Rejections}
 		retry, err = t.runUnit()
 	}
-	if last := m.resume.key; m.resume.set {
+	return t.result(), err
+}
+
+// result returns the unit's result, with the place where the next unit continues.
+func (t *transfer) result() *api.TransferResult {
+	t.res.Last = nil
+	if last := t.resume.key; t.resume.set {
 		t.res.Last = &last
 	}
-	return t.res, err
+	return t.res
 }
 
 // runUnit opens the queues, moves messages and commits. retry is true if the unit was backed
@@ -103,7 +110,7 @@ func (t *transfer) runUnit() (retry bool, err error) {
 		case err != nil:
 			return false, t.abort(err)
 		case !more:
-			return false, t.commit()
+			return false, t.complete()
 		}
 		key := t.desc.Key
 		if skipCounter := t.skipCounterFor(key); skipCounter != nil {
@@ -123,7 +130,7 @@ func (t *transfer) runUnit() (retry bool, err error) {
 		}
 	}
 	t.res.More = true
-	return false, t.commit()
+	return false, t.complete()
 }
 
 // openSource opens the queue to take messages off it, and checks that it has no other reader.

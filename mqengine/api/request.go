@@ -81,6 +81,12 @@ type (
 		// Room is the known room at instances. Instances that are not listed count as having
 		// room.
 		Room []MoveRoom
+		// Plan, with DryRun, lists exactly the messages and targets of the unit, and its choices count
+		// in the workload balancing. An older queue manager does a plain dry run.
+		Plan bool
+		// Only is the Moved of a plan. If it is not empty, the unit ends before any other message that
+		// could move. An older queue manager ignores it.
+		Only []Moved
 	}
 	// InstancesReq asks for every instance of cluster queues as this queue manager sees them.
 	// With Subscribe it queries the full repositories for unknown queues and keeps their

@@ -30,7 +30,20 @@ type TransferReq struct {
 	MaxLength int
 	// Rejections are those of earlier units. Their messages stay without another attempt.
 	Rejections []Rejection
+	// Step divides the unit into two requests, so that the caller can record its messages before the commit.
+	Step TransferStep
 }
+
+// TransferStep is the part of a unit of work that a TransferReq asks for.
+type TransferStep uint8
+
+// The steps. The last two ignore the other fields of the request, and return the unit's final result.
+const (
+	TransferWhole   TransferStep = iota // gets, puts and commit
+	TransferPrepare                     // gets and puts; the unit stays open if Moved is not empty
+	TransferCommit                      // commits the prepared unit
+	TransferBackOut                     // backs out the prepared unit
+)
 
 // Rejection is a message that the queue manager refused to get or put, with the reason.
 type Rejection struct {

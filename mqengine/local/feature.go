@@ -27,6 +27,8 @@ const (
 
 	// FeatureDetails is Reader.User, Reader.Host and QueueAttributes.DepthTrigger in samples.
 	FeatureDetails
+	// FeatureSteps is TransferReq.Step, MoveReq.Plan and MoveReq.Only.
+	FeatureSteps
 
 	// AllFeatures are those that this build has.
 	AllFeatures = 1<<iota - 1
@@ -41,6 +43,12 @@ const (
 var errNoChangeLog = &mqi.Error{
 	CompCode: mqi.MQCC_FAILED, Reason: mqi.MQRC_FUNCTION_NOT_SUPPORTED,
 	Detail: "the queue manager runs an older release that keeps no change log; restart it with this one",
+}
+
+// errNoSteps refuses a request that an older helper would not understand.
+var errNoSteps = &mqi.Error{
+	CompCode: mqi.MQCC_FAILED, Reason: mqi.MQRC_FUNCTION_NOT_SUPPORTED,
+	Detail: "situationd-mqi is of an older release, with which moved messages cannot be recorded; install it from the same release as situationd",
 }
 
 // appendMoveFate appends what FeatureFate added to the result of a move.

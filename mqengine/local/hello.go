@@ -112,7 +112,7 @@ func DecodeHello(frame []byte) (Hello, error) {
 	}
 	h := Hello{Version: int(r.Uint() & 0xffff), QMgr: r.String(), Tag: r.String(), Owner: r.String()}
 	if r.Err() == nil && r.Len() > 0 {
-		h.Features = Feature(r.Uint()) & Features
+		h.Features = Feature(r.Uint()) & AllFeatures
 	}
 	if r.Err() == nil && r.Len() > 0 && r.Byte() == principalMark {
 		h.Principal = r.String()
@@ -150,7 +150,7 @@ func DecodeWelcome(frame []byte) (Welcome, error) {
 	case KindWelcome:
 		w := Welcome{Version: int(r.Uint() & 0xffff), QMgr: r.String(), QMID: r.String()}
 		if r.Err() == nil && r.Len() > 0 {
-			w.Features = Feature(r.Uint()) & Features
+			w.Features = Feature(r.Uint()) & AllFeatures
 		}
 		if err := r.Err(); err != nil {
 			return Welcome{}, fmt.Errorf("welcome: %w", err)

@@ -218,7 +218,8 @@ func appendMove(b []byte, q *api.MoveReq) []byte {
 	for i := range q.Skip {
 		b = appendMoveKey(b, &q.Skip[i])
 	}
-	if q.Run == 0 && len(q.Room) == 0 {
+	hasSteps := q.Plan || len(q.Only) > 0
+	if q.Run == 0 && len(q.Room) == 0 && !hasSteps {
 		return b
 	}
 	b = wire.AppendUint(b, q.Run)
@@ -227,6 +228,9 @@ func appendMove(b []byte, q *api.MoveReq) []byte {
 		b = wire.AppendString(b, room.QMID)
 		b = wire.AppendInt(b, int64(room.Messages))
 		b = wire.AppendInt(b, int64(room.MaxMsgL))
+	}
+	if hasSteps {
+		b = appendMoved(wire.AppendBool(b, q.Plan), q.Only)
 	}
 	return b
 }
@@ -252,6 +256,9 @@ func readMove(r *wire.Reader) api.MoveReq {
 		for i := range q.Room {
 			q.Room[i] = api.MoveRoom{QMID: r.String(), Messages: int(r.Int32()), MaxMsgL: int(r.Int32())}
 		}
+	}
+	if r.Err() == nil && r.Len() > 0 {
+		q.Plan, q.Only = r.Bool(), readMoved(r)
 	}
 	return q
 }

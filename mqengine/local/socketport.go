@@ -111,6 +111,13 @@ func (p *SocketPort) send(tag uint64, req api.Request, body []byte) error {
 		move.Run, move.Room = 0, nil // an older queue manager does not read them
 		req = move
 	}
+	if move, ok := req.(api.MoveReq); ok && p.has&FeatureSteps == 0 {
+		move.Plan, move.Only = false, nil
+		req = move
+	}
+	if transfer, ok := req.(api.TransferReq); ok && transfer.Step != api.TransferWhole && p.has&FeatureSteps == 0 {
+		return errNoSteps
+	}
 	if in, ok := req.(api.InstancesReq); ok && p.has&FeatureHeard == 0 {
 		in.Heard = false
 		req = in

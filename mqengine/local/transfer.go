@@ -40,6 +40,9 @@ func appendTransfer(b []byte, q *api.TransferReq) []byte {
 	for _, name := range q.BindTo {
 		b = wire.AppendString(b, name)
 	}
+	if q.Step != api.TransferWhole { // only to a helper with FeatureSteps
+		b = append(b, byte(q.Step))
+	}
 	return b
 }
 
@@ -93,6 +96,9 @@ func readTransfer(r *wire.Reader) api.TransferReq {
 	for range r.Count(1) {
 		q.BindTo = append(q.BindTo, r.String())
 	}
+	if r.Err() == nil && r.Len() > 0 {
+		q.Step = api.TransferStep(r.Byte())
+	}
 	return q
 }
 
@@ -100,12 +106,30 @@ func transferCounts(res *api.TransferResult) [8]*int {
 	return [...]*int{&res.Grouped, &res.Poison, &res.Replies, &res.Receipts, &res.Nonpersistent, &res.Returned, &res.TooLong, &res.Rejected}
 }
 
-func appendTransferResult(b []byte, res *api.TransferResult) []byte {
-	b = wire.AppendUint(b, uint64(len(res.Moved)))
-	for i := range res.Moved {
-		b = appendMoveKey(b, &res.Moved[i].Key)
-		b = wire.AppendString(b, res.Moved[i].QMgr)
+func appendMoved(b []byte, list []api.Moved) []byte {
+	b = wire.AppendUint(b, uint64(len(list)))
+	for i := range list {
+		b = appendMoveKey(b, &list[i].Key)
+		b = wire.AppendString(b, list[i].QMgr)
 	}
+	return b
+}
+
+func readMoved(r *wire.Reader) []api.Moved {
+	n := r.Count(2*len(mqi.MsgId{}) + 2)
+	if n == 0 {
+		return nil
+	}
+	list := make([]api.Moved, n)
+	for i := range list {
+		readMoveKey(r, &list[i].Key)
+		list[i].QMgr = r.String()
+	}
+	return list
+}
+
+func appendTransferResult(b []byte, res *api.TransferResult) []byte {
+	b = appendMoved(b, res.Moved)
 	for _, n := range transferCounts(res) {
 		b = wire.AppendInt(b, int64(*n))
 	}
@@ -118,14 +142,7 @@ func appendTransferResult(b []byte, res *api.TransferResult) []byte {
 }
 
 func readTransferResult(r *wire.Reader) *api.TransferResult {
-	res := new(api.TransferResult)
-	if n := r.Count(2*len(mqi.MsgId{}) + 2); n > 0 {
-		res.Moved = make([]api.Moved, n)
-		for i := range res.Moved {
-			readMoveKey(r, &res.Moved[i].Key)
-			res.Moved[i].QMgr = r.String()
-		}
-	}
+	res := &api.TransferResult{Moved: readMoved(r)}
 	for _, n := range transferCounts(res) {
 		*n = int(r.Int32())
 	}

@@ -1,9 +1,6 @@
 package qmgr
 
-import (
-	"github.com/situationd/situationd/mqengine/mqi"
-	"github.com/situationd/situationd/mqengine/repository"
-)
+import "github.com/situationd/situationd/mqengine/mqi"
 
 // Bounds of one MoveReq.
 const (
@@ -35,6 +32,7 @@ type move struct {
 	fate    *MoveFate  // of the run; nil if it is not followed
 	// families are the groups met by this unit, by how that ended.
 	families map[mqi.MsgId]familyFate
+	onlyUsed int // entries of MoveReq.Only that the unit has passed
 }
 
 // planned is one message and where it goes.
@@ -61,6 +59,10 @@ func (ss *sessions) moveCall(fx *Effects, c *conn, tag uint64, req *MoveReq) {
 	if from == nil {
 		c.fail(fx, tag, mqi.MQRC_UNKNOWN_OBJECT_NAME)
 		return
+	}
+	if req.Plan { // a plan decides as the real unit does
+		planReq := *req
+		planReq.DryRun, req = false, &planReq
 	}
 	v := &move{
 		req: req, from: from, res: &MoveResult{Horizon: req.Until}, budget: moveScan, room: newMoveRoom(req.Room), wayHome: ss.catalog.wayHome(),
@@ -202,17 +204,7 @@ func keyOf(msg *message) MoveKey {
 // routeMove chooses where messages go together that were met at one of them;
 // false ends the unit.
 func (ss *sessions) routeMove(fx *Effects, v *move, met *message, group []*message) bool {
-	longest := 0
-	for _, msg := range group {
-		longest = max(longest, msg.length())
-	}
-	v.room.full, v.room.tooLong = false, false
-	to := ss.resolver.route(fx, routeRequest{
-		Name: v.name(), Bind: bindNotFixed, Peek: v.req.DryRun, Deadline: true, Moving: true,
-		Takes: func(host *repository.Record) bool {
-			return v.room.takes(host.QMID, len(group), longest, leastLimit(host.Workload.MaxMsgL, v.wayHome))
-		},
-	})
+	to := ss.chooseTarget(fx, v, group)
 	if to.Status != routeTransmit && (v.room.full || v.room.tooLong) {
 		return v.crowded(met, len(group))
 	}
@@ -221,6 +213,9 @@ func (ss *sessions) routeMove(fx *Effects, v *move, met *message, group []*messa
 		if !v.req.DryRun {
 			return false
 		}
+	}
+	if !v.useListed(group) {
+		return false
 	}
 	v.room.took(to.TargetQMID, len(group))
 	together := len(group)
@@ -262,7 +257,7 @@ func (v *move) astray(to *routeResult) {
 func (ss *sessions) carryOut(fx *Effects, v *move) {
 	for i, p := range v.plan {
 		msg := p.msg
-		if v.req.DryRun {
+		if v.req.DryRun || v.req.Plan {
 			v.res.Moved = append(v.res.Moved, Moved{Key: keyOf(msg), QMgr: p.to.TargetQMgr})
 			continue
 		}

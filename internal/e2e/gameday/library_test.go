@@ -53,8 +53,11 @@ func (h *host) connectLibrary(ctx context.Context, appl api.Appl) (local.Port, e
 	return &library{conn: conn, host: h, mover: transfer.NewMover(&carrier{ctx: context.WithoutCancel(ctx), conn: conn}, h.at.name)}, nil
 }
 
-func (l *library) Names() (qmgr, qmid string)      { return l.conn.QMgr() }
-func (l *library) Leave(ctx context.Context) error { return l.conn.Disconnect(ctx) }
+func (l *library) Names() (qmgr, qmid string) { return l.conn.QMgr() }
+
+func (l *library) Leave(ctx context.Context) error {
+	return errors.Join(l.mover.Abandon(), l.conn.Disconnect(ctx))
+}
 
 func (l *library) RoundTrip(ctx context.Context, req api.Request, body []byte) (local.Reply, error) {
 	rep, err := l.call(ctx, req, body)
@@ -84,7 +87,7 @@ func (l *library) call(ctx context.Context, req api.Request, body []byte) (rep l
 		rep.Result, err = l.collect(ctx, q)
 	case api.TransferReq:
 		var res *api.TransferResult
-		if res, err = l.mover.Transfer(&q); err == nil && !q.DryRun {
+		if res, err = l.mover.Transfer(&q); err == nil && !q.DryRun && q.Step != api.TransferPrepare {
 			l.host.ledger.moved(len(res.Moved))
 		}
 		rep.Result = res

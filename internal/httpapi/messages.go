@@ -1,0 +1,50 @@
+package httpapi
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+
+	"github.com/situationd/situationd/internal/trail"
+)
+
+// MessageFinder is implemented by a Daemon that records the messages that it moves.
+type MessageFinder interface {
+	// FindMessage returns the moves of the messages with this MsgId or CorrelId.
+	FindMessage(ctx context.Context, id trail.ID) (MessageMoves, error)
+}
+
+// MessageMoves lists the moves of a message off one queue manager.
+type MessageMoves struct {
+	QMgr string `json:"qmgr"`
+	ID   string `json:"id"` // the MsgId or CorrelId of the search
+	trail.Found
+}
+
+// findMessages adds the route that finds moved messages.
+func (a *api) findMessages(mux *http.ServeMux) {
+	finder, ok := a.daemon.(MessageFinder)
+	if !ok {
+		return
+	}
+	searching := make(chan struct{}, 1) // a search reads up to 600 MiB, so searches take turns
+	mux.HandleFunc("GET /api/v1/messages", func(w http.ResponseWriter, r *http.Request) {
+		id, _, err := trail.ParseID(r.URL.Query().Get("id"))
+		if err != nil {
+			a.fail(w, http.StatusBadRequest, fmt.Errorf("id: %w", err))
+			return
+		}
+		select {
+		case searching <- struct{}{}:
+			defer func() { <-searching }()
+		case <-r.Context().Done():
+			return
+		}
+		moves, err := finder.FindMessage(r.Context(), id)
+		if err != nil {
+			a.fail(w, http.StatusInternalServerError, err)
+			return
+		}
+		a.json(w, http.StatusOK, moves)
+	})
+}

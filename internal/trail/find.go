@@ -1,0 +1,180 @@
+package trail
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/actions/journal"
+)
+
+const (
+	// MaxMoves limits the result of a search. Many messages may have the same CorrelId.
+	MaxMoves = 1000
+	// maxLine has room for the largest unit of work, a group of 10,000 messages.
+	maxLine = 4 << 20
+)
+
+// Move is one attempt to move one message.
+type Move struct {
+	Time      time.Time  `json:"time"`
+	Result    Result     `json:"result"`
+	MsgID     string     `json:"msg_id"`
+	CorrelID  string     `json:"correl_id"`
+	PutTime   *time.Time `json:"put_time"` // null if the message has none
+	Queue     string     `json:"queue"`
+	Target    string     `json:"target"` // the queue manager that the cluster chose
+	Run       string     `json:"run"`    // the id of the run's lines in the journal
+	Situation string     `json:"situation"`
+	Reason    string     `json:"reason"`
+
+	unit string
+}
+
+// Found is the result of a search.
+type Found struct {
+	Moves []Move `json:"moves"` // oldest first
+	// More is set if older moves are left out, because there are more than 1,000.
+	More bool `json:"more"`
+	// From and To are the period that the files cover. From is null if there is no file.
+	From *time.Time `json:"from"`
+	To   time.Time  `json:"to"`
+	// Unreadable counts lines that are damaged, or that a newer version wrote.
+	Unreadable int `json:"unreadable_lines"`
+	// Unrecorded counts messages that moved while the file could not be written.
+	Unrecorded int `json:"unrecorded_messages"`
+}
+
+// Find returns the moves of the messages whose MsgId or CorrelId is id. It reads the file and its
+// rotated predecessors as a stream, and works while a daemon writes.
+func Find(ctx context.Context, path string, id ID) (Found, error) {
+	s := search{
+		id: id, idText: []byte(id.String()), prefix: fmt.Appendf(nil, `{"version":%d,`, formatVersion),
+		units: map[string]bool{}, found: Found{Moves: []Move{}, To: time.Now().UTC()},
+	}
+	r := bufio.NewReaderSize(nil, maxLine)
+	err := journal.EachFile(path, func(f io.Reader) error {
+		r.Reset(f)
+		return s.scan(ctx, r)
+	})
+	if err != nil {
+		return Found{}, fmt.Errorf("read the file of moved messages: %w", err)
+	}
+	return s.found, nil
+}
+
+// search is the state of one call of Find.
+type search struct {
+	id             ID
+	idText, prefix []byte
+	units          map[string]bool // units in found.Moves whose outcome has not been read
+	found          Found
+}
+
+func (s *search) scan(ctx context.Context, r *bufio.Reader) error {
+	for ctx.Err() == nil {
+		text, err := r.ReadSlice('\n')
+		for errors.Is(err, bufio.ErrBufferFull) {
+			text = nil
+			_, err = r.ReadSlice('\n')
+		}
+		if errors.Is(err, io.EOF) {
+			return nil // a line without its end was never synced, so its unit was not committed
+		}
+		if err != nil {
+			return err
+		}
+		if !s.read(bytes.TrimSpace(text)) {
+			s.found.Unreadable++
+		}
+	}
+	return ctx.Err()
+}
+
+// read adds a line to the result, and reports whether the line is readable. It decodes only the lines
+// that can matter, because decoding all would take minutes.
+func (s *search) read(text []byte) bool {
+	if !bytes.HasPrefix(text, s.prefix) || !bytes.HasSuffix(text, []byte("}")) {
+		return false
+	}
+	head, _, _ := bytes.Cut(text, []byte(`"messages":`))
+	_, unit, _ := bytes.Cut(head, []byte(`"unit":"`))
+	unit, _, _ = bytes.Cut(unit, []byte(`"`))
+	if s.found.From != nil && !s.units[string(unit)] && !bytes.Contains(head, []byte(`"unrecorded":`)) && !bytes.Contains(text, s.idText) {
+		return true
+	}
+	var l line
+	if json.Unmarshal(text, &l) != nil {
+		return false
+	}
+	if s.found.From == nil {
+		s.found.From = &l.Time
+	}
+	s.found.Unrecorded += l.Unrecorded
+	s.apply(&l)
+	return true
+}
+
+// apply adds the matching messages of a line, and gives a unit's messages their outcome.
+func (s *search) apply(l *line) {
+	listed := s.matches(l)
+	if l.Result == started && len(listed) > 0 {
+		s.units[l.Unit] = true
+	} else if s.units[l.Unit] {
+		delete(s.units, l.Unit)
+		listed = s.settle(l, listed)
+	}
+	s.found.Moves = append(s.found.Moves, listed...)
+	if excess := len(s.found.Moves) - MaxMoves; excess > 0 {
+		s.found.Moves, s.found.More = s.found.Moves[excess:], true
+	}
+}
+
+// settle applies the line with an outcome to the moves of its unit. It returns those of the line's
+// moves that the unit's first line did not have.
+func (s *search) settle(l *line, listed []Move) []Move {
+	for i := range s.found.Moves {
+		m := &s.found.Moves[i]
+		if m.unit != l.Unit {
+			continue
+		}
+		m.Time, m.Result, m.Reason = l.Time, l.Result, l.Reason
+		if len(l.Messages) == 0 {
+			continue
+		}
+		if at := slices.IndexFunc(listed, func(o Move) bool { return o.MsgID == m.MsgID && o.CorrelID == m.CorrelID }); at >= 0 {
+			*m, listed = listed[at], slices.Delete(listed, at, at+1)
+		} else {
+			m.Result, m.Reason = BackedOut, "its unit of work ended without it"
+		}
+	}
+	return listed
+}
+
+// matches returns the moves of the line's messages that have the id.
+func (s *search) matches(l *line) []Move {
+	var moves []Move
+	for _, m := range l.Messages {
+		if m.MsgID != s.id && m.CorrelID != s.id {
+			continue
+		}
+		move := Move{
+			Time: l.Time, Result: l.Result, Reason: l.Reason, MsgID: m.MsgID.String(), CorrelID: m.CorrelID.String(),
+			Queue: l.Queue, Target: m.Target, Run: l.ID, Situation: l.Situation, unit: l.Unit,
+		}
+		if !m.PutTime.IsZero() {
+			move.PutTime = &m.PutTime
+		}
+		if l.Result == started {
+			move.Result, move.Reason = InDoubt, "the outcome of the commit was not recorded"
+		}
+		moves = append(moves, move)
+	}
+	return moves
+}

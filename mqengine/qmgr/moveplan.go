@@ -1,0 +1,56 @@
+package qmgr
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/mqengine/repository"
+)
+
+// A caller that records messages before they move makes two calls for each unit. MoveReq.Plan lists the
+// messages with their targets, and MoveReq.Only then moves those and no others.
+
+// chooseTarget routes messages that go together. Messages of a plan go to their planned target while it
+// takes them; the plan has already counted that choice.
+func (ss *sessions) chooseTarget(fx *Effects, v *move, group []*message) routeResult {
+	longest := 0
+	for _, msg := range group {
+		longest = max(longest, msg.length())
+	}
+	route := func(only string) routeResult {
+		v.room.full, v.room.tooLong = false, false
+		return ss.resolver.route(fx, routeRequest{
+			Name: v.name(), Bind: bindNotFixed, Peek: v.req.DryRun || len(v.req.Only) > 0, Deadline: true, Moving: true,
+			Takes: func(host *repository.Record) bool {
+				return (only == "" || host.QMgr == only) && v.room.takes(host.QMID, len(group), longest, leastLimit(host.Workload.MaxMsgL, v.wayHome))
+			},
+		})
+	}
+	if at := v.findListed(group); at >= 0 {
+		if to := route(v.req.Only[at].QMgr); to.Status == routeTransmit {
+			return to
+		}
+	}
+	return route("")
+}
+
+// findListed returns the index of a group in the unused part of MoveReq.Only, or -1.
+func (v *move) findListed(group []*message) int {
+	for at := v.onlyUsed; at+len(group) <= len(v.req.Only); at++ {
+		if slices.EqualFunc(v.req.Only[at:at+len(group)], group, func(m Moved, msg *message) bool { return m.Key == keyOf(msg) }) {
+			return at
+		}
+	}
+	return -1
+}
+
+// useListed reports whether MoveReq.Only allows a group to move, and uses up its entries.
+func (v *move) useListed(group []*message) bool {
+	if len(v.req.Only) == 0 {
+		return true
+	}
+	at := v.findListed(group)
+	if at >= 0 {
+		v.onlyUsed = at + len(group)
+	}
+	return at >= 0
+}
