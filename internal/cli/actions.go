@@ -26,24 +26,29 @@ const actionsBatch = 10 * actionsPageSize
 
 // actionsFlags are the flags of the command actions.
 type actionsFlags struct {
-	which  daemonFlags
-	format string
-	last   int
-	since  string
-	filter journal.Filter
+	which   daemonFlags
+	format  string
+	last    int
+	since   string
+	filter  journal.Filter
+	message string
 }
 
 func newActionsCommand(env *cmdutil.Env) *cobra.Command {
 	f := &actionsFlags{}
 	cmd := &cobra.Command{
-		Use:   "actions [--last N] [--since TIME] [-o table|json|jsonl]",
+		Use:   "actions [--last N] [--since TIME] [--message HEX] [-o table|json|jsonl]",
 		Short: "Print the journal: what the daemon did, or would have done",
 		Example: "  situationd actions --last 20\n  situationd actions --since 2h --queue DCQ1\n" +
-			"  situationd actions --since 2026-01-31T08:00:00Z --result failed -o jsonl",
+			"  situationd actions --since 2026-01-31T08:00:00Z --result failed -o jsonl\n" +
+			"  situationd actions --message 414D5120514D3220202020202020202065F1C2A31F0B4021 --members members.yaml",
 		Args: cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := f.check(time.Now()); err != nil {
 				return err
+			}
+			if cmd.Flags().Changed("message") {
+				return f.findMessage(cmd, env)
 			}
 			if f.which.many() {
 				return f.printOfMembers(cmd.Context(), env)
@@ -64,6 +69,7 @@ func newActionsCommand(env *cmdutil.Env) *cobra.Command {
 	flags.StringVar(&f.filter.Queue, "queue", "", "only lines of this queue, CHANNEL(NAME) or QMGR(NAME)")
 	flags.StringVar(&f.filter.Situation, "situation", "", "only lines of this situation")
 	flags.StringVar(&f.filter.Result, "result", "", "only lines with this result: done, failed, blocked ...")
+	flags.StringVar(&f.message, "message", "", "list the moves of the message with this MsgId or CorrelId, in `HEX` digits")
 	return cmd
 }
 

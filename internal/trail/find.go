@@ -21,8 +21,8 @@ const (
 	maxLine = 4 << 20
 )
 
-// Move is one attempt to move one message.
-type Move struct {
+// MoveRecord is one attempt to move one message.
+type MoveRecord struct {
 	Time      time.Time  `json:"time"`
 	Result    Result     `json:"result"`
 	MsgID     string     `json:"msg_id"`
@@ -39,7 +39,7 @@ type Move struct {
 
 // Found is the result of a search.
 type Found struct {
-	Moves []Move `json:"moves"` // oldest first
+	Moves []MoveRecord `json:"moves"` // oldest first
 	// More is set if older moves are left out, because there are more than 1,000.
 	More bool `json:"more"`
 	// From and To are the period that the files cover. From is null if there is no file.
@@ -56,7 +56,7 @@ type Found struct {
 func Find(ctx context.Context, path string, id ID) (Found, error) {
 	s := search{
 		id: id, idText: []byte(id.String()), prefix: fmt.Appendf(nil, `{"version":%d,`, formatVersion),
-		units: map[string]bool{}, found: Found{Moves: []Move{}, To: time.Now().UTC()},
+		units: map[string]bool{}, found: Found{Moves: []MoveRecord{}, To: time.Now().UTC()},
 	}
 	r := bufio.NewReaderSize(nil, maxLine)
 	err := journal.EachFile(path, func(f io.Reader) error {
@@ -138,7 +138,7 @@ func (s *search) apply(l *line) {
 
 // settle applies the line with an outcome to the moves of its unit. It returns those of the line's
 // moves that the unit's first line did not have.
-func (s *search) settle(l *line, listed []Move) []Move {
+func (s *search) settle(l *line, listed []MoveRecord) []MoveRecord {
 	for i := range s.found.Moves {
 		m := &s.found.Moves[i]
 		if m.unit != l.Unit {
@@ -148,8 +148,9 @@ func (s *search) settle(l *line, listed []Move) []Move {
 		if len(l.Messages) == 0 {
 			continue
 		}
-		if at := slices.IndexFunc(listed, func(o Move) bool { return o.MsgID == m.MsgID && o.CorrelID == m.CorrelID }); at >= 0 {
-			*m, listed = listed[at], slices.Delete(listed, at, at+1)
+		if at := slices.IndexFunc(listed, func(o MoveRecord) bool { return o.MsgID == m.MsgID && o.CorrelID == m.CorrelID }); at >= 0 {
+			*m = listed[at]
+			listed = slices.Delete(listed, at, at+1)
 		} else {
 			m.Result, m.Reason = BackedOut, "its unit of work ended without it"
 		}
@@ -158,13 +159,13 @@ func (s *search) settle(l *line, listed []Move) []Move {
 }
 
 // matches returns the moves of the line's messages that have the id.
-func (s *search) matches(l *line) []Move {
-	var moves []Move
+func (s *search) matches(l *line) []MoveRecord {
+	var moves []MoveRecord
 	for _, m := range l.Messages {
 		if m.MsgID != s.id && m.CorrelID != s.id {
 			continue
 		}
-		move := Move{
+		move := MoveRecord{
 			Time: l.Time, Result: l.Result, Reason: l.Reason, MsgID: m.MsgID.String(), CorrelID: m.CorrelID.String(),
 			Queue: l.Queue, Target: m.Target, Run: l.ID, Situation: l.Situation, unit: l.Unit,
 		}

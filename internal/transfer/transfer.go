@@ -313,7 +313,7 @@ func (t *transfer) commit() error {
 	err := t.conn.Commit()
 	if mqi.ReasonOf(err) == mqi.MQRC_BACKED_OUT {
 		t.res.Moved, t.res.BackedOut, t.resume = nil, true, t.resumeAtStart
-		return t.stopWith(err)
+		return errors.Join(t.stopWith(err), t.conn.Back()) // whatever is still open, MQDISC must not commit it
 	}
 	if err != nil {
 		return mqi.Errorf("MQCMIT", "", mqi.ReasonOf(err), "it is unknown whether the %d messages of this unit moved", len(t.res.Moved))

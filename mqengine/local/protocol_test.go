@@ -82,6 +82,7 @@ func drawRequest(t *rapid.T) (req api.Request, body []byte) {
 		return api.TransferReq{
 			From: name, To: name, Max: int(n), Start: true, Nonpersistent: rapid.Bool().Draw(t, "nonpersistent"), DryRun: true,
 			Skip:   []api.MoveKey{{MsgId: drawID(t, "id"), PutDateTime: 7}},
+			Step: api.TransferStep(rapid.IntRange(0, 3).Draw(t, "step")),
 			ToQMgr: name, BindTo: []string{name, "QM3"}, After: &api.MoveKey{PutDateTime: 8}, MaxLength: int(n), Rejections: []api.Rejection{{Key: api.MoveKey{PutDateTime: 9}, Reason: mqi.MQRC_MD_ERROR}},
 		}, nil
 	case 12:
@@ -115,6 +116,7 @@ func drawRequest(t *rapid.T) (req api.Request, body []byte) {
 	default:
 		return api.MoveReq{
 			From: name, To: name, Max: int(n), After: api.MoveCursor{Priority: n, Seq: uint64(h), Valid: true},
+			Plan: rapid.Bool().Draw(t, "plan"), Only: rapid.SampledFrom([][]api.Moved{nil, {{Key: api.MoveKey{PutDateTime: 3}, QMgr: name}}}).Draw(t, "only"),
 			Until: 1 << 60, Group: int(n), EvenIfBound: true, DryRun: rapid.Bool().Draw(t, "dry"),
 			Skip: []api.MoveKey{{MsgId: drawID(t, "id"), CorrelId: drawID(t, "id"), PutDateTime: 12345}},
 			Run:  rapid.Uint64().Draw(t, "run"), Room: []api.MoveRoom{{QMID: name, Messages: int(n), MaxMsgL: 7}},

@@ -65,3 +65,6 @@ func (p *Process) Stop(tb testing.TB) {
 		tb.Errorf("%v ended with exit status %d: %s", p.cmd.Args, code, tail(p.stderr.String(), 2000))
 	}
 }
+
+// PID returns the id of the process.
+func (p *Process) PID() int { return p.cmd.Process.Pid }
