@@ -2,6 +2,7 @@ package killtest
 
 import (
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -75,14 +76,26 @@ func killMover(t *testing.T, connect string, kill func(*ward, *testing.T)) {
 	kills, qm2 := min(*rounds, 20), w.qm[1]
 	total := 300 * kills
 	w.trio.strand(t, w.queue, names(0, total, "m"))
+	own, peer := freeAddress(t), freeAddress(t)
 	for name, text := range map[string]string{
 		"rules.yaml": trailRules,
-		"d2.yaml":    fmt.Sprintf("queue_manager: {name: QM2, %s}\nobserve: false\nrules: [rules.yaml]\nstartup_grace: 200ms\n", connect),
+		"d2.yaml": fmt.Sprintf("queue_manager: {name: QM2, %s}\nobserve: false\nrules: [rules.yaml]\nstartup_grace: 200ms\n"+
+			"http: {listen: %q}\npeers: [{url: \"http://%s\"}]\n", connect, own, peer),
+		"d3.yaml": fmt.Sprintf("queue_manager: {name: QM3}\nobserve: false\nrules: [rules.yaml]\nhttp: {listen: %q}\n", peer),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
+	// On IBM MQ messages move only if a peer confirms a reader. This one reads nothing.
+	reader, err := w.qm[2].Dial(t.Context(), "reader")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := reader.Open(t.Context(), mqi.OD{ObjectName: w.queue}, mqi.MQOO_INPUT_SHARED); err != nil {
+		t.Fatal(err)
+	}
+	proctest.Spawn(t, program.Command(t, qm2.Data, "situationd", "run", "--config", filepath.Join(dir, "d3.yaml")))
 	conn, err := qm2.Dial(t.Context(), "watcher")
 	if err != nil {
 		t.Fatal(err)
@@ -99,7 +112,7 @@ func killMover(t *testing.T, connect string, kill func(*ward, *testing.T)) {
 	}
 	w.run(t)
 	for range kills {
-		falls(total)
+		falls(total) // reads the present depth
 		falls(max(depth-100, 0))
 		pause(between(r, 0, 10*time.Millisecond))
 		kill(w, t)
@@ -108,6 +121,19 @@ func killMover(t *testing.T, connect string, kill func(*ward, *testing.T)) {
 	w.daemon.Stop(t)
 	w.settled(t)
 	checkRecords(t, w, total)
+	if err := reader.Disconnect(t.Context()); err != nil {
+		t.Error(err)
+	}
+}
+
+func freeAddress(t *testing.T) string {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	return l.Addr().String()
 }
 
 // checkRecords looks up each message on QM3 in the file of QM2's daemon.
