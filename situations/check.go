@@ -49,7 +49,7 @@ func (l *loader) lintRecovery(s *Situation) {
 	}
 	canClear := false
 	p.forEachCombination(func(row *Row, _ []int) bool {
-		canClear = s.Formula.Eval(row) == False && s.Recovery.Eval(row) == True
+		canClear = !l.used.mayTry() || s.Formula.Eval(row) == False && s.Recovery.Eval(row) == True
 		return !canClear
 	})
 	if !canClear {
@@ -64,7 +64,9 @@ func (l *loader) lintConstant(s *Situation) {
 	}
 	seen := map[Verdict]bool{}
 	p.forEachCombination(func(row *Row, _ []int) bool {
-		seen[s.Formula.Eval(row)] = true
+		if seen[s.Formula.Eval(row)] = true; !l.used.mayTry() {
+			seen[True], seen[False] = true, true
+		}
 		return len(seen) < 2
 	})
 	at := l.At(s.formulaNode)
@@ -196,13 +198,20 @@ func (w *checkBudget) valuesWhereBothRun(a *Situation, x *Action, b *Situation, 
 			fs = append(fs, f)
 		}
 	}
+	length := 0
+	for _, f := range fs {
+		length += len(f.source)
+	}
+	w.remaining -= costFormulaByte * length
 	p := testValuesOf(fs...)
 	if p == nil {
 		return ""
 	}
 	example := ""
 	p.forEachCombination(func(row *Row, choice []int) bool {
-		w.remaining -= costCombination
+		if w.remaining -= costCombination + length/4; w.remaining <= 0 {
+			return false
+		}
 		for _, f := range fs {
 			if f.Eval(row) != True {
 				return true
@@ -234,7 +243,7 @@ func (w *checkBudget) checkLoweringIsUndone(list []*Situation, undoers *watchInd
 		if !known || raises(a) || a.Claim || mayUndoLowering(s.OnClear) {
 			continue
 		}
-		for _, j := range undoers.candidates(s, len(list)) {
+		for _, j := range undoers.candidates(s, len(list), w) {
 			if w.remaining <= 0 || j != i && w.watchesOverlap(list[j], s) {
 				return
 			}

@@ -295,7 +295,7 @@ func (c *compiler) compileTextTest(n *ast.BinaryNode, left, right term) term {
 	if !ok {
 		return c.fail(n.Right, "type", "", "the pattern after matches must be a text in quotes")
 	}
-	re, err := compileRegexp(pattern.Value)
+	re, err := c.compileRegexp(pattern.Value)
 	if err != nil {
 		return c.fail(n.Right, "pattern", "", "%v", err)
 	}

@@ -47,7 +47,7 @@ func compileWithoutSuggestions(t *attributeTable, source string, lever Lever) (*
 		return nil, []formulaError{*mistake}
 	}
 	f := &Formula{source: source, table: c.table, lever: lever, usedAttrs: c.usedAttrs, requiredAttrs: c.usedAttrs &^ c.testedWithKnown, usesReadersOrKnown: c.usesReadersOrKnown, calculates: c.calculates,
-		eval: root.boolean, comparisons: c.comparisons, historyCalls: c.historyCalls, refs: c.refs, hostRefs: c.hostRefs}
+		eval: root.boolean, comparisons: c.comparisons, historyCalls: c.historyCalls, refs: c.refs, hostRefs: c.hostRefs, patternSize: c.patternSize}
 	return f, nil
 }
 

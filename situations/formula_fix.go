@@ -10,12 +10,16 @@ const maxSuggestionLength = 160
 // addSuggestions adds the fully corrected formula to each mistake's help. It offers the whole formula,
 // because a user might paste a fragment in place of the whole.
 func addSuggestions(t *attributeTable, mistakes []formulaError) {
+	var proposed, corrected string
 	for i := range mistakes {
 		e := &mistakes[i]
 		if e.correctedFormula == "" {
 			continue
 		}
-		switch corrected := formulaOnOneLine(correctAll(t, e.correctedFormula)); {
+		if e.correctedFormula != proposed {
+			proposed, corrected = e.correctedFormula, formulaOnOneLine(correctAll(t, e.correctedFormula))
+		}
+		switch {
 		case corrected == "":
 		case len(corrected) <= maxSuggestionLength:
 			e.help = append(e.help, "write: "+corrected)

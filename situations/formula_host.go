@@ -180,7 +180,7 @@ func checkProbes(rs *RuleSet) {
 			continue
 		}
 		for _, m := range s.hostRefs() {
-			if m.kind != "PROBE" || slices.Contains(names, m.arg) {
+			if m.kind != "PROBE" || slices.Contains(names, m.arg) || s.doc.GaveUp() {
 				continue
 			}
 			hint := ""

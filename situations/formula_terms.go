@@ -3,8 +3,6 @@ package situations
 import (
 	"fmt"
 	"math"
-	"regexp"
-	"strconv"
 	"strings"
 
 	"github.com/expr-lang/expr/ast"
@@ -59,6 +57,7 @@ type compiler struct {
 	testedWithKnown    uint64 // attributes tested with known(); the formula itself handles their absence
 	usesReadersOrKnown bool
 	calculates         bool
+	patternSize        int
 	comparisons        []formulaComparison
 	historyCalls       []historyCall
 	refs               []string
@@ -407,12 +406,4 @@ func (e *evaluation) requireFinite(f float64) float64 {
 		return 0
 	}
 	return f
-}
-
-func compileRegexp(pattern string) (*regexp.Regexp, error) {
-	re, err := regexp.Compile(pattern)
-	if err != nil {
-		return nil, fmt.Errorf("%s is not a regular expression", strconv.Quote(pattern))
-	}
-	return re, nil
 }

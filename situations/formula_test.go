@@ -188,7 +188,7 @@ func TestFormula_Mistakes(t *testing.T) {
 		{"CURDEPTH in 1..5", "column 13: a formula has no ranges; compare with both ends"},
 		{"CURDEPTH in PUT", "column 13: in must be followed by a list in [ ]"},
 		{"CURDEPTH in []", "column 13: the list after in is empty"},
-		{`CURDEPTH in ["a"]`, "column 14: the list after in holds constants of the same type as CURDEPTH"},
+		{`CURDEPTH in ["a"]`, "column 14: the list after in needs constants of the same type as CURDEPTH"},
 		{`PUT in ["ENABLE"]`, `column 9: PUT is never "ENABLE"; it is ENABLED or DISABLED; did you mean ENABLED?`},
 		{`PUT == "enabled"`, `column 8: PUT is never "enabled"; it is ENABLED or DISABLED; did you mean ENABLED?`},
 		{`DESCR matches "["`, `column 15: "[" is not a regular expression`},

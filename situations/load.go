@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -20,7 +19,6 @@ const (
 	maxSituations = 5000
 	maxActions    = 32
 	maxListItems  = 1000
-	maxNames      = 100_000 // in all lists together; YAML aliases can repeat one list many times
 	maxTextBytes  = 4096
 )
 
@@ -54,18 +52,24 @@ func loadWithBudget(budget int, std Standards, files ...File) (*RuleSet, []Probl
 	rs := &RuleSet{}
 	digest := sha256.New()
 	var docs []*yamlfile.Document
+	used, complete := &loadTotals{}, true
 	for _, f := range files {
 		d := yamlfile.Read(f, ruleKind)
 		docs = append(docs, d)
 		rs.Files = append(rs.Files, f.Name)
 		fmt.Fprintf(digest, "%d %s\n%s", len(f.Data), f.Name, f.Data)
-		if d.Root != nil {
-			l := loader{Document: d, rules: rs, standards: std, macroTable: macroTable{map[string][]string{}, map[string]string{}, map[string]string{}}}
-			l.readFile()
+		if used.addFile(d, len(f.Data)) && d.Root != nil {
+			newLoader(d, rs, used, std).readFile()
+		}
+		d.Root = nil // the situations keep the few nodes that they need
+		if complete = !d.GaveUp(); !complete {
+			break
 		}
 	}
 	rs.Revision = hex.EncodeToString(digest.Sum(nil))[:12]
-	checkAcrossSituations(rs, budget)
+	if complete { // else the skipped situations would seem to be missing
+		checkAcrossSituations(rs, budget)
+	}
 	var problems []Problem
 	for _, d := range docs {
 		problems = append(problems, d.Problems()...)
@@ -80,6 +84,7 @@ func loadWithBudget(budget int, std Standards, files ...File) (*RuleSet, []Probl
 type loader struct {
 	*yamlfile.Document
 	rules      *RuleSet
+	used       *loadTotals
 	loc        *time.Location
 	version    int
 	standards  Standards
@@ -87,6 +92,10 @@ type loader struct {
 	group      Group // group of the situation being read
 	table      *attributeTable
 	macroTable macroTable
+}
+
+func newLoader(d *yamlfile.Document, rs *RuleSet, used *loadTotals, std Standards) *loader {
+	return &loader{Document: d, rules: rs, used: used, standards: std, macroTable: macroTable{map[string][]string{}, map[string]string{}, map[string]string{}}}
 }
 
 // actionLoader reads lists of actions.
@@ -147,7 +156,9 @@ func (l *loader) readFile() {
 	}
 	for _, item := range list.Content {
 		if len(l.rules.Situations) >= maxSituations {
-			l.Fail(l.At(item), "too-long", "", "there are more than %d situations", maxSituations)
+			l.Abort(l.At(item), "", "there are more than %d situations", maxSituations)
+		}
+		if l.GaveUp() {
 			return
 		}
 		l.readSituation(item)
@@ -247,80 +258,6 @@ func (l *loader) readActAgain(n *yaml.Node) ActAgain {
 		return ActAgain{}
 	}
 	return ActAgain{EverySample: l.OneOf(n, "act_again", []string{"after_false", "every_sample"}) == "every_sample"}
-}
-
-var (
-	mqName    = regexp.MustCompile(`^[A-Za-z0-9./_%]+$`)
-	mqPattern = regexp.MustCompile(`^!?[A-Za-z0-9./_%*?]+$`)
-)
-
-const maxMQName = 48
-
-// readNames reads a list of names, patterns and excludes.
-func (l *loader) readNames(n *yaml.Node, key string, allowAll bool) Names {
-	var out []string
-	nodes := l.List(n, key)
-	if len(nodes) > maxListItems {
-		l.Fail(l.At(n), "too-long", "", "%s lists more than %d names", key, maxListItems)
-		return NewNames()
-	}
-	if l.rules.nameCount += len(nodes); l.rules.nameCount > maxNames {
-		l.Fail(l.At(n), "too-long", "use patterns", "the lists of names hold more than %d together", maxNames)
-		return NewNames()
-	}
-	for _, item := range nodes {
-		s, ok := l.Scalar(item, key, "")
-		if !ok {
-			continue
-		}
-		if allowAll && s == "all" {
-			if len(nodes) > 1 {
-				l.Fail(l.At(item), "value", "", "all cannot be combined with names")
-			}
-			return NewNames()
-		}
-		list, isList := l.expandList(item, s)
-		if !isList {
-			list = []string{s}
-		}
-		if l.rules.nameCount += len(list) - 1; l.rules.nameCount > maxNames {
-			l.Fail(l.At(n), "too-long", "use patterns", "the lists of names hold more than %d together", maxNames)
-			return NewNames()
-		}
-		for _, name := range list {
-			if l.checkMQName(item, name, isList) {
-				out = append(out, name)
-			}
-		}
-	}
-	return NewNames(out...)
-}
-
-// checkMQName checks an MQ name or pattern. fromList is set if the name comes from a named list.
-func (l *loader) checkMQName(item *yaml.Node, s string, fromList bool) bool {
-	bare, at := strings.TrimPrefix(s, "!"), l.At(item)
-	switch {
-	case !mqPattern.MatchString(s):
-		if !fromList {
-			at = l.invalidCharPosition(item, s)
-		}
-		l.Fail(at, "name", "a name has letters, digits and . / _ %; a pattern also * and ?", "%q is not a valid MQ name", s)
-	case len(bare) > maxMQName:
-		l.Fail(at, "name", "", "%s has %d characters; an MQ name has at most %d", s, len(bare), maxMQName)
-	default:
-		return true
-	}
-	return false
-}
-
-// invalidCharPosition returns the position of the first character that a name must not contain.
-func (l *loader) invalidCharPosition(n *yaml.Node, s string) yamlfile.Place {
-	for i, r := range []rune(s) {
-		if !mqName.MatchString(string(r)) && !(r == '*' || r == '?' || r == '!' && i == 0) {
-			return l.Stretch(yamlfile.Follow(n), i, i+1)
-		}
-	}
-	return l.At(n)
 }
 
 // readSituation reads one entry of the list of situations.
@@ -542,10 +479,11 @@ func (l *loader) readFormula(n *yaml.Node, name string, lever Lever) *Formula {
 		return nil
 	}
 	s, expansions, ok := l.expandMacros(n, s)
-	if !ok {
+	if !ok || l.GaveUp() {
 		return nil
 	}
 	f, mistakes := compileFormula(l.table, s, lever)
+	l.used.addFormula(l.Document, n, s, f)
 	for _, e := range mistakes {
 		if len(expansions) > 0 { // a suggestion would show lists and macros expanded
 			e.from, e.to = toSourceRange(expansions, e.from, e.to)

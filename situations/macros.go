@@ -45,12 +45,14 @@ func (l *loader) forEachNamedEntry(n *yaml.Node, key, help string, read func(nam
 	for i := 0; i+1 < len(m.Content); i += 2 {
 		k, v := m.Content[i], m.Content[i+1]
 		switch {
+		case l.GaveUp():
+			return
 		case i/2 >= maxMacros:
 			l.Fail(l.At(k), "too-long", "", "%s has more than %d names", key, maxMacros)
 			return
 		case !macroName.MatchString(k.Value):
 			l.Fail(l.At(k), "name", help, "%q is not a name here; it has letters, digits and _", k.Value)
-		case slices.Contains(l.macroTable.names(), k.Value):
+		case l.macroTable.listLiterals[k.Value] != "" || l.macroTable.macros[k.Value] != "":
 			l.Fail(l.At(k), "twice", "", "another list or macro is called %s already", k.Value)
 		default:
 			read(k.Value, v)
@@ -64,6 +66,9 @@ func (l *loader) readLists(n *yaml.Node) {
 		nodes := l.List(v, name)
 		if len(nodes) > maxListItems {
 			l.Fail(l.At(v), "too-long", "", "%s lists more than %d names", name, maxListItems)
+			return
+		}
+		if !l.used.addNames(l.Document, v, len(nodes)) {
 			return
 		}
 		var list, texts []string

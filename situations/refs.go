@@ -1,6 +1,7 @@
 package situations
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/expr-lang/expr/ast"
@@ -39,19 +40,27 @@ func (s *Situation) referencedNames() []string {
 	return list
 }
 
+// maxLoopSearches bounds the cycles that are described. It exceeds the references of one situation, so the
+// first cycle is always found.
+const maxLoopSearches = maxNodes + 1
+
 // checkRefs rejects a reference to an unknown situation, and a cycle of references.
-func checkRefs(list []*Situation) {
+func (w *checkBudget) checkRefs(list []*Situation) {
 	byName := map[string]*Situation{}
 	names := make([]string, 0, len(list))
 	for _, s := range list {
 		byName[s.Name] = s
 		names = append(names, s.Name)
 	}
+	inLoop, searches := loopEnds(list, byName), 0
 	for _, s := range list {
 		if s.Formula == nil {
 			continue
 		}
 		for _, name := range s.referencedNames() {
+			if s.doc.GaveUp() {
+				break
+			}
 			at := yamlfile.Place{Line: s.Line, Column: s.Column, Length: 1}
 			if s.formulaNode != nil {
 				at = s.doc.At(s.formulaNode)
@@ -65,18 +74,48 @@ func checkRefs(list []*Situation) {
 				s.doc.Fail(at, "name", "", "no situation is called %s%s", name, hint)
 				continue
 			}
-			if chain := findRefChain(other, s, byName, map[*Situation]bool{}); chain != nil {
+			var chain []string
+			if inLoop[s] && searches < maxLoopSearches {
+				searches++
+				chain = findRefChain(other, s, byName, map[*Situation]bool{})
+				slices.Reverse(chain)
+			}
+			if chain != nil {
 				s.doc.Fail(at, "loop", "", "this formula leads back to its own situation: %s", strings.Join(append([]string{s.Name}, chain...), " asks for "))
 				continue
 			}
-			if !other.Enabled || !other.Distribution.overlaps(&s.Distribution) {
+			if !other.Enabled || !w.namesOverlap(&other.Distribution, &s.Distribution) {
 				s.doc.Warn(at, "situation-unknown", "", "%s does not run where %s does, so the formula is unknown", name, s.Name)
 			}
 		}
 	}
 }
 
-// findRefChain returns a chain of references from one situation to another, or nil.
+// loopEnds returns at least one situation of each cycle of references. It visits each reference once.
+func loopEnds(list []*Situation, byName map[string]*Situation) map[*Situation]bool {
+	ends, started, finished := map[*Situation]bool{}, map[*Situation]bool{}, map[*Situation]bool{}
+	var visit func(s *Situation)
+	visit = func(s *Situation) {
+		if s == nil || s.Formula == nil || started[s] {
+			return
+		}
+		started[s] = true
+		for _, name := range s.referencedNames() {
+			next := byName[name]
+			if started[next] && !finished[next] {
+				ends[s], ends[next] = true, true
+			}
+			visit(next)
+		}
+		finished[s] = true
+	}
+	for _, s := range list {
+		visit(s)
+	}
+	return ends
+}
+
+// findRefChain returns a chain of references from one situation to another in reverse order, or nil.
 func findRefChain(from, to *Situation, byName map[string]*Situation, seen map[*Situation]bool) []string {
 	if from == to {
 		return []string{from.Name}
@@ -88,7 +127,7 @@ func findRefChain(from, to *Situation, byName map[string]*Situation, seen map[*S
 	for _, name := range from.referencedNames() {
 		if next := byName[name]; next != nil {
 			if chain := findRefChain(next, to, byName, seen); chain != nil {
-				return append([]string{from.Name}, chain...)
+				return append(chain, from.Name)
 			}
 		}
 	}

@@ -20,9 +20,8 @@ type RuleSet struct {
 	Probes     []Probe
 	Files      []string
 	// Revision is a digest of the texts: equal texts have equal revisions.
-	Revision  string
-	zone      *time.Location // time zone of the first file
-	nameCount int            // number of names in all lists, counted during loading
+	Revision string
+	zone     *time.Location // time zone of the first file
 }
 
 // Situation is one rule, checked and compiled. Immutable.

@@ -63,6 +63,7 @@ type testLoader struct {
 	sample       time.Duration // 0 if the file states none
 	grace        time.Duration
 	tests        []ruleTest
+	used         testTotals
 }
 
 func (l *testLoader) readFile() {
@@ -88,7 +89,9 @@ func (l *testLoader) readFile() {
 	}
 	for _, item := range l.List(n, "tests") {
 		if len(l.tests) >= maxTests {
-			l.Fail(l.At(item), "too-long", "", "there are more than %d tests", maxTests)
+			l.Abort(l.At(item), "", "there are more than %d tests", maxTests)
+		}
+		if l.GaveUp() {
 			return
 		}
 		l.readTest(item)
@@ -102,6 +105,7 @@ func (l *testLoader) readRuleFiles(top yamlfile.Entries) {
 		return
 	}
 	var files []File
+	size := 0
 	for _, item := range l.List(n, "rule_files") {
 		name, ok := l.Scalar(item, "rule_files", "")
 		if !ok {
@@ -117,6 +121,9 @@ func (l *testLoader) readRuleFiles(top yamlfile.Entries) {
 			continue
 		}
 		files = append(files, File{Name: full, Data: data})
+		if size += len(data); size > maxRuleBytes {
+			break // LoadWith reports it
+		}
 	}
 	l.rules, l.ruleProblems = LoadWith(cmp.Or(l.opts.Standards, DefaultStandards()), files...)
 }
@@ -148,10 +155,15 @@ func (l *testLoader) readTest(n *yaml.Node) {
 	}
 	if x := entries.Get("expect"); x != nil {
 		for _, item := range l.List(x, "expect") {
-			l.readExpectation(&t, item)
+			if l.used.addExpectation(l.Document, item) {
+				l.readExpectation(&t, item)
+			}
 		}
 	} else {
 		l.Fail(yamlfile.StartOf(n), "missing", "write: expect: and a list", "the test expects nothing")
+	}
+	if !l.GaveUp() && l.rules != nil {
+		l.used.addWork(l.Document, n, t.work(len(l.rules.Situations)))
 	}
 	l.tests = append(l.tests, t)
 }
@@ -163,8 +175,15 @@ func (l *testLoader) readItems(t *ruleTest, n *yaml.Node) {
 		return
 	}
 	var seriesNodes []*yaml.Node
-	for i := 0; i+1 < len(m.Content); i += 2 {
+	if len(m.Content)/2 > maxTestItems {
+		l.Abort(l.At(n), "", "a test has at most %d items", maxTestItems)
+	}
+	for i := 0; i+1 < len(m.Content) && !l.GaveUp(); i += 2 {
 		seriesNodes = append(seriesNodes, l.readItem(t, m.Content[i], m.Content[i+1])...)
+		l.used.checkValues(l.Document, m.Content[i], len(seriesNodes)*t.columns)
+	}
+	if l.used.values += len(seriesNodes) * t.columns; l.GaveUp() {
+		return
 	}
 	sort.Slice(t.items, func(i, j int) bool {
 		a, b := &t.items[i], &t.items[j]
@@ -200,7 +219,7 @@ func (l *testLoader) readItem(t *ruleTest, k, v *yaml.Node) []*yaml.Node {
 	table := l.tableOf(ParseItem(queue))
 	it := testItem{qmgr: qmgr, queue: queue, series: map[string][]string{}}
 	var nodes []*yaml.Node
-	for i := 0; i+1 < len(m.Content); i += 2 {
+	for i := 0; i+1 < len(m.Content) && l.used.checkValues(l.Document, k, len(nodes)*t.columns); i += 2 {
 		name, value := m.Content[i], yamlfile.Follow(m.Content[i+1])
 		if s := l.readSeries(table, name, value); s != nil {
 			it.series[name.Value] = s
@@ -268,7 +287,12 @@ func (l *testLoader) readSeries(table *attributeTable, name, value *yaml.Node) [
 		if s == noAnswer || s == noValue || s == noQueue || a == nil {
 			continue
 		}
-		if _, err := strconv.Atoi(s); a.Type == typeNumber && err != nil {
+		number, err := strconv.Atoi(s)
+		if a.Name == "READY_ELSEWHERE" && number > maxAvailable {
+			l.Fail(l.At(value), "series", "", "a test has at most %d other instances", maxAvailable)
+			return nil
+		}
+		if a.Type == typeNumber && err != nil {
 			l.Fail(l.At(value), "series", "a series has numbers, _ for no answer, ? for no value, - for no queue, and 1x6 for six times 1", "%s is not a number", s)
 			return nil
 		}

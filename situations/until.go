@@ -38,14 +38,14 @@ func (u *Until) reason(endedByOther bool) string {
 
 // checkUntil rejects an until that names an unknown situation or forms a cycle. A cycle would have
 // no valid evaluation order.
-func checkUntil(list []*Situation) {
+func (w *checkBudget) checkUntil(list []*Situation) {
 	byName := map[string]*Situation{}
 	for _, s := range list {
 		byName[s.Name] = s
 	}
 	for _, s := range list {
 		name := s.Until.Situation
-		if name == "" || s.untilNode == nil {
+		if name == "" || s.untilNode == nil || s.doc.GaveUp() {
 			continue
 		}
 		at := s.doc.At(s.untilNode)
@@ -66,7 +66,7 @@ func checkUntil(list []*Situation) {
 			s.doc.Fail(at, "loop", "", "until leads back to %s: %s", s.Name, loop)
 			continue
 		}
-		if !other.Enabled || !other.Watch.overlaps(&s.Watch) || !other.Distribution.overlaps(&s.Distribution) {
+		if !other.Enabled || !w.situationsOverlap(other, s) {
 			s.doc.Warn(at, "until-never", "", "%s is never open for an item that %s watches, so it ends nothing", name, s.Name)
 		}
 	}

@@ -9,14 +9,24 @@ import (
 // matches any characters and ? matches one.
 type Names struct {
 	exact    []string
+	sorted   []string // the exact names of a long list, for a binary search
 	patterns []string
 	excluded []string
 	all      bool
 	written  []string // as written in the file
 }
 
+// shortList is the number of names up to which a linear search is faster.
+const shortList = 16
+
 // Names reports whether the list contains the exact name, ignoring patterns and excludes.
-func (n *Names) Names(name string) bool { return slices.Contains(n.exact, name) }
+func (n *Names) Names(name string) bool {
+	if n.sorted == nil {
+		return slices.Contains(n.exact, name)
+	}
+	_, found := slices.BinarySearch(n.sorted, name)
+	return found
+}
 
 // Patterns reports whether the list matches names that are not in it.
 func (n *Names) Patterns() bool { return n.all || len(n.patterns) > 0 }
@@ -38,6 +48,10 @@ func NewNames(list ...string) Names {
 		}
 	}
 	n.all = n.all || !included
+	if len(n.exact) > shortList {
+		n.sorted = slices.Clone(n.exact)
+		slices.Sort(n.sorted)
+	}
 	return n
 }
 
@@ -53,14 +67,7 @@ func (n *Names) Match(name string) bool {
 }
 
 // Exactly reports whether the list contains the exact name and does not exclude it.
-func (n *Names) Exactly(name string) bool {
-	for _, s := range n.exact {
-		if s == name {
-			return !n.excludes(name)
-		}
-	}
-	return false
-}
+func (n *Names) Exactly(name string) bool { return n.Names(name) && !n.excludes(name) }
 
 func (n *Names) excludes(name string) bool { return matchesAny(n.excluded, name) }
 
@@ -153,56 +160,4 @@ func (w *Watch) Match(row *Row) bool {
 // Its situations stay selected, with unknown values.
 func (r *Row) clustersUnknown() bool {
 	return len(r.Clusters) == 0 && !r.Absent && slices.Contains(r.Missing, "CLUSTER") && slices.Contains(r.Missing, "CURDEPTH")
-}
-
-// overlaps reports whether some name could match both lists. It applies excludes only to exact names.
-func (n *Names) overlaps(o *Names) bool {
-	for _, s := range n.exact {
-		if o.Match(s) && !n.excludes(s) {
-			return true
-		}
-	}
-	for _, s := range o.exact {
-		if n.Match(s) && !o.excludes(s) {
-			return true
-		}
-	}
-	if n.all && (o.all || len(o.patterns) > 0) || o.all && len(n.patterns) > 0 {
-		return true
-	}
-	for _, a := range n.patterns {
-		for _, b := range o.patterns {
-			if globsOverlap(a, b) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// globsOverlap reports whether some name matches both patterns.
-func globsOverlap(a, b string) bool {
-	// row[j] is true if some name matches both a[i:] and b[j:]. The table is filled from the ends.
-	next := make([]bool, len(b)+1)
-	for i := len(a); i >= 0; i-- {
-		row := make([]bool, len(b)+1)
-		for j := len(b); j >= 0; j-- {
-			switch {
-			case i == len(a) && j == len(b):
-				row[j] = true
-			case i < len(a) && a[i] == '*':
-				row[j] = next[j] || j < len(b) && row[j+1]
-			case j < len(b) && b[j] == '*':
-				row[j] = row[j+1] || i < len(a) && next[j]
-			case i < len(a) && j < len(b):
-				row[j] = (a[i] == '?' || b[j] == '?' || a[i] == b[j]) && next[j+1]
-			}
-		}
-		next = row
-	}
-	return next[0]
-}
-
-func (w *Watch) overlaps(o *Watch) bool {
-	return w.group() == o.group() && w.names().overlaps(o.names()) && (w.Cluster.Empty() || o.Cluster.Empty() || w.Cluster.overlaps(&o.Cluster))
 }

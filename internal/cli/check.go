@@ -114,10 +114,13 @@ var problemFormats = map[string]func([]yamlfile.Problem) []byte{
 // appendNew appends the problems that are not in the list yet. Several daemon files may name the same
 // rule file.
 func appendNew(list, found []situations.Problem) []situations.Problem {
+	known := map[string]bool{}
+	for _, p := range list {
+		known[p.String()] = true
+	}
 	for _, p := range found {
-		known := slices.ContainsFunc(list, func(q situations.Problem) bool { return q.String() == p.String() })
-		if !known {
-			list = append(list, p)
+		if text := p.String(); !known[text] {
+			known[text], list = true, append(list, p)
 		}
 	}
 	return list

@@ -52,6 +52,7 @@ func checkPrograms(cfg *config.Config, rules *situations.RuleSet) []yamlfile.Pro
 			out = append(out, *p)
 		}
 	}
+	probes := rules.ProbesOf(cfg.QueueManager.Name)
 	for _, s := range rules.Situations {
 		if !s.Runs(cfg.QueueManager.Name) {
 			continue
@@ -61,7 +62,7 @@ func checkPrograms(cfg *config.Config, rules *situations.RuleSet) []yamlfile.Pro
 				judge(s, "situation "+s.Name, a.Args[0])
 			}
 		}
-		for _, p := range rules.ProbesOf(cfg.QueueManager.Name) {
+		for _, p := range probes {
 			if len(p.Command) > 0 {
 				judge(s, "probe "+p.Name, p.Command[0])
 			}

@@ -45,7 +45,7 @@ func (d *Document) readYAML(data []byte) bool {
 		return false
 	}
 	d.Root = root
-	return d.checkNodes(root, 0)
+	return d.checkNodes(root, 0) && d.checkAliases()
 }
 
 // checkEncoding rejects invalid UTF-8, and characters that are invisible or would shift line numbers.
@@ -207,6 +207,9 @@ func (d *Document) Mapping(n *yaml.Node, section, help string) Entries {
 	es := Entries{}
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		k, v := n.Content[i], n.Content[i+1]
+		if d.GaveUp() && len(n.Content) > 2*maxErrors {
+			break // no kind of map has so many keys
+		}
 		if k.Kind != yaml.ScalarNode {
 			d.Fail(d.At(k), "yaml", "", "a key is a plain word")
 			continue

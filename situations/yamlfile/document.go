@@ -11,8 +11,12 @@ import (
 	"github.com/situationd/situationd/internal/wording"
 )
 
-// maxProblems limits the problems that are reported for one file.
-const maxProblems = 20
+// Limits of the problems of one file.
+const (
+	maxProblems = 20     // that are reported
+	maxErrors   = 200    // after which a reader gives up
+	maxStored   = 10_000 // of each severity
+)
 
 // File is a file to read: its name, for messages, and its text.
 type File struct {
@@ -59,6 +63,13 @@ type Document struct {
 	lines         []string
 	isWindows1252 bool // the text appears to be Windows-1252
 	problems      []Problem
+
+	errors, warnings int // found so far, stored or not
+	countAtLastError int
+	aborted          bool
+	// decoded is the line that runesOf has returned last. A file in JSON may be one long line.
+	decoded     []rune
+	decodedLine int
 }
 
 // Read parses a file. If that fails, Root is nil and Problems has the reason.
@@ -100,7 +111,22 @@ func (d *Document) line(n int) string {
 	return d.lines[n-1]
 }
 
+// runesOf returns the characters of a line. The caller must not change them.
+func (d *Document) runesOf(n int) []rune {
+	if n != d.decodedLine {
+		d.decoded, d.decodedLine = []rune(d.line(n)), n
+	}
+	return d.decoded
+}
+
 func (d *Document) report(sev Severity, at Place, code, message string, help ...string) {
+	count := &d.warnings
+	if sev == SeverityError {
+		count, d.countAtLastError = &d.errors, d.Count()+1
+	}
+	if *count++; *count > maxStored {
+		return
+	}
 	if at.Line < 1 {
 		at.Line = 1
 	}
@@ -118,6 +144,17 @@ func (d *Document) Fail(at Place, code, help, format string, args ...any) {
 	d.report(SeverityError, at, code, fmt.Sprintf(format, args...), splitHelp(help)...)
 }
 
+// Abort reports that the file is too large in some respect, and makes GaveUp true.
+func (d *Document) Abort(at Place, help, format string, args ...any) {
+	if !d.aborted {
+		d.aborted = true
+		d.Fail(at, "too-long", help, format, args...)
+	}
+}
+
+// GaveUp reports whether the reader should skip the rest of the file, after Abort or very many errors.
+func (d *Document) GaveUp() bool { return d.aborted || d.errors >= maxErrors }
+
 // Warn reports a warning.
 func (d *Document) Warn(at Place, code, help, format string, args ...any) {
 	d.report(SeverityWarning, at, code, fmt.Sprintf(format, args...), splitHelp(help)...)
@@ -132,10 +169,10 @@ func splitHelp(help string) []string {
 
 // Count is the number of problems so far. Compare it with a later Count, or give
 // it to FailedSince.
-func (d *Document) Count() int { return len(d.problems) }
+func (d *Document) Count() int { return d.errors + d.warnings }
 
 // FailedSince reports whether an error was found after the first n problems.
-func (d *Document) FailedSince(n int) bool { return HasErrors(d.problems[n:]) }
+func (d *Document) FailedSince(n int) bool { return d.countAtLastError > n }
 
 // Problems sorts the problems by position and returns the first maxProblems of them. No problem may
 // be reported afterwards.
@@ -160,6 +197,9 @@ func (d *Document) Problems() []Problem {
 		})
 		last := d.problems[maxProblems]
 		last.Code, last.Message, last.Help = "too-many", wording.CountAs(excess, "more like these is", "more like these are")+" not shown", nil
+		if d.GaveUp() {
+			last.Message = "at least " + last.Message
+		}
 		d.problems = append(d.problems[:maxProblems:maxProblems], last)
 	}
 	return d.problems

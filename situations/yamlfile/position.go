@@ -61,7 +61,7 @@ type charPosition struct{ line, col int }
 // and the value side by side, skipping folded white space and decoding escapes, so it works for
 // every style of scalar. It returns nil if the two do not match.
 func (d *Document) charPositions(n *yaml.Node) []charPosition {
-	w := scalarWalker{d: d, line: n.Line, lineText: []rune(d.line(n.Line)), col: n.Column}
+	w := scalarWalker{d: d, line: n.Line, lineText: d.runesOf(n.Line), col: n.Column}
 	style := n.Style &^ yaml.TaggedStyle
 	switch style {
 	case yaml.LiteralStyle, yaml.FoldedStyle:
@@ -90,7 +90,7 @@ type scalarWalker struct {
 
 func (w *scalarWalker) nextLine() {
 	w.line++
-	w.lineText, w.col = []rune(w.d.line(w.line)), 1
+	w.lineText, w.col = w.d.runesOf(w.line), 1
 }
 
 // peek returns the next character, or a newline at the end of a line.

@@ -1,0 +1,58 @@
+package situations
+
+import (
+	"gopkg.in/yaml.v3"
+
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// Limits for all rule files of a daemon together. Lists, macros and YAML aliases can repeat a text many times,
+// so the size of the files alone bounds neither time nor memory.
+const (
+	maxRuleBytes    = 16 << 20
+	maxNames        = 1_000_000
+	maxFormulaBytes = 4 << 20
+	maxPatternSizes = 1_000_000 // see patternSize
+	// maxLintCombinations bounds the search for constant formulas. Later formulas are not searched.
+	maxLintCombinations = 1_000_000
+)
+
+// loadTotals counts what the files of one rule set have used of the limits. Its methods abort the file
+// that exceeds a limit.
+type loadTotals struct {
+	fileBytes, names, formulaBytes, patternSizes, lintCombinations int
+}
+
+func (t *loadTotals) addFile(d *yamlfile.Document, size int) bool {
+	if t.fileBytes += size; t.fileBytes > maxRuleBytes {
+		d.Abort(d.At(nil), "use patterns, or give each queue manager only its own files", "the rule files have more than %d MiB together", maxRuleBytes>>20)
+	}
+	return !d.GaveUp()
+}
+
+func (t *loadTotals) addNames(d *yamlfile.Document, at *yaml.Node, count int) bool {
+	if t.names += count; t.names > maxNames {
+		d.Abort(d.At(at), "use patterns", "the lists have more than %d names together", maxNames)
+	}
+	return t.names <= maxNames
+}
+
+// addFormula counts a formula with its macros expanded. f is nil if it has mistakes.
+func (t *loadTotals) addFormula(d *yamlfile.Document, at *yaml.Node, source string, f *Formula) {
+	t.formulaBytes += len(source)
+	if f != nil {
+		t.patternSizes += f.patternSize
+	}
+	switch {
+	case t.formulaBytes > maxFormulaBytes:
+		d.Abort(d.At(at), "use one situation for all items that are treated alike", "with their lists and macros, the formulas have more than %d MiB together", maxFormulaBytes>>20)
+	case t.patternSizes > maxPatternSizes:
+		d.Abort(d.At(at), "use startsWith, endsWith or contains, and smaller counts in { }", "the regular expressions of the formulas are too large together")
+	}
+}
+
+// mayTry counts one combination of test values, and reports whether the limit allows it.
+func (t *loadTotals) mayTry() bool {
+	t.lintCombinations++
+	return t.lintCombinations <= maxLintCombinations
+}
