@@ -115,6 +115,8 @@ type Instance struct {
 	// Reachable is set unless the channel is RETRYING, PAUSED or STOPPED. An INACTIVE channel and the local
 	// instance count as reachable.
 	Reachable bool
+	// Running is set if the channel runs, which shows that the other queue manager does.
+	Running bool `json:",omitempty"`
 	// Readers is the number of readers that a peer daemon reports. It is valid if ReadersKnown is set.
 	Readers      int
 	ReadersKnown bool

@@ -27,6 +27,8 @@ type PeerReport struct {
 	ServiceReport
 	Known              bool
 	CurDepth, MaxDepth int // MaxDepth is 0 if unknown
+	// Withdrawn is set if the queue manager is suspended, or its cluster receivers are stopped.
+	Withdrawn bool `json:",omitempty"`
 }
 
 // Service reports whether the local instance of a queue was served at the last sample. Only availability

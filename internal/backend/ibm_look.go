@@ -10,6 +10,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/routing"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
@@ -168,10 +169,10 @@ func (q *ibmSource) computeRoutes(ctx context.Context, sample *ibmmq.Sample, s *
 	if err != nil {
 		return err
 	}
-	choices := buildCandidates(instancesOf(sample, q.order.Base), members) // a local alias resolves to its base
-	s.routes.Share, s.routes.Reason = workloadShares(choices, s.state.UseQ == "ANY", q.order.Lever.V6)
+	choices := routing.Candidates(instancesOf(sample, q.order.Base), members) // a local alias resolves to its base
+	s.routes.Share, s.routes.Reason = routing.Shares(choices, s.state.UseQ == "ANY", q.order.Lever.V6)
 	s.targets = slices.DeleteFunc(slices.Sorted(maps.Keys(s.routes.Share)), func(name string) bool { return name == here })
-	s.starting = channelStarting(choices)
+	s.starting = routing.ChannelStarting(choices)
 	return nil
 }
 

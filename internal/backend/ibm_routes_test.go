@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/routing"
 	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -23,7 +24,7 @@ func TestWorkloadShares_FollowWeightsAndNetworkPriority(t *testing.T) {
 		{"QMID": "2", "CHANNEL": "FAST", "CLWLWGHT": "90", "NETPRTY": "1"},
 		{"QMID": "3", "CHANNEL": "TO.QM3", "CLWLWGHT": "10"},
 	}
-	got, _ := workloadShares(buildCandidates(instances, members), false, false)
+	got, _ := routing.Shares(routing.Candidates(instances, members), false, false)
 	if diff := cmp.Diff(map[string]float64{"QM2": 0.9, "QM3": 0.1}, got); diff != "" {
 		t.Error(diff)
 	}
@@ -64,7 +65,7 @@ func TestReadyElsewhere_AgreesWithWorkloadChoose(t *testing.T) {
 		if n := actions.ReadyElsewhere(row, lever); n != len(ready) {
 			t.Fatalf("ReadyElsewhere counts %d, but %v are ready", n, ready)
 		}
-		shares, reason := workloadShares(buildCandidates(instances, nil), true, lever.V6)
+		shares, reason := routing.Shares(routing.Candidates(instances, nil), true, lever.V6)
 		if len(ready) > 0 && len(shares) == 0 {
 			t.Fatalf("%v are ready, but a put fails: %s", ready, reason)
 		}

@@ -44,11 +44,16 @@ type daemonFlags struct {
 }
 
 func (f *daemonFlags) register(cmd *cobra.Command) {
-	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error { return f.check(cmd) }
 	cmd.Flags().Var(qmgrFlag{f}, "qmgr", "queue manager of the daemon (optional if only one daemon runs)")
+	f.registerPort(cmd)
+	cmd.Flags().StringVar(&f.data, "data", "", "data folder (default SITUATIOND_DATA, else the system's folder)")
+}
+
+// registerPort adds the flags that reach a daemon at its port.
+func (f *daemonFlags) registerPort(cmd *cobra.Command) {
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error { return f.check(cmd) }
 	cmd.Flags().StringVar(&f.url, "url", "", "address of the daemon, such as http://127.0.0.1:9420")
 	cmd.Flags().StringVar(&f.httpConfig, "http-config", "", "`file` with the login and certificates for a daemon's port: basic_auth, tls_config ...")
-	cmd.Flags().StringVar(&f.data, "data", "", "data folder (default SITUATIOND_DATA, else the system's folder)")
 }
 
 // daemonClient calls the API of one daemon.

@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -16,48 +14,49 @@ import (
 
 // newExplainRoutingCommand returns the command that shows where a message would go, and why.
 func newExplainRoutingCommand(env *cmdutil.Env) *cobra.Command {
-	var from, bind, format string
-	var req qmgr.ExplainReq
+	var q routingQuestion
+	var format string
 	cmd := &cobra.Command{
-		Use:   "routing QUEUE --from QM [--bind notfixed|open|group] [--qmgr QM2] [--arriving] [-o table|json|jsonl]",
+		Use:   "routing QUEUE --from QM [--bind notfixed|open|group] [--qmgr QM2] [--arriving] [--url URL] [-o table|json|jsonl]",
 		Short: "Show where a message would go, and why",
-		Long: "explain routing shows how each step of the workload algorithm treats each instance. It asks the\n" +
-			"queue manager where the message is put, and needs no daemon. It puts nothing, and does not change\n" +
-			"the next choice. The exit code is 0 if there is an explanation, even if a put would fail, and 1 if\n" +
-			"the name cannot be resolved.",
+		Long: "explain routing shows how each step of the workload algorithm treats each instance. It puts nothing,\n" +
+			"and does not change the next choice. On IBM MQ a running daemon applies the algorithm to the instances\n" +
+			"that its queue manager knows, and lists what it cannot know. An embedded queue manager answers itself.\n" +
+			"The exit code is 0 if there is an explanation, even if a put would fail, and 1 if the name cannot be resolved.",
 		Example: "  situationd explain routing DCQ1 --from QM1\n  situationd explain routing REPLIES --from QM2 --qmgr QM1 -o json",
 		Args:    cmdutil.Exactly(1),
 	}
 	data := cmdutil.DataFlag(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&from, "from", "", "queue manager where the message is put (optional if only one runs)")
-	flags.StringVar(&bind, "bind", "asqdef", "how the queue is opened: open, notfixed or group; asqdef uses DEFBIND of the instance")
-	flags.StringVar(&req.QMgr, "qmgr", "", "queue manager that the application names, as for a reply")
-	flags.BoolVar(&req.Arriving, "arriving", false, "the message arrives at that queue manager over a cluster channel")
+	flags.StringVar(&q.from, "from", "", "queue manager where the message is put (optional if only one runs)")
+	flags.StringVar(&q.bind, "bind", "asqdef", "how the queue is opened: open, notfixed or group; asqdef uses DEFBIND of the instance")
+	flags.StringVar(&q.QMgr, "qmgr", "", "queue manager that the application names, as for a reply")
+	flags.BoolVar(&q.Arriving, "arriving", false, "the message arrives at that queue manager over a cluster channel")
+	q.daemon.registerPort(cmd)
 	flags.StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		req.Queue = args[0]
+		q.Queue, q.bind, q.daemon.data = args[0], strings.ToLower(q.bind), *data
 		var err error
-		if req.Bind, err = bindOptionOf(bind); err != nil {
+		if q.Bind, err = bindOptionOf(q.bind); err != nil {
 			return err
 		}
 		if err := checkFormat("explain routing", format); err != nil {
 			return err
 		}
-		if req.Queue == "" {
+		if q.Queue == "" {
 			return cmdutil.Usagef("explain routing: the queue's name is empty")
 		}
-		dir, err := env.DataDir(*data)
+		res, err := q.ask(cmd.Context(), env)
 		if err != nil {
-			return err
+			return cmdutil.EngineExit(err)
 		}
-		return cmdutil.EngineExit(explainRouting(cmd.Context(), env, dir, from, req, format))
+		return writeRouting(env, res, format)
 	}
 	return cmd
 }
 
 func bindOptionOf(word string) (int32, error) {
-	switch strings.ToLower(word) {
+	switch word {
 	case "asqdef":
 		return 0, nil
 	case "open":
@@ -70,20 +69,7 @@ func bindOptionOf(word string) (int32, error) {
 	return 0, cmdutil.Usagef("explain routing: --bind is open, notfixed, group or asqdef, not %q", word)
 }
 
-func explainRouting(ctx context.Context, e *cmdutil.Env, dir, from string, req qmgr.ExplainReq, format string) error {
-	conn, err := e.Connect(ctx, dir, from, "explain")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = conn.Disconnect(ctx) }() // there is nothing to commit
-	res, err := conn.Explain(ctx, req)
-	if err != nil {
-		var failed *mqi.Error
-		if errors.As(err, &failed) && failed.Detail != "" {
-			return cmdutil.Failedf("explain routing %s: %s: %s", req.Queue, failed.Reason, failed.Detail)
-		}
-		return err
-	}
+func writeRouting(e *cmdutil.Env, res *qmgr.Explanation, format string) error {
 	if format == "table" {
 		return printRouting(e.Stdout, res)
 	}
@@ -134,6 +120,8 @@ func printRouting(w io.Writer, x *qmgr.Explanation) error {
 	switch {
 	case x.Chosen == nil:
 		fmt.Fprintf(&b, "=> nobody: a put gets %s\n", x.Reason)
+	case len(x.Share) > 1 && len(x.Unknown) > 0:
+		fmt.Fprintf(&b, "=> %s\n", qmgr.Shares(x.Share))
 	case len(x.Share) > 1:
 		fmt.Fprintf(&b, "=> %s; the next message goes to %s\n", qmgr.Shares(x.Share), *x.Chosen)
 	default:
@@ -141,6 +129,9 @@ func printRouting(w io.Writer, x *qmgr.Explanation) error {
 	}
 	for _, note := range x.Notes {
 		fmt.Fprintf(&b, "%s\n", cmdutil.OneLine(note))
+	}
+	for _, gap := range x.Unknown {
+		fmt.Fprintf(&b, "not known: %s\n", cmdutil.OneLine(gap))
 	}
 	_, err := io.WriteString(w, cmdutil.Folded(b.String(), width))
 	return err
@@ -181,7 +172,7 @@ func columnsOf(x *qmgr.Explanation, columns []candidate) string {
 			if next < len(s.Candidates) && (candidate{s.Candidates[next].QMgr, s.Candidates[next].Channel}) == columns[i] {
 				v := s.Candidates[next]
 				next++
-				cell = v.Value + " " + verdictWord(s.Number, v.Kept)
+				cell = v.Value + " " + verdictWord(s.Number, v.Kept && (s.Number != lastStep || len(x.Unknown) == 0))
 			}
 			row = append(row, strings.TrimSpace(cell))
 		}

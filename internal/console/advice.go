@@ -257,7 +257,10 @@ func (snap *snapshot) describeLowerings(it *judgedItem) Text {
 	var out Text
 	if len(done) > 0 {
 		text := strings.Join(done, ". ")
-		if to := snap.destinations(it.row); len(to) > 0 {
+		switch to := snap.flowOf(it.row).To; {
+		case slices.Contains(to, snap.QMgr):
+			text += ", but new messages still go to " + joinNames(to)
+		case len(to) > 0:
 			text += ": new messages go to " + joinNames(to)
 		}
 		out = Text{plain(text + ". ")}
@@ -266,21 +269,6 @@ func (snap *snapshot) describeLowerings(it *judgedItem) Text {
 		out = append(out, plain(describeMove(job)+" "))
 	}
 	return out
-}
-
-// destinations lists the other queue managers that can receive new messages for a queue.
-func (snap *snapshot) destinations(row *situations.Row) []string {
-	if row == nil {
-		return nil
-	}
-	var names []string
-	for i := range row.Instances {
-		if x := &row.Instances[i]; !x.Local && x.Put && x.Reachable && !x.Suspended {
-			names = append(names, x.QMgr)
-		}
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
 }
 
 func describeMove(j *actions.Job) string {

@@ -187,7 +187,8 @@ var paramDocs = map[string]string{
 	"advice":     "only queues with this advice: protect, prepare, acts, leave or unknown",
 	"limit":      "maximum number",
 	"name":       "the situation",
-	"qmgr":       "the queue manager",
+	"qmgr":       "the queue manager; for routing: the one that the application names",
+	"arriving":   "yes: the message arrives over a cluster channel",
 	"change":     "hold, release, revert, redistribute or cancel",
 	"file":       "the name of the file",
 }

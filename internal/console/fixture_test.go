@@ -85,7 +85,8 @@ func (w *world) Display(_ context.Context, noun, name string, handles bool) ([]m
 	return w.displays[noun], nil
 }
 
-func (w *world) Route(_ context.Context, from, queue, bind string) (*Route, error) {
+func (w *world) Route(_ context.Context, q RouteQuery) (*Route, error) {
+	from, queue, bind := q.From, q.Queue, q.Bind
 	if from != "QM2" {
 		return nil, ErrElsewhere
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -17,9 +18,9 @@ import (
 type Inquirer interface {
 	// Display runs a DISPLAY command on the daemon's queue manager. handles adds TYPE(HANDLE).
 	Display(ctx context.Context, noun, name string, handles bool) ([]map[string]string, error)
-	// Route reports where a message would go if it were put on the given queue manager. It returns
-	// ErrElsewhere if that queue manager is not on this machine.
-	Route(ctx context.Context, from, queue, bind string) (*Route, error)
+	// Route reports where a message would go. It returns ErrElsewhere if the sender is not on this machine,
+	// unless the query allows an estimate.
+	Route(ctx context.Context, q RouteQuery) (*Route, error)
 	// Neighbours lists the other queue managers on this machine.
 	Neighbours() []string
 	// Peers requests a path from all other daemons of the cluster.
@@ -38,6 +39,14 @@ type PeerAnswer struct {
 	Err     error
 }
 
+// RouteQuery describes a put.
+type RouteQuery struct {
+	From, Queue, Bind string
+	QMgr              string // the queue manager that the application names, or ""
+	Arriving          bool   // the message arrives over a cluster channel
+	Estimate          bool   // the local queue manager's data may stand in for that of From
+}
+
 // Route describes the routing of a message, in the format of `explain routing -o json`.
 type Route struct {
 	Queue    string             `json:"queue"`
@@ -50,6 +59,10 @@ type Route struct {
 	Path     []string           `json:"path,omitempty"`
 	Reason   string             `json:"reason,omitempty"` // the reason code that a put would get
 	Notes    []string           `json:"notes,omitempty"`
+	QMgr     string             `json:"qmgr,omitempty"`     // the queue manager that the application names
+	Arriving bool               `json:"arriving,omitempty"` // the message arrives over a cluster channel
+	// Unknown lists the influences that the daemon cannot see. If it has any, chosen is any queue manager in share.
+	Unknown []string `json:"unknown,omitempty"`
 }
 
 // RouteStep is one step of the workload algorithm.
@@ -72,6 +85,7 @@ type RouteInstance struct {
 const (
 	answerTTL        = 2 * time.Second // how long pages share an answer
 	liveTimeout      = 2 * time.Second
+	routeTimeout = 8 * time.Second // a route needs up to five commands, and runmqsc starts once for each
 	maxCachedAnswers = 256 // the maximum number of cached answers
 )
 
@@ -91,6 +105,11 @@ type answer struct {
 // cached returns a recent answer, or calls fetch. fetch gets its own context, because the request that
 // triggered it may be cancelled while others wait.
 func cached[T any](m *answerCache, key string, fetch func(context.Context) (T, error)) (T, error) {
+	return cachedWithin(m, key, liveTimeout, fetch)
+}
+
+// cachedWithin is cached with another time limit.
+func cachedWithin[T any](m *answerCache, key string, timeout time.Duration, fetch func(context.Context) (T, error)) (T, error) {
 	m.mu.Lock()
 	if m.answers == nil {
 		m.answers = map[string]*answer{}
@@ -107,7 +126,7 @@ func cached[T any](m *answerCache, key string, fetch func(context.Context) (T, e
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if time.Since(a.at) > answerTTL {
-		ctx, cancel := context.WithTimeout(context.Background(), liveTimeout)
+		ctx, cancel := context.WithTimeout(context.Background(), timeout)
 		defer cancel()
 		a.value, a.err = fetch(ctx)
 		a.at = time.Now()
@@ -142,27 +161,33 @@ func peerDocuments[T any](c *Console, path string) []T {
 	return out
 }
 
-// route finds out where a message would go. It asks a queue manager on this machine, or else a peer unless
-// localOnly is set.
-func (c *Console) route(from, queue, bind string, localOnly bool) (*Route, error) {
-	key := "route\x00" + from + "\x00" + queue + "\x00" + bind
-	r, err := cached(&c.answers, key, func(ctx context.Context) (*Route, error) { return c.source.Route(ctx, from, queue, bind) })
+// route finds out where a message would go. It asks a queue manager on this machine. Unless localOnly is set, it
+// then asks the peers, and at last estimates the route from the local queue manager's data.
+func (c *Console) route(q RouteQuery, localOnly bool) (*Route, error) {
+	ask := func() (*Route, error) {
+		return cachedWithin(&c.answers, fmt.Sprintf("%#v", q), routeTimeout, func(ctx context.Context) (*Route, error) { return c.source.Route(ctx, q) })
+	}
+	r, err := ask()
 	if err == nil || localOnly || !errors.Is(err, ErrElsewhere) {
 		return r, err
 	}
-	for _, v := range peerDocuments[RoutingView](c, "/api/v1/routing?"+routeQuery(from, queue, bind)) {
-		if v.Route != nil && v.Route.From == from {
+	for _, v := range peerDocuments[RoutingView](c, "/api/v1/routing?"+q.forPeer()) {
+		if v.Route != nil && v.Route.From == q.From {
 			return v.Route, nil
 		}
 	}
-	return nil, err
+	q.Estimate = true
+	return ask()
 }
 
-// senders lists the queue managers whose routing this daemon can show.
-func (c *Console) senders(snap *snapshot) []string {
-	names := append([]string{snap.QMgr}, c.source.Neighbours()...)
-	for _, v := range peerDocuments[ClusterView](c, "/api/v1/cluster?first_hand=yes") {
-		names = append(names, v.QMgr)
+// senders lists the queue managers whose routing this daemon can show or estimate.
+func (c *Console) senders(snap *snapshot, chosen string) []string {
+	names := append([]string{snap.QMgr, chosen}, c.source.Neighbours()...)
+	members, _ := c.display("CLUSQMGR", "*", false) // without an answer the list is shorter
+	for _, m := range members {
+		if name := m["CLUSQMGR"]; name != "" && !strings.HasPrefix(name, "SYSTEM.") {
+			names = append(names, name)
+		}
 	}
 	slices.Sort(names)
 	return slices.Compact(names)

@@ -78,14 +78,6 @@ func (r *QueueRow) PlusIfPartial() string {
 	return ""
 }
 
-// Targets lists the queue managers that get new messages.
-func (r *QueueRow) Targets() string {
-	if len(r.To) == 0 {
-		return "nobody"
-	}
-	return joinNames(r.To)
-}
-
 // Watches returns the number of the situation's items, such as "212 queues".
 func (r *SituationRow) Watches() string {
 	noun := r.Group

@@ -21,6 +21,8 @@ type query struct {
 	actions                          actionFilter
 	queue, from, bind, cluster, span string
 	report                           reportQuery
+	toQMgr                           string
+	arriving                         bool
 	localOnly                        bool
 	values                           url.Values
 }

@@ -27,6 +27,7 @@ type QueueView struct {
 	// repository reports neither readers nor depths. Unknown values are null.
 	Instances []Instance `json:"instances"`
 	Move      *Move      `json:"moving"` // null if no messages were moved recently
+	Flow
 	// Destinations lists the destination of a new message, for each queue manager that reports it.
 	Destinations []Way         `json:"new_messages"`
 	Applications []Application `json:"applications"`
@@ -129,6 +130,7 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 	}
 	v.Applications, v.AppsKnown = s.applications(snap, row)
 	v.Instances[0].countOwnHandles(v.Applications)
+	v.Flow = snap.flowOf(row)
 	v.Destinations = append(v.Destinations, s.destinationFrom(snap, snap.QMgr, name, true))
 	if !q.localOnly && len(row.Clusters) > 0 {
 		s.addPeerData(snap, v)
@@ -253,12 +255,9 @@ func (i *Instance) countOwnHandles(apps []Application) {
 
 // destinationFrom finds the destination of a message that is put on the queue manager from.
 func (s *site) destinationFrom(snap *snapshot, from, queue string, localOnly bool) Way {
-	r, err := s.route(from, queue, "notfixed", localOnly)
-	if row := snap.rows[queue]; err != nil && from == snap.QMgr && row != nil && len(row.Clusters) > 0 {
-		return snap.possibleDestinations(row)
-	}
+	r, err := s.route(RouteQuery{From: from, Queue: queue, Bind: "notfixed"}, localOnly)
 	if err != nil {
-		return Way{From: from, Because: Text{plain("Not known here. Ask on " + from + ".")}}
+		return Way{From: from, Because: Text{plain("Not known: "), nameSpan(httpapi.Text(err)), plain(".")}}
 	}
 	w := Way{From: from, Known: true, Because: Text{}}
 	if r.Chosen != nil {
@@ -274,20 +273,15 @@ func (s *site) destinationFrom(snap *snapshot, from, queue string, localOnly boo
 			}
 		}
 	}
+	switch {
+	case r.Chosen == nil:
+		w.Because = append(w.Because, plain("A put fails with "+r.Reason+"."))
+	case len(r.Steps) == 0 && len(r.Path) > 0:
+		w.Because = Text{plain("The name resolves through "), nameSpan(strings.Join(r.Path, " and ")), plain(".")}
+	case len(r.Steps) > 0 && len(r.Steps[0].Candidates) == 1:
+		w.Because = Text{plain(from + " knows no other instance.")}
+	}
 	return w
-}
-
-// possibleDestinations lists the possible destinations of a message. It is used on IBM MQ, which does not explain its choice.
-func (snap *snapshot) possibleDestinations(row *situations.Row) Way {
-	to := snap.destinations(row)
-	if env, ok := envOf(row); ok && env.PUT == situations.Enabled {
-		to = append(to, snap.QMgr)
-		slices.Sort(to)
-	}
-	return Way{
-		From: snap.QMgr, Known: true, To: joinNames(to),
-		Because: Text{plain("These instances take messages. " + snap.QMgr + " does not report which one it chooses.")},
-	}
 }
 
 // addPeerData adds the data that the daemons of the other instances report.

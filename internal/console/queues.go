@@ -24,11 +24,11 @@ type QueueRow struct {
 	State     State  `json:"state"` // the worst state among its items; "" if no rule watches it
 	Instances int    `json:"instances"`
 	// Known is the number of instances that the sums cover.
-	Known    int      `json:"known"`
-	Readers  *int     `json:"readers"`
-	Messages *int     `json:"messages"`
-	OldestS  *int     `json:"oldest_s"` // the age of the oldest message on the local instance
-	To       []string `json:"new_messages_go_to"`
+	Known    int  `json:"known"`
+	Readers  *int `json:"readers"`
+	Messages *int `json:"messages"`
+	OldestS  *int `json:"oldest_s"` // the age of the oldest message on the local instance
+	Flow
 }
 
 // queueSorts maps the values of the parameter sort to comparison functions.
@@ -110,11 +110,14 @@ func (snap *snapshot) queues(q *query) QueueList {
 		size = maxRows
 	}
 	out.Rows, out.Page, out.Pages = paginate(rows, q.page, size, size == maxRows)
+	for i := range out.Rows { // only for one page, because the algorithm runs for each queue
+		out.Rows[i].Flow = snap.flowOf(snap.rows[out.Rows[i].Queue])
+	}
 	return out
 }
 
 func (snap *snapshot) queueRow(instances []httpapi.Queue) QueueRow {
-	row := QueueRow{Queue: instances[0].Queue, Cluster: instances[0].Cluster, Instances: len(instances), To: []string{}}
+	row := QueueRow{Queue: instances[0].Queue, Cluster: instances[0].Cluster, Instances: len(instances)}
 	for i := range instances {
 		in := &instances[i]
 		row.Readers, row.Messages = addOptional(row.Readers, in.IPProcs), addOptional(row.Messages, in.CurDepth)
@@ -126,11 +129,6 @@ func (snap *snapshot) queueRow(instances []httpapi.Queue) QueueRow {
 	if env, ok := envOf(local); ok {
 		if env.CURDEPTH > 0 && !slices.Contains(local.Missing, "MSGAGE") {
 			row.OldestS = &env.MSGAGE
-		}
-		row.To = append(row.To, snap.destinations(local)...)
-		if env.PUT == "ENABLED" {
-			row.To = append(row.To, snap.QMgr)
-			slices.Sort(row.To)
 		}
 	}
 	return row

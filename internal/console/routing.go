@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -38,24 +39,32 @@ var routingView = &view{
 		"bind": func(q *query, v string) error {
 			return parseChoice("bind", v, &q.bind, slices.Sorted(maps.Keys(binds))...)
 		},
+		"qmgr": func(q *query, v string) error { return parseNameParam("qmgr", v, &q.toQMgr) },
+		"arriving": func(q *query, v string) error {
+			q.arriving = v == "yes"
+			return parseChoice("arriving", v, new(string), "yes")
+		},
 		"first_hand": firstHandParam,
 	},
-	document: func(s *site, _ *http.Request, snap *snapshot, q *query) (any, string, error) {
+	document: func(s *site, r *http.Request, snap *snapshot, q *query) (any, string, error) {
 		v := &RoutingView{Head: snap.head(q.user), Queue: q.queue, From: q.from, Bind: q.bind, Because: []Text{}, Senders: []string{snap.QMgr}, lowered: snap.lowered[q.queue]}
 		if v.From == "" {
 			v.From = snap.QMgr
 		}
 		if !q.localOnly {
-			v.Senders = s.senders(snap)
+			v.Senders = s.senders(snap, v.From)
 		}
 		if v.Queue == "" {
 			return v, "Routing, situationd " + snap.QMgr, nil
 		}
-		route, err := s.route(v.From, v.Queue, v.Bind, q.localOnly)
-		if err != nil {
+		switch route, err := s.route(RouteQuery{From: v.From, Queue: v.Queue, Bind: v.Bind, QMgr: q.toQMgr, Arriving: q.arriving}, q.localOnly); {
+		case err == nil:
+			v.Route, v.Answer, v.Because = route, route.summary(), route.exclusionReasons(snap)
+		case snap.rows[v.Queue] != nil && !strings.HasPrefix(r.URL.Path, "/api/"): // the queue's page links here
+			v.Answer = "The route is not known: " + httpapi.Text(err) + "."
+		default:
 			return nil, "", err
 		}
-		v.Route, v.Answer, v.Because = route, route.summary(), route.exclusionReasons(snap)
 		return v, "Routing of " + bidiIsolate(v.Queue) + " from " + v.From + ", situationd", nil
 	},
 }
@@ -74,8 +83,16 @@ func parseNameParam(paramName, v string, dst *string) error {
 	return nil
 }
 
-func routeQuery(from, queue, bind string) string {
-	return url.Values{"from": {from}, "queue": {queue}, "bind": {bind}, "first_hand": {"yes"}}.Encode()
+// forPeer returns the query string with which a peer is asked. It omits unused parameters, which earlier releases reject.
+func (q *RouteQuery) forPeer() string {
+	values := url.Values{"from": {q.From}, "queue": {q.Queue}, "bind": {q.Bind}, "first_hand": {"yes"}}
+	if q.QMgr != "" {
+		values.Set("qmgr", q.QMgr)
+	}
+	if q.Arriving {
+		values.Set("arriving", "yes")
+	}
+	return values.Encode()
 }
 
 // summary states in one sentence which instances get new messages.
@@ -126,23 +143,28 @@ func (r *Route) exclusionReasons(snap *snapshot) []Text {
 	return out
 }
 
+// stepLevers maps the steps of the algorithm to the queue attributes that they compare.
+var stepLevers = map[int]string{4: "CLWLRANK", 5: situations.AttrPut, 13: "CLWLPRTY"}
+
 func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance) Text {
 	text := Text{nameSpan(c.QMgr), plain(" is out: ")}
 	switch s.Number {
 	case 5:
 		text = append(text, plain("put is disabled."))
-		if lowering := snap.ownLowering(r.Queue, c.QMgr, situations.AttrPut); lowering != nil {
-			text = append(text, plain(" "), link("situationd disabled it at "+lowering.At.Local().Format("15:04:05"), itemPath(situations.Key{QMgr: c.QMgr, Queue: r.Queue})), plain("."))
-		}
 	case 6:
 		text = append(text, plain("a local instance wins, CLWLUSEQ(LOCAL)."))
 	case 9:
 		text = append(text, plain("its queue manager is suspended from the cluster."))
 	case 10:
 		text = append(text, plain("the "), link("channel from "+r.From, "cluster"), plain(" is "+c.Value+"."))
+	case 14:
+		text = append(text, plain("other channels were used more recently, CLWLMRUC."))
 	default:
 		name, _, _ := strings.Cut(s.Rule, ":")
 		text = append(text, plain(name+" is "+c.Value+", and another has a higher one."))
+	}
+	if lowering := snap.ownLowering(r.Queue, c.QMgr, stepLevers[s.Number]); lowering != nil {
+		text = append(text, plain(" "), link("situationd lowered it at "+lowering.At.Local().Format("15:04:05"), itemPath(situations.Key{QMgr: c.QMgr, Queue: r.Queue})), plain("."))
 	}
 	return text
 }

@@ -7,14 +7,18 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/connect"
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/internal/routing"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/situations"
 )
 
 // Display runs a DISPLAY command on the daemon's queue manager.
@@ -30,24 +34,28 @@ func (s consoleSource) Display(ctx context.Context, noun, name string, handles b
 	return rows, nil
 }
 
-// Route returns the instances to which the queue manager named from would send a message. from is the
-// daemon's own queue manager, or another one under the same data folder.
-func (s consoleSource) Route(ctx context.Context, from, queue, bind string) (*console.Route, error) {
-	conn, disconnect, err := s.explainerFor(ctx, from)
-	if err != nil {
-		return nil, err
-	}
-	defer disconnect()
+// Route returns the instances to which a queue manager would send a message. An embedded queue manager answers
+// itself, if it is the daemon's or runs under the same data folder. For IBM MQ the daemon works the route out.
+func (s consoleSource) Route(ctx context.Context, q console.RouteQuery) (*console.Route, error) {
 	options := map[string]int32{"open": mqi.MQOO_BIND_ON_OPEN, "notfixed": mqi.MQOO_BIND_NOT_FIXED, "group": mqi.MQOO_BIND_ON_GROUP}
-	explanation, err := conn.Explain(ctx, qmgr.ExplainReq{Queue: queue, Bind: options[bind]})
+	req := qmgr.ExplainReq{Queue: q.Queue, Bind: options[q.Bind], QMgr: q.QMgr, Arriving: q.Arriving}
+	conn, disconnect, err := s.explainerFor(ctx, q.From)
+	var explanation *qmgr.Explanation
+	if err == nil {
+		defer disconnect()
+		explanation, err = conn.Explain(ctx, req)
+	}
+	if errors.Is(err, backend.ErrCannotExplain) || errors.Is(err, console.ErrElsewhere) && q.Estimate {
+		explanation, err = s.routingSource().Explain(ctx, q.From, req)
+	}
 	var mqErr *mqi.Error
 	switch {
-	case errors.Is(err, backend.ErrCannotExplain):
-		return nil, fmt.Errorf("%w: %s is a queue manager of IBM MQ, which does not explain its routing", console.ErrElsewhere, from)
-	case errors.As(err, &mqErr) && mqErr.Detail != "":
-		return nil, fmt.Errorf("%w: %s on %s: %s", httpapi.ErrNotFound, queue, from, mqErr.Detail)
+	case errors.Is(err, console.ErrElsewhere), errors.Is(err, httpapi.ErrUnavailable):
+		return nil, err
+	case errors.As(err, &mqErr) && mqErr.Detail != "" && !errors.Is(err, actions.ErrUnavailable):
+		return nil, fmt.Errorf("%w: %s on %s: %s", httpapi.ErrNotFound, q.Queue, q.From, mqErr.Detail)
 	case err != nil:
-		return nil, fmt.Errorf("%w: %s does not answer: %w", httpapi.ErrUnavailable, from, err)
+		return nil, fmt.Errorf("%w: %s does not answer: %w", httpapi.ErrUnavailable, q.From, err)
 	}
 	text, err := json.Marshal(explanation) // both types deliberately have the same JSON form
 	if err != nil {
@@ -55,6 +63,24 @@ func (s consoleSource) Route(ctx context.Context, from, queue, bind string) (*co
 	}
 	var r console.Route
 	return &r, json.Unmarshal(text, &r)
+}
+
+// routingSource connects package routing to the daemon's queue manager and its last sample.
+func (s consoleSource) routingSource() routing.QueueManager {
+	return routing.QueueManager{
+		V6: s.v6,
+		Display: func(ctx context.Context, noun, name string) ([]map[string]string, error) {
+			return backend.Display(ctx, s.daemon.link, noun, name)
+		},
+		Sampled: func(queue string) ([]situations.Instance, bool) {
+			if sample := s.Sample(); sample != nil {
+				if row := peers.RowNamed(sample.Rows, queue); row != nil {
+					return row.Instances, row.InstancesKnown
+				}
+			}
+			return nil, false
+		},
+	}
 }
 
 // explainer reports where a message would go.

@@ -72,7 +72,7 @@ func (c *Client) Describe(queue string, in *situations.Instance, at time.Time) {
 	in.Readers, in.ReadersKnown = r.IPProcs, ok
 	in.Peer = situations.PeerReport{
 		ServiceReport: situations.ServiceReport{Service: situations.Service(r.Service), Growing: r.Growing, Unsteady: r.Unsteady},
-		Known:         ok, CurDepth: r.CurDepth, MaxDepth: r.MaxDepth,
+		Known:         ok, CurDepth: r.CurDepth, MaxDepth: r.MaxDepth, Withdrawn: r.Withdrawn,
 	}
 }
 

@@ -38,4 +38,7 @@ type Explanation struct {
 	Reason string `json:"reason,omitempty"`
 	// Notes are sentences for a person: what would change the choice, and what to consider.
 	Notes []string `json:"notes,omitempty"`
+	// Unknown lists the influences that the explanation cannot take into account. Only a daemon beside IBM MQ
+	// sets it. Chosen is then any of the queue managers in Share.
+	Unknown []string `json:"unknown,omitempty"`
 }

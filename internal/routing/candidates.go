@@ -1,8 +1,10 @@
-package backend
+package routing
 
 import (
 	"cmp"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -12,9 +14,9 @@ import (
 // defaultWeight is the CLWLWGHT assumed for a channel if the queue manager reports none.
 const defaultWeight = 50
 
-// buildCandidates converts the instances of a queue for the workload algorithm: one candidate for
+// Candidates converts the instances of a queue for the workload algorithm: one candidate for
 // each channel to an instance. members are the rows of DISPLAY CLUSQMGR.
-func buildCandidates(instances []api.Instance, members []map[string]string) []workload.Candidate {
+func Candidates(instances []api.Instance, members []map[string]string) []workload.Candidate {
 	var out []workload.Candidate
 	add := func(c workload.Candidate) { // overlapping clusters list an instance more than once
 		if !slices.ContainsFunc(out, func(o workload.Candidate) bool { return o.QMID == c.QMID && (c.Local || o.Channel == c.Channel) }) {
@@ -37,6 +39,8 @@ func buildCandidates(instances []api.Instance, members []map[string]string) []wo
 				viaChannel.Status = parseChannelStatus(m["STATUS"])
 			}
 			viaChannel.NetPrty, viaChannel.ChlWght = numberOrZero(m["NETPRTY"]), cmp.Or(numberOrZero(m["CLWLWGHT"]), defaultWeight)
+			viaChannel.ChlRank, viaChannel.ChlPrty = numberOr(m["CLWLRANK"], in.ChlRank), numberOr(m["CLWLPRTY"], in.ChlPrty)
+			viaChannel.Suspended = in.Suspended || m["SUSPEND"] == "YES"
 			add(viaChannel)
 			hasChannel = true
 		}
@@ -47,6 +51,15 @@ func buildCandidates(instances []api.Instance, members []map[string]string) []wo
 	return out
 }
 
+func numberOr(text string, otherwise int) int {
+	if n, err := strconv.Atoi(strings.TrimSpace(text)); err == nil {
+		return n
+	}
+	return otherwise
+}
+
+func numberOrZero(text string) int { return numberOr(text, 0) }
+
 func parseChannelStatus(word string) mqi.ChannelStatus {
 	for s := mqi.MQCHS_INACTIVE; s <= mqi.MQCHS_SWITCHING; s++ {
 		if s.String() == word {
@@ -56,9 +69,9 @@ func parseChannelStatus(word string) mqi.ChannelStatus {
 	return mqi.MQCHS_INACTIVE
 }
 
-// workloadShares returns the fraction of messages that each queue manager gets, or the reason why a put
+// Shares returns the fraction of messages that each queue manager gets, or the reason why a put
 // would fail.
-func workloadShares(cands []workload.Candidate, useAny, v6 bool) (shares map[string]float64, reason string) {
+func Shares(cands []workload.Candidate, useAny, v6 bool) (shares map[string]float64, reason string) {
 	req := workload.Request{UseAny: useAny}
 	if v6 {
 		req.Order = workload.V6
@@ -67,18 +80,25 @@ func workloadShares(cands []workload.Candidate, useAny, v6 bool) (shares map[str
 	if winner, failure := workload.Choose(&req, cands, &trace); winner < 0 {
 		return nil, failure.Error()
 	}
-	shares = map[string]float64{}
+	return sumShares(cands, &trace), ""
+}
+
+// sumShares adds up the shares of the channels to each queue manager.
+func sumShares(cands []workload.Candidate, trace *workload.Trace) map[string]float64 {
+	shares := map[string]float64{}
 	for i, part := range trace.Shares {
 		if part > 0 {
 			shares[cands[i].QMgr] += part
 		}
 	}
-	return shares, ""
+	return shares
 }
 
-// channelStarting reports whether the channel to another instance is about to run. Until it
+// startingStates are the states of a channel that is about to run.
+var startingStates = []mqi.ChannelStatus{mqi.MQCHS_BINDING, mqi.MQCHS_STARTING, mqi.MQCHS_INITIALIZING}
+
+// ChannelStarting reports whether the channel to another instance is about to run. Until it
 // does, the workload algorithm prefers the local instance, whatever its priority.
-func channelStarting(cands []workload.Candidate) bool {
-	starting := []mqi.ChannelStatus{mqi.MQCHS_BINDING, mqi.MQCHS_STARTING, mqi.MQCHS_INITIALIZING}
-	return slices.ContainsFunc(cands, func(c workload.Candidate) bool { return !c.Local && slices.Contains(starting, c.Status) })
+func ChannelStarting(cands []workload.Candidate) bool {
+	return slices.ContainsFunc(cands, func(c workload.Candidate) bool { return !c.Local && slices.Contains(startingStates, c.Status) })
 }

@@ -1,0 +1,92 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"slices"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/mqengine/qmgr"
+	"github.com/situationd/situationd/mqengine/workload"
+)
+
+// routingQuestion is the input of explain routing.
+type routingQuestion struct {
+	qmgr.ExplainReq
+	from, bind string
+	daemon     daemonFlags
+}
+
+// ask returns the explanation of the embedded queue manager, if it runs here, and else that of a daemon.
+func (q *routingQuestion) ask(ctx context.Context, env *cmdutil.Env) (*qmgr.Explanation, error) {
+	if q.daemon.url != "" {
+		return q.askDaemon(ctx, env)
+	}
+	dir, err := env.DataDir(q.daemon.data)
+	if err != nil {
+		return nil, err
+	}
+	conn, err := env.Connect(ctx, dir, q.from, "explain")
+	if errors.Is(err, mqi.MQRC_Q_MGR_NAME_ERROR) || errors.Is(err, mqi.MQRC_Q_MGR_NOT_AVAILABLE) {
+		if name := daemonForRouting(dir, q.from); name != "" {
+			q.daemon.qmgr = name
+			return q.askDaemon(ctx, env)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = conn.Disconnect(ctx) }() // there is nothing to commit
+	res, err := conn.Explain(ctx, q.ExplainReq)
+	if failed := (*mqi.Error)(nil); errors.As(err, &failed) && failed.Detail != "" {
+		return nil, cmdutil.Failedf("explain routing %s: %s: %s", q.Queue, failed.Reason, failed.Detail)
+	}
+	return res, err
+}
+
+// daemonForRouting returns the name of the daemon under a data folder that answers for a member: its own, or
+// else any. It returns "" if none runs, or if there are several and the member is not named.
+func daemonForRouting(dir, from string) string {
+	running, err := datadir.FindDaemons(dir)
+	switch {
+	case err != nil, len(running) == 0, from == "" && len(running) > 1:
+		return ""
+	case slices.Contains(running, from):
+		return from
+	}
+	return running[0]
+}
+
+func (q *routingQuestion) askDaemon(ctx context.Context, env *cmdutil.Env) (*qmgr.Explanation, error) {
+	client, err := q.daemon.find(env)
+	if err != nil {
+		return nil, err
+	}
+	query := url.Values{"queue": {q.Queue}, "bind": {q.bind}}
+	if q.from != "" {
+		query.Set("from", q.from)
+	}
+	if q.QMgr != "" {
+		query.Set("qmgr", q.QMgr)
+	}
+	if q.Arriving {
+		query.Set("arriving", "yes")
+	}
+	var answer struct {
+		Route *qmgr.Explanation `json:"route"`
+	}
+	if err := client.get(ctx, "/api/v1/routing?"+query.Encode(), &answer); err != nil {
+		return nil, err
+	}
+	if answer.Route == nil {
+		return nil, cmdutil.Failedf("explain routing %s: the answer of the daemon %s has no route", q.Queue, client.name)
+	}
+	for i := range answer.Route.Steps {
+		s := &answer.Route.Steps[i]
+		s.Step = workload.StepNumbered(s.Number)
+	}
+	return answer.Route, nil
+}

@@ -1,0 +1,106 @@
+package console
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/situationd/situationd/internal/routing"
+	"github.com/situationd/situationd/situations"
+)
+
+// Flow is the destination of new messages from a member that has no instance of the queue.
+type Flow struct {
+	// To lists the queue managers that get them. It is empty if a put fails, and null if the instances are not known.
+	To []string `json:"new_messages_go_to"`
+	// Unsure lists the queue managers of which this daemon cannot tell whether other members reach them.
+	Unsure []string `json:"unsure,omitempty"`
+	// LocalStays is set if the local instance is not among them, but may get the messages of local applications.
+	LocalStays bool `json:"local_puts_may_stay,omitempty"`
+}
+
+// flowOf applies the workload algorithm to the instances of a queue.
+func (snap *snapshot) flowOf(row *situations.Row) Flow {
+	env, ok := envOf(row)
+	switch {
+	case !ok || slices.Contains(row.Missing, "PUT") || snap.Standby || snap.Runner.SampleErr != "" || snap.sampleIsLate():
+		return Flow{}
+	case len(row.Clusters) == 0 && env.PUT == situations.Enabled:
+		return Flow{To: []string{snap.QMgr}}
+	case len(row.Clusters) == 0:
+		return Flow{To: []string{}}
+	case !row.InstancesKnown:
+		return Flow{}
+	}
+	f := routing.FlowOf(snap.afterLowerings(row, env), routing.Surroundings{V6: snap.V6, Closed: receiversStopped(snap.Sample, row), Silent: snap.Unreported})
+	return Flow{To: append([]string{}, f.To...), Unsure: f.Unsure, LocalStays: f.LocalStays}
+}
+
+// afterLowerings returns the row with the values that the daemon has lowered since the sample.
+func (snap *snapshot) afterLowerings(row *situations.Row, env situations.Attributes) *situations.Row {
+	if snap.Observe || len(snap.lowered[row.Queue]) == 0 {
+		return row
+	}
+	out := *row
+	out.Instances = slices.Clone(row.Instances)
+	for _, s := range snap.lowered[row.Queue] {
+		n, _ := strconv.Atoi(s.After) // only rank and priority use the number
+		for i := range out.Instances {
+			switch in := &out.Instances[i]; {
+			case !in.Local || s.At.Before(snap.Sample.At):
+			case s.Attr == situations.AttrPut:
+				in.Put = s.After == situations.Enabled
+			case s.Attr == "CLWLRANK":
+				in.ClwlRank = n
+			case s.Attr == "CLWLPRTY":
+				in.ClwlPrty = n
+			case s.Attr == "CLWLUSEQ":
+				env.CLWLUSEQ = s.After
+			}
+		}
+	}
+	out.Env = env
+	return &out
+}
+
+// receiversStopped reports whether all cluster receivers that lead to a queue are stopped. A sample has them
+// only if a rule watches channels.
+func receiversStopped(sample *situations.Observation, queue *situations.Row) bool {
+	stopped := false
+	for i := range sample.Others {
+		row := &sample.Others[i]
+		env, ok := row.Env.(situations.ChannelAttributes)
+		if !ok || env.CHLTYPE != "CLUSRCVR" || !slices.ContainsFunc(row.Clusters, func(c string) bool { return slices.Contains(queue.Clusters, c) }) {
+			continue
+		}
+		if stopped = env.STATUS == "STOPPED" || env.STATUS == "STOPPING"; !stopped {
+			return false
+		}
+	}
+	return stopped
+}
+
+// Targets lists the queue managers that get new messages.
+func (f Flow) Targets() string {
+	switch {
+	case f.To == nil:
+		return "not known here"
+	case len(f.To) == 0:
+		return "nobody"
+	}
+	return joinNames(f.To)
+}
+
+// Caveat describes the limits of Targets, or is "".
+func (f Flow) Caveat() string {
+	text := ""
+	if len(f.Unsure) > 0 {
+		text = "Whether senders reach " + joinNames(f.Unsure) + " is not known here."
+	}
+	if f.LocalStays && text != "" {
+		text += " "
+	}
+	if f.LocalStays {
+		text += "Messages that are put on this queue manager may stay here."
+	}
+	return text
+}

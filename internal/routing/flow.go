@@ -1,0 +1,82 @@
+package routing
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/mqengine/workload"
+	"github.com/situationd/situationd/situations"
+)
+
+// Flow is the destination of messages that a member without an instance puts to a queue.
+type Flow struct {
+	To []string // queue managers, sorted; empty if a put fails
+	// Unsure lists the queue managers that other members may or may not reach, where that changes To.
+	Unsure []string
+	// LocalStays is set if the local instance is not in To, but may get the messages of local applications.
+	LocalStays bool
+}
+
+// Surroundings are the facts for FlowOf that the row of a queue lacks.
+type Surroundings struct {
+	V6 bool
+	// Closed is set if the local queue manager has stopped all its receivers in the queue's clusters.
+	Closed bool
+	// Silent lists the queue managers whose daemons do not report.
+	Silent []string
+}
+
+// FlowOf applies the workload algorithm to the sampled instances of a cluster queue, which must be known. The
+// local queue manager's channels stand in for those of the other members.
+func FlowOf(row *situations.Row, s Surroundings) Flow {
+	v6 := s.V6 || row.V6
+	fromHere, fromOutside := make([]workload.Candidate, len(row.Instances)), make([]workload.Candidate, len(row.Instances))
+	here, doubted := "", map[string]bool{}
+	for i := range row.Instances {
+		in := &row.Instances[i]
+		c := workload.Candidate{
+			QMgr: in.QMgr, QMID: in.QMID, Cluster: in.Cluster, Local: in.Local, Put: in.Put, Suspended: in.Suspended,
+			ChlRank: in.ChannelRank, ChlPrty: in.ChannelPrty, QRank: in.ClwlRank, QPrty: in.ClwlPrty,
+		}
+		if !in.Reachable || in.Local && s.Closed || in.Peer.Withdrawn && !in.Suspended {
+			c.Status = mqi.MQCHS_RETRYING
+		}
+		fromHere[i] = c
+		c.Local = false
+		fromOutside[i] = c
+		if in.Local {
+			here = in.QMgr
+			continue
+		}
+		// An idle channel does not show whether its partner runs, and a broken one may be broken only here.
+		reports := in.Peer.Known && !slices.Contains(s.Silent, in.QMgr)
+		doubted[in.QMgr] = in.Reachable && !in.Running && !reports || !in.Reachable && reports && !in.Peer.Withdrawn
+	}
+	f := Flow{To: chosen(fromOutside, true, v6)}
+	for i := range fromOutside {
+		if c := &fromOutside[i]; doubted[c.QMgr] {
+			c.Status = mqi.MQCHS_RUNNING
+		}
+	}
+	if len(doubted) > 0 {
+		ifReachable := chosen(fromOutside, true, v6)
+		f.Unsure = slices.DeleteFunc(slices.Sorted(maps.Keys(doubted)), func(name string) bool {
+			return !doubted[name] || !slices.Contains(f.To, name) && !slices.Contains(ifReachable, name)
+		})
+	}
+	if env, ok := row.Env.(situations.Attributes); ok && !slices.Contains(f.To, here) {
+		if row.Type == "QALIAS" { // a local put resolves to the base queue
+			f.LocalStays = slices.ContainsFunc(fromHere, func(c workload.Candidate) bool { return c.Local && c.Put })
+		} else {
+			f.LocalStays = slices.Contains(chosen(fromHere, env.CLWLUSEQ == "ANY", v6), here)
+		}
+	}
+	return f
+}
+
+// chosen returns the queue managers that get messages, sorted.
+func chosen(cands []workload.Candidate, useAny, v6 bool) []string {
+	shares, _ := Shares(cands, useAny, v6) // nobody has a share if a put fails
+	return slices.Sorted(maps.Keys(shares))
+}
