@@ -206,7 +206,7 @@ func (sb *sampleBuilder) runSecondRound(ctx context.Context) error {
 		sb.addQueueInquiries(b, base)
 	}
 	sb.addNamelistInquiries(b, slices.DeleteFunc(sb.namelistsInUse(), func(n string) bool { return slices.Contains(sb.conn.last.namelists, n) }))
-	for _, name := range sb.queuesWithNewReaders() {
+	for _, name := range sb.queuesWithOtherReaders() {
 		b.add(handlesCommand(name, sb.conn.canCheckProcessIDs()), sb.readHandles)
 	}
 	if len(absent) > maxFollowUps {
@@ -222,9 +222,9 @@ func (sb *sampleBuilder) runSecondRound(ctx context.Context) error {
 // each handle, and these can outnumber all other replies of a sample.
 const allHandlesInterval = 5 * time.Minute
 
-// queuesWithNewReaders returns names that cover the queues whose number of readers has grown. It returns
+// queuesWithOtherReaders returns names that cover the queues whose number of readers has changed. It returns
 // nil if the sample needs no reader names or already reads all handles.
-func (sb *sampleBuilder) queuesWithNewReaders() []string {
+func (sb *sampleBuilder) queuesWithOtherReaders() []string {
 	if !sb.need.ReaderNames || sb.need.Handles {
 		return nil
 	}
@@ -233,7 +233,7 @@ func (sb *sampleBuilder) queuesWithNewReaders() []string {
 		if q.ipprocs == 0 {
 			continue
 		}
-		if last, _ := sb.conn.last.queue(name); q.ipprocs > len(last.Readers) {
+		if last, _ := sb.conn.last.queue(name); q.ipprocs != len(last.Readers) {
 			names = append(names, name)
 		}
 	}

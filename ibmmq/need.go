@@ -21,7 +21,7 @@ type Need struct {
 	Measures bool
 	// Handles requests the programs that have the queues open, to recognize the daemon's own.
 	Handles bool
-	// ReaderNames requests the handles of queues that have more readers than in the previous sample, and all
+	// ReaderNames requests the handles of queues whose number of readers has changed, and all
 	// handles every five minutes. Readers whose handles were not requested have blank names.
 	ReaderNames bool
 	// Cluster asks for the instances of the queues on other queue managers.

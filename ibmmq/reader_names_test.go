@@ -23,7 +23,7 @@ func TestSample_ReaderNames_AreAskedForAfterAChange(t *testing.T) {
 			{0, "1", "APP.*", "billing"},
 			{time.Second, "1", "", ""},
 			{time.Second, "2", "APP.A", "billing"},
-			{time.Second, "1", "", ""},
+			{time.Second, "1", "APP.A", "billing"}, // the one that stays may be the last reader
 			{allHandlesInterval, "1", "APP.*", "billing"},
 		} {
 			time.Sleep(step.after)

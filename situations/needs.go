@@ -12,7 +12,7 @@ type Needs struct {
 	Attributes []string
 	// Readers is set if a formula needs the names of the reading applications.
 	Readers bool
-	// ReaderNames is set if an alert names the last reader, so that some samples need the names.
+	// ReaderNames is set if a rule looks at the readers. Some samples then need their names, to report the last one.
 	ReaderNames bool
 	// Clustered is set if the instances on other queue managers are needed.
 	Clustered bool
@@ -63,7 +63,7 @@ func (rs *RuleSet) collectNeeds(qmgr string) Needs {
 			n.Queues = append(n.Queues, s.Watch.Queue.included()...)
 			n.Queues = append(n.Queues, s.Expect...)
 			uses |= n.addFormulas(s) | attributesInTexts(s)
-			n.ReaderNames = n.ReaderNames || s.checksService() && s.Alert != nil
+			n.ReaderNames = n.ReaderNames || s.checksService() || s.Formula != nil && s.Formula.usedAttrs&queueTable.bitsOf("IPPROCS") != 0
 		case GroupChannel:
 			n.Channels = true
 			n.Times = n.Times || s.Formula.usedAttrs&channelTable.bitsOf("LSTMSGAGE", "CHSTAAGE") != 0

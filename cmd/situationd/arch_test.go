@@ -91,6 +91,7 @@ var mayImport = map[string][]string{
 	"internal/console":      {"internal/estate", "internal/tools/report", "internal/atomicfile", "situations", "actions", "actions/journal", "internal/httpapi", "internal/routing"},
 	"internal/members":      {"internal/textfile", "internal/wording", "mqengine/object", "situations/yamlfile"},
 	"internal/routing":      {"situations", "mqengine/api", "mqengine/mqi", "mqengine/workload"},
+	"internal/lastreader":   {"internal/atomicfile", "situations"},
 	"internal/lease":        {"actions", "ibmmq"},
 	"internal/probe":        {"situations", "actions/program"},
 	"internal/peers":        {"internal/members", "internal/wording", "mqengine/object", "situations", "actions", "internal/backend", "internal/config", "internal/httpapi", "internal/httpconfig"},

@@ -123,6 +123,9 @@ func explainLines(x *httpapi.Explanation) [][2]string {
 		add("blocked", h.Guard+": "+h.Reason)
 	}
 	add("failure", x.Failure)
+	if r := x.LastReader; r != nil {
+		add("last reader", r.Who()+", last seen "+moment(&r.Seen))
+	}
 	for _, r := range x.Remarks {
 		add("remark", r)
 	}

@@ -185,7 +185,10 @@ func fingerprint(s httpapi.Status) []byte {
 	for i := range queues {
 		queues[i].AgeS = 0
 	}
-	s.Queues = queues
+	s.Queues, s.Items = queues, slices.Clone(s.Items)
+	for i := range s.Items {
+		s.Items[i].LastReader = nil
+	}
 	if a := s.Attention; a != nil {
 		s.Attention = &httpapi.Attention{Headline: a.Headline, NeedYou: a.NeedYou, Elsewhere: a.Elsewhere}
 	}
@@ -235,6 +238,7 @@ func writeStatusTable(w io.Writer, s *httpapi.Status, width int) error {
 	}
 	b.WriteByte('\n')
 	_ = queues.Write(&b, width)
+	writeLastReaders(&b, s.Items, width)
 	writeProtection(&b, s.Protection, width)
 	if len(s.Jobs) > 0 {
 		moving := cmdutil.NewTable(cmdutil.Column{Head: "MOVING", Least: 12}, cmdutil.Column{Head: "QMGR", Least: 8, Spare: true}, cmdutil.Column{Head: "STATE"}, cmdutil.Column{Head: "MOVED"},

@@ -1,8 +1,11 @@
 package cli
 
 import (
+	"bytes"
+	"cmp"
 	"strings"
 
+	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
@@ -27,5 +30,26 @@ func writeAttention(a *httpapi.Attention, line func(format string, args ...any))
 	}
 	if n := a.NeedYou + a.Elsewhere - len(shown); n > 0 {
 		line("needs you: %d more; the console lists them", n)
+	}
+}
+
+// writeLastReaders prints the applications that last read the queues of active items, and have gone.
+func writeLastReaders(b *bytes.Buffer, items []httpapi.Item, width int) {
+	table := cmdutil.NewTable(cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "LAST READER", Least: 12}, cmdutil.Column{Head: "USER"},
+		cmdutil.Column{Head: "HOST"}, cmdutil.Column{Head: "LAST SEEN", Times: true})
+	previous := "" // the items of a queue are adjacent
+	for i := range items {
+		if r := items[i].LastReader; r != nil && !r.Open && items[i].Queue != previous {
+			previous = items[i].Queue
+			host := r.Host
+			if r.Application != "" {
+				host = cmp.Or(host, "local")
+			}
+			table.Add(previous, orDash(r.Application), orDash(r.User), orDash(host), moment(&r.Seen))
+		}
+	}
+	if previous != "" {
+		b.WriteByte('\n')
+		_ = table.Write(b, width) // into memory
 	}
 }

@@ -38,6 +38,7 @@ func (it *judgedItem) hasNoReader() bool {
 
 // describeProblem describes the problem of an item.
 func (snap *snapshot) describeProblem(it *judgedItem) Text {
+	reader := describeLastReader(snap.lastReader(it.Key.Queue), snap.At)
 	switch {
 	case it.Blind, it.Verdict == situations.Unknown:
 		return snap.describeUnknown(it)
@@ -46,9 +47,9 @@ func (snap *snapshot) describeProblem(it *judgedItem) Text {
 	case it.Phase == situations.Recovering:
 		return Text{plain("The condition is no longer true.")}
 	case it.hasNoReader():
-		return slices.Concat(describeNoReader(it), snap.describeBacklog(it), describeReadersElsewhere(it.row))
+		return slices.Concat(describeNoReader(it), snap.describeBacklog(it), reader, describeReadersElsewhere(it.row))
 	case it.Reason != "":
-		return slices.Concat(Text{plain(toSentence(it.Reason))}, snap.describeBacklog(it), describeReadersElsewhere(it.row))
+		return slices.Concat(Text{plain(toSentence(it.Reason))}, snap.describeBacklog(it), reader, describeReadersElsewhere(it.row))
 	}
 	if it.row != nil && it.Verdict == situations.True {
 		switch env := it.row.Env.(type) {

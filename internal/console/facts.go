@@ -84,6 +84,8 @@ type Facts struct {
 	Queues []httpapi.Queue // every known instance, with its source and age
 	// Elsewhere lists the other instances that need a person, according to their daemons.
 	Elsewhere []httpapi.Concern
+	// LastReader returns the application that last had a queue open for input, or nil. It may be nil.
+	LastReader func(queue string) *httpapi.LastReader
 	// Unreported lists the queue managers with an instance on which no daemon reports, sorted.
 	Unreported []string
 }

@@ -85,8 +85,8 @@ type RouteInstance struct {
 const (
 	answerTTL        = 2 * time.Second // how long pages share an answer
 	liveTimeout      = 2 * time.Second
-	routeTimeout = 8 * time.Second // a route needs up to five commands, and runmqsc starts once for each
-	maxCachedAnswers = 256 // the maximum number of cached answers
+	routeTimeout     = 8 * time.Second // a route needs up to five commands, and runmqsc starts once for each
+	maxCachedAnswers = 256             // the maximum number of cached answers
 )
 
 // answerCache lets concurrent pages share the answer to one query.

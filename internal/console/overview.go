@@ -48,9 +48,11 @@ type Problem struct {
 	ActionTaken Text       `json:"did"`
 	Advice      Text       `json:"helps"`
 	// Messages is the number of waiting messages, or null if unknown.
-	Messages *int        `json:"messages"`
-	Similar  []AlikeItem `json:"alike,omitempty"`
-	noun     string
+	Messages *int `json:"messages"`
+	// LastReader is left out if no sample showed a reader, and for several items.
+	LastReader *httpapi.LastReader `json:"last_reader,omitempty"`
+	Similar    []AlikeItem         `json:"alike,omitempty"`
+	noun       string
 }
 
 // Noun returns the label of a row with several items, such as "38 queues".
@@ -61,9 +63,10 @@ func (p *Problem) Anchor() string { return "all-" + p.Situation + "-" + string(p
 
 // AlikeItem is one of several items with the same problem.
 type AlikeItem struct {
-	Item     string     `json:"item"`
-	Messages *int       `json:"messages"`
-	Since    *time.Time `json:"since"`
+	Item       string              `json:"item"`
+	Messages   *int                `json:"messages"`
+	Since      *time.Time          `json:"since"`
+	LastReader *httpapi.LastReader `json:"last_reader,omitempty"`
 }
 
 // Limits of a page.
@@ -158,6 +161,7 @@ func (snap *snapshot) problemOf(it *judgedItem) Problem {
 	p := Problem{
 		State: it.state, Situation: it.Key.Situation, QMgr: it.Key.QMgr, Item: it.Key.Queue,
 		Problem: snap.describeProblem(it), Since: optionalTime(it.Since), ActionTaken: snap.describeResponse(it), Advice: snap.adviceWithRunbook(it),
+		LastReader: snap.lastReader(it.Key.Queue),
 	}
 	if !it.Opened.IsZero() {
 		p.Since = optionalTime(it.Opened)
@@ -176,7 +180,7 @@ func (snap *snapshot) mergeProblems(similar []*judgedItem, maxListed int) Proble
 	first := snap.problemOf(similar[0])
 	total, known := 0, false
 	for i, it := range similar {
-		p := AlikeItem{Item: it.Key.Queue, Since: optionalTime(it.Since)}
+		p := AlikeItem{Item: it.Key.Queue, Since: optionalTime(it.Since), LastReader: snap.lastReader(it.Key.Queue)}
 		if it.messagesKnown {
 			total, known, p.Messages = total+it.messages, true, &it.messages
 		}
@@ -188,12 +192,14 @@ func (snap *snapshot) mergeProblems(similar []*judgedItem, maxListed int) Proble
 		}
 	}
 	group := similar[0].Key.Item().Group
-	first.Item, first.noun, first.Messages = "", pluralize(len(similar), string(group)), nil
+	first.Item, first.noun, first.Messages, first.LastReader = "", pluralize(len(similar), string(group)), nil, nil
 	if runbookURL(similar[0]) != runbookURL(similar[1]) { // each item has its own runbook
 		first.Advice = snap.adviceFor(similar[0])
 	}
 	if similar[0].hasNoReader() {
 		first.Problem = Text{plain("No application reads these queues on " + snap.QMgr + ".")}
+	} else if similar[0].Reason != "" {
+		first.Problem = Text{plain("These queues are unserved on " + snap.QMgr + ".")}
 	}
 	if known {
 		first.Messages = &total

@@ -31,6 +31,8 @@ type QueueView struct {
 	// Destinations lists the destination of a new message, for each queue manager that reports it.
 	Destinations []Way         `json:"new_messages"`
 	Applications []Application `json:"applications"`
+	// LastReaders has the application that last had each instance open for input, as far as its daemon saw one.
+	LastReaders []InstanceReader `json:"last_readers"`
 	// AppsKnown is set if the local queue manager has reported its open handles.
 	AppsKnown bool     `json:"applications_known"`
 	Hold      *HoldRow `json:"hold"`
@@ -130,7 +132,10 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 	}
 	v.Applications, v.AppsKnown = s.applications(snap, row)
 	v.Instances[0].countOwnHandles(v.Applications)
-	v.Flow = snap.flowOf(row)
+	v.Flow, v.LastReaders = snap.flowOf(row), []InstanceReader{}
+	if r := snap.lastReader(name); r != nil {
+		v.LastReaders = append(v.LastReaders, InstanceReader{snap.QMgr, *r})
+	}
 	v.Destinations = append(v.Destinations, s.destinationFrom(snap, snap.QMgr, name, true))
 	if !q.localOnly && len(row.Clusters) > 0 {
 		s.addPeerData(snap, v)
@@ -301,6 +306,7 @@ func (s *site) addPeerData(snap *snapshot, v *QueueView) {
 			}
 		}
 		v.Applications = append(v.Applications, p.Applications...)
+		v.LastReaders = append(v.LastReaders, p.LastReaders...)
 		v.Destinations = append(v.Destinations, p.Destinations...)
 	}
 	for _, qmgr := range s.source.Neighbours() {

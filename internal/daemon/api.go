@@ -25,7 +25,7 @@ func (d *Daemon) wireAPI(v6 bool) {
 	d.api = &API{
 		Daemon: d,
 		operator: &operator{
-			qmgr: d.qmgr, observe: d.observe, config: d.config, source: d.source, conns: d.conns,
+			qmgr: d.qmgr, observe: d.observe, config: d.config, source: d.source, conns: d.conns, lastReaders: d.lastReaders,
 			runner: d.runner, engine: d.engine, rules: d.rules.Load, ready: d.Ready, leftovers: d.leftovers, shared: d.lease != nil,
 		},
 		manualMoves: &manualMoves{

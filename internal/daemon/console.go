@@ -52,7 +52,7 @@ func (s consoleSource) factsWith(runner situations.Status, engine actions.Snapsh
 		Actions: engine, Blocked: d.engine.Blocked(now), Holds: d.engine.Holds(), Tripped: d.engine.Tripped(),
 		Lowered: d.engine.Lowered(), Journal: d.journal.Ready(), Lines: d.journal.Lines(), Alertmanagers: len(d.config.Alertmanagers),
 	}
-	f.Warnings, f.Checks = d.warnings.current(), d.checkup.current()
+	f.Warnings, f.Checks, f.LastReader = d.warnings.current(), d.checkup.current(), d.lastReaders.of
 	if !d.features.Messages {
 		f.CannotMove = string(d.config.QueueManager.Connect)
 	}

@@ -62,6 +62,7 @@ type Daemon struct {
 	conns         *backend.Connections
 	source        *backend.Source
 	samples       *sampleCounter
+	lastReaders   *lastReaders
 	sampleLog     *replay.Log // nil if samples are not recorded
 	reports       *report.Service
 	meter         *probe.Meter
@@ -392,6 +393,7 @@ func (d *Daemon) startBackground(startPart func(name string, run func(context.Co
 		startPart("protection", func(ctx context.Context) error { d.protector.run(ctx); return nil })
 	}
 	startPart("reports", func(ctx context.Context) error { d.reports.Run(ctx); return nil })
+	startPart("last readers", d.lastReaders.run)
 	startPart("checkup", func(ctx context.Context) error { d.checkup.run(ctx); return nil })
 	startPart("warnings", func(ctx context.Context) error { d.warnings.run(ctx); return nil })
 }

@@ -33,6 +33,8 @@ type operator struct {
 
 	leftovers *leftovers // nil unless the daemon only observes
 	shared    bool       // other daemons can act for the queue manager
+
+	lastReaders *lastReaders
 }
 
 // Limits on manual requests.
@@ -381,6 +383,7 @@ func (op *operator) Explain(name, queue string) ([]httpapi.Explanation, error) {
 		if items[i].Observe {
 			x.Lowered = append(x.Lowered, op.simulatedBy(cmp.Or(found[0].Availability, found[0].Name), items[i].Key.Queue)...)
 		}
+		x.LastReader = op.lastReaders.of(x.Queue)
 		out = append(out, x)
 	}
 	return out, nil

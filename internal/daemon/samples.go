@@ -57,7 +57,8 @@ func sampleLogFamilies(l *replay.Log) []httpapi.Family {
 // sampleCounter counts the samples that the runner takes, for the metrics.
 type sampleCounter struct {
 	situations.Source
-	changes func() <-chan struct{}
+	changes  func() <-chan struct{}
+	onSample func(*situations.Observation) // receives each successful sample
 
 	mu                sync.Mutex
 	succeeded, failed uint64
@@ -75,6 +76,7 @@ func (s *sampleCounter) Sample(ctx context.Context) (*situations.Observation, er
 		s.failed++
 		return obs, err
 	}
+	s.onSample(obs)
 	s.succeeded++
 	s.last, s.duration = start, time.Since(start)
 	return obs, nil

@@ -33,6 +33,7 @@ func (d *Daemon) StatusOf(f httpapi.StatusFilter) httpapi.Status {
 	if latest := d.source.Latest(); latest != nil {
 		out.Queues = queueStatus(latest, d.peers, now, func(row *situations.Row) bool { return include(row.Queue) })
 	}
+	d.lastReaders.addTo(&out)
 	return out
 }
 

@@ -85,5 +85,8 @@ func consoleAddress(cfg *config.Config, listening string) string {
 	return scheme + "://" + net.JoinHostPort(host, port) + "/"
 }
 
+// ConsoleLayer returns the console for a handler of the API, in a process that serves HTTP itself.
+func (d *Daemon) ConsoleLayer() httpapi.Layer { return d.console.Layer }
+
 // Watched reports whether a page of the console is open.
 func (d *Daemon) Watched() bool { return d.console.Watched() }

@@ -49,7 +49,8 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 	d.mover.SetTrail(d.trail)
 	keeper := d.wireLease(owner)
 	d.source = d.newSource(owner)
-	d.samples = &sampleCounter{Source: d.source, changes: d.source.Changes}
+	d.lastReaders = newLastReaders(d.dir, d.logger)
+	d.samples = &sampleCounter{Source: d.source, changes: d.source.Changes, onSample: d.lastReaders.Observe}
 	if err := d.wireEngine(owner, v6, keeper, state, journal); err != nil {
 		return err
 	}

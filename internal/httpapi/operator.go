@@ -138,6 +138,8 @@ type Explanation struct {
 	Lowered  []LoweredItem `json:"lowered"`
 	// Observe is set if the rule only observes.
 	Observe bool `json:"observe,omitempty"`
+	// LastReader is left out if no sample showed a reader.
+	LastReader *LastReader `json:"last_reader,omitempty"`
 }
 
 // ExplainedFormula is a condition with the result of each part.

@@ -101,6 +101,8 @@ type Item struct {
 	Held      []string       `json:"held"`
 	Flapping  bool           `json:"flapping"`
 	Intent    string         `json:"intent"`
+	// LastReader is left out for an inactive item, and if no sample showed a reader.
+	LastReader *LastReader `json:"last_reader,omitempty"`
 	// Observe is set if the rule only observes. Intent and Held then describe what it would do.
 	Observe bool `json:"observe,omitempty"`
 }
@@ -134,6 +136,8 @@ type Queue struct {
 	ClwlRank *int    `json:"CLWLRANK"`
 	ClwlPrty *int    `json:"CLWLPRTY"`
 	AgeS     float64 `json:"age_s"`
+	// LastReader is set for a local instance without a reader, if a sample showed one.
+	LastReader *LastReader `json:"last_reader,omitempty"`
 }
 
 // Sampled returns a pointer to an attribute's value, or nil if the row lacks that attribute.

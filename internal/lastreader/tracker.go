@@ -1,0 +1,95 @@
+package lastreader
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// Seen is the last sight of a queue's readers.
+type Seen struct {
+	// Reader is one of them. It is blank if no sample had their names.
+	Reader situations.Reader `json:"reader"`
+	Count  int               `json:"count"` // input handles in that sample
+	At     time.Time         `json:"at"`    // the time of that sample
+	// Open is set if the newest sample still shows a reader.
+	Open bool `json:"-"`
+}
+
+// Tracker follows the readers of all sampled queues. Its methods are safe for concurrent use.
+type Tracker struct {
+	changed chan struct{} // signals Run that the file is out of date
+
+	mu     sync.Mutex
+	queues map[string]*Seen
+}
+
+// New returns an empty Tracker.
+func New() *Tracker { return &Tracker{changed: make(chan struct{}, 1), queues: map[string]*Seen{}} }
+
+// Observe records the readers in a successful sample.
+func (t *Tracker) Observe(sample *situations.Observation) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	changed, present := false, 0
+	for i := range sample.Rows {
+		row := &sample.Rows[i]
+		seen := t.queues[row.Queue]
+		if seen == nil && len(row.Readers) > 0 {
+			seen = &Seen{}
+			t.queues[row.Queue] = seen
+		}
+		if seen != nil {
+			present++
+			changed = seen.update(row, sample.At) || changed
+		}
+	}
+	if sample.Complete && present < len(t.queues) {
+		t.forgetOthers(sample.Rows)
+	}
+	if changed {
+		select {
+		case t.changed <- struct{}{}:
+		default: // a signal is pending
+		}
+	}
+}
+
+// update applies one row, and reports whether more than the time has changed.
+func (s *Seen) update(row *situations.Row, at time.Time) bool {
+	before := *s
+	if len(row.Readers) == 0 {
+		s.Open = s.Open && slices.Contains(row.Missing, "IPPROCS")
+		return s.Open != before.Open
+	}
+	// A sample of IBM MQ has the names only after a change, so a name lasts as long as the queue has readers.
+	if i := slices.IndexFunc(row.Readers, func(r situations.Reader) bool { return r.ApplTag != "" }); i >= 0 {
+		s.Reader = row.Readers[i]
+	} else if !s.Open {
+		s.Reader = situations.Reader{}
+	}
+	s.Open, s.Count, s.At = true, len(row.Readers), at
+	return !before.Open || s.Reader != before.Reader
+}
+
+// forgetOthers drops the queues that were deleted or are no longer sampled.
+func (t *Tracker) forgetOthers(rows []situations.Row) {
+	sampled := make(map[string]bool, len(rows))
+	for i := range rows {
+		sampled[rows[i].Queue] = true
+	}
+	maps.DeleteFunc(t.queues, func(queue string, _ *Seen) bool { return !sampled[queue] })
+}
+
+// Last returns the last sight of a queue's readers, or false if no sample had one.
+func (t *Tracker) Last(queue string) (Seen, bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if seen := t.queues[queue]; seen != nil {
+		return *seen, true
+	}
+	return Seen{}, false
+}
