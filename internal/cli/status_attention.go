@@ -18,7 +18,7 @@ func writeAttention(a *httpapi.Attention, line func(format string, args ...any))
 	if a == nil {
 		return
 	}
-	line("%s. %s", a.Headline, a.More)
+	line("%s", strings.TrimSpace(a.Headline+". "+a.More))
 	shown := a.Problems[:min(len(a.Problems), maxPrintedConcerns)]
 	for i := range shown {
 		p := &shown[i]

@@ -173,6 +173,9 @@ func (snap *snapshot) describeResponse(it *judgedItem) Text {
 	if it.stranded != nil && it.state == StateOpen && !snap.Observe && !it.observes() {
 		out = append(out, plain(verbFor(it.waiting, " The message stays: ", " The messages stay: ")), strong(strings.TrimSuffix(it.stranded.why, ".")), plain("."))
 	}
+	if snap.awaitsMove(it) && it.action.Intent == "" && len(it.Suppressed) == 0 {
+		out = append(out, plain(" It will move the waiting messages unless a reader returns first."))
+	}
 	if it.stray > 0 {
 		out = append(out, plain(" "), strong(pluralize(it.stray, "moved message")+" did not arrive"), plain("."))
 	}
@@ -213,7 +216,7 @@ func (snap *snapshot) describeActions(it *judgedItem) Text {
 		return done
 	case it.rule.Availability != "":
 		return Text{plain("The instance is not lowered: it had the lowest value already, or was restored.")}
-	case it.stranded != nil:
+	case it.waiting > 0 && !slices.ContainsFunc(it.rule.Actions, func(a situations.Action) bool { return a.Verb.Attr() == "" && a.Verb != situations.VerbRedistribute }):
 		return Text{plain("Changed nothing.")}
 	}
 	return Text{plain("Ran the rule's actions: " + strings.Join(actionPhrases(it.rule), ", ") + ".")}

@@ -109,14 +109,18 @@ func (snap *snapshot) headline() Headline {
 		h.Text = pluralize(h.NeedYou, "problem") + verbFor(h.NeedYou, " needs you", " need you")
 	case waiting > 0:
 		h.Text = pluralize(waiting, "message") + verbFor(waiting, " waits", " wait") + " on " + pluralize(queues, "unserved queue")
-		h.More = "situationd has not finished with them. This page will show it if they need you."
+		h.More = "situationd has not finished with them yet."
+		return h
 	case len(snap.Runner.Items)+snap.OmittedItems == 0:
 		h.Text, h.More = "Nothing is watched", "No rule matches anything on "+snap.QMgr+"."
+		return h
 	default:
 		h.Good, h.Text = true, "Nothing needs you"
 	}
-	h.More = cmp.Or(strings.TrimSpace(h.More+" "+strings.Join(otherCounts(snap, h.NeedYou > 0), " ")),
-		"situationd has watched "+snap.QMgr+" for "+formatDuration(snap.At.Sub(snap.Started))+".")
+	h.More = strings.Join(otherCounts(snap, h.NeedYou > 0), " ")
+	if h.More == "" && h.Good {
+		h.More = "situationd has watched " + snap.QMgr + " for " + formatDuration(snap.At.Sub(snap.Started)) + "."
+	}
 	return h
 }
 

@@ -228,7 +228,7 @@ func (snap *snapshot) classify(it *judgedItem) (State, Group) {
 		return StateOpen, GroupObserved
 	case len(it.action.Held) > 0, len(it.Suppressed) > 0:
 		return StateHeld, GroupPending
-	case it.action.Intent != "" && !it.action.Running:
+	case it.action.Intent != "" && !it.action.Running, snap.awaitsMove(it):
 		return StatePending, GroupPending
 	case snap.Observe, it.observes(), !hasRemedy(it.rule), noneAvailable(it):
 		return StateOpen, GroupNeedsYou

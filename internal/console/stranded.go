@@ -138,3 +138,9 @@ func (snap *snapshot) strayMessages(it *judgedItem) int {
 	}
 	return job.Left.DeadLetter
 }
+
+// awaitsMove reports whether messages wait for a run that is expected, but has not begun.
+func (snap *snapshot) awaitsMove(it *judgedItem) bool {
+	job := snap.lastRun(it)
+	return it.Phase == situations.Open && it.waiting > 0 && it.stranded == nil && !it.action.Running && (job == nil || job.State != actions.RunMoving)
+}
