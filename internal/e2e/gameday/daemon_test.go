@@ -93,7 +93,7 @@ func (h *host) runDaemon(ctx context.Context, dir string, logger hclog.Logger) e
 	if err != nil {
 		return err
 	}
-	handler := httpapi.NewHandler(d.API(), http.NotFoundHandler(), func(*http.Request) (string, bool) { return "", false }, logger)
+	handler := httpapi.NewHandler(d.API(), http.NotFoundHandler(), func(*http.Request) (string, bool) { return "", false }, logger, d.ConsoleLayer())
 	h.handler.Store(&handler)
 	err = d.Run(ctx)
 	h.handler.Store(nil)

@@ -6,5 +6,7 @@
 // daemons are the real ones with `connect: mqi`, real files and the defaults that users get. Only
 // IBM's library and the processes are replaced: embedded queue managers answer the MQI calls.
 //
+// At every sample, console_test.go compares the headline and the destinations of each console with the cluster.
+//
 // Start with outages_test.go, which lists the outages and their targets, and play_test.go.
 package gameday

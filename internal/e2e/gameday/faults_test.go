@@ -71,7 +71,7 @@ func (p *play) failOver(in *instance) {
 
 // loseHost ends an instance with everything on its host, for good.
 func (p *play) loseHost(in *instance) {
-	in.lost = true
+	in.lost.Store(true)
 	p.lan.setCut(in, true)
 	p.check(in.stop())
 	p.ledger.loseAt(in.name)

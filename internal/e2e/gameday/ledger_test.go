@@ -106,6 +106,16 @@ func (l *ledger) waiting() (n int) {
 	return n
 }
 
+// oldestWait returns the time for which the oldest unread request has waited, or 0.
+func (l *ledger) oldestWait() time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if i := slices.IndexFunc(l.requests, func(r request) bool { return r.waiting() }); i >= 0 {
+		return time.Since(l.requests[i].put)
+	}
+	return 0
+}
+
 // loweredSoonAfter reports whether the request's instance was lowered within d of the put.
 func (l *ledger) loweredSoonAfter(r *request, d time.Duration) bool {
 	return slices.ContainsFunc(l.lowerings, func(low lowering) bool {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -26,7 +27,7 @@ type instance struct {
 	readers []*reader // by queue
 	hosts   []*host
 	model   process
-	lost    bool
+	lost    atomic.Bool
 }
 
 // play is one outage with one contender at one phase of its clock.
@@ -44,6 +45,7 @@ type play struct {
 	instances    []*instance
 	lan          *lan
 	sender       process
+	auditor      process    // compares the consoles with the cluster
 	order        *rand.Rand // of the sender's queues
 	ledger       ledger
 
@@ -73,6 +75,9 @@ func playOnce(t *testing.T, o *outage, c *contender, phase float64, seed uint64)
 		p.wait(time.Duration(random.Int64N(int64(p.site.every))))
 		started := time.Now()
 		p.startWatchdogs(random)
+		if c == byPriority || c == byPut {
+			p.auditor.start(ctx, p.audit)
+		}
 		if o.startsQuiet {
 			p.wait(c.warmUp)
 		} else if c.warmUp > 0 {
@@ -159,6 +164,7 @@ func (p *play) startWatchdogs(random *rand.Rand) {
 }
 
 func (p *play) close() {
+	p.auditor.stop()
 	p.sender.stop()
 	for _, in := range p.instances {
 		in.model.stop()

@@ -91,7 +91,7 @@ func (r *result) count(req *request, begin time.Time) {
 // inspect counts the instances that are read but lowered, and the dead letters.
 func (p *play) inspect() (lowered, deadLetters int) {
 	for _, in := range p.instances {
-		if in.lost {
+		if in.lost.Load() {
 			continue
 		}
 		queues, err := in.queues(p.ctx)
