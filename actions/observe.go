@@ -12,7 +12,7 @@ import (
 // Observe accepts a sample and decides all waiting intents again. It does not block.
 func (e *Engine) Observe(obs *situations.Observation) {
 	e.acceptSample(obs)
-	e.passToObserver(obs)
+	e.passToObserver(e.observer, obs)
 }
 
 func (e *Engine) acceptSample(obs *situations.Observation) {

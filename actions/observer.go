@@ -54,20 +54,37 @@ func (s *Stored) splitObserved() (acting, observed Stored) {
 }
 
 // passToObserver gives the observer a sample, together with the facts that only the acting engine has.
-func (e *Engine) passToObserver(obs *situations.Observation) {
-	e.mu.Lock()
-	holds, restoring := slices.Clone(e.guards.holds.list), map[situations.Key]bool{}
-	for _, en := range e.outbox.entries {
-		if en.intent.Reason == situations.ReasonObserves && (en.willChange() || !obs.At.After(e.outbox.targetOf(en.target).changedAt)) {
-			restoring[en.intent.Key] = true
-		}
+func (st *state) passToObserver(o *Engine, obs *situations.Observation) {
+	o.mu.Lock()
+	idle := len(o.outbox.entries) == 0
+	o.mu.Unlock()
+	var restoring map[situations.Key]bool
+	st.mu.Lock()
+	holds := slices.Clone(st.guards.holds.list)
+	if !idle {
+		restoring = st.unrestoredItems(obs)
 	}
-	e.mu.Unlock()
-	o := e.observer
+	st.mu.Unlock()
 	o.mu.Lock()
 	o.guards.holds.list, o.guards.restoring = holds, restoring
 	o.mu.Unlock()
 	o.acceptSample(obs)
+}
+
+// unrestoredItems returns the items for which a sample may show a change by their own rule. The lock is held.
+func (st *state) unrestoredItems(obs *situations.Observation) map[situations.Key]bool {
+	items := map[situations.Key]bool{}
+	for _, en := range st.outbox.entries {
+		if en.intent.Reason == situations.ReasonObserves && (en.willChange() || !obs.At.After(st.outbox.targetOf(en.target).changedAt)) {
+			items[en.intent.Key] = true
+		}
+	}
+	for _, out := range st.own.lowerings.byKey {
+		if out.Record != RecordMissing {
+			items[situations.Key{Situation: out.Situation, QMgr: out.Target.QMgr, Queue: out.Target.Queue}] = true
+		}
+	}
+	return items
 }
 
 // forgetSimulated removes the simulated values that equal the real ones and are not claimed. They would

@@ -12,10 +12,10 @@ func (e *Engine) Rename(from, to situations.Key) {
 	e.observer.rename(from, to)
 }
 
-func (e *Engine) rename(from, to situations.Key) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	for _, en := range e.outbox.entries {
+func (st *state) rename(from, to situations.Key) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	for _, en := range st.outbox.entries {
 		if en.intent.Key != from {
 			continue
 		}
@@ -24,12 +24,12 @@ func (e *Engine) rename(from, to situations.Key) {
 		en.keyMu.Unlock()
 		if en.progress.Flight != nil && en.progress.Flight.Owner == from.Situation {
 			en.progress.Flight.Owner = to.Situation
-			e.outbox.unsavedProgress[en] = true
+			st.outbox.unsavedProgress[en] = true
 		}
 	}
 	t := Target{QMgr: from.QMgr, Queue: from.Queue}
-	e.own.rename(t, from.Situation, to.Situation)
-	e.wakeLoop()
+	st.own.rename(t, from.Situation, to.Situation)
+	st.wakeLoop()
 }
 
 // key returns the intent's key. It is safe to call without the engine's lock.

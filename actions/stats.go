@@ -103,11 +103,11 @@ func (e *Engine) Snapshot() Snapshot {
 	return snap
 }
 
-func (e *Engine) snapshot() Snapshot {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	snap := Snapshot{Items: make(map[situations.Key]ItemState, len(e.outbox.entries))}
-	for _, tg := range e.outbox.targets {
+func (st *state) snapshot() Snapshot {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	snap := Snapshot{Items: make(map[situations.Key]ItemState, len(st.outbox.entries))}
+	for _, tg := range st.outbox.targets {
 		for _, en := range tg.entries { // the last intent of an item wins
 			a := en.action()
 			if a == nil || !en.live() && !en.running() {
@@ -123,13 +123,13 @@ func (e *Engine) snapshot() Snapshot {
 			snap.Items[en.intent.Key] = st
 		}
 	}
-	for _, j := range e.runs.jobs {
+	for _, j := range st.runs.jobs {
 		snap.Jobs = append(snap.Jobs, *j)
 	}
 	slices.SortFunc(snap.Jobs, func(a, b Job) int {
 		return strings.Compare(a.Target.QMgr+"\x00"+a.Target.Queue, b.Target.QMgr+"\x00"+b.Target.Queue)
 	})
-	snap.Publish = e.publishedIntents()
+	snap.Publish = st.publishedIntents()
 	return snap
 }
 

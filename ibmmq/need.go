@@ -26,9 +26,9 @@ type Need struct {
 	ReaderNames bool
 	// Cluster asks for the instances of the queues on other queue managers.
 	Cluster bool
-	// Subscribe selects the cluster queues that may be opened to subscribe to their instances. If it is nil, all
-	// may be opened.
-	Subscribe func(queue string) bool
+	// NoSubscription keeps Cluster from opening queues, so that only the instances that the repository knows
+	// already are reported.
+	NoSubscription bool
 	// Times is set if the times in Displays are needed, so that an unknown time zone is a problem.
 	Times bool
 	// Automation lists the users whose changes do not count as manual changes.

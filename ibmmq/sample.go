@@ -172,7 +172,9 @@ func (c *Conn) collect(ctx context.Context, need Need) (*sampleBuilder, *Sample,
 			sb.repository = &repositoryView
 		}
 		sb.addInstances(out)
-		c.subscribe(ctx, out, need.Subscribe)
+		if !need.NoSubscription {
+			c.subscribe(ctx, out)
+		}
 	}
 	slices.Sort(out.Problems)
 	return sb, out, nil

@@ -34,16 +34,13 @@ func (c *Conn) repositoriesHadTimeToReply(queue string, at time.Time) bool {
 
 // subscribe opens the cluster queues whose other instances are not known yet. The next
 // sample has the result.
-func (c *Conn) subscribe(ctx context.Context, out *Sample, allowed func(queue string) bool) {
+func (c *Conn) subscribe(ctx context.Context, out *Sample) {
 	s, ok := c.runner.(Subscriber)
 	if !ok {
 		return
 	}
 	opened := 0
 	for name, known := range out.Known {
-		if allowed != nil && !allowed(name) {
-			continue
-		}
 		subscribedAt := c.last.subscribedAt[name]
 		if known && (subscribedAt.IsZero() || time.Since(subscribedAt) < subscriptionLifetime) || time.Since(subscribedAt) < resubscribeInterval || opened == maxOpens {
 			continue

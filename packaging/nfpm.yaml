@@ -22,6 +22,7 @@ contents:
   - {src: "${STAGE}/root/usr", dst: /usr, type: tree, expand: true}
   - {src: packaging/etc/situationd.yaml, dst: /etc/situationd/situationd.yaml, type: config|noreplace, file_info: {mode: 0644}}
   - {src: packaging/etc/rules.yaml, dst: /etc/situationd/rules.yaml, type: config|noreplace, file_info: {mode: 0644}}
+  - {src: packaging/etc/survey.yaml, dst: /etc/situationd/survey.yaml, type: config|noreplace, file_info: {mode: 0644}}
   - {src: packaging/etc/members.yaml, dst: /etc/situationd/members.yaml, type: config|noreplace, file_info: {mode: 0644}}
   # These get passwords and their hashes. The scripts give them to the group of the daemon.
   - {src: packaging/etc/peer.password, dst: /etc/situationd/peer.password, type: config|noreplace, file_info: {mode: 0640}}

@@ -18,6 +18,7 @@
 //	availability.go print.go            the short form; printing of rules
 //	formula*.go attributes*.go          conditions over one row
 //	series.go refs.go                   earlier samples and other situations in formulas
+//	changes.go                          the differences between two rule sets
 //	observing.go                        rules that only observe
 //	probe*.go                           probes, and the items that their programs print
 //	until.go maintenance.go expect.go   other conditions

@@ -1,6 +1,9 @@
 package situations
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // Needs are the queues, attributes and groups that the situations of one queue manager use. A
 // source can restrict its sample to them.
@@ -28,18 +31,39 @@ type Needs struct {
 	Watched             []string
 	// Host and Processes are set if formulas use HOST or PROCESSES.
 	Host, Processes bool
-	// Observes is set if a rule only observes. Such a rule opens no queue, so a source may then subscribe to the
-	// instances of the names and patterns in Subscribe only.
-	Observes  bool
-	Subscribe []string
+	// Observed describes the part that only observing rules need.
+	Observed ObservedNeeds
+}
+
+// ObservedNeeds let a source serve observing rules without an effect on the others.
+type ObservedNeeds struct {
+	// Queues are the names and patterns in Needs.Queues that only observing rules have.
+	Queues []string
+	// Readers is set if these rules need the names of the reading applications.
+	Readers bool
+	// OnlyClustered is set if only these rules need the other instances, so that no queue may be subscribed to.
+	OnlyClustered bool
+	// Every is their shortest interval.
+	Every time.Duration
 }
 
 // Needs collects the needs of the situations that run on a queue manager.
 func (rs *RuleSet) Needs(qmgr string) Needs {
 	n := rs.collectNeeds(qmgr)
-	if n.Observes {
-		if acting := rs.Acting().collectNeeds(qmgr); acting.Clustered {
-			n.Subscribe = acting.Queues
+	observing := slices.DeleteFunc(slices.Clone(rs.Situations), func(s *Situation) bool { return !s.Observe || !s.Runs(qmgr) })
+	if len(observing) == 0 {
+		return n
+	}
+	acting, o := rs.Acting().collectNeeds(qmgr), &n.Observed
+	o.Queues = slices.DeleteFunc(slices.Clone(n.Queues), func(name string) bool {
+		_, found := slices.BinarySearch(acting.Queues, name)
+		return found
+	})
+	o.Readers, o.OnlyClustered, o.Every = rs.Observing().collectNeeds(qmgr).Readers, !acting.Clustered, longestSample
+	for _, s := range observing {
+		o.Readers = o.Readers || s.Alert != nil
+		if s.Schedule.Every > 0 {
+			o.Every = min(o.Every, s.Schedule.Every)
 		}
 	}
 	return n
@@ -54,7 +78,6 @@ func (rs *RuleSet) collectNeeds(qmgr string) Needs {
 		if !s.Runs(qmgr) {
 			continue
 		}
-		n.Observes = n.Observes || s.Observe
 		for _, m := range s.hostRefs() {
 			n.Host, n.Processes = n.Host || m.kind == "HOST", n.Processes || m.kind == "PROCESSES"
 		}

@@ -31,6 +31,13 @@ func (r *Runner) Outline() Status {
 	return r.snapshot(func(Key, Phase, Verdict) bool { return true }, false)
 }
 
+// Revision returns the revision of the rules in force.
+func (r *Runner) Revision() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.evaluator.rules.Revision
+}
+
 // CommitErr is the reason why the last write of the state failed; blank if it worked.
 func (r *Runner) CommitErr() string {
 	r.mu.Lock()

@@ -41,6 +41,8 @@ type Entry struct {
 	UnseenBy []string `json:"unseen_by,omitempty"`
 	// Observe is set in the lines of a rule that has `observe: true`.
 	Observe bool `json:"observe,omitempty"`
+	// Rules is set in the line that records a load of rules.
+	Rules *RulesLoad `json:"rules,omitempty"`
 }
 
 // Result is the state of an attempt, as the journal spells it.

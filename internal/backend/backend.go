@@ -18,6 +18,8 @@ import (
 // implementation for each connection: embedded or ibm. Operations that need only MQSC commands use Conn
 // and are written once.
 type backend interface {
+	// prepareSample reads the data that must not count toward the age of the next sample.
+	prepareSample(ctx context.Context, s *Source)
 	// sample reads the queue manager's state into the Source.
 	sample(ctx context.Context, s *Source, at time.Time) error
 	// queues samples all queues once. With an error, it returns those that it could read.

@@ -16,6 +16,9 @@ import (
 // The repositories drop subscriptions that are not used.
 const resubscribeInterval = time.Minute
 
+// prepareSample does nothing, because the engine's samples have all queues anyway.
+func (e *embedded) prepareSample(context.Context, *Source) {}
+
 // sample reads the queues that changed since the last sample, the instances of the watched
 // cluster queues, and the other groups that rules watch.
 func (e *embedded) sample(ctx context.Context, s *Source, at time.Time) error {

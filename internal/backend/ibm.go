@@ -19,6 +19,8 @@ type ibm struct {
 	conn *ibmmq.Conn
 }
 
+func (b *ibm) prepareSample(ctx context.Context, s *Source) { s.readObserved(ctx, b.conn) }
+
 func (b *ibm) sample(ctx context.Context, s *Source, at time.Time) error {
 	return s.sampleIBM(ctx, b.conn, at)
 }

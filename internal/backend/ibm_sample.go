@@ -33,12 +33,13 @@ func toSampleNeed(n *situations.Needs) ibmmq.Need {
 			return slices.Contains([]string{"UNCOM", "MSGAGE", "LGETAGE", "LPUTAGE"}, a)
 		}),
 	}
-	if n.Observes {
-		names := ibmmq.Generic(n.Subscribe, ibmmq.MaxNames)
-		need.Subscribe = func(queue string) bool {
-			return slices.ContainsFunc(names, func(name string) bool { return ibmmq.Covers(name, queue) })
-		}
+	if observed := n.Observed.Queues; len(observed) > 0 {
+		need.Queues = slices.DeleteFunc(slices.Clone(n.Queues), func(name string) bool {
+			_, found := slices.BinarySearch(observed, name)
+			return found
+		})
 	}
+	need.NoSubscription = n.Observed.OnlyClustered
 	if n.Channels {
 		need.Displays = append(need.Displays, allChannelStatus, allChannels)
 	}
@@ -52,6 +53,21 @@ func toSampleNeed(n *situations.Needs) ibmmq.Need {
 		need.Displays = append(need.Displays, allListeners, allListenerStatus)
 	}
 	return need
+}
+
+// readObserved reads the queues that only observing rules watch. It runs before the sample begins, so that its
+// duration does not make the sample too old for the acting rules.
+func (s *Source) readObserved(ctx context.Context, conn *ibmmq.Conn) {
+	wants := s.wants.Load()
+	needs := wants.needs()
+	need := toSampleNeed(&needs)
+	if time.Now().UnixNano() < s.metricsUntil.Load() {
+		need.Measures, need.Attributes = true, append(slices.Clone(need.Attributes), "DESCR", "MAXDEPTH")
+	}
+	s.observedQueues.refresh(ctx, conn, &needs, need, func(q *ibmmq.Queue) bool {
+		row := s.ibmQueueRow(q, time.Now())
+		return wants.Observe == nil || wants.Observe(&row)
+	})
 }
 
 // sampleIBM takes a sample of IBM MQ. Every such sample is complete, not incremental.
@@ -68,10 +84,15 @@ func (s *Source) sampleIBM(ctx context.Context, conn *ibmmq.Conn, at time.Time) 
 		need.Displays, need.Automation = append(need.Displays, ibmmq.Records), s.automation
 		need.Handles = need.Handles || s.othersMayMove()
 	}
-	sample, err := conn.Sample(ctx, need)
+	take := conn.Sample
+	if s.peeking {
+		take, need.Handles, need.NoSubscription = conn.Look, true, true
+	}
+	sample, err := take(ctx, need)
 	if err != nil {
 		return fmt.Errorf("sample: %w", err)
 	}
+	s.observedQueues.addTo(sample, need.Queues)
 	n := len(sample.Queues)
 	t := table{full: sample.Complete, started: sample.Started, queues: make([]mqengine.QueueStatus, 0, n), rows: make([]situations.Row, 0, n)}
 	for i := range sample.Queues {

@@ -42,8 +42,8 @@ type SourceOptions struct {
 type Wants struct {
 	// Watch selects the queues that rules watch. The embedded engine subscribes to the clustered ones.
 	Watch func(*situations.Row) bool
-	// Observe selects further queues. The embedded engine reports their instances as far as it knows them, and does
-	// not subscribe to them.
+	// Observe selects the queues that observing rules watch. Samples have their instances as far as the queue manager
+	// knows them, and do not subscribe to them.
 	Observe func(*situations.Row) bool
 	// Groups selects the groups other than queues that the embedded engine is asked for.
 	Groups func(situations.Group) bool
@@ -72,6 +72,7 @@ type Source struct {
 	records       *Records // of the last sample, nil if there are none
 	onRecords     func(*situations.Observation, *Records)
 	automation    []string
+	peeking       bool // see Peek
 	host          string
 
 	wants        atomic.Pointer[Wants]
@@ -81,6 +82,8 @@ type Source struct {
 	mu    sync.Mutex
 	conn  Conn // the connection that the cached fields below belong to
 	table table
+
+	observedQueues observedQueues // only for IBM MQ
 
 	subscribedWants  *Wants   // the filter that produced subscribed
 	subscribed       []string // the cluster queues in the last call of Instances
@@ -114,6 +117,8 @@ type Latest struct {
 	Problems []string
 	// Refused lists the inquiries that IBM MQ refused. Each also has a line in Problems.
 	Refused []ibmmq.Refusal
+	// PartlySurveyed is set if a rule observes all queues, and the user may not display some of them.
+	PartlySurveyed bool
 	// Metrics is set if the sample includes the data for metrics (see WantMetrics). Measures then
 	// holds the values of each queue, and Displayed the results for all other objects.
 	Metrics   bool
@@ -165,7 +170,6 @@ func (s *Source) Latest() *Latest { return s.latest.Load() }
 func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	at := time.Now()
 	c, err := s.link.current()
 	if err != nil {
 		s.markStale()
@@ -178,6 +182,8 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 	if conn != s.conn {
 		s.resetCache(conn)
 	}
+	c.prepareSample(ctx, s)
+	at := time.Now()
 	if err := c.sample(ctx, s, at); err != nil {
 		s.markStale()
 		s.link.DropIfBroken(conn, err)
@@ -203,7 +209,7 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 		obs.Started = time.UnixMilli(s.table.started)
 	}
 	s.latest.Store(&Latest{
-		Observation: obs, Queues: s.table.queues, Problems: s.problems, Refused: s.refused,
+		Observation: obs, Queues: s.table.queues, Problems: s.problems, Refused: s.refused, PartlySurveyed: s.observedQueues.forbidden,
 		Metrics: s.displayed != nil, Measures: s.measured, Displayed: s.displayed,
 	})
 	if s.records != nil {

@@ -74,7 +74,12 @@ func (c *daemonClient) probe(ctx context.Context, path string) (string, error) {
 
 // text sends a request, and returns at most limit bytes of the plain-text response.
 func (c *daemonClient) text(ctx context.Context, method, path string, limit int64) (text string, code int, err error) {
-	req, err := http.NewRequestWithContext(ctx, method, c.base+path, http.NoBody)
+	return c.send(ctx, method, path, http.NoBody, limit)
+}
+
+// send is text for a request with a body.
+func (c *daemonClient) send(ctx context.Context, method, path string, request io.Reader, limit int64) (text string, code int, err error) {
+	req, err := http.NewRequestWithContext(ctx, method, c.base+path, request)
 	if err != nil {
 		return "", 0, cmdutil.Usagef("%w", err)
 	}

@@ -1,39 +1,65 @@
 package cli
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
+	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/rulecheck"
 )
 
 // maxReport limits the size of the response to a reload.
 const maxReport = 1 << 20
 
+// reloadTimeout leaves time for the sample that a reload or a dry run waits for.
+const reloadTimeout = 45 * time.Second
+
 func newReloadCommand(env *cmdutil.Env) *cobra.Command {
-	var which daemonFlags
+	var (
+		which  daemonFlags
+		dryRun bool
+	)
 	cmd := &cobra.Command{
-		Use:   "reload [--qmgr QM | --url URL]",
+		Use:   "reload [--qmgr QM | --url URL] [--dry-run [FILE...]]",
 		Short: "Reload the daemon's rule files, and print the changes",
 		Long: "reload makes the daemon read its rule files again, waits for the result and prints the changes. If a file\n" +
-			"has errors, the old rules stay in force, and the exit code is 1. A daemon also reads changed files by itself.",
-		Args: cmdutil.Exactly(0),
-		RunE: func(cmd *cobra.Command, _ []string) error {
+			"has errors, the old rules stay in force, and the exit code is 1. A daemon also reads changed files by itself.\n\n" +
+			"--dry-run loads nothing. It prints the changes, and the actions that a new sample would cause. Name drafts\n" +
+			"as FILE to try them before you install them: each replaces the rule file of the same name, or is added.",
+		Example: "  situationd reload\n  situationd reload --dry-run ~/drafts/rules.yaml",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if dryRun {
+				return nil
+			}
+			return cmdutil.Exactly(0)(cmd, args)
+		},
+		RunE: func(cmd *cobra.Command, files []string) error {
+			path, body, err := reloadRequest(dryRun, files)
+			if err != nil {
+				return err
+			}
 			client, err := which.find(env)
 			if err != nil {
 				return err
 			}
-			text, code, err := client.text(cmd.Context(), http.MethodPost, "/-/reload", maxReport)
+			text, code, err := client.within(reloadTimeout).send(cmd.Context(), http.MethodPost, path, body, maxReport)
 			switch {
 			case err != nil:
 				return err
 			case code == http.StatusOK:
 				_, err = io.WriteString(env.Stdout, text)
 				return err
+			case dryRun && (code == http.StatusNotFound || code == http.StatusMethodNotAllowed):
+				return cmdutil.Failedf("the daemon %s has no dry run, and has loaded nothing; upgrade it, or use situationd replay", client.name)
 			}
 			report, reason := splitReport(text)
 			fmt.Fprint(env.Stderr, report)
@@ -49,7 +75,25 @@ func newReloadCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	which.register(cmd)
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only print the changes, and what would act")
 	return cmd
+}
+
+// reloadRequest returns the route and the body of a reload, or of a dry run with drafts of rule files.
+func reloadRequest(dryRun bool, files []string) (path string, body io.Reader, err error) {
+	if !dryRun {
+		return "/-/reload", http.NoBody, nil
+	}
+	var request httpapi.DryRunRequest
+	for _, name := range files {
+		data, err := rulecheck.ReadFile(name)
+		if err != nil {
+			return "", nil, cmdutil.Usagef("reload: %w", err)
+		}
+		request.Files = append(request.Files, httpapi.Draft{Name: filepath.Base(name), Data: data})
+	}
+	data, err := json.Marshal(request)
+	return httpapi.DryRunPath, bytes.NewReader(data), err
 }
 
 // splitReport separates the findings from the last line, which holds the reason.

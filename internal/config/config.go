@@ -93,6 +93,7 @@ type Proxy struct {
 type Journal struct {
 	Path      string // relative to daemon/NAME
 	OnFailure string // refuse or warn
+	Log       bool   // repeat each line in the log
 }
 
 // Samples limits the recorded samples that replay reads.

@@ -111,6 +111,7 @@ var kind = &yamlfile.Kind{
 
 		entry(placeJournal, "path", "file", "actions.jsonl", "relative to daemon/NAME"),
 		entry(placeJournal, "on_failure", "refuse or warn", "refuse", "whether to act when the journal cannot be written"),
+		entry(placeJournal, "log", "true or false", "false", "repeat each line in the daemon's log"),
 
 		entry(placeSamples, "keep", "duration", "7d", "how long samples are kept"),
 		entry(placeSamples, "size", "size or off", "1GB", "disk space for all of them, in MB or GB; the oldest are deleted first. off records none"),

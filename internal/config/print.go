@@ -74,6 +74,7 @@ type (
 	effectiveJournal struct {
 		Path      string `yaml:"path"`
 		OnFailure string `yaml:"on_failure"`
+		Log       bool   `yaml:"log"`
 	}
 	effectiveSamples struct {
 		Keep string `yaml:"keep"`

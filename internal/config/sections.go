@@ -51,6 +51,7 @@ func (l *loader) journal(n *yaml.Node) {
 			}
 		}},
 		key{"on_failure", func(v *yaml.Node) { l.choice(v, "on_failure", &l.cfg.Journal.OnFailure, "refuse", "warn") }},
+		key{"log", l.boolean("log", &l.cfg.Journal.Log)},
 	)
 }
 

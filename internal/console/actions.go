@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/situationd/situationd/actions/journal"
 )
 
 // ActionsView is the journal, newest attempt first.
@@ -27,6 +29,8 @@ type actionFilter struct {
 	format                   string
 	idle                     string // no leaves out the attempts that had nothing to do
 	limit                    int
+	// latest leaves out the loads of rules, and the lines of observing rules except the `would` of one item.
+	latest bool
 }
 
 func (f *actionFilter) endTime() time.Time {
@@ -57,7 +61,8 @@ func (f *actionFilter) matches(a *Action) bool {
 	case f.action != "" && !slices.Contains(actionChoices[f.action], verb):
 	case f.result != "" && strings.ReplaceAll(a.Outcome(), " ", "-") != f.result:
 	case f.idle == "no" && f.result == "" && a.isIdle():
-	case f.by == "rules" && a.By != "rule", f.by == "people" && a.By == "rule":
+	case f.by == "rules" && a.By != "rule", f.by == "people" && (a.By == "rule" || a.Rules != nil):
+	case f.latest && (a.Rules != nil || a.Observe && (f.item == "" || a.Result != journal.Would)):
 	default:
 		return true
 	}
@@ -299,11 +304,11 @@ func (*ActionsView) ChoiceWord(s string) string {
 func (s *site) latestActions(snap *snapshot, item string, limit int) ([]Action, error) {
 	j := s.journalReader(snap)
 	if item == "" {
-		found, _, err := j.search(&actionFilter{idle: "no"}, limit)
+		found, _, err := j.search(&actionFilter{idle: "no", latest: true}, limit)
 		return found, err
 	}
 	var out []Action
-	found, _, err := j.search(&actionFilter{item: strings.ToLower(item), idle: "no"}, maxRows)
+	found, _, err := j.search(&actionFilter{item: strings.ToLower(item), idle: "no", latest: true}, maxRows)
 	for i := range found {
 		if found[i].Item() == item && len(out) < limit {
 			out = append(out, found[i])

@@ -67,6 +67,8 @@ var endpoints = []endpoint{
 	{method: "GET", path: "/-/ready", section: sectionDaemon, summary: "Rules are in force and a first sample was taken", content: plainType, codes: map[int]string{503: "not yet, and why"}},
 	{method: "POST", path: "/-/reload", section: sectionDaemon, summary: "Read the rule files again; the answer lists the changes", operator: true, content: plainType,
 		codes: map[int]string{400: "the files have errors; the previous rules stay in force", 403: forbidden, 503: unreachable}},
+	{method: "POST", path: "/-/reload/dry-run", section: sectionDaemon, summary: "List what a reload would change and cause; nothing is loaded", operator: true, content: plainType,
+		codes: map[int]string{400: "the files have errors", 403: forbidden, 503: unreachable}},
 	{method: "GET", path: "/metrics", section: sectionDaemon, summary: "Metrics in Prometheus's format", content: plainType},
 	{method: "GET", path: "/api/v1/openapi.json", section: sectionDaemon, summary: "This description as an OpenAPI 3.1 document", content: jsonType},
 

@@ -15,6 +15,7 @@ type API struct {
 	*manualMoves
 	*messageFinder
 	*peerReporter
+	*dryRunner
 }
 
 // API returns the operations that clients can call.
@@ -27,6 +28,10 @@ func (d *Daemon) wireAPI(v6 bool) {
 		operator: &operator{
 			qmgr: d.qmgr, observe: d.observe, config: d.config, source: d.source, conns: d.conns, lastReaders: d.lastReaders,
 			runner: d.runner, engine: d.engine, rules: d.rules.Load, ready: d.Ready, leftovers: d.leftovers, shared: d.lease != nil,
+		},
+		dryRunner: &dryRunner{
+			config: d.config, observe: d.observe, speed: d.speed, rules: d.rules.Load, source: d.source, runner: d.runner, engine: d.engine,
+			turn: make(chan struct{}, 1),
 		},
 		manualMoves: &manualMoves{
 			qmgr: d.qmgr, observe: d.observe, v6: v6, link: d.link, mover: d.mover,

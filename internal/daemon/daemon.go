@@ -92,6 +92,7 @@ type Daemon struct {
 	port          net.Listener // nil if the daemon file has no key http
 	rules         atomic.Pointer[situations.RuleSet]
 	reloads       reloads
+	rulesJournal  *rulesJournal
 	followers     *followers
 	runnerDone    chan struct{} // closed when the runner has ended; no reload can succeed after that
 	closers       []closer      // Close runs them in reverse order
@@ -317,6 +318,7 @@ func (d *Daemon) HostedAddr() string {
 func (d *Daemon) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+	d.rulesJournal.record(d.rules.Load(), "start")
 	var parts sync.WaitGroup
 	startPart := func(name string, fn func(context.Context) error) {
 		parts.Go(func() {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 
+	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
@@ -139,7 +140,9 @@ func (w *world) results(d *Daemon) []string {
 		if err := json.Unmarshal(line, &e); err != nil {
 			w.t.Fatal(err)
 		}
-		out = append(out, e.Action+" "+e.Result)
+		if e.Action != journal.ActionLoad {
+			out = append(out, e.Action+" "+e.Result)
+		}
 	}
 	return out
 }

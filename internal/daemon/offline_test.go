@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -67,7 +68,7 @@ func TestOffline_Interrupted_FinishesWhatItBegan(t *testing.T) {
 			}
 			slow.Conn = conn.(mqengine.Conn)
 			return slow, nil
-		}, journal, "anna", "")
+		}, journal, "anna", httpapi.RevertRequest{All: true})
 		ended <- err
 	}()
 	<-slow.altering

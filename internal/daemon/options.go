@@ -87,5 +87,6 @@ func (o *Options) setDefaults() {
 func NewLogger(c config.Log, options hclog.LoggerOptions) hclog.Logger {
 	options.Level = hclog.LevelFromString(c.Level)
 	options.JSONFormat = c.Format == "json"
+	options.IndependentLevels = true // see logJournal
 	return hclog.New(&options)
 }

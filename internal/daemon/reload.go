@@ -80,7 +80,7 @@ func (d *Daemon) reloadRules(ctx context.Context, by string) (string, error) {
 	defer d.reloads.reloadMu.Unlock()
 	defer d.systemd.reportReload()()
 	d.reloads.begin(rulesDigest(d.config))
-	text, err := d.reload(ctx)
+	text, err := d.reload(ctx, by)
 	if errors.Is(err, httpapi.ErrUnavailable) { // this error is not about the files
 		d.logger.Info("the files were not loaded", "by", by, "error", err)
 		return text, err
@@ -90,7 +90,7 @@ func (d *Daemon) reloadRules(ctx context.Context, by string) (string, error) {
 		d.logger.Error("the files have errors; the previous rules stay in force", "by", by, "error", err)
 		return text, err
 	}
-	d.logger.Info("rules loaded", "by", by, "revision", d.runner.Snapshot().Revision, "change", strings.TrimSpace(text))
+	d.logger.Info("rules loaded", "by", by, "revision", d.runner.Revision(), "change", strings.TrimSpace(text))
 	if restartNote := d.warnings.file.describeChange(); restartNote != "" { // the caller may expect a changed daemon file to take effect too
 		d.logger.Warn(restartNote, "by", by)
 		text += restartNote + "\n"
@@ -98,7 +98,7 @@ func (d *Daemon) reloadRules(ctx context.Context, by string) (string, error) {
 	return text, nil
 }
 
-func (d *Daemon) reload(ctx context.Context) (string, error) {
+func (d *Daemon) reload(ctx context.Context, by string) (string, error) {
 	files, err := d.config.RuleFiles()
 	if err != nil {
 		return "", err
@@ -111,7 +111,7 @@ func (d *Daemon) reload(ctx context.Context) (string, error) {
 	if rules == nil {
 		return text, fmt.Errorf("%w: %s", ErrBadFiles, rulecheck.FirstError(problems))
 	}
-	changes, err := d.activateRules(ctx, rules)
+	changes, err := d.activateRules(ctx, rules, by)
 	return text + changes, err
 }
 

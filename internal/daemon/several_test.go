@@ -51,24 +51,27 @@ func severalDaemons(t *testing.T, test func(s *sharedQMgr)) {
 	t.Parallel()
 	for _, locks := range []bool{true, false} {
 		t.Run(fmt.Sprint("locks=", locks), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				s := &sharedQMgr{t: t, dir: t.TempDir(), locks: locks, cut: map[string]bool{}}
-				var fx qmgr.Effects
-				data := store.NewMemory()
-				_, err := data.Load(nil)
-				s.must(errors.Join(err, qmgr.Create(time.Now(), "QM1", object.QMID("QM1", time.Now()), &fx)))
-				fx.Unit.Sync = true
-				s.must(data.Apply(&fx.Unit))
-				s.qm, err = mqengine.Start(t.Context(), mqengine.Options{Name: "QM1", Store: data.Reopen(), Network: transport.NewMemory(transport.Options{})})
-				s.must(err)
-				t.Cleanup(func() { s.must(s.qm.Close()) })
-				s.admin, err = s.qm.Connect(t.Context(), api.Appl{Tag: "person"})
-				s.must(err)
-				s.mqsc("DEFINE QLOCAL(Q) CLWLPRTY(5)")
-				test(s)
-			})
+			synctest.Test(t, func(t *testing.T) { test(newSharedQMgr(t, locks)) })
 		})
 	}
+}
+
+func newSharedQMgr(t *testing.T, locks bool) *sharedQMgr {
+	t.Helper()
+	s := &sharedQMgr{t: t, dir: t.TempDir(), locks: locks, cut: map[string]bool{}}
+	var fx qmgr.Effects
+	data := store.NewMemory()
+	_, err := data.Load(nil)
+	s.must(errors.Join(err, qmgr.Create(time.Now(), "QM1", object.QMID("QM1", time.Now()), &fx)))
+	fx.Unit.Sync = true
+	s.must(data.Apply(&fx.Unit))
+	s.qm, err = mqengine.Start(t.Context(), mqengine.Options{Name: "QM1", Store: data.Reopen(), Network: transport.NewMemory(transport.Options{})})
+	s.must(err)
+	t.Cleanup(func() { s.must(s.qm.Close()) })
+	s.admin, err = s.qm.Connect(t.Context(), api.Appl{Tag: "person"})
+	s.must(err)
+	s.mqsc("DEFINE QLOCAL(Q) CLWLPRTY(5)")
+	return s
 }
 
 func (s *sharedQMgr) must(err error) {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/situationd/situationd/actions"
@@ -45,6 +45,10 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 	v6 := d.config.QueueManager.Hosted.Workload == "v6"
 	ttl := time.Duration(float64(d.config.Limits.LedgerTTL) / d.speed)
 	state, journal := d.storage()
+	if d.config.Journal.Log {
+		journal = logJournal(journal, d.logger.Named("journal"))
+	}
+	d.rulesJournal = newRulesJournal(d.qmgr, filepath.Join(d.dir, loadedRulesFile), journal, d.logger)
 	d.mover = backend.NewMover(d.link, redistribute.NewLedger(ttl, state))
 	d.mover.SetTrail(d.trail)
 	keeper := d.wireLease(owner)
@@ -273,6 +277,11 @@ func addTrackedItems(n situations.Needs, engines ...*actions.Engine) situations.
 	for _, e := range engines {
 		tracked = append(tracked, e.Kept()...)
 	}
+	slices.Sort(tracked)
+	n.Observed.Queues = slices.DeleteFunc(slices.Clone(n.Observed.Queues), func(name string) bool {
+		_, isTracked := slices.BinarySearch(tracked, name)
+		return isTracked
+	})
 	for _, name := range tracked {
 		switch item := situations.ParseItem(name); item.Group {
 		case situations.GroupQueue:
@@ -308,19 +317,19 @@ func (i itemLookup) NeverRedistribute(qmgr string, row *situations.Row) bool {
 }
 
 // activateRules activates new rules, and waits until the runner uses them.
-func (d *Daemon) activateRules(ctx context.Context, rules *situations.RuleSet) (string, error) {
+func (d *Daemon) activateRules(ctx context.Context, rules *situations.RuleSet, by string) (string, error) {
 	select {
 	case <-d.runnerDone:
 		return "", errNoReload
 	default:
 	}
 	rules = speedUpRules(rules, d.speed)
-	before := d.rules.Load()
+	changes := d.rulesJournal.record(rules, by) // ahead of the actions that the rules cause
 	d.applyRules(rules)
 	d.runner.Reload(rules)
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
-	for d.runner.Snapshot().Revision != rules.Revision {
+	for d.runner.Revision() != rules.Revision {
 		select {
 		case <-ctx.Done():
 			return "", fmt.Errorf("%w: the new rules are loaded but not active yet: %w", httpapi.ErrUnavailable, ctx.Err())
@@ -329,38 +338,5 @@ func (d *Daemon) activateRules(ctx context.Context, rules *situations.RuleSet) (
 		case <-tick.C:
 		}
 	}
-	return describeRuleChanges(before, rules), nil
-}
-
-// describeRuleChanges lists the situations that a reload added, removed and kept.
-func describeRuleChanges(before, after *situations.RuleSet) string {
-	if before.Revision == after.Revision {
-		return "nothing changed\n"
-	}
-	existed := map[string]bool{}
-	for _, s := range before.Situations {
-		existed[s.Name] = true
-	}
-	var added, kept, removed []string
-	for _, s := range after.Situations {
-		if existed[s.Name] {
-			kept = append(kept, s.Name)
-		} else {
-			added = append(added, s.Name)
-		}
-		delete(existed, s.Name)
-	}
-	for _, s := range before.Situations {
-		if existed[s.Name] {
-			removed = append(removed, s.Name)
-		}
-	}
-	return fmt.Sprintf("revision %s: added %s, removed %s, kept %s\n", after.Revision, joinOrNone(added), joinOrNone(removed), joinOrNone(kept))
-}
-
-func joinOrNone(names []string) string {
-	if len(names) == 0 {
-		return "none"
-	}
-	return strings.Join(names, " ")
+	return changes + "\n", nil
 }

@@ -73,6 +73,7 @@ func newHandler(daemon Daemon, metrics http.Handler, who Caller, external *url.U
 	mux.HandleFunc("GET /-/healthy", a.healthy)
 	mux.HandleFunc("GET /-/ready", a.ready)
 	mux.HandleFunc("POST /-/reload", a.reload)
+	mux.HandleFunc("POST /-/reload/dry-run", a.dryRun)
 	mux.HandleFunc("GET /api/v1/status", a.status)
 	mux.HandleFunc("GET /api/v1/actions", a.actions)
 	mux.HandleFunc("GET /api/v1/journal", a.journal)
@@ -87,11 +88,11 @@ func newHandler(daemon Daemon, metrics http.Handler, who Caller, external *url.U
 	for _, layer := range front {
 		handler = layer(mux, who)
 	}
-	return http.MaxBytesHandler(protection(external).Handler(handler), 64<<10)
+	return limitBodies(protection(external).Handler(handler))
 }
 
 func (a *api) index(w http.ResponseWriter, _ *http.Request) {
-	a.text(w, http.StatusOK, "situationd\n\n/-/healthy\n/-/ready\n/-/reload (POST)\n/metrics\n/api/v1/status\n/api/v1/actions\n"+
+	a.text(w, http.StatusOK, "situationd\n\n/-/healthy\n/-/ready\n/-/reload (POST)\n/-/reload/dry-run (POST)\n/metrics\n/api/v1/status\n/api/v1/actions\n"+
 		"/api/v1/overview\n/api/v1/queues/QUEUE\n/api/v1/situations/SITUATION\n/api/v1/items/QMGR/ITEM\n/api/v1/routing?queue=&from=\n/api/v1/cluster\n"+
 		"/api/v1/report?since=\n/api/v1/lowered\n/api/v1/explain/situation?name=&queue=\n/api/v1/hold (POST)\n/api/v1/release (POST)\n/api/v1/revert (POST)\n"+
 		"/api/v1/redistribute?queue= (GET: what would move; POST)\n/api/v1/redistribute/run?id=\n/api/v1/redistribute/cancel (POST)\n/api/v1/messages?id=\n"+
@@ -116,7 +117,15 @@ func (a *api) reload(w http.ResponseWriter, r *http.Request) {
 		a.text(w, http.StatusForbidden, "reload: "+Refusal(by).Error()+"\n")
 		return
 	}
+	if query := r.URL.Query(); query.Has("dry_run") || query.Has("dry-run") {
+		a.text(w, http.StatusBadRequest, "reload: nothing is loaded; a dry run is POST "+DryRunPath+"\n")
+		return
+	}
 	text, err := a.daemon.Reload(r.Context(), by)
+	a.reloadResult(w, text, err)
+}
+
+func (a *api) reloadResult(w http.ResponseWriter, text string, err error) {
 	switch {
 	case errors.Is(err, ErrUnavailable):
 		a.text(w, http.StatusServiceUnavailable, text+"reload: "+Text(err)+"\n")

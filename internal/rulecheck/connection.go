@@ -24,15 +24,25 @@ func Standards(cfg *config.Config) situations.Standards {
 // Load reads and checks rule files for a daemon file, whose queue manager selects the defaults. An
 // action that the connection cannot carry out is a warning.
 func Load(cfg *config.Config, files []string) (*situations.RuleSet, []situations.Problem, error) {
-	rules, problems, err := readRules(files, cfg.MQSCAllow, cfg.QueueManager.Features().Careful)
-	if rules == nil || err != nil {
-		return rules, problems, err
+	list, err := ReadFiles(files)
+	if err != nil {
+		return nil, nil, err
+	}
+	rules, problems := LoadFiles(cfg, list)
+	return rules, problems, nil
+}
+
+// LoadFiles is Load for files that are read already.
+func LoadFiles(cfg *config.Config, files []situations.File) (*situations.RuleSet, []situations.Problem) {
+	rules, problems := compileRules(files, cfg.MQSCAllow, cfg.QueueManager.Features().Careful)
+	if rules == nil {
+		return nil, problems
 	}
 	problems = slices.Concat(problems, checkStops(rules, cfg), checkConnection(rules, cfg))
 	if situations.HasErrors(problems) {
-		return nil, problems, nil
+		return nil, problems
 	}
-	return rules, problems, nil
+	return rules, problems
 }
 
 // checkConnection warns of actions that the connection cannot carry out. On IBM MQ it rejects those

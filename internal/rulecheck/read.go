@@ -18,36 +18,46 @@ const maxRuleFile = 4 << 20
 // and the problems have the reasons. The error is about an unreadable file. allow lists the
 // permitted MQSC verbs, in capitals.
 func LoadAlone(files, allow []string) (*situations.RuleSet, []situations.Problem, error) {
-	return readRules(files, allow, false)
+	list, err := ReadFiles(files)
+	if err != nil {
+		return nil, nil, err
+	}
+	rules, problems := compileRules(list, allow, false)
+	return rules, problems, nil
 }
 
-// readRules is LoadAlone for the embedded engine or, with ibm, for IBM MQ.
-func readRules(files, allow []string, ibm bool) (*situations.RuleSet, []situations.Problem, error) {
+// ReadFiles reads the content of rule files.
+func ReadFiles(files []string) ([]situations.File, error) {
 	var list []situations.File
 	for _, name := range files {
 		text, err := ReadFile(name)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		whole, err := filepath.Abs(name)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		list = append(list, situations.File{Name: DisplayName(name), Data: text, Dir: filepath.Dir(whole)})
 	}
+	return list, nil
+}
+
+// compileRules checks the content of rule files for the embedded engine or, with ibm, for IBM MQ.
+func compileRules(list []situations.File, allow []string, ibm bool) (*situations.RuleSet, []situations.Problem) {
 	standards := situations.DefaultStandards()
 	if ibm {
 		standards = ibmStandards
 	}
 	rules, problems := situations.LoadWith(standards, list...)
 	if rules == nil {
-		return nil, problems, nil
+		return nil, problems
 	}
 	problems = append(problems, checkCommands(rules, &allow, ibm)...)
 	if situations.HasErrors(problems) {
-		return nil, problems, nil
+		return nil, problems
 	}
-	return rules, problems, nil
+	return rules, problems
 }
 
 // Commands checks the MQSC commands of rules: their syntax, and their verbs against allow unless

@@ -43,6 +43,14 @@ func (s *stage) image(arch string) error {
 			return err
 		}
 	}
+	// A mount hides /etc/situationd, so the survey lies where a mounted daemon file can name it.
+	survey, err := os.ReadFile("packaging/etc/survey.yaml")
+	if err != nil {
+		return err
+	}
+	if err := write("usr/share/situationd/survey.yaml", survey, 0o644); err != nil {
+		return err
+	}
 	// The data folder belongs to the group, whoever the user is.
 	return errors.Join(write("etc/passwd", []byte(passwd), 0o644), write("etc/group", []byte(group), 0o644),
 		write("etc/ssl/certs/ca-certificates.crt", authorities(), 0o644), write("data/.keep", nil, 0o664))

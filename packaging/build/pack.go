@@ -152,7 +152,7 @@ func (s *stage) tarball(arch string) (string, error) {
 		if err != nil {
 			return err
 		}
-		for _, config := range []string{"situationd.yaml", "rules.yaml", "members.yaml", "web.yaml", "peer.password"} {
+		for _, config := range []string{"situationd.yaml", "rules.yaml", "survey.yaml", "members.yaml", "web.yaml", "peer.password"} {
 			text, err := os.ReadFile("packaging/etc/" + config)
 			if err != nil {
 				return err

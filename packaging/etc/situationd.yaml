@@ -16,7 +16,7 @@ queue_manager:
   connect: mqi                  # local for an embedded queue manager: systemctl enable --now situationd-qmgr@QM1
   # IBM MQ on another host, or without the group mqm: /usr/share/doc/situationd/examples/ibm-mq
   # mqi: {channel: SITD.SVRCONN, host: "mq1.example.com(1414)", user: sitd, password_file: mq.password}
-rules: [rules.yaml]
+rules: [rules.yaml, survey.yaml]   # the survey watches every cluster queue, and changes nothing
 
 # The daemon decides and journals everything, and changes nothing. Read `situationd actions` for
 # some days: each `would` should be right. Then write false.

@@ -20,9 +20,13 @@ data:
       name: QM1
       connect: mqi
       mqi: {channel: SITD.SVRCONN, host: "qm1-ibm-mq(1414)", user: sitd, password_file: /run/secrets/situationd/password}
-    rules: [rules.yaml]
+    rules: [rules.yaml, survey.yaml]
     observe: true          # read `situationd actions` for some days, then write false
     http: {listen: "127.0.0.1:9420", operators: []}   # a login that you add for peers can only read
+  survey.yaml: |
+    version: 2
+    situations:
+      - availability: {name: survey, queue: "*", cluster: "*", by: priority, observe: true}
   rules.yaml: |
     version: 2
     situations:

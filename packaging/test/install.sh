@@ -38,6 +38,7 @@ edited() { grep -q 'name: EDITED' "$root/etc/situationd/situationd.yaml" || fail
 working() {
 	inside situationd version
 	as_user situationd check /etc/situationd/situationd.yaml
+	grep -q 'observe: true' "$root/etc/situationd/survey.yaml" || fail "the survey is missing"
 	grep -q '^observe: true' "$root/etc/situationd/situationd.yaml" || fail "the shipped file acts"
 	[ "$(inside stat -c '%a %U' /var/lib/situationd)" = "750 situationd" ] || fail "the data folder"
 	[ "$(inside stat -c '%a %G' /etc/situationd/web.yaml)" = "640 situationd" ] || fail "web.yaml"

@@ -19,6 +19,8 @@ type Facts struct {
 	ReplyDepth int
 	// Unreadable has one line for each part of the sample that could not be read.
 	Unreadable []string
+	// PartlySurveyed is set if a rule observes all queues, and the user may not display some of them.
+	PartlySurveyed bool
 	// NoLockQueue is set if the queue that the acting daemon keeps open does not exist.
 	NoLockQueue bool
 	// OwnTransmissionQueues are the cluster transmission queues that the site has named.

@@ -7,7 +7,7 @@ resources:
   - queue-manager.yaml
 configMapGenerator:
   - name: situationd
-    files: [situationd.yaml, rules.yaml]
+    files: [situationd.yaml, rules.yaml, survey.yaml]
     options:
       disableNameSuffixHash: true       # the daemon reads changed rules; the pod need not restart
 patches:

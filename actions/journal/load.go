@@ -1,0 +1,20 @@
+package journal
+
+import "github.com/situationd/situationd/situations"
+
+// EdgeLoad and ActionLoad mark the line that records a load of rules.
+const (
+	EdgeLoad   situations.Edge = "load"
+	ActionLoad                 = "load rules"
+)
+
+// RulesLoad describes one load of rules. The line's Before and After are the old and the new revision. Before is
+// nil if the daemon knows of no earlier rules. By is start, changed files, SIGHUP, or the user who asked.
+type RulesLoad struct {
+	// The lists name situations, and probes as PROBE(NAME).
+	Added   []string `json:"added"`
+	Changed []string `json:"changed"`
+	Removed []string `json:"removed"`
+	// Omitted counts the names that the lists leave out, to keep the line short.
+	Omitted int `json:"omitted,omitempty"`
+}

@@ -1,0 +1,129 @@
+package backend
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/situations"
+)
+
+const (
+	// maxObservedAge limits the reuse of the observed queues by the samples of faster rules. It is short, because
+	// the peers take all rows for as old as their sample.
+	maxObservedAge = 5 * time.Second
+	// observedTimeout leaves time for the inquiry of the acting rules.
+	observedTimeout = 15 * time.Second
+	// observedPause is the wait after a failed inquiry, which may have cost the connection.
+	observedPause = time.Minute
+)
+
+// observedQueues reads the queues that only observing rules watch. They have an inquiry of their own, so that its
+// size, refusals and failures do not affect the sample of the acting rules.
+type observedQueues struct {
+	sample    *ibmmq.Sample // nil before the first inquiry
+	names     []string      // the names of all rules at the last inquiry
+	readAt    time.Time
+	failedAt  time.Time
+	forbidden bool // the user may not display all queues
+}
+
+// refresh reads the observed queues, unless the last answer is recent. need is that of the acting rules.
+func (o *observedQueues) refresh(ctx context.Context, conn *ibmmq.Conn, needs *situations.Needs, need ibmmq.Need, watched func(*ibmmq.Queue) bool) {
+	now, observed := time.Now(), &needs.Observed
+	if len(observed.Queues) == 0 {
+		*o = observedQueues{}
+		return
+	}
+	recent := now.Sub(o.readAt) < min(observed.Every/2, maxObservedAge) && slices.Equal(o.names, needs.Queues)
+	if recent || now.Sub(o.failedAt) < observedPause {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, observedTimeout)
+	defer cancel()
+	sample, err := conn.Look(ctx, ibmmq.Need{
+		Queues: observed.Queues, Attributes: need.Attributes, Status: need.Status, Measures: need.Measures, Cluster: need.Cluster,
+		Handles: observed.Readers, NoSubscription: true,
+	})
+	if err != nil {
+		o.markUnknown(err)
+		if !isConnectionLost(err) {
+			o.failedAt = time.Now()
+		}
+		return
+	}
+	sample.Queues = keepWatched(sample.Queues, func(q *ibmmq.Queue) bool {
+		_, named := slices.BinarySearch(observed.Queues, q.Name)
+		return named || watched(q)
+	})
+	o.forbidden = false
+	for _, refusal := range sample.Refused {
+		if isExpectedInSurvey(&refusal) {
+			o.forbidden = true
+			sample.Problems = slices.DeleteFunc(sample.Problems, func(p string) bool { return p == refusal.Error() })
+		}
+	}
+	o.sample, o.names, o.readAt = sample, needs.Queues, now
+}
+
+// keepWatched returns the watched queues and the base queues of watched aliases. A generic name also finds SYSTEM
+// queues, dynamic queues and those in no cluster, which would fill the recorded samples and the metrics.
+func keepWatched(queues []ibmmq.Queue, watched func(*ibmmq.Queue) bool) []ibmmq.Queue {
+	keep := make(map[string]bool, len(queues))
+	for i := range queues {
+		if q := &queues[i]; watched(q) {
+			keep[q.Name], keep[cmp.Or(q.Base, q.Name)] = true, true
+		}
+	}
+	return slices.DeleteFunc(queues, func(q ibmmq.Queue) bool { return !keep[q.Name] })
+}
+
+// isExpectedInSurvey reports whether a refusal means only that the user may not display every queue, such as the
+// SYSTEM queues. The refusal of all local queues is not expected.
+func isExpectedInSurvey(r *ibmmq.Refusal) bool {
+	return r.Name == "*" && r.Reason == mqi.MQRC_NOT_AUTHORIZED && r.Noun != "CLUSQMGR" && (r.Partial || r.Noun != "QLOCAL")
+}
+
+// markUnknown keeps the names of the queues, so that they count as unknown and not as deleted.
+func (o *observedQueues) markUnknown(err error) {
+	unknown := &ibmmq.Sample{Problems: []string{fmt.Sprintf("cannot read the queues of observing rules: %v", err)}}
+	if o.sample != nil {
+		unknown.Queues = slices.Clone(o.sample.Queues)
+	}
+	for i := range unknown.Queues {
+		unknown.Queues[i].Unknown = err.Error()
+	}
+	o.sample, o.readAt = unknown, time.Time{}
+}
+
+// addTo adds the observed queues that a sample lacks, with their instances. asked are the names that the sample
+// has asked for: a queue that they cover and the sample lacks is gone.
+func (o *observedQueues) addTo(sample *ibmmq.Sample, asked []string) {
+	if o.sample == nil {
+		return
+	}
+	asked, own := ibmmq.Generic(asked, ibmmq.MaxNames), sample.Queues
+	isNew := func(name string) bool {
+		_, found := slices.BinarySearchFunc(own, name, func(q ibmmq.Queue, name string) int { return strings.Compare(q.Name, name) })
+		return !found && !slices.ContainsFunc(asked, func(generic string) bool { return ibmmq.Covers(generic, name) })
+	}
+	added := make(map[string]bool, len(o.sample.Queues))
+	sample.Queues = slices.Grow(slices.Clone(own), len(o.sample.Queues))
+	for i := range o.sample.Queues {
+		if q := &o.sample.Queues[i]; isNew(q.Name) {
+			sample.Queues, added[q.Name] = append(sample.Queues, *q), true
+			if known, clustered := o.sample.Known[q.Name]; clustered {
+				sample.Known[q.Name] = known
+			}
+		}
+	}
+	slices.SortFunc(sample.Queues, func(a, b ibmmq.Queue) int { return strings.Compare(a.Name, b.Name) })
+	sample.Instances = append(sample.Instances, slices.DeleteFunc(slices.Clone(o.sample.Instances), func(in api.Instance) bool { return !added[in.Queue] })...)
+	sample.Problems = slices.Compact(slices.Sorted(slices.Values(slices.Concat(sample.Problems, o.sample.Problems))))
+}

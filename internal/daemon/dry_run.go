@@ -1,0 +1,98 @@
+package daemon
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/rulecheck"
+	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// dryRunTimeout limits the sample of a dry run, so that the answer comes before the client gives up.
+const dryRunTimeout = 30 * time.Second
+
+// dryRunner answers what a reload would change, and changes nothing.
+type dryRunner struct {
+	config  *config.Config
+	observe bool
+	speed   float64
+	rules   func() *situations.RuleSet
+	source  *backend.Source
+	runner  *situations.Runner
+	engine  *actions.Engine
+	turn    chan struct{} // a semaphore that allows one dry run at a time
+}
+
+// DryRun reads the rule files, with the drafts in place of those of the same name. The text lists the changes, and
+// the actions that a new sample would cause. If a file has errors, it lists these.
+func (r *dryRunner) DryRun(ctx context.Context, drafts []httpapi.Draft) (string, error) {
+	select {
+	case r.turn <- struct{}{}:
+		defer func() { <-r.turn }()
+	case <-ctx.Done():
+		return "", fmt.Errorf("%w: another dry run is under way", httpapi.ErrUnavailable)
+	}
+	files, err := r.readFiles(drafts)
+	if err != nil {
+		return "", err
+	}
+	rules, problems := rulecheck.LoadFiles(r.config, files)
+	text := string(yamlfile.FormatText(problems))
+	if rules == nil {
+		return text, fmt.Errorf("%w: %s", ErrBadFiles, rulecheck.FirstError(problems))
+	}
+	rules = speedUpRules(rules, r.speed)
+	text += describeEdits(r.rules(), rules)
+	ctx, cancel := context.WithTimeout(ctx, dryRunTimeout)
+	defer cancel()
+	obs, err := r.source.Peek(ctx, r.wants(rules))
+	if err != nil {
+		return text, fmt.Errorf("%w: cannot sample %s, so it is unknown what would act: %w", httpapi.ErrUnavailable, r.config.QueueManager.Name, err)
+	}
+	preview, err := r.runner.Preview(rules, obs)
+	if err != nil {
+		return text, err
+	}
+	report := dryRunReport{rules: rules, obs: obs, preview: &preview, outcomes: r.engine.Preview(obs, preview.Intents), observe: r.observe}
+	return text + report.String(), nil
+}
+
+// readFiles reads the daemon's rule files. A draft replaces the file with the same base name, or else is added.
+func (r *dryRunner) readFiles(drafts []httpapi.Draft) ([]situations.File, error) {
+	names, err := r.config.RuleFiles()
+	if err != nil {
+		return nil, err
+	}
+	files, err := rulecheck.ReadFiles(names)
+	if err != nil {
+		return nil, err
+	}
+	for _, draft := range drafts {
+		i := slices.IndexFunc(files, func(f situations.File) bool { return filepath.Base(f.Name) == filepath.Base(draft.Name) })
+		if i >= 0 {
+			files[i].Data = draft.Data
+		} else {
+			files = append(files, situations.File{Name: filepath.Base(draft.Name), Data: draft.Data, Dir: filepath.Dir(absolutePath(r.config.Path))})
+		}
+	}
+	return files, nil
+}
+
+// wants selects the items of the new rules, and those whose values a reload may restore.
+func (r *dryRunner) wants(rules *situations.RuleSet) backend.Wants {
+	qmgr := r.config.QueueManager.Name
+	needs := addTrackedItems(rules.Needs(qmgr), r.engine)
+	needs.Attributes = append(needs.Attributes, "GET", "MAXDEPTH")
+	return backend.Wants{
+		Observe: rules.Selector(qmgr), Needs: func() situations.Needs { return needs },
+		Groups: func(g situations.Group) bool { return rules.Watches(qmgr, g) || r.engine.Concerns(g) },
+	}
+}

@@ -1,0 +1,240 @@
+package daemon
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/httpapi"
+)
+
+const (
+	surveyOfAll = "  - availability: {name: survey, queue: \"*\", by: priority, observe: true}\n"
+	trialRule   = "version: 2\nsituations:\n  - availability: {queue: Q, by: priority, max_wait: 1m, observe: true}\n"
+)
+
+// journalLines returns the daemon's journal.
+func (s *sharedQMgr) journalLines(d *siteDaemon) []journal.Entry {
+	s.t.Helper()
+	page, err := d.Actions(s.t.Context(), httpapi.ActionsQuery{Limit: 1000})
+	s.must(err)
+	lines := make([]journal.Entry, len(page.Actions))
+	for i := range lines {
+		s.must(json.Unmarshal(page.Actions[i], &lines[i]))
+	}
+	return lines
+}
+
+// wantLines checks the actions and results of one situation. It ignores the waits of an acting rule.
+func (s *sharedQMgr) wantLines(d *siteDaemon, situation, want string) {
+	s.t.Helper()
+	var got []string
+	for _, line := range s.journalLines(d) {
+		if line.Situation == situation && line.Result != journal.Started && (line.Observe || line.Result != journal.Blocked) {
+			got = append(got, line.Action+" "+string(line.Result))
+		}
+	}
+	if text := strings.Join(got, ", "); text != want {
+		s.t.Errorf("journal of %s: %q, want %q", situation, text, want)
+	}
+}
+
+// edit writes the rules of host a, and has them loaded.
+func (s *sharedQMgr) edit(d *siteDaemon, rules string) string {
+	s.t.Helper()
+	s.must(os.WriteFile(filepath.Join(s.dir, "a", "rules.yaml"), []byte(rules), 0o600))
+	text, err := d.Reload(s.t.Context(), "anna")
+	s.must(err)
+	return text
+}
+
+func TestObserving_EachRuleJournalsWhatItAloneWouldDo(t *testing.T) {
+	severalDaemons(t, func(s *sharedQMgr) {
+		d := s.start("a", trialRule+surveyOfAll, false)
+		s.wantAfter(10, restored, 0)
+		status := d.Status()
+		if len(d.Lowered().Lowered)+len(status.Warnings)+len(status.Intents) > 0 || status.Rules.Observing != 2 || status.Protection[0].State != "off" {
+			s.t.Errorf("lowered %v, status %+v", d.Lowered(), status)
+		}
+		if alerts, _ := d.alerts.OpenAlerts(time.Now()); len(alerts) > 0 {
+			s.t.Errorf("alerts: %v", alerts)
+		}
+		d.stop()
+		d = s.start("a", trialRule+surveyOfAll, false) // the simulated values survive a restart
+		s.read("app")
+		s.wantAfter(4, restored, 0)
+		s.wantLines(d, "Q.idle", "priority 0 would, revert would")
+		s.wantLines(d, "survey.idle", "priority 0 would, revert would")
+		if got := s.changed("QLOCAL(Q)"); len(got) > 0 {
+			s.t.Errorf("changes: %q", got)
+		}
+	})
+}
+
+func TestObserving_WouldOnlyWhereActingWould(t *testing.T) {
+	severalDaemons(t, func(s *sharedQMgr) {
+		stop := s.read("app")
+		d := s.start("a", trialRule, false)
+		_, err := d.Hold("anna", httpapi.HoldRequest{Queue: "Q"})
+		s.must(err)
+		stop()
+		s.pass(4)
+		if len(d.Daemon.engine.Blocked(time.Now())) > 0 || len(d.Daemon.engine.Stats().Held) > 0 {
+			s.t.Error("the observing rule counts as blocked")
+		}
+		_, err = d.Release("anna", httpapi.ReleaseRequest{Queue: "Q"})
+		s.must(err)
+		s.pass(1)
+		stop = s.read("app")
+		s.pass(4)
+		s.mqsc("ALTER QLOCAL(Q) CLWLPRTY(0) CLWLUSEQ(ANY)") // the simulated restore must not hide this
+		stop()
+		s.pass(4)
+		s.wantLines(d, "Q.idle", "priority 0 blocked, priority 0 would, revert would, priority 0 no_change")
+	})
+}
+
+func TestObserving_ActingRuleDoesTheSameBesideTheSurvey(t *testing.T) {
+	t.Parallel()
+	play := func(rules string) (changes []string) {
+		t.Run("", func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newSharedQMgr(t, true)
+				begin := time.Now()
+				s.before = func(_, command string) bool {
+					if strings.Contains(command, "QLOCAL(Q)") {
+						changes = append(changes, fmt.Sprint(time.Since(begin).Truncate(time.Second), " ", command))
+					}
+					return true
+				}
+				s.start("a", rules, false)
+				for _, samples := range []int{5, 2, 7} {
+					s.pass(samples)
+					stop := s.read("app")
+					s.pass(9)
+					stop()
+				}
+			})
+		})
+		return changes
+	}
+	alone := play(byPriority)
+	first := strings.Replace(byPriority, "situations:\n", "situations:\n"+strings.Replace(surveyOfAll, "priority", "rank", 1), 1)
+	if beside := play(first + strings.Replace(surveyOfAll, "survey", "other", 1)); len(alone) != 6 || !slices.Equal(alone, beside) {
+		t.Errorf("alone: %q\nbeside the survey: %q", alone, beside)
+	}
+}
+
+func TestObserving_ChangeOfTheKey(t *testing.T) {
+	observing := func(keys string) string { return keys + ", observe: true" }
+	const claimed, listed, opens = "name: S, on_clear: revert, " + disables, "name: S, on_clear: [{put: ENABLED}], " + disables, "name: S, " + disables
+	const enables = "name: T, formula: IPPROCS > 0, actions: [{put: ENABLED}]"
+	for name, c := range map[string]struct{ acts, observes, lowered, restored, situation, lines string }{
+		"availability": {byPriority, trialRule, lowered, restored, "Q.idle", "priority 0 done, revert done, priority 0 would"},
+		"revert":       {plainRules(claimed), plainRules(observing(claimed)), "PUT(DISABLED)", "PUT(ENABLED)", "S", "put DISABLED done, revert done, put DISABLED would"},
+		"on_clear":     {plainRules(listed), plainRules(observing(listed)), "PUT(DISABLED)", "PUT(ENABLED)", "S", "put DISABLED done, put ENABLED done, put DISABLED would"},
+		"pair": {
+			plainRules(opens, enables), plainRules(observing(opens), observing(enables)), "PUT(DISABLED)", "PUT(ENABLED)", "S",
+			"put DISABLED done, revert done, put DISABLED would",
+		},
+	} {
+		for _, restart := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, "/restart=", restart), func(t *testing.T) {
+				t.Parallel()
+				synctest.Test(t, func(t *testing.T) {
+					s := newSharedQMgr(t, true)
+					d := s.start("a", c.acts, false)
+					change := func(rules string) {
+						if restart {
+							d.stop()
+							d = s.start("a", rules, false)
+						} else {
+							s.edit(d, rules)
+						}
+					}
+					s.wantAfter(3, c.lowered, 1)
+					change(c.observes)
+					s.wantAfter(4, c.restored, 0)
+					s.wantLines(d, c.situation, c.lines)
+					change(c.acts)
+					s.wantAfter(3, c.lowered, 1)
+				})
+			})
+		}
+	}
+}
+
+func TestObserving_DaemonFileOverrules(t *testing.T) {
+	severalDaemons(t, func(s *sharedQMgr) {
+		d := s.start("a", strings.Replace(trialRule, "observe: true", "observe: false", 1)+surveyOfAll, true)
+		s.wantAfter(4, restored, 0)
+		s.wantLines(d, "Q.idle", "priority 0 would")
+		s.wantLines(d, "survey.idle", "priority 0 would")
+	})
+}
+
+func TestLoads_AreInTheJournal(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSharedQMgr(t, true)
+		const a, b = "name: A, formula: CURDEPTH > 1, severity: minor", "name: B, formula: CURDEPTH > 2, severity: minor"
+		d := s.start("a", plainRules(a, b), false)
+		if text := s.edit(d, plainRules(strings.Replace(a, "1", "5", 1), b)); !strings.Contains(text, "changed A;") || strings.Contains(text, "kept") {
+			t.Errorf("reload: %s", text)
+		}
+		s.edit(d, "# a comment\n"+plainRules(b, strings.Replace(a, "1", "5", 1)))
+		d.stop()
+		d = s.start("a", plainRules(a), false)
+		var got []string
+		var revision *string
+		for _, line := range s.journalLines(d) {
+			if got = append(got, fmt.Sprint(line.By, *line.Rules)); (revision == nil) != (line.Before == nil) || revision != nil && *revision != *line.Before {
+				t.Errorf("line %+v does not follow the revision before it", line)
+			}
+			revision = line.After
+		}
+		want := []string{"start{[A B] [] [] 0}", "anna{[] [A] [] 0}", "anna{[] [] [] 0}", "start{[] [A] [B] 0}"}
+		if !slices.Equal(got, want) || *revision != d.Status().Rules.Revision {
+			t.Errorf("loads %q, want %q", got, want)
+		}
+	})
+}
+
+func TestLoads_FileOfVersion1IsRead(t *testing.T) {
+	t.Parallel()
+	last, err := readLoadedRules("testdata/rules-v1.json")
+	if err != nil || last.Revision != "8fc2d7debd7a" || len(last.Digests) != 2 {
+		t.Errorf("%+v, %v", last, err)
+	}
+}
+
+func TestDryRun_SamplesWhatTheDraftNeedsAndChangesNothing(t *testing.T) {
+	severalDaemons(t, func(s *sharedQMgr) {
+		s.mqsc("DEFINE QLOCAL(NEW) CLWLPRTY(3)")
+		d := s.loweredBy("a")
+		before, revision := len(s.journalLines(d)), d.Status().Rules.Revision
+		draft := trialRule + "  - availability: {queue: NEW, by: priority}\n  - availability: {queue: NEWS, by: priority}\n"
+		text, err := d.DryRun(s.t.Context(), []httpapi.Draft{{Name: "rules.yaml", Data: []byte(draft)}})
+		s.must(err)
+		for _, want := range []string{
+			"added NEW.idle NEWS.idle, removed none, changed Q.idle", "+ observe: true",
+			"Q.idle Q clear revert would run CLWLPRTY from 0 to 5", "NEW.idle NEW open priority 0 would run CLWLPRTY from 3 to 0",
+			"warning: NEWS finds no NEWS",
+		} {
+			if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
+				s.t.Errorf("%q is not in:\n%s", want, text)
+			}
+		}
+		s.wantAfter(3, lowered, 1)
+		if len(s.journalLines(d)) != before || d.Status().Rules.Revision != revision || len(s.changed("NEW")) > 0 {
+			s.t.Errorf("the dry run had an effect: %q", s.changed(""))
+		}
+	})
+}

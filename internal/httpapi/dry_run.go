@@ -1,0 +1,67 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+)
+
+// DryRunPath is the route of a dry run. It is not a parameter of /-/reload, because a daemon of an earlier release
+// would ignore the parameter and load the rules.
+const DryRunPath = "/-/reload/dry-run"
+
+// Limits of the bodies of requests.
+const (
+	maxBody       = 64 << 10
+	maxDryRunBody = 8 << 20
+)
+
+// Draft is a rule file that is not installed yet.
+type Draft struct {
+	Name string `json:"name"`
+	Data []byte `json:"data"` // base64 in JSON
+}
+
+// DryRunRequest is the optional body of a dry run.
+type DryRunRequest struct {
+	Files []Draft `json:"files"`
+}
+
+// DryRunner is a Daemon that can try a reload.
+type DryRunner interface {
+	// DryRun returns the changes and the actions that a reload would cause, or the errors in the files.
+	DryRun(ctx context.Context, drafts []Draft) (text string, err error)
+}
+
+func (a *api) dryRun(w http.ResponseWriter, r *http.Request) {
+	daemon, able := a.daemon.(DryRunner)
+	if !able {
+		http.NotFound(w, r)
+		return
+	}
+	if by, ok := a.who(r); !ok {
+		a.text(w, http.StatusForbidden, "reload: "+Refusal(by).Error()+"\n")
+		return
+	}
+	var request DryRunRequest
+	if err := json.NewDecoder(r.Body).Decode(&request); err != nil && !errors.Is(err, io.EOF) {
+		a.text(w, http.StatusBadRequest, `reload: expected no body, or at most 8 MiB of {"files": [{"name": NAME, "data": BASE64}]}: `+err.Error()+"\n")
+		return
+	}
+	text, err := daemon.DryRun(r.Context(), request.Files)
+	a.reloadResult(w, text, err)
+}
+
+// limitBodies limits the size of each request's body.
+func limitBodies(next http.Handler) http.Handler {
+	usual, large := http.MaxBytesHandler(next, maxBody), http.MaxBytesHandler(next, maxDryRunBody)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == DryRunPath {
+			large.ServeHTTP(w, r)
+		} else {
+			usual.ServeHTTP(w, r)
+		}
+	})
+}
