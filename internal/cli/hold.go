@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
@@ -22,7 +23,8 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 		Long: "hold stops all actions on a queue: lowering, restoring, programs and moving of messages. Rules go on,\n" +
 			"and status shows their waiting actions with the guard hold. QUEUE can be a pattern in quotes,\n" +
 			"'CHANNEL(NAME)' or 'QMGR(NAME)'; '*' puts everything on hold. A hold survives restarts of the daemon.\n" +
-			"With --allow-restore, lowered instances still come back. This is the change freeze.",
+			"With --allow-restore, lowered instances still come back. This is the change freeze.\n" +
+			"Without a running daemon, hold stores the hold for the daemon's next start.",
 		Example: "situationd hold DCQ1 --for 2h --reason 'patching the servers'\n" +
 			"situationd hold '*' --members members.yaml --only site=zurich --allow-restore --for 4h --reason CHG0012345 --yes",
 		Args: cmdutil.Exactly(1),
@@ -53,9 +55,21 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 	return cmd
 }
 
+// findForHold is findOrOpen with the errors of find. A user who may not open the daemon's folder then learns
+// which group may.
+func (f *daemonFlags) findForHold(env *cmdutil.Env) (*daemonClient, *daemon.Offline, error) {
+	if f.url == "" {
+		if client, offline, err := f.findOrOpen(env); err == nil {
+			return client, offline, nil
+		}
+	}
+	client, err := f.find(env)
+	return client, nil, err
+}
+
 // holdOne sets a hold in the running daemon, or else in its stored state.
 func holdOne(ctx context.Context, env *cmdutil.Env, which *daemonFlags, ask httpapi.HoldRequest) (held httpapi.Held, err error) {
-	client, offline, err := which.findOrOpen(env)
+	client, offline, err := which.findForHold(env)
 	switch {
 	case err != nil:
 	case offline != nil:
@@ -69,7 +83,7 @@ func holdOne(ctx context.Context, env *cmdutil.Env, which *daemonFlags, ask http
 
 // releaseOne ends a hold in the running daemon, or else in its stored state.
 func releaseOne(ctx context.Context, env *cmdutil.Env, which *daemonFlags, ask httpapi.ReleaseRequest) (released httpapi.Released, err error) {
-	client, offline, err := which.findOrOpen(env)
+	client, offline, err := which.findForHold(env)
 	switch {
 	case err != nil:
 	case offline != nil:

@@ -555,6 +555,22 @@ func TestSeveral_Hold_CountsForAllDaemons(t *testing.T) {
 	})
 }
 
+func TestSeveral_Freeze_RestoresAfterATakeoverAndLowersNothing(t *testing.T) {
+	severalDaemons(t, func(s *sharedQMgr) {
+		a := s.loweredBy("a")
+		held, err := a.Hold("anna", httpapi.HoldRequest{Queue: "*", AllowRestore: true})
+		if err != nil || !held.Shared {
+			s.t.Fatal(held, err)
+		}
+		a.stop()
+		stop := s.read("app")
+		s.start("b", byPriority, false)
+		s.wantAfter(6, restored, 0)
+		stop()
+		s.wantAfter(30, restored, 0)
+	})
+}
+
 func TestSeveral_MoverOfAnotherDaemon_IsNoReader(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
 		s.loweredBy("a")
