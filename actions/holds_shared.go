@@ -91,11 +91,11 @@ func (e *Engine) WhyNotShared() error {
 
 // dropHoldRecord deletes the record of a hold that a person releases. A hold that is not marked as
 // shared may still have a record, if the reply to the write was lost.
-func (e *Engine) dropHoldRecord(ctx context.Context, p *PersonHold) error {
+func (st *state) dropHoldRecord(ctx context.Context, p *PersonHold) error {
 	var err error
-	if keeper := e.holdKeeper(); keeper != nil {
+	if keeper := st.holdKeeper(); keeper != nil {
 		err = keeper.DropHold(ctx, p.Queue)
-	} else if e.opt.Observe {
+	} else if st.opt.Observe {
 		err = errors.New("this daemon only observes")
 	}
 	if err != nil && p.Shared {
@@ -106,8 +106,8 @@ func (e *Engine) dropHoldRecord(ctx context.Context, p *PersonHold) error {
 
 // mergeHolds updates the list of holds from the records in a sample that began at the given time. The
 // lock is held.
-func (e *Engine) mergeHolds(at time.Time, r *Records) {
-	h := &e.guards.holds
+func (st *state) mergeHolds(at time.Time, r *Records) {
+	h := &st.guards.holds
 	if len(h.writeSlot) > 0 || !at.After(h.wroteAt) {
 		return
 	}
@@ -117,7 +117,7 @@ func (e *Engine) mergeHolds(at time.Time, r *Records) {
 	for _, p := range r.Holds {
 		if p.Shared = true; !p.expired(now) {
 			recorded[p.Queue] = p
-		} else if e.own.cache.role.Acting {
+		} else if st.own.cache.role.Acting {
 			h.expiredPatterns = append(h.expiredPatterns, p.Queue)
 		}
 	}
@@ -133,20 +133,20 @@ func (e *Engine) mergeHolds(at time.Time, r *Records) {
 		case r.Partial || slices.ContainsFunc(r.Damaged, func(d DamagedRecord) bool { return d.Hold }):
 			list = append(list, p) // the hold's record may be among the unreadable records
 		default:
-			e.log.Info("a hold was released on another host", "queue", p.Queue)
+			st.log.Info("a hold was released on another host", "queue", p.Queue)
 		}
 	}
 	for _, p := range r.Holds {
 		if record, isNew := recorded[p.Queue]; isNew && len(list) < maxHolds {
-			e.log.Info("a hold was made on another host", "queue", p.Queue, "by", p.By, "reason", p.Reason)
+			st.log.Info("a hold was made on another host", "queue", p.Queue, "by", p.By, "reason", p.Reason)
 			list = append(list, record)
-			e.outbox.haltMovesOnHold(&record)
+			st.outbox.haltMovesOnHold(&record)
 		}
 	}
 	if !slices.Equal(list, h.list) {
 		h.list, h.dirty = list, true
 	}
 	if len(h.expiredPatterns) > 0 || slices.ContainsFunc(list, func(p PersonHold) bool { return !p.Shared }) {
-		e.own.cache.wakeWriter()
+		st.own.cache.wakeWriter()
 	}
 }

@@ -40,6 +40,7 @@ var errTooLong = fmt.Errorf("longer than %d MiB", maxAnswer>>20)
 type daemonFlags struct {
 	qmgr, url, data string
 	httpConfig      string
+	offline         bool        // only for hold and release
 	members         memberFlags // only for commands that call registerMembers
 }
 

@@ -23,8 +23,7 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 		Long: "hold stops all actions on a queue: lowering, restoring, programs and moving of messages. Rules go on,\n" +
 			"and status shows their waiting actions with the guard hold. QUEUE can be a pattern in quotes,\n" +
 			"'CHANNEL(NAME)' or 'QMGR(NAME)'; '*' puts everything on hold. A hold survives restarts of the daemon.\n" +
-			"With --allow-restore, lowered instances still come back. This is the change freeze.\n" +
-			"Without a running daemon, hold stores the hold for the daemon's next start.",
+			"With --allow-restore, lowered instances still come back. This is the change freeze.",
 		Example: "situationd hold DCQ1 --for 2h --reason 'patching the servers'\n" +
 			"situationd hold '*' --members members.yaml --only site=zurich --allow-restore --for 4h --reason CHG0012345 --yes",
 		Args: cmdutil.Exactly(1),
@@ -46,8 +45,7 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 			return printHolds(env, format, "held", []httpapi.Held{held})
 		},
 	}
-	which.register(cmd)
-	which.registerChange(cmd)
+	which.registerHold(cmd)
 	cmd.Flags().BoolVar(&ask.AllowRestore, "allow-restore", false, "block lowering, moving, programs and commands, but restore lowered instances")
 	cmd.Flags().StringVar(&ask.For, "for", "", "duration such as 30m or 2h (default: until it is released)")
 	cmd.Flags().StringVar(&ask.Reason, "reason", "", "reason, shown by status")
@@ -55,16 +53,28 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 	return cmd
 }
 
-// findForHold is findOrOpen with the errors of find. A user who may not open the daemon's folder then learns
-// which group may.
+// registerHold adds the flags that hold and release share.
+func (f *daemonFlags) registerHold(cmd *cobra.Command) {
+	f.register(cmd)
+	f.registerChange(cmd)
+	cmd.Flags().BoolVar(&f.offline, "offline", false, "if the daemon is not running, change its stored state for its next start")
+}
+
+// findForHold opens the stored state only with --offline. Scripts rely on exit code 4 for a stopped daemon.
 func (f *daemonFlags) findForHold(env *cmdutil.Env) (*daemonClient, *daemon.Offline, error) {
-	if f.url == "" {
-		if client, offline, err := f.findOrOpen(env); err == nil {
-			return client, offline, nil
-		}
+	if f.offline {
+		return f.findOrOpen(env)
 	}
 	client, err := f.find(env)
 	return client, nil, err
+}
+
+// withOfflineHint adds a remedy to the error about a local daemon that is not running.
+func (f *daemonFlags) withOfflineHint(err error) error {
+	if code, _ := cmdutil.ExitCode(err); code != cmdutil.ExitUnreachable || f.offline || f.url != "" {
+		return err
+	}
+	return cmdutil.Unreachablef("%w; --offline changes the state of a stopped daemon", err)
 }
 
 // holdOne sets a hold in the running daemon, or else in its stored state.
@@ -78,7 +88,7 @@ func holdOne(ctx context.Context, env *cmdutil.Env, which *daemonFlags, ask http
 	default:
 		err = client.post(ctx, "/api/v1/hold", ask, &held)
 	}
-	return held, err
+	return held, which.withOfflineHint(err)
 }
 
 // releaseOne ends a hold in the running daemon, or else in its stored state.
@@ -94,7 +104,7 @@ func releaseOne(ctx context.Context, env *cmdutil.Env, which *daemonFlags, ask h
 	default:
 		err = client.post(ctx, "/api/v1/release", ask, &released)
 	}
-	return released, err
+	return released, which.withOfflineHint(err)
 }
 
 func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
@@ -136,8 +146,7 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 			return printHolds(env, format, "released", released.Holds)
 		},
 	}
-	which.register(cmd)
-	which.registerChange(cmd)
+	which.registerHold(cmd)
 	cmd.Flags().BoolVar(&all, "all", false, "end every hold")
 	cmd.Flags().StringVar(&ask.Situation, "situation", "", "continue the actions of a situation that the breaker blocks")
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")

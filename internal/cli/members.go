@@ -79,7 +79,7 @@ func (f *daemonFlags) check(cmd *cobra.Command) error {
 	case m.timeout <= 0:
 		return cmdutil.Usagef("%s: --timeout is a duration such as 10s", verb)
 	}
-	return f.notWithMembers(cmd, "url", "data")
+	return f.notWithMembers(cmd, "url", "data", "offline")
 }
 
 // notWithMembers rejects the named flags beside --members.
