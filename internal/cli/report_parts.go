@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -62,6 +63,8 @@ func pollPart(ctx context.Context, p report.Period, get func(ctx context.Context
 // askMembers adds the parts of all chosen daemons to merger, each as soon as it arrives.
 func (f *reportFlags) askMembers(ctx context.Context, env *cmdutil.Env, merger *report.Merger) (report.Scope, error) {
 	var mu sync.Mutex
+	progress, reading := newReadProgress(env), map[*estate.Daemon]int{}
+	defer progress.end()
 	m, limit := &f.which.members, reportWait+2*f.which.members.timeout
 	options := estate.Options{Work: reportLimit + limit, MaxBytes: maxAnswer, Parallel: reportParallel}
 	answers, err := askEstate(ctx, env, &f.which, options, func(ctx context.Context, d *estate.Daemon) (struct{}, error) {
@@ -69,7 +72,15 @@ func (f *reportFlags) askMembers(ctx context.Context, env *cmdutil.Env, merger *
 			ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("no answer within %v", limit))
 			defer cancel()
 			return d.Get(ctx, path, value)
-		}, func(int) {})
+		}, func(percent int) {
+			mu.Lock()
+			defer mu.Unlock()
+			reading[d] = percent
+			progress.show(slices.Min(slices.Collect(maps.Values(reading)))) // the slowest daemon
+		})
+		mu.Lock()
+		defer mu.Unlock()
+		delete(reading, d)
 		switch {
 		case estate.IsStatus(err, http.StatusNotFound):
 			err = errNoReportRoute
@@ -77,8 +88,6 @@ func (f *reportFlags) askMembers(ctx context.Context, env *cmdutil.Env, merger *
 		case part.QMgr != d.Status.QMgr:
 			err = fmt.Errorf("the report is that of %.48q", part.QMgr)
 		default:
-			mu.Lock()
-			defer mu.Unlock()
 			merger.Add(part)
 		}
 		return struct{}{}, err
@@ -94,7 +103,7 @@ func (f *reportFlags) askMembers(ctx context.Context, env *cmdutil.Env, merger *
 
 // onePart returns the part of a running daemon, or else reads the daemon's files.
 func (f *reportFlags) onePart(ctx context.Context, env *cmdutil.Env) (*report.Part, error) {
-	progress := &readProgress{out: env.Stderr, terminal: cmdutil.IsTerminalWriter(env.Stderr), last: time.Now()}
+	progress := newReadProgress(env)
 	defer progress.end()
 	if f.which.url == "" {
 		sources, err := f.storedSources(env)
@@ -187,6 +196,10 @@ type readProgress struct {
 	terminal bool
 	last     time.Time
 	drawn    bool
+}
+
+func newReadProgress(env *cmdutil.Env) *readProgress {
+	return &readProgress{out: env.Stderr, terminal: cmdutil.IsTerminalWriter(env.Stderr), last: time.Now()}
 }
 
 func (p *readProgress) show(percent int) {

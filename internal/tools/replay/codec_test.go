@@ -141,6 +141,9 @@ func checkFresh(t *rapid.T, last []situations.Row, r *Record) {
 		if !r.Fresh[i] && (old < 0 || !cmp.Equal(last[old], row, comparable)) {
 			t.Fatalf("%s changed", row.Queue)
 		}
+		if !r.Changed[i] && (old < 0 || !cmp.Equal(last[old], row, comparable, cmpopts.IgnoreFields(situations.Attributes{}, "LGETAGE"))) {
+			t.Fatalf("more than the age of %s changed", row.Queue)
+		}
 	}
 }
 

@@ -261,7 +261,7 @@ func (r *reader) row(d *Decoder) (row situations.Row, aging bool) {
 	if r.err != nil {
 		return row, false
 	}
-	if r.err = json.Unmarshal(text, &row); r.err != nil {
+	if r.err = row.UnmarshalJSON(text); r.err != nil { // json.Unmarshal would check the text twice
 		return row, false
 	}
 	kind := d.editor.load(row.Env)

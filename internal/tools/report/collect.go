@@ -61,11 +61,11 @@ func (c *collector) add(r *replay.Record) {
 		c.interrupt(at)
 	}
 	c.last, c.every = at, r.Every.Milliseconds()
-	aligned := c.align(obs)
+	c.align(obs)
 	for i, q := range c.byRow {
 		switch {
 		case q == nil:
-		case !continues || !aligned || r.Changed[i]:
+		case !continues || r.Changed[i]:
 			c.takeDefinitions(q, &obs.Rows[i])
 			c.assess(q, &obs.Rows[i])
 		case q.history != nil && !c.assessor.Skip(q.history):
@@ -92,14 +92,14 @@ func (c *collector) interrupt(at int64) {
 	}
 }
 
-// align finds the queue of each row. It reports whether the sample has the same rows as the last one.
-func (c *collector) align(obs *situations.Observation) (same bool) {
-	same = len(obs.Rows) == len(c.names)
+// align finds the queue of each row. Most samples have the same rows as the last one.
+func (c *collector) align(obs *situations.Observation) {
+	same := len(obs.Rows) == len(c.names)
 	for i := 0; same && i < len(c.names); i++ {
 		same = obs.Rows[i].Queue == c.names[i]
 	}
 	if same {
-		return true
+		return
 	}
 	for _, q := range c.queues {
 		q.present = false
@@ -117,7 +117,6 @@ func (c *collector) align(obs *situations.Observation) (same bool) {
 			c.lose(q, obs.Complete)
 		}
 	}
-	return false
 }
 
 func (c *collector) queueOf(row *situations.Row) *localQueue {
