@@ -411,10 +411,17 @@ func readFile(path, qmgr string, until time.Time, yield func(*Record) error) (mo
 	more, err = readFrom(disk, qmgr, until, yield)
 	var bad *damage
 	if errors.As(err, &bad) {
+		if errors.Is(bad.reason, errCutOff) {
+			return true, nil
+		}
 		return false, fmt.Errorf("%w %s: %w; move the file away to replay the others", ErrFile, path, bad.reason)
 	}
 	return more, err
 }
+
+// errCutOff is the reason of a damage that a full disk or a loss of power leaves. A daemon that is killed
+// leaves none, because it writes each record whole.
+var errCutOff = errors.New("the file is cut off")
 
 // damage is an error of the file, not of who reads it.
 type damage struct{ reason error }
@@ -425,7 +432,7 @@ func readFrom(in io.Reader, qmgr string, until time.Time, yield func(*Record) er
 	text := bufio.NewReaderSize(in, maxHead)
 	line, err := text.ReadSlice('\n')
 	if errors.Is(err, io.EOF) && (strings.HasPrefix(magic, string(line)) || strings.HasPrefix(string(line), magic)) {
-		return true, nil // cut off in its first line
+		return false, &damage{fmt.Errorf("%w in its first line", errCutOff)}
 	}
 	if err != nil {
 		return false, &damage{errForeign}
@@ -475,11 +482,13 @@ func nextRecord(in *bufio.Reader, buffer *bytes.Buffer) ([]byte, error) {
 		return nil, errors.New("a record is too long")
 	}
 	var sum [4]byte
-	if _, err := io.ReadFull(in, sum[:]); err != nil {
-		return nil, err
-	}
 	buffer.Reset()
-	if _, err := io.CopyN(buffer, in, int64(size)); err != nil { // it grows with what is there
+	if _, err = io.ReadFull(in, sum[:]); err == nil {
+		_, err = io.CopyN(buffer, in, int64(size)) // it grows with what is there
+	}
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return nil, errCutOff
+	} else if err != nil {
 		return nil, err
 	}
 	data := buffer.Bytes()

@@ -45,14 +45,14 @@ func (s *Scan) Run() error {
 		files = append(files, path)
 	}
 	for _, path := range files {
-		if err := s.file(path, &read); err != nil {
+		if err := s.file(path, path == all[len(all)-1], &read); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *Scan) file(path string, read *progressReader) error {
+func (s *Scan) file(path string, newest bool, read *progressReader) error {
 	disk, err := os.Open(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -62,13 +62,28 @@ func (s *Scan) file(path string, read *progressReader) error {
 	}
 	defer disk.Close()
 	read.Reader = disk
+	before := read.done
 	never := time.Unix(1<<40, 0)
 	_, err = readFrom(read, s.QMgr, never, s.Record)
 	if bad := (*damage)(nil); errors.As(err, &bad) {
-		s.Damaged(path, bad.reason)
+		if !newest || !errors.Is(bad.reason, errCutOff) || !grows(disk, read.done-before) {
+			s.Damaged(path, bad.reason)
+		}
 		return nil
 	}
 	return err
+}
+
+// grows reports whether a daemon is still writing the record at the end of a file.
+func grows(file *os.File, size int64) bool {
+	const patience, step = 2 * time.Second, 50 * time.Millisecond
+	for range patience / step {
+		if info, err := file.Stat(); err == nil && info.Size() > size {
+			return true
+		}
+		time.Sleep(step)
+	}
+	return false
 }
 
 // progressReader counts the bytes of several files.

@@ -27,6 +27,7 @@ type collector struct {
 	sampled     []Span // the last one is open
 	last, every int64  // the time of the last good sample, and its interval
 	lastFailure error  // of a sample in the period
+	repository  bool   // the last sample reached a full repository, so an instance that it lacks is deleted
 	tooMany     bool
 }
 
@@ -60,7 +61,7 @@ func (c *collector) add(r *replay.Record) {
 	if !continues {
 		c.interrupt(at)
 	}
-	c.last, c.every = at, r.Every.Milliseconds()
+	c.last, c.every, c.repository = at, r.Every.Milliseconds(), obs.Repository
 	c.align(obs)
 	for i, q := range c.byRow {
 		switch {
@@ -213,7 +214,7 @@ func (c *collector) takeRemote(q *localQueue, row *situations.Row) {
 	}
 	for _, t := range q.instances[listed+1:] {
 		c.timelines.set(t, c.last, situations.ServiceUnknown, 0)
-		if row.InstancesKnown && !t.Deleted {
+		if row.InstancesKnown && c.repository && !t.Deleted {
 			t.Deleted, t.Seen = true, c.last
 		}
 	}

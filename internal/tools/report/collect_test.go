@@ -38,7 +38,7 @@ func collect(t *testing.T, p Period, limit int, rows func(minute int) []situatio
 	c := newCollector(p, newRuleIndex("QM1", rulesOf(t, surveyRules), false))
 	c.timelines.limit, c.timelines.most = limit, limit
 	for minute := range int(p.To.Sub(p.From) / time.Minute) {
-		obs := &situations.Observation{At: p.From.Add(time.Duration(minute) * time.Minute), Complete: true, Rows: rows(minute)}
+		obs := &situations.Observation{At: p.From.Add(time.Duration(minute) * time.Minute), Complete: true, Repository: minute < 55, Rows: rows(minute)}
 		for i := range obs.Rows {
 			obs.Rows[i].Env = new(obs.Rows[i].Env.(situations.Attributes)) // as the decoder returns it
 		}
@@ -90,6 +90,7 @@ func TestCollector_Rows(t *testing.T) {
 			return true
 		}, "Q 2 survey 0 - 0 would 0 0 - protect"},
 		"an instance is deleted": {func(m int, row *situations.Row) bool { row.Instances = row.Instances[:2-m/50]; return true }, "Q 1 survey 0 - 0 would 0 0 - leave: one instance"},
+		"no repository":          {func(m int, row *situations.Row) bool { row.Instances = row.Instances[:2-m/55]; return true }, "Q 2 survey 0 - 0 would 0 0 - protect"},
 		"instances unknown": {func(_ int, row *situations.Row) bool { row.Instances, row.InstancesKnown = nil, false; return true },
 			"Q - survey - - - would 0 0 - unknown: no sample shows other instances"},
 		"a reserve at 0":  {func(_ int, row *situations.Row) bool { row.Instances[1].ClwlPrty = 0; return true }, "Q 2 survey 0 - 0 would 0 0 - prepare: CLWLPRTY is 0 on QM2"},
