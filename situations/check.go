@@ -44,7 +44,7 @@ func raises(a *Action) bool {
 // its formula is false.
 func (l *loader) lintRecovery(s *Situation) {
 	p := testValuesOf(s.Formula, s.Recovery)
-	if p == nil || s.Formula.calculates || s.Recovery.calculates {
+	if p == nil || s.Formula.calculates || s.Recovery.calculates || s.Recovery.hasWarning {
 		return
 	}
 	canClear := false
@@ -59,7 +59,7 @@ func (l *loader) lintRecovery(s *Situation) {
 
 func (l *loader) lintConstant(s *Situation) {
 	p := testValuesOf(s.Formula)
-	if p == nil || s.Formula.calculates {
+	if p == nil || s.Formula.calculates || s.Formula.hasWarning {
 		return
 	}
 	seen := map[Verdict]bool{}

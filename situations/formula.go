@@ -22,6 +22,7 @@ type Formula struct {
 	usedAttrs          uint64 // bits of all attributes in the formula
 	usesReadersOrKnown bool   // the formula calls READERS or known
 	calculates         bool   // it does more than compare attributes, so test values cannot prove it constant
+	hasWarning         bool   // lintFormula has reported a part of it
 	patternSize        int    // of all its regular expressions
 	eval               func(*evaluation) bool
 	comparisons        []formulaComparison

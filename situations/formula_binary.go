@@ -59,9 +59,11 @@ func (c *compiler) reportNotWithoutBrackets(n *ast.BinaryNode) (term, bool) {
 		return term{}, false
 	}
 	c.fail(negation, "type", "", "%s applies to %s alone here; the comparison belongs in ( )", negation.Operator, c.source(negation.Node))
-	from, _ := c.span(negation.Node)
-	_, to := c.span(n)
-	return c.suggest(n, negation.Operator+" ("+string(c.runes[from:to])+")"), true
+	comparison, isFirst := strings.CutPrefix(c.source(n), negation.Operator)
+	if !isFirst { // (not A) > 5
+		return term{}, true
+	}
+	return c.suggest(n, negation.Operator+" ("+strings.TrimSpace(comparison)+")"), true
 }
 
 // isValue reports whether a node is a number or a text by its form, not a condition.
@@ -110,10 +112,13 @@ func (v *nameVisitor) Visit(n *ast.Node) {
 // compileAndOr compiles the operators "and" and "or". Both operands must be conditions.
 func (c *compiler) compileAndOr(n *ast.BinaryNode) term {
 	left, right := c.compile(n.Left), c.compile(n.Right)
-	for _, side := range []term{left, right} {
+	for i, side := range []term{left, right} {
 		if side.kind != kindInvalid && side.kind != kindBool {
 			c.fail(side.node, "type", "", "%s joins conditions; %s is %s", n.Operator, c.source(side.node), side.kind)
-			return c.suggestAboveZero(side)
+			if c.mayShareComparison(side, []ast.Node{n.Right, n.Left}[i]) {
+				return term{}
+			}
+			return c.suggestNonZero(side)
 		}
 	}
 	if left.kind == kindInvalid || right.kind == kindInvalid {
@@ -142,21 +147,30 @@ func (c *compiler) reportUnquotedValue(n *ast.BinaryNode) (term, bool) {
 			if yamlfile.Nearest(value, c.table.names()) != "" {
 				continue // more likely the misspelt name of an attribute
 			}
-			c.fail(p[1], "quote-value", "", "%s is a text, so it needs quotes", value)
-			return c.suggest(p[1], strconv.Quote(value)), true
+			return c.reportUnquotedText(p[1]), true
 		}
 		if !slices.Contains(a.Values, strings.ToUpper(value)) {
-			similar := yamlfile.Nearest(value, a.Values)
 			c.fail(p[1], "unknown-value", "", "%s is never %s; it is %s", a.Name, value, yamlfile.OrList(a.Values))
-			if similar == "" {
-				return term{}, true
+			// Only an unfinished word is completed. A similar one may mean the opposite: ON is close to NO.
+			if similar := yamlfile.Nearest(value, a.Values); strings.HasPrefix(similar, strings.ToUpper(value)) && len(value) > 3 {
+				return c.suggest(p[1], strconv.Quote(similar)), true
 			}
-			return c.suggest(p[1], strconv.Quote(similar)), true
+			return term{}, true
 		}
 		c.fail(p[1], "quote-value", "", "%s is a value of %s, so it needs quotes", value, a.Name)
 		return c.suggest(p[1], strconv.Quote(strings.ToUpper(value))), true
 	}
 	return term{}, false
+}
+
+// reportUnquotedText suggests quotes for a word, unless the word stands for the absence of a text.
+func (c *compiler) reportUnquotedText(n ast.Node) term {
+	word := c.source(n)
+	if yamlfile.Listed(word, []string{"NULL", "NIL", "NONE", "EMPTY", "BLANK", "MISSING", "UNKNOWN", "SET"}) != "" {
+		return c.fail(n, "quote-value", `an empty text is ""; known(NAME) is false for an attribute without a value`, "%s has no meaning in a formula", word)
+	}
+	c.fail(n, "quote-value", "", "%s is a text, so it needs quotes", word)
+	return c.suggest(n, strconv.Quote(word))
 }
 
 // isUnquotedWord reports whether a node is an unquoted word, possibly with dots, that is not a known name.
@@ -166,8 +180,7 @@ func (c *compiler) isUnquotedWord(n ast.Node) bool {
 		return c.table.lookup(n.Value) == nil && rateNames[n.Value] == ""
 	case *ast.MemberNode:
 		text := c.source(n)
-		_, known := tivoliNames[text]
-		return !known && mqName.MatchString(text) && !strings.HasPrefix(strings.ToUpper(text), "HOST.")
+		return !strings.Contains(text, "Queue_Data.") && mqName.MatchString(text) && !strings.HasPrefix(strings.ToUpper(text), "HOST.")
 	}
 	return false
 }
@@ -242,7 +255,7 @@ func (c *compiler) checkPossibleValue(name, value term) bool {
 		return true
 	}
 	hint := ""
-	if similar := yamlfile.Nearest(s.Value, name.attr.Values); similar != "" {
+	if similar := yamlfile.Nearest(s.Value, name.attr.Values); similar != "" && !strings.EqualFold(s.Value, "ON") { // ON is close to NO
 		hint = "; did you mean " + similar + "?"
 	}
 	c.fail(value.node, "unknown-value", "", "%s is never %q; it is %s%s", name.attr.Name, s.Value, yamlfile.OrList(name.attr.Values), hint)
@@ -369,8 +382,7 @@ func (c *compiler) compileIn(n *ast.BinaryNode) term {
 	var numbers []float64
 	for _, item := range list.Nodes {
 		if left.kind == kindText && c.isUnquotedWord(item) {
-			c.fail(item, "quote-value", "", "%s is a text, so it needs quotes", c.source(item))
-			return c.suggest(item, strconv.Quote(c.source(item)))
+			return c.reportUnquotedText(item)
 		}
 		t := c.compile(item)
 		if t.kind == kindInvalid {

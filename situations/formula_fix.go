@@ -1,7 +1,11 @@
 package situations
 
 import (
+	"regexp"
+	"slices"
 	"strings"
+
+	"github.com/expr-lang/expr/ast"
 )
 
 // maxSuggestionLength is the longest formula that `situationd check` suggests in full.
@@ -33,24 +37,100 @@ func addSuggestions(t *attributeTable, mistakes []formulaError) {
 // invalid, because a wrong proposal is worse than none.
 func correctAll(t *attributeTable, source string) string {
 	const maxRounds = 8
-	for range maxRounds {
+	for range maxRounds + 1 {
 		_, mistakes := compileWithoutSuggestions(t, source, Lever{})
-		next := ""
-		for i := range mistakes {
-			if mistakes[i].correctedFormula != "" && mistakes[i].correctedFormula != source {
-				next = mistakes[i].correctedFormula
-				break
-			}
+		if len(mistakes) == 0 {
+			return source
 		}
-		if next == "" {
+		i := slices.IndexFunc(mistakes, func(e formulaError) bool { return e.correctedFormula != "" })
+		if i < 0 {
 			break
 		}
-		source = next
+		source = mistakes[i].correctedFormula
 	}
-	if _, mistakes := parseFormula(source); mistakes != nil || len(findForeignSyntax(t, source)) > 0 {
-		return ""
+	return ""
+}
+
+// suggest attaches a correction to the latest error: replacement is the new text for the node.
+func (c *compiler) suggest(n ast.Node, replacement string) term {
+	from, to := c.span(n)
+	e := &c.errs[len(c.errs)-1]
+	e.correctedFormula, e.replacement = replaceRange(string(c.runes), from, to, replacement), replacement
+	return term{}
+}
+
+// suggestCondition replaces an operand by a comparison. It suggests nothing where the comparison would take
+// a neighbour as its operand: `not A - B` does not mean `A == 0 - B`.
+func (c *compiler) suggestCondition(n ast.Node, comparison string) term {
+	from, to := c.span(n)
+	before, after := scanFormula(string(c.runes[:from])), scanFormula(string(c.runes[to:]))
+	slices.Reverse(before)
+	if joinsConditions(before) && joinsConditions(after) {
+		return c.suggest(n, comparison)
 	}
-	return source
+	return term{}
+}
+
+// joinsConditions reports whether the first of the tokens, if there is one, can stand beside a whole condition.
+func joinsConditions(toks []token) bool {
+	for _, t := range toks {
+		if t.kind != tokenSpace {
+			return slices.Contains([]string{"and", "or", "not", "&&", "||", "!", "(", ")"}, t.text)
+		}
+		if floorDivision.MatchString(t.text) {
+			return false
+		}
+	}
+	return true
+}
+
+// floorDivision matches a comment that its writer probably meant as Python's operator.
+var floorDivision = regexp.MustCompile(`^//\s*[0-9A-Z(]`)
+
+// suggestNonZero suggests a comparison for a number that is used as a condition, as in C and Python.
+func (c *compiler) suggestNonZero(t term) term {
+	if _, isCall := t.node.(*ast.CallNode); !t.kind.isNumeric() || t.attr == nil && !isCall {
+		return term{}
+	}
+	if c.table.rangeOf(t.node).low < 0 {
+		return c.suggestCondition(t.node, c.source(t.node)+" != 0")
+	}
+	return c.suggestCondition(t.node, c.source(t.node)+" > 0")
+}
+
+// mayShareComparison reports whether an attribute stands beside a comparison of its own kind of quantity.
+// `IPPROCS or OPPROCS == 0` has one meaning in English and another in C.
+func (c *compiler) mayShareComparison(bare term, beside ast.Node) bool {
+	uses := c.attributesIn(beside)
+	return bare.attr != nil && !isValue(beside) && slices.ContainsFunc(c.table.list, func(a Attribute) bool {
+		return uses&a.bit != 0 && a.bit != bare.attr.bit && a.Type == typeNumber && a.Unit == bare.attr.Unit
+	})
+}
+
+// balance widens a range of the source to the brackets that it opens or closes. The parser's nodes do not
+// include their parentheses.
+func (c *compiler) balance(from, to int) (int, int) {
+	depth, lowest := 0, 0
+	for _, t := range scanFormula(string(c.runes[from:to])) {
+		switch t.text {
+		case "(":
+			depth++
+		case ")":
+			depth--
+			lowest = min(lowest, depth)
+		}
+	}
+	for i, unopened := from-1, -lowest; i >= 0 && unopened > 0; i-- {
+		if c.runes[i] == '(' {
+			from, unopened = i, unopened-1
+		}
+	}
+	for i, unclosed := to, depth-lowest; i < len(c.runes) && unclosed > 0; i++ {
+		if c.runes[i] == ')' {
+			to, unclosed = i+1, unclosed-1
+		}
+	}
+	return from, to
 }
 
 // formulaOnOneLine writes a formula in one line, without its comments.

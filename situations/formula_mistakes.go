@@ -87,16 +87,22 @@ func (t *tokens) text(i int) string {
 	return t.list[i].text
 }
 
-// comparedAttribute returns the attribute that token i is compared with, or nil if the other operand is not
-// a plain name.
-func (t *tokens) comparedAttribute(i int) *Attribute {
-	for _, direction := range []int{-1, 1} {
-		operator := t.neighbour(i, direction)
+// endsComparison reports whether a comparison cannot continue beyond token i in a direction.
+func (t *tokens) endsComparison(i, direction int) bool {
+	return slices.Contains([]string{"", "and", "or", "not", "&&", "||", "&", "|", "(", ")", "!"}, strings.ToLower(t.text(t.neighbour(i, direction))))
+}
+
+// comparedAttribute returns the attribute that the tokens from first to last are compared with. It returns
+// nil if the other operand is not a plain name, or if the tokens are only a part of their operand.
+func (t *tokens) comparedAttribute(first, last int) *Attribute {
+	for _, side := range []struct{ near, far, direction int }{{first, last, -1}, {last, first, 1}} {
+		direction := side.direction
+		operator := t.neighbour(side.near, direction)
 		if operator < 0 || operator >= len(t.list) || !slices.Contains([]string{"==", "=", "!=", "<>", "<", "<=", "=<", ">", ">=", "=>", "EQ", "NE", "GT", "LT", "GE", "LE"}, t.text(operator)) {
 			continue
 		}
 		name := t.neighbour(operator, direction)
-		if after := t.text(t.neighbour(name, direction)); after != "" && !slices.Contains([]string{"and", "or", "not", "AND", "OR", "NOT", "And", "Or", "Not", "&&", "||", "(", ")", "!"}, after) {
+		if !t.endsComparison(name, direction) || !t.endsComparison(side.far, -direction) {
 			return nil // part of a longer expression
 		}
 		if a := t.table.lookup(t.text(name)); a != nil {
@@ -146,6 +152,9 @@ func (t *tokens) checkWord(i int) (foreignSyntax, int, bool) {
 		}
 	case "LK", "LIKE":
 		fix, operator := translateLike(t.text(next))
+		if strings.EqualFold(word, "LK") && strings.Contains(t.text(next), "%") {
+			fix = "" // in MQSC, % is a character of names
+		}
 		if fix == "" {
 			return t.newMistake(i, 1, "", "%s is not an operator here; there are startsWith, endsWith, contains, and matches with a regular expression", word)
 		}
@@ -200,18 +209,13 @@ func translateLike(literal string) (fix, operator string) {
 
 func (t *tokens) checkNumber(i int) (foreignSyntax, int, bool) {
 	text := t.text(i)
-	a := t.comparedAttribute(i)
 	if next := t.neighbour(i, 1); t.text(next) == "%" && !operandFollows(t.list, next+1) {
-		fix := ""
-		if a != nil && a.Name == "CURDEPTH" {
-			fix = percentToFactor(text) + " * MAXDEPTH"
-		}
-		s, tokenCount, _ := t.newMistake(i, next-i+1, fix, "%% is not a unit; compare with a share of another attribute")
+		s, tokenCount, _ := t.newMistake(i, next-i+1, t.translatePercent(i, next), "%% is not a unit; compare with a share of another attribute")
 		s.from = t.list[next].from
 		return s, tokenCount, true
 	}
 	if d, err := time.ParseDuration(text); err == nil && d > 0 && !isNumber(text) {
-		fix, _ := durationInUnits(text, a)
+		fix, _ := durationInUnits(text, t.comparedAttribute(i, i))
 		return t.newMistake(i, 1, fix, "%s is not a number; times in a formula are whole seconds", text)
 	}
 	switch {
@@ -236,7 +240,7 @@ func (t *tokens) checkOperator(i int) (foreignSyntax, int, bool) {
 	case "&{", "${":
 		return t.reportPlaceholder(i)
 	case "“", "”", "„", "‘", "’":
-		return t.newMistake(i, 1, `"`, "%s is not a quote here; write \"", text)
+		return t.reportCurlyQuotes(i)
 	case "≥", "≤", "≠":
 		fix := map[string]string{"≥": ">=", "≤": "<=", "≠": "!="}[text]
 		return t.newMistake(i, 1, fix, "%s is not an operator here; write %s", text, fix)
@@ -248,7 +252,7 @@ func (t *tokens) checkOperator(i int) (foreignSyntax, int, bool) {
 		return t.newMistake(i, 1, "", "a formula is one condition; remove the ;")
 	}
 	if fix, isForeign := foreignOperators[text]; isForeign {
-		return t.newMistake(i, 1, fix, "%s is not an operator here; write %s", text, fix)
+		return t.newMistake(i, 1, t.withBlanks(i, fix), "%s is not an operator here; write %s", text, fix)
 	}
 	return foreignSyntax{}, 0, false
 }
@@ -264,7 +268,11 @@ func (t *tokens) reportPlaceholder(i int) (foreignSyntax, int, bool) {
 		if known, ok := tivoliNames[name]; ok {
 			fix = known
 		}
-		return t.newMistake(i, j+2-i, fix, "a formula has names without %s}; write %s", t.text(i), fix)
+		s, tokenCount, _ := t.newMistake(i, j+2-i, fix, "a formula has names without %s}; write %s", t.text(i), fix)
+		if t.table.lookup(strings.ToUpper(fix)) == nil {
+			s.fix = "" // it would be taken for a text without quotes
+		}
+		return s, tokenCount, true
 	}
 	return t.newMistake(i, 1, "", "a formula has names without %s}", t.text(i))
 }
@@ -285,15 +293,6 @@ func operandFollows(toks []token, i int) bool {
 		}
 	}
 	return false
-}
-
-// percentToFactor converts a percentage to a factor: 80 becomes 0.8.
-func percentToFactor(percent string) string {
-	f, err := strconv.ParseFloat(percent, 64)
-	if err != nil {
-		return "0.8"
-	}
-	return strconv.FormatFloat(f/100, 'f', -1, 64)
 }
 
 func isNumber(s string) bool {

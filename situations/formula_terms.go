@@ -78,14 +78,6 @@ func (c *compiler) failAt(from, to int, code, help, format string, args ...any) 
 	return term{}
 }
 
-// suggest attaches a correction to the latest error: replacement is the new text for the node.
-func (c *compiler) suggest(n ast.Node, replacement string) term {
-	from, to := c.span(n)
-	e := &c.errs[len(c.errs)-1]
-	e.correctedFormula, e.replacement = replaceRange(string(c.runes), from, to, replacement), replacement
-	return term{}
-}
-
 // source is the text of a node.
 func (c *compiler) source(n ast.Node) string {
 	from, to := c.span(n)
@@ -93,13 +85,16 @@ func (c *compiler) source(n ast.Node) string {
 }
 
 // span returns the character range of a node in the source.
-func (c *compiler) span(n ast.Node) (from, to int) {
+func (c *compiler) span(n ast.Node) (from, to int) { return c.balance(c.tokenSpan(n)) }
+
+// tokenSpan returns the range from the first to the last token of a node, without grouping parentheses.
+func (c *compiler) tokenSpan(n ast.Node) (from, to int) {
 	loc := n.Location()
 	from, to = loc.From, max(loc.To, loc.From+1)
 	grow := func(list ...ast.Node) {
 		for _, sub := range list {
 			if sub != nil {
-				f, t := c.span(sub)
+				f, t := c.tokenSpan(sub)
 				from, to = min(from, f), max(to, t)
 			}
 		}
@@ -146,16 +141,7 @@ func (c *compiler) compileCondition(n ast.Node) term {
 		return t
 	}
 	c.fail(n, "not-a-condition", "", "a formula must be true or false; this one is %s", t.kind)
-	return c.suggestAboveZero(t)
-}
-
-// suggestAboveZero suggests `IPPROCS > 0` for a count that is used as a condition. Counts are never
-// negative, so this matches the meaning in C and Python.
-func (c *compiler) suggestAboveZero(t term) term {
-	if _, isCall := t.node.(*ast.CallNode); t.kind.isNumeric() && (t.attr != nil || isCall) {
-		return c.suggest(t.node, c.source(t.node)+" > 0")
-	}
-	return term{}
+	return c.suggestNonZero(t)
 }
 
 // compile compiles a node. It rejects all kinds of node except the few that conditions need.
@@ -206,14 +192,9 @@ func (c *compiler) compileMember(n ast.Node) term {
 	if t, ok := c.compileHost(n); ok {
 		return t
 	}
-	src := string(c.runes)
-	for name, attr := range tivoliNames {
-		if i := strings.Index(src, name); i >= 0 {
-			from := len([]rune(src[:i]))
-			c.failAt(from, from+len(name), "unknown-attribute", "", "%s is called %s here", name, attr)
-			c.errs[len(c.errs)-1].correctedFormula, c.errs[len(c.errs)-1].replacement = replaceRange(src, from, from+len(name), attr), attr
-			return term{}
-		}
+	if name := c.source(n); tivoliAttribute(name) != "" {
+		c.fail(n, "unknown-attribute", "", "%s is called %s here", name, tivoliAttribute(name))
+		return c.suggest(n, tivoliAttribute(name))
 	}
 	return c.fail(n, "syntax", "", "a formula has plain names only, nothing with . or [ ]")
 }
@@ -266,8 +247,8 @@ func (c *compiler) reportUnknownName(n *ast.IdentifierNode) term {
 			names[i] = a.Name
 		}
 		c.fail(n, "quote-value", "", "%s is a value of %s and not a condition by itself", name, yamlfile.OrList(names))
-		if len(list) == 1 {
-			return c.suggest(n, fmt.Sprintf("%s == %q", names[0], name))
+		if len(list) == 1 { // only an example: OPEN or HIGH may have been meant for something else
+			c.errs[len(c.errs)-1].help = []string{fmt.Sprintf("for example: %s == %q", names[0], name)}
 		}
 		return term{}
 	}
@@ -285,7 +266,8 @@ func (c *compiler) compileUnary(n *ast.UnaryNode) term {
 		if t.kind != kindBool {
 			c.fail(n, "type", "", "%s negates a condition; %s is %s", n.Operator, c.source(n.Node), t.kind)
 			if t.kind.isNumeric() {
-				return c.suggest(n, c.source(n.Node)+" == 0")
+				from, to := c.span(n)
+				return c.suggestCondition(n, strings.TrimSpace(string(c.runes[from+len(n.Operator):to]))+" == 0")
 			}
 			return term{}
 		}
@@ -341,7 +323,10 @@ func (c *compiler) reportUnknownFunction(n ast.Node, name string) term {
 	to := from + len([]rune(name))
 	if rateNames[name] != "" {
 		c.failAt(from, to, "unknown-function", "", "%s has no ( )", name)
-		return c.suggest(n, name)
+		if call, ok := n.(*ast.CallNode); ok && len(call.Arguments) == 0 {
+			return c.suggest(n, name)
+		}
+		return term{}
 	}
 	for _, f := range functionNames {
 		if strings.EqualFold(f, name) {
@@ -374,6 +359,9 @@ func (c *compiler) compileKnown(n *ast.CallNode) term {
 			t := c.compile(id)
 			if t.kind == kindInvalid {
 				return t
+			}
+			if t.attr == nil {
+				return c.fail(n, "type", "for example: known(MSGAGE)", "known needs the name of one attribute; %s is calculated", id.Value)
 			}
 			c.testedWithKnown |= t.attr.bit
 			c.usesReadersOrKnown = true

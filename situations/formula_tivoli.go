@@ -51,12 +51,7 @@ func translateTivoli(src string) (string, bool) {
 		case bracket != "":
 			out = append(out, bracket)
 		case attr == nil:
-			parts := strings.Split(word, ".")
-			if len(parts) < 2 {
-				return "", false
-			}
-			attr = queueTable.lookup(tivoliNames[strings.Join(parts[len(parts)-2:], ".")])
-			if attr == nil {
+			if attr = queueTable.lookup(tivoliAttribute(word)); attr == nil {
 				return "", false
 			}
 			out = append(out, attr.Name)
@@ -66,11 +61,24 @@ func translateTivoli(src string) (string, bool) {
 				if !isNumber(value) {
 					return "", false
 				}
-			} else if value = strconv.Quote(value); strings.ContainsAny(value, "*") { // a pattern
+			} else if value = strconv.Quote(value); strings.ContainsAny(value, "*?") { // a pattern
 				return "", false
 			}
 			out, attr = append(out, value), nil
 		}
 	}
-	return strings.NewReplacer("( ", "(", " )", ")").Replace(strings.Join(out, " ")), true
+	var b strings.Builder
+	for i, word := range out {
+		if i > 0 && out[i-1] != "(" && word != ")" {
+			b.WriteByte(' ')
+		}
+		b.WriteString(word)
+	}
+	return b.String(), true
+}
+
+// tivoliAttribute returns our name for Group.Name or Application.Group.Name, or "".
+func tivoliAttribute(name string) string {
+	parts := strings.Split(name, ".")
+	return tivoliNames[strings.Join(parts[max(len(parts)-2, 0):], ".")]
 }

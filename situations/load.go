@@ -393,7 +393,11 @@ func (l *loader) readText(n *yaml.Node, name string, allowed ...string) string {
 	for _, e := range l.table.textErrors(s, allowed...) {
 		l.Fail(l.Stretch(yamlfile.Follow(n), e.from, e.to), e.code, strings.Join(e.help, "\n"), "%s", e.message)
 	}
-	l.lintTemplates(n, s)
+	if l.used.firstVisit(yamlfile.Follow(n)) {
+		for _, e := range l.table.lintPlaceholders(s, name == "argument") {
+			l.Warn(l.Stretch(yamlfile.Follow(n), e.from, e.to), e.code, strings.Join(e.help, "\n"), "%s", e.message)
+		}
+	}
 	return s
 }
 
@@ -484,12 +488,19 @@ func (l *loader) readFormula(n *yaml.Node, name string, lever Lever) *Formula {
 	}
 	f, mistakes := compileFormula(l.table, s, lever)
 	l.used.addFormula(l.Document, n, s, f)
+	report := l.Fail
+	if f != nil {
+		report, mistakes = l.Warn, lintFormula(f)
+		f.hasWarning = len(mistakes) > 0
+	}
 	for _, e := range mistakes {
-		if len(expansions) > 0 { // a suggestion would show lists and macros expanded
+		if len(expansions) > 0 {
 			e.from, e.to = toSourceRange(expansions, e.from, e.to)
+		}
+		if len(expansions) > 0 && f == nil { // a suggestion would show lists and macros expanded
 			e.help = []string{"with its lists and macros the formula is " + formulaOnOneLine(s)}
 		}
-		l.Fail(l.Stretch(m, e.from, e.to), e.code, strings.Join(e.help, "\n"), "%s", e.message)
+		report(l.Stretch(m, e.from, e.to), e.code, strings.Join(e.help, "\n"), "%s", e.message)
 	}
 	return f
 }

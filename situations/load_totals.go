@@ -21,6 +21,17 @@ const (
 // that exceeds a limit.
 type loadTotals struct {
 	fileBytes, names, formulaBytes, patternSizes, lintCombinations int
+	texts                                                          map[*yaml.Node]bool
+}
+
+// firstVisit reports whether a text is read for the first time, and not again through an alias.
+func (t *loadTotals) firstVisit(text *yaml.Node) bool {
+	if t.texts == nil {
+		t.texts = map[*yaml.Node]bool{}
+	}
+	first := !t.texts[text]
+	t.texts[text] = true
+	return first
 }
 
 func (t *loadTotals) addFile(d *yamlfile.Document, size int) bool {
