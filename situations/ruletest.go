@@ -105,7 +105,7 @@ type TestFailure struct {
 	At      string   `json:"at"`
 	Item    string   `json:"item"`
 	Message string   `json:"message"`
-	Because []string `json:"because"` // the parts of formulas that decided
+	Because []string `json:"because"` // states, values and waiting times that led to the result
 }
 
 // Passed reports whether every expectation was met.

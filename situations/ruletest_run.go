@@ -69,8 +69,31 @@ func initialValues(g Group) map[string]string {
 }
 
 func runTest(l *testLoader, t *ruleTest) TestResult {
-	w := newTestCluster(l, t)
 	res := TestResult{Name: t.name, Line: t.line, Failures: []TestFailure{}}
+	var explained []*expectation // of the first failures
+	playTest(l, t, func(w *testCluster) {
+		for i := range t.expectations {
+			x := &t.expectations[i]
+			if x.time != w.now.Sub(t.start) {
+				continue
+			}
+			res.Checked++
+			for _, message := range w.checkExpectation(x) {
+				f := TestFailure{File: l.Name, Line: x.position.Line, Column: x.position.Column, At: x.timeText, Item: x.item, Message: message}
+				if len(explained) < maxExplainedFailures {
+					f.Because, explained = testExplainer{w, x}.explain(), append(explained, x)
+				}
+				res.Failures = append(res.Failures, f)
+			}
+		}
+	})
+	addNearestMatches(l, t, explained, res.Failures)
+	return res
+}
+
+// playTest runs a test from its start, and calls visit after each sample.
+func playTest(l *testLoader, t *ruleTest, visit func(*testCluster)) {
+	w := newTestCluster(l, t)
 	for more := t.columns > 0; more; more = w.advanceClock() {
 		if w.now.Sub(t.start)%t.columnInterval == 0 {
 			w.applyManualChanges()
@@ -78,17 +101,8 @@ func runTest(l *testLoader, t *ruleTest) TestResult {
 		for _, d := range w.daemons {
 			w.runDaemon(d)
 		}
-		for i := range t.expectations {
-			if x := &t.expectations[i]; x.time == w.now.Sub(t.start) {
-				res.Checked++
-				for _, f := range w.checkExpectation(x) {
-					f.File, f.Line, f.Column = l.Name, x.position.Line, x.position.Column
-					res.Failures = append(res.Failures, f)
-				}
-			}
-		}
+		visit(w)
 	}
-	return res
 }
 
 func newTestCluster(l *testLoader, t *ruleTest) *testCluster {
@@ -356,14 +370,11 @@ func (w *testCluster) addInstances(q *testQueue, row *Row) {
 	}
 }
 
-// checkExpectation checks one expectation.
-func (w *testCluster) checkExpectation(x *expectation) []TestFailure {
-	var out []TestFailure
+// checkExpectation returns a message for each key of an expectation that is not met now.
+func (w *testCluster) checkExpectation(x *expectation) []string {
+	var out []string
 	mismatch := func(key string, want, got []string) {
-		out = append(out, TestFailure{
-			At: x.timeText, Item: x.item, Message: fmt.Sprintf("%s: want [%s], got [%s]", key, strings.Join(want, ", "), strings.Join(got, ", ")),
-			Because: w.explainFailure(x.item),
-		})
+		out = append(out, fmt.Sprintf("%s: want [%s], got [%s]", key, strings.Join(want, ", "), strings.Join(got, ", ")))
 	}
 	if x.active != nil {
 		if got := w.openSituations(x.item); !sameSet(*x.active, got) {
@@ -529,41 +540,6 @@ func labelTexts(list []map[string]string) []string {
 			parts = append(parts, k+": "+labels[k])
 		}
 		out[i] = "{" + strings.Join(parts, ", ") + "}"
-	}
-	return out
-}
-
-// maxReasons is how many reasons of one failed expectation are shown.
-const maxReasons = 20
-
-// explainFailure explains the results of an item's formulas, and why actions were skipped.
-func (w *testCluster) explainFailure(name string) []string {
-	var out []string
-	w.forEachItem(name, func(d *testDaemon, it *item) {
-		if it.verdict == Unknown && it.state == nil && d.evaluator.samples.rows == nil {
-			out = append(out, it.situation.Name+": the queue manager never answered")
-			return
-		}
-		row := d.evaluator.lastRow(it.slot)
-		if row == nil {
-			return
-		}
-		if it.verdict == Unknown {
-			out = append(out, it.situation.Name+": unknown at this time")
-		}
-		for _, p := range it.explain(row) {
-			out = append(out, it.situation.Name+": "+p.String())
-		}
-	})
-	for _, o := range w.actionOutcomes(name, func(o *ActionOutcome) bool { return !o.happened() }) {
-		line := o.Action + ": " + o.Result
-		if o.Reason != "" {
-			line += ", " + o.Reason
-		}
-		out = append(out, line)
-	}
-	if len(out) > maxReasons {
-		out = append(out[:maxReasons], "...")
 	}
 	return out
 }

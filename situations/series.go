@@ -165,15 +165,6 @@ func (it *item) historySeries() (formula, recovery []series) {
 	return it.history.series[:n], it.history.series[n:]
 }
 
-// explain evaluates each comparison of the item's formula on its own.
-func (it *item) explain(row *Row) []Part {
-	if it.situation.checksService() {
-		return it.explainOutage()
-	}
-	formula, _ := it.historySeries()
-	return it.situation.Formula.explainWith(row, extraInputs{history: formula, refs: it.appendRefs(nil, nil), hostValues: it.situation.hostValues})
-}
-
 // sameHistoryCalls reports whether two versions of a situation have the same history functions, so that
 // the series stay valid.
 func sameHistoryCalls(a, b *Situation) bool {
