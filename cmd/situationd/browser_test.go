@@ -48,7 +48,7 @@ func TestBrowser_BesideIBMMQ(t *testing.T) {
 			"base": consoles[0],
 			"views": []string{
 				"/", "/queue/PAY.IN", "/queue/ORDERS.IN?range=24h", "/item/QM2/PAY.IN", "/situation/Payments.idle", "/actions",
-				"/routing?queue=PAY.IN", "/cluster", "/change/revert?queue=PAY.IN",
+				"/routing?queue=PAY.IN", "/cluster", "/report", "/change/revert?queue=PAY.IN",
 			},
 			"sorted": []string{"/?all=queues"},
 			"hold":   "*",

@@ -87,6 +87,7 @@ func (c *changing) Facts() Facts {
 	defer c.mu.Unlock()
 	f := c.world.Facts()
 	f.At, f.Lines = time.Now(), c.lines
+	f.Runner.SampledAt, f.Next = f.At, f.At.Add(time.Minute)
 	return f
 }
 

@@ -148,10 +148,13 @@ func (h *History) pointsOf(queue, qmgr string) []point {
 	return nil
 }
 
-// gaps returns the periods without samples.
-func (h *History) gaps() []Period {
+// gaps returns the periods without samples. If the next sample is late, the last period has not ended.
+func (h *History) gaps(late bool) []Period {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if late && !h.Sampled.IsZero() {
+		return append(slices.Clone(h.Gaps), Period{From: h.Sampled})
+	}
 	return slices.Clone(h.Gaps)
 }
 

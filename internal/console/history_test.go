@@ -78,7 +78,7 @@ func TestHistory_SeesWhatWasShort(t *testing.T) {
 // depths returns the depths of the local instance in n equal parts of a span.
 func depths(h *History, queue string, from time.Time, length time.Duration, n int) []int {
 	span := &TimeSpan{From: from, To: from.Add(length)}
-	return newPlotter(span, span.To, resample(h.pointsOf(queue, ""), h.gaps(), span, n), nil).column(depthOf)
+	return newPlotter(span, span.To, resample(h.pointsOf(queue, ""), h.gaps(false), span, n), nil).column(depthOf)
 }
 
 // A failed sample, a missing value and a deleted queue each leave a hole.

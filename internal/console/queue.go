@@ -127,7 +127,7 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 	}
 	v.Instances = snap.instances(row, v.State)
 	v.Instances[0].Lowerings = s.history().loweringsOf(name)
-	if job := snap.jobs[name]; job != nil {
+	if job := snap.jobs[name]; job != nil && job.Moved+job.Remaining > 0 {
 		v.Move = moveOf(job)
 	}
 	v.Applications, v.AppsKnown = s.applications(snap, row)

@@ -49,7 +49,7 @@ func (h *History) queuePast(snap *snapshot, queue, rangeName string, instances [
 		*plotter
 	}
 	var rows []row
-	gaps := h.gaps()
+	gaps := h.gaps(snap.sampleIsLate())
 	for i := range instances {
 		rows = append(rows, row{instances[i].QMgr, newPlotter(&past.TimeSpan, snap.At, resample(points[i], gaps, &past.TimeSpan, chartParts), lowerings[i])})
 	}

@@ -61,7 +61,7 @@ func (s *site) buildPast(snap *snapshot, item, name string, watching []string, a
 		p.add(attempts[i].Time, attempts[i].describe(), attempts[i].details())
 	}
 	p.Lowered = append(p.Lowered, putDisabledPeriods(attempts, p.From)...)
-	plot := newPlotter(&p.TimeSpan, snap.At, resample(points, h.gaps(), &p.TimeSpan, chartParts), lowerings)
+	plot := newPlotter(&p.TimeSpan, snap.At, resample(points, h.gaps(snap.sampleIsLate()), &p.TimeSpan, chartParts), lowerings)
 	p.Depths, p.Readers, p.Lowerings = plot.column(depthOf), plot.column(readersOf), append([]Lowering{}, plot.lowerings...)
 	p.Chart = chart{Lanes: p.lanes(plot, situations.ParseItem(item).Group), Ticks: p.ticks()}
 	slices.SortStableFunc(p.Events, func(x, y Event) int { return y.Time.Compare(x.Time) })

@@ -445,7 +445,7 @@ func (h *host) countLine(e *journal.Entry) {
 		if strings.Contains(e.Reason, "first") {
 			c.WithdrawnToPeers++
 		}
-		if strings.Contains(e.Reason, ", and this wants ") {
+		if strings.Contains(e.Reason, ", and this rule wants ") {
 			c.HeldConflict++
 		}
 	}
