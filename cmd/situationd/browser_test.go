@@ -73,7 +73,7 @@ func TestScreenshots_Manual(t *testing.T) {
 			shot("console-overview", "/", "light", 1200, "#recent"),
 			shot("console-queue", "/queue/PAY.IN", "light", 1200, "#history"),
 			shot("console-timeline", "/item/QM2/PAY.IN", "dark", 1200, "#history"),
-			shot("console-routing", "/routing?queue=PAY.IN", "light", 1200, "main"),
+			shot("console-routing", "/routing?queue=PAY.IN", "light", 1200, "main > :last-child"),
 			shot("console-phone", "/queue/PAY.IN", "light", 390, "#history .chart"),
 		}})
 		files, err := filepath.Glob(filepath.Join(dir, "console-*.png"))

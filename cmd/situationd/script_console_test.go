@@ -57,7 +57,7 @@ func TestScript_Console(t *testing.T) {
 				for _, c := range []struct {
 					console string
 					user    asUser
-				}{{consoles[0], "alice"}, {consoles[0], ""}, {consoles[1], "alice"}} {
+				}{{consoles[0], "alice"}, {consoles[1], ""}} {
 					visited, faults, err := proctest.Crawl(t.Context(), &http.Client{Transport: c.user, Timeout: proctest.Patience}, c.console+"/")
 					ts.Check(err)
 					if len(faults) > 0 || !slices.Contains(visited, "/queue/PAY.IN") || slices.Contains(visited, "/change/hold?queue=PAY.IN") != (c.user != "") {

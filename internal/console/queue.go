@@ -201,6 +201,20 @@ func moveOf(j *actions.Job) *Move {
 	return m
 }
 
+// Ending describes the state of a run that is not moving.
+func (m *Move) Ending() string {
+	return map[actions.Outcome]string{
+		actions.RunWaiting:    "The move has not begun.",
+		actions.MoveEmpty:     "The move emptied the queue.",
+		actions.MoveLeft:      "The other messages cannot move, or arrived later.",
+		actions.MoveReader:    "The move stopped, because an application reads the queue.",
+		actions.MoveWaiting:   "No other instance is ready for the messages.",
+		actions.MoveRefused:   "The move was refused.",
+		actions.MoveCancelled: "The move was stopped.",
+		actions.MoveFailed:    "The move failed.",
+	}[actions.Outcome(m.State)]
+}
+
 // Percent returns the progress of a run.
 func (m *Move) Percent() float64 {
 	if m.Moved+m.Remaining == 0 {

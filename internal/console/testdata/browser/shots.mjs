@@ -11,7 +11,7 @@ try {
     const page = await browser.newPage({ colorScheme: scheme, viewport: { width, height: 800 }, extraHTTPHeaders: headers });
     await page.goto(base + path, { waitUntil: "load" });
     const end = await page.locator(until).first().boundingBox();
-    await page.screenshot({ path: join(dir, name + ".png"), fullPage: true, clip: { x: 0, y: 0, width, height: Math.ceil(end.y + end.height) + 24 } });
+    await page.screenshot({ path: join(dir, name + ".png"), fullPage: true, clip: { x: 0, y: 0, width, height: Math.ceil(end.y + end.height) + 12 } });
     await page.close();
   }
 } finally {
