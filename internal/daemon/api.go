@@ -31,7 +31,7 @@ func (d *Daemon) wireAPI(v6 bool) {
 		},
 		dryRunner: &dryRunner{
 			config: d.config, observe: d.observe, speed: d.speed, rules: d.rules.Load, source: d.source, runner: d.runner, engine: d.engine,
-			turn: make(chan struct{}, 1),
+			peers: d.peers, turn: make(chan struct{}, 1),
 		},
 		manualMoves: &manualMoves{
 			qmgr: d.qmgr, observe: d.observe, v6: v6, link: d.link, mover: d.mover,

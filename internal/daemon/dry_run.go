@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/rulecheck"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"
@@ -28,6 +29,7 @@ type dryRunner struct {
 	source  *backend.Source
 	runner  *situations.Runner
 	engine  *actions.Engine
+	peers   *peers.Client // nil without peers
 	turn    chan struct{} // a semaphore that allows one dry run at a time
 }
 
@@ -50,7 +52,11 @@ func (r *dryRunner) DryRun(ctx context.Context, drafts []httpapi.Draft) (string,
 		return text, fmt.Errorf("%w: %s", ErrBadFiles, rulecheck.FirstError(problems))
 	}
 	rules = speedUpRules(rules, r.speed)
-	text += describeEdits(r.rules(), rules)
+	change, err := r.peers.PreviewReload()
+	if err != nil {
+		return text, fmt.Errorf("%w: %w", ErrBadFiles, err)
+	}
+	text = addMembersChange(text+describeEdits(r.rules(), rules), change)
 	ctx, cancel := context.WithTimeout(ctx, dryRunTimeout)
 	defer cancel()
 	obs, err := r.source.Peek(ctx, r.wants(rules))

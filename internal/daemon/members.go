@@ -44,17 +44,20 @@ func memberWarnings(client *peers.Client, add func(code, situation, format strin
 func (d *Daemon) Reload(ctx context.Context, by string) (string, error) {
 	text, err := d.reloadRules(ctx, by)
 	change, membersErr := d.peers.Reload()
-	if change != "" || membersErr != nil {
-		text = strings.Replace(text, "nothing changed\n", "the rules are unchanged\n", 1)
-	}
-	if change != "" {
-		text += change + "\n"
-	}
+	text = addMembersChange(text, change)
 	if membersErr != nil {
 		err = errors.Join(err, fmt.Errorf("%w: the previous members stay in force: %w", ErrBadFiles, membersErr))
 	}
 	d.warnings.requestUpdate()
 	return text, err
+}
+
+// addMembersChange adds a change of the members to the text about the rules.
+func addMembersChange(text, change string) string {
+	if change == "" {
+		return text
+	}
+	return strings.Replace(text, "nothing changed\n", "the rules are unchanged\n", 1) + change + "\n"
 }
 
 // silentPeers lists the peers whose last poll failed, except those that a warning names.

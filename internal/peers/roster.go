@@ -87,7 +87,7 @@ func (r *roster) load(settled bool) (string, error) {
 	if !changed {
 		return "", errors.Join(before.errs...)
 	}
-	after := r.build(before)
+	after := r.build(r.files, before)
 	r.list.Store(after)
 	text := describeChange(before.members, after.members)
 	if text != "" {
@@ -98,10 +98,10 @@ func (r *roster) load(settled bool) (string, error) {
 
 // build joins the files. The first file that has a queue manager counts. A peer that has not changed
 // keeps its last answer.
-func (r *roster) build(before *memberList) *memberList {
+func (r *roster) build(files []*memberFile, before *memberList) *memberList {
 	out := &memberList{byQMgr: map[string][]*peer{}}
 	taken := map[string]bool{}
-	for _, f := range r.files {
+	for _, f := range files {
 		if f.err != nil {
 			out.errs = append(out.errs, f.err)
 		}
@@ -189,6 +189,23 @@ func (c *Client) Reload() (string, error) {
 		return "", nil
 	}
 	return c.roster.load(false)
+}
+
+// PreviewReload describes the change that Reload would make, or returns the error of a file.
+func (c *Client) PreviewReload() (string, error) {
+	if c == nil {
+		return "", nil
+	}
+	var files []*memberFile
+	for _, f := range c.roster.files {
+		list, err := members.Load(f.path)
+		if err != nil {
+			return "", err
+		}
+		files = append(files, &memberFile{members: list})
+	}
+	before := c.roster.list.Load()
+	return describeChange(before.members, c.roster.build(files, before).members), nil
 }
 
 // FileErrors returns the error of each members file whose previous version is still in force.

@@ -179,6 +179,9 @@ func TestMembers_TheLastGoodFileIsInForce(t *testing.T) {
 		s.write(listing("QM2"))
 		time.Sleep(filePollInterval)
 		s.write(listing("QM2", "QM3"))
+		if text, err := c.PreviewReload(); err != nil || text != "2 members; added QM2" || len(c.Members()) != 1 {
+			t.Errorf("preview: %q, %v, %d members in force", text, err, len(c.Members()))
+		}
 		text, err := c.Reload()
 		if _, known := c.Latest("PAY", "QM3", "", time.Now()); err != nil || text != "2 members; added QM2" || !known {
 			t.Errorf("after a half-written file: %q, %v, report of QM3: %v", text, err, known)
