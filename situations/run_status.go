@@ -15,20 +15,20 @@ func (r *Runner) Snapshot() Status {
 // SnapshotOf is Snapshot for the items that keep selects; the others cost almost nothing. keep is
 // called with the runner's lock held.
 func (r *Runner) SnapshotOf(keep func(Key, Phase) bool) Status {
-	return r.snapshot(func(k Key, phase Phase, _ Verdict) bool { return keep(k, phase) }, true)
+	return r.snapshot(func(k Key, phase Phase, _ *item) bool { return keep(k, phase) }, true)
 }
 
-// Unsettled is Snapshot for the items that are not inactive or have no verdict. also is called for each other item,
-// with the runner's lock held, and may select it too.
+// Unsettled is Snapshot for the items that are not inactive, have no verdict or are doubtful. also is called for each
+// other item, with the runner's lock held, and may select it too.
 func (r *Runner) Unsettled(also func(Key) bool) Status {
-	return r.snapshot(func(k Key, phase Phase, verdict Verdict) bool {
-		return phase != Inactive || verdict == Unknown || also(k)
+	return r.snapshot(func(k Key, phase Phase, it *item) bool {
+		return phase != Inactive || it.verdict == Unknown || it.isDoubtful() || also(k)
 	}, true)
 }
 
 // Outline is Snapshot without the attribute values, which take most of its time and memory.
 func (r *Runner) Outline() Status {
-	return r.snapshot(func(Key, Phase, Verdict) bool { return true }, false)
+	return r.snapshot(func(Key, Phase, *item) bool { return true }, false)
 }
 
 // Revision returns the revision of the rules in force.
@@ -45,7 +45,7 @@ func (r *Runner) CommitErr() string {
 	return r.commitErr
 }
 
-func (r *Runner) snapshot(keep func(Key, Phase, Verdict) bool, withValues bool) Status {
+func (r *Runner) snapshot(keep func(Key, Phase, *item) bool, withValues bool) Status {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	ev := r.evaluator
@@ -69,7 +69,7 @@ func (r *Runner) snapshot(keep func(Key, Phase, Verdict) bool, withValues bool) 
 			if it.state != nil {
 				phase = it.state.Phase
 			}
-			if keep(ev.key(it.situation, it.slot.queue), phase, it.verdict) {
+			if keep(ev.key(it.situation, it.slot.queue), phase, it) {
 				item := ev.statusWithoutValues(it)
 				if withValues {
 					item = ev.status(it, row)
@@ -113,7 +113,7 @@ func (ev *evaluator) statusWithoutValues(it *item) ItemStatus {
 		out.Phase, out.Opened, out.Flapping, out.Acted = st.Phase, st.Opened, st.Flapping, st.Acted
 		out.Disarmed, out.LastActed, out.Alerting = st.Disarmed, st.LastActed, it.isAlerting()
 	}
-	out.Suppressed = it.suppressedActions()
+	out.Suppressed, out.Doubtful = it.suppressedActions(), it.isDoubtful()
 	return out
 }
 

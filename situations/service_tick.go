@@ -295,6 +295,15 @@ func (it *item) outageReason() string {
 	return ""
 }
 
+// isDoubtful implements ItemStatus.Doubtful.
+func (it *item) isDoubtful() bool {
+	s, tracker := it.situation, it.existingTracker()
+	if tracker == nil || it.verdict != False || !s.checksService() || !s.readersExpected {
+		return false
+	}
+	return tracker.newest.samplesUntilSteady > 0 && tracker.newest.latest.hasOldMessage(s.tickInterval*4/5) // MSGAGE is rounded down
+}
+
 // annotateOutage adds the reason and the last reader to the alert of an unserved instance.
 func (it *item) annotateOutage(annotations map[string]string) {
 	if reason := it.outageReason(); reason != "" {

@@ -40,6 +40,9 @@ type ItemStatus struct {
 	Suppressed []Action
 	// Reason explains why the instance is not served. Only availability rules in version 2 rule files set it.
 	Reason string
+	// Doubtful is set if the instance counts as served, although messages have waited for about an interval and a
+	// recent sample had no reader. A reader that polls looks the same as one that has just died.
+	Doubtful bool
 }
 
 // OpenAlert is an open item of a situation with an alert, as it is sent to Alertmanager. It is

@@ -39,9 +39,14 @@ func (it *judgedItem) hasNoReader() bool {
 // describeProblem describes the problem of an item.
 func (snap *snapshot) describeProblem(it *judgedItem) Text {
 	reader := describeLastReader(snap.lastReader(it.Key.Queue), snap.At)
+	if reader == nil && it.hasNoReader() && it.messages == 0 {
+		reader = Text{plain(" No sample has shown a reader; one that polls would show only when messages arrive.")}
+	}
 	switch {
 	case it.Blind, it.Verdict == situations.Unknown:
 		return snap.describeUnknown(it)
+	case it.Doubtful && it.waiting > 0:
+		return slices.Concat(Text{plain("A recent sample showed no reader. Whether one polls or has ended is not known yet.")}, snap.describeBacklog(it), reader)
 	case it.Phase == situations.Inactive, it.rule != nil && snap.benign[it.rule]:
 		return Text{plain("The problem is over, but an action has not finished.")}
 	case it.Phase == situations.Recovering:
@@ -134,12 +139,11 @@ func (snap *snapshot) describeUnknown(it *judgedItem) Text {
 
 // describeBacklog describes the messages that wait on a queue.
 func (snap *snapshot) describeBacklog(it *judgedItem) Text {
-	env, ok := envOf(it.row)
-	if !ok || !it.messagesKnown || it.messages == 0 {
+	if _, ok := envOf(it.row); !ok || !it.messagesKnown || it.messages == 0 {
 		return nil
 	}
 	text := " " + pluralize(it.messages, "message") + verbFor(it.messages, " waits", " wait")
-	if env.PUT == situations.Enabled && !snap.Observe {
+	if slices.Contains(snap.flowOf(it.row).To, snap.QMgr) && !snap.Observe {
 		text += ", and new ones can still arrive"
 	}
 	return Text{plain(text + ".")}
@@ -200,7 +204,7 @@ func (snap *snapshot) describeActions(it *judgedItem) Text {
 		return append(done, plain("It wants to "+intended+", but "), strong(blockReason(it)), plain("."))
 	case len(it.Suppressed) > 0:
 		return Text{plain("Nothing: a maintenance window is open.")}
-	case it.Phase == situations.Pending:
+	case it.Phase == situations.Pending, it.Phase == situations.Inactive:
 		return Text{plain("Nothing yet. It waits until this is confirmed.")}
 	case it.Phase == situations.Recovering:
 		return append(done, plain("The cause seems to be over. It waits until this is confirmed."))
@@ -321,6 +325,9 @@ func (snap *snapshot) adviceFor(it *judgedItem) Text {
 	}
 	if it.state == StateFailed && !it.isUnserved() {
 		return Text{plain("Remove the cause of the failure; see "), link("the attempts", itemPath(it.Key)), plain(". situationd tries again.")}
+	}
+	if it.Doubtful && it.waiting > 0 {
+		return Text{plain("Check that the reader on " + it.Key.QMgr + " runs.")}
 	}
 	if it.stray > 0 {
 		return Text{plain("Look at the dead-letter queues and at the channels of the "), link("cluster", "cluster"), plain(".")}

@@ -94,7 +94,7 @@ func (snap *snapshot) needYou() int {
 
 func (snap *snapshot) headline() Headline {
 	h := Headline{NeedYou: snap.needYou()}
-	waiting, queues := waitingUnserved(snap.items)
+	waiting := waitingUnserved(snap.items)
 	switch {
 	case snap.Standby:
 		h.Text, h.More = snap.QMgr+" is active on another host", "This daemon stands by. Only the daemon on that host knows the state of the queues."
@@ -108,8 +108,8 @@ func (snap *snapshot) headline() Headline {
 	case h.NeedYou > 0:
 		h.Text = pluralize(h.NeedYou, "problem") + verbFor(h.NeedYou, " needs you", " need you")
 	case waiting > 0:
-		h.Text = pluralize(waiting, "message") + verbFor(waiting, " waits", " wait") + " on " + pluralize(queues, "unserved queue")
-		h.More = "situationd has not finished with them yet."
+		h.Text = pluralize(waiting, "message") + verbFor(waiting, " waits", " wait") + " for a reader"
+		h.More = "situationd is still checking or moving them."
 		return h
 	case len(snap.Runner.Items)+snap.OmittedItems == 0:
 		h.Text, h.More = "Nothing is watched", "No rule matches anything on "+snap.QMgr+"."
@@ -124,8 +124,8 @@ func (snap *snapshot) headline() Headline {
 	return h
 }
 
-// waitingUnserved counts the messages that wait on unserved instances, and their queues.
-func waitingUnserved(items []*judgedItem) (messages, queues int) {
+// waitingUnserved counts the messages that wait on unserved or doubtful instances.
+func waitingUnserved(items []*judgedItem) (messages int) {
 	byQueue := map[string]int{} // an alias and its base queue have the same messages
 	for _, it := range items {
 		if it.waiting > 0 {
@@ -135,7 +135,7 @@ func waitingUnserved(items []*judgedItem) (messages, queues int) {
 	for n := range maps.Values(byQueue) {
 		messages += n
 	}
-	return messages, len(byQueue)
+	return messages
 }
 
 // otherCounts returns the sentences below the headline: the problems that need no person, and the gaps in the

@@ -44,7 +44,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 	const (
 		moves    = ", redistribute: true"
 		good     = "Nothing needs you"
-		waiting  = "5 messages wait on 1 unserved queue"
+		waiting  = "5 messages wait for a reader"
 		needsYou = "1 problem needs you"
 	)
 	act := func(state actions.ItemState) func(*Facts) {
@@ -63,6 +63,10 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"lowered and empty", moves, 0, nil, good, "One problem is handled"},
 		{"before the move", moves, 5, nil, waiting, ""},
 		{"not confirmed", "", 5, func(f *Facts) { f.Runner.Items[0].Phase = situations.Pending }, waiting, ""},
+		{"a reader may poll", moves, 5, func(f *Facts) {
+			it := &f.Runner.Items[0]
+			it.Phase, it.Verdict, it.Doubtful = situations.Inactive, situations.False, true
+		}, waiting, ""},
 		{"moving", moves, 5, ran(actions.Job{State: actions.RunMoving, Remaining: 5}), waiting, ""},
 		{"moved since the sample", moves, 5, ran(actions.Job{State: "empty", Moved: 5}), good, ""},
 		{"more arrived during the run", moves, 5, ran(actions.Job{State: "left", Moved: 9, Progressed: true}), waiting, ""},
@@ -72,7 +76,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"dead letters", moves, 0, ran(actions.Job{State: "empty", Left: journal.Left{DeadLetter: 2}}), needsYou, "2 moved messages did not arrive"},
 		{"the move never began", moves, 5, func(f *Facts) { f.Runner.Items[0].Opened = f.At.Add(-time.Minute) }, needsYou, "has not begun"},
 		{"no move in the rule", "", 5, nil, needsYou, "Lowered the priority to 0: new messages go to QM3. The messages stay: no rule moves them."},
-		{"redistribute: never", ", redistribute: never", 1, nil, needsYou, "The message stays: no rule moves them."},
+		{"redistribute: never", ", redistribute: never", 1, nil, needsYou, "The message stays: a rule sets redistribute: never."},
 		{"runmqsc", moves, 5, func(f *Facts) { f.CannotMove = "runmqsc" }, needsYou, "connect: runmqsc cannot move messages"},
 		{"no target", moves, 5, func(f *Facts) { f.Sample.Rows[0].Instances[1].Put = false }, needsYou, "no other instance can take them"},
 		{"on hold", moves, 5, func(f *Facts) { f.Holds = []actions.PersonHold{{Queue: "P*"}} }, needsYou, "the queue is on hold"},
@@ -125,7 +129,7 @@ func TestHeadline_SurveyBesideActingRule(t *testing.T) {
 	key := items[1].Key
 	items[1] = items[0]
 	items[1].Key = key
-	if h := w.overview(t, "/api/v1/overview").Headline; h.Text != "5 messages wait on 1 unserved queue" {
+	if h := w.overview(t, "/api/v1/overview").Headline; h.Text != "5 messages wait for a reader" {
 		t.Errorf("%+v", h)
 	}
 }

@@ -18,7 +18,7 @@ type Source interface {
 	Inquirer
 	// Facts returns a copy of the daemon's current state.
 	Facts() Facts
-	// BriefFacts is a cheaper Facts. It may omit Queues, and the inactive items that have a verdict and no action.
+	// BriefFacts is a cheaper Facts. It may omit Queues, and the inactive items that are certainly normal.
 	BriefFacts() Facts
 	// Tests counts the rule tests that name a situation, by file.
 	Tests(situation string) []TestFile

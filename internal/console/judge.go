@@ -53,7 +53,7 @@ type judgedItem struct {
 	messages      int // the number of messages that wait for the item
 	messagesKnown bool
 	benign        bool // see isBenign
-	// waiting is the number of messages on the queue if it is unserved, else 0. stranded is set if they stay there.
+	// waiting is the number of messages on the queue if it is unserved or doubtful, else 0. stranded is set if they stay there.
 	waiting  int
 	stranded *stranding
 	stray    int // see strayMessages
@@ -146,7 +146,7 @@ func (snap *snapshot) judgeMessages(it *judgedItem, active []*judgedItem) {
 		return // the item of the acting rule has the conclusion
 	}
 	it.stray = snap.strayMessages(it)
-	if !it.isUnserved() || !it.messagesKnown {
+	if !it.isUnserved() && (!it.Doubtful || it.observes()) || !it.messagesKnown {
 		return
 	}
 	it.waiting = it.messages
@@ -216,7 +216,7 @@ func (snap *snapshot) classify(it *judgedItem) (State, Group) {
 		return StateHeld, GroupNeedsYou
 	}
 	switch {
-	case it.Phase == situations.Pending, it.Phase == situations.Recovering:
+	case it.Phase == situations.Pending, it.Phase == situations.Recovering, it.Doubtful && it.waiting > 0:
 		return StatePending, GroupPending
 	case it.Phase == situations.Inactive && it.Verdict == situations.Unknown:
 		return StateUnknown, GroupUnknown

@@ -13,7 +13,12 @@ var groupLabels = map[Group][2]string{
 }
 
 // Word returns the group's label in the row of counts.
-func (c GroupCount) Word() string { return groupLabels[c.Group][0] }
+func (c GroupCount) Word() string {
+	if c.Group == GroupNeedsYou && c.Items == 1 {
+		return "needs you"
+	}
+	return groupLabels[c.Group][0]
+}
 
 // ShowTitle returns the heading of the list of problems.
 func (o *Overview) ShowTitle() string { return groupLabels[o.Show][1] }

@@ -62,6 +62,8 @@ func (o moveOutlook) obstacle() *stranding {
 	switch {
 	case snap.CannotMove != "":
 		return &stranding{why: "connect: " + snap.CannotMove + " cannot move messages"}
+	case move == nil && snap.Rules.NeverRedistribute(snap.QMgr, it.row):
+		return &stranding{why: "a rule sets redistribute: never"}
 	case move == nil:
 		return &stranding{why: "no rule moves them", remedy: Text{link("move them by hand", queuePath(it.Key.Queue))}}
 	case env.IPPROCS > 0:

@@ -22,14 +22,20 @@ const maxSamplesWrong = 2
 // auditor compares each console with the cluster, once for each sample.
 type auditor struct {
 	*play
-	wrong map[string]int // samples in a row with a difference, by host and subject
-	calm  bool           // all queue managers run, and all their readers are healthy
+	// before and now count the samples in a row with a difference, up to the last sample and up to this one.
+	before, now map[difference]int
+	calm        bool // all queue managers run, and all their readers are healthy
 }
+
+// difference is one wrong statement of one console. A cluster that keeps changing causes a series of
+// differences, each of them short.
+type difference struct{ host, statement string }
 
 // audit runs until ctx ends.
 func (p *play) audit(ctx context.Context) {
-	a := &auditor{play: p, wrong: map[string]int{}}
+	a := &auditor{play: p}
 	for pause(ctx, sampleInterval) {
+		a.before, a.now = a.now, map[difference]int{}
 		a.compareAll(context.WithoutCancel(ctx))
 	}
 }
@@ -58,7 +64,9 @@ func (a *auditor) compareAll(ctx context.Context) {
 				continue
 			}
 			a.logger.Info("the console shows", "host", h.name(), "headline", o.Headline.Text, "more", o.Headline.More)
-			a.record(h, "headline", a.checkHeadline(h, &o.Headline, states))
+			if fact := a.contradictHeadline(h, o, states); fact != "" {
+				a.record(h, conclusion(&o.Headline), fact)
+			}
 			for i := range o.Queues.Rows {
 				row := &o.Queues.Rows[i]
 				if !strings.HasPrefix(row.Queue, "PAY.") {
@@ -67,22 +75,21 @@ func (a *auditor) compareAll(ctx context.Context) {
 				if routes[row.Queue] == nil {
 					routes[row.Queue] = a.realRoute(ctx, row.Queue)
 				}
-				a.record(h, "new messages to "+row.Queue, checkFlow(&row.Flow, routes[row.Queue], states[in].up && in.runsOn(h.number)))
+				for _, statement := range wrongDestinations(&row.Flow, routes[row.Queue], states[in].up && in.runsOn(h.number)) {
+					a.record(h, row.Queue+": "+statement, fmt.Sprint("new messages go to ", routes[row.Queue]))
+				}
 			}
 		}
 	}
 }
 
-// record counts a difference, or ends the count if difference is blank.
-func (a *auditor) record(h *host, subject, difference string) {
-	key := h.name() + ": " + subject
-	if difference == "" {
-		delete(a.wrong, key)
-		return
-	}
-	a.logger.Info("the console differs", "where", key, "difference", difference)
-	if a.wrong[key]++; a.wrong[key] == maxSamplesWrong+1 {
-		a.t.Errorf("the console of %s, for more than %d samples: %s", key, maxSamplesWrong, difference)
+// record counts a wrong statement. fact describes the cluster.
+func (a *auditor) record(h *host, statement, fact string) {
+	d := difference{h.name(), statement}
+	a.logger.Info("the console differs", "host", d.host, "shows", statement, "but", fact)
+	if a.now[d] = a.before[d] + 1; a.now[d] == maxSamplesWrong+1 {
+		a.t.Errorf("at %s the console of %s has shown %q for more than %d samples, but %s",
+			time.Now().Format("04:05"), d.host, statement, maxSamplesWrong, fact)
 	}
 }
 
@@ -107,30 +114,48 @@ func (a *auditor) realityOf(ctx context.Context, in *instance) reality {
 	return r
 }
 
-// checkHeadline describes the way in which a headline is wrong, or returns "".
-func (a *auditor) checkHeadline(h *host, headline *console.Headline, states map[*instance]reality) string {
-	own, shown := states[h.at], fmt.Sprintf("%q, %q", headline.Text, headline.More)
+// conclusion reduces a headline to its meaning, because its numbers change.
+func conclusion(h *console.Headline) string {
+	switch {
+	case h.Good:
+		return "all is well"
+	case h.NeedYou > 0:
+		return "a person is needed"
+	}
+	return "not all is well, but no person is needed"
+}
+
+// contradictHeadline returns the fact that makes a headline wrong, or "".
+func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*instance]reality) string {
+	own, good := states[h.at], o.Headline.Good
 	switch {
 	case !own.up || !h.at.runsOn(h.number):
-		if headline.Good {
-			return shown + ", but the queue manager does not run on this host"
+		if good {
+			return "the queue manager does not run on this host"
 		}
 		return ""
-	case headline.Good && own.unread > 0:
-		return fmt.Sprintf("%s, but %d messages wait without a reader", shown, own.unread)
-	case headline.Good && own.oldest > maxWait:
-		return fmt.Sprintf("%s, but a message has waited %v for a failed reader", shown, own.oldest)
-	case headline.NeedYou == 0 && own.unreadFor > maxWait:
-		return fmt.Sprintf("%s, but a message has waited %v without a reader", shown, own.unreadFor)
-	case !headline.Good && a.calm && a.ledger.oldestWait() < sampleInterval:
-		return shown + ", but all readers work"
+	case good && own.unread > 0:
+		return fmt.Sprintf("%d messages wait without a reader", own.unread)
+	case good && own.oldest > maxWait:
+		return fmt.Sprintf("a message has waited %v for a failed reader", own.oldest)
+	case o.Headline.NeedYou == 0 && own.unreadFor > maxWait:
+		return fmt.Sprintf("a message has waited %v without a reader", own.unreadFor)
+	case !good && a.calm && a.ledger.oldestWait() < sampleInterval && !admitsPolling(o):
+		return "all readers work"
 	}
 	for other, r := range states {
-		if headline.Good && r.oldest > maxWait && !strings.Contains(headline.More, other.name) {
-			return fmt.Sprintf("%s, but a message has waited %v on %s", shown, r.oldest, other.name)
+		if good && r.oldest > maxWait && !strings.Contains(o.Headline.More, other.name) { // More names the silent ones
+			return fmt.Sprintf("a message has waited %v on %s", r.oldest, other.name)
 		}
 	}
 	return ""
+}
+
+// admitsPolling reports whether all problems of an overview come with the remark that an unseen reader may poll.
+func admitsPolling(o *console.Overview) bool {
+	return len(o.Problems) > 0 && !slices.ContainsFunc(o.Problems, func(p console.Problem) bool {
+		return !strings.Contains(p.Problem.String(), "one that polls")
+	})
 }
 
 // realRoute asks the gateway which queue managers get its next messages.
@@ -146,20 +171,26 @@ func (a *auditor) realRoute(ctx context.Context, queue string) []string {
 	return to
 }
 
-// checkFlow describes the difference between the console's destinations and the real ones, or returns "". The
-// console may be unsure of a queue manager, but only a daemon without its queue manager may know nothing.
-func checkFlow(f *console.Flow, actual []string, connected bool) string {
-	sure := func(names []string) []string {
-		return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(f.Unsure, name) })
+// wrongDestinations lists the wrong statements about the destinations of a queue. The console may be unsure of a
+// queue manager, but only a daemon without its queue manager may know nothing.
+func wrongDestinations(f *console.Flow, actual []string, connected bool) (statements []string) {
+	without := func(names, others []string) []string {
+		return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
 	}
+	shown, actual := without(f.To, f.Unsure), without(actual, f.Unsure)
 	switch {
-	case f.To == nil && !connected:
-	case f.To != nil && slices.Equal(sure(f.To), sure(actual)):
-	case len(f.Unsure) > 0 && (len(sure(f.To)) == 0 || len(sure(actual)) == 0): // the others get messages only if these cannot
-	default:
-		return fmt.Sprintf("it shows %s (unsure: %v), but they go to %v", f.Targets(), f.Unsure, actual)
+	case f.To == nil && connected:
+		return []string{"the destinations are not known"}
+	case f.To == nil, len(f.Unsure) > 0 && (len(shown) == 0 || len(actual) == 0): // the others get messages only if these cannot
+		return nil
 	}
-	return ""
+	for _, name := range without(shown, actual) {
+		statements = append(statements, "new messages go to "+name)
+	}
+	for _, name := range without(actual, shown) {
+		statements = append(statements, "no new messages go to "+name)
+	}
+	return statements
 }
 
 // overview returns the first page of the host's console, or nil if no daemon runs.
