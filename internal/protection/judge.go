@@ -244,10 +244,15 @@ func (c *checker) checkRemainingDelays(r *rule, moves bool) {
 // the queue manager, if they are known.
 func MonitoringFix(row *situations.Row, qmgr map[string]string) string {
 	env, _ := row.Env.(situations.Attributes)
-	if qmgr["MONQ"] == "NONE" || qmgr["MONQ"] == "OFF" && env.MONQ == "QMGR" {
-		return "ALTER QMGR MONQ(MEDIUM)"
+	const forAll = "ALTER QMGR MONQ(MEDIUM)"
+	forQueue := "ALTER QLOCAL('" + cmp.Or(row.Base, row.Queue) + "') MONQ(MEDIUM)"
+	switch {
+	case qmgr["MONQ"] == "NONE" && env.MONQ == "OFF": // each of the two turns it off
+		return forAll + " and " + forQueue
+	case qmgr["MONQ"] == "NONE", qmgr["MONQ"] == "OFF" && env.MONQ == "QMGR":
+		return forAll
 	}
-	return "ALTER QLOCAL('" + cmp.Or(row.Base, row.Queue) + "') MONQ(MEDIUM)"
+	return forQueue
 }
 
 // defBind returns the queue's DEFBIND. Samples omit it if no rule needs it; the value of another instance

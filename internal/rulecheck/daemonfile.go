@@ -1,6 +1,7 @@
 package rulecheck
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -32,7 +33,27 @@ func Daemon(cfg *config.Config, rules *situations.RuleSet) []yamlfile.Problem {
 		p.Help = []string{`write: alertmanagers: [{url: "http://127.0.0.1:9093"}]`}
 		out = append(out, p)
 	}
+	if len(cfg.Alertmanagers) > 0 {
+		out = append(out, SilentAvailability(rules, qmgr)...)
+	}
 	return append(out, checkPrograms(cfg, rules)...)
+}
+
+// SilentAvailability returns one warning about the availability rules of version 1 that have no alert, if
+// there are any. Those of version 2 have one by default.
+func SilentAvailability(rules *situations.RuleSet, qmgr string) []yamlfile.Problem {
+	var first *situations.Situation
+	var names []string
+	for _, s := range rules.Situations {
+		if s.Runs(qmgr) && s.Version < 2 && s.Alert == nil && s.Name == s.Availability+".idle" {
+			first, names = cmp.Or(first, s), append(names, s.Availability)
+		}
+	}
+	if first == nil {
+		return nil
+	}
+	return []yamlfile.Problem{ruleProblem(first, yamlfile.SeverityWarning, "no-alert",
+		wording.List(names, 5)+": no alert is sent when a queue loses its reader", "write version: 2, or in the rule: alert: {severity: critical}")}
 }
 
 func ruleProblem(s *situations.Situation, severity yamlfile.Severity, code, message, help string) yamlfile.Problem {

@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -57,13 +58,25 @@ func (x *examination) readRules() {
 	default:
 		x.rules = rules
 		x.report.Add(OK, "rules", "", "%s in %s", wording.Count(len(rules.Situations), "situation"), wording.Count(len(files), "file"))
-		x.ruleEffects()
+		x.ruleEffects(problems)
 	}
 }
 
+// ineffective are the codes of check's warnings about formulas and texts that cannot work as intended.
+var ineffective = []string{"constant", "remainder", "template"}
+
 // ruleEffects reports rules that cannot work with this daemon file, whatever the queue manager has.
-func (x *examination) ruleEffects() {
-	for _, p := range rulecheck.Daemon(x.cfg, x.rules) {
+func (x *examination) ruleEffects(warnings []situations.Problem) {
+	for _, p := range warnings {
+		if slices.Contains(ineffective, p.Code) {
+			x.report.Add(Warning, "rules", "situationd check "+x.cfg.Path, "%s:%d: %s", p.File, p.Line, p.Message)
+		}
+	}
+	problems := rulecheck.Daemon(x.cfg, x.rules)
+	if len(x.cfg.Alertmanagers) == 0 { // check takes this as intended
+		problems = append(problems, rulecheck.SilentAvailability(x.rules, x.report.QMgr)...)
+	}
+	for _, p := range problems {
 		state, check := Warning, "rules"
 		if p.Code == "program" {
 			state, check = Missing, p.Code
@@ -72,15 +85,6 @@ func (x *examination) ruleEffects() {
 	}
 	for _, u := range x.rules.Unmeasured(x.report.QMgr, x.report.Connect, nil) {
 		x.report.Add(Missing, "rules", "", "the formula of %s needs %s: %s", u.Situation, u.Attribute, u.Reason)
-	}
-	var silent []string
-	for _, s := range x.rules.Situations {
-		if s.Runs(x.report.QMgr) && s.Version < 2 && !s.Observe && s.Alert == nil && s.Name == s.Availability+".idle" {
-			silent = append(silent, s.Availability)
-		}
-	}
-	if len(silent) > 0 {
-		x.report.Add(Warning, "rules", "write version: 2, or alert: in the rule", "%s: no alert is sent when a queue loses its reader", wording.List(silent, maxNamed))
 	}
 }
 
@@ -96,6 +100,8 @@ func (x *examination) accepted() {
 		x.report.Add(Unknown, "acceptance", test, "the daemon was not tested on this system with connect: %s yet", q.Connect)
 	case !report.Passed():
 		x.report.Add(Missing, "acceptance", "", "%s, %s", report.Summary(), path)
+	case len(report.Details) > 0 && !slices.Equal(report.Details, accept.Details(q)):
+		x.report.Add(Unknown, "acceptance", test, "this connection (%s) differs from the tested one: %s, %s", strings.Join(accept.Details(q), ", "), report.Summary(), path)
 	case x.moves && !report.Moved():
 		x.report.Add(Unknown, "acceptance", test+" --other FILE", "moving was not tested: %s, %s", report.Summary(), path)
 	default:

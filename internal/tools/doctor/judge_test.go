@@ -90,6 +90,12 @@ func TestJudge_FindsWhatIsMissing(t *testing.T) {
 		{name: "observing", rule: lowerByPut, facts: func(f *Facts) { f.Observe = true }, want: "warning: protection: Q: the daemon only observes"},
 		{name: "MONQ that no rule needs", rule: lowerByPut, row: unmonitored},
 		{name: "MONQ", rule: lowerByPut + hangs, row: unmonitored, want: "missing: monitoring: the rules use LGETAGE, which Q lacks: its monitoring is off: ALTER QLOCAL('Q') MONQ(MEDIUM)"},
+		{name: "MONQ for a text", rule: lowerByPut + "\n  - {name: Deep, watch: {queue: Q}, formula: CURDEPTH > 9, alert: {summary: '${MSGAGE}'}}", row: unmonitored,
+			want: "warning: monitoring: the text of an alert uses MSGAGE"},
+		{name: "MONQ off twice", rule: lowerByPut + hangs, row: unmonitored, facts: func(f *Facts) { f.QMgr["MONQ"] = "NONE" },
+			want: "missing: monitoring: the rules use LGETAGE, which Q lacks: its monitoring is off: ALTER QMGR MONQ(MEDIUM) and ALTER QLOCAL('Q') MONQ(MEDIUM)"},
+		{name: "the second name in another case", rule: strings.Replace(hangs[5:], "Q}", "[A, q]}", 1), row: func(r *situations.Row, _ *situations.Attributes) { r.Clusters = nil },
+			facts: func(f *Facts) { f.Rights[self] = []string{"ALL"} }, want: "missing: queues: there is no such queue, or the user may not display it: A, q; Q exists"},
 		{name: "MONQ of another queue", rule: lowerByPut + strings.Replace(hangs, "Q}", "TIMED}", 1), row: unmonitored,
 			facts: func(f *Facts) {
 				f.Sample.Rows = append(f.Sample.Rows, situations.Row{Queue: "TIMED", Env: situations.Attributes{}})

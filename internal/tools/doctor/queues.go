@@ -18,7 +18,8 @@ func (j *judge) watched() {
 		if j.Config.QueueManager.Features().Careful { // a queue that may not be displayed can look absent
 			why += ", or the user may not display it"
 		}
-		j.Add(Missing, "queues", "", "%s: %s%s", why, wording.List(absent, maxNamed), j.otherCase(absent[0]))
+		text := why + ": " + wording.List(absent, maxNamed) + j.otherCase(absent)
+		j.Findings = append(j.Findings, Finding{State: Missing, Check: "queues", Text: text, Queues: absent})
 	} else {
 		j.unmatched()
 	}
@@ -57,14 +58,22 @@ func (j *judge) unmatched() {
 	}
 }
 
-// otherCase names a queue whose name differs only in its case, if there is one.
-func (j *judge) otherCase(name string) string {
+// otherCase names the queues whose names differ from absent ones only in their case.
+func (j *judge) otherCase(absent []string) string {
+	wanted := map[string]bool{}
+	for _, name := range absent {
+		wanted[strings.ToUpper(name)] = true
+	}
+	var found []string
 	for i := range j.Sample.Rows {
-		if q := j.Sample.Rows[i].Queue; strings.EqualFold(q, name) {
-			return "; " + q + " exists, and names are case-sensitive"
+		if q := j.Sample.Rows[i].Queue; wanted[strings.ToUpper(q)] {
+			found = append(found, q)
 		}
 	}
-	return ""
+	if len(found) == 0 {
+		return ""
+	}
+	return "; " + wording.List(found, maxNamed) + wording.Agree(len(found), " exists", " exist") + ", and names are case-sensitive"
 }
 
 // patterns lists every queue that a pattern has the daemon move messages off.
@@ -95,17 +104,20 @@ func (j *judge) monitoring() {
 	var off grouped
 	needed := false
 	for _, s := range j.running() {
-		one := situations.RuleSet{Situations: []*situations.Situation{s}}
-		used := slices.DeleteFunc(one.Needs(j.Sample.QMgr).Attributes, func(a string) bool { return !slices.Contains(monitored, a) })
+		used := j.monitoredAttributes(s)
 		if len(used) == 0 || s.Availability != "" {
 			continue
 		}
 		needed = true
+		state, user, withoutTexts := Missing, "the rules use ", *s
+		if withoutTexts.Alert, withoutTexts.Description = nil, ""; len(j.monitoredAttributes(&withoutTexts)) == 0 {
+			state, user = Warning, "the text of an alert uses " // it shows the word unknown, and the rule works
+		}
 		for _, row := range j.rowsOf(s) {
 			if slices.Contains(row.Missing, "MSGAGE") && !slices.Contains(row.Missing, "UNCOM") { // else its status was refused
 				off.add(row.Queue, Finding{
-					State: Missing, Check: "monitoring", Fix: protection.MonitoringFix(row, j.Facts.QMgr),
-					Text: "the rules use " + strings.Join(used, ", ") + ", which " + queuesMark + " lacks: its monitoring is off",
+					State: state, Check: "monitoring", Fix: protection.MonitoringFix(row, j.Facts.QMgr),
+					Text: user + strings.Join(used, ", ") + ", which " + queuesMark + " lacks: its monitoring is off",
 				})
 			}
 		}
@@ -114,6 +126,11 @@ func (j *judge) monitoring() {
 		j.Add(OK, "monitoring", "", "is on for the queues whose rules need it")
 	}
 	off.addTo(j.Report)
+}
+
+func (j *judge) monitoredAttributes(s *situations.Situation) []string {
+	one := situations.RuleSet{Situations: []*situations.Situation{s}}
+	return slices.DeleteFunc(one.Needs(j.Sample.QMgr).Attributes, func(a string) bool { return !slices.Contains(monitored, a) })
 }
 
 // recentGet is the age in seconds up to which a get without an open handle suggests a polling reader.

@@ -1,0 +1,63 @@
+package doctor
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/tools/accept"
+)
+
+func TestAccepted_OnlyForTheTestedConnection(t *testing.T) {
+	t.Parallel()
+	data, tested := t.TempDir(), config.QueueManager{Name: "QM2", Connect: config.MQI}
+	folder, err := datadir.AcceptDir(data, tested.Name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	report := accept.Report{QMgr: "QM2", Connect: "mqi", Details: accept.Details(&tested), Time: time.Now(), Steps: []accept.Step{{Result: accept.Passed}}}
+	if _, err := report.Write(folder); err != nil {
+		t.Fatal(err)
+	}
+	client, web := tested, tested
+	client.MQI.Binding, web.Connect = "client", config.MQWeb
+	for want, q := range map[string]config.QueueManager{
+		"ok: acceptance": tested, "unknown: acceptance: this connection (client, ": client, "unknown: acceptance: the daemon was not tested": web,
+	} {
+		x := &examination{cfg: &config.Config{QueueManager: q}, data: data, report: &Report{}}
+		x.accepted()
+		if got := x.report.Findings[0].String(); !strings.HasPrefix(got, want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestReadRules_WarnsOfRulesWithoutEffect(t *testing.T) {
+	t.Parallel()
+	for _, receivers := range []string{"", "alertmanagers: [{url: 'http://127.0.0.1:9'}]\n"} {
+		dir := t.TempDir()
+		for name, text := range map[string]string{
+			"d.yaml": "queue_manager: {name: QM2}\nrules: [r.yaml]\n" + receivers,
+			"r.yaml": "version: 1\nsituations:\n  - availability: {queue: A, by: priority}\n" +
+				"  - {name: Full, watch: {queue: A}, formula: CURDEPTH / MAXDEPTH > 80, actions: [event: full]}\n",
+		} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		cfg, problems, err := config.Load(filepath.Join(dir, "d.yaml"))
+		if cfg == nil {
+			t.Fatal(problems, err)
+		}
+		x := &examination{cfg: cfg, report: &Report{QMgr: "QM2", Connect: "local"}}
+		x.readRules()
+		got := x.report.Findings
+		if len(got) != 3 || !strings.HasSuffix(got[1].Text, "r.yaml:4: this formula is never true") || !strings.HasPrefix(got[2].Text, "A: no alert is sent") {
+			t.Errorf("with %q: %v", receivers, got)
+		}
+	}
+}
