@@ -8,6 +8,38 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
+func TestSimulatorChangesNothingForAnObservingRule(t *testing.T) {
+	t.Parallel()
+	// As acting rules, put and rank on one queue would be refused.
+	const rules = `version: 2
+situations:
+  - availability: {name: trial, queue: Q, by: put, allow_last: true, observe: true}
+  - availability: {name: acts, queue: Q, by: rank, allow_last: true, for: 3 samples, alert: never}
+`
+	const tests = `rule_files: [rules.yaml]
+tests:
+  - name: the reader leaves and returns
+    items:
+      QM2/Q: {IPPROCS: 1 0x6 1x4, CLWLRANK: 5x11}
+    expect:
+      - {at: 20s, item: QM2/Q, actions: [], would: [put DISABLED]}
+      - {at: 30s, item: QM2/Q, actions: [rank 0], would: []}
+      - {at: 60s, item: QM2/Q, active: [trial.idle, acts.idle], alerts: []}
+      - {at: 70s, item: QM2/Q, actions: [rank 5], would: [put ENABLED]}
+`
+	report, problems := situations.RunTests(situations.File{Name: "t.yaml", Data: []byte(tests)}, situations.TestOptions{
+		Read: func(string) ([]byte, error) { return []byte(rules), nil },
+		Actor: func(qmgr string, grace time.Duration) situations.Actor {
+			s, err := NewSimulator(qmgr, grace, nil)
+			must(t, err)
+			return s
+		},
+	})
+	if len(problems) > 0 || len(report.Tests[0].Failures) > 0 {
+		t.Errorf("%s%+v", yamlfile.FormatText(problems), report)
+	}
+}
+
 // A rule test must not show an action as done that the daemon would hold: after
 // seven changes in a row lowering waits until two are left in the window.
 func TestSimulatorHoldsLoweringWhileFlapping(t *testing.T) {

@@ -77,6 +77,7 @@ type previousSample struct {
 	notFoundByName    map[string]bool // expected queues that an inquiry by name did not find
 	started           int64           // start of the queue manager, for a sample that cannot read it
 	times             map[timeKey]wallTime
+	surveyTimes       map[timeKey]wallTime // the same for the last Survey
 	subscribedAt      map[string]time.Time // when each cluster queue was last opened to subscribe to its instances
 	firstRequestedAt  map[string]time.Time // when the queue manager first requested those instances from the repositories
 	authors           map[string]string    // users who changed queues

@@ -60,12 +60,12 @@ func (o *ActionOutcome) String() string {
 	switch {
 	case o.Verb == VerbRedistribute && o.Moved > 0:
 		return fmt.Sprintf("redistribute %d", o.Moved)
-	case (o.Verb.Attr() == AttrStatus || o.Verb.Attr() == AttrSuspend) && o.happened():
+	case (o.Verb.Attr() == AttrStatus || o.Verb.Attr() == AttrSuspend) && (o.happened() || o.simulated()):
 		if strings.HasPrefix(o.Action, string(o.Verb)) {
 			return o.Action
 		}
 		return string(o.Verb)
-	case o.Verb.Attr() != "" && o.happened(): // a revert is shown as the value that it set
+	case o.Verb.Attr() != "" && (o.happened() || o.simulated()): // a revert is shown as the value that it set
 		return fmt.Sprintf("%s %s", o.Verb, o.Value)
 	}
 	return o.Action

@@ -156,3 +156,15 @@ func (f *matchFacts) equalsRow(row *Row) bool {
 	}
 	return f.clusters == strings.Join(row.Clusters, " ")
 }
+
+// sortedRows returns the rows sorted by name. It copies them only if the source did not sort them.
+func sortedRows(rows []Row) []Row {
+	for i := 1; i < len(rows); i++ { // slices.IsSortedFunc would copy each row twice
+		if rows[i].Queue < rows[i-1].Queue {
+			rows = slices.Clone(rows)
+			slices.SortStableFunc(rows, func(a, b Row) int { return strings.Compare(a.Queue, b.Queue) })
+			break
+		}
+	}
+	return rows
+}

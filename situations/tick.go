@@ -82,10 +82,13 @@ func (ev *evaluator) trackSample(obs *Observation, rows, others []Row, at time.T
 	if obs.Err == nil {
 		ev.samples.failures, ev.samples.unknownSince = 0, time.Time{}
 		if len(rows) > 0 {
-			ev.samples.rows, ev.samples.at = rows, at
+			ev.samples.rows = rows
 		}
 		if len(others) > 0 {
-			ev.samples.others, ev.samples.at = others, at
+			ev.samples.others = others
+		}
+		if obs.Complete || len(rows)+len(others) > 0 { // a survey may find no queue at all
+			ev.samples.at = at
 		}
 		return
 	}
@@ -97,18 +100,6 @@ func (ev *evaluator) trackSample(obs *Observation, rows, others []Row, at time.T
 		ev.samples.unknownSince = at
 	}
 	ev.samples.failures++
-}
-
-// sortedRows returns the rows sorted by name. It copies them only if the source did not sort them.
-func sortedRows(rows []Row) []Row {
-	for i := 1; i < len(rows); i++ { // slices.IsSortedFunc would copy each row twice
-		if rows[i].Queue < rows[i-1].Queue {
-			rows = slices.Clone(rows)
-			slices.SortStableFunc(rows, func(a, b Row) int { return strings.Compare(a.Queue, b.Queue) })
-			break
-		}
-	}
-	return rows
 }
 
 // trustAbsences reports whether a group's missing items count as gone. A sample that lacks more than half of the

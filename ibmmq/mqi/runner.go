@@ -19,6 +19,8 @@ const (
 	// replyDepth is the MAXDEPTH that the reply queue gets after an answer did not fit. On a slow
 	// connection, the model queue's 5,000 messages are too few for some answers.
 	replyDepth = 1_000_000
+	// modelDepth is the default MAXDEPTH of the model queue. An answer with that many replies fits only by luck.
+	modelDepth = 5000
 	// maxAnswerBytes bounds the bytes of all replies to one command. The reply for a queue with all attributes has
 	// about 2,000 bytes.
 	maxAnswerBytes = 128 << 20
@@ -191,6 +193,7 @@ func (r *Runner) exchange(ctx context.Context, m *pcf.Message, onReply func(*pcf
 				return fmt.Errorf("command server: %w", err)
 			}
 			if received++; complete {
+				r.replyQueueTooSmall = r.replyQueueTooSmall || received >= modelDepth
 				return nil
 			}
 			if reply.Last && reply.Type == pcf.TypeResponse { // replies arrive in order, so some were lost

@@ -20,8 +20,11 @@ const (
 	maxObservedAge = 5 * time.Second
 	// observedTimeout leaves time for the inquiry of the acting rules.
 	observedTimeout = 15 * time.Second
-	// observedPause is the wait after a failed inquiry, which may have cost the connection.
-	observedPause = time.Minute
+	// observedPause is the wait after the second failed inquiry in a row, because each delays the acting rules. It
+	// doubles with every further failure, up to maxPauseDoublings times. The first failure is often one that the
+	// connection mends, such as a reply queue that was too small.
+	observedPause     = time.Minute
+	maxPauseDoublings = 4
 )
 
 // observedQueues reads the queues that only observing rules watch. They have an inquiry of their own, so that its
@@ -30,7 +33,8 @@ type observedQueues struct {
 	sample    *ibmmq.Sample // nil before the first inquiry
 	names     []string      // the names of all rules at the last inquiry
 	readAt    time.Time
-	failedAt  time.Time
+	failures  int // in a row
+	retryAt   time.Time
 	forbidden bool // the user may not display all queues
 }
 
@@ -42,19 +46,19 @@ func (o *observedQueues) refresh(ctx context.Context, conn *ibmmq.Conn, needs *s
 		return
 	}
 	recent := now.Sub(o.readAt) < min(observed.Every/2, maxObservedAge) && slices.Equal(o.names, needs.Queues)
-	if recent || now.Sub(o.failedAt) < observedPause {
+	if recent || now.Before(o.retryAt) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, observedTimeout)
 	defer cancel()
-	sample, err := conn.Look(ctx, ibmmq.Need{
+	sample, err := conn.Survey(ctx, ibmmq.Need{
 		Queues: observed.Queues, Attributes: need.Attributes, Status: need.Status, Measures: need.Measures, Cluster: need.Cluster,
-		Handles: observed.Readers, NoSubscription: true,
+		Handles: observed.Readers,
 	})
 	if err != nil {
 		o.markUnknown(err)
-		if !isConnectionLost(err) {
-			o.failedAt = time.Now()
+		if o.failures++; o.failures > 1 {
+			o.retryAt = time.Now().Add(observedPause << min(o.failures-2, maxPauseDoublings))
 		}
 		return
 	}
@@ -69,7 +73,7 @@ func (o *observedQueues) refresh(ctx context.Context, conn *ibmmq.Conn, needs *s
 			sample.Problems = slices.DeleteFunc(sample.Problems, func(p string) bool { return p == refusal.Error() })
 		}
 	}
-	o.sample, o.names, o.readAt = sample, needs.Queues, now
+	o.sample, o.names, o.readAt, o.failures = sample, needs.Queues, now, 0
 }
 
 // keepWatched returns the watched queues and the base queues of watched aliases. A generic name also finds SYSTEM

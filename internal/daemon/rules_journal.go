@@ -85,6 +85,9 @@ func (j *rulesJournal) record(rules *situations.RuleSet, by string) string {
 	if old.Revision != "" {
 		line.Before = &old.Revision
 	}
+	if text == nothingChanged {
+		line.Reason = "revision " + next.Revision + ": " + line.Reason
+	}
 	if err := j.journal.Append(line, true); err != nil {
 		j.logger.Error("cannot write the load of rules to the journal", "revision", next.Revision, "error", err)
 	}
@@ -116,10 +119,12 @@ func listChanges(c *situations.Changes) *journal.RulesLoad {
 	return load
 }
 
+const nothingChanged = "nothing changed"
+
 // describeChanges describes the step from one revision to another on one line.
 func describeChanges(from, to string, c *situations.Changes) string {
 	if from == to && len(c.Changed) == 0 {
-		return "nothing changed"
+		return nothingChanged
 	}
 	text := fmt.Sprintf("revision %s: added %s, removed %s", to, joinOrNone(c.Added), joinOrNone(c.Removed))
 	if len(c.Changed) > 0 {

@@ -1,0 +1,101 @@
+package backend
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/mqengine/mqsc"
+	"github.com/situationd/situationd/situations"
+)
+
+// partialRepository is a queue manager that knows no other instance of its queues.
+type partialRepository struct {
+	subscribed []string
+	surveys    int
+	hangs      bool // it never answers an inquiry about all queues
+}
+
+func (*partialRepository) Close(context.Context) error { return nil }
+
+func (p *partialRepository) Subscribe(_ context.Context, queue string) error {
+	p.subscribed = append(p.subscribed, queue)
+	return nil
+}
+
+func (p *partialRepository) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
+	results := make([]mqsc.Result, len(cmds))
+	for i, cmd := range cmds {
+		text := ""
+		if cmd.Noun == "QMGR" {
+			text = "AMQ8408I: Display Queue Manager details.\n   QMNAME(QM2) QMID(QM2_1) PLATFORM(UNIX) CMDLEVEL(930)\n"
+		}
+		if cmd.Noun == "QLOCAL" && cmd.Name == "*" {
+			if p.surveys++; p.hangs {
+				<-ctx.Done()
+				return nil, errors.New("no reply")
+			}
+		}
+		for _, q := range [][2]string{{"ACTS", "C1"}, {"OTHER", "C1"}, {"PLAIN", " "}, {"SYSTEM.X", "C1"}} {
+			if cmd.Noun == "QLOCAL" && ibmmq.Covers(cmd.Name, q[0]) {
+				text += "AMQ8409I: Display Queue details.\n   QUEUE(" + q[0] + ") TYPE(QLOCAL) CLUSTER(" + q[1] + ") CLUSNL( ) CURDEPTH(0) IPPROCS(0) OPPROCS(0)\n" +
+					"   PUT(ENABLED) CLWLRANK(0) CLWLPRTY(5) CLWLUSEQ(QMGR) DEFTYPE(PREDEFINED) USAGE(NORMAL) NOTRIGGER TRIGTYPE(FIRST) INITQ( ) GET(ENABLED)\n"
+			}
+		}
+		results[i].Responses = mqsc.ParseResponses(text)
+	}
+	return results, nil
+}
+
+func TestSurvey_OpensNoQueueAndCannotFailTheSample(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(`version: 2
+situations:
+  - availability: {name: survey, queue: "*", cluster: "*", by: priority, observe: true}
+  - availability: {queue: ACTS, by: priority}
+`)})
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
+		qm := &partialRepository{}
+		link := NewLink(LinkOptions{
+			Dial:  func(ctx context.Context) (Conn, error) { return ibmmq.Open(ctx, qm, ibmmq.Options{QMgr: "QM2"}) },
+			Retry: func() time.Duration { return time.Second }, Logger: hclog.NewNullLogger(), Up: func() {},
+		})
+		go link.Run(t.Context())
+		<-link.Tried()
+		source := NewSource(link, SourceOptions{QMgr: "QM2", Wants: Wants{
+			Observe: rules.Observing().Selector("QM2"), Needs: func() situations.Needs { return rules.Needs("QM2") },
+		}})
+		sample := func(after time.Duration, otherKnown bool, surveys int) {
+			t.Helper()
+			time.Sleep(after)
+			obs, err := source.Sample(t.Context())
+			if err != nil || len(obs.Rows) != 2 || obs.Rows[1].Queue != "OTHER" || !obs.Complete || time.Since(obs.At) > 0 {
+				t.Fatalf("sample %+v, %v", obs, err)
+			}
+			known := func(i int) bool { return !slices.Contains(obs.Rows[i].Missing, "IPPROCS") }
+			if !known(0) || known(1) != otherKnown || qm.surveys != surveys || (len(source.Latest().Problems) == 0) != otherKnown {
+				t.Fatalf("after %d surveys: rows %+v, problems %q", qm.surveys, obs.Rows, source.Latest().Problems)
+			}
+		}
+		sample(0, true, 1)
+		sample(time.Second, true, 1) // the sample of a faster rule reuses the survey
+		qm.hangs = true
+		sample(10*time.Second, false, 2)
+		sample(10*time.Second, false, 3)
+		sample(10*time.Second, false, 3) // the survey pauses
+		qm.hangs = false
+		sample(observedPause, true, 4)
+		if !slices.Equal(qm.subscribed, []string{"ACTS"}) {
+			t.Errorf("subscribed to %q", qm.subscribed)
+		}
+	})
+}
