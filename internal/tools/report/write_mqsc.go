@@ -49,7 +49,7 @@ func (r *Report) WriteMQSC(w io.Writer) error {
 		}
 	}
 	if s.Len() == preface {
-		s.comment("No queue needs a change.")
+		s.comment("The samples show no queue that needs a change.")
 	}
 	_, err := io.WriteString(w, s.String())
 	return err
