@@ -26,7 +26,7 @@ situations:
   - name: ReaderTooSlow
     description: Messages are read, but more arrive.
     watch: {queue: "ORDERS*"}
-    formula: CURDEPTH > 1000 and CHANGE(CURDEPTH) > 0 and GETRATE > 0
+    formula: CURDEPTH > 1000 and CHANGE(CURDEPTH) > 0 and IPPROCS > 0 and LGETAGE <= 120
     for: 3 samples
     alert: {severity: warning, summary: "${QUEUE} grows although it is read; ${CURDEPTH} messages wait"}
 

@@ -15,7 +15,7 @@ tests:
 
   - name: messages arrive faster than they are read
     items:
-      QM2/ORDERS: {IPPROCS: 1, CURDEPTH: 900 1100 1300 1500 1200, GETS: 0 50 100 150 900, LGETAGE: 0}
+      QM2/ORDERS: {IPPROCS: 1, CURDEPTH: 900 1100 1300 1500 1200, LGETAGE: 0}
     expect:
       - {at: 2m, item: QM2/ORDERS, active: []}
       - {at: 3m, item: QM2/ORDERS, active: [ReaderTooSlow], actions: []}

@@ -3,6 +3,7 @@ package situations
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -43,7 +44,9 @@ func compileWithoutSuggestions(t *attributeTable, source string, lever Lever) (*
 	if len(c.errs) > 0 {
 		return nil, c.errs
 	}
-	if mistake := c.typeCheckWithExpr(source); mistake != nil {
+	// For expr, a probe's attribute PROBE hides the function of that name.
+	hidesFunction := t.group == GroupProbe && slices.ContainsFunc(c.hostRefs, func(r hostRef) bool { return r.kind == "PROBE" })
+	if mistake := c.typeCheckWithExpr(source); mistake != nil && !hidesFunction {
 		return nil, []formulaError{*mistake}
 	}
 	f := &Formula{source: source, table: c.table, lever: lever, usedAttrs: c.usedAttrs, requiredAttrs: c.usedAttrs &^ c.testedWithKnown, usesReadersOrKnown: c.usesReadersOrKnown, calculates: c.calculates,

@@ -27,11 +27,15 @@ type Process struct {
 	Command string // with all arguments
 	Memory  int64  // bytes
 	Started time.Time
+	// Script is the file name of the script, or the module, jar or class, that the program runs.
+	Script string
+	// Title is the name in the command line, if it differs from Name.
+	Title string
 }
 
-// Matches reports whether a pattern covers the name of the program, or its command line.
+// Matches reports whether a pattern covers one of the process's names, or its command line.
 func (p *Process) Matches(pattern string) bool {
-	return glob(pattern, p.Name) || glob(pattern, p.Command)
+	return glob(pattern, p.Name) || glob(pattern, p.Command) || glob(pattern, p.Script) || glob(pattern, p.Title)
 }
 
 // ProbeResult is the latest outcome of a probe.

@@ -8,6 +8,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -53,10 +54,19 @@ func (l *loader) readWebhookURL(n *yaml.Node) string {
 		l.Fail(l.At(n), "url", "write: webhook: https://...", "webhook is an http or https address")
 	case u.User != nil:
 		l.Fail(l.At(n), "secret", "", "the address has a password in it; passwords do not belong in this file")
-	default:
+	case !l.isShortened(n, s):
 		return s
 	}
 	return ""
+}
+
+// isShortened rejects an address that was copied from the output of check --print.
+func (l *loader) isShortened(n *yaml.Node, address string) bool {
+	shortened := strings.HasSuffix(address, redact.Hidden)
+	if shortened {
+		l.Fail(l.At(n), "url", "copy the whole address from the original file", "the address ends with %s, which stands for its secret part", redact.Hidden)
+	}
+	return shortened
 }
 
 // hostOfURL returns the part of a URL between the scheme and the path.

@@ -47,11 +47,13 @@ func (l probeLoader) readProbes(n *yaml.Node) {
 		return
 	}
 	for _, item := range list.Content {
-		if len(l.rules.Probes) >= maxProbes {
-			l.Fail(l.At(item), "too-long", "", "there are more than %d probes", maxProbes)
+		switch n := len(l.rules.Probes); {
+		case n == maxProbes:
+			l.Fail(l.At(item), "too-long", "one probe with items: once can check many things", "there are more than %d probes", maxProbes)
+		case n > 50*maxProbes:
 			return
 		}
-		l.readProbe(item)
+		l.readProbe(item) // also over the limit, so that its situations do not report it as missing
 	}
 }
 
@@ -135,6 +137,8 @@ func (l probeLoader) readProbeTarget(n *yaml.Node, entries yamlfile.Entries, p *
 			l.Fail(l.At(v), "url", `write: http: "http://127.0.0.1:8080/health"`, "http is an http or https address")
 		case u.User != nil:
 			l.Fail(l.At(v), "secret", "", "the address has a password in it; passwords do not belong in this file")
+		default:
+			l.isShortened(v, p.HTTP)
 		}
 	}
 	if v := entries.Get("tcp"); v != nil {

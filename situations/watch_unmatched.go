@@ -46,6 +46,7 @@ func (rs *RuleSet) Unfound(obs *Observation) []Unfound {
 			continue // the second situation of the same availability
 		}
 		if u, missing := f.findUnmatched(); missing {
+			u.Reason = cmp.Or(whyProbeIsEmpty(&s.Watch, obs.Around), u.Reason)
 			out = append(out, u)
 		}
 	}
@@ -65,13 +66,28 @@ func (s *Situation) WhyNot(item string, obs *Observation) string {
 	case name.Group != s.Watch.group():
 		return fmt.Sprintf("the rule is about %ss", s.Watch.group())
 	case row == nil:
-		return f.absentMessage(name.Name)
+		return cmp.Or(whyProbeIsEmpty(&s.Watch, obs.Around), f.absentMessage(name.Name))
 	case s.Watch.Match(row):
 		return ""
 	case !s.Watch.names().Match(name.Name):
 		return "the rule is about " + s.Watch.names().toYAML("*")
 	}
 	return f.whyNotWatched(row)
+}
+
+// whyProbeIsEmpty explains why a watched probe has no items. It returns "" if the probe works, or if the
+// situation watches no probe.
+func whyProbeIsEmpty(w *Watch, around *Surroundings) string {
+	if w.group() != GroupProbe || around == nil {
+		return ""
+	}
+	switch result, known := around.Probes[w.probeName()]; {
+	case !known:
+		return "the probe " + w.probeName() + " has no result: its first run has not ended, or exec.allow lacks its program"
+	case !result.OK:
+		return "the probe " + w.probeName() + " fails: " + result.Reason
+	}
+	return ""
 }
 
 // itemFinder looks for the items of one situation.
@@ -135,6 +151,9 @@ func (f *itemFinder) whyNoMatch() string {
 	}
 	if len(names.exact) > 0 {
 		return f.absentMessage(names.exact[0])
+	}
+	if group == GroupProbe {
+		return "the probe " + f.s.Watch.probeName() + " prints no such item"
 	}
 	return fmt.Sprintf("%s has no such %s", f.qmgr, group)
 }

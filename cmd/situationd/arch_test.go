@@ -93,7 +93,7 @@ var mayImport = map[string][]string{
 	"internal/routing":      {"situations", "mqengine/api", "mqengine/mqi", "mqengine/workload"},
 	"internal/lastreader":   {"internal/atomicfile", "situations"},
 	"internal/lease":        {"actions", "ibmmq"},
-	"internal/probe":        {"situations", "actions/program"},
+	"internal/probe":        {"situations", "actions/program", "internal/httpconfig"},
 	"internal/peers":        {"internal/members", "internal/wording", "mqengine/object", "situations", "actions", "internal/backend", "internal/config", "internal/httpapi", "internal/httpconfig"},
 	"internal/backend": {
 		"situations", "actions", "actions/journal", "actions/program", "internal/routing", "internal/trail", "redistribute", "ibmmq", "mqengine", "mqengine/api", "mqengine/deadletter", "mqengine/mqi", "mqengine/object", "mqengine/mqsc", "mqengine/qmgr", "mqengine/workload",
@@ -132,6 +132,7 @@ var mayImport = map[string][]string{
 	"internal/protection":        {"situations", "actions", "internal/config", "internal/wording"},
 	"internal/rulecheck":         {"situations", "situations/yamlfile", "actions/program", "mqengine/mqsc", "internal/backend", "internal/config", "internal/datadir", "internal/wording"},
 	"internal/wording":           {},
+	"internal/redact":            {},
 	"internal/estate":            {"internal/httpapi", "internal/wording"},
 	"internal/tools/consumers":   {"ibmmq", "mqengine/mqsc"},
 	"internal/tools/clusterfile": {"ibmmq", "situations/yamlfile", "mqengine", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/transport", "internal/atomicfile", "internal/connect"},
@@ -167,6 +168,7 @@ var pure = map[string][]string{
 	"internal/tools/clusterfile": {"gather"},
 	"internal/tools/doctor":      {"gather"},
 	"internal/wording":           nil,
+	"internal/redact":            nil,
 	"internal/protection":        nil,
 	"internal/members":           {"load"},
 }
@@ -289,7 +291,7 @@ func TestArch_ImportsPointDownwards(t *testing.T) {
 			if slices.Contains(testOnly, ours) && !slices.Contains(testOnly, file.pkg) {
 				t.Errorf("%s imports %s, which is for tests only", file.path, ours)
 			}
-			if !slices.Contains(allowed, ours) && !slices.Contains(allowed, "*") && ours != "internal/wording" {
+			if !slices.Contains(allowed, ours) && !slices.Contains(allowed, "*") && ours != "internal/wording" && ours != "internal/redact" {
 				t.Errorf("%s may not import %s", file.path, ours)
 			}
 		}

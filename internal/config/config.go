@@ -31,7 +31,7 @@ type Config struct {
 	Alertmanagers []Endpoint // each one receives every alert
 	Peers         []Endpoint // the other daemons of the cluster
 	// Webhooks holds HTTP settings for webhook actions, matched by URL prefix. It is nil if the file
-	// lacks the key. Webhooks then use the environment's proxies, as in the first release.
+	// lacks the key. Webhooks then fall back to the environment's proxy, which the first release used.
 	Webhooks  []Endpoint
 	Journal   Journal
 	Samples   Samples

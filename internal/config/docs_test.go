@@ -26,7 +26,7 @@ are read again when they change. A proxy is used only if a key names it, or with
 
 `,
 	placeWebhook: `Access to the addresses in webhook actions, with all keys of an item of alertmanagers. The daemon uses no password and no proxy for an
-address that matches no item. If the file has no key ` + "`webhooks`" + `, webhooks use the proxies of the environment. These keys differ:
+address that matches no item. If the file has no key ` + "`webhooks`" + `, a webhook that cannot connect directly uses the proxy of the environment. These keys differ:
 
 `,
 }

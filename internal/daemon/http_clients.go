@@ -17,7 +17,7 @@ func (o *Outside) transport() http.RoundTripper {
 }
 
 // newWebhookClient returns the client for webhook actions. If the daemon file lacks the key webhooks, the
-// client uses the proxy settings of the environment, so that older daemon files keep working.
+// client falls back to the proxy of the environment, so that older daemon files keep working.
 func newWebhookClient(cfg *config.Config) (actions.Hooks, error) {
 	if cfg.Webhooks == nil {
 		return notify.NewWebhooks(), nil

@@ -224,10 +224,18 @@ func (w *warnings) findUnmatchedRules(rules *situations.RuleSet) []situations.Un
 	if rows := latest.Observation.Rows; len(rows) == 0 || len(rows) != len(w.rows) || &rows[0] != &w.rows[0] {
 		w.rows, w.rowsHash = rows, hashItems("", rows) // the source reuses the list while no queue changes
 	}
-	if sum := w.rowsHash ^ hashItems(rules.Revision, latest.Observation.Others); sum != w.unfoundHash {
+	if sum := w.rowsHash ^ hashItems(rules.Revision+probeResults(latest.Observation), latest.Observation.Others); sum != w.unfoundHash {
 		w.unfoundHash, w.unfound = sum, rules.Unfound(latest.Observation)
 	}
 	return w.unfound
+}
+
+// probeResults returns a text that changes with the results of the probes, which explain a probe without items.
+func probeResults(obs *situations.Observation) string {
+	if obs.Around == nil {
+		return ""
+	}
+	return fmt.Sprint(obs.Around.Probes) // sorted by name
 }
 
 // unmeasuredInterval is the time between two searches for unmeasured attributes.

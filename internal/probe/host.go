@@ -1,9 +1,6 @@
 package probe
 
 import (
-	"path/filepath"
-	"slices"
-	"strings"
 	"syscall"
 	"time"
 
@@ -24,7 +21,8 @@ type host struct {
 	listedAt  time.Time
 	listed    []situations.Process
 	procRoot  string // where the proc file system is mounted
-	hidden    bool   // the last listing lacked the processes of other users
+	ownPID    int
+	hidden    bool // the last listing lacked the processes of other users
 }
 
 // use returns the usage of CPU, memory and disk, or nil while one of them is unknown. CPU usage is
@@ -72,65 +70,4 @@ func diskUse(folder string) (percent float64, ok bool) {
 	}
 	used := float64(s.Blocks - s.Bfree)
 	return 100 * used / (used + float64(s.Bavail)), true
-}
-
-// processes lists the host's processes, at most once a second. It returns nil if the list would be incomplete.
-func (h *host) processes(now time.Time) []situations.Process {
-	if h.listed != nil && now.Sub(h.listedAt) < leastGap && !now.Before(h.listedAt) {
-		return h.listed
-	}
-	fs, err := procfs.NewFS(h.procRoot)
-	if err != nil {
-		return nil
-	}
-	if h.hidden = hidesProcesses(fs); h.hidden {
-		return nil // a hidden process must not count as dead
-	}
-	all, err := fs.AllProcs()
-	if err != nil {
-		return nil
-	}
-	list := make([]situations.Process, 0, len(all))
-	for _, p := range all {
-		if one, ok := describe(p); ok {
-			list = append(list, one)
-		}
-	}
-	slices.SortFunc(list, func(a, b situations.Process) int { return strings.Compare(a.Name, b.Name) })
-	h.listed, h.listedAt = list, now
-	return list
-}
-
-// hidesProcesses reports whether the mount option hidepid, which systemd's ProtectProc= sets,
-// applies to this user. Process 1 always exists and belongs to root.
-func hidesProcesses(fs procfs.FS) bool {
-	first, err := fs.Proc(1)
-	if err == nil {
-		_, err = first.Stat()
-	}
-	return err != nil
-}
-
-// describe returns a process's details, named after its program. It returns false for a process
-// that has exited, a zombie or a kernel thread.
-func describe(p procfs.Proc) (out situations.Process, ok bool) {
-	stat, err := p.Stat()
-	if err != nil || stat.State == "Z" || stat.State == "X" {
-		return out, false
-	}
-	args, err := p.CmdLine()
-	if err != nil || len(args) == 0 {
-		return out, false
-	}
-	name := filepath.Base(args[0])
-	if stat.Comm != "" && !strings.HasPrefix(name, stat.Comm) {
-		name = stat.Comm // the command line of a script starts with its interpreter
-	}
-	started, err := stat.StartTime()
-	if err != nil {
-		return out, false
-	}
-	return situations.Process{
-		Name: name, Command: strings.Join(args, " "), Memory: int64(stat.ResidentMemory()), Started: time.UnixMilli(int64(started * 1000)),
-	}, true
 }

@@ -2,7 +2,9 @@ package probe
 
 import (
 	"context"
+	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -10,6 +12,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"github.com/situationd/situationd/actions/program"
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -47,7 +50,7 @@ type Meter struct {
 func New(opt Options) *Meter {
 	return &Meter{
 		opt: opt, changed: make(chan struct{}, 1), results: map[string]*result{}, refusals: map[string]string{},
-		host: host{procRoot: procfs.DefaultMountPoint},
+		host: host{procRoot: procfs.DefaultMountPoint, ownPID: os.Getpid()},
 	}
 }
 
@@ -177,6 +180,7 @@ func (m *Meter) note(p *situations.Probe, now *result) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	before := m.results[p.Name]
+	now.reason = redact.Echo(now.reason, strings.Join(p.Command, " ")) // a program may repeat an address in its arguments
 	m.results[p.Name] = now
 	switch {
 	case !now.ok && before != nil && now.items == nil:

@@ -125,6 +125,7 @@ func TestMeter_Host(t *testing.T) {
 		t.Skip("this system has no /proc")
 	}
 	m := New(Options{Folder: t.TempDir(), Logger: hclog.NewNullLogger()})
+	m.host.ownPID = -1 // the program below is a child of this test
 	m.Want(situations.Needs{Host: true, Processes: true}, nil)
 	name := filepath.Join(t.TempDir(), "orders-reader")
 	sleep, err := exec.LookPath("sleep")

@@ -9,17 +9,13 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/situationd/situationd/internal/httpconfig"
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/situations"
 )
 
-// maxBody is how much of an answer is read, so that its connection can be used again.
+// maxBody is how much of an answer is read, to notice one that breaks off.
 const maxBody = 64 << 10
-
-// client uses no proxy and follows no redirects, because a login page must not count as healthy.
-var client = &http.Client{
-	Transport:     &http.Transport{MaxIdleConnsPerHost: 1, IdleConnTimeout: time.Minute},
-	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-}
 
 // result is the latest outcome of a probe.
 type result struct {
@@ -57,7 +53,7 @@ func (m *Meter) make(ctx context.Context, p *situations.Probe) *result {
 	defer cancel()
 	switch {
 	case p.HTTP != "":
-		err = get(limited, p.HTTP)
+		err = redact.Error(get(limited, p.HTTP), p.HTTP)
 	case p.TCP != "":
 		err = connect(limited, p.TCP)
 	case p.Items != "":
@@ -71,12 +67,19 @@ func (m *Meter) make(ctx context.Context, p *situations.Probe) *result {
 	return newResult(err, items, time.Since(began))
 }
 
+// get requests an address over a new connection, as a new client would. It follows no redirects, because
+// a login page must not count as healthy.
 func get(ctx context.Context, address string) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)
 	if err != nil {
 		return err
 	}
 	req.Header.Set("User-Agent", "situationd")
+	req.Header.Set("Accept", "*/*")
+	client := http.Client{
+		Transport:     httpconfig.DirectOrProxy(http.ProxyFromEnvironment),
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
 	answer, err := client.Do(req)
 	if err != nil {
 		return err
@@ -84,6 +87,9 @@ func get(ctx context.Context, address string) error {
 	defer answer.Body.Close()
 	if _, err := io.Copy(io.Discard, io.LimitReader(answer.Body, maxBody)); err != nil {
 		return err
+	}
+	if to, err := answer.Location(); err == nil && answer.StatusCode/100 == 3 {
+		return fmt.Errorf("%s answers %s, to %s; a probe follows no redirects", address, answer.Status, to)
 	}
 	if answer.StatusCode < 200 || answer.StatusCode > 299 {
 		return fmt.Errorf("%s answers %s", address, answer.Status)

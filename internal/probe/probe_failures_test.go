@@ -99,7 +99,7 @@ func TestProbe_HTTPFails_IsFailed(t *testing.T) {
 	defer server.Close()
 	m := New(Options{Logger: hclog.NewNullLogger()})
 	for path, want := range map[string]string{
-		"/closed": "/closed", "/cut": "unexpected EOF", "/moved": "302", "/sick": "503", "/%zz": "invalid URL", "/silent": "no answer within 1ms",
+		"/closed": "EOF", "/cut": "unexpected EOF", "/moved": "302", "/sick": "503", "/%zz": "invalid URL", "/silent": "no answer within 1ms",
 	} {
 		p := &situations.Probe{Name: "p", HTTP: server.URL + path, Timeout: time.Minute}
 		if path == "/silent" {
@@ -108,5 +108,21 @@ func TestProbe_HTTPFails_IsFailed(t *testing.T) {
 		if r := m.make(t.Context(), p); r.ok || !strings.Contains(r.reason, want) {
 			t.Errorf("%s: %+v, want %q", path, r, want)
 		}
+	}
+}
+
+func TestProbe_ServerAcceptsNoMoreClients_IsFailed(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer server.Close()
+	m, p := New(Options{Logger: hclog.NewNullLogger()}), &situations.Probe{Name: "p", HTTP: server.URL + "/health?key=SECRET", Timeout: time.Minute}
+	if r := m.make(t.Context(), p); !r.ok {
+		t.Fatal(r.reason)
+	}
+	if err := server.Listener.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if r := m.make(t.Context(), p); r.ok || !strings.Contains(r.reason, "refused") || strings.Contains(r.reason, "SECRET") {
+		t.Errorf("%+v", r)
 	}
 }

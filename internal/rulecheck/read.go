@@ -98,7 +98,7 @@ func checkCommands(rules *situations.RuleSet, allow *[]string, ibm bool) []situa
 // DisplayName returns a file's name relative to the working folder, if the file lies below it.
 func DisplayName(name string) string {
 	here, err := os.Getwd()
-	if err != nil {
+	if err != nil || here == "/" { // systemd starts a daemon there, and etc/rules.yaml would look like a mistake
 		return name
 	}
 	if rel, err := filepath.Rel(here, name); err == nil && !strings.HasPrefix(rel, "..") {

@@ -97,6 +97,8 @@ type meta struct {
 type process struct {
 	Name    string `json:"n"`
 	Command string `json:"c"`
+	Script  string `json:"s,omitempty"`
+	Title   string `json:"t,omitempty"`
 }
 
 // processes are those of a host; Known is false if nobody listed them.
@@ -184,7 +186,8 @@ func (e *Encoder) around(m *meta, a *situations.Surroundings) {
 	m.Around, m.Host, m.Probes = true, a.Host, a.Probes
 	now := processes{Known: a.Processes != nil}
 	for i := range a.Processes {
-		now.List = append(now.List, process{a.Processes[i].Name, a.Processes[i].Command})
+		p := &a.Processes[i]
+		now.List = append(now.List, process{p.Name, p.Command, p.Script, p.Title})
 	}
 	if now.Known != e.processes.Known || !slices.Equal(now.List, e.processes.List) {
 		m.Processes, e.processes = &now, now
@@ -273,7 +276,7 @@ func (d *Decoder) around(m *meta) *situations.Surroundings {
 	if d.processes.Known {
 		out.Processes = make([]situations.Process, len(d.processes.List))
 		for i, p := range d.processes.List {
-			out.Processes[i] = situations.Process{Name: p.Name, Command: p.Command}
+			out.Processes[i] = situations.Process{Name: p.Name, Command: p.Command, Script: p.Script, Title: p.Title}
 		}
 	}
 	return out
