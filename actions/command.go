@@ -3,8 +3,10 @@ package actions
 import (
 	"encoding/json"
 	"errors"
+	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -74,6 +76,8 @@ func (e *executor) runExternal(s *step, refusal string, act func(args []string) 
 		return
 	}
 	out := act(args)
+	source := strings.Join(args, " ") // errors and output often repeat an address
+	out.err, out.reason = redact.Error(out.err, source), redact.Echo(out.reason, source)
 	e.mu.Lock()
 	s.recordExternalRun()
 	e.mu.Unlock()

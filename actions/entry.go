@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/program"
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -250,11 +251,23 @@ func describeAction(a *situations.Action, row *situations.Row) string {
 		if err != nil {
 			return a.String()
 		}
-		return string(a.Verb) + " " + strings.Join(args, " ")
+		return string(a.Verb) + " " + hideSecrets(a.Verb, strings.Join(args, " "), row)
 	case situations.VerbEvent:
 		return "event " + situations.Expand(a.Value, row)
 	default:
 		return a.String()
+	}
+}
+
+// hideSecrets returns the arguments of an action without the secrets in their addresses.
+func hideSecrets(verb situations.Verb, args string, row *situations.Row) string {
+	switch verb {
+	case situations.VerbWebhook:
+		return redact.Address(args, row.Item().Name)
+	case situations.VerbExec:
+		return redact.Text(args, row.Item().Name)
+	default:
+		return args
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -132,12 +133,14 @@ func (a *Action) ClaimKey(k Key) Key {
 	return k
 }
 
-// String returns the action as the journal shows it, before substitution.
+// String returns the action as the journal shows it, before substitution. Addresses are without their secrets.
 func (a *Action) String() string {
 	switch a.Verb {
 	case VerbExec:
-		return "exec " + strings.Join(a.Args, " ")
-	case VerbPut, VerbRank, VerbPriority, VerbWeight, VerbMQSC, VerbWebhook, VerbEvent:
+		return "exec " + redact.Text(strings.Join(a.Args, " "))
+	case VerbWebhook:
+		return "webhook " + redact.Address(a.Value)
+	case VerbPut, VerbRank, VerbPriority, VerbWeight, VerbMQSC, VerbEvent:
 		return string(a.Verb) + " " + a.Value
 	case VerbSuspend, VerbResume, VerbStopChannel, VerbStartChannel:
 		return strings.Join(strings.Fields(string(a.Verb)+" "+strings.Join(a.Clusters, " ")+" "+a.Value), " ")

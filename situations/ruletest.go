@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -67,6 +68,8 @@ func (o *ActionOutcome) String() string {
 		return string(o.Verb)
 	case o.Verb.Attr() != "" && (o.happened() || o.simulated()): // a revert is shown as the value that it set
 		return fmt.Sprintf("%s %s", o.Verb, o.Value)
+	case o.Verb == VerbWebhook || o.Verb == VerbExec: // an expectation may have the whole address
+		return redact.Text(o.Action)
 	}
 	return o.Action
 }

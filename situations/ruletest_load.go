@@ -13,6 +13,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -393,6 +394,10 @@ func (l *testLoader) readExpectedActions(entries yamlfile.Entries, key string) *
 		return list
 	}
 	for i, text := range *list {
+		if strings.HasPrefix(text, string(VerbWebhook)) || strings.HasPrefix(text, string(VerbExec)) {
+			text = redact.Text(text) // as in ActionOutcome.String
+			(*list)[i] = text
+		}
 		words := strings.SplitN(text, " ", 3)
 		if len(words) < 2 || words[0] != string(VerbExec) || !strings.Contains(words[1], "/") || path.IsAbs(words[1]) {
 			continue

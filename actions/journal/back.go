@@ -55,7 +55,7 @@ func readFileBackward(path string, until time.Time, yield func([]byte) bool) (mo
 			return false, err
 		}
 	}
-	return scanBackward(f, end, func(line []byte, _ int64) bool { return yield(line) })
+	return scanBackward(f, end, func(line []byte, _ int64) bool { return yield(withoutSecrets(line)) })
 }
 
 // scanBackward yields the lines before the offset end, last line first, each with its own offset.

@@ -93,7 +93,7 @@ func FindLast(path, before string, limit int, filter Filter) (Page, error) {
 		err := linesBefore(files[i].path, end, func(line []byte, at int64) bool {
 			matches, tooOld := filter.evaluate(line)
 			if matches {
-				page.Lines = append(page.Lines, bytes.Clone(line))
+				page.Lines = append(page.Lines, bytes.Clone(withoutSecrets(line)))
 			}
 			scanned += int64(len(line))
 			switch {

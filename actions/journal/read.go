@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-// Page is a part of the journal, oldest line first. The lines are exactly as in the file.
+// Page is a part of the journal, oldest line first. The lines are as in the file, except for secrets in addresses.
 type Page struct {
 	Lines []json.RawMessage
 	Next  string // cursor of the next page; "" at the end
@@ -159,7 +159,7 @@ func readLines(path string, offset int64, limit int, out *[]json.RawMessage) (ha
 		}
 		offset += int64(len(line))
 		if json.Valid(line) {
-			*out = append(*out, json.RawMessage(line[:len(line)-1]))
+			*out = append(*out, withoutSecrets(line[:len(line)-1]))
 		}
 	}
 }
@@ -193,7 +193,7 @@ func tailLines(path string, n int) ([]json.RawMessage, error) {
 				return nil, fmt.Errorf("journal: %w", err)
 			}
 			if json.Valid(line) {
-				out = append(out, line)
+				out = append(out, withoutSecrets(line))
 			}
 		}
 		end = start

@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/common/config"
 
 	"github.com/situationd/situationd/internal/httpconfig"
+	"github.com/situationd/situationd/internal/redact"
 )
 
 // maxRedirects limits the redirects of one POST.
@@ -70,5 +71,5 @@ func checkAccepted(resp *http.Response) error {
 
 // redactedURL returns a URL without the parts that may contain secrets.
 func redactedURL(u *url.URL) string {
-	return (&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String()
+	return redact.Address((&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String())
 }

@@ -63,7 +63,7 @@ func TestSend_PostFails_NoAlertIsLost(t *testing.T) {
 func TestWebhook_PostFails_IsAnError(t *testing.T) {
 	t.Parallel()
 	for status, want := range map[int]string{
-		0: "closed pipe", 500: "Internal Server Error: the server's text", -500: "Internal Server Error", 302: "Found to http://127.0.0.1/elsewhere",
+		0: "closed pipe", 500: "Internal Server Error: the server's text", -500: "Internal Server Error", 302: "Found to http://127.0.0.1/***",
 	} {
 		configured, err := NewWebhooksFor(nil)
 		must(t, err)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -12,6 +13,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/common/config"
+
+	"github.com/situationd/situationd/internal/redact"
 )
 
 // Alertmanager is one receiver of alerts. Each one gets every alert.
@@ -63,7 +66,10 @@ func New(opt Options) (*Notifier, error) {
 	for i, m := range opt.Managers {
 		s, err := newSender(m, opt.Logger)
 		if err != nil {
-			return nil, fmt.Errorf("alertmanagers[%d]: %w", i, err)
+			return nil, fmt.Errorf("alertmanagers[%d]: %w", i, redact.Error(err, m.URL))
+		}
+		if slices.ContainsFunc(n.senders, func(o *sender) bool { return o.name == s.name }) {
+			s.name = fmt.Sprintf("%s (%d)", s.name, i+1) // the addresses differ in their hidden parts, and the name is a metric's label
 		}
 		n.senders = append(n.senders, s)
 	}
@@ -79,7 +85,7 @@ func newSender(m Alertmanager, log hclog.Logger) (*sender, error) {
 		return nil, fmt.Errorf("url %q: write http://HOST:PORT or https://HOST:PORT", m.URL)
 	}
 	s := &sender{
-		name: u.Redacted(), client: m.Client, timeout: m.Timeout, log: log,
+		name: redact.Address(m.URL), client: m.Client, timeout: m.Timeout, log: log,
 		url:   strings.TrimSuffix(u.String(), "/") + "/api/v2/alerts",
 		ready: make(chan struct{}, 1), waiting: map[string]apiAlert{},
 	}

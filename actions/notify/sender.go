@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/internal/redact"
 )
 
 const (
@@ -172,6 +174,7 @@ func isRejection(status int) bool {
 }
 
 func (s *sender) post(ctx context.Context, batch []apiAlert) (status int, err error) {
+	defer func() { err = redact.Error(err, s.url) }()
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	body, err := json.Marshal(batch)

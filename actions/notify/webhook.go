@@ -13,6 +13,9 @@ import (
 	"time"
 
 	"github.com/prometheus/common/config"
+
+	"github.com/situationd/situationd/internal/httpconfig"
+	"github.com/situationd/situationd/internal/redact"
 )
 
 // webhookTimeout limits a POST. The attempt's own deadline is usually shorter.
@@ -38,10 +41,11 @@ type WebhookServer struct {
 	HTTP config.HTTPClientConfig
 }
 
-// NewWebhooks returns a Webhooks that uses the environment's proxies. It follows no redirects, so only
-// the address in the rule gets the notice.
+// NewWebhooks returns a Webhooks that connects directly, as alerts do, and uses the environment's proxy
+// only if that fails. It follows no redirects, so only the address in the rule gets the notice.
 func NewWebhooks() *Webhooks {
 	return &Webhooks{client: &http.Client{
+		Transport:     httpconfig.DirectOrProxy(http.ProxyFromEnvironment),
 		Timeout:       webhookTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
@@ -61,7 +65,7 @@ func NewWebhooksFor(servers []WebhookServer) (*Webhooks, error) {
 	for i := range servers {
 		server := webhookServer{}
 		if server.url, err = url.Parse(servers[i].URL); err != nil {
-			return nil, fmt.Errorf("webhooks[%d]: %w", i, err)
+			return nil, fmt.Errorf("webhooks[%d]: %w", i, redact.Error(err, servers[i].URL))
 		}
 		if server.client, err = newClient(&servers[i].HTTP, "webhook"); err != nil {
 			return nil, fmt.Errorf("webhooks[%d]: %w", i, err)
@@ -100,8 +104,13 @@ func port(u *url.URL) string {
 	return "443"
 }
 
-// Post sends the body to the address. Any status other than 2xx is an error.
+// Post sends the body to the address. Any status other than 2xx is an error. Its text has none of the
+// address's secrets.
 func (w *Webhooks) Post(ctx context.Context, address, id string, body []byte) error {
+	return redact.Error(w.post(ctx, address, id, body), address)
+}
+
+func (w *Webhooks) post(ctx context.Context, address, id string, body []byte) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
 	if err != nil {
 		return fmt.Errorf("webhook: %w", err)

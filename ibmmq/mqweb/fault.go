@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/pcf"
@@ -36,7 +37,7 @@ func (e *httpError) Error() string { return e.err.Error() }
 func (e *httpError) Unwrap() error { return e.err }
 
 func (r *Runner) errorf(reason mqi.Reason, format string, args ...any) *mqi.Error {
-	return mqi.Errorf("mqweb", r.opt.QMgr, reason, format, args...)
+	return mqi.Errorf("mqweb", r.opt.QMgr, reason, "%s", redact.Echo(fmt.Sprintf(format, args...), r.opt.URL))
 }
 
 // transportError explains why there is no answer.

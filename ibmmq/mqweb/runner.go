@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/common/config"
 
 	"github.com/situationd/situationd/internal/httpconfig"
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
@@ -69,7 +70,7 @@ var restPath = regexp.MustCompile(`^(.*?)/ibmmq(?:/rest(?:/v([1-3]))?)?$`)
 func New(o Options) (*Runner, error) {
 	u, err := url.Parse(o.URL)
 	if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
-		return nil, fmt.Errorf("mqweb: %q is not a URL; write https://HOST:9443", o.URL)
+		return nil, fmt.Errorf("mqweb: %q is not a URL; write https://HOST:9443", redact.Address(o.URL))
 	}
 	r := &Runner{opt: o, textOnly: map[string]bool{}}
 	r.prefix = strings.TrimSuffix(path.Clean("/"+u.Path), "/")
@@ -79,7 +80,7 @@ func New(o Options) (*Runner, error) {
 			r.version, r.pinned = int(m[2][0]-'0'), true
 		}
 	} else if strings.Contains(r.prefix, "/ibmmq/") {
-		return nil, fmt.Errorf("mqweb: the address %s must not include a resource path; write %s://%s", o.URL, u.Scheme, u.Host)
+		return nil, fmt.Errorf("mqweb: the address %s must not include a resource path; write %s://%s", redact.Address(o.URL), u.Scheme, u.Host)
 	}
 	r.base = u.Scheme + "://" + u.Host + r.prefix + "/ibmmq/rest"
 	if o.Timeout <= 0 {

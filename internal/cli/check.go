@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/internal/rulecheck"
 	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
@@ -167,14 +168,14 @@ func checkFile(name string, std situations.Standards) (checked, error) {
 		return checkMembersFile(name, text), nil
 	case testFile:
 		_, problems, err := runRuleTests(name, text, std) // only the command test reports whether the tests pass
-		return checked{problems: problems, effective: text, files: 1}, err
+		return checked{problems: problems, effective: []byte(redact.Text(string(text))), files: 1}, err
 	default:
 		rules, problems := situations.LoadWith(std, situations.File{Name: name, Data: text})
 		if rules == nil {
 			return checked{problems: problems, files: 1}, nil
 		}
 		problems = append(problems, rulecheck.Commands(rules, nil)...)
-		return checked{problems: problems, effective: situations.Print(rules), files: 1, usesStandards: rules.UsesStandards()}, nil
+		return checked{problems: problems, effective: situations.PrintRedacted(rules), files: 1, usesStandards: rules.UsesStandards()}, nil
 	}
 }
 
@@ -218,6 +219,6 @@ func checkDaemonFile(name string) (checked, error) {
 	}
 	var effective bytes.Buffer
 	err = cfg.Print(&effective)
-	out.effective = effective.Bytes()
+	out.effective = []byte(redact.Text(effective.String()))
 	return out, err
 }

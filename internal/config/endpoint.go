@@ -8,6 +8,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/httpconfig"
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -145,7 +146,7 @@ func (l *loader) proxyURL(n *yaml.Node) *url.URL {
 	u, err := url.Parse(text)
 	switch {
 	case err != nil || u.Host == "" || !slices.Contains([]string{"http", "https", "socks5", "socks5h"}, u.Scheme):
-		l.errorf(n, "url", "write http://HOST:PORT", "proxy_url is an http, https or socks5 address, not %s", text)
+		l.errorf(n, "url", "write http://HOST:PORT", "proxy_url is an http, https or socks5 address, not %s", redact.Address(text))
 	case u.User != nil:
 		l.errorf(n, "secret", "write proxy_from_environment: true, and the address with its password into HTTPS_PROXY",
 			"proxy_url has a password in it; passwords do not belong in this file")

@@ -13,6 +13,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/mqengine/object"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -316,7 +317,7 @@ func (l *loader) httpURL(n *yaml.Node, what string) (string, bool) {
 	}
 	u, err := url.Parse(value)
 	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" {
-		l.errorf(n, "url", "write http://127.0.0.1:9093", "%s is an http or https address, not %s", what, value)
+		l.errorf(n, "url", "write http://127.0.0.1:9093", "%s is an http or https address, not %s", what, redact.Address(value))
 		return "", false
 	}
 	if u.User != nil {

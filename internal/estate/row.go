@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/internal/wording"
 )
 
@@ -79,7 +80,7 @@ func newRow(a *Answer[Facts]) Row {
 	}
 	speaker, silence := a.Speaker(), a.Silence()
 	if speaker != nil && speaker.Err == nil {
-		r.Role, r.Console, r.Rules = speaker.Role(), speaker.URL, clip(speaker.Status.Rules.Revision)
+		r.Role, r.Console, r.Rules = speaker.Role(), redact.Address(speaker.URL, r.QMgr, strings.ToLower(r.QMgr)), clip(speaker.Status.Rules.Revision)
 		r.Holds = append(r.Holds, speaker.Status.Holds...)
 	}
 	if r.Daemon = string(r.Role); r.Role != NoAnswer && len(a.Replies) > 1 {
@@ -170,3 +171,6 @@ func (r *Row) noteHolds() {
 		r.note("on hold: %s", wording.List(names, 3))
 	}
 }
+
+// ConsoleIsHidden reports whether Console lacks a part that may be secret, and so is no link.
+func (r *Row) ConsoleIsHidden() bool { return strings.Contains(r.Console, redact.Hidden) }

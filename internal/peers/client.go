@@ -15,6 +15,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/httpconfig"
+	"github.com/situationd/situationd/internal/redact"
 )
 
 // maxQueries bounds the peers that one query asks at the same time.
@@ -51,7 +52,8 @@ type Client struct {
 
 // peer is one other daemon.
 type peer struct {
-	address string
+	url     string
+	address string // url without its secrets, for messages
 	qmgr    string // the name in the members file; "" for a url
 	http    *http.Client
 	slots   chan struct{} // limits concurrent requests
@@ -64,7 +66,7 @@ type peer struct {
 }
 
 func newPeer(address, qmgr string, client *http.Client) *peer {
-	return &peer{address: address, qmgr: qmgr, http: client, slots: make(chan struct{}, maxRequests)}
+	return &peer{url: address, address: redact.Address(address), qmgr: qmgr, http: client, slots: make(chan struct{}, maxRequests)}
 }
 
 // New returns a Client, and reads its members files. It sends no request until one of its methods is called.
@@ -79,13 +81,17 @@ func New(o Options) (*Client, error) {
 		if o.Transport == nil {
 			var err error
 			if client, err = httpconfig.NewClient(e.HTTP, "peer", promconfig.WithUserAgent("situationd")); err != nil {
-				return nil, fmt.Errorf("peer %s: %w", cmp.Or(e.URL, e.File), err)
+				return nil, fmt.Errorf("peer %s: %w", cmp.Or(redact.Address(e.URL), e.File), err)
 			}
 		}
 		if e.File != "" {
 			c.roster.files = append(c.roster.files, &memberFile{path: e.File, scheme: e.Scheme, client: client})
 		} else {
-			c.peers, c.roster.listed[e.URL] = append(c.peers, newPeer(e.URL, "", client)), true
+			p := newPeer(e.URL, "", client)
+			if slices.ContainsFunc(c.peers, func(o *peer) bool { return o.address == p.address }) {
+				p.address = fmt.Sprintf("%s (%d)", p.address, len(c.peers)+1) // it is a metric's label
+			}
+			c.peers, c.roster.listed[e.URL] = append(c.peers, p), true
 		}
 	}
 	c.roster.list.Store(&memberList{})

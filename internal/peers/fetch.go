@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/redact"
 )
 
 // Bounds of the requests to one peer.
@@ -120,7 +121,7 @@ func (p *peer) get(ctx context.Context, path string, read func(io.Reader) error)
 	defer cancel()
 	defer func() {
 		if err != nil {
-			err = fmt.Errorf("%s: %w", p.address, err)
+			err = fmt.Errorf("%s: %w", p.address, redact.Error(err, p.url))
 		}
 	}()
 	select {
@@ -129,7 +130,7 @@ func (p *peer) get(ctx context.Context, path string, read func(io.Reader) error)
 	case <-ctx.Done():
 		return transportCause(ctx.Err())
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, p.address+path, http.NoBody)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, p.url+path, http.NoBody)
 	if err != nil {
 		return err
 	}

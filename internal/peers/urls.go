@@ -16,7 +16,7 @@ func (c *Client) URLs() []URLPeer {
 	}
 	out := make([]URLPeer, len(c.peers))
 	for i, p := range c.peers {
-		out[i] = URLPeer{URL: p.address, QMgr: p.lastPoll().qmgr, Client: p.http}
+		out[i] = URLPeer{URL: p.url, QMgr: p.lastPoll().qmgr, Client: p.http}
 	}
 	return out
 }

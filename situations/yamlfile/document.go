@@ -7,6 +7,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/internal/textfile"
 	"github.com/situationd/situationd/internal/wording"
 )
@@ -132,6 +133,10 @@ func (d *Document) report(sev Severity, at Place, code, message string, help ...
 	}
 	if at.Line > len(d.lines) {
 		at = Place{Line: len(d.lines), Column: 1}
+	}
+	message, help = redact.Text(message), slices.Clone(help) // problems reach logs and HTTP answers
+	for i := range help {
+		help[i] = redact.Text(help[i])
 	}
 	d.problems = append(d.problems, Problem{
 		File: d.Name, Line: at.Line, Column: max(at.Column, 1), Length: max(at.Length, 1),

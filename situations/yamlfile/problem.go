@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/situationd/situationd/internal/redact"
 )
 
 // Severity of a Problem.
@@ -69,7 +71,7 @@ func (p *Problem) writeText(b *strings.Builder) {
 	b.WriteString(p.String())
 	b.WriteByte('\n')
 	if p.Source != "" {
-		line, column := excerpt([]rune(strings.TrimRight(p.Source, "\r\n")), p.Column)
+		line, column := excerpt([]rune(strings.TrimRight(redact.Line(p.Source), "\r\n")), p.Column)
 		fmt.Fprintf(b, "%5d | %s\n", p.Line, printable(line))
 		fmt.Fprintf(b, "      | %s%s\n", indentLike(line, column-1), strings.Repeat("^", caretCount(line, column, p.Length)))
 	}

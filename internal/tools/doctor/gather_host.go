@@ -15,6 +15,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/httpconfig"
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/internal/rulecheck"
 )
 
@@ -74,9 +75,9 @@ func (x *examination) others(ctx context.Context) {
 		down = Missing
 	}
 	for i := range x.cfg.Alertmanagers {
-		address := x.cfg.Alertmanagers[i].URL
+		address := redact.Address(x.cfg.Alertmanagers[i].URL)
 		if errs[i] != nil {
-			x.report.Add(down, "Alertmanager", "", "%s: %v", address, errs[i])
+			x.report.Add(down, "Alertmanager", "", "%s: %v", address, redact.Error(errs[i], x.cfg.Alertmanagers[i].URL))
 		} else {
 			x.report.Add(OK, "Alertmanager", "", "%s is ready", address)
 		}

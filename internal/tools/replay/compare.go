@@ -2,8 +2,10 @@ package replay
 
 import (
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -47,6 +49,9 @@ func (c *Comparison) Step(r *Record, replayed []situations.Decision) []Event {
 	}
 	var out []Event
 	live := slices.Clone(r.Decisions)
+	for i := range live {
+		live[i].Actions = withoutSecrets(live[i].Actions)
+	}
 	var added []situations.Decision
 	for _, d := range replayed {
 		at := slices.IndexFunc(live, func(o situations.Decision) bool { return equal(&o, &d) })
@@ -69,6 +74,17 @@ func (c *Comparison) Step(r *Record, replayed []situations.Decision) []Event {
 		out = append(out, event(r, Added, &added[i]))
 	}
 	return out
+}
+
+// withoutSecrets spells the actions that an earlier release recorded as this one does.
+func withoutSecrets(actions []string) []string {
+	actions = slices.Clone(actions)
+	for i, a := range actions {
+		if strings.HasPrefix(a, "webhook ") || strings.HasPrefix(a, "exec ") {
+			actions[i] = redact.Text(a)
+		}
+	}
+	return actions
 }
 
 func equal(a, b *situations.Decision) bool {

@@ -1,0 +1,30 @@
+package local
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/situationd/situationd/mqengine/api"
+)
+
+// An older helper would end the connection, without a reason that a user can act on.
+func TestSend_StepsAreRefusedForAnOlderHelper(t *testing.T) {
+	t.Parallel()
+	p := &SocketPort{has: AllFeatures &^ FeatureSteps}
+	p.bufs.New = func() any { return new([]byte) }
+	if err := p.send(1, api.TransferReq{Step: api.TransferPrepare}, nil); err == nil || !strings.Contains(err.Error(), "from the same release") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestHandshake_CarriesEveryFeature(t *testing.T) {
+	t.Parallel()
+	hello, err := DecodeHello((&Hello{Features: AllFeatures}).Encode())
+	if err != nil || hello.Features != AllFeatures {
+		t.Errorf("hello: %b, %v", hello.Features, err)
+	}
+	welcome, err := DecodeWelcome((&Welcome{Features: AllFeatures}).Encode())
+	if err != nil || welcome.Features != AllFeatures {
+		t.Errorf("welcome: %b, %v", welcome.Features, err)
+	}
+}
