@@ -24,7 +24,7 @@ func TestLoad_IBMMQ(t *testing.T) {
 		{"an attribute that only IBM MQ knows", "{watch: {queue: Q}, formula: IPPROCS == 0, actions: [{mqsc: 'ALTER QLOCAL(${QUEUE}) STRMQOS(BESTEF)'}]}",
 			"mqsc: {allow: [ALTER QLOCAL APP.*]}\n", ""},
 		{"a command that isn't allowed", "{watch: {queue: Q}, formula: IPPROCS == 0, actions: [{mqsc: 'ALTER QLOCAL(PAY) PUT(ENABLED)'}]}",
-			"mqsc: {allow: [ALTER QLOCAL APP.*]}\n", "error: situation S runs ALTER QLOCAL(PAY) PUT(ENABLED), which the daemon's file does not allow"},
+			"mqsc: {allow: [ALTER QLOCAL APP.*]}\n", "error: situation S runs ALTER QLOCAL(PAY) PUT(ENABLED), which the daemon file does not allow"},
 	} {
 		dir := t.TempDir()
 		rules, daemon := filepath.Join(dir, "r.yaml"), filepath.Join(dir, "d.yaml")

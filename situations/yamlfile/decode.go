@@ -124,7 +124,7 @@ func (d *Document) reportParserError(err error) {
 		for line > 1 && !strings.HasPrefix(d.line(line), "---") {
 			line--
 		}
-		d.Fail(Place{line, 1, utf8.RuneCountInString(d.line(line))}, "yaml", "put the second one into a file of its own", "a file has one document; --- begins another")
+		d.Fail(Place{line, 1, utf8.RuneCountInString(d.line(line))}, "yaml", "put the second one into a file of its own", "a file holds one document; --- begins another")
 		return
 	}
 	line, message := 1, "this cannot be read"
