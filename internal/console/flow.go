@@ -10,7 +10,9 @@ import (
 
 // Flow is the destination of new messages from a member that has no instance of the queue.
 type Flow struct {
-	// To lists the queue managers that get them. It is empty if a put fails, and null if the instances are not known.
+	// Determined is set if a fresh sample has the instances of the queue.
+	Determined bool `json:"destinations_known"`
+	// To lists the queue managers that get them. It is empty if a put fails, or if they are not known.
 	To []string `json:"new_messages_go_to"`
 	// Unsure lists the queue managers of which this daemon cannot tell whether other members reach them.
 	Unsure []string `json:"unsure,omitempty"`
@@ -23,16 +25,16 @@ func (snap *snapshot) flowOf(row *situations.Row) Flow {
 	env, ok := envOf(row)
 	switch {
 	case !ok || slices.Contains(row.Missing, "PUT") || snap.Standby || snap.Runner.SampleErr != "" || snap.sampleIsLate():
-		return Flow{}
-	case len(row.Clusters) == 0 && env.PUT == situations.Enabled:
-		return Flow{To: []string{snap.QMgr}}
-	case len(row.Clusters) == 0:
 		return Flow{To: []string{}}
+	case len(row.Clusters) == 0 && env.PUT == situations.Enabled:
+		return Flow{Determined: true, To: []string{snap.QMgr}}
+	case len(row.Clusters) == 0:
+		return Flow{Determined: true, To: []string{}}
 	case !row.InstancesKnown:
-		return Flow{}
+		return Flow{To: []string{}}
 	}
 	f := routing.FlowOf(snap.afterLowerings(row, env), routing.Surroundings{V6: snap.V6, Closed: receiversStopped(snap.Sample, row), Silent: snap.Unreported})
-	return Flow{To: append([]string{}, f.To...), Unsure: f.Unsure, LocalStays: f.LocalStays}
+	return Flow{Determined: true, To: append([]string{}, f.To...), Unsure: f.Unsure, LocalStays: f.LocalStays}
 }
 
 // afterLowerings returns the row with the values that the daemon has lowered since the sample.
@@ -82,7 +84,7 @@ func receiversStopped(sample *situations.Observation, queue *situations.Row) boo
 // Targets lists the queue managers that get new messages.
 func (f Flow) Targets() string {
 	switch {
-	case f.To == nil:
+	case !f.Determined:
 		return "not known here"
 	case len(f.To) == 0:
 		return "nobody"

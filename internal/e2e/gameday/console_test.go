@@ -179,9 +179,9 @@ func wrongDestinations(f *console.Flow, actual []string, connected bool) (statem
 	}
 	shown, actual := without(f.To, f.Unsure), without(actual, f.Unsure)
 	switch {
-	case f.To == nil && connected:
+	case !f.Determined && connected:
 		return []string{"the destinations are not known"}
-	case f.To == nil, len(f.Unsure) > 0 && (len(shown) == 0 || len(actual) == 0): // the others get messages only if these cannot
+	case !f.Determined, len(f.Unsure) > 0 && (len(shown) == 0 || len(actual) == 0): // the others get messages only if these cannot
 		return nil
 	}
 	for _, name := range without(shown, actual) {
