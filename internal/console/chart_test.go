@@ -61,7 +61,7 @@ func TestQueue_ChartOpensAtTheIncident(t *testing.T) {
 		}
 	}
 	_, page := w.get(t, "/queue/DCQ1")
-	for _, want := range []string{">lowered: priority 5 → 0<", ">no reader<", `class="is-hole"`, "lowered from&nbsp;5", "At most 125 messages waited.", "No daemon reported"} {
+	for _, want := range []string{">lowered: priority 5 → 0<", ">no reader<", `class="is-hole"`, "lowered from&nbsp;5", "At most 125 messages waited.", "are unknown here.", "Part of the time is unknown."} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
 		}

@@ -12,6 +12,7 @@ import (
 // Limits of the instances' history. All series share one budget, so few queues get much detail.
 const (
 	maxSeries          = 20000
+	localReserve       = 5000 // the series that other instances leave to the daemon's own
 	maxPoints          = 400000
 	maxPointsPerSeries = 800
 	maxGaps            = 500
@@ -72,7 +73,7 @@ func (h *History) seriesOf(queue, qmgr string) *series {
 			return s
 		}
 	}
-	if h.seriesCount >= maxSeries {
+	if h.seriesCount >= maxSeries || qmgr != "" && h.seriesCount >= maxSeries-localReserve {
 		return nil
 	}
 	s := &series{QMgr: qmgr}

@@ -168,3 +168,25 @@ func FuzzDecodeHistory(f *testing.F) {
 		}
 	})
 }
+
+// BenchmarkHistory_5000Queues records a sample in which every depth has changed, with three instances of each queue.
+func BenchmarkHistory_5000Queues(b *testing.B) {
+	w := newWorld(b, testRules)
+	for i := range 5000 {
+		w.queue(formatCount(i), nil, "QM3", "QM4")
+	}
+	h, sample := newHistory(), *w.facts.Sample
+	for n := 0; b.Loop(); n++ {
+		sample.At, sample.Rows = sample.At.Add(10*time.Second), slices.Clone(sample.Rows)
+		var env any = situations.Attributes{CURDEPTH: n % 7, IPPROCS: 1}
+		for i := range sample.Rows {
+			sample.Rows[i].Env = env
+		}
+		h.recordSample(nil, &sample)
+	}
+	text, err := h.encode()
+	if err != nil {
+		b.Fatal(err)
+	}
+	b.ReportMetric(float64(len(text)), "file-bytes")
+}

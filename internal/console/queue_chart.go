@@ -112,20 +112,29 @@ func inferLowerings(points []point) (out []Lowering) {
 // summary describes an instance's chart in sentences.
 func (p *plotter) summary() string {
 	var sentences []string
-	readers := p.stretches(readersOf)
-	unread := slices.DeleteFunc(slices.Clone(readers), func(s stretch) bool { return s.value != 0 })
-	if n := len(unread); n > 0 {
-		sentences = append(sentences, "No reader "+lastOf(n)+describePeriod(unread[n-1].Period, p.now)+".")
+	var unread Period
+	outages, previous, holes := 0, unknown, false
+	for _, s := range p.stretches(readersOf) {
+		if s.value < 0 {
+			holes = true
+			continue // a hole does not end an outage
+		}
+		if s.value == 0 {
+			unread, outages = s.Period, outages+oneIf(previous != 0)
+		}
+		previous = s.value
+	}
+	if outages > 0 {
+		sentences = append(sentences, "No reader "+describePeriod(unread, p.now)+timesInAll(outages)+".")
 	}
 	if n := len(p.lowerings); n > 0 {
 		l := &p.lowerings[n-1]
-		sentences = append(sentences, "Lowered "+lastOf(n)+describePeriod(l.Period, p.now)+": "+l.words()+".")
+		sentences = append(sentences, "Lowered "+describePeriod(l.Period, p.now)+timesInAll(n)+": "+l.words()+".")
 	}
-	if p.peak() < 0 && len(readers) == 1 && readers[0].value < 0 {
-		return strings.Join(append(sentences, "No daemon reported its messages and readers."), " ")
+	if p.peak() < 0 && previous < 0 {
+		return strings.Join(append(sentences, "Its messages and readers are unknown here."), " ")
 	}
-	return strings.Join(append(sentences, p.describePeak()), " ")
+	return strings.Join(append(sentences, p.describePeak()), " ") + textIf(holes, " Part of the time is unknown.")
 }
 
-// lastOf introduces the last of n periods.
-func lastOf(n int) string { return textIf(n > 1, formatCount(n)+" times, last ") }
+func timesInAll(n int) string { return textIf(n > 1, " ("+formatCount(n)+" times in all)") }

@@ -152,7 +152,12 @@ func resample(points []point, gaps []Period, span *TimeSpan, n int) []levels {
 	}
 	for _, gap := range gaps {
 		first := part(gap.From.UnixMilli()) + oneIf(gap.From.After(span.From))
-		for k := first; k < part(gap.endOr(span.To).UnixMilli()); k++ {
+		end := gap.endOr(span.To).UnixMilli()
+		if first >= part(end) {
+			continue // shorter than a part
+		}
+		// The part in which the gap ends would show the values from before the gap.
+		for k := first; k <= part(end-1) && k < n; k++ {
 			out[k] = unknownLevels
 		}
 	}

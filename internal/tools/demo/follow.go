@@ -68,8 +68,8 @@ func (f *follower) moved(ctx context.Context) (int, error) {
 
 func (f *follower) tell(t *timeline, e *journal.Entry) {
 	switch {
-	case e.Result == journal.Started, e.Result == journal.NoChange:
-		return // an end follows the first, and the second is no part of the story
+	case e.Result == journal.Started, e.Result == journal.NoChange, e.Result == journal.Superseded && e.Moved == 0:
+		return // another line reports the end of a start, and the other attempts had nothing to do
 	case e.Moved > 0:
 		t.say("action", f.qmgr, "%s: %s %s, %s moved", e.Situation, e.Action, e.Result, wording.Count(e.Moved, "message"))
 	case e.Reason != "":
