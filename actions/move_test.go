@@ -200,7 +200,7 @@ func TestMoving_OrderIsTheRules(t *testing.T) {
 		w.pass(2)
 		want := []Order{{
 			Queue: queueName, Base: queueName, Type: "QLOCAL", Lever: LeverOf([]situations.Action{put(disabled)}, false),
-			EvenIfBound: true, Rate: 7, Timeout: time.Minute, Interval: w.interval,
+			EvenIfBound: true, Rate: 7, Timeout: time.Minute, Interval: w.interval, ID: "D/1.1", Situation: "D",
 		}}
 		if diff := cmp.Diff(want, w.mover.orders); diff != "" {
 			t.Error(diff)

@@ -88,7 +88,7 @@ func TestOpenAPI_DescribesRealAnswers(t *testing.T) {
 		code, answer := do("POST", c.place, c.body)
 		check("POST", c.place, c.place, code, answer)
 	}
-	values := strings.NewReplacer("{queue}", "Q", "{name}", w.situation(d.Daemon), "{qmgr}", "QM2", "{item}", "Q")
+	values := strings.NewReplacer("{queue}", "Q", "{name}", w.situation(d.Daemon), "{qmgr}", "QM2", "{item}", "Q", "{id}", "0a")
 	checked := 0
 	for place, methods := range doc.Paths {
 		get, ok := methods["get"]
