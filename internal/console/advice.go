@@ -265,9 +265,12 @@ func (snap *snapshot) describeLowerings(it *judgedItem) Text {
 	var out Text
 	if len(done) > 0 {
 		text := strings.Join(done, ". ")
-		switch to := snap.flowOf(it.row).To; {
+		flow := snap.flowOf(it.row)
+		switch to := flow.To; {
 		case slices.Contains(to, snap.QMgr):
 			text += ", but new messages still go to " + joinNames(to)
+		case len(to) > 0 && flow.Bound:
+			text += ": new messages go to " + joinNames(to) + ", unless their sender is bound to " + snap.QMgr
 		case len(to) > 0:
 			text += ": new messages go to " + joinNames(to)
 		}

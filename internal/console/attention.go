@@ -72,7 +72,8 @@ func (it *judgedItem) note() string {
 	case it.state == StateHeld:
 		return blockReason(it)
 	case it.stranded != nil:
-		return pluralize(it.waiting, "message") + " stranded: " + it.stranded.why
+		why, _, _ := strings.Cut(it.stranded.why, ";") // a remedy may follow
+		return pluralize(it.waiting, "message") + " stranded (" + why + ")"
 	case it.stray > 0:
 		return pluralize(it.stray, "moved message") + " did not arrive"
 	case it.isUnserved():
@@ -117,7 +118,7 @@ func (snap *snapshot) headline() Headline {
 	default:
 		h.Good, h.Text = true, "Nothing needs you"
 	}
-	h.More = strings.Join(otherCounts(snap, h.NeedYou > 0), " ")
+	h.More = strings.Join(otherCounts(snap, h.NeedYou), " ")
 	if h.More == "" && h.Good {
 		h.More = "situationd has watched " + snap.QMgr + " for " + formatDuration(snap.At.Sub(snap.Started)) + "."
 	}
@@ -140,7 +141,7 @@ func waitingUnserved(items []*judgedItem) (messages int) {
 
 // otherCounts returns the sentences below the headline: the problems that need no person, and the gaps in the
 // daemon's knowledge.
-func otherCounts(snap *snapshot, needed bool) []string {
+func otherCounts(snap *snapshot, needYou int) []string {
 	var out []string
 	if n := len(snap.Elsewhere); n > 0 {
 		var names []string
@@ -148,10 +149,14 @@ func otherCounts(snap *snapshot, needed bool) []string {
 			names = append(names, snap.Elsewhere[i].QMgr)
 		}
 		slices.Sort(names)
-		out = append(out, verbFor(n, "One is", formatCount(n)+" are")+" on "+joinNames(slices.Compact(names))+".")
+		subject := verbFor(n, "One is", formatCount(n)+" are")
+		if n == needYou {
+			subject = verbFor(n, "It is", "They are")
+		}
+		out = append(out, subject+" on "+joinNames(slices.Compact(names))+".")
 	}
 	switch n := snap.counts[GroupHandled]; {
-	case n > 0 && needed:
+	case n > 0 && needYou > 0:
 		out = append(out, verbFor(n, "One more is", formatCount(n)+" more are")+" handled.")
 	case n > 0:
 		out = append(out, verbFor(n, "One problem is handled. Its cause is", formatCount(n)+" problems are handled. Their causes are")+" still there.")
@@ -177,4 +182,20 @@ func verbFor(n int, singular, plural string) string {
 		return singular
 	}
 	return plural
+}
+
+// addElsewhere adds the other instances that need a person to the top of a queue's page.
+func (v *QueueView) addElsewhere(concerns []httpapi.Concern) {
+	for i := range concerns {
+		if concerns[i].Item != v.Queue {
+			continue
+		}
+		if stateRank(StateOpen) < stateRank(v.State) {
+			v.State = StateOpen
+		}
+		if len(v.Problem) > 0 {
+			v.Problem = append(v.Problem, plain(" "))
+		}
+		v.Problem = append(v.Problem, nameSpan(concerns[i].Problem))
+	}
 }

@@ -94,7 +94,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"marooned", moves, 0, func(f *Facts) { f.Warnings = []httpapi.Warning{{Code: httpapi.Marooned, Text: "7 are on QM4"}} }, needsYou, "7 are on QM4."},
 		{"another instance", moves, 0, func(f *Facts) {
 			f.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "Its messages are stranded."}}
-		}, needsYou, "One is on QM3."},
+		}, needsYou, "It is on QM3."},
 		{"a silent peer", moves, 0, func(f *Facts) { f.Unreported = []string{"QM3"} }, good, "on QM3 is unknown here"},
 		{"a sample hangs", moves, 0, func(f *Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},
 		{"standby", "", 5, func(f *Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "stands by"},
@@ -132,6 +132,10 @@ func TestHeadline_SurveyBesideActingRule(t *testing.T) {
 	if h := w.overview(t, "/api/v1/overview").Headline; h.Text != "5 messages wait for a reader" {
 		t.Errorf("%+v", h)
 	}
+	w.facts.CannotMove = "mqweb"
+	if h := w.overview(t, "/api/v1/overview").Headline; h.Text != "1 problem needs you" || h.More != "" {
+		t.Errorf("%+v", h)
+	}
 }
 
 func TestQueue_NamesTheInstanceWithoutReader(t *testing.T) {
@@ -140,5 +144,35 @@ func TestQueue_NamesTheInstanceWithoutReader(t *testing.T) {
 	outage(t, "", 1).view(t, "/api/v1/queues/PAY", &v)
 	if got := v.Problem.String(); !strings.HasPrefix(got, "No application reads the instance on QM2. 1 message waits") || !strings.HasSuffix(got, "The queue is served on QM3.") {
 		t.Error(got)
+	}
+}
+
+func TestQueue_IsNotNormalWhileAnotherInstanceNeedsAPerson(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, testRules)
+	w.queue("PAY", nil, "QM3")
+	w.judge()
+	w.facts.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "QM3 has stranded messages."}}
+	var v QueueView
+	w.view(t, "/api/v1/queues/PAY", &v)
+	if v.State != StateOpen || v.Instances[0].State != StateNormal || v.Problem.String() != "QM3 has stranded messages." {
+		t.Errorf("the queue is %s, its local instance %s: %s", v.State, v.Instances[0].State, v.Problem)
+	}
+	var o Overview
+	w.view(t, "/api/v1/overview", &o)
+	if o.Queues.Rows[0].State != StateOpen || o.Counts[0].Items != 1 {
+		t.Errorf("%+v, %+v", o.Queues.Rows, o.Counts)
+	}
+}
+
+func TestOverview_WarnsOfBoundSenders(t *testing.T) {
+	t.Parallel()
+	w := outage(t, "", 0)
+	w.facts.Sample.Rows[0].Instances[1].DefBind = "OPEN"
+	_, page := w.get(t, "/")
+	for _, want := range []string{"new messages go to QM3, unless their sender is bound to QM2", "keep their instance"} {
+		if !strings.Contains(page, want) {
+			t.Errorf("the page lacks %q", want)
+		}
 	}
 }

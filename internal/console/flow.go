@@ -3,6 +3,7 @@ package console
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/situationd/situationd/internal/routing"
 	"github.com/situationd/situationd/situations"
@@ -18,6 +19,8 @@ type Flow struct {
 	Unsure []string `json:"unsure,omitempty"`
 	// LocalStays is set if the local instance is not among them, but may get the messages of local applications.
 	LocalStays bool `json:"local_puts_may_stay,omitempty"`
+	// Bound is set if an instance is left out, but DEFBIND binds senders to the instance that they have open.
+	Bound bool `json:"senders_may_be_bound,omitempty"`
 }
 
 // flowOf applies the workload algorithm to the instances of a queue.
@@ -34,7 +37,13 @@ func (snap *snapshot) flowOf(row *situations.Row) Flow {
 		return Flow{To: []string{}}
 	}
 	f := routing.FlowOf(snap.afterLowerings(row, env), routing.Surroundings{V6: snap.V6, Closed: receiversStopped(snap.Sample, row), Silent: snap.Unreported})
-	return Flow{Determined: true, To: append([]string{}, f.To...), Unsure: f.Unsure, LocalStays: f.LocalStays}
+	return Flow{Determined: true, To: append([]string{}, f.To...), Unsure: f.Unsure, LocalStays: f.LocalStays, Bound: hasBoundSenders(row, f.To)}
+}
+
+// hasBoundSenders reports whether senders may go on using an instance that the algorithm no longer chooses.
+func hasBoundSenders(row *situations.Row, to []string) bool {
+	return slices.ContainsFunc(row.Instances, func(in situations.Instance) bool { return in.DefBind == "OPEN" }) &&
+		slices.ContainsFunc(row.Instances, func(in situations.Instance) bool { return !slices.Contains(to, in.QMgr) })
 }
 
 // afterLowerings returns the row with the values that the daemon has lowered since the sample.
@@ -94,15 +103,15 @@ func (f Flow) Targets() string {
 
 // Caveat describes the limits of Targets, or is "".
 func (f Flow) Caveat() string {
-	text := ""
+	var sentences []string
 	if len(f.Unsure) > 0 {
-		text = "Whether senders reach " + joinNames(f.Unsure) + " is not known here."
-	}
-	if f.LocalStays && text != "" {
-		text += " "
+		sentences = append(sentences, "Whether senders reach "+joinNames(f.Unsure)+" is not known here.")
 	}
 	if f.LocalStays {
-		text += "Messages that are put on this queue manager may stay here."
+		sentences = append(sentences, "Messages that are put on this queue manager may stay here.")
 	}
-	return text
+	if f.Bound {
+		sentences = append(sentences, "With DEFBIND(OPEN), senders that have the queue open keep their instance.")
+	}
+	return strings.Join(sentences, " ")
 }

@@ -63,7 +63,7 @@ type judgedItem struct {
 type snapshot struct {
 	Facts
 	items       []*judgedItem // the items of all situations except benign ones, worst first
-	benignItems []*judgedItem // the items of benign situations
+	benignItems []*judgedItem // the items of benign situations, and the observed ones that an acting rule covers
 	counts      map[Group]int
 	benign      map[*situations.Situation]bool
 	rules       map[string]*situations.Situation
@@ -124,13 +124,14 @@ func (snap *snapshot) judgeItems() {
 	}
 	for i := range all {
 		it := &all[i]
-		if !it.benign && !snap.Standby {
+		covered := it.observes() && hasActingRule(snap, it, active[it.Key.Queue]) // the acting rule's item has the conclusion
+		if !it.benign && !covered && !snap.Standby {
 			snap.judgeMessages(it, active[it.Key.Queue])
 		}
 		it.state, it.group = snap.classify(it)
 		it.rank = slices.Index(groups, it.group)*len(stateOrder) + slices.Index(stateOrder, it.state)
 		// A benign situation is a problem too if its action cannot restore an instance.
-		if it.benign = it.benign && (it.group != GroupNeedsYou || it.state != StateFailed && it.state != StateHeld); it.benign {
+		if it.benign = it.benign && (it.group != GroupNeedsYou || it.state != StateFailed && it.state != StateHeld); it.benign || covered && it.group == GroupObserved {
 			snap.benignItems = append(snap.benignItems, it)
 			continue
 		}
@@ -142,9 +143,6 @@ func (snap *snapshot) judgeItems() {
 
 // judgeMessages finds out whether messages wait on an unserved instance, and whether they stay there.
 func (snap *snapshot) judgeMessages(it *judgedItem, active []*judgedItem) {
-	if it.observes() && hasActingRule(snap, it, active) {
-		return // the item of the acting rule has the conclusion
-	}
 	it.stray = snap.strayMessages(it)
 	if !it.isUnserved() && (!it.Doubtful || it.observes()) || !it.messagesKnown {
 		return

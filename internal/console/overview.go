@@ -21,6 +21,7 @@ type Overview struct {
 	Actions   []Action          `json:"actions"`
 	Queues    QueueList         `json:"queues"`
 	Rules     SituationList     `json:"situations"`
+	showItems int
 	// Omitted is the number of problems that do not fit on the page.
 	Omitted         int       `json:"left_out"`
 	NothingHappened bool      `json:"nothing_happened_yet"`
@@ -91,13 +92,14 @@ func (snap *snapshot) overview(q *query, recent []Action) *Overview {
 			o.Counts = append(o.Counts, GroupCount{g, snap.counts[g]})
 		}
 	}
+	o.Counts[0].Items += len(snap.Elsewhere)              // the first group needs a person, and so do these
 	if q.all == "" && q.search == "" && q.watched == "" { // otherwise the user is searching for a queue or a situation
 		o.Problems, o.Omitted = snap.problems(o.Show)
 		if q.state == "" {
 			o.Handled, _ = snap.problems(GroupHandled)
 		}
 	}
-	o.Start = snap.firstSteps()
+	o.showItems, o.Start = snap.counts[o.Show], snap.firstSteps()
 	o.Headline = snap.headline()
 	o.Elsewhere = append([]httpapi.Concern{}, snap.Elsewhere[:min(len(snap.Elsewhere), maxConcerns)]...)
 	o.Queues = snap.queues(q)

@@ -24,7 +24,7 @@ func (c GroupCount) Word() string {
 func (o *Overview) ShowTitle() string { return groupLabels[o.Show][1] }
 
 // ShowItems returns the number of items in the list of problems.
-func (o *Overview) ShowItems() int { return o.items(o.Show) }
+func (o *Overview) ShowItems() int { return o.showItems }
 
 // HandledItems returns the number of handled problems.
 func (o *Overview) HandledItems() int { return o.items(GroupHandled) }

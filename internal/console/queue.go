@@ -132,6 +132,7 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 	}
 	v.Applications, v.AppsKnown = s.applications(snap, row)
 	v.Instances[0].countOwnHandles(v.Applications)
+	v.addElsewhere(snap.Elsewhere)
 	v.Flow, v.LastReaders = snap.flowOf(row), []InstanceReader{}
 	if r := snap.lastReader(name); r != nil {
 		v.LastReaders = append(v.LastReaders, InstanceReader{snap.QMgr, *r})

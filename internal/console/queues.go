@@ -21,7 +21,7 @@ type QueueList struct {
 type QueueRow struct {
 	Queue     string `json:"queue"`
 	Cluster   string `json:"cluster"`
-	State     State  `json:"state"` // the worst state among its items; "" if no rule watches it
+	State     State  `json:"state"` // the worst state among its items, or open if another instance needs a person; "" if no rule watches it
 	Instances int    `json:"instances"`
 	// Known is the number of instances that the sums cover.
 	Known    int  `json:"known"`
@@ -76,6 +76,11 @@ func (snap *snapshot) allQueues() []searchableQueue {
 				states[it.Key.Queue] = it.state
 			}
 			watching[it.Key.Queue] = append(watching[it.Key.Queue], it.Key.Situation)
+		}
+		for i := range snap.Elsewhere {
+			if queue := snap.Elsewhere[i].Item; states[queue] != "" && stateRank(StateOpen) < stateRank(states[queue]) {
+				states[queue] = StateOpen
+			}
 		}
 		for first := 0; first < len(snap.Queues); {
 			last := first + 1 // the instances of a queue are adjacent
