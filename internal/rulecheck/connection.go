@@ -68,8 +68,8 @@ func checkConnection(rules *situations.RuleSet, cfg *config.Config) []situations
 		}
 		for verb, command := range map[situations.Verb]string{situations.VerbSuspend: "SUSPEND", situations.VerbResume: "RESUME"} {
 			if verbs[verb] && !backend.Allows(cfg.MQSCAllow, &mqsc.Command{Verb: command, Noun: "QMGR"}, true) {
-				p := warning(s, "mqsc", "write in the daemon file: mqsc: {allow: [SUSPEND, RESUME]}",
-					"situation "+s.Name+" uses "+string(verb)+", which the daemon file has to allow on IBM MQ")
+				p := warning(s, "mqsc", "write in the daemon's file: mqsc: {allow: [SUSPEND, RESUME]}",
+					"situation "+s.Name+" uses "+string(verb)+", which the daemon's file has to allow on IBM MQ")
 				p.Severity = situations.SeverityError
 				out = append(out, p)
 			}
@@ -94,7 +94,7 @@ func checkStops(rules *situations.RuleSet, cfg *config.Config) []situations.Prob
 		if cfg.StopConnections || !s.Runs(cfg.QueueManager.Name) || !slices.ContainsFunc(slices.Concat(s.Actions, s.OnClear), stops) {
 			continue
 		}
-		help, why := "write in the daemon file: connections: {stop: true}", "which the daemon file has to allow"
+		help, why := "write in the daemon's file: connections: {stop: true}", "which the daemon's file has to allow"
 		if !cfg.QueueManager.Features().RulesStopConnections {
 			help, why = "a person can end one: situationd stop-connection QUEUE", "which no rule may on IBM MQ: the application may have committed elsewhere"
 		}

@@ -19,12 +19,12 @@ func TestLoad_IBMMQ(t *testing.T) {
 		{"moving elsewhere", "{distribution: [QM3], watch: {queue: Q}, formula: IPPROCS == 0, actions: [{redistribute: true}]}", "", ""},
 		{"stopping", "{watch: {queue: Q}, formula: IPPROCS > 0, actions: [{stop_connection: {idle: 10m}}]}", "", "error: situation S uses stop_connection"},
 		{"stopping elsewhere", "{distribution: [QM3], watch: {queue: Q}, formula: IPPROCS > 0, actions: [{stop_connection: {idle: 10m}}]}", "", ""},
-		{"suspending", "{watch: {qmgr: QM2}, formula: CONNS == 0, actions: [{suspend: true}]}", "", "error: situation S uses suspend, which the daemon file has to allow"},
+		{"suspending", "{watch: {qmgr: QM2}, formula: CONNS == 0, actions: [{suspend: true}]}", "", "error: situation S uses suspend, which the daemon's file has to allow"},
 		{"suspending, allowed", "{watch: {qmgr: QM2}, formula: CONNS == 0, actions: [{suspend: true}]}", "mqsc: {allow: [SUSPEND]}\n", ""},
 		{"an attribute that only IBM MQ knows", "{watch: {queue: Q}, formula: IPPROCS == 0, actions: [{mqsc: 'ALTER QLOCAL(${QUEUE}) STRMQOS(BESTEF)'}]}",
 			"mqsc: {allow: [ALTER QLOCAL APP.*]}\n", ""},
 		{"a command that isn't allowed", "{watch: {queue: Q}, formula: IPPROCS == 0, actions: [{mqsc: 'ALTER QLOCAL(PAY) PUT(ENABLED)'}]}",
-			"mqsc: {allow: [ALTER QLOCAL APP.*]}\n", "error: situation S runs ALTER QLOCAL(PAY) PUT(ENABLED), which the daemon file does not allow"},
+			"mqsc: {allow: [ALTER QLOCAL APP.*]}\n", "error: situation S runs ALTER QLOCAL(PAY) PUT(ENABLED), which the daemon's file does not allow"},
 	} {
 		dir := t.TempDir()
 		rules, daemon := filepath.Join(dir, "r.yaml"), filepath.Join(dir, "d.yaml")

@@ -81,11 +81,11 @@ func checkCommands(rules *situations.RuleSet, allow *[]string, ibm bool) []situa
 			case err != nil:
 				p.Message = fmt.Sprintf("mqsc %s: %v", a.Value, err)
 			case allow != nil && !backend.Allows(*allow, cmd, strings.Contains(a.Value, "{")):
-				p.Message = fmt.Sprintf("situation %s uses the MQSC verb %s, which the daemon file does not allow", s.Name, cmd.Verb)
+				p.Message = fmt.Sprintf("situation %s uses the MQSC verb %s, which the daemon's file does not allow", s.Name, cmd.Verb)
 				if ibm {
-					p.Message = fmt.Sprintf("situation %s runs %s, which the daemon file does not allow", s.Name, a.Value)
+					p.Message = fmt.Sprintf("situation %s runs %s, which the daemon's file does not allow", s.Name, a.Value)
 				}
-				p.Help = []string{"write in the daemon file: mqsc: {allow: [" + backend.Permission(cmd, ibm) + "]}"}
+				p.Help = []string{"write in the daemon's file: mqsc: {allow: [" + backend.Permission(cmd, ibm) + "]}"}
 			default:
 				continue
 			}
