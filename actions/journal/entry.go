@@ -59,4 +59,5 @@ const (
 	Would      Result = "would"
 	InDoubt    Result = "in_doubt"
 	InTransit  Result = "in_transit" // moved messages have not reached another queue yet
+	Loaded     Result = "loaded"     // rules were loaded; see RulesLoad
 )

@@ -19,6 +19,7 @@ var outcomes = map[string]struct{ label, iconClass string }{
 	"would":      {"only observed", "normal"},
 	"in_transit": {"in transit", "pending"},
 	"in_doubt":   {"in doubt", "unknown"},
+	"loaded":     {"loaded", "normal"},
 }
 
 // Outcome returns the result in words.
@@ -56,7 +57,7 @@ func (a *Action) Change() Text {
 		return Text{plain(text)}
 	case a.Result == "blocked", a.Result == "no_change", a.Result == "superseded", a.Result == "failed":
 		return Text{plain("no change")}
-	case a.Before == nil || a.After == nil || *a.Before == *a.After:
+	case a.Rules != nil, a.Before == nil || a.After == nil || *a.Before == *a.After:
 		return nil
 	}
 	attribute := a.Attribute

@@ -70,6 +70,7 @@ func (f *follower) tell(t *timeline, e *journal.Entry) {
 	switch {
 	case e.Result == journal.Started, e.Result == journal.NoChange, e.Result == journal.Superseded && e.Moved == 0:
 		return // another line reports the end of a start, and the other attempts had nothing to do
+	case e.Result == journal.Loaded: // not an action
 	case e.Moved > 0:
 		t.say("action", f.qmgr, "%s: %s %s, %s moved", e.Situation, e.Action, e.Result, wording.Count(e.Moved, "message"))
 	case e.Reason != "":
