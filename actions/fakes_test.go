@@ -424,6 +424,9 @@ func (m *fakeMover) Move(ctx context.Context, o Order, started func() error, pro
 	w.mu.Unlock()
 	switch {
 	case refuse != "":
+		if refuse == cannotMove {
+			depth = 0
+		}
 		return Moved{Outcome: MoveRefused, Reason: refuse, Start: depth, Remaining: depth}
 	case readers > 0:
 		return Moved{Outcome: MoveReader, Start: depth, Remaining: depth}
@@ -475,3 +478,6 @@ func (f *fakeItems) set(change func(*fakeItems)) {
 	defer f.mu.Unlock()
 	change(f)
 }
+
+// cannotMove is a refusal that the fake mover gives before it has read the depth.
+const cannotMove = "this connection cannot move messages"

@@ -275,3 +275,15 @@ func TestMove_NeverDrainsADynamicQueue(t *testing.T) {
 		}
 	})
 }
+
+// A mover that refuses before it reads the queue must not make the queue look empty.
+func TestMoving_RefusedUnread_ShowsTheSampledDepth(t *testing.T) {
+	bubble(t, nil, func(t *testing.T, w *world) {
+		w.depth, w.mover.refuse = 5, cannotMove
+		w.tick(w.intent("D", open, put(disabled), slowly))
+		w.pass(2)
+		if jobs := w.engine.Snapshot().Jobs; len(jobs) != 1 || jobs[0].Remaining != 5 {
+			t.Errorf("got %+v, want 5 remaining messages", jobs)
+		}
+	})
+}
