@@ -33,6 +33,9 @@ func (r runTrail) transfer(ctx context.Context, carrier ibmmq.Carrier, req api.T
 	}
 	req.Step = api.TransferPrepare
 	prepared, err := carrier.Transfer(ctx, req)
+	if mqi.ReasonOf(err) == mqi.MQRC_FUNCTION_NOT_SUPPORTED { // the request was not sent, so the unit is not in doubt
+		return &api.TransferResult{Stopped: err.Error(), More: true}, nil
+	}
 	if err != nil || len(prepared.Moved) == 0 {
 		return prepared, err
 	}
