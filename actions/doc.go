@@ -25,5 +25,18 @@
 // The subpackages contain the journal (journal), alerts and webhooks (notify), and the programs that
 // rules run (program).
 //
+// Some exported names here and in package redistribute are shorter than their meaning:
+//
+//   - Out is a lowering in force, and Update.In lists those that have ended. Out.Restored and DB.Restore
+//     refer to rebuilding the state from the journal or a record; neither sets an attribute back.
+//   - Standing is a changed value that is not restored yet. Holder is a rule that shares a claim.
+//   - Flight is an attempt that has started and has no stored result.
+//   - Hold is one reason why an action is blocked. PersonHold is a person's order to leave queues alone.
+//   - Keeper writes the records to the queue manager. Careful turns on the extra guards for IBM MQ.
+//   - Trip is a tripped breaker.
+//   - Left counts the messages that a run did not deliver; as an outcome, messages remain on the queue.
+//   - Landing is a run that ended with messages in transit, and Fate counts moved messages by outcome.
+//   - Look is one reading of a queue or of the peers. Horizon is the last position that a run may move.
+//
 // Engine.Run owns all goroutines of the package and waits for them.
 package actions

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -61,6 +62,33 @@ func TestArch_DocumentsNamePathsThatExist(t *testing.T) {
 		for _, m := range linkPath.FindAllStringSubmatch(text, -1) {
 			if _, err := os.Stat(filepath.Join(root, filepath.Dir(doc), filepath.FromSlash(m[1]))); err != nil {
 				t.Errorf("%s links to %s, which does not exist", doc, m[1])
+			}
+		}
+	}
+}
+
+var (
+	linkWithAnchor = regexp.MustCompile(`\]\(([^)#:]*)#([^)]+)\)`)
+	heading        = regexp.MustCompile(`(?m)^#+ (.*)$`)
+	notInAnchors   = regexp.MustCompile(`[^a-z0-9_ -]`)
+)
+
+func TestArch_DocumentsLinkToHeadingsThatExist(t *testing.T) {
+	t.Parallel()
+	texts, exists := documents(t), map[string]bool{}
+	for doc, text := range texts {
+		for _, m := range heading.FindAllStringSubmatch(text, -1) {
+			exists[doc+"#"+strings.ReplaceAll(notInAnchors.ReplaceAllString(strings.ToLower(m[1]), ""), " ", "-")] = true
+		}
+	}
+	for doc, text := range texts {
+		for _, m := range linkWithAnchor.FindAllStringSubmatch(text, -1) {
+			target := doc
+			if m[1] != "" {
+				target = path.Join(path.Dir(doc), m[1])
+			}
+			if !exists[target+"#"+m[2]] {
+				t.Errorf("%s links to %s#%s, which is no heading there", doc, m[1], m[2])
 			}
 		}
 	}

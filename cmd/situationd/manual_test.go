@@ -117,11 +117,15 @@ var (
 
 // script turns the code blocks of a document into one shell script. MQSC commands
 // are checked for their syntax, and systemd units are put where the text says.
-func (m *manual) script(document string) string {
+func (m *manual) script(documents ...string) string {
 	m.t.Helper()
-	text, err := os.ReadFile(document)
-	if err != nil {
-		m.t.Fatal(err)
+	var text []byte
+	for _, document := range documents {
+		page, err := os.ReadFile(document)
+		if err != nil {
+			m.t.Fatal(err)
+		}
+		text = append(text, page...)
 	}
 	var b strings.Builder
 	unit := ""
@@ -273,7 +277,7 @@ echo '#60' | situationd q -oDCQ1 -mQM2
 `
 
 // The manual for operators works by its own commands, from observing to uninstalling.
-// The pages on clusters and metrics are read before the daemon is stopped.
+// The pages on moving, clusters and metrics are read before the daemon is stopped.
 func TestManual_Operations(t *testing.T) {
 	t.Parallel()
 	if !slowScripts() {
@@ -283,8 +287,8 @@ func TestManual_Operations(t *testing.T) {
 	m.install()
 	script := m.script("../../docs/operations.md")
 	for _, insert := range []struct{ after, what string }{
-		{"# ## Observe first\n", m.ports.Replace(operationsCluster)}, {"# ## See what happens\n", operationsActs},
-		{"# ## Stopping\n", m.script("../../docs/cluster.md") + m.script("../../docs/metrics.md")},
+		{"# ## Observing\n", m.ports.Replace(operationsCluster)}, {"# ## See what happens\n", operationsActs},
+		{"# ## Stopping\n", m.script("../../docs/moving.md", "../../docs/cluster-checks.md", "../../docs/cluster.md", "../../docs/metrics.md")},
 	} {
 		if !strings.Contains(script, insert.after) {
 			t.Fatalf("the manual has no %q any more", insert.after)

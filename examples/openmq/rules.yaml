@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../packaging/schema/rules.schema.json
-# Rules for one OpenMQ broker; docs/from-sun-mq.md explains them. The tests are in rules_test.yaml.
+# Rules for one OpenMQ broker; README.md explains them. The tests are in rules_test.yaml.
 version: 2
 defaults: {sample: 10s, for: 1 sample}
 lists:
