@@ -243,7 +243,8 @@ func (m *manual) install() {
 		put("../../packaging/systemd/"+unit, host+"/etc/systemd/system/"+unit, paths)
 	}
 	put("../../examples/situationd.yaml", host+"/etc/situationd/situationd.yaml", strings.NewReplacer())
-	put("../../packaging/etc/rules.yaml", host+"/etc/situationd/rules.yaml", strings.NewReplacer("max_wait: 1m", "max_wait: 6s"))
+	put("../../packaging/etc/rules.yaml", host+"/etc/situationd/rules.yaml", strings.NewReplacer(
+		"situations: []", "situations: [availability: {queue: DCQ1, cluster: C1, by: priority, max_wait: 6s}]"))
 }
 
 // operationsCluster starts the manual's queue managers and daemon, and makes its queues.

@@ -50,12 +50,12 @@ var kind = &yamlfile.Kind{
 		entry(placeTop, "peers", "list", "", "the daemons that act on other instances of the same queues"),
 		entry(placeTop, "webhooks", "list", "", "users, certificates and proxies for the addresses of webhook actions"),
 		entry(placeTop, "journal", "map", "", "the record of all actions"),
-		entry(placeTop, "samples", "map", "", "recorded samples, on which replay tries new rules"),
+		entry(placeTop, "samples", "map", "", "recorded samples, for report and replay"),
 		entry(placeTop, "exec", "map", "", "programs that rules may run"),
 		entry(placeTop, "mqsc", "map", "", "MQSC commands that rules may run"),
 		entry(placeTop, "connections", "map", "", "what rules may do to the connections of applications"),
 		entry(placeTop, "limits", "map", "", "limits of what the daemon does"),
-		entry(placeTop, "startup_grace", "duration", "10s", "time after a start during which nothing is lowered; unless stated, 5m on IBM MQ, and two samples for rules of version 2"),
+		entry(placeTop, "startup_grace", "duration", "two samples", "time after a start during which nothing is lowered. For rules of version 1 the default is 5m on IBM MQ, else 10s"),
 		entry(placeTop, "log", "map", "", "the log on stderr"),
 
 		entry(placeQueueManager, "name", "name", "", "name of the queue manager"),
@@ -121,8 +121,8 @@ var kind = &yamlfile.Kind{
 
 		entry(placeConnections, "stop", "true or false", "false", "allow stop_connection in rules; not on IBM MQ"),
 
-		entry(placeLimits, "budget", "number", "60", "lowerings a minute; unless stated, 1000 for rules of version 2"),
-		entry(placeLimits, "breaker", "off or percent", "off", "hold the actions of a situation that lowers, if a larger share of its items opens within one interval"),
+		entry(placeLimits, "budget", "number", "1000", "lowerings a minute. For rules of version 1 the default is 60, and counts all actions"),
+		entry(placeLimits, "breaker", "off or percent", "off", "block the actions of a situation that lowers, if a larger share of its items opens within one interval"),
 		entry(placeLimits, "ledger_ttl", "duration", "10m", "time during which a moved message is not moved again"),
 
 		entry(placeLog, "level", "trace, debug, info, warn or error", "info", "the lowest level that is logged"),
