@@ -108,6 +108,7 @@ func (rs *RuleSet) collectNeeds(qmgr string) Needs {
 			}
 		}
 	}
+	n.ReaderNames = n.ReaderNames && !n.Readers // with Readers every sample has the names
 	slices.Sort(n.Watched)
 	n.Watched = slices.Compact(n.Watched)
 	slices.Sort(n.Queues)
