@@ -140,7 +140,7 @@ func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*i
 		return fmt.Sprintf("a message has waited %v for a failed reader", own.oldest)
 	case o.Headline.NeedYou == 0 && own.unreadFor > maxWait:
 		return fmt.Sprintf("a message has waited %v without a reader", own.unreadFor)
-	case !good && a.calm && a.ledger.oldestWait() < sampleInterval && !admitsPolling(o):
+	case !good && a.calm && a.ledger.oldestWait() < sampleInterval && !admitsDoubt(o):
 		return "all readers work"
 	}
 	for other, r := range states {
@@ -151,8 +151,12 @@ func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*i
 	return ""
 }
 
-// admitsPolling reports whether all problems of an overview come with the remark that an unseen reader may poll.
-func admitsPolling(o *console.Overview) bool {
+// admitsDoubt reports whether an overview states that it cannot know: the queue manager of a silent peer may
+// run, or an unseen reader may poll.
+func admitsDoubt(o *console.Overview) bool {
+	if o.Headline.NeedYou == 1 && len(o.Notices) == 1 && strings.Contains(o.Notices[0].Text.String(), "if the queue manager is down") {
+		return true
+	}
 	return len(o.Problems) > 0 && !slices.ContainsFunc(o.Problems, func(p console.Problem) bool {
 		return !strings.Contains(p.Problem.String(), "one that polls")
 	})
