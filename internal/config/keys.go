@@ -117,12 +117,12 @@ var kind = &yamlfile.Kind{
 		entry(placeSamples, "size", "size or off", "1GB", "disk space for all of them, in MB or GB; the oldest are deleted first. off records none"),
 
 		entry(placeExec, "allow", "list", "", "programs, or folders of programs"),
-		entry(placeMQSC, "allow", "list", "", "verbs such as ALTER"),
+		entry(placeMQSC, "allow", "list", "", "verbs such as ALTER; on IBM MQ verb, type and pattern, such as ALTER QLOCAL APP.*"),
 
 		entry(placeConnections, "stop", "true or false", "false", "allow stop_connection in rules; not on IBM MQ"),
 
 		entry(placeLimits, "budget", "number", "1000", "lowerings a minute. For rules of version 1 the default is 60, and counts all actions"),
-		entry(placeLimits, "breaker", "off or percent", "off", "block the actions of a situation that lowers, if a larger share of its items opens within one interval"),
+		entry(placeLimits, "breaker", "off or percent", "off", "block the actions of a situation that lowers, if a larger share of its items, and at least two, open within one interval"),
 		entry(placeLimits, "ledger_ttl", "duration", "10m", "time during which a moved message is not moved again"),
 
 		entry(placeLog, "level", "trace, debug, info, warn or error", "info", "the lowest level that is logged"),
