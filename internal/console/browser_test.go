@@ -101,7 +101,7 @@ func (c *changing) more(http.ResponseWriter, *http.Request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.lines++
-	c.facts.Actions.Items = map[situations.Key]actions.ItemState{} // everything that was held goes on
+	c.facts.Runner.Items = nil // every problem ends
 }
 
 // inBrowser serves a world on a port and runs a script of testdata/browser with it.
