@@ -81,7 +81,8 @@ type previousSample struct {
 	subscribedAt      map[string]time.Time // when each cluster queue was last opened to subscribe to its instances
 	firstRequestedAt  map[string]time.Time // when the queue manager first requested those instances from the repositories
 	authors           map[string]string    // users who changed queues
-	repositoryBackoff backoff              // set after the repository failed to answer
+	repositoryBackoff backoff              // set from a failure of the repository until it answers
+	surveyBackoff     backoff              // the same for Survey
 
 	cachedMembers []map[string]string // DISPLAY CLUSQMGR of the last sample with Need.Brief
 	membersReadAt time.Time
@@ -163,6 +164,8 @@ func (c *Conn) collect(ctx context.Context, need Need) (*sampleBuilder, *Sample,
 	if need.Cluster {
 		if askRepository && repositoryErr != nil {
 			c.last.repositoryBackoff = backoff{until: time.Now().Add(repositoryPause), err: repositoryErr}
+		} else if askRepository {
+			c.last.repositoryBackoff = backoff{}
 		}
 		if refusal := new(*Refusal); errors.As(repositoryErr, refusal) {
 			out.addRefusal(*refusal)

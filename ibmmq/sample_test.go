@@ -339,3 +339,49 @@ func TestSample_ProgramWithAnotherName_IsOurs(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+// slowForAll is a repository that does not answer an inquiry about all queues in time.
+type slowForAll struct {
+	script
+	hang hanging
+}
+
+func (r *slowForAll) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
+	if cmds[0].Name == "*" {
+		return r.hang.Run(ctx, cmds)
+	}
+	return r.script.Run(ctx, cmds)
+}
+
+func TestSurvey_RepositoryTooSlow_SamplesStillAskIt(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		repository := &slowForAll{}
+		c := open(t, &script{answers: map[string]string{"DISPLAY QLOCAL(APP.ORDERS)": ordersQueue}}, Options{Repository: repository})
+		for range 30 {
+			if _, err := c.Survey(t.Context(), Need{Queues: []string{"*"}, Cluster: true}); err != nil {
+				t.Fatal(err)
+			}
+			if s := take(t, c, Need{Queues: []string{"APP.ORDERS"}, Cluster: true}); len(s.Problems) > 0 {
+				t.Fatalf("the sample has problems: %q", s.Problems)
+			}
+			time.Sleep(10 * time.Second)
+		}
+		if repository.hang.asked != 1 {
+			t.Errorf("the samples waited for %d inquiries about all queues", repository.hang.asked)
+		}
+	})
+}
+
+func TestSurvey_RepositoryIsDown_OnlySamplesWaitForIt(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		repository := &hanging{}
+		c := open(t, &script{answers: map[string]string{"DISPLAY QLOCAL(APP.ORDERS)": ordersQueue}}, Options{Repository: repository})
+		take(t, c, Need{Queues: []string{"APP.ORDERS"}, Cluster: true})
+		time.Sleep(2 * repositoryPause)
+		if _, err := c.Survey(t.Context(), Need{Queues: []string{"*"}, Cluster: true}); err != nil || repository.asked != 1 {
+			t.Errorf("the repository was asked %d times; %v", repository.asked, err)
+		}
+	})
+}

@@ -1,6 +1,12 @@
 package ibmmq
 
-import "context"
+import (
+	"context"
+	"time"
+)
+
+// surveyRepositoryPause is repositoryPause for Survey. It is long, because the samples wait for each attempt.
+const surveyRepositoryPause = 15 * time.Minute
 
 // Survey is Look for queues that are read again and again beside the samples. It opens no queue. It remembers their
 // displayed times, because a change of these reveals the queue manager's time zone.
@@ -12,10 +18,28 @@ func (c *Conn) Survey(ctx context.Context, need Need) (*Sample, error) {
 	bases, times := c.last.bases, c.last.times
 	defer func() { c.last.bases, c.last.times = bases, times }()
 	c.last.bases, c.last.times, c.last.surveyTimes = nil, c.last.surveyTimes, nil
+	defer c.useSurveyBackoff()()
 	need.NoSubscription = true
 	sb, out, err := c.collect(ctx, need)
 	if err == nil {
 		c.last.surveyTimes = sb.times
 	}
 	return out, err
+}
+
+// useSurveyBackoff gives the survey its own pause in querying the repository, until restore is called. A
+// repository that is too slow for all queues must still be asked about the few queues of the samples.
+func (c *Conn) useSurveyBackoff() (restore func()) {
+	last := &c.last
+	ofSamples, used := last.repositoryBackoff, last.surveyBackoff
+	if ofSamples.err != nil { // the samples find out when the repository is back
+		used = backoff{until: time.Now().Add(repositoryPause), err: ofSamples.err}
+	}
+	last.repositoryBackoff = used
+	return func() {
+		if after := last.repositoryBackoff; after.until.After(used.until) {
+			last.surveyBackoff = backoff{until: time.Now().Add(surveyRepositoryPause), err: after.err}
+		}
+		last.repositoryBackoff = ofSamples
+	}
 }

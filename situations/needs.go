@@ -45,6 +45,8 @@ type ObservedNeeds struct {
 	OnlyClustered bool
 	// Every is their shortest interval.
 	Every time.Duration
+	// ActingEvery is the shortest interval of the other rules, or 0 if none of them has an interval.
+	ActingEvery time.Duration
 }
 
 // Needs collects the needs of the situations that run on a queue manager.
@@ -64,6 +66,11 @@ func (rs *RuleSet) Needs(qmgr string) Needs {
 		o.Readers = o.Readers || s.Alert != nil
 		if s.Schedule.Every > 0 {
 			o.Every = min(o.Every, s.Schedule.Every)
+		}
+	}
+	for _, s := range rs.Situations {
+		if every := s.Schedule.Every; !s.Observe && s.Runs(qmgr) && every > 0 && (o.ActingEvery == 0 || every < o.ActingEvery) {
+			o.ActingEvery = every
 		}
 	}
 	return n

@@ -3,7 +3,6 @@ package backend
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -25,7 +24,13 @@ const (
 	// connection mends, such as a reply queue that was too small.
 	observedPause     = time.Minute
 	maxPauseDoublings = 4
+	// An inquiry is slow if it takes longer than minSlowInquiry and half the interval of the acting rules. After the
+	// second in a row, the pause is slowPauseFactor times its duration.
+	minSlowInquiry  = 2 * time.Second
+	slowPauseFactor = 10
 )
+
+const slowProblem = "the queues of observing rules are unknown most of the time, because reading them delays the acting rules; observe fewer queues"
 
 // observedQueues reads the queues that only observing rules watch. They have an inquiry of their own, so that its
 // size, refusals and failures do not affect the sample of the acting rules.
@@ -34,6 +39,7 @@ type observedQueues struct {
 	names     []string      // the names of all rules at the last inquiry
 	readAt    time.Time
 	failures  int // in a row
+	slow      int // slow inquiries in a row
 	retryAt   time.Time
 	forbidden bool // the user may not display all queues
 }
@@ -46,7 +52,13 @@ func (o *observedQueues) refresh(ctx context.Context, conn *ibmmq.Conn, needs *s
 		return
 	}
 	recent := now.Sub(o.readAt) < min(observed.Every/2, maxObservedAge) && slices.Equal(o.names, needs.Queues)
-	if recent || now.Before(o.retryAt) {
+	if recent {
+		return
+	}
+	if now.Before(o.retryAt) {
+		if !o.readAt.IsZero() { // the answer of a slow inquiry has expired
+			o.markUnknown(slowProblem)
+		}
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, observedTimeout)
@@ -56,7 +68,7 @@ func (o *observedQueues) refresh(ctx context.Context, conn *ibmmq.Conn, needs *s
 		Handles: observed.Readers,
 	})
 	if err != nil {
-		o.markUnknown(err)
+		o.markUnknown("cannot read the queues of observing rules: " + err.Error())
 		if o.failures++; o.failures > 1 {
 			o.retryAt = time.Now().Add(observedPause << min(o.failures-2, maxPauseDoublings))
 		}
@@ -74,6 +86,19 @@ func (o *observedQueues) refresh(ctx context.Context, conn *ibmmq.Conn, needs *s
 		}
 	}
 	o.sample, o.names, o.readAt, o.failures = sample, needs.Queues, now, 0
+	o.pauseIfSlow(time.Since(now), observed.ActingEvery)
+}
+
+// pauseIfSlow limits the time that the acting rules spend waiting for inquiries that succeed.
+func (o *observedQueues) pauseIfSlow(took, actingEvery time.Duration) {
+	if actingEvery == 0 || took <= max(actingEvery/2, minSlowInquiry) {
+		o.slow = 0
+		return
+	}
+	if o.slow++; o.slow > 1 {
+		o.retryAt = time.Now().Add(slowPauseFactor * took)
+		o.sample.Problems = append(o.sample.Problems, slowProblem)
+	}
 }
 
 // keepWatched returns the watched queues and the base queues of watched aliases. A generic name also finds SYSTEM
@@ -95,13 +120,13 @@ func isExpectedInSurvey(r *ibmmq.Refusal) bool {
 }
 
 // markUnknown keeps the names of the queues, so that they count as unknown and not as deleted.
-func (o *observedQueues) markUnknown(err error) {
-	unknown := &ibmmq.Sample{Problems: []string{fmt.Sprintf("cannot read the queues of observing rules: %v", err)}}
+func (o *observedQueues) markUnknown(problem string) {
+	unknown := &ibmmq.Sample{Problems: []string{problem}}
 	if o.sample != nil {
 		unknown.Queues = slices.Clone(o.sample.Queues)
 	}
 	for i := range unknown.Queues {
-		unknown.Queues[i].Unknown = err.Error()
+		unknown.Queues[i].Unknown = problem
 	}
 	o.sample, o.readAt = unknown, time.Time{}
 }

@@ -19,7 +19,8 @@ import (
 type partialRepository struct {
 	subscribed []string
 	surveys    int
-	hangs      bool // it never answers an inquiry about all queues
+	hangs      bool          // it never answers an inquiry about all queues
+	takes      time.Duration // for such an inquiry
 }
 
 func (*partialRepository) Close(context.Context) error { return nil }
@@ -41,6 +42,7 @@ func (p *partialRepository) Run(ctx context.Context, cmds []*mqsc.Command) ([]mq
 				<-ctx.Done()
 				return nil, errors.New("no reply")
 			}
+			time.Sleep(p.takes)
 		}
 		for _, q := range [][2]string{{"ACTS", "C1"}, {"OTHER", "C1"}, {"PLAIN", " "}, {"SYSTEM.X", "C1"}} {
 			if cmd.Noun == "QLOCAL" && ibmmq.Covers(cmd.Name, q[0]) {
@@ -53,27 +55,32 @@ func (p *partialRepository) Run(ctx context.Context, cmds []*mqsc.Command) ([]mq
 	return results, nil
 }
 
-func TestSurvey_OpensNoQueueAndCannotFailTheSample(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(`version: 2
+func surveyBesideActingRule(t *testing.T, qm *partialRepository) *Source {
+	t.Helper()
+	rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(`version: 2
 situations:
   - availability: {name: survey, queue: "*", cluster: "*", by: priority, observe: true}
   - availability: {queue: ACTS, by: priority}
 `)})
-		if len(problems) > 0 {
-			t.Fatal(problems)
-		}
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	link := NewLink(LinkOptions{
+		Dial:  func(ctx context.Context) (Conn, error) { return ibmmq.Open(ctx, qm, ibmmq.Options{QMgr: "QM2"}) },
+		Retry: func() time.Duration { return time.Second }, Logger: hclog.NewNullLogger(), Up: func() {},
+	})
+	go link.Run(t.Context())
+	<-link.Tried()
+	return NewSource(link, SourceOptions{QMgr: "QM2", Wants: Wants{
+		Observe: rules.Observing().Selector("QM2"), Needs: func() situations.Needs { return rules.Needs("QM2") },
+	}})
+}
+
+func TestSurvey_OpensNoQueueAndCannotFailTheSample(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
 		qm := &partialRepository{}
-		link := NewLink(LinkOptions{
-			Dial:  func(ctx context.Context) (Conn, error) { return ibmmq.Open(ctx, qm, ibmmq.Options{QMgr: "QM2"}) },
-			Retry: func() time.Duration { return time.Second }, Logger: hclog.NewNullLogger(), Up: func() {},
-		})
-		go link.Run(t.Context())
-		<-link.Tried()
-		source := NewSource(link, SourceOptions{QMgr: "QM2", Wants: Wants{
-			Observe: rules.Observing().Selector("QM2"), Needs: func() situations.Needs { return rules.Needs("QM2") },
-		}})
+		source := surveyBesideActingRule(t, qm)
 		sample := func(after time.Duration, otherKnown bool, surveys int) {
 			t.Helper()
 			time.Sleep(after)
@@ -96,6 +103,34 @@ situations:
 		sample(observedPause, true, 4)
 		if !slices.Equal(qm.subscribed, []string{"ACTS"}) {
 			t.Errorf("subscribed to %q", qm.subscribed)
+		}
+	})
+}
+
+func TestSurvey_SlowInquiryLeavesTheTimeToActingRules(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		qm := &partialRepository{takes: 12 * time.Second}
+		source := surveyBesideActingRule(t, qm)
+		var waited time.Duration
+		for begin := time.Now(); time.Since(begin) < 10*time.Minute; time.Sleep(2 * time.Second) {
+			surveys, asked := qm.surveys, time.Now()
+			obs, err := source.Sample(t.Context())
+			if err != nil || len(obs.Rows) != 2 {
+				t.Fatalf("sample %+v, %v", obs, err)
+			}
+			waited += time.Since(asked)
+			if known := !slices.Contains(obs.Rows[1].Missing, "IPPROCS"); known != (qm.surveys > surveys) {
+				t.Fatalf("after %d surveys the observed queue is known: %v", qm.surveys, known)
+			}
+		}
+		if problems := source.Latest().Problems; waited > 90*time.Second || len(problems) != 1 {
+			t.Errorf("the samples waited %v of 10 minutes; problems %q", waited, problems)
+		}
+		qm.takes = 0
+		time.Sleep(3 * time.Minute)
+		if _, err := source.Sample(t.Context()); err != nil || len(source.Latest().Problems) > 0 {
+			t.Errorf("after a fast inquiry: %v, problems %q", err, source.Latest().Problems)
 		}
 	})
 }
