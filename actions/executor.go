@@ -18,6 +18,7 @@ type executor struct {
 	slots            *slots                    // for programs, commands and webhooks
 	changeSlots      chan struct{}             // semaphore for changes of queues
 	moveSlots        chan struct{}             // semaphore for runs that move messages
+	peerSlots        chan struct{}             // semaphore for asking the peers; only the observer has one
 	journaledResults map[string]journal.Result // results of finished attempts, read from the journal at startup
 }
 

@@ -7,6 +7,10 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
+// maxObserverRequests limits the observer's concurrent requests to the peers, and its previews of moves. These share
+// their connections with the acting engine, whose requests would time out behind thousands of others.
+const maxObserverRequests = 2
+
 // newObserver returns the engine for the rules that have `observe: true`. It decides as the acting engine would,
 // and writes `would` instead of acting. The two engines share no lock, claim, budget, breaker or planned
 // lowering, so an observing rule cannot influence an acting one.
@@ -16,6 +20,7 @@ func newObserver(opt Options, stored *Stored) *Engine {
 	opt.Store, opt.Journal = observerStore{opt.Store}, observerJournal{opt.Journal, make(chan struct{}, 1)}
 	e := newEngine(&opt, stored)
 	e.saveLater = true
+	e.executor.peerSlots, e.executor.moveSlots = make(chan struct{}, maxObserverRequests), make(chan struct{}, maxObserverRequests)
 	return e
 }
 

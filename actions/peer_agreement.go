@@ -17,6 +17,18 @@ func (e *executor) agreeWithPeers(s *step) bool {
 	if s.decision.Kind != kindLowering || e.opt.Peers == nil || lever.isQueuePriority() {
 		return true
 	}
+	if e.peerSlots != nil {
+		if !acquire(e.workCtx, e.peerSlots) {
+			return false
+		}
+		defer func() { <-e.peerSlots }()
+		e.mu.Lock()
+		wanted := e.stillWanted(s) // the wait may have been long
+		e.mu.Unlock()
+		if !wanted {
+			return false
+		}
+	}
 	ctx, cancel := context.WithTimeout(e.workCtx, peersTimeout)
 	defer cancel()
 	e.mu.Lock()
