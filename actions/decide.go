@@ -2,6 +2,7 @@ package actions
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/situationd/situationd/situations"
 )
@@ -115,7 +116,17 @@ func decideRestoreOnHold(in *situations.Intent, index int, f *Facts) (decision, 
 	free := *f
 	free.Person = nil
 	d := decide(in, index, &free)
-	return d, d.Result == doNoChange || d.Result == doAct && d.Kind == kindRaising
+	return d, d.Result == doNoChange || d.Result == doAct && d.Kind == kindRaising && bringsBack(in, &in.Actions[index], &d, f)
+}
+
+// bringsBack reports whether a raising ends a lowering. Others are new changes, such as promoting a reserve or
+// starting a channel that a person has stopped.
+func bringsBack(in *situations.Intent, a *situations.Action, d *decision, f *Facts) bool {
+	isQueue := f.Target.Item().Group == situations.GroupQueue
+	return a.Verb == situations.VerbRevert || in.Edge == situations.EdgeClear || slices.ContainsFunc(d.Changes, func(c change) bool {
+		return f.Outs.get(f.Target, c.Attr) != nil || f.Claims.get(f.Target, c.Attr) != nil ||
+			isQueue && (c.Before == "0" || c.Before == situations.Disabled)
+	})
 }
 
 // checkOnlyIf reports whether an action's only_if is true. If not, it returns the decision. The condition

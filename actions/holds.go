@@ -19,7 +19,7 @@ type PersonHold struct {
 	Reason string    `json:"reason,omitempty"`
 	Since  time.Time `json:"since"`
 	Until  time.Time `json:"until,omitzero"` // zero: until it is released
-	// AllowRestore lets instances come back: changes that raise a value still run.
+	// AllowRestore lets instances come back: changes that end a lowering still run.
 	AllowRestore bool `json:"allow_restore,omitempty"`
 	// Shared is set once the hold has a record in the queue manager, where every daemon sees it.
 	Shared bool `json:"shared,omitempty"`

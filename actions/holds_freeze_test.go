@@ -3,6 +3,8 @@ package actions
 import (
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/situations"
 )
 
 func freeze(t *testing.T, w *world) {
@@ -67,4 +69,38 @@ func TestFreeze_TheLastInstanceGuardStillRestores(t *testing.T) {
 		w.pass(6)
 		w.want(attrPut, enabled)
 	})
+}
+
+func TestFreeze_RaisesOnlyWhatIsLowered(t *testing.T) {
+	priority := func(value string) situations.Action {
+		return situations.Action{Verb: situations.VerbPriority, Value: value}
+	}
+	start, stop := situations.Action{Verb: situations.VerbStartChannel}, situations.Action{Verb: situations.VerbStopChannel, AllowLast: true}
+	channel := situations.ChannelItem("TO.QM2").String()
+	for name, c := range map[string]struct {
+		item, attr, value string
+		before            []situations.Action
+		raise             situations.Action
+		want              string
+	}{
+		"a promotion":                 {queueName, attrPriority, "5", nil, priority("9"), "5"},
+		"a queue that a rule lowered": {queueName, attrPriority, "5", []situations.Action{priority("2")}, priority("5"), "5"},
+		"a queue that was found at 0": {queueName, attrPriority, "0", nil, priority("1"), "1"},
+		"a channel stopped by hand":   {channel, attrStatus, situations.Stopped, nil, start, situations.Stopped},
+		"a channel stopped by a rule": {channel, attrStatus, situations.Started, []situations.Action{stop}, start, situations.Started},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(w *world) { w.item, w.values[c.attr] = c.item, c.value }, func(t *testing.T, w *world) {
+				if c.before != nil {
+					w.tick(w.intent("Down", open, c.before...))
+					w.pass(2)
+					w.want(c.attr, c.before[0].Wanted())
+				}
+				freeze(t, w)
+				w.tick(w.intent("Up", open, c.raise))
+				w.pass(3)
+				w.want(c.attr, c.want)
+			})
+		})
+	}
 }
