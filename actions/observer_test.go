@@ -20,7 +20,11 @@ func (p distantPeer) Look(ctx context.Context, _ string) (PeerLook, error) {
 		return PeerLook{Absent: []string{"timeout"}}, nil
 	}
 	defer func() { <-p.slots }()
-	time.Sleep(100 * time.Millisecond)
+	select {
+	case <-time.After(100 * time.Millisecond): // the round trip, in the bubble's time
+	case <-ctx.Done():
+		return PeerLook{Absent: []string{"timeout"}}, nil
+	}
 	return PeerLook{Instances: []PeerInstance{{QMgr: "QM3", QMID: "QM3_C", Queue: queueName, Put: true}}}, nil
 }
 
