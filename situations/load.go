@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -57,7 +58,8 @@ func loadWithBudget(budget int, std Standards, files ...File) (*RuleSet, []Probl
 		d := yamlfile.Read(f, ruleKind)
 		docs = append(docs, d)
 		rs.Files = append(rs.Files, f.Name)
-		fmt.Fprintf(digest, "%d %s\n%s", len(f.Data), f.Name, f.Data)
+		// Without the folder, so that daemons with equal files in different folders have one revision.
+		fmt.Fprintf(digest, "%d %s\n%s", len(f.Data), filepath.Base(f.Name), f.Data)
 		if used.addFile(d, len(f.Data)) && d.Root != nil {
 			newLoader(d, rs, used, std).readFile()
 		}

@@ -343,7 +343,7 @@ func TestLoad_TwoFiles(t *testing.T) {
 		t.Errorf("problems: %v", ps)
 	}
 	one, _ := Load(a)
-	again, _ := Load(a)
+	again, _ := Load(File{Name: "/another/folder/" + a.Name, Data: a.Data})
 	a.Data = append(a.Data, '\n')
 	other, _ := Load(a)
 	if one.Revision != again.Revision || one.Revision == other.Revision {
