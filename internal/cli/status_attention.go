@@ -22,7 +22,7 @@ func writeAttention(a *httpapi.Attention, line func(format string, args ...any))
 	shown := a.Problems[:min(len(a.Problems), maxPrintedConcerns)]
 	for i := range shown {
 		p := &shown[i]
-		text := strings.Join(strings.Fields(p.Problem+" "+p.Did+" "+p.Helps), " ")
+		text := strings.Join(strings.Fields(p.Problem+" "+withVerb(p.Did)+" "+p.Helps), " ")
 		if p.Item != "" {
 			text = p.Item + ": " + text
 		}
@@ -31,6 +31,14 @@ func writeAttention(a *httpapi.Attention, line func(format string, args ...any))
 	if n := a.NeedYou + a.Elsewhere - len(shown); n > 0 {
 		line("needs you: %d more; the console lists them", n)
 	}
+}
+
+// withVerb completes a text from the console's column "What situationd did", which a line of the status lacks.
+func withVerb(did string) string {
+	if rest, ok := strings.CutPrefix(did, "Nothing"); ok {
+		return "situationd did nothing" + rest
+	}
+	return did
 }
 
 // writeLastReaders prints the applications that last read the queues of active items, and have gone.
