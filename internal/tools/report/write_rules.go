@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/importer/ruletext"
+	"github.com/situationd/situationd/internal/wording"
 )
 
 // mqName matches the names of IBM MQ. Other texts could be patterns or commands, so no file gets them.
@@ -24,9 +25,11 @@ func (r *Report) WriteRules(w io.Writer) error {
 	r.writePreface(comment)
 	comment("These rules only observe. Remove observe: true when each \"would\" in `situationd actions` is right.")
 	comment("They move no messages: MQ cannot tell whether their order matters, so the application's owner decides.")
-	byClusters := map[string][]string{}
+	byClusters, unprepared := map[string][]string{}, []string(nil)
 	for i := range r.Queues {
 		switch q := &r.Queues[i]; {
+		case q.Advice == Prepare:
+			unprepared = append(unprepared, q.Name+" ("+q.Reason+")")
 		case q.Advice != Protect:
 		case !isLiteral(q.Name) || slices.ContainsFunc(q.Clusters, func(c string) bool { return !mqName.MatchString(c) }):
 			comment(fmt.Sprintf("The queue %q is left out, because a rule cannot name it or its cluster.", q.Name))
@@ -34,6 +37,9 @@ func (r *Report) WriteRules(w io.Writer) error {
 			clusters := ruletext.Names(q.Clusters)
 			byClusters[clusters] = append(byClusters[clusters], q.Name)
 		}
+	}
+	if len(unprepared) > 0 {
+		comment("Left out until prepared: " + wording.List(unprepared, maxNamed) + ".")
 	}
 	if len(byClusters) == 0 {
 		comment("No queue has the advice protect.")

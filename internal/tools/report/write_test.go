@@ -62,6 +62,16 @@ func TestWriteRules(t *testing.T) {
 	rulesOf(t, written(t, merge(servedPart(ready, ready)).WriteRules))
 }
 
+func TestWriteRules_NamesUnpreparedQueues(t *testing.T) {
+	t.Parallel()
+	bound := Definition{Priority: 5, DefBind: "OPEN"}
+	text := written(t, merge(servedPart(bound, bound, "ORDERS")).WriteRules)
+	if !strings.Contains(text, "# Left out until prepared: ORDERS (DEFBIND is OPEN).\n") {
+		t.Error(text)
+	}
+	rulesOf(t, written(t, merge(servedPart(bound, bound, invalidNames...)).WriteRules))
+}
+
 // commandsOf returns the lines that are no comments.
 func commandsOf(t *testing.T, r *Report) (commands []string) {
 	t.Helper()
