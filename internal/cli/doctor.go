@@ -2,12 +2,14 @@ package cli
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/tools/doctor"
 	"github.com/situationd/situationd/mqengine"
 )
@@ -39,6 +41,7 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 				return cmdutil.Usagef("%w", err)
 			}
 			report := doctor.Examine(cmd.Context(), cfg, dir)
+			checkDaemon(cmd.Context(), env, report, dir)
 			if format == "json" {
 				err = writeJSON(env.Stdout, report)
 			} else {
@@ -61,4 +64,25 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 	cmd.Flags().StringVar(&data, "data", "", "data folder (default: data in the file, SITUATIOND_DATA, the system's folder)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	return cmd
+}
+
+// checkDaemon adds whether the daemon runs with its current file. The other findings judge only the files,
+// so they call a queue protected even if no daemon acts on them.
+func checkDaemon(ctx context.Context, env *cmdutil.Env, report *doctor.Report, data string) {
+	var status httpapi.Status
+	client, err := (&daemonFlags{qmgr: report.QMgr, data: data}).find(env)
+	if err == nil {
+		err = client.get(ctx, "/api/v1/status", &status)
+	}
+	if err != nil {
+		report.Add(doctor.Note, "daemon", "", "these findings apply only while the daemon runs; %v", err)
+		return
+	}
+	for _, w := range status.Warnings {
+		if w.Code == httpapi.RestartNeeded {
+			report.Add(doctor.Warning, "daemon", "", "%s", w.Text)
+			return
+		}
+	}
+	report.Add(doctor.OK, "daemon", "", "runs")
 }

@@ -27,7 +27,7 @@ import (
 const (
 	warnWatchesNothing  = httpapi.WatchesNothing
 	warnNotMeasured     = "not-measured"
-	warnRestart         = "restart-needed"
+	warnRestart         = httpapi.RestartNeeded
 	warnNoTLS           = "channel-without-tls"
 	warnUnreadable      = "unreadable"
 	warnBadRecord       = httpapi.BadRecord

@@ -5,6 +5,9 @@ import "time"
 // WatchesNothing is the code of warnings about a situation without items.
 const WatchesNothing = "watches-nothing"
 
+// RestartNeeded is the code of the warning that the daemon file has changed since the start.
+const RestartNeeded = "restart-needed"
+
 // UnseenChange is the code of warnings about a change that a member of the cluster has not confirmed.
 // In these warnings, Since is the time of the change.
 const UnseenChange = "unseen-change"

@@ -18,7 +18,7 @@ const (
 	Missing State = "missing" // the daemon cannot do all that its files ask for
 	Warning State = "warning" // it can, but a person should know of a limit or a risk
 	Unknown State = "unknown" // the check was not possible
-	Note    State = "note"    // it matters only once an observing rule acts
+	Note    State = "note"    // it does not matter yet, or not on this queue manager
 )
 
 // Finding is the result of one check.

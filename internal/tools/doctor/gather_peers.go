@@ -58,6 +58,32 @@ func (x *examination) askMembers(ctx context.Context, obs *situations.Observatio
 	}
 }
 
+// findElsewhere returns the queues that another member reports. All hosts usually have the same rules,
+// so only a name that no member knows is a mistake.
+func (x *examination) findElsewhere(ctx context.Context, queues []string) map[string]bool {
+	if x.peers == nil || len(queues) == 0 {
+		return nil
+	}
+	defer x.peers.CloseIdle()
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	var others []string
+	for _, m := range x.peers.Members() {
+		if m.QMgr != x.report.QMgr {
+			others = append(others, m.QMgr)
+		}
+	}
+	x.peers.RefreshMembers(ctx, others) // a silent member leaves its queues missing
+	found, now := map[string]bool{}, time.Now()
+	for _, queue := range queues {
+		found[queue] = slices.ContainsFunc(others, func(qmgr string) bool {
+			_, ok := x.peers.Latest(queue, qmgr, "", now)
+			return ok
+		})
+	}
+	return found
+}
+
 // addAnswers reports each peer. A silent peer is only a warning: the findings about each queue show
 // whether a rule needs it.
 func (x *examination) addAnswers(answers []peers.Answer) {

@@ -19,6 +19,8 @@ type Facts struct {
 	ReplyDepth int
 	// Unreadable has one line for each part of the sample that could not be read.
 	Unreadable []string
+	// Elsewhere has the queues that rules name and the sample lacks, if another member reports an instance.
+	Elsewhere map[string]bool
 	// PartlySurveyed is set if a rule observes all queues, and the user may not display some of them.
 	PartlySurveyed bool
 	// NoLockQueue is set if the queue that the acting daemon keeps open does not exist.

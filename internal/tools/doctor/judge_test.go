@@ -96,6 +96,8 @@ func TestJudge_FindsWhatIsMissing(t *testing.T) {
 			want: "missing: monitoring: the rules use LGETAGE, which Q lacks: its monitoring is off: ALTER QMGR MONQ(MEDIUM) and ALTER QLOCAL('Q') MONQ(MEDIUM)"},
 		{name: "the second name in another case", rule: strings.Replace(hangs[5:], "Q}", "[A, q]}", 1), row: func(r *situations.Row, _ *situations.Attributes) { r.Clusters = nil },
 			facts: func(f *Facts) { f.Rights[self] = []string{"ALL"} }, want: "missing: queues: there is no such queue, or the user may not display it: A, q; Q exists"},
+		{name: "a queue of another member", rule: lowerByPut + strings.Replace(hangs, "Q}", "FAR}", 1),
+			facts: func(f *Facts) { f.Elsewhere = map[string]bool{"FAR": true} }, want: "note: queues: other members have FAR, and QM2 shows no instance"},
 		{name: "MONQ of another queue", rule: lowerByPut + strings.Replace(hangs, "Q}", "TIMED}", 1), row: unmonitored,
 			facts: func(f *Facts) {
 				f.Sample.Rows = append(f.Sample.Rows, situations.Row{Queue: "TIMED", Env: situations.Attributes{}})

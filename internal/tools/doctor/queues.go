@@ -13,7 +13,15 @@ import (
 // watched checks that the rules find their queues, channels and listeners.
 func (j *judge) watched() {
 	names, found, before := j.Rules.Needs(j.Sample.QMgr).Queues, map[string]bool{}, len(j.Findings)
-	if absent := j.absent(); len(absent) > 0 {
+	var absent, elsewhere []string
+	for _, name := range j.absent() {
+		if j.Elsewhere[name] {
+			elsewhere = append(elsewhere, name)
+		} else {
+			absent = append(absent, name)
+		}
+	}
+	if len(absent) > 0 {
 		why := "there is no such queue"
 		if j.Config.QueueManager.Features().Careful { // a queue that may not be displayed can look absent
 			why += ", or the user may not display it"
@@ -21,7 +29,7 @@ func (j *judge) watched() {
 		text := why + ": " + wording.List(absent, maxNamed) + j.otherCase(absent)
 		j.Findings = append(j.Findings, Finding{State: Missing, Check: "queues", Text: text, Queues: absent})
 	} else {
-		j.unmatched()
+		j.unmatched(elsewhere)
 	}
 	for _, s := range j.running() {
 		for _, row := range j.rowsOf(s) {
@@ -36,6 +44,10 @@ func (j *judge) watched() {
 	case len(j.Findings) == before:
 		j.Add(OK, "queues", "", "%d watched", len(found))
 	}
+	if len(elsewhere) > 0 {
+		text := "other members have " + wording.List(elsewhere, maxNamed) + ", and " + j.Sample.QMgr + " shows no instance"
+		j.Findings = append(j.Findings, Finding{State: Note, Check: "queues", Text: text, Queues: elsewhere})
+	}
 	for _, problem := range j.Unreadable {
 		j.Add(Missing, "queues", "", "%s", problem)
 	}
@@ -49,10 +61,12 @@ func (f *Facts) absent() []string {
 	})
 }
 
-// unmatched reports the rules that match no object of the queue manager.
-func (j *judge) unmatched() {
+// unmatched reports the rules that match no object of the queue manager, and name no queue of another member.
+func (j *judge) unmatched(elsewhere []string) {
 	sampled := []situations.Group{"", situations.GroupQueue, situations.GroupChannel, situations.GroupListener}
-	rules := situations.RuleSet{Situations: slices.DeleteFunc(j.running(), func(s *situations.Situation) bool { return !slices.Contains(sampled, s.Watch.Group) })}
+	rules := situations.RuleSet{Situations: slices.DeleteFunc(j.running(), func(s *situations.Situation) bool {
+		return !slices.Contains(sampled, s.Watch.Group) || slices.ContainsFunc(elsewhere, s.Watch.Queue.Exactly)
+	})}
 	for _, u := range rules.Unfound(j.Sample) {
 		j.Add(Missing, "queues", "", "%s finds no %s: %s", u.Situation, u.Names, u.Reason)
 	}
