@@ -49,7 +49,7 @@ func waitPropagated(ctx context.Context, env *cmdutil.Env, client *daemonClient,
 			fmt.Fprintf(env.Stderr, "%s: local change done; nobody can tell who else knows of it\n", queue)
 		case len(seen.UnseenBy) > 0:
 			missing++
-			fmt.Fprintf(env.Stderr, "%s: local change done, %d of %s informed; not yet %s\n", queue, len(seen.SeenBy), wording.Count(all, "peer"), strings.Join(seen.UnseenBy, ", "))
+			fmt.Fprintf(env.Stderr, "%s: local change done, %d of %d peers informed; not yet %s\n", queue, len(seen.SeenBy), all, strings.Join(seen.UnseenBy, ", "))
 		default:
 			fmt.Fprintf(env.Stderr, "%s: seen by %s\n", queue, strings.Join(seen.SeenBy, ", "))
 		}

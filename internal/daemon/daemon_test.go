@@ -112,6 +112,11 @@ func (w *world) start(o Options) *daemon {
 			w.t.Error(err)
 		}
 	})
+	w.eventually("the first load is recorded, as it is before the API answers", func() bool {
+		a.rulesJournal.mu.Lock()
+		defer a.rulesJournal.mu.Unlock()
+		return a.rulesJournal.last.Revision == a.rules.Load().Revision
+	})
 	return d
 }
 
