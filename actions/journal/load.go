@@ -2,11 +2,11 @@ package journal
 
 import "github.com/situationd/situationd/situations"
 
-// EdgeLoad and ActionLoad mark the line that records a load of rules.
-const (
-	EdgeLoad   situations.Edge = "load"
-	ActionLoad                 = "load rules"
-)
+// EdgeLoad is the edge of the line that records a load of rules.
+const EdgeLoad situations.Edge = "load"
+
+// ActionLoad is the action of that line.
+const ActionLoad = "load rules"
 
 // RulesLoad describes one load of rules. The line's Before and After are the old and the new revision. Before is
 // nil if the daemon knows of no earlier rules. By is start, changed files, SIGHUP, or the user who asked.

@@ -14,7 +14,6 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -147,13 +146,13 @@ func httpDocument() []byte {
 	var b bytes.Buffer
 	b.WriteString(apiIntroduction)
 	for _, section := range sections {
-		fmt.Fprintf(&b, "\n## %s\n\n| request | answer | parameters | status codes other than 200 |\n|---|---|---|---|\n", section)
+		fmt.Fprintf(&b, "\n## %s\n\n| request | answer | parameters |\n|---|---|---|\n", section)
 		for i := range endpoints {
 			e := &endpoints[i]
 			if e.section != section {
 				continue
 			}
-			var params, codes []string
+			var params []string
 			for _, p := range e.allParameters() {
 				if p.kind != "path" {
 					params = append(params, "`"+p.name+"`")
@@ -162,14 +161,11 @@ func httpDocument() []byte {
 			if e.body != nil {
 				params = append(params, "JSON: "+keysOf(reflect.TypeOf(e.body)))
 			}
-			for _, code := range slices.Sorted(maps.Keys(e.codes)) {
-				codes = append(codes, strconv.Itoa(code))
-			}
 			who := ""
 			if e.operator {
 				who = " (operators)"
 			}
-			fmt.Fprintf(&b, "| `%s %s`%s | %s | %s | %s |\n", e.method, e.path, who, strings.ReplaceAll(e.summary, "|", `\|`), strings.Join(params, " "), strings.Join(codes, " "))
+			fmt.Fprintf(&b, "| `%s %s`%s | %s | %s |\n", e.method, e.path, who, strings.ReplaceAll(e.summary, "|", `\|`), strings.Join(params, " "))
 		}
 	}
 	b.WriteString("\n## Parameters\n\n| parameter | |\n|---|---|\n")
@@ -199,7 +195,7 @@ func keysOf(t reflect.Type) string {
 const apiIntroduction = `# The HTTP API
 
 A daemon serves this API on the port of ` + "`http`" + ` in its file, and on ` + "`daemon.sock`" + ` in its folder.
-` + "`GET /api/v1/openapi.json`" + ` describes every field of every answer, as an OpenAPI 3.1 document.
+` + "`GET /api/v1/openapi.json`" + ` describes every status code and field, as an OpenAPI 3.1 document.
 
     curl -s http://127.0.0.1:9420/api/v1/overview
     curl -s --unix-socket /var/lib/situationd/daemon/QM2/daemon.sock http://daemon/api/v1/status

@@ -82,7 +82,7 @@ func drawRequest(t *rapid.T) (req api.Request, body []byte) {
 		return api.TransferReq{
 			From: name, To: name, Max: int(n), Start: true, Nonpersistent: rapid.Bool().Draw(t, "nonpersistent"), DryRun: true,
 			Skip:   []api.MoveKey{{MsgId: drawID(t, "id"), PutDateTime: 7}},
-			Step: api.TransferStep(rapid.IntRange(0, 3).Draw(t, "step")),
+			Step:   api.TransferStep(rapid.IntRange(0, 3).Draw(t, "step")),
 			ToQMgr: name, BindTo: []string{name, "QM3"}, After: &api.MoveKey{PutDateTime: 8}, MaxLength: int(n), Rejections: []api.Rejection{{Key: api.MoveKey{PutDateTime: 9}, Reason: mqi.MQRC_MD_ERROR}},
 		}, nil
 	case 12:

@@ -77,11 +77,13 @@ func (s *Scan) file(path string, newest bool, read *progressReader) error {
 // grows reports whether a daemon is still writing the record at the end of a file.
 func grows(file *os.File, size int64) bool {
 	const patience, step = 2 * time.Second, 50 * time.Millisecond
+	tick := time.NewTicker(step)
+	defer tick.Stop()
 	for range patience / step {
 		if info, err := file.Stat(); err == nil && info.Size() > size {
 			return true
 		}
-		time.Sleep(step)
+		<-tick.C
 	}
 	return false
 }
