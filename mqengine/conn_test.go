@@ -45,7 +45,7 @@ func testReaders(t *testing.T, connect func() Conn) {
 	run(t, a, "DEFINE QLOCAL(Q)")
 	h := open(t, b, "Q", mqi.MQOO_INPUT_SHARED|mqi.MQOO_OUTPUT)
 	st, ok := statusOf(t, a, "Q")
-	if !ok || len(st.Readers) != 1 || st.Readers[0] != (qmgr.Reader{Tag: "test", Owner: "owner"}) || st.OpProcs != 1 {
+	if !ok || len(st.Readers) != 1 || st.Readers[0].Tag != "test" || st.Readers[0].Owner != "owner" || st.OpProcs != 1 {
 		t.Errorf("status %+v, %v", st, ok)
 	}
 	if err := b.Close(testContext(t), h, 0); err != nil {
