@@ -84,7 +84,12 @@ func (sb *sampleBuilder) convertTimes(out *Sample) {
 		out.Displayed[d] = Rows(result)
 	}
 	if needed && !c.hasZone() {
-		out.Problems = append(out.Problems, fmt.Sprintf("the time zone of %s is not known yet, so ages such as LGETAGE, LPUTAGE and UPTIME "+
-			"are unknown until it shows a recent time; name the zone in queue_manager.time_zone", sb.conn.about.Name))
+		out.Problems = append(out.Problems, UnknownZone(sb.conn.about.Name))
 	}
+}
+
+// UnknownZone returns the problem that a sample has until the time zone of its queue manager is learned.
+func UnknownZone(qmgr string) string {
+	return fmt.Sprintf("the time zone of %s is not known yet, so ages such as LGETAGE, LPUTAGE and UPTIME "+
+		"are unknown until it shows a recent time; name the zone in queue_manager.time_zone", qmgr)
 }

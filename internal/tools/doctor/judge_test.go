@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/situations"
@@ -107,6 +108,10 @@ func TestJudge_FindsWhatIsMissing(t *testing.T) {
 			want: "missing: command server: is STOPPED, so no command of the daemon gets an answer: strmqcsv QM2"},
 		{name: "a small reply queue", rule: moveAway, facts: func(f *Facts) { f.ReplyDepth = 1 },
 			want: "missing: reply queue: it has room for 1 message, and the answers about 1 queue need more: ALTER QMODEL(SYSTEM.DEFAULT.MODEL.QUEUE) MAXDEPTH(2)"},
+		{name: "an unknown time zone", rule: moveAway, facts: func(f *Facts) {
+			f.Unreadable, f.Rights[self] = []string{ibmmq.UnknownZone("QM2")}, []string{"ALL"}
+		},
+			want: "warning: queues: the time zone of QM2 is not known yet"},
 		{name: "z/OS", rule: moveAway, facts: func(f *Facts) { f.Unproven = "z/OS" }, want: "missing: platform: changes on z/OS were never tested"},
 		{name: "automation", rule: moveAway, facts: func(f *Facts) {
 			f.Config.Automation, f.Rights[Object{"QUEUE", "SYSTEM.ADMIN.CONFIG.EVENT"}] = []string{"ansible"}, []string{"BROWSE"}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
@@ -49,7 +50,11 @@ func (j *judge) watched() {
 		j.Findings = append(j.Findings, Finding{State: Note, Check: "queues", Text: text, Queues: elsewhere})
 	}
 	for _, problem := range j.Unreadable {
-		j.Add(Missing, "queues", "", "%s", problem)
+		state := Missing
+		if problem == ibmmq.UnknownZone(j.Sample.QMgr) { // a daemon learns the zone from later samples
+			state = Warning
+		}
+		j.Add(state, "queues", "", "%s", problem)
 	}
 }
 
