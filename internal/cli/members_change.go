@@ -125,6 +125,9 @@ func (c *memberChange) run(ctx context.Context, env *cmdutil.Env, which *daemonF
 	report.Members = estate.Each(ctx, chosen, options, func(ctx context.Context, m *estate.Daemons) outcome {
 		o := outcome{QMgr: m.QMgr, Changes: []string{}}
 		c.apply(ctx, m, &o)
+		if s := m.Speaker(); report.DryRun && s != nil && s.Status.Refusal != "" {
+			o.Notes = append(o.Notes, "--yes would be refused: "+s.Status.Refusal)
+		}
 		o.OK = o.Error == ""
 		return o
 	})

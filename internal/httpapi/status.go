@@ -20,6 +20,8 @@ type Status struct {
 	Waits string `json:"waits,omitempty"`
 	// SampleError is the reason why the last sample failed, or empty.
 	SampleError string `json:"sample_error,omitempty"`
+	// Refusal is the reason why the caller may change nothing, or empty. Only a filtered status has it.
+	Refusal string `json:"refusal,omitempty"`
 	// Accepted is a one-line summary of the newest report of situationd accept, or "".
 	Accepted string `json:"accepted"`
 	Observe  bool   `json:"observe"`

@@ -40,7 +40,11 @@ func (a *api) status(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if filter != (StatusFilter{}) {
-		a.json(w, http.StatusOK, a.daemon.StatusOf(filter).withLists())
+		status := a.daemon.StatusOf(filter).withLists()
+		if by, ok := a.who(r); !ok {
+			status.Refusal = Refusal(by).Error()
+		}
+		a.json(w, http.StatusOK, status)
 		return
 	}
 	body, err := a.whole.get(r.Context())
