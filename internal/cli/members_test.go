@@ -150,6 +150,12 @@ func TestMembers_NothingChangesWithoutYes(t *testing.T) {
 	s.wantPosts("")
 }
 
+func TestMembers_ReportOfSilentMembersClaimsNothing(t *testing.T) {
+	t.Parallel()
+	s := newMockSite(t, []mockHost{{get: anotherName}})
+	s.want("report", 4, `^The queues of the queue managers that did not answer are unknown\.$`)
+}
+
 func TestMembers_ReleaseAndRevertReportWhatStays(t *testing.T) {
 	t.Parallel()
 	const hold, shared = `,"holds":[{"queue":"Q"}]`, `,"holds":[{"queue":"Q","shared":true}]`

@@ -115,7 +115,11 @@ func printReport(env *cmdutil.Env, format string, r *report.Report) error {
 		return r.WriteMQSC(env.Stdout)
 	}
 	if len(r.Queues) == 0 {
-		_, err := fmt.Fprintln(env.Stdout, r.Headline()+"\nNo sample of this time has a cluster queue.")
+		text := "No sample of this time has a cluster queue."
+		if len(r.Silent) > 0 {
+			text = "The queues of the queue managers that did not answer are unknown."
+		}
+		_, err := fmt.Fprintln(env.Stdout, r.Headline()+"\n"+text)
 		return err
 	}
 	t := cmdutil.NewTable(cmdutil.Column{Head: "QUEUE", Least: 20}, cmdutil.Column{Head: "INSTANCES", Spare: true}, cmdutil.Column{Head: "RULE", Least: 8, Spare: true},

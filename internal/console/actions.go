@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/tools/report"
 )
 
 // ActionsView is the journal, newest attempt first.
@@ -234,7 +235,7 @@ func writeCSV(w http.ResponseWriter, list []Action) error {
 	for i := range list {
 		a := &list[i]
 		row := []string{
-			a.Time.UTC().Format(time.RFC3339Nano), a.QMgr, a.Item(), a.Action, stringOrEmpty(a.Before), stringOrEmpty(a.After), string(a.Result), a.Reason, a.By, a.Situation,
+			a.Time.UTC().Format(time.RFC3339Nano), a.QMgr, report.SpreadsheetText(a.Item()), a.Action, stringOrEmpty(a.Before), stringOrEmpty(a.After), string(a.Result), a.Reason, a.By, a.Situation,
 			string(a.Edge), a.MQSC, strconv.Itoa(a.Moved), strconv.Itoa(a.Remaining), strconv.FormatInt(a.DurationMS, 10), a.ID, strconv.Itoa(a.Attempt),
 		}
 		for i := range row {

@@ -52,6 +52,15 @@ func TestViews_TextStaysText(t *testing.T) {
 	}
 }
 
+func TestActions_CSVKeepsANumericQueueName(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, testRules)
+	w.journal(t, &journal.Entry{ID: "1", Attempt: 1, QMgr: "QM2", Queue: "007", Action: "hold", Result: "done"})
+	if _, table := w.get(t, "/actions?format=csv"); !strings.Contains(table, ",QM2,'007,hold,") {
+		t.Error(table)
+	}
+}
+
 // checkMarkup fails on anything that only a text could have brought into a page.
 func checkMarkup(t *testing.T, path, page string) {
 	t.Helper()

@@ -231,7 +231,7 @@ func (d *Daemon) applyRules(rules *situations.RuleSet) {
 		needs.Attributes = append(slices.Clone(needs.Attributes), "GET", "MAXDEPTH")
 	}
 	if d.sampleLog != nil { // the report reads them from the recorded samples
-		needs.Attributes = append(slices.Clone(needs.Attributes), "GET", "DEFBIND")
+		needs.Attributes = append(slices.Clone(needs.Attributes), "GET", "DEFBIND", "SHARE")
 	}
 	// Samples also cover items that no rule watches any more, until their values are restored.
 	d.source.SetWants(backend.Wants{

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -29,6 +30,9 @@ type collector struct {
 	lastFailure error  // of a sample in the period
 	repository  bool   // the last sample reached a full repository, so an instance that it lacks is deleted
 	tooMany     bool
+	// hasShare is set once a row has SHARE. Earlier releases recorded NOSHARE for all queues if no rule made
+	// them ask IBM MQ for it.
+	hasShare bool
 }
 
 // localQueue is the state of one queue. It has no timelines until it is in a cluster or a rule acts on it.
@@ -182,8 +186,10 @@ func (c *collector) takeDefinitions(q *localQueue, row *situations.Row) {
 	}
 	if readable {
 		row, q.row.InstancesKnown = withKnownGet(row), row.InstancesKnown
+		c.hasShare = c.hasShare || env.SHARE == "YES"
 		q.instances[0].Definition = Definition{
-			Seen: c.last, Priority: env.CLWLPRTY, DefBind: env.DEFBIND, Triggered: row.Triggered(),
+			Seen: c.last, Priority: env.CLWLPRTY, Rank: env.CLWLRANK, DefBind: env.DEFBIND, Triggered: row.Triggered(),
+			NoShare:     row.Type == "QLOCAL" && env.SHARE == "NO" && !slices.Contains(row.Missing, "SHARE"),
 			GetDisabled: row.BaseGetDisabled || row.Type != "QALIAS" && env.GET == situations.Disabled && !slices.Contains(row.Missing, "GET"),
 		}
 	}
@@ -196,9 +202,9 @@ func (c *collector) takeRemote(q *localQueue, row *situations.Row) {
 	for i := range row.Instances {
 		in := &row.Instances[i]
 		if in.Local {
-			if local := q.instances[0]; local.DefBind == "" {
-				local.DefBind = in.DefBind // samples have the queue's own DEFBIND only if a rule needs it
-			}
+			local := q.instances[0]
+			local.DefBind = cmp.Or(local.DefBind, in.DefBind) // samples have the queue's own DEFBIND only if a rule needs it
+			local.ChannelRank, local.ChannelPriority = in.ChannelRank, in.ChannelPrty
 			continue
 		}
 		n := slices.IndexFunc(q.instances[1:], func(t *timeline) bool { return t.QMgr == in.QMgr }) + 1
@@ -208,7 +214,9 @@ func (c *collector) takeRemote(q *localQueue, row *situations.Row) {
 		if n > listed { // the listed instances gather at the front; one in several clusters is listed again
 			listed++
 			q.instances[listed], q.instances[n] = q.instances[n], q.instances[listed]
-			q.instances[listed].Definition = Definition{Seen: c.last, Priority: in.ClwlPrty, DefBind: in.DefBind}
+			q.instances[listed].Definition = Definition{
+				Seen: c.last, Priority: in.ClwlPrty, Rank: in.ClwlRank, ChannelRank: in.ChannelRank, ChannelPriority: in.ChannelPrty, DefBind: in.DefBind,
+			}
 			c.timelines.set(q.instances[listed], c.last, reportedService(in), in.Peer.CurDepth)
 		}
 	}
@@ -231,6 +239,19 @@ func reportedService(in *situations.Instance) situations.Service {
 	return situations.ServiceUnserved
 }
 
+// maybeLowered returns the queues that have the priority 0 and an acting rule.
+func (c *collector) maybeLowered() map[string]bool {
+	names := map[string]bool{}
+	for name, q := range c.queues {
+		if q.history != nil && q.instances[0].Priority == 0 {
+			if _, acts := c.rules.describe(&q.row); acts {
+				names[name] = true
+			}
+		}
+	}
+	return names
+}
+
 // part ends the collection.
 func (c *collector) part(p Period, done *tally) *Part {
 	if n := len(c.sampled); n > 0 {
@@ -247,6 +268,7 @@ func (c *collector) part(p Period, done *tally) *Part {
 		entry := PartQueue{Name: name, Type: q.row.Type, Clusters: q.row.Clusters, InstancesKnown: q.row.InstancesKnown}
 		entry.Rule, entry.Acts = c.rules.describe(&q.row)
 		done.fill(&entry)
+		q.instances[0].NoShare = q.instances[0].NoShare && c.hasShare
 		slices.SortFunc(q.instances[1:], func(a, b *timeline) int { return strings.Compare(a.QMgr, b.QMgr) })
 		for _, t := range q.instances {
 			if q.present && !t.Deleted && t.state != situations.ServiceUnknown {

@@ -44,6 +44,7 @@ func evaluate(name string, group []*instance, period Span, whole bool) Queue {
 		}
 		q.Clusters = append(q.Clusters, in.clusters...)
 		q.confirmed = q.confirmed || in.instancesKnown || len(in.clusters) == 0
+		q.loweredBefore = q.loweredBefore || in.loweredBefore
 		q.Details = append(q.Details, describe(in, all[i], period))
 		if in.acts {
 			q.acts, actingRules = true, append(actingRules, in.rule)
@@ -206,9 +207,31 @@ func (q *Queue) findings() (out []string) {
 		}
 	}
 	add("CLWLPRTY is 0", func(in *Instance) bool { return in.Priority == 0 })
+	out = append(out, q.preferred()...)
 	for _, bind := range []string{"OPEN", "GROUP"} {
 		add("DEFBIND is "+bind, func(in *Instance) bool { return in.DefBind == bind })
 	}
 	add("GET is disabled", func(in *Instance) bool { return in.GetDisabled })
+	add("NOSHARE is set", func(in *Instance) bool { return in.NoShare })
 	return out
+}
+
+// preferred returns a finding if one instance gets all messages whatever its priority, because it alone has
+// the highest of the values that the workload algorithm compares first.
+func (q *Queue) preferred() []string {
+	rest := slices.Clone(q.Details)
+	for _, step := range []struct {
+		name  string
+		value func(Instance) int
+	}{
+		{"the channel's CLWLRANK", func(in Instance) int { return in.ChannelRank }},
+		{"CLWLRANK", func(in Instance) int { return in.Rank }},
+		{"the channel's CLWLPRTY", func(in Instance) int { return in.ChannelPriority }},
+	} {
+		top := step.value(slices.MaxFunc(rest, func(a, b Instance) int { return step.value(a) - step.value(b) }))
+		if rest = slices.DeleteFunc(rest, func(in Instance) bool { return step.value(in) < top }); len(rest) == 1 {
+			return []string{step.name + " is highest on " + rest[0].QMgr}
+		}
+	}
+	return nil
 }

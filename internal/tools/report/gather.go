@@ -56,6 +56,7 @@ func Gather(ctx context.Context, s *Sources, p Period, progress func(percent int
 		return nil, err
 	}
 	done := newTally(p)
+	done.sought = c.maybeLowered()
 	if err := readJournal(ctx, s.Journal, p, done); err != nil {
 		return nil, err
 	}
@@ -75,7 +76,7 @@ func Gather(ctx context.Context, s *Sources, p Period, progress func(percent int
 }
 
 // readJournal reads from the newest line back to a day before the period, because the clock may have been
-// set back.
+// set back, and further while the tally seeks a queue.
 func readJournal(ctx context.Context, path string, p Period, done *tally) error {
 	err := journal.ReadBack(path, time.Time{}, func(line []byte) bool {
 		var e journal.Entry
@@ -83,7 +84,7 @@ func readJournal(ctx context.Context, path string, p Period, done *tally) error 
 			return true // a line that a crash cut off
 		}
 		done.add(&e)
-		return e.Time.After(p.From.Add(-24*time.Hour)) && !done.full() && ctx.Err() == nil
+		return (e.Time.After(p.From.Add(-24*time.Hour)) || len(done.sought) > 0) && !done.full() && ctx.Err() == nil
 	})
 	return errors.Join(err, ctx.Err())
 }

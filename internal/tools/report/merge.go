@@ -33,6 +33,7 @@ type instance struct {
 	kind, rule     string
 	acts           bool
 	instancesKnown bool
+	loweredBefore  bool
 	lowered, would []int64
 	moved          int
 }
@@ -84,6 +85,7 @@ func (in *instance) addOwn(q *PartQueue, newest bool) {
 	if newest {
 		in.kind, in.rule, in.acts, in.instancesKnown = q.Type, q.Rule, q.Acts, q.InstancesKnown
 	}
+	in.loweredBefore = in.loweredBefore || q.LoweredBefore
 	in.lowered, in.would, in.moved = append(in.lowered, q.Lowered...), append(in.would, q.Would...), in.moved+q.Moved
 }
 

@@ -76,6 +76,8 @@ type PartQueue struct {
 	Lowered []int64 `json:"lowered,omitempty"`
 	Would   []int64 `json:"would,omitempty"`
 	Moved   int     `json:"moved,omitempty"`
+	// LoweredBefore is set if the priority is 0 and the daemon had lowered the instance when the period began.
+	LoweredBefore bool `json:"lowered_before,omitempty"`
 }
 
 // PartInstance is the timeline of an instance. In the sampled time outside its spans, it was served.
@@ -92,8 +94,13 @@ type Definition struct {
 	Priority  int    `json:"clwlprty"` // unknownPriority if no sample showed it
 	DefBind   string `json:"defbind,omitempty"`
 	Triggered bool   `json:"triggered,omitempty"`
-	// GetDisabled and Triggered are known only for a local instance.
+	// Rank, ChannelRank and ChannelPriority count before Priority in the workload algorithm.
+	Rank            int `json:"clwlrank,omitempty"`
+	ChannelRank     int `json:"channel_clwlrank,omitempty"`
+	ChannelPriority int `json:"channel_clwlprty,omitempty"`
+	// GetDisabled, NoShare and Triggered are known only for a local instance.
 	GetDisabled bool `json:"get_disabled,omitempty"`
+	NoShare     bool `json:"noshare,omitempty"`
 	Deleted     bool `json:"deleted,omitempty"`
 }
 

@@ -56,9 +56,10 @@ type Queue struct {
 	// Details describe the instances that exist at the end of the period.
 	Details []Instance `json:"details"`
 
-	acts      bool // an instance has an acting rule
-	complete  bool // Details has all instances
-	confirmed bool // by a repository, not only by the members file
+	acts          bool // an instance has an acting rule
+	complete      bool // Details has all instances
+	confirmed     bool // by a repository, not only by the members file
+	loweredBefore bool // an instance was lowered when the period began
 }
 
 // Instance describes one instance of a queue.
@@ -107,7 +108,7 @@ func (m *Merger) Report(scope Scope) *Report {
 	slices.SortStableFunc(r.Queues, func(a, b Queue) int {
 		return cmp.Or(cmp.Compare(a.Advice.order(), b.Advice.order()), cmp.Compare(valueOf(b.Stranded), valueOf(a.Stranded)))
 	})
-	r.Notes = slices.Concat([]string{}, m.hostNotes(sparse), r.unknownInstances())
+	r.Notes = slices.Concat([]string{}, m.hostNotes(sparse), r.unknownInstances(m.sampled))
 	return r
 }
 
@@ -159,18 +160,26 @@ func (m *Merger) shorterPeriod(qmgrs []string) string {
 }
 
 // unknownInstances returns notes on the instances whose gaps are not counted.
-func (r *Report) unknownInstances() (out []string) {
-	var qmgrs, unlisted []string
+func (r *Report) unknownInstances(sampled map[string]spans) (out []string) {
+	var qmgrs, unwatched, unlisted []string
 	for i := range r.Queues {
 		q := &r.Queues[i]
 		if !q.complete {
 			unlisted = append(unlisted, q.Name)
 		}
 		for _, in := range q.Details {
-			if !in.FirstHand && in.Sampled < enough && q.Advice != Unknown {
+			switch {
+			case in.FirstHand || in.Sampled >= enough || q.Advice == Unknown:
+			case len(sampled[in.QMgr]) > 0:
+				unwatched = append(unwatched, in.QMgr)
+			default:
 				qmgrs = append(qmgrs, in.QMgr)
 			}
 		}
+	}
+	if len(unwatched) > 0 {
+		out = append(out, "the samples of "+wording.List(sortedSet(unwatched), maxNamed)+
+			" lack some cluster queues, so gaps may be missing; add survey.yaml to the rules there, and grant the daemon DSP on every cluster queue")
 	}
 	if len(qmgrs) > 0 {
 		out = append(out, "it is unknown whether the instances on "+wording.List(sortedSet(qmgrs), maxNamed)+

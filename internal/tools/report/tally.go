@@ -19,17 +19,28 @@ type tally struct {
 	moved          map[string]int
 	runs           map[string]int // the messages that are counted of each attempt
 	events         int
+	// sought are the queues whose last lowering or restoring before the period is not found yet. before has
+	// those for which it is a lowering.
+	sought, before map[string]bool
 }
 
 func newTally(p Period) *tally {
-	return &tally{period: p.span(), lowered: map[string][]int64{}, would: map[string][]int64{}, moved: map[string]int{}, runs: map[string]int{}}
+	return &tally{
+		period: p.span(), lowered: map[string][]int64{}, would: map[string][]int64{}, moved: map[string]int{}, runs: map[string]int{},
+		before: map[string]bool{},
+	}
 }
 
 func (t *tally) full() bool { return t.events >= maxEvents }
 
-// add takes a line. Lines may come in any order.
+// add takes a line. Lines come newest first.
 func (t *tally) add(e *journal.Entry) {
 	at := e.Time.UnixMilli()
+	if at < t.period.From && t.sought[e.Queue] && e.Result == journal.Done && e.Attribute != "CLWLUSEQ" &&
+		(lowers(e) || e.Action == string(situations.VerbRevert)) {
+		delete(t.sought, e.Queue)
+		t.before[e.Queue] = lowers(e)
+	}
 	if e.Queue == "" || at < t.period.From || at > t.period.To {
 		return
 	}
@@ -74,6 +85,7 @@ func lowers(e *journal.Entry) bool {
 
 func (t *tally) fill(q *PartQueue) {
 	q.Lowered, q.Would, q.Moved = t.lowered[q.Name], t.would[q.Name], t.moved[q.Name]
+	q.LoweredBefore = t.before[q.Name]
 	slices.Sort(q.Lowered)
 	slices.Sort(q.Would)
 }

@@ -71,8 +71,8 @@ func (r *Report) WriteCSV(w io.Writer) error {
 			longest = strconv.FormatFloat(*q.Longest, 'f', -1, 64)
 		}
 		lines = append(lines, []string{
-			spreadsheetText(q.Name), plain(q.Instances), spreadsheetText(q.Rule), plain(q.Gaps), longest, plain(q.Stranded), plain(&q.Lowered), plain(&q.Would),
-			plain(&q.Short), plain(q.Moved), string(q.Advice), spreadsheetText(q.Reason), spreadsheetText(strings.Join(q.Clusters, " ")),
+			SpreadsheetText(q.Name), plain(q.Instances), SpreadsheetText(q.Rule), plain(q.Gaps), longest, plain(q.Stranded), plain(&q.Lowered), plain(&q.Would),
+			plain(&q.Short), plain(q.Moved), string(q.Advice), SpreadsheetText(q.Reason), SpreadsheetText(strings.Join(q.Clusters, " ")),
 		})
 	}
 	return csv.NewWriter(w).WriteAll(lines)
@@ -85,8 +85,8 @@ func plain(n *int) string {
 	return strconv.Itoa(*n)
 }
 
-// spreadsheetText marks a text that a spreadsheet would take for a formula or, like the queue 007, for a number.
-func spreadsheetText(s string) string {
+// SpreadsheetText marks a text that a spreadsheet would take for a formula or, like the queue 007, for a number.
+func SpreadsheetText(s string) string {
 	trimmed := strings.TrimLeft(s, " \t\r\n")
 	if s != "" && (trimmed != s || strings.ContainsRune("=+-@", rune(s[0])) || strings.Trim(s, "0123456789./%Ee") == "" && strings.ContainsAny(s, "0123456789")) {
 		return "'" + s

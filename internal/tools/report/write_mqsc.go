@@ -73,7 +73,7 @@ func (s *script) queue(q *Queue) {
 	case q.Details[0].Priority != 0:
 	case !q.complete:
 		remarks = append(remarks, "CLWLPRTY is 0, but nothing is proposed, because the cluster may have further instances.")
-	case q.Lowered > 0:
+	case q.Lowered > 0 || q.loweredBefore:
 		remarks = append(remarks, "CLWLPRTY is 0, but nothing is proposed, because a rule may have lowered it. See situationd lowered.")
 	case !mqName.MatchString(q.Name):
 		remarks = append(remarks, "CLWLPRTY is 0, but nothing is proposed, because this is not a name of IBM MQ.")
