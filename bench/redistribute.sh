@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # G4b: 100,000 persistent messages of 1 KiB that lie on an instance nobody reads are
 # redistributed to the instance of another queue manager in another process, each
-# exactly once: by the verb redistribute, units of work of 50, with ledger and
-# journal. Beside it RabbitMQ's shovel plugin (acknowledged when confirmed, 1000
+# exactly once: by the verb redistribute, units of work of 200, with ledger, ids
+# and journal. Beside it RabbitMQ's shovel plugin (acknowledged when confirmed, 1000
 # under way) between two quorum queues and between two classic queues of one node.
 # Interleaved rounds, every server fresh in every round; the receiver's syncs are
 # counted for a tenth of the messages.

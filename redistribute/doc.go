@@ -2,10 +2,10 @@
 // the same cluster queue.
 //
 // Plan is pure: it decides when a run starts, continues and ends. Job performs the run in units of
-// work of 50 messages, several at a time if the Queue allows. After each unit it reads the queue's
-// State with Queue.Look. Ledger records moved messages, so that a message that came back is not sent
-// in a circle. The Queue does each unit of work, with the engine's MOVE or with gets and puts, and
-// decides which messages stay.
+// work of Rules.UnitSize messages, several at a time if the Queue allows. After each unit it reads the
+// queue's State with Queue.Look. Ledger records moved messages, so that a message that came back
+// is not sent in a circle. The Queue does each unit of work, with the engine's MOVE or with gets and
+// puts, and decides which messages stay.
 //
 // Moved messages keep their ids, priority, persistence, remaining expiry, properties and context. The
 // order among instances is not kept. A group, or a segmented message, moves whole or stays.

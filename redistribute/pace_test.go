@@ -188,12 +188,12 @@ func TestRateLooksWhileItWaits(t *testing.T) {
 // by time where a rate makes them slow.
 func TestLedgerIsStoredWhileARunGoesOn(t *testing.T) {
 	t.Parallel()
-	for _, rate := range []int{0, 10} {
+	for _, rules := range []Rules{{}, {UnitSize: 4 * UnitSize}, {Rate: 10}} {
 		synctest.Test(t, func(t *testing.T) {
-			store := &fakeStore{}
-			j := job(newFakeQueue(2500), Rules{Rate: rate})
+			store, rate := &fakeStore{}, rules.Rate
+			j := job(newFakeQueue(2500), rules)
 			if rate > 0 {
-				j = job(newFakeQueue(300), Rules{Rate: rate})
+				j = job(newFakeQueue(300), rules)
 			}
 			j.Ledger = NewLedger(0, store)
 			most := flushEvery * UnitSize

@@ -10,8 +10,8 @@ const (
 	// maxSkipKeys limits the ledger keys that are sent with each unit. If the ledger has more, a dry
 	// run first finds the keys that are on the queue.
 	maxSkipKeys = 4096
-	// The ledger is stored after flushEvery units or after flushAfter. A crash loses only the entries
-	// since then, and those messages might move twice.
+	// The ledger is stored after flushEvery units or after flushAfter; a large unit counts as several. A
+	// crash loses only the entries since then, and those messages might move twice.
 	flushEvery = 16
 	flushAfter = time.Second
 	// During a pause the run reads the queue's state at intervals of statePollInterval. It reads the
@@ -280,7 +280,7 @@ func (r *runner) recordAnswer(a unitResult) {
 	if err := r.Ledger.Note(r.Name, a.res.Moved, time.Now()); err != nil && r.err == nil {
 		r.err = err
 	}
-	if r.unflushedUnits++; r.unflushedUnits >= flushEvery {
+	if r.unflushedUnits += max(len(a.res.Moved)/UnitSize, 1); r.unflushedUnits >= flushEvery {
 		r.flush()
 	}
 	if a.lookErr == nil {

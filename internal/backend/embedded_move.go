@@ -63,6 +63,11 @@ var _ moveSource = (*embeddedSource)(nil)
 func (q *embeddedSource) rules() redistribute.Rules {
 	r := moveRules(q.order)
 	r.Addressed = q.order.Type == "QALIAS"
+	if r.Rate == 0 {
+		// A unit costs two disk syncs whatever its size, so fewer units in flight are larger ones. The
+		// number of messages in progress, and so the delay of a cancel, stays the same.
+		r.UnitSize = redistribute.UnitSize * redistribute.MaxInFlight / q.InFlight()
+	}
 	return r
 }
 
