@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// maxObserverRequests limits the observer's concurrent requests to the peers, and its previews of moves. These share
+// maxObserverRequests limits the observer's concurrent requests to the peers, and its previews of moves. Both share
 // their connections with the acting engine, whose requests would time out behind thousands of others.
 const maxObserverRequests = 2
 
@@ -76,7 +76,8 @@ func (st *state) passToObserver(o *Engine, obs *situations.Observation) {
 	o.acceptSample(obs)
 }
 
-// unrestoredItems returns the items for which a sample may show a change by their own rule. The lock is held.
+// unrestoredItems returns the items whose rule has switched to observing, and whose real changes the sample may
+// still show. The lock is held.
 func (st *state) unrestoredItems(obs *situations.Observation) map[situations.Key]bool {
 	items := map[situations.Key]bool{}
 	for _, en := range st.outbox.entries {
@@ -123,7 +124,7 @@ func (s observerStore) SaveActions(u Update) error {
 	return s.Store.SaveActions(u)
 }
 
-// observerJournal lets the observer's workers write one at a time. Thousands of them would otherwise wait for the
+// observerJournal serializes the writes of the observer's workers. Thousands of workers would otherwise wait for the
 // journal ahead of an acting rule.
 type observerJournal struct {
 	Recorder

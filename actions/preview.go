@@ -9,7 +9,7 @@ import (
 )
 
 // Preview decides the actions of intents on a sample, with the engine's present claims and holds. The result of
-// each is would, blocked or no_change. Preview changes nothing, ignores the grace, and does not ask the peers or
+// each is would, blocked or no_change. Preview changes nothing, ignores the grace period, and does not ask the peers or
 // look at messages.
 func (e *Engine) Preview(obs *situations.Observation, intents []situations.Intent) []situations.ActionOutcome {
 	var out []situations.ActionOutcome

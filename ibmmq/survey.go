@@ -8,8 +8,8 @@ import (
 // surveyRepositoryPause is repositoryPause for Survey. It is long, because the samples wait for each attempt.
 const surveyRepositoryPause = 15 * time.Minute
 
-// Survey is Look for queues that are read again and again beside the samples. It opens no queue. It remembers their
-// displayed times, because a change of these reveals the queue manager's time zone.
+// Survey is Look for queues that are read repeatedly in addition to the samples. It opens no queue. It remembers their
+// displayed times, because a change in those times reveals the queue manager's time zone.
 func (c *Conn) Survey(ctx context.Context, need Need) (*Sample, error) {
 	if err := c.beginSample(ctx); err != nil {
 		return nil, err

@@ -17,7 +17,7 @@ const (
 	maxLintCombinations = 1_000_000
 )
 
-// loadTotals counts what the files of one rule set have used of the limits. Its methods abort the file
+// loadTotals tracks the files of one rule set against the limits. Its methods abort the file
 // that exceeds a limit.
 type loadTotals struct {
 	fileBytes, names, formulaBytes, patternSizes, lintCombinations int

@@ -42,7 +42,7 @@ func (s *Situation) isSurvey() bool {
 func (s *Situation) isSilent() bool { return s.Observe && s.Alert == nil }
 
 // endIfModeChanged drops the state of an item whose rule has changed from acting to observing or back, and
-// reports whether it did. The item then starts again. A rule that acted first ends as if it had cleared.
+// reports whether it did. The item then starts again. If the rule was acting, its item ends as if it had cleared.
 func (b *batch) endIfModeChanged(k Key, st *State, s *liveSituation, now time.Time) bool {
 	if st.observer == s.observerName {
 		return false

@@ -23,7 +23,7 @@ type testExplainer struct {
 	want *expectation
 }
 
-// explain returns the reasons, with those first that concern the expected situations.
+// explain returns the reasons. Those that concern the expected situations come first.
 func (e testExplainer) explain() []string {
 	out := e.explainAbsent()
 	var others []string
@@ -175,7 +175,7 @@ func describeUnknown(values map[string]any) string {
 	return ": no value for " + strings.Join(names, ", ") + "; a series is missing, or there are too few samples"
 }
 
-// elapsed returns a time as the key at has it.
+// elapsed formats a time as an offset from the start of the test, like the key at.
 func (e testExplainer) elapsed(t time.Time) string {
 	return yamlfile.FormatDuration(t.Sub(e.test.start))
 }

@@ -15,7 +15,7 @@ const (
 	splitTestsHelp  = "use fewer items or columns, or split the file"
 )
 
-// testTotals counts what the tests of one file have used of the limits. Its methods abort a file that
+// testTotals tracks the tests of one file against the limits. Its methods abort a file that
 // exceeds a limit.
 type testTotals struct{ values, expectations, work int }
 

@@ -7,11 +7,11 @@ import "time"
 type ServiceHistory struct {
 	maxAge, interval time.Duration
 	scheduled        assessment // as in serviceTracker
-	// settled is set if the next sample has the same result, unless more than its ages differs.
+	// settled is set if a next sample that differs only in its ages would have the same result.
 	settled bool
 }
 
-// NewServiceHistory takes its times from a rule. If the rule is nil or no availability of version 2, the
+// NewServiceHistory takes its times from a rule. If the rule is nil or is not an availability rule of version 2, the
 // times are the defaults of such a rule.
 func NewServiceHistory(rule *Situation) *ServiceHistory {
 	h := &ServiceHistory{maxAge: defaultMaxWait / 2}

@@ -14,14 +14,14 @@ import (
 )
 
 const (
-	// maxObservedAge limits the reuse of the observed queues by the samples of faster rules. It is short, because
-	// the peers take all rows for as old as their sample.
+	// maxObservedAge limits how long the samples of faster rules reuse the observed queues. It is short, because peers
+	// assume that every row is as recent as its sample.
 	maxObservedAge = 5 * time.Second
 	// observedTimeout leaves time for the inquiry of the acting rules.
 	observedTimeout = 15 * time.Second
 	// observedPause is the wait after the second failed inquiry in a row, because each delays the acting rules. It
-	// doubles with every further failure, up to maxPauseDoublings times. The first failure is often one that the
-	// connection mends, such as a reply queue that was too small.
+	// doubles with every further failure, up to maxPauseDoublings times. The connection often corrects the cause of a
+	// first failure by itself, such as a reply queue that was too small.
 	observedPause     = time.Minute
 	maxPauseDoublings = 4
 	// An inquiry is slow if it takes longer than minSlowInquiry and half the interval of the acting rules. After the
@@ -44,7 +44,7 @@ type observedQueues struct {
 	forbidden bool // the user may not display all queues
 }
 
-// refresh reads the observed queues, unless the last answer is recent. need is that of the acting rules.
+// refresh reads the observed queues, unless the last answer is recent. need is the request of the acting rules.
 func (o *observedQueues) refresh(ctx context.Context, conn *ibmmq.Conn, needs *situations.Needs, need ibmmq.Need, watched func(*ibmmq.Queue) bool) {
 	now, observed := time.Now(), &needs.Observed
 	if len(observed.Queues) == 0 {
@@ -131,8 +131,8 @@ func (o *observedQueues) markUnknown(problem string) {
 	o.sample, o.readAt = unknown, time.Time{}
 }
 
-// addTo adds the observed queues that a sample lacks, with their instances. asked are the names that the sample
-// has asked for: a queue that they cover and the sample lacks is gone.
+// addTo adds the observed queues that a sample lacks, with their instances. asked lists the names that the sample
+// requested. If they cover a queue that the sample lacks, that queue was deleted.
 func (o *observedQueues) addTo(sample *ibmmq.Sample, asked []string) {
 	if o.sample == nil {
 		return

@@ -16,7 +16,7 @@ import (
 // SetTrail makes the Mover record each message before it moves. Call it before the first run.
 func (m *Mover) SetTrail(w *trail.Writer) { m.trail = w }
 
-// runTrail commits the units of work of one run, each after its messages are on record.
+// runTrail commits the units of work of one run, each after its messages are recorded.
 type runTrail struct {
 	writer *trail.Writer // nil if the run records nothing
 	run    trail.Run
@@ -107,7 +107,7 @@ func trailMessages(moved []api.Moved) []trail.Message {
 	for i := range moved {
 		key := &moved[i].Key
 		out[i] = trail.Message{MsgID: trail.ID(key.MsgId), CorrelID: trail.ID(key.CorrelId), Target: moved[i].QMgr}
-		// An application with the authority to set the context can put any time.
+		// An application with the authority to set the context can set any put time.
 		if at := time.UnixMilli(key.PutDateTime).UTC(); key.PutDateTime > 0 && at.Year() <= 9999 {
 			out[i].PutTime = at
 		}

@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Peek takes a sample with other content than the daemon's own samples have. It subscribes to no queue, and has
-// no effect on later samples. The host, its processes and the probes come from the latest sample.
+// Peek takes a single sample of the items in w, which may differ from the daemon's usual items. It subscribes to no
+// queue, and has no effect on later samples. The host, its processes and the probes come from the latest sample.
 func (s *Source) Peek(ctx context.Context, w Wants) (*situations.Observation, error) {
 	other := NewSource(s.link, SourceOptions{
 		QMgr: s.qmgr, Owner: s.owner, Wants: w, AddPeerReport: s.addPeerReport, OpenedSince: s.openedSince, LastMoveTimes: s.lastMoveTimes,

@@ -117,7 +117,7 @@ func (f *actionsFlags) findMessageOnMembers(ctx context.Context, env *cmdutil.En
 	if err != nil {
 		return err
 	}
-	return nameSilent(env, answers, (*estate.Answer[httpapi.MessageMoves]).Failures)
+	return reportSilent(env, answers, (*estate.Answer[httpapi.MessageMoves]).Failures)
 }
 
 // printMessageMoves prints the moves that the daemons found, oldest first, and the limits of the search.
@@ -131,7 +131,7 @@ func printMessageMoves(env *cmdutil.Env, format string, id trail.ID, searches []
 	slices.SortStableFunc(moves, func(a, b messageMove) int { return a.Time.Compare(b.Time) })
 	notes, notesTo := searchNotes(searches), env.Stdout
 	if len(moves) == 0 && len(searches) > 0 {
-		notes = slices.Concat([]string{"no move of a message with the MsgId or CorrelId " + id.String() + " is recorded"}, coverage(searches), notes)
+		notes = slices.Concat([]string{"no move of a message with the MsgId or CorrelId " + id.String() + " is recorded"}, coverageNotes(searches), notes)
 	}
 	var err error
 	if format == "jsonl" {
@@ -160,8 +160,8 @@ func printMoveTable(env *cmdutil.Env, moves []messageMove) error {
 	return t.Write(env.Stdout, width)
 }
 
-// coverage describes the period that the files of all daemons cover, and names the daemons without a file.
-func coverage(searches []messageSearch) (lines []string) {
+// coverageNotes describes the period that the files of all daemons cover, and names the daemons without a file.
+func coverageNotes(searches []messageSearch) (lines []string) {
 	var latest *messageSearch // the daemon whose files begin last
 	var covered, without []string
 	for i := range searches {

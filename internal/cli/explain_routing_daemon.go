@@ -47,8 +47,8 @@ func (q *routingQuestion) ask(ctx context.Context, env *cmdutil.Env) (*qmgr.Expl
 	return res, err
 }
 
-// daemonForRouting returns the name of the daemon under a data folder that answers for a member: its own, or
-// else any. It returns "" if none runs, or if there are several and the member is not named.
+// daemonForRouting returns the name of the daemon under a data folder that can answer for a member: the member's own
+// daemon, or else any other. It returns "" if none runs, or if there are several and the member is not named.
 func daemonForRouting(dir, from string) string {
 	running, err := datadir.FindDaemons(dir)
 	switch {

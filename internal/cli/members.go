@@ -33,7 +33,7 @@ type memberFlags struct {
 	yes     bool
 }
 
-// qmgrFlag is --qmgr. With --members it can be repeated, or have a list.
+// qmgrFlag is --qmgr. With --members it can be repeated, or take a comma-separated list.
 type qmgrFlag struct{ flags *daemonFlags }
 
 func (q qmgrFlag) String() string { return q.flags.qmgr }
@@ -45,7 +45,7 @@ func (q qmgrFlag) Set(value string) error {
 	return nil
 }
 
-// registerMembers adds the flags of a command that can ask many daemons. It follows register.
+// registerMembers adds the flags of a command that can ask many daemons. Call it after register.
 func (f *daemonFlags) registerMembers(cmd *cobra.Command) {
 	m, flags := &f.members, cmd.Flags()
 	flags.StringVar(&m.file, "members", "", "members `file`: ask the daemons of all its queue managers")
@@ -82,7 +82,7 @@ func (f *daemonFlags) check(cmd *cobra.Command) error {
 	return f.notWithMembers(cmd, "url", "data", "offline")
 }
 
-// notWithMembers rejects the named flags beside --members.
+// notWithMembers rejects the named flags if --members is set.
 func (f *daemonFlags) notWithMembers(cmd *cobra.Command, names ...string) error {
 	for _, name := range names {
 		if f.many() && cmd.Flags().Changed(name) {
@@ -125,7 +125,7 @@ func (f *daemonFlags) chosenMembers(env *cmdutil.Env) ([]estate.Member, error) {
 	if err != nil {
 		return nil, cmdutil.Usagef("%w", err)
 	}
-	if f.httpConfig == "" { // as a daemon's peers: no proxy from the environment, and no redirects
+	if f.httpConfig == "" { // like a daemon's peer client: no proxy from the environment, and no redirects
 		client := &http.Client{Transport: &http.Transport{}, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 		return withEndpoints(all, cmp.Or(f.members.scheme, "http"), client), nil
 	}
@@ -179,9 +179,9 @@ func showMemberProgress(w io.Writer, done, total int) {
 	fmt.Fprint(w, line)
 }
 
-// nameSilent names each member for which reason returns a text, and then returns the error for exit code 4.
+// reportSilent prints a line for each member for which reason returns a text, and then returns the error for exit code 4.
 // reason is Answer.Silence, or Answer.Failures if every host must answer.
-func nameSilent[T any](env *cmdutil.Env, answers []estate.Answer[T], reason func(*estate.Answer[T]) string) error {
+func reportSilent[T any](env *cmdutil.Env, answers []estate.Answer[T], reason func(*estate.Answer[T]) string) error {
 	var silent []string
 	for i := range answers {
 		if text := reason(&answers[i]); text != "" {

@@ -78,7 +78,7 @@ func (f *actionsFlags) printOfMembers(ctx context.Context, env *cmdutil.Env) err
 	if len(cut) > 0 {
 		fmt.Fprintf(env.Stderr, "note: only the newest %d lines of %s are listed; --since, --queue and --qmgr ask for a part\n", share, wording.List(slices.Compact(cut), 5))
 	}
-	return nameSilent(env, answers, (*estate.Answer[[]timedLine]).Failures)
+	return reportSilent(env, answers, (*estate.Answer[[]timedLine]).Failures)
 }
 
 // readTimed reads the last lines of one daemon. A line that cannot be printed fails that daemon alone.

@@ -19,7 +19,7 @@ import (
 // changeTimeout limits a change on one member. It is longer than a daemon's own limit for a revert.
 const changeTimeout = 12 * time.Second
 
-// registerChange adds the flags of a command that can change many queue managers. It follows register.
+// registerChange adds the flags of a command that can change many queue managers. Call it after register.
 func (f *daemonFlags) registerChange(cmd *cobra.Command) {
 	f.registerMembers(cmd)
 	cmd.Flags().BoolVar(&f.members.yes, "yes", false, "with --members, make the change; without it, the command only lists what it would do")
@@ -74,13 +74,13 @@ func (o *outcome) failSilent(m *estate.Daemons) {
 	}
 }
 
-// failUnlessActive records that no daemon on the queue manager's active host has answered, if that may be so.
+// failUnlessActive records a failure if the daemon on the queue manager's active host may not have answered.
 func (o *outcome) failUnlessActive(m *estate.Daemons) {
 	if !m.ActiveMissing() {
 		return
 	}
 	o.failSilent(m)
-	if s := m.Speaker(); s != nil && s.Role() == estate.StandsBy {
+	if s := m.BestInformed(); s != nil && s.Role() == estate.StandsBy {
 		o.fail(&s.Daemon, cmdutil.ExitUnreachable, "the daemon stands by, and no daemon answers for the active host")
 	}
 }
@@ -91,7 +91,8 @@ func (o *outcome) add(change string) {
 	}
 }
 
-// worseCode returns the exit code for two failures. Silence comes first, because it hides the state.
+// worseCode returns the exit code for two failures. An unreachable daemon takes precedence, because its state is
+// unknown.
 func worseCode(x, y int) int {
 	order := []int{cmdutil.ExitOK, cmdutil.ExitFailed, cmdutil.ExitRefused, cmdutil.ExitUnreachable}
 	return order[max(slices.Index(order, x), slices.Index(order, y))]
@@ -107,7 +108,7 @@ type changeReport struct {
 
 // memberChange is one kind of change.
 type memberChange struct {
-	verb, done string // such as hold and held
+	verb, done string // the verb and its past participle
 	// unlisted is set if the changes are the same everywhere, so that only the forecast lists them.
 	unlisted bool
 	// apply changes one queue manager. Without --yes, it only records what it would do.
@@ -125,7 +126,7 @@ func (c *memberChange) run(ctx context.Context, env *cmdutil.Env, which *daemonF
 	report.Members = estate.Each(ctx, chosen, options, func(ctx context.Context, m *estate.Daemons) outcome {
 		o := outcome{QMgr: m.QMgr, Changes: []string{}}
 		c.apply(ctx, m, &o)
-		if s := m.Speaker(); report.DryRun && s != nil && s.Status.Refusal != "" {
+		if s := m.BestInformed(); report.DryRun && s != nil && s.Status.Refusal != "" {
 			o.Notes = append(o.Notes, "--yes would be refused: "+s.Status.Refusal)
 		}
 		o.OK = o.Error == ""

@@ -27,7 +27,7 @@ func holdMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, form
 	return err
 }
 
-// memberHold is a hold for one queue manager of many.
+// memberHold applies a hold to one member.
 type memberHold httpapi.HoldRequest
 
 func (h memberHold) String() string {
@@ -46,7 +46,7 @@ func (h memberHold) forecast(ctx context.Context, m *estate.Daemons, o *outcome)
 		return
 	}
 	for _, d := range m.Answering() {
-		if h.AllowRestore && !d.Current() {
+		if h.AllowRestore && !d.IsCurrentRelease() {
 			o.fail(d, cmdutil.ExitFailed, "%s", tooOldFor("allow-restore"))
 			return
 		}
@@ -70,7 +70,7 @@ func (h memberHold) forecast(ctx context.Context, m *estate.Daemons, o *outcome)
 func (h memberHold) apply(ctx context.Context, m *estate.Daemons, o *outcome) {
 	shared := false
 	for _, d := range m.Answering() {
-		if shared && d.Current() && d.Role() != estate.Acts {
+		if shared && d.IsCurrentRelease() && d.Role() != estate.Acts {
 			continue
 		}
 		var held httpapi.Held
@@ -112,7 +112,7 @@ func releaseMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, f
 	return cmdutil.Failedf("release: none of these queue managers has a hold named %s; write the name as in the hold", ask.Queue)
 }
 
-// memberRelease is a release for one queue manager of many.
+// memberRelease applies a release to one member.
 type memberRelease struct {
 	httpapi.ReleaseRequest
 	yes bool

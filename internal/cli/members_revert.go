@@ -23,7 +23,7 @@ func revertMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, fo
 	return err
 }
 
-// memberRevert is a revert for one queue manager of many.
+// memberRevert applies a revert to one member.
 type memberRevert struct {
 	httpapi.RevertRequest
 	yes bool
@@ -36,7 +36,7 @@ func (r memberRevert) apply(ctx context.Context, m *estate.Daemons, o *outcome) 
 		}
 	}
 	o.failUnlessActive(m)
-	if s := m.Speaker(); o.Error == "" && s.Role() == estate.NotReady { // the records of lowered values are unread
+	if s := m.BestInformed(); o.Error == "" && s.Role() == estate.NotReady { // it has not read the records of lowered values
 		o.fail(&s.Daemon, cmdutil.ExitUnreachable, "the daemon is not ready: %s", s.Status.NotReady)
 	}
 }

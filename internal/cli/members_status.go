@@ -89,19 +89,20 @@ func loweredOfMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags,
 	if err != nil {
 		return err
 	}
-	return nameSilent(env, answers, (*estate.Answer[[]httpapi.LoweredItem]).Silence)
+	return reportSilent(env, answers, (*estate.Answer[[]httpapi.LoweredItem]).Silence)
 }
 
-// loweredOn returns the values that the speaker of a queue manager lists, and those of a second acting daemon.
+// loweredOn returns the values that the best informed daemon of a queue manager lists, and those of a second acting
+// daemon.
 func loweredOn(a *estate.Answer[[]httpapi.LoweredItem]) []httpapi.LoweredItem {
-	speaker := a.Speaker()
-	if speaker == nil {
+	best := a.BestInformed()
+	if best == nil {
 		return nil
 	}
-	list := slices.Clone(speaker.Value)
+	list := slices.Clone(best.Value)
 	for i := range a.Replies {
-		if r := &a.Replies[i]; r != speaker && r.Role() == estate.Acts {
-			list = append(list, slices.DeleteFunc(slices.Clone(r.Value), func(l httpapi.LoweredItem) bool { return stillLowered(speaker.Value, &l) })...)
+		if r := &a.Replies[i]; r != best && r.Role() == estate.Acts {
+			list = append(list, slices.DeleteFunc(slices.Clone(r.Value), func(l httpapi.LoweredItem) bool { return stillLowered(best.Value, &l) })...)
 		}
 	}
 	for i := range list {

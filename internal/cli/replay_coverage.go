@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// replayCoverage finds the rules that watch no item of any recorded sample. Their replay has no edges, which
-// would look as if all had been well.
+// replayCoverage finds the rules that watch no item of any recorded sample. Their replay has no edges, which could
+// be mistaken for a period without problems.
 type replayCoverage struct {
 	unseen []*situations.Situation
 }

@@ -25,8 +25,8 @@ import (
 )
 
 const (
-	// reportWait is how long one request waits for a part. Short requests pass every proxy, and show a
-	// daemon that hangs.
+	// reportWait is how long one request waits for a part. Short requests stay within the timeouts of proxies, and
+	// reveal a daemon that hangs.
 	reportWait = time.Second
 	// reportLimit is the time in which a daemon must finish its part.
 	reportLimit = time.Hour
@@ -189,7 +189,7 @@ func stoppedDaemon(data, qmgr string) (string, error) {
 	return names[0], nil
 }
 
-// readProgress shows how much of the samples is read: in one line on a terminal, or else in a line every
+// readProgress shows the percentage of samples read so far: in one line on a terminal, or else in a line every
 // few seconds.
 type readProgress struct {
 	out      io.Writer

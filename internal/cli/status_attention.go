@@ -33,7 +33,8 @@ func writeAttention(a *httpapi.Attention, line func(format string, args ...any))
 	}
 }
 
-// withVerb completes a text from the console's column "What situationd did", which a line of the status lacks.
+// withVerb turns a cell of the console's column "What situationd did" into a sentence, because the status has no
+// such heading.
 func withVerb(did string) string {
 	if rest, ok := strings.CutPrefix(did, "Nothing"); ok {
 		return "situationd did nothing" + rest
@@ -58,6 +59,6 @@ func writeLastReaders(b *bytes.Buffer, items []httpapi.Item, width int) {
 	}
 	if previous != "" {
 		b.WriteByte('\n')
-		_ = table.Write(b, width) // into memory
+		_ = table.Write(b, width) // writing to a buffer cannot fail
 	}
 }

@@ -34,7 +34,7 @@ var synonyms = map[string][]string{
 	"stop-connection": {"disconnect", "kill"},
 }
 
-// unknownVerb returns the error for a word that is no verb of parent, with the verb that was probably meant.
+// unknownVerb returns the error for a word that is not a verb of parent, with the verb that was probably meant.
 func unknownVerb(parent *cobra.Command, typed string) error {
 	if meant := suggestVerbs(parent, strings.ToLower(typed)); len(meant) > 0 {
 		return cmdutil.Usagef("there is no verb %s; did you mean %s?", typed, yamlfile.OrList(meant))

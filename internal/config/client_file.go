@@ -20,8 +20,8 @@ type Client struct {
 	HTTP   promconfig.HTTPClientConfig
 }
 
-// LoadClient reads a file with the client keys of an item of alertmanagers, and scheme. It returns an error
-// only if the file cannot be read. The Client is nil if any problem is an error.
+// LoadClient reads a client file, which has the key scheme and the same client keys as an item of alertmanagers. It
+// returns an error only if the file cannot be read. The Client is nil if any problem is an error.
 func LoadClient(name string) (*Client, []yamlfile.Problem, error) {
 	text, err := readFile(name)
 	if err != nil {

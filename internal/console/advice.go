@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -142,7 +143,7 @@ func (snap *snapshot) describeBacklog(it *judgedItem) Text {
 	if _, ok := envOf(it.row); !ok || !it.messagesKnown || it.messages == 0 {
 		return nil
 	}
-	text := " " + pluralize(it.messages, "message") + verbFor(it.messages, " waits", " wait")
+	text := " " + pluralize(it.messages, "message") + wording.Agree(it.messages, " waits", " wait")
 	if slices.Contains(snap.flowOf(it.row).To, snap.QMgr) && !snap.Observe {
 		text += ", and new ones can still arrive"
 	}
@@ -163,7 +164,7 @@ func channelProblem(env *situations.ChannelAttributes, it *judgedItem) Text {
 		out = Text{plain("The channel to the full repository "), nameSpan(env.RQMNAME), plain(" is " + env.STATUS + ".")}
 	}
 	if it.messagesKnown && it.messages > 0 {
-		out = append(out, plain(" "+pluralize(it.messages, "message")+verbFor(it.messages, " waits", " wait")+" for it."))
+		out = append(out, plain(" "+pluralize(it.messages, "message")+wording.Agree(it.messages, " waits", " wait")+" for it."))
 	}
 	return out
 }
@@ -175,7 +176,7 @@ func (snap *snapshot) describeResponse(it *judgedItem) Text {
 		out[last].Text = strings.TrimRight(out[last].Text, " ")
 	}
 	if it.stranded != nil && it.state == StateOpen && !snap.Observe && !it.observes() {
-		out = append(out, plain(verbFor(it.waiting, " The message stays: ", " The messages stay: ")), strong(strings.TrimSuffix(it.stranded.why, ".")), plain("."))
+		out = append(out, plain(wording.Agree(it.waiting, " The message stays: ", " The messages stay: ")), strong(strings.TrimSuffix(it.stranded.why, ".")), plain("."))
 	}
 	if snap.awaitsMove(it) && it.action.Intent == "" && len(it.Suppressed) == 0 {
 		out = append(out, plain(" It will move the waiting messages unless a reader returns first."))

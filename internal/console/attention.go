@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/wording"
 )
 
 // Headline states whether anything needs a person.
@@ -107,9 +108,9 @@ func (snap *snapshot) headline() Headline {
 		h.Text, h.More = snap.QMgr+" does not answer", "The data below is from the last successful sample."
 		return h
 	case h.NeedYou > 0:
-		h.Text = pluralize(h.NeedYou, "problem") + verbFor(h.NeedYou, " needs you", " need you")
+		h.Text = pluralize(h.NeedYou, "problem") + wording.Agree(h.NeedYou, " needs you", " need you")
 	case waiting > 0:
-		h.Text = pluralize(waiting, "message") + verbFor(waiting, " waits", " wait") + " for a reader"
+		h.Text = pluralize(waiting, "message") + wording.Agree(waiting, " waits", " wait") + " for a reader"
 		h.More = "situationd is still checking or moving them."
 		return h
 	case len(snap.Runner.Items)+snap.OmittedItems == 0:
@@ -149,23 +150,23 @@ func otherCounts(snap *snapshot, needYou int) []string {
 			names = append(names, snap.Elsewhere[i].QMgr)
 		}
 		slices.Sort(names)
-		subject := verbFor(n, "One is", formatCount(n)+" are")
+		subject := wording.Agree(n, "One is", formatCount(n)+" are")
 		if n == needYou {
-			subject = verbFor(n, "It is", "They are")
+			subject = wording.Agree(n, "It is", "They are")
 		}
 		out = append(out, subject+" on "+joinNames(slices.Compact(names))+".")
 	}
 	switch n := snap.counts[GroupHandled]; {
 	case n > 0 && needYou > 0:
-		out = append(out, verbFor(n, "One more is", formatCount(n)+" more are")+" handled.")
+		out = append(out, wording.Agree(n, "One more is", formatCount(n)+" more are")+" handled.")
 	case n > 0:
-		out = append(out, verbFor(n, "One problem is handled. Its cause is", formatCount(n)+" problems are handled. Their causes are")+" still there.")
+		out = append(out, wording.Agree(n, "One problem is handled. Its cause is", formatCount(n)+" problems are handled. Their causes are")+" still there.")
 	}
 	if n := snap.counts[GroupPending]; n > 0 {
-		out = append(out, verbFor(n, "One change is", formatCount(n)+" changes are")+" pending.")
+		out = append(out, wording.Agree(n, "One change is", formatCount(n)+" changes are")+" pending.")
 	}
 	if n := snap.counts[GroupObserved]; n > 0 {
-		out = append(out, verbFor(n, "One problem is", formatCount(n)+" problems are")+" only observed.")
+		out = append(out, wording.Agree(n, "One problem is", formatCount(n)+" problems are")+" only observed.")
 	}
 	if n := snap.counts[GroupUnknown]; n > 0 {
 		out = append(out, "The state of "+pluralize(n, "item")+" is unknown.")
@@ -174,14 +175,6 @@ func otherCounts(snap *snapshot, needYou int) []string {
 		out = append(out, "The state of the instances on "+joinNames(snap.Unreported)+" is unknown here: no daemon reports it.")
 	}
 	return out
-}
-
-// verbFor chooses between the singular and the plural form of a text.
-func verbFor(n int, singular, plural string) string {
-	if n == 1 {
-		return singular
-	}
-	return plural
 }
 
 // addElsewhere adds the other instances that need a person to the top of a queue's page.

@@ -182,7 +182,7 @@ func (l *Lowering) words() string {
 	return name + " " + l.Before + " → " + l.Value
 }
 
-// loweredBars returns a bar for each lowering. Of lowerings that overlap, only the first has a label.
+// loweredBars returns a bar for each lowering. If lowerings overlap, only the first has a label.
 func (p *plotter) loweredBars() (bars []bar) {
 	for i := range p.lowerings {
 		l := &p.lowerings[i]

@@ -13,11 +13,11 @@ import (
 type Flow struct {
 	// Determined is set if a fresh sample has the instances of the queue.
 	Determined bool `json:"destinations_known"`
-	// To lists the queue managers that get them. It is empty if a put fails, or if they are not known.
+	// To lists the queue managers that get new messages. It is empty if a put fails, or if the destinations are unknown.
 	To []string `json:"new_messages_go_to"`
-	// Unsure lists the queue managers of which this daemon cannot tell whether other members reach them.
+	// Unsure lists the queue managers that other members may or may not be able to reach.
 	Unsure []string `json:"unsure,omitempty"`
-	// LocalStays is set if the local instance is not among them, but may get the messages of local applications.
+	// LocalStays is set if the local instance is not in To, but may get the messages of local applications.
 	LocalStays bool `json:"local_puts_may_stay,omitempty"`
 	// Bound is set if an instance is left out, but DEFBIND binds senders to the instance that they have open.
 	Bound bool `json:"senders_may_be_bound,omitempty"`

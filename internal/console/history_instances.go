@@ -9,10 +9,10 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Limits of the instances' history. All series share one budget, so few queues get much detail.
+// Limits of the instances' history. All series share one budget, so each gets more detail if there are few queues.
 const (
 	maxSeries          = 20000
-	localReserve       = 5000 // the series that other instances leave to the daemon's own
+	localReserve       = 5000 // the series reserved for the daemon's own instances
 	maxPoints          = 400000
 	maxPointsPerSeries = 800
 	maxGaps            = 500
@@ -117,7 +117,7 @@ func (h *History) recordLowerings(standing []actions.Standing, now time.Time) {
 	}
 }
 
-// attrUseQ is set together with a lowered priority or rank. It is no lowering of its own.
+// attrUseQ is set together with a lowered priority or rank. It does not count as a separate lowering.
 const attrUseQ = "CLWLUSEQ"
 
 // expireInstances drops the levels, gaps and lowerings that ended before oldest, and counts the series.

@@ -14,7 +14,7 @@ func (f *Facts) lastReader(queue string) *httpapi.LastReader {
 	return f.LastReader(queue)
 }
 
-// describeLastReader returns a sentence about a reader, with a blank in front. It returns nil for nil.
+// describeLastReader returns a sentence about a reader, with a leading space. It returns nil for nil.
 func describeLastReader(r *httpapi.LastReader, now time.Time) Text {
 	switch {
 	case r == nil:

@@ -15,7 +15,7 @@ import (
 const (
 	// membersTTL is how long pages share the table of members. One open page asks every member that often.
 	membersTTL = 10 * time.Second
-	// membersTimeout is less than the time after which an open page gives up an update.
+	// membersTimeout is less than the time after which an open page abandons an update.
 	membersTimeout = 4 * time.Second
 )
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/wording"
 )
 
 // Overview is the first page. It shows the problems that need a person, and the latest actions.
@@ -206,7 +207,7 @@ func (snap *snapshot) mergeProblems(similar []*judgedItem, maxListed int) Proble
 	if known {
 		first.Messages = &total
 		if total > 0 && similar[0].hasNoReader() {
-			first.Problem = append(first.Problem, plain(" "+pluralize(total, "message")+verbFor(total, " waits.", " wait.")))
+			first.Problem = append(first.Problem, plain(" "+pluralize(total, "message")+wording.Agree(total, " waits.", " wait.")))
 		}
 	}
 	return first

@@ -22,7 +22,7 @@ const (
 	maxReportWait = time.Hour
 	// reportWriteTime is the time for sending a report.
 	reportWriteTime = 2 * time.Minute
-	maxReports      = 4   // that are sent at a time
+	maxReports      = 4   // reports that are sent at a time
 	reportRows      = 100 // on one page
 )
 
@@ -68,7 +68,7 @@ type ReportView struct {
 	Progress    int            // in percent, while Report is nil
 	Report      *report.Report // with all queues
 	Counts      []AdviceCount
-	Rows        []report.Queue // those of this page
+	Rows        []report.Queue // the queues on this page
 	Page, Pages int
 	Since       string
 	Ranges      []string // the choices for Since
@@ -101,7 +101,7 @@ func (c *Console) part(ctx context.Context, q *reportQuery, wait time.Duration) 
 }
 
 // partForProgram waits as long as the request asks, or else for the finished part. The server's own time limit
-// for a response would end that wait.
+// for a response would end that wait, so it is extended.
 func (c *Console) partForProgram(w http.ResponseWriter, r *http.Request, v *view) (*report.Part, *reportQuery, error) {
 	q := &query{}
 	if err := readQuery(r.URL.Query(), v.params, q); err != nil {

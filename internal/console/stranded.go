@@ -34,7 +34,7 @@ func (snap *snapshot) lastRun(it *judgedItem) *actions.Job {
 	return nil
 }
 
-// moveOutlook finds out whether the daemon will move the messages that wait on an unserved instance.
+// moveOutlook predicts whether the daemon will move the messages that wait on an unserved instance.
 type moveOutlook struct {
 	snap *snapshot
 	it   *judgedItem

@@ -32,7 +32,7 @@ func rangeParam(q *query, v string) error {
 const (
 	incidentMemory = 24 * time.Hour   // a page does not open at an incident that ended earlier
 	incidentPause  = 10 * time.Minute // periods that are closer together belong to one incident
-	incidentLead   = time.Hour        // a period that began this much earlier is a separate matter
+	incidentLead   = time.Hour        // a period that began this much earlier belongs to another incident
 	minMargin      = 10 * time.Second
 )
 

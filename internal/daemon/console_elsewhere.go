@@ -37,8 +37,8 @@ func otherInstances(sample *situations.Observation, client *peers.Client, now ti
 	return concerns, unreported
 }
 
-// noteOf returns the reason why a peer's instance needs a person, or "". A daemon of an earlier release draws no
-// conclusion, so messages on its unserved instance count as stranded.
+// noteOf returns the reason why a peer's instance needs a person, or "". A daemon of an earlier release does not
+// report this, so messages on its unserved instance count as stranded.
 func noteOf(r *peers.Report) string {
 	switch unserved := r.Service != "" && !r.Served(); {
 	case r.NeedsPerson != nil:

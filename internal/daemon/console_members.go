@@ -27,8 +27,8 @@ func (s consoleSource) Members(ctx context.Context) *estate.Table {
 	answers := estate.Ask(ctx, members, estate.Options{Timeout: memberTimeout, Parallel: parallelMembers, MaxBytes: maxMemberBytes}, estate.ReadFacts)
 	for i := range answers {
 		if a := &answers[i]; a.QMgr == "" { // a url that no poll has reached
-			if a.QMgr = a.Replies[0].Address(); a.Speaker() != nil {
-				a.QMgr = a.Speaker().Status.QMgr
+			if a.QMgr = a.Replies[0].Address(); a.BestInformed() != nil {
+				a.QMgr = a.BestInformed().Status.QMgr
 			}
 		}
 	}

@@ -20,7 +20,7 @@ import (
 // dryRunTimeout limits the sample of a dry run, so that the answer comes before the client gives up.
 const dryRunTimeout = 30 * time.Second
 
-// dryRunner answers what a reload would change, and changes nothing.
+// dryRunner reports the effects of a reload without making them.
 type dryRunner struct {
 	config  *config.Config
 	observe bool
@@ -34,7 +34,7 @@ type dryRunner struct {
 }
 
 // DryRun reads the rule files, with the drafts in place of those of the same name. The text lists the changes, and
-// the actions that a new sample would cause. If a file has errors, it lists these.
+// the actions that a new sample would cause. If a file has errors, the text lists the errors.
 func (r *dryRunner) DryRun(ctx context.Context, drafts []httpapi.Draft) (string, error) {
 	select {
 	case r.turn <- struct{}{}:

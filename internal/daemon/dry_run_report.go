@@ -61,7 +61,7 @@ func (r *dryRunReport) String() string {
 		for _, row := range rows[:min(len(rows), maxDryRunRows)] {
 			fmt.Fprintln(t, row)
 		}
-		_ = t.Flush() // into memory
+		_ = t.Flush() // writing to a buffer cannot fail
 		if omitted := len(rows) - maxDryRunRows; omitted > 0 {
 			fmt.Fprintf(&b, "and %d more\n", omitted)
 		}

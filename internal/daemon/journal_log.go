@@ -17,7 +17,7 @@ type loggedJournal struct {
 	logger hclog.Logger
 }
 
-// logJournal returns a journal that also logs. Its lines appear whatever the level of the log is.
+// logJournal returns a journal that also logs. Its lines appear at every log level.
 func logJournal(r Recorder, logger hclog.Logger) Recorder {
 	if !logger.IsInfo() {
 		logger.SetLevel(hclog.Info)

@@ -20,7 +20,7 @@ const (
 // maxWrongPeers bounds the warnings about wrong names: a shifted list makes every member wrong.
 const maxWrongPeers = 20
 
-// memberWarnings calls add for each wrong members file, and for each member that answers under another name.
+// memberWarnings calls add for each members file with an error, and for each member that answers under another name.
 func memberWarnings(client *peers.Client, add func(code, situation, format string, args ...any)) {
 	for _, err := range client.FileErrors() {
 		add(warnBadMembers, "", "the previous members stay in force: %v", err)

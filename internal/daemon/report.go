@@ -38,7 +38,7 @@ func StoredSources(dir, qmgr string, cfg *config.Config) (*report.Sources, error
 	notes, err := actions.ReadNotes(datadir.StatePath(dir), settingJournal, settingConfig, settingObserve)
 	s := &report.Sources{QMgr: qmgr, Samples: SamplesDir(dir), Journal: notes[settingJournal]}
 	if _, err := os.Stat(s.Journal); errors.Is(err, fs.ErrNotExist) { // the folder may be a copy from another host
-		s.Journal = filepath.Join(dir, "actions.jsonl")
+		s.Journal = filepath.Join(dir, defaultJournal)
 	}
 	if cfg == nil {
 		if err != nil || notes[settingConfig] == "" {

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/trail"
 )
 
-// trailPath returns the file of moved messages. It lies beside the journal, or in the daemon's folder
+// trailPath returns the file of moved messages. It is next to the journal, or in the daemon's folder
 // if the journal is a device such as /dev/null.
 func trailPath(dir, journalPath string) string {
 	if info, err := os.Stat(journalPath); err == nil && !info.Mode().IsRegular() {

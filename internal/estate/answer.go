@@ -19,7 +19,7 @@ type Answer[T any] struct {
 	Replies []Reply[T]
 }
 
-// Daemons are the daemons of a member, which have only been identified.
+// Daemons holds a member's daemons after they have identified themselves, before any other request.
 type Daemons = Answer[struct{}]
 
 // byRole lists the replies of the daemons that have identified themselves, the best informed one first.
@@ -35,16 +35,16 @@ func (a *Answer[T]) byRole() []*Reply[T] {
 	return out
 }
 
-// Speaker returns the reply of the daemon that knows most about the queue manager, or nil if no daemon has
+// BestInformed returns the reply of the daemon that knows most about the queue manager, or nil if no daemon has
 // identified itself. Its request may have failed.
-func (a *Answer[T]) Speaker() *Reply[T] {
+func (a *Answer[T]) BestInformed() *Reply[T] {
 	if replies := a.byRole(); len(replies) > 0 {
 		return replies[0]
 	}
 	return nil
 }
 
-// Answering lists the daemons that have identified themselves, the Speaker first.
+// Answering lists the daemons that have identified themselves, the best informed one first.
 func (a *Answer[T]) Answering() []*Daemon {
 	var out []*Daemon
 	for _, r := range a.byRole() {
@@ -55,7 +55,7 @@ func (a *Answer[T]) Answering() []*Daemon {
 
 // ActiveMissing reports whether the daemon that acts for the queue manager may be one that has not answered.
 func (a *Answer[T]) ActiveMissing() bool {
-	r := a.Speaker()
+	r := a.BestInformed()
 	return r == nil || r.Role() == StandsBy || r.Role() != Acts && r.Role() != Observes && a.Failures() != ""
 }
 
@@ -68,7 +68,7 @@ func (a *Answer[T]) hostOf(r *Reply[T]) string {
 }
 
 // Failures names each daemon whose request failed, with the reason. It returns "" if all have answered. Use
-// it for data that each host has of its own, such as the journal.
+// it for data that each host keeps separately, such as the journal.
 func (a *Answer[T]) Failures() string {
 	var parts []string
 	for i := range a.Replies {
@@ -79,11 +79,11 @@ func (a *Answer[T]) Failures() string {
 	return strings.Join(parts, "; ")
 }
 
-// Silence returns the reason why the present state of the queue manager is unknown, or "" if the Speaker
-// has reported it. A standby that is down does not make a member silent, and one that is up does not
-// replace the daemon of the active host.
+// Silence returns the reason why the present state of the queue manager is unknown, or "" if the best informed
+// daemon has reported it. A standby that is down does not make a member silent, and one that is up does not replace
+// the daemon of the active host.
 func (a *Answer[T]) Silence() string {
-	r, failures := a.Speaker(), a.Failures()
+	r, failures := a.BestInformed(), a.Failures()
 	if r == nil || r.Err != nil {
 		return failures
 	}

@@ -36,7 +36,7 @@ type Options struct {
 	Progress func(done, total int)
 }
 
-// Request asks one daemon, which has answered under the member's name. Calls run concurrently.
+// Request queries one daemon that has answered under the member's name. Calls run concurrently.
 type Request[T any] func(ctx context.Context, d *Daemon) (T, error)
 
 // Ask runs a request on every daemon of every member, and returns the answers in the order of the members.
@@ -90,9 +90,9 @@ func askMember[T any](ctx context.Context, m *Member, o *Options, request Reques
 		running.Go(func() {
 			r := &a.Replies[i]
 			r.Daemon = Daemon{Endpoint: e, maxBytes: o.MaxBytes}
-			greeting, cancel := within(ctx, o.Timeout)
+			identifyCtx, cancel := within(ctx, o.Timeout)
 			defer cancel()
-			if r.Err = r.identify(greeting, m.QMgr); r.Err != nil {
+			if r.Err = r.identify(identifyCtx, m.QMgr); r.Err != nil {
 				return
 			}
 			work, cancel := within(ctx, o.Work)

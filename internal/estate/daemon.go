@@ -85,9 +85,9 @@ func (d *Daemon) Role() Role {
 	return Acts
 }
 
-// Current reports whether the daemon is newer than release c6d1481, which knows neither a hold's allow_restore
-// nor its record in the queue manager. Status must not be nil.
-func (d *Daemon) Current() bool { return d.Status.Attention != nil }
+// IsCurrentRelease reports whether the daemon has Attention in its status. Earlier releases lack it, and neither
+// support a hold's allow_restore nor record holds in the queue manager. Status must not be nil.
+func (d *Daemon) IsCurrentRelease() bool { return d.Status.Attention != nil }
 
 // StatusError is an error response of a server.
 type StatusError struct {
@@ -141,7 +141,7 @@ func (d *Daemon) call(ctx context.Context, method, path string, request io.Reade
 		return fmt.Errorf("the answer is longer than %d MiB", d.maxBytes>>20)
 	case response.StatusCode != http.StatusOK:
 		return &StatusError{Code: response.StatusCode, Text: refusalText(response, body)}
-	case isPage(body):
+	case httpapi.IsWebPage(body):
 		return errors.New("the answer is a web page, not that of a daemon")
 	}
 	if err := json.Unmarshal(body, value); err != nil {
@@ -168,10 +168,6 @@ func (d *Daemon) identify(ctx context.Context, qmgr string) error {
 	return nil
 }
 
-func isPage(body []byte) bool {
-	return bytes.HasPrefix(bytes.TrimLeft(body, "\ufeff \t\r\n"), []byte("<"))
-}
-
 // refusalText returns the reason in an error response.
 func refusalText(response *http.Response, body []byte) string {
 	var problem struct {
@@ -188,7 +184,7 @@ func refusalText(response *http.Response, body []byte) string {
 		return text + ": the login is missing or wrong"
 	case bytes.Contains(body, []byte("HTTP request to an HTTPS server")):
 		return "the daemon uses https, and the request used http"
-	case isPage(body):
+	case httpapi.IsWebPage(body):
 		return text + ", with a web page"
 	}
 	return text

@@ -2,9 +2,9 @@
 // --members and for the console's table of members.
 //
 // Ask is the shell. It works on a bounded number of members at a time, and gives each daemon a time limit.
-// It first reads the daemon's status, so a server that is no daemon, or the daemon of another queue
+// It first reads the daemon's status, so a server that is not a daemon, or the daemon of another queue
 // manager, never receives the request itself. A highly available queue manager has several daemons: Ask
-// asks all of them, and Answer picks the one that speaks for the queue manager.
+// asks all of them, and Answer picks the best informed one.
 //
 // NewTable is pure: it turns the answers to ReadFacts into the table of status --members and of the console.
 //

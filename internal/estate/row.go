@@ -56,7 +56,7 @@ func shortRevision(revision string) string {
 	return strings.ToValidUTF8(revision[:min(len(revision), revisionLength)], "")
 }
 
-// ownProblems counts the problems that no other row has, too.
+// ownProblems counts the problems of this queue manager, without those of other instances.
 func (r *Row) ownProblems() int {
 	if r.NeedYou == nil {
 		return 0
@@ -78,20 +78,20 @@ func newRow(a *Answer[Facts]) Row {
 		}
 		r.Hosts = append(r.Hosts, host)
 	}
-	speaker, silence := a.Speaker(), a.Silence()
-	if speaker != nil && speaker.Err == nil {
-		r.Role, r.Console, r.Rules = speaker.Role(), redact.Address(speaker.URL, r.QMgr, strings.ToLower(r.QMgr)), clip(speaker.Status.Rules.Revision)
-		r.Holds = append(r.Holds, speaker.Status.Holds...)
+	best, silence := a.BestInformed(), a.Silence()
+	if best != nil && best.Err == nil {
+		r.Role, r.Console, r.Rules = best.Role(), redact.Address(best.URL, r.QMgr, strings.ToLower(r.QMgr)), clip(best.Status.Rules.Revision)
+		r.Holds = append(r.Holds, best.Status.Holds...)
 	}
 	if r.Daemon = string(r.Role); r.Role != NoAnswer && len(a.Replies) > 1 {
-		r.Daemon += " (" + a.hostOf(speaker) + ")"
+		r.Daemon += " (" + a.hostOf(best) + ")"
 	}
 	if r.Answers = silence == ""; !r.Answers {
 		r.notes = []string{silence}
 		return r
 	}
-	r.addFacts(&speaker.Value)
-	r.noteDaemons(a, speaker)
+	r.addFacts(&best.Value)
+	r.noteDaemons(a, best)
 	r.noteHolds()
 	return r
 }
@@ -140,22 +140,22 @@ func andMore(n int) string {
 }
 
 // noteDaemons notes the states that would surprise a person at the next outage or failover.
-func (r *Row) noteDaemons(a *Answer[Facts], speaker *Reply[Facts]) {
+func (r *Row) noteDaemons(a *Answer[Facts], best *Reply[Facts]) {
 	if r.Role == Waits {
-		r.note("%s", speaker.Status.Waits)
+		r.note("%s", best.Status.Waits)
 	}
 	for i := range a.Replies {
 		switch other := &a.Replies[i]; {
-		case other == speaker:
+		case other == best:
 		case other.Err != nil:
 			r.note("%s: %v", other.Address(), other.Err)
-		case other.Role() == Acts && other.Current() && speaker.Current(): // earlier releases do not report that they wait
+		case other.Role() == Acts && other.IsCurrentRelease() && best.IsCurrentRelease(): // earlier releases do not report that they wait
 			r.note("the daemon on %s acts too", a.hostOf(other))
-		case other.Status.Rules.Revision != speaker.Status.Rules.Revision:
+		case other.Status.Rules.Revision != best.Status.Rules.Revision:
 			r.note("the daemon on %s has other rules (%s)", a.hostOf(other), cmp.Or(shortRevision(other.Status.Rules.Revision), "none"))
 		}
 	}
-	if speaker.Status.Rules.Error != "" && r.ownProblems() == 0 {
+	if best.Status.Rules.Error != "" && r.ownProblems() == 0 {
 		r.note("the last reload of the rules failed")
 	}
 }
@@ -172,5 +172,5 @@ func (r *Row) noteHolds() {
 	}
 }
 
-// ConsoleIsHidden reports whether Console lacks a part that may be secret, and so is no link.
+// ConsoleIsHidden reports whether Console lacks a part that may be secret, and so cannot be used as a link.
 func (r *Row) ConsoleIsHidden() bool { return strings.Contains(r.Console, redact.Hidden) }

@@ -48,7 +48,7 @@ func ReadLowered(ctx context.Context, d *Daemon) ([]httpapi.LoweredItem, error) 
 	return answer.Lowered, nil
 }
 
-// attentionFromOverview reads the console of release c6d1481, whose status lacks the conclusion. It returns
+// attentionFromOverview reads the console of an earlier release, whose status has no Attention. It returns
 // nil for a daemon without a console.
 func attentionFromOverview(ctx context.Context, d *Daemon) (*httpapi.Attention, error) {
 	type count struct {

@@ -67,7 +67,7 @@ func (r *Row) noteRemote(troubled map[string]bool) {
 	}
 }
 
-// noteRevision notes rules that differ, unless more queue managers have them than any others.
+// noteRevision adds a note unless the row's revision of the rules is more common than every other.
 func (r *Row) noteRevision(revisions map[string]int) {
 	most := 0
 	for revision, n := range revisions {

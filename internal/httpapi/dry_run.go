@@ -29,7 +29,7 @@ type DryRunRequest struct {
 	Files []Draft `json:"files"`
 }
 
-// DryRunner is a Daemon that can try a reload.
+// DryRunner is a Daemon that can preview a reload.
 type DryRunner interface {
 	// DryRun returns the changes and the actions that a reload would cause, or the errors in the files.
 	DryRun(ctx context.Context, drafts []Draft) (text string, err error)

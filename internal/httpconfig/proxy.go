@@ -13,7 +13,7 @@ import (
 const directDialTimeout = 3 * time.Second
 
 // DirectOrProxy returns a transport that connects directly. Only if that fails does it use the proxy
-// that proxyFor returns, usually http.ProxyFromEnvironment. A proxy of the environment is meant for
+// that proxyFor returns, usually http.ProxyFromEnvironment. A proxy from the environment is meant for
 // the internet, and often cannot reach the servers of the site.
 //
 // Each request has a new connection, so that it fails when the server accepts no more clients.

@@ -16,7 +16,7 @@ import (
 const (
 	fileVersion = 1
 	maxFileSize = 32 << 20 // more than 100,000 queues
-	// savePause is the least time between two writes, so that readers which come and go cost little.
+	// savePause is the minimum time between two writes, so that readers which come and go cost little.
 	savePause = 10 * time.Second
 )
 
@@ -26,7 +26,7 @@ type stored struct {
 	Queues  map[string]Seen `json:"queues"`
 }
 
-// Load reads the file that Run wrote. A missing file is no error.
+// Load reads the file that Run wrote. A missing file is not an error.
 func (t *Tracker) Load(path string) error {
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {

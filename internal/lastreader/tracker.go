@@ -9,9 +9,9 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Seen is the last sight of a queue's readers.
+// Seen describes a queue's readers in the last sample that showed any.
 type Seen struct {
-	// Reader is one of them. It is blank if no sample had their names.
+	// Reader is one of the readers. It is blank if no sample had their names.
 	Reader situations.Reader `json:"reader"`
 	Count  int               `json:"count"` // input handles in that sample
 	At     time.Time         `json:"at"`    // the time of that sample
@@ -84,7 +84,7 @@ func (t *Tracker) forgetOthers(rows []situations.Row) {
 	maps.DeleteFunc(t.queues, func(queue string, _ *Seen) bool { return !sampled[queue] })
 }
 
-// Last returns the last sight of a queue's readers, or false if no sample had one.
+// Last returns a queue's most recent readers, or false if no sample had one.
 func (t *Tracker) Last(queue string) (Seen, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

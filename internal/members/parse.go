@@ -19,7 +19,7 @@ const (
 	maxTargets  = 16 // of one member
 	maxLabels   = 64 // of one member
 	maxMerges   = 4  // depth of << in labels
-	maxProblems = 20 // after which the reader stops
+	maxProblems = 20 // the reader stops after this many
 )
 
 const (
@@ -114,7 +114,7 @@ func (r *reader) member(item *yaml.Node) Member {
 	return m
 }
 
-// labels adds the labels of a map to into. A label that into has already stays, as YAML's << requires.
+// labels adds the labels of a map to into. It does not overwrite an existing label, as YAML's << requires.
 func (r *reader) labels(n *yaml.Node, into map[string]*yaml.Node, depth int) {
 	m := yamlfile.Follow(n)
 	switch {

@@ -12,6 +12,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/object"
 )
 
@@ -63,7 +64,7 @@ func statusCause(resp *http.Response) error {
 		return fmt.Errorf("%s: the login is refused; basic_auth under peers must be a user of that daemon's web_config", resp.Status)
 	case bytes.Contains(start, []byte("HTTP request to an HTTPS server")):
 		return errors.New("this port needs TLS; write https as the scheme")
-	case isWebPage(start), code/100 == 3:
+	case httpapi.IsWebPage(start), code/100 == 3:
 		return fmt.Errorf("%s: the answer is a web page or a redirect, not that of a daemon; %s", resp.Status, checkPort)
 	}
 	return errors.New(resp.Status)
@@ -72,14 +73,10 @@ func statusCause(resp *http.Response) error {
 // bodyCause explains a body that is not the expected JSON. start is its beginning.
 func bodyCause(start []byte, err error) error {
 	switch {
-	case isWebPage(start):
+	case httpapi.IsWebPage(start):
 		return errors.New("the answer is a web page, not that of a daemon; " + checkPort)
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, new(*net.OpError)):
 		return transportCause(err)
 	}
 	return fmt.Errorf("this is not an answer of a daemon: %w", err)
-}
-
-func isWebPage(start []byte) bool {
-	return bytes.HasPrefix(bytes.TrimLeft(start, "\ufeff \t\r\n"), []byte("<"))
 }

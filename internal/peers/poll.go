@@ -15,7 +15,7 @@ const (
 	// pollPauseFactor bounds the load on a peer: the pause between two polls is at least this many times
 	// the duration of the last one.
 	pollPauseFactor = 10
-	// maxPolls bounds the concurrent polls. Peers whose last poll failed have as many of their own, so
+	// maxPolls bounds the concurrent polls. Peers whose last poll failed have a separate limit of the same size, so
 	// that hosts that are down cannot delay the others.
 	maxPolls = 32
 	// neighbourInterval is the longest time until a change of the members or of the cluster starts or ends polls.

@@ -96,7 +96,7 @@ func (r *roster) load(settled bool) (string, error) {
 	return text, errors.Join(after.errs...)
 }
 
-// build joins the files. The first file that has a queue manager counts. A peer that has not changed
+// build joins the files. If several files list a queue manager, the first one wins. A peer that has not changed
 // keeps its last answer.
 func (r *roster) build(files []*memberFile, before *memberList) *memberList {
 	out := &memberList{byQMgr: map[string][]*peer{}}

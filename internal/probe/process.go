@@ -76,7 +76,7 @@ func describe(p procfs.Proc) (*process, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &process{Process: named(stat.Comm, args), parent: stat.PPID}
+	out := &process{Process: processNames(stat.Comm, args), parent: stat.PPID}
 	out.Memory, out.Started = int64(stat.ResidentMemory()), time.UnixMilli(int64(started*1000))
 	return out, nil
 }
@@ -110,7 +110,7 @@ func withoutDaemon(byPID map[int]*process, own int) []situations.Process {
 
 // descends reports whether a process is a descendant of another.
 func descends(byPID map[int]*process, pid, ancestor int) bool {
-	for range len(byPID) { // ids that were reused during the listing can form a circle
+	for range len(byPID) { // ids that were reused during the listing can form a cycle
 		p := byPID[pid]
 		if p == nil {
 			return false

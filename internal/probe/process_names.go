@@ -11,8 +11,8 @@ import (
 // maxComm is how many bytes of a program's name the kernel keeps.
 const maxComm = 15
 
-// named returns the names of a process, from the kernel's name for it and its command line.
-func named(comm string, args []string) situations.Process {
+// processNames returns the names of a process, from the kernel's name for it and its command line.
+func processNames(comm string, args []string) situations.Process {
 	p := situations.Process{Name: filepath.Base(args[0]), Command: strings.Join(args, " ")}
 	if comm == "" || strings.HasPrefix(p.Name, comm) {
 		p.Script = scriptOf(args)

@@ -32,7 +32,7 @@ func TestNamed_MatchesWhatPsShows(t *testing.T) {
 		if strings.Contains(tt.command, ": ") {
 			args = []string{tt.command}
 		}
-		p := named(tt.comm, args)
+		p := processNames(tt.comm, args)
 		for _, name := range strings.Fields(tt.matches + " " + tt.not) {
 			if want := slices.Contains(strings.Fields(tt.matches), name); p.Matches(name) != want {
 				t.Errorf("%s matches %q: %v, want %v; %+v", name, tt.command, !want, want, p)
@@ -53,7 +53,7 @@ func TestWithoutDaemon(t *testing.T) {
 		7: {1, "java -Dapp=payd"}, 8: {1, "situationd run --config other.yaml"}, 9: {10, "circle"}, 10: {9, "circle"},
 	} {
 		args := strings.Fields(p.command)
-		byPID[pid] = &process{Process: named(args[0], args), parent: p.parent}
+		byPID[pid] = &process{Process: processNames(args[0], args), parent: p.parent}
 	}
 	list := withoutDaemon(byPID, 3)
 	for pattern, want := range map[string]int{"*payd*": 1, "*situationd*": 1, "check.sh": 1, "init": 1, "circle": 2} {

@@ -43,7 +43,7 @@ func Line(line string) string {
 	return line
 }
 
-// shortestSecret is the length from which a part of an address is also hidden where it stands alone.
+// shortestSecret is the length from which a part of an address is also hidden where it appears alone.
 const shortestSecret = 5
 
 // Echo is Text for the answer to a request or the output of a program, which may repeat parts of the
@@ -167,12 +167,12 @@ func userLength(text string) int {
 		return n
 	}
 	if _, port, ok := strings.Cut(authority, ":"); ok && !strings.HasPrefix(authority, "[") && strings.Trim(port, "0123456789") != "" {
-		return max(strings.LastIndexByte(text, '@'), 0) // this is no port, but a password with a slash in it
+		return max(strings.LastIndexByte(text, '@'), 0) // this is not a port but a password with a slash in it
 	}
 	return 0
 }
 
-// isPlain reports whether a path segment cannot be a secret: it is too short, a usual word, a known
+// isPlain reports whether a path segment cannot be a secret: it is too short, a common word, a known
 // name or a placeholder.
 func isPlain(segment string, names []string) bool {
 	switch strings.ToLower(segment) {

@@ -23,7 +23,7 @@ type QueueManager struct {
 	V6      bool
 }
 
-// Explain works out where a message would go if it were put on the member from. For another member than q,
+// Explain works out where a message would go if it were put on the member from. For a member other than q,
 // it assumes that the name has no definition there except a cluster instance. A name that leads nowhere is
 // an *mqi.Error.
 func (q QueueManager) Explain(ctx context.Context, from string, req api.ExplainReq) (*api.Explanation, error) {
@@ -57,7 +57,7 @@ func (v *view) choose(x *api.Explanation, v6 bool) {
 		c := &cands[i]
 		c.Local = c.QMgr == x.From
 		if x.From != v.name() && slices.Contains(startingStates, c.Status) {
-			c.Status = mqi.MQCHS_INACTIVE // a start here says nothing about the channel of another member
+			c.Status = mqi.MQCHS_INACTIVE // a channel that starts here does not show the state of the channel of another member
 		}
 	}
 	req := workload.Request{UseAny: v.useQ() == "ANY", FromCluster: x.Arriving}
@@ -89,7 +89,7 @@ func carries(s mqi.ChannelStatus) bool {
 	return s == mqi.MQCHS_RUNNING || s == mqi.MQCHS_INACTIVE || slices.Contains(startingStates, s)
 }
 
-// useQ returns the CLWLUSEQ in force. That of another member is not visible, so it is taken to be the default.
+// useQ returns the CLWLUSEQ in force. Another member's value is not visible, so the default is assumed.
 func (v *view) useQ() string {
 	switch own := v.definition["CLWLUSEQ"]; {
 	case v.from != v.name():
@@ -101,7 +101,7 @@ func (v *view) useQ() string {
 	}
 }
 
-// bind returns the binding in force, in the words of api.Explanation.
+// bind returns the binding in force, as api.Explanation spells it.
 func (v *view) bind(option int32) string {
 	word := v.defBind
 	for i := range v.instances {

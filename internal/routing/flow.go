@@ -77,6 +77,6 @@ func FlowOf(row *situations.Row, s Surroundings) Flow {
 
 // chosen returns the queue managers that get messages, sorted.
 func chosen(cands []workload.Candidate, useAny, v6 bool) []string {
-	shares, _ := Shares(cands, useAny, v6) // nobody has a share if a put fails
+	shares, _ := Shares(cands, useAny, v6) // there are no shares if a put fails
 	return slices.Sorted(maps.Keys(shares))
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// formatVersion stands in every line, because a log rotation tool may cut the file anywhere.
+// formatVersion is in every line, because a log rotation tool may cut the file anywhere.
 const formatVersion = 1
 
 // Path returns the file that belongs to a journal: actions-messages.jsonl for actions.jsonl.

@@ -18,7 +18,7 @@ import (
 // Options configure a Writer.
 type Options struct {
 	Path string
-	// WarnOnly lets messages move although the file cannot be written (journal.on_failure: warn).
+	// WarnOnly allows moves even if the file cannot be written (journal.on_failure: warn).
 	WarnOnly bool
 	Logger   hclog.Logger
 }

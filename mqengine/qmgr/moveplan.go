@@ -9,8 +9,8 @@ import (
 // A caller that records messages before they move makes two calls for each unit. MoveReq.Plan lists the
 // messages with their targets, and MoveReq.Only then moves those and no others.
 
-// chooseTarget routes messages that go together. Messages of a plan go to their planned target while it
-// takes them; the plan has already counted that choice.
+// chooseTarget routes messages that go together. Messages of a plan go to their planned target as long as it accepts
+// them; the plan has already counted that choice.
 func (ss *sessions) chooseTarget(fx *Effects, v *move, group []*message) routeResult {
 	longest := 0
 	for _, msg := range group {

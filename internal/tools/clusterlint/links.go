@@ -99,7 +99,8 @@ func (r *Report) senders(c *cluster, m *member) (linked []string) {
 	return linked
 }
 
-// targetOf finds the member that a sender leads to. One that never answered is found by name or address.
+// targetOf finds the member that a sender leads to. The target of a sender that never got an answer is found by name
+// or address.
 func (c *cluster) targetOf(sender Row, unmet bool) (member, bool) {
 	matches := c.where(func(m member) bool { return m.qmid == sender["QMID"] })
 	if unmet {

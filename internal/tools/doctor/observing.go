@@ -7,7 +7,8 @@ import (
 )
 
 // observed reports the queues that only observing rules cover, with the obstacles that these rules would meet if
-// they acted. None of this is a fault today, so all findings are notes. It returns the names of the queues.
+// they acted. Nothing is at fault while the rules only observe, so all findings are notes. It returns the names of
+// the queues.
 func (j *judge) observed() map[string]bool {
 	if j.PartlySurveyed {
 		j.Add(Note, "queues", "grant DSP on every cluster queue", "the user may not display some queues, and observing rules leave these out")

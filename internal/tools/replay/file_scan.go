@@ -9,12 +9,12 @@ import (
 	"time"
 )
 
-// Scan reads a log for a summary of a period. Unlike Read, it continues behind a damaged file, and behind a
-// sample that is later than the period, because the clock may have been set back since.
+// Scan reads a log for a summary of a period. Unlike Read, it continues past a damaged file, and past a sample that
+// is later than the period, because the clock may have been set back since.
 type Scan struct {
 	Dir, QMgr    string
 	Since, Until time.Time
-	// Record receives every record, also some before and after the period.
+	// Record receives every record, including some before and after the period.
 	Record func(*Record) error
 	// Damaged receives each file that cannot be read to its end.
 	Damaged func(path string, reason error)

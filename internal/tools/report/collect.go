@@ -119,7 +119,7 @@ func (c *collector) align(obs *situations.Observation) {
 		case q.history == nil:
 			delete(c.queues, name)
 		default:
-			c.lose(q, obs.Complete)
+			c.markMissing(q, obs.Complete)
 		}
 	}
 }
@@ -141,8 +141,8 @@ func (c *collector) queueOf(row *situations.Row) *localQueue {
 	return q
 }
 
-// lose records that a sample lacks a queue.
-func (c *collector) lose(q *localQueue, deleted bool) {
+// markMissing records that a sample lacks a queue.
+func (c *collector) markMissing(q *localQueue, deleted bool) {
 	q.history.Interrupt()
 	for _, t := range q.instances {
 		c.timelines.set(t, c.last, situations.ServiceUnknown, 0)
@@ -170,7 +170,7 @@ func withKnownGet(row *situations.Row) *situations.Row {
 	return &corrected
 }
 
-// takeDefinitions reads all of a row but the service of the local instance.
+// takeDefinitions reads everything in a row except the service of the local instance.
 func (c *collector) takeDefinitions(q *localQueue, row *situations.Row) {
 	env, ok := row.Env.(*situations.Attributes)
 	readable := ok && !slices.Contains(row.Missing, "CLWLPRTY")

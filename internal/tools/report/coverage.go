@@ -8,16 +8,16 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// enough is the share of the time, in percent, for which an advice needs samples, and in which a queue must
-// be read to be worth protecting.
-const enough = 90
+// enoughPercent is a share of the time, in percent. Advice needs samples for that share, and a queue must be read for that
+// share to be worth protecting.
+const enoughPercent = 90
 
-// shortage returns the reason and the remedy if a part has too few samples, and the daemon knows them.
+// shortage returns the reason and the remedy if a part has too few samples. It returns "" if the reason is unknown.
 // stored is the size of the files of the period.
 func shortage(part *Part, s *Sources, stored int64, lastFailure error) string {
 	period, sampled := part.span(), spans(part.Sampled)
 	switch {
-	case percent(sampled.length(), period.length()) >= enough:
+	case percent(sampled.length(), period.length()) >= enoughPercent:
 		return ""
 	case s.Keep > 0 && s.Size == 0:
 		return "the daemon records no samples; remove samples: {size: off} from its file, and restart it"
@@ -25,7 +25,7 @@ func shortage(part *Part, s *Sources, stored int64, lastFailure error) string {
 		return ""
 	case len(sampled) == 0 && lastFailure == nil:
 		return "no samples were recorded in this time; the daemon records them while it runs with a rule, such as the one in survey.yaml"
-	case len(sampled) > 0 && percent(period.To-sampled[0].From, period.length()) < enough:
+	case len(sampled) > 0 && percent(period.To-sampled[0].From, period.length()) < enoughPercent:
 		return lateStart(s, stored, time.Duration(period.To-sampled[0].From)*time.Millisecond)
 	case lastFailure != nil:
 		return fmt.Sprintf("too many samples failed, the last one with: %v; run situationd doctor", lastFailure)
@@ -48,7 +48,7 @@ func lateStart(s *Sources, stored int64, recorded time.Duration) string {
 func sufficientSince(sampled spans, end int64) int64 {
 	rest := sampled.length()
 	for _, s := range sampled {
-		if percent(rest, end-s.From) >= enough {
+		if percent(rest, end-s.From) >= enoughPercent {
 			return s.From
 		}
 		rest -= s.length()

@@ -11,7 +11,7 @@ import (
 // Advice is the next step for a queue.
 type Advice string
 
-// The advices, in the order in which they are tried.
+// The kinds of advice, in the order in which they are tried.
 const (
 	Unknown Advice = "unknown" // the samples do not suffice
 	Acts    Advice = "acts"    // the queue has an acting rule
@@ -20,7 +20,7 @@ const (
 	Protect Advice = "protect"
 )
 
-// Advices returns all advices in the order of a report: those that ask for a step come first.
+// Advices returns all kinds of advice in the order of a report. Those that require action come first.
 func Advices() []Advice { return []Advice{Protect, Prepare, Acts, Leave, Unknown} }
 
 func (a Advice) order() int { return slices.Index(Advices(), a) }
@@ -77,13 +77,13 @@ func describe(in *instance, s states, period Span) Instance {
 // countGaps finds the times in which an instance was unserved while another was served.
 func (q *Queue) countGaps(group []*instance, all []states) {
 	var anyServed, anyKnown spans
-	comparable := q.complete && len(group) == 1 // a single instance has no gaps
+	canCompare := q.complete && len(group) == 1 // a single instance has no gaps
 	for _, s := range all {
 		known := union(s.served, s.unserved)
-		comparable = comparable || len(known.and(anyKnown)) > 0
+		canCompare = canCompare || len(known.and(anyKnown)) > 0
 		anyServed, anyKnown = union(anyServed, s.served), union(anyKnown, known)
 	}
-	if !comparable {
+	if !canCompare {
 		return
 	}
 	count, stranded, longest := 0, 0, int64(0)
@@ -153,12 +153,12 @@ func (q *Queue) advise() (Advice, string) {
 		if in.FirstHand {
 			sampled = min(sampled, in.Sampled)
 		}
-		if in.Sampled >= enough {
+		if in.Sampled >= enoughPercent {
 			read = min(read, *in.Read)
 		}
 	}
 	switch {
-	case sampled < enough:
+	case sampled < enoughPercent:
 		return Unknown, fmt.Sprintf("samples for %d %% of the time", int(sampled))
 	case q.acts:
 		if idle := q.where(func(in *Instance) bool { return in.FirstHand && !in.Acts }); len(idle) > 0 {
@@ -169,7 +169,7 @@ func (q *Queue) advise() (Advice, string) {
 		return Leave, "one instance"
 	case q.triggered():
 		return Leave, "triggered"
-	case read < enough:
+	case read < enoughPercent:
 		return Leave, fmt.Sprintf("read %d %% of the time", int(read))
 	case q.Instances == nil:
 		return Unknown, "no sample shows other instances"
@@ -194,7 +194,7 @@ func (q *Queue) triggered() bool {
 	return len(q.where(func(in *Instance) bool { return in.Triggered })) > 0
 }
 
-// findings lists the attributes for which doctor would fault a rule that lowers the priority and moves
+// findings lists the attributes for which doctor would warn about a rule that lowers the priority and moves
 // messages. A finding names queue managers unless it applies to all instances.
 func (q *Queue) findings() (out []string) {
 	add := func(text string, match func(*Instance) bool) {

@@ -27,7 +27,7 @@ type Sources struct {
 }
 
 // Gather reads a daemon's samples and journal. It passes the percentage that it has read to progress.
-// Missing and damaged files are no errors: the part has a note, and their time is unknown.
+// Missing and damaged files are not errors: the part has a note, and their time is unknown.
 func Gather(ctx context.Context, s *Sources, p Period, progress func(percent int)) (*Part, error) {
 	var (
 		c       = newCollector(p, newRuleIndex(s.QMgr, s.Rules, s.Observe))

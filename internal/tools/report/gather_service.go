@@ -12,7 +12,8 @@ import (
 const (
 	maxWaiting = 32 // requests
 	maxKept    = 2  // finished parts
-	// abandonAfter ends a job for which nobody has asked again, so that it does not delay the next one.
+	// abandonAfter is the time without a waiting request after which a job ends, so that the job does not delay the next
+	// one.
 	abandonAfter = 30 * time.Second
 	// A part is reused for reuseFactor times as long as it took, so that an open page costs little.
 	reuseFactor  = 20

@@ -29,7 +29,7 @@ type instance struct {
 	// clusters are those of the instance, or of the queues whose samples list it.
 	clusters []string
 
-	// Only an own instance has these fields.
+	// These fields are filled only if own is set.
 	kind, rule     string
 	acts           bool
 	instancesKnown bool
@@ -50,7 +50,7 @@ func (m *Merger) Add(p *Part) {
 	for _, text := range p.Notes {
 		m.notes = append(m.notes, hostNote{p.QMgr, text})
 	}
-	m.shortages[p.QMgr] = max(m.shortages[p.QMgr], p.Shortage) // the same one in any order of the parts
+	m.shortages[p.QMgr] = max(m.shortages[p.QMgr], p.Shortage) // max makes the result independent of the order of the parts
 	for i := range p.Queues {
 		q := &p.Queues[i]
 		for j := range q.Instances {

@@ -11,10 +11,10 @@ import (
 	"github.com/situationd/situationd/internal/wording"
 )
 
-// Report has one advice for each queue.
+// Report has a row with advice for each queue.
 type Report struct {
 	Period
-	// Asked and Answered count queue managers. Silent names those of which a daemon did not answer.
+	// Asked and Answered count queue managers. Silent lists those with a daemon that did not answer.
 	Asked    int      `json:"queue_managers"`
 	Answered int      `json:"answered"`
 	Silent   []Silent `json:"silent"`
@@ -22,7 +22,7 @@ type Report struct {
 	Sampled float64 `json:"sampled_percent"`
 	// Queues are sorted by advice, and then by stranded messages.
 	Queues []Queue `json:"queues"`
-	// Notes name what the report does not know, and the remedy.
+	// Notes describe the missing data, each with its remedy.
 	Notes []string `json:"notes"`
 }
 
@@ -92,7 +92,7 @@ func (m *Merger) Report(scope Scope) *Report {
 	var sparse []string
 	for _, qmgr := range slices.Sorted(maps.Keys(m.sampled)) {
 		length := m.sampled[qmgr].length()
-		if sampled += length; percent(length, period.length()) < enough {
+		if sampled += length; percent(length, period.length()) < enoughPercent {
 			sparse = append(sparse, qmgr)
 		}
 		scope.Whole = scope.Whole && length > 0
@@ -169,7 +169,7 @@ func (r *Report) unknownInstances(sampled map[string]spans) (out []string) {
 		}
 		for _, in := range q.Details {
 			switch {
-			case in.FirstHand || in.Sampled >= enough || q.Advice == Unknown:
+			case in.FirstHand || in.Sampled >= enoughPercent || q.Advice == Unknown:
 			case len(sampled[in.QMgr]) > 0:
 				unwatched = append(unwatched, in.QMgr)
 			default:

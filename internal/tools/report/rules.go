@@ -40,8 +40,8 @@ func protects(a *situations.Action) bool {
 	}
 }
 
-// of returns the rule of a queue, or nil. An acting rule goes before an observing one, and a rule that names
-// the queue before a pattern such as that of the survey.
+// of returns the rule of a queue, or nil. An acting rule takes precedence over an observing one, and a rule that
+// names the queue over a pattern such as that of the survey.
 func (x *ruleIndex) of(row *situations.Row) (best *situations.Situation) {
 	weight := func(s *situations.Situation) (n int) {
 		for _, yes := range []bool{!s.Observe, s.Watch.Queue.Names(row.Queue), s.Watch.Queue.String() != "*"} {

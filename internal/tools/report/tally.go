@@ -17,7 +17,7 @@ type tally struct {
 	period         Span
 	lowered, would map[string][]int64
 	moved          map[string]int
-	runs           map[string]int // the messages that are counted of each attempt
+	runs           map[string]int // the messages counted so far, by attempt
 	events         int
 	// sought are the queues whose last lowering or restoring before the period is not found yet. before has
 	// those for which it is a lowering.

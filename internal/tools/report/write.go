@@ -85,7 +85,7 @@ func plain(n *int) string {
 	return strconv.Itoa(*n)
 }
 
-// SpreadsheetText marks a text that a spreadsheet would take for a formula or, like the queue 007, for a number.
+// SpreadsheetText marks a text that a spreadsheet would mistake for a formula or, like the queue 007, for a number.
 func SpreadsheetText(s string) string {
 	trimmed := strings.TrimLeft(s, " \t\r\n")
 	if s != "" && (trimmed != s || strings.ContainsRune("=+-@", rune(s[0])) || strings.Trim(s, "0123456789./%Ee") == "" && strings.ContainsAny(s, "0123456789")) {

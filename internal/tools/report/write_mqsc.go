@@ -16,7 +16,7 @@ const commentWidth = 72
 // script is MQSC text.
 type script struct{ strings.Builder }
 
-// comment wraps a text. No line ends with a sign that continues it.
+// comment wraps a text. No line ends with a continuation character.
 func (s *script) comment(text string) {
 	line := "*"
 	for _, word := range strings.Fields(printable(text)) {

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/wording"
 )
 
-// mqName matches the names of IBM MQ. Other texts could be patterns or commands, so no file gets them.
+// mqName matches the names of IBM MQ. Other texts could be patterns or commands, so they are never written as names.
 var mqName = regexp.MustCompile(`^[A-Za-z0-9./_%]{1,48}$`)
 
 // namesPerRule is the longest list that a rule file accepts.
@@ -67,7 +67,7 @@ func (r *Report) WriteRules(w io.Writer) error {
 // isLiteral reports whether a name in a rule selects only the queue of that name. The word all selects every queue.
 func isLiteral(name string) bool { return mqName.MatchString(name) && name != "all" }
 
-// writePreface puts the basis of a file into the file, because its reader may never see the report.
+// writePreface writes the report's headline and notes as comments, because the file's reader may never see the report.
 func (r *Report) writePreface(comment func(string)) {
 	comment("From situationd report: " + r.Headline() + ".")
 	for _, s := range r.Silent {
