@@ -43,6 +43,9 @@ func TestSurveyChangesNothing(t *testing.T) {
 				if math.Abs(alone.LongestWait-beside.LongestWait) <= 2 { // the survey's inquiry precedes each sample
 					beside.LongestWait = alone.LongestWait
 				}
+				if d := alone.lateLowered - beside.lateLowered; d == 1 || d == -1 { // so one request can fall on the other side of a change
+					beside.lateLowered = alone.lateLowered
+				}
 				if !reflect.DeepEqual(alone, beside) {
 					t.Errorf("alone: %+v\nbeside the survey: %+v", alone, beside)
 				}

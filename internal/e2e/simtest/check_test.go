@@ -209,7 +209,7 @@ func (w *world) settled(impatient bool) string {
 				return fmt.Sprintf("%s: %s of %s is %s, wants %q, held %v", h.name, it.Situation, it.Queue, it.State, it.Intent, it.Held)
 			}
 		}
-		if items == 0 {
+		if items == 0 && len(h.queues) > 0 { // a host may have drawn no queue
 			return h.name + " has no items"
 		}
 		for _, l := range d.app.API().Lowered().Lowered {
