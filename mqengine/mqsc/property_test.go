@@ -292,6 +292,20 @@ func TestLayoutComesBack(t *testing.T) {
 	})
 }
 
+func TestLine_CellAtTheSecondColumn_EndsNoText(t *testing.T) {
+	t.Parallel()
+	want := Reply("AMQ8409I")
+	for n := range 30 {
+		want.Fields = []Field{
+			{Key: "QUEUE", Values: []string{"A.B"}}, {Key: "DESCR", Values: []string{""}},
+			{Key: "CLUSTER", Values: []string{strings.Repeat("C", n+1)}}, {Key: "CURDEPTH", Values: []string{"7"}},
+		}
+		if d := cmp.Diff([]Response{want}, ParseResponses(want.Line())); d != "" {
+			t.Errorf("%s\n(-want +got):\n%s", want.Line(), d)
+		}
+	}
+}
+
 // The same records, each in one line as command servers send them.
 func TestLineComesBack(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {

@@ -22,7 +22,9 @@ const maxText = 512
 // It returns -1 if the layout does not show one.
 func (s *fieldScanner) textEnd(start int) int {
 	line := strings.TrimRight(s.lines[s.row], " ")
-	if second := secondColumn(line); start < second && second < len(line) && line[second-1] == ' ' {
+	// Only the first cell of a line can be a left column. In a record of one line, a cell may begin at the second by chance.
+	isFirst := strings.TrimSpace(line[:start]) == ""
+	if second := secondColumn(line); isFirst && start < second && second < len(line) && line[second-1] == ' ' {
 		if end := len(strings.TrimRight(line[:second], " ")) - 1; end >= s.col && line[end] == ')' && beginsCell(line, second) {
 			return end
 		}
