@@ -23,10 +23,15 @@ type ward struct {
 	hosted string // address of the queue manager's listener if the daemon hosts it
 }
 
+// moveRules is no availability, which would double its wait for the reader in each round.
 const moveRules = `version: 1
 defaults: {sample: 300ms, distribution: [QM2]}
 situations:
-  - availability: {name: ByPut, queue: DCQ1, cluster: C1, by: put}
+  - name: ByPut
+    watch: {queue: DCQ1, cluster: C1}
+    formula: IPPROCS == 0
+    actions: [{put: DISABLED}, {redistribute: {only_if: READY_ELSEWHERE > 0}}]
+    on_clear: revert
 `
 
 // execRules call two scripts of two commands each.
