@@ -53,6 +53,9 @@ func TestScript_Console(t *testing.T) {
 	for _, way := range []string{"mqi", "runmqsc", "mqweb"} {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()
+			if way == "runmqsc" && scriptPace > 1 {
+				t.Skip("under the race detector, a sample's processes take longer than the rules' interval")
+			}
 			playIncident(t, way, quickTimes, func(ts *testscript.TestScript, consoles []string) {
 				for _, c := range []struct {
 					console string
