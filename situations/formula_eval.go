@@ -35,7 +35,6 @@ type extraInputs struct {
 var (
 	readyBit   = queueTable.lookup("READY_ELSEWHERE").bit
 	readersBit = queueTable.lookup("READERS_ELSEWHERE").bit
-	triggerBit = queueTable.lookup("TRIGGER").bit
 )
 
 // load prepares the evaluation of one row. It checks only the attributes whose bits are set in uses.
@@ -91,9 +90,8 @@ func (e *evaluation) markBlanksMissing(uses uint64) {
 	}
 }
 
-func (e *evaluation) isTriggered() bool {
-	return e.row.OnDemand || e.table == queueTable && e.missing&triggerBit == 0 && e.attrs.TRIGGER == Yes
-}
+// isTriggered reports whether the queue has a trigger that can fire.
+func (e *evaluation) isTriggered() bool { return e.row.CanTrigger() }
 
 func readersKnown(list []Instance) bool {
 	for i := range list {

@@ -60,6 +60,11 @@ type Row struct {
 	// OnDemand is set for triggering that TRIGGER does not show: a triggered base queue of an alias, or
 	// a depth trigger that has turned itself off. See Triggered.
 	OnDemand bool `json:",omitempty"`
+	// TriggerFault is the reason why the trigger of a Triggered queue cannot fire. It is blank if the trigger can
+	// fire, or if that is unknown. TriggerUnchecked names an object of the trigger that the daemon may not display.
+	TriggerFault, TriggerUnchecked string `json:",omitempty"`
+	// BelowTriggerDepth is set for a depth trigger that can fire, while the depth is below TRIGDPTH.
+	BelowTriggerDepth bool `json:",omitempty"`
 	// BaseGetDisabled is set for an alias whose base has GET(DISABLED).
 	BaseGetDisabled bool `json:",omitempty"`
 	// Moved is the last time, in Unix milliseconds, at which the daemon moved messages off the base
@@ -69,7 +74,10 @@ type Row struct {
 	Host string `json:",omitempty"`
 }
 
-// Triggered reports whether the queue manager starts the readers of the queue when messages arrive.
+// CanTrigger reports whether the queue is Triggered, and the sample shows nothing that keeps the trigger from firing.
+func (r *Row) CanTrigger() bool { return r.TriggerFault == "" && r.Triggered() }
+
+// Triggered reports whether the queue is defined so that messages start its readers. See also CanTrigger.
 func (r *Row) Triggered() bool {
 	var trigger string
 	switch a := r.Env.(type) {

@@ -101,7 +101,7 @@ func (t *tickRun) availabilityVerdict(sl *slot, it *item) Verdict {
 	switch v := it.evaluate(&t.eval, nil); {
 	case v != True:
 		return v
-	case t.eval.isTriggered():
+	case t.eval.row.Triggered(): // version 1 does not ask whether the trigger can fire
 		return False
 	case s.idlePartner != nil && t.isOpenNow(sl, s.idlePartner):
 		return Hold // NAME.read must not raise the instance until NAME.idle has cleared
