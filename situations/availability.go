@@ -16,6 +16,9 @@ func (l *loader) readAvailability(n *yaml.Node, entries yamlfile.Entries) {
 		}
 	}
 	value := entries.Get("availability")
+	if l.rejectBacklogWithNever(value) {
+		return
+	}
 	keys := l.mappingForVersion(value, placeAvailability, "write: availability: {queue: DCQ1, cluster: C1, by: put}")
 	if keys == nil {
 		return
@@ -74,7 +77,7 @@ func (l *loader) readAvailability(n *yaml.Node, entries yamlfile.Entries) {
 func (l *loader) readAvailabilityMove(n *yaml.Node, lever Lever) Action {
 	move := Action{Verb: VerbRedistribute, Implied: n == nil}
 	if n != nil {
-		actionLoader{l}.readRedistribute(&move, n, lever)
+		actionLoader{l}.readRedistribute(&move, n, lever, true)
 	}
 	if move.OnlyIf == nil && !move.Never {
 		move.OnlyIf = l.builtinFormula("READY_ELSEWHERE > 0", lever)

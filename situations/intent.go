@@ -84,6 +84,11 @@ type Action struct {
 	Confirm bool `json:",omitempty"`
 	// Address allows the mover to name the target queue manager, which a clustered alias needs.
 	Address bool `json:",omitempty"`
+	// Backlog also moves messages while a reader has the queue open, if that reader hangs or is too slow.
+	Backlog bool `json:",omitempty"`
+	// BackedOut also moves messages that a reader has backed out fewer than BOTHRESH times. Only an availability
+	// rule of version 2 leaves them on the queue otherwise.
+	BackedOut bool `json:",omitempty"`
 	// Clusters are the clusters for suspend and resume; empty means all clusters of the queue manager.
 	Clusters []string
 	// Idle is the time without an MQGET after which stop_connection ends the connection of a

@@ -151,6 +151,8 @@ var ruleKeys = []KeyDoc{
 	keyDoc(placeRedistribute, "nonpersistent", "true or false", "false", "on IBM MQ: also move messages that are not persistent"),
 	keyDoc(placeRedistribute, "address", "true or false", "false", "name the target queue manager, which a clustered alias needs; the message is then fixed to it"),
 	keyDoc(placeRedistribute, "confirm", "peer", "", "move only to instances whose daemons confirm that they are served; version 2"),
+	keyDoc(placeRedistribute, "backlog", "true or false", "false", "also move messages from behind a reader that hangs or is too slow; availability, version 2"),
+	keyDoc(placeRedistribute, "backed_out", "true or false", "false", "also move messages that a reader has backed out, below BOTHRESH; availability, version 2"),
 
 	keyDoc(placeStop, "idle", "duration", "", "a reader hangs that has not asked for a message for so long"),
 

@@ -105,7 +105,7 @@ func (l actionLoader) readVerbValue(a *Action, n *yaml.Node, lever Lever) {
 	case VerbSuspend, VerbResume:
 		a.Clusters = l.readClusters(n, string(a.Verb))
 	case VerbRedistribute:
-		l.readRedistribute(a, n, lever)
+		l.readRedistribute(a, n, lever, false)
 	case VerbStopConnection:
 		a.Idle = l.readIdle(n)
 	case VerbExec:
@@ -129,13 +129,17 @@ func (l actionLoader) readDigit(n *yaml.Node, name string) string {
 	return s
 }
 
-func (l actionLoader) readRedistribute(a *Action, n *yaml.Node, lever Lever) {
+func (l actionLoader) readRedistribute(a *Action, n *yaml.Node, lever Lever, inAvailability bool) {
 	m := yamlfile.Follow(n)
 	if m.Kind == yaml.ScalarNode && m.Tag != "!!null" {
 		a.Never = l.OneOf(n, "redistribute", []string{"true", "never"}) == "never"
 		return
 	}
+	if l.rejectBacklogWithNever(n) {
+		return
+	}
 	entries := l.mappingForVersion(n, placeRedistribute, "write: redistribute: true")
+	l.readServiceMoveKeys(a, entries, inAvailability)
 	if f := entries.Get("only_if"); f != nil {
 		a.OnlyIf = l.readOnlyIf(f, lever)
 	}

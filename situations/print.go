@@ -314,6 +314,12 @@ func (a *Action) redistributeYAML() string {
 	if a.Confirm {
 		parts = append(parts, "confirm: peer")
 	}
+	if a.Backlog {
+		parts = append(parts, "backlog: true")
+	}
+	if a.BackedOut {
+		parts = append(parts, "backed_out: true")
+	}
 	if len(parts) == 0 {
 		return "true"
 	}

@@ -61,6 +61,10 @@ func TestVersion2_OneFindingWithPlaceAndFix(t *testing.T) {
 		{"version: 1", "clear_for: 1m", "clear_for", "needs version 2", "version: 2"},
 		{"version: 1", "alert: never", "never", "alert: never needs version 2", "version: 2"},
 		{"version: 1", "redistribute: {address: true, confirm: peer}", "confirm", "needs version 2", "version: 2"},
+		{"version: 1", "redistribute: {backlog: true}", "backlog", "backlog in redistribute needs version 2", "version: 2"},
+		{"version: 1", "redistribute: {backed_out: true}", "backed_out", "needs version 2", "version: 2"},
+		{"version: 2", "redistribute: {never: true, backlog: true}", "backlog", "never forbids every move", "write either"},
+		{"version: 2", "redistribute: never, backlog: true", "backlog", "never forbids every move", "write either"},
 		{"version: 1\ndefaults: {for: 1m}", "", "for", "for in defaults needs version 2", "version: 2"},
 		{"version: 3", "max_wait: 1m", "3", "reads versions 1 and 2, not 3", "write: version: 2"},
 	} {
@@ -80,7 +84,7 @@ func TestVersion2_PrintedRulesLoadAlike(t *testing.T) {
 	t.Parallel()
 	comments := regexp.MustCompile(`#.*`)
 	for _, keys := range []string{
-		"", "cluster: C1, max_wait: 20s, redistribute: {address: true, confirm: peer, rate: 5}, alert: never",
+		"", "cluster: C1, max_wait: 20s, redistribute: {address: true, confirm: peer, rate: 5, backlog: true, backed_out: true}, alert: never",
 		`behind: ignore, served: "Mon 08:00-09:00", guard: {min_available: 2}, alert: {severity: critical, labels: {a: b}}`,
 	} {
 		rs, _ := Load(availabilityFile("version: 2", keys))
@@ -140,5 +144,21 @@ tests:
 	}
 	if checked != 6 {
 		t.Errorf("%d expectations were checked, want 6", checked)
+	}
+}
+
+func TestVersion2_BacklogAndBackedOut(t *testing.T) {
+	t.Parallel()
+	for _, key := range []string{"backlog", "backed_out"} {
+		rs, _ := Load(availabilityFile("version: 2", "redistribute: {"+key+": true}"))
+		if a := rs.Situations[0].Actions[1]; a.Backlog != (key == "backlog") || a.BackedOut != (key == "backed_out") || !bytes.Contains(Print(rs), []byte(key+": true")) {
+			t.Errorf("%s gives %+v, printed as\n%s", key, a, Print(rs))
+		}
+		file := availabilityFile("version: 2", "")
+		file.Data = []byte("version: 2\nsituations:\n  - {name: Idle, watch: {queue: Q}, formula: IPPROCS == 0, on_clear: revert,\n" +
+			"     actions: [{put: DISABLED}, {redistribute: {" + key + ": true}}]}\n")
+		if _, ps := Load(file); len(ps) != 1 || ps[0].Message != key+" works only in an availability rule" || ps[0].Line != 4 {
+			t.Errorf("%s in a plain situation:\n%s", key, FormatText(ps))
+		}
 	}
 }
