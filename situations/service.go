@@ -19,6 +19,13 @@ type ServiceReport struct {
 	Growing bool
 	// Unsteady is set if the backlog is growing, or one of the last three samples found no reader.
 	Unsteady bool
+	// State is blank if the samples are inconclusive, and in the reports of earlier releases.
+	State ServiceState `json:",omitempty"`
+	// Polls is set if the reader opens the queue only from time to time.
+	Polls bool `json:",omitempty"`
+	// Leftovers counts the old messages that no reader asks for. While there are any, MSGAGE shows no wait;
+	// only the depth above them does.
+	Leftovers int `json:",omitempty"`
 }
 
 // PeerReport is the latest report of the daemon that acts for another instance. It is the zero

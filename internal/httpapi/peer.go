@@ -52,6 +52,12 @@ type PeerQueue struct {
 	AgeS     float64 `json:"age_s"`
 	// Service is served, unserved or behind. It is left out if the samples do not show it.
 	Service string `json:"service,omitempty"`
+	// State is unserved, behind, busy or keeps_up. It is left out if the samples do not show it.
+	State string `json:"state,omitempty"`
+	// Polls is set if the reader opens the queue only from time to time.
+	Polls bool `json:"polls,omitempty"`
+	// Leftovers counts the old messages that no reader asks for.
+	Leftovers int `json:"leftovers,omitempty"`
 	// Growing is set if the depth has risen at the last two samples.
 	Growing bool `json:"growing,omitempty"`
 	// Unsteady is set if the backlog is growing, or the queue has lately had no reader.

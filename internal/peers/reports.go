@@ -69,11 +69,25 @@ func (c *Client) Latest(queue, qmgr, qmid string, now time.Time) (best Report, f
 // Describe adds the latest report on a remote instance of a queue to a sample.
 func (c *Client) Describe(queue string, in *situations.Instance, at time.Time) {
 	r, ok := c.Latest(queue, in.QMgr, in.QMID, at)
-	in.Readers, in.ReadersKnown = r.IPProcs, ok
+	r.describe(in, ok)
+}
+
+func (r *Report) describe(in *situations.Instance, known bool) {
+	in.Readers, in.ReadersKnown = r.IPProcs, known
 	in.Peer = situations.PeerReport{
-		ServiceReport: situations.ServiceReport{Service: situations.Service(r.Service), Growing: r.Growing, Unsteady: r.Unsteady},
-		Known:         ok, CurDepth: r.CurDepth, MaxDepth: r.MaxDepth, Withdrawn: r.Withdrawn,
+		ServiceReport: situations.ServiceReport{
+			Service: situations.Service(r.Service), Growing: r.Growing, Unsteady: r.Unsteady,
+			State: situations.ServiceState(r.State), Polls: r.Polls, Leftovers: r.Leftovers,
+		},
+		Known: known, CurDepth: r.CurDepth, MaxDepth: r.MaxDepth, Withdrawn: r.Withdrawn,
 	}
+}
+
+// ServiceState returns the state of the instance, also from the report of an earlier release.
+func (r *Report) ServiceState() situations.ServiceState {
+	var in situations.Instance
+	r.describe(&in, true)
+	return in.ServiceState()
 }
 
 // LiveReports asks the peers about their instances of a queue, with current depths. It returns one report
