@@ -16,8 +16,8 @@
 // was backed out or has expired; order per path and priority, priority before
 // age, units whole, groups together, bound messages where they belong; every
 // choice that the oracle computes again is one that the workload rules allow;
-// queues have no more than their definition allows; in the end the view of every
-// member is what the owners have defined, and nothing is left anywhere.
+// only messages that return to a queue exceed its MAXDEPTH; in the end the view of
+// every member is what the owners have defined, and nothing is left anywhere.
 //
 // The same seed gives the same run, event for event: Result.Hash is over every
 // event and effect, so a run that differs from its repetition has found a core

@@ -90,6 +90,7 @@ func (g *getter) got(a *app, left int, ans answer) {
 		return
 	}
 	a.s.counts.Gets++
+	a.s.ledger.took(place{a.n, g.queue}, ans.Result)
 	a.s.printf("%s at %s got %s, syncpoint %v", a.name, a.n.name, ans.body, left > 0)
 	dead := strings.HasPrefix(g.queue, "SYSTEM.DEAD")
 	if dead {
@@ -178,6 +179,7 @@ func (g *getter) pause(a *app) {
 }
 
 func (g *getter) unsent(a *app, ans answer) {
+	a.s.ledger.took(place{a.n, g.queue}, ans.Result)
 	if g.commit {
 		g.done = true
 		return

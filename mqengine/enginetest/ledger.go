@@ -67,7 +67,8 @@ type ledger struct {
 	order    map[orderKey]int // the highest number that was handed over
 	puts     [][]*message     // units of which nobody knows whether they were committed
 	gets     [][]*message
-	waiting  map[place]map[*message]bool // those whose priority counts, see checkPriority
+	waiting  map[place]map[*message]bool  // those whose priority counts, see checkPriority
+	taken    map[place]map[mqi.MsgId]bool // see took
 }
 
 // place is a queue at a queue manager.
@@ -85,7 +86,7 @@ type orderKey struct {
 
 func (l *ledger) init(s *sim) {
 	l.s, l.messages, l.byID, l.order = s, map[string]*message{}, map[mqi.MsgId]*message{}, map[orderKey]int{}
-	l.waiting = map[place]map[*message]bool{}
+	l.waiting, l.taken = map[place]map[*message]bool{}, map[place]map[mqi.MsgId]bool{}
 }
 
 func (l *ledger) add(m *message) { l.messages[m.text] = m }

@@ -6,12 +6,14 @@ import (
 )
 
 // mover moves messages away while its instance is put-inhibited, as the daemon does.
-type mover struct{}
+type mover struct {
+	queue string // of the latest move
+}
 
 func (v *mover) connected(a *app) { v.next(a) }
 func (*mover) died(*app)          {}
-func (*mover) unsent(*app, answer) {
-}
+
+func (v *mover) unsent(a *app, ans answer) { a.s.ledger.took(place{a.n, v.queue}, ans.Result) }
 
 func (v *mover) next(a *app) {
 	if a.s.calm {
@@ -36,6 +38,7 @@ func (v *mover) look(a *app) {
 }
 
 func (v *mover) move(a *app, req qmgr.MoveReq) {
+	v.queue = req.From
 	a.call(req, func(ans answer) {
 		res, ok := ans.Result.(*qmgr.MoveResult)
 		if ans.CompCode == mqi.MQCC_FAILED || !ok {
@@ -45,6 +48,7 @@ func (v *mover) move(a *app, req qmgr.MoveReq) {
 		}
 		a.s.counts.Moves += len(res.Moved)
 		a.s.ledger.moved(res.Moved)
+		a.s.ledger.took(place{a.n, v.queue}, res)
 		a.s.printf("%s at %s moved %d, stopped %q %v", a.name, a.n.name, len(res.Moved), res.Stopped, res.Reason)
 		if !res.More || res.Stopped != "" || a.s.calm {
 			v.next(a)

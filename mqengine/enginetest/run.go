@@ -228,16 +228,3 @@ func (s *sim) checkDisks() {
 		}
 	}
 }
-
-// checkDepths: no queue of the applications is deeper than its definition allows.
-func (s *sim) checkDepths() {
-	n := pick(s.rng, s.nodes...)
-	if !n.up {
-		return
-	}
-	for _, row := range n.display("DISPLAY QLOCAL(Q*) CURDEPTH MAXDEPTH") {
-		if number(row["CURDEPTH"]) > number(row["MAXDEPTH"]) {
-			s.fail("%s has %s messages on %s, which may have %s", n.name, row["CURDEPTH"], row["QUEUE"], row["MAXDEPTH"])
-		}
-	}
-}

@@ -132,6 +132,24 @@ func TestMove_RefusedMessagesComeHome(t *testing.T) {
 	}
 }
 
+// A refused message returns although its queue has no room for it, as a message
+// does after a backout. The queue then takes no new message.
+func TestMove_RefusedMessagesReturnToAFullQueue(t *testing.T) {
+	t.Parallel()
+	w, _, qm2, qm3 := strandedTexts(t, true, numbered(3)...)
+	qm2.ok("STOP CHANNEL(TO.QM3)")
+	check(t, "in transit", qm2.moves(MoveReq{From: "DCQ1", Run: 7}).Fate.Transit, 3)
+	qm3.ok("ALTER QLOCAL(DCQ1) MAXDEPTH(0)")
+	qm2.ok("ALTER QLOCAL(DCQ1) MAXDEPTH(1)")
+	qm2.ok("START CHANNEL(TO.QM3)")
+	w.pass(time.Second)
+	check(t, "fate", shortFate(qm2.fate("DCQ1", 7)), "arrived 0 transit 0 refused 3 dead 0 expired 0 unknown 0 MQRC_Q_FULL 3")
+	qm2.ok("ALTER QLOCAL(DCQ1) PUT(ENABLED)")
+	_, reason := qm2.put(qm2.opens("DCQ1"), "one more", true)
+	check(t, "put", reason, mqi.MQRC_Q_FULL)
+	check(t, "depth", len(qm2.texts("DCQ1")), 3)
+}
+
 // A message that is longer than the channel takes stays; one for which the definition
 // changed on the way comes home.
 func TestMove_TooLongForTheChannel(t *testing.T) {

@@ -1,0 +1,30 @@
+package enginetest
+
+import (
+	"testing"
+
+	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/mqengine/qmgr"
+)
+
+// In this seed, three moved messages are refused and return to a queue that is full again.
+func TestSimulation_ReturnedMessagesMayExceedMaxDepth(t *testing.T) {
+	t.Parallel()
+	report(t, Run(773544653, nil))
+}
+
+func TestLedger_OnlyUnreadMessagesOfTheSameQueueMayHaveReturned(t *testing.T) {
+	t.Parallel()
+	var l ledger
+	l.init(nil)
+	here, there := place{&node{}, "Q1"}, place{&node{}, "Q1"}
+	got, moved, read := mqi.MsgId{1}, mqi.MsgId{2}, mqi.MsgId{3}
+	l.byID[got], l.byID[moved], l.byID[read] = &message{}, &message{}, &message{read: 1}
+	for range 2 { // a message counts once, however often it is backed out
+		l.took(here, &qmgr.GetResult{MD: mqi.MD{MsgId: got}})
+	}
+	l.took(here, &qmgr.MoveResult{Moved: []qmgr.Moved{{Key: qmgr.MoveKey{MsgId: moved}}, {Key: qmgr.MoveKey{MsgId: read}}}})
+	if a, b := l.mayHaveReturned(here), l.mayHaveReturned(there); a != 2 || b != 0 {
+		t.Errorf("%d messages may have returned here and %d there, want 2 and 0", a, b)
+	}
+}
