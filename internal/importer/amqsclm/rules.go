@@ -88,8 +88,20 @@ func (c *Command) availability(b *bytes.Buffer, name string) {
 	key("max_wait", ruletext.Duration(2*c.Interval))
 	key("distribution", ruletext.List(c.QMgrs))
 	if c.Move {
-		key("redistribute", "true")
+		// amqsclm moves every message. These keys turn off each exception that a rule can turn off.
+		key("redistribute", "{nonpersistent: true, even_if_bound: true, backed_out: true}")
 	}
+}
+
+// moveNotes describe the risks of moving what amqsclm -t moves, and the messages that no rule moves.
+var moveNotes = []string{
+	"like amqsclm, the rule moves nonpersistent, bound and backed-out messages; remove even_if_bound if senders rely on their binding, " +
+		"and backed_out if a bad message can crash its reader",
+	"unlike amqsclm, the rule leaves replies, reports, messages in groups, segments, messages that ask for a COD report, " +
+		"messages that were backed out BOTHRESH times, and messages that came back within limits.ledger_ttl",
+	"unlike amqsclm, the rule moves nothing off a queue with triggering, STREAMQ, NOSHARE, DEFSOPT(EXCL), QSGDISP(SHARED) " +
+		"or a policy of Advanced Message Security",
+	"the daemon moves messages on IBM MQ only with connect: mqi",
 }
 
 func (c *Command) notes(name string) []string {
@@ -99,6 +111,11 @@ func (c *Command) notes(name string) []string {
 	note("set CLWLPRTY(1) by hand on queues that amqsclm holds at priority 0; the daemon restores only the value that it found")
 	note("the rule also alerts, and with MONQ it lowers an instance whose reader hangs or falls behind; alert: never and behind: ignore turn that off")
 	note("the daemon acts once per change; amqsclm corrects the priority in every interval")
+	if c.Move {
+		for _, text := range moveNotes {
+			note("%s", text)
+		}
+	}
 	switch c.UseQ {
 	case "":
 		note("amqsclm without -u leaves CLWLUSEQ alone; this rule sets ANY while nobody reads and restores it afterwards")

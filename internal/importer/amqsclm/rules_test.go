@@ -20,7 +20,7 @@ func TestRules_DoWhatTheCommandLineDoes(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string][]string{
 		"-m QM2 -c C1 -q PAY.IN -r R -l /tmp -t": {"# Imported from amqsclm -m QM2 -c C1 -q PAY.IN -t\n", "      queue: PAY.IN\n      cluster: C1\n      by: priority\n      sample: 5m\n",
-			"      for: 1 sample\n      clear_for: 1 sample\n      max_wait: 10m\n      distribution: [QM2]\n      redistribute: true\n"},
+			"      for: 1 sample\n      clear_for: 1 sample\n      max_wait: 10m\n      distribution: [QM2]\n      redistribute: {nonpersistent: true, even_if_bound: true, backed_out: true}\n"},
 		"/opt/mqm/samp/bin/amqsclm -m QM2 -c C1 -q PAY.IN -r R -l /tmp -i 86400":                             {"      sample: 1d\n", "      max_wait: 2d\n"},
 		"-m QM2 -c C1 -f lists/pay.txt -r R -l /tmp -t -u LOCAL":                                             {"      name: pay\n      queue: [PAY.IN, \"PAY.A.*\"]\n"},
 		`amqsclm -m AMQSCLM -c C1 -q amqsclm -r AMQSCLM -l C:\amqsclm -t amqsclm -m QM3 -c C1 -q amqsclm -t`: {"      distribution: [AMQSCLM, QM3]\n"},
@@ -47,6 +47,26 @@ func TestRules_DoWhatTheCommandLineDoes(t *testing.T) {
 		}
 		if !strings.Contains(notes[0], ": note: end amqsclm before the daemon may act") {
 			t.Errorf("%s: %q", args, notes)
+		}
+	}
+}
+
+// amqsclm -t moves every message. The notes name each kind that the rule leaves, and only with -t.
+func TestRules_NoteWhatDoesNotMove(t *testing.T) {
+	t.Parallel()
+	for args, moves := range map[string]bool{"-m QM2 -c C1 -q A -t": true, "-m QM2 -c C1 -q A": false} {
+		commands, err := Parse(strings.Fields(args), read)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, notes := Rules(commands)
+		for _, kind := range []string{
+			"replies", "reports", "groups", "segments", "COD", "BOTHRESH", "came back",
+			"triggering", "STREAMQ", "NOSHARE", "DEFSOPT(EXCL)", "QSGDISP(SHARED)", "Advanced Message Security", "connect: mqi",
+		} {
+			if noted := strings.Contains(strings.Join(notes, "\n"), kind); noted != moves {
+				t.Errorf("%s: a note names %s: %v, want %v", args, kind, noted, moves)
+			}
 		}
 	}
 }
