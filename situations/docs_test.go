@@ -95,11 +95,11 @@ func TestExamples_Load(t *testing.T) {
 			t.Errorf("%s:\n%s", name, FormatText(ps))
 		}
 	}
-	b, err := os.ReadFile("../examples/rules_test.yaml")
+	b, err := os.ReadFile("../examples/article_test.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	report, ps := RunTests(File{Name: "../examples/rules_test.yaml", Data: b}, TestOptions{Read: os.ReadFile, Actor: newPlainActor})
+	report, ps := RunTests(File{Name: "../examples/article_test.yaml", Data: b}, TestOptions{Read: os.ReadFile, Actor: newPlainActor})
 	if report == nil || !report.Passed() {
 		t.Errorf("the example's tests: %+v\n%s", report, FormatText(ps))
 	}

@@ -5,4 +5,4 @@ queue_manager:
   hosted: {listen: "127.0.0.1:1415", mqsc: [qm2.mqsc]}
 rules: [../rules.yaml]
 http: {listen: "127.0.0.1:9420"}
-peers: [{url: "http://127.0.0.1:9421"}]   # so that the two never lower their instances together
+peers: [{url: "http://127.0.0.1:9421"}]   # so that each daemon knows whether the other instance is served

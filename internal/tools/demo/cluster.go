@@ -5,12 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"net"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -67,10 +64,7 @@ func channels(name string, port int, repository string, repositoryPort int) stri
 		fmt.Sprintf("DEFINE CHANNEL(TO.%s) CHLTYPE(CLUSSDR) TRPTYPE(TCP) CONNAME('127.0.0.1(%d)') CLUSTER(%s)\n", repository, repositoryPort, clusterName)
 }
 
-const (
-	fullRepository = "ALTER QMGR REPOS(" + clusterName + ")\n"
-	instance       = "DEFINE QLOCAL(" + queueName + ") CLUSTER(" + clusterName + ") DEFBIND(NOTFIXED) DEFPSIST(YES)\n"
-)
+const fullRepository = "ALTER QMGR REPOS(" + clusterName + ")\n"
 
 // startCluster starts again with other ports if a connection took a free one before its listener did.
 func startCluster(ctx context.Context, o *Options) (*cluster, error) {
@@ -105,6 +99,7 @@ func startOnFreePorts(ctx context.Context, o *Options) (_ *cluster, err error) {
 	if err != nil {
 		return nil, err
 	}
+	instance := fmt.Sprintf("DEFINE QLOCAL(%s) CLUSTER(%s) DEFBIND(NOTFIXED) DEFPSIST(YES) CLWLPRTY(%d)\n", queueName, clusterName, priority)
 	scripts := map[string]string{
 		putterQM: fullRepository + channels(putterQM, ports[0], deadQM, ports[1]),
 		deadQM:   fullRepository + channels(deadQM, ports[1], putterQM, ports[0]) + instance,
@@ -329,16 +324,4 @@ func (c *cluster) until(ctx context.Context, limit time.Duration, ok func() (boo
 		case <-tick.C:
 		}
 	}
-}
-
-// told is what a queue manager sees of the instances, in words.
-func told(states map[string]string) string {
-	var words []string
-	for _, qmgr := range slices.Sorted(maps.Keys(states)) {
-		words = append(words, "PUT("+states[qmgr]+") on "+qmgr)
-	}
-	if len(words) == 0 {
-		return "no instance"
-	}
-	return strings.Join(words, " and ")
 }

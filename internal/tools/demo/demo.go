@@ -22,6 +22,7 @@ var ErrFailed = errors.New("the demo's checks did not hold")
 type show struct {
 	*timeline
 	cluster  *cluster
+	lever    lever
 	interval time.Duration // the longest sample interval of the rules
 	maxWait  time.Duration // the longest max_wait of the rules
 	graceEnd time.Time     // by then the daemons have taken the extra sample that ends their grace
@@ -105,11 +106,12 @@ func (s *show) pace(o *Options) (time.Duration, error) {
 	return time.Duration(float64(longest) / o.Speed), nil
 }
 
-// readRules gives the longest sample interval of the rules, at least the second of
-// examples/rules.yaml. Rules that watch nothing of the demo would only be waited for.
+// readRules finds the lever of the rules, and returns their longest sample interval, at least the
+// second of examples/rules.yaml. Rules that watch nothing of the demo would only be waited for.
 func (s *show) readRules(o *Options) (time.Duration, error) {
 	longest := time.Second
 	if o.Rules == "" {
+		s.lever = priorityLever("0")
 		return longest, nil
 	}
 	rules, problems, err := rulecheck.LoadAlone([]string{o.Rules}, nil)
@@ -120,10 +122,17 @@ func (s *show) readRules(o *Options) (time.Duration, error) {
 		return 0, &daemon.RulesError{Problems: problems}
 	}
 	row, watched := situations.Row{Queue: queueName, Clusters: []string{clusterName}}, false
+	var actions []situations.Action
 	for _, r := range rules.Situations {
-		watched = watched || r.Runs(deadQM) && r.Watch.Match(&row)
+		if r.Runs(deadQM) && r.Watch.Match(&row) {
+			watched = true
+			if r.Enabled && !r.Observe {
+				actions = append(actions, r.Actions...)
+			}
+		}
 		longest, s.maxWait = max(longest, r.Schedule.Interval(time.Now())), max(s.maxWait, r.MaxWait)
 	}
+	s.lever = leverOf(actions)
 	if !watched {
 		s.missed("a situation of %s watches %s in cluster %s on %s, the only queue of the demo", o.Rules, queueName, clusterName, deadQM)
 	}
@@ -146,8 +155,8 @@ func (s *show) perform(ctx context.Context) error {
 	}
 	defer func() { _ = s.putter.Disconnect(context.WithoutCancel(ctx)) }() // nothing of it is open by then
 	for _, stage := range []func(context.Context) (bool, error){
-		s.openReaders, s.runDaemons, s.waitChannels, s.waitEnabled, s.seat, s.firstBatch, s.secondBatch, s.stopReader,
-		s.waitDisabled, s.waitRead, s.returnReader, s.waitEnabled, s.finalChecks,
+		s.openReaders, s.runDaemons, s.waitChannels, s.waitNormal, s.seat, s.firstBatch, s.secondBatch, s.stopReader,
+		s.waitLowered, s.waitRead, s.returnReader, s.waitNormal, s.finalChecks,
 	} {
 		ok, err := stage(ctx)
 		if err != nil {
@@ -187,7 +196,7 @@ func (s *show) keep(ctx context.Context, o *Options) {
 	} {
 		s.plain("  %s %s\n", program, command)
 	}
-	s.plain("  echo 'DISPLAY QCLUSTER(%s) CLUSQMGR PUT' | %s mqsc %s\n\n", queueName, program, putterQM)
+	s.plain("  echo 'DISPLAY QCLUSTER(%s) CLUSQMGR %s' | %s mqsc %s\n\n", queueName, s.lever.attribute, program, putterQM)
 	if s.jsonl {
 		s.write(line{Event: "kept", Text: s.cluster.dir})
 	}

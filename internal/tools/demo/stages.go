@@ -24,7 +24,7 @@ func (s *show) openReaders(ctx context.Context) (bool, error) {
 }
 
 // runDaemons comes after the readers: a daemon that had sampled a queue without its
-// reader could disable the instance while the first messages are put.
+// reader could lower the instance while the first messages are put.
 func (s *show) runDaemons(ctx context.Context) (bool, error) {
 	close(s.cluster.begin)
 	ok, err := s.cluster.until(ctx, patience, func() (bool, error) { return s.cluster.daemons[deadQM].Ready() == nil, nil })
@@ -47,27 +47,28 @@ func (s *show) waitChannels(ctx context.Context) (bool, error) {
 	return ok, err
 }
 
-// seen waits until QM1 sees the wanted PUT of both instances, or until hopeless reports true.
+// seen waits until QM1 sees the wanted values of the lever on both instances, or until hopeless reports true.
 func (s *show) seen(ctx context.Context, dead, served string, hopeless func() bool) (states map[string]string, ok bool, err error) {
 	_, err = s.cluster.until(ctx, s.limit(), func() (bool, error) {
 		var err error
-		states, err = byMember(ctx, s.putter, "DISPLAY QCLUSTER("+queueName+") CLUSQMGR", "PUT")
+		states, err = byMember(ctx, s.putter, "DISPLAY QCLUSTER("+queueName+") CLUSQMGR", s.lever.attribute)
 		ok = err == nil && states[deadQM] == dead && states[servedQM] == served
 		return ok || hopeless(), err
 	})
 	return states, ok, err
 }
 
-func (s *show) waitEnabled(ctx context.Context) (bool, error) {
-	states, ok, err := s.seen(ctx, "ENABLED", "ENABLED", func() bool { return false })
+func (s *show) waitNormal(ctx context.Context) (bool, error) {
+	normal := s.lever.format(s.lever.normal)
+	states, ok, err := s.seen(ctx, s.lever.normal, s.lever.normal, func() bool { return false })
 	if err != nil {
 		return false, err
 	}
 	if !ok {
-		s.missed("%s sees both instances ENABLED; it sees %s", putterQM, told(states))
+		s.missed("%s sees %s on both instances; it sees %s", putterQM, normal, s.lever.describe(states))
 		return false, nil
 	}
-	s.say("seen", putterQM, "sees %s PUT(ENABLED) on %s and %s", queueName, deadQM, servedQM)
+	s.say("seen", putterQM, "sees %s %s on %s and %s", queueName, normal, deadQM, servedQM)
 	return true, s.scene(ctx)
 }
 
@@ -155,7 +156,7 @@ func (s *show) stopReader(ctx context.Context) (bool, error) {
 }
 
 // rulesIdle returns a function that reports whether the rules have had their samples and
-// disabled nothing. It counts samples, so a slow machine does not fail the demo.
+// lowered nothing. It counts samples, so a slow machine does not fail the demo.
 func (s *show) rulesIdle() func() bool {
 	daemon, idle, next := s.cluster.daemons[deadQM], 0, time.Now()
 	return func() bool {
@@ -169,26 +170,27 @@ func (s *show) rulesIdle() func() bool {
 	}
 }
 
-// acting reports whether a daemon has a verdict or an action to come, or has disabled its instance.
+// acting reports whether a daemon has a verdict or an action to come, or has lowered its instance.
 func acting(status httpapi.Status) bool {
 	return slices.ContainsFunc(status.Items, func(i httpapi.Item) bool {
 		return i.Intent != "" || i.State == "pending" || i.Queue == queueName && i.Verdict == "unknown"
 	}) || slices.ContainsFunc(status.Queues, func(q httpapi.Queue) bool {
-		return q.Source == "own" && q.Queue == queueName && q.Put != nil && *q.Put == "DISABLED"
+		return q.Source == "own" && q.Queue == queueName && (q.Put != nil && *q.Put == "DISABLED" || q.ClwlPrty != nil && *q.ClwlPrty < priority)
 	})
 }
 
-func (s *show) waitDisabled(ctx context.Context) (bool, error) {
+func (s *show) waitLowered(ctx context.Context) (bool, error) {
 	begin := time.Now()
-	states, ok, err := s.seen(ctx, "DISABLED", "ENABLED", s.rulesIdle())
+	lowered, normal := s.lever.format(s.lever.lowered), s.lever.format(s.lever.normal)
+	states, ok, err := s.seen(ctx, s.lever.lowered, s.lever.normal, s.rulesIdle())
 	if err != nil {
 		return false, err
 	}
 	if !ok {
-		s.missed("%s sees PUT(DISABLED) on %s and PUT(ENABLED) on %s; it sees %s", putterQM, deadQM, servedQM, told(states))
+		s.missed("%s sees %s on %s and %s on %s; it sees %s", putterQM, lowered, deadQM, normal, servedQM, s.lever.describe(states))
 		return false, nil
 	}
-	s.say("seen", putterQM, "sees %s PUT(DISABLED) on %s, PUT(ENABLED) on %s, %.1fs after the reader stopped", queueName, deadQM, servedQM, time.Since(begin).Seconds())
+	s.say("seen", putterQM, "sees %s %s on %s, %s on %s, %.1fs after the reader stopped", queueName, lowered, deadQM, normal, servedQM, time.Since(begin).Seconds())
 	return true, nil
 }
 
