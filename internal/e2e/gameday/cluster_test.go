@@ -18,77 +18,8 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-const (
-	deadLetterQueue = "DEAD.LETTERS"
-	initiationQueue = "INITIATION"
-	// channelRetry is shorter than IBM's minute, so that requests return soon after a restart.
-	channelRetry = "SHORTTMR(5) SHORTRTY(100000)"
-)
-
-// site describes the cluster of an outage. The zero value has one queue on two queue managers.
-type site struct {
-	instances int           // queue managers with the queues
-	queues    int           // on each of them
-	every     time.Duration // between two requests to one queue
-	maxDepth  int
-	noMonQ    bool
-	alias     bool // the cluster queue is an alias of a local queue
-	triggered bool
-	standby   bool // each instance has a second host
-}
-
-func (s site) withDefaults() site {
-	s.instances, s.queues = max(s.instances, 2), max(s.queues, 1)
-	if s.every == 0 {
-		s.every = 2 * time.Second
-	}
-	if s.maxDepth == 0 {
-		s.maxDepth = 5000
-	}
-	return s
-}
-
-// queue is the name that senders put to.
-func (s site) queue(i int) string { return fmt.Sprintf("PAY.Q%d", i) }
-
-// base is the name of the local queue that holds the messages.
-func (s site) base(i int) string {
-	if s.alias {
-		return fmt.Sprintf("LOCAL.Q%d", i)
-	}
-	return s.queue(i)
-}
-
-// kind is the MQSC type of the cluster queues.
-func (s site) kind() string {
-	if s.alias {
-		return "QALIAS"
-	}
-	return "QLOCAL"
-}
-
-// definitions returns the MQSC that defines the queues of one instance.
-func (s site) definitions(priority int) []string {
-	local := fmt.Sprintf("MAXDEPTH(%d) MONQ(HIGH)", s.maxDepth)
-	if s.noMonQ {
-		local = fmt.Sprintf("MAXDEPTH(%d) MONQ(OFF)", s.maxDepth)
-	}
-	var out []string
-	if s.triggered {
-		local += " TRIGGER TRIGTYPE(FIRST) PROCESS(PAY) INITQ(" + initiationQueue + ")"
-		out = append(out, "DEFINE PROCESS(PAY) APPLICID('pay')", "DEFINE QLOCAL("+initiationQueue+")")
-	}
-	clustered := fmt.Sprintf("CLUSTER(C1) DEFBIND(NOTFIXED) CLWLPRTY(%d)", priority)
-	for i := range s.queues {
-		if s.alias {
-			out = append(out, fmt.Sprintf("DEFINE QLOCAL(%s) %s", s.base(i), local),
-				fmt.Sprintf("DEFINE QALIAS(%s) TARGET(%s) %s", s.queue(i), s.base(i), clustered))
-		} else {
-			out = append(out, fmt.Sprintf("DEFINE QLOCAL(%s) %s %s", s.queue(i), local, clustered))
-		}
-	}
-	return out
-}
+// channelRetry is shorter than IBM's minute, so that requests return soon after a restart.
+const channelRetry = "SHORTTMR(5) SHORTRTY(100000)"
 
 // member is a queue manager of the cluster. Its data survives a stop.
 type member struct {
@@ -151,6 +82,25 @@ func (m *member) ended() <-chan struct{} {
 	closed := make(chan struct{})
 	close(closed)
 	return closed
+}
+
+// whileUp returns a context that ends when the queue manager does.
+func (m *member) whileUp(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	ended := m.ended()
+	select {
+	case <-ended:
+		cancel()
+	default:
+		go func() {
+			select {
+			case <-ended:
+				cancel()
+			case <-ctx.Done():
+			}
+		}()
+	}
+	return ctx, cancel
 }
 
 // switchHosts makes the standby host the one that runs the queue manager.
@@ -233,6 +183,14 @@ func (m *member) queues(ctx context.Context) (byName map[string]mqengine.QueueSt
 		return nil
 	})
 	return byName, err
+}
+
+// oldestAge returns the age of the oldest message of a queue, or 0.
+func oldestAge(q *mqengine.QueueStatus) time.Duration {
+	if q.CurDepth == 0 || q.Oldest == 0 {
+		return 0
+	}
+	return time.Since(time.UnixMilli(q.Oldest))
 }
 
 // pause waits on the virtual clock. It returns false if ctx ends first.

@@ -89,7 +89,7 @@ func (a *auditor) record(h *host, statement, fact string) {
 	a.logger.Info("the console differs", "host", d.host, "shows", statement, "but", fact)
 	if a.now[d] = a.before[d] + 1; a.now[d] == maxSamplesWrong+1 {
 		a.t.Errorf("at %s the console of %s has shown %q for more than %d samples, but %s",
-			time.Now().Format("04:05"), d.host, statement, maxSamplesWrong, fact)
+			time.Now().Format(time.TimeOnly), d.host, statement, maxSamplesWrong, fact)
 	}
 }
 
@@ -97,15 +97,12 @@ func (a *auditor) realityOf(ctx context.Context, in *instance) reality {
 	queues, err := in.queues(ctx)
 	r := reality{up: err == nil, healthy: true}
 	for _, reader := range in.readers {
-		if reader.healthy.Load() {
+		if reader.healthy() {
 			continue
 		}
 		r.healthy = false
 		q := queues[reader.queue]
-		var age time.Duration
-		if q.CurDepth > 0 && q.Oldest != 0 {
-			age = time.Since(time.UnixMilli(q.Oldest))
-		}
+		age := oldestAge(&q)
 		r.oldest = max(r.oldest, age)
 		if !slices.ContainsFunc(q.Readers, func(r qmgr.Reader) bool { return r.Tag == "pay-server" }) {
 			r.unread, r.unreadFor = r.unread+q.CurDepth, max(r.unreadFor, age)
@@ -128,6 +125,7 @@ func conclusion(h *console.Headline) string {
 // contradictHeadline returns the fact that makes a headline wrong, or "".
 func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*instance]reality) string {
 	own, good := states[h.at], o.Headline.Good
+	waited, _ := a.ledger.oldestWait()
 	switch {
 	case !own.up || !h.at.runsOn(h.number):
 		if good {
@@ -140,7 +138,7 @@ func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*i
 		return fmt.Sprintf("a message has waited %v for a failed reader", own.oldest)
 	case o.Headline.NeedYou == 0 && own.unreadFor > maxWait:
 		return fmt.Sprintf("a message has waited %v without a reader", own.unreadFor)
-	case !good && a.calm && a.ledger.oldestWait() < sampleInterval && !admitsDoubt(o):
+	case !good && a.calm && waited < sampleInterval && !admitsDoubt(o):
 		return "all readers work"
 	}
 	for other, r := range states {

@@ -15,10 +15,11 @@ const (
 
 // contender is one way to watch the cluster. It has rules for daemons, a model, or neither.
 type contender struct {
-	name string
+	id, name string // -contenders takes the id
+	duty     duty
 	// interval is the period of its clock, 0 if its result does not depend on one.
 	interval time.Duration
-	// warmUp is the time from its start to the outage: longer than any grace after a start.
+	// warmUp is the time that it needs before the first request: longer than any grace after a start.
 	warmUp time.Duration
 	// priority is the CLWLPRTY of healthy instances; 0 means 5.
 	priority int
@@ -27,23 +28,29 @@ type contender struct {
 }
 
 var (
-	noWatchdog = &contender{name: "no watchdog"}
-	clmDefault = &contender{name: "AMQSCLM model, 300 s", interval: 300 * time.Second, priority: clmActive, model: amqsclm(300 * time.Second)}
-	clmFast    = &contender{name: "AMQSCLM model, 10 s", interval: sampleInterval, priority: clmActive, model: amqsclm(sampleInterval)}
-	article    = &contender{name: "article.yaml, 10 s", interval: sampleInterval, warmUp: 5 * time.Minute, rules: articleRules}
-	byPriority = &contender{name: "situationd by priority", interval: sampleInterval, rules: availability("priority")}
-	byPut      = &contender{name: "situationd by put", interval: sampleInterval, rules: availability("put")}
-	ideal      = &contender{name: "ideal watchdog", model: watchIdeally}
+	noWatchdog  = &contender{id: "none", name: "no watchdog"}
+	clmDefault  = &contender{id: "clm300", name: "AMQSCLM model, 300 s", interval: 300 * time.Second, priority: clmActive, model: amqsclm(300 * time.Second)}
+	clmFast     = &contender{id: "clm10", name: "AMQSCLM model, 10 s", interval: sampleInterval, priority: clmActive, model: amqsclm(sampleInterval)}
+	article     = &contender{id: "article", name: "article.yaml, 10 s", interval: sampleInterval, warmUp: 5 * time.Minute, rules: articleRules}
+	byPriority  = &contender{id: "priority", name: "situationd by priority", duty: dutyOfPriority, interval: sampleInterval, rules: availability("priority")}
+	byPut       = &contender{id: "put", name: "situationd by put", duty: dutyOfPut, interval: sampleInterval, rules: availability("put")}
+	withBacklog = &contender{id: "backlog", name: "situationd with backlog", duty: dutyOfBacklog, interval: sampleInterval, rules: availability("priority", "backlog: true")}
+	ideal       = &contender{id: "ideal", name: "ideal watchdog", model: watchIdeally}
+	// sharedQueue is the limit: all readers read one queue at the gateway, so no request waits while a reader is free.
+	sharedQueue = &contender{id: "shared", name: "one shared queue"}
 
-	contenders = []*contender{noWatchdog, clmDefault, clmFast, article, byPriority, byPut, ideal}
+	contenders = []*contender{noWatchdog, clmDefault, clmFast, article, byPriority, withBacklog, byPut, ideal, sharedQueue}
 )
 
-// availability returns the rule that the manual recommends.
-func availability(lever string) func(site) (string, error) {
+// availability returns the rule that the manual recommends, with the given options of `redistribute`.
+func availability(lever string, options ...string) func(site) (string, error) {
 	return func(s site) (string, error) {
-		move := "true"
+		move, all := "true", options
 		if s.alias {
-			move = "{address: true}"
+			all = append([]string{"address: true"}, options...)
+		}
+		if len(all) > 0 {
+			move = "{" + strings.Join(all, ", ") + "}"
 		}
 		return fmt.Sprintf(`version: 2
 situations:

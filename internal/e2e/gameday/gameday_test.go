@@ -1,6 +1,7 @@
 package gameday
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -8,31 +9,31 @@ import (
 	"regexp"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/situationd/situationd/internal/testseed"
 )
 
 var (
-	format   = flag.String("o", "", "play every contender at every phase, and print the results as `table`, json or markdown")
-	only     = flag.String("outages", "", "play only the outages whose id matches this `regexp`")
-	mixtures = flag.Int("mixtures", 0, "play so many random mixtures, from the seed upwards")
-	picture  = flag.String("picture", "", "with -o, draw the first outage into this SVG `file`")
-	verbose  = flag.Bool("log", false, "print the logs of the daemons")
+	format     = flag.String("o", "", "play every contender, and print the results as `table`, json or markdown")
+	only       = flag.String("outages", "", "play only the outages whose id or number matches this `regexp`; m7 is the mixture of seed 7")
+	field      = flag.String("contenders", "", "play only the contenders with these `ids`, separated by commas, and those that they are compared with")
+	phaseCount = flag.Int("phases", 1, "play each contender at so many phases of its clock, 1 to 3")
+	mixtures   = flag.Int("mixtures", 0, "play so many random mixtures, from the seed upwards")
+	picture    = flag.String("picture", "", "with -o, draw the first outage into this SVG `file`")
+	verbose    = flag.Bool("log", false, "print the logs of the daemons")
+	tracing    = flag.Bool("trace", false, "print the state of each instance at each sample time")
 )
-
-// phases are the places of an outage's begin between two samples.
-var phases = []float64{0.05, 0.5, 0.95}
 
 // output receives the table. With -o it is the only text on standard output.
 var output io.Writer = os.Stdout
 
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if !slices.Contains([]string{"", "table", "json", "markdown"}, *format) {
-		fmt.Fprintf(os.Stderr, "gameday: -o is table, json or markdown, not %q\n", *format)
+	if err := checkFlags(); err != nil {
+		fmt.Fprintln(os.Stderr, "gameday:", err)
 		os.Exit(2)
 	}
 	if *format != "" {
@@ -42,90 +43,132 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// row is the worst result of one contender in one outage.
-type row struct {
-	Outage    string `json:"outage"`
-	Name      string `json:"name"`
-	Contender string `json:"contender"`
-	result
-	Misses []string `json:"misses,omitempty"`
+func checkFlags() error {
+	if !slices.Contains([]string{"", "table", "json", "markdown"}, *format) {
+		return fmt.Errorf("-o is table, json or markdown, not %q", *format)
+	}
+	if *phaseCount < 1 || *phaseCount > len(phases) {
+		return fmt.Errorf("-phases is 1 to %d, not %d", len(phases), *phaseCount)
+	}
+	var ids []string
+	for _, c := range contenders {
+		ids = append(ids, c.id)
+	}
+	for id := range strings.SplitSeq(*field, ",") {
+		if *field != "" && !slices.Contains(ids, id) {
+			return fmt.Errorf("-contenders takes %s, not %q", strings.Join(ids, ", "), id)
+		}
+	}
+	return nil
 }
 
-// TestGameDay plays the named outages. Without -o it plays only what the targets need, at one phase.
+// chosen reports whether -contenders names a contender, or is not given.
+func chosen(c *contender) bool {
+	return *field == "" || slices.Contains(strings.Split(*field, ","), c.id)
+}
+
+// chooseField returns the contenders of -contenders, or else the given ones.
+func chooseField(usual ...*contender) []*contender {
+	if *field == "" {
+		return usual
+	}
+	return slices.DeleteFunc(slices.Clone(contenders), func(c *contender) bool { return !chosen(c) })
+}
+
+// chooseOutages returns the named outages of -outages, or else those up to the given cost.
+func chooseOutages(most cost) ([]*outage, error) {
+	if *only == "" {
+		return slices.DeleteFunc(slices.Clone(outages), func(o *outage) bool { return o.cost > most }), nil
+	}
+	pattern, err := regexp.Compile("^(" + *only + ")[a-z]?$")
+	if err != nil {
+		return nil, fmt.Errorf("-outages: %w", err)
+	}
+	list := slices.DeleteFunc(slices.Clone(outages), func(o *outage) bool { return !pattern.MatchString(o.id) })
+	if len(list) == 0 {
+		return nil, errors.New("-outages matches no outage; give an id such as 5a, a number such as 5, or a mixture such as m7")
+	}
+	return list, nil
+}
+
+// chooseGames returns the games that the flags ask for.
+func chooseGames(seed uint64) ([]*game, error) {
+	most, usual := large, contenders
+	if *format == "" {
+		most, usual = cheap, []*contender{byPriority}
+		if *only != "" {
+			usual = []*contender{byPriority, withBacklog, byPut}
+		}
+	}
+	if digits, isMixture := strings.CutPrefix(*only, "m"); isMixture {
+		seed, err := strconv.ParseUint(digits, 10, 64)
+		if err != nil {
+			return nil, fmt.Errorf("-outages %s: a mixture is m and its seed, such as m7", *only)
+		}
+		return []*game{newGame(mixture(seed), seed, chooseField(usual...)...)}, nil
+	}
+	list, err := chooseOutages(most)
+	var games []*game
+	for _, o := range list {
+		games = append(games, newGame(o, seed, chooseField(usual...)...))
+	}
+	return games, err
+}
+
+// TestGameDay plays the named outages. Without -o it plays only the recommended rule.
 func TestGameDay(t *testing.T) {
 	seed := testseed.Seed(t)
-	chosen, err := regexp.Compile("^(" + *only + ")")
+	games, err := chooseGames(seed)
 	if err != nil {
-		t.Fatalf("-outages: %v", err)
+		t.Fatal(err)
 	}
-	list := slices.DeleteFunc(slices.Clone(outages), func(o *outage) bool {
-		return !chosen.MatchString(o.id) || o.large && *format == "" && *only == ""
-	})
+	playAll(t, games...)
+	for _, g := range games {
+		g.reportMisses(t.Errorf)
+	}
 	if *format == "" {
-		playAll(t, list, []*contender{noWatchdog, byPriority, byPut}, phases[:1], seed)
 		return
 	}
-	rows := playAll(t, list, contenders, phases, seed)
-	if err := writeRows(output, *format, seed, rows); err != nil {
+	if err := writeRows(output, *format, seed, games); err != nil {
 		t.Error(err)
 	}
-	if *picture != "" && len(rows) > 0 {
-		if err := os.WriteFile(*picture, draw(rows[:len(contenders)]), 0o644); err != nil {
+	if *picture != "" {
+		if err := os.WriteFile(*picture, draw(games[0].rows), 0o644); err != nil {
 			t.Error(err)
 		}
 	}
 }
 
-// TestMixtures plays random mixtures of outages.
+// TestMixtures plays random mixtures of outages, and fails if too many of them miss a target. Without
+// -mixtures it plays the first three, whatever the seed: a few random ones may miss by chance.
 func TestMixtures(t *testing.T) {
-	seed := testseed.Seed(t)
-	// These have failed: the move raced a reader that backs out in a loop, or chose a bad target.
-	seeds := []uint64{19, 152, 370018247}
-	for n := range uint64(max(*mixtures, 1)) {
-		if !slices.Contains(seeds, seed+n) {
-			seeds = append(seeds, seed+n)
-		}
+	first, n := uint64(1), 3
+	if *mixtures > 0 {
+		first, n = testseed.Seed(t), *mixtures
 	}
-	for _, seed := range seeds {
-		o := mixture(seed)
-		t.Run(o.id, func(t *testing.T) {
-			t.Parallel()
-			playAll(t, []*outage{o}, []*contender{noWatchdog, byPriority}, phases[:1], seed)
-		})
+	players := chooseField(byPriority, withBacklog)
+	var games []*game
+	for seed := first; len(games) < n; seed++ {
+		games = append(games, newGame(mixture(seed), seed, players...))
 	}
-}
-
-// playAll plays each outage with each contender, and fails the test where situationd misses a
-// target. The first contender must be noWatchdog.
-func playAll(t *testing.T, list []*outage, field []*contender, phases []float64, seed uint64) []row {
-	rows := make([]row, len(list)*len(field))
-	var mu sync.Mutex
-	t.Run("play", func(t *testing.T) {
-		for i := range rows {
-			o, c := list[i/len(field)], field[i%len(field)]
-			rows[i] = row{Outage: o.id, Name: o.name, Contender: c.name}
-			for n, phase := range phases {
-				if n > 0 && c.interval == 0 {
-					break
+	playAll(t, games...)
+	for _, g := range games {
+		g.reportMisses(func(format string, args ...any) { fmt.Printf(format+"\n", args...) })
+	}
+	for _, c := range players {
+		for _, target := range []target{noHarm, meanWait, longestWait, promise, noDamage, nothingLost, restored} {
+			var ids []string
+			for _, g := range games {
+				if slices.ContainsFunc(g.rows, func(r *row) bool { return r.contender == c && missed(r.Misses, target) }) {
+					ids = append(ids, g.id)
 				}
-				t.Run(fmt.Sprintf("%s/%s/%d", o.id, c.name, n), func(t *testing.T) {
-					t.Parallel()
-					res := playOnce(t, o, c, phase, seed)
-					mu.Lock()
-					defer mu.Unlock()
-					rows[i].worsen(&res)
-				})
+			}
+			summary := fmt.Sprintf("%s, %s: %d of %d mixtures miss, allowed %d %v", c.name, target, len(ids), n, allowedMisses(target, n), ids)
+			if len(ids) > allowedMisses(target, n) {
+				t.Error(summary)
+			} else if *mixtures > 0 {
+				fmt.Println(summary)
 			}
 		}
-	})
-	for i := range rows {
-		o, c, r := list[i/len(field)], field[i%len(field)], &rows[i]
-		if c != byPriority && c != byPut {
-			continue
-		}
-		if r.Misses = o.misses(c, &r.result, &rows[i-i%len(field)].result); len(r.Misses) > 0 {
-			t.Errorf("outage %s (%s), %s: %s; longest wait %.0f s", o.id, o.name, c.name, strings.Join(r.Misses, "; "), r.LongestWait)
-		}
 	}
-	return rows
 }

@@ -6,43 +6,58 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/mqengine"
 )
 
 // request is one message that the sender put, or tried to.
 type request struct {
-	queue     int
-	put, read time.Time
-	to        string // the queue manager that the sender's put chose; empty if the put failed
-	reads     int
-	gone      bool // a lost host took it along
+	put     time.Time
+	read    time.Time // of the get that was committed
+	to      string    // the queue manager that the sender's put chose; empty if the put failed
+	reads   int
+	excused bool // a reader backed it out, or hung with it in hand
+	gone    bool // a lost host took it along
+	dead    bool // it is on a dead-letter queue
 }
 
-// waiting reports whether a reader has yet to get the request.
-func (r *request) waiting() bool { return r.to != "" && r.reads == 0 && !r.gone }
-
-// lowering is one command that took an instance out of the balancing.
-type lowering struct {
-	qmgr  string
-	queue int
-	at    time.Time
-}
-
-// ledger records the requests of a play and the work of its watchdog.
+// ledger records the requests of a play, its faults, and the work of its watchdog.
 type ledger struct {
 	logger hclog.Logger
+	expiry time.Duration
 
-	mu        sync.Mutex
-	requests  []request // by number
-	lowerings []lowering
-	alters    int
-	moves     int
+	mu       sync.Mutex
+	requests []request // by number
+	alters   int
+	moves    int
+	killed   int // readers that a message has killed
+	failed   map[*reader]bool
+	faults   faults
+}
+
+// faults describes the faults that a script has caused. Some targets depend on them.
+type faults struct {
+	FailedReaders int `json:"failed_readers,omitempty"`
+	// Lingering is set if a reader failed in another way than by dying.
+	Lingering bool `json:"lingering_reader,omitempty"`
+	// Blinded is set if a daemon was stopped or its link was cut.
+	Blinded bool `json:"daemon_disturbed,omitempty"`
+}
+
+func (l *ledger) expired(r *request) bool {
+	return l.expiry > 0 && r.reads == 0 && time.Since(r.put) > l.expiry
+}
+
+// waits reports whether a reader has yet to commit the request.
+func (l *ledger) waits(r *request) bool {
+	return r.to != "" && r.reads == 0 && !r.gone && !r.dead && !l.expired(r)
 }
 
 // add records a request before its put, since a reader may get it before the put returns.
-func (l *ledger) add(queue int) int {
+func (l *ledger) add() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.requests = append(l.requests, request{queue: queue, put: time.Now()})
+	l.requests = append(l.requests, request{put: time.Now()})
 	return len(l.requests) - 1
 }
 
@@ -52,11 +67,20 @@ func (l *ledger) update(n int, change func(*request)) {
 	change(&l.requests[n])
 }
 
-func (l *ledger) read(n int, qmgr string) {
-	l.update(n, func(r *request) {
-		r.read, r.reads = time.Now(), r.reads+1
-		if wait := r.read.Sub(r.put); wait > maxWait {
-			l.logger.Info("a request is late", "wait", wait, "sent_to", r.to, "read_at", qmgr)
+// mark changes the record of a message, unless a script has put it as ballast.
+func (l *ledger) mark(msg *mqengine.Message, change func(*request)) {
+	if n, isRequest := requestNumber(msg); isRequest {
+		l.update(n, change)
+	}
+}
+
+func (l *ledger) excuse(msg *mqengine.Message) { l.mark(msg, func(r *request) { r.excused = true }) }
+
+func (l *ledger) read(msg *mqengine.Message, got time.Time, qmgr string) {
+	l.mark(msg, func(r *request) {
+		r.read, r.reads = got, r.reads+1
+		if wait := got.Sub(r.put); wait > maxWait && !r.excused {
+			l.logger.Info("a request is late", "put", r.put.Format(time.TimeOnly), "wait", wait.Round(time.Second), "sent_to", r.to, "read_at", qmgr)
 		}
 	})
 }
@@ -66,10 +90,29 @@ func (l *ledger) loseAt(qmgr string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i := range l.requests {
-		if r := &l.requests[i]; r.waiting() && r.to == qmgr {
+		if r := &l.requests[i]; l.waits(r) && r.to == qmgr {
 			r.gone = true
 		}
 	}
+}
+
+func (l *ledger) readerFailed(r *reader, lingers bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.failed[r] = true
+	l.faults.FailedReaders, l.faults.Lingering = len(l.failed), l.faults.Lingering || lingers
+}
+
+func (l *ledger) daemonDisturbed() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.faults.Blinded = true
+}
+
+func (l *ledger) readerKilled() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.killed++
 }
 
 func (l *ledger) moved(n int) {
@@ -78,13 +121,10 @@ func (l *ledger) moved(n int) {
 	l.moves += n
 }
 
-func (l *ledger) altered(qmgr string, queue int, lowered bool) {
+func (l *ledger) altered() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.alters++
-	if lowered {
-		l.lowerings = append(l.lowerings, lowering{qmgr, queue, time.Now()})
-	}
 }
 
 // changes is the number of ALTERs and moved messages so far.
@@ -94,32 +134,12 @@ func (l *ledger) changes() int {
 	return l.alters + l.moves
 }
 
-// waiting is the number of requests that are neither read nor gone.
-func (l *ledger) waiting() (n int) {
+// oldestWait returns the age of the oldest request that a reader has yet to commit, and whether there is one.
+func (l *ledger) oldestWait() (time.Duration, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for i := range l.requests {
-		if l.requests[i].waiting() {
-			n++
-		}
+	if i := slices.IndexFunc(l.requests, func(r request) bool { return l.waits(&r) }); i >= 0 {
+		return time.Since(l.requests[i].put), true
 	}
-	return n
-}
-
-// oldestWait returns the time for which the oldest unread request has waited, or 0.
-func (l *ledger) oldestWait() time.Duration {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if i := slices.IndexFunc(l.requests, func(r request) bool { return r.waiting() }); i >= 0 {
-		return time.Since(l.requests[i].put)
-	}
-	return 0
-}
-
-// loweredSoonAfter reports whether the request's instance was lowered within d of the put.
-func (l *ledger) loweredSoonAfter(r *request, d time.Duration) bool {
-	return slices.ContainsFunc(l.lowerings, func(low lowering) bool {
-		after := low.at.Sub(r.put)
-		return low.qmgr == r.to && low.queue == r.queue && after >= 0 && after <= d
-	})
+	return 0, false
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"regexp"
-	"strconv"
 	"time"
 
 	"github.com/situationd/situationd/internal/transfer"
@@ -97,11 +96,8 @@ func (l *library) call(ctx context.Context, req api.Request, body []byte) (rep l
 	return rep, err
 }
 
-// The text of a command that alters a watched queue, and of one that lowers it.
-var (
-	alterText = regexp.MustCompile(`ALTER Q(?:LOCAL|ALIAS)\('?(?:PAY|LOCAL)\.Q(\d+)`)
-	lowerText = regexp.MustCompile(`CLWLPRTY\(0\)|PUT\(DISABLED\)`)
-)
+// alterText matches a command that alters a watched queue.
+var alterText = regexp.MustCompile(`ALTER Q(?:LOCAL|ALIAS)\('?(?:PAY|LOCAL)\.Q`)
 
 // put sends a command to the command server.
 func (l *library) put(ctx context.Context, q *api.PutReq, body []byte) (api.PutResult, error) {
@@ -110,9 +106,8 @@ func (l *library) put(ctx context.Context, q *api.PutReq, body []byte) (api.PutR
 	}
 	q.PMO.Options &^= libraryPutOptions
 	res, err := l.conn.Put(ctx, q.Handle, &mqengine.Message{MD: q.MD, Body: body}, q.PMO)
-	if m := alterText.FindSubmatch(body); m != nil && err == nil {
-		queue, _ := strconv.Atoi(string(m[1])) // the pattern has digits there
-		l.host.ledger.altered(l.host.at.name, queue, lowerText.Match(body))
+	if err == nil && alterText.Match(body) {
+		l.host.ledger.altered()
 	}
 	return res, err
 }

@@ -9,7 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/go-hclog"
 	"golang.org/x/sys/unix"
 
 	"github.com/situationd/situationd/mqengine"
@@ -68,11 +67,7 @@ func serverOutage(t *testing.T, queues, messages int) (out, back time.Duration) 
 		return fmt.Sprintf(text, "true"), nil
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	p := &play{
-		t: t, ctx: ctx, site: site{queues: queues, noMonQ: true}.withDefaults(), contender: &contender{rules: rules},
-		priority: 5, dir: scratch(t), logger: hclog.NewNullLogger(),
-	}
-	p.ledger.logger = p.logger
+	p := newPlay(ctx, t, site{queues: queues, noMonQ: true}, &contender{rules: rules}, scratch(t))
 	defer p.close()
 	defer cancel()
 	p.build()

@@ -14,84 +14,92 @@ type fault struct {
 	play func(p *play, in *instance, d time.Duration)
 }
 
+func behaves(b *behavior) func(*play, *instance, time.Duration) {
+	return func(p *play, in *instance, d time.Duration) { p.fail(in, b, d) }
+}
+
 // midway lets a reader die, and runs event once its messages have had their max_wait.
 func midway(event func(*play, *instance)) func(*play, *instance, time.Duration) {
 	return func(p *play, in *instance, d time.Duration) {
-		p.read(&dead, in)
+		p.read(dead, in)
 		p.wait(maxWait)
 		event(p, in)
 		p.fail(in, dead, d)
 	}
 }
 
-var (
-	readerFaults = []fault{
-		{"dies", func(p *play, in *instance, d time.Duration) { p.fail(in, dead, d) }},
-		{"restarts", func(p *play, in *instance, _ time.Duration) { p.fail(in, dead, maxWait/4) }},
-		{"crashes in a loop", func(p *play, in *instance, d time.Duration) { p.fail(in, crashLoop, d) }},
-		{"backs out in a loop", func(p *play, in *instance, d time.Duration) { p.fail(in, backoutLoop, d) }},
-		{"dies, then an upgrade", midway((*play).upgrade)},
-		{"dies, then a failover", midway((*play).failOver)},
-		{"connects late after a restart", func(p *play, in *instance, d time.Duration) {
-			p.read(&dead, in)
-			p.restart(in.member, 10*time.Second)
-			p.fail(in, dead, d)
-		}},
-	}
-	// harmlessFaults leave the instance served.
-	harmlessFaults = []fault{
-		{"has an upgrade", func(p *play, in *instance, _ time.Duration) { p.upgrade(in) }},
-		{"loses its link to the peers", func(p *play, in *instance, d time.Duration) {
-			p.lan.setCut(in, true)
-			p.wait(d)
-			p.lan.setCut(in, false)
-		}},
-	}
-	// hangs is outside the promise: requests behind that reader cannot move.
-	hangs = fault{"hangs", func(p *play, in *instance, d time.Duration) { p.fail(in, hung, d) }}
-)
+const failsOver = "dies, then a failover"
 
-// mixture returns a random outage: each of three instances has two faults, at times of its own. In
-// three of four mixtures the last instance stays served and no reader hangs, so the promise holds.
+var mixtureFaults = []fault{
+	{"dies", behaves(dead)},
+	{"restarts", func(p *play, in *instance, _ time.Duration) { p.fail(in, dead, maxWait/4) }},
+	{"crashes in a loop", behaves(crashLoop)},
+	{"crashes with a message in a loop", behaves(backoutLoop)},
+	{"hangs", (*play).hang},
+	{"stalls", behaves(stalled)},
+	{"is five times slower", behaves(slow(5))},
+	{"backs out", behaves(rejecting)},
+	{"dies, then an upgrade", midway((*play).upgrade)},
+	{failsOver, midway((*play).failOver)},
+	{"connects late after a restart", func(p *play, in *instance, d time.Duration) {
+		p.read(dead, in)
+		p.restart(in.member, 10*time.Second)
+		p.fail(in, dead, d)
+	}},
+	{"has an upgrade", func(p *play, in *instance, _ time.Duration) { p.upgrade(in) }},
+	{"loses its link to the peers", func(p *play, in *instance, d time.Duration) { p.isolate(in, func() { p.wait(d) }) }},
+}
+
+// step is a fault with its times.
+type step struct {
+	fault
+	after, lasts time.Duration
+}
+
+// dice draws the parts of a mixture.
+type dice struct{ *rand.Rand }
+
+func (d dice) between(least, most time.Duration) time.Duration {
+	return (least + time.Duration(d.Int64N(int64(most-least)))).Round(time.Millisecond)
+}
+
+// mixture returns a random outage: two to four instances at a load of 10 to 85 %, with one to four
+// faults. The faults of one instance follow each other, and those of different instances overlap.
 func mixture(seed uint64) *outage {
-	random := rand.New(rand.NewPCG(seed, 2))
-	between := func(least, most time.Duration) time.Duration {
-		return least + time.Duration(random.Int64N(int64(most-least)))
+	d := dice{rand.New(rand.NewPCG(seed, 2))}
+	s := site{instances: 2 + d.IntN(3), load: float64(10+d.IntN(76)) / 100, every: d.between(time.Second/2, 2*time.Second)}
+	arrivals := []string{"even", "random", "peaked"}[d.IntN(3)]
+	s.randomArrivals = arrivals == "random"
+	names := []string{fmt.Sprintf("%d instances at %.0f %%, %s arrivals every %v", s.instances, 100*s.load, arrivals, s.every)}
+	var scripts []func(*play)
+	if arrivals == "peaked" {
+		after, lasts, load := d.between(0, 2*time.Minute), d.between(20*time.Second, 2*time.Minute), min(2*s.load, 1.5)
+		names = append(names, fmt.Sprintf("a peak of %.0f %% for %.0f s", 100*load, lasts.Seconds()))
+		scripts = append(scripts, func(p *play) { p.wait(after); p.peak(load, lasts) })
 	}
-	o := &outage{id: fmt.Sprintf("15.%d", seed), site: site{instances: 3, standby: true}, putExcused: true}
-	faults := [][]fault{readerFaults, readerFaults, harmlessFaults}
-	if random.IntN(4) == 0 {
-		all := append([]fault{hangs}, readerFaults...)
-		o.target, faults = bounded, [][]fault{all, all, all}
+	if d.IntN(4) == 0 {
+		names = append(names, "a repository is down")
+		scripts = append(scripts, func(p *play) { p.restart(p.repositories[0], 3*time.Minute) })
 	}
-	type step struct {
-		fault
-		after, lasts time.Duration
+	steps := make([][]step, s.instances)
+	for range 1 + d.IntN(4) {
+		i, f := d.IntN(s.instances), mixtureFaults[d.IntN(len(mixtureFaults))]
+		steps[i] = append(steps[i], step{f, d.between(0, time.Minute), d.between(30*time.Second, 3*time.Minute)})
+		names, s.standby = append(names, fmt.Sprintf("QM%d %s", i+2, f.name)), s.standby || f.name == failsOver
 	}
-	steps := make([][]step, len(faults))
-	var names []string
-	for i, choice := range faults {
-		for range 2 {
-			s := step{choice[random.IntN(len(choice))], between(0, 2*time.Minute), between(30*time.Second, 3*time.Minute)}
-			steps[i], names = append(steps[i], s), append(names, fmt.Sprintf("QM%d %s", i+2, s.name))
-		}
+	for i := range steps {
+		scripts = append(scripts, func(p *play) {
+			for _, s := range steps[i] {
+				p.wait(s.after)
+				s.play(p, p.instances[i], s.lasts)
+			}
+		})
 	}
-	repositoryDown := random.IntN(4) == 0
-	o.name = strings.Join(names, "; ")
-	o.script = func(p *play) {
+	return &outage{id: fmt.Sprintf("m%d", seed), name: strings.Join(names, "; "), site: s, mixed: true, script: func(p *play) {
 		var all sync.WaitGroup
-		if repositoryDown {
-			all.Go(func() { p.restart(p.repositories[0], outageTime) })
-		}
-		for i, in := range p.instances {
-			all.Go(func() {
-				for _, s := range steps[i] {
-					p.wait(s.after)
-					s.play(p, in, s.lasts)
-				}
-			})
+		for _, script := range scripts {
+			all.Go(func() { script(p) })
 		}
 		all.Wait()
-	}
-	return o
+	}}
 }

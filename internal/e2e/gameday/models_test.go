@@ -80,7 +80,7 @@ func clmPoll(ctx context.Context, p *play, at *instance, conn mqengine.Conn) err
 		q := queues[p.site.queue(i)]
 		priority := clmPriority(len(q.Readers), q.Attributes.ClwlPrty)
 		if priority != q.Attributes.ClwlPrty {
-			if err := p.setPriority(ctx, at, conn, i, priority); err != nil {
+			if err := p.setPriority(ctx, conn, i, priority); err != nil {
 				return err
 			}
 		}
@@ -123,7 +123,7 @@ func number(r mqsc.Response, keyword string) int {
 func watchIdeally(ctx context.Context, p *play, at *instance) {
 	lowered := make([]bool, p.site.queues)
 	for pause(ctx, time.Second) {
-		if !slices.Contains(lowered, true) && !slices.ContainsFunc(at.readers, func(r *reader) bool { return !r.healthy.Load() }) {
+		if !slices.Contains(lowered, true) && !slices.ContainsFunc(at.readers, func(r *reader) bool { return !r.healthy() }) {
 			continue
 		}
 		queues := map[*instance]map[string]mqengine.QueueStatus{}
@@ -135,14 +135,14 @@ func watchIdeally(ctx context.Context, p *play, at *instance) {
 			for i, r := range at.readers {
 				target := slices.IndexFunc(p.instances, func(in *instance) bool {
 					q, up := queues[in][r.queue]
-					return up && in.readers[i].healthy.Load() && q.Attributes.Get && q.CurDepth < p.site.maxDepth/2
+					return up && in.readers[i].healthy() && q.Attributes.Get && q.CurDepth < p.site.maxDepth/2
 				})
-				if lower := !r.healthy.Load() && target >= 0; lower != lowered[i] {
-					priority := p.priority
+				if lower := !r.healthy() && target >= 0; lower != lowered[i] {
+					priority := at.priority
 					if lower {
 						priority = 0
 					}
-					if err := p.setPriority(ctx, at, conn, i, priority); err != nil {
+					if err := p.setPriority(ctx, conn, i, priority); err != nil {
 						return err
 					}
 					lowered[i] = lower
@@ -157,7 +157,7 @@ func watchIdeally(ctx context.Context, p *play, at *instance) {
 	}
 }
 
-func (p *play) setPriority(ctx context.Context, at *instance, conn mqengine.Conn, queue, priority int) error {
+func (p *play) setPriority(ctx context.Context, conn mqengine.Conn, queue, priority int) error {
 	useQ := "CLWLUSEQ(QMGR)"
 	if p.site.alias {
 		useQ = ""
@@ -166,7 +166,7 @@ func (p *play) setPriority(ctx context.Context, at *instance, conn mqengine.Conn
 	}
 	_, err := command(ctx, conn, "ALTER %s(%s) CLWLPRTY(%d) %s", p.site.kind(), p.site.queue(queue), priority, useQ)
 	if err == nil {
-		p.ledger.altered(at.name, queue, priority == 0)
+		p.ledger.altered()
 	}
 	return err
 }

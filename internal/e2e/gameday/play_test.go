@@ -24,10 +24,13 @@ const (
 // instance is a queue manager that has the queues, with its readers and hosts.
 type instance struct {
 	*member
-	readers []*reader // by queue
-	hosts   []*host
-	model   process
-	lost    atomic.Bool
+	index    int
+	priority int       // the CLWLPRTY that its queues are defined with
+	readers  []*reader // by queue
+	hosts    []*host
+	model    process
+	lost     atomic.Bool
+	lastJob  chan struct{} // see aside
 }
 
 // play is one outage with one contender at one phase of its clock.
@@ -36,7 +39,6 @@ type play struct {
 	ctx       context.Context
 	site      site
 	contender *contender
-	priority  int
 	dir       string
 	logger    hclog.Logger
 
@@ -44,58 +46,92 @@ type play struct {
 	gateway      *member
 	instances    []*instance
 	lan          *lan
-	sender       process
-	auditor      process    // compares the consoles with the cluster
-	order        *rand.Rand // of the sender's queues
+	sender       sender
+	auditor      process // compares the consoles with the cluster
+	tracer       process
 	ledger       ledger
 
-	begin     time.Time // of the outage
-	premature int       // see expectNoChange
+	begin     time.Time   // of the outage
+	premature int         // see expectNoChange
+	poisonous atomic.Bool // the poison message kills its reader
 }
 
-// playOnce plays an outage. phase, from 0 to 1, places its begin between two ticks of the contender's clock.
-func playOnce(t *testing.T, o *outage, c *contender, phase float64, seed uint64) (res result) {
+func newPlay(ctx context.Context, t *testing.T, s site, c *contender, dir string) *play {
+	p := &play{t: t, ctx: ctx, site: s.withDefaults(), contender: c, dir: dir, logger: hclog.NewNullLogger(), begin: time.Now().Add(time.Hour)}
+	if *verbose && chosen(c) {
+		p.logger = hclog.New(&hclog.LoggerOptions{Level: hclog.Debug, Output: os.Stderr, TimeFormat: "15:04:05.000"})
+	}
+	p.ledger = ledger{logger: p.logger, expiry: s.expiry, failed: map[*reader]bool{}}
+	p.sender.gap.Store(int64(p.site.every))
+	return p
+}
+
+// playOnce plays an outage. It begins at 01:00:00 on the virtual clock, whatever the contender, and
+// phase, from 0 to 1, places that time between two ticks of the contender's clock.
+// The result goes to a function, because a failed check of the console ends the test.
+func playOnce(t *testing.T, o *outage, c *contender, phase float64, seed uint64, record func(result)) {
 	dir := scratch(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
-		p := &play{t: t, ctx: ctx, site: o.site.withDefaults(), contender: c, priority: cmp.Or(c.priority, 5), dir: dir, logger: hclog.NewNullLogger()}
-		if *verbose {
-			p.logger = hclog.New(&hclog.LoggerOptions{Level: hclog.Debug, Output: os.Stderr, TimeFormat: "04:05.000"})
-		}
-		p.ledger.logger = p.logger
+		p := newPlay(ctx, t, o.site, c, dir)
 		defer p.close()
 		defer cancel()
-		random := rand.New(rand.NewPCG(seed, 1))
-		p.order = rand.New(rand.NewPCG(seed, 3))
-		p.build()
-		p.read(cmp.Or(o.readers, &steady), p.instances...)
-		if !o.startsQuiet {
-			p.sender.start(ctx, p.send)
-		}
-		p.wait(time.Duration(random.Int64N(int64(p.site.every))))
-		started := time.Now()
-		p.startWatchdogs(random)
-		if c == byPriority || c == byPut {
-			p.auditor.start(ctx, p.audit)
-		}
-		if o.startsQuiet {
-			p.wait(c.warmUp)
-		} else if c.warmUp > 0 {
-			p.silence(c.warmUp) // requests would only cost time
-		}
-		p.wait(leadTime)
-		if c.interval > 0 {
-			sinceTick := (time.Since(started) - clmStartDelay) % c.interval // the delay is one sample of the others
-			p.wait(c.interval - sinceTick + time.Duration(phase*float64(c.interval)))
-		}
-		p.begin = time.Now()
+		readers := cmp.Or(o.readers, steady)
+		p.sender.random = rand.New(rand.NewPCG(seed, 3))
+		p.sender.silent.Store(o.startsQuiet)
+		p.prepare(readers, phase, rand.New(rand.NewPCG(seed, 1)))
 		p.logger.Info("the outage begins")
 		o.script(p)
 		p.wait(leadTime)
 		p.sender.stop()
-		res = p.finish()
+		var from time.Time
+		if readers.period > 0 { // a watchdog needs three polls to learn their period
+			from = p.begin.Add(3*readers.period - leadTime)
+		}
+		record(p.finish(from))
 	})
-	return res
+}
+
+// prepare builds the cluster, starts readers, sender and watchdogs, and returns when the outage is due.
+func (p *play) prepare(readers *behavior, phase float64, random *rand.Rand) {
+	c := p.contender
+	lead := leadTime + time.Duration(p.site.instances)*sampleInterval
+	ahead := lead + c.warmUp
+	if c.interval > 0 {
+		// The delay of AMQSCLM is one sample of the others, so it does not change their phase.
+		sinceTick := clmStartDelay + time.Duration(phase*float64(c.interval))
+		ahead = sinceTick + (ahead-sinceTick+c.interval-1)/c.interval*c.interval
+	}
+	p.wait(time.Until(p.begin.Add(-ahead - 20*time.Second)))
+	p.build()
+	for _, in := range p.instances {
+		if p.site.reserve && in.index == p.site.instances-1 {
+			readers = dead
+		}
+		p.read(readers, in)
+	}
+	p.sender.start(p.ctx, func(ctx context.Context) {
+		if pause(ctx, time.Until(p.begin.Add(-lead))) {
+			p.send(ctx)
+		}
+	})
+	p.wait(time.Until(p.begin.Add(-ahead)))
+	p.startWatchdogs(random)
+	if c.duty != noTargets && c.rules != nil {
+		p.auditor.start(p.ctx, p.audit)
+	}
+	if *tracing && chosen(c) {
+		p.tracer.start(p.ctx, p.trace)
+	}
+	p.wait(time.Until(p.begin))
+}
+
+// home returns the queue manager with the queues that the readers of an instance read.
+func (p *play) home(in *instance) *member {
+	if p.contender == sharedQueue {
+		return p.gateway
+	}
+	return in.member
 }
 
 // scratch returns a folder for the daemons, in memory where Linux offers that: their syncs would
@@ -122,13 +158,20 @@ func (p *play) build() {
 	p.repositories = append(p.repositories, join("FR1", "FR2", "ALTER QMGR REPOS(C1)"))
 	p.repositories = append(p.repositories, join("FR2", "FR1", "ALTER QMGR REPOS(C1)"))
 	p.gateway = join("QM1", "FR1")
+	if p.contender == sharedQueue { // a put prefers these local queues to the instances
+		p.check(p.gateway.run(p.ctx, p.site.sharedDefinitions()...))
+	}
 	p.lan = &lan{hosts: map[string]*host{}, cut: map[*instance]bool{}}
 	grants, err := p.site.authorities()
 	p.check(err)
 	for n := range p.site.instances {
-		in := &instance{member: join(fmt.Sprintf("QM%d", n+2), "FR1", append(p.site.definitions(p.priority), grants...)...)}
+		in := &instance{index: n, priority: cmp.Or(p.contender.priority, 5)}
+		if p.site.reserve && n == p.site.instances-1 {
+			in.priority = reservePriority
+		}
+		in.member = join(fmt.Sprintf("QM%d", n+2), "FR1", append(p.site.definitions(in.priority), grants...)...)
 		for i := range p.site.queues {
-			in.readers = append(in.readers, &reader{at: in, queue: p.site.base(i), ledger: &p.ledger})
+			in.readers = append(in.readers, &reader{play: p, at: in, queue: p.site.base(i)})
 		}
 		for len(in.hosts) == 0 || p.site.standby && len(in.hosts) < 2 {
 			h := &host{at: in, number: len(in.hosts), ledger: &p.ledger, lan: p.lan}
@@ -164,11 +207,13 @@ func (p *play) startWatchdogs(random *rand.Rand) {
 }
 
 func (p *play) close() {
+	p.tracer.stop()
 	p.auditor.stop()
 	p.sender.stop()
 	for _, in := range p.instances {
 		in.model.stop()
 		p.stopDaemons(in)
+		<-in.lastJob
 		for _, r := range in.readers {
 			r.process.stop()
 		}

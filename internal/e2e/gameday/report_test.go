@@ -4,56 +4,93 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 )
 
-func writeRows(w io.Writer, format string, seed uint64, rows []row) error {
-	if format == "json" {
+func writeRows(w io.Writer, format string, seed uint64, games []*game) error {
+	switch format {
+	case "json":
+		var rows []*row
+		for _, g := range games {
+			rows = append(rows, g.rows...)
+		}
 		out := json.NewEncoder(w)
 		out.SetIndent("", "  ")
 		return out.Encode(map[string]any{"seed": seed, "max_wait_s": maxWait.Seconds(), "rows": rows})
-	}
-	if format == "markdown" {
-		_, err := io.WriteString(w, markdown(rows))
+	case "markdown":
+		_, err := io.WriteString(w, markdown(games)+headline(games))
 		return err
 	}
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	for i := range rows {
-		r := &rows[i]
-		if i == 0 || r.Outage != rows[i-1].Outage {
-			fmt.Fprintf(table, "\n%s: %s\n  CONTENDER\tLATE\tLONGEST\tFAILED PUTS\tDEAD LETTERS\tMOVED\tALTERS\tPERSON\n", r.Outage, r.Name)
+	for _, g := range games {
+		fmt.Fprintf(table, "\n%s: %s (%d requests)\n", g.id, g.name, g.rows[0].Requests)
+		fmt.Fprintln(table, "  CONTENDER\tLATE\tLONGEST\tMEAN\tEXCUSED\tFAILED PUTS\tDEAD LETTERS\tDEAD READERS\tMOVED\tALTERS\tPERSON")
+		for _, r := range g.rows {
+			fmt.Fprintf(table, "  %s\t%d\t%.0fs\t%.1fs\t%d\t%d\t%d\t%d\t%d\t%d\t%d", r.Contender, r.Late, r.LongestWait, r.MeanWait,
+				r.Excused, r.FailedPuts, r.DeadLetters, r.DeadReaders, r.Moved, r.Alters, r.Person)
+			for _, m := range r.Misses {
+				fmt.Fprintf(table, "  MISSED %s", m.Target)
+			}
+			fmt.Fprintln(table)
 		}
-		fmt.Fprintf(table, "  %s\t%d\t%.0fs\t%d\t%d\t%d\t%d\t%d", r.Contender, r.Late, r.LongestWait, r.FailedPuts, r.DeadLetters, r.Moved, r.Alters, r.Person)
-		if len(r.Misses) > 0 {
-			fmt.Fprintf(table, "  MISSED %s", strings.Join(r.Misses, "; "))
-		}
-		fmt.Fprintln(table)
 	}
-	fmt.Fprintf(table, "\nLATE: requests that waited longer than %v. Each figure is the worst of %d phases; seed %d.\n", maxWait, len(phases), seed)
+	fmt.Fprintf(table, "\nLATE: requests that waited longer than %v. EXCUSED: backed out, held by a hanging reader, or on a lost host.\n", maxWait)
+	fmt.Fprintf(table, "Phases played: %d; each figure is the worst. Seed %d.\n", *phaseCount, seed)
 	return table.Flush()
 }
 
-// markdown returns the short table of docs/performance.md: one line for each outage.
-func markdown(rows []row) string {
-	var b strings.Builder
-	b.WriteString("| | outage |")
-	for _, c := range contenders {
-		fmt.Fprintf(&b, " %s |", c.name)
+// tableHead returns the first two lines of a Markdown table.
+func tableHead(columns ...string) string {
+	return "| " + strings.Join(columns, " | ") + " |\n|" + strings.Repeat("---|", len(columns))
+}
+
+// markdown returns the table of docs/performance.md: one line for each outage.
+func markdown(games []*game) string {
+	columns := []string{"", "outage"}
+	for _, r := range games[0].rows {
+		columns = append(columns, r.Contender)
 	}
-	b.WriteString("\n|---|---|" + strings.Repeat("---|", len(contenders)))
-	for i := range rows {
-		r := &rows[i]
-		if i%len(contenders) == 0 {
-			fmt.Fprintf(&b, "\n| %s | %s |", r.Outage, r.Name)
-		}
-		fmt.Fprintf(&b, " %d, %.0f s", r.Late, r.LongestWait)
-		for n, count := range []int{r.FailedPuts, r.DeadLetters, r.Person} {
-			if count > 0 {
-				fmt.Fprintf(&b, ", %d %c", count, "FDP"[n])
+	var b strings.Builder
+	b.WriteString(tableHead(columns...))
+	for _, g := range games {
+		fmt.Fprintf(&b, "\n| %s | %s |", g.id, g.name)
+		for _, r := range g.rows {
+			fmt.Fprintf(&b, " %d, %.0f s, %.0f s", r.Late, r.LongestWait, r.MeanWait)
+			for n, count := range []int{r.Excused, r.FailedPuts, r.DeadLetters, r.DeadReaders, r.Person} {
+				if count > 0 {
+					fmt.Fprintf(&b, ", %d %c", count, "EFDRP"[n])
+				}
 			}
+			b.WriteString(" |")
 		}
-		b.WriteString(" |")
+	}
+	return b.String() + "\n"
+}
+
+// headline returns the small table of the README, or nothing if one of its plays is missing.
+func headline(games []*game) string {
+	field := []*contender{noWatchdog, clmFast, byPriority, withBacklog}
+	var b strings.Builder
+	b.WriteString("\n" + tableHead("late requests, longest wait", "no watchdog", clmFast.name, "situationd, 10 s", "situationd with `backlog`, 10 s"))
+	for _, line := range []struct{ id, name string }{
+		{"1a", "a reader dies"}, {"6a", "a reader hangs"}, {"22", "a reader is five times slower"},
+		{"15a", "all is well, with peaks"}, {"16", "a message kills its reader"},
+	} {
+		i := slices.IndexFunc(games, func(g *game) bool { return g.id == line.id })
+		fmt.Fprintf(&b, "\n| %s |", line.name)
+		for _, c := range field {
+			if i < 0 || games[i].resultOf(c) == nil {
+				return ""
+			}
+			r := games[i].resultOf(c)
+			fmt.Fprintf(&b, " %d, %.0f s", r.Late, r.LongestWait)
+			if r.DeadReaders > 0 {
+				fmt.Fprintf(&b, "; %d of %d readers dead", r.DeadReaders, games[i].site.instances)
+			}
+			b.WriteString(" |")
+		}
 	}
 	return b.String() + "\n"
 }
@@ -65,7 +102,7 @@ const (
 )
 
 // draw returns an SVG picture of the longest wait over the minutes of one outage.
-func draw(rows []row) []byte {
+func draw(rows []*row) []byte {
 	x := func(seconds float64) float64 { return plotLeft + seconds/60/plotMinutes*plotWidth }
 	y := func(seconds float64) float64 { return plotTop + plotHeight - seconds/60/plotWait*plotHeight }
 	var b strings.Builder
@@ -89,8 +126,7 @@ func draw(rows []row) []byte {
 	text(x(9.8*60), y(maxWait.Seconds())-5, "end", ink, "max_wait")
 	colors := map[string]string{noWatchdog.name: "#c2410c", clmDefault.name: "#8250df", byPriority.name: "#0969da"}
 	legend := plotTop + 20
-	for i := range rows {
-		r := &rows[i]
+	for _, r := range rows {
 		color, shown := colors[r.Contender]
 		if !shown {
 			continue

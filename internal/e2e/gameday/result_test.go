@@ -1,95 +1,109 @@
 package gameday
 
 import (
-	"fmt"
+	"errors"
+	"math"
 	"time"
+
+	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// result is the outcome of a play, or the worst of several.
+// result is the outcome of a play, or the worst of several. A wait lasts from the put to the get
+// that is committed.
 type result struct {
+	Requests    int     `json:"requests"`
 	Late        int     `json:"late"`
 	LongestWait float64 `json:"longest_wait_s"`
-	FailedPuts  int     `json:"failed_puts"`
-	DeadLetters int     `json:"dead_letters"`
-	Moved       int     `json:"moved"`
-	Alters      int     `json:"alters"`
-	// Person counts the instances that a person must restore after the quiet time.
-	Person int `json:"person_needed"`
+	MeanWait    float64 `json:"mean_wait_s"`
+	// Excused counts the requests that a reader backed out or hung with, and those on a lost host.
+	// Their waits do not count.
+	Excused     int `json:"excused"`
+	FailedPuts  int `json:"failed_puts"`
+	DeadLetters int `json:"dead_letters"`
+	DeadReaders int `json:"dead_readers"` // killed by a message
+	Moved       int `json:"moved"`
+	Alters      int `json:"alters"`
+	// Person counts the instances that have a reader and are still lowered after the quiet time.
+	Person      int `json:"person_needed"`
+	LostOrTwice int `json:"lost_or_read_twice,omitempty"`
+	Premature   int `json:"premature_changes,omitempty"` // see expectNoChange
+	faults
 
-	lostOrTwice int
-	premature   int       // changes while nothing was wrong
-	lateLowered int       // late requests whose instance was not lowered in time
-	waits       []float64 // seconds that the oldest request had waited, for each second of the outage
+	waits []float64 // seconds that the oldest request had waited, for each second of the outage
 }
-
-// harm is what the bound limits.
-func (r *result) harm() int { return r.Late + r.FailedPuts + r.DeadLetters }
 
 // worsen takes the worse value of each column.
 func (r *result) worsen(o *result) {
 	if o.LongestWait >= r.LongestWait {
 		r.LongestWait, r.waits = o.LongestWait, o.waits
 	}
-	r.Late, r.FailedPuts, r.DeadLetters = max(r.Late, o.Late), max(r.FailedPuts, o.FailedPuts), max(r.DeadLetters, o.DeadLetters)
+	r.Requests, r.faults = o.Requests, o.faults
+	r.Late, r.MeanWait, r.Excused = max(r.Late, o.Late), max(r.MeanWait, o.MeanWait), max(r.Excused, o.Excused)
+	r.FailedPuts, r.DeadLetters, r.DeadReaders = max(r.FailedPuts, o.FailedPuts), max(r.DeadLetters, o.DeadLetters), max(r.DeadReaders, o.DeadReaders)
 	r.Moved, r.Alters, r.Person = max(r.Moved, o.Moved), max(r.Alters, o.Alters), max(r.Person, o.Person)
-	r.lostOrTwice, r.premature, r.lateLowered = max(r.lostOrTwice, o.lostOrTwice), max(r.premature, o.premature), max(r.lateLowered, o.lateLowered)
+	r.LostOrTwice, r.Premature = max(r.LostOrTwice, o.LostOrTwice), max(r.Premature, o.Premature)
 }
 
-// finish waits until the cluster is as it was, for the quiet time at most, and counts.
-func (p *play) finish() (res result) {
-	end := time.Now()
+// finish waits until the cluster is as it was, for the quiet time at most, and counts. The waits of
+// requests that were put before from do not count.
+func (p *play) finish(from time.Time) (res result) {
+	end, queued := time.Now(), 0
 	for {
-		res.Person, res.DeadLetters = p.inspect()
-		if res.Person == 0 && p.ledger.waiting() <= res.DeadLetters || time.Since(end) > quietTime {
+		res.Person, res.DeadLetters, queued = p.inspect()
+		if _, waiting := p.ledger.oldestWait(); res.Person == 0 && !waiting || time.Since(end) > quietTime {
 			break
 		}
 		p.wait(sampleInterval)
 	}
-	unread := p.ledger.waiting()
-	if res.Person == 0 {
-		res.lostOrTwice = max(unread-res.DeadLetters, res.DeadLetters-unread)
-	}
 	l := &p.ledger
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	res.Moved, res.Alters, res.premature = l.moves, l.alters, p.premature
+	res.Requests, res.Moved, res.Alters, res.DeadReaders = len(l.requests), l.moves, l.alters, l.killed
+	res.Premature, res.faults = p.premature, l.faults
 	res.waits = make([]float64, end.Sub(p.begin)/time.Second)
+	var unread, counted int
 	for i := range l.requests {
 		r := &l.requests[i]
+		if r.reads > 1 || r.reads == 1 && r.dead {
+			res.LostOrTwice++
+		}
+		until := r.read
+		if l.waits(r) {
+			unread, until = unread+1, time.Now()
+		} else if l.expired(r) {
+			until = r.put.Add(l.expiry)
+		}
 		switch {
 		case r.to == "":
 			res.FailedPuts++
-		case r.reads > 1:
-			res.lostOrTwice++
-		case r.reads == 1:
-			res.count(r, p.begin)
-			if r.read.Sub(r.put) > maxWait && !l.loweredSoonAfter(r, 2*maxWait) {
-				res.lateLowered++
-			}
+		case r.excused, r.gone && r.reads == 0:
+			res.Excused++
+		case !r.dead && !r.put.Before(from):
+			counted++
+			res.count(r.put.Sub(p.begin), until.Sub(r.put))
 		}
 	}
-	res.Late += max(unread-res.DeadLetters, 0)
+	res.LostOrTwice += max(unread-queued, 0)
+	res.LongestWait, res.MeanWait = tenths(res.LongestWait), tenths(res.MeanWait/float64(max(counted, 1)))
 	return res
 }
 
-// count adds a request that was read.
-func (r *result) count(req *request, begin time.Time) {
-	wait := req.read.Sub(req.put)
+func tenths(x float64) float64 { return math.Round(x*10) / 10 }
+
+// count adds the wait of a request. put is its time since the begin of the outage.
+func (r *result) count(put, wait time.Duration) {
 	if wait > maxWait {
 		r.Late++
 	}
-	r.LongestWait = max(r.LongestWait, wait.Round(time.Second).Seconds())
-	for s := max(0, int(req.put.Sub(begin)/time.Second)); s < len(r.waits); s++ {
-		now := begin.Add(time.Duration(s) * time.Second)
-		if now.After(req.read) {
-			break
-		}
-		r.waits[s] = max(r.waits[s], now.Sub(req.put).Seconds())
+	r.LongestWait, r.MeanWait = max(r.LongestWait, wait.Seconds()), r.MeanWait+wait.Seconds()
+	for s := max(0, int(put/time.Second)); s < len(r.waits) && time.Duration(s)*time.Second <= put+wait; s++ {
+		r.waits[s] = max(r.waits[s], float64(s)-put.Seconds())
 	}
 }
 
-// inspect counts the instances that are read but lowered, and the dead letters.
-func (p *play) inspect() (lowered, deadLetters int) {
+// inspect counts the instances that are read but lowered, the dead letters, and the messages on the instances.
+func (p *play) inspect() (lowered, deadLetters, queued int) {
 	for _, in := range p.instances {
 		if in.lost.Load() {
 			continue
@@ -98,47 +112,30 @@ func (p *play) inspect() (lowered, deadLetters int) {
 		if err != nil {
 			p.t.Fatalf("inspect %s: %v", in.name, err)
 		}
-		deadLetters += queues[deadLetterQueue].CurDepth
-		for i := range in.readers {
-			if a := queues[p.site.queue(i)].Attributes; !a.Put || a.ClwlPrty != p.priority {
+		if n := queues[deadLetterQueue].CurDepth; n > 0 {
+			deadLetters += n
+			p.check(in.session(p.ctx, "observer", p.markDeadLetters))
+		}
+		for i, r := range in.readers {
+			queued += queues[r.queue].CurDepth
+			if a := queues[p.site.queue(i)].Attributes; r.healthy() && (!a.Put || a.ClwlPrty != in.priority) {
 				lowered++
 			}
 		}
 	}
-	return lowered, deadLetters
+	return lowered, deadLetters, queued
 }
 
-// misses lists the targets of an outage that a result of situationd does not meet. without is the
-// result without a watchdog.
-func (o *outage) misses(c *contender, r, without *result) (misses []string) {
-	limit := func(what string, got, most int) {
-		if got > most {
-			misses = append(misses, fmt.Sprintf("%s: %d, allowed %d", what, got, most))
+func (p *play) markDeadLetters(conn mqengine.Conn) error {
+	h, _, err := conn.Open(p.ctx, mqi.OD{ObjectName: deadLetterQueue}, mqi.MQOO_BROWSE)
+	for err == nil {
+		var msg *mqengine.Message
+		if msg, err = conn.Get(p.ctx, h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_BROWSE_NEXT, MaxLength: -1}); err == nil {
+			p.ledger.mark(msg, func(r *request) { r.dead = true })
 		}
 	}
-	limit("instances that need a person", r.Person, 0)
-	limit("requests lost or read twice", r.lostOrTwice, 0)
-	limit("changes while nothing was wrong", r.premature, 0)
-	if c == byPut && o.putExcused {
-		return misses
+	if errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) {
+		return nil
 	}
-	switch s := o.site.withDefaults(); o.target {
-	case noneLate:
-		limit("late requests, failed puts and dead letters", r.harm(), 0)
-	case lateUntilLowered:
-		limit("late requests that no lowering followed", r.lateLowered, 0)
-		limit("failed puts and dead letters", r.FailedPuts+r.DeadLetters, 0)
-	case bounded:
-		if without.waits == nil {
-			break // -run has left out the play without a watchdog
-		}
-		limit("late requests, failed puts and dead letters", r.harm(), without.harm()+s.queues*int(2*maxWait/s.every))
-	}
-	if o.nothingMoves {
-		limit("moved messages", r.Moved, 0)
-	}
-	if o.noDeadLetters {
-		limit("dead letters", r.DeadLetters, 0)
-	}
-	return misses
+	return err
 }

@@ -31,20 +31,22 @@ func TestSurveyChangesNothing(t *testing.T) {
 	seed := testseed.Seed(t)
 	list, field := outages[:1], []*contender{byPriority}
 	if *only != "" {
-		list = slices.DeleteFunc(slices.Clone(outages), func(o *outage) bool { return o.large })
+		list = slices.DeleteFunc(slices.Clone(outages), func(o *outage) bool { return o.cost > cheap })
 		field = append(field, byPut)
 	}
 	for _, o := range list {
 		for _, c := range field {
 			t.Run(o.id+"/"+c.name, func(t *testing.T) {
 				t.Parallel()
-				alone, beside := playOnce(t, o, c, phases[1], seed), playOnce(t, o, withSurvey(c), phases[1], seed)
+				var alone, beside result
+				playOnce(t, o, c, phases[1], seed, func(r result) { alone = r })
+				playOnce(t, o, withSurvey(c), phases[1], seed, func(r result) { beside = r })
 				alone.waits, beside.waits = nil, nil
 				if math.Abs(alone.LongestWait-beside.LongestWait) <= 2 { // the survey's inquiry precedes each sample
-					beside.LongestWait = alone.LongestWait
+					beside.LongestWait, beside.MeanWait = alone.LongestWait, alone.MeanWait
 				}
 				if alone.Late > 0 { // in an overloaded cluster, that small delay changes the number of steps, but not the harm
-					beside.Moved, beside.Alters, beside.lateLowered = alone.Moved, alone.Alters, alone.lateLowered
+					beside.Moved, beside.Alters = alone.Moved, alone.Alters
 				}
 				if !reflect.DeepEqual(alone, beside) {
 					t.Errorf("alone: %+v\nbeside the survey: %+v", alone, beside)

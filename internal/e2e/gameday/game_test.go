@@ -1,0 +1,132 @@
+package gameday
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"sync"
+	"testing"
+)
+
+// phases are the places of an outage's begin between two samples. The first is the worst for
+// noticing a fault: just after a sample.
+var phases = []float64{0.05, 0.5, 0.95}
+
+// game is one outage with the results of several contenders, who all get the same arrivals.
+type game struct {
+	*outage
+	seed uint64
+	rows []*row
+}
+
+// row is the worst result of one contender in one outage.
+type row struct {
+	Outage    string `json:"outage"`
+	Name      string `json:"name,omitempty"`
+	Contender string `json:"contender"`
+	result
+	Misses []miss `json:"misses,omitempty"`
+
+	contender *contender
+	played    bool // false if -run has left it out
+}
+
+// newGame prepares the plays of the field, and of the two contenders that the targets compare with.
+func newGame(o *outage, seed uint64, field ...*contender) *game {
+	g := &game{outage: o, seed: seed}
+	field = slices.DeleteFunc(slices.Clone(field), func(c *contender) bool { return c == noWatchdog || c == sharedQueue })
+	for _, c := range slices.Concat([]*contender{noWatchdog}, field, []*contender{sharedQueue}) {
+		g.rows = append(g.rows, &row{Outage: o.id, Name: o.name, Contender: c.name, contender: c})
+	}
+	return g
+}
+
+// resultOf returns the result of a contender, or nil if it has not played.
+func (g *game) resultOf(c *contender) *result {
+	for _, r := range g.rows {
+		if r.contender == c && r.played {
+			return &r.result
+		}
+	}
+	return nil
+}
+
+// playAll plays the games and fills in their results and misses.
+func playAll(t *testing.T, games ...*game) {
+	var mu sync.Mutex
+	t.Run("play", func(t *testing.T) {
+		for _, g := range games {
+			for _, r := range g.rows {
+				for n, phase := range phases[:*phaseCount] {
+					if n > 0 && r.contender.interval == 0 {
+						break
+					}
+					t.Run(fmt.Sprintf("%s/%s/%d", g.id, r.Contender, n), func(t *testing.T) {
+						g.play(t, r.contender, phase, func(res result) {
+							mu.Lock()
+							defer mu.Unlock()
+							r.worsen(&res)
+							r.played = true
+						})
+					})
+				}
+			}
+		}
+	})
+	for _, g := range games {
+		g.judge(t)
+	}
+}
+
+func (g *game) play(t *testing.T, c *contender, phase float64, record func(result)) {
+	if !*verbose && !*tracing {
+		t.Parallel()
+	} else if chosen(c) {
+		fmt.Fprintf(os.Stderr, "\n%s: %s; %s at phase %v; the outage begins at 01:00:00\n", g.id, g.name, c.name, phase)
+	}
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(g.command(c))
+		}
+	})
+	playOnce(t, g.outage, c, phase, g.seed, record)
+}
+
+func (g *game) judge(t *testing.T) {
+	without, shared := g.resultOf(noWatchdog), g.resultOf(sharedQueue)
+	for _, r := range g.rows {
+		if !r.played {
+			continue
+		}
+		if without != nil && r.Requests != without.Requests {
+			t.Errorf("outage %s: %s had %d requests, but the play without a watchdog had %d", g.id, r.Contender, r.Requests, without.Requests)
+		}
+		r.Misses = g.misses(r.contender.duty, comparison{&r.result, without, shared})
+	}
+}
+
+// command returns the command that repeats the plays of one contender.
+func (g *game) command(c *contender) string {
+	args := fmt.Sprintf("-outages %s -contenders %s -trace", g.id, c.id)
+	if *phaseCount > 1 {
+		args += fmt.Sprintf(" -phases %d", *phaseCount)
+	}
+	if g.mixed { // its id has the seed
+		return fmt.Sprintf("make gameday ARGS='%s'", args)
+	}
+	return fmt.Sprintf("make gameday SEED=%d ARGS='%s'", g.seed, args)
+}
+
+// reportMisses prints each row that has misses, with the command that repeats it.
+func (g *game) reportMisses(printf func(string, ...any)) {
+	for _, r := range g.rows {
+		if len(r.Misses) == 0 {
+			continue
+		}
+		text := ""
+		for _, m := range r.Misses {
+			text += "\n  missed " + m.String()
+		}
+		printf("outage %s (%s), %s:%s\n  %s", g.id, g.name, r.Contender, text, g.command(r.contender))
+	}
+}

@@ -1,0 +1,79 @@
+package gameday
+
+import (
+	"bytes"
+	"context"
+	"math/rand/v2"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/mqi"
+)
+
+// requestID is the CorrelId of all requests. Readers ask for it, so another message stays for ever.
+var requestID = mqi.MsgId{'P', 'A', 'Y'}
+
+func newMessage(correlID mqi.MsgId, body string) *mqengine.Message {
+	md := mqi.NewMD()
+	md.CorrelId, md.Persistence = correlID, mqi.MQPER_PERSISTENT
+	return &mqengine.Message{MD: md, Body: []byte(body)}
+}
+
+// requestNumber returns the number at the end of a request, which may follow a dead-letter header.
+func requestNumber(msg *mqengine.Message) (n int, isRequest bool) {
+	n, err := strconv.Atoi(string(msg.Body[bytes.LastIndexByte(msg.Body, '#')+1:]))
+	return n, err == nil
+}
+
+// sender is the application that puts requests at the gateway. The times of its requests depend
+// only on the seed and the script, so every contender gets the same arrivals.
+type sender struct {
+	process
+	random *rand.Rand
+	silent atomic.Bool
+	gap    atomic.Int64 // the mean time between two requests to one queue
+}
+
+// send puts requests until ctx ends. Each round has one for each queue, in a new order.
+func (p *play) send(ctx context.Context) {
+	// A put is never cancelled: its result must be known.
+	calls, s := context.WithoutCancel(ctx), &p.sender
+	next := time.Now().Add(time.Duration(s.random.Int64N(int64(p.site.every))))
+	p.check(p.gateway.session(ctx, "sender", func(conn mqengine.Conn) error {
+		handles := make([]mqengine.Handle, p.site.queues)
+		for i := range handles {
+			var err error
+			if handles[i], _, err = conn.Open(calls, mqi.OD{ObjectName: p.site.queue(i)}, mqi.MQOO_OUTPUT); err != nil {
+				return err
+			}
+		}
+		for round := []int(nil); pause(ctx, time.Until(next)); round = round[1:] {
+			if len(round) == 0 {
+				round = s.random.Perm(len(handles))
+			}
+			if !s.silent.Load() {
+				p.request(calls, conn, handles[round[0]])
+			}
+			gap := float64(s.gap.Load()) / float64(len(handles))
+			if p.site.randomArrivals {
+				gap *= s.random.ExpFloat64()
+			}
+			next = next.Add(time.Duration(gap))
+		}
+		return nil
+	}))
+}
+
+// request puts one request and records it. A put that fails is not repeated.
+func (p *play) request(ctx context.Context, conn mqengine.Conn, queue mqengine.Handle) {
+	n := p.ledger.add()
+	msg := newMessage(requestID, "#"+strconv.Itoa(n))
+	if p.site.expiry > 0 {
+		msg.MD.Expiry = int32(p.site.expiry / (time.Second / 10))
+	}
+	if res, err := conn.Put(ctx, queue, msg, mqi.PMO{}); err == nil {
+		p.ledger.update(n, func(r *request) { r.to = res.ResolvedQMgrName })
+	}
+}

@@ -1,0 +1,130 @@
+package gameday
+
+import (
+	"context"
+	"encoding/json"
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/situationd/situationd/mqengine"
+)
+
+// These tests show that the targets can fail.
+
+func outageOf(t *testing.T, id string) *outage {
+	t.Helper()
+	i := slices.IndexFunc(outages, func(o *outage) bool { return o.id == id })
+	if i < 0 {
+		t.Fatalf("there is no outage %s", id)
+	}
+	return outages[i]
+}
+
+// failEveryPut disables PUT for as long as requests arrive, so that none of them is late.
+func failEveryPut(ctx context.Context, p *play, at *instance) {
+	p.check(at.run(ctx, "ALTER QLOCAL(PAY.Q0) PUT(DISABLED)"))
+	pause(ctx, quietTime/2)
+	p.check(at.run(context.WithoutCancel(ctx), "ALTER QLOCAL(PAY.Q0) PUT(ENABLED)"))
+}
+
+// neverRestore works like AMQSCLM while its reader is dead, and does nothing otherwise.
+func neverRestore(ctx context.Context, p *play, at *instance) {
+	for pause(ctx, sampleInterval) {
+		if !at.readers[0].healthy() {
+			calls := context.WithoutCancel(ctx)
+			p.check(at.session(calls, "wrong", func(conn mqengine.Conn) error { return clmPoll(calls, p, at, conn) }))
+		}
+	}
+}
+
+func TestTargets_CatchWrongContenders(t *testing.T) {
+	for _, wrong := range []struct {
+		name, outage string
+		model        func(context.Context, *play, *instance)
+		want         []target
+	}{
+		{"fails every put", "21b", failEveryPut, []target{noDamage}},
+		{"never restores", "21b", neverRestore, []target{restored}},
+		{"moves everything at once", "17a", amqsclm(sampleInterval), []target{meanWait, longestWait}},
+	} {
+		t.Run(wrong.name, func(t *testing.T) {
+			t.Parallel()
+			c := &contender{name: wrong.name, duty: dutyOfBacklog, priority: clmActive, model: wrong.model}
+			g := newGame(outageOf(t, wrong.outage), 1, c)
+			playAll(t, g)
+			if got := g.rows[1].Misses; !slices.Equal(targetsOf(got), wrong.want) {
+				t.Errorf("in outage %s it missed %v, want %v", wrong.outage, got, wrong.want)
+			}
+		})
+	}
+}
+
+// The file has the results of commit 43831b95, whose rule judged each instance alone.
+func TestTargets_CatchTheRulesOf43831b95(t *testing.T) {
+	text, err := os.ReadFile("testdata/43831b95.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var rows []row
+	if err := json.Unmarshal(text, &rows); err != nil {
+		t.Fatal(err)
+	}
+	want := map[string][]target{
+		"15a": {noHarm}, "15b": {restored}, "16": {meanWait, noDamage}, "17a": {meanWait, longestWait}, "18": {restored}, "25": {promise},
+	}
+	for plays := range slices.Chunk(rows, 3) { // no watchdog, situationd by priority, the shared queue
+		id := plays[0].Outage
+		got := outageOf(t, id).misses(dutyOfPriority, comparison{&plays[1].result, &plays[0].result, &plays[2].result})
+		if !slices.Equal(targetsOf(got), want[id]) {
+			t.Errorf("in outage %s they missed %v, want %v", id, got, want[id])
+		}
+		delete(want, id)
+	}
+	if len(want) > 0 {
+		t.Errorf("the file lacks the outages of %v", want)
+	}
+}
+
+// targetsOf returns the targets of the misses that count.
+func targetsOf(misses []miss) (targets []target) {
+	for _, m := range misses {
+		if !m.Tolerated {
+			targets = append(targets, m.Target)
+		}
+	}
+	return targets
+}
+
+func TestTargets_Limits(t *testing.T) {
+	calm, slowly := result{LongestWait: 10}, result{Late: 9, LongestWait: 100, MeanWait: 50}
+	late := func(f faults) result { return result{Late: 1, LongestWait: 61, faults: f} }
+	named, mixed := outage{}, outage{mixed: true}
+	for name, c := range map[string]struct {
+		outage               outage
+		duty                 duty
+		own, without, shared result
+		want                 []target
+	}{
+		"at the limits":              {named, dutyOfBacklog, result{Late: 99, LongestWait: 130, MeanWait: 60}, slowly, slowly, nil},
+		"above the limits":           {named, dutyOfBacklog, result{LongestWait: 130.1, MeanWait: 60.1}, slowly, slowly, []target{meanWait, longestWait}},
+		"a tenth more":               {named, dutyOfBacklog, result{LongestWait: 1100}, result{LongestWait: 1000}, slowly, nil},
+		"max_wait itself":            {named, dutyOfBacklog, result{LongestWait: 60}, calm, calm, nil},
+		"one late":                   {named, dutyOfPriority, late(faults{}), calm, calm, []target{noHarm, longestWait, promise}},
+		"the shared queue waits":     {named, dutyOfBacklog, late(faults{}), slowly, result{LongestWait: 10.1}, nil},
+		"a hang, by priority":        {named, dutyOfPriority, late(faults{Lingering: true}), slowly, calm, nil},
+		"a hang, with backlog":       {named, dutyOfBacklog, late(faults{Lingering: true}), slowly, calm, []target{promise}},
+		"blinded in a named row":     {named, dutyOfBacklog, late(faults{Blinded: true, FailedReaders: 2}), slowly, calm, []target{promise}},
+		"blinded, two readers die":   {mixed, dutyOfBacklog, late(faults{Blinded: true, FailedReaders: 2}), slowly, calm, nil},
+		"blinded, one reader dies":   {mixed, dutyOfBacklog, late(faults{Blinded: true, FailedReaders: 1}), slowly, calm, []target{promise}},
+		"blinded, with dead letters": {mixed, dutyOfBacklog, result{DeadLetters: 1, faults: faults{Blinded: true, FailedReaders: 2}}, slowly, calm, []target{noDamage}},
+		"by put":                     {outage{noneLate: true}, dutyOfPut, late(faults{}), calm, calm, []target{noneLate}},
+		"by put without a witness":   {outage{noneLate: true, noWitness: true}, dutyOfPut, late(faults{}), calm, calm, nil},
+		"needless changes":           {outage{nothingMoves: true}, dutyOfPut, result{Moved: 1, Premature: 1}, calm, calm, []target{leftAlone, leftAlone}},
+		"a lost request":             {named, dutyOfPut, result{LostOrTwice: 1}, calm, calm, []target{nothingLost}},
+	} {
+		if got := c.outage.misses(c.duty, comparison{&c.own, &c.without, &c.shared}); !slices.Equal(targetsOf(got), c.want) {
+			t.Errorf("%s: missed %v, want %v", name, got, c.want)
+		}
+	}
+}
