@@ -116,7 +116,9 @@ func (s *Simulator) useVirtualTime(tg *target, en *entry) {
 	clamp(&en.retryAt)
 	clamp(&en.moveNotBefore)
 	clamp(&en.freshAfter)
-	if en.intent.Version >= 2 { // tests of version 1 rules may leave moved messages in their rows
+	// Tests of version 1 rules may leave moved messages in their rows. An end in the future keeps
+	// those messages from moving twice. A run that a reader prevented has moved none.
+	if en.intent.Version >= 2 || en.move.last.Outcome == MoveReader {
 		clamp(&en.move.endedAt)
 	}
 	if raisedAt := s.engine.engineFor(&en.intent).own.raisedAt; raisedAt[tg.Target].After(s.now) {
