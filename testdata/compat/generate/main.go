@@ -1,10 +1,10 @@
-// Command generate records the exported names of a release. It reads a file of
-// export data, which `apidiff -m -w` wrote:
+// Command generate records the exported names of a release, and writes Go files that use them.
 //
-//	go run . all.zip ../VERSION/api.zip ../outside/VERSION
+//	go run . record all.zip ../VERSION/api.zip
+//	go run . uses ../VERSION/api.zip FOLDER
 //
-// It writes the export data of the public packages, and Go files that use each of their names.
-// The files compile only while each name keeps its type. Names are referred to
+// record keeps the public packages of the export data that `apidiff -m -w` wrote. .ci/api runs uses.
+// Its files compile only while each name keeps its type. Names are referred to
 // as an outside program does it, so a type that moved behind an alias still fits.
 package main
 
@@ -25,8 +25,8 @@ import (
 )
 
 func main() {
-	if len(os.Args) != 4 {
-		fmt.Fprintln(os.Stderr, "usage: generate EXPORT-DATA RECORD FOLDER")
+	if len(os.Args) != 4 || os.Args[1] != "record" && os.Args[1] != "uses" {
+		fmt.Fprintln(os.Stderr, "usage: generate record EXPORT-DATA RECORD, or generate uses RECORD FOLDER")
 		os.Exit(2)
 	}
 	if err := run(os.Args[1], os.Args[2], os.Args[3]); err != nil {
@@ -35,14 +35,21 @@ func main() {
 	}
 }
 
-func run(data, record, folder string) error {
-	pkgs, module, err := read(data)
-	if err != nil {
-		return err
+func run(verb, from, to string) error {
+	pkgs, module, err := read(from)
+	switch {
+	case err != nil:
+		return fmt.Errorf("read %s: %w", from, err)
+	case len(pkgs) == 0:
+		return fmt.Errorf("%s has no public package", from)
+	case verb == "record":
+		return write(to, module, pkgs)
 	}
-	if err := write(record, module, pkgs); err != nil {
-		return err
-	}
+	return writeUses(to, module, pkgs)
+}
+
+// writeUses writes one test file for each package.
+func writeUses(folder, module string, pkgs []*types.Package) error {
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return err
 	}

@@ -1,1 +1,0 @@
-../kinds_test.go
