@@ -27,6 +27,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/cli/mqadmin"
 	"github.com/situationd/situationd/internal/cli/q"
+	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/tools/accept"
 	"github.com/situationd/situationd/internal/tools/clusterfile"
@@ -34,6 +35,7 @@ import (
 	"github.com/situationd/situationd/internal/tools/consumers"
 	"github.com/situationd/situationd/internal/tools/doctor"
 	"github.com/situationd/situationd/internal/tools/replay"
+	"github.com/situationd/situationd/internal/tools/report"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
 	"github.com/situationd/situationd/situations"
@@ -205,6 +207,13 @@ var releasedDocuments = map[string]any{
 	"explain-routing":      qmgr.Explanation{},
 	"replay":               replay.Event{},
 	"test":                 situations.TestReport{},
+	"report":               report.Report{},
+	"report-part":          report.Part{},
+	"messages":             httpapi.MessageMoves{},
+	"members-status":       estate.Table{},
+	"peer":                 httpapi.PeerStatus{},
+	"readers":              httpapi.Readers{},
+	"dry-run-request":      httpapi.DryRunRequest{},
 }
 
 func jsonKeys() []string {
@@ -362,6 +371,27 @@ func TestReleased_FilesAreAccepted(t *testing.T) {
 			if got := callHere(t, t.TempDir(), verb, file); got.code != 0 {
 				t.Errorf("%s %s: exit %d\n%s%s", verb, name, got.code, got.stdout, got.stderr)
 			}
+		}
+	})
+}
+
+// The example rule tests of a released version pass unchanged, with the rule files of that version.
+func TestReleased_RuleTestsPass(t *testing.T) {
+	t.Parallel()
+	eachRelease(t, "programs.txt", func(t *testing.T, record string) {
+		ran := 0
+		err := filepath.WalkDir(filepath.Join(record, "examples"), func(file string, _ fs.DirEntry, err error) error {
+			if err != nil || !strings.HasSuffix(file, "_test.yaml") {
+				return err
+			}
+			ran++
+			if got := callHere(t, t.TempDir(), "test", file); got.code != 0 {
+				t.Errorf("test %s: exit %d\n%s%s", file, got.code, got.stdout, got.stderr)
+			}
+			return nil
+		})
+		if err != nil || ran == 0 {
+			t.Errorf("the record has no example rule tests: %v", err)
 		}
 	})
 }
