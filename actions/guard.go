@@ -146,7 +146,7 @@ func guardHolds(f *Facts, k kind, a *situations.Action, lever Lever, in *situati
 		return holds
 	}
 	if in.By != "" { // a person's request skips the other guards
-		if isTriggerQueue(&f.Row) {
+		if leavesTriggerAlone(in, &f.Row) {
 			add(HoldTrigger, "%s is a trigger queue, which is left alone", f.Target.Queue)
 		}
 		return holds
@@ -160,13 +160,25 @@ func guardHolds(f *Facts, k kind, a *situations.Action, lever Lever, in *situati
 	if f.Broken != "" {
 		add(HoldBreaker, "%s", f.Broken)
 	}
-	if (k == kindLowering || a.Verb == situations.VerbRedistribute) && isTriggerQueue(&f.Row) {
+	if (k == kindLowering || a.Verb == situations.VerbRedistribute) && leavesTriggerAlone(in, &f.Row) {
 		add(HoldTrigger, "%s is a trigger queue", f.Target.Queue)
 	}
 	if k == kindLowering {
 		holds = append(holds, loweringHolds(f, a, lever, in)...)
 	}
 	return holds
+}
+
+// leavesTriggerAlone reports whether a trigger keeps an intent from lowering a queue or moving its messages. It is
+// normal for a triggered queue to have no reader, and only an availability rule of version 2 can tell when it is not.
+func leavesTriggerAlone(in *situations.Intent, row *situations.Row) bool {
+	switch {
+	case in.By != "":
+		return row.CanTrigger()
+	case in.MaxWait > 0:
+		return row.BelowTriggerDepth
+	}
+	return row.Triggered()
 }
 
 func loweringHolds(f *Facts, a *situations.Action, lever Lever, in *situations.Intent) []Hold {

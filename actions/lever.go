@@ -272,7 +272,3 @@ func showsChange(row *situations.Row, c change) bool {
 	value, ok := sampledValue(row, c.Attr)
 	return ok && value == c.After
 }
-
-// isTriggerQueue reports whether the queue is a trigger queue. It is normal for such a queue to have no
-// reader, so the daemon leaves it alone.
-func isTriggerQueue(row *situations.Row) bool { return row.Triggered() }

@@ -30,6 +30,7 @@ func (sb *sampleBuilder) assemble() *Sample {
 	slices.SortFunc(locals, func(a, b *queueRecord) int { return strings.Compare(a.Name, b.Name) }) // cheaper than sorting the queues
 	for _, q := range locals {
 		sb.markUnread(out, q)
+		sb.addTriggerObjects(q)
 		out.Queues = append(out.Queues, sb.finishQueue(out, q))
 	}
 	for name, q := range sb.aliases {

@@ -26,7 +26,8 @@ type sampleBuilder struct {
 	cluster    clusterView         // the view of this queue manager
 	repository *clusterView        // the view of a full repository, nil if none answered
 	displayed  map[Display]mqsc.Result
-	times      map[timeKey]wallTime // for the next sample to compare with
+	triggers   map[Display]TriggerObject // the initiation queues and processes that this sample asked for
+	times      map[timeKey]wallTime      // for the next sample to compare with
 
 	// Failed inquiries. Only those that leave something unknown are reported.
 	refusedQueues, refusedStatus, refusedHandles, refusedNamelists refusals
@@ -61,7 +62,7 @@ func newSampleBuilder(c *Conn, need Need, at time.Time) *sampleBuilder {
 		conn: c, need: need, at: at, started: c.last.started,
 		locals: make(map[string]*queueRecord, len(c.last.queues)), aliases: map[string]*queueRecord{}, namelists: map[string][]string{},
 		displayed: map[Display]mqsc.Result{}, times: make(map[timeKey]wallTime, len(c.last.times)),
-		refusedDisplays: map[Display]*Refusal{}, checkedByName: map[string]*Refusal{},
+		refusedDisplays: map[Display]*Refusal{}, checkedByName: map[string]*Refusal{}, triggers: map[Display]TriggerObject{},
 	}
 	if need.ReaderNames && at.Sub(c.last.handlesAt) >= allHandlesInterval {
 		sb.need.Handles = true
@@ -107,6 +108,9 @@ func (sb *sampleBuilder) runFirstRound(ctx context.Context) error {
 		sb.addClusterInquiries(b)
 	}
 	sb.addNamelistInquiries(b, sb.conn.last.namelists)
+	if sb.need.Triggers {
+		sb.addTriggerInquiries(b, sb.conn.last.triggerObjects)
+	}
 	added := map[Display]bool{status: true}
 	for _, d := range sb.need.Displays {
 		if !added[d] {
@@ -166,7 +170,14 @@ func (sb *sampleBuilder) addQueueInquiries(b *batch, name string) {
 			sb.readDefinitions(result, show, into)
 		})
 	}
-	addDefinitions("QLOCAL", slices.Concat(localAttributes, sb.optionalAttrs), sb.locals)
+	local := slices.Concat(localAttributes, sb.optionalAttrs)
+	if sb.need.Triggers {
+		local = append(local, triggerAttributes...)
+	}
+	if sb.need.Created {
+		local = append(local, "CRDATE", "CRTIME")
+	}
+	addDefinitions("QLOCAL", local, sb.locals)
 	optionalForAlias := slices.DeleteFunc(slices.Clone(sb.optionalAttrs), func(a string) bool { return !slices.Contains(optionalAliasAttributes, a) })
 	addDefinitions("QALIAS", slices.Concat(aliasAttributes, optionalForAlias), sb.aliases)
 	if sb.need.Status || sb.need.Measures {
@@ -196,7 +207,7 @@ func (sb *sampleBuilder) addNamelistInquiries(b *batch, names []string) {
 const maxFollowUps = 100
 
 // runSecondRound sends the inquiries that depend on the first answers: for the base queues of new aliases, for new
-// namelists and readers, and for queues missing from a generic answer. A queue is missing there if it was
+// namelists, readers and triggers, and for queues missing from a generic answer. A queue is missing there if it was
 // deleted, but also if the user may no longer display it.
 func (sb *sampleBuilder) runSecondRound(ctx context.Context) error {
 	b := sb.newBatch()
@@ -209,6 +220,7 @@ func (sb *sampleBuilder) runSecondRound(ctx context.Context) error {
 	for _, name := range sb.queuesWithOtherReaders() {
 		b.add(handlesCommand(name, sb.conn.canCheckProcessIDs()), sb.readHandles)
 	}
+	sb.addTriggerInquiries(b, sb.triggerObjects())
 	if len(absent) > maxFollowUps {
 		sb.mayLackQueues, absent = true, nil // too many to check one by one; the next sample decides
 	}

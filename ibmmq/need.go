@@ -24,6 +24,10 @@ type Need struct {
 	// ReaderNames requests the handles of queues whose number of readers has changed, and all
 	// handles every five minutes. Readers whose handles were not requested have blank names.
 	ReaderNames bool
+	// Triggers requests the conditions of triggering: Queue.InitQ, Queue.Process, and the attributes that name them.
+	Triggers bool
+	// Created requests CRDATE and CRTIME of local queues.
+	Created bool
 	// Cluster asks for the instances of the queues on other queue managers.
 	Cluster bool
 	// NoSubscription keeps Cluster from opening queues, so that only the instances that the repository knows

@@ -64,6 +64,8 @@ type Queue struct {
 	// Measures are numbers from DISPLAY QSTATUS: QTIME_SHORT and QTIME_LONG in microseconds, CURFSIZE
 	// and CURMAXFS in megabytes. Unknown values are omitted.
 	Measures map[string]int64
+	// InitQ and Process are the objects that the trigger of a local queue needs. See Need.Triggers.
+	InitQ, Process TriggerObject
 	// Unknown is the reason why the queue's attributes could not be read; blank if they were read.
 	Unknown string
 }
@@ -83,6 +85,9 @@ type previousSample struct {
 	authors           map[string]string    // users who changed queues
 	repositoryBackoff backoff              // set from a failure of the repository until it answers
 	surveyBackoff     backoff              // the same for Survey
+
+	triggerObjects []Display                 // initiation queues and processes of the triggered queues
+	triggerAnswers map[Display]triggerAnswer // answers about them that later samples reuse
 
 	cachedMembers []map[string]string // DISPLAY CLUSQMGR of the last sample with Need.Brief
 	membersReadAt time.Time
@@ -191,6 +196,7 @@ func (c *Conn) remember(sb *sampleBuilder, out *Sample) {
 	}
 	c.last.queues = append(c.last.queues[:0], out.Queues...)
 	c.last.times, c.last.namelists, c.last.started = sb.times, sb.namelistsInUse(), out.Started
+	c.last.triggerObjects = sb.triggerObjects()
 	notFound := map[string]bool{}
 	for _, name := range sb.expectedButAbsent() {
 		refusal, checked := sb.checkedByName[name]

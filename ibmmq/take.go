@@ -67,14 +67,16 @@ next:
 func readQueue(fields []mqsc.Field) *queueRecord {
 	r := &queueRecord{}
 	a := &r.attributes
-	var byDepth, initQ bool
+	var date, clock string
 	for i := range fields {
 		key, value := keyAndValue(fields[i])
 		switch key {
-		case "TRIGTYPE":
-			byDepth = value == "DEPTH"
-		case "INITQ":
-			initQ = strings.TrimSpace(value) != ""
+		case "CRDATE":
+			date = value
+		case "CRTIME":
+			clock = value
+		case "TRIGDPTH":
+			a.TrigDepth = r.parseNumber(key, value)
 		case "QUEUE":
 			r.Name = value
 		case "TYPE":
@@ -111,7 +113,10 @@ func readQueue(fields []mqsc.Field) *queueRecord {
 			readTextAttribute(a, key, value)
 		}
 	}
-	a.DepthTrigger = byDepth && initQ
+	a.DepthTrigger = a.TrigType == "DEPTH" && a.InitQ != ""
+	if date != "" && clock != "" {
+		a.Created = date + " " + clock
+	}
 	return r
 }
 
@@ -119,6 +124,12 @@ func readTextAttribute(a *api.QueueAttributes, key, value string) {
 	switch key {
 	case "TRIGGER":
 		a.Trigger = value == "YES"
+	case "TRIGTYPE":
+		a.TrigType = value
+	case "INITQ":
+		a.InitQ = strings.TrimSpace(value)
+	case "PROCESS":
+		a.Process = strings.TrimSpace(value)
 	case "SHARE":
 		a.Share = value == "YES"
 	case "CLUSTER":

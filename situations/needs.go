@@ -19,6 +19,8 @@ type Needs struct {
 	ReaderNames bool
 	// Clustered is set if the instances on other queue managers are needed.
 	Clustered bool
+	// Triggers is set if a rule asks whether triggers can fire, and Created if one needs Row.Created.
+	Triggers, Created bool
 	// Channels and QMgr are set if situations watch channels or the queue manager.
 	Channels, QMgr bool
 	// Times is set if a formula over these groups uses an age, which needs the queue manager's time zone.
@@ -93,6 +95,7 @@ func (rs *RuleSet) collectNeeds(qmgr string) Needs {
 			n.Queues = append(n.Queues, s.Watch.Queue.included()...)
 			n.Queues = append(n.Queues, s.Expect...)
 			uses |= n.addFormulas(s) | attributesInTexts(s)
+			n.Triggers, n.Created = n.Triggers || s.checksService(), n.Created || s.checksService() && !s.Observe
 			n.ReaderNames = n.ReaderNames || s.checksService() || s.Formula != nil && s.Formula.usedAttrs&queueTable.bitsOf("IPPROCS") != 0
 		case GroupChannel:
 			n.Channels = true

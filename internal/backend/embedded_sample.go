@@ -33,6 +33,9 @@ func (e *embedded) sample(ctx context.Context, s *Source, at time.Time) error {
 	if err := s.readInstances(ctx, e.conn, at); err != nil {
 		return err
 	}
+	if s.rows = s.table.rows; s.wants.Load().needs().Triggers {
+		s.rows = s.embeddedTriggers(ctx)
+	}
 	s.others, err = s.readOtherGroups(ctx, at)
 	if err != nil {
 		return fmt.Errorf("channels and queue manager: %w", err)

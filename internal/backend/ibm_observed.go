@@ -65,7 +65,7 @@ func (o *observedQueues) refresh(ctx context.Context, conn *ibmmq.Conn, needs *s
 	defer cancel()
 	sample, err := conn.Survey(ctx, ibmmq.Need{
 		Queues: observed.Queues, Attributes: need.Attributes, Status: need.Status, Measures: need.Measures, Cluster: need.Cluster,
-		Handles: observed.Readers,
+		Handles: observed.Readers, Triggers: need.Triggers,
 	})
 	if err != nil {
 		o.markUnknown("cannot read the queues of observing rules: " + err.Error())

@@ -28,7 +28,7 @@ func (s *Source) WantMetrics(now time.Time) bool {
 func toSampleNeed(n *situations.Needs) ibmmq.Need {
 	need := ibmmq.Need{
 		Queues: n.Queues, Attributes: n.Attributes, Cluster: n.Clustered, Times: n.Times,
-		Handles: n.Readers || n.Programs, ReaderNames: n.ReaderNames,
+		Handles: n.Readers || n.Programs, ReaderNames: n.ReaderNames, Triggers: n.Triggers, Created: n.Created,
 		Status: slices.ContainsFunc(n.Attributes, func(a string) bool {
 			return slices.Contains([]string{"UNCOM", "MSGAGE", "LGETAGE", "LPUTAGE"}, a)
 		}),
@@ -108,6 +108,9 @@ func (s *Source) sampleIBM(ctx context.Context, conn *ibmmq.Conn, at time.Time) 
 		t.setRow(i, t.rows[i])
 	}
 	s.table, s.reposReachable = t, sample.Repository
+	if s.rows = t.rows; need.Triggers {
+		s.rows = t.ibmTriggers(sample)
+	}
 	s.problems, s.refused, s.measured, s.displayed = sample.Problems, sample.Refused, nil, nil
 	s.others = s.otherGroupRows(&needs, sample, at)
 	if metrics {

@@ -82,6 +82,7 @@ type Source struct {
 	mu    sync.Mutex
 	conn  Conn // the connection that the cached fields below belong to
 	table table
+	rows  []situations.Row // the rows of table, with the state of their triggers
 
 	observedQueues observedQueues // only for IBM MQ
 
@@ -143,9 +144,9 @@ func (s *Source) SetWants(w Wants) { s.wants.Store(&w) }
 // withPeerReports returns copies of the rows with the peers' reports.
 func (s *Source) withPeerReports(at time.Time) []situations.Row {
 	if s.addPeerReport == nil {
-		return s.table.rows
+		return s.rows
 	}
-	rows := slices.Clone(s.table.rows)
+	rows := slices.Clone(s.rows)
 	for i := range rows {
 		if len(rows[i].Instances) < 2 {
 			continue
@@ -259,7 +260,7 @@ func (s *Source) queueRow(q mqengine.QueueStatus, at time.Time) situations.Row {
 		copyDefinition(&env, a)
 		row.Clusters = a.Clusters
 		row.Dynamic = a.DefType != "" && a.DefType != "PREDEFINED"
-		row.Transmission, row.OnDemand = a.Usage == "XMITQ", a.DepthTrigger
+		row.Transmission, row.OnDemand, row.Created = a.Usage == "XMITQ", a.DepthTrigger, a.Created
 	}
 	row.Missing = fillAges(&env, &q, at)
 	if env.GETS, env.PUTS = int(q.Gets), int(q.Puts); !q.Counted {

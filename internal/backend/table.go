@@ -118,7 +118,7 @@ func (t *table) inheritFromBase(row *situations.Row) {
 		return
 	}
 	base := t.queues[i].Attributes
-	row.OnDemand = base.Trigger || base.DepthTrigger
+	row.OnDemand = base.Triggered()
 	row.BaseGetDisabled = !base.Get && !slices.Contains(t.rows[i].Missing, "GET")
 }
 

@@ -23,7 +23,7 @@ func (it *judgedItem) isUnserved() bool {
 	case it.Reason != "":
 		return true
 	}
-	return env.IPPROCS == 0 && !slices.Contains(it.row.Missing, "IPPROCS") && !it.row.Triggered()
+	return env.IPPROCS == 0 && !slices.Contains(it.row.Missing, "IPPROCS") && !it.row.CanTrigger()
 }
 
 // lastRun returns the newest run on the item's queue since the item opened, or nil.

@@ -246,9 +246,10 @@ func (p *offlineParts) buildEngine(o *Offline, opt actions.Options) error {
 		keeper := backend.NewKeeper(p.link)
 		opt.Keeper, p.lease = keeper, lease.New(lease.Options{Owner: owner, Store: keeper})
 	}
+	needs := situations.Needs{Attributes: []string{"GET"}, Triggers: true} // for the guard of triggered queues
 	p.source = backend.NewSource(p.link, backend.SourceOptions{QMgr: o.qmgr, Owner: owner, Wants: backend.Wants{
 		Groups: func(g situations.Group) bool { return p.engine.Concerns(g) },
-		Needs:  func() situations.Needs { return addTrackedItems(situations.Needs{}, p.engine) },
+		Needs:  func() situations.Needs { return addTrackedItems(needs, p.engine) },
 	}})
 	opt.QMgr, opt.Manager, opt.Store, opt.Manual, opt.Logger = o.qmgr, backend.NewManager(p.link), o.state, true, o.logger
 	p.engine, err = actions.New(opt)

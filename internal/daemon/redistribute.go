@@ -42,6 +42,10 @@ func (p *movePlanner) find(ctx context.Context, queue string) (*situations.Row, 
 		return nil, wrapQueryError(err)
 	case row == nil:
 		return nil, p.unknownQueueError(queue, names)
+	case row.Triggered() && p.rules != nil && p.rules.Needs(p.qmgr).Triggers: // as in the samples that the guards see
+		if row.TriggerFault, err = p.link.TriggerFault(ctx, p.qmgr, queue); err != nil {
+			return nil, wrapQueryError(err)
+		}
 	}
 	return row, nil
 }
@@ -70,9 +74,8 @@ func (p *movePlanner) unknownQueueError(queue string, names []string) error {
 
 // forbiddenReason returns the reason why the messages of this queue must never move, or "".
 func (p *movePlanner) forbiddenReason(row *situations.Row) string {
-	env, _ := row.Env.(situations.Attributes)
 	switch {
-	case env.TRIGGER == "YES":
+	case row.CanTrigger():
 		return row.Queue + " is a trigger queue, which needs no reader until its program starts; its messages stay"
 	case row.System:
 		return row.Queue + " belongs to the queue manager"

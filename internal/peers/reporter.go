@@ -73,7 +73,7 @@ func toPeerQueue(rows []situations.Row, row *situations.Row, report situations.S
 		return httpapi.PeerQueue{}, false
 	}
 	if report.Service == situations.ServiceUnknown {
-		report.Service = serviceFromReaders(&env, row.Missing)
+		report.Service = serviceFromReaders(&env, row)
 	}
 	baseEnv := env
 	if row.Base != "" && row.Base != row.Queue {
@@ -93,13 +93,13 @@ func toPeerQueue(rows []situations.Row, row *situations.Row, report situations.S
 
 // serviceFromReaders decides whether a queue is served from its readers alone. It is used if no rule has
 // assessed the queue.
-func serviceFromReaders(env *situations.Attributes, missing []string) situations.Service {
+func serviceFromReaders(env *situations.Attributes, row *situations.Row) situations.Service {
 	switch {
-	case env.GET == situations.Disabled && !slices.Contains(missing, "GET"):
+	case env.GET == situations.Disabled && !slices.Contains(row.Missing, "GET"):
 		return situations.ServiceUnserved
 	case env.IPPROCS > 0:
 		return situations.ServiceServed
-	case env.TRIGGER == situations.Yes:
+	case row.CanTrigger():
 		return situations.ServiceUnknown // a message may start a reader
 	}
 	return situations.ServiceUnserved

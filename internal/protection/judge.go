@@ -158,12 +158,9 @@ func (c *checker) checkAll(rules []rule) {
 		c.addGap(Dynamic, Missing, "", "a dynamic queue is never lowered or drained")
 		return
 	case c.row.Triggered():
-		level := Off
-		if slices.ContainsFunc(rules, func(r rule) bool { return r.Version < 2 && r.Watch.Queue.Names(c.Name) }) {
-			level = Missing // the rule names this queue explicitly, but a guard always blocks it
+		if rules = c.checkTrigger(rules); len(rules) == 0 {
+			return
 		}
-		c.addGap(Triggered, level, "", "a triggered queue is never lowered or drained")
-		return
 	}
 	c.checkDaemon(rules)
 	for i := range rules {

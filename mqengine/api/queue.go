@@ -35,4 +35,12 @@ type QueueAttributes struct {
 	Clusters                                        []string // CLUSTER, or the names in CLUSNL
 	// DepthTrigger is TRIGTYPE(DEPTH) with an INITQ. Such a trigger sets NOTRIGGER when it fires.
 	DepthTrigger bool
+	// TrigType is blank if the queue manager does not report the next four attributes.
+	TrigType, InitQ, Process string
+	TrigDepth                int
+	// Created is CRDATE and CRTIME of a local queue, blank if unknown.
+	Created string
 }
+
+// Triggered reports whether the queue is defined so that messages start its readers.
+func (a *QueueAttributes) Triggered() bool { return a.Trigger || a.DepthTrigger }

@@ -29,6 +29,8 @@ const (
 	FeatureDetails
 	// FeatureSteps is TransferReq.Step, MoveReq.Plan and MoveReq.Only.
 	FeatureSteps
+	// FeatureTriggers is QueueAttributes.TrigType, InitQ, Process, TrigDepth and Created in samples.
+	FeatureTriggers
 
 	// AllFeatures are those that this build has.
 	AllFeatures = 1<<iota - 1

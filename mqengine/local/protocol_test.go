@@ -411,9 +411,9 @@ func TestRowBits(t *testing.T) {
 	t.Parallel()
 	for bits := range 256 {
 		counts := bits&rowCounts != 0
-		row := appendRow(nil, &QueueStatus{Name: "Q", Attributes: &api.QueueAttributes{}, QueueCounts: api.QueueCounts{Counted: true}}, false, counts, false)
+		row := appendRow(nil, &QueueStatus{Name: "Q", Attributes: &api.QueueAttributes{}, QueueCounts: api.QueueCounts{Counted: true}}, false, counts, false, false)
 		if bits&rowAttributes == 0 {
-			row = appendRow(nil, &QueueStatus{Name: "Q", QueueCounts: api.QueueCounts{Counted: true}}, false, counts, false)
+			row = appendRow(nil, &QueueStatus{Name: "Q", QueueCounts: api.QueueCounts{Counted: true}}, false, counts, false, false)
 		}
 		row[0] = byte(bits)
 		r := wire.NewReader(row)
@@ -462,10 +462,24 @@ func TestSampleRow_DetailsTravelOnlyWithTheFeature(t *testing.T) {
 	sent.Readers = []api.Reader{{Tag: "billing", User: "app1", Host: "10.0.0.7"}}
 	for details, want := range map[bool]api.Reader{true: sent.Readers[0], false: {Tag: "billing"}} {
 		var got QueueStatus
-		r := wire.NewReader(appendRow(nil, &sent, false, false, details))
+		r := wire.NewReader(appendRow(nil, &sent, false, false, details, false))
 		newSharedParts().readRow(r, &got)
 		if err := r.Done(); err != nil || got.Readers[0] != want || got.Attributes.DepthTrigger != details {
 			t.Errorf("details %v: %+v, %+v, %v", details, got.Readers, got.Attributes, err)
+		}
+	}
+}
+
+// A client without FeatureTriggers would refuse the additional bytes.
+func TestSampleRow_TriggersTravelOnlyWithTheFeature(t *testing.T) {
+	t.Parallel()
+	sent := api.QueueAttributes{DepthTrigger: true, TrigType: "DEPTH", InitQ: "INIT", Process: "PAY", TrigDepth: 25, Created: "2026-05-04 10.00.00"}
+	for triggers, want := range map[bool]api.QueueAttributes{true: sent, false: {DepthTrigger: true}} {
+		var got QueueStatus
+		r := wire.NewReader(appendRow(nil, &QueueStatus{Name: "Q", Attributes: &sent}, false, false, true, triggers))
+		newSharedParts().readRow(r, &got)
+		if err := r.Done(); err != nil || !cmp.Equal(*got.Attributes, want) {
+			t.Errorf("triggers %v: %+v, %v", triggers, got.Attributes, err)
 		}
 	}
 }

@@ -18,6 +18,8 @@ type SampleRows struct {
 	Counts bool
 	// Details: the client has FeatureDetails. They follow at the end of their parts.
 	Details bool
+	// Triggers: the client has FeatureTriggers. Its attributes follow the details.
+	Triggers bool
 }
 
 // Bits of a row.
@@ -36,7 +38,7 @@ func (s *SampleRows) append(b []byte) []byte {
 	b = appendStrings(b, s.Deleted)
 	b = wire.AppendUint(b, uint64(len(s.Queues)))
 	for i := range s.Queues {
-		b = appendRow(b, &s.Queues[i], i < len(s.Known) && s.Known[i], s.Counts, s.Details)
+		b = appendRow(b, &s.Queues[i], i < len(s.Known) && s.Known[i], s.Counts, s.Details, s.Triggers)
 	}
 	return b
 }
@@ -70,7 +72,7 @@ func newSharedParts() *sharedParts {
 	return &sharedParts{attrs: make(map[string]*api.QueueAttributes), readers: make(map[string][]api.Reader)}
 }
 
-func appendRow(b []byte, q *QueueStatus, known, counts, details bool) []byte {
+func appendRow(b []byte, q *QueueStatus, known, counts, details, triggers bool) []byte {
 	var bits byte
 	switch {
 	case known:
@@ -97,7 +99,7 @@ func appendRow(b []byte, q *QueueStatus, known, counts, details bool) []byte {
 	b = appendReaders(b, q.Readers, details)
 	b = appendReaders(b, q.OwnOut, false)
 	if bits&rowAttributes != 0 {
-		b = appendSized(b, func(b []byte) []byte { return appendAttributes(b, q.Attributes, details) })
+		b = appendSized(b, func(b []byte) []byte { return appendAttributes(b, q.Attributes, details, triggers) })
 	}
 	return b
 }
@@ -206,7 +208,7 @@ func attributeFields(a *api.QueueAttributes) ([4]*bool, [8]*int, [8]*string) {
 		[8]*string{&a.ClwlUseQ, &a.DefBind, &a.DefPsist, &a.Usage, &a.DefType, &a.Cluster, &a.ClusNL, &a.Descr}
 }
 
-func appendAttributes(b []byte, a *api.QueueAttributes, details bool) []byte {
+func appendAttributes(b []byte, a *api.QueueAttributes, details, triggers bool) []byte {
 	bools, ints, texts := attributeFields(a)
 	for _, v := range bools {
 		b = wire.AppendBool(b, *v)
@@ -219,8 +221,14 @@ func appendAttributes(b []byte, a *api.QueueAttributes, details bool) []byte {
 	}
 	b = wire.AppendString(b, a.MonQ)
 	b = appendStrings(b, a.Clusters)
-	if details {
+	if details || triggers {
 		b = wire.AppendBool(b, a.DepthTrigger)
+	}
+	if triggers {
+		for _, text := range [...]string{a.TrigType, a.InitQ, a.Process, a.Created} {
+			b = wire.AppendString(b, text)
+		}
+		b = wire.AppendInt(b, int64(a.TrigDepth))
 	}
 	return b
 }
@@ -245,6 +253,9 @@ func (p *sharedParts) readAttributes(r *wire.Reader) *api.QueueAttributes {
 	a.MonQ = in.String()
 	a.Clusters = readStrings(in)
 	a.DepthTrigger = in.Len() > 0 && in.Bool()
+	if in.Len() > 0 {
+		a.TrigType, a.InitQ, a.Process, a.Created, a.TrigDepth = in.String(), in.String(), in.String(), in.String(), int(in.Int32())
+	}
 	p.fault(r, in)
 	p.attrs[string(part)] = a
 	return a

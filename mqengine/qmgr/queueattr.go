@@ -2,6 +2,7 @@ package qmgr
 
 import (
 	"reflect"
+	"strings"
 
 	"github.com/situationd/situationd/mqengine/object"
 )
@@ -126,7 +127,9 @@ func (a *queueAttr) localAttributes(o *object.Object) {
 	a.events, a.triggerAttributes = depthEventsOf(o), triggering(o)
 	p := a.public
 	p.Trigger, p.Share = o.Flag("TRIGGER"), a.share
-	p.DepthTrigger = o.Str("TRIGTYPE") == "DEPTH" && a.initQ != ""
+	p.TrigType, p.InitQ, p.Process, p.TrigDepth = o.Str("TRIGTYPE"), a.initQ, a.process, a.trigDepth
+	p.DepthTrigger = p.TrigType == "DEPTH" && a.initQ != ""
+	p.Created = strings.TrimSpace(o.Str("CRDATE") + " " + o.Str("CRTIME"))
 	p.MaxDepth, p.MaxMsgL, p.BoThresh = a.maxDepth, a.maxMsgL, int(a.boThresh)
 	p.QDepthHi, p.QDepthLo = o.Int("QDEPTHHI"), o.Int("QDEPTHLO")
 	p.Usage, p.DefType, p.MonQ = o.Str("USAGE"), defType, o.Str("MONQ")

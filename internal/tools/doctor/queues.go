@@ -181,6 +181,7 @@ var checks = map[protection.Code]string{
 	protection.NoRepository: "repository", protection.UseQ: "CLWLUSEQ", protection.DefBind: "DEFBIND", protection.NoMonQ: "monitoring",
 	protection.InstancesUnknown: "other instances", protection.NoOtherInstance: "other instances",
 	protection.NoneAvailable: "other instances", protection.NoneServed: "other instances", protection.NoRoom: "other instances",
+	protection.TriggerFault: "triggering", protection.TriggerUnchecked: "triggering",
 	protection.LeverAtZero: "lever", protection.ReserveTooLow: "lever",
 	protection.NoPeer: "peers", protection.NoWitness: "peers", protection.NoDaemon: "peers",
 	protection.NoMove: "moving", protection.CannotMove: "moving", protection.Immovable: "moving",

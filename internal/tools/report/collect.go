@@ -188,7 +188,7 @@ func (c *collector) takeDefinitions(q *localQueue, row *situations.Row) {
 		row, q.row.InstancesKnown = withKnownGet(row), row.InstancesKnown
 		c.hasShare = c.hasShare || env.SHARE == "YES"
 		q.instances[0].Definition = Definition{
-			Seen: c.last, Priority: env.CLWLPRTY, Rank: env.CLWLRANK, DefBind: env.DEFBIND, Triggered: row.Triggered(),
+			Seen: c.last, Priority: env.CLWLPRTY, Rank: env.CLWLRANK, DefBind: env.DEFBIND, Triggered: row.CanTrigger(),
 			NoShare:     row.Type == "QLOCAL" && env.SHARE == "NO" && !slices.Contains(row.Missing, "SHARE"),
 			GetDisabled: row.BaseGetDisabled || row.Type != "QALIAS" && env.GET == situations.Disabled && !slices.Contains(row.Missing, "GET"),
 		}

@@ -1,0 +1,30 @@
+package protection
+
+import "slices"
+
+// checkTrigger records the gaps of a triggered queue, and returns the rules that can act on it. Only availability
+// rules of version 2 can.
+func (c *checker) checkTrigger(rules []rule) []rule {
+	leavesAlone := func(r rule) bool { return !r.isAvailabilityRule() || r.Version < 2 }
+	acting := slices.DeleteFunc(slices.Clone(rules), leavesAlone)
+	switch {
+	case slices.ContainsFunc(rules, func(r rule) bool { return r.Version < 2 && r.Watch.Queue.Names(c.Name) }):
+		// The rule names this queue explicitly, but a guard always blocks it.
+		c.addGap(Triggered, Missing, "", leftAlone)
+	case len(acting) == 0:
+		c.addGap(Triggered, Off, "", leftAlone)
+	}
+	switch {
+	case len(acting) == 0:
+	case c.row.TriggerFault != "":
+		c.addGap(TriggerFault, Advice, "", "its trigger cannot fire, so it counts as a queue without one: %s", c.row.TriggerFault)
+	default:
+		c.addGap(Triggered, Limit, "", "its trigger counts as a reader, so the instance is lowered only when messages have waited max_wait")
+		if c.row.TriggerUnchecked != "" {
+			c.addGap(TriggerUnchecked, Advice, "grant DSP authority on it", "the user may not display %s, so a trigger that cannot fire is noticed late", c.row.TriggerUnchecked)
+		}
+	}
+	return acting
+}
+
+const leftAlone = "a triggered queue is never lowered or drained, except by an availability rule of version 2"
