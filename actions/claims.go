@@ -28,6 +28,10 @@ type Claim struct {
 	// Foreign is set if a person or another program has changed the value since. The daemon then
 	// leaves it alone until the next edge.
 	Foreign bool `json:"foreign,omitempty"`
+	// Created is the queue's situations.Row.Created. Another value shows that the queue was defined anew.
+	Created string `json:"created,omitempty"`
+	// Undone is set from a deployment that has replaced the value until the daemon sets it again.
+	Undone bool `json:"undone,omitempty"`
 }
 
 type claimKey struct {
@@ -53,15 +57,20 @@ func NewClaims(stored []Claim) *Claims {
 
 func (c *Claims) get(t Target, attr string) *Claim { return c.byKey[claimKey{t, attr}] }
 
-// claimedBy lists the claims on a target that have owner as a holder, in the order of their attributes.
-func (c *Claims) claimedBy(t Target, owner string) []*Claim {
+// on lists the claims on a target, in the order of their attributes.
+func (c *Claims) on(t Target) []*Claim {
 	var out []*Claim
 	for _, attr := range attributesOf(t, nil, c, nil) {
-		if cl := c.get(t, attr); cl != nil && cl.holderIndex(owner) >= 0 {
+		if cl := c.get(t, attr); cl != nil {
 			out = append(out, cl)
 		}
 	}
 	return out
+}
+
+// claimedBy lists the claims on a target that have owner as a holder.
+func (c *Claims) claimedBy(t Target, owner string) []*Claim {
+	return slices.DeleteFunc(c.on(t), func(cl *Claim) bool { return cl.holderIndex(owner) < 0 })
 }
 
 // All lists every claim, sorted.
@@ -147,7 +156,21 @@ func (c *Claims) beginUnclaimedChange(t Target, attr, prev, value string) {
 }
 
 func (cl *Claim) beginChange(prev, value string) {
-	cl.Prev, cl.Set, cl.Doubt, cl.Foreign = prev, value, true, false
+	cl.Prev, cl.Set, cl.Doubt, cl.Foreign, cl.Undone = prev, value, true, false, false
+}
+
+// restart makes a deployment's value the baseline of a claim. The holders stay, and set their value again.
+func (c *Claims) restart(cl *Claim, value string) {
+	*cl = Claim{Target: cl.Target, Attr: cl.Attr, Holders: cl.Holders, Baseline: value, Set: value, Undone: true}
+	c.markDirty(cl)
+}
+
+// setCreated stores the creation time of the claim's queue, if that is known.
+func (c *Claims) setCreated(t Target, attr, created string) {
+	if cl := c.get(t, attr); created != "" && cl.Created != created {
+		cl.Created = created
+		c.markDirty(cl)
+	}
 }
 
 // resolveDoubt ends the doubt about a claim. value is the attribute's present value, whether or not the

@@ -178,7 +178,7 @@ func decideSet(in *situations.Intent, a *situations.Action, f *Facts) decision {
 	if cur != a.Value {
 		d.Changes = append(d.Changes, change{Attr: attr, Before: cur, After: a.Value})
 	}
-	useq, err := decideUseQ(a, f, dir)
+	useq, err := decideUseQ(in, a, f, dir)
 	if err != "" {
 		return unknownDecision("%s", err)
 	}
@@ -211,7 +211,7 @@ func decideSet(in *situations.Intent, a *situations.Action, f *Facts) decision {
 //
 // Only local queues have CLWLUSEQ, and a base queue's value has no effect on its alias. Earlier
 // releases set the attribute on the base queue anyway, so such a claim is still restored.
-func decideUseQ(a *situations.Action, f *Facts, dir direction) (d decision, problem string) {
+func decideUseQ(in *situations.Intent, a *situations.Action, f *Facts, dir direction) (d decision, problem string) {
 	cl := f.Claims.get(f.Target, attrUseQ)
 	goesDown := dir == lowering || dir == unchanged && a.Lowest()
 	sets := goesDown && a.UseQ != "" && f.Row.Type != "QALIAS"
@@ -223,6 +223,7 @@ func decideUseQ(a *situations.Action, f *Facts, dir direction) (d decision, prob
 		return d, attrUseQ + " has no value in this sample"
 	}
 	switch {
+	case sets && cl != nil && cl.Foreign && in.MaxWait > 0: // a person's value stays until the outage ends
 	case sets && cur != useAny:
 		d.Changes = []change{{Attr: attrUseQ, Before: cur, After: useAny}}
 		d.Claim = []string{attrUseQ}

@@ -73,6 +73,9 @@ type Options struct {
 	// are the holder of the claim and the item. It is called with the engine's lock held. If it is
 	// nil, the engine treats the change as a person's.
 	Reapply func(claim, item string)
+	// Redo is like Reapply, but is called when a deployment has undone a lowering. It reports whether the rule
+	// lowers the queue again. If not, or if Redo is nil, the change counts as a person's.
+	Redo func(claim, item string) bool
 	// Drain is how long running programs may continue after the engine stops. 0 means 5s.
 	Drain time.Duration
 }

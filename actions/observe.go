@@ -144,6 +144,9 @@ func (e *Engine) detectForeignChanges(tg *target, obs *situations.Observation) {
 		return
 	}
 	programRan := !tg.programEndedAt.IsZero() && !tg.programEndedAt.Before(tg.comparedAt)
+	if !programRan {
+		e.redoAfterDeployment(tg, &row, func(cl *Claim) bool { return e.isAutomated(tg, cl, obs) })
+	}
 	for _, attr := range attributesOf(tg.Target, &row, e.own.claims, &e.own.lowerings) {
 		if value, ok := sampledValue(&row, attr); ok {
 			e.reapply(tg, attr, value, obs)
@@ -162,19 +165,21 @@ func (e *Engine) Automated(queues map[string]bool) {
 	e.guards.changedByAutomation = queues
 }
 
-// reapply runs a rule again if its value was undone by something other than a person. There are two
-// such cases: the queue manager restarted and its startup scripts set the usual values, or automation
-// changed the queue.
-func (e *Engine) reapply(tg *target, attr, value string, obs *situations.Observation) {
-	cl := e.own.claims.get(tg.Target, attr)
-	if e.opt.Reapply == nil || cl == nil || cl.Foreign || cl.Doubt || value == cl.Set {
-		return
-	}
-	restarted := obs.Started.After(tg.comparedAt)
+// isAutomated reports whether something other than a person has changed a claimed value. There are two such cases:
+// the queue manager restarted and its startup scripts set the usual values, or automation changed the queue.
+func (e *Engine) isAutomated(tg *target, cl *Claim, obs *situations.Observation) bool {
+	restarted := e.opt.Reapply != nil && obs.Started.After(tg.comparedAt)
 	for _, h := range cl.Holders {
 		restarted = restarted && obs.Started.After(h.Since) // a restart cannot have undone a value that was set after it
 	}
-	if !restarted && !e.guards.changedByAutomation[tg.Queue] {
+	return restarted || e.guards.changedByAutomation[tg.Queue]
+}
+
+// reapply runs a rule again if automation has undone its value. Unlike redoAfterDeployment it serves all rules,
+// and keeps the original value.
+func (e *Engine) reapply(tg *target, attr, value string, obs *situations.Observation) {
+	cl := e.own.claims.get(tg.Target, attr)
+	if e.opt.Reapply == nil || cl == nil || cl.Foreign || cl.Doubt || value == cl.Set || !e.isAutomated(tg, cl, obs) {
 		return
 	}
 	for _, h := range cl.Holders {

@@ -16,7 +16,7 @@ const maxObserverRequests = 2
 // lowering, so an observing rule cannot influence an acting one.
 func newObserver(opt Options, stored *Stored) *Engine {
 	opt.Observe, opt.Breaker = true, 0
-	opt.Keeper, opt.Inactive, opt.Confirm, opt.Reapply = nil, nil, nil, nil
+	opt.Keeper, opt.Inactive, opt.Confirm, opt.Reapply, opt.Redo = nil, nil, nil, nil, nil
 	opt.Store, opt.Journal = observerStore{opt.Store}, observerJournal{opt.Journal, make(chan struct{}, 1)}
 	e := newEngine(&opt, stored)
 	e.saveLater = true

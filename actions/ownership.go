@@ -31,6 +31,7 @@ func (o *ownership) beginClaims(s *step) {
 	for _, c := range s.decision.Changes {
 		if slices.Contains(s.decision.Claim, c.Attr) {
 			o.claims.beginClaimedChange(s.target.Target, c.Attr, s.decision.Owner, c.Before, c.After, now)
+			o.claims.setCreated(s.target.Target, c.Attr, s.row.Created)
 		} else {
 			o.claims.beginUnclaimedChange(s.target.Target, c.Attr, c.Before, c.After)
 		}

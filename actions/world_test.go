@@ -24,6 +24,7 @@ type world struct {
 	item     string            // that is acted on
 	values   map[string]string // of the item
 	typ      string
+	created  string // CRDATE and CRTIME
 	trigger  bool
 	dynamic  bool
 	readers  int
@@ -259,7 +260,7 @@ func (w *world) row() situations.Row {
 	fmt.Sscan(w.values[attrPriority], &env.CLWLPRTY)
 	r := situations.Row{
 		Queue: queueName, Base: queueName, Type: w.typ, Clusters: []string{"C1"}, Env: env, Missing: w.missing,
-		InstancesKnown: w.known, Dynamic: w.dynamic,
+		InstancesKnown: w.known, Dynamic: w.dynamic, Created: w.created,
 	}
 	if w.typ == "QALIAS" {
 		r.Base = "DCQ1.BASE"

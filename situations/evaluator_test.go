@@ -657,3 +657,18 @@ func TestRunner_Reapply_ActsOnceMoreWhileOpen(t *testing.T) {
 		}
 	}
 }
+
+func TestRunner_Redo_OnlyForAvailabilityOfVersion2(t *testing.T) {
+	t.Parallel()
+	for version, want := range map[int]bool{1: false, 2: true} {
+		b := newEvaluatorBench(t, fmt.Sprintf("version: %d\nsituations:\n  - availability: {queue: DCQ1, by: put, sample: 1s, for: 1 sample}\n", version))
+		r := &Runner{evaluator: b.evaluator}
+		b.tick('T')
+		b.tick('T')
+		accepted := r.Redo("DCQ1", "DCQ1")
+		b.tick('T')
+		if accepted != want || strings.Contains(b.edges(), "repeat") != want {
+			t.Errorf("version %d: accepted %v, edges %q", version, accepted, b.edges())
+		}
+	}
+}

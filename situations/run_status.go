@@ -304,6 +304,15 @@ func (r *Runner) Assume(keys []Key) {
 // Reapply makes the open items of a queue act again with the next sample. Claim is the key
 // under which their situation records original values, see Situation.Claims.
 func (r *Runner) Reapply(claim, queue string) {
+	r.reapply(claim, queue, func(*Situation) bool { return true })
+}
+
+// Redo is Reapply for availability rules of version 2 only. It reports whether such a rule will act again.
+func (r *Runner) Redo(claim, queue string) bool {
+	return r.reapply(claim, queue, (*Situation).checksService)
+}
+
+func (r *Runner) reapply(claim, queue string, include func(*Situation) bool) (found bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, sl := range r.evaluator.slots {
@@ -311,11 +320,12 @@ func (r *Runner) Reapply(claim, queue string) {
 			continue
 		}
 		for _, it := range sl.items {
-			if it != nil && it.situation.claimName == claim && it.state != nil && it.state.isOpen() {
-				it.reapply = true
+			if it != nil && it.situation.claimName == claim && it.state != nil && it.state.isOpen() && include(it.situation.Situation) {
+				it.reapply, found = true, true
 			}
 		}
 	}
+	return found
 }
 
 // FlappingItems lists the items that change too often at present.

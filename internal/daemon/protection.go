@@ -92,6 +92,10 @@ func (p *protector) current(include func(queue string) bool, settled map[situati
 			f.Lowered[value.Target.Queue] = !p.observe // in observe mode, lowerings are only simulated
 		}
 	}
+	f.Overruled = map[string]bool{}
+	for _, claim := range p.engine.Claims() {
+		f.Overruled[claim.Target.Queue] = f.Overruled[claim.Target.Queue] || claim.Foreign
+	}
 	for _, trip := range p.engine.Tripped() {
 		f.Tripped = append(f.Tripped, trip.Situation)
 	}

@@ -32,7 +32,9 @@ type Facts struct {
 	Settled map[situations.Key]bool
 	// Lowered marks the queues that a daemon has lowered and not yet restored.
 	Lowered map[string]bool
-	Holds   []actions.PersonHold
+	// Overruled marks the queues on which a person has changed a value that a rule has set.
+	Overruled map[string]bool
+	Holds     []actions.PersonHold
 	// Tripped are the situations whose breaker is open.
 	Tripped []string
 }
@@ -201,14 +203,19 @@ func (c *checker) checkDaemon(rules []rule) {
 	}
 }
 
-// checkOverridden records a gap if an operator has raised the instance again during an outage.
+// checkOverridden records a gap if an operator has raised the instance again during an outage, or has changed
+// a part of its lowering.
 func (c *checker) checkOverridden(r *rule) {
-	if !r.isAvailabilityRule() || r.lower == nil || c.Observe || c.Lowered[c.Name] || !c.Settled[situations.Key{Situation: r.Name, QMgr: c.Sample.QMgr, Queue: c.Name}] {
+	if !r.isAvailabilityRule() || r.lower == nil || c.Observe {
 		return
 	}
 	verb := r.lower.Verb
-	if verb == situations.VerbPut && c.env.PUT == situations.Enabled || verb != situations.VerbPut && c.currentValue(verb) > 0 {
+	raised := verb == situations.VerbPut && c.env.PUT == situations.Enabled || verb != situations.VerbPut && c.currentValue(verb) > 0
+	switch {
+	case raised && !c.Lowered[c.Name] && c.Settled[situations.Key{Situation: r.Name, QMgr: c.Sample.QMgr, Queue: c.Name}]:
 		c.addGap(Overridden, Off, "start a reader", "the instance is not served and not lowered; after a revert or an ALTER by a person, the rule waits for its next edge")
+	case r.Version >= 2 && c.Overruled[c.Name]:
+		c.addGap(Overridden, Off, "start a reader", "a person has changed a value of the lowered instance; that value stays, and the rule waits for its next edge")
 	}
 }
 

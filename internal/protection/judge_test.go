@@ -44,6 +44,8 @@ func newWorld(t *testing.T, version int, rule string) *world {
 	return w
 }
 
+func overruled(w *world) { w.Overruled = map[string]bool{"Q": true} }
+
 func (w *world) silence()  { w.other.Peer = situations.PeerReport{} }
 func (w *world) noPeers()  { w.Config.Peers = nil; w.silence() }
 func (w *world) commands() { w.Config.QueueManager.Connect = config.RunMQSC }
@@ -121,6 +123,8 @@ func TestJudge(t *testing.T) {
 		{"half full holds no put", 1, put, halfFull, "protected", ""},
 		{"the other has room", 2, priority, func(w *world) { w.other.Peer.CurDepth, w.other.Peer.MaxDepth = 4, 10 }, "protected", ""},
 		{"reverted in an outage", 2, priority, settled, "off overridden:off", ""},
+		{"a part of the lowering changed", 2, priority, overruled, "off overridden:off", ""},
+		{"a raised value changed in version 1", 1, put, overruled, "protected", ""},
 		{"lowered since the sample", 2, put, func(w *world) { settled(w); w.Lowered = map[string]bool{"Q": true} }, "protected", ""},
 		{"a reserve in an outage", 2, priority, func(w *world) { settled(w); w.env.CLWLPRTY = 0 }, "protected", ""},
 		{"an addressed alias", 2, "availability: {queue: Q, by: priority, redistribute: {address: true}}", alias, "protected alias:advice",
