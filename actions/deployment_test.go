@@ -120,6 +120,7 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 		},
 		"another kind of rule sets CLWLUSEQ again": func(_ *testing.T, d *deployment) {
 			d.define("Monday", "0", "LOCAL")
+			d.settle()
 			d.tick(d.intent("D", situations.EdgeRepeat, lowerPriority()))
 			d.settle()
 			d.wantValues("0", useAny)
