@@ -3,6 +3,7 @@ package replay
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -80,16 +81,21 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 // plain is a Row that is not transformed again.
 type plain situations.Row
 
+// plainRow replaces the pointer that a decoded row has as its Env by the value.
+func plainRow(row situations.Row) plain {
+	if a, ok := row.Env.(*situations.Attributes); ok {
+		row.Env = *a
+	}
+	return plain(row)
+}
+
 // comparable makes rows of hosts comparable: their tables hold functions.
 var comparable = cmp.Options{
 	cmpopts.EquateEmpty(),
 	cmp.Comparer(func(a, b error) bool { return (a == nil) == (b == nil) && (a == nil || a.Error() == b.Error()) }),
-	cmp.Transformer("Env", func(row situations.Row) plain { // a pointer, once it is read
-		if a, ok := row.Env.(*situations.Attributes); ok {
-			row.Env = *a
-		}
-		return plain(row)
-	}),
+	cmp.Transformer("Env", plainRow),
+	// cmp takes long for a row's many fields, and identical rows do not need it.
+	cmp.FilterValues(func(a, b situations.Row) bool { return reflect.DeepEqual(plainRow(a), plainRow(b)) }, cmp.Ignore()),
 	cmp.Comparer(func(a, b situations.Values) bool {
 		none := situations.Row{}
 		return cmp.Equal(a.Map(&none), b.Map(&none))
