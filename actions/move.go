@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -61,6 +62,7 @@ func (e *executor) orderOf(s *step) Order {
 		EvenIfBound: a.EvenIfBound, Nonpersistent: a.Nonpersistent, Rate: a.Rate, Limit: a.Limit, Timeout: a.Timeout, Interval: s.entry.intent.Interval,
 		Version: s.entry.intent.Version, Confirm: requiredConfirmation(&s.entry.intent, a, e.opt.Careful && s.row.Type == "QALIAS"), Address: a.Address,
 		ID: s.entry.id(s.index), Situation: s.entry.key().Situation,
+		MaxWait: s.entry.intent.MaxWait, Backlog: a.Backlog, BackedOut: a.BackedOut,
 	}
 }
 
@@ -231,6 +233,9 @@ func (e *executor) scheduleRun(s *step, m Moved, started bool) {
 	if m.Outcome == MoveReader && s.entry.intent.MaxWait > 0 {
 		wait = 0 // a reader that crashes in a loop leaves only short gaps
 	}
+	if m.Outcome == MoveLeft && m.Moved > 0 && !m.Early && !m.Limited && s.entry.intent.MaxWait > 0 && s.action().Retry == 0 {
+		wait = min(wait, redistribute.LookInterval) // messages came during the run, and their target takes them
+	}
 	// The wait doubles after each run that found only unmovable messages. A run that ended early may
 	// have missed movable messages. Version 2 rules retry such a run without a longer wait, to meet
 	// max_wait.
@@ -291,7 +296,7 @@ func (e *workers) nextRepeatRun(tg *target, en *entry, now time.Time) *step {
 		return nil
 	}
 	row, ok := rowOf(good, tg.Queue)
-	if !ok || depthOf(&row) == 0 || readerCount(&row) > 0 {
+	if !ok || depthOf(&row) == 0 || readerCount(&row) > 0 && !en.intent.Actions[index].Backlog {
 		return nil
 	}
 	if last := en.move.last.Outcome; (last == MoveEmpty || last == MoveReader) && !good.At.After(en.move.endedAt) {

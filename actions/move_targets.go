@@ -61,7 +61,7 @@ func (st *state) noTargetReason(in *situations.Intent, a *situations.Action, row
 		if st.opt.Careful && readersElsewhere(row) == 0 {
 			return noReaders
 		}
-	case !row.InstancesKnown, ReadyElsewhere(*row, lever) == 0, ReadyElsewhere(suspendUnconfirmed(*row, confirm), lever) > 0:
+	case !row.InstancesKnown, ReadyElsewhere(*row, lever) == 0, ReadyElsewhere(suspendUnconfirmed(*row, confirm, in.MaxWait > 0), lever) > 0:
 	case confirm == ConfirmServed:
 		return noReaders
 	default:
@@ -71,11 +71,15 @@ func (st *state) noTargetReason(in *situations.Intent, a *situations.Action, row
 }
 
 // suspendUnconfirmed returns a copy of the row in which the instances that must not get messages are
-// marked as suspended. ReadyElsewhere then ignores them.
-func suspendUnconfirmed(row situations.Row, confirm Confirmation) situations.Row {
+// marked as suspended. ReadyElsewhere then ignores them. A paced run may use an instance that is behind, because
+// the mover compares the ages of their messages.
+func suspendUnconfirmed(row situations.Row, confirm Confirmation, paced bool) situations.Row {
 	row.Instances = slices.Clone(row.Instances)
 	for i := range row.Instances {
 		in := &row.Instances[i]
+		if paced && in.Peer.State == situations.StateBehind {
+			continue
+		}
 		if n, known := activeReaders(in); !in.Local && n == 0 && (known || confirm == ConfirmServed) {
 			in.Suspended = true
 		}

@@ -70,6 +70,12 @@ type Order struct {
 	Address bool
 	// ID is the id of the run's lines in the journal. Situation is the name of its rule.
 	ID, Situation string
+	// MaxWait is the max_wait of an availability rule of version 2, and 0 for all other runs. Only a run with
+	// MaxWait is paced by its targets, and leaves messages that a reader has backed out.
+	MaxWait time.Duration
+	// Backlog also moves messages while a reader has the queue open. BackedOut also moves those that a reader
+	// has backed out.
+	Backlog, BackedOut bool
 }
 
 // Confirmation selects the instances that may get moved messages.
@@ -113,7 +119,7 @@ type Skipped struct{ Addressed, Bound, Grouped, Poison, Returned int }
 func LeftOf(s *redistribute.Skipped) journal.Left {
 	return journal.Left{
 		Refused: s.TooLong, Addressed: s.Addressed, Bound: s.Bound, Grouped: s.Grouped, Poison: s.Poison, Returned: s.Returned,
-		Nonpersistent: s.Nonpersistent, Receipt: s.Receipt, Rejected: s.Rejected,
+		Nonpersistent: s.Nonpersistent, Receipt: s.Receipt, Rejected: s.Rejected, BackedOut: s.BackedOut,
 	}
 }
 

@@ -1,5 +1,5 @@
-// Package redistribute moves the waiting messages of a queue without readers to other instances of
-// the same cluster queue.
+// Package redistribute moves the waiting messages of a queue that is not served in time to other
+// instances of the same cluster queue.
 //
 // Plan is pure: it decides when a run starts, continues and ends. Job performs the run in units of
 // work of Rules.UnitSize messages, several at a time if the Queue allows. After each unit it reads the
@@ -10,6 +10,7 @@
 // Moved messages keep their ids, priority, persistence, remaining expiry, properties and context. The
 // order among instances is not kept. A group, or a segmented message, moves whole or stays.
 //
+// Pace (portion.go) is pure too: it decides how many messages a target gets, from looks at its queue.
 // pace.go limits the rate of a run; report.go adds up the numbers of its report.
 //
 // Job.Run starts one goroutine for each unit of work in progress, and waits for all of them.

@@ -46,10 +46,10 @@ func Prevented(rules Rules, s State, r Routes) *End {
 	if end := permanentObstacle(rules, s); end != nil {
 		return end
 	}
-	if s.Readers > 0 {
+	if s.Readers > 0 && !rules.Backlog {
 		return &End{Outcome: Reader, Reason: "an application has the queue open for input"}
 	}
-	if end := stopReason(s); end != nil {
+	if end := stopReason(rules, s); end != nil {
 		return end
 	}
 	if part := r.Share[r.Here]; part > 0 {

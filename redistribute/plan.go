@@ -1,6 +1,7 @@
 package redistribute
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -31,6 +32,10 @@ type Rules struct {
 	Addressed bool
 	// WaitForRoom makes a run wait for space when its targets are full, instead of ending.
 	WaitForRoom bool
+	// Backlog moves messages although applications have the queue open for input.
+	Backlog bool
+	// MaxPause limits how long a run waits for its targets to take their portions. Less than 5 s counts as 5 s.
+	MaxPause time.Duration
 }
 
 // Outcome is the reason why a run ended. The daemon's status shows the same values.
@@ -64,6 +69,9 @@ const (
 	maxRoomWait = 5 * time.Second
 )
 
+// minPause is the shortest wait of a paused run before it reads the state again.
+const minPause = 10 * time.Millisecond
+
 // Plan makes the decisions of one run: whether it starts, when the next unit of work is issued, and
 // when it ends. It has no clock and no I/O.
 type Plan struct {
@@ -84,6 +92,8 @@ type Plan struct {
 	doubt       bool      // a unit's answer was lost
 	targetsFull bool      // the run ended because no other instance has room
 	lastMove    time.Time // when a unit last moved a message
+	pausedUntil time.Time // see State.PausedUntil
+	pausedSince time.Time
 	end         *End
 }
 
@@ -96,7 +106,7 @@ func Begin(now time.Time, rules Rules, s State) (*Plan, *End) {
 	if end := permanentObstacle(rules, s); end != nil {
 		return nil, end
 	}
-	if end := stopReason(s); end != nil {
+	if end := stopReason(rules, s); end != nil {
 		return nil, end
 	}
 	if s.Depth == 0 && s.Uncommitted == 0 {
@@ -120,6 +130,7 @@ func Begin(now time.Time, rules Rules, s State) (*Plan, *End) {
 	if rules.Timeout > 0 {
 		p.deadline = now.Add(rules.Timeout)
 	}
+	p.recordPause(now, &s)
 	return p, nil
 }
 
@@ -152,9 +163,9 @@ func needsUseQAny(r Rules) bool {
 const readerIsBack = "a reader is back"
 
 // stopReason returns a reason to stop the run, or nil. It is checked before and after every unit.
-func stopReason(s State) *End {
+func stopReason(rules Rules, s State) *End {
 	switch {
-	case s.Readers > 0:
+	case s.Readers > 0 && !rules.Backlog:
 		return &End{Outcome: Reader, Reason: readerIsBack}
 	case !s.ReadyKnown:
 		return &End{Outcome: Waiting, Reason: "the other instances are not known yet"}
@@ -179,7 +190,7 @@ func (p *Plan) Next(now time.Time) (u Unit, number int, ok bool) {
 	if p.end == nil && !p.deadline.IsZero() && !now.Before(p.deadline) {
 		p.stopEarly("the timeout is over")
 	}
-	if p.end != nil || p.reachedEnd || p.quota <= 0 {
+	if p.end != nil || p.reachedEnd || p.quota <= 0 || p.paused() {
 		return Unit{}, 0, false
 	}
 	// The first unit runs alone. Its result provides the horizon, if the initial state had none, and a
@@ -269,6 +280,21 @@ func (p *Plan) SawAt(now time.Time, s State, err error) {
 	if s.Wait != "" && !p.reachedEnd && p.quota > 0 {
 		p.stop(Waiting, s.Wait)
 	}
+	p.recordPause(now, &s)
+}
+
+// paused reports whether the next unit waits for a state in which a target may get more messages.
+func (p *Plan) paused() bool { return !p.pausedUntil.IsZero() }
+
+// recordPause begins or ends a pause. It ends the run if the pause lasts too long.
+func (p *Plan) recordPause(now time.Time, s *State) {
+	if !p.paused() {
+		p.pausedSince = now
+	}
+	p.pausedUntil = s.PausedUntil
+	if p.paused() && now.Sub(p.pausedSince) >= max(p.rules.MaxPause, maxRoomWait) {
+		p.stop(Waiting, cmp.Or(s.PauseReason, "the other instances have not taken the last messages yet"))
+	}
 }
 
 // Saw records the queue's state.
@@ -277,7 +303,7 @@ func (p *Plan) SawAt(now time.Time, s State, err error) {
 func (p *Plan) Saw(s State, err error) {
 	if err != nil {
 		p.stop(Failed, err.Error())
-	} else if end := stopReason(s); end != nil {
+	} else if end := stopReason(p.rules, s); end != nil {
 		p.stop(end.Outcome, end.Reason)
 	}
 }
@@ -295,10 +321,13 @@ func (p *Plan) Follow(now time.Time, s State) bool {
 // Wait returns the time until the next unit is due, or until the run times out if that is earlier.
 // It returns 0 if the run is not pausing.
 func (p *Plan) Wait(now time.Time) time.Duration {
-	if p.inFlight > 0 || p.Over(now) || !now.Before(p.limiter.next) {
+	until := p.limiter.next
+	if p.paused() {
+		until = now.Add(max(p.pausedUntil.Sub(now), minPause))
+	}
+	if p.inFlight > 0 || p.Over(now) || !now.Before(until) {
 		return 0
 	}
-	until := p.limiter.next
 	if !p.deadline.IsZero() && p.deadline.Before(until) {
 		until = p.deadline
 	}
@@ -374,6 +403,7 @@ func (p *Plan) describeRemaining(s State) string {
 	add(p.skipped.Bound, "bound on open")
 	add(p.skipped.Grouped, "in groups that cannot move whole")
 	add(p.skipped.Poison, "backed out too often")
+	add(p.skipped.BackedOut, "backed out by a reader")
 	add(p.skipped.Returned, "moved before and came back")
 	add(p.skipped.TooLong, "longer than any other instance takes")
 	add(p.skipped.Nonpersistent, "not persistent")

@@ -54,6 +54,7 @@ type Skipped struct {
 	Nonpersistent int
 	Receipt       int // a get would trigger a confirm-on-delivery report
 	Rejected      int // the queue manager refuses to get or put them
+	BackedOut     int // backed out by a reader, fewer than BOTHRESH times
 }
 
 func (s *Skipped) add(o Skipped) {
@@ -66,11 +67,12 @@ func (s *Skipped) add(o Skipped) {
 	s.Nonpersistent += o.Nonpersistent
 	s.Receipt += o.Receipt
 	s.Rejected += o.Rejected
+	s.BackedOut += o.BackedOut
 }
 
 // Total is the number of messages skipped.
 func (s Skipped) Total() int {
-	return s.Addressed + s.Bound + s.Grouped + s.Poison + s.Returned + s.TooLong + s.Nonpersistent + s.Receipt + s.Rejected
+	return s.Addressed + s.Bound + s.Grouped + s.Poison + s.Returned + s.TooLong + s.Nonpersistent + s.Receipt + s.Rejected + s.BackedOut
 }
 
 // Result describes a unit that was committed or backed out. After a backout, Moved is empty.
@@ -130,6 +132,10 @@ type State struct {
 	// RoomKnown is set if all targets have reported their free space, so the run needs no slow start.
 	// Stepwise makes each unit wait until the previous unit has arrived.
 	RoomKnown, Stepwise bool
+	// PausedUntil is set if no target may get more messages before the next Look at it, which is due at that
+	// time. PauseReason is blank if the targets are only working on their portions.
+	PausedUntil time.Time
+	PauseReason string
 }
 
 // Fate counts moved messages by outcome. The counts add up to the number of moved messages.

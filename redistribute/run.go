@@ -354,7 +354,7 @@ func (r *runner) pause(ctx context.Context, wait time.Duration) {
 	case <-ctx.Done():
 		return
 	}
-	if time.Since(r.stateReadAt) < maxStateAge {
+	if time.Since(r.stateReadAt) < maxStateAge && !r.plan.paused() {
 		return
 	}
 	state, err := r.refreshState(ctx)

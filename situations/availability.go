@@ -16,7 +16,7 @@ func (l *loader) readAvailability(n *yaml.Node, entries yamlfile.Entries) {
 		}
 	}
 	value := entries.Get("availability")
-	if l.rejectBacklogWithNever(value) {
+	if (actionLoader{l}).rejectBacklogWithNever(value) {
 		return
 	}
 	keys := l.mappingForVersion(value, placeAvailability, "write: availability: {queue: DCQ1, cluster: C1, by: put}")

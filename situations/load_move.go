@@ -23,7 +23,7 @@ func (l actionLoader) readServiceMoveKeys(a *Action, entries yamlfile.Entries, i
 
 // rejectBacklogWithNever reports the key backlog in a map that also forbids all moves. The map is that of
 // redistribute or of its availability rule. The result is true if the map has this fault.
-func (l *loader) rejectBacklogWithNever(n *yaml.Node) bool {
+func (l actionLoader) rejectBacklogWithNever(n *yaml.Node) bool {
 	m := yamlfile.Follow(n)
 	if m.Kind != yaml.MappingNode {
 		return false

@@ -21,6 +21,9 @@ type Left struct {
 	Receipt int `json:"receipt,omitempty"`
 	// Rejected messages have a descriptor or header that the queue manager refuses.
 	Rejected int `json:"rejected,omitempty"`
+	// BackedOut messages were backed out by a reader, fewer than BOTHRESH times. An availability rule leaves
+	// them, because one of them may have ended that reader.
+	BackedOut int `json:"backed_out,omitempty"`
 }
 
 // LeftReason is one count of a Left, with the texts that describe it.
@@ -44,6 +47,7 @@ func (l *Left) Reasons(qmgr string) []LeftReason {
 		{Count: l.Bound, Name: "bound", Text: "bound to this instance when their queue was opened", Advice: "--even-if-bound moves them"},
 		{Count: l.Grouped, Name: "grouped", Text: "of groups that are incomplete or cannot move whole"},
 		{Count: l.Poison, Name: "poison", Text: "backed out BOTHRESH times or more"},
+		{Count: l.BackedOut, Name: "backed out", Text: "were backed out by a reader, and may have ended it", Advice: "situationd redistribute moves them"},
 		{Count: l.Returned, Name: "returned", Text: "moved recently and came back"},
 		{Count: l.Nonpersistent, Name: "nonpersistent", Text: "not persistent, so a failing channel could lose them", Advice: "a rule with nonpersistent: true moves them"},
 		{Count: l.Receipt, Name: "with COD", Text: "ask for a delivery report (COD), which moving them would send"},
@@ -56,5 +60,5 @@ func (l *Left) Astray() int { return l.Refused + l.DeadLetter + l.InTransit }
 
 // Unmovable counts the messages that must stay on their queue.
 func (l *Left) Unmovable() int {
-	return l.Bound + l.Addressed + l.Grouped + l.Poison + l.Returned + l.Nonpersistent + l.Receipt + l.Rejected
+	return l.Bound + l.Addressed + l.Grouped + l.Poison + l.Returned + l.Nonpersistent + l.Receipt + l.Rejected + l.BackedOut
 }

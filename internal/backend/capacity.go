@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"math"
@@ -22,7 +23,9 @@ type Room struct {
 	MaxDepth   int
 	MaxMsgL    int
 	Unserved   bool
-	Unsteady   bool // see situations.ServiceReport
+	// Look is nil unless it was asked for, and the daemon is of a release that gives one.
+	Look  *Look
+	Polls bool // the reader opens the queue only from time to time
 }
 
 // Rooms asks the other daemons about their instances of a queue. Daemons that do not answer are
@@ -48,6 +51,10 @@ type capacity struct {
 	queue       string
 	confirm     actions.Confirmation
 	limitToHalf bool // fill a target to half of MAXDEPTH at most
+	// maxWait is 0 unless the targets' looks pace the run; see capacity_pace.go.
+	maxWait      time.Duration
+	backlog      bool
+	lookAtSource func(context.Context) redistribute.Look
 
 	mu         sync.Mutex
 	reports    map[string]Room // all maps are by queue manager
@@ -62,20 +69,36 @@ type capacity struct {
 	// settled counts the run's messages that are no longer in transit. settledAtLastAsk is its value when
 	// the peers were last asked.
 	settled, settledAtLastAsk int
+
+	paces        map[string]*redistribute.Pace // of the targets whose daemons give looks
+	nextLook     time.Time
+	source       redistribute.Look // of the queue that the run empties
+	besideReader bool
 }
 
 // target is an instance that a unit could send messages to.
 type target struct {
 	qmgr     string
-	free     int // messages
+	room     int // messages that fit
+	free     int // the part of room that may be sent now
 	maxMsgL  int // 0 if unknown
 	reported bool
-	unsteady bool
+	paced    bool
+	behind   string // why a paced instance gets no message at present, unless it is just working on its portion
 	excluded string // why the instance must get no message, even if it has space
 }
 
-func newCapacity(askPeers Rooms, o *actions.Order) *capacity {
+func (m *Mover) newCapacity(o *actions.Order) *capacity {
+	askPeers, base := m.rooms, o.Base
+	if o.MaxWait > 0 {
+		askPeers = m.roomsWithLooks
+	}
 	return &capacity{
+		maxWait: o.MaxWait, backlog: o.Backlog, paces: map[string]*redistribute.Pace{},
+		lookAtSource: func(ctx context.Context) redistribute.Look {
+			look, _ := m.looker.Look(ctx, base, nil) // after a failure the age is unknown
+			return look
+		},
 		askPeers: askPeers, queue: o.Queue, confirm: o.Confirm, limitToHalf: o.Version >= 2,
 		reports: map[string]Room{}, unreported: map[string]int{}, reserved: map[string]int{},
 		sent: map[string]int{}, returned: map[string]int{}, refusing: map[string]bool{}, qmids: map[string]string{},
@@ -138,16 +161,18 @@ func (c *capacity) targets(ctx context.Context, names []string, count int) []tar
 // assess applies the order's policy to one queue manager. The caller holds c.mu.
 func (c *capacity) assess(qmgr string) target {
 	report, reported := c.reports[qmgr]
-	t := target{qmgr: qmgr, reported: reported, maxMsgL: report.MaxMsgL, unsteady: report.Unsteady && c.limitToHalf}
+	t := target{qmgr: qmgr, reported: reported, maxMsgL: report.MaxMsgL}
 	switch {
 	case c.refusing[qmgr]:
 		t.excluded = "the instance on " + qmgr + " refuses messages"
 	case report.Unserved && c.confirm != actions.ConfirmNone:
 		t.excluded = "the instance on " + qmgr + " is not served"
 	case reported:
-		t.free = max(c.runShare(&report)-c.unreported[qmgr]-c.reserved[qmgr], 0)
-	case c.confirm == actions.ConfirmNone, c.confirm == actions.ConfirmUnlessUnserved && slices.Contains(c.ready, qmgr):
-		t.free = unlimited
+		t.room = max(c.runShare(&report)-c.unreported[qmgr]-c.reserved[qmgr], 0)
+		t.free = t.room
+		c.applyPace(&t, &report)
+	case c.confirm == actions.ConfirmNone, c.confirm == actions.ConfirmUnlessUnserved && slices.Contains(c.ready, qmgr) && !c.besideReader:
+		t.room, t.free = unlimited, unlimited
 	default:
 		t.excluded = "no daemon among the peers confirms that the instance on " + qmgr + " is served"
 	}
@@ -164,22 +189,17 @@ func (c *capacity) runShare(r *Room) int {
 	return (r.MaxDepth/2 - depth + movers - 1) / movers
 }
 
-// preferredTargets returns the targets that can take a message. It leaves out unsteady targets if there is
-// another one, because messages would bounce between readers that crash in a loop. A target without a
-// report counts as steady: its daemon may only be cut off, and has not lowered it.
-func preferredTargets(all []target) []target {
-	usable := slices.DeleteFunc(slices.Clone(all), func(t target) bool { return t.excluded != "" || t.free == 0 })
-	if slices.ContainsFunc(usable, func(t target) bool { return !t.unsteady }) {
-		return slices.DeleteFunc(usable, func(t target) bool { return t.unsteady })
-	}
-	return usable
+// usableTargets returns the targets that can take a message now.
+func usableTargets(all []target) []target {
+	return slices.DeleteFunc(slices.Clone(all), func(t target) bool { return t.excluded != "" || t.free == 0 })
 }
 
-// obstacle returns the reason why the target can take no message now, or "".
+// obstacle returns the reason why the target can take no message now, or "". A portion that the target is
+// working on is no obstacle.
 func (t *target) obstacle(limitToHalf bool) string {
 	switch {
-	case t.excluded != "" || t.free > 0:
-		return t.excluded
+	case t.excluded != "" || t.room > 0:
+		return cmp.Or(t.excluded, t.behind)
 	case limitToHalf:
 		return "the instance on " + t.qmgr + " is half full"
 	default:
@@ -188,6 +208,7 @@ func (t *target) obstacle(limitToHalf bool) string {
 }
 
 // refresh asks the peers again if their reports are old, or show space for fewer than count messages.
+// The daemons of paced targets have no news before their next look.
 func (c *capacity) refresh(ctx context.Context, count int) {
 	if c.askPeers == nil {
 		return
@@ -197,14 +218,24 @@ func (c *capacity) refresh(ctx context.Context, count int) {
 	lowOnRoom := false
 	for name := range c.reports {
 		t := c.assess(name)
-		lowOnRoom = lowOnRoom || t.excluded == "" && t.free < count
+		lowOnRoom = lowOnRoom || t.excluded == "" && !t.paced && t.free < count
 	}
-	due := age >= reportTTL || lowOnRoom && (age >= minReportInterval || settled != c.settledAtLastAsk)
+	due := age >= reportTTL
+	if len(c.paces) > 0 {
+		due = c.lookIsDue(time.Now())
+	}
+	due = due || lowOnRoom && (age >= minReportInterval || settled != c.settledAtLastAsk)
 	c.mu.Unlock()
 	if !due {
 		return
 	}
-	reports := c.askPeers(ctx, c.queue, c.otherQMgrs())
+	asked := time.Now()
+	c.recordReports(c.askPeers(ctx, c.queue, c.otherQMgrs()), asked, settled)
+	c.readSource(ctx)
+}
+
+// recordReports stores the answers to a request that began at asked, when settled messages had ended their transit.
+func (c *capacity) recordReports(reports []Room, asked time.Time, settled int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	inTransit := -settled
@@ -215,11 +246,13 @@ func (c *capacity) refresh(ctx context.Context, count int) {
 	for _, r := range reports { // a daemon that no longer answers keeps its last report
 		c.reports[r.QMgr], c.unreported[r.QMgr] = r, min(inTransit, c.sent[r.QMgr])
 	}
+	c.recordLooks(reports, asked)
 }
 
 // reserve returns the limits for a MOVE of up to count messages, and reserves that space until release is
-// called.
-func (c *capacity) reserve(ctx context.Context, count int) (limits []api.MoveRoom, release func()) {
+// called. The MOVE may have only size messages, because the portions of paced targets are no limits of their room:
+// a group that is longer than a portion must still move.
+func (c *capacity) reserve(ctx context.Context, count int) (limits []api.MoveRoom, size int, release func()) {
 	c.refresh(ctx, count)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -227,15 +260,11 @@ func (c *capacity) reserve(ctx context.Context, count int) (limits []api.MoveRoo
 	for name, r := range c.reports {
 		qmids[name] = r.QMID
 	}
-	ready := make([]target, len(c.ready))
-	for i, name := range c.ready {
-		ready[i] = c.assess(name)
-	}
-	best, reservedNow := preferredTargets(ready), map[string]int{}
+	size, reservedNow := count, map[string]int{}
 	for _, name := range slices.Sorted(maps.Keys(qmids)) {
 		t := c.assess(name)
-		if t.unsteady && !slices.Contains(best, t) {
-			t.free = 0
+		if t.paced && t.free > 0 && slices.Contains(c.ready, name) {
+			size, t.free = min(size, t.free), t.room
 		}
 		if t.free != unlimited {
 			reservedNow[name] = min(t.free, count)
@@ -243,7 +272,7 @@ func (c *capacity) reserve(ctx context.Context, count int) (limits []api.MoveRoo
 			limits = append(limits, api.MoveRoom{QMID: qmids[name], Messages: t.free, MaxMsgL: t.maxMsgL})
 		}
 	}
-	return limits, func() {
+	return limits, size, func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		for name, n := range reservedNow {
@@ -272,6 +301,9 @@ func (c *capacity) recordSent(moved []api.Moved) {
 	for i := range moved {
 		c.sent[moved[i].QMgr]++
 		c.unreported[moved[i].QMgr]++
+		if pace := c.paces[moved[i].QMgr]; pace != nil {
+			pace.Sent(time.Now(), 1)
+		}
 	}
 }
 
@@ -292,11 +324,16 @@ func (c *capacity) hasSent() bool {
 // recordOutcomes records the results of the run's messages. Once no message is in transit, any message
 // that was sent to a queue manager and did not arrive counts as refused there.
 func (c *capacity) recordOutcomes(f *redistribute.Fate) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if f == nil || f.Transit == 0 {
+		for _, pace := range c.paces {
+			pace.Arrived(time.Now())
+		}
+	}
 	if f == nil {
 		return
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	c.settled = max(c.settled, f.Arrived+f.Refused+f.Dead+f.Expired+f.Unknown) // concurrent calls of Look may finish out of order
 	if f.Transit > 0 || f.Refused+f.Dead == 0 {
 		return

@@ -33,6 +33,7 @@ type embeddedSource struct {
 	runID    uint64 // the queue manager tracks the moved messages under this id
 	capacity *capacity
 	trail    runTrail
+	times    *moveTimes
 	lastFate atomic.Pointer[qmgr.MoveFate] // of the latest Look
 
 	// definitionLock is a semaphore that guards definition. It is held across calls to the queue manager,
@@ -44,8 +45,8 @@ type embeddedSource struct {
 
 func (e *embedded) openMoveSource(m *Mover, o actions.Order) (moveSource, error) {
 	return &embeddedSource{
-		link: e.link, conn: e.conn, order: o, runID: newRunID(), capacity: newCapacity(m.rooms, &o), definitionLock: make(chan struct{}, 1),
-		trail: m.trailOf(&o),
+		link: e.link, conn: e.conn, order: o, runID: newRunID(), capacity: m.newCapacity(&o), definitionLock: make(chan struct{}, 1),
+		trail: m.trailOf(&o), times: &m.times,
 	}, nil
 }
 
@@ -72,6 +73,7 @@ func (q *embeddedSource) rules() redistribute.Rules {
 }
 
 func (q *embeddedSource) waitToStart(context.Context) bool { return true }
+func (q *embeddedSource) targetCapacity() *capacity        { return q.capacity }
 func (q *embeddedSource) close()                           {} // the daemon owns the connection
 
 func (q *embeddedSource) completeReport(m *actions.Moved) {
@@ -82,9 +84,9 @@ func (q *embeddedSource) completeReport(m *actions.Moved) {
 }
 
 // InFlight allows several units, which can share a disk sync. Recorded units run one at a time, because
-// their plans would all list the same messages.
+// their plans would all list the same messages. So do paced units, because each uses up a part of a portion.
 func (q *embeddedSource) InFlight() int {
-	if q.trail.writer != nil {
+	if q.trail.writer != nil || q.order.MaxWait > 0 {
 		return 1
 	}
 	return redistribute.MaxInFlight
@@ -109,6 +111,7 @@ func (q *embeddedSource) Look(ctx context.Context) (redistribute.State, error) {
 		Fate: toFate(counts.Fate), Follows: true,
 	}
 	q.capacity.recordOutcomes(state.Fate)
+	q.capacity.setReaders(state.Readers)
 	q.lastFate.Store(counts.Fate)
 	return state, q.readInstances(ctx, &state)
 }
@@ -126,10 +129,15 @@ func (q *embeddedSource) readInstances(ctx context.Context, s *redistribute.Stat
 	}
 	ready := q.capacity.setInstances(&row, q.order.Lever)
 	s.Ready, s.ReadyKnown = actions.ReadyElsewhere(row, q.order.Lever), row.InstancesKnown
-	if q.order.Confirm == actions.ConfirmNone || s.Depth == 0 || q.capacity.hasSent() {
+	hasSent := q.capacity.hasSent()
+	if q.order.Confirm == actions.ConfirmNone || s.Depth == 0 || hasSent && q.order.MaxWait == 0 {
 		return nil
 	}
-	for _, t := range q.capacity.targets(ctx, ready, 1) {
+	targets := q.capacity.targets(ctx, ready, 1)
+	if q.capacity.setPause(s, targets); hasSent {
+		return nil
+	}
+	for _, t := range targets {
 		if s.Wait = t.obstacle(q.capacity.limitToHalf); s.Wait == "" {
 			break
 		}
@@ -176,15 +184,19 @@ func (q *embeddedSource) MoveUnit(ctx context.Context, u redistribute.Unit) (red
 		From: q.order.Base, To: q.order.Queue, Max: u.Max, Group: u.Group, Until: u.Until,
 		After:       qmgr.MoveCursor{Priority: u.After.Priority, Seq: u.After.Seq, Valid: u.After.Valid},
 		EvenIfBound: u.EvenIfBound, DryRun: u.DryRun, Run: q.runID, Skip: moveKeys(u.Skip),
+		KeepBackedOut: keepsBackedOut(&q.order), BesideReaders: q.capacity.isBesideReader(),
 	}
+	endUnit := func(bool) {}
 	if u.DryRun {
 		req.Room, _ = q.capacity.forecast(ctx)
 	} else {
 		var release func()
-		req.Room, release = q.capacity.reserve(ctx, u.Max)
+		req.Room, req.Max, release = q.capacity.reserve(ctx, u.Max)
 		defer release()
+		endUnit = q.times.beginUnit(q.order.Base)
 	}
 	moved, err := q.trail.move(ctx, q.conn, req)
+	endUnit(err != nil || len(moved.Moved) > 0)
 	if err != nil {
 		return redistribute.Result{}, fmt.Errorf("move from %s: %w", q.order.Base, wrapUnavailable(q.link, q.conn, err))
 	}
@@ -198,7 +210,7 @@ func (q *embeddedSource) MoveUnit(ctx context.Context, u redistribute.Unit) (red
 		Next: redistribute.Cursor{Priority: moved.Next.Priority, Seq: moved.Next.Seq, Valid: moved.Next.Valid},
 		Skipped: redistribute.Skipped{
 			Addressed: moved.Addressed, Bound: moved.Bound, Grouped: moved.Grouped,
-			Poison: moved.Poison, Returned: moved.Returned, TooLong: moved.TooLong,
+			Poison: moved.Poison, Returned: moved.Returned, TooLong: moved.TooLong, BackedOut: moved.KeptBackedOut,
 		},
 	}, nil
 }

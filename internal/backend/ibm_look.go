@@ -22,6 +22,8 @@ import (
 const (
 	surveyTTL = 10 * time.Second // for the definition and the instances
 	depthTTL  = time.Second      // for the depth, if no unit of work has run since
+	// A paced run has many small units. It subtracts their messages from the depth for up to estimateTTL.
+	estimateTTL = 5 * time.Second
 	// A run waits up to channelStartTries times channelStartPause for a channel that is starting.
 	channelStartPause = 100 * time.Millisecond
 	channelStartTries = 20
@@ -48,6 +50,7 @@ func (q *ibmSource) Look(ctx context.Context) (redistribute.State, error) {
 	state := q.survey.state
 	state.Fate = q.transit.fate()
 	q.capacity.recordOutcomes(state.Fate)
+	q.capacity.setReaders(state.Readers)
 	if state.Depth > 0 && state.Ready > 0 && state.Refuse == "" {
 		q.assessTargets(ctx, &state)
 	}
@@ -64,7 +67,7 @@ func (q *ibmSource) readQueue(ctx context.Context) error {
 		if s := &q.survey.state; first && s.Depth > 0 && s.Readers == 0 {
 			return nil // the run can begin without the status
 		}
-		q.depthReadAt = time.Time{}
+		q.depthDue = time.Time{}
 	}
 	if upToDate, err := q.readDepth(ctx); upToDate || err != nil {
 		return err
@@ -95,7 +98,7 @@ func (q *ibmSource) routesToSelf() bool { return q.survey.routes.Share[q.survey.
 // readDepth updates the depth. upToDate is false if a full survey is needed, to identify the owners of
 // open handles or to find out why the status is missing.
 func (q *ibmSource) readDepth(ctx context.Context) (upToDate bool, err error) {
-	if time.Since(q.depthReadAt) < depthTTL {
+	if time.Now().Before(q.depthDue) {
 		return true, nil
 	}
 	status, err := queryOne(ctx, q.conn, "QSTATUS", q.order.Base, "CURDEPTH", "UNCOM", "IPPROCS")
@@ -103,12 +106,20 @@ func (q *ibmSource) readDepth(ctx context.Context) (upToDate bool, err error) {
 		return false, err
 	}
 	depth, uncommitted, ok := parseDepth(status)
-	if !ok || status["IPPROCS"] != "0" {
+	if !ok || status["IPPROCS"] != "0" && !q.order.Backlog {
 		return false, nil
 	}
 	s := &q.survey.state
-	s.Depth, s.Uncommitted, s.Readers, q.depthReadAt = depth, uncommitted, 0, time.Now()
+	s.Depth, s.Uncommitted, s.Readers, q.depthReadAt = depth, uncommitted, numberOrZero(status["IPPROCS"]), time.Now()
+	q.depthDue = q.depthReadAt.Add(depthTTL)
 	return true, nil
+}
+
+// estimateDepth saves a paced run the inquiry after a unit of work that has left messages for the next.
+func (q *ibmSource) estimateDepth(res *api.TransferResult) {
+	if s := &q.survey.state; q.order.MaxWait > 0 && res.More && len(res.Moved) < s.Depth {
+		s.Depth, q.depthDue = s.Depth-len(res.Moved), q.depthReadAt.Add(estimateTTL)
+	}
 }
 
 // surveyQueue reads the definition and the instances of the queue, and on request its status
@@ -151,7 +162,7 @@ func (q *ibmSource) surveyQueue(ctx context.Context, withStatus bool) error {
 		return err
 	}
 	s.at = time.Now()
-	q.survey, q.depthReadAt = s, s.at
+	q.survey, q.depthReadAt, q.depthDue = s, s.at, s.at.Add(depthTTL)
 	return nil
 }
 

@@ -31,10 +31,12 @@ type ibmSource struct {
 	runs        *ibmRuns
 	capacity    *capacity
 	trail       runTrail
+	times       *moveTimes
 	holdsSerial bool
 
 	survey            queueSurvey
-	depthReadAt       time.Time // reset to zero after each unit of work
+	depthReadAt       time.Time
+	depthDue          time.Time // when the depth must be read again
 	definitionChecked bool      // refuseReason has been determined
 	refuseReason      string
 
@@ -56,13 +58,15 @@ func (b *ibm) openMoveSource(m *Mover, o actions.Order) (moveSource, error) {
 	}
 	m.ibm.join()
 	return &ibmSource{
-		link: b.link, conn: b.conn, lib: lib, order: o, runID: newRunID(), runs: m.ibm, capacity: newCapacity(m.rooms, &o), trail: m.trailOf(&o),
+		link: b.link, conn: b.conn, lib: lib, order: o, runID: newRunID(), runs: m.ibm, capacity: m.newCapacity(&o), trail: m.trailOf(&o), times: &m.times,
 		transit: new(transit), earlierTransit: m.ibm.history(o.Base).transit, paths: map[string]*pathState{}, minPathRead: m.ibm.paths.reads.Load(),
 	}, nil
 }
 
 // InFlight is 1, because units of one queue would compete for the same messages.
 func (q *ibmSource) InFlight() int { return 1 }
+
+func (q *ibmSource) targetCapacity() *capacity { return q.capacity }
 
 // isAddressed reports whether the run names the target queue manager of each unit.
 func (q *ibmSource) isAddressed() bool { return q.order.Address && q.order.Type == "QALIAS" }
@@ -92,6 +96,9 @@ func (q *ibmSource) waitToStart(ctx context.Context) bool {
 
 func (q *ibmSource) completeReport(m *actions.Moved) {
 	m.Run, m.To = q.runID, q.transit.confirmed()
+	if m.Outcome == actions.MoveEmpty {
+		q.runs.backouts.set(q.order.Base, nil)
+	}
 	pending := q.transit.pending()
 	if len(pending) > 0 {
 		q.runs.trackRun(q.runID, q.order.Base, q.transit)
@@ -129,22 +136,23 @@ func (q *ibmSource) targets(ctx context.Context, count int) (targets []target, m
 	for i := range all {
 		all[i].excluded = cmp.Or(all[i].excluded, q.pathObstacle(&all[i]))
 	}
-	if len(all) == 0 || !q.isAddressed() && (q.order.Version < 2 || len(preferredTargets(all)) == len(all)) {
+	if len(all) == 0 || !q.isAddressed() && (q.order.Version < 2 || len(usableTargets(all)) == len(all)) {
 		return all, false
 	}
 	best := slices.Clone(all)
-	if slices.ContainsFunc(all, func(t target) bool { return t.reported && t.excluded == "" && t.free > 0 }) {
+	if slices.ContainsFunc(all, func(t target) bool { return t.reported && t.excluded == "" && t.room > 0 }) {
 		// A host whose daemon does not answer may be down, and a bound message cannot be rerouted away
 		// from it.
 		best = slices.DeleteFunc(best, func(t target) bool { return !t.reported && (q.paths[t.qmgr] == nil || !q.paths[t.qmgr].running) })
 	}
-	if best = preferredTargets(best); len(best) > 0 && !q.isAddressed() {
-		return best, true
+	usable := usableTargets(best)
+	if len(usable) > 0 && !q.isAddressed() {
+		return usable, true
 	}
-	if len(best) == 0 {
-		best = all // the chosen target then carries the reason for waiting
+	if len(usable) == 0 {
+		usable = best // the chosen target then carries the reason for waiting
 	}
-	return []target{slices.MinFunc(best, q.compareTargets)}, false
+	return []target{slices.MinFunc(usable, q.compareTargets)}, false
 }
 
 // compareTargets sorts allowed before excluded targets, those with a peer's report before those without,
@@ -152,7 +160,7 @@ func (q *ibmSource) targets(ctx context.Context, count int) (targets []target, m
 func (q *ibmSource) compareTargets(a, b target) int {
 	order := func(t *target) int {
 		switch {
-		case t.excluded != "":
+		case t.excluded != "" || t.behind != "":
 			return 2
 		case !t.reported:
 			return 1
@@ -176,6 +184,7 @@ func (q *ibmSource) assessTargets(ctx context.Context, s *redistribute.State) {
 	keepsMaxWait := q.order.Version >= 2
 	targets, mustBind := q.targets(ctx, 1)
 	s.RoomKnown, s.Stepwise = keepsMaxWait, mustBind || q.isAddressed()
+	q.capacity.setPause(s, targets)
 	for _, t := range targets {
 		s.Wait = cmp.Or(s.Wait, t.excluded)
 		if keepsMaxWait && s.Fate == nil { // only before the first message; after it, MoveUnit reports a lack of space
@@ -209,24 +218,54 @@ func (q *ibmSource) MoveUnit(ctx context.Context, u redistribute.Unit) (redistri
 	if req.Max == 0 {
 		return redistribute.Result{NoRoom: true, Next: u.After, More: true, Fate: q.transit.fate()}, nil
 	}
-	res, err := q.transfer(ctx, req)
-	q.depthReadAt, q.minPathRead = time.Time{}, q.runs.paths.reads.Load()
+	res, err := q.planAndTransfer(ctx, req)
+	q.depthDue, q.minPathRead = time.Time{}, q.runs.paths.reads.Load()
 	if err != nil {
 		q.survey.at = time.Time{}
 		return redistribute.Result{}, err
 	}
 	if !u.DryRun {
 		q.recordUnit(res)
+		q.estimateDepth(res)
 	}
 	return q.toResult(res), nil
+}
+
+// planAndTransfer runs a unit. A paced run first browses the messages that the unit would get. It does not open the
+// queue for input if there are none, and it knows them if the unit is backed out without an answer.
+func (q *ibmSource) planAndTransfer(ctx context.Context, req api.TransferReq) (*api.TransferResult, error) {
+	if req.DryRun {
+		return q.transfer(ctx, req)
+	}
+	unit := func() (*api.TransferResult, error) {
+		end := q.times.beginUnit(q.order.Base)
+		res, err := q.transfer(ctx, req)
+		end(err != nil || len(res.Moved)+len(res.Rejections) > 0 || res.BackedOut)
+		return res, err
+	}
+	if q.order.MaxWait == 0 {
+		return unit()
+	}
+	browse := req
+	browse.DryRun = true
+	plan, err := q.transfer(ctx, browse)
+	if err != nil || len(plan.Moved) == 0 {
+		return plan, err
+	}
+	return q.runs.backouts.during(q.order.Base, plan.Moved, unit)
 }
 
 // transfer runs a unit. While a channel starts, the cluster briefly prefers the local instance,
 // so a unit that would have returned here is repeated.
 func (q *ibmSource) transfer(ctx context.Context, req api.TransferReq) (*api.TransferResult, error) {
 	const tries = 3
+	var undone []api.MoveKey
 	for try := 1; ; try++ {
 		res, err := q.runs.transfer(ctx, q.lib, q.trail, req)
+		if err == nil {
+			req.OwnBackouts, undone = slices.Concat(req.OwnBackouts, res.Undone), append(undone, res.Undone...)
+			res.Undone = undone
+		}
 		if err != nil || res.Stopped != api.StoppedByLocalRoute || try == tries {
 			return res, err
 		}
@@ -244,6 +283,10 @@ func (q *ibmSource) buildRequest(ctx context.Context, u *redistribute.Unit) api.
 		From: q.order.Base, To: q.order.Queue, Max: u.Max, Start: true, Nonpersistent: q.order.Nonpersistent, DryRun: u.DryRun,
 		Skip: moveKeys(u.Skip), Rejections: history.activeRejections(time.Now()),
 	}
+	if q.order.MaxWait > 0 {
+		req.KeepBackedOut, req.BesideReaders = keepsBackedOut(&q.order), q.capacity.isBesideReader()
+		req.ListUndone, req.OwnBackouts = true, q.runs.backouts.of(q.order.Base)
+	}
 	if u.After.Valid {
 		req.After = q.lastSkipped
 	}
@@ -254,7 +297,7 @@ func (q *ibmSource) buildRequest(ctx context.Context, u *redistribute.Unit) api.
 			req.MaxLength = lowerLimit(req.MaxLength, p.maxLength)
 		}
 		if !u.DryRun {
-			req.Max = min(req.Max, t.free)
+			req.Max = min(req.Max, t.room, q.unitFor(&t, mustBind))
 		}
 		if t.excluded != "" && !u.DryRun {
 			req.Max = 0
@@ -267,6 +310,15 @@ func (q *ibmSource) buildRequest(ctx context.Context, u *redistribute.Unit) api.
 		}
 	}
 	return req
+}
+
+// unitFor returns the size of a unit of work of which a target gets as many messages as it may. The cluster spreads
+// a unit over all targets, unless the unit is bound or addressed.
+func (q *ibmSource) unitFor(t *target, bound bool) int {
+	if share := q.survey.routes.Share[t.qmgr]; t.paced && !bound && !q.isAddressed() {
+		return int(float64(t.free) / share)
+	}
+	return t.free
 }
 
 func (q *ibmSource) recordUnit(res *api.TransferResult) {
@@ -283,7 +335,7 @@ func (q *ibmSource) recordUnit(res *api.TransferResult) {
 func (q *ibmSource) toResult(res *api.TransferResult) redistribute.Result {
 	skipped := redistribute.Skipped{
 		Addressed: res.Replies, Receipt: res.Receipts, Grouped: res.Grouped, Poison: res.Poison, Returned: res.Returned,
-		TooLong: res.TooLong, Nonpersistent: res.Nonpersistent, Rejected: res.Rejected,
+		TooLong: res.TooLong, Nonpersistent: res.Nonpersistent, Rejected: res.Rejected, BackedOut: res.KeptBackedOut,
 	}
 	q.lastSkipped = res.Last
 	q.examined += uint64(len(res.Moved) + skipped.Total())

@@ -233,8 +233,13 @@ func TestMover_OwnHandle_IsNoReader(t *testing.T) {
 func TestIBMQueue_Targets_AvoidUnsuitableInstances(t *testing.T) {
 	t.Parallel()
 	healthy := Room{Free: 100, MaxDepth: 100}
-	unserved, unsteady, halfFull := healthy, healthy, Room{Free: 50, MaxDepth: 100}
-	unserved.Unserved, unsteady.Unsteady = true, true
+	unserved, halfFull := Room{Free: 100, MaxDepth: 100, Unserved: true}, Room{Free: 50, MaxDepth: 100}
+	waitedFor := func(d time.Duration) Room {
+		return Room{Free: 100, MaxDepth: 100, Look: &redistribute.Look{At: time.Now(), Oldest: d, AgeKnown: true}}
+	}
+	paced, behind := waitedFor(15*time.Second), waitedFor(16*time.Second)
+	polling := paced
+	polling.Polls = true
 	for name, tt := range map[string]struct {
 		qm2, qm3 *Room // nil for a silent daemon
 		confirm  actions.Confirmation
@@ -247,10 +252,12 @@ func TestIBMQueue_Targets_AvoidUnsuitableInstances(t *testing.T) {
 		"one unserved":        {&unserved, &healthy, actions.ConfirmServed, []string{"QM3"}, 50},
 		"unserved and silent": {&unserved, nil, actions.ConfirmUnlessUnserved, []string{"QM3"}, 80},
 		"one half full":       {&halfFull, &healthy, actions.ConfirmServed, []string{"QM3"}, 50},
-		"one unsteady":        {&unsteady, &healthy, actions.ConfirmServed, []string{"QM3"}, 50},
-		"unsteady, and a silent host that may be down": {&unsteady, nil, actions.ConfirmUnlessUnserved, []string{"QM2"}, 50},
-		"both unsteady":    {&unsteady, &unsteady, actions.ConfirmServed, nil, 50},
-		"neither suitable": {&unserved, &halfFull, actions.ConfirmServed, nil, 0},
+		"both paced":          {&paced, &paced, actions.ConfirmServed, nil, 2},
+		"one behind":          {&behind, &paced, actions.ConfirmServed, []string{"QM3"}, 1},
+		"both behind":         {&behind, &behind, actions.ConfirmServed, nil, 0},
+		"one polls":           {&behind, &polling, actions.ConfirmServed, []string{"QM3"}, 50},
+		"behind, and a silent host that may be down": {&behind, nil, actions.ConfirmUnlessUnserved, nil, 0},
+		"neither suitable":                           {&unserved, &halfFull, actions.ConfirmServed, nil, 0},
 	} {
 		rooms := func(context.Context, string, []string) (out []Room) {
 			for qmgr, r := range map[string]*Room{"QM2": tt.qm2, "QM3": tt.qm3} {
@@ -261,8 +268,12 @@ func TestIBMQueue_Targets_AvoidUnsuitableInstances(t *testing.T) {
 			}
 			return out
 		}
-		q := &ibmSource{order: actions.Order{Version: 2, Confirm: tt.confirm}, runs: newIBMRuns()}
-		q.capacity = newCapacity(rooms, &q.order)
+		q := &ibmSource{order: actions.Order{Version: 2, MaxWait: time.Minute, Confirm: tt.confirm}, runs: newIBMRuns()}
+		q.capacity = (&Mover{roomsWithLooks: rooms}).newCapacity(&q.order)
+		q.capacity.lookAtSource = func(context.Context) redistribute.Look {
+			return redistribute.Look{Oldest: 30 * time.Second, AgeKnown: true}
+		}
+		q.survey.routes.Share = map[string]float64{"QM2": 0.5, "QM3": 0.5}
 		q.survey.targets = q.capacity.setInstances(&situations.Row{Instances: []situations.Instance{
 			{QMgr: "QM2", Put: true, Reachable: true}, {QMgr: "QM3", Put: true, Reachable: true},
 		}}, actions.Lever{})

@@ -37,6 +37,8 @@ type ibmRuns struct {
 	slots  chan struct{} // one token for each carrier in use
 	paths  *pathReader
 
+	backouts ownBackouts
+
 	mu           sync.Mutex
 	active       int             // runs and forecasts; the last one closes the carriers
 	idle         []ibmmq.Carrier // connected, and without a unit of work
@@ -63,6 +65,7 @@ func newIBMRuns() *ibmRuns {
 	return &ibmRuns{
 		serial: make(chan struct{}, 1), slots: make(chan struct{}, maxCarriers), paths: newPaths(),
 		tracked: map[uint64]*transit{}, queues: map[string]*queueHistory{},
+		backouts: ownBackouts{queues: map[string][]api.MoveKey{}},
 	}
 }
 

@@ -1,7 +1,6 @@
 package backend
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,9 +21,13 @@ type Mover struct {
 	link   *Link
 	ledger *redistribute.Ledger
 	rooms  Rooms
-	ibm    *ibmRuns
-	times  moveTimes
-	trail  *trail.Writer // nil if moved messages are not recorded
+	// roomsWithLooks is rooms for the runs that their targets pace.
+	roomsWithLooks Rooms
+	looker         *Looker
+	paces          paceMemory
+	ibm            *ibmRuns
+	times          moveTimes
+	trail          *trail.Writer // nil if moved messages are not recorded
 }
 
 // moveSource is the queue from which one run or forecast takes its messages.
@@ -38,6 +41,8 @@ type moveSource interface {
 	waitToStart(ctx context.Context) bool
 	// completeReport adds the run's id and other backend-specific results to the final report.
 	completeReport(m *actions.Moved)
+	// targetCapacity returns the run's view of its targets.
+	targetCapacity() *capacity
 	close()
 }
 
@@ -48,11 +53,17 @@ var (
 
 // NewMover makes a Mover.
 func NewMover(link *Link, ledger *redistribute.Ledger) *Mover {
-	return &Mover{link: link, ledger: ledger, ibm: newIBMRuns()}
+	return &Mover{link: link, ledger: ledger, ibm: newIBMRuns(), looker: NewLooker(link), paces: paceMemory{queues: map[string]keptPaces{}}}
 }
 
 // SetRooms sets the source of reports on other instances. Call it before the first run.
 func (m *Mover) SetRooms(ask Rooms) { m.rooms = ask }
+
+// SetLooks sets the source of reports with a Room.Look, which availability rules use. Call it before the first run.
+func (m *Mover) SetLooks(ask Rooms) { m.roomsWithLooks = ask }
+
+// Looker returns the Looker of the local queues, so that the runs of other daemons share its inquiries.
+func (m *Mover) Looker() *Looker { return m.looker }
 
 // leverAttributes are the attributes that the lowering verbs change.
 var leverAttributes = map[situations.Verb]string{
@@ -77,8 +88,7 @@ func (m *Mover) Move(ctx context.Context, o actions.Order, started func() error,
 	if !source.waitToStart(ctx) {
 		return actions.Moved{Outcome: actions.MoveCancelled}
 	}
-	started, ended := m.times.track(cmp.Or(o.Base, o.Queue), started)
-	defer ended()
+	defer m.paces.lend(source.targetCapacity())()
 	job := m.job(o.Queue, source)
 	job.Started, job.Progress = started, func(r redistribute.Report) { progress(toMoved(&r)) }
 	report := job.Run(ctx)
@@ -127,6 +137,9 @@ func toMoved(r *redistribute.Report) actions.Moved {
 	}
 	return out
 }
+
+// keepsBackedOut reports whether a run leaves the messages that a reader has backed out.
+func keepsBackedOut(o *actions.Order) bool { return o.MaxWait > 0 && !o.BackedOut }
 
 // disableAdvice is the advice for a run whose messages would return to their queue.
 func disableAdvice(o *actions.Order) string {

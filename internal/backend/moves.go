@@ -22,36 +22,24 @@ type moveTimes struct {
 	ended   map[string]time.Time
 }
 
-// track records the duration of a run. It wraps started, which the run calls before its first message. The
-// caller calls end when the run has finished.
-func (m *moveTimes) track(queue string, started func() error) (wrapped func() error, end func()) {
-	began := false
-	wrapped = func() error {
-		if started != nil {
-			if err := started(); err != nil {
-				return err
-			}
-		}
-		began = true
-		m.addRuns(queue, 1)
-		return nil
-	}
-	return wrapped, func() {
-		if began {
-			m.addRuns(queue, -1)
-		}
-	}
-}
-
-func (m *moveTimes) addRuns(queue string, delta int) {
+// beginUnit records that a unit of work is about to get messages from a queue. The caller calls end after the unit,
+// with false if it is sure that the unit got none.
+func (m *moveTimes) beginUnit(queue string) (end func(got bool)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.running == nil {
 		m.running, m.ended = map[string]int{}, map[string]time.Time{}
 	}
-	if m.running[queue] += delta; m.running[queue] == 0 {
-		delete(m.running, queue)
-		m.ended[queue] = time.Now()
+	m.running[queue]++
+	return func(got bool) {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		if m.running[queue]--; m.running[queue] == 0 {
+			delete(m.running, queue)
+		}
+		if got {
+			m.ended[queue] = time.Now()
+		}
 	}
 }
 

@@ -62,17 +62,16 @@ func TestSource_RowsHaveTheTimeOfTheLastMove(t *testing.T) {
 		rows := source.withMoveTimes([]situations.Row{{Queue: "OTHER", Base: "OTHER"}, {Queue: "PAY", Base: "BASE"}})
 		return [2]int64{rows[0].Moved, rows[1].Moved}
 	}
-	_, end := m.times.track("BASE", nil)
-	if end(); moved() != [2]int64{} {
-		t.Errorf("a run that took no message: %v", moved())
+	if m.times.beginUnit("BASE")(false); moved() != [2]int64{} {
+		t.Errorf("a unit that took no message: %v", moved())
 	}
-	started, end := m.times.track("BASE", nil)
+	end := m.times.beginUnit("BASE")
 	begin := time.Now().UnixMilli()
-	if err := started(); err != nil || moved()[0] != 0 || moved()[1] < begin {
-		t.Errorf("during a run: %v, %v", moved(), err)
+	if moved()[0] != 0 || moved()[1] < begin {
+		t.Errorf("during a unit: %v", moved())
 	}
-	if end(); moved()[1] < begin {
-		t.Errorf("after a run: %v", moved())
+	if end(true); moved()[1] < begin {
+		t.Errorf("after a unit: %v", moved())
 	}
 }
 

@@ -38,6 +38,6 @@ func simulateMove(row *situations.Row, o actions.Order) actions.Moved {
 func moveRules(o actions.Order) redistribute.Rules {
 	return redistribute.Rules{
 		Lever: leverAttributes[o.Lever.Verb], V6: o.Lever.V6, EvenIfBound: o.EvenIfBound, Timeout: o.Timeout, Rate: o.Rate, Limit: o.Limit,
-		WaitForRoom: o.Version >= 2,
+		WaitForRoom: o.Version >= 2, Backlog: o.Backlog, MaxPause: o.MaxWait / 3,
 	}
 }

@@ -39,7 +39,7 @@ func (d *Daemon) wireAPI(v6 bool) {
 		},
 		messageFinder: &messageFinder{qmgr: d.qmgr, trail: d.trail},
 		peerReporter: &peerReporter{
-			qmgr: d.qmgr, link: d.link, witness: d.witness, needsPerson: func() map[string]string { return d.console.NeedsPerson() },
+			qmgr: d.qmgr, link: d.link, looker: d.mover.Looker(), witness: d.witness, needsPerson: func() map[string]string { return d.console.NeedsPerson() },
 			reporter: &peers.Reporter{
 				QMgr: d.qmgr, Role: d.peerRole, MaxSampleAge: d.intervals.peerValidity, Intents: d.engine.Publishing, Latest: d.source.Latest, Service: d.runner.Service,
 			},

@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -23,6 +24,7 @@ const (
 type peerReporter struct {
 	qmgr     string
 	link     *backend.Link
+	looker   *backend.Looker
 	reporter *peers.Reporter
 	witness  actions.Witness
 	// needsPerson returns a note for each queue that needs a person.
@@ -44,6 +46,45 @@ func (p *peerReporter) Peer(ctx context.Context, queues []string, live bool) htt
 		p.readCurrentDepths(ctx, p.reporter.Latest().Observation.Rows, out.Queues)
 	}
 	return out
+}
+
+// PeerLook returns the status of one queue for a daemon that moves messages to it. If the queue's status cannot be
+// read, the answer is that of Peer.
+func (p *peerReporter) PeerLook(ctx context.Context, queue string) httpapi.PeerStatus {
+	asked, out := time.Now(), p.reporter.Status([]string{queue})
+	if queue == httpapi.AllQueues || len(out.Queues) == 0 {
+		return out
+	}
+	q, rows := &out.Queues[0], p.reporter.Latest().Observation.Rows
+	base := queue
+	if row := peers.RowNamed(rows, queue); row != nil {
+		base = cmp.Or(row.Base, queue)
+	}
+	lookCtx, cancel := context.WithTimeout(ctx, peerQueryTimeout)
+	defer cancel()
+	look, ok := p.looker.Look(lookCtx, base, func() []string { return clusterBases(rows) })
+	if !ok {
+		return p.Peer(ctx, []string{queue}, true)
+	}
+	if q.IPProcs > 0 && look.Readers == 0 && !q.Polls { // the last reader left after the sample
+		q.Service, q.State = string(situations.ServiceUnserved), string(situations.StateUnserved)
+	}
+	q.CurDepth, q.IPProcs, q.Look = look.Depth, look.Readers, &httpapi.PeerLook{AgeS: max(asked.Sub(look.At), 0).Seconds()}
+	if age := int(look.Oldest / time.Second); look.AgeKnown {
+		q.Look.MsgAge = &age
+	}
+	return out
+}
+
+// clusterBases returns the local queues to which other daemons may move messages.
+func clusterBases(rows []situations.Row) []string {
+	var names []string
+	for i := range rows {
+		if row := &rows[i]; len(row.Clusters) > 0 && !row.System {
+			names = append(names, cmp.Or(row.Base, row.Queue))
+		}
+	}
+	return names
 }
 
 // readCurrentDepths reads the present depths, limits and readers of queues, because the sample may be old.

@@ -51,6 +51,7 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 	d.rulesJournal = newRulesJournal(d.qmgr, filepath.Join(d.dir, loadedRulesFile), journal, d.logger)
 	d.mover = backend.NewMover(d.link, redistribute.NewLedger(ttl, state))
 	d.mover.SetTrail(d.trail)
+	d.mover.KeepBackoutsIn(filepath.Join(d.dir, "backouts"), d.logger)
 	keeper := d.wireLease(owner)
 	d.source = d.newSource(owner)
 	d.lastReaders = newLastReaders(d.dir, d.logger)
@@ -84,6 +85,7 @@ func (d *Daemon) wireEngine(owner string, v6 bool, keeper actions.Keeper, state 
 	if d.peers != nil {
 		peerSource = d.peers
 		d.mover.SetRooms(d.peers.Rooms)
+		d.mover.SetLooks(d.peers.Looks)
 	}
 	d.witness = &witness{qmgr: d.qmgr, link: d.link, peers: d.peers, logger: d.logger}
 	hooks, err := newWebhookClient(d.config)
@@ -229,7 +231,7 @@ func (d *Daemon) applyRules(rules *situations.RuleSet) {
 	needs := rules.Needs(d.qmgr)
 	d.meter.Want(needs, rules.ProbesOf(d.qmgr))
 	if d.peers != nil || d.config.HTTP != nil { // reports to peers include capacity and service
-		needs.Attributes = append(slices.Clone(needs.Attributes), "GET", "MAXDEPTH")
+		needs.Attributes = append(slices.Clone(needs.Attributes), "GET", "MAXDEPTH", "MAXMSGL")
 	}
 	if d.sampleLog != nil { // the report reads them from the recorded samples
 		needs.Attributes = append(slices.Clone(needs.Attributes), "GET", "DEFBIND", "SHARE")

@@ -160,6 +160,9 @@ func (d *fakeDaemon) StatusOf(f StatusFilter) Status {
 func (d *fakeDaemon) Peer(_ context.Context, queues []string, _ bool) PeerStatus {
 	return PeerStatus{QMgr: strings.Join(queues, " ")}
 }
+func (d *fakeDaemon) PeerLook(_ context.Context, queue string) PeerStatus {
+	return PeerStatus{QMgr: "a look at " + queue}
+}
 func (d *fakeDaemon) Propagation(_ context.Context, queue string, values map[string]string) (Propagation, error) {
 	return Propagation{Queue: queue + " " + values["PUT"]}, d.refuse
 }

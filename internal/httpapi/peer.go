@@ -69,6 +69,16 @@ type PeerQueue struct {
 	NeedsPerson *string `json:"needs_person,omitempty"`
 	// Receiver is left out unless a rule of this daemon watches channels.
 	Receiver *PeerReceiver `json:"receiver,omitempty"`
+	// Look is left out unless the request has look=true. CURDEPTH and IPPROCS are then those of the look.
+	Look *PeerLook `json:"look,omitempty"`
+}
+
+// PeerLook is a fresh look at one queue, by which another daemon paces the messages that it moves there.
+type PeerLook struct {
+	// AgeS is the age of the look when the request came. A daemon looks at a queue once a second at most.
+	AgeS float64 `json:"age_s"`
+	// MsgAge is the age of the oldest message in seconds. It is left out without MONQ.
+	MsgAge *int `json:"MSGAGE,omitempty"`
 }
 
 // PeerReceiver has the levers of the best cluster receiver by which an instance is reached.
@@ -108,7 +118,17 @@ func (a *api) peer(w http.ResponseWriter, r *http.Request) {
 		a.answer(w, nil, err)
 		return
 	}
-	answer := a.daemon.Peer(r.Context(), slices.Compact(names), now)
+	look, err := boolean(r, "look")
+	if err != nil {
+		a.answer(w, nil, err)
+		return
+	}
+	var answer PeerStatus
+	if names = slices.Compact(names); look && len(names) == 1 {
+		answer = a.daemon.PeerLook(r.Context(), names[0])
+	} else {
+		answer = a.daemon.Peer(r.Context(), names, now)
+	}
 	if answer.Intents == nil {
 		answer.Intents = []PlannedLowering{}
 	}

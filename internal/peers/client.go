@@ -182,7 +182,7 @@ func (c *Client) RefreshMembers(ctx context.Context, qmgrs []string) []Answer {
 
 func (c *Client) refresh(ctx context.Context, peers []*peer) []Answer {
 	return askEach(peers, func(p *peer) Answer {
-		status, err := p.requestReports(ctx, []string{httpapi.AllQueues}, false)
+		status, err := p.requestReports(ctx, []string{httpapi.AllQueues}, fromSample)
 		c.recordPoll(p, &status, err, 0)
 		return Answer{Address: p.address, QMgr: cmp.Or(p.qmgr, status.QMgr), Role: status.Role, Err: err}
 	})

@@ -189,7 +189,7 @@ func TestPeers_ManyQueues(t *testing.T) {
 	for i := range 5000 {
 		names = append(names, fmt.Sprintf("QUEUE.%05d", i))
 	}
-	if _, err := p.peers[0].requestReports(t.Context(), names, false); err != nil {
+	if _, err := p.peers[0].requestReports(t.Context(), names, fromSample); err != nil {
 		t.Fatal(err)
 	}
 	if asked := s.asked(); len(asked) != 1 || asked[0] != "/api/v1/peer?queue=%2A" {

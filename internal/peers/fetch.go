@@ -26,9 +26,17 @@ const (
 	routeRetryInterval = time.Minute
 )
 
-// requestReports requests a peer's reports on some queues. If live is set, the peer reads their current
-// depths instead of using its last sample. The answer of a member under another name is an error.
-func (p *peer) requestReports(ctx context.Context, queues []string, live bool) (httpapi.PeerStatus, error) {
+// freshness is the part of a request that selects the source of the peer's values.
+type freshness string
+
+const (
+	fromSample freshness = ""
+	withDepths freshness = "&now=true"
+	withLook   freshness = withDepths + "&look=true" // a daemon of an earlier release ignores look
+)
+
+// requestReports requests a peer's reports on some queues. The answer of a member under another name is an error.
+func (p *peer) requestReports(ctx context.Context, queues []string, live freshness) (httpapi.PeerStatus, error) {
 	status, err := p.fetchReports(ctx, queues, live)
 	switch {
 	case errors.Is(err, errNotFound):
@@ -44,14 +52,11 @@ func (p *peer) requestReports(ctx context.Context, queues []string, live bool) (
 	return httpapi.PeerStatus{}, err
 }
 
-func (p *peer) fetchReports(ctx context.Context, queues []string, live bool) (httpapi.PeerStatus, error) {
+func (p *peer) fetchReports(ctx context.Context, queues []string, live freshness) (httpapi.PeerStatus, error) {
 	if p.lacksRoute() {
 		return p.reportsFromStatus(ctx, queues)
 	}
-	query := url.Values{"queue": queues}.Encode()
-	if live {
-		query += "&now=true"
-	}
+	query := url.Values{"queue": queues}.Encode() + string(live)
 	if len(query) > maxQueryBytes {
 		query = url.Values{"queue": {httpapi.AllQueues}}.Encode()
 	}

@@ -119,7 +119,7 @@ func (c *Client) poll(ctx context.Context, p *peer) time.Duration {
 		return pause
 	}
 	qmgr, begin := cmp.Or(p.qmgr, last.qmgr), time.Now()
-	status, err := p.requestReports(ctx, c.opt.SharedQueues(qmgr, last.qmid), false)
+	status, err := p.requestReports(ctx, c.opt.SharedQueues(qmgr, last.qmid), fromSample)
 	if ctx.Err() != nil {
 		return pause
 	}

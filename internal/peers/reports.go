@@ -95,12 +95,16 @@ func (r *Report) ServiceState() situations.ServiceState {
 // because waiting for it would slow down every unit of work of a move.
 // qmgrs names the queue managers on which the caller has found an instance.
 func (c *Client) LiveReports(ctx context.Context, queue string, qmgrs []string) []Report {
+	return c.liveReports(ctx, queue, qmgrs, withDepths)
+}
+
+func (c *Client) liveReports(ctx context.Context, queue string, qmgrs []string, live freshness) []Report {
 	found := askEach(c.sharing(queue, qmgrs...), func(p *peer) []Report {
 		last := p.lastPoll()
 		if last.err != "" {
 			return nil
 		}
-		if status, err := p.requestReports(ctx, []string{queue}, true); err == nil {
+		if status, err := p.requestReports(ctx, []string{queue}, live); err == nil {
 			if reports := c.freshReports(&status, queue); len(reports) > 0 {
 				return reports
 			}
@@ -126,17 +130,41 @@ func (c *Client) LiveReports(ctx context.Context, queue string, qmgrs []string) 
 // Rooms asks the peers whether the other instances of a queue are served, and how much free space they
 // have. A served instance without a known MAXDEPTH is left out, as if its daemon had not answered.
 func (c *Client) Rooms(ctx context.Context, queue string, qmgrs []string) []backend.Room {
+	return c.rooms(ctx, queue, qmgrs, withDepths)
+}
+
+// Looks is Rooms with a fresh look at each instance, if its daemon gives one.
+func (c *Client) Looks(ctx context.Context, queue string, qmgrs []string) []backend.Room {
+	return c.rooms(ctx, queue, qmgrs, withLook)
+}
+
+func (c *Client) rooms(ctx context.Context, queue string, qmgrs []string, live freshness) []backend.Room {
 	var out []backend.Room
-	for _, r := range c.LiveReports(ctx, queue, qmgrs) {
+	asked := time.Now()
+	for _, r := range c.liveReports(ctx, queue, qmgrs, live) {
 		served := r.Served() || r.Service == string(situations.ServiceUnknown) && r.IPProcs > 0
+		// With a look, the mover can compare the wait there with the wait here.
+		served = served || r.Look != nil && r.State == string(situations.StateBehind)
 		if r.MaxDepth > 0 || !served {
 			out = append(out, backend.Room{
 				QMgr: r.QMgr, QMID: r.QMID, Free: r.MaxDepth - r.CurDepth, MaxDepth: r.MaxDepth, MaxMsgL: r.MaxMsgL,
-				Unserved: !served, Unsteady: r.Unsteady,
+				Unserved: !served || r.State == string(situations.StateUnserved), Look: r.look(asked), Polls: r.Polls,
 			})
 		}
 	}
 	return out
+}
+
+// look returns the look of a report that was requested at the given time, or nil.
+func (r *Report) look(asked time.Time) *backend.Look {
+	if r.Look == nil {
+		return nil
+	}
+	look := &backend.Look{At: asked.Add(-seconds(r.Look.AgeS)), Depth: r.CurDepth, Readers: r.IPProcs}
+	if r.Look.MsgAge != nil && r.Leftovers == 0 { // the age of a leftover is no wait
+		look.Oldest, look.AgeKnown = time.Duration(*r.Look.MsgAge)*time.Second, true
+	}
+	return look
 }
 
 // legacyMaxSampleAge is how long a sample from an earlier release is valid: twice that release's default

@@ -35,7 +35,7 @@ func (c *Client) Look(ctx context.Context, queue string) (actions.PeerLook, erro
 		}
 		reqCtx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
-		r.status, r.err = p.requestReports(reqCtx, []string{cmp.Or(queue, httpapi.AllQueues)}, false)
+		r.status, r.err = p.requestReports(reqCtx, []string{cmp.Or(queue, httpapi.AllQueues)}, fromSample)
 		return r
 	})
 	var look actions.PeerLook

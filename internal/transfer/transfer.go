@@ -32,9 +32,11 @@ type transfer struct {
 	res      *api.TransferResult
 	skip     map[api.MoveKey]bool
 	rejected map[api.MoveKey]mqi.Reason
-	// taken holds the messages that this unit has read destructively. Its own backouts must not make
-	// them count as poison.
-	taken         map[api.MoveKey]bool
+	// ownBackouts counts the backouts of each message by this and earlier units. They are no sign of poison.
+	ownBackouts   map[api.MoveKey]int32
+	taken         map[api.MoveKey]bool // messages that this unit has read destructively
+	inHand        []api.MoveKey        // those since its last backout
+	undone        []api.MoveKey        // see api.TransferResult.Undone
 	in, out       uint32
 	threshold     int32       // BOTHRESH, 0 for none
 	resumeAtStart resumePoint // the resume point when the unit began
@@ -61,6 +63,10 @@ func (m *Mover) start(req *api.TransferReq) (*api.TransferResult, error) {
 	t := &transfer{
 		Mover: m, req: req, res: new(api.TransferResult), limit: min(max(req.Max, 1), maxUnitMessages),
 		skip: make(map[api.MoveKey]bool, len(req.Skip)), rejected: map[api.MoveKey]mqi.Reason{}, taken: map[api.MoveKey]bool{},
+		ownBackouts: map[api.MoveKey]int32{},
+	}
+	for _, k := range req.OwnBackouts {
+		t.ownBackouts[k]++
 	}
 	for _, k := range req.Skip {
 		t.skip[k] = true
@@ -87,6 +93,9 @@ func (t *transfer) result() *api.TransferResult {
 	t.res.Last = nil
 	if last := t.resume.key; t.resume.set {
 		t.res.Last = &last
+	}
+	if t.req.ListUndone {
+		t.res.Undone = t.undone
 	}
 	return t.res
 }
@@ -133,7 +142,8 @@ func (t *transfer) runUnit() (retry bool, err error) {
 	return false, t.complete()
 }
 
-// openSource opens the queue to take messages off it, and checks that it has no other reader.
+// openSource opens the queue to take messages off it, and checks that it has no other reader unless the
+// request allows one.
 func (t *transfer) openSource() (bool, error) {
 	options := mqi.MQOO_BROWSE | mqi.MQOO_INQUIRE | mqi.MQOO_FAIL_IF_QUIESCING
 	if !t.req.DryRun {
@@ -150,7 +160,7 @@ func (t *transfer) openSource() (bool, error) {
 		return false, t.stopWith(err)
 	}
 	t.threshold = queue.BackoutThreshold
-	if queue.Readers > 1 && !t.req.DryRun {
+	if queue.Readers > 1 && !t.req.DryRun && !t.req.BesideReaders {
 		t.res.Stopped = api.StoppedByReader
 		t.closeHandles()
 		return false, nil
@@ -240,6 +250,7 @@ func (t *transfer) skipMessage(key api.MoveKey, count *int) {
 // counter for the reason why the message is skipped.
 func (t *transfer) skipCounterFor(key api.MoveKey) *int {
 	const grouped = mqi.MQMF_SEGMENT | mqi.MQMF_LAST_SEGMENT | mqi.MQMF_MSG_IN_GROUP | mqi.MQMF_LAST_MSG_IN_GROUP
+	backouts := t.desc.BackoutCount - t.ownBackouts[key]
 	switch {
 	case t.skip[key]:
 		return &t.res.Returned
@@ -249,7 +260,7 @@ func (t *transfer) skipCounterFor(key api.MoveKey) *int {
 		return &t.res.Rejected
 	case t.desc.MsgFlags&grouped != 0:
 		return &t.res.Grouped
-	case t.threshold > 0 && t.desc.BackoutCount >= t.threshold && !t.taken[key]:
+	case t.threshold > 0 && backouts >= t.threshold:
 		return &t.res.Poison
 	case t.desc.MsgType == mqi.MQMT_REPLY || t.desc.MsgType == mqi.MQMT_REPORT:
 		return &t.res.Replies
@@ -259,6 +270,8 @@ func (t *transfer) skipCounterFor(key api.MoveKey) *int {
 		return &t.res.Nonpersistent
 	case t.req.MaxLength > 0 && t.desc.Length > t.req.MaxLength:
 		return &t.res.TooLong
+	case t.req.KeepBackedOut && backouts > 0:
+		return &t.res.KeptBackedOut
 	}
 	return nil
 }
@@ -280,7 +293,7 @@ func (t *transfer) move(key api.MoveKey) (retry bool, err error) {
 	default:
 		return false, t.abort(err)
 	}
-	t.taken[key] = true
+	t.taken[key], t.inHand = true, append(t.inHand, key)
 	to, err := t.conn.Put(t.out, t.in)
 	switch reason := mqi.ReasonOf(err); {
 	case tookEffect(err) && to != t.qmgr:
@@ -313,6 +326,7 @@ func (t *transfer) commit() error {
 	err := t.conn.Commit()
 	if mqi.ReasonOf(err) == mqi.MQRC_BACKED_OUT {
 		t.res.Moved, t.res.BackedOut, t.resume = nil, true, t.resumeAtStart
+		t.countBackout()
 		return errors.Join(t.stopWith(err), t.conn.Back()) // whatever is still open, MQDISC must not commit it
 	}
 	if err != nil {
@@ -334,7 +348,16 @@ func (t *transfer) rollBack() error {
 		return nil
 	}
 	t.resume = t.resumeAtStart
+	t.countBackout()
 	return t.conn.Back()
+}
+
+// countBackout records that a backout has raised the backout count of the messages in hand.
+func (t *transfer) countBackout() {
+	for _, key := range t.inHand {
+		t.ownBackouts[key]++
+	}
+	t.undone, t.inHand = append(t.undone, t.inHand...), nil
 }
 
 // stopWith records a refusal by the queue manager as the reason why the unit ended. A lost connection

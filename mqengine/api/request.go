@@ -87,6 +87,12 @@ type (
 		// Only is the Moved of a plan. If it is not empty, the unit ends before any other message that
 		// could move. An older queue manager ignores it.
 		Only []Moved
+		// KeepBackedOut leaves every message on the queue that an application has backed out. An older queue
+		// manager ignores it.
+		KeepBackedOut bool
+		// BesideReaders states that applications may be reading the queue. The unit then stops if one of
+		// them has it open exclusively. An older queue manager ignores it.
+		BesideReaders bool
 	}
 	// InstancesReq asks for every instance of cluster queues as this queue manager sees them.
 	// With Subscribe it queries the full repositories for unknown queues and keeps their
@@ -233,6 +239,8 @@ type MoveResult struct {
 	// Fate is that of all messages that moved with MoveReq.Run so far; nil without Run,
 	// or if the queue manager does not follow messages or started again since.
 	Fate *MoveFate
+	// KeptBackedOut counts the messages that stay only because of MoveReq.KeepBackedOut.
+	KeptBackedOut int
 }
 
 // Instance is one instance of a cluster queue, seen from here.

@@ -32,6 +32,15 @@ type TransferReq struct {
 	Rejections []Rejection
 	// Step divides the unit into two requests, so that the caller can record its messages before the commit.
 	Step TransferStep
+	// BesideReaders moves messages although applications have the queue open for input.
+	BesideReaders bool
+	// KeepBackedOut leaves every message on the queue that an application has backed out.
+	KeepBackedOut bool
+	// ListUndone asks for TransferResult.Undone.
+	ListUndone bool
+	// OwnBackouts lists messages that earlier units have backed out, once for each backout. These backouts
+	// count neither for KeepBackedOut nor for BOTHRESH.
+	OwnBackouts []MoveKey
 }
 
 // TransferStep is the part of a unit of work that a TransferReq asks for.
@@ -83,4 +92,8 @@ type TransferResult struct {
 	Last *MoveKey
 	// BackedOut is set if the unit stopped after a get, which raised backout counts.
 	BackedOut bool
+	// KeptBackedOut counts the messages that stay only because of KeepBackedOut.
+	KeptBackedOut int
+	// Undone lists the messages that this unit has backed out, once for each backout.
+	Undone []MoveKey
 }

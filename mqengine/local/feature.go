@@ -31,6 +31,9 @@ const (
 	FeatureSteps
 	// FeatureTriggers is QueueAttributes.TrigType, InitQ, Process, TrigDepth and Created in samples.
 	FeatureTriggers
+	// FeatureBacklog is BesideReaders and KeepBackedOut of both requests, TransferReq.ListUndone and
+	// OwnBackouts, and the fields of the results that answer them.
+	FeatureBacklog
 
 	// AllFeatures are those that this build has.
 	AllFeatures = 1<<iota - 1
@@ -51,6 +54,20 @@ var errNoChangeLog = &mqi.Error{
 var errNoSteps = &mqi.Error{
 	CompCode: mqi.MQCC_FAILED, Reason: mqi.MQRC_FUNCTION_NOT_SUPPORTED,
 	Detail: "situationd-mqi is of an older release, with which moved messages cannot be recorded; install it from the same release as situationd",
+}
+
+// withoutBacklog returns a request without the fields of FeatureBacklog. An older side then moves
+// messages as its release did.
+func withoutBacklog(req api.Request) api.Request {
+	switch q := req.(type) {
+	case api.MoveReq:
+		q.KeepBackedOut, q.BesideReaders = false, false
+		return q
+	case api.TransferReq:
+		q.KeepBackedOut, q.BesideReaders, q.ListUndone, q.OwnBackouts = false, false, false, nil
+		return q
+	}
+	return req
 }
 
 // appendMoveFate appends what FeatureFate added to the result of a move.

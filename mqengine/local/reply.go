@@ -80,6 +80,9 @@ func AppendReply(b []byte, rep *Reply) ([]byte, error) {
 		b = appendMoveResult(append(b, byte(resultMove)), res)
 		if rep.Features&FeatureFate != 0 {
 			b = appendMoveFate(b, res)
+			if res.KeptBackedOut > 0 { // asked for, so it is understood
+				b = wire.AppendInt(b, int64(res.KeptBackedOut))
+			}
 		}
 		return b, nil
 	case *api.InstancesResult:
@@ -153,6 +156,9 @@ func decodeReply(r *wire.Reader, names Interner) (Reply, error) {
 		if r.Err() == nil && r.Len() > 0 {
 			rep.Features |= FeatureFate
 			readMoveFate(r, res)
+		}
+		if r.Err() == nil && r.Len() > 0 {
+			res.KeptBackedOut = int(r.Int32())
 		}
 		rep.Result = res
 	case resultInstances:

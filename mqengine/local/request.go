@@ -218,7 +218,8 @@ func appendMove(b []byte, q *api.MoveReq) []byte {
 	for i := range q.Skip {
 		b = appendMoveKey(b, &q.Skip[i])
 	}
-	hasSteps := q.Plan || len(q.Only) > 0
+	hasBacklog := q.KeepBackedOut || q.BesideReaders
+	hasSteps := q.Plan || len(q.Only) > 0 || hasBacklog
 	if q.Run == 0 && len(q.Room) == 0 && !hasSteps {
 		return b
 	}
@@ -231,6 +232,9 @@ func appendMove(b []byte, q *api.MoveReq) []byte {
 	}
 	if hasSteps {
 		b = appendMoved(wire.AppendBool(b, q.Plan), q.Only)
+	}
+	if hasBacklog {
+		b = wire.AppendBool(wire.AppendBool(b, q.KeepBackedOut), q.BesideReaders)
 	}
 	return b
 }
@@ -259,6 +263,9 @@ func readMove(r *wire.Reader) api.MoveReq {
 	}
 	if r.Err() == nil && r.Len() > 0 {
 		q.Plan, q.Only = r.Bool(), readMoved(r)
+	}
+	if r.Err() == nil && r.Len() > 0 {
+		q.KeepBackedOut, q.BesideReaders = r.Bool(), r.Bool()
 	}
 	return q
 }

@@ -118,6 +118,9 @@ func (p *SocketPort) send(tag uint64, req api.Request, body []byte) error {
 	if transfer, ok := req.(api.TransferReq); ok && transfer.Step != api.TransferWhole && p.has&FeatureSteps == 0 {
 		return errNoSteps
 	}
+	if p.has&FeatureBacklog == 0 {
+		req = withoutBacklog(req)
+	}
 	if in, ok := req.(api.InstancesReq); ok && p.has&FeatureHeard == 0 {
 		in.Heard = false
 		req = in

@@ -28,10 +28,7 @@ func appendTransfer(b []byte, q *api.TransferReq) []byte {
 	for _, v := range [...]bool{q.Start, q.Nonpersistent, q.DryRun} {
 		b = wire.AppendBool(b, v)
 	}
-	b = wire.AppendUint(b, uint64(len(q.Skip)))
-	for i := range q.Skip {
-		b = appendMoveKey(b, &q.Skip[i])
-	}
+	b = appendMoveKeys(b, q.Skip)
 	b = wire.AppendString(b, q.ToQMgr)
 	b = appendOptionalKey(b, q.After)
 	b = wire.AppendInt(b, int64(q.MaxLength))
@@ -40,10 +37,37 @@ func appendTransfer(b []byte, q *api.TransferReq) []byte {
 	for _, name := range q.BindTo {
 		b = wire.AppendString(b, name)
 	}
-	if q.Step != api.TransferWhole { // only to a helper with FeatureSteps
+	hasBacklog := q.KeepBackedOut || q.BesideReaders || q.ListUndone || len(q.OwnBackouts) > 0
+	if q.Step != api.TransferWhole || hasBacklog { // only to a helper with FeatureSteps
 		b = append(b, byte(q.Step))
 	}
+	if hasBacklog {
+		for _, v := range [...]bool{q.KeepBackedOut, q.BesideReaders, q.ListUndone} {
+			b = wire.AppendBool(b, v)
+		}
+		b = appendMoveKeys(b, q.OwnBackouts)
+	}
 	return b
+}
+
+func appendMoveKeys(b []byte, keys []api.MoveKey) []byte {
+	b = wire.AppendUint(b, uint64(len(keys)))
+	for i := range keys {
+		b = appendMoveKey(b, &keys[i])
+	}
+	return b
+}
+
+func readMoveKeys(r *wire.Reader) []api.MoveKey {
+	n := r.Count(2*len(mqi.MsgId{}) + 1)
+	if n == 0 {
+		return nil
+	}
+	keys := make([]api.MoveKey, n)
+	for i := range keys {
+		readMoveKey(r, &keys[i])
+	}
+	return keys
 }
 
 func appendOptionalKey(b []byte, k *api.MoveKey) []byte {
@@ -86,18 +110,16 @@ func readRejections(r *wire.Reader) []api.Rejection {
 
 func readTransfer(r *wire.Reader) api.TransferReq {
 	q := api.TransferReq{From: r.String(), To: r.String(), Max: int(r.Int32()), Start: r.Bool(), Nonpersistent: r.Bool(), DryRun: r.Bool()}
-	if n := r.Count(2*len(mqi.MsgId{}) + 1); n > 0 {
-		q.Skip = make([]api.MoveKey, n)
-		for i := range q.Skip {
-			readMoveKey(r, &q.Skip[i])
-		}
-	}
+	q.Skip = readMoveKeys(r)
 	q.ToQMgr, q.After, q.MaxLength, q.Rejections = r.String(), readOptionalKey(r), int(r.Int32()), readRejections(r)
 	for range r.Count(1) {
 		q.BindTo = append(q.BindTo, r.String())
 	}
 	if r.Err() == nil && r.Len() > 0 {
 		q.Step = api.TransferStep(r.Byte())
+	}
+	if r.Err() == nil && r.Len() > 0 {
+		q.KeepBackedOut, q.BesideReaders, q.ListUndone, q.OwnBackouts = r.Bool(), r.Bool(), r.Bool(), readMoveKeys(r)
 	}
 	return q
 }
@@ -138,7 +160,11 @@ func appendTransferResult(b []byte, res *api.TransferResult) []byte {
 	b = wire.AppendBool(b, res.More)
 	b = appendRejections(b, res.Rejections)
 	b = appendOptionalKey(b, res.Last)
-	return wire.AppendBool(b, res.BackedOut)
+	b = wire.AppendBool(b, res.BackedOut)
+	if res.KeptBackedOut > 0 || len(res.Undone) > 0 { // asked for, so it is understood
+		b = appendMoveKeys(wire.AppendInt(b, int64(res.KeptBackedOut)), res.Undone)
+	}
+	return b
 }
 
 func readTransferResult(r *wire.Reader) *api.TransferResult {
@@ -148,5 +174,8 @@ func readTransferResult(r *wire.Reader) *api.TransferResult {
 	}
 	res.Stopped, res.Reason, res.More = r.String(), mqi.Reason(r.Int32()), r.Bool()
 	res.Rejections, res.Last, res.BackedOut = readRejections(r), readOptionalKey(r), r.Bool()
+	if r.Err() == nil && r.Len() > 0 {
+		res.KeptBackedOut, res.Undone = int(r.Int32()), readMoveKeys(r)
+	}
 	return res
 }

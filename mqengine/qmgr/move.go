@@ -48,7 +48,7 @@ type planned struct {
 }
 
 // stayed counts the messages that may not move.
-type stayed struct{ addressed, bound, grouped, poison, returned, tooLong int }
+type stayed struct{ addressed, bound, grouped, poison, returned, tooLong, backedOut int }
 
 func (ss *sessions) moveCall(fx *Effects, c *conn, tag uint64, req *MoveReq) {
 	if req.Max < 1 || req.Max > maxMoveUnit || req.Group < 0 || req.Group > maxMoveUnit {
@@ -71,10 +71,13 @@ func (ss *sessions) moveCall(fx *Effects, c *conn, tag uint64, req *MoveReq) {
 	if req.Until == 0 {
 		v.res.Horizon = ss.queues.seq
 	}
-	if !from.attr.get {
+	switch {
+	case !from.attr.get:
 		v.stop(mqi.MQRC_GET_INHIBITED)
+	case req.BesideReaders && from.exclusive:
+		v.stop(mqi.MQRC_OBJECT_IN_USE)
 	}
-	if from.attr.get || req.DryRun {
+	if v.res.Stopped == "" || req.DryRun {
 		ss.runMove(fx, v)
 	}
 	ss.finishMove(v, c)
@@ -116,6 +119,7 @@ func (ss *sessions) runMove(fx *Effects, v *move) {
 	ss.carryOut(fx, v)
 	r, n := v.res, v.stayed
 	r.Addressed, r.Bound, r.Grouped, r.Poison, r.Returned, r.TooLong = n.addressed, n.bound, n.grouped, n.poison, n.returned, n.tooLong
+	r.KeptBackedOut = n.backedOut
 }
 
 // name is what the cluster is asked for.
@@ -177,6 +181,8 @@ func (v *move) eligible(msg *message, ms int64) []*message {
 		v.stayed.poison++
 	case v.came(msg):
 		v.stayed.returned++
+	case v.keptBackedOut(msg):
+		v.stayed.backedOut++
 	case msg.grouped() || msg.segment():
 		return v.family(msg, ms)
 	default:
@@ -190,6 +196,11 @@ func (v *move) eligible(msg *message, ms int64) []*message {
 func (v *move) poison(msg *message) bool {
 	limit := v.from.attr.boThresh
 	return limit > 0 && msg.md.BackoutCount >= limit
+}
+
+// keptBackedOut reports whether the message stays because it may have ended the application that backed it out.
+func (v *move) keptBackedOut(msg *message) bool {
+	return v.req.KeepBackedOut && msg.md.BackoutCount > 0
 }
 
 func (v *move) came(msg *message) bool {

@@ -58,7 +58,7 @@ func (v *move) family(msg *message, ms int64) []*message {
 func (v *move) allJoin(list []*message, ms int64) bool {
 	for _, msg := range list {
 		if !msg.available() || msg.expired(ms) || msg.seq > v.res.Horizon || msg.addressed ||
-			msg.bind == bindOnOpen && !v.req.EvenIfBound || v.poison(msg) || v.came(msg) {
+			msg.bind == bindOnOpen && !v.req.EvenIfBound || v.poison(msg) || v.came(msg) || v.keptBackedOut(msg) {
 			return false
 		}
 	}

@@ -1,0 +1,145 @@
+package backend
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/situationd/situationd/redistribute"
+)
+
+// paceRetention is how long the paces of a queue outlive its last run, as a multiple of max_wait. Later, the
+// targets may have other readers.
+const paceRetention = 5
+
+// paceMemory keeps the paces of each queue from one run to the next. A new run therefore waits for the last
+// portion of the run before it, and need not begin with one message again.
+type paceMemory struct {
+	mu     sync.Mutex
+	queues map[string]keptPaces
+}
+
+type keptPaces struct {
+	maxWait time.Duration
+	until   time.Time
+	paces   map[string]*redistribute.Pace // by queue manager
+}
+
+// lend hands the paces of a queue to the capacity of a run, until giveBack is called.
+func (m *paceMemory) lend(c *capacity) (giveBack func()) {
+	if c.maxWait == 0 {
+		return func() {}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	maps.DeleteFunc(m.queues, func(_ string, k keptPaces) bool { return time.Now().After(k.until) })
+	if kept := m.queues[c.queue]; kept.maxWait == c.maxWait {
+		c.paces = kept.paces
+	}
+	delete(m.queues, c.queue)
+	return func() {
+		// The next run cannot see when these messages arrive, so its looks would prove nothing.
+		maps.DeleteFunc(c.paces, func(_ string, p *redistribute.Pace) bool { return p.InTransit() })
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.queues[c.queue] = keptPaces{maxWait: c.maxWait, until: time.Now().Add(paceRetention * c.maxWait), paces: c.paces}
+	}
+}
+
+// applyPace limits a target to its portion. A target that has never given a look is not limited. The caller
+// holds c.mu.
+func (c *capacity) applyPace(t *target, report *Room) {
+	pace := c.paces[t.qmgr]
+	if t.paced = pace != nil; !t.paced {
+		return
+	}
+	switch {
+	case !pace.Helps(c.source):
+		t.free, t.behind = 0, "the messages on "+t.qmgr+" have waited more than half as long as those here"
+	case report.Polls: // it takes nothing until its next poll, and then everything
+	case pace.Slow():
+		t.free, t.behind = 0, "the instance on "+t.qmgr+" has not taken the last messages yet"
+	default:
+		t.free = min(t.free, pace.Allowance())
+	}
+}
+
+// lookIsDue reports whether the peers should be asked again. While messages are in transit, a look could not show
+// that they were taken, so it is put off once. The caller holds c.mu.
+func (c *capacity) lookIsDue(now time.Time) bool {
+	if slices.ContainsFunc(slices.Collect(maps.Values(c.paces)), (*redistribute.Pace).InTransit) {
+		return !now.Before(c.nextLook.Add(redistribute.LookInterval))
+	}
+	return !now.Before(c.nextLook)
+}
+
+// recordLooks passes the looks of new reports to the paces, and sets the time of the next look. The request for
+// the reports began at asked. The caller holds c.mu.
+func (c *capacity) recordLooks(reports []Room, asked time.Time) {
+	var newest time.Time
+	for i := range reports {
+		r := &reports[i]
+		switch {
+		case r.Unserved:
+			delete(c.paces, r.QMgr) // its next reader may be slower
+		case r.Look != nil:
+			if c.paces[r.QMgr] == nil {
+				c.paces[r.QMgr] = redistribute.NewPace(c.maxWait)
+			}
+			c.paces[r.QMgr].Observe(*r.Look)
+			if r.Look.At.After(newest) {
+				newest = r.Look.At
+			}
+		}
+		if pace := c.paces[r.QMgr]; pace != nil {
+			c.unreported[r.QMgr] = max(c.unreported[r.QMgr], pace.Unseen())
+		}
+	}
+	if newest.IsZero() {
+		newest = asked
+	}
+	// A look may have begun as late as its answer came. Until an interval after that, its daemon repeats it.
+	c.nextLook = newest.Add(time.Since(asked) + redistribute.LookInterval)
+}
+
+// readSource reads the age of the oldest message that waits here, if a target has one to compare it with.
+func (c *capacity) readSource(ctx context.Context) {
+	c.mu.Lock()
+	needed := slices.ContainsFunc(slices.Collect(maps.Values(c.paces)), func(p *redistribute.Pace) bool { return p.Oldest() > 0 })
+	c.mu.Unlock()
+	if !needed {
+		return
+	}
+	source := c.lookAtSource(ctx)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.source = source
+}
+
+// setPause pauses the run until the next look, if only a look can allow one of its targets more messages.
+func (c *capacity) setPause(s *redistribute.State, targets []target) {
+	i := slices.IndexFunc(targets, func(t target) bool { return t.paced })
+	if i < 0 || len(usableTargets(targets)) > 0 {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	s.PausedUntil, s.PauseReason = c.nextLook, targets[i].obstacle(true)
+}
+
+// setReaders records whether the run moves messages from behind a reader. That needs a report from the target:
+// without one, the target's reader may be no better.
+func (c *capacity) setReaders(readers int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.besideReader = c.backlog && readers > 0
+}
+
+// isBesideReader returns the result of setReaders.
+func (c *capacity) isBesideReader() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.besideReader
+}

@@ -1,0 +1,108 @@
+package backend
+
+import (
+	"encoding/binary"
+	"errors"
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/mqengine/api"
+)
+
+// maxOwnBackouts limits the backouts that are remembered for a queue. Beyond it the oldest count as a reader's.
+const maxOwnBackouts = 1000
+
+// ownBackouts remembers the messages whose backout count the mover has raised, once for each backout. IBM MQ does
+// not show who backed a message out, and a rule moves no message that a reader has backed out.
+//
+// Each queue with such messages has a file, so that the knowledge outlives a killed daemon. The files are not synced:
+// if a power failure loses one, its messages stay on their queue and the status names them.
+type ownBackouts struct {
+	dir    string // blank to keep the lists in memory only
+	logger hclog.Logger
+
+	mu     sync.Mutex
+	queues map[string][]api.MoveKey
+}
+
+// KeepBackoutsIn sets the folder in which the Mover records its own backouts. Call it before the first run.
+func (m *Mover) KeepBackoutsIn(dir string, logger hclog.Logger) {
+	m.ibm.backouts.dir, m.ibm.backouts.logger = dir, logger
+}
+
+func (b *ownBackouts) path(queue string) string {
+	return filepath.Join(b.dir, url.PathEscape(queue)+".ids")
+}
+
+// of returns the backouts of a queue. The caller must not change the list.
+func (b *ownBackouts) of(queue string) []api.MoveKey {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if keys, ok := b.queues[queue]; ok || b.dir == "" {
+		return keys
+	}
+	data, err := os.ReadFile(b.path(queue))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		b.logger.Warn("cannot read which messages the mover has backed out; they stay on their queue", "queue", queue, "error", err)
+	}
+	keys := make([]api.MoveKey, min(len(data)/binary.Size(api.MoveKey{}), maxOwnBackouts))
+	if _, err := binary.Decode(data, binary.BigEndian, keys); err != nil {
+		keys = nil
+	}
+	b.queues[queue] = keys
+	return keys
+}
+
+// set replaces the backouts of a queue.
+func (b *ownBackouts) set(queue string, keys []api.MoveKey) {
+	keys = keys[max(len(keys)-maxOwnBackouts, 0):]
+	b.mu.Lock()
+	unchanged := slices.Equal(b.queues[queue], keys)
+	b.queues[queue] = keys
+	b.mu.Unlock()
+	if unchanged || b.dir == "" {
+		return
+	}
+	if err := b.write(b.path(queue), keys); err != nil {
+		b.logger.Warn("cannot record which messages the mover has backed out; after a restart they stay on their queue", "queue", queue, "error", err)
+	}
+}
+
+// write replaces a file, or removes it if there are no keys. Only one run at a time writes the file of a queue.
+func (b *ownBackouts) write(path string, keys []api.MoveKey) error {
+	if len(keys) == 0 {
+		return os.RemoveAll(path)
+	}
+	data, err := binary.Append(nil, binary.BigEndian, keys)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(os.MkdirAll(b.dir, 0o700), os.WriteFile(path+".new", data, 0o600)); err != nil {
+		return err
+	}
+	return os.Rename(path+".new", path)
+}
+
+// during runs a unit of work that is expected to get the planned messages, and records its backouts. If the
+// helper or the daemon dies, no answer lists them. So the planned messages count as backed out until it comes.
+func (b *ownBackouts) during(queue string, planned []api.Moved, unit func() (*api.TransferResult, error)) (*api.TransferResult, error) {
+	before := b.of(queue)
+	presumed := slices.Clone(before)
+	for i := range planned {
+		presumed = append(presumed, planned[i].Key)
+	}
+	b.set(queue, presumed)
+	res, err := unit()
+	if err == nil {
+		b.set(queue, slices.DeleteFunc(slices.Concat(before, res.Undone), func(key api.MoveKey) bool {
+			return slices.ContainsFunc(res.Moved, func(m api.Moved) bool { return m.Key == key })
+		}))
+	}
+	return res, err
+}

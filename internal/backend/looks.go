@@ -1,0 +1,113 @@
+package backend
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/redistribute"
+)
+
+const (
+	// maxSingleLooks is the number of queues that get an inquiry of their own. If more are in demand, they share
+	// one inquiry with a generic name.
+	maxSingleLooks = 4
+	// demandTTL is how long a queue stays in demand after a request for it.
+	demandTTL = 10 * time.Second
+)
+
+// Look is the state of a queue at one moment.
+type Look = redistribute.Look
+
+// Looker reads the depth, the readers and the age of the oldest message of local queues, for the runs that move
+// messages to or from them. It repeats an inquiry once in redistribute.LookInterval at most, however many runs ask.
+type Looker struct {
+	link *Link
+
+	sem       chan struct{} // guards the fields below; not a mutex, because it is held across commands
+	demand    map[string]time.Time
+	inquiries map[string]inquiry // by exact or generic name
+}
+
+// inquiry is the answer to one DISPLAY QSTATUS.
+type inquiry struct {
+	at    time.Time
+	looks map[string]Look // by queue
+}
+
+// NewLooker returns a Looker for the queue manager behind link.
+func NewLooker(link *Link) *Looker {
+	return &Looker{link: link, sem: make(chan struct{}, 1), demand: map[string]time.Time{}, inquiries: map[string]inquiry{}}
+}
+
+// Look returns the state of a local queue, or false if it cannot be read. likely, if not nil, lists the queues
+// that may be asked for next. A shared inquiry covers them too.
+func (l *Looker) Look(ctx context.Context, queue string, likely func() []string) (Look, bool) {
+	asked := time.Now()
+	select {
+	case l.sem <- struct{}{}:
+		defer func() { <-l.sem }()
+	case <-ctx.Done():
+		return Look{}, false
+	}
+	l.demand[queue] = asked
+	maps.DeleteFunc(l.inquiries, func(_ string, in inquiry) bool { return asked.Sub(in.at) >= redistribute.LookInterval })
+	var newest inquiry
+	for name, in := range l.inquiries {
+		if ibmmq.Covers(name, queue) && in.at.After(newest.at) {
+			newest = in
+		}
+	}
+	if newest.at.IsZero() {
+		name := l.nameFor(queue, likely)
+		newest = l.inquire(ctx, name)
+		l.inquiries[name] = newest // a failure is not repeated any sooner
+	}
+	look, ok := newest.looks[queue]
+	return look, ok
+}
+
+// nameFor returns the exact or generic name with which to inquire about a queue.
+func (l *Looker) nameFor(queue string, likely func() []string) string {
+	maps.DeleteFunc(l.demand, func(_ string, at time.Time) bool { return time.Since(at) > demandTTL })
+	if len(l.demand) <= maxSingleLooks {
+		return queue
+	}
+	queues := slices.Collect(maps.Keys(l.demand))
+	if likely != nil {
+		queues = append(queues, likely()...)
+	}
+	names := ibmmq.Generic(queues, 1)
+	if names[0] == "*" { // it would include queues that the daemon may not display
+		names = ibmmq.Generic(queues, maxSingleLooks)
+	}
+	return names[slices.IndexFunc(names, func(name string) bool { return ibmmq.Covers(name, queue) })]
+}
+
+// inquire runs one DISPLAY QSTATUS. Queues that it cannot read are missing from the result.
+func (l *Looker) inquire(ctx context.Context, name string) inquiry {
+	in := inquiry{at: time.Now(), looks: map[string]Look{}}
+	conn, _, err := l.link.Conn()
+	if err != nil {
+		return in
+	}
+	rows, err := query(ctx, conn, "QSTATUS", name, "CURDEPTH", "IPPROCS", "MSGAGE")
+	if err != nil {
+		l.link.logger.Debug("cannot read the status of a queue for a move", "queue", name, "error", err)
+	}
+	for _, row := range rows {
+		depth, err := strconv.Atoi(strings.TrimSpace(row["CURDEPTH"]))
+		if err != nil {
+			continue
+		}
+		age, err := strconv.Atoi(strings.TrimSpace(row["MSGAGE"])) // blank without MONQ
+		in.looks[row["QUEUE"]] = Look{
+			At: in.at, Depth: depth, Readers: numberOrZero(row["IPPROCS"]), Oldest: time.Duration(age) * time.Second, AgeKnown: err == nil && age >= 0,
+		}
+	}
+	return in
+}

@@ -1,0 +1,116 @@
+package redistribute
+
+import "time"
+
+// LookInterval is the shortest time between two looks at a target.
+const LookInterval = time.Second
+
+// Look is the state of a target's queue at one moment, as its daemon has read it for a run.
+type Look struct {
+	At             time.Time
+	Depth, Readers int
+	// Oldest is the age of the oldest message, rounded down to seconds. It is only valid with AgeKnown.
+	Oldest   time.Duration
+	AgeKnown bool
+}
+
+// Pace sends messages to one target as fast as its readers take them. The target gets one portion, and the
+// next when a Look shows that it has taken the last. A portion may span several units of work, and several
+// runs. Pace has no clock and no I/O.
+type Pace struct {
+	maxWait time.Duration
+	look    Look // the latest
+	size    int  // messages in a portion
+
+	// The current portion:
+	sent      int
+	base      int       // the target's depth without the portion
+	firstSent time.Time // when its first messages left
+	arrived   time.Time // when its last messages had arrived; zero until then
+	misses    int       // looks since then that found it waiting
+}
+
+// NewPace returns the Pace of a target about which nothing is known. Its first portion is one message.
+func NewPace(maxWait time.Duration) *Pace { return &Pace{maxWait: maxWait, size: 1} }
+
+// Allowance returns the number of messages that the current portion still lacks.
+func (p *Pace) Allowance() int { return max(p.size-p.sent, 0) }
+
+// Sent records messages that have left for the target.
+func (p *Pace) Sent(now time.Time, n int) {
+	if p.sent == 0 {
+		p.firstSent = now
+	}
+	p.sent, p.arrived, p.misses = p.sent+n, time.Time{}, 0
+}
+
+// Arrived records that no message is in transit.
+func (p *Pace) Arrived(now time.Time) {
+	if p.arrived.IsZero() {
+		p.arrived = now
+	}
+}
+
+// InTransit reports whether messages have left whose arrival is not recorded.
+func (p *Pace) InTransit() bool { return p.sent > 0 && p.arrived.IsZero() }
+
+// Unseen returns the number of sent messages that the depth of the latest Look may lack.
+func (p *Pace) Unseen() int {
+	if p.arrived.IsZero() || p.look.At.Before(p.arrived) {
+		return p.sent
+	}
+	return 0
+}
+
+// Observe records a Look. If the target has taken its portion, the next one may follow.
+func (p *Pace) Observe(l Look) {
+	if l.At.Sub(p.look.At) < LookInterval/2 {
+		return // the target's daemon has repeated its last look
+	}
+	wasSlow := p.Slow()
+	p.look = l
+	switch {
+	case p.sent == 0:
+		p.base = l.Depth
+	case p.Unseen() > 0: // a queue that the portion has not reached looks as if it had been taken
+	case l.AgeKnown && l.Oldest+time.Second <= l.At.Sub(p.arrived):
+		p.resize(p.sent, wasSlow)
+		p.base = l.Depth
+	case l.Depth-p.base <= p.sent/4: // the last quarter keeps the reader busy until the next portion arrives
+		p.resize(p.sent-max(l.Depth-p.base, 0), wasSlow)
+		p.base = min(p.base, l.Depth)
+	default:
+		p.misses++
+	}
+}
+
+// resize ends the current portion, of which the target has taken the given number, and sets the size of the next.
+func (p *Pace) resize(taken int, slow bool) {
+	aim, took := p.maxWait/12, p.look.At.Sub(p.arrived)
+	switch {
+	case slow:
+		p.size = max(p.sent/2, 1)
+	case took <= aim || p.misses == 0 && took <= 2*LookInterval:
+		// Each idle reader takes one message at once, however slow it is. The others show the rate.
+		rate := float64(taken-p.look.Readers) / max(p.look.At.Sub(p.firstSent), LookInterval).Seconds()
+		p.size = max(p.size, 2*p.sent, int(rate*aim.Seconds()))
+	}
+	p.sent, p.misses = 0, 0
+}
+
+// Slow reports whether the current portion takes longer than two looks, and longer than a sixth of max_wait.
+func (p *Pace) Slow() bool {
+	return p.misses >= 2 && p.look.At.Sub(p.arrived)+LookInterval > p.maxWait/6
+}
+
+// Oldest returns how long the target's oldest message had waited at the latest Look; 0 if that is unknown.
+func (p *Pace) Oldest() time.Duration {
+	if !p.look.AgeKnown {
+		return 0
+	}
+	return p.look.Oldest
+}
+
+// Helps reports whether a move to the target shortens the wait of messages. The Look describes their own queue.
+// The target's oldest message must be at most half as old as theirs. If an age is unknown, every target helps.
+func (p *Pace) Helps(source Look) bool { return !source.AgeKnown || 2*p.Oldest() <= source.Oldest }
