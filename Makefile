@@ -32,7 +32,7 @@ integration: ## the tests that need Debian's prometheus and prometheus-alertmana
 openmq: ## examples/openmq on three real brokers in a network namespace (needs Maven, a JDK, unshare and ip)
 	$(GO) test -tags integration ./cmd/situationd -count=1 -v -run TestOpenMQCluster -openmq.cluster -timeout 20m
 
-gameday: ## the named outages with all contenders; ARGS='-o markdown' or '-outages 6a -contenders backlog -trace', SEED=n; draws bin/gameday.svg
+gameday: ## the named outages, beside other watchdogs; ARGS='-o markdown' or '-outages 6a -contenders backlog -trace', SEED=n; draws bin/gameday.svg
 	@$(GO) test -c -o $(BIN)/gameday ./internal/e2e/gameday
 	@cd internal/e2e/gameday && SITUATIOND_SEED=$(or $(SEED),$(SITUATIOND_SEED)) $(CURDIR)/$(BIN)/gameday -test.run GameDay -o table -picture $(CURDIR)/$(BIN)/gameday.svg $(ARGS)
 

@@ -1,6 +1,6 @@
 // Package gameday plays outages of an MQ cluster and measures how long requests wait: without a
-// watchdog, with a model of IBM's sample AMQSCLM, with situationd, and with an ideal watchdog.
-// `make gameday` runs it; docs/performance.md has the table, the method and the limits.
+// watchdog, with a model of IBM's sample AMQSCLM, with situationd, with an ideal watchdog, and with one
+// shared queue. `make gameday` runs it; docs/performance.md has the table, the method and the limits.
 //
 // Each play is one bubble of testing/synctest, so time is virtual, and the code is test code. The
 // daemons are the real ones with `connect: mqi`, real files and the defaults that users get. Only
@@ -8,5 +8,6 @@
 //
 // At every sample, console_test.go compares the headline and the destinations of each console with the cluster.
 //
-// Start with outages_test.go, which lists the outages and their targets, and play_test.go.
+// Start with outages_test.go and workloads_test.go, which list the outages. play_test.go plays one of
+// them, and targets_test.go compares the plays.
 package gameday

@@ -17,7 +17,7 @@ import (
 )
 
 var (
-	format     = flag.String("o", "", "play every contender, and print the results as `table`, json or markdown")
+	format     = flag.String("o", "", "compare the contenders, and print the results as `table`, json or markdown")
 	only       = flag.String("outages", "", "play only the outages whose id or number matches this `regexp`; m7 is the mixture of seed 7")
 	field      = flag.String("contenders", "", "play only the contenders with these `ids`, separated by commas, and those that they are compared with")
 	phaseCount = flag.Int("phases", 1, "play each contender at so many phases of its clock, 1 to 3")
@@ -94,11 +94,13 @@ func chooseOutages(most cost) ([]*outage, error) {
 // chooseGames returns the games that the flags ask for.
 func chooseGames(seed uint64) ([]*game, error) {
 	most, usual := large, contenders
-	if *format == "" {
+	switch {
+	case *format == "table": // the gate: article.yaml has no targets, and would take a quarter of its time
+		usual = slices.DeleteFunc(slices.Clone(contenders), func(c *contender) bool { return c == article })
+	case *format == "" && *only != "":
+		usual = []*contender{byPriority, withBacklog, byPut}
+	case *format == "":
 		most, usual = cheap, []*contender{byPriority}
-		if *only != "" {
-			usual = []*contender{byPriority, withBacklog, byPut}
-		}
 	}
 	if digits, isMixture := strings.CutPrefix(*only, "m"); isMixture {
 		seed, err := strconv.ParseUint(digits, 10, 64)

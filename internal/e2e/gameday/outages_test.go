@@ -74,7 +74,7 @@ var failures = []*outage{
 	{id: "2a", name: "a server with 3 of 6 queues dies", noneLate: true, site: site{queues: 6, every: 4 * time.Second}, script: serverDies(outageTime)},
 	{
 		id: "2b", name: "a server with 300 of 600 queues dies", noneLate: true, cost: large,
-		site: site{queues: 600, every: 20 * time.Second}, script: serverDies(2 * time.Minute),
+		site: site{queues: 600, every: 10 * time.Second}, script: serverDies(2 * time.Minute),
 	},
 	{id: "3", name: "a host is lost; later a reader dies elsewhere", noneLate: true, site: site{instances: 3}, script: func(p *play) {
 		p.loseHost(p.instances[2])

@@ -26,12 +26,16 @@ func withSurvey(c *contender) *contender {
 	return &out
 }
 
-// TestSurveyChangesNothing plays outages with and without the survey. With -outages it plays all that are not large.
+// TestSurveyChangesNothing plays outages with and without the survey. With -outages it plays those that match and are cheap.
 func TestSurveyChangesNothing(t *testing.T) {
 	seed := testseed.Seed(t)
 	list, field := outages[:1], []*contender{byPriority}
 	if *only != "" {
-		list = slices.DeleteFunc(slices.Clone(outages), func(o *outage) bool { return o.cost > cheap })
+		named, err := chooseOutages(cheap)
+		if err != nil {
+			t.Fatal(err)
+		}
+		list = slices.DeleteFunc(named, func(o *outage) bool { return o.cost > cheap })
 		field = append(field, byPut)
 	}
 	for _, o := range list {
