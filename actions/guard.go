@@ -284,7 +284,7 @@ func requiredInstances(a *situations.Action, g *situations.GuardLimits, row *sit
 	if a.AllowLast || lever.isQueuePriority() && !g.AvailableSet {
 		return 0
 	}
-	return g.Need(len(row.Instances))
+	return g.Need(row.InstanceCount())
 }
 
 // allowsLast reports whether the rule states that the last instance may be lowered.

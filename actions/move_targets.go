@@ -105,11 +105,9 @@ func activeReaders(in *situations.Instance) (n int, known bool) {
 // readersElsewhere counts the readers that serve other instances, according to the peers.
 func readersElsewhere(row *situations.Row) int {
 	total := 0
-	for i := range row.Instances {
-		if in := &row.Instances[i]; !in.Local {
-			n, _ := activeReaders(in)
-			total += n
-		}
+	for in := range row.OtherInstances() {
+		n, _ := activeReaders(in)
+		total += n
 	}
 	return total
 }

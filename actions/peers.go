@@ -39,6 +39,7 @@ type witnessQuery struct {
 // witnesses are not among them, so their instances stay.
 func decideByWitnesses(q *witnessQuery, reply *PeerLook) (peerDecision, string) {
 	row := applyPeerReports(q.row, reply.Instances, q.servedOnly)
+	row.V6 = row.V6 || q.lever.V6
 	if ready := ReadyElsewhere(row, q.lever); ready < q.need {
 		state := "could be chosen"
 		if q.servedOnly {
@@ -50,7 +51,7 @@ func decideByWitnesses(q *witnessQuery, reply *PeerLook) (peerDecision, string) 
 	// countWitnesses counts the ready instances whose daemon answered, and published either no intent
 	// or a harmless intent.
 	countWitnesses := func(harmless func(*PeerIntent) bool) int {
-		return readyAmong(row, q.lever, func(in *situations.Instance) bool {
+		return situations.ReadyAmong(&row, q.lever.Lever, func(in *situations.Instance) bool {
 			intent := intentOf(reply.Intents, in)
 			return reportOf(reply.Instances, in) != nil && (intent == nil || harmless(intent))
 		})
@@ -73,8 +74,8 @@ func decideByWitnesses(q *witnessQuery, reply *PeerLook) (peerDecision, string) 
 // describeMissingWitnesses names the instances without a witness, and the peers that cannot be witnesses.
 func describeMissingWitnesses(row *situations.Row, reply *PeerLook, found, need int) string {
 	var names []string
-	for i := range row.Instances {
-		if in := &row.Instances[i]; !in.Local && reportOf(reply.Instances, in) == nil && !slices.Contains(names, in.QMgr) {
+	for in := range row.OtherInstances() {
+		if reportOf(reply.Instances, in) == nil {
 			names = append(names, in.QMgr)
 		}
 	}
@@ -109,23 +110,6 @@ func applyPeerReports(row *situations.Row, reports []PeerInstance, servedOnly bo
 		}
 	}
 	return out
-}
-
-// readyAmong is like ReadyElsewhere, but counts only the instances for which include returns true. The
-// other instances still take part in the comparison of ranks. A queue manager that shares the queue in
-// several clusters counts once.
-func readyAmong(row situations.Row, lever Lever, include func(*situations.Instance) bool) int {
-	row.Instances = slices.Clone(row.Instances)
-	counted := map[string]bool{}
-	for i := range row.Instances {
-		in := &row.Instances[i]
-		if !takesPuts(in) {
-			continue
-		}
-		in.Reachable = !counted[in.QMgr] && include(in)
-		counted[in.QMgr] = counted[in.QMgr] || in.Reachable
-	}
-	return ReadyElsewhere(row, lever)
 }
 
 // takesPuts reports whether an instance is on another queue manager, and can receive messages from

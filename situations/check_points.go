@@ -137,8 +137,8 @@ func (p *testValues) row(choice []int) Row {
 		n, _ := strconv.Atoi(text) // testValuesFor produced this text from a number
 		switch {
 		case attr.Group == GroupQueue && attr.bit == readyBit:
-			for range n {
-				row.Instances = append(row.Instances, Instance{Put: true, Reachable: true, ClwlRank: 9, ClwlPrty: 9, ReadersKnown: true})
+			for other := range n {
+				row.Instances = append(row.Instances, Instance{QMgr: strconv.Itoa(other), Put: true, Reachable: true, ClwlRank: 9, ClwlPrty: 9, ReadersKnown: true})
 			}
 		case attr.Group == GroupQueue && attr.bit == readersBit:
 			row.Instances = append(row.Instances, Instance{Readers: n, ReadersKnown: true})

@@ -108,10 +108,8 @@ func (e *evaluation) readyElsewhere() int {
 
 func (e *evaluation) readersElsewhere() int {
 	n := 0
-	for i := range e.row.Instances {
-		if x := &e.row.Instances[i]; !x.Local {
-			n += x.Readers
-		}
+	for x := range e.row.OtherInstances() {
+		n += x.Readers
 	}
 	return n
 }

@@ -1,5 +1,7 @@
 package situations
 
+import "iter"
+
 // Lever is the attribute that a rule lowers when it opens. READY_ELSEWHERE counts the
 // instances above the lowered value.
 type Lever struct {
@@ -9,6 +11,43 @@ type Lever struct {
 	Channel bool
 }
 
+// eachQMgr calls yield with the first matching entry of each queue manager, until yield returns false. A queue manager
+// that shares a queue in several clusters has an entry for each of them, but only one instance.
+func eachQMgr(list []Instance, matches, yield func(*Instance) bool) {
+next:
+	for i := range list {
+		x := &list[i]
+		if !matches(x) {
+			continue
+		}
+		for j := range i {
+			if y := &list[j]; y.QMgr == x.QMgr && matches(y) {
+				continue next
+			}
+		}
+		if !yield(x) {
+			return
+		}
+	}
+}
+
+// OtherInstances yields the instances on other queue managers, one for each queue manager.
+func (r *Row) OtherInstances() iter.Seq[*Instance] {
+	return func(yield func(*Instance) bool) {
+		eachQMgr(r.Instances, func(x *Instance) bool { return !x.Local }, yield)
+	}
+}
+
+// InstanceCount counts the queue managers that have an instance of the queue, including the local one.
+func (r *Row) InstanceCount() int {
+	return countQMgrs(r.Instances, func(*Instance) bool { return true })
+}
+
+func countQMgrs(list []Instance, matches func(*Instance) bool) (n int) {
+	eachQMgr(list, matches, func(*Instance) bool { n++; return true })
+	return n
+}
+
 // ReadyElsewhere counts the instances on other queue managers that the workload algorithm could choose once
 // the local instance is lowered. They must have the highest rank of all instances, including the local one.
 // They must also be put-enabled, not suspended, and behind a working channel. With a lever of rank or
@@ -16,6 +55,12 @@ type Lever struct {
 // (row.V6) remove put-disabled instances before they compare ranks. The count is meaningless while
 // row.InstancesKnown is false.
 func ReadyElsewhere(row *Row, lever Lever) int { return countReady(row, lever, nil) }
+
+// ReadyAmong is ReadyElsewhere for the instances that include accepts. The others still take part in the comparison
+// of ranks.
+func ReadyAmong(row *Row, lever Lever, include func(*Instance) bool) int {
+	return countReady(row, lever, include)
+}
 
 // countReady is ReadyElsewhere for the instances that pass a filter, which may be nil.
 func countReady(row *Row, lever Lever, filter func(*Instance) bool) int {
@@ -31,20 +76,18 @@ func countReady(row *Row, lever Lever, filter func(*Instance) bool) int {
 			topRank = higherPair(topRank, [2]int{x.ChannelRank, x.ClwlRank})
 		}
 	}
-	n := 0
-	for i := range row.Instances {
-		x := &row.Instances[i]
+	return countQMgrs(row.Instances, func(x *Instance) bool {
 		rank, prty := [2]int{x.ChannelRank, x.ClwlRank}, [2]int{x.ChannelPrty, x.ClwlPrty}
 		switch {
 		case x.Local, !x.Put, x.Suspended, !x.Reachable, rank != topRank:
 		case lever.Verb == VerbRank && rank == [2]int{local.ChannelRank, local.ClwlRank}:
 		case lever.Verb == VerbPriority && higherPair(prty, [2]int{local.ChannelPrty, local.ClwlPrty}) != prty:
 		case lever.Verb == VerbPriority && prty == [2]int{local.ChannelPrty, local.ClwlPrty}:
-		case filter == nil || filter(x):
-			n++
+		default:
+			return filter == nil || filter(x)
 		}
-	}
-	return n
+		return false
+	})
 }
 
 // afterLowering returns the local instance as it would be after lowering.

@@ -44,7 +44,8 @@ type Row struct {
 	// the inquiry failed.
 	Missing []string
 	// Instances are all instances of the cluster queue that this queue manager knows, including its
-	// own. Until the repository has answered, it is nil and InstancesKnown is false.
+	// own. Until the repository has answered, it is nil and InstancesKnown is false. An instance has an
+	// entry for each of its clusters, so count with InstanceCount or OtherInstances.
 	Instances      []Instance
 	InstancesKnown bool
 	// V6 is set if the queue manager uses the workload algorithm of MQ 6 and 7.

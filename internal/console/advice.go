@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net/url"
@@ -88,8 +89,8 @@ func isRemote(in situations.Instance) bool { return !in.Local }
 // describeReadersElsewhere names the other instances that their daemons report as served.
 func describeReadersElsewhere(row *situations.Row) Text {
 	var names []string
-	for i := 0; row != nil && i < len(row.Instances); i++ {
-		if in := &row.Instances[i]; !in.Local && in.Peer.Service == situations.ServiceServed {
+	for in := range cmp.Or(row, &situations.Row{}).OtherInstances() {
+		if in.Peer.Service == situations.ServiceServed {
 			names = append(names, in.QMgr)
 		}
 	}
@@ -415,7 +416,7 @@ func (snap *snapshot) guardAdvice(it *judgedItem, guard actions.Code) Text {
 	case actions.HoldRepository:
 		return Text{plain("Connect " + it.Key.QMgr + " to a full repository; see the "), link("cluster", "cluster"), plain(". situationd then acts by itself.")}
 	case actions.HoldLastInstance:
-		if it.row != nil && len(it.row.Instances) <= 1 {
+		if it.row != nil && it.row.InstanceCount() <= 1 {
 			return Text{plain("Start a reader on " + it.Key.QMgr + ". This is the "), link("only instance", queuePath(it.Key.Queue)), plain(".")}
 		}
 		return Text{plain("Start a reader on " + it.Key.QMgr + ", or make "), link("another instance", queuePath(it.Key.Queue)), plain(" available.")}

@@ -51,10 +51,8 @@ func (h *History) recordLevels(sample *situations.Observation) {
 			continue
 		}
 		record(row.Queue, "", localLevels(row, &env))
-		for j := range row.Instances {
-			if in := &row.Instances[j]; !in.Local {
-				record(row.Queue, in.QMgr, remoteLevels(in))
-			}
+		for in := range row.OtherInstances() {
+			record(row.Queue, in.QMgr, remoteLevels(in))
 		}
 	}
 	for _, list := range h.Series {

@@ -89,10 +89,8 @@ func (d *testDaemon) Queue(name string) (accept.Queue, bool) {
 	env, ok := row.Env.(situations.Attributes)
 	q := accept.Queue{Depth: env.CURDEPTH, Readers: env.IPPROCS}
 	q.SinceGet, q.GetKnown = time.Duration(env.LGETAGE)*time.Second, !slices.Contains(row.Missing, "LGETAGE")
-	for i := range row.Instances {
-		if !row.Instances[i].Local {
-			q.Instances++
-		}
+	for range row.OtherInstances() {
+		q.Instances++
 	}
 	return q, ok
 }

@@ -16,11 +16,7 @@ import (
 func otherInstances(sample *situations.Observation, client *peers.Client, now time.Time) (concerns []httpapi.Concern, unreported []string) {
 	for i := range sample.Rows {
 		row := &sample.Rows[i]
-		for j := range row.Instances {
-			in := &row.Instances[j]
-			if in.Local || slices.ContainsFunc(row.Instances[:j], func(o situations.Instance) bool { return o.QMgr == in.QMgr }) {
-				continue // overlapping clusters list an instance more than once
-			}
+		for in := range row.OtherInstances() {
 			report, ok := client.Latest(row.Queue, in.QMgr, in.QMID, now)
 			if !ok && !slices.Contains(unreported, in.QMgr) {
 				unreported = append(unreported, in.QMgr)

@@ -161,11 +161,7 @@ func queueStatus(latest *backend.Latest, peerClient *peers.Client, now time.Time
 			IPProcs: httpapi.Sampled(row, "IPPROCS", env.IPPROCS), OPProcs: httpapi.Sampled(row, "OPPROCS", env.OPPROCS), CurDepth: httpapi.Sampled(row, "CURDEPTH", env.CURDEPTH),
 			Put: httpapi.Sampled(row, "PUT", env.PUT), ClwlRank: httpapi.Sampled(row, "CLWLRANK", env.CLWLRANK), ClwlPrty: httpapi.Sampled(row, "CLWLPRTY", env.CLWLPRTY), AgeS: age,
 		})
-		for j := range row.Instances {
-			in := &row.Instances[j]
-			if in.Local {
-				continue
-			}
+		for in := range row.OtherInstances() {
 			if q, ok := peerClient.Latest(row.Queue, in.QMgr, in.QMID, now); ok {
 				out = append(out, httpapi.Queue{
 					Queue: q.Queue, Cluster: q.Cluster, QMgr: in.QMgr, Source: "peer",

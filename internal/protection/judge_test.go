@@ -6,6 +6,7 @@ import (
 	"go/parser"
 	"go/token"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -189,5 +190,16 @@ func TestCodes_AreInTheManual(t *testing.T) {
 	})
 	if codes == 0 {
 		t.Error("gap.go has no codes")
+	}
+}
+
+func TestJudge_OverlappingClusters_CountEachInstanceOnce(t *testing.T) {
+	t.Parallel()
+	for guard, want := range map[string]State{"1": Protected, "50%": Protected, "2": Unprotected} {
+		w := newWorld(t, 2, "availability: {queue: Q, by: put, redistribute: true, guard: {min_available: "+guard+"}}")
+		w.row.Env, w.row.Instances = w.env, slices.Repeat(w.row.Instances, 2)
+		if q := Judge(&w.Facts)[0]; q.State() != want {
+			t.Errorf("min_available: %s: %+v", guard, q.Gaps)
+		}
 	}
 }

@@ -47,13 +47,7 @@ func (c *checker) otherQMgrs(match func(*situations.Instance) bool) []string {
 func (c *checker) countReady(lever situations.Lever, match func(*situations.Instance) bool) int {
 	row := *c.row
 	row.V6 = row.V6 || c.Config.QueueManager.Hosted.Workload == "v6"
-	row.Instances = slices.Clone(row.Instances)
-	for i := range row.Instances {
-		if in := &row.Instances[i]; !in.Local && !match(in) {
-			in.Reachable = false
-		}
-	}
-	return situations.ReadyElsewhere(&row, lever)
+	return situations.ReadyAmong(&row, lever, match)
 }
 
 // requiredInstances returns the number of other instances that the rule's guards ask for.
@@ -61,7 +55,7 @@ func (c *checker) requiredInstances(r *rule) int {
 	if r.lower == nil || r.lower.AllowLast {
 		return 0
 	}
-	return r.Guard.Need(len(c.row.Instances))
+	return r.Guard.Need(c.row.InstanceCount())
 }
 
 // checkInstances checks that other instances would get the messages. It reports whether they would.

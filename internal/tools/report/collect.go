@@ -198,27 +198,24 @@ func (c *collector) takeDefinitions(q *localQueue, row *situations.Row) {
 
 // takeRemote reads the other instances of a row, with the reports of their daemons.
 func (c *collector) takeRemote(q *localQueue, row *situations.Row) {
-	listed := 0
 	for i := range row.Instances {
-		in := &row.Instances[i]
-		if in.Local {
-			local := q.instances[0]
+		if in, local := &row.Instances[i], q.instances[0]; in.Local {
 			local.DefBind = cmp.Or(local.DefBind, in.DefBind) // samples have the queue's own DEFBIND only if a rule needs it
 			local.ChannelRank, local.ChannelPriority = in.ChannelRank, in.ChannelPrty
-			continue
 		}
+	}
+	listed := 0
+	for in := range row.OtherInstances() {
 		n := slices.IndexFunc(q.instances[1:], func(t *timeline) bool { return t.QMgr == in.QMgr }) + 1
 		if n == 0 {
 			n, q.instances = len(q.instances), append(q.instances, c.timelines.add(in.QMgr))
 		}
-		if n > listed { // the listed instances gather at the front; one in several clusters is listed again
-			listed++
-			q.instances[listed], q.instances[n] = q.instances[n], q.instances[listed]
-			q.instances[listed].Definition = Definition{
-				Seen: c.last, Priority: in.ClwlPrty, Rank: in.ClwlRank, ChannelRank: in.ChannelRank, ChannelPriority: in.ChannelPrty, DefBind: in.DefBind,
-			}
-			c.timelines.set(q.instances[listed], c.last, reportedService(in), in.Peer.CurDepth)
+		listed++ // the listed instances gather at the front
+		q.instances[listed], q.instances[n] = q.instances[n], q.instances[listed]
+		q.instances[listed].Definition = Definition{
+			Seen: c.last, Priority: in.ClwlPrty, Rank: in.ClwlRank, ChannelRank: in.ChannelRank, ChannelPriority: in.ChannelPrty, DefBind: in.DefBind,
 		}
+		c.timelines.set(q.instances[listed], c.last, reportedService(in), in.Peer.CurDepth)
 	}
 	for _, t := range q.instances[listed+1:] {
 		c.timelines.set(t, c.last, situations.ServiceUnknown, 0)
