@@ -500,3 +500,19 @@ func TestLease_Holder_NamesOnlyADaemonThatActs(t *testing.T) {
 		}
 	})
 }
+
+func TestLease_OwnDeadConnectionHasTheLock_WaitsFromTheFirstAttempt(t *testing.T) {
+	t.Parallel()
+	start := time.Now()
+	s := state{owner: "a", renewal: renewal, entry: ibmmq.Turn{Owner: "a", Locked: true}}
+	for _, step := range []struct {
+		after time.Duration
+		want  operation
+	}{{0, opNone}, {renewal / 4, opNone}, {renewal / 2, opClaim}} {
+		now := start.Add(step.after)
+		s.recordLockAttempt(now, lockBusy)
+		if got := s.nextWaiterOp(now, time.Time{}); got != step.want {
+			t.Errorf("after %s: operation %d, want %d", step.after, got, step.want)
+		}
+	}
+}

@@ -72,7 +72,7 @@ type state struct {
 
 	lock        lockState
 	lockTriedAt time.Time
-	lockBusyAt  time.Time // when the current series of lockBusy results began
+	lockBusyAt  time.Time // while lock is lockBusy: when the series of these results began
 
 	role            role
 	term            int       // counts the changes to holding
@@ -186,7 +186,7 @@ func (s *state) recordRead(at, now time.Time, entry ibmmq.Turn) {
 
 // recordLockAttempt records the result of an attempt to take the lock that began at the given time.
 func (s *state) recordLockAttempt(at time.Time, result lockState) {
-	if result == lockBusy && s.lock != lockBusy {
+	if s.lock != lockBusy {
 		s.lockBusyAt = at
 	}
 	s.lock, s.lockTriedAt = result, at
