@@ -129,7 +129,12 @@ func (r *Records) Entry() *ibmmq.Turn {
 // to move its messages. The sample must then include handles, because only they distinguish such a mover
 // from a reader.
 func (s *Source) othersMayMove() bool {
-	return s.records == nil || len(s.records.Lowered) > 0 || !strings.HasPrefix(s.owner, s.records.Turn.Owner)
+	return s.records == nil || len(s.records.Lowered) > 0 || s.anotherActs()
+}
+
+// anotherActs reports whether the last records name another daemon as the one that acts for the queue manager.
+func (s *Source) anotherActs() bool {
+	return s.records != nil && !strings.HasPrefix(s.owner, s.records.Turn.Owner)
 }
 
 func parseRecords(qmgr string, sample *ibmmq.Sample) *Records {

@@ -92,6 +92,14 @@ func (s *Source) sampleIBM(ctx context.Context, conn *ibmmq.Conn, at time.Time) 
 	if err != nil {
 		return fmt.Errorf("sample: %w", err)
 	}
+	if s.onRecords != nil {
+		s.records = parseRecords(s.qmgr, sample)
+	}
+	if need.Handles && s.anotherActs() { // its mover may close a queue between the inquiries for IPPROCS and for the handles
+		for i := range sample.Queues {
+			sample.Queues[i].Readers = withoutMoverHandle(sample.Queues[i].Readers)
+		}
+	}
 	s.observedQueues.addTo(sample, need.Queues)
 	n := len(sample.Queues)
 	t := table{full: sample.Complete, started: sample.Started, queues: make([]mqengine.QueueStatus, 0, n), rows: make([]situations.Row, 0, n)}
@@ -120,9 +128,6 @@ func (s *Source) sampleIBM(ctx context.Context, conn *ibmmq.Conn, at time.Time) 
 				s.measured[q.Name] = q.Measures
 			}
 		}
-	}
-	if s.onRecords != nil {
-		s.records = parseRecords(s.qmgr, sample)
 	}
 	return nil
 }

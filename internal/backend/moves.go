@@ -3,7 +3,6 @@ package backend
 import (
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -63,7 +62,7 @@ func (s *Source) withMoveTimes(rows []situations.Row) []situations.Row {
 		last = s.lastMoveTimes()
 	}
 	// The runs of another daemon are not known. It may move messages off any queue that it has lowered.
-	if r := s.records; r != nil && len(r.Lowered) > 0 && !strings.HasPrefix(s.owner, r.Turn.Owner) {
+	if r := s.records; s.anotherActs() && len(r.Lowered) > 0 {
 		last = make(map[string]time.Time, len(r.Lowered))
 		for i := range r.Lowered {
 			if at := s.table.find(r.Lowered[i].Target.Queue); at >= 0 {

@@ -2,6 +2,7 @@ package backend
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -84,6 +85,35 @@ func TestSource_WaitingDaemon_SeesNoGetsOnLoweredQueues(t *testing.T) {
 		source.records.Turn.Owner = acting
 		if rows := source.withMoveTimes(source.table.rows); rows[0].Moved != 0 || (rows[1].Moved != 0) != want {
 			t.Errorf("while %s acts: %d and %d", acting, rows[0].Moved, rows[1].Moved)
+		}
+	}
+}
+
+// IPPROCS counts the acting daemon's mover, which has closed the queue when the handles are read.
+func TestSource_WaitingDaemon_IgnoresAHandleThatHasClosed(t *testing.T) {
+	t.Parallel()
+	f, link := newFakeIBM(t)
+	f.objects["DISPLAY QLOCAL(SEEN)"] = "QUEUE(SEEN) TYPE(QLOCAL) CURDEPTH(0) IPPROCS(1)"
+	needs := situations.Needs{Queues: []string{"BASE", "SEEN"}, Observed: situations.ObservedNeeds{Queues: []string{"SEEN"}}}
+	source := NewSource(link, SourceOptions{
+		QMgr: "QM2", Owner: "ours", Wants: Wants{Needs: func() situations.Needs { return needs }}, OnRecords: func(*situations.Observation, *Records) {},
+	})
+	for _, step := range []struct {
+		what, acting, handle string
+		readers              int
+	}{
+		{"this daemon acts", "ours", "", 1},
+		{"a sample without handles finds another daemon", "theirs", "", 1},
+		{"the handle has closed", "theirs", "", 0},
+		{"an application reads", "theirs", "APPLTAG(billing) INPUT(SHARED)", 1},
+	} {
+		f.objects["DISPLAY NAMELIST(SITD.*)"] = "NAMELIST(SITD.DAEMON) NAMES(" + step.acting + ",BEAT.1)"
+		f.objects["DISPLAY QSTATUS(BASE) TYPE(HANDLE)"] = strings.TrimSpace("QUEUE(BASE) " + step.handle)
+		obs := sample(t, source)
+		base, _ := row(t, obs, "BASE")
+		observed, _ := row(t, obs, "SEEN")
+		if len(base.Readers) != step.readers || len(observed.Readers) != 1 {
+			t.Errorf("%s: %d readers, want %d; the observed queue has %d", step.what, len(base.Readers), step.readers, len(observed.Readers))
 		}
 	}
 }
