@@ -36,8 +36,8 @@ func (e *executor) watchLowering(s *step, changes []change, now time.Time) {
 	if len(changes) == 0 || baseAttr(changes[0].Attr) != attrOf(a.Verb) || s.entry.progress.loweringOf(s.index) != nil {
 		return
 	}
-	checksPeers := lever.isQueuePriority() && e.opt.Peers != nil && !allowsLast(a, &s.entry.intent.Guard)
-	if checksPeers || len(e.guards.guardedInstances(s, lever)) > 0 {
+	checksPeers := lever.isQueuePriority() && e.opt.Peers != nil && !s.entry.intent.Guard.AllowsLast(a)
+	if checksPeers || s.entry.intent.MaxWait > 0 || len(e.guards.guardedInstances(s, lever)) > 0 {
 		s.entry.progress.Lowered = append(s.entry.progress.Lowered, Lowered{Action: s.index, Changes: changes, At: now.UTC()})
 		s.entry.outage = outageTimer{}
 	}
@@ -125,9 +125,12 @@ type shortage struct {
 
 // shortageOf finds the first reason to undo a lowering of the intent.
 func (e *Engine) shortageOf(en *entry, row *situations.Row, obs *situations.Observation) shortage {
+	if reason := e.spared(&en.intent); reason != "" && len(en.progress.Lowered) > 0 {
+		return shortage{reason: reason, urgent: true}
+	}
 	for _, l := range en.progress.Lowered {
 		a := &en.intent.Actions[l.Action]
-		if allowsLast(a, &en.intent.Guard) {
+		if en.intent.Guard.AllowsLast(a) {
 			continue
 		}
 		lever := leverOf(a, e.opt.V6).forTarget(en.target)

@@ -29,6 +29,7 @@ const (
 	HoldDwell        Code = "dwell"            // raised less than two intervals ago
 	HoldRepository   Code = "repository stale" // no full repository can be reached
 	HoldLastInstance Code = "last_instance"    // no other instance could be chosen
+	HoldSpared       Code = "spared"           // no other instance is better, or this one is on trial
 	HoldPeers        Code = "peers"            // too few witnesses, or another daemon goes first
 	HoldInactive     Code = "inactive"         // this daemon does not act for the queue manager
 	HoldReader       Code = "reader"           // no reader has been idle for long enough to end its connection
@@ -86,6 +87,7 @@ type Facts struct {
 	// Raised is when the daemon last raised the target, zero for never.
 	Raised     time.Time
 	Flapping   bool
+	Spared     string   // see SparingItems
 	Clusters   []string // the clusters that the changes affect; only for SUSPEND
 	NeverMove  bool     // a rule sets redistribute: never for this queue
 	JournalOK  bool
@@ -186,6 +188,9 @@ func loweringHolds(f *Facts, a *situations.Action, lever Lever, in *situations.I
 	add := func(c Code, format string, args ...any) {
 		holds = append(holds, Hold{Code: c, Text: fmt.Sprintf(format, args...)})
 	}
+	if f.Spared != "" {
+		return []Hold{{Code: HoldSpared, Text: f.Spared}}
+	}
 	lever = lever.forTarget(f.Target)
 	// The instance of an unstable reader must stay lowered, so flapping does not delay availability
 	// rules. Only availability rules have a claim name.
@@ -204,7 +209,7 @@ func loweringHolds(f *Facts, a *situations.Action, lever Lever, in *situations.I
 			add(HoldPeers, "the daemon of %s is not among the peers; put needs the daemon of another instance as a witness, or allow_last; priority needs neither", qmgr)
 		}
 	}
-	if lever.isQueuePriority() && !allowsLast(a, &in.Guard) && onlyLocalHasRoom(&f.Row, f.Queues) {
+	if lever.isQueuePriority() && !in.Guard.AllowsLast(a) && onlyLocalHasRoom(&f.Row, f.Queues) {
 		add(HoldLastInstance, "%s", othersHalfFullReason(f.Row.Queue))
 	}
 	return append(holds, lastInstanceHolds(f, a, lever, in)...)
@@ -285,11 +290,6 @@ func requiredInstances(a *situations.Action, g *situations.GuardLimits, row *sit
 		return 0
 	}
 	return g.Need(row.InstanceCount())
-}
-
-// allowsLast reports whether the rule states that the last instance may be lowered.
-func allowsLast(a *situations.Action, g *situations.GuardLimits) bool {
-	return a.AllowLast || g.AvailableSet && g.Available == 0
 }
 
 // operatorHolds returns the holds that stop all actions, even raising: a maintenance window, and a

@@ -224,3 +224,9 @@ type Items interface {
 	// NeverRedistribute reports whether any rule forbids moving messages off a queue.
 	NeverRedistribute(qmgr string, row *situations.Row) bool
 }
+
+// SparingItems are Items that compare an instance with the others, as availability rules of version 2 do.
+type SparingItems interface {
+	// Spared returns the reason why the item's instance must stay in the balancing or return to it, or "".
+	Spared(situations.Key) string
+}

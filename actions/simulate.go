@@ -158,6 +158,14 @@ type simulatedItems struct{ *Simulator }
 // Flapping asks the state machine of the test.
 func (i simulatedItems) Flapping(k situations.Key) bool { return i.items.Flapping(k) }
 
+// Spared asks the rules of the test.
+func (i simulatedItems) Spared(k situations.Key) string {
+	if items, ok := i.items.(SparingItems); ok {
+		return items.Spared(k)
+	}
+	return ""
+}
+
 // Maintained checks the maintenance windows of the rules.
 func (i simulatedItems) Maintained(k situations.Key) bool { return i.items.Maintained(k) }
 

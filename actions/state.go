@@ -133,6 +133,14 @@ func (st *state) journalHeld(s *step, reason string) {
 	st.writeJournal(line, s.action().Verb)
 }
 
+// spared returns the reason why an intent must not lower its instance, or "".
+func (st *state) spared(in *situations.Intent) string {
+	if items, ok := st.opt.Items.(SparingItems); ok && in.MaxWait > 0 {
+		return items.Spared(in.Key)
+	}
+	return ""
+}
+
 // factsFor collects the inputs for one decision about an entry.
 func (st *state) factsFor(tg *target, en *entry, a *situations.Action, now time.Time) *Facts {
 	f := &Facts{
@@ -142,7 +150,7 @@ func (st *state) factsFor(tg *target, en *entry, a *situations.Action, now time.
 		Person: HoldOf(st.guards.holds.list, tg.Queue, now), Broken: st.guards.breaker.tripReason(en.intent.Key.Situation),
 		Cancelled: en.progress.Cancelled,
 	}
-	f.Inactive = st.inactiveReason()
+	f.Inactive, f.Spared = st.inactiveReason(), st.spared(&en.intent)
 	if st.opt.Items != nil {
 		f.Flapping, f.Maintained = st.opt.Items.Flapping(en.intent.Key), st.opt.Items.Maintained(en.intent.Key)
 	}

@@ -182,11 +182,8 @@ func (sb *sampleBuilder) addQueueInquiries(b *batch, name string) {
 	addDefinitions("QALIAS", slices.Concat(aliasAttributes, optionalForAlias), sb.aliases)
 	if sb.need.Status || sb.need.Measures {
 		show := statusAttributes
-		if sb.need.Measures {
-			show = slices.Concat(show, measureAttributes)
-			if sb.conn.about.Level >= 920 && !sb.conn.about.onZOS() {
-				show = append(show, measureAttributesSince920...)
-			}
+		if sb.need.Measures && sb.conn.about.Level >= 920 && !sb.conn.about.onZOS() {
+			show = slices.Concat(show, measureAttributesSince920)
 		}
 		b.add(displayCommand("QSTATUS", name, show...), sb.readStatus)
 	}

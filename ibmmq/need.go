@@ -15,7 +15,7 @@ type Need struct {
 	Queues []string
 	// Attributes are additional MQSC attributes of queue definitions, beyond those that every sample has.
 	Attributes []string
-	// Status asks for UNCOM, MSGAGE and the times of the last get and put.
+	// Status asks for UNCOM, MSGAGE, QTIME and the times of the last get and put.
 	Status bool
 	// Measures requests the values that only metrics show: Queue.Measures.
 	Measures bool
@@ -104,8 +104,7 @@ var (
 	aliasAttributes = []string{"CLUSTER", "CLUSNL", "TARGET", "PUT", "CLWLRANK", "CLWLPRTY"}
 	// optionalAliasAttributes lists the optional attributes that also exist for alias queues.
 	optionalAliasAttributes   = []string{"DESCR", "GET", "DEFBIND", "DEFPRTY", "DEFPSIST"}
-	statusAttributes          = []string{"UNCOM", "MSGAGE", "LPUTDATE", "LPUTTIME", "LGETDATE", "LGETTIME"}
-	measureAttributes         = []string{"QTIME"}
+	statusAttributes          = []string{"UNCOM", "MSGAGE", "LPUTDATE", "LPUTTIME", "LGETDATE", "LGETTIME", "QTIME"}
 	measureAttributesSince920 = []string{"CURFSIZE", "CURMAXFS"}
 	handleAttributes          = []string{"APPLTAG", "INPUT", "OUTPUT", "USERID", "CONNAME"}
 	clusterAttributes         = []string{"CLUSTER", "CLUSQMGR", "CLUSQT", "PUT", "CLWLRANK", "CLWLPRTY", "DEFBIND", "QMID"}

@@ -3,6 +3,7 @@ package ibmmq
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -42,6 +43,10 @@ func (sb *sampleBuilder) readTimes(q *queueRecord, row map[string]string, age ti
 	q.lastPut, q.lastGet = wallTime{row["LPUTDATE"], row["LPUTTIME"]}, wallTime{row["LGETDATE"], row["LGETTIME"]}
 	sb.observeTime(timeKey{"LPUT", q.Name}, q.lastPut)
 	sb.observeTime(timeKey{"LGET", q.Name}, q.lastGet)
+	short, _, _ := strings.Cut(row["QTIME"], ",")
+	if n, err := strconv.ParseInt(strings.TrimSpace(short), 10, 64); err == nil && n >= 0 {
+		q.QTime, q.QTimeKnown = n, true
+	}
 	var earliest time.Time
 	if q.CurDepth > 0 {
 		earliest = sb.at.Add(-age) // the last put is not older than the oldest message

@@ -138,6 +138,7 @@ var queueTable = newTable(GroupQueue, []Attribute{
 	needsMonitoring(queueNumber("MSGAGE", "seconds", fromStatus, "age of the oldest message", func(a *Attributes) int { return a.MSGAGE })),
 	needsMonitoring(queueNumber("LGETAGE", "seconds", fromStatus, "time since the last get", func(a *Attributes) int { return a.LGETAGE })),
 	needsMonitoring(queueNumber("LPUTAGE", "seconds", fromStatus, "time since the last put", func(a *Attributes) int { return a.LPUTAGE })),
+	needsMonitoring(queueNumber("QTIME", "microseconds", fromStatus, "recent time of messages on the queue, rounded up to a tenth of a second", func(a *Attributes) int { return a.QTIME })),
 	embeddedOnly(queueNumber("GETS", "messages", fromEngine, "messages got since the queue manager started", func(a *Attributes) int { return a.GETS })),
 	embeddedOnly(queueNumber("PUTS", "messages", fromEngine, "messages put since the queue manager started", func(a *Attributes) int { return a.PUTS })),
 	queueNumber("CLWLRANK", "", fromQueue, "rank of this instance, 0 to 9", func(a *Attributes) int { return a.CLWLRANK }),

@@ -90,9 +90,6 @@ func (e *evaluation) markBlanksMissing(uses uint64) {
 	}
 }
 
-// isTriggered reports whether the queue has a trigger that can fire.
-func (e *evaluation) isTriggered() bool { return e.row.CanTrigger() }
-
 func readersKnown(list []Instance) bool {
 	for i := range list {
 		if !list[i].Local && !list[i].ReadersKnown {

@@ -61,3 +61,8 @@ func (g *GuardLimits) toYAML() string {
 	}
 	return "{" + strings.Join(parts, ", ") + "}"
 }
+
+// AllowsLast reports whether a rule states that an action may lower the last instance.
+func (g *GuardLimits) AllowsLast(a *Action) bool {
+	return a.AllowLast || g.AvailableSet && g.Available == 0
+}

@@ -153,6 +153,8 @@ type Attributes struct {
 
 	READY_ELSEWHERE, READERS_ELSEWHERE int
 
+	QTIME int `json:",omitempty"` // microseconds
+
 	// LastGet is not available in formulas. It changes whenever LGETDATE or LGETTIME does, which shows
 	// a get more exactly than LGETAGE. It is 0 if unknown.
 	LastGet int `json:",omitempty"`

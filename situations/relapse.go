@@ -42,19 +42,14 @@ func (r relapses) extendClearFor(clearFor Persistence, interval, limit time.Dura
 	return Persistence{Samples: min(clearFor.Samples<<r.count, sampleLimit)}
 }
 
-// noOtherInstanceServed reports whether every other instance is out of the balancing, unserved, or
-// has a growing backlog. An unreliable local reader is then the best choice.
-func noOtherInstanceServed(row *Row, lever Lever) bool {
-	return row != nil && row.InstancesKnown && countReady(row, lever, keepsUp) == 0
-}
-
-// keepsUp reports whether an instance's readers keep up with its messages. It assumes that they do if there
-// is no report.
-func keepsUp(x *Instance) bool {
-	if x.Peer.Known && x.Peer.Service != ServiceUnknown {
-		return x.Peer.Service == ServiceServed && !x.Peer.Growing
+// noOtherKeepsUp reports whether every other instance is out of the balancing, or is known not to keep up. An
+// unreliable local reader is then the best choice.
+func noOtherKeepsUp(row *Row, lever Lever) bool {
+	mayKeepUp := func(x *Instance) bool {
+		state := x.ServiceState()
+		return state == StateKeepsUp || state == StateBusy && x.Peer.Service == ServiceUnknown
 	}
-	return !x.ReadersKnown || x.Readers > 0
+	return row != nil && row.InstancesKnown && countReady(row, lever, mayKeepUp) == 0
 }
 
 // Reverted notifies the runner that an operator has restored a queue. The queue's availability rules

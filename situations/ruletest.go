@@ -36,6 +36,9 @@ type tickItems struct {
 // Flapping implements ActorItems.
 func (t tickItems) Flapping(k Key) bool { return t.evaluator.isFlapping(k) }
 
+// Spared is Runner.Spared for an Actor.
+func (t tickItems) Spared(k Key) string { return t.evaluator.spared(k) }
+
 // Maintained implements ActorItems.
 func (t tickItems) Maintained(k Key) bool { return t.evaluator.inMaintenance(k, t.now) }
 

@@ -58,8 +58,9 @@ func (ev *evaluator) service(queue string) ServiceReport {
 			report.Growing = f.newest.depthRises >= backlogRises
 			if it.situation.checksService() {
 				if it.verdict != Unknown && it.verdict != Gone {
-					report.Service = f.newest.reason.service()
-					report.Unsteady = report.Growing || f.newest.samplesUntilSteady > 0
+					a := &f.newest
+					report.Service, report.State, report.Polls, report.Leftovers = a.service(), a.state, a.polls, a.Leftovers
+					report.Unsteady = report.Growing || a.samplesUntilSteady > 0
 				}
 				return report
 			}
@@ -69,7 +70,8 @@ func (ev *evaluator) service(queue string) ServiceReport {
 		var e evaluation
 		e.load(row, 0)
 		if current, ok := readQueueValues(&e, ev.samples.at); ok {
-			report.Service = assess(&assessment{}, &current, 0).reason.service()
+			a := assess(&assessment{}, &current, 0)
+			report.Service, report.State = a.service(), a.state
 		}
 	}
 	return report

@@ -1,73 +1,23 @@
 package situations
 
 import (
-	"fmt"
+	"cmp"
 	"time"
-
-	"github.com/situationd/situationd/situations/yamlfile"
-)
-
-// queueReading has the values of one sample that show whether an instance is served.
-type queueReading struct {
-	at             time.Time
-	readers, depth int
-	getDisabled    bool
-	triggered      bool
-	// The next three values exist only with MONQ.
-	monitored bool
-	oldestAge time.Duration // MSGAGE
-	sinceGet  time.Duration // LGETAGE; negative if unknown
-	lastGet   int           // Attributes.LastGet
-	// movedAt is the last time at which the daemon took messages off the queue.
-	movedAt time.Time
-}
-
-// showsGet reports whether an application got a message since an earlier reading.
-func (r *queueReading) showsGet(previous *queueReading) bool {
-	switch {
-	case previous.at.IsZero(), !r.movedAt.Before(previous.at):
-		return false
-	case r.sinceGet < 0:
-		return r.depth < previous.depth
-	case r.lastGet != 0 && previous.lastGet != 0:
-		return r.lastGet != previous.lastGet // exact, whatever the clocks of the two hosts show
-	}
-	return r.sinceGet < r.at.Sub(previous.at).Round(time.Second)
-}
-
-// sameOldest reports whether the oldest message is still the same as at an earlier reading.
-func (r *queueReading) sameOldest(previous *queueReading) bool {
-	const rounding = 1500 * time.Millisecond // MSGAGE has whole seconds
-	return !previous.at.IsZero() && r.oldestAge-previous.oldestAge > r.at.Sub(previous.at)-rounding
-}
-
-// lag is the way in which a reader has fallen behind.
-type lag uint8
-
-const (
-	noLag lag = iota
-	lagSlow
-	lagHung
-)
-
-// pollTrial is the state of a one-time test for a polling reader, which opens the queue only between samples. The
-// test restores the lowered instance and checks whether its messages are taken.
-type pollTrial uint8
-
-const (
-	noTrial pollTrial = iota
-	onTrial
-	trialFailed
 )
 
 // storedFindings are findings that later samples cannot reproduce, because a lowered instance gets no
 // messages. They are stored with the item's state.
 type storedFindings struct {
-	Polling bool      `json:"polling,omitempty"`
-	Trial   pollTrial `json:"trial,omitempty"`
-	Lag     lag       `json:"lag,omitempty"`
-	// Depth is the depth before the lag began.
-	Depth int `json:"depth,omitempty"`
+	// Polling is set for a reader that comes and goes. Brief is set if a reader left soon after it was first seen,
+	// so that it may be one.
+	Polling bool `json:"polling,omitempty"`
+	Brief   bool `json:"brief,omitempty"`
+	// Period is how long the reader stays away between two visits; 0 if unknown.
+	Period time.Duration `json:"period,omitempty"`
+	// Stalled is set from the time that messages waited too long without a get, until the reader shows life.
+	Stalled bool `json:"stalled,omitempty"`
+	// Leftovers counts the old messages that stayed while newer ones were got.
+	Leftovers int `json:"leftovers,omitempty"`
 }
 
 // assessment summarizes the samples of one instance so far.
@@ -75,10 +25,21 @@ type assessment struct {
 	storedFindings
 	latest queueReading
 	reason serviceReason
-	// depthRises counts consecutive samples with a higher depth. risesSinceGet counts the rises since the last
-	// get; it detects a hanging reader on a queue with little traffic.
-	depthRises, risesSinceGet int
-	depthBeforeRises          int // the depth before these rises
+	state  ServiceState
+	// waiting counts the messages that wait for a reader, and wait is the age of the oldest one. Neither
+	// counts leftovers or uncommitted puts. wait is 0 if ages are unknown or ignored.
+	waiting int
+	wait    time.Duration
+	old     bool // wait has reached half of max_wait
+	// clearAt is the last time at which the queue had only messages that do not count. MSGAGE may be
+	// the age of one of those, so no wait began earlier.
+	clearAt time.Time
+	// seenAt is the last sign of a reader, and cameAt the first sample of its present or last visit.
+	seenAt, cameAt time.Time
+	polls          bool // Polling is set, and the reader has not stayed connected since
+	// activeAt is the last get, or the last time at which none could be expected or seen.
+	activeAt   time.Time
+	depthRises int // consecutive samples with a higher depth
 	// samplesUntilSteady is the number of further samples with a reader that the instance needs to count as
 	// steady.
 	samplesUntilSteady int
@@ -90,173 +51,153 @@ const backlogRises = 2
 // steadySamples is the number of samples in a row with a reader that make an instance steady.
 const steadySamples = 3
 
-// assess decides whether an instance is served. maxAge is the age at which a message counts as old; with 0,
-// no message does.
-func assess(previous *assessment, current *queueReading, maxAge time.Duration) assessment {
-	a := *previous
+// assess finds the state of an instance. With a maxWait of 0, the age of messages does not count.
+func assess(previous *assessment, current *queueReading, maxWait time.Duration) assessment {
+	a, before := *previous, &previous.latest
 	a.latest = *current
-	sawGet := current.showsGet(&previous.latest)
-	a.countRises(&previous.latest, sawGet)
-	a.detectPolling(&previous.latest, sawGet)
-	a.detectLag(&previous.latest, sawGet, maxAge)
+	sawGet := current.showsGet(before)
+	if a.depthRises++; before.at.IsZero() || current.depth <= before.depth {
+		a.depthRises = 0
+	}
 	if a.samplesUntilSteady = max(a.samplesUntilSteady-1, 0); current.readers == 0 && !current.triggered {
 		a.samplesUntilSteady = steadySamples
 	}
-	switch {
-	case current.triggered:
-		a.storedFindings, a.reason = storedFindings{}, reasonTriggered
-	case a.latest.hasOldMessage(maxAge) && current.readers == 0 && !sawGet:
-		a.reason = reasonAbandoned
-		a.depthRises, a.risesSinceGet = 0, 0 // a reader that returns is not to blame for this backlog
-		if a.Trial == onTrial {
-			a.Trial = trialFailed
-		}
-	case a.Lag == lagHung:
-		a.reason = reasonHungReader
-	case a.Lag == lagSlow:
-		a.reason = reasonSlowReader
-	case current.readers > 0 && !current.getDisabled:
-		a.reason = reasonReaderOpen
-	case sawGet:
-		a.reason = reasonRecentGet
-	case current.getDisabled:
-		a.reason = reasonGetDisabled
-	case a.Polling:
-		a.reason = reasonPollingReader
-	case a.Trial == onTrial:
-		a.reason = reasonOnTrial
-	default:
-		a.reason = reasonNoReader
+	a.measureWait(before, sawGet, maxWait)
+	a.followVisits(previous, sawGet, cmp.Or(maxWait, defaultMaxWait))
+	a.detectStall(previous, sawGet, maxWait)
+	a.reason = a.findReason(sawGet, maxWait)
+	a.state = a.reason.state()
+	if a.state == StateKeepsUp && a.isBusy(maxWait) {
+		a.state = StateBusy
 	}
 	return a
+}
+
+// measureWait finds the messages that wait for a reader.
+func (a *assessment) measureWait(before *queueReading, sawGet bool, maxWait time.Duration) {
+	current, first := &a.latest, before.at.IsZero()
+	committed := current.committed()
+	if !current.monitored || maxWait == 0 {
+		a.Leftovers, a.waiting, a.wait, a.old = 0, committed, 0, false
+		return
+	}
+	switch {
+	case current.oldestAge < maxWait/4, sawGet && current.queueTime >= maxWait/4:
+		a.Leftovers = 0
+	case sawGet && current.showsOvertaking(maxWait/4):
+		a.Leftovers, a.clearAt = before.committed(), current.lastGetAt()
+	case first && a.Leftovers > 0:
+		a.clearAt = current.at
+	case first && current.showsOvertaking(maxWait/4):
+		a.Leftovers, a.clearAt = committed, current.at
+	}
+	a.Leftovers = min(a.Leftovers, committed)
+	if a.waiting = committed - a.Leftovers; current.belowTriggerDepth {
+		a.waiting = 0
+	}
+	if a.waiting == 0 && current.depth > 0 {
+		a.clearAt = current.at
+	}
+	if a.wait = min(current.oldestAge, current.at.Sub(a.clearAt)); a.waiting == 0 {
+		a.wait = 0
+	}
+	a.old = a.wait >= maxWait/2
+}
+
+// patience returns how long messages may wait before the instance counts as behind or unserved.
+func (a *assessment) patience(maxWait time.Duration) time.Duration {
+	switch {
+	case a.latest.triggered:
+		return maxWait
+	case a.polls:
+		return max(cmp.Or(a.Period, maxWait), maxWait/2)
+	}
+	return maxWait / 2
+}
+
+// detectStall detects when messages wait and nothing is got, and when that is over.
+func (a *assessment) detectStall(previous *assessment, sawGet bool, maxWait time.Duration) {
+	current, before := &a.latest, &previous.latest
+	connects := !before.at.IsZero() && before.readers == 0 && current.readers > 0
+	switch {
+	case before.at.IsZero():
+		a.activeAt = current.lastGetAt()
+	case sawGet && current.sinceGet >= 0:
+		a.activeAt = current.at.Add(-current.sinceGet)
+	case sawGet, connects, before.getDisabled, previous.state == StateBehind && current.movedSince(before):
+		a.activeAt = current.at
+	}
+	// If the daemon took the messages, their absence proves nothing about the reader.
+	vanished := current.readers > 0 && previous.waiting > 0 && a.waiting == 0 && !current.movedSince(before)
+	patience := a.patience(maxWait)
+	abandoned := current.readers == 0 && !a.Polling && !current.triggered
+	switch {
+	case !current.monitored, maxWait == 0, sawGet, connects, vanished, current.getDisabled:
+		a.Stalled = false
+	case a.wait >= patience && (abandoned || current.at.Sub(a.activeAt) >= patience):
+		a.Stalled = true
+	case current.triggered:
+		a.Stalled = false
+	}
+}
+
+func (a *assessment) findReason(sawGet bool, maxWait time.Duration) serviceReason {
+	current := &a.latest
+	switch {
+	case current.getDisabled && !sawGet:
+		return reasonGetDisabled
+	case a.Stalled && current.readers > 0:
+		return reasonHungReader
+	case a.Stalled && current.triggered:
+		return reasonTriggerIdle
+	case a.Stalled && a.Polling:
+		return reasonMissedPoll
+	case a.Stalled && a.old:
+		return reasonAbandoned
+	case a.old && a.wait >= a.patience(maxWait):
+		return reasonSlowReader
+	case a.old && a.pollsTooSeldom(maxWait):
+		return reasonSeldomPoll
+	case current.triggered:
+		return reasonTriggered
+	case current.readers > 0 && !current.getDisabled:
+		return reasonReaderOpen
+	case sawGet:
+		return reasonRecentGet
+	case a.Polling:
+		return reasonPollingReader
+	}
+	return reasonNoReader
+}
+
+// isBusy reports whether a served instance has too little to spare to take the load of another one. A reader that
+// has just come or gone may be one that polls.
+func (a *assessment) isBusy(maxWait time.Duration) bool {
+	if !a.latest.monitored || maxWait == 0 {
+		return a.waiting > 0 || a.samplesUntilSteady > 0
+	}
+	return a.wait >= maxWait/4 || a.polls || a.samplesUntilSteady > 0
+}
+
+// isOverdue reports whether messages have waited so long that the rule must act at once.
+func (a *assessment) isOverdue() bool { return a.old && !a.state.isServed() }
+
+// service returns the state in the words of earlier releases.
+func (a *assessment) service() Service {
+	switch {
+	case a.state == "":
+		return ServiceUnknown
+	case a.state.isServed():
+		return ServiceServed
+	case a.old:
+		return ServiceBehind
+	}
+	return ServiceUnserved
 }
 
 // needsFasterSampling reports whether old messages wait for a reader that keeps connecting and disconnecting, and
 // could still be moved within maxWait. They can only be moved while the reader is away, and scheduled samples
 // may miss these gaps.
 func (a *assessment) needsFasterSampling(maxWait time.Duration) bool {
-	return a.reason.service() == ServiceBehind && a.samplesUntilSteady > 0 && a.latest.depth > 0 && a.latest.oldestAge < maxWait
-}
-
-func (r *queueReading) hasOldMessage(maxAge time.Duration) bool {
-	return r.monitored && maxAge > 0 && r.depth > 0 && r.oldestAge >= maxAge
-}
-
-func (a *assessment) countRises(previous *queueReading, sawGet bool) {
-	switch depth := a.latest.depth; {
-	case previous.at.IsZero() || depth < previous.depth:
-		a.depthRises, a.risesSinceGet = 0, 0
-	case depth == previous.depth:
-		a.depthRises = 0
-	default:
-		if a.depthRises == 0 && a.risesSinceGet == 0 {
-			a.depthBeforeRises = previous.depth
-		}
-		a.depthRises++
-		a.risesSinceGet++
-	}
-	if sawGet {
-		a.risesSinceGet = 0
-	}
-}
-
-// detectPolling detects a reader that opens the queue only between samples. A single sample that happens to see
-// the reader does not reset Polling.
-func (a *assessment) detectPolling(previous *queueReading, sawGet bool) {
-	switch current := &a.latest; {
-	case !current.monitored, current.readers > 0 && previous.readers > 0:
-		a.Polling, a.Trial = false, noTrial
-	case sawGet && current.sinceGet >= 0 && current.readers == 0 && previous.readers == 0:
-		a.Polling, a.Trial = true, noTrial
-	}
-}
-
-// detectLag detects when a connected reader falls behind, and when it has caught up.
-func (a *assessment) detectLag(previous *queueReading, sawGet bool, maxAge time.Duration) {
-	current := &a.latest
-	idle := current.readers > 0 && !sawGet
-	switch {
-	case !current.monitored || maxAge == 0, a.Lag == lagHung && current.readers == 0:
-		a.Lag = noLag
-	case a.Lag == lagHung && sawGet:
-		a.Lag = lagSlow
-	case a.Lag == noLag && current.hasOldMessage(maxAge) && max(a.depthRises, a.risesSinceGet) >= backlogRises && (idle || sawGet):
-		a.Lag, a.Depth = lagSlow, a.depthBeforeRises
-		if idle {
-			a.Lag = lagHung
-		}
-		return
-	}
-	if a.Lag == lagSlow {
-		// Messages that no reader selects stay on the queue. They must not keep the instance lowered forever.
-		onlyUnselected := current.sameOldest(previous) && (current.depth <= a.Depth || idle && current.sinceGet >= maxAge && a.risesSinceGet == 0)
-		if !current.hasOldMessage(maxAge) || onlyUnselected {
-			a.Lag = noLag
-		}
-	}
-	if a.Lag == noLag {
-		a.Depth = 0
-	}
-}
-
-// serviceReason explains why an instance counts as served, unserved or behind. The method service relies on the
-// order of the values.
-type serviceReason uint8
-
-const (
-	reasonNotAssessed serviceReason = iota
-
-	reasonReaderOpen
-	reasonRecentGet
-	reasonPollingReader
-	reasonOnTrial
-	reasonTriggered
-
-	reasonNoReader
-	reasonGetDisabled
-
-	reasonAbandoned
-	reasonSlowReader
-	reasonHungReader
-)
-
-func (r serviceReason) service() Service {
-	switch {
-	case r == reasonNotAssessed:
-		return ServiceUnknown
-	case r < reasonNoReader:
-		return ServiceServed
-	case r < reasonAbandoned:
-		return ServiceUnserved
-	}
-	return ServiceBehind
-}
-
-// String describes why the instance counts as served or not.
-func (a *assessment) String() string {
-	age := yamlfile.FormatDuration(a.latest.oldestAge)
-	switch a.reason {
-	case reasonReaderOpen:
-		return "an application has the queue open for input"
-	case reasonRecentGet:
-		return "an application got a message since the last sample"
-	case reasonPollingReader:
-		return "a reader polls the queue between samples, and no message has waited too long"
-	case reasonOnTrial:
-		return "no reader was ever seen, so the instance gets messages once more, to show whether one polls"
-	case reasonTriggered:
-		return "the queue is triggered, so it needs no reader"
-	case reasonNoReader:
-		return "no application has the queue open for input, and none got a message since the last sample"
-	case reasonGetDisabled:
-		return "GET is disabled"
-	case reasonAbandoned:
-		return fmt.Sprintf("the oldest message has waited %s, and no application reads", age)
-	case reasonSlowReader:
-		return fmt.Sprintf("the reader does not keep up: the oldest message has waited %s", age)
-	case reasonHungReader:
-		return "the reader hangs: it has the queue open, and got none of the waiting messages"
-	case reasonNotAssessed:
-	}
-	return "no sample shows the readers and the depth"
+	return a.isOverdue() && a.samplesUntilSteady > 0 && a.wait < maxWait
 }

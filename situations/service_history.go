@@ -5,8 +5,8 @@ import "time"
 // ServiceHistory decides for each recorded sample of one instance whether it was served. It uses the
 // assessment of availability rules of version 2, but needs no rule in force and no state.
 type ServiceHistory struct {
-	maxAge, interval time.Duration
-	scheduled        assessment // as in serviceTracker
+	maxWait, interval time.Duration
+	scheduled         assessment // as in serviceTracker
 	// settled is set if a next sample that differs only in its ages would have the same result.
 	settled bool
 }
@@ -14,12 +14,9 @@ type ServiceHistory struct {
 // NewServiceHistory takes its times from a rule. If the rule is nil or is not an availability rule of version 2, the
 // times are the defaults of such a rule.
 func NewServiceHistory(rule *Situation) *ServiceHistory {
-	h := &ServiceHistory{maxAge: defaultMaxWait / 2}
+	h := &ServiceHistory{maxWait: defaultMaxWait}
 	if rule != nil && rule.checksService() {
-		h.maxAge, h.interval = rule.overdueAfter(), rule.Schedule.Every
-		if rule.IgnoreBehind {
-			h.maxAge = 0
-		}
+		h.maxWait, h.interval = rule.agedAfter(), rule.Schedule.Every
 	}
 	return h
 }
@@ -60,7 +57,9 @@ func (a *Assessor) isDue(h *ServiceHistory) bool {
 // for most rows, and much cheaper than Assess.
 func (a *Assessor) Skip(h *ServiceHistory) bool {
 	if h.settled && a.isDue(h) {
-		h.scheduled.latest.at = a.at
+		if h.scheduled.latest.at = a.at; h.scheduled.latest.readers > 0 {
+			h.scheduled.seenAt = a.at
+		}
 	}
 	return h.settled
 }
@@ -74,16 +73,16 @@ func (a *Assessor) Assess(h *ServiceHistory, row *Row) (service Service, depth i
 		return ServiceUnknown, 0
 	}
 	previous := h.scheduled.latest
-	newest := assess(&h.scheduled, &current, h.maxAge)
+	newest := assess(&h.scheduled, &current, h.maxWait)
 	due := previous.at.IsZero() || a.isDue(h)
 	if due {
 		h.scheduled = newest
 	}
 	h.scheduled.storedFindings = newest.storedFindings
 	agesMatter := current.monitored && current.depth > 0 && newest.reason != reasonAbandoned
-	h.settled = due && !previous.at.IsZero() && !agesMatter && newest.Lag == noLag && newest.depthRises == 0 &&
+	h.settled = due && !previous.at.IsZero() && !agesMatter && (current.readers == 0 || newest.storedFindings == storedFindings{}) &&
 		current.readers == previous.readers && current.depth == previous.depth && current.sinceGet != 0 && !current.showsGet(&previous)
-	return newest.reason.service(), current.depth
+	return newest.service(), current.depth
 }
 
 // Interrupt forgets the last sample, because too much may have happened since.

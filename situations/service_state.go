@@ -33,3 +33,60 @@ func (x *Instance) ServiceState() ServiceState {
 	}
 	return StateBusy
 }
+
+// isServed reports whether the readers take the messages in time.
+func (s ServiceState) isServed() bool { return s == StateBusy || s == StateKeepsUp }
+
+// hasBetterInstance reports whether another instance is clearly better than a local one in this state. An unserved
+// instance needs one that is not unserved, and any other instance one that keeps up.
+func hasBetterInstance(row *Row, local ServiceState) bool {
+	alone := true
+	for i := range row.Instances {
+		x := &row.Instances[i]
+		if x.Local || !x.Put || x.Suspended || x.Peer.Withdrawn || !x.Reachable && !x.Peer.Known {
+			continue
+		}
+		if other := x.ServiceState(); other == StateKeepsUp || local == StateUnserved && other != StateUnserved {
+			return true
+		}
+		alone = false
+	}
+	return alone && local == StateUnserved // the guards decide about the last instance
+}
+
+// Reasons why an open availability rule leaves its instance in the balancing.
+const (
+	sparedOnTrial     = "the instance is on trial: it gets messages again, to show whether a reader takes them"
+	sparedNoneServed  = "no other instance is served, so lowering this one would not help"
+	sparedNoneKeepsUp = "no other instance is known to keep up, so lowering this one would not help"
+)
+
+// whySpared returns the reason why an instance must not be lowered, or "".
+func (s *Situation) whySpared(state ServiceState, onTrial, hasBetter bool) string {
+	lower := &s.Actions[0]
+	switch {
+	case onTrial:
+		return sparedOnTrial
+	case hasBetter:
+		return ""
+	case state != StateUnserved:
+		return sparedNoneKeepsUp
+	case lower.Verb != VerbPriority, s.Guard.AllowsLast(lower): // the guards of put and rank are stricter
+		return ""
+	}
+	return sparedNoneServed
+}
+
+// Spared returns the reason why an open availability rule must leave its instance in the balancing, or "".
+func (r *Runner) Spared(k Key) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.evaluator.spared(k)
+}
+
+func (ev *evaluator) spared(k Key) string {
+	if it := ev.findItem(k); it != nil && it.existingTracker() != nil {
+		return it.existingTracker().spared
+	}
+	return ""
+}

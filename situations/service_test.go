@@ -11,11 +11,12 @@ import (
 
 const sampleGap = 10 * time.Second
 
-// parseReading reads "READERS/DEPTH/MSGAGE" and flags: g for a get since the last sample, m for a
-// run of the mover, d for GET(DISABLED), t for a trigger. A reading without MSGAGE has no MONQ.
+// parseReading reads "READERS/DEPTH/MSGAGE/QTIME" and flags: g for a get since the last sample, m for a run of the
+// mover, d for GET(DISABLED), t for a trigger, b for a depth below TRIGDPTH, u for one uncommitted message and U
+// for all. A reading without MSGAGE has no MONQ.
 func parseReading(t *testing.T, text string, before *queueReading) queueReading {
 	t.Helper()
-	numbers := strings.Split(strings.TrimRight(text, "gmdt"), "/")
+	numbers := strings.Split(strings.TrimRight(text, "gmdtbuU"), "/")
 	number := func(i int) int {
 		n, err := strconv.Atoi(numbers[i])
 		if err != nil {
@@ -23,71 +24,29 @@ func parseReading(t *testing.T, text string, before *queueReading) queueReading 
 		}
 		return n
 	}
+	has := func(flag string) bool { return strings.Contains(text, flag) }
 	r := queueReading{
-		at: benchStart, readers: number(0), depth: number(1), sinceGet: -1, movedAt: before.movedAt,
-		getDisabled: strings.Contains(text, "d"), triggered: strings.Contains(text, "t"),
+		at: benchStart, readers: number(0), depth: number(1), sinceGet: -1, queueTime: -1, movedAt: before.movedAt,
+		getDisabled: has("d"), triggered: has("t"), belowTriggerDepth: has("b"),
+		uncommitted: strings.Count(text, "u") + strings.Count(text, "U")*number(1),
 	}
 	if !before.at.IsZero() {
 		r.at = before.at.Add(sampleGap)
 	}
-	if strings.Contains(text, "m") {
+	if has("m") {
 		r.movedAt = r.at.Add(-time.Second)
 	}
 	if r.monitored = len(numbers) > 2; r.monitored {
 		r.oldestAge = time.Duration(number(2)) * time.Second
 		r.sinceGet, r.lastGet = max(before.sinceGet, 0)+sampleGap, max(before.lastGet, 1)
-		if strings.ContainsAny(text, "gm") {
+		if has("g") || has("m") {
 			r.sinceGet, r.lastGet = time.Second, r.lastGet+1
 		}
 	}
+	if len(numbers) > 3 {
+		r.queueTime = time.Duration(number(3)) * time.Second
+	}
 	return r
-}
-
-func TestAssess(t *testing.T) {
-	t.Parallel()
-	letters := map[serviceReason]string{
-		reasonReaderOpen: "open", reasonRecentGet: "got", reasonPollingReader: "polled", reasonTriggered: "trigger", reasonNoReader: "none", reasonGetDisabled: "disabled",
-		reasonAbandoned: "ABANDONED", reasonSlowReader: "SLOW", reasonHungReader: "HUNG",
-	}
-	for _, tc := range []struct{ name, samples, want string }{
-		{"a reader ends", "1/0 0/0 0/5", "open none none"},
-		{"its last get counts once", "1/0/0g 0/1/2g 0/5/12", "open got none"},
-		{"GET is disabled", "1/0d 1/3d", "disabled disabled"},
-		{"a falling depth shows a get without MONQ", "0/9 0/4 0/4", "none got none"},
-		{"with MONQ a falling depth is expiry", "0/9/1 0/4/1", "none none"},
-		{"the mover is no reader", "0/9 0/0m 0/0", "none none none"},
-		{"the mover is no polling reader", "0/9/5 0/0/0m 0/0/0", "none none none"},
-		{"old messages and no reader", "0/3/20 0/6/30 0/0/0m", "none ABANDONED none"},
-		{"no age without MONQ", "1/1 1/50 1/100 1/150 1/200", "open open open open open"},
-		{"a reader returns to a backlog", "0/10/40 0/20/50 0/30/60 1/35/65g 1/20/50g", "ABANDONED ABANDONED ABANDONED open open"},
-		{"one old message alone", "1/1/900g 1/1/910 1/2/920g 1/1/930g 1/1/940", "open open open open open"},
-		{"a rising depth alone", "1/5/1g 1/9/2g 1/14/3g 1/20/4g", "open open open open"},
-		{"a slow reader, until its backlog is gone", "1/5/20g 1/9/25g 1/14/31g 1/9/33g 1/4/35g 1/1/20g", "open open SLOW SLOW SLOW open"},
-		{"a burst behind an old message", "1/1/900g 1/9/910g 1/20/920g 1/8/930g 1/1/940g", "open open SLOW SLOW open"},
-		{"a burst leaves more unwanted messages", "1/1/900g 1/9/910g 1/20/920g 1/3/930g 1/3/940 1/3/950 1/3/960", "open open SLOW SLOW SLOW SLOW open"},
-		{"a reader backs out what it got", "1/2/10g 0/4/20g 1/6/30g 0/6/40g 1/6/50g 1/6/60g", "open got SLOW SLOW SLOW SLOW"},
-		{"a reader hangs, until a get", "1/2/10 1/4/20 1/6/30 1/0/0 1/0/0g", "open open HUNG HUNG open"},
-		{"a reader hangs, until it ends", "1/2/10 1/4/20 1/6/30 0/6/40 0/0/0m 1/0/0", "open open HUNG ABANDONED none open"},
-		{"a reader hangs on a quiet queue", "1/0/0g 1/1/5 1/1/15 1/1/25 1/1/35 1/2/45", "open open open open open HUNG"},
-		{"a polling reader in a quiet time", "0/0/0 0/0/0g 0/0/0 0/0/0 0/1/12", "none got polled polled polled"},
-		{"a polling reader dies", "0/0/0 0/0/0g 0/2/15 0/4/25 0/6/35 0/0/0m", "none got polled polled ABANDONED polled"},
-		{"one sample meets a polling reader", "0/0/0 0/0/0g 1/0/0 0/0/0", "none got open polled"},
-		{"a polling reader stays connected", "0/0/0 0/0/0g 1/0/0 1/0/0 0/0/0", "none got open open none"},
-		{"GET is disabled for a polling reader", "0/0/0 0/0/0g 0/0/0d", "none got disabled"},
-		{"no polling without MONQ", "0/5 0/0 0/0", "none got none"},
-		{"a triggered queue", "0/0/0t 0/5/40t 0/9/50t", "trigger trigger trigger"},
-	} {
-		var a assessment
-		var got []string
-		for _, text := range strings.Fields(tc.samples) {
-			now := parseReading(t, text, &a.latest)
-			a = assess(&a, &now, 30*time.Second)
-			got = append(got, letters[a.reason])
-		}
-		if text := strings.Join(got, " "); text != tc.want {
-			t.Errorf("%s: %s\n got %s\nwant %s", tc.name, tc.samples, text, tc.want)
-		}
-	}
 }
 
 // outageBench plays samples of one queue, ten seconds apart, against an availability rule.
@@ -108,15 +67,18 @@ func newOutageBench(t *testing.T, version int, keys string) *outageBench {
 }
 
 func (b *outageBench) row(r *queueReading) Row {
-	env := Attributes{QUEUE: "Q", QMGR: "QM2", IPPROCS: r.readers, CURDEPTH: r.depth, GET: Enabled, TRIGGER: No}
+	env := Attributes{QUEUE: "Q", QMGR: "QM2", IPPROCS: r.readers, CURDEPTH: r.depth, UNCOM: r.uncommitted, GET: Enabled, TRIGGER: No}
 	row := Row{
-		Queue: "Q", Base: "Q", Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true, OnDemand: r.triggered,
+		Queue: "Q", Base: "Q", Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true, OnDemand: r.triggered, BelowTriggerDepth: r.belowTriggerDepth,
 		Instances: []Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true, ClwlPrty: 5}, b.other},
 	}
 	if r.monitored {
 		env.MSGAGE, env.LGETAGE, env.LastGet = int(r.oldestAge.Seconds()), int(r.sinceGet.Seconds()), r.lastGet
 	} else {
 		row.Missing = []string{"MSGAGE", "LGETAGE"}
+	}
+	if env.QTIME = int(r.queueTime.Microseconds()); r.queueTime < 0 {
+		row.Missing = append(row.Missing, "QTIME")
 	}
 	if !r.movedAt.IsZero() {
 		row.Moved = r.movedAt.UnixMilli()
@@ -130,8 +92,8 @@ func (b *outageBench) row(r *queueReading) Row {
 	return row
 }
 
-// play returns one word for each sample: the first letters of its actions (p priority, r redistribute
-// or revert as U), ! while an alert is open, and . for nothing.
+// play returns one word for each sample: L lowers, M moves, R restores, ! is an open alert, and . is nothing.
+// The instance is spared on trial (t), because no other is served (s), or because none keeps up (k).
 func (b *outageBench) play(samples string) string {
 	b.t.Helper()
 	var words []string
@@ -155,6 +117,9 @@ func (b *outageBench) play(samples string) string {
 				word += map[string]string{"priority 0": "L", "redistribute": "M", "revert": "R", "priority 1": "R"}[a.String()]
 			}
 		}
+		if it := b.evaluator.slots[0].items[0]; it.verdict == True && it.state.isOpen() {
+			word += map[string]string{sparedOnTrial: "t", sparedNoneServed: "s", sparedNoneKeepsUp: "k"}[b.evaluator.spared(b.evaluator.key(it.situation, "Q"))]
+		}
 		if len(b.evaluator.alerts()) > 0 {
 			word += "!"
 		}
@@ -173,7 +138,6 @@ func (b *outageBench) want(samples, want string) {
 	}
 }
 
-// L lowers, M moves, R restores, ! is an open alert.
 func TestAvailability_Stages(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ name, keys, samples, want string }{
@@ -185,12 +149,9 @@ func TestAvailability_Stages(t *testing.T) {
 		{"behind at once", "redistribute: true", "1/9/25g 0/12/35", ". LM!"},
 		{"behind while lowered", "redistribute: true, for: 1 sample", "1/9/15g 0/12/25 0/14/35", ". L LM!"},
 		{"behind is ignored", "behind: ignore", "1/2/40 1/4/50 1/6/60 1/8/70", ".x4"},
-		{"a dead polling reader is tried again", "redistribute: true", "0/0/0 0/0/0g 0/0/0x9 0/3/35 0/0/0m 0/0/0", ".x11 LM! ! R"},
-		{"an instance without a known reader is tried once", "redistribute: true", "0/0/0x33 0/3/35 0/0/0m 0/0/0x70", ". L . LM! !x27 R . LM! !x71"},
-		{"the trial finds a polling reader", "redistribute: true", "0/0/0x33 0/0/0g 0/0/0x70", ". L . LM! !x27 R .x72"},
-		{"no trial without moving", "", "0/0/0x70", ". L . !x67"},
 		{"a relapse during the wait", "redistribute: true", "1/0 0/1x3 1/0 0/1", ". . L LM! ! LM!"},
-		{"a trigger", "", "0/5/90tx5", ".x5"},
+		{"a trigger", "", "0/5/59tx5 0/5/60t", ".x5 L!"},
+		{"a trigger below its depth", "", "0/5/900tbx5", ".x5"},
 		{"outside the served hours", `served: "Mon 00:00-00:01"`, "0/5/90x5", ".x5"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -204,11 +165,11 @@ func TestAvailability_IntentsAndService(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, 2, "max_wait: 1m, redistribute: {address: true, confirm: peer}")
 	b.play("1/1/1g 1/2/1g 1/3/1g")
-	if got := b.evaluator.service("Q"); got != (ServiceReport{Service: ServiceServed, Growing: true, Unsteady: true}) {
+	if got := b.evaluator.service("Q"); got != (ServiceReport{Service: ServiceServed, State: StateKeepsUp, Growing: true, Unsteady: true}) {
 		t.Errorf("a growing queue: %+v", got)
 	}
 	b.play("0/3/31")
-	if got := b.evaluator.service("Q"); got != (ServiceReport{Service: ServiceBehind, Unsteady: true}) {
+	if got := b.evaluator.service("Q"); got != (ServiceReport{Service: ServiceBehind, State: StateUnserved, Unsteady: true}) {
 		t.Errorf("an abandoned queue: %+v", got)
 	}
 	in := b.sent[0]
@@ -218,7 +179,7 @@ func TestAvailability_IntentsAndService(t *testing.T) {
 	if move := in.Actions[1]; in.Version != 2 || in.MaxWait != time.Minute || in.Interval != sampleGap || !move.Address || !move.Confirm || in.Actions[0].UseQ != "any" {
 		t.Errorf("intent: %+v", in)
 	}
-	if got := b.evaluator.explain(b.evaluator.slots[0].items[0], b.at).Parts[0].Values; got != "behind: the oldest message has waited 31s, and no application reads" {
+	if got := b.evaluator.explain(b.evaluator.slots[0].items[0], b.at).Parts[0].Values; got != "unserved: the oldest message has waited 31s, and no application reads" {
 		t.Errorf("explanation: %s", got)
 	}
 }

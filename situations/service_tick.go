@@ -17,6 +17,14 @@ func (s *Situation) checksService() bool { return s.Version >= 2 && s.isIdleSitu
 // messages.
 func (s *Situation) overdueAfter() time.Duration { return s.MaxWait / 2 }
 
+// agedAfter returns the max_wait by which assess judges the age of messages, or 0 if ages do not count.
+func (s *Situation) agedAfter() time.Duration {
+	if s.IgnoreBehind {
+		return 0
+	}
+	return s.MaxWait
+}
+
 // movesMessages reports whether an availability rule moves messages.
 func (s *Situation) movesMessages() bool {
 	return slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Verb == VerbRedistribute && !a.Never })
@@ -30,6 +38,9 @@ type serviceTracker struct {
 	lastServedAt      time.Time // time of the last sample that found the instance served, or else of the first sample
 	lastReader        Reader    // the last application that had the queue open
 	reverted          bool      // a person restored the instance since the last sample
+	trial             trial
+	noNewMessagesAt   time.Time // the last sample of a trial at which only the old messages waited
+	spared            string    // see Runner.Spared
 }
 
 func (it *item) existingTracker() *serviceTracker {
@@ -47,6 +58,7 @@ func (it *item) ensureTracker() *serviceTracker {
 		h.tracker = &serviceTracker{}
 		if st := it.state; st != nil {
 			h.tracker.scheduled.storedFindings, h.tracker.lastServedAt, h.tracker.lastReader = st.outage.findings, st.outage.lastServedAt, st.outage.lastReader
+			h.tracker.trial = st.outage.trial
 		}
 	}
 	return h.tracker
@@ -58,44 +70,12 @@ func (it *item) hasFindings() bool {
 	return tracker != nil && it.situation.checksService() && tracker.newest.storedFindings != storedFindings{}
 }
 
-var (
-	readingBits = queueTable.bitsOf("IPPROCS", "CURDEPTH")
-	getBit      = queueTable.bitsOf("GET")
-	ageBit      = queueTable.bitsOf("MSGAGE")
-	getAgeBit   = queueTable.bitsOf("LGETAGE")
-	// assessedBits are all attributes that a reading uses.
-	assessedBits = readingBits | getBit | ageBit | getAgeBit
-)
-
-// readQueueValues takes a reading from the loaded row. It fails if the readers or the depth are unknown.
-func readQueueValues(e *evaluation, at time.Time) (queueReading, bool) {
-	if e.table != queueTable || e.missing&readingBits != 0 {
-		return queueReading{}, false
-	}
-	a, row := e.attrs, e.row
-	r := queueReading{
-		at: at, readers: a.IPPROCS, depth: a.CURDEPTH, triggered: e.isTriggered(), sinceGet: -1,
-		getDisabled: e.missing&getBit == 0 && a.GET == Disabled,
-		monitored:   e.missing&ageBit == 0, oldestAge: time.Duration(a.MSGAGE) * time.Second,
-	}
-	if row.Type == "QALIAS" { // an alias for senders may forbid gets while readers open the base queue
-		r.getDisabled = row.BaseGetDisabled
-	}
-	if r.monitored && e.missing&getAgeBit == 0 {
-		r.sinceGet, r.lastGet = time.Duration(a.LGETAGE)*time.Second, a.LastGet
-	}
-	if row.Moved != 0 {
-		r.movedAt = time.UnixMilli(row.Moved + 1) // rounded up
-	}
-	return r, true
-}
-
 // availabilityVerdict returns the verdict for an item of an availability rule. Its row must be loaded in t.eval.
 func (t *tickRun) availabilityVerdict(sl *slot, it *item) Verdict {
 	s := it.situation
 	if s.checksService() || s.isIdleSituation() && t.rowChanged == nil { // version 1 rules need the assessment only to report a growing backlog to peers
 		if known := t.updateTracker(it); s.checksService() {
-			return it.serviceVerdict(known)
+			return t.serviceVerdict(it, known)
 		}
 	}
 	switch v := it.evaluate(&t.eval, nil); {
@@ -120,22 +100,15 @@ func (t *tickRun) updateTracker(it *item) bool {
 	if gap := current.at.Sub(tracker.scheduled.latest.at); gap < 0 || gap > (maxGapIntervals+1)*s.tickInterval {
 		tracker.scheduled.latest = queueReading{} // too much may have happened in between
 	}
-	maxAge := s.overdueAfter()
-	if s.IgnoreBehind {
-		maxAge = 0
+	tracker.newest = assess(&tracker.scheduled, &current, s.agedAfter())
+	if s.checksService() {
+		it.advanceTrial(t.eval.row)
 	}
-	if it.dueForTrial(&current, maxAge) {
-		tracker.scheduled.Trial = onTrial
-	}
-	tracker.newest = assess(&tracker.scheduled, &current, maxAge)
 	if s.due || tracker.scheduled.latest.at.IsZero() {
 		tracker.scheduled = tracker.newest
 	}
 	tracker.scheduled.storedFindings = tracker.newest.storedFindings
-	if tracker.newest.needsFasterSampling(s.MaxWait) && s.checksService() && s.movesMessages() && !s.Observe {
-		t.recheckAfter = s.tickInterval / fastSamplesPerInterval
-	}
-	if tracker.newest.reason.service() == ServiceServed || !s.readersExpected || tracker.lastServedAt.IsZero() {
+	if tracker.newest.state != StateUnserved || !s.readersExpected || tracker.lastServedAt.IsZero() {
 		tracker.lastServedAt = s.effectiveTime(t.at)
 	}
 	for i := range t.eval.row.Readers {
@@ -150,30 +123,33 @@ func (t *tickRun) updateTracker(it *item) bool {
 // fastSamplesPerInterval is the number of samples in one interval while assessment.needsFasterSampling is true.
 const fastSamplesPerInterval = 5
 
-// trialDelayFactor is the time from the start of an outage to the test for a polling reader, as a multiple of
-// max_wait.
-const trialDelayFactor = 5
-
-// dueForTrial reports whether it is time to restore a lowered instance as a test for a polling reader. A
-// daemon that starts while there is no traffic cannot see such a reader, and lowers the instance. The
-// instance then gets no messages, so the reader never shows. The test is safe only if the rule detects and
-// moves the messages that no reader takes.
-func (it *item) dueForTrial(current *queueReading, maxAge time.Duration) bool {
-	s, tracker := it.situation, it.existingTracker()
-	neverRead := tracker.lastReader == Reader{} && tracker.scheduled.storedFindings == storedFindings{}
-	safe := s.checksService() && maxAge > 0 && current.monitored && current.depth == 0 && s.movesMessages()
-	return neverRead && safe && it.state != nil && it.state.isOpen() && current.at.Sub(tracker.lastServedAt) >= trialDelayFactor*s.MaxWait
-}
-
-// serviceVerdict turns the newest assessment of an item into its verdict.
-func (it *item) serviceVerdict(known bool) Verdict {
-	switch {
-	case !known:
+// serviceVerdict turns the newest assessment of an item into its verdict, and decides whether the instance may be
+// lowered. The item's row must be loaded in t.eval.
+func (t *tickRun) serviceVerdict(it *item, known bool) Verdict {
+	if !known {
 		return Unknown
-	case it.existingTracker().newest.reason.service() == ServiceServed:
+	}
+	s, tracker := it.situation, it.existingTracker()
+	a, isOpen := &tracker.newest, it.state != nil && it.state.isOpen()
+	catchesUp := isOpen && a.state == StateBusy && a.wait >= s.MaxWait/4 && !a.polls
+	if a.state.isServed() && !catchesUp {
 		return False
-	case !it.situation.readersExpected:
+	}
+	hasBetter := hasBetterInstance(t.eval.row, a.state)
+	switch {
+	case a.state != StateUnserved && !hasBetter && a.wait < s.MaxWait: // late messages get their alert, even if nothing helps
+		tracker.spared = sparedNoneKeepsUp
+		return False
+	case catchesUp && tracker.spared != "":
+		return False
+	case catchesUp:
 		return Hold
+	}
+	if tracker.spared = s.whySpared(a.state, tracker.trial.On, hasBetter); !s.readersExpected {
+		return Hold
+	}
+	if tracker.spared == "" && a.needsFasterSampling(s.MaxWait) && s.movesMessages() && !s.Observe {
+		t.recheckAfter = s.tickInterval / fastSamplesPerInterval
 	}
 	return True
 }
@@ -197,6 +173,7 @@ func (t *tickRun) isOpenNow(sl *slot, s *liveSituation) bool {
 // outage is the stored state of an unserved instance. Only situations that check service use it.
 type outage struct {
 	findings     storedFindings
+	trial        trial
 	lastServedAt time.Time // the last sample that found the instance served; zero while it is served
 	lastReader   Reader    // the last application that had the queue open; zero while it is inactive
 	// overdue is set in the second stage of an outage, in which the rule alerts and moves the messages. The
@@ -227,7 +204,7 @@ func (t *tickRun) nextIdleState(it *item, settings *machineSettings, before *Sta
 	if tracker.reverted {
 		state.relapses, settings.clearAfter, tracker.reverted = relapses{}, Persistence{Samples: 1}, false
 	}
-	if settings.clearAfter = state.relapses.extendClearFor(settings.clearAfter, s.tickInterval, s.FlapMemory); state.isOpen() && noOtherInstanceServed(row, s.lever) {
+	if settings.clearAfter = state.relapses.extendClearFor(settings.clearAfter, s.tickInterval, s.FlapMemory); state.isOpen() && (tracker.spared != "" || noOtherKeepsUp(row, s.lever)) {
 		settings.clearAfter = Persistence{Samples: 1}
 	}
 	// A person may have restored the instance during the wait, so a relapse lowers it again.
@@ -240,21 +217,26 @@ func (t *tickRun) nextIdleState(it *item, settings *machineSettings, before *Sta
 	}
 	overdue := state.outage.overdue
 	if s.checksService() && in.verdict == True {
-		behind := tracker.newest.reason.service() == ServiceBehind
-		if behind {
-			settings.openAfter = Persistence{Samples: 1}
+		if tracker.newest.isOverdue() {
+			settings.openAfter, overdue = Persistence{Samples: 1}, true
 		}
 		// The tolerance covers an interval that does not divide overdueAfter exactly.
-		overdue = overdue || behind || in.at.Sub(tracker.lastServedAt) >= s.overdueAfter()-s.tickInterval/10
+		overdue = overdue || in.at.Sub(tracker.lastServedAt) >= s.overdueAfter()-s.tickInterval/10
 		in.reapply = in.reapply || s.moveDescription(overdue) != state.outage.move
 	}
 	after, result := nextState(settings, state, in)
 	if !leverChanged {
 		after.relapses = after.relapses.afterEdge(result.edge, after.Phase, in.at, s.FlapMemory)
 	}
+	if result.edge == EdgeOpen && s.checksService() && tracker.newest.state == StateBehind {
+		after.relapses = relapses{} // a reader that is only behind has not failed
+	}
 	after.outage = outage{}
 	if s.checksService() {
 		after.outage = outage{findings: tracker.newest.storedFindings, overdue: overdue && after.isOpen()}
+		if after.isOpen() {
+			after.outage.trial = tracker.trial
+		}
 		if after.Phase != Inactive {
 			after.outage.lastReader = tracker.lastReader
 		}
@@ -301,7 +283,7 @@ func (it *item) isDoubtful() bool {
 	if tracker == nil || it.verdict != False || !s.checksService() || !s.readersExpected {
 		return false
 	}
-	return tracker.newest.samplesUntilSteady > 0 && tracker.newest.latest.hasOldMessage(s.tickInterval*4/5) // MSGAGE is rounded down
+	return tracker.newest.samplesUntilSteady > 0 && tracker.newest.wait >= s.tickInterval*4/5 // MSGAGE is rounded down
 }
 
 // annotateOutage adds the reason and the last reader to the alert of an unserved instance.
@@ -327,5 +309,9 @@ func (it *item) explainOutage() []Part {
 	if result == Hold {
 		result = True
 	}
-	return []Part{{Text: it.situation.Formula.source, Values: string(cmp.Or(a.reason.service(), "unknown")) + ": " + a.String(), Result: result}}
+	values := string(cmp.Or(a.state, "unknown")) + ": " + a.String()
+	if tracker := it.existingTracker(); tracker != nil && tracker.spared != "" && !a.state.isServed() && a.state != "" {
+		values += "; " + tracker.spared
+	}
+	return []Part{{Text: it.situation.Formula.source, Values: values, Result: result}}
 }

@@ -91,6 +91,7 @@ type storedState struct {
 	Relapses    int            `json:"relapses,omitempty"`
 	Restored    int64          `json:"restored,omitempty"`
 	Marks       storedFindings `json:"marks,omitzero"`
+	Trial       trial          `json:"trial,omitzero"`
 	Served      int64          `json:"served,omitempty"`
 	Reader      Reader         `json:"reader,omitzero"`
 	Overdue     bool           `json:"overdue,omitempty"`
@@ -107,7 +108,7 @@ func (s *State) encode() ([]byte, error) {
 		Epoch: s.Epoch, Sequence: s.Sequence, Gone: s.Gone, History: s.History, Flapping: s.Flapping,
 		Disarmed: s.Disarmed, Claim: s.Claim, Fingerprint: s.Fingerprint, Cluster: s.Cluster, Summary: s.Summary, Description: s.Description,
 		Relapses: s.relapses.count, Restored: toUnixNanos(s.relapses.restoredAt),
-		Marks: s.outage.findings, Served: toUnixNanos(s.outage.lastServedAt), Reader: s.outage.lastReader, Overdue: s.outage.overdue,
+		Marks: s.outage.findings, Trial: s.outage.trial, Served: toUnixNanos(s.outage.lastServedAt), Reader: s.outage.lastReader, Overdue: s.outage.overdue,
 		Lever: s.outage.lever, Move: s.outage.move, Observer: s.observer,
 	})
 	if err != nil {
@@ -129,7 +130,7 @@ func decodeState(b []byte) (State, error) {
 	case s.Version != stateVersion:
 		return State{}, fmt.Errorf("%w: it has version %d, this release reads %d", errUnreadableState, s.Version, stateVersion)
 	case s.Phase > Recovering || s.Count < 0 || s.Held < 0 || s.Gone < 0 || s.Sequence < 0,
-		s.Relapses < 0 || s.Relapses > maxDoublings || s.Marks.Lag > lagHung:
+		s.Relapses < 0 || s.Relapses > maxDoublings || s.Trial.Failures < 0 || s.Trial.Failures > maxDoublings || s.Marks.Period < 0 || s.Marks.Leftovers < 0:
 		return State{}, fmt.Errorf("%w: its numbers are out of range", errUnreadableState)
 	}
 	return State{
@@ -138,7 +139,7 @@ func decodeState(b []byte) (State, error) {
 		Gone: s.Gone, History: s.History & (1<<flapWindow - 1), Flapping: s.Flapping, Disarmed: s.Disarmed, Claim: s.Claim,
 		Fingerprint: s.Fingerprint, Cluster: s.Cluster, Summary: s.Summary, Description: s.Description, observer: s.Observer,
 		relapses: relapses{count: s.Relapses, restoredAt: fromUnixNanos(s.Restored)},
-		outage:   outage{findings: s.Marks, lastServedAt: fromUnixNanos(s.Served), lastReader: s.Reader, overdue: s.Overdue, lever: s.Lever, move: s.Move},
+		outage:   outage{findings: s.Marks, trial: s.Trial, lastServedAt: fromUnixNanos(s.Served), lastReader: s.Reader, overdue: s.Overdue, lever: s.Lever, move: s.Move},
 	}, nil
 }
 

@@ -30,7 +30,7 @@ func toSampleNeed(n *situations.Needs) ibmmq.Need {
 		Queues: n.Queues, Attributes: n.Attributes, Cluster: n.Clustered, Times: n.Times,
 		Handles: n.Readers || n.Programs, ReaderNames: n.ReaderNames, Triggers: n.Triggers, Created: n.Created,
 		Status: slices.ContainsFunc(n.Attributes, func(a string) bool {
-			return slices.Contains([]string{"UNCOM", "MSGAGE", "LGETAGE", "LPUTAGE"}, a)
+			return slices.Contains([]string{"UNCOM", "MSGAGE", "LGETAGE", "LPUTAGE", "QTIME"}, a)
 		}),
 	}
 	if observed := n.Observed.Queues; len(observed) > 0 {

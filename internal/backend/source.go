@@ -287,10 +287,14 @@ func copyDefinition(env *situations.Attributes, a *qmgr.QueueAttributes) {
 	env.USAGE, env.DEFTYPE, env.MONQ = a.Usage, a.DefType, a.MonQ
 }
 
+// queueTimeStep is the precision of QTIME, in microseconds. The exact value would change in every record of the
+// sample log.
+const queueTimeStep = 100_000
+
 // fillAges fills in the attributes that need MONQ, and returns the names of those without a value.
 func fillAges(env *situations.Attributes, q *mqengine.QueueStatus, at time.Time) []string {
 	if !q.MonQ {
-		return []string{"MSGAGE", "LGETAGE", "LPUTAGE"}
+		return []string{"MSGAGE", "LGETAGE", "LPUTAGE", "QTIME"}
 	}
 	var missing []string
 	age := func(name string, unixMilli int64, dst *int) {
@@ -306,6 +310,9 @@ func fillAges(env *situations.Attributes, q *mqengine.QueueStatus, at time.Time)
 	age("LGETAGE", q.LGet, &env.LGETAGE)
 	env.LastGet = int(q.LGet)
 	age("LPUTAGE", q.LPut, &env.LPUTAGE)
+	if env.QTIME = int((q.QTime + queueTimeStep - 1) / queueTimeStep * queueTimeStep); !q.QTimeKnown {
+		missing = append(missing, "QTIME")
+	}
 	return missing
 }
 

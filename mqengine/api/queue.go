@@ -22,6 +22,10 @@ type QueueCounts struct {
 	// is set; older queue managers do not send them.
 	Gets, Puts uint64
 	Counted    bool
+	// QTime is the short-term average of QTIME, in microseconds. QTimeKnown is false without MONQ, before the
+	// first get, and from older queue managers.
+	QTime      int64
+	QTimeKnown bool
 }
 
 // QueueAttributes has the attributes of a definition that formulas can use. It is immutable:

@@ -34,6 +34,8 @@ const (
 	// FeatureBacklog is BesideReaders and KeepBackedOut of both requests, TransferReq.ListUndone and
 	// OwnBackouts, and the fields of the results that answer them.
 	FeatureBacklog
+	// FeatureQTime is QueueCounts.QTime in samples.
+	FeatureQTime
 
 	// AllFeatures are those that this build has.
 	AllFeatures = 1<<iota - 1

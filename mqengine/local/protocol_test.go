@@ -220,11 +220,11 @@ func replyCases() []Reply {
 		{Tag: 8, Result: &SampleRows{
 			Sample: Sample{Revision: 9, Full: true, Started: 1234, Deleted: []string{"GONE"}, Queues: []QueueStatus{
 				{Name: "Q", Type: "QLOCAL", Attributes: testAttributes(), QueueCounts: api.QueueCounts{
-					CurDepth: 1, Uncom: 2, OpProcs: 3, OwnOut: readers, Readers: readers, LGet: 4, LPut: 5, Oldest: 6, MonQ: true, Gets: 7, Puts: 8, Counted: true,
+					CurDepth: 1, Uncom: 2, OpProcs: 3, OwnOut: readers, Readers: readers, LGet: 4, LPut: 5, Oldest: 6, MonQ: true, Gets: 7, Puts: 8, Counted: true, QTime: 9, QTimeKnown: true,
 				}},
 				{Name: "A", Type: "QALIAS", Base: "Q"},
 			}},
-			Known: []bool{false, true}, Counts: true,
+			Known: []bool{false, true}, Counts: true, QTime: true,
 		}},
 	}
 }
@@ -410,10 +410,10 @@ func FuzzDecodeRequest(f *testing.F) {
 func TestRowBits(t *testing.T) {
 	t.Parallel()
 	for bits := range 256 {
-		counts := bits&rowCounts != 0
-		row := appendRow(nil, &QueueStatus{Name: "Q", Attributes: &api.QueueAttributes{}, QueueCounts: api.QueueCounts{Counted: true}}, false, counts, false, false)
+		rows, counts := SampleRows{Counts: bits&rowCounts != 0, QTime: bits&rowQTime != 0}, api.QueueCounts{Counted: true, QTimeKnown: true}
+		row := rows.appendRow(nil, &QueueStatus{Name: "Q", Attributes: &api.QueueAttributes{}, QueueCounts: counts}, false)
 		if bits&rowAttributes == 0 {
-			row = appendRow(nil, &QueueStatus{Name: "Q", QueueCounts: api.QueueCounts{Counted: true}}, false, counts, false, false)
+			row = rows.appendRow(nil, &QueueStatus{Name: "Q", QueueCounts: counts}, false)
 		}
 		row[0] = byte(bits)
 		r := wire.NewReader(row)
@@ -462,7 +462,7 @@ func TestSampleRow_DetailsTravelOnlyWithTheFeature(t *testing.T) {
 	sent.Readers = []api.Reader{{Tag: "billing", User: "app1", Host: "10.0.0.7"}}
 	for details, want := range map[bool]api.Reader{true: sent.Readers[0], false: {Tag: "billing"}} {
 		var got QueueStatus
-		r := wire.NewReader(appendRow(nil, &sent, false, false, details, false))
+		r := wire.NewReader((&SampleRows{Details: details}).appendRow(nil, &sent, false))
 		newSharedParts().readRow(r, &got)
 		if err := r.Done(); err != nil || got.Readers[0] != want || got.Attributes.DepthTrigger != details {
 			t.Errorf("details %v: %+v, %+v, %v", details, got.Readers, got.Attributes, err)
@@ -476,7 +476,7 @@ func TestSampleRow_TriggersTravelOnlyWithTheFeature(t *testing.T) {
 	sent := api.QueueAttributes{DepthTrigger: true, TrigType: "DEPTH", InitQ: "INIT", Process: "PAY", TrigDepth: 25, Created: "2026-05-04 10.00.00"}
 	for triggers, want := range map[bool]api.QueueAttributes{true: sent, false: {DepthTrigger: true}} {
 		var got QueueStatus
-		r := wire.NewReader(appendRow(nil, &QueueStatus{Name: "Q", Attributes: &sent}, false, false, true, triggers))
+		r := wire.NewReader((&SampleRows{Details: true, Triggers: triggers}).appendRow(nil, &QueueStatus{Name: "Q", Attributes: &sent}, false))
 		newSharedParts().readRow(r, &got)
 		if err := r.Done(); err != nil || !cmp.Equal(*got.Attributes, want) {
 			t.Errorf("triggers %v: %+v, %v", triggers, got.Attributes, err)

@@ -20,6 +20,8 @@ type SampleRows struct {
 	Details bool
 	// Triggers: the client has FeatureTriggers. Its attributes follow the details.
 	Triggers bool
+	// QTime: the client has FeatureQTime.
+	QTime bool
 }
 
 // Bits of a row.
@@ -28,6 +30,7 @@ const (
 	rowKnown                  // the client has them
 	rowMonQ
 	rowCounts
+	rowQTime
 	rowEnd // the first that means nothing
 )
 
@@ -38,7 +41,7 @@ func (s *SampleRows) append(b []byte) []byte {
 	b = appendStrings(b, s.Deleted)
 	b = wire.AppendUint(b, uint64(len(s.Queues)))
 	for i := range s.Queues {
-		b = appendRow(b, &s.Queues[i], i < len(s.Known) && s.Known[i], s.Counts, s.Details, s.Triggers)
+		b = s.appendRow(b, &s.Queues[i], i < len(s.Known) && s.Known[i])
 	}
 	return b
 }
@@ -52,7 +55,7 @@ func readSampleRows(r *wire.Reader) *SampleRows {
 		parts := newSharedParts()
 		for i := range s.Queues {
 			s.Known[i] = parts.readRow(r, &s.Queues[i])
-			s.Counts = s.Counts || s.Queues[i].Counted
+			s.Counts, s.QTime = s.Counts || s.Queues[i].Counted, s.QTime || s.Queues[i].QTimeKnown
 		}
 	}
 	return s
@@ -72,7 +75,7 @@ func newSharedParts() *sharedParts {
 	return &sharedParts{attrs: make(map[string]*api.QueueAttributes), readers: make(map[string][]api.Reader)}
 }
 
-func appendRow(b []byte, q *QueueStatus, known, counts, details, triggers bool) []byte {
+func (s *SampleRows) appendRow(b []byte, q *QueueStatus, known bool) []byte {
 	var bits byte
 	switch {
 	case known:
@@ -83,8 +86,11 @@ func appendRow(b []byte, q *QueueStatus, known, counts, details, triggers bool) 
 	if q.MonQ {
 		bits |= rowMonQ
 	}
-	if counts = counts && q.Counted; counts {
+	if s.Counts && q.Counted {
 		bits |= rowCounts
+	}
+	if s.QTime && q.QTimeKnown {
+		bits |= rowQTime
 	}
 	b = append(b, bits)
 	b = wire.AppendString(b, q.Name)
@@ -93,13 +99,16 @@ func appendRow(b []byte, q *QueueStatus, known, counts, details, triggers bool) 
 	for _, n := range [...]int64{int64(q.CurDepth), int64(q.Uncom), int64(q.OpProcs), q.LGet, q.LPut, q.Oldest} {
 		b = wire.AppendInt(b, n)
 	}
-	if counts {
+	if bits&rowCounts != 0 {
 		b = wire.AppendUint(wire.AppendUint(b, q.Gets), q.Puts)
 	}
-	b = appendReaders(b, q.Readers, details)
+	if bits&rowQTime != 0 {
+		b = wire.AppendInt(b, q.QTime)
+	}
+	b = appendReaders(b, q.Readers, s.Details)
 	b = appendReaders(b, q.OwnOut, false)
 	if bits&rowAttributes != 0 {
-		b = appendSized(b, func(b []byte) []byte { return appendAttributes(b, q.Attributes, details, triggers) })
+		b = appendSized(b, func(b []byte) []byte { return appendAttributes(b, q.Attributes, s.Details, s.Triggers) })
 	}
 	return b
 }
@@ -135,6 +144,9 @@ func (p *sharedParts) readRow(r *wire.Reader, q *QueueStatus) (known bool) {
 	q.LGet, q.LPut, q.Oldest = r.Int(), r.Int(), r.Int()
 	if q.Counted = bits&rowCounts != 0; q.Counted {
 		q.Gets, q.Puts = r.Uint(), r.Uint()
+	}
+	if q.QTimeKnown = bits&rowQTime != 0; q.QTimeKnown {
+		q.QTime = r.Int()
 	}
 	q.Readers = p.readReaders(r)
 	q.OwnOut = p.readReaders(r)

@@ -115,7 +115,7 @@ func (j *judge) patterns() {
 }
 
 // monitored are the attributes that have a value only with MONQ.
-var monitored = []string{"MSGAGE", "LGETAGE", "LPUTAGE"}
+var monitored = []string{"MSGAGE", "LGETAGE", "LPUTAGE", "QTIME"}
 
 // monitoring checks MONQ on the queues of the rules that need it. An availability rule works
 // without MONQ, and package protection reports the limits.

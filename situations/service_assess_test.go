@@ -1,0 +1,94 @@
+package situations
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// assessAll returns the assessment after each sample, with a max_wait of one minute.
+func assessAll(t *testing.T, samples string) (all []assessment) {
+	t.Helper()
+	var a assessment
+	for _, text := range expandSeries(samples) {
+		now := parseReading(t, text, &a.latest)
+		a = assess(&a, &now, time.Minute)
+		all = append(all, a)
+	}
+	return all
+}
+
+// An unserved instance has its reason in capitals.
+func TestAssess(t *testing.T) {
+	t.Parallel()
+	unserved := map[serviceReason]string{
+		reasonNoReader: "NONE", reasonGetDisabled: "DISABLED", reasonAbandoned: "ABANDONED", reasonHungReader: "HUNG",
+		reasonMissedPoll: "MISSED", reasonTriggerIdle: "IDLE",
+	}
+	served := map[ServiceState]string{StateKeepsUp: "ok", StateBusy: "busy", StateBehind: "behind"}
+	const polled45 = "0/0/0g 0/1/9 0/2/19 0/3/29 0/0/0g " // away for 40 s
+	for _, tc := range []struct{ name, samples, want string }{
+		{"a reader ends", "1/0 0/0 0/5", "ok NONE NONE"},
+		{"its last get counts once", "1/0/0gx7 0/1/2g 0/5/12", "okx7 busy NONE"},
+		{"a reader that has just come is busy", "0/0 1/0 1/0 1/0", "NONE busy busy ok"},
+		{"GET is disabled", "1/0d 1/3d", "DISABLEDx2"},
+		{"a reader is not to blame for GET(DISABLED)", "1/3/40d 1/3/50d 1/3/60", "DISABLEDx2 behind"},
+		{"a falling depth shows a get without MONQ", "0/9 0/4 0/4", "NONE busy NONE"},
+		{"with MONQ a falling depth is expiry", "0/9/1 0/4/1", "NONEx2"},
+		{"the mover is no reader", "0/9 0/0m 0/0", "NONEx3"},
+		{"the mover is no polling reader", "0/9/5 0/0/0m 0/0/0", "NONEx3"},
+		{"old messages and no reader", "0/3/20 0/6/30 0/0/0m", "NONE ABANDONED NONE"},
+		{"without MONQ a queue with messages is busy", "1/0 1/1 1/200x4", "ok busyx5"},
+
+		{"the age counts, not the depth", "1/5/1g 1/90/14g 1/9/15g 1/9/29g 1/9/30g 1/4/20g", "ok ok busy busy behind busy"},
+		{"a batch that shrinks", "1/250/10/9g 1/200/20/19g 1/150/30/29g 1/100/40/39g", "ok busy behind behind"},
+		{"a batch behind a very slow reader", "1/9/10/0g 1/9/20/0 1/8/30/6g 1/8/40/6", "ok busy behind behind"},
+		{"a loop of backouts", "1/1/10/9g 1/1/20/19g 1/1/30/29g 1/1/40/39g", "ok busy behind behind"},
+		{"a reader returns to a backlog", "0/10/40 1/35/50 1/20/50g", "ABANDONED behind behind"},
+		{"a full queue's reader hangs", "1/0/0g 1/99/9 1/99/19 1/99/29 1/99/39", "ok ok busy busy HUNG"},
+		{"a get ends a stall", "1/2/10 1/4/20 1/6/30 1/5/35g", "ok busy HUNG behind"},
+		{"so does a new connection", "1/2/20 1/6/30 1/6/40 0/0/0m 1/0/0", "busy behind HUNG NONE busy"},
+		{"so does expiry", "1/2/20 1/6/30 1/6/40 1/0/0", "busy behind HUNG ok"},
+		{"a move does not", "1/2/20 1/6/30 1/6/40 1/0/0m 1/0/0", "busy behind HUNGx3"},
+		{"a move does not make a slow reader hang", "1/9/30g 1/8/31mx5", "behindx6"},
+
+		{"leftovers", "1/2/900/0g 1/3/910/0g 1/2/920/0g 1/2/930/0x9", "okx12"},
+		{"leftovers that come and expire", "1/30/300/0g 1/31/299/0g 1/33/300/0g 1/34/298/0g 1/36/300/0g", "okx5"},
+		{"a message becomes a leftover", "1/1/10/0g 1/1/20/0g 1/1/30/0g 1/1/40/0x5", "okx8"},
+		{"a reader hangs beside leftovers", "1/2/900/0g 1/2/910/0 1/3/920/0 1/3/930/0 1/3/940/0", "ok ok ok busy HUNG"},
+		{"a reader slows down beside leftovers", "1/2/900/0g 1/9/910/5g 1/14/920/15g 1/20/930/20g 1/25/940/25g", "ok ok ok busy behind"},
+		{"without QTIME an old message is a backlog", "1/2/900g 1/2/910g", "behindx2"},
+		{"without a get an old message is no leftover", "1/2/10/0 1/2/20/0 1/2/30/0", "ok busy HUNG"},
+		{"the mover makes no leftovers", "1/3/30/20g 1/1/40/0m 1/1/50/0", "behindx3"},
+		{"uncommitted puts", "1/0/0 1/1/5U 1/5/15U 1/9/25U 1/14/35U 1/14/45U 1/0/0", "okx7"},
+		{"they wait from their commit", "1/0/0 1/9/5U 1/9/15U 1/9/25U 1/9/35", "okx5"},
+		{"a message in hand is no put", "1/0/1gu 1/1/11u 1/1/21u 1/1/31u", "ok ok busy HUNG"},
+
+		{"a polling reader in a quiet time", "0/0/0 0/0/0g 0/0/0x9 0/1/12", "NONE busyx11"},
+		{"a polling reader dies", "0/0/0 0/0/0g 0/2/15 0/4/25 0/6/35 0/0/0m", "NONE busyx3 MISSEDx2"},
+		{"it returns", "0/0/0 0/0/0g 0/2/15 0/4/25 0/6/35 0/0/0g", "NONE busyx3 MISSED busy"},
+		{"a slow one has its period", polled45 + "0/1/9 0/2/19 0/3/29 0/4/39 0/5/49", "NONEx4 busyx5 MISSED"},
+		{"a quiet time does not lengthen it", polled45 + "0/0/0x9 0/0/0g 0/1/9 0/1/19 0/1/29 0/1/39 0/1/49", "NONEx4 busyx15 MISSED"},
+		{"one short pause hardly shortens it", polled45 + "0/0/0g 0/1/9 0/2/19 0/3/29 0/4/39", "NONEx4 busyx6"},
+		{"until it is known, it is max_wait", "0/0/0x9 0/0/0g 0/1/9 0/2/19 0/3/29 0/4/39 0/5/49 0/6/59 0/7/69", "NONEx9 busyx7 MISSED"},
+		{"a reader polls too seldom", "0/1/10 0/2/20 0/3/30x5 0/0/0g 0/1/20 0/2/30", "NONEx2 ABANDONEDx5 busyx2 behind"},
+		{"samples meet each visit", "0/0/0g 0/2/10 1/2/9g 1/1/2g 0/0/0g 0/1/9 0/2/19", "NONEx2 busyx5"},
+		{"a reader that stays away long and crashes does not poll", "0/0/0x9 1/0/0g 0/0/0 0/0/0", "NONEx9 busy NONEx2"},
+		{"a restart is no poll", "1/0/0g 0/1/5 1/0/0gx7 0/0/0", "ok NONE busyx2 okx5 NONE"},
+		{"one poll lasts long", "0/0/0 0/0/0g 1/0/0gx8 0/0/0", "NONE busyx7 okx2 busy"},
+		{"a polling reader stays connected", "0/0/0 0/0/0g 1/0/0x182 0/0/0", "NONE busyx7 okx176 NONE"},
+		{"GET is disabled for a polling reader", "0/0/0 0/0/0g 0/0/0d", "NONE busy DISABLED"},
+		{"no polling without MONQ", "0/5 0/0 0/0", "NONE busy NONE"},
+
+		{"a trigger has max_wait", "0/0/0t 0/5/15t 0/5/25t 0/5/35t 0/5/45t 0/9/60t 0/0/0mt", "ok busyx4 IDLE ok"},
+		{"a depth trigger", "0/4/900tbx8 0/5/980t", "okx9"},
+	} {
+		var got []string
+		for _, a := range assessAll(t, tc.samples) {
+			got = append(got, unserved[a.reason]+served[a.state])
+		}
+		if got, want := strings.Join(got, " "), strings.Join(expandSeries(tc.want), " "); got != want {
+			t.Errorf("%s: %s\n got %s\nwant %s", tc.name, tc.samples, got, want)
+		}
+	}
+}

@@ -1,0 +1,72 @@
+package situations
+
+import (
+	"cmp"
+	"time"
+)
+
+// periodSteps is the number of steps in max_wait to which a period is rounded up. That leaves the reader some
+// slack, and keeps the stored state from changing at each visit.
+const periodSteps = 12
+
+// followVisits detects a reader that comes and goes, and measures how long it stays away.
+func (a *assessment) followVisits(previous *assessment, sawGet bool, maxWait time.Duration) {
+	current, before := &a.latest, &previous.latest
+	first, sign := before.at.IsZero(), current.at // sign is the first sign of a reader in this reading
+	gotSince := (sawGet || first) && current.sinceGet >= 0
+	if gotSince {
+		sign = current.lastGetAt()
+	}
+	stay := current.at.Sub(a.cameAt)
+	switch {
+	case !current.monitored, current.triggered:
+		a.Polling, a.Brief, a.Period = false, false, 0
+	case first:
+		a.cameAt = current.at
+	case before.readers == 0 && (current.readers > 0 || gotSince):
+		a.learnPeriod(sign.Sub(a.seenAt), previous.wait, maxWait)
+		a.Polling, a.cameAt = a.Polling || current.readers == 0, current.at
+	case before.readers == 0:
+	case current.readers == 0 && stay < maxWait:
+		a.Polling = a.Polling || a.Period > 0 && a.Period <= maxWait
+		a.Brief = current.lastGetAt().After(a.cameAt.Add(-maxWait / samplesPerWait))
+	case stay >= maxWait && !a.Polling, stay >= max(flapMemory, maxWait): // under load, one poll may last long
+		a.Polling, a.Brief, a.Period = false, false, 0
+	}
+	a.polls = a.Polling && (current.readers == 0 || current.at.Sub(a.cameAt) < maxWait)
+	if current.readers > 0 {
+		a.seenAt = current.at
+	} else if gotSince {
+		a.seenAt = sign
+	}
+}
+
+// learnPeriod takes the time between two signs of the reader, and how long messages have waited meanwhile. Visits to
+// an empty queue leave no sign, so a longer time counts only if messages have waited. A shorter one may follow a
+// long visit, so the period shrinks slowly.
+func (a *assessment) learnPeriod(away, waited, maxWait time.Duration) {
+	step, known := maxWait/periodSteps, cmp.Or(a.Period, maxWait)
+	away = min(away, 2*max(known, maxWait))
+	switch period := (away + ageRounding + step - 1).Truncate(step); {
+	case period > known && waited < away/2 && !a.Stalled:
+	case a.Period > maxWait:
+		a.Period = period
+	default:
+		a.Period = max(period, a.Period-step)
+	}
+}
+
+// pollsTooSeldom reports whether the reader's period leaves no time to move its messages if it stays away.
+func (a *assessment) pollsTooSeldom(maxWait time.Duration) bool {
+	return a.polls && maxWait > 0 && a.Period > maxWait-maxWait/samplesPerWait
+}
+
+// anotherPolls reports whether the reader of another instance polls. The local one then probably does too.
+func anotherPolls(row *Row) bool {
+	for i := range row.Instances {
+		if row.Instances[i].Peer.Polls {
+			return true
+		}
+	}
+	return false
+}

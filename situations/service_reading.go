@@ -1,0 +1,109 @@
+package situations
+
+import "time"
+
+// ageRounding is the error of a difference between ages, which have whole seconds.
+const ageRounding = time.Second
+
+// queueReading has the values of one sample that show whether an instance is served.
+type queueReading struct {
+	at                          time.Time
+	readers, depth, uncommitted int
+	getDisabled                 bool
+	// triggered is set if the queue has a trigger that can fire.
+	triggered, belowTriggerDepth bool
+	// The next four values exist only with MONQ.
+	monitored bool
+	oldestAge time.Duration // MSGAGE
+	sinceGet  time.Duration // LGETAGE; negative if unknown
+	queueTime time.Duration // QTIME; negative if unknown
+	lastGet   int           // Attributes.LastGet
+	// movedAt is the last time at which the daemon took messages off the queue.
+	movedAt time.Time
+}
+
+var (
+	readingBits    = queueTable.bitsOf("IPPROCS", "CURDEPTH")
+	getBit         = queueTable.bitsOf("GET")
+	uncommittedBit = queueTable.bitsOf("UNCOM")
+	ageBit         = queueTable.bitsOf("MSGAGE")
+	getAgeBit      = queueTable.bitsOf("LGETAGE")
+	queueTimeBit   = queueTable.bitsOf("QTIME")
+	// assessedBits are all attributes that a reading uses.
+	assessedBits = readingBits | getBit | uncommittedBit | ageBit | getAgeBit | queueTimeBit
+)
+
+// readQueueValues takes a reading from the loaded row. It fails if the readers or the depth are unknown.
+func readQueueValues(e *evaluation, at time.Time) (queueReading, bool) {
+	if e.table != queueTable || e.missing&readingBits != 0 {
+		return queueReading{}, false
+	}
+	a, row := e.attrs, e.row
+	r := queueReading{
+		at: at, readers: a.IPPROCS, depth: a.CURDEPTH, sinceGet: -1, queueTime: -1,
+		triggered: row.CanTrigger(), belowTriggerDepth: row.BelowTriggerDepth,
+		getDisabled: e.missing&getBit == 0 && a.GET == Disabled,
+		monitored:   e.missing&ageBit == 0, oldestAge: time.Duration(a.MSGAGE) * time.Second,
+	}
+	if row.Type == "QALIAS" { // an alias for senders may forbid gets while readers open the base queue
+		r.getDisabled = row.BaseGetDisabled
+	}
+	if e.missing&uncommittedBit == 0 {
+		r.uncommitted = a.UNCOM
+	}
+	if r.monitored && e.missing&getAgeBit == 0 {
+		r.sinceGet, r.lastGet = time.Duration(a.LGETAGE)*time.Second, a.LastGet
+	}
+	if r.monitored && e.missing&queueTimeBit == 0 {
+		r.queueTime = time.Duration(a.QTIME) * time.Microsecond
+	}
+	if row.Moved != 0 {
+		r.movedAt = time.UnixMilli(row.Moved + 1) // rounded up
+	}
+	return r, true
+}
+
+// movedSince reports whether the daemon took messages off the queue since an earlier reading. Its gets
+// hide those of the readers.
+func (r *queueReading) movedSince(previous *queueReading) bool { return !r.movedAt.Before(previous.at) }
+
+// showsGet reports whether an application got a message since an earlier reading.
+func (r *queueReading) showsGet(previous *queueReading) bool {
+	switch {
+	case previous.at.IsZero(), r.movedSince(previous):
+		return false
+	case r.sinceGet < 0:
+		return r.depth < previous.depth
+	case r.lastGet != 0 && previous.lastGet != 0:
+		return r.lastGet != previous.lastGet // exact, whatever the clocks of the two hosts show
+	}
+	return r.sinceGet < r.at.Sub(previous.at).Round(time.Second)
+}
+
+// lastGetAt returns the time of the last get by an application, or zero if that is unknown.
+func (r *queueReading) lastGetAt() time.Time {
+	if at := r.at.Add(-r.sinceGet); r.sinceGet >= 0 && at.Add(-2*ageRounding).After(r.movedAt) {
+		return at
+	}
+	return time.Time{}
+}
+
+// committed returns the depth without uncommitted puts. UNCOM also counts gets. So if the oldest message was
+// there at the last get, each reader is assumed to have one message in hand.
+func (r *queueReading) committed() int {
+	puts := r.uncommitted
+	if r.monitored && r.sinceGet >= 0 && r.oldestAge+ageRounding >= r.sinceGet {
+		puts = max(puts-r.readers, 0)
+	}
+	return max(r.depth-puts, 0)
+}
+
+// leastWeight is the divisor of the least share that one message is assumed to have in QTIME's average.
+const leastWeight = 8
+
+// showsOvertaking reports whether the last get passed over a message that was at least minAge old. A reader that
+// takes messages in order got one that had waited longer still, and QTIME would show that.
+func (r *queueReading) showsOvertaking(minAge time.Duration) bool {
+	ageAtGet := r.oldestAge - r.sinceGet
+	return r.queueTime >= 0 && !r.lastGetAt().IsZero() && ageAtGet >= minAge && r.queueTime < min(minAge, (ageAtGet-ageRounding)/leastWeight)
+}

@@ -1,0 +1,146 @@
+package situations
+
+import "testing"
+
+func reporting(state ServiceState) PeerReport {
+	a := assessment{state: state}
+	return PeerReport{ServiceReport: ServiceReport{Service: a.service(), State: state}, Known: true}
+}
+
+// An instance is lowered only while another one is clearly better.
+func TestAvailability_ComparesInstances(t *testing.T) {
+	t.Parallel()
+	const dead, slow, late = "1/0 0/1x3", "1/5/20g 1/9/30g", "1/5/50g 1/9/60g"
+	for _, tc := range []struct {
+		other               ServiceState
+		keys, samples, want string
+	}{
+		{StateKeepsUp, "", dead, ". . L !"},
+		{StateBehind, "", dead, ". . L !"},
+		{"", "", dead, ". . L !"},
+		{StateUnserved, "", dead, ". . Ls s!"},
+		{StateUnserved, "allow_last: true", dead, ". . L !"},
+		{StateKeepsUp, "", slow, ". L!"},
+		{StateBusy, "", slow, ". ."},
+		{StateBusy, "allow_last: true", slow, ". ."},
+		{"", "", slow, ". ."},
+		{StateBusy, "", late, ". Lk!"},
+		{StateBusy, "", late + " 1/5/50g", ". Lk! R"},
+		{StateKeepsUp, "", slow + " 1/5/20g 1/5/15g 1/2/14g 1/0/0g", ". L! ! ! ! R"},
+		{StateKeepsUp, "behind: ignore", late, ". ."},
+		{StateKeepsUp, "", "1/9/30g 1/0/0gx2 1/9/30g 1/0/0gx2", "L! ! R L! ! R"}, // no relapse
+	} {
+		b := newOutageBench(t, 2, tc.keys)
+		if tc.other != "" {
+			b.other.Peer = reporting(tc.other)
+		}
+		b.want(tc.samples, tc.want)
+	}
+}
+
+func TestAvailability_BehindReturnsWhenNoOtherKeepsUp(t *testing.T) {
+	t.Parallel()
+	for _, sample := range []string{"1/9/40g", "1/5/20g"} {
+		b := newOutageBench(t, 2, "")
+		b.other.Peer = reporting(StateKeepsUp)
+		b.want("1/9/30g", "L!")
+		b.other.Peer = reporting(StateBusy)
+		b.want(sample, "R")
+	}
+}
+
+func TestHasBetterInstance_IgnoresInstancesThatGetNoMessages(t *testing.T) {
+	t.Parallel()
+	for name, edit := range map[string]func(*Instance){
+		"put is disabled": func(x *Instance) { x.Put = false },
+		"suspended":       func(x *Instance) { x.Suspended = true },
+		"withdrawn":       func(x *Instance) { x.Peer.Withdrawn = true },
+		"lost":            func(x *Instance) { x.Reachable, x.Peer = false, PeerReport{} },
+		"local":           func(x *Instance) { x.Local = true },
+	} {
+		row := Row{Instances: []Instance{{Put: true, Reachable: true, Peer: reporting(StateUnserved)}, {Put: true, Peer: reporting(StateKeepsUp)}}}
+		if !hasBetterInstance(&row, StateUnserved) {
+			t.Fatal("an instance whose daemon reports counts, also if the channel from here is down")
+		}
+		if edit(&row.Instances[1]); hasBetterInstance(&row, StateUnserved) {
+			t.Errorf("%s: the instance counts as better", name)
+		}
+		if row.Instances = row.Instances[1:]; !hasBetterInstance(&row, StateUnserved) || hasBetterInstance(&row, StateBehind) {
+			t.Errorf("%s: the last instance is lowered only if it is unserved", name)
+		}
+	}
+}
+
+func TestInstance_ServiceStateOfEarlierReleases(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		report  ServiceReport
+		readers int
+		want    ServiceState
+	}{
+		{ServiceReport{Service: ServiceServed}, 1, StateKeepsUp},
+		{ServiceReport{Service: ServiceServed, Growing: true}, 1, StateBusy},
+		{ServiceReport{Service: ServiceBehind}, 1, StateBehind},
+		{ServiceReport{Service: ServiceBehind}, 0, StateUnserved},
+		{ServiceReport{Service: ServiceUnserved}, 0, StateUnserved},
+		{ServiceReport{}, 0, StateBusy},
+	} {
+		in := Instance{Readers: tc.readers, ReadersKnown: true, Peer: PeerReport{ServiceReport: tc.report, Known: true}}
+		if got := in.ServiceState(); got != tc.want {
+			t.Errorf("%+v with %d readers is %s, want %s", tc.report, tc.readers, got, tc.want)
+		}
+	}
+}
+
+// Every lowering that samples cannot end has a trial.
+func TestAvailability_Trials(t *testing.T) {
+	t.Parallel()
+	const hangs, lowered = "1/0/0g 1/2/10 1/4/20 1/6/30 ", ". . . L! "
+	const moves = "redistribute: true"
+	for _, tc := range []struct{ name, keys, samples, want string }{
+		{"a hanging reader, at growing intervals", "", hangs + "1/6/99x7 1/8/99x3 1/8/99x12", lowered + "!x6 t!x3 !x12 t!"},
+		{"old messages stay on trial", "", hangs + "1/6/99x40", lowered + "!x6 t!x34"},
+		{"they were leftovers", "", hangs + "1/6/99x7 1/6/999/0g", lowered + "!x6 t! R"},
+		{"the reader takes them", "", hangs + "1/6/99x7 1/0/0g", lowered + "!x6 t! R"},
+		{"they expire one by one", "", hangs + "1/6/99x7 1/5/99", lowered + "!x6 t! !"},
+		{"the reader ends", "", hangs + "1/6/99x7 0/6/99", lowered + "!x6 t! !"},
+		{"no message comes after a move", "", hangs + "1/0/0m 1/0/0x13", lowered + "!x6 t!x7 R"},
+		{"a dead polling reader", moves, "0/0/0 0/0/0g 0/0/0x9 0/3/35 0/0/0m 0/0/0x6 0/3/30", ".x11 LM! !x6 t! !"},
+		{"no reader was ever seen", moves, "0/0/0x33 0/3/35 0/0/0m 0/0/0x59", ". L . LM! !x27 t!x2 !x60 t!"},
+		{"the trial finds a polling reader", moves, "0/0/0x33 0/0/0g 0/0/0x70", ". L . LM! !x27 t!x2 R .x70"},
+		{"the only visit was brief", moves, "1/3/5g 0/0/0g 0/0/0x32", ". . . L LM! !x28 t!"},
+		{"a lasting reader has died", moves, "1/0/0gx7 0/0/0x70", ".x8 L LM! !x67"},
+		{"an idle reader has died", moves, "1/0/0 0/0/0x70", ". . L LM! !x67"},
+		{"no trial without moving", "", "0/0/0x70", ". L . !x67"},
+		{"no trial without ages", moves + ", behind: ignore", "0/0/0x70", ". L . LM! !x66"},
+		{"no trial without MONQ", moves, "0/0x70", ". L . LM! !x66"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			t.Parallel()
+			newOutageBench(t, 2, tc.keys).want(tc.samples, tc.want)
+		})
+	}
+}
+
+func TestAvailability_TrialSurvivesARestart(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "")
+	b.want("1/0/0g 1/2/10 1/4/20 1/6/30 1/6/99x3", ". . . L! !x3")
+	b.restart()
+	b.want("1/6/99x4", "!x3 t!")
+	b.restart()
+	b.want("1/8/99x4", "t!x3 !")
+	if got := b.evaluator.service("Q").State; got != StateUnserved {
+		t.Errorf("the state for peers is %s", got)
+	}
+}
+
+// Beside a polling reader, an instance without a known reader has max_wait to show one.
+func TestAvailability_BesideAPollingReader(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "redistribute: true")
+	b.other.Peer = reporting(StateBusy)
+	b.other.Peer.Polls = true
+	b.want("0/1/5 0/2/15 0/3/25 0/4/35 0/5/45 0/6/55 0/7/65", ". Lt t LMt! t! t! !")
+	b.want("0/0/0m 0/0/0x11", "!x11 t!")
+}
