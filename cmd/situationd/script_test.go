@@ -31,7 +31,7 @@ var longScripts = flag.Bool("script.long", false, "run scripts in their long for
 
 var withSlow = flag.Bool("script.slow", proctest.RaceEnabled, "also run the scripts that take longest")
 
-var previousRelease = flag.String("script.previous", "", "absolute path of the last release's program, for the script upgrade")
+var previousRelease = flag.String("script.previous", "", "absolute path of the last release's program, for the scripts upgrade*")
 
 // slowScripts reports whether the scripts run that a plain go test leaves out.
 func slowScripts() bool { return *withSlow || *longScripts || *scriptWays != "" }
