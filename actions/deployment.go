@@ -9,7 +9,7 @@ import (
 // redoAfterDeployment makes the rules lower a queue again after a deployment has undone their lowering. The values
 // of the deployment become the ones to restore. byAutomation is set if the change is known not to be a person's.
 // The lock is held.
-func (e *Engine) redoAfterDeployment(tg *target, row *situations.Row, byAutomation func(*Claim) bool) {
+func (e *reconciler) redoAfterDeployment(tg *target, row *situations.Row, byAutomation func(*Claim) bool) {
 	if e.opt.Redo == nil {
 		return
 	}
@@ -44,14 +44,14 @@ func (e *Engine) redoAfterDeployment(tg *target, row *situations.Row, byAutomati
 
 // bothAreBack reports whether CLWLPRTY and CLWLUSEQ have both lost the daemon's values, as after DEFINE REPLACE. A
 // person who restores an instance sets only the priority. A higher priority than the original one is back, too.
-func (e *Engine) bothAreBack(t Target, values map[string]string) bool {
+func (e *reconciler) bothAreBack(t Target, values map[string]string) bool {
 	priority, useQ := e.own.claims.get(t, attrPriority), e.own.claims.get(t, attrUseQ)
 	return priority != nil && useQ != nil && values[attrUseQ] == useQ.Baseline &&
 		directionOf(attrPriority, priority.Baseline, values[attrPriority]) != lowering
 }
 
 // askToRedo asks the holders of the claims to act again, and reports whether one of them will.
-func (e *Engine) askToRedo(tg *target, claims []*Claim) (accepted bool) {
+func (e *reconciler) askToRedo(tg *target, claims []*Claim) (accepted bool) {
 	for _, cl := range claims {
 		for _, h := range cl.Holders {
 			accepted = e.opt.Redo(h.Owner, tg.Queue) || accepted

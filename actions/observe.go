@@ -145,7 +145,7 @@ func (e *Engine) detectForeignChanges(tg *target, obs *situations.Observation) {
 	}
 	programRan := !tg.programEndedAt.IsZero() && !tg.programEndedAt.Before(tg.comparedAt)
 	if !programRan {
-		e.redoAfterDeployment(tg, &row, func(cl *Claim) bool { return e.isAutomated(tg, cl, obs) })
+		e.reconciler.redoAfterDeployment(tg, &row, func(cl *Claim) bool { return e.reconciler.isAutomated(tg, cl, obs) })
 	}
 	for _, attr := range attributesOf(tg.Target, &row, e.own.claims, &e.own.lowerings) {
 		if value, ok := sampledValue(&row, attr); ok {
@@ -167,7 +167,7 @@ func (e *Engine) Automated(queues map[string]bool) {
 
 // isAutomated reports whether something other than a person has changed a claimed value. There are two such cases:
 // the queue manager restarted and its startup scripts set the usual values, or automation changed the queue.
-func (e *Engine) isAutomated(tg *target, cl *Claim, obs *situations.Observation) bool {
+func (e *reconciler) isAutomated(tg *target, cl *Claim, obs *situations.Observation) bool {
 	restarted := e.opt.Reapply != nil && obs.Started.After(tg.comparedAt)
 	for _, h := range cl.Holders {
 		restarted = restarted && obs.Started.After(h.Since) // a restart cannot have undone a value that was set after it
@@ -179,7 +179,7 @@ func (e *Engine) isAutomated(tg *target, cl *Claim, obs *situations.Observation)
 // and keeps the original value.
 func (e *Engine) reapply(tg *target, attr, value string, obs *situations.Observation) {
 	cl := e.own.claims.get(tg.Target, attr)
-	if e.opt.Reapply == nil || cl == nil || cl.Foreign || cl.Doubt || value == cl.Set || !e.isAutomated(tg, cl, obs) {
+	if e.opt.Reapply == nil || cl == nil || cl.Foreign || cl.Doubt || value == cl.Set || !e.reconciler.isAutomated(tg, cl, obs) {
 		return
 	}
 	for _, h := range cl.Holders {

@@ -62,8 +62,10 @@ type Row struct {
 	// a depth trigger that has turned itself off. See Triggered.
 	OnDemand bool `json:",omitempty"`
 	// TriggerFault is the reason why the trigger of a Triggered queue cannot fire. It is blank if the trigger can
-	// fire, or if that is unknown. TriggerUnchecked names an object of the trigger that the daemon may not display.
-	TriggerFault, TriggerUnchecked string `json:",omitempty"`
+	// fire, or if that is unknown.
+	TriggerFault string `json:",omitempty"`
+	// ForbiddenInitQ and ForbiddenProcess name the objects of the trigger that the daemon may not display.
+	ForbiddenInitQ, ForbiddenProcess string `json:"-"`
 	// BelowTriggerDepth is set for a depth trigger that can fire, while the depth is below TRIGDPTH.
 	BelowTriggerDepth bool `json:",omitempty"`
 	// BaseGetDisabled is set for an alias whose base has GET(DISABLED).

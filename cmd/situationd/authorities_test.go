@@ -38,7 +38,8 @@ func newAuthoritySite(t *testing.T, way string, all []exampleGrant) *authoritySi
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(data) })
 	s := &authoritySite{t: t, data: data, file: filepath.Join(data, "d.yaml")}
-	const queues = "DEFINE QLOCAL(APP.Q) CLUSTER(C1) DEFBIND(NOTFIXED) CLWLPRTY(5)\nDEFINE QLOCAL(APP.BASE)\n" +
+	const queues = "DEFINE QLOCAL(APP.Q) CLUSTER(C1) DEFBIND(NOTFIXED) CLWLPRTY(5)\n" +
+		"DEFINE PROCESS(APP) APPLICID(app)\nDEFINE QLOCAL(APP.BASE) TRIGGER INITQ(SYSTEM.DEFAULT.INITIATION.QUEUE) PROCESS(APP)\n" +
 		"DEFINE QALIAS(APP.ALIAS) TARGET(APP.BASE) CLUSTER(C1) DEFBIND(NOTFIXED) CLWLPRTY(5)"
 	first := s.start("QM1", "ALTER QMGR REPOS(C1)\n"+queues)
 	for _, g := range all {

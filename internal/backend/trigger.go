@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/situationd/situationd/ibmmq"
@@ -53,18 +52,6 @@ func (t *trigger) fault() string {
 	return ""
 }
 
-// unchecked names the objects of the trigger that the user may not display.
-func (t *trigger) unchecked() string {
-	var names []string
-	if t.initQ.Forbidden {
-		names = append(names, "INITQ("+t.InitQ+")")
-	}
-	if t.process.Forbidden {
-		names = append(names, "PROCESS("+t.Process+")")
-	}
-	return strings.Join(names, " and ")
-}
-
 // withTriggers returns the rows with the state of their triggers. An alias gets that of its base. complete adds
 // the initiation queue and the process to the trigger of the local queue with the given index.
 func (t *table) withTriggers(complete func(i int, tr *trigger)) []situations.Row {
@@ -88,7 +75,13 @@ func (t *table) withTriggers(complete func(i int, tr *trigger)) []situations.Row
 			rows, copied = slices.Clone(rows), true
 		}
 		row := &rows[i]
-		row.TriggerFault, row.TriggerUnchecked = tr.fault(), tr.unchecked()
+		if tr.initQ.Forbidden {
+			row.ForbiddenInitQ = tr.InitQ
+		}
+		if tr.process.Forbidden {
+			row.ForbiddenProcess = tr.Process
+		}
+		row.TriggerFault = tr.fault()
 		row.BelowTriggerDepth = row.TriggerFault == "" && tr.DepthTrigger && q.CurDepth < tr.TrigDepth
 	}
 	return rows

@@ -104,7 +104,7 @@ func TestSource_NamesWhatKeepsATriggerFromFiring(t *testing.T) {
 		source := sourceOf(link, &needs)
 		obs := sample(t, source)
 		for queue, want := range faults {
-			if r, _ := row(t, obs, queue); r.TriggerFault != want || r.BelowTriggerDepth != (queue == "Q.DEPTH") || r.CanTrigger() != (want == "" && queue != "Q.PLAIN") {
+			if r, _ := row(t, obs, queue); r.TriggerFault != want || r.ForbiddenInitQ+r.ForbiddenProcess != "" || r.BelowTriggerDepth != (queue == "Q.DEPTH") || r.CanTrigger() != (want == "" && queue != "Q.PLAIN") {
 				t.Errorf("%s: fault %q, want %q; below TRIGDPTH: %v", queue, r.TriggerFault, want, r.BelowTriggerDepth)
 			}
 		}
@@ -149,19 +149,13 @@ func TestSource_RowsHaveTheTimeOfCreation(t *testing.T) {
 func TestTrigger_UnknownFactsAreNoFault(t *testing.T) {
 	t.Parallel()
 	forbidden := ibmmq.TriggerObject{Forbidden: true}
-	for name, c := range map[string]struct {
-		trigger
-		unchecked string
-	}{
-		"an earlier release": {trigger{QueueAttributes: &api.QueueAttributes{}}, ""},
-		"no values":          {trigger{QueueAttributes: &api.QueueAttributes{TrigType: "FIRST"}, missing: []string{"INITQ", "PROCESS", "GET"}, needsProcess: true}, ""},
-		"no authority": {
-			trigger{QueueAttributes: &api.QueueAttributes{TrigType: "FIRST", InitQ: "I", Process: "P", Get: true}, initQ: forbidden, process: forbidden},
-			"INITQ(I) and PROCESS(P)",
-		},
+	for name, tr := range map[string]trigger{
+		"an earlier release": {QueueAttributes: &api.QueueAttributes{}},
+		"no values":          {QueueAttributes: &api.QueueAttributes{TrigType: "FIRST"}, missing: []string{"INITQ", "PROCESS", "GET"}, needsProcess: true},
+		"no authority":       {QueueAttributes: &api.QueueAttributes{TrigType: "FIRST", InitQ: "I", Process: "P", Get: true}, initQ: forbidden, process: forbidden},
 	} {
-		if c.fault() != "" || c.trigger.unchecked() != c.unchecked {
-			t.Errorf("%s: fault %q, unchecked %q", name, c.fault(), c.trigger.unchecked())
+		if fault := tr.fault(); fault != "" {
+			t.Errorf("%s: %s", name, fault)
 		}
 	}
 }

@@ -43,7 +43,6 @@ const (
 	NoLever          Code = "no_lever"
 	Triggered        Code = "triggered"
 	TriggerFault     Code = "trigger_fault"
-	TriggerUnchecked Code = "trigger_unchecked"
 	Dynamic          Code = "dynamic"
 	NoRepository     Code = "no_repository"
 	InstancesUnknown Code = "instances_unknown"

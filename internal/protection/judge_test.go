@@ -136,7 +136,6 @@ func TestJudge(t *testing.T) {
 		{"triggered", 2, priority, func(w *world) { w.env.TRIGGER = "YES" }, "partly triggered:limit", ""},
 		{"triggered, and a lever at 0", 2, priority, func(w *world) { w.env.TRIGGER = "YES"; w.zero() }, "unprotected triggered:limit lever_at_0:missing", ""},
 		{"a trigger that cannot fire", 2, priority, func(w *world) { w.env.TRIGGER, w.row.TriggerFault = "YES", "it has no INITQ" }, "protected trigger_fault:advice", ""},
-		{"a trigger that is not checked", 2, priority, func(w *world) { w.env.TRIGGER, w.row.TriggerUnchecked = "YES", "INITQ(I)" }, "partly triggered:limit trigger_unchecked:advice", ""},
 		{"triggered under a formula", 2, idle + "actions: [{priority: 0}]}", func(w *world) { w.env.TRIGGER, w.row.TriggerFault = "YES", "it has no INITQ" }, "off triggered:off", ""},
 		{"triggered in version 1", 1, priority, func(w *world) { w.env.TRIGGER = "YES" }, "unprotected triggered:missing", ""},
 		{"dynamic", 2, priority, func(w *world) { w.row.Dynamic = true }, "unprotected dynamic:missing", ""},

@@ -20,9 +20,6 @@ func (c *checker) checkTrigger(rules []rule) []rule {
 		c.addGap(TriggerFault, Advice, "", "its trigger cannot fire, so it counts as a queue without one: %s", c.row.TriggerFault)
 	default:
 		c.addGap(Triggered, Limit, "", "its trigger counts as a reader, so the instance is lowered only when messages have waited max_wait")
-		if c.row.TriggerUnchecked != "" {
-			c.addGap(TriggerUnchecked, Advice, "grant DSP authority on it", "the user may not display %s, so a trigger that cannot fire is noticed late", c.row.TriggerUnchecked)
-		}
 	}
 	return acting
 }

@@ -96,6 +96,16 @@ func (f *Facts) watchGrants(l *grantList) {
 		l.generic("LISTENER", "**", "SYSTEM.DEFAULT.LISTENER.TCP", "DSP", "show all listeners")
 		l.transmissionQueues("INQ", "show cluster senders")
 	}
+	for i := range f.Sample.Rows {
+		const purpose = "check that a trigger can fire"
+		row := &f.Sample.Rows[i]
+		if row.ForbiddenInitQ != "" {
+			l.exact("QUEUE", row.ForbiddenInitQ, "DSP", purpose)
+		}
+		if row.ForbiddenProcess != "" {
+			l.exact("PROCESS", row.ForbiddenProcess, "DSP", purpose)
+		}
+	}
 }
 
 func (f *Facts) actGrants(l *grantList) {

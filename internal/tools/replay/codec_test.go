@@ -41,7 +41,6 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 		case 0:
 			row.OnDemand, row.BelowTriggerDepth = true, rapid.Bool().Draw(t, "below")
 			row.TriggerFault = rapid.SampledFrom([]string{"", "it has no INITQ"}).Draw(t, "fault")
-			row.TriggerUnchecked = rapid.SampledFrom([]string{"", "INITQ(I)"}).Draw(t, "unchecked")
 		case 1:
 			row.BaseGetDisabled = true
 		case 2:
