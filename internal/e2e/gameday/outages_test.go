@@ -82,7 +82,7 @@ var failures = []*outage{
 		p.fail(p.instances[0], dead, outageTime)
 	}},
 	{id: "4a", name: "all readers die; one returns first", site: site{instances: 3}, script: allReadersDie},
-	{id: "4b", name: "the same with queues that fill", site: site{instances: 3, maxDepth: 35}, script: allReadersDie},
+	{id: "4b", name: "the same with queues that fill", cost: large, site: site{instances: 3, maxDepth: 35}, script: allReadersDie},
 	{id: "5a", name: "a reader crashes in a loop", noneLate: true, script: firstReader(crashLoop, 6*time.Minute)},
 	{id: "5b", name: "the same, backing out what it got", noneLate: true, script: firstReader(backoutLoop, 6*time.Minute)},
 	{id: "6a", name: "a reader hangs with the queue open", script: func(p *play) { p.hang(p.instances[0], 6*time.Minute) }},
@@ -155,7 +155,7 @@ var failures = []*outage{
 		p.fail(p.instances[0], dead, 3*time.Minute)
 	}},
 	{id: "13a", name: "one reader dies behind a clustered alias", noneLate: true, site: site{alias: true}, script: oneReaderDies(10 * time.Minute)},
-	{id: "13b", name: "all readers die behind a clustered alias", site: site{alias: true, instances: 3}, script: allReadersDie},
+	{id: "13b", name: "all readers die behind a clustered alias", cost: large, site: site{alias: true, instances: 3}, script: allReadersDie},
 	{id: "14a", name: "a reader dies while a full repository is down", noneLate: true, script: func(p *play) {
 		p.check(p.repositories[0].stop())
 		p.fail(p.instances[0], dead, outageTime)

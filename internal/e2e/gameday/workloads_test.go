@@ -61,7 +61,7 @@ var workloads = []*outage{
 		id: "21c", name: "one of two readers dies, at 50 messages a second", cost: huge,
 		site: site{every: time.Second / 50}, script: oneReaderDies(2 * time.Minute),
 	},
-	{id: "21d", name: "one of three readers dies, at 60 %", site: site{instances: 3, every: time.Second, load: 0.6}, script: oneReaderDies(outageTime)},
+	{id: "21d", name: "one of three readers dies, at 60 %", cost: large, site: site{instances: 3, every: time.Second, load: 0.6}, script: oneReaderDies(outageTime)},
 	{id: "22", name: "a reader is five times slower", script: firstReader(slow(5), 6*time.Minute)},
 	{id: "23", name: "two messages that no reader asks for, at night", script: func(p *play) {
 		p.sender.silent.Store(true)
