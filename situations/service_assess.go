@@ -182,6 +182,12 @@ func (a *assessment) isBusy(maxWait time.Duration) bool {
 // isOverdue reports whether messages have waited so long that the rule must act at once.
 func (a *assessment) isOverdue() bool { return a.old && !a.state.isServed() }
 
+// hasJustStalled reports whether a connected reader stopped so recently that the peers' reports may not show the
+// same stall yet.
+func (a *assessment) hasJustStalled(maxWait time.Duration) bool {
+	return a.reason == reasonHungReader && a.latest.at.Sub(a.activeAt) < maxWait-maxWait/4
+}
+
 // service returns the state in the words of earlier releases.
 func (a *assessment) service() Service {
 	switch {

@@ -38,15 +38,16 @@ func (x *Instance) ServiceState() ServiceState {
 func (s ServiceState) isServed() bool { return s == StateBusy || s == StateKeepsUp }
 
 // hasBetterInstance reports whether another instance is clearly better than a local one in this state. An unserved
-// instance needs one that is not unserved, and any other instance one that keeps up.
-func hasBetterInstance(row *Row, local ServiceState) bool {
+// instance needs one that is not unserved, and any other instance one that keeps up. A stall that has only just shown
+// may be shared, as when a database hangs. Another instance that reports old messages is then no better.
+func hasBetterInstance(row *Row, local ServiceState, newStall bool) bool {
 	alone := true
 	for i := range row.Instances {
 		x := &row.Instances[i]
 		if x.Local || !x.Put || x.Suspended || x.Peer.Withdrawn || !x.Reachable && !x.Peer.Known {
 			continue
 		}
-		if other := x.ServiceState(); other == StateKeepsUp || local == StateUnserved && other != StateUnserved {
+		if other := x.ServiceState(); other == StateKeepsUp || local == StateUnserved && other != StateUnserved && !(newStall && x.Peer.Known) {
 			return true
 		}
 		alone = false

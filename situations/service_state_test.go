@@ -11,6 +11,7 @@ func reporting(state ServiceState) PeerReport {
 func TestAvailability_ComparesInstances(t *testing.T) {
 	t.Parallel()
 	const dead, slow, late = "1/0 0/1x3", "1/5/20g 1/9/30g", "1/5/50g 1/9/60g"
+	const stalls = "1/0/0g 1/2/10 1/4/20 1/6/30 1/8/40 1/9/50"
 	for _, tc := range []struct {
 		other               ServiceState
 		keys, samples, want string
@@ -20,6 +21,9 @@ func TestAvailability_ComparesInstances(t *testing.T) {
 		{"", "", dead, ". . L !"},
 		{StateUnserved, "", dead, ". . Ls s!"},
 		{StateUnserved, "allow_last: true", dead, ". . L !"},
+		{StateKeepsUp, "", stalls, ". . . L! ! !"},
+		{"", "", stalls, ". . . L! ! !"},
+		{StateBusy, "", stalls, ". . . Ls! s! !"},
 		{StateKeepsUp, "", slow, ". L!"},
 		{StateBusy, "", slow, ". ."},
 		{StateBusy, "allow_last: true", slow, ". ."},
@@ -59,13 +63,13 @@ func TestHasBetterInstance_IgnoresInstancesThatGetNoMessages(t *testing.T) {
 		"local":           func(x *Instance) { x.Local = true },
 	} {
 		row := Row{Instances: []Instance{{Put: true, Reachable: true, Peer: reporting(StateUnserved)}, {Put: true, Peer: reporting(StateKeepsUp)}}}
-		if !hasBetterInstance(&row, StateUnserved) {
+		if !hasBetterInstance(&row, StateUnserved, false) {
 			t.Fatal("an instance whose daemon reports counts, also if the channel from here is down")
 		}
-		if edit(&row.Instances[1]); hasBetterInstance(&row, StateUnserved) {
+		if edit(&row.Instances[1]); hasBetterInstance(&row, StateUnserved, false) {
 			t.Errorf("%s: the instance counts as better", name)
 		}
-		if row.Instances = row.Instances[1:]; !hasBetterInstance(&row, StateUnserved) || hasBetterInstance(&row, StateBehind) {
+		if row.Instances = row.Instances[1:]; !hasBetterInstance(&row, StateUnserved, false) || hasBetterInstance(&row, StateBehind, false) {
 			t.Errorf("%s: the last instance is lowered only if it is unserved", name)
 		}
 	}

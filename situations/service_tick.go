@@ -135,7 +135,7 @@ func (t *tickRun) serviceVerdict(it *item, known bool) Verdict {
 	if a.state.isServed() && !catchesUp {
 		return False
 	}
-	hasBetter := hasBetterInstance(t.eval.row, a.state)
+	hasBetter := hasBetterInstance(t.eval.row, a.state, a.hasJustStalled(s.MaxWait))
 	switch {
 	case a.state != StateUnserved && !hasBetter && a.wait < s.MaxWait: // late messages get their alert, even if nothing helps
 		tracker.spared = sparedNoneKeepsUp

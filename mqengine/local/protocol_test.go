@@ -418,7 +418,7 @@ func TestRowBits(t *testing.T) {
 		row[0] = byte(bits)
 		r := wire.NewReader(row)
 		known := newSharedParts().readRow(r, new(QueueStatus))
-		good := bits < 16 && bits&3 != 3
+		good := bits < 32 && bits&3 != 3
 		if err := r.Done(); good != (err == nil) || good && known != (bits&rowKnown != 0) {
 			t.Errorf("bits %#x: %v, known %v", bits, err, known)
 		}
