@@ -5,6 +5,7 @@ import "testing"
 // mayChange are constants whose value says something of the version.
 var mayChange = map[string]string{
 	"channel.ProtocolVersion": "both ends agree on the lower one",
+	"local.AllFeatures":       "both ends use the features that they share",
 }
 
 // constant reports a constant that has another value than in the recorded version.
