@@ -223,7 +223,7 @@ func decideUseQ(in *situations.Intent, a *situations.Action, f *Facts, dir direc
 		return d, attrUseQ + " has no value in this sample"
 	}
 	switch {
-	case sets && cl != nil && cl.Foreign && in.MaxWait > 0: // a person's value stays until the outage ends
+	case cl != nil && cl.Foreign && in.MaxWait > 0: // a person's value stays until the outage ends
 	case sets && cur != useAny:
 		d.Changes = []change{{Attr: attrUseQ, Before: cur, After: useAny}}
 		d.Claim = []string{attrUseQ}

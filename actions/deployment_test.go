@@ -26,8 +26,9 @@ func withLoweredQueue(t *testing.T, test func(*testing.T, *deployment)) {
 	bubble(t, func(w *world) {
 		d.world, w.created, w.values[attrPriority], w.others[0].ClwlPrty = w, "Monday", "5", 5
 		w.opt.Redo = func(claim, item string) bool {
-			d.asked = claim == "D" && item == queueName && !d.refuses
-			return d.asked
+			accepted := claim == "D" && item == queueName && !d.refuses
+			d.asked = d.asked || accepted
+			return accepted
 		}
 	}, func(t *testing.T, w *world) {
 		w.tick(w.intent("D", open, lowerPriority()))
@@ -156,6 +157,42 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 			d.wantValues("0", useAny)
 			d.wantRestored("2", "LOCAL")
 		},
+		"a program of a rule sets both values": func(_ *testing.T, d *deployment) {
+			d.pass(1)
+			d.tick(d.intent("S", open, script))
+			d.define("Monday", "5", "QMGR")
+			d.settle()
+			d.wantValues("5", "QMGR")
+		},
+		"a person raises a queue that had CLWLUSEQ(ANY)": func(_ *testing.T, d *deployment) {
+			d.wantRestored("5", "QMGR")
+			d.define("Monday", "5", useAny)
+			d.tick(d.intent("D", open, lowerPriority()))
+			d.pass(3)
+			d.wantValues("0", useAny)
+			d.define("Monday", "5", useAny)
+			d.settle()
+			d.wantValues("5", useAny)
+		},
+		"a person sets CLWLUSEQ of a queue that had priority 0": func(_ *testing.T, d *deployment) {
+			d.wantRestored("5", "QMGR")
+			d.define("Monday", "0", "QMGR")
+			d.tick(d.intent("D", open, lowerPriority()))
+			d.pass(3)
+			d.wantValues("0", useAny)
+			d.define("Monday", "0", "QMGR")
+			d.settle()
+			d.wantValues("0", "QMGR")
+		},
+		"CRDATE was unknown when the rule lowered": func(_ *testing.T, d *deployment) {
+			d.wantRestored("5", "QMGR")
+			d.created = ""
+			d.tick(d.intent("D", open, lowerPriority()))
+			d.pass(3)
+			d.define("Monday", "2", useAny)
+			d.settle()
+			d.wantValues("2", useAny)
+		},
 		"automation alters the priority": func(_ *testing.T, d *deployment) {
 			d.engine.Automated(map[string]bool{queueName: true})
 			d.define("Monday", "2", useAny)
@@ -196,6 +233,26 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 			}
 			d.wantRestored("7", "QMGR")
 		},
+		"a person overrules the deployment while the daemon is down": func(_ *testing.T, d *deployment) {
+			d.define("Monday", "7", "QMGR")
+			d.pass(1)
+			d.end()
+			d.define("Monday", "3", "QMGR")
+			d.run()
+			d.settle()
+			d.wantValues("3", "QMGR")
+		},
+		"another rule holds the priority too": func(_ *testing.T, d *deployment) {
+			d.wantRestored("5", "QMGR")
+			d.define("Monday", "5", useAny)
+			d.tick(d.intent("D", open, lowerPriority()))
+			d.pass(3)
+			d.tick(d.intent("E", open, lowerPriority()))
+			d.pass(1)
+			d.define("Tuesday", "5", useAny)
+			d.settle()
+			d.wantValues("0", useAny)
+		},
 		"the reader returns first": func(_ *testing.T, d *deployment) {
 			d.define("Monday", "7", "QMGR")
 			d.pass(1)
@@ -211,5 +268,14 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) { withLoweredQueue(t, test) })
+	}
+}
+
+func TestDeployment_TheSameCreationTimeIsNotStoredAgain(t *testing.T) {
+	t.Parallel()
+	claims := NewClaims([]Claim{{Target: here, Attr: attrPriority, Created: "Monday"}})
+	claims.setCreated(here, attrPriority, "Monday")
+	if put, _ := claims.flush(); len(put) > 0 {
+		t.Errorf("stored again: %+v", put)
 	}
 }

@@ -168,7 +168,7 @@ func (e *Engine) Automated(queues map[string]bool) {
 // isAutomated reports whether something other than a person has changed a claimed value. There are two such cases:
 // the queue manager restarted and its startup scripts set the usual values, or automation changed the queue.
 func (e *reconciler) isAutomated(tg *target, cl *Claim, obs *situations.Observation) bool {
-	restarted := e.opt.Reapply != nil && obs.Started.After(tg.comparedAt)
+	restarted := obs.Started.After(tg.comparedAt)
 	for _, h := range cl.Holders {
 		restarted = restarted && obs.Started.After(h.Since) // a restart cannot have undone a value that was set after it
 	}

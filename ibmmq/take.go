@@ -114,9 +114,7 @@ func readQueue(fields []mqsc.Field) *queueRecord {
 		}
 	}
 	a.DepthTrigger = a.TrigType == "DEPTH" && a.InitQ != ""
-	if date != "" && clock != "" {
-		a.Created = date + " " + clock
-	}
+	a.Created = strings.TrimSpace(date + " " + clock)
 	return r
 }
 

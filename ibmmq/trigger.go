@@ -49,7 +49,7 @@ func (sb *sampleBuilder) triggerObjects() []Display {
 	}
 	bases := map[string]bool{}
 	for _, alias := range sb.aliases {
-		bases[alias.Base] = bases[alias.Base] || alias.isClustered()
+		bases[alias.Base] = true
 	}
 	var objects []Display
 	for name, q := range sb.locals {
@@ -103,9 +103,7 @@ func (sb *sampleBuilder) readTriggerObject(d Display, result mqsc.Result, refusa
 	if last.triggerAnswers == nil {
 		last.triggerAnswers = map[Display]triggerAnswer{}
 	}
-	if valid > 0 {
-		last.triggerAnswers[d] = triggerAnswer{o, sb.at.Add(valid)}
-	}
+	last.triggerAnswers[d] = triggerAnswer{o, sb.at.Add(valid)}
 }
 
 // addTriggerObjects completes a local queue with the state of its initiation queue and its process.

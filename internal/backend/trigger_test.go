@@ -159,3 +159,23 @@ func TestTrigger_UnknownFactsAreNoFault(t *testing.T) {
 		}
 	}
 }
+
+func TestTriggers_OfQueuesThatCannotBeRead_StayUnknown(t *testing.T) {
+	t.Parallel()
+	f, link := newFakeIBM(t)
+	source := sourceOf(link, &situations.Needs{Queues: []string{"PAY", "OTHER"}, Triggers: true})
+	f.failing, f.refusal = "DISPLAY QLOCAL", "AMQ8135E: Not authorized."
+	for _, r := range sample(t, source).Rows {
+		if r.TriggerFault != "" {
+			t.Errorf("%s: %s", r.Queue, r.TriggerFault)
+		}
+	}
+	orphan := table{queues: []mqengine.QueueStatus{{Name: "PAY", Type: "QALIAS", Base: "GONE"}}, rows: make([]situations.Row, 1)}
+	if fault := orphan.ibmTriggers(&ibmmq.Sample{})[0].TriggerFault; fault != "" {
+		t.Errorf("an alias without its base: %s", fault)
+	}
+	f.failing = "DISPLAY PROCESS"
+	if source.absenceTest(t.Context(), "PROCESS", "PROCESS")("P") {
+		t.Error("a process that may not be displayed counts as absent")
+	}
+}
