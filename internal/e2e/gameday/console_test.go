@@ -47,13 +47,16 @@ type reality struct {
 	unreadFor time.Duration // the age of the oldest request among them
 	oldest    time.Duration // the same, whether or not the failed reader has the queue open
 	healthy   bool          // all its readers are
+	// looksHung is set while an old message waits and nothing was got since its put. No daemon can
+	// tell then that the reader is healthy and selects other messages.
+	looksHung bool
 }
 
 func (a *auditor) compareAll(ctx context.Context) {
 	states, calm := map[*instance]reality{}, true
 	for _, in := range a.instances {
 		r := a.realityOf(ctx, in)
-		states[in], calm = r, calm && (in.lost.Load() || r.up && r.healthy)
+		states[in], calm = r, calm && (in.lost.Load() || r.up && r.healthy && !r.looksHung)
 	}
 	a.calm = calm
 	routes := map[string][]string{}
@@ -97,12 +100,13 @@ func (a *auditor) realityOf(ctx context.Context, in *instance) reality {
 	queues, err := in.queues(ctx)
 	r := reality{up: err == nil, healthy: true}
 	for _, reader := range in.readers {
+		q := queues[reader.queue]
+		age := oldestAge(&q)
 		if reader.healthy() {
+			r.looksHung = r.looksHung || age >= maxWait/2 && q.LGet < q.Oldest
 			continue
 		}
 		r.healthy = false
-		q := queues[reader.queue]
-		age := oldestAge(&q)
 		r.oldest = max(r.oldest, age)
 		if !slices.ContainsFunc(q.Readers, func(r qmgr.Reader) bool { return r.Tag == "pay-server" }) {
 			r.unread, r.unreadFor = r.unread+q.CurDepth, max(r.unreadFor, age)
