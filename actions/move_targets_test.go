@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -99,5 +100,67 @@ func TestMoving_StopsWithMovableMessages_IsBlockedAndTriedAgain(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestMoving_Availability_MayUseATargetThatIsBehind(t *testing.T) {
+	for maxWait, moves := range map[time.Duration]bool{time.Minute: true, 0: false} {
+		t.Run(fmt.Sprint(maxWait), func(t *testing.T) {
+			bubble(t, func(w *world) { w.depth = 5 }, func(t *testing.T, w *world) {
+				peerReports(situations.ServiceBehind, 1)(w)
+				w.others[0].Peer.State = situations.StateBehind
+				in := w.intent("D", open, last(put(disabled)), moving)
+				in.Version, in.MaxWait = 2, maxWait
+				w.tick(in)
+				if w.pass(3); (w.depth == 0) != moves {
+					t.Errorf("max_wait %v: depth %d", maxWait, w.depth)
+				}
+			})
+		})
+	}
+}
+
+func TestMoving_Backlog_RunsAgainBesideAReader(t *testing.T) {
+	for _, backlog := range []bool{false, true} {
+		t.Run(fmt.Sprint(backlog), func(t *testing.T) {
+			bubble(t, func(w *world) { w.depth = 5 }, func(t *testing.T, w *world) {
+				peerReports(situations.ServiceServed, 1)(w)
+				in := w.intent("D", open, last(put(disabled)), situations.Action{Verb: situations.VerbRedistribute, Backlog: backlog, BackedOut: backlog})
+				in.Version, in.MaxWait = 2, time.Minute
+				w.tick(in)
+				w.pass(3)
+				w.depth, w.readers = 3, 1
+				w.pass(1)
+				if o := w.mover.orders[0]; (w.mover.runs > 1) != backlog || o.Backlog != backlog || o.BackedOut != backlog || o.MaxWait != time.Minute {
+					t.Errorf("backlog %v: %d runs, %+v", backlog, w.mover.runs, o)
+				}
+			})
+		})
+	}
+}
+
+// Messages that came during a run have been waiting since, and their target has just taken others.
+func TestMoving_Availability_NextRunFollowsWithinASecond(t *testing.T) {
+	for name, tt := range map[string]struct {
+		report         Moved
+		maxWait, retry time.Duration
+		soon           bool
+	}{
+		"more came":     {Moved{Outcome: MoveLeft, Moved: 1}, time.Minute, 0, true},
+		"nothing moved": {Moved{Outcome: MoveLeft, Early: true}, time.Minute, 0, false},
+		"it waits":      {Moved{Outcome: MoveWaiting, Moved: 1}, time.Minute, 0, false},
+		"a put failed":  {Moved{Outcome: MoveLeft, Moved: 1, Early: true}, time.Minute, 0, false},
+		"the limit":     {Moved{Outcome: MoveLeft, Moved: 1, Limited: true}, time.Minute, 0, false},
+		"a retry":       {Moved{Outcome: MoveLeft, Moved: 1}, time.Minute, time.Minute, false},
+		"another rule":  {Moved{Outcome: MoveLeft, Moved: 1}, 0, 0, false},
+	} {
+		history := func() (h moveHistory) {
+			en := &entry{intent: situations.Intent{Version: 2, MaxWait: tt.maxWait, Interval: 10 * time.Second, Actions: []situations.Action{{Retry: tt.retry}}}}
+			(&executor{state: &state{}}).scheduleRun(&step{entry: en}, tt.report, true)
+			return en.move
+		}()
+		if wait := history.due.Sub(history.endedAt); (wait == time.Second) != tt.soon {
+			t.Errorf("%s: the next run follows after %v", name, wait)
+		}
 	}
 }

@@ -114,3 +114,9 @@ func (p *Pace) Oldest() time.Duration {
 // Helps reports whether a move to the target shortens the wait of messages. The Look describes their own queue.
 // The target's oldest message must be at most half as old as theirs. If an age is unknown, every target helps.
 func (p *Pace) Helps(source Look) bool { return !source.AgeKnown || 2*p.Oldest() <= source.Oldest }
+
+// MakesLate reports whether the wait at the target could take a message beyond max_wait that is still in time.
+// The Look describes its own queue. If a reader works there, that message is the next one that it gets.
+func (p *Pace) MakesLate(source Look) bool {
+	return source.Oldest < p.maxWait && source.Oldest+p.Oldest()*3/2 > p.maxWait // a new message waits longer than the oldest has
+}

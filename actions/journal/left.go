@@ -1,6 +1,10 @@
 package journal
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/situationd/situationd/internal/wording"
+)
 
 // Left counts, by reason, the messages that a redistribute run did not deliver to another instance.
 type Left struct {
@@ -47,12 +51,22 @@ func (l *Left) Reasons(qmgr string) []LeftReason {
 		{Count: l.Bound, Name: "bound", Text: "bound to this instance when their queue was opened", Advice: "--even-if-bound moves them"},
 		{Count: l.Grouped, Name: "grouped", Text: "of groups that are incomplete or cannot move whole"},
 		{Count: l.Poison, Name: "poison", Text: "backed out BOTHRESH times or more"},
-		{Count: l.BackedOut, Name: "backed out", Text: "were backed out by a reader, and may have ended it", Advice: "situationd redistribute moves them"},
+		{Count: l.BackedOut, Name: "backed out", Text: "backed out by a reader, and may end the next one", Advice: "situationd redistribute moves them"},
 		{Count: l.Returned, Name: "returned", Text: "moved recently and came back"},
 		{Count: l.Nonpersistent, Name: "nonpersistent", Text: "not persistent, so a failing channel could lose them", Advice: "a rule with nonpersistent: true moves them"},
 		{Count: l.Receipt, Name: "with COD", Text: "ask for a delivery report (COD), which moving them would send"},
 		{Count: l.Rejected, Name: "rejected", Text: "have a descriptor or header that the queue manager rejects"},
 	}, func(r LeftReason) bool { return r.Count == 0 })
+}
+
+// BackedOutNote names the backed-out messages of a queue, and the command that moves them. It is blank if there
+// are none.
+func (l *Left) BackedOutNote(queue string) string {
+	if l.BackedOut == 0 {
+		return ""
+	}
+	return wording.CountAs(l.BackedOut, "message stays", "messages stay") + " on " + queue +
+		" after a backout by a reader, and may end the next reader too; to move them anyway: situationd redistribute " + queue
 }
 
 // Astray counts the movable messages that have not arrived: refused, dead letters, or in transit.

@@ -49,6 +49,8 @@ type modelMQ struct {
 	units     []int  // their sizes
 	carriers  int
 	serial    int64
+	age       int // MSGAGE on QM1
+	onArrival func(modelBatch)
 }
 
 type modelBatch struct {
@@ -88,7 +90,9 @@ func (m *modelMQ) with(f func()) {
 	defer m.mu.Unlock()
 	for !m.stalled && len(m.batches) > 0 && !m.batches[0].due.After(time.Now()) {
 		b := m.batches[0]
-		m.there[b.queue] += b.n
+		if m.there[b.queue] += b.n; m.onArrival != nil {
+			m.onArrival(b)
+		}
 		m.batches, m.delivered, m.deepest = m.batches[1:], m.delivered+b.n, max(m.deepest, m.there[b.queue])
 	}
 	f()
@@ -146,7 +150,7 @@ func (m *modelMQ) fields(cmd *mqsc.Command) string {
 		return "QUEUE(" + cmd.Name + ") CLUSTER(C1) CLUSQMGR(QM2) QMID(ID2) CLUSQT(QLOCAL) PUT(ENABLED) CLWLPRTY(5)"
 	case noun == "QLOCAL", noun == "QSTATUS" && len(cmd.Params) == 0:
 		return fmt.Sprintf("QUEUE(%s) TYPE(QLOCAL) CLUSTER(C1) CURDEPTH(%d) IPPROCS(0) UNCOM(NO) GET(ENABLED) PUT(ENABLED) "+
-			"DEFBIND(NOTFIXED) CLWLUSEQ(ANY) CLWLPRTY(0)", cmd.Name, m.here[cmd.Name])
+			"DEFBIND(NOTFIXED) CLWLUSEQ(ANY) CLWLPRTY(0) MSGAGE(%d)", cmd.Name, m.here[cmd.Name], m.age)
 	}
 	return ""
 }
@@ -171,6 +175,10 @@ func (m *modelMQ) Disconnect(context.Context) error {
 func (m *modelMQ) Transfer(_ context.Context, req api.TransferReq) (*api.TransferResult, error) {
 	res, n := new(api.TransferResult), 0
 	m.with(func() { n = min(req.Max, m.here[req.From]) })
+	if req.DryRun {
+		time.Sleep(modelCommand)
+		return &api.TransferResult{Moved: make([]api.Moved, n)}, nil
+	}
 	time.Sleep(modelUnit + time.Duration(n)*modelMessage)
 	m.with(func() {
 		for range n {

@@ -248,6 +248,11 @@ func writeStatusTable(w io.Writer, s *httpapi.Status, width int) error {
 		}
 		b.WriteByte('\n')
 		_ = moving.Write(&b, width)
+		for _, j := range s.Jobs {
+			if note := j.Left.BackedOutNote(j.Queue); note != "" {
+				b.WriteString(note + "\n")
+			}
+		}
 	}
 	_, err := b.WriteTo(w)
 	return err

@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"maps"
 	"net/http"
 	"time"
 
@@ -48,8 +49,24 @@ type alerts struct {
 // OpenAlerts lists the open alerts. known is false before the first sample, so that a restart
 // of the daemon does not resolve alerts that are still true.
 func (a *alerts) OpenAlerts(now time.Time) (open []notify.Alert, known bool) {
-	open = notify.SituationAlerts(a.runner.Alerts(), a.itemLink)
+	open = notify.SituationAlerts(withBackedOut(a.runner.Alerts(), a.engine.Snapshot().Jobs), a.itemLink)
 	return append(open, a.ownAlerts(now)...), a.source.Latest() != nil
+}
+
+// withBackedOut adds the annotation backed_out to the alerts of queues on which a run has left such messages.
+func withBackedOut(open []situations.OpenAlert, jobs []actions.Job) []situations.OpenAlert {
+	for j := range jobs {
+		job := &jobs[j]
+		note := job.Left.BackedOutNote(job.Target.Queue)
+		for i := 0; i < len(open) && note != ""; i++ {
+			if alert := &open[i]; alert.Key.Queue == job.Target.Queue && job.At.After(alert.StartsAt) {
+				annotations := map[string]string{"backed_out": note}
+				maps.Copy(annotations, alert.Annotations)
+				alert.Annotations = annotations
+			}
+		}
+	}
+	return open
 }
 
 // itemLink returns the URL of an item's page in the console, or "" without a port.

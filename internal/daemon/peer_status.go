@@ -52,13 +52,13 @@ func (p *peerReporter) Peer(ctx context.Context, queues []string, live bool) htt
 // read, the answer is that of Peer.
 func (p *peerReporter) PeerLook(ctx context.Context, queue string) httpapi.PeerStatus {
 	asked, out := time.Now(), p.reporter.Status([]string{queue})
-	if queue == httpapi.AllQueues || len(out.Queues) == 0 {
+	if len(out.Queues) != 1 {
 		return out
 	}
 	q, rows := &out.Queues[0], p.reporter.Latest().Observation.Rows
-	base := queue
-	if row := peers.RowNamed(rows, queue); row != nil {
-		base = cmp.Or(row.Base, queue)
+	base := q.Queue
+	if row := peers.RowNamed(rows, base); row != nil {
+		base = cmp.Or(row.Base, base)
 	}
 	lookCtx, cancel := context.WithTimeout(ctx, peerQueryTimeout)
 	defer cancel()

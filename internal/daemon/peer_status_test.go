@@ -1,9 +1,12 @@
 package daemon
 
 import (
+	"slices"
 	"testing"
 
+	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/situations"
 )
 
 // What a daemon tells its peers is about the queues that they ask for, with readers,
@@ -44,5 +47,45 @@ func TestApp_PeerView(t *testing.T) {
 		if got, err := d.api.PeerView(t.Context(), queue, "QM2"); err != nil || got != want {
 			t.Errorf("%s: %+v, %v", queue, got, err)
 		}
+	}
+}
+
+// The sample shows a reader and nine messages. Only a look shows that both have gone.
+func TestApp_PeerLook(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, hostedFile, idleRules)
+	w.write("qm2.mqsc", "DEFINE QLOCAL(Q) MAXDEPTH(70) MONQ(OFF)\nDEFINE QLOCAL(R) MONQ(LOW)\nDEFINE QALIAS(A) TARGET(R) CLUSTER(C1)\n")
+	d := w.start(Options{Observe: true})
+	w.eventually("a sample", func() bool { return d.Ready() == nil })
+	latest := *d.source.Latest()
+	sample := *latest.Observation
+	sample.Rows, latest.Observation = slices.Clone(sample.Rows), &sample
+	for i := range sample.Rows {
+		if env, ok := sample.Rows[i].Env.(situations.Attributes); ok {
+			env.IPPROCS, env.CURDEPTH = 1, 9
+			sample.Rows[i].Env = env
+		}
+	}
+	sample.Rows = append(sample.Rows, situations.Row{Queue: "ZAPPED", Env: situations.Attributes{MAXDEPTH: 5}})
+	reporter := *d.api.peerReporter.reporter
+	reporter.Latest = func() *backend.Latest { return &latest }
+	reporter.Service = func(queue string) situations.ServiceReport {
+		return situations.ServiceReport{Service: situations.ServiceServed, State: situations.StateBusy, Polls: queue == "A"}
+	}
+	p := &peerReporter{link: d.link, looker: d.mover.Looker(), reporter: &reporter}
+	if q := p.PeerLook(t.Context(), "Q").Queues[0]; q.Look == nil || q.Look.MsgAge != nil || q.CurDepth+q.IPProcs != 0 || q.MaxDepth != 70 || q.State != "unserved" || q.Service != "unserved" {
+		t.Errorf("without MONQ, after the reader has left: %+v", q)
+	}
+	if q := p.PeerLook(t.Context(), "A").Queues[0]; q.Look == nil || q.Look.MsgAge == nil || q.State != "busy" {
+		t.Errorf("an alias whose reader polls: %+v", q)
+	}
+	if q := p.PeerLook(t.Context(), "ZAPPED").Queues[0]; q.Look != nil || q.MaxDepth != 0 {
+		t.Errorf("a queue that cannot be read: %+v", q)
+	}
+	if got := p.PeerLook(t.Context(), "NONE"); len(got.Queues) != 0 {
+		t.Errorf("an unknown queue: %+v", got)
+	}
+	if got := clusterBases(sample.Rows); !slices.Equal(got, []string{"R"}) {
+		t.Errorf("a shared inquiry covers %v", got)
 	}
 }

@@ -64,6 +64,8 @@ const (
 	Nonpersistent    Code = "nonpersistent"
 	Pattern          Code = "pattern"
 	Alias            Code = "alias"
+	Backlog          Code = "backlog"
+	Exclusive        Code = "exclusive"
 	UnknownTarget    Code = "unknown_target"
 )
 

@@ -28,6 +28,9 @@ type Facts struct {
 	// Nonpersistent marks the queues with DEFPSIST(NO), on a backend whose mover skips nonpersistent
 	// messages by default.
 	Nonpersistent map[string]bool
+	// Exclusive reports for each queue with a reader whether it is open for exclusive input. It is nil if the
+	// handles were not read.
+	Exclusive map[string]bool
 	// Settled marks the open items whose actions are all finished.
 	Settled map[situations.Key]bool
 	// Lowered marks the queues that a daemon has lowered and not yet restored.

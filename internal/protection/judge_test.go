@@ -59,11 +59,13 @@ func TestJudge(t *testing.T) {
 		put      = "availability: {queue: Q, by: put, redistribute: true}"
 		rank     = "availability: {queue: Q, by: rank, redistribute: true}"
 		stays    = "availability: {queue: Q, by: priority}"
+		backlog  = "availability: {queue: Q, by: priority, redistribute: {backlog: true}}"
 		pattern  = "availability: {name: all, queue: 'Q*', by: priority, redistribute: true}"
 		idle     = "{name: S, watch: {queue: Q}, formula: IPPROCS == 0, "
 	)
 	alias := func(w *world) { w.row.Type, w.row.Base, w.QMgr["CLWLUSEQ"] = "QALIAS", "BASE", "ANY" }
 	nonpersistent := func(w *world) { w.Nonpersistent = map[string]bool{"Q": true} }
+	opens := func(exclusive map[string]bool) func(*world) { return func(w *world) { w.Exclusive = exclusive } }
 	halfFull := func(w *world) { w.other.Peer.CurDepth, w.other.Peer.MaxDepth = 5, 10 }
 	settled := func(w *world) {
 		w.Settled = map[situations.Key]bool{{Situation: "Q.idle", QMgr: "QM2", Queue: "Q"}: true}
@@ -119,6 +121,17 @@ func TestJudge(t *testing.T) {
 		{"local programs and an alias", 2, stays, func(w *world) { w.row.Type = "QALIAS" }, "partly clwluseq:advice no_move:limit", ""},
 		{"DEFPSIST(NO)", 2, priority, nonpersistent, "partly nonpersistent:limit", ""},
 		{"DEFPSIST(NO), and they move", 2, "availability: {queue: Q, by: priority, redistribute: {nonpersistent: true}}", nonpersistent, "protected", ""},
+		{"backlog", 2, backlog, opens(map[string]bool{"Q": false}), "protected", ""},
+		{"backlog without peers", 2, backlog, (*world).noPeers, "partly backlog:limit unknown_target:advice no_peer:limit", addPeersFix},
+		{"backlog without a report", 2, backlog, (*world).silence, "partly backlog:limit unknown_target:advice no_daemon:limit", addPeersFix},
+		{"backlog without MONQ", 2, backlog, func(w *world) { w.row.Missing = []string{"MSGAGE"} }, "partly backlog:limit no_monq:limit", ""},
+		{"backlog without a status", 2, backlog, func(w *world) { w.row.Missing = []string{"MSGAGE", "UNCOM"} }, "protected", ""},
+		{"backlog, and behind is ignored", 2, strings.Replace(backlog, "by:", "behind: ignore, by:", 1), nil, "partly backlog:limit", "leave out behind: ignore"},
+		{"backlog behind an exclusive reader", 2, backlog, opens(map[string]bool{"Q": true}), "partly backlog:limit exclusive:advice", sharedInputFix},
+		{"an exclusive reader", 2, priority, opens(map[string]bool{"Q": true}), "protected exclusive:advice", ""},
+		{"a reader that may be exclusive", 2, priority, opens(map[string]bool{}), "protected exclusive:advice", ""},
+		{"the engine opens nothing", 2, priority, func(w *world) { w.Exclusive, w.Config.QueueManager.Connect = map[string]bool{}, config.Local }, "protected", ""},
+		{"NOSHARE locks out no reader", 2, priority, func(w *world) { w.Exclusive, w.Immovable = map[string]bool{}, map[string]string{"Q": "NOSHARE"} }, "unprotected immovable:missing", ""},
 		{"the other is half full", 2, priority, halfFull, "unprotected no_room:missing", ""},
 		{"half full holds a priority", 1, stays, halfFull, "unprotected no_room:missing", ""},
 		{"half full holds no put", 1, put, halfFull, "protected", ""},

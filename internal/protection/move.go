@@ -33,6 +33,10 @@ func (c *checker) checkMove(r *rule) {
 			"with DEFPSIST(NO) messages are not persistent unless their sender asks for it, and such messages do not move")
 	}
 	c.checkAlias(r, onIBM)
+	c.checkBacklog(r)
+	if onIBM {
+		c.checkExclusive()
+	}
 	if !c.hasGap(NoOtherInstance, NoRepository, InstancesUnknown, NoneAvailable, NoneServed, LeverAtZero, ReserveTooLow) {
 		c.checkTargets(r, onIBM)
 	}
@@ -59,7 +63,8 @@ func (c *checker) checkTargets(r *rule, onIBM bool) {
 	case !confirm:
 		if r.Version >= 2 && c.countReady(lever, unreported) > 0 {
 			c.addGap(UnknownTarget, Advice, "write redistribute: {confirm: peer} to forbid that",
-				"messages may move to %s without its daemon's confirmation; if that instance is full, its channel pauses and makes dead letters", joinNames(c.otherQMgrs(unreported)))
+				"messages may move to %s without its daemon's confirmation; the first reader back then gets the whole backlog, "+
+					"and if that instance is full, its channel pauses and makes dead letters", joinNames(c.otherQMgrs(unreported)))
 		}
 	case c.countReady(lever, isServed) > 0:
 	case len(c.Config.Peers) == 0:

@@ -23,10 +23,14 @@ type fakeConn struct {
 	// cluster are the queue managers that opens resolve to, in turn; bound is the last of these.
 	cluster []string
 	bound   string
+
+	threshold int32
+	seeks     int
+	commitErr error
 }
 
 func newFakeConn(n int) *fakeConn {
-	c := &fakeConn{cluster: []string{"QM2"}}
+	c := &fakeConn{cluster: []string{"QM2"}, threshold: 1}
 	for i := range n {
 		key := api.MoveKey{PutDateTime: int64(i)}
 		c.messages = append(c.messages, &fakeMessage{Descriptor: Descriptor{Key: key, Length: 10, Persistence: mqi.MQPER_PERSISTENT}})
@@ -40,10 +44,13 @@ func (c *fakeConn) Open(od *mqi.OD, _ int32) (uint32, api.OpenResult, error) {
 	return 1, api.OpenResult{ResolvedQMgrName: c.bound}, nil
 }
 
-func (c *fakeConn) Close(uint32) error            { return nil }
-func (c *fakeConn) Inquire(uint32) (Queue, error) { return Queue{Readers: 1, BackoutThreshold: 1}, nil }
+func (c *fakeConn) Close(uint32) error { return nil }
+func (c *fakeConn) Inquire(uint32) (Queue, error) {
+	return Queue{Readers: 1, BackoutThreshold: c.threshold}, nil
+}
 
 func (c *fakeConn) Seek(_ uint32, key api.MoveKey) error {
+	c.seeks++
 	c.cursor = slices.IndexFunc(c.messages, func(m *fakeMessage) bool { return m.Key == key })
 	return nil
 }
@@ -66,6 +73,9 @@ func (c *fakeConn) Get(uint32, int) error {
 func (c *fakeConn) Put(_, _ uint32) (string, error) { return c.bound, c.messages[c.cursor].putErr }
 
 func (c *fakeConn) Commit() error {
+	if c.commitErr != nil {
+		return c.commitErr
+	}
 	for _, m := range c.messages {
 		m.moved, m.taken = m.moved || m.taken, false
 	}
@@ -151,6 +161,57 @@ func TestTransfer_BindTo_ReachesOnlyAllowedQueueManagers(t *testing.T) {
 		elsewhere := slices.ContainsFunc(res.Moved, func(m api.Moved) bool { return m.QMgr != allowed })
 		if err != nil || len(res.Moved) != want || elsewhere || (res.Stopped == "") != (want > 0) || c.messages[0].BackoutCount > 0 {
 			t.Errorf("to %s: %+v, %v", allowed, res, err)
+		}
+	}
+}
+
+// Only a reader's backout keeps a message on its queue.
+func TestTransfer_OwnBackouts_DoNotCount(t *testing.T) {
+	t.Parallel()
+	for _, list := range []bool{false, true} {
+		c := newFakeConn(4)
+		c.threshold = 9
+		own, readers := c.messages[0], c.messages[1]
+		own.BackoutCount, readers.BackoutCount, c.messages[3].putErr = 1, 2, failure(mqi.MQRC_MD_ERROR)
+		res, err := NewMover(c, "QM1").Transfer(&api.TransferReq{
+			From: "Q", To: "Q", Max: 50, KeepBackedOut: true, ListUndone: list, OwnBackouts: []api.MoveKey{own.Key, readers.Key},
+		})
+		if err != nil || len(res.Moved) != 2 || readers.moved || res.KeptBackedOut != 1 || (len(res.Undone) == 3) != list || (res.Undone == nil) == list {
+			t.Errorf("%+v, %v", res, err)
+		}
+	}
+}
+
+func TestTransfer_BackedOutAtCommit_ListsItsMessages(t *testing.T) {
+	t.Parallel()
+	c := newFakeConn(2)
+	c.commitErr = failure(mqi.MQRC_BACKED_OUT)
+	if res, err := NewMover(c, "QM1").Transfer(&api.TransferReq{From: "Q", To: "Q", Max: 50, ListUndone: true}); err != nil || len(res.Undone) != 2 {
+		t.Errorf("%+v, %v", res, err)
+	}
+}
+
+// A commit without messages could only fail, and the run would then report a unit in doubt.
+func TestTransfer_NothingTaken_CommitsNothing(t *testing.T) {
+	t.Parallel()
+	for messages, dryRun := range []bool{false, true} {
+		c := newFakeConn(messages)
+		c.commitErr = failure(mqi.MQRC_CONNECTION_BROKEN)
+		if res, err := NewMover(c, "QM1").Transfer(&api.TransferReq{From: "Q", To: "Q", Max: 50, DryRun: dryRun}); err != nil || len(res.Moved) != messages {
+			t.Errorf("dry run %v: %+v, %v", dryRun, res, err)
+		}
+	}
+}
+
+// A search for ids may read the whole queue, and it finds the first of several messages with the same ids.
+func TestTransfer_SeeksOnlyToContinueAfterAMessage(t *testing.T) {
+	t.Parallel()
+	c := newFakeConn(4)
+	c.messages[0].MsgType = mqi.MQMT_REPLY
+	mover := NewMover(c, "QM1")
+	for seeks := range 2 {
+		if res, err := mover.Transfer(&api.TransferReq{From: "Q", To: "Q", Max: 2}); err != nil || c.seeks != seeks || res.Replies != 1-seeks {
+			t.Errorf("unit %d: %d searches, %+v, %v", seeks+1, c.seeks, res, err)
 		}
 	}
 }

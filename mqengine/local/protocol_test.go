@@ -81,9 +81,11 @@ func drawRequest(t *rapid.T) (req api.Request, body []byte) {
 	case 10:
 		return api.TransferReq{
 			From: name, To: name, Max: int(n), Start: true, Nonpersistent: rapid.Bool().Draw(t, "nonpersistent"), DryRun: true,
-			Skip:   []api.MoveKey{{MsgId: drawID(t, "id"), PutDateTime: 7}},
-			Step:   api.TransferStep(rapid.IntRange(0, 3).Draw(t, "step")),
-			ToQMgr: name, BindTo: []string{name, "QM3"}, After: &api.MoveKey{PutDateTime: 8}, MaxLength: int(n), Rejections: []api.Rejection{{Key: api.MoveKey{PutDateTime: 9}, Reason: mqi.MQRC_MD_ERROR}},
+			Skip:          []api.MoveKey{{MsgId: drawID(t, "id"), PutDateTime: 7}},
+			Step:          api.TransferStep(rapid.IntRange(0, 3).Draw(t, "step")),
+			KeepBackedOut: rapid.Bool().Draw(t, "keep"), BesideReaders: rapid.Bool().Draw(t, "beside"), ListUndone: rapid.Bool().Draw(t, "undone"),
+			OwnBackouts: rapid.SampledFrom([][]api.MoveKey{nil, {{PutDateTime: 3}}}).Draw(t, "own"),
+			ToQMgr:      name, BindTo: []string{name, "QM3"}, After: &api.MoveKey{PutDateTime: 8}, MaxLength: int(n), Rejections: []api.Rejection{{Key: api.MoveKey{PutDateTime: 9}, Reason: mqi.MQRC_MD_ERROR}},
 		}, nil
 	case 12:
 		return api.ReadersReq{Queue: name, Stop: rapid.Bool().Draw(t, "stop"), Idle: int64(n), Conns: []string{name, "2"}, Owner: name}, nil
@@ -117,6 +119,7 @@ func drawRequest(t *rapid.T) (req api.Request, body []byte) {
 		return api.MoveReq{
 			From: name, To: name, Max: int(n), After: api.MoveCursor{Priority: n, Seq: uint64(h), Valid: true},
 			Plan: rapid.Bool().Draw(t, "plan"), Only: rapid.SampledFrom([][]api.Moved{nil, {{Key: api.MoveKey{PutDateTime: 3}, QMgr: name}}}).Draw(t, "only"),
+			KeepBackedOut: rapid.Bool().Draw(t, "keep"), BesideReaders: rapid.Bool().Draw(t, "beside"),
 			Until: 1 << 60, Group: int(n), EvenIfBound: true, DryRun: rapid.Bool().Draw(t, "dry"),
 			Skip: []api.MoveKey{{MsgId: drawID(t, "id"), CorrelId: drawID(t, "id"), PutDateTime: 12345}},
 			Run:  rapid.Uint64().Draw(t, "run"), Room: []api.MoveRoom{{QMID: name, Messages: int(n), MaxMsgL: 7}},
@@ -197,6 +200,9 @@ func replyCases() []Reply {
 		}}},
 		{Tag: 7, Features: FeatureFate, Result: &api.InstancesResult{Instances: []api.Instance{{Queue: "Q", MaxMsgL: 4}, {Queue: "R"}}}},
 		{Tag: 7, Features: FeatureFate, Result: &api.InstancesResult{Instances: []api.Instance{{Queue: "Q"}}, SeenBy: []string{"QM3"}, NotYet: []string{"QM1", "QM4"}}},
+		{Tag: 6, Features: FeatureFate, Result: &api.MoveResult{KeptBackedOut: 3}},
+		{Tag: 10, Result: &api.TransferResult{KeptBackedOut: 3}},
+		{Tag: 10, Result: &api.TransferResult{Undone: []api.MoveKey{{PutDateTime: 4}}}},
 		{Tag: 10, Result: &api.TransferResult{
 			Moved:   []api.Moved{{Key: api.MoveKey{MsgId: mqi.MsgId{1}, PutDateTime: 5}, QMgr: "QM3"}},
 			Grouped: 1, Poison: 2, Replies: 3, Receipts: 4, Nonpersistent: 5, Returned: 6, TooLong: 7, Stopped: "landed here", Reason: mqi.MQRC_Q_FULL, More: true,

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
@@ -26,5 +27,18 @@ func TestHandshake_CarriesEveryFeature(t *testing.T) {
 	welcome, err := DecodeWelcome((&Welcome{Features: AllFeatures}).Encode())
 	if err != nil || welcome.Features != AllFeatures {
 		t.Errorf("welcome: %b, %v", welcome.Features, err)
+	}
+}
+
+// An older queue manager or helper would end the connection at the first byte that it does not know.
+func TestWithoutBacklog_EncodesAsBefore(t *testing.T) {
+	t.Parallel()
+	for _, pair := range [][2]api.Request{
+		{api.MoveReq{From: "Q", KeepBackedOut: true, BesideReaders: true}, api.MoveReq{From: "Q"}},
+		{api.TransferReq{From: "Q", KeepBackedOut: true, BesideReaders: true, ListUndone: true, OwnBackouts: make([]api.MoveKey, 1)}, api.TransferReq{From: "Q"}},
+	} {
+		if got := withoutBacklog(pair[0]); !reflect.DeepEqual(got, pair[1]) {
+			t.Errorf("%+v", got)
+		}
 	}
 }

@@ -297,3 +297,20 @@ func TestMoveLeavesFamiliesThatAreNone(t *testing.T) {
 		})
 	}
 }
+
+func TestMove_KeepBackedOut_LeavesTheWholeGroup(t *testing.T) {
+	t.Parallel()
+	w, qm2, _ := stranded(t, 0, "")
+	h := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)
+	qm2.mustPut(h, "first", groupMember(1, 1, false))
+	last := qm2.mustPut(h, "last", groupMember(1, 2, true))
+	req := getReq(qm2.mustOpen("DCQ1", in), mqi.MQGMO_SYNCPOINT)
+	req.MD.MsgId, req.GMO.MatchOptions = last.MsgId, mqi.MQMO_MATCH_MSG_ID
+	check(t, "get", qm2.call(req).Reason, mqi.MQRC_NONE)
+	qm2.call(BackReq{})
+	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
+	w.pass(time.Second)
+	res := qm2.move(MoveReq{KeepBackedOut: true})
+	check(t, "moved, grouped, backed out", [3]int{len(res.Moved), res.Grouped, res.KeptBackedOut}, [3]int{0, 1, 1})
+	check(t, "moved otherwise", len(qm2.move(MoveReq{}).Moved), 2)
+}

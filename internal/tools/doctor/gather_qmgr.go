@@ -80,6 +80,9 @@ func (x *examination) inspect(ctx context.Context, link *backend.Link, ask conne
 		return err
 	}
 	f.QMgr, f.Immovable, f.Nonpersistent = definitions.QMgr, definitions.Immovable, definitions.Nonpersistent
+	if f.Exclusive, err = backend.ReadExclusive(ctx, link, drained); err != nil {
+		return err
+	}
 	x.moves = len(drained) > 0 && q.Features().Messages
 	if rows, err := backend.Display(ctx, link, "QMSTATUS", ""); err == nil && len(rows) == 1 {
 		f.Status = rows[0]

@@ -185,6 +185,7 @@ var checks = map[protection.Code]string{
 	protection.NoPeer: "peers", protection.NoWitness: "peers", protection.NoDaemon: "peers",
 	protection.NoMove: "moving", protection.CannotMove: "moving", protection.Immovable: "moving",
 	protection.Pattern: "moving", protection.Alias: "moving", protection.UnknownTarget: "moving", protection.Nonpersistent: "moving",
+	protection.Backlog: "moving", protection.Exclusive: "moving",
 }
 
 var states = map[protection.Level]State{protection.Missing: Missing, protection.Unsure: Unknown}

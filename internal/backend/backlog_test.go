@@ -1,0 +1,229 @@
+package backend
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/situations"
+)
+
+// onEngineAndLibrary runs a test on the engine's MOVE and over the library.
+func onEngineAndLibrary(t *testing.T, attributes string, test func(*testing.T, *pair)) {
+	t.Helper()
+	for name, newPair := range map[string]func(*testing.T, string) *pair{"engine": newPair, "library": overLibrary} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := newPair(t, attributes)
+			<-p.link.Tried()
+			test(t, p)
+		})
+	}
+}
+
+// ruleMover returns a Mover whose peer reports that QM3 is served.
+func (p *pair) ruleMover() *Mover {
+	m := NewMover(p.link, p.ledger)
+	_, qmid := p.c3.QMgr()
+	m.SetLooks(func(context.Context, string, []string) []Room {
+		return []Room{{QMgr: "QM3", QMID: qmid, Free: 5000, MaxDepth: 5000}}
+	})
+	return m
+}
+
+// moveByRule is the run of an availability rule of version 2.
+func moveByRule(t *testing.T, m *Mover, o actions.Order) actions.Moved {
+	o.Queue, o.Base, o.Type, o.Lever.Verb = "DCQ1", "DCQ1", "QLOCAL", situations.VerbPut
+	o.Version, o.MaxWait, o.Confirm = 2, time.Minute, actions.ConfirmUnlessUnserved
+	return m.Move(t.Context(), o, func() error { return nil }, func(actions.Moved) {})
+}
+
+// backOut gets the first messages of DCQ1 on QM2 as a reader, and backs them out.
+func (p *pair) backOut(t *testing.T, n int) {
+	t.Helper()
+	h := open(t, p.c2, "DCQ1", mqi.MQOO_INPUT_SHARED)
+	for range n {
+		if _, err := p.c2.Get(t.Context(), h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MaxLength: -1}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := errors.Join(p.c2.Back(t.Context()), p.c2.Close(t.Context(), h, 0)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestMove_BackedOutMessages_Stay(t *testing.T) {
+	t.Parallel()
+	onEngineAndLibrary(t, "BOTHRESH(3)", func(t *testing.T, p *pair) {
+		strand(t, p, 6, nil)
+		p.backOut(t, 3)
+		p.backOut(t, 1)
+		p.backOut(t, 1)
+		p.lower(t)
+		if m := moveByRule(t, p.ruleMover(), actions.Order{}); m.Moved != 3 || m.Left.BackedOut != 2 || m.Left.Poison != 1 || !strings.Contains(m.Reason, "2 backed out by a reader") {
+			t.Errorf("the rule: %+v", m)
+		}
+		idle := p.ruleMover()
+		if m := moveByRule(t, idle, actions.Order{}); m.Left.BackedOut != 2 || idle.OpenedSince("DCQ1", time.Time{}) || len(idle.LastMoveTimes()) > 0 {
+			t.Errorf("a run without a message to move has opened the queue for input, or counts as a get: %+v", m)
+		}
+		busy := p.ruleMover()
+		if m := moveByRule(t, busy, actions.Order{BackedOut: true, Limit: 1}); m.Moved != 1 || len(busy.LastMoveTimes()) != 1 {
+			t.Errorf("with backed_out: %+v", m)
+		}
+		if m := p.move(t, nil); m.Moved != 1 || m.Left.Poison != 1 {
+			t.Errorf("a person's run: %+v", m)
+		}
+	})
+}
+
+func TestMove_Backlog_MovesBesideAReader(t *testing.T) {
+	t.Parallel()
+	onEngineAndLibrary(t, "", func(t *testing.T, p *pair) {
+		strand(t, p, 60, nil)
+		p.lower(t)
+		reader, backlog := appl(t, p.qm2, ""), actions.Order{Backlog: true}
+		row := []*situations.Row{{Queue: "PAY", Base: "DCQ1"}}
+		if modes, err := ReadExclusive(t.Context(), p.link, row); err != nil || len(modes) != 0 {
+			t.Errorf("without a reader: %v, %v", modes, err)
+		}
+		h := open(t, reader, "DCQ1", mqi.MQOO_INPUT_EXCLUSIVE)
+		if m := moveByRule(t, p.ruleMover(), backlog); m.Moved != 0 || !strings.Contains(m.Reason, "OBJECT_IN_USE") {
+			t.Errorf("beside an exclusive reader: %+v", m)
+		}
+		if modes, err := ReadExclusive(t.Context(), p.link, row); err != nil || !modes["PAY"] {
+			t.Errorf("with an exclusive reader: %v, %v", modes, err)
+		}
+		if err := reader.Close(t.Context(), h, 0); err != nil {
+			t.Fatal(err)
+		}
+		h = open(t, reader, "DCQ1", mqi.MQOO_INPUT_SHARED)
+		if _, err := reader.Get(t.Context(), h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MaxLength: -1}); err != nil {
+			t.Fatal(err)
+		}
+		if m := moveByRule(t, p.ruleMover(), actions.Order{}); m.Outcome != actions.MoveReader {
+			t.Errorf("without backlog: %+v", m)
+		}
+		if m := moveByRule(t, NewMover(p.link, p.ledger), backlog); m.Moved != 0 || !strings.Contains(m.Reason, "no daemon among the peers") {
+			t.Errorf("without a report: %+v", m)
+		}
+		if m := moveByRule(t, p.ruleMover(), backlog); m.Moved != 59 || m.Remaining != 0 {
+			t.Errorf("with backlog: %+v", m)
+		}
+		if err := errors.Join(reader.Back(t.Context()), reader.Close(t.Context(), h, 0)); err != nil {
+			t.Errorf("the reader has lost its connection: %v", err)
+		}
+		if m := moveByRule(t, NewMover(p.link, p.ledger), actions.Order{Backlog: true, BackedOut: true}); m.Moved != 1 {
+			t.Errorf("without a reader, backlog needs no report: %+v", m)
+		}
+	})
+}
+
+// A portion is smaller than a group, which must move whole.
+func TestMove_Embedded_PortionsAndGroups(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, "")
+	number := int32(0)
+	strand(t, p, 9, func(m *mqengine.Message) {
+		if number++; number <= 3 {
+			m.MD.GroupId[0], m.MD.MsgSeqNumber, m.MD.MsgFlags = 1, number, mqi.MQMF_MSG_IN_GROUP
+		}
+		if number == 3 {
+			m.MD.MsgFlags |= mqi.MQMF_LAST_MSG_IN_GROUP
+		}
+	})
+	strand(t, p, 200, nil)
+	p.lower(t)
+	<-p.link.Tried()
+	mover := NewMover(p.link, p.ledger)
+	_, qmid := p.c3.QMgr()
+	mover.SetLooks(func(context.Context, string, []string) []Room {
+		return []Room{{QMgr: "QM3", QMID: qmid, Free: 5000, MaxDepth: 5000, Look: &Look{At: time.Now(), Readers: 9}}}
+	})
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	var remaining []int
+	o := actions.Order{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Version: 2, MaxWait: time.Minute, Confirm: actions.ConfirmServed}
+	mover.Move(ctx, o, func() error { return nil }, func(m actions.Moved) {
+		if remaining = append(remaining, m.Remaining); m.Remaining <= 200 {
+			stop()
+		}
+	})
+	if remaining[0] != 206 || remaining[len(remaining)-1] != 200 || len(slices.Compact(slices.Clone(remaining))) != len(remaining) {
+		t.Errorf("want the group, a pause without units, and twice as many; the depths after the units are %v", remaining)
+	}
+}
+
+// The transmission queue takes only a part of the unit, so the mover backs all of it out.
+func TestMove_OverLibrary_OwnBackouts_DoNotCountAfterARestart(t *testing.T) {
+	t.Parallel()
+	p, dir := overLibrary(t, "BOTHRESH(1)"), t.TempDir()
+	strand(t, p, 9, nil)
+	p.lower(t)
+	p.arrived(t)
+	restarted := func() *Mover {
+		m := p.ruleMover()
+		m.KeepBackoutsIn(dir, hclog.NewNullLogger())
+		return m
+	}
+	mqscRun(t, p.c2, "ALTER QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) MAXDEPTH(6)")
+	first := restarted()
+	moveByRule(t, first, actions.Order{})
+	if left := content(t, p.c2, "DCQ1"); len(left) == 0 || left[0].MD.BackoutCount != 1 || len(first.LastMoveTimes()) != 1 {
+		t.Fatalf("no unit was backed out, or it does not count as a get: %d messages are left", len(left))
+	}
+	mqscRun(t, p.c2, "ALTER QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) MAXDEPTH(999)")
+	if m := moveByRule(t, restarted(), actions.Order{}); m.Outcome != actions.MoveEmpty {
+		t.Errorf("after the restart: %+v", m)
+	}
+	if files, err := os.ReadDir(dir); err != nil || len(files) > 0 {
+		t.Errorf("the folder has %v, %v", files, err)
+	}
+}
+
+func TestOwnBackouts_UnitWithoutAnAnswer_CountsAsBackedOut(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	restarted := func() *ownBackouts {
+		return &ownBackouts{dir: dir, logger: hclog.NewNullLogger(), queues: map[string][]api.MoveKey{}}
+	}
+	one, two := api.MoveKey{PutDateTime: 1}, api.MoveKey{PutDateTime: 2, MsgId: mqi.MsgId{23: 7}}
+	planned := []api.Moved{{Key: one}, {Key: two}}
+	for _, tt := range []struct {
+		name string
+		res  *api.TransferResult // nil for a helper that dies
+		want []api.MoveKey
+	}{
+		{"a reader was back", &api.TransferResult{}, nil},
+		{"killed", nil, []api.MoveKey{one, two}},
+		{"backed out again", &api.TransferResult{Undone: []api.MoveKey{two}}, []api.MoveKey{one, two, two}},
+		{"moved", &api.TransferResult{Moved: planned[1:]}, []api.MoveKey{one}},
+	} {
+		_, _ = restarted().during("A/B", planned, func() (*api.TransferResult, error) { // the result is tt.res
+			if got := restarted().of("A/B"); !slices.Equal(got[max(len(got)-2, 0):], []api.MoveKey{one, two}) {
+				t.Errorf("%s: a daemon that dies during the unit finds %v", tt.name, got)
+			}
+			if tt.res == nil {
+				return nil, mqi.MQRC_CONNECTION_BROKEN
+			}
+			return tt.res, nil
+		})
+		if got := restarted().of("A/B"); !slices.Equal(got, tt.want) {
+			t.Errorf("%s: %v", tt.name, got)
+		}
+	}
+	b := restarted()
+	if b.set("Q", append(make([]api.MoveKey, maxOwnBackouts), two)); len(b.of("Q")) != maxOwnBackouts || !slices.Contains(b.of("Q"), two) {
+		t.Errorf("%d backouts are kept", len(b.of("Q")))
+	}
+}

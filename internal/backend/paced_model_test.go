@@ -1,0 +1,118 @@
+package backend
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/mqengine/mqsc"
+	"github.com/situationd/situationd/situations"
+)
+
+// modelTarget is QM2 of a modelMQ, with one reader for each queue, and a daemon that gives looks.
+type modelTarget struct {
+	*modelMQ
+	mover  *Mover
+	looker *Looker
+
+	work      time.Duration // of a reader for one message
+	messages  map[string][]modelStay
+	inquiries []string
+	requests  int         // of QM1's daemon
+	change    func(*Room) // edits each report
+}
+
+// modelStay is the time that one message spends on a queue of QM2.
+type modelStay struct{ from, to time.Time }
+
+func newModelTarget(t *testing.T, work time.Duration) *modelTarget {
+	t.Helper()
+	mq, mover := newModelMQ(t, false)
+	m := &modelTarget{modelMQ: mq, mover: mover, work: work, messages: map[string][]modelStay{}, change: func(*Room) {}}
+	mq.maxDepth, mq.age, mq.onArrival = 100_000, 1000, m.arrive
+	link := NewLink(LinkOptions{Logger: hclog.NewNullLogger(), Dial: func(ctx context.Context) (Conn, error) {
+		return ibmmq.Open(ctx, m, ibmmq.Options{Here: true})
+	}})
+	if _, _, err := link.acquire(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	m.looker = NewLooker(link)
+	mover.SetLooks(m.looks)
+	return m
+}
+
+func (m *modelTarget) arrive(b modelBatch) {
+	for range b.n {
+		stay, list := modelStay{b.due, b.due}, m.messages[b.queue]
+		if n := len(list); n > 0 && list[n-1].to.Add(m.work).After(b.due) {
+			stay.to = list[n-1].to.Add(m.work)
+		}
+		m.messages[b.queue] = append(list, stay)
+	}
+}
+
+// longestStay returns the longest wait on a queue of QM2, and the time at which its last message is read.
+func (m *modelTarget) longestStay(queue string) (longest time.Duration, last time.Time) {
+	for _, stay := range m.messages[queue] {
+		longest, last = max(longest, stay.to.Sub(stay.from)), stay.to
+	}
+	return longest, last
+}
+
+// Run is the command server of QM2.
+func (m *modelTarget) Run(_ context.Context, cmds []*mqsc.Command) (results []mqsc.Result, _ error) {
+	m.with(func() {
+		for _, cmd := range cmds {
+			if cmd.Noun != "QSTATUS" {
+				results = append(results, m.answer(cmd))
+				continue
+			}
+			m.inquiries = append(m.inquiries, cmd.Name)
+			results = append(results, mqsc.Result{Responses: mqsc.ParseResponses(m.status(cmd.Name))})
+		}
+	})
+	return results, nil
+}
+
+func (m *modelTarget) status(name string) string {
+	var text strings.Builder
+	for queue := range m.here {
+		if !ibmmq.Covers(name, queue) {
+			continue
+		}
+		depth, age := 0, 0
+		for _, stay := range m.messages[queue] {
+			if stay.to.After(time.Now()) {
+				depth, age = depth+1, max(age, int(time.Since(stay.from).Seconds()))
+			}
+		}
+		fmt.Fprintf(&text, "AMQ8450I: Details.\n   QUEUE(%s)\n   CURDEPTH(%d)\n   IPPROCS(1)\n   MSGAGE(%d)\n", queue, depth, age)
+	}
+	return text.String()
+}
+
+// looks is the answer of QM2's daemon.
+func (m *modelTarget) looks(ctx context.Context, queue string, _ []string) []Room {
+	var all []string
+	m.with(func() { all, m.requests = slices.Collect(maps.Keys(m.here)), m.requests+1 })
+	look, _ := m.looker.Look(ctx, queue, func() []string { return all })
+	room := Room{QMgr: "QM2", QMID: "ID2", Free: m.maxDepth - look.Depth, MaxDepth: m.maxDepth, Look: &look}
+	m.change(&room)
+	return []Room{room}
+}
+
+// strand puts messages on a queue of QM1, and runs an availability rule's move.
+func (m *modelTarget) strand(t *testing.T, queue string, n int, maxWait time.Duration) actions.Moved {
+	m.with(func() { m.here[queue] += n })
+	o := actions.Order{Queue: queue, Base: queue, Type: "QLOCAL", Version: 2, MaxWait: maxWait, Confirm: actions.ConfirmUnlessUnserved}
+	o.Lever.Verb = situations.VerbPriority
+	return m.mover.Move(t.Context(), o, func() error { return nil }, func(actions.Moved) {})
+}

@@ -1,0 +1,148 @@
+package killtest
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
+	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/mqi"
+)
+
+const backlogRules = `version: 2
+situations:
+  - availability: {queue: DCQ1, by: priority, max_wait: 2s, sample: 200ms, redistribute: {backlog: true, retry: 200ms, rate: 2000}}
+`
+
+// A slow reader and the mover get from the same queue, while the helper and the daemon are killed in turn.
+func TestKill_MovesBesideAReader_NothingLostOrReadTwice(t *testing.T) {
+	t.Parallel()
+	w, r := newBacklogWard(t), testseed.Rand(t)
+	conn, err := w.qm[1].Dial(t.Context(), "sender")
+	if err != nil {
+		t.Fatal(err)
+	}
+	show := func(keyword string) int {
+		text, err := proctest.Show(t.Context(), conn, "DISPLAY QLOCAL(DCQ1) "+keyword, keyword)
+		n, parseErr := strconv.Atoi(text)
+		if err != nil || parseErr != nil {
+			t.Fatalf("%s(%s): %v", keyword, text, err)
+		}
+		return n
+	}
+	reading, stopReading := context.WithCancel(t.Context())
+	defer stopReading()
+	read := w.readSlowly(reading, t)
+	var sent []string
+	kills := roundsOr(2)
+	w.run(t)
+	for round := range kills {
+		proctest.Catch(t, "a unit of work beside the reader", func() (bool, error) {
+			if show("CURDEPTH") < 500 {
+				sent = append(sent, sendHere(t, conn, names(len(sent), 500, "m"))...)
+			}
+			return show("IPPROCS") == 2, nil
+		})
+		pause(between(r, 0, 20*time.Millisecond))
+		if round%2 == 0 {
+			w.killHelpers(t)
+		} else {
+			w.restart(t)
+		}
+	}
+	proctest.WaitFor(t, "a move after the last kill", func() (bool, error) { return show("CURDEPTH") < 100, nil })
+	w.daemon.Stop(t)
+	stopReading()
+	here := <-read
+	w.settled(t)
+	moved, left := logged(t, w.qm[2], w.queue), logged(t, w.qm[1], w.queue)
+	t.Logf("%d kills, %d messages: %d read beside the mover, %d moved, %d left", kills, len(sent), len(here), len(moved), len(left))
+	if once(t, sent, append(append(here, moved...), left...)); len(here) == 0 || len(moved) == 0 {
+		t.Error("the reader and the mover have not worked side by side")
+	}
+}
+
+// newBacklogWard starts a cluster, and writes the files of a daemon that reaches QM2 through the library. Its
+// peer gives no looks, so that one unit of work follows the other and most kills hit one.
+func newBacklogWard(t *testing.T) *ward {
+	t.Helper()
+	var standIn mqitest.Build
+	t.Cleanup(standIn.Remove)
+	library, helper, dir := standIn.Library(t), standIn.Helper(t), t.TempDir()
+	w := &ward{trio: newTrio(t, dcq1+"ALTER QLOCAL(DCQ1) CLWLPRTY(5) MONQ(MEDIUM)\n"), queue: "DCQ1", config: filepath.Join(dir, "d2.yaml")}
+	conn, err := w.qm[2].Dial(t.Context(), "peer")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, qmid := conn.QMgr()
+	peer := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) {
+		_ = json.NewEncoder(rw).Encode(httpapi.PeerStatus{QMgr: "QM3", QMID: qmid, Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{ // the daemon may be dead
+			{Queue: w.queue, IPProcs: 1, MaxDepth: 999_999, Put: "ENABLED", ClwlPrty: 5, Service: "served", State: "keeps_up"},
+		}})
+	}))
+	t.Cleanup(peer.Close)
+	config := fmt.Sprintf("queue_manager: {name: QM2, connect: mqi, mqi: {library: %q, helper: %q}}\nobserve: false\nrules: [rules.yaml]\n"+
+		"startup_grace: 200ms\npeers: [{url: %q}]\n", library, helper, peer.URL)
+	if err := errors.Join(os.WriteFile(w.config, []byte(config), 0o600), os.WriteFile(filepath.Join(dir, "rules.yaml"), []byte(backlogRules), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	return w
+}
+
+// sendHere puts messages on QM2's instance, also while it is lowered, and returns their ids.
+func sendHere(t *testing.T, conn mqengine.Conn, ids []string) []string {
+	t.Helper()
+	h, _, err := conn.Open(t.Context(), mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM2"}, mqi.MQOO_OUTPUT)
+	for i := 0; err == nil && i < len(ids); i++ {
+		err = put(conn, h, ids[i], mqi.MQPMO_SYNCPOINT, bare)
+	}
+	if err := errors.Join(err, conn.Commit(t.Context()), conn.Close(t.Context(), h, 0)); err != nil {
+		t.Fatal(err)
+	}
+	return ids
+}
+
+// readSlowly gets messages from QM2's instance under syncpoint until ctx ends, and then delivers their ids.
+func (w *ward) readSlowly(ctx context.Context, t *testing.T) <-chan []string {
+	t.Helper()
+	calls := context.WithoutCancel(ctx)
+	conn, err := w.qm[1].Dial(calls, "reader")
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, _, err := conn.Open(calls, mqi.OD{ObjectName: w.queue}, mqi.MQOO_INPUT_SHARED)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, done := make(chan []string, 1), make(chan struct{})
+	t.Cleanup(func() { <-done })
+	go func() {
+		defer close(done)
+		var ids []string
+		for ctx.Err() == nil {
+			msg, err := conn.Get(calls, h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_SYNCPOINT | mqi.MQGMO_WAIT, WaitInterval: 100, MaxLength: -1})
+			if err == nil {
+				pause(100 * time.Millisecond)
+				ids, err = append(ids, string(msg.Body)), conn.Commit(calls)
+			}
+			if err != nil && !errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) {
+				t.Errorf("the reader: %v", err)
+				break
+			}
+		}
+		out <- ids
+	}()
+	return out
+}

@@ -1,0 +1,43 @@
+package protection
+
+import "slices"
+
+// checkBacklog checks that a rule with backlog: true can keep max_wait behind a reader that hangs or is too slow.
+func (c *checker) checkBacklog(r *rule) {
+	if !r.move.Backlog {
+		return
+	}
+	const broken = "max_wait does not hold behind a reader that hangs or is too slow: "
+	switch {
+	case len(c.Config.Peers) == 0:
+		c.addGap(Backlog, Limit, addPeersFix, broken+"backlog moves messages only to an instance that its daemon reports on, and the daemon file has no peers")
+	case len(c.otherQMgrs(hasReport)) == 0:
+		c.addGap(Backlog, Limit, addPeersFix, broken+"backlog moves messages only to an instance that its daemon reports on, and no peer does")
+	}
+	if slices.Contains(c.row.Missing, "MSGAGE") && !slices.Contains(c.row.Missing, "UNCOM") { // else DISPLAY QSTATUS was refused
+		c.addGap(Backlog, Limit, MonitoringFix(c.row, c.QMgr), broken+"without MONQ the daemon cannot see how long messages wait, so backlog moves nothing")
+	}
+	if r.IgnoreBehind {
+		c.addGap(Backlog, Limit, "leave out behind: ignore", broken+"with behind: ignore the rule does not act on a backlog")
+	}
+	if c.Exclusive[c.Name] {
+		c.addGap(Backlog, Limit, sharedInputFix, broken+"the reader has the queue open for exclusive input, so backlog cannot get its messages")
+	}
+}
+
+const sharedInputFix = "have the application open the queue with MQOO_INPUT_SHARED"
+
+// checkExclusive warns that a move on IBM MQ can lock out a reader that asks for exclusive input.
+func (c *checker) checkExclusive() {
+	const (
+		fix  = sharedInputFix + ", or try again after 2042"
+		harm = "a move has the queue open for input during each unit of work, and such an open then fails with 2042 (MQRC_OBJECT_IN_USE)"
+	)
+	switch exclusive, known := c.Exclusive[c.Name]; {
+	case c.Exclusive == nil, c.Immovable[c.Name] != "":
+	case exclusive:
+		c.addGap(Exclusive, Advice, fix, "the reader opens the queue for exclusive input; "+harm)
+	case !known:
+		c.addGap(Exclusive, Advice, fix, "no reader shows whether it opens the queue for exclusive input; "+harm)
+	}
+}

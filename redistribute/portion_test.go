@@ -1,0 +1,159 @@
+package redistribute
+
+import (
+	"testing"
+	"time"
+)
+
+// paceBench drives a Pace by hand. Its target has one reader.
+type paceBench struct {
+	*Pace
+	now time.Time
+}
+
+func newPaceBench(maxWait time.Duration, size, depth int) *paceBench {
+	b := &paceBench{Pace: NewPace(maxWait), now: time.Unix(1_000_000, 0)}
+	b.size = size
+	b.see(0, depth, -1)
+	return b
+}
+
+func (b *paceBench) deliver(n int) {
+	b.Sent(b.now, n)
+	b.Arrived(b.now)
+}
+
+// see passes a look some seconds later. A negative age is unknown.
+func (b *paceBench) see(after float64, depth, age int) {
+	b.now = b.now.Add(time.Duration(after * float64(time.Second)))
+	b.Arrived(b.now) // as every reading of the run's state does
+	b.Observe(Look{At: b.now, Depth: depth, Readers: 1, Oldest: time.Duration(age) * time.Second, AgeKnown: age >= 0})
+}
+
+func TestPace_NextPortion(t *testing.T) {
+	t.Parallel()
+	type look struct {
+		after      float64
+		depth, age int
+	}
+	waits := func(n int, last look) (looks []look) {
+		for i := range n {
+			looks = append(looks, look{1, 50, i + 1})
+		}
+		return append(looks, last)
+	}
+	const short, long = 6 * time.Second, time.Minute
+	taken := look{1, 10, -1}
+	for name, tt := range map[string]struct {
+		maxWait    time.Duration
+		size, sent int // onto a depth of 10
+		looks      []look
+		want       int
+	}{
+		"one message shows no rate":       {long, 1, 1, []look{taken}, 2},
+		"taken by the first look":         {short, 8, 8, []look{taken}, 16},
+		"the rate allows more":            {long, 8, 8, []look{taken}, 35},
+		"a quick look shows no more":      {long, 8, 8, []look{{0.5, 10, -1}}, 35},
+		"a repeated look":                 {long, 8, 8, []look{{0.4, 10, -1}}, 0},
+		"within a twelfth":                {long, 8, 8, waits(4, taken), 16},
+		"within a sixth":                  {long, 8, 8, waits(9, taken), 8},
+		"above a sixth":                   {long, 8, 8, waits(10, taken), 4},
+		"two looks":                       {short, 8, 8, waits(1, taken), 8},
+		"one late look that misses":       {short, 8, 8, []look{{4, 50, -1}, taken}, 8},
+		"three looks":                     {short, 8, 8, waits(2, taken), 4},
+		"never less than one":             {short, 1, 1, waits(2, taken), 1},
+		"a late first look shows nothing": {short, 8, 8, []look{{3, 10, -1}}, 8},
+		"a part proves only itself":       {short, 8, 1, []look{taken}, 8},
+		"the rest of a portion":           {short, 8, 3, []look{{1, 13, -1}}, 5},
+		"all but a quarter":               {long, 8, 8, []look{{1, 12, -1}}, 25},
+		"less than that":                  {long, 8, 8, []look{{1, 13, -1}}, 0},
+		"only younger messages":           {short, 8, 8, []look{{1, 50, 0}}, 16},
+		"perhaps as old as the portion":   {short, 8, 8, []look{{1.9, 50, 1}}, 0},
+	} {
+		b := newPaceBench(tt.maxWait, tt.size, 10)
+		b.deliver(tt.sent)
+		for _, l := range tt.looks {
+			b.see(l.after, l.depth, l.age)
+		}
+		if got := b.Allowance(); got != tt.want {
+			t.Errorf("%s: the next portion has %d messages, want %d", name, got, tt.want)
+		}
+	}
+}
+
+func TestPace_LookBeforeTheArrival_ProvesNothing(t *testing.T) {
+	t.Parallel()
+	b := newPaceBench(time.Minute, 4, 0)
+	b.Sent(b.now, 4)
+	if b.Observe(Look{At: b.now.Add(time.Second)}); b.Allowance() != 0 || b.Unseen() != 4 || !b.InTransit() {
+		t.Errorf("in transit: %+v", b.Pace)
+	}
+	b.Arrived(b.now.Add(3 * time.Second))
+	if b.Observe(Look{At: b.now.Add(2 * time.Second)}); b.Allowance() != 0 || b.Unseen() != 4 || b.InTransit() {
+		t.Errorf("after a look that is older than the arrival: %+v", b.Pace)
+	}
+}
+
+// The rest of one portion must not become the base of the next, or the target would fill step by step.
+func TestPace_RestsDoNotAddUp(t *testing.T) {
+	t.Parallel()
+	b := newPaceBench(6*time.Second, 8, 0)
+	b.deliver(8)
+	b.see(1, 2, -1)
+	b.deliver(16)
+	if b.see(1, 6, -1); b.Allowance() != 0 {
+		t.Errorf("a depth of 6 counts as taken: %+v", b.Pace)
+	}
+}
+
+func TestPace_Helps(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		target, source int // ages; negative if unknown
+		want           bool
+	}{{15, 30, true}, {16, 30, false}, {0, 0, true}, {-1, 0, true}, {99, -1, true}} {
+		b := newPaceBench(time.Minute, 1, 0)
+		b.see(1, 5, tt.target)
+		if got := b.Helps(Look{Oldest: time.Duration(tt.source) * time.Second, AgeKnown: tt.source >= 0}); got != tt.want {
+			t.Errorf("%+v", tt)
+		}
+	}
+}
+
+func TestPace_MakesLate(t *testing.T) {
+	t.Parallel()
+	for ages, want := range map[[2]int]bool{{45, 10}: false, {46, 10}: true, {59, 0}: false, {59, 1}: true, {60, 10}: false} {
+		b := newPaceBench(time.Minute, 1, 0)
+		if b.see(1, 5, ages[1]); b.MakesLate(Look{Oldest: time.Duration(ages[0]) * time.Second, AgeKnown: true}) != want {
+			t.Errorf("ages here and there %v: want %v", ages, want)
+		}
+	}
+}
+
+func TestPlan_PausedByItsTargets(t *testing.T) {
+	t.Parallel()
+	now := time.Unix(1_000_000, 0)
+	free := State{Depth: 9, Readers: 1, Ready: 1, ReadyKnown: true, BindShown: true}
+	paused := func(reason string) State {
+		s := free
+		s.PausedUntil, s.PauseReason = now.Add(time.Second), reason
+		return s
+	}
+	rules := Rules{Backlog: true, MaxPause: 20 * time.Second}
+	p, end := Begin(now, rules, paused(""))
+	if prevented := Prevented(rules, free, Routes{Share: map[string]float64{"QM3": 1}}); end != nil || prevented != nil {
+		t.Fatalf("beside a reader: %+v, %+v", end, prevented)
+	}
+	if _, _, ok := p.Next(now.Add(time.Hour)); ok || p.Wait(now) != time.Second || p.Wait(now.Add(time.Hour)) != minPause {
+		t.Errorf("a paused run issues a unit (%v), or waits %v", ok, p.Wait(now))
+	}
+	p.SawAt(now.Add(19*time.Second), free, nil)
+	p.SawAt(now.Add(20*time.Second), paused(""), nil)
+	if p.SawAt(now.Add(39*time.Second), paused(""), nil); p.Over(now) {
+		t.Error("two pauses add up")
+	}
+	p.SawAt(now.Add(40*time.Second), paused("QM3 is slow"), nil)
+	if end := p.Finish(free, nil); !p.Over(now) || end.Outcome != Waiting || end.Reason != "QM3 is slow" {
+		t.Errorf("after a long pause: %+v", end)
+	}
+}
