@@ -112,9 +112,10 @@ func (c comparison) damageMisses() (out missList) {
 }
 
 // allowedMisses is the number of mixtures, out of n, in which a contender may miss a target.
+// It rounds up, because a short run may contain one of the rare misses.
 func allowedMisses(t target, n int) int {
 	in300 := map[target]int{noHarm: 3, longestWait: 15, promise: 3}
-	return in300[t] * n / 300
+	return (in300[t]*n + 299) / 300
 }
 
 // missed reports whether a miss of the target is in the list and counts.
