@@ -55,6 +55,8 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 			peer := &row.Instances[len(row.Instances)-1].Peer
 			n := rapid.IntRange(0, 17).Draw(t, "report")
 			peer.CurDepth, peer.Growing, peer.Unsteady, peer.Known = n/4*300, n&1 != 0, n&2 != 0, n < 16
+			peer.State = rapid.SampledFrom([]situations.ServiceState{"", situations.StateBusy, situations.StateKeepsUp, "of a later release"}).Draw(t, "state")
+			peer.Polls = n%3 == 0
 		}
 		obs.Rows = append(obs.Rows, row)
 	}
@@ -172,17 +174,20 @@ func TestCodec_OnlyChangesAreWritten(t *testing.T) {
 	sizes := []int{}
 	e := NewEncoder()
 	at := time.Unix(1_700_000_000, 0)
-	for step := range 3 {
+	for step := range 4 {
 		obs := &situations.Observation{At: at.Add(time.Duration(step) * time.Second)}
 		for i := range 1000 {
 			depth, elsewhere := 5, 5
-			if step == 2 && i%20 == 0 {
+			if step >= 2 && i%20 == 0 {
 				depth = 6
-			} else if step == 2 && i%10 == 0 {
+			} else if step >= 2 && i%10 == 0 {
 				elsewhere = 6
 			}
 			row := queueRow(fmt.Sprintf("Q%04d", i), depth, 100+step)
 			row.Instances = []situations.Instance{{Local: true}, {QMgr: "QM2", Peer: situations.PeerReport{Known: true, CurDepth: elsewhere}}}
+			if row.Instances[1].Peer.State = situations.StateKeepsUp; step == 3 && i%10 == 5 {
+				row.Instances[1].Peer.State = situations.StateBusy
+			}
 			obs.Rows = append(obs.Rows, row)
 		}
 		data, err := e.Append(nil, &Record{Sampled: situations.Sampled{Observation: obs}})
@@ -193,6 +198,9 @@ func TestCodec_OnlyChangesAreWritten(t *testing.T) {
 	}
 	if sizes[0] < 100_000 || sizes[1] > 100 || sizes[2] > sizes[1]+100*5 {
 		t.Errorf("records have %v bytes, want all rows, none, and 5 bytes for each of 100 rows", sizes)
+	}
+	if sizes[3] > sizes[1]+100*12 {
+		t.Errorf("100 changed states of peers take %d bytes, want 12 for each; a whole row has %d", sizes[3], sizes[0]/1000)
 	}
 }
 

@@ -132,11 +132,13 @@ func growAll(seconds int, ages ...*int) (aging bool) {
 type layout struct {
 	places  []int    // of each number in the editor, -1 for one that is no attribute any more
 	peers   int      // the column of the first instance's load, -1 in a file without such columns
+	states  int      // the column of the peers' states, -1 in a file without it
 	missing []string // attributes that the file does not have
 }
 
 func layoutOf(now, file columns) layout {
 	l := layout{places: make([]int, len(file.Numbers)), peers: slices.Index(file.Numbers, peerColumnPrefix+"0")}
+	l.states = slices.Index(file.Numbers, peerStatesColumn)
 	for i, name := range file.Numbers {
 		l.places[i] = slices.Index(now.Numbers, name)
 	}
@@ -180,6 +182,8 @@ func (e *editor) apply(r *reader, kind int, queue *situations.Attributes, instan
 		switch d, place := r.varint(), l.places[i]; {
 		case l.peers >= 0 && i >= l.peers && i < l.peers+peerColumns:
 			addLoad(r, instances, i-l.peers, d)
+		case i == l.states:
+			changeStates(r, instances, d)
 		case place < 0:
 		case queue != nil:
 			number := row.Elem().Field(e.fields[place])

@@ -15,12 +15,52 @@ const peerColumns = 24
 
 const peerColumnPrefix = "PeerLoad"
 
+// peerStatesColumn follows the loads. A busy peer's state changes as often as its depth. The column has stateBits
+// for each of the first stateInstances: the old code of the state, exclusive or the new one.
+const (
+	peerStatesColumn = "PeerStates"
+	stateBits        = 4
+	stateInstances   = 15
+	statePolls       = 1 << (stateBits - 1)
+)
+
+// stateCodes has the states in the order of their codes.
+var stateCodes = [statePolls]situations.ServiceState{"", situations.StateUnserved, situations.StateBehind, situations.StateBusy, situations.StateKeepsUp}
+
+func stateCodeOf(p *situations.PeerReport) int64 {
+	code := int64(max(slices.Index(stateCodes[:], p.State), 0))
+	if p.Polls {
+		code |= statePolls
+	}
+	return code
+}
+
+// changeState applies one instance's part of peerStatesColumn.
+func changeState(p *situations.PeerReport, change int64) {
+	if change != 0 {
+		code := stateCodeOf(p) ^ change
+		p.State, p.Polls = stateCodes[code&^statePolls], code&statePolls != 0
+	}
+}
+
+// changeStates applies the value of peerStatesColumn.
+func changeStates(r *reader, instances []situations.Instance, changes int64) {
+	if changes>>(stateBits*min(len(instances), stateInstances)) != 0 {
+		r.fail("a change of an instance that was not there")
+		return
+	}
+	for i := 0; changes != 0; i, changes = i+1, changes>>stateBits {
+		changeState(&instances[i].Peer, changes&(1<<stateBits-1))
+	}
+}
+
 // withPeerColumns appends the peers' columns to those of a queue.
 func withPeerColumns(c columns) columns {
 	c.Numbers = slices.Clone(c.Numbers)
 	for i := range peerColumns {
 		c.Numbers = append(c.Numbers, peerColumnPrefix+strconv.Itoa(i))
 	}
+	c.Numbers = append(c.Numbers, peerStatesColumn)
 	return c
 }
 
@@ -49,7 +89,7 @@ func setLoad(p *situations.PeerReport, load int) {
 
 // loadChanges are the differences between the loads in two lists of instances.
 type loadChanges struct {
-	set    uint64 // one bit for each instance whose load differs
+	set    uint64 // one bit for each instance whose load differs, and then one for peerStatesColumn
 	values []byte
 }
 
@@ -59,6 +99,7 @@ func (c *loadChanges) compare(before, now []situations.Instance) bool {
 	if len(before) != len(now) {
 		return false
 	}
+	var states int64
 	for i := range now {
 		if before[i] == now[i] {
 			continue
@@ -66,9 +107,17 @@ func (c *loadChanges) compare(before, now []situations.Instance) bool {
 		was, load := before[i], loadOf(&now[i].Peer)
 		c.set |= 1 << i
 		c.values = binary.AppendVarint(c.values, int64(load-loadOf(&was.Peer)))
+		if i < stateInstances {
+			change := stateCodeOf(&was.Peer) ^ stateCodeOf(&now[i].Peer)
+			states |= change << (stateBits * i)
+			changeState(&was.Peer, change)
+		}
 		if setLoad(&was.Peer, load); i >= peerColumns || was != now[i] {
 			return false
 		}
+	}
+	if states != 0 {
+		c.set, c.values = c.set|1<<peerColumns, binary.AppendVarint(c.values, states)
 	}
 	return true
 }
