@@ -6,17 +6,20 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
+// availabilityLoader reads availability rules.
+type availabilityLoader struct{ *loader }
+
 // readAvailability reads an availability rule, a short form that expands to situations. The situation NAME.idle
 // lowers an instance that no application reads. In a version 1 rule file a second situation, NAME.read,
 // raises the instance again. Both record the original values under NAME, so removing the rule restores them.
-func (l *loader) readAvailability(n *yaml.Node, entries yamlfile.Entries) {
+func (l availabilityLoader) readAvailability(n *yaml.Node, entries yamlfile.Entries) {
 	for _, e := range entries {
 		if e.Name != "availability" {
 			l.Fail(l.At(e.Key), "unknown-key", "write it inside: availability: {"+e.Name+": ...}", "%s cannot be used beside availability", e.Name)
 		}
 	}
 	value := entries.Get("availability")
-	if (actionLoader{l}).rejectBacklogWithNever(value) {
+	if actionLoader(l).rejectBacklogWithNever(value) {
 		return
 	}
 	keys := l.mappingForVersion(value, placeAvailability, "write: availability: {queue: DCQ1, cluster: C1, by: put}")
@@ -74,10 +77,10 @@ func (l *loader) readAvailability(n *yaml.Node, entries yamlfile.Entries) {
 }
 
 // readAvailabilityMove reads the key redistribute. n is nil if the key is absent.
-func (l *loader) readAvailabilityMove(n *yaml.Node, lever Lever) Action {
+func (l availabilityLoader) readAvailabilityMove(n *yaml.Node, lever Lever) Action {
 	move := Action{Verb: VerbRedistribute, Implied: n == nil}
 	if n != nil {
-		actionLoader{l}.readRedistribute(&move, n, lever, true)
+		actionLoader(l).readRedistribute(&move, n, lever, true)
 	}
 	if move.OnlyIf == nil && !move.Never {
 		move.OnlyIf = l.builtinFormula("READY_ELSEWHERE > 0", lever)
@@ -91,7 +94,7 @@ func (l *loader) builtinFormula(source string, lever Lever) *Formula {
 	return f
 }
 
-func (l *loader) readLever(value *yaml.Node, keys yamlfile.Entries) Verb {
+func (l availabilityLoader) readLever(value *yaml.Node, keys yamlfile.Entries) Verb {
 	n := keys.Get("by")
 	if n == nil {
 		l.Fail(l.At(value), "missing", "write: by: priority\nit never fails a put and needs no peer; put and rank are the other levers",
@@ -102,7 +105,7 @@ func (l *loader) readLever(value *yaml.Node, keys yamlfile.Entries) Verb {
 }
 
 // readAvailabilityName returns the rule's name, which defaults to the name of its queue.
-func (l *loader) readAvailabilityName(value *yaml.Node, keys yamlfile.Entries) (string, *yaml.Node) {
+func (l availabilityLoader) readAvailabilityName(value *yaml.Node, keys yamlfile.Entries) (string, *yaml.Node) {
 	if n := keys.Get("name"); n != nil {
 		return l.readSituationName(n), n
 	}
@@ -118,7 +121,7 @@ func (l *loader) readAvailabilityName(value *yaml.Node, keys yamlfile.Entries) (
 	return l.readSituationName(q), q
 }
 
-func (l *loader) readAvailabilityWatch(keys yamlfile.Entries) Watch {
+func (l availabilityLoader) readAvailabilityWatch(keys yamlfile.Entries) Watch {
 	w := Watch{Queue: NewNames(), Cluster: NewNames()}
 	if q := keys.Get("queue"); q != nil {
 		w.Queue = l.readNames(q, "queue", false)

@@ -172,10 +172,10 @@ var ruleKeys = []KeyDoc{
 	keyDoc(placeAvailability, "distribution", "name, pattern or list", "all", "as in a situation"),
 	keyDoc(placeAvailability, "for", "samples or duration", "2 samples; in version 1 one, or 2m on IBM MQ", "time for which the instance is unserved before it is lowered"),
 	keyDoc(placeAvailability, "clear_for", "samples or duration", "2 samples", "time for which the instance is served before it is restored; version 2"),
-	keyDoc(placeAvailability, "behind", "lower or ignore", "lower", "whether an instance whose messages wait too long counts as unserved; version 2"),
+	keyDoc(placeAvailability, "behind", "lower or ignore", "lower", "whether the age of messages counts for the state of an instance; version 2"),
 	keyDoc(placeAvailability, "served", "times of the week", "always", "as in a situation"),
 	keyDoc(placeAvailability, "guard", "map", "", "limits for lowering; version 2"),
-	keyDoc(placeAvailability, "alert", "never or map", "a warning; in version 1 none", "alert of an instance that is not served"),
+	keyDoc(placeAvailability, "alert", "never or map", "a warning; in version 1 none", "alert of an instance that is unserved or behind"),
 	keyDoc(placeAvailability, "allow_last", "true or false", "false", "lower even the last instance that could take messages"),
 	keyDoc(placeAvailability, "redistribute", "true, never or map", "nothing moves; in version 1 true", "as in an action"),
 }
@@ -201,6 +201,8 @@ var testKeys = []KeyDoc{
 	keyDoc(placeExpect, "skipped", "list", "", "blocked and failed actions at this time"),
 	keyDoc(placeExpect, "alerts", "list", "", "open alerts, by their labels; empty for none"),
 	keyDoc(placeExpect, "stale", "true or false", "", "whether the item is unknown"),
+	keyDoc(placeExpect, "state", "unserved, behind, busy or keeps_up", "", "state of the instance, as an availability rule of version 2 finds it"),
+	keyDoc(placeExpect, "on_trial", "true or false", "", "whether the instance is on trial"),
 	keyDoc(placeExpect, "note", "text", "", "for people"),
 }
 

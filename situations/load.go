@@ -269,7 +269,7 @@ func (l *loader) readSituation(n *yaml.Node) {
 		return
 	}
 	if entries.Key("availability") != nil {
-		l.readAvailability(n, entries)
+		availabilityLoader{l}.readAvailability(n, entries)
 		return
 	}
 	s := &Situation{Enabled: true, Version: l.version, File: l.Name, Line: n.Line, Column: n.Column, doc: l.Document}

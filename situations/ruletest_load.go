@@ -52,6 +52,8 @@ type expectation struct {
 	would    *[]string
 	alerts   *[]map[string]string
 	stale    *bool
+	state    ServiceState
+	onTrial  *bool
 }
 
 // testLoader reads a rule-test file.
@@ -380,6 +382,7 @@ func (l *testLoader) readExpectation(t *ruleTest, n *yaml.Node) {
 	if x.item == "" && (x.active != nil || x.stale != nil) {
 		l.Fail(x.position, "missing", "write: item: QM2/DCQ1", "active and stale need an item")
 	}
+	l.readExpectedService(&x, entries)
 	if x.active != nil && l.rules != nil {
 		l.checkSituationNames(entries.Get("active"), *x.active)
 	}

@@ -407,7 +407,7 @@ func (w *testCluster) checkExpectation(x *expectation) []string {
 			mismatch("stale", []string{strconv.FormatBool(*x.stale)}, []string{strconv.FormatBool(got)})
 		}
 	}
-	return out
+	return append(out, w.checkService(x)...)
 }
 
 func (w *testCluster) forEachItem(item string, fn func(d *testDaemon, it *item)) {

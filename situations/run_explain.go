@@ -94,6 +94,9 @@ func (s *liveSituation) describeProgress(it *item) string {
 			p, nextEvent = st.relapses.extendClearFor(p, s.tickInterval, s.FlapMemory), "was lowered again soon after a restore, so it clears"
 		}
 	case Open:
+		if it.serviceStatus().CatchingUp {
+			return "the instance is catching up, and returns when it keeps up or no other instance does"
+		}
 		if s.checksService() && !st.outage.overdue {
 			return "the alert and any move follow " + yamlfile.FormatDuration(s.overdueAfter()) + " after the instance was last served"
 		}

@@ -113,7 +113,7 @@ func (ev *evaluator) statusWithoutValues(it *item) ItemStatus {
 		out.Phase, out.Opened, out.Flapping, out.Acted = st.Phase, st.Opened, st.Flapping, st.Acted
 		out.Disarmed, out.LastActed, out.Alerting = st.Disarmed, st.LastActed, it.isAlerting()
 	}
-	out.Suppressed, out.Doubtful = it.suppressedActions(), it.isDoubtful()
+	out.Suppressed, out.Doubtful, out.Service = it.suppressedActions(), it.isDoubtful(), it.serviceStatus()
 	return out
 }
 
@@ -264,6 +264,7 @@ func (ev *evaluator) alert(it *item) OpenAlert {
 		}
 	}
 	if s.checksService() {
+		it.correctAlertTexts(out.Annotations)
 		it.annotateOutage(out.Annotations)
 	}
 	return out

@@ -43,6 +43,8 @@ type ItemStatus struct {
 	// Doubtful is set if the instance counts as served, although messages have waited for about an interval and a
 	// recent sample had no reader. A reader that polls looks the same as one that has just died.
 	Doubtful bool
+	// Service has the state of the instance. Only availability rules in version 2 rule files set it.
+	Service ServiceStatus
 }
 
 // OpenAlert is an open item of a situation with an alert, as it is sent to Alertmanager. It is

@@ -80,13 +80,16 @@ func (l *loader) reportNeedsVersion2(n *yaml.Node, feature string) {
 		"%s needs version 2, and this file has version 1", feature)
 }
 
-// outageSummary is the default summary of the alert of an availability.
-const outageSummary = "${QUEUE} on ${QMGR} is not served; ${CURDEPTH} messages are waiting"
+// The default texts of the alert of an availability. See also correctAlertTexts.
+const (
+	outageSummary     = "${QUEUE} on ${QMGR} is not served; ${CURDEPTH} messages are waiting"
+	outageDescription = "the instance is not served: no application takes its messages in time"
+)
 
 // buildServiceSituation completes the single situation of an availability rule in a version 2 rule file. It
 // tests whether the instance is served, instead of evaluating a formula.
-func (l *loader) buildServiceSituation(s *Situation, keys yamlfile.Entries, settings *sharedSettings) {
-	s.Description = "the instance is not served: no application takes its messages in time"
+func (l availabilityLoader) buildServiceSituation(s *Situation, keys yamlfile.Entries, settings *sharedSettings) {
+	s.Description = outageDescription
 	// The verdict comes from assess. The formula only lists the attributes, for status, checks and samples.
 	s.Formula = l.builtinFormula("IPPROCS == 0", s.lever)
 	s.Formula.source, s.Formula.comparisons = "not served", nil
@@ -116,7 +119,7 @@ func (l *loader) buildServiceSituation(s *Situation, keys yamlfile.Entries, sett
 
 // deriveAvailabilityTimes derives the times that a rule does not state from max_wait, and checks the
 // stated ones against it.
-func (l *loader) deriveAvailabilityTimes(s *Situation, settings *sharedSettings) {
+func (l availabilityLoader) deriveAvailabilityTimes(s *Situation, settings *sharedSettings) {
 	s.For, s.ClearFor, s.MaxWait = settings.openAfter, settings.clearAfter, settings.maxWait
 	if settings.clearForNode == nil {
 		s.ClearFor = Persistence{Samples: defaultForSamples}

@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"slices"
 	"time"
 
 	"github.com/situationd/situationd/actions"
@@ -27,6 +28,7 @@ func simulateMove(row *situations.Row, o actions.Order) actions.Moved {
 		UseQ: env.CLWLUSEQ, GetDisabled: env.GET == "DISABLED", DefBind: env.DEFBIND, BindShown: true,
 	}
 	rules := moveRules(o)
+	rules.Backlog = rules.Backlog && slices.ContainsFunc(row.Instances, func(in situations.Instance) bool { return in.Peer.Known })
 	rules.Addressed = o.Type == "QALIAS"
 	_, end := redistribute.Begin(time.Time{}, rules, state)
 	if end != nil {

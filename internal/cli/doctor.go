@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/tools/doctor"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/situations"
 )
 
 func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
@@ -40,8 +41,7 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 			if err != nil {
 				return cmdutil.Usagef("%w", err)
 			}
-			report := doctor.Examine(cmd.Context(), cfg, dir)
-			checkDaemon(cmd.Context(), env, report, dir)
+			report := examineWithDaemon(cmd.Context(), env, cfg, dir)
 			if format == "json" {
 				err = writeJSON(env.Stdout, report)
 			} else {
@@ -66,14 +66,27 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 	return cmd
 }
 
-// checkDaemon adds whether the daemon runs with its current file. The other findings judge only the files,
-// so they call a queue protected even if no daemon acts on them.
-func checkDaemon(ctx context.Context, env *cmdutil.Env, report *doctor.Report, data string) {
+// examineWithDaemon runs the checks, and includes what the running daemon has learned about the readers.
+func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config, data string) *doctor.Report {
 	var status httpapi.Status
-	client, err := (&daemonFlags{qmgr: report.QMgr, data: data}).find(env)
+	client, err := (&daemonFlags{qmgr: cfg.QueueManager.Name, data: data}).find(env)
 	if err == nil {
 		err = client.get(ctx, "/api/v1/status", &status)
 	}
+	services := map[string]situations.ServiceStatus{}
+	for i := range status.Queues {
+		if q := &status.Queues[i]; q.PollsTooSeldom {
+			services[q.Queue] = situations.ServiceStatus{Polls: true, Period: q.PollPeriod(), PollsTooSeldom: true}
+		}
+	}
+	report := doctor.ExamineWith(ctx, cfg, data, services)
+	checkDaemon(report, &status, err)
+	return report
+}
+
+// checkDaemon adds whether the daemon runs with its current file. The other findings judge only the files,
+// so they call a queue protected even if no daemon acts on them.
+func checkDaemon(report *doctor.Report, status *httpapi.Status, err error) {
 	if err != nil {
 		report.Add(doctor.Note, "daemon", "", "these findings apply only while the daemon runs; %v", err)
 		return

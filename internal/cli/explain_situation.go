@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"net/url"
@@ -106,6 +107,10 @@ func explainLines(x *httpapi.Explanation) [][2]string {
 		if value != "" {
 			out = append(out, [2]string{name, value})
 		}
+	}
+	add("instance", x.DescribeService())
+	for i := range x.Others {
+		add("on "+x.Others[i].QMgr, cmp.Or(x.Others[i].DescribeService(), "no report, so it counts as busy"))
 	}
 	add("sampled", moment(x.Sampled))
 	if x.Next != nil {

@@ -229,15 +229,8 @@ func writeStatusTable(w io.Writer, s *httpapi.Status, width int) error {
 	b.WriteByte('\n')
 	_ = items.Write(&b, width) // writing to a buffer cannot fail
 	b.WriteString(leftOut)
-	queues := cmdutil.NewTable(cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "CLUSTER", Least: 8, Spare: true}, cmdutil.Column{Head: "QMGR", Least: 8}, cmdutil.Column{Head: "SOURCE"},
-		cmdutil.Column{Head: "IPPROCS"}, cmdutil.Column{Head: "OPPROCS", Spare: true}, cmdutil.Column{Head: "CURDEPTH"}, cmdutil.Column{Head: "PUT"},
-		cmdutil.Column{Head: "CLWLRANK", Spare: true}, cmdutil.Column{Head: "CLWLPRTY", Spare: true}, cmdutil.Column{Head: "AGE", Spare: true})
-	for _, q := range s.Queues {
-		queues.Add(q.Queue, orDash(q.Cluster), q.QMgr, q.Source, count(q.IPProcs), count(q.OPProcs), count(q.CurDepth), text(q.Put),
-			count(q.ClwlRank), count(q.ClwlPrty), fmt.Sprintf("%.1fs", q.AgeS))
-	}
 	b.WriteByte('\n')
-	_ = queues.Write(&b, width)
+	writeQueues(&b, s.Queues, width)
 	writeLastReaders(&b, s.Items, width)
 	writeProtection(&b, s.Protection, width)
 	if len(s.Jobs) > 0 {
@@ -256,6 +249,28 @@ func writeStatusTable(w io.Writer, s *httpapi.Status, width int) error {
 	}
 	_, err := b.WriteTo(w)
 	return err
+}
+
+// writeQueues prints the instances. The table has the column SERVICE only if a rule has found the state of one.
+func writeQueues(b *bytes.Buffer, queues []httpapi.Queue, width int) {
+	columns := []cmdutil.Column{
+		{Head: "QUEUE", Least: 12}, {Head: "CLUSTER", Least: 8, Spare: true}, {Head: "QMGR", Least: 8}, {Head: "SOURCE"},
+		{Head: "IPPROCS"}, {Head: "OPPROCS", Spare: true}, {Head: "CURDEPTH"}, {Head: "PUT"},
+		{Head: "CLWLRANK", Spare: true}, {Head: "CLWLPRTY", Spare: true}, {Head: "AGE", Spare: true},
+	}
+	if slices.ContainsFunc(queues, func(q httpapi.Queue) bool { return q.ServiceState != "" }) {
+		columns = append(columns, cmdutil.Column{Head: "SERVICE", Wrap: true})
+	}
+	table := cmdutil.NewTable(columns...)
+	for i := range queues {
+		q := &queues[i]
+		cells := []string{
+			q.Queue, orDash(q.Cluster), q.QMgr, q.Source, count(q.IPProcs), count(q.OPProcs), count(q.CurDepth), text(q.Put),
+			count(q.ClwlRank), count(q.ClwlPrty), fmt.Sprintf("%.1fs", q.AgeS), orDash(q.DescribeService()),
+		}
+		table.Add(cells[:len(columns)]...)
+	}
+	_ = table.Write(b, width) // writing to a buffer cannot fail
 }
 
 // writeStatusHead prints the daemon's state, and everything that needs attention.

@@ -35,7 +35,7 @@ func situationPath(name string) string { return "situation/" + url.PathEscape(na
 // hasNoReader reports whether the item's formula uses IPPROCS and is true while IPPROCS is 0.
 func (it *judgedItem) hasNoReader() bool {
 	n, ok := it.Values["IPPROCS"].(int)
-	return ok && n == 0 && it.Verdict == situations.True
+	return ok && n == 0 && it.Verdict == situations.True && !it.isBehind()
 }
 
 // describeProblem describes the problem of an item.
@@ -53,6 +53,8 @@ func (snap *snapshot) describeProblem(it *judgedItem) Text {
 		return Text{plain("The problem is over, but an action has not finished.")}
 	case it.Phase == situations.Recovering:
 		return Text{plain("The condition is no longer true.")}
+	case it.Service.CatchingUp:
+		return slices.Concat(Text{plain("The instance on " + it.Key.QMgr + " is catching up.")}, snap.describeBacklog(it))
 	case it.hasNoReader():
 		return slices.Concat(describeNoReader(it), snap.describeBacklog(it), reader, describeReadersElsewhere(it.row))
 	case it.Reason != "":
@@ -90,7 +92,7 @@ func isRemote(in situations.Instance) bool { return !in.Local }
 func describeReadersElsewhere(row *situations.Row) Text {
 	var names []string
 	for in := range cmp.Or(row, &situations.Row{}).OtherInstances() {
-		if in.Peer.Service == situations.ServiceServed {
+		if in.IsServed() {
 			names = append(names, in.QMgr)
 		}
 	}
@@ -176,7 +178,7 @@ func (snap *snapshot) describeResponse(it *judgedItem) Text {
 	if last := len(out) - 1; last >= 0 {
 		out[last].Text = strings.TrimRight(out[last].Text, " ")
 	}
-	if it.stranded != nil && it.state == StateOpen && !snap.Observe && !it.observes() {
+	if it.stranded != nil && (it.state == StateOpen || it.isSpared() && !it.isBehind()) && !snap.Observe && !it.observes() {
 		out = append(out, plain(wording.Agree(it.waiting, " The message stays: ", " The messages stay: ")), strong(strings.TrimSuffix(it.stranded.why, ".")), plain("."))
 	}
 	if snap.awaitsMove(it) && it.action.Intent == "" && len(it.Suppressed) == 0 {
@@ -199,6 +201,8 @@ func (snap *snapshot) describeActions(it *judgedItem) Text {
 		return Text{plain("Nothing: the rule only observes. It would " + strings.Join(actionPhrases(it.rule), ", ") + ".")}
 	case it.state == StateFailed:
 		return append(done, plain("Tried to "+intended+attemptsSuffix(it.action.Attempt)+": "), strong(it.action.Failure), plain("."))
+	case it.isSpared() && !snap.Observe:
+		return append(done, describeSparing(it)...)
 	case len(it.action.Held) > 0:
 		if len(done) == 0 {
 			done = Text{plain("Nothing yet. ")}
@@ -337,6 +341,12 @@ func (snap *snapshot) adviceFor(it *judgedItem) Text {
 	if it.stray > 0 {
 		return Text{plain("Look at the dead-letter queues and at the channels of the "), link("cluster", "cluster"), plain(".")}
 	}
+	if it.isSpared() {
+		return sparingAdvice(it)
+	}
+	if it.Service.CatchingUp {
+		return Text{plain("Nothing to do: situationd restores the instance when it keeps up.")}
+	}
 	if it.hasNoReader() || it.isUnserved() {
 		start := Text{plain(readerRemedy(it))}
 		if it.stranded != nil && it.stranded.remedy != nil {
@@ -364,6 +374,10 @@ func readerRemedy(it *judgedItem) string {
 	switch env, _ := envOf(it.row); {
 	case env.GET == situations.Disabled && !slices.Contains(it.row.Missing, "GET") && it.row.Type != "QALIAS", it.row != nil && it.row.BaseGetDisabled:
 		return "Enable get on " + it.Key.QMgr
+	case it.Service.PollsTooSeldom && it.isBehind():
+		return "Have the reader on " + it.Key.QMgr + " poll more often"
+	case it.isBehind():
+		return "Find out why the reader on " + it.Key.QMgr + " is slow"
 	case env.IPPROCS > 0:
 		return "Find out why the reader on " + it.Key.QMgr + " does not take the messages"
 	}

@@ -70,6 +70,8 @@ func (it *judgedItem) note() string {
 		return "cannot be evaluated"
 	case it.state == StateFailed:
 		return "cannot " + phraseOf(it.action.Intent).infinitive
+	case it.hasNoBetterInstance():
+		return string(it.Service.State) + ", and no other instance is better"
 	case it.state == StateHeld:
 		return blockReason(it)
 	case it.stranded != nil:
@@ -77,6 +79,8 @@ func (it *judgedItem) note() string {
 		return pluralize(it.waiting, "message") + " stranded (" + why + ")"
 	case it.stray > 0:
 		return pluralize(it.stray, "moved message") + " did not arrive"
+	case it.isBehind():
+		return "behind"
 	case it.isUnserved():
 		return "unserved"
 	}

@@ -39,10 +39,61 @@ func ran(job actions.Job) func(*Facts) {
 	}
 }
 
+var (
+	hangs       = situations.ServiceStatus{State: situations.StateUnserved}
+	noneServed  = situations.ServiceStatus{State: situations.StateUnserved, Spared: "no other instance is served"}
+	noneKeepsUp = situations.ServiceStatus{State: situations.StateBehind, Late: true, Spared: "no other instance keeps up"}
+	onTrial     = situations.ServiceStatus{State: situations.StateUnserved, OnTrial: true, Spared: "the instance is on trial"}
+	catchingUp  = situations.ServiceStatus{State: situations.StateBusy, CatchingUp: true}
+)
+
+// service gives the item of an outage a status. A spared instance is not lowered.
+func service(status situations.ServiceStatus) func(*Facts) {
+	return func(f *Facts) {
+		it := &f.Runner.Items[0]
+		if it.Service, it.Reason = status, "the rule's reason"; status.CatchingUp {
+			it.Verdict, it.Reason = situations.Hold, ""
+		}
+		if status.Spared != "" {
+			f.Lowered = nil
+			f.Actions.Items[it.Key] = actions.ItemState{Intent: "priority 0", Held: []string{"spared"}, Holds: []actions.Hold{{Code: actions.HoldSpared, Text: status.Spared}}}
+		}
+	}
+}
+
+// connected is service for an instance whose reader has the queue open.
+func connected(status situations.ServiceStatus) func(*Facts) {
+	return func(f *Facts) {
+		service(status)(f)
+		env, _ := envOf(&f.Sample.Rows[0])
+		env.IPPROCS = 1
+		f.Sample.Rows[0].Env, f.Runner.Items[0].Values = env, map[string]any{"IPPROCS": 1}
+	}
+}
+
+func TestQueue_ShowsTheStatesOfItsInstances(t *testing.T) {
+	t.Parallel()
+	for want, status := range map[string]situations.ServiceStatus{
+		"The trial ends when a message is got": onTrial, "unserved, on trial": onTrial, "The instance on QM2 is catching up.": catchingUp,
+		"busy, polls every 45s, 2 leftovers": {State: situations.StateBusy, Polls: true, Period: 45 * time.Second, Leftovers: 2},
+	} {
+		w := outage(t, ", redistribute: true", 0)
+		connected(status)(&w.facts)
+		w.facts.Queues = []httpapi.Queue{
+			{Queue: "PAY", QMgr: "QM2", Source: "own", ServiceStatus: httpapi.ServiceStatusOf(&status)},
+			{Queue: "PAY", QMgr: "QM3", Source: "peer", ServiceStatus: httpapi.ServiceStatus{ServiceState: "keeps_up"}},
+		}
+		if _, page := w.get(t, "/queue/PAY"); !strings.Contains(page, want) || !strings.Contains(page, `"Service">keeps up<`) {
+			t.Errorf("the page lacks %q, or the state of QM3:\n%s", want, page)
+		}
+	}
+}
+
 func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 	t.Parallel()
 	const (
 		moves    = ", redistribute: true"
+		backlog  = ", redistribute: {backlog: true}"
 		good     = "Nothing needs you"
 		waiting  = "5 messages wait for a reader"
 		needsYou = "1 problem needs you"
@@ -95,6 +146,20 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"another instance", moves, 0, func(f *Facts) {
 			f.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "Its messages are stranded."}}
 		}, needsYou, "It is on QM3."},
+		{"no other is served", moves, 0, service(noneServed), needsYou, "Start the reader on QM2, or repair the reader of another instance."},
+		{"no other is served, and messages wait", moves, 5, service(noneServed), needsYou, "nothing moves off an instance that is not lowered"},
+		{"no other keeps up", backlog, 5, connected(noneKeepsUp), needsYou, "is slow, or add readers"},
+		{"on trial", moves, 0, service(onTrial), good, "One change is pending"},
+		{"messages wait in a trial", backlog, 5, connected(onTrial), waiting, ""},
+		{"a reader hangs", moves, 5, connected(hangs), needsYou, "redistribute: {backlog: true}"},
+		{"a reader hangs, with backlog", backlog, 5, connected(hangs), waiting, ""},
+		{"the backlog cannot be got", backlog, 5, func(f *Facts) {
+			connected(hangs)(f)
+			ran(actions.Job{State: "reader", Reason: "exclusive input"})(f)
+		}, needsYou, "The messages stay: exclusive input."},
+		{"behind", moves, 5, connected(situations.ServiceStatus{State: situations.StateBehind}), waiting, ""},
+		{"behind and late", moves, 5, connected(situations.ServiceStatus{State: situations.StateBehind, Late: true}), needsYou, "is slow"},
+		{"catching up", moves, 5, connected(catchingUp), good, "One problem is handled"},
 		{"a silent peer", moves, 0, func(f *Facts) { f.Unreported = []string{"QM3"} }, good, "on QM3 is unknown here"},
 		{"a sample hangs", moves, 0, func(f *Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},
 		{"standby", "", 5, func(f *Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "stands by"},

@@ -56,7 +56,9 @@ type judgedItem struct {
 	// waiting is the number of messages on the queue if it is unserved or doubtful, else 0. stranded is set if they stay there.
 	waiting  int
 	stranded *stranding
-	stray    int // see strayMessages
+	// readerTakes is set if the messages do not move, but a slow reader may still take them in time.
+	readerTakes bool
+	stray       int // see strayMessages
 }
 
 // snapshot holds the facts of one moment, with the state of each item and with indexes.
@@ -154,6 +156,9 @@ func (snap *snapshot) judgeMessages(it *judgedItem, active []*judgedItem) {
 	if it.waiting > 0 {
 		it.stranded = moveOutlook{snap, it, active}.obstacle()
 	}
+	if it.stranded != nil && it.isBehind() && !it.Service.Late {
+		it.stranded, it.readerTakes = nil, true
+	}
 }
 
 // observes reports whether the item's own rule only observes, whatever the mode of the daemon.
@@ -210,7 +215,7 @@ func (snap *snapshot) classify(it *judgedItem) (State, Group) {
 	case it.observes():
 	case it.action.Failure != "" && !it.action.Running: // in every phase, because restoring can fail too
 		return StateFailed, GroupNeedsYou
-	case snap.blocked[it.Key] != nil, it.waitsForPerson():
+	case snap.blocked[it.Key] != nil && !it.Service.OnTrial, it.waitsForPerson(), it.hasNoBetterInstance():
 		return StateHeld, GroupNeedsYou
 	}
 	switch {
@@ -224,6 +229,8 @@ func (snap *snapshot) classify(it *judgedItem) (State, Group) {
 		return StateOpen, GroupNeedsYou
 	case it.observes() && it.rule.Alert == nil:
 		return StateOpen, GroupObserved
+	case it.Service.OnTrial && !snap.Observe:
+		return StatePending, GroupPending
 	case len(it.action.Held) > 0, len(it.Suppressed) > 0:
 		return StateHeld, GroupPending
 	case it.action.Intent != "" && !it.action.Running, snap.awaitsMove(it):

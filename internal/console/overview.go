@@ -201,6 +201,8 @@ func (snap *snapshot) mergeProblems(similar []*judgedItem, maxListed int) Proble
 	}
 	if similar[0].hasNoReader() {
 		first.Problem = Text{plain("No application reads these queues on " + snap.QMgr + ".")}
+	} else if similar[0].isBehind() {
+		first.Problem = Text{plain("These queues are behind on " + snap.QMgr + ".")}
 	} else if similar[0].Reason != "" {
 		first.Problem = Text{plain("These queues are unserved on " + snap.QMgr + ".")}
 	}

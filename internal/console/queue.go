@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -65,6 +66,7 @@ type Instance struct {
 	PutBy string `json:"put_by"`
 	// Lowerings lists the periods in which its own daemon had lowered the instance, or is null if unknown.
 	Lowerings []Lowering `json:"lowerings"`
+	httpapi.ServiceStatus
 }
 
 // Move is a run that moves messages off the local instance.
@@ -168,12 +170,16 @@ func (snap *snapshot) instances(row *situations.Row, state State) []Instance {
 	out := []Instance{local}
 	for i := range snap.Queues {
 		q := &snap.Queues[i]
-		if q.Queue != row.Queue || q.Source == "own" {
+		if q.Queue != row.Queue {
+			continue
+		}
+		if q.Source == "own" {
+			out[0].ServiceStatus = q.ServiceStatus
 			continue
 		}
 		out = append(out, Instance{
 			QMgr: q.QMgr, Cluster: q.Cluster, Readers: q.IPProcs, Writers: q.OPProcs, Messages: q.CurDepth, Put: q.Put,
-			Rank: q.ClwlRank, Priority: q.ClwlPrty, Source: q.Source, AgeS: q.AgeS,
+			Rank: q.ClwlRank, Priority: q.ClwlPrty, Source: q.Source, AgeS: q.AgeS, ServiceStatus: q.ServiceStatus,
 		})
 	}
 	for i := range row.Instances {
@@ -317,6 +323,7 @@ func (s *site) addPeerData(snap *snapshot, v *QueueView) {
 			if in := &v.Instances[i]; in.QMgr == p.QMgr {
 				local.Channel, local.Suspended, local.Source = in.Channel, in.Suspended, "peer"
 				local.AgeS += max(0, snap.At.Sub(p.Now).Seconds())
+				local.ServiceStatus = cmp.Or(local.ServiceStatus, in.ServiceStatus) // earlier releases have none
 				*in = local
 			}
 		}
@@ -389,4 +396,9 @@ func (i *Instance) LoweredFrom(attribute string) string {
 // Trouble reports whether the channel to the instance cannot carry messages.
 func (i *Instance) Trouble() bool {
 	return slices.Contains(blockedChannelStates, i.Channel) || i.Channel == "not running"
+}
+
+// HasServiceStates reports whether the state of some instance's readers is known.
+func (v *QueueView) HasServiceStates() bool {
+	return slices.ContainsFunc(v.Instances, func(in Instance) bool { return in.ServiceState != "" })
 }

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -66,8 +67,14 @@ func (o moveOutlook) obstacle() *stranding {
 		return &stranding{why: "a rule sets redistribute: never"}
 	case move == nil:
 		return &stranding{why: "no rule moves them", remedy: Text{link("move them by hand", queuePath(it.Key.Queue))}}
-	case env.IPPROCS > 0:
-		return &stranding{why: "they cannot move while an application has the queue open for input"}
+	case it.hasNoBetterInstance():
+		return &stranding{why: "nothing moves off an instance that is not lowered"}
+	case env.IPPROCS > 0 && !move.Backlog:
+		return readerObstacle(mover.rule)
+	case it.Service.OnTrial && !it.Service.Late:
+		return nil
+	case env.IPPROCS > 0 && job != nil && actions.Outcome(job.State) == actions.MoveReader:
+		return &stranding{why: cmp.Or(job.Reason, "the last run could not get them from behind the reader")}
 	case it.row.InstancesKnown && actions.ReadyElsewhere(*it.row, actions.LeverOf(mover.rule.Actions, snap.V6)) == 0:
 		return &stranding{why: "no other instance can take them"}
 	case job != nil:
@@ -78,6 +85,16 @@ func (o moveOutlook) obstacle() *stranding {
 		return &stranding{why: "the move's condition " + move.OnlyIf.String() + " is not true"}
 	}
 	return &stranding{why: "their move has not begun"}
+}
+
+// readerObstacle is the reason why messages stay behind a connected reader under a rule without backlog: true.
+func readerObstacle(rule *situations.Situation) *stranding {
+	out := &stranding{why: "they cannot move while an application has the queue open for input"}
+	if rule.MaxWait > 0 && !rule.IgnoreBehind {
+		out.why = "the rule moves none while an application has the queue open for input"
+		out.remedy = Text{plain("write "), code("redistribute: {backlog: true}"), plain(" in the rule")}
+	}
+	return out
 }
 
 // mover returns an active item of the queue whose rule moves messages, with that action.
@@ -144,5 +161,6 @@ func (snap *snapshot) strayMessages(it *judgedItem) int {
 // awaitsMove reports whether messages wait for a run that is expected, but has not begun.
 func (snap *snapshot) awaitsMove(it *judgedItem) bool {
 	job := snap.lastRun(it)
-	return it.Phase == situations.Open && it.waiting > 0 && it.stranded == nil && !it.action.Running && (job == nil || job.State != actions.RunMoving)
+	return it.Phase == situations.Open && it.waiting > 0 && it.stranded == nil && !it.readerTakes && !it.isSpared() &&
+		!it.action.Running && (job == nil || job.State != actions.RunMoving)
 }

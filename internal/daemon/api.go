@@ -28,6 +28,7 @@ func (d *Daemon) wireAPI(v6 bool) {
 		operator: &operator{
 			qmgr: d.qmgr, observe: d.observe, config: d.config, source: d.source, conns: d.conns, lastReaders: d.lastReaders,
 			runner: d.runner, engine: d.engine, rules: d.rules.Load, ready: d.Ready, leftovers: d.leftovers, shared: d.lease != nil,
+			servicesElsewhere: d.servicesElsewhere,
 		},
 		dryRunner: &dryRunner{
 			config: d.config, observe: d.observe, speed: d.speed, rules: d.rules.Load, source: d.source, runner: d.runner, engine: d.engine,

@@ -22,7 +22,7 @@ func (s consoleSource) Facts() console.Facts {
 	d := s.daemon
 	f := s.factsWith(d.runner.Snapshot(), d.engine.Snapshot())
 	if latest := d.source.Latest(); latest != nil {
-		f.Sample, f.Queues = latest.Observation, queueStatus(latest, d.peers, f.At, func(*situations.Row) bool { return true })
+		f.Sample, f.Queues = latest.Observation, d.queueStatus(latest, f.At, func(*situations.Row) bool { return true })
 	}
 	return f
 }

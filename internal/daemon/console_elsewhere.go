@@ -36,10 +36,10 @@ func otherInstances(sample *situations.Observation, client *peers.Client, now ti
 // noteOf returns the reason why a peer's instance needs a person, or "". A daemon of an earlier release does not
 // report this, so messages on its unserved instance count as stranded.
 func noteOf(r *peers.Report) string {
-	switch unserved := r.Service != "" && !r.Served(); {
+	switch {
 	case r.NeedsPerson != nil:
 		return *r.NeedsPerson
-	case unserved && r.CurDepth > 0:
+	case r.ServiceState() == situations.StateUnserved && r.CurDepth > 0:
 		return fmt.Sprintf("it is unserved and has %s, and its daemon is too old to report whether they will move", wording.Count(r.CurDepth, "message"))
 	}
 	return ""

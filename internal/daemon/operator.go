@@ -34,7 +34,8 @@ type operator struct {
 	leftovers *leftovers // nil unless the daemon only observes
 	shared    bool       // other daemons can act for the queue manager
 
-	lastReaders *lastReaders
+	lastReaders       *lastReaders
+	servicesElsewhere func(queue string) []httpapi.InstanceService
 }
 
 // Limits on manual requests.
@@ -384,6 +385,9 @@ func (op *operator) Explain(name, queue string) ([]httpapi.Explanation, error) {
 			x.Lowered = append(x.Lowered, op.simulatedBy(cmp.Or(found[0].Availability, found[0].Name), items[i].Key.Queue)...)
 		}
 		x.LastReader = op.lastReaders.of(x.Queue)
+		if x.ServiceState != "" {
+			x.Others = op.servicesElsewhere(x.Queue)
+		}
 		out = append(out, x)
 	}
 	return out, nil
@@ -432,7 +436,7 @@ func toExplanation(x *situations.Explained, engine actions.ItemState, lowered []
 		Since: optionalTime(x.Since), Opened: optionalTime(x.Opened), Sampled: optionalTime(x.Sampled), Next: optionalTime(x.Next), Acted: optionalTime(x.LastActed),
 		Formula:  toExplainedFormula(x.Formula, x.Result, x.Parts),
 		Progress: x.Progress, Intent: engine.Intent, Held: []httpapi.ExplainHold{}, Failure: engine.Failure,
-		Remarks: itemRemarks(x), Observe: x.Observe, Lowered: toLoweredItems(lowered),
+		Remarks: itemRemarks(x), Observe: x.Observe, Lowered: toLoweredItems(lowered), ServiceStatus: httpapi.ServiceStatusOf(&x.Service),
 	}
 	if x.Recovery != nil {
 		recovery := toExplainedFormula(x.Recovery, x.RecoveryResult, x.RecoveryParts)

@@ -26,6 +26,7 @@ type protector struct {
 	data    string
 	observe bool
 	rules   func() *situations.RuleSet
+	service func(queue string) situations.ServiceStatus
 	link    *backend.Link
 	source  *backend.Source
 	engine  *actions.Engine
@@ -82,7 +83,7 @@ func (p *protector) current(include func(queue string) bool, settled map[situati
 	sample.Rows = slices.DeleteFunc(slices.Clone(sample.Rows), func(row situations.Row) bool { return !include(row.Queue) })
 	f := protection.Facts{
 		Config: p.config, Rules: p.rules(), Sample: &sample, Stale: latest.Stale, Observe: p.observe, Holds: p.engine.Holds(),
-		Unproven: accept.Unproven(p.data, &p.config.QueueManager, p.link.Platform()), Lowered: map[string]bool{}, Settled: settled,
+		Unproven: accept.Unproven(p.data, &p.config.QueueManager, p.link.Platform()), Lowered: map[string]bool{}, Settled: settled, Service: p.service,
 	}
 	if d := p.definitions.Load(); d != nil {
 		f.QMgr, f.Immovable, f.Nonpersistent = d.QMgr, d.Immovable, d.Nonpersistent

@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/situationd/situationd/actions"
@@ -31,7 +32,7 @@ func (d *Daemon) StatusOf(f httpapi.StatusFilter) httpapi.Status {
 	out := d.baseStatus(&runner, include)
 	out.Attention = d.console.Attention()
 	if latest := d.source.Latest(); latest != nil {
-		out.Queues = queueStatus(latest, d.peers, now, func(row *situations.Row) bool { return include(row.Queue) })
+		out.Queues = d.queueStatus(latest, now, func(row *situations.Row) bool { return include(row.Queue) })
 	}
 	d.lastReaders.addTo(&out)
 	return out
@@ -43,7 +44,7 @@ func (d *Daemon) statusForMetrics(now time.Time) httpapi.Status {
 	runner := d.runner.Outline()
 	out := d.baseStatus(&runner, func(string) bool { return true })
 	if latest := d.source.Latest(); latest != nil {
-		out.Queues = queueStatus(latest, d.peers, now, func(row *situations.Row) bool { return len(row.Clusters) > 0 })
+		out.Queues = d.queueStatus(latest, now, func(row *situations.Row) bool { return len(row.Clusters) > 0 })
 	}
 	return out
 }
@@ -117,6 +118,7 @@ func itemStatus(i *situations.ItemStatus, engine map[situations.Key]actions.Item
 	item := httpapi.Item{
 		Situation: i.Key.Situation, QMgr: i.Key.QMgr, Queue: i.Key.Item().Queue(), Channel: i.Key.Item().Channel(), Other: i.Key.Item().Other(),
 		State: i.Phase.String(), Verdict: i.Verdict.String(), Values: i.Values, Flapping: i.Flapping, Observe: i.Observe,
+		ServiceStatus: httpapi.ServiceStatusOf(&i.Service),
 	}
 	if !i.Since.IsZero() {
 		since := i.Since.UTC()
@@ -144,7 +146,7 @@ func jobStatus(j *actions.Job) httpapi.Job {
 }
 
 // queueStatus lists the local queues that include selects, and their other instances that the repository knows.
-func queueStatus(latest *backend.Latest, peerClient *peers.Client, now time.Time, include func(*situations.Row) bool) []httpapi.Queue {
+func (d *Daemon) queueStatus(latest *backend.Latest, now time.Time, include func(*situations.Row) bool) []httpapi.Queue {
 	age := now.Sub(latest.Observation.At).Seconds()
 	var out []httpapi.Queue
 	for i := range latest.Observation.Rows {
@@ -156,18 +158,23 @@ func queueStatus(latest *backend.Latest, peerClient *peers.Client, now time.Time
 		if !ok {
 			continue
 		}
+		local := d.runner.ServiceStatus(row.Queue)
 		out = append(out, httpapi.Queue{
 			Queue: row.Queue, Cluster: env.CLUSTER, QMgr: latest.Observation.QMgr, Source: "own",
 			IPProcs: httpapi.Sampled(row, "IPPROCS", env.IPPROCS), OPProcs: httpapi.Sampled(row, "OPPROCS", env.OPPROCS), CurDepth: httpapi.Sampled(row, "CURDEPTH", env.CURDEPTH),
 			Put: httpapi.Sampled(row, "PUT", env.PUT), ClwlRank: httpapi.Sampled(row, "CLWLRANK", env.CLWLRANK), ClwlPrty: httpapi.Sampled(row, "CLWLPRTY", env.CLWLPRTY), AgeS: age,
+			ServiceStatus: httpapi.ServiceStatusOf(&local),
 		})
 		for in := range row.OtherInstances() {
-			if q, ok := peerClient.Latest(row.Queue, in.QMgr, in.QMID, now); ok {
+			if q, ok := d.peers.Latest(row.Queue, in.QMgr, in.QMID, now); ok {
 				out = append(out, httpapi.Queue{
 					Queue: q.Queue, Cluster: q.Cluster, QMgr: in.QMgr, Source: "peer",
 					IPProcs: &q.IPProcs, OPProcs: &q.OPProcs, CurDepth: &q.CurDepth,
 					Put: &q.Put, ClwlRank: &q.ClwlRank, ClwlPrty: &q.ClwlPrty, AgeS: q.AgeS,
 				})
+				if local.State != "" {
+					out[len(out)-1].ServiceStatus = reportedService(&q)
+				}
 				continue
 			}
 			put := "DISABLED"
@@ -181,4 +188,26 @@ func queueStatus(latest *backend.Latest, peerClient *peers.Client, now time.Time
 		}
 	}
 	return out
+}
+
+// reportedService returns the status of a peer's instance. A report has no period, and shows a trial as unserved.
+func reportedService(r *peers.Report) httpapi.ServiceStatus {
+	return httpapi.ServiceStatus{ServiceState: string(r.ServiceState()), Polls: r.Polls, Leftovers: r.Leftovers}
+}
+
+// servicesElsewhere lists the other instances of a queue with their peers' reports.
+func (d *Daemon) servicesElsewhere(queue string) (list []httpapi.InstanceService) {
+	latest := d.source.Latest()
+	if latest == nil {
+		return nil
+	}
+	row := peers.RowNamed(latest.Observation.Rows, queue)
+	for in := range cmp.Or(row, &situations.Row{}).OtherInstances() {
+		other := httpapi.InstanceService{QMgr: in.QMgr}
+		if report, ok := d.peers.Latest(queue, in.QMgr, in.QMID, time.Now()); ok {
+			other.ServiceStatus = reportedService(&report)
+		}
+		list = append(list, other)
+	}
+	return list
 }

@@ -160,7 +160,7 @@ func (d *Daemon) wireChecks() {
 	d.warnings = newWarnings(sources, d.logger.Named("warnings"))
 	d.protector = &protector{
 		config: d.config, data: d.data, observe: d.observe, rules: d.rules.Load, link: d.link, source: d.source, engine: d.engine,
-		logger: d.logger.Named("protection"), sampled: make(chan struct{}, 1),
+		logger: d.logger.Named("protection"), sampled: make(chan struct{}, 1), service: d.runner.ServiceStatus,
 	}
 	d.checkup = &checkup{link: d.link}
 	if d.outside == nil && d.config.QueueManager.Connect != config.Hosted { // a hosted queue manager is never unreachable

@@ -140,6 +140,9 @@ type Explanation struct {
 	Observe bool `json:"observe,omitempty"`
 	// LastReader is left out if no sample showed a reader.
 	LastReader *LastReader `json:"last_reader,omitempty"`
+	ServiceStatus
+	// Others lists the other instances with which an availability rule of version 2 compares this one.
+	Others []InstanceService `json:"other_instances,omitempty"`
 }
 
 // ExplainedFormula is a condition with the result of each part.

@@ -107,6 +107,7 @@ type Item struct {
 	LastReader *LastReader `json:"last_reader,omitempty"`
 	// Observe is set if the rule only observes. Intent and Held then describe what it would do.
 	Observe bool `json:"observe,omitempty"`
+	ServiceStatus
 }
 
 // Name returns the item's name as holds, tests and commands use it.
@@ -140,6 +141,7 @@ type Queue struct {
 	AgeS     float64 `json:"age_s"`
 	// LastReader is set for a local instance without a reader, if a sample showed one.
 	LastReader *LastReader `json:"last_reader,omitempty"`
+	ServiceStatus
 }
 
 // Sampled returns a pointer to an attribute's value, or nil if the row lacks that attribute.

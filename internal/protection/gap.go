@@ -57,6 +57,7 @@ const (
 	NoWitness        Code = "no_witness"
 	NoDaemon         Code = "no_daemon"
 	NoMonQ           Code = "no_monq"
+	PollsTooSeldom   Code = "polls_too_seldom"
 	DefBind          Code = "defbind"
 	NoMove           Code = "no_move"
 	CannotMove       Code = "cannot_move"

@@ -33,6 +33,8 @@ type Facts struct {
 	Exclusive map[string]bool
 	// Settled marks the open items whose actions are all finished.
 	Settled map[situations.Key]bool
+	// Service returns the status of a local instance, which only a running daemon knows. It may be nil.
+	Service func(queue string) situations.ServiceStatus
 	// Lowered marks the queues that a daemon has lowered and not yet restored.
 	Lowered map[string]bool
 	// Overruled marks the queues on which a person has changed a value that a rule has set.
@@ -215,6 +217,7 @@ func (c *checker) checkOverridden(r *rule) {
 	verb := r.lower.Verb
 	raised := verb == situations.VerbPut && c.env.PUT == situations.Enabled || verb != situations.VerbPut && c.currentValue(verb) > 0
 	switch {
+	case c.service().Spared != "": // the rule itself leaves the instance in the balancing
 	case raised && !c.Lowered[c.Name] && c.Settled[situations.Key{Situation: r.Name, QMgr: c.Sample.QMgr, Queue: c.Name}]:
 		c.addGap(Overridden, Off, "start a reader", "the instance is not served and not lowered; after a revert or an ALTER by a person, the rule waits for its next edge")
 	case r.Version >= 2 && c.Overruled[c.Name]:
@@ -226,12 +229,17 @@ func (c *checker) checkOverridden(r *rule) {
 // works as written.
 func (c *checker) checkRemainingDelays(r *rule, moves bool) {
 	if unreported := c.otherQMgrs(func(in *situations.Instance) bool { return !hasReport(in) }); len(unreported) > 0 && !c.hasGap(NoPeer, NoWitness, NoDaemon) {
+		slow := ""
+		if r.Version >= 2 && !r.IgnoreBehind && len(c.otherQMgrs(hasReport)) == 0 {
+			slow = "; none is known to keep up, so an instance with a slow reader is never lowered"
+		}
 		if len(c.Config.Peers) == 0 {
-			c.addGap(NoPeer, Limit, addPeersFix, "without peers, every other instance counts as read, and may get all messages")
+			c.addGap(NoPeer, Limit, addPeersFix, "without peers, every other instance counts as read, and may get all messages%s", slow)
 		} else {
-			c.addGap(NoDaemon, Limit, addPeersFix, "no daemon reports on the instance on %s; it counts as read, and may get all messages", joinNames(unreported))
+			c.addGap(NoDaemon, Limit, addPeersFix, "no daemon reports on the instance on %s; it counts as read, and may get all messages%s", joinNames(unreported), slow)
 		}
 	}
+	c.checkPolling(r)
 	if r.Version >= 2 && slices.Contains(c.row.Missing, "MSGAGE") && !slices.Contains(c.row.Missing, "UNCOM") { // if UNCOM is missing too, DISPLAY QSTATUS was refused
 		c.addGap(NoMonQ, Limit, MonitoringFix(c.row, c.QMgr), "without MONQ the daemon cannot recognize readers that hang, poll or fall behind")
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/config"
@@ -43,6 +44,15 @@ func newWorld(t *testing.T, version int, rule string) *world {
 	w.row = &w.Sample.Rows[0]
 	w.other = &w.row.Instances[1]
 	return w
+}
+
+// otherIs makes the other instance report a state, with a connected reader.
+func otherIs(state situations.ServiceState) func(*world) {
+	return func(w *world) { w.other.Peer.State, w.other.Readers, w.other.ReadersKnown = state, 1, true }
+}
+
+func local(status situations.ServiceStatus) func(*world) {
+	return func(w *world) { w.Service = func(string) situations.ServiceStatus { return status } }
 }
 
 func overruled(w *world) { w.Overruled = map[string]bool{"Q": true} }
@@ -93,6 +103,14 @@ func TestJudge(t *testing.T) {
 			w.zero()
 			w.Lowered, w.other.Peer.Service = map[string]bool{"Q": true}, situations.ServiceUnserved
 		}, "unprotected none_served:missing", ""},
+		{"the only other is on trial", 2, priority, otherIs(situations.StateUnserved), "unprotected none_served:missing", "start a reader there"},
+		{"the only other is slow", 2, priority, otherIs(situations.StateBehind), "partly none_served:limit", "add readers there"},
+		{"a slow one is no witness", 2, put, otherIs(situations.StateBehind), "unprotected none_served:missing", "add readers there"},
+		{"the only other is busy", 2, priority, otherIs(situations.StateBusy), "protected", ""},
+		{"polls in time", 2, priority, local(situations.ServiceStatus{Polls: true, Period: 30 * time.Second}), "protected", ""},
+		{"polls too seldom", 2, priority, local(situations.ServiceStatus{Polls: true, Period: 90 * time.Second, PollsTooSeldom: true}),
+			"partly polls_too_seldom:limit", "have the reader poll more often or wait in its MQGET, or write max_wait: 180s"},
+		{"spared is not overridden", 2, priority, func(w *world) { settled(w); local(situations.ServiceStatus{Spared: "on trial"})(w) }, "protected", ""},
 		{"the other is behind", 2, put, func(w *world) { w.other.Peer.Service = situations.ServiceBehind }, "unprotected none_served:missing", ""},
 		{"the other is disabled", 2, priority, func(w *world) { w.other.Put = false }, "unprotected none_available:missing", ""},
 		{"too few", 1, idle + "actions: [{put: DISABLED}], guard: {min_available: 2}}", nil, "unprotected none_available:missing", ""},

@@ -17,16 +17,12 @@ func joinNames(names []string) string { return wording.List(names, 5) }
 // hasReport reports whether the instance's daemon has answered recently.
 func hasReport(in *situations.Instance) bool { return in.Peer.Known || in.ReadersKnown }
 
-// isUnserved reports whether the instance's daemon has reported it as not served. Daemons of earlier
-// releases report only open handles.
-func isUnserved(in *situations.Instance) bool {
-	if in.Peer.Known && in.Peer.Service != situations.ServiceUnknown {
-		return in.Peer.Service != situations.ServiceServed
-	}
-	return in.ReadersKnown && in.Readers == 0
-}
+// isUnserved is also true for an instance on trial.
+func isUnserved(in *situations.Instance) bool { return in.ServiceState() == situations.StateUnserved }
 
-func isServed(in *situations.Instance) bool { return hasReport(in) && !isUnserved(in) }
+func isBehind(in *situations.Instance) bool { return in.ServiceState() == situations.StateBehind }
+
+func isServed(in *situations.Instance) bool { return in.IsServed() }
 
 func anyInstance(*situations.Instance) bool { return true }
 
@@ -83,6 +79,11 @@ func (c *checker) checkInstances(r *rule) bool {
 			wording.Count(c.countReady(lever, anyInstance), "other instance"), required)
 	case r.Version >= 2 && c.countReady(lever, func(in *situations.Instance) bool { return !isUnserved(in) }) < required:
 		c.addGap(NoneServed, level, "start a reader there", "the instance on %s is not served", joinNames(c.otherQMgrs(isUnserved)))
+	case r.Version >= 2 && c.countReady(lever, func(in *situations.Instance) bool { return !isUnserved(in) && !isBehind(in) }) < required:
+		if lever.Verb == situations.VerbPriority { // the guards of put and rank need a served instance
+			level = Limit
+		}
+		c.addGap(NoneServed, level, "add readers there", "the instance on %s is behind, so messages would wait there too", joinNames(c.otherQMgrs(isBehind)))
 	default:
 		return true
 	}

@@ -27,12 +27,20 @@ type examination struct {
 	report *Report
 	peers  *peers.Client // nil without peers
 	moves  bool          // a rule moves messages, and the connection can
+	// services has the running daemon's status of each queue.
+	services map[string]situations.ServiceStatus
 }
 
 // Examine checks everything that the daemon of a file needs. It changes nothing.
 func Examine(ctx context.Context, cfg *config.Config, data string) *Report {
+	return ExamineWith(ctx, cfg, data, nil)
+}
+
+// ExamineWith is Examine with the running daemon's status of each local instance. One sample cannot show how often
+// a reader polls.
+func ExamineWith(ctx context.Context, cfg *config.Config, data string, services map[string]situations.ServiceStatus) *Report {
 	x := &examination{
-		cfg: cfg, data: data, tag: connect.Tag + "-doctor", rules: &situations.RuleSet{},
+		services: services, cfg: cfg, data: data, tag: connect.Tag + "-doctor", rules: &situations.RuleSet{},
 		report: &Report{QMgr: cfg.QueueManager.Name, Connect: string(cfg.QueueManager.Connect), Time: time.Now().UTC()},
 	}
 	x.readRules()

@@ -181,7 +181,7 @@ var checks = map[protection.Code]string{
 	protection.NoRepository: "repository", protection.UseQ: "CLWLUSEQ", protection.DefBind: "DEFBIND", protection.NoMonQ: "monitoring",
 	protection.InstancesUnknown: "other instances", protection.NoOtherInstance: "other instances",
 	protection.NoneAvailable: "other instances", protection.NoneServed: "other instances", protection.NoRoom: "other instances",
-	protection.TriggerFault: "triggering", protection.LeverAtZero: "lever", protection.ReserveTooLow: "lever",
+	protection.TriggerFault: "triggering", protection.LeverAtZero: "lever", protection.ReserveTooLow: "lever", protection.PollsTooSeldom: "readers",
 	protection.NoPeer: "peers", protection.NoWitness: "peers", protection.NoDaemon: "peers",
 	protection.NoMove: "moving", protection.CannotMove: "moving", protection.Immovable: "moving",
 	protection.Pattern: "moving", protection.Alias: "moving", protection.UnknownTarget: "moving", protection.Nonpersistent: "moving",

@@ -74,7 +74,7 @@ var shapes = map[string]node{
 	"a test":           required("items", "expect"),
 	"an expectation": both(
 		required("at"),
-		when(anyRequired("active", "stale"), required("item")),
+		when(anyRequired("active", "stale", "state", "on_trial"), required("item")),
 	),
 
 	"the daemon file": required("queue_manager", "rules"),

@@ -1,0 +1,78 @@
+package httpapi
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// ServiceStatus describes how well the readers of an instance take its messages. Its keys are left out unless an
+// availability rule of version 2 watches the queue.
+type ServiceStatus struct {
+	// ServiceState is unserved, behind, busy or keeps_up. It is left out if it is unknown.
+	ServiceState string `json:"service_state,omitempty"`
+	// Polls is set if the reader opens the queue only from time to time.
+	Polls bool `json:"polls,omitempty"`
+	// PollPeriodS is how many seconds the polling reader stays away. It is left out if that is unknown.
+	PollPeriodS float64 `json:"poll_period_s,omitempty"`
+	// PollsTooSeldom is set if that period is too long for max_wait.
+	PollsTooSeldom bool `json:"polls_too_seldom,omitempty"`
+	// Leftovers counts the old messages that no reader asks for.
+	Leftovers int `json:"leftovers,omitempty"`
+	// CatchingUp is set while an instance that was behind stays lowered, because it does not keep up yet.
+	CatchingUp bool `json:"catching_up,omitempty"`
+	// OnTrial is set while the instance has its value back, so that a reader can show that it works.
+	OnTrial bool `json:"on_trial,omitempty"`
+	// Spared is the reason why the instance is not lowered although its situation is open.
+	Spared string `json:"spared,omitempty"`
+}
+
+// ServiceStatusOf converts the status of a local instance.
+func ServiceStatusOf(s *situations.ServiceStatus) ServiceStatus {
+	return ServiceStatus{
+		ServiceState: string(s.State), Polls: s.Polls, PollPeriodS: s.Period.Seconds(), PollsTooSeldom: s.PollsTooSeldom,
+		Leftovers: s.Leftovers, CatchingUp: s.CatchingUp, OnTrial: s.OnTrial, Spared: s.Spared,
+	}
+}
+
+// PollPeriod returns PollPeriodS as a duration.
+func (s *ServiceStatus) PollPeriod() time.Duration {
+	return time.Duration(s.PollPeriodS * float64(time.Second)).Round(time.Millisecond)
+}
+
+// DescribeService returns the state and its details in a few words, or "" if the state is unknown.
+func (s *ServiceStatus) DescribeService() string {
+	if s.ServiceState == "" {
+		return ""
+	}
+	words := []string{strings.ReplaceAll(s.ServiceState, "_", " ")}
+	switch {
+	case s.OnTrial:
+		words = append(words, "on trial")
+	case s.Spared != "":
+		words = append(words, "spared")
+	case s.CatchingUp:
+		words = append(words, "catching up")
+	}
+	switch period := fmt.Sprintf("%.0fs", s.PollPeriodS); {
+	case s.PollsTooSeldom:
+		words = append(words, "polls only every "+period)
+	case s.PollPeriodS > 0:
+		words = append(words, "polls every "+period)
+	case s.Polls:
+		words = append(words, "polls")
+	}
+	if s.Leftovers > 0 {
+		words = append(words, wording.Count(s.Leftovers, "leftover"))
+	}
+	return strings.Join(words, ", ")
+}
+
+// InstanceService is the status of the instance on one queue manager.
+type InstanceService struct {
+	QMgr string `json:"qmgr"`
+	ServiceStatus
+}

@@ -1,0 +1,28 @@
+package protection
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// service returns the status of the local instance, or the zero value if it is unknown.
+func (c *checker) service() situations.ServiceStatus {
+	if c.Service == nil {
+		return situations.ServiceStatus{}
+	}
+	return c.Service(c.Name)
+}
+
+// checkPolling records a gap if the reader stays away so long that the rule cannot keep max_wait.
+func (c *checker) checkPolling(r *rule) {
+	status := c.service()
+	if !status.PollsTooSeldom || r.Version < 2 {
+		return
+	}
+	period := math.Ceil(status.Period.Seconds())
+	c.addGap(PollsTooSeldom, Limit, fmt.Sprintf("have the reader poll more often or wait in its MQGET, or write max_wait: %.0fs", 2*period),
+		"max_wait (%gs) does not hold: the reader polls only about every %.0fs, so messages are late before the daemon can tell that it stays away",
+		r.MaxWait.Seconds(), period)
+}
