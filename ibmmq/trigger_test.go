@@ -35,7 +35,7 @@ func triggerInquiries(t *testing.T, c *Conn, s *script, need Need) (*Sample, str
 func TestSample_Triggers_CostFewInquiries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &script{answers: map[string]string{
-			"DISPLAY QLOCAL":  triggeredQueue("A", "C1", "I") + triggeredQueue("B", "C1", "I") + triggeredQueue("SYSTEM.X", " ", "OTHER") +
+			"DISPLAY QLOCAL": triggeredQueue("A", "C1", "I") + triggeredQueue("B", "C1", "I") + triggeredQueue("SYSTEM.X", " ", "OTHER") +
 				triggeredQueue("BLANK", "C1", " ") + strings.Replace(triggeredQueue("PLAIN", "C1", "UNUSED"), "TRIGGER", "NOTRIGGER", 1),
 			"DISPLAY QUEUE":   "AMQ8409I: Display Queue details.\n   QUEUE(I)\n   TYPE(QLOCAL)\n   IPPROCS(0)",
 			"DISPLAY PROCESS": "AMQ8407I: Display Process details.\n   PROCESS(P)",
