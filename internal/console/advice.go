@@ -434,6 +434,8 @@ func (snap *snapshot) guardAdvice(it *judgedItem, guard actions.Code) Text {
 			return Text{plain("Start a reader on " + it.Key.QMgr + ". This is the "), link("only instance", queuePath(it.Key.Queue)), plain(".")}
 		}
 		return Text{plain("Start a reader on " + it.Key.QMgr + ", or make "), link("another instance", queuePath(it.Key.Queue)), plain(" available.")}
+	case actions.HoldSpared:
+		return sparingAdvice(it)
 	case actions.HoldPeers:
 		return Text{plain("Check that the other daemons of the "), link("cluster", "cluster"), plain(" answer.")}
 	case actions.HoldInactive:
