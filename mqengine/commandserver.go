@@ -149,8 +149,11 @@ func administrators(socket string) func(name string) bool {
 		case own, "root":
 			return true
 		}
+		if group == "" {
+			return false
+		}
 		u, err := user.Lookup(name)
-		if err != nil || group == "" {
+		if err != nil {
 			return false
 		}
 		groups, err := u.GroupIds()
