@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 
 	"github.com/situationd/situationd/mqengine"
@@ -72,7 +73,7 @@ func asDisplayed(t *testing.T, source *Source, link *Link) (compared int) {
 	for _, a := range situations.AttributeTable(situations.GroupQueue) {
 		field := reflect.ValueOf(env).FieldByName(a.Name)
 		want, ok := shown[a.Name]
-		if !ok || !field.IsValid() || a.Unit == "seconds" {
+		if !ok || !field.IsValid() || strings.HasSuffix(a.Unit, "seconds") {
 			continue
 		}
 		if compared++; fmt.Sprint(field) != want {

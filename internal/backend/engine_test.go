@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -145,7 +146,7 @@ func TestSource_Unmonitored_AgesAreMissing(t *testing.T) {
 	qm := hosted(t, "DEFINE QLOCAL(OFF)\nDEFINE QLOCAL(ON) MONQ(LOW)\n")
 	source := NewSource(connected(t, qm), SourceOptions{QMgr: "QM1", Owner: token})
 	off, _ := row(t, sample(t, source), "OFF")
-	if len(off.Missing) != 3 {
+	if len(off.Missing) != 4 {
 		t.Errorf("missing without MONQ: %v", off.Missing)
 	}
 	conn := appl(t, qm, "")
@@ -154,7 +155,7 @@ func TestSource_Unmonitored_AgesAreMissing(t *testing.T) {
 		t.Fatal(err)
 	}
 	on, env := row(t, sample(t, source), "ON")
-	if len(on.Missing) != 1 || on.Missing[0] != "LGETAGE" || env.CURDEPTH != 1 {
+	if !slices.Equal(on.Missing, []string{"LGETAGE", "QTIME"}) || env.CURDEPTH != 1 {
 		t.Errorf("missing with MONQ after a put: %v, CURDEPTH %d", on.Missing, env.CURDEPTH)
 	}
 }
