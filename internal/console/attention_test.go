@@ -153,6 +153,10 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"messages wait in a trial", backlog, 5, connected(onTrial), waiting, ""},
 		{"a reader hangs", moves, 5, connected(hangs), needsYou, "redistribute: {backlog: true}"},
 		{"a reader hangs, with backlog", backlog, 5, connected(hangs), waiting, ""},
+		{"the move is too slow", moves, 5, func(f *Facts) {
+			service(situations.ServiceStatus{State: situations.StateUnserved, Late: true})(f)
+			ran(actions.Job{State: actions.RunMoving})(f)
+		}, needsYou, "they have waited longer than max_wait"},
 		{"the backlog cannot be got", backlog, 5, func(f *Facts) {
 			connected(hangs)(f)
 			ran(actions.Job{State: "reader", Reason: "exclusive input"})(f)

@@ -43,8 +43,16 @@ type moveOutlook struct {
 	active []*judgedItem
 }
 
-// obstacle returns the reason why the messages stay, or nil if the daemon is expected to move them.
+// obstacle returns the reason why the messages stay, or nil if the daemon is expected to move them in time.
 func (o moveOutlook) obstacle() *stranding {
+	out := o.obstacleToMove()
+	if out == nil && o.it.Service.Late && o.it.Phase == situations.Open && o.snap.At.Sub(o.it.Opened) >= o.it.rule.Schedule.Interval(o.snap.At) {
+		return &stranding{why: "they have waited longer than max_wait, and can move only as fast as other instances take them"}
+	}
+	return out
+}
+
+func (o moveOutlook) obstacleToMove() *stranding {
 	snap, it := o.snap, o.it
 	job := snap.lastRun(it)
 	switch {
