@@ -24,10 +24,11 @@ type Pace struct {
 
 	// The current portion:
 	sent      int
-	base      int       // the target's depth without the portion
-	firstSent time.Time // when its first messages left
-	arrived   time.Time // when its last messages had arrived; zero until then
-	misses    int       // looks since then that found it waiting
+	base      int           // the target's depth without the portion
+	ahead     time.Duration // how long the target's own messages waited when the portion began
+	firstSent time.Time     // when its first messages left
+	arrived   time.Time     // when its last messages had arrived; zero until then
+	misses    int           // looks since then that found it waiting
 }
 
 // NewPace returns the Pace of a target about which nothing is known. Its first portion is one message.
@@ -39,7 +40,9 @@ func (p *Pace) Allowance() int { return max(p.size-p.sent, 0) }
 // Sent records messages that have left for the target.
 func (p *Pace) Sent(now time.Time, n int) {
 	if p.sent == 0 {
-		p.firstSent = now
+		if p.firstSent, p.ahead = now, 0; p.base > 0 {
+			p.ahead = min(p.Oldest(), p.maxWait/6)
+		}
 	}
 	p.sent, p.arrived, p.misses = p.sent+n, time.Time{}, 0
 }
@@ -86,7 +89,7 @@ func (p *Pace) Observe(l Look) {
 
 // resize ends the current portion, of which the target has taken the given number, and sets the size of the next.
 func (p *Pace) resize(taken int, slow bool) {
-	aim, took := p.maxWait/12, p.look.At.Sub(p.arrived)
+	aim, took := p.maxWait/12, p.took()
 	switch {
 	case slow:
 		p.size = max(p.sent/2, 1)
@@ -98,9 +101,12 @@ func (p *Pace) resize(taken int, slow bool) {
 	p.sent, p.misses = 0, 0
 }
 
+// took returns the time that the target has spent on the current portion. Its own backlog came first.
+func (p *Pace) took() time.Duration { return p.look.At.Sub(p.arrived) - p.ahead }
+
 // Slow reports whether the current portion takes longer than two looks, and longer than a sixth of max_wait.
 func (p *Pace) Slow() bool {
-	return p.misses >= 2 && p.look.At.Sub(p.arrived)+LookInterval > p.maxWait/6
+	return p.misses >= 2 && p.took()+LookInterval > p.maxWait/6
 }
 
 // Oldest returns how long the target's oldest message had waited at the latest Look; 0 if that is unknown.
@@ -112,8 +118,12 @@ func (p *Pace) Oldest() time.Duration {
 }
 
 // Helps reports whether a move to the target shortens the wait of messages. The Look describes their own queue.
-// The target's oldest message must be at most half as old as theirs. If an age is unknown, every target helps.
-func (p *Pace) Helps(source Look) bool { return !source.AgeKnown || 2*p.Oldest() <= source.Oldest }
+// The target's oldest message must be at most half as old as theirs. A target that is behind itself takes only
+// messages that have waited ten times as long, because their own reader may return. If an age is unknown, every
+// target helps.
+func (p *Pace) Helps(source Look) bool {
+	return !source.AgeKnown || p.Oldest() <= min(source.Oldest/2, max(p.maxWait/2, source.Oldest/10))
+}
 
 // MakesLate reports whether the wait at the target could take a message beyond max_wait that is still in time.
 // The Look describes its own queue. If a reader works there, that message is the next one that it gets.

@@ -106,12 +106,28 @@ func TestPace_RestsDoNotAddUp(t *testing.T) {
 	}
 }
 
+// The time behind the target's own backlog does not count, up to a sixth of max_wait.
+func TestPace_BehindABacklog(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct{ depth, age, took, want int }{{10, 8, 13, 16}, {10, 8, 14, 8}, {10, 20, 21, 4}, {0, 8, 13, 4}} {
+		b := newPaceBench(time.Minute, 8, 0)
+		b.see(1, tt.depth, tt.age)
+		b.deliver(8)
+		for range tt.took - 1 {
+			b.see(1, 50, -1)
+		}
+		if b.see(1, tt.depth, -1); b.Allowance() != tt.want {
+			t.Errorf("%+v: the next portion has %d messages", tt, b.Allowance())
+		}
+	}
+}
+
 func TestPace_Helps(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
 		target, source int // ages; negative if unknown
 		want           bool
-	}{{15, 30, true}, {16, 30, false}, {0, 0, true}, {-1, 0, true}, {99, -1, true}} {
+	}{{15, 30, true}, {16, 30, false}, {0, 0, true}, {-1, 0, true}, {99, -1, true}, {30, 60, true}, {31, 309, false}, {31, 310, true}} {
 		b := newPaceBench(time.Minute, 1, 0)
 		b.see(1, 5, tt.target)
 		if got := b.Helps(Look{Oldest: time.Duration(tt.source) * time.Second, AgeKnown: tt.source >= 0}); got != tt.want {
