@@ -1,5 +1,7 @@
 package situations
 
+import "time"
+
 // Service states whether applications take the messages of a queue instance.
 type Service string
 
@@ -21,6 +23,9 @@ type ServiceReport struct {
 	Unsteady bool
 	// State is blank if the samples are inconclusive, and in the reports of earlier releases.
 	State ServiceState `json:",omitempty"`
+	// Wait is the age of the oldest message of an instance that is behind, and else 0. No edge depends on it, so
+	// it is not stored.
+	Wait time.Duration `json:"-"`
 	// Polls is set if the reader opens the queue only from time to time.
 	Polls bool `json:",omitempty"`
 	// Leftovers counts the old messages that no reader asks for. While there are any, MSGAGE shows no wait;
@@ -61,6 +66,9 @@ func (ev *evaluator) service(queue string) ServiceReport {
 					a := &f.newest
 					report.Service, report.State, report.Polls, report.Leftovers = a.service(), a.state, a.polls, a.Leftovers
 					report.Unsteady = report.Growing || a.samplesUntilSteady > 0
+					if a.state == StateBehind {
+						report.Wait = a.wait.Truncate(time.Second)
+					}
 				}
 				return report
 			}

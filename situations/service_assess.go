@@ -36,6 +36,7 @@ type assessment struct {
 	clearAt time.Time
 	// seenAt is the last sign of a reader, and cameAt the first sample of its present or last visit.
 	seenAt, cameAt time.Time
+	sawArrival     bool // cameAt is not just the first sample
 	polls          bool // Polling is set, and the reader has not stayed connected since
 	// activeAt is the last get, or the last time at which none could be expected or seen.
 	activeAt   time.Time
@@ -182,8 +183,7 @@ func (a *assessment) isBusy(maxWait time.Duration) bool {
 // isOverdue reports whether messages have waited so long that the rule must act at once.
 func (a *assessment) isOverdue() bool { return a.old && !a.state.isServed() }
 
-// hasJustStalled reports whether a connected reader stopped so recently that the peers' reports may not show the
-// same stall yet.
+// hasJustStalled implements standing.newStall.
 func (a *assessment) hasJustStalled(maxWait time.Duration) bool {
 	return a.reason == reasonHungReader && a.latest.at.Sub(a.activeAt) < maxWait-maxWait/4
 }

@@ -74,9 +74,10 @@ func TestAssess(t *testing.T) {
 		{"a reader polls too seldom", "0/1/10 0/2/20 0/3/30x5 0/0/0g 0/1/20 0/2/30", "NONEx2 ABANDONEDx5 busyx2 behind"},
 		{"samples meet each visit", "0/0/0g 0/2/10 1/2/9g 1/1/2g 0/0/0g 0/1/9 0/2/19", "NONEx2 busyx5"},
 		{"a reader that stays away long and crashes does not poll", "0/0/0x9 1/0/0g 0/0/0 0/0/0", "NONEx9 busy NONEx2"},
-		{"a restart is no poll", "1/0/0g 0/1/5 1/0/0gx7 0/0/0", "ok NONE busyx2 okx5 NONE"},
-		{"one poll lasts long", "0/0/0 0/0/0g 1/0/0gx8 0/0/0", "NONE busyx7 okx2 busy"},
-		{"a polling reader stays connected", "0/0/0 0/0/0g 1/0/0x182 0/0/0", "NONE busyx7 okx176 NONE"},
+		{"a restart is no poll", "1/0/0g 0/1/5 1/1/0gx7 0/0/0", "ok NONE busyx2 okx5 NONE"},
+		{"nor is a visit without work", "1/0/0 0/0/0x2 1/0/0 0/0/0", "ok NONEx2 busy NONE"},
+		{"one poll lasts long", "0/0/0 0/0/0g 1/1/0gx8 0/0/0", "NONE busyx7 okx2 busy"},
+		{"a polling reader stays on the empty queue", "0/0/0 0/0/0g 1/0/0x3 0/0/0", "NONE busyx3 ok NONE"},
 		{"GET is disabled for a polling reader", "0/0/0 0/0/0g 0/0/0d", "NONE busy DISABLED"},
 		{"no polling without MONQ", "0/5 0/0 0/0", "NONE busy NONE"},
 

@@ -25,12 +25,13 @@ func (a *assessment) followVisits(previous *assessment, sawGet bool, maxWait tim
 		a.cameAt = current.at
 	case before.readers == 0 && (current.readers > 0 || gotSince):
 		a.learnPeriod(sign.Sub(a.seenAt), previous.wait, maxWait)
-		a.Polling, a.cameAt = a.Polling || current.readers == 0, current.at
+		a.Polling, a.cameAt, a.sawArrival = a.Polling || current.readers == 0, current.at, true
 	case before.readers == 0:
 	case current.readers == 0 && stay < maxWait:
-		a.Polling = a.Polling || a.Period > 0 && a.Period <= maxWait
-		a.Brief = current.lastGetAt().After(a.cameAt.Add(-maxWait / samplesPerWait))
-	case stay >= maxWait && !a.Polling, stay >= max(flapMemory, maxWait): // under load, one poll may last long
+		worked := current.lastGetAt().After(a.cameAt.Add(-maxWait / samplesPerWait))
+		a.Polling = a.Polling || worked && a.Period > 0 && a.Period <= maxWait
+		a.Brief = worked || a.sawArrival
+	case stay >= maxWait && !a.Polling, a.samplesUntilSteady == 0 && before.depth+current.depth == 0: // a poll lasts only while there is work
 		a.Polling, a.Brief, a.Period = false, false, 0
 	}
 	a.polls = a.Polling && (current.readers == 0 || current.at.Sub(a.cameAt) < maxWait)

@@ -1,5 +1,9 @@
 package situations
 
+import (
+	"time"
+)
+
 // ServiceState grades how well the readers of a queue instance take its messages. T is the rule's max_wait.
 type ServiceState string
 
@@ -37,28 +41,50 @@ func (x *Instance) ServiceState() ServiceState {
 // isServed reports whether the readers take the messages in time.
 func (s ServiceState) isServed() bool { return s == StateBusy || s == StateKeepsUp }
 
-// hasBetterInstance reports whether another instance is clearly better than a local one in this state. An unserved
-// instance needs one that is not unserved, and any other instance one that keeps up. A stall that has only just shown
-// may be shared, as when a database hangs. Another instance that reports old messages is then no better.
-func hasBetterInstance(row *Row, local ServiceState, newStall bool) bool {
+// standing is the local side of a comparison of instances.
+type standing struct {
+	state ServiceState
+	// wait is the age of the oldest message, or the length of the outage if that is longer.
+	wait time.Duration
+	// newStall is set if a connected reader stopped so recently that the peers' reports may not show the same stall yet.
+	newStall bool
+}
+
+// isOutdoneBy reports whether another instance is clearly better. Its messages must wait at most half as long, or
+// its backlog would outlast the local one.
+func (local standing) isOutdoneBy(x *Instance) bool {
+	switch other := x.ServiceState(); {
+	case other == StateKeepsUp:
+		return true
+	case other == StateUnserved, local.state != StateUnserved, local.newStall && x.Peer.Known:
+		return false
+	}
+	return 2*x.Peer.Wait <= local.wait
+}
+
+// hasBetterInstance reports whether another instance that could get the messages is clearly better.
+func (local standing) hasBetterInstance(row *Row, lever Lever) bool {
+	if local.state != StateUnserved {
+		return countReady(row, lever, local.isOutdoneBy) > 0
+	}
 	alone := true
-	for i := range row.Instances {
+	for i := range row.Instances { // a lowered one counts too: it returns as soon as this one is reported
 		x := &row.Instances[i]
 		if x.Local || !x.Put || x.Suspended || x.Peer.Withdrawn || !x.Reachable && !x.Peer.Known {
 			continue
 		}
-		if other := x.ServiceState(); other == StateKeepsUp || local == StateUnserved && other != StateUnserved && !(newStall && x.Peer.Known) {
+		if local.isOutdoneBy(x) {
 			return true
 		}
 		alone = false
 	}
-	return alone && local == StateUnserved // the guards decide about the last instance
+	return alone // the guards decide about the last instance
 }
 
 // Reasons why an open availability rule leaves its instance in the balancing.
 const (
 	sparedOnTrial     = "the instance is on trial: it gets messages again, to show whether a reader takes them"
-	sparedNoneServed  = "no other instance is served, so lowering this one would not help"
+	sparedNoneServed  = "no other instance is served in time, so lowering this one would not help"
 	sparedNoneKeepsUp = "no other instance is known to keep up, so lowering this one would not help"
 )
 

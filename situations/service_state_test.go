@@ -1,6 +1,9 @@
 package situations
 
-import "testing"
+import (
+	"testing"
+	"time"
+)
 
 func reporting(state ServiceState) PeerReport {
 	a := assessment{state: state}
@@ -53,6 +56,55 @@ func TestAvailability_BehindReturnsWhenNoOtherKeepsUp(t *testing.T) {
 	}
 }
 
+// A backlog that is more than half as old as the outage would outlast it.
+func TestAvailability_UnservedBesideABacklog(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "alert: never")
+	b.other.Peer = reporting(StateBehind)
+	b.other.Peer.Wait = 30 * time.Second
+	b.want("1/0 0/0x6", ". . Ls sx3 .")
+	b.other.Peer.Wait = 36 * time.Second
+	b.want("0/0 0/0", "s .")
+	b.play("1/9/45g")
+	if got := b.evaluator.service("Q"); got.State != StateBehind || got.Wait != 45*time.Second {
+		t.Errorf("report: %+v", got)
+	}
+}
+
+func TestAvailability_ALoweredInstanceTakesNoLoad(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "")
+	b.other.Peer, b.other.ClwlPrty = reporting(StateKeepsUp), 0
+	b.want("1/9/30g", ".")
+}
+
+// With backlog: true, an extra sample comes when the oldest message has waited half of max_wait.
+func TestAvailability_SamplesWhenABacklogIsDue(t *testing.T) {
+	t.Parallel()
+	const backlog = "redistribute: {backlog: true}"
+	for _, tc := range []struct {
+		keys, sample string
+		other        ServiceState
+		want         time.Duration
+	}{
+		{backlog, "1/5/23g", StateKeepsUp, 7 * time.Second},
+		{backlog, "1/5/29g", StateKeepsUp, 2 * time.Second},
+		{backlog, "1/5/20g", StateKeepsUp, 0},
+		{backlog, "1/5/23g", StateBusy, 0},
+		{backlog + ", observe: true", "1/5/23g", StateKeepsUp, 0},
+		{backlog + ", sample: 40s, for: 1 sample", "1/0/0g", StateKeepsUp, 0},
+		{"redistribute: true", "1/5/23g", StateKeepsUp, 0},
+		{"redistribute: true", "0/5/30", StateKeepsUp, 2 * time.Second},
+		{"redistribute: true", "0/5/30", StateUnserved, 0},
+	} {
+		b := newOutageBench(t, 2, tc.keys)
+		b.other.Peer = reporting(tc.other)
+		if b.play(tc.sample); b.evaluator.recheckAfter != tc.want {
+			t.Errorf("%s, %s beside %s: the next sample comes after %v, want %v", tc.keys, tc.sample, tc.other, b.evaluator.recheckAfter, tc.want)
+		}
+	}
+}
+
 func TestHasBetterInstance_IgnoresInstancesThatGetNoMessages(t *testing.T) {
 	t.Parallel()
 	for name, edit := range map[string]func(*Instance){
@@ -63,13 +115,14 @@ func TestHasBetterInstance_IgnoresInstancesThatGetNoMessages(t *testing.T) {
 		"local":           func(x *Instance) { x.Local = true },
 	} {
 		row := Row{Instances: []Instance{{Put: true, Reachable: true, Peer: reporting(StateUnserved)}, {Put: true, Peer: reporting(StateKeepsUp)}}}
-		if !hasBetterInstance(&row, StateUnserved, false) {
+		hasBetter := func(state ServiceState) bool { return standing{state: state}.hasBetterInstance(&row, Lever{}) }
+		if !hasBetter(StateUnserved) {
 			t.Fatal("an instance whose daemon reports counts, also if the channel from here is down")
 		}
-		if edit(&row.Instances[1]); hasBetterInstance(&row, StateUnserved, false) {
+		if edit(&row.Instances[1]); hasBetter(StateUnserved) {
 			t.Errorf("%s: the instance counts as better", name)
 		}
-		if row.Instances = row.Instances[1:]; !hasBetterInstance(&row, StateUnserved, false) || hasBetterInstance(&row, StateBehind, false) {
+		if row.Instances = row.Instances[1:]; !hasBetter(StateUnserved) || hasBetter(StateBehind) {
 			t.Errorf("%s: the last instance is lowered only if it is unserved", name)
 		}
 	}
@@ -113,6 +166,7 @@ func TestAvailability_Trials(t *testing.T) {
 		{"no reader was ever seen", moves, "0/0/0x33 0/3/35 0/0/0m 0/0/0x59", ". L . LM! !x27 t!x2 !x60 t!"},
 		{"the trial finds a polling reader", moves, "0/0/0x33 0/0/0g 0/0/0x70", ". L . LM! !x27 t!x2 R .x70"},
 		{"the only visit was brief", moves, "1/3/5g 0/0/0g 0/0/0x32", ". . . L LM! !x28 t!"},
+		{"a sample met a poll of the empty queue", moves, "0/0/0 1/0/0 0/0/0x32", ". . . L LM! !x28 t!"},
 		{"a lasting reader has died", moves, "1/0/0gx7 0/0/0x70", ".x8 L LM! !x67"},
 		{"an idle reader has died", moves, "1/0/0 0/0/0x70", ". . L LM! !x67"},
 		{"no trial without moving", "", "0/0/0x70", ". L . !x67"},

@@ -30,6 +30,9 @@ func (s *Situation) movesMessages() bool {
 	return slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Verb == VerbRedistribute && !a.Never })
 }
 
+// movesBacklog reports whether an availability rule also moves messages from behind a reader.
+func (s *Situation) movesBacklog() bool { return s.movesMessages() && s.Actions[1].Backlog }
+
 // serviceTracker keeps the assessments of earlier samples for an item of NAME.idle.
 type serviceTracker struct {
 	// scheduled is the result at the last scheduled sample. Extra samples are compared with it and
@@ -120,7 +123,7 @@ func (t *tickRun) updateTracker(it *item) bool {
 	return true
 }
 
-// fastSamplesPerInterval is the number of samples in one interval while assessment.needsFasterSampling is true.
+// fastSamplesPerInterval is the highest number of samples in one interval.
 const fastSamplesPerInterval = 5
 
 // serviceVerdict turns the newest assessment of an item into its verdict, and decides whether the instance may be
@@ -133,9 +136,11 @@ func (t *tickRun) serviceVerdict(it *item, known bool) Verdict {
 	a, isOpen := &tracker.newest, it.state != nil && it.state.isOpen()
 	catchesUp := isOpen && a.state == StateBusy && a.wait >= s.MaxWait/4 && !a.polls
 	if a.state.isServed() && !catchesUp {
+		t.recheckWhenBehind(s, a)
 		return False
 	}
-	hasBetter := hasBetterInstance(t.eval.row, a.state, a.hasJustStalled(s.MaxWait))
+	local := standing{state: a.state, wait: max(a.wait, t.at.Sub(tracker.lastServedAt)), newStall: a.hasJustStalled(s.MaxWait)}
+	hasBetter := local.hasBetterInstance(t.eval.row, s.lever)
 	switch {
 	case a.state != StateUnserved && !hasBetter && a.wait < s.MaxWait: // late messages get their alert, even if nothing helps
 		tracker.spared = sparedNoneKeepsUp
@@ -149,9 +154,26 @@ func (t *tickRun) serviceVerdict(it *item, known bool) Verdict {
 		return Hold
 	}
 	if tracker.spared == "" && a.needsFasterSampling(s.MaxWait) && s.movesMessages() && !s.Observe {
-		t.recheckAfter = s.tickInterval / fastSamplesPerInterval
+		t.recheck(s, 0)
 	}
 	return True
+}
+
+// recheckWhenBehind asks for a sample at the time when a backlog may begin to move. The next scheduled sample
+// would leave the move a third less time.
+func (t *tickRun) recheckWhenBehind(s *liveSituation, a *assessment) {
+	left := a.patience(s.MaxWait) - a.wait
+	if a.wait > 0 && left < s.tickInterval && s.movesBacklog() && !s.Observe &&
+		(standing{state: StateBehind}).hasBetterInstance(t.eval.row, s.lever) {
+		t.recheck(s, left)
+	}
+}
+
+// recheck asks for an extra sample after the given time.
+func (t *tickRun) recheck(s *liveSituation, after time.Duration) {
+	if after = max(after, s.tickInterval/fastSamplesPerInterval); t.recheckAfter == 0 || after < t.recheckAfter {
+		t.recheckAfter = after
+	}
 }
 
 // isOpenNow reports whether a situation is open for a queue, including the state changes of this tick.

@@ -54,6 +54,8 @@ type PeerQueue struct {
 	Service string `json:"service,omitempty"`
 	// State is unserved, behind, busy or keeps_up. It is left out if the samples do not show it.
 	State string `json:"state,omitempty"`
+	// WaitS is the age of the oldest message of an instance that is behind, in seconds.
+	WaitS float64 `json:"wait_s,omitempty"`
 	// Polls is set if the reader opens the queue only from time to time.
 	Polls bool `json:"polls,omitempty"`
 	// Leftovers counts the old messages that no reader asks for.

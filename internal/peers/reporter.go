@@ -87,7 +87,7 @@ func toPeerQueue(rows []situations.Row, row *situations.Row, report situations.S
 		Queue: row.Queue, Cluster: env.CLUSTER, IPProcs: env.IPPROCS, OPProcs: env.OPPROCS,
 		CurDepth: baseEnv.CURDEPTH, MaxDepth: baseEnv.MAXDEPTH, MaxMsgL: baseEnv.MAXMSGL,
 		Put: env.PUT, ClwlRank: env.CLWLRANK, ClwlPrty: env.CLWLPRTY, Service: string(report.Service), Growing: report.Growing,
-		Unsteady: report.Unsteady, State: string(report.State), Polls: report.Polls, Leftovers: report.Leftovers,
+		Unsteady: report.Unsteady, State: string(report.State), WaitS: report.Wait.Seconds(), Polls: report.Polls, Leftovers: report.Leftovers,
 	}, true
 }
 

@@ -77,7 +77,7 @@ func (r *Report) describe(in *situations.Instance, known bool) {
 	in.Peer = situations.PeerReport{
 		ServiceReport: situations.ServiceReport{
 			Service: situations.Service(r.Service), Growing: r.Growing, Unsteady: r.Unsteady,
-			State: situations.ServiceState(r.State), Polls: r.Polls, Leftovers: r.Leftovers,
+			State: situations.ServiceState(r.State), Wait: seconds(r.WaitS), Polls: r.Polls, Leftovers: r.Leftovers,
 		},
 		Known: known, CurDepth: r.CurDepth, MaxDepth: r.MaxDepth, Withdrawn: r.Withdrawn,
 	}

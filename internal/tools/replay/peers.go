@@ -105,6 +105,7 @@ func (c *loadChanges) compare(before, now []situations.Instance) bool {
 			continue
 		}
 		was, load := before[i], loadOf(&now[i].Peer)
+		was.Peer.Wait = now[i].Peer.Wait // it is not recorded
 		c.set |= 1 << i
 		c.values = binary.AppendVarint(c.values, int64(load-loadOf(&was.Peer)))
 		if i < stateInstances {
