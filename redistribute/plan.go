@@ -290,6 +290,8 @@ func (p *Plan) paused() bool { return !p.pausedUntil.IsZero() }
 func (p *Plan) recordPause(now time.Time, s *State) {
 	if !p.paused() {
 		p.pausedSince = now
+	} else if s.Depth == 0 {
+		p.reachedEnd = true // a reader took the rest; another unit would only find the targets busy
 	}
 	p.pausedUntil = s.PausedUntil
 	if p.paused() && now.Sub(p.pausedSince) >= max(p.rules.MaxPause, maxRoomWait) {

@@ -9,7 +9,7 @@ const LookInterval = time.Second
 type Look struct {
 	At             time.Time
 	Depth, Readers int
-	// Oldest is the age of the oldest message, rounded down to seconds. It is only valid with AgeKnown.
+	// Oldest is the age of the oldest message, rounded down to seconds. It is 0 without AgeKnown.
 	Oldest   time.Duration
 	AgeKnown bool
 }
@@ -110,12 +110,7 @@ func (p *Pace) Slow() bool {
 }
 
 // Oldest returns how long the target's oldest message had waited at the latest Look; 0 if that is unknown.
-func (p *Pace) Oldest() time.Duration {
-	if !p.look.AgeKnown {
-		return 0
-	}
-	return p.look.Oldest
-}
+func (p *Pace) Oldest() time.Duration { return p.look.Oldest }
 
 // Helps reports whether a move to the target shortens the wait of messages. The Look describes their own queue.
 // The target's oldest message must be at most half as old as theirs. A target that is behind itself takes only

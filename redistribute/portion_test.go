@@ -27,7 +27,7 @@ func (b *paceBench) deliver(n int) {
 func (b *paceBench) see(after float64, depth, age int) {
 	b.now = b.now.Add(time.Duration(after * float64(time.Second)))
 	b.Arrived(b.now) // as every reading of the run's state does
-	b.Observe(Look{At: b.now, Depth: depth, Readers: 1, Oldest: time.Duration(age) * time.Second, AgeKnown: age >= 0})
+	b.Observe(Look{At: b.now, Depth: depth, Readers: 1, Oldest: time.Duration(max(age, 0)) * time.Second, AgeKnown: age >= 0})
 }
 
 func TestPace_NextPortion(t *testing.T) {
@@ -122,6 +122,39 @@ func TestPace_BehindABacklog(t *testing.T) {
 	}
 }
 
+func TestPace_PortionInSeveralParts(t *testing.T) {
+	t.Parallel()
+	b := newPaceBench(time.Minute, 20, 0)
+	b.deliver(10)
+	b.now = b.now.Add(time.Second)
+	b.deliver(10)
+	if b.see(1, 0, -1); b.Allowance() != 47 {
+		t.Errorf("the rate counts from the first part: %+v", b.Pace)
+	}
+	b = newPaceBench(6*time.Second, 20, 0)
+	b.deliver(10)
+	b.see(1, 10, -1)
+	b.deliver(10)
+	if b.see(1, 0, -1); b.Allowance() != 40 {
+		t.Errorf("the looks count from the last part: %+v", b.Pace)
+	}
+}
+
+// Other senders have filled the target, and its reader has taken the portion all the same.
+func TestPace_TakenByAge_SetsANewBase(t *testing.T) {
+	t.Parallel()
+	b := newPaceBench(6*time.Second, 8, 0)
+	if NewPace(time.Minute).InTransit() {
+		t.Error("nothing was sent, and something is in transit")
+	}
+	b.deliver(8)
+	b.see(1, 50, 0)
+	b.deliver(16)
+	if b.see(1, 50, -1); b.Allowance() != 32 {
+		t.Errorf("%+v", b.Pace)
+	}
+}
+
 func TestPace_Helps(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -171,5 +204,16 @@ func TestPlan_PausedByItsTargets(t *testing.T) {
 	p.SawAt(now.Add(40*time.Second), paused("QM3 is slow"), nil)
 	if end := p.Finish(free, nil); !p.Over(now) || end.Outcome != Waiting || end.Reason != "QM3 is slow" {
 		t.Errorf("after a long pause: %+v", end)
+	}
+}
+
+func TestPlan_PausedWhileAReaderEmptiesTheQueue_Ends(t *testing.T) {
+	t.Parallel()
+	now := time.Unix(1_000_000, 0)
+	s := State{Depth: 9, Readers: 1, Ready: 1, ReadyKnown: true, BindShown: true, PausedUntil: now}
+	p, _ := Begin(now, Rules{Backlog: true}, s)
+	s.Depth, s.PausedUntil = 0, time.Time{}
+	if p.SawAt(now, s, nil); !p.Over(now) || p.Finish(s, nil).Outcome != Empty || p.Refused() != 0 {
+		t.Errorf("%+v", p)
 	}
 }

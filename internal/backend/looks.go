@@ -56,18 +56,14 @@ func (l *Looker) Look(ctx context.Context, queue string, likely func() []string)
 	}
 	l.demand[queue] = asked
 	maps.DeleteFunc(l.inquiries, func(_ string, in inquiry) bool { return asked.Sub(in.at) >= redistribute.LookInterval })
-	var newest inquiry
 	for name, in := range l.inquiries {
-		if ibmmq.Covers(name, queue) && in.at.After(newest.at) {
-			newest = in
+		if look, ok := in.looks[queue]; ibmmq.Covers(name, queue) {
+			return look, ok // a failure is not repeated any sooner
 		}
 	}
-	if newest.at.IsZero() {
-		name := l.nameFor(queue, likely)
-		newest = l.inquire(ctx, name)
-		l.inquiries[name] = newest // a failure is not repeated any sooner
-	}
-	look, ok := newest.looks[queue]
+	name := l.nameFor(queue, likely)
+	l.inquiries[name] = l.inquire(ctx, name)
+	look, ok := l.inquiries[name].looks[queue]
 	return look, ok
 }
 
@@ -106,7 +102,7 @@ func (l *Looker) inquire(ctx context.Context, name string) inquiry {
 		}
 		age, err := strconv.Atoi(strings.TrimSpace(row["MSGAGE"])) // blank without MONQ
 		in.looks[row["QUEUE"]] = Look{
-			At: in.at, Depth: depth, Readers: numberOrZero(row["IPPROCS"]), Oldest: time.Duration(age) * time.Second, AgeKnown: err == nil && age >= 0,
+			At: in.at, Depth: depth, Readers: numberOrZero(row["IPPROCS"]), Oldest: time.Duration(max(age, 0)) * time.Second, AgeKnown: err == nil && age >= 0,
 		}
 	}
 	return in

@@ -174,6 +174,7 @@ func TestPacedMove_LearnedPace_Ends(t *testing.T) {
 		"soon":             {func(*testing.T, *modelTarget) { time.Sleep(4 * time.Minute) }, true},
 		"much later":       {func(*testing.T, *modelTarget) { time.Sleep(6 * time.Minute) }, false},
 		"another max_wait": {func(t *testing.T, m *modelTarget) { m.strand(t, "Q", 0, time.Hour) }, false},
+		"a person's run":   {func(t *testing.T, m *modelTarget) { m.strand(t, "Q", 0, 0) }, true},
 		"the reader was away": {func(t *testing.T, m *modelTarget) {
 			m.change = func(r *Room) { r.Unserved = true }
 			m.strand(t, "Q", 1, time.Minute)

@@ -182,6 +182,15 @@ func TestTransfer_OwnBackouts_DoNotCount(t *testing.T) {
 	}
 }
 
+func TestTransfer_BackedOutBelowTheThreshold_MovesUnlessKept(t *testing.T) {
+	t.Parallel()
+	c := newFakeConn(1)
+	c.threshold, c.messages[0].BackoutCount = 2, 1
+	if res, err := NewMover(c, "QM1").Transfer(&api.TransferReq{From: "Q", To: "Q", Max: 50}); err != nil || len(res.Moved) != 1 {
+		t.Errorf("%+v, %v", res, err)
+	}
+}
+
 func TestTransfer_BackedOutAtCommit_ListsItsMessages(t *testing.T) {
 	t.Parallel()
 	c := newFakeConn(2)

@@ -34,13 +34,17 @@ func TestKill_MovesBesideAReader_NothingLostOrReadTwice(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	show := func(keyword string) int {
+	show := func(conn mqengine.Conn, keyword string) int {
 		text, err := proctest.Show(t.Context(), conn, "DISPLAY QLOCAL(DCQ1) "+keyword, keyword)
 		n, parseErr := strconv.Atoi(text)
 		if err != nil || parseErr != nil {
 			t.Fatalf("%s(%s): %v", keyword, text, err)
 		}
 		return n
+	}
+	target, err := w.qm[2].Dial(t.Context(), "watcher")
+	if err != nil {
+		t.Fatal(err)
 	}
 	reading, stopReading := context.WithCancel(t.Context())
 	defer stopReading()
@@ -49,11 +53,12 @@ func TestKill_MovesBesideAReader_NothingLostOrReadTwice(t *testing.T) {
 	kills := roundsOr(2)
 	w.run(t)
 	for round := range kills {
-		proctest.Catch(t, "a unit of work beside the reader", func() (bool, error) {
-			if show("CURDEPTH") < 500 {
+		arrived := show(target, "CURDEPTH")
+		proctest.Catch(t, "a unit of work beside the reader, after one that has arrived", func() (bool, error) {
+			if show(conn, "CURDEPTH") < 500 {
 				sent = append(sent, sendHere(t, conn, names(len(sent), 500, "m"))...)
 			}
-			return show("IPPROCS") == 2, nil
+			return show(target, "CURDEPTH") != arrived && show(conn, "IPPROCS") == 2, nil
 		})
 		pause(between(r, 0, 20*time.Millisecond))
 		if round%2 == 0 {
@@ -62,7 +67,7 @@ func TestKill_MovesBesideAReader_NothingLostOrReadTwice(t *testing.T) {
 			w.restart(t)
 		}
 	}
-	proctest.WaitFor(t, "a move after the last kill", func() (bool, error) { return show("CURDEPTH") < 100, nil })
+	proctest.WaitFor(t, "a move after the last kill", func() (bool, error) { return show(conn, "CURDEPTH") < 100, nil })
 	w.daemon.Stop(t)
 	stopReading()
 	here := <-read
