@@ -1,0 +1,21 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/httpapi"
+)
+
+func TestWriteStatusTable_NamesBackedOutMessages(t *testing.T) {
+	t.Parallel()
+	var b strings.Builder
+	s := httpapi.Status{QMgr: "QM2", Jobs: []httpapi.Job{{Queue: "PAY", Left: journal.Left{BackedOut: 1}}, {Queue: "ORDERS"}}}
+	if err := writeStatusTable(&b, &s, 200); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(b.String(), "1 message stays on PAY") || !strings.HasSuffix(b.String(), "situationd redistribute PAY\n") {
+		t.Error(b.String())
+	}
+}
