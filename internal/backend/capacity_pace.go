@@ -57,7 +57,7 @@ func (c *capacity) applyPace(t *target, report *Room) {
 	}
 	switch {
 	case !pace.Helps(c.source):
-		t.free, t.behind = 0, "the messages on "+t.qmgr+" have waited more than half as long as those here"
+		t.free, t.behind = 0, "the messages on "+t.qmgr+" have waited too long, compared with those here"
 	case c.besideReader && pace.MakesLate(c.source):
 		t.free, t.behind = 0, "the next message would be late on "+t.qmgr+", and the reader here may still get it in time"
 	case report.Polls: // it takes nothing until its next poll, and then everything

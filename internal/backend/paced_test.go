@@ -123,7 +123,7 @@ func TestPacedMove_Targets(t *testing.T) {
 	}{
 		"keeps up":        {30, func(*Room) {}, []int{1, 2, 4, 14, 39}, ""},
 		"half as old":     {32, func(r *Room) { waited(r); r.Polls = true }, []int{50, 10}, ""},
-		"older than that": {31, waited, nil, "more than half as long"},
+		"older than that": {31, waited, nil, "have waited too long"},
 		"earlier release": {30, func(r *Room) { r.Look = nil }, []int{50, 10}, ""},
 		"unserved":        {30, func(r *Room) { r.Unserved = true }, nil, "not served"},
 	} {
