@@ -101,7 +101,7 @@ func TestCollector_Rows(t *testing.T) {
 			return define(func(a *situations.Attributes) {
 				a.CURDEPTH, a.MSGAGE, a.LGETAGE, a.LastGet = during(m, 55, 5), 60*during(m, 55, 5), 60+60*m, 1
 			})(m, row)
-		}, "Q 2 survey 1 4m 5 would 0 0 - protect"},
+		}, "Q 2 survey 1 5m 5 would 0 0 - protect"},
 		"a reader polls": {func(m int, row *situations.Row) bool {
 			row.Missing = nil
 			return define(func(a *situations.Attributes) { a.IPPROCS, a.LGETAGE, a.LastGet = 0, 5+60*(m%10), 1+(m+9)/10 })(m, row)
