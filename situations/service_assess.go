@@ -123,9 +123,9 @@ func (a *assessment) detectStall(previous *assessment, sawGet bool, maxWait time
 	switch {
 	case before.at.IsZero():
 		a.activeAt = current.lastGetAt()
-	case sawGet && current.sinceGet >= 0:
-		a.activeAt = current.at.Add(-current.sinceGet)
-	case sawGet, connects, before.getDisabled, previous.state == StateBehind && current.movedSince(before):
+	case sawGet:
+		a.activeAt = current.at.Add(-max(current.sinceGet, 0))
+	case connects, before.getDisabled, previous.state == StateBehind && current.movedSince(before):
 		a.activeAt = current.at
 	}
 	// If the daemon took the messages, their absence proves nothing about the reader.
@@ -133,7 +133,7 @@ func (a *assessment) detectStall(previous *assessment, sawGet bool, maxWait time
 	patience := a.patience(maxWait)
 	abandoned := current.readers == 0 && !a.Polling && !current.triggered
 	switch {
-	case !current.monitored, maxWait == 0, sawGet, connects, vanished, current.getDisabled:
+	case !current.monitored, maxWait == 0, sawGet, connects, vanished:
 		a.Stalled = false
 	case a.wait >= patience && (abandoned || current.at.Sub(a.activeAt) >= patience):
 		a.Stalled = true
@@ -145,7 +145,7 @@ func (a *assessment) detectStall(previous *assessment, sawGet bool, maxWait time
 func (a *assessment) findReason(sawGet bool, maxWait time.Duration) serviceReason {
 	current := &a.latest
 	switch {
-	case current.getDisabled && !sawGet:
+	case current.getDisabled:
 		return reasonGetDisabled
 	case a.Stalled && current.readers > 0:
 		return reasonHungReader
@@ -161,7 +161,7 @@ func (a *assessment) findReason(sawGet bool, maxWait time.Duration) serviceReaso
 		return reasonSeldomPoll
 	case current.triggered:
 		return reasonTriggered
-	case current.readers > 0 && !current.getDisabled:
+	case current.readers > 0:
 		return reasonReaderOpen
 	case sawGet:
 		return reasonRecentGet
@@ -180,9 +180,6 @@ func (a *assessment) isBusy(maxWait time.Duration) bool {
 	return a.wait >= maxWait/4 || a.polls || a.samplesUntilSteady > 0
 }
 
-// isOverdue reports whether messages have waited so long that the rule must act at once.
-func (a *assessment) isOverdue() bool { return a.old && !a.state.isServed() }
-
 // hasJustStalled implements standing.newStall.
 func (a *assessment) hasJustStalled(maxWait time.Duration) bool {
 	return a.reason == reasonHungReader && a.latest.at.Sub(a.activeAt) < maxWait-maxWait/4
@@ -191,8 +188,6 @@ func (a *assessment) hasJustStalled(maxWait time.Duration) bool {
 // service returns the state in the words of earlier releases.
 func (a *assessment) service() Service {
 	switch {
-	case a.state == "":
-		return ServiceUnknown
 	case a.state.isServed():
 		return ServiceServed
 	case a.old:
@@ -205,5 +200,5 @@ func (a *assessment) service() Service {
 // could still be moved within maxWait. They can only be moved while the reader is away, and scheduled samples
 // may miss these gaps.
 func (a *assessment) needsFasterSampling(maxWait time.Duration) bool {
-	return a.isOverdue() && a.samplesUntilSteady > 0 && a.wait < maxWait
+	return a.old && a.samplesUntilSteady > 0 && a.wait < maxWait
 }

@@ -46,6 +46,9 @@ func TestAssess(t *testing.T) {
 		{"a loop of backouts", "1/1/10/9g 1/1/20/19g 1/1/30/29g 1/1/40/39g", "ok busy behind behind"},
 		{"a reader returns to a backlog", "0/10/40 1/35/50 1/20/50g", "ABANDONED behind behind"},
 		{"a full queue's reader hangs", "1/0/0g 1/99/9 1/99/19 1/99/29 1/99/39", "ok ok busy busy HUNG"},
+		{"a reader has never got a message", "1/3/40n", "HUNG"},
+		{"a new reader has its time", "0/3/40x4 1/3/50x4", "ABANDONEDx4 behindx3 HUNG"},
+		{"MONQ is turned off", "1/3/40n 1/3", "HUNG busy"},
 		{"a get ends a stall", "1/2/10 1/4/20 1/6/30 1/5/35g", "ok busy HUNG behind"},
 		{"so does a new connection", "1/2/20 1/6/30 1/6/40 0/0/0m 1/0/0", "busy behind HUNG NONE busy"},
 		{"so does expiry", "1/2/20 1/6/30 1/6/40 1/0/0", "busy behind HUNG ok"},
@@ -60,8 +63,15 @@ func TestAssess(t *testing.T) {
 		{"without QTIME an old message is a backlog", "1/2/900g 1/2/910g", "behindx2"},
 		{"without a get an old message is no leftover", "1/2/10/0 1/2/20/0 1/2/30/0", "ok busy HUNG"},
 		{"the mover makes no leftovers", "1/3/30/20g 1/1/40/0m 1/1/50/0", "behindx3"},
+		{"nor after a restart of the daemon", "1/1/900/0m", "HUNG"},
+		{"the mover's QTIME does not end them", "1/3/900/0g 1/2/910/40m 1/2/920/40x4", "okx6"},
+		{"a reader's does", "1/9/900/0g 1/8/910/20g 1/7/920/99g 1/6/930/99g", "ok ok busy behind"},
+		{"leftovers expire while new messages wait", "1/2/900/0g 1/2/5/0 1/2/15/0 1/2/25/0 1/2/35/0", "ok ok busy busy HUNG"},
+		{"a message in hand does not wait", "1/0/99u", "ok"},
+		{"a put on a queue that was never read", "1/1/40Un", "ok"},
 		{"uncommitted puts", "1/0/0 1/1/5U 1/5/15U 1/9/25U 1/14/35U 1/14/45U 1/0/0", "okx7"},
 		{"they wait from their commit", "1/0/0 1/9/5U 1/9/15U 1/9/25U 1/9/35", "okx5"},
+		{"a batch in hand is no put", "1/0/1guuu 1/1/11uuu 1/2/21uuu 1/3/31uuu", "ok ok busy HUNG"},
 		{"a message in hand is no put", "1/0/1gu 1/1/11u 1/1/21u 1/1/31u", "ok ok busy HUNG"},
 
 		{"a polling reader in a quiet time", "0/0/0 0/0/0g 0/0/0x9 0/1/12", "NONE busyx11"},
@@ -78,10 +88,22 @@ func TestAssess(t *testing.T) {
 		{"nor is a visit without work", "1/0/0 0/0/0x2 1/0/0 0/0/0", "ok NONEx2 busy NONE"},
 		{"one poll lasts long", "0/0/0 0/0/0g 1/1/0gx8 0/0/0", "NONE busyx7 okx2 busy"},
 		{"a polling reader stays on the empty queue", "0/0/0 0/0/0g 1/0/0x3 0/0/0", "NONE busyx3 ok NONE"},
+		{"two samples meet a poll of the empty queue", "0/0/0 0/0/0g 1/0/0x2 0/0/0", "NONE busyx4"},
+		{"its messages expire", "0/0/0 0/0/0g 0/2/15 0/4/25 0/6/35 0/0/0", "NONE busyx3 MISSEDx2"},
+		{"it leaves old messages", "0/0/0 0/0/0g 0/5/25g 0/6/35", "NONE busyx2 behind"},
+		{"the period counts from the get", "0/0/0g 0/1/9 0/2/19 0/3/29 0/0/0G 0/1/9 0/2/19 0/3/29 0/4/39", "NONEx4 busyx4 MISSED"},
+		{"so does the wait for the next", polled45 + "0/1/9 0/2/19 0/3/29 0/1/8G 0/2/18 0/3/28 0/4/38 0/5/48", "NONEx4 busyx8 MISSED"},
+		{"waiting messages lengthen the period", "0/0/0 0/0/0gx2 0/1/9 0/2/19 0/0/0g 0/1/9 0/2/19 0/3/29 0/3/32", "NONE busyx9"},
+		{"an outage does not for long", "0/1/30x9 0/0/0gx2 0/1/15 0/2/25 0/3/35", "ABANDONEDx9 busyx4 MISSED"},
+		{"a visit after an outage is no poll", "0/1/30x9 1/1/99g 0/0/0g 0/0/0", "ABANDONEDx9 behind busy NONE"},
+		{"no polling without LGETTIME", "0/9/1n 0/4/1n 0/4/1n", "NONE busy NONE"},
+		{"MONQ is turned off for a polling reader", "0/0/0 0/0/0g 0/0", "NONE busy NONE"},
 		{"GET is disabled for a polling reader", "0/0/0 0/0/0g 0/0/0d", "NONE busy DISABLED"},
 		{"no polling without MONQ", "0/5 0/0 0/0", "NONE busy NONE"},
 
 		{"a trigger has max_wait", "0/0/0t 0/5/15t 0/5/25t 0/5/35t 0/5/45t 0/9/60t 0/0/0mt", "ok busyx4 IDLE ok"},
+		{"a triggered reader does not poll", "0/0/0t 0/0/0gt 0/0/0t", "okx3"},
+		{"it leaves old messages", "0/5/55gt 0/6/65t", "busy behind"},
 		{"a depth trigger", "0/4/900tbx8 0/5/980t", "okx9"},
 	} {
 		var got []string
@@ -91,5 +113,21 @@ func TestAssess(t *testing.T) {
 		if got, want := strings.Join(got, " "), strings.Join(expandSeries(tc.want), " "); got != want {
 			t.Errorf("%s: %s\n got %s\nwant %s", tc.name, tc.samples, got, want)
 		}
+	}
+}
+
+func TestAssess_ALastingReaderLeavesNothingToStore(t *testing.T) {
+	t.Parallel()
+	all := assessAll(t, "1/3/5g 0/0/0 1/1/0gx8")
+	if first, last := all[2].storedFindings, all[len(all)-1].storedFindings; !first.Brief || last != (storedFindings{}) {
+		t.Errorf("the findings are %+v, and in the end %+v", first, last)
+	}
+}
+
+func TestAssess_OnlyAPollingReaderPollsTooSeldom(t *testing.T) {
+	t.Parallel()
+	polls, returned := assessAll(t, "0/1/30x9 0/0/0g")[9], assessAll(t, "0/1/30x9 1/0/0g")[9]
+	if !polls.pollsTooSeldom(time.Minute) || polls.pollsTooSeldom(0) || returned.pollsTooSeldom(time.Minute) {
+		t.Errorf("%+v\n%+v", polls.storedFindings, returned.storedFindings)
 	}
 }

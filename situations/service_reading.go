@@ -23,24 +23,23 @@ type queueReading struct {
 }
 
 var (
-	readingBits    = queueTable.bitsOf("IPPROCS", "CURDEPTH")
-	getBit         = queueTable.bitsOf("GET")
-	uncommittedBit = queueTable.bitsOf("UNCOM")
-	ageBit         = queueTable.bitsOf("MSGAGE")
-	getAgeBit      = queueTable.bitsOf("LGETAGE")
-	queueTimeBit   = queueTable.bitsOf("QTIME")
+	readingBits  = queueTable.bitsOf("IPPROCS", "CURDEPTH")
+	getBit       = queueTable.bitsOf("GET")
+	ageBit       = queueTable.bitsOf("MSGAGE")
+	getAgeBit    = queueTable.bitsOf("LGETAGE")
+	queueTimeBit = queueTable.bitsOf("QTIME")
 	// assessedBits are all attributes that a reading uses.
-	assessedBits = readingBits | getBit | uncommittedBit | ageBit | getAgeBit | queueTimeBit
+	assessedBits = readingBits | getBit | queueTable.bitsOf("UNCOM") | ageBit | getAgeBit | queueTimeBit
 )
 
 // readQueueValues takes a reading from the loaded row. It fails if the readers or the depth are unknown.
 func readQueueValues(e *evaluation, at time.Time) (queueReading, bool) {
-	if e.table != queueTable || e.missing&readingBits != 0 {
+	if e.missing&readingBits != 0 {
 		return queueReading{}, false
 	}
 	a, row := e.attrs, e.row
 	r := queueReading{
-		at: at, readers: a.IPPROCS, depth: a.CURDEPTH, sinceGet: -1, queueTime: -1,
+		at: at, readers: a.IPPROCS, depth: a.CURDEPTH, uncommitted: a.UNCOM, sinceGet: -1, queueTime: -1,
 		triggered: row.CanTrigger(), belowTriggerDepth: row.BelowTriggerDepth,
 		getDisabled: e.missing&getBit == 0 && a.GET == Disabled,
 		monitored:   e.missing&ageBit == 0, oldestAge: time.Duration(a.MSGAGE) * time.Second,
@@ -48,13 +47,10 @@ func readQueueValues(e *evaluation, at time.Time) (queueReading, bool) {
 	if row.Type == "QALIAS" { // an alias for senders may forbid gets while readers open the base queue
 		r.getDisabled = row.BaseGetDisabled
 	}
-	if e.missing&uncommittedBit == 0 {
-		r.uncommitted = a.UNCOM
-	}
 	if r.monitored && e.missing&getAgeBit == 0 {
 		r.sinceGet, r.lastGet = time.Duration(a.LGETAGE)*time.Second, a.LastGet
 	}
-	if r.monitored && e.missing&queueTimeBit == 0 {
+	if e.missing&queueTimeBit == 0 {
 		r.queueTime = time.Duration(a.QTIME) * time.Microsecond
 	}
 	if row.Moved != 0 {
@@ -88,22 +84,23 @@ func (r *queueReading) lastGetAt() time.Time {
 	return time.Time{}
 }
 
-// committed returns the depth without uncommitted puts. UNCOM also counts gets. So if the oldest message was
-// there at the last get, each reader is assumed to have one message in hand.
+// committed returns the depth without uncommitted puts. UNCOM also counts gets, which the depth lacks.
 func (r *queueReading) committed() int {
-	puts := r.uncommitted
-	if r.monitored && r.sinceGet >= 0 && r.oldestAge+ageRounding >= r.sinceGet {
-		puts = max(puts-r.readers, 0)
+	switch {
+	case r.uncommitted > r.depth: // a reader has a batch in hand
+		return r.depth
+	case r.sinceGet >= 0 && r.oldestAge+ageRounding >= r.sinceGet: // each reader may have one message in hand
+		return r.depth - max(r.uncommitted-r.readers, 0)
 	}
-	return max(r.depth-puts, 0)
+	return r.depth - r.uncommitted
 }
 
 // leastWeight is the divisor of the least share that one message is assumed to have in QTIME's average.
 const leastWeight = 8
 
-// showsOvertaking reports whether the last get passed over a message that was at least minAge old. A reader that
-// takes messages in order got one that had waited longer still, and QTIME would show that.
-func (r *queueReading) showsOvertaking(minAge time.Duration) bool {
+// showsOvertaking reports whether the last get passed over the oldest message, while QTIME is below limit. A reader
+// that takes messages in order got one that had waited longer still, and QTIME would show that.
+func (r *queueReading) showsOvertaking(limit time.Duration) bool {
 	ageAtGet := r.oldestAge - r.sinceGet
-	return r.queueTime >= 0 && !r.lastGetAt().IsZero() && ageAtGet >= minAge && r.queueTime < min(minAge, (ageAtGet-ageRounding)/leastWeight)
+	return r.queueTime >= 0 && !r.lastGetAt().IsZero() && r.queueTime < min(limit, (ageAtGet-ageRounding)/leastWeight)
 }

@@ -1,6 +1,7 @@
 package situations
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
@@ -26,7 +27,10 @@ func TestAvailability_ComparesInstances(t *testing.T) {
 		{StateUnserved, "allow_last: true", dead, ". . L !"},
 		{StateKeepsUp, "", stalls, ". . . L! ! !"},
 		{"", "", stalls, ". . . L! ! !"},
-		{StateBusy, "", stalls, ". . . Ls! s! !"},
+		{StateBusy, "", stalls + " 1/5/55m", ". . . Ls! s! ! !"},
+		{StateBusy, "", "1/0/0gx7 0/1/5x2", ".x8 L"},
+		{StateKeepsUp, "", "0/0/0 0/0/0g 0/9/30g 0/5/20g 0/5/20g", ". . L! ! R"},          // a polling reader never keeps up
+		{StateKeepsUp, "", "0/0x2 1/0x3 0/0x2 1/9/30g 1/0/0gx4", ". L . R . . L ! !x3 R"}, // a backlog does not end the relapses
 		{StateKeepsUp, "", slow, ". L!"},
 		{StateBusy, "", slow, ". ."},
 		{StateBusy, "allow_last: true", slow, ". ."},
@@ -96,6 +100,11 @@ func TestAvailability_SamplesWhenABacklogIsDue(t *testing.T) {
 		{"redistribute: true", "1/5/23g", StateKeepsUp, 0},
 		{"redistribute: true", "0/5/30", StateKeepsUp, 2 * time.Second},
 		{"redistribute: true", "0/5/30", StateUnserved, 0},
+		{"redistribute: true", "0/5/60", StateKeepsUp, 0},
+		{"redistribute: true", "0/5/10", StateKeepsUp, 0},
+		{"redistribute: true", "1/5/30g", StateKeepsUp, 0},
+		{"redistribute: true, observe: true", "0/5/30", StateKeepsUp, 0},
+		{"", "0/5/30", StateKeepsUp, 0},
 	} {
 		b := newOutageBench(t, 2, tc.keys)
 		b.other.Peer = reporting(tc.other)
@@ -119,6 +128,9 @@ func TestHasBetterInstance_IgnoresInstancesThatGetNoMessages(t *testing.T) {
 		if !hasBetter(StateUnserved) {
 			t.Fatal("an instance whose daemon reports counts, also if the channel from here is down")
 		}
+		if row.Instances[1].Reachable, row.Instances[1].Peer = true, (PeerReport{}); !hasBetter(StateUnserved) {
+			t.Fatal("an instance without a report counts while it can be reached")
+		}
 		if edit(&row.Instances[1]); hasBetter(StateUnserved) {
 			t.Errorf("%s: the instance counts as better", name)
 		}
@@ -140,12 +152,83 @@ func TestInstance_ServiceStateOfEarlierReleases(t *testing.T) {
 		{ServiceReport{Service: ServiceBehind}, 1, StateBehind},
 		{ServiceReport{Service: ServiceBehind}, 0, StateUnserved},
 		{ServiceReport{Service: ServiceUnserved}, 0, StateUnserved},
+		{ServiceReport{Service: ServiceUnserved}, 1, StateUnserved},
+		{ServiceReport{Service: ServiceBehind, Growing: true}, 1, StateBehind},
 		{ServiceReport{}, 0, StateBusy},
 	} {
 		in := Instance{Readers: tc.readers, ReadersKnown: true, Peer: PeerReport{ServiceReport: tc.report, Known: true}}
 		if got := in.ServiceState(); got != tc.want {
 			t.Errorf("%+v with %d readers is %s, want %s", tc.report, tc.readers, got, tc.want)
 		}
+	}
+}
+
+// The sample logs of c6d1481 have only the readers of other instances.
+func TestInstance_ServiceStateFromReaders(t *testing.T) {
+	t.Parallel()
+	for readers, want := range []ServiceState{StateUnserved, StateBusy} {
+		if got := (&Instance{Readers: readers, ReadersKnown: true}).ServiceState(); got != want {
+			t.Errorf("%d readers: %s", readers, got)
+		}
+	}
+}
+
+func TestAvailability_CatchingUp(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "")
+	b.other.Peer = reporting(StateKeepsUp)
+	for _, step := range []struct {
+		samples string
+		want    Verdict
+	}{{"1/9/30g 1/5/20g", Hold}, {"1/0/0gx2 1/5/20g", False}} {
+		if b.play(step.samples); b.evaluator.slots[0].items[0].verdict != step.want {
+			t.Errorf("after %s the verdict is not %v", step.samples, step.want)
+		}
+	}
+	b.other.Peer = reporting(StateBusy)
+	b.want("1/9/60g", "Lk!")
+	if got := b.evaluator.explain(b.evaluator.slots[0].items[0], b.at).Parts[0].Values; !strings.HasSuffix(got, sparedNoneKeepsUp) {
+		t.Errorf("explanation: %s", got)
+	}
+	b.other.Peer = reporting(StateKeepsUp)
+	b.want("1/5/20g", "R") // it was never lowered
+}
+
+func TestAvailability_SparesOnlyWhatItJudges(t *testing.T) {
+	t.Parallel()
+	b := newEvaluatorBench(t, "version: 2\nsituations:\n  - availability: {queue: Q, by: put}\n")
+	if why := b.evaluator.live[0].whySpared(StateUnserved, false, false); why != "" {
+		t.Errorf("the guards of put decide, not the rule: %s", why)
+	}
+	if why := b.evaluator.spared(Key{Situation: "gone", Queue: "Q"}); why != "" {
+		t.Errorf("an unknown item is spared: %s", why)
+	}
+}
+
+func TestAvailability_IgnoredAgesDoNotMakeBusy(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "behind: ignore")
+	if b.play("1/0/0"); b.evaluator.service("Q").State != StateKeepsUp {
+		t.Errorf("report: %+v", b.evaluator.service("Q"))
+	}
+}
+
+func TestAvailability_LeftoversSurviveARestart(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "")
+	b.want("1/2/900/0g 1/2/910/0x5", ".x6")
+	b.restart()
+	b.want("1/3/999", ".")
+}
+
+func TestAvailability_TheEarliestRecheckCounts(t *testing.T) {
+	t.Parallel()
+	run, s := tickRun{evaluator: &evaluator{}}, &liveSituation{tickInterval: sampleGap}
+	for _, after := range []time.Duration{7, 3, 5} {
+		run.recheck(s, after*time.Second)
+	}
+	if run.recheckAfter != 3*time.Second {
+		t.Errorf("the next sample comes after %v", run.recheckAfter)
 	}
 }
 
@@ -169,6 +252,14 @@ func TestAvailability_Trials(t *testing.T) {
 		{"a sample met a poll of the empty queue", moves, "0/0/0 1/0/0 0/0/0x32", ". . . L LM! !x28 t!"},
 		{"a lasting reader has died", moves, "1/0/0gx7 0/0/0x70", ".x8 L LM! !x67"},
 		{"an idle reader has died", moves, "1/0/0 0/0/0x70", ". . L LM! !x67"},
+		{"GET is disabled on trial", "", hangs + "1/6/99x7 1/6/99d", lowered + "!x6 t! !"},
+		{"a message comes late in the trial", "", hangs + "1/0/0m 1/0/0x10 1/1/5 1/1/15 1/1/25 1/1/35", lowered + "!x6 t!x8 !"},
+		{"MONQ is turned off on trial", moves, "0/0/0x33 0/0", ". L . LM! !x27 t!x2 !"},
+		{"a polling reader stays on trial until it gets", "", "0/0/0 0/0/0g 0/0/0x3 0/3/35 0/0/0x20", ".x5 L! !x6 t!x14"},
+		{"it has its period", "", "0/0/0g 0/0/0x3 0/0/0g 0/0/0x4 0/3/45 0/0/0x7 0/1/9 0/1/19 0/1/29 0/1/39 0/1/49", ". L . ! ! R .x3 L! !x6 t!x5 !"},
+		{"no trial while its messages wait", "", "0/0/0 0/0/0g 0/0/0x3 0/3/35x20", ".x5 L! !x19"},
+		{"no trial while unmovable messages wait", moves, "0/1/99x40", "LM! !x39"},
+		{"no trial while GET is disabled", moves, "0/0/0dx40", ". L . LM! !x36"},
 		{"no trial without moving", "", "0/0/0x70", ". L . !x67"},
 		{"no trial without ages", moves + ", behind: ignore", "0/0/0x70", ". L . LM! !x66"},
 		{"no trial without MONQ", moves, "0/0x70", ". L . LM! !x66"},
@@ -185,6 +276,9 @@ func TestAvailability_TrialSurvivesARestart(t *testing.T) {
 	b := newOutageBench(t, 2, "")
 	b.want("1/0/0g 1/2/10 1/4/20 1/6/30 1/6/99x3", ". . . L! !x3")
 	b.restart()
+	if why := b.evaluator.spared(b.evaluator.key(b.evaluator.live[0], "Q")); why != "" {
+		t.Errorf("before the first sample: %s", why)
+	}
 	b.want("1/6/99x4", "!x3 t!")
 	b.restart()
 	b.want("1/8/99x4", "t!x3 !")
@@ -201,4 +295,16 @@ func TestAvailability_BesideAPollingReader(t *testing.T) {
 	b.other.Peer.Polls = true
 	b.want("0/1/5 0/2/15 0/3/25 0/4/35 0/5/45 0/6/55 0/7/65", ". Lt t LMt! t! t! !")
 	b.want("0/0/0m 0/0/0x11", "!x11 t!")
+	b.want("0/1/65x40", "!x40") // no trial while messages wait
+
+	died := newOutageBench(t, 2, "redistribute: true")
+	died.other = b.other
+	died.want("1/0/0gx7 0/0/0x3", ".x8 L LM!")
+}
+
+func TestAvailability_TrialsComeAtLeastTwiceAnHour(t *testing.T) {
+	t.Parallel()
+	if short, long := doubled(time.Minute, maxDoublings), doubled(time.Hour, 3); short != 30*time.Minute || long != time.Hour {
+		t.Errorf("a minute grows to %v, and an hour to %v", short, long)
+	}
 }

@@ -11,12 +11,12 @@ import (
 
 const sampleGap = 10 * time.Second
 
-// parseReading reads "READERS/DEPTH/MSGAGE/QTIME" and flags: g for a get since the last sample, m for a run of the
-// mover, d for GET(DISABLED), t for a trigger, b for a depth below TRIGDPTH, u for one uncommitted message and U
-// for all. A reading without MSGAGE has no MONQ.
+// parseReading reads "READERS/DEPTH/MSGAGE/QTIME" and flags: g for a get a second ago and G for one nine seconds
+// ago, n for no known get, m for a run of the mover, d for GET(DISABLED), t for a trigger, b for a depth below
+// TRIGDPTH, u for one uncommitted message and U for all. A reading without MSGAGE has no MONQ.
 func parseReading(t *testing.T, text string, before *queueReading) queueReading {
 	t.Helper()
-	numbers := strings.Split(strings.TrimRight(text, "gmdtbuU"), "/")
+	numbers := strings.Split(strings.TrimRight(text, "gGnmdtbuU"), "/")
 	number := func(i int) int {
 		n, err := strconv.Atoi(numbers[i])
 		if err != nil {
@@ -39,8 +39,13 @@ func parseReading(t *testing.T, text string, before *queueReading) queueReading 
 	if r.monitored = len(numbers) > 2; r.monitored {
 		r.oldestAge = time.Duration(number(2)) * time.Second
 		r.sinceGet, r.lastGet = max(before.sinceGet, 0)+sampleGap, max(before.lastGet, 1)
-		if has("g") || has("m") {
+		switch {
+		case has("g"), has("m"):
 			r.sinceGet, r.lastGet = time.Second, r.lastGet+1
+		case has("G"):
+			r.sinceGet, r.lastGet = 9*time.Second, r.lastGet+1
+		case has("n"):
+			r.sinceGet = -1
 		}
 	}
 	if len(numbers) > 3 {
@@ -71,6 +76,9 @@ func (b *outageBench) row(r *queueReading) Row {
 	row := Row{
 		Queue: "Q", Base: "Q", Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true, OnDemand: r.triggered, BelowTriggerDepth: r.belowTriggerDepth,
 		Instances: []Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true, ClwlPrty: 5}, b.other},
+	}
+	if r.getDisabled {
+		env.GET = Disabled
 	}
 	if r.monitored {
 		env.MSGAGE, env.LGETAGE, env.LastGet = int(r.oldestAge.Seconds()), int(r.sinceGet.Seconds()), r.lastGet
@@ -164,7 +172,10 @@ func TestAvailability_Stages(t *testing.T) {
 func TestAvailability_IntentsAndService(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, 2, "max_wait: 1m, redistribute: {address: true, confirm: peer}")
-	b.play("1/1/1g 1/2/1g 1/3/1g")
+	if b.play("1/1/1g 1/2/1g"); b.evaluator.service("Q").Growing {
+		t.Error("one rise is no backlog")
+	}
+	b.play("1/3/1g")
 	if got := b.evaluator.service("Q"); got != (ServiceReport{Service: ServiceServed, State: StateKeepsUp, Growing: true, Unsteady: true}) {
 		t.Errorf("a growing queue: %+v", got)
 	}
@@ -181,6 +192,24 @@ func TestAvailability_IntentsAndService(t *testing.T) {
 	}
 	if got := b.evaluator.explain(b.evaluator.slots[0].items[0], b.at).Parts[0].Values; got != "unserved: the oldest message has waited 31s, and no application reads" {
 		t.Errorf("explanation: %s", got)
+	}
+}
+
+// The zero in place of a value that could not be read is no evidence, for an outage or for its end.
+func TestAvailability_UnknownValuesDecideNothing(t *testing.T) {
+	t.Parallel()
+	for _, attribute := range []string{"IPPROCS", "CURDEPTH"} {
+		b := newOutageBench(t, 2, "alert: never")
+		hide := func(row *Row) { row.Missing = append(row.Missing, attribute) }
+		b.edit = hide
+		b.want("0/0x4", ".x4")
+		b.edit = nil
+		b.want("0/0x2", ". L")
+		b.edit = hide
+		b.want("1/0x4", ".x4")
+		if got := b.evaluator.service("Q"); got.State != "" || got.Service != ServiceUnknown {
+			t.Errorf("without %s the report is %+v", attribute, got)
+		}
 	}
 }
 

@@ -239,7 +239,7 @@ func (t *tickRun) nextIdleState(it *item, settings *machineSettings, before *Sta
 	}
 	overdue := state.outage.overdue
 	if s.checksService() && in.verdict == True {
-		if tracker.newest.isOverdue() {
+		if tracker.newest.old {
 			settings.openAfter, overdue = Persistence{Samples: 1}, true
 		}
 		// The tolerance covers an interval that does not divide overdueAfter exactly.
@@ -250,15 +250,12 @@ func (t *tickRun) nextIdleState(it *item, settings *machineSettings, before *Sta
 	if !leverChanged {
 		after.relapses = after.relapses.afterEdge(result.edge, after.Phase, in.at, s.FlapMemory)
 	}
-	if result.edge == EdgeOpen && s.checksService() && tracker.newest.state == StateBehind {
+	if result.edge == EdgeOpen && tracker.newest.state == StateBehind {
 		after.relapses = relapses{} // a reader that is only behind has not failed
 	}
 	after.outage = outage{}
 	if s.checksService() {
-		after.outage = outage{findings: tracker.newest.storedFindings, overdue: overdue && after.isOpen()}
-		if after.isOpen() {
-			after.outage.trial = tracker.trial
-		}
+		after.outage = outage{findings: tracker.newest.storedFindings, trial: tracker.trial, overdue: overdue && after.isOpen()}
 		if after.Phase != Inactive {
 			after.outage.lastReader = tracker.lastReader
 		}
@@ -332,8 +329,8 @@ func (it *item) explainOutage() []Part {
 		result = True
 	}
 	values := string(cmp.Or(a.state, "unknown")) + ": " + a.String()
-	if tracker := it.existingTracker(); tracker != nil && tracker.spared != "" && !a.state.isServed() && a.state != "" {
-		values += "; " + tracker.spared
+	if spared := it.serviceStatus().Spared; spared != "" {
+		values += "; " + spared
 	}
 	return []Part{{Text: it.situation.Formula.source, Values: values, Result: result}}
 }

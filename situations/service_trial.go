@@ -85,7 +85,6 @@ func (t *serviceTracker) judgeTrial(maxWait time.Duration, likelyPolls bool) {
 		patience = maxWait
 	}
 	switch {
-	case a.state.isServed(): // the item clears
 	case min(a.wait, current.at.Sub(t.noNewMessagesAt)) >= patience, !tr.Connected && a.wait >= patience:
 		*tr = trial{Since: current.at.UnixNano(), Failures: min(tr.Failures+1, maxDoublings)}
 	case a.waiting < tr.Waiting, current.getDisabled, !current.monitored, tr.Connected && current.readers == 0:
