@@ -66,7 +66,8 @@ func (l *Left) BackedOutNote(queue string) string {
 		return ""
 	}
 	return wording.CountAs(l.BackedOut, "message stays", "messages stay") + " on " + queue +
-		" after a backout by a reader, and may end the next reader too; to move them anyway: situationd redistribute " + queue
+		" after a backout by a reader, and may end the next reader too; to move " + wording.Agree(l.BackedOut, "it", "them") +
+		" anyway: situationd redistribute " + queue
 }
 
 // Astray counts the movable messages that have not arrived: refused, dead letters, or in transit.

@@ -293,7 +293,7 @@ func describeMove(j *actions.Job) string {
 		if j.Remaining == 0 {
 			return fmt.Sprintf("Moved %s.", pluralize(j.Moved, "message"))
 		}
-		return fmt.Sprintf("Moved %s; %s stay.", pluralize(j.Moved, "message"), formatCount(j.Remaining))
+		return fmt.Sprintf("Moved %s; %s %s.", pluralize(j.Moved, "message"), formatCount(j.Remaining), wording.Agree(j.Remaining, "stays", "stay"))
 	}
 	text := fmt.Sprintf("Moving the waiting messages: %s of %s", formatCount(j.Moved), formatCount(j.Moved+j.Remaining))
 	if j.Rate > 0 && j.Remaining > 0 {
