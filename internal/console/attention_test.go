@@ -157,6 +157,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			service(situations.ServiceStatus{State: situations.StateUnserved, Late: true})(f)
 			ran(actions.Job{State: actions.RunMoving})(f)
 		}, needsYou, "they have waited longer than max_wait"},
+		{"the reader may hold the late message", backlog, 5, connected(situations.ServiceStatus{State: situations.StateUnserved, Late: true}), needsYou, "the oldest, which the reader may hold"},
 		{"the backlog cannot be got", backlog, 5, func(f *Facts) {
 			connected(hangs)(f)
 			ran(actions.Job{State: "reader", Reason: "exclusive input"})(f)

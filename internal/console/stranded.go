@@ -47,6 +47,9 @@ type moveOutlook struct {
 func (o moveOutlook) obstacle() *stranding {
 	out := o.obstacleToMove()
 	if out == nil && o.it.Service.Late && o.it.Phase == situations.Open && o.snap.At.Sub(o.it.Opened) >= o.it.rule.Schedule.Interval(o.snap.At) {
+		if env, _ := envOf(o.it.row); env.IPPROCS > 0 { // MSGAGE includes a message that the reader has got under syncpoint
+			return &stranding{why: "the oldest, which the reader may hold, has waited longer than max_wait; the others move as fast as other instances take them"}
+		}
 		return &stranding{why: "they have waited longer than max_wait, and can move only as fast as other instances take them"}
 	}
 	return out
