@@ -89,16 +89,16 @@ const (
 )
 
 // whySpared returns the reason why an instance must not be lowered, or "".
-func (s *Situation) whySpared(state ServiceState, onTrial, hasBetter bool) string {
+func (s *Situation) whySpared(local standing, onTrial, hasBetter bool) string {
 	lower := &s.Actions[0]
 	switch {
 	case onTrial:
 		return sparedOnTrial
 	case hasBetter:
 		return ""
-	case state != StateUnserved:
+	case local.state != StateUnserved:
 		return sparedNoneKeepsUp
-	case lower.Verb != VerbPriority, s.Guard.AllowsLast(lower): // the guards of put and rank are stricter
+	case lower.Verb != VerbPriority && !local.newStall, s.Guard.AllowsLast(lower): // put and rank need a served witness anyway
 		return ""
 	}
 	return sparedNoneServed

@@ -197,8 +197,11 @@ func TestAvailability_CatchingUp(t *testing.T) {
 func TestAvailability_SparesOnlyWhatItJudges(t *testing.T) {
 	t.Parallel()
 	b := newEvaluatorBench(t, "version: 2\nsituations:\n  - availability: {queue: Q, by: put}\n")
-	if why := b.evaluator.live[0].whySpared(StateUnserved, false, false); why != "" {
+	if why := b.evaluator.live[0].whySpared(standing{state: StateUnserved}, false, false); why != "" {
 		t.Errorf("the guards of put decide, not the rule: %s", why)
+	}
+	if b.evaluator.live[0].whySpared(standing{state: StateUnserved, newStall: true}, false, false) == "" {
+		t.Error("the guards of put cannot know that a stall is shared")
 	}
 	if why := b.evaluator.spared(Key{Situation: "gone", Queue: "Q"}); why != "" {
 		t.Errorf("an unknown item is spared: %s", why)

@@ -150,7 +150,7 @@ func (t *tickRun) serviceVerdict(it *item, known bool) Verdict {
 	case catchesUp:
 		return Hold
 	}
-	if tracker.spared = s.whySpared(a.state, tracker.trial.On, hasBetter); !s.readersExpected {
+	if tracker.spared = s.whySpared(local, tracker.trial.On, hasBetter); !s.readersExpected {
 		return Hold
 	}
 	if tracker.spared == "" && a.needsFasterSampling(s.MaxWait) && s.movesMessages() && !s.Observe {
