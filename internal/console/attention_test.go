@@ -164,6 +164,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		}, needsYou, "The messages stay: exclusive input."},
 		{"behind", moves, 5, connected(situations.ServiceStatus{State: situations.StateBehind}), waiting, ""},
 		{"behind and late", moves, 5, connected(situations.ServiceStatus{State: situations.StateBehind, Late: true}), needsYou, "is slow"},
+		{"the late message is in hand", moves, 0, connected(situations.ServiceStatus{State: situations.StateBehind, Late: true}), needsYou, "is slow"},
 		{"catching up", moves, 5, connected(catchingUp), good, "One problem is handled"},
 		{"a silent peer", moves, 0, func(f *Facts) { f.Unreported = []string{"QM3"} }, good, "on QM3 is unknown here"},
 		{"a sample hangs", moves, 0, func(f *Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},

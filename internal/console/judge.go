@@ -149,7 +149,9 @@ func (snap *snapshot) judgeMessages(it *judgedItem, active []*judgedItem) {
 	if !it.isUnserved() && (!it.Doubtful || it.observes()) || !it.messagesKnown {
 		return
 	}
-	it.waiting = it.messages
+	if it.waiting = it.messages; it.Service.Late {
+		it.waiting = max(it.waiting, 1) // the depth lacks a message that a reader gets again and again
+	}
 	if job := snap.lastRun(it); job != nil && job.At.After(snap.Sample.At) && actions.Outcome(job.State) == actions.MoveEmpty {
 		it.waiting, it.messages = 0, 0 // the run is newer than the sample
 	}
