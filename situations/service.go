@@ -26,6 +26,9 @@ type ServiceReport struct {
 	// Wait is the age of the oldest message of an instance that is behind, and else 0. No edge depends on it, so
 	// it is not stored.
 	Wait time.Duration `json:"-"`
+	// AgeMisleads is set if MSGAGE is that of an old message that does not wait, such as an uncommitted put. Only
+	// the instance's own daemon knows it.
+	AgeMisleads bool `json:"-"`
 	// Polls is set if the reader opens the queue only from time to time.
 	Polls bool `json:",omitempty"`
 	// Leftovers counts the old messages that no reader asks for. While there are any, MSGAGE shows no wait;
@@ -66,6 +69,7 @@ func (ev *evaluator) service(queue string) ServiceReport {
 					a := &f.newest
 					report.Service, report.State, report.Polls, report.Leftovers = a.service(), a.state, a.polls, a.Leftovers
 					report.Unsteady = report.Growing || a.samplesUntilSteady > 0
+					report.AgeMisleads = a.latest.oldestAge-a.wait >= it.situation.MaxWait/4
 					if a.state == StateBehind {
 						report.Wait = a.wait.Truncate(time.Second)
 					}

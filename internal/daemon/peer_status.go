@@ -70,7 +70,7 @@ func (p *peerReporter) PeerLook(ctx context.Context, queue string) httpapi.PeerS
 		q.Service, q.State = string(situations.ServiceUnserved), string(situations.StateUnserved)
 	}
 	q.CurDepth, q.IPProcs, q.Look = look.Depth, look.Readers, &httpapi.PeerLook{AgeS: max(asked.Sub(look.At), 0).Seconds()}
-	if age := int(look.Oldest / time.Second); look.AgeKnown {
+	if age := int(look.Oldest / time.Second); look.AgeKnown && !p.reporter.Service(queue).AgeMisleads {
 		q.Look.MsgAge = &age
 	}
 	return out

@@ -70,7 +70,7 @@ func TestApp_PeerLook(t *testing.T) {
 	reporter := *d.api.peerReporter.reporter
 	reporter.Latest = func() *backend.Latest { return &latest }
 	reporter.Service = func(queue string) situations.ServiceReport {
-		return situations.ServiceReport{Service: situations.ServiceServed, State: situations.StateBusy, Polls: queue == "A"}
+		return situations.ServiceReport{Service: situations.ServiceServed, State: situations.StateBusy, Polls: queue == "A", AgeMisleads: queue == "R"}
 	}
 	p := &peerReporter{link: d.link, looker: d.mover.Looker(), reporter: &reporter}
 	if q := p.PeerLook(t.Context(), "Q").Queues[0]; q.Look == nil || q.Look.MsgAge != nil || q.CurDepth+q.IPProcs != 0 || q.MaxDepth != 70 || q.State != "unserved" || q.Service != "unserved" {
@@ -78,6 +78,9 @@ func TestApp_PeerLook(t *testing.T) {
 	}
 	if q := p.PeerLook(t.Context(), "A").Queues[0]; q.Look == nil || q.Look.MsgAge == nil || q.State != "busy" {
 		t.Errorf("an alias whose reader polls: %+v", q)
+	}
+	if q := p.PeerLook(t.Context(), "R").Queues[0]; q.Look == nil || q.Look.MsgAge != nil {
+		t.Errorf("the age of an uncommitted put would keep every move away: %+v", q)
 	}
 	if q := p.PeerLook(t.Context(), "ZAPPED").Queues[0]; q.Look != nil || q.MaxDepth != 0 {
 		t.Errorf("a queue that cannot be read: %+v", q)
