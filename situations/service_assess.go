@@ -96,6 +96,9 @@ func (a *assessment) measureWait(before *queueReading, sawGet bool, maxWait time
 	if a.waiting = committed - a.Leftovers; current.belowTriggerDepth {
 		a.waiting = 0
 	}
+	if current.hasOldMessageInHand(maxWait) {
+		a.waiting = 1
+	}
 	if a.waiting == 0 && current.depth > 0 {
 		a.clearAt = current.at
 	}

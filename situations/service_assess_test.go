@@ -67,10 +67,12 @@ func TestAssess(t *testing.T) {
 		{"the mover's QTIME does not end them", "1/3/900/0g 1/2/910/40m 1/2/920/40x4", "okx6"},
 		{"a reader's does", "1/9/900/0g 1/8/910/20g 1/7/920/99g 1/6/930/99g", "ok ok busy behind"},
 		{"leftovers expire while new messages wait", "1/2/900/0g 1/2/5/0 1/2/15/0 1/2/25/0 1/2/35/0", "ok ok busy busy HUNG"},
-		{"a message in hand does not wait", "1/0/99u", "ok"},
+		{"a message that a reader works on does not wait", "1/0/1gu 1/0/11u 1/0/21u 1/0/31u", "okx4"},
+		{"one that it gets again and again does", "1/0/29gu 1/0/39gu 1/0/0g", "ok behind ok"},
 		{"a put on a queue that was never read", "1/1/40Un", "ok"},
 		{"uncommitted puts", "1/0/0 1/1/5U 1/5/15U 1/9/25U 1/14/35U 1/14/45U 1/0/0", "okx7"},
 		{"they wait from their commit", "1/0/0 1/9/5U 1/9/15U 1/9/25U 1/9/35", "okx5"},
+		{"nor is the mover's unit of work", "0/2/30 0/1/40mu 0/1/50", "ABANDONEDx3"},
 		{"a batch in hand is no put", "1/0/1guuu 1/1/11uuu 1/2/21uuu 1/3/31uuu", "ok ok busy HUNG"},
 		{"a message in hand is no put", "1/0/1gu 1/1/11u 1/1/21u 1/1/31u", "ok ok busy HUNG"},
 

@@ -62,12 +62,15 @@ func (a *assessment) pollsTooSeldom(maxWait time.Duration) bool {
 	return a.polls && maxWait > 0 && a.Period > maxWait-maxWait/samplesPerWait
 }
 
-// anotherPolls reports whether the reader of another instance polls. The local one then probably does too.
-func anotherPolls(row *Row) bool {
+// othersPoll reports whether the reader of another instance polls, and none stays connected and keeps up. The local
+// reader then probably polls too.
+func othersPoll(row *Row) (polls bool) {
 	for i := range row.Instances {
-		if row.Instances[i].Peer.Polls {
-			return true
+		report := &row.Instances[i].Peer
+		if report.State == StateKeepsUp {
+			return false
 		}
+		polls = polls || report.Polls
 	}
-	return false
+	return polls
 }

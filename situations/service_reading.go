@@ -87,7 +87,7 @@ func (r *queueReading) lastGetAt() time.Time {
 // committed returns the depth without uncommitted puts. UNCOM also counts gets, which the depth lacks.
 func (r *queueReading) committed() int {
 	switch {
-	case r.uncommitted > r.depth: // a reader has a batch in hand
+	case r.uncommitted > r.depth, r.at.Sub(r.movedAt) < 2*ageRounding: // a reader or the mover has a batch in hand
 		return r.depth
 	case r.sinceGet >= 0 && r.oldestAge+ageRounding >= r.sinceGet: // each reader may have one message in hand
 		return r.depth - max(r.uncommitted-r.readers, 0)
@@ -103,4 +103,10 @@ const leastWeight = 8
 func (r *queueReading) showsOvertaking(limit time.Duration) bool {
 	ageAtGet := r.oldestAge - r.sinceGet
 	return r.queueTime >= 0 && !r.lastGetAt().IsZero() && r.queueTime < min(limit, (ageAtGet-ageRounding)/leastWeight)
+}
+
+// hasOldMessageInHand reports whether a reader has just got the only message, and that is old. In a loop of backouts
+// the message comes back, so the empty queue proves nothing.
+func (r *queueReading) hasOldMessageInHand(maxWait time.Duration) bool {
+	return r.depth == 0 && r.oldestAge >= maxWait/2 && r.sinceGet < maxWait/4
 }

@@ -56,7 +56,7 @@ func (local standing) isOutdoneBy(x *Instance) bool {
 	switch other := x.ServiceState(); {
 	case other == StateKeepsUp:
 		return true
-	case other == StateUnserved, local.state != StateUnserved, local.newStall && x.Peer.Known:
+	case other == StateUnserved, local.state != StateUnserved, local.newStall && x.Peer.CurDepth > 0:
 		return false
 	}
 	return 2*x.Peer.Wait <= local.wait

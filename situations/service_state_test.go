@@ -8,7 +8,7 @@ import (
 
 func reporting(state ServiceState) PeerReport {
 	a := assessment{state: state}
-	return PeerReport{ServiceReport: ServiceReport{Service: a.service(), State: state}, Known: true}
+	return PeerReport{ServiceReport: ServiceReport{Service: a.service(), State: state}, Known: true, CurDepth: 1}
 }
 
 // An instance is lowered only while another one is clearly better.
@@ -75,6 +75,14 @@ func TestAvailability_UnservedBesideABacklog(t *testing.T) {
 	}
 }
 
+func TestAvailability_AnEmptyInstanceSharesNoStall(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "")
+	b.other.Peer = reporting(StateBusy)
+	b.other.Peer.CurDepth = 0
+	b.want("1/0/0g 1/2/10 1/4/20 1/6/30", ". . . L!")
+}
+
 func TestAvailability_ALoweredInstanceTakesNoLoad(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, 2, "")
@@ -82,7 +90,7 @@ func TestAvailability_ALoweredInstanceTakesNoLoad(t *testing.T) {
 	b.want("1/9/30g", ".")
 }
 
-// With backlog: true, an extra sample comes when the oldest message has waited half of max_wait.
+// If messages could move, an extra sample comes when the oldest message has waited half of max_wait.
 func TestAvailability_SamplesWhenABacklogIsDue(t *testing.T) {
 	t.Parallel()
 	const backlog = "redistribute: {backlog: true}"
@@ -98,6 +106,8 @@ func TestAvailability_SamplesWhenABacklogIsDue(t *testing.T) {
 		{backlog + ", observe: true", "1/5/23g", StateKeepsUp, 0},
 		{backlog + ", sample: 40s, for: 1 sample", "1/0/0g", StateKeepsUp, 0},
 		{"redistribute: true", "1/5/23g", StateKeepsUp, 0},
+		{"redistribute: true", "0/3/13 1/5/23g", StateKeepsUp, 7 * time.Second},
+		{"", "0/3/13 1/5/23g", StateKeepsUp, 0},
 		{"redistribute: true", "0/5/30", StateKeepsUp, 2 * time.Second},
 		{"redistribute: true", "0/5/30", StateUnserved, 0},
 		{"redistribute: true", "0/5/60", StateKeepsUp, 0},
@@ -216,6 +226,16 @@ func TestAvailability_IgnoredAgesDoNotMakeBusy(t *testing.T) {
 	}
 }
 
+func TestAvailability_ReportsAnAgeThatIsNoWait(t *testing.T) {
+	t.Parallel()
+	for sample, want := range map[string]bool{"1/9/15Un": true, "1/9/14Un": false, "1/9/20g": false} {
+		b := newOutageBench(t, 2, "")
+		if b.play(sample); b.evaluator.service("Q").AgeMisleads != want {
+			t.Errorf("%s: %+v", sample, b.evaluator.service("Q"))
+		}
+	}
+}
+
 func TestAvailability_LeftoversSurviveARestart(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, 2, "")
@@ -242,6 +262,7 @@ func TestAvailability_Trials(t *testing.T) {
 	const moves = "redistribute: true"
 	for _, tc := range []struct{ name, keys, samples, want string }{
 		{"a hanging reader, at growing intervals", "", hangs + "1/6/99x7 1/8/99x3 1/8/99x12", lowered + "!x6 t!x3 !x12 t!"},
+		{"not while the backlog moves", "", hangs + "1/6/99x6 1/4/99m 1/2/99m 1/0/0m", lowered + "!x8 t!"},
 		{"old messages stay on trial", "", hangs + "1/6/99x40", lowered + "!x6 t!x34"},
 		{"they were leftovers", "", hangs + "1/6/99x7 1/6/999/0g", lowered + "!x6 t! R"},
 		{"the reader takes them", "", hangs + "1/6/99x7 1/0/0g", lowered + "!x6 t! R"},
@@ -299,6 +320,11 @@ func TestAvailability_BesideAPollingReader(t *testing.T) {
 	b.want("0/1/5 0/2/15 0/3/25 0/4/35 0/5/45 0/6/55 0/7/65", ". Lt t LMt! t! t! !")
 	b.want("0/0/0m 0/0/0x11", "!x11 t!")
 	b.want("0/1/65x40", "!x40") // no trial while messages wait
+
+	mixed := newOutageBench(t, 2, "redistribute: true")
+	mixed.other = b.other
+	mixed.edit = func(row *Row) { row.Instances = append(row.Instances, Instance{Peer: reporting(StateKeepsUp)}) }
+	mixed.want("0/1/5x2", ". L")
 
 	died := newOutageBench(t, 2, "redistribute: true")
 	died.other = b.other

@@ -85,6 +85,9 @@ func (b *outageBench) row(r *queueReading) Row {
 	} else {
 		row.Missing = []string{"MSGAGE", "LGETAGE"}
 	}
+	if r.monitored && r.sinceGet < 0 {
+		row.Missing = append(row.Missing, "LGETAGE")
+	}
 	if env.QTIME = int(r.queueTime.Microseconds()); r.queueTime < 0 {
 		row.Missing = append(row.Missing, "QTIME")
 	}

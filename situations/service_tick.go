@@ -30,9 +30,6 @@ func (s *Situation) movesMessages() bool {
 	return slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Verb == VerbRedistribute && !a.Never })
 }
 
-// movesBacklog reports whether an availability rule also moves messages from behind a reader.
-func (s *Situation) movesBacklog() bool { return s.movesMessages() && s.Actions[1].Backlog }
-
 // serviceTracker keeps the assessments of earlier samples for an item of NAME.idle.
 type serviceTracker struct {
 	// scheduled is the result at the last scheduled sample. Extra samples are compared with it and
@@ -163,7 +160,8 @@ func (t *tickRun) serviceVerdict(it *item, known bool) Verdict {
 // would leave the move a third less time.
 func (t *tickRun) recheckWhenBehind(s *liveSituation, a *assessment) {
 	left := a.patience(s.MaxWait) - a.wait
-	if a.wait > 0 && left < s.tickInterval && s.movesBacklog() && !s.Observe &&
+	canMove := s.movesMessages() && (s.Actions[1].Backlog || a.samplesUntilSteady > 0)
+	if a.wait > 0 && left < s.tickInterval && canMove && !s.Observe &&
 		(standing{state: StateBehind}).hasBetterInstance(t.eval.row, s.lever) {
 		t.recheck(s, left)
 	}

@@ -30,7 +30,7 @@ func (it *item) advanceTrial(row *Row) {
 		return
 	}
 	mayPoll := it.mayPollUnseen()
-	likelyPolls := mayPoll && anotherPolls(row)
+	likelyPolls := mayPoll && othersPoll(row)
 	delay := s.MaxWait
 	switch {
 	case tr.On:
@@ -48,7 +48,8 @@ func (it *item) advanceTrial(row *Row) {
 	}
 	at := a.latest.at
 	tr.Since = cmp.Or(tr.Since, at.UnixNano())
-	if at.Sub(fromUnixNanos(tr.Since)) >= doubled(delay, tr.Failures)-s.tickInterval/10 {
+	moving := a.waiting > 0 && a.waiting < tracker.scheduled.waiting // a trial would stop the move
+	if !moving && at.Sub(fromUnixNanos(tr.Since)) >= doubled(delay, tr.Failures)-s.tickInterval/10 {
 		*tr = trial{Since: at.UnixNano(), On: true, Failures: tr.Failures, Waiting: a.waiting, Connected: a.latest.readers > 0}
 		tracker.noNewMessagesAt = at
 	}
