@@ -321,6 +321,11 @@ func TestAvailability_BesideAPollingReader(t *testing.T) {
 	b.want("0/0/0m 0/0/0x11", "!x11 t!")
 	b.want("0/1/65x40", "!x40") // no trial while messages wait
 
+	visited := newOutageBench(t, 2, "redistribute: true")
+	visited.other = b.other
+	visited.play("0/1/30x9 1/1/9g 0/0/0g")
+	visited.want("0/1/9 0/2/19 0/3/29 0/4/39 0/5/49", ". Lt LMt! t! t!") // the long absence before the visit is no period
+
 	mixed := newOutageBench(t, 2, "redistribute: true")
 	mixed.other = b.other
 	mixed.edit = func(row *Row) { row.Instances = append(row.Instances, Instance{Peer: reporting(StateKeepsUp)}) }

@@ -80,10 +80,10 @@ func (t *serviceTracker) judgeTrial(maxWait time.Duration, likelyPolls bool) {
 		t.noNewMessagesAt = current.at
 	}
 	patience := maxWait / 2
-	if a.Period > 0 {
-		patience = a.patience(maxWait)
-	} else if likelyPolls {
+	if likelyPolls {
 		patience = maxWait
+	} else if a.Period > 0 {
+		patience = a.patience(maxWait)
 	}
 	switch {
 	case min(a.wait, current.at.Sub(t.noNewMessagesAt)) >= patience, !tr.Connected && a.wait >= patience:
