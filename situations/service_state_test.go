@@ -333,7 +333,7 @@ func TestAvailability_BesideAPollingReader(t *testing.T) {
 
 	died := newOutageBench(t, 2, "redistribute: true")
 	died.other = b.other
-	died.want("1/0/0gx7 0/0/0x3", ".x8 L LM!")
+	died.want("1/0/0gx7 0/0/0x9", ".x8 L LM! !x4 t!x2")
 }
 
 func TestAvailability_TrialsComeAtLeastTwiceAnHour(t *testing.T) {

@@ -29,7 +29,7 @@ func (it *item) advanceTrial(row *Row) {
 		*tr = trial{}
 		return
 	}
-	mayPoll := it.mayPollUnseen()
+	mayPoll, noLastingReader := it.mayPollUnseen(), tracker.lastReader == Reader{} || a.Brief
 	likelyPolls := mayPoll && othersPoll(row)
 	delay := s.MaxWait
 	switch {
@@ -37,10 +37,10 @@ func (it *item) advanceTrial(row *Row) {
 		tracker.judgeTrial(s.MaxWait, likelyPolls)
 		return
 	case a.reason == reasonHungReader, a.reason == reasonMissedPoll && a.waiting == 0:
-	case likelyPolls && tr.Failures == 0:
+	case likelyPolls && noLastingReader && tr.Failures == 0:
 		delay = 0
-	case likelyPolls && a.waiting == 0:
-	case mayPoll && a.waiting == 0:
+	case likelyPolls && a.waiting == 0: // under load, one poll can look like a lasting reader
+	case mayPoll && noLastingReader && a.waiting == 0:
 		delay *= firstReaderDelay
 	default: // samples can show the end of this outage
 		tr.Since = 0
@@ -66,10 +66,8 @@ func doubled(delay time.Duration, n int) time.Duration {
 // mayPollUnseen reports whether an instance without a reader may have one that polls, and may be tried. Only
 // messages can show such a reader. The trial is safe if the rule finds and moves those that no reader takes.
 func (it *item) mayPollUnseen() bool {
-	s, tracker := it.situation, it.existingTracker()
-	a := &tracker.newest
-	return (a.reason == reasonNoReader || a.reason == reasonAbandoned) && (tracker.lastReader == Reader{} || a.Brief) &&
-		a.latest.monitored && s.agedAfter() > 0 && s.movesMessages()
+	s, a := it.situation, &it.existingTracker().newest
+	return (a.reason == reasonNoReader || a.reason == reasonAbandoned) && a.latest.monitored && s.agedAfter() > 0 && s.movesMessages()
 }
 
 // judgeTrial ends a trial that has failed, or that later samples have made needless.
