@@ -15,9 +15,10 @@ import (
 // without the engine's lock, and records the result.
 type executor struct {
 	*state
-	slots            *slots                    // for programs, commands and webhooks
-	changeSlots      chan struct{}             // semaphore for changes of queues
-	moveSlots        chan struct{}             // semaphore for runs that move messages
+	slots            *slots        // for programs, commands and webhooks
+	changeSlots      chan struct{} // semaphore for changes of queues
+	moveSlots        chan struct{} // semaphore for runs that move messages
+	moveLine         moveLine
 	peerSlots        chan struct{}             // semaphore for asking the peers; only the observer has one
 	journaledResults map[string]journal.Result // results of finished attempts, read from the journal at startup
 }

@@ -32,7 +32,8 @@ func (e *executor) redistribute(s *step) {
 	if !e.makeInterruptible(s, cancel) {
 		return
 	}
-	if !acquire(ctx, e.moveSlots) {
+	env, _ := s.row.Env.(situations.Attributes)
+	if !e.moveLine.acquire(ctx, e.moveSlots, time.Now().Add(-time.Duration(env.MSGAGE)*time.Second)) {
 		e.finishRun(s, Moved{Outcome: MoveCancelled}, false)
 		return
 	}
@@ -302,6 +303,9 @@ func (e *workers) nextRepeatRun(tg *target, en *entry, now time.Time) *step {
 	if last := en.move.last.Outcome; (last == MoveEmpty || last == MoveReader) && !good.At.After(en.move.endedAt) {
 		return nil // the sample is older than the result of the last run
 	}
+	if en.move.leftNothingToMove(&row, good.At, en.intent.MaxWait) {
+		return nil
+	}
 	previous, conditions := en.move.conditions, e.moveConditionsOf(en, &row)
 	en.move.conditions = conditions
 	if conditions.justifiesRun(previous, en.move.idleRuns > 0) {
@@ -311,6 +315,14 @@ func (e *workers) nextRepeatRun(tg *target, en *entry, now time.Time) *step {
 		return nil
 	}
 	return e.nextAction(tg, en, index, now)
+}
+
+// leftNothingToMove reports whether the last run emptied the queue but for messages that must stay, and a sample
+// shows no others. When hundreds of queues move, another run would only delay those that still wait for their first.
+func (h *moveHistory) leftNothingToMove(row *situations.Row, sampledAt time.Time, maxWait time.Duration) bool {
+	last := &h.last
+	return maxWait > 0 && last.Moved > 0 && last.Remaining == last.Left.Unmovable() && readerCount(row) == 0 &&
+		sampledAt.Sub(h.endedAt) < maxWait && (depthOf(row) == last.Remaining || !sampledAt.After(h.endedAt))
 }
 
 func depthOf(row *situations.Row) int {
