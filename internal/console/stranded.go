@@ -46,7 +46,7 @@ type moveOutlook struct {
 // obstacle returns the reason why the messages stay, or nil if the daemon is expected to move them in time.
 func (o moveOutlook) obstacle() *stranding {
 	out := o.obstacleToMove()
-	if out == nil && o.it.Service.Late && o.it.Phase == situations.Open && o.snap.At.Sub(o.it.Opened) >= o.it.rule.Schedule.Interval(o.snap.At) {
+	if out == nil && o.it.Service.Late && o.it.Phase == situations.Open {
 		if env, _ := envOf(o.it.row); env.IPPROCS > 0 { // MSGAGE includes a message that the reader has got under syncpoint
 			return &stranding{why: "the oldest, which the reader may hold, has waited longer than max_wait; the others move as fast as other instances take them"}
 		}
