@@ -67,7 +67,7 @@ func (ev *evaluator) service(queue string) ServiceReport {
 			if it.situation.checksService() {
 				if it.verdict != Unknown && it.verdict != Gone {
 					a := &f.newest
-					report.Service, report.State, report.Polls, report.Leftovers = a.service(), a.state, a.polls, a.Leftovers
+					report.Service, report.State, report.Polls, report.Leftovers = a.service(), a.state, a.emptiesByPolling(), a.Leftovers
 					report.Unsteady = report.Growing || a.samplesUntilSteady > 0
 					report.AgeMisleads = a.latest.oldestAge-a.wait >= it.situation.MaxWait/4
 					if a.state == StateBehind {

@@ -133,3 +133,12 @@ func TestAssess_OnlyAPollingReaderPollsTooSeldom(t *testing.T) {
 		t.Errorf("%+v\n%+v", polls.storedFindings, returned.storedFindings)
 	}
 }
+
+func TestAssess_OnlyAReaderThatEmptiesTheQueueIsReportedAsPolling(t *testing.T) {
+	t.Parallel()
+	for samples, want := range map[string]bool{"0/0/0 0/1/2g": true, "0/1/2 0/2/12g": false, "0/0/0 0/0/0g 1/5/9g": true, "0/0/0 0/0/0": false} {
+		if all := assessAll(t, samples); all[len(all)-1].emptiesByPolling() != want {
+			t.Errorf("%s: want %v", samples, want)
+		}
+	}
+}

@@ -62,6 +62,12 @@ func (a *assessment) pollsTooSeldom(maxWait time.Duration) bool {
 	return a.polls && maxWait > 0 && a.Period > maxWait-maxWait/samplesPerWait
 }
 
+// emptiesByPolling reports whether the reader polls, and its last visit left no message behind. One that crashes in
+// a loop also comes and goes, and must not get a whole backlog at once.
+func (a *assessment) emptiesByPolling() bool {
+	return a.polls && (a.latest.readers > 0 || a.wait <= a.latest.sinceGet+ageRounding)
+}
+
 // othersPoll reports whether the reader of another instance polls, and none stays connected and keeps up. The local
 // reader then probably polls too.
 func othersPoll(row *Row) (polls bool) {
