@@ -201,7 +201,7 @@ var ErrHeldQueue = errors.New("the queue is on hold")
 func (e *Engine) StopReaders(ctx context.Context, by, reason, item string, o StopOrder) ([]ReaderConn, error) {
 	now := time.Now().UTC()
 	e.mu.Lock()
-	hold := HoldOf(e.guards.holds.list, item, now)
+	hold := e.guards.holdOn(item, now)
 	e.mu.Unlock()
 	if hold != nil {
 		return nil, fmt.Errorf("%w: %s", ErrHeldQueue, hold.Sentence())

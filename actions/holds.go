@@ -70,20 +70,62 @@ func newHolds(stored []PersonHold) personHolds {
 	return personHolds{list: stored, writeSlot: make(chan struct{}, 1)}
 }
 
-// HoldOf returns the strictest hold that covers a queue, or nil.
-func HoldOf(list []PersonHold, queue string, now time.Time) *PersonHold {
-	var strictest *PersonHold
+// HoldsOn returns the holds in force on an item, the strictest first. A hold protects the local queue, so it
+// applies under the name of the base queue and of every alias. row is the item's row in the newest sample. If it is
+// nil, only the item's own name is known. HoldsOn is pure, and the guards decide by its result.
+func HoldsOn(list []PersonHold, item string, row *situations.Row, now time.Time) []PersonHold {
+	var found []PersonHold
 	for i := range list {
-		p := &list[i]
-		if p.expired(now) || strictest != nil && (p.AllowRestore || !strictest.AllowRestore) {
-			continue
-		}
-		if names := situations.NewNames(p.Queue); names.Match(queue) {
-			found := *p
-			strictest = &found
+		if h := &list[i]; !h.expired(now) && h.Covers(item, row) {
+			found = append(found, *h)
 		}
 	}
-	return strictest
+	slices.SortStableFunc(found, compareStrictness)
+	return found
+}
+
+// StrictestHold returns the first result of HoldsOn, or nil.
+func StrictestHold(list []PersonHold, item string, row *situations.Row, now time.Time) *PersonHold {
+	if found := HoldsOn(list, item, row, now); len(found) > 0 {
+		return &found[0]
+	}
+	return nil
+}
+
+// HoldOf returns the strictest hold on a name. It knows no aliases; use StrictestHold if there is a sample.
+func HoldOf(list []PersonHold, queue string, now time.Time) *PersonHold {
+	return StrictestHold(list, queue, nil, now)
+}
+
+// Covers reports whether the hold's name or pattern matches an item under any of its names. row may be nil.
+func (h *PersonHold) Covers(item string, row *situations.Row) bool {
+	names := situations.NewNames(h.Queue)
+	return names.Match(item) || row != nil && row.AnyName(names.Match)
+}
+
+// compareStrictness sorts holds that forbid restoring first, and then by their end, the latest first.
+func compareStrictness(a, b PersonHold) int {
+	switch {
+	case a.AllowRestore != b.AllowRestore && b.AllowRestore:
+		return -1
+	case a.AllowRestore != b.AllowRestore:
+		return 1
+	case a.Until.IsZero() || b.Until.IsZero():
+		return a.Until.Compare(b.Until) // the zero time is the earliest, and means no end
+	}
+	return b.Until.Compare(a.Until)
+}
+
+// holdOn returns the strictest hold on an item, under the names that the last good sample shows. The lock is held.
+func (g *guards) holdOn(item string, now time.Time) *PersonHold {
+	if len(g.holds.list) == 0 {
+		return nil
+	}
+	var row situations.Row
+	if good := g.view.lastGood; good != nil {
+		row, _ = rowOf(good, item)
+	}
+	return StrictestHold(g.holds.list, item, &row, now)
 }
 
 // flush returns the holds to store, or nil if they have not changed.
@@ -118,7 +160,7 @@ func (e *Engine) SetHold(h PersonHold) (PersonHold, error) {
 	}
 	e.guards.holds.list = append(e.guards.holds.list, h)
 	e.guards.holds.dirty = true
-	e.outbox.haltMovesOnHold(&h)
+	e.haltHeldMoves(h.Since)
 	e.mu.Unlock()
 	e.journalRequest("hold", h.By, h.Queue, h.Sentence(), h.Since)
 	if err := e.trySave(); err != nil {
@@ -130,11 +172,13 @@ func (e *Engine) SetHold(h PersonHold) (PersonHold, error) {
 	return h, nil
 }
 
-// haltMovesOnHold ends the runs that move messages off held queues. The lock is held.
-func (b *outbox) haltMovesOnHold(h *PersonHold) {
-	names := situations.NewNames(h.Queue)
-	for _, en := range b.entries {
-		if names.Match(en.target.Queue) {
+// haltHeldMoves ends the runs that move messages off held queues. The lock is held.
+func (st *state) haltHeldMoves(now time.Time) {
+	for _, en := range st.outbox.entries {
+		if !en.isMoving() {
+			continue
+		}
+		if h := st.guards.holdOn(en.target.Queue, now); h != nil {
 			en.haltMove(h.Sentence())
 		}
 	}

@@ -140,11 +140,11 @@ func (st *state) mergeHolds(at time.Time, r *Records) {
 		if record, isNew := recorded[p.Queue]; isNew && len(list) < maxHolds {
 			st.log.Info("a hold was made on another host", "queue", p.Queue, "by", p.By, "reason", p.Reason)
 			list = append(list, record)
-			st.outbox.haltMovesOnHold(&record)
 		}
 	}
 	if !slices.Equal(list, h.list) {
 		h.list, h.dirty = list, true
+		st.haltHeldMoves(now)
 	}
 	if len(h.expiredPatterns) > 0 || slices.ContainsFunc(list, func(p PersonHold) bool { return !p.Shared }) {
 		st.own.cache.wakeWriter()

@@ -193,7 +193,7 @@ func (e *Engine) mayMove(t Target, now time.Time) error {
 			}
 		}
 	}
-	if h := HoldOf(e.guards.holds.list, t.Queue, now); h != nil {
+	if h := e.guards.holdOn(t.Queue, now); h != nil {
 		return fmt.Errorf("%w: %s", ErrHeld, h.Sentence())
 	}
 	good := e.guards.view.lastGood
@@ -315,7 +315,7 @@ func (e *executor) earlyEndReason(s *step) string {
 	if e.stopping {
 		return reasonStopping
 	}
-	if h := HoldOf(e.guards.holds.list, s.target.Queue, time.Now()); h != nil {
+	if h := e.guards.holdOn(s.target.Queue, time.Now()); h != nil {
 		return h.Sentence()
 	}
 	return s.entry.interruptible.haltReason

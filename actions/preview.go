@@ -33,8 +33,8 @@ func (st *state) previewAction(obs *situations.Observation, in *situations.Inten
 	now, a, t := time.Now(), &in.Actions[index], targetOfIntent(in)
 	f := st.factsFor(&target{Target: t}, &entry{intent: *in}, a, now)
 	f.Sampled, f.Grace, f.Repository, f.Queues, f.NeverMove = true, 0, obs.Repository, obs.Rows, false
-	f.Person = HoldOf(holds, t.Queue, now)
 	f.Row, f.Present = rowOf(obs, t.Queue)
+	f.Person = StrictestHold(holds, t.Queue, &f.Row, now)
 	if tg := st.outbox.targets[t]; tg != nil {
 		overlayValues(&f.Row, tg.simulated)
 	}

@@ -49,7 +49,7 @@ func (e *reconciler) restoreIfCauseGone(tg *target, obs *situations.Observation)
 			e.outbox.supersede(en, "a rule wants the lowering again")
 		}
 	}
-	if len(due) == 0 || slices.ContainsFunc(tg.entries, (*entry).willChange) || HoldOf(e.guards.holds.list, tg.Queue, time.Now()).blocks(kindRaising) {
+	if len(due) == 0 || slices.ContainsFunc(tg.entries, (*entry).willChange) || e.guards.holdOn(tg.Queue, time.Now()).blocks(kindRaising) {
 		return
 	}
 	cause := e.causeOf(&due[0], due[0].Situation)

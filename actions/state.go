@@ -147,7 +147,7 @@ func (st *state) factsFor(tg *target, en *entry, a *situations.Action, now time.
 		Now: now, Target: tg.Target, GraceFrom: st.guards.view.graceFrom, Grace: st.opt.graceOf(&en.intent),
 		Raised: st.own.raisedAt[tg.Target], JournalOK: st.opt.Journal.Ready(), BudgetFree: st.guards.budget.allows(&en.intent, a, now),
 		V6: st.opt.V6, Careful: st.opt.Careful, Peers: st.opt.Peers != nil, Claims: st.own.claims, Outs: &st.own.lowerings,
-		Person: HoldOf(st.guards.holds.list, tg.Queue, now), Broken: st.guards.breaker.tripReason(en.intent.Key.Situation),
+		Person: st.guards.holdOn(tg.Queue, now), Broken: st.guards.breaker.tripReason(en.intent.Key.Situation),
 		Cancelled: en.progress.Cancelled,
 	}
 	f.Inactive, f.Spared = st.inactiveReason(), st.spared(&en.intent)
@@ -186,7 +186,7 @@ func (st *state) factsFor(tg *target, en *entry, a *situations.Action, now time.
 // the meantime. Otherwise the step is decided again. The lock is held.
 func (st *state) stillWanted(s *step) bool {
 	cancelled := s.entry.progress.Cancelled != "" && s.action().Verb == situations.VerbRedistribute
-	held := (s.entry.intent.By == "" || s.entry.isManualRun()) && HoldOf(st.guards.holds.list, s.target.Queue, time.Now()).blocks(s.decision.Kind)
+	held := (s.entry.intent.By == "" || s.entry.isManualRun()) && st.guards.holdOn(s.target.Queue, time.Now()).blocks(s.decision.Kind)
 	return s.entry.live() && !st.stopping && !cancelled && !held
 }
 

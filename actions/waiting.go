@@ -120,11 +120,11 @@ func (e *Engine) Overdue() time.Time {
 	pending := false
 	if e.otherDaemonActs() {
 		for _, en := range e.outbox.entries {
-			pending = pending || en.willChange() && HoldOf(e.guards.holds.list, en.target.Queue, time.Now()) == nil
+			pending = pending || en.willChange() && e.guards.holdOn(en.target.Queue, time.Now()) == nil
 		}
 		for t, rec := range k.records {
 			pending = pending || slices.ContainsFunc(rec.lowered, func(o Out) bool { return e.causeOf(&o, o.Situation).Gone }) &&
-				!HoldOf(e.guards.holds.list, t.Queue, time.Now()).blocks(kindRaising)
+				!e.guards.holdOn(t.Queue, time.Now()).blocks(kindRaising)
 		}
 	}
 	if !pending {

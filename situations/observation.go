@@ -37,6 +37,8 @@ type Row struct {
 	// Base is the queue that has the handles and the depth. It differs from Queue only for an alias.
 	Base string
 	Type string // QLOCAL, QALIAS, QREMOTE
+	// OtherNames are the other known names of Base, sorted. Holds and `redistribute: never` apply under all of them.
+	OtherNames []OtherName `json:",omitempty"`
 	// Env has the attributes for formulas. It is converted to an interface value only once, to save
 	// allocations. Its type is Attributes, ChannelAttributes or QMgrAttributes, by value.
 	Env any

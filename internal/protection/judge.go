@@ -195,11 +195,8 @@ func (c *checker) checkDaemon(rules []rule) {
 	if c.Unproven != "" {
 		c.addGap(Platform, Missing, "run situationd accept there", "changes on %s were never tested, so the daemon only watches there", c.Unproven)
 	}
-	for i := range c.Holds {
-		h := &c.Holds[i]
-		if names := situations.NewNames(h.Queue); names.Match(c.Name) {
-			c.addGap(Held, Off, "situationd release '"+h.Queue+"'", "%s", h.Sentence())
-		}
+	for _, h := range actions.HoldsOn(c.Holds, c.Name, c.row, c.Sample.At) {
+		c.addGap(Held, Off, "situationd release '"+h.Queue+"'", "%s", h.Sentence())
 	}
 	for i := range rules {
 		if name := rules[i].Name; slices.Contains(c.Tripped, name) {

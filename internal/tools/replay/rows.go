@@ -129,7 +129,8 @@ func alike(a, b *situations.Row) bool {
 		a.OnDemand == b.OnDemand && a.BaseGetDisabled == b.BaseGetDisabled && a.Moved == b.Moved &&
 		a.TriggerFault == b.TriggerFault && a.BelowTriggerDepth == b.BelowTriggerDepth &&
 		slices.Equal(a.Clusters, b.Clusters) && slices.Equal(a.Missing, b.Missing) &&
-		slices.Equal(a.Readers, b.Readers) && slices.Equal(a.Suspended, b.Suspended)
+		slices.Equal(a.Readers, b.Readers) && slices.Equal(a.Suspended, b.Suspended) &&
+		slices.EqualFunc(a.OtherNames, b.OtherNames, situations.OtherName.Equal)
 }
 
 // rowList are the rows of the last sample that was read. Most samples change a few of them,

@@ -1,0 +1,32 @@
+package actions
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/situations"
+)
+
+func TestHoldsOn_AnyNameOfTheQueue(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, 3, 14, 6, 0, 0, 0, time.UTC)
+	holds := []PersonHold{
+		{Queue: "PAY", Reason: "soft", AllowRestore: true},
+		{Queue: "PAY.LOCAL", Reason: "base", Until: now.Add(time.Minute)},
+		{Queue: "PAY.LOCAL", Reason: "expired", Until: now},
+		{Queue: "OLD.*", Reason: "other alias", Until: now.Add(time.Hour)},
+		{Queue: "PAY", Reason: "endless"},
+		{Queue: "ORDERS", Reason: "other queue"},
+	}
+	alias := &situations.Row{Queue: "PAY", Base: "PAY.LOCAL", OtherNames: []situations.OtherName{{Name: "OLD.PAY"}}}
+	for row, want := range map[*situations.Row][]string{alias: {"endless", "other alias", "base", "soft"}, nil: {"endless", "soft"}} {
+		var got []string
+		for _, h := range HoldsOn(holds, "PAY", row, now) {
+			got = append(got, h.Reason)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("row %v: got %q, want %q", row, got, want)
+		}
+	}
+}
