@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/situationd/situationd/situations"
@@ -28,6 +29,9 @@ type DB struct {
 	txID     uint64      // the last transaction
 	broken   error       // set once the file is unusable
 	panicked bool        // bbolt panicked, and may still hold its locks
+	failed   bool        // the last change failed
+
+	writeErrors atomic.Uint64
 
 	mu   sync.RWMutex // held for writing while bolt is replaced
 	bolt *bolt.DB
@@ -150,6 +154,14 @@ func (db *DB) Close() error {
 func (db *DB) update(operation string, f func(*bolt.Tx) error) error {
 	db.writing.Lock()
 	defer db.writing.Unlock()
+	if err := db.change(f); err != nil {
+		return fmt.Errorf("state %s: %s: %w", db.path, operation, err)
+	}
+	return nil
+}
+
+// change runs one transaction on the file at db.path. The caller holds db.writing.
+func (db *DB) change(f func(*bolt.Tx) error) error {
 	err := db.checkIntact()
 	if err == nil {
 		err = db.ensureFile()
@@ -157,10 +169,10 @@ func (db *DB) update(operation string, f func(*bolt.Tx) error) error {
 	if err == nil {
 		err = db.write(f)
 	}
-	if err != nil {
-		return fmt.Errorf("state %s: %s: %w", db.path, operation, err)
+	if db.failed = err != nil; db.failed {
+		db.writeErrors.Add(1)
 	}
-	return nil
+	return err
 }
 
 func (db *DB) view(operation string, f func(*bolt.Tx) error) error {

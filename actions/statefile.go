@@ -14,6 +14,23 @@ import (
 // errReplaced means that the state file was replaced while it was open.
 var errReplaced = errors.New("another file is in its place; restart the daemon, and replace the state file only while the daemon is down")
 
+// Path returns the path of the file.
+func (db *DB) Path() string { return db.path }
+
+// WriteErrors returns the number of failed transactions since OpenDB.
+func (db *DB) WriteErrors() uint64 { return db.writeErrors.Load() }
+
+// Check returns the reason why the file cannot be written, or nil. It tries an empty transaction only if the
+// last one failed, or if the file is damaged or replaced. So it does not notice a disk that has just filled.
+func (db *DB) Check() error {
+	db.writing.Lock()
+	defer db.writing.Unlock()
+	if _, err := db.isRemoved(); err == nil && !db.failed && db.checkIntact() == nil {
+		return nil
+	}
+	return db.change(func(*bolt.Tx) error { return nil })
+}
+
 // ensureFile makes sure that the open file is still the one at db.path. If the file was deleted, its data
 // is still open, and ensureFile writes the data to a new file. If another file has replaced it,
 // ensureFile returns an error. The caller holds db.writing.

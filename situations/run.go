@@ -407,10 +407,10 @@ func (r *Runner) warnIfSampleLate(now time.Time, age time.Duration) {
 func (r *Runner) commit(ctx context.Context, out, unstored *batch) ([]Intent, bool) {
 	changes := slices.Concat(unstored.changes, out.changes)
 	intents := slices.Concat(unstored.intents, out.intents)
-	if len(changes) == 0 && len(intents) == 0 {
-		return nil, true
+	var err error // an earlier error ends too when nothing is left to store
+	if len(changes) > 0 || len(intents) > 0 {
+		err = r.opts.Store.Commit(ctx, changes, intents)
 	}
-	err := r.opts.Store.Commit(ctx, changes, intents)
 	text := ""
 	if err != nil {
 		text = err.Error()

@@ -58,6 +58,7 @@ type Daemon struct {
 	state         *actions.DB
 	journal       *journal.Journal
 	trail         *trail.Writer
+	disk          *diskWatch
 	link          *backend.Link
 	conns         *backend.Connections
 	source        *backend.Source
@@ -394,6 +395,7 @@ func (d *Daemon) startBackground(startPart func(name string, run func(context.Co
 		startPart("dead letters", func(ctx context.Context) error { d.deadLetters.run(ctx); return nil })
 		startPart("protection", func(ctx context.Context) error { d.protector.run(ctx); return nil })
 	}
+	startPart("disk", func(ctx context.Context) error { d.disk.run(ctx); return nil })
 	startPart("reports", func(ctx context.Context) error { d.reports.Run(ctx); return nil })
 	startPart("last readers", d.lastReaders.run)
 	startPart("checkup", func(ctx context.Context) error { d.checkup.run(ctx); return nil })

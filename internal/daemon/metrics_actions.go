@@ -16,12 +16,12 @@ func (d *Daemon) actionFamilies() []httpapi.Family {
 	families := []httpapi.Family{
 		attempts, held,
 		singleValueFamily("situationd_moved_messages_total", "Messages moved to other instances.", httpapi.Counter, float64(stats.Moved)),
-		singleValueFamily("situationd_state_errors_total", "Failed writes of the daemon's state.", httpapi.Counter, float64(stats.StoreErrors)),
+		singleValueFamily("situationd_state_errors_total", "Failed writes and write checks of the daemon's state.", httpapi.Counter, float64(d.disk.stateErrors())),
 		singleValueFamily("situationd_intents", "Unfinished intents.", httpapi.Gauge, float64(stats.Waiting)),
 		singleValueFamily("situationd_claims", "Changed values that the daemon will restore.", httpapi.Gauge, float64(stats.Claims)),
 		singleValueFamily("situationd_journal_lines_total", "Lines written to the journal.", httpapi.Counter, float64(d.journal.Lines())),
 		singleValueFamily("situationd_journal_lost_lines_total", "Lines that could not be written to the journal.", httpapi.Counter, float64(d.journal.Lost())),
-		singleValueFamily("situationd_journal_writable", "0 while the journal cannot be written.", httpapi.Gauge, httpapi.Truth(d.journal.Ready())),
+		singleValueFamily("situationd_journal_writable", "0 while the journal cannot be written.", httpapi.Gauge, httpapi.Truth(d.disk.journalWritable())),
 	}
 	families = append(families, sampleLogFamilies(d.sampleLog)...)
 	if d.notifier == nil {

@@ -32,6 +32,7 @@ func (s sink) Observe(obs *situations.Observation) {
 		engine.Observe(obs)
 	}
 	s.daemon.warnings.requestUpdate()
+	s.daemon.disk.notifySample()
 	s.daemon.protector.notifySample()
 	if s.daemon.notifier != nil {
 		s.daemon.notifier.Kick()

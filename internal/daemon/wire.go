@@ -45,6 +45,7 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 	v6 := d.config.QueueManager.Hosted.Workload == "v6"
 	ttl := time.Duration(float64(d.config.Limits.LedgerTTL) / d.speed)
 	state, journal := d.storage()
+	d.disk = newDiskWatch(d, journal)
 	if d.config.Journal.Log {
 		journal = logJournal(journal, d.logger.Named("journal"))
 	}

@@ -73,6 +73,9 @@ func (w *Writer) append(l *line, sync bool) error {
 	return nil
 }
 
+// Path returns the path of the file.
+func (w *Writer) Path() string { return w.opt.Path }
+
 // Ready returns an error if no message may move, because the file cannot be written.
 func (w *Writer) Ready() error {
 	w.mu.Lock()

@@ -1,0 +1,189 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// The files are checked after a sample, but within these limits.
+	minStorageGap = time.Second
+	maxStorageGap = 10 * time.Second
+	// roomNeeded covers one transaction of the state, and the journal lines of one action.
+	roomNeeded = 64 << 10
+)
+
+// storageFault returns the reason why the daemon cannot write a file that it needs in order to act, and
+// the time at which that began. It does no I/O. With journal.on_failure: warn, only the state counts.
+func (d *Daemon) storageFault() (since time.Time, err error) {
+	d.disk.mu.Lock()
+	defer d.disk.mu.Unlock()
+	return d.disk.since, d.disk.fault
+}
+
+// diskWatch checks the daemon's files. A healthy daemon may write nothing for weeks, so without a check
+// it would find a full disk only in the outage in which it must act.
+type diskWatch struct {
+	daemon  *Daemon
+	journal Recorder
+	sampled chan struct{}
+
+	noRoomForState   atomic.Uint64 // the number of such checks
+	noRoomForJournal atomic.Bool
+	stateFailed      bool // at the last check; only run uses it
+
+	mu    sync.Mutex
+	since time.Time
+	fault error
+}
+
+func newDiskWatch(d *Daemon, journal Recorder) *diskWatch {
+	return &diskWatch{daemon: d, journal: journal, sampled: make(chan struct{}, 1)}
+}
+
+func (w *diskWatch) notifySample() {
+	select {
+	case w.sampled <- struct{}{}:
+	default:
+	}
+}
+
+func (w *diskWatch) run(ctx context.Context) {
+	for {
+		w.record(w.check())
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(minStorageGap):
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-w.sampled:
+		case <-time.After(maxStorageGap - minStorageGap):
+		}
+	}
+}
+
+// record stores the result of a check, and reports the start and the end of a fault.
+func (w *diskWatch) record(fault error) {
+	w.mu.Lock()
+	changed := (fault == nil) != (w.fault == nil)
+	w.fault = fault
+	if fault == nil {
+		w.since = time.Time{}
+	} else if changed {
+		w.since = time.Now()
+	}
+	w.mu.Unlock()
+	if !changed {
+		return
+	}
+	d := w.daemon
+	if fault != nil {
+		d.logger.Error("the daemon cannot act until it can write its files", "qmgr", d.qmgr, "error", fault)
+	} else {
+		d.logger.Info("the daemon can write its files again", "qmgr", d.qmgr)
+	}
+	if d.notifier != nil {
+		d.notifier.Kick()
+	}
+}
+
+// check returns the first fault of the state, the journal and the file of moved messages.
+func (w *diskWatch) check() error {
+	d := w.daemon
+	journalErr := w.checkRoom(d.journalPath())
+	w.noRoomForJournal.Store(journalErr != nil)
+	if err := w.checkState(); err != nil || d.config.Journal.OnFailure == "warn" {
+		return err
+	}
+	if journalErr == nil && !w.journal.Ready() {
+		if journalErr = d.journal.Err(); journalErr == nil {
+			journalErr = errors.New("the last write failed")
+		}
+	}
+	if journalErr != nil {
+		return cannotWrite("the journal", d.journalPath(), journalErr)
+	}
+	if err := d.trail.Ready(); err != nil {
+		return err
+	}
+	if err := w.checkRoom(d.trail.Path()); err != nil {
+		return cannotWrite("the file of moved messages", d.trail.Path(), err)
+	}
+	return nil
+}
+
+func (w *diskWatch) checkState() error {
+	d := w.daemon
+	err := w.checkRoom(d.state.Path())
+	if err != nil {
+		w.noRoomForState.Add(1)
+	} else {
+		err = d.state.Check()
+	}
+	if w.stateFailed && err == nil {
+		d.runner.SampleSoon() // decisions that could not be stored need not wait for the next sample
+	}
+	if w.stateFailed = err != nil; w.stateFailed {
+		return cannotWrite("the state", d.state.Path(), err)
+	}
+	if reason := d.runner.CommitErr(); reason != "" { // a large transaction may fail where the checks pass
+		return errors.New(reason)
+	}
+	return nil
+}
+
+func cannotWrite(what, path string, err error) error {
+	var failed *fs.PathError
+	if errors.As(err, &failed) {
+		err = failed.Err // its path repeats ours, or is that of the scratch file
+	}
+	return fmt.Errorf("cannot write %s %s: %w", what, path, err)
+}
+
+// checkRoom returns an error if the file at path could not grow. It writes to a scratch file in the same
+// folder, because other programs follow the journal. The write starts at the file's size, so that a limit
+// on the size of files shows too.
+func (w *diskWatch) checkRoom(path string) error {
+	if w.daemon.outside != nil {
+		return nil // a simulated disk fails through Outside.Disk
+	}
+	var size int64
+	if info, err := os.Stat(path); err == nil {
+		if !info.Mode().IsRegular() {
+			return nil // a device, such as /dev/null
+		}
+		size = info.Size()
+	}
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		path = target // it may be on another disk
+	}
+	scratch, err := os.CreateTemp(filepath.Dir(path), ".room-*")
+	if errors.Is(err, fs.ErrPermission) {
+		return nil // the open file may be writable although its folder is not
+	} else if err != nil {
+		return err
+	}
+	removed := os.Remove(scratch.Name()) // first, so that a crash leaves nothing behind
+	_, err = scratch.WriteAt(make([]byte, roomNeeded), size)
+	return errors.Join(err, scratch.Close(), removed)
+}
+
+// stateErrors returns the number of failed writes and checks of the state.
+func (w *diskWatch) stateErrors() uint64 {
+	return w.daemon.state.WriteErrors() + w.noRoomForState.Load()
+}
+
+// journalWritable reports whether the journal takes lines, whatever journal.on_failure says.
+func (w *diskWatch) journalWritable() bool {
+	return !w.noRoomForJournal.Load() && w.daemon.journal.Ready()
+}

@@ -1,0 +1,34 @@
+package daemon
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// The daemon finds a file that it cannot write although it has nothing to write, and the fault ends by itself.
+func TestStorageFault_FoundWhileIdleAndEndsByItself(t *testing.T) {
+	t.Parallel()
+	logs := filepath.Join(t.TempDir(), "logs")
+	if err := os.Mkdir(logs, 0o750); err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(logs, "actions.jsonl")
+	w := newWorld(t, hostedFile+"journal: {path: "+path+"}\n", strings.Replace(idleRules, "== 0", "== 9", 1))
+	d := w.start(Options{})
+	if err := os.Rename(logs, logs+".away"); err != nil {
+		t.Fatal(err)
+	}
+	w.eventually("a fault", func() bool { _, err := d.storageFault(); return err != nil })
+	if since, err := d.storageFault(); since.IsZero() || err.Error() != "cannot write the journal "+path+": no such file or directory" {
+		t.Errorf("since %v: %v", since, err)
+	}
+	if d.disk.journalWritable() {
+		t.Error("the journal counts as writable")
+	}
+	if err := os.Rename(logs+".away", logs); err != nil {
+		t.Fatal(err)
+	}
+	w.eventually("no fault", func() bool { since, err := d.storageFault(); return err == nil && since.IsZero() })
+}
