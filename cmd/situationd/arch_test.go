@@ -88,7 +88,8 @@ var mayImport = map[string][]string{
 	"internal/tools/report": {"situations", "situations/yamlfile", "actions/journal", "internal/tools/replay", "internal/importer/ruletext", "internal/wording"},
 	"internal/tools/schema": {"situations", "situations/yamlfile", "internal/config"},
 	"internal/tools/accept": {"mqengine", "mqengine/mqi", "ibmmq", "internal/config", "internal/datadir"},
-	"internal/console":      {"internal/estate", "internal/tools/report", "internal/atomicfile", "situations", "actions", "actions/journal", "internal/httpapi", "internal/routing"},
+	"internal/judgement":    {"situations", "actions", "actions/notify", "internal/httpapi", "internal/routing"},
+	"internal/console":      {"internal/estate", "internal/judgement", "internal/tools/report", "internal/atomicfile", "situations", "actions", "actions/journal", "internal/httpapi", "internal/routing"},
 	"internal/members":      {"internal/textfile", "internal/wording", "mqengine/object", "situations/yamlfile"},
 	"internal/routing":      {"situations", "mqengine/api", "mqengine/mqi", "mqengine/workload"},
 	"internal/lastreader":   {"internal/atomicfile", "situations"},
@@ -170,6 +171,7 @@ var pure = map[string][]string{
 	"internal/wording":           nil,
 	"internal/redact":            nil,
 	"internal/protection":        nil,
+	"internal/judgement":         nil,
 	"internal/members":           {"load"},
 }
 

@@ -2,9 +2,12 @@ package console
 
 import (
 	"strings"
+	"time"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -35,7 +38,7 @@ func (a *Action) IconClass() string { return outcomes[string(a.Result)].iconClas
 
 // Words returns the action as a heading, such as "Disable put".
 func (a *Action) Words() string {
-	text := phraseOf(a.Action).infinitive
+	text := judgement.PhraseOf(a.Action).Infinitive
 	if text == "" {
 		return ""
 	}
@@ -43,20 +46,20 @@ func (a *Action) Words() string {
 }
 
 // Change describes the changed value or the moved messages, or reports "no change".
-func (a *Action) Change() Text {
+func (a *Action) Change() judgement.Text {
 	verb, _, _ := strings.Cut(a.Action, " ")
 	switch {
 	case verb == string(situations.VerbRedistribute) && (a.Result != "blocked" || a.Moved > 0):
 		if a.Moved == 0 && a.Remaining == 0 {
 			return nil
 		}
-		text := formatCount(a.Moved) + " moved"
+		text := wording.Number(a.Moved) + " moved"
 		if a.Remaining > 0 {
-			text += ", " + formatCount(a.Remaining) + " left"
+			text += ", " + wording.Number(a.Remaining) + " left"
 		}
-		return Text{plain(text)}
+		return judgement.Text{judgement.Plain(text)}
 	case a.Result == "blocked", a.Result == "no_change", a.Result == "superseded", a.Result == "failed":
-		return Text{plain("no change")}
+		return judgement.Text{judgement.Plain("no change")}
 	case a.Rules != nil, a.Before == nil || a.After == nil || *a.Before == *a.After:
 		return nil
 	}
@@ -68,10 +71,10 @@ func (a *Action) Change() Text {
 	for _, v := range splitValues(attribute, *a.Before) {
 		before[v.Attr] = v.Value
 	}
-	var out Text
+	var out judgement.Text
 	for _, v := range splitValues(attribute, *a.After) {
 		if old, known := before[v.Attr]; old != v.Value {
-			out = append(out, plain(textIf(out != nil, ", ")+textIf(v.Attr != "", v.Attr+": ")+textIf(known, old+" → ")), strong(v.Value))
+			out = append(out, judgement.Plain(textIf(out != nil, ", ")+textIf(v.Attr != "", v.Attr+": ")+textIf(known, old+" → ")), judgement.Strong(v.Value))
 		}
 	}
 	return out
@@ -138,7 +141,7 @@ func ordinal(n int) string {
 			suffix = "rd"
 		}
 	}
-	return formatCount(n) + suffix
+	return wording.Number(n) + suffix
 }
 
 // Took returns the duration of the action, or "" if it is still running or did nothing.
@@ -147,4 +150,15 @@ func (a *Action) Took() string {
 		return ""
 	}
 	return formatMillis(a.DurationMS)
+}
+
+// formatMillis formats the duration of an action.
+func formatMillis(ms int64) string {
+	switch {
+	case ms < 1000:
+		return wording.Number(int(ms)) + " ms"
+	case ms < 60000:
+		return strings.TrimSuffix((time.Duration(ms)*time.Millisecond).Round(100*time.Millisecond).String(), "s") + " s"
+	}
+	return wording.Duration(time.Duration(ms) * time.Millisecond)
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/tools/report"
 )
 
@@ -141,10 +142,10 @@ func (s *site) journalReader(snap *snapshot) *journalReader {
 	return &journalReader{
 		source: s.source,
 		isRunning: func(item string) bool {
-			return snap.jobs[item] != nil || slices.ContainsFunc(snap.findItems(func(it *judgedItem) bool { return it.Key.Queue == item }), func(it *judgedItem) bool { return it.action.Running })
+			return snap.Jobs[item] != nil || slices.ContainsFunc(snap.Find(func(it *judgement.Item) bool { return it.Key.Queue == item }), func(it *judgement.Item) bool { return it.Action.Running })
 		},
 		objectType: func(item string) string {
-			if row := snap.rows[item]; row != nil {
+			if row := snap.Rows[item]; row != nil {
 				return row.Type
 			}
 			return ""

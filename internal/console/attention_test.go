@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -32,8 +33,8 @@ func outage(t *testing.T, keys string, depth int) *world {
 }
 
 // ran adds a run that ended after the last sample.
-func ran(job actions.Job) func(*Facts) {
-	return func(f *Facts) {
+func ran(job actions.Job) func(*judgement.Facts) {
+	return func(f *judgement.Facts) {
 		job.Target, job.At = actions.Target{QMgr: "QM2", Queue: "PAY"}, f.At
 		f.Actions.Jobs = []actions.Job{job}
 	}
@@ -48,8 +49,8 @@ var (
 )
 
 // service gives the item of an outage a status. A spared instance is not lowered.
-func service(status situations.ServiceStatus) func(*Facts) {
-	return func(f *Facts) {
+func service(status situations.ServiceStatus) func(*judgement.Facts) {
+	return func(f *judgement.Facts) {
 		it := &f.Runner.Items[0]
 		if it.Service, it.Reason = status, "the rule's reason"; status.CatchingUp {
 			it.Verdict, it.Reason = situations.Hold, ""
@@ -62,10 +63,10 @@ func service(status situations.ServiceStatus) func(*Facts) {
 }
 
 // connected is service for an instance whose reader has the queue open.
-func connected(status situations.ServiceStatus) func(*Facts) {
-	return func(f *Facts) {
+func connected(status situations.ServiceStatus) func(*judgement.Facts) {
+	return func(f *judgement.Facts) {
 		service(status)(f)
-		env, _ := envOf(&f.Sample.Rows[0])
+		env, _ := judgement.EnvOf(&f.Sample.Rows[0])
 		env.IPPROCS = 1
 		f.Sample.Rows[0].Env, f.Runner.Items[0].Values = env, map[string]any{"IPPROCS": 1}
 	}
@@ -98,8 +99,8 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		waiting  = "5 messages wait for a reader"
 		needsYou = "1 problem needs you"
 	)
-	act := func(state actions.ItemState) func(*Facts) {
-		return func(f *Facts) { f.Actions.Items[f.Runner.Items[0].Key] = state }
+	act := func(state actions.ItemState) func(*judgement.Facts) {
+		return func(f *judgement.Facts) { f.Actions.Items[f.Runner.Items[0].Key] = state }
 	}
 	guard := func(code actions.Code) actions.ItemState {
 		return actions.ItemState{Intent: "priority 0", Held: []string{string(code)}, Holds: []actions.Hold{{Code: code, Text: "the guard's reason"}}}
@@ -107,14 +108,14 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 	for _, c := range []struct {
 		name, keys string
 		depth      int
-		change     func(*Facts)
+		change     func(*judgement.Facts)
 		headline   string
 		text       string // in the overview and in the status
 	}{
 		{"lowered and empty", moves, 0, nil, good, "One problem is handled"},
 		{"before the move", moves, 5, nil, waiting, ""},
-		{"not confirmed", "", 5, func(f *Facts) { f.Runner.Items[0].Phase = situations.Pending }, waiting, ""},
-		{"a reader may poll", moves, 5, func(f *Facts) {
+		{"not confirmed", "", 5, func(f *judgement.Facts) { f.Runner.Items[0].Phase = situations.Pending }, waiting, ""},
+		{"a reader may poll", moves, 5, func(f *judgement.Facts) {
 			it := &f.Runner.Items[0]
 			it.Phase, it.Verdict, it.Doubtful = situations.Inactive, situations.False, true
 		}, waiting, ""},
@@ -125,25 +126,27 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"unmovable", moves, 5, ran(actions.Job{State: "left", Progressed: true, Left: journal.Left{Poison: 5}}), needsYou, "BOTHRESH"},
 		{"cancelled", moves, 5, ran(actions.Job{State: "cancelled"}), needsYou, "their move was stopped"},
 		{"dead letters", moves, 0, ran(actions.Job{State: "empty", Left: journal.Left{DeadLetter: 2}}), needsYou, "2 moved messages did not arrive"},
-		{"the move never began", moves, 5, func(f *Facts) { f.Runner.Items[0].Opened = f.At.Add(-time.Minute) }, needsYou, "has not begun"},
+		{"the move never began", moves, 5, func(f *judgement.Facts) { f.Runner.Items[0].Opened = f.At.Add(-time.Minute) }, needsYou, "has not begun"},
 		{"no move in the rule", "", 5, nil, needsYou, "Lowered the priority to 0: new messages go to QM3. The messages stay: no rule moves them."},
 		{"redistribute: never", ", redistribute: never", 1, nil, needsYou, "The message stays: a rule sets redistribute: never."},
-		{"runmqsc", moves, 5, func(f *Facts) { f.CannotMove = "runmqsc" }, needsYou, "connect: runmqsc cannot move messages"},
-		{"no target", moves, 5, func(f *Facts) { f.Sample.Rows[0].Instances[1].Put = false }, needsYou, "no other instance can take them"},
-		{"on hold", moves, 5, func(f *Facts) { f.Holds = []actions.PersonHold{{Queue: "P*"}} }, needsYou, "the queue is on hold"},
-		{"the daemon observes", moves, 5, func(f *Facts) { f.Observe = true }, needsYou, "it only observes"},
+		{"runmqsc", moves, 5, func(f *judgement.Facts) { f.CannotMove = "runmqsc" }, needsYou, "connect: runmqsc cannot move messages"},
+		{"no target", moves, 5, func(f *judgement.Facts) { f.Sample.Rows[0].Instances[1].Put = false }, needsYou, "no other instance can take them"},
+		{"on hold", moves, 5, func(f *judgement.Facts) { f.Holds = []actions.PersonHold{{Queue: "P*"}} }, needsYou, "the queue is on hold"},
+		{"the daemon observes", moves, 5, func(f *judgement.Facts) { f.Observe = true }, needsYou, "it only observes"},
 		{"the rule observes", ", observe: true", 5, nil, needsYou, "the rule only observes"},
 		{"the rule observes an empty queue", ", observe: true", 0, nil, good, "One problem is only observed"},
 		{"an action is on hold", moves, 0, act(guard(actions.HoldPerson)), needsYou, "Release the hold"},
 		{"an action waits for the grace", moves, 0, act(guard(actions.HoldGrace)), good, "One change is pending"},
-		{"restoring fails", moves, 0, func(f *Facts) {
+		{"restoring fails", moves, 0, func(f *judgement.Facts) {
 			f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, situations.False
 			act(actions.ItemState{Intent: "revert", Failure: "not authorized"})(f)
 		}, needsYou, "not authorized"},
-		{"the breaker is open", moves, 0, func(f *Facts) { f.Tripped = []actions.Trip{{Situation: "PAY.idle"}} }, needsYou, "wait for a person"},
-		{"the journal is full", moves, 0, func(f *Facts) { f.Journal = false }, needsYou, "Make room"},
-		{"marooned", moves, 0, func(f *Facts) { f.Warnings = []httpapi.Warning{{Code: httpapi.Marooned, Text: "7 are on QM4"}} }, needsYou, "7 are on QM4."},
-		{"another instance", moves, 0, func(f *Facts) {
+		{"the breaker is open", moves, 0, func(f *judgement.Facts) { f.Tripped = []actions.Trip{{Situation: "PAY.idle"}} }, needsYou, "wait for a person"},
+		{"the journal is full", moves, 0, func(f *judgement.Facts) { f.Journal = false }, needsYou, "Make room"},
+		{"marooned", moves, 0, func(f *judgement.Facts) {
+			f.Warnings = []httpapi.Warning{{Code: httpapi.Marooned, Text: "7 are on QM4"}}
+		}, needsYou, "7 are on QM4."},
+		{"another instance", moves, 0, func(f *judgement.Facts) {
 			f.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "Its messages are stranded."}}
 		}, needsYou, "It is on QM3."},
 		{"no other is served", moves, 0, service(noneServed), needsYou, "Start the reader on QM2, or repair the reader of another instance."},
@@ -153,12 +156,12 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"messages wait in a trial", backlog, 5, connected(onTrial), waiting, ""},
 		{"a reader hangs", moves, 5, connected(hangs), needsYou, "redistribute: {backlog: true}"},
 		{"a reader hangs, with backlog", backlog, 5, connected(hangs), waiting, ""},
-		{"the move is too slow", moves, 5, func(f *Facts) {
+		{"the move is too slow", moves, 5, func(f *judgement.Facts) {
 			service(situations.ServiceStatus{State: situations.StateUnserved, Late: true})(f)
 			ran(actions.Job{State: actions.RunMoving})(f)
 		}, needsYou, "they have waited longer than max_wait"},
 		{"the reader may hold the late message", backlog, 5, connected(situations.ServiceStatus{State: situations.StateUnserved, Late: true}), needsYou, "the oldest, which the reader may hold"},
-		{"the backlog cannot be got", backlog, 5, func(f *Facts) {
+		{"the backlog cannot be got", backlog, 5, func(f *judgement.Facts) {
 			connected(hangs)(f)
 			ran(actions.Job{State: "reader", Reason: "exclusive input"})(f)
 		}, needsYou, "The messages stay: exclusive input."},
@@ -166,10 +169,10 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"behind and late", moves, 5, connected(situations.ServiceStatus{State: situations.StateBehind, Late: true}), needsYou, "is slow"},
 		{"the late message is in hand", moves, 0, connected(situations.ServiceStatus{State: situations.StateBehind, Late: true}), needsYou, "is slow"},
 		{"catching up", moves, 5, connected(catchingUp), good, "One problem is handled"},
-		{"a silent peer", moves, 0, func(f *Facts) { f.Unreported = []string{"QM3"} }, good, "on QM3 is unknown here"},
-		{"a sample hangs", moves, 0, func(f *Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},
-		{"standby", "", 5, func(f *Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "stands by"},
-		{"no items", moves, 0, func(f *Facts) { f.Runner.Items = nil }, "Nothing is watched", ""},
+		{"a silent peer", moves, 0, func(f *judgement.Facts) { f.Unreported = []string{"QM3"} }, good, "on QM3 is unknown here"},
+		{"a sample hangs", moves, 0, func(f *judgement.Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},
+		{"standby", "", 5, func(f *judgement.Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "stands by"},
+		{"no items", moves, 0, func(f *judgement.Facts) { f.Runner.Items = nil }, "Nothing is watched", ""},
 	} {
 		w := outage(t, c.keys, c.depth)
 		if c.change != nil {
@@ -226,12 +229,12 @@ func TestQueue_IsNotNormalWhileAnotherInstanceNeedsAPerson(t *testing.T) {
 	w.facts.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "QM3 has stranded messages."}}
 	var v QueueView
 	w.view(t, "/api/v1/queues/PAY", &v)
-	if v.State != StateOpen || v.Instances[0].State != StateNormal || v.Problem.String() != "QM3 has stranded messages." {
+	if v.State != judgement.StateOpen || v.Instances[0].State != judgement.StateNormal || v.Problem.String() != "QM3 has stranded messages." {
 		t.Errorf("the queue is %s, its local instance %s: %s", v.State, v.Instances[0].State, v.Problem)
 	}
 	var o Overview
 	w.view(t, "/api/v1/overview", &o)
-	if o.Queues.Rows[0].State != StateOpen || o.Counts[0].Items != 1 {
+	if o.Queues.Rows[0].State != judgement.StateOpen || o.Counts[0].Items != 1 {
 		t.Errorf("%+v, %+v", o.Queues.Rows, o.Counts)
 	}
 }

@@ -12,6 +12,8 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -45,13 +47,13 @@ type Question struct {
 	Head
 	Item   string
 	Title  string // the heading, such as "Hold"; the item's name follows it
-	Warn   Text
+	Warn   judgement.Text
 	Facts  []Fact
 	Button string
 	// These fields select the inputs that the form shows.
 	Pattern, For, Reason bool
-	Bound                bool // offers to move bound messages as well
-	Refused              Text // the reason why the button is missing
+	Bound                bool           // offers to move bound messages as well
+	Refused              judgement.Text // the reason why the button is missing
 	Back                 string
 	Failed               string // the error of the last attempt
 }
@@ -59,7 +61,7 @@ type Question struct {
 // Fact is one row of a confirmation page.
 type Fact struct {
 	Name string
-	Text Text
+	Text judgement.Text
 }
 
 // changePage serves the confirmation page for GET, and makes the change for POST.
@@ -107,7 +109,7 @@ var changeFields = []string{"queue", "situation", "for", "reason", "even_if_boun
 
 // pageAfterChange returns the page that shows the result of a change.
 func pageAfterChange(snap *snapshot, item string) string {
-	if to := itemPath(situations.Key{QMgr: snap.QMgr, Queue: item}); hasPage(snap, User{}, to) {
+	if to := judgement.ItemPath(situations.Key{QMgr: snap.QMgr, Queue: item}); hasPage(snap, User{}, to) {
 		return to
 	}
 	return "actions"
@@ -123,7 +125,7 @@ func (s *site) renderConfirmation(w http.ResponseWriter, r *http.Request, kind c
 	}
 	status := http.StatusOK
 	if failure != nil {
-		status, q.Failed = httpStatusOf(failure), toSentence(httpapi.Text(failure))
+		status, q.Failed = httpStatusOf(failure), judgement.Sentence(httpapi.Text(failure))
 	}
 	by, isOperator := s.caller(r)
 	q.Head, q.Item, q.Back = snap.head(User{by, isOperator}), item, pageAfterChange(snap, item)
@@ -131,8 +133,8 @@ func (s *site) renderConfirmation(w http.ResponseWriter, r *http.Request, kind c
 		q.Back = ""
 	}
 	if q.Refused == nil {
-		q.Facts = append(q.Facts, Fact{"Same as", Text{code(commandLine(kind.command(r.Form, item), snap.QMgr)), plain(q.commandNote())}},
-			Fact{"Recorded", Text{plain("in the actions, with your name: "), nameSpan(by)}})
+		q.Facts = append(q.Facts, Fact{"Same as", judgement.Text{judgement.Code(commandLine(kind.command(r.Form, item), snap.QMgr)), judgement.Plain(q.commandNote())}},
+			Fact{"Recorded", judgement.Text{judgement.Plain("in the actions, with your name: "), judgement.Name(by)}})
 	}
 	s.render(w, r, status, "change", &page{
 		Head: q.Head, Doc: q, View: "queues", Title: q.Title + " " + bidiIsolate(nameOf(item)) + ", situationd " + snap.QMgr,
@@ -143,12 +145,12 @@ func (s *site) renderConfirmation(w http.ResponseWriter, r *http.Request, kind c
 func confirmHold(_ *site, r *http.Request, snap *snapshot, item string) (*Question, error) {
 	q := &Question{Title: "Hold", Button: "Hold", For: true, Reason: true, Pattern: true}
 	q.Facts = []Fact{
-		{"Changes", Text{plain("nothing on " + snap.QMgr + ". situationd takes no action until the hold ends.")}},
-		{"Moving messages", Text{plain("stops after the unit of work that is under way")}},
-		{"Afterwards", Text{plain("situationd decides again with a fresh sample")}},
+		{"Changes", judgement.Text{judgement.Plain("nothing on " + snap.QMgr + ". situationd takes no action until the hold ends.")}},
+		{"Moving messages", judgement.Text{judgement.Plain("stops after the unit of work that is under way")}},
+		{"Afterwards", judgement.Text{judgement.Plain("situationd decides again with a fresh sample")}},
 	}
 	if h := snap.activeHold(item); item != "" && h != nil {
-		q.Warn = Text{plain("It is on hold already, set by " + h.By + ". A new hold with the same name replaces the old one.")}
+		q.Warn = judgement.Text{judgement.Plain("It is on hold already, set by " + h.By + ". A new hold with the same name replaces the old one.")}
 	}
 	return q, nil
 }
@@ -161,23 +163,23 @@ func doHold(s *site, r *http.Request, by, item string) error {
 func confirmRelease(_ *site, r *http.Request, snap *snapshot, item string) (*Question, error) {
 	if name := r.Form.Get("situation"); name != "" {
 		q := &Question{Title: "Continue the actions of " + name, Button: "Continue"}
-		q.Facts = []Fact{{"Starts", Text{plain("the actions that wait because too many items opened at once")}}}
+		q.Facts = []Fact{{"Starts", judgement.Text{judgement.Plain("the actions that wait because too many items opened at once")}}}
 		if !slices.ContainsFunc(snap.Tripped, func(t actions.Trip) bool { return t.Situation == name }) {
-			q.Refused = Text{plain("The breaker does not block the actions of this situation.")}
+			q.Refused = judgement.Text{judgement.Plain("The breaker does not block the actions of this situation.")}
 		}
 		return q, nil
 	}
 	q := &Question{Title: "Release", Button: "Release"}
 	for i := range snap.Holds {
 		if h := &snap.Holds[i]; h.Queue == item || item == "*" {
-			q.Facts = append(q.Facts, Fact{"Ends", Text{plain("the hold of "), nameSpan(h.Queue), plain(" by "), nameSpan(h.By), plain(" since " + formatClock(h.Since, snap.At) + textIf(h.Reason != "", ": ")), nameSpan(h.Reason)}})
+			q.Facts = append(q.Facts, Fact{"Ends", judgement.Text{judgement.Plain("the hold of "), judgement.Name(h.Queue), judgement.Plain(" by "), judgement.Name(h.By), judgement.Plain(" since " + formatClock(h.Since, snap.At) + textIf(h.Reason != "", ": ")), judgement.Name(h.Reason)}})
 		}
 	}
 	if len(q.Facts) == 0 {
-		q.Refused = Text{plain("There is no hold named "), nameSpan(item), plain(".")}
+		q.Refused = judgement.Text{judgement.Plain("There is no hold named "), judgement.Name(item), judgement.Plain(".")}
 		return q, nil
 	}
-	q.Facts = append(q.Facts, Fact{"Afterwards", Text{plain("situationd decides again with a fresh sample, and may act at once")}})
+	q.Facts = append(q.Facts, Fact{"Afterwards", judgement.Text{judgement.Plain("situationd decides again with a fresh sample, and may act at once")}})
 	return q, nil
 }
 
@@ -188,29 +190,29 @@ func doRelease(s *site, r *http.Request, by, item string) error {
 
 func confirmRevert(_ *site, _ *http.Request, snap *snapshot, item string) (*Question, error) {
 	q := &Question{Title: "Restore", Button: "Restore", Reason: true}
-	for _, target := range slices.Sorted(maps.Keys(snap.lowered)) {
+	for _, target := range slices.Sorted(maps.Keys(snap.LoweredOn)) {
 		if item != "" && target != item {
 			continue
 		}
-		for _, s := range snap.lowered[target] {
+		for _, s := range snap.LoweredOn[target] {
 			q.Facts = append(q.Facts,
-				Fact{"Runs on " + snap.QMgr, Text{code(snap.restoreCommand(s))}},
-				Fact{"Changes", Text{plain(s.Attr + ": " + s.After + " → "), strong(s.Before), plain(textIf(!s.At.IsZero(), ", its value until "+formatClock(s.At, snap.At)))}})
+				Fact{"Runs on " + snap.QMgr, judgement.Text{judgement.Code(snap.restoreCommand(s))}},
+				Fact{"Changes", judgement.Text{judgement.Plain(s.Attr + ": " + s.After + " → "), judgement.Strong(s.Before), judgement.Plain(textIf(!s.At.IsZero(), ", its value until "+formatClock(s.At, snap.At)))}})
 		}
 	}
 	switch {
 	case snap.Observe:
-		q.Refused = Text{plain("situationd only observes, and has changed nothing.")}
+		q.Refused = judgement.Text{judgement.Plain("situationd only observes, and has changed nothing.")}
 	case len(q.Facts) == 0:
-		q.Refused = Text{plain("situationd has lowered nothing here. It does not restore changes made by others.")}
+		q.Refused = judgement.Text{judgement.Plain("situationd has lowered nothing here. It does not restore changes made by others.")}
 	}
-	if job := snap.jobs[item]; job != nil && job.State == actions.RunMoving {
-		q.Facts = append(q.Facts, Fact{"Stops", Text{plain("moving messages: " + formatCount(job.Remaining) + " stay on " + snap.QMgr)}})
+	if job := snap.Jobs[item]; job != nil && job.State == actions.RunMoving {
+		q.Facts = append(q.Facts, Fact{"Stops", judgement.Text{judgement.Plain("moving messages: " + wording.Number(job.Remaining) + " stay on " + snap.QMgr)}})
 	}
-	if env, ok := envOf(snap.rows[item]); ok && env.IPPROCS == 0 && !slices.Contains(snap.rows[item].Missing, "IPPROCS") {
-		q.Warn = Text{plain("No application reads it on " + snap.QMgr + ". New messages would go there and wait.")}
+	if env, ok := judgement.EnvOf(snap.Rows[item]); ok && env.IPPROCS == 0 && !slices.Contains(snap.Rows[item].Missing, "IPPROCS") {
+		q.Warn = judgement.Text{judgement.Plain("No application reads it on " + snap.QMgr + ". New messages would go there and wait.")}
 	}
-	q.Facts = append(q.Facts, Fact{"Rules", Text{plain("do not lower it again until the condition has cleared and returned")}})
+	q.Facts = append(q.Facts, Fact{"Rules", judgement.Text{judgement.Plain("do not lower it again until the condition has cleared and returned")}})
 	return q, nil
 }
 
@@ -225,13 +227,13 @@ func (snap *snapshot) restoreCommand(s *actions.Standing) string {
 		return "START CHANNEL(" + item.Name + ")"
 	case item.Group == situations.GroupChannel:
 		kind := ""
-		if row := snap.rows[s.Target.Queue]; row != nil && row.Type != "" {
+		if row := snap.Rows[s.Target.Queue]; row != nil && row.Type != "" {
 			kind = "CHLTYPE(" + row.Type + ") "
 		}
 		return "ALTER CHANNEL(" + item.Name + ") " + kind + s.Attr + "(" + s.Before + ")"
 	}
 	kind := "QLOCAL"
-	if row := snap.rows[item.Name]; row != nil && row.Type != "" {
+	if row := snap.Rows[item.Name]; row != nil && row.Type != "" {
 		kind = row.Type
 	}
 	return "ALTER " + kind + "(" + item.Name + ") " + s.Attr + "(" + s.Before + ")"
@@ -248,7 +250,7 @@ func doRevert(s *site, r *http.Request, by, item string) error {
 func confirmMove(s *site, r *http.Request, snap *snapshot, item string) (*Question, error) {
 	f, err := s.operations.Foresee(r.Context(), item, r.Form.Get("even_if_bound") == "true")
 	if errors.Is(err, httpapi.ErrRefused) {
-		return &Question{Title: "Move the messages of", Refused: Text{plain(toSentence(httpapi.Text(err)))}}, nil
+		return &Question{Title: "Move the messages of", Refused: judgement.Text{judgement.Plain(judgement.Sentence(httpapi.Text(err)))}}, nil
 	}
 	if err != nil {
 		return nil, err
@@ -256,18 +258,18 @@ func confirmMove(s *site, r *http.Request, snap *snapshot, item string) (*Questi
 	q := &Question{Title: "Move the messages of", Button: "Move", Reason: true, Bound: f.Skipped.Bound > 0 || r.Form.Get("even_if_bound") == "true"}
 	var to []string
 	for _, qmgr := range slices.Sorted(maps.Keys(f.To)) {
-		to = append(to, formatCount(f.To[qmgr])+" to "+qmgr)
+		to = append(to, wording.Number(f.To[qmgr])+" to "+qmgr)
 	}
 	q.Facts = []Fact{
-		{"Waiting", Text{plain(pluralize(f.Depth, "message") + " on " + snap.QMgr)}},
-		{"Would move", Text{plain(pluralize(f.Move, "message")), plain(strings.TrimSuffix(": "+joinNames(to), ": "))}},
+		{"Waiting", judgement.Text{judgement.Plain(wording.NumberOf(f.Depth, "message") + " on " + snap.QMgr)}},
+		{"Would move", judgement.Text{judgement.Plain(wording.NumberOf(f.Move, "message")), judgement.Plain(strings.TrimSuffix(": "+wording.Series(to), ": "))}},
 	}
 	for _, r := range f.Staying() {
-		q.Facts = append(q.Facts, Fact{"Would stay", Text{plain(formatCount(r.Count) + ", " + r.Text)}})
+		q.Facts = append(q.Facts, Fact{"Would stay", judgement.Text{judgement.Plain(wording.Number(r.Count) + ", " + r.Text)}})
 	}
-	q.Facts = append(q.Facts, Fact{"Runs on " + snap.QMgr, Text{plain("no MQSC: messages are got and put again in units of work. Their order is not kept.")}})
+	q.Facts = append(q.Facts, Fact{"Runs on " + snap.QMgr, judgement.Text{judgement.Plain("no MQSC: messages are got and put again in units of work. Their order is not kept.")}})
 	if f.Prevented != nil {
-		q.Refused = Text{plain(toSentence(f.Prevented.Reason))}
+		q.Refused = judgement.Text{judgement.Plain(judgement.Sentence(f.Prevented.Reason))}
 	}
 	return q, nil
 }
@@ -279,15 +281,15 @@ func doMove(s *site, r *http.Request, by, item string) error {
 
 func confirmCancel(_ *site, _ *http.Request, snap *snapshot, item string) (*Question, error) {
 	q := &Question{Title: "Stop moving the messages of", Button: "Stop moving"}
-	job := snap.jobs[item]
+	job := snap.Jobs[item]
 	if job == nil {
-		q.Refused = Text{plain("No run is moving messages off this queue.")}
+		q.Refused = judgement.Text{judgement.Plain("No run is moving messages off this queue.")}
 		return q, nil
 	}
 	q.Facts = []Fact{
-		{"Moved so far", Text{plain(pluralize(job.Moved, "message"))}},
-		{"Stays", Text{plain(pluralize(job.Remaining, "message") + " on " + snap.QMgr)}},
-		{"Rules", Text{plain("move no more messages until the condition has cleared and returned")}},
+		{"Moved so far", judgement.Text{judgement.Plain(wording.NumberOf(job.Moved, "message"))}},
+		{"Stays", judgement.Text{judgement.Plain(wording.NumberOf(job.Remaining, "message") + " on " + snap.QMgr)}},
+		{"Rules", judgement.Text{judgement.Plain("move no more messages until the condition has cleared and returned")}},
 	}
 	return q, nil
 }
@@ -307,7 +309,7 @@ func (snap *snapshot) buttons(item string, user User) []Button {
 	}
 	changeURL := func(change, name string) string { return "change/" + change + "?queue=" + url.QueryEscape(name) }
 	var out []Button
-	if len(snap.lowered[item]) > 0 && !snap.Observe {
+	if len(snap.LoweredOn[item]) > 0 && !snap.Observe {
 		out = append(out, Button{"Restore…", changeURL("revert", item)})
 	}
 	if h := snap.activeHold(item); h != nil {
@@ -315,11 +317,11 @@ func (snap *snapshot) buttons(item string, user User) []Button {
 	} else {
 		out = append(out, Button{"Hold…", changeURL("hold", item)})
 	}
-	env, isQueue := envOf(snap.rows[item])
-	switch job := snap.jobs[item]; {
+	env, isQueue := judgement.EnvOf(snap.Rows[item])
+	switch job := snap.Jobs[item]; {
 	case job != nil && job.State == actions.RunMoving:
 		out = append(out, Button{"Stop moving…", changeURL("cancel", item)})
-	case isQueue && env.CURDEPTH > 0 && len(snap.rows[item].Clusters) > 0 && !snap.Observe && snap.CannotMove == "":
+	case isQueue && env.CURDEPTH > 0 && len(snap.Rows[item].Clusters) > 0 && !snap.Observe && snap.CannotMove == "":
 		out = append(out, Button{"Move messages…", changeURL("redistribute", item)})
 	}
 	return out

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -121,7 +122,7 @@ func (p *plotter) readersLane() lane {
 		case s.value == 0:
 			bars = append(bars, p.bar(s.Period, "trouble", "No reader", "no reader", "0"))
 		default:
-			bars = append(bars, p.bar(s.Period, "level", pluralize(s.value, "reader"), formatCount(s.value)))
+			bars = append(bars, p.bar(s.Period, "level", wording.NumberOf(s.value, "reader"), wording.Number(s.value)))
 		}
 	}
 	return barLane("Readers", bars)
@@ -212,7 +213,7 @@ func (p *plotter) describePeak() string {
 	case peak == 0:
 		return "No sample found a message waiting."
 	default:
-		return "At most " + pluralize(peak, "message") + " waited."
+		return "At most " + wording.NumberOf(peak, "message") + " waited."
 	}
 }
 
@@ -221,7 +222,7 @@ func (p *plotter) depthLane(top int) lane {
 	const height = 76.0 // the rest of the box is for the lowerings' labels
 	out := lane{Title: "Messages", Alt: p.describePeak()}
 	if p.peak() >= 0 {
-		out.Note = "0 to " + formatCount(max(1, top))
+		out.Note = "0 to " + wording.Number(max(1, top))
 	}
 	for _, s := range p.stretches(func(l levels) int { return int(min(l.Depth, 0)) }) {
 		if s.value < 0 {

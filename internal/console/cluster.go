@@ -4,6 +4,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/wording"
 )
 
 // ClusterView is the cluster as the daemon's queue manager sees it. Peers add the state of their own channels.
@@ -13,9 +16,9 @@ type ClusterView struct {
 	Repository string   `json:"repository"` // reachable or stale; "" if unknown
 	Members    []Member `json:"members"`
 	// Channels lists the sending channels of each queue manager, as that queue manager reports them.
-	Channels []ChannelsOf `json:"channels"`
-	Advice   []Text       `json:"helps"`
-	Omitted  int          `json:"left_out"` // the number of members that do not fit on the page
+	Channels []ChannelsOf     `json:"channels"`
+	Advice   []judgement.Text `json:"helps"`
+	Omitted  int              `json:"left_out"` // the number of members that do not fit on the page
 	// Daemons is the state of the daemons of all members and peers. It is left out if there are none.
 	Daemons *Daemons `json:"daemons,omitempty"`
 	// Unavailable is the reason why the lists of the queue manager are empty.
@@ -68,7 +71,7 @@ var clusterView = &view{
 }
 
 func (s *site) cluster(snap *snapshot, q *query) (*ClusterView, error) {
-	v := &ClusterView{Head: snap.head(q.user), Clusters: []string{}, Members: []Member{}, Channels: []ChannelsOf{}, Advice: []Text{}}
+	v := &ClusterView{Head: snap.head(q.user), Clusters: []string{}, Members: []Member{}, Channels: []ChannelsOf{}, Advice: []judgement.Text{}}
 	if snap.Sample != nil {
 		v.Repository = "stale"
 		if snap.Sample.Repository {
@@ -177,23 +180,23 @@ func (v *ClusterView) Troubled() []string {
 	return slices.Compact(out)
 }
 
-func (v *ClusterView) advice() []Text {
-	out := []Text{}
+func (v *ClusterView) advice() []judgement.Text {
+	out := []judgement.Text{}
 	for i := range v.Members {
 		m := &v.Members[i]
 		if !slices.Contains(blockedChannelStates, m.Status) || len(out) >= 9 {
 			continue
 		}
 		if m.Status == "STOPPED" {
-			out = append(out, Text{plain("Unless the channel to "), nameSpan(m.QMgr), plain(" was stopped on purpose, start it: "), code("START CHANNEL(" + m.Channel + ")"), plain(" on " + v.QMgr + ".")})
+			out = append(out, judgement.Text{judgement.Plain("Unless the channel to "), judgement.Name(m.QMgr), judgement.Plain(" was stopped on purpose, start it: "), judgement.Code("START CHANNEL(" + m.Channel + ")"), judgement.Plain(" on " + v.QMgr + ".")})
 			continue
 		}
 		out = append(out,
-			Text{plain("Check that "), nameSpan(m.QMgr), plain(" and its listener run at "), nameSpan(m.Address), plain(".")},
-			Text{plain("If it runs, read why the channel fails: "), code("DISPLAY CHSTATUS(" + m.Channel + ") ALL"), plain(" on " + v.QMgr + ", and the error log there.")})
+			judgement.Text{judgement.Plain("Check that "), judgement.Name(m.QMgr), judgement.Plain(" and its listener run at "), judgement.Name(m.Address), judgement.Plain(".")},
+			judgement.Text{judgement.Plain("If it runs, read why the channel fails: "), judgement.Code("DISPLAY CHSTATUS(" + m.Channel + ") ALL"), judgement.Plain(" on " + v.QMgr + ", and the error log there.")})
 	}
 	if len(out) > 0 {
-		out = append(out, Text{plain("A retrying channel resumes by itself, and then delivers the waiting messages.")})
+		out = append(out, judgement.Text{judgement.Plain("A retrying channel resumes by itself, and then delivers the waiting messages.")})
 	}
 	return out
 }
@@ -261,5 +264,5 @@ func (c ChannelState) Queued() string {
 	if c.Waiting == nil || *c.Waiting == 0 {
 		return ""
 	}
-	return formatCount(*c.Waiting)
+	return wording.Number(*c.Waiting)
 }

@@ -3,6 +3,7 @@ package console
 import (
 	"testing"
 
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -17,7 +18,7 @@ situations:
 	if rules == nil {
 		t.Fatal(problems)
 	}
-	snap := &snapshot{Facts: Facts{QMgr: "QM1", Rules: rules}}
+	snap := &snapshot{Judgement: &judgement.Judgement{Facts: judgement.Facts{QMgr: "QM1", Rules: rules}}}
 	if rows := snap.situationRows(); len(rows) != 1 || rows[0].Situation != "Here" {
 		t.Errorf("rows %+v", rows)
 	}

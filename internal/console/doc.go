@@ -3,8 +3,8 @@
 //
 // The package reads the daemon through Source, which package daemon implements. All requests share one
 // snapshot of that data for a few hundred milliseconds, so open pages do not delay samples. The views are
-// pure functions of the snapshot: judge.go finds the state of an item, advice.go describes the problem and
-// its remedy, and each view has its own file. History records the samples, and chart.go turns them into lanes.
+// pure functions of the snapshot, and each has its own file. Package judgement supplies the states and the
+// sentences about problems. History records the samples, and chart.go turns them into lanes.
 //
 // Text from the queue manager is never trusted as markup. Templates escape it, names are isolated from
 // the surrounding text direction, and the Content-Security-Policy forbids inline scripts and styles.

@@ -243,15 +243,15 @@ func (c *Console) saveHistory() {
 func (snap *snapshot) digest() string {
 	sum := fnv.New64a()
 	var text []byte
-	for _, it := range snap.items {
-		text = append(append(append(text[:0], it.Key.Queue...), it.Key.Situation...), it.state...)
-		text = strconv.AppendInt(text, int64(it.messages), 10)
-		text = strconv.AppendInt(append(text, ' '), int64(it.action.Attempt<<8+len(it.action.Held)), 10)
+	for _, it := range snap.Items {
+		text = append(append(append(text[:0], it.Key.Queue...), it.Key.Situation...), it.State...)
+		text = strconv.AppendInt(text, int64(it.Messages), 10)
+		text = strconv.AppendInt(append(text, ' '), int64(it.Action.Attempt<<8+len(it.Action.Held)), 10)
 		sum.Write(text)
 	}
 	for i := range snap.Actions.Jobs {
 		fmt.Fprint(sum, snap.Actions.Jobs[i].State, snap.Actions.Jobs[i].Moved)
 	}
-	fmt.Fprint(sum, snap.Runner.Revision, snap.Runner.SampleErr, snap.Reload, len(snap.Holds), snap.Lines, len(snap.Lowered), snap.Elsewhere, snap.Unreported, snap.needYou())
+	fmt.Fprint(sum, snap.Runner.Revision, snap.Runner.SampleErr, snap.Reload, len(snap.Holds), snap.Lines, len(snap.Lowered), snap.Elsewhere, snap.Unreported, snap.NeedYou())
 	return strconv.FormatUint(sum.Sum64(), 16)
 }

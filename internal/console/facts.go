@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/tools/report"
 	"github.com/situationd/situationd/situations"
 )
@@ -17,9 +17,9 @@ import (
 type Source interface {
 	Inquirer
 	// Facts returns a copy of the daemon's current state.
-	Facts() Facts
+	Facts() judgement.Facts
 	// BriefFacts is a cheaper Facts. It may omit Queues, and the inactive items that are certainly normal.
-	BriefFacts() Facts
+	BriefFacts() judgement.Facts
 	// Tests counts the rule tests that name a situation, by file.
 	Tests(situation string) []TestFile
 	// ReadJournalBackwards yields the lines of the journal backwards from until, or from the end if until is zero. It
@@ -46,48 +46,20 @@ type TestFile struct {
 	Tests int    `json:"tests"` // the number of tests that name the situation
 }
 
-// Facts is the daemon's state at one moment. It must not be modified.
-type Facts struct {
-	At      time.Time
-	Started time.Time // the start of the daemon
-	QMgr    string
-	Version string
-	Observe bool
-	Standby bool // the queue manager is active on another host
-	V6      bool // the queue manager uses the workload algorithm of MQ 6 and 7
-	// CannotMove is the way to connect if it cannot move messages, or "".
-	CannotMove string
+// snapshot is the judgement of one moment, which all views of that moment share.
+type snapshot struct {
+	*judgement.Judgement
+	// revision is equal for snapshots with the same content.
+	revision string
 
-	Runner situations.Status
-	// OmittedItems is the number of items that BriefFacts left out.
-	OmittedItems int
-	Next         time.Time // when the next sample is due; zero if none is scheduled
-	Rules        *situations.RuleSet
-	Reload       string // the error of the last reload, or ""
+	once      sync.Once
+	queueRows []searchableQueue // see allQueues
+}
 
-	Actions       actions.Snapshot
-	Blocked       []actions.Blocked
-	Holds         []actions.PersonHold
-	Tripped       []actions.Trip
-	Lowered       []actions.Standing
-	Journal       bool   // the journal is writable
-	Lines         uint64 // lines written to the journal
-	Alertmanagers int
-
-	// Warnings lists the settings that have no effect. Checks holds the findings of doctor while the
-	// daemon cannot work.
-	Warnings []httpapi.Warning
-	Checks   []httpapi.Check
-
-	// Sample is the last successful sample, or nil.
-	Sample *situations.Observation
-	Queues []httpapi.Queue // every known instance, with its source and age
-	// Elsewhere lists the other instances that need a person, according to their daemons.
-	Elsewhere []httpapi.Concern
-	// LastReader returns the application that last had a queue open for input, or nil. It may be nil.
-	LastReader func(queue string) *httpapi.LastReader
-	// Unreported lists the queue managers with an instance on which no daemon reports, sorted.
-	Unreported []string
+func newSnapshot(j *judgement.Judgement) *snapshot {
+	snap := &snapshot{Judgement: j}
+	snap.revision = snap.digest()
+	return snap
 }
 
 // snapshotTTL is how long requests share one snapshot.
@@ -107,13 +79,13 @@ type snapshotCache struct {
 	benignCache atomic.Pointer[benignSet]
 }
 
-// benignSet caches the result of isBenign for each situation of a rule set.
+// benignSet caches the result of IsBenign for each situation of a rule set.
 type benignSet struct {
 	rules *situations.RuleSet
 	set   map[*situations.Situation]bool
 }
 
-// benignSituations returns isBenign for each situation. It computes the result once per rule set.
+// benignSituations returns IsBenign for each situation. It computes the result once per rule set.
 func (cache *snapshotCache) benignSituations(rules *situations.RuleSet) map[*situations.Situation]bool {
 	if w := cache.benignCache.Load(); w != nil && w.rules == rules {
 		return w.set
@@ -121,7 +93,7 @@ func (cache *snapshotCache) benignSituations(rules *situations.RuleSet) map[*sit
 	w := &benignSet{rules: rules, set: map[*situations.Situation]bool{}}
 	if rules != nil {
 		for _, s := range rules.Situations {
-			w.set[s] = isBenign(s)
+			w.set[s] = judgement.IsBenign(s)
 		}
 	}
 	cache.benignCache.Store(w)
@@ -139,13 +111,13 @@ func (cache *snapshotCache) current() *snapshot {
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 	if cache.last == nil || time.Since(cache.last.At) > snapshotTTL {
-		cache.last = cache.judge(cache.source.Facts())
+		cache.last = newSnapshot(cache.judge(cache.source.Facts()))
 	}
 	return cache.last
 }
 
-func (cache *snapshotCache) judge(f Facts) *snapshot {
-	return newSnapshot(f, cache.benignSituations(f.Rules))
+func (cache *snapshotCache) judge(f judgement.Facts) *judgement.Judgement {
+	return judgement.Judge(&f, cache.benignSituations(f.Rules))
 }
 
 // notesTTL is how long peers share one result of notesByQueue.
@@ -158,8 +130,8 @@ func (cache *snapshotCache) notesByQueue() map[string]string {
 	if cache.notes == nil || time.Since(cache.notesAt) > notesTTL {
 		snap := cache.judge(cache.source.BriefFacts())
 		cache.notes, cache.notesAt = map[string]string{}, snap.At
-		for _, it := range slices.Backward(snap.items[:snap.counts[GroupNeedsYou]]) {
-			cache.notes[it.Key.Queue] = it.note()
+		for _, it := range slices.Backward(snap.Items[:snap.Counts[judgement.GroupNeedsYou]]) {
+			cache.notes[it.Key.Queue] = it.Note()
 		}
 	}
 	return cache.notes

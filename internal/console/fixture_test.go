@@ -18,13 +18,14 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
 // world is a daemon in a known state: the rules are real, and verdicts are those
 // of the real formulas on its rows.
 type world struct {
-	facts Facts
+	facts judgement.Facts
 	lines []json.RawMessage
 	// displays are the answers of the queue manager by noun, with HANDLE for open handles.
 	displays map[string][]map[string]string
@@ -37,9 +38,9 @@ type world struct {
 
 var _ Source = (*world)(nil)
 
-func (w *world) Facts() Facts { return w.facts }
+func (w *world) Facts() judgement.Facts { return w.facts }
 
-func (w *world) BriefFacts() Facts { return w.facts }
+func (w *world) BriefFacts() judgement.Facts { return w.facts }
 
 func (w *world) ReadJournalBackwards(until time.Time, yield func([]byte) bool) error {
 	for i := len(w.lines) - 1; i >= 0; i-- {
@@ -197,7 +198,7 @@ func newWorld(t testing.TB, rules string) *world {
 		t.Fatalf("the rules are wrong: %v", problems)
 	}
 	now := time.Now().Truncate(time.Second)
-	return &world{facts: Facts{
+	return &world{facts: judgement.Facts{
 		At: now, Started: now.Add(-time.Hour), QMgr: "QM2", Version: "1.2.3", Rules: set, Journal: true, Alertmanagers: 1,
 		Runner:  situations.Status{QMgr: "QM2", Revision: set.Revision, LoadedAt: now.Add(-time.Hour), SampledAt: now.Add(-4 * time.Second)},
 		Next:    now.Add(26 * time.Second),

@@ -18,6 +18,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/wording"
 )
 
 //go:embed assets
@@ -106,7 +107,7 @@ var overviewView = &view{
 		o := snap.overview(q, recent)
 		title := "situationd " + snap.QMgr
 		if n := o.Headline.NeedYou; n > 0 {
-			title = "(" + formatCount(n) + ") " + title
+			title = "(" + wording.Number(n) + ") " + title
 		}
 		return o, title, nil
 	},

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -46,7 +47,7 @@ func (h *History) recordLevels(sample *situations.Observation) {
 	for i := range sample.Rows {
 		h.firstRow = &sample.Rows[0]
 		row := &sample.Rows[i]
-		env, ok := envOf(row)
+		env, ok := judgement.EnvOf(row)
 		if !ok || row.Absent || row.Dynamic {
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -173,7 +174,7 @@ func FuzzDecodeHistory(f *testing.F) {
 func BenchmarkHistory_5000Queues(b *testing.B) {
 	w := newWorld(b, testRules)
 	for i := range 5000 {
-		w.queue(formatCount(i), nil, "QM3", "QM4")
+		w.queue(wording.Number(i), nil, "QM3", "QM4")
 	}
 	h, sample := newHistory(), *w.facts.Sample
 	for n := 0; b.Loop(); n++ {

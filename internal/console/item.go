@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -15,14 +16,14 @@ import (
 // and its history.
 type ItemView struct {
 	Head
-	Item        string `json:"item"`
-	On          string `json:"on"` // the queue manager
-	Kind        string `json:"kind"`
-	Descr       string `json:"description"` // the DESCR attribute of its definition
-	State       State  `json:"state"`       // the worst state among its situations
-	Problem     Text   `json:"problem"`
-	ActionTaken Text   `json:"did"`
-	Advice      Text   `json:"helps"`
+	Item        string          `json:"item"`
+	On          string          `json:"on"` // the queue manager
+	Kind        string          `json:"kind"`
+	Descr       string          `json:"description"` // the DESCR attribute of its definition
+	State       judgement.State `json:"state"`       // the worst state among its situations
+	Problem     judgement.Text  `json:"problem"`
+	ActionTaken judgement.Text  `json:"did"`
+	Advice      judgement.Text  `json:"helps"`
 	// Why has an entry for each situation that watches the item.
 	Why     []Reason     `json:"situations"`
 	Values  []ValueRow   `json:"values"`
@@ -37,15 +38,15 @@ type ItemView struct {
 
 // Reason explains the state of one situation for the item.
 type Reason struct {
-	Situation string     `json:"situation"`
-	State     State      `json:"state"`
-	Benign    bool       `json:"good_case"`
-	Since     *time.Time `json:"since"`
-	Opened    *time.Time `json:"opened"`
-	Result    string     `json:"result"` // true, false, hold, unknown, gone
-	Parts     []PartRow  `json:"conditions"`
-	Progress  string     `json:"progress"` // the time or the samples still needed for the state to change
-	WaitsFor  Text       `json:"waits_for"`
+	Situation string          `json:"situation"`
+	State     judgement.State `json:"state"`
+	Benign    bool            `json:"good_case"`
+	Since     *time.Time      `json:"since"`
+	Opened    *time.Time      `json:"opened"`
+	Result    string          `json:"result"` // true, false, hold, unknown, gone
+	Parts     []PartRow       `json:"conditions"`
+	Progress  string          `json:"progress"` // the time or the samples still needed for the state to change
+	WaitsFor  judgement.Text  `json:"waits_for"`
 	// Remarks list other influences, such as flapping or a maintenance window.
 	Remarks []string `json:"remarks"`
 }
@@ -156,41 +157,41 @@ func (snap *snapshot) buildItemView(q *query, source Source, qmgr, item string) 
 	v := &ItemView{
 		Head: snap.head(q.user), Item: item, On: qmgr, Kind: groupNouns[group], Why: []Reason{}, Values: []ValueRow{}, Lowered: []LoweredRow{},
 	}
-	var worst *judgedItem
-	for _, it := range snap.findItems(func(it *judgedItem) bool { return it.Key.Queue == item }) {
+	var worst *judgement.Item
+	for _, it := range snap.Find(func(it *judgement.Item) bool { return it.Key.Queue == item }) {
 		v.Why = append(v.Why, snap.explainSituation(source, it))
 		if worst == nil {
 			worst = it
 		}
 	}
-	row := snap.rows[item]
+	row := snap.Rows[item]
 	if row == nil && worst == nil {
 		return nil, notFound("%s has no %s %s, or no rule watches it", snap.QMgr, groupNouns[group], nameOf(item))
 	}
 	if worst != nil {
-		v.State = worst.state
-		if worst.state != StateNormal {
-			v.Problem, v.ActionTaken, v.Advice = snap.describeProblem(worst), snap.describeResponse(worst), snap.adviceWithRunbook(worst)
+		v.State = worst.State
+		if worst.State != judgement.StateNormal {
+			v.Problem, v.ActionTaken, v.Advice = snap.Problem(worst), snap.Response(worst), snap.Advice(worst)
 		}
 	}
 	v.Buttons = snap.buttons(item, q.user)
 	v.Values = snap.valuesOf(group, row, worst)
 	v.Descr, _ = valueOf(row, "DESCR").(string)
-	for _, s := range snap.lowered[item] {
+	for _, s := range snap.LoweredOn[item] {
 		v.Lowered = append(v.Lowered, LoweredRow{s.Attr, s.Before, s.After, strings.Join(s.Rules, " "), optionalTime(s.At)})
 	}
 	if h := snap.activeHold(item); h != nil {
 		v.Hold = h
 	}
-	job := snap.jobs[item]
+	job := snap.Jobs[item]
 	v.Moving = job != nil && job.State == actions.RunMoving
 	return v, nil
 }
 
 // explainSituation explains one situation with the values of the last sample.
-func (snap *snapshot) explainSituation(source Source, it *judgedItem) Reason {
+func (snap *snapshot) explainSituation(source Source, it *judgement.Item) Reason {
 	r := Reason{
-		Situation: it.Key.Situation, State: it.state, Benign: it.benign, Since: optionalTime(it.Since), Opened: optionalTime(it.Opened),
+		Situation: it.Key.Situation, State: it.State, Benign: it.Benign, Since: optionalTime(it.Since), Opened: optionalTime(it.Opened),
 		Result: it.Verdict.String(), Parts: []PartRow{}, WaitsFor: snap.describeWait(it), Remarks: []string{},
 	}
 	for _, x := range source.Explain(it.Key.Situation, it.Key.Queue) {
@@ -228,7 +229,7 @@ func valueOf(row *situations.Row, name string) any {
 }
 
 // valuesOf lists the attributes of an item. Those that its formula uses come first.
-func (snap *snapshot) valuesOf(group situations.Group, row *situations.Row, it *judgedItem) []ValueRow {
+func (snap *snapshot) valuesOf(group situations.Group, row *situations.Row, it *judgement.Item) []ValueRow {
 	units, names := map[string]string{}, map[string]string{}
 	for _, a := range situations.AttributeTable(group) {
 		units[a.Name] = a.Unit

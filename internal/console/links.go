@@ -6,6 +6,9 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/situations"
 )
 
 // anchor links markup to an address. The journal and the history also name queues that were deleted and
@@ -35,21 +38,31 @@ func hasPage(snap *snapshot, user User, to string) bool {
 	case "change":
 		return user.Operator
 	case "situation":
-		return snap.rules[name] != nil
+		return snap.RuleNamed[name] != nil
 	case "queue":
-		return snap.rows[name] != nil
+		return snap.Rows[name] != nil
 	case "item":
-		named := func(it *judgedItem) bool { return it.Key.Queue == name }
+		named := func(it *judgement.Item) bool { return it.Key.Queue == name }
 		return len(parts) == 3 && parts[1] == snap.QMgr &&
-			(snap.rows[name] != nil || slices.ContainsFunc(snap.items, named) || slices.ContainsFunc(snap.benignItems, named))
+			(snap.Rows[name] != nil || slices.ContainsFunc(snap.Items, named) || slices.ContainsFunc(snap.BenignItems, named))
 	}
 	return true
 }
 
 // QueueLink formats a queue's name, with a link if the queue has a page.
-func (p *page) QueueLink(name string) template.HTML { return p.anchor(queuePath(name), p.Name(name)) }
+func (p *page) QueueLink(name string) template.HTML {
+	return p.anchor(judgement.QueuePath(name), p.Name(name))
+}
 
 // SituationLink formats a situation's name, with a link if the rule is loaded.
 func (p *page) SituationLink(name string) template.HTML {
-	return p.anchor(situationPath(name), p.Name(name))
+	return p.anchor(judgement.SituationPath(name), p.Name(name))
+}
+
+// Address returns the URL of an item's page below root. For the zero Key it returns the overview.
+func Address(root string, k situations.Key) string {
+	if k.Queue == "" {
+		return root
+	}
+	return root + judgement.ItemPath(k)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -25,7 +26,7 @@ func TestPages_HaveNoDeadLink(t *testing.T) {
 		{Queue: "DELETED", Situation: "Removed", Action: "put DISABLED"}, {Queue: "DCQ1", Situation: "Removed", Action: "priority 0"},
 		{Queue: "A/*", Action: "hold", By: "bob"}, {Action: "load rules"}, {Channel: "TO.QM9", Action: "start_channel"},
 	} {
-		e.ID, e.QMgr, e.Result = formatCount(i), "QM2", journal.Done
+		e.ID, e.QMgr, e.Result = wording.Number(i), "QM2", journal.Done
 		w.journal(t, &e)
 	}
 	for _, user := range []string{"", "alice"} {

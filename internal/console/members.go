@@ -10,6 +10,7 @@ import (
 
 	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 )
 
 const (
@@ -63,8 +64,8 @@ func clusterDocument(s *site, _ *http.Request, snap *snapshot, q *query) (any, s
 	v, err := s.cluster(snap, q)
 	asking.Wait()
 	if daemons != nil && errors.Is(err, httpapi.ErrUnavailable) {
-		v = &ClusterView{Head: snap.head(q.user), Clusters: []string{}, Members: []Member{}, Channels: []ChannelsOf{}, Advice: []Text{}}
-		v.Unavailable, err = toSentence(httpapi.Text(err)), nil
+		v = &ClusterView{Head: snap.head(q.user), Clusters: []string{}, Members: []Member{}, Channels: []ChannelsOf{}, Advice: []judgement.Text{}}
+		v.Unavailable, err = judgement.Sentence(httpapi.Text(err)), nil
 	}
 	if err != nil {
 		return nil, "", err

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/situationd/situationd/internal/judgement"
 )
 
 // fieldDocs holds the Go comments of the response types, keyed by Type and Type.Field. Reflection
@@ -164,7 +166,7 @@ type schemas struct {
 
 var (
 	timeType = reflect.TypeFor[time.Time]()
-	textType = reflect.TypeFor[Text]()
+	textType = reflect.TypeFor[judgement.Text]()
 )
 
 func (s *schemas) schemaFor(t reflect.Type) object {
@@ -266,7 +268,7 @@ func toDescription(doc, name, tag string) string {
 	} else if rest, ok := strings.CutPrefix(doc, name+" "); ok {
 		doc = tag + " " + rest
 	}
-	return toSentence(doc)
+	return judgement.Sentence(doc)
 }
 
 // openapiDocument serves the OpenAPI document.

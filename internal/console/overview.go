@@ -5,17 +5,18 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/wording"
 )
 
 // Overview is the first page. It shows the problems that need a person, and the latest actions.
 type Overview struct {
 	Head
-	Headline Headline     `json:"headline"`
-	Counts   []GroupCount `json:"counts"`
-	Show     Group        `json:"show"` // the group that problems lists
-	Start    []Step       `json:"start_here"`
-	Problems []Problem    `json:"problems"`
+	Headline judgement.Headline `json:"headline"`
+	Counts   []GroupCount       `json:"counts"`
+	Show     judgement.Group    `json:"show"` // the group that problems lists
+	Start    []Step             `json:"start_here"`
+	Problems []Problem          `json:"problems"`
 	// Elsewhere lists the first other instances of the queues that need a person.
 	Elsewhere []httpapi.Concern `json:"elsewhere"`
 	Handled   []Problem         `json:"handled"`
@@ -35,20 +36,20 @@ type Overview struct {
 
 // GroupCount is the number of items in a group.
 type GroupCount struct {
-	Group Group `json:"group"`
-	Items int   `json:"items"`
+	Group judgement.Group `json:"group"`
+	Items int             `json:"items"`
 }
 
 // Problem is one item, or several items with the same situation, state and guard.
 type Problem struct {
-	State       State      `json:"state"`
-	Situation   string     `json:"situation"`
-	QMgr        string     `json:"qmgr"`
-	Item        string     `json:"item"` // "" for several items
-	Problem     Text       `json:"problem"`
-	Since       *time.Time `json:"since"`
-	ActionTaken Text       `json:"did"`
-	Advice      Text       `json:"helps"`
+	State       judgement.State `json:"state"`
+	Situation   string          `json:"situation"`
+	QMgr        string          `json:"qmgr"`
+	Item        string          `json:"item"` // "" for several items
+	Problem     judgement.Text  `json:"problem"`
+	Since       *time.Time      `json:"since"`
+	ActionTaken judgement.Text  `json:"did"`
+	Advice      judgement.Text  `json:"helps"`
 	// Messages is the number of waiting messages, or null if unknown.
 	Messages *int `json:"messages"`
 	// LastReader is left out if no sample showed a reader, and for several items.
@@ -82,30 +83,30 @@ const (
 )
 
 func (snap *snapshot) overview(q *query, recent []Action) *Overview {
-	o := &Overview{Head: snap.head(q.user), Show: GroupNeedsYou, Start: []Step{}, Problems: []Problem{}, Handled: []Problem{}, Actions: recent}
+	o := &Overview{Head: snap.head(q.user), Show: judgement.GroupNeedsYou, Start: []Step{}, Problems: []Problem{}, Handled: []Problem{}, Actions: recent}
 	if q.state != "" {
 		o.Show = q.state
-	} else if snap.counts[GroupNeedsYou] == 0 && slices.ContainsFunc(snap.items, func(it *judgedItem) bool { return it.group == GroupPending && it.waiting > 0 }) {
-		o.Show = GroupPending // the headline counts their messages
+	} else if snap.Counts[judgement.GroupNeedsYou] == 0 && slices.ContainsFunc(snap.Items, func(it *judgement.Item) bool { return it.Group == judgement.GroupPending && it.Waiting > 0 }) {
+		o.Show = judgement.GroupPending // the headline counts their messages
 	}
-	for _, g := range groups {
-		if g != GroupObserved || snap.counts[g] > 0 {
-			o.Counts = append(o.Counts, GroupCount{g, snap.counts[g]})
+	for _, g := range judgement.Groups {
+		if g != judgement.GroupObserved || snap.Counts[g] > 0 {
+			o.Counts = append(o.Counts, GroupCount{g, snap.Counts[g]})
 		}
 	}
 	o.Counts[0].Items += len(snap.Elsewhere)              // the first group needs a person, and so do these
 	if q.all == "" && q.search == "" && q.watched == "" { // otherwise the user is searching for a queue or a situation
 		o.Problems, o.Omitted = snap.problems(o.Show)
 		if q.state == "" {
-			o.Handled, _ = snap.problems(GroupHandled)
+			o.Handled, _ = snap.problems(judgement.GroupHandled)
 		}
 	}
-	o.showItems, o.Start = snap.counts[o.Show], snap.firstSteps()
-	o.Headline = snap.headline()
-	o.Elsewhere = append([]httpapi.Concern{}, snap.Elsewhere[:min(len(snap.Elsewhere), maxConcerns)]...)
+	o.showItems, o.Start = snap.Counts[o.Show], snap.firstSteps()
+	o.Headline = snap.Headline()
+	o.Elsewhere = append([]httpapi.Concern{}, snap.Elsewhere[:min(len(snap.Elsewhere), judgement.MaxConcerns)]...)
 	o.Queues = snap.queues(q)
 	o.Rules = snap.situations(q)
-	o.NothingHappened = len(recent) == 0 && o.Headline.NeedYou+snap.counts[GroupHandled] == 0 && !snap.Runner.SampledAt.IsZero()
+	o.NothingHappened = len(recent) == 0 && o.Headline.NeedYou+snap.Counts[judgement.GroupHandled] == 0 && !snap.Runner.SampledAt.IsZero()
 	o.Unwatched = snap.unwatched()
 	o.Warnings = append([]httpapi.Warning{}, snap.Warnings...)
 	o.Missing = slices.DeleteFunc(append([]httpapi.Check{}, snap.Checks...), func(c httpapi.Check) bool { return c.State != "missing" })
@@ -114,37 +115,31 @@ func (snap *snapshot) overview(q *query, recent []Action) *Overview {
 
 // problems lists the items of a group, and merges similar items into one row. omitted is the number of
 // rows that do not fit.
-func (snap *snapshot) problems(g Group) (out []Problem, omitted int) {
+func (snap *snapshot) problems(g judgement.Group) (out []Problem, omitted int) {
 	out = []Problem{}
 	type cause struct {
 		situation, guard string
-		state            State
+		state            judgement.State
 	}
-	causeOf := func(it *judgedItem) cause {
-		c := cause{situation: it.Key.Situation, state: it.state}
-		if len(it.action.Held) > 0 {
-			c.guard = it.action.Held[0]
-		} else if it.stranded != nil {
-			c.guard = it.stranded.why
-		}
-		return c
+	causeOf := func(it *judgement.Item) cause {
+		return cause{situation: it.Key.Situation, guard: it.Cause(), state: it.State}
 	}
-	byCause := map[cause][]*judgedItem{}
-	for _, it := range snap.items {
-		if it.group == g {
+	byCause := map[cause][]*judgement.Item{}
+	for _, it := range snap.Items {
+		if it.Group == g {
 			byCause[causeOf(it)] = append(byCause[causeOf(it)], it)
 		}
 	}
 	merged := map[cause]bool{}
 	rows := 0
-	for _, it := range snap.items {
-		if it.group != g {
+	for _, it := range snap.Items {
+		if it.Group != g {
 			continue
 		}
 		c := causeOf(it)
 		similar := byCause[c]
 		switch {
-		case len(similar) < minMerged || g == GroupNormal:
+		case len(similar) < minMerged || g == judgement.GroupNormal:
 			if rows >= maxProblemRows {
 				omitted++
 				continue
@@ -160,32 +155,32 @@ func (snap *snapshot) problems(g Group) (out []Problem, omitted int) {
 	return out, omitted
 }
 
-func (snap *snapshot) problemOf(it *judgedItem) Problem {
+func (snap *snapshot) problemOf(it *judgement.Item) Problem {
 	p := Problem{
-		State: it.state, Situation: it.Key.Situation, QMgr: it.Key.QMgr, Item: it.Key.Queue,
-		Problem: snap.describeProblem(it), Since: optionalTime(it.Since), ActionTaken: snap.describeResponse(it), Advice: snap.adviceWithRunbook(it),
-		LastReader: snap.lastReader(it.Key.Queue),
+		State: it.State, Situation: it.Key.Situation, QMgr: it.Key.QMgr, Item: it.Key.Queue,
+		Problem: snap.Problem(it), Since: optionalTime(it.Since), ActionTaken: snap.Response(it), Advice: snap.Advice(it),
+		LastReader: snap.LastReaderOf(it.Key.Queue),
 	}
 	if !it.Opened.IsZero() {
 		p.Since = optionalTime(it.Opened)
 	}
-	if it.messagesKnown {
-		p.Messages = &it.messages
+	if it.MessagesKnown {
+		p.Messages = &it.Messages
 	}
-	if it.state == StateNormal {
+	if it.State == judgement.StateNormal {
 		p.Problem, p.ActionTaken, p.Advice = nil, nil, nil
 	}
 	return p
 }
 
 // mergeProblems merges items with the same problem into one row.
-func (snap *snapshot) mergeProblems(similar []*judgedItem, maxListed int) Problem {
+func (snap *snapshot) mergeProblems(similar []*judgement.Item, maxListed int) Problem {
 	first := snap.problemOf(similar[0])
 	total, known := 0, false
 	for i, it := range similar {
-		p := AlikeItem{Item: it.Key.Queue, Since: optionalTime(it.Since), LastReader: snap.lastReader(it.Key.Queue)}
-		if it.messagesKnown {
-			total, known, p.Messages = total+it.messages, true, &it.messages
+		p := AlikeItem{Item: it.Key.Queue, Since: optionalTime(it.Since), LastReader: snap.LastReaderOf(it.Key.Queue)}
+		if it.MessagesKnown {
+			total, known, p.Messages = total+it.Messages, true, &it.Messages
 		}
 		if first.Since == nil || it.Since.Before(*first.Since) {
 			first.Since = optionalTime(it.Since)
@@ -195,21 +190,21 @@ func (snap *snapshot) mergeProblems(similar []*judgedItem, maxListed int) Proble
 		}
 	}
 	group := similar[0].Key.Item().Group
-	first.Item, first.noun, first.Messages, first.LastReader = "", pluralize(len(similar), string(group)), nil, nil
-	if runbookURL(similar[0]) != runbookURL(similar[1]) { // each item has its own runbook
-		first.Advice = snap.adviceFor(similar[0])
+	first.Item, first.noun, first.Messages, first.LastReader = "", wording.NumberOf(len(similar), string(group)), nil, nil
+	if judgement.RunbookURL(similar[0]) != judgement.RunbookURL(similar[1]) { // each item has its own runbook
+		first.Advice = snap.Remedy(similar[0])
 	}
-	if similar[0].hasNoReader() {
-		first.Problem = Text{plain("No application reads these queues on " + snap.QMgr + ".")}
-	} else if similar[0].isBehind() {
-		first.Problem = Text{plain("These queues are behind on " + snap.QMgr + ".")}
+	if similar[0].HasNoReader() {
+		first.Problem = judgement.Text{judgement.Plain("No application reads these queues on " + snap.QMgr + ".")}
+	} else if similar[0].IsBehind() {
+		first.Problem = judgement.Text{judgement.Plain("These queues are behind on " + snap.QMgr + ".")}
 	} else if similar[0].Reason != "" {
-		first.Problem = Text{plain("These queues are unserved on " + snap.QMgr + ".")}
+		first.Problem = judgement.Text{judgement.Plain("These queues are unserved on " + snap.QMgr + ".")}
 	}
 	if known {
 		first.Messages = &total
-		if total > 0 && similar[0].hasNoReader() {
-			first.Problem = append(first.Problem, plain(" "+pluralize(total, "message")+wording.Agree(total, " waits.", " wait.")))
+		if total > 0 && similar[0].HasNoReader() {
+			first.Problem = append(first.Problem, judgement.Plain(" "+wording.NumberOf(total, "message")+wording.Agree(total, " waits.", " wait.")))
 		}
 	}
 	return first

@@ -1,20 +1,25 @@
 package console
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/wording"
+)
 
 // groupLabels holds two labels for each group: one for the counts and one for the heading.
-var groupLabels = map[Group][2]string{
-	GroupNeedsYou: {"need you", "Needs you"},
-	GroupHandled:  {"handled", "Handled"},
-	GroupPending:  {"pending", "Pending"},
-	GroupObserved: {"only observed", "Only observed"},
-	GroupUnknown:  {"unknown", "Unknown"},
-	GroupNormal:   {"normal", "Normal"},
+var groupLabels = map[judgement.Group][2]string{
+	judgement.GroupNeedsYou: {"need you", "Needs you"},
+	judgement.GroupHandled:  {"handled", "Handled"},
+	judgement.GroupPending:  {"pending", "Pending"},
+	judgement.GroupObserved: {"only observed", "Only observed"},
+	judgement.GroupUnknown:  {"unknown", "Unknown"},
+	judgement.GroupNormal:   {"normal", "Normal"},
 }
 
 // Word returns the group's label in the row of counts.
 func (c GroupCount) Word() string {
-	if c.Group == GroupNeedsYou && c.Items == 1 {
+	if c.Group == judgement.GroupNeedsYou && c.Items == 1 {
 		return "needs you"
 	}
 	return groupLabels[c.Group][0]
@@ -27,9 +32,9 @@ func (o *Overview) ShowTitle() string { return groupLabels[o.Show][1] }
 func (o *Overview) ShowItems() int { return o.showItems }
 
 // HandledItems returns the number of handled problems.
-func (o *Overview) HandledItems() int { return o.items(GroupHandled) }
+func (o *Overview) HandledItems() int { return o.items(judgement.GroupHandled) }
 
-func (o *Overview) items(g Group) int {
+func (o *Overview) items(g judgement.Group) int {
 	for _, c := range o.Counts {
 		if c.Group == g {
 			return c.Items
@@ -57,9 +62,9 @@ func (l *QueueList) Caption() string {
 	text := ""
 	switch {
 	case l.Pages > 1:
-		text = "At most " + formatCount(maxRows) + " on a page."
+		text = "At most " + wording.Number(maxRows) + " on a page."
 	case len(l.Rows) < l.Total:
-		text = "The first " + formatCount(len(l.Rows)) + "."
+		text = "The first " + wording.Number(len(l.Rows)) + "."
 	}
 	for i := range l.Rows {
 		if l.Rows[i].PlusIfPartial() != "" {
@@ -89,7 +94,7 @@ func (r *SituationRow) Watches() string {
 	if noun == "qmgr" {
 		noun = "queue manager"
 	}
-	return pluralize(r.Items, noun)
+	return wording.NumberOf(r.Items, noun)
 }
 
 // Plan lists the actions that run when the situation opens.

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -72,20 +73,20 @@ func (p *page) Name(s string) template.HTML {
 }
 
 // Text formats a sentence as HTML.
-func (p *page) Text(t Text) template.HTML {
+func (p *page) Text(t judgement.Text) template.HTML {
 	var b strings.Builder
 	for _, s := range t {
 		safe := html.EscapeString(strings.ToValidUTF8(s.Text, "\uFFFD"))
 		switch s.Kind {
-		case Strong:
+		case judgement.StrongSpan:
 			b.WriteString("<b>" + safe + "</b>")
-		case Code:
+		case judgement.CodeSpan:
 			b.WriteString("<code>" + safe + "</code>")
-		case Name:
+		case judgement.NameSpan:
 			b.WriteString(string(p.Name(s.Text)))
-		case Link:
+		case judgement.LinkSpan:
 			b.WriteString(string(p.anchor(s.To, template.HTML(safe))))
-		case Plain:
+		case judgement.PlainSpan:
 			b.WriteString(safe)
 		}
 	}
@@ -95,7 +96,7 @@ func (p *page) Text(t Text) template.HTML {
 // Item formats an item with a link to its page, such as "DCQ1 on QM2".
 func (p *page) Item(qmgr, item string) template.HTML {
 	named := situations.ParseItem(item)
-	to := itemPath(situations.Key{QMgr: qmgr, Queue: item})
+	to := judgement.ItemPath(situations.Key{QMgr: qmgr, Queue: item})
 	a := p.anchor(to, p.Name(named.Name))
 	if named.Group == situations.GroupQMgr {
 		return a
@@ -104,8 +105,8 @@ func (p *page) Item(qmgr, item string) template.HTML {
 }
 
 // Queue and Situation return the addresses of their pages.
-func (p *page) Queue(name string) string     { return p.Link(queuePath(name)) }
-func (p *page) Situation(name string) string { return p.Link(situationPath(name)) }
+func (p *page) Queue(name string) string     { return p.Link(judgement.QueuePath(name)) }
+func (p *page) Situation(name string) string { return p.Link(judgement.SituationPath(name)) }
 
 // ItemName returns an item's name without its group.
 func (p *page) ItemName(item string) string {
@@ -121,7 +122,7 @@ func (p *page) Ago(t any) template.HTML {
 	if !ok {
 		return "–"
 	}
-	return template.HTML(`<time datetime="` + at.UTC().Format(time.RFC3339) + `" data-ago>` + formatDuration(p.Now.Sub(at)) + `</time>`)
+	return template.HTML(`<time datetime="` + at.UTC().Format(time.RFC3339) + `" data-ago>` + wording.Duration(p.Now.Sub(at)) + `</time>`)
 }
 
 // SampleAge formats the age of the last sample.
@@ -157,10 +158,10 @@ func (p *page) Timestamp() string { return p.local(p.Now).Format("2006-01-02 15:
 func (p *page) Count(n any) string {
 	switch n := n.(type) {
 	case int:
-		return formatCount(n)
+		return wording.Number(n)
 	case *int:
 		if n != nil {
-			return formatCount(*n)
+			return wording.Number(*n)
 		}
 	}
 	return "–"
@@ -171,7 +172,7 @@ func (p *page) Seconds(n *int) string {
 	if n == nil {
 		return "–"
 	}
-	return formatDuration(time.Duration(*n) * time.Second)
+	return wording.Duration(time.Duration(*n) * time.Second)
 }
 
 // Class returns the CSS class of a numeric cell. An int of 0 and a nil pointer are dimmed.
@@ -246,7 +247,7 @@ func (p *page) Permissions() string {
 }
 
 // Badge formats a state. The word carries the meaning, and the CSS class adds an icon and a colour.
-func (p *page) Badge(s State) template.HTML {
+func (p *page) Badge(s judgement.State) template.HTML {
 	if s == "" {
 		return `<span class="na">not watched</span>`
 	}
@@ -264,7 +265,7 @@ func (p *page) Of(list any) partialArg { return partialArg{p, list} }
 
 // ItemLink returns the address of an item's page.
 func (p *page) ItemLink(qmgr, item string) string {
-	return p.Link(itemPath(situations.Key{QMgr: qmgr, Queue: item}))
+	return p.Link(judgement.ItemPath(situations.Key{QMgr: qmgr, Queue: item}))
 }
 
 // pager holds the links to the previous and the next page.
@@ -282,8 +283,8 @@ func (p *page) Pager(at, pages int, fragment string) pager {
 func (p *page) Ordinal(i int) int { return i + 1 }
 
 // Groups and GroupWord fill the state filter.
-func (p *page) Groups() []Group          { return groups }
-func (p *page) GroupWord(g Group) string { return groupLabels[g][0] }
+func (p *page) Groups() []judgement.Group          { return judgement.Groups }
+func (p *page) GroupWord(g judgement.Group) string { return groupLabels[g][0] }
 
 // Values formats the values of a formula, such as "CURDEPTH 12, IPPROCS 0".
 func (p *page) Values(values map[string]any) string {
@@ -301,9 +302,9 @@ func (p *page) Measure(v any, unit string) string {
 		return "–"
 	case int:
 		if unit == "seconds" {
-			return formatDuration(time.Duration(v) * time.Second)
+			return wording.Duration(time.Duration(v) * time.Second)
 		}
-		return formatCount(v)
+		return wording.Number(v)
 	case float64: // numbers in a peer's JSON have this type
 		return p.Measure(int(v), unit)
 	case string:
@@ -338,10 +339,12 @@ func (p *page) YesNo(yes *bool) string {
 }
 
 // Age formats seconds as a duration.
-func (p *page) Age(s float64) string { return formatDuration(time.Duration(s * float64(time.Second))) }
+func (p *page) Age(s float64) string {
+	return wording.Duration(time.Duration(s * float64(time.Second)))
+}
 
 // List joins names.
-func (p *page) List(names []string) string { return joinNames(names) }
+func (p *page) List(names []string) string { return wording.Series(names) }
 
 // ResultShape returns the CSS class of a result.
 func (p *page) ResultShape(result string) string { return PartRow{Result: result}.IconClass(false) }
@@ -350,4 +353,4 @@ func (p *page) ResultShape(result string) string { return PartRow{Result: result
 func (p *page) ResultWord(result string) string { return wording.Verdict(result) }
 
 // Plural formats a number with its noun.
-func (p *page) Plural(n int, noun string) string { return pluralize(n, noun) }
+func (p *page) Plural(n int, noun string) string { return wording.NumberOf(n, noun) }

@@ -7,12 +7,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/situationd/situationd/internal/judgement"
 )
 
 // query holds the validated parameters of a request.
 type query struct {
 	user                             User
-	state                            Group
+	state                            judgement.Group
 	search                           string // in lower case
 	sort                             string
 	page                             int
@@ -42,10 +44,10 @@ type param func(q *query, value string) error
 // Parameters that several views share.
 var (
 	stateParam = param(func(q *query, v string) error {
-		if !slices.Contains(groups, Group(v)) {
-			return badQueryf("state is one of %s, not %q", joinWords(groups), v)
+		if !slices.Contains(judgement.Groups, judgement.Group(v)) {
+			return badQueryf("state is one of %s, not %q", joinWords(judgement.Groups), v)
 		}
-		q.state = Group(v)
+		q.state = judgement.Group(v)
 		return nil
 	})
 	findParam = param(func(q *query, v string) error {

@@ -11,24 +11,26 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
 // QueueView is a queue with all its instances.
 type QueueView struct {
 	Head
-	Queue       string   `json:"queue"`
-	Descr       string   `json:"description"`
-	Clusters    []string `json:"clusters"`
-	State       State    `json:"state"`
-	Problem     Text     `json:"problem"`
-	ActionTaken Text     `json:"did"`
-	Advice      Text     `json:"helps"`
+	Queue       string          `json:"queue"`
+	Descr       string          `json:"description"`
+	Clusters    []string        `json:"clusters"`
+	State       judgement.State `json:"state"`
+	Problem     judgement.Text  `json:"problem"`
+	ActionTaken judgement.Text  `json:"did"`
+	Advice      judgement.Text  `json:"helps"`
 	// Instances lists all instances, each with its source: own, peer (another daemon) or repository. A
 	// repository reports neither readers nor depths. Unknown values are null.
 	Instances []Instance `json:"instances"`
 	Move      *Move      `json:"moving"` // null if no messages were moved recently
-	Flow
+	judgement.Flow
 	// Destinations lists the destination of a new message, for each queue manager that reports it.
 	Destinations []Way         `json:"new_messages"`
 	Applications []Application `json:"applications"`
@@ -44,20 +46,20 @@ type QueueView struct {
 
 // Instance is one instance of a queue.
 type Instance struct {
-	QMgr      string  `json:"qmgr"`
-	Cluster   string  `json:"cluster"`
-	State     State   `json:"state"` // "" if this daemon does not evaluate the instance
-	Readers   *int    `json:"IPPROCS"`
-	OwnOpen   int     `json:"situationd_handles"` // situationd's own input handles, which IPPROCS does not count
-	Writers   *int    `json:"OPPROCS"`
-	Messages  *int    `json:"CURDEPTH"`
-	MaxDepth  *int    `json:"MAXDEPTH"`
-	OldestS   *int    `json:"MSGAGE"`
-	Put       *string `json:"PUT"`
-	Get       *string `json:"GET"`
-	Rank      *int    `json:"CLWLRANK"`
-	Priority  *int    `json:"CLWLPRTY"`
-	Suspended *bool   `json:"SUSPEND"`
+	QMgr      string          `json:"qmgr"`
+	Cluster   string          `json:"cluster"`
+	State     judgement.State `json:"state"` // "" if this daemon does not evaluate the instance
+	Readers   *int            `json:"IPPROCS"`
+	OwnOpen   int             `json:"situationd_handles"` // situationd's own input handles, which IPPROCS does not count
+	Writers   *int            `json:"OPPROCS"`
+	Messages  *int            `json:"CURDEPTH"`
+	MaxDepth  *int            `json:"MAXDEPTH"`
+	OldestS   *int            `json:"MSGAGE"`
+	Put       *string         `json:"PUT"`
+	Get       *string         `json:"GET"`
+	Rank      *int            `json:"CLWLRANK"`
+	Priority  *int            `json:"CLWLPRTY"`
+	Suspended *bool           `json:"SUSPEND"`
 	// Channel is the state of the channel from the local queue manager; "" for the local instance.
 	Channel string  `json:"channel_status"`
 	Source  string  `json:"source"`
@@ -83,10 +85,10 @@ type Move struct {
 
 // Way is the destination of a message that is put on one queue manager.
 type Way struct {
-	From    string `json:"from"`
-	To      string `json:"to"` // "" if there is no destination, or if it is unknown
-	Known   bool   `json:"known"`
-	Because Text   `json:"because"`
+	From    string         `json:"from"`
+	To      string         `json:"to"` // "" if there is no destination, or if it is unknown
+	Known   bool           `json:"known"`
+	Because judgement.Text `json:"because"`
 }
 
 // Application is a program that has the queue open.
@@ -112,7 +114,7 @@ var queueView = &view{
 }
 
 func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) {
-	row := snap.rows[name]
+	row := snap.Rows[name]
 	if row == nil {
 		return nil, notFound("%s has no queue %s; names are case-sensitive", snap.QMgr, name)
 	}
@@ -121,22 +123,22 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 		v.Clusters = []string{}
 	}
 	v.Descr, _ = valueOf(row, "DESCR").(string)
-	if items := snap.findItems(func(it *judgedItem) bool { return it.Key.Queue == name }); len(items) > 0 {
-		v.State = items[0].state
-		if v.State != StateNormal {
-			v.Problem, v.ActionTaken, v.Advice = snap.describeProblem(items[0]), snap.describeResponse(items[0]), snap.adviceWithRunbook(items[0])
+	if items := snap.Find(func(it *judgement.Item) bool { return it.Key.Queue == name }); len(items) > 0 {
+		v.State = items[0].State
+		if v.State != judgement.StateNormal {
+			v.Problem, v.ActionTaken, v.Advice = snap.Problem(items[0]), snap.Response(items[0]), snap.Advice(items[0])
 		}
 	}
 	v.Instances = snap.instances(row, v.State)
 	v.Instances[0].Lowerings = s.history().loweringsOf(name)
-	if job := snap.jobs[name]; job != nil && job.Moved+job.Remaining > 0 {
+	if job := snap.Jobs[name]; job != nil && job.Moved+job.Remaining > 0 {
 		v.Move = moveOf(job)
 	}
 	v.Applications, v.AppsKnown = s.applications(snap, row)
 	v.Instances[0].countOwnHandles(v.Applications)
 	v.addElsewhere(snap.Elsewhere)
-	v.Flow, v.LastReaders = snap.flowOf(row), []InstanceReader{}
-	if r := snap.lastReader(name); r != nil {
+	v.Flow, v.LastReaders = snap.FlowOf(row), []InstanceReader{}
+	if r := snap.LastReaderOf(name); r != nil {
 		v.LastReaders = append(v.LastReaders, InstanceReader{snap.QMgr, *r})
 	}
 	v.Destinations = append(v.Destinations, s.destinationFrom(snap, snap.QMgr, name, true))
@@ -150,9 +152,9 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 }
 
 // instances lists the local instance first, and then the known data of the others.
-func (snap *snapshot) instances(row *situations.Row, state State) []Instance {
+func (snap *snapshot) instances(row *situations.Row, state judgement.State) []Instance {
 	local := Instance{QMgr: snap.QMgr, State: state, Source: "own", AgeS: snap.At.Sub(snap.Sample.At).Seconds()}
-	if env, ok := envOf(row); ok {
+	if env, ok := judgement.EnvOf(row); ok {
 		local.Cluster, local.Readers, local.Writers = env.CLUSTER, httpapi.Sampled(row, "IPPROCS", env.IPPROCS), httpapi.Sampled(row, "OPPROCS", env.OPPROCS)
 		local.Messages, local.MaxDepth = httpapi.Sampled(row, "CURDEPTH", env.CURDEPTH), httpapi.Sampled(row, "MAXDEPTH", env.MAXDEPTH)
 		local.Put, local.Get = httpapi.Sampled(row, "PUT", env.PUT), httpapi.Sampled(row, "GET", env.GET)
@@ -235,7 +237,7 @@ func (m *Move) TimeLeft() string {
 	if m.Rate <= 0 || m.Remaining == 0 {
 		return ""
 	}
-	return formatDuration(time.Duration(float64(m.Remaining) / m.Rate * float64(time.Second)))
+	return wording.Duration(time.Duration(float64(m.Remaining) / m.Rate * float64(time.Second)))
 }
 
 // applications lists the programs that have the queue open, and reports whether the query worked.
@@ -283,9 +285,9 @@ func (i *Instance) countOwnHandles(apps []Application) {
 func (s *site) destinationFrom(snap *snapshot, from, queue string, localOnly bool) Way {
 	r, err := s.route(RouteQuery{From: from, Queue: queue, Bind: "notfixed"}, localOnly)
 	if err != nil {
-		return Way{From: from, Because: Text{plain("Not known: "), nameSpan(httpapi.Text(err)), plain(".")}}
+		return Way{From: from, Because: judgement.Text{judgement.Plain("Not known: "), judgement.Name(httpapi.Text(err)), judgement.Plain(".")}}
 	}
-	w := Way{From: from, Known: true, Because: Text{}}
+	w := Way{From: from, Known: true, Because: judgement.Text{}}
 	if r.Chosen != nil {
 		w.To = r.formatShares()
 		if len(r.Share) <= 1 {
@@ -295,17 +297,17 @@ func (s *site) destinationFrom(snap *snapshot, from, queue string, localOnly boo
 	for _, s := range r.Steps {
 		for _, c := range s.Candidates {
 			if !c.Kept && s.Number != lastStep {
-				w.Because = append(append(w.Because, r.describeExclusion(snap, &s, &c)...), plain(" "))
+				w.Because = append(append(w.Because, r.describeExclusion(snap, &s, &c)...), judgement.Plain(" "))
 			}
 		}
 	}
 	switch {
 	case r.Chosen == nil:
-		w.Because = append(w.Because, plain("A put fails with "+r.Reason+"."))
+		w.Because = append(w.Because, judgement.Plain("A put fails with "+r.Reason+"."))
 	case len(r.Steps) == 0 && len(r.Path) > 0:
-		w.Because = Text{plain("The name resolves through "), nameSpan(strings.Join(r.Path, " and ")), plain(".")}
+		w.Because = judgement.Text{judgement.Plain("The name resolves through "), judgement.Name(strings.Join(r.Path, " and ")), judgement.Plain(".")}
 	case len(r.Steps) > 0 && len(r.Steps[0].Candidates) == 1:
-		w.Because = Text{plain(from + " knows no other instance.")}
+		w.Because = judgement.Text{judgement.Plain(from + " knows no other instance.")}
 	}
 	return w
 }
@@ -342,7 +344,7 @@ func (s *site) addPeerData(snap *snapshot, v *QueueView) {
 	for i := range v.Instances {
 		if in := &v.Instances[i]; !known[in.QMgr] {
 			known[in.QMgr] = true
-			v.Destinations = append(v.Destinations, Way{From: in.QMgr, Because: Text{plain("Not known here. Ask on " + in.QMgr + ".")}})
+			v.Destinations = append(v.Destinations, Way{From: in.QMgr, Because: judgement.Text{judgement.Plain("Not known here. Ask on " + in.QMgr + ".")}})
 		}
 	}
 	slices.SortStableFunc(v.Destinations, func(x, y Way) int { return strings.Compare(x.From, y.From) })
@@ -401,4 +403,20 @@ func (i *Instance) Trouble() bool {
 // HasServiceStates reports whether the state of some instance's readers is known.
 func (v *QueueView) HasServiceStates() bool {
 	return slices.ContainsFunc(v.Instances, func(in Instance) bool { return in.ServiceState != "" })
+}
+
+// addElsewhere adds the other instances that need a person to the top of a queue's page.
+func (v *QueueView) addElsewhere(concerns []httpapi.Concern) {
+	for i := range concerns {
+		if concerns[i].Item != v.Queue {
+			continue
+		}
+		if judgement.StateRank(judgement.StateOpen) < judgement.StateRank(v.State) {
+			v.State = judgement.StateOpen
+		}
+		if len(v.Problem) > 0 {
+			v.Problem = append(v.Problem, judgement.Plain(" "))
+		}
+		v.Problem = append(v.Problem, judgement.Name(concerns[i].Problem))
+	}
 }

@@ -4,6 +4,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/wording"
 )
 
 // maxChartedInstances limits the size of a queue's page.
@@ -49,7 +52,7 @@ func (h *History) queuePast(snap *snapshot, queue, rangeName string, instances [
 		*plotter
 	}
 	var rows []row
-	gaps := h.gaps(snap.sampleIsLate())
+	gaps := h.gaps(snap.SampleIsLate())
 	for i := range instances {
 		rows = append(rows, row{instances[i].QMgr, newPlotter(&past.TimeSpan, snap.At, resample(points[i], gaps, &past.TimeSpan, chartParts), lowerings[i])})
 	}
@@ -78,9 +81,9 @@ func periodsOf(lowerings []Lowering) (out []Period) {
 
 // troublesOf returns the periods in which a situation was open for an item, or is about to open.
 func (h *History) troublesOf(snap *snapshot, item string) (out []Period) {
-	for _, it := range snap.findItems(func(it *judgedItem) bool { return it.Key.Queue == item && !it.benign }) {
+	for _, it := range snap.Find(func(it *judgement.Item) bool { return it.Key.Queue == item && !it.Benign }) {
 		out = append(out, h.openPeriods(it.Key.Situation, item, time.Time{})...)
-		if it.state != StateNormal && it.state != StateUnknown && !it.Since.IsZero() {
+		if it.State != judgement.StateNormal && it.State != judgement.StateUnknown && !it.Since.IsZero() {
 			out = append(out, Period{From: it.Since})
 		}
 	}
@@ -137,4 +140,4 @@ func (p *plotter) summary() string {
 	return strings.Join(append(sentences, p.describePeak()), " ") + textIf(holes, " Part of the time is unknown.")
 }
 
-func timesInAll(n int) string { return textIf(n > 1, " ("+formatCount(n)+" times in all)") }
+func timesInAll(n int) string { return textIf(n > 1, " ("+wording.Number(n)+" times in all)") }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 )
 
 // QueueList is one page of the queue manager's queues.
@@ -19,33 +20,28 @@ type QueueList struct {
 
 // QueueRow sums up the instances of a queue. A value is null if it is unknown for all instances.
 type QueueRow struct {
-	Queue     string `json:"queue"`
-	Cluster   string `json:"cluster"`
-	State     State  `json:"state"` // the worst state among its items, or open if another instance needs a person; "" if no rule watches it
-	Instances int    `json:"instances"`
+	Queue     string          `json:"queue"`
+	Cluster   string          `json:"cluster"`
+	State     judgement.State `json:"state"` // the worst state among its items, or open if another instance needs a person; "" if no rule watches it
+	Instances int             `json:"instances"`
 	// Known is the number of instances that the sums cover.
 	Known    int  `json:"known"`
 	Readers  *int `json:"readers"`
 	Messages *int `json:"messages"`
 	OldestS  *int `json:"oldest_s"` // the age of the oldest message on the local instance
-	Flow
+	judgement.Flow
 }
 
 // queueSorts maps the values of the parameter sort to comparison functions.
 var queueSorts = map[string]func(x, y *QueueRow) int{
-	"name":      func(x, y *QueueRow) int { return 0 },
-	"state":     func(x, y *QueueRow) int { return cmp.Compare(stateRank(x.State), stateRank(y.State)) },
+	"name": func(x, y *QueueRow) int { return 0 },
+	"state": func(x, y *QueueRow) int {
+		return cmp.Compare(judgement.StateRank(x.State), judgement.StateRank(y.State))
+	},
 	"instances": func(x, y *QueueRow) int { return cmp.Compare(x.Instances, y.Instances) },
 	"readers":   func(x, y *QueueRow) int { return compareOptional(x.Readers, y.Readers) },
 	"messages":  func(x, y *QueueRow) int { return compareOptional(x.Messages, y.Messages) },
 	"oldest":    func(x, y *QueueRow) int { return compareOptional(x.OldestS, y.OldestS) },
-}
-
-func stateRank(s State) int {
-	if i := slices.Index(stateOrder, s); i >= 0 {
-		return i
-	}
-	return len(stateOrder)
 }
 
 // compareOptional compares two optional numbers. An unknown number sorts first.
@@ -70,16 +66,16 @@ type searchableQueue struct {
 // allQueues sums up every queue. It runs once per snapshot.
 func (snap *snapshot) allQueues() []searchableQueue {
 	snap.once.Do(func() {
-		states, watching := map[string]State{}, map[string][]string{}
-		for _, it := range snap.items {
-			if old, ok := states[it.Key.Queue]; !ok || stateRank(it.state) < stateRank(old) {
-				states[it.Key.Queue] = it.state
+		states, watching := map[string]judgement.State{}, map[string][]string{}
+		for _, it := range snap.Items {
+			if old, ok := states[it.Key.Queue]; !ok || judgement.StateRank(it.State) < judgement.StateRank(old) {
+				states[it.Key.Queue] = it.State
 			}
 			watching[it.Key.Queue] = append(watching[it.Key.Queue], it.Key.Situation)
 		}
 		for i := range snap.Elsewhere {
-			if queue := snap.Elsewhere[i].Item; states[queue] != "" && stateRank(StateOpen) < stateRank(states[queue]) {
-				states[queue] = StateOpen
+			if queue := snap.Elsewhere[i].Item; states[queue] != "" && judgement.StateRank(judgement.StateOpen) < judgement.StateRank(states[queue]) {
+				states[queue] = judgement.StateOpen
 			}
 		}
 		for first := 0; first < len(snap.Queues); {
@@ -116,7 +112,7 @@ func (snap *snapshot) queues(q *query) QueueList {
 	}
 	out.Rows, out.Page, out.Pages = paginate(rows, q.page, size, size == maxRows)
 	for i := range out.Rows { // only for one page, because the algorithm runs for each queue
-		out.Rows[i].Flow = snap.flowOf(snap.rows[out.Rows[i].Queue])
+		out.Rows[i].Flow = snap.FlowOf(snap.Rows[out.Rows[i].Queue])
 	}
 	return out
 }
@@ -130,8 +126,8 @@ func (snap *snapshot) queueRow(instances []httpapi.Queue) QueueRow {
 			row.Known++
 		}
 	}
-	local := snap.rows[row.Queue]
-	if env, ok := envOf(local); ok {
+	local := snap.Rows[row.Queue]
+	if env, ok := judgement.EnvOf(local); ok {
 		if env.CURDEPTH > 0 && !slices.Contains(local.Missing, "MSGAGE") {
 			row.OldestS = &env.MSGAGE
 		}

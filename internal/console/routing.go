@@ -10,6 +10,8 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -20,10 +22,10 @@ type RoutingView struct {
 	From  string `json:"from"`
 	Bind  string `json:"bind"`
 	// Senders lists the queue managers whose routing this daemon can show.
-	Senders []string `json:"putters"`
-	Route   *Route   `json:"route"` // null if no queue is given
-	Answer  string   `json:"answer"`
-	Because []Text   `json:"because"`
+	Senders []string         `json:"putters"`
+	Route   *Route           `json:"route"` // null if no queue is given
+	Answer  string           `json:"answer"`
+	Because []judgement.Text `json:"because"`
 	lowered []*actions.Standing
 }
 
@@ -47,7 +49,7 @@ var routingView = &view{
 		"first_hand": firstHandParam,
 	},
 	document: func(s *site, r *http.Request, snap *snapshot, q *query) (any, string, error) {
-		v := &RoutingView{Head: snap.head(q.user), Queue: q.queue, From: q.from, Bind: q.bind, Because: []Text{}, Senders: []string{snap.QMgr}, lowered: snap.lowered[q.queue]}
+		v := &RoutingView{Head: snap.head(q.user), Queue: q.queue, From: q.from, Bind: q.bind, Because: []judgement.Text{}, Senders: []string{snap.QMgr}, lowered: snap.LoweredOn[q.queue]}
 		if v.From == "" {
 			v.From = snap.QMgr
 		}
@@ -60,7 +62,7 @@ var routingView = &view{
 		switch route, err := s.route(RouteQuery{From: v.From, Queue: v.Queue, Bind: v.Bind, QMgr: q.toQMgr, Arriving: q.arriving}, q.localOnly); {
 		case err == nil:
 			v.Route, v.Answer, v.Because = route, route.summary(), route.exclusionReasons(snap)
-		case snap.rows[v.Queue] != nil && !strings.HasPrefix(r.URL.Path, "/api/"): // the queue's page links here
+		case snap.Rows[v.Queue] != nil && !strings.HasPrefix(r.URL.Path, "/api/"): // the queue's page links here
 			v.Answer = "The route is not known: " + httpapi.Text(err) + "."
 		default:
 			return nil, "", err
@@ -120,15 +122,15 @@ func (r *Route) formatShares() string {
 	for i, name := range names {
 		parts[i] = fmt.Sprintf("%s (%.0f %%)", name, 100*r.Share[name])
 	}
-	return joinNames(parts)
+	return wording.Series(parts)
 }
 
 // lastStep is the number of the algorithm's final step, the choice by weight, which excludes no instance.
 const lastStep = 15
 
 // exclusionReasons lists each excluded instance with the reason, followed by the queue manager's notes.
-func (r *Route) exclusionReasons(snap *snapshot) []Text {
-	out := []Text{}
+func (r *Route) exclusionReasons(snap *snapshot) []judgement.Text {
+	out := []judgement.Text{}
 	for _, s := range r.Steps {
 		for _, c := range s.Candidates {
 			if !c.Kept && s.Number != lastStep {
@@ -138,7 +140,7 @@ func (r *Route) exclusionReasons(snap *snapshot) []Text {
 	}
 	for _, note := range r.Notes {
 		note = strings.TrimPrefix(note, "warning: ")
-		out = append(out, Text{plain(toSentence(note))})
+		out = append(out, judgement.Text{judgement.Plain(judgement.Sentence(note))})
 	}
 	return out
 }
@@ -146,25 +148,25 @@ func (r *Route) exclusionReasons(snap *snapshot) []Text {
 // stepLevers maps the steps of the algorithm to the queue attributes that they compare.
 var stepLevers = map[int]string{4: "CLWLRANK", 5: situations.AttrPut, 13: "CLWLPRTY"}
 
-func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance) Text {
-	text := Text{nameSpan(c.QMgr), plain(" is out: ")}
+func (r *Route) describeExclusion(snap *snapshot, s *RouteStep, c *RouteInstance) judgement.Text {
+	text := judgement.Text{judgement.Name(c.QMgr), judgement.Plain(" is out: ")}
 	switch s.Number {
 	case 5:
-		text = append(text, plain("put is disabled."))
+		text = append(text, judgement.Plain("put is disabled."))
 	case 6:
-		text = append(text, plain("a local instance wins, CLWLUSEQ(LOCAL)."))
+		text = append(text, judgement.Plain("a local instance wins, CLWLUSEQ(LOCAL)."))
 	case 9:
-		text = append(text, plain("its queue manager is suspended from the cluster."))
+		text = append(text, judgement.Plain("its queue manager is suspended from the cluster."))
 	case 10:
-		text = append(text, plain("the "), link("channel from "+r.From, "cluster"), plain(" is "+c.Value+"."))
+		text = append(text, judgement.Plain("the "), judgement.Link("channel from "+r.From, "cluster"), judgement.Plain(" is "+c.Value+"."))
 	case 14:
-		text = append(text, plain("other channels were used more recently, CLWLMRUC."))
+		text = append(text, judgement.Plain("other channels were used more recently, CLWLMRUC."))
 	default:
 		name, _, _ := strings.Cut(s.Rule, ":")
-		text = append(text, plain(name+" is "+c.Value+", and another has a higher one."))
+		text = append(text, judgement.Plain(name+" is "+c.Value+", and another has a higher one."))
 	}
 	if lowering := snap.ownLowering(r.Queue, c.QMgr, stepLevers[s.Number]); lowering != nil {
-		text = append(text, plain(" "), link("situationd lowered it at "+lowering.At.Local().Format("15:04:05"), itemPath(situations.Key{QMgr: c.QMgr, Queue: r.Queue})), plain("."))
+		text = append(text, judgement.Plain(" "), judgement.Link("situationd lowered it at "+lowering.At.Local().Format("15:04:05"), judgement.ItemPath(situations.Key{QMgr: c.QMgr, Queue: r.Queue})), judgement.Plain("."))
 	}
 	return text
 }
@@ -174,7 +176,7 @@ func (snap *snapshot) ownLowering(queue, qmgr, attribute string) *actions.Standi
 	if qmgr != snap.QMgr || snap.Observe {
 		return nil
 	}
-	for _, s := range snap.lowered[queue] {
+	for _, s := range snap.LoweredOn[queue] {
 		if s.Attr == attribute {
 			return s
 		}
@@ -232,7 +234,7 @@ func (v *RoutingView) Rows() []TableRow {
 	var out []TableRow
 	for _, s := range v.Route.Steps {
 		_, rule, _ := strings.Cut(s.Rule, ":")
-		row := TableRow{Number: s.Number, Name: stepNames[s.Number], Rule: toSentence(rule), Same: true, Cells: make([]TableCell, len(columns))}
+		row := TableRow{Number: s.Number, Name: stepNames[s.Number], Rule: judgement.Sentence(rule), Same: true, Cells: make([]TableCell, len(columns))}
 		for i := range s.Candidates {
 			c := &s.Candidates[i]
 			at := slices.Index(columns, c.label())

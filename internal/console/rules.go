@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -59,11 +60,11 @@ func (snap *snapshot) situationRows() []SituationRow {
 		}
 		index[s.Name] = len(rows)
 		rows = append(rows, SituationRow{
-			Situation: s.Name, Formula: formulaOf(s), Group: string(cmp.Or(s.Watch.Group, situations.GroupQueue)),
-			Then: planPhrases(s), Benign: snap.benign[s],
+			Situation: s.Name, Formula: judgement.FormulaOf(s), Group: string(cmp.Or(s.Watch.Group, situations.GroupQueue)),
+			Then: judgement.PlanPhrases(s), Benign: snap.Benign[s],
 		})
 	}
-	for _, list := range [][]*judgedItem{snap.items, snap.benignItems} {
+	for _, list := range [][]*judgement.Item{snap.Items, snap.BenignItems} {
 		for _, it := range list {
 			at, ok := index[it.Key.Situation]
 			if !ok {
@@ -73,7 +74,7 @@ func (snap *snapshot) situationRows() []SituationRow {
 			row.Items++
 			row.Only = it.Key.Queue
 			switch {
-			case it.state == StateUnknown:
+			case it.State == judgement.StateUnknown:
 				row.Unknown++
 			case it.Phase == situations.Pending || it.Phase == situations.Recovering:
 				row.Pending++

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -49,8 +51,8 @@ type ResultRow struct {
 }
 
 // resultRows adds the current values to the results that still apply.
-func resultRows(runs []Run, items []*judgedItem) []ResultRow {
-	byName := make(map[string]*judgedItem, len(items))
+func resultRows(runs []Run, items []*judgement.Item) []ResultRow {
+	byName := make(map[string]*judgement.Item, len(items))
 	for _, it := range items {
 		byName[it.Key.Queue] = it
 	}
@@ -73,24 +75,26 @@ type AlertRow struct {
 
 // StateRow counts the items in a state.
 type StateRow struct {
-	State State `json:"state"`
-	Items int   `json:"items"`
+	State judgement.State `json:"state"`
+	Items int             `json:"items"`
 }
 
 // ItemRow is one item of a situation.
 type ItemRow struct {
-	State    State          `json:"state"`
-	QMgr     string         `json:"qmgr"`
-	Item     string         `json:"item"`
-	Since    *time.Time     `json:"since"`
-	Values   map[string]any `json:"values"`
-	WaitsFor Text           `json:"waits_for"`
-	Messages *int           `json:"messages"`
+	State    judgement.State `json:"state"`
+	QMgr     string          `json:"qmgr"`
+	Item     string          `json:"item"`
+	Since    *time.Time      `json:"since"`
+	Values   map[string]any  `json:"values"`
+	WaitsFor judgement.Text  `json:"waits_for"`
+	Messages *int            `json:"messages"`
 }
 
 var itemSorts = map[string]func(x, y *ItemRow) int{
-	"name":     func(_, _ *ItemRow) int { return 0 },
-	"state":    func(x, y *ItemRow) int { return cmp.Compare(stateRank(x.State), stateRank(y.State)) },
+	"name": func(_, _ *ItemRow) int { return 0 },
+	"state": func(x, y *ItemRow) int {
+		return cmp.Compare(judgement.StateRank(x.State), judgement.StateRank(y.State))
+	},
 	"since":    func(x, y *ItemRow) int { return compareOptionalTimes(x.Since, y.Since) },
 	"messages": func(x, y *ItemRow) int { return compareOptional(x.Messages, y.Messages) },
 }
@@ -121,14 +125,14 @@ var situationView = &view{
 		if err != nil {
 			return nil, "", err
 		}
-		v.Results = resultRows(s.history().recentResults(name), snap.findItems(func(it *judgedItem) bool { return it.Key.Situation == name }))
+		v.Results = resultRows(s.history().recentResults(name), snap.Find(func(it *judgement.Item) bool { return it.Key.Situation == name }))
 		v.Tests = append([]TestFile{}, s.source.Tests(name)...)
 		return v, bidiIsolate(name) + ", situationd " + snap.QMgr, nil
 	},
 }
 
 func (snap *snapshot) situation(q *query, name string) (*SituationView, error) {
-	s := snap.rules[name]
+	s := snap.RuleNamed[name]
 	if s == nil {
 		suggestion := ""
 		if snap.Rules != nil {
@@ -139,30 +143,30 @@ func (snap *snapshot) situation(q *query, name string) (*SituationView, error) {
 		return nil, notFound("no situation is called %s%s", name, suggestion)
 	}
 	v := &SituationView{
-		Head: snap.head(q.user), Situation: name, Description: toSentence(s.Description), Benign: snap.benign[s], Formula: formulaOf(s),
+		Head: snap.head(q.user), Situation: name, Description: judgement.Sentence(s.Description), Benign: snap.Benign[s], Formula: judgement.FormulaOf(s),
 		Confirmed: formatPersistence(s.For), Cleared: formatPersistence(s.ClearFor), Group: string(cmp.Or(s.Watch.Group, situations.GroupQueue)),
-		Sample: formatSchedule(&s.Schedule), Watches: describeWatch(&s.Watch), Opens: actionPhrases(s), Clears: []string{}, Limits: snap.limits(s), File: s.File, Line: s.Line,
+		Sample: formatSchedule(&s.Schedule), Watches: describeWatch(&s.Watch), Opens: judgement.ActionPhrases(s), Clears: []string{}, Limits: snap.limits(s), File: s.File, Line: s.Line,
 		Items: []ItemRow{}, Counts: []StateRow{}, Sort: q.sort,
 	}
 	if s.Recovery != nil {
 		v.Recovery = s.Recovery.String()
 	}
 	for i := range s.OnClear {
-		v.Clears = append(v.Clears, phraseOf(s.OnClear[i].String()).infinitive)
+		v.Clears = append(v.Clears, judgement.PhraseOf(s.OnClear[i].String()).Infinitive)
 	}
 	if s.Alert != nil {
 		v.Alert = &AlertRow{s.Alert.Severity, s.Alert.Summary, s.Alert.Runbook}
 	}
-	counts := map[State]int{}
+	counts := map[judgement.State]int{}
 	var rows []ItemRow
-	for _, it := range snap.findItems(func(it *judgedItem) bool { return it.Key.Situation == name }) {
-		counts[it.state]++
-		if q.state != "" && it.group != q.state || !q.matchesSearch(it.Key.Queue) {
+	for _, it := range snap.Find(func(it *judgement.Item) bool { return it.Key.Situation == name }) {
+		counts[it.State]++
+		if q.state != "" && it.Group != q.state || !q.matchesSearch(it.Key.Queue) {
 			continue
 		}
 		rows = append(rows, snap.itemRow(it))
 	}
-	for _, state := range stateOrder {
+	for _, state := range judgement.States {
 		if counts[state] > 0 {
 			v.Counts = append(v.Counts, StateRow{state, counts[state]})
 		}
@@ -173,51 +177,51 @@ func (snap *snapshot) situation(q *query, name string) (*SituationView, error) {
 	return v, nil
 }
 
-func (snap *snapshot) itemRow(it *judgedItem) ItemRow {
-	r := ItemRow{State: it.state, QMgr: it.Key.QMgr, Item: it.Key.Queue, Since: optionalTime(it.Since), Values: it.Values, WaitsFor: snap.describeWait(it)}
-	if it.messagesKnown {
-		r.Messages = &it.messages
+func (snap *snapshot) itemRow(it *judgement.Item) ItemRow {
+	r := ItemRow{State: it.State, QMgr: it.Key.QMgr, Item: it.Key.Queue, Since: optionalTime(it.Since), Values: it.Values, WaitsFor: snap.describeWait(it)}
+	if it.MessagesKnown {
+		r.Messages = &it.Messages
 	}
 	return r
 }
 
 // describeWait describes the event that an item waits for, or returns nil if its state is normal.
-func (snap *snapshot) describeWait(it *judgedItem) Text {
+func (snap *snapshot) describeWait(it *judgement.Item) judgement.Text {
 	switch {
-	case it.state == StateNormal || it.benign:
+	case it.State == judgement.StateNormal || it.Benign:
 		return nil
-	case len(it.action.Holds) > 0:
-		if text, ok := guardWaitTexts[it.action.Holds[0].Code]; ok {
-			return Text{plain(text)}
+	case len(it.Action.Holds) > 0:
+		if text, ok := guardWaitTexts[it.Action.Holds[0].Code]; ok {
+			return judgement.Text{judgement.Plain(text)}
 		}
-		return Text{plain(it.action.Holds[0].Text)}
-	case it.state == StateUnknown:
-		return Text{plain("a value")}
+		return judgement.Text{judgement.Plain(it.Action.Holds[0].Text)}
+	case it.State == judgement.StateUnknown:
+		return judgement.Text{judgement.Plain("a value")}
 	case it.Phase == situations.Pending, it.Phase == situations.Recovering:
-		return Text{plain("confirmation by the next samples")}
-	case it.state == StateFailed:
-		return Text{plain("the next attempt")}
-	case it.hasNoReader():
-		return Text{plain("a reader")}
+		return judgement.Text{judgement.Plain("confirmation by the next samples")}
+	case it.State == judgement.StateFailed:
+		return judgement.Text{judgement.Plain("the next attempt")}
+	case it.HasNoReader():
+		return judgement.Text{judgement.Plain("a reader")}
 	}
-	return Text{plain("the condition to end")}
+	return judgement.Text{judgement.Plain("the condition to end")}
 }
 
 // formatPersistence formats how long a condition must be true, such as "2 samples and 90 s".
 func formatPersistence(p situations.Persistence) string {
 	var parts []string
 	if p.Samples > 1 || p.Duration == 0 {
-		parts = append(parts, pluralize(max(1, p.Samples), "sample"))
+		parts = append(parts, wording.NumberOf(max(1, p.Samples), "sample"))
 	}
 	if p.Duration > 0 {
-		parts = append(parts, formatDuration(p.Duration))
+		parts = append(parts, wording.Duration(p.Duration))
 	}
 	return strings.Join(parts, " and ")
 }
 
 // formatSchedule describes when a situation is sampled, such as "every 30 s and after each change".
 func formatSchedule(s *situations.Schedule) string {
-	text := "every " + formatDuration(s.Every)
+	text := "every " + wording.Duration(s.Every)
 	if s.Every < time.Second {
 		text = "every " + s.Every.String()
 	}
@@ -260,10 +264,10 @@ func (snap *snapshot) limits(s *situations.Situation) []string {
 		return out
 	}
 	if n := s.Guard.Need(2); n > 0 {
-		out = append(out, "At least "+pluralize(n, "other instance")+" must stay available.")
+		out = append(out, "At least "+wording.NumberOf(n, "other instance")+" must stay available.")
 	}
 	if d := s.Guard.DwellTime(s.Schedule.Interval(snap.At)); d > 0 {
-		out = append(out, "At least "+formatDuration(d)+" between opposite changes.")
+		out = append(out, "At least "+wording.Duration(d)+" between opposite changes.")
 	}
 	return out
 }
@@ -300,7 +304,7 @@ func (v *SituationView) Summary() string {
 	}
 	var parts []string
 	for _, c := range v.Counts {
-		parts = append(parts, formatCount(c.Items)+" "+c.State.Word())
+		parts = append(parts, wording.Number(c.Items)+" "+c.State.Word())
 	}
 	return strings.Join(parts, ", ") + "."
 }

@@ -6,14 +6,16 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
 // Step is a recommended first step that helps many items at once.
 type Step struct {
-	Do    string `json:"do"`
-	Why   Text   `json:"why"`
-	Items int    `json:"items"` // the number of items that wait for this step
+	Do    string         `json:"do"`
+	Why   judgement.Text `json:"why"`
+	Items int            `json:"items"` // the number of items that wait for this step
 }
 
 // guardSteps maps a guard to the step that unblocks it. It lists only the guards that an operator can
@@ -33,15 +35,15 @@ var guardSteps = map[actions.Code]string{
 func (snap *snapshot) firstSteps() []Step {
 	out := []Step{}
 	guards := map[actions.Code]int{}
-	var readerless []*judgedItem
-	for _, it := range snap.items {
-		if it.group != GroupNeedsYou {
+	var readerless []*judgement.Item
+	for _, it := range snap.Items {
+		if it.Group != judgement.GroupNeedsYou {
 			continue
 		}
-		if it.hasNoReader() {
+		if it.HasNoReader() {
 			readerless = append(readerless, it)
 		}
-		for _, h := range it.action.Holds {
+		for _, h := range it.Action.Holds {
 			if guardSteps[h.Code] != "" {
 				guards[h.Code]++
 				break // every page names only the first guard
@@ -52,9 +54,9 @@ func (snap *snapshot) firstSteps() []Step {
 		if n < minMerged {
 			continue
 		}
-		step := Step{Do: fmt.Sprintf(guardSteps[guard], snap.QMgr), Items: n, Why: Text{plain(pluralize(n, "action") + " wait for it.")}}
+		step := Step{Do: fmt.Sprintf(guardSteps[guard], snap.QMgr), Items: n, Why: judgement.Text{judgement.Plain(wording.NumberOf(n, "action") + " wait for it.")}}
 		if guard == actions.HoldRepository {
-			step.Why = append(append(step.Why, snap.describeLostRepositories()...), plain(" See the "), link("cluster", "cluster"), plain("."))
+			step.Why = append(append(step.Why, snap.describeLostRepositories()...), judgement.Plain(" See the "), judgement.Link("cluster", "cluster"), judgement.Plain("."))
 		}
 		out = append(out, step)
 	}
@@ -67,15 +69,15 @@ func (snap *snapshot) firstSteps() []Step {
 
 // describeLostRepositories names the full repositories that do not answer. It finds them only if a rule watches
 // channels.
-func (snap *snapshot) describeLostRepositories() Text {
-	var out Text
+func (snap *snapshot) describeLostRepositories() judgement.Text {
+	var out judgement.Text
 	if snap.Sample == nil {
 		return nil
 	}
 	for i := range snap.Sample.Others {
 		env, ok := snap.Sample.Others[i].Env.(situations.ChannelAttributes)
 		if ok && env.QMTYPE == "REPOS" && slices.Contains(blockedChannelStates, env.STATUS) && env.RQMNAME != "" {
-			out = append(out, plain(" "), nameSpan(env.RQMNAME), plain(" at "), nameSpan(env.CONNAME), plain(" does not answer: check that it and its listener run."))
+			out = append(out, judgement.Plain(" "), judgement.Name(env.RQMNAME), judgement.Plain(" at "), judgement.Name(env.CONNAME), judgement.Plain(" does not answer: check that it and its listener run."))
 		}
 	}
 	return out
@@ -83,7 +85,7 @@ func (snap *snapshot) describeLostRepositories() Text {
 
 // describeLostReaders reports when the queues lost their readers. If they did so together, there is probably
 // one cause.
-func describeLostReaders(list []*judgedItem) Text {
+func describeLostReaders(list []*judgement.Item) judgement.Text {
 	first, last := list[0].Since, list[0].Since
 	for _, it := range list {
 		if it.Since.Before(first) {
@@ -93,15 +95,15 @@ func describeLostReaders(list []*judgedItem) Text {
 			last = it.Since
 		}
 	}
-	subject := "All " + pluralize(len(list), "queue")
+	subject := "All " + wording.NumberOf(len(list), "queue")
 	clock := func(t time.Time) string { return t.Local().Format("15:04:05") }
 	switch {
 	case last.Sub(first) < time.Second:
-		return Text{plain(subject + " lost them at " + clock(first) + ": look for one cause.")}
+		return judgement.Text{judgement.Plain(subject + " lost them at " + clock(first) + ": look for one cause.")}
 	case last.Sub(first) < time.Minute:
-		return Text{plain(subject + " lost them between " + clock(first) + " and " + clock(last) + ": look for one cause.")}
+		return judgement.Text{judgement.Plain(subject + " lost them between " + clock(first) + " and " + clock(last) + ": look for one cause.")}
 	}
-	return Text{plain(subject + " have none.")}
+	return judgement.Text{judgement.Plain(subject + " have none.")}
 }
 
 // Unwatched summarizes what the rules do not cover, to explain why a queue is not listed.
@@ -118,7 +120,7 @@ func (snap *snapshot) unwatched() Unwatched {
 		return u
 	}
 	watched := map[string]bool{}
-	for _, list := range [][]*judgedItem{snap.items, snap.benignItems} {
+	for _, list := range [][]*judgement.Item{snap.Items, snap.BenignItems} {
 		for _, it := range list {
 			watched[it.Key.Queue] = true
 		}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -36,9 +38,9 @@ type Opened struct {
 
 // Event is a line of the item's history.
 type Event struct {
-	Time    time.Time `json:"time"`
-	What    Text      `json:"what"`
-	Details Text      `json:"details"`
+	Time    time.Time      `json:"time"`
+	What    judgement.Text `json:"what"`
+	Details judgement.Text `json:"details"`
 }
 
 // buildPast combines the history and the journal of an item.
@@ -48,12 +50,12 @@ func (s *site) buildPast(snap *snapshot, item, name string, watching []string, a
 	troubles := withCauses(slices.Concat(h.troublesOf(snap, item), periodsOf(lowerings)), points)
 	p := &Past{TimeSpan: chooseSpan(name, snap.At, troubles, periodsOf(lowerings)), Opened: []Opened{}, Lowered: []Period{}, Events: []Event{}}
 	for _, situation := range watching {
-		rule := snap.rules[situation]
+		rule := snap.RuleNamed[situation]
 		for _, open := range h.openPeriods(situation, item, p.From) {
 			p.Opened = append(p.Opened, Opened{Situation: situation, Alert: rule != nil && rule.Alert != nil, Period: open})
-			p.add(open.From, Text{link(situation, situationPath(situation)), plain(" opened")}, Text{plain(valuesText(rule, open.Values))})
+			p.add(open.From, judgement.Text{judgement.Link(situation, judgement.SituationPath(situation)), judgement.Plain(" opened")}, judgement.Text{judgement.Plain(valuesText(rule, open.Values))})
 			if !open.To.IsZero() {
-				p.add(open.To, Text{link(situation, situationPath(situation)), plain(" cleared")}, Text{plain("open for " + formatDuration(open.To.Sub(open.From)))})
+				p.add(open.To, judgement.Text{judgement.Link(situation, judgement.SituationPath(situation)), judgement.Plain(" cleared")}, judgement.Text{judgement.Plain("open for " + wording.Duration(open.To.Sub(open.From)))})
 			}
 		}
 	}
@@ -61,14 +63,14 @@ func (s *site) buildPast(snap *snapshot, item, name string, watching []string, a
 		p.add(attempts[i].Time, attempts[i].describe(), attempts[i].details())
 	}
 	p.Lowered = append(p.Lowered, putDisabledPeriods(attempts, p.From)...)
-	plot := newPlotter(&p.TimeSpan, snap.At, resample(points, h.gaps(snap.sampleIsLate()), &p.TimeSpan, chartParts), lowerings)
+	plot := newPlotter(&p.TimeSpan, snap.At, resample(points, h.gaps(snap.SampleIsLate()), &p.TimeSpan, chartParts), lowerings)
 	p.Depths, p.Readers, p.Lowerings = plot.column(depthOf), plot.column(readersOf), append([]Lowering{}, plot.lowerings...)
 	p.Chart = chart{Lanes: p.lanes(plot, situations.ParseItem(item).Group), Ticks: p.ticks()}
 	slices.SortStableFunc(p.Events, func(x, y Event) int { return y.Time.Compare(x.Time) })
 	return p
 }
 
-func (p *Past) add(at time.Time, what, details Text) {
+func (p *Past) add(at time.Time, what, details judgement.Text) {
 	if !at.Before(p.From) {
 		p.Events = append(p.Events, Event{at.UTC(), what, details})
 	}
@@ -102,29 +104,29 @@ func valuesText(rule *situations.Situation, values map[string]any) string {
 }
 
 // describe describes an action for the history, such as "situationd disabled put".
-func (a *Action) describe() Text {
-	actor := Text{plain("situationd ")}
+func (a *Action) describe() judgement.Text {
+	actor := judgement.Text{judgement.Plain("situationd ")}
 	if a.By != "rule" && a.By != "" {
-		actor = Text{nameSpan(a.By), plain(" ")}
+		actor = judgement.Text{judgement.Name(a.By), judgement.Plain(" ")}
 	}
-	words := phraseOf(a.Action)
+	words := judgement.PhraseOf(a.Action)
 	switch a.Result {
 	case journal.Done:
-		return append(actor, plain(lowerFirst(words.past)))
+		return append(actor, judgement.Plain(lowerFirst(words.Past)))
 	case journal.Started:
-		return append(actor, plain("began to "+words.infinitive))
+		return append(actor, judgement.Plain("began to "+words.Infinitive))
 	case journal.Blocked:
-		return append(actor, plain("wanted to "+words.infinitive+", but was blocked"))
+		return append(actor, judgement.Plain("wanted to "+words.Infinitive+", but was blocked"))
 	case journal.Failed:
-		return append(actor, plain("could not "+words.infinitive))
+		return append(actor, judgement.Plain("could not "+words.Infinitive))
 	case journal.Would:
-		return append(actor, plain("would "+words.infinitive))
+		return append(actor, judgement.Plain("would "+words.Infinitive))
 	case journal.InDoubt:
-		return append(actor, plain("tried to "+words.infinitive+"; the result is in doubt"))
+		return append(actor, judgement.Plain("tried to "+words.Infinitive+"; the result is in doubt"))
 	case journal.InTransit:
-		return append(actor, plain(lowerFirst(words.past)+"; not all of them have arrived yet"))
+		return append(actor, judgement.Plain(lowerFirst(words.Past)+"; not all of them have arrived yet"))
 	default:
-		return append(actor, plain("did not need to "+words.infinitive))
+		return append(actor, judgement.Plain("did not need to "+words.Infinitive))
 	}
 }
 
@@ -135,19 +137,19 @@ func lowerFirst(s string) string {
 	return strings.ToLower(s[:1]) + s[1:]
 }
 
-func (a *Action) details() Text {
-	var out Text
+func (a *Action) details() judgement.Text {
+	var out judgement.Text
 	if a.MQSC != "" {
-		out = append(out, code(a.MQSC))
+		out = append(out, judgement.Code(a.MQSC))
 	}
 	if change := a.Change(); len(change) > 0 && a.MQSC == "" && change.String() != "no change" {
 		out = append(out, change...)
 	}
 	if a.Reason != "" {
 		if len(out) > 0 {
-			out = append(out, plain(". Reason: "))
+			out = append(out, judgement.Plain(". Reason: "))
 		}
-		out = append(out, nameSpan(a.Reason))
+		out = append(out, judgement.Name(a.Reason))
 	}
 	return out
 }
@@ -211,7 +213,7 @@ func (p *Past) Summary() string {
 	}
 	times := "once"
 	if n := len(p.Opened); n > 1 {
-		times = formatCount(n) + " times"
+		times = wording.Number(n) + " times"
 	}
-	return "A situation was open " + times + ", " + formatDuration(total) + " in all."
+	return "A situation was open " + times + ", " + wording.Duration(total) + " in all."
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/situationd/situationd/internal/judgement"
 )
 
 // incidentRange selects the span of the latest incident.
@@ -134,7 +136,7 @@ func (s *TimeSpan) Words(now time.Time) string {
 	if s.endsNow {
 		return "From " + formatClock(s.From, now) + " until now."
 	}
-	return toSentence(describePeriod(Period{From: s.From, To: s.To}, now))
+	return judgement.Sentence(describePeriod(Period{From: s.From, To: s.To}, now))
 }
 
 // describePeriod describes a period, such as "since 10:02:11".

@@ -6,6 +6,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/console"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -18,7 +19,7 @@ type consoleSource struct {
 var _ console.Source = consoleSource{}
 
 // Facts returns a copy of the current state of the daemon's parts.
-func (s consoleSource) Facts() console.Facts {
+func (s consoleSource) Facts() judgement.Facts {
 	d := s.daemon
 	f := s.factsWith(d.runner.Snapshot(), d.engine.Snapshot())
 	if latest := d.source.Latest(); latest != nil {
@@ -28,7 +29,7 @@ func (s consoleSource) Facts() console.Facts {
 }
 
 // BriefFacts leaves out the items that are certainly normal, because their values are most of the cost of Facts.
-func (s consoleSource) BriefFacts() console.Facts {
+func (s consoleSource) BriefFacts() judgement.Facts {
 	d, omitted := s.daemon, 0
 	engine := d.engine.Snapshot()
 	runner := d.runner.Unsettled(func(k situations.Key) bool {
@@ -44,9 +45,9 @@ func (s consoleSource) BriefFacts() console.Facts {
 }
 
 // factsWith adds the state of the other parts to that of the runner and the engine.
-func (s consoleSource) factsWith(runner situations.Status, engine actions.Snapshot) console.Facts {
+func (s consoleSource) factsWith(runner situations.Status, engine actions.Snapshot) judgement.Facts {
 	d, now := s.daemon, time.Now()
-	f := console.Facts{
+	f := judgement.Facts{
 		At: now, Started: d.started, QMgr: d.qmgr, Version: d.version.Version, Observe: d.observe, Standby: d.link.Standby(), V6: s.v6,
 		Runner: runner, Next: d.runner.Next(), Rules: d.rules.Load(), Reload: d.reloads.lastError(),
 		Actions: engine, Blocked: d.engine.Blocked(now), Holds: d.engine.Holds(), Tripped: d.engine.Tripped(),

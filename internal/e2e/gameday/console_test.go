@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/console"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
@@ -116,7 +117,7 @@ func (a *auditor) realityOf(ctx context.Context, in *instance) reality {
 }
 
 // conclusion reduces a headline to its meaning, because its numbers change.
-func conclusion(h *console.Headline) string {
+func conclusion(h *judgement.Headline) string {
 	switch {
 	case h.Good:
 		return "all is well"
@@ -179,7 +180,7 @@ func (a *auditor) realRoute(ctx context.Context, queue string) []string {
 
 // wrongDestinations lists the wrong statements about the destinations of a queue. The console may be unsure of a
 // queue manager, but only a daemon without its queue manager may know nothing.
-func wrongDestinations(f *console.Flow, actual []string, connected bool) (statements []string) {
+func wrongDestinations(f *judgement.Flow, actual []string, connected bool) (statements []string) {
 	without := func(names, others []string) []string {
 		return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
 	}

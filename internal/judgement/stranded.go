@@ -1,4 +1,4 @@
-package console
+package judgement
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -16,20 +17,20 @@ type stranding struct {
 }
 
 // isUnserved reports whether the item's condition shows that no application takes the queue's messages.
-func (it *judgedItem) isUnserved() bool {
-	env, ok := envOf(it.row)
+func (it *Item) isUnserved() bool {
+	env, ok := EnvOf(it.Row)
 	switch {
 	case !ok || it.Phase == situations.Inactive || it.Verdict == situations.False || it.Verdict == situations.Gone:
 		return false
 	case it.Reason != "":
 		return true
 	}
-	return env.IPPROCS == 0 && !slices.Contains(it.row.Missing, "IPPROCS") && !it.row.CanTrigger()
+	return env.IPPROCS == 0 && !slices.Contains(it.Row.Missing, "IPPROCS") && !it.Row.CanTrigger()
 }
 
 // lastRun returns the newest run on the item's queue since the item opened, or nil.
-func (snap *snapshot) lastRun(it *judgedItem) *actions.Job {
-	if job := snap.jobs[it.Key.Queue]; job != nil && !job.At.Before(it.Opened) {
+func (j *Judgement) lastRun(it *Item) *actions.Job {
+	if job := j.Jobs[it.Key.Queue]; job != nil && !job.At.Before(it.Opened) {
 		return job
 	}
 	return nil
@@ -37,17 +38,17 @@ func (snap *snapshot) lastRun(it *judgedItem) *actions.Job {
 
 // moveOutlook predicts whether the daemon will move the messages that wait on an unserved instance.
 type moveOutlook struct {
-	snap *snapshot
-	it   *judgedItem
+	j  *Judgement
+	it *Item
 	// active lists the items of the same queue that are not inactive, because another rule may do the move.
-	active []*judgedItem
+	active []*Item
 }
 
 // obstacle returns the reason why the messages stay, or nil if the daemon is expected to move them in time.
 func (o moveOutlook) obstacle() *stranding {
 	out := o.obstacleToMove()
 	if out == nil && o.it.Service.Late && o.it.Phase == situations.Open {
-		if env, _ := envOf(o.it.row); env.IPPROCS > 0 { // MSGAGE includes a message that the reader has got under syncpoint
+		if env, _ := EnvOf(o.it.Row); env.IPPROCS > 0 { // MSGAGE includes a message that the reader has got under syncpoint
 			return &stranding{why: "the oldest, which the reader may hold, has waited longer than max_wait; the others move as fast as other instances take them"}
 		}
 		return &stranding{why: "they have waited longer than max_wait, and can move only as fast as other instances take them"}
@@ -56,43 +57,43 @@ func (o moveOutlook) obstacle() *stranding {
 }
 
 func (o moveOutlook) obstacleToMove() *stranding {
-	snap, it := o.snap, o.it
-	job := snap.lastRun(it)
+	j, it := o.j, o.it
+	job := j.lastRun(it)
 	switch {
-	case it.Phase != situations.Open, len(it.Suppressed) > 0, it.action.Running, job != nil && job.State == actions.RunMoving:
+	case it.Phase != situations.Open, len(it.Suppressed) > 0, it.Action.Running, job != nil && job.State == actions.RunMoving:
 		return nil
-	case snap.Observe:
+	case j.Observe:
 		return &stranding{why: "the daemon only observes"}
 	case it.observes():
 		return &stranding{why: "the rule only observes"}
 	}
-	if hold := actions.HoldOf(snap.Holds, it.Key.Queue, snap.At); hold != nil {
+	if hold := actions.HoldOf(j.Holds, it.Key.Queue, j.At); hold != nil {
 		return &stranding{why: "the queue is on hold", remedy: Text{releaseLink("release the hold", hold.Queue)}}
 	}
 	mover, move := o.mover()
-	env, _ := envOf(it.row)
+	env, _ := EnvOf(it.Row)
 	switch {
-	case snap.CannotMove != "":
-		return &stranding{why: "connect: " + snap.CannotMove + " cannot move messages"}
-	case move == nil && snap.Rules.NeverRedistribute(snap.QMgr, it.row):
+	case j.CannotMove != "":
+		return &stranding{why: "connect: " + j.CannotMove + " cannot move messages"}
+	case move == nil && j.Rules.NeverRedistribute(j.QMgr, it.Row):
 		return &stranding{why: "a rule sets redistribute: never"}
 	case move == nil:
-		return &stranding{why: "no rule moves them", remedy: Text{link("move them by hand", queuePath(it.Key.Queue))}}
+		return &stranding{why: "no rule moves them", remedy: Text{Link("move them by hand", QueuePath(it.Key.Queue))}}
 	case it.hasNoBetterInstance():
 		return &stranding{why: "nothing moves off an instance that is not lowered"}
 	case env.IPPROCS > 0 && !move.Backlog:
-		return readerObstacle(mover.rule)
+		return readerObstacle(mover.Rule)
 	case it.Service.OnTrial && !it.Service.Late:
 		return nil
 	case env.IPPROCS > 0 && job != nil && actions.Outcome(job.State) == actions.MoveReader:
 		return &stranding{why: cmp.Or(job.Reason, "the last run could not get them from behind the reader")}
-	case it.row.InstancesKnown && actions.ReadyElsewhere(*it.row, actions.LeverOf(mover.rule.Actions, snap.V6)) == 0:
+	case it.Row.InstancesKnown && actions.ReadyElsewhere(*it.Row, actions.LeverOf(mover.Rule.Actions, j.V6)) == 0:
 		return &stranding{why: "no other instance can take them"}
 	case job != nil:
 		return runObstacle(job)
 	case mover.Phase != situations.Open || !o.overdue(mover):
 		return nil
-	case move.OnlyIf != nil && move.OnlyIf.Eval(it.row) != situations.True:
+	case move.OnlyIf != nil && move.OnlyIf.Eval(it.Row) != situations.True:
 		return &stranding{why: "the move's condition " + move.OnlyIf.String() + " is not true"}
 	}
 	return &stranding{why: "their move has not begun"}
@@ -103,20 +104,20 @@ func readerObstacle(rule *situations.Situation) *stranding {
 	out := &stranding{why: "they cannot move while an application has the queue open for input"}
 	if rule.MaxWait > 0 && !rule.IgnoreBehind {
 		out.why = "the rule moves none while an application has the queue open for input"
-		out.remedy = Text{plain("write "), code("redistribute: {backlog: true}"), plain(" in the rule")}
+		out.remedy = Text{Plain("write "), Code("redistribute: {backlog: true}"), Plain(" in the rule")}
 	}
 	return out
 }
 
 // mover returns an active item of the queue whose rule moves messages, with that action.
-func (o moveOutlook) mover() (*judgedItem, *situations.Action) {
+func (o moveOutlook) mover() (*Item, *situations.Action) {
 	for _, it := range o.active {
-		if it.rule == nil || it.observes() {
+		if it.Rule == nil || it.observes() {
 			continue
 		}
-		i := slices.IndexFunc(it.rule.Actions, func(a situations.Action) bool { return a.Verb == situations.VerbRedistribute && !a.Never })
-		if i >= 0 && !o.snap.Rules.NeverRedistribute(o.snap.QMgr, it.row) {
-			return it, &it.rule.Actions[i]
+		i := slices.IndexFunc(it.Rule.Actions, func(a situations.Action) bool { return a.Verb == situations.VerbRedistribute && !a.Never })
+		if i >= 0 && !o.j.Rules.NeverRedistribute(o.j.QMgr, it.Row) {
+			return it, &it.Rule.Actions[i]
 		}
 	}
 	return nil, nil
@@ -126,9 +127,9 @@ func (o moveOutlook) mover() (*judgedItem, *situations.Action) {
 const minPatience = 5 * time.Second
 
 // overdue reports whether the first run should have begun. An availability rule moves after half of max_wait.
-func (o moveOutlook) overdue(mover *judgedItem) bool {
-	patience := mover.rule.MaxWait/2 + max(2*mover.rule.Schedule.Interval(o.snap.At), minPatience)
-	return o.snap.At.Sub(mover.Opened) > patience
+func (o moveOutlook) overdue(mover *Item) bool {
+	patience := mover.Rule.MaxWait/2 + max(2*mover.Rule.Schedule.Interval(o.j.At), minPatience)
+	return o.j.At.Sub(mover.Opened) > patience
 }
 
 // runObstacle returns the reason why a finished run left messages behind. It returns nil if the next run is
@@ -140,7 +141,7 @@ func runObstacle(job *actions.Job) *stranding {
 	case actions.MoveLeft:
 		for _, r := range job.Left.Reasons(job.Target.QMgr) {
 			if !r.Gone {
-				return &stranding{why: "the last run left " + formatCount(r.Count) + " behind (" + r.Text + ")"}
+				return &stranding{why: "the last run left " + wording.Number(r.Count) + " behind (" + r.Text + ")"}
 			}
 		}
 		if job.Progressed {
@@ -158,20 +159,20 @@ func runObstacle(job *actions.Job) *stranding {
 
 // strayMessages returns the number of messages that the last run took off the queue, and that became dead letters
 // or have not arrived within two samples.
-func (snap *snapshot) strayMessages(it *judgedItem) int {
-	job := snap.lastRun(it)
-	if job == nil || it.Phase != situations.Open || it.rule == nil || job.State == actions.RunMoving {
+func (j *Judgement) strayMessages(it *Item) int {
+	job := j.lastRun(it)
+	if job == nil || it.Phase != situations.Open || it.Rule == nil || job.State == actions.RunMoving {
 		return 0
 	}
-	if snap.At.Sub(job.At) > max(2*it.rule.Schedule.Interval(snap.At), minPatience) {
+	if j.At.Sub(job.At) > max(2*it.Rule.Schedule.Interval(j.At), minPatience) {
 		return job.Left.DeadLetter + job.Left.InTransit
 	}
 	return job.Left.DeadLetter
 }
 
 // awaitsMove reports whether messages wait for a run that is expected, but has not begun.
-func (snap *snapshot) awaitsMove(it *judgedItem) bool {
-	job := snap.lastRun(it)
-	return it.Phase == situations.Open && it.waiting > 0 && it.stranded == nil && !it.readerTakes && !it.isSpared() &&
-		!it.action.Running && (job == nil || job.State != actions.RunMoving)
+func (j *Judgement) awaitsMove(it *Item) bool {
+	job := j.lastRun(it)
+	return it.Phase == situations.Open && it.Waiting > 0 && it.stranded == nil && !it.readerTakes && !it.isSpared() &&
+		!it.Action.Running && (job == nil || job.State != actions.RunMoving)
 }

@@ -1,4 +1,4 @@
-package console
+package judgement
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/routing"
+	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -23,20 +24,20 @@ type Flow struct {
 	Bound bool `json:"senders_may_be_bound,omitempty"`
 }
 
-// flowOf applies the workload algorithm to the instances of a queue.
-func (snap *snapshot) flowOf(row *situations.Row) Flow {
-	env, ok := envOf(row)
+// FlowOf applies the workload algorithm to the instances of a queue.
+func (j *Judgement) FlowOf(row *situations.Row) Flow {
+	env, ok := EnvOf(row)
 	switch {
-	case !ok || slices.Contains(row.Missing, "PUT") || snap.Standby || snap.Runner.SampleErr != "" || snap.sampleIsLate():
+	case !ok || slices.Contains(row.Missing, "PUT") || j.Standby || j.Runner.SampleErr != "" || j.SampleIsLate():
 		return Flow{To: []string{}}
 	case len(row.Clusters) == 0 && env.PUT == situations.Enabled:
-		return Flow{Determined: true, To: []string{snap.QMgr}}
+		return Flow{Determined: true, To: []string{j.QMgr}}
 	case len(row.Clusters) == 0:
 		return Flow{Determined: true, To: []string{}}
 	case !row.InstancesKnown:
 		return Flow{To: []string{}}
 	}
-	f := routing.FlowOf(snap.afterLowerings(row, env), routing.Surroundings{V6: snap.V6, Closed: receiversStopped(snap.Sample, row), Silent: snap.Unreported})
+	f := routing.FlowOf(j.afterLowerings(row, env), routing.Surroundings{V6: j.V6, Closed: receiversStopped(j.Sample, row), Silent: j.Unreported})
 	return Flow{Determined: true, To: append([]string{}, f.To...), Unsure: f.Unsure, LocalStays: f.LocalStays, Bound: hasBoundSenders(row, f.To)}
 }
 
@@ -47,17 +48,17 @@ func hasBoundSenders(row *situations.Row, to []string) bool {
 }
 
 // afterLowerings returns the row with the values that the daemon has lowered since the sample.
-func (snap *snapshot) afterLowerings(row *situations.Row, env situations.Attributes) *situations.Row {
-	if snap.Observe || len(snap.lowered[row.Queue]) == 0 {
+func (j *Judgement) afterLowerings(row *situations.Row, env situations.Attributes) *situations.Row {
+	if j.Observe || len(j.LoweredOn[row.Queue]) == 0 {
 		return row
 	}
 	out := *row
 	out.Instances = slices.Clone(row.Instances)
-	for _, s := range snap.lowered[row.Queue] {
+	for _, s := range j.LoweredOn[row.Queue] {
 		n, _ := strconv.Atoi(s.After) // only rank and priority use the number
 		for i := range out.Instances {
 			switch in := &out.Instances[i]; {
-			case !in.Local || s.At.Before(snap.Sample.At):
+			case !in.Local || s.At.Before(j.Sample.At):
 			case s.Attr == situations.AttrPut:
 				in.Put = s.After == situations.Enabled
 			case s.Attr == "CLWLRANK":
@@ -98,14 +99,14 @@ func (f Flow) Targets() string {
 	case len(f.To) == 0:
 		return "nobody"
 	}
-	return joinNames(f.To)
+	return wording.Series(f.To)
 }
 
 // Caveat describes the limits of Targets, or is "".
 func (f Flow) Caveat() string {
 	var sentences []string
 	if len(f.Unsure) > 0 {
-		sentences = append(sentences, "Whether senders reach "+joinNames(f.Unsure)+" is not known here.")
+		sentences = append(sentences, "Whether senders reach "+wording.Series(f.Unsure)+" is not known here.")
 	}
 	if f.LocalStays {
 		sentences = append(sentences, "Messages that are put on this queue manager may stay here.")

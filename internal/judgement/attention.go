@@ -1,0 +1,58 @@
+package judgement
+
+import (
+	"strings"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/wording"
+)
+
+// MaxConcerns limits the problems that Attention lists.
+const MaxConcerns = 50
+
+// Attention returns the headline and the problems that need a person, as plain text.
+func (j *Judgement) Attention() *httpapi.Attention {
+	h := j.Headline()
+	out := &httpapi.Attention{
+		Good: h.Good, Headline: h.Text, More: h.More, NeedYou: h.NeedYou - len(j.Elsewhere), Elsewhere: len(j.Elsewhere),
+		Problems: []httpapi.Concern{},
+	}
+	for _, n := range j.Notices() {
+		if n.NeedsYou {
+			out.Problems = append(out.Problems, httpapi.Concern{QMgr: j.QMgr, Note: strings.ToLower(n.Title), Problem: n.Text.String()})
+		}
+	}
+	for _, it := range j.Items[:min(j.Counts[GroupNeedsYou], MaxConcerns)] {
+		out.Problems = append(out.Problems, httpapi.Concern{
+			QMgr: it.Key.QMgr, Item: it.Key.Queue, Situation: it.Key.Situation, Note: it.Note(),
+			Problem: j.Problem(it).String(), Did: strings.TrimSpace(j.Response(it).String()), Helps: j.Advice(it).String(),
+		})
+	}
+	out.Problems = append(out.Problems, j.Elsewhere...)
+	out.Problems = out.Problems[:min(len(out.Problems), MaxConcerns)]
+	return out
+}
+
+// Note names the reason why an item needs a person, in a few words.
+func (it *Item) Note() string {
+	switch {
+	case it.State == StateUnknown:
+		return "cannot be evaluated"
+	case it.State == StateFailed:
+		return "cannot " + PhraseOf(it.Action.Intent).Infinitive
+	case it.hasNoBetterInstance():
+		return string(it.Service.State) + ", and no other instance is better"
+	case it.State == StateHeld:
+		return blockReason(it)
+	case it.stranded != nil:
+		why, _, _ := strings.Cut(it.stranded.why, ";") // a remedy may follow
+		return wording.NumberOf(it.Waiting, "message") + " stranded (" + why + ")"
+	case it.stray > 0:
+		return wording.NumberOf(it.stray, "moved message") + " did not arrive"
+	case it.IsBehind():
+		return "behind"
+	case it.isUnserved():
+		return "unserved"
+	}
+	return it.Key.Situation + " is open"
+}

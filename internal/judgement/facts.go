@@ -1,0 +1,61 @@
+package judgement
+
+import (
+	"time"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/situations"
+)
+
+// Facts is the daemon's state at one moment. It must not be modified.
+type Facts struct {
+	At      time.Time
+	Started time.Time // the start of the daemon
+	QMgr    string
+	Version string
+	Observe bool
+	Standby bool // the queue manager is active on another host
+	V6      bool // the queue manager uses the workload algorithm of MQ 6 and 7
+	// CannotMove is the way to connect if it cannot move messages, or "".
+	CannotMove string
+
+	Runner situations.Status
+	// OmittedItems is the number of items that BriefFacts left out.
+	OmittedItems int
+	Next         time.Time // when the next sample is due; zero if none is scheduled
+	Rules        *situations.RuleSet
+	Reload       string // the error of the last reload, or ""
+
+	Actions       actions.Snapshot
+	Blocked       []actions.Blocked
+	Holds         []actions.PersonHold
+	Tripped       []actions.Trip
+	Lowered       []actions.Standing
+	Journal       bool   // the journal is writable
+	Lines         uint64 // lines written to the journal
+	Alertmanagers int
+
+	// Warnings lists the settings that have no effect. Checks holds the findings of doctor while the
+	// daemon cannot work.
+	Warnings []httpapi.Warning
+	Checks   []httpapi.Check
+
+	// Sample is the last successful sample, or nil.
+	Sample *situations.Observation
+	Queues []httpapi.Queue // every known instance, with its source and age
+	// Elsewhere lists the other instances that need a person, according to their daemons.
+	Elsewhere []httpapi.Concern
+	// LastReader returns the application that last had a queue open for input, or nil. It may be nil.
+	LastReader func(queue string) *httpapi.LastReader
+	// Unreported lists the queue managers with an instance on which no daemon reports, sorted.
+	Unreported []string
+}
+
+// LastReaderOf returns the application that last had a queue open for input, or nil.
+func (f *Facts) LastReaderOf(queue string) *httpapi.LastReader {
+	if f.LastReader == nil {
+		return nil
+	}
+	return f.LastReader(queue)
+}

@@ -1,0 +1,126 @@
+package judgement
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/wording"
+)
+
+// Headline states whether anything needs a person.
+type Headline struct {
+	// Good is set only if the sample is fresh, no problem needs a person, and no message waits on an unserved instance.
+	Good bool   `json:"good"`
+	Text string `json:"text"`
+	More string `json:"more"`
+	// NeedYou counts the problems that need a person: items, notices, and other instances of the queues.
+	NeedYou int `json:"need_you"`
+}
+
+// Class returns the CSS class of the headline.
+func (h Headline) Class() string {
+	switch {
+	case h.Good:
+		return "good"
+	case h.NeedYou > 0:
+		return "open"
+	}
+	return "warn"
+}
+
+// NeedYou counts the problems that need a person.
+func (j *Judgement) NeedYou() int {
+	n := j.Counts[GroupNeedsYou] + len(j.Elsewhere)
+	for _, notice := range j.Notices() {
+		if notice.NeedsYou {
+			n++
+		}
+	}
+	return n
+}
+
+// Headline returns the conclusion about the whole daemon.
+func (j *Judgement) Headline() Headline {
+	h := Headline{NeedYou: j.NeedYou()}
+	waiting := waitingUnserved(j.Items)
+	switch {
+	case j.Standby:
+		h.Text, h.More = j.QMgr+" is active on another host", "This daemon stands by. Only the daemon on that host knows the state of the queues."
+		return h
+	case j.Runner.SampledAt.IsZero():
+		h.Text, h.More = "Not sampled yet", "situationd has not reached "+j.QMgr+" since it started."
+		return h
+	case j.Runner.SampleErr != "" || j.SampleIsLate():
+		h.Text, h.More = j.QMgr+" does not answer", "The data below is from the last successful sample."
+		return h
+	case h.NeedYou > 0:
+		h.Text = wording.NumberOf(h.NeedYou, "problem") + wording.Agree(h.NeedYou, " needs you", " need you")
+	case waiting > 0:
+		h.Text = wording.NumberOf(waiting, "message") + wording.Agree(waiting, " waits", " wait") + " for a reader"
+		h.More = "situationd is still checking or moving them."
+		return h
+	case len(j.Runner.Items)+j.OmittedItems == 0:
+		h.Text, h.More = "Nothing is watched", "No rule matches anything on "+j.QMgr+"."
+		return h
+	default:
+		h.Good, h.Text = true, "Nothing needs you"
+	}
+	h.More = strings.Join(otherCounts(j, h.NeedYou), " ")
+	if h.More == "" && h.Good {
+		h.More = "situationd has watched " + j.QMgr + " for " + wording.Duration(j.At.Sub(j.Started)) + "."
+	}
+	return h
+}
+
+// waitingUnserved counts the messages that wait on unserved or doubtful instances.
+func waitingUnserved(items []*Item) (messages int) {
+	byQueue := map[string]int{} // an alias and its base queue have the same messages
+	for _, it := range items {
+		if it.Waiting > 0 {
+			byQueue[cmp.Or(it.Row.Base, it.Key.Queue)] = it.Waiting
+		}
+	}
+	for n := range maps.Values(byQueue) {
+		messages += n
+	}
+	return messages
+}
+
+// otherCounts returns the sentences below the headline: the problems that need no person, and the gaps in the
+// daemon's knowledge.
+func otherCounts(j *Judgement, needYou int) []string {
+	var out []string
+	if n := len(j.Elsewhere); n > 0 {
+		var names []string
+		for i := range j.Elsewhere {
+			names = append(names, j.Elsewhere[i].QMgr)
+		}
+		slices.Sort(names)
+		subject := wording.Agree(n, "One is", wording.Number(n)+" are")
+		if n == needYou {
+			subject = wording.Agree(n, "It is", "They are")
+		}
+		out = append(out, subject+" on "+wording.Series(slices.Compact(names))+".")
+	}
+	switch n := j.Counts[GroupHandled]; {
+	case n > 0 && needYou > 0:
+		out = append(out, wording.Agree(n, "One more is", wording.Number(n)+" more are")+" handled.")
+	case n > 0:
+		out = append(out, wording.Agree(n, "One problem is handled. Its cause is", wording.Number(n)+" problems are handled. Their causes are")+" still there.")
+	}
+	if n := j.Counts[GroupPending]; n > 0 {
+		out = append(out, wording.Agree(n, "One change is", wording.Number(n)+" changes are")+" pending.")
+	}
+	if n := j.Counts[GroupObserved]; n > 0 {
+		out = append(out, wording.Agree(n, "One problem is", wording.Number(n)+" problems are")+" only observed.")
+	}
+	if n := j.Counts[GroupUnknown]; n > 0 {
+		out = append(out, "The state of "+wording.NumberOf(n, "item")+" is unknown.")
+	}
+	if len(j.Unreported) > 0 {
+		out = append(out, "The state of the instances on "+wording.Series(j.Unreported)+" is unknown here: no daemon reports it.")
+	}
+	return out
+}

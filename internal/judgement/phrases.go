@@ -1,0 +1,93 @@
+package judgement
+
+import (
+	"path/filepath"
+	"strings"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// Phrase is an action in words: as an infinitive, and in the past tense.
+type Phrase struct{ Infinitive, Past string }
+
+// PhraseOf returns the phrase for an action in the journal's spelling, such as "put DISABLED".
+func PhraseOf(action string) Phrase {
+	verb, rest, _ := strings.Cut(action, " ")
+	switch situations.Verb(verb) {
+	case situations.VerbPut:
+		if rest == situations.Enabled {
+			return Phrase{"enable put", "Enabled put"}
+		}
+		return Phrase{"disable put", "Disabled put"}
+	case situations.VerbRank:
+		return settingPhrase("rank", rest)
+	case situations.VerbPriority:
+		return settingPhrase("priority", rest)
+	case situations.VerbWeight:
+		return settingPhrase("weight", rest)
+	case situations.VerbRedistribute:
+		return Phrase{"move the messages", "Moved messages"}
+	case situations.VerbExec:
+		program, _, _ := strings.Cut(rest, " ")
+		return Phrase{"run " + filepath.Base(program), "Ran " + filepath.Base(program)}
+	case situations.VerbMQSC:
+		return Phrase{"run " + rest, "Ran " + rest}
+	case situations.VerbWebhook:
+		return Phrase{"call " + rest, "Called " + rest}
+	case situations.VerbEvent:
+		return Phrase{"send an event", "Sent an event"}
+	case situations.VerbStartChannel:
+		return Phrase{"start the channel", "Started the channel"}
+	case situations.VerbStopChannel:
+		return Phrase{"stop the channel", "Stopped the channel"}
+	case situations.VerbSuspend:
+		return Phrase{"suspend the queue manager", "Suspended the queue manager"}
+	case situations.VerbResume:
+		return Phrase{"resume the queue manager", "Resumed the queue manager"}
+	case situations.VerbStopConnection:
+		return Phrase{"end the connections of readers that hang", "Ended the connections of readers that hang"}
+	case situations.VerbRevert:
+		return Phrase{"restore the lowered values", "Restored the lowered values"}
+	}
+	switch verb {
+	case "hold":
+		return Phrase{"set a hold", "Set a hold"}
+	case "release":
+		return Phrase{"release the hold", "Released the hold"}
+	case "load":
+		return Phrase{"load the rules", "Loaded the rules"}
+	case "cancel":
+		return Phrase{"stop moving messages", "Stopped moving messages"}
+	}
+	return Phrase{action, action}
+}
+
+// settingPhrase avoids the verb set, whose past tense would read as an order to the operator.
+func settingPhrase(noun, value string) Phrase {
+	if value == "0" {
+		return Phrase{"lower the " + noun + " to 0", "Lowered the " + noun + " to 0"}
+	}
+	return Phrase{"change the " + noun + " to " + value, "Changed the " + noun + " to " + value}
+}
+
+// Word returns a state as the pages show it. In JSON a blocked item has its released value, held.
+func (s State) Word() string {
+	if s == StateHeld {
+		return "blocked"
+	}
+	return string(s)
+}
+
+// PlanPhrases lists the rule's actions in words, such as "disable put, move the messages, alert".
+func PlanPhrases(s *situations.Situation) []string {
+	var out []string
+	for i := range s.Actions {
+		if !s.Actions[i].Never {
+			out = append(out, PhraseOf(s.Actions[i].String()).Infinitive)
+		}
+	}
+	if s.Alert != nil {
+		out = append(out, "alert")
+	}
+	return out
+}

@@ -1,0 +1,173 @@
+package judgement
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// HasNoReader reports whether the item's formula uses IPPROCS and is true while IPPROCS is 0.
+func (it *Item) HasNoReader() bool {
+	n, ok := it.Values["IPPROCS"].(int)
+	return ok && n == 0 && it.Verdict == situations.True && !it.IsBehind()
+}
+
+// Problem describes the problem of an item.
+func (j *Judgement) Problem(it *Item) Text {
+	reader := DescribeLastReader(j.LastReaderOf(it.Key.Queue), j.At)
+	if reader == nil && it.HasNoReader() && it.Messages == 0 {
+		reader = Text{Plain(" No sample has shown a reader; one that polls would show only when messages arrive.")}
+	}
+	switch {
+	case it.Blind, it.Verdict == situations.Unknown:
+		return j.describeUnknown(it)
+	case it.Doubtful && it.Waiting > 0:
+		return slices.Concat(Text{Plain("A recent sample showed no reader. Whether one polls or has ended is not known yet.")}, j.describeBacklog(it), reader)
+	case it.Phase == situations.Inactive, it.Rule != nil && j.Benign[it.Rule]:
+		return Text{Plain("The problem is over, but an action has not finished.")}
+	case it.Phase == situations.Recovering:
+		return Text{Plain("The condition is no longer true.")}
+	case it.Service.CatchingUp:
+		return slices.Concat(Text{Plain("The instance on " + it.Key.QMgr + " is catching up.")}, j.describeBacklog(it))
+	case it.HasNoReader():
+		return slices.Concat(describeNoReader(it), j.describeBacklog(it), reader, describeReadersElsewhere(it.Row))
+	case it.Reason != "":
+		return slices.Concat(Text{Plain(Sentence(it.Reason))}, j.describeBacklog(it), reader, describeReadersElsewhere(it.Row))
+	}
+	if it.Row != nil && it.Verdict == situations.True {
+		switch env := it.Row.Env.(type) {
+		case situations.ChannelAttributes:
+			if _, inFormula := it.Values["STATUS"]; inFormula {
+				return channelProblem(&env, it)
+			}
+		case situations.Attributes:
+			if _, inFormula := it.Values["CURDEPTH"]; inFormula {
+				return j.describeBacklog(it)
+			}
+		}
+	}
+	if it.Rule != nil && it.Rule.Description != "" {
+		return Text{Plain(Sentence(it.Rule.Description))}
+	}
+	return Text{Plain("The condition is true: "), Code(FormulaOf(it.Rule)), Plain(".")}
+}
+
+// describeNoReader names the instance without a reader, because other instances of the queue may have one.
+func describeNoReader(it *Item) Text {
+	if row := it.Row; row != nil && len(row.Clusters) > 0 && (!row.InstancesKnown || slices.ContainsFunc(row.Instances, isRemote)) {
+		return Text{Plain("No application reads the instance on " + it.Key.QMgr + ".")}
+	}
+	return Text{Plain("No application reads this queue.")}
+}
+
+func isRemote(in situations.Instance) bool { return !in.Local }
+
+// describeReadersElsewhere names the other instances that their daemons report as served.
+func describeReadersElsewhere(row *situations.Row) Text {
+	var names []string
+	for in := range cmp.Or(row, &situations.Row{}).OtherInstances() {
+		if in.IsServed() {
+			names = append(names, in.QMgr)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	slices.Sort(names)
+	return Text{Plain(" The queue is served on " + wording.Series(slices.Compact(names)) + ".")}
+}
+
+// FormulaOf returns the text of a situation's formula, or "".
+func FormulaOf(s *situations.Situation) string {
+	if s == nil || s.Formula == nil {
+		return ""
+	}
+	return s.Formula.String()
+}
+
+// Sentence capitalizes a text and ends it with a full stop.
+func Sentence(s string) string {
+	s = strings.TrimSpace(s)
+	if s == "" {
+		return ""
+	}
+	first, size := utf8.DecodeRuneInString(s)
+	s = string(unicode.ToUpper(first)) + s[size:]
+	if strings.ContainsAny(s[len(s)-1:], ".!?") {
+		return s
+	}
+	return s + "."
+}
+
+func (j *Judgement) describeUnknown(it *Item) Text {
+	var unknown []string
+	for _, name := range slices.Sorted(maps.Keys(it.Values)) {
+		if it.Values[name] == nil {
+			unknown = append(unknown, name)
+		}
+	}
+	duration := ""
+	if it.Blind {
+		duration = " for 3 samples or more"
+	}
+	if len(unknown) == 0 {
+		return Text{Plain("The rule could not be evaluated" + duration + ".")}
+	}
+	return Text{Code(strings.Join(unknown, ", ")), Plain(" has not been known" + duration + ".")}
+}
+
+// describeBacklog describes the messages that wait on a queue.
+func (j *Judgement) describeBacklog(it *Item) Text {
+	if _, ok := EnvOf(it.Row); !ok || !it.MessagesKnown || it.Messages == 0 {
+		return nil
+	}
+	text := " " + wording.NumberOf(it.Messages, "message") + wording.Agree(it.Messages, " waits", " wait")
+	if slices.Contains(j.FlowOf(it.Row).To, j.QMgr) && !j.Observe {
+		text += ", and new ones can still arrive"
+	}
+	return Text{Plain(text + ".")}
+}
+
+// EnvOf returns the attributes of a queue, or false for any other row.
+func EnvOf(row *situations.Row) (situations.Attributes, bool) {
+	if row == nil {
+		return situations.Attributes{}, false
+	}
+	env, ok := row.Env.(situations.Attributes)
+	return env, ok
+}
+
+func channelProblem(env *situations.ChannelAttributes, it *Item) Text {
+	out := Text{Plain("The channel is " + env.STATUS + ".")}
+	if env.QMTYPE == "REPOS" && env.RQMNAME != "" {
+		out = Text{Plain("The channel to the full repository "), Name(env.RQMNAME), Plain(" is " + env.STATUS + ".")}
+	}
+	if it.MessagesKnown && it.Messages > 0 {
+		out = append(out, Plain(" "+wording.NumberOf(it.Messages, "message")+wording.Agree(it.Messages, " waits", " wait")+" for it."))
+	}
+	return out
+}
+
+// DescribeLastReader returns a sentence about a reader, with a leading space. It returns nil for nil.
+func DescribeLastReader(r *httpapi.LastReader, now time.Time) Text {
+	switch {
+	case r == nil:
+		return nil
+	case r.Open:
+		return Text{Plain(" It is open for input by "), Name(r.Who()), Plain(".")}
+	}
+	seen := r.Seen.Local()
+	when := "at " + seen.Format(time.TimeOnly)
+	if seen.Format(time.DateOnly) != now.Local().Format(time.DateOnly) {
+		when = "on " + seen.Format(time.DateOnly) + " " + when
+	}
+	return Text{Plain(" The last reader was "), Name(r.Who()), Plain(", last seen " + when + ".")}
+}

@@ -1,0 +1,176 @@
+package judgement
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/situations"
+)
+
+// Advice returns the advice for an item, with a link to its runbook.
+func (j *Judgement) Advice(it *Item) Text {
+	out := j.Remedy(it)
+	if address := RunbookURL(it); address != "" {
+		out = append(out, Plain(" "), Link("Runbook", address), Plain("."))
+	}
+	return out
+}
+
+// RunbookURL returns the URL of the rule's runbook for an item, or "".
+func RunbookURL(it *Item) string {
+	if it.Rule == nil || it.Rule.Alert == nil || it.Row == nil {
+		return ""
+	}
+	address := situations.Expand(it.Rule.Alert.Runbook, it.Row)
+	if !strings.HasPrefix(address, "https://") && !strings.HasPrefix(address, "http://") {
+		return ""
+	}
+	return address
+}
+
+func (j *Judgement) Remedy(it *Item) Text {
+	if it.State == StateUnknown {
+		return j.diagnosisAdvice(it)
+	}
+	for _, h := range it.Action.Holds {
+		if t := j.guardAdvice(it, h.Code); t != nil && it.State == StateHeld {
+			return t
+		}
+	}
+	if it.State == StateFailed && !it.isUnserved() {
+		return Text{Plain("Remove the cause of the failure; see "), Link("the attempts", ItemPath(it.Key)), Plain(". situationd tries again.")}
+	}
+	if it.Doubtful && it.Waiting > 0 {
+		return Text{Plain("Check that the reader on " + it.Key.QMgr + " runs.")}
+	}
+	if it.stray > 0 {
+		return Text{Plain("Look at the dead-letter queues and at the channels of the "), Link("cluster", "cluster"), Plain(".")}
+	}
+	if it.isSpared() {
+		return sparingAdvice(it)
+	}
+	if it.Service.CatchingUp {
+		return Text{Plain("Nothing to do: situationd restores the instance when it keeps up.")}
+	}
+	if it.HasNoReader() || it.isUnserved() {
+		start := Text{Plain(readerRemedy(it))}
+		if it.stranded != nil && it.stranded.remedy != nil {
+			start = slices.Concat(start, Text{Plain(", or ")}, it.stranded.remedy)
+		}
+		start = append(start, Plain("."))
+		if it.State == StateHandled && j.willRestore(it) {
+			start = append(start, Plain(" situationd then restores what it changed."))
+		}
+		return start
+	}
+	if it.Row != nil {
+		switch env := it.Row.Env.(type) {
+		case situations.ChannelAttributes:
+			return channelAdvice(&env)
+		case situations.QMgrAttributes:
+			return Text{Plain("Look at the "), Link("cluster", "cluster"), Plain(".")}
+		}
+	}
+	return Text{Plain("See "), Link("why it is open", ItemPath(it.Key)), Plain(".")}
+}
+
+// readerRemedy returns the step that makes an unserved instance served again, without a full stop.
+func readerRemedy(it *Item) string {
+	switch env, _ := EnvOf(it.Row); {
+	case env.GET == situations.Disabled && !slices.Contains(it.Row.Missing, "GET") && it.Row.Type != "QALIAS", it.Row != nil && it.Row.BaseGetDisabled:
+		return "Enable get on " + it.Key.QMgr
+	case it.Service.PollsTooSeldom && it.IsBehind():
+		return "Have the reader on " + it.Key.QMgr + " poll more often"
+	case it.IsBehind():
+		return "Find out why the reader on " + it.Key.QMgr + " is slow"
+	case env.IPPROCS > 0:
+		return "Find out why the reader on " + it.Key.QMgr + " does not take the messages"
+	}
+	return "Start the reader on " + it.Key.QMgr
+}
+
+// willRestore reports whether the rule will restore the lowered values by itself.
+func (j *Judgement) willRestore(it *Item) bool {
+	return slices.ContainsFunc(j.LoweredOn[it.Key.Queue], func(s *actions.Standing) bool { return s.Claimed })
+}
+
+func channelAdvice(env *situations.ChannelAttributes) Text {
+	switch {
+	case env.STATUS == "STOPPED":
+		return Text{Plain("Unless it was stopped on purpose: "), Code("START CHANNEL(" + env.CHANNEL + ")"), Plain(".")}
+	case env.RQMNAME != "":
+		return Text{Plain("Check that "), Name(env.RQMNAME), Plain(" and its listener run. See the "), Link("cluster", "cluster"), Plain(".")}
+	}
+	return Text{Plain("Read why it fails: "), Code("DISPLAY CHSTATUS(" + env.CHANNEL + ") ALL"), Plain(".")}
+}
+
+// diagnosisAdvice suggests a command that shows the unknown values of an item.
+func (j *Judgement) diagnosisAdvice(it *Item) Text {
+	switch item := it.Key.Item(); item.Group {
+	case situations.GroupChannel:
+		return Text{Code("DISPLAY CHSTATUS(" + item.Name + ")"), Plain(" on " + it.Key.QMgr + ".")}
+	case situations.GroupQMgr:
+		return Text{Code("DISPLAY QMSTATUS ALL"), Plain(" on " + it.Key.QMgr + ".")}
+	case situations.GroupQueue:
+		if v, inFormula := it.Values["MSGAGE"]; inFormula && v == nil {
+			return Text{Plain(it.Key.QMgr + " does not measure ages: "), Code("ALTER QMGR MONQ(MEDIUM)"), Plain(".")}
+		}
+		return Text{Code("DISPLAY QSTATUS(" + item.Name + ")"), Plain(" on " + it.Key.QMgr + ".")}
+	case situations.GroupListener:
+		return Text{Code("DISPLAY LSSTATUS(" + item.Name + ")"), Plain(" on " + it.Key.QMgr + ".")}
+	case situations.GroupProcess, situations.GroupProbe, situations.GroupHost:
+		return Text{Plain("Read the log of the daemon of " + it.Key.QMgr + ".")}
+	}
+	return nil
+}
+
+// guardAdvice returns advice on how to unblock an action that the given guard blocks, or nil if there is
+// none.
+func (j *Judgement) guardAdvice(it *Item, guard actions.Code) Text {
+	switch guard {
+	case actions.HoldRepository:
+		return Text{Plain("Connect " + it.Key.QMgr + " to a full repository; see the "), Link("cluster", "cluster"), Plain(". situationd then acts by itself.")}
+	case actions.HoldLastInstance:
+		if it.Row != nil && it.Row.InstanceCount() <= 1 {
+			return Text{Plain("Start a reader on " + it.Key.QMgr + ". This is the "), Link("only instance", QueuePath(it.Key.Queue)), Plain(".")}
+		}
+		return Text{Plain("Start a reader on " + it.Key.QMgr + ", or make "), Link("another instance", QueuePath(it.Key.Queue)), Plain(" available.")}
+	case actions.HoldSpared:
+		return sparingAdvice(it)
+	case actions.HoldPeers:
+		return Text{Plain("Check that the other daemons of the "), Link("cluster", "cluster"), Plain(" answer.")}
+	case actions.HoldInactive:
+		return Text{Plain("Nothing to do here: this daemon does not act for " + it.Key.QMgr + ".")}
+	case actions.HoldJournal:
+		return Text{Plain("Make room for the journal: it cannot be written.")}
+	case actions.HoldBreaker:
+		return Text{Plain("Find out whether one cause opened them all. Then "), Link("let the actions go on", "change/release?situation="+url.QueryEscape(it.Key.Situation)), Plain(".")}
+	case actions.HoldConflict:
+		return Text{Plain("Two rules want different values. Change one of them.")}
+	case actions.HoldTrigger:
+		return Text{Plain("Start the application: a trigger queue is left alone.")}
+	case actions.HoldDynamic:
+		return Text{Plain("Nothing to do: a dynamic queue belongs to one application, and is left alone.")}
+	case actions.HoldReader:
+		return Text{Plain("Nothing to do yet: the rule ends a reader's connection only after some time without a get.")}
+	case actions.HoldFlapping:
+		return Text{Plain("Find out why it "), Link("comes and goes", ItemPath(it.Key)), Plain(".")}
+	case actions.HoldPerson:
+		return Text{releaseLink("Release the hold", j.holdPatternFor(it.Key.Queue)), Plain(" when the work is done.")}
+	case actions.HoldMaintenance, actions.HoldGrace, actions.HoldBudget, actions.HoldDwell, actions.HoldUnknown:
+		return Text{Plain("Nothing to do: the action is blocked only for a while.")}
+	case actions.HoldChannelType:
+		return Text{Plain("Change the rule: the channel has no such value.")}
+	}
+	return nil
+}
+
+// holdPatternFor returns the name or pattern of the manual hold that covers an item.
+func (j *Judgement) holdPatternFor(item string) string {
+	if h := actions.HoldOf(j.Holds, item, j.At); h != nil {
+		return h.Queue
+	}
+	return item
+}

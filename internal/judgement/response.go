@@ -1,0 +1,142 @@
+package judgement
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// Response describes the daemon's actions for an item, and the reason why messages stay.
+func (j *Judgement) Response(it *Item) Text {
+	out := j.describeActions(it)
+	if last := len(out) - 1; last >= 0 {
+		out[last].Text = strings.TrimRight(out[last].Text, " ")
+	}
+	if it.stranded != nil && (it.State == StateOpen || it.isSpared() && !it.IsBehind()) && !j.Observe && !it.observes() {
+		out = append(out, Plain(wording.Agree(it.Waiting, " The message stays: ", " The messages stay: ")), Strong(strings.TrimSuffix(it.stranded.why, ".")), Plain("."))
+	}
+	if j.awaitsMove(it) && it.Action.Intent == "" && len(it.Suppressed) == 0 {
+		out = append(out, Plain(" It will move the waiting messages unless a reader returns first."))
+	}
+	if it.stray > 0 {
+		out = append(out, Plain(" "), Strong(wording.NumberOf(it.stray, "moved message")+" did not arrive"), Plain("."))
+	}
+	return out
+}
+
+// describeActions describes the daemon's actions for an item, or the reason why it has not acted.
+func (j *Judgement) describeActions(it *Item) Text {
+	intended := PhraseOf(it.Action.Intent).Infinitive
+	done := j.describeLowerings(it)
+	switch {
+	case it.State == StateUnknown:
+		return Text{Plain("Nothing. It does not act on unknown values.")}
+	case it.observes() && it.Phase == situations.Open && hasRemedy(it.Rule):
+		return Text{Plain("Nothing: the rule only observes. It would " + strings.Join(ActionPhrases(it.Rule), ", ") + ".")}
+	case it.State == StateFailed:
+		return append(done, Plain("Tried to "+intended+attemptsSuffix(it.Action.Attempt)+": "), Strong(it.Action.Failure), Plain("."))
+	case it.isSpared() && !j.Observe:
+		return append(done, describeSparing(it)...)
+	case len(it.Action.Held) > 0:
+		if len(done) == 0 {
+			done = Text{Plain("Nothing yet. ")}
+		}
+		return append(done, Plain("It wants to "+intended+", but "), Strong(blockReason(it)), Plain("."))
+	case len(it.Suppressed) > 0:
+		return Text{Plain("Nothing: a maintenance window is open.")}
+	case it.Phase == situations.Pending, it.Phase == situations.Inactive:
+		return Text{Plain("Nothing yet. It waits until this is confirmed.")}
+	case it.Phase == situations.Recovering:
+		return append(done, Plain("The cause seems to be over. It waits until this is confirmed."))
+	case j.Observe && hasRemedy(it.Rule):
+		return Text{Plain("Nothing: it only observes. It would " + strings.Join(ActionPhrases(it.Rule), ", ") + ".")}
+	case it.Action.Intent != "" && !it.Action.Running:
+		return append(done, Plain("About to "+intended+"."))
+	case !hasRemedy(it.Rule) && it.Rule != nil && it.Rule.Alert != nil && j.Alertmanagers > 0:
+		return Text{Plain("Sent an alert. The rule has no action.")}
+	case !hasRemedy(it.Rule):
+		return Text{Plain("Nothing. The rule has no action.")}
+	case len(done) > 0:
+		return done
+	case it.Rule.Availability != "":
+		return Text{Plain("The instance is not lowered: it had the lowest value already, or was restored.")}
+	case it.Waiting > 0 && !slices.ContainsFunc(it.Rule.Actions, func(a situations.Action) bool { return a.Verb.Attr() == "" && a.Verb != situations.VerbRedistribute }):
+		return Text{Plain("Changed nothing.")}
+	}
+	return Text{Plain("Ran the rule's actions: " + strings.Join(ActionPhrases(it.Rule), ", ") + ".")}
+}
+
+func attemptsSuffix(n int) string {
+	if n > 1 {
+		return fmt.Sprintf(" %d times", n)
+	}
+	return ""
+}
+
+// ActionPhrases lists the rule's actions without the alert.
+func ActionPhrases(s *situations.Situation) []string {
+	if s == nil {
+		return nil
+	}
+	withoutAlert := *s
+	withoutAlert.Alert = nil
+	return PlanPhrases(&withoutAlert)
+}
+
+func blockReason(it *Item) string {
+	if len(it.Action.Holds) == 0 {
+		return strings.Join(it.Action.Held, ", ")
+	}
+	return strings.TrimSuffix(it.Action.Holds[0].Text, ".")
+}
+
+// describeLowerings describes the lowered values of an item, and its running move.
+func (j *Judgement) describeLowerings(it *Item) Text {
+	if j.Observe || it.observes() {
+		return nil
+	}
+	var done []string
+	for _, s := range j.LoweredOn[it.Key.Queue] {
+		// CLWLUSEQ is set together with the priority, and has no action of its own.
+		if text := PhraseOf(s.Action).Past; text != "" && !slices.Contains(done, text) {
+			done = append(done, text)
+		}
+	}
+	var out Text
+	if len(done) > 0 {
+		text := strings.Join(done, ". ")
+		flow := j.FlowOf(it.Row)
+		switch to := flow.To; {
+		case slices.Contains(to, j.QMgr):
+			text += ", but new messages still go to " + wording.Series(to)
+		case len(to) > 0 && flow.Bound:
+			text += ": new messages go to " + wording.Series(to) + ", unless their sender is bound to " + j.QMgr
+		case len(to) > 0:
+			text += ": new messages go to " + wording.Series(to)
+		}
+		out = Text{Plain(text + ". ")}
+	}
+	if job := j.lastRun(it); job != nil && (job.Moved > 0 || job.State == actions.RunMoving) {
+		out = append(out, Plain(DescribeMove(job)+" "))
+	}
+	return out
+}
+
+func DescribeMove(j *actions.Job) string {
+	if j.State != actions.RunMoving {
+		if j.Remaining == 0 {
+			return fmt.Sprintf("Moved %s.", wording.NumberOf(j.Moved, "message"))
+		}
+		return fmt.Sprintf("Moved %s; %s %s.", wording.NumberOf(j.Moved, "message"), wording.Number(j.Remaining), wording.Agree(j.Remaining, "stays", "stay"))
+	}
+	text := fmt.Sprintf("Moving the waiting messages: %s of %s", wording.Number(j.Moved), wording.Number(j.Moved+j.Remaining))
+	if j.Rate > 0 && j.Remaining > 0 {
+		text += ", about " + wording.Duration(time.Duration(float64(j.Remaining)/j.Rate*float64(time.Second))) + " left"
+	}
+	return text + "."
+}
