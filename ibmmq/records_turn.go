@@ -15,17 +15,21 @@ const (
 	leaseName    = "SITD.DAEMON" // name of the lease's namelist, and of the queue that serves as the lock
 	lockedMarker = "LOCKED"
 	startPrefix  = "START."
+	homePrefix   = "HOME."
 )
 
 // Turn is the lease record. It names the daemon that acts for the queue manager.
 type Turn struct {
-	Owner string // the daemon's token, shortened
+	Owner string // identifies one run of a daemon; earlier versions write their folder's token
 	Host  string
 	Beat  int // grows with every write
 	// Locked is set if the daemon also holds the queue manager's lock, see Conn.Lock.
 	Locked bool
 	// Start is Sample.Start at the time of writing, blank if that was unknown.
 	Start string
+	// Home identifies the daemon's folder, so that the next run there recognizes the record. It is blank for
+	// earlier versions.
+	Home string
 }
 
 // Start identifies the current run of the queue manager by the digits of its displayed start date
@@ -49,7 +53,10 @@ func (t *Turn) names() []string {
 	if t.Locked { // older daemons expect the lock marker as the third name
 		names = append(names, lockedMarker)
 	}
-	if t.Start != "" {
+	if t.Home != "" {
+		names = append(names, homePrefix+t.Home)
+	}
+	if t.Start != "" { // older daemons expect the start as the last name
 		names = append(names, startPrefix+t.Start)
 	}
 	return names
@@ -70,8 +77,12 @@ func TurnIn(rows []map[string]string) Turn {
 	if _, err := fmt.Sscanf(names[1], "BEAT.%d", &t.Beat); err != nil {
 		return Turn{}
 	}
-	if start, ok := strings.CutPrefix(names[len(names)-1], startPrefix); ok {
-		t.Start = start
+	for _, name := range names[2:] {
+		if start, ok := strings.CutPrefix(name, startPrefix); ok {
+			t.Start = start
+		} else if home, ok := strings.CutPrefix(name, homePrefix); ok {
+			t.Home = home
+		}
 	}
 	return t
 }

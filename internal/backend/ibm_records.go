@@ -3,7 +3,6 @@ package backend
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/ibmmq"
@@ -134,7 +133,7 @@ func (s *Source) othersMayMove() bool {
 
 // anotherActs reports whether the last records name another daemon as the one that acts for the queue manager.
 func (s *Source) anotherActs() bool {
-	return s.records != nil && !strings.HasPrefix(s.owner, s.records.Turn.Owner)
+	return s.records != nil && s.isForeign != nil && s.isForeign(&s.records.Turn)
 }
 
 func parseRecords(qmgr string, sample *ibmmq.Sample) *Records {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -76,9 +77,11 @@ func TestSource_RowsHaveTheTimeOfTheLastMove(t *testing.T) {
 	}
 }
 
+func isTheirs(t *ibmmq.Turn) bool { return t.Owner == "theirs" }
+
 func TestSource_WaitingDaemon_SeesNoGetsOnLoweredQueues(t *testing.T) {
 	t.Parallel()
-	source := &Source{owner: "ours", records: &Records{}}
+	source := &Source{isForeign: isTheirs, records: &Records{}}
 	source.table.rebuild([]mqengine.QueueStatus{{Name: "A"}, {Name: "B"}}, time.Now(), source.queueRow)
 	source.records.Lowered = []actions.Out{{Target: actions.Target{Queue: "B"}}}
 	for acting, want := range map[string]bool{"ours": false, "theirs": true} {
@@ -96,7 +99,7 @@ func TestSource_WaitingDaemon_IgnoresAHandleThatHasClosed(t *testing.T) {
 	f.objects["DISPLAY QLOCAL(SEEN)"] = "QUEUE(SEEN) TYPE(QLOCAL) CURDEPTH(0) IPPROCS(1)"
 	needs := situations.Needs{Queues: []string{"BASE", "SEEN"}, Observed: situations.ObservedNeeds{Queues: []string{"SEEN"}}}
 	source := NewSource(link, SourceOptions{
-		QMgr: "QM2", Owner: "ours", Wants: Wants{Needs: func() situations.Needs { return needs }}, OnRecords: func(*situations.Observation, *Records) {},
+		QMgr: "QM2", IsForeign: isTheirs, Wants: Wants{Needs: func() situations.Needs { return needs }}, OnRecords: func(*situations.Observation, *Records) {},
 	})
 	for _, step := range []struct {
 		what, acting, handle string

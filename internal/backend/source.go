@@ -34,6 +34,8 @@ type SourceOptions struct {
 	// OnRecords receives the records that daemons stored in the queue manager, before Sample
 	// returns. If it is nil, samples do not read these records.
 	OnRecords func(*situations.Observation, *Records)
+	// IsForeign reports whether the entry of the lease names another daemon.
+	IsForeign func(*ibmmq.Turn) bool
 	// Automation lists the users whose changes come from scripts, not from a person.
 	Automation []string
 }
@@ -71,6 +73,7 @@ type Source struct {
 	lastMoveTimes func() map[string]time.Time
 	records       *Records // of the last sample, nil if there are none
 	onRecords     func(*situations.Observation, *Records)
+	isForeign     func(*ibmmq.Turn) bool
 	automation    []string
 	peeking       bool // see Peek
 	host          string
@@ -130,7 +133,7 @@ type Latest struct {
 // NewSource returns a Source for the queue manager behind link.
 func NewSource(link *Link, o SourceOptions) *Source {
 	s := &Source{
-		link: link, qmgr: o.QMgr, owner: o.Owner,
+		link: link, qmgr: o.QMgr, owner: o.Owner, isForeign: o.IsForeign,
 		addPeerReport: o.AddPeerReport, measureHost: o.MeasureHost, openedSince: o.OpenedSince, lastMoveTimes: o.LastMoveTimes, onRecords: o.OnRecords, automation: o.Automation,
 	}
 	s.host, _ = os.Hostname() // texts fall back to localhost

@@ -244,7 +244,7 @@ func (p *offlineParts) buildEngine(o *Offline, opt actions.Options) error {
 	}
 	if q.Features().Lease {
 		keeper := backend.NewKeeper(p.link)
-		opt.Keeper, p.lease = keeper, lease.New(lease.Options{Owner: owner, Store: keeper})
+		opt.Keeper, p.lease = keeper, lease.New(lease.Options{Owner: owner, Place: datadir.Place(o.dir), Store: keeper})
 	}
 	needs := situations.Needs{Attributes: []string{"GET"}, Triggers: true} // for the guard of triggered queues
 	p.source = backend.NewSource(p.link, backend.SourceOptions{QMgr: o.qmgr, Owner: owner, Wants: backend.Wants{

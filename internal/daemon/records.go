@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/lease"
 	"github.com/situationd/situationd/internal/tools/accept"
 	"github.com/situationd/situationd/situations"
@@ -21,7 +22,7 @@ func (d *Daemon) wireLease(owner string) actions.Keeper {
 	}
 	keeper := backend.NewKeeper(d.link)
 	d.lease = lease.New(lease.Options{
-		Owner: owner, Store: keeper, Renewal: d.intervals.leaseRenewal, Logger: d.logger.Named("lease"),
+		Owner: owner, Place: datadir.Place(d.dir), Store: keeper, Renewal: d.intervals.leaseRenewal, Logger: d.logger.Named("lease"),
 		RequestSample: func() { d.runner.SampleSoon() },
 		Overdue:       func() time.Time { return d.engine.Overdue() },
 		Accepted: func(platform string) bool {

@@ -194,7 +194,7 @@ func (d *Daemon) newSource(owner string) *backend.Source {
 		opt.AddPeerReport = d.peers.Describe
 	}
 	if d.lease != nil {
-		opt.Automation, opt.OnRecords = d.config.Automation, coordination{d}.applyRecords
+		opt.Automation, opt.OnRecords, opt.IsForeign = d.config.Automation, coordination{d}.applyRecords, d.lease.IsForeign
 	}
 	return backend.NewSource(d.link, opt)
 }

@@ -13,7 +13,8 @@
 //     before it acts. So a holder that has read its own entry can act alone for one renewal. After
 //     that time Confirm reads the entry again.
 //  2. The wait is skipped only if the previous holder is known to be gone: it deleted the entry,
-//     or it lost the lock. Creating the entry and taking the lock are atomic.
+//     it lost the lock, or it ran in the very folder that this daemon has locked. Creating the entry
+//     and taking the lock are atomic.
 //  3. The wait is a sixth of a renewal if the entry is older than the start of the queue
 //     manager. This short wait applies only if the daemon wrote within that time of reading the
 //     old entry. Every competing daemon has then written before the first one reads back.
@@ -21,6 +22,7 @@
 //     the last records of the previous holder.
 //  5. A daemon whose samples fail neither writes the entry nor keeps the lock.
 //  6. Clocks of different hosts are never compared.
+//  7. An entry belongs to one run of a daemon, because a copied folder copies every stored identity.
 //
 // A daemon without the authority to write the entry acts as long as no other daemon writes it or
 // holds the lock.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"sync"
 	"time"
 
@@ -28,10 +27,11 @@ type Store interface {
 	Unlock(ctx context.Context) error
 }
 
-// Options configure a Lease. A caller that uses only Holder needs only Owner and Store. All other methods
-// need all fields.
+// Options configure a Lease. A caller that uses only Holder needs only Owner, Place and Store. All other
+// methods need all fields.
 type Options struct {
-	Owner         string // the daemon's token
+	Owner         string // the token in the daemon's folder; a copy of the folder has it too
+	Place         string // differs between copies of the folder; letters and digits
 	Store         Store
 	Renewal       func() time.Duration // the time between two writes of the entry
 	RequestSample func()               // asks for a sample soon
@@ -58,18 +58,13 @@ const (
 	// callTimeout is generous, because a slow queue manager must not stop its only daemon.
 	callTimeout    = time.Minute
 	releaseTimeout = 5 * time.Second
-	ownerLength    = 12 // the number of characters of the token that the entry stores
 )
 
 // New returns a Lease. Unless Run is called, the Lease only observes the entry and never writes it.
 func New(o Options) *Lease {
-	host, err := os.Hostname()
-	if err != nil {
-		host = "another host"
-	}
 	return &Lease{
 		opt: o, wake: make(chan struct{}, 1), callSem: make(chan struct{}, 1),
-		state: state{owner: o.Owner[:min(ownerLength, len(o.Owner))], host: host},
+		state: state{identity: newIdentity(o.Owner, o.Place)},
 	}
 }
 
@@ -153,6 +148,13 @@ func (l *Lease) Confirm(ctx context.Context) string {
 	return l.Inactive()
 }
 
+// IsForeign reports whether an entry names another daemon.
+func (l *Lease) IsForeign(entry *ibmmq.Turn) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.state.isForeign(entry)
+}
+
 // Holder returns the host of another daemon that holds the lease now, or "". It is for callers that never
 // call Run.
 func (l *Lease) Holder(ctx context.Context) (host string, err error) {
@@ -163,7 +165,9 @@ func (l *Lease) Holder(ctx context.Context) (host string, err error) {
 		l.mu.Lock()
 		s := l.state
 		l.mu.Unlock()
-		if !s.entryIsForeign() || s.predatesStart() || !s.entry.Locked && s.isAbandoned() {
+		// A daemon on a copy of the folder shows itself by its lock, or else by its host.
+		onCopy := s.mayBeLeftOver(&s.entry) && !s.hasSamePlace(&s.entry) && (s.entry.Locked || s.entry.Host != s.host)
+		if !s.entryIsForeign() && !onCopy || s.predatesStart() || !s.entry.Locked && s.isAbandoned() {
 			return nil
 		}
 		if s.entry.Locked {

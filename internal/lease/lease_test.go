@@ -90,10 +90,13 @@ func (q *qmgr) pause(most time.Duration) {
 	time.Sleep(d)
 }
 
-func (q *qmgr) start(name string, locks bool) *daemon {
+func (q *qmgr) start(name string, locks bool) *daemon { return q.startCopy(name, name, locks) }
+
+// startCopy starts a daemon on the named host, in a folder with the given token.
+func (q *qmgr) startCopy(token, name string, locks bool) *daemon {
 	d, soon := &daemon{q: q, locks: locks}, make(chan struct{}, 1)
 	d.Lease = New(Options{
-		Owner: name, Store: d, Renewal: func() time.Duration { return renewal }, Logger: hclog.NewNullLogger(),
+		Owner: token, Place: name, Store: d, Renewal: func() time.Duration { return renewal }, Logger: hclog.NewNullLogger(),
 		Accepted: func(string) bool { return false },
 		Overdue: func() (since time.Time) {
 			q.with(func() { since = d.overdue })
@@ -504,7 +507,7 @@ func TestLease_Holder_NamesOnlyADaemonThatActs(t *testing.T) {
 func TestLease_OwnDeadConnectionHasTheLock_WaitsFromTheFirstAttempt(t *testing.T) {
 	t.Parallel()
 	start := time.Now()
-	s := state{owner: "a", renewal: renewal, entry: ibmmq.Turn{Owner: "a", Locked: true}}
+	s := state{identity: identity{owner: "a"}, renewal: renewal, entry: ibmmq.Turn{Owner: "a", Locked: true}}
 	for _, step := range []struct {
 		after time.Duration
 		want  operation
@@ -515,4 +518,57 @@ func TestLease_OwnDeadConnectionHasTheLock_WaitsFromTheFirstAttempt(t *testing.T
 			t.Errorf("after %s: operation %d, want %d", step.after, got, step.want)
 		}
 	}
+}
+
+func TestLease_CopiedFolder_OneActs(t *testing.T) {
+	eachWay(t, func(q *qmgr, locks bool) {
+		a := q.start("a", locks)
+		q.await(time.Second)
+		q.pause(renewal)
+		q.startCopy("a", "b", locks)
+		for range 3 * renewal / glance {
+			if d := q.acting(); locks && d != a {
+				q.t.Fatalf("the holder of the lock does not act: %s", a.Inactive())
+			}
+			time.Sleep(glance)
+		}
+		first := q.await(time.Second)
+		q.keeps(first, 10*renewal)
+		first.kill()
+		q.keeps(q.await(5*renewal), 5*renewal)
+	})
+}
+
+// A snapshot of a running virtual machine has the same place too.
+func TestLease_CopiedMachine_TheLockDecides(t *testing.T) {
+	t.Parallel()
+	play(t, 1, func(q *qmgr) {
+		a := q.start("a", true)
+		q.await(time.Second)
+		q.start("a", true)
+		q.keeps(a, 30*renewal)
+		if writes := q.keeps(a, 10*renewal); writes > 0 {
+			q.t.Errorf("%d writes, although the copy has seen the holder", writes)
+		}
+	})
+}
+
+func TestLease_EntryOfAnEarlierVersionOnThisFolder_ActsAtOnce(t *testing.T) {
+	eachWay(t, func(q *qmgr, locks bool) {
+		q.entry = ibmmq.Turn{Owner: "a", Host: "a", Beat: 7, Locked: locks}
+		q.start("a", locks)
+		q.await(time.Second)
+	})
+}
+
+func TestLease_Holder_NamesADaemonOnACopy(t *testing.T) {
+	eachWay(t, func(q *qmgr, locks bool) {
+		q.start("a", locks)
+		q.await(time.Second)
+		command := &daemon{q: q, locks: locks}
+		command.Lease = New(Options{Owner: "a", Place: "b", Store: command})
+		if host, err := command.Holder(context.Background()); host != "a" || err != nil {
+			q.t.Errorf("holder %q: %v", host, err)
+		}
+	})
 }

@@ -42,7 +42,7 @@ const (
 	opResume     // no call: the entry is already this daemon's
 	opCreate     // write the entry unless one exists
 	opRenew      // overwrite the entry as its holder
-	opInherit    // overwrite the entry of a holder that has lost the lock
+	opInherit    // overwrite the entry of a holder that has lost the lock, or the folder
 	opClaim      // overwrite the entry, and wait one renewal
 	opClaimShort // overwrite an entry from before a restart, and wait a short time
 )
@@ -59,10 +59,11 @@ const (
 
 // state is one daemon's view of the lease. It does no I/O and reads no clock.
 type state struct {
-	owner, host string
-	renewal     time.Duration
+	identity
+	renewal time.Duration
 
 	entry           ibmmq.Turn
+	firstEntry      *ibmmq.Turn   // the first entry that this run has read
 	readAt          time.Time     // when the call that returned entry began; zero if entry may be out of date
 	changedAt       time.Time     // when entry was first seen
 	latency         time.Duration // the time that reading the entry takes
@@ -92,7 +93,17 @@ type state struct {
 }
 
 func (s *state) entryIsOwn() bool     { return s.entry.Owner == s.owner }
-func (s *state) entryIsForeign() bool { return s.entry.Owner != "" && !s.entryIsOwn() }
+func (s *state) entryIsForeign() bool { return s.isForeign(&s.entry) }
+
+func (s *state) isForeign(t *ibmmq.Turn) bool {
+	return t.Owner != "" && t.Owner != s.owner && !s.mayBeLeftOver(t)
+}
+
+// mayBeLeftOver reports whether an earlier run on this folder may have left the entry. A daemon on a copy of the
+// folder has the same token, and only its next write shows that it is alive.
+func (s *state) mayBeLeftOver(t *ibmmq.Turn) bool {
+	return t.Owner != s.owner && s.hasSameToken(t) && (s.firstEntry == nil || *s.firstEntry == *t)
+}
 
 // effectiveRenewal returns the renewal interval, extended if the queue manager answers slowly.
 func (s *state) effectiveRenewal() time.Duration { return max(s.renewal, 4*s.latency) }
@@ -162,6 +173,9 @@ func (s *state) recordSample(at, now time.Time, qmgrStart string, entry *ibmmq.T
 
 // recordRead records the entry from a call that began at the given time.
 func (s *state) recordRead(at, now time.Time, entry ibmmq.Turn) {
+	if s.firstEntry == nil {
+		s.firstEntry = &entry
+	}
 	changed := entry != s.entry
 	if changed && s.entryIsForeign() && (entry.Owner == s.entry.Owner || entry.Owner == "") {
 		s.otherAliveAt = s.readAt // the other holder has renewed or released the lease since then
@@ -255,16 +269,17 @@ func (s *state) nextHolderOp(now time.Time) operation {
 }
 
 func (s *state) nextWaiterOp(now, overdue time.Time) operation {
-	locked := s.entry.Locked
+	locked, leftOver := s.entry.Locked, s.mayBeLeftOver(&s.entry)
 	switch {
 	case s.entry.Owner == "" && !s.unreadableEntry:
 		return opCreate
 	case s.entry.Owner == "": // the entry exists but names no owner, so it was edited by hand
 		return onlyIf(now.Sub(s.wroteAt) >= s.renewal/2, opClaim)
-	case locked && s.lock == lockHeld && (s.entryIsForeign() || s.predatesStart()):
+	case locked && s.lock == lockHeld && (!s.entryIsOwn() || s.predatesStart()):
 		return opInherit
-	case locked && s.lock == lockBusy && s.entryIsOwn():
-		// The queue manager may need minutes to notice that the last connection is dead.
+	case s.lock == lockBusy && (leftOver || locked && s.entryIsOwn()):
+		// The queue manager may need minutes to notice that the last connection is dead. If the lock belongs to a
+		// daemon on a copy of the folder, that daemon writes its entry back.
 		return onlyIf(now.Sub(s.lockBusyAt) >= s.renewal/2, opClaim)
 	case locked && s.lock == lockBusy:
 		// The holder may be frozen. A claim would reveal that, but it changes an MQ object, so the daemon
@@ -274,6 +289,10 @@ func (s *state) nextWaiterOp(now, overdue time.Time) operation {
 		return opClaimShort
 	case s.entryIsOwn():
 		return opResume
+	case leftOver && s.hasSamePlace(&s.entry):
+		return opInherit
+	case leftOver:
+		return opClaim
 	}
 	return onlyIf(s.isAbandoned(), opClaim)
 }
@@ -299,7 +318,7 @@ func (s *state) timeToNextOp(now time.Time) time.Duration {
 // beginWrite returns the entry to write.
 func (s *state) beginWrite() ibmmq.Turn {
 	s.writing = true
-	return ibmmq.Turn{Owner: s.owner, Host: s.host, Beat: s.entry.Beat + 1, Locked: s.lock == lockHeld, Start: s.qmgrStart}
+	return ibmmq.Turn{Owner: s.owner, Host: s.host, Beat: s.entry.Beat + 1, Locked: s.lock == lockHeld, Start: s.qmgrStart, Home: s.home()}
 }
 
 // recordWrite records a successful write that began at the given time.
