@@ -18,6 +18,32 @@ type Unfound struct {
 	Reason string
 	// Partly is set if the situation does watch some other items.
 	Partly bool
+
+	// absent is set if the only fault is that this queue manager lacks these queues.
+	absent *Names
+	finder *itemFinder
+}
+
+// WatchesElsewhere reports whether a queue of another queue manager is one that the situation lacks here and watches there.
+// cluster is blank if it is unknown.
+func (u *Unfound) WatchesElsewhere(qmgr, queue, cluster string) bool {
+	if u.absent == nil || !u.absent.Match(queue) || u.finder.findRow(queue) != nil {
+		return false
+	}
+	s := u.finder.s
+	return s.Runs(qmgr) && (cluster == "" || s.Watch.Cluster.Empty() || s.Watch.Cluster.Match(cluster))
+}
+
+// AbsentQueues returns the sorted names and patterns of the queues that the situations lack here.
+func AbsentQueues(unfound []Unfound) []string {
+	var names []string
+	for i := range unfound {
+		if absent := unfound[i].absent; absent != nil {
+			names = append(names, absent.included()...)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // Limits of the search for similar names, which is costly.
@@ -47,6 +73,7 @@ func (rs *RuleSet) Unfound(obs *Observation) []Unfound {
 		}
 		if u, missing := f.findUnmatched(); missing {
 			u.Reason = cmp.Or(whyProbeIsEmpty(&s.Watch, obs.Around), u.Reason)
+			u.absent, u.finder = f.absentQueues(&u), &f
 			out = append(out, u)
 		}
 	}
@@ -133,6 +160,23 @@ func (f *itemFinder) findUnmatched() (Unfound, bool) {
 	out.Partly, out.Names = true, firstAbsent
 	out.Reason = f.absentMessage(firstAbsent)
 	return out, similar != "" && !names.Match(similar)
+}
+
+// absentQueues returns the names that u is about, unless the rule fails to watch a local queue of such a name.
+func (f *itemFinder) absentQueues(u *Unfound) *Names {
+	names := f.s.Watch.names()
+	if f.s.Watch.group() != GroupQueue {
+		return nil
+	}
+	if u.Partly {
+		one := NewNames(u.Names)
+		return &one
+	}
+	// A pattern for cluster queues may well match other local queues too.
+	if slices.ContainsFunc(f.rows, func(r Row) bool { return names.Exactly(r.Queue) }) {
+		return nil
+	}
+	return names
 }
 
 // whyNoMatch explains why the situation matches no item.

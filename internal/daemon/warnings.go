@@ -67,8 +67,9 @@ type warnings struct {
 	rows          []situations.Row // the rows that produced rowsHash
 	rowsHash      uint64
 	unfound       []situations.Unfound // the rules that matched no item in the last complete sample
-	unmeasuredAt  time.Time            // when unmeasured was computed
-	unmeasuredRev string               // the revision of the rules at that time
+	absent        absentQueues
+	unmeasuredAt  time.Time // when unmeasured was computed
+	unmeasuredRev string    // the revision of the rules at that time
 	unmeasured    []situations.Unmeasured
 	alerted       map[situations.Key]bool
 	file          *daemonFile
@@ -77,7 +78,10 @@ type warnings struct {
 }
 
 func newWarnings(sources warningSources, logger hclog.Logger) *warnings {
-	return &warnings{warningSources: sources, log: logger, wake: make(chan struct{}, 1), file: newDaemonFile(sources.config)}
+	return &warnings{
+		warningSources: sources, log: logger, wake: make(chan struct{}, 1), file: newDaemonFile(sources.config),
+		absent: absentQueues{census: peers.Census{Client: sources.peers}},
+	}
 }
 
 // requestUpdate requests an update of the warnings.
@@ -131,10 +135,10 @@ func (w *warnings) update(ctx context.Context, now time.Time) {
 		add(warnStateNotWritten, "", "actions are paused: %s", reason)
 	}
 	rules := w.rules()
-	if text := rulecheck.RunsNowhere(rules, w.config.QueueManager.Name); text != "" {
+	if text := rulecheck.RunsNowhere(rules, w.config.QueueManager.Name); text != "" && !runsOnAPeer(rules, w.peers) {
 		add(rulecheck.CodeRunsNowhere, "", "%s", text)
 	}
-	for _, u := range w.findUnmatchedRules(rules) {
+	for _, u := range w.absent.mistakes(ctx, w.findUnmatchedRules(rules), now) {
 		problem := "it finds nothing to watch"
 		if u.Partly {
 			problem = "it finds no " + u.Names

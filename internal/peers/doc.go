@@ -5,9 +5,11 @@
 // answers of the peers that can be witnesses (witnesses.go) to package actions, which counts them. A peer
 // that does not answer is left out, and does not block an action.
 //
-// A peer is a url of the daemon file, or a target of a members file (roster.go). A member is asked only
+// A peer is a url of the daemon file, or a target of a members file (roster.go). A member is polled only
 // while the cluster shows an instance of a local queue on its queue manager (neighbours.go), and only
 // an answer under that name counts.
+//
+// A Census asks all members for the queues that rules name and this queue manager lacks (census.go).
 //
 // A Reporter builds this daemon's own answers.
 //

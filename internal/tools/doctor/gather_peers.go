@@ -58,30 +58,23 @@ func (x *examination) askMembers(ctx context.Context, obs *situations.Observatio
 	}
 }
 
-// findElsewhere returns the queues that another member reports. All hosts usually have the same rules,
-// so only a name that no member knows is a mistake.
-func (x *examination) findElsewhere(ctx context.Context, queues []string) map[string]bool {
-	if x.peers == nil || len(queues) == 0 {
-		return nil
+// findElsewhere asks the other members for the queues that the rules name and the sample lacks.
+func (x *examination) findElsewhere(ctx context.Context, f *Facts) {
+	if x.peers == nil {
+		return
 	}
 	defer x.peers.CloseIdle()
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	var others []string
-	for _, m := range x.peers.Members() {
-		if m.QMgr != x.report.QMgr {
-			others = append(others, m.QMgr)
-		}
+	census, absent, unfound := peers.Census{Client: x.peers}, f.absent(), f.Rules.Unfound(f.Sample)
+	census.Take(ctx, slices.Concat(absent, situations.AbsentQueues(unfound))) // a silent member leaves its queues missing
+	f.Elsewhere, f.RulesElsewhere = map[string]bool{}, map[string]bool{}
+	for _, name := range absent {
+		f.Elsewhere[name] = census.Has(func(_, queue, _ string) bool { return queue == name })
 	}
-	x.peers.RefreshMembers(ctx, others) // a silent member leaves its queues missing
-	found, now := map[string]bool{}, time.Now()
-	for _, queue := range queues {
-		found[queue] = slices.ContainsFunc(others, func(qmgr string) bool {
-			_, ok := x.peers.Latest(queue, qmgr, "", now)
-			return ok
-		})
+	for i := range unfound {
+		f.RulesElsewhere[unfound[i].Situation] = census.Has(unfound[i].WatchesElsewhere)
 	}
-	return found
 }
 
 // addAnswers reports each peer. A silent peer is only a warning: the findings about each queue show

@@ -74,7 +74,7 @@ func (x *examination) inspect(ctx context.Context, link *backend.Link, ask conne
 		return err
 	}
 	x.askMembers(ctx, f.Sample)
-	f.Elsewhere = x.findElsewhere(ctx, f.absent())
+	x.findElsewhere(ctx, f)
 	drained := protection.MoveSources(x.rules, f.Sample)
 	definitions, err := backend.ReadDefinitions(ctx, link, drained)
 	if err != nil {

@@ -21,6 +21,8 @@ type Facts struct {
 	Unreadable []string
 	// Elsewhere has the queues that rules name and the sample lacks, if another member reports an instance.
 	Elsewhere map[string]bool
+	// RulesElsewhere has the rules that find no queue here, if they watch one on another member.
+	RulesElsewhere map[string]bool
 	// PartlySurveyed is set if a rule observes all queues, and the user may not display some of them.
 	PartlySurveyed bool
 	// NoLockQueue is set if the queue that the acting daemon keeps open does not exist.

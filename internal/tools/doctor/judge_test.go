@@ -98,7 +98,9 @@ func TestJudge_FindsWhatIsMissing(t *testing.T) {
 		{name: "the second name in another case", rule: strings.Replace(hangs[5:], "Q}", "[A, q]}", 1), row: func(r *situations.Row, _ *situations.Attributes) { r.Clusters = nil },
 			facts: func(f *Facts) { f.Rights[self] = []string{"ALL"} }, want: "missing: queues: there is no such queue, or the user may not display it: A, q; Q exists"},
 		{name: "a queue of another member", rule: lowerByPut + strings.Replace(hangs, "Q}", "FAR}", 1),
-			facts: func(f *Facts) { f.Elsewhere = map[string]bool{"FAR": true} }, want: "note: queues: other members have FAR, and QM2 shows no instance"},
+			facts: func(f *Facts) {
+				f.Elsewhere, f.RulesElsewhere = map[string]bool{"FAR": true}, map[string]bool{"Hangs": true}
+			}, want: "note: queues: other members have FAR, and QM2 shows no instance"},
 		{name: "MONQ of another queue", rule: lowerByPut + strings.Replace(hangs, "Q}", "TIMED}", 1), row: unmonitored,
 			facts: func(f *Facts) {
 				f.Sample.Rows = append(f.Sample.Rows, situations.Row{Queue: "TIMED", Env: situations.Attributes{}})

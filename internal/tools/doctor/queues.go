@@ -30,7 +30,7 @@ func (j *judge) watched() {
 		text := why + ": " + wording.List(absent, maxNamed) + j.otherCase(absent)
 		j.Findings = append(j.Findings, Finding{State: Missing, Check: "queues", Text: text, Queues: absent})
 	} else {
-		j.unmatched(elsewhere)
+		j.unmatched()
 	}
 	for _, s := range j.running() {
 		for _, row := range j.rowsOf(s) {
@@ -66,11 +66,11 @@ func (f *Facts) absent() []string {
 	})
 }
 
-// unmatched reports the rules that match no object of the queue manager, and name no queue of another member.
-func (j *judge) unmatched(elsewhere []string) {
+// unmatched reports the rules that match no object of the queue manager, and no queue of another member.
+func (j *judge) unmatched() {
 	sampled := []situations.Group{"", situations.GroupQueue, situations.GroupChannel, situations.GroupListener}
 	rules := situations.RuleSet{Situations: slices.DeleteFunc(j.running(), func(s *situations.Situation) bool {
-		return !slices.Contains(sampled, s.Watch.Group) || slices.ContainsFunc(elsewhere, s.Watch.Queue.Exactly)
+		return !slices.Contains(sampled, s.Watch.Group) || j.RulesElsewhere[cmp.Or(s.Availability, s.Name)]
 	})}
 	for _, u := range rules.Unfound(j.Sample) {
 		j.Add(Missing, "queues", "", "%s finds no %s: %s", u.Situation, u.Names, u.Reason)

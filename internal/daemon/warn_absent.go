@@ -1,0 +1,57 @@
+package daemon
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/situations"
+)
+
+// A census asks every member, so it is rare. While a queue is found nowhere, the pause starts short and
+// doubles: the other hosts may get the same rule a moment later.
+const (
+	minCensusPause = 2 * time.Second
+	maxCensusPause = 10 * time.Minute
+	censusTimeout  = 10 * time.Second
+)
+
+// absentQueues tells the rules for the queues of other hosts from typing errors.
+type absentQueues struct {
+	census peers.Census
+	names  []string // the subject of the last census
+	next   time.Time
+	pause  time.Duration
+}
+
+// mistakes returns the rules of unfound for which no other member has a queue.
+func (a *absentQueues) mistakes(ctx context.Context, unfound []situations.Unfound, now time.Time) []situations.Unfound {
+	if names := situations.AbsentQueues(unfound); !slices.Equal(names, a.names) {
+		a.names, a.next, a.pause = names, now, minCensusPause
+	}
+	due := !now.Before(a.next)
+	if due {
+		ctx, cancel := context.WithTimeout(ctx, censusTimeout)
+		defer cancel()
+		a.census.Take(ctx, a.names)
+	}
+	left := slices.DeleteFunc(slices.Clone(unfound), func(u situations.Unfound) bool { return a.census.Has(u.WatchesElsewhere) })
+	switch {
+	case !due:
+	case len(situations.AbsentQueues(left)) == 0:
+		a.next, a.pause = now.Add(maxCensusPause), minCensusPause
+	default:
+		a.next, a.pause = now.Add(a.pause), min(2*a.pause, maxCensusPause)
+	}
+	return left
+}
+
+// runsOnAPeer reports whether a rule is distributed to the queue manager of another daemon.
+func runsOnAPeer(rules *situations.RuleSet, client *peers.Client) bool {
+	runs := func(qmgr string) bool {
+		return qmgr != "" && slices.ContainsFunc(rules.Situations, func(s *situations.Situation) bool { return s.Runs(qmgr) })
+	}
+	return slices.ContainsFunc(client.Members(), func(m peers.Member) bool { return runs(m.QMgr) }) ||
+		slices.ContainsFunc(client.States(), func(s peers.State) bool { return runs(s.QMgr) })
+}

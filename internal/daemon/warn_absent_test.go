@@ -1,0 +1,105 @@
+package daemon
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/situations"
+)
+
+// memberWith returns a world whose members file lists the daemon of QM1, which reports the queues that has returns.
+// With nil it does not answer.
+func memberWith(t *testing.T, rules string, has func() []string) *world {
+	t.Helper()
+	member := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		asked, queues := r.URL.Query()["queue"], has()
+		if queues == nil {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+		status := httpapi.PeerStatus{QMgr: "QM1", QMID: "1", Role: httpapi.PeerActs}
+		for _, name := range queues {
+			if slices.Contains(asked, name) || slices.Contains(asked, httpapi.AllQueues) {
+				status.Queues = append(status.Queues, httpapi.PeerQueue{Queue: name, Cluster: "C1"})
+			}
+		}
+		_ = json.NewEncoder(w).Encode(status) // the daemon may have ended
+	}))
+	t.Cleanup(member.Close)
+	w := newWorld(t, hostedFile+"peers: [{file: members.yaml}]\n", "version: 2\nsituations:\n"+rules)
+	w.write("members.yaml", "- {targets: ['"+member.Listener.Addr().String()+"'], labels: {__qmgr: QM1}}\n")
+	return w
+}
+
+func TestWarnings_SharedRules_OnlyMistakesCount(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct{ rules, want string }{
+		"queues": {`  - availability: {queue: PAY.IN, cluster: C1, by: priority}
+  - availability: {name: pattern, queue: "BILL.*", cluster: C1, by: priority}
+  - availability: {queue: PAY.INN, cluster: C1, by: priority}
+  - availability: {name: wrongPattern, queue: "BIL.*", cluster: C1, by: priority}
+  - availability: {name: wrongHost, queue: SHIP, cluster: C1, by: priority, distribution: QM2}
+  - availability: {name: notInCluster, queue: Q, cluster: C1, by: priority}
+  - availability: {name: patternNotInCluster, queue: "Q*", cluster: C1, by: priority, observe: true}
+  - availability: {name: wrongCluster, queue: "PAY.*", cluster: C11, by: rank}
+`, "PAY.INN wrongPattern wrongHost notInCluster patternNotInCluster wrongCluster"},
+		"distributed to a member": {"  - availability: {queue: PAY.IN, cluster: C1, by: priority, distribution: QM1}\n", ""},
+		"distributed to nobody":   {"  - availability: {queue: PAY.IN, cluster: C1, by: priority, distribution: QM11}\n", "runs-nowhere"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := memberWith(t, tt.rules, func() []string { return []string{"BILL.IN", "PAY.IN", "Q", "SHIP"} })
+			d := w.start(Options{})
+			w.eventually("ready", func() bool { return d.Ready() == nil })
+			fresh := newWarnings(d.warnings.warningSources, hclog.NewNullLogger())
+			fresh.update(t.Context(), time.Now())
+			var got []string
+			for _, warning := range fresh.current() {
+				if warning.Code == warnWatchesNothing {
+					got = append(got, warning.Situation)
+				} else if warning.Code == "runs-nowhere" {
+					got = append(got, warning.Code)
+				}
+			}
+			if strings.Join(got, " ") != tt.want {
+				t.Errorf("warnings about %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestAbsentQueues_FollowTheMembers(t *testing.T) {
+	t.Parallel()
+	var has atomic.Value
+	w := memberWith(t, "  - availability: {queue: PAY.IN, cluster: C1, by: priority}\n", func() []string { queues, _ := has.Load().([]string); return queues })
+	d := w.start(Options{})
+	unfound := d.rules.Load().Unfound(&situations.Observation{QMgr: "QM2", Complete: true})
+	absent, now := absentQueues{census: peers.Census{Client: d.peers}}, time.Now()
+	for _, step := range []struct {
+		what  string
+		has   []string
+		after time.Duration
+		want  int
+	}{
+		{"the member has no rule for it yet", []string{}, 0, 1},
+		{"it gets the rule", []string{"PAY.IN"}, minCensusPause, 0},
+		{"it is down", nil, maxCensusPause, 0},
+		{"no census is due", []string{}, time.Minute, 0},
+		{"the queue is deleted", []string{}, maxCensusPause, 1},
+	} {
+		has.Store(step.has)
+		now = now.Add(step.after)
+		if got := absent.mistakes(t.Context(), unfound, now); len(got) != step.want {
+			t.Errorf("%s: %d mistakes, want %d", step.what, len(got), step.want)
+		}
+	}
+}
