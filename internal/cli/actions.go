@@ -37,7 +37,7 @@ type actionsFlags struct {
 func newActionsCommand(env *cmdutil.Env) *cobra.Command {
 	f := &actionsFlags{}
 	cmd := &cobra.Command{
-		Use:   "actions [--last N] [--since TIME] [--message HEX] [-o table|json|jsonl]",
+		Use:   "actions [--last N] [--since TIME] [--message ID] [-o table|json|jsonl]",
 		Short: "Print the journal: what the daemon did, or would have done",
 		Example: "  situationd actions --last 20\n  situationd actions --since 2h --queue DCQ1\n" +
 			"  situationd actions --since 2026-01-31T08:00:00Z --result failed -o jsonl\n" +
@@ -69,7 +69,7 @@ func newActionsCommand(env *cmdutil.Env) *cobra.Command {
 	flags.StringVar(&f.filter.Queue, "queue", "", "only lines of this queue, CHANNEL(NAME) or QMGR(NAME)")
 	flags.StringVar(&f.filter.Situation, "situation", "", "only lines of this situation")
 	flags.StringVar(&f.filter.Result, "result", "", "only lines with this result: done, failed, blocked ...")
-	flags.StringVar(&f.message, "message", "", "list the moves of the message with this MsgId or CorrelId, in `HEX` digits")
+	flags.StringVar(&f.message, "message", "", "list the moves of the message with this `ID`: a MsgId or CorrelId in hex digits, or as a text")
 	return cmd
 }
 

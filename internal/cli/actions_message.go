@@ -27,8 +27,15 @@ var errNoTrail = errors.New("its release does not record moved messages; upgrade
 // messageSearch is the result of a search on one daemon.
 type messageSearch struct {
 	httpapi.MessageMoves
-	Address string `json:"address,omitempty"` // with --members
-	Error   string `json:"error,omitempty"`   // the daemon did not answer, so its moves are unknown
+	Tried   []triedReading `json:"tried"`
+	Address string         `json:"address,omitempty"` // with --members
+	Error   string         `json:"error,omitempty"`   // the daemon did not answer, so its moves are unknown
+}
+
+// triedReading is a reading of the id, with the number of moves that it found.
+type triedReading struct {
+	trail.Reading
+	Moves int `json:"moves"`
 }
 
 // messageMove is a move with the queue manager that the message left.
@@ -44,84 +51,127 @@ func (f *actionsFlags) findMessage(cmd *cobra.Command, env *cmdutil.Env) error {
 			return cmdutil.Usagef("actions: --message lists all moves of a message; leave out --%s", name)
 		}
 	}
-	id, digits, err := trail.ParseID(f.message)
-	if err != nil {
-		return cmdutil.Usagef("actions: --message: %w", err)
+	readings, hexErr := trail.Readings(f.message)
+	if len(readings) == 0 {
+		return cmdutil.Usagef("actions: --message: %w", hexErr)
 	}
-	if digits < trail.IDDigits {
-		fmt.Fprintf(env.Stderr, "the id has only %d of %d hex digits, and is padded with zeros\n", digits, trail.IDDigits)
-	}
+	find := f.findMessageOnDaemon
 	if f.which.many() {
-		return f.findMessageOnMembers(cmd.Context(), env, id)
+		find = f.findMessageOnMembers
 	}
-	moves, err := f.findMessageOnDaemon(cmd.Context(), env, id)
-	if err != nil {
+	searches, err := find(cmd.Context(), env, readings)
+	switch {
+	case hexErr == nil || slices.ContainsFunc(searches, func(s messageSearch) bool { return len(s.Moves) > 0 }):
 		return err
+	case err != nil:
+		return cmdutil.Usagef("actions: --message: %w; the search for it as a text failed: %s", hexErr, err.Error())
 	}
-	if f.format == "json" {
-		return writeJSON(env.Stdout, moves)
-	}
-	return printMessageMoves(env, f.format, id, []messageSearch{{MessageMoves: moves}})
+	// The id may be mistyped hex digits, so a script must not conclude that the message never moved.
+	return cmdutil.Usagef("actions: --message: %w; as a text it matches no recorded move", hexErr)
 }
 
 func messagePath(id trail.ID) string { return "/api/v1/messages?id=" + id.String() }
 
-// findMessageOnDaemon asks one daemon, or reads its files if it is not running.
-func (f *actionsFlags) findMessageOnDaemon(ctx context.Context, env *cmdutil.Env, id trail.ID) (moves httpapi.MessageMoves, err error) {
-	client, offline, err := f.which.findOrOpen(env)
-	if err != nil {
-		return moves, err
+// searchEach searches one daemon's files for each reading. A request has one id, as earlier releases expect.
+func searchEach(ctx context.Context, readings []trail.Reading, find func(context.Context, trail.ID) (httpapi.MessageMoves, error)) (s messageSearch, _ error) {
+	for i, r := range readings {
+		moves, err := find(ctx, r.ID)
+		switch {
+		case err != nil:
+			return s, err
+		case moves.ID != r.ID.String():
+			return s, errors.New("the answer is not about this message")
+		case i == 0:
+			s.MessageMoves = moves
+		default:
+			s.Add(&moves.Found)
+		}
+		s.Tried = append(s.Tried, triedReading{r, len(moves.Moves)})
 	}
-	if offline != nil {
-		moves, err = offline.FindMessage(ctx, id)
-		return moves, errors.Join(err, offline.Close())
-	}
-	err = client.within(searchTimeout).get(ctx, messagePath(id), &moves)
-	if isStatus(err, http.StatusNotFound) {
-		err = cmdutil.Failedf("the daemon %s: %w", client.name, errNoTrail)
-	}
-	return moves, err
+	return s, nil
 }
 
-// findMessageOnMembers asks every host of the members, because each records only its own moves.
-func (f *actionsFlags) findMessageOnMembers(ctx context.Context, env *cmdutil.Env, id trail.ID) error {
-	answers, err := askEstate(ctx, env, &f.which, estate.Options{Work: searchTimeout},
-		func(ctx context.Context, d *estate.Daemon) (moves httpapi.MessageMoves, err error) {
-			if err = d.Get(ctx, messagePath(id), &moves); estate.IsStatus(err, http.StatusNotFound) {
-				err = errNoTrail
-			} else if err == nil && moves.ID != id.String() {
-				err = errors.New("the answer is not about this message")
+// findMessageOnDaemon asks one daemon, or reads its files if it is not running. It prints the result.
+func (f *actionsFlags) findMessageOnDaemon(ctx context.Context, env *cmdutil.Env, readings []trail.Reading) ([]messageSearch, error) {
+	client, offline, err := f.which.findOrOpen(env)
+	if err != nil {
+		return nil, err
+	}
+	var s messageSearch
+	if offline != nil {
+		s, err = searchEach(ctx, readings, offline.FindMessage)
+		err = errors.Join(err, offline.Close())
+	} else {
+		s, err = searchEach(ctx, readings, func(ctx context.Context, id trail.ID) (moves httpapi.MessageMoves, err error) {
+			if err = client.within(searchTimeout).get(ctx, messagePath(id), &moves); isStatus(err, http.StatusNotFound) {
+				err = cmdutil.Failedf("the daemon %s: %w", client.name, errNoTrail)
 			}
 			return moves, err
 		})
-	if err != nil {
-		return err
 	}
-	var searches []messageSearch
+	if err != nil {
+		return nil, err
+	}
+	searches := []messageSearch{s}
+	if f.format == "json" {
+		return searches, writeJSON(env.Stdout, s)
+	}
+	return searches, printMessageMoves(env, f.format, searches)
+}
+
+// findMessageOnMembers asks every host of the members, because each records only its own moves. It prints the result.
+func (f *actionsFlags) findMessageOnMembers(ctx context.Context, env *cmdutil.Env, readings []trail.Reading) ([]messageSearch, error) {
+	answers, err := askEstate(ctx, env, &f.which, estate.Options{Work: time.Duration(len(readings)) * searchTimeout},
+		func(ctx context.Context, d *estate.Daemon) (messageSearch, error) {
+			return searchEach(ctx, readings, func(ctx context.Context, id trail.ID) (moves httpapi.MessageMoves, err error) {
+				if err = d.Get(ctx, messagePath(id), &moves); estate.IsStatus(err, http.StatusNotFound) {
+					err = errNoTrail
+				}
+				return moves, err
+			})
+		})
+	if err != nil {
+		return nil, err
+	}
+	var searches, answered []messageSearch
 	for i := range answers {
 		for j := range answers[i].Replies {
 			r := &answers[i].Replies[j]
-			s := messageSearch{MessageMoves: r.Value, Address: r.Address()}
+			s := r.Value
 			if r.Err != nil {
-				s.MessageMoves, s.Error = httpapi.MessageMoves{ID: id.String()}, r.Err.Error()
+				s = messageSearch{MessageMoves: httpapi.MessageMoves{ID: readings[0].ID.String()}, Error: r.Err.Error()}
 			}
-			s.QMgr = answers[i].QMgr
-			searches = append(searches, s)
+			s.QMgr, s.Address = answers[i].QMgr, r.Address()
+			if searches = append(searches, s); r.Err == nil {
+				answered = append(answered, s)
+			}
 		}
 	}
 	if f.format == "json" {
 		err = writeJSON(env.Stdout, searches)
-	} else {
-		err = printMessageMoves(env, f.format, id, slices.DeleteFunc(searches, func(s messageSearch) bool { return s.Error != "" }))
+	} else if len(answered) > 0 {
+		err = printMessageMoves(env, f.format, answered)
 	}
 	if err != nil {
-		return err
+		return answered, err
 	}
-	return reportSilent(env, answers, (*estate.Answer[httpapi.MessageMoves]).Failures)
+	return answered, reportSilent(env, answers, (*estate.Answer[messageSearch]).Failures)
 }
 
-// printMessageMoves prints the moves that the daemons found, oldest first, and the limits of the search.
-func printMessageMoves(env *cmdutil.Env, format string, id trail.ID, searches []messageSearch) error {
+// printTried lists the readings on standard error, so that the table stays the only output of a search that succeeds.
+func printTried(env *cmdutil.Env, searches []messageSearch) {
+	for i, r := range searches[0].Tried {
+		found := 0
+		for j := range searches {
+			found += searches[j].Tried[i].Moves
+		}
+		fmt.Fprintf(env.Stderr, "tried %s (%s): %s\n", r.ID, r.As, wording.Count(found, "move"))
+	}
+}
+
+// printMessageMoves prints the moves that one or more daemons found, oldest first, and the limits of the search.
+func printMessageMoves(env *cmdutil.Env, format string, searches []messageSearch) error {
+	printTried(env, searches)
 	var moves []messageMove
 	for i := range searches {
 		for _, m := range searches[i].Moves {
@@ -130,8 +180,12 @@ func printMessageMoves(env *cmdutil.Env, format string, id trail.ID, searches []
 	}
 	slices.SortStableFunc(moves, func(a, b messageMove) int { return a.Time.Compare(b.Time) })
 	notes, notesTo := searchNotes(searches), env.Stdout
-	if len(moves) == 0 && len(searches) > 0 {
-		notes = slices.Concat([]string{"no move of a message with the MsgId or CorrelId " + id.String() + " is recorded"}, coverageNotes(searches), notes)
+	if len(moves) == 0 {
+		none := "no move of a message with the MsgId or CorrelId " + searches[0].ID + " is recorded"
+		if len(searches[0].Tried) > 1 {
+			none += ", and none for another reading of the id as a text"
+		}
+		notes = slices.Concat([]string{none}, coverageNotes(searches), notes)
 	}
 	var err error
 	if format == "jsonl" {

@@ -263,13 +263,6 @@ func (d *Daemon) recoverLowerings() error {
 	return nil
 }
 
-func (d *Daemon) journalPath() string {
-	if filepath.IsAbs(d.config.Journal.Path) {
-		return d.config.Journal.Path
-	}
-	return filepath.Join(d.dir, d.config.Journal.Path)
-}
-
 // openListeners binds the socket and the port. Requests wait until Run serves them.
 func (d *Daemon) openListeners() (err error) {
 	if d.outside != nil {

@@ -29,11 +29,12 @@ import (
 
 // Settings that the daemon saves in state.db for offline commands.
 const (
-	settingJournal  = "journal"
-	settingConnect  = "connect"
-	settingWorkload = "workload"
-	settingConfig   = "config"
-	settingObserve  = "observe"
+	settingJournal    = "journal"      // resolved; earlier releases read it
+	settingJournalKey = "journal.path" // as in the daemon file
+	settingConnect    = "connect"
+	settingWorkload   = "workload"
+	settingConfig     = "config"
+	settingObserve    = "observe"
 )
 
 // saveSettings saves the settings for offline commands.
@@ -41,6 +42,7 @@ func (d *Daemon) saveSettings() error {
 	q := d.config.QueueManager
 	return errors.Join(
 		d.state.Note(settingJournal, d.journalPath()),
+		d.state.Note(settingJournalKey, d.config.Journal.Path),
 		d.state.Note(settingConnect, string(q.Connect)),
 		d.state.Note(settingWorkload, q.Hosted.Workload),
 		d.state.Note(settingObserve, strconv.FormatBool(d.observe)),
@@ -108,15 +110,6 @@ func (o *Offline) lockAndOpen() (err error) {
 		return errors.Join(err, o.lock.Close())
 	}
 	return nil
-}
-
-// defaultJournal is the journal's name in the daemon's folder.
-const defaultJournal = "actions.jsonl"
-
-// journalPath returns the journal that the daemon wrote.
-func (o *Offline) journalPath() (string, error) {
-	path, err := o.state.Noted(settingJournal)
-	return cmp.Or(path, filepath.Join(o.dir, defaultJournal)), err
 }
 
 // openJournal opens the journal that the daemon wrote.

@@ -35,9 +35,11 @@ func (s consoleSource) Report(ctx context.Context, r report.Request) (*report.Pa
 // Without cfg it reads the daemon file of the last run. An error means only that the rules are unknown; the
 // sources are usable anyway.
 func StoredSources(dir, qmgr string, cfg *config.Config) (*report.Sources, error) {
-	notes, err := actions.ReadNotes(datadir.StatePath(dir), settingJournal, settingConfig, settingObserve)
-	s := &report.Sources{QMgr: qmgr, Samples: SamplesDir(dir), Journal: notes[settingJournal]}
-	if _, err := os.Stat(s.Journal); errors.Is(err, fs.ErrNotExist) { // the folder may be a copy from another host
+	notes, err := actions.ReadNotes(datadir.StatePath(dir), settingJournalKey, settingJournal, settingConfig, settingObserve)
+	s := &report.Sources{QMgr: qmgr, Samples: SamplesDir(dir), Journal: storedJournal(dir, notes[settingJournalKey], notes[settingJournal])}
+	if cfg != nil {
+		s.Journal = journalIn(dir, cfg.Journal.Path)
+	} else if _, err := os.Stat(s.Journal); errors.Is(err, fs.ErrNotExist) { // the folder may be a copy from another host
 		s.Journal = filepath.Join(dir, defaultJournal)
 	}
 	if cfg == nil {
@@ -47,8 +49,6 @@ func StoredSources(dir, qmgr string, cfg *config.Config) (*report.Sources, error
 		if cfg, _, err = config.LoadWithoutRules(notes[settingConfig]); cfg == nil {
 			return s, cmp.Or(err, fmt.Errorf("%s has errors", notes[settingConfig]))
 		}
-	} else if s.Journal = cfg.Journal.Path; !filepath.IsAbs(s.Journal) {
-		s.Journal = filepath.Join(dir, s.Journal)
 	}
 	s.Observe, s.Keep, s.Size = cfg.Observe || notes[settingObserve] == "true", cfg.Samples.Keep, cfg.Samples.Size
 	files, err := cfg.RuleFiles()

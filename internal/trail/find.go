@@ -1,25 +1,15 @@
 package trail
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
 	"slices"
 	"time"
-
-	"github.com/situationd/situationd/actions/journal"
 )
 
-const (
-	// MaxMoves limits the result of a search. Many messages may have the same CorrelId.
-	MaxMoves = 1000
-	// maxLine has room for the largest unit of work, a group of 10,000 messages.
-	maxLine = 4 << 20
-)
+// MaxMoves limits the result of a search. Many messages may have the same CorrelId.
+const MaxMoves = 1000
 
 // MoveRecord is one attempt to move one message.
 type MoveRecord struct {
@@ -54,53 +44,37 @@ type Found struct {
 // Find returns the moves of the messages whose MsgId or CorrelId is id. It reads the file and its
 // rotated predecessors as a stream, and works while a daemon writes.
 func Find(ctx context.Context, path string, id ID) (Found, error) {
-	s := search{
-		id: id, idText: []byte(id.String()), prefix: fmt.Appendf(nil, `{"version":%d,`, formatVersion),
-		units: map[string]bool{}, found: Found{Moves: []MoveRecord{}, To: time.Now().UTC()},
-	}
-	r := bufio.NewReaderSize(nil, maxLine)
-	err := journal.EachFile(path, func(f io.Reader) error {
-		r.Reset(f)
-		return s.scan(ctx, r)
+	s := search{id: id, idText: []byte(id.String()), units: map[string]bool{}, found: Found{Moves: []MoveRecord{}, To: time.Now().UTC()}}
+	err := eachLine(ctx, path, func(text []byte) {
+		if !s.read(text) {
+			s.found.Unreadable++
+		}
 	})
 	if err != nil {
-		return Found{}, fmt.Errorf("read the file of moved messages: %w", err)
+		return Found{}, err
 	}
 	return s.found, nil
 }
 
-// search is the state of one call of Find.
-type search struct {
-	id             ID
-	idText, prefix []byte
-	units          map[string]bool // units in found.Moves whose outcome has not been read
-	found          Found
+// dropOldest limits the moves to MaxMoves.
+func (f *Found) dropOldest() {
+	if excess := len(f.Moves) - MaxMoves; excess > 0 {
+		f.Moves, f.More = f.Moves[excess:], true
+	}
 }
 
-func (s *search) scan(ctx context.Context, r *bufio.Reader) error {
-	for ctx.Err() == nil {
-		text, err := r.ReadSlice('\n')
-		for errors.Is(err, bufio.ErrBufferFull) {
-			text = nil
-			_, err = r.ReadSlice('\n')
-		}
-		if errors.Is(err, io.EOF) {
-			return nil // a line without its end was never synced, so its unit was not committed
-		}
-		if err != nil {
-			return err
-		}
-		if !s.read(bytes.TrimSpace(text)) {
-			s.found.Unreadable++
-		}
-	}
-	return ctx.Err()
+// search is the state of one call of Find.
+type search struct {
+	id     ID
+	idText []byte
+	units  map[string]bool // units in found.Moves whose outcome has not been read
+	found  Found
 }
 
 // read adds a line to the result, and reports whether the line is readable. It decodes only the lines
 // that can matter, because decoding all would take minutes.
 func (s *search) read(text []byte) bool {
-	if !bytes.HasPrefix(text, s.prefix) || !bytes.HasSuffix(text, []byte("}")) {
+	if !isReadable(text) {
 		return false
 	}
 	head, _, _ := bytes.Cut(text, []byte(`"messages":`))
@@ -131,9 +105,7 @@ func (s *search) apply(l *line) {
 		listed = s.settle(l, listed)
 	}
 	s.found.Moves = append(s.found.Moves, listed...)
-	if excess := len(s.found.Moves) - MaxMoves; excess > 0 {
-		s.found.Moves, s.found.More = s.found.Moves[excess:], true
-	}
+	s.found.dropOldest()
 }
 
 // settle applies the line with an outcome to the moves of its unit. It returns those of the line's

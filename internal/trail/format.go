@@ -30,6 +30,9 @@ const (
 	started Result = "started" // the unit is about to be committed
 )
 
+// cameBack is the reason in a line whose messages had moved, and are on their queue again.
+const cameBack = "the other instance refused the message, and it came back"
+
 // Message identifies one message of a unit of work.
 type Message struct {
 	MsgID    ID        `json:"msg_id"`

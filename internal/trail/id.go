@@ -29,11 +29,13 @@ func (id *ID) UnmarshalText(text []byte) error {
 	return err
 }
 
+// quotes may surround an id that was copied from a log or a document.
+const quotes = "'\"‘’“”"
+
 // ParseID reads an id as people copy it from logs and tools: hex digits of either case, alone, after
 // 0x or JMS's ID:, or in X'...'. Spaces, colons and hyphens between the digits are ignored. A short
 // id is padded with zeros, as MQ pads it; digits is the length before that.
 func ParseID(text string) (id ID, digits int, err error) {
-	const quotes = "'\"‘’“”"
 	s := strings.Trim(strings.ToUpper(strings.Map(withoutSpace, text)), quotes)
 	for _, prefix := range []string{"ID:", "0X", "X"} {
 		s = strings.TrimPrefix(s, prefix) // a shell removes the quotes of X'...'
@@ -41,7 +43,7 @@ func ParseID(text string) (id ID, digits int, err error) {
 	s = strings.NewReplacer(":", "", "-", "").Replace(strings.Trim(s, quotes))
 	for _, r := range s {
 		if !strings.ContainsRune("0123456789ABCDEF", r) {
-			return id, 0, fmt.Errorf("%.60q is not in hex digits; give a MsgId or CorrelId, which has %d of them", text, IDDigits)
+			return id, 0, fmt.Errorf("%.60q is not in hex digits; a MsgId or CorrelId has %d of them", text, IDDigits)
 		}
 	}
 	if len(s) == 0 || len(s) > IDDigits || len(s)%2 != 0 {

@@ -185,3 +185,62 @@ func TestParseID(t *testing.T) {
 		}
 	}
 }
+
+func TestReadings(t *testing.T) {
+	t.Parallel()
+	const uuid, blanks = "7d3f1c52-9a64-4be0-8c11-5f20e6a4b7d9", "                        "
+	for text, want := range map[string][]string{
+		uuid:                          {"\x7d\x3f\x1c\x52\x9a\x64\x4b\xe0\x8c\x11\x5f\x20\xe6\xa4\xb7\xd9", uuid[:24]},
+		"4711":                        {"\x47\x11", "4711", "4711" + blanks[4:]},
+		"471":                         {"471", "471" + blanks[3:]},
+		"\ufeffZürich 7\r\n":          {"Zürich 7", "Zürich 7" + blanks[9:]},
+		`"a"`:                         {"a", "a" + blanks[1:], `"a"`},
+		" ":                           nil,
+		strings.Repeat("0", IDDigits): nil,
+	} {
+		readings, hexErr := Readings(text)
+		var got []string
+		for _, r := range readings {
+			got = append(got, strings.TrimRight(string(r.ID[:]), "\x00"))
+		}
+		if !slices.Equal(got, want) || got == nil && hexErr == nil {
+			t.Errorf("%q: %q, %v; want %q", text, got, hexErr, want)
+		}
+	}
+}
+
+func TestFound_AddListsAMoveOnce(t *testing.T) {
+	t.Parallel()
+	found, byCorrelID := find(t, fixture, ID{1}), find(t, fixture, ID{0xCC})
+	if found.Add(&byCorrelID); len(found.Moves) != len(byCorrelID.Moves) {
+		t.Error(summary(found))
+	}
+}
+
+func TestCount(t *testing.T) {
+	t.Parallel()
+	path, run := filepath.Join(t.TempDir(), "m.jsonl"), Run{ID: "r9.0", Queue: "Q"}
+	w, messages := openWriter(t, path, false), slices.Repeat([]Message{{MsgID: ID{1}, Target: `"msg_id":`}}, 100)
+	begin := func(n int) *Unit {
+		u, err := w.Begin(run, messages[:n])
+		if err != nil {
+			t.Fatal(err)
+		}
+		return u
+	}
+	begin(7) // a crash
+	begin(100).End(Moved, messages, "")
+	begin(30).End(Moved, messages[:20], "")
+	begin(9).End(BackedOut, messages[:9], `,"messages":`)
+	begin(4).End(InDoubt, messages[:4], "no answer")
+	w.Returned(run, messages[:2])
+	moved, inDoubt := 0, 0
+	since, err := Count(t.Context(), path, func(u *UnitCount) {
+		if u.Run == run {
+			moved, inDoubt = moved+u.Moved, inDoubt+u.InDoubt
+		}
+	})
+	if err != nil || moved != 118 || inDoubt != 11 || !since.Equal(*find(t, path, ID{2}).From) {
+		t.Errorf("%d moved, %d in doubt, complete since %v: %v", moved, inDoubt, since, err)
+	}
+}

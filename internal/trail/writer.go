@@ -141,7 +141,7 @@ func (u *Unit) End(result Result, messages []Message, reason string) {
 
 // Returned records that messages of a run are on their queue again, because their target refused them.
 func (w *Writer) Returned(run Run, messages []Message) {
-	w.newUnit(run).End(BackedOut, messages, "the other instance refused the message, and it came back")
+	w.newUnit(run).End(BackedOut, messages, cameBack)
 }
 
 // Find is the function Find for this file. It also counts the unrecorded messages that no line reports yet.
