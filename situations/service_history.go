@@ -1,6 +1,9 @@
 package situations
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // ServiceHistory decides for each recorded sample of one instance whether it was served. It uses the
 // assessment of availability rules of version 2, but needs no rule in force and no state.
@@ -9,6 +12,14 @@ type ServiceHistory struct {
 	scheduled         assessment // as in serviceTracker
 	// settled is set if a next sample that differs only in its ages would have the same result.
 	settled bool
+
+	// aged is a second history that measures the waits if the rule ignores ages.
+	aged   *ServiceHistory
+	served Served
+	// The last assessed sample had this time, wait, MONQ and reader.
+	at                   time.Time
+	wait                 time.Duration
+	monitored, hasReader bool
 }
 
 // NewServiceHistory takes its times from a rule. If the rule is nil or is not an availability rule of version 2, the
@@ -16,7 +27,10 @@ type ServiceHistory struct {
 func NewServiceHistory(rule *Situation) *ServiceHistory {
 	h := &ServiceHistory{maxWait: defaultMaxWait}
 	if rule != nil && rule.checksService() {
-		h.maxWait, h.interval = rule.agedAfter(), rule.Schedule.Every
+		h.maxWait, h.interval, h.served = rule.agedAfter(), rule.Schedule.Every, rule.Served
+		if rule.IgnoreBehind {
+			h.aged = &ServiceHistory{maxWait: rule.MaxWait, interval: h.interval}
+		}
 	}
 	return h
 }
@@ -56,12 +70,15 @@ func (a *Assessor) isDue(h *ServiceHistory) bool {
 // Skip reports whether the last result still applies to a row in which only the ages have grown. That is so
 // for most rows, and much cheaper than Assess.
 func (a *Assessor) Skip(h *ServiceHistory) bool {
-	if h.settled && a.isDue(h) {
+	if !h.settled || h.aged != nil && !a.Skip(h.aged) {
+		return false
+	}
+	if a.isDue(h) {
 		if h.scheduled.latest.at = a.at; h.scheduled.latest.readers > 0 {
 			h.scheduled.seenAt = a.at
 		}
 	}
-	return h.settled
+	return true
 }
 
 // Assess returns the service and the depth of a row.
@@ -72,20 +89,52 @@ func (a *Assessor) Assess(h *ServiceHistory, row *Row) (service Service, depth i
 		h.Interrupt()
 		return ServiceUnknown, 0
 	}
+	if h.aged != nil {
+		a.advance(h.aged, &current)
+	}
+	return a.advance(h, &current), current.depth
+}
+
+// advance adds a reading to a history.
+func (a *Assessor) advance(h *ServiceHistory, current *queueReading) Service {
 	previous := h.scheduled.latest
-	newest := assess(&h.scheduled, &current, h.maxWait)
+	newest := assess(&h.scheduled, current, h.maxWait)
+	h.at, h.wait, h.monitored, h.hasReader = a.at, newest.wait, current.monitored, current.readers > 0
 	due := previous.at.IsZero() || a.isDue(h)
 	if due {
 		h.scheduled = newest
 	}
 	h.scheduled.storedFindings = newest.storedFindings
-	agesMatter := current.monitored && current.depth > 0 && newest.reason != reasonAbandoned
+	agesMatter := current.monitored && (current.depth > 0 || newest.wait > 0) && newest.reason != reasonAbandoned
 	h.settled = due && !previous.at.IsZero() && !agesMatter && (current.readers == 0 || newest.storedFindings == storedFindings{}) &&
 		current.readers == previous.readers && current.depth == previous.depth && current.sinceGet != 0 && !current.showsGet(&previous)
-	return newest.service(), current.depth
+	return newest.service()
+}
+
+// Waiting describes the oldest message that waits for a reader. Leftovers and uncommitted puts do not wait.
+type Waiting struct {
+	Measured bool // false without MONQ
+	Age      time.Duration
+	// Late is set if Age is above max_wait. It is not set outside the rule's served hours, nor behind a connected reader
+	// if the rule has behind: ignore.
+	Late bool
+}
+
+// Waiting returns the wait at the current sample. Call it after Assess or Skip.
+func (a *Assessor) Waiting(h *ServiceHistory) Waiting {
+	aged := cmp.Or(h.aged, h)
+	w := Waiting{Measured: h.monitored}
+	if w.Measured && aged.wait > 0 {
+		w.Age = aged.wait + a.at.Sub(aged.at)
+		w.Late = w.Age > aged.maxWait && (h.aged == nil || !h.hasReader) && h.served.Expects(a.at)
+	}
+	return w
 }
 
 // Interrupt forgets the last sample, because too much may have happened since.
 func (h *ServiceHistory) Interrupt() {
-	h.scheduled.latest, h.settled = queueReading{}, false
+	h.scheduled.latest, h.settled, h.monitored = queueReading{}, false, false
+	if h.aged != nil {
+		h.aged.Interrupt()
+	}
 }

@@ -85,7 +85,7 @@ var mayImport = map[string][]string{
 	"internal/httpapi":      {"internal/httpconfig", "internal/trail", "situations", "actions", "actions/journal", "redistribute"},
 	"internal/tools/doctor": {"situations", "ibmmq", "ibmmq/mqi", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/connect", "internal/httpapi", "internal/httpconfig", "internal/peers", "internal/protection", "internal/rulecheck", "internal/tools/accept", "internal/wording"},
 	"internal/tools/replay": {"situations"},
-	"internal/tools/report": {"situations", "situations/yamlfile", "actions/journal", "internal/tools/replay", "internal/importer/ruletext", "internal/wording"},
+	"internal/tools/report": {"situations", "situations/yamlfile", "actions/journal", "internal/tools/replay", "internal/trail", "internal/importer/ruletext", "internal/wording"},
 	"internal/tools/schema": {"situations", "situations/yamlfile", "internal/config"},
 	"internal/tools/accept": {"mqengine", "mqengine/mqi", "ibmmq", "internal/config", "internal/datadir"},
 	"internal/judgement":    {"situations", "actions", "actions/notify", "internal/httpapi", "internal/routing"},

@@ -26,16 +26,18 @@ func newReportCommand(env *cmdutil.Env) *cobra.Command {
 	f := &reportFlags{}
 	cmd := &cobra.Command{
 		Use:   "report [--since 7d] [--members FILE] [-o table|csv|json|rules|mqsc]",
-		Short: "List each queue's gaps, what was or would have been done, and the next step",
+		Short: "List each queue's gaps and waits, what was or would have been done, and the next step",
 		Long: "report reads the recorded samples and the journal, and changes nothing. It needs no running daemon.\n\n" +
 			"A gap is a time in which one instance was unserved while another was served. STRANDED adds up the\n" +
-			"greatest depth of each gap. SHORT counts lowerings whose reader was back within a minute. Time without\n" +
-			"samples is unknown, never a gap. Without --members, the other instances are known only from the peers.\n\n" +
+			"greatest depth of each gap. WAIT is the longest wait of a message, and LATE the time in which a message\n" +
+			"had waited longer than max_wait; both need MONQ. OUTAGES counts the times in which no instance was served.\n" +
+			"SHORT counts lowerings whose reader was back within a minute. Time without samples is unknown, never a\n" +
+			"gap. Without --members, the other instances are known only from the peers, who report no waits.\n\n" +
 			"ADVICE is the first that fits:\n" +
 			"  unknown   there are samples for less than 90 % of the time\n" +
 			"  acts      the queue has an acting rule\n" +
-			"  leave     it has one instance, is triggered, or an instance is read less than 90 % of the time\n" +
-			"  prepare   its definition is in the way of lowering or moving; -o mqsc prints commands\n" +
+			"  leave     it has one instance, is triggered, or pauses that recur, such as nights, take over 10 % of the time\n" +
+			"  prepare   its definition is in the way of lowering or moving, or MONQ is off; -o mqsc prints commands\n" +
 			"  protect   it is ready for a rule; -o rules prints a rule file that observes",
 		Example: "  situationd report\n  situationd report --members members.yaml --since 7d -o csv > report.csv\n" +
 			"  situationd report --members members.yaml -o rules > protect.yaml",
@@ -123,11 +125,12 @@ func printReport(env *cmdutil.Env, format string, r *report.Report) error {
 		return err
 	}
 	t := cmdutil.NewTable(cmdutil.Column{Head: "QUEUE", Least: 20}, cmdutil.Column{Head: "INSTANCES", Spare: true}, cmdutil.Column{Head: "RULE", Least: 8, Spare: true},
-		cmdutil.Column{Head: "GAPS"}, cmdutil.Column{Head: "LONGEST"}, cmdutil.Column{Head: "STRANDED"}, cmdutil.Column{Head: "LOWERED"},
+		cmdutil.Column{Head: "GAPS"}, cmdutil.Column{Head: "LONGEST", Spare: true}, cmdutil.Column{Head: "STRANDED"},
+		cmdutil.Column{Head: "WAIT"}, cmdutil.Column{Head: "LATE"}, cmdutil.Column{Head: "OUTAGES"}, cmdutil.Column{Head: "LOWERED", Spare: true},
 		cmdutil.Column{Head: "SHORT", Spare: true}, cmdutil.Column{Head: "MOVED", Spare: true}, cmdutil.Column{Head: "ADVICE", Wrap: true})
 	for i := range r.Queues {
 		c := r.Queues[i].Cells()
-		t.Add(c.Queue, c.Instances, c.Rule, c.Gaps, c.Longest, c.Stranded, c.Lowered, c.Short, c.Moved, c.Advice)
+		t.Add(c.Queue, c.Instances, c.Rule, c.Gaps, c.Longest, c.Stranded, c.Wait, c.Late, c.Outages, c.Lowered, c.Short, c.Moved, c.Advice)
 	}
 	width, _ := cmdutil.TerminalSize(env.Stdout)
 	_, err := fmt.Fprintln(env.Stdout, r.Headline())

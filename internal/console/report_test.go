@@ -30,6 +30,7 @@ func (w *world) Report(_ context.Context, r report.Request) (*report.Part, error
 		local := report.PartInstance{QMgr: part.QMgr, Definition: report.Definition{Priority: priority}, Unserved: []report.Span{{From: from, To: from + 70_000, Depth: 1204}}}
 		part.Queues = append(part.Queues, report.PartQueue{
 			Name: name, Type: "QLOCAL", Clusters: []string{"C1"}, Rule: "survey", InstancesKnown: true,
+			Waits:     &report.PartWaits{Longest: 70_000, Late: []report.Span{{From: from + 60_000, To: from + 70_000}}},
 			Instances: []report.PartInstance{local, {QMgr: "QM3", Definition: local.Definition}},
 		})
 	}
@@ -45,12 +46,13 @@ func TestReport(t *testing.T) {
 		want, absent string
 	}{
 		{"/report", 200, `data-l="Stranded">1,204</td>`, "<b>&'"},
+		{"/report", 200, `"Wait">70s</td><td class="n" data-l="Late">10s</td><td class="n" data-l="Outages">0<`, "Incomplete"},
 		{"/report?advice=prepare", 200, "=&lt;b&gt;&amp;&#39;", `href="queue/`},
 		{"/report?q=dcq", 200, `href="queue/DCQ1"`, "CLWLPRTY is 0"},
 		{"/report?since=2d", 200, "41&nbsp;% done", "<table"},
 		{"/report?since=soon", 400, "is neither a duration", "<table"},
 		{"/report?format=csv&q=dcq", 200, "\n'=<b>&',2,survey,1,70,1204,", "<html"},
-		{"/report?format=rules", 200, "        - DCQ1\n", "redistribute"},
+		{"/report?format=rules", 200, "      name: DCQ1\n", "redistribute"},
 		{"/report?format=mqsc", 200, "not a name", "ALTER"},
 		{"/report?format=json", 200, `"advice":"protect"`, `"unserved"`},
 		{"/report?format=csv&since=2d", 503, "not finished", "queue,"},

@@ -20,8 +20,8 @@ import (
 func newReportService(d *Daemon) *report.Service {
 	return report.NewService(d.qmgr, func() *report.Sources {
 		return &report.Sources{
-			QMgr: d.qmgr, Samples: SamplesDir(d.dir), Journal: d.journalPath(), Rules: d.rules.Load(), Observe: d.observe,
-			Keep: d.config.Samples.Keep, Size: d.config.Samples.Size,
+			QMgr: d.qmgr, Samples: SamplesDir(d.dir), Journal: d.journalPath(), Moves: trailPath(d.dir, d.journalPath()),
+			Rules: d.rules.Load(), Observe: d.observe, Keep: d.config.Samples.Keep, Size: d.config.Samples.Size,
 		}
 	})
 }
@@ -42,6 +42,7 @@ func StoredSources(dir, qmgr string, cfg *config.Config) (*report.Sources, error
 	} else if _, err := os.Stat(s.Journal); errors.Is(err, fs.ErrNotExist) { // the folder may be a copy from another host
 		s.Journal = filepath.Join(dir, defaultJournal)
 	}
+	s.Moves = trailPath(dir, s.Journal)
 	if cfg == nil {
 		if err != nil || notes[settingConfig] == "" {
 			return s, cmp.Or(err, errors.New("the daemon's state names no daemon file"))

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/situationd/situationd/internal/tools/replay"
 	"github.com/situationd/situationd/internal/wording"
@@ -41,6 +42,10 @@ type localQueue struct {
 	history   *situations.ServiceHistory
 	instances []*timeline // the local one first
 	present   bool        // the last sample had a row
+	// waits is unserved while a message is late, and unknown without MONQ.
+	waits       *timeline
+	longestWait time.Duration
+	waiting     bool // a message waited at the last sample
 }
 
 func newCollector(p Period, rules ruleIndex) *collector {
@@ -75,6 +80,8 @@ func (c *collector) add(r *replay.Record) {
 			c.assess(q, &obs.Rows[i])
 		case q.history != nil && !c.assessor.Skip(q.history):
 			c.assess(q, &obs.Rows[i])
+		case q.waiting:
+			c.takeWait(q)
 		}
 	}
 	c.timelines.compact()
@@ -144,6 +151,7 @@ func (c *collector) queueOf(row *situations.Row) *localQueue {
 // markMissing records that a sample lacks a queue.
 func (c *collector) markMissing(q *localQueue, deleted bool) {
 	q.history.Interrupt()
+	c.takeWait(q)
 	for _, t := range q.instances {
 		c.timelines.set(t, c.last, situations.ServiceUnknown, 0)
 	}
@@ -156,6 +164,21 @@ func (c *collector) assess(q *localQueue, row *situations.Row) {
 	if q.history != nil {
 		state, depth := c.assessor.Assess(q.history, withKnownGet(row))
 		c.timelines.set(q.instances[0], c.last, state, depth)
+		c.takeWait(q)
+	}
+}
+
+// takeWait records the wait of the local instance at the last sample.
+func (c *collector) takeWait(q *localQueue) {
+	w, state := c.assessor.Waiting(q.history), situations.ServiceUnknown
+	if w.Late {
+		state = situations.ServiceUnserved
+	} else if w.Measured {
+		state = situations.ServiceServed
+	}
+	c.timelines.set(q.waits, c.last, state, 0)
+	if q.waiting = w.Age > 0; c.last >= c.timelines.period.From {
+		q.longestWait = max(q.longestWait, w.Age)
 	}
 }
 
@@ -179,6 +202,7 @@ func (c *collector) takeDefinitions(q *localQueue, row *situations.Row) {
 		rule := c.rules.of(&q.row)
 		if q.history == nil && (len(row.Clusters) > 0 || rule != nil) {
 			q.history, q.instances = situations.NewServiceHistory(rule), []*timeline{c.timelines.add(c.rules.qmgr)}
+			q.waits = c.timelines.add(c.rules.qmgr)
 		}
 	}
 	if q.history == nil {
@@ -191,6 +215,10 @@ func (c *collector) takeDefinitions(q *localQueue, row *situations.Row) {
 			Seen: c.last, Priority: env.CLWLPRTY, Rank: env.CLWLRANK, DefBind: env.DEFBIND, Triggered: row.CanTrigger(),
 			NoShare:     row.Type == "QLOCAL" && env.SHARE == "NO" && !slices.Contains(row.Missing, "SHARE"),
 			GetDisabled: row.BaseGetDisabled || row.Type != "QALIAS" && env.GET == situations.Disabled && !slices.Contains(row.Missing, "GET"),
+		}
+		// If UNCOM is missing too, the sample has no queue status at all.
+		if slices.Contains(row.Missing, "MSGAGE") && !slices.Contains(row.Missing, "UNCOM") && !slices.Contains(row.Missing, "IPPROCS") {
+			q.instances[0].NoMonQ = cmp.Or(row.Base, row.Queue)
 		}
 	}
 	c.takeRemote(q, row)
@@ -273,7 +301,9 @@ func (c *collector) part(p Period, done *tally) *Part {
 			}
 			entry.Instances = append(entry.Instances, c.timelines.finish(t, c.end(), sampled))
 		}
-		if slices.ContainsFunc(q.instances, func(t *timeline) bool { return t.cutAt != 0 }) {
+		waits := c.timelines.finish(q.waits, c.end(), sampled)
+		entry.Waits = &PartWaits{Longest: q.longestWait.Milliseconds(), Late: waits.Unserved, Unknown: waits.Unknown}
+		if q.waits.cutAt != 0 || slices.ContainsFunc(q.instances, func(t *timeline) bool { return t.cutAt != 0 }) {
 			cut = append(cut, name)
 		}
 		out.Queues = append(out.Queues, entry)

@@ -1,5 +1,5 @@
-// Package report evaluates recorded samples and the journal: each queue's gaps, its real and simulated actions, and
-// its next step.
+// Package report evaluates recorded samples and the journal: each queue's gaps, waits and outages, its real and
+// simulated actions, and its next step.
 //
 // A gap is a time in which one instance of a queue was unserved while another was served, so finding one needs the
 // timelines of all instances. Each daemon reduces its samples to a Part with such timelines. A Merger combines the

@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/tools/replay"
+	"github.com/situationd/situationd/internal/trail"
 	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -18,6 +19,7 @@ type Sources struct {
 	QMgr    string
 	Samples string // the folder of the sample log
 	Journal string
+	Moves   string              // the file of moved messages
 	Rules   *situations.RuleSet // nil if they are unknown
 	Observe bool
 	// Keep and Size are the limits of the sample log. Size is 0 if the daemon records nothing, and Keep is 0
@@ -26,7 +28,7 @@ type Sources struct {
 	Size int64
 }
 
-// Gather reads a daemon's samples and journal. It passes the percentage that it has read to progress.
+// Gather reads a daemon's samples, journal and file of moved messages. It passes the percentage that it has read to progress.
 // Missing and damaged files are not errors: the part has a note, and their time is unknown.
 func Gather(ctx context.Context, s *Sources, p Period, progress func(percent int)) (*Part, error) {
 	var (
@@ -60,7 +62,18 @@ func Gather(ctx context.Context, s *Sources, p Period, progress func(percent int
 	if err := readJournal(ctx, s.Journal, p, done); err != nil {
 		return nil, err
 	}
+	completeSince, errMoves := trail.Count(ctx, s.Moves, done.addUnit)
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	if errMoves != nil {
+		completeSince = p.To
+	}
+	done.settleRuns(completeSince)
 	part := c.part(p, done)
+	if errMoves != nil {
+		part.addNote("cannot %v; MOVED comes from the journal, which lacks the runs that a crash ended", errMoves)
+	}
 	switch {
 	case damaged > 1:
 		part.addNote("%s; the time of this and %s counts as unknown", cause, wording.Count(damaged-1, "more damaged file"))

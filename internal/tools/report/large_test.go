@@ -78,7 +78,7 @@ func TestReport_LargeWeek(t *testing.T) {
 	if peak >= 200 || !strings.Contains(stderr.String(), "reading the samples: ") {
 		t.Errorf("want less than 200 MiB, and progress: %s", stderr.String())
 	}
-	gaps := regexp.MustCompile(`(?m)^APP\S+ +4 +survey +168 +5m +5,040 .* protect$`).FindAllString(stdout.String(), -1)
+	gaps := regexp.MustCompile(`(?m)^APP\S+ +4 +survey +168 +5m +5,040 +5m +11h +0 .* protect$`).FindAllString(stdout.String(), -1)
 	if lines := strings.Count(stdout.String(), "\n"); lines != largeQueues+2 || len(gaps) != largeQueues/50 {
 		t.Errorf("%d lines, %d queues with gaps:\n%.600s", lines, len(gaps), stdout.String())
 	}

@@ -35,7 +35,12 @@ type instance struct {
 	instancesKnown bool
 	loweredBefore  bool
 	lowered, would []int64
-	moved          int
+	moved, inDoubt int
+	// measured is the time with MONQ, and late the part of it in which a message was late.
+	measured, late spans
+	longestWait    int64
+	// earlierRelease is set if a part has no waits.
+	earlierRelease bool
 }
 
 // NewMerger returns a Merger without parts.
@@ -62,6 +67,7 @@ func (m *Merger) Add(p *Part) {
 			}
 			if own {
 				in.addOwn(q, from.Seen >= in.Seen)
+				in.addWaits(q.Waits, sampled)
 			}
 			if own == in.own {
 				in.addTimeline(from, sampled)
@@ -87,17 +93,23 @@ func (in *instance) addOwn(q *PartQueue, newest bool) {
 	}
 	in.loweredBefore = in.loweredBefore || q.LoweredBefore
 	in.lowered, in.would, in.moved = append(in.lowered, q.Lowered...), append(in.would, q.Would...), in.moved+q.Moved
+	in.inDoubt += q.InDoubt
+}
+
+func (in *instance) addWaits(w *PartWaits, sampled spans) {
+	if w == nil {
+		in.earlierRelease = true
+		return
+	}
+	in.measured = join(in.measured, sampled.without(union(w.Unknown)))
+	in.late, in.longestWait = union(in.late, w.Late), max(in.longestWait, w.Longest)
 }
 
 func (in *instance) addTimeline(from *PartInstance, sampled spans) {
 	if from.Seen >= in.Seen {
 		in.Definition = from.Definition
 	}
-	known := sampled.without(union(from.Unknown))
-	if len(in.known) > 0 {
-		known = union(in.known, known)
-	}
-	in.known, in.unserved = known, append(in.unserved, from.Unserved...)
+	in.known, in.unserved = join(in.known, sampled.without(union(from.Unknown))), append(in.unserved, from.Unserved...)
 }
 
 func sortedSet(lists ...[]string) []string {

@@ -76,8 +76,21 @@ type PartQueue struct {
 	Lowered []int64 `json:"lowered,omitempty"`
 	Would   []int64 `json:"would,omitempty"`
 	Moved   int     `json:"moved,omitempty"`
+	// InDoubt counts the messages whose move has no recorded outcome.
+	InDoubt int `json:"in_doubt,omitempty"`
+	// Waits belong to the local instance. Earlier releases leave them out.
+	Waits *PartWaits `json:"waits,omitempty"`
 	// LoweredBefore is set if the priority is 0 and the daemon had lowered the instance when the period began.
 	LoweredBefore bool `json:"lowered_before,omitempty"`
+}
+
+// PartWaits is the timeline of an instance's waits. In the sampled time outside its spans, no message was late.
+type PartWaits struct {
+	Longest int64 `json:"longest_ms"`
+	// Late is the time in which a message had waited longer than max_wait.
+	Late []Span `json:"late,omitempty"`
+	// Unknown is the time without MONQ, or without a sample of the queue.
+	Unknown []Span `json:"unknown,omitempty"`
 }
 
 // PartInstance is the timeline of an instance. In the sampled time outside its spans, it was served.
@@ -102,6 +115,8 @@ type Definition struct {
 	GetDisabled bool `json:"get_disabled,omitempty"`
 	NoShare     bool `json:"noshare,omitempty"`
 	Deleted     bool `json:"deleted,omitempty"`
+	// NoMonQ names the local queue whose MONQ is off: the instance itself, or the base of an alias.
+	NoMonQ string `json:"no_monq,omitempty"`
 }
 
 const unknownPriority = -1

@@ -20,7 +20,7 @@ type Report struct {
 	Silent   []Silent `json:"silent"`
 	// Sampled is the share of the time, in percent, for which the queue managers that answered have samples.
 	Sampled float64 `json:"sampled_percent"`
-	// Queues are sorted by advice, and then by stranded messages.
+	// Queues are sorted by advice, then by stranded messages, and then by the time with late messages.
 	Queues []Queue `json:"queues"`
 	// Notes describe the missing data, each with its remedy.
 	Notes []string `json:"notes"`
@@ -43,6 +43,14 @@ type Queue struct {
 	Gaps     *int     `json:"gaps"`
 	Longest  *float64 `json:"longest_seconds"`
 	Stranded *int     `json:"stranded"`
+	// LongestWait is the greatest age of a message that waited for a reader, and Late the time in which a message had waited
+	// longer than max_wait. Both are null if an instance whose waits are unknown may have had a longer one.
+	LongestWait *float64 `json:"longest_wait_seconds"`
+	Late        *float64 `json:"late_seconds"`
+	// Outages counts the times in which no instance was served, and OutageTime adds them up. Both are null if the states of all
+	// instances were never known at the same time.
+	Outages    *int     `json:"outages"`
+	OutageTime *float64 `json:"outage_seconds"`
 	// Lowered counts real lowerings, and Would those of observing rules.
 	Lowered int `json:"lowered"`
 	Would   int `json:"would"`
@@ -50,9 +58,11 @@ type Queue struct {
 	// observed, it refers to Would.
 	Short int `json:"short"`
 	// Moved is null for a queue that is only observed.
-	Moved  *int   `json:"moved"`
-	Advice Advice `json:"advice"`
-	Reason string `json:"reason"`
+	Moved *int `json:"moved"`
+	// InDoubt counts the messages whose move has no recorded outcome. Moved does not include them.
+	InDoubt int    `json:"in_doubt"`
+	Advice  Advice `json:"advice"`
+	Reason  string `json:"reason"`
 	// Details describe the instances that exist at the end of the period.
 	Details []Instance `json:"details"`
 
@@ -74,6 +84,9 @@ type Instance struct {
 	// which the instance was served. Both are in percent.
 	Sampled float64  `json:"sampled_percent"`
 	Read    *float64 `json:"read_percent"`
+
+	pattern
+	earlierRelease bool // its daemon reports neither waits nor MONQ
 }
 
 // Scope describes the members that were asked for parts.
@@ -106,9 +119,10 @@ func (m *Merger) Report(scope Scope) *Report {
 		}
 	}
 	slices.SortStableFunc(r.Queues, func(a, b Queue) int {
-		return cmp.Or(cmp.Compare(a.Advice.order(), b.Advice.order()), cmp.Compare(valueOf(b.Stranded), valueOf(a.Stranded)))
+		return cmp.Or(cmp.Compare(a.Advice.order(), b.Advice.order()), cmp.Compare(valueOf(b.Stranded), valueOf(a.Stranded)),
+			cmp.Compare(valueOf(b.Late), valueOf(a.Late)))
 	})
-	r.Notes = slices.Concat([]string{}, m.hostNotes(sparse), r.unknownInstances(m.sampled))
+	r.Notes = slices.Concat([]string{}, m.hostNotes(sparse), r.unknownInstances(m.sampled), r.queueNotes())
 	return r
 }
 
@@ -189,6 +203,30 @@ func (r *Report) unknownInstances(sampled map[string]spans) (out []string) {
 		out = append(out, "the cluster may have further instances of "+wording.List(sortedSet(unlisted), maxNamed)+
 			"; ask all daemons with --members, or name a full repository under queue_manager in the daemon file")
 	}
+	return out
+}
+
+// queueNotes returns notes on unknown waits and on moves in doubt.
+func (r *Report) queueNotes() (out []string) {
+	var noMonQ, earlier, inDoubt []string
+	for i := range r.Queues {
+		q := &r.Queues[i]
+		if q.lacksMonQ() && q.Advice != Leave {
+			noMonQ = append(noMonQ, q.Name)
+		}
+		if q.InDoubt > 0 {
+			inDoubt = append(inDoubt, fmt.Sprintf("%d of %s", q.InDoubt, q.Name))
+		}
+		earlier = append(earlier, q.where(func(in *Instance) bool { return in.earlierRelease })...)
+	}
+	add := func(format string, names []string) {
+		if len(names) > 0 {
+			out = append(out, fmt.Sprintf(format, wording.List(sortedSet(names), maxNamed)))
+		}
+	}
+	add("MONQ is off for %s, so the report cannot tell a polling reader from none, and sees no waits; -o mqsc prints the commands", noMonQ)
+	add("%s: an earlier release reports neither waits nor MONQ, and without MONQ a polling reader looks like none; upgrade the daemon", earlier)
+	add("MOVED leaves out messages whose move is in doubt: %s; each is on exactly one queue, and actions --message shows its target", inDoubt)
 	return out
 }
 

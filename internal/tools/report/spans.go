@@ -16,7 +16,7 @@ type Span struct {
 
 func (s Span) length() int64 { return s.To - s.From }
 
-// spans is a set of moments: sorted spans that neither overlap nor touch. Its depths are 0.
+// spans is a set of moments: sorted spans that neither overlap nor touch. Its depths are 0 until withDepths sets them.
 type spans []Span
 
 // union joins lists whose spans may overlap and have any order, as they do after a clock was set back.
@@ -30,6 +30,27 @@ func union(lists ...[]Span) spans {
 		case last >= 0 && s.From <= out[last].To:
 			out[last].To = max(out[last].To, s.To)
 		default:
+			out = append(out, Span{From: s.From, To: s.To})
+		}
+	}
+	return out
+}
+
+// join is union for two sets. It makes no copy if a is empty, because most instances share the sampled time of their daemon.
+func join(a, b spans) spans {
+	if len(a) == 0 {
+		return b
+	}
+	return union(a, b)
+}
+
+// bridged joins neighbours unless breaks has a moment between them. A hole in the samples then does not
+// make two outages out of one.
+func (a spans) bridged(breaks spans) (out spans) {
+	for _, s := range a {
+		if last := len(out) - 1; last >= 0 && len(breaks.overlapping(Span{From: out[last].To, To: s.From})) == 0 {
+			out[last].To = s.To
+		} else {
 			out = append(out, Span{From: s.From, To: s.To})
 		}
 	}
@@ -69,6 +90,27 @@ func (a spans) without(b spans) (out spans) {
 		}
 	}
 	return out
+}
+
+// withDepths gives each span the greatest depth of the pieces that overlap it. It changes a.
+func (a spans) withDepths(pieces []Span) spans {
+	for _, piece := range pieces {
+		within := a.overlapping(piece)
+		for i := range within {
+			within[i].Depth = max(within[i].Depth, piece.Depth)
+		}
+	}
+	return a
+}
+
+// longest returns the longest span, or an empty one.
+func (a spans) longest() (longest Span) {
+	for _, s := range a {
+		if s.length() > longest.length() {
+			longest = s
+		}
+	}
+	return longest
 }
 
 func (a spans) length() (sum int64) {

@@ -1,33 +1,44 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/trail"
 	"github.com/situationd/situationd/situations"
 )
 
 // maxEvents limits the lowerings and runs of a part.
 const maxEvents = 200_000
 
-// tally collects the lowerings and the moved messages of a period from the journal, by queue.
+// tally collects the lowerings and the moved messages of a period from the journal and the file of moved
+// messages, by queue.
 type tally struct {
 	period         Span
 	lowered, would map[string][]int64
-	moved          map[string]int
-	runs           map[string]int // the messages counted so far, by attempt
+	moved, inDoubt map[string]int
+	attempts       map[string]int          // the journal's messages that are counted so far
+	runs           map[trail.Run]*runCount // those with messages in the journal; without Situation
 	events         int
 	// sought are the queues whose last lowering or restoring before the period is not found yet. before has
 	// those for which it is a lowering.
 	sought, before map[string]bool
 }
 
+// runCount has the messages that one run moved in the period, according to both files.
+type runCount struct {
+	journal, file int
+	recorded      bool // the file of moved messages knows the run
+}
+
 func newTally(p Period) *tally {
 	return &tally{
-		period: p.span(), lowered: map[string][]int64{}, would: map[string][]int64{}, moved: map[string]int{}, runs: map[string]int{},
-		before: map[string]bool{},
+		period: p.span(), lowered: map[string][]int64{}, would: map[string][]int64{}, moved: map[string]int{}, inDoubt: map[string]int{},
+		attempts: map[string]int{}, runs: map[trail.Run]*runCount{}, before: map[string]bool{},
 	}
 }
 
@@ -48,8 +59,10 @@ func (t *tally) add(e *journal.Entry) {
 	case e.Moved > 0 && e.Result != journal.Would:
 		// A later line repeats the count of its attempt, with the messages that have arrived since.
 		attempt := e.Queue + " " + journal.AttemptKey(e.ID, e.Attempt)
-		t.moved[e.Queue] += max(e.Moved-t.runs[attempt], 0)
-		t.runs[attempt] = max(e.Moved, t.runs[attempt])
+		run := trail.Run{ID: e.ID, Queue: e.Queue}
+		t.runs[run] = cmp.Or(t.runs[run], &runCount{})
+		t.runs[run].journal += max(e.Moved-t.attempts[attempt], 0)
+		t.attempts[attempt] = max(e.Moved, t.attempts[attempt])
 	case e.Result == journal.Done && lowers(e):
 		t.lowered[e.Queue] = append(t.lowered[e.Queue], at)
 	case e.Result == journal.Would && lowers(e):
@@ -58,6 +71,34 @@ func (t *tally) add(e *journal.Entry) {
 		return
 	}
 	t.events++
+}
+
+// addUnit takes a unit of work from the file of moved messages. Call it after the last line of the journal.
+func (t *tally) addUnit(u *trail.UnitCount) {
+	run := t.runs[trail.Run{ID: u.ID, Queue: u.Queue}]
+	if run != nil {
+		run.recorded = true
+	}
+	if at := u.Time.UnixMilli(); at < t.period.From || at > t.period.To {
+		return
+	}
+	if t.inDoubt[u.Queue] += u.InDoubt; run != nil {
+		run.file += u.Moved
+	} else {
+		t.moved[u.Queue] += u.Moved
+	}
+}
+
+// settleRuns decides between the two counts of each run. The file of moved messages wins, because a run that a crash
+// ended has no count in the journal. The journal has the moves that the file lacks, which all precede completeSince.
+func (t *tally) settleRuns(completeSince time.Time) {
+	for key, run := range t.runs {
+		if run.recorded && completeSince.UnixMilli() <= t.period.From {
+			t.moved[key.Queue] += run.file
+		} else {
+			t.moved[key.Queue] += max(run.file, run.journal)
+		}
+	}
 }
 
 // lowers reports whether a line is about lowering a queue's PUT, rank or priority.
@@ -84,7 +125,8 @@ func lowers(e *journal.Entry) bool {
 }
 
 func (t *tally) fill(q *PartQueue) {
-	q.Lowered, q.Would, q.Moved = t.lowered[q.Name], t.would[q.Name], t.moved[q.Name]
+	q.Lowered, q.Would, q.Moved = t.lowered[q.Name], t.would[q.Name], max(t.moved[q.Name], 0)
+	q.InDoubt = t.inDoubt[q.Name]
 	q.LoweredBefore = t.before[q.Name]
 	slices.Sort(q.Lowered)
 	slices.Sort(q.Would)

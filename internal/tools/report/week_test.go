@@ -66,7 +66,7 @@ func only(qmgr string, down func(minute int) int) func(string, int) int {
 	}
 }
 
-// row returns the sample of a queue. Ten messages arrive for each minute without a reader.
+// row returns the sample of a queue. Ten messages arrive for each minute without a reader. MONQ is on.
 func (q *testQueue) row(name, qmgr string, minute int, peers bool) situations.Row {
 	depth := func(qmgr string) int {
 		if q.down == nil {
@@ -75,13 +75,13 @@ func (q *testQueue) row(name, qmgr string, minute int, peers bool) situations.Ro
 		return 10 * q.down(qmgr, minute)
 	}
 	env := situations.Attributes{QUEUE: name, CURDEPTH: depth(qmgr), CLWLPRTY: 5, DEFBIND: "NOTFIXED", GET: "ENABLED", PUT: "ENABLED", TRIGGER: "NO"}
-	if env.CURDEPTH == 0 {
+	if env.MSGAGE = 6 * env.CURDEPTH; env.CURDEPTH == 0 {
 		env.IPPROCS = 1
 	}
 	if q.define != nil {
 		q.define(&env)
 	}
-	row := situations.Row{Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, Env: env, Missing: []string{"MSGAGE", "LGETAGE"}, InstancesKnown: true}
+	row := situations.Row{Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, Env: env, Missing: []string{"LGETAGE", "QTIME"}, InstancesKnown: true}
 	for other := range strings.FieldsSeq(q.qmgrs) {
 		in := situations.Instance{QMgr: other, Local: other == qmgr, ClwlPrty: env.CLWLPRTY, DefBind: env.DEFBIND}
 		if peers && !in.Local {
@@ -110,6 +110,7 @@ func (h *host) record(t *testing.T, p Period) *Sources {
 	t.Helper()
 	dir := t.TempDir()
 	s := &Sources{QMgr: h.qmgr, Samples: filepath.Join(dir, "samples"), Journal: filepath.Join(dir, "actions.jsonl"), Rules: rulesOf(t, surveyRules)}
+	s.Moves = filepath.Join(dir, "actions-messages.jsonl")
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(h.queues)), func(name string) bool { return !strings.Contains(h.queues[name].qmgrs, h.qmgr) })
 	synctest.Test(t, func(*testing.T) {
 		time.Sleep(time.Until(p.From))
@@ -262,12 +263,12 @@ func TestReport_Week(t *testing.T) {
 	one, two := partOf(t, qm1.record(t, p), p), partOf(t, qm2.record(t, p), p)
 	want := []string{
 		"2026-10-20 to 2026-10-27, 2 of 2 queue managers, samples for 98.1 % of the time",
-		"PAY.IN 2 survey 2 41m 440 would 2 1 - protect",
-		"ORDERS.IN 2 survey 9 60s 90 would 0 0 - prepare: CLWLPRTY is 0, DEFBIND is OPEN",
-		"FX.IN 2 FX.IN 1 6m 60 1 0 310 acts",
-		"EOD.BATCH 2 survey 6 5m 300 would 0 0 - leave: read 8 % of the time",
-		"SINGLE 1 survey 0 - 0 would 0 0 - leave: one instance",
-		"TRIGGERED 2 survey 0 - 0 would 0 0 - leave: triggered",
+		"PAY.IN 2 survey 2 41m 440 41m 42m 0 would 2 1 - protect",
+		"ORDERS.IN 2 survey 9 60s 90 60s 0s 0 would 0 0 - prepare: CLWLPRTY is 0, DEFBIND is OPEN",
+		"FX.IN 2 FX.IN 1 6m 60 6m 5m 0 1 0 310 acts",
+		"EOD.BATCH 2 survey 6 5m 300 22h 6d 7 would 0 0 - leave: read 8 % of the time",
+		"SINGLE 1 survey 0 - 0 30m 29m 1 would 0 0 - leave: one instance",
+		"TRIGGERED 2 survey 0 - 0 0s 0s 0 would 0 0 - leave: triggered",
 	}
 	expect(t, merge(one, two), want...)
 	expect(t, merge(two, one), want...)
@@ -283,10 +284,10 @@ func TestReport_OneDaemon(t *testing.T) {
 	t.Parallel()
 	p := hours(2)
 	with := host{qmgr: "QM1", queues: oneOutage("QM2", 30, 4), peers: true}
-	expect(t, merge(partOf(t, with.record(t, p), p)), wholeHeadline, "Q 2 survey 1 4m 40 would 0 0 - protect")
+	expect(t, merge(partOf(t, with.record(t, p), p)), wholeHeadline, "Q 2 survey 1 4m 40 - - 0 would 0 0 - protect")
 
 	without := host{qmgr: "QM1", queues: oneOutage("QM1", 30, 4)}
-	expect(t, merge(partOf(t, without.record(t, p), p)), wholeHeadline, "Q 2 survey - - - would 0 0 - protect",
+	expect(t, merge(partOf(t, without.record(t, p), p)), wholeHeadline, "Q 2 survey - - - 4m 3m - would 0 0 - protect",
 		"it is unknown whether the instances on QM2 were served, so gaps may be missing; run a daemon there, and ask all daemons with --members")
 }
 
@@ -297,9 +298,9 @@ func TestReport_BothHosts(t *testing.T) {
 	a := host{qmgr: "QM1", queues: queues, peers: true, clock: func(m int) (int, bool) { return m, m < hour }}
 	b := host{qmgr: "QM1", queues: queues, peers: true, clock: func(m int) (int, bool) { return m, m >= hour }}
 	first, second := partOf(t, a.record(t, p), p), partOf(t, b.record(t, p), p)
-	expect(t, merge(first, second), wholeHeadline, "Q 2 survey 1 10m 100 would 0 0 - protect")
+	expect(t, merge(first, second), wholeHeadline, "Q 2 survey 1 10m 100 10m 9m 0 would 0 0 - protect")
 	expect(t, merge(second), "2026-12-01 to 2026-12-01, 1 of 1 queue manager, samples for 50.0 % of the time",
-		"Q 2 survey 1 5m 100 would 0 0 - unknown: samples for 50 % of the time",
+		"Q 2 survey 1 5m 100 10m 5m 0 would 0 0 - unknown: samples for 50 % of the time",
 		"QM1: the samples begin later than the report; wait until the daemon has recorded more, or use --since 2026-12-01T01:00:00Z")
 }
 
@@ -309,7 +310,7 @@ func TestReport_ClockSetBack(t *testing.T) {
 	p := hours(3)
 	for _, from := range []int{70, 130} {
 		h := host{qmgr: "QM1", queues: oneOutage("QM1", from, 4), peers: true, clock: func(m int) (int, bool) { return m - hour*min(m/(2*hour), 1), true }}
-		expect(t, merge(partOf(t, h.record(t, p), p)), wholeHeadline, "Q 2 survey 1 4m 40 would 0 0 - protect")
+		expect(t, merge(partOf(t, h.record(t, p), p)), wholeHeadline, "Q 2 survey 1 4m 40 4m 3m 0 would 0 0 - protect")
 	}
 }
 
@@ -323,7 +324,7 @@ func TestReport_DamagedLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect(t, merge(partOf(t, s, p)), "2026-12-01 to 2026-12-01, 1 of 1 queue manager, samples for 75.0 % of the time",
-		"Q 2 survey 2 2m 660 would 0 0 - unknown: samples for 75 % of the time",
+		"Q 2 survey 2 2m 660 64m 3m 0 would 0 0 - unknown: samples for 75 % of the time",
 		"QM1: cannot read the sample log "+path+": not a sample log of situationd; its time counts as unknown")
 }
 

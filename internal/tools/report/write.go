@@ -14,12 +14,13 @@ import (
 const noValue = "-"
 
 // Cells are the texts of a queue's row, for people.
-type Cells struct{ Queue, Instances, Rule, Gaps, Longest, Stranded, Lowered, Short, Moved, Advice string }
+type Cells struct{ Queue, Instances, Rule, Gaps, Longest, Stranded, Wait, Late, Outages, Lowered, Short, Moved, Advice string }
 
 // Cells formats the row.
 func (q *Queue) Cells() Cells {
 	c := Cells{
 		Queue: q.Name, Instances: grouped(q.Instances), Rule: cmp.Or(q.Rule, noValue), Gaps: grouped(q.Gaps), Longest: noValue, Stranded: grouped(q.Stranded),
+		Wait: timeCell(q.LongestWait), Late: timeCell(q.Late), Outages: grouped(q.Outages),
 		Lowered: grouped(&q.Lowered), Short: grouped(&q.Short), Moved: grouped(q.Moved), Advice: q.AdviceText(),
 	}
 	if valueOf(q.Gaps) > 0 {
@@ -47,6 +48,17 @@ func grouped(n *int) string {
 	return text
 }
 
+// timeCell formats a time that may be unknown or zero.
+func timeCell(seconds *float64) string {
+	switch {
+	case seconds == nil:
+		return noValue
+	case *seconds == 0:
+		return "0s"
+	}
+	return roughDuration(*seconds)
+}
+
 // roughDuration uses the largest unit of which there are at least two.
 func roughDuration(seconds float64) string {
 	for _, unit := range []struct {
@@ -61,21 +73,28 @@ func roughDuration(seconds float64) string {
 }
 
 // WriteCSV writes one line for each queue, with the keys of the JSON as column names. Numbers have no
-// separators, and a null is empty.
+// separators, and a null is empty. New columns go last, because scripts read them by position.
 func (r *Report) WriteCSV(w io.Writer) error {
-	lines := [][]string{{"queue", "instances", "rule", "gaps", "longest_seconds", "stranded", "lowered", "would", "short", "moved", "advice", "reason", "clusters"}}
+	lines := [][]string{{
+		"queue", "instances", "rule", "gaps", "longest_seconds", "stranded", "lowered", "would", "short", "moved", "advice", "reason", "clusters",
+		"longest_wait_seconds", "late_seconds", "outages", "outage_seconds", "in_doubt",
+	}}
 	for i := range r.Queues {
 		q := &r.Queues[i]
-		longest := ""
-		if q.Longest != nil {
-			longest = strconv.FormatFloat(*q.Longest, 'f', -1, 64)
-		}
 		lines = append(lines, []string{
-			SpreadsheetText(q.Name), plain(q.Instances), SpreadsheetText(q.Rule), plain(q.Gaps), longest, plain(q.Stranded), plain(&q.Lowered), plain(&q.Would),
+			SpreadsheetText(q.Name), plain(q.Instances), SpreadsheetText(q.Rule), plain(q.Gaps), plainSeconds(q.Longest), plain(q.Stranded), plain(&q.Lowered), plain(&q.Would),
 			plain(&q.Short), plain(q.Moved), string(q.Advice), SpreadsheetText(q.Reason), SpreadsheetText(strings.Join(q.Clusters, " ")),
+			plainSeconds(q.LongestWait), plainSeconds(q.Late), plain(q.Outages), plainSeconds(q.OutageTime), plain(&q.InDoubt),
 		})
 	}
 	return csv.NewWriter(w).WriteAll(lines)
+}
+
+func plainSeconds(s *float64) string {
+	if s == nil {
+		return ""
+	}
+	return strconv.FormatFloat(*s, 'f', -1, 64)
 }
 
 func plain(n *int) string {

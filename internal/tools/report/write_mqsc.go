@@ -36,15 +36,18 @@ func (s *script) endComment(line string) {
 	s.WriteString(strings.ReplaceAll(line, ";", ",") + "\n") // a semicolon ends a command
 }
 
-// WriteMQSC writes the commands that give queues a priority that can be lowered, grouped by queue.
+// WriteMQSC writes the commands that give queues a priority that can be lowered and MONQ, grouped by queue.
 func (r *Report) WriteMQSC(w io.Writer) error {
 	var s script
 	r.writePreface(s.comment)
 	s.comment("Nothing was run. Run the command of a queue on all its queue managers at the same time: " +
 		"until all instances have the priority, the messages go to those that have it.")
+	if slices.ContainsFunc(r.Queues, func(q Queue) bool { return q.lacksMonQ() && q.needsCommands() }) {
+		s.comment("MONQ(NONE) on a queue manager overrules its queues. Run ALTER QMGR MONQ(MEDIUM) there too.")
+	}
 	preface := s.Len()
 	for _, q := range slices.SortedStableFunc(slices.Values(r.Queues), func(a, b Queue) int { return strings.Compare(a.Name, b.Name) }) {
-		if q.Advice != Leave && !q.triggered() && (len(q.Details) > 1 || !q.complete) {
+		if q.needsCommands() {
 			s.queue(&q)
 		}
 	}
@@ -53,6 +56,11 @@ func (r *Report) WriteMQSC(w io.Writer) error {
 	}
 	_, err := io.WriteString(w, s.String())
 	return err
+}
+
+// needsCommands reports whether a rule could help the queue, so that its definition matters.
+func (q *Queue) needsCommands() bool {
+	return q.Advice != Leave && !q.triggered() && (len(q.Details) > 1 || !q.complete)
 }
 
 // queue writes the group of one queue, if it needs a command or a comment.
@@ -86,7 +94,7 @@ func (s *script) queue(q *Queue) {
 		remarks = append(remarks, "DEFBIND is not NOTFIXED on "+strings.Join(bound, ", ")+": a program that has the queue open goes on sending to a lowered instance. "+
 			"With NOTFIXED its messages may go to several instances, in any order, so the application's owner decides.")
 	}
-	if !propose && len(remarks) == 0 {
+	if !propose && len(remarks) == 0 && !q.lacksMonQ() {
 		return
 	}
 	s.WriteString("\n")
@@ -96,6 +104,23 @@ func (s *script) queue(q *Queue) {
 	}
 	if propose {
 		s.alter(q, sortedSet(kinds))
+	}
+	s.monitor(q)
+}
+
+// monitor writes the commands that turn MONQ on. The bases of an alias may have different names.
+func (s *script) monitor(q *Queue) {
+	var bases []string
+	for _, in := range q.Details {
+		if mqName.MatchString(in.NoMonQ) {
+			bases = append(bases, in.NoMonQ)
+		}
+	}
+	for _, base := range sortedSet(bases) {
+		if qmgrs := q.where(func(in *Instance) bool { return in.NoMonQ == base }); len(qmgrs) < len(q.Details) {
+			s.comment("Only on " + strings.Join(qmgrs, ", ") + ":")
+		}
+		fmt.Fprintf(s, "ALTER QLOCAL('%s') MONQ(MEDIUM)\n", base)
 	}
 }
 

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -15,17 +16,23 @@ import (
 // mqName matches the names of IBM MQ. Other texts could be patterns or commands, so they are never written as names.
 var mqName = regexp.MustCompile(`^[A-Za-z0-9./_%]{1,48}$`)
 
-// namesPerRule is the longest list that a rule file accepts.
-const namesPerRule = 1000
+const (
+	// maxOwnRules keeps the file within the limits of rule files, with room for the site's other rules.
+	maxOwnRules = 3000
+	// namesPerRule is the longest list that a rule file accepts.
+	namesPerRule = 1000
+)
 
-// WriteRules writes a rule file that observes the queues to protect, with one rule for each set of clusters.
+// WriteRules writes a rule file that observes the queues to protect. Each rule has the name of its queue, so the names of
+// its alert and its records do not depend on the other queues.
 func (r *Report) WriteRules(w io.Writer) error {
 	var b strings.Builder
 	comment := func(text string) { b.WriteString(strings.TrimSpace(ruletext.Comment(printable(text))) + "\n") }
 	r.writePreface(comment)
 	comment("These rules only observe. Remove observe: true when each \"would\" in `situationd actions` is right.")
 	comment("They move no messages: MQ cannot tell whether their order matters, so the application's owner decides.")
-	byClusters, unprepared := map[string][]string{}, []string(nil)
+	var protected []*Queue
+	var unprepared []string
 	for i := range r.Queues {
 		switch q := &r.Queues[i]; {
 		case q.Advice == Prepare:
@@ -34,34 +41,54 @@ func (r *Report) WriteRules(w io.Writer) error {
 		case !isLiteral(q.Name) || slices.ContainsFunc(q.Clusters, func(c string) bool { return !mqName.MatchString(c) }):
 			comment(fmt.Sprintf("The queue %q is left out, because a rule cannot name it or its cluster.", q.Name))
 		default:
-			clusters := ruletext.Names(q.Clusters)
-			byClusters[clusters] = append(byClusters[clusters], q.Name)
+			protected = append(protected, q)
 		}
 	}
 	if len(unprepared) > 0 {
 		comment("Left out until prepared: " + wording.List(unprepared, maxNamed) + ".")
 	}
-	if len(byClusters) == 0 {
+	if len(protected) == 0 {
 		comment("No queue has the advice protect.")
 		b.WriteString("version: 2\nsituations: []\n")
 	} else {
 		b.WriteString("version: 2\nsituations:\n")
 	}
-	count := 0
-	for _, clusters := range slices.Sorted(maps.Keys(byClusters)) {
-		for names := range slices.Chunk(sortedSet(byClusters[clusters]), namesPerRule) {
-			name := "protect"
-			if count++; count > 1 {
-				name += fmt.Sprint("-", count)
-			}
-			fmt.Fprintf(&b, "  - availability:\n      name: %s\n      cluster: %s\n      by: priority\n      observe: true\n      queue:\n", name, clusters)
-			for _, queue := range names {
-				b.WriteString("        - " + ruletext.Item(queue) + "\n")
+	writeRulesOf(&b, protected)
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+// writeRulesOf writes one rule for each name, in the order of the report. The queues beyond maxOwnRules share rules.
+func writeRulesOf(b *strings.Builder, queues []*Queue) {
+	var names []string
+	clusters, reasons := map[string][]string{}, map[string]string{}
+	for _, q := range queues {
+		if clusters[q.Name] == nil { // unrelated clusters may have queues of one name
+			names = append(names, q.Name)
+		}
+		clusters[q.Name], reasons[q.Name] = append([]string{}, sortedSet(clusters[q.Name], q.Clusters)...), cmp.Or(reasons[q.Name], q.Reason)
+	}
+	const rule = "  - availability:\n      name: %s\n      cluster: %s\n      by: priority\n      observe: true\n      queue:"
+	shared := map[string][]string{}
+	for i, name := range names {
+		where := ruletext.Names(clusters[name])
+		if i >= maxOwnRules {
+			shared[where] = append(shared[where], name)
+			continue
+		}
+		if reasons[name] != "" {
+			b.WriteString("  " + ruletext.Comment(name+": "+reasons[name]+".") + "\n")
+		}
+		fmt.Fprintf(b, rule+" %[1]s\n", ruletext.Item(name), where)
+	}
+	for _, where := range slices.Sorted(maps.Keys(shared)) {
+		for list := range slices.Chunk(shared[where], namesPerRule) {
+			fmt.Fprintf(b, rule+"\n", ruletext.Item(list[0]+"-and-others"), where)
+			for _, name := range list {
+				b.WriteString("        - " + ruletext.Item(name) + "\n")
 			}
 		}
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
 }
 
 // isLiteral reports whether a name in a rule selects only the queue of that name. The word all selects every queue.

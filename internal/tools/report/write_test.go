@@ -18,7 +18,7 @@ func servedPart(here, there Definition, names ...string) *Part {
 	p := &Part{QMgr: "QM1", Period: hours(1), Sampled: []Span{hours(1).span()}}
 	for _, name := range names {
 		p.Queues = append(p.Queues, PartQueue{
-			Name: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
+			Name: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true, Waits: &PartWaits{},
 			Instances: []PartInstance{{QMgr: "QM1", Definition: here}, {QMgr: "QM2", Definition: there}},
 		})
 	}
@@ -42,7 +42,7 @@ var (
 func TestWriteRules(t *testing.T) {
 	t.Parallel()
 	names := slices.Clone(oddNames)
-	for i := range 2 * namesPerRule {
+	for i := range maxOwnRules + namesPerRule {
 		names = append(names, fmt.Sprint("Q.", i))
 	}
 	ready := Definition{Priority: 5}
@@ -57,6 +57,11 @@ func TestWriteRules(t *testing.T) {
 		rule := index.of(&situations.Row{Queue: name, Clusters: []string{"C1"}})
 		if (rule == nil) != (name == "OTHER") || rule != nil && (!rule.Observe || len(rule.Actions) != 1) {
 			t.Fatalf("%s has the rule %+v", name, rule)
+		}
+	}
+	for _, name := range oddNames[:4] {
+		if rule, _ := index.describe(&situations.Row{Queue: name, Clusters: []string{"C1"}}); rule != name {
+			t.Errorf("%s has the rule %s", name, rule)
 		}
 	}
 	rulesOf(t, written(t, merge(servedPart(ready, ready)).WriteRules))
@@ -122,15 +127,40 @@ func TestWriteMQSC_OnlyIfAllInstancesHave0(t *testing.T) {
 	}
 }
 
+// Queues of one name in unrelated clusters share a rule, because names of rules are unique.
+func TestWriteRules_OneNameInTwoClusters(t *testing.T) {
+	t.Parallel()
+	ready := Definition{Priority: 5}
+	production, test := servedPart(ready, ready, "Q"), servedPart(ready, ready, "Q")
+	test.QMgr, test.Queues[0].Clusters = "T1", []string{"TEST"}
+	test.Queues[0].Instances[0].QMgr, test.Queues[0].Instances[1].QMgr = "T1", "T2"
+	text := written(t, merge(production, test).WriteRules)
+	if rulesOf(t, text); !strings.Contains(text, "name: Q\n      cluster: [C1, TEST]\n") {
+		t.Error(text)
+	}
+}
+
+// MONQ belongs to the base of an alias.
+func TestWriteMQSC_MonQ(t *testing.T) {
+	t.Parallel()
+	r := merge(servedPart(Definition{Priority: 5, NoMonQ: "BASE"}, Definition{Priority: 5, NoMonQ: invalidNames[5]}, "ALIAS"))
+	if got := commandsOf(t, r); !slices.Equal(got, []string{"ALTER QLOCAL('BASE') MONQ(MEDIUM)"}) || !strings.Contains(written(t, r.WriteMQSC), "* Only on QM1:\n") {
+		t.Error(written(t, r.WriteMQSC))
+	}
+	if len(r.Notes) != 1 || !strings.Contains(r.Notes[0], "MONQ is off for ALIAS, so the report cannot tell a polling reader from none") {
+		t.Errorf("notes: %q", r.Notes)
+	}
+}
+
 func TestWriteCSV(t *testing.T) {
 	t.Parallel()
 	ready := Definition{Priority: 5}
 	part := servedPart(ready, ready, "007", `=A1,"x"`, "E")
 	part.Queues[2].Rule = "@rule"
-	want := "queue,instances,rule,gaps,longest_seconds,stranded,lowered,would,short,moved,advice,reason,clusters\n" +
-		"'007,2,,0,0,0,0,0,0,,protect,,C1\n" +
-		`"'=A1,""x""",2,,0,0,0,0,0,0,,protect,,C1` + "\n" +
-		"E,2,'@rule,0,0,0,0,0,0,,protect,,C1\n"
+	want := "queue,instances,rule,gaps,longest_seconds,stranded,lowered,would,short,moved,advice,reason,clusters,longest_wait_seconds,late_seconds,outages,outage_seconds,in_doubt\n" +
+		"'007,2,,0,0,0,0,0,0,,protect,,C1,0,0,0,0,0\n" +
+		`"'=A1,""x""",2,,0,0,0,0,0,0,,protect,,C1,0,0,0,0,0` + "\n" +
+		"E,2,'@rule,0,0,0,0,0,0,,protect,,C1,0,0,0,0,0\n"
 	if diff := cmp.Diff(want, written(t, merge(part).WriteCSV)); diff != "" {
 		t.Error(diff)
 	}
@@ -143,7 +173,7 @@ func TestMerger_SeparateClusters(t *testing.T) {
 	production, test := servedPart(ready, ready, "Q"), servedPart(ready, ready, "Q")
 	test.QMgr, test.Queues[0].Clusters = "T1", []string{"TEST"}
 	test.Queues[0].Instances = []PartInstance{{QMgr: "T1", Unserved: test.Sampled}}
-	want := []string{"Q 2 - 0 - 0 - - - protect", "Q 1 - 0 - 0 - - - leave: one instance"}
+	want := []string{"Q 2 - 0 - 0 0s 0s 0 - - - protect", "Q 1 - 0 - 0 0s 0s 1 - - - leave: one instance"}
 	if diff := cmp.Diff(want, rowsOf(merge(production, test))); diff != "" {
 		t.Error(diff)
 	}

@@ -1,0 +1,80 @@
+package report
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// pause returns the time without a reader between two hours of the period.
+func pause(from, to float64, depth int) Span {
+	start := hours(1).span().From
+	return Span{From: start + int64(from*3600e3), To: start + int64(to*3600e3), Depth: depth}
+}
+
+// pausedPart returns the part of a queue manager whose instance of Q was unserved in the given spans.
+func pausedPart(qmgr string, p Period, unserved []Span) *Part {
+	return &Part{QMgr: qmgr, Period: p, Sampled: []Span{p.span()}, Queues: []PartQueue{{
+		Name: "Q", Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true, Waits: &PartWaits{},
+		Instances: []PartInstance{{QMgr: qmgr, Definition: Definition{Priority: 5}, Unserved: unserved}},
+	}}}
+}
+
+func TestAdvice_LeavesOnlyPausesThatRecur(t *testing.T) {
+	t.Parallel()
+	nights := func(depth int) (out []Span) {
+		for day := range 7 {
+			out = append(out, pause(float64(24*day+10), float64(24*day+20), depth))
+		}
+		return out
+	}
+	office := append(nights(50)[:4], pause(106, 164, 300))
+	for name, c := range map[string]struct {
+		hours    int
+		qm1, qm2 []Span
+		want     Advice
+	}{
+		"one long outage":             {168, nil, []Span{pause(100, 136, 400)}, Protect},
+		"the same without messages":   {168, nil, []Span{pause(100, 136, 0)}, Protect},
+		"the same with two restarts":  {168, nil, []Span{pause(100, 112, 0), pause(112.1, 124, 0), pause(124.1, 136, 0)}, Protect},
+		"an outage of the whole time": {168, nil, []Span{pause(0, 168, 400)}, Protect},
+		"one total outage":            {168, []Span{pause(100, 136, 400)}, []Span{pause(100, 136, 400)}, Protect},
+		"two outages":                 {168, nil, []Span{pause(3, 20, 9), pause(130, 150, 9)}, Protect},
+		"three outages at any time":   {168, nil, []Span{pause(3, 13, 9), pause(56, 65, 9), pause(134, 142, 9)}, Protect},
+		"an outage and deployments":   {168, nil, []Span{pause(3, 3.1, 0), pause(27, 27.1, 0), pause(51, 51.1, 0), pause(100, 136, 0)}, Protect},
+		"nights and an outage":        {168, nights(50), append(nights(50), pause(50, 53, 400)), Protect},
+		"nights":                      {168, nights(50), nights(50), Leave},
+		"nights on one instance":      {168, nil, nights(50), Leave},
+		"nights and a weekend":        {168, office, office, Leave},
+		"two nights":                  {48, nil, nights(50)[:2], Leave},
+		"every other hour":            {6, nil, []Span{pause(0, 1, 5), pause(2, 3, 5), pause(4, 5, 5)}, Leave},
+		"never used":                  {168, nil, []Span{pause(0, 168, 0)}, Leave},
+	} {
+		p := hours(c.hours)
+		if q := merge(pausedPart("QM1", p, c.qm1), pausedPart("QM2", p, c.qm2)).Queues[0]; q.Advice != c.want {
+			t.Errorf("%s: %s, want %s", name, q.AdviceText(), c.want)
+		}
+	}
+}
+
+// Restarts of the daemons do not turn one outage into several that recur.
+func TestReport_OutageWithHolesInTheSamples(t *testing.T) {
+	t.Parallel()
+	p, pieces := hours(10), []Span{pause(1, 3, 7), pause(3.1, 5, 7), pause(5.1, 7, 7)}
+	one, two := pausedPart("QM1", p, pieces), pausedPart("QM2", p, pieces)
+	one.Sampled = slices.Concat(pieces, []Span{pause(0, 1, 0), pause(7, 10, 0)})
+	two.Sampled = one.Sampled
+	if q := merge(one, two).Queues[0]; q.Advice != Protect || *q.Outages != 1 || *q.OutageTime != 5.8*3600 {
+		t.Errorf("%+v, %v s", q.Cells(), *q.OutageTime)
+	}
+}
+
+// A peer's report does not show a polling reader unless a rule acts there.
+func TestAdvice_PausesFromAPeer(t *testing.T) {
+	t.Parallel()
+	part := pausedPart("QM1", hours(1), nil)
+	part.Queues[0].Instances = append(part.Queues[0].Instances, PartInstance{QMgr: "QM2", Unserved: part.Sampled})
+	if q := merge(part).Queues[0]; q.Advice != Unknown || !strings.HasSuffix(q.Reason, "use --members") {
+		t.Error(q.AdviceText())
+	}
+}
