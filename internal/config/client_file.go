@@ -53,6 +53,11 @@ func LoadClient(name string) (*Client, []yamlfile.Problem, error) {
 	return c, problems, nil
 }
 
+// IsClientKey reports whether a client file can have a key at its top.
+func IsClientKey(name string) bool {
+	return slices.ContainsFunc(clientKind().Keys, func(k yamlfile.Key) bool { return k.Place == placeClientFile && k.Name == name })
+}
+
 func clientKind() *yamlfile.Kind {
 	keys := append(slices.Clone(kind.Keys), yamlfile.Key{Place: placeClientFile, Name: "scheme"})
 	for _, k := range kind.Keys {
@@ -61,5 +66,5 @@ func clientKind() *yamlfile.Kind {
 			keys = append(keys, k)
 		}
 	}
-	return &yamlfile.Kind{Begin: "write basic_auth: {username: NAME, password_file: FILE}", Keys: keys}
+	return &yamlfile.Kind{Begin: "write basic_auth: {username: NAME, password_file: FILE}", Keys: keys, HasSecrets: true}
 }

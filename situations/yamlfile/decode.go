@@ -20,10 +20,19 @@ func (d *Document) readYAML(data []byte) bool {
 		d.Fail(Place{1, 1, 1}, "too-long", "", "the file has %d bytes; the maximum is %d", len(data), maxFileBytes)
 		return false
 	}
+	if d.kind.OfPrometheus {
+		if d.Root = parseJSON(d.text()); d.Root != nil {
+			d.isJSON = true
+			return d.checkNodes(d.Root, 0)
+		}
+	}
 	if !d.checkEncoding() {
 		return false
 	}
 	scan := scanYAML(d)
+	if d.kind.OfPrometheus && !scan.tooDeep { // the parser decides, as in Prometheus
+		scan.definite, scan.possible = nil, append(scan.definite, scan.possible...)
+	}
 	for _, f := range scan.definite {
 		d.Fail(f.at, f.code, f.help, "%s", f.message)
 	}
@@ -39,6 +48,9 @@ func (d *Document) readYAML(data []byte) bool {
 			d.reportParserError(err)
 		}
 		return false
+	}
+	if root == nil && d.kind.MayBeEmpty {
+		root = &yaml.Node{Kind: yaml.MappingNode, Line: 1, Column: 1}
 	}
 	if root == nil {
 		d.Fail(Place{1, 1, 1}, "missing", d.kind.Begin, "the file is empty")
@@ -145,7 +157,7 @@ func (d *Document) checkNodes(n *yaml.Node, depth int) bool {
 		d.Fail(d.At(n), "too-deep", "", "this is nested too deeply")
 		return false
 	}
-	if n.Style&yaml.TaggedStyle != 0 {
+	if n.Style&yaml.TaggedStyle != 0 && !d.kind.OfPrometheus {
 		d.Fail(d.At(n), "yaml", "", "a tag (!) has no meaning here")
 		return false
 	}
@@ -199,6 +211,9 @@ func Follow(n *yaml.Node) *yaml.Node {
 // Mapping reads the keys of a map and reports unknown ones. It returns nil if the node is not
 // a map.
 func (d *Document) Mapping(n *yaml.Node, section, help string) Entries {
+	if d.kind.OfPrometheus {
+		return d.prometheusMapping(n, section, help)
+	}
 	n = Follow(n)
 	if n.Kind != yaml.MappingNode {
 		d.Fail(d.At(n), "type", help, "%s is a map of keys and values; this is %s", section, d.KindOf(n))

@@ -1,7 +1,7 @@
-// Package yamlfile reads the project's YAML files: rules, rule tests and the daemon file. It is
+// Package yamlfile reads the project's YAML files: rules, rule tests, the daemon file and others. It is
 // strict, because a misread file would switch a rule off or act on the wrong queue. Unknown keys
 // and values of the wrong type are errors, and so is any text that YAML would misread. Each problem
-// has its line and column, and the fix if one is known.
+// has its line and column, and the fix if one is known. No problem repeats a line that may hold a secret.
 //
 // A scanner looks for common mistakes first, since the errors of the YAML parser
 // name a line at best. Then gopkg.in/yaml.v3 parses the text into nodes, and the

@@ -45,6 +45,13 @@ type Kind struct {
 	// Begin shows how such a file begins, as the fix for an empty file.
 	Begin string
 	Keys  []Key
+	// OfPrometheus marks a format that Prometheus defines. Such a file may use what Prometheus accepts: all
+	// of JSON, tags, merged maps, and an empty value for a map.
+	OfPrometheus bool
+	// HasSecrets marks a file of logins. Every value of an unknown key in it counts as a secret.
+	HasSecrets bool
+	// MayBeEmpty reads a file without content as a map without keys.
+	MayBeEmpty bool
 }
 
 // Place is a range of characters on one line. Line and Column count from 1.
@@ -63,6 +70,7 @@ type Document struct {
 	kind          *Kind
 	lines         []string
 	isWindows1252 bool // the text appears to be Windows-1252
+	isJSON        bool // the JSON parser has read the text
 	problems      []Problem
 
 	errors, warnings int // found so far, stored or not
@@ -207,6 +215,7 @@ func (d *Document) Problems() []Problem {
 		}
 		d.problems = append(d.problems[:maxProblems:maxProblems], last)
 	}
+	d.hideSecrets(d.problems)
 	return d.problems
 }
 

@@ -29,7 +29,7 @@ type Problem struct {
 	Severity Severity `json:"severity"`
 	Message  string   `json:"message"`
 	Help     []string `json:"help"`
-	// Source is the line the problem is on, for the text form.
+	// Source is the line the problem is on, for the text form. It is empty if the line may hold a secret.
 	Source string `json:"-"`
 }
 
@@ -70,8 +70,8 @@ func FormatText(ps []Problem) []byte {
 func (p *Problem) writeText(b *strings.Builder) {
 	b.WriteString(p.String())
 	b.WriteByte('\n')
-	if p.Source != "" {
-		line, column := excerpt([]rune(strings.TrimRight(redact.Line(p.Source), "\r\n")), p.Column)
+	line, column := excerpt([]rune(strings.TrimRight(redact.Line(p.Source), "\r\n")), p.Column)
+	if p.Source != "" && !mayHoldSecret(string(line)) { // a problem from Here has not passed hideSecrets
 		fmt.Fprintf(b, "%5d | %s\n", p.Line, printable(line))
 		fmt.Fprintf(b, "      | %s%s\n", indentLike(line, column-1), strings.Repeat("^", caretCount(line, column, p.Length)))
 	}
