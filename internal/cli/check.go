@@ -12,10 +12,11 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/daemon"
+	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/internal/rulecheck"
 	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -29,11 +30,14 @@ const (
 	daemonFile
 	clusterFile
 	membersFile
+	webFile
+	clientFile
 )
 
 // kindOf recognizes the kind of a file by its top-level keys, so that check reads it as run and test would.
-func kindOf(text []byte) fileKind {
-	for _, key := range yamlfile.TopKeys(text) {
+func kindOf(name string, text []byte) fileKind {
+	keys := yamlfile.TopKeys(text)
+	for _, key := range keys {
 		switch key {
 		case "queue_manager":
 			return daemonFile
@@ -45,10 +49,7 @@ func kindOf(text []byte) fileKind {
 			return clusterFile
 		}
 	}
-	if isMembersFile(text) {
-		return membersFile
-	}
-	return ruleFile
+	return siteKindOf(name, text, keys)
 }
 
 func newCheckCommand(env *cmdutil.Env) *cobra.Command {
@@ -58,9 +59,9 @@ func newCheckCommand(env *cmdutil.Env) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "check [--print] [--config FILE] [-o text|json|jsonl|github] FILE...",
-		Short: "Check rule files, rule-test files, daemon files, members files and cluster files",
+		Short: "Check rule, rule-test, daemon, members, web, client and cluster files",
 		Long: "check reports errors, which a daemon refuses, and warnings about rules that probably do not work as\n" +
-			"intended. A daemon file is checked together with all its rule files, as the daemon reads them. A rule\n" +
+			"intended. A daemon file is checked together with the files it names, as the daemon reads them. A rule\n" +
 			"file is checked alone. The exit code is 1 if there is an error, and 2 if a file cannot be read.\n\n" + standardsHelp,
 		Example: "  situationd check /etc/situationd/situationd.yaml\n  situationd check --print --config situationd.yaml rules.yaml",
 		Args:    cmdutil.AtLeast(1),
@@ -76,7 +77,7 @@ func newCheckCommand(env *cmdutil.Env) *cobra.Command {
 			var problems []situations.Problem
 			findings, read, usesStandards := env.Stdout, 0, false
 			for _, name := range args {
-				file, err := checkFile(name, std.Standards)
+				file, err := checkFile(env, name, std.Standards)
 				if err != nil {
 					return cmdutil.Usagef("check: %w", err)
 				}
@@ -154,18 +155,22 @@ type checked struct {
 }
 
 // checkFile checks one file according to its kind. It returns an error only if the file cannot be read.
-func checkFile(name string, std situations.Standards) (checked, error) {
+func checkFile(env *cmdutil.Env, name string, std situations.Standards) (checked, error) {
 	text, err := readFile(name)
 	if err != nil {
 		return checked{}, err
 	}
-	switch kindOf(text) {
+	switch kindOf(name, text) {
 	case daemonFile:
-		return checkDaemonFile(name)
+		return checkDaemonFile(env, name)
 	case clusterFile:
 		return checkClusterFile(name, text), nil
 	case membersFile:
 		return checkMembersFile(name, text), nil
+	case webFile:
+		return checkWebFile(name), nil
+	case clientFile:
+		return checkClientFile(name)
 	case testFile:
 		_, problems, err := runRuleTests(name, text, std) // only the command test reports whether the tests pass
 		return checked{problems: problems, effective: []byte(redact.Text(string(text))), files: 1}, err
@@ -196,8 +201,8 @@ func readFile(name string) ([]byte, error) {
 	return os.ReadFile(name)
 }
 
-// checkDaemonFile checks a daemon file and the rule files that it names.
-func checkDaemonFile(name string) (checked, error) {
+// checkDaemonFile checks a daemon file and the files that it names.
+func checkDaemonFile(env *cmdutil.Env, name string) (checked, error) {
 	out := checked{files: 1}
 	cfg, problems, err := config.Load(name)
 	out.problems = problems
@@ -213,10 +218,12 @@ func checkDaemonFile(name string) (checked, error) {
 	if err != nil {
 		return out, err
 	}
-	out.problems = slices.Concat(problems, daemon.CheckWeb(cfg), rulecheck.Daemon(cfg, rules), found)
-	if err := out.addMembersFiles(cfg); err != nil {
-		return out, err
+	out.problems = slices.Concat(problems, rulecheck.Daemon(cfg, rules), found)
+	dir := "" // check also runs on hosts without a data folder
+	if data, err := mqengine.DataDir(cfg.Data, env.Getenv, env.UID); err == nil {
+		dir, _ = datadir.DaemonDir(data, cfg.QueueManager.Name) // package config has checked the name
 	}
+	out.addSiteFiles(cfg, dir)
 	var effective bytes.Buffer
 	err = cfg.Print(&effective)
 	out.effective = []byte(redact.Text(effective.String()))

@@ -50,7 +50,7 @@ func (f *daemonFlags) registerMembers(cmd *cobra.Command) {
 	m, flags := &f.members, cmd.Flags()
 	flags.StringVar(&m.file, "members", "", "members `file`: ask the daemons of all its queue managers")
 	flags.StringArrayVar(&m.only, "only", nil, "with --members, only those with this `LABEL=VALUE`; can be repeated")
-	flags.StringVar(&m.scheme, "scheme", "", "with --members, http or https (default: https if --http-config has a tls_config)")
+	flags.StringVar(&m.scheme, "scheme", "", "with --members, http or https for targets without __scheme__ (default: https if --http-config has a tls_config)")
 	flags.DurationVar(&m.timeout, "timeout", estate.DefaultTimeout, "with --members, how long to wait for each answer of a daemon")
 	flags.Lookup("qmgr").Usage += "; with --members, only these: QM1,QM2"
 }
@@ -137,8 +137,8 @@ func withEndpoints(all []members.Member, scheme string, client *http.Client) []e
 	out := make([]estate.Member, len(all))
 	for i, m := range all {
 		out[i] = estate.Member{QMgr: m.QMgr, Labels: m.Labels}
-		for _, target := range m.Targets {
-			out[i].Endpoints = append(out[i].Endpoints, estate.Endpoint{URL: scheme + "://" + target, HTTP: client})
+		for _, url := range m.URLs(scheme) {
+			out[i].Endpoints = append(out[i].Endpoints, estate.Endpoint{URL: url, HTTP: client})
 		}
 	}
 	return out

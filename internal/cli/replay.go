@@ -183,7 +183,7 @@ func loadRules(files []string, std situations.Standards) (*situations.RuleSet, [
 		if err != nil {
 			return nil, nil, err
 		}
-		if kindOf(text) != ruleFile {
+		if kindOf(name, text) != ruleFile {
 			return nil, nil, fmt.Errorf("%s is not a rule file", name)
 		}
 		dir, err := filepath.Abs(filepath.Dir(name)) // the daemon records its programs with their full paths

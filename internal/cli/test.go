@@ -71,7 +71,7 @@ func runTests(env *cmdutil.Env, names []string, std standards) ([]*situations.Te
 		if err != nil {
 			return nil, cmdutil.Usagef("test: %w", err)
 		}
-		if kindOf(text) != testFile {
+		if kindOf(name, text) != testFile {
 			return nil, cmdutil.Usagef("test: %s has no tests; check it with situationd check", name)
 		}
 		report, problems, err := runRuleTests(name, text, std.Standards)

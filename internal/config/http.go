@@ -20,9 +20,7 @@ func (l *loader) http(n *yaml.Node) {
 			if v.Kind == yaml.ScalarNode && v.Value == "" {
 				return // the empty string is the documented value for none
 			}
-			if file, ok := l.existing(v, "web_config"); ok {
-				h.WebConfig = file
-			}
+			l.watchedFile("web_config", &h.WebConfig)(v)
 		}},
 		key{"operators", func(v *yaml.Node) { operators = v; l.operators(v, h) }},
 		key{"external_url", func(v *yaml.Node) {

@@ -199,7 +199,7 @@ func (l *loader) hosted(n *yaml.Node) {
 		}},
 		key{"workload", func(v *yaml.Node) { l.choice(v, "workload", &h.Workload, "modern", "v6") }},
 		key{"rest", func(v *yaml.Node) { rest = v; l.address(v, "rest", "127.0.0.1:9443", &h.REST) }},
-		key{"web_config", func(v *yaml.Node) { web = v; l.file("web_config", &h.WebConfig)(v) }},
+		key{"web_config", func(v *yaml.Node) { web = v; l.watchedFile("web_config", &h.WebConfig)(v) }},
 	)
 	switch host, _, _ := net.SplitHostPort(h.REST); {
 	case l.failed():
@@ -290,6 +290,16 @@ func (l *loader) existing(n *yaml.Node, what string) (string, bool) {
 		return "", false
 	}
 	return file, true
+}
+
+// watchedFile reads the path of a file that the daemon reads while it runs. Such a file may be missing: the
+// daemon then uses its last good version, and the reader of the file reports the error.
+func (l *loader) watchedFile(what string, into *string) func(*yaml.Node) {
+	return func(v *yaml.Node) {
+		if text, ok := l.text(v, what); ok {
+			*into = l.abs(text)
+		}
+	}
 }
 
 func (l *loader) address(n *yaml.Node, what, example string, into *string) {

@@ -37,7 +37,7 @@ func (l *loader) peer(n *yaml.Node) Endpoint {
 	var file, scheme string
 	var schemeNode *yaml.Node
 	e := l.endpoint(n, placePeer,
-		key{"file", l.file("file", &file)},
+		key{"file", l.watchedFile("file", &file)},
 		key{"scheme", func(v *yaml.Node) { schemeNode = v; l.choice(v, "scheme", &scheme, "http", "https") }},
 	)
 	hasTLS := e.HTTP.TLSConfig != promconfig.TLSConfig{}
@@ -52,7 +52,7 @@ func (l *loader) peer(n *yaml.Node) Endpoint {
 	default:
 		e.File, e.Scheme = file, cmp.Or(scheme, "http")
 		if hasTLS && scheme == "http" {
-			l.warnf(schemeNode, "scheme", "write scheme: https", "tls_config has no effect with scheme: http")
+			l.warnf(schemeNode, "scheme", "write scheme: https", "with scheme: http, tls_config applies only to members with __scheme__: https")
 		}
 	}
 	return e

@@ -32,7 +32,7 @@ func (d *Daemon) wireAPI(v6 bool) {
 		},
 		dryRunner: &dryRunner{
 			config: d.config, observe: d.observe, speed: d.speed, rules: d.rules.Load, source: d.source, runner: d.runner, engine: d.engine,
-			peers: d.peers, turn: make(chan struct{}, 1),
+			peers: d.peers, web: &d.web, turn: make(chan struct{}, 1),
 		},
 		manualMoves: &manualMoves{
 			qmgr: d.qmgr, observe: d.observe, v6: v6, link: d.link, mover: d.mover,
@@ -48,6 +48,6 @@ func (d *Daemon) wireAPI(v6 bool) {
 	}
 	d.exporter = &exporter{qmgr: d.qmgr, config: d.config, link: d.link, source: d.source, runner: d.runner}
 	d.metrics = httpapi.NewMetrics(d.metricFamilies)
-	d.consoleURL = consoleAddress(d.config, d.Addr())
+	d.consoleURL = consoleAddress(d.config, d.Addr(), d.web.port.UsesTLS())
 	d.console = console.New(consoleSource{daemon: d, v6: v6}, d.api, filepath.Join(d.dir, "console.json"), d.logger.Named("console"))
 }

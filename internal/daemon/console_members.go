@@ -67,8 +67,8 @@ func estateOf(listed []peers.Member, urls []peers.URLPeer) []estate.Member {
 		byName[qmgr], seen[e.URL], out[i].Endpoints = i, true, append(out[i].Endpoints, e)
 	}
 	for _, m := range listed {
-		for _, target := range m.Targets {
-			add(m.QMgr, m.Labels, estate.Endpoint{URL: m.Scheme + "://" + target, HTTP: m.Client})
+		for _, url := range m.URLs(m.Scheme) {
+			add(m.QMgr, m.Labels, estate.Endpoint{URL: url, HTTP: m.Client})
 		}
 	}
 	for _, p := range urls {

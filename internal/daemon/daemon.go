@@ -24,7 +24,6 @@ import (
 	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/lease"
-	"github.com/situationd/situationd/internal/members"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/probe"
 	"github.com/situationd/situationd/internal/rulecheck"
@@ -91,6 +90,7 @@ type Daemon struct {
 	started       time.Time
 	socket        net.Listener
 	port          net.Listener // nil if the daemon file has no key http
+	web           webFiles
 	rules         atomic.Pointer[situations.RuleSet]
 	reloads       reloads
 	rulesJournal  *rulesJournal
@@ -179,15 +179,11 @@ func (d *Daemon) loadInitialRules() (*situations.RuleSet, error) {
 	for _, p := range problems {
 		d.logger.Warn(p.String())
 	}
-	for _, e := range d.config.MemberFiles() {
-		if _, err := members.Load(e.File); err != nil {
-			return nil, fmt.Errorf("%w: %w", ErrBadFiles, err)
-		}
+	if err := peers.CheckFiles(d.config.MemberFiles(), d.dir); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrBadFiles, err)
 	}
-	if d.config.HTTP != nil {
-		if err := httpapi.CheckWebConfig(d.config.HTTP.WebConfig); err != nil {
-			return nil, fmt.Errorf("%w: %s: %w", ErrBadFiles, d.config.HTTP.WebConfig, err)
-		}
+	if d.web, err = openWebFiles(d.config, d.dir); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrBadFiles, err)
 	}
 	return speedUpRules(rules, d.speed), nil
 }
@@ -212,6 +208,9 @@ func (d *Daemon) openFolder() (binDir string, err error) {
 		return "", err
 	}
 	d.onClose("lock", lock.Close)
+	if err := forgetUnusedWebFiles(d.config, d.dir); err != nil {
+		return "", err
+	}
 	if binDir, err = programFolder(&d.config.QueueManager, d.dir); err != nil {
 		return "", err
 	}
@@ -313,6 +312,7 @@ func (d *Daemon) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	d.rulesJournal.record(d.rules.Load(), "start")
+	d.warnings.files.check(time.Now()) // stores the files before the port answers
 	var parts sync.WaitGroup
 	startPart := func(name string, fn func(context.Context) error) {
 		parts.Go(func() {

@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -30,6 +31,7 @@ type dryRunner struct {
 	runner  *situations.Runner
 	engine  *actions.Engine
 	peers   *peers.Client // nil without peers
+	web     *webFiles
 	turn    chan struct{} // a semaphore that allows one dry run at a time
 }
 
@@ -53,7 +55,7 @@ func (r *dryRunner) DryRun(ctx context.Context, drafts []httpapi.Draft) (string,
 	}
 	rules = speedUpRules(rules, r.speed)
 	change, err := r.peers.PreviewReload()
-	if err != nil {
+	if err = errors.Join(append(r.web.errors(), err)...); err != nil {
 		return text, fmt.Errorf("%w: %w", ErrBadFiles, err)
 	}
 	text = addMembersChange(text+describeEdits(r.rules(), rules), change)

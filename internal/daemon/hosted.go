@@ -47,7 +47,7 @@ func (d *Daemon) openQueueManager(ctx context.Context, data string) error {
 		return err
 	}
 	var endpoint *rest.Endpoint
-	if h.REST != "" { // listen first, so that a port in use fails before the queue manager starts
+	if h.REST != "" && !d.web.restOff { // listen first, so that a port in use fails before the queue manager starts
 		if endpoint, err = rest.Listen(ctx, h.REST, h.WebConfig); err != nil {
 			return fmt.Errorf("queue_manager.hosted.rest: %w", err)
 		}

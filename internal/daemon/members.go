@@ -12,19 +12,15 @@ import (
 
 // Codes of the warnings about peers.
 const (
-	warnMarooned   = httpapi.Marooned // messages wait on an unreachable queue manager
-	warnWrongPeer  = "wrong-peer"     // a member's target is the daemon of another queue manager
-	warnBadMembers = "bad-members"    // a members file has an error
+	warnMarooned  = httpapi.Marooned // messages wait on an unreachable queue manager
+	warnWrongPeer = "wrong-peer"     // a member's target is the daemon of another queue manager
 )
 
 // maxWrongPeers bounds the warnings about wrong names: a shifted list makes every member wrong.
 const maxWrongPeers = 20
 
-// memberWarnings calls add for each members file with an error, and for each member that answers under another name.
-func memberWarnings(client *peers.Client, add func(code, situation, format string, args ...any)) {
-	for _, err := range client.FileErrors() {
-		add(warnBadMembers, "", "the previous members stay in force: %v", err)
-	}
+// memberWarnings calls add for each member that answers under another name.
+func memberWarnings(client *peers.Client, add addWarning) {
 	wrong := 0
 	for _, s := range client.States() {
 		if !s.WrongName {
@@ -39,14 +35,20 @@ func memberWarnings(client *peers.Client, add func(code, situation, format strin
 	}
 }
 
-// Reload reads the rule files and the members files again. Each kind is activated unless one of its own
-// files has errors. The text lists the changes, or the errors of the rules.
+// Reload reads the rule files, the members files and the web configuration again. Each kind is activated
+// unless one of its own files has errors. The text lists the changes, or the errors of the rules.
 func (d *Daemon) Reload(ctx context.Context, by string) (string, error) {
 	text, err := d.reloadRules(ctx, by)
 	change, membersErr := d.peers.Reload()
 	text = addMembersChange(text, change)
 	if membersErr != nil {
 		err = errors.Join(err, fmt.Errorf("%w: the previous members stay in force: %w", ErrBadFiles, membersErr))
+	}
+	for _, webErr := range d.web.errors() {
+		err = errors.Join(err, fmt.Errorf("%w: %w", ErrBadFiles, webErr))
+	}
+	for _, note := range d.web.restartNotes() {
+		text += note + "\n"
 	}
 	d.warnings.requestUpdate()
 	return text, err

@@ -18,6 +18,7 @@ func (d *Daemon) Status() httpapi.Status { return d.StatusOf(httpapi.StatusFilte
 // StatusOf returns the parts of the status that a filter selects.
 func (d *Daemon) StatusOf(f httpapi.StatusFilter) httpapi.Status {
 	now := time.Now()
+	d.warnings.files.check(now)
 	allQueues := f.Queue == "" && f.Situation == "" // a filter by state applies only to items, not to queues
 	runner := d.runner.SnapshotOf(func(k situations.Key, phase situations.Phase) bool {
 		return f.Picks(k.Situation, k.Queue, phase.String())

@@ -45,6 +45,7 @@ type warningSources struct {
 	runner    *situations.Runner
 	source    *backend.Source
 	engine    *actions.Engine
+	files     *fileWarnings
 	leftovers *leftovers    // nil unless the daemon only observes
 	peers     *peers.Client // nil without peers
 	// channels and changeLog are nil if their DISPLAY commands are missing or expensive.
@@ -60,9 +61,10 @@ type warnings struct {
 	wake chan struct{} // signals a new sample or new rules
 
 	mu   sync.Mutex
-	list []httpapi.Warning
+	list []httpapi.Warning // without those of files
 
 	// Only the goroutine of run uses these:
+	logged        []httpapi.Warning
 	unfoundHash   uint64           // hash of the rules and items that produced unfound
 	rows          []situations.Row // the rows that produced rowsHash
 	rowsHash      uint64
@@ -96,7 +98,7 @@ func (w *warnings) requestUpdate() {
 func (w *warnings) current() []httpapi.Warning {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.Clone(w.list)
+	return append(w.files.current(), w.list...)
 }
 
 func (w *warnings) run(ctx context.Context) {
@@ -123,14 +125,8 @@ func (w *warnings) run(ctx context.Context) {
 
 // update computes the active warnings, and logs the changes.
 func (w *warnings) update(ctx context.Context, now time.Time) {
-	before, list := w.current(), []httpapi.Warning{}
-	add := func(code, situation, format string, args ...any) {
-		next := httpapi.Warning{Code: code, Situation: situation, Text: fmt.Sprintf(format, args...), Since: now.UTC()}
-		if i := slices.IndexFunc(before, func(o httpapi.Warning) bool { return o.Same(&next) }); i >= 0 {
-			next.Since = before[i].Since
-		}
-		list = append(list, next)
-	}
+	list := []httpapi.Warning{}
+	add := appendingTo(&list, w.logged, now)
 	if reason := w.runner.CommitErr(); reason != "" {
 		add(warnStateNotWritten, "", "actions are paused: %s", reason)
 	}
@@ -175,7 +171,20 @@ func (w *warnings) update(ctx context.Context, now time.Time) {
 	w.mu.Lock()
 	w.list = list
 	w.mu.Unlock()
-	w.logChanges(before, list)
+	all := append(w.files.check(now), list...)
+	w.logChanges(w.logged, all)
+	w.logged = all
+}
+
+// appendingTo returns a function that appends to list. A warning that is also in before keeps its start.
+func appendingTo(list *[]httpapi.Warning, before []httpapi.Warning, now time.Time) addWarning {
+	return func(code, situation, format string, args ...any) {
+		next := httpapi.Warning{Code: code, Situation: situation, Text: fmt.Sprintf(format, args...), Since: now.UTC()}
+		if i := slices.IndexFunc(before, func(o httpapi.Warning) bool { return o.Same(&next) }); i >= 0 {
+			next.Since = before[i].Since
+		}
+		*list = append(*list, next)
+	}
 }
 
 // failedInquiries describes the inquiries that failed in the last sample of IBM MQ.

@@ -158,6 +158,7 @@ func (d *Daemon) wireChecks() {
 		sources.changeLog = d.link
 	}
 	sources.engine, sources.leftovers = d.engine, d.leftovers
+	sources.files = &fileWarnings{web: &d.web, peers: d.peers}
 	d.warnings = newWarnings(sources, d.logger.Named("warnings"))
 	d.protector = &protector{
 		config: d.config, data: d.data, observe: d.observe, rules: d.rules.Load, link: d.link, source: d.source, engine: d.engine,
@@ -180,7 +181,7 @@ func (d *Daemon) wirePeers() (err error) {
 		return nil
 	}}
 	d.peers, err = peers.New(peers.Options{
-		QMgr: d.qmgr, Neighbours: neighbours.Of,
+		QMgr: d.qmgr, Neighbours: neighbours.Of, Dir: d.dir,
 		Peers: d.config.Peers, PollInterval: d.intervals.peerPoll, MaxSampleAge: d.intervals.peerValidity, SharedQueues: d.queuesSharedWith,
 		Observing: d.observe, Transport: d.outside.transport(), Logger: d.logger.Named("peers"),
 	})

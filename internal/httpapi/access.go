@@ -3,21 +3,19 @@ package httpapi
 import (
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/netip"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 
-	"gopkg.in/yaml.v3"
+	"github.com/situationd/situationd/internal/webconfig"
 )
 
 // Access configures authentication and authorization on the port.
 type Access struct {
-	// WebConfig is the path of an exporter-toolkit web configuration, "" for none.
-	WebConfig string
+	// Web has the users and certificates of the port. It may be nil.
+	Web *webconfig.File
 	// Operators lists the users, and groups as group:NAME, that may make changes. If it is nil, every
 	// authenticated user may.
 	Operators []string
@@ -54,11 +52,8 @@ func (a *Access) identify(r *http.Request) (by string, groups []string) {
 		// The proxy's own login does not count. A forwarded request without a user name is anonymous.
 		return a.forwarded(r)
 	}
-	if a.WebConfig == "" {
-		return "", nil
-	}
-	if name, _, ok := r.BasicAuth(); ok && hasUsers(a.WebConfig) {
-		return name, nil // the toolkit has already checked the password
+	if name := webconfig.User(r); name != "" {
+		return name, nil
 	}
 	if r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
 		return r.TLS.VerifiedChains[0][0].Subject.CommonName, nil
@@ -117,56 +112,4 @@ func Refusal(by string) error {
 		return errors.New("allowed only over daemon.sock, or as a user of the web configuration")
 	}
 	return fmt.Errorf("%s may not change anything: http.operators of the daemon file names the users who may", by)
-}
-
-// webFile is the part of a web configuration that the daemon reads itself.
-type webFile struct {
-	Users map[string]string `yaml:"basic_auth_users"`
-	TLS   struct {
-		CertFile   string `yaml:"cert_file"`
-		Cert       string `yaml:"cert"`
-		ClientAuth string `yaml:"client_auth_type"`
-	} `yaml:"tls_server_config"`
-}
-
-func readWebConfig(path string) (f webFile, err error) {
-	text, err := os.ReadFile(path)
-	if err == nil {
-		err = yaml.Unmarshal(text, &f)
-	}
-	return f, err
-}
-
-// hasUsers reports whether the web configuration requires passwords. Like the toolkit, it reads the
-// file for every request.
-func hasUsers(webConfig string) bool {
-	f, err := readWebConfig(webConfig)
-	return err == nil && len(f.Users) > 0
-}
-
-// HasTLS reports whether a web configuration turns on HTTPS.
-func HasTLS(webConfig string) bool {
-	if webConfig == "" {
-		return false
-	}
-	f, err := readWebConfig(webConfig)
-	return err == nil && f.TLS.CertFile+f.TLS.Cert != ""
-}
-
-// OpenTo returns a warning if other hosts can read from the listen address without a login, or else "".
-func OpenTo(listen, webConfig string) string {
-	host, _, err := net.SplitHostPort(listen)
-	if err != nil || host == "localhost" {
-		return ""
-	}
-	if ip, err := netip.ParseAddr(host); err == nil && ip.IsLoopback() {
-		return ""
-	}
-	if webConfig != "" {
-		f, err := readWebConfig(webConfig)
-		if err != nil || len(f.Users) > 0 || f.TLS.ClientAuth == "RequireAndVerifyClientCert" {
-			return ""
-		}
-	}
-	return fmt.Sprintf("everybody who reaches %s can see queues, applications and the journal without a login", listen)
 }

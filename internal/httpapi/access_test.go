@@ -13,22 +13,33 @@ import (
 	"testing"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/internal/webconfig"
 )
 
-func webFileWith(t *testing.T, text string) string {
+func openWeb(t *testing.T, path string) *webconfig.File {
+	t.Helper()
+	f, err := webconfig.Open(webconfig.Options{Path: path})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
+func webFileWith(t *testing.T, text string) *webconfig.File {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "web.yml")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return path
+	return openWeb(t, path)
 }
 
 // Everybody may look; who may change something depends on what the port knows of
 // him and on the daemon file's list.
 func TestAccess_LookingAndActingAreTwoRights(t *testing.T) {
 	t.Parallel()
-	users := webFileWith(t, "basic_auth_users: {alice: x, bob: x}\n")
+	users := webFileWith(t, "basic_auth_users: {alice: &h $2y$04$JTx0axTPPh.n5fvzEPG6ceAuf8MzkA4q8aw.APnTNleS0DJHTXv.e, bob: *h}\n")
 	external, err := url.Parse("https://mq.example.com/situationd/")
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +49,7 @@ func TestAccess_LookingAndActingAreTwoRights(t *testing.T) {
 		Proxy: &Proxy{From: []netip.Prefix{netip.MustParsePrefix("10.0.0.5/32")}, UserHeader: "X-User", GroupsHeader: "X-Groups"},
 	}
 	loggedIn := proxy
-	loggedIn.WebConfig = users
+	loggedIn.Web = users
 	type headers map[string][]string
 	for _, c := range []struct {
 		name    string
@@ -51,11 +62,11 @@ func TestAccess_LookingAndActingAreTwoRights(t *testing.T) {
 		ok      bool
 	}{
 		{name: "nobody is known without a login", access: Access{}, user: "alice"},
-		{name: "every user may operate without a list", access: Access{WebConfig: users}, user: "bob", by: "bob", ok: true},
-		{name: "an operator", access: Access{WebConfig: users, Operators: []string{"alice"}}, user: "alice", by: "alice", ok: true},
-		{name: "a viewer", access: Access{WebConfig: users, Operators: []string{"alice"}}, user: "bob", by: "bob"},
-		{name: "an empty list is nobody", access: Access{WebConfig: users, Operators: []string{}}, user: "alice", by: "alice"},
-		{name: "a client certificate", access: Access{WebConfig: users, Operators: []string{"carol"}}, cert: "carol", by: "carol", ok: true},
+		{name: "every user may operate without a list", access: Access{Web: users}, user: "bob", by: "bob", ok: true},
+		{name: "an operator", access: Access{Web: users, Operators: []string{"alice"}}, user: "alice", by: "alice", ok: true},
+		{name: "a viewer", access: Access{Web: users, Operators: []string{"alice"}}, user: "bob", by: "bob"},
+		{name: "an empty list is nobody", access: Access{Web: users, Operators: []string{}}, user: "alice", by: "alice"},
+		{name: "a client certificate", access: Access{Operators: []string{"carol"}}, cert: "carol", by: "carol", ok: true},
 		{name: "the proxy's user", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice"}}, by: "alice", ok: true},
 		{name: "the proxy's group", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"dora"}, "X-Groups": {"staff, mqops"}}, by: "dora", ok: true},
 		{name: "another group", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"dora"}, "X-Groups": {"staff"}}, by: "dora"},
@@ -71,7 +82,7 @@ func TestAccess_LookingAndActingAreTwoRights(t *testing.T) {
 			r.RemoteAddr = c.from
 		}
 		if c.user != "" {
-			r.SetBasicAuth(c.user, "x")
+			r.SetBasicAuth(c.user, "example")
 		}
 		if c.cert != "" {
 			r.TLS = &tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{{{Subject: pkix.Name{CommonName: c.cert}}}}}
@@ -79,7 +90,9 @@ func TestAccess_LookingAndActingAreTwoRights(t *testing.T) {
 		for name, values := range c.headers {
 			r.Header[name] = values
 		}
-		if by, ok := c.access.caller(r); by != c.by || ok != c.ok {
+		by, ok := "refused", false
+		c.access.Web.Guard(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { by, ok = c.access.caller(r) })).ServeHTTP(httptest.NewRecorder(), r)
+		if by != c.by || ok != c.ok {
 			t.Errorf("%s: %q, %v; want %q, %v", c.name, by, ok, c.by, c.ok)
 		}
 	}
@@ -118,24 +131,6 @@ func TestProtection_RefusesOtherSites(t *testing.T) {
 		handler.ServeHTTP(rec, r)
 		if rec.Code != c.code {
 			t.Errorf("%s: %d, want %d", c.name, rec.Code, c.code)
-		}
-	}
-}
-
-func TestOpenTo_TellsWhoCanLook(t *testing.T) {
-	t.Parallel()
-	users, tlsOnly := webFileWith(t, "basic_auth_users: {alice: x}\n"), webFileWith(t, "tls_server_config: {cert_file: c}\n")
-	clients := webFileWith(t, "tls_server_config: {client_auth_type: RequireAndVerifyClientCert}\n")
-	for _, c := range []struct {
-		listen, config string
-		open           bool
-	}{
-		{"127.0.0.1:9420", "", false}, {"localhost:9420", "", false}, {"[::1]:9420", "", false},
-		{":9420", "", true}, {"0.0.0.0:9420", "", true}, {"[::]:9420", "", true}, {"mqhost:9420", "", true},
-		{":9420", users, false}, {":9420", clients, false}, {":9420", tlsOnly, true},
-	} {
-		if got := OpenTo(c.listen, c.config); (got != "") != c.open {
-			t.Errorf("%s with %q: %q", c.listen, c.config, got)
 		}
 	}
 }

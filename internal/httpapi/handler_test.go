@@ -296,17 +296,14 @@ func TestServePort_WebConfig_DecidesWhoMayReload(t *testing.T) {
 	if err := os.WriteFile(webConfig, []byte("basic_auth_users:\n  anna: "+string(hash)+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := CheckWebConfig(webConfig); err != nil {
-		t.Fatal(err)
-	}
 	var by []string
 	daemon := &fakeDaemon{reload: func(who string) (string, error) { by = append(by, who); return "ok\n", nil }}
-	serve := func(config string) string {
+	serve := func(access Access) string {
 		return start(t, "tcp", "127.0.0.1:0", func(ctx context.Context, l net.Listener) error {
-			return ServePort(ctx, l, Access{WebConfig: config}, daemon, http.NotFoundHandler(), hclog.NewNullLogger())
+			return ServePort(ctx, l, access, daemon, http.NotFoundHandler(), hclog.NewNullLogger())
 		})
 	}
-	guarded, open := serve(webConfig), serve("")
+	guarded, open := serve(Access{Web: openWeb(t, webConfig)}), serve(Access{})
 	client := &http.Client{Timeout: 10 * time.Second}
 	defer client.CloseIdleConnections()
 	for _, c := range []struct {

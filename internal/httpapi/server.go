@@ -11,10 +11,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
-	"github.com/prometheus/exporter-toolkit/web"
 	"golang.org/x/sys/unix"
-
-	"github.com/situationd/situationd/internal/httpconfig"
 )
 
 // Limits of a server. A client that exceeds one is disconnected.
@@ -54,20 +51,13 @@ func ServeSocket(ctx context.Context, l net.Listener, daemon Daemon, metrics htt
 
 // ServePort serves the daemon's port until ctx ends.
 func ServePort(ctx context.Context, l net.Listener, access Access, daemon Daemon, metrics http.Handler, logger hclog.Logger, front ...Layer) error {
-	server := newServer(newHandler(daemon, metrics, access.caller, access.External, logger, front...), logger)
-	addresses, socket := []string{l.Addr().String()}, false
-	flags := &web.FlagConfig{WebListenAddresses: &addresses, WebSystemdSocket: &socket, WebConfigFile: &access.WebConfig}
-	return serve(ctx, server, func() error {
-		return web.Serve(newConnLimiter(l), server, flags, bridge(logger))
-	})
-}
-
-// CheckWebConfig validates a web configuration.
-func CheckWebConfig(path string) error {
-	if path == "" {
-		return nil
+	server := newServer(access.Web.Guard(newHandler(daemon, metrics, access.caller, access.External, logger, front...)), logger)
+	logger.Info("the port is open", "address", l.Addr().String(), "tls", access.Web.UsesTLS())
+	if !access.Web.UsesTLS() {
+		return serve(ctx, server, func() error { return server.Serve(newConnLimiter(l)) })
 	}
-	return httpconfig.CheckWeb(path)
+	server.TLSConfig = access.Web.TLSConfig()
+	return serve(ctx, server, func() error { return server.ServeTLS(newConnLimiter(l), "", "") })
 }
 
 // serve calls run until ctx ends or run fails, and then waits for running requests.

@@ -54,13 +54,11 @@ func TestServePort_TLSWithUsers(t *testing.T) {
 	if err := os.WriteFile(webConfig, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := CheckWebConfig(webConfig); err != nil {
-		t.Fatal(err)
-	}
+	web := openWeb(t, webConfig)
 	reloads := 0
 	daemon := &fakeDaemon{status: Status{QMgr: "QM2"}, reload: func(string) (string, error) { reloads++; return "ok\n", nil }}
 	address := start(t, "tcp", "127.0.0.1:0", func(ctx context.Context, l net.Listener) error {
-		return ServePort(ctx, l, Access{WebConfig: webConfig}, daemon, http.NotFoundHandler(), hclog.NewNullLogger())
+		return ServePort(ctx, l, Access{Web: web}, daemon, http.NotFoundHandler(), hclog.NewNullLogger())
 	})
 	pool := x509.NewCertPool()
 	pool.AddCert(certificate)

@@ -8,6 +8,12 @@ const WatchesNothing = "watches-nothing"
 // RestartNeeded is the code of the warning that the daemon file has changed since the start.
 const RestartNeeded = "restart-needed"
 
+// The codes of warnings about files that the daemon reads while it runs.
+const (
+	BadMembers   = "bad-members"
+	BadWebConfig = "bad-web-config"
+)
+
 // UnseenChange is the code of warnings about a change that a member of the cluster has not confirmed.
 // In these warnings, Since is the time of the change.
 const UnseenChange = "unseen-change"

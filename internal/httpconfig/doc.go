@@ -1,4 +1,4 @@
-// Package httpconfig makes Prometheus's HTTP client and server configuration work with files as
+// Package httpconfig makes Prometheus's HTTP client configuration work with files as
 // editors save them. Prometheus's libraries use the raw bytes of a file, so a byte order mark would
 // become part of a password, or hide a certificate.
 //

@@ -59,16 +59,3 @@ func TestNewClient_FilesAsTheyAreSaved(t *testing.T) {
 		}
 	}
 }
-
-func TestCheckWeb_NamesTheCause(t *testing.T) {
-	ca := write(t, "\ufeff-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")
-	for text, want := range map[string]string{
-		"# f\xfcr\n":                                      "save it as UTF-8",
-		"http_server_config:\n\thttp2: true\n":            "tabs",
-		"tls_server_config: {client_ca_file: " + ca + "}": "byte order mark",
-	} {
-		if err := CheckWeb(write(t, text)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: got %v, want %q", text, err, want)
-		}
-	}
-}

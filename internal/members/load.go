@@ -1,65 +1,58 @@
 package members
 
 import (
-	"errors"
+	"crypto/sha256"
 	"fmt"
-	"io"
-	"os"
-	"slices"
-	"strings"
 
+	"github.com/situationd/situationd/internal/lastgood"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// maxFileBytes is the size in UTF-16 of the longest text that Parse accepts.
-const maxFileBytes = 2<<20 + 2
-
-// Error lists the mistakes in a members file.
-type Error struct{ Problems []yamlfile.Problem }
-
-// Error returns the first mistake with its place and its fix, on one line.
-func (e *Error) Error() string {
-	p := e.Problems[0]
-	p.Message = strings.Join(append([]string{p.Message}, p.Help...), "; ")
-	text := strings.Replace(p.String(), ": error: ", ": ", 1)
-	text = strings.TrimSuffix(text, " ["+p.Code+"]")
-	if more := len(e.Problems) - 1; more > 0 {
-		text += fmt.Sprintf(" (and %d more)", more)
-	}
-	return text
+// Version is the content of a members file at one time.
+type Version struct {
+	// Members is nil if the version is wrong.
+	Members  []Member
+	Problems []yamlfile.Problem
+	Text     []byte
+	// Sum is a checksum of the text, or of the reason why the file cannot be read.
+	Sum [sha256.Size]byte
 }
 
-// Load reads a members file. If the file has mistakes, the error is an *Error.
-func Load(path string) ([]Member, error) {
-	data, err := Read(path)
+// Err returns the errors of the version as a *yamlfile.Error, or nil.
+func (v *Version) Err() error { return yamlfile.AsError(v.Problems) }
+
+// ReadVersion reads a file. good is the text of its last good version, by which a cut file is recognized. If
+// the file still has the content of last, that is the result. Both may be nil.
+func ReadVersion(path string, good []byte, last *Version) *Version {
+	data, err := lastgood.Read(path)
+	v := &Version{Text: data, Sum: sha256.Sum256(data)}
 	if err != nil {
-		return nil, err
+		v.Sum = sha256.Sum256([]byte(err.Error()))
+	}
+	switch {
+	case last != nil && last.Sum == v.Sum:
+		return last
+	case err != nil:
+		v.Problems = []yamlfile.Problem{lastgood.Unreadable(path, err)}
+	default:
+		if v.Problems = lastgood.CheckCut(path, data, good); v.Problems == nil {
+			v.Members, v.Problems = Parse(path, data)
+		}
+	}
+	return v
+}
+
+// Load reads a members file. If the file has mistakes, the error is a *yamlfile.Error.
+func Load(path string) ([]Member, error) {
+	data, err := lastgood.Read(path)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the members file: %w", err)
 	}
 	return Decode(path, data)
 }
 
-// Decode is Parse for callers that need no warnings. If the text has mistakes, the error is an *Error.
+// Decode is Parse for callers that need no warnings. If the text has mistakes, the error is a *yamlfile.Error.
 func Decode(name string, data []byte) ([]Member, error) {
 	all, problems := Parse(name, data)
-	problems = slices.DeleteFunc(problems, func(p yamlfile.Problem) bool { return p.Severity != yamlfile.SeverityError })
-	if len(problems) > 0 {
-		return nil, &Error{Problems: problems}
-	}
-	return all, nil
-}
-
-// Read returns the bytes of a members file, and refuses a huge one.
-func Read(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the members file: %w", err)
-	}
-	data, err := io.ReadAll(io.LimitReader(f, maxFileBytes+1))
-	if err = errors.Join(err, f.Close()); err != nil {
-		return nil, fmt.Errorf("cannot read the members file: %w", err)
-	}
-	if len(data) > maxFileBytes {
-		return nil, fmt.Errorf("the members file %s is too long: the maximum is 1 MiB of text, enough for several thousand members", path)
-	}
-	return data, nil
+	return all, yamlfile.AsError(problems)
 }

@@ -1,6 +1,7 @@
 package members
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -20,6 +21,19 @@ type Member struct {
 	Targets []string
 	// Labels has all labels, including QMgrLabel.
 	Labels map[string]string
+	// MoreLabels has the labels of further groups that list targets of this queue manager.
+	MoreLabels []map[string]string
+	// Schemes has http or https for each target whose group has the label __scheme__.
+	Schemes map[string]string
+}
+
+// URLs returns the address of each target. scheme applies to the targets without the label __scheme__.
+func (m *Member) URLs(scheme string) []string {
+	urls := make([]string, len(m.Targets))
+	for i, target := range m.Targets {
+		urls[i] = cmp.Or(m.Schemes[target], scheme) + "://" + target
+	}
+	return urls
 }
 
 // Select returns the members that have one of the names and match the labels, in their order. Each
@@ -57,17 +71,21 @@ func Select(all []Member, only, qmgrs []string) ([]Member, error) {
 	return chosen, nil
 }
 
-// label returns the value of a label. A missing label is empty, as in Prometheus.
-func (m *Member) label(name string) string {
+// label returns the value of a label in each group of the member. A missing label is empty, as in Prometheus.
+func (m *Member) label(name string) []string {
 	if name == QMgrLabel {
-		return m.QMgr
+		return []string{m.QMgr}
 	}
-	return m.Labels[name]
+	values := []string{m.Labels[name]}
+	for _, labels := range m.MoreLabels {
+		values = append(values, labels[name])
+	}
+	return values
 }
 
 func (m *Member) matches(wanted map[string][]string) bool {
 	for label, values := range wanted {
-		if !slices.Contains(values, m.label(label)) {
+		if !slices.ContainsFunc(m.label(label), func(v string) bool { return slices.Contains(values, v) }) {
 			return false
 		}
 	}
@@ -77,8 +95,10 @@ func (m *Member) matches(wanted map[string][]string) bool {
 func checkLabelValue(all []Member, label, value string) error {
 	labels := map[string]bool{QMgrLabel: true}
 	for _, m := range all {
-		for name := range m.Labels {
-			labels[name] = true
+		for _, group := range append(slices.Clip(m.MoreLabels), m.Labels) {
+			for name := range group {
+				labels[name] = true
+			}
 		}
 	}
 	if !labels[label] {
@@ -92,9 +112,9 @@ func checkLabelValue(all []Member, label, value string) error {
 
 // valuesOf returns the distinct values of a label, sorted.
 func valuesOf(all []Member, label string) []string {
-	values := make([]string, len(all))
+	var values []string
 	for i := range all {
-		values[i] = all[i].label(label)
+		values = append(values, all[i].label(label)...)
 	}
 	slices.Sort(values)
 	return slices.Compact(values)

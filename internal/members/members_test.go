@@ -28,8 +28,8 @@ func inUTF16(text string) string {
 
 func TestSpellingsGiveTheSameMembers(t *testing.T) {
 	want := []Member{
-		{"QM2", []string{"mq2a.example.com:9420", "[::1]:9420"}, map[string]string{"__qmgr": "QM2", "site": "zurich"}},
-		{"QM3", []string{"mq3.example.com:9420"}, map[string]string{"__qmgr": "QM3", "site": "zurich"}},
+		{QMgr: "QM2", Targets: []string{"mq2a.example.com:9420", "[::1]:9420"}, Labels: map[string]string{"__qmgr": "QM2", "site": "zurich"}},
+		{QMgr: "QM3", Targets: []string{"mq3.example.com:9420"}, Labels: map[string]string{"__qmgr": "QM3", "site": "zurich"}},
 	}
 	const asJSON = `[{"targets":["mq2a.example.com:9420","[::1]:9420"],"labels":{"__qmgr":"QM2","site":"zurich"}},` +
 		`{"labels":{"site":"zurich","__qmgr":"QM3"},"targets":["mq3.example.com:9420"]}]`
@@ -40,6 +40,13 @@ func TestSpellingsGiveTheSameMembers(t *testing.T) {
 		"Windows-1252":   "# Z\xfcrich\n" + twoMembers,
 		"JSON":           asJSON,
 		"JSON with tabs": strings.ReplaceAll(asJSON, ",", ",\n\t"),
+		"JSON escapes":   strings.NewReplacer("zurich", `z\u0075rich`, "]}]", `]},{"labels":{"a":"\/ \ud83d\ude00"}}]`).Replace(asJSON),
+		"JSON capitals":  strings.NewReplacer("targets", "Targets", "labels", "Labels").Replace(asJSON),
+		"empty groups":   "- {}\n- targets: []\n- {targets: null, labels: {__qmgr: QM2}}\n" + twoMembers + "- labels: {site: bern}\n",
+		"tags":           strings.ReplaceAll(twoMembers, "zurich", "!!str zurich"),
+		"merged groups": `- &a {labels: &l {site: zurich}}
+- {<<: *a, targets: [mq2a.example.com:9420, "[::1]:9420"], labels: {<<: [*l, {site: bern}], __qmgr: QM2}}
+- {<<: {targets: [mq3.example.com:9420]}, labels: {__qmgr: QM3, <<: *l}}`,
 		"merged labels": `- targets: [mq2a.example.com:9420, "[::1]:9420"]
   labels: &zurich {__qmgr: QM2, site: zurich}
 - targets:
@@ -50,6 +57,21 @@ func TestSpellingsGiveTheSameMembers(t *testing.T) {
 		if diff := cmp.Diff(want, got); err != nil || diff != "" {
 			t.Errorf("%s: %v\n%s", name, err, diff)
 		}
+	}
+}
+
+func TestEachGroupHasItsOwnSchemeAndLabels(t *testing.T) {
+	all, err := Decode("m.yaml", []byte(`- {targets: ["a:1"], labels: {__qmgr: A, __scheme__: https}}
+- {targets: ["b:1"], labels: {__qmgr: B, __scheme__: http}}
+- {targets: ["a:2"], labels: {__qmgr: A, topology.kubernetes.io/zone: z2}}`))
+	if err != nil || len(all) != 2 {
+		t.Fatal(all, err)
+	}
+	if got := fmt.Sprint(all[0].URLs("http"), all[1].URLs("https")); got != "[https://a:1 http://a:2] [http://b:1]" {
+		t.Error(got)
+	}
+	if got, err := Select(all, []string{"topology.kubernetes.io/zone=z2"}, nil); err != nil || len(got) != 1 || got[0].QMgr != "A" {
+		t.Error(got, err)
 	}
 }
 
@@ -71,7 +93,9 @@ func TestMistakesHavePlaceAndFix(t *testing.T) {
 		{one("a:1", "__qmgr:A"), "a space is missing after the colon behind __qmgr"},
 		{one("a:1", "__qmgr: A B"), "__qmgr is not the name of a queue manager"},
 		{one("a:1", "__qmgr: A, __qmgr: B"), "__qmgr is set twice"},
-		{one("a:1", "__qmgr: A, a-b: c"), `"a-b" is not the name of a label`},
+		{one("a:1", "__qmgr: A, __scheme__: ftp"), "m.yaml:1:54: __scheme__ is never ftp; it is http or https"},
+		{"[\n {\"labels\": {\"ü\": \"\\/\", \"__qmgr\": \"A B\"},\n\"targets\": [\"a:1\"]}]", "m.yaml:2:35: __qmgr is not the name"},
+		{one("a:1", "__qmgr: A") + "-", "m.yaml:2:2: a member is a map"},
 		{one("https://a:1/", "__qmgr: A"), `has a scheme; a target is HOST:PORT; write "a:1"`},
 		{one("a", "__qmgr: A"), `the target a has no port; write "a:9420"`},
 		{one("::1", "__qmgr: A"), `has no port; write "[::1]:9420"`},
@@ -80,11 +104,11 @@ func TestMistakesHavePlaceAndFix(t *testing.T) {
 		{one("a:70000", "__qmgr: A"), "is not HOST:PORT"},
 		{one(":9420", "__qmgr: A"), "is not HOST:PORT"},
 		{one("u:secret@a:1", "__qmgr: A"), "a target has no user or password"},
-		{"- {targets: [], labels: {__qmgr: A}}", "the list of targets is empty"},
+		{"- {targets: [], labels: {__qmgr: A}}", "no member has targets"},
 		{"- {targets: 'a:1', labels: {__qmgr: A}}", `write targets: ["a:1"]`},
-		{"- {labels: {__qmgr: A}}", "a member has no targets"},
+		{"- {labels: {__qmgr: A}}", "no member has targets"},
 		{"- {target: [a:1], labels: {__qmgr: A}}", "did you mean targets?"},
-		{"- {targets: [a:1], labels: &l {<<: *l}}", "a member has at most 64 labels"},
+		{"- {targets: [a:1], labels: &l {<<: *l}}", "labels merges more than 16 maps"},
 	} {
 		got, err := Decode("m.yaml", []byte(c.text))
 		if got != nil || err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "more)") {

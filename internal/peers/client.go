@@ -25,6 +25,8 @@ const maxQueries = 64
 type Options struct {
 	QMgr  string // this daemon's queue manager
 	Peers []config.Endpoint
+	// Dir is the daemon's folder, which has the last good version of each members file. It may be empty.
+	Dir string
 	// PollInterval returns the time between two polls of a peer. MaxSampleAge returns the age up to which
 	// a peer's sample is valid.
 	PollInterval, MaxSampleAge func() time.Duration
@@ -85,7 +87,11 @@ func New(o Options) (*Client, error) {
 			}
 		}
 		if e.File != "" {
-			c.roster.files = append(c.roster.files, &memberFile{path: e.File, scheme: e.Scheme, client: client})
+			f := newMemberFile(e, o.Dir, client)
+			if err := f.open(); err != nil {
+				return nil, err
+			}
+			c.roster.files = append(c.roster.files, f)
 		} else {
 			p := newPeer(e.URL, "", client)
 			if slices.ContainsFunc(c.peers, func(o *peer) bool { return o.address == p.address }) {
@@ -95,9 +101,7 @@ func New(o Options) (*Client, error) {
 		}
 	}
 	c.roster.list.Store(&memberList{})
-	if _, err := c.roster.load(false); err != nil {
-		return nil, err
-	}
+	c.roster.activate()
 	return c, nil
 }
 

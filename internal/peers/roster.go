@@ -13,6 +13,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/lastgood"
 	"github.com/situationd/situationd/internal/members"
 	"github.com/situationd/situationd/internal/wording"
 )
@@ -44,56 +46,70 @@ type memberList struct {
 	members []Member
 	peers   []*peer
 	byQMgr  map[string][]*peer
-	errs    []error // of the files whose newest version is not in force
 }
 
 type memberFile struct {
 	path, scheme string
 	client       *http.Client
-	members      []members.Member
-	err          error             // of the version that was loaded last
-	loaded, seen [sha256.Size]byte // checksums of that version, and of the one at the last check
+	stored       lastgood.Copy
+	good         *members.Version  // the version in force
+	newest       *members.Version  // at the last read
+	polled       [sha256.Size]byte // the checksum at the last poll
+	unsaved      bool              // stored may lack the version in force
 }
 
-// read returns the text of the file. The checksum also covers the error.
-func (f *memberFile) read() (data []byte, sum [sha256.Size]byte, err error) {
-	if data, err = members.Read(f.path); err != nil {
-		return nil, sha256.Sum256([]byte(err.Error())), err
+func newMemberFile(e *config.Endpoint, dir string, client *http.Client) *memberFile {
+	return &memberFile{path: e.File, scheme: e.Scheme, client: client, stored: lastgood.Of(dir, e.File)}
+}
+
+// open reads the file for the first time. If it is wrong, the stored version is in force.
+func (f *memberFile) open() error {
+	f.good = members.ReadVersion(string(f.stored), nil, nil)
+	err := f.read().Err()
+	if err == nil {
+		f.good, f.unsaved = f.newest, true
 	}
-	return data, sha256.Sum256(data), nil
+	if f.good.Members == nil {
+		return err
+	}
+	return nil
 }
 
-// load reads the files that have changed, and describes the change of the members. If settled is set,
-// two calls in a row must see the same content, because a half-written file can be valid but lack members.
+func (f *memberFile) read() *members.Version {
+	f.newest = members.ReadVersion(f.path, f.good.Text, f.newest)
+	return f.newest
+}
+
+// load reads the files, and describes the change of the members. If settled is set, two calls in a row must see
+// the same content, because a half-written file can be valid but lack members.
 func (r *roster) load(settled bool) (string, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	var errs []error
 	changed := false
 	for _, f := range r.files {
-		data, sum, err := f.read()
-		unsettled := settled && sum != f.seen
-		if f.seen = sum; unsettled || sum == f.loaded {
-			continue
+		v := f.read()
+		if errs = append(errs, v.Err()); v.Members != nil && v.Sum != f.good.Sum && (!settled || v.Sum == f.polled) {
+			f.good, f.unsaved, changed = v, true, true
 		}
-		var list []members.Member
-		if err == nil {
-			list, err = members.Decode(f.path, data)
-		}
-		if f.loaded, f.err, changed = sum, err, true; err == nil {
-			f.members = list
-		}
+		f.polled = v.Sum
 	}
-	before := r.list.Load()
 	if !changed {
-		return "", errors.Join(before.errs...)
+		return "", errors.Join(errs...)
 	}
+	return r.activate(), errors.Join(errs...)
+}
+
+// activate puts the good versions in force, and describes the change.
+func (r *roster) activate() string {
+	before := r.list.Load()
 	after := r.build(r.files, before)
 	r.list.Store(after)
 	text := describeChange(before.members, after.members)
 	if text != "" {
 		r.logger.Info("members loaded", "change", text)
 	}
-	return text, errors.Join(after.errs...)
+	return text
 }
 
 // build joins the files. If several files list a queue manager, the first one wins. A peer that has not changed
@@ -102,17 +118,13 @@ func (r *roster) build(files []*memberFile, before *memberList) *memberList {
 	out := &memberList{byQMgr: map[string][]*peer{}}
 	taken := map[string]bool{}
 	for _, f := range files {
-		if f.err != nil {
-			out.errs = append(out.errs, f.err)
-		}
-		for _, m := range f.members {
+		for _, m := range f.good.Members {
 			if taken[m.QMgr] {
 				continue
 			}
 			taken[m.QMgr] = true
 			out.members = append(out.members, Member{Member: m, Scheme: f.scheme, Client: f.client})
-			for _, target := range m.Targets {
-				address := f.scheme + "://" + target
+			for _, address := range m.URLs(f.scheme) {
 				if m.QMgr == r.own || r.listed[address] {
 					continue
 				}
@@ -131,13 +143,13 @@ func (r *roster) build(files []*memberFile, before *memberList) *memberList {
 func describeChange(before, after []Member) string {
 	targets := map[string][]string{}
 	for _, m := range before {
-		targets[m.QMgr] = m.Targets
+		targets[m.QMgr] = m.URLs(m.Scheme)
 	}
 	var added, changed, removed []string
 	for _, m := range after {
 		if old, ok := targets[m.QMgr]; !ok {
 			added = append(added, m.QMgr)
-		} else if !slices.Equal(old, m.Targets) {
+		} else if !slices.Equal(old, m.URLs(m.Scheme)) {
 			changed = append(changed, m.QMgr)
 		}
 		delete(targets, m.QMgr)
@@ -196,22 +208,58 @@ func (c *Client) PreviewReload() (string, error) {
 	if c == nil {
 		return "", nil
 	}
+	c.roster.mu.Lock()
+	defer c.roster.mu.Unlock()
 	var files []*memberFile
 	for _, f := range c.roster.files {
-		list, err := members.Load(f.path)
-		if err != nil {
+		if err := f.read().Err(); err != nil {
 			return "", err
 		}
-		files = append(files, &memberFile{members: list})
+		files = append(files, &memberFile{good: f.newest, scheme: f.scheme})
 	}
 	before := c.roster.list.Load()
 	return describeChange(before.members, c.roster.build(files, before).members), nil
 }
 
-// FileErrors returns the error of each members file whose previous version is still in force.
-func (c *Client) FileErrors() []error {
+// FileErrors reads the members files, and returns the error of each wrong one. Its last good version is in force.
+func (c *Client) FileErrors() (errs []error) {
 	if c == nil {
 		return nil
 	}
-	return c.roster.list.Load().errs
+	c.roster.mu.Lock()
+	defer c.roster.mu.Unlock()
+	for _, f := range c.roster.files {
+		if err := f.read().Err(); err != nil {
+			errs = append(errs, err)
+		}
+	}
+	return errs
+}
+
+// SaveFiles stores the members in force in the daemon's folder, for a start with a wrong file.
+func (c *Client) SaveFiles() error {
+	if c == nil {
+		return nil
+	}
+	c.roster.mu.Lock()
+	defer c.roster.mu.Unlock()
+	for _, f := range c.roster.files {
+		if f.unsaved {
+			if err := f.stored.Save(f.good.Text); err != nil {
+				return err
+			}
+			f.unsaved = false
+		}
+	}
+	return nil
+}
+
+// CheckFiles returns the error with which New would reject a members file. dir is Options.Dir.
+func CheckFiles(files []config.Endpoint, dir string) error {
+	for i := range files {
+		if err := newMemberFile(&files[i], dir, nil).open(); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -189,6 +189,39 @@ func TestMembers_TheLastGoodFileIsInForce(t *testing.T) {
 	})
 }
 
+func TestMembers_TheLastGoodFileOutlastsARestart(t *testing.T) {
+	t.Parallel()
+	const good = "- targets: [a:1]\n  labels:\n    __qmgr: QM12\n"
+	path := filepath.Join(t.TempDir(), "members.yaml")
+	o := Options{QMgr: "QM1", Dir: t.TempDir(), Peers: []config.Endpoint{{File: path, Scheme: "http"}}, Logger: hclog.NewNullLogger()}
+	for _, step := range []struct{ file, err string }{
+		{good, ""},
+		{"", "members.yaml:1:1: the file is empty"},
+		{strings.TrimSuffix(good, "2\n"), "members.yaml:3:1: the file is cut off"},
+		{"missing", "members.yaml:1:1: cannot read the file: no such file or directory; restore the file"},
+		{strings.TrimSuffix(good, "\n"), ""},
+	} {
+		err := os.WriteFile(path, []byte(step.file), 0o600)
+		if step.file == "missing" {
+			err = os.Remove(path)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := New(o)
+		if err != nil {
+			t.Fatalf("%q: %v", step.file, err)
+		}
+		errs := c.FileErrors()
+		if (len(errs) == 0) != (step.err == "") || !strings.Contains(fmt.Sprint(errs), step.err) || c.Members()[0].QMgr != "QM12" || c.SaveFiles() != nil {
+			t.Errorf("%q: errors %v, members %v", step.file, errs, c.Members())
+		}
+		if err := CheckFiles(o.Peers, t.TempDir()); step.file == "" && err == nil {
+			t.Error("a first start accepts an empty file")
+		}
+	}
+}
+
 func TestMembers_AnotherNameIsNoWitness(t *testing.T) {
 	t.Parallel()
 	onSite(t, `[{targets: ["qm3:1"], labels: {__qmgr: QM2}}]`, func(t *testing.T, s *site, c *Client) {

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/situationd/situationd/internal/webconfig"
 )
 
 const (
@@ -67,7 +69,7 @@ func (l *logins) right(w *Web, user, password string) bool {
 	if known {
 		return true
 	}
-	if !w.password(user, password) {
+	if !webconfig.IsPassword(w.users, user, password) {
 		return false
 	}
 	l.mu.Lock()

@@ -45,6 +45,7 @@ func ExamineWith(ctx context.Context, cfg *config.Config, data string, services 
 	}
 	x.readRules()
 	x.host()
+	x.web()
 	x.others(ctx)
 	x.queueManager(ctx)
 	x.accepted()

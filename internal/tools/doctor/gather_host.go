@@ -13,7 +13,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/httpconfig"
 	"github.com/situationd/situationd/internal/redact"
 	"github.com/situationd/situationd/internal/rulecheck"
@@ -22,7 +21,7 @@ import (
 // minFree is the free space below which the data folder counts as full.
 const minFree = 100 << 20
 
-// host checks the data folder, the clock and the port.
+// host checks the data folder and the clock.
 func (x *examination) host() {
 	dir := x.data
 	for { // the daemon creates missing folders
@@ -51,11 +50,6 @@ func (x *examination) host() {
 		x.report.Add(Unknown, "clock", "", "the kernel doesn't know whether the clock is synchronized; logs of several hosts can only be compared if it is")
 	} else {
 		x.report.Add(OK, "clock", "", "synchronized")
-	}
-	if h := x.cfg.HTTP; h != nil {
-		if open := httpapi.OpenTo(h.Listen, h.WebConfig); open != "" {
-			x.report.Add(Warning, "login", "name a web_config with basic_auth_users under http", "%s", open)
-		}
 	}
 }
 

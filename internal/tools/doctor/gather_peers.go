@@ -20,7 +20,7 @@ func (x *examination) askPeers(ctx context.Context) {
 	}
 	long := func() time.Duration { return time.Minute }
 	var err error
-	x.peers, err = peers.New(peers.Options{QMgr: x.report.QMgr, Peers: x.cfg.Peers, MaxSampleAge: long, Logger: hclog.NewNullLogger()})
+	x.peers, err = peers.New(peers.Options{QMgr: x.report.QMgr, Peers: x.cfg.Peers, Dir: x.daemonDir(), MaxSampleAge: long, Logger: hclog.NewNullLogger()})
 	if err != nil {
 		x.report.Add(Missing, "peer", "", "%v", err)
 		return
@@ -28,6 +28,13 @@ func (x *examination) askPeers(ctx context.Context) {
 	defer x.peers.CloseIdle()
 	x.addAnswers(x.peers.Refresh(ctx))
 	if len(x.cfg.MemberFiles()) == 0 {
+		return
+	}
+	errs := x.peers.FileErrors()
+	for _, err := range errs {
+		x.report.Add(Missing, "members", "", "the previous members stay in force: %v", err)
+	}
+	if len(errs) > 0 {
 		return
 	}
 	all := x.peers.Members()

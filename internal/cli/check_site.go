@@ -1,0 +1,90 @@
+package cli
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/lastgood"
+	"github.com/situationd/situationd/internal/members"
+	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/rulecheck"
+	"github.com/situationd/situationd/internal/textfile"
+	"github.com/situationd/situationd/internal/webconfig"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// membersKey matches the keys of a members file. Such a file is a list, so it has no top-level keys.
+var membersKey = regexp.MustCompile(`(?i)\b(targets|__qmgr)["']?\s*:`)
+
+// siteKindOf recognizes a members file, a web configuration and a client file. The name decides only if the
+// file is empty, cut or without a known key.
+func siteKindOf(name string, text []byte, topKeys []string) fileKind {
+	switch base := strings.ToLower(filepath.Base(name)); {
+	case slices.ContainsFunc(topKeys, webconfig.IsTopKey):
+		return webFile
+	case slices.ContainsFunc(topKeys, config.IsClientKey):
+		return clientFile
+	case membersKey.Match(textfile.Unicode(text)):
+		return membersFile
+	case slices.Contains(topKeys, "version"):
+	case strings.HasPrefix(base, "web.") || strings.HasPrefix(base, "web-config."):
+		return webFile
+	case strings.HasPrefix(base, "client."):
+		return clientFile
+	case strings.HasPrefix(base, "members."):
+		return membersFile
+	}
+	return ruleFile
+}
+
+func checkMembersFile(name string, text []byte) checked {
+	_, problems := members.Parse(name, text)
+	return checked{problems: problems, effective: text, files: 1}
+}
+
+// notPrinted is the output of --print for a file that may hold secrets.
+func notPrinted(name string) []byte {
+	return []byte("# " + redact.Text(name) + " is not printed, because it may hold secrets\n")
+}
+
+func checkWebFile(name string) checked {
+	f, _ := webconfig.Open(webconfig.Options{Path: name, NeedsLogin: true}) // the problems include the error
+	return checked{problems: f.Problems(), effective: notPrinted(name), files: 1}
+}
+
+func checkClientFile(name string) (checked, error) {
+	_, problems, err := config.LoadClient(name)
+	return checked{problems: problems, effective: notPrinted(name), files: 1}, err
+}
+
+// addSiteFiles checks the web configurations and the members files that a daemon file names. It compares them
+// with the last good versions in the daemon's folder, as the daemon does.
+func (c *checked) addSiteFiles(cfg *config.Config, dir string) {
+	add := func(problems ...yamlfile.Problem) {
+		for _, p := range problems {
+			p.File = rulecheck.DisplayName(p.File)
+			c.problems = appendNew(c.problems, []yamlfile.Problem{p})
+		}
+	}
+	if o := cfg.PortWeb(dir); o.Path != "" {
+		f, _ := webconfig.Open(o) // the problems include the error
+		add(f.Problems()...)
+		if open := f.OpenTo(cfg.HTTP.Listen); open != "" && f.Err() == nil {
+			add(yamlfile.Problem{
+				File: o.Path, Line: 1, Column: 1, Length: 1, Code: "open", Severity: yamlfile.SeverityWarning, Message: open,
+				Help: []string{"add basic_auth_users, or client_auth_type: RequireAndVerifyClientCert"},
+			})
+		}
+	}
+	if o := cfg.RESTWeb(dir); o.Path != "" {
+		f, _ := webconfig.Open(o)
+		add(f.Problems()...)
+	}
+	for _, e := range cfg.MemberFiles() {
+		add(members.ReadVersion(e.File, lastgood.Of(dir, e.File).Load(), nil).Problems...)
+		c.files++
+	}
+}

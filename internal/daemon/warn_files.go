@@ -1,0 +1,47 @@
+package daemon
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers"
+)
+
+// addWarning adds a warning to a list.
+type addWarning = func(code, situation, format string, args ...any)
+
+// fileWarnings finds the mistakes in the files that the daemon reads while it runs. A status reads the files
+// itself, so it shows a mistake or its correction at once.
+type fileWarnings struct {
+	web   *webFiles
+	peers *peers.Client // nil without peers
+
+	mu   sync.Mutex
+	list []httpapi.Warning
+}
+
+// check reads the files, and returns the warnings about them.
+func (f *fileWarnings) check(now time.Time) []httpapi.Warning {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	var list []httpapi.Warning
+	add := appendingTo(&list, f.list, now)
+	f.web.addWarnings(add)
+	for _, err := range f.peers.FileErrors() {
+		add(httpapi.BadMembers, "", "the previous members stay in force: %v", err)
+	}
+	if err := f.peers.SaveFiles(); err != nil {
+		add(httpapi.BadMembers, "", "%v", err)
+	}
+	f.list = list
+	return slices.Clone(list)
+}
+
+// current returns the result of the last check.
+func (f *fileWarnings) current() []httpapi.Warning {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Clone(f.list)
+}

@@ -1,0 +1,92 @@
+package daemon
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/webconfig"
+)
+
+// webFiles are the web configurations of a daemon. Each is nil if the daemon file does not name it.
+type webFiles struct {
+	port, rest *webconfig.File
+	// restOff is set if the file of the REST API was wrong at the start. That API reads its users only then.
+	restOff bool
+}
+
+// openWebFiles reads the web configurations. A wrong one prevents the start only if dir has no good version of it.
+func openWebFiles(cfg *config.Config, dir string) (w webFiles, err error) {
+	if o := cfg.PortWeb(dir); o.Path != "" {
+		if w.port, err = webconfig.Open(o); err != nil {
+			return w, err
+		}
+	}
+	if o := cfg.RESTWeb(dir); o.Path != "" {
+		w.rest, err = webconfig.Open(o)
+		w.restOff = w.rest.Err() != nil
+	}
+	return w, err
+}
+
+// forgetUnusedWebFiles removes the copies of web configurations that the daemon file no longer names.
+func forgetUnusedWebFiles(cfg *config.Config, dir string) (err error) {
+	for _, o := range []webconfig.Options{cfg.PortWeb(dir), cfg.RESTWeb(dir)} {
+		if o.Path == "" {
+			err = errors.Join(err, o.Copy.Remove())
+		}
+	}
+	return err
+}
+
+// errors returns an error for each wrong file, with its consequence.
+func (w *webFiles) errors() (errs []error) {
+	switch err := w.port.Err(); {
+	case err == nil:
+	case w.port.LacksCertificate():
+		errs = append(errs, fmt.Errorf("the port refuses all clients until its web configuration is corrected: %w", err))
+	default:
+		errs = append(errs, fmt.Errorf("the previous web configuration of the port stays in force: %w", err))
+	}
+	switch err := w.rest.Err(); {
+	case err == nil:
+	case w.restOff:
+		errs = append(errs, fmt.Errorf("the REST API is off, because its web configuration is wrong: %w", err))
+	default:
+		errs = append(errs, fmt.Errorf("the REST API would be off after the next start, because its web configuration is wrong: %w", err))
+	}
+	return errs
+}
+
+// addWarnings calls add for each wrong file, and for each change that needs a restart.
+func (w *webFiles) addWarnings(add addWarning) {
+	errs := w.errors()
+	for _, err := range errs {
+		add(httpapi.BadWebConfig, "", "%v", err)
+	}
+	if len(errs) == 0 {
+		for _, p := range w.port.Problems() {
+			add(httpapi.BadWebConfig, "", "%s", p.Brief())
+		}
+	}
+	for _, f := range []*webconfig.File{w.port, w.rest} {
+		if err := f.Save(); err != nil {
+			add(httpapi.BadWebConfig, "", "%v", err)
+		}
+	}
+	for _, text := range w.restartNotes() {
+		add(warnRestart, "", "%s", text)
+	}
+}
+
+// restartNotes describes the changes that only a restart applies.
+func (w *webFiles) restartNotes() (notes []string) {
+	if w.port.AwaitsRestart() {
+		notes = append(notes, "the web configuration turns on TLS, but the port is still unencrypted; restart the daemon")
+	}
+	if w.restOff && w.rest.Err() == nil {
+		notes = append(notes, "the web configuration of the REST API is correct again; restart the daemon to turn the API on")
+	}
+	return notes
+}

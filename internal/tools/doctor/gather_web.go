@@ -1,0 +1,48 @@
+package doctor
+
+import (
+	"errors"
+	"io/fs"
+
+	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/lastgood"
+	"github.com/situationd/situationd/internal/webconfig"
+)
+
+// daemonDir returns the folder with the last good versions of the daemon's files.
+func (x *examination) daemonDir() string {
+	dir, _ := datadir.DaemonDir(x.data, x.report.QMgr) // package config has checked the name
+	return dir
+}
+
+// web checks the web configurations, and whether the port has a login.
+func (x *examination) web() {
+	port := x.readWeb(x.cfg.PortWeb(x.daemonDir()))
+	if rest := x.cfg.RESTWeb(x.daemonDir()); rest.Path != x.cfg.PortWeb("").Path {
+		x.readWeb(rest)
+	}
+	if h := x.cfg.HTTP; h != nil {
+		if open := port.OpenTo(h.Listen); open != "" {
+			x.report.Add(Warning, "login", "name a web_config with basic_auth_users under http", "%s", open)
+		}
+	}
+}
+
+// readWeb reports the problems of a web configuration. It returns nil if the daemon file names none.
+func (x *examination) readWeb(o webconfig.Options) *webconfig.File {
+	if o.Path == "" {
+		return nil
+	}
+	f, _ := webconfig.Open(o) // Err returns the error too
+	switch _, err := lastgood.Read(o.Path); {
+	case errors.Is(err, fs.ErrPermission):
+		x.report.Add(Unknown, "web_config", "run doctor as the daemon's user", "%v", err)
+	case f.Err() != nil:
+		x.report.Add(Missing, "web_config", "", "%v", f.Err())
+	default:
+		for _, p := range f.Problems() {
+			x.report.Add(Warning, "web_config", "", "%s", p.Brief())
+		}
+	}
+	return f
+}

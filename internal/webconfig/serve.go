@@ -1,0 +1,114 @@
+package webconfig
+
+import (
+	"context"
+	"crypto/sha256"
+	"crypto/tls"
+	"fmt"
+	"maps"
+	"net/http"
+	"sync"
+
+	"golang.org/x/crypto/bcrypt"
+)
+
+// TLSConfig returns the configuration for a listener that UsesTLS. Each connection gets the certificates in force.
+func (f *File) TLSConfig() *tls.Config {
+	return &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
+		if server := f.inForce().server; server != nil {
+			return server, nil
+		}
+		return nil, fmt.Errorf("%s has no usable certificate", f.opt.Path)
+	}}
+}
+
+// Users returns the users in force, with the hashes of their passwords.
+func (f *File) Users() map[string]string { return maps.Clone(f.inForce().users) }
+
+// VerifiesClients reports whether a client can log in with a certificate.
+func (f *File) VerifiesClients() bool {
+	s := f.inForce()
+	return s.server != nil && s.server.ClientAuth >= tls.VerifyClientCertIfGiven
+}
+
+type userKey struct{}
+
+// User returns the user whose password Guard has checked, or "".
+func User(r *http.Request) string {
+	name, _ := r.Context().Value(userKey{}).(string)
+	return name
+}
+
+// Guard applies the rate limit, the headers and the login to each request.
+func (f *File) Guard(next http.Handler) http.Handler {
+	if f == nil {
+		return next
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		s := f.inForce()
+		if s.limiter != nil && !s.limiter.Allow() {
+			http.Error(w, http.StatusText(http.StatusTooManyRequests), http.StatusTooManyRequests)
+			return
+		}
+		for name, value := range s.headers {
+			w.Header().Set(name, value)
+		}
+		switch name, password, ok := r.BasicAuth(); {
+		case len(s.users) == 0:
+			next.ServeHTTP(w, r)
+		case ok && f.logins.check(s.users, name, password):
+			next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, name)))
+		default:
+			w.Header().Set("WWW-Authenticate", "Basic")
+			http.Error(w, http.StatusText(http.StatusUnauthorized), http.StatusUnauthorized)
+		}
+	})
+}
+
+// absentHash takes the time of a comparison for an unknown user, so that the time does not reveal the names.
+const absentHash = "$2a$10$FaNKIAm6jqyoVwiv9WRdOumie1JpYguRL4qE0IKBXZh5ntvcTCe/e"
+
+// IsPassword reports whether a password is that of a user. It takes as long as bcrypt does.
+func IsPassword(users map[string]string, name, password string) bool {
+	hash, known := users[name]
+	if !known {
+		hash = absentHash
+	}
+	return bcrypt.CompareHashAndPassword([]byte(hash), []byte(password)) == nil && known
+}
+
+// maxLogins limits the remembered results. At the limit, a new one replaces any other.
+const maxLogins = 1000
+
+// logins remembers the results of IsPassword, which is too slow for each request.
+type logins struct {
+	comparing sync.Mutex // wrong passwords must not occupy more than one core
+	mu        sync.Mutex
+	results   map[[sha256.Size]byte]bool
+}
+
+func (l *logins) check(users map[string]string, name, password string) bool {
+	key := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", name, users[name], password))
+	l.mu.Lock()
+	right, known := l.results[key]
+	l.mu.Unlock()
+	if known {
+		return right
+	}
+	l.comparing.Lock()
+	right = IsPassword(users, name, password)
+	l.comparing.Unlock()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.results == nil {
+		l.results = map[[sha256.Size]byte]bool{}
+	}
+	for other := range l.results {
+		if len(l.results) < maxLogins {
+			break
+		}
+		delete(l.results, other)
+	}
+	l.results[key] = right
+	return right
+}
