@@ -28,11 +28,16 @@ func levelOfLoss(orderly bool) hclog.Level {
 	return hclog.Warn
 }
 
-// markIfEnded makes the error of a sample match situations.ErrEnded during an orderly end.
-func (l *Link) markIfEnded(err error) error {
+// Ended reports whether the connection is missing because the queue manager was shut down on purpose.
+func (l *Link) Ended() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.ending {
+	return l.ending
+}
+
+// markIfEnded makes the error of a sample match situations.ErrEnded during an orderly end.
+func (l *Link) markIfEnded(err error) error {
+	if l.Ended() {
 		return endedError{err}
 	}
 	return err

@@ -23,6 +23,7 @@ func (d *Daemon) actionFamilies() []httpapi.Family {
 		singleValueFamily("situationd_journal_lost_lines_total", "Lines that could not be written to the journal.", httpapi.Counter, float64(d.journal.Lost())),
 		singleValueFamily("situationd_journal_writable", "0 while the journal cannot be written.", httpapi.Gauge, httpapi.Truth(d.disk.journalWritable())),
 	}
+	families = append(families, d.connectionFamilies()...)
 	families = append(families, sampleLogFamilies(d.sampleLog)...)
 	if d.notifier == nil {
 		return families

@@ -1,0 +1,37 @@
+package daemon
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/situations"
+)
+
+// connectionFamilies returns the metrics by which Prometheus tells a planned stop of the queue manager from a failure.
+func (d *Daemon) connectionFamilies() []httpapi.Family {
+	planned := httpapi.Family{
+		Name: "situationd_qmgr_planned_stop", Help: "1 if the queue manager was ended in order, and its watched cluster queues were empty.",
+	}
+	failed := httpapi.Family{
+		Name: "situationd_qmgr_connection_error", Help: "1 while the daemon cannot connect; the label has MQ's reason code.", Labels: []string{"reason"},
+	}
+	// A daemon that starts before its queue manager has no value, so the one from before a reboot stays the last.
+	if latest := d.source.Latest(); latest != nil {
+		planned.Add(httpapi.Truth(d.link.Ended() && !d.hasClusterMessages(latest.Observation)))
+	}
+	var reason mqi.Reason
+	if _, _, err := d.link.Conn(); errors.As(err, &reason) {
+		failed.Add(1, reason.Error())
+	}
+	return []httpapi.Family{planned, failed}
+}
+
+// hasClusterMessages reports whether a cluster queue of an acting rule has messages, or an unknown depth.
+func (d *Daemon) hasClusterMessages(obs *situations.Observation) bool {
+	watched := d.rules.Load().Acting().Selector(d.qmgr)
+	return slices.ContainsFunc(obs.Rows, func(row situations.Row) bool {
+		return len(row.Clusters) > 0 && watched(&row) && situations.ValuesOf(&row, "CURDEPTH")["CURDEPTH"] != 0
+	})
+}
