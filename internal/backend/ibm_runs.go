@@ -187,6 +187,16 @@ func (h *queueHistory) recordUnit(res *api.TransferResult, now time.Time) {
 	}
 }
 
+// EndPauses allows the next run on every queue that is paused after a backout. Call it when the disk has room
+// again: a unit of work is backed out if the file of moved messages cannot be written.
+func (m *Mover) EndPauses() {
+	m.ibm.mu.Lock()
+	defer m.ibm.mu.Unlock()
+	for _, h := range m.ibm.queues {
+		h.pausedUntil = time.Time{}
+	}
+}
+
 // activeRejections returns the rejected messages that must not be tried again yet.
 func (h *queueHistory) activeRejections(now time.Time) []api.Rejection {
 	if now.Sub(h.rejectedAt) >= rejectionTTL {

@@ -56,6 +56,7 @@ type Daemon struct {
 	recovered     []actions.Out          // lowered values recovered from the journal after state.db was lost
 	state         *actions.DB
 	journal       *journal.Journal
+	recorder      *recorder
 	trail         *trail.Writer
 	disk          *diskWatch
 	link          *backend.Link

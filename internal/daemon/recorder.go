@@ -1,30 +1,67 @@
 package daemon
 
 import (
+	"sync"
+
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions/journal"
 )
 
+// maxUnwritten limits the lines that wait for room. Later lines are dropped, because the first ones have the
+// results of the actions that ran when the disk filled.
+const maxUnwritten = 1000
+
 // recorder applies the setting journal.on_failure. With refuse, an action does not run if the journal
-// cannot be written. With warn, it runs anyway.
+// cannot be written. With warn, it runs anyway. Lines about what has happened are written when there is room.
 type recorder struct {
 	*journal.Journal
 	warnOnly bool
 	logger   hclog.Logger
+
+	mu        sync.Mutex
+	unwritten []journal.Entry
 }
 
 var _ Recorder = (*recorder)(nil)
 
-// Append writes one line.
+// Append writes one line, after those that wait. If a line with sync fails, its action does not run, so the line is not kept.
 func (r *recorder) Append(e journal.Entry, sync bool) error {
-	err := r.Journal.Append(e, sync)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	err := r.writeUnwritten()
+	if err == nil {
+		err = r.Journal.Append(e, sync)
+	}
+	if err != nil && (!sync || r.warnOnly) && len(r.unwritten) < maxUnwritten {
+		r.unwritten = append(r.unwritten, e)
+	}
 	if err != nil && r.warnOnly {
 		r.logger.Error("the journal cannot be written; actions continue without it (on_failure: warn)", "error", err,
 			"action", e.Action, "queue", e.Queue, "result", string(e.Result), "id", e.ID)
 		return nil
 	}
 	return err
+}
+
+// catchUp writes the lines that wait, if the journal can be written.
+func (r *recorder) catchUp() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.Journal.Ready() {
+		r.writeUnwritten() //nolint:errcheck // the journal keeps the error, and the next call tries again
+	}
+}
+
+// writeUnwritten stops at the first line that fails. The lock is held.
+func (r *recorder) writeUnwritten() error {
+	for ; len(r.unwritten) > 0; r.unwritten = r.unwritten[1:] {
+		if err := r.Journal.Append(r.unwritten[0], false); err != nil {
+			return err
+		}
+	}
+	r.unwritten = nil
+	return nil
 }
 
 // Ready reports whether actions may run.

@@ -91,6 +91,7 @@ func (w *diskWatch) record(fault error) {
 		d.logger.Error("the daemon cannot act until it can write its files", "qmgr", d.qmgr, "error", fault)
 	} else {
 		d.logger.Info("the daemon can write its files again", "qmgr", d.qmgr)
+		d.mover.EndPauses()
 	}
 	if d.notifier != nil {
 		d.notifier.Kick()
@@ -102,6 +103,9 @@ func (w *diskWatch) check() error {
 	d := w.daemon
 	journalErr := w.checkRoom(d.journalPath())
 	w.noRoomForJournal.Store(journalErr != nil)
+	if journalErr == nil {
+		d.recorder.catchUp()
+	}
 	if err := w.checkState(); err != nil || d.config.Journal.OnFailure == "warn" {
 		return err
 	}

@@ -202,11 +202,11 @@ func (d *Daemon) newSource(owner string) *backend.Source {
 
 // storage returns the state and the journal as the parts use them.
 func (d *Daemon) storage() (State, Recorder) {
-	journal := &recorder{Journal: d.journal, warnOnly: d.config.Journal.OnFailure == "warn", logger: d.logger.Named("journal")}
+	d.recorder = &recorder{Journal: d.journal, warnOnly: d.config.Journal.OnFailure == "warn", logger: d.logger.Named("journal")}
 	if d.outside != nil && d.outside.Disk != nil {
-		return d.outside.Disk(d.state, journal)
+		return d.outside.Disk(d.state, d.recorder)
 	}
-	return d.state, journal
+	return d.state, d.recorder
 }
 
 func (d *Daemon) programs(data, binDir, owner string) actions.Programs {
