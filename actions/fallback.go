@@ -182,7 +182,7 @@ func noneServed(row *situations.Row) bool {
 // onlyLocalHasRoom reports whether this instance is under half full while the peers report all others as
 // half full or more. A lower priority would then fill the other instances and cause dead letters.
 func onlyLocalHasRoom(row *situations.Row, queues []situations.Row) bool {
-	if !allPeersReport(row, func(p *situations.PeerReport) bool { return p.MaxDepth > 0 && 2*p.CurDepth >= p.MaxDepth }) {
+	if !allPeersReport(row, (*situations.PeerReport).HalfFull) {
 		return false
 	}
 	local := *row

@@ -355,6 +355,8 @@ type Job struct {
 	At         time.Time
 	Reason     string // why the run ended or could not begin; may be blank
 	Progressed bool   // the run sent messages
+	// EmptiedAt is the last time at which a run took the last message off the queue.
+	EmptiedAt time.Time
 }
 
 // fillSkipped copies Left into the deprecated field Skipped, for callers that still read it.
@@ -369,10 +371,16 @@ func (e *executor) publishRun(s *step, m Moved, state string) {
 	m.fillSkipped()
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.runs.jobs[s.target.Target] = &Job{
+	job := &Job{
 		Target: s.target.Target, Moved: s.entry.progress.Moved + m.Moved, Remaining: m.Remaining,
 		Rate: m.Rate, State: state, Skipped: m.Skipped, Left: m.Left, By: s.entry.intent.By,
 		At: time.Now(), Reason: m.Reason, Progressed: m.Moved+m.Left.InTransit > 0,
 	}
+	if job.Progressed && job.Remaining == 0 {
+		job.EmptiedAt = job.At
+	} else if before := e.runs.jobs[job.Target]; before != nil {
+		job.EmptiedAt = before.EmptiedAt
+	}
+	e.runs.jobs[job.Target] = job
 	e.runs.manual.update(s.entry.intent.ID, func(r *MoveRun) { r.State, r.Why, r.Report = state, "", m })
 }

@@ -16,6 +16,9 @@ const (
 const AliasNeedsAddress = "a put to a clustered alias resolves to the local queue behind it; " +
 	"its messages move only if the rule has redistribute: {address: true}"
 
+// PatternNeedsNames is the reason why a rule of version 1 leaves the messages of a pattern's queues.
+const PatternNeedsNames = "on IBM MQ a rule of version 1 moves messages only off queues that it names, not off those of a pattern"
+
 // requiredConfirmation returns which peer reports a move requires about its target instances. ibmAlias
 // is set for a clustered alias on IBM MQ.
 func requiredConfirmation(in *situations.Intent, a *situations.Action, ibmAlias bool) Confirmation {
@@ -42,23 +45,32 @@ func (st *state) moveObstacle(in *situations.Intent, a *situations.Action, row *
 	case in.By != "":
 	case in.Version >= 2 && depth == 0 && !slices.Contains(row.Missing, "CURDEPTH"):
 		return Moved{Outcome: MoveEmpty}, true // if messages arrive later, another sample starts a run
-	case in.Version < 2 && st.opt.Careful && !in.Named:
-		m.Reason = "on IBM MQ a rule of version 1 moves messages only off queues that it names, not off those of a pattern"
-	case in.Version >= 2 && row.Type == "QALIAS" && !a.Address:
-		m.Reason = AliasNeedsAddress
 	default:
-		m.Outcome, m.Reason = MoveWaiting, st.noTargetReason(in, a, row)
+		if m.Reason = moveRefusal(in, a, row, st.opt.Careful); m.Reason == "" {
+			m.Outcome, m.Reason = MoveWaiting, noTargetReason(in, a, row, st.opt.V6, st.opt.Careful)
+		}
 	}
 	return m, m.Reason != ""
 }
 
+// moveRefusal returns the reason why a rule never moves the messages of a queue, or "".
+func moveRefusal(in *situations.Intent, a *situations.Action, row *situations.Row, careful bool) string {
+	switch {
+	case in.Version < 2 && careful && !in.Named:
+		return PatternNeedsNames
+	case in.Version >= 2 && row.Type == "QALIAS" && !a.Address:
+		return AliasNeedsAddress
+	}
+	return ""
+}
+
 // noTargetReason returns the reason why no other instance may get a rule's messages, or "" if
 // one may. The mover itself reports instances that the cluster would not choose.
-func (st *state) noTargetReason(in *situations.Intent, a *situations.Action, row *situations.Row) string {
-	confirm, lever := requiredConfirmation(in, a, false), LeverOf(in.Actions, st.opt.V6)
+func noTargetReason(in *situations.Intent, a *situations.Action, row *situations.Row, v6, careful bool) string {
+	confirm, lever := requiredConfirmation(in, a, false), LeverOf(in.Actions, v6)
 	switch {
 	case confirm == ConfirmNone:
-		if st.opt.Careful && readersElsewhere(row) == 0 {
+		if careful && readersElsewhere(row) == 0 {
 			return noReaders
 		}
 	case !row.InstancesKnown, ReadyElsewhere(*row, lever) == 0, ReadyElsewhere(suspendUnconfirmed(*row, confirm, in.MaxWait > 0), lever) > 0:
@@ -120,7 +132,7 @@ func (st *state) haltWithoutTarget(tg *target, en *entry, obs *situations.Observ
 	if !ok || i < 0 || en.intent.By != "" {
 		return
 	}
-	if why := st.noTargetReason(&en.intent, &en.intent.Actions[i], &row); why != "" {
+	if why := noTargetReason(&en.intent, &en.intent.Actions[i], &row, st.opt.V6, st.opt.Careful); why != "" {
 		en.haltMove(why)
 	}
 }

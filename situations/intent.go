@@ -155,3 +155,15 @@ func (a *Action) String() string {
 	}
 	return string(a.Verb)
 }
+
+// IntentFor returns the part of an item's intent that the rule alone determines, with all its opening actions.
+func (s *Situation) IntentFor(k Key) Intent {
+	intent := Intent{Key: k, Actions: s.Actions, Guard: s.Guard, Named: s.Watch.Queue.Names(k.Queue)}
+	if s.Version >= 2 {
+		intent.Version = s.Version
+	}
+	if s.checksService() {
+		intent.MaxWait = s.MaxWait
+	}
+	return intent
+}

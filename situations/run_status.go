@@ -18,11 +18,11 @@ func (r *Runner) SnapshotOf(keep func(Key, Phase) bool) Status {
 	return r.snapshot(func(k Key, phase Phase, _ *item) bool { return keep(k, phase) }, true)
 }
 
-// Unsettled is Snapshot for the items that are not inactive, have no verdict or are doubtful. also is called for each
-// other item, with the runner's lock held, and may select it too.
+// Unsettled is Snapshot for the items that are not inactive, have no verdict, are doubtful or have late messages.
+// also is called for each other item, with the runner's lock held, and may select it too.
 func (r *Runner) Unsettled(also func(Key) bool) Status {
 	return r.snapshot(func(k Key, phase Phase, it *item) bool {
-		return phase != Inactive || it.verdict == Unknown || it.isDoubtful() || also(k)
+		return phase != Inactive || it.verdict == Unknown || it.isDoubtful() || it.longestWait() > it.situation.MaxWait || also(k)
 	}, true)
 }
 
@@ -108,6 +108,7 @@ func (ev *evaluator) statusWithoutValues(it *item) ItemStatus {
 	out := ItemStatus{
 		Key: ev.key(it.situation, it.slot.queue), Verdict: it.verdict, Since: it.verdictSince,
 		Blind: it.unknownSamples >= unknownSamplesToBlind, Observe: it.situation.Observe,
+		Wait: it.longestWait(),
 	}
 	if st := it.state; st != nil {
 		out.Phase, out.Opened, out.Flapping, out.Acted = st.Phase, st.Opened, st.Flapping, st.Acted

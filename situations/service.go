@@ -44,7 +44,19 @@ type PeerReport struct {
 	CurDepth, MaxDepth int // MaxDepth is 0 if unknown
 	// Withdrawn is set if the queue manager is suspended, or its cluster receivers are stopped.
 	Withdrawn bool `json:",omitempty"`
+	// No rule decides by the other fields, so they are not stored.
+	//
+	// Inaction is the reason why that daemon would not act if the instance lost its readers, or "". NoWitness is set if
+	// the daemon cannot be a witness either.
+	Inaction  string `json:"-"`
+	NoWitness bool   `json:"-"`
+	// Lowered is set if the daemon has lowered the instance. MayBeLowered is set if it is too old to report that.
+	Lowered      bool `json:"-"`
+	MayBeLowered bool `json:"-"`
 }
+
+// HalfFull reports whether the instance is known to be half full or more.
+func (p *PeerReport) HalfFull() bool { return p.MaxDepth > 0 && 2*p.CurDepth >= p.MaxDepth }
 
 // Service reports whether the local instance of a queue was served at the last sample. Only availability
 // rules in version 2 rule files look at gets and message ages. Without such a rule, a queue is served while

@@ -9,8 +9,6 @@ import (
 // zero value for other rules, and if the samples are inconclusive.
 type ServiceStatus struct {
 	State ServiceState
-	// Late is set if a message has waited max_wait.
-	Late bool
 	// Polls is set if the reader opens the queue only from time to time. Period is how long it stays away; 0 if
 	// that is unknown.
 	Polls  bool
@@ -56,7 +54,7 @@ func (it *item) serviceStatus() ServiceStatus {
 		return ServiceStatus{}
 	}
 	a := &tracker.newest
-	status := ServiceStatus{State: a.state, Late: a.wait >= s.MaxWait, Polls: a.polls, PollsTooSeldom: a.pollsTooSeldom(s.agedAfter()), Leftovers: a.Leftovers}
+	status := ServiceStatus{State: a.state, Polls: a.polls, PollsTooSeldom: a.pollsTooSeldom(s.agedAfter()), Leftovers: a.Leftovers}
 	if a.polls {
 		status.Period = a.Period
 	}

@@ -16,11 +16,11 @@ func TestAvailability_StatusAndAlertNameTheState(t *testing.T) {
 		{StateKeepsUp, "1/9/30g", "is behind", ServiceStatus{State: StateBehind}},
 		{StateKeepsUp, "1/9/30g 1/5/20g", "is catching up", ServiceStatus{State: StateBusy, CatchingUp: true}},
 		{StateKeepsUp, "1/9/30g 1/0/0g", "is served again", ServiceStatus{State: StateKeepsUp}},
-		{StateBusy, "1/5/50g 1/9/60g", "is behind", ServiceStatus{State: StateBehind, Late: true, Spared: sparedNoneKeepsUp}},
+		{StateBusy, "1/5/50g 1/9/60g", "is behind", ServiceStatus{State: StateBehind, Spared: sparedNoneKeepsUp}},
 		{StateUnserved, "1/0 0/1x3", "is not served", ServiceStatus{State: StateUnserved, Spared: sparedNoneServed}},
 		{
 			StateKeepsUp, "1/0/0g 1/1/10 1/1/20 1/1/30 1/1/40 1/1/50 1/1/60 1/1/70 1/1/80 1/1/90 1/1/100", "is not served",
-			ServiceStatus{State: StateUnserved, Late: true, OnTrial: true, Spared: sparedOnTrial},
+			ServiceStatus{State: StateUnserved, OnTrial: true, Spared: sparedOnTrial},
 		},
 	} {
 		b := newOutageBench(t, 2, "")

@@ -39,6 +39,7 @@ type serviceTracker struct {
 	lastReader        Reader    // the last application that had the queue open
 	reverted          bool      // a person restored the instance since the last sample
 	trial             trial
+	clock             waitClock
 	noNewMessagesAt   time.Time // the last sample of a trial at which only the old messages waited
 	spared            string    // see Runner.Spared
 }
@@ -58,7 +59,7 @@ func (it *item) ensureTracker() *serviceTracker {
 		h.tracker = &serviceTracker{}
 		if st := it.state; st != nil {
 			h.tracker.scheduled.storedFindings, h.tracker.lastServedAt, h.tracker.lastReader = st.outage.findings, st.outage.lastServedAt, st.outage.lastReader
-			h.tracker.trial = st.outage.trial
+			h.tracker.trial, h.tracker.clock.strandedAt = st.outage.trial, st.outage.lastServedAt
 		}
 	}
 	return h.tracker
@@ -103,6 +104,7 @@ func (t *tickRun) updateTracker(it *item) bool {
 	tracker.newest = assess(&tracker.scheduled, &current, s.agedAfter())
 	if s.checksService() {
 		it.advanceTrial(t.eval.row)
+		tracker.clock.advance(&tracker.newest, !s.IgnoreBehind, s.readersExpected)
 	}
 	if s.due || tracker.scheduled.latest.at.IsZero() {
 		tracker.scheduled = tracker.newest

@@ -45,6 +45,9 @@ type ItemStatus struct {
 	Doubtful bool
 	// Service has the state of the instance. Only availability rules in version 2 rule files set it.
 	Service ServiceStatus
+	// Wait is how long the oldest message had waited for a reader at the last sample that showed it. Leftovers and
+	// the time outside the served hours do not count. Only availability rules in version 2 rule files set it.
+	Wait time.Duration
 }
 
 // OpenAlert is an open item of a situation with an alert, as it is sent to Alertmanager. It is

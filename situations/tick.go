@@ -516,20 +516,12 @@ func (t *tickRun) buildIntent(k Key, s *liveSituation, st *State, edge Edge, row
 	if len(s.Actions) == 0 && len(s.OnClear) == 0 {
 		return Intent{}, false // an alert only
 	}
-	intent := Intent{
-		ID: intentID(k, st.Epoch, st.Sequence), Key: k, Edge: edge, At: t.at,
-		Actions: actions, Interval: s.tickInterval, Guard: s.Guard, Observer: s.observerName,
-	}
-	if s.Version >= 2 {
-		intent.Version = s.Version
-	}
-	if s.checksService() {
-		intent.MaxWait = s.MaxWait
-	}
+	intent := s.IntentFor(k)
+	intent.ID, intent.Edge, intent.At = intentID(k, st.Epoch, st.Sequence), edge, t.at
+	intent.Actions, intent.Interval, intent.Observer = actions, s.tickInterval, s.observerName
 	if row != nil {
 		intent.Row = *row
 		intent.Actions = t.applyNeverRedistribute(actions, row)
-		intent.Named = s.Watch.Queue.Names(row.Queue)
 	}
 	return intent, true
 }

@@ -20,6 +20,12 @@ type Alert struct {
 	GeneratorURL string
 }
 
+// Name returns the label alertname.
+func (a *Alert) Name() string { return a.Labels[nameLabel] }
+
+// Critical reports whether the alert has the severity that wakes a person.
+func (a *Alert) Critical() bool { return a.Labels[severityLabel] == "critical" }
+
 // Source lists the open alerts, including those whose item is currently unknown. known is false while
 // the list may be incomplete, for example before the stored state is read. No alert is resolved then.
 type Source interface {
@@ -148,6 +154,9 @@ func (t *alertTable) update(now time.Time, open []Alert, known bool) (send []api
 			s = &SentAlert{Labels: labels}
 			t.m[id] = s
 			changed = true
+		}
+		if next, before := open[i].Annotations, s.Annotations; next[AnnotationDone] != before[AnnotationDone] || next[AnnotationNextStep] != before[AnnotationNextStep] {
+			s.sentAt = time.Time{} // a person must not act on an outdated step
 		}
 		s.Annotations, s.StartsAt = open[i].Annotations, open[i].StartsAt
 		s.GeneratorURL = open[i].GeneratorURL

@@ -15,6 +15,16 @@ const (
 	AlertConflict = "Conflict"      // two rules claim different values for one attribute
 	AlertFailed   = "ActionFailed"  // an action failed three times in a row
 	AlertRecord   = "BadRecord"     // a record in the queue manager was edited or deleted
+
+	AlertLate       = "MessagesLate" // a message has waited longer than max_wait
+	AlertCannotAct  = "CannotAct"    // the state or the journal cannot be written
+	AlertPeerSilent = "PeerSilent"   // the daemon of another instance does not answer
+)
+
+// The annotations that tell a person what situationd has done, and what to do.
+const (
+	AnnotationDone     = "done"
+	AnnotationNextStep = "next_step"
 )
 
 // OwnAlert returns an alert about an item. A Key without an item stands for a queue manager that
@@ -24,7 +34,7 @@ func OwnAlert(name string, k situations.Key, since time.Time, summary, descripti
 		Labels:      map[string]string{nameLabel: name, severityLabel: "warning", "qmgr": k.QMgr},
 		Annotations: map[string]string{"summary": summary}, StartsAt: since,
 	}
-	if name == AlertFailed {
+	if name == AlertFailed || name == AlertLate || name == AlertCannotAct {
 		a.Labels[severityLabel] = "critical"
 	}
 	if description != "" {

@@ -90,7 +90,7 @@ var mayImport = map[string][]string{
 	"internal/tools/report": {"situations", "situations/yamlfile", "actions/journal", "internal/tools/replay", "internal/trail", "internal/importer/ruletext", "internal/wording"},
 	"internal/tools/schema": {"situations", "situations/yamlfile", "internal/config"},
 	"internal/tools/accept": {"mqengine", "mqengine/mqi", "ibmmq", "internal/config", "internal/datadir"},
-	"internal/judgement":    {"situations", "actions", "actions/notify", "internal/httpapi", "internal/routing"},
+	"internal/judgement":    {"situations", "situations/yamlfile", "actions", "actions/notify", "internal/httpapi", "internal/routing"},
 	"internal/console":      {"internal/estate", "internal/judgement", "internal/tools/report", "internal/atomicfile", "situations", "actions", "actions/journal", "internal/httpapi", "internal/routing"},
 	"internal/members":      {"internal/lastgood", "internal/textfile", "internal/wording", "mqengine/object", "situations/yamlfile"},
 	"internal/routing":      {"situations", "mqengine/api", "mqengine/mqi", "mqengine/workload"},

@@ -3,6 +3,7 @@ package backend
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -12,11 +13,34 @@ import (
 // ReadExclusive reports for each queue with a reader whether that reader has it open for exclusive input. Queues
 // without a reader, and those whose handles cannot be displayed, are left out.
 func ReadExclusive(ctx context.Context, link *Link, queues []*situations.Row) (map[string]bool, error) {
+	handles, err := inputHandles(ctx, link, queues)
+	if err != nil {
+		return nil, err
+	}
+	exclusive := map[string]bool{}
+	for queue, list := range handles {
+		exclusive[queue] = list[0]["INPUT"] == "EXCL"
+	}
+	return exclusive, nil
+}
+
+// ReadAsking reports for each of the queues whether it has readers, and all of them wait in an MQGET.
+func ReadAsking(ctx context.Context, link *Link, queues []*situations.Row) (map[string]bool, error) {
+	handles, err := inputHandles(ctx, link, queues)
+	asking := map[string]bool{}
+	for queue, list := range handles {
+		asking[queue] = !slices.ContainsFunc(list, func(h map[string]string) bool { return h["HSTATE"] != "ACTIVE" })
+	}
+	return asking, err
+}
+
+// inputHandles returns the handles that are open for input, by queue. An alias has those of its base queue.
+func inputHandles(ctx context.Context, link *Link, queues []*situations.Row) (map[string][]map[string]string, error) {
 	var bases []string
 	for _, row := range queues {
 		bases = append(bases, cmp.Or(row.Base, row.Queue))
 	}
-	byBase := map[string]bool{}
+	byBase := map[string][]map[string]string{}
 	for _, name := range ibmmq.Generic(bases, ibmmq.MaxNames) {
 		handles, err := Display(ctx, link, "QSTATUS", name, mqsc.Param{Keyword: "TYPE", Values: []string{"HANDLE"}})
 		if err != nil && !isRefusal(err) {
@@ -24,15 +48,15 @@ func ReadExclusive(ctx context.Context, link *Link, queues []*situations.Row) (m
 		}
 		for _, h := range handles {
 			if h["INPUT"] == "SHARED" || h["INPUT"] == "EXCL" {
-				byBase[h["QUEUE"]] = h["INPUT"] == "EXCL"
+				byBase[h["QUEUE"]] = append(byBase[h["QUEUE"]], h)
 			}
 		}
 	}
-	exclusive := map[string]bool{}
+	byQueue := map[string][]map[string]string{}
 	for i, row := range queues {
-		if is, known := byBase[bases[i]]; known {
-			exclusive[row.Queue] = is
+		if list := byBase[bases[i]]; list != nil {
+			byQueue[row.Queue] = list
 		}
 	}
-	return exclusive, nil
+	return byQueue, nil
 }

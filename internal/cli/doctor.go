@@ -4,15 +4,16 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/tools/doctor"
 	"github.com/situationd/situationd/mqengine"
-	"github.com/situationd/situationd/situations"
 )
 
 func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
@@ -22,8 +23,8 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 		Short: "Check everything that the daemon needs from its queue manager and host",
 		Long: "Each line begins with ok, missing, warning, note or unknown, and ends with the command that helps, if there\n" +
 			"is one. For each watched queue doctor reports whether it is protected, and if not, why. It changes\n" +
-			"nothing. The exit code is 1 if something is missing: a rule cannot do all that it asks. Warnings and\n" +
-			"unknown results leave the exit code at 0.",
+			"nothing. The exit code is 1 if something is missing: a rule cannot do all that it asks, or a daemon\n" +
+			"that should run is not ready. Warnings and unknown results leave the exit code at 0.",
 		Example: "situationd doctor --config /etc/situationd/situationd.yaml",
 		Args:    cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -66,36 +67,29 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 	return cmd
 }
 
-// examineWithDaemon runs the checks, and includes what the running daemon has learned about the readers.
+// examineWithDaemon runs the checks, and includes what only the running daemon knows.
 func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config, data string) *doctor.Report {
 	var status httpapi.Status
 	client, err := (&daemonFlags{qmgr: cfg.QueueManager.Name, data: data}).find(env)
 	if err == nil {
 		err = client.get(ctx, "/api/v1/status", &status)
 	}
-	services := map[string]situations.ServiceStatus{}
-	for i := range status.Queues {
-		if q := &status.Queues[i]; q.PollsTooSeldom {
-			services[q.Queue] = situations.ServiceStatus{Polls: true, Period: q.PollPeriod(), PollsTooSeldom: true}
-		}
+	report := doctor.ExamineWith(ctx, cfg, data, status.Protection)
+	switch {
+	case err == nil:
+		report.AddDaemon(&status)
+	case shouldRun(cfg, data, err):
+		report.Add(doctor.Missing, "daemon", "start it; its log has the reason for its end", "it has acted on this host before, and nothing is protected now; %v", err)
+	default:
+		report.Add(doctor.Note, "daemon", "", "these findings apply only while the daemon runs; %v", err)
 	}
-	report := doctor.ExamineWith(ctx, cfg, data, services)
-	checkDaemon(report, &status, err)
 	return report
 }
 
-// checkDaemon adds whether the daemon runs with its current file. The other findings judge only the files,
-// so they call a queue protected even if no daemon acts on them.
-func checkDaemon(report *doctor.Report, status *httpapi.Status, err error) {
-	if err != nil {
-		report.Add(doctor.Note, "daemon", "", "these findings apply only while the daemon runs; %v", err)
-		return
-	}
-	for _, w := range status.Warnings {
-		if w.Code == httpapi.RestartNeeded {
-			report.Add(doctor.Warning, "daemon", "", "%s", w.Text)
-			return
-		}
-	}
-	report.Add(doctor.OK, "daemon", "", "runs")
+// shouldRun reports whether a daemon that does not answer is a fault. It is none before the first start, and if this
+// user may not ask.
+func shouldRun(cfg *config.Config, data string, askErr error) bool {
+	states, _ := datadir.FindStates(data) // an unreadable folder shows no earlier start
+	code, _ := cmdutil.ExitCode(askErr)
+	return code == cmdutil.ExitUnreachable && !cfg.Observe && slices.Contains(states, cfg.QueueManager.Name)
 }

@@ -43,7 +43,7 @@ func ran(job actions.Job) func(*judgement.Facts) {
 var (
 	hangs       = situations.ServiceStatus{State: situations.StateUnserved}
 	noneServed  = situations.ServiceStatus{State: situations.StateUnserved, Spared: "no other instance is served"}
-	noneKeepsUp = situations.ServiceStatus{State: situations.StateBehind, Late: true, Spared: "no other instance keeps up"}
+	noneKeepsUp = situations.ServiceStatus{State: situations.StateBehind, Spared: "no other instance keeps up"}
 	onTrial     = situations.ServiceStatus{State: situations.StateUnserved, OnTrial: true, Spared: "the instance is on trial"}
 	catchingUp  = situations.ServiceStatus{State: situations.StateBusy, CatchingUp: true}
 )
@@ -69,6 +69,20 @@ func connected(status situations.ServiceStatus) func(*judgement.Facts) {
 		env, _ := judgement.EnvOf(&f.Sample.Rows[0])
 		env.IPPROCS = 1
 		f.Sample.Rows[0].Env, f.Runner.Items[0].Values = env, map[string]any{"IPPROCS": 1}
+	}
+}
+
+// late makes a change, and lets the oldest message wait longer than max_wait.
+func late(change func(*judgement.Facts)) func(*judgement.Facts) {
+	return func(f *judgement.Facts) {
+		change(f)
+		f.Runner.Items[0].Wait, f.ReadersAskedAt = 70*time.Second, map[string]time.Time{"PAY": {}}
+	}
+}
+
+func peer(state judgement.PeerState) func(*judgement.Facts) {
+	return func(f *judgement.Facts) {
+		f.Unreported, f.Peers = []string{"QM3"}, []judgement.Peer{{QMgr: "QM3", State: state}}
 	}
 }
 
@@ -101,6 +115,9 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 	)
 	act := func(state actions.ItemState) func(*judgement.Facts) {
 		return func(f *judgement.Facts) { f.Actions.Items[f.Runner.Items[0].Key] = state }
+	}
+	inactive := func(f *judgement.Facts) {
+		f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, situations.False
 	}
 	guard := func(code actions.Code) actions.ItemState {
 		return actions.ItemState{Intent: "priority 0", Held: []string{string(code)}, Holds: []actions.Hold{{Code: code, Text: "the guard's reason"}}}
@@ -151,25 +168,33 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		}, needsYou, "It is on QM3."},
 		{"no other is served", moves, 0, service(noneServed), needsYou, "Start the reader on QM2, or repair the reader of another instance."},
 		{"no other is served, and messages wait", moves, 5, service(noneServed), needsYou, "nothing moves off an instance that is not lowered"},
-		{"no other keeps up", backlog, 5, connected(noneKeepsUp), needsYou, "is slow, or add readers"},
+		{"no other keeps up", backlog, 5, late(connected(noneKeepsUp)), needsYou, "is slow, or add readers"},
 		{"on trial", moves, 0, service(onTrial), good, "One change is pending"},
 		{"messages wait in a trial", backlog, 5, connected(onTrial), waiting, ""},
 		{"a reader hangs", moves, 5, connected(hangs), needsYou, "redistribute: {backlog: true}"},
 		{"a reader hangs, with backlog", backlog, 5, connected(hangs), waiting, ""},
 		{"the move is too slow", moves, 5, func(f *judgement.Facts) {
-			service(situations.ServiceStatus{State: situations.StateUnserved, Late: true})(f)
+			late(service(hangs))(f)
 			ran(actions.Job{State: actions.RunMoving})(f)
 		}, needsYou, "they have waited longer than max_wait"},
-		{"the reader may hold the late message", backlog, 5, connected(situations.ServiceStatus{State: situations.StateUnserved, Late: true}), needsYou, "the oldest, which the reader may hold"},
+		{"the reader may hold the late message", backlog, 5, late(connected(hangs)), needsYou, "the oldest, which the reader may hold"},
 		{"the backlog cannot be got", backlog, 5, func(f *judgement.Facts) {
 			connected(hangs)(f)
 			ran(actions.Job{State: "reader", Reason: "exclusive input"})(f)
 		}, needsYou, "The messages stay: exclusive input."},
 		{"behind", moves, 5, connected(situations.ServiceStatus{State: situations.StateBehind}), waiting, ""},
-		{"behind and late", moves, 5, connected(situations.ServiceStatus{State: situations.StateBehind, Late: true}), needsYou, "is slow"},
-		{"the late message is in hand", moves, 0, connected(situations.ServiceStatus{State: situations.StateBehind, Late: true}), needsYou, "is slow"},
+		{"behind and late", moves, 5, late(connected(situations.ServiceStatus{State: situations.StateBehind})), needsYou, "is slow"},
+		{"the late message is in hand", moves, 0, late(connected(situations.ServiceStatus{State: situations.StateBehind})), needsYou, "is slow"},
 		{"catching up", moves, 5, connected(catchingUp), good, "One problem is handled"},
-		{"a silent peer", moves, 0, func(f *judgement.Facts) { f.Unreported = []string{"QM3"} }, good, "on QM3 is unknown here"},
+		{"a silent peer", moves, 0, peer(judgement.PeerSilent), "The daemon of QM3 does not answer", "on QM3 is unknown here"},
+		{"a peer without its queue manager", moves, 0, peer(judgement.PeerBlind), "QM3 does not answer its daemon", ""},
+		{"a peer observes", moves, 0, peer(judgement.PeerObserves), "The daemon of QM3 only observes", ""},
+		{"messages wait elsewhere", moves, 0, func(f *judgement.Facts) { f.WaitingOn = []string{"QM3"} }, "Messages wait for a reader on QM3", ""},
+		{"the daemon observes a healthy queue", moves, 0, func(f *judgement.Facts) { inactive(f); f.Observe = true }, "situationd only observes", ""},
+		{"no verdict", moves, 0, func(f *judgement.Facts) { inactive(f); f.Runner.Items[0].Verdict = situations.Unknown }, "Not everything is known", "1 item is unknown"},
+		{"late without an open item", moves, 5, late(inactive), needsYou, "Messages are late. The oldest has waited 1m10s, and max_wait is 1m."},
+		{"the disk is full", moves, 0, func(f *judgement.Facts) { f.Storage.Text = "no space left" }, needsYou, "No space left. Make room"},
+		{"an instance without a peer", moves, 0, func(f *judgement.Facts) { f.Unreported = []string{"QM3"} }, good, "on QM3 is unknown here"},
 		{"a sample hangs", moves, 0, func(f *judgement.Facts) { f.Next = f.At.Add(-time.Minute) }, "QM2 does not answer", "has not answered since"},
 		{"standby", "", 5, func(f *judgement.Facts) { f.Standby, f.Runner.SampleErr = true, "standby" }, "QM2 is active on another host", "stands by"},
 		{"no items", moves, 0, func(f *judgement.Facts) { f.Runner.Items = nil }, "Nothing is watched", ""},

@@ -252,6 +252,6 @@ func (snap *snapshot) digest() string {
 	for i := range snap.Actions.Jobs {
 		fmt.Fprint(sum, snap.Actions.Jobs[i].State, snap.Actions.Jobs[i].Moved)
 	}
-	fmt.Fprint(sum, snap.Runner.Revision, snap.Runner.SampleErr, snap.Reload, len(snap.Holds), snap.Lines, len(snap.Lowered), snap.Elsewhere, snap.Unreported, snap.NeedYou())
+	fmt.Fprint(sum, snap.Runner.Revision, snap.Runner.SampleErr, snap.Reload, len(snap.Holds), snap.Lines, len(snap.Lowered), snap.Elsewhere, snap.Unreported, snap.Headline().Text)
 	return strconv.FormatUint(sum.Sum64(), 16)
 }

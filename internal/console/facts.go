@@ -2,7 +2,6 @@ package console
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -73,7 +72,7 @@ type snapshotCache struct {
 	last *snapshot
 
 	notesMu sync.Mutex
-	notes   map[string]string // see notesByQueue
+	notes   map[string]judgement.QueueNote // see notesByQueue
 	notesAt time.Time
 
 	benignCache atomic.Pointer[benignSet]
@@ -123,16 +122,13 @@ func (cache *snapshotCache) judge(f judgement.Facts) *judgement.Judgement {
 // notesTTL is how long peers share one result of notesByQueue.
 const notesTTL = time.Second
 
-// notesByQueue returns the note of the worst item of each queue that needs a person.
-func (cache *snapshotCache) notesByQueue() map[string]string {
+// notesByQueue caches the notes for the peers.
+func (cache *snapshotCache) notesByQueue() map[string]judgement.QueueNote {
 	cache.notesMu.Lock()
 	defer cache.notesMu.Unlock()
 	if cache.notes == nil || time.Since(cache.notesAt) > notesTTL {
-		snap := cache.judge(cache.source.BriefFacts())
-		cache.notes, cache.notesAt = map[string]string{}, snap.At
-		for _, it := range slices.Backward(snap.Items[:snap.Counts[judgement.GroupNeedsYou]]) {
-			cache.notes[it.Key.Queue] = it.Note()
-		}
+		j := cache.judge(cache.source.BriefFacts())
+		cache.notes, cache.notesAt = j.QueueNotes(), j.At
 	}
 	return cache.notes
 }

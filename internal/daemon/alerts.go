@@ -1,21 +1,26 @@
 package daemon
 
 import (
-	"maps"
 	"net/http"
 	"time"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/notify"
-	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
 // wireAlerts builds the source of alerts, and the notifier if the daemon file names Alertmanagers.
 func (d *Daemon) wireAlerts(state State) error {
-	d.alerts = &alerts{qmgr: d.qmgr, link: d.link, source: d.source, runner: d.runner, engine: d.engine, itemLink: d.itemLink}
+	d.alerts = &alerts{
+		runner: d.runner, engine: d.engine, itemLink: d.itemLink,
+		judge: func() *judgement.Judgement { return d.console.Judgement() },
+		hung: &hungReaders{
+			link: d.link, source: d.source, runner: d.runner, changed: d.checkAlerts, logger: d.logger.Named("alerts"), sampled: make(chan struct{}, 1),
+		},
+	}
 	if len(d.config.Alertmanagers) == 0 {
 		return nil
 	}
@@ -36,37 +41,35 @@ func (d *Daemon) wireAlerts(state State) error {
 	return err
 }
 
-// alerts collects the open alerts: those of situations, and those about the daemon itself.
+// checkAlerts makes the notifier look at the alerts now, if there is one.
+func (d *Daemon) checkAlerts() {
+	if d.notifier != nil {
+		d.notifier.Kick()
+	}
+}
+
+// alerts gathers the facts from which the judgement makes the alerts.
 type alerts struct {
-	qmgr     string
-	link     *backend.Link
-	source   *backend.Source
 	runner   *situations.Runner
 	engine   *actions.Engine
+	hung     *hungReaders
+	judge    func() *judgement.Judgement
 	itemLink func(situations.Key) string
 }
 
-// OpenAlerts lists the open alerts. known is false before the first sample, so that a restart
-// of the daemon does not resolve alerts that are still true.
-func (a *alerts) OpenAlerts(now time.Time) (open []notify.Alert, known bool) {
-	open = notify.SituationAlerts(withBackedOut(a.runner.Alerts(), a.engine.Snapshot().Jobs), a.itemLink)
-	return append(open, a.ownAlerts(now)...), a.source.Latest() != nil
+func (a *alerts) facts() *judgement.AlertFacts {
+	return &judgement.AlertFacts{
+		Open: a.runner.Alerts(), Blind: a.runner.Blind(), Flapping: a.runner.FlappingItems(),
+		Failing: a.engine.Failing(), Records: a.engine.RecordProblems(),
+	}
 }
 
-// withBackedOut adds the annotation backed_out to the alerts of queues on which a run has left such messages.
-func withBackedOut(open []situations.OpenAlert, jobs []actions.Job) []situations.OpenAlert {
-	for j := range jobs {
-		job := &jobs[j]
-		note := job.Left.BackedOutNote(job.Target.Queue)
-		for i := 0; i < len(open) && note != ""; i++ {
-			if alert := &open[i]; alert.Key.Queue == job.Target.Queue && job.At.After(alert.StartsAt) {
-				annotations := map[string]string{"backed_out": note}
-				maps.Copy(annotations, alert.Annotations)
-				alert.Annotations = annotations
-			}
-		}
-	}
-	return open
+// OpenAlerts lists the open alerts. known is false until a sample has been evaluated, so that a restart
+// of the daemon does not resolve alerts that are still true.
+func (a *alerts) OpenAlerts(time.Time) (open []notify.Alert, known bool) {
+	_, known = a.hung.current()
+	f, j := a.facts(), a.judge()
+	return append(j.RuleAlerts(f, a.itemLink), j.OwnAlerts(f, a.itemLink)...), known
 }
 
 // itemLink returns the URL of an item's page in the console, or "" without a port.
@@ -77,53 +80,38 @@ func (d *Daemon) itemLink(k situations.Key) string {
 	return console.Address(d.ConsoleURL(), k)
 }
 
-// ownAlerts returns the alerts about the daemon itself: failed and blocked actions, bad records, items
-// that cannot be evaluated, and flapping items.
-func (a *alerts) ownAlerts(now time.Time) []notify.Alert {
-	if a.link.Standby() {
-		return nil
+// families returns the metrics that render the judgement.
+func (a *alerts) families() []httpapi.Family {
+	j := a.judge()
+	own := httpapi.Family{Name: "situationd_own_alerts", Help: "Firing alerts that the daemon adds to those of the rules, by name.", Labels: []string{"alertname"}}
+	count, critical := map[string]int{}, false
+	for _, alert := range j.OwnAlerts(a.facts(), a.itemLink) {
+		count[alert.Name()]++
+		critical = critical || alert.Critical()
 	}
-	out := actions.ActionAlerts(a.engine.Failing())
-	out = append(out, actions.BlockedAlerts(a.engine.Blocked(now))...)
-	for _, p := range a.engine.RecordProblems() {
-		key := situations.Key{QMgr: a.qmgr, Queue: p.Target.Queue}
-		out = append(out, notify.OwnAlert(notify.AlertRecord, key, p.Since, "a record of "+notify.Place(key)+" needs a person", p.Text))
+	for _, name := range []string{
+		notify.AlertBlocked, notify.AlertFailed, notify.AlertBlind, notify.AlertConflict, notify.AlertFlapping, notify.AlertRecord,
+		notify.AlertLate, notify.AlertCannotAct, notify.AlertPeerSilent,
+	} {
+		own.Add(float64(count[name]), name)
 	}
-	for _, b := range a.runner.Blind() {
-		summary := b.Key.Situation + " of " + notify.Place(b.Key) + " cannot be judged"
-		if b.Key.Situation == "" {
-			summary = a.qmgr + " cannot be sampled; nothing is decided"
+	person := httpapi.Family{Name: "situationd_needs_person", Help: "1 while messages are late or the daemon cannot act.", Labels: []string{"qmgr"}}
+	person.Add(httpapi.Truth(critical), j.QMgr)
+	return []httpapi.Family{own, person, waitFamily(j, a.runner.Outline().Items)}
+}
+
+// waitFamily returns the longest wait of each instance that an availability rule measures. A rule that acts counts
+// before one that observes.
+func waitFamily(j *judgement.Judgement, items []situations.ItemStatus) httpapi.Family {
+	f := httpapi.Family{Name: "situationd_queue_wait_seconds", Help: "How long the oldest message of the instance has waited for a reader.", Labels: []string{"qmgr", "queue"}}
+	seen := map[string]bool{}
+	for _, observes := range []bool{false, true} {
+		for i := range items {
+			if it := &items[i]; it.Observe == observes && it.Service.State != "" && !seen[it.Key.Queue] {
+				seen[it.Key.Queue] = true
+				f.Add(j.LongestWait(it).Seconds(), j.QMgr, it.Key.Queue)
+			}
 		}
-		out = append(out, notify.OwnAlert(notify.AlertBlind, b.Key, b.Since, summary, ""))
-	}
-	for _, f := range a.runner.FlappingItems() {
-		out = append(out, notify.OwnAlert(notify.AlertFlapping, f.Key, f.Since,
-			f.Key.Situation+" of "+notify.Place(f.Key)+" changes too often", ""))
-	}
-	for i := range out {
-		out[i].GeneratorURL = a.itemLink(itemOfAlert(&out[i]))
-	}
-	return out
-}
-
-// itemOfAlert returns the item that the labels of an alert name.
-func itemOfAlert(alert *notify.Alert) situations.Key {
-	k := situations.Key{QMgr: alert.Labels["qmgr"], Queue: alert.Labels["queue"]}
-	if channel := alert.Labels["channel"]; channel != "" {
-		k.Queue = situations.Item{Group: situations.GroupChannel, Name: channel}.String()
-	}
-	return k
-}
-
-// ownAlertMetric counts the daemon's own alerts by name. A name without alerts has the value 0.
-func (a *alerts) ownAlertMetric(now time.Time) httpapi.Family {
-	f := httpapi.Family{Name: "situationd_own_alerts", Help: "Firing alerts about the daemon itself, by name.", Labels: []string{"alertname"}}
-	count := map[string]int{}
-	for _, alert := range a.ownAlerts(now) {
-		count[alert.Labels["alertname"]]++
-	}
-	for _, name := range []string{notify.AlertBlocked, notify.AlertFailed, notify.AlertBlind, notify.AlertConflict, notify.AlertFlapping, notify.AlertRecord} {
-		f.Add(float64(count[name]), name)
 	}
 	return f
 }

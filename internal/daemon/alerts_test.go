@@ -7,11 +7,6 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/situations"
 )
 
 // An alert reaches an Alertmanager behind a password, and its link opens a page of the
@@ -68,23 +63,5 @@ func TestAlerts_LinkOpens(t *testing.T) {
 		for len(links) > 0 {
 			<-links
 		}
-	}
-}
-
-func TestAlerts_NameBackedOutMessages(t *testing.T) {
-	t.Parallel()
-	now := time.Now()
-	alert := func(queue string, startsAt time.Time) situations.OpenAlert {
-		return situations.OpenAlert{Key: situations.Key{Queue: queue}, StartsAt: startsAt, Annotations: map[string]string{"summary": "not served"}}
-	}
-	before := now.Add(-time.Minute)
-	open := withBackedOut([]situations.OpenAlert{alert("Q", before), alert("Q", now.Add(time.Minute)), alert("R", before)}, []actions.Job{
-		{Target: actions.Target{Queue: "Q"}, At: now, Left: journal.Left{BackedOut: 2}}, {Target: actions.Target{Queue: "R"}, At: now},
-	})
-	if note := open[0].Annotations["backed_out"]; !strings.HasPrefix(note, "2 messages stay on Q") || !strings.HasSuffix(note, "situationd redistribute Q") || len(open[0].Annotations) != 2 {
-		t.Errorf("the alert has %v", open[0].Annotations)
-	}
-	if len(open[1].Annotations)+len(open[2].Annotations) != 2 {
-		t.Errorf("a later outage, or another queue: %+v", open[1:])
 	}
 }

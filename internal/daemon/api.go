@@ -5,6 +5,7 @@ import (
 
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers"
 )
 
@@ -40,7 +41,8 @@ func (d *Daemon) wireAPI(v6 bool) {
 		},
 		messageFinder: &messageFinder{qmgr: d.qmgr, trail: d.trail},
 		peerReporter: &peerReporter{
-			qmgr: d.qmgr, link: d.link, looker: d.mover.Looker(), witness: d.witness, needsPerson: func() map[string]string { return d.console.NeedsPerson() },
+			qmgr: d.qmgr, link: d.link, looker: d.mover.Looker(), witness: d.witness,
+			notes: func() map[string]judgement.QueueNote { return d.console.QueueNotes() }, protector: d.protector,
 			reporter: &peers.Reporter{
 				QMgr: d.qmgr, Role: d.peerRole, MaxSampleAge: d.intervals.peerValidity, Intents: d.engine.Publishing, Latest: d.source.Latest, Service: d.runner.Service,
 			},

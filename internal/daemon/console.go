@@ -59,7 +59,11 @@ func (s consoleSource) factsWith(runner situations.Status, engine actions.Snapsh
 	}
 	if latest := d.source.Latest(); latest != nil {
 		f.Sample = latest.Observation
-		f.Elsewhere, f.Unreported = otherInstances(f.Sample, d.peers, now)
+		addOtherInstances(&f, d.peers)
+	}
+	f.ReadersAskedAt, _ = d.alerts.hung.current()
+	if since, err := d.storageFault(); err != nil {
+		f.Storage = judgement.Fault{Text: err.Error(), Since: since}
 	}
 	return f
 }

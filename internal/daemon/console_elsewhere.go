@@ -2,35 +2,76 @@ package daemon
 
 import (
 	"fmt"
+	"maps"
 	"slices"
-	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
-// otherInstances goes through the peers' latest reports on the other instances of the sampled queues. It returns
-// the instances that need a person, and the queue managers on which no daemon reports.
-func otherInstances(sample *situations.Observation, client *peers.Client, now time.Time) (concerns []httpapi.Concern, unreported []string) {
-	for i := range sample.Rows {
-		row := &sample.Rows[i]
+// addOtherInstances adds the peers' latest reports on the other instances of the sampled queues.
+func addOtherInstances(f *judgement.Facts, client *peers.Client) {
+	unreported, waiting, observing := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	for i := range f.Sample.Rows {
+		row := &f.Sample.Rows[i]
 		for in := range row.OtherInstances() {
-			report, ok := client.Latest(row.Queue, in.QMgr, in.QMID, now)
-			if !ok && !slices.Contains(unreported, in.QMgr) {
-				unreported = append(unreported, in.QMgr)
+			report, ok := client.Latest(row.Queue, in.QMgr, in.QMID, f.At)
+			if !ok {
+				unreported[in.QMgr] = true
+				continue
 			}
-			if note := noteOf(&report); ok && note != "" {
-				concerns = append(concerns, httpapi.Concern{
+			if report.Role == httpapi.PeerObserves {
+				observing[in.QMgr] = true
+			}
+			if report.Waiting > 0 {
+				waiting[in.QMgr] = true
+			}
+			if note := noteOf(&report); note != "" {
+				f.Elsewhere = append(f.Elsewhere, httpapi.Concern{
 					QMgr: in.QMgr, Item: row.Queue, Note: "on " + in.QMgr + ": " + note,
 					Problem: "The instance on " + in.QMgr + " needs a person: " + note + ".", Helps: "Open the console of " + in.QMgr + ".",
 				})
 			}
 		}
 	}
-	slices.Sort(unreported)
-	return concerns, unreported
+	f.Unreported, f.WaitingOn = slices.Sorted(maps.Keys(unreported)), slices.Sorted(maps.Keys(waiting))
+	if len(unreported) > 0 {
+		f.Peers = absentPeers(f.Unreported, client.States())
+	}
+	for _, qmgr := range slices.Sorted(maps.Keys(observing)) {
+		f.Peers = append(f.Peers, judgement.Peer{QMgr: qmgr, State: judgement.PeerObserves})
+	}
+}
+
+// absentPeers finds out why no daemon reports on some queue managers. It leaves out those without a peer, and those
+// whose daemon works but watches other queues. A queue manager with a standby host has two daemons.
+func absentPeers(unreported []string, states []peers.State) (out []judgement.Peer) {
+	byName := map[string][]peers.State{}
+	for _, s := range states {
+		byName[s.QMgr] = append(byName[s.QMgr], s)
+	}
+	for _, qmgr := range unreported {
+		daemons := byName[qmgr]
+		if slices.ContainsFunc(daemons, func(s peers.State) bool { return s.Err == "" && !s.Stale }) {
+			continue
+		}
+		if len(daemons) == 0 {
+			daemons = byName[""] // a url that has never answered has no name
+		}
+		if len(daemons) == 0 {
+			continue
+		}
+		last := slices.MaxFunc(daemons, func(a, b peers.State) int { return a.Since.Compare(b.Since) })
+		peer := judgement.Peer{QMgr: qmgr, State: judgement.PeerSilent, Fault: judgement.Fault{Text: last.Err, Since: last.Since}}
+		if last.Err == "" {
+			peer.State = judgement.PeerBlind
+		}
+		out = append(out, peer)
+	}
+	return out
 }
 
 // noteOf returns the reason why a peer's instance needs a person, or "". A daemon of an earlier release does not

@@ -384,6 +384,7 @@ func (d *Daemon) Run(ctx context.Context) error {
 func (d *Daemon) startBackground(startPart func(name string, run func(context.Context) error)) {
 	startPart("probes", func(ctx context.Context) error { d.meter.Run(ctx); return nil })
 	startPart("files", func(ctx context.Context) error { d.watchRuleFiles(ctx); return nil })
+	startPart("hung readers", func(ctx context.Context) error { d.alerts.hung.run(ctx); return nil })
 	startPart("console", func(ctx context.Context) error { d.console.Run(ctx); return nil })
 	if d.outside == nil { // simulated connections cannot browse, and count their calls
 		startPart("dead letters", func(ctx context.Context) error { d.deadLetters.run(ctx); return nil })

@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -32,7 +33,7 @@ func (d *Daemon) metricFamilies() []httpapi.Family {
 	return append(families, httpapi.OwnFamilies(d.statusForMetrics(time.Now()), httpapi.Counts{
 		Version: d.version.Version, Commit: d.version.Commit, GoVersion: d.version.Go,
 		SamplesOK: succeeded, SamplesFailed: failed, LastSample: last, SampleSeconds: took.Seconds(),
-		ReloadOK: ok && len(d.peers.FileErrors())+len(d.web.errors()) == 0, ReloadAt: at, More: append(d.actionFamilies(), d.alerts.ownAlertMetric(time.Now()), peerFamily(d.peers)),
+		ReloadOK: ok && len(d.peers.FileErrors())+len(d.web.errors()) == 0, ReloadAt: at, More: append(slices.Concat(d.actionFamilies(), d.alerts.families()), peerFamily(d.peers)),
 	})...)
 }
 

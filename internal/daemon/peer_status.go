@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/situations"
 )
@@ -22,13 +23,13 @@ const (
 
 // peerReporter reports this member's queues, and its view of the cluster, to other daemons.
 type peerReporter struct {
-	qmgr     string
-	link     *backend.Link
-	looker   *backend.Looker
-	reporter *peers.Reporter
-	witness  actions.Witness
-	// needsPerson returns a note for each queue that needs a person.
-	needsPerson func() map[string]string
+	qmgr      string
+	link      *backend.Link
+	looker    *backend.Looker
+	reporter  *peers.Reporter
+	witness   actions.Witness
+	notes     func() map[string]judgement.QueueNote
+	protector *protector
 }
 
 // Peer returns the status of the given queues for another daemon. If live is set and there are only a few
@@ -36,11 +37,12 @@ type peerReporter struct {
 func (p *peerReporter) Peer(ctx context.Context, queues []string, live bool) httpapi.PeerStatus {
 	out := p.reporter.Status(queues)
 	if !live && len(out.Queues) > 0 { // a move waits for a live answer, and has no use for the notes
-		notes := p.needsPerson()
+		notes := p.notes()
 		for i := range out.Queues {
 			note := notes[out.Queues[i].Queue]
-			out.Queues[i].NeedsPerson = &note
+			out.Queues[i].NeedsPerson, out.Queues[i].Waiting = &note.Need, note.Waiting
 		}
+		p.protector.addInaction(out.Queues)
 	}
 	if live && len(out.Queues) > 0 && len(out.Queues) <= maxFreshDepths {
 		p.readCurrentDepths(ctx, p.reporter.Latest().Observation.Rows, out.Queues)

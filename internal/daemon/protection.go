@@ -2,7 +2,6 @@ package daemon
 
 import (
 	"context"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/tools/accept"
 	"github.com/situationd/situationd/situations"
@@ -31,6 +31,10 @@ type protector struct {
 	source  *backend.Source
 	engine  *actions.Engine
 	logger  hclog.Logger
+	// maintained, inactive and storage supply the facts of the same names.
+	maintained func(situations.Key) bool
+	inactive   func() string
+	storage    func() (time.Time, error)
 
 	sampled     chan struct{}
 	definitions atomic.Pointer[backend.Definitions]
@@ -73,32 +77,59 @@ func (p *protector) run(ctx context.Context) {
 	}
 }
 
+// daemonFacts returns the facts that protection.Inaction needs.
+func (p *protector) daemonFacts(latest *backend.Latest) protection.Facts {
+	f := protection.Facts{
+		Config: p.config, Rules: p.rules(), Sample: latest.Observation, Stale: latest.Stale, Observe: p.observe, Holds: p.engine.Holds(),
+		Unproven: accept.Unproven(p.data, &p.config.QueueManager, p.link.Platform()), Inactive: p.inactive(), Maintained: p.maintained,
+	}
+	if _, err := p.storage(); err != nil {
+		f.Storage = err.Error()
+	}
+	for _, trip := range p.engine.Tripped() {
+		f.Tripped = append(f.Tripped, trip.Situation)
+	}
+	if !p.observe { // in observe mode, lowerings are only simulated
+		f.Standing = p.engine.Lowered()
+	}
+	f.Lowered = map[string]bool{}
+	for i := range f.Standing {
+		if value := &f.Standing[i]; value.Attr != "CLWLUSEQ" { // CLWLUSEQ stays ANY after an operator has raised the rank or priority
+			f.Lowered[value.Target.Queue] = true
+		}
+	}
+	return f
+}
+
+// addInaction tells a peer which of the instances are lowered, and for which ones this daemon would not act.
+func (p *protector) addInaction(queues []httpapi.PeerQueue) {
+	latest := p.source.Latest()
+	if latest == nil {
+		return
+	}
+	f := p.daemonFacts(latest)
+	for i := range queues {
+		q, lowered := &queues[i], f.Lowered[queues[i].Queue]
+		if row := peers.RowNamed(f.Sample.Rows, q.Queue); row != nil {
+			q.Inaction, q.Lowered = protection.Inaction(&f, row), &lowered
+		}
+	}
+}
+
 // current returns the protection state of the queues that include selects.
 func (p *protector) current(include func(queue string) bool, settled map[situations.Key]bool) []httpapi.Protection {
 	latest := p.source.Latest()
 	if latest == nil {
 		return nil
 	}
-	sample := *latest.Observation
-	sample.Rows = slices.DeleteFunc(slices.Clone(sample.Rows), func(row situations.Row) bool { return !include(row.Queue) })
-	f := protection.Facts{
-		Config: p.config, Rules: p.rules(), Sample: &sample, Stale: latest.Stale, Observe: p.observe, Holds: p.engine.Holds(),
-		Unproven: accept.Unproven(p.data, &p.config.QueueManager, p.link.Platform()), Lowered: map[string]bool{}, Settled: settled, Service: p.service,
-	}
+	f := p.daemonFacts(latest)
+	f.Include, f.Settled, f.Service = include, settled, p.service
 	if d := p.definitions.Load(); d != nil {
 		f.QMgr, f.Immovable, f.Nonpersistent = d.QMgr, d.Immovable, d.Nonpersistent
-	}
-	for _, value := range p.engine.Lowered() {
-		if value.Attr != "CLWLUSEQ" { // CLWLUSEQ stays ANY after an operator has raised the rank or priority
-			f.Lowered[value.Target.Queue] = !p.observe // in observe mode, lowerings are only simulated
-		}
 	}
 	f.Overruled = map[string]bool{}
 	for _, claim := range p.engine.Claims() {
 		f.Overruled[claim.Target.Queue] = f.Overruled[claim.Target.Queue] || claim.Foreign
-	}
-	for _, trip := range p.engine.Tripped() {
-		f.Tripped = append(f.Tripped, trip.Situation)
 	}
 	var out []httpapi.Protection
 	for _, q := range protection.Judge(&f) {

@@ -34,7 +34,6 @@ func (s sink) Observe(obs *situations.Observation) {
 	s.daemon.warnings.requestUpdate()
 	s.daemon.disk.notifySample()
 	s.daemon.protector.notifySample()
-	if s.daemon.notifier != nil {
-		s.daemon.notifier.Kick()
-	}
+	s.daemon.alerts.hung.notifySample()
+	s.daemon.checkAlerts()
 }

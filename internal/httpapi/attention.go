@@ -2,7 +2,7 @@ package httpapi
 
 // Attention is the daemon's conclusion on whether a person is needed. The console's headline shows the same.
 type Attention struct {
-	// Good is set only if the sample is fresh, no problem needs a person, and no message waits on an unserved instance.
+	// Good is set only if no problem needs a person, no message waits on an unserved instance, and nothing is unknown.
 	Good     bool   `json:"good"`
 	Headline string `json:"headline"`
 	More     string `json:"more"`

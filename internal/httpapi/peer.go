@@ -70,6 +70,12 @@ type PeerQueue struct {
 	Withdrawn bool `json:"withdrawn,omitempty"`
 	// NeedsPerson is the reason why the instance needs a person, or "". Daemons of earlier releases leave it out.
 	NeedsPerson *string `json:"needs_person,omitempty"`
+	// Waiting counts the messages that wait while the instance is not served.
+	Waiting int `json:"waiting,omitempty"`
+	// Inaction is the reason why the daemon would not act if the instance lost its readers.
+	Inaction string `json:"inaction,omitempty"`
+	// Lowered is set if the daemon has lowered the instance. Daemons of earlier releases leave it out.
+	Lowered *bool `json:"lowered,omitempty"`
 	// Receiver is left out unless a rule of this daemon watches channels.
 	Receiver *PeerReceiver `json:"receiver,omitempty"`
 	// Look is left out unless the request has look=true. CURDEPTH and IPPROCS are then those of the look.

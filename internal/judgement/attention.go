@@ -1,6 +1,7 @@
 package judgement
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
@@ -47,6 +48,8 @@ func (it *Item) Note() string {
 	case it.stranded != nil:
 		why, _, _ := strings.Cut(it.stranded.why, ";") // a remedy may follow
 		return wording.NumberOf(it.Waiting, "message") + " stranded (" + why + ")"
+	case it.Late:
+		return "messages are late"
 	case it.stray > 0:
 		return wording.NumberOf(it.stray, "moved message") + " did not arrive"
 	case it.IsBehind():
@@ -55,4 +58,25 @@ func (it *Item) Note() string {
 		return "unserved"
 	}
 	return it.Key.Situation + " is open"
+}
+
+// QueueNote is what the daemon tells its peers about the outcome on one instance.
+type QueueNote struct {
+	Need    string // the reason why the instance needs a person, or ""
+	Waiting int    // see Item
+}
+
+// QueueNotes returns a note for each queue that needs a person or has waiting messages.
+func (j *Judgement) QueueNotes() map[string]QueueNote {
+	notes := map[string]QueueNote{}
+	for _, it := range slices.Backward(j.Items) { // the worst item of a queue comes last
+		note := notes[it.Key.Queue]
+		if note.Waiting = max(note.Waiting, it.Waiting); it.Group == GroupNeedsYou {
+			note.Need = it.Note()
+		}
+		if note != (QueueNote{}) {
+			notes[it.Key.Queue] = note
+		}
+	}
+	return notes
 }

@@ -27,12 +27,14 @@ type Facts struct {
 	Rules        *situations.RuleSet
 	Reload       string // the error of the last reload, or ""
 
-	Actions       actions.Snapshot
-	Blocked       []actions.Blocked
-	Holds         []actions.PersonHold
-	Tripped       []actions.Trip
-	Lowered       []actions.Standing
-	Journal       bool   // the journal is writable
+	Actions actions.Snapshot
+	Blocked []actions.Blocked
+	Holds   []actions.PersonHold
+	Tripped []actions.Trip
+	Lowered []actions.Standing
+	Journal bool // the journal is writable
+	// Storage is the reason why the daemon cannot write a file that it needs in order to act.
+	Storage       Fault
 	Lines         uint64 // lines written to the journal
 	Alertmanagers int
 
@@ -50,7 +52,37 @@ type Facts struct {
 	LastReader func(queue string) *httpapi.LastReader
 	// Unreported lists the queue managers with an instance on which no daemon reports, sorted.
 	Unreported []string
+	// ReadersAskedAt has the queues whose handles were read because they look hung. The value is the last time at which
+	// all readers waited in an MQGET, so that none of them wanted the messages; zero for never.
+	ReadersAskedAt map[string]time.Time
+	// Peers lists the other queue managers with an instance whose daemons do not answer or do not act.
+	Peers []Peer
+	// WaitingOn lists the other queue managers on which messages wait for a reader, sorted.
+	WaitingOn []string
 }
+
+// Fault is a lasting fault. The zero value means none.
+type Fault struct {
+	Text  string
+	Since time.Time
+}
+
+// Peer is another queue manager that no daemon looks after. Only a silent one has a Fault.
+type Peer struct {
+	QMgr  string
+	State PeerState
+	Fault
+}
+
+// PeerState is the reason why no daemon looks after another queue manager.
+type PeerState int
+
+// The states of a Peer.
+const (
+	PeerSilent   PeerState = iota // its daemon does not answer
+	PeerBlind                     // its daemon answers, but does not reach it
+	PeerObserves                  // its daemon only observes
+)
 
 // LastReaderOf returns the application that last had a queue open for input, or nil.
 func (f *Facts) LastReaderOf(queue string) *httpapi.LastReader {

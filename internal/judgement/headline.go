@@ -11,7 +11,7 @@ import (
 
 // Headline states whether anything needs a person.
 type Headline struct {
-	// Good is set only if the sample is fresh, no problem needs a person, and no message waits on an unserved instance.
+	// Good is set only if no problem needs a person, no message waits on an unserved instance, and nothing is unknown.
 	Good bool   `json:"good"`
 	Text string `json:"text"`
 	More string `json:"more"`
@@ -44,7 +44,7 @@ func (j *Judgement) NeedYou() int {
 // Headline returns the conclusion about the whole daemon.
 func (j *Judgement) Headline() Headline {
 	h := Headline{NeedYou: j.NeedYou()}
-	waiting := waitingUnserved(j.Items)
+	waiting, doubt := waitingUnserved(j.Items), j.doubt()
 	switch {
 	case j.Standby:
 		h.Text, h.More = j.QMgr+" is active on another host", "This daemon stands by. Only the daemon on that host knows the state of the queues."
@@ -61,9 +61,14 @@ func (j *Judgement) Headline() Headline {
 		h.Text = wording.NumberOf(waiting, "message") + wording.Agree(waiting, " waits", " wait") + " for a reader"
 		h.More = "situationd is still checking or moving them."
 		return h
+	case len(j.WaitingOn) > 0:
+		h.Text, h.More = "Messages wait for a reader on "+wording.Series(j.WaitingOn), "situationd is still checking or moving them."
+		return h
 	case len(j.Runner.Items)+j.OmittedItems == 0:
 		h.Text, h.More = "Nothing is watched", "No rule matches anything on "+j.QMgr+"."
 		return h
+	case doubt != "":
+		h.Text = doubt
 	default:
 		h.Good, h.Text = true, "Nothing needs you"
 	}
@@ -72,6 +77,24 @@ func (j *Judgement) Headline() Headline {
 		h.More = "situationd has watched " + j.QMgr + " for " + wording.Duration(j.At.Sub(j.Started)) + "."
 	}
 	return h
+}
+
+// doubt returns the reason why the daemon cannot tell that all is well, or "".
+func (j *Judgement) doubt() string {
+	silent, blind, observing := j.peersIn(PeerSilent), j.peersIn(PeerBlind), j.peersIn(PeerObserves)
+	switch {
+	case len(silent) > 0:
+		return describeSilence(silent)
+	case len(blind) > 0:
+		return wording.Series(blind) + wording.Agree(len(blind), " does not answer its daemon", " do not answer their daemons")
+	case j.Observe:
+		return "situationd only observes"
+	case len(observing) > 0:
+		return daemonsOf(observing) + wording.Agree(len(observing), " only observes", " only observe")
+	case j.Counts[GroupUnknown] > 0:
+		return "Not everything is known"
+	}
+	return ""
 }
 
 // waitingUnserved counts the messages that wait on unserved or doubtful instances.

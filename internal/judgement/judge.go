@@ -55,6 +55,8 @@ type Item struct {
 	Benign        bool // see IsBenign
 	// Waiting is the number of messages on the queue if it is unserved or doubtful, else 0.
 	Waiting int
+	// Late is set if a message has waited longer than the rule's max_wait.
+	Late bool
 
 	rank     int        // sort key, by group and state
 	stranded *stranding // set if the waiting messages stay
@@ -143,20 +145,19 @@ func (j *Judgement) judgeItems() {
 
 // judgeMessages finds out whether messages wait on an unserved instance, and whether they stay there.
 func (j *Judgement) judgeMessages(it *Item, active []*Item) {
-	it.stray = j.strayMessages(it)
-	if !it.isUnserved() && (!it.Doubtful || it.observes()) || !it.MessagesKnown {
+	it.stray, it.Late = j.strayMessages(it), it.Rule != nil && j.LongestWait(it.ItemStatus) > it.Rule.MaxWait
+	if !it.Late && !it.isUnserved() && (!it.Doubtful || it.observes()) || !it.MessagesKnown {
 		return
 	}
-	if it.Waiting = it.Messages; it.Service.Late {
+	if it.Waiting = it.Messages; it.Late {
 		it.Waiting = max(it.Waiting, 1) // the depth lacks a message that a reader gets again and again
-	}
-	if job := j.lastRun(it); job != nil && job.At.After(j.Sample.At) && actions.Outcome(job.State) == actions.MoveEmpty {
+	} else if job := j.lastRun(it); job != nil && job.At.After(j.Sample.At) && actions.Outcome(job.State) == actions.MoveEmpty {
 		it.Waiting, it.Messages = 0, 0 // the run is newer than the sample
 	}
 	if it.Waiting > 0 {
 		it.stranded = moveOutlook{j, it, active}.obstacle()
 	}
-	if it.stranded != nil && it.IsBehind() && !it.Service.Late {
+	if it.stranded != nil && it.IsBehind() && !it.Late {
 		it.stranded, it.readerTakes = nil, true
 	}
 }
@@ -219,6 +220,8 @@ func (j *Judgement) classify(it *Item) (State, Group) {
 		return StateHeld, GroupNeedsYou
 	}
 	switch {
+	case it.Late:
+		return StateOpen, GroupNeedsYou
 	case it.Phase == situations.Pending, it.Phase == situations.Recovering, it.Doubtful && it.Waiting > 0:
 		return StatePending, GroupPending
 	case it.Phase == situations.Inactive && it.Verdict == situations.Unknown:

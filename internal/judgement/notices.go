@@ -28,8 +28,9 @@ func (j *Judgement) Notices() []Notice {
 	add(j.Standby, "warn", "Standby", Plain(j.QMgr+" is active on another host. This daemon acts once "+j.QMgr+" runs here."))
 	add(j.SampleIsLate(), "bad", "Sample overdue", Plain(j.QMgr+" has not answered since "+j.Runner.SampledAt.Local().Format("15:04:05")+", so nothing is decided."))
 	add(j.Runner.SampleErr != "" && !j.Standby, "bad", "No answer", Plain(j.QMgr+" cannot be sampled, so nothing is decided: "), Name(j.Runner.SampleErr))
-	add(j.Runner.CommitErr != "", "bad", "State not written", Plain("The daemon cannot write its state, so nothing is decided: "), Name(j.Runner.CommitErr))
-	add(!j.Journal, "bad", "Journal not written", Plain("The journal cannot be written. Make room on its disk."))
+	add(j.Storage.Text != "", "bad", "Cannot act", Name(Sentence(j.Storage.Text)), Plain(" "+storageRemedy))
+	add(j.Runner.CommitErr != "" && j.Storage.Text == "", "bad", "State not written", Plain("The daemon cannot write its state, so nothing is decided: "), Name(j.Runner.CommitErr))
+	add(!j.Journal && j.Storage.Text == "", "bad", "Journal not written", Plain("The journal cannot be written. Make room on its disk."))
 	add(stale, "bad", "Repository stale", Plain(j.QMgr+" reaches no full repository. It still routes messages by its last known data. situationd lowers nothing until a repository is back."))
 	add(j.Reload != "", "bad", "Rules not loaded", Plain("The last reload failed, and the rules before it stay in force: "), Name(j.Reload))
 	add(j.Observe, "warn", "Observing only", Plain("situationd changes nothing on "+j.QMgr+". It records what it would do."))
@@ -42,7 +43,39 @@ func (j *Judgement) Notices() []Notice {
 	for _, t := range j.Tripped {
 		add(true, "bad", "Too many at once", Link(t.Situation, SituationPath(t.Situation)), Plain(" opened for "+wording.Number(t.Opened)+" of "+wording.Number(t.Items)+" items within one interval. Its actions wait for a person."))
 	}
-	return append(out, warningNotices(j.Warnings)...)
+	out = append(out, warningNotices(j.Warnings)...)
+	if silent := j.peersIn(PeerSilent); len(silent) > 0 {
+		add(true, "warn", "Silent peer", Name(describeSilence(silent)+". "+silenceEffect+" "+silenceRemedy(silent)))
+	}
+	return out
+}
+
+const (
+	storageRemedy = "Make room on the daemon's disk, or check the folder and its owner. situationd then goes on by itself."
+	silenceEffect = "Messages may wait there unseen."
+)
+
+// peersIn returns the names of the peers in a state.
+func (j *Judgement) peersIn(state PeerState) (qmgrs []string) {
+	for i := range j.Peers {
+		if j.Peers[i].State == state {
+			qmgrs = append(qmgrs, j.Peers[i].QMgr)
+		}
+	}
+	return qmgrs
+}
+
+// daemonsOf returns "The daemon of QM3", or its plural.
+func daemonsOf(qmgrs []string) string {
+	return wording.Agree(len(qmgrs), "The daemon of ", "The daemons of ") + wording.Series(qmgrs)
+}
+
+func describeSilence(qmgrs []string) string {
+	return daemonsOf(qmgrs) + wording.Agree(len(qmgrs), " does", " do") + " not answer"
+}
+
+func silenceRemedy(qmgrs []string) string {
+	return "Start situationd beside " + wording.Series(qmgrs) + ". If it runs, situationd doctor on this host shows why it cannot be reached."
 }
 
 // warningNotices returns one notice for each kind of warning that needs a person.

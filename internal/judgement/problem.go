@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
+	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 // HasNoReader reports whether the item's formula uses IPPROCS and is true while IPPROCS is 0.
@@ -22,6 +23,21 @@ func (it *Item) HasNoReader() bool {
 
 // Problem describes the problem of an item.
 func (j *Judgement) Problem(it *Item) Text {
+	switch {
+	case !it.Late:
+		return j.describeCondition(it)
+	case it.Reason == "": // the rule has no verdict, or could not store it
+		return slices.Concat(Text{Strong("Messages are late."), Plain(" " + j.describeWait(it) + ".")}, j.describeBacklog(it))
+	}
+	return append(Text{Strong("Messages are late."), Plain(" ")}, j.describeCondition(it)...)
+}
+
+// describeWait compares the wait of a late item with its limit, without a full stop.
+func (j *Judgement) describeWait(it *Item) string {
+	return "The oldest has waited " + yamlfile.FormatDuration(j.LongestWait(it.ItemStatus).Round(time.Second)) + ", and max_wait is " + yamlfile.FormatDuration(it.Rule.MaxWait)
+}
+
+func (j *Judgement) describeCondition(it *Item) Text {
 	reader := DescribeLastReader(j.LastReaderOf(it.Key.Queue), j.At)
 	if reader == nil && it.HasNoReader() && it.Messages == 0 {
 		reader = Text{Plain(" No sample has shown a reader; one that polls would show only when messages arrive.")}

@@ -31,6 +31,9 @@ func RunbookURL(it *Item) string {
 }
 
 func (j *Judgement) Remedy(it *Item) Text {
+	if j.Storage.Text != "" && it.Late {
+		return Text{Plain(readerRemedy(it) + ". " + storageRemedy)}
+	}
 	if it.State == StateUnknown {
 		return j.diagnosisAdvice(it)
 	}
@@ -42,7 +45,7 @@ func (j *Judgement) Remedy(it *Item) Text {
 	if it.State == StateFailed && !it.isUnserved() {
 		return Text{Plain("Remove the cause of the failure; see "), Link("the attempts", ItemPath(it.Key)), Plain(". situationd tries again.")}
 	}
-	if it.Doubtful && it.Waiting > 0 {
+	if it.Doubtful && it.Waiting > 0 && !it.Late {
 		return Text{Plain("Check that the reader on " + it.Key.QMgr + " runs.")}
 	}
 	if it.stray > 0 {
@@ -51,10 +54,10 @@ func (j *Judgement) Remedy(it *Item) Text {
 	if it.isSpared() {
 		return sparingAdvice(it)
 	}
-	if it.Service.CatchingUp {
+	if it.Service.CatchingUp && !it.Late {
 		return Text{Plain("Nothing to do: situationd restores the instance when it keeps up.")}
 	}
-	if it.HasNoReader() || it.isUnserved() {
+	if it.Late || it.HasNoReader() || it.isUnserved() {
 		start := Text{Plain(readerRemedy(it))}
 		if it.stranded != nil && it.stranded.remedy != nil {
 			start = slices.Concat(start, Text{Plain(", or ")}, it.stranded.remedy)

@@ -38,6 +38,8 @@ func (j *Judgement) describeActions(it *Item) Text {
 		return Text{Plain("Nothing. It does not act on unknown values.")}
 	case it.observes() && it.Phase == situations.Open && hasRemedy(it.Rule):
 		return Text{Plain("Nothing: the rule only observes. It would " + strings.Join(ActionPhrases(it.Rule), ", ") + ".")}
+	case j.Storage.Text != "" && it.Late:
+		return append(done, Plain("It cannot act: "), Strong(j.Storage.Text), Plain("."))
 	case it.State == StateFailed:
 		return append(done, Plain("Tried to "+intended+attemptsSuffix(it.Action.Attempt)+": "), Strong(it.Action.Failure), Plain("."))
 	case it.isSpared() && !j.Observe:

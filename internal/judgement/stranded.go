@@ -47,7 +47,7 @@ type moveOutlook struct {
 // obstacle returns the reason why the messages stay, or nil if the daemon is expected to move them in time.
 func (o moveOutlook) obstacle() *stranding {
 	out := o.obstacleToMove()
-	if out == nil && o.it.Service.Late && o.it.Phase == situations.Open {
+	if out == nil && o.it.Late && o.it.Phase == situations.Open {
 		if env, _ := EnvOf(o.it.Row); env.IPPROCS > 0 { // MSGAGE includes a message that the reader has got under syncpoint
 			return &stranding{why: "the oldest, which the reader may hold, has waited longer than max_wait; the others move as fast as other instances take them"}
 		}
@@ -83,7 +83,7 @@ func (o moveOutlook) obstacleToMove() *stranding {
 		return &stranding{why: "nothing moves off an instance that is not lowered"}
 	case env.IPPROCS > 0 && !move.Backlog:
 		return readerObstacle(mover.Rule)
-	case it.Service.OnTrial && !it.Service.Late:
+	case it.Service.OnTrial && !it.Late:
 		return nil
 	case env.IPPROCS > 0 && job != nil && actions.Outcome(job.State) == actions.MoveReader:
 		return &stranding{why: cmp.Or(job.Reason, "the last run could not get them from behind the reader")}

@@ -27,6 +27,7 @@ const (
 // pollResult is the result of the last poll of a peer. After an error it keeps the last answer.
 type pollResult struct {
 	err       string
+	errSince  time.Time     // the first of the failed polls in a row
 	wrongName bool          // err is a wrongNameError
 	causes    []string      // the errors of this outage that were logged
 	pause     time.Duration // until the next poll
@@ -153,6 +154,9 @@ func (c *Client) recordPoll(p *peer, status *httpapi.PeerStatus, err error, paus
 	last := &p.last
 	last.pause, last.wrongName = pause, errors.As(err, new(*wrongNameError))
 	if err != nil {
+		if last.err == "" {
+			last.errSince = time.Now()
+		}
 		last.err = err.Error()
 		if last.wrongName { // the warning wrong-peer logs this cause
 			last.queues = nil
@@ -185,6 +189,10 @@ type State struct {
 	Err string
 	// WrongName is set if the daemon of another queue manager has answered.
 	WrongName bool
+	// Since is the time of the first of the failed polls.
+	Since time.Time
+	// Stale is set if, in its last answer, the peer did not reach its queue manager.
+	Stale bool
 }
 
 // States describes the peers that are polled and have had their first poll.
@@ -198,7 +206,11 @@ func (c *Client) States() []State {
 		if last.err == "" && last.at.IsZero() {
 			continue
 		}
-		out = append(out, State{Address: p.address, QMgr: cmp.Or(p.qmgr, last.qmgr), Err: last.err, WrongName: last.wrongName})
+		state := State{Address: p.address, QMgr: cmp.Or(p.qmgr, last.qmgr), Err: last.err, WrongName: last.wrongName}
+		if state.Stale = !last.at.IsZero() && (last.stale || last.qmid == ""); last.err != "" {
+			state.Since = last.errSince
+		}
+		out = append(out, state)
 	}
 	return out
 }

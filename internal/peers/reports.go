@@ -1,6 +1,7 @@
 package peers
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -80,6 +81,14 @@ func (r *Report) describe(in *situations.Instance, known bool) {
 			State: situations.ServiceState(r.State), Wait: seconds(r.WaitS), Polls: r.Polls, Leftovers: r.Leftovers,
 		},
 		Known: known, CurDepth: r.CurDepth, MaxDepth: r.MaxDepth, Withdrawn: r.Withdrawn,
+		Inaction: r.Inaction, Lowered: r.Lowered != nil && *r.Lowered, MayBeLowered: known && r.Lowered == nil,
+	}
+	switch r.Role {
+	case httpapi.PeerObserves:
+		in.Peer.Inaction, in.Peer.NoWitness = "the daemon only observes", true
+	case httpapi.PeerWaits:
+		in.Peer.Inaction, in.Peer.NoWitness = cmp.Or(r.Inaction, "the daemon that answers is not the one that acts"), true
+	case httpapi.PeerActs:
 	}
 }
 

@@ -140,7 +140,7 @@ func TestLostHost_DelaysLittle(t *testing.T) {
 func TestDescribe_UsesTheBestFreshReport(t *testing.T) {
 	t.Parallel()
 	report := func(service situations.Service, maxDepth int) situations.PeerReport {
-		return situations.PeerReport{ServiceReport: situations.ServiceReport{Service: service}, Known: true, MaxDepth: maxDepth}
+		return situations.PeerReport{ServiceReport: situations.ServiceReport{Service: service}, Known: true, MaxDepth: maxDepth, MayBeLowered: true}
 	}
 	for _, c := range []struct {
 		name  string

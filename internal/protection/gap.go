@@ -68,7 +68,18 @@ const (
 	Backlog          Code = "backlog"
 	Exclusive        Code = "exclusive"
 	UnknownTarget    Code = "unknown_target"
+	CannotWrite      Code = "cannot_write"
+	Inactive         Code = "inactive"
+	Maintenance      Code = "maintenance"
+	PeerInactive     Code = "peer_inactive"
+	Lowered          Code = "lowered"
+	Guard            Code = "guard"
 )
+
+// NeedsDaemon reports whether only the running daemon can find a gap with this code.
+func (c Code) NeedsDaemon() bool {
+	return slices.Contains([]Code{Observe, Held, Overridden, Breaker, CannotWrite, Inactive, Maintenance, PollsTooSeldom}, c)
+}
 
 // Gap is one reason why a queue is not fully protected.
 type Gap struct {
@@ -76,7 +87,7 @@ type Gap struct {
 	Level Level
 	// Text does not name the queue, so that equal gaps of many queues can share one line.
 	Text string
-	// Fix is the command or the change of a file that closes the gap, blank if there is none.
+	// Fix is the command or the change of a file that closes the gap.
 	Fix string
 }
 

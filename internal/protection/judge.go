@@ -15,6 +15,8 @@ type Facts struct {
 	Config *config.Config
 	Rules  *situations.RuleSet
 	Sample *situations.Observation
+	// Include selects the queues to judge; nil selects all.
+	Include func(queue string) bool
 	// Stale is set if the queue manager has not answered since Sample.
 	Stale   bool
 	Observe bool
@@ -42,6 +44,13 @@ type Facts struct {
 	Holds     []actions.PersonHold
 	// Tripped are the situations whose breaker is open.
 	Tripped []string
+	// Standing has the values that the daemon has lowered, with those that it found.
+	Standing []actions.Standing
+	// Storage is the reason why the daemon cannot write its files, and Inactive the reason why it does not act for the
+	// queue manager. Both are "" if it does.
+	Storage, Inactive string
+	// Maintained reports whether a maintenance window suppresses an item's actions. It may be nil.
+	Maintained func(situations.Key) bool
 }
 
 // Judge returns the gaps of each queue, in the order of the sample. It covers the queues that a rule
@@ -49,13 +58,11 @@ type Facts struct {
 func Judge(f *Facts) []Queue {
 	var out []Queue
 	for i := range f.Sample.Rows {
-		row := &f.Sample.Rows[i]
-		env, ok := row.Env.(situations.Attributes)
-		if !ok {
+		c, ok := newChecker(f, &f.Sample.Rows[i])
+		if !ok || f.Include != nil && !f.Include(c.Name) {
 			continue
 		}
-		c := checker{Facts: f, row: row, env: &env, Queue: Queue{Name: row.Queue}}
-		if rules, watched := c.actingRules(); len(rules) > 0 || watched && len(row.Clusters) > 0 {
+		if rules, watched := c.actingRules(); len(rules) > 0 || watched && len(c.row.Clusters) > 0 {
 			c.checkActing(rules)
 			out = append(out, c.Queue)
 		}
@@ -85,10 +92,17 @@ type checker struct {
 	env *situations.Attributes
 }
 
+// newChecker returns false for a row that is no queue.
+func newChecker(f *Facts, row *situations.Row) (*checker, bool) {
+	env, ok := row.Env.(situations.Attributes)
+	return &checker{Facts: f, row: row, env: &env, Queue: Queue{Name: row.Queue}}, ok
+}
+
 // rule is a situation that lowers a queue, moves its messages, or both.
 type rule struct {
 	*situations.Situation
 	lower, move *situations.Action
+	guards      actions.Prospect
 }
 
 // lever returns the attribute and value that the rule lowers, or the zero value if the rule only moves
@@ -120,6 +134,10 @@ func (c *checker) actingRules() (rules []rule, watched bool) {
 			r.lower = &s.Actions[i]
 		}
 		if r.lower != nil || r.move != nil {
+			r.guards = actions.Prospect{
+				Rule: s, Lower: r.lower, Move: r.move, Sample: c.Sample, Row: c.row,
+				V6: c.isV6(), Careful: c.Config.QueueManager.Features().Careful, Peers: len(c.Config.Peers) > 0,
+			}
 			rules = append(rules, r)
 		}
 	}
@@ -153,16 +171,30 @@ func (c *checker) currentValue(verb situations.Verb) int {
 	return c.env.CLWLPRTY
 }
 
+// foundValue returns the rank or priority that the queue had before the daemon lowered it.
+func (c *checker) foundValue(verb situations.Verb) int {
+	for i := range c.Standing {
+		if s := &c.Standing[i]; s.Target.Queue == c.Name && s.Attr == verb.Attr() {
+			if value, err := strconv.Atoi(s.Before); err == nil {
+				return value
+			}
+		}
+	}
+	return c.currentValue(verb)
+}
+
+func (c *checker) isV6() bool { return c.Config.QueueManager.Hosted.Workload == "v6" }
+
 func (c *checker) checkAll(rules []rule) {
 	switch {
 	case len(rules) == 0:
-		c.addGap(NoLever, Off, "add an availability rule", "no rule takes this instance out of the balancing")
+		c.addGap(NoLever, Off, "add an availability rule", noLever)
 		return
 	case c.Stale, slices.Contains(c.row.Missing, "PUT"), slices.Contains(c.row.Missing, "IPPROCS"):
-		c.addGap(NoSample, Unsure, "", "the last sample could not read the queue")
+		c.addGap(NoSample, Unsure, "check that the queue manager runs, and that the daemon's user may display the queue", "the last sample could not read the queue")
 		return
 	case c.row.Dynamic:
-		c.addGap(Dynamic, Missing, "", "a dynamic queue is never lowered or drained")
+		c.addGap(Dynamic, Missing, "leave the queue out of the rule", "a dynamic queue is never lowered or drained")
 		return
 	case c.row.Triggered():
 		if rules = c.checkTrigger(rules); len(rules) == 0 {
@@ -172,10 +204,10 @@ func (c *checker) checkAll(rules []rule) {
 	c.checkDaemon(rules)
 	for i := range rules {
 		r := &rules[i]
-		if c.checkInstances(r) && r.lower != nil {
-			c.checkWitnesses(r)
+		hasOthers := c.checkInstances(r)
+		if c.checkFreeSpace(r); hasOthers {
+			c.checkGuards(r)
 		}
-		c.checkFreeSpace(r)
 		c.checkOverridden(r)
 		c.checkLocalPuts(r)
 		if r.move != nil {
@@ -185,24 +217,7 @@ func (c *checker) checkAll(rules []rule) {
 	if i := slices.IndexFunc(rules, func(r rule) bool { return r.isAvailabilityRule() }); i >= 0 {
 		c.checkRemainingDelays(&rules[i], slices.ContainsFunc(rules, func(r rule) bool { return r.move != nil }))
 	}
-}
-
-// checkDaemon records the reasons why the daemon would not act at all.
-func (c *checker) checkDaemon(rules []rule) {
-	if c.Observe {
-		c.addGap(Observe, Off, "write observe: false in the daemon file, and start without --observe", "the daemon only observes")
-	}
-	if c.Unproven != "" {
-		c.addGap(Platform, Missing, "run situationd accept there", "changes on %s were never tested, so the daemon only watches there", c.Unproven)
-	}
-	for _, h := range actions.HoldsOn(c.Holds, c.Name, c.row, c.Sample.At) {
-		c.addGap(Held, Off, "situationd release '"+h.Queue+"'", "%s", h.Sentence())
-	}
-	for i := range rules {
-		if name := rules[i].Name; slices.Contains(c.Tripped, name) {
-			c.addGap(Breaker, Missing, "situationd release --situation "+name, "the breaker of %s is open", name)
-		}
-	}
+	c.checkOtherDaemons()
 }
 
 // checkOverridden records a gap if an operator has raised the instance again during an outage, or has changed
@@ -225,7 +240,7 @@ func (c *checker) checkOverridden(r *rule) {
 // checkRemainingDelays records the outages in which messages still wait although an availability rule
 // works as written.
 func (c *checker) checkRemainingDelays(r *rule, moves bool) {
-	if unreported := c.otherQMgrs(func(in *situations.Instance) bool { return !hasReport(in) }); len(unreported) > 0 && !c.hasGap(NoPeer, NoWitness, NoDaemon) {
+	if unreported := c.otherQMgrs(lacksReport); len(unreported) > 0 && !c.hasGap(NoPeer, NoWitness, NoDaemon) {
 		slow := ""
 		if r.Version >= 2 && !r.IgnoreBehind && len(c.otherQMgrs(hasReport)) == 0 {
 			slow = "; none is known to keep up, so an instance with a slow reader is never lowered"
@@ -241,7 +256,7 @@ func (c *checker) checkRemainingDelays(r *rule, moves bool) {
 		c.addGap(NoMonQ, Limit, MonitoringFix(c.row, c.QMgr), "without MONQ the daemon cannot recognize readers that hang, poll or fall behind")
 	}
 	if bind := c.defBind(); bind != "" && bind != "NOTFIXED" && !c.hasGap(DefBind) {
-		c.addGap(DefBind, Limit, "", "with DEFBIND(%s) a program that has the queue open goes on sending to a lowered instance; "+notFixedCaveat, bind)
+		c.addGap(DefBind, Limit, notFixedFix, "with DEFBIND(%s) a program that has the queue open goes on sending to a lowered instance; "+notFixedCaveat, bind)
 	}
 	if !moves && !c.hasGap(CannotMove) {
 		fix := "write redistribute: true in the rule"
@@ -276,5 +291,9 @@ func (c *checker) defBind() string {
 	}
 	return bind
 }
+
+const noLever = "no rule takes this instance out of the balancing"
+
+const notFixedFix = "use DEFBIND(NOTFIXED) on all instances, if the applications allow it"
 
 const notFixedCaveat = "with NOTFIXED the messages of one program may go to several instances, in any order"

@@ -175,6 +175,23 @@ func TestJudge(t *testing.T) {
 		{"breaker", 2, priority, func(w *world) { w.Tripped = []string{"Q.idle"} }, "unprotected breaker:missing", ""},
 		{"z/OS", 2, priority, func(w *world) { w.Unproven = "z/OS" }, "unprotected platform:missing", ""},
 		{"no sample", 2, priority, func(w *world) { w.Stale = true }, "unknown no_sample:unknown", ""},
+		{"the disk is full", 2, priority, func(w *world) { w.Storage = "no space left" }, "unprotected cannot_write:missing", ""},
+		{"another daemon acts", 2, priority, func(w *world) { w.Inactive = "the daemon on b acts" }, "partly inactive:limit", ""},
+		{"a maintenance window", 2, idle + "actions: [{put: DISABLED}], maintenance: [{cron: '0 2 * * *', for: 1h}]}",
+			func(w *world) { w.Maintained = func(situations.Key) bool { return true } }, "off maintenance:off", ""},
+		{"the other is on hold", 2, put, func(w *world) { w.other.Peer.Inaction = "on hold" }, "partly peer_inactive:limit", ""},
+		{"the witness observes", 2, put, func(w *world) { w.other.Peer.Inaction, w.other.Peer.NoWitness = "observes", true }, "unprotected no_witness:missing peer_inactive:limit", ""},
+		{"the other is withdrawn", 2, put, func(w *world) { w.other.Peer.Withdrawn = true }, "unprotected none_available:missing", ""},
+		{"the other waits to be restored", 2, priority, func(w *world) { w.other.ClwlPrty, w.other.Peer.Lowered = 0, true }, "unprotected lowered:missing", ""},
+		{"the other's put waits to be restored", 2, put, func(w *world) { w.other.Put, w.other.Peer.Lowered = false, true }, "unprotected lowered:missing", ""},
+		{"a reserve beside a lowered one", 2, priority, func(w *world) { w.zero(); w.other.Peer.Lowered = true }, "unprotected lowered:missing", ""},
+		{"an older daemon may have lowered it", 2, priority, func(w *world) { w.other.ClwlPrty, w.other.Peer.MayBeLowered = 0, true }, "unprotected reserve_too_low:missing",
+			"run situationd lowered on QM3; only if it does not list the queue: ALTER QLOCAL('Q') CLWLPRTY(1)"},
+		{"advice uses the found value", 2, priority, func(w *world) {
+			w.zero()
+			w.Lowered, w.Standing = map[string]bool{"Q": true}, []actions.Standing{{Out: actions.Out{Target: actions.Target{Queue: "Q"}, Attr: "CLWLPRTY", Before: "1"}}}
+		}, "unprotected reserve_too_low:missing",
+			"on QM3: ALTER QLOCAL('Q') CLWLPRTY(1), and to keep it a reserve, here once this instance is restored: ALTER QLOCAL('Q') CLWLPRTY(2)"},
 		{"a rule elsewhere", 2, "availability: {queue: Q, by: put, distribution: [QM3]}", nil, "", ""},
 	} {
 		w := newWorld(t, tt.version, tt.rule)

@@ -6,16 +6,22 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
 )
 
-const addPeersFix = "run a daemon beside each instance, and name the others under peers"
+const (
+	addPeersFix  = "run a daemon beside each instance, and name the others under peers"
+	availableFix = "make another instance available; situationd explain routing shows why each one is left out"
+)
 
 func joinNames(names []string) string { return wording.List(names, 5) }
 
 // hasReport reports whether the instance's daemon has answered recently.
 func hasReport(in *situations.Instance) bool { return in.Peer.Known || in.ReadersKnown }
+
+func lacksReport(in *situations.Instance) bool { return !hasReport(in) }
 
 // isUnserved is also true for an instance on trial.
 func isUnserved(in *situations.Instance) bool { return in.ServiceState() == situations.StateUnserved }
@@ -23,6 +29,9 @@ func isUnserved(in *situations.Instance) bool { return in.ServiceState() == situ
 func isBehind(in *situations.Instance) bool { return in.ServiceState() == situations.StateBehind }
 
 func isServed(in *situations.Instance) bool { return in.IsServed() }
+
+// isRecovering reports whether an instance has its reader back, and is still lowered.
+func isRecovering(in *situations.Instance) bool { return in.Peer.Lowered && !isUnserved(in) }
 
 func anyInstance(*situations.Instance) bool { return true }
 
@@ -42,40 +51,32 @@ func (c *checker) otherQMgrs(match func(*situations.Instance) bool) []string {
 // lowered. Instances that do not match still take part in the comparison of ranks.
 func (c *checker) countReady(lever situations.Lever, match func(*situations.Instance) bool) int {
 	row := *c.row
-	row.V6 = row.V6 || c.Config.QueueManager.Hosted.Workload == "v6"
-	return situations.ReadyAmong(&row, lever, match)
-}
-
-// requiredInstances returns the number of other instances that the rule's guards ask for.
-func (c *checker) requiredInstances(r *rule) int {
-	if r.lower == nil || r.lower.AllowLast {
-		return 0
-	}
-	return r.Guard.Need(c.row.InstanceCount())
+	row.V6 = row.V6 || c.isV6()
+	return situations.ReadyAmong(&row, lever, func(in *situations.Instance) bool { return !in.Peer.Withdrawn && match(in) })
 }
 
 // checkInstances checks that other instances would get the messages. It reports whether they would.
 func (c *checker) checkInstances(r *rule) bool {
 	// A rule that may lower the last instance works as written even without another instance.
 	level := Missing
-	if c.requiredInstances(r) == 0 && r.move == nil {
+	if r.move == nil && r.Guard.AllowsLast(r.lower) {
 		level = Limit
 	}
-	required, lever := max(c.requiredInstances(r), 1), r.lever()
+	required, lever := max(r.guards.RequiredInstances(), 1), r.lever()
 	switch {
 	case c.checkAllZero(r):
 	case len(c.row.Clusters) == 0:
-		c.addGap(NoOtherInstance, level, "", "the queue is in no cluster, so it has no other instance")
+		c.addGap(NoOtherInstance, level, "put it into a cluster with another instance", "the queue is in no cluster, so it has no other instance")
 	case !c.Sample.Repository:
-		c.addGap(NoRepository, Missing, "", "no full repository can be reached, so the cluster would not learn of a lowering")
+		c.addGap(NoRepository, Missing, "start a full repository, or the channel to it", "no full repository can be reached, so the cluster would not learn of a lowering")
 	case !c.row.InstancesKnown:
 		c.addUnknownInstancesGap(level)
 	case len(c.otherQMgrs(anyInstance)) == 0:
 		c.addGap(NoOtherInstance, level, "define the queue on another queue manager of the cluster", "the cluster has no other instance")
-	case c.countReady(lever, anyInstance) < required && (len(c.tooLowQMgrs(lever)) > 0 || c.countReady(situations.Lever{}, anyInstance) >= required):
+	case c.countReady(lever, anyInstance) < required && (len(c.tooLowQMgrs(lever)) > 0 || len(c.otherQMgrs(isRecovering)) > 0 || c.countReady(situations.Lever{}, anyInstance) >= required):
 		c.addReserveGap(r)
 	case c.countReady(lever, anyInstance) < required:
-		c.addGap(NoneAvailable, level, "", "%s could get messages now, and the rule needs %d; the others are put-disabled, suspended, unreachable or of a lower rank",
+		c.addGap(NoneAvailable, level, availableFix, "%s could get messages now, and the rule needs %d; the others are put-disabled, suspended, unreachable or of a lower rank",
 			wording.Count(c.countReady(lever, anyInstance), "other instance"), required)
 	case r.Version >= 2 && c.countReady(lever, func(in *situations.Instance) bool { return !isUnserved(in) }) < required:
 		c.addGap(NoneServed, level, "start a reader there", "the instance on %s is not served", joinNames(c.otherQMgrs(isUnserved)))
@@ -94,11 +95,11 @@ func (c *checker) addUnknownInstancesGap(level Level) {
 	q := &c.Config.QueueManager
 	switch {
 	case q.Features().Subscribes:
-		c.addGap(InstancesUnknown, Unsure, "", "the repositories have not reported other instances yet; a running daemon is sure after a minute")
+		c.addGap(InstancesUnknown, Unsure, "ask again then", "the repositories have not reported other instances yet; a running daemon is sure after a minute")
 	case q.Repository == "":
 		c.addGap(InstancesUnknown, level, "write repository: NAME, a full repository, under queue_manager", "it is unknown whether the queue has other instances")
 	default:
-		c.addGap(InstancesUnknown, level, "", "the full repository %s does not report the other instances", q.Repository)
+		c.addGap(InstancesUnknown, level, "check that it runs, and that this queue manager reaches it", "the full repository %s does not report the other instances", q.Repository)
 	}
 }
 
@@ -110,7 +111,7 @@ func (c *checker) checkAllZero(r *rule) bool {
 		return false
 	}
 	// An observing rule may never learn of the other instances.
-	if len(c.row.Clusters) > 0 && !c.row.InstancesKnown && !r.Observe || len(c.otherQMgrs(func(in *situations.Instance) bool { return valueOf(in, verb) > 0 })) > 0 {
+	if len(c.row.Clusters) > 0 && !c.row.InstancesKnown && !r.Observe || len(c.otherQMgrs(func(in *situations.Instance) bool { return valueOf(in, verb) > 0 || in.Peer.Lowered })) > 0 {
 		return false // this instance may be a deliberate standby for the others
 	}
 	c.addGap(LeverAtZero, Missing, "on all instances at the same time: "+c.alterCommand(verb, 5), "the %s is 0 and cannot be lowered", verb)
@@ -135,22 +136,42 @@ func (c *checker) tooLowQMgrs(lever situations.Lever) []string {
 }
 
 // addReserveGap records why the other instances, although they accept puts, would not be preferred to the
-// lowered instance.
+// lowered instance. It never advises to change a value that a daemon has lowered.
 func (c *checker) addReserveGap(r *rule) {
 	lever := r.lever()
-	low := c.tooLowQMgrs(lever)
+	lowered := c.otherQMgrs(func(in *situations.Instance) bool { return in.Peer.Lowered })
+	low := slices.DeleteFunc(c.tooLowQMgrs(lever), func(qmgr string) bool { return slices.Contains(lowered, qmgr) })
 	switch unservedQMgrs := c.otherQMgrs(isUnserved); {
 	case len(low) > 0:
-		fix := fmt.Sprintf("on %s: %s", strings.Join(low, ", "), c.alterCommand(lever.Verb, lever.Value+1))
-		if c.currentValue(lever.Verb) == lever.Value+1 {
-			fix += ", and to keep it a reserve, here: " + c.alterCommand(lever.Verb, lever.Value+2)
-		}
-		c.addGap(ReserveTooLow, Missing, fix, "the instance on %s has a %s of at most %d, so a lowered instance would still get messages", joinNames(low), lever.Verb, lever.Value)
+		c.addGap(ReserveTooLow, Missing, c.reserveFix(lever, low),
+			"the instance on %s has a %s of at most %d, so a lowered instance would still get messages", joinNames(low), lever.Verb, lever.Value)
 	case len(unservedQMgrs) > 0:
 		c.addGap(NoneServed, Missing, "start a reader there", "the instance on %s is not served", joinNames(unservedQMgrs))
+	case len(lowered) > 0:
+		c.addGap(Lowered, Missing, "change nothing; that daemon restores it once its reader has worked for a while",
+			"the instance on %s is lowered by its daemon", joinNames(lowered))
 	default:
-		c.addGap(ReserveTooLow, Missing, "", "the channels to the other instances have a lower CLWLPRTY, which counts before that of the queue")
+		c.addGap(ReserveTooLow, Missing, "use by: put, or give all cluster-receiver channels the same CLWLPRTY",
+			"the channels to the other instances have a lower CLWLPRTY, which counts before that of the queue")
 	}
+}
+
+// reserveFix returns the commands that make the low instances take over.
+func (c *checker) reserveFix(lever situations.Lever, low []string) string {
+	fix := fmt.Sprintf("on %s: %s", strings.Join(low, ", "), c.alterCommand(lever.Verb, lever.Value+1))
+	if len(c.Config.Peers) > 0 && len(c.otherQMgrs(func(in *situations.Instance) bool {
+		return slices.Contains(low, in.QMgr) && (!hasReport(in) || in.Peer.MayBeLowered)
+	})) > 0 {
+		fix = fmt.Sprintf("run situationd lowered on %s; only if it does not list the queue: %s", strings.Join(low, ", "), c.alterCommand(lever.Verb, lever.Value+1))
+	}
+	switch {
+	case c.foundValue(lever.Verb) != lever.Value+1:
+	case c.Lowered[c.Name]:
+		fix += ", and to keep it a reserve, here once this instance is restored: " + c.alterCommand(lever.Verb, lever.Value+2)
+	default:
+		fix += ", and to keep it a reserve, here: " + c.alterCommand(lever.Verb, lever.Value+2)
+	}
+	return fix
 }
 
 func (c *checker) alterCommand(verb situations.Verb, value int) string {
@@ -160,9 +181,7 @@ func (c *checker) alterCommand(verb situations.Verb, value int) string {
 // checkFreeSpace checks that at least one instance that would get the messages is less than half full.
 // Otherwise the daemon does not lower a priority, and rules of version 2 move no messages.
 func (c *checker) checkFreeSpace(r *rule) {
-	halfFull := func(in *situations.Instance) bool {
-		return in.Peer.Known && in.Peer.MaxDepth > 0 && 2*in.Peer.CurDepth >= in.Peer.MaxDepth
-	}
+	halfFull := func(in *situations.Instance) bool { return in.Peer.HalfFull() }
 	lever, eligible := r.lever(), func(in *situations.Instance) bool { return r.Version < 2 || !isUnserved(in) }
 	needsRoom := lever.Verb == situations.VerbPriority && !r.lower.AllowLast || r.Version >= 2 && r.move != nil
 	if needsRoom && c.countReady(lever, eligible) > 0 && c.countReady(lever, func(in *situations.Instance) bool { return eligible(in) && !halfFull(in) }) == 0 {
@@ -170,21 +189,19 @@ func (c *checker) checkFreeSpace(r *rule) {
 	}
 }
 
-// checkWitnesses checks the guard for the actions put and rank: other daemons must confirm their
-// instances.
-func (c *checker) checkWitnesses(r *rule) {
-	required, witness := c.requiredInstances(r), hasReport
-	if r.Version >= 2 {
-		witness = isServed
-	}
-	unreported := joinNames(c.otherQMgrs(func(in *situations.Instance) bool { return !hasReport(in) }))
+// checkGuards records the holds that the guards would put on the lowering, although other instances could take over.
+func (c *checker) checkGuards(r *rule) {
+	holds := r.guards.LoweringHolds()
+	absent := c.otherQMgrs(func(in *situations.Instance) bool { return !hasReport(in) || in.Peer.NoWitness })
 	switch {
-	case required == 0, r.lower.Verb == situations.VerbPriority:
-	case len(c.Config.Peers) > 0 && c.countReady(r.lever(), witness) < required:
-		c.addGap(NoWitness, Missing, addPeersFix+", or use priority",
-			"%s needs the daemon of %s as a witness, but none reports on %s", r.lower.Verb, wording.Count(required, "other instance"), unreported)
-	case len(c.Config.Peers) == 0 && r.lower.Verb == situations.VerbPut && c.Config.QueueManager.Features().Careful:
+	case len(holds) == 0, c.hasGap(NoRoom) && actions.HasHold(holds, actions.HoldLastInstance):
+	case actions.HasHold(holds, actions.HoldPeers) && len(c.Config.Peers) == 0:
 		c.addGap(NoPeer, Missing, addPeersFix+", or use priority", "put needs the daemon of another instance as a witness, and the daemon file has no peers")
+	case actions.HasHold(holds, actions.HoldPeers) && len(absent) > 0:
+		c.addGap(NoWitness, Missing, addPeersFix+", or use priority", "%s needs the daemon of %s as a witness, but none reports on %s",
+			r.lower.Verb, wording.Count(r.guards.RequiredInstances(), "other instance"), joinNames(absent))
+	default:
+		c.addGap(Guard, Missing, availableFix, "%s", holds[0].Text)
 	}
 }
 
@@ -192,7 +209,7 @@ func (c *checker) checkWitnesses(r *rule) {
 // cluster prefers the local instance before it compares priorities, but after ranks and PUT.
 func (c *checker) checkLocalPuts(r *rule) {
 	verb := r.lever().Verb
-	if verb != situations.VerbPriority && (verb != situations.VerbRank || c.Config.QueueManager.Hosted.Workload != "v6") {
+	if verb != situations.VerbPriority && (verb != situations.VerbRank || !c.isV6()) {
 		return
 	}
 	if c.row.Type == "QALIAS" {

@@ -1,6 +1,7 @@
 package protection
 
 import (
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -16,17 +17,17 @@ func (c *checker) checkMove(r *rule) {
 		c.addGap(CannotMove, level, "use connect: mqi, or write redistribute: never", "connect: %s cannot move messages; they wait until a reader comes back", q.Connect)
 		return
 	}
-	if onIBM && r.Version < 2 && !r.Watch.Queue.Names(c.Name) {
+	if r.guards.MoveRefusal() == actions.PatternNeedsNames {
 		c.addGap(Pattern, Missing, "use version: 2, name the queues, or write redistribute: never", "on IBM MQ a rule of version 1 does not move messages off the queues of a pattern")
 	}
 	if reason := c.Immovable[c.Name]; reason != "" {
-		c.addGap(Immovable, Missing, "", "messages never move: %s", reason)
+		c.addGap(Immovable, Missing, "change that in the queue's definition, or write redistribute: never", "messages never move: %s", reason)
 	}
 	if c.env.GET == situations.Disabled || c.row.BaseGetDisabled {
-		c.addGap(Immovable, Missing, "", "no message can be moved while the queue has GET(DISABLED)")
+		c.addGap(Immovable, Missing, "enable get on the queue", "no message can be moved while the queue has GET(DISABLED)")
 	}
 	if bind := c.env.DEFBIND; onIBM && bind != "" && bind != "NOTFIXED" && !r.move.EvenIfBound {
-		c.addGap(DefBind, Missing, "", "DEFBIND(%s) binds messages to one instance, and IBM MQ does not show which are bound, so none is moved; "+notFixedCaveat, bind)
+		c.addGap(DefBind, Missing, notFixedFix, "DEFBIND(%s) binds messages to one instance, and IBM MQ does not show which are bound, so none is moved; "+notFixedCaveat, bind)
 	}
 	if c.Nonpersistent[c.Name] && !r.move.Nonpersistent {
 		c.addGap(Nonpersistent, Limit, "write redistribute: {nonpersistent: true} if a failing channel may lose them",
@@ -37,8 +38,8 @@ func (c *checker) checkMove(r *rule) {
 	if onIBM {
 		c.checkExclusive()
 	}
-	if !c.hasGap(NoOtherInstance, NoRepository, InstancesUnknown, NoneAvailable, NoneServed, LeverAtZero, ReserveTooLow) {
-		c.checkTargets(r, onIBM)
+	if !c.hasGap(NoOtherInstance, NoRepository, InstancesUnknown, NoneAvailable, NoneServed, LeverAtZero, ReserveTooLow, Lowered) {
+		c.checkTargets(r)
 	}
 }
 
@@ -46,7 +47,7 @@ func (c *checker) checkMove(r *rule) {
 func (c *checker) checkAlias(r *rule, onIBM bool) {
 	switch {
 	case c.row.Type != "QALIAS":
-	case !r.move.Address && (onIBM || r.Version >= 2):
+	case r.guards.MoveRefusal() == actions.AliasNeedsAddress, onIBM && !r.move.Address:
 		c.addGap(Alias, Missing, "write redistribute: {address: true}", "a put to a clustered alias resolves to the local queue behind it, so a move must name the target queue manager")
 	case onIBM:
 		c.addGap(Alias, Advice, "set ClusterQueueAccessControl=RQMName in the Security stanza of qm.ini",
@@ -55,22 +56,19 @@ func (c *checker) checkAlias(r *rule, onIBM bool) {
 }
 
 // checkTargets checks that a peer would confirm a target, if the rule requires confirmation.
-func (c *checker) checkTargets(r *rule, onIBM bool) {
+func (c *checker) checkTargets(r *rule) {
 	lever := r.lever()
-	confirm := r.move.Confirm || r.Version < 2 && onIBM || r.Version >= 2 && r.isAvailabilityRule() && lever.Verb != situations.VerbPriority
-	unreported := func(in *situations.Instance) bool { return !hasReport(in) }
 	switch {
-	case !confirm:
-		if r.Version >= 2 && c.countReady(lever, unreported) > 0 {
+	case !r.guards.MoveLacksTarget():
+		if !r.guards.MoveNeedsReport() && r.Version >= 2 && c.countReady(lever, lacksReport) > 0 {
 			c.addGap(UnknownTarget, Advice, "write redistribute: {confirm: peer} to forbid that",
 				"messages may move to %s without its daemon's confirmation; the first reader back then gets the whole backlog, "+
-					"and if that instance is full, its channel pauses and makes dead letters", joinNames(c.otherQMgrs(unreported)))
+					"and if that instance is full, its channel pauses and makes dead letters", joinNames(c.otherQMgrs(lacksReport)))
 		}
-	case c.countReady(lever, isServed) > 0:
 	case len(c.Config.Peers) == 0:
 		c.addGap(NoPeer, Missing, addPeersFix, "messages move only to an instance that its daemon confirms as read, and the daemon file has no peers")
-	case c.countReady(lever, unreported) > 0:
-		c.addGap(NoDaemon, Missing, addPeersFix, "messages move only to an instance that its daemon confirms as read, and no peer reports on %s", joinNames(c.otherQMgrs(unreported)))
+	case c.countReady(lever, lacksReport) > 0:
+		c.addGap(NoDaemon, Missing, addPeersFix, "messages move only to an instance that its daemon confirms as read, and no peer reports on %s", joinNames(c.otherQMgrs(lacksReport)))
 	default:
 		c.addGap(NoneServed, Missing, "start a reader there", "the instance on %s is not served", joinNames(c.otherQMgrs(isUnserved)))
 	}

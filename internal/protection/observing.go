@@ -1,22 +1,16 @@
 package protection
 
-import (
-	"slices"
-
-	"github.com/situationd/situationd/situations"
-)
+import "slices"
 
 // Preview returns the gaps that observing rules would have if they acted. It covers the queues that only such
 // rules lower or drain.
 func Preview(f *Facts) []Queue {
 	var out []Queue
 	for i := range f.Sample.Rows {
-		row := &f.Sample.Rows[i]
-		env, ok := row.Env.(situations.Attributes)
+		c, ok := newChecker(f, &f.Sample.Rows[i])
 		if !ok {
 			continue
 		}
-		c := checker{Facts: f, row: row, env: &env, Queue: Queue{Name: row.Queue}}
 		if rules, _ := c.actingRules(); len(rules) > 0 && !slices.ContainsFunc(rules, acts) {
 			c.checkAll(rules)
 			out = append(out, c.Queue)
@@ -30,7 +24,7 @@ func acts(r rule) bool { return !r.Observe }
 // checkActing is checkAll for the rules that act. An observing rule protects nothing, and its limits are not gaps.
 func (c *checker) checkActing(rules []rule) {
 	if len(rules) > 0 && !slices.ContainsFunc(rules, acts) {
-		c.addGap(Observe, Off, "", "its rules only observe")
+		c.addGap(Observe, Off, "add a rule without observe: true", "its rules only observe")
 		return
 	}
 	c.checkAll(slices.DeleteFunc(rules, func(r rule) bool { return r.Observe }))

@@ -20,7 +20,7 @@ import (
 // maxSamplesWrong is the number of samples in a row at which a console may differ from the cluster.
 const maxSamplesWrong = 2
 
-// auditor compares each console with the cluster, once for each sample.
+// auditor compares each console and pager with the cluster, once for each sample.
 type auditor struct {
 	*play
 	// before and now count the samples in a row with a difference, up to the last sample and up to this one.
@@ -39,6 +39,11 @@ func (p *play) audit(ctx context.Context) {
 		a.before, a.now = a.now, map[difference]int{}
 		a.compareAll(context.WithoutCancel(ctx))
 	}
+	p.ledger.mu.Lock()
+	defer p.ledger.mu.Unlock()
+	if p.ledger.falsePage != "" {
+		p.t.Error(p.ledger.falsePage)
+	}
 }
 
 // reality is the state of one instance.
@@ -47,6 +52,8 @@ type reality struct {
 	unread    int           // messages that wait for a reader that is not there
 	unreadFor time.Duration // the age of the oldest request among them
 	oldest    time.Duration // the same, whether or not the failed reader has the queue open
+	age       time.Duration // of the oldest message, whatever the readers do
+	held      time.Duration // the same, with the messages that readers have in hand
 	healthy   bool          // all its readers are
 	// looksHung is set while an old message waits and nothing was got since its put. No daemon can
 	// tell then that the reader is healthy and selects other messages.
@@ -71,6 +78,7 @@ func (a *auditor) compareAll(ctx context.Context) {
 			if fact := a.contradictHeadline(h, o, states); fact != "" {
 				a.record(h, conclusion(&o.Headline), fact)
 			}
+			a.comparePager(h, o, states[in])
 			for i := range o.Queues.Rows {
 				row := &o.Queues.Rows[i]
 				if !strings.HasPrefix(row.Queue, "PAY.") {
@@ -92,7 +100,7 @@ func (a *auditor) record(h *host, statement, fact string) {
 	d := difference{h.name(), statement}
 	a.logger.Info("the console differs", "host", d.host, "shows", statement, "but", fact)
 	if a.now[d] = a.before[d] + 1; a.now[d] == maxSamplesWrong+1 {
-		a.t.Errorf("at %s the console of %s has shown %q for more than %d samples, but %s",
+		a.t.Errorf("at %s the daemon of %s has shown %q for more than %d samples, but %s",
 			time.Now().Format(time.TimeOnly), d.host, statement, maxSamplesWrong, fact)
 	}
 }
@@ -103,6 +111,9 @@ func (a *auditor) realityOf(ctx context.Context, in *instance) reality {
 	for _, reader := range in.readers {
 		q := queues[reader.queue]
 		age := oldestAge(&q)
+		if r.age = max(r.age, age); q.Oldest != 0 {
+			r.held = max(r.held, time.Since(time.UnixMilli(q.Oldest)))
+		}
 		if reader.healthy() {
 			r.looksHung = r.looksHung || age >= maxWait/2 && q.LGet < q.Oldest
 			continue
@@ -143,21 +154,31 @@ func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*i
 		return fmt.Sprintf("a message has waited %v for a failed reader", own.oldest)
 	case o.Headline.NeedYou == 0 && own.unreadFor > maxWait:
 		return fmt.Sprintf("a message has waited %v without a reader", own.unreadFor)
-	case !good && a.calm && waited < sampleInterval && !admitsDoubt(o):
+	case !good && a.calm && waited < sampleInterval && !admitsDoubt(o) && !a.hasAbsentPeer(h, o, states):
 		return "all readers work"
 	}
 	for other, r := range states {
-		if good && r.oldest > maxWait && !strings.Contains(o.Headline.More, other.name) { // More names the silent ones
+		if good && r.oldest > maxWait {
 			return fmt.Sprintf("a message has waited %v on %s", r.oldest, other.name)
 		}
 	}
 	return ""
 }
 
+// hasAbsentPeer reports whether a headline is right to name another queue manager whose daemon gives no report.
+func (a *auditor) hasAbsentPeer(h *host, o *console.Overview, states map[*instance]reality) bool {
+	return o.Headline.NeedYou == 0 && slices.ContainsFunc(a.instances, func(in *instance) bool {
+		reports := states[in].up && slices.ContainsFunc(in.hosts, func(other *host) bool {
+			return in.runsOn(other.number) && other.handler.Load() != nil && a.lan.passes(h, other)
+		})
+		return !reports && strings.Contains(o.Headline.Text, in.name)
+	})
+}
+
 // admitsDoubt reports whether an overview states that it cannot know: the queue manager of a silent peer may
 // run, or an unseen reader may poll.
 func admitsDoubt(o *console.Overview) bool {
-	if o.Headline.NeedYou == 1 && len(o.Notices) == 1 && strings.Contains(o.Notices[0].Text.String(), "if the queue manager is down") {
+	if o.Headline.NeedYou == 1 && len(o.Notices) > 0 && strings.Contains(o.Notices[0].Text.String(), "if the queue manager is down") {
 		return true
 	}
 	return len(o.Problems) > 0 && !slices.ContainsFunc(o.Problems, func(p console.Problem) bool {

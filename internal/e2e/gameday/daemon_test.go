@@ -51,16 +51,17 @@ type host struct {
 	ledger *ledger
 	lan    *lan
 
+	pager   pager
 	daemon  process
 	handler atomic.Pointer[http.Handler] // nil while no daemon runs
 }
 
 func (h *host) name() string { return fmt.Sprintf("%s%c", strings.ToLower(h.at.name), 'a'+h.number) }
 
-// install writes the daemon file and the rules. The file names the connection and the peers,
-// allows acting, and leaves everything else to the defaults.
+// install writes the daemon file and the rules. The file names the connection, the Alertmanager and
+// the peers, allows acting, and leaves everything else to the defaults.
 func (h *host) install(dir, rules string, all []*host) error {
-	text := fmt.Sprintf("queue_manager: {name: %s, connect: mqi}\nobserve: false\nrules: [rules.yaml]\npeers:\n", h.at.name)
+	text := fmt.Sprintf("queue_manager: {name: %s, connect: mqi}\nobserve: false\nrules: [rules.yaml]\nalertmanagers: [{url: 'http://%s'}]\npeers:\n", h.at.name, alertmanagerHost)
 	for _, other := range all {
 		if other.at != h.at {
 			text += fmt.Sprintf("  - url: http://%s.example:9420\n", other.name())
@@ -127,6 +128,9 @@ type route struct {
 }
 
 func (r route) RoundTrip(req *http.Request) (*http.Response, error) {
+	if req.URL.Hostname() == alertmanagerHost {
+		return httptest.NewRecorder().Result(), r.from.pager.receive(req, r.from.ledger)
+	}
 	ctx, to := req.Context(), r.lan.hosts[req.URL.Hostname()]
 	if !r.lan.passes(r.from, to) { // the packets are dropped, so the request runs into its time limit
 		<-ctx.Done()

@@ -12,13 +12,14 @@ import (
 
 // request is one message that the sender put, or tried to.
 type request struct {
-	put     time.Time
-	read    time.Time // of the get that was committed
-	to      string    // the queue manager that the sender's put chose; empty if the put failed
-	reads   int
-	excused bool // a reader backed it out, or hung with it in hand
-	gone    bool // a lost host took it along
-	dead    bool // it is on a dead-letter queue
+	put       time.Time
+	read      time.Time // of the get that was committed
+	committed time.Time
+	to        string // the queue manager that the sender's put chose; empty if the put failed
+	reads     int
+	excused   bool // a reader backed it out, or hung with it in hand
+	gone      bool // a lost host took it along
+	dead      bool // it is on a dead-letter queue
 }
 
 // ledger records the requests of a play, its faults, and the work of its watchdog.
@@ -26,13 +27,14 @@ type ledger struct {
 	logger hclog.Logger
 	expiry time.Duration
 
-	mu       sync.Mutex
-	requests []request // by number
-	alters   int
-	moves    int
-	killed   int // readers that a message has killed
-	failed   map[*reader]bool
-	faults   faults
+	mu        sync.Mutex
+	requests  []request // by number
+	alters    int
+	moves     int
+	killed    int // readers that a message has killed
+	failed    map[*reader]bool
+	faults    faults
+	falsePage string // the first alert without a late request
 }
 
 // faults describes the faults that a script has caused. Some targets depend on them.
@@ -78,7 +80,7 @@ func (l *ledger) excuse(msg *mqengine.Message) { l.mark(msg, func(r *request) { 
 
 func (l *ledger) read(msg *mqengine.Message, got time.Time, qmgr string) {
 	l.mark(msg, func(r *request) {
-		r.read, r.reads = got, r.reads+1
+		r.read, r.committed, r.reads = got, time.Now(), r.reads+1
 		if wait := got.Sub(r.put); wait > maxWait && !r.excused {
 			l.logger.Info("a request is late", "put", r.put.Format(time.TimeOnly), "wait", wait.Round(time.Second), "sent_to", r.to, "read_at", qmgr)
 		}

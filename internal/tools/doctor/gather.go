@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/connect"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/rulecheck"
 	"github.com/situationd/situationd/internal/tools/accept"
@@ -27,8 +28,8 @@ type examination struct {
 	report *Report
 	peers  *peers.Client // nil without peers
 	moves  bool          // a rule moves messages, and the connection can
-	// services has the running daemon's status of each queue.
-	services map[string]situations.ServiceStatus
+	// running is the protection that the running daemon reports; nil if none answers.
+	running []httpapi.Protection
 }
 
 // Examine checks everything that the daemon of a file needs. It changes nothing.
@@ -36,11 +37,11 @@ func Examine(ctx context.Context, cfg *config.Config, data string) *Report {
 	return ExamineWith(ctx, cfg, data, nil)
 }
 
-// ExamineWith is Examine with the running daemon's status of each local instance. One sample cannot show how often
-// a reader polls.
-func ExamineWith(ctx context.Context, cfg *config.Config, data string, services map[string]situations.ServiceStatus) *Report {
+// ExamineWith is Examine with the protection that the running daemon reports. Without that, a queue at best would be
+// protected.
+func ExamineWith(ctx context.Context, cfg *config.Config, data string, running []httpapi.Protection) *Report {
 	x := &examination{
-		services: services, cfg: cfg, data: data, tag: connect.Tag + "-doctor", rules: &situations.RuleSet{},
+		running: running, cfg: cfg, data: data, tag: connect.Tag + "-doctor", rules: &situations.RuleSet{},
 		report: &Report{QMgr: cfg.QueueManager.Name, Connect: string(cfg.QueueManager.Connect), Time: time.Now().UTC()},
 	}
 	x.readRules()

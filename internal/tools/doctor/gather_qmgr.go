@@ -69,7 +69,7 @@ func (x *examination) queueManager(ctx context.Context) {
 func (x *examination) inspect(ctx context.Context, link *backend.Link, ask connect.AskMember) error {
 	q := &x.cfg.QueueManager
 	f := &Facts{Facts: protection.Facts{Config: x.cfg, Rules: x.rules, Observe: x.cfg.Observe}}
-	f.Service = func(queue string) situations.ServiceStatus { return x.services[queue] }
+	f.Running = x.running
 	if err := x.sample(ctx, link, f); err != nil {
 		return err
 	}

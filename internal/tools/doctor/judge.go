@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/wording"
 	"github.com/situationd/situationd/situations"
@@ -13,6 +14,8 @@ import (
 // Facts are the answers of the queue manager.
 type Facts struct {
 	protection.Facts
+	// Running is the protection that the running daemon reports; nil if none answers.
+	Running []httpapi.Protection
 	// Status is the answer to DISPLAY QMSTATUS.
 	Status map[string]string
 	// ReplyDepth is MAXDEPTH of the model of the reply queue, 0 if unknown or not needed.

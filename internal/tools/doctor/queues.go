@@ -175,37 +175,3 @@ func (j *judge) pollingReaders() {
 	}
 	polled.addTo(j.Report)
 }
-
-// checks are the names of the findings for the codes of gaps. Other codes are found as "protection".
-var checks = map[protection.Code]string{
-	protection.NoRepository: "repository", protection.UseQ: "CLWLUSEQ", protection.DefBind: "DEFBIND", protection.NoMonQ: "monitoring",
-	protection.InstancesUnknown: "other instances", protection.NoOtherInstance: "other instances",
-	protection.NoneAvailable: "other instances", protection.NoneServed: "other instances", protection.NoRoom: "other instances",
-	protection.TriggerFault: "triggering", protection.LeverAtZero: "lever", protection.ReserveTooLow: "lever", protection.PollsTooSeldom: "readers",
-	protection.NoPeer: "peers", protection.NoWitness: "peers", protection.NoDaemon: "peers",
-	protection.NoMove: "moving", protection.CannotMove: "moving", protection.Immovable: "moving",
-	protection.Pattern: "moving", protection.Alias: "moving", protection.UnknownTarget: "moving", protection.Nonpersistent: "moving",
-	protection.Backlog: "moving", protection.Exclusive: "moving",
-}
-
-var states = map[protection.Level]State{protection.Missing: Missing, protection.Unsure: Unknown}
-
-// protection reports for each queue that it is protected, or its gaps.
-func (j *judge) protection() {
-	var all grouped
-	observed := j.observed()
-	for _, q := range protection.Judge(&j.Facts.Facts) {
-		if observed[q.Name] {
-			continue
-		}
-		if q.State() == protection.Protected {
-			all.add(q.Name, Finding{State: OK, Check: "protection", Text: queuesMark + ": protected"})
-		}
-		for _, gap := range q.Gaps {
-			if gap.Code != protection.Platform { // it has a finding of its own
-				all.add(q.Name, Finding{State: cmp.Or(states[gap.Level], Warning), Check: cmp.Or(checks[gap.Code], "protection"), Text: queuesMark + ": " + gap.Text, Fix: gap.Fix})
-			}
-		}
-	}
-	all.addTo(j.Report)
-}

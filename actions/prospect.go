@@ -1,0 +1,100 @@
+package actions
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// Prospect asks the guards what they would decide if the readers of an instance failed now. Its methods call the
+// functions that decide real actions, and are pure. They leave out the guards that end by themselves, and those that
+// depend on the daemon instead of the cluster.
+type Prospect struct {
+	Rule *situations.Situation
+	// Lower and Move are the rule's actions that take the instance out and move its messages. One may be nil.
+	Lower, Move *situations.Action
+	Sample      *situations.Observation
+	Row         *situations.Row
+	V6          bool // see Options
+	Careful     bool
+	Peers       bool // the daemon has peers
+}
+
+func (p *Prospect) intent() *situations.Intent {
+	in := p.Rule.IntentFor(situations.Key{Situation: p.Rule.Name, QMgr: p.Sample.QMgr, Queue: p.Row.Queue})
+	return &in
+}
+
+func (p *Prospect) facts() *Facts {
+	return &Facts{
+		Target: Target{QMgr: p.Sample.QMgr, Queue: p.Row.Queue}, Row: *p.Row, Queues: p.Sample.Rows, Repository: p.Sample.Repository,
+		V6: p.V6, Careful: p.Careful, Peers: p.Peers,
+	}
+}
+
+// LeavesTriggerAlone reports whether the queue's trigger keeps the rule from acting, however many messages wait.
+func (p *Prospect) LeavesTriggerAlone() bool {
+	row := *p.Row
+	row.BelowTriggerDepth = false
+	return leavesTriggerAlone(p.intent(), &row)
+}
+
+// RequiredInstances returns how many other instances must remain available after the lowering.
+func (p *Prospect) RequiredInstances() int {
+	if p.Lower == nil {
+		return 0
+	}
+	return requiredInstances(p.Lower, &p.Rule.Guard, p.Row, leverOf(p.Lower, p.V6))
+}
+
+// LoweringHolds returns the holds on the lowering. The peers' last reports stand in for their answers as witnesses.
+func (p *Prospect) LoweringHolds() []Hold {
+	if p.Lower == nil {
+		return nil
+	}
+	in, lever := p.intent(), leverOf(p.Lower, p.V6)
+	holds := loweringHolds(p.facts(), p.Lower, lever, in)
+	if need := p.RequiredInstances(); len(holds) == 0 && need > 0 && p.Peers && !lever.isQueuePriority() {
+		q := &witnessQuery{row: p.Row, lever: lever, need: need, servedOnly: in.Version >= 2}
+		if result, why := decideByWitnesses(q, lookFromReports(p.Row)); result != peersAllow {
+			holds = append(holds, Hold{Code: HoldPeers, Text: why})
+		}
+	}
+	return holds
+}
+
+// lookFromReports returns the answers that the peers would give, going by their reports in a sample.
+func lookFromReports(row *situations.Row) *PeerLook {
+	look := &PeerLook{}
+	for in := range row.OtherInstances() {
+		if (in.Peer.Known || in.ReadersKnown) && !in.Peer.NoWitness {
+			look.Instances = append(look.Instances, PeerInstance{
+				QMgr: in.QMgr, QMID: in.QMID, Put: in.Put, ClwlRank: in.ClwlRank, ClwlPrty: in.ClwlPrty,
+				Service: in.Peer.Service, Withdrawn: in.Peer.Withdrawn,
+			})
+		}
+	}
+	return look
+}
+
+// MoveRefusal returns the reason why the rule's move could never begin, or "". It is AliasNeedsAddress or
+// PatternNeedsNames.
+func (p *Prospect) MoveRefusal() string {
+	return moveRefusal(p.intent(), p.Move, p.Row, p.Careful)
+}
+
+// MoveLacksTarget reports whether the peers' reports leave the move no instance to go to.
+func (p *Prospect) MoveLacksTarget() bool {
+	return noTargetReason(p.intent(), p.Move, p.Row, p.V6, p.Careful) != ""
+}
+
+// MoveNeedsReport reports whether messages move only to an instance that its daemon confirms as served.
+func (p *Prospect) MoveNeedsReport() bool {
+	confirm := requiredConfirmation(p.intent(), p.Move, p.Careful && p.Row.Type == "QALIAS")
+	return confirm == ConfirmServed || confirm == ConfirmNone && p.Careful
+}
+
+// HasHold reports whether one of the holds has the code.
+func HasHold(holds []Hold, code Code) bool {
+	return slices.ContainsFunc(holds, func(h Hold) bool { return h.Code == code })
+}

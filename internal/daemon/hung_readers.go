@@ -1,0 +1,87 @@
+package daemon
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/situations"
+)
+
+// handlesTimeout limits the inquiry of hungReaders. The alerts of such queues wait for it.
+const handlesTimeout = 5 * time.Second
+
+// hungReaders reads the handles of the queues that look hung, so that leftovers wake no one.
+type hungReaders struct {
+	link    *backend.Link
+	source  *backend.Source
+	runner  *situations.Runner
+	changed func()
+	logger  hclog.Logger
+
+	sampled chan struct{}
+	askedAt atomic.Pointer[map[string]time.Time] // nil until a sample has been checked
+}
+
+func (h *hungReaders) notifySample() {
+	select {
+	case h.sampled <- struct{}{}:
+	default:
+	}
+}
+
+// current returns the value for judgement.Facts.ReadersAskedAt. ready is false before the first check.
+func (h *hungReaders) current() (askedAt map[string]time.Time, ready bool) {
+	if p := h.askedAt.Load(); p != nil {
+		return *p, true
+	}
+	return nil, false
+}
+
+func (h *hungReaders) run(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-h.sampled:
+		}
+		if latest := h.source.Latest(); latest != nil && !latest.Stale {
+			h.check(ctx, latest.Observation)
+		}
+	}
+}
+
+func (h *hungReaders) check(ctx context.Context, sample *situations.Observation) {
+	before, ready := h.current()
+	askedAt := map[string]time.Time{}
+	var hung []*situations.Row
+	items := h.runner.Unsettled(func(situations.Key) bool { return false }).Items
+	for i := range items {
+		queue := items[i].Key.Queue
+		if at, ok := before[queue]; ok && items[i].Wait > 0 {
+			askedAt[queue] = at
+		}
+		if row := peers.RowNamed(sample.Rows, queue); judgement.LooksHung(&items[i], row) {
+			hung, askedAt[queue] = append(hung, row), before[queue]
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, handlesTimeout)
+	defer cancel()
+	asking, err := backend.ReadAsking(ctx, h.link, hung)
+	if err != nil {
+		h.logger.Debug("cannot read the handles of queues whose readers get nothing", "error", err)
+	}
+	for queue := range asking {
+		if asking[queue] {
+			askedAt[queue] = sample.At
+		}
+	}
+	if h.askedAt.Store(&askedAt); !ready || len(hung) > 0 {
+		h.changed()
+	}
+}

@@ -1,0 +1,87 @@
+package gameday
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/console"
+)
+
+// alertmanagerHost is where the daemons of a play send their alerts. No fault cuts the link to it.
+const alertmanagerHost = "alerts.example"
+
+// pager is an Alertmanager that keeps the MessagesLate alerts of one host.
+type pager struct {
+	mu     sync.Mutex
+	endsAt map[string]time.Time // by queue
+}
+
+// receive takes one post. It marks the play if an alert fires although no request was late.
+func (p *pager) receive(req *http.Request, l *ledger) error {
+	var alerts []struct {
+		Labels map[string]string
+		EndsAt time.Time
+	}
+	if err := json.NewDecoder(req.Body).Decode(&alerts); err != nil {
+		return err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, a := range alerts {
+		if a.Labels["alertname"] != notify.AlertLate {
+			continue
+		}
+		if p.endsAt == nil {
+			p.endsAt = map[string]time.Time{}
+		}
+		if p.endsAt[a.Labels["queue"]] = a.EndsAt; a.EndsAt.After(time.Now()) {
+			l.paged(a.Labels["qmgr"])
+		}
+	}
+	return nil
+}
+
+func (p *pager) fires() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.ContainsFunc(slices.Collect(maps.Values(p.endsAt)), time.Now().Before)
+}
+
+// paged records a MessagesLate alert. A message that kills its reader stays and is late, although it is no request.
+func (l *ledger) paged(qmgr string) {
+	l.logger.Info("MessagesLate fires", "qmgr", qmgr)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.falsePage == "" && l.killed == 0 && !slices.ContainsFunc(l.requests, func(r request) bool { return r.to != "" && cmp.Or(r.committed, time.Now()).Sub(r.put) > maxWait }) {
+		l.falsePage = fmt.Sprintf("at %s MessagesLate fires for %s, but no request has been late", time.Now().Format(time.TimeOnly), qmgr)
+	}
+}
+
+// hasLateRequest reports whether a request that no reader has touched has waited longer than max_wait.
+func (l *ledger) hasLateRequest() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.ContainsFunc(l.requests, func(r request) bool { return l.waits(&r) && !r.excused && time.Since(r.put) > maxWait })
+}
+
+// comparePager compares the alerts of a living daemon with the messages on its queue manager.
+func (a *auditor) comparePager(h *host, o *console.Overview, own reality) {
+	if !own.up || !h.at.runsOn(h.number) {
+		return
+	}
+	switch fires := h.pager.fires(); {
+	case fires && o.Headline.Good:
+		a.t.Errorf("at %s the headline of %s is green while MessagesLate fires", time.Now().Format(time.TimeOnly), h.name())
+	case fires && own.held <= maxWait:
+		a.record(h, "MessagesLate", "no message is that old")
+	case !fires && own.age > maxWait && a.ledger.hasLateRequest():
+		a.record(h, "no MessagesLate", fmt.Sprintf("a message has lain for %v", own.age))
+	}
+}

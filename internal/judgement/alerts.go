@@ -1,0 +1,165 @@
+package judgement
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/situations"
+)
+
+// AlertFacts are the further facts that only alerts need.
+type AlertFacts struct {
+	Open     []situations.OpenAlert
+	Failing  []actions.Failure
+	Records  []actions.RecordProblem
+	Blind    []situations.BlindItem
+	Flapping []situations.FlappingItem
+}
+
+// RuleAlerts returns the alerts that rules define. link returns the URL of an item's page.
+func (j *Judgement) RuleAlerts(f *AlertFacts, link func(situations.Key) string) []notify.Alert {
+	out, items := notify.SituationAlerts(f.Open, link), j.itemsByKey()
+	for i := range out {
+		open := &f.Open[i]
+		if job := j.Jobs[open.Key.Queue]; job != nil && job.At.After(open.StartsAt) {
+			if note := job.Left.BackedOutNote(open.Key.Queue); note != "" {
+				out[i].Annotations["backed_out"] = note
+			}
+		}
+		j.addSteps(&out[i], items[open.Key])
+	}
+	return out
+}
+
+// OwnAlerts returns the alerts that the daemon adds to those of the rules. On standby there are none.
+func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) []notify.Alert {
+	if j.Standby {
+		return nil
+	}
+	out := slices.Concat(j.lateAlerts(), j.daemonAlerts(), actions.ActionAlerts(f.Failing), actions.BlockedAlerts(j.Blocked))
+	for _, p := range f.Records {
+		key := situations.Key{QMgr: j.QMgr, Queue: p.Target.Queue}
+		alert := notify.OwnAlert(notify.AlertRecord, key, p.Since, "a record of "+notify.Place(key)+" needs a person", p.Text)
+		out = append(out, withSteps(alert, "It has left the value as it is.", "Decide on the value; situationd lowered shows the records of "+j.QMgr+"."))
+	}
+	for _, b := range f.Blind {
+		out = append(out, j.blindAlert(b))
+	}
+	for _, item := range f.Flapping {
+		alert := notify.OwnAlert(notify.AlertFlapping, item.Key, item.Since, item.Key.Situation+" of "+notify.Place(item.Key)+" changes too often", "")
+		out = append(out, withSteps(alert, "Only an availability rule lowers it meanwhile.", "Find out why it comes and goes."))
+	}
+	items := j.itemsByKey()
+	for i := range out {
+		key := itemOfAlert(&out[i])
+		if out[i].GeneratorURL = link(key); out[i].Annotations[notify.AnnotationNextStep] == "" {
+			j.addSteps(&out[i], items[key])
+		}
+	}
+	return out
+}
+
+// lateAlerts returns MessagesLate for each instance with late messages under a rule that acts and alerts. The
+// alert has the rule's own labels, so that it reaches the same team.
+func (j *Judgement) lateAlerts() (out []notify.Alert) {
+	for _, it := range j.Items {
+		if !it.Late || j.Observe || it.observes() || it.Rule.Alert == nil || it.Row == nil {
+			continue
+		}
+		since := j.Sample.At.Add(it.Rule.MaxWait - j.LongestWait(it.ItemStatus))
+		summary := "Messages are late in " + notify.Place(it.Key) + ". " + j.describeWait(it)
+		alert := notify.OwnAlert(notify.AlertLate, it.Key, since, summary, j.Problem(it).String())
+		if env, _ := EnvOf(it.Row); env.CLUSTER != "" {
+			alert.Labels["cluster"] = env.CLUSTER
+		}
+		for _, label := range it.Rule.Alert.Labels {
+			if alert.Labels[label.Name] == "" {
+				alert.Labels[label.Name] = situations.Expand(label.Value, it.Row)
+			}
+		}
+		if address := RunbookURL(it); address != "" {
+			alert.Annotations["runbook_url"] = address
+		}
+		out = append(out, alert)
+	}
+	return out
+}
+
+// daemonAlerts returns CannotAct and PeerSilent.
+func (j *Judgement) daemonAlerts() (out []notify.Alert) {
+	own := situations.Key{QMgr: j.QMgr}
+	if fault := j.Storage; fault.Text != "" {
+		alert := notify.OwnAlert(notify.AlertCannotAct, own, fault.Since, "situationd cannot act for "+j.QMgr, Sentence(fault.Text))
+		out = append(out, withSteps(alert, "Nothing. It goes on sampling, and alerts if messages are late.", storageRemedy))
+	}
+	limit := j.silenceLimit()
+	for _, p := range j.Peers {
+		if p.State != PeerSilent || j.At.Sub(p.Since) < limit {
+			continue
+		}
+		names := []string{p.QMgr}
+		alert := notify.OwnAlert(notify.AlertPeerSilent, own, p.Since, describeSilence(names), silenceEffect+" The last attempt: "+p.Text)
+		alert.Labels["peer_qmgr"] = p.QMgr
+		out = append(out, withSteps(alert, "Nothing. Only its own daemon can lower an instance or move its messages.", silenceRemedy(names)))
+	}
+	return out
+}
+
+// silenceLimit returns how long a peer may be silent without an alert: time enough for a restart.
+func (j *Judgement) silenceLimit() time.Duration {
+	limit := 2 * time.Minute
+	for _, s := range j.RuleNamed {
+		if s.MaxWait > 0 && !s.Observe && s.Runs(j.QMgr) {
+			limit = min(limit, 2*s.MaxWait)
+		}
+	}
+	return limit
+}
+
+// blindAlert returns the alert about an item that cannot be judged, or about the whole queue manager.
+func (j *Judgement) blindAlert(b situations.BlindItem) notify.Alert {
+	if b.Key.Situation != "" {
+		return notify.OwnAlert(notify.AlertBlind, b.Key, b.Since, b.Key.Situation+" of "+notify.Place(b.Key)+" cannot be judged", "")
+	}
+	alert := notify.OwnAlert(notify.AlertBlind, b.Key, b.Since, j.QMgr+" cannot be sampled; nothing is decided", j.Runner.SampleErr)
+	return withSteps(alert, "It keeps trying to connect.", "Check that "+j.QMgr+" runs. If it does, situationd doctor on its host shows the cause.")
+}
+
+// addSteps adds what was done about an item, and the next step. it is nil if the item has just become normal.
+func (j *Judgement) addSteps(alert *notify.Alert, it *Item) {
+	done, next := "Nothing.", "Look at situationd status on "+j.QMgr+"."
+	if it != nil {
+		done, next = strings.TrimSpace(j.Response(it).String()), cmp.Or(j.Remedy(it).String(), next)
+	}
+	*alert = withSteps(*alert, done, next)
+}
+
+func withSteps(alert notify.Alert, done, next string) notify.Alert {
+	alert.Annotations[notify.AnnotationDone], alert.Annotations[notify.AnnotationNextStep] = done, next
+	return alert
+}
+
+func (j *Judgement) itemsByKey() map[situations.Key]*Item {
+	items := make(map[situations.Key]*Item, len(j.Items)+len(j.BenignItems))
+	for _, it := range slices.Concat(j.Items, j.BenignItems) {
+		items[it.Key] = it
+	}
+	return items
+}
+
+// itemOfAlert returns the item that the labels of an alert name.
+func itemOfAlert(alert *notify.Alert) situations.Key {
+	k := situations.Key{Situation: alert.Labels["situation"], QMgr: alert.Labels["qmgr"], Queue: alert.Labels["queue"]}
+	for _, group := range []situations.Group{
+		situations.GroupChannel, situations.GroupListener, situations.GroupProcess, situations.GroupProbe, situations.GroupHost,
+	} {
+		if name := alert.Labels[string(group)]; name != "" && k.Queue == "" {
+			k.Queue = situations.Item{Group: group, Name: name}.String()
+		}
+	}
+	return k
+}

@@ -1,0 +1,70 @@
+package protection
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/situations"
+)
+
+// Inaction returns the reason why the daemon would not act for a queue at all, or "". It is for the daemon's peers.
+func Inaction(f *Facts, row *situations.Row) string {
+	c, ok := newChecker(f, row)
+	if !ok {
+		return ""
+	}
+	rules, _ := c.actingRules()
+	if rules = slices.DeleteFunc(rules, func(r rule) bool { return r.Observe }); len(rules) == 0 {
+		return noLever
+	}
+	if c.checkDaemon(rules); len(c.Gaps) > 0 {
+		return c.Gaps[0].Text
+	}
+	return ""
+}
+
+// checkDaemon records the reasons why the daemon would not act at all.
+func (c *checker) checkDaemon(rules []rule) {
+	switch {
+	case c.Observe:
+		c.addGap(Observe, Off, "write observe: false in the daemon file, and start without --observe", "the daemon only observes")
+	case c.Inactive != "" && c.Unproven == "":
+		c.addGap(Inactive, Limit, "ask the daemon that acts", "%s", c.Inactive)
+	}
+	if c.Unproven != "" {
+		c.addGap(Platform, Missing, "run situationd accept there", "changes on %s were never tested, so the daemon only watches there", c.Unproven)
+	}
+	if c.Storage != "" {
+		c.addGap(CannotWrite, Missing, "make room on the daemon's disk, or check the folder and its owner", "%s", c.Storage)
+	}
+	for _, h := range actions.HoldsOn(c.Holds, c.Name, c.row, c.Sample.At) {
+		c.addGap(Held, Off, "situationd release '"+h.Queue+"'", "%s", h.Sentence())
+	}
+	for i := range rules {
+		name := rules[i].Name
+		if slices.Contains(c.Tripped, name) {
+			c.addGap(Breaker, Missing, "situationd release --situation "+name, "the breaker of %s is open", name)
+		}
+		if c.Maintained != nil && len(rules[i].Maintenance) > 0 && c.Maintained(situations.Key{Situation: name, QMgr: c.Sample.QMgr, Queue: c.Name}) {
+			c.addGap(Maintenance, Off, "wait for its end, or take it out of the rule", "a maintenance window of %s is open", name)
+		}
+	}
+}
+
+// checkOtherDaemons records the other instances whose daemons would not act. The local instance is safe then, but the
+// queue is not.
+func (c *checker) checkOtherDaemons() {
+	if silent := c.otherQMgrs(lacksReport); len(silent) > 0 && len(c.Config.Peers) > 0 && !c.hasGap(NoWitness, NoDaemon) {
+		c.addGap(NoDaemon, Limit, addPeersFix, "no daemon reports on the instance on %s", joinNames(silent))
+	}
+	var reasons []string
+	for in := range c.row.OtherInstances() {
+		if reason := in.Peer.Inaction; reason != "" && !slices.Contains(reasons, reason) {
+			reasons = append(reasons, reason)
+		}
+	}
+	for _, reason := range reasons {
+		qmgrs := joinNames(c.otherQMgrs(func(in *situations.Instance) bool { return in.Peer.Inaction == reason }))
+		c.addGap(PeerInactive, Limit, "situationd status there shows the remedy", "on %s: %s", qmgrs, reason)
+	}
+}

@@ -1,0 +1,73 @@
+package doctor
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/protection"
+)
+
+// checks are the names of the findings for the codes of gaps. Other codes are found as "protection".
+var checks = map[protection.Code]string{
+	protection.NoRepository: "repository", protection.UseQ: "CLWLUSEQ", protection.DefBind: "DEFBIND", protection.NoMonQ: "monitoring",
+	protection.InstancesUnknown: "other instances", protection.NoOtherInstance: "other instances",
+	protection.NoneAvailable: "other instances", protection.NoneServed: "other instances", protection.NoRoom: "other instances",
+	protection.TriggerFault: "triggering", protection.LeverAtZero: "lever", protection.ReserveTooLow: "lever",
+	protection.Lowered: "other instances", protection.Guard: "other instances", protection.PeerInactive: "peers", protection.PollsTooSeldom: "readers",
+	protection.NoPeer: "peers", protection.NoWitness: "peers", protection.NoDaemon: "peers",
+	protection.NoMove: "moving", protection.CannotMove: "moving", protection.Immovable: "moving",
+	protection.Pattern: "moving", protection.Alias: "moving", protection.UnknownTarget: "moving", protection.Nonpersistent: "moving",
+	protection.Backlog: "moving", protection.Exclusive: "moving",
+}
+
+var states = map[protection.Level]State{protection.Missing: Missing, protection.Unsure: Unknown}
+
+// protection reports for each queue that it is protected, or its gaps. Only the running daemon can tell that a queue
+// is protected now.
+func (j *judge) protection() {
+	var all grouped
+	observed, running := j.observed(), map[string]*httpapi.Protection{}
+	for i := range j.Running {
+		running[j.Running[i].Queue] = &j.Running[i]
+	}
+	for _, q := range protection.Judge(&j.Facts.Facts) {
+		if observed[q.Name] {
+			continue
+		}
+		now := running[q.Name]
+		if now != nil {
+			addDaemonGaps(&q, now.Gaps)
+		}
+		switch {
+		case q.State() != protection.Protected:
+		case now == nil:
+			all.add(q.Name, Finding{State: OK, Check: "protection", Text: queuesMark + ": would be protected by a daemon that runs these rules"})
+		default:
+			all.add(q.Name, Finding{State: OK, Check: "protection", Text: queuesMark + ": protected"})
+		}
+		for _, gap := range q.Gaps {
+			if gap.Code != protection.Platform { // it has a finding of its own
+				all.add(q.Name, Finding{State: cmp.Or(states[gap.Level], Warning), Check: cmp.Or(checks[gap.Code], "protection"), Text: queuesMark + ": " + gap.Text, Fix: gap.Fix})
+			}
+		}
+	}
+	all.addTo(j.Report)
+}
+
+// addDaemonGaps adds the gaps that the daemon reports. Those that doctor could have found itself may have been closed
+// since the daemon's last sample, so they count only as limits.
+func addDaemonGaps(q *protection.Queue, gaps []httpapi.Gap) {
+	own, complete := q.Gaps, q.State() == protection.Protected
+	for _, g := range gaps {
+		gap := protection.Gap{Code: protection.Code(g.Reason), Level: protection.Level(g.Level), Text: g.Text, Fix: g.Fix}
+		switch {
+		case slices.ContainsFunc(own, func(o protection.Gap) bool { return o.Code == gap.Code }):
+		case gap.Code.NeedsDaemon():
+			q.Gaps = append(q.Gaps, gap)
+		case complete && gap.Level != protection.Advice:
+			gap.Level, gap.Text = protection.Limit, "would be protected, but the running daemon finds: "+gap.Text
+			q.Gaps = append(q.Gaps, gap)
+		}
+	}
+}
