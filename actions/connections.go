@@ -204,7 +204,7 @@ func (e *Engine) StopReaders(ctx context.Context, by, reason, item string, o Sto
 	hold := e.guards.holdOn(item, now)
 	e.mu.Unlock()
 	if hold != nil {
-		return nil, fmt.Errorf("%w: %s", ErrHeldQueue, hold.Sentence())
+		return nil, fmt.Errorf("%w: %s", ErrHeldQueue, hold.SentenceFor(item))
 	}
 	list, err := e.opt.Connections.Readers(ctx, o.Queue)
 	if err != nil {

@@ -297,7 +297,7 @@ func requiredInstances(a *situations.Action, g *situations.GuardLimits, row *sit
 func operatorHolds(f *Facts) []Hold {
 	var holds []Hold
 	if f.Person != nil {
-		holds = append(holds, Hold{Code: HoldPerson, Text: f.Person.Sentence()})
+		holds = append(holds, Hold{Code: HoldPerson, Text: f.Person.SentenceFor(f.Target.Queue)})
 	}
 	if f.Maintained {
 		holds = append(holds, Hold{Code: HoldMaintenance, Text: "a maintenance window is open"})

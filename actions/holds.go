@@ -12,7 +12,7 @@ import (
 )
 
 // PersonHold is a person's order to leave some queues alone. The actions of all situations on these
-// queues wait, and the status shows the hold.
+// queues wait, and the status shows the hold. Holds add up: a hold never changes another.
 type PersonHold struct {
 	Queue  string    `json:"queue"` // a name or pattern; * for all
 	By     string    `json:"by"`
@@ -45,6 +45,14 @@ func (h *PersonHold) Sentence() string {
 	return s
 }
 
+// SentenceFor describes the hold on an item. It names the hold if that applies through another name of the queue.
+func (h *PersonHold) SentenceFor(item string) string {
+	if h.Covers(item, nil) {
+		return h.Sentence()
+	}
+	return "under the name " + h.Queue + " it is " + h.Sentence()
+}
+
 // maxHolds limits the number of holds.
 const maxHolds = 1000
 
@@ -60,10 +68,14 @@ type personHolds struct {
 	list  []PersonHold
 	dirty bool
 
-	writeSlot       chan struct{} // semaphore of size 1, taken while hold records are written or deleted
-	wroteAt         time.Time     // when the last write or deletion ended
-	shareErr        error         // error of the last attempt to write a record
-	expiredPatterns []string      // expired holds whose records must be deleted
+	writeSlot chan struct{} // semaphore of size 1, taken while hold records are written or deleted
+	wroteAt   time.Time     // when the last write or deletion ended
+	shareErr  error         // error of the last attempt to write a record
+	expired   []PersonHold  // holds whose records must be deleted
+	toRepair  []string      // see Records.HoldsToRepair
+
+	// namedAt is when a hold last brought a new name. Earlier samples may not show that the name is an alias.
+	namedAt time.Time
 }
 
 func newHolds(stored []PersonHold) personHolds {
@@ -128,6 +140,37 @@ func (g *guards) holdOn(item string, now time.Time) *PersonHold {
 	return StrictestHold(g.holds.list, item, &row, now)
 }
 
+// noteNewName must be called before a hold is added to the list. The lock is held.
+func (h *personHolds) noteNewName(name string, now time.Time) {
+	if mayNameAnAlias(name) && !slices.ContainsFunc(h.list, func(p PersonHold) bool { return p.Queue == name }) {
+		h.namedAt = now
+	}
+}
+
+// mayNameAnAlias reports whether a hold may cover more queues than those that its name matches.
+func mayNameAnAlias(name string) bool {
+	return name != "*" && situations.ParseItem(name).Group == situations.GroupQueue
+}
+
+// HeldNames returns the names and patterns of the holds that may name an alias. Samples must resolve them, see
+// situations.Row.OtherNames.
+func HeldNames(list []PersonHold) (names []string) {
+	for i := range list {
+		if mayNameAnAlias(list[i].Queue) {
+			names = append(names, list[i].Queue)
+		}
+	}
+	return names
+}
+
+// HasNewHold reports whether a hold has brought a new name after a sample began. All actions then wait for the next
+// sample, which shows whether the name is an alias.
+func (e *Engine) HasNewHold(sampleBegan time.Time) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return sampleBegan.Before(e.guards.holds.namedAt)
+}
+
 // flush returns the holds to store, or nil if they have not changed.
 func (h *personHolds) flush() *[]PersonHold {
 	if !h.dirty {
@@ -149,27 +192,47 @@ func (e *Engine) Hold(by, queue, reason string, until time.Time) error {
 	return err
 }
 
-// SetHold is like Hold, but takes all fields that a person can set. It returns the hold as it is stored.
+// SetHold is like Hold, but takes all fields that a person can set. It returns the hold as it is stored. A request that
+// repeats a hold without an end returns that hold.
 func (e *Engine) SetHold(h PersonHold) (PersonHold, error) {
 	h.Since, h.Shared = time.Now().UTC(), false
 	e.mu.Lock()
-	e.guards.holds.list = slices.DeleteFunc(e.guards.holds.list, func(p PersonHold) bool { return p.Queue == h.Queue })
-	if len(e.guards.holds.list) >= maxHolds {
+	stored, err := e.guards.holds.add(h)
+	if err != nil {
 		e.mu.Unlock()
-		return h, ErrTooMany
+		return h, err
 	}
-	e.guards.holds.list = append(e.guards.holds.list, h)
-	e.guards.holds.dirty = true
 	e.haltHeldMoves(h.Since)
 	e.mu.Unlock()
-	e.journalRequest("hold", h.By, h.Queue, h.Sentence(), h.Since)
+	e.journalRequest("hold", h.By, h.Queue, stored.Sentence(), h.Since)
 	if err := e.trySave(); err != nil {
 		return h, err
 	}
 	e.shareHolds(context.Background())
 	e.save()
-	h.Shared = slices.ContainsFunc(e.Holds(), func(p PersonHold) bool { return p.Queue == h.Queue && p.Shared })
-	return h, nil
+	stored.Shared = slices.ContainsFunc(e.Holds(), func(p PersonHold) bool { return p.Shared && p.Same(&stored) })
+	return stored, nil
+}
+
+// Same reports whether both are the same order, with or without a record.
+func (h *PersonHold) Same(o *PersonHold) bool {
+	return h.Queue == o.Queue && h.By == o.By && h.Reason == o.Reason && h.Since.Equal(o.Since) && h.Until.Equal(o.Until) && h.AllowRestore == o.AllowRestore
+}
+
+// add adds a hold, unless it repeats one without an end. It returns the hold in the list. The lock is held.
+func (h *personHolds) add(hold PersonHold) (PersonHold, error) {
+	for _, old := range h.list {
+		repeated := hold
+		if repeated.Since = old.Since; old.Until.IsZero() && old.Same(&repeated) {
+			return old, nil
+		}
+	}
+	if len(h.list) >= maxHolds {
+		return hold, ErrTooMany
+	}
+	h.noteNewName(hold.Queue, hold.Since)
+	h.list, h.dirty = append(h.list, hold), true
+	return hold, nil
 }
 
 // haltHeldMoves ends the runs that move messages off held queues. The lock is held.
@@ -179,21 +242,28 @@ func (st *state) haltHeldMoves(now time.Time) {
 			continue
 		}
 		if h := st.guards.holdOn(en.target.Queue, now); h != nil {
-			en.haltMove(h.Sentence())
+			en.haltMove(h.SentenceFor(en.target.Queue))
 		}
 	}
 }
 
-// Release ends the hold with exactly this name or pattern; * ends all holds. The waiting actions are
+// Release ends the holds with exactly this name or pattern; * ends all holds. The waiting actions are
 // decided on the next sample. A shared hold stays if its record cannot be deleted.
 func (e *Engine) Release(by, queue string) (released []PersonHold, err error) {
-	now, held := time.Now().UTC(), e.Holds()
-	matches := func(p PersonHold) bool { return p.Queue == queue || queue == "*" }
-	if !slices.ContainsFunc(held, matches) {
-		if covering := HoldOf(held, queue, now); covering != nil {
-			return nil, fmt.Errorf("%w by this name; %s is on hold as %s", ErrNothingHeld, queue, covering.Queue)
-		}
-		return nil, ErrNothingHeld
+	return e.ReleaseOnly(by, queue, "")
+}
+
+// EndedBy reports whether a release ends the hold. A blank reason selects all holds with the name.
+func (h *PersonHold) EndedBy(queue, reason string) bool {
+	return (h.Queue == queue || queue == "*") && (reason == "" || h.Reason == reason)
+}
+
+// ReleaseOnly is like Release, but ends only the holds with this reason, unless it is blank.
+func (e *Engine) ReleaseOnly(by, queue, reason string) (released []PersonHold, err error) {
+	now := time.Now().UTC()
+	matches := func(p PersonHold) bool { return p.EndedBy(queue, reason) }
+	if !slices.ContainsFunc(e.Holds(), matches) {
+		return nil, e.nothingToRelease(queue, reason, now)
 	}
 	e.changeHoldRecords(context.Background(), func(ctx context.Context) {
 		for _, p := range e.Holds() {
@@ -212,9 +282,22 @@ func (e *Engine) Release(by, queue string) (released []PersonHold, err error) {
 		}
 	})
 	for i := range released {
-		e.journalRequest("release", by, released[i].Queue, "", now)
+		e.journalRequest("release", by, released[i].Queue, "it was "+released[i].Sentence(), now)
 	}
 	return released, errors.Join(err, e.trySave())
+}
+
+// nothingToRelease returns the error for a release that matches no hold.
+func (st *state) nothingToRelease(queue, reason string, now time.Time) error {
+	if reason != "" {
+		return fmt.Errorf("%w with the reason %q; write the reason as situationd status shows it", ErrNothingHeld, reason)
+	}
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	if covering := st.guards.holdOn(queue, now); covering != nil {
+		return fmt.Errorf("%w by this name; %s is on hold as %s", ErrNothingHeld, queue, covering.Queue)
+	}
+	return ErrNothingHeld
 }
 
 // Holds lists the holds that people have set.

@@ -11,10 +11,48 @@ import (
 // HoldKeeper is a Keeper that also records holds, so that they apply to every daemon of the queue
 // manager.
 type HoldKeeper interface {
-	// KeepHold writes the record of a hold, and replaces any record with the same pattern.
+	// KeepHold writes the record of a hold. Only a HoldsKeeper keeps the other records with the same pattern.
 	KeepHold(ctx context.Context, h PersonHold) error
-	// DropHold deletes the record of the hold with this pattern, if there is one.
+	// DropHold deletes the records with this pattern, if there are any.
 	DropHold(ctx context.Context, queue string) error
+}
+
+// HoldsKeeper is a HoldKeeper that records several holds with the same pattern.
+type HoldsKeeper interface {
+	HoldKeeper
+	// HoldKey returns a text that is the same for a hold and for its record, which may be less exact. It does no I/O.
+	HoldKey(h *PersonHold) string
+	// DropOneHold deletes the record of one hold, if there is one.
+	DropOneHold(ctx context.Context, h *PersonHold) error
+	// RepairHolds makes the records of a pattern agree, after a daemon of an earlier version has changed some of them.
+	RepairHolds(ctx context.Context, queue string) error
+}
+
+// oneHoldKeeper adapts a HoldKeeper that has one record for each pattern.
+type oneHoldKeeper struct{ HoldKeeper }
+
+// HoldKey uses only the fields that every record has in full.
+func (oneHoldKeeper) HoldKey(h *PersonHold) string {
+	return fmt.Sprint(h.Queue, " ", h.Since.Unix(), h.AllowRestore)
+}
+
+// DropOneHold deletes the only record of the hold's pattern.
+func (k oneHoldKeeper) DropOneHold(ctx context.Context, h *PersonHold) error {
+	return k.DropHold(ctx, h.Queue)
+}
+
+// RepairHolds does nothing, because one record cannot disagree.
+func (oneHoldKeeper) RepairHolds(context.Context, string) error { return nil }
+
+// holdsKeeperOf returns the methods of a Keeper for holds, or nil.
+func holdsKeeperOf(keeper Keeper) HoldsKeeper {
+	switch k := keeper.(type) {
+	case HoldsKeeper:
+		return k
+	case HoldKeeper:
+		return oneHoldKeeper{k}
+	}
+	return nil
 }
 
 // ErrStillHeld is wrapped by the error for a shared hold that cannot be released from this host now.
@@ -25,11 +63,11 @@ var ErrStillHeld = errors.New("stays, because its record in the queue manager ca
 const holdTimeout = 5 * time.Second
 
 // holdKeeper returns the Keeper that records holds, or nil if holds are stored on this host only.
-func (st *state) holdKeeper() HoldKeeper {
-	if k, ok := st.opt.Keeper.(HoldKeeper); ok && !st.opt.Observe {
-		return k
+func (st *state) holdKeeper() HoldsKeeper {
+	if st.opt.Observe {
+		return nil
 	}
-	return nil
+	return holdsKeeperOf(st.opt.Keeper)
 }
 
 // changeHoldRecords runs fn with exclusive access to the hold records. mergeHolds ignores samples that
@@ -48,26 +86,21 @@ func (e *Engine) changeHoldRecords(ctx context.Context, fn func(context.Context)
 	fn(ctx)
 }
 
-// shareHolds writes a record for each hold that has no record yet, and deletes the records of expired
-// holds.
+// shareHolds writes a record for each hold that has no record yet, deletes the records of expired holds, and
+// repairs the others.
 func (e *Engine) shareHolds(ctx context.Context) {
 	h, keeper := &e.guards.holds, e.holdKeeper()
 	e.mu.Lock()
-	upToDate := len(h.expiredPatterns) == 0 && !slices.ContainsFunc(h.list, func(p PersonHold) bool { return !p.Shared })
+	upToDate := !h.needsWriter()
 	e.mu.Unlock()
 	if upToDate || keeper == nil {
 		return
 	}
 	e.changeHoldRecords(ctx, func(ctx context.Context) {
 		e.mu.Lock()
-		expired, local := h.expiredPatterns, slices.DeleteFunc(slices.Clone(h.list), func(p PersonHold) bool { return p.Shared })
-		h.expiredPatterns = nil
+		expired, toRepair, local := h.expired, h.toRepair, slices.DeleteFunc(slices.Clone(h.list), func(p PersonHold) bool { return p.Shared })
+		h.expired, h.toRepair = nil, nil
 		e.mu.Unlock()
-		for _, queue := range expired {
-			if err := keeper.DropHold(ctx, queue); err != nil {
-				e.log.Debug("cannot delete the record of an expired hold", "queue", queue, "error", err)
-			}
-		}
 		for _, p := range local {
 			err := keeper.KeepHold(ctx, p)
 			e.mu.Lock()
@@ -78,8 +111,23 @@ func (e *Engine) shareHolds(ctx context.Context) {
 			}
 			e.mu.Unlock()
 		}
+		for i := range expired {
+			if err := keeper.DropOneHold(ctx, &expired[i]); err != nil {
+				e.log.Debug("cannot delete the record of an expired hold", "queue", expired[i].Queue, "error", err)
+			}
+		}
+		for _, queue := range toRepair {
+			if err := keeper.RepairHolds(ctx, queue); err != nil {
+				e.log.Debug("cannot repair the records of a hold", "queue", queue, "error", err)
+			}
+		}
 	})
 	e.wakeLoop()
+}
+
+// needsWriter reports whether records of holds must be written or deleted. The lock is held.
+func (h *personHolds) needsWriter() bool {
+	return len(h.expired)+len(h.toRepair) > 0 || slices.ContainsFunc(h.list, func(p PersonHold) bool { return !p.Shared })
 }
 
 // WhyNotShared returns the error of the last attempt to record a hold in the queue manager.
@@ -94,7 +142,7 @@ func (e *Engine) WhyNotShared() error {
 func (st *state) dropHoldRecord(ctx context.Context, p *PersonHold) error {
 	var err error
 	if keeper := st.holdKeeper(); keeper != nil {
-		err = keeper.DropHold(ctx, p.Queue)
+		err = keeper.DropOneHold(ctx, p)
 	} else if st.opt.Observe {
 		err = errors.New("this daemon only observes")
 	}
@@ -111,42 +159,39 @@ func (st *state) mergeHolds(at time.Time, r *Records) {
 	if len(h.writeSlot) > 0 || !at.After(h.wroteAt) {
 		return
 	}
-	now := time.Now()
-	recorded := make(map[string]PersonHold, len(r.Holds))
-	h.expiredPatterns = nil
-	for _, p := range r.Holds {
-		if p.Shared = true; !p.expired(now) {
-			recorded[p.Queue] = p
-		} else if st.own.cache.role.Acting {
-			h.expiredPatterns = append(h.expiredPatterns, p.Queue)
-		}
+	now, key := time.Now(), oneHoldKeeper{}.HoldKey
+	if k := holdsKeeperOf(st.opt.Keeper); k != nil {
+		key = k.HoldKey
 	}
+	h.expired, h.toRepair = nil, r.HoldsToRepair
+	recorded, known := make(map[string]bool, len(r.Holds)), make(map[string]bool, len(h.list))
+	for i := range r.Holds {
+		recorded[key(&r.Holds[i])] = true
+	}
+	mayBeHidden := r.Partial || slices.ContainsFunc(r.Damaged, func(d DamagedRecord) bool { return d.Hold })
 	var list []PersonHold
-	for _, p := range h.list {
-		record, exists := recorded[p.Queue]
-		delete(recorded, p.Queue)
-		switch {
-		case !p.Shared, exists && record.Since.Unix() == p.Since.Unix() && record.AllowRestore == p.AllowRestore: // prefer the local copy, because the record may shorten the reason
-			list = append(list, p)
-		case exists:
-			list = append(list, record)
-		case r.Partial || slices.ContainsFunc(r.Damaged, func(d DamagedRecord) bool { return d.Hold }):
-			list = append(list, p) // the hold's record may be among the unreadable records
-		default:
-			st.log.Info("a hold was released on another host", "queue", p.Queue)
+	for _, p := range h.list { // the local copy is preferred, because the record may shorten the reason
+		if k := key(&p); !p.Shared || recorded[k] || mayBeHidden {
+			list, known[k] = append(list, p), true
+		} else if !p.expired(now) {
+			st.log.Info("a hold was released on another host", "queue", p.Queue, "by", p.By)
 		}
 	}
 	for _, p := range r.Holds {
-		if record, isNew := recorded[p.Queue]; isNew && len(list) < maxHolds {
+		switch p.Shared = true; {
+		case p.expired(now) && st.own.cache.role.Acting:
+			h.expired = append(h.expired, p)
+		case !p.expired(now) && !known[key(&p)] && len(list) < maxHolds:
 			st.log.Info("a hold was made on another host", "queue", p.Queue, "by", p.By, "reason", p.Reason)
-			list = append(list, record)
+			h.noteNewName(p.Queue, now)
+			list = append(list, p)
 		}
 	}
 	if !slices.Equal(list, h.list) {
 		h.list, h.dirty = list, true
 		st.haltHeldMoves(now)
 	}
-	if len(h.expiredPatterns) > 0 || slices.ContainsFunc(list, func(p PersonHold) bool { return !p.Shared }) {
+	if h.needsWriter() {
 		st.own.cache.wakeWriter()
 	}
 }

@@ -194,7 +194,7 @@ func (e *Engine) mayMove(t Target, now time.Time) error {
 		}
 	}
 	if h := e.guards.holdOn(t.Queue, now); h != nil {
-		return fmt.Errorf("%w: %s", ErrHeld, h.Sentence())
+		return fmt.Errorf("%w: %s", ErrHeld, h.SentenceFor(t.Queue))
 	}
 	good := e.guards.view.lastGood
 	if good == nil || e.opt.Items == nil {
@@ -316,7 +316,7 @@ func (e *executor) earlyEndReason(s *step) string {
 		return reasonStopping
 	}
 	if h := e.guards.holdOn(s.target.Queue, time.Now()); h != nil {
-		return h.Sentence()
+		return h.SentenceFor(s.target.Queue)
 	}
 	return s.entry.interruptible.haltReason
 }

@@ -14,7 +14,9 @@ import (
 type Records struct {
 	Lowered []Out
 	Holds   []PersonHold
-	Damaged []DamagedRecord
+	// HoldsToRepair lists the patterns for HoldsKeeper.RepairHolds.
+	HoldsToRepair []string
+	Damaged       []DamagedRecord
 	// Partial is set if some records could not be read, so that a missing one proves nothing.
 	Partial bool
 }

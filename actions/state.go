@@ -164,6 +164,9 @@ func (st *state) factsFor(tg *target, en *entry, a *situations.Action, now time.
 	if altersAttributes(a) && !good.At.After(tg.programEndedAt) {
 		f.Sampled = false // a program may have changed the queue after this sample
 	}
+	if f.Inactive == "" && !f.Person.blocks(kindRaising) && good.At.Before(st.guards.holds.namedAt) {
+		f.Sampled = false // a new hold may name an alias of the queue
+	}
 	if st.guards.restoring[en.intent.Key] {
 		f.Sampled = false // the sample still shows the rule's own lowering from the time when it acted
 	}
@@ -185,6 +188,9 @@ func (st *state) factsFor(tg *target, en *entry, a *situations.Action, now time.
 // stillWanted reports whether a decided step may still begin: it was not superseded, cancelled or held in
 // the meantime. Otherwise the step is decided again. The lock is held.
 func (st *state) stillWanted(s *step) bool {
+	if s.at.Before(st.guards.holds.namedAt) {
+		return false // the new hold may name an alias of the queue
+	}
 	cancelled := s.entry.progress.Cancelled != "" && s.action().Verb == situations.VerbRedistribute
 	held := (s.entry.intent.By == "" || s.entry.isManualRun()) && st.guards.holdOn(s.target.Queue, time.Now()).blocks(s.decision.Kind)
 	return s.entry.live() && !st.stopping && !cancelled && !held

@@ -19,18 +19,20 @@ type sampleBuilder struct {
 	optionalAttrs    []string // requested optional attributes
 	unrequestedAttrs []string // formula names of the attributes that are not requested
 
-	started    int64
-	locals     map[string]*queueRecord
-	aliases    map[string]*queueRecord
-	namelists  map[string][]string // the content of each namelist
-	cluster    clusterView         // the view of this queue manager
-	repository *clusterView        // the view of a full repository, nil if none answered
-	displayed  map[Display]mqsc.Result
-	triggers   map[Display]TriggerObject // the initiation queues and processes that this sample asked for
-	times      map[timeKey]wallTime      // for the next sample to compare with
+	started      int64
+	locals       map[string]*queueRecord
+	aliases      map[string]*queueRecord
+	otherAliases map[string]*queueRecord // those that only Need.Aliases covers
+	namelists    map[string][]string     // the content of each namelist
+	cluster      clusterView             // the view of this queue manager
+	repository   *clusterView            // the view of a full repository, nil if none answered
+	displayed    map[Display]mqsc.Result
+	triggers     map[Display]TriggerObject // the initiation queues and processes that this sample asked for
+	times        map[timeKey]wallTime      // for the next sample to compare with
 
 	// Failed inquiries. Only those that leave something unknown are reported.
 	refusedQueues, refusedStatus, refusedHandles, refusedNamelists refusals
+	refusedAliases                                                 refusals // of Need.Aliases
 	refusedDisplays                                                map[Display]*Refusal
 	// checkedByName has the result for each queue that was requested by name: a refusal, or nil if the queue is
 	// gone.
@@ -61,7 +63,7 @@ func newSampleBuilder(c *Conn, need Need, at time.Time) *sampleBuilder {
 	sb := &sampleBuilder{
 		conn: c, need: need, at: at, started: c.last.started,
 		locals: make(map[string]*queueRecord, len(c.last.queues)), aliases: map[string]*queueRecord{}, namelists: map[string][]string{},
-		displayed: map[Display]mqsc.Result{}, times: make(map[timeKey]wallTime, len(c.last.times)),
+		otherAliases: map[string]*queueRecord{}, displayed: map[Display]mqsc.Result{}, times: make(map[timeKey]wallTime, len(c.last.times)),
 		refusedDisplays: map[Display]*Refusal{}, checkedByName: map[string]*Refusal{}, triggers: map[Display]TriggerObject{},
 	}
 	if need.ReaderNames && at.Sub(c.last.handlesAt) >= allHandlesInterval {
@@ -104,6 +106,7 @@ func (sb *sampleBuilder) runFirstRound(ctx context.Context) error {
 	for _, name := range sb.names {
 		sb.addQueueInquiries(b, name)
 	}
+	sb.addAliasInquiries(b)
 	if sb.need.Cluster {
 		sb.addClusterInquiries(b)
 	}
@@ -284,7 +287,7 @@ func (sb *sampleBuilder) newBases() []string {
 // namelistsInUse returns the sorted namelists that appear in the CLUSNL of any queue.
 func (sb *sampleBuilder) namelistsInUse() []string {
 	var names []string
-	for _, set := range []map[string]*queueRecord{sb.locals, sb.aliases} {
+	for _, set := range []map[string]*queueRecord{sb.locals, sb.aliases, sb.otherAliases} {
 		for _, q := range set {
 			if q.attributes.ClusNL != "" {
 				names = append(names, q.attributes.ClusNL)

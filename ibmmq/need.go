@@ -13,6 +13,8 @@ import (
 type Need struct {
 	// Queues are exact names, or prefixes followed by *.
 	Queues []string
+	// Aliases are names and patterns of further aliases for Sample.Aliases.
+	Aliases []string
 	// Attributes are additional MQSC attributes of queue definitions, beyond those that every sample has.
 	Attributes []string
 	// Status asks for UNCOM, MSGAGE, QTIME and the times of the last get and put.

@@ -184,7 +184,7 @@ type Damaged struct {
 func DamagedIn(rows []map[string]string) []Damaged {
 	var list []Damaged
 	for _, row := range rows {
-		d := Damaged{Namelist: row["NAMELIST"], Hold: strings.HasPrefix(row["NAMELIST"], holdPrefix)}
+		d := Damaged{Namelist: row["NAMELIST"], Hold: strings.HasPrefix(row["NAMELIST"], holdPrefix) || isEachHold(row["NAMELIST"])}
 		_, isKept := parseKept(row)
 		_, isHold := parseHold(row)
 		if isKept || isHold || !d.Hold && !strings.HasPrefix(d.Namelist, loweredPrefix) {

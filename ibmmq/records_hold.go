@@ -1,14 +1,15 @@
 package ibmmq
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 )
 
 const (
 	holdPrefix       = "SITD.HOLD"
+	eachHoldPrefix   = "SITD.EACH.HOLD" // earlier versions report every other name below holdPrefix as damaged
 	allowRestoreName = "ALLOW.RESTORE"
 	maxByLength      = 128 // bytes of Hold.By
 )
@@ -19,6 +20,8 @@ const (
 // It is stored as a namelist. DESCR has the beginning of the reason, and NAMES has the other fields:
 //
 //	AT.20260314.060001, UNTIL.20260314.080001, ALLOW.RESTORE, ON.1.PAY.%2A, BY.1.anna
+//
+// records_holds.go explains the names of the namelists.
 type Hold struct {
 	Pattern, By, Reason string
 	Since, Until        time.Time // Until is zero for a hold without an end
@@ -58,26 +61,19 @@ func parseHold(row map[string]string) (Hold, bool) {
 	}
 	h.Pattern, rest = decodeText("ON", rest)
 	h.By, rest = decodeText("BY", rest)
-	return h, len(rest) == 0 && h.Pattern != "" && holdName(h.Pattern) == row["NAMELIST"]
+	return h, len(rest) == 0 && h.Pattern != "" && (holdName(h.Pattern) == row["NAMELIST"] || isEachHold(row["NAMELIST"]))
 }
 
-// HoldsIn reads the holds from the answer to Records.
-func HoldsIn(rows []map[string]string) []Hold {
-	var list []Hold
-	for _, row := range rows {
-		if h, ok := parseHold(row); ok {
-			list = append(list, h)
+func isEachHold(namelist string) bool { return strings.HasPrefix(namelist, eachHoldPrefix) }
+
+// Key identifies a hold. It is the same for the hold and for its record, which has whole seconds and a shorter
+// reason. It ignores the characters that a queue manager may convert.
+func (h *Hold) Key() string {
+	reason := strings.Map(func(r rune) rune {
+		if r < unicode.MaxASCII && (unicode.IsLetter(r) || unicode.IsDigit(r)) {
+			return r
 		}
-	}
-	return list
-}
-
-// KeepHold writes the record of a hold, in place of an earlier one with the same pattern.
-func (c *Conn) KeepHold(ctx context.Context, h Hold) error {
-	return c.defineNamelist(ctx, holdName(h.Pattern), h.Reason, h.names(), true)
-}
-
-// DropHold deletes the record of a hold, if there is one.
-func (c *Conn) DropHold(ctx context.Context, pattern string) error {
-	return c.deleteNamelist(ctx, holdName(pattern))
+		return -1
+	}, toDescr(h.Reason))
+	return strings.Join(h.names(), ",") + " " + reason
 }

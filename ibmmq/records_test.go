@@ -30,14 +30,21 @@ func newNamelists(t *testing.T) (*namelists, *Conn) {
 
 func (n *namelists) Close(context.Context) error { return nil }
 
-func (n *namelists) Run(_ context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
-	cmd, row := cmds[0], n.rows[cmds[0].Name]
+func (n *namelists) Run(_ context.Context, cmds []*mqsc.Command) (results []mqsc.Result, _ error) {
+	for _, cmd := range cmds {
+		results = append(results, n.run(cmd))
+	}
+	return results, nil
+}
+
+func (n *namelists) run(cmd *mqsc.Command) (result mqsc.Result) {
+	row := n.rows[cmd.Name]
 	if _, bad := mqsc.Parse(cmd.Text); bad != nil {
 		n.t.Errorf("%s: %v", cmd.Text, bad)
 	}
 	switch {
 	case cmd.Verb == "DEFINE" && row != nil && !cmd.Replace:
-		return []mqsc.Result{{Failed: true, Responses: []mqsc.Response{{ID: "AMQ8150E"}}}}, nil
+		return mqsc.Result{Failed: true, Responses: []mqsc.Response{{ID: "AMQ8150E"}}}
 	case cmd.Verb == "DEFINE":
 		for _, name := range append([]string{cmd.Name}, cmd.Params[0].Values...) {
 			if !objectName.MatchString(name) {
@@ -45,16 +52,24 @@ func (n *namelists) Run(_ context.Context, cmds []*mqsc.Command) ([]mqsc.Result,
 			}
 		}
 		n.rows[cmd.Name] = map[string]string{"NAMELIST": cmd.Name, "NAMES": strings.Join(cmd.Params[0].Values, ","), "DESCR": cmd.Params[1].Values[0]}
-	case row == nil:
-		return []mqsc.Result{{Failed: true, Responses: []mqsc.Response{{ID: "AMQ8147E"}}}}, nil
-	case cmd.Verb == "DELETE":
-		delete(n.rows, cmd.Name)
+		return result
 	}
-	var response mqsc.Response
-	for key, value := range row {
-		response.Fields = append(response.Fields, mqsc.Field{Key: key, Values: []string{value}})
+	for name, row := range n.rows {
+		if !Covers(cmd.Name, name) {
+			continue
+		}
+		var response mqsc.Response
+		for key, value := range row {
+			response.Fields = append(response.Fields, mqsc.Field{Key: key, Values: []string{value}})
+		}
+		if result.Responses = append(result.Responses, response); cmd.Verb == "DELETE" {
+			delete(n.rows, name)
+		}
 	}
-	return []mqsc.Result{{Responses: []mqsc.Response{response}}}, nil
+	if len(result.Responses) == 0 {
+		return mqsc.Result{Failed: true, Responses: []mqsc.Response{{ID: "AMQ8147E"}}}
+	}
+	return result
 }
 
 func (n *namelists) all() []map[string]string { return slices.Collect(maps.Values(n.rows)) }

@@ -19,6 +19,9 @@ type Sample struct {
 	// Queues are the local queues, and the clustered aliases of local queues, that match the
 	// requested names. They are sorted by name.
 	Queues []Queue
+	// Aliases are the aliases, also outside of clusters, that match Need.Aliases. They are sorted by name. An alias
+	// that the user may not display is missing.
+	Aliases []Alias
 	// Complete is set if a requested queue that is missing from Queues certainly does not exist.
 	Complete  bool
 	Instances []api.Instance
@@ -73,6 +76,7 @@ type Queue struct {
 // previousSample is the data that a Conn keeps from one sample for the next.
 type previousSample struct {
 	queues            []Queue         // sorted by name
+	aliases           []Alias         // see Sample.Aliases
 	handlesAt         time.Time       // time of the last sample that read all handles
 	bases             []string        // base queues of clustered aliases that no requested name covers
 	namelists         []string        // namelists that appear in the CLUSNL of a queue
@@ -196,7 +200,7 @@ func (c *Conn) remember(sb *sampleBuilder, out *Sample) {
 	}
 	c.last.queues = append(c.last.queues[:0], out.Queues...)
 	c.last.times, c.last.namelists, c.last.started = sb.times, sb.namelistsInUse(), out.Started
-	c.last.triggerObjects = sb.triggerObjects()
+	c.last.triggerObjects, c.last.aliases = sb.triggerObjects(), out.Aliases
 	notFound := map[string]bool{}
 	for _, name := range sb.expectedButAbsent() {
 		refusal, checked := sb.checkedByName[name]

@@ -10,6 +10,9 @@ import (
 type Needs struct {
 	// Queues are the names and patterns of queues, sorted. Patterns may contain * and ?.
 	Queues []string
+	// Aliases are names and patterns under which a queue is protected. If they match an alias, the source must add it
+	// to Row.OtherNames, even if no rule watches that alias.
+	Aliases []string
 	// Attributes are the queue attributes that formulas, texts, programs and levers
 	// use, by their names in formulas, in the order of the documentation.
 	Attributes []string
@@ -94,6 +97,9 @@ func (rs *RuleSet) collectNeeds(qmgr string) Needs {
 		case GroupQueue:
 			n.Queues = append(n.Queues, s.Watch.Queue.included()...)
 			n.Queues = append(n.Queues, s.Expect...)
+			if s.forbidsMoves() {
+				n.Aliases = append(n.Aliases, s.Watch.Queue.included()...)
+			}
 			uses |= n.addFormulas(s) | attributesInTexts(s)
 			n.Triggers, n.Created = n.Triggers || s.checksService(), n.Created || s.checksService() && !s.Observe
 			n.ReaderNames = n.ReaderNames || s.checksService() || s.Formula != nil && s.Formula.usedAttrs&queueTable.bitsOf("IPPROCS") != 0

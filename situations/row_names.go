@@ -19,3 +19,16 @@ func (r *Row) AnyName(match func(name string) bool) bool {
 	return match(r.Queue) || r.Base != "" && r.Base != r.Queue && match(r.Base) ||
 		slices.ContainsFunc(r.OtherNames, func(o OtherName) bool { return match(o.Name) })
 }
+
+// matchesAnyName is like Match, for all names of the row's local queue. A list that excludes the row's own name does
+// not match, or `['*', '!PAY']` would cover PAY through its base queue.
+func (w *Watch) matchesAnyName(row *Row) bool {
+	if w.Match(row) {
+		return true
+	}
+	if w.Queue.excludes(row.Queue) {
+		return false
+	}
+	matches := func(o OtherName) bool { return w.Match(&Row{Queue: o.Name, Clusters: o.Clusters}) }
+	return slices.ContainsFunc(row.OtherNames, matches) || row.Base != "" && row.Base != row.Queue && matches(OtherName{Name: row.Base})
+}

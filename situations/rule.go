@@ -133,15 +133,15 @@ func (s *Situation) Claims() string {
 
 // NeverRedistribute reports whether a rule sets `redistribute: never` for this queue, which
 // overrides every other rule. Observing rules do not count.
+// The rule may watch the queue under any of its names.
 func (rs *RuleSet) NeverRedistribute(qmgr string, row *Row) bool {
-	for _, s := range rs.Situations {
-		if !s.Runs(qmgr) || s.Observe {
-			continue
-		}
-		for i := range s.Actions {
-			if s.Actions[i].Never && s.Watch.Match(row) {
-				return true
-			}
+	return slices.ContainsFunc(rs.Situations, func(s *Situation) bool { return s.forbidsMoves() && s.Runs(qmgr) && s.Watch.matchesAnyName(row) })
+}
+
+func (s *Situation) forbidsMoves() bool {
+	for i := range s.Actions {
+		if s.Actions[i].Never {
+			return !s.Observe
 		}
 	}
 	return false

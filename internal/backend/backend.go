@@ -24,6 +24,8 @@ type backend interface {
 	sample(ctx context.Context, s *Source, at time.Time) error
 	// queues samples all queues once. With an error, it returns those that it could read.
 	queues(ctx context.Context) ([]mqengine.QueueStatus, error)
+	// aliases returns the aliases that match some names or patterns.
+	aliases(ctx context.Context, names []string) ([]ibmmq.Alias, error)
 	// watch returns a channel of changes. The channel is nil if only samples show changes.
 	watch(ctx context.Context) (<-chan mqengine.Change, error)
 

@@ -33,8 +33,12 @@ func (e *embedded) sample(ctx context.Context, s *Source, at time.Time) error {
 	if err := s.readInstances(ctx, e.conn, at); err != nil {
 		return err
 	}
-	if s.rows = s.table.rows; s.wants.Load().needs().Triggers {
+	needs := s.wants.Load().needs()
+	if s.rows = s.table.rows; needs.Triggers {
 		s.rows = s.embeddedTriggers(ctx)
+	}
+	if s.aliases, err = e.aliases(ctx, needs.Aliases); err != nil {
+		return fmt.Errorf("aliases: %w", err)
 	}
 	s.others, err = s.readOtherGroups(ctx, at)
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 type Keeper struct{ link *Link }
 
 var (
-	_ actions.Keeper     = (*Keeper)(nil)
-	_ actions.HoldKeeper = (*Keeper)(nil)
+	_ actions.Keeper      = (*Keeper)(nil)
+	_ actions.HoldsKeeper = (*Keeper)(nil)
 )
 
 // NewKeeper makes a Keeper for the queue manager behind link.
@@ -58,13 +58,29 @@ func (k *Keeper) Keep(ctx context.Context, t actions.Target, lowered []actions.O
 	return k.withConn(func(c *ibmmq.Conn) error { return c.Keep(ctx, record) })
 }
 
-// KeepHold writes the record of a hold.
-func (k *Keeper) KeepHold(ctx context.Context, h actions.PersonHold) error {
-	record := ibmmq.Hold{Pattern: h.Queue, By: h.By, Reason: h.Reason, Since: h.Since, Until: h.Until, AllowRestore: h.AllowRestore}
-	return k.withConn(func(c *ibmmq.Conn) error { return c.KeepHold(ctx, record) })
+func holdRecord(h *actions.PersonHold) *ibmmq.Hold {
+	return &ibmmq.Hold{Pattern: h.Queue, By: h.By, Reason: h.Reason, Since: h.Since, Until: h.Until, AllowRestore: h.AllowRestore}
 }
 
-// DropHold deletes the record of a hold.
+// HoldKey returns a text that is the same for a hold and for its record.
+func (*Keeper) HoldKey(h *actions.PersonHold) string { return holdRecord(h).Key() }
+
+// KeepHold adds the record of a hold.
+func (k *Keeper) KeepHold(ctx context.Context, h actions.PersonHold) error {
+	return k.withConn(func(c *ibmmq.Conn) error { return c.KeepHold(ctx, *holdRecord(&h)) })
+}
+
+// DropOneHold deletes the record of one hold.
+func (k *Keeper) DropOneHold(ctx context.Context, h *actions.PersonHold) error {
+	return k.withConn(func(c *ibmmq.Conn) error { return c.DropOneHold(ctx, holdRecord(h)) })
+}
+
+// RepairHolds makes the records of a pattern agree with each other.
+func (k *Keeper) RepairHolds(ctx context.Context, queue string) error {
+	return k.withConn(func(c *ibmmq.Conn) error { return c.RepairHolds(ctx, queue) })
+}
+
+// DropHold deletes the records of all holds with a pattern.
 func (k *Keeper) DropHold(ctx context.Context, queue string) error {
 	return k.withConn(func(c *ibmmq.Conn) error { return c.DropHold(ctx, queue) })
 }
@@ -139,7 +155,9 @@ func (s *Source) anotherActs() bool {
 func parseRecords(qmgr string, sample *ibmmq.Sample) *Records {
 	rows, err := sample.Rows(ibmmq.Records)
 	r := &Records{Turn: ibmmq.TurnIn(rows), Start: sample.Start(), Automated: sample.Automated}
-	r.Partial = err != nil
+	if r.Partial = err != nil; !r.Partial {
+		r.HoldsToRepair = ibmmq.HoldsToRepair(rows)
+	}
 	for _, k := range ibmmq.KeptIn(rows) {
 		for _, c := range k.Changes {
 			r.Lowered = append(r.Lowered, actions.Out{

@@ -27,7 +27,7 @@ func (s *Source) WantMetrics(now time.Time) bool {
 // toSampleNeed converts the needs of the rules to a request for a sample.
 func toSampleNeed(n *situations.Needs) ibmmq.Need {
 	need := ibmmq.Need{
-		Queues: n.Queues, Attributes: n.Attributes, Cluster: n.Clustered, Times: n.Times,
+		Queues: n.Queues, Aliases: n.Aliases, Attributes: n.Attributes, Cluster: n.Clustered, Times: n.Times,
 		Handles: n.Readers || n.Programs, ReaderNames: n.ReaderNames, Triggers: n.Triggers, Created: n.Created,
 		Status: slices.ContainsFunc(n.Attributes, func(a string) bool {
 			return slices.Contains([]string{"UNCOM", "MSGAGE", "LGETAGE", "LPUTAGE", "QTIME"}, a)
@@ -115,7 +115,7 @@ func (s *Source) sampleIBM(ctx context.Context, conn *ibmmq.Conn, at time.Time) 
 	for i := range t.rows {
 		t.setRow(i, t.rows[i])
 	}
-	s.table, s.reposReachable = t, sample.Repository
+	s.table, s.reposReachable, s.aliases = t, sample.Repository, sample.Aliases
 	if s.rows = t.rows; need.Triggers {
 		s.rows = t.ibmTriggers(sample)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Find returns the row of a local queue or clustered alias, without its instances. If the
+// Find returns the row of a local queue or clustered alias, with all its other names and without its instances. If the
 // queue does not exist, Find returns nil and the names of the queues that do.
 func (l *Link) Find(ctx context.Context, qmgrName, queue string) (*situations.Row, []string, error) {
 	c, err := l.current()
@@ -23,8 +23,8 @@ func (l *Link) Find(ctx context.Context, qmgrName, queue string) (*situations.Ro
 	names := make([]string, 0, len(queues))
 	for i := range queues {
 		if queues[i].Name == queue {
-			row := source.queueRow(queues[i], time.Now())
-			return &row, nil, nil
+			row, err := withAllNames(ctx, c, source.queueRow(queues[i], time.Now()), queues)
+			return row, nil, err
 		}
 		names = append(names, queues[i].Name)
 	}

@@ -87,6 +87,8 @@ type Source struct {
 	table table
 	rows  []situations.Row // the rows of table, with the state of their triggers
 
+	aliases []ibmmq.Alias // those that match Needs.Aliases
+
 	observedQueues observedQueues // only for IBM MQ
 
 	subscribedWants  *Wants   // the filter that produced subscribed
@@ -194,6 +196,7 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 		s.resetCache(nil) // the next sample must not build on a partial one
 		return nil, s.link.markIfEnded(err)
 	}
+	s.rows = withOtherNames(s.rows, s.aliases)
 	_, qmid := conn.QMgr()
 	obs := &situations.Observation{
 		QMgr: s.qmgr, QMID: qmid, At: at, Connected: c.since,

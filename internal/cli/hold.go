@@ -23,7 +23,8 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 		Long: "hold stops all actions on a queue: lowering, restoring, programs and moving of messages. Rules go on,\n" +
 			"and status shows their waiting actions with the guard hold. QUEUE can be a pattern in quotes,\n" +
 			"'CHANNEL(NAME)' or 'QMGR(NAME)'; '*' puts everything on hold. A hold survives restarts of the daemon.\n" +
-			"With --allow-restore, lowered instances still come back. This is the change freeze.",
+			"With --allow-restore, lowered instances still come back. This is the change freeze.\n" +
+			"Holds add up, so a new hold never shortens another. A hold protects the queue under every alias.",
 		Example: "situationd hold DCQ1 --for 2h --reason 'patching the servers'\n" +
 			"situationd hold '*' --members members.yaml --only site=zurich --allow-restore --for 4h --reason CHG0012345 --yes",
 		Args: cmdutil.Exactly(1),
@@ -115,10 +116,11 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 		all    bool
 	)
 	cmd := &cobra.Command{
-		Use:   "release QUEUE | --all | --situation NAME",
+		Use:   "release QUEUE [--reason TEXT] | --all | --situation NAME",
 		Short: "End a hold; waiting actions are decided on the next sample",
-		Long: "Write QUEUE as in the hold. --all ends every hold. --situation continues the actions of a situation\n" +
-			"that the guard breaker blocks.",
+		Long: "Write QUEUE as in the hold. release ends all holds with that name, or with --reason only those with that reason.\n" +
+			"It lists the holds that it ended, and those that remain. --all ends every hold. --situation continues the\n" +
+			"actions of a situation that the guard breaker blocks.",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := checkFormat("release", format); err != nil {
 				return err
@@ -128,7 +130,7 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 				ask.Queue = args[0]
 			case len(args) == 0 && all && ask.Situation == "":
 				ask.Queue = "*"
-			case len(args) == 0 && !all && ask.Situation != "":
+			case len(args) == 0 && !all && ask.Situation != "" && ask.Reason == "":
 			default:
 				return cmdutil.Usagef("release takes a queue, --all or --situation; usage: %s", cmd.UseLine())
 			}
@@ -143,15 +145,33 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 				_, err := fmt.Fprintf(env.Stdout, "the breaker of %s is closed\n", ask.Situation)
 				return err
 			}
-			return printHolds(env, format, "released", released.Holds)
+			return printReleased(env, format, &released)
 		},
 	}
 	which.registerHold(cmd)
+	cmd.Flags().StringVar(&ask.Reason, "reason", "", "end only the holds with this reason, as status shows it")
 	cmd.Flags().BoolVar(&all, "all", false, "end every hold")
 	cmd.Flags().StringVar(&ask.Situation, "situation", "", "continue the actions of a situation that the breaker blocks")
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	return cmd
 }
+
+// printReleased lists the holds that ended, and those that remain. The JSON output is a list of the ended holds, so the
+// others are then notes.
+func printReleased(env *cmdutil.Env, format string, r *httpapi.Released) error {
+	if err := printHolds(env, format, "released", r.Holds); err != nil {
+		return err
+	}
+	if format == "table" {
+		return printHolds(env, format, stillOnHold, r.Remaining)
+	}
+	for i := range r.Remaining {
+		fmt.Fprintln(env.Stderr, "note:", stillOnHold, cmdutil.OneLine(holdText(&r.Remaining[i])))
+	}
+	return nil
+}
+
+const stillOnHold = "still on hold:"
 
 func printHolds(env *cmdutil.Env, format, what string, holds []httpapi.Held) error {
 	switch format {

@@ -91,6 +91,12 @@ func (o *outcome) add(change string) {
 	}
 }
 
+func (o *outcome) note(text string) {
+	if !slices.Contains(o.Notes, text) {
+		o.Notes = append(o.Notes, text)
+	}
+}
+
 // worseCode returns the exit code for two failures. An unreachable daemon takes precedence, because its state is
 // unknown.
 func worseCode(x, y int) int {

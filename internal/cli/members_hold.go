@@ -6,7 +6,9 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/estate"
@@ -51,11 +53,11 @@ func (h memberHold) forecast(ctx context.Context, m *estate.Daemons, o *outcome)
 			return
 		}
 	}
-	d, text := m.Answering()[0], h.String()
-	if i := slices.IndexFunc(d.Status.Holds, func(old httpapi.Held) bool { return old.Queue == h.Queue }); i >= 0 {
-		text += "; replaces the hold of " + holdText(&d.Status.Holds[i])
+	d := m.Answering()[0]
+	if h.failIfItReplaces(d, o) {
+		return
 	}
-	o.add(text)
+	h.describe(d, o)
 	if failures := m.Failures(); failures != "" {
 		o.Notes = append(o.Notes, failures)
 	}
@@ -65,12 +67,46 @@ func (h memberHold) forecast(ctx context.Context, m *estate.Daemons, o *outcome)
 	}
 }
 
+// failIfItReplaces fails for a daemon of an earlier release that would replace a hold with the new one.
+func (h memberHold) failIfItReplaces(d *estate.Daemon, o *outcome) bool {
+	i := slices.IndexFunc(d.Status.Holds, func(old httpapi.Held) bool { return old.Queue == h.Queue && !old.AddsUp && !h.prolongs(&old) })
+	if i >= 0 {
+		o.fail(d, cmdutil.ExitFailed, "its release would replace the hold of %s; upgrade the daemon, or release that hold first", holdText(&d.Status.Holds[i]))
+	}
+	return i >= 0
+}
+
+// prolongs reports whether the hold repeats an older one, and takes nothing away from it.
+func (h memberHold) prolongs(old *httpapi.Held) bool {
+	length, _ := situations.ParseDuration(h.For) // CheckHold has checked it
+	outlasts := h.For == "" || old.Until != nil && !time.Now().Add(length).Before(*old.Until)
+	return outlasts && (old.Reason == h.Reason || old.Reason == "") && (old.AllowRestore || !h.AllowRestore)
+}
+
+// describe adds the hold to the outcome, with the daemon's other holds of the same name.
+func (h memberHold) describe(d *estate.Daemon, o *outcome) {
+	text := h.String()
+	for i := range d.Status.Holds {
+		switch old := &d.Status.Holds[i]; {
+		case old.Queue != h.Queue:
+		case old.AddsUp:
+			o.note("also on hold: " + holdText(old))
+		default:
+			text += "; replaces the hold of " + holdText(old)
+		}
+	}
+	o.add(text)
+}
+
 // apply sets the hold on every daemon that could act without it. A daemon that will read the hold's record gets
 // no copy of its own, because that copy would outlive a release on the acting daemon.
 func (h memberHold) apply(ctx context.Context, m *estate.Daemons, o *outcome) {
 	shared := false
 	for _, d := range m.Answering() {
 		if shared && d.IsCurrentRelease() && d.Role() != estate.Acts {
+			continue
+		}
+		if h.failIfItReplaces(d, o) {
 			continue
 		}
 		var held httpapi.Held
@@ -83,9 +119,9 @@ func (h memberHold) apply(ctx context.Context, m *estate.Daemons, o *outcome) {
 			continue
 		}
 		shared = shared || held.Shared
-		o.add(h.String())
+		h.describe(d, o)
 		if strings.HasPrefix(held.Note, "no rule") { // the other notes ask to repeat the command on the other hosts
-			o.Notes = []string{strings.Replace(held.Note, " of "+m.QMgr+" ", " ", 1)}
+			o.note(strings.Replace(held.Note, " of "+m.QMgr+" ", " ", 1))
 		}
 	}
 	switch failures := m.Failures(); {
@@ -104,8 +140,10 @@ func releaseMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, f
 	c := memberChange{verb: "release", done: "released", apply: memberRelease{ask, which.members.yes}.apply}
 	report, err := c.run(ctx, env, which, format)
 	switch {
-	case err != nil || !report.isEmpty() || ask.Queue == "*":
+	case err != nil || !report.isEmpty() || ask.Queue == "*" && ask.Reason == "":
 		return err
+	case ask.Reason != "":
+		return cmdutil.Failedf("release: none of these queue managers has such a hold with the reason %q; write the reason as status shows it", ask.Reason)
 	case ask.Situation != "":
 		return cmdutil.Failedf("release: the breaker of %s is open on none of these queue managers", ask.Situation)
 	}
@@ -118,7 +156,10 @@ type memberRelease struct {
 	yes bool
 }
 
-func (r memberRelease) ends(h httpapi.Held) bool { return r.Queue == "*" || r.Queue == h.Queue }
+func (r memberRelease) ends(h httpapi.Held) bool {
+	hold := actions.PersonHold{Queue: h.Queue, Reason: h.Reason}
+	return hold.EndedBy(r.Queue, r.Reason)
+}
 
 func (r memberRelease) apply(ctx context.Context, m *estate.Daemons, o *outcome) {
 	allShared := true
@@ -154,8 +195,12 @@ func (r memberRelease) apply(ctx context.Context, m *estate.Daemons, o *outcome)
 		o.Notes = append(o.Notes, failures)
 	}
 	for _, h := range m.Answering()[0].Status.Holds {
-		if names := situations.NewNames(h.Queue); r.Queue != "" && !r.ends(h) && names.Match(r.Queue) {
-			o.Notes = append(o.Notes, r.Queue+" stays on hold as "+h.Queue)
+		switch names := situations.NewNames(h.Queue); {
+		case r.Queue == "" || r.ends(h):
+		case h.Queue != r.Queue && r.Queue != "*" && names.Match(r.Queue):
+			o.note(r.Queue + " stays on hold as " + h.Queue)
+		default:
+			o.note(stillOnHold + " " + holdText(&h))
 		}
 	}
 }

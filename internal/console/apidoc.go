@@ -110,7 +110,7 @@ var endpoints = []endpoint{
 		}},
 
 	{method: "POST", path: "/api/v1/hold", section: sectionChange, summary: "Stop all actions on a queue, or on the queues of a pattern", operator: true, body: httpapi.HoldRequest{}, answer: httpapi.Held{}, codes: changeCodes},
-	{method: "POST", path: "/api/v1/release", section: sectionChange, summary: "End a hold, or continue the actions of a situation that the breaker blocks", operator: true, body: httpapi.ReleaseRequest{}, answer: httpapi.Released{}, codes: changeCodes},
+	{method: "POST", path: "/api/v1/release", section: sectionChange, summary: "End the holds with a name, or continue the actions of a situation that the breaker blocks", operator: true, body: httpapi.ReleaseRequest{}, answer: httpapi.Released{}, codes: changeCodes},
 	{method: "POST", path: "/api/v1/readers/stop", section: sectionChange, summary: "End the connections of readers, which backs out their units of work", operator: true, body: httpapi.StopRequest{}, answer: httpapi.Readers{}, codes: changeCodes},
 	{method: "POST", path: "/api/v1/revert", section: sectionChange, summary: "Restore the lowered values of one queue or of all", operator: true, body: httpapi.RevertRequest{}, answer: httpapi.Reverted{}, codes: changeCodes},
 

@@ -150,7 +150,7 @@ func confirmHold(_ *site, r *http.Request, snap *snapshot, item string) (*Questi
 		{"Afterwards", judgement.Text{judgement.Plain("situationd decides again with a fresh sample")}},
 	}
 	if h := snap.activeHold(item); item != "" && h != nil {
-		q.Warn = judgement.Text{judgement.Plain("It is on hold already, set by " + h.By + ". A new hold with the same name replaces the old one.")}
+		q.Warn = judgement.Text{judgement.Plain("It is on hold already, set by " + h.By + ". That hold stays: holds add up.")}
 	}
 	return q, nil
 }
@@ -170,15 +170,21 @@ func confirmRelease(_ *site, r *http.Request, snap *snapshot, item string) (*Que
 		return q, nil
 	}
 	q := &Question{Title: "Release", Button: "Release"}
+	var staying []Fact
 	for i := range snap.Holds {
-		if h := &snap.Holds[i]; h.Queue == item || item == "*" {
-			q.Facts = append(q.Facts, Fact{"Ends", judgement.Text{judgement.Plain("the hold of "), judgement.Name(h.Queue), judgement.Plain(" by "), judgement.Name(h.By), judgement.Plain(" since " + formatClock(h.Since, snap.At) + textIf(h.Reason != "", ": ")), judgement.Name(h.Reason)}})
+		h := &snap.Holds[i]
+		text := judgement.Text{judgement.Plain("the hold of "), judgement.Name(h.Queue), judgement.Plain(" by "), judgement.Name(h.By), judgement.Plain(" since " + formatClock(h.Since, snap.At) + textIf(h.Reason != "", ": ")), judgement.Name(h.Reason)}
+		if h.EndedBy(item, "") {
+			q.Facts = append(q.Facts, Fact{"Ends", text})
+		} else {
+			staying = append(staying, Fact{"Stays", text})
 		}
 	}
 	if len(q.Facts) == 0 {
 		q.Refused = judgement.Text{judgement.Plain("There is no hold named "), judgement.Name(item), judgement.Plain(".")}
 		return q, nil
 	}
+	q.Facts = append(q.Facts, staying...)
 	q.Facts = append(q.Facts, Fact{"Afterwards", judgement.Text{judgement.Plain("situationd decides again with a fresh sample, and may act at once")}})
 	return q, nil
 }

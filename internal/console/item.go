@@ -266,7 +266,7 @@ func (snap *snapshot) valuesOf(group situations.Group, row *situations.Row, it *
 }
 
 func (snap *snapshot) activeHold(item string) *HoldRow {
-	h := actions.HoldOf(snap.Holds, item, snap.At)
+	h := actions.StrictestHold(snap.Holds, item, snap.Rows[item], snap.At)
 	if h == nil {
 		return nil
 	}

@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -54,7 +53,7 @@ type Daemon struct {
 	systemd       *Systemd               // nil unless systemd started the daemon
 	trial         bool                   // see Options.Trial
 	recovered     []actions.Out          // lowered values recovered from the journal after state.db was lost
-	state         *actions.DB
+	state         *stateFiles
 	journal       *journal.Journal
 	recorder      *recorder
 	trail         *trail.Writer
@@ -215,12 +214,7 @@ func (d *Daemon) openFolder() (binDir string, err error) {
 	if binDir, err = programFolder(&d.config.QueueManager, d.dir); err != nil {
 		return "", err
 	}
-	// Observe mode has its own state file, so that simulated changes never mix with real ones.
-	state := "state.db"
-	if d.observe {
-		state = "observe.db"
-	}
-	if d.state, err = actions.OpenDB(filepath.Join(d.dir, state)); err != nil {
+	if d.state, err = openState(d.dir, d.observe, d.logger); err != nil {
 		return "", err
 	}
 	d.onClose("state", d.state.Close)

@@ -49,13 +49,22 @@ func (d *Daemon) wireLeftovers(keeper actions.Keeper, journal actions.Recorder) 
 			d.logger.Warn("cannot read which values this daemon lowered when it last acted", "error", err)
 		} else {
 			d.onClose("state of the acting daemon", state.Close)
-			opt.Store = state
+			opt.Store = withoutHolds{state}
 		}
 	}
 	var err error
 	l.engine, err = actions.New(opt)
 	d.leftovers = l
 	return err
+}
+
+// withoutHolds stores everything but holds, which belong to the daemon's main engine.
+type withoutHolds struct{ actions.Store }
+
+// SaveActions stores an update without its holds.
+func (s withoutHolds) SaveActions(u actions.Update) error {
+	u.Holds = nil
+	return s.Store.SaveActions(u)
 }
 
 // noState is the store of a daemon that has never acted.

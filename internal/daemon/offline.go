@@ -68,7 +68,7 @@ var ErrUnreachable = errors.New("the queue manager cannot be reached")
 type Offline struct {
 	qmgr, data, dir string
 	lock            io.Closer
-	state           *actions.DB
+	state           *stateFiles
 	logger          hclog.Logger
 	override        *config.QueueManager // from the daemon file that the user named; else nil
 }
@@ -106,7 +106,7 @@ func (o *Offline) lockAndOpen() (err error) {
 	if o.lock, err = datadir.Lock(o.dir, o.qmgr); err != nil {
 		return err
 	}
-	if o.state, err = actions.OpenDB(datadir.StatePath(o.dir)); err != nil {
+	if o.state, err = openState(o.dir, false, o.logger); err != nil {
 		return errors.Join(err, o.lock.Close())
 	}
 	return nil

@@ -39,7 +39,7 @@ func (o *Offline) Release(ctx context.Context, by string, r httpapi.ReleaseReque
 		})
 	}
 	for _, h := range stored.Holds {
-		if h.Shared && (h.Queue == r.Queue || r.Queue == "*") {
+		if h.Shared && h.EndedBy(r.Queue, r.Reason) {
 			err := p.runWith(ctx, func(context.Context) error { return release(backend.NewKeeper(p.link)) })
 			return out, err
 		}

@@ -120,13 +120,17 @@ func (o *Offline) newMover(override *config.Config) (*offlineMover, error) {
 		}
 	}
 	ledger := redistribute.NewLedger(ttl, nil)
+	var stored actions.Stored
 	if o.state != nil {
 		ledger = redistribute.NewLedger(ttl, o.state)
+		if stored, err = o.state.LoadActions(); err != nil {
+			return nil, err
+		}
 	}
 	link := o.newLink(o.dial)
 	return &offlineMover{
 		offlineParts: offlineParts{link: link}, offline: o, config: cfg,
-		planner: movePlanner{qmgr: o.qmgr, link: link, mover: backend.NewMover(link, ledger), rules: rules, v6: workload == "v6"},
+		planner: movePlanner{qmgr: o.qmgr, link: link, mover: backend.NewMover(link, ledger), rules: rules, holds: stored.Holds, v6: workload == "v6"},
 	}, nil
 }
 
@@ -140,11 +144,6 @@ func (o *Offline) Forecast(ctx context.Context, override *config.Config, queue s
 		f, err = m.planner.forecast(ctx, queue, evenIfBound)
 		return err
 	})
-	if err != nil || f.Prevented != nil || o.state == nil {
-		return f, err
-	}
-	stored, err := o.state.LoadActions()
-	f.Prevented = holdPrevention(stored.Holds, queue)
 	return f, err
 }
 

@@ -43,6 +43,7 @@ const (
 	maxHoldDuration = 366 * 24 * time.Hour
 	maxReasonLength = 1000
 	revertTimeout   = 8 * time.Second
+	aliasTimeout    = 2 * time.Second
 	maxExplained    = 100
 )
 
@@ -95,9 +96,24 @@ func (op *operator) Hold(by string, r httpapi.HoldRequest) (httpapi.Held, error)
 	if err != nil {
 		return httpapi.Held{}, err
 	}
+	op.runner.SampleSoon() // the name may be that of an alias, so actions wait for a sample that resolves it
 	held := toHeld(&h)
-	held.Note = cmp.Or(op.noteIfLocalOnly(&h), op.noteIfUnwatched(&h))
+	held.Note = cmp.Or(op.noteIfLocalOnly(&h), op.noteIfUnwatched(&h), noteOtherHolds(op.engine.Holds(), &h))
 	return held, nil
+}
+
+// noteOtherHolds returns a note if there are other holds with the name of a new one. A plain release would end them too.
+func noteOtherHolds(all []actions.PersonHold, h *actions.PersonHold) string {
+	var others []string
+	for _, other := range actions.HoldsOn(all, h.Queue, nil, time.Now()) {
+		if other.Queue == h.Queue && !other.Same(h) {
+			others = append(others, other.Sentence())
+		}
+	}
+	if len(others) == 0 {
+		return ""
+	}
+	return h.Queue + " is also " + wording.List(others, 3) + "; release ends all holds with this name, unless --reason selects one"
 }
 
 // noteIfLocalOnly returns a note if a hold does not reach the other daemons of the queue manager.
@@ -106,7 +122,7 @@ func (op *operator) noteIfLocalOnly(h *actions.PersonHold) string {
 	case !op.shared || h.Shared:
 		return ""
 	case op.observe:
-		return "the hold counts only here, because this daemon only observes; if another daemon acts, repeat the command there"
+		return "the hold counts only here while this daemon observes, and stays when it begins to act; if another daemon acts, repeat the command there"
 	}
 	return fmt.Sprintf("the hold counts only here until it can be recorded in %s (%v); if another daemon acts, repeat the command there",
 		op.qmgr, op.engine.WhyNotShared())
@@ -119,11 +135,22 @@ func (op *operator) noteIfUnwatched(h *actions.PersonHold) string {
 	if len(items) == 0 || slices.ContainsFunc(items, func(i situations.ItemStatus) bool { return names.Match(i.Key.Queue) }) {
 		return ""
 	}
+	var watched []situations.Row
+	if latest := op.source.Latest(); latest != nil {
+		rules := op.rules()
+		watched = slices.DeleteFunc(slices.Clone(latest.Observation.Rows), func(row situations.Row) bool { return !isWatched(rules, op.qmgr, &row) })
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), aliasTimeout)
+	defer cancel()
+	watched, _ = op.source.WithOtherNames(ctx, watched, []string{h.Queue}) // without an answer, the note is the safe result
+	if slices.ContainsFunc(watched, func(row situations.Row) bool { return h.Covers(row.Queue, &row) }) {
+		return ""
+	}
 	return fmt.Sprintf("no rule of %s watches %s now; names are case-sensitive", op.qmgr, h.Queue)
 }
 
 func toHeld(h *actions.PersonHold) httpapi.Held {
-	out := httpapi.Held{Queue: h.Queue, By: h.By, Reason: h.Reason, Since: h.Since, AllowRestore: h.AllowRestore, Shared: h.Shared}
+	out := httpapi.Held{Queue: h.Queue, By: h.By, Reason: h.Reason, Since: h.Since, AllowRestore: h.AllowRestore, Shared: h.Shared, AddsUp: true}
 	if !h.Until.IsZero() {
 		out.Until = &h.Until
 	}
@@ -140,15 +167,20 @@ func releaseIn(engine *actions.Engine, by string, r httpapi.ReleaseRequest) (htt
 	out := httpapi.Released{Holds: []httpapi.Held{}}
 	var err error
 	switch {
-	case r.Queue == "" && r.Situation == "" || r.Queue != "" && r.Situation != "":
+	case r.Queue == "" && r.Situation == "" || r.Situation != "" && r.Queue+r.Reason != "":
 		return out, badRequest("release needs the name that the hold has, or a situation that the breaker blocks")
 	case r.Situation != "":
 		err = engine.ReleaseBreaker(by, r.Situation)
 	default:
 		var released []actions.PersonHold
-		released, err = engine.Release(by, r.Queue)
+		released, err = engine.ReleaseOnly(by, r.Queue, r.Reason)
 		for i := range released {
 			out.Holds = append(out.Holds, toHeld(&released[i]))
+		}
+		for _, h := range engine.Holds() {
+			if h.Until.IsZero() || h.Until.After(time.Now()) {
+				out.Remaining = append(out.Remaining, toHeld(&h))
+			}
 		}
 	}
 	if errors.Is(err, actions.ErrNothingHeld) {

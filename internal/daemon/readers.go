@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
@@ -66,6 +67,9 @@ func (op *operator) StopReaders(ctx context.Context, by string, r httpapi.StopRe
 		return httpapi.Readers{}, err
 	}
 	order.Queue = base
+	if err := op.refuseIfHeld(ctx, r.Queue, base); err != nil {
+		return httpapi.Readers{}, err
+	}
 	list, err := op.engine.StopReaders(ctx, by, r.Reason, r.Queue, order)
 	switch {
 	case errors.Is(err, actions.ErrHeldQueue):
@@ -76,6 +80,19 @@ func (op *operator) StopReaders(ctx context.Context, by string, r httpapi.StopRe
 	op.runner.SampleSoon()
 	out := toReaders(r.Queue, list)
 	return out, checkConnectionIDs(r.Connections, &out)
+}
+
+// refuseIfHeld returns an error if an alias of a queue is on hold. The engine knows only the queues in the samples.
+func (op *operator) refuseIfHeld(ctx context.Context, queue, base string) error {
+	holds := op.engine.Holds()
+	rows, err := op.source.WithOtherNames(ctx, []situations.Row{{Queue: queue, Base: base}}, actions.HeldNames(holds))
+	if err != nil {
+		return wrapQueryError(err)
+	}
+	if h := actions.StrictestHold(holds, queue, &rows[0], time.Now()); h != nil {
+		return fmt.Errorf("%w: %w: %s", httpapi.ErrRefused, actions.ErrHeldQueue, h.SentenceFor(queue))
+	}
+	return nil
 }
 
 // checkConnectionIDs returns an error if none of the given ids belongs to a reader of the queue.

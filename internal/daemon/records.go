@@ -73,6 +73,9 @@ func (c coordination) applyRecords(obs *situations.Observation, r *backend.Recor
 		d.leftovers.reconcile(obs, &r.Records)
 	}
 	d.runner.Assume(d.engine.Reconcile(obs, &r.Records, role))
+	if d.engine.HasNewHold(obs.At) { // from another host
+		d.runner.SampleSoon()
+	}
 }
 
 // inactiveReason returns why the daemon may not act for its queue manager, or "".

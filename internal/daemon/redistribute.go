@@ -28,6 +28,7 @@ type movePlanner struct {
 	link  *backend.Link
 	mover *backend.Mover
 	rules *situations.RuleSet // nil if the rules are unknown
+	holds []actions.PersonHold
 	v6    bool
 }
 
@@ -144,7 +145,11 @@ func (p *movePlanner) forecast(ctx context.Context, queue string, evenIfBound bo
 	if err != nil {
 		return httpapi.Forecast{}, wrapConnectionError(err)
 	}
-	return httpapi.NewForecast(queue, p.qmgr, &f), nil
+	out := httpapi.NewForecast(queue, p.qmgr, &f)
+	if h := actions.StrictestHold(p.holds, queue, row, time.Now()); h != nil && out.Prevented == nil {
+		out.Prevented = &httpapi.Prevention{Outcome: string(actions.MoveRefused), Reason: h.SentenceFor(queue)}
+	}
+	return out, nil
 }
 
 // MoveRequest validates a manual request and converts it for the engine.
@@ -183,26 +188,12 @@ type manualMoves struct {
 }
 
 func (m *manualMoves) planner() *movePlanner {
-	return &movePlanner{qmgr: m.qmgr, link: m.link, mover: m.mover, rules: m.rules(), v6: m.v6}
+	return &movePlanner{qmgr: m.qmgr, link: m.link, mover: m.mover, rules: m.rules(), holds: m.engine.Holds(), v6: m.v6}
 }
 
 // Foresee returns the forecast of a run.
 func (m *manualMoves) Foresee(ctx context.Context, queue string, evenIfBound bool) (httpapi.Forecast, error) {
-	f, err := m.planner().forecast(ctx, queue, evenIfBound)
-	if err != nil || f.Prevented != nil {
-		return f, err
-	}
-	f.Prevented = holdPrevention(m.engine.Holds(), queue)
-	return f, nil
-}
-
-// holdPrevention returns the manual hold on a queue as a Prevention, or nil.
-func holdPrevention(holds []actions.PersonHold, queue string) *httpapi.Prevention {
-	h := actions.HoldOf(holds, queue, time.Now())
-	if h == nil {
-		return nil
-	}
-	return &httpapi.Prevention{Outcome: string(actions.MoveRefused), Reason: h.Sentence()}
+	return m.planner().forecast(ctx, queue, evenIfBound)
 }
 
 // Redistribute starts a run.

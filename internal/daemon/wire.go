@@ -277,8 +277,10 @@ func (d *Daemon) reapplyFunc() func(claim, item string) {
 }
 
 // addTrackedItems adds the items that are lowered, or that have an action in progress, to the needs of the rules.
+// It also adds the names in the holds of the first engine.
 func addTrackedItems(n situations.Needs, engines ...*actions.Engine) situations.Needs {
 	n.Queues = slices.Clone(n.Queues)
+	n.Aliases = slices.Concat(n.Aliases, actions.HeldNames(engines[0].Holds()))
 	var tracked []string
 	for _, e := range engines {
 		tracked = append(tracked, e.Kept()...)

@@ -43,10 +43,12 @@ type HoldRequest struct {
 	AllowRestore bool `json:"allow_restore,omitempty"`
 }
 
-// ReleaseRequest ends a hold, or closes the breaker of a situation.
+// ReleaseRequest ends the holds with a name, or closes the breaker of a situation.
 type ReleaseRequest struct {
 	Queue     string `json:"queue"`
 	Situation string `json:"situation"`
+	// Reason selects the holds with exactly this reason. Blank selects all.
+	Reason string `json:"reason,omitempty"`
 }
 
 // RevertRequest selects the queue to restore, or all queues.
@@ -69,11 +71,15 @@ type Held struct {
 	Shared bool `json:"shared,omitempty"`
 	// Note is a remark for the person who set the hold, or empty.
 	Note string `json:"note,omitempty"`
+	// AddsUp is set by a daemon that keeps this hold when it gets another with the same name. Earlier releases replace it.
+	AddsUp bool `json:"adds_up,omitempty"`
 }
 
 // Released lists the holds that ended.
 type Released struct {
 	Holds []Held `json:"holds"`
+	// Remaining lists all holds of the daemon that are still in force.
+	Remaining []Held `json:"remaining,omitempty"`
 }
 
 // LoweredItem is one attribute value that keeps messages away from an instance.

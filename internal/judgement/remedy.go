@@ -172,7 +172,7 @@ func (j *Judgement) guardAdvice(it *Item, guard actions.Code) Text {
 
 // holdPatternFor returns the name or pattern of the manual hold that covers an item.
 func (j *Judgement) holdPatternFor(item string) string {
-	if h := actions.HoldOf(j.Holds, item, j.At); h != nil {
+	if h := actions.StrictestHold(j.Holds, item, j.Rows[item], j.At); h != nil {
 		return h.Queue
 	}
 	return item

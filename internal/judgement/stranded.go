@@ -67,7 +67,7 @@ func (o moveOutlook) obstacleToMove() *stranding {
 	case it.observes():
 		return &stranding{why: "the rule only observes"}
 	}
-	if hold := actions.HoldOf(j.Holds, it.Key.Queue, j.At); hold != nil {
+	if hold := actions.StrictestHold(j.Holds, it.Key.Queue, j.Rows[it.Key.Queue], j.At); hold != nil {
 		return &stranding{why: "the queue is on hold", remedy: Text{releaseLink("release the hold", hold.Queue)}}
 	}
 	mover, move := o.mover()

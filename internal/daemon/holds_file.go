@@ -1,0 +1,189 @@
+package daemon
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/atomicfile"
+	"github.com/situationd/situationd/internal/datadir"
+)
+
+const (
+	holdsFileName   = "holds.json"
+	observeFileName = "observe.db"
+	// settingHolds is the database's list of holds as this version last wrote it. A difference shows the changes of an
+	// earlier version.
+	settingHolds = "holds"
+)
+
+// stateFiles is the daemon's database, with the holds in a file of their own. A hold is a person's order, so it must
+// outlive a switch between observe.db and state.db, and a database that is moved away. The database has a copy, which
+// earlier versions read.
+type stateFiles struct {
+	*actions.DB
+	holdsPath string
+
+	mu    sync.Mutex
+	holds []actions.PersonHold
+}
+
+// holdsFile is the content of holds.json.
+type holdsFile struct {
+	Holds *[]actions.PersonHold `json:"holds"`
+}
+
+// openState opens the state in a locked folder. Observe mode has its own database, so that simulated changes never mix
+// with real ones.
+func openState(dir string, observe bool, logger hclog.Logger) (*stateFiles, error) {
+	path, otherPath := datadir.StatePath(dir), filepath.Join(dir, observeFileName)
+	if observe {
+		path, otherPath = otherPath, path
+	}
+	s := &stateFiles{holdsPath: filepath.Join(dir, holdsFileName)}
+	exists, err := s.readHoldsFile()
+	if err != nil {
+		return nil, err
+	}
+	if !exists && (observe || isNewer(otherPath, path)) { // an older observe.db is from before the daemon began to act
+		if err := s.importFrom(otherPath); err != nil {
+			logger.Warn("cannot read the holds of the daemon's last run; situationd status lists those in force", "error", err)
+		}
+	}
+	if s.DB, err = actions.OpenDB(path); err != nil {
+		return nil, err
+	}
+	inDB, changed, err := s.applyChangesIn(s.DB, exists)
+	if err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	if holds := s.holds; changed || !exists || !slices.Equal(inDB, holds) {
+		if err := s.SaveActions(actions.Update{Holds: &holds}); err != nil { // a full disk must not prevent the start
+			logger.Warn("cannot store the holds; they are in force nevertheless", "error", err)
+		}
+	}
+	return s, nil
+}
+
+// isNewer reports whether a file exists, and was changed no earlier than another one, if that exists.
+func isNewer(path, than string) bool {
+	info, err := os.Stat(path)
+	other, otherErr := os.Stat(than)
+	return err == nil && (otherErr != nil || !info.ModTime().Before(other.ModTime()))
+}
+
+func (s *stateFiles) readHoldsFile() (exists bool, err error) {
+	data, err := os.ReadFile(s.holdsPath)
+	if errors.Is(err, fs.ErrNotExist) {
+		return false, nil
+	}
+	if err != nil {
+		return false, fmt.Errorf("read the holds: %w", err)
+	}
+	var file holdsFile
+	if json.Unmarshal(data, &file) != nil || file.Holds == nil || slices.ContainsFunc(*file.Holds, func(h actions.PersonHold) bool { return h.Queue == "" }) {
+		return false, fmt.Errorf("read the holds: %s is damaged; move it away, and the daemon takes the holds from its state", s.holdsPath)
+	}
+	s.holds = *file.Holds
+	return true, nil
+}
+
+// importFrom adds the holds of the other mode's database, if it exists.
+func (s *stateFiles) importFrom(path string) error {
+	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	db, err := actions.OpenDB(path)
+	if err != nil {
+		return err
+	}
+	inDB, _, err := s.applyChangesIn(db, false)
+	if err == nil {
+		err = s.writeHoldsFile(s.holds)
+	}
+	if err == nil {
+		err = noteHolds(db, inDB) // or a hold that is released meanwhile would come back with that database
+	}
+	return errors.Join(err, db.Close())
+}
+
+// applyChangesIn applies the changes that an earlier version has made to the holds of a database. Without onlyChanges
+// it adds all of its holds.
+func (s *stateFiles) applyChangesIn(db *actions.DB, onlyChanges bool) (inDB []actions.PersonHold, changed bool, err error) {
+	stored, err := db.LoadActions()
+	if err != nil {
+		return nil, false, err
+	}
+	text, err := db.Noted(settingHolds)
+	if err != nil {
+		return nil, false, err
+	}
+	var noted []actions.PersonHold
+	if !onlyChanges || json.Unmarshal([]byte(text), &noted) != nil {
+		noted = nil
+	}
+	s.holds = withoutHoldsIn(s.holds, withoutHoldsIn(noted, stored.Holds))
+	s.holds = append(s.holds, withoutHoldsIn(withoutHoldsIn(stored.Holds, noted), s.holds)...)
+	return stored.Holds, !slices.Equal(noted, stored.Holds), nil
+}
+
+// withoutHoldsIn returns the holds of a list that another list lacks.
+func withoutHoldsIn(list, other []actions.PersonHold) []actions.PersonHold {
+	return slices.DeleteFunc(slices.Clone(list), func(h actions.PersonHold) bool {
+		return slices.ContainsFunc(other, func(o actions.PersonHold) bool { return o.Same(&h) })
+	})
+}
+
+func (s *stateFiles) writeHoldsFile(holds []actions.PersonHold) error {
+	data, err := json.MarshalIndent(holdsFile{Holds: new(append([]actions.PersonHold{}, holds...))}, "", "  ")
+	if err == nil {
+		err = atomicfile.Write(s.holdsPath, append(data, '\n'), 0o640)
+	}
+	if err != nil {
+		return fmt.Errorf("store the holds: %w", err)
+	}
+	return nil
+}
+
+func noteHolds(db *actions.DB, holds []actions.PersonHold) error {
+	text, err := json.Marshal(holds)
+	if err != nil {
+		return err
+	}
+	return db.Note(settingHolds, string(text))
+}
+
+// LoadActions returns the state of the database, with the holds of the file.
+func (s *stateFiles) LoadActions() (actions.Stored, error) {
+	stored, err := s.DB.LoadActions()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	stored.Holds = slices.Clone(s.holds)
+	return stored, err
+}
+
+// SaveActions stores an update. The file comes first, so the next start finds the new holds after a crash at any point.
+func (s *stateFiles) SaveActions(u actions.Update) error {
+	if u.Holds == nil {
+		return s.DB.SaveActions(u)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.writeHoldsFile(*u.Holds); err != nil {
+		return err
+	}
+	s.holds = slices.Clone(*u.Holds)
+	if err := s.DB.SaveActions(u); err != nil {
+		return err
+	}
+	_ = noteHolds(s.DB, s.holds) // the update is stored; after a failure the next start applies this change once more
+	return nil
+}

@@ -1,0 +1,136 @@
+package daemon
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/httpapi"
+)
+
+func (s *sharedQMgr) hold(d *siteDaemon, r httpapi.HoldRequest) httpapi.Held {
+	s.t.Helper()
+	held, err := d.Hold("anna", r)
+	s.must(err)
+	return held
+}
+
+func TestHolds_SameName_AddUpForAllDaemons(t *testing.T) {
+	severalDaemons(t, func(s *sharedQMgr) {
+		stop := s.read("app")
+		a, b := s.start("a", byPriority, false), s.start("b", byPriority, false)
+		s.hold(b, httpapi.HoldRequest{Queue: "Q", Reason: "audit"})
+		s.hold(a, httpapi.HoldRequest{Queue: "Q", Reason: "deployment", For: "20s"})
+		s.hold(b, httpapi.HoldRequest{Queue: "Q", Reason: "patch"})
+		stop()
+		s.wantAfter(6, restored, 0)
+		released, err := a.Release("bert", httpapi.ReleaseRequest{Queue: "Q", Reason: "patch"})
+		if err != nil || len(released.Holds) != 1 || len(released.Remaining) != 1 || released.Remaining[0].Reason != "audit" {
+			s.t.Fatalf("%+v: %v", released, err)
+		}
+		s.wantAfter(3, restored, 0)
+		_, err = b.Release("anna", httpapi.ReleaseRequest{Queue: "Q"})
+		s.must(err)
+		s.wantAfter(2, lowered, 1)
+		if left := s.mqsc("DISPLAY NAMELIST(SITD.EACH*)"); len(left) > 0 {
+			s.t.Errorf("records of ended holds stay: %v", left)
+		}
+	})
+}
+
+// No rule watches the alias, and the hold comes in the last moment.
+func TestHolds_OnAnAlias_ProtectTheBaseQueue(t *testing.T) {
+	severalDaemons(t, func(s *sharedQMgr) {
+		s.mqsc("DEFINE QALIAS(PAY) TARGET(Q)")
+		stop := s.read("app")
+		s.start("a", byPriority, false)
+		b := s.start("b", byPriority, false)
+		stop()
+		if held := s.hold(b, httpapi.HoldRequest{Queue: "PAY"}); held.Note != "" {
+			s.t.Errorf("note: %s", held.Note)
+		}
+		s.wantAfter(6, restored, 0)
+		s.mqsc("ALTER QALIAS(PAY) TARGET(OTHER)")
+		s.wantAfter(2, lowered, 1)
+	})
+}
+
+func TestHolds_SetWhileObserving_CountWhenTheDaemonActs(t *testing.T) {
+	severalDaemons(t, func(s *sharedQMgr) {
+		observer := s.start("a", byPriority, true)
+		s.hold(observer, httpapi.HoldRequest{Queue: "*", AllowRestore: true})
+		observer.stop()
+		a := s.start("a", byPriority, false)
+		s.wantAfter(6, restored, 0)
+		_, err := a.Release("anna", httpapi.ReleaseRequest{Queue: "*"})
+		s.must(err)
+		a.stop()
+		if holds := s.start("a", byPriority, true).Status().Holds; len(holds) > 0 {
+			s.t.Errorf("a released hold is back: %v", holds)
+		}
+	})
+}
+
+func TestOpenState_KeepsHolds(t *testing.T) {
+	t.Parallel()
+	dir, clock := t.TempDir(), time.Now()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	holds := func(names string) *[]actions.PersonHold {
+		list := []actions.PersonHold{}
+		for name := range strings.FieldsSeq(names) {
+			list = append(list, actions.PersonHold{Queue: name})
+		}
+		return &list
+	}
+	// Earlier versions know only their database.
+	earlierVersion := func(file, names string) {
+		db, err := actions.OpenDB(filepath.Join(dir, file))
+		must(err)
+		must(db.SaveActions(actions.Update{Holds: holds(names)}))
+		must(db.Close())
+		clock = clock.Add(time.Second)
+		must(os.Chtimes(filepath.Join(dir, file), clock, clock))
+	}
+	want := func(when string, observe bool, names string) {
+		t.Helper()
+		state, err := openState(dir, observe, hclog.NewNullLogger())
+		must(err)
+		for _, store := range []actions.Store{state, state.DB} {
+			stored, err := store.LoadActions()
+			must(err)
+			if want := *holds(names); len(stored.Holds) != len(want) || len(withoutHoldsIn(want, stored.Holds)) > 0 {
+				t.Errorf("%s: %T has %v, want %s", when, store, stored.Holds, names)
+			}
+		}
+		must(state.Close())
+	}
+	earlierVersion("state.db", "A")
+	earlierVersion("observe.db", "B")
+	want("after an upgrade of an observer", false, "A B")
+	earlierVersion("state.db", "A C")
+	want("after a downgrade and an upgrade", false, "A C")
+	want("while observing", true, "A C")
+	must(os.Remove(filepath.Join(dir, "state.db")))
+	want("without state.db", false, "A C")
+
+	for _, text := range []string{"", "{}", `{"holds": [{"que`} {
+		must(os.WriteFile(filepath.Join(dir, holdsFileName), []byte(text), 0o600))
+		if _, err := openState(dir, false, hclog.NewNullLogger()); err == nil || !strings.Contains(err.Error(), "holds.json is damaged") {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+	must(os.Remove(filepath.Join(dir, holdsFileName)))
+	earlierVersion("observe.db", "OLD")
+	earlierVersion("state.db", "A C")
+	want("without the file, long after observing", false, "A C")
+}
