@@ -224,7 +224,7 @@ func (r *Report) queueNotes() (out []string) {
 			out = append(out, fmt.Sprintf(format, wording.List(sortedSet(names), maxNamed)))
 		}
 	}
-	add("MONQ is off for %s, so the report cannot tell a polling reader from none, and sees no waits; -o mqsc prints the commands", noMonQ)
+	add("MONQ is off for %s, so the report cannot tell a polling reader from none, and sees no waits; report -o mqsc prints the commands", noMonQ)
 	add("%s: an earlier release reports neither waits nor MONQ, and without MONQ a polling reader looks like none; upgrade the daemon", earlier)
 	add("MOVED leaves out messages whose move is in doubt: %s; each is on exactly one queue, and actions --message shows its target", inDoubt)
 	return out
