@@ -35,7 +35,7 @@ func patternOf(in *instance, s states, gaps spans, period Span) (p pattern) {
 	p.unmeasured = !in.earlierRelease && percent(in.measured.length(), known) < enoughPercent
 
 	gaps = gaps.bridged(s.served).withDepths(gaps)
-	stranding := spans(slices.DeleteFunc(slices.Clone(gaps), func(gap Span) bool { return gap.Depth == 0 }))
+	stranding := slices.DeleteFunc(slices.Clone(gaps), func(gap Span) bool { return gap.Depth == 0 })
 	if worst := stranding.longest(); worst.length() > min(shortestAccident, period.length()/10) {
 		if others := similar(worst, gaps); period.length() >= 2*dayLength {
 			p.accident = !isDaily(worst, others)
