@@ -62,7 +62,7 @@ func (s consoleSource) factsWith(runner situations.Status, engine actions.Snapsh
 		addOtherInstances(&f, d.peers)
 	}
 	f.ReadersAskedAt, _ = d.alerts.hung.current()
-	if since, err := d.storageFault(); err != nil {
+	if since, err := d.disk.current(); err != nil {
 		f.Storage = judgement.Fault{Text: err.Error(), Since: since}
 	}
 	return f

@@ -19,8 +19,10 @@ func addOtherInstances(f *judgement.Facts, client *peers.Client) {
 		row := &f.Sample.Rows[i]
 		for in := range row.OtherInstances() {
 			report, ok := client.Latest(row.Queue, in.QMgr, in.QMID, f.At)
-			if !ok {
+			if !ok || report.Silent {
 				unreported[in.QMgr] = true
+			}
+			if !ok {
 				continue
 			}
 			if report.Role == httpapi.PeerObserves {

@@ -20,12 +20,12 @@ const (
 	roomNeeded = 64 << 10
 )
 
-// storageFault returns the reason why the daemon cannot write a file that it needs in order to act, and
+// current returns the reason why the daemon cannot write a file that it needs in order to act, and
 // the time at which that began. It does no I/O. With journal.on_failure: warn, only the state counts.
-func (d *Daemon) storageFault() (since time.Time, err error) {
-	d.disk.mu.Lock()
-	defer d.disk.mu.Unlock()
-	return d.disk.since, d.disk.fault
+func (w *diskWatch) current() (since time.Time, err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.since, w.fault
 }
 
 // diskWatch checks the daemon's files. A healthy daemon may write nothing for weeks, so without a check

@@ -161,7 +161,7 @@ func (d *Daemon) wireChecks() {
 	sources.files = &fileWarnings{web: &d.web, peers: d.peers}
 	d.warnings = newWarnings(sources, d.logger.Named("warnings"))
 	d.protector = &protector{
-		maintained: d.runner.Maintained, inactive: coordination{d}.inactiveReason, storage: d.storageFault,
+		maintained: d.runner.Maintained, inactive: coordination{d}.inactiveReason, storage: func() (time.Time, error) { return d.disk.current() },
 		config: d.config, data: d.data, observe: d.observe, rules: d.rules.Load, link: d.link, source: d.source, engine: d.engine,
 		logger: d.logger.Named("protection"), sampled: make(chan struct{}, 1), service: d.runner.ServiceStatus,
 	}

@@ -16,6 +16,8 @@ type Report struct {
 	QMgr, QMID string
 	// Role is blank for a daemon of an earlier release.
 	Role httpapi.PeerRole
+	// Silent is set if a later poll has failed. The report still counts for a while, so that one lost poll changes nothing.
+	Silent bool
 	httpapi.PeerQueue
 }
 
@@ -62,6 +64,7 @@ func (c *Client) Latest(queue, qmgr, qmid string, now time.Time) (best Report, f
 		q.AgeS = age.Seconds()
 		if r := newReport(last.qmgr, last.qmid, last.role, q); !found || r.isBetterThan(&best) {
 			best, found = r, true
+			best.Silent = last.err != ""
 		}
 	}
 	return best, found
