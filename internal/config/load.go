@@ -7,6 +7,8 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
@@ -285,12 +287,25 @@ func (l *loader) existing(n *yaml.Node, what string) (string, bool) {
 		return "", false
 	}
 	file := l.abs(text)
-	if info, err := os.Stat(file); err != nil || info.IsDir() {
+	switch info, err := os.Stat(file); {
+	case err == nil && !info.IsDir():
+		return file, true
+	case slices.Contains(secretFiles(), what) && !fileName.MatchString(text):
+		l.MarkSecret(n)
+		l.errorf(n, "file", "write the secret into a file, and the path of that file here", "there is no file with the name in %s", what)
+	default:
 		l.errorf(n, "file", "", "there is no file %s", file)
-		return "", false
 	}
-	return file, true
+	return "", false
 }
+
+// secretFiles returns the keys that name a file with a secret. People also write the secret itself there.
+func secretFiles() []string {
+	return []string{"password_file", "credentials_file", "bearer_token_file", "client_secret_file", "key_file"}
+}
+
+// fileName matches a text that is clearly a path, and so can be shown.
+var fileName = regexp.MustCompile(`^(\.{0,2}/[\w./-]+|[a-z][a-z0-9_/-]*\.[a-z]+)$`)
 
 // watchedFile reads the path of a file that the daemon reads while it runs. Such a file may be missing: the
 // daemon then uses its last good version, and the reader of the file reports the error.

@@ -91,17 +91,23 @@ func Unreadable(name string, err error) yamlfile.Problem {
 	return problemAt(name, 1, "file", "cannot read the file: "+err.Error(), help)
 }
 
-// CheckCut returns an error if a text is the good one up to the middle of a line. The rest of such a file can
-// be valid, with a shorter name or without a setting. A cut between two lines looks like a person's edit.
+// CheckCut returns an error if a text is the good one up to the middle of a line, or up to a key without its
+// value. Such a file can be valid, with a shorter name or without a setting. Other cuts look like a person's edit.
 func CheckCut(name string, data, good []byte) []yamlfile.Problem {
 	rest, isPrefix := bytes.CutPrefix(good, data)
-	restOfLine, _, _ := bytes.Cut(rest, []byte("\n"))
-	lastLine := data[bytes.LastIndexByte(data, '\n')+1:]
-	if !isPrefix || len(bytes.TrimSpace(restOfLine)) == 0 || len(bytes.Trim(lastLine, " \t\x00")) == 0 {
+	if !isPrefix || len(bytes.TrimSpace(rest)) == 0 {
 		return nil
 	}
-	return []yamlfile.Problem{problemAt(name, 1+bytes.Count(data, []byte("\n")), "cut",
-		"the file is cut off in the middle of this line", "copy the file again; if it is complete, add a line end")}
+	content := bytes.TrimRight(data, " \t\r\n\x00")
+	restOfLine, _, _ := bytes.Cut(rest, []byte("\n"))
+	endsInLine := !bytes.Contains(data[len(content):], []byte("\n")) && len(bytes.TrimSpace(restOfLine)) > 0
+	lastLine := content[bytes.LastIndexByte(content, '\n')+1:]
+	endsWithKey := bytes.HasSuffix(lastLine, []byte(":")) && !bytes.Contains(lastLine, []byte("#"))
+	if len(content) == 0 || !endsInLine && !endsWithKey {
+		return nil
+	}
+	return []yamlfile.Problem{problemAt(name, 1+bytes.Count(content, []byte("\n")), "cut",
+		"the file is cut off in this line", "copy the file again; if it is complete, add a line with a comment")}
 }
 
 func problemAt(name string, line int, code, message, help string) yamlfile.Problem {

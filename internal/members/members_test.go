@@ -84,6 +84,7 @@ func TestMistakesHavePlaceAndFix(t *testing.T) {
 		{"# later\n", "m.yaml:1:1: the file is empty"},
 		{"[]", "m.yaml:1:1: the list of members is empty"},
 		{"targets: [a:1]", "a members file is a list; this is a map"},
+		{`- {targets: ["a:1"]`, "m.yaml:1:3: this { is never closed; correct the line; if the file is cut off, copy it again"},
 		{"<html>", "a members file is a list; this is a single value"},
 		{one("a:1", "__qmgr: A") + one("a:1", "__qmgr: A"), "m.yaml:2:39: the queue manager A is listed twice; the first is on line 1; list all hosts"},
 		{one("a:1", "__qmgr: A") + one("A:01", "__qmgr: B"), "m.yaml:2:14: the target A:01 is listed twice; the first is on line 1"},

@@ -191,15 +191,17 @@ func TestMembers_TheLastGoodFileIsInForce(t *testing.T) {
 
 func TestMembers_TheLastGoodFileOutlastsARestart(t *testing.T) {
 	t.Parallel()
-	const good = "- targets: [a:1]\n  labels:\n    __qmgr: QM12\n"
+	const good = "- targets: [a:1]\n  labels:\n    __qmgr: QM12\n- targets:\n  - b:1\n  labels: {__qmgr: QM3}\n"
 	path := filepath.Join(t.TempDir(), "members.yaml")
 	o := Options{QMgr: "QM1", Dir: t.TempDir(), Peers: []config.Endpoint{{File: path, Scheme: "http"}}, Logger: hclog.NewNullLogger()}
 	for _, step := range []struct{ file, err string }{
 		{good, ""},
 		{"", "members.yaml:1:1: the file is empty"},
-		{strings.TrimSuffix(good, "2\n"), "members.yaml:3:1: the file is cut off"},
+		{good[:strings.Index(good, "2\n")], "members.yaml:3:1: the file is cut off"},
+		{good[:strings.Index(good, "  - b")], "members.yaml:4:1: the file is cut off"},
 		{"missing", "members.yaml:1:1: cannot read the file: no such file or directory; restore the file"},
 		{strings.TrimSuffix(good, "\n"), ""},
+		{good[:strings.Index(good, "- targets:\n")], ""},
 	} {
 		err := os.WriteFile(path, []byte(step.file), 0o600)
 		if step.file == "missing" {

@@ -72,6 +72,7 @@ type Document struct {
 	isWindows1252 bool // the text appears to be Windows-1252
 	isJSON        bool // the JSON parser has read the text
 	problems      []Problem
+	secretLines   []int // see MarkSecret
 
 	errors, warnings int // found so far, stored or not
 	countAtLastError int
@@ -141,6 +142,9 @@ func (d *Document) report(sev Severity, at Place, code, message string, help ...
 	}
 	if at.Line > len(d.lines) {
 		at = Place{Line: len(d.lines), Column: 1}
+	}
+	if d.kind.OfPrometheus && code == "yaml" && len(help) == 0 { // programs write and copy such files
+		help = []string{"correct the line; if the file is cut off, copy it again"}
 	}
 	message, help = redact.Text(message), slices.Clone(help) // problems reach logs and HTTP answers
 	for i := range help {

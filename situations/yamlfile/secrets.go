@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"gopkg.in/yaml.v3"
+
 	"github.com/situationd/situationd/internal/redact"
 )
 
@@ -39,6 +41,9 @@ func isSecretName(name string) bool {
 // mayHoldSecret judges a line without its file. It leaves the keys inside braces to hideSecrets.
 func mayHoldSecret(line string) bool { return namedSecretStart(line, func(int) int { return -1 }) >= 0 }
 
+// MarkSecret keeps the line of a value out of all problems, if only its reader can tell that it may be a secret.
+func (d *Document) MarkSecret(n *yaml.Node) { d.secretLines = append(d.secretLines, Follow(n).Line) }
+
 // hideSecrets removes the source lines that may hold a secret, and the secret's words from the texts.
 func (d *Document) hideSecrets(problems []Problem) {
 	line, from := 0, -1
@@ -51,12 +56,17 @@ func (d *Document) hideSecrets(problems []Problem) {
 			}
 		}
 		if from < 0 {
+			if slices.Contains(d.secretLines, p.Line) {
+				p.Source = ""
+			}
 			continue
 		}
 		if p.Column+p.Length-1 > utf8.RuneCountInString(p.Source[:from]) { // a problem quotes only the text at its place
 			p.Message = d.withoutWords(p.Message, words)
 			for j := range p.Help {
-				p.Help[j] = d.withoutWords(p.Help[j], words)
+				if strings.HasPrefix(p.Help[j], "write") { // other fixes quote nothing
+					p.Help[j] = d.withoutWords(p.Help[j], words)
+				}
 			}
 		}
 		p.Source = ""
