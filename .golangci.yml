@@ -24,7 +24,7 @@ linters:
     depguard:
       rules:
         one-yaml:
-          files: ["$all", "!**/situations/**", "!**/internal/config/**", "!**/internal/members/**", "!**/cmd/situationd/**", "!**/internal/daemon/**", "!**/internal/httpapi/access.go", "!**/internal/importer/ruletext/**", "!**/internal/tools/clusterfile/**", "!**/internal/tools/schema/**", "!**/mqengine/rest/web.go", "!**/internal/httpconfig/web.go"] # the last two read a format of Prometheus
+          files: ["$all", "!**/situations/**", "!**/internal/config/**", "!**/internal/members/**", "!**/cmd/situationd/**", "!**/internal/daemon/**", "!**/internal/importer/ruletext/**", "!**/internal/tools/clusterfile/**", "!**/internal/tools/schema/**", "!**/internal/webconfig/**"]
           deny:
             - pkg: gopkg.in/yaml.v3
               desc: YAML is read by situations/yamlfile
