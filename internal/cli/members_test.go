@@ -140,6 +140,8 @@ func TestMembers_NothingChangesWithoutYes(t *testing.T) {
 		[]mockHost{{get: `,"holds":[{"queue":"Q","by":"anna"}],"breaker":["S"],"items":[{}],"lowered":[{"queue":"Q","attribute":"CLWLPRTY","value":"0","before":"5"}]`}},
 		[]mockHost{{get: isOld + `,"holds":[{"queue":"*"}]`}})
 	s.want("hold Q", 0, `^QM1 +hold Q until it is released; replaces the hold of Q by anna`, `^note: QM2: no rule watches Q`, `^would hold on 2 of 2`, `add --yes`)
+	s.want("hold Q --for 1h", 1, `^would not hold: QM1 .*would replace the hold of Q by anna`)
+	s.want("release Q --reason other", 1, `has such a hold with the reason "other"`)
 	s.want("hold Q --allow-restore", 1, `^would not hold: QM2 .*does not know --allow-restore`)
 	s.want("release Q", 0, `^QM1 +release Q by anna`, `^note: QM2: Q stays on hold as \*$`)
 	s.want("release --situation S", 0, `^QM1 +close the breaker of S$`)

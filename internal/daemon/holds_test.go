@@ -123,6 +123,10 @@ func TestOpenState_KeepsHolds(t *testing.T) {
 	must(os.Remove(filepath.Join(dir, "state.db")))
 	want("without state.db", false, "A C")
 
+	// Later versions must read this form.
+	must(os.WriteFile(filepath.Join(dir, holdsFileName), []byte(`{"holds": [{"queue": "D", "by": "", "since": "0001-01-01T00:00:00Z"}]}`), 0o600))
+	want("from the file alone", false, "D")
+
 	for _, text := range []string{"", "{}", `{"holds": [{"que`} {
 		must(os.WriteFile(filepath.Join(dir, holdsFileName), []byte(text), 0o600))
 		if _, err := openState(dir, false, hclog.NewNullLogger()); err == nil || !strings.Contains(err.Error(), "holds.json is damaged") {

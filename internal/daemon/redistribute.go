@@ -146,7 +146,7 @@ func (p *movePlanner) forecast(ctx context.Context, queue string, evenIfBound bo
 		return httpapi.Forecast{}, wrapConnectionError(err)
 	}
 	out := httpapi.NewForecast(queue, p.qmgr, &f)
-	if h := actions.StrictestHold(p.holds, queue, row, time.Now()); h != nil && out.Prevented == nil {
+	if h := actions.StrictestHold(p.holds, queue, row, time.Now()); h != nil {
 		out.Prevented = &httpapi.Prevention{Outcome: string(actions.MoveRefused), Reason: h.SentenceFor(queue)}
 	}
 	return out, nil
@@ -228,6 +228,9 @@ func startRun(ctx context.Context, p *movePlanner, engine *actions.Engine, reque
 	}
 	if err := engine.MayMove(request.Queue); err != nil {
 		return httpapi.Redistribution{}, wrapEngineError(request.Queue, err)
+	}
+	if h := actions.StrictestHold(p.holds, row.Queue, row, time.Now()); h != nil { // the engine may not know the aliases yet
+		return httpapi.Redistribution{}, wrapEngineError(row.Queue, fmt.Errorf("%w: %s", actions.ErrHeld, h.SentenceFor(row.Queue)))
 	}
 	if err := p.checkCanStart(ctx, order); err != nil {
 		return httpapi.Redistribution{}, err
