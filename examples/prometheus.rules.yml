@@ -1,23 +1,73 @@
-# Alerts on the daemons themselves, for Prometheus (rule_files). A daemon that is
-# dead or blind cannot tell of it, and the alerts that it sent resolve by
-# themselves. The job of the scrapes is called situationd:
+# Alerts on the daemons themselves, for Prometheus (rule_files). A dead daemon cannot report
+# its own death, and the alerts that it sent resolve by themselves. The scrape job must be
+# called situationd:
 #
 #   scrape_configs:
 #     - job_name: situationd
 #       file_sd_configs: [{files: [members.yaml]}]
 #
-# What each is about is in docs/metrics.md.
-# prometheus.rules_test.yml holds the tests: promtool test rules FILE.
+# An alert is critical only if messages are late, or if a daemon cannot act or alert.
+# ibm-mq/alertmanager.yml has the routes, and docs/metrics.md lists the alerts.
+# prometheus.rules_test.yml has the tests: promtool test rules FILE.
+#
+# ibmmq_qmgr_status is 2 for a running queue manager, 4 for a standby, and 0 without a connection.
 groups:
   - name: situationd
     rules:
+      # The hosts of a queue manager that has had a standby within a day, and runs on another host.
+      - record: instance:situationd_spare_host
+        expr: |
+          group by (job, instance, qmgr) (last_over_time(ibmmq_qmgr_status{job="situationd"}[1d]))
+            and on (job, qmgr) ibmmq_qmgr_status == 2
+            and on (job, qmgr) max_over_time(ibmmq_qmgr_status{job="situationd"}[1d]) == 4
+            unless on (job, instance) ibmmq_qmgr_status == 2
+
+      # The hosts whose queue manager was ended in order less than an hour ago, with empty queues.
+      # The last value outlasts a reboot. Raise both ranges if patching a host takes longer.
+      - record: instance:situationd_planned_stop
+        expr: |
+          last_over_time(situationd_qmgr_planned_stop[1h]) == 1
+            and on (job, instance) max_over_time(ibmmq_qmgr_status{job="situationd"}[1h]) > 0
+
+      # The daemons that can act, or that send CannotAct themselves. An inhibition would not do: CannotAct
+      # ends before Prometheus sees that, and the person would get a second page. Earlier releases lack CannotAct.
+      - record: instance:situationd_disk_covered
+        expr: |
+          situationd_own_alerts{alertname="CannotAct"} == 0
+            or (situationd_own_alerts{alertname="CannotAct"} and on (job, instance) increase(situationd_alerts_sent_total[3m]) > 0)
+
+      # A daemon that reaches an Alertmanager sends MessagesLate or CannotAct itself, with the details.
+      - alert: SituationdNeedsPerson
+        expr: situationd_needs_person == 1 unless on (job, instance) increase(situationd_alerts_sent_total[3m]) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "messages are late on {{ $labels.qmgr }}, or its daemon cannot act"
+          description: "The daemon at {{ $labels.instance }} has a critical alert, but reaches no Alertmanager."
+          next_step: "Run situationd status on that host. It shows the cause and the remedy."
+
       - alert: SituationdDown
-        expr: up{job="situationd"} == 0
+        expr: |
+          up{job="situationd"} == 0
+            unless on (job, instance) (instance:situationd_spare_host or instance:situationd_planned_stop)
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "situationd at {{ $labels.instance }} does not answer"
-          description: "Nothing is lowered or put back there, and the alerts that it sent resolve by themselves."
+          summary: >-
+            situationd at {{ $labels.instance }}
+            {{- with printf "last_over_time(ibmmq_qmgr_status{instance=%q}[1d])" $labels.instance | query }} ({{ . | first | label "qmgr" }}){{ end }}
+            does not answer
+          description: "If a reader fails on that host, its messages stay there and no alert reports them."
+          next_step: "Run systemctl status situationd on that host, and start the daemon. If it runs, check its port and Prometheus' login."
+
+      - alert: SituationdStandbyDown
+        expr: instance:situationd_spare_host unless on (job, instance) ibmmq_qmgr_status == 4
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "the standby of {{ $labels.qmgr }} at {{ $labels.instance }} is down"
+          description: "The queue manager runs on another host. Here its standby instance or the daemon does not answer."
+          next_step: "Start both before the next failover."
 
       - alert: SituationdNotScraped
         expr: absent(up{job="situationd"})
@@ -25,51 +75,60 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Prometheus scrapes no situationd"
-          description: "There is no target of the job situationd: none of its other alerts can come."
+          description: "The job situationd has no target, so a dead daemon would raise no alert."
+          next_step: "Check the name of the scrape job, and that Prometheus can read the members file."
 
       - alert: SituationdRestarts
         expr: changes(process_start_time_seconds{job="situationd"}[30m]) > 2
         labels: {severity: warning}
         annotations:
           summary: "situationd at {{ $labels.instance }} was started {{ $value }} times in 30 minutes"
-          description: "Its log says why it ends."
+          description: "The daemon does not act for a while after each start."
+          next_step: "Read the reason in its log: journalctl -u situationd."
 
       # IBM's exporter has this metric, too; only that of a daemon is meant.
       - alert: SituationdBlind
-        expr: ibmmq_qmgr_status == 0 and on (job, instance) situationd_build_info
+        expr: |
+          ibmmq_qmgr_status == 0 and on (job, instance) situationd_build_info
+            unless on (job, instance) (instance:situationd_spare_host or instance:situationd_planned_stop)
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "situationd at {{ $labels.instance }} does not reach {{ $labels.qmgr }}"
-          description: "Nothing is decided, nothing is put back. Does the queue manager run?"
+          summary: >-
+            situationd at {{ $labels.instance }} does not reach {{ $labels.qmgr }}
+            {{- with printf "situationd_qmgr_connection_error{instance=%q}" $labels.instance | query }}: {{ . | first | label "reason" }}{{ end }}
+          description: "The daemon cannot act. If the queue manager is down, its messages wait until it is back."
+          next_step: "Start the queue manager. If it runs, situationd doctor on that host shows the cause."
 
-      # 15 minutes are three of the default interval. More than one's longest
-      # sample has to be allowed.
+      # 15 minutes are three default intervals. The limit must be above the longest sample of your rules.
       - alert: SituationdNotSampling
         expr: |
           (time() - situationd_last_sample_timestamp_seconds > 900 or situationd_ready == 0)
-            unless on (job, instance) ibmmq_qmgr_status == 0
+            unless on (job, instance) ibmmq_qmgr_status != 2
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "situationd at {{ $labels.instance }} takes no samples"
-          description: "The queue manager is there, and no sample has come of it for 15 minutes, or since the start."
+          description: "The queue manager runs, but the daemon has had no sample for 15 minutes, or since its start. It cannot act."
+          next_step: "Run situationd status on that host. If it shows no cause, save the log and restart the daemon."
 
       - alert: SituationdItemsUnknown
-        expr: situationd_items_unknown > 0 unless on (job, instance) ibmmq_qmgr_status == 0
+        expr: situationd_items_unknown > 0 unless on (job, instance) ibmmq_qmgr_status != 2
         for: 20m
         labels: {severity: warning}
         annotations:
           summary: "situationd at {{ $labels.instance }} cannot judge {{ $value }} items"
-          description: "situationd status shows which; situationd explain situation says which value is missing."
+          description: "A value that their rules need is missing."
+          next_step: "situationd status lists the items, and situationd explain situation NAME shows the value."
 
       - alert: SituationdWarning
         expr: situationd_warnings > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "situationd at {{ $labels.instance }} has a part that does nothing: {{ $labels.code }} {{ $labels.situation }}"
-          description: "A rule finds nothing to watch, an alert has no receiver, or a changed daemon file waits for a restart; situationd status says which."
+          summary: "situationd at {{ $labels.instance }} has the warning {{ $labels.code }}{{ with $labels.situation }} for {{ . }}{{ end }}"
+          description: "The daemon has reported this fault for a while, and cannot repair it."
+          next_step: "Run situationd status on that host. It has the full text."
 
       # One alert for the peer, however many daemons ask it.
       - alert: SituationdPeerDown
@@ -78,7 +137,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the daemon at {{ $labels.peer }} does not answer {{ $value }} of its peers"
-          description: "It is no witness for them, and its instances count as served. situationd doctor on a peer shows the cause."
+          description: "It is no witness for them, and its instances count as served."
+          next_step: "Start that daemon. If it runs, situationd doctor on a peer shows the cause."
 
       # A queue that is only observed or on hold is a person's choice, and so is a limit of its rule.
       - alert: SituationdQueueUnprotected
@@ -86,27 +146,32 @@ groups:
           situationd_queue_protected == 0
             and on (job, instance, queue) situationd_queue_protection_gap{level=~"missing|unknown"}
             unless on (job, instance, queue) situationd_queue_protection_gap{level="off"}
+            unless on (job, instance) ibmmq_qmgr_status != 2
         for: 30m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.queue }} on {{ $labels.qmgr }} is not protected"
-          description: "Its rule cannot work as written. situationd doctor shows the reason and the fix."
+          description: "If its reader fails, the rule cannot do all that it asks."
+          next_step: "Run situationd doctor on that host. It shows the reason and the fix."
 
       - alert: SituationdReloadFailed
         expr: situationd_config_last_reload_successful == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "a rule file or members file of {{ $labels.instance }} has errors"
-          description: "The previous version stays in force; situationd check shows the errors."
+          summary: "a file of situationd at {{ $labels.instance }} has errors"
+          description: "The previous version stays in force."
+          next_step: "Run situationd check on that host. It shows the errors."
 
+      # During the survey all rules observe, so they have no items that count here.
       - alert: SituationdObserveOnly
-        expr: situationd_observe_only == 1
+        expr: situationd_observe_only == 1 unless on (job, instance) sum by (job, instance) (situationd_items) == 0
         for: 1d
         labels: {severity: info}
         annotations:
           summary: "situationd at {{ $labels.instance }} has only observed for a day"
-          description: "It changes nothing until it runs without --observe."
+          description: "It has rules that should act, but it changes nothing."
+          next_step: "Remove --observe, or write observe: false in the daemon file, and restart the daemon."
 
       # A counter begins with its first failure, which increase does not see.
       - alert: SituationdActionsFailing
@@ -117,48 +182,69 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.action }} fails at {{ $labels.instance }}"
-          description: "situationd actions says of which queue, and why. It is tried again."
+          description: "The daemon tries again."
+          next_step: "Run situationd actions on that host. It shows the queue and the reason."
 
       - alert: SituationdJournalNotWritable
-        expr: situationd_journal_writable == 0
+        expr: situationd_journal_writable == 0 unless on (job, instance) instance:situationd_disk_covered
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "situationd at {{ $labels.instance }} cannot write its journal"
-          description: "With on_failure: refuse it lowers nothing, with warn nobody will know what it does. Is the disk full? Is the folder there, and the daemon's?"
+          description: "The daemon lowers and moves nothing, unless its file has on_failure: warn."
+          next_step: "Free disk space on that host, or check the journal's folder and its owner. The daemon then goes on by itself."
+
+      # increase outlasts a daemon that ends, and the metric itself does not.
+      - alert: SituationdStateNotWritable
+        expr: |
+          increase(situationd_state_errors_total[5m]) > 0 and situationd_state_errors_total
+            unless on (job, instance) instance:situationd_disk_covered
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "situationd at {{ $labels.instance }} cannot write its state"
+          description: "The daemon lowers, restores and moves nothing."
+          next_step: "Free disk space on that host, or check the data folder and its owner. The daemon then goes on by itself."
+
+      - alert: SituationdDiskFault
+        expr: |
+          (situationd_journal_writable == 0 or increase(situationd_state_errors_total[5m]) > 0)
+            and on (job, instance) situationd_own_alerts{alertname="CannotAct"} == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "situationd at {{ $labels.instance }} cannot write its state or journal"
+          description: "The daemon is on standby and could not take over, or it acts without a record (on_failure: warn)."
+          next_step: "Free disk space on that host, or check the folders and their owner."
 
       - alert: SituationdJournalLinesLost
         expr: increase(situationd_journal_lost_lines_total[15m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "situationd at {{ $labels.instance }} could not write lines of its journal"
-          description: "Its log has what they would have said."
+          description: "The daemon adds up to 1,000 of them when there is room, unless it ends before."
+          next_step: "Free disk space on that host. The daemon's log has all lines: journalctl -u situationd."
 
-      - alert: SituationdStateNotWritable
-        expr: increase(situationd_state_errors_total[15m]) > 0
-        labels: {severity: critical}
-        annotations:
-          summary: "situationd at {{ $labels.instance }} cannot write its state"
-          description: "What it does now it would not know of after a restart. Is the disk full?"
-
-      # Guards that end by themselves are no matter for an alert, nor is a person's hold.
+      # A guard that ends by itself needs no alert, and neither does a person's hold.
       - alert: SituationdActionsHeld
-        expr: situationd_actions_held{guard=~"breaker|conflict|peers|repository stale|unknown"} > 0
+        expr: |
+          situationd_actions_held{guard=~"breaker|conflict|peers|repository stale|unknown"} > 0
+            unless on (job, instance) ibmmq_qmgr_status != 2
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} actions at {{ $labels.instance }} wait: {{ $labels.guard }}"
-          description: "docs/operations.md lists the guards and what each waits for."
+          description: "A guard blocks them."
+          next_step: "Run situationd status on that host. docs/operations.md lists what each guard waits for."
 
-      # That nobody reads anywhere is a matter for the alert of a rule; this tells
-      # that the daemon has something to lower, and must not.
       - alert: SituationdLastInstance
         expr: situationd_actions_held{guard="last_instance"} > 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} queues at {{ $labels.instance }} would be lowered, and are the last instance"
-          description: "No other instance could be chosen: messages go on coming where nobody takes them."
+          description: "No other instance is available, so messages keep arriving where no reader takes them."
+          next_step: "Start a reader on any instance."
 
       - alert: SituationdMoveStuck
         expr: |
@@ -168,17 +254,30 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} messages of {{ $labels.queue }} on {{ $labels.qmgr }} do not move"
-          description: "situationd status shows the move. Is there room, and a channel, to an instance that is served?"
+          description: "A move needs a served instance with room, and a running channel to it."
+          next_step: "Run situationd status on that host. It shows what the move waits for."
 
       - alert: SituationdAlertsNotSent
         expr: |
           increase(situationd_alert_posts_failed_total[10m]) > 0
-            unless increase(situationd_alerts_sent_total[10m]) > 0
+            unless on (job, instance) increase(situationd_alerts_sent_total[10m]) > 0
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "situationd at {{ $labels.instance }} cannot send its alerts to {{ $labels.alertmanager }}"
-          description: "Its log says what the Alertmanager answers."
+          description: "The daemon has alerts, and no Alertmanager accepts them."
+          next_step: "Run situationd status on that host to see what is open. The daemon's log has the Alertmanager's answer."
+
+      - alert: SituationdAlertmanagerDown
+        expr: |
+          (increase(situationd_alert_posts_failed_total[10m]) > 0 unless increase(situationd_alerts_sent_total[10m]) > 0)
+            and on (job, instance) increase(situationd_alerts_sent_total[10m]) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "situationd at {{ $labels.instance }} cannot send its alerts to {{ $labels.alertmanager }}"
+          description: "Another Alertmanager accepts them."
+          next_step: "Read the Alertmanager's answer in the daemon's log."
 
       - alert: SituationdAlertsLost
         expr: |
@@ -187,4 +286,5 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "alerts of situationd at {{ $labels.instance }} are lost on the way to {{ $labels.alertmanager }}"
-          description: "More are open than it can queue, or the Alertmanager refuses them; its log says which."
+          description: "More alerts are open than the daemon can queue, or the Alertmanager rejects them."
+          next_step: "Read the reason in the daemon's log."

@@ -10,6 +10,8 @@ tests:
       - {series: 'situationd_build_info{job="situationd", instance="a", version="1"}', values: '1x60'}
       - {series: 'ibmmq_qmgr_status{job="situationd", instance="a", qmgr="QM2"}', values: '2x60'}
       - {series: 'situationd_ready{job="situationd", instance="a"}', values: '1x60'}
+      - {series: 'situationd_needs_person{job="situationd", instance="a", qmgr="QM2"}', values: '0x60'}
+      - {series: 'situationd_qmgr_planned_stop{job="situationd", instance="a"}', values: '0x60'}
       - {series: 'situationd_last_sample_timestamp_seconds{job="situationd", instance="a"}', values: '0+60x60'}
       - {series: 'situationd_items_unknown{job="situationd", instance="a"}', values: '0x10 1x10 0x40'}
       - {series: 'situationd_config_last_reload_successful{job="situationd", instance="a"}', values: '1x30 0x3 1x30'}
@@ -49,7 +51,8 @@ tests:
           - exp_labels: {severity: critical, job: situationd, instance: a}
             exp_annotations:
               summary: situationd at a does not answer
-              description: Nothing is lowered or put back there, and the alerts that it sent resolve by themselves.
+              description: "If a reader fails on that host, its messages stay there and no alert reports them."
+              next_step: "Run systemctl status situationd on that host, and start the daemon. If it runs, check its port and Prometheus' login."
 
   - name: no target of the job at all
     interval: 1m
@@ -63,7 +66,8 @@ tests:
           - exp_labels: {severity: critical, job: situationd}
             exp_annotations:
               summary: Prometheus scrapes no situationd
-              description: "There is no target of the job situationd: none of its other alerts can come."
+              description: "The job situationd has no target, so a dead daemon would raise no alert."
+              next_step: "Check the name of the scrape job, and that Prometheus can read the members file."
 
   - name: it starts again and again
     interval: 1m
@@ -77,7 +81,8 @@ tests:
           - exp_labels: {severity: warning, job: situationd, instance: a}
             exp_annotations:
               summary: situationd at a was started 3 times in 30 minutes
-              description: Its log says why it ends.
+              description: "The daemon does not act for a while after each start."
+              next_step: "Read the reason in its log: journalctl -u situationd."
 
   - name: blind, since the queue manager is down; that its samples are old and items unknown follows, and is not told
     interval: 1m
@@ -88,6 +93,8 @@ tests:
       - {series: 'situationd_last_sample_timestamp_seconds{job="situationd", instance="a"}', values: '0x60'}
       - {series: 'situationd_items_unknown{job="situationd", instance="a"}', values: '0x5 2x60'}
       - {series: 'ibmmq_qmgr_status{job="mq", instance="b", qmgr="QM2"}', values: '0x60'}
+      - {series: 'situationd_qmgr_planned_stop{job="situationd", instance="a"}', values: '0x60'}
+      - {series: 'situationd_qmgr_connection_error{job="situationd", instance="a", reason="MQRC_Q_MGR_NOT_AVAILABLE (2059)"}', values: '_x6 1x60'}
     alert_rule_test:
       - {alertname: SituationdBlind, eval_time: 7m}
       - alertname: SituationdBlind
@@ -95,8 +102,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: situationd, instance: a, qmgr: QM2}
             exp_annotations:
-              summary: situationd at a does not reach QM2
-              description: Nothing is decided, nothing is put back. Does the queue manager run?
+              summary: "situationd at a does not reach QM2: MQRC_Q_MGR_NOT_AVAILABLE (2059)"
+              description: "The daemon cannot act. If the queue manager is down, its messages wait until it is back."
+              next_step: "Start the queue manager. If it runs, situationd doctor on that host shows the cause."
       - {alertname: SituationdNotSampling, eval_time: 60m}
       - {alertname: SituationdItemsUnknown, eval_time: 60m}
 
@@ -114,7 +122,8 @@ tests:
           - exp_labels: {severity: critical, job: situationd, instance: b}
             exp_annotations: &silence
               summary: situationd at b takes no samples
-              description: The queue manager is there, and no sample has come of it for 15 minutes, or since the start.
+              description: "The queue manager runs, but the daemon has had no sample for 15 minutes, or since its start. It cannot act."
+              next_step: "Run situationd status on that host. If it shows no cause, save the log and restart the daemon."
       - alertname: SituationdNotSampling
         eval_time: 31m
         exp_alerts:
@@ -123,7 +132,8 @@ tests:
           - exp_labels: {severity: critical, job: situationd, instance: a}
             exp_annotations:
               summary: situationd at a takes no samples
-              description: The queue manager is there, and no sample has come of it for 15 minutes, or since the start.
+              description: "The queue manager runs, but the daemon has had no sample for 15 minutes, or since its start. It cannot act."
+              next_step: "Run situationd status on that host. If it shows no cause, save the log and restart the daemon."
 
   - name: items that cannot be judged, wrong rules, and a daemon that was left observing
     interval: 1m
@@ -140,15 +150,17 @@ tests:
           - exp_labels: {severity: warning, job: situationd, instance: a}
             exp_annotations:
               summary: situationd at a cannot judge 3 items
-              description: situationd status shows which; situationd explain situation says which value is missing.
+              description: "A value that their rules need is missing."
+              next_step: "situationd status lists the items, and situationd explain situation NAME shows the value."
       - {alertname: SituationdReloadFailed, eval_time: 14m}
       - alertname: SituationdReloadFailed
         eval_time: 15m
         exp_alerts:
           - exp_labels: {severity: warning, job: situationd, instance: a}
             exp_annotations:
-              summary: a rule file or members file of a has errors
-              description: The previous version stays in force; situationd check shows the errors.
+              summary: a file of situationd at a has errors
+              description: "The previous version stays in force."
+              next_step: "Run situationd check on that host. It shows the errors."
       - {alertname: SituationdObserveOnly, eval_time: 23h}
       - alertname: SituationdObserveOnly
         eval_time: 24h
@@ -156,7 +168,8 @@ tests:
           - exp_labels: {severity: info, job: situationd, instance: a}
             exp_annotations:
               summary: situationd at a has only observed for a day
-              description: It changes nothing until it runs without --observe.
+              description: "It has rules that should act, but it changes nothing."
+              next_step: "Remove --observe, or write observe: false in the daemon file, and restart the daemon."
 
   - name: actions fail, the first time and again; long ago is over
     interval: 1m
@@ -171,20 +184,23 @@ tests:
           - exp_labels: {severity: warning, job: situationd, instance: a, action: put, result: failed}
             exp_annotations:
               summary: put fails at a
-              description: situationd actions says of which queue, and why. It is tried again.
+              description: "The daemon tries again."
+              next_step: "Run situationd actions on that host. It shows the queue and the reason."
           - exp_labels: {severity: warning, job: situationd, instance: a, action: exec, result: failed}
             exp_annotations:
               summary: exec fails at a
-              description: situationd actions says of which queue, and why. It is tried again.
+              description: "The daemon tries again."
+              next_step: "Run situationd actions on that host. It shows the queue and the reason."
       - alertname: SituationdActionsFailing
         eval_time: 35m
         exp_alerts:
           - exp_labels: {severity: warning, job: situationd, instance: a, action: exec, result: failed}
             exp_annotations:
               summary: exec fails at a
-              description: situationd actions says of which queue, and why. It is tried again.
+              description: "The daemon tries again."
+              next_step: "Run situationd actions on that host. It shows the queue and the reason."
 
-  - name: neither the journal nor the state can be written
+  - name: a daemon of an earlier release can write neither the journal nor the state
     interval: 1m
     input_series:
       - {series: 'situationd_journal_writable{job="situationd", instance="a"}', values: '1x5 0x10 1x60'}
@@ -197,7 +213,8 @@ tests:
           - exp_labels: {severity: critical, job: situationd, instance: a}
             exp_annotations:
               summary: situationd at a cannot write its journal
-              description: "With on_failure: refuse it lowers nothing, with warn nobody will know what it does. Is the disk full? Is the folder there, and the daemon's?"
+              description: "The daemon lowers and moves nothing, unless its file has on_failure: warn."
+              next_step: "Free disk space on that host, or check the journal's folder and its owner. The daemon then goes on by itself."
       - {alertname: SituationdJournalNotWritable, eval_time: 30m}
       - {alertname: SituationdJournalLinesLost, eval_time: 5m}
       - alertname: SituationdJournalLinesLost
@@ -206,7 +223,8 @@ tests:
           - exp_labels: {severity: warning, job: situationd, instance: a}
             exp_annotations:
               summary: situationd at a could not write lines of its journal
-              description: Its log has what they would have said.
+              description: "The daemon adds up to 1,000 of them when there is room, unless it ends before."
+              next_step: "Free disk space on that host. The daemon's log has all lines: journalctl -u situationd."
       - {alertname: SituationdJournalLinesLost, eval_time: 30m}
       - alertname: SituationdStateNotWritable
         eval_time: 8m
@@ -214,7 +232,8 @@ tests:
           - exp_labels: {severity: critical, job: situationd, instance: a}
             exp_annotations:
               summary: situationd at a cannot write its state
-              description: What it does now it would not know of after a restart. Is the disk full?
+              description: "The daemon lowers, restores and moves nothing."
+              next_step: "Free disk space on that host, or check the data folder and its owner. The daemon then goes on by itself."
       - {alertname: SituationdStateNotWritable, eval_time: 30m}
 
   - name: guards that wait for a person, and the last instance
@@ -232,18 +251,21 @@ tests:
           - exp_labels: {severity: warning, job: situationd, instance: a, guard: repository stale}
             exp_annotations:
               summary: "1 actions at a wait: repository stale"
-              description: docs/operations.md lists the guards and what each waits for.
+              description: "A guard blocks them."
+              next_step: "Run situationd status on that host. docs/operations.md lists what each guard waits for."
           - exp_labels: {severity: warning, job: situationd, instance: a, guard: breaker}
             exp_annotations:
               summary: "4 actions at a wait: breaker"
-              description: docs/operations.md lists the guards and what each waits for.
+              description: "A guard blocks them."
+              next_step: "Run situationd status on that host. docs/operations.md lists what each guard waits for."
       - alertname: SituationdLastInstance
         eval_time: 15m
         exp_alerts:
           - exp_labels: {severity: warning, job: situationd, instance: a, guard: last_instance}
             exp_annotations:
               summary: 1 queues at a would be lowered, and are the last instance
-              description: "No other instance could be chosen: messages go on coming where nobody takes them."
+              description: "No other instance is available, so messages keep arriving where no reader takes them."
+              next_step: "Start a reader on any instance."
 
   - name: a move that stands still
     interval: 1m
@@ -258,7 +280,8 @@ tests:
           - exp_labels: {severity: warning, job: situationd, instance: a, qmgr: QM2, queue: Q}
             exp_annotations:
               summary: 200 messages of Q on QM2 do not move
-              description: situationd status shows the move. Is there room, and a channel, to an instance that is served?
+              description: "A move needs a served instance with room, and a running channel to it."
+              next_step: "Run situationd status on that host. It shows what the move waits for."
 
   - name: of two Alertmanagers one takes nothing, the other loses something
     interval: 1m
@@ -270,24 +293,28 @@ tests:
       - {series: 'situationd_alerts_rejected_total{job="situationd", instance="a", alertmanager="m"}', values: '0x5 1x60'}
       - {series: 'situationd_alerts_dropped_total{job="situationd", instance="a", alertmanager="dead"}', values: '0x5 9x60'}
     alert_rule_test:
-      - alertname: SituationdAlertsNotSent
+      - {alertname: SituationdAlertsNotSent, eval_time: 10m}
+      - alertname: SituationdAlertmanagerDown
         eval_time: 10m
         exp_alerts:
-          - exp_labels: {severity: critical, job: situationd, instance: a, alertmanager: dead}
+          - exp_labels: {severity: warning, job: situationd, instance: a, alertmanager: dead}
             exp_annotations:
               summary: situationd at a cannot send its alerts to dead
-              description: Its log says what the Alertmanager answers.
+              description: "Another Alertmanager accepts them."
+              next_step: "Read the Alertmanager's answer in the daemon's log."
       - alertname: SituationdAlertsLost
         eval_time: 10m
         exp_alerts:
           - exp_labels: {severity: warning, job: situationd, instance: a, alertmanager: dead}
             exp_annotations:
               summary: alerts of situationd at a are lost on the way to dead
-              description: More are open than it can queue, or the Alertmanager refuses them; its log says which.
+              description: "More alerts are open than the daemon can queue, or the Alertmanager rejects them."
+              next_step: "Read the reason in the daemon's log."
           - exp_labels: {severity: warning, job: situationd, instance: a, alertmanager: m}
             exp_annotations:
               summary: alerts of situationd at a are lost on the way to m
-              description: More are open than it can queue, or the Alertmanager refuses them; its log says which.
+              description: "More alerts are open than the daemon can queue, or the Alertmanager rejects them."
+              next_step: "Read the reason in the daemon's log."
       - {alertname: SituationdAlertsLost, eval_time: 30m}
 
   - name: a rule that finds nothing for longer than a change of the rules takes
@@ -301,8 +328,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: situationd, instance: a, code: watches-nothing, situation: Deep}
             exp_annotations:
-              summary: "situationd at a has a part that does nothing: watches-nothing Deep"
-              description: "A rule finds nothing to watch, an alert has no receiver, or a changed daemon file waits for a restart; situationd status says which."
+              summary: situationd at a has the warning watches-nothing for Deep
+              description: "The daemon has reported this fault for a while, and cannot repair it."
+              next_step: "Run situationd status on that host. It has the full text."
       - {alertname: SituationdWarning, eval_time: 50m}
 
   - name: a peer that is down gives one alert, and a restart gives none
@@ -319,7 +347,8 @@ tests:
           - exp_labels: {severity: warning, job: situationd, peer: "http://c:9420", peer_qmgr: QM3}
             exp_annotations:
               summary: the daemon at http://c:9420 does not answer 2 of its peers
-              description: It is no witness for them, and its instances count as served. situationd doctor on a peer shows the cause.
+              description: "It is no witness for them, and its instances count as served."
+              next_step: "Start that daemon. If it runs, situationd doctor on a peer shows the cause."
 
   - name: an unprotected queue, beside one that is only observed and one with a limit
     interval: 1m
@@ -339,4 +368,178 @@ tests:
           - exp_labels: {severity: warning, job: situationd, instance: a, qmgr: QM2, queue: PAY}
             exp_annotations:
               summary: PAY on QM2 is not protected
-              description: Its rule cannot work as written. situationd doctor shows the reason and the fix.
+              description: "If its reader fails, the rule cannot do all that it asks."
+              next_step: "Run situationd doctor on that host. It shows the reason and the fix."
+
+  - name: a needed person is paged here only if the daemon reaches no Alertmanager
+    interval: 1m
+    input_series:
+      - {series: 'situationd_needs_person{job="situationd", instance="a", qmgr="QM2"}', values: '0x5 1x10 0x10'}
+      - {series: 'situationd_alert_posts_failed_total{job="situationd", instance="a", alertmanager="m"}', values: '0x5 1+2x20'}
+      - {series: 'situationd_alerts_sent_total{job="situationd", instance="a", alertmanager="m"}', values: '0x30'}
+      - {series: 'situationd_needs_person{job="situationd", instance="b", qmgr="QM3"}', values: '0x5 1x10 0x10'}
+      - {series: 'situationd_alerts_sent_total{job="situationd", instance="b", alertmanager="m"}', values: '0x5 1+1x20'}
+    alert_rule_test:
+      - alertname: SituationdNeedsPerson
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: situationd, instance: a, qmgr: QM2}
+            exp_annotations:
+              summary: messages are late on QM2, or its daemon cannot act
+              description: "The daemon at a has a critical alert, but reaches no Alertmanager."
+              next_step: "Run situationd status on that host. It shows the cause and the remedy."
+      - {alertname: SituationdNeedsPerson, eval_time: 17m}
+      - alertname: SituationdAlertsNotSent
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: situationd, instance: a, alertmanager: m}
+            exp_annotations:
+              summary: situationd at a cannot send its alerts to m
+              description: "The daemon has alerts, and no Alertmanager accepts them."
+              next_step: "Run situationd status on that host to see what is open. The daemon's log has the Alertmanager's answer."
+      - {alertname: SituationdAlertmanagerDown, eval_time: 10m}
+
+  - name: a full disk pages (a), unless the host is a standby (b), or the daemon sends CannotAct and later ends (c)
+    interval: 1m
+    input_series:
+      - {series: 'situationd_own_alerts{job="situationd", instance="a", alertname="CannotAct"}', values: '0x5 1x20 0x10'}
+      - {series: 'situationd_journal_writable{job="situationd", instance="a"}', values: '1x5 0x20 1x10'}
+      - {series: 'situationd_state_errors_total{job="situationd", instance="a"}', values: '0x5 6+6x20 126x10'}
+      - {series: 'situationd_own_alerts{job="situationd", instance="b", alertname="CannotAct"}', values: '0x40'}
+      - {series: 'situationd_journal_writable{job="situationd", instance="b"}', values: '0x40'}
+      - {series: 'situationd_state_errors_total{job="situationd", instance="b"}', values: '0+6x40'}
+      - {series: 'situationd_own_alerts{job="situationd", instance="c", alertname="CannotAct"}', values: '0x5 1x5 0 stale'}
+      - {series: 'situationd_state_errors_total{job="situationd", instance="c"}', values: '0x5 6+6x5 36 stale'}
+      - {series: 'situationd_alerts_sent_total{job="situationd", instance="c", alertmanager="m"}', values: '0x5 1+1x6 stale'}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing", instance="c"}[30m])', eval_time: 30m}
+    alert_rule_test:
+      - alertname: SituationdStateNotWritable
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: situationd, instance: a}
+            exp_annotations:
+              summary: situationd at a cannot write its state
+              description: "The daemon lowers, restores and moves nothing."
+              next_step: "Free disk space on that host, or check the data folder and its owner. The daemon then goes on by itself."
+      - alertname: SituationdJournalNotWritable
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: situationd, instance: a}
+            exp_annotations:
+              summary: situationd at a cannot write its journal
+              description: "The daemon lowers and moves nothing, unless its file has on_failure: warn."
+              next_step: "Free disk space on that host, or check the journal's folder and its owner. The daemon then goes on by itself."
+      - {alertname: SituationdStateNotWritable, eval_time: 27m}
+      - {alertname: SituationdJournalNotWritable, eval_time: 27m}
+      - alertname: SituationdDiskFault
+        eval_time: 28m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: situationd, instance: b}
+            exp_annotations:
+              summary: situationd at b cannot write its state or journal
+              description: "The daemon is on standby and could not take over, or it acts without a record (on_failure: warn)."
+              next_step: "Free disk space on that host, or check the folders and their owner."
+
+  - name: a failover raises no alert, although the old host keeps its last sample
+    interval: 1m
+    input_series:
+      - {series: 'up{job="situationd", instance="a"}', values: '1x60'}
+      - {series: 'situationd_build_info{job="situationd", instance="a"}', values: '1x60'}
+      - {series: 'ibmmq_qmgr_status{job="situationd", instance="a", qmgr="QM2"}', values: '2x5 0x4 4x50'}
+      - {series: 'situationd_last_sample_timestamp_seconds{job="situationd", instance="a"}', values: '300x60'}
+      - {series: 'situationd_items_unknown{job="situationd", instance="a"}', values: '0x5 2x55'}
+      - {series: 'situationd_queue_protected{job="situationd", instance="a", qmgr="QM2", queue="Q"}', values: '1x5 0x55'}
+      - {series: 'situationd_queue_protection_gap{job="situationd", instance="a", qmgr="QM2", queue="Q", level="unknown"}', values: '_x6 1x55'}
+      - {series: 'up{job="situationd", instance="b"}', values: '1x60'}
+      - {series: 'situationd_build_info{job="situationd", instance="b"}', values: '1x60'}
+      - {series: 'ibmmq_qmgr_status{job="situationd", instance="b", qmgr="QM2"}', values: '4x5 2x55'}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', eval_time: 1h}
+
+  - name: a dead standby host only warns, until the queue manager runs nowhere
+    interval: 1m
+    input_series:
+      - {series: 'up{job="situationd", instance="a"}', values: '1x60'}
+      - {series: 'ibmmq_qmgr_status{job="situationd", instance="a", qmgr="QM2"}', values: '2x40 4x20'}
+      - {series: 'up{job="situationd", instance="b"}', values: '1x5 0x55'}
+      - {series: 'ibmmq_qmgr_status{job="situationd", instance="b", qmgr="QM2"}', values: '4x5 stale'}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing", severity="critical"}[40m])', eval_time: 40m}
+    alert_rule_test:
+      - alertname: SituationdStandbyDown
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: situationd, instance: b, qmgr: QM2}
+            exp_annotations:
+              summary: the standby of QM2 at b is down
+              description: "The queue manager runs on another host. Here its standby instance or the daemon does not answer."
+              next_step: "Start both before the next failover."
+      - alertname: SituationdDown
+        eval_time: 44m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: situationd, instance: b}
+            exp_annotations:
+              summary: situationd at b (QM2) does not answer
+              description: "If a reader fails on that host, its messages stay there and no alert reports them."
+              next_step: "Run systemctl status situationd on that host, and start the daemon. If it runs, check its port and Prometheus' login."
+
+  - name: another queue manager of the same name is no standby
+    interval: 1m
+    input_series:
+      - {series: 'ibmmq_qmgr_status{job="situationd", instance="a", qmgr="QM2"}', values: '2x20'}
+      - {series: 'up{job="situationd", instance="b"}', values: '1x5 0x15'}
+      - {series: 'ibmmq_qmgr_status{job="situationd", instance="b", qmgr="QM2"}', values: '2x5 stale'}
+    alert_rule_test:
+      - alertname: SituationdDown
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: situationd, instance: b}
+            exp_annotations:
+              summary: situationd at b (QM2) does not answer
+              description: "If a reader fails on that host, its messages stay there and no alert reports them."
+              next_step: "Run systemctl status situationd on that host, and start the daemon. If it runs, check its port and Prometheus' login."
+
+  - name: patching raises no alert (endmqm, reboot, daemon, strmqm), and a later crash does
+    interval: 1m
+    input_series:
+      - {series: 'up{job="situationd", instance="a"}', values: '1x15 0x9 1x34'}
+      - {series: 'situationd_build_info{job="situationd", instance="a"}', values: '1x15 stale _x9 1x34'}
+      - {series: 'ibmmq_qmgr_status{job="situationd", instance="a", qmgr="QM2"}', values: '2x5 0x9 stale _x9 0x9 2x9 0x14'}
+      - {series: 'situationd_qmgr_planned_stop{job="situationd", instance="a"}', values: '0x5 1x9 stale _x19 0x24'}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[45m])', eval_time: 45m}
+    alert_rule_test:
+      - alertname: SituationdBlind
+        eval_time: 48m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: situationd, instance: a, qmgr: QM2}
+            exp_annotations:
+              summary: situationd at a does not reach QM2
+              description: "The daemon cannot act. If the queue manager is down, its messages wait until it is back."
+              next_step: "Start the queue manager. If it runs, situationd doctor on that host shows the cause."
+
+  - name: a planned stop that is forgotten pages after an hour
+    interval: 1m
+    input_series:
+      - {series: 'situationd_build_info{job="situationd", instance="a"}', values: '1x80'}
+      - {series: 'ibmmq_qmgr_status{job="situationd", instance="a", qmgr="QM2"}', values: '2x5 0x75'}
+      - {series: 'situationd_qmgr_planned_stop{job="situationd", instance="a"}', values: '0x5 1x75'}
+    alert_rule_test:
+      - {alertname: SituationdBlind, eval_time: 64m}
+      - alertname: SituationdBlind
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: situationd, instance: a, qmgr: QM2}
+            exp_annotations:
+              summary: situationd at a does not reach QM2
+              description: "The daemon cannot act. If the queue manager is down, its messages wait until it is back."
+              next_step: "Start the queue manager. If it runs, situationd doctor on that host shows the cause."
+
+  - name: the survey is meant to observe
+    interval: 1m
+    input_series:
+      - {series: 'situationd_observe_only{job="situationd", instance="a"}', values: '1x1500'}
+      - {series: 'situationd_items{job="situationd", instance="a", state="inactive"}', values: '0x1500'}
+    alert_rule_test:
+      - {alertname: SituationdObserveOnly, eval_time: 25h}

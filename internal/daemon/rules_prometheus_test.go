@@ -19,7 +19,7 @@ const (
 
 // alertingRule is a rule as Prometheus reads it.
 type alertingRule struct {
-	Alert, Expr string
+	Alert, Record, Expr string // it has Alert or Record
 }
 
 func readYAML(t *testing.T, name string, into any) {
@@ -58,7 +58,7 @@ var (
 	promWord      = regexp.MustCompile(`[a-zA-Z_:][a-zA-Z0-9_:]*`)
 	promMatcher   = regexp.MustCompile(`([a-z_]+)=`)
 	promGuards    = regexp.MustCompile(`guard=~?"([^"]*)"`)
-	promLanguage  = []string{"absent", "and", "changes", "count", "increase", "or", "time", "unless"}
+	promLanguage  = []string{"absent", "and", "changes", "count", "group", "increase", "last_over_time", "max_over_time", "or", "sum", "time", "unless"}
 	scrapeLabels  = []string{"job", "instance"}
 	scrapeMetrics = []string{"up"} // Prometheus's own
 )
@@ -102,6 +102,7 @@ func TestApp_PrometheusRules_AskForWhatTheDaemonExposes(t *testing.T) {
 		exposed[name] = nil
 	}
 	for _, rule := range alertingRules(t) {
+		exposed[rule.Record] = nil // for the rules that follow
 		for name, labels := range metricsOf(rule.Expr) {
 			have, ok := exposed[name]
 			if !ok {
@@ -152,6 +153,9 @@ func TestApp_PrometheusRules_AreTestedAndDocumented(t *testing.T) {
 	}
 	var have, documented []string
 	for _, rule := range alertingRules(t) {
+		if rule.Record != "" {
+			continue
+		}
 		have = append(have, rule.Alert)
 		if !fires[rule.Alert] {
 			t.Errorf("no test of %s sees %s fire", prometheusTests, rule.Alert)
