@@ -63,18 +63,39 @@ func productionBlocks(t *testing.T) []string {
 	return blocks
 }
 
-// productionScript joins the page's blocks with the steps that the page describes in words.
-func productionScript(blocks []string, library, helper string) string {
-	members, login, start, report, prepare, rule := blocks[0], blocks[1], blocks[2], blocks[3], blocks[4], blocks[5]
-	act, doctor, actions, admin, freeze := blocks[6], blocks[7], blocks[8], blocks[9], blocks[10]
-	onEach := func(commands string) string { return "for n in 1 2 3; do\non $n\n" + commands + "done\n" }
-	return "cat >members.yaml <<'END'\n" + members + "END\n" +
+func onEach(commands string) string { return "for n in 1 2 3; do\non $n\n" + commands + "done\n" }
+
+// productionSetup joins the page's blocks with the steps that the page describes in words, until ORDERS is protected.
+func productionSetup(t *testing.T, blocks []string) string {
+	t.Helper()
+	for _, program := range []string{"cc", "openssl"} {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skip(err)
+		}
+	}
+	library, helper, err := standIn.Make()
+	if err != nil {
+		t.Fatal(err)
+	}
+	here, err := filepath.Abs(".")
+	if err != nil {
+		t.Fatal(err)
+	}
+	members, login, start, report, prepare, rule, act := blocks[0], blocks[1], blocks[2], blocks[3], blocks[4], blocks[5], blocks[6]
+	return fmt.Sprintf("PACKAGING=%q STANDINS=%q\n", here+"/../../packaging", here+"/testdata/ibm-mq") + ibmExampleCluster + productionHosts +
+		"cat >members.yaml <<'END'\n" + members + "END\n" +
 		fmt.Sprintf("sed -i 's|^  connect: mqi.*|&\\n  mqi: {library: %s, helper: %s}|' situationd.yaml\n", library, helper) + login +
 		onEach("ports=(0 @mq1 @mq2 @mq3)\nsed -i \"s|:9420|127.0.0.1:${ports[n]}|\" situationd.yaml\n"+start) +
 		report +
 		"for n in 2 3; do $STANDINS/runmqsc QM$n <<'END'\n" + prepare + "END\ndone\n" +
 		onEach("cat >rules.yaml <<'END'\n"+rule+"END\nsed -i 's/observe: true/redistribute: {nonpersistent: true}/' rules.yaml\n"+act) +
-		"await 'ORDERS: protected' situationd doctor --config situationd.yaml\n" + "on 1\n" + doctor + "on 3\n" + doctor +
+		"await 'ORDERS: protected' situationd doctor --config situationd.yaml\n"
+}
+
+// productionUse is the rest of the page: an outage and a freeze.
+func productionUse(blocks []string) string {
+	doctor, actions, admin, freeze := blocks[7], blocks[8], blocks[9], blocks[10]
+	return "on 1\n" + doctor + "on 3\n" + doctor +
 		"kill ${reader[2]}\necho stranded | $STANDINS/amqsput ORDERS QM2\nawait stranded cat $top/read3\n" +
 		"await 'redistribute +done +1 ' " + actions + actions +
 		"on 1\n" + admin + "cp web.yaml $top/web.yaml\n" +
@@ -90,23 +111,9 @@ func TestManual_Production(t *testing.T) {
 	if !slowScripts() {
 		t.Skip("needs -script.slow")
 	}
-	for _, program := range []string{"cc", "openssl"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skip(err)
-		}
-	}
-	library, helper, err := standIn.Make()
-	if err != nil {
-		t.Fatal(err)
-	}
-	here, err := filepath.Abs(".")
-	if err != nil {
-		t.Fatal(err)
-	}
 	m := newManual(t)
 	m.choosePorts("@1414", "@1415", "@1416", "@mq1", "@mq2", "@mq3")
-	m.run(m.ports.Replace(fmt.Sprintf("PACKAGING=%q STANDINS=%q\n", here+"/../../packaging", here+"/testdata/ibm-mq") +
-		ibmExampleCluster + productionHosts + productionScript(blocks, library, helper)))
+	m.run(m.ports.Replace(productionSetup(t, blocks) + productionUse(blocks)))
 
 	out, err := os.ReadFile(filepath.Join(m.root, "out"))
 	if err != nil {

@@ -26,6 +26,7 @@ type manual struct {
 	bin  string
 	// ports are free ones in place of those that the documents and examples name.
 	ports *strings.Replacer
+	limit time.Duration // for one script
 }
 
 // newManual makes what a fresh clone has for a reader, and stands in for commands
@@ -37,7 +38,7 @@ func newManual(t *testing.T) *manual {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(root) })
-	m := &manual{t: t, root: root, bin: filepath.Join(root, "host/usr/local/bin")}
+	m := &manual{t: t, root: root, bin: filepath.Join(root, "host/usr/local/bin"), limit: 3 * time.Minute}
 	for _, dir := range []string{"host/usr/local/bin", "host/etc/systemd/system", "host/var/lib", "host/backup", "host/run"} {
 		if err := os.MkdirAll(filepath.Join(root, dir), 0o755); err != nil {
 			t.Fatal(err)
@@ -161,12 +162,11 @@ func (m *manual) script(documents ...string) string {
 // run runs a script in the clone. Every command has to end with 0.
 func (m *manual) run(script string) {
 	m.t.Helper()
-	const limit = 3 * time.Minute
 	prelude := `set -Eeuo pipefail; set -m
 trap 'code=$?; echo "exit $code: line $LINENO: $BASH_COMMAND" >&2' ERR
 trap 'trap - ERR; for p in $(jobs -p) $(cat ` + m.root + `/host/run/*.pid 2>/dev/null); do kill $p 2>/dev/null || true; done; wait || true' EXIT
 `
-	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	ctx, cancel := context.WithTimeout(context.Background(), m.limit)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", prelude+script)
 	// Killed at once, bash would leave behind what the script started.
