@@ -17,9 +17,11 @@ func (d *Daemon) wireAlerts(state State) error {
 	d.alerts = &alerts{
 		runner: d.runner, engine: d.engine, itemLink: d.itemLink,
 		judge: func() *judgement.Judgement { return d.console.Judgement() },
-		hung: &hungReaders{
-			link: d.link, source: d.source, runner: d.runner, changed: d.checkAlerts, logger: d.logger.Named("alerts"), sampled: make(chan struct{}, 1),
-		},
+		kick:  func() {},
+	}
+	d.alerts.hung = &hungReaders{
+		link: d.link, source: d.source, runner: d.runner, changed: func() { d.alerts.kick() }, logger: d.logger.Named("alerts"),
+		sampled: make(chan struct{}, 1),
 	}
 	if len(d.config.Alertmanagers) == 0 {
 		return nil
@@ -38,14 +40,8 @@ func (d *Daemon) wireAlerts(state State) error {
 		// On standby, the daemon on the active host sends the alerts.
 		Paused: d.link.Standby, Managers: managers, Source: d.alerts, Store: state, Logger: d.logger.Named("alerts"),
 	})
+	d.alerts.kick = d.notifier.Kick
 	return err
-}
-
-// checkAlerts makes the notifier look at the alerts now, if there is one.
-func (d *Daemon) checkAlerts() {
-	if d.notifier != nil {
-		d.notifier.Kick()
-	}
 }
 
 // alerts gathers the facts from which the judgement makes the alerts.
@@ -55,6 +51,8 @@ type alerts struct {
 	hung     *hungReaders
 	judge    func() *judgement.Judgement
 	itemLink func(situations.Key) string
+	// kick makes the notifier look at the alerts now, if there is one.
+	kick func()
 }
 
 func (a *alerts) facts() *judgement.AlertFacts {

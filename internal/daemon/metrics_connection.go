@@ -19,7 +19,7 @@ func (d *Daemon) connectionFamilies() []httpapi.Family {
 	}
 	// A daemon that starts before its queue manager has no value, so the one from before a reboot stays the last.
 	if latest := d.source.Latest(); latest != nil {
-		planned.Add(httpapi.Truth(d.link.Ended() && !d.hasClusterMessages(latest.Observation)))
+		planned.Add(httpapi.Truth(d.link.Ended() && !hasClusterMessages(latest.Observation, d.rules.Load())))
 	}
 	var reason mqi.Reason
 	if _, _, err := d.link.Conn(); errors.As(err, &reason) {
@@ -29,8 +29,8 @@ func (d *Daemon) connectionFamilies() []httpapi.Family {
 }
 
 // hasClusterMessages reports whether a cluster queue of an acting rule has messages, or an unknown depth.
-func (d *Daemon) hasClusterMessages(obs *situations.Observation) bool {
-	watched := d.rules.Load().Acting().Selector(d.qmgr)
+func hasClusterMessages(obs *situations.Observation, rules *situations.RuleSet) bool {
+	watched := rules.Acting().Selector(obs.QMgr)
 	return slices.ContainsFunc(obs.Rows, func(row situations.Row) bool {
 		return len(row.Clusters) > 0 && watched(&row) && situations.ValuesOf(&row, "CURDEPTH")["CURDEPTH"] != 0
 	})

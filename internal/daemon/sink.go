@@ -35,5 +35,5 @@ func (s sink) Observe(obs *situations.Observation) {
 	s.daemon.disk.notifySample()
 	s.daemon.protector.notifySample()
 	s.daemon.alerts.hung.notifySample()
-	s.daemon.checkAlerts()
+	s.daemon.alerts.kick()
 }

@@ -93,7 +93,7 @@ func (w *diskWatch) record(fault error) {
 		d.logger.Info("the daemon can write its files again", "qmgr", d.qmgr)
 		d.mover.EndPauses()
 	}
-	d.checkAlerts()
+	d.alerts.kick()
 }
 
 // check returns the first fault of the state, the journal and the file of moved messages.
