@@ -64,9 +64,10 @@ func TestWarnings_SharedRules_OnlyMistakesCount(t *testing.T) {
 			fresh.update(t.Context(), time.Now())
 			var got []string
 			for _, warning := range fresh.current() {
-				if warning.Code == warnWatchesNothing {
+				switch warning.Code {
+				case warnWatchesNothing:
 					got = append(got, warning.Situation)
-				} else if warning.Code == "runs-nowhere" {
+				case "runs-nowhere":
 					got = append(got, warning.Code)
 				}
 			}

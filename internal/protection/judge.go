@@ -260,6 +260,9 @@ func (c *checker) checkRemainingDelays(r *rule, moves bool) {
 	}
 	if !moves && !c.hasGap(CannotMove) {
 		fix := "write redistribute: true in the rule"
+		if c.Rules.NeverRedistribute(c.Sample.QMgr, c.row) {
+			fix = "if the messages may move, write redistribute: true, and take out every redistribute: never for this queue"
+		}
 		if !c.Config.QueueManager.Features().Messages {
 			fix = "use connect: mqi, and " + fix
 		}
