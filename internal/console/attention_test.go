@@ -275,3 +275,16 @@ func TestOverview_WarnsOfBoundSenders(t *testing.T) {
 		}
 	}
 }
+
+func TestOverview_BesideASilentPeer(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, testRules)
+	w.queue("LOCAL", nil)
+	w.queue("PAY", nil, "QM3")
+	w.judge()
+	peer(judgement.PeerSilent)(&w.facts)
+	o := w.overview(t, "/api/v1/overview")
+	if rows := o.Queues.Rows; o.NothingHappened || rows[0].Queue != "PAY" || rows[0].State != judgement.StateUnknown || rows[1].State != judgement.StateNormal {
+		t.Errorf("nothing happened: %v, queues: %+v", o.NothingHappened, rows)
+	}
+}

@@ -106,7 +106,8 @@ func (snap *snapshot) overview(q *query, recent []Action) *Overview {
 	o.Elsewhere = append([]httpapi.Concern{}, snap.Elsewhere[:min(len(snap.Elsewhere), judgement.MaxConcerns)]...)
 	o.Queues = snap.queues(q)
 	o.Rules = snap.situations(q)
-	o.NothingHappened = len(recent) == 0 && o.Headline.NeedYou+snap.Counts[judgement.GroupHandled] == 0 && !snap.Runner.SampledAt.IsZero()
+	o.NothingHappened = len(recent) == 0 && o.Headline.NeedYou+snap.Counts[judgement.GroupHandled] == 0 && !snap.Runner.SampledAt.IsZero() &&
+		!slices.ContainsFunc(snap.Peers, func(p judgement.Peer) bool { return p.State != judgement.PeerObserves }) // no time to try stopping a reader
 	o.Unwatched = snap.unwatched()
 	o.Warnings = append([]httpapi.Warning{}, snap.Warnings...)
 	o.Missing = slices.DeleteFunc(append([]httpapi.Check{}, snap.Checks...), func(c httpapi.Check) bool { return c.State != "missing" })

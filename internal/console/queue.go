@@ -136,6 +136,7 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 	}
 	v.Applications, v.AppsKnown = s.applications(snap, row)
 	v.Instances[0].countOwnHandles(v.Applications)
+	v.State = snap.QueueState(v.Queue, v.State)
 	v.addElsewhere(snap.Elsewhere)
 	v.Flow, v.LastReaders = snap.FlowOf(row), []InstanceReader{}
 	if r := snap.LastReaderOf(name); r != nil {
@@ -410,9 +411,6 @@ func (v *QueueView) addElsewhere(concerns []httpapi.Concern) {
 	for i := range concerns {
 		if concerns[i].Item != v.Queue {
 			continue
-		}
-		if judgement.StateRank(judgement.StateOpen) < judgement.StateRank(v.State) {
-			v.State = judgement.StateOpen
 		}
 		if len(v.Problem) > 0 {
 			v.Problem = append(v.Problem, judgement.Plain(" "))

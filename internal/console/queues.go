@@ -73,18 +73,13 @@ func (snap *snapshot) allQueues() []searchableQueue {
 			}
 			watching[it.Key.Queue] = append(watching[it.Key.Queue], it.Key.Situation)
 		}
-		for i := range snap.Elsewhere {
-			if queue := snap.Elsewhere[i].Item; states[queue] != "" && judgement.StateRank(judgement.StateOpen) < judgement.StateRank(states[queue]) {
-				states[queue] = judgement.StateOpen
-			}
-		}
 		for first := 0; first < len(snap.Queues); {
 			last := first + 1 // the instances of a queue are adjacent
 			for last < len(snap.Queues) && snap.Queues[last].Queue == snap.Queues[first].Queue {
 				last++
 			}
 			row := searchableQueue{QueueRow: snap.queueRow(snap.Queues[first:last])}
-			row.State = states[row.Queue]
+			row.State = snap.QueueState(row.Queue, states[row.Queue])
 			row.search = append([]string{row.Queue, row.Cluster}, watching[row.Queue]...)
 			for i := first; i < last; i++ {
 				row.search = append(row.search, snap.Queues[i].QMgr)

@@ -126,7 +126,7 @@ func (j *Judgement) blindAlert(b situations.BlindItem) notify.Alert {
 		return notify.OwnAlert(notify.AlertBlind, b.Key, b.Since, b.Key.Situation+" of "+notify.Place(b.Key)+" cannot be judged", "")
 	}
 	alert := notify.OwnAlert(notify.AlertBlind, b.Key, b.Since, j.QMgr+" cannot be sampled; nothing is decided", j.Runner.SampleErr)
-	return withSteps(alert, "It keeps trying to connect.", "Check that "+j.QMgr+" runs. If it does, situationd doctor on its host shows the cause.")
+	return withSteps(alert, "It keeps trying to connect.", j.connectionRemedy())
 }
 
 // addSteps adds what was done about an item, and the next step. it is nil if the item has just become normal.

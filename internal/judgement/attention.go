@@ -80,3 +80,22 @@ func (j *Judgement) QueueNotes() map[string]QueueNote {
 	}
 	return notes
 }
+
+// QueueState returns the state of a whole queue, given that of its local instance. It is not normal while another
+// instance needs a person, or is out of sight.
+func (j *Judgement) QueueState(queue string, local State) State {
+	switch {
+	case local == "" || StateRank(local) <= StateRank(StateOpen):
+		return local
+	case j.needsPersonElsewhere[queue]:
+		return StateOpen
+	case local != StateNormal || len(j.Peers) == 0 || j.Rows[queue] == nil:
+		return local
+	}
+	for in := range j.Rows[queue].OtherInstances() {
+		if slices.ContainsFunc(j.Peers, func(p Peer) bool { return p.QMgr == in.QMgr && p.State != PeerObserves }) {
+			return StateUnknown
+		}
+	}
+	return local
+}

@@ -77,7 +77,8 @@ type Judgement struct {
 	LoweredOn   map[string][]*actions.Standing // by item
 	Jobs        map[string]*actions.Job        // by queue
 
-	blocked map[situations.Key]*actions.Blocked
+	blocked              map[situations.Key]*actions.Blocked
+	needsPersonElsewhere map[string]bool // by queue
 }
 
 // Judge finds the state of each item. benign has the result of IsBenign for each situation.
@@ -107,6 +108,10 @@ func Judge(f *Facts, benign map[*situations.Situation]bool) *Judgement {
 	}
 	for i := range f.Actions.Jobs {
 		j.Jobs[f.Actions.Jobs[i].Target.Queue] = &f.Actions.Jobs[i]
+	}
+	j.needsPersonElsewhere = map[string]bool{}
+	for i := range f.Elsewhere {
+		j.needsPersonElsewhere[f.Elsewhere[i].Item] = true
 	}
 	j.judgeItems()
 	return j

@@ -111,6 +111,9 @@ func channelAdvice(env *situations.ChannelAttributes) Text {
 
 // diagnosisAdvice suggests a command that shows the unknown values of an item.
 func (j *Judgement) diagnosisAdvice(it *Item) Text {
+	if j.Runner.SampleErr != "" {
+		return Text{Plain(j.connectionRemedy())}
+	}
 	switch item := it.Key.Item(); item.Group {
 	case situations.GroupChannel:
 		return Text{Code("DISPLAY CHSTATUS(" + item.Name + ")"), Plain(" on " + it.Key.QMgr + ".")}
@@ -127,6 +130,10 @@ func (j *Judgement) diagnosisAdvice(it *Item) Text {
 		return Text{Plain("Read the log of the daemon of " + it.Key.QMgr + ".")}
 	}
 	return nil
+}
+
+func (j *Judgement) connectionRemedy() string {
+	return "Check that " + j.QMgr + " runs. If it does, situationd doctor on its host shows the cause."
 }
 
 // guardAdvice returns advice on how to unblock an action that the given guard blocks, or nil if there is
@@ -163,7 +170,9 @@ func (j *Judgement) guardAdvice(it *Item, guard actions.Code) Text {
 	case actions.HoldPerson:
 		return Text{releaseLink("Release the hold", j.holdPatternFor(it.Key.Queue)), Plain(" when the work is done.")}
 	case actions.HoldMaintenance, actions.HoldGrace, actions.HoldBudget, actions.HoldDwell, actions.HoldUnknown:
-		return Text{Plain("Nothing to do: the action is blocked only for a while.")}
+		if !it.Late && !it.isUnserved() { // else its reader needs help all the same
+			return Text{Plain("Nothing to do: the action is blocked only for a while.")}
+		}
 	case actions.HoldChannelType:
 		return Text{Plain("Change the rule: the channel has no such value.")}
 	}

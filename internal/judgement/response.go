@@ -43,7 +43,7 @@ func (j *Judgement) describeActions(it *Item) Text {
 	case it.State == StateFailed:
 		return append(done, Plain("Tried to "+intended+attemptsSuffix(it.Action.Attempt)+": "), Strong(it.Action.Failure), Plain("."))
 	case it.isSpared() && !j.Observe:
-		return append(done, describeSparing(it)...)
+		return describeSparing(it, len(done) > 0)
 	case len(it.Action.Held) > 0:
 		if len(done) == 0 {
 			done = Text{Plain("Nothing yet. ")}

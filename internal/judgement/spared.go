@@ -12,9 +12,12 @@ func (it *Item) isSpared() bool { return it.Service.Spared != "" && !it.observes
 func (it *Item) hasNoBetterInstance() bool { return it.isSpared() && !it.Service.OnTrial }
 
 // describeSparing explains why the daemon does not lower the instance of an open item.
-func describeSparing(it *Item) Text {
+func describeSparing(it *Item, stillLowered bool) Text {
 	if it.Service.OnTrial {
 		return Text{Plain("Restored the instance "), Strong("on trial"), Plain(": it gets messages again, to show whether a reader takes them.")}
+	}
+	if stillLowered {
+		return Text{Plain("It had lowered the instance, and puts it back into the balancing: "), Strong(it.Service.Spared), Plain(".")}
 	}
 	return Text{Plain("It leaves the instance in the balancing: "), Strong(it.Service.Spared), Plain(".")}
 }

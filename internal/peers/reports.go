@@ -1,7 +1,6 @@
 package peers
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -90,7 +89,7 @@ func (r *Report) describe(in *situations.Instance, known bool) {
 	case httpapi.PeerObserves:
 		in.Peer.Inaction, in.Peer.NoWitness = "the daemon only observes", true
 	case httpapi.PeerWaits:
-		in.Peer.Inaction, in.Peer.NoWitness = cmp.Or(r.Inaction, "the daemon that answers is not the one that acts"), true
+		in.Peer.Inaction, in.Peer.NoWitness = "the daemon that answers does not act for its queue manager at present", true
 	case httpapi.PeerActs:
 	}
 }
