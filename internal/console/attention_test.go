@@ -283,7 +283,8 @@ func TestOverview_BesideASilentPeer(t *testing.T) {
 	w.queue("PAY", nil, "QM3")
 	w.judge()
 	peer(judgement.PeerSilent)(&w.facts)
-	o := w.overview(t, "/api/v1/overview")
+	var o Overview
+	w.view(t, "/api/v1/overview", &o)
 	if rows := o.Queues.Rows; o.NothingHappened || rows[0].Queue != "PAY" || rows[0].State != judgement.StateUnknown || rows[1].State != judgement.StateNormal {
 		t.Errorf("nothing happened: %v, queues: %+v", o.NothingHappened, rows)
 	}
