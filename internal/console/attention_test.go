@@ -167,7 +167,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			f.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "Its messages are stranded."}}
 		}, needsYou, "It is on QM3."},
 		{"no other is served", moves, 0, service(noneServed), needsYou, "Start the reader on QM2, or repair the reader of another instance."},
-		{"no other is served, and messages wait", moves, 5, service(noneServed), needsYou, "nothing moves off an instance that is not lowered"},
+		{"no other is served, and messages wait", moves, 5, service(noneServed), needsYou, "no other instance would take them sooner"},
 		{"no other keeps up", backlog, 5, late(connected(noneKeepsUp)), needsYou, "is slow, or add readers"},
 		{"on trial", moves, 0, service(onTrial), good, "One change is pending"},
 		{"messages wait in a trial", backlog, 5, connected(onTrial), waiting, ""},
@@ -285,7 +285,7 @@ func TestOverview_BesideASilentPeer(t *testing.T) {
 	peer(judgement.PeerSilent)(&w.facts)
 	var o Overview
 	w.view(t, "/api/v1/overview", &o)
-	if rows := o.Queues.Rows; o.NothingHappened || rows[0].Queue != "PAY" || rows[0].State != judgement.StateUnknown || rows[1].State != judgement.StateNormal {
+	if rows := o.Queues.Rows; o.NothingHappened || rows[1].Queue != "PAY" || rows[1].State != judgement.StateUnknown || rows[0].State != judgement.StateNormal {
 		t.Errorf("nothing happened: %v, queues: %+v", o.NothingHappened, rows)
 	}
 }

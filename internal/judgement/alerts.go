@@ -138,7 +138,13 @@ func (j *Judgement) addSteps(alert *notify.Alert, it *Item) {
 	*alert = withSteps(*alert, done, next)
 }
 
+// withSteps names situationd in done, because an annotation lacks the heading that the console has above it.
 func withSteps(alert notify.Alert, done, next string) notify.Alert {
+	if rest, ok := strings.CutPrefix(done, "It "); ok {
+		done = "situationd " + rest
+	} else {
+		done = strings.Replace(done, ". It ", ". situationd ", 1)
+	}
 	alert.Annotations[notify.AnnotationDone], alert.Annotations[notify.AnnotationNextStep] = done, next
 	return alert
 }

@@ -83,7 +83,7 @@ func TestAlerts(t *testing.T) {
 		{"a reader hangs", "", looksHung(map[string]time.Time{"PAY": {}}), "MessagesLate:critical", ""},
 		{"its handles have not been read", "", looksHung(nil), "", ""},
 		{"it waits for other messages", "", func(s *scene) { looksHung(map[string]time.Time{"PAY": s.At.Add(-time.Minute)})(s) }, "", ""},
-		{"a full disk", "", func(s *scene) { s.Storage.Text = "no space left" }, "MessagesLate:critical CannotAct:critical", "It cannot act: no space left."},
+		{"a full disk", "", func(s *scene) { s.Storage.Text = "no space left" }, "MessagesLate:critical CannotAct:critical", "done:situationd cannot act: no space left."},
 		{"a peer restarts", "", silentFor(119 * time.Second), "", ""},
 		{"a silent peer", "", silentFor(2 * time.Minute), "PeerSilent:warning", "peer_qmgr:QM3"},
 		{"a silent peer, and a short max_wait", "max_wait: 6s", silentFor(12 * time.Second), "PeerSilent:warning", "connection refused"},
@@ -94,7 +94,8 @@ func TestAlerts(t *testing.T) {
 		{"a handled outage", "", func(s *scene) {
 			s.item.Wait, s.more.Open = 0, []situations.OpenAlert{{Key: s.item.Key, Labels: map[string]string{"alertname": "PAY.idle", "severity": "warning"}}}
 			s.Lowered = []actions.Standing{{Out: actions.Out{Target: actions.Target{Queue: "PAY"}, Action: "priority 0"}}}
-		}, "PAY.idle:warning", "done:Lowered the priority to 0."},
+			s.Actions.Items = map[situations.Key]actions.ItemState{s.item.Key: {Intent: "priority 0"}}
+		}, "PAY.idle:warning", "done:Lowered the priority to 0. The messages stay: no rule moves them."},
 		{"an action fails", "", func(s *scene) {
 			s.item.Wait, s.more.Failing = 0, []actions.Failure{{Key: s.item.Key, Tries: 3}}
 			s.Actions.Items = map[situations.Key]actions.ItemState{s.item.Key: {Intent: "priority 0", Failure: "not authorized"}}

@@ -57,7 +57,7 @@ func (j *Judgement) describeActions(it *Item) Text {
 		return append(done, Plain("The cause seems to be over. It waits until this is confirmed."))
 	case j.Observe && hasRemedy(it.Rule):
 		return Text{Plain("Nothing: it only observes. It would " + strings.Join(ActionPhrases(it.Rule), ", ") + ".")}
-	case it.Action.Intent != "" && !it.Action.Running:
+	case it.Action.Intent != "" && !it.Action.Running && !j.hasLowered(it, it.Action.Intent):
 		return append(done, Plain("About to "+intended+"."))
 	case !hasRemedy(it.Rule) && it.Rule != nil && it.Rule.Alert != nil && j.Alertmanagers > 0:
 		return Text{Plain("Sent an alert. The rule has no action.")}
@@ -71,6 +71,11 @@ func (j *Judgement) describeActions(it *Item) Text {
 		return Text{Plain("Changed nothing.")}
 	}
 	return Text{Plain("Ran the rule's actions: " + strings.Join(ActionPhrases(it.Rule), ", ") + ".")}
+}
+
+// hasLowered reports whether an action's value is in place. The second stage of an outage begins with that action again.
+func (j *Judgement) hasLowered(it *Item, action string) bool {
+	return slices.ContainsFunc(j.LoweredOn[it.Key.Queue], func(s *actions.Standing) bool { return s.Action == action })
 }
 
 func attemptsSuffix(n int) string {

@@ -80,7 +80,7 @@ func (o moveOutlook) obstacleToMove() *stranding {
 	case move == nil:
 		return &stranding{why: "no rule moves them", remedy: Text{Link("move them by hand", QueuePath(it.Key.Queue))}}
 	case it.hasNoBetterInstance():
-		return &stranding{why: "nothing moves off an instance that is not lowered"}
+		return &stranding{why: "no other instance would take them sooner"}
 	case env.IPPROCS > 0 && !move.Backlog:
 		return readerObstacle(mover.Rule)
 	case it.Service.OnTrial && !it.Late:

@@ -31,7 +31,9 @@ func (r *Report) AddDaemon(status *httpapi.Status) {
 // addFileWarning adds the daemon's warning about a file, unless the check of that file has found a fault too. Only
 // the daemon's user can compare a file with its last good version, and the daemon may be unable to read a file.
 func (r *Report) addFileWarning(check, text string) {
-	if !slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Check == check && (f.State == Missing || strings.Contains(text, f.Text)) }) {
+	if !slices.ContainsFunc(r.Findings, func(f Finding) bool {
+		return f.Check == check && (f.State == Missing || strings.Contains(text, f.Text))
+	}) {
 		r.Add(Warning, check, "", "%s", text)
 	}
 }
