@@ -16,6 +16,8 @@ type storedFindings struct {
 	Period time.Duration `json:"period,omitempty"`
 	// Stalled is set from the time that messages waited too long without a get, until the reader shows life.
 	Stalled bool `json:"stalled,omitempty"`
+	// Held is set while a stall lasts at whose beginning a unit of work was open.
+	Held bool `json:"held,omitempty"`
 	// Leftovers counts the old messages that stayed while newer ones were got.
 	Leftovers int `json:"leftovers,omitempty"`
 }
@@ -44,6 +46,8 @@ type assessment struct {
 	// samplesUntilSteady is the number of further samples with a reader that the instance needs to count as
 	// steady.
 	samplesUntilSteady int
+	// loops is set while an instance is behind because its reader gets the oldest message and ends, again and again.
+	loops bool
 }
 
 // backlogRises is the number of rises that make a backlog. A single one may be chance.
@@ -68,6 +72,7 @@ func assess(previous *assessment, current *queueReading, maxWait time.Duration) 
 	a.detectStall(previous, sawGet, maxWait)
 	a.reason = a.findReason(sawGet, maxWait)
 	a.state = a.reason.state()
+	a.loops = a.state == StateBehind && a.samplesUntilSteady > 0 && (a.loops || sawGet && current.hasSameOldest(before))
 	if a.state == StateKeepsUp && a.isBusy(maxWait) {
 		a.state = StateBusy
 	}
@@ -131,8 +136,8 @@ func (a *assessment) detectStall(previous *assessment, sawGet bool, maxWait time
 	case connects, before.getDisabled, previous.state == StateBehind && current.movedSince(before):
 		a.activeAt = current.at
 	}
-	// If the daemon took the messages, their absence proves nothing about the reader.
-	vanished := current.readers > 0 && previous.waiting > 0 && a.waiting == 0 && !current.movedSince(before)
+	// If the daemon took the messages, or the reader still holds the oldest, their absence proves nothing.
+	vanished := current.readers > 0 && previous.waiting > 0 && a.waiting == 0 && !current.movedSince(before) && !current.hasSameOldest(before)
 	patience := a.patience(maxWait)
 	abandoned := current.readers == 0 && !a.Polling && !current.triggered
 	switch {
@@ -143,6 +148,7 @@ func (a *assessment) detectStall(previous *assessment, sawGet bool, maxWait time
 	case current.triggered:
 		a.Stalled = false
 	}
+	a.Held = a.Stalled && (a.Held || !previous.Stalled && current.uncommitted > 0)
 }
 
 func (a *assessment) findReason(sawGet bool, maxWait time.Duration) serviceReason {

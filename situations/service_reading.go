@@ -76,6 +76,11 @@ func (r *queueReading) showsGet(previous *queueReading) bool {
 	return r.sinceGet < r.at.Sub(previous.at).Round(time.Second)
 }
 
+// hasSameOldest reports whether the oldest message of an earlier reading is still there, and the depth has not fallen.
+func (r *queueReading) hasSameOldest(previous *queueReading) bool {
+	return previous.oldestAge > 0 && r.depth >= previous.depth && r.oldestAge+ageRounding >= previous.oldestAge+r.at.Sub(previous.at)
+}
+
 // lastGetAt returns the time of the last get by an application, or zero if that is unknown.
 func (r *queueReading) lastGetAt() time.Time {
 	if at := r.at.Add(-r.sinceGet); r.sinceGet >= 0 && at.Add(-2*ageRounding).After(r.movedAt) {

@@ -48,13 +48,14 @@ type standing struct {
 	wait time.Duration
 	// newStall is set if a connected reader stopped so recently that the peers' reports may not show the same stall yet.
 	newStall bool
+	loops    bool // see assessment
 }
 
 // isOutdoneBy reports whether another instance is clearly better. Its messages must wait at most half as long, or
 // its backlog would outlast the local one.
 func (local standing) isOutdoneBy(x *Instance) bool {
 	switch other := x.ServiceState(); {
-	case other == StateKeepsUp:
+	case other == StateKeepsUp, other == StateBusy && local.loops && !x.Peer.Known: // a reader that loops takes nothing
 		return true
 	case other == StateUnserved, local.state != StateUnserved, local.newStall && x.Peer.CurDepth > 0:
 		return false

@@ -15,6 +15,7 @@ func reporting(state ServiceState) PeerReport {
 func TestAvailability_ComparesInstances(t *testing.T) {
 	t.Parallel()
 	const dead, slow, late = "1/0 0/1x3", "1/5/20g 1/9/30g", "1/5/50g 1/9/60g"
+	const loops = "1/0/0g 0/3/14g 1/5/24g 0/8/34g 0/7/44m"
 	const stalls = "1/0/0g 1/2/10 1/4/20 1/6/30 1/8/40 1/9/50"
 	for _, tc := range []struct {
 		other               ServiceState
@@ -35,6 +36,9 @@ func TestAvailability_ComparesInstances(t *testing.T) {
 		{StateBusy, "", slow, ". ."},
 		{StateBusy, "allow_last: true", slow, ". ."},
 		{"", "", slow, ". ."},
+		{"", "", loops, ". . . L! !"},
+		{StateBusy, "", loops, ".x5"},
+		{"", "", "1/0/0g 0/3/14g 1/5/24g 0/8/30g 0/9/35g", ".x5"}, // the oldest message changes
 		{StateBusy, "", late, ". Lk!"},
 		{StateBusy, "", late + " 1/5/50g", ". Lk! R"},
 		{StateKeepsUp, "", slow + " 1/5/20g 1/5/15g 1/2/14g 1/0/0g", ". L! ! ! ! R"},
@@ -263,6 +267,8 @@ func TestAvailability_Trials(t *testing.T) {
 	for _, tc := range []struct{ name, keys, samples, want string }{
 		{"a hanging reader, at growing intervals", "", hangs + "1/6/99x7 1/8/99x3 1/8/99x12", lowered + "!x6 t!x3 !x12 t!"},
 		{"not while the backlog moves", "", hangs + "1/6/99x6 1/4/99m 1/2/99m 1/0/0m", lowered + "!x8 t!"},
+		{"the reader ends its unit of work during a move", "", "1/0/0g 1/2/10u 1/4/20u 1/6/30u 1/0/0m", lowered + "t!"},
+		{"it keeps its unit of work", "", "1/0/0g 1/2/10u 1/4/20u 1/6/30u 1/0/40um 1/0/50u 1/0/60u 1/0/70u", lowered + "!x4"},
 		{"old messages stay on trial", "", hangs + "1/6/99x40", lowered + "!x6 t!x34"},
 		{"they were leftovers", "", hangs + "1/6/99x7 1/6/999/0g", lowered + "!x6 t! R"},
 		{"the reader takes them", "", hangs + "1/6/99x7 1/0/0g", lowered + "!x6 t! R"},

@@ -138,7 +138,7 @@ func (t *tickRun) serviceVerdict(it *item, known bool) Verdict {
 		t.recheckWhenBehind(s, a)
 		return False
 	}
-	local := standing{state: a.state, wait: max(a.wait, t.at.Sub(tracker.lastServedAt)), newStall: a.hasJustStalled(s.MaxWait)}
+	local := standing{state: a.state, wait: max(a.wait, t.at.Sub(tracker.lastServedAt)), newStall: a.hasJustStalled(s.MaxWait), loops: a.loops}
 	hasBetter := local.hasBetterInstance(t.eval.row, s.lever)
 	switch {
 	case a.state != StateUnserved && !hasBetter && a.wait < s.MaxWait: // late messages get their alert, even if nothing helps

@@ -36,6 +36,8 @@ func (it *item) advanceTrial(row *Row) {
 	case tr.On:
 		tracker.judgeTrial(s.MaxWait, likelyPolls)
 		return
+	case a.reason == reasonHungReader && a.Held && a.latest.uncommitted+a.waiting == 0 && tr.Failures == 0:
+		delay = 0 // the reader has ended its unit of work, but the mover's gets hide its own
 	case a.reason == reasonHungReader, a.reason == reasonMissedPoll && a.waiting == 0:
 	case likelyPolls && noLastingReader && tr.Failures == 0:
 		delay = 0

@@ -12,6 +12,7 @@ import (
 
 	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/internal/console"
+	"github.com/situationd/situationd/mqengine"
 )
 
 // alertmanagerHost is where the daemons of a play send their alerts. No fault cuts the link to it.
@@ -84,4 +85,15 @@ func (a *auditor) comparePager(h *host, o *console.Overview, own reality) {
 	case !fires && own.age > maxWait && a.ledger.hasLateRequest():
 		a.record(h, "no MessagesLate", fmt.Sprintf("a message has lain for %v", own.age))
 	}
+}
+
+// ageWithoutHeld returns the age of the oldest message that waits. The queue's own age includes one that a reader holds.
+func (a *auditor) ageWithoutHeld(r *reader, q *mqengine.QueueStatus) time.Duration {
+	if q.CurDepth == 0 {
+		a.emptyAt[r] = time.Now()
+	}
+	if q.Uncom > 0 {
+		return min(oldestAge(q), time.Since(a.emptyAt[r]))
+	}
+	return oldestAge(q)
 }

@@ -25,7 +25,8 @@ type auditor struct {
 	*play
 	// before and now count the samples in a row with a difference, up to the last sample and up to this one.
 	before, now map[difference]int
-	calm        bool // all queue managers run, and all their readers are healthy
+	emptyAt     map[*reader]time.Time // the last sample that found its queue empty
+	calm        bool                  // all queue managers run, and all their readers are healthy
 }
 
 // difference is one wrong statement of one console. A cluster that keeps changing causes a series of
@@ -34,7 +35,7 @@ type difference struct{ host, statement string }
 
 // audit runs until ctx ends.
 func (p *play) audit(ctx context.Context) {
-	a := &auditor{play: p}
+	a := &auditor{play: p, emptyAt: map[*reader]time.Time{}}
 	for pause(ctx, sampleInterval) {
 		a.before, a.now = a.now, map[difference]int{}
 		a.compareAll(context.WithoutCancel(ctx))
@@ -52,7 +53,7 @@ type reality struct {
 	unread    int           // messages that wait for a reader that is not there
 	unreadFor time.Duration // the age of the oldest request among them
 	oldest    time.Duration // the same, whether or not the failed reader has the queue open
-	age       time.Duration // of the oldest message, whatever the readers do
+	age       time.Duration // of the oldest message that waits, whatever the readers do
 	held      time.Duration // the same, with the messages that readers have in hand
 	healthy   bool          // all its readers are
 	// looksHung is set while an old message waits and nothing was got since its put. No daemon can
@@ -111,7 +112,7 @@ func (a *auditor) realityOf(ctx context.Context, in *instance) reality {
 	for _, reader := range in.readers {
 		q := queues[reader.queue]
 		age := oldestAge(&q)
-		if r.age = max(r.age, age); q.Oldest != 0 {
+		if r.age = max(r.age, a.ageWithoutHeld(reader, &q)); q.Oldest != 0 {
 			r.held = max(r.held, time.Since(time.UnixMilli(q.Oldest)))
 		}
 		if reader.healthy() {
