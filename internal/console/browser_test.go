@@ -21,6 +21,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -82,7 +83,7 @@ type changing struct {
 	lines uint64
 }
 
-func (c *changing) Facts() Facts {
+func (c *changing) Facts() judgement.Facts {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f := c.world.Facts()
