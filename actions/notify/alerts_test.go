@@ -452,3 +452,17 @@ func must(t testing.TB, err error) {
 		t.Fatal(err)
 	}
 }
+
+func TestAlert_IsSentAgainWhenItsStepsChange(t *testing.T) {
+	t.Parallel()
+	table, now := newAlertTable(nil), time.Now()
+	for i, c := range []struct {
+		summary, done, next string
+		sent                int
+	}{{"1 waits", "a", "b", 1}, {"2 wait", "a", "b", 0}, {"2 wait", "c", "b", 1}, {"2 wait", "c", "d", 1}} {
+		texts := map[string]string{"summary": c.summary, AnnotationDone: c.done, AnnotationNextStep: c.next}
+		if send, _ := table.update(now, []Alert{{Labels: map[string]string{nameLabel: "A"}, Annotations: texts}}, true); len(send) != c.sent {
+			t.Errorf("update %d sends %d alerts", i, len(send))
+		}
+	}
+}

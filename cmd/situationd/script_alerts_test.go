@@ -32,6 +32,9 @@ func pager(ts *testscript.TestScript, neg bool, args []string) {
 			Labels, Annotations map[string]string
 			EndsAt              time.Time
 		}
+		if r.Method == http.MethodGet && r.URL.Path == "/-/ready" {
+			return
+		}
 		if r.Method != http.MethodPost || r.URL.Path != "/api/v2/alerts" {
 			http.NotFound(w, r)
 			return

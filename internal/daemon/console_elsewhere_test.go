@@ -1,29 +1,38 @@
 package daemon
 
 import (
-	"strings"
+	"slices"
 	"testing"
+	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers"
 )
 
-// A daemon of an earlier release sends no conclusion, and its silence must not count as "nobody is needed".
-func TestNoteOf_PeerOfEarlierRelease(t *testing.T) {
+func TestAbsentPeers(t *testing.T) {
 	t.Parallel()
-	none, stranded := "", "5 messages stranded"
-	for _, c := range []struct {
-		queue httpapi.PeerQueue
-		want  string
+	early, late := time.Unix(1, 0), time.Unix(2, 0)
+	works, standby := peers.State{QMgr: "QM3"}, peers.State{QMgr: "QM3", Stale: true}
+	silent := func(qmgr string, since time.Time) peers.State {
+		return peers.State{QMgr: qmgr, Err: "refused", Since: since}
+	}
+	silentSince := func(since time.Time) []judgement.Peer {
+		return []judgement.Peer{{QMgr: "QM3", State: judgement.PeerSilent, Fault: judgement.Fault{Text: "refused", Since: since}}}
+	}
+	for name, c := range map[string]struct {
+		states []peers.State
+		want   []judgement.Peer
 	}{
-		{httpapi.PeerQueue{Service: "unserved", CurDepth: 5, NeedsPerson: &stranded}, stranded},
-		{httpapi.PeerQueue{Service: "unserved", CurDepth: 5, NeedsPerson: &none}, ""},
-		{httpapi.PeerQueue{Service: "unserved", CurDepth: 5}, "its daemon is too old"},
-		{httpapi.PeerQueue{Service: "unserved"}, ""},
-		{httpapi.PeerQueue{Service: "served", CurDepth: 5}, ""},
+		"no peer":                       {[]peers.State{silent("QM4", early)}, nil},
+		"it watches other queues":       {[]peers.State{works}, nil},
+		"only the standby is silent":    {[]peers.State{silent("QM3", early), works}, nil},
+		"only the standby answers":      {[]peers.State{standby, silent("QM3", early)}, silentSince(early)},
+		"both are silent":               {[]peers.State{silent("QM3", late), silent("QM3", early)}, silentSince(late)},
+		"a url that has never answered": {[]peers.State{silent("", early)}, silentSince(early)},
+		"its queue manager is down":     {[]peers.State{standby}, []judgement.Peer{{QMgr: "QM3", State: judgement.PeerBlind}}},
 	} {
-		if got := noteOf(&peers.Report{PeerQueue: c.queue}); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
-			t.Errorf("%+v: got %q, want %q", c.queue, got, c.want)
+		if got := absentPeers([]string{"QM3"}, c.states); !slices.Equal(got, c.want) {
+			t.Errorf("%s: %+v, want %+v", name, got, c.want)
 		}
 	}
 }

@@ -80,7 +80,7 @@ func TestAlerts(t *testing.T) {
 		{"the daemon observes", "", func(s *scene) { s.Observe = true }, "", ""},
 		{"on standby", "", func(s *scene) { s.Standby = true }, "", ""},
 		{"moved between the samples", "", emptiedWithoutMonitoring, "", ""},
-		{"a reader hangs", "", looksHung(map[string]time.Time{"PAY": {}}), "MessagesLate:critical", ""},
+		{"a reader hangs", "", looksHung(map[string]time.Time{"PAY": {}}), "MessagesLate:critical", "situationd stop-connection PAY"},
 		{"its handles have not been read", "", looksHung(nil), "", ""},
 		{"it waits for other messages", "", func(s *scene) { looksHung(map[string]time.Time{"PAY": s.At.Add(-time.Minute)})(s) }, "", ""},
 		{"a full disk", "", func(s *scene) { s.Storage.Text = "no space left" }, "MessagesLate:critical CannotAct:critical", "done:situationd cannot act: no space left."},

@@ -63,6 +63,9 @@ func (j *Judgement) Remedy(it *Item) Text {
 			start = slices.Concat(start, Text{Plain(", or ")}, it.stranded.remedy)
 		}
 		start = append(start, Plain("."))
+		if LooksHung(it.ItemStatus, it.Row) {
+			start = append(start, Plain(" "), Code("situationd stop-connection "+it.Key.Queue), Plain(" lists the readers, and can end one that hangs."))
+		}
 		if it.State == StateHandled && j.willRestore(it) {
 			start = append(start, Plain(" situationd then restores what it changed."))
 		}

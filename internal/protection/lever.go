@@ -28,8 +28,6 @@ func isUnserved(in *situations.Instance) bool { return in.ServiceState() == situ
 
 func isBehind(in *situations.Instance) bool { return in.ServiceState() == situations.StateBehind }
 
-func isServed(in *situations.Instance) bool { return in.IsServed() }
-
 // isRecovering reports whether an instance has its reader back, and is still lowered.
 func isRecovering(in *situations.Instance) bool { return in.Peer.Lowered && !isUnserved(in) }
 
