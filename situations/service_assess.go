@@ -94,7 +94,7 @@ func (a *assessment) measureWait(before *queueReading, sawGet bool, maxWait time
 		a.Leftovers, a.clearAt = before.committed(), current.lastGetAt()
 	case first && a.Leftovers > 0:
 		a.clearAt = current.at
-	case first && current.showsOvertaking(maxWait/4):
+	case first && current.readers > 0 && current.showsOvertaking(maxWait/4): // else the get may be the mover's, before a restart
 		a.Leftovers, a.clearAt = committed, current.at
 	}
 	a.Leftovers = min(a.Leftovers, committed)

@@ -15,6 +15,7 @@ func TestAvailability_Wait(t *testing.T) {
 		{"behind a slow reader", "", "1/9/60g 1/9/70g", 70},
 		{"an empty queue", "", "1/9/60g 1/0/0g", 0},
 		{"leftovers", "", "1/2/500/0g 1/2/510/0g", 0},
+		{"the mover passed over the oldest before a restart", "", "0/5/70/0G", 70},
 		{"uncommitted puts", "", "1/0/0g 1/2/5U 1/2/15U", 0},
 		{"a message in hand is older than those behind it", "", "1/0/0g 1/0/10u 1/0/20u 1/0/70u 1/3/80u", 10},
 		{"no MONQ: the reader died", "", "1/4 0/4x8", 70},
