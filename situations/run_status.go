@@ -60,7 +60,6 @@ func (r *Runner) snapshot(keep func(Key, Phase, *item) bool, withValues bool) St
 		}
 	}
 	for _, sl := range ev.slots {
-		row := ev.lastRow(sl)
 		for _, it := range sl.items {
 			if it == nil {
 				continue
@@ -72,7 +71,7 @@ func (r *Runner) snapshot(keep func(Key, Phase, *item) bool, withValues bool) St
 			if keep(ev.key(it.situation, it.slot.queue), phase, it) {
 				item := ev.statusWithoutValues(it)
 				if withValues {
-					item = ev.status(it, row)
+					item = ev.status(it, ev.lastRow(sl))
 				}
 				st.Items = append(st.Items, item)
 			}
