@@ -82,7 +82,7 @@ func (a *auditor) comparePager(h *host, o *console.Overview, own reality) {
 		a.t.Errorf("at %s the headline of %s is green while MessagesLate fires", time.Now().Format(time.TimeOnly), h.name())
 	case fires && own.held <= maxWait:
 		a.record(h, "MessagesLate", "no message is that old")
-	case !fires && own.age > maxWait && a.ledger.hasLateRequest():
+	case !fires && own.age >= maxWait+time.Second && a.ledger.hasLateRequest(): // MSGAGE has whole seconds
 		a.record(h, "no MessagesLate", fmt.Sprintf("a message has lain for %v", own.age))
 	}
 }

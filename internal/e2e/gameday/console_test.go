@@ -77,7 +77,11 @@ func (a *auditor) compareAll(ctx context.Context) {
 			}
 			a.logger.Info("the console shows", "host", h.name(), "headline", o.Headline.Text, "more", o.Headline.More)
 			if fact := a.contradictHeadline(h, o, states); fact != "" {
-				a.record(h, conclusion(&o.Headline), fact)
+				statement := conclusion(&o.Headline)
+				if !states[in].up { // the restart of a queue manager is a new fact, which takes its own samples
+					statement += ", without a queue manager"
+				}
+				a.record(h, statement, fact)
 			}
 			a.comparePager(h, o, states[in])
 			for i := range o.Queues.Rows {
