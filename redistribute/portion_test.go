@@ -217,3 +217,25 @@ func TestPlan_PausedWhileAReaderEmptiesTheQueue_Ends(t *testing.T) {
 		t.Errorf("%+v", p)
 	}
 }
+
+func TestPace_TargetThatKeepsUp_GetsAPortionEachTwelfth(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		ageBefore int
+		after     float64
+		age, want int
+	}{
+		"it keeps up":               {8, 5, 10, 4},
+		"too early":                 {8, 4, 10, 0},
+		"it is busy":                {8, 5, 15, 0},
+		"the portion alone is slow": {0, 5, 5, 0},
+		"its age is unknown":        {8, 5, -1, 0},
+	} {
+		b := newPaceBench(time.Minute, 4, 0)
+		b.see(1, 10, tt.ageBefore)
+		b.deliver(4)
+		if b.see(tt.after, 14, tt.age); b.Allowance() != tt.want {
+			t.Errorf("%s: the next portion has %d messages, want %d", name, b.Allowance(), tt.want)
+		}
+	}
+}
