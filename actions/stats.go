@@ -90,6 +90,14 @@ type Snapshot struct {
 	Items   map[situations.Key]ItemState
 	Jobs    []Job // sorted by queue manager and queue
 	Publish []PeerIntent
+	// Changed has the last change of each item, at least until a sample shows it.
+	Changed map[string]Change
+}
+
+// Change is the result of one action on an item.
+type Change struct {
+	At     time.Time
+	Values []Value
 }
 
 // Snapshot returns a copy of the engine's current work. Only its Items include observing rules.
@@ -106,8 +114,11 @@ func (e *Engine) Snapshot() Snapshot {
 func (st *state) snapshot() Snapshot {
 	st.mu.Lock()
 	defer st.mu.Unlock()
-	snap := Snapshot{Items: make(map[situations.Key]ItemState, len(st.outbox.entries))}
+	snap := Snapshot{Items: make(map[situations.Key]ItemState, len(st.outbox.entries)), Changed: map[string]Change{}}
 	for _, tg := range st.outbox.targets {
+		if len(tg.readBack) > 0 {
+			snap.Changed[tg.Queue] = Change{At: tg.changedAt, Values: slices.Clone(tg.readBack)}
+		}
 		for _, en := range tg.entries { // the last intent of an item wins
 			a := en.action()
 			if a == nil || !en.live() && !en.running() {

@@ -37,7 +37,7 @@ func (j *Judgement) FlowOf(row *situations.Row) Flow {
 	case !row.InstancesKnown:
 		return Flow{To: []string{}}
 	}
-	f := routing.FlowOf(j.afterLowerings(row, env), routing.Surroundings{V6: j.V6, Closed: receiversStopped(j.Sample, row), Silent: j.Unreported})
+	f := routing.FlowOf(j.afterChange(row, env), routing.Surroundings{V6: j.V6, Closed: receiversStopped(j.Sample, row), Silent: j.Unreported})
 	return Flow{Determined: true, To: append([]string{}, f.To...), Unsure: f.Unsure, LocalStays: f.LocalStays, Bound: hasBoundSenders(row, f.To)}
 }
 
@@ -47,26 +47,27 @@ func hasBoundSenders(row *situations.Row, to []string) bool {
 		slices.ContainsFunc(row.Instances, func(in situations.Instance) bool { return !slices.Contains(to, in.QMgr) })
 }
 
-// afterLowerings returns the row with the values that the daemon has lowered since the sample.
-func (j *Judgement) afterLowerings(row *situations.Row, env situations.Attributes) *situations.Row {
-	if j.Observe || len(j.LoweredOn[row.Queue]) == 0 {
+// afterChange returns the row with the values that the daemon has set since the sample.
+func (j *Judgement) afterChange(row *situations.Row, env situations.Attributes) *situations.Row {
+	change := j.Actions.Changed[row.Queue]
+	if j.Observe || change.At.Before(j.Sample.At) {
 		return row
 	}
 	out := *row
 	out.Instances = slices.Clone(row.Instances)
-	for _, s := range j.LoweredOn[row.Queue] {
-		n, _ := strconv.Atoi(s.After) // only rank and priority use the number
+	for _, s := range change.Values {
+		n, _ := strconv.Atoi(s.Value) // only rank and priority use the number
 		for i := range out.Instances {
 			switch in := &out.Instances[i]; {
-			case !in.Local || s.At.Before(j.Sample.At):
+			case !in.Local:
 			case s.Attr == situations.AttrPut:
-				in.Put = s.After == situations.Enabled
+				in.Put = s.Value == situations.Enabled
 			case s.Attr == "CLWLRANK":
 				in.ClwlRank = n
 			case s.Attr == "CLWLPRTY":
 				in.ClwlPrty = n
 			case s.Attr == "CLWLUSEQ":
-				env.CLWLUSEQ = s.After
+				env.CLWLUSEQ = s.Value
 			}
 		}
 	}
