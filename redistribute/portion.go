@@ -82,9 +82,9 @@ func (p *Pace) Observe(l Look) {
 	case l.Depth-p.base <= p.sent/4: // the last quarter keeps the reader busy until the next portion arrives
 		p.resize(p.sent-max(l.Depth-p.base, 0), wasSlow)
 		p.base = min(p.base, l.Depth)
-	case p.ahead > 0 && l.AgeKnown && l.Oldest < p.maxWait/4 && l.At.Sub(p.arrived) >= p.maxWait/12:
-		// The portion waits behind the target's own messages, but the target keeps up. To wait for it would let
-		// new messages overtake the old ones here.
+	case p.size > 2 && p.ahead > 0 && l.AgeKnown && l.Oldest < p.maxWait/4 && l.At.Sub(p.arrived) >= p.maxWait/12:
+		// The portion waits behind the target's own messages, but the target has taken two and keeps up. To wait
+		// would let new messages overtake the old ones here.
 		p.sent, p.misses, p.base = 0, 0, l.Depth
 	default:
 		p.misses++

@@ -239,3 +239,13 @@ func TestPace_TargetThatKeepsUp_GetsAPortionEachTwelfth(t *testing.T) {
 		}
 	}
 }
+
+func TestPace_FirstPortions_MustBeTaken(t *testing.T) {
+	t.Parallel()
+	b := newPaceBench(time.Minute, 2, 0)
+	b.see(1, 10, 8)
+	b.deliver(2)
+	if b.see(5, 12, 10); b.Allowance() != 0 {
+		t.Errorf("the next portion has %d messages", b.Allowance())
+	}
+}
