@@ -93,7 +93,7 @@ func (a *auditor) ageWithoutHeld(r *reader, q *mqengine.QueueStatus) time.Durati
 		a.emptyAt[r] = time.Now()
 	}
 	if q.Uncom > 0 {
-		return min(oldestAge(q), time.Since(a.emptyAt[r]))
+		return min(oldestAge(q)-r.workTime(), time.Since(a.emptyAt[r]))
 	}
 	return oldestAge(q)
 }

@@ -159,7 +159,7 @@ func (r *reader) work(ctx context.Context, in input, msg *mqengine.Message) erro
 	r.busy.Store(true)
 	defer r.busy.Store(false)
 	got, ledger := time.Now(), &r.play.ledger
-	pause(ctx, time.Duration(float64(r.play.site.workTime())*max(r.behavior.Load().slower, 1)))
+	pause(ctx, r.workTime())
 	for r.behavior.Load() == stalled && pause(ctx, time.Second) {
 		ledger.excuse(msg)
 	}
@@ -205,4 +205,9 @@ func monitorTriggers(ctx context.Context, r *reader) error {
 			}
 		}
 	})
+}
+
+// workTime returns how long the reader now takes for a message.
+func (r *reader) workTime() time.Duration {
+	return time.Duration(float64(r.play.site.workTime()) * max(r.behavior.Load().slower, 1))
 }
