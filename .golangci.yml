@@ -24,7 +24,7 @@ linters:
     depguard:
       rules:
         one-yaml:
-          files: ["$all", "!**/situations/**", "!**/internal/config/**", "!**/internal/members/**", "!**/cmd/situationd/**", "!**/internal/daemon/**", "!**/internal/importer/ruletext/**", "!**/internal/tools/clusterfile/**", "!**/internal/tools/schema/**", "!**/internal/webconfig/**"]
+          files: ["$all", "!**/situations/**", "!**/internal/config/*.go", "!**/internal/peers/members/**", "!**/cmd/situationd/**", "!**/internal/daemon/*.go", "!**/internal/tools/importer/ruletext/**", "!**/internal/tools/clusterfile/**", "!**/internal/tools/schema/**", "!**/internal/config/webconfig/**"]
           deny:
             - pkg: gopkg.in/yaml.v3
               desc: YAML is read by situations/yamlfile
@@ -47,7 +47,7 @@ linters:
           files: ["**/situations/**", "**/actions/**", "**/redistribute/**"]
           deny:
             - pkg: github.com/situationd/situationd/mqengine
-              desc: situations, actions and redistribute meet the engine in internal/adapt only
+              desc: situations, actions and redistribute meet the engine in internal/backend only
     errcheck:
       exclude-functions:
         - fmt.Fprint

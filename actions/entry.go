@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/program"
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
 // Property 9: what the claims on an attribute come to does not depend on the

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 

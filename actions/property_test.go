@@ -16,7 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations"
 )
 

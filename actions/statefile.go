@@ -8,7 +8,7 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
-	"github.com/situationd/situationd/internal/atomicfile"
+	"github.com/situationd/situationd/internal/util/atomicfile"
 )
 
 // errReplaced means that the state file was replaced while it was open.

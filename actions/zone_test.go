@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/testzone"
+	"github.com/situationd/situationd/internal/e2e/testzone"
 )
 
 // The journal and the texts for people have UTC on every host, so that those of a cluster can be compared.

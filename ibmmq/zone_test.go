@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/testzone"
+	"github.com/situationd/situationd/internal/e2e/testzone"
 )
 
 // The daemon that reads a record may run in another zone than the daemon that wrote it.

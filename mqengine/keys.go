@@ -13,7 +13,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/situationd/situationd/internal/textfile"
+	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/mqengine/channel"
 	"github.com/situationd/situationd/mqengine/object"
 	"github.com/situationd/situationd/mqengine/qmgr"

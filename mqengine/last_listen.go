@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/situationd/situationd/internal/atomicfile"
+	"github.com/situationd/situationd/internal/util/atomicfile"
 )
 
 // formerFile holds the address that the queue manager's own listener had last.

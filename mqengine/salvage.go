@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/atomicfile"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/atomicfile"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/object"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/store"

@@ -8,7 +8,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 

@@ -3,7 +3,7 @@ package situations
 import (
 	"slices"
 
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/util/redact"
 )
 
 // PrintRedacted is Print without the secrets in the addresses of webhooks, probes and programs.

@@ -3,7 +3,7 @@ package situations
 import (
 	"fmt"
 
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
 // drawNames draws a list of queues for watch.

@@ -3,7 +3,7 @@ package journal
 import (
 	"slices"
 
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // Left counts, by reason, the messages that a redistribute run did not deliver to another instance.

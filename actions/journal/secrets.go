@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/util/redact"
 )
 
 // withoutSecrets hides the secrets in the addresses of a line. Earlier releases wrote the whole address of

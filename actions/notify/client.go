@@ -9,8 +9,8 @@ import (
 
 	"github.com/prometheus/common/config"
 
-	"github.com/situationd/situationd/internal/httpconfig"
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/config/httpconfig"
+	"github.com/situationd/situationd/internal/util/redact"
 )
 
 // maxRedirects limits the redirects of one POST.

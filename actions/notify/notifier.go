@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/common/config"
 
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/util/redact"
 )
 
 // Alertmanager is one receiver of alerts. Each one gets every alert.

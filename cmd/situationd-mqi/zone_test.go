@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/testzone"
+	"github.com/situationd/situationd/internal/e2e/testzone"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq/mqi/bridge"
-	"github.com/situationd/situationd/internal/textfile"
+	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/local"
 )

@@ -14,8 +14,8 @@ import (
 
 	"github.com/prometheus/common/config"
 
-	"github.com/situationd/situationd/internal/httpconfig"
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/config/httpconfig"
+	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )

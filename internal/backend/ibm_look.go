@@ -10,7 +10,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/ibmmq"
-	"github.com/situationd/situationd/internal/routing"
+	"github.com/situationd/situationd/internal/backend/routing"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"

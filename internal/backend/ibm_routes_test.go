@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/routing"
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/backend/routing"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/situations"

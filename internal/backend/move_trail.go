@@ -7,7 +7,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/ibmmq"
-	"github.com/situationd/situationd/internal/trail"
+	"github.com/situationd/situationd/internal/backend/trail"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"

@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/trail"
+	"github.com/situationd/situationd/internal/backend/trail"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/testzone"
+	"github.com/situationd/situationd/internal/e2e/testzone"
 )
 
 // DISPLAY shows times in the zone of the host.

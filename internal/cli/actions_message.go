@@ -12,11 +12,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd/internal/backend/trail"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/trail"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // searchTimeout limits one daemon's search, which reads up to 600 MiB.

@@ -12,10 +12,10 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/datadir"
-	"github.com/situationd/situationd/internal/redact"
-	"github.com/situationd/situationd/internal/rulecheck"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/redact"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"

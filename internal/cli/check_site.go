@@ -7,12 +7,12 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/lastgood"
-	"github.com/situationd/situationd/internal/members"
-	"github.com/situationd/situationd/internal/redact"
-	"github.com/situationd/situationd/internal/rulecheck"
-	"github.com/situationd/situationd/internal/textfile"
-	"github.com/situationd/situationd/internal/webconfig"
+	"github.com/situationd/situationd/internal/config/rulecheck"
+	"github.com/situationd/situationd/internal/config/webconfig"
+	"github.com/situationd/situationd/internal/peers/members"
+	"github.com/situationd/situationd/internal/util/lastgood"
+	"github.com/situationd/situationd/internal/util/redact"
+	"github.com/situationd/situationd/internal/util/textfile"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 

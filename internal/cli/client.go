@@ -23,7 +23,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/datadir"
-	"github.com/situationd/situationd/internal/estate"
+	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/mqengine"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/connect"
 	"github.com/situationd/situationd/internal/tools/clusterfile"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"

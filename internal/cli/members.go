@@ -16,10 +16,10 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/estate"
-	"github.com/situationd/situationd/internal/httpconfig"
-	"github.com/situationd/situationd/internal/members"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/config/httpconfig"
+	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/peers/members"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/estate"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // Bounds of actions --members, which sorts the lines of all journals in memory.

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/estate"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // changeTimeout limits a change on one member. It is longer than a daemon's own limit for a revert.

@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/daemon"
-	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/situations"
 )
 

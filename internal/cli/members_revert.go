@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -19,7 +19,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/datadir"
-	"github.com/situationd/situationd/internal/estate"
+	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/tools/report"
 	"github.com/situationd/situationd/mqengine"
 )

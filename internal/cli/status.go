@@ -20,7 +20,7 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // watchEvery is the polling interval of --watch.

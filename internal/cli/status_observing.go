@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // maxObservedRows is the number of items of observing rules that the table lists in full.

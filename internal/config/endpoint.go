@@ -7,8 +7,8 @@ import (
 	promconfig "github.com/prometheus/common/config"
 	"gopkg.in/yaml.v3"
 
-	"github.com/situationd/situationd/internal/httpconfig"
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/config/httpconfig"
+	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/mqengine/object"
 	"github.com/situationd/situationd/situations/yamlfile"
 )

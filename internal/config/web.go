@@ -3,8 +3,8 @@ package config
 import (
 	"slices"
 
-	"github.com/situationd/situationd/internal/lastgood"
-	"github.com/situationd/situationd/internal/webconfig"
+	"github.com/situationd/situationd/internal/config/webconfig"
+	"github.com/situationd/situationd/internal/util/lastgood"
 )
 
 // PortWeb returns how the daemon with the folder dir reads the web configuration of its port. Path is empty

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/judgement"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // ClusterView is the cluster as the daemon's queue manager sees it. Peers add the state of their own channels.

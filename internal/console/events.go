@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/internal/atomicfile"
+	"github.com/situationd/situationd/internal/util/atomicfile"
 )
 
 // Limits and intervals of the event stream. A page that gets no stream polls instead.

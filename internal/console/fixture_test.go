@@ -16,9 +16,9 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers/estate"
 )
 
 // Inquirer fetches the data that samples lack. The context limits the time of every call.

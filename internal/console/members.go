@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/peers/estate"
 )
 
 const (

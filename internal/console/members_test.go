@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/situationd/situationd/internal/estate"
+	"github.com/situationd/situationd/internal/peers/estate"
 )
 
 func TestMembers_AreAskedOnlyForTheClusterPage(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // Overview is the first page. It shows the problems that need a person, and the latest actions.

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/judgement"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // groupLabels holds two labels for each group: one for the counts and one for the heading.

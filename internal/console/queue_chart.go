@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/judgement"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // maxChartedInstances limits the size of a queue's page.

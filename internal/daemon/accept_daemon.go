@@ -17,8 +17,8 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/connect"
 	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"

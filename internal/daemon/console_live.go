@@ -9,11 +9,11 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
-	"github.com/situationd/situationd/internal/connect"
+	"github.com/situationd/situationd/internal/backend/connect"
+	"github.com/situationd/situationd/internal/backend/routing"
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
-	"github.com/situationd/situationd/internal/routing"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/estate"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/internal/peers/estate"
 )
 
 // Bounds of the requests for the console's table. They are tighter than a command's, because a page waits.

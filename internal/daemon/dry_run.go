@@ -11,9 +11,9 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
-	"github.com/situationd/situationd/internal/rulecheck"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"
 )

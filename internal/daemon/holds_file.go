@@ -13,8 +13,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/atomicfile"
 	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/util/atomicfile"
 )
 
 const (

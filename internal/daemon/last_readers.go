@@ -6,8 +6,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/internal/daemon/lastreader"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/lastreader"
 )
 
 // lastReaders connects the tracker of readers to the daemon's folder and to the API.

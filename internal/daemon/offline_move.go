@@ -13,9 +13,9 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/rulecheck"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
 )

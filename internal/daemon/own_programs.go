@@ -9,7 +9,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/program"
-	"github.com/situationd/situationd/internal/connect"
+	"github.com/situationd/situationd/internal/backend/connect"
 )
 
 // ownPrograms runs the programs of rules, and recognizes their processes. On IBM MQ, this is how the

@@ -8,7 +8,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/program"
-	"github.com/situationd/situationd/internal/connect"
+	"github.com/situationd/situationd/internal/backend/connect"
 )
 
 // duringRun is called while a program runs.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/daemon/lease"
 	"github.com/situationd/situationd/internal/datadir"
-	"github.com/situationd/situationd/internal/lease"
 	"github.com/situationd/situationd/internal/tools/accept"
 	"github.com/situationd/situationd/situations"
 )

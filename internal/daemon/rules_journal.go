@@ -14,7 +14,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/atomicfile"
+	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -16,10 +16,10 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
-	"github.com/situationd/situationd/internal/rulecheck"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/config/webconfig"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/webconfig"
 )
 
 // webFiles are the web configurations of a daemon. Each is nil if the daemon file does not name it.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/situationd/situationd/internal/atomicfile"
+	"github.com/situationd/situationd/internal/util/atomicfile"
 )
 
 // OwnerToken returns the token that marks the connections and programs of the daemon in dir.

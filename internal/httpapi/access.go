@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/internal/webconfig"
+	"github.com/situationd/situationd/internal/config/webconfig"
 )
 
 // Access configures authentication and authorization on the port.

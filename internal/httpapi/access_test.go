@@ -14,7 +14,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/situationd/situationd/internal/webconfig"
+	"github.com/situationd/situationd/internal/config/webconfig"
 )
 
 func openWeb(t *testing.T, path string) *webconfig.File {

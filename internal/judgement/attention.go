@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // MaxConcerns limits the problems that Attention lists.

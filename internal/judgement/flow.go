@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/situationd/situationd/internal/routing"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/backend/routing"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"
 )

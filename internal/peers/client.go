@@ -13,9 +13,9 @@ import (
 	promconfig "github.com/prometheus/common/config"
 
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/config/httpconfig"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/httpconfig"
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/util/redact"
 )
 
 // maxQueries bounds the peers that one query asks at the same time.

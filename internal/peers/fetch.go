@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/util/redact"
 )
 
 // Bounds of the requests to one peer.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // minOutage is the shortest time without an answer after which a peer counts as down. A daemon that

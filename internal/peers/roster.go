@@ -14,9 +14,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/lastgood"
-	"github.com/situationd/situationd/internal/members"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/peers/members"
+	"github.com/situationd/situationd/internal/util/lastgood"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // filePollInterval is how often the members files are checked for changes.

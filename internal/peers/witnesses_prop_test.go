@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
 // TestWitnesses plays clusters of 2 to 6 daemons through faults. Their daemons never leave fewer

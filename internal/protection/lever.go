@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/store"
 	"pgregory.net/rapid"

@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
 // Whatever an application or another queue manager says that it is called: a

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
-	"github.com/situationd/situationd/internal/textfile"
+	"github.com/situationd/situationd/internal/util/textfile"
 )
 
 // NotTextError is an input that is no text in an encoding that is known here.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/internal/wire"
 	"pgregory.net/rapid"
 )

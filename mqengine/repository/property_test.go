@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/object"
 	"pgregory.net/rapid"
 )

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/internal/webconfig"
+	"github.com/situationd/situationd/internal/config/webconfig"
 )
 
 const (

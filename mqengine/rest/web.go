@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/situationd/situationd/internal/webconfig"
+	"github.com/situationd/situationd/internal/config/webconfig"
 )
 
 // Web is a Prometheus web configuration: certificates of the server and its clients, and

@@ -3,7 +3,7 @@ package rest
 import (
 	"testing"
 
-	"github.com/situationd/situationd/internal/testzone"
+	"github.com/situationd/situationd/internal/e2e/testzone"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"pgregory.net/rapid"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"pgregory.net/rapid"
 )

@@ -7,9 +7,9 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/situationd/situationd/internal/redact"
-	"github.com/situationd/situationd/internal/textfile"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/redact"
+	"github.com/situationd/situationd/internal/util/textfile"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // Limits of the problems of one file.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/util/redact"
 )
 
 // Severity of a Problem.

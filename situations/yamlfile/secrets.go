@@ -8,7 +8,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/util/redact"
 )
 
 // Problems reach logs and HTTP answers, so they never repeat a line that may hold a secret. The search

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // ANSI control sequences.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // qProgress shows the progress of a run on stderr, if that is a terminal or --progress is set. The

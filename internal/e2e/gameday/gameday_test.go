@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
 var (

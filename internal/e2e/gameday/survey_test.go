@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
 // withSurvey returns the contender with the packaged survey ahead of its own rule.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
 	"github.com/situationd/situationd/internal/e2e/proctest"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/testseed"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
-	"github.com/situationd/situationd/internal/testseed"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 )

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
+	"github.com/situationd/situationd/internal/backend/trail"
 	"github.com/situationd/situationd/internal/e2e/proctest"
-	"github.com/situationd/situationd/internal/testseed"
-	"github.com/situationd/situationd/internal/trail"
+	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 

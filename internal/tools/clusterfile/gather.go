@@ -16,8 +16,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/sys/unix"
 
-	"github.com/situationd/situationd/internal/atomicfile"
-	"github.com/situationd/situationd/internal/connect"
+	"github.com/situationd/situationd/internal/backend/connect"
+	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"

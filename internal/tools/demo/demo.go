@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/rulecheck"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/situations"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // follower prints the journal of a daemon as it grows.

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/protection"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	library "github.com/situationd/situationd/ibmmq/mqi"
+	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/connect"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // State is the result of one check.

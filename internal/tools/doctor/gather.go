@@ -6,13 +6,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/connect"
+	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
-	"github.com/situationd/situationd/internal/rulecheck"
 	"github.com/situationd/situationd/internal/tools/accept"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 

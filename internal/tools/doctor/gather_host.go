@@ -13,9 +13,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/httpconfig"
-	"github.com/situationd/situationd/internal/redact"
-	"github.com/situationd/situationd/internal/rulecheck"
+	"github.com/situationd/situationd/internal/config/httpconfig"
+	"github.com/situationd/situationd/internal/config/rulecheck"
+	"github.com/situationd/situationd/internal/util/redact"
 )
 
 // minFree is the free space below which the data folder counts as full.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/connect"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/tools/accept"
 	"github.com/situationd/situationd/mqengine/mqi"

@@ -5,8 +5,8 @@ import (
 	"os/user"
 	"strconv"
 
+	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
-	"github.com/situationd/situationd/internal/connect"
 )
 
 // AddOwnUser notes that the queue manager saw the user of this process, which need not be the daemon's.

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"io/fs"
 
+	"github.com/situationd/situationd/internal/config/webconfig"
 	"github.com/situationd/situationd/internal/datadir"
-	"github.com/situationd/situationd/internal/lastgood"
-	"github.com/situationd/situationd/internal/webconfig"
+	"github.com/situationd/situationd/internal/util/lastgood"
 )
 
 // daemonDir returns the folder with the last good versions of the daemon's files.

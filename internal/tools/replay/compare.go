@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/internal/redact"
+	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/internal/testzone"
+	"github.com/situationd/situationd/internal/e2e/testzone"
 )
 
 // The name of a file is its begin in UTC, and Read uses it to skip earlier files.

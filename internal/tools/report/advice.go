@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // Advice is the next step for a queue.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/tools/replay"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/backend/trail"
 	"github.com/situationd/situationd/internal/tools/replay"
-	"github.com/situationd/situationd/internal/trail"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // Report has a row with advice for each queue.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/situationd/situationd/internal/importer/ruletext"
-	"github.com/situationd/situationd/internal/wording"
+	"github.com/situationd/situationd/internal/tools/importer/ruletext"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // mqName matches the names of IBM MQ. Other texts could be patterns or commands, so they are never written as names.

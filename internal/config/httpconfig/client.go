@@ -1,0 +1,122 @@
+package httpconfig
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+
+	"github.com/prometheus/common/config"
+
+	"github.com/situationd/situationd/internal/util/textfile"
+)
+
+// maxFile bounds a password or a bundle of certificates.
+const maxFile = 16 << 20
+
+// NewClient is config.NewClientFromConfig with decoded files. Each request reads the files again.
+func NewClient(cfg config.HTTPClientConfig, name string, options ...config.HTTPClientOption) (*http.Client, error) {
+	referTLS(&cfg.TLSConfig)
+	if cfg.BasicAuth != nil {
+		b := *cfg.BasicAuth
+		refer(&b.UsernameFile, &b.UsernameRef)
+		refer(&b.PasswordFile, &b.PasswordRef)
+		cfg.BasicAuth = &b
+	}
+	if cfg.Authorization != nil { // Validate turns bearer_token_file into this
+		a := *cfg.Authorization
+		refer(&a.CredentialsFile, &a.CredentialsRef)
+		cfg.Authorization = &a
+	}
+	if cfg.OAuth2 != nil {
+		o := *cfg.OAuth2
+		refer(&o.ClientSecretFile, &o.ClientSecretRef)
+		referTLS(&o.TLSConfig)
+		cfg.OAuth2 = &o
+	}
+	headers := cfg.HTTPHeaders
+	if headers != nil {
+		cfg.HTTPHeaders = &config.Headers{} // the library still removes secret headers from a redirect to another host
+	}
+	client, err := config.NewClientFromConfig(cfg, name, append(options, config.WithSecretManager(files{}))...)
+	if err == nil && headers != nil {
+		client.Transport = &headerTransport{headers, client.Transport}
+	}
+	return client, err
+}
+
+// CheckTLS reports whether NewClient can use the certificates.
+func CheckTLS(t config.TLSConfig) error {
+	referTLS(&t)
+	_, err := config.NewTLSConfigWithContext(context.Background(), &t, config.WithSecretManager(files{}))
+	return err
+}
+
+// refer turns a file into a reference, which the library passes to files.Fetch.
+func refer(file, ref *string) {
+	if *file != "" {
+		*file, *ref = "", *file
+	}
+}
+
+func referTLS(t *config.TLSConfig) {
+	refer(&t.CAFile, &t.CARef)
+	refer(&t.CertFile, &t.CertRef)
+	refer(&t.KeyFile, &t.KeyRef)
+}
+
+// files is a config.SecretManager whose references are paths.
+type files struct{}
+
+func (files) Fetch(_ context.Context, path string) (string, error) {
+	data, err := readFile(path)
+	if data = textfile.Unicode(data); bytes.Contains(data, []byte("-----BEGIN ")) {
+		data = textfile.PEM(data)
+	}
+	return string(bytes.TrimSpace(data)), err
+}
+
+func readFile(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, maxFile+1))
+	if len(data) > maxFile {
+		return nil, fmt.Errorf("read %s: the file is longer than %d bytes", path, maxFile)
+	}
+	return data, err
+}
+
+// headerTransport adds http_headers, for which the library has no references.
+type headerTransport struct {
+	headers *config.Headers
+	next    http.RoundTripper
+}
+
+func (t *headerTransport) RoundTrip(req *http.Request) (*http.Response, error) {
+	req = req.Clone(req.Context())
+	for name, h := range t.headers.Headers {
+		for _, value := range h.Values {
+			req.Header.Add(name, value)
+		}
+		for _, value := range h.Secrets {
+			req.Header.Add(name, string(value))
+		}
+		for _, path := range h.Files {
+			value, err := files{}.Fetch(req.Context(), path)
+			if err != nil {
+				return nil, fmt.Errorf("header %s: %w", name, err)
+			}
+			req.Header.Add(name, value)
+		}
+	}
+	return t.next.RoundTrip(req)
+}
+
+func (t *headerTransport) CloseIdleConnections() {
+	(&http.Client{Transport: t.next}).CloseIdleConnections()
+}

@@ -1,0 +1,86 @@
+package webconfig
+
+import (
+	"crypto/sha256"
+	"encoding/pem"
+	"path/filepath"
+	"strings"
+
+	promconfig "github.com/prometheus/common/config"
+	"github.com/prometheus/exporter-toolkit/web"
+
+	"github.com/situationd/situationd/internal/util/lastgood"
+	"github.com/situationd/situationd/internal/util/textfile"
+)
+
+// sources has the checksum of each file that was read, so that a change of any of them is noticed.
+type sources map[string][sha256.Size]byte
+
+func (s sources) read(path string) ([]byte, error) {
+	data, err := lastgood.Read(path)
+	if s[path] = sha256.Sum256(data); err != nil {
+		s[path] = sha256.Sum256([]byte(err.Error()))
+	}
+	return data, err
+}
+
+func (s sources) changed() bool {
+	now := sources{}
+	for path, sum := range s {
+		if _, _ = now.read(path); now[path] != sum { // the checksum covers the error
+			return true
+		}
+	}
+	return false
+}
+
+// loadCertificates sets the server's TLS configuration. It holds the certificates themselves, so it
+// outlasts a file that is replaced or emptied.
+func (r *reader) loadCertificates(files sources) {
+	if r.failed() || !r.tls.IsEnabled() {
+		return
+	}
+	t := r.tls
+	t.SetDirectory(filepath.Dir(r.Name))
+	t.TLSCert, t.TLSCertPath = r.readPEM(files, "cert", t.TLSCert, t.TLSCertPath), ""
+	t.TLSKey, t.TLSKeyPath = promconfig.Secret(r.readPEM(files, "key", string(t.TLSKey), t.TLSKeyPath)), ""
+	t.ClientCAsText, t.ClientCAs = r.readPEM(files, "client_ca", t.ClientCAsText, t.ClientCAs), ""
+	if r.failed() {
+		return
+	}
+	var err error
+	if r.server, err = web.ConfigToTLSConfig(&t); err != nil {
+		r.Fail(r.At(r.top.Key(placeTLS)), "tls", "install a certificate and the key that belongs to it", "%v", err)
+		return
+	}
+	if r.server.NextProtos = []string{"h2", "http/1.1"}; !r.http2 {
+		r.server.NextProtos = []string{"http/1.1"}
+	}
+}
+
+// readPEM returns the content of the file that the key name_file names, or else the text of the key name.
+func (r *reader) readPEM(files sources, name, text, path string) string {
+	data, what := []byte(text), name
+	switch {
+	case path != "":
+		var err error
+		if name, what = name+"_file", path; !isPath(path) {
+			what = "the value of " + name
+		}
+		if data, err = files.read(path); err != nil {
+			p := lastgood.Unreadable(path, err)
+			r.Fail(r.At(r.tlsKeys.Key(name)), p.Code, p.Help[0], "%s: %s", what, p.Message)
+			return ""
+		}
+	case text == "":
+		return ""
+	}
+	data = textfile.PEM(data)
+	if block, _ := pem.Decode(data); block == nil {
+		r.Fail(r.At(r.tlsKeys.Key(name)), "tls", "install it again in PEM, from -----BEGIN to -----END", "%s has no complete certificate or key", what)
+	}
+	return string(data)
+}
+
+// isPath rejects a key that was pasted in place of the name of its file.
+func isPath(text string) bool { return !strings.Contains(text, "-----BEGIN") }

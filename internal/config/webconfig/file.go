@@ -1,0 +1,155 @@
+package webconfig
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"sync"
+
+	"github.com/situationd/situationd/internal/util/lastgood"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// Options of a File.
+type Options struct {
+	Path string
+	// Copy has the last good version of an earlier run. It may be empty.
+	Copy lastgood.Copy
+	// NeedsLogin makes an empty file an error, even without a previous version.
+	NeedsLogin bool
+}
+
+// File is a web configuration whose last good version is in force. A nil File stands for a port without one.
+type File struct {
+	opt     Options
+	usesTLS bool // decided by Open, because a listener cannot change its protocol
+	logins  logins
+
+	mu       sync.Mutex
+	current  *settings // nil if there has never been a good version
+	text     []byte    // of current
+	unsaved  bool      // the copy may lack text
+	saves    bool      // Save has been called
+	problems []yamlfile.Problem
+	sources  sources
+}
+
+// Open reads a file and its certificates, and writes nothing. If the file is wrong, the copy is in force.
+// Without a usable copy Open returns an error, and the File is good only for Problems.
+func Open(o Options) (*File, error) {
+	f := &File{opt: o, usesTLS: true}
+	if text := o.Copy.Load(); text != nil {
+		if r := read(o.Path, text); r.failed() {
+			f.opt.NeedsLogin = true // a damaged copy may have had one
+		} else {
+			f.current, f.text = r.settings, text
+		}
+	}
+	if f.load(); f.current == nil {
+		return f, yamlfile.AsError(f.problems)
+	}
+	f.usesTLS = f.current.tls.IsEnabled()
+	return f, nil
+}
+
+// load reads the file, and puts it in force if it is good.
+func (f *File) load() {
+	f.sources = sources{}
+	if data, err := f.sources.read(f.opt.Path); err != nil {
+		f.problems = []yamlfile.Problem{lastgood.Unreadable(f.opt.Path, err)}
+	} else if r := f.judge(data); !yamlfile.HasErrors(f.problems) {
+		f.current, f.text, f.unsaved = r.settings, data, true
+		return
+	}
+	if f.current != nil && f.current.tls.IsEnabled() { // certificates are renewed while the file is wrong
+		r := read(f.opt.Path, f.text)
+		if r.loadCertificates(f.sources); !r.failed() {
+			f.current = r.settings
+		}
+	}
+}
+
+// judge reads a new version, and sets its problems.
+func (f *File) judge(data []byte) *reader {
+	r := read(f.opt.Path, data)
+	if f.current != nil {
+		r.compare(f.current, f.usesTLS, f.opt.Copy)
+	}
+	r.checkEmpty(f.opt.NeedsLogin)
+	r.loadCertificates(f.sources)
+	if f.problems = r.Problems(); !r.failed() {
+		f.problems = append(f.problems, lastgood.CheckCut(f.opt.Path, data, f.text)...)
+	}
+	return r
+}
+
+// inForce reads the files again if they have changed, so a new user or certificate counts at once.
+func (f *File) inForce() *settings {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.sources.changed() {
+		if f.load(); f.saves {
+			_ = f.save() // the next Save tries again, and returns the error
+		}
+	}
+	return f.current
+}
+
+// Save stores the version in force in the copy. After the first call, each new version is stored at once.
+func (f *File) Save() error {
+	if f == nil {
+		return nil
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.saves = true
+	return f.save()
+}
+
+func (f *File) save() (err error) {
+	if f.unsaved {
+		err = f.opt.Copy.Save(f.text)
+		f.unsaved = err != nil
+	}
+	return err
+}
+
+// Problems returns the errors and warnings of the file as it is now. The caller must not change them.
+func (f *File) Problems() []yamlfile.Problem {
+	if f == nil {
+		return nil
+	}
+	f.inForce()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.problems
+}
+
+// Err returns the errors of the file as it is now, or nil.
+func (f *File) Err() error { return yamlfile.AsError(f.Problems()) }
+
+// UsesTLS reports whether the port speaks HTTPS.
+func (f *File) UsesTLS() bool { return f != nil && f.usesTLS }
+
+// AwaitsRestart reports whether the file has gained TLS since Open.
+func (f *File) AwaitsRestart() bool { return f != nil && !f.usesTLS && f.inForce().tls.IsEnabled() }
+
+// LacksCertificate reports whether the port refuses all clients, because it has never had a usable certificate.
+func (f *File) LacksCertificate() bool { return f.UsesTLS() && f.inForce().server == nil }
+
+// OpenTo returns a warning if other hosts can read from the listen address without a login, or else "".
+func (f *File) OpenTo(listen string) string {
+	host, _, err := net.SplitHostPort(listen)
+	if err != nil || host == "localhost" {
+		return ""
+	}
+	if ip, err := netip.ParseAddr(host); err == nil && ip.IsLoopback() {
+		return ""
+	}
+	if f != nil {
+		if s := f.inForce(); s == nil || len(s.users) > 0 || s.tls.ClientAuth == verifiedCert {
+			return ""
+		}
+	}
+	return fmt.Sprintf("everybody who reaches %s can see queues, applications and the journal without a login", listen)
+}

@@ -1,0 +1,201 @@
+package probe
+
+import (
+	"context"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/prometheus/procfs"
+
+	"github.com/situationd/situationd/actions/program"
+	"github.com/situationd/situationd/internal/util/redact"
+	"github.com/situationd/situationd/situations"
+)
+
+// Options of a Meter.
+type Options struct {
+	QMgr string
+	// Folder selects the disk whose usage is measured.
+	Folder string
+	// Programs runs the commands of probes, if they are allowed.
+	Programs Programs
+	Logger   hclog.Logger
+}
+
+// Programs runs programs from an allow list.
+type Programs interface {
+	Run(ctx context.Context, p program.Program, started func(program.Process)) program.Ended
+	Allowed(name string) (file string, err error)
+}
+
+// Meter takes the measurements that the active rules need. It is safe for concurrent use.
+type Meter struct {
+	opt     Options
+	changed chan struct{}
+
+	mu      sync.Mutex
+	needs   situations.Needs
+	probes  []situations.Probe
+	results map[string]*result
+	host    host
+	// refusals holds the last logged reason why each probe's program may not run.
+	refusals map[string]string
+}
+
+// New returns a Meter. Call Run to start the probes.
+func New(opt Options) *Meter {
+	return &Meter{
+		opt: opt, changed: make(chan struct{}, 1), results: map[string]*result{}, refusals: map[string]string{},
+		host: host{procRoot: procfs.DefaultMountPoint, ownPID: os.Getpid()},
+	}
+}
+
+// Want sets the measurements and probes that the active rules need.
+func (m *Meter) Want(needs situations.Needs, probes []situations.Probe) {
+	m.mu.Lock()
+	m.needs, m.probes = needs, probes
+	m.mu.Unlock()
+	select {
+	case m.changed <- struct{}{}:
+	default: // a change is already pending
+	}
+}
+
+// Measure returns the current measurements, and the rows of the hosts, processes and probes that
+// rules watch. It returns nil if no rule needs any.
+func (m *Meter) Measure(now time.Time) (*situations.Surroundings, []situations.Row) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	n := &m.needs
+	if !n.Host && !n.Processes && len(m.probes) == 0 {
+		return nil, nil
+	}
+	out := &situations.Surroundings{Probes: map[string]situations.ProbeResult{}}
+	var rows []situations.Row
+	if n.Host {
+		out.Host = m.host.use(now, m.opt.Folder)
+	}
+	if n.HostItem {
+		rows = append(rows, hostRow(m.opt.QMgr, out.Host))
+	}
+	if n.Processes {
+		known := m.host.hidden
+		out.Processes = m.host.processes(now)
+		if m.host.hidden && !known {
+			m.opt.Logger.Warn("/proc hides the processes of other users, so rules about processes are unknown; remove ProtectProc= from the unit, or hidepid from the mount")
+		}
+	}
+	for _, name := range n.Watched {
+		rows = append(rows, processRow(m.opt.QMgr, name, out.Processes, now))
+	}
+	for i := range m.probes {
+		p := &m.probes[i]
+		if r := m.results[p.Name]; r != nil {
+			out.Probes[p.Name] = situations.ProbeResult{OK: r.ok, Reason: r.reason}
+			rows = append(rows, m.probeRows(p, r)...)
+		}
+	}
+	return out, rows
+}
+
+// Run runs the probes of the active rules until ctx ends.
+func (m *Meter) Run(ctx context.Context) {
+	var wait sync.WaitGroup
+	defer wait.Wait()
+	running := map[string]running{}
+	for {
+		m.mu.Lock()
+		wanted := m.probes
+		m.mu.Unlock()
+		for name, r := range running {
+			if !slices.ContainsFunc(wanted, func(p situations.Probe) bool { return same(&p, &r.probe) }) {
+				r.stop()
+				<-r.over
+				delete(running, name)
+				m.forget(name)
+			}
+		}
+		for _, p := range wanted {
+			if _, there := running[p.Name]; there {
+				continue
+			}
+			probing, stop := context.WithCancel(ctx)
+			r := newRunning(p, stop)
+			running[p.Name] = r
+			wait.Go(func() {
+				defer close(r.over)
+				defer stop()
+				m.repeat(probing, &p)
+			})
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-m.changed:
+		}
+	}
+}
+
+// running is a probe whose goroutine has been started.
+type running struct {
+	probe situations.Probe
+	stop  context.CancelFunc
+	over  chan struct{}
+}
+
+func newRunning(p situations.Probe, stop context.CancelFunc) running {
+	return running{probe: p, stop: stop, over: make(chan struct{})}
+}
+
+func same(a, b *situations.Probe) bool {
+	return a.Name == b.Name && a.HTTP == b.HTTP && a.TCP == b.TCP && slices.Equal(a.Command, b.Command) && a.Items == b.Items && a.Every == b.Every && a.Timeout == b.Timeout
+}
+
+// repeat runs one probe at its interval.
+func (m *Meter) repeat(ctx context.Context, p *situations.Probe) {
+	tick := time.NewTicker(p.Every)
+	defer tick.Stop()
+	for {
+		result := m.make(ctx, p)
+		if ctx.Err() != nil {
+			return // the result of a cancelled probe is meaningless
+		}
+		if result != nil {
+			m.note(p, result)
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+	}
+}
+
+// note stores the result of a probe, and logs when it starts to fail or recovers.
+func (m *Meter) note(p *situations.Probe, now *result) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	before := m.results[p.Name]
+	now.reason = redact.Echo(now.reason, strings.Join(p.Command, " ")) // a program may repeat an address in its arguments
+	m.results[p.Name] = now
+	switch {
+	case !now.ok && before != nil && now.items == nil:
+		now.items = before.items // the items become unknown instead of disappearing
+	case now.ok && before != nil && !before.ok:
+		m.opt.Logger.Info("a probe succeeds again", "probe", p.Name)
+	}
+	if !now.ok && (before == nil || before.ok) {
+		m.opt.Logger.Warn("a probe fails", "probe", p.Name, "reason", now.reason)
+	}
+}
+
+// forget drops the result of a probe that no rule asks for any more.
+func (m *Meter) forget(name string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	delete(m.results, name)
+}

@@ -1,0 +1,176 @@
+package estate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/redact"
+	"github.com/situationd/situationd/internal/util/wording"
+)
+
+// revisionLength is the number of characters with which tables show a revision of rules.
+const revisionLength = 12
+
+// Row is the state of one queue manager. Unknown numbers are null.
+type Row struct {
+	QMgr   string            `json:"qmgr"`
+	Labels map[string]string `json:"labels,omitempty"`
+	// Answers is false if the present state of the queue manager is unknown. Note has the reason.
+	Answers bool `json:"answers"`
+	// Normal is set if the queue manager answers, and has nothing that a person should look at.
+	Normal bool `json:"normal"`
+	Role   Role `json:"role"`
+	// Daemon is the role, with the host if the queue manager has several daemons.
+	Daemon string `json:"daemon"`
+	// Console is the address of that daemon's console, or "" for the console that shows the row.
+	Console string `json:"console"`
+	Rules   string `json:"rules"` // the revision; "" if unknown
+	// NeedYou is the number that the daemon's console shows. Elsewhere is the part of it that concerns the
+	// instances of other queue managers.
+	NeedYou   *int `json:"need_you"`
+	Elsewhere int  `json:"elsewhere"`
+	// Lowered counts instances, not their attributes.
+	Lowered *int           `json:"lowered"`
+	Holds   []httpapi.Held `json:"holds"`
+	Note    string         `json:"note"`
+	Hosts   []Host         `json:"hosts"`
+
+	notes  []string
+	remote []httpapi.Concern // problems of other queue managers
+}
+
+// Host is the state of one daemon of a queue manager.
+type Host struct {
+	Address string `json:"address"`
+	Role    Role   `json:"role"`
+	Error   string `json:"error,omitempty"`
+}
+
+// Revision returns the short form of Rules.
+func (r *Row) Revision() string { return shortRevision(r.Rules) }
+
+func shortRevision(revision string) string {
+	return strings.ToValidUTF8(revision[:min(len(revision), revisionLength)], "")
+}
+
+// ownProblems counts the problems of this queue manager, without those of other instances.
+func (r *Row) ownProblems() int {
+	if r.NeedYou == nil {
+		return 0
+	}
+	return *r.NeedYou - r.Elsewhere
+}
+
+func (r *Row) note(format string, args ...any) {
+	r.notes = append(r.notes, clip(fmt.Sprintf(format, args...)))
+}
+
+func newRow(a *Answer[Facts]) Row {
+	r := Row{QMgr: a.QMgr, Labels: a.Labels, Role: NoAnswer, Holds: []httpapi.Held{}}
+	for i := range a.Replies {
+		reply := &a.Replies[i]
+		host := Host{Address: reply.Address(), Role: reply.Role()}
+		if reply.Err != nil {
+			host.Role, host.Error = NoAnswer, reply.Err.Error()
+		}
+		r.Hosts = append(r.Hosts, host)
+	}
+	best, silence := a.BestInformed(), a.Silence()
+	if best != nil && best.Err == nil {
+		r.Role, r.Console, r.Rules = best.Role(), redact.Address(best.URL, r.QMgr, strings.ToLower(r.QMgr)), clip(best.Status.Rules.Revision)
+		r.Holds = append(r.Holds, best.Status.Holds...)
+	}
+	if r.Daemon = string(r.Role); r.Role != NoAnswer && len(a.Replies) > 1 {
+		r.Daemon += " (" + a.hostOf(best) + ")"
+	}
+	if r.Answers = silence == ""; !r.Answers {
+		r.notes = []string{silence}
+		return r
+	}
+	r.addFacts(&best.Value)
+	r.noteDaemons(a, best)
+	r.noteHolds()
+	return r
+}
+
+func (r *Row) addFacts(f *Facts) {
+	if a := f.Attention; a != nil {
+		total := a.NeedYou + a.Elsewhere
+		r.NeedYou, r.Elsewhere = &total, a.Elsewhere
+		r.remote = slices.DeleteFunc(slices.Clone(a.Problems), func(c httpapi.Concern) bool { return c.QMgr == r.QMgr })
+		if len(a.Problems) > len(r.remote) {
+			r.note("%s%s", describe(&a.Problems[0], r.QMgr), andMore(a.NeedYou-1))
+		}
+	}
+	if f.Lowered != nil {
+		var names []string
+		for i := range f.Lowered {
+			if l := &f.Lowered[i]; l.Back != httpapi.BackWould {
+				names = append(names, l.Name())
+			}
+		}
+		slices.Sort(names)
+		names = slices.Compact(names)
+		n := len(names)
+		if r.Lowered = &n; n > 0 && len(r.notes) == 0 {
+			r.note("lowered: %s", wording.List(names, 3))
+		}
+	}
+	if f.Attention == nil || f.Lowered == nil {
+		r.note("the daemon's release does not report all numbers")
+	}
+}
+
+func describe(c *httpapi.Concern, qmgr string) string {
+	subject := c.Item
+	if c.QMgr != qmgr {
+		subject += " on " + c.QMgr
+	}
+	return strings.TrimPrefix(subject+": "+c.Note, ": ")
+}
+
+func andMore(n int) string {
+	if n <= 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (and %d more)", n)
+}
+
+// noteDaemons notes the states that would surprise a person at the next outage or failover.
+func (r *Row) noteDaemons(a *Answer[Facts], best *Reply[Facts]) {
+	if r.Role == Waits {
+		r.note("%s", best.Status.Waits)
+	}
+	for i := range a.Replies {
+		switch other := &a.Replies[i]; {
+		case other == best:
+		case other.Err != nil:
+			r.note("%s: %v", other.Address(), other.Err)
+		case other.Role() == Acts && other.IsCurrentRelease() && best.IsCurrentRelease(): // earlier releases do not report that they wait
+			r.note("the daemon on %s acts too", a.hostOf(other))
+		case other.Status.Rules.Revision != best.Status.Rules.Revision:
+			r.note("the daemon on %s has other rules (%s)", a.hostOf(other), cmp.Or(shortRevision(other.Status.Rules.Revision), "none"))
+		}
+	}
+	if best.Status.Rules.Error != "" && r.ownProblems() == 0 {
+		r.note("the last reload of the rules failed")
+	}
+}
+
+func (r *Row) noteHolds() {
+	names := make([]string, len(r.Holds))
+	for i := range r.Holds {
+		if names[i] = r.Holds[i].Queue; r.Holds[i].AllowRestore {
+			names[i] += " (restoring is allowed)"
+		}
+	}
+	if len(names) > 0 {
+		r.note("on hold: %s", wording.List(names, 3))
+	}
+}
+
+// ConsoleIsHidden reports whether Console lacks a part that may be secret, and so cannot be used as a link.
+func (r *Row) ConsoleIsHidden() bool { return strings.Contains(r.Console, redact.Hidden) }

@@ -1,0 +1,133 @@
+package estate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/wording"
+)
+
+// Table is the state of many queue managers. Its sums cover only those that answer.
+type Table struct {
+	Summary   string `json:"summary"`
+	Total     int    `json:"total"`
+	Answering int    `json:"answering"`
+	// NeedYou counts each problem once, although the consoles of a queue's other instances show it too.
+	NeedYou   int `json:"need_you"`
+	Lowered   int `json:"lowered"`
+	Observing int `json:"observing"`
+	OnHold    int `json:"on_hold"`
+	Revisions int `json:"revisions"`
+	// Members has the silent queue managers first, and the normal ones last.
+	Members []Row `json:"members"`
+}
+
+// NewTable builds the table from the answers to ReadFacts.
+func NewTable(answers []Answer[Facts]) *Table {
+	t := &Table{Total: len(answers), Members: make([]Row, len(answers))}
+	revisions, troubled, partial := map[string]int{}, map[string]bool{}, 0
+	for i := range answers {
+		r := newRow(&answers[i])
+		if t.Members[i] = r; !r.Answers {
+			continue
+		}
+		t.Answering++
+		t.NeedYou += r.ownProblems()
+		t.Lowered += orZero(r.Lowered)
+		t.Observing += oneIf(r.Role == Observes)
+		t.OnHold += oneIf(len(r.Holds) > 0)
+		partial += oneIf(r.NeedYou == nil || r.Lowered == nil)
+		revisions[r.Rules]++
+		troubled[r.QMgr] = r.ownProblems() > 0
+	}
+	for i := range t.Members {
+		r := &t.Members[i]
+		if r.Answers {
+			r.noteRemote(troubled)
+			r.noteRevision(revisions)
+		}
+		r.Note, r.Normal = strings.Join(r.notes, "; "), len(r.notes) == 0 && r.ownProblems() == 0
+	}
+	slices.SortStableFunc(t.Members, worstFirst)
+	t.Revisions = len(revisions)
+	t.Summary = t.summary(partial)
+	return t
+}
+
+// noteRemote notes the problems of other queue managers, unless their own rows show them. One problem must
+// not make all queue managers with an instance of its queue stand out.
+func (r *Row) noteRemote(troubled map[string]bool) {
+	if i := slices.IndexFunc(r.remote, func(c httpapi.Concern) bool { return !troubled[c.QMgr] }); i >= 0 {
+		r.note("%s%s", describe(&r.remote[i], r.QMgr), andMore(r.Elsewhere-1))
+	} else if r.Elsewhere > 0 && len(r.notes) > 0 {
+		r.note("%s elsewhere", wording.Count(r.Elsewhere, "problem"))
+	}
+}
+
+// noteRevision adds a note unless the row's revision of the rules is more common than every other.
+func (r *Row) noteRevision(revisions map[string]int) {
+	most := 0
+	for revision, n := range revisions {
+		if revision != r.Rules {
+			most = max(most, n)
+		}
+	}
+	if most >= revisions[r.Rules] {
+		r.note("the rules differ from those of %s", wording.Count(most, "other"))
+	}
+}
+
+func worstFirst(x, y Row) int {
+	return cmp.Or(
+		cmp.Compare(oneIf(x.Answers), oneIf(y.Answers)),
+		cmp.Compare(y.ownProblems(), x.ownProblems()),
+		cmp.Compare(orZero(y.Lowered), orZero(x.Lowered)),
+		cmp.Compare(oneIf(x.Normal), oneIf(y.Normal)),
+		cmp.Compare(x.QMgr, y.QMgr),
+	)
+}
+
+func (t *Table) summary(partial int) string {
+	text := fmt.Sprintf("%d of %s %s.", t.Answering, wording.Count(t.Total, "queue manager"), wording.Agree(t.Total, "answers", "answer"))
+	if t.Answering == 0 {
+		return text
+	}
+	text += fmt.Sprintf(" %d %s you, %d %s lowered, %d only %s", t.NeedYou, wording.Agree(t.NeedYou, "needs", "need"),
+		t.Lowered, wording.Agree(t.Lowered, "instance is", "instances are"), t.Observing, wording.Agree(t.Observing, "observes", "observe"))
+	text += ", rules in " + wording.Count(t.Revisions, "revision") + "."
+	if t.OnHold > 0 {
+		text += fmt.Sprintf(" %d %s a hold.", t.OnHold, wording.Agree(t.OnHold, "has", "have"))
+	}
+	if partial > 0 {
+		text += fmt.Sprintf(" The numbers of %d are incomplete.", partial)
+	}
+	return text
+}
+
+// Silent lists the queue managers whose state is unknown.
+func (t *Table) Silent() []string {
+	var names []string
+	for i := range t.Members {
+		if !t.Members[i].Answers {
+			names = append(names, t.Members[i].QMgr)
+		}
+	}
+	return names
+}
+
+func oneIf(condition bool) int {
+	if condition {
+		return 1
+	}
+	return 0
+}
+
+func orZero(n *int) int {
+	if n == nil {
+		return 0
+	}
+	return *n
+}
