@@ -119,9 +119,9 @@ func (d *testDaemon) Trouble(queue string) string {
 }
 
 func (d *testDaemon) Move(ctx context.Context, queue string) (accept.Moved, error) {
-	run, err := d.daemon.api.Redistribute(ctx, "situationd accept", httpapi.RedistributeRequest{Queue: queue})
+	run, err := d.daemon.server.api.Redistribute(ctx, "situationd accept", httpapi.RedistributeRequest{Queue: queue})
 	for err == nil && !run.Over {
-		run, err = d.daemon.api.Redistribution(ctx, run.ID, time.Second)
+		run, err = d.daemon.server.api.Redistribution(ctx, run.ID, time.Second)
 	}
 	if err != nil {
 		return accept.Moved{}, err
@@ -148,7 +148,7 @@ func (d *testDaemon) moveDirectly(ctx context.Context, order actions.Order) (acc
 		return accept.Moved{}, cmp.Or(err, fmt.Errorf("the daemon does not find %s", order.Queue))
 	}
 	order.Base, order.Type = cmp.Or(row.Base, order.Queue), row.Type
-	m := d.daemon.mover.Move(ctx, order, func() error { return nil }, func(actions.Moved) {})
+	m := d.daemon.acting.mover.Move(ctx, order, func() error { return nil }, func(actions.Moved) {})
 	if m.Outcome == actions.MoveFailed && m.Err != nil {
 		m.Reason = m.Err.Error()
 	}
@@ -171,7 +171,7 @@ func (d *testDaemon) Disconnected() error {
 }
 
 func (d *testDaemon) SampleTime() time.Duration {
-	_, _, _, took := d.daemon.samples.stats()
+	_, _, _, took := d.daemon.sampling.counter.stats()
 	return took
 }
 

@@ -14,13 +14,13 @@ import (
 
 // wireAlerts builds the source of alerts, and the notifier if the daemon file names Alertmanagers.
 func (d *Daemon) wireAlerts(state State) error {
-	d.alerts = &alerts{
+	d.checks.alerts = &alerts{
 		runner: d.runner, engine: d.engine, itemLink: d.itemLink,
-		judge: func() *judgement.Judgement { return d.console.Judgement() },
+		judge: func() *judgement.Judgement { return d.server.console.Judgement() },
 		kick:  func() {},
 	}
-	d.alerts.hung = &hungReaders{
-		link: d.link, source: d.source, runner: d.runner, changed: func() { d.alerts.kick() }, logger: d.logger.Named("alerts"),
+	d.checks.alerts.hung = &hungReaders{
+		link: d.link, source: d.source, runner: d.runner, changed: func() { d.checks.alerts.kick() }, logger: d.logger.Named("alerts"),
 		sampled: make(chan struct{}, 1),
 	}
 	if len(d.config.Alertmanagers) == 0 {
@@ -36,11 +36,11 @@ func (d *Daemon) wireAlerts(state State) error {
 		managers = append(managers, m)
 	}
 	var err error
-	d.notifier, err = notify.New(notify.Options{
+	d.checks.notifier, err = notify.New(notify.Options{
 		// On standby, the daemon on the active host sends the alerts.
-		Paused: d.link.Standby, Managers: managers, Source: d.alerts, Store: state, Logger: d.logger.Named("alerts"),
+		Paused: d.link.Standby, Managers: managers, Source: d.checks.alerts, Store: state, Logger: d.logger.Named("alerts"),
 	})
-	d.alerts.kick = d.notifier.Kick
+	d.checks.alerts.kick = d.checks.notifier.Kick
 	return err
 }
 
@@ -72,7 +72,7 @@ func (a *alerts) OpenAlerts(time.Time) (open []notify.Alert, known bool) {
 
 // itemLink returns the URL of an item's page in the console, or "" without a port.
 func (d *Daemon) itemLink(k situations.Key) string {
-	if d.port == nil {
+	if d.server.port == nil {
 		return ""
 	}
 	return console.Address(d.ConsoleURL(), k)

@@ -10,7 +10,7 @@ func TestApp_Alias_ReadersAreThoseOfItsBase(t *testing.T) {
 	d := w.start(Options{Observe: true})
 	w.eventually("a sample", func() bool { return d.Ready() == nil })
 
-	if queue, err := d.api.resolveBaseQueue("PAY"); err != nil || queue != "BASE" {
+	if queue, err := d.server.api.resolveBaseQueue("PAY"); err != nil || queue != "BASE" {
 		t.Errorf("readers are those of %q, %v", queue, err)
 	}
 }

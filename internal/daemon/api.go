@@ -1,8 +1,13 @@
 package daemon
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"path/filepath"
+	"time"
 
+	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
@@ -17,40 +22,61 @@ type API struct {
 	*messageFinder
 	*peerReporter
 	*dryRunner
-	*checkup
+	*doctorChecks
 }
 
 // API returns the operations that clients can call.
-func (d *Daemon) API() *API { return d.api }
+func (d *Daemon) API() *API { return d.server.api }
 
 // wireAPI builds the parts that serve requests. The runner, the engine and the source must exist already.
 func (d *Daemon) wireAPI(v6 bool) {
-	d.api = &API{
-		Daemon: d, checkup: d.checkup,
+	d.server.api = &API{
+		Daemon: d, doctorChecks: d.checks.doctor,
 		operator: &operator{
-			qmgr: d.qmgr, observe: d.observe, config: d.config, source: d.source, conns: d.conns, lastReaders: d.lastReaders,
-			runner: d.runner, engine: d.engine, rules: d.rules.Load, ready: d.Ready, leftovers: d.leftovers, shared: d.lease != nil,
+			qmgr: d.qmgr, observe: d.observe, config: d.config, source: d.source, conns: d.acting.conns, lastReaders: d.sampling.lastReaders,
+			runner: d.runner, engine: d.engine, rules: d.rules.Load, ready: d.Ready, leftovers: d.acting.leftovers, shared: d.lease != nil,
 			servicesElsewhere: d.servicesElsewhere,
 		},
 		dryRunner: &dryRunner{
 			config: d.config, observe: d.observe, speed: d.speed, rules: d.rules.Load, source: d.source, runner: d.runner, engine: d.engine,
-			peers: d.peers, web: &d.web, turn: make(chan struct{}, 1),
+			peers: d.peers, web: &d.server.web, turn: make(chan struct{}, 1),
 		},
 		manualMoves: &manualMoves{
-			qmgr: d.qmgr, observe: d.observe, v6: v6, link: d.link, mover: d.mover,
-			runner: d.runner, engine: d.engine, followers: d.followers, rules: d.rules.Load,
+			qmgr: d.qmgr, observe: d.observe, v6: v6, link: d.link, mover: d.acting.mover,
+			runner: d.runner, engine: d.engine, followers: d.server.followers, rules: d.rules.Load,
 		},
-		messageFinder: &messageFinder{qmgr: d.qmgr, trail: d.trail},
+		messageFinder: &messageFinder{qmgr: d.qmgr, trail: d.folder.trail},
 		peerReporter: &peerReporter{
-			qmgr: d.qmgr, link: d.link, looker: d.mover.Looker(), witness: d.witness,
-			notes: func() map[string]judgement.QueueNote { return d.console.QueueNotes() }, protector: d.protector,
+			qmgr: d.qmgr, link: d.link, looker: d.acting.mover.Looker(), witness: d.acting.witness,
+			notes: func() map[string]judgement.QueueNote { return d.server.console.QueueNotes() }, protector: d.checks.protector,
 			reporter: &peers.Reporter{
 				QMgr: d.qmgr, Role: d.peerRole, MaxSampleAge: d.intervals.peerValidity, Intents: d.engine.Publishing, Latest: d.source.Latest, Service: d.runner.Service,
 			},
 		},
 	}
-	d.exporter = &exporter{qmgr: d.qmgr, config: d.config, link: d.link, source: d.source, runner: d.runner}
-	d.metrics = httpapi.NewMetrics(d.metricFamilies)
-	d.consoleURL = consoleAddress(d.config, d.Addr(), d.web.port.UsesTLS())
-	d.console = console.New(consoleSource{daemon: d, v6: v6}, d.api, filepath.Join(d.dir, "console.json"), d.logger.Named("console"))
+	d.server.exporter = &exporter{qmgr: d.qmgr, config: d.config, link: d.link, source: d.source, runner: d.runner}
+	d.server.metrics = httpapi.NewMetrics(d.metricFamilies)
+	d.server.consoleURL = consoleAddress(d.config, d.Addr(), d.server.web.port.UsesTLS())
+	d.server.console = console.New(consoleSource{daemon: d, v6: v6}, d.server.api, filepath.Join(d.dir, "console.json"), d.logger.Named("console"))
 }
+
+// Actions returns a page of the journal.
+func (d *Daemon) Actions(_ context.Context, q httpapi.ActionsQuery) (out httpapi.ActionsPage, err error) {
+	var page journal.Page
+	if q.Last {
+		page, err = journal.FindLast(d.journalPath(), q.Before, q.Limit, q.Filter)
+	} else {
+		page, err = journal.Find(d.journalPath(), q.After, q.Limit, q.Filter)
+	}
+	if errors.Is(err, journal.ErrCursor) {
+		return out, fmt.Errorf("%w: %w", httpapi.ErrBadPlace, err)
+	}
+	out = httpapi.ActionsPage{Actions: page.Lines, Next: page.Next}
+	if q.Last {
+		out.Prev = &page.Prev
+	}
+	return out, err
+}
+
+// SampledAt returns the time of the last successful sample.
+func (d *Daemon) SampledAt() time.Time { return d.runner.Snapshot().SampledAt }

@@ -51,9 +51,9 @@ func (s consoleSource) factsWith(runner situations.Status, engine actions.Snapsh
 		At: now, Started: d.started, QMgr: d.qmgr, Version: d.version.Version, Observe: d.observe, Standby: d.link.Standby(), V6: s.v6,
 		Runner: runner, Next: d.runner.Next(), Rules: d.rules.Load(), Reload: d.reloads.lastError(),
 		Actions: engine, Blocked: d.engine.Blocked(now), Holds: d.engine.Holds(), Tripped: d.engine.Tripped(),
-		Lowered: d.engine.Lowered(), Journal: d.journal.Ready(), Lines: d.journal.Lines(), Alertmanagers: len(d.config.Alertmanagers),
+		Lowered: d.engine.Lowered(), Journal: d.folder.journal.Ready(), Lines: d.folder.journal.Lines(), Alertmanagers: len(d.config.Alertmanagers),
 	}
-	f.Warnings, f.Checks, f.LastReader = d.warnings.current(), d.checkup.current(), d.lastReaders.of
+	f.Warnings, f.Checks, f.LastReader = d.checks.warnings.current(), d.checks.doctor.current(), d.sampling.lastReaders.of
 	if !d.features.Messages {
 		f.CannotMove = string(d.config.QueueManager.Connect)
 	}
@@ -61,8 +61,8 @@ func (s consoleSource) factsWith(runner situations.Status, engine actions.Snapsh
 		f.Sample = latest.Observation
 		addOtherInstances(&f, d.peers)
 	}
-	f.ReadersAskedAt, _ = d.alerts.hung.current()
-	if since, err := d.disk.current(); err != nil {
+	f.ReadersAskedAt, _ = d.checks.alerts.hung.current()
+	if since, err := d.checks.disk.current(); err != nil {
 		f.Storage = judgement.Fault{Text: err.Error(), Since: since}
 	}
 	return f
@@ -81,8 +81,8 @@ func (s consoleSource) Explain(situation, item string) []situations.Explained {
 // Pulse returns the counters from which the console detects changes. It must be cheap, because the console
 // calls it twice a second.
 func (s consoleSource) Pulse() console.Pulse {
-	_, failed, sampled, _ := s.daemon.samples.stats()
-	return console.Pulse{Sampled: sampled, Failed: failed, Lines: s.daemon.journal.Lines(), Busy: s.daemon.engine.Stats().Running}
+	_, failed, sampled, _ := s.daemon.sampling.counter.stats()
+	return console.Pulse{Sampled: sampled, Failed: failed, Lines: s.daemon.folder.journal.Lines(), Busy: s.daemon.engine.Stats().Running}
 }
 
 // Sample returns the last successful sample, or nil.

@@ -94,7 +94,7 @@ func sampledAt(ctx context.Context, d *Daemon, every time.Duration) (seen []time
 	defer tick.Stop()
 	var last time.Time
 	for ctx.Err() == nil {
-		if _, _, at, _ := d.samples.stats(); at != last {
+		if _, _, at, _ := d.sampling.counter.stats(); at != last {
 			last, seen = at, append(seen, at)
 		}
 		select {

@@ -43,7 +43,7 @@ func (s consoleSource) withOwnReply(answers []estate.Answer[estate.Facts]) []est
 	d := s.daemon
 	status := d.StatusOf(httpapi.StatusFilter{Queue: " "}) // no queue has this name
 	own := estate.Reply[estate.Facts]{
-		Daemon: estate.Daemon{Status: &status}, Value: estate.Facts{Attention: status.Attention, Lowered: d.api.Lowered().Lowered},
+		Daemon: estate.Daemon{Status: &status}, Value: estate.Facts{Attention: status.Attention, Lowered: d.server.api.Lowered().Lowered},
 	}
 	if i := slices.IndexFunc(answers, func(a estate.Answer[estate.Facts]) bool { return a.QMgr == d.qmgr }); i >= 0 {
 		answers[i].Replies = append(answers[i].Replies, own)

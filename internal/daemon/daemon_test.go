@@ -113,9 +113,9 @@ func (w *world) start(o Options) *daemon {
 		}
 	})
 	w.eventually("the first load is recorded, as it is before the API answers", func() bool {
-		a.rulesJournal.mu.Lock()
-		defer a.rulesJournal.mu.Unlock()
-		return a.rulesJournal.last.Revision == a.rules.Load().Revision
+		a.folder.rulesJournal.mu.Lock()
+		defer a.folder.rulesJournal.mu.Unlock()
+		return a.folder.rulesJournal.last.Revision == a.rules.Load().Revision
 	})
 	return d
 }

@@ -64,7 +64,7 @@ func TestExplain_SituationElsewhere_NamesTheReason(t *testing.T) {
 	w := newWorld(t, hostedFile, "version: 1\nsituations: [{name: S, distribution: [QM3], watch: {queue: Q}, formula: IPPROCS == 0, severity: minor}]\n")
 	d := w.start(Options{Observe: true})
 	w.eventually("a sample", func() bool { return d.Ready() == nil })
-	if _, err := d.api.Explain("S", ""); err == nil || !strings.Contains(err.Error(), "S is not distributed to QM2") {
+	if _, err := d.server.api.Explain("S", ""); err == nil || !strings.Contains(err.Error(), "S is not distributed to QM2") {
 		t.Error(err)
 	}
 }

@@ -3,10 +3,16 @@
 // files and opens everything. Run works until its context ends or the hosted queue manager stops.
 // Reload replaces the rules, and Close closes the parts in reverse order.
 //
-// wire.go builds the parts that sample, decide and act. api.go builds those that serve requests: operator
-// (hold, release, revert, explain, readers), manualMoves (redistribute), peerReporter (other daemons) and
-// exporter (the queue manager's metrics). offline*.go serves the commands that work while the daemon is
-// down.
+// daemon.go has that life cycle, and wire.go connects the parts. The other files begin with the name of their part:
+//
+//	folder, journal     the files that the daemon stores
+//	rules               loading, reloading and dry runs
+//	sampling            what is added to a sample, and when one is taken
+//	coordination, peer  the lease among the daemons of one queue manager, and the daemons of the others
+//	checks, warnings    problems for the status; alerts sends those that need a person
+//	server, api         the socket and the port; console, metrics and status answer their queries
+//	operator, move      the requests of people; offline serves them while the daemon is down
+//	accept              the daemon that `situationd accept` runs
 //
 // Rule files with errors never replace valid rules. The old rules stay active, and the status, the metrics
 // and the log show the error.

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/mqengine"
@@ -47,7 +48,7 @@ func (d *Daemon) openQueueManager(ctx context.Context, data string) error {
 		return err
 	}
 	var endpoint *rest.Endpoint
-	if h.REST != "" && !d.web.restOff { // listen first, so that a port in use fails before the queue manager starts
+	if h.REST != "" && !d.server.web.restOff { // listen first, so that a port in use fails before the queue manager starts
 		if endpoint, err = rest.Listen(ctx, h.REST, h.WebConfig); err != nil {
 			return fmt.Errorf("queue_manager.hosted.rest: %w", err)
 		}
@@ -101,4 +102,33 @@ func (d *Daemon) warnIfMQSCChanged(files []string, existed bool) error {
 			"command", strings.Join(commands, " && "))
 	}
 	return os.WriteFile(path, []byte(checksum), 0o640)
+}
+
+// stopTimeout limits the shutdown of a hosted queue manager.
+const stopTimeout = 20 * time.Second
+
+// HostedAddr returns the address of the hosted queue manager's listener, or "".
+func (d *Daemon) HostedAddr() string {
+	if d.hosted == nil {
+		return ""
+	}
+	return d.hosted.Addr()
+}
+
+// errHostedEnded describes a stop by endmqm, which is not a failure.
+var errHostedEnded = errors.New("the hosted queue manager was ended")
+
+// watchHosted stops the daemon when its hosted queue manager stops.
+func (d *Daemon) watchHosted(ctx context.Context, stop context.CancelCauseFunc) error {
+	select {
+	case <-ctx.Done():
+		return nil
+	case <-d.hosted.Done():
+	}
+	if err := d.hosted.Err(); err != nil {
+		return err
+	}
+	d.logger.Info(errHostedEnded.Error(), "qmgr", d.qmgr)
+	stop(nil)
+	return nil
 }

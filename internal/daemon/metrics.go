@@ -26,14 +26,15 @@ const scrapeTimeout = 2 * time.Second
 func (d *Daemon) metricFamilies() []httpapi.Family {
 	ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
 	defer cancel()
-	metrics := d.exporter.qmgrMetrics(ctx)
+	metrics := d.server.exporter.qmgrMetrics(ctx)
 	families := metrics.Families()
 	ok, at := d.reloads.last()
-	succeeded, failed, last, took := d.samples.stats()
+	succeeded, failed, last, took := d.sampling.counter.stats()
 	return append(families, httpapi.OwnFamilies(d.statusForMetrics(time.Now()), httpapi.Counts{
 		Version: d.version.Version, Commit: d.version.Commit, GoVersion: d.version.Go,
 		SamplesOK: succeeded, SamplesFailed: failed, LastSample: last, SampleSeconds: took.Seconds(),
-		ReloadOK: ok && len(d.peers.FileErrors())+len(d.web.errors()) == 0, ReloadAt: at, More: append(slices.Concat(d.actionFamilies(), d.alerts.families()), peerFamily(d.peers)),
+		ReloadOK: ok && len(d.peers.FileErrors())+len(d.server.web.errors()) == 0, ReloadAt: at,
+		More: append(slices.Concat(d.actionFamilies(), d.checks.alerts.families()), peerFamily(d.peers)),
 	})...)
 }
 

@@ -62,17 +62,17 @@ situations:
 	}
 	d := w.start(Options{})
 	w.eventually("ready", func() bool { return d.Ready() == nil })
-	if !d.exporter.qmgrMetrics(ctx).Connected {
+	if !d.server.exporter.qmgrMetrics(ctx).Connected {
 		t.Error("it runs and is shown as down")
 	}
 	if err := qm.Stop(ctx); err != nil {
 		t.Fatal(err)
 	}
 	w.eventually("it is shown as down", func() bool {
-		m := d.exporter.qmgrMetrics(ctx)
+		m := d.server.exporter.qmgrMetrics(ctx)
 		return !m.Connected && len(m.Queues) == 0
 	})
-	if _, failed, _, _ := d.samples.stats(); failed != 0 {
+	if _, failed, _, _ := d.sampling.counter.stats(); failed != 0 {
 		t.Errorf("%d samples were taken of it after its end: the test shows nothing", failed)
 	}
 }

@@ -63,7 +63,7 @@ func TestObserving_EachRuleJournalsWhatItAloneWouldDo(t *testing.T) {
 		if len(d.Lowered().Lowered)+len(status.Warnings)+len(status.Intents) > 0 || status.Rules.Observing != 2 || status.Protection[0].State != "off" {
 			s.t.Errorf("lowered %v, status %+v", d.Lowered(), status)
 		}
-		if alerts, _ := d.alerts.OpenAlerts(time.Now()); len(alerts) > 0 {
+		if alerts, _ := d.checks.alerts.OpenAlerts(time.Now()); len(alerts) > 0 {
 			s.t.Errorf("alerts: %v", alerts)
 		}
 		d.stop()

@@ -41,12 +41,12 @@ const (
 func (d *Daemon) saveSettings() error {
 	q := d.config.QueueManager
 	return errors.Join(
-		d.state.Note(settingJournal, d.journalPath()),
-		d.state.Note(settingJournalKey, d.config.Journal.Path),
-		d.state.Note(settingConnect, string(q.Connect)),
-		d.state.Note(settingWorkload, q.Hosted.Workload),
-		d.state.Note(settingObserve, strconv.FormatBool(d.observe)),
-		d.state.Note(settingConfig, absolutePath(d.config.Path)),
+		d.folder.state.Note(settingJournal, d.journalPath()),
+		d.folder.state.Note(settingJournalKey, d.config.Journal.Path),
+		d.folder.state.Note(settingConnect, string(q.Connect)),
+		d.folder.state.Note(settingWorkload, q.Hosted.Workload),
+		d.folder.state.Note(settingObserve, strconv.FormatBool(d.observe)),
+		d.folder.state.Note(settingConfig, absolutePath(d.config.Path)),
 	)
 }
 

@@ -17,17 +17,17 @@ func TestApp_Peer(t *testing.T) {
 	w.write("qm2.mqsc", "DEFINE QLOCAL(Q) MAXDEPTH(70) MAXMSGL(90)\nDEFINE QLOCAL(R) MAXDEPTH(20)\nDEFINE QALIAS(A) TARGET(R) CLUSTER(C1)\n")
 	d := w.start(Options{Observe: true})
 	w.eventually("a sample", func() bool { return d.Ready() == nil })
-	got := d.api.Peer(t.Context(), []string{"A", "NONE", "Q"}, true)
+	got := d.server.api.Peer(t.Context(), []string{"A", "NONE", "Q"}, true)
 	if got.QMgr != "QM2" || got.QMID == "" || len(got.Queues) != 2 {
 		t.Fatalf("%+v", got)
 	}
 	if a, q := got.Queues[0], got.Queues[1]; a.Queue != "A" || a.MaxDepth != 20 || q.Queue != "Q" || q.MaxDepth != 70 || q.MaxMsgL != 90 || q.Put != "ENABLED" {
 		t.Errorf("%+v", got.Queues)
 	}
-	if got := d.api.Peer(t.Context(), []string{httpapi.AllQueues}, false); len(got.Queues) != 1 {
+	if got := d.server.api.Peer(t.Context(), []string{httpapi.AllQueues}, false); len(got.Queues) != 1 {
 		t.Errorf("not the queue that is in a cluster: %+v", got.Queues)
 	}
-	if got := d.api.Peer(t.Context(), nil, false); len(got.Queues)+len(got.Intents) != 0 {
+	if got := d.server.api.Peer(t.Context(), nil, false); len(got.Queues)+len(got.Intents) != 0 {
 		t.Errorf("nothing was asked for: %+v", got)
 	}
 }
@@ -44,7 +44,7 @@ func TestApp_PeerView(t *testing.T) {
 		"Q":    {QMgr: "QM2", Known: true, Put: "DISABLED", ClwlRank: 3},
 		"NONE": {QMgr: "QM2"},
 	} {
-		if got, err := d.api.PeerView(t.Context(), queue, "QM2"); err != nil || got != want {
+		if got, err := d.server.api.PeerView(t.Context(), queue, "QM2"); err != nil || got != want {
 			t.Errorf("%s: %+v, %v", queue, got, err)
 		}
 	}
@@ -67,12 +67,12 @@ func TestApp_PeerLook(t *testing.T) {
 		}
 	}
 	sample.Rows = append(sample.Rows, situations.Row{Queue: "ZAPPED", Env: situations.Attributes{MAXDEPTH: 5}})
-	reporter := *d.api.peerReporter.reporter
+	reporter := *d.server.api.peerReporter.reporter
 	reporter.Latest = func() *backend.Latest { return &latest }
 	reporter.Service = func(queue string) situations.ServiceReport {
 		return situations.ServiceReport{Service: situations.ServiceServed, State: situations.StateBusy, Polls: queue == "A", AgeMisleads: queue == "R"}
 	}
-	p := &peerReporter{link: d.link, looker: d.mover.Looker(), reporter: &reporter}
+	p := &peerReporter{link: d.link, looker: d.acting.mover.Looker(), reporter: &reporter}
 	if q := p.PeerLook(t.Context(), "Q").Queues[0]; q.Look == nil || q.Look.MsgAge != nil || q.CurDepth+q.IPProcs != 0 || q.MaxDepth != 70 || q.State != "unserved" || q.Service != "unserved" {
 		t.Errorf("without MONQ, after the reader has left: %+v", q)
 	}

@@ -18,7 +18,7 @@ func (d *Daemon) Status() httpapi.Status { return d.StatusOf(httpapi.StatusFilte
 // StatusOf returns the parts of the status that a filter selects.
 func (d *Daemon) StatusOf(f httpapi.StatusFilter) httpapi.Status {
 	now := time.Now()
-	d.warnings.files.check(now)
+	d.checks.warnings.files.check(now)
 	allQueues := f.Queue == "" && f.Situation == "" // a filter by state applies only to items, not to queues
 	runner := d.runner.SnapshotOf(func(k situations.Key, phase situations.Phase) bool {
 		return f.Picks(k.Situation, k.Queue, phase.String())
@@ -31,11 +31,11 @@ func (d *Daemon) StatusOf(f httpapi.StatusFilter) httpapi.Status {
 	}
 	include := func(queue string) bool { return allQueues || queues[queue] }
 	out := d.baseStatus(&runner, include)
-	out.Attention = d.console.Attention()
+	out.Attention = d.server.console.Attention()
 	if latest := d.source.Latest(); latest != nil {
 		out.Queues = d.queueStatus(latest, now, func(row *situations.Row) bool { return include(row.Queue) })
 	}
-	d.lastReaders.addTo(&out)
+	d.sampling.lastReaders.addTo(&out)
 	return out
 }
 
@@ -69,9 +69,9 @@ func (d *Daemon) baseStatus(runner *situations.Status, include func(queue string
 			out.Accepted = report.Summary()
 		}
 	}
-	out.Warnings, out.Checks, out.DeadLetters = d.warnings.current(), d.checkup.current(), d.deadLetters.current()
+	out.Warnings, out.Checks, out.DeadLetters = d.checks.warnings.current(), d.checks.doctor.current(), d.checks.deadLetters.current()
 	out.SilentPeers = silentPeers(d.peers)
-	out.Protection = d.protector.current(include, d.settledItems(engine.Items))
+	out.Protection = d.checks.protector.current(include, d.settledItems(engine.Items))
 	out.Items = make([]httpapi.Item, len(runner.Items))
 	for i := range runner.Items {
 		out.Items[i] = itemStatus(&runner.Items[i], engine.Items)

@@ -2,10 +2,8 @@ package daemon
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/situationd/situationd/actions"
@@ -15,7 +13,6 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon/probe"
 	"github.com/situationd/situationd/internal/datadir"
-	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/tools/doctor"
 	"github.com/situationd/situationd/redistribute"
@@ -28,11 +25,11 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 	if err != nil {
 		return err
 	}
-	d.grace = &graceSampler{
+	d.sampling.grace = &graceSampler{
 		qmgr: d.qmgr, length: time.Duration(float64(d.config.StartupGrace) / d.speed), explicit: d.config.GraceSet, rules: d.rules.Load,
 		sampleSoon: func() { d.runner.SampleSoon() }, newConnection: make(chan struct{}, 1),
 	}
-	d.programRunner = &ownPrograms{Programs: d.programs(data, binDir, owner), owner: owner}
+	d.acting.programs = &ownPrograms{Programs: d.programs(data, binDir, owner), owner: owner}
 	dialer := d.dialer(owner)
 	d.link = backend.NewLink(backend.LinkOptions{
 		Dial: dialer.Dial, DialTimeout: dialer.Timeout(), Retry: d.intervals.reconnect, Logger: d.logger.Named("connection"), Up: d.onConnect,
@@ -41,38 +38,40 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 	if err := d.wirePeers(); err != nil {
 		return err
 	}
-	d.meter = probe.New(probe.Options{QMgr: d.qmgr, Folder: d.dir, Programs: program.New(d.execOptions(data, binDir, owner)), Logger: d.logger.Named("probes")})
+	d.sampling.meter = probe.New(probe.Options{
+		QMgr: d.qmgr, Folder: d.dir, Programs: program.New(d.execOptions(data, binDir, owner)), Logger: d.logger.Named("probes"),
+	})
 	v6 := d.config.QueueManager.Hosted.Workload == "v6"
 	ttl := time.Duration(float64(d.config.Limits.LedgerTTL) / d.speed)
 	state, journal := d.storage()
-	d.disk = newDiskWatch(d, journal)
+	d.checks.disk = newDiskWatch(d, journal)
 	if d.config.Journal.Log {
 		journal = logJournal(journal, d.logger.Named("journal"))
 	}
-	d.rulesJournal = newRulesJournal(d.qmgr, filepath.Join(d.dir, loadedRulesFile), journal, d.logger)
-	d.mover = backend.NewMover(d.link, redistribute.NewLedger(ttl, state))
-	d.mover.SetTrail(d.trail)
-	d.mover.KeepBackoutsIn(filepath.Join(d.dir, "backouts"), d.logger)
+	d.folder.rulesJournal = newRulesJournal(d.qmgr, filepath.Join(d.dir, loadedRulesFile), journal, d.logger)
+	d.acting.mover = backend.NewMover(d.link, redistribute.NewLedger(ttl, state))
+	d.acting.mover.SetTrail(d.folder.trail)
+	d.acting.mover.KeepBackoutsIn(filepath.Join(d.dir, "backouts"), d.logger)
 	keeper := d.wireLease(owner)
 	d.source = d.newSource(owner)
-	d.lastReaders = newLastReaders(d.dir, d.logger)
-	d.samples = &sampleCounter{Source: d.source, changes: d.source.Changes, onSample: d.lastReaders.Observe}
+	d.sampling.lastReaders = newLastReaders(d.dir, d.logger)
+	d.sampling.counter = &sampleCounter{Source: d.source, changes: d.source.Changes, onSample: d.sampling.lastReaders.Observe}
 	if err := d.wireEngine(owner, v6, keeper, state, journal); err != nil {
 		return err
 	}
-	d.sampleLog, d.reports = newSampleLog(d), newReportService(d)
+	d.folder.sampleLog, d.server.reports = newSampleLog(d), newReportService(d)
 	d.runner, err = situations.New(situations.Options{
-		QMgr: d.qmgr, Source: d.samples, Store: state, Sink: sink{d}, Rules: rules,
-		Logger: d.logger.Named("situations"), SampleTimeout: d.features.SampleTimeout, Record: d.sampleLog.Add,
+		QMgr: d.qmgr, Source: d.sampling.counter, Store: state, Sink: sink{d}, Rules: rules,
+		Logger: d.logger.Named("situations"), SampleTimeout: d.features.SampleTimeout, Record: d.folder.sampleLog.Add,
 	})
 	if err != nil {
 		return err
 	}
-	d.runner.Assume(itemsThatLowered(d.recovered))
+	d.runner.Assume(itemsThatLowered(d.folder.recovered))
 	d.applyRules(rules)
 	d.reloads.recordResult(nil)
 	d.wireChecks()
-	d.deadLetters = &deadLetters{link: d.link, logger: d.logger}
+	d.checks.deadLetters = &deadLetters{link: d.link, logger: d.logger}
 	if err := d.wireAlerts(state); err != nil {
 		return err
 	}
@@ -85,10 +84,10 @@ func (d *Daemon) wireEngine(owner string, v6 bool, keeper actions.Keeper, state 
 	var peerSource actions.Peers
 	if d.peers != nil {
 		peerSource = d.peers
-		d.mover.SetRooms(d.peers.Rooms)
-		d.mover.SetLooks(d.peers.Looks)
+		d.acting.mover.SetRooms(d.peers.Rooms)
+		d.acting.mover.SetLooks(d.peers.Looks)
 	}
-	d.witness = &witness{qmgr: d.qmgr, link: d.link, peers: d.peers, logger: d.logger}
+	d.acting.witness = &witness{qmgr: d.qmgr, link: d.link, peers: d.peers, logger: d.logger}
 	hooks, err := newWebhookClient(d.config)
 	if err != nil {
 		return err
@@ -97,8 +96,8 @@ func (d *Daemon) wireEngine(owner string, v6 bool, keeper actions.Keeper, state 
 		QMgr:     d.qmgr,
 		Peers:    peerSource,
 		Manager:  backend.NewManager(d.link),
-		Mover:    d.mover,
-		Programs: d.programRunner,
+		Mover:    d.acting.mover,
+		Programs: d.acting.programs,
 		Commands: backend.NewCommander(d.link, d.config.MQSCAllow),
 		Hooks:    hooks,
 
@@ -106,11 +105,11 @@ func (d *Daemon) wireEngine(owner string, v6 bool, keeper actions.Keeper, state 
 		Journal:        journal,
 		Store:          state,
 		Items:          itemLookup{d},
-		Witness:        d.witness,
+		Witness:        d.acting.witness,
 		Logger:         d.logger.Named("actions"),
 		Observe:        d.observe,
 		Budget:         d.config.Limits.Budget,
-		Grace:          d.grace.length,
+		Grace:          d.sampling.grace.length,
 		GraceIsDefault: !d.config.GraceSet,
 		Breaker:        d.config.Limits.Breaker,
 		V6:             v6,
@@ -129,7 +128,7 @@ func (d *Daemon) wireEngine(owner string, v6 bool, keeper actions.Keeper, state 
 
 // dialer opens connections that carry the daemon's token.
 func (d *Daemon) dialer(owner string) *connect.Dialer {
-	opt := connect.Options{Data: d.data, Owner: owner, OwnsProcess: d.programRunner.ownsProcess}
+	opt := connect.Options{Data: d.data, Owner: owner, OwnsProcess: d.acting.programs.ownsProcess}
 	opt.ActiveAt = func(ctx context.Context) string { return d.peers.ActiveAt(ctx) } // the peers are wired later
 	switch {
 	case d.outside != nil:
@@ -149,7 +148,7 @@ func ownApplName(features config.Features, owner string) string {
 	return connect.OwnTag(owner)
 }
 
-// wireChecks builds the parts that report problems: warnings, protection and checkup.
+// wireChecks builds the parts that report problems: warnings, protection and the checks of doctor.
 func (d *Daemon) wireChecks() {
 	sources := warningSources{config: d.config, rules: d.rules.Load, runner: d.runner, source: d.source, peers: d.peers}
 	if d.outside == nil && d.features.CheapDisplays {
@@ -158,15 +157,15 @@ func (d *Daemon) wireChecks() {
 	if d.outside == nil && d.features.ChangeLog {
 		sources.changeLog = d.link
 	}
-	sources.engine, sources.leftovers = d.engine, d.leftovers
-	sources.files = &fileWarnings{web: &d.web, peers: d.peers}
-	d.warnings = newWarnings(sources, d.logger.Named("warnings"))
-	d.protector = &protector{
-		maintained: d.runner.Maintained, inactive: coordination{d}.inactiveReason, storage: func() (time.Time, error) { return d.disk.current() },
+	sources.engine, sources.leftovers = d.engine, d.acting.leftovers
+	sources.files = &fileWarnings{web: &d.server.web, peers: d.peers}
+	d.checks.warnings = newWarnings(sources, d.logger.Named("warnings"))
+	d.checks.protector = &protector{
+		maintained: d.runner.Maintained, inactive: coordination{d}.inactiveReason, storage: func() (time.Time, error) { return d.checks.disk.current() },
 		config: d.config, data: d.data, observe: d.observe, rules: d.rules.Load, link: d.link, source: d.source, engine: d.engine,
 		logger: d.logger.Named("protection"), sampled: make(chan struct{}, 1), service: d.runner.ServiceStatus,
 	}
-	d.checkup = &checkup{
+	d.checks.doctor = &doctorChecks{
 		link: d.link, config: d.config,
 		watches: d.outside == nil && d.config.QueueManager.Connect != config.Hosted, // a hosted queue manager is never unreachable
 		examine: func(ctx context.Context) *doctor.Report {
@@ -195,7 +194,10 @@ func (d *Daemon) wirePeers() (err error) {
 
 // newSource builds the source of samples. It needs the peers, the meter, the mover and the lease.
 func (d *Daemon) newSource(owner string) *backend.Source {
-	opt := backend.SourceOptions{QMgr: d.qmgr, Owner: owner, MeasureHost: d.meter.Measure, OpenedSince: d.mover.OpenedSince, LastMoveTimes: d.mover.LastMoveTimes}
+	opt := backend.SourceOptions{
+		QMgr: d.qmgr, Owner: owner, MeasureHost: d.sampling.meter.Measure,
+		OpenedSince: d.acting.mover.OpenedSince, LastMoveTimes: d.acting.mover.LastMoveTimes,
+	}
 	if d.peers != nil {
 		opt.AddPeerReport = d.peers.Describe
 	}
@@ -207,11 +209,11 @@ func (d *Daemon) newSource(owner string) *backend.Source {
 
 // storage returns the state and the journal as the parts use them.
 func (d *Daemon) storage() (State, Recorder) {
-	d.recorder = &recorder{Journal: d.journal, warnOnly: d.config.Journal.OnFailure == "warn", logger: d.logger.Named("journal")}
+	d.folder.recorder = &recorder{Journal: d.folder.journal, warnOnly: d.config.Journal.OnFailure == "warn", logger: d.logger.Named("journal")}
 	if d.outside != nil && d.outside.Disk != nil {
-		return d.outside.Disk(d.state, d.recorder)
+		return d.outside.Disk(d.folder.state, d.folder.recorder)
 	}
-	return d.state, d.recorder
+	return d.folder.state, d.folder.recorder
 }
 
 func (d *Daemon) programs(data, binDir, owner string) actions.Programs {
@@ -232,33 +234,12 @@ func (d *Daemon) execOptions(data, binDir, owner string) program.Options {
 	}
 }
 
-// applyRules passes new rules to all parts except the runner.
-func (d *Daemon) applyRules(rules *situations.RuleSet) {
-	d.rules.Store(rules)
-	needs := rules.Needs(d.qmgr)
-	d.meter.Want(needs, rules.ProbesOf(d.qmgr))
-	if d.peers != nil || d.config.HTTP != nil { // reports to peers include capacity and service
-		needs.Attributes = append(slices.Clone(needs.Attributes), "GET", "MAXDEPTH", "MAXMSGL")
-	}
-	if d.sampleLog != nil { // the report reads them from the recorded samples
-		needs.Attributes = append(slices.Clone(needs.Attributes), "GET", "DEFBIND", "SHARE")
-	}
-	// Samples also cover items that no rule watches any more, until their values are restored.
-	d.source.SetWants(backend.Wants{
-		Watch: rules.Acting().Selector(d.qmgr), Observe: rules.Observing().Selector(d.qmgr),
-		Groups: func(g situations.Group) bool {
-			return rules.Watches(d.qmgr, g) || slices.ContainsFunc(coordination{d}.engines(), func(e *actions.Engine) bool { return e.Concerns(g) })
-		},
-		Needs: func() situations.Needs { return addTrackedItems(needs, coordination{d}.engines()...) },
-	})
-}
-
 // onConnect runs after each new connection to the queue manager.
 func (d *Daemon) onConnect() {
 	if d.lease != nil {
 		d.lease.Reconnected(d.link.Platform())
 	}
-	d.grace.notifyConnected()
+	d.sampling.grace.notifyConnected()
 }
 
 // itemsThatLowered returns the items whose situations caused the lowerings.
@@ -278,80 +259,4 @@ func (d *Daemon) reapplyFunc() func(claim, item string) {
 		return nil
 	}
 	return func(claim, item string) { d.runner.Reapply(claim, item) }
-}
-
-// addTrackedItems adds the items that are lowered, or that have an action in progress, to the needs of the rules.
-// It also adds the names in the holds of the first engine.
-func addTrackedItems(n situations.Needs, engines ...*actions.Engine) situations.Needs {
-	n.Queues = slices.Clone(n.Queues)
-	n.Aliases = slices.Concat(n.Aliases, actions.HeldNames(engines[0].Holds()))
-	var tracked []string
-	for _, e := range engines {
-		tracked = append(tracked, e.Kept()...)
-	}
-	slices.Sort(tracked)
-	n.Observed.Queues = slices.DeleteFunc(slices.Clone(n.Observed.Queues), func(name string) bool {
-		_, isTracked := slices.BinarySearch(tracked, name)
-		return isTracked
-	})
-	for _, name := range tracked {
-		switch item := situations.ParseItem(name); item.Group {
-		case situations.GroupQueue:
-			n.Queues = append(n.Queues, item.Name)
-		case situations.GroupChannel:
-			n.Channels = true
-		case situations.GroupQMgr:
-			n.QMgr = true
-		case situations.GroupListener:
-			n.Listeners = true
-		case situations.GroupProcess, situations.GroupProbe, situations.GroupHost: // only the active rules select these items
-		}
-	}
-	return n
-}
-
-// itemLookup implements actions.Items. It reaches the runner through the daemon, because the runner is
-// built after the engine.
-type itemLookup struct{ daemon *Daemon }
-
-// Flapping reports whether an item changed too often recently.
-func (i itemLookup) Flapping(key situations.Key) bool { return i.daemon.runner.Flapping(key) }
-
-// Spared returns the reason why an availability rule leaves its instance in the balancing, or "".
-func (i itemLookup) Spared(key situations.Key) string { return i.daemon.runner.Spared(key) }
-
-// Maintained reports whether a maintenance window of the item's situation is open.
-func (i itemLookup) Maintained(key situations.Key) bool { return i.daemon.runner.Maintained(key) }
-
-// Count returns the number of items of a situation.
-func (i itemLookup) Count(situation string) int { return i.daemon.runner.Count(situation) }
-
-// NeverRedistribute reports whether a rule forbids moving messages off the queue.
-func (i itemLookup) NeverRedistribute(qmgr string, row *situations.Row) bool {
-	return i.daemon.rules.Load().NeverRedistribute(qmgr, row)
-}
-
-// activateRules activates new rules, and waits until the runner uses them.
-func (d *Daemon) activateRules(ctx context.Context, rules *situations.RuleSet, by string) (string, error) {
-	select {
-	case <-d.runnerDone:
-		return "", errNoReload
-	default:
-	}
-	rules = speedUpRules(rules, d.speed)
-	changes := d.rulesJournal.record(rules, by) // ahead of the actions that the rules cause
-	d.applyRules(rules)
-	d.runner.Reload(rules)
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for d.runner.Revision() != rules.Revision {
-		select {
-		case <-ctx.Done():
-			return "", fmt.Errorf("%w: the new rules are loaded but not active yet: %w", httpapi.ErrUnavailable, ctx.Err())
-		case <-d.runnerDone:
-			return "", errNoReload
-		case <-tick.C:
-		}
-	}
-	return changes + "\n", nil
 }

@@ -41,10 +41,10 @@ func (c coordination) needsLease() bool { return c.daemon.lease != nil && !c.dae
 
 // engines lists the daemon's main engine and, in observe mode, the engine that tracks leftover lowerings.
 func (c coordination) engines() []*actions.Engine {
-	if c.daemon.leftovers == nil {
+	if c.daemon.acting.leftovers == nil {
 		return []*actions.Engine{c.daemon.engine}
 	}
-	return []*actions.Engine{c.daemon.engine, c.daemon.leftovers.engine}
+	return []*actions.Engine{c.daemon.engine, c.daemon.acting.leftovers.engine}
 }
 
 // run runs the engines and the lease until ctx ends. It releases the lease after the last change.
@@ -70,7 +70,7 @@ func (c coordination) applyRecords(obs *situations.Observation, r *backend.Recor
 	role := d.lease.Observe(obs.At, r.Start, r.Entry())
 	if d.observe {
 		role = actions.Role{} // an observer decides as if it were the only daemon
-		d.leftovers.reconcile(obs, &r.Records)
+		d.acting.leftovers.reconcile(obs, &r.Records)
 	}
 	d.runner.Assume(d.engine.Reconcile(obs, &r.Records, role))
 	if d.engine.HasNewHold(obs.At) { // from another host
@@ -93,12 +93,4 @@ func (c coordination) confirmLease(ctx context.Context) string {
 		return ""
 	}
 	return c.daemon.lease.Confirm(ctx)
-}
-
-// Cause finds the active rule that accounts for a recorded value. The daemon of situationd accept has only
-// test rules, so it must not treat other rules as removed.
-func (i itemLookup) Cause(rule, item, attr, value string) situations.Cause {
-	cause := i.daemon.runner.Cause(rule, item, attr, value)
-	cause.Gone = cause.Gone && (cause.Rule != "" || !i.daemon.trial)
-	return cause
 }

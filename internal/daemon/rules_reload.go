@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -91,7 +92,7 @@ func (d *Daemon) reloadRules(ctx context.Context, by string) (string, error) {
 		return text, err
 	}
 	d.logger.Info("rules loaded", "by", by, "revision", d.runner.Revision(), "change", strings.TrimSpace(text))
-	if restartNote := d.warnings.file.describeChange(); restartNote != "" { // the caller may expect a changed daemon file to take effect too
+	if restartNote := d.checks.warnings.file.describeChange(); restartNote != "" { // the caller may expect a changed daemon file to take effect too
 		d.logger.Warn(restartNote, "by", by)
 		text += restartNote + "\n"
 	}
@@ -150,4 +151,56 @@ func rulesDigest(cfg *config.Config) [sha256.Size]byte {
 		sum.Write(text)
 	}
 	return [sha256.Size]byte(sum.Sum(nil))
+}
+
+// Reload reads the rule files, the members files and the web configuration again. Each kind is activated
+// unless one of its own files has errors. The text lists the changes, or the errors of the rules.
+func (d *Daemon) Reload(ctx context.Context, by string) (string, error) {
+	text, err := d.reloadRules(ctx, by)
+	change, membersErr := d.peers.Reload()
+	text = addMembersChange(text, change)
+	if membersErr != nil {
+		err = errors.Join(err, fmt.Errorf("%w: the previous members stay in force: %w", ErrBadFiles, membersErr))
+	}
+	for _, webErr := range d.server.web.errors() {
+		err = errors.Join(err, fmt.Errorf("%w: %w", ErrBadFiles, webErr))
+	}
+	for _, note := range d.server.web.restartNotes() {
+		text += note + "\n"
+	}
+	d.checks.warnings.requestUpdate()
+	return text, err
+}
+
+// addMembersChange adds a change of the members to the text about the rules.
+func addMembersChange(text, change string) string {
+	if change == "" {
+		return text
+	}
+	return strings.Replace(text, "nothing changed\n", "the rules are unchanged\n", 1) + change + "\n"
+}
+
+// activateRules activates new rules, and waits until the runner uses them.
+func (d *Daemon) activateRules(ctx context.Context, rules *situations.RuleSet, by string) (string, error) {
+	select {
+	case <-d.runnerDone:
+		return "", errNoReload
+	default:
+	}
+	rules = speedUpRules(rules, d.speed)
+	changes := d.folder.rulesJournal.record(rules, by) // ahead of the actions that the rules cause
+	d.applyRules(rules)
+	d.runner.Reload(rules)
+	tick := time.NewTicker(5 * time.Millisecond)
+	defer tick.Stop()
+	for d.runner.Revision() != rules.Revision {
+		select {
+		case <-ctx.Done():
+			return "", fmt.Errorf("%w: the new rules are loaded but not active yet: %w", httpapi.ErrUnavailable, ctx.Err())
+		case <-d.runnerDone:
+			return "", errNoReload
+		case <-tick.C:
+		}
+	}
+	return changes + "\n", nil
 }

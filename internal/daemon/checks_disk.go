@@ -91,9 +91,9 @@ func (w *diskWatch) record(fault error) {
 		d.logger.Error("the daemon cannot act until it can write its files", "qmgr", d.qmgr, "error", fault)
 	} else {
 		d.logger.Info("the daemon can write its files again", "qmgr", d.qmgr)
-		d.mover.EndPauses()
+		d.acting.mover.EndPauses()
 	}
-	d.alerts.kick()
+	d.checks.alerts.kick()
 }
 
 // check returns the first fault of the state, the journal and the file of moved messages.
@@ -102,41 +102,41 @@ func (w *diskWatch) check() error {
 	journalErr := w.checkRoom(d.journalPath())
 	w.noRoomForJournal.Store(journalErr != nil)
 	if journalErr == nil {
-		d.recorder.catchUp()
+		d.folder.recorder.catchUp()
 	}
 	if err := w.checkState(); err != nil || d.config.Journal.OnFailure == "warn" {
 		return err
 	}
 	if journalErr == nil && !w.journal.Ready() {
-		if journalErr = d.journal.Err(); journalErr == nil {
+		if journalErr = d.folder.journal.Err(); journalErr == nil {
 			journalErr = errors.New("the last write failed")
 		}
 	}
 	if journalErr != nil {
 		return cannotWrite("the journal", d.journalPath(), journalErr)
 	}
-	if err := d.trail.Ready(); err != nil {
+	if err := d.folder.trail.Ready(); err != nil {
 		return err
 	}
-	if err := w.checkRoom(d.trail.Path()); err != nil {
-		return cannotWrite("the file of moved messages", d.trail.Path(), err)
+	if err := w.checkRoom(d.folder.trail.Path()); err != nil {
+		return cannotWrite("the file of moved messages", d.folder.trail.Path(), err)
 	}
 	return nil
 }
 
 func (w *diskWatch) checkState() error {
 	d := w.daemon
-	err := w.checkRoom(d.state.Path())
+	err := w.checkRoom(d.folder.state.Path())
 	if err != nil {
 		w.noRoomForState.Add(1)
 	} else {
-		err = d.state.Check()
+		err = d.folder.state.Check()
 	}
 	if w.stateFailed && err == nil {
 		d.runner.SampleSoon() // decisions that could not be stored need not wait for the next sample
 	}
 	if w.stateFailed = err != nil; w.stateFailed {
-		return cannotWrite("the state", d.state.Path(), err)
+		return cannotWrite("the state", d.folder.state.Path(), err)
 	}
 	if reason := d.runner.CommitErr(); reason != "" { // a large transaction may fail where the checks pass
 		return errors.New(reason)
@@ -182,10 +182,10 @@ func (w *diskWatch) checkRoom(path string) error {
 
 // stateErrors returns the number of failed writes and checks of the state.
 func (w *diskWatch) stateErrors() uint64 {
-	return w.daemon.state.WriteErrors() + w.noRoomForState.Load()
+	return w.daemon.folder.state.WriteErrors() + w.noRoomForState.Load()
 }
 
 // journalWritable reports whether the journal takes lines, whatever journal.on_failure says.
 func (w *diskWatch) journalWritable() bool {
-	return !w.noRoomForJournal.Load() && w.daemon.journal.Ready()
+	return !w.noRoomForJournal.Load() && w.daemon.folder.journal.Ready()
 }

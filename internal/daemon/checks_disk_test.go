@@ -20,15 +20,15 @@ func TestStorageFault_FoundWhileIdleAndEndsByItself(t *testing.T) {
 	if err := os.Rename(logs, logs+".away"); err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("a fault", func() bool { _, err := d.disk.current(); return err != nil })
-	if since, err := d.disk.current(); since.IsZero() || err.Error() != "cannot write the journal "+path+": no such file or directory" {
+	w.eventually("a fault", func() bool { _, err := d.checks.disk.current(); return err != nil })
+	if since, err := d.checks.disk.current(); since.IsZero() || err.Error() != "cannot write the journal "+path+": no such file or directory" {
 		t.Errorf("since %v: %v", since, err)
 	}
-	if d.disk.journalWritable() {
+	if d.checks.disk.journalWritable() {
 		t.Error("the journal counts as writable")
 	}
 	if err := os.Rename(logs+".away", logs); err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("no fault", func() bool { since, err := d.disk.current(); return err == nil && since.IsZero() })
+	w.eventually("no fault", func() bool { since, err := d.checks.disk.current(); return err == nil && since.IsZero() })
 }

@@ -28,7 +28,7 @@ func newReportService(d *Daemon) *report.Service {
 
 // Report returns the daemon's part of a report.
 func (s consoleSource) Report(ctx context.Context, r report.Request) (*report.Part, error) {
-	return s.daemon.reports.Part(ctx, r)
+	return s.daemon.server.reports.Part(ctx, r)
 }
 
 // StoredSources returns the sources of a report from a daemon's folder. It takes no lock and writes nothing.

@@ -22,9 +22,9 @@ type intervals struct {
 	rules func() *situations.RuleSet
 }
 
-// paceSetters returns the situations from which the daemon derives its own times. Observing rules count only if
+// timingRules returns the situations from which the daemon derives its own times. Observing rules count only if
 // no other rule runs, because they must not change how the others act.
-func paceSetters(rules *situations.RuleSet, qmgr string) []*situations.Situation {
+func timingRules(rules *situations.RuleSet, qmgr string) []*situations.Situation {
 	acts := func(s *situations.Situation) bool { return !s.Observe && s.Runs(qmgr) }
 	if !slices.ContainsFunc(rules.Situations, acts) {
 		return rules.Situations
@@ -36,7 +36,7 @@ func paceSetters(rules *situations.RuleSet, qmgr string) []*situations.Situation
 // five seconds.
 func (iv *intervals) reconnect() time.Duration {
 	wait := backend.MaxReconnect
-	for _, s := range paceSetters(iv.rules(), iv.qmgr) {
+	for _, s := range timingRules(iv.rules(), iv.qmgr) {
 		if s.Runs(iv.qmgr) && s.Schedule.Every > 0 {
 			wait = min(wait, s.Schedule.Every)
 		}
@@ -53,7 +53,7 @@ func (iv *intervals) peerPoll() time.Duration {
 // often as this daemon.
 func (iv *intervals) peerValidity() time.Duration {
 	shortest := time.Duration(0)
-	for _, s := range paceSetters(iv.rules(), iv.qmgr) {
+	for _, s := range timingRules(iv.rules(), iv.qmgr) {
 		if interval := s.Schedule.Interval(time.Now()); s.Runs(iv.qmgr) && (shortest == 0 || interval < shortest) {
 			shortest = interval
 		}
@@ -64,7 +64,7 @@ func (iv *intervals) peerValidity() time.Duration {
 // leaseRenewal returns how often the acting daemon renews its lease: every third sample, within limits.
 func (iv *intervals) leaseRenewal() time.Duration {
 	shortest := time.Duration(0)
-	for _, s := range paceSetters(iv.rules(), iv.qmgr) {
+	for _, s := range timingRules(iv.rules(), iv.qmgr) {
 		if interval := s.Schedule.Interval(time.Now()); s.Runs(iv.qmgr) && (shortest == 0 || interval < shortest) {
 			shortest = interval
 		}

@@ -1,11 +1,6 @@
 package daemon
 
 import (
-	"context"
-	"errors"
-	"fmt"
-	"strings"
-
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 )
@@ -33,33 +28,6 @@ func memberWarnings(client *peers.Client, add addWarning) {
 	if wrong > maxWrongPeers {
 		add(warnWrongPeer, "", "%d more members answer under another name", wrong-maxWrongPeers)
 	}
-}
-
-// Reload reads the rule files, the members files and the web configuration again. Each kind is activated
-// unless one of its own files has errors. The text lists the changes, or the errors of the rules.
-func (d *Daemon) Reload(ctx context.Context, by string) (string, error) {
-	text, err := d.reloadRules(ctx, by)
-	change, membersErr := d.peers.Reload()
-	text = addMembersChange(text, change)
-	if membersErr != nil {
-		err = errors.Join(err, fmt.Errorf("%w: the previous members stay in force: %w", ErrBadFiles, membersErr))
-	}
-	for _, webErr := range d.web.errors() {
-		err = errors.Join(err, fmt.Errorf("%w: %w", ErrBadFiles, webErr))
-	}
-	for _, note := range d.web.restartNotes() {
-		text += note + "\n"
-	}
-	d.warnings.requestUpdate()
-	return text, err
-}
-
-// addMembersChange adds a change of the members to the text about the rules.
-func addMembersChange(text, change string) string {
-	if change == "" {
-		return text
-	}
-	return strings.Replace(text, "nothing changed\n", "the rules are unchanged\n", 1) + change + "\n"
 }
 
 // silentPeers lists the peers whose last poll failed, except those that a warning names.

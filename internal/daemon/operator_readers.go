@@ -17,8 +17,8 @@ import (
 
 // wireConnections builds the part that lists and ends the connections of applications.
 func (d *Daemon) wireConnections(owner string) actions.Connections {
-	d.conns = backend.NewConnections(d.link, owner, ownApplName(d.features, owner))
-	return d.conns
+	d.acting.conns = backend.NewConnections(d.link, owner, ownApplName(d.features, owner))
+	return d.acting.conns
 }
 
 // Readers lists the applications that read a queue.

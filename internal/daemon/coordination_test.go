@@ -277,7 +277,7 @@ func (s *sharedQMgr) loweredBy(host string) *siteDaemon {
 }
 
 func (d *siteDaemon) asksForAPerson() bool {
-	open, _ := d.alerts.OpenAlerts(time.Now())
+	open, _ := d.checks.alerts.OpenAlerts(time.Now())
 	alerted := slices.ContainsFunc(open, func(a notify.Alert) bool { return a.Labels["alertname"] == notify.AlertRecord })
 	return alerted && slices.ContainsFunc(d.Status().Warnings, func(w httpapi.Warning) bool { return w.Code == warnBadRecord })
 }

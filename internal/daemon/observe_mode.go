@@ -54,7 +54,7 @@ func (d *Daemon) wireLeftovers(keeper actions.Keeper, journal actions.Recorder) 
 	}
 	var err error
 	l.engine, err = actions.New(opt)
-	d.leftovers = l
+	d.acting.leftovers = l
 	return err
 }
 

@@ -59,7 +59,7 @@ func (g *graceSampler) run(ctx context.Context) {
 func (g *graceSampler) endTimes(now time.Time) []time.Time {
 	const margin = 50 * time.Millisecond
 	var ends []time.Time
-	for _, s := range paceSetters(g.rules(), g.qmgr) {
+	for _, s := range timingRules(g.rules(), g.qmgr) {
 		length := actions.GraceFor(s.Version, g.length, g.explicit, s.Schedule.Interval(now))
 		if end := now.Add(length + margin); s.Runs(g.qmgr) && length > 0 && !slices.Contains(ends, end) {
 			ends = append(ends, end)

@@ -13,9 +13,9 @@ import (
 	"github.com/situationd/situationd/internal/tools/doctor"
 )
 
-// checkup runs the checks of `situationd doctor` while the daemon has no connection, and keeps their
+// doctorChecks runs the checks of `situationd doctor` while the daemon has no connection, and keeps their
 // results for the status. It also runs them for doctor, whose own user may have other authorities.
-type checkup struct {
+type doctorChecks struct {
 	link    *backend.Link
 	config  *config.Config
 	examine func(context.Context) *doctor.Report
@@ -23,11 +23,11 @@ type checkup struct {
 	last    atomic.Pointer[[]httpapi.Check]
 }
 
-// checkupInterval is the time between two runs of the checks.
-const checkupInterval = 30 * time.Second
+// doctorInterval is the time between two runs of the checks.
+const doctorInterval = 30 * time.Second
 
 // current returns the last results, or nil while the daemon is connected or on standby.
-func (c *checkup) current() []httpapi.Check {
+func (c *doctorChecks) current() []httpapi.Check {
 	if list := c.last.Load(); list != nil {
 		return *list
 	}
@@ -43,21 +43,21 @@ func toChecks(findings []doctor.Finding) []httpapi.Check {
 }
 
 // Examine implements httpapi.Examiner.
-func (c *checkup) Examine(ctx context.Context, digest string) (httpapi.Examination, error) {
+func (c *doctorChecks) Examine(ctx context.Context, digest string) (httpapi.Examination, error) {
 	if digest != "" && digest != c.config.Digest() {
 		return httpapi.Examination{}, errors.New("the daemon runs with another daemon file, or with an earlier version of it")
 	}
 	return httpapi.Examination{User: doctor.ProcessUser(), Findings: c.check(ctx)}, nil
 }
 
-func (c *checkup) check(ctx context.Context) []httpapi.Check {
+func (c *doctorChecks) check(ctx context.Context) []httpapi.Check {
 	if _, _, err := c.link.Conn(); errors.Is(err, ibmmq.ErrLoginPaused) { // the checks would send the refused password again
 		return []httpapi.Check{{State: string(doctor.Missing), Check: "connection", Text: err.Error()}}
 	}
 	return toChecks(c.examine(ctx).Findings)
 }
 
-func (c *checkup) run(ctx context.Context) {
+func (c *doctorChecks) run(ctx context.Context) {
 	if !c.watches {
 		return
 	}
@@ -77,7 +77,7 @@ func (c *checkup) run(ctx context.Context) {
 		case errors.Is(err, ibmmq.ErrLoginPaused):
 			list := c.check(ctx)
 			c.last.Store(&list)
-		case time.Since(lastRun) >= checkupInterval:
+		case time.Since(lastRun) >= doctorInterval:
 			list := c.check(ctx)
 			c.last.Store(&list)
 			lastRun = time.Now()

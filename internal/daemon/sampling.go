@@ -7,10 +7,25 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/config/rulecheck"
+	"github.com/situationd/situationd/internal/daemon/probe"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/tools/replay"
 	"github.com/situationd/situationd/situations"
 )
+
+// sampling holds the parts that add to a sample, count samples, or ask for one.
+type sampling struct {
+	counter     *sampleCounter
+	meter       *probe.Meter
+	lastReaders *lastReaders
+	grace       *graceSampler
+}
+
+func (s *sampling) start(start startFunc) {
+	start("grace", func(ctx context.Context) error { s.grace.run(ctx); return nil })
+	start("probes", func(ctx context.Context) error { s.meter.Run(ctx); return nil })
+	start("last readers", s.lastReaders.run)
+}
 
 // SamplesDir returns the folder of recorded samples in a daemon's folder.
 func SamplesDir(dir string) string { return filepath.Join(dir, "samples") }

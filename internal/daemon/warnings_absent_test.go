@@ -60,7 +60,7 @@ func TestWarnings_SharedRules_OnlyMistakesCount(t *testing.T) {
 			w := memberWith(t, tt.rules, func() []string { return []string{"BILL.IN", "PAY.IN", "Q", "SHIP"} })
 			d := w.start(Options{})
 			w.eventually("ready", func() bool { return d.Ready() == nil })
-			fresh := newWarnings(d.warnings.warningSources, hclog.NewNullLogger())
+			fresh := newWarnings(d.checks.warnings.warningSources, hclog.NewNullLogger())
 			fresh.update(t.Context(), time.Now())
 			var got []string
 			for _, warning := range fresh.current() {

@@ -1,0 +1,42 @@
+package daemon
+
+import (
+	"context"
+
+	"github.com/situationd/situationd/actions/notify"
+)
+
+// checks are the parts that find and report problems.
+type checks struct {
+	warnings    *warnings
+	protector   *protector
+	doctor      *doctorChecks
+	disk        *diskWatch
+	deadLetters *deadLetters
+	alerts      *alerts
+	notifier    *notify.Notifier // nil without Alertmanagers
+}
+
+// start runs the checks. They may end in any order.
+func (c *checks) start(start startFunc, simulated bool) {
+	start("hung readers", func(ctx context.Context) error { c.alerts.hung.run(ctx); return nil })
+	if !simulated { // simulated connections cannot browse, and count their calls
+		start("dead letters", func(ctx context.Context) error { c.deadLetters.run(ctx); return nil })
+		start("protection", func(ctx context.Context) error { c.protector.run(ctx); return nil })
+	}
+	start("disk", func(ctx context.Context) error { c.disk.run(ctx); return nil })
+	start("doctor", func(ctx context.Context) error { c.doctor.run(ctx); return nil })
+	start("warnings", func(ctx context.Context) error { c.warnings.run(ctx); return nil })
+	if c.notifier != nil {
+		start("alerts", c.notifier.Run)
+	}
+}
+
+// notifySample wakes the checks that depend on the newest sample.
+func (c *checks) notifySample() {
+	c.warnings.requestUpdate()
+	c.disk.notifySample()
+	c.protector.notifySample()
+	c.alerts.hung.notifySample()
+	c.alerts.kick()
+}

@@ -1,0 +1,63 @@
+package daemon
+
+import (
+	"context"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// sink passes the runner's results to the engine. After each sample it also wakes the checks.
+type sink struct{ daemon *Daemon }
+
+var _ situations.Sink = sink{}
+
+// Dispatch passes on confirmed intents.
+func (s sink) Dispatch(ctx context.Context, intents []situations.Intent) {
+	s.daemon.engine.Dispatch(ctx, intents)
+}
+
+// Rename passes on the new name of a situation.
+func (s sink) Rename(from, to situations.Key) { s.daemon.engine.Rename(from, to) }
+
+// Suppress passes on the intents that a maintenance window suppresses.
+func (s sink) Suppress(intents []situations.Intent) { s.daemon.engine.Suppress(intents) }
+
+// Observe passes on a sample.
+func (s sink) Observe(obs *situations.Observation) {
+	if obs.Err != nil && s.daemon.lease != nil {
+		s.daemon.lease.SampleFailed()
+	}
+	for _, engine := range coordination(s).engines() {
+		engine.Observe(obs)
+	}
+	s.daemon.checks.notifySample()
+}
+
+// itemLookup implements actions.Items. It reaches the runner through the daemon, because the runner is
+// built after the engine.
+type itemLookup struct{ daemon *Daemon }
+
+// Flapping reports whether an item changed too often recently.
+func (i itemLookup) Flapping(key situations.Key) bool { return i.daemon.runner.Flapping(key) }
+
+// Spared returns the reason why an availability rule leaves its instance in the balancing, or "".
+func (i itemLookup) Spared(key situations.Key) string { return i.daemon.runner.Spared(key) }
+
+// Maintained reports whether a maintenance window of the item's situation is open.
+func (i itemLookup) Maintained(key situations.Key) bool { return i.daemon.runner.Maintained(key) }
+
+// Count returns the number of items of a situation.
+func (i itemLookup) Count(situation string) int { return i.daemon.runner.Count(situation) }
+
+// NeverRedistribute reports whether a rule forbids moving messages off the queue.
+func (i itemLookup) NeverRedistribute(qmgr string, row *situations.Row) bool {
+	return i.daemon.rules.Load().NeverRedistribute(qmgr, row)
+}
+
+// Cause finds the active rule that accounts for a recorded value. The daemon of situationd accept has only
+// test rules, so it must not treat other rules as removed.
+func (i itemLookup) Cause(rule, item, attr, value string) situations.Cause {
+	cause := i.daemon.runner.Cause(rule, item, attr, value)
+	cause.Gone = cause.Gone && (cause.Rule != "" || !i.daemon.trial)
+	return cause
+}
