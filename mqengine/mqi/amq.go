@@ -36,7 +36,7 @@ func AMQIDs() []string {
 	return ids
 }
 
-// AMQSeverity is the letter of an id: I, W, E, S or T; 0 if it has none.
+// AMQSeverity returns the severity letter of an id (I, W, E, S or T), or 0 if it has none.
 func AMQSeverity(id string) byte {
 	if len(id) == 8 && id[7] >= 'A' && id[7] <= 'Z' {
 		return id[7]

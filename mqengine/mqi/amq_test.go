@@ -31,7 +31,7 @@ func TestAMQTable(t *testing.T) {
 	}
 }
 
-// What reports of real queue managers show, and what the reply layout needs.
+// The texts match the output of real queue managers, and the format that the reply layout needs.
 func TestAMQTexts(t *testing.T) {
 	for _, tt := range []struct {
 		id      string
@@ -66,11 +66,11 @@ func TestAMQTexts(t *testing.T) {
 		}
 	}
 	if AMQSeverity("AMQ8409") != 0 {
-		t.Error("an id of an older release has no severity")
+		t.Error("AMQSeverity is not 0 for an id without a severity letter")
 	}
 }
 
-func TestExpandTakesPercentSigns(t *testing.T) {
+func TestExpandKeepsLiteralPercentSigns(t *testing.T) {
 	if got := expand("100%, %1, %0, %", []string{"a%1b"}); got != "100%, a%1b, %0, %" {
 		t.Errorf("expand = %q", got)
 	}

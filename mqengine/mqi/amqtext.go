@@ -1,7 +1,7 @@
 package mqi
 
-// amqTexts has the text per id. Where the manual's wording is not public the
-// text is ours and the id is the nearest one; those rows say "own text".
+// amqTexts maps message ids to texts. Where IBM's wording is not public, the text is ours and the id is the
+// closest match. Those rows are marked "own text".
 var amqTexts = map[string]string{
 	// Control commands and replies to MQSC.
 	"AMQ8001I": "IBM MQ queue manager '%1' created.",

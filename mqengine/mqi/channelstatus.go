@@ -3,7 +3,7 @@ package mqi
 // ChannelStatus is an MQCHS_* value as DISPLAY CHSTATUS shows it.
 type ChannelStatus int32
 
-// Channel states. Unknown is our own word for "no record".
+// Channel states.
 const (
 	MQCHS_INACTIVE     ChannelStatus = 0
 	MQCHS_BINDING      ChannelStatus = 1
@@ -19,7 +19,7 @@ const (
 	MQCHS_SWITCHING    ChannelStatus = 14
 )
 
-// String is MQ's word.
+// String returns MQ's word for the state, or "UNKNOWN".
 func (s ChannelStatus) String() string {
 	switch s {
 	case MQCHS_INACTIVE:

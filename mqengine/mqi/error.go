@@ -19,7 +19,7 @@ const (
 // Reason is an MQRC reason code. It is an error, so errors.Is(err, mqi.MQRC_Q_FULL) works.
 type Reason int32
 
-// Error gives the name and the number: "MQRC_Q_FULL (2053)".
+// Error returns the name and the number, such as "MQRC_Q_FULL (2053)".
 func (r Reason) Error() string { return fmt.Sprintf("%s (%d)", r.String(), int32(r)) }
 
 // Error is the failure or warning of an MQI call, with the operation, the object and the
@@ -29,10 +29,10 @@ type Error struct {
 	Reason   Reason
 	Op       string // MQOPEN, MQPUT, MQSC ...
 	Object   string // the object's name, if the call had one
-	Detail   string // one more sentence for a person, may be empty
+	Detail   string // optional explanation
 }
 
-// Errorf builds a failed call.
+// Errorf returns the error for a failed call, with a formatted Detail.
 func Errorf(op, object string, r Reason, format string, args ...any) *Error {
 	return &Error{CompCode: MQCC_FAILED, Reason: r, Op: op, Object: object, Detail: fmt.Sprintf(format, args...)}
 }

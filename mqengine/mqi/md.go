@@ -59,7 +59,7 @@ type MD struct {
 	OriginalLength   int32
 }
 
-// NewMD returns the MQMD_DEFAULT of the manual.
+// NewMD returns a descriptor with the values of MQMD_DEFAULT.
 func NewMD() MD {
 	return MD{
 		MsgType: MQMT_DATAGRAM, Expiry: MQEI_UNLIMITED, Priority: MQPRI_PRIORITY_AS_Q_DEF,
@@ -68,7 +68,7 @@ func NewMD() MD {
 	}
 }
 
-// PutDate is the MQMD PutDate, YYYYMMDD in UTC, blank if unset.
+// PutDate returns the MQMD PutDate as YYYYMMDD in UTC, or "" if it is not set.
 func (md *MD) PutDate() string {
 	if md.PutDateTime == 0 {
 		return ""
@@ -76,7 +76,7 @@ func (md *MD) PutDate() string {
 	return time.UnixMilli(md.PutDateTime).UTC().Format("20060102")
 }
 
-// PutTime is the MQMD PutTime, HHMMSSTH in UTC, blank if unset.
+// PutTime returns the MQMD PutTime as HHMMSSTH in UTC, or "" if it is not set.
 func (md *MD) PutTime() string {
 	if md.PutDateTime == 0 {
 		return ""

@@ -21,7 +21,7 @@ const (
 	MQOO_BIND_ON_GROUP         int32 = 4194304
 )
 
-// MQOO_INPUT is every bit that makes a handle count in IPPROCS.
+// MQOO_INPUT is the mask of the options that make a handle count in IPPROCS.
 const MQOO_INPUT = MQOO_INPUT_AS_Q_DEF | MQOO_INPUT_SHARED | MQOO_INPUT_EXCLUSIVE
 
 // Close options (MQCO_*) of dynamic queues.
@@ -76,7 +76,7 @@ const (
 	MQMO_MATCH_OFFSET         int32 = 16
 )
 
-// MQWI_UNLIMITED is an endless MQGET wait.
+// MQWI_UNLIMITED makes MQGET wait without a time limit.
 const MQWI_UNLIMITED int32 = -1
 
 // OD is the object of an MQOPEN or MQPUT1. With a blank ObjectQMgrName, the queue manager
@@ -86,7 +86,7 @@ type OD struct {
 	ObjectName     string
 	ObjectQMgrName string
 	DynamicQName   string // for a model queue; default "AMQ.*"
-	// SelectionString picks messages by their properties: of an open for input or browse.
+	// SelectionString selects messages by their properties. It applies to an open for input or browse.
 	SelectionString string
 }
 

@@ -1,7 +1,7 @@
 package mqi
 
-// Messages that IBM MQ does not have. Their ids begin with SIT, so that a log filter or
-// a script that knows IBM's numbers does not take them for something else.
+// Messages that IBM MQ does not have. Their ids begin with SIT, so that log filters and scripts do not
+// confuse them with IBM's messages.
 const (
 	KeptWithoutEffect     = "SIT0001W"
 	AcceptedWithoutEffect = "SIT0002W"
@@ -29,7 +29,8 @@ const (
 	NotCaughtUp        = "SIT0121W"
 )
 
-// ownTexts are the texts of the replies among them; log lines say more than a text with inserts.
+// ownTexts are the texts of the messages that are used in replies. Log messages are not listed, because their
+// callers compose more detailed texts.
 var ownTexts = map[string]string{
 	KeptWithoutEffect:     "%1 is kept, and has no effect here: %2.",
 	AcceptedWithoutEffect: "%1 is accepted, and has no effect here: %2.",

@@ -339,7 +339,7 @@ var reasonNames = map[Reason]string{
 	MQRCCF_CHANNEL_NOT_ACTIVE:      "MQRCCF_CHANNEL_NOT_ACTIVE",
 }
 
-// ParseReason finds a reason code by its name, such as MQRC_Q_FULL; false if none has it.
+// ParseReason looks up a reason code by its name, such as MQRC_Q_FULL, and reports whether it exists.
 func ParseReason(name string) (Reason, bool) {
 	for r, n := range reasonNames {
 		if n == name {
@@ -349,7 +349,7 @@ func ParseReason(name string) (Reason, bool) {
 	return 0, false
 }
 
-// String is IBM's name of the code, or MQRC_ and the number.
+// String returns IBM's name for the code, or MQRC_ followed by the number.
 func (r Reason) String() string {
 	if n, ok := reasonNames[r]; ok {
 		return n

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The numbers of the manual, written down a second time.
+// The numbers match an independent copy of the list in IBM's manual.
 func TestReasonNumbers(t *testing.T) {
 	for number, name := range map[int]string{
 		0: "MQRC_NONE", 281: "MQFB_BIND_OPEN_CLUSRCVR_DEL", 2001: "MQRC_ALIAS_BASE_Q_TYPE_ERROR", 2003: "MQRC_BACKED_OUT",

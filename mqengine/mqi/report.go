@@ -1,8 +1,7 @@
 package mqi
 
-// Report options (MQRO_*) of MQMD.Report. Those with data contain the bits of
-// those without: one bit asks, the next for the first hundred bytes, the third
-// for the whole message.
+// Report options (MQRO_*) of MQMD.Report. Each kind of report uses three cumulative bits: the first requests
+// the report, the second adds the first 100 bytes of the message, and the third adds the whole message.
 const (
 	MQRO_NEW_MSG_ID                int32 = 0
 	MQRO_COPY_MSG_ID_TO_CORREL_ID  int32 = 0
@@ -29,7 +28,7 @@ const (
 	MQRO_REJECT_UNSUP_MASK int32 = 0x101C0000
 )
 
-// Feedback codes (MQFB_*) of report messages; an exception's is its reason code.
+// Feedback codes (MQFB_*) of report messages. An exception report uses its reason code instead.
 const (
 	MQFB_NONE       int32 = 0
 	MQFB_EXPIRATION int32 = 258
@@ -37,13 +36,13 @@ const (
 	MQFB_COD        int32 = 260
 )
 
-// Flags of messages that the queue manager may cut.
+// Message flags (MQMF_*) for segmentation by the queue manager.
 const (
 	MQMF_SEGMENTATION_ALLOWED int32 = 1
 	MQMF_REJECT_UNSUP_MASK    int32 = 0xFFF
 )
 
-// Formats (MQFMT_*) of what a queue manager composes.
+// Formats (MQFMT_*) of the messages that a queue manager generates.
 const (
 	MQFMT_DEAD_LETTER_HEADER = "MQDEAD"
 	MQFMT_TRIGGER            = "MQTRIG"

@@ -6,24 +6,25 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// Command is one parsed and checked MQSC command, words canonical: synonyms
-// resolved, unquoted text folded, attributes of the right kind and range.
+// Command is one parsed and checked MQSC command in canonical form. Synonyms are resolved, unquoted text is in
+// upper case, and attributes are valid for the kind and in range.
 type Command struct {
 	Verb string // DEFINE ALTER DELETE DISPLAY CLEAR START STOP PING RESET RESOLVE REFRESH SUSPEND RESUME
 	Noun string // QLOCAL ... QUEUE QCLUSTER QSTATUS CHANNEL CHSTATUS CLUSQMGR CLUSTER QMGR QMSTATUS CONN NAMELIST PROCESS LISTENER LSSTATUS
-	// Kind is set where the noun (and CHLTYPE) names a kind of object; KindNone for QUEUE, CHANNEL of DISPLAY, statuses.
+	// Kind is set if the noun, with CHLTYPE, names one kind of object. It is KindNone for DISPLAY QUEUE,
+	// DISPLAY CHANNEL and status displays.
 	Kind object.Kind
 	Name string // may end in * for DISPLAY and REFRESH CLUSTER
 	// Params are the keywords with values (DEFINE, ALTER, selectors of DISPLAY such as TYPE(HANDLE)), in the order typed.
 	Params []Param
 	// Show are the attributes a DISPLAY asks for, in the order typed.
 	Show []string
-	// All is ALL; Replace, Purge, Force as typed; Like is LIKE's object.
+	// All, Replace, Purge and Force are set if the command has that option. Like is the object of LIKE.
 	All, Replace, Purge, Force bool
 	Like                       string
 	Where                      *Where
-	// Absent says what this queue manager lacks for a command that MQ has; it is refused
-	// when it is run. Its Params are words as typed.
+	// Absent, if set, describes the missing feature that this MQ command needs. Params then holds the
+	// unchecked words as typed.
 	Absent string
 	Text   string // as typed, for the echo
 }
@@ -55,7 +56,7 @@ type Result struct {
 	Responses []Response
 }
 
-// Err is nil for a command that was carried out, else an [*Error] of its answer.
+// Err returns nil if the command succeeded, and otherwise an [*Error] made from its responses.
 func (r Result) Err() error {
 	if !r.Failed {
 		return nil
@@ -77,8 +78,7 @@ type Response struct {
 	Fields []Field
 }
 
-// Value is an attribute that a DISPLAY gave; blank if it is not there. Several
-// values are joined by commas.
+// Value returns a displayed attribute, or "" if it is missing. Several values are joined by commas.
 func (r Response) Value(keyword string) string {
 	for _, f := range r.Fields {
 		if f.Key == keyword {

@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// TestDocs keeps docs/mqsc.md what the tables say; -update writes it anew.
+// TestDocs checks that docs/mqsc.md matches the tables. Run it with -update to regenerate the file.
 func TestDocs(t *testing.T) {
 	path := filepath.Join("..", "..", "docs", "mqsc.md")
 	got := renderDocs()

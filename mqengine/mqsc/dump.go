@@ -7,10 +7,9 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// Dump is the command that makes a definition again, from the reply of a DISPLAY with
-// ALL: its first line, then one for each attribute. noun is what the DISPLAY named. all
-// has also the attributes that are as in a new definition. Nil: it is not one to be
-// made by a command, such as a dynamic queue.
+// Dump returns the command that recreates a definition, given its DISPLAY ALL response and the noun of that
+// DISPLAY. The command has a first line and then one line per attribute. Attributes with default values are
+// included only if all is set. Dump returns nil for an object that no command creates, such as a dynamic queue.
 func Dump(noun string, r Response, all bool) []string {
 	if Kept(noun) && noun != "CHANNEL" {
 		return dumpKept(noun, r)
@@ -27,7 +26,7 @@ func Dump(noun string, r Response, all bool) []string {
 			return nil
 		}
 	}
-	if k == object.KindNone { // a channel of a type that is kept
+	if k == object.KindNone { // an unsupported channel type, stored without effect
 		return dumpKept(noun, r)
 	}
 	fresh := object.New(k, name)
@@ -60,7 +59,7 @@ func sameField(f, g Field) bool {
 	return f.Key == g.Key && f.Bare == g.Bare && slices.Equal(f.Values, g.Values)
 }
 
-// dumpKept does the same for a definition that has no effect here.
+// dumpKept is Dump for a definition that is stored without effect.
 func dumpKept(noun string, r Response) []string {
 	verb, name, last := "DEFINE", "", "REPLACE"
 	switch noun {
@@ -95,7 +94,7 @@ func dumpKept(noun string, r Response) []string {
 	return out
 }
 
-// dumpField is KEYWORD(VALUES); text: in apostrophes whatever it is.
+// dumpField formats KEYWORD(VALUES). If text is set, the values are always quoted.
 func dumpField(f Field, text bool) string {
 	if f.Bare {
 		return f.Key

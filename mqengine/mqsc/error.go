@@ -9,21 +9,21 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// Error is a command that was not carried out: a syntax error, or with ID and Text
-// only what a queue manager refused.
+// Error reports a command that was not carried out. It is a syntax error or, if only ID and Text are set, a
+// rejection by a queue manager.
 type Error struct {
-	ID      string   // AMQ8412E: the message that says what is wrong
-	Text    string   // one sentence for a person: the offending token and what is allowed
+	ID      string   // the message id, such as AMQ8412E
+	Text    string   // one sentence that names the offending token and the allowed values
 	Token   string   // the offending token as typed; blank if something is missing
 	Segment string   // the command as typed up to and including the token
 	Pos     int      // byte offset of the token in the command
-	Valid   []string // words that would be right here, if they can be listed
+	Valid   []string // the valid words at this position, if they can be listed
 }
 
 func (e *Error) Error() string { return e.ID + ": " + e.Text }
 
-// Responses is how a report shows the error: AMQ8405I with the segment, as MQ
-// does, then the message that says what is wrong.
+// Responses returns the error as a report shows it: AMQ8405I with the segment, as in MQ, and then the
+// specific message.
 func (e *Error) Responses() []Response {
 	return []Response{Reply("AMQ8405I", e.Segment), {ID: e.ID, Text: e.Text}}
 }
@@ -33,8 +33,8 @@ func Reply(id string, inserts ...string) Response {
 	return Response{ID: id, Text: mqi.AMQ(id, inserts...)}
 }
 
-// The messages of syntax errors. MQ prints AMQ8405I for all of them; the second
-// message is the one of its list whose text fits the fault best.
+// Message ids of syntax errors. MQ prints AMQ8405I for all of them. The second message is the MQ message
+// whose text fits the fault best.
 const (
 	idParser    = "AMQ8410E" // brackets, apostrophes, characters
 	idDuplicate = "AMQ8411E"
@@ -64,7 +64,7 @@ func (p *parser) fail(id string, at word, format string, args ...any) *Error {
 	return &Error{ID: id, Text: text, Token: clip(p.text[at.pos:at.end]), Segment: strings.TrimSpace(strings.ToValidUTF8(segment, "?")), Pos: at.pos}
 }
 
-// failValid is fail with a list of words that would be right; the nearest comes first in the sentence.
+// failValid is like fail but lists the valid words, and suggests the closest one.
 func (p *parser) failValid(id string, at word, valid []string, format string, args ...any) *Error {
 	msg := fmt.Sprintf(format, args...)
 	if near := nearest(at.text, valid); near != "" {
@@ -77,14 +77,14 @@ func (p *parser) failValid(id string, at word, valid []string, format string, ar
 	return e
 }
 
-// missing is an error about something that is not there, at the end of the command.
+// missing returns an error about a missing word, positioned at the end of the command.
 func (p *parser) missing(valid []string, format string, args ...any) *Error {
 	e := p.fail(idMissing, word{pos: len(p.text), end: len(p.text)}, format, args...)
 	e.Valid = valid
 	return e
 }
 
-// badValue turns a fault of the attribute table into a syntax error.
+// badValue converts an *object.ValueError to a syntax error.
 func (p *parser) badValue(at word, a *object.Attr, err error) *Error {
 	id, value := idValue, at.text
 	var ve *object.ValueError
@@ -116,7 +116,7 @@ func clip(s string) string {
 	return s
 }
 
-// nearest finds the word with the fewest edits, if few enough to be a slip.
+// nearest returns the word with the smallest edit distance, if it is close enough to be a typo.
 func nearest(typed string, words []string) string {
 	if len(typed) > 24 {
 		return ""
@@ -131,7 +131,7 @@ func nearest(typed string, words []string) string {
 	return found
 }
 
-// edits is the number of characters to insert, delete or replace.
+// edits returns the Levenshtein distance between a and b.
 func edits(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {

@@ -16,7 +16,7 @@ func FuzzParse(f *testing.F) {
 		c, err := Parse(text)
 		if err != nil {
 			if err.Text == "" || err.ID == "" || err.Pos < 0 || err.Pos > len(text) || len(err.Token) > 100 || len(err.Segment) > maxSegment+10 {
-				t.Fatalf("a poor error: %+v", err)
+				t.Fatalf("malformed error: %+v", err)
 			}
 			return
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 // eachGolden runs make over section `in` of every file of a folder and compares
 // the result with section `out`.
@@ -54,8 +54,7 @@ func eachGolden(t *testing.T, folder string, make func(in string) string) {
 	}
 }
 
-// TestParseGolden: one command a line; what comes out is the canonical command,
-// or behind ! the error with its token.
+// The input has one command per line. The output is the canonical command, or ! and the error with its token.
 func TestParseGolden(t *testing.T) {
 	eachGolden(t, "parse", func(in string) string {
 		var b strings.Builder
@@ -75,8 +74,8 @@ func TestParseGolden(t *testing.T) {
 	})
 }
 
-// TestReaderGolden: every item with its number, line, echo and command. In the
-// input $ ends a line that has blanks at its end, and ^M is a carriage return.
+// The output lists every item with its number, line, echo and command. In the input, $ marks the end of a
+// line with trailing blanks, and ^M is a carriage return.
 func TestReaderGolden(t *testing.T) {
 	eachGolden(t, "reader", func(in string) string {
 		in = strings.ReplaceAll(strings.ReplaceAll(in, "$\n", "\n"), "^M", "\r")
@@ -101,8 +100,8 @@ func TestReaderGolden(t *testing.T) {
 	})
 }
 
-// TestReportGolden runs an input as runmqsc would, with a queue manager that
-// has no objects and takes every definition.
+// TestReportGolden runs an input as runmqsc would, with a queue manager that has no objects and accepts every
+// definition.
 func TestReportGolden(t *testing.T) {
 	eachGolden(t, "report", func(in string) string {
 		var b strings.Builder
@@ -143,8 +142,8 @@ func TestReportGolden(t *testing.T) {
 	})
 }
 
-// TestLayoutGolden: reports of real queue managers (shortened) and of ours are
-// read and laid out again; both forms are recorded. $ marks blanks at the end of a line.
+// TestLayoutGolden parses our reports and shortened ones from real queue managers, and lays them out again.
+// The output records both the fields and the layout. $ marks the end of a line with trailing blanks.
 func TestLayoutGolden(t *testing.T) {
 	eachGolden(t, "layout", func(in string) string {
 		var b strings.Builder

@@ -6,7 +6,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// nameRule says what may stand in the brackets of the noun.
+// nameRule specifies the name that is allowed in the brackets after the noun.
 type nameRule uint8
 
 const (
@@ -16,13 +16,13 @@ const (
 	allName              // nothing, or (*)
 )
 
-// form is one command: a verb with a noun and what they take.
+// form is the grammar of one command: a verb, a noun and their keywords.
 type form struct {
 	verb, noun string
 	name       nameRule
 	nameType   *object.Attr // how the name is checked: its type and length
-	// kinds and views say which attributes there are: one kind for DEFINE and
-	// ALTER (CHANNEL: by CHLTYPE), any number for DISPLAY.
+	// kinds and views determine the attributes. DEFINE and ALTER use one kind, which CHLTYPE selects for a
+	// CHANNEL. DISPLAY may use any number.
 	kinds []object.Kind
 	views []object.View
 	// params are the keywords that are not attributes of an object.
@@ -36,7 +36,7 @@ type form struct {
 	check  func(p *parser, c *Command) *Error
 }
 
-// option is a bare word that sets a switch of the command.
+// option is a bare word that sets a flag in the Command.
 type option struct {
 	word, opposite string
 	set            func(c *Command)
@@ -49,8 +49,7 @@ var (
 	optForce   = option{"FORCE", "NOFORCE", func(c *Command) { c.Force = true }}
 )
 
-// verbSynonyms and nounSynonyms are MQ's short words; nothing else is
-// shortened: MQSC does not match prefixes.
+// verbSynonyms and nounSynonyms are MQ's abbreviations. There are no others: MQSC does not match prefixes.
 var verbSynonyms = map[string]string{
 	"ALT": "ALTER", "DEF": "DEFINE", "DEL": "DELETE", "DIS": "DISPLAY", "REF": "REFRESH", "STA": "START",
 }
@@ -113,7 +112,7 @@ var (
 	ignState = words("IGNSTATE", "NO", "YES")
 )
 
-// forms is every command there is, in the order in which help lists them.
+// forms lists every command, in the order in which help shows them.
 var forms = slices.Concat(definitionForms(), displayForms, actionForms)
 
 func definitionForms() []form {
@@ -200,7 +199,7 @@ func oneOf(a, b string) func(*parser, *Command) *Error {
 	}
 }
 
-// wholeOrExact: REFRESH CLUSTER takes a name or *, nothing between.
+// wholeOrExact checks that REFRESH CLUSTER has an exact name or *, and no other generic name.
 func wholeOrExact(p *parser, c *Command) *Error {
 	if n := len(c.Name); n > 1 && c.Name[n-1] == '*' {
 		at := word{text: c.Name, pos: 0, end: len(p.text)}

@@ -7,14 +7,14 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// absentNoun is a noun of MQ that this queue manager has nothing for. Its definitions
-// are kept, shown and written out again, but have no effect.
+// absentNoun is an MQ noun for a feature that this queue manager lacks. Its definitions are stored, displayed
+// and dumped, but have no effect.
 type absentNoun struct {
 	noun, verbs string
 	why         string
 }
 
-// Kept reports whether definitions of an absent noun are kept.
+// Kept reports whether definitions are stored for a noun whose feature is missing.
 func Kept(noun string) bool {
 	return slices.Contains([]string{"AUTHINFO", "AUTHREC", "CHANNEL", "CHLAUTH", "COMMINFO", "POLICY", "SERVICE", "SUB", "TOPIC"}, noun)
 }
@@ -26,8 +26,8 @@ const (
 	noServices     = "the queue manager starts no programs"
 )
 
-// absentNouns are the commands of MQ on multiplatforms that are in no form. A
-// form that comes later takes precedence.
+// absentNouns are the commands of MQ for Multiplatforms that have no entry in forms. If such an entry is
+// added, it takes precedence.
 var absentNouns = []absentNoun{
 	{"APSTATUS", "DISPLAY", "applications are not balanced between queue managers"},
 	{"AUTHINFO", "ALTER DEFINE DELETE DISPLAY", noAuthority},
@@ -52,7 +52,7 @@ var absentNouns = []absentNoun{
 	{"TPSTATUS", "DISPLAY", noTopics},
 }
 
-// absentChannels are the channel types of MQ that there are none of.
+// absentChannels maps MQ's unsupported channel types to the reason.
 var absentChannels = map[string]string{
 	"AMQP":     "there are no AMQP channels",
 	"CLNTCONN": "no client connects over the network",
@@ -61,7 +61,7 @@ var absentChannels = map[string]string{
 	"SVR":      "channels are SDR, RCVR, CLUSSDR, CLUSRCVR and SVRCONN",
 }
 
-// absent finds why a command of MQ cannot be carried out; blank if there is no such command.
+// absent returns the reason why an MQ command is unsupported, or "" if it is not in absentNouns.
 func absent(verb, noun string) string {
 	for _, a := range absentNouns {
 		if a.noun == noun && slices.Contains(strings.Fields(a.verbs), verb) {
@@ -71,12 +71,12 @@ func absent(verb, noun string) string {
 	return ""
 }
 
-// isAbsentVerb reports whether all commands of a verb are absent.
+// isAbsentVerb reports whether any command in absentNouns uses the verb.
 func isAbsentVerb(verb string) bool {
 	return slices.ContainsFunc(absentNouns, func(a absentNoun) bool { return slices.Contains(strings.Fields(a.verbs), verb) })
 }
 
-// absentCommand reads a command that cannot be carried out: its grammar is checked, its words are not.
+// absentCommand parses an unsupported command. It checks the syntax, but not the keywords or values.
 func (p *parser) absentCommand(c *Command, it item, rest []item) *Error {
 	switch {
 	case len(it.args) > 1:
@@ -110,7 +110,7 @@ func (p *parser) absentKeywords(c *Command, items []item) *Error {
 	return nil
 }
 
-// absentType takes a channel whose type there is not.
+// absentType parses the command if its CHLTYPE is unsupported, and reports whether it did.
 func (p *parser) absentType(c *Command, items []item) (bool, *Error) {
 	for _, it := range items {
 		if it.key.text == "CHLTYPE" && len(it.args) == 1 {

@@ -8,12 +8,12 @@ import (
 
 var (
 	queueMonitor   = map[string][]string{"MONITOR": {"LGETDATE", "LGETTIME", "LPUTDATE", "LPUTTIME", "MONQ", "MSGAGE", "QTIME"}}
-	noLog          = map[string][]string{"LOG": {"QMNAME", "STATUS"}} // what comes with the attributes of a log
+	noLog          = map[string][]string{"LOG": {"QMNAME", "STATUS"}} // there are no log attributes, so LOG shows only the keys
 	channelMonitor = map[string][]string{"MONITOR": {"MONCHL", "NETTIME", "XBATCHSZ", "XQMSGSA", "XQTIME"}}
 )
 
-// qmgrGroups are the words of DISPLAY QMGR for attributes that belong together.
-// What is in no group is shown by name or with ALL.
+// qmgrGroups are the keywords of DISPLAY QMGR that stand for groups of related attributes. Attributes can also
+// be shown by name or with ALL.
 var qmgrGroups = map[string][]string{
 	"SYSTEM": strings.Fields("ACCTCONO ACCTINT ACCTMQI ACCTQ ACTIVREC ACTVCONO ACTVTRC ALTDATE ALTTIME CCSID CMDLEVEL COMMANDQ CONNAUTH " +
 		"CRDATE CRTIME CUSTOM DEADQ DESCR DISTL IMGINTVL IMGLOGLN IMGRCOVO IMGRCOVQ IMGSCHED INITKEY MARKINT MAXHANDS MAXMSGL MAXPROPL MAXPRTY " +
@@ -25,8 +25,8 @@ var qmgrGroups = map[string][]string{
 	"PUBSUB":  strings.Fields("PARENT PSCLUS PSMODE PSNPMSG PSNPRES PSRTYCNT PSSYNCPT TREELIFE"),
 }
 
-// filter is an attribute that DISPLAY takes with a value, possibly generic, to
-// narrow the selection, as well as without one to show it.
+// filter returns an attribute that DISPLAY accepts in two ways: with a value, possibly generic, to narrow the
+// selection, or without one to show it.
 func filter(keyword string) object.Attr {
 	return object.Attr{Keyword: keyword, Type: object.Name, MaxLen: object.MaxName}
 }
@@ -103,7 +103,7 @@ func (f *form) attr(keyword string) *object.Attr {
 	return nil
 }
 
-// keywords lists what attr finds, in DISPLAY order of the first kind or view, without repeats.
+// keywords lists the keywords that attr accepts, in DISPLAY order by kind and view, without duplicates.
 func (f *form) keywords() []string {
 	var out []string
 	seen := map[string]bool{}
@@ -124,7 +124,7 @@ func (f *form) keywords() []string {
 	return out
 }
 
-// narrowed is the form with the views that TYPE(...) among the items leaves.
+// narrowed returns the form restricted to the views that TYPE(...) in items selects.
 func (f *form) narrowed(items []item) *form {
 	if f.byType == nil {
 		return f
@@ -137,7 +137,7 @@ func (f *form) narrowed(items []item) *form {
 	}
 	views, ok := f.byType[typed]
 	if !ok {
-		return f // the value is wrong; that error comes when it is read
+		return f // the invalid value is reported later, when TYPE is parsed
 	}
 	g := *f
 	g.views = views

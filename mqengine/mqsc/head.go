@@ -1,8 +1,7 @@
 package mqsc
 
-// ParseHead reads the verb, the type and the name of a command, and checks of the
-// rest only that it is one command. It is for queue managers that know attributes
-// which this package does not.
+// ParseHead parses the verb, object type and name of a command. For the rest, it checks only that the text is
+// a single command. Use it for queue managers that have attributes unknown to this package.
 func ParseHead(text string) (*Command, *Error) {
 	p := &parser{text: plainBlanks(text)}
 	if len(text) > MaxCommand {

@@ -8,13 +8,12 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Insertions are values for +NAME+ in the commands of a file, which serves several
-// queue managers then. MQ has them in files of automatic configuration.
+// Insertions are the values for +NAME+ placeholders in commands, so that one file can serve several queue
+// managers. MQ uses them in automatic configuration files.
 type Insertions map[string]string
 
-// Inserts are the values for one queue manager. QMNAME is its name. CONNAME and AUTOCL
-// are blank unless they are given: a CLUSRCVR without CONNAME has the queue manager's
-// own address, and there is no automatic cluster.
+// Inserts returns the values for one queue manager. QMNAME is its name. CONNAME and AUTOCL are blank unless
+// given: a CLUSRCVR without CONNAME uses the queue manager's own address, and there is no automatic cluster.
 func Inserts(qmgr string, given map[string]string) Insertions {
 	values := Insertions{"QMNAME": qmgr, "CONNAME": "", "AUTOCL": ""}
 	maps.Copy(values, given)
@@ -23,10 +22,9 @@ func Inserts(qmgr string, given map[string]string) Insertions {
 
 var insertion = regexp.MustCompile(`\+[A-Za-z][A-Za-z0-9_]*\+`)
 
-// Expand puts the values in place, and returns the names whose value is blank. A name
-// without a value stays as it is, and so does everything in the definition of a service,
-// whose inserts are for when it starts. In the name of a CLUSSDR, +QMNAME+ stands for the
-// partner and stays too.
+// Expand replaces the placeholders in text, and also returns the names whose value is blank. It does not
+// replace unknown names, or any name in a service definition, whose placeholders are expanded when the service
+// starts. It also leaves +QMNAME+ in the name of a CLUSSDR, where it stands for the partner.
 func (v Insertions) Expand(text string) (expanded string, blank []string) {
 	if !strings.Contains(text, "+") || service.MatchString(text) {
 		return text, nil
@@ -40,7 +38,7 @@ func (v Insertions) Expand(text string) (expanded string, blank []string) {
 	return head + rest, append(blank, more...)
 }
 
-// replace expands all names but one.
+// replace expands all names other than except.
 func (v Insertions) replace(text, except string) (expanded string, blank []string) {
 	expanded = insertion.ReplaceAllStringFunc(text, func(found string) string {
 		name := strings.Trim(found, "+")
@@ -56,7 +54,7 @@ func (v Insertions) replace(text, except string) (expanded string, blank []strin
 	return expanded, blank
 }
 
-// BlankInserts are the remarks about names that Expand had no value for.
+// BlankInserts returns a warning for each blank name that Expand reported.
 func BlankInserts(blank []string) []Response {
 	var out []Response
 	for _, name := range blank {
@@ -67,13 +65,13 @@ func BlankInserts(blank []string) []Response {
 
 var (
 	service = regexp.MustCompile(`(?i)^\s*[a-z]+\s+service\b`)
-	// clusterSender matches commands that may name a CLUSSDR. DELETE has no type: the queue manager decides.
+	// clusterSender matches commands that may name a CLUSSDR. It matches every DELETE, which has no CHLTYPE.
 	clusterSender = regexp.MustCompile(`(?i)^\s*delete\s|\bchltype\s*\(\s*clussdr\s*\)`)
 	// channelHead matches a command about a channel up to the end of its name.
 	channelHead = regexp.MustCompile(`(?i)^\s*[a-z]+\s+(channel|chl)\s*\([^)]*\)`)
 )
 
-// Remarks are the responses that say that something has no effect.
+// Remarks returns the responses that warn that something has no effect.
 func Remarks(responses []Response) []Response {
 	var out []Response
 	for _, r := range responses {

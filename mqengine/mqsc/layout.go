@@ -15,14 +15,14 @@ const (
 	cellWidth = 40
 )
 
-// AppendText appends the response as runmqsc prints it: the message, then the
-// fields in two columns. A cell of 40 characters or more has a line for itself.
+// AppendText appends the response as runmqsc prints it: the message, then the fields in two columns. A cell
+// of 40 characters or more gets its own line.
 func (r Response) AppendText(b []byte) []byte {
 	b = append(b, r.ID...)
 	b = append(b, ": "...)
 	b = append(b, printable(r.Text, '\n')...)
 	b = append(b, '\n')
-	left := "" // a cell that waits for its neighbour
+	left := "" // a left cell that is not written yet
 	alone := func(cell string) {
 		b = appendPadded(append(b, indent...), cell, cellWidth-len(indent))
 		b = append(b, '\n')
@@ -55,8 +55,8 @@ func (r Response) AppendText(b []byte) []byte {
 	return b
 }
 
-// Line is the response in one line, as a command server sends it: the message,
-// then each field behind three blanks.
+// Line returns the response on one line, as a command server sends it: the message and the fields, separated
+// by three blanks.
 func (r Response) Line() string {
 	b := []byte(r.ID + ": " + printable(r.Text, ' '))
 	for _, f := range r.Fields {
@@ -66,7 +66,7 @@ func (r Response) Line() string {
 	return string(b)
 }
 
-// standsAlone: MQ gives these a line each, though they are short.
+// standsAlone reports whether MQ prints this field on its own line even though it is short.
 func standsAlone(id, key string) bool {
 	switch id {
 	case "AMQ8276I":
@@ -77,14 +77,14 @@ func standsAlone(id, key string) bool {
 	return false
 }
 
-// String is AppendText as a string.
+// String returns the output of AppendText as a string.
 func (r Response) String() string { return string(r.AppendText(nil)) }
 
 func appendPadded(b []byte, s string, width int) []byte {
 	return append(append(b, s...), strings.Repeat(" ", max(0, width-utf8.RuneCountInString(s)))...)
 }
 
-// cells is a field as text: one cell, or one per name of a list.
+// cells formats a field as one cell, or as one cell per name of a list.
 func (f Field) cells() []string {
 	if f.Bare {
 		return []string{f.Key}
@@ -101,9 +101,9 @@ func (f Field) cells() []string {
 	return []string{f.Key + "(" + f.joined() + ")"}
 }
 
-// printable puts a full stop, as MQ does, in the place of what cannot be shown:
-// an application says what it is called, and a terminal would obey it.
-// The text of a reply has lines of its own.
+// printable replaces control characters and invalid UTF-8 with a period, as MQ does, but leaves the rune keep.
+// Applications choose their own names, which could contain terminal escape sequences. Callers keep '\n' for
+// reply texts, which may have several lines.
 func printable(text string, keep rune) string {
 	return strings.Map(func(r rune) rune {
 		if r == keep {
@@ -116,7 +116,7 @@ func printable(text string, keep rune) string {
 	}, text)
 }
 
-// printables is printable for a list, which it leaves as it is if it can.
+// printables applies printable to a list. It copies the list only if an item changes.
 func printables(list []string) []string {
 	for i, s := range list {
 		if p := printable(s, ' '); p != s {
@@ -127,7 +127,7 @@ func printables(list []string) []string {
 	return list
 }
 
-// joined is what stands in the brackets: a blank for nothing, both halves of a pair.
+// joined returns the text between the brackets. An empty value is one blank, and a pair always has two parts.
 func (f Field) joined() string {
 	blank := !slices.ContainsFunc(f.Values, func(v string) bool { return v != "" })
 	switch {
@@ -136,12 +136,12 @@ func (f Field) joined() string {
 	case blank:
 		return " "
 	case f.Key == "COMPHDR" || f.Key == "COMPMSG" || f.Key == "AUTHLIST":
-		return strings.Join(f.Values, ",") // those that MQ prints without a blank
+		return strings.Join(f.Values, ",") // MQ prints these without a blank
 	}
 	return strings.Join(f.Values, ", ")
 }
 
-// String is the field in one line: KEY(VALUE), or the bare word.
+// String formats the field on one line as KEY(VALUE) or as the bare word.
 func (f Field) String() string {
 	if f.Bare {
 		return f.Key

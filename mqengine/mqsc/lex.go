@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// word is a token with its place in the command.
+// word is a token with its position in the command.
 type word struct {
 	text   string // folded to upper case unless quoted
 	quoted bool
@@ -22,7 +22,7 @@ type item struct {
 	end   int
 }
 
-// span is the whole item as one token, for errors.
+// span returns the whole item as one token, for errors.
 func (it item) span() word { return word{text: it.key.text, pos: it.key.pos, end: it.end} }
 
 type parser struct {
@@ -62,8 +62,8 @@ func (p *parser) items() ([]item, *Error) {
 	}
 }
 
-// Keywords splits a text that is written as MQSC is but is no command, such as a rule of
-// runmqdlq: KEYWORD(VALUES) after each other. Words outside apostrophes are in capitals.
+// Keywords parses a sequence of KEYWORD(VALUES) in MQSC syntax that is not a command, such as a runmqdlq rule.
+// Unquoted words are converted to upper case.
 func Keywords(text string) ([]Param, error) {
 	p := &parser{text: plainBlanks(text)}
 	items, bad := p.items()
@@ -81,10 +81,10 @@ func Keywords(text string) ([]Param, error) {
 	return out, nil
 }
 
-// plainBlanks makes blanks of those that look like one: text that was copied from a web
-// page or a chat has them, and nobody can see the difference. In apostrophes they stay.
+// plainBlanks replaces Unicode spaces outside apostrophes with ASCII blanks. Text copied from a web page or a
+// chat often contains them, and they look the same.
 func plainBlanks(text string) string {
-	if !strings.ContainsFunc(text, isOddBlank) || !utf8.ValidString(text) {
+	if !strings.ContainsFunc(text, isUnicodeSpace) || !utf8.ValidString(text) {
 		return text
 	}
 	quoted := false
@@ -92,16 +92,16 @@ func plainBlanks(text string) string {
 		if r == '\'' {
 			quoted = !quoted
 		}
-		if !quoted && isOddBlank(r) {
+		if !quoted && isUnicodeSpace(r) {
 			return ' '
 		}
 		return r
 	}, text)
 }
 
-func isOddBlank(r rune) bool { return r >= 0xa0 && unicode.IsSpace(r) }
+func isUnicodeSpace(r rune) bool { return r >= 0xa0 && unicode.IsSpace(r) }
 
-// checkText refuses bytes that are not text; separators may be tabs and ends of lines.
+// checkText rejects invalid UTF-8 and control characters other than tabs and line ends.
 func (p *parser) checkText() *Error {
 	for i, r := range p.text {
 		size := utf8.RuneLen(r)
@@ -115,7 +115,7 @@ func (p *parser) checkText() *Error {
 	return nil
 }
 
-// checkEnd refuses text behind the semicolon.
+// checkEnd rejects text after the semicolon.
 func (p *parser) checkEnd() *Error {
 	rest := strings.TrimRight(p.text[p.at:], "; \t\r\n")
 	if rest == "" {
@@ -158,7 +158,7 @@ func (p *parser) item() (item, *Error) {
 	}
 }
 
-// skipBlanks passes what may stand between a keyword and its bracket.
+// skipBlanks skips the white space between a keyword and its bracket.
 func (p *parser) skipBlanks() {
 	for p.at < len(p.text) && isSeparator(p.text[p.at]) && p.text[p.at] != ',' {
 		p.at++
@@ -179,7 +179,7 @@ func (p *parser) word() (word, *Error) {
 	case '"':
 		return word{}, p.fail(idParser, word{pos: start, end: start + 1}, "MQSC takes apostrophes ('), not quotation marks")
 	}
-	if r, size := utf8.DecodeRuneInString(p.text[start:]); strings.ContainsRune("‘’‚“”„´`", r) { // of a word processor
+	if r, size := utf8.DecodeRuneInString(p.text[start:]); strings.ContainsRune("‘’‚“”„´`", r) { // typographic quotes
 		return word{}, p.fail(idParser, word{pos: start, end: start + size}, "MQSC takes apostrophes ('), not %c", r)
 	}
 	for p.at < len(p.text) && !isSeparator(p.text[p.at]) && !strings.ContainsRune("()';\"", rune(p.text[p.at])) {

@@ -12,8 +12,7 @@ const MaxCommand = 1 << 20
 
 const tooLong = "The command is longer than 1048576 bytes"
 
-// ParseCommand reads one complete logical command; a semicolon may end it. Its
-// error is an [*Error].
+// ParseCommand parses one complete logical command, which may end in a semicolon. Any error is an [*Error].
 func ParseCommand(text string) (*Command, error) {
 	c, err := Parse(text)
 	if err != nil { // a nil *Error in an error would not be nil
@@ -22,8 +21,8 @@ func ParseCommand(text string) (*Command, error) {
 	return c, nil
 }
 
-// Parse is ParseCommand with an error of its own type. Assigned to a variable of type
-// error, its nil is not nil: use ParseCommand.
+// Parse is like ParseCommand but returns an *Error. Prefer ParseCommand: a nil *Error is not nil once it is
+// assigned to a variable of type error.
 func Parse(text string) (*Command, *Error) {
 	p := &parser{text: plainBlanks(text)}
 	if len(text) > MaxCommand {
@@ -95,7 +94,7 @@ func verbs() []string {
 	return []string{"ALTER", "CLEAR", "DEFINE", "DELETE", "DISPLAY", "END", "PING", "REFRESH", "RESET", "RESOLVE", "RESUME", "START", "STOP", "SUSPEND"}
 }
 
-// nounsOf lists what may follow a verb; where nothing of it is here, what MQ has.
+// nounsOf lists the nouns that may follow a verb. For an unsupported verb it lists MQ's nouns.
 func nounsOf(verb string) []string {
 	var out []string
 	for _, f := range forms {
@@ -114,7 +113,7 @@ func nounsOf(verb string) []string {
 	return out
 }
 
-// name reads what is in the brackets of the noun.
+// name parses the name in the brackets after the noun.
 func (p *parser) name(f *form, c *Command, it item) *Error {
 	if f.name == noName {
 		if it.paren {
@@ -144,7 +143,7 @@ func (p *parser) name(f *form, c *Command, it item) *Error {
 		return p.fail(idName, at, "%s %s: the name is blank", c.Verb, c.Noun)
 	}
 	if f.noun == "CHANNEL" || f.noun == "CHSTATUS" {
-		plain = strings.Replace(plain, "+QMNAME+", "_QMNAME_", 1) // the name of a CLUSSDR may have it
+		plain = strings.Replace(plain, "+QMNAME+", "_QMNAME_", 1) // allowed in the name of a CLUSSDR
 	}
 	if err := checkPlain(f.nameType, plain); err != nil {
 		return p.fail(nameID(f.nameType, plain), at, "%s(%s): %s is needed%s", f.noun, clip(name), nameWant(f.nameType), genericHint(f, plain))
@@ -164,7 +163,7 @@ func checkPlain(a *object.Attr, plain string) error {
 
 var errAsterisk = &object.ValueError{Fault: object.FaultName, Want: "an asterisk at the end only"}
 
-// nameWant is what a name must be; unlike an attribute it cannot be blank.
+// nameWant describes a valid name for an error message. Unlike an attribute, a name cannot be blank.
 func nameWant(a *object.Attr) string {
 	return strings.TrimSuffix(a.Want(), ", or ' '")
 }

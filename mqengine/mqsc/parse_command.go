@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// command reads the keywords of everything but DISPLAY.
+// command parses the keywords of any command other than DISPLAY.
 func (p *parser) command(f *form, c *Command, items []item) *Error {
 	if len(f.kinds) > 1 {
 		if taken, err := p.absentType(c, items); taken {
@@ -65,7 +65,7 @@ func (f *form) param(keyword string) *object.Attr {
 	return nil
 }
 
-// channelType takes CHLTYPE out of the keywords: the others depend on it.
+// channelType parses CHLTYPE first and removes it from items, because the other keywords depend on it.
 func (p *parser) channelType(f *form, c *Command, items []item) ([]item, *Error) {
 	if len(f.kinds) < 2 {
 		return items, nil
@@ -122,8 +122,8 @@ func (p *parser) option(o option, c *Command, it item, seen map[string]string) *
 	return nil
 }
 
-// once refuses a keyword that was there already, itself or as its NO-form.
-// seen has the word that was typed, by canonical keyword.
+// once rejects a repeated keyword, even as a synonym or NO-form. seen maps each canonical keyword to the word
+// that was typed.
 func (p *parser) once(keyword string, it item, seen map[string]string) *Error {
 	switch before, ok := seen[keyword]; {
 	case ok && before == it.key.text:
@@ -149,7 +149,7 @@ func (p *parser) param(a *object.Attr, it item) (Param, *Error) {
 	if !it.paren {
 		return Param{}, p.fail(idMissing, it.key, "%s needs a value in brackets: %s", a.Keyword, a.Want())
 	}
-	// MQ takes methods of compression in the order of preference. None is used here, and the first is kept.
+	// MQ accepts a list of compression methods in order of preference. We never compress, and store only the first.
 	preferences := a.Keyword == "COMPMSG" || a.Keyword == "COMPHDR"
 	if len(it.args) > 1 && a.Type != object.List && !preferences {
 		return Param{}, p.fail(idValue, it.args[1], "%s takes one value; one that holds blanks or commas goes in apostrophes", a.Keyword)

@@ -66,7 +66,7 @@ func (p *parser) selectOrShow(f *form, c *Command, it item, seen map[string]stri
 	return nil
 }
 
-// selector is param, but names may be generic.
+// selector is like param but allows generic names.
 func (p *parser) selector(a *object.Attr, it item) (Param, *Error) {
 	if (a.Type == object.Name || a.Type == object.String) && len(it.args) == 1 {
 		plain, generic := strings.CutSuffix(it.args[0].text, "*")
@@ -80,7 +80,7 @@ func (p *parser) selector(a *object.Attr, it item) (Param, *Error) {
 	return p.param(a, it)
 }
 
-// displayWords lists what may follow DISPLAY of this form.
+// displayWords lists the keywords that this DISPLAY form accepts.
 func (f *form) displayWords() []string {
 	out := f.keywords()
 	for i := range f.params {
@@ -99,10 +99,9 @@ func appendNew(list []string, words ...string) []string {
 	return list
 }
 
-// Wanted picks from a DISPLAY-ordered list of attributes those that this
-// DISPLAY shows: keys and what is always shown; all with ALL, or for an exact
-// name without a list; else those asked for and the one of WHERE. What is not MQ's
-// own has to be asked for by name.
+// Wanted returns the attributes from attrs, a list in DISPLAY order, that this DISPLAY shows. Key and Always
+// attributes, the requested ones and the one in WHERE are always shown. With ALL, or for an exact name without
+// an attribute list, so are all others. Own attributes, which MQ does not have, must be requested by name.
 func (c *Command) Wanted(attrs []*object.Attr) []*object.Attr {
 	all := c.All || len(c.Show) == 0 && !strings.HasSuffix(c.Name, "*") && c.Noun != "CHSTATUS"
 	var out []*object.Attr

@@ -28,7 +28,7 @@ func TestParsedCommand(t *testing.T) {
 		t.Error("Param does not find CLWLRANK")
 	}
 	if _, ok := c.Param("PUT"); ok {
-		t.Error("Param finds what is not there")
+		t.Error("Param finds a missing keyword")
 	}
 }
 
@@ -75,7 +75,7 @@ func TestApply(t *testing.T) {
 		t.Error("Apply did not set what was typed")
 	}
 	if err := c.Apply(object.New(object.QAlias, "A")); err == nil {
-		t.Error("an alias took MAXDEPTH")
+		t.Error("an alias accepted MAXDEPTH")
 	}
 	if d := cmp.Diff(Field{Key: "MAXDEPTH", Values: []string{"10"}}, FieldOf(o, "MAXDEPTH")); d != "" {
 		t.Error(d)
@@ -124,7 +124,7 @@ func TestWanted(t *testing.T) {
 	}
 }
 
-// Whatever is wrong, the report names a message that exists and repeats the command up to the fault.
+// For any syntax error, the report has a known message id and repeats the command up to the error.
 func TestErrorResponses(t *testing.T) {
 	for _, text := range []string{"", "FOO", "DEF QL(A) FOO(1)", "DEF QL(A) CLWLRANK(11)", "DEF QL(A", strings.Repeat("X", MaxCommand+1), "DEF QL(A) DESCR('" + strings.Repeat("é", 5000) + "')"} {
 		_, err := Parse(text)
@@ -158,8 +158,7 @@ func TestIDsAreKnown(t *testing.T) {
 	}
 }
 
-// The words of groups stand for attributes that there are, and every attribute of
-// the queue manager is in one.
+// Groups contain only existing attributes, and every queue manager attribute is in a group.
 func TestGroups(t *testing.T) {
 	grouped := map[string]bool{}
 	for _, f := range displayForms {
@@ -195,16 +194,16 @@ func TestGroups(t *testing.T) {
 	}
 }
 
-// What there is no command for is in no form.
-func TestAbsentIsNotThere(t *testing.T) {
+// No command or channel type is listed as both supported and absent.
+func TestAbsentCommandsHaveNoForm(t *testing.T) {
 	for _, f := range forms {
 		if why := absent(f.verb, f.noun); why != "" {
-			t.Errorf("%s %s is both there and absent: %s", f.verb, f.noun, why)
+			t.Errorf("%s %s is both supported and absent: %s", f.verb, f.noun, why)
 		}
 	}
 	for typ := range absentChannels {
 		if object.ParseKind(typ) != object.KindNone {
-			t.Errorf("channels of type %s are there", typ)
+			t.Errorf("channel type %s is both supported and absent", typ)
 		}
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// String prints the command canonically, on one line. Parse of it gives the
-// same command but for Text.
+// String formats the command in canonical form on one line. Parsing the result gives the same command,
+// except for Text.
 func (c *Command) String() string {
 	var b strings.Builder
 	b.WriteString(c.Verb + " " + c.Noun)
@@ -40,7 +40,7 @@ func (c *Command) String() string {
 	return b.String()
 }
 
-// String is KEYWORD(VALUE,...), or the bare word.
+// String returns KEYWORD(VALUE,...) or the bare word.
 func (p Param) String() string {
 	if p.Values == nil {
 		return p.Keyword
@@ -52,7 +52,7 @@ func (p Param) String() string {
 	return p.Keyword + "(" + strings.Join(quoted, ",") + ")"
 }
 
-// quote puts a value in apostrophes unless it reads back as it is.
+// quote puts a value in apostrophes, unless it parses unchanged without them.
 func quote(v string) string {
 	plain := v != "" && !strings.ContainsFunc(v, func(r rune) bool {
 		return !(r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("./_%*", r))
@@ -66,7 +66,7 @@ func quote(v string) string {
 	return "'" + strings.ReplaceAll(v, "'", "''") + "'"
 }
 
-// Quote is the value as a command has to spell it.
+// Quote returns v as an MQSC value, in apostrophes if needed.
 func Quote(v string) string { return quote(v) }
 
 // Apply sets the parameters of a DEFINE or ALTER on o. The error is a *object.ValueError.

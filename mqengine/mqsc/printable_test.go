@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// Whatever an application or another queue manager says that it is called: a
-// report has its lines and nothing that a terminal would obey.
+// Applications and other queue managers choose their own names. No name may add lines or terminal control
+// characters to a report.
 func TestAppendText_AnyWords_Printable(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {

@@ -19,12 +19,12 @@ func drawName(longest int) *rapid.Generator[string] {
 	return rapid.StringOfN(rapid.RuneFrom([]rune("ABZaz09./_%")), 1, min(longest, 8), -1)
 }
 
-// drawText draws what people put into DESCR and CONNAME.
+// drawText draws free text such as that in DESCR and CONNAME.
 func drawText(longest int) *rapid.Generator[string] {
 	return rapid.StringOfN(rapid.RuneFrom([]rune("aZ0 '(),;*+-äß=")), 0, min(longest, 12), longest)
 }
 
-// drawArgs draws values for an attribute as a command spells them.
+// drawArgs draws valid, unquoted values for an attribute.
 func drawArgs(t *rapid.T, a *object.Attr) []string {
 	switch a.Type {
 	case object.Int:
@@ -140,7 +140,7 @@ func drawDisplay(t *rapid.T, f *form, some func(string) bool) []string {
 	for i := range f.params {
 		a := &f.params[i]
 		if a.Keyword == "TYPE" && f.byType != nil {
-			continue // chosen above: what else fits depends on it
+			continue // chosen above, because the other keywords depend on it
 		}
 		if !chosen[a.Keyword] && f.check == nil && some(a.Keyword+"?") {
 			if a.Type == object.String {
@@ -180,7 +180,7 @@ func drawCondition(t *rapid.T, a *object.Attr) string {
 	return op + " " + quote(drawArgs(t, a)[0])
 }
 
-// Parse of what String prints is the same command, so printing is idempotent.
+// Parsing the output of String gives the same command, so printing is idempotent.
 func TestPrintParse(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		text := drawCommand(t)
@@ -213,7 +213,7 @@ func checkCanonical(t fataler, c *Command) {
 	}
 }
 
-// A command spread over lines by either continuation reads as on one line.
+// A command split over several lines with + or - reads the same as on one line.
 func TestContinuationIsTransparent(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		c, err := Parse(drawCommand(t))
@@ -224,7 +224,7 @@ func TestContinuationIsTransparent(t *testing.T) {
 		var b strings.Builder
 		for i, r := range text {
 			b.WriteRune(r)
-			// Only where the next character would not vanish or start a comment.
+			// Do not break before a blank, which + would drop, or a *, which would start a comment.
 			next := i + utf8.RuneLen(r)
 			if next < len(text) && text[next] != ' ' && text[next] != '*' && rapid.IntRange(0, 9).Draw(t, "break") == 0 {
 				b.WriteString(rapid.SampledFrom([]string{"+\n   ", "-\n", "+\n* comment\n\n", "-\r\n"}).Draw(t, "how"))
@@ -241,7 +241,7 @@ func TestContinuationIsTransparent(t *testing.T) {
 	})
 }
 
-// drawField draws a field that the layout can show and the scanner can tell.
+// drawField draws a field that can be laid out and parsed back without ambiguity.
 func drawField(t *rapid.T) Field {
 	key := rapid.SampledFrom([]string{"QUEUE", "DESCR", "CONNAME", "CURDEPTH", "QTIME", "COMPHDR", "NAMES", "SHARE", "NOTRIGGER", "CLUSTER", "APPLTAG"}).Draw(t, "key")
 	switch key {
@@ -261,11 +261,11 @@ func drawField(t *rapid.T) Field {
 	}
 	text := rapid.StringOfN(rapid.RuneFrom([]rune("aZ09 ä'=(,*:")), 0, 60, -1).Draw(t, "text")
 	text = strings.TrimRight(text, " ")
-	// Balanced brackets, no two blanks behind a closing one: the rest is free.
+	// Any text works if its brackets are balanced and no closing one is followed by two blanks.
 	return Field{Key: key, Values: []string{text + strings.Repeat(")", strings.Count(text, "("))}}
 }
 
-func TestLayoutComesBack(t *testing.T) {
+func TestLayoutRoundTrip(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		var want []Response
 		for range rapid.IntRange(0, 4).Draw(t, "responses") {
@@ -292,7 +292,7 @@ func TestLayoutComesBack(t *testing.T) {
 	})
 }
 
-func TestLine_CellAtTheSecondColumn_EndsNoText(t *testing.T) {
+func TestLine_CellAtTheSecondColumn_DoesNotEndFreeText(t *testing.T) {
 	t.Parallel()
 	want := Reply("AMQ8409I")
 	for n := range 30 {
@@ -306,8 +306,8 @@ func TestLine_CellAtTheSecondColumn_EndsNoText(t *testing.T) {
 	}
 }
 
-// The same records, each in one line as command servers send them.
-func TestLineComesBack(t *testing.T) {
+// Records also round-trip in the one-line form that command servers send.
+func TestLineRoundTrip(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		want := Reply(rapid.SampledFrom([]string{"AMQ8409I", "AMQ8450I", "AMQ8006I"}).Draw(t, "id"))
 		want.Fields = []Field{{Key: "QUEUE", Values: []string{"A.B"}}}

@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// Line is one raw line and how to echo it: with the command's number, or 0 for
-// a continuation, comment or blank line.
+// Line is one raw input line, for the echo. Number is the command's number, or 0 for a continuation, comment
+// or blank line.
 type Line struct {
 	Number int
 	Text   string
@@ -22,34 +22,33 @@ type Item struct {
 	Text   string // the logical command; blank if there is none
 	Number int    // the command's number; 0 if there is none
 	Line   int    // line in the input where the item begins, from 1
-	End    bool   // END, EXIT or QUIT: nothing behind it is to be run
+	End    bool   // END, EXIT or QUIT: the rest of the input must not run
 	Err    *Error // the command is too long to read
 }
 
-// Reader splits an input into commands by the rules of runmqsc: * in the first
-// column is a comment, a last + continues at the first non-blank of the next
-// line, a last - at its first column, a semicolon ends a command. What stands
-// behind a semicolon on the same line is the next command.
+// Reader splits an input into commands by the rules of runmqsc. A * in the first column starts a comment. A
+// trailing + continues at the first non-blank character of the next line, and a trailing - at its first
+// column. A semicolon ends a command, and any text after it on the same line starts the next one.
 type Reader struct {
 	in     *bufio.Reader
 	line   int    // lines read so far
 	number int    // commands so far
-	rest   string // what stands behind a semicolon
-	restAt int    // its line
+	rest   string // unread text after a semicolon
+	restAt int    // line number of rest
 	max    int
 	legacy int
 }
 
-// Legacy is the first line so far that is not UTF-8 and was read as Windows-1252; 0 for none.
+// Legacy returns the number of the first line that was not UTF-8 and was read as Windows-1252, or 0.
 func (r *Reader) Legacy() int { return r.legacy }
 
-// NewReader reads from r. It reads no further than the end of the line that
-// ends a command, so it can serve a person at a terminal.
+// NewReader returns a Reader for r. It never waits for input beyond the line that ends a command, so it works
+// on an interactive terminal.
 func NewReader(r io.Reader) *Reader {
 	return &Reader{in: bufio.NewReader(&textReader{in: r}), max: MaxCommand}
 }
 
-// Next gives the next item; io.EOF at the end. Another error is that of the input.
+// Next returns the next item, or io.EOF at the end. Any other error comes from reading the input.
 func (r *Reader) Next() (Item, error) {
 	part := partialCommand{max: r.max}
 	if rest := strings.TrimLeft(r.rest, "; \t"); rest != "" {
@@ -68,9 +67,9 @@ func (r *Reader) Next() (Item, error) {
 			}
 			return Item{}, err
 		}
-		silent := strings.HasPrefix(raw, "*") || strings.TrimSpace(raw) == ""
+		ignored := strings.HasPrefix(raw, "*") || strings.TrimSpace(raw) == ""
 		switch {
-		case !part.started && silent:
+		case !part.started && ignored:
 			return Item{Lines: []Line{{Text: raw}}, Line: r.line}, nil
 		case !part.started:
 			r.begin(&part, r.line)
@@ -78,7 +77,7 @@ func (r *Reader) Next() (Item, error) {
 		default:
 			part.echo(0, raw)
 		}
-		if silent {
+		if ignored {
 			continue
 		}
 		if long {
@@ -107,7 +106,7 @@ func (r *Reader) take(part *partialCommand, line string) bool {
 		part.add(line[:end])
 		return true
 	}
-	trimmed := strings.TrimRightFunc(line, func(r rune) bool { return r == ' ' || r == '\t' || isOddBlank(r) })
+	trimmed := strings.TrimRightFunc(line, func(r rune) bool { return r == ' ' || r == '\t' || isUnicodeSpace(r) })
 	if n := len(trimmed); n > 0 && (trimmed[n-1] == '+' || trimmed[n-1] == '-') {
 		part.join = trimmed[n-1]
 		part.add(trimmed[:n-1])
@@ -117,8 +116,8 @@ func (r *Reader) take(part *partialCommand, line string) bool {
 	return true
 }
 
-// readLine gives a line without its end. Of a line longer than a command may
-// be, the rest is skipped, so memory stays bounded.
+// readLine returns the next line without its line end. It truncates a line that is longer than a command may
+// be, so that memory stays bounded.
 func (r *Reader) readLine() (line string, long bool, err error) {
 	var buf []byte
 	for {
@@ -140,7 +139,7 @@ func (r *Reader) readLine() (line string, long bool, err error) {
 		buf = bytes.TrimPrefix(buf, []byte("\ufeff")) // a byte order mark of a Windows editor
 	}
 	buf = bytes.TrimSuffix(buf, []byte("\n"))
-	buf = bytes.TrimSuffix(buf, []byte("\x1a")) // the end of a file in DOS
+	buf = bytes.TrimSuffix(buf, []byte("\x1a")) // DOS end-of-file marker
 	if long {
 		return string(buf), true, nil
 	}
@@ -151,7 +150,7 @@ func (r *Reader) readLine() (line string, long bool, err error) {
 	return string(buf), false, err
 }
 
-// partialCommand is a command whose lines are still coming.
+// partialCommand is a command whose lines are still being read.
 type partialCommand struct {
 	item    Item
 	text    strings.Builder
@@ -190,8 +189,8 @@ func (part *partialCommand) tooLong() {
 	part.text.Reset()
 }
 
-// terminator finds the first semicolon outside apostrophes. A doubled
-// apostrophe closes and opens again, which comes to the same.
+// terminator returns the index of the first semicolon outside apostrophes, or -1. A doubled apostrophe needs
+// no special case: it closes and reopens the quote.
 func (part *partialCommand) terminator(line string) int {
 	in := part.inQuote
 	for i := range len(line) {

@@ -23,7 +23,7 @@ func readAll(t *testing.T, r *Reader) []Item {
 	}
 }
 
-// A command beyond the bound is one error; the commands behind it are read.
+// A command longer than MaxCommand gives one error, and the following commands are still read.
 func TestTooLongCommands(t *testing.T) {
 	long := strings.Repeat("x", MaxCommand)
 	for name, in := range map[string]string{
@@ -70,7 +70,7 @@ func TestByteOrderMark(t *testing.T) {
 	}
 }
 
-func TestReaderTellsInputErrors(t *testing.T) {
+func TestReaderReturnsInputErrors(t *testing.T) {
 	broken := errors.New("the disk is gone")
 	r := NewReader(io.MultiReader(strings.NewReader("DIS QMGR\nDEF QL(A) +\n"), iotest.ErrReader(broken)))
 	if it, err := r.Next(); err != nil || it.Text != "DIS QMGR" {
@@ -81,7 +81,7 @@ func TestReaderTellsInputErrors(t *testing.T) {
 	}
 }
 
-// A person at a terminal gets an answer at the end of a line, not at the end of the input.
+// Next returns at the end of a line, not at the end of the input, as an interactive terminal needs.
 func TestReaderDoesNotReadAhead(t *testing.T) {
 	in, out := io.Pipe()
 	defer out.Close()

@@ -15,8 +15,8 @@ const (
 // Banner is the first line of a report. Tools that read reports skip it.
 const Banner = "situationd: MQSC of an embedded queue manager"
 
-// Printer writes a report in the layout of runmqsc and counts as it goes. The
-// first error of the writer sticks: Err tells it.
+// Printer writes a report in the layout of runmqsc and counts commands and failures. It stops writing after
+// the first write error, which Err returns.
 type Printer struct {
 	w      io.Writer
 	echo   bool
@@ -26,7 +26,7 @@ type Printer struct {
 	failed int
 }
 
-// NewPrinter writes to w; echo repeats the commands.
+// NewPrinter returns a Printer that writes to w. If echo is set, the report repeats the commands.
 func NewPrinter(w io.Writer, echo bool) *Printer { return &Printer{w: w, echo: echo} }
 
 func (p *Printer) printf(format string, args ...any) {
@@ -35,7 +35,7 @@ func (p *Printer) printf(format string, args ...any) {
 	}
 }
 
-// Header is the banner and the line that names the queue manager.
+// Header prints the banner and the line that names the queue manager.
 func (p *Printer) Header(qmgr string) {
 	p.printf("%s\nStarting MQSC for queue manager %s.\n\n\n", Banner, qmgr)
 }
@@ -65,8 +65,8 @@ func (p *Printer) Result(r Result) {
 	p.Responses(r.Responses...)
 }
 
-// Remote prints what another queue manager's command server answered, and counts
-// a failure. Its text is not believed to be fit for a terminal.
+// Remote prints the reply of another queue manager's command server, and counts a failure. It replaces control
+// characters, because the text is untrusted.
 func (p *Printer) Remote(failed bool, text string) {
 	if failed {
 		p.failed++
@@ -124,7 +124,7 @@ func (p *Printer) Summary(verify bool) {
 	}
 }
 
-// ExitCode is ExitFailed if a command failed or had a syntax error, else ExitOK.
+// ExitCode returns ExitFailed if a command failed or had a syntax error, and ExitOK otherwise.
 func (p *Printer) ExitCode() int {
 	if p.failed > 0 || p.syntax > 0 {
 		return ExitFailed
@@ -132,8 +132,8 @@ func (p *Printer) ExitCode() int {
 	return ExitOK
 }
 
-// Counts are the commands read, those with a syntax error and those that failed.
+// Counts returns how many commands were read, had a syntax error, and failed.
 func (p *Printer) Counts() (read, syntax, failed int) { return p.read, p.syntax, p.failed }
 
-// Err is the first error of the writer.
+// Err returns the first write error.
 func (p *Printer) Err() error { return p.err }

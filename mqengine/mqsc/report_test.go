@@ -46,7 +46,7 @@ func TestSummaryWords(t *testing.T) {
 	}
 }
 
-// What a report says when there is no queue manager to send commands to.
+// The report when the queue manager does not exist.
 func TestNoQueueManager(t *testing.T) {
 	var b strings.Builder
 	p := NewPrinter(&b, true)
@@ -69,10 +69,10 @@ func TestCells(t *testing.T) {
 		{"39 characters share a line", "AMQ8409I",
 			[]Field{{Key: "CONNAME", Values: []string{"partner.example.internal(1414)"}}, {Key: "CURRENT", Bare: true}},
 			[]string{"   CONNAME(partner.example.internal(1414)) CURRENT"}},
-		{"40 do not", "AMQ8409I",
+		{"40 characters get their own line", "AMQ8409I",
 			[]Field{{Key: "QUEUE", Values: []string{"SYSTEM.ADMIN.TRACE.ACTIVITY.QUEUE"}}, {Key: "TYPE", Values: []string{"QLOCAL"}}},
 			[]string{"   QUEUE(SYSTEM.ADMIN.TRACE.ACTIVITY.QUEUE)", "   TYPE(QLOCAL)                         "}},
-		{"a long cell leaves its left neighbour alone", "AMQ8409I",
+		{"the cell before a long cell gets its own line", "AMQ8409I",
 			[]Field{{Key: "A", Values: []string{"1"}}, {Key: "B", Values: []string{ninetynine}}, {Key: "C", Values: []string{""}}, {Key: "D", Values: []string{"2"}}},
 			[]string{"   A(1)                                 ", "   B(" + ninetynine + ")", "   C( )                                    D(2)"}},
 		{"pairs and blanks", "AMQ8450I",

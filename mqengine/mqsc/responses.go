@@ -16,17 +16,16 @@ var (
 	summaryLine = regexp.MustCompile(`^(?:No|One|\d+) (?:MQSC commands?|commands?|valid MQSC commands?) |^All valid MQSC commands `)
 )
 
-// ParseResponses reads a report of runmqsc back: every AMQ record with its
-// fields, in one or two columns or, as command servers and the REST API send them,
-// behind the message in one line. Banner, echo, summary and everything it does
-// not know are skipped; no input makes it fail.
+// ParseResponses parses a runmqsc report into its AMQ records and their fields. The fields may be in one or
+// two columns, or follow the message on one line as command servers and the REST API send them. Banner, echo,
+// summary and any unrecognized text are skipped, so it never fails.
 //
 // Brackets are matched, so a value may hold balanced ones. The end of a free text, such as
 // DESCR(smile :) and more), is found by the columns of the layout. A connection with several
 // handles becomes one response for each handle.
 func ParseResponses(text string) []Response {
 	var out []Response
-	var body, more []string // lines of the last record: fields, and more of its text
+	var body, more []string // field lines and further text lines of the last record
 	var last []Field
 	flush := func() {
 		if len(out) > 0 && len(body) > 0 {
@@ -41,8 +40,8 @@ func ParseResponses(text string) []Response {
 		}
 		body, more = body[:0], nil
 	}
-	var m []string // the parts of header, if that begins a record
-	var cell []int // the place of a first cell in its text
+	var m []string // submatches of header, if it begins a record
+	var cell []int // position of the first cell in the header's text
 	open, header := false, ""
 	for line := range strings.Lines(text) {
 		for line != "" && (line[len(line)-1] == '\n' || line[len(line)-1] == '\r') {
@@ -52,7 +51,7 @@ func ParseResponses(text string) []Response {
 			line = indent + strings.TrimLeft(line, "\t ")
 		}
 		if rest, ok := strings.CutPrefix(line, indent); open && ok && rest != "" && isKeyByte(rest[0], false) {
-			body = append(body, line) // most lines; the patterns below would cost more than all else
+			body = append(body, line) // fast path for most lines; the regular expressions below are slow
 			continue
 		}
 		if line != header { // thousands of records begin with the same line
@@ -74,7 +73,7 @@ func ParseResponses(text string) []Response {
 			open = false
 		case open && strings.HasPrefix(line, indent):
 			body = append(body, line)
-		case open && len(body) == 0 && textGoesOn(out[len(out)-1].ID):
+		case open && len(body) == 0 && hasMultilineText(out[len(out)-1].ID):
 			more = append(more, line)
 		case strings.TrimSpace(line) != "":
 			flush()
@@ -85,20 +84,20 @@ func ParseResponses(text string) []Response {
 	return out
 }
 
-// textGoesOn: these messages repeat the command or list words in the lines behind them.
-func textGoesOn(id string) bool {
+// hasMultilineText reports whether the message's text continues on the next lines, with the command or a list.
+func hasMultilineText(id string) bool {
 	return strings.HasPrefix(id, "AMQ8405") || strings.HasPrefix(id, "AMQ8426") || strings.HasPrefix(id, "AMQ8427")
 }
 
-// fieldScanner reads cells off the lines of one record.
+// fieldScanner reads the cells in the lines of one record.
 type fieldScanner struct {
 	lines []string
 	row   int
 	col   int
 }
 
-// parseFields reads one record. Most values equal those of the previous record and share their
-// memory; the others are copied, so that a value that is kept does not keep the whole report.
+// parseFields parses one record. Most values equal those of the previous record and share their memory. The
+// others are copied, so that retaining a value does not keep the whole report in memory.
 func parseFields(lines []string, previous []Field) []Field {
 	s := &fieldScanner{lines: lines}
 	out, values := make([]Field, 0, 2*len(lines)), make([]string, 0, 2*len(lines))
@@ -132,7 +131,7 @@ func parseFields(lines []string, previous []Field) []Field {
 	return out
 }
 
-// singleValue returns the usual content of brackets: a blank, or one word.
+// singleValue handles the common case in which the brackets hold a blank or one word.
 func singleValue(inside string) (value string, ok bool) {
 	if inside == " " {
 		return "", true
@@ -152,7 +151,7 @@ func (s *fieldScanner) peek() byte {
 	return 0
 }
 
-// skip passes a character that begins no key and the blanks after it, or the end of a line.
+// skip skips one character that cannot start a key and the blanks after it, or moves to the next line.
 func (s *fieldScanner) skip() {
 	if line := s.lines[s.row]; s.col < len(line) {
 		col := s.col + 1
@@ -181,8 +180,7 @@ func isKeyByte(c byte, inside bool) bool {
 	return c >= 'A' && c <= 'Z' || inside && c >= '0' && c <= '9'
 }
 
-// value reads what stands in the brackets behind the key; a list goes on in
-// lines that begin with a comma.
+// value reads the text in the brackets after the key. A list continues on lines that begin with a comma.
 func (s *fieldScanner) value(key string) string {
 	var b strings.Builder
 	start := s.col - len(key) - 1
@@ -197,7 +195,7 @@ func (s *fieldScanner) value(key string) string {
 		line := s.lines[s.row]
 		end := matching(line, s.col)
 		if end < 0 || !cellEnds(line, end+1) {
-			// A free text may hold brackets of its own: trust the columns.
+			// Free text may contain unbalanced brackets, so rely on the columns.
 			if byColumn := cellEnd(line, start) - 1; byColumn >= s.col && line[byColumn] == ')' {
 				end = byColumn
 			}
@@ -227,7 +225,7 @@ func cellEnds(line string, at int) bool {
 		strings.HasPrefix(rest, " ") && nextCell.MatchString(rest[1:])
 }
 
-// cellEnd is where the cell that begins at start ends by the layout.
+// cellEnd returns the end of the cell that begins at start, judging by the columns.
 func cellEnd(line string, start int) int {
 	second := secondColumn(line)
 	if start < second && line[second-1] == ' ' && nextCell.MatchString(line[second:]) {
@@ -236,8 +234,7 @@ func cellEnd(line string, start int) int {
 	return len(strings.TrimRight(line, " "))
 }
 
-// secondColumn is where the right cell of a line begins: columns are
-// characters, not bytes.
+// secondColumn returns the byte offset of the right cell of a line. Columns count characters, not bytes.
 func secondColumn(line string) int {
 	column := 0
 	for i := range line {
@@ -249,7 +246,7 @@ func secondColumn(line string) int {
 	return len(line)
 }
 
-// matching finds the bracket that closes the one before column from; -1 if there is none.
+// matching returns the index of the bracket that closes the one just before from, or -1.
 func matching(line string, from int) int {
 	depth := 0
 	for i := from; i < len(line); i++ {
@@ -266,7 +263,7 @@ func matching(line string, from int) int {
 	return -1
 }
 
-// makeField splits what stood in the brackets.
+// makeField splits the text between the brackets into values.
 func makeField(key, inside string) Field {
 	switch {
 	case strings.Contains(inside, "\n"):

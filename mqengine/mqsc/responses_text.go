@@ -15,21 +15,22 @@ func isFreeText(key string) bool {
 	return false
 }
 
-// maxText bounds the search for the end of a free text; MQ has none of more than 256 bytes.
+// maxText bounds the search for the end of a free text. MQ's longest has 256 bytes.
 const maxText = 512
 
 // textEnd finds the bracket that closes a free text, which begins at s.col in the cell at start.
 // It returns -1 if the layout does not show one.
 func (s *fieldScanner) textEnd(start int) int {
 	line := strings.TrimRight(s.lines[s.row], " ")
-	// Only the first cell of a line can be a left column. In a record of one line, a cell may begin at the second by chance.
+	// Only the first cell of a line can be a left column. In a one-line record, a cell may begin at the second
+	// column by chance.
 	isFirst := strings.TrimSpace(line[:start]) == ""
 	if second := secondColumn(line); isFirst && start < second && second < len(line) && line[second-1] == ' ' {
 		if end := len(strings.TrimRight(line[:second], " ")) - 1; end >= s.col && line[end] == ')' && beginsCell(line, second) {
 			return end
 		}
 	}
-	for end := s.col; end < min(len(line), s.col+maxText); end++ { // a record in one line has several blanks between cells
+	for end := s.col; end < min(len(line), s.col+maxText); end++ { // a one-line record has several blanks between cells
 		if strings.HasPrefix(line[end:], ")  ") && beginsCell(line, len(line)-len(strings.TrimLeft(line[end+1:], " "))) {
 			return end
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/situationd/situationd/internal/util/textfile"
 )
 
-// NotTextError is an input that is no text in an encoding that is known here.
+// NotTextError reports input that is not text in a supported encoding.
 type NotTextError struct {
 	Line int
 	Byte byte
@@ -24,19 +24,18 @@ func (e *NotTextError) Error() string {
 	return fmt.Sprintf("line %d holds the byte %#02x: this is no text file in UTF-8, UTF-16 or Windows-1252", e.Line, e.Byte)
 }
 
-// LegacyText says what was made of a line that is not UTF-8, see Reader.Legacy.
+// LegacyText is the warning for a line that is not UTF-8. See Reader.Legacy.
 const LegacyText = "it is not UTF-8, and was read as Windows-1252"
 
-// textReader gives an input as UTF-8 with \n behind each line, whatever editor or shell
-// wrote it: UTF-16 as PowerShell does, the line ends of Windows and of old Macs. It waits
-// for no more than the input has, so a person can type at the other end.
+// textReader converts UTF-16, which PowerShell writes, to UTF-8, and Windows and old Mac line ends to \n. It
+// never waits for more input than is available, so it works on an interactive terminal.
 type textReader struct {
 	in    io.Reader
 	begun bool
-	cr    bool // the last line ended with \r: a \n that follows belongs to it
+	cr    bool // the last line ended with \r, so a following \n is dropped
 }
 
-// Text gives a file of MQ's as UTF-8 with \n behind each line, whoever saved it.
+// Text returns a reader that converts UTF-16 input to UTF-8 and every line end to \n.
 func Text(in io.Reader) io.Reader { return &textReader{in: in} }
 
 func (t *textReader) Read(p []byte) (int, error) {
@@ -54,7 +53,7 @@ func (t *textReader) Read(p []byte) (int, error) {
 	}
 }
 
-// begin looks at the first bytes, which tell UTF-16.
+// begin detects UTF-16 from the first bytes.
 func (t *textReader) begin() error {
 	first := make([]byte, 512)
 	n, err := io.ReadAtLeast(t.in, first, 1)
@@ -74,7 +73,7 @@ func (t *textReader) begin() error {
 	return nil
 }
 
-// lineEnds makes every line end a \n, in place, and gives the new length.
+// lineEnds converts every line end to \n in place and returns the new length.
 func (t *textReader) lineEnds(b []byte) int {
 	n := 0
 	for _, c := range b {
@@ -91,7 +90,8 @@ func (t *textReader) lineEnds(b []byte) int {
 	return n
 }
 
-// utf8Line gives a line in UTF-8. One that is not can be of an older editor of Windows.
+// utf8Line returns a line as UTF-8. A line that is not valid UTF-8 is decoded as Windows-1252, which older
+// Windows editors write.
 func utf8Line(line []byte, number int) (_ []byte, legacy bool, err error) {
 	if i := bytes.IndexByte(line, 0); i >= 0 {
 		return nil, false, &NotTextError{number, 0}
@@ -102,7 +102,7 @@ func utf8Line(line []byte, number int) (_ []byte, legacy bool, err error) {
 	out := make([]byte, 0, len(line)+16)
 	for _, c := range line {
 		r := charmap.Windows1252.DecodeByte(c)
-		if r >= 0x80 && r < 0xa0 || r == utf8.RuneError { // it has no such character
+		if r >= 0x80 && r < 0xa0 || r == utf8.RuneError { // undefined in Windows-1252
 			return nil, false, &NotTextError{number, c}
 		}
 		out = utf8.AppendRune(out, r)

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-// A file gives the same commands however an editor, a shell or another system saved it.
-func TestReader_FilesAsTheyAreSaved(t *testing.T) {
+// A file gives the same commands in any encoding and with any line ends.
+func TestReader_EncodingsAndLineEnds(t *testing.T) {
 	t.Parallel()
 	const text = "DEFINE QLOCAL(A) +\n\tDESCR('Grüße')\n* a comment\nDISPLAY QLOCAL(A); PING QMGR\nEND\n"
 	utf16 := func(e unicode.Endianness, mark unicode.BOMPolicy) string {
@@ -35,7 +35,7 @@ func TestReader_FilesAsTheyAreSaved(t *testing.T) {
 	} {
 		for _, in := range []io.Reader{strings.NewReader(saved), iotest.OneByteReader(strings.NewReader(saved))} {
 			if _, slow := in.(*strings.Reader); !slow && strings.HasSuffix(name, "without a mark") {
-				continue // nothing tells it before the second byte
+				continue // UTF-16 cannot be detected from one byte
 			}
 			var got []string
 			r := NewReader(in)
@@ -55,14 +55,14 @@ func TestReader_FilesAsTheyAreSaved(t *testing.T) {
 				t.Errorf("%s: %q, want %q", name, got, want)
 			}
 			if (r.Legacy() != 0) != (name == "Windows-1252") {
-				t.Errorf("%s: line %d is said to be of an older editor", name, r.Legacy())
+				t.Errorf("%s: Legacy() = %d", name, r.Legacy())
 			}
 		}
 	}
 }
 
-// What is no text is refused with its line, and no command of it is run.
-func TestReader_NoText(t *testing.T) {
+// Binary input is rejected with its line number, and none of its commands is returned.
+func TestReader_RejectsBinaryInput(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{"\x00\x01PING QMGR\n", "\nPING\x00 QMGR\n", "\nDEFINE QLOCAL(A) DESCR('\x81')\n"} {
 		r := NewReader(strings.NewReader(text))
@@ -77,8 +77,8 @@ func TestReader_NoText(t *testing.T) {
 	}
 }
 
-// A person at a terminal gets an answer for each line: nothing waits for more input.
-func TestReader_WaitsForNoMore(t *testing.T) {
+// Next returns after each line and does not wait for more input, as an interactive terminal needs.
+func TestReader_ReturnsAfterEachLine(t *testing.T) {
 	t.Parallel()
 	for _, line := range []string{"PING QMGR\n", "\n", "PING QMGR\r"} {
 		in, out := io.Pipe()
@@ -90,8 +90,8 @@ func TestReader_WaitsForNoMore(t *testing.T) {
 	}
 }
 
-// Text from a word processor or a web page: blanks that only look like one are read as
-// blanks, other quotation marks are refused by name.
+// In text copied from a word processor or web page, Unicode spaces are read as blanks. Typographic quotes
+// give an error that names the character.
 func TestParse_CopiedText(t *testing.T) {
 	t.Parallel()
 	c, err := Parse("DEFINE\u00a0QLOCAL(A)\u2003DESCR('a\u00a0b')")

@@ -34,7 +34,7 @@ func (p *parser) where(f *form, c *Command, it item, seen map[string]string) *Er
 	return nil
 }
 
-// opsFor lists the operators that go with a type.
+// opsFor lists the operators that are valid for a type.
 func opsFor(t object.Type) []string {
 	switch t {
 	case object.Int, object.Pair:
@@ -89,9 +89,8 @@ func (p *parser) whereFlag(a *object.Attr, value word) (string, *Error) {
 	return "", p.failValid(idValue, value, []string{"YES", "NO"}, "%s is not a value of %s", clip(value.text), a.Keyword)
 }
 
-// Match reports whether a field satisfies the filter. The field is the one that
-// DISPLAY shows for w.Keyword: KEY(...) or, for a bare pair, either word. A
-// blank number is unknown and matches nothing.
+// Match reports whether a field satisfies the filter. f must be the field that DISPLAY shows for w.Keyword:
+// KEY(...) or, for a flag, the keyword or its NO-form. A blank number is unknown and matches nothing.
 func (w *Where) Match(f Field) bool {
 	if f.Bare {
 		set := f.Key == w.Keyword
@@ -162,7 +161,7 @@ func compare(op string, order int) bool {
 	return false
 }
 
-// Generic reports whether a name fits a pattern: exactly, or up to a trailing *.
+// Generic reports whether a name matches a pattern: exactly, or by prefix if the pattern ends in *.
 func Generic(pattern, name string) bool {
 	if prefix, ok := strings.CutSuffix(pattern, "*"); ok {
 		return strings.HasPrefix(name, prefix)

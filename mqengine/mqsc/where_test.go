@@ -66,7 +66,7 @@ func TestWhereMatches(t *testing.T) {
 	}
 }
 
-// Every operator of every type is the opposite of its counterpart on known values.
+// On a known value, each comparison operator gives the opposite result of its counterpart.
 func TestWhereOpposites(t *testing.T) {
 	for _, pair := range [][2]string{{"LT", "GE"}, {"GT", "LE"}, {"EQ", "NE"}} {
 		for _, v := range []string{"1", "5", "9"} {

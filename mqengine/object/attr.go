@@ -16,7 +16,7 @@ const (
 	Name               // the name of an MQ object or cluster, or blank
 	List               // a list of names
 	Flag               // a bare pair KEYWORD / NOKEYWORD
-	Pair               // two values of a status: QTIME(short,long)
+	Pair               // two status values, as in QTIME(short,long)
 )
 
 // Word is a word that stands for a number, such as AUTO or NOLIMIT.
@@ -25,14 +25,14 @@ type Word struct {
 	Value int
 }
 
-// Default is a default for some kinds only.
+// Default is a default value that applies only to some kinds.
 type Default struct {
 	Kinds KindSet
 	Value string
 }
 
-// Attr is one row of the attribute table; nobody writes it. A keyword whose meaning differs
-// between kinds has one row per meaning; their Kinds do not overlap.
+// Attr is one row of the attribute table. It must not be modified. A keyword whose meaning differs between
+// kinds has one row per meaning, and their Kinds do not overlap.
 type Attr struct {
 	Keyword  string
 	Synonyms []string
@@ -44,7 +44,7 @@ type Attr struct {
 	MaxLen   int      // String, Name, and each item of a List
 	MaxItems int      // List
 	Values   []string // Enum
-	// Default is what a new object has; for a Flag the form that is set. Defaults overrides it per kind.
+	// Default is the value in a new object; for a Flag, the keyword or its NO-form. Defaults overrides it per kind.
 	Default  string
 	Defaults []Default
 	// ReadOnly attributes are set by the queue manager only (SetFixed, SetTimes).
@@ -56,29 +56,28 @@ type Attr struct {
 	Cluster bool
 	// Force attributes may be changed on an open object only with FORCE.
 	Force bool
-	// Absent is the feature that other values than the default need and that is missing here.
-	// Setting such a value is refused.
+	// Absent, if set, describes the missing feature that non-default values need. Such values are rejected.
 	Absent string
-	// Idle is the missing feature of values that are stored without effect, because ignoring
-	// them does no harm. Setting one gives a remark.
+	// Idle, if set, describes a missing feature that is harmless to ignore. Non-default values are stored
+	// without effect, and the reply includes a warning.
 	Idle string
 	// Key attributes come first in a DISPLAY, in the order of the table; they are always shown.
 	Key bool
-	// Always is shown whatever was asked for, at its alphabetical place.
+	// Always attributes are shown even if they were not requested, in alphabetical order with the others.
 	Always bool
 	// Own attributes are not part of MQ. DISPLAY shows them only if they are requested by
 	// name.
 	Own bool
 	Doc string
 
-	order int // place in the table: the canonical order of stored values
+	order int // index in the table, which is the canonical order of stored values
 }
 
-// Lookup finds an attribute by keyword, synonym or NO-form among all kinds; the
-// first row if several kinds give the keyword a different meaning. Nil if unknown.
+// Lookup finds an attribute by keyword, synonym or NO-form among all kinds, or returns nil. If the keyword
+// has several rows, it returns the first.
 func Lookup(keyword string) *Attr { return tables.any[keyword] }
 
-// Attr finds an attribute of this kind by keyword, synonym or NO-form. Nil if it has none.
+// Attr finds an attribute of this kind by keyword, synonym or NO-form, or returns nil.
 func (k Kind) Attr(keyword string) *Attr {
 	if int(k) >= len(tables.kinds) {
 		return nil
@@ -86,9 +85,8 @@ func (k Kind) Attr(keyword string) *Attr {
 	return tables.kinds[k].byWord[keyword]
 }
 
-// Attrs lists the attributes of a kind in DISPLAY order: keys first, then
-// alphabetical with NO-forms under their base word. The slice is shared: it must
-// not be written.
+// Attrs lists the attributes of a kind in DISPLAY order: keys first, then alphabetically, with NO-forms
+// sorted by their base word. The caller must not modify the slice.
 func Attrs(k Kind) []*Attr {
 	if int(k) >= len(tables.kinds) {
 		return nil
@@ -96,7 +94,7 @@ func Attrs(k Kind) []*Attr {
 	return tables.kinds[k].display
 }
 
-// DefaultFor is the default of the attribute for one kind.
+// DefaultFor returns the attribute's default for one kind.
 func (a *Attr) DefaultFor(k Kind) string {
 	for _, d := range a.Defaults {
 		if d.Kinds.Has(k) {
@@ -106,10 +104,10 @@ func (a *Attr) DefaultFor(k Kind) string {
 	return a.Default
 }
 
-// NoForm is the word of an unset Flag.
+// NoForm returns the keyword of an unset Flag, such as NOTRIGGER.
 func (a *Attr) NoForm() string { return "NO" + a.Keyword }
 
-// Settable reports whether DEFINE and ALTER take the attribute.
+// Settable reports whether DEFINE and ALTER accept the attribute.
 func (a *Attr) Settable() bool { return !a.ReadOnly && !a.Live && !a.Key }
 
 type kindTable struct {

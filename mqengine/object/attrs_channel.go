@@ -3,13 +3,13 @@ package object
 var (
 	allChannels  = Of(Sender, Receiver, ClusSdr, ClusRcvr, SvrConn)
 	msgChannels  = Of(Sender, Receiver, ClusSdr, ClusRcvr)
-	sendSettings = Of(Sender, ClusSdr, ClusRcvr) // a CLUSRCVR carries what its senders will use
+	sendSettings = Of(Sender, ClusSdr, ClusRcvr) // a CLUSRCVR holds the settings for its senders
 	receivers    = Of(Receiver, ClusRcvr, SvrConn)
 	msgReceivers = Of(Receiver, ClusRcvr)
 )
 
-// channelAttrs are the attributes of channel definitions. What a CLUSRCVR says
-// of the sending side is advertised: cluster-senders are made from it.
+// channelAttrs are the attributes of channel definitions. The sending-side attributes of a CLUSRCVR are
+// advertised, because cluster-sender channels are derived from them.
 var channelAttrs = []Attr{
 	{Keyword: "CHANNEL", Kinds: allChannels, Type: Name, MaxLen: MaxChannelName, Key: true, Cluster: true, Doc: "The channel's name."},
 	{Keyword: "CHLTYPE", Synonyms: []string{"TYPE"}, Kinds: allChannels, Type: Enum, Values: []string{"SDR", "RCVR", "CLUSSDR", "CLUSRCVR", "SVRCONN"}, Key: true, Doc: "The type of the channel."},

@@ -2,7 +2,7 @@ package object
 
 var clusterChannels = Of(ClusSdr, ClusRcvr)
 
-// clusterAttrs are the attributes that put an object into clusters and weigh it there.
+// clusterAttrs are the attributes for cluster membership and workload balancing.
 var clusterAttrs = []Attr{
 	{Keyword: "CLUSTER", Kinds: namedQueues | clusterChannels, Type: Name, MaxLen: MaxName, Cluster: true, Doc: "The cluster that the object is shared in."},
 	{Keyword: "CLUSNL", Kinds: namedQueues | clusterChannels, Type: Name, MaxLen: MaxName, Doc: "A namelist of clusters; not together with CLUSTER."},

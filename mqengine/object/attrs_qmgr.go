@@ -87,7 +87,7 @@ func qmgrSwitch(keyword, doc string) Attr {
 	return Attr{Keyword: keyword, Kinds: Of(QMgr), Type: Enum, Values: disEnabled, Default: "DISABLED", Doc: doc}
 }
 
-// idleEvent is the switch of events that are not written here.
+// idleEvent returns the attribute that enables a kind of event that this queue manager never writes.
 func idleEvent(keyword, doc string) Attr {
 	a := qmgrSwitch(keyword, doc)
 	a.Idle = noEvent

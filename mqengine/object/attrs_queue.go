@@ -4,8 +4,8 @@ package object
 var (
 	allQueues    = Of(QLocal, QAlias, QRemote, QModel)
 	storedQueues = Of(QLocal, QModel)
-	namedQueues  = Of(QLocal, QAlias, QRemote) // those that a cluster may know
-	openQueues   = Of(QLocal, QAlias, QModel)  // those an application may get from
+	namedQueues  = Of(QLocal, QAlias, QRemote) // queues that can be advertised to a cluster
+	openQueues   = Of(QLocal, QAlias, QModel)  // queues that an application can get from
 	allKinds     = allQueues | allChannels | Of(Namelist, Process, Listener, QMgr)
 )
 
@@ -17,7 +17,7 @@ const (
 // DefaultFileSize is MAXFSIZE(DEFAULT) in megabytes.
 const DefaultFileSize = 2088960
 
-// What is not here, as phrases that end a sentence to the person who asks for it.
+// Descriptions of missing features, for Attr.Absent and Attr.Idle. They end a sentence in a reply.
 const (
 	noTopics  = "there is no publish/subscribe"
 	noRecords = "no accounting or statistics messages are written"

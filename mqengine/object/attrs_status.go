@@ -17,10 +17,9 @@ var channelStates = []string{"STARTING", "BINDING", "INACTIVE", "INITIALIZING", 
 
 var asyncStates = []string{"NONE", "STARTED", "STARTWAIT", "STOPPED", "SUSPENDED", "SUSPTEMP", "ACTIVE", "INACTIVE"}
 
-// statusAttrs are what status displays show. Keys come first in a reply, in
-// the order of this table.
+// statusAttrs are the attributes of status displays. Keys come first in a reply, in the order of this table.
 var statusAttrs = []Attr{
-	// QUEUE and TYPE lead the queue displays, CHANNEL and CHLTYPE those of channels.
+	// QUEUE and TYPE come first in queue displays, CHANNEL and CHLTYPE in channel displays.
 	{Keyword: "QUEUE", Views: qs | viewsOf(ViewHandleStatus) | qc, Type: Name, MaxLen: MaxName, Key: true, Doc: "The queue's name."},
 	{Keyword: "CONN", Views: viewsOf(ViewConn, ViewConnHandle), Type: String, MaxLen: 16, Key: true, Doc: "The connection's identifier."},
 	{Keyword: "EXTCONN", Views: viewsOf(ViewConn, ViewConnHandle), Type: String, MaxLen: 32, Key: true, Doc: "First half of the identifier: the queue manager."},
@@ -81,7 +80,7 @@ var statusAttrs = []Attr{
 	{Keyword: "URTYPE", Views: appls, Type: Enum, Values: []string{"QMGR", "XA"}, Doc: "Kind of coordinator."},
 	{Keyword: "USERID", Views: appls, Type: String, MaxLen: 64, Doc: "User of the application."},
 
-	// QCLUSTER: what an instance elsewhere advertises. Consumers and depth are not among it.
+	// QCLUSTER: the attributes that an instance advertises. They do not include consumers or depth.
 	{Keyword: "ALTDATE", Views: qc | cqm, Type: String, MaxLen: 12, Doc: "Date of the last change of the definition."},
 	{Keyword: "ALTTIME", Views: qc | cqm, Type: String, MaxLen: 8, Doc: "Time of it."},
 	{Keyword: "CLUSDATE", Views: qc | cqm, Type: String, MaxLen: 12, Doc: "Date on which the definition became known here."},

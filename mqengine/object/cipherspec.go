@@ -7,28 +7,28 @@ import (
 	"strings"
 )
 
-// Versions of TLS as the protocol numbers them.
+// TLS protocol version numbers.
 const (
 	TLS12 = 0x0303
 	TLS13 = 0x0304
 )
 
-// CipherSpec is the requirement of an SSLCIPH for a link.
+// CipherSpec holds the TLS versions and cipher suite that an SSLCIPH value requires.
 type CipherSpec struct {
 	Name     string
 	Min, Max uint16 // versions of TLS
-	// Suite is the cipher suite of TLS 1.2 that must be agreed, 0 for any. With TLS 1.3 the
-	// library chooses among its three suites, so a name of one of them asks for the version.
+	// Suite is the required TLS 1.2 cipher suite, or 0 for any. With TLS 1.3, crypto/tls chooses among its
+	// three suites, so naming one of them only requires that version.
 	Suite uint16
-	// Weak: without forward secrecy or authenticated encryption. Only a channel that
-	// names it uses it, none with an ANY.
+	// Weak marks a suite without forward secrecy or authenticated encryption. A channel uses it only if it
+	// names it; the ANY CipherSpecs exclude it.
 	Weak bool
 }
 
-// AnyTLS is the offer of a listener: every CipherSpec that a channel here may name.
+// AnyTLS is the CipherSpec of a listener. It allows every CipherSpec that a channel may name.
 var AnyTLS = CipherSpec{Min: TLS12, Max: TLS13, Weak: true}
 
-// cipherSpecs are those that Go's TLS has.
+// cipherSpecs are the CipherSpecs that crypto/tls supports.
 var cipherSpecs = []CipherSpec{
 	{"ANY", TLS12, TLS13, 0, false},
 	{"ANY_TLS12", TLS12, TLS12, 0, false},
@@ -49,8 +49,8 @@ var cipherSpecs = []CipherSpec{
 	{"TLS_RSA_WITH_AES_128_CBC_SHA256", TLS12, TLS12, 0x003c, true},
 }
 
-// otherCipherSpecs are MQ's that Go's TLS lacks, or has only with TLS 1.0, and what
-// comes nearest.
+// otherCipherSpecs maps MQ's CipherSpecs that crypto/tls lacks, or supports only with TLS 1.0, to the
+// closest supported one, if there is any.
 var otherCipherSpecs = map[string]string{
 	"ECDHE_ECDSA_AES_256_CBC_SHA384":  "ECDHE_ECDSA_AES_256_GCM_SHA384",
 	"ECDHE_RSA_AES_256_CBC_SHA384":    "ECDHE_RSA_AES_256_GCM_SHA384",
@@ -88,14 +88,14 @@ var otherCipherSpecs = map[string]string{
 	"TLS_RSA_WITH_RC4_128_MD5":        "",
 }
 
-// UnservedCipherSpecError is a CipherSpec of MQ that no channel here can run with.
+// UnservedCipherSpecError reports an MQ CipherSpec that is not supported. Instead is a suggested replacement.
 type UnservedCipherSpecError struct{ Name, Instead string }
 
 func (e *UnservedCipherSpecError) Error() string {
 	return fmt.Sprintf("SSLCIPH(%s): the TLS library has no such cipher suite, so no channel can run with it; use %s", e.Name, e.Instead)
 }
 
-// ParseCipherSpec finds the CipherSpec of an SSLCIPH that is not blank.
+// ParseCipherSpec returns the CipherSpec for a non-blank SSLCIPH value.
 func ParseCipherSpec(name string) (CipherSpec, error) {
 	names := make([]string, 0, len(cipherSpecs))
 	for _, c := range cipherSpecs {
@@ -110,8 +110,7 @@ func ParseCipherSpec(name string) (CipherSpec, error) {
 	return CipherSpec{}, fmt.Errorf("SSLCIPH(%.64s) is not supported; use one of %s", name, strings.Join(names, ", "))
 }
 
-// Suites are the cipher suites of TLS 1.2 that a link of this CipherSpec may
-// use; nil if it is for TLS 1.3 only.
+// Suites returns the TLS 1.2 cipher suites that c allows, or nil if c requires TLS 1.3.
 func (c CipherSpec) Suites() (ids []uint16) {
 	if c.Min > TLS12 {
 		return nil
@@ -127,12 +126,12 @@ func (c CipherSpec) Suites() (ids []uint16) {
 	return ids
 }
 
-// Allows reports whether a link on which this was agreed does.
+// Allows reports whether the negotiated version and cipher suite satisfy c.
 func (c CipherSpec) Allows(version, suite uint16) bool {
 	return version >= c.Min && version <= c.Max && (version != TLS12 || slices.Contains(c.Suites(), suite))
 }
 
-// CipherSuiteName is MQ's name of an agreed cipher suite.
+// CipherSuiteName returns MQ's name for a negotiated cipher suite.
 func CipherSuiteName(suite uint16) string {
 	switch suite {
 	case 0x1301:

@@ -32,15 +32,15 @@ func TestCipherSpecs(t *testing.T) {
 		}
 	}
 	if _, err := ParseCipherSpec("ECDHE_RSA_AES_256_CBC_SHA384"); err == nil || !strings.HasSuffix(err.Error(), "use ECDHE_RSA_AES_256_GCM_SHA384") {
-		t.Errorf("one of MQ's that is not served: %v", err)
+		t.Errorf("an unsupported MQ CipherSpec: %v", err)
 	}
 	if _, err := ParseCipherSpec("ECDHE_RSA"); err == nil || !strings.Contains(err.Error(), "ANY_TLS12_OR_HIGHER") {
-		t.Errorf("no CipherSpec: %v", err)
+		t.Errorf("an unknown CipherSpec: %v", err)
 	}
 }
 
-// The library has every cipher suite that a channel may name, and agrees on it.
-func TestCipherSpecs_LibraryServesEach(t *testing.T) {
+// crypto/tls can negotiate every CipherSpec that a channel may name.
+func TestCipherSpecs_EachCanBeNegotiated(t *testing.T) {
 	ecKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)

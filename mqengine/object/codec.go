@@ -7,14 +7,13 @@ import (
 	"github.com/situationd/situationd/mqengine/internal/wire"
 )
 
-// formatVersion is the first byte of an encoded object. The table's defaults
-// belong to the format: values equal to them are not written, so a changed
-// default needs a new version that knows the old one.
+// formatVersion is the first byte of an encoded object. The table's defaults are part of the format, because
+// default values are not written. Changing a default needs a new version that can still read the old one.
 const formatVersion = 1
 
-// stray is an attribute that the table does not know: written by a newer
-// release, kept so that going back and forth loses nothing.
-type stray struct {
+// unknownAttr is an attribute that a newer release wrote and that is not in the table. It is kept, so that
+// a downgrade followed by an upgrade loses nothing.
+type unknownAttr struct {
 	keyword string
 	values  []string
 }
@@ -24,7 +23,7 @@ func (o *Object) AppendBinary(b []byte) ([]byte, error) {
 	b = append(slices.Grow(b, 64+24*len(o.set)), formatVersion)
 	b = wire.AppendString(b, o.kind.String())
 	b = wire.AppendString(b, o.Name)
-	b = wire.AppendUint(b, uint64(len(o.set)+len(o.strays)))
+	b = wire.AppendUint(b, uint64(len(o.set)+len(o.unknown)))
 	for _, e := range o.set {
 		keyword, values := e.attr.Keyword, []string(nil)
 		switch {
@@ -35,7 +34,7 @@ func (o *Object) AppendBinary(b []byte) ([]byte, error) {
 		}
 		b = appendEntry(b, keyword, values)
 	}
-	for _, s := range o.strays {
+	for _, s := range o.unknown {
 		b = appendEntry(b, s.keyword, s.values)
 	}
 	return b, nil
@@ -78,16 +77,16 @@ func Decode(b []byte) (*Object, error) {
 	if err := r.Done(); err != nil {
 		return nil, fmt.Errorf("object: %w", err)
 	}
-	o.set = slices.Clone(o.set) // without spare room
+	o.set = slices.Clone(o.set) // drop spare capacity
 	return o, nil
 }
 
 func (o *Object) restore(keyword string, values []string) error {
 	if o.kind.Attr(keyword) == nil {
-		if slices.ContainsFunc(o.strays, func(s stray) bool { return s.keyword == keyword }) {
+		if slices.ContainsFunc(o.unknown, func(s unknownAttr) bool { return s.keyword == keyword }) {
 			return fmt.Errorf("attribute %q is there twice", keyword)
 		}
-		o.strays = append(o.strays, stray{keyword, values})
+		o.unknown = append(o.unknown, unknownAttr{keyword, values})
 		return nil
 	}
 	return o.SetFixed(keyword, values...)

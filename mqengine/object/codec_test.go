@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// drawValue draws a value that the attribute takes.
+// drawValue draws a valid value for the attribute.
 func drawValue(t *rapid.T, a *Attr) []string {
 	switch a.Type {
 	case Int:
@@ -52,7 +52,7 @@ func drawObject(t *rapid.T) *Object {
 	return o
 }
 
-func TestStoredFormComesBack(t *testing.T) {
+func TestStoredFormRoundTrip(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		o := drawObject(t)
 		b, err := o.AppendBinary([]byte("prefix"))
@@ -69,7 +69,7 @@ func TestStoredFormComesBack(t *testing.T) {
 	})
 }
 
-// Setting what is shown changes nothing: DISPLAY and DEFINE agree.
+// Every value that DISPLAY shows can be set again and gives the same object.
 func TestShownValuesCanBeSet(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		o := drawObject(t)
@@ -165,7 +165,7 @@ func FuzzDecodeObject(f *testing.F) {
 		}
 		p, err := Decode(again)
 		if err != nil || !p.Equal(o) {
-			t.Fatalf("what was decoded does not come back: %v", err)
+			t.Fatalf("a decoded object does not round-trip: %v", err)
 		}
 	})
 }

@@ -9,12 +9,11 @@ import (
 	"github.com/situationd/situationd/mqengine/internal/wire"
 )
 
-// Inert is a definition of a type that MQ has and this queue manager does not act on:
-// a topic, an authority record, a channel for clients. It is kept as it was written,
-// so that it can be displayed and taken along.
+// Inert is a definition of an MQ object type that has no effect in this queue manager, such as a topic, an
+// authority record or a client channel. It is stored as written, so that it can be displayed and exported.
 type Inert struct {
-	Noun  string // TOPIC, AUTHREC; CHANNEL for types of channels that there are not
-	Name  string // blank where MQ has none: AUTHREC
+	Noun  string // such as TOPIC or AUTHREC; CHANNEL for unsupported channel types
+	Name  string // blank for types without a name, such as AUTHREC
 	Attrs []InertAttr
 }
 
@@ -24,13 +23,13 @@ type InertAttr struct {
 	Values  []string
 }
 
-// inertKeys are the attributes that tell definitions of one name apart.
+// inertKeys are the attributes that distinguish definitions with the same name.
 var inertKeys = map[string][]string{
 	"AUTHREC": {"PROFILE", "OBJTYPE", "PRINCIPAL", "GROUP"},
 	"CHLAUTH": {"TYPE", "ADDRESS", "CLNTUSER", "QMNAME", "SSLPEER"},
 }
 
-// Key tells definitions apart. A CLNTCONN channel may have the name of another channel.
+// Key returns the definition's unique key. A CLNTCONN channel may share its name with another channel.
 func (d *Inert) Key() string {
 	parts := []string{d.Noun, d.Name}
 	if d.Noun == "CHANNEL" && d.Value("CHLTYPE") == "CLNTCONN" {
@@ -42,7 +41,7 @@ func (d *Inert) Key() string {
 	return strings.Join(parts, "\x00")
 }
 
-// IsKey reports whether a keyword tells definitions of this noun apart.
+// IsKey reports whether a keyword is part of the Key for this noun.
 func (d *Inert) IsKey(keyword string) bool { return slices.Contains(inertKeys[d.Noun], keyword) }
 
 func (d *Inert) get(keyword string) []string {
@@ -54,7 +53,7 @@ func (d *Inert) get(keyword string) []string {
 	return nil
 }
 
-// Value is the first value of an attribute; blank if it has none.
+// Value returns the first value of an attribute, or "" if it has none.
 func (d *Inert) Value(keyword string) string {
 	if v := d.get(keyword); len(v) > 0 {
 		return v[0]
@@ -62,7 +61,7 @@ func (d *Inert) Value(keyword string) string {
 	return ""
 }
 
-// Set gives an attribute its value. Attributes are kept in the order of their names.
+// Set sets an attribute. Attributes are kept sorted by keyword.
 func (d *Inert) Set(keyword string, values []string) {
 	i, found := slices.BinarySearchFunc(d.Attrs, keyword, func(a InertAttr, k string) int { return cmp.Compare(a.Keyword, k) })
 	a := InertAttr{keyword, slices.Clone(values)}
@@ -87,7 +86,7 @@ func (d *Inert) Clone() *Inert {
 
 const inertVersion = 1
 
-// Encode gives the stored form.
+// Encode returns the stored form.
 func (d *Inert) Encode() []byte {
 	b := []byte{inertVersion}
 	b = wire.AppendString(b, d.Noun)
@@ -124,7 +123,7 @@ func DecodeInert(b []byte) (*Inert, error) {
 	return d, r.Done()
 }
 
-// SystemInert are the definitions of this sort that every queue manager of MQ has.
+// SystemInert returns the inert definitions that every IBM MQ queue manager has by default.
 func SystemInert() []*Inert {
 	var out []*Inert
 	add := func(noun, name string, attrs ...string) {

@@ -5,7 +5,7 @@ import "strings"
 // KindSet is a set of kinds.
 type KindSet uint32
 
-// Of builds a set.
+// Of returns the set of the given kinds.
 func Of(kinds ...Kind) KindSet {
 	var s KindSet
 	for _, k := range kinds {
@@ -28,15 +28,14 @@ func (s KindSet) Kinds() []Kind {
 	return out
 }
 
-// kindWords has, per kind, the word of TYPE or CHLTYPE, or the noun where the
-// object has neither.
+// kindWords holds each kind's TYPE or CHLTYPE value, or its noun if the object has neither.
 var kindWords = [...]string{
 	QLocal: "QLOCAL", QAlias: "QALIAS", QRemote: "QREMOTE", QModel: "QMODEL",
 	Sender: "SDR", Receiver: "RCVR", ClusSdr: "CLUSSDR", ClusRcvr: "CLUSRCVR", SvrConn: "SVRCONN",
 	Namelist: "NAMELIST", Process: "PROCESS", Listener: "LISTENER", QMgr: "QMGR",
 }
 
-// String is MQ's word: QLOCAL, SDR, NAMELIST; empty for KindNone.
+// String returns MQ's word for the kind, such as QLOCAL, SDR or NAMELIST, or "" for KindNone.
 func (k Kind) String() string {
 	if int(k) < len(kindWords) {
 		return kindWords[k]
@@ -44,7 +43,7 @@ func (k Kind) String() string {
 	return ""
 }
 
-// ParseKind returns the kind with this word (String), in any case, or KindNone.
+// ParseKind returns the kind whose String is word, ignoring case, or KindNone.
 func ParseKind(word string) Kind {
 	word = strings.ToUpper(word)
 	for k := QLocal; k <= QMgr; k++ {
@@ -55,7 +54,7 @@ func ParseKind(word string) Kind {
 	return KindNone
 }
 
-// Noun is the MQSC noun that names objects of this kind: QLOCAL, CHANNEL, QMGR.
+// Noun returns the MQSC noun for objects of this kind, such as QLOCAL, CHANNEL or QMGR.
 func (k Kind) Noun() string {
 	if k.IsChannel() {
 		return "CHANNEL"
@@ -63,7 +62,7 @@ func (k Kind) Noun() string {
 	return k.String()
 }
 
-// NameKeyword is the key under which DISPLAY shows the object's name: QUEUE, CHANNEL, QMNAME.
+// NameKeyword returns the key under which DISPLAY shows the object's name, such as QUEUE, CHANNEL or QMNAME.
 func (k Kind) NameKeyword() string {
 	switch {
 	case k.IsQueue():
@@ -76,7 +75,7 @@ func (k Kind) NameKeyword() string {
 	return k.String()
 }
 
-// MaxNameLen is the longest name an object of this kind may have.
+// MaxNameLen returns the maximum name length for objects of this kind.
 func (k Kind) MaxNameLen() int {
 	if k.IsChannel() {
 		return MaxChannelName

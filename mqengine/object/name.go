@@ -5,13 +5,13 @@ import (
 	"strings"
 )
 
-// The longest names MQ has: channels are shorter than everything else.
+// Maximum name lengths in MQ.
 const (
 	MaxName        = 48 // MQ_OBJECT_NAME_LENGTH
 	MaxChannelName = 20 // MQ_CHANNEL_NAME_LENGTH
 )
 
-// NameLetters are the characters of names in their order.
+// NameLetters are the characters allowed in names, in ascending byte order.
 const NameLetters = "%./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz"
 
 // CheckQueueName checks a name of a queue, queue manager, cluster, namelist,
@@ -24,8 +24,8 @@ func CheckChannelName(name string) error { return checkName(name, MaxChannelName
 // CheckName checks the name of an object of kind k.
 func CheckName(k Kind, name string) error { return checkName(name, k.MaxNameLen()) }
 
-// CheckQMID checks an identifier that somebody says is a queue manager's: the
-// characters of names and the dashes of dates, at most 48.
+// CheckQMID checks a received queue manager identifier. It may have up to 48 name characters and dashes,
+// which occur in its date.
 func CheckQMID(id string) error {
 	if err := checkName(strings.ReplaceAll(id, "-", "_"), MaxName); err != nil {
 		return fmt.Errorf("QMID: %w", err)

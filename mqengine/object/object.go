@@ -41,14 +41,14 @@ func (k Kind) IsChannel() bool { return k >= Sender && k <= SvrConn }
 // Object is one definition. Only values that differ from the table's defaults
 // take memory, so that tens of thousands of queues stay cheap.
 //
-// Reading an attribute that the kind does not have is a mistake of the
-// programmer and panics; what a user types goes through Set, which gives errors.
+// Reading an attribute that the kind does not have is a programming error and panics. User input goes
+// through Set, which returns errors.
 type Object struct {
 	Name string
 	kind Kind
 	set  []entry // sorted by attr.order, none equal to its default
-	// strays came from the store of a newer release.
-	strays []stray
+	// unknown holds the attributes that only a newer release knows.
+	unknown []unknownAttr
 }
 
 type entry struct {
@@ -61,7 +61,7 @@ func New(k Kind, name string) *Object {
 	return &Object{Name: name, kind: k}
 }
 
-// Kind is the object's kind.
+// Kind returns the object's kind.
 func (o *Object) Kind() Kind { return o.kind }
 
 // Clone copies the object.
@@ -113,17 +113,17 @@ func (o *Object) put(a *Attr, v value) {
 // Has reports whether the object's kind has the attribute.
 func (o *Object) Has(keyword string) bool { return o.kind.Attr(keyword) != nil }
 
-// Int is the value of a number attribute (a word such as NOLIMIT has a negative number).
+// Int returns the value of a number attribute. A word such as NOLIMIT is returned as its Word.Value.
 func (o *Object) Int(keyword string) int { return o.get(o.mustAttr(keyword)).n }
 
-// Flag is whether a bare pair is in its set form: Flag("TRIGGER").
+// Flag reports whether a flag is set: Flag("TRIGGER") is true for TRIGGER and false for NOTRIGGER.
 func (o *Object) Flag(keyword string) bool { return o.get(o.mustAttr(keyword)).n != 0 }
 
-// List is the value of a list attribute. The caller must not write it.
+// List returns the value of a list attribute. The caller must not modify it.
 func (o *Object) List(keyword string) []string { return o.get(o.mustAttr(keyword)).list() }
 
-// Str is the value of any attribute as one text: the word of an enumeration,
-// the digits of a number; lists with commas.
+// Str returns the value of any attribute as a string: the word of an enumeration, the digits of a number, or
+// the items of a list joined by commas.
 func (o *Object) Str(keyword string) string {
 	a := o.mustAttr(keyword)
 	if a.Type == String || a.Type == Name {
@@ -155,9 +155,8 @@ func (o *Object) textOf(a *Attr) string {
 	return o.get(a).s
 }
 
-// Set gives an attribute a value as a user types it: checked for kind, type,
-// range, length and words, stored canonically. A bare pair is set by its word
-// alone: Set("NOTRIGGER"). The error is a *ValueError.
+// Set sets an attribute from user input. It checks kind, type, range, length and words, and stores the
+// canonical value. A flag is set by its keyword alone: Set("NOTRIGGER"). Any error is a *ValueError.
 func (o *Object) Set(keyword string, values ...string) error {
 	a := o.kind.Attr(keyword)
 	if a == nil {
@@ -169,7 +168,7 @@ func (o *Object) Set(keyword string, values ...string) error {
 	return o.SetFixed(keyword, values...)
 }
 
-// SetFixed is Set for the queue manager itself: read-only attributes too.
+// SetFixed is like Set but also sets read-only attributes. It is for the queue manager's own use.
 func (o *Object) SetFixed(keyword string, values ...string) error {
 	a := o.kind.Attr(keyword)
 	if a == nil {
@@ -190,8 +189,8 @@ func (o *Object) SetFixed(keyword string, values ...string) error {
 	return nil
 }
 
-// SetTimes stamps ALTDATE and ALTTIME, and with a created time that is not zero
-// CRDATE and CRTIME, in the zone that the times carry: MQ shows its host's.
+// SetTimes sets ALTDATE and ALTTIME and, unless created is zero, CRDATE and CRTIME. It uses the time zone of
+// its arguments, because MQ shows the host's local time.
 func (o *Object) SetTimes(altered, created time.Time) {
 	stamp := func(date, clock string, t time.Time) {
 		if a := o.kind.Attr(date); a != nil && !t.IsZero() {
@@ -203,10 +202,10 @@ func (o *Object) SetTimes(altered, created time.Time) {
 	stamp("CRDATE", "CRTIME", created)
 }
 
-// QMID is the identifier of a queue manager made at a time: name, date and time,
-// within MQ's 48 characters. A longer name is cut, and a checksum of all of it
-// takes the end of its place: names of one cluster tend to differ at their ends,
-// and queue managers that one script creates are often of the same second.
+// QMID returns the identifier of a queue manager: its name and its creation date and time, in at most 48
+// characters. A name that is too long is truncated and ends in a checksum of the full name. The checksum is
+// needed because names in a cluster often differ only at the end, and a script often creates several queue
+// managers in the same second.
 func QMID(name string, created time.Time) string {
 	const stamp = "_2006-01-02_15.04.05"
 	if most := MaxName - len(stamp); len(name) > most {
@@ -221,7 +220,7 @@ func (o *Object) IsDefault(keyword string) bool {
 	return !o.Overrides(o.mustAttr(keyword))
 }
 
-// Overrides reports whether the object has another value than the default for one of its Attrs.
+// Overrides reports whether a, one of the object's Attrs, has a non-default value.
 func (o *Object) Overrides(a *Attr) bool {
 	_, ok := o.find(a)
 	return ok
@@ -233,7 +232,7 @@ type Lack struct {
 	Keyword, Value string
 	Why            string
 	Refuse         bool
-	// Text, if not blank, is all there is to say.
+	// Text, if not blank, is the complete error message.
 	Text string
 }
 
@@ -249,8 +248,8 @@ func (l *Lack) Error() string {
 
 var customExpiry = regexp.MustCompile(`(?i)\bCAPEXPRY\(\s*(\d{1,9})\s*\)`)
 
-// customExpiry is the CAPEXPRY that stands in CUSTOM, where MQ had it before it became an
-// attribute, and what else is there; 0 for none.
+// customExpiry returns the CAPEXPRY value inside CUSTOM, or 0, and the rest of CUSTOM. MQ kept CAPEXPRY
+// there before it became an attribute.
 func (o *Object) customExpiry() (tenths int, rest string) {
 	if !o.kind.IsQueue() {
 		return 0, o.Str("CUSTOM")
@@ -262,7 +261,7 @@ func (o *Object) customExpiry() (tenths int, rest string) {
 	return tenths, strings.TrimSpace(customExpiry.ReplaceAllString(text, ""))
 }
 
-// CapExpiry is the longest life of a message in tenths of a second; 0 for no limit.
+// CapExpiry returns the maximum expiry of a message in tenths of a second, or 0 for no limit.
 func (o *Object) CapExpiry() int {
 	if n := o.Int("CAPEXPRY"); n > 0 {
 		return n
@@ -306,13 +305,13 @@ func (o *Object) Equal(p *Object) bool { return o.Name == p.Name && o.SameValues
 func (o *Object) SameValues(p *Object) bool {
 	return o.kind == p.kind && slices.EqualFunc(o.set, p.set, func(a, b entry) bool {
 		return a.attr == b.attr && a.value.equal(b.value)
-	}) && slices.EqualFunc(o.strays, p.strays, func(a, b stray) bool {
+	}) && slices.EqualFunc(o.unknown, p.unknown, func(a, b unknownAttr) bool {
 		return a.keyword == b.keyword && slices.Equal(a.values, b.values)
 	})
 }
 
-// Field is one attribute as DISPLAY shows it: the key with its values, or a
-// bare word. Live attributes are blank here: who knows them fills them in.
+// Field returns one attribute as DISPLAY shows it: a key with its values, or a bare word. Live attributes are
+// blank; the caller fills them in.
 func (o *Object) Field(keyword string) (key string, values []string, bare bool) {
 	a := o.mustAttr(keyword)
 	switch {

@@ -98,7 +98,7 @@ func TestReading(t *testing.T) {
 		t.Error("a new queue does not have the defaults")
 	}
 	if New(QModel, "M").Flag("SHARE") || New(QModel, "M").Str("DEFSOPT") != "EXCL" || New(Sender, "S").Str("MCATYPE") != "PROCESS" {
-		t.Error("defaults of a kind are not its own")
+		t.Error("per-kind defaults are not applied")
 	}
 	if New(QMgr, "Q").Int("MAXPROPL") != -1 {
 		t.Error("NOLIMIT has no negative number")
@@ -107,11 +107,11 @@ func TestReading(t *testing.T) {
 		t.Error("CLWLRANK was not set", err)
 	}
 	if err := o.Set("CLWLRANK", "0"); err != nil || !o.IsDefault("CLWLRANK") || !o.Equal(New(QLocal, "DCQ1")) {
-		t.Error("back at its default the object is not as it was", err)
+		t.Error("resetting CLWLRANK to its default did not restore the object", err)
 	}
 	defer func() {
 		if recover() == nil {
-			t.Error("reading an attribute that the kind has not got does not panic")
+			t.Error("reading an attribute that the kind lacks does not panic")
 		}
 	}()
 	o.Int("BATCHSZ")
@@ -132,7 +132,7 @@ func TestCloneIsIndependent(t *testing.T) {
 		}
 	}
 	if o.Str("DESCR") != "one" || o.Str("CLUSTER") != "C1" || o.Str("PUT") != "ENABLED" || o.Name != "A" || o.Equal(c) {
-		t.Error("changing a clone changed its origin")
+		t.Error("changing a clone changed the original")
 	}
 }
 
@@ -181,7 +181,7 @@ func TestTimes(t *testing.T) {
 	}
 	o.SetTimes(time.Date(2026, 2, 3, 4, 5, 6, 0, zone), time.Time{})
 	if o.Str("ALTDATE") != "2026-02-03" || o.Str("CRDATE") != "2025-12-31" {
-		t.Error("a change without a creation time touched the creation, or did nothing")
+		t.Error("SetTimes with a zero creation time changed CRDATE or did not set ALTDATE")
 	}
 	alias := New(QAlias, "A") // has no creation time
 	alias.SetTimes(time.Unix(0, 0).UTC(), time.Unix(0, 0).UTC())
@@ -242,7 +242,7 @@ func TestCheckQMID(t *testing.T) {
 	}
 	for _, id := range []string{"", "A|B", "A B", "A\x1b", "A\xff", strings.Repeat("X", 49)} {
 		if CheckQMID(id) == nil {
-			t.Errorf("%q is a QMID", id)
+			t.Errorf("%q was accepted as a QMID", id)
 		}
 	}
 }
@@ -272,7 +272,7 @@ func TestValidate(t *testing.T) {
 		{ClusRcvr, "A", set{"CLUSTER": "C1"}, "AMQ8421E", 0},
 		{ClusRcvr, "A", set{"CLUSTER": "C1", "CLUSNL": "N", "CONNAME": "h(1)"}, "AMQ8433E", 0},
 		{ClusRcvr, "A", set{"CLUSTER": "C1", "CONNAME": "h(1)"}, "", 0},
-		{ClusRcvr, "A", nil, "", 0}, // out of its cluster it may stay without an address
+		{ClusRcvr, "A", nil, "", 0}, // outside a cluster it needs no CONNAME
 		{Receiver, "A", nil, "", 0},
 		{Namelist, "A", nil, "", 0},
 	} {
@@ -326,10 +326,10 @@ func TestSystemObjects(t *testing.T) {
 		}
 	}
 	if DefaultName(QMgr) != "" || DefaultName(KindNone) != "" {
-		t.Error("what has no default object names one")
+		t.Error("DefaultName returns a name for a kind without a default object")
 	}
 	if q := byName["SYSTEM.CLUSTER.TRANSMIT.QUEUE"]; q.Str("USAGE") != "XMITQ" {
-		t.Error("the cluster transmission queue is none")
+		t.Error("the cluster transmission queue lacks USAGE(XMITQ)")
 	}
 	SystemObjects()[0].mustSet("DESCR", "changed")
 	if SystemObjects()[0].Str("DESCR") == "changed" {

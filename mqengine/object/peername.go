@@ -13,7 +13,7 @@ type DN []DNPart
 // DNPart is one attribute of a name: CN, QM1.
 type DNPart struct{ Type, Value string }
 
-// dnTypes are the attributes that SSLPEER may name, each by its first spelling.
+// dnTypes are the attributes that SSLPEER may name. The first spelling of each is the canonical one.
 var dnTypes = [][]string{
 	{"SERIALNUMBER"}, {"MAIL", "E"}, {"UID", "USERID"}, {"CN"}, {"T"}, {"OU"}, {"DC"}, {"O"}, {"STREET"}, {"L"},
 	{"ST", "SP", "S"}, {"PC"}, {"C"}, {"UNSTRUCTUREDNAME"}, {"UNSTRUCTUREDADDRESS"}, {"DNQ"},
@@ -28,7 +28,7 @@ func dnType(word string) (string, bool) {
 	return "", false
 }
 
-// String is the name as MQ shows it: from the common name up.
+// String formats the name as MQ does, starting with the common name.
 func (d DN) String() string {
 	var b strings.Builder
 	for i := len(d) - 1; i >= 0; i-- {
@@ -49,9 +49,9 @@ func (d DN) String() string {
 // PeerName is a parsed SSLPEER: patterns for attributes of a certificate's name.
 type PeerName []DNPart
 
-// ParsePeerName reads an SSLPEER such as CN=QM*,OU="Big, and old",O=Acme. MQ's
-// rules: comma or semicolon between attributes, values as they are or in double
-// quotes, an asterisk at either end of a value, several of OU and DC only.
+// ParsePeerName parses an SSLPEER such as CN=QM*,OU="Big, and old",O=Acme by MQ's rules. Commas or semicolons
+// separate the attributes. A value may be in double quotes and may have an asterisk at either end. Only OU
+// and DC may repeat.
 func ParsePeerName(text string) (PeerName, error) {
 	var out PeerName
 	for rest := text; ; {
@@ -71,7 +71,7 @@ func ParsePeerName(text string) (PeerName, error) {
 	}
 }
 
-// peerPart reads one TYPE=value; rest begins with the separator behind it, or is blank.
+// peerPart parses one TYPE=value. rest is empty or begins with the following separator.
 func peerPart(text string) (part DNPart, rest string, err error) {
 	word, value, ok := strings.Cut(strings.TrimLeft(text, " "), "=")
 	kind, known := dnType(word)
@@ -103,10 +103,10 @@ func peerPart(text string) (part DNPart, rest string, err error) {
 	return DNPart{kind, value}, rest, nil
 }
 
-// Matches reports whether a certificate's name has all that is asked for. Case
-// does not count. Several of OU and DC must come in the order of the pattern.
+// Matches reports whether a certificate's name matches every pattern, ignoring case. Repeated OU and DC
+// attributes must appear in the same order as their patterns.
 func (p PeerName) Matches(d DN) bool {
-	next := map[string]int{} // of the attributes that may repeat: where to look on
+	next := map[string]int{} // next index to search, for attributes that may repeat
 	for _, want := range p {
 		found := false
 		for i := next[want.Type]; i < len(d) && !found; i++ {

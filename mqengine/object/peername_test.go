@@ -35,7 +35,7 @@ func TestPeerNameIsChecked(t *testing.T) {
 		"CN=A*B": "asterisk", "CN=A,CN=B": "twice", "ST=A,S=B": "twice", `CN="A`: "does not end", `CN="A"B`: "more behind", "": "TYPE=value",
 	} {
 		if _, err := ParsePeerName(pattern); err == nil || !strings.Contains(err.Error(), what) {
-			t.Errorf("%q: %v, want something of %q", pattern, err, what)
+			t.Errorf("%q: %v, want an error containing %q", pattern, err, what)
 		}
 	}
 }
@@ -53,7 +53,7 @@ func FuzzParsePeerName(f *testing.F) {
 		if p.Matches(d) && (len(p) != 1 || p[0].Type != "CN") {
 			t.Fatalf("%q matches a name that has only a CN", text)
 		}
-		// What a pattern without asterisks asks for, it matches.
+		// A pattern without asterisks matches itself.
 		own := make(DN, len(p))
 		for i, part := range p {
 			if strings.Contains(part.Value, "*") {

@@ -21,9 +21,8 @@ var systemQueues = []struct {
 	{"SYSTEM.CLUSTER.HISTORY.QUEUE", "Repository as it was before a REFRESH", map[string]string{"DEFPSIST": "YES", "MAXDEPTH": "999999999", "MAXMSGL": "104857600"}},
 }
 
-// SystemObjects are the objects of a new queue manager, apart from the queue
-// manager object: the defaults that DEFINE copies from, and the queues that
-// MQ keeps its own state in. Each call makes new ones.
+// SystemObjects returns the objects of a new queue manager, except the queue manager object: the defaults
+// that DEFINE copies from, and MQ's system queues. Each call returns new objects.
 func SystemObjects() []*Object {
 	var out []*Object
 	for _, q := range systemQueues {
@@ -67,14 +66,14 @@ func newModel(name, defType, usage string) *Object {
 	return o
 }
 
-// mustSet is Set for values that this package states itself.
+// mustSet is like Set but panics on an error. It is for this package's constant values.
 func (o *Object) mustSet(keyword, v string) {
 	if err := o.Set(keyword, v); err != nil {
 		panic("object: " + o.Name + ": " + err.Error())
 	}
 }
 
-// DefaultName is the system object that DEFINE copies from for a kind; blank if there is none.
+// DefaultName returns the name of the system object that DEFINE copies from for a kind, or "".
 func DefaultName(k Kind) string {
 	switch k {
 	case QLocal:
@@ -101,7 +100,7 @@ func DefaultName(k Kind) string {
 		return "SYSTEM.DEFAULT.PROCESS"
 	case Listener:
 		return "SYSTEM.DEFAULT.LISTENER.TCP"
-	default: // there is one queue manager, and nothing to copy it from
+	default: // the queue manager object has no template
 		return ""
 	}
 }

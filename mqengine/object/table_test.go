@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 func golden(t *testing.T, name, got string) {
 	t.Helper()
@@ -52,7 +52,7 @@ func allRows() []*Attr {
 	return out
 }
 
-func TestRowsAreSound(t *testing.T) {
+func TestRowsAreValid(t *testing.T) {
 	rows := allRows()
 	if want := len(queueAttrs) + len(clusterAttrs) + len(channelAttrs) + len(qmgrAttrs) + len(otherAttrs) + len(statusAttrs); len(rows) != want {
 		t.Errorf("%d of %d rows belong to a kind or view", len(rows), want)
@@ -68,7 +68,7 @@ func TestRowsAreSound(t *testing.T) {
 			t.Errorf("%q is not a keyword", a.Keyword)
 		}
 		if !strings.HasSuffix(a.Doc, ".") {
-			t.Errorf("%s: the text %q is no sentence", a.Keyword, a.Doc)
+			t.Errorf("%s: the text %q does not end in a period", a.Keyword, a.Doc)
 		}
 		switch a.Type {
 		case Int:
@@ -87,8 +87,7 @@ func TestRowsAreSound(t *testing.T) {
 	}
 }
 
-// WHERE compares by the first row that a keyword has, so all rows must agree
-// on whether the values are numbers.
+// WHERE uses the first row of a keyword, so all its rows must agree on whether the values are numbers.
 func TestRowsAgreeOnNumbers(t *testing.T) {
 	numeric := func(a *Attr) bool { return a.Type == Int || a.Type == Pair }
 	for _, a := range allRows() {
@@ -135,7 +134,7 @@ func TestDisplayOrder(t *testing.T) {
 		}
 		rest := attrs[slices.IndexFunc(attrs, func(a *Attr) bool { return !a.Key }):]
 		if !slices.IsSortedFunc(rest, func(a, b *Attr) int { return strings.Compare(a.Keyword, b.Keyword) }) {
-			t.Errorf("%s is not alphabetical behind its keys", k)
+			t.Errorf("%s is not alphabetical after its keys", k)
 		}
 	}
 	for v := ViewQueueStatus; v < viewEnd; v++ {
@@ -180,7 +179,7 @@ func TestLookups(t *testing.T) {
 		t.Error("Lookup finds the wrong rows")
 	}
 	if View(0).Attr("QUEUE") != nil || View(99).Attrs() != nil || Attrs(Kind(99)) != nil {
-		t.Error("what does not exist has attributes")
+		t.Error("an invalid view or kind has attributes")
 	}
 	if DefType := ViewClusQMgr.Attr("DEFTYPE"); DefType == nil || !slices.Contains(DefType.Values, "CLUSSDRB") {
 		t.Error("DEFTYPE of CLUSQMGR is not its own row")
@@ -197,7 +196,7 @@ func TestKindWords(t *testing.T) {
 		}
 	}
 	if ParseKind("CHANNEL") != KindNone || ParseKind("") != KindNone || KindNone.String() != "" || Kind(99).String() != "" {
-		t.Error("a word that is no kind has one")
+		t.Error("an invalid word has a kind, or an invalid kind has a word")
 	}
 	if ClusRcvr.Noun() != "CHANNEL" || ClusRcvr.NameKeyword() != "CHANNEL" || ClusRcvr.MaxNameLen() != 20 ||
 		QAlias.Noun() != "QALIAS" || QMgr.NameKeyword() != "QMNAME" || Namelist.NameKeyword() != "NAMELIST" {

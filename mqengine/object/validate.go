@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Conflict is two attributes that do not go together. ID is the AMQ message
-// that MQ answers with, Code the MQRCCF number, 0 if there is none.
+// Conflict reports an invalid combination of attributes. ID is MQ's AMQ message for it, and Code is the
+// MQRCCF number, or 0 if there is none.
 type Conflict struct {
 	ID   string
 	Code int
@@ -68,7 +68,7 @@ func (o *Object) validateQueue() error {
 	return nil
 }
 
-// reserved names hold the repository's own traffic or are made per connection.
+// reserved reports whether name belongs to a system queue that must not be in a cluster.
 func reserved(name string) bool {
 	return strings.HasPrefix(name, "SYSTEM.CLUSTER.") || strings.HasPrefix(name, "SYSTEM.ADMIN.COMMAND.") ||
 		strings.HasPrefix(name, "SYSTEM.CHANNEL.")
@@ -104,11 +104,12 @@ func (o *Object) validateChannel() error {
 	return nil
 }
 
-// validateTLS checks what a channel asks of TLS when it is said, as MQ does.
+// validateTLS checks SSLCIPH and SSLPEER when a channel is defined, as MQ does.
 func (o *Object) validateTLS() error {
 	if spec := o.Str("SSLCIPH"); spec != "" {
 		_, err := ParseCipherSpec(spec)
-		// No channel for clients runs here anyway. Another that can never run would look safe.
+		// Accept an unsupported MQ CipherSpec only for a SVRCONN, which never runs here. Any other channel would
+		// look secure but could never start.
 		if unserved := (*UnservedCipherSpecError)(nil); err != nil && (o.kind != SvrConn || !errors.As(err, &unserved)) {
 			return &Conflict{ID: "AMQ8242E", Text: "SSLCIPH definition wrong: " + err.Error() + "."}
 		}

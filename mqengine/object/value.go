@@ -8,11 +8,11 @@ import (
 	"unicode/utf8"
 )
 
-// value is a stored value; which field counts depends on the attribute's type.
+// value is a stored value. The attribute's type determines which field is used.
 type value struct {
 	n int       // Int, Enum (index), Flag (0, 1)
 	s string    // String, Name
-	l *[]string // List; never written after it is stored. A pointer, since few values are lists
+	l *[]string // List; immutable once stored. A pointer saves space, as few values are lists
 }
 
 func (v value) list() []string {
@@ -48,12 +48,12 @@ const (
 	FaultText                  // bytes that are not text
 )
 
-// ValueError is a value that an attribute does not take.
+// ValueError reports an invalid value for an attribute.
 type ValueError struct {
 	Fault   Fault
 	Keyword string
 	Value   string // as given; blank if none
-	Want    string // what is allowed, as a phrase: "a number from 0 to 9"
+	Want    string // the allowed values, such as "a number from 0 to 9"
 }
 
 func (e *ValueError) Error() string {
@@ -67,7 +67,7 @@ func (e *ValueError) Error() string {
 	}
 }
 
-// Want describes the allowed values in a phrase for people.
+// Want describes the allowed values, for error messages.
 func (a *Attr) Want() string {
 	switch a.Type {
 	case Int:
@@ -95,7 +95,7 @@ func (a *Attr) fault(f Fault, value string) *ValueError {
 	return &ValueError{Fault: f, Keyword: a.Keyword, Value: value, Want: a.Want()}
 }
 
-// parse makes a stored value of words, or tells why not.
+// parse checks words and converts them to a stored value.
 func (a *Attr) parse(words []string) (value, error) {
 	if a.Type == List {
 		return a.parseList(words)
@@ -181,8 +181,8 @@ func (a *Attr) checkItem(word string) error {
 	return nil
 }
 
-// Canonical checks words and gives them as DISPLAY shows them: enumerations and
-// words in capitals, trailing blanks off, numbers without leading zeros.
+// Canonical checks words and returns them as DISPLAY shows them: enumerations and words in upper case, without
+// trailing blanks, and numbers without leading zeros.
 func (a *Attr) Canonical(words []string) ([]string, error) {
 	v, err := a.parse(words)
 	if err != nil {
@@ -191,7 +191,7 @@ func (a *Attr) Canonical(words []string) ([]string, error) {
 	return a.words(v), nil
 }
 
-// words is a stored value as DISPLAY shows it.
+// words formats a stored value as DISPLAY shows it.
 func (a *Attr) words(v value) []string {
 	switch a.Type {
 	case Int:

@@ -1,7 +1,6 @@
 package object
 
-// View is one form of a status display: what DISPLAY shows of something that
-// is not a stored definition.
+// View is one form of status display, a DISPLAY of something other than a stored definition.
 type View uint8
 
 // The views.
@@ -44,7 +43,7 @@ func (s ViewSet) Views() []View {
 	return out
 }
 
-// Attr finds an attribute of this view. Nil if it has none.
+// Attr finds an attribute of this view, or returns nil.
 func (v View) Attr(keyword string) *Attr {
 	if t := tables.views[v]; t != nil {
 		return t.byWord[keyword]

@@ -21,7 +21,7 @@ type action struct {
 	command    int32
 	verb, noun string
 	name       int32  // the parameter with the object's name
-	extra      []attr // keywords that are no attributes of the object
+	extra      []attr // keywords that are not attributes of the object
 }
 
 var (
@@ -51,8 +51,7 @@ var actions = []action{
 	{86, "STOP", "CONN", paramConnection, nil},
 }
 
-// CommandID is the number (MQCMD_*) of the PCF equivalent of an MQSC
-// command; 0 if there is none in the table.
+// CommandID returns the number (MQCMD_*) of the PCF equivalent of an MQSC command, or 0 if the table has none.
 func CommandID(cmd *mqsc.Command) int32 {
 	if cmd.Verb == "DISPLAY" {
 		if q := inquiryOf(cmd.Noun); q != nil {
@@ -128,7 +127,7 @@ func (a *action) apply(cmd *mqsc.Command, q *inquiry, p *Param) error {
 	return nil
 }
 
-// checked is the command as the parser gives it: with names, words and ranges checked.
+// checked prints and reparses cmd, so that the MQSC parser checks its names, words and ranges.
 func checked(cmd *mqsc.Command) (*mqsc.Command, error) {
 	parsed, bad := mqsc.Parse(cmd.String())
 	if bad != nil {

@@ -23,15 +23,15 @@ const (
 	maxSets = 256
 )
 
-// Answer collects the response messages of one command and gives them as the
-// result that MQSC would have. The zero value is ready for the first message.
+// Answer collects the response messages of one command and converts them to the equivalent MQSC result. The
+// zero value is ready to use.
 type Answer struct {
 	result mqsc.Result
 	reason mqi.Reason // of the first failure
 	sets   []responseSet
 
 	inquiry *inquiry // of the last record
-	text    string   // of the message above its records
+	text    string   // message text for the records of inquiry
 }
 
 // responseSet is a series of messages that are numbered from 1. A standard answer is one set.
@@ -39,13 +39,13 @@ type Answer struct {
 type responseSet struct {
 	id   string
 	got  int
-	last int // number of the last message; 0 while it has not come
+	last int // number of the last message; 0 until it arrives
 }
 
 func (s responseSet) incomplete() bool { return s.last <= 0 || s.got < s.last }
 
-// Add takes the next response message and reports whether the answer is complete.
-// Messages may overtake each other on a channel, so the last one need not come last.
+// Add adds the next response message and reports whether the answer is complete. Messages may be reordered on
+// a channel, so the one marked Last need not arrive last.
 func (a *Answer) Add(m *Message) (complete bool, err error) {
 	var id []byte
 	switch m.Type {
@@ -85,8 +85,8 @@ func (a *Answer) set(id []byte) *responseSet {
 	return &a.sets[len(a.sets)-1]
 }
 
-// Reason is the reason code of the first failure, MQRC_NONE without one. A general
-// "command failed" counts only if nothing came with it.
+// Reason returns the reason code of the first failure, or MQRC_NONE. It returns the generic
+// MQRCCF_COMMAND_FAILED only if no specific reason came with it.
 func (a *Answer) Reason() mqi.Reason { return a.reason }
 
 // Result returns the responses so far. If something failed, Failed is set and one
@@ -114,7 +114,7 @@ func (a *Answer) take(m *Message) {
 	}
 }
 
-// fail notes a failure. MQ names the cause first and closes with MQRCCF_COMMAND_FAILED.
+// fail records a failure. MQ sends the cause first and then MQRCCF_COMMAND_FAILED.
 func (a *Answer) fail(m *Message) {
 	summary := m.Reason == mqi.MQRCCF_COMMAND_FAILED || m.Reason == mqi.MQRC_NONE
 	if a.result.Failed && summary {
@@ -147,8 +147,8 @@ func (a *Answer) takeText(m *Message, text string) {
 	a.result.Responses = append(a.result.Responses, responses...)
 }
 
-// confirms reports whether the text of an Escape shows that its command was carried out.
-// Syntax errors are informational messages, too.
+// confirms reports whether the text of an Escape response shows that the command succeeded. The severity
+// alone is not enough, because syntax errors are also informational messages.
 func confirms(responses []mqsc.Response) bool {
 	return len(responses) > 0 && !slices.ContainsFunc(responses, func(r mqsc.Response) bool {
 		return len(r.Fields) == 0 && (!strings.HasSuffix(r.ID, "I") || ReasonOf(r.ID) != mqi.MQRCCF_COMMAND_FAILED)

@@ -12,7 +12,7 @@ func inSet(id string, kind, sequence int32, last bool, params ...Param) Message 
 	return Message{Type: kind, Command: 13, Sequence: sequence, Last: last, Params: append(params, Param{Type: TypeByteString, ID: paramResponseID, Bytes: []byte(id)})}
 }
 
-// On z/OS the end of one set is not the end of the answer, and only items are objects.
+// On z/OS an answer is complete only when all its sets are, and only TypeXRItem messages describe objects.
 func TestAnswer_SeveralSets_EndsWithTheLastOfAll(t *testing.T) {
 	t.Parallel()
 	announce := func(id string) Param { return Param{Type: TypeByteString, ID: paramResponseSet, Bytes: []byte(id)} }

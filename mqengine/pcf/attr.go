@@ -1,6 +1,6 @@
 package pcf
 
-// form is how an attribute's value travels.
+// form is the PCF encoding of an attribute's value.
 type form uint8
 
 const (
@@ -21,10 +21,10 @@ type attr struct {
 	id      int32
 	form    form
 	words   words
-	width   int // of a text, with the blanks that MQ pads it with
+	width   int // length to which MQ pads a text with blanks
 	// measured attributes are blank in MQSC and -1 in PCF while monitoring is off.
 	measured bool
-	// long values travel as 64 bits.
+	// long values are encoded as 64-bit integers.
 	long bool
 }
 

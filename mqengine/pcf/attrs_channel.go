@@ -18,21 +18,21 @@ var agentAttrs = []attr{
 	enum("TRPTYPE", 1501, transports), enum("USEDLQ", 234, deadLetters),
 }
 
-// channelAttrs are those that only definitions have.
+// channelAttrs are the attributes that only channel definitions have.
 var channelAttrs = []attr{
 	enum("CHLTYPE", 1511, channelTypes), name("CLUSNL", 2030), text("CERTLABL", 2121, 64), name("XMITQ", 3505), name("QMNAME", 2015),
 	number("MAXINST", 1618), number("MAXINSTC", 1619), number("SHARECNV", 1615), enum("RESETSEQ", 1623, noYes), enum("SPLPROT", 1646, protections),
 }
 
-// memberAttrs are those that only Inquire Cluster Queue Manager has.
+// memberAttrs are the attributes that only Inquire Cluster Queue Manager has.
 var memberAttrs = []attr{
 	name("CLUSQMGR", 2031), name("QMID", 2032), enum("DEFTYPE", 1084, senderOrigins), enum("QMTYPE", 1085, repositoryTypes),
 	enum("STATUS", 1527, channelStates), enum("SUSPEND", 1087, noYes), text("VERSION", 2120, 8),
-	name("XMITQ", 3505), name("XMITQ", 2024), // both are understood, the second is sent
+	name("XMITQ", 3505), name("XMITQ", 2024), // both are decoded; the second is sent
 	text("CLUSDATE", 2037, dateWidth), text("CLUSTIME", 2038, timeWidth),
 }
 
-// channelStatusAttrs are those of Inquire Channel Status.
+// channelStatusAttrs are the attributes of Inquire Channel Status.
 var channelStatusAttrs = []attr{
 	text("CHANNEL", 3501, channelWidth), enum("CHLTYPE", 1511, channelTypes), text("CONNAME", 3506, 264), name("RQMNAME", 2017), name("XMITQ", 3505),
 	enum("STATUS", 1527, channelStates), enum("SUBSTATE", 1609, substates), enum("STOPREQ", 1543, noYes),

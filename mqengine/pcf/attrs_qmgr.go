@@ -1,6 +1,6 @@
 package pcf
 
-// qmgrAttrs are those of Inquire Queue Manager.
+// qmgrAttrs are the attributes of Inquire Queue Manager.
 var qmgrAttrs = []attr{
 	name("QMNAME", 2015), name("QMID", 2032), text("DESCR", 2014, descrWidth), enum("PLATFORM", 32, platforms), number("CMDLEVEL", 31), text("VERSION", 2120, 8),
 	text("CRDATE", 2004, dateWidth), text("CRTIME", 2005, timeWidth), text("CUSTOM", 2119, 128), number("CCSID", 2),
@@ -29,7 +29,7 @@ var qmgrAttrs = []attr{
 
 var unpublished = words{{"NORMAL", 0}, {"SAFE", 1}, {"DISCARD", 2}, {"KEEP", 3}}
 
-// qmgrStatusAttrs are those of Inquire Queue Manager Status.
+// qmgrStatusAttrs are the attributes of Inquire Queue Manager Status.
 var qmgrStatusAttrs = []attr{
 	name("QMNAME", 2015), enum("STATUS", 1149, qmgrStates), enum("CHINIT", 1232, services), enum("CMDSERV", 1233, services), number("CONNS", 1230),
 	text("HOSTNAME", 3191, 0), text("INSTDESC", 2115, 64), text("INSTNAME", 2116, 16), text("INSTPATH", 2117, 256),
@@ -48,7 +48,7 @@ var processAttrs = []attr{
 	text("ENVRDATA", 2007, 128), text("USERDATA", 2021, 128),
 }
 
-// listenerAttrs are those of Inquire Listener and, with listenerStatusAttrs, of its status.
+// listenerAttrs are the attributes of Inquire Listener. Inquire Listener Status adds listenerStatusAttrs.
 var listenerAttrs = []attr{
 	name("LISTENER", 3554), text("DESCR", 3555, descrWidth), number("BACKLOG", 1602), enum("CONTROL", 1601, control),
 	text("IPADDR", 3552, 48), number("PORT", 1522), enum("TRPTYPE", 1501, transports),

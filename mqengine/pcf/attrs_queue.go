@@ -1,9 +1,9 @@
 package pcf
 
-// times are the attributes of nearly every definition.
+// times are the alteration date and time, which nearly every definition has.
 var times = []attr{text("ALTDATE", 2027, dateWidth), text("ALTTIME", 2028, timeWidth)}
 
-// queueAttrs are those of Inquire Queue: of definitions and of cluster queues.
+// queueAttrs are the attributes of Inquire Queue, for both definitions and cluster queues.
 var queueAttrs = []attr{
 	name("QUEUE", 2016), enum("TYPE", 20, queueTypes), enum("QSGDISP", 63, dispositions),
 	name("CLUSTER", 2029), name("CLUSNL", 2030), name("CLUSQMGR", 2031), name("QMID", 2032), enum("CLUSQT", 59, clusterTypes),
@@ -29,14 +29,14 @@ var queueAttrs = []attr{
 	enum("TRIGTYPE", 28, words{{"NONE", 0}, {"FIRST", 1}, {"EVERY", 2}, {"DEPTH", 3}}), enum("USAGE", 12, words{{"NORMAL", 0}, {"XMITQ", 1}}),
 }
 
-// applicationAttrs are those of the program behind a handle or connection.
+// applicationAttrs describe the application that owns a handle or connection.
 var applicationAttrs = []attr{
 	text("APPLDESC", 3174, 64), text("APPLTAG", 3058, 28), enum("APPLTYPE", 1, connectedAs), enum("ASTATE", 1308, asyncStates),
 	text("CHANNEL", 3501, channelWidth), text("CONNAME", 3506, 264), number("PID", 1024), number("TID", 1025),
 	enum("URTYPE", 1132, unitTypes), text("USERID", 3025, 12), enum("HSTATE", 1028, words{{"INACTIVE", 0}, {"ACTIVE", 1}}),
 }
 
-// queueStatusAttrs are those of Inquire Queue Status, of queues and of handles.
+// queueStatusAttrs are the attributes of Inquire Queue Status, for both queues and handles.
 var queueStatusAttrs = []attr{
 	name("QUEUE", 2016), enum("TYPE", 1103, statusTypes), enum("QSGDISP", 63, dispositions),
 	number("CURDEPTH", 3), number("CURFSIZE", 1437), number("CURMAXFS", 1438), number("IPPROCS", 17), number("OPPROCS", 18),
@@ -46,8 +46,8 @@ var queueStatusAttrs = []attr{
 	enum("INPUT", 1098, inputTypes), enum("OUTPUT", 1099, noYes), enum("BROWSE", 1102, noYes), enum("INQUIRE", 1101, noYes), enum("SET", 1100, noYes),
 }
 
-// connectionAttrs are those of Inquire Connection. CONN and EXTCONN are halves
-// of one identifier and handled apart.
+// connectionAttrs are the attributes of Inquire Connection. CONN and EXTCONN are halves of one identifier and
+// are handled separately.
 var connectionAttrs = []attr{
 	enum("TYPE", 1110, connectionInfo), bits("CONNOPTS", 1108, connectOptions),
 	enum("UOWSTATE", 1128, unitStates), text("UOWSTDA", 3060, dateWidth), text("UOWSTTI", 3061, timeWidth),

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// EscapeText is the MQSC command in an Escape; ok is false for any other command.
+// EscapeText returns the MQSC command in an Escape. ok is false for any other command.
 func (m *Message) EscapeText() (text string, ok bool, err error) {
 	if m.Command != CommandEscape {
 		return "", false, nil
@@ -24,7 +24,8 @@ func (m *Message) EscapeText() (text string, ok bool, err error) {
 	return p.Text, true, nil
 }
 
-// ResponseText is the text of a response to an Escape; for one without text, the reason code.
+// ResponseText returns the text of a response to an Escape. For a failure without text, it returns a message
+// with the reason code.
 func (m *Message) ResponseText() string {
 	if p := m.Find(paramEscapeText); p != nil {
 		return p.Text
@@ -35,9 +36,8 @@ func (m *Message) ResponseText() string {
 	return "AMQ8404E: " + mqi.AMQ("AMQ8404E", m.Reason.Error()+".") + "\n"
 }
 
-// Command returns the MQSC equivalent of a message, for the embedded queue
-// manager. Attributes that it lacks are left out of an inquiry's answer. The error is
-// an *mqi.Error with the reason code to answer with.
+// Command returns the MQSC equivalent of a message, for the embedded queue manager. An inquiry omits the
+// attributes that this queue manager lacks. Any error is an *mqi.Error with the reason code for the reply.
 func Command(m *Message) (*mqsc.Command, error) {
 	for i := range actions {
 		if actions[i].command == m.Command {
@@ -94,7 +94,7 @@ func (q *inquiry) apply(cmd *mqsc.Command, p *Param) error {
 	return nil
 }
 
-// show takes the list of wanted attributes.
+// show adds the requested attributes to the DISPLAY command.
 func (q *inquiry) show(cmd *mqsc.Command, ids []int64) {
 	for _, id := range ids {
 		if id == int64(paramAll) {
@@ -107,8 +107,8 @@ func (q *inquiry) show(cmd *mqsc.Command, ids []int64) {
 	}
 }
 
-// narrow takes a parameter that narrows the selection. MQ has more of them than the
-// embedded queue manager; the others select members on z/OS and are ignored.
+// narrow applies a parameter that narrows the selection. It ignores those that the embedded queue manager
+// lacks, which select members on z/OS.
 func (q *inquiry) narrow(cmd *mqsc.Command, p *Param) error {
 	for _, a := range slices.Concat(q.selectors, q.attrs) {
 		if a.id != p.ID || !slices.Contains(q.narrowing(), a.keyword) {
@@ -123,7 +123,7 @@ func (q *inquiry) narrow(cmd *mqsc.Command, p *Param) error {
 	return nil
 }
 
-// narrowing are the keywords that a DISPLAY takes with a value.
+// narrowing returns the keywords that this DISPLAY accepts with a value.
 func (q *inquiry) narrowing() []string {
 	switch q.noun {
 	case "QUEUE":
@@ -174,7 +174,7 @@ func (q *inquiry) has(keyword string) bool {
 	return false
 }
 
-// isKey reports whether the attribute is shown anyway.
+// isKey reports whether the attribute is a key, which is always shown.
 func (q *inquiry) isKey(keyword string) bool {
 	for _, v := range q.views {
 		if a := v.Attr(keyword); a != nil {

@@ -29,15 +29,15 @@ const (
 	ReasonEscapeType     mqi.Reason = 3054 // MQRCCF_ESCAPE_TYPE_ERROR
 )
 
-// Decode reads a message; encoding is MQMD.Encoding of the message that carried it.
-// The error is an *mqi.Error with the reason code that a command server answers
-// with. The header is in the result as far as it was read.
+// Decode decodes a message. encoding is the MQMD.Encoding of the MQ message that carried it. Any error is an
+// *mqi.Error with the reason code for a command server's reply. Even after an error, the result holds as much
+// of the header as was read.
 func Decode(b []byte, encoding int32) (*Message, error) {
 	m := &Message{}
 	return m, m.Decode(b, encoding)
 }
 
-// Decode is the function Decode for a reader of many messages: it uses the memory of m.Params again.
+// Decode is like the function Decode but reuses the memory of m.Params, for callers that read many messages.
 func (m *Message) Decode(b []byte, encoding int32) error {
 	r := reader{b: b, bigEndian: encoding&integerMask == integerBigEndian}
 	*m = Message{Params: m.Params[:0]}
@@ -101,7 +101,7 @@ func (r *reader) params(out []Param, count, depth int) ([]Param, error) {
 		}
 		out = out[:len(out)+1]
 		p := &out[len(out)-1]
-		*p = Param{Type: r.long(), Text: p.Text} // decode keeps the text if it comes again
+		*p = Param{Type: r.long(), Text: p.Text} // decode reuses the previous string if the text is the same
 		if err := r.param(p, depth); err != nil {
 			return out[:len(out)-1], err
 		}
@@ -109,7 +109,7 @@ func (r *reader) params(out []Param, count, depth int) ([]Param, error) {
 	return out, nil
 }
 
-// param reads what follows the type of a parameter.
+// param reads the rest of a parameter after its type.
 func (r *reader) param(p *Param, depth int) error {
 	length := int(r.long())
 	if length < parameterHeadLength || length > len(r.b)+parameterHeadLength {
@@ -132,14 +132,14 @@ func (r *reader) param(p *Param, depth int) error {
 	return nil
 }
 
-// minLength is how long the body behind type and length is at least.
+// minLength is the minimum length of a parameter's body, after its type and length, by type.
 var minLength = [...]int{
 	TypeInteger: 8, TypeString: 12, TypeIntegerList: 8, TypeStringList: 16, TypeByteString: 8, TypeIntegerFilter: 12,
 	TypeStringFilter: 16, TypeByteFilter: 12, TypeGroup: 8, TypeInteger64: 16, TypeInteger64List: 8,
 }
 
-// decode reads the body of one parameter. An unknown type keeps its number only.
-// The result is the count of parameters that follow a group.
+// decode reads the body of one parameter. For an unknown type it reads only the ID. For a group it returns the
+// number of parameters that follow.
 func (p *Param) decode(r *reader) (members int, err error) {
 	previous, least := p.Text, 0
 	if p.Text = ""; p.Type >= 0 && int(p.Type) < len(minLength) {
@@ -164,7 +164,7 @@ func (p *Param) decode(r *reader) (members int, err error) {
 	case TypeIntegerList, TypeInteger64List:
 		return 0, p.integers(r)
 	case TypeString:
-		r.long() // the CCSID: see text
+		r.long() // skip the CCSID; see reader.text
 		p.Text, err = r.text(int(r.long()), previous)
 	case TypeStringList:
 		return 0, p.strings(r)
@@ -174,7 +174,7 @@ func (p *Param) decode(r *reader) (members int, err error) {
 		p.Operator, p.Int = r.long(), int64(r.long())
 	case TypeStringFilter:
 		p.Operator = r.long()
-		r.long() // the CCSID: see text
+		r.long() // skip the CCSID; see reader.text
 		p.Text, err = r.text(int(r.long()), previous)
 	case TypeByteFilter:
 		p.Operator = r.long()
@@ -207,7 +207,7 @@ func (p *Param) integers(r *reader) error {
 func (p *Param) strings(r *reader) error {
 	_, count, width := r.long(), int(r.long()), int(r.long())
 	if width == 0 {
-		count = 0 // names without characters
+		count = 0 // treat a list of zero-length names as empty
 	}
 	if count < 0 || width < 0 || count > len(r.b)/max(width, 1) {
 		return fault(ReasonStringLength, "parameter %d: a list of %d strings of %d bytes in %d bytes", p.ID, count, width, len(r.b))
@@ -228,15 +228,15 @@ func (r *reader) bytes(n int) ([]byte, error) {
 	return v, nil
 }
 
-// text is a string without its padding. Text that is not UTF-8 is read as
-// ISO 8859-1: every byte has a meaning there, and names have no others than ASCII.
+// text reads a string and removes its padding. Text that is not UTF-8 is read as ISO 8859-1. Every byte is
+// valid in that encoding, and names use only ASCII.
 func (r *reader) text(n int, previous string) (string, error) {
 	b, err := r.bytes(n)
 	if err != nil {
 		return "", err
 	}
 	if end := bytes.IndexByte(b, 0); end >= 0 {
-		b = b[:end] // the bytes behind a NUL are undefined
+		b = b[:end] // the bytes after a NUL are undefined
 	}
 	for bytes.HasSuffix(b, []byte("        ")) { // names are padded to 48 bytes
 		b = b[:len(b)-8]
@@ -255,7 +255,7 @@ func (r *reader) text(n int, previous string) (string, error) {
 	return out.String(), nil
 }
 
-// String is for logs and tests.
+// String summarizes the message for logs and tests.
 func (m *Message) String() string {
 	return fmt.Sprintf("PCF type %d, command %d, message %d, completion code %d, reason %d, %d parameters",
 		m.Type, m.Command, m.Sequence, m.CompCode, int32(m.Reason), len(m.Params))

@@ -7,9 +7,8 @@ import (
 	"github.com/situationd/situationd/mqengine/pcf"
 )
 
-// A program asks for a queue with an MQSC command, and a queue manager answers it. The
-// bytes of the first message go to SYSTEM.ADMIN.COMMAND.QUEUE with the format MQADMIN,
-// and those of the others come to the reply queue.
+// A program inquires about a queue with an MQSC command, and a queue manager answers. In real use the request
+// goes to SYSTEM.ADMIN.COMMAND.QUEUE with the format MQADMIN, and the responses arrive on the reply queue.
 func Example() {
 	cmd, bad := mqsc.Parse("DISPLAY QLOCAL(ORDERS) CURDEPTH PUT")
 	if bad != nil {

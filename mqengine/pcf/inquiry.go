@@ -10,10 +10,10 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// Commands (MQCMD_*) and parameters that are no attributes.
+// Commands (MQCMD_*) and parameters that are not attributes.
 const (
 	CommandEscape      int32 = 38   // MQCMD_ESCAPE
-	paramAll           int32 = 1009 // MQIACF_ALL: in a list of attributes: all of them
+	paramAll           int32 = 1009 // MQIACF_ALL: requests all attributes
 	paramEscapeType    int32 = 1017 // MQIACF_ESCAPE_TYPE
 	paramEscapeText    int32 = 3014 // MQCACF_ESCAPE_TEXT
 	paramClusterInfo   int32 = 1083 // MQIACF_CLUSTER_INFO
@@ -29,11 +29,11 @@ const (
 type inquiry struct {
 	noun    string // of the DISPLAY command
 	command int32
-	name    int32 // the parameter with the object's name; 0 if there is one object only
+	name    int32 // the parameter with the object's name; 0 if there is only one object
 	list    int32 // the parameter with the wanted attributes
 	id      string
-	none    mqi.Reason // answered if nothing matches
-	// namesCommand answers with one list of names and, if there is one, one of types.
+	none    mqi.Reason // the reason code if nothing matches
+	// namesCommand is the Inquire Names command. Its response has the list parameters names and, if not 0, types.
 	namesCommand, names, types int32
 	selectors                  []attr
 	kinds                      []object.Kind // of the embedded queue manager
@@ -102,8 +102,8 @@ func inquiryOf(noun string) *inquiry {
 	return nil
 }
 
-// RecordID is the message above each record of a DISPLAY command, AMQ8409I for queues;
-// blank for a noun without an inquiry.
+// RecordID returns the message id that precedes each record of a DISPLAY command, such as AMQ8409I for queues.
+// It returns "" for a noun without an inquiry.
 func RecordID(noun string) string {
 	if q := inquiryOf(noun); q != nil {
 		return q.id
@@ -120,9 +120,9 @@ func inquiryByCommand(command int32) *inquiry {
 	return nil
 }
 
-// Inquiry returns the PCF equivalent of a DISPLAY command. An error means
-// that the table lacks something the command names; send the command as an Escape then.
-// The type is TypeCommandXR, which z/OS demands and the other platforms accept.
+// Inquiry returns the PCF equivalent of a DISPLAY command. It fails if the command names something that is not
+// in the table; send the command as an Escape in that case. The message type is TypeCommandXR, which z/OS
+// requires and the other platforms accept.
 func Inquiry(cmd *mqsc.Command) (*Message, error) {
 	q := inquiryOf(cmd.Noun)
 	if cmd.Verb != "DISPLAY" || q == nil {
@@ -142,7 +142,7 @@ func Inquiry(cmd *mqsc.Command) (*Message, error) {
 	}
 	for _, s := range cmd.Params {
 		if s.Keyword == "EXTCONN" && q.noun == "CONN" {
-			continue // it is part of the name; MQ takes one identifier only
+			continue // already part of the name; MQ accepts only one identifier
 		}
 		p, err := q.selector(s)
 		if err != nil {
@@ -179,7 +179,7 @@ func (q *inquiry) nameParam(cmd *mqsc.Command) (Param, error) {
 	return Param{Type: TypeByteString, ID: paramConnection, Bytes: id}, nil
 }
 
-// selector is a keyword that narrows a DISPLAY: TYPE(HANDLE), CLUSTER(C1), CURRENT.
+// selector converts a keyword that narrows a DISPLAY, such as TYPE(HANDLE), CLUSTER(C1) or CURRENT.
 func (q *inquiry) selector(s mqsc.Param) (Param, error) {
 	if v, ok := instances.value(s.Keyword); ok && q.noun == "CHSTATUS" {
 		return Param{Type: TypeInteger, ID: paramInstanceType, Int: v}, nil
@@ -209,7 +209,7 @@ func (q *inquiry) attr(keyword string) *attr {
 	return q.byKeyword[keyword]
 }
 
-// wanted is the list of attributes to ask for; nil asks for all.
+// wanted returns the attributes to request; nil requests all.
 func (q *inquiry) wanted(cmd *mqsc.Command) ([]int64, error) {
 	if cmd.All || len(cmd.Show) == 0 && !cmd.Generic() && cmd.Noun != "CHSTATUS" {
 		return nil, nil
@@ -224,16 +224,16 @@ func (q *inquiry) wanted(cmd *mqsc.Command) ([]int64, error) {
 		}
 	}
 	if len(list) == 0 {
-		list = []int64{int64(q.attrs[0].id)} // the name comes anyway
+		list = []int64{int64(q.attrs[0].id)} // request only the name, which is always returned
 	}
 	return list, nil
 }
 
-// operators are those of WHERE with their numbers (MQCFOP_*).
+// operators are the WHERE operators with their numbers (MQCFOP_*).
 var operators = words{{"LT", 1}, {"EQ", 2}, {"LE", 3}, {"GT", 4}, {"NE", 5}, {"GE", 6},
 	{"CT", 10}, {"EX", 13}, {"LK", 18}, {"NL", 21}, {"CTG", 26}, {"EXG", 29}}
 
-// filter is WHERE as a parameter.
+// filter converts WHERE to a filter parameter.
 func (q *inquiry) filter(w *mqsc.Where) (Param, error) {
 	a, op := q.byKeyword[w.Keyword], int64(0)
 	if a != nil {
@@ -252,7 +252,7 @@ func (q *inquiry) filter(w *mqsc.Where) (Param, error) {
 	return Param{Type: TypeIntegerFilter, ID: a.id, Operator: int32(op), Int: v}, nil
 }
 
-// InquireQueueNames is the command whose one response has the names of all queues that match a generic name.
+// InquireQueueNames returns the command that lists, in one response, all queues that match a generic name.
 func InquireQueueNames(generic string) *Message {
 	q := inquiryOf("QUEUE")
 	return &Message{Type: TypeCommandXR, Command: q.namesCommand, Sequence: 1, Last: true, Params: []Param{{Type: TypeString, ID: q.name, Text: generic}}}
@@ -266,7 +266,7 @@ func (m *Message) QueueNames() []string {
 	return nil
 }
 
-// Escape is the command that carries any MQSC command as text.
+// Escape returns the command that carries any MQSC command as text.
 func Escape(text string) *Message {
 	return &Message{Type: TypeCommand, Command: CommandEscape, Sequence: 1, Last: true, Params: []Param{
 		{Type: TypeInteger, ID: paramEscapeType, Int: escapeMQSC}, {Type: TypeString, ID: paramEscapeText, Text: text},

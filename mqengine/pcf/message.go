@@ -35,7 +35,7 @@ const (
 	TypeInteger64List   int32 = 25 // MQCFT_INTEGER64_LIST
 	maxGroupDepth             = 4
 	headerLength              = 36  // MQCFH_STRUC_LENGTH
-	defaultCCSID        int32 = 0   // MQCCSI_DEFAULT: that of the MQMD
+	defaultCCSID        int32 = 0   // MQCCSI_DEFAULT: use the CCSID of the MQMD
 	integerMask         int32 = 0xf // MQENC_INTEGER_MASK: of MQMD.Encoding
 	integerBigEndian    int32 = 1   // MQENC_INTEGER_NORMAL
 	EncodingNative      int32 = 546 // MQENC_NATIVE: little-endian, as Append writes
@@ -78,7 +78,7 @@ func (m *Message) Find(id int32) *Param {
 	return nil
 }
 
-// version is the lowest version of the MQCFH that allows the message's type and parameters.
+// version returns the lowest MQCFH version that allows the message's type and parameters.
 func (m *Message) version() int32 {
 	if m.Type >= TypeCommandXR && m.Type <= TypeXRSummary {
 		return 3
@@ -95,8 +95,8 @@ func (m *Message) version() int32 {
 	return version
 }
 
-// Append appends the message in EncodingNative. Its texts are UTF-8 and name no CCSID, so the
-// MQMD must have 1208.
+// Append appends the message in EncodingNative. Its texts are UTF-8 and carry no CCSID, so the MQMD's CCSID
+// must be 1208.
 func (m *Message) Append(b []byte) []byte {
 	version, control := m.version(), int32(0)
 	if m.Last {
@@ -118,7 +118,7 @@ func longs(b []byte, values ...int32) []byte {
 
 func (p *Param) append(b []byte) []byte {
 	start := len(b)
-	b = longs(b, p.Type, 0, p.ID) // the length is known at the end
+	b = longs(b, p.Type, 0, p.ID) // the length is filled in at the end
 	switch p.Type {
 	case TypeInteger:
 		b = longs(b, clamp(p.Int))
@@ -157,7 +157,7 @@ func (p *Param) append(b []byte) []byte {
 	case TypeGroup:
 		b = longs(b, int32(len(p.Group)))
 	}
-	filler := byte(' ') // it has no meaning; IBM's classes write blanks behind texts
+	filler := byte(' ') // the value is ignored; IBM's classes pad texts with blanks
 	if p.Type == TypeByteString || p.Type == TypeByteFilter {
 		filler = 0
 	}
@@ -166,12 +166,12 @@ func (p *Param) append(b []byte) []byte {
 	}
 	binary.LittleEndian.PutUint32(b[start+4:], uint32(len(b)-start))
 	for i := range p.Group {
-		b = p.Group[i].append(b) // behind the structure of the group, not in it
+		b = p.Group[i].append(b) // members follow the group's structure and are not part of it
 	}
 	return b
 }
 
-// clamp is v as an MQLONG: a counter that has outgrown it stays at the greatest.
+// clamp limits v to the range of an MQLONG, so that a large counter stays at the maximum.
 func clamp(v int64) int32 { return int32(min(max(v, -1<<31), 1<<31-1)) }
 
 func pad(b []byte, text string, width int) []byte {

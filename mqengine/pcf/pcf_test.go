@@ -19,8 +19,8 @@ func parse(t *testing.T, text string) *mqsc.Command {
 	return cmd
 }
 
-// expect sends a result through messages and bytes and wants it back unchanged.
-func expect(t *testing.T, command int32, res mqsc.Result) {
+// expectRoundTrip encodes a result as response messages, decodes them and expects the same result.
+func expectRoundTrip(t *testing.T, command int32, res mqsc.Result) {
 	t.Helper()
 	got := transport(t, Responses(&Message{Command: command}, res))
 	if d := cmp.Diff(res, got); d != "" {
@@ -44,7 +44,7 @@ func transport(t *testing.T, messages []Message) mqsc.Result {
 	return a.Result()
 }
 
-// The numbers are those of the structures in cmqcfc.h.
+// The expected bytes follow the structures in cmqcfc.h.
 func TestLayout(t *testing.T) {
 	t.Parallel()
 	cmd := parse(t, "DISPLAY QSTATUS(APP.*) TYPE(QUEUE) CURDEPTH IPPROCS WHERE(CURDEPTH GT 5)")
@@ -60,7 +60,7 @@ func TestLayout(t *testing.T) {
 	}
 }
 
-// bigEndian turns every MQLONG round, for messages without text.
+// bigEndian swaps the byte order of every MQLONG. It works only for messages without text.
 func bigEndian(b []byte) []byte {
 	out := make([]byte, 0, len(b))
 	for ; len(b) >= 4; b = b[4:] {
@@ -83,7 +83,7 @@ func TestBigEndian(t *testing.T) {
 	}
 }
 
-func TestStatusSurvivesTheTrip(t *testing.T) {
+func TestStatusRoundTrip(t *testing.T) {
 	t.Parallel()
 	field := func(key string, values ...string) mqsc.Field { return mqsc.Field{Key: key, Values: values} }
 	for command, fields := range map[int32][]mqsc.Field{
@@ -92,7 +92,7 @@ func TestStatusSurvivesTheTrip(t *testing.T) {
 		85: {field("CONN", "0000000000000007"), field("EXTCONN", "414D5143514D31202020202020202020"), field("TYPE", "HANDLE"), field("OPENOPTS", "MQOO_INPUT_SHARED,MQOO_FAIL_IF_QUIESCING")},
 	} {
 		q := inquiryByCommand(command)
-		expect(t, command, mqsc.Result{Responses: []mqsc.Response{{ID: q.id, Text: mqi.AMQ(q.id), Fields: fields}}})
+		expectRoundTrip(t, command, mqsc.Result{Responses: []mqsc.Response{{ID: q.id, Text: mqi.AMQ(q.id), Fields: fields}}})
 	}
 }
 
@@ -207,7 +207,7 @@ func TestNothingFound(t *testing.T) {
 	}
 }
 
-// A damaged object among others does not hide them.
+// A damaged object does not hide the other objects in an answer.
 func TestPartialAnswer(t *testing.T) {
 	t.Parallel()
 	row := Message{Type: TypeResponse, Command: 13, Sequence: 1, Params: []Param{{Type: TypeString, ID: 2016, Text: "A"}}}
@@ -249,7 +249,7 @@ func TestFaults(t *testing.T) {
 		"header version":        {change(8, 9), ReasonHeaderVersion},
 		"too many parameters":   {change(32, 1<<30), ReasonParameterCount},
 		"negative count":        {change(32, -1), ReasonParameterCount},
-		"bytes behind":          {change(32, 1), ReasonMessageLength},
+		"trailing bytes":        {change(32, 1), ReasonMessageLength},
 		"parameter length 0":    {change(40, 0), ReasonStructure},
 		"parameter length huge": {change(40, 1<<30), ReasonStructure},
 		"string length":         {change(36+16+16, 1<<30), ReasonStringLength},
@@ -306,7 +306,7 @@ func FuzzDecode(f *testing.F) {
 		}
 		again, err := Decode(m.Append(nil), EncodingNative)
 		if err != nil {
-			t.Fatalf("%v: what was read cannot be written and read again: %v", m, err)
+			t.Fatalf("%v: a decoded message does not round-trip: %v", m, err)
 		}
 		if len(again.Params) != len(m.Params) {
 			t.Fatalf("%d parameters became %d", len(m.Params), len(again.Params))

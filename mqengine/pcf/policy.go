@@ -12,8 +12,8 @@ const (
 	paramEncryption      int32 = 237  // MQIA_ENCRYPTION_ALGORITHM
 )
 
-// InquirePolicy asks for the security policy of a queue. MQ answers for every name: a queue
-// without a policy has one that neither signs nor encrypts.
+// InquirePolicy returns the command that requests the security policy of a queue. MQ answers for every name:
+// for a queue without a policy, it returns one that neither signs nor encrypts.
 func InquirePolicy(queue string) *Message {
 	return &Message{Type: TypeCommand, Command: commandInquirePolicy, Sequence: 1, Last: true, Params: []Param{
 		{Type: TypeString, ID: paramPolicyName, Text: queue},
@@ -30,8 +30,8 @@ func Protects(m *Message) (protected, known bool) {
 	return sign.Int != 0 || encrypt.Int != 0, true
 }
 
-// NoPolicy answers InquirePolicy for a queue manager without Advanced Message Security;
-// nil for any other command, and for all policies, of which there are none.
+// NoPolicy returns the response to InquirePolicy for a queue manager without Advanced Message Security. It
+// returns nil for any other command, and for the name "*", because there are no policies to list.
 func NoPolicy(m *Message) *Message {
 	name := m.Find(paramPolicyName)
 	if m.Command != commandInquirePolicy || name == nil || name.Text == "*" {

@@ -16,8 +16,8 @@ const (
 	reasonFilter       mqi.Reason = 3150 // MQRCCF_FILTER_ERROR
 )
 
-// reasons pairs the messages of MQSC with reason codes. A message may stand for
-// several codes and a code for several messages; the first pair is the answer.
+// reasons pairs MQSC messages with reason codes. A message may have several codes and a code several messages;
+// lookups use the first matching pair.
 var reasons = []struct {
 	id     string
 	reason mqi.Reason
@@ -36,7 +36,7 @@ var reasons = []struct {
 	{"AMQ8432E", 3089}, {"AMQ8433E", 3088}, {"AMQ8434E", mqi.MQRC_CLUSTER_RESOURCE_ERROR}, {"AMQ8442E", mqi.MQRCCF_CLUSTER_Q_USAGE_ERROR},
 }
 
-// ReasonOf is the reason code of a message that MQSC answers a failed command with.
+// ReasonOf returns the reason code for the MQSC message id of a failed command.
 func ReasonOf(id string) mqi.Reason {
 	for _, r := range reasons {
 		if r.id == id {
@@ -46,7 +46,7 @@ func ReasonOf(id string) mqi.Reason {
 	return mqi.MQRCCF_COMMAND_FAILED
 }
 
-// MessageOf is the id of the message that MQSC gives for a reason code; AMQ8404E if it has none of its own.
+// MessageOf returns the MQSC message id for a reason code, or AMQ8404E if there is no specific one.
 func MessageOf(reason mqi.Reason) string {
 	for _, r := range reasons {
 		if r.reason == reason {

@@ -5,9 +5,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// Responses are the messages that answer the command m with the result of its
-// DISPLAY: one for each object, and for a failure one with its cause before the
-// general one. Sequence and Last are set.
+// Responses converts the MQSC result of the command m to response messages, one per object. A failure adds a
+// message with its cause, followed by MQRCCF_COMMAND_FAILED. Sequence and Last are set.
 func Responses(m *Message, res mqsc.Result) []Message {
 	q := inquiryByCommand(m.Command)
 	var out []Message
@@ -32,8 +31,8 @@ func Responses(m *Message, res mqsc.Result) []Message {
 	return out
 }
 
-// EscapeResponses are the messages that answer an Escape: one for each text. Command is
-// the number of the MQSC command, and reason is the cause of its failure.
+// EscapeResponses returns the responses to an Escape, one per text. command is the number of the MQSC command,
+// and reason is the cause of its failure, or MQRC_NONE.
 func EscapeResponses(command int32, reason mqi.Reason, texts ...string) []Message {
 	out := make([]Message, len(texts))
 	for i, text := range texts {
@@ -48,16 +47,16 @@ func EscapeResponses(command int32, reason mqi.Reason, texts ...string) []Messag
 	return out
 }
 
-// Refusal answers a command that was not carried out.
+// Refusal returns the response to a command that was not carried out.
 func Refusal(m *Message, reason mqi.Reason) Message {
 	return Message{Type: TypeResponse, Command: m.Command, Sequence: 1, Last: true, CompCode: mqi.MQCC_FAILED, Reason: reason}
 }
 
-// reasonOf is the reason code of the first message about a failure.
+// reasonOf returns the reason code of the first failure message in res.
 func (q *inquiry) reasonOf(res mqsc.Result) mqi.Reason {
 	for _, r := range res.Responses {
 		if len(r.Fields) > 0 || r.ID == "AMQ8405I" && len(res.Responses) > 1 {
-			continue // the command that a syntax error is in
+			continue // skip records, and the echo that precedes a syntax error
 		}
 		reason := ReasonOf(r.ID)
 		if q != nil && reason == mqi.MQRC_UNKNOWN_OBJECT_NAME {
@@ -100,7 +99,7 @@ func (q *inquiry) params(fields []mqsc.Field) []Param {
 	return params
 }
 
-// nameList answers Inquire Names: all names in one message.
+// nameList returns the response to Inquire Names, with all names in one message.
 func (q *inquiry) nameList(res mqsc.Result) Message {
 	names, types := Param{Type: TypeStringList, ID: q.names, Width: q.byID[q.name].width}, Param{Type: TypeIntegerList, ID: q.types}
 	for _, r := range res.Responses {

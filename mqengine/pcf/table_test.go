@@ -11,12 +11,11 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// withoutNumber are attributes that the table leaves out: identifiers of units of
-// work, the halves of a connection's identifier, which share one parameter, and what
-// is not MQ's.
+// withoutNumber are the attributes that have no row in the table: unit-of-work identifiers, attributes that
+// share one parameter, and attributes that MQ does not have.
 var withoutNumber = []string{"QMURID", "URID", "CONN", "EXTCONN", "CURRENT", "SAVED", "XQBOUND"}
 
-// engineAttrs lists what the embedded queue manager shows for an inquiry.
+// engineAttrs lists the attributes that the embedded queue manager shows for an inquiry.
 func engineAttrs(q *inquiry) []*object.Attr {
 	var out []*object.Attr
 	for _, k := range q.kinds {
@@ -58,7 +57,7 @@ func TestTableKnowsEveryAttribute(t *testing.T) {
 	}
 }
 
-func TestTableIsSound(t *testing.T) {
+func TestTableIsConsistent(t *testing.T) {
 	t.Parallel()
 	commands := map[int32]bool{}
 	for _, q := range inquiries {
@@ -84,15 +83,15 @@ func TestTableIsSound(t *testing.T) {
 	}
 }
 
-// A definition with a value other than the default in every attribute comes back as it was.
-func TestDefinitionsSurviveTheTrip(t *testing.T) {
+// A definition with a non-default value in every attribute survives a round trip through PCF.
+func TestDefinitionsRoundTrip(t *testing.T) {
 	t.Parallel()
 	for _, q := range inquiries {
 		for _, kind := range q.kinds {
 			o := object.New(kind, "TEST")
 			for _, a := range object.Attrs(kind) {
 				if a.Settable() {
-					if err := o.Set(a.Keyword, unusual(a, kind)...); err != nil {
+					if err := o.Set(a.Keyword, nonDefault(a, kind)...); err != nil {
 						t.Fatal(err)
 					}
 				}
@@ -103,13 +102,13 @@ func TestDefinitionsSurviveTheTrip(t *testing.T) {
 					r.Fields = append(r.Fields, mqsc.FieldOf(o, a.Keyword))
 				}
 			}
-			expect(t, q.command, mqsc.Result{Responses: []mqsc.Response{r}})
+			expectRoundTrip(t, q.command, mqsc.Result{Responses: []mqsc.Response{r}})
 		}
 	}
 }
 
-// unusual is a value that is not the default.
-func unusual(a *object.Attr, kind object.Kind) []string {
+// nonDefault returns a value that differs from the attribute's default.
+func nonDefault(a *object.Attr, kind object.Kind) []string {
 	switch a.Type {
 	case object.Int:
 		return []string{strconv.Itoa(min(a.Max, max(a.Min, 7)))}

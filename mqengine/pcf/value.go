@@ -8,10 +8,10 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// noValue is MQMON_NOT_AVAILABLE: nothing was measured.
+// noValue means that nothing was measured.
 const noValue int64 = -1 // MQMON_NOT_AVAILABLE
 
-// number is an MQSC value as its number; ok is false if there is none for it.
+// number converts an MQSC value to its PCF number. ok is false if it has none.
 func (a *attr) number(value string) (n int64, ok bool) {
 	if n, ok = a.words.value(value); ok {
 		return n, true
@@ -26,8 +26,7 @@ func (a *attr) number(value string) (n int64, ok bool) {
 	return n, err == nil
 }
 
-// param is a field of an MQSC reply as a parameter; ok is false for a blank
-// number, which MQ leaves out.
+// param converts a field of an MQSC reply to a parameter. ok is false for a blank number, which MQ omits.
 func (a *attr) param(f mqsc.Field) (p Param, ok bool) {
 	p = Param{Type: TypeInteger, ID: a.id}
 	value := ""
@@ -79,8 +78,8 @@ func (a *attr) param(f mqsc.Field) (p Param, ok bool) {
 	return p, ok
 }
 
-// word is a number as MQSC shows it. A number that the table has no word for
-// stays a number: a newer release may have brought it.
+// word formats a number as MQSC shows it. A number without a word in the table is shown as digits, because a
+// newer release may have added it.
 func (a *attr) word(n int64) string {
 	if w, ok := a.words.text(n); ok {
 		return w
@@ -91,8 +90,8 @@ func (a *attr) word(n int64) string {
 	return strconv.FormatInt(n, 10)
 }
 
-// field is a parameter as a field of an MQSC reply. zos is set for answers of
-// z/OS, where no pair is reversed.
+// field converts a parameter to a field of an MQSC reply. zos is set for responses from z/OS, which never
+// reverses pairs.
 func (a *attr) field(p *Param, zos bool) mqsc.Field {
 	f := mqsc.Field{Key: a.keyword}
 	switch p.Type {
@@ -131,7 +130,7 @@ func (a *attr) field(p *Param, zos bool) mqsc.Field {
 	return f
 }
 
-// trimUnused removes the places of a list of words that MQ fills with "not available".
+// trimUnused removes the trailing list entries that MQ fills with "not available".
 func trimUnused(values []string) []string {
 	for len(values) > 1 && values[len(values)-1] == "" {
 		values = values[:len(values)-1]
@@ -149,13 +148,13 @@ func (a *attr) bitWords(n int64) string {
 	return strings.Join(set, ",")
 }
 
-// connectionID is the identifier that DISPLAY CONN shows in two halves.
+// connectionID joins the two halves that DISPLAY CONN shows into one identifier.
 func connectionID(extConn, conn string) ([]byte, bool) {
 	id, err := hex.DecodeString(extConn + conn)
 	return id, err == nil && len(id) == connectionLength
 }
 
-// connectionFields are the two halves of an identifier.
+// connectionFields splits an identifier into CONN and EXTCONN.
 func connectionFields(id []byte) []mqsc.Field {
 	if len(id) != connectionLength {
 		return nil

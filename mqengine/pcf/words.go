@@ -1,7 +1,7 @@
 package pcf
 
-// words are the MQSC words of one attribute with their numbers. Where MQSC has
-// two words for a number, the first is the answer and both are understood.
+// words are the MQSC words of one attribute with their numbers. If two words have the same number, both are
+// accepted and the first is shown.
 type words []word
 
 type word struct {

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// client introduces this queue manager to the full repositories, and subscribes to names there.
+// client registers this queue manager with the full repositories and subscribes to names there.
 type client struct {
 	*cache
 	courier *courier
@@ -20,23 +20,23 @@ type client struct {
 // Known is the state of the queries for a name.
 type Known int
 
-// The states of a question.
+// The states of a query.
 const (
 	KnownNo      Known = iota // queried without an answer yet, or no repository to query
 	KnownAnswer               // every cluster's full repository has answered
 	KnownNowhere              // this queue manager is in no cluster
 )
 
-// MaxAsked is the number of names that a partial repository subscribes to in all its clusters.
-// It limits subscriptions, which live for 30 days and can be created by everybody who may open
-// queues.
+// MaxAsked is the maximum number of names that a partial repository subscribes to in all its clusters.
+// The limit is needed because subscriptions live for 30 days, and any application that may open queues can
+// create them.
 const MaxAsked = 100_000
 
-// Ask makes sure that a queue's or queue manager's name is known, as the first
-// open does: where this is a partial repository it subscribes. The
-// subscription stays in use, so it will be renewed. Nobody is asked for what is
-// no name: a full repository would refuse the command, with every other name in it.
-// Beyond MaxAsked no new name is asked for, and stays without an answer.
+// Ask looks up the name of a queue or queue manager, as the first open does. It subscribes to the name in
+// each cluster where this is a partial repository, and marks the subscription as used so that it is renewed.
+//
+// An invalid name counts as answered and is never sent, because a full repository would reject the whole
+// command, including its other names. Beyond MaxAsked, new names are not sent and stay unanswered.
 func (r *Repository) Ask(now time.Time, name string, fx *Effects) Known {
 	clusters := r.Clusters()
 	if len(clusters) == 0 {
@@ -89,7 +89,7 @@ func (cl *client) ask(now time.Time, k askKey, fx *Effects) *ask {
 	return a
 }
 
-// subscribeFor sends subscriptions and starts their lives.
+// subscribeFor sends subscriptions and restarts their lifetimes.
 func (cl *client) subscribeFor(now time.Time, cluster string, names []string, fx *Effects) {
 	for _, name := range names {
 		k := askKey{cluster, name}
@@ -106,7 +106,7 @@ func (cl *client) subscribeFor(now time.Time, cluster string, names []string, fx
 			cl.courier.send(now, t, &Command{Op: OpSubscribe, Cluster: cluster, Names: names}, fx)
 		}
 	}
-	cl.reach(now, cluster, fx)
+	cl.syncTargets(now, cluster, fx)
 }
 
 func (cl *client) unask(k askKey, fx *Effects) {
@@ -127,7 +127,7 @@ func (cl *client) askedNames(cluster string) []string {
 	return names
 }
 
-// answered ends the waiting for the names of an answer.
+// answered marks the subscriptions to the names in an OpAnswer as answered.
 func (cl *client) answered(c *Command, fx *Effects) {
 	for _, name := range c.Names {
 		k := askKey{c.Cluster, name}
@@ -157,9 +157,8 @@ func compareAsks(a, b askKey) int {
 	return cmp.Or(cmp.Compare(a.cluster, b.cluster), cmp.Compare(a.name, b.name))
 }
 
-// reach sees to it that every target has all that is ours: a target that is
-// new gets everything once.
-func (cl *client) reach(now time.Time, cluster string, fx *Effects) {
+// syncTargets sends this queue manager's full state, once, to each target that has not received it yet.
+func (cl *client) syncTargets(now time.Time, cluster string, fx *Effects) {
 	for _, t := range cl.courier.targets(now, cluster) {
 		qmid, known := cl.courier.sent[t.key]
 		if known && (qmid == t.qmid || t.qmid == "") {
@@ -167,7 +166,7 @@ func (cl *client) reach(now time.Time, cluster string, fx *Effects) {
 		}
 		cl.courier.markSent(t.key, t.qmid, fx)
 		if known && qmid == "" {
-			continue // the one that only had an address has answered
+			continue // a target known only by its address has answered; it already has our state
 		}
 		c := &Command{Op: OpPublish, Cluster: cluster, Records: cl.ownRecords(cluster)}
 		if cl.IsFull(cluster) {
@@ -180,7 +179,7 @@ func (cl *client) reach(now time.Time, cluster string, fx *Effects) {
 		if names := cl.askedNames(cluster); len(names) > 0 {
 			cl.courier.send(now, t, &Command{Op: OpSubscribe, Cluster: cluster, Names: names}, fx)
 		}
-		// From before a restore the target may have more of ours.
+		// The target may still hold records that we published before a restore from backup.
 		cl.courier.send(now, t, &Command{Op: OpTold, Cluster: cluster, Count: cl.countOf(cluster, cl.qmid)}, fx)
 	}
 }
@@ -193,7 +192,7 @@ func (cl *client) demoted(now time.Time, rec *Record, fx *Effects) {
 	}
 }
 
-// sweepAsks renews subscriptions that were used since the last time and lets the others lapse.
+// sweepAsks renews the subscriptions that were used since their last renewal and drops the expired ones.
 func (cl *client) sweepAsks(now time.Time, fx *Effects) {
 	renew := map[string][]string{}
 	for _, k := range sortedKeys(cl.asks, compareAsks) {
@@ -215,8 +214,8 @@ func (cl *client) sweepAsks(now time.Time, fx *Effects) {
 	}
 }
 
-// refreshAsks drops the subscriptions of a cluster, but for those to the names
-// of our own queues and to queue managers that were kept.
+// refreshAsks drops the subscriptions of a cluster, except those to our own queues and to queue managers
+// whose records were kept. It marks the remaining ones as unanswered.
 func (cl *client) refreshAsks(cluster string, fx *Effects) {
 	kept := map[string]bool{}
 	for _, rec := range cl.qmgrs[cluster] {

@@ -15,11 +15,11 @@ type cache struct {
 	queues  index[string] // by queue name, of all clusters, sorted
 	qmgrs   index[string] // by cluster: channels of queue managers, sorted
 	hosted  map[hostKey]map[string]struct{}
-	// byChannel are the channels of queue managers of all clusters by the channel's name, sorted.
+	// byChannel holds the channel records of all clusters by channel name, sorted.
 	byChannel index[string]
 	byHost    index[hostKey] // the channels of one queue manager
 	fullOf    index[string]  // by cluster: the channels of full repositories
-	gone      index[goneKey] // tombstones by what they are about, sorted
+	gone      index[goneKey] // tombstones by subject, sorted
 
 	logs    changeLogs
 	sweepAt time.Time // when the first record or subscription is due
@@ -41,7 +41,7 @@ func compareRecords(a, b *Record) int {
 	return cmp.Or(cmp.Compare(a.Cluster, b.Cluster), cmp.Compare(a.QMgr, b.QMgr), cmp.Compare(a.QMID, b.QMID), cmp.Compare(a.Name, b.Name))
 }
 
-// index has sorted lists of records. A list is never changed in place: readers may hold it.
+// index holds sorted lists of records. A list is never changed in place, because readers may retain it.
 type index[K comparable] map[K][]*Record
 
 func (x index[K]) add(k K, rec *Record) {
@@ -64,8 +64,8 @@ func (x index[K]) remove(k K, rec *Record) {
 	}
 }
 
-// hold puts a record into the maps; the one it replaces is returned.
-func (ca *cache) hold(rec *Record) *Record {
+// insert adds a record to the maps and returns the record that it replaces.
+func (ca *cache) insert(rec *Record) *Record {
 	k := rec.key()
 	old := ca.records[k]
 	if rec.Object != nil {
@@ -123,7 +123,7 @@ func (ca *cache) unindex(rec *Record) {
 	}
 }
 
-// forget removes a record for good.
+// forget removes a record without leaving a tombstone.
 func (ca *cache) forget(rec *Record, fx *Effects) {
 	ca.unindex(rec)
 	delete(ca.records, rec.key())
@@ -131,15 +131,15 @@ func (ca *cache) forget(rec *Record, fx *Effects) {
 	fx.Deletes = append(fx.Deletes, rec.key().stored())
 }
 
-// keep logs the change that a record makes, and stores the record.
-func (ca *cache) keep(now time.Time, rec *Record, fx *Effects) {
+// logAndStore adds the record's change to the change log and stores the record.
+func (ca *cache) logAndStore(now time.Time, rec *Record, fx *Effects) {
 	ca.logs.add(now, ca.records[rec.key()], rec, fx)
 	ca.store(now, rec, fx)
 }
 
-// store holds a record and writes it.
+// store inserts a record and adds its write to fx.
 func (ca *cache) store(now time.Time, rec *Record, fx *Effects) {
-	old := ca.hold(rec)
+	old := ca.insert(rec)
 	ca.compareInstances(rec, old, fx)
 	fx.Sets = append(fx.Sets, Stored{rec.key().stored(), storeRecord(rec, now)})
 	if !sameWorkload(old, rec) {
@@ -150,7 +150,7 @@ func (ca *cache) store(now time.Time, rec *Record, fx *Effects) {
 	}
 }
 
-// countOf is how many records of a queue manager there are in a cluster, without tombstones.
+// countOf returns the number of records of a queue manager in a cluster, excluding tombstones.
 func (ca *cache) countOf(cluster, qmid string) int {
 	h := hostKey{cluster, qmid}
 	return len(ca.hosted[h]) + len(ca.byHost[h])
@@ -167,7 +167,7 @@ func (ca *cache) ownRecords(cluster string) []*Record {
 	return out
 }
 
-// comparePublished puts channels before queues: who learns of a queue should know how to get there.
+// comparePublished sorts channels before queues, so that a receiver knows the route to each new queue.
 func comparePublished(a, b *Record) int {
 	if a.Kind != b.Kind {
 		return int(a.Kind) - int(b.Kind)
@@ -180,7 +180,7 @@ func (ca *cache) knows(cluster, qmid string) bool {
 	return len(ca.byHost[hostKey{cluster, qmid}]) > 0
 }
 
-// recordsOf is what there is of one queue manager, without tombstones.
+// recordsOf returns the records of one queue manager in a cluster, excluding tombstones.
 func (ca *cache) recordsOf(cluster, qmid string) []*Record {
 	out := slices.Clone(ca.byHost[hostKey{cluster, qmid}])
 	for _, name := range sortedKeys(ca.hosted[hostKey{cluster, qmid}], strings.Compare) {
@@ -189,12 +189,12 @@ func (ca *cache) recordsOf(cluster, qmid string) []*Record {
 	return out
 }
 
-// fullRecords are the channels of the full repositories of a cluster.
+// fullRecords returns the channel records of a cluster's full repositories.
 func (ca *cache) fullRecords(now time.Time, cluster string) []*Record {
 	return slices.Clone(live(now, ca.fullOf[cluster]))
 }
 
-// named are the channels of the queue managers with this name.
+// named returns the channel records of the queue managers with this name.
 func (ca *cache) named(cluster, qmgr string) []*Record {
 	list := ca.qmgrs[cluster]
 	from, _ := slices.BinarySearchFunc(list, qmgr, func(rec *Record, name string) int { return strings.Compare(rec.QMgr, name) })
@@ -205,7 +205,7 @@ func (ca *cache) named(cluster, qmgr string) []*Record {
 	return list[from:to]
 }
 
-// allRecords is all there is of a cluster, tombstones too.
+// allRecords returns all unexpired records of a cluster, including tombstones.
 func (ca *cache) allRecords(now time.Time, cluster string) []*Record {
 	var out []*Record
 	for _, rec := range ca.records {
@@ -217,7 +217,7 @@ func (ca *cache) allRecords(now time.Time, cluster string) []*Record {
 	return out
 }
 
-// withHosts puts the channels to the hosts of queues ahead of the queues.
+// withHosts returns records with the channel records of each queue's host added before the queues.
 func (ca *cache) withHosts(now time.Time, records []*Record) []*Record {
 	have := map[recordKey]bool{}
 	var out []*Record
@@ -272,8 +272,8 @@ func (ca *cache) about(now time.Time, k askKey, asker string) []*Record {
 	return out
 }
 
-// due is when a record needs attention: one of ours to be renewed, another to
-// stop being handed out, or to be forgotten.
+// due returns when a record must be renewed, if it is our own, or removed, if it is a tombstone or belongs
+// to another queue manager.
 func (ca *cache) due(rec *Record) time.Time {
 	switch {
 	case rec.Deleted:

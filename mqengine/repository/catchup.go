@@ -16,7 +16,7 @@ const (
 	CatchUpWait = 10 * time.Second
 	// A request without an answer is repeated after a pause that doubles between these limits.
 	firstPause, longestPause = time.Minute, 24 * time.Hour
-	// markPrefix begins a mark: the name of no queue, and another one at each start.
+	// markPrefix is the prefix of a mark, a name that matches no queue and is different at each start.
 	markPrefix = "SYSTEM.CLUSTER.CATCHUP."
 )
 
@@ -35,10 +35,10 @@ type catchUp struct {
 
 // lag is the state of a cluster in which this repository has not caught up.
 type lag struct {
-	from  uint64        // the newest number in the log at the start
+	from  uint64        // the newest change number at startup
 	due   time.Time     // the end of the wait, later the time of the next request
 	pause time.Duration // between requests; 0 while routing waits
-	// sources are the full repositories, of which one must answer. With everyMember they are the
+	// sources are the full repositories, one of which must answer. If everyMember is set, they are the
 	// partial repositories that have not answered yet.
 	sources     []target
 	everyMember bool
@@ -51,7 +51,7 @@ func (r *Repository) CatchUp(now time.Time, life uint64, fx *Effects) {
 	cu.mark = markPrefix + strconv.FormatUint(life, 36)
 	for _, cluster := range r.clusters {
 		if !slices.ContainsFunc(r.qmgrs[cluster], func(rec *Record) bool { return rec.QMID != r.qmid }) {
-			continue // it is just joining, and has no old view
+			continue // a new member has no stale view
 		}
 		l := &lag{from: r.logs.of(cluster).head, due: now.Add(CatchUpWait)}
 		if r.IsFull(cluster) {
@@ -79,15 +79,15 @@ func (r *Repository) Behind(cluster string) bool { return r.catchUp.behind[clust
 // CheckSources ends the wait for repositories whose channels have failed.
 func (r *Repository) CheckSources(now time.Time, reachable func(channel string) bool, fx *Effects) {
 	cu := r.catchUp
-	hopeless := func(l *lag) bool {
+	unreachable := func(l *lag) bool {
 		return l.pause == 0 && !slices.ContainsFunc(l.sources, func(t target) bool { return reachable(t.key.channel) })
 	}
 	for _, cluster := range sortedKeys(cu.behind, strings.Compare) {
 		l := cu.behind[cluster]
-		if hopeless(l) && r.IsFull(cluster) && !l.everyMember {
+		if unreachable(l) && r.IsFull(cluster) && !l.everyMember {
 			l.sources, l.everyMember = r.courier.requestMembers(now, cluster, fx), true
 		}
-		if hopeless(l) {
+		if unreachable(l) {
 			cu.stopWaiting(now, cluster, fx)
 		}
 	}
@@ -106,7 +106,8 @@ func (cu *catchUp) request(now time.Time, cluster string, fx *Effects) {
 	}
 }
 
-// follow runs after a change of roles or channels: the request may have gone to the wrong place.
+// follow runs after a change of roles or channels. It repeats the request if there are new targets, and
+// ends the catch-up if it is no longer needed.
 func (cu *catchUp) follow(now time.Time, cluster string, fx *Effects) {
 	l := cu.behind[cluster]
 	isNew := func(t target) bool {
@@ -122,7 +123,7 @@ func (cu *catchUp) follow(now time.Time, cluster string, fx *Effects) {
 	}
 }
 
-// received looks whether a command completes the catching up.
+// received ends the catch-up if c is the last command that it waits for.
 func (cu *catchUp) received(now time.Time, c *Command, fx *Effects) {
 	l := cu.behind[c.Cluster]
 	if l == nil {
@@ -141,8 +142,8 @@ func (cu *catchUp) received(now time.Time, c *Command, fx *Effects) {
 	cu.finish(now, c.Cluster, fx)
 }
 
-// stopWaiting has messages routed by the old view. A partial repository stays behind; a full
-// one has the best view that there is.
+// stopWaiting resumes routing with the stale view. A partial repository stays behind and keeps retrying.
+// A full repository finishes, because no better view is available.
 func (cu *catchUp) stopWaiting(now time.Time, cluster string, fx *Effects) {
 	fx.Log = append(fx.Log, Log{mqi.NotCaughtUp, fmt.Sprintf(
 		"Cannot catch up with cluster '%s': other repositories do not answer. Messages are routed by the stored definitions until they do; see DISPLAY CHSTATUS at both ends.", cluster)})
@@ -155,7 +156,7 @@ func (cu *catchUp) stopWaiting(now time.Time, cluster string, fx *Effects) {
 	fx.Answered = append(fx.Answered, "")
 }
 
-// finish ends the lag, and answers the members that waited for this repository.
+// finish ends the catch-up of a cluster and answers the members that waited for this repository.
 func (cu *catchUp) finish(now time.Time, cluster string, fx *Effects) {
 	delete(cu.behind, cluster)
 	fx.Answered = append(fx.Answered, "")

@@ -15,12 +15,12 @@ import (
 // changes are compacted to a snapshot: the last change of each object that is still known.
 const KeptChanges = 1000
 
-// changeLog numbers the changes of one cluster in the order in which this repository learns
-// them. The numbers never travel, so a restored repository misleads no other one with them.
+// changeLog numbers the changes of one cluster in the order in which this repository receives them. The
+// numbers are never sent, so a repository that was restored from a backup cannot mislead others with them.
 type changeLog struct {
 	head    uint64 // the newest number
 	entries map[uint64]*entry
-	latest  map[recordKey]*entry // of each record in the cache
+	latest  map[recordKey]*entry // the last change of each record in the cache
 }
 
 // entry is a change in the log.
@@ -42,7 +42,7 @@ type delivery struct {
 	ticket  uint64
 }
 
-// Ticket identifies a command on its way over a channel.
+// Ticket returns a nonzero identifier for a command sent over a channel.
 func Ticket(channel string, payload []byte) uint64 {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(channel)) // it never fails
@@ -60,7 +60,7 @@ func (ls changeLogs) of(cluster string) *changeLog {
 	return ls[cluster]
 }
 
-// add logs that rec replaces old. A mere renewal is no change.
+// add logs that rec replaces old. It does not log a renewal that changes nothing.
 func (ls changeLogs) add(now time.Time, old, rec *Record, fx *Effects) {
 	what, detail := difference(old, rec)
 	if what == "" {
@@ -130,7 +130,7 @@ func (e *entry) storeKey() string {
 	return prefixChange + e.key.cluster + separator + strconv.FormatUint(e.number, 10)
 }
 
-// write stores the entry once for each call of the repository, however many members get it.
+// write adds the entry to fx.Sets, at most once per Repository call, however many members receive it.
 func (e *entry) write(fx *Effects) {
 	key := e.storeKey()
 	if e.written >= len(fx.Sets) || fx.Sets[e.written].Key != key {
@@ -157,7 +157,7 @@ func (ls changeLogs) restore(value []byte) error {
 	return nil
 }
 
-// begin finds the last change of each record, after both are restored.
+// begin finds the last change of each record, after the records and the logs are restored.
 func (ls changeLogs) begin(records map[recordKey]*Record) {
 	for _, l := range ls {
 		for _, e := range l.entries {

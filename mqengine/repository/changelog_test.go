@@ -38,7 +38,7 @@ func TestChangeLog_IsCompactedAndSurvivesRestarts(t *testing.T) {
 		}
 	}
 	expect("1 TO.QM1 DEFINED true\n2 STAYS DEFINED true\n4 GOES DELETED true\n55 BUSY ALTERED false\n")
-	w.wait(day(31)) // renewals are no changes, and the tombstone ends
+	w.wait(day(31)) // renewals are not logged, and the tombstone expires
 	n.drop("STAYS")
 	expect("1 TO.QM1 DEFINED true\n56 BUSY ALTERED false\n")
 	n.drop("BUSY")
@@ -49,9 +49,9 @@ func TestChangeLog_IsCompactedAndSurvivesRestarts(t *testing.T) {
 	}
 }
 
-// No command waits for a restored member: it has received them all before.
+// A restored member needs the snapshot: it already received all commands, so none is queued for it.
 func TestCatchUp_Restored_GetsTheSnapshot(t *testing.T) {
-	w, qm1, qm2, qm3 := article(t)
+	w, qm1, qm2, qm3 := basicCluster(t)
 	backups := []backup{qm1.backup(), qm3.backup()}
 	qm2.drop("DCQ1")
 	w.settle()
@@ -65,7 +65,7 @@ func TestCatchUp_Restored_GetsTheSnapshot(t *testing.T) {
 }
 
 func TestCatchUp_OnlyAFreshAnswerCounts(t *testing.T) {
-	w, qm1, _, qm3 := article(t)
+	w, qm1, _, qm3 := basicCluster(t)
 	flush := func(wires ...string) {
 		for _, wire := range wires {
 			for len(w.wires[wire]) > 0 {
@@ -78,7 +78,7 @@ func TestCatchUp_OnlyAFreshAnswerCounts(t *testing.T) {
 	qm3.restart()
 	qm3.catchUp(2)
 	if flush("QM1>TO.QM3"); !qm3.repo.CatchingUp() {
-		t.Fatal("the answer to an earlier start counts")
+		t.Fatal("the answer to an earlier start ended the catch-up")
 	}
 	qm1.catchUp(1)
 	if flush("QM3>TO.QM1", "QM1>TO.QM3"); !qm3.repo.CatchingUp() {
@@ -92,7 +92,7 @@ func TestCatchUp_OnlyAFreshAnswerCounts(t *testing.T) {
 }
 
 func TestCatchUp_LostRequest_IsRepeated(t *testing.T) {
-	w, _, _, qm3 := article(t)
+	w, _, _, qm3 := basicCluster(t)
 	qm3.catchUp(1)
 	clear(w.wires)
 	if w.wait(CatchUpWait + firstPause); qm3.repo.Behind("C1") {

@@ -16,7 +16,7 @@ type Change struct {
 	Cluster    string
 	Kind       RecordKind
 	QMgr, Name string // the owner, and its queue or CLUSRCVR
-	What       string // DEFINED, ALTERED, DELETED, or REMOVED by another than the owner
+	What       string // DEFINED, ALTERED, DELETED, or REMOVED if the owner did not delete it
 	Detail     string // the changed attributes, as in MQSC
 	Snapshot   bool   // older than KeptChanges, and kept as the last change of its object
 	// SeenBy are the members that are known to have the change. UnseenBy were sent it and have
@@ -50,10 +50,10 @@ func (r *Repository) Changes(onlyUnseen bool, waits func(ticket uint64) bool) []
 	return out
 }
 
-// LastChange is the newest number in the log of a cluster, or 0.
+// LastChange returns the newest number in the log of a cluster, or 0.
 func (r *Repository) LastChange(cluster string) uint64 { return r.logs.of(cluster).head }
 
-// receipts divides the receivers of a change. Those that left the cluster do not count.
+// receipts splits the receivers of a change by whether they confirmed it. It omits former members.
 func (ca *cache) receipts(e *entry, waits func(ticket uint64) bool) (seenBy, unseenBy []string) {
 	seen := map[string]bool{ca.qmgr: true}
 	if e.what != removed {

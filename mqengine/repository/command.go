@@ -14,11 +14,11 @@ type Op byte
 
 // The commands.
 const (
-	OpPublish   Op = iota + 1 // Records are news
+	OpPublish   Op = iota + 1 // Records are new or changed
 	OpSubscribe               // request for Names, now and when they change
-	OpAnswer                  // to OpSubscribe: this is all there is of Names
-	OpRequest                 // request of a full repository for everything
-	OpTold                    // Count records of mine are all there are: which others do you have?
+	OpAnswer                  // reply to OpSubscribe: all records for Names have been sent
+	OpRequest                 // a full repository requests all records
+	OpTold                    // the sender has published all its Count records; the receiver returns any others that it holds
 )
 
 // Command is one command between two repositories, about one cluster.
@@ -35,9 +35,9 @@ type Command struct {
 
 const (
 	commandVersion = 1
-	// MaxCommand is the longest command that is written; more is split.
+	// MaxCommand is the size at which a command is split into several.
 	MaxCommand = 256 << 10
-	// maxAccepted leaves room for a later version that writes longer ones.
+	// maxAccepted is the limit for received commands. It allows for later versions that write longer ones.
 	maxAccepted = 4 << 20
 )
 
@@ -49,8 +49,8 @@ func (c *Command) head(b []byte) []byte {
 	return wire.AppendBool(b, c.Full)
 }
 
-// encode gives the command as one payload or several. The records of a long
-// answer go ahead as news, so that no name is answered before they are all there.
+// encode encodes the command as one or more payloads. The records of a long OpAnswer are sent first as
+// OpPublish, so that no name counts as answered before all its records have arrived.
 func (c *Command) encode(now time.Time) [][]byte {
 	var names, records [][]byte
 	size := 0
@@ -64,7 +64,7 @@ func (c *Command) encode(now time.Time) [][]byte {
 		size += len(b)
 	}
 	if size <= MaxCommand {
-		b := joined(joined(c.head(nil), names), records)
+		b := appendList(appendList(c.head(nil), names), records)
 		if c.Op == OpTold {
 			b = wire.AppendUint(b, uint64(c.Count))
 		}
@@ -75,17 +75,17 @@ func (c *Command) encode(now time.Time) [][]byte {
 	if c.Op == OpAnswer {
 		news.Op = OpPublish
 	}
-	for _, part := range parts(records) {
-		out = append(out, joined(joined(news.head(nil), nil), part))
+	for _, part := range splitItems(records) {
+		out = append(out, appendList(appendList(news.head(nil), nil), part))
 	}
-	for _, part := range parts(names) {
-		out = append(out, joined(joined(c.head(nil), part), nil))
+	for _, part := range splitItems(names) {
+		out = append(out, appendList(appendList(c.head(nil), part), nil))
 	}
 	return out
 }
 
 // parts cuts a list into pieces that fit into one command each.
-func parts(items [][]byte) [][][]byte {
+func splitItems(items [][]byte) [][][]byte {
 	var out [][][]byte
 	size := 0
 	for i, it := range items {
@@ -99,7 +99,7 @@ func parts(items [][]byte) [][][]byte {
 	return out
 }
 
-func joined(b []byte, items [][]byte) []byte {
+func appendList(b []byte, items [][]byte) []byte {
 	b = wire.AppendUint(b, uint64(len(items)))
 	for _, it := range items {
 		b = append(b, it...)
@@ -107,7 +107,7 @@ func joined(b []byte, items [][]byte) []byte {
 	return b
 }
 
-// Decode reads a command. It accepts anything and allocates no more than a small multiple of b.
+// Decode decodes a command. It is safe on any input and allocates at most a small multiple of len(b).
 func Decode(b []byte, now time.Time) (*Command, error) {
 	if len(b) > maxAccepted {
 		return nil, fmt.Errorf("repository: command of %d bytes, %d are allowed", len(b), maxAccepted)
@@ -134,7 +134,7 @@ func Decode(b []byte, now time.Time) (*Command, error) {
 		}
 		c.Names = append(c.Names, string(n))
 	}
-	for range r.Count(leastRecord) {
+	for range r.Count(minRecordLen) {
 		rec, err := readRecord(r, now)
 		if err != nil {
 			return nil, err
@@ -153,5 +153,5 @@ func Decode(b []byte, now time.Time) (*Command, error) {
 	return c, nil
 }
 
-// leastRecord is the least that an encoded record takes.
-const leastRecord = 12
+// minRecordLen is the minimum size of an encoded record.
+const minRecordLen = 12

@@ -10,20 +10,21 @@ import (
 type courier struct {
 	*cache
 
-	sent map[sentKey]string // what a target got: its QMID, blank before it answered
+	sent map[sentKey]string // targets that received our state: their QMID, blank until they answer
 }
 
 type sentKey struct{ cluster, channel string }
 
-// target is a full repository to talk to: known by its record, or only by a CLUSSDR.
+// target is the destination of a command, usually a full repository. It is known by its record, or only
+// by a CLUSSDR.
 type target struct {
 	key  sentKey
-	qmid string // blank: not heard of yet
+	qmid string // blank until it has answered
 	qmgr string
 }
 
-// targets are the (at most two) full repositories that a partial one publishes
-// to, or the full ones that a full one exchanges with: those with a CLUSSDR.
+// targets returns the full repositories to send to. A partial repository publishes to at most two. A full
+// repository exchanges records with all those to which it has a CLUSSDR.
 func (co *courier) targets(now time.Time, cluster string) []target {
 	if !co.member(cluster) {
 		return nil
@@ -39,7 +40,7 @@ func (co *courier) targets(now time.Time, cluster string) []target {
 			auto = append(auto, t)
 		}
 	}
-	// A CLUSSDR to a queue manager that is known not to keep a full repository is a mistake.
+	// Skip a CLUSSDR to a known partial repository: that is a configuration error.
 	other := func(rec *Record) bool { return rec.Cluster == cluster && rec.QMID != co.qmid }
 	var unknown []target
 	for _, s := range co.senders {
@@ -52,7 +53,7 @@ func (co *courier) targets(now time.Time, cluster string) []target {
 	}
 	out := append(append(manual, auto...), unknown...)
 	if n := len(manual) + len(auto); n >= 2 {
-		// Two that are known are enough; one that never answered must not take a place.
+		// Two known repositories are enough, so none that never answered is used.
 		return out[:2]
 	}
 	return out[:min(len(out), 2)]
@@ -68,7 +69,7 @@ func (co *courier) unmarkSent(k sentKey, fx *Effects) {
 	fx.Deletes = append(fx.Deletes, prefixSent+k.cluster+separator+k.channel)
 }
 
-// unmarkCluster forgets what the targets of a cluster were sent.
+// unmarkCluster marks all targets of a cluster as not having received our state.
 func (co *courier) unmarkCluster(cluster string, fx *Effects) {
 	for _, k := range sortedKeys(co.sent, compareSent) {
 		if k.cluster == cluster {
@@ -91,8 +92,8 @@ func (co *courier) send(now time.Time, t target, c *Command, fx *Effects) {
 	}
 }
 
-// tellAgain has the next reach publish everything to a full repository that asked for it.
-func (co *courier) tellAgain(c *Command, fx *Effects) {
+// unmarkSender makes the next syncTargets publish everything to the full repository that sent c.
+func (co *courier) unmarkSender(c *Command, fx *Effects) {
 	for _, k := range sortedKeys(co.sent, compareSent) {
 		if k.cluster == c.Cluster && co.sent[k] == c.FromQMID {
 			co.unmarkSent(k, fx)
@@ -100,7 +101,7 @@ func (co *courier) tellAgain(c *Command, fx *Effects) {
 	}
 }
 
-// targetOf finds the way to a known queue manager.
+// targetOf returns the target for a known queue manager. It prefers a channel with a CLUSSDR.
 func (co *courier) targetOf(cluster, qmid string) (target, bool) {
 	var found *Record
 	for _, rec := range co.byHost[hostKey{cluster, qmid}] {
@@ -122,7 +123,7 @@ func (co *courier) requestAll(now time.Time, cluster string, fx *Effects) {
 	}
 }
 
-// requestMembers asks every other queue manager of a cluster for what it has published.
+// requestMembers asks every other partial repository of a cluster to publish its records again.
 func (co *courier) requestMembers(now time.Time, cluster string, fx *Effects) (members []target) {
 	asked := map[string]bool{co.qmid: true}
 	for _, rec := range co.qmgrs[cluster] {

@@ -10,10 +10,9 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// TestRolesOfOthers_AreKnownToAll has queue managers become full repositories,
-// give that up, leave and come back: whatever a member knows of another one is
-// so. That a full repository gave up its role has to reach those who were told
-// only because it had it, and so has that it left afterwards.
+// Queue managers become full repositories, give up that role, leave and rejoin. Every member's view of the
+// others must be correct. In particular, members that knew a queue manager only as a full repository must
+// learn that it gave up the role, and that it left afterwards.
 func TestRolesOfOthers_AreKnownToAll(t *testing.T) {
 	testseed.Check(t, func(rt *rapid.T) {
 		w := newNetwork(t)
@@ -29,8 +28,8 @@ func TestRolesOfOthers_AreKnownToAll(t *testing.T) {
 			in[n] = true
 		}
 		w.settle()
-		// role gives a member the role of a full repository, or takes it away. Full
-		// repositories exchange only over CLUSSDRs, so F1 has one to it meanwhile.
+		// role makes a member a full or a partial repository. Full repositories exchange records only over
+		// CLUSSDRs, so F1 has one to the member while it is a full repository.
 		role := func(n *node, full bool) {
 			f1 := w.nodes["F1"]
 			f1.member.Senders = slices.DeleteFunc(f1.member.Senders, func(s ManualSender) bool { return s.Channel == "TO."+n.name })
@@ -50,7 +49,7 @@ func TestRolesOfOthers_AreKnownToAll(t *testing.T) {
 			case "role":
 				role(n, in[n.name] && len(n.member.Full) == 0)
 			case "leave":
-				// As the manual has it: the role is given up first.
+				// IBM's manual requires giving up the role first.
 				role(n, false)
 				if in[n.name] = !in[n.name]; in[n.name] {
 					n.member.Senders = nil
@@ -89,10 +88,10 @@ func TestRolesOfOthers_AreKnownToAll(t *testing.T) {
 	})
 }
 
-// A CLUSSDR that leads to no full repository makes nobody a member. The log of
-// whoever it leads to says so, once for each that tries.
+// A queue manager cannot join through a CLUSSDR to a partial repository. The partial repository logs a
+// warning, once for each queue manager that tries.
 func TestJoiningAtAPartialRepository_IsLogged(t *testing.T) {
-	w, _, _, qm3 := article(t)
+	w, _, _, qm3 := basicCluster(t)
 	late := w.add("LATE")
 	late.join("QM3", false)
 	var lines []string
@@ -111,7 +110,7 @@ func TestJoiningAtAPartialRepository_IsLogged(t *testing.T) {
 	if len(lines) != 1 || lines[0] != want {
 		t.Errorf("logged %q", lines)
 	}
-	// It is one once its CLUSSDR leads to a full repository.
+	// LATE joins once its CLUSSDR leads to a full repository.
 	late.member.Senders = nil
 	late.join("QM1", false)
 	w.settle()

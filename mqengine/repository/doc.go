@@ -1,5 +1,5 @@
-// Package repository is a queue manager's knowledge of its clusters, as a pure machine. A
-// full repository knows everything about a cluster, a partial one what its applications use.
+// Package repository is a queue manager's knowledge of its clusters, as a pure state machine. A full
+// repository knows all objects of a cluster; a partial one knows those that its applications use.
 //
 // The package models publications with sequence numbers and lifetimes (27, 30 and 60 days),
 // subscriptions on first use, automatic cluster-sender definitions, SUSPEND, REFRESH and

@@ -8,9 +8,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Receive takes a command of another queue manager's repository. Commands may
-// come late, twice or out of order: only records with a higher number than the
-// known one count.
+// Receive handles a command from another queue manager's repository. Commands may arrive late, twice or out
+// of order, so a record is applied only if it supersedes the known one.
 func (r *Repository) Receive(now time.Time, payload []byte, fx *Effects) error {
 	c, err := Decode(payload, now)
 	if err != nil {
@@ -20,7 +19,7 @@ func (r *Repository) Receive(now time.Time, payload []byte, fx *Effects) error {
 		return fmt.Errorf("repository: a command of our own came back over cluster %s", c.Cluster)
 	}
 	if !r.member(c.Cluster) {
-		if r.publisher.farewell(now, c, fx) {
+		if r.publisher.withdrawStale(now, c, fx) {
 			return nil
 		}
 		fx.Log = append(fx.Log, Log{mqi.CommandIgnored, fmt.Sprintf("A repository command of queue manager '%s' for cluster '%s' is ignored: this queue manager is not in it.", c.FromQMgr, c.Cluster)})
@@ -36,12 +35,12 @@ func (r *Repository) Receive(now time.Time, payload []byte, fx *Effects) error {
 	case r.IsFull(c.Cluster):
 		r.server.serve(now, c, news, joined, fx)
 	case c.Op == OpRequest:
-		r.courier.tellAgain(c, fx)
+		r.courier.unmarkSender(c, fx)
 	case c.Op == OpTold:
-		// Whoever sent it waits for nothing: this is the one place where it can be seen.
+		// The sender expects no reply, so its misconfiguration is visible only here.
 		fx.Log = append(fx.Log, Log{"AMQ9432W", fmt.Sprintf("Query received by a non-repository queue manager: '%s' takes this one for a full repository of cluster '%s'; its CLUSSDR has to lead to one.", c.FromQMgr, c.Cluster)})
 	}
-	r.client.reach(now, c.Cluster, fx)
+	r.client.syncTargets(now, c.Cluster, fx)
 	if c.Op == OpAnswer {
 		r.client.answered(c, fx)
 	}
@@ -49,16 +48,17 @@ func (r *Repository) Receive(now time.Time, payload []byte, fx *Effects) error {
 	return nil
 }
 
-// apply takes the records that are newer; joined are queue managers not known before.
-// A publisher whose own record here has a higher number than what it says, or is
-// another one of that number, has been restored from a backup, and hears of it: it
-// goes on from there.
+// apply stores and returns the records of c that are newer than ours. joined lists the queue managers that
+// were not known before.
+//
+// If our copy of the sender's own record is newer or conflicts, the sender was restored from a backup. A full
+// repository then sends its copy back, so that the sender continues from that sequence number.
 func (r *Repository) apply(now time.Time, c *Command, fx *Effects) (news []*Record, joined []string) {
 	var ahead []*Record
 	for _, rec := range c.Records {
 		old := r.records[rec.key()]
 		if rec.QMID == r.qmid {
-			r.publisher.aboutUs(now, rec, old, fx)
+			r.publisher.handleOwnRecord(now, rec, old, fx)
 			continue
 		}
 		if !rec.supersedes(old) {
@@ -73,11 +73,11 @@ func (r *Repository) apply(now time.Time, c *Command, fx *Effects) (news []*Reco
 		if rec.Kind == QMgrRecord && !rec.Deleted && !r.knows(rec.Cluster, rec.QMID) {
 			joined = append(joined, rec.QMID)
 		}
-		r.keep(now, rec, fx)
+		r.logAndStore(now, rec, fx)
 		news = append(news, rec)
 		r.client.demoted(now, rec, fx)
 		if rec.Kind == QMgrRecord && rec.Deleted && !rec.Forced && !r.knows(rec.Cluster, rec.QMID) {
-			news = append(news, r.left(now, rec, fx)...)
+			news = append(news, r.dropQueuesOf(now, rec, fx)...)
 		}
 	}
 	if to, ok := r.courier.targetOf(c.Cluster, c.FromQMID); ok && len(ahead) > 0 {
@@ -86,14 +86,14 @@ func (r *Repository) apply(now time.Time, c *Command, fx *Effects) (news []*Reco
 	return news, joined
 }
 
-// left drops the queues of a queue manager that has no channel in the cluster any more.
-func (r *Repository) left(now time.Time, rec *Record, fx *Effects) (news []*Record) {
+// dropQueuesOf removes the queues of a queue manager whose last channel has left the cluster.
+func (r *Repository) dropQueuesOf(now time.Time, rec *Record, fx *Effects) (news []*Record) {
 	names := sortedKeys(r.hosted[hostKey{rec.Cluster, rec.QMID}], strings.Compare)
 	for _, name := range names {
 		gone := *r.records[recordKey{QueueRecord, rec.Cluster, name, rec.QMID}]
 		gone.Deleted, gone.Forced, gone.Object = true, true, nil
-		gone.Expires = now.Add(tombstoneOf)
-		r.keep(now, &gone, fx)
+		gone.Expires = now.Add(tombstoneLifetime)
+		r.logAndStore(now, &gone, fx)
 		news = append(news, &gone)
 	}
 	return news

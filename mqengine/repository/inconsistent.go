@@ -5,12 +5,11 @@ import (
 	"strings"
 )
 
-// alike are the attributes of a cluster queue that every instance should have
-// in common: MQINQ and MQOPEN take them from whichever instance they meet.
-var alike = []string{"DEFBIND", "DEFPRTY", "DEFPSIST", "DEFPRESP"}
+// consistentAttrs are the attributes that all instances of a cluster queue should agree on, because MQINQ
+// and MQOPEN take them from whichever instance is chosen.
+var consistentAttrs = []string{"DEFBIND", "DEFPRTY", "DEFPSIST", "DEFPRESP"}
 
-// compareInstances reports a queue whose instances are not defined alike, once
-// for each change that makes them differ.
+// compareInstances logs a warning if a change makes the instances of a queue differ in consistentAttrs.
 func (ca *cache) compareInstances(rec, old *Record, fx *Effects) {
 	if rec.Kind != QueueRecord || rec.Deleted || rec.QMgrAlias() {
 		return
@@ -23,7 +22,7 @@ func (ca *cache) compareInstances(rec, old *Record, fx *Effects) {
 			continue
 		}
 		var differ []string
-		for _, attr := range alike {
+		for _, attr := range consistentAttrs {
 			if mine, theirs := rec.Object.Str(attr), other.Object.Str(attr); mine != theirs && changed(attr) {
 				differ = append(differ, fmt.Sprintf("%s is %s at queue manager '%s' and %s at '%s'", attr, mine, rec.QMgr, theirs, other.QMgr))
 			}

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// history is one queue's life as its owner publishes it.
+// history returns the versions of one queue, in the order in which its owner publishes them.
 func history(now time.Time) []*Record {
 	var all []*Record
 	for i, put := range []string{"ENABLED", "DISABLED", "", "ENABLED"} {
@@ -23,8 +23,8 @@ func history(now time.Time) []*Record {
 	return all
 }
 
-// Whatever order the versions of a record come in, also twice: the one with the
-// highest number is what is known, be it a tombstone, and a late one changes nothing.
+// The version with the highest number wins, even if it is a tombstone. A late or repeated version changes
+// nothing.
 func TestReceive_LateVersions_ChangeNothing(t *testing.T) {
 	t.Parallel()
 	for _, full := range []bool{true, false} {
@@ -48,7 +48,7 @@ func TestReceive_LateVersions_ChangeNothing(t *testing.T) {
 				ask(all[newest])
 				fx := ask(all[late])
 				if len(fx.Sets)+len(fx.Deletes) > 0 || fx.Workload {
-					t.Errorf("full %v: version %d after %d counts", full, late, newest)
+					t.Errorf("full %v: version %d after %d had an effect", full, late, newest)
 				}
 				got := n.repo.Instances(w.now, "Q")
 				if all[newest].Deleted {
@@ -65,12 +65,12 @@ func TestReceive_LateVersions_ChangeNothing(t *testing.T) {
 	}
 }
 
-// Who is restored from a backup with a clock that is behind counts once more the
-// numbers that it has given before. What it publishes then is taken all the same.
-func TestSameNumbersOnceMore(t *testing.T) {
+// A queue manager that is restored from a backup with a slow clock reuses sequence numbers. The cluster must
+// still accept its new publications.
+func TestRestore_ReusedSequenceNumbers_AreAccepted(t *testing.T) {
 	for _, owner := range []string{"QM2", "QM3"} { // a full repository and a partial one
 		for _, gone := range []bool{false, true} {
-			w, _, _, _ := article(t)
+			w, _, _, _ := basicCluster(t)
 			qm4 := w.add("QM4")
 			qm4.join("QM1", false)
 			qm4.ask("DCQ1")

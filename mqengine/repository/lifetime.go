@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// NextDeadline is when Tick is due; zero for never.
+// NextDeadline returns the time of the next Tick, or the zero time if none is needed.
 func (r *Repository) NextDeadline() time.Time { return earliest(r.sweepAt, r.catchUp.deadline()) }
 
 // Tick renews and removes records that are due.
@@ -41,15 +41,14 @@ func (r *Repository) Tick(now time.Time, fx *Effects) {
 
 func compareKeys(a, b recordKey) int { return strings.Compare(a.stored(), b.stored()) }
 
-// Refresh is REFRESH CLUSTER: what was learned of the cluster is dropped and
-// asked again, what is ours is published again. With repos the full
-// repositories are forgotten too and found again through the CLUSSDRs; false
-// if that is asked of a full repository. What belongs to a channel that is in
-// use is kept until it is renewed: messages wait for it.
+// Refresh implements REFRESH CLUSTER. It drops the records learned from the cluster, requests them again and
+// republishes our own. With repos it also forgets the full repositories and finds them again through the
+// CLUSSDRs; it returns false if repos is set on a full repository. The record of a channel in use is kept
+// until it is renewed, because messages are waiting for that channel.
 //
-// A full repository keeps the queue managers, and asks every one of them for
-// what it has: the other full repository may not know it, or there is none. In
-// a cluster that was left there is nobody to ask; what is left of it goes.
+// A full repository keeps the queue manager records and asks each queue manager for its objects, because the
+// other full repository may not know them or may not exist. For a cluster that this queue manager has left,
+// Refresh only drops the remaining records.
 func (r *Repository) Refresh(now time.Time, cluster string, repos bool, inUse func(channel string) bool, fx *Effects) bool {
 	full := r.IsFull(cluster)
 	if repos && full {
@@ -82,12 +81,12 @@ func (r *Repository) Refresh(now time.Time, cluster string, repos bool, inUse fu
 	return true
 }
 
-// TellAgain tells everything again in a cluster, for some of it was lost before it
-// was sent, or has changed altogether. A full repository has the others ask again,
-// too: each says what it has and what it wants to hear of.
+// TellAgain republishes this queue manager's full state in a cluster. Call it when commands were lost before
+// they were sent, or when all records have changed. A full repository also asks every member to send its
+// records and subscriptions again.
 func (r *Repository) TellAgain(now time.Time, cluster string, fx *Effects) {
 	r.courier.unmarkCluster(cluster, fx)
-	r.client.reach(now, cluster, fx)
+	r.client.syncTargets(now, cluster, fx)
 	if r.Behind(cluster) {
 		r.catchUp.request(now, cluster, fx)
 	}
@@ -96,9 +95,9 @@ func (r *Repository) TellAgain(now time.Time, cluster string, fx *Effects) {
 	}
 }
 
-// ForceRemove is RESET CLUSTER ACTION(FORCEREMOVE) at a full repository: the
-// queue manager with that QMID leaves, and with queues its queues at once
-// rather than with their lifetime. It returns how many records went.
+// ForceRemove implements RESET CLUSTER ACTION(FORCEREMOVE) at a full repository. It removes the queue manager
+// with that QMID. If queues is set, it also removes its queues, which would otherwise stay until they expire.
+// It returns the number of records removed.
 func (r *Repository) ForceRemove(now time.Time, cluster, qmid string, queues bool, fx *Effects) int {
 	var news []*Record
 	for _, k := range sortedKeys(r.records, compareKeys) {
@@ -108,11 +107,11 @@ func (r *Repository) ForceRemove(now time.Time, cluster, qmid string, queues boo
 		}
 		gone := *rec
 		gone.Deleted, gone.Forced, gone.Object = true, true, nil
-		gone.Expires = now.Add(tombstoneOf)
+		gone.Expires = now.Add(tombstoneLifetime)
 		news = append(news, &gone)
 		r.logs.add(now, rec, &gone, fx)
 	}
-	// Told before the channels to it are forgotten.
+	// Send the tombstones before storing them, which drops the channels to the queue manager.
 	r.server.spread(now, cluster, news, qmid, fx)
 	for _, rec := range news {
 		r.store(now, rec, fx)

@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// Names that come from others are MQ's: they are shown on terminals, are parts
-// of keys in the store, and route messages.
+// Received names must be valid MQ names, because they are shown on terminals, form keys in the store and
+// route messages.
 func TestDecode_BadNames_Refused(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(1e9, 0)
@@ -45,7 +45,7 @@ func TestDecode_BadNames_Refused(t *testing.T) {
 			c := command()
 			set(c, name)
 			if _, err := Decode(c.encode(now)[0], now); err == nil {
-				t.Errorf("%s %q was taken", field, name)
+				t.Errorf("%s %q was accepted", field, name)
 			} else if strings.ContainsAny(err.Error(), "\x1b\n\x00") || len(err.Error()) > 6000 {
 				t.Errorf("%s: the error is %q", field, err)
 			}
@@ -54,11 +54,11 @@ func TestDecode_BadNames_Refused(t *testing.T) {
 	c := command()
 	c.Records[1].Name = strings.Repeat("C", object.MaxChannelName+1)
 	if _, err := Decode(c.encode(now)[0], now); err == nil {
-		t.Error("a channel's name may be longer than a channel's")
+		t.Error("an overlong channel name was accepted")
 	}
 	c = command()
 	c.Records[1].Object = rcvr("TO.QM2", "C1", "")
 	if _, err := Decode(c.encode(now)[0], now); err == nil {
-		t.Error("a queue manager that cannot be reached was taken")
+		t.Error("a CLUSRCVR without CONNAME was accepted")
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// network is several repositories and the commands on their way between them.
+// network simulates several repositories and the commands in flight between them.
 type network struct {
 	t     testing.TB
 	now   time.Time
@@ -28,16 +28,16 @@ type node struct {
 	stored map[string][]byte
 	member Membership
 	queues map[string]*object.Object
-	// clusters are those of queues that say none themselves: a namelist's.
+	// clusters lists the clusters of each queue, as CLUSTER or CLUSNL would.
 	clusters map[string][]string
-	skew     time.Duration // of its clock
+	skew     time.Duration // offset of the node's clock
 	did      Effects
 }
 
 func (n *node) now() time.Time { return n.net.now.Add(n.skew) }
 
 func (n *node) String() string   { return n.name }
-func (n *node) GoString() string { return n.name } // rapid shows draws so
+func (n *node) GoString() string { return n.name } // used by rapid to print draws
 
 func newNetwork(t testing.TB) *network {
 	return &network{t: t, now: time.Unix(1e9, 0), nodes: map[string]*node{}, wires: map[string][]Send{}}
@@ -125,7 +125,7 @@ func (n *node) ask(name string) (k Known) {
 	return k
 }
 
-// restart gives a new life from what was stored.
+// restart replaces the repository with a new one, restored from the stored records.
 func (n *node) restart() {
 	n.repo = New(n.name, n.name+"_ID")
 	for k, v := range n.stored {
@@ -145,7 +145,7 @@ func (n *node) restart() {
 	}
 }
 
-// backup is what a queue manager is restored from.
+// backup is the saved state of a node.
 type backup struct {
 	stored   map[string][]byte
 	member   Membership
@@ -170,12 +170,12 @@ func (n *node) refresh(cluster string, repos bool) {
 	n.do(func(fx *Effects) { n.repo.Refresh(n.now(), cluster, repos, n.member.inUse, fx) })
 }
 
-// pending are the wires that hold something.
+// pending returns the wires with commands in flight.
 func (w *network) pending() []string {
 	return slices.DeleteFunc(sortedKeys(w.wires, strings.Compare), func(k string) bool { return len(w.wires[k]) == 0 })
 }
 
-// deliver takes the command at i off a wire.
+// deliver removes the command at index i from a wire and delivers it.
 func (w *network) deliver(wire string, i int) {
 	s := w.wires[wire][i]
 	w.wires[wire] = slices.Delete(w.wires[wire], i, i+1)
@@ -185,7 +185,7 @@ func (w *network) deliver(wire string, i int) {
 func (w *network) receive(s Send) {
 	to := w.nodes[strings.TrimPrefix(s.Channel, "TO.")]
 	if to == nil {
-		w.t.Fatalf("command over %s, which nobody has", s.Channel)
+		w.t.Fatalf("command over %s, which no node owns", s.Channel)
 	}
 	to.do(func(fx *Effects) {
 		if err := to.repo.Receive(to.now(), s.Payload, fx); err != nil {
@@ -194,7 +194,7 @@ func (w *network) receive(s Send) {
 	})
 }
 
-// settle delivers until nothing is on its way.
+// settle delivers commands until none is in flight.
 func (w *network) settle() {
 	for range 100000 {
 		p := w.pending()
@@ -203,10 +203,10 @@ func (w *network) settle() {
 		}
 		w.deliver(p[0], 0)
 	}
-	w.t.Fatal("commands go on for ever")
+	w.t.Fatal("the commands never settle")
 }
 
-// sees gives the instances of a queue as a node sees them: QMgr:PUT.
+// sees lists the instances of a queue that the node knows, as QMgr:PUT.
 func (n *node) sees(name string) string {
 	var out []string
 	for _, rec := range n.repo.Instances(n.net.now, name) {
@@ -215,7 +215,7 @@ func (n *node) sees(name string) string {
 	return strings.Join(out, " ")
 }
 
-// qmgrs gives the queue managers that a node knows.
+// qmgrs lists the queue managers that the node knows. * marks a full repository and - a suspended one.
 func (n *node) qmgrs() string {
 	var out []string
 	for _, rec := range n.repo.QMgrs(n.net.now) {
@@ -238,8 +238,8 @@ func (w *network) want(n *node, queue, instances string) {
 	}
 }
 
-// article is the usual topology: QM2 and QM3 host DCQ1, QM1 puts; the first two are full repositories.
-func article(t testing.TB) (w *network, qm1, qm2, qm3 *node) {
+// basicCluster builds the usual test cluster. QM1 and QM2 are full repositories; QM2 and QM3 host DCQ1.
+func basicCluster(t testing.TB) (w *network, qm1, qm2, qm3 *node) {
 	w = newNetwork(t)
 	qm1, qm2, qm3 = w.add("QM1"), w.add("QM2"), w.add("QM3")
 	qm1.join("QM2", true)
@@ -251,8 +251,8 @@ func article(t testing.TB) (w *network, qm1, qm2, qm3 *node) {
 	return w, qm1, qm2, qm3
 }
 
-func TestArticleTopology(t *testing.T) {
-	w, qm1, qm2, qm3 := article(t)
+func TestBasicCluster(t *testing.T) {
+	w, qm1, qm2, qm3 := basicCluster(t)
 	for _, n := range []*node{qm1, qm2, qm3} {
 		w.want(n, "DCQ1", "QM2:ENABLED QM3:ENABLED")
 		if got := n.qmgrs(); got != "QM1* QM2* QM3" {
@@ -274,7 +274,7 @@ func TestArticleTopology(t *testing.T) {
 }
 
 func TestPartialRepositoryAsksOnFirstUse(t *testing.T) {
-	w, _, _, qm3 := article(t)
+	w, _, _, qm3 := basicCluster(t)
 	qm4 := w.add("QM4")
 	qm4.join("QM1", false)
 	w.settle()
@@ -312,7 +312,7 @@ func TestPartialRepositoryAsksOnFirstUse(t *testing.T) {
 }
 
 func TestRestartKeepsEverything(t *testing.T) {
-	w, qm1, qm2, qm3 := article(t)
+	w, qm1, qm2, qm3 := basicCluster(t)
 	for _, n := range []*node{qm1, qm2, qm3} {
 		n.restart()
 	}
@@ -348,7 +348,7 @@ func TestAnyOrderOfJoining(t *testing.T) {
 			left[k%f](w)
 			left = slices.Delete(left, k%f, k%f+1)
 			k /= f
-			if i%2 == 0 && safe(w) {
+			if i%2 == 0 && allJoined(w) {
 				w.settle()
 			}
 		}
@@ -364,8 +364,8 @@ func TestAnyOrderOfJoining(t *testing.T) {
 	}
 }
 
-// safe: whoever is sent something is there to take it (a channel would retry).
-func safe(w *network) bool {
+// allJoined reports whether every node can receive commands. A real channel would retry until then.
+func allJoined(w *network) bool {
 	for _, n := range w.nodes {
 		if len(n.member.Channels) == 0 {
 			return false

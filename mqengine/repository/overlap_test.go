@@ -12,9 +12,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// overlapping is two clusters with gateways: FR1 keeps the full repositories of
-// both, FR2 another of C1, FR3 another of C2. P1 is in C1, P2 in C2, the other
-// partial repositories in both, over one channel as with CLUSNL.
+// overlapping builds two clusters with gateways. FR1 is a full repository of both, FR2 of C1 and FR3 of C2.
+// P1 is in C1 and P2 in C2. The other partial repositories are in both, over one channel as with CLUSNL.
 func overlapping(t testing.TB) (w *network, partial, full []*node) {
 	w = newNetwork(t)
 	in := func(name string, full []string, clusters ...string) *node {
@@ -48,9 +47,8 @@ func (n *node) in(cluster string) bool {
 	return slices.ContainsFunc(n.member.Channels, func(c OwnChannel) bool { return slices.Contains(c.Clusters, cluster) })
 }
 
-// Members that alter their queues, come and go, are removed by force, are
-// restored from backups with their clocks behind, refresh what they know: when
-// all is said every member of a cluster sees what its owners say.
+// Members alter their queues, leave and rejoin, are removed by force, are restored from backups with slow
+// clocks, and refresh. Once all commands are delivered, every member's view must match the queues' owners.
 func TestConvergence_OverlappingClusters(t *testing.T) {
 	testseed.Check(t, func(rt *rapid.T) {
 		w, partial, full := overlapping(t)
@@ -95,7 +93,7 @@ func TestConvergence_OverlappingClusters(t *testing.T) {
 				if b, ok := backups[n]; ok {
 					behind := time.Duration(rapid.IntRange(0, 100).Draw(rt, "behind")) * time.Second
 					if gone[n] {
-						// A full repository that has no channel to it any more cannot tell it how far its numbers were.
+						// A full repository without a channel to the node cannot send it its last sequence numbers.
 						behind = 0
 					}
 					n.restore(b, -behind)
@@ -126,13 +124,13 @@ func TestConvergence_OverlappingClusters(t *testing.T) {
 			w.now = w.now.Add(time.Millisecond)
 		}
 		w.settle()
-		// As MQ's manual has it: who was removed by force or restored refreshes.
+		// IBM's manual requires REFRESH CLUSTER after a forced removal or a restore.
 		for _, n := range append(slices.Clone(full), partial...) {
 			for _, c := range clusters {
 				switch {
 				case (removed[n] || refreshes[n]) && n.in(c):
 					n.refresh(c, false)
-				case refreshes[n]: // restored to a time when it was not in it
+				case refreshes[n]: // restored to a time when it was not in this cluster
 					full[0].do(func(fx *Effects) { full[0].repo.ForceRemove(full[0].now(), c, n.name+"_ID", true, fx) })
 				}
 				w.settle()

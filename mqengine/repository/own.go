@@ -23,7 +23,7 @@ func (r *Repository) SetMembership(now time.Time, m Membership, fx *Effects) {
 	r.publisher.publishChannels(now, fx)
 	for _, c := range wasFull {
 		if r.member(c) && !r.IsFull(c) {
-			// What it knew of others is not kept up to date any more; it asks like everybody else.
+			// Its records of others are no longer updated, so it must subscribe like any partial repository.
 			r.Refresh(now, c, false, m.inUse, fx)
 		}
 	}
@@ -31,15 +31,14 @@ func (r *Repository) SetMembership(now time.Time, m Membership, fx *Effects) {
 		if r.IsFull(c) && !slices.Contains(wasFull, c) {
 			r.courier.requestAll(now, c, fx)
 		}
-		r.client.reach(now, c, fx)
+		r.client.syncTargets(now, c, fx)
 	}
 	for _, c := range before {
 		r.catchUp.follow(now, c, fx)
 	}
 }
 
-// forgetOthers drops what is left of an earlier membership of a cluster that
-// is joined now: nobody has kept it up to date.
+// forgetOthers drops the records left from an earlier membership of a cluster, because they are stale.
 func (r *Repository) forgetOthers(cluster string, fx *Effects) {
 	for _, k := range sortedKeys(r.records, compareKeys) {
 		if k.cluster == cluster && k.qmid != r.qmid {
@@ -54,7 +53,7 @@ func (r *Repository) forgetOthers(cluster string, fx *Effects) {
 	}
 }
 
-// Suspend is SUSPEND QMGR and RESUME QMGR for one cluster; false if nothing changed.
+// Suspend implements SUSPEND QMGR and RESUME QMGR for one cluster. It reports whether anything changed.
 func (r *Repository) Suspend(now time.Time, cluster string, on bool, fx *Effects) bool {
 	if r.suspend[cluster] == on {
 		return false
@@ -70,8 +69,8 @@ func (r *Repository) Suspend(now time.Time, cluster string, on bool, fx *Effects
 	return true
 }
 
-// SetQueue sets the clusters of an own queue. With o nil, or without clusters, the queue is in
-// none.
+// SetQueue publishes a queue of this queue manager in the given clusters and withdraws it from all others.
+// If o is nil, it withdraws the queue from every cluster.
 func (r *Repository) SetQueue(now time.Time, name string, o *object.Object, clusters []string, fx *Effects) {
 	var news []*Record
 	for _, rec := range r.queues[name] {
@@ -85,14 +84,14 @@ func (r *Repository) SetQueue(now time.Time, name string, o *object.Object, clus
 			if r.publisher.ownChanged(rec) {
 				news = append(news, r.publisher.stamp(now, rec, fx))
 			}
-			// A queue manager knows the other instances of its own queues.
+			// A queue manager subscribes to the other instances of its own queues.
 			r.client.ask(now, askKey{c, name}, fx)
 		}
 	}
 	r.publisher.publish(now, news, fx)
 }
 
-// OwnQueues gives the names that this queue manager has published and not withdrawn.
+// OwnQueues returns the queue names that this queue manager has published and not withdrawn.
 func (r *Repository) OwnQueues() []string {
 	var names []string
 	for k, rec := range r.records {
@@ -104,7 +103,7 @@ func (r *Repository) OwnQueues() []string {
 	return slices.Compact(names)
 }
 
-// TempName is the name that a full repository has in DISPLAY CLUSQMGR until it answers.
+// TempName returns the name that DISPLAY CLUSQMGR shows for a full repository until it answers.
 func TempName(addr string) string {
 	first, _, _ := strings.Cut(addr, ",")
 	return "SYSTEM.TEMPQMGR." + strings.TrimSpace(first)

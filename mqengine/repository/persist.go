@@ -27,8 +27,8 @@ func keySub(k askKey, qmid string) string {
 	return prefixSub + k.cluster + separator + k.name + separator + qmid
 }
 
-// storeRecord is the record's stored form: as it travels, but with the moment
-// of its end, since it is read by the same clock.
+// storeRecord returns the stored form of a record: its absolute expiry time followed by its wire form. An
+// absolute time is safe here, because the same clock reads it back.
 func storeRecord(rec *Record, now time.Time) []byte {
 	return rec.append(wire.AppendInt(nil, rec.Expires.UnixMilli()), now)
 }
@@ -44,7 +44,7 @@ func storeSub(k askKey, qmid string, until time.Time) Stored {
 	return Stored{keySub(k, qmid), wire.AppendInt(nil, until.UnixMilli())}
 }
 
-// Restore takes back one stored record. False: not one of the repository's.
+// Restore loads one stored record. It returns false if the key does not belong to the repository.
 func (r *Repository) Restore(key string, value []byte) (bool, error) {
 	var err error
 	switch {
@@ -78,7 +78,7 @@ func (ca *cache) restoreRecord(value []byte) error {
 		return err
 	}
 	rec.Expires = expires
-	ca.hold(rec)
+	ca.insert(rec)
 	return rd.Done()
 }
 
@@ -87,7 +87,7 @@ func (cl *client) restoreAsk(key string, value []byte) error {
 	rd := wire.NewReader(value)
 	a := &ask{answered: rd.Bool(), used: rd.Bool(), renewAt: time.UnixMilli(rd.Int()), expires: time.UnixMilli(rd.Int())}
 	if object.CheckQueueName(name) != nil {
-		return rd.Done() // from a time when any name was asked for
+		return rd.Done() // older versions also subscribed to invalid names
 	}
 	cl.asks[askKey{cluster, name}] = a
 	cl.sweepAt = earliest(cl.sweepAt, a.renewAt)
@@ -108,16 +108,15 @@ func (sv *server) restoreSub(key string, value []byte) error {
 	return rd.Done()
 }
 
-// Begin settles, after everything is restored, what this queue manager owns,
-// without publishing what has not changed since.
+// Begin sets this queue manager's membership after all records are restored. It publishes nothing, so
+// unchanged objects are not sent again.
 func (r *Repository) Begin(m Membership) {
 	r.setMembership(m)
 	r.logs.begin(r.records)
 }
 
-// ChannelObject is the definition of the cluster-sender channel that a
-// CLUSRCVR makes: the same attributes, looked at from the other end. SSLPEER is
-// not among them: there it says which callers are let in.
+// ChannelObject returns the cluster-sender definition derived from a CLUSRCVR's record. It copies the
+// attributes except SSLPEER, which on the CLUSRCVR selects the senders that may connect.
 func ChannelObject(rec *Record) *object.Object {
 	o := object.New(object.ClusSdr, rec.Name)
 	for _, a := range object.Attrs(object.ClusSdr) {
@@ -128,7 +127,7 @@ func ChannelObject(rec *Record) *object.Object {
 		if bare {
 			values = nil
 		}
-		// What a CLUSRCVR holds a CLUSSDR takes.
+		// Every valid CLUSRCVR value is also valid for a CLUSSDR.
 		_ = o.SetFixed(key, values...)
 	}
 	return o

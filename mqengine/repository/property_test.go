@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// work is what goes on at a member: a queue is defined, altered, deleted, asked
-// about, or the member suspended.
+// work performs one random action at a member: it defines, alters, deletes or looks up a queue, or suspends
+// or resumes the member.
 func (n *node) work(rt *rapid.T, w *network, name string) {
 	switch rapid.SampledFrom([]string{"define", "drop", "ask", "suspend"}).Draw(rt, "work") {
 	case "define":
@@ -30,8 +30,8 @@ func (n *node) work(rt *rapid.T, w *network, name string) {
 	}
 }
 
-// However commands are delayed, repeated and reordered between queue managers,
-// and whoever restarts: in the end everybody sees what there is.
+// All views converge to the true state, however commands are delayed, repeated or reordered, and whichever
+// members restart.
 func TestConvergence(t *testing.T) {
 	testseed.Check(t, func(rt *rapid.T) {
 		w := newNetwork(t)
@@ -54,14 +54,14 @@ func TestConvergence(t *testing.T) {
 			case 4:
 				n.restart()
 			case 5:
-				if len(late) > 0 { // once more, much later
+				if len(late) > 0 { // deliver an old command again
 					w.receive(rapid.SampledFrom(late).Draw(rt, "late"))
 				}
 			default:
 				if p := w.pending(); len(p) > 0 {
 					wire := rapid.SampledFrom(p).Draw(rt, "wire")
 					late = append(late, w.wires[wire][0])
-					// Channels keep the order but for priorities; repositories must not depend on it.
+					// Channels keep the order only within a priority, so repositories must not depend on it.
 					w.deliver(wire, rapid.IntRange(0, min(2, len(w.wires[wire])-1)).Draw(rt, "position"))
 				}
 			}
@@ -83,7 +83,7 @@ func TestConvergence(t *testing.T) {
 	})
 }
 
-// truth is what the owners say of a queue.
+// truth describes a queue as its owners define it.
 func truth(w *network, name string) string {
 	var out []string
 	for _, n := range w.names {
@@ -94,7 +94,7 @@ func truth(w *network, name string) string {
 	return strings.Join(out, "\n")
 }
 
-// view is what one node makes of it.
+// view describes a queue as one node sees it, in the format of truth.
 func view(n *node, name string) string {
 	var out []string
 	for _, rec := range n.repo.Instances(n.net.now, name) {
@@ -107,7 +107,7 @@ func view(n *node, name string) string {
 
 func day(n int) time.Duration { return time.Duration(n) * 24 * time.Hour }
 
-// wait lets days pass and every deadline on the way.
+// wait advances the clock by d and runs Tick at every deadline on the way.
 func (w *network) wait(d time.Duration) {
 	for end := w.now.Add(d); w.now.Before(end); {
 		next := end
@@ -121,7 +121,7 @@ func (w *network) wait(d time.Duration) {
 			n := w.nodes[name]
 			n.do(func(fx *Effects) { n.repo.Tick(n.now(), fx) })
 			if at := n.repo.NextDeadline(); !at.IsZero() && !at.After(w.now) {
-				w.t.Fatalf("%s: the deadline %v does not move on", name, at)
+				w.t.Fatalf("%s: the deadline %v did not advance", name, at)
 			}
 		}
 		w.settle()
@@ -129,7 +129,7 @@ func (w *network) wait(d time.Duration) {
 }
 
 func TestLifetimes(t *testing.T) {
-	w, qm1, _, qm3 := article(t)
+	w, qm1, _, qm3 := basicCluster(t)
 	qm4 := w.add("QM4")
 	qm4.join("QM1", false)
 	qm4.ask("DCQ1")
@@ -149,10 +149,10 @@ func TestLifetimes(t *testing.T) {
 	}
 	w.want(qm1, "DCQ1", "QM2:ENABLED QM3:ENABLED")
 	w.want(qm4, "DCQ1", "QM2:ENABLED QM3:ENABLED")
-	// QM3 cannot publish any more: after 30 days it is not handed out, after 90 forgotten.
+	// QM3 stops publishing. Its records are unused after 30 days and removed after 90.
 	delete(w.nodes, "QM3")
 	w.names = slices.DeleteFunc(w.names, func(n string) bool { return n == "QM3" })
-	w.nodes["QM3"] = w.add("QM9") // takes what is sent over its channel, and drops it
+	w.nodes["QM3"] = w.add("QM9") // receives and drops the commands for QM3
 	delete(w.nodes, "QM9")
 	w.names = slices.DeleteFunc(w.names, func(n string) bool { return n == "QM9" })
 	w.wait(day(31))
@@ -169,7 +169,7 @@ func TestLifetimes(t *testing.T) {
 }
 
 func TestUnusedSubscriptionLapses(t *testing.T) {
-	w, qm1, _, _ := article(t)
+	w, qm1, _, _ := basicCluster(t)
 	qm4, qm5 := w.add("QM4"), w.add("QM5")
 	for _, n := range []*node{qm4, qm5} {
 		n.join("QM1", false)
@@ -182,13 +182,13 @@ func TestUnusedSubscriptionLapses(t *testing.T) {
 	}
 	w.settle()
 	if subs := qm1.repo.server.subs[askKey{"C1", "DCQ1"}]; len(subs) != 3 || subs["QM5_ID"].IsZero() {
-		// QM2 and QM3 subscribe to the name of their own queue, QM2 being a full repository does not.
+		// QM3 subscribes to the name of its own queue. QM2 does not, because it is a full repository.
 		if _, ok := subs["QM4_ID"]; ok || subs["QM5_ID"].IsZero() {
 			t.Errorf("subscribers after 104 days: %v", subs)
 		}
 	}
 	if qm4.repo.Asked("DCQ1") != KnownNo {
-		t.Error("QM4 still believes in its subscription")
+		t.Error("QM4's subscription did not expire")
 	}
 	qm4.ask("DCQ1")
 	w.settle()
@@ -196,7 +196,7 @@ func TestUnusedSubscriptionLapses(t *testing.T) {
 }
 
 func TestGatewayAsksInAllClusters(t *testing.T) {
-	w, _, _, _ := article(t)
+	w, _, _, _ := basicCluster(t)
 	fr := w.add("FR9")
 	fr.member.Channels = []OwnChannel{{Clusters: []string{"C9"}, Object: rcvr("TO.FR9", "C9", "FR9(1414)")}}
 	fr.member.Full = []string{"C9"}
@@ -221,7 +221,7 @@ func TestGatewayAsksInAllClusters(t *testing.T) {
 }
 
 func TestAnswerOfManyRecordsIsSplit(t *testing.T) {
-	w, qm1, _, qm3 := article(t)
+	w, qm1, _, qm3 := basicCluster(t)
 	for i := range 3000 {
 		o := queue(fmt.Sprintf("Q%04d", i), "C1")
 		mustSet(o, "DESCR", strings.Repeat("x", 64))
@@ -247,7 +247,7 @@ func TestAnswerOfManyRecordsIsSplit(t *testing.T) {
 	for _, i := range []int{0, 1499, 2999} {
 		w.want(qm4, fmt.Sprintf("Q%04d", i), "QM3:ENABLED")
 	}
-	// A third full repository that joins gets everything in pieces.
+	// A third full repository that joins receives all records in several commands.
 	qm5 := w.add("QM5")
 	qm5.join("QM1", true)
 	qm1.member.Senders = append(qm1.member.Senders, ManualSender{Channel: "TO.QM5", Addr: "QM5(1)", Clusters: []string{"C1"}})
@@ -276,7 +276,7 @@ func FuzzDecode(f *testing.F) {
 				t.Fatalf("%+v cannot be read back: %v", c, err)
 			}
 		}
-		// Nothing that decodes may upset a repository.
+		// No command that decodes may crash a repository.
 		r := New("QM1", "QM1_ID")
 		var fx Effects
 		r.SetMembership(now, Membership{Channels: []OwnChannel{{Clusters: []string{"C1"}, Object: rcvr("TO.QM1", "C1", "h(1)")}}, Full: []string{"C1"}}, &fx)
@@ -289,7 +289,7 @@ func FuzzDecode(f *testing.F) {
 }
 
 func FuzzRestore(f *testing.F) {
-	w, qm1, _, _ := article(f)
+	w, qm1, _, _ := basicCluster(f)
 	for k, v := range qm1.stored {
 		f.Add(k, v)
 	}
@@ -319,7 +319,7 @@ func TestChannelObjectTakesTheReceiversAttributes(t *testing.T) {
 }
 
 func TestRolesChange(t *testing.T) {
-	w, qm1, qm2, qm3 := article(t)
+	w, qm1, qm2, qm3 := basicCluster(t)
 	qm4 := w.add("QM4")
 	qm4.join("QM1", false)
 	qm4.ask("DCQ1")
@@ -347,7 +347,7 @@ func TestRolesChange(t *testing.T) {
 	for _, n := range []*node{qm1, qm2, qm3, qm4} {
 		w.want(n, "DCQ1", "QM2:DISABLED QM3:ENABLED")
 	}
-	w.want(qm2, "NEW", "") // no full repository any more, so it has to ask
+	w.want(qm2, "NEW", "") // QM2 is now a partial repository and must subscribe first
 	qm2.ask("NEW")
 	w.settle()
 	w.want(qm2, "NEW", "QM4:ENABLED")

@@ -16,8 +16,8 @@ type publisher struct {
 	client  *client
 }
 
-// leave says farewell to the clusters that this queue manager has no channel in
-// any more, while it still knows whom to tell.
+// leave withdraws this queue manager from the clusters in which m has no channel. It must run before m takes
+// effect, while the targets in those clusters are still known.
 func (pb *publisher) leave(now time.Time, m Membership, fx *Effects) {
 	stays := map[string]bool{}
 	for _, ch := range m.Channels {
@@ -38,15 +38,15 @@ func (pb *publisher) leave(now time.Time, m Membership, fx *Effects) {
 		pb.publish(now, gone, fx)
 		pb.courier.unmarkCluster(c, fx)
 		if pb.suspend[c] {
-			// SUSPEND QMGR is a state of a member; whoever joins again is not suspended.
+			// Suspension ends with the membership, so a queue manager that rejoins is not suspended.
 			delete(pb.suspend, c)
 			fx.Deletes = append(fx.Deletes, prefixSuspend+c)
 		}
 	}
 }
 
-// restamp renews our queues' records in a cluster that was joined: since it was
-// left, the full repositories have newer tombstones for them.
+// restamp renews our queue records in a cluster that was joined. If we left it earlier, the full repositories
+// hold tombstones that are newer than those records.
 func (pb *publisher) restamp(now time.Time, cluster string, fx *Effects) {
 	for _, rec := range pb.ownRecords(cluster) {
 		if rec.Kind == QueueRecord && !rec.Deleted {
@@ -90,16 +90,16 @@ func (pb *publisher) ownChanged(rec *Record) bool {
 	return old == nil || old.Deleted || old.Full != rec.Full || old.Suspended != rec.Suspended || !old.Object.Equal(rec.Object)
 }
 
-// stamp makes a record of ours the newest.
+// stamp gives one of our records a new sequence number and lifetime, and stores it.
 func (pb *publisher) stamp(now time.Time, rec *Record, fx *Effects) *Record {
 	rec.Published, rec.Expires = now.UnixMilli(), now.Add(Lifetime)
 	rec.Seq = pb.nextSeq(now, rec.key())
-	pb.keep(now, rec, fx)
+	pb.logAndStore(now, rec, fx)
 	return rec
 }
 
-// nextSeq ascends even if what was written last is lost, as long as the clock
-// does not go back further than that.
+// nextSeq returns the next sequence number for a record. It is based on the clock, so it increases even if
+// the last write was lost, unless the clock goes back to before that write.
 func (pb *publisher) nextSeq(now time.Time, k recordKey) uint64 {
 	seq := uint64(max(1, now.UnixMicro()))
 	if old := pb.records[k]; old != nil && old.Seq >= seq {
@@ -112,17 +112,17 @@ func (pb *publisher) nextSeq(now time.Time, k recordKey) uint64 {
 func (pb *publisher) tombstone(now time.Time, old *Record, fx *Effects) *Record {
 	rec := *old
 	rec.Deleted, rec.Object = true, nil
-	rec.Published, rec.Expires = now.UnixMilli(), now.Add(tombstoneOf)
+	rec.Published, rec.Expires = now.UnixMilli(), now.Add(tombstoneLifetime)
 	rec.Seq = pb.nextSeq(now, rec.key())
-	pb.keep(now, &rec, fx)
+	pb.logAndStore(now, &rec, fx)
 	if rec.Kind == QueueRecord {
 		pb.client.unask(askKey{rec.Cluster, rec.Name}, fx)
 	}
 	return &rec
 }
 
-// publish spreads records of ours: a full repository as it does with
-// everybody's, a partial one to two full repositories.
+// publish sends our own records. A full repository spreads them like any other records; a partial one sends
+// them to two full repositories.
 func (pb *publisher) publish(now time.Time, records []*Record, fx *Effects) {
 	for _, cluster := range clustersOf(records) {
 		mine := slices.DeleteFunc(slices.Clone(records), func(rec *Record) bool { return rec.Cluster != cluster })
@@ -130,13 +130,13 @@ func (pb *publisher) publish(now time.Time, records []*Record, fx *Effects) {
 			pb.server.spread(now, cluster, mine, "", fx)
 			continue
 		}
-		// What was sent to a target before it answered is not sent twice: reach has just done it.
+		// Skip new targets: syncTargets below sends them all our records.
 		for _, t := range pb.courier.targets(now, cluster) {
 			if _, known := pb.courier.sent[t.key]; known {
 				pb.courier.send(now, t, &Command{Op: OpPublish, Cluster: cluster, Records: mine}, fx)
 			}
 		}
-		pb.client.reach(now, cluster, fx)
+		pb.client.syncTargets(now, cluster, fx)
 	}
 }
 
@@ -149,21 +149,21 @@ func clustersOf(records []*Record) []string {
 	return slices.Compact(out)
 }
 
-// aboutUs handles an unknown or newer record of this queue manager. One from before a
-// restore is replaced: we publish ours again with a higher number. A record that
+// handleOwnRecord handles a received record that describes this queue manager and is unknown or newer than
+// ours. If it dates from before a restore, we republish ours with a higher number. A record that
 // RESET CLUSTER removed stays removed until REFRESH CLUSTER.
-func (pb *publisher) aboutUs(now time.Time, rec, old *Record, fx *Effects) {
+func (pb *publisher) handleOwnRecord(now time.Time, rec, old *Record, fx *Effects) {
 	switch {
 	case old == nil && rec.Deleted, old != nil && rec.Seq <= old.Seq && !rec.contradicts(old):
 		return
 	case old == nil:
-		pb.hold(rec)
+		pb.insert(rec)
 		pb.publish(now, []*Record{pb.tombstone(now, rec, fx)}, fx)
 		return
 	}
 	mine := *old
-	mine.Seq = rec.Seq // the next number comes after it
-	pb.keep(now, &mine, fx)
+	mine.Seq = rec.Seq // the next number must be higher than this
+	pb.logAndStore(now, &mine, fx)
 	switch {
 	case rec.Forced && rec.Kind == QMgrRecord && !old.Deleted:
 		fx.Log = append(fx.Log, Log{mqi.RemovedFromCluster, fmt.Sprintf("'%s' of this queue manager was removed from cluster '%s' at a full repository; REFRESH CLUSTER brings it back.", rec.Name, rec.Cluster)})
@@ -175,9 +175,9 @@ func (pb *publisher) aboutUs(now time.Time, rec, old *Record, fx *Effects) {
 	}
 }
 
-// farewell answers a full repository that has records of ours in a cluster that
-// this queue manager is not in; false if it has none, or there is no way to it.
-func (pb *publisher) farewell(now time.Time, c *Command, fx *Effects) bool {
+// withdrawStale sends tombstones to a full repository that holds our records in a cluster that we are not in.
+// It returns false if c has no such records or there is no route to the sender.
+func (pb *publisher) withdrawStale(now time.Time, c *Command, fx *Effects) bool {
 	to, ok := pb.courier.targetOf(c.Cluster, c.FromQMID)
 	if !ok {
 		return false
@@ -185,7 +185,7 @@ func (pb *publisher) farewell(now time.Time, c *Command, fx *Effects) bool {
 	var news []*Record
 	for _, rec := range c.Records {
 		if rec.QMID == pb.qmid && !rec.Deleted {
-			pb.hold(rec)
+			pb.insert(rec)
 			news = append(news, pb.tombstone(now, rec, fx))
 		}
 	}

@@ -18,14 +18,13 @@ const (
 	QMgrRecord  RecordKind = 'm' // one CLUSRCVR of a queue manager in one cluster
 )
 
-// The lifetimes of MQ (manual topic "Repository lifetime"): an owner publishes
-// again after 27 days, a record that is not renewed is not handed out after
-// 30 days, and forgotten 60 days later.
+// MQ's lifetimes (see "Repository lifetime" in IBM's manual). An owner republishes a record after 27 days.
+// A record that is not renewed is no longer used after 30 days, and is removed 60 days later.
 const (
-	RenewAfter  = 27 * 24 * time.Hour
-	Lifetime    = 30 * 24 * time.Hour
-	GraceAfter  = 60 * 24 * time.Hour
-	tombstoneOf = Lifetime
+	RenewAfter        = 27 * 24 * time.Hour
+	Lifetime          = 30 * 24 * time.Hour
+	GraceAfter        = 60 * 24 * time.Hour
+	tombstoneLifetime = Lifetime
 )
 
 // Record is one published object. A record is replaced, never changed.
@@ -37,14 +36,15 @@ type Record struct {
 	Name      string // queue, or channel (CLUSRCVR)
 	Seq       uint64 // ascending per publisher; the higher one wins
 	Deleted   bool   // a tombstone, so that late arrivals stay deleted
-	Forced    bool   // a tombstone that the owner did not make: of RESET CLUSTER, or because its channel is gone
+	Forced    bool   // a tombstone not made by the owner: from RESET CLUSTER, or because the owner's channel is gone
 	Full      bool   // QMgrRecord: QMTYPE(REPOS)
 	Suspended bool   // QMgrRecord
 	Published int64  // Unix milliseconds: CLUSDATE and CLUSTIME
 	Expires   time.Time
 	Object    *object.Object // the advertised attributes; nil in a tombstone
-	Workload  Workload       // of Object, ready for use
-	// wasFull: the record before it was of a full repository, so everybody has that one. Not stored.
+	Workload  Workload       // derived from Object
+	// wasFull is set if the previous version described a full repository, so every member has a copy of it.
+	// It is not stored.
 	wasFull bool
 }
 
@@ -69,16 +69,14 @@ func workloadOf(o *object.Object) Workload {
 	return w
 }
 
-// supersedes reports whether a record takes the place of one that is known.
-// Who removes what is not its own uses the owner's number, so that whatever the
-// owner publishes next wins.
+// supersedes reports whether r replaces the known record old. A forced removal reuses the owner's sequence
+// number, so that the owner's next publication wins.
 func (r *Record) supersedes(old *Record) bool {
 	return old == nil || r.Seq > old.Seq || r.Seq == old.Seq && r.Forced && !old.Forced
 }
 
-// contradicts reports whether its owner has given two versions of a record one
-// number: after it was restored from a backup, with a clock that is behind what
-// it published before, it counts the same numbers once more.
+// contradicts reports whether r and old are different versions with the same sequence number. An owner
+// reuses numbers if it is restored from a backup and its clock is behind its earlier publications.
 func (r *Record) contradicts(old *Record) bool {
 	if r.Seq != old.Seq || r.Forced || old.Forced {
 		return false
@@ -118,8 +116,8 @@ func (k recordKey) stored() string {
 	return prefixRecord + strings.Join([]string{string(rune(k.kind)), k.cluster, k.name, k.qmid}, separator)
 }
 
-// append writes the record; what is left of its life at now travels, not the
-// moment of its end: clocks of queue managers differ.
+// append encodes the record. It writes the remaining lifetime at now and not the expiry time, because the
+// clocks of queue managers differ.
 func (r *Record) append(b []byte, now time.Time) []byte {
 	b = append(b, byte(r.Kind))
 	for _, s := range []string{r.Cluster, r.QMID, r.QMgr, r.Name} {
@@ -133,13 +131,13 @@ func (r *Record) append(b []byte, now time.Time) []byte {
 	b = wire.AppendUint(b, uint64(max(0, r.Expires.Sub(now)/time.Second)))
 	var attrs []byte
 	if r.Object != nil {
-		// An encoding of checked values does not fail.
+		// Encoding validated values cannot fail.
 		attrs, _ = r.Object.AppendBinary(nil)
 	}
 	return wire.AppendBytes(b, attrs)
 }
 
-// How a record says whether it is a tombstone, and whose.
+// The encoded removal state of a record.
 const (
 	notRemoved byte = iota
 	removedByOwner
@@ -184,7 +182,7 @@ func readRecord(r *wire.Reader, now time.Time) (*Record, error) {
 	return rec, rec.finish(attrs)
 }
 
-// finish checks a record that came from outside.
+// finish validates a decoded record and decodes its attributes.
 func (r *Record) finish(attrs []byte) error {
 	if r.Kind != QueueRecord && r.Kind != QMgrRecord {
 		return fmt.Errorf("repository: record of kind %d", r.Kind)
@@ -211,8 +209,8 @@ func (r *Record) finish(attrs []byte) error {
 	return nil
 }
 
-// checkNames looks at the names that others say: they are shown to people, are
-// parts of keys in the store, and route messages.
+// checkNames validates the names in a received record, because they are displayed, form keys in the store
+// and route messages.
 func (r *Record) checkNames() error {
 	kind := object.QLocal
 	if r.Kind == QMgrRecord {
@@ -228,7 +226,7 @@ func (r *Record) checkNames() error {
 	return nil
 }
 
-// advertised is the part of a definition that the cluster learns.
+// advertised returns the part of a definition that is published to the cluster.
 func advertised(o *object.Object, cluster string) *object.Object {
 	out := object.New(o.Kind(), o.Name)
 	for _, a := range object.Attrs(o.Kind()) {
@@ -239,11 +237,11 @@ func advertised(o *object.Object, cluster string) *object.Object {
 		if bare {
 			values = nil
 		}
-		// Values of a sound object are sound.
+		// The values of a valid object cannot be rejected.
 		_ = out.SetFixed(key, values...)
 	}
 	if o.Kind() == object.QRemote {
-		// The names say whether it is an alias of a queue manager.
+		// RNAME and RQMNAME show whether this is a queue manager alias.
 		_ = out.SetFixed("RNAME", o.Str("RNAME"))
 		_ = out.SetFixed("RQMNAME", o.Str("RQMNAME"))
 	}
@@ -251,7 +249,7 @@ func advertised(o *object.Object, cluster string) *object.Object {
 	return out
 }
 
-// sameWorkload reports whether two versions of a record mean the same to routing.
+// sameWorkload reports whether two versions of a record are equivalent for routing.
 func sameWorkload(a, b *Record) bool {
 	if a == nil || b == nil || a.Deleted != b.Deleted || a.Full != b.Full || a.Suspended != b.Suspended {
 		return false

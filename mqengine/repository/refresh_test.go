@@ -11,9 +11,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// Whoever knows nothing but its CLUSSDR hears who the full repositories are,
-// also if they know it already: after REFRESH CLUSTER REPOS(YES), and restored
-// from a backup of before it joined.
+// A member that knows only its CLUSSDR is sent the full repositories, even if they already know the member.
+// This happens after REFRESH CLUSTER REPOS(YES), and after a restore from a backup taken before it joined.
 func TestFullRepositoriesAreFoundAgain(t *testing.T) {
 	t.Parallel()
 	for name, forget := range map[string]func(n *node, before backup){
@@ -22,7 +21,7 @@ func TestFullRepositoriesAreFoundAgain(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w, qm1, qm2, _ := article(t)
+			w, qm1, qm2, _ := basicCluster(t)
 			qm4 := w.add("QM4")
 			before := qm4.backup()
 			qm4.join("QM1", false)
@@ -38,7 +37,7 @@ func TestFullRepositoriesAreFoundAgain(t *testing.T) {
 			if got := qm4.qmgrs(); !strings.Contains(got, "QM1* QM2*") {
 				t.Errorf("QM4 knows %s", got)
 			}
-			// Both hear what changes there.
+			// Both full repositories receive QM4's changes.
 			o := queue("HERS", "C1")
 			mustSet(o, "PUT", "DISABLED")
 			qm4.define(o)
@@ -52,15 +51,15 @@ func TestFullRepositoriesAreFoundAgain(t *testing.T) {
 	}
 }
 
-// What is no name is answered at once, and keeps nothing else from being heard
-// of: not now, not when subscriptions are renewed, not from a full repository that is new.
-func TestAsk_WhatIsNoName_HurtsNoOther(t *testing.T) {
+// An invalid name is answered at once and does not break other subscriptions: not when they are sent, when
+// they are renewed, or when a new full repository joins.
+func TestAsk_InvalidName_DoesNotAffectOthers(t *testing.T) {
 	t.Parallel()
-	w, _, _, qm3 := article(t)
+	w, _, _, qm3 := basicCluster(t)
 	qm4 := w.add("QM4")
 	qm4.join("QM1", false)
 	w.settle()
-	// From a store in which such a question was kept.
+	// Simulate a store that holds a subscription to an invalid name.
 	old := storeAsk(askKey{"C1", "C D"}, &ask{used: true, renewAt: w.now.Add(RenewAfter), expires: w.now.Add(Lifetime)})
 	qm4.stored[old.Key] = old.Value
 	qm4.restart()
@@ -72,7 +71,7 @@ func TestAsk_WhatIsNoName_HurtsNoOther(t *testing.T) {
 	if got := qm4.ask("DCQ1"); got != KnownNo {
 		t.Errorf("DCQ1: known %v before anybody has answered", got)
 	}
-	w.settle() // fails where a command is refused
+	w.settle() // fails the test if a command is rejected
 	w.wait(RenewAfter + day(1))
 	third := w.add("QM9")
 	third.join("QM1", true)
@@ -85,10 +84,10 @@ func TestAsk_WhatIsNoName_HurtsNoOther(t *testing.T) {
 	w.want(qm4, "DCQ1", "QM2:ENABLED QM3:DISABLED")
 }
 
-// Names without end are not asked for; those that were go on being known.
-func TestAsk_NamesWithoutEnd_AreBounded(t *testing.T) {
+// No new name is subscribed beyond MaxAsked, and existing subscriptions stay answered.
+func TestAsk_SubscriptionsAreBounded(t *testing.T) {
 	t.Parallel()
-	w, _, _, _ := article(t)
+	w, _, _, _ := basicCluster(t)
 	qm4 := w.add("QM4")
 	qm4.join("QM1", false)
 	w.settle()
@@ -104,15 +103,15 @@ func TestAsk_NamesWithoutEnd_AreBounded(t *testing.T) {
 		t.Errorf("%d names asked for, then %d", before, n)
 	}
 	if got := qm4.repo.Ask(w.now, "ONE.MORE", &fx); got != KnownNo || len(fx.Sets)+len(fx.Sends) > 0 {
-		t.Errorf("one more: %v, and it did %+v", got, fx)
+		t.Errorf("beyond MaxAsked: %v, with effects %+v", got, fx)
 	}
 	if got := qm4.repo.Ask(w.now, "DCQ1", &fx); got != KnownAnswer {
-		t.Errorf("what was known: %v", got)
+		t.Errorf("an existing subscription: %v", got)
 	}
 }
 
-// Whatever of a queue manager's commands was lost before it was sent: once it has
-// told everything again, everybody knows what there is.
+// A queue manager loses some of its commands before they are sent. After its TellAgain, all views must be
+// correct.
 func TestTellAgain(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
@@ -157,7 +156,7 @@ func TestTellAgain(t *testing.T) {
 			for i, node := range w.names {
 				n := w.nodes[node]
 				if i >= fulls && n.repo.client.asks[askKey{"C1", name}] == nil {
-					continue // it never asked, and has heard nothing of it
+					continue // the node never subscribed to this name
 				}
 				if got := view(n, name); got != want {
 					rt.Fatalf("%s lost commands, and %s sees %s as\n%s\nwant\n%s", lossy, node, name, got, want)

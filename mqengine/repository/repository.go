@@ -5,8 +5,7 @@ import (
 	"time"
 )
 
-// Repository is one queue manager's view of its clusters. Each of its parts uses only the
-// parts above it.
+// Repository is one queue manager's view of its clusters. Each field below uses only the fields above it.
 type Repository struct {
 	*cache
 	courier   *courier
@@ -42,15 +41,15 @@ type Send struct {
 	Payload          []byte
 }
 
-// Effects are the actions for the owner of the repository.
+// Effects are the actions that the owner of the repository must carry out.
 type Effects struct {
 	Sends    []Send
 	Sets     []Stored
 	Deletes  []string
 	Answered []string // names for which the full repositories answered; blank for all
-	// Workload: something that the workload algorithm looks at changed.
+	// Workload is set if an input of the workload algorithm changed.
 	Workload bool
-	// Channels: definitions of channels to other queue managers changed.
+	// Channels is set if the definition of a channel to another queue manager changed.
 	Channels bool
 	Log      []Log
 }
@@ -79,7 +78,7 @@ func (fx *Effects) Empty() bool {
 	return len(fx.Sends)+len(fx.Sets)+len(fx.Deletes)+len(fx.Answered)+len(fx.Log) == 0 && !fx.Workload && !fx.Channels
 }
 
-// subject is the name whose routes the record is about.
+// subject returns the name that subscribers use for the record: the queue's or the queue manager's.
 func (r *Record) subject() string {
 	if r.Kind == QMgrRecord {
 		return r.QMgr
@@ -94,7 +93,7 @@ func earliest(a, b time.Time) time.Time {
 	return a
 }
 
-// sortedKeys gives a map's keys in order, so that effects never depend on Go's map order.
+// sortedKeys returns a map's keys in order, so that effects never depend on Go's map order.
 func sortedKeys[K comparable, V any](m map[K]V, compare func(a, b K) int) []K {
 	keys := make([]K, 0, len(m))
 	for k := range m {

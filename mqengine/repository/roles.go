@@ -6,13 +6,13 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// roles is the name of this queue manager, and its place in each cluster.
+// roles holds this queue manager's identity and its role in each cluster.
 type roles struct {
 	qmgr, qmid string
 
 	channels []OwnChannel // CLUSRCVRs
 	senders  []ManualSender
-	full     []string // clusters whose full repository this is, sorted
+	full     []string // clusters for which this is a full repository, sorted
 	clusters []string // clusters of the channels, sorted
 	suspend  map[string]bool
 }
@@ -35,8 +35,7 @@ func (ro *roles) IsFull(cluster string) bool {
 	return ok
 }
 
-// Clusters are the clusters that this queue manager is a member of: those of its CLUSRCVRs.
-// The slice must not be changed.
+// Clusters returns the clusters of this queue manager's CLUSRCVRs. The caller must not modify the slice.
 func (ro *roles) Clusters() []string { return ro.clusters }
 
 func (ro *roles) member(cluster string) bool {
@@ -44,7 +43,7 @@ func (ro *roles) member(cluster string) bool {
 	return ok
 }
 
-// setMembership takes what the owner says and puts it into the order that searches need.
+// setMembership stores m, with the cluster lists sorted for binary search.
 func (ro *roles) setMembership(m Membership) {
 	ro.channels, ro.senders = m.Channels, m.Senders
 	ro.full = slices.Compact(slices.Sorted(slices.Values(m.Full)))
@@ -73,5 +72,5 @@ func (ro *roles) hasSender(cluster, channel string) bool {
 	})
 }
 
-// Senders are the CLUSSDR definitions.
+// Senders returns the CLUSSDR definitions.
 func (ro *roles) Senders() []ManualSender { return ro.senders }

@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-// server does the work of a full repository: it answers queries and passes news on.
+// server does the work of a full repository: it answers queries and forwards changes.
 type server struct {
 	*cache
 	courier *courier
 
-	subs map[askKey]map[string]time.Time // subscriber's QMID, until when
+	subs map[askKey]map[string]time.Time // expiry times by subscriber's QMID
 }
 
-// serve is what a full repository does with a command besides taking it.
+// serve forwards the changes in an applied command and sends the replies.
 func (sv *server) serve(now time.Time, c *Command, news []*Record, joined []string, fx *Effects) {
 	if len(news) > 0 {
 		sv.spread(now, c.Cluster, news, c.FromQMID, fx)
@@ -33,15 +33,14 @@ func (sv *server) serve(now time.Time, c *Command, news []*Record, joined []stri
 	case c.Op == OpSubscribe:
 		sv.answer(now, to, c.Names, fx)
 	case c.Op == OpTold:
-		sv.told(now, to, c, fx)
+		sv.answerTold(now, to, c, fx)
 	}
 }
 
-// told answers a member that has just told everything, for the first time or
-// again. It may know the way here only from its CLUSSDR, after REFRESH CLUSTER
-// REPOS(YES) or a restore from before it joined: it hears who the full
-// repositories are, and which other records of its own there are.
-func (sv *server) told(now time.Time, to target, c *Command, fx *Effects) {
+// answerTold answers OpTold, which a member sends after publishing its full state. The reply lists the full
+// repositories, because the member may know only its CLUSSDR after REFRESH CLUSTER REPOS(YES) or a restore
+// from before it joined. If the counts differ, the reply also has all our records of that member.
+func (sv *server) answerTold(now time.Time, to target, c *Command, fx *Effects) {
 	records := sv.fullRecords(now, c.Cluster)
 	if c.Count != sv.countOf(c.Cluster, c.FromQMID) {
 		records = append(records, sv.recordsOf(c.Cluster, c.FromQMID)...)
@@ -49,9 +48,8 @@ func (sv *server) told(now time.Time, to target, c *Command, fx *Effects) {
 	sv.courier.send(now, to, &Command{Op: OpPublish, Cluster: c.Cluster, Records: records}, fx)
 }
 
-// welcome tells a queue manager that was not known before what it has to know:
-// the full repositories, if it came to us, and what it subscribed to before
-// anybody knew the way to it.
+// welcome sends a new member the full repositories, if it joined through this one. It also answers the
+// subscriptions that arrived before a route to the member was known.
 func (sv *server) welcome(now time.Time, cluster, qmid string, here bool, fx *Effects) {
 	to, ok := sv.courier.targetOf(cluster, qmid)
 	if !ok {
@@ -61,8 +59,8 @@ func (sv *server) welcome(now time.Time, cluster, qmid string, here bool, fx *Ef
 		sv.courier.send(now, to, &Command{Op: OpPublish, Cluster: cluster, Records: sv.fullRecords(now, cluster)}, fx)
 	}
 	var names []string
-	for k, who := range sv.subs {
-		if _, ok := who[qmid]; ok && k.cluster == cluster {
+	for k, subscribers := range sv.subs {
+		if _, ok := subscribers[qmid]; ok && k.cluster == cluster {
 			names = append(names, k.name)
 		}
 	}
@@ -72,16 +70,14 @@ func (sv *server) welcome(now time.Time, cluster, qmid string, here bool, fx *Ef
 	}
 }
 
-// spread passes news on: to the full repositories to which there is a CLUSSDR,
-// and to whoever subscribed, but never back to where it came from. What another
-// full repository said is passed on too: it may be the only one that the
-// publisher told before it fell silent. What is known already is no news, so
-// each passes a record on once.
+// spread forwards changes to subscribers and to the full repositories to which there is a CLUSSDR, but never
+// back to their source. It also forwards changes from another full repository, which may be the only one that
+// the publisher reached before it went down. news holds only new records, so each is forwarded once.
 func (sv *server) spread(now time.Time, cluster string, news []*Record, from string, fx *Effects) {
 	done := map[string]bool{sv.qmid: true, from: true, "": true}
 	for _, t := range sv.courier.targets(now, cluster) {
 		if _, known := sv.courier.sent[t.key]; !known || t.qmid != "" && t.qmid == from {
-			continue // reach sends everything, or it is the source
+			continue // syncTargets will send it everything, or it is the source
 		}
 		done[t.qmid] = true
 		sv.courier.send(now, t, &Command{Op: OpPublish, Cluster: cluster, Records: news}, fx)
@@ -101,7 +97,7 @@ func (sv *server) spread(now time.Time, cluster string, news []*Record, from str
 	}
 }
 
-// interested are the queue managers that want to hear of a record.
+// interested returns the QMIDs of the queue managers that must receive a record.
 func (sv *server) interested(rec *Record) []string {
 	found := map[string]struct{}{}
 	add := func(name string) {
@@ -115,7 +111,7 @@ func (sv *server) interested(rec *Record) []string {
 			add(name)
 		}
 		if rec.Full || rec.wasFull {
-			// Everybody has to know the full repositories, and which one is none any more.
+			// Every member must know the full repositories, and learn when one gives up the role.
 			for _, m := range sv.qmgrs[rec.Cluster] {
 				found[m.QMID] = struct{}{}
 			}
@@ -124,7 +120,7 @@ func (sv *server) interested(rec *Record) []string {
 	return sortedKeys(found, strings.Compare)
 }
 
-// subscribe notes who wants to hear of which names.
+// subscribe records the sender's subscriptions to c.Names.
 func (sv *server) subscribe(now time.Time, c *Command, fx *Effects) {
 	until := now.Add(Lifetime)
 	for _, name := range c.Names {
@@ -138,7 +134,7 @@ func (sv *server) subscribe(now time.Time, c *Command, fx *Effects) {
 	sv.sweepAt = earliest(sv.sweepAt, until)
 }
 
-// answer tells a subscriber all there is of names.
+// answer sends a subscriber all records for names.
 func (sv *server) answer(now time.Time, to target, names []string, fx *Effects) {
 	var records []*Record
 	for _, name := range names {

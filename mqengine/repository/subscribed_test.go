@@ -10,8 +10,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// While weeks pass, queues are altered and members restart, a member that has an
-// answer for a name sees every change of it, whether it uses the name or not.
+// Weeks pass, queues are altered and members restart. A member with an answered subscription must see every
+// change of that name, whether it uses the name or not.
 func TestSubscribed_SeesEveryChange(t *testing.T) {
 	testseed.Check(t, func(rt *rapid.T) {
 		w := newNetwork(t)
@@ -51,12 +51,12 @@ func TestSubscribed_SeesEveryChange(t *testing.T) {
 // it still sees every change until the 30 days are over.
 func TestSubscription_NotRenewed_SeesChangesUntilItEnds(t *testing.T) {
 	t.Parallel()
-	w, _, _, qm3 := article(t)
+	w, _, _, qm3 := basicCluster(t)
 	qm4 := w.add("QM4")
 	qm4.join("QM1", false)
 	qm4.ask("DCQ1")
 	w.settle()
-	w.wait(RenewAfter + time.Hour) // renewed once: the first question counts as use
+	w.wait(RenewAfter + time.Hour) // renewed once: the first query counts as use
 	w.wait(Lifetime - 2*time.Hour)
 	o := queue("DCQ1", "C1")
 	mustSet(o, "PUT", "DISABLED")

@@ -5,17 +5,16 @@ import (
 	"time"
 )
 
-// late are the publications of QM3 as a slow link would still deliver them: made
-// before it was taken out, whatever the way.
-func late(t *testing.T, w *network, qm3 *node) [][]byte {
+// latePublications encodes QM3's current records, for delivery after they were withdrawn, as over a slow link.
+func latePublications(t *testing.T, w *network, qm3 *node) [][]byte {
 	t.Helper()
 	c := Command{Op: OpPublish, Cluster: "C1", FromQMID: "QM3_ID", FromQMgr: "QM3", Records: qm3.repo.ownRecords("C1")}
 	return c.encode(w.now)
 }
 
-// A tombstone lives as long as what it withdraws could: what comes late does not
-// bring a queue back, whoever withdrew it, at a full repository and at a partial one.
-func TestTombstones_OutliveWhatComesLate(t *testing.T) {
+// A tombstone lives as long as the record that it withdraws could. A late publication must not bring a queue
+// back, however the queue was withdrawn.
+func TestTombstones_OutliveLatePublications(t *testing.T) {
 	t.Parallel()
 	for name, out := range map[string]func(w *network, qm1, qm3 *node){
 		"its owner deletes the queue": func(_ *network, _, qm3 *node) { qm3.drop("DCQ1") },
@@ -28,8 +27,8 @@ func TestTombstones_OutliveWhatComesLate(t *testing.T) {
 		},
 	} {
 		for _, after := range []time.Duration{time.Minute, time.Hour, 25 * 24 * time.Hour} {
-			w, qm1, qm2, qm3 := article(t)
-			old := late(t, w, qm3)
+			w, qm1, qm2, qm3 := basicCluster(t)
+			old := latePublications(t, w, qm3)
 			out(w, qm1, qm3)
 			w.settle()
 			nodes := []*node{qm1, qm2}
@@ -55,8 +54,8 @@ func TestTombstones_OutliveWhatComesLate(t *testing.T) {
 	}
 }
 
-// A partial repository tells two full ones of each change: with one of them away
-// for good the other knows all the same.
+// A partial repository publishes each change to two full repositories, so that the change survives the loss
+// of one.
 func TestPublication_GoesToTwoFullRepositories(t *testing.T) {
 	t.Parallel()
 	w := newNetwork(t)
@@ -68,7 +67,7 @@ func TestPublication_GoesToTwoFullRepositories(t *testing.T) {
 	qm4 := w.add("QM4")
 	qm4.join("QM1", false)
 	w.settle()
-	told := map[string]int{}
+	published := map[string]int{}
 	qm4.define(queue("Q", "C1"))
 	for _, s := range qm4.did.Sends {
 		c, err := Decode(s.Payload, w.now)
@@ -76,11 +75,11 @@ func TestPublication_GoesToTwoFullRepositories(t *testing.T) {
 			t.Fatal(err)
 		}
 		if c.Op == OpPublish {
-			told[s.Channel]++
+			published[s.Channel]++
 		}
 	}
-	if len(told) != 2 {
-		t.Errorf("the full repositories that are told: %v, want two", told)
+	if len(published) != 2 {
+		t.Errorf("published to the full repositories %v, want two", published)
 	}
 	w.settle()
 	for _, n := range full {

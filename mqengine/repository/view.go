@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// Instances gives the live records of a cluster queue (or of a queue manager
-// alias of that name), sorted. The slice must not be changed.
+// Instances returns the live records of a cluster queue or queue manager alias, sorted. The caller must not
+// modify the slice.
 func (r *Repository) Instances(now time.Time, name string) []*Record {
 	return live(now, r.queues[name])
 }
 
-// Queues gives every live queue record, by name.
+// Queues returns every live queue record, sorted by name.
 func (r *Repository) Queues(now time.Time) []*Record {
 	var out []*Record
 	for _, rec := range r.records {
@@ -32,12 +32,12 @@ func (r *Repository) Queues(now time.Time) []*Record {
 	return out
 }
 
-// Hosts gives the channels to a queue manager in a cluster.
+// Hosts returns the live channel records of a queue manager in a cluster.
 func (r *Repository) Hosts(now time.Time, cluster, qmid string) []*Record {
 	return slices.Clone(live(now, r.byHost[hostKey{cluster, qmid}]))
 }
 
-// QMgrs gives every live channel record of every cluster, sorted.
+// QMgrs returns every live channel record of every cluster, sorted.
 func (r *Repository) QMgrs(now time.Time) []*Record {
 	var out []*Record
 	for _, c := range sortedKeys(r.qmgrs, strings.Compare) {
@@ -46,7 +46,7 @@ func (r *Repository) QMgrs(now time.Time) []*Record {
 	return out
 }
 
-// QMgrNamed gives the live channel records of queue managers of that name.
+// QMgrNamed returns the live channel records of the queue managers with this name.
 func (r *Repository) QMgrNamed(now time.Time, name string) []*Record {
 	var out []*Record
 	for _, c := range sortedKeys(r.qmgrs, strings.Compare) {
@@ -55,8 +55,8 @@ func (r *Repository) QMgrNamed(now time.Time, name string) []*Record {
 	return out
 }
 
-// Channel returns the live record with this channel name, or nil. If two queue managers have
-// the same name, it returns the one that published last.
+// Channel returns another queue manager's live record with this channel name, or nil. If two queue managers
+// use the same channel name, it returns the record that was published last.
 func (r *Repository) Channel(now time.Time, name string) *Record {
 	var found *Record
 	for _, rec := range r.byChannel[name] {
@@ -73,7 +73,7 @@ func (r *Repository) Knows(cluster string) bool {
 	return ok
 }
 
-// AllClusters are the clusters of which there is any record, sorted.
+// AllClusters returns the clusters that this queue manager is in or has any record of, sorted.
 func (r *Repository) AllClusters() []string {
 	found := map[string]struct{}{}
 	for k := range r.records {
@@ -85,8 +85,8 @@ func (r *Repository) AllClusters() []string {
 	return sortedKeys(found, strings.Compare)
 }
 
-// QMIDs are the identifiers of the queue managers of a name that are known in a
-// cluster, also of those whose publications have expired.
+// QMIDs returns the identifiers of the known queue managers with this name in a cluster, including those whose
+// publications have expired.
 func (r *Repository) QMIDs(cluster, name string) []string {
 	var out []string
 	for _, rec := range r.named(cluster, name) {
@@ -96,8 +96,8 @@ func (r *Repository) QMIDs(cluster, name string) []string {
 	return slices.Compact(out)
 }
 
-// FullRepositories gives the live channels to other full repositories of a
-// cluster, and the CLUSSDRs for it.
+// FullRepositories returns the names of the live channels to a cluster's other full repositories, followed by
+// the cluster's CLUSSDRs.
 func (r *Repository) FullRepositories(now time.Time, cluster string) (channels []string) {
 	for _, rec := range r.fullOf[cluster] {
 		if rec.QMID != r.qmid && rec.live(now) {

@@ -1,6 +1,6 @@
 package selector
 
-// node is a part of an expression.
+// node is a node of the expression tree.
 type node interface{ eval(src Source) Value }
 
 type (
@@ -9,7 +9,7 @@ type (
 	// logical is AND or OR.
 	logical struct {
 		a, b node
-		on   Truth // the value of a with which b decides: True for AND, False for OR
+		on   Truth // the value of a for which the result is b: True for AND, False for OR
 	}
 	negated  struct{ x node }
 	compared struct {
@@ -24,18 +24,17 @@ type (
 		x   node
 		not bool
 	}
-	among struct {
+	inList struct {
 		x    node
 		list []string
 	}
-	liked struct {
+	likeTest struct {
 		x   node
 		pat pattern
 	}
 )
 
-// conditional reports whether a part may stand as a condition. A property may:
-// it can be a boolean.
+// conditional reports whether n may be used as a condition. A property may, because it can be a boolean.
 func conditional(n node) bool {
 	switch x := n.(type) {
 	case constant:
@@ -74,8 +73,8 @@ func (c compared) eval(src Source) Value {
 		return Value{}
 	}
 	if c.op == "=" || c.op == "<>" {
-		same, like := equal(a, b)
-		return truth(like && same == (c.op == "=")).value()
+		same, ok := equal(a, b)
+		return truth(ok && same == (c.op == "=")).value()
 	}
 	if !a.numeric() || !b.numeric() {
 		return truth(false).value()
@@ -93,14 +92,14 @@ func (c compared) eval(src Source) Value {
 	}
 }
 
-// eval computes; what is no number, or has no result, is unknown.
+// eval returns null if an operand is not a number, or on integer division by zero.
 func (c computed) eval(src Source) Value {
 	a, b := c.a.eval(src), c.b.eval(src)
 	switch {
 	case !a.numeric() || !b.numeric():
 		return Value{}
 	case a.Kind == Int && b.Kind == Int:
-		return c.whole(a.Int, b.Int)
+		return c.integer(a.Int, b.Int)
 	}
 	x, y, r := a.float(), b.float(), 0.0
 	switch c.op {
@@ -116,7 +115,7 @@ func (c computed) eval(src Source) Value {
 	return Value{Kind: Float, Float: r}
 }
 
-func (c computed) whole(x, y int64) Value {
+func (c computed) integer(x, y int64) Value {
 	v := Value{Kind: Int}
 	switch c.op {
 	case '+':
@@ -134,7 +133,7 @@ func (c computed) whole(x, y int64) Value {
 	return v
 }
 
-func (a among) eval(src Source) Value {
+func (a inList) eval(src Source) Value {
 	v := a.x.eval(src)
 	if v.Kind == Null {
 		return Value{}
@@ -147,7 +146,7 @@ func (a among) eval(src Source) Value {
 	return truth(false).value()
 }
 
-func (l liked) eval(src Source) Value {
+func (l likeTest) eval(src Source) Value {
 	v := l.x.eval(src)
 	if v.Kind == Null || len(v.Str) > maxLike {
 		return Value{}

@@ -7,7 +7,6 @@ import (
 	"strings"
 )
 
-// tokenKind says what a token is.
 type tokenKind uint8
 
 const (
@@ -33,7 +32,7 @@ type SyntaxError struct {
 
 func (e *SyntaxError) Error() string { return fmt.Sprintf("at character %d: %s", e.At+1, e.Text) }
 
-func wrong(at int, format string, args ...any) *SyntaxError {
+func syntaxError(at int, format string, args ...any) *SyntaxError {
 	return &SyntaxError{At: at, Text: fmt.Sprintf(format, args...)}
 }
 
@@ -45,7 +44,7 @@ func isKeyword(upper string) bool {
 	return false
 }
 
-// lexer cuts a selection string into tokens.
+// lexer splits a selection string into tokens.
 type lexer struct {
 	text string
 	at   int
@@ -81,7 +80,7 @@ func (l *lexer) symbol() (token, error) {
 			return t, nil
 		}
 	}
-	return t, wrong(l.at, "character %q has no meaning here", []rune(rest)[0])
+	return t, syntaxError(l.at, "character %q has no meaning here", []rune(rest)[0])
 }
 
 // quoted reads a string; a quote in it is doubled.
@@ -102,7 +101,7 @@ func (l *lexer) quoted() (token, error) {
 		t.value = Value{Kind: String, Str: b.String()}
 		return t, nil
 	}
-	return t, wrong(l.at, "a string without its closing quote")
+	return t, syntaxError(l.at, "a string without its closing quote")
 }
 
 // bytes reads a byte string: "0x" and hexadecimal digits in double quotes.
@@ -110,12 +109,12 @@ func (l *lexer) bytes() (token, error) {
 	t := token{kind: tokLiteral, at: l.at}
 	inside, _, ok := strings.Cut(l.text[l.at+1:], `"`)
 	if !ok {
-		return t, wrong(l.at, "a byte string without its closing quote")
+		return t, syntaxError(l.at, "a byte string without its closing quote")
 	}
 	digits, ok := strings.CutPrefix(strings.ToLower(inside), "0x")
 	raw, err := hex.DecodeString(digits)
 	if !ok || err != nil {
-		return t, wrong(l.at, `a byte string is "0x" with pairs of hexadecimal digits; strings take single quotes`)
+		return t, syntaxError(l.at, `a byte string is "0x" with pairs of hexadecimal digits; strings take single quotes`)
 	}
 	l.at += len(inside) + 2
 	t.value = Value{Kind: Bytes, Str: string(raw)}
@@ -127,7 +126,7 @@ func (l *lexer) number() (token, error) {
 	if rest := l.text[start:]; len(rest) > 2 && rest[0] == '0' && (rest[1] == 'x' || rest[1] == 'X') {
 		l.at += 2
 		l.skip(func(c byte) bool { return isDigit(c) || 'a' <= c|0x20 && c|0x20 <= 'f' })
-		return l.whole(start, l.text[start+2:l.at], 16)
+		return l.integer(start, l.text[start+2:l.at], 16)
 	}
 	l.skip(isDigit)
 	exact := true
@@ -146,24 +145,24 @@ func (l *lexer) number() (token, error) {
 	}
 	if exact {
 		if c := l.peek(); c == 'l' || c == 'L' {
-			t, err := l.whole(start, l.text[start:l.at], 10)
+			t, err := l.integer(start, l.text[start:l.at], 10)
 			l.at++
 			return t, err
 		}
-		return l.whole(start, l.text[start:l.at], 10)
+		return l.integer(start, l.text[start:l.at], 10)
 	}
 	text := l.text[start:l.at]
 	f, err := strconv.ParseFloat(text, 64)
 	if err != nil || isNameStart(l.peek()) {
-		return token{}, wrong(start, "%s is not a number", text)
+		return token{}, syntaxError(start, "%s is not a number", text)
 	}
 	return token{kind: tokLiteral, at: start, value: Value{Kind: Float, Float: f}}, nil
 }
 
-func (l *lexer) whole(start int, digits string, base int) (token, error) {
+func (l *lexer) integer(start int, digits string, base int) (token, error) {
 	n, err := strconv.ParseInt(digits, base, 64)
 	if c := l.peek(); err != nil || isNameStart(c) && c != 'l' && c != 'L' {
-		return token{}, wrong(start, "%s is not a whole number of 64 bits", l.text[start:l.at])
+		return token{}, syntaxError(start, "%s is not a whole number of 64 bits", l.text[start:l.at])
 	}
 	return token{kind: tokLiteral, at: start, value: Value{Kind: Int, Int: n}}, nil
 }
@@ -184,7 +183,7 @@ func (l *lexer) skip(ok func(byte) bool) {
 	}
 }
 
-// peek is the next byte; 0 at the end.
+// peek returns the next byte, or 0 at the end.
 func (l *lexer) peek() byte {
 	if l.at < len(l.text) {
 		return l.text[l.at]
@@ -194,7 +193,7 @@ func (l *lexer) peek() byte {
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
-// isNameStart: letters, also of other alphabets, underscore and dollar.
+// isNameStart reports whether c can start a name: a letter, any non-ASCII byte, an underscore or a dollar sign.
 func isNameStart(c byte) bool {
 	return 'a' <= c|0x20 && c|0x20 <= 'z' || c == '_' || c == '$' || c >= 0x80
 }

@@ -2,8 +2,8 @@ package selector
 
 import "unicode/utf8"
 
-// maxLike is the longest string that LIKE looks at: longer ones are unknown, so
-// that one message cannot hold up a queue manager.
+// maxLike is the maximum length of a string that LIKE matches. The result for longer strings is unknown, so
+// that one message cannot stall a queue manager.
 const maxLike = 64 << 10
 
 // pattern is a LIKE pattern: literal characters and wildcards.
@@ -15,8 +15,8 @@ const (
 	anyOne rune = -2 // _
 )
 
-// newPattern reads a pattern; escape is blank or one character. False: an escape
-// character before something that needs none.
+// newPattern parses a pattern; escape is empty or one character. It returns false if the escape character is
+// not followed by %, _ or itself.
 func newPattern(text, escape string) (pattern, bool) {
 	esc := utf8.RuneError
 	if escape != "" {
@@ -46,8 +46,8 @@ func newPattern(text, escape string) (pattern, bool) {
 	return p, !escaped
 }
 
-// matches goes through s once; at a mismatch it goes back to the last % only,
-// which is enough, since an earlier one could not do better.
+// matches reports whether s matches the pattern. On a mismatch it backtracks only to the last %, because
+// backtracking to an earlier one cannot find any other match.
 func (p pattern) matches(s string) bool {
 	at, star, again := 0, -1, 0
 	for i := 0; i < len(s); {

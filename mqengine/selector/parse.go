@@ -5,14 +5,14 @@ import (
 	"unicode/utf8"
 )
 
-// Bounds of a selection string.
+// Limits of a selection string.
 const (
 	// MaxLength is MQ_SELECTOR_LENGTH.
 	MaxLength = 10240
 	maxDepth  = 200
 )
 
-// Selector is a selection string ready for use.
+// Selector is a compiled selection string.
 type Selector struct {
 	text string
 	root node
@@ -21,16 +21,16 @@ type Selector struct {
 // Text returns the source text of the selector.
 func (s *Selector) Text() string { return s.text }
 
-// Matches reports whether the message meets the condition; unknown is no.
+// Matches reports whether the message meets the condition. An unknown result does not match.
 func (s *Selector) Matches(src Source) bool { return s.root.eval(src).truth() == True }
 
-// Compile reads a selection string. The error is a *SyntaxError.
+// Compile parses a selection string. Any error is a *SyntaxError.
 func Compile(text string) (*Selector, error) {
 	if len(text) > MaxLength {
-		return nil, wrong(MaxLength, "a selection string has %d bytes at most", MaxLength)
+		return nil, syntaxError(MaxLength, "a selection string has %d bytes at most", MaxLength)
 	}
 	if !utf8.ValidString(text) {
-		return nil, wrong(0, "a selection string is UTF-8")
+		return nil, syntaxError(0, "a selection string is UTF-8")
 	}
 	p := parser{lex: lexer{text: text}}
 	if err := p.advance(); err != nil {
@@ -41,10 +41,10 @@ func Compile(text string) (*Selector, error) {
 		return nil, err
 	}
 	if p.tok.kind != tokEnd {
-		return nil, wrong(p.tok.at, "%s is not expected here", p.tok.describe())
+		return nil, syntaxError(p.tok.at, "%s is not expected here", p.tok.describe())
 	}
 	if !conditional(root) {
-		return nil, wrong(0, "the whole string must be a condition, not a value")
+		return nil, syntaxError(0, "the whole string must be a condition, not a value")
 	}
 	return &Selector{text: text, root: root}, nil
 }
@@ -75,7 +75,7 @@ func (p *parser) is(kind tokenKind, text string) bool {
 	return p.tok.kind == kind && p.tok.text == text
 }
 
-// take passes a token if it is next.
+// take consumes the next token if it matches, and reports whether it did.
 func (p *parser) take(kind tokenKind, text string) (bool, error) {
 	if !p.is(kind, text) {
 		return false, nil
@@ -86,15 +86,15 @@ func (p *parser) take(kind tokenKind, text string) (bool, error) {
 func (p *parser) need(kind tokenKind, text string) error {
 	ok, err := p.take(kind, text)
 	if err == nil && !ok {
-		err = wrong(p.tok.at, "%q is expected, not %s", text, p.tok.describe())
+		err = syntaxError(p.tok.at, "%q is expected, not %s", text, p.tok.describe())
 	}
 	return err
 }
 
-// deeper bounds the recursion.
+// deeper enters one nesting level and fails beyond maxDepth.
 func (p *parser) deeper() error {
 	if p.depth++; p.depth > maxDepth {
-		return wrong(p.tok.at, "nested deeper than %d", maxDepth)
+		return syntaxError(p.tok.at, "nested deeper than %d", maxDepth)
 	}
 	return nil
 }
@@ -107,8 +107,8 @@ func (p *parser) and() (node, error) {
 	return p.chain("AND", p.not, func(a, b node) node { return logical{a, b, True} })
 }
 
-// chain reads operands with one connective between them. Each adds a level, so
-// that evaluating is bounded too.
+// chain parses operands joined by one keyword, AND or OR, into a left-associative tree. Its depth is bounded
+// by MaxLength, not by maxDepth.
 func (p *parser) chain(word string, operand func() (node, error), join func(a, b node) node) (node, error) {
 	a, err := operand()
 	for at := p.tok.at; err == nil && p.is(tokKeyword, word); at = p.tok.at {
@@ -120,7 +120,7 @@ func (p *parser) chain(word string, operand func() (node, error), join func(a, b
 			break
 		}
 		if !conditional(a) || !conditional(b) {
-			return nil, wrong(at, "%s joins conditions, not values", word)
+			return nil, syntaxError(at, "%s joins conditions, not values", word)
 		}
 		a = join(a, b)
 	}
@@ -142,7 +142,7 @@ func (p *parser) not() (node, error) {
 	x, err := p.not()
 	p.depth--
 	if err == nil && !conditional(x) {
-		err = wrong(at, "NOT takes a condition")
+		err = syntaxError(at, "NOT takes a condition")
 	}
 	return negated{x}, err
 }
@@ -188,23 +188,23 @@ func (p *parser) isNull(a node, err error) (node, error) {
 		err = p.need(tokKeyword, "NULL")
 	}
 	if _, ok := a.(property); err == nil && !ok {
-		err = wrong(p.tok.at, "IS NULL takes the name of a property")
+		err = syntaxError(p.tok.at, "IS NULL takes the name of a property")
 	}
 	return nullTest{a, not}, err
 }
 
-// test reads BETWEEN, IN or LIKE behind its operand.
+// test parses BETWEEN, IN or LIKE after the operand a.
 func (p *parser) test(a node, needed bool) (node, error) {
 	at, word := p.tok.at, p.tok.text
 	switch {
 	case p.tok.kind != tokKeyword || word != "BETWEEN" && word != "IN" && word != "LIKE":
 		if needed {
-			return nil, wrong(at, "BETWEEN, IN or LIKE is expected behind NOT, not %s", p.tok.describe())
+			return nil, syntaxError(at, "BETWEEN, IN or LIKE is expected behind NOT, not %s", p.tok.describe())
 		}
 		return a, nil
 	case word != "BETWEEN":
 		if _, ok := a.(property); !ok {
-			return nil, wrong(at, "%s takes the name of a property on its left", word)
+			return nil, syntaxError(at, "%s takes the name of a property on its left", word)
 		}
 	}
 	if err := p.advance(); err != nil {
@@ -231,7 +231,7 @@ func (p *parser) in(a node) (node, error) {
 	if err := p.need(tokSymbol, "("); err != nil {
 		return nil, err
 	}
-	x := among{x: a}
+	x := inList{x: a}
 	for {
 		s, err := p.stringLiteral("a list")
 		if err != nil {
@@ -258,7 +258,7 @@ func (p *parser) like(a node) (node, error) {
 	ok, err := p.take(tokKeyword, "ESCAPE")
 	if ok && err == nil {
 		if escape, err = p.stringLiteral("ESCAPE"); err == nil && utf8.RuneCountInString(escape) != 1 {
-			err = wrong(at, "ESCAPE takes one character")
+			err = syntaxError(at, "ESCAPE takes one character")
 		}
 	}
 	if err != nil {
@@ -266,14 +266,14 @@ func (p *parser) like(a node) (node, error) {
 	}
 	pat, good := newPattern(text, escape)
 	if !good {
-		return nil, wrong(at, "the escape character stands before %%, _ or itself")
+		return nil, syntaxError(at, "the escape character stands before %%, _ or itself")
 	}
-	return liked{a, pat}, nil
+	return likeTest{a, pat}, nil
 }
 
 func (p *parser) stringLiteral(where string) (string, error) {
 	if p.tok.kind != tokLiteral || p.tok.value.Kind != String {
-		return "", wrong(p.tok.at, "%s takes strings, not %s", where, p.tok.describe())
+		return "", syntaxError(p.tok.at, "%s takes strings, not %s", where, p.tok.describe())
 	}
 	s := p.tok.value.Str
 	return s, p.advance()
@@ -325,7 +325,7 @@ func (p *parser) primary() (node, error) {
 	case t.kind == tokKeyword && (t.text == "TRUE" || t.text == "FALSE"):
 		return constant{Value{Kind: Bool, Bool: t.text == "TRUE"}}, p.advance()
 	case !p.is(tokSymbol, "("):
-		return nil, wrong(t.at, "a property, a literal or a bracket is expected, not %s", t.describe())
+		return nil, syntaxError(t.at, "a property, a literal or a bracket is expected, not %s", t.describe())
 	}
 	if err := p.advance(); err != nil {
 		return nil, err

@@ -10,20 +10,20 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-type bag map[string]Value
+type properties map[string]Value
 
-func (b bag) Property(name string) Value { return b[name] }
+func (b properties) Property(name string) Value { return b[name] }
 
-func text(s string) Value { return Value{Kind: String, Str: s} }
-func whole(n int64) Value { return Value{Kind: Int, Int: n} }
+func text(s string) Value   { return Value{Kind: String, Str: s} }
+func integer(n int64) Value { return Value{Kind: Int, Int: n} }
 
-var message = bag{
-	"colour": text("red"), "weight": whole(2500), "price": {Kind: Float, Float: 1.5}, "urgent": {Kind: Bool, Bool: true},
+var message = properties{
+	"colour": text("red"), "weight": integer(2500), "price": {Kind: Float, Float: 1.5}, "urgent": {Kind: Bool, Bool: true},
 	"late": {Kind: Bool}, "key": {Kind: Bytes, Str: "\x0a\xfc"}, "name": text("A_b%c"), "empty": text(""),
-	"Root.MQMD.Priority": whole(7), "$x_1": whole(-3),
+	"Root.MQMD.Priority": integer(7), "$x_1": integer(-3),
 }
 
-// TestConditions: what each kind of condition says of one message.
+// TestConditions evaluates each kind of condition against one message.
 func TestConditions(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -63,8 +63,8 @@ func TestConditions(t *testing.T) {
 	}
 }
 
-// TestWrongStrings: every error says where and what.
-func TestWrongStrings(t *testing.T) {
+// Every syntax error reports its position and cause.
+func TestSyntaxErrors(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"":                                  "at character 1: a property, a literal or a bracket is expected, not the end",
@@ -106,14 +106,14 @@ func TestWrongStrings(t *testing.T) {
 	}
 }
 
-// TestThreeValuedLogic: AND, OR and NOT over all values, also by De Morgan.
+// TestThreeValuedLogic checks the truth tables of AND, OR and NOT, and De Morgan's law.
 func TestThreeValuedLogic(t *testing.T) {
 	t.Parallel()
 	values := map[string]Value{"t": {Kind: Bool, Bool: true}, "f": {Kind: Bool}, "u": {}}
 	and := map[string]string{"tt": "t", "tf": "f", "tu": "u", "ft": "f", "ff": "f", "fu": "f", "ut": "u", "uf": "f", "uu": "u"}
 	or := map[string]string{"tt": "t", "tf": "t", "tu": "t", "ft": "t", "ff": "f", "fu": "u", "ut": "t", "uf": "u", "uu": "u"}
 	is := func(text, want string) {
-		src := bag(values)
+		src := properties(values)
 		yes, no := mustCompile(t, text).Matches(src), mustCompile(t, "NOT ("+text+")").Matches(src)
 		got := "u"
 		if yes {
@@ -143,7 +143,7 @@ func mustCompile(t testing.TB, text string) *Selector {
 	return s
 }
 
-// TestLikeAgainstSlowMatcher: the matcher agrees with plain backtracking.
+// The LIKE matcher agrees with naive backtracking.
 func TestLikeAgainstSlowMatcher(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -156,16 +156,16 @@ func TestLikeAgainstSlowMatcher(t *testing.T) {
 	})
 }
 
-// TestLikeStopsAtLongStrings: a string that is too long is neither like nor unlike anything.
+// Neither LIKE nor NOT LIKE matches a string longer than maxLike.
 func TestLikeStopsAtLongStrings(t *testing.T) {
 	t.Parallel()
 	for size, want := range map[int]bool{maxLike: true, maxLike + 1: false} {
-		src := bag{"a": text(strings.Repeat("x", size))}
+		src := properties{"a": text(strings.Repeat("x", size))}
 		if got := mustCompile(t, "a LIKE 'x%'").Matches(src); got != want {
 			t.Errorf("%d bytes: got %v, want %v", size, got, want)
 		}
 		if mustCompile(t, "a NOT LIKE 'x%'").Matches(src) {
-			t.Errorf("%d bytes: not like", size)
+			t.Errorf("%d bytes: NOT LIKE matches", size)
 		}
 	}
 }
@@ -180,7 +180,7 @@ func slowLike(p, s []rune) bool {
 	return len(s) > 0 && (p[0] == '_' || p[0] == s[0]) && slowLike(p[1:], s[1:])
 }
 
-// FuzzCompile: whatever comes, there is an answer, and it is the same each time.
+// FuzzCompile checks that no input causes a panic and that results are deterministic.
 func FuzzCompile(f *testing.F) {
 	for _, s := range []string{"colour = 'red' AND weight > 2e3", "a LIKE '%!_' ESCAPE '!'", "x NOT BETWEEN -1 AND +2", `k = "0x0aFC" OR NOT b IS NULL`, "(((", "'", "1.e", "0x"} {
 		f.Add(s)
@@ -191,7 +191,7 @@ func FuzzCompile(f *testing.F) {
 			return
 		}
 		if s.Text() != text || s.Matches(message) != mustCompile(t, text).Matches(message) {
-			t.Fatalf("%q: two answers", text)
+			t.Fatalf("%q: the results differ", text)
 		}
 	})
 }

@@ -24,9 +24,9 @@ type Value struct {
 	Str   string // String, and the raw bytes of Bytes
 }
 
-// Source gives the properties of one message.
+// Source provides the properties of one message.
 type Source interface {
-	// Property is the value of that name; null if the message has none.
+	// Property returns the named property, or null if the message does not have it.
 	Property(name string) Value
 }
 
@@ -65,7 +65,7 @@ func (t Truth) value() Value {
 	return Value{Kind: Bool, Bool: t == True}
 }
 
-// truth reads a value as a condition: only a boolean is one.
+// truth converts a value to a truth value. Anything but a boolean is Unknown.
 func (v Value) truth() Truth {
 	if v.Kind != Bool {
 		return Unknown
@@ -82,7 +82,7 @@ func (v Value) float() float64 {
 	return v.Float
 }
 
-// order compares two numbers, exactly if both are whole.
+// order compares two numbers, exactly if both are integers.
 func order(a, b Value) int {
 	if a.Kind == Int && b.Kind == Int {
 		return cmp.Compare(a.Int, b.Int)
@@ -90,8 +90,8 @@ func order(a, b Value) int {
 	return cmp.Compare(a.float(), b.float())
 }
 
-// equal compares values of the same kind; like is false if they are not.
-func equal(a, b Value) (same, like bool) {
+// equal reports whether a and b are equal. ok is false if their kinds cannot be compared.
+func equal(a, b Value) (same, ok bool) {
 	switch {
 	case a.numeric() && b.numeric():
 		return order(a, b) == 0, true

@@ -11,9 +11,8 @@ import (
 	"github.com/situationd/situationd/mqengine/store/storetest"
 )
 
-// BenchmarkCommitter puts 1 KiB messages, each in a unit of its own, from
-// writers that wait for each answer: what b.N/op says is the time per message
-// with that many clients.
+// BenchmarkCommitter puts 1 KiB messages, one per unit, from writers that each wait for their commit.
+// ns/op is the time per message with that many clients.
 func BenchmarkCommitter(b *testing.B) {
 	for _, writers := range []int{1, 16, 64, 1024} {
 		b.Run(fmt.Sprint(writers), func(b *testing.B) {
@@ -24,7 +23,7 @@ func BenchmarkCommitter(b *testing.B) {
 			header := storetest.Header(last, string(make([]byte, 250)))
 			b.SetBytes(1024)
 			b.ResetTimer()
-			var mu sync.Mutex // the actor: one Submit at a time
+			var mu sync.Mutex // allows one Submit at a time, like the queue manager's actor
 			var wg sync.WaitGroup
 			n := 0
 			for range writers {

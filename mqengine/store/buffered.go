@@ -7,11 +7,11 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// tableBuffer is how much of a table goes into one system call.
+// tableBuffer is the number of table bytes written per system call.
 const tableBuffer = 128 << 10
 
-// bufferedTables writes tables in large pieces: the database makes a system call for every
-// block of 4 KiB. Larger blocks would do the same, but a damaged one would cost more messages.
+// bufferedTables buffers writes to tables, because the database makes a system call for every 4 KiB block.
+// Larger blocks would also save calls, but a damaged block would then lose more messages.
 type bufferedTables struct{ vfs.FS }
 
 func (fs bufferedTables) Create(name string, c vfs.DiskWriteCategory) (vfs.File, error) {

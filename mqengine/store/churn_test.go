@@ -17,13 +17,13 @@ type churn struct {
 	s           *store.Pebble
 	r           *rand.ChaCha8
 	first, next store.BodyID
-	keep        int // one of so many messages stays for ever; 0: none does
-	live        int // those that are there
+	keep        int // every keep-th message is never removed; 0 removes all
+	live        int // messages on the queue
 }
 
 const churnBody, churnHeader = 1024, 200
 
-// put and get are a hundred messages as one unit.
+// put adds 100 messages in one unit.
 func (c *churn) put() {
 	var u store.Unit
 	for range 100 {
@@ -50,7 +50,7 @@ func (c *churn) get() {
 	c.apply(&u)
 }
 
-// apply looks at the disk as the queue manager does.
+// apply writes u and then calls Space, as the queue manager does.
 func (c *churn) apply(u *store.Unit) {
 	c.t.Helper()
 	u.Sync = true
@@ -62,12 +62,12 @@ func (c *churn) apply(u *store.Unit) {
 	}
 }
 
-// A queue that is filled and drained again and again takes no more and more of
-// the disk, also when some of its messages are never got.
+// Disk use stays bounded when a queue is filled and drained repeatedly, even if some messages are never
+// removed.
 func TestPebble_QueueFilledAndDrained_DiskUseIsBounded(t *testing.T) {
 	t.Parallel()
 	const memTable, units = 256 << 10, 30
-	rounds := 8 // about three times what the disk may have in the end
+	rounds := 8 // writes about three times the limit below
 	if longForm() {
 		rounds = 28
 	}
@@ -99,12 +99,12 @@ func TestPebble_QueueFilledAndDrained_DiskUseIsBounded(t *testing.T) {
 					c.get()
 				}
 			}
-			t.Logf("%d MiB passed through, %d KiB are there, the disk has %d KiB", rounds*round>>20, c.live*(churnBody+churnHeader)>>10, used()>>10)
-			// What may be garbage: memory tables and their logs, the growth from which
-			// on garbage is looked for, and half of what is there.
+			t.Logf("%d MiB passed through, %d KiB are live, %d KiB of disk are used", rounds*round>>20, c.live*(churnBody+churnHeader)>>10, used()>>10)
+			// The limit allows for the memory tables and their logs, the growth that triggers a garbage check, and
+			// garbage in proportion to the live data.
 			limit := uint64(3*(c.live*(churnBody+churnHeader)) + 24*memTable + round)
-			waitFor(t, "the disk is given back", func() bool {
-				c.put() // the queue is in use, as before
+			waitFor(t, "disk space is reclaimed", func() bool {
+				c.put() // keep the queue in use
 				c.get()
 				return used() < limit
 			})

@@ -14,11 +14,10 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// The clean file is written by an end in order and removed by the next start. It
-// lists the files of the store with their sizes, and sums of those whose end the
-// database takes as it finds it: a log or a manifest that was cut short looks to
-// it like one that a power failure ended, and it would begin anew there in
-// silence. Tables and blobs have sums of their own.
+// The clean file is written by a clean shutdown and removed by the next start. It lists the store's files
+// with their sizes, and with checksums for logs and manifests. The database cannot distinguish a truncated
+// log or manifest from one that a power failure interrupted, and would silently continue from that point.
+// Tables and blobs have their own checksums.
 const (
 	cleanName    = "CLEAN"
 	cleanNewName = "CLEAN.new"
@@ -35,18 +34,18 @@ type cleanFile struct {
 	sum  uint32
 }
 
-// hasSum reports whether the contents count, and not only the size.
+// hasSum reports whether the clean file records a checksum for the named file, and not only its size.
 func hasSum(name string) bool {
 	return strings.HasSuffix(name, ".log") || strings.HasPrefix(name, "MANIFEST-")
 }
 
-// isData reports whether the file is one that the database cannot do without.
+// isData reports whether the database needs the named file.
 func isData(name string) bool {
 	return hasSum(name) || isTable(name) || strings.HasPrefix(name, "marker.")
 }
 
-// writeClean lists the files of a store whose database was closed. Logs and
-// manifests are synced first: what the list says must hold after a power failure.
+// writeClean writes the clean file after the database was closed. It syncs logs and manifests first, so that
+// the list is still correct after a power failure.
 func writeClean(fs vfs.FS, dir string) error {
 	names, err := fs.List(dir)
 	if err != nil {
@@ -59,7 +58,7 @@ func writeClean(fs vfs.FS, dir string) error {
 		if !isData(name) {
 			continue
 		}
-		f, err := lookAt(fs, fs.PathJoin(dir, name), name, true)
+		f, err := measureFile(fs, fs.PathJoin(dir, name), name, true)
 		if err != nil {
 			return err
 		}
@@ -75,8 +74,8 @@ func writeClean(fs vfs.FS, dir string) error {
 	return syncDir(fs, dir)
 }
 
-// lookAt gives a file's size, and its sum where that counts.
-func lookAt(fs vfs.FS, path, name string, sync bool) (c cleanFile, err error) {
+// measureFile returns a file's size and, for a log or manifest, its checksum.
+func measureFile(fs vfs.FS, path, name string, sync bool) (c cleanFile, err error) {
 	c.name = name
 	if !hasSum(name) {
 		info, err := fs.Stat(path)
@@ -109,15 +108,15 @@ func writeSynced(fs vfs.FS, path string, text []byte) error {
 	return errors.Join(err, f.Close())
 }
 
-// checkClean compares the files with what the last end in order left, one line
-// for each difference; nothing if the last end was not in order.
+// checkClean compares the files with the clean file and returns one line per difference. It returns no
+// lines if the last shutdown was not clean.
 func checkClean(fsys vfs.FS, dir string) (faults []string, err error) {
 	list, err := readClean(fsys, dir)
 	if err != nil {
 		return nil, err
 	}
 	for _, was := range list {
-		is, err := lookAt(fsys, fsys.PathJoin(dir, was.name), was.name, false)
+		is, err := measureFile(fsys, fsys.PathJoin(dir, was.name), was.name, false)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
 			faults = append(faults, was.name+" is missing")
@@ -140,10 +139,10 @@ func readClean(fsys vfs.FS, dir string) ([]cleanFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close() // only read
+	defer f.Close() // read-only
 	lines := bufio.NewScanner(io.LimitReader(f, cleanMax))
 	if !lines.Scan() || lines.Text() != cleanHeader {
-		return nil, lines.Err() // not one of ours, or damaged itself: it says nothing
+		return nil, lines.Err() // ignore a foreign or damaged clean file
 	}
 	var list []cleanFile
 	for lines.Scan() {
@@ -159,7 +158,7 @@ func readClean(fsys vfs.FS, dir string) ([]cleanFile, error) {
 	return nil, lines.Err()
 }
 
-// removeClean must be durable before anything is written.
+// removeClean removes the clean file. The removal must be durable before anything else is written.
 func removeClean(fsys vfs.FS, dir string) error {
 	err := fsys.Remove(fsys.PathJoin(dir, cleanName))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -168,8 +167,8 @@ func removeClean(fsys vfs.FS, dir string) error {
 	return errors.Join(err, syncDir(fsys, dir))
 }
 
-// examine looks at the files of an existing store before the database does.
-func examine(fsys vfs.FS, dir string) error {
+// verifyFiles checks the files of an existing store and removes the clean file, before the database opens.
+func verifyFiles(fsys vfs.FS, dir string) error {
 	faults, err := checkClean(fsys, dir)
 	if err != nil {
 		return err

@@ -15,10 +15,9 @@ type CommitterOptions struct {
 	BatchBytes int
 }
 
-// Committer is the one writer of a store. Units wait in a short queue while the
-// disk works; whatever waits when it is free goes down as one batch with one
-// sync, in the order of Submit. This is what lets many clients share a sync. A batch
-// may also wait for the clients that were just answered (linger.go).
+// Committer is the only writer of a store. Units wait in a short queue while a write is in progress. All
+// waiting units are then written as one batch with one sync, in the order of Submit, so many clients share
+// a sync. A batch may also wait for the clients of the previous batch to submit again (linger.go).
 //
 // It owns one goroutine, which Close ends and waits for.
 type Committer struct {
@@ -29,7 +28,7 @@ type Committer struct {
 	batch  []submission
 	unit   Unit
 	linger linger
-	ops    atomic.Int64 // submitted and not applied yet
+	ops    atomic.Int64 // operations submitted but not yet applied
 }
 
 type submission struct {
@@ -51,13 +50,14 @@ func NewCommitter(s Store, opt CommitterOptions) *Committer {
 	return c
 }
 
-// Submit hands a unit over, with its bodies filled in. Until done is called the
-// unit belongs to the committer. done gets nil once the unit, and all before it,
-// is applied, and durable if it or a later unit of its batch asked for a sync;
-// an error means that the store is lost for this process and every later unit
-// gets the same error. Callbacks run one at a time in the order of Submit, in
-// the committer's goroutine: they must be short and must not call Submit.
-// Submit may be called by one goroutine at a time, and not after Close.
+// Submit queues a unit whose bodies are filled in. The committer owns the unit until it calls done.
+//
+// done receives nil once the unit and all earlier units are applied. They are also durable if this unit or
+// a later one in its batch asked for a sync. After an error this process cannot use the store, and every
+// later unit gets the same error.
+//
+// Callbacks run one at a time in the committer's goroutine, in the order of Submit. They must be short and
+// must not call Submit. Only one goroutine at a time may call Submit, and not after Close.
 func (c *Committer) Submit(u *Unit, done func(error)) {
 	c.ops.Add(int64(len(u.Ops)))
 	c.queue <- submission{u, done}
@@ -73,7 +73,7 @@ func (c *Committer) Close() {
 func (c *Committer) run() {
 	for first := range c.queue {
 		c.gather(first)
-		unit, began := c.fold(), time.Now()
+		unit, began := c.merge(), time.Now()
 		err := c.store.Apply(unit)
 		c.linger.applied(began, time.Now(), len(c.batch)+len(c.queue), int(c.ops.Load()))
 		c.ops.Add(-int64(len(unit.Ops)))
@@ -83,7 +83,7 @@ func (c *Committer) run() {
 	}
 }
 
-// gather fills the batch with everything that waits, up to the byte limit.
+// gather fills the batch with the waiting units, up to the byte limit.
 func (c *Committer) gather(first submission) {
 	clear(c.batch)
 	c.batch = append(c.batch[:0], first)
@@ -98,7 +98,7 @@ func (c *Committer) gather(first submission) {
 	}
 }
 
-// next returns another unit for a batch of ops operations, if one waits or is worth waiting for.
+// next returns another unit for a batch of ops operations, if one is queued or arrives while lingering.
 func (c *Committer) next(ops int) (s submission, ok bool) {
 	for len(c.queue) == 0 {
 		wait := c.linger.wait(time.Now(), ops)
@@ -114,8 +114,8 @@ func (c *Committer) next(ops int) (s submission, ok bool) {
 	return <-c.queue, true
 }
 
-// fold makes one unit of the batch. A batch of one is written as it is.
-func (c *Committer) fold() *Unit {
+// merge combines the batch into one unit. A single unit is returned without copying.
+func (c *Committer) merge() *Unit {
 	if len(c.batch) == 1 {
 		return c.batch[0].unit
 	}
@@ -127,7 +127,7 @@ func (c *Committer) fold() *Unit {
 	return &c.unit
 }
 
-// size is roughly what the unit adds to the log.
+// size estimates the number of bytes that the unit adds to the log.
 func (u *Unit) size() int {
 	n := 0
 	for i := range u.Ops {

@@ -11,14 +11,14 @@ import (
 	"github.com/situationd/situationd/mqengine/store/storetest"
 )
 
-// gated is a store whose Apply waits for the test.
-type gated struct {
+// gatedStore is a store whose Apply blocks until the test sends its result on gate.
+type gatedStore struct {
 	*store.Memory
 	gate    chan error
 	batches []string
 }
 
-func (g *gated) Apply(u *store.Unit) error {
+func (g *gatedStore) Apply(u *store.Unit) error {
 	line := fmt.Sprintf("sync=%v", u.Sync)
 	for _, op := range u.Ops {
 		line += " " + op.Key
@@ -30,8 +30,8 @@ func (g *gated) Apply(u *store.Unit) error {
 	return g.Memory.Apply(u)
 }
 
-func newGated(t *testing.T) *gated {
-	g := &gated{Memory: store.NewMemory(), gate: make(chan error)}
+func newGatedStore(t *testing.T) *gatedStore {
+	g := &gatedStore{Memory: store.NewMemory(), gate: make(chan error)}
 	if _, err := g.Load(storetest.NewContents()); err != nil {
 		t.Fatal(err)
 	}
@@ -48,21 +48,21 @@ func record(key string, sync bool) *store.Unit {
 func TestCommitter_UnitsWaitForTheDisk_ShareOneBatchInOrder(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		g := newGated(t)
+		g := newGatedStore(t)
 		c := store.NewCommitter(g, store.CommitterOptions{})
 		var answers []string
 		answer := func(name string) func(error) {
 			return func(err error) { answers = append(answers, fmt.Sprint(name, " ", err)) }
 		}
 		c.Submit(record("a", false), answer("a"))
-		synctest.Wait() // a is with the disk
+		synctest.Wait() // a is now blocked in Apply
 		c.Submit(record("b", false), answer("b"))
 		c.Submit(record("c", true), answer("c"))
 		c.Submit(&store.Unit{}, answer("nothing"))
 		c.Submit(record("d", false), answer("d"))
 		synctest.Wait()
 		if len(answers) > 0 {
-			t.Errorf("answered before the disk did: %v", answers)
+			t.Errorf("callbacks ran before the write finished: %v", answers)
 		}
 		g.gate <- nil
 		g.gate <- nil
@@ -79,10 +79,10 @@ func TestCommitter_UnitsWaitForTheDisk_ShareOneBatchInOrder(t *testing.T) {
 	})
 }
 
-func TestCommitter_DiskFails_EveryLaterUnitIsTold(t *testing.T) {
+func TestCommitter_DiskFails_EveryLaterUnitFails(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		g := newGated(t)
+		g := newGatedStore(t)
 		c := store.NewCommitter(g, store.CommitterOptions{})
 		broken := errors.New("broken")
 		var answers []error
@@ -110,7 +110,7 @@ func TestCommitter_DiskFails_EveryLaterUnitIsTold(t *testing.T) {
 func TestCommitter_QueueIsFull_SubmitWaits(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		g := newGated(t)
+		g := newGatedStore(t)
 		c := store.NewCommitter(g, store.CommitterOptions{Queue: 2})
 		submitted, answered := 0, 0
 		c.Submit(record("with the disk", false), func(error) {})
@@ -139,7 +139,7 @@ func TestCommitter_QueueIsFull_SubmitWaits(t *testing.T) {
 func TestCommitter_LargeUnits_EndABatch(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		g := newGated(t)
+		g := newGatedStore(t)
 		c := store.NewCommitter(g, store.CommitterOptions{BatchBytes: 1000})
 		c.Submit(record("first", false), func(error) {})
 		synctest.Wait()

@@ -10,11 +10,11 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// ErrDamaged is part of the error for a store with damaged files. Rescue reports the losses,
+// ErrDamaged is wrapped by the error for a store with damaged files. Rescue reports the losses, and
 // Salvage copies the readable part.
 var ErrDamaged = errors.New("the store is damaged")
 
-// damageError is an error of the database in one line.
+// damageError wraps a database error as ErrDamaged and prints it on one line.
 type damageError struct{ cause error }
 
 func (e *damageError) Error() string {
@@ -26,9 +26,9 @@ func (e *damageError) Error() string {
 
 func (e *damageError) Unwrap() []error { return []error{ErrDamaged, e.cause} }
 
-// damaged marks the errors that mean damage; the disk's own (no space, no
-// right, input/output error) are not: the files may be as they were.
-func damaged(err error) error {
+// markDamage wraps err in a damageError if it indicates damaged files. Disk errors (no space, permission
+// denied, I/O error) are returned unchanged, because the files may be intact.
+func markDamage(err error) error {
 	var disk syscall.Errno
 	switch {
 	case err == nil, errors.Is(err, ErrDamaged), errors.Is(err, ErrFormat), errors.Is(err, ErrMissing), errors.Is(err, ErrClosed):
@@ -37,14 +37,14 @@ func damaged(err error) error {
 		return &damageError{err}
 	case errors.As(err, &disk):
 		return err
-	case errors.Is(err, pebble.ErrDBDoesNotExist), databaseSays(err):
+	case errors.Is(err, pebble.ErrDBDoesNotExist), hasDamageText(err):
 		return &damageError{err}
 	}
 	return err
 }
 
-// databaseSays knows the words of errors that have no mark.
-func databaseSays(err error) bool {
+// hasDamageText recognizes by their text the database errors that are not marked as corruption.
+func hasDamageText(err error) bool {
 	text := err.Error()
 	for _, words := range []string{
 		"size mismatch", "panicked while opening", "panicked while loading", "corrupt",

@@ -6,6 +6,6 @@
 // Pebble is the store on disk. Memory behaves the same, crashes included, for the simulator;
 // both pass the tests in storetest. A Committer lets many units of work share one sync.
 //
-// The Committer owns one goroutine, and Close waits for its end. Goroutines of the database end
-// with Pebble.Close.
+// The Committer owns one goroutine, and Close waits for it to exit. The database's goroutines exit in
+// Pebble.Close.
 package store

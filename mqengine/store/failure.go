@@ -9,7 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// failure keeps the first reason for which a store failed. It never goes away.
+// failure holds the first error that made the store fail. It is never cleared.
 type failure struct {
 	log  func(string)
 	mu   sync.Mutex
@@ -31,7 +31,7 @@ func (f *failure) get() error {
 	return f.err
 }
 
-// set notes the reason if it is the first, and returns the first.
+// set records reason if the store has not failed yet, and returns the first failure.
 func (f *failure) set(reason error) error {
 	f.mu.Lock()
 	first := f.err == nil
@@ -50,19 +50,19 @@ func (f *failure) set(reason error) error {
 	return err
 }
 
-// fileSystem notes a failed operation and hands the bare error to the database.
+// fileSystem records a failed file operation and returns err unchanged, for the database.
 func (f *failure) fileSystem(op, path string, err error) error {
 	cause := err
 	if named := (*fs.PathError)(nil); errors.As(err, &named) && named.Path == path {
-		cause = named.Err // it would say operation and path once more
+		cause = named.Err // avoid repeating the operation and path
 	}
 	_ = f.set(fmt.Errorf("%s %s: %w", op, path, cause))
 	return err
 }
 
-// databaseLog is what the database logs to. Its Fatalf has to return where the
-// usual one ends the process: every place that calls it then goes on with an
-// error or a nil, and the failure that is noted here turns both into ErrFailed.
+// databaseLog is the database's logger. Unlike the default logger, its Fatalf returns and does not exit the
+// process. Every caller of Fatalf then returns an error or nil, and the failure recorded here turns both
+// into ErrFailed.
 type databaseLog struct{ f *failure }
 
 func (l databaseLog) Infof(string, ...any) {}
@@ -75,13 +75,13 @@ func (l databaseLog) Fatalf(format string, args ...any) {
 	_ = l.f.set(fmt.Errorf(format, args...))
 }
 
-// listener takes part in the database's background work: an error of a flush or
-// a compaction would be tried again for ever, so it fails the store.
+// listener handles the database's background events. An error in a flush or compaction fails the store,
+// because the database would retry forever.
 func (p *Pebble) listener() *pebble.EventListener {
 	return &pebble.EventListener{
-		BackgroundError: func(err error) { _ = p.failure.set(damaged(err)) },
+		BackgroundError: func(err error) { _ = p.failure.set(markDamage(err)) },
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
-			// The event's own text has a stack in it.
+			// The event's own text contains a stack trace.
 			_ = p.failure.set(&damageError{fmt.Errorf("%s: %w", info.Path, info.Details)})
 		},
 		WALCreated: func(pebble.WALCreateInfo) { p.stall.changed() },

@@ -11,26 +11,25 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// formatVersion is the version of keys and layout that this program writes.
-// What the values say has versions of its own.
+// formatVersion is the version of the keys and layout that this program writes. Values are versioned
+// separately.
 const formatVersion = 1
 
-// The format file is read before anything else is touched. It is written last
-// when a store is created: a folder with only the unfinished file holds a store
-// that nobody was ever told of, and is begun anew.
+// The format file is read before any other file. Creating a store writes it last, by renaming the unfinished
+// file. A folder with only the unfinished file holds a store that was never used, so creation starts over.
 const (
 	formatName     = "FORMAT"
 	unfinishedName = "FORMAT.new"
 	formatPrefix   = "situationd store format "
 )
 
-// ErrFormat is part of the error for a folder that holds something else, or the store of another version.
+// ErrFormat is wrapped by the error for a folder that holds other files or a store of another version.
 var ErrFormat = errors.New("store: not a store that this program can read")
 
-// ErrMissing is the answer of OpenPebble with MustExist where there is no store.
+// ErrMissing is returned by OpenPebble if MustExist is set and there is no store.
 var ErrMissing = errors.New("store: there is no store")
 
-// formatState is what the folder holds.
+// formatState describes the contents of a store's folder.
 type formatState int
 
 const (
@@ -95,7 +94,7 @@ func beginFormat(fs vfs.FS, dir string) error {
 	return errors.Join(err, f.Close(), syncDir(fs, dir))
 }
 
-// finishFormat says that the store is complete.
+// finishFormat marks the store as complete.
 func finishFormat(fs vfs.FS, dir string) error {
 	if err := fs.Rename(fs.PathJoin(dir, unfinishedName), fs.PathJoin(dir, formatName)); err != nil {
 		return err
@@ -103,7 +102,7 @@ func finishFormat(fs vfs.FS, dir string) error {
 	return syncDir(fs, dir)
 }
 
-// clearUnfinished removes what a creation that was interrupted left behind.
+// clearUnfinished removes the files of an interrupted creation.
 func clearUnfinished(fs vfs.FS, dir string) error {
 	names, err := fs.List(dir)
 	if err != nil {
@@ -128,7 +127,7 @@ func syncDir(fs vfs.FS, dir string) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// makeDir creates the folder and its parents so that a power failure cannot take them away again.
+// makeDir creates the folder and its parents, and syncs them so that they survive a power failure.
 func makeDir(fs vfs.FS, dir string) error {
 	if _, err := fs.Stat(dir); err == nil {
 		return nil

@@ -11,43 +11,41 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// guard stands between the database and its file system. The first write, sync,
-// rename or background read that fails makes the store fail for good: after a
-// failed sync the system may have dropped what it could not write, so trying
-// again can report success for bytes that are gone. From then on nothing reaches
-// the disk any more, as if the process had ended at that moment.
+// guard wraps the database's file system. The first failed write, sync, rename or background read fails the
+// store permanently. After a failed sync the kernel may have dropped the unwritten data, so a retry could
+// report success for lost bytes. Nothing is written after a failure, as if the process had exited.
 //
-// The database is not told so: on its way out of an error it may panic in a
-// goroutine of its own, or unlock what is not locked, and either ends the whole
-// process. Instead log, manifest and folder seem to be written, so that Apply
-// comes back; whoever writes or reads a table is held for good. Nobody is misled:
-// Apply and Body look at the failure before they answer. A database that was
-// held is never closed, its files are; that costs its memory and no time.
+// The database never sees the error. Its error paths may panic in one of its own goroutines or unlock a mutex
+// that is not locked, and either would crash the process. Instead, writes to the log, manifest and folder
+// appear to succeed, so that Apply returns. A goroutine that writes or reads a table blocks forever. Callers
+// still get the error, because Apply and Body check for a failure before they return.
+//
+// A database with a blocked goroutine is never closed; only its files are. It leaks memory but uses no CPU.
 type guard struct {
 	vfs.FS
-	fail func(op, path string, err error) error // notes the failure, returns err
+	fail func(op, path string, err error) error // records the failure and returns err
 	err  func() error                           // not nil once the store has failed
 
-	opening atomic.Bool // the database opens, in a goroutine that can be held
-	running atomic.Bool // opening is over: errors are kept from the database
-	nowhere *vfs.MemFS  // takes the files that are created after a failure
+	opening atomic.Bool // the database is opening, in a goroutine that is safe to block
+	running atomic.Bool // the database is open; errors are hidden from it
+	discard *vfs.MemFS  // receives the files that are created after a failure
 
 	mu        sync.Mutex
 	open      map[io.Closer]struct{}
 	abandoned bool
-	frozen    chan struct{} // closed when somebody is held
+	frozen    chan struct{} // closed when a goroutine is blocked forever
 	freeze    sync.Once
 }
 
 func newGuard(fs vfs.FS, fail func(op, path string, err error) error, err func() error) *guard {
 	return &guard{
-		FS: fs, fail: fail, err: err, nowhere: vfs.NewMem(),
+		FS: fs, fail: fail, err: err, discard: vfs.NewMem(),
 		open: map[io.Closer]struct{}{}, frozen: make(chan struct{}),
 	}
 }
 
-// write runs one operation that changes the file system. done is false if it
-// was not carried out although there is no error.
+// write runs one operation that changes the file system. done is false with a nil error if the operation
+// was skipped or its error is hidden.
 func (g *guard) write(op, path string, f func() error) (done bool, err error) {
 	if err = g.err(); err == nil {
 		if err = f(); err == nil {
@@ -57,11 +55,11 @@ func (g *guard) write(op, path string, f func() error) (done bool, err error) {
 	}
 	switch {
 	case isTable(path):
-		g.hold() // also while opening: a flush that gets an error begins again at once
+		g.blockForever() // also while opening: a failed flush is retried immediately
 	case g.running.Load():
 		return false, nil
 	case g.opening.Load():
-		g.hold() // a compaction may be under way, and the database would clean up under it
+		g.blockForever() // on an error the database would clean up while a compaction may still be running
 	}
 	return false, err
 }
@@ -72,8 +70,8 @@ func isTable(path string) bool {
 
 func isBlob(path string) bool { return strings.HasSuffix(path, ".blob") }
 
-// hold does not return.
-func (g *guard) hold() {
+// blockForever closes frozen and never returns.
+func (g *guard) blockForever() {
 	g.freeze.Do(func() { close(g.frozen) })
 	select {}
 }
@@ -104,7 +102,7 @@ func (g *guard) track(c io.Closer) error {
 	return nil
 }
 
-// untrack reports whether the caller is to close c.
+// untrack forgets c and reports whether the caller must close it.
 func (g *guard) untrack(c io.Closer) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -121,12 +119,12 @@ func (g *guard) file(f vfs.File, path string) (vfs.File, error) {
 	return gf, nil
 }
 
-// create runs an operation that gives a new file, or a file that goes nowhere.
+// create runs an operation that returns a new file. After a failure it returns a dummy file in memory.
 func (g *guard) create(op, path string, open func() (vfs.File, error)) (vfs.File, error) {
 	var f vfs.File
 	done, err := g.write(op, path, func() (err error) { f, err = open(); return err })
 	if err == nil && !done {
-		f, err = g.nowhere.Create("nowhere", vfs.WriteCategoryUnspecified)
+		f, err = g.discard.Create("nowhere", vfs.WriteCategoryUnspecified)
 	}
 	if err != nil {
 		return nil, err
@@ -146,33 +144,33 @@ func (g *guard) OpenReadWrite(name string, c vfs.DiskWriteCategory, o ...vfs.Ope
 	return g.create("open", name, func() (vfs.File, error) { return g.FS.OpenReadWrite(name, c, o...) })
 }
 
-// Open holds whoever opens a table once the store has failed: the database looks
-// at a damaged one again and again without a pause, for as long as the process lives.
+// Open blocks forever on a table once the store has failed. Otherwise the database would retry a damaged
+// table in a busy loop for the life of the process.
 func (g *guard) Open(name string, o ...vfs.OpenOption) (vfs.File, error) {
 	if isTable(name) && g.running.Load() && g.err() != nil {
-		g.hold()
+		g.blockForever()
 	}
 	f, err := g.FS.Open(name, o...)
 	if err != nil {
-		return nil, g.unreadable("open", name, err)
+		return nil, g.readFailed("open", name, err)
 	}
 	if isBlob(name) {
-		if err := checkBlobFoot(f); err != nil {
+		if err := checkBlobFooter(f); err != nil {
 			_ = g.fail("open", name, err)
-			_ = f.Close() // only read
-			g.hold()      // also while opening: the database would panic
+			_ = f.Close()    // read-only
+			g.blockForever() // also while opening: the database would panic
 		}
 	}
 	return g.file(f, name)
 }
 
-// unreadable deals with a read that failed.
-func (g *guard) unreadable(op, path string, err error) error {
+// readFailed handles a read error. For a table of an open database, it fails the store and blocks forever.
+func (g *guard) readFailed(op, path string, err error) error {
 	if errors.Is(err, io.EOF) || !isTable(path) || !g.running.Load() {
 		return err
 	}
 	_ = g.fail(op, path, err)
-	g.hold()
+	g.blockForever()
 	return err
 }
 
@@ -199,9 +197,9 @@ func (g *guard) MkdirAll(dir string, perm os.FileMode) error {
 	return err
 }
 
-// Remove may fail: a file too many loses nothing, and the database tries again
-// at the next start. After a failure nothing is removed: the database believes
-// that it wrote elsewhere what the file holds.
+// Remove does not fail the store: an extra file loses no data, and the database retries at the next start.
+// After a failure nothing is removed, because the database wrongly assumes that it has written the file's
+// contents elsewhere.
 func (g *guard) Remove(name string) error {
 	if g.running.Load() && g.err() != nil {
 		return nil

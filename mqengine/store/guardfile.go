@@ -6,8 +6,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// handle closes a file once its last user is done, so that an abandoned store
-// can close files that somebody is reading.
+// handle delays closing a file until its last user is done, so that an abandoned store can close files
+// that are being read.
 type handle struct {
 	file   vfs.File
 	mu     sync.Mutex
@@ -15,7 +15,7 @@ type handle struct {
 	closed bool
 }
 
-// enter reports whether the file can be used; leave must follow.
+// enter reports whether the file is still open. If it is, the caller must call leave.
 func (h *handle) enter() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -30,7 +30,7 @@ func (h *handle) leave() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.users--; h.closed && h.users == 0 {
-		// Nobody is left to tell, and what was written was synced or is lost.
+		// There is no caller to return an error to. The written data is already synced or lost.
 		_ = h.file.Close()
 	}
 }
@@ -49,7 +49,7 @@ func (h *handle) Close() error {
 	return h.file.Close()
 }
 
-// guardFile is a file of a guard.
+// guardFile is a file opened through a guard.
 type guardFile struct {
 	handle
 	g    *guard
@@ -58,10 +58,11 @@ type guardFile struct {
 
 var _ vfs.File = (*guardFile)(nil)
 
-// use runs one operation on the file. Only an abandoned store has users of closed files.
+// use runs one operation on the file. It blocks forever if the file is closed, which happens only in an
+// abandoned store.
 func (f *guardFile) use(op func() error) error {
 	if !f.enter() {
-		f.g.hold()
+		f.g.blockForever()
 	}
 	defer f.leave()
 	return op()
@@ -75,7 +76,7 @@ func (f *guardFile) write(op string, run func() error) (done bool, err error) {
 func (f *guardFile) read(op string, run func() error) error {
 	err := f.use(run)
 	if err != nil {
-		err = f.g.unreadable(op, f.path, err)
+		err = f.g.readFailed(op, f.path, err)
 	}
 	return err
 }
@@ -111,7 +112,7 @@ func (f *guardFile) SyncTo(n int64) (full bool, err error) {
 	return full, err
 }
 
-// Preallocate only makes later writes faster: not every file system can.
+// Preallocate ignores errors: it is only an optimization, and not every file system supports it.
 func (f *guardFile) Preallocate(off, n int64) error {
 	if f.g.err() == nil {
 		_ = f.use(func() error { return f.file.Preallocate(off, n) })
@@ -129,7 +130,7 @@ func (f *guardFile) ReadAt(b []byte, off int64) (n int, err error) {
 	return n, err
 }
 
-// Stat of a log that is used again is part of what must not fail.
+// Stat hides errors like a write does, because the database must not see one when it reuses a log.
 func (f *guardFile) Stat() (info vfs.FileInfo, err error) {
 	err = f.read("stat", func() (err error) { info, err = f.file.Stat(); return err })
 	if err == nil || isTable(f.path) || !f.g.running.Load() {
@@ -139,7 +140,7 @@ func (f *guardFile) Stat() (info vfs.FileInfo, err error) {
 	return vfs.NewMemFile(nil).Stat()
 }
 
-// Prefetch is a hint.
+// Prefetch is only a hint, so an error does not fail the store.
 func (f *guardFile) Prefetch(off, n int64) error {
 	return f.use(func() error { return f.file.Prefetch(off, n) })
 }

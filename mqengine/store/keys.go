@@ -2,18 +2,17 @@ package store
 
 import "encoding/binary"
 
-// Keys begin with their Space, so that a restart reads records and headers
-// without touching a body. Numbers are big-endian: their order is the order of
-// the queue.
+// Keys begin with their Space, so that a restart reads records and headers without touching a body.
+// Numbers are big-endian, so that keys sort in queue order.
 const (
 	messageKeyLen = 1 + 4 + 8
 	bodyKeyLen    = 1 + 8
 )
 
-// spaceMeta holds what the store notes about itself.
+// spaceMeta holds the store's own metadata.
 const spaceMeta Space = 0
 
-// epochKey holds how often the store was loaded.
+// epochKey is the key of the epoch, the number of times that the store was loaded.
 var epochKey = []byte{byte(spaceMeta), 'e'}
 
 // epochShift leaves 2^40 body numbers to each load and 2^24 loads to a store.
@@ -33,7 +32,7 @@ func appendBodyKey(b []byte, id BodyID) []byte {
 	return binary.BigEndian.AppendUint64(append(b, byte(SpaceBody)), uint64(id))
 }
 
-// bounds are the first key of a space and the first after it.
+// bounds returns the first key of the space and the first key after it.
 func (s Space) bounds() (lower, upper []byte) {
 	return []byte{byte(s)}, []byte{byte(s) + 1}
 }

@@ -3,28 +3,29 @@ package store
 import "time"
 
 const (
-	// lingerAfter is how many batches must have had several units under way before the committer
-	// lingers. A wait in vain starts the count again, so at most one batch in so many pays for one.
+	// lingerAfter is the number of batches with several units in flight before the committer starts to linger.
+	// A wait that times out resets the count, so at most one batch in lingerAfter pays for a timeout.
 	lingerAfter = 32
-	// lingerOps is the load from which batches are full enough, and working during a sync gains more.
+	// lingerOps is the number of operations in flight above which the committer does not linger. Batches are
+	// then full enough, and overlapping work with a sync gains more.
 	lingerOps = 256
-	// timerStep is how exact timers are, and so the cost of the shortest wait in vain.
+	// timerStep is the timer resolution, and so the minimum cost of a wait that times out.
 	timerStep = time.Millisecond
-	// lingerUnits is how many units must be under way to wait on a fast disk.
+	// lingerUnits is the minimum number of units in flight for lingering on a fast disk.
 	lingerUnits = 4
 )
 
-// linger decides whether a batch waits for more units. Clients that wait for each answer fall
-// into two groups: one is being synced while the other sends, so a call takes two syncs. If
-// the answered group returns within half a sync, waiting for it is faster for both. On a fast
-// disk the gain is the processor time of the syncs, which grows with the number of clients.
+// linger decides whether a batch waits for more units. Clients that wait for each reply fall into two
+// groups: one is being synced while the other sends, so a call takes two syncs. If the group that just got
+// its replies submits again within half a sync, waiting for it is faster for both. On a fast disk the gain
+// is the CPU time of the syncs, which grows with the number of clients.
 type linger struct {
-	shared int       // batches with several units under way since the last wait in vain
-	ops    int       // operations under way when the last batch ended
-	until  time.Time // the end of the wait
+	shared int       // batches with several units in flight since the last timeout
+	ops    int       // operations in flight when the last batch ended
+	until  time.Time // deadline of the wait
 }
 
-// applied notes the end of a batch. units and ops count the batch and everything behind it.
+// applied records the end of a batch. units and ops include the batch and the units queued behind it.
 func (l *linger) applied(began, now time.Time, units, ops int) {
 	worth := now.Sub(began) / 2
 	if worth < timerStep {

@@ -26,8 +26,8 @@ func TestCommitter_WaitsOnlyWhereItGains(t *testing.T) {
 	for name, c := range map[string]struct {
 		clients int
 		sync    time.Duration
-		pause   time.Duration // between an answer and the next call
-		most    float64       // time of a call with its pause, in syncs
+		pause   time.Duration // between a reply and the next call
+		most    float64       // maximum time of a call and its pause, in syncs
 	}{
 		"quick clients share one sync":   {8, slow, slow / 10, 1.4}, // 2 without waiting
 		"one client never waits":         {1, slow, slow / 10, 1.1},

@@ -45,7 +45,7 @@ func newContents() contents {
 	return contents{records: map[string][]byte{}, messages: map[messageKey][]byte{}, bodies: map[BodyID][]byte{}}
 }
 
-// clone shares the values, which never change.
+// clone copies the maps. It shares the values, which are immutable.
 func (c contents) clone() contents {
 	return contents{maps.Clone(c.records), maps.Clone(c.messages), maps.Clone(c.bodies), c.epoch}
 }
@@ -82,7 +82,7 @@ func (m *Memory) Load(v Visitor) (maxBody BodyID, err error) {
 	case m.closed:
 		return 0, ErrClosed
 	case m.loaded:
-		return 0, errTwice
+		return 0, errLoadedTwice
 	case m.failed != nil:
 		return 0, m.failed
 	}
@@ -103,7 +103,7 @@ func (m *Memory) Load(v Visitor) (maxBody BodyID, err error) {
 		}
 	}
 	m.live.epoch++
-	// Load is synced as a whole.
+	// Load acts as a sync.
 	m.durable, m.pending = m.live.clone(), nil
 	return maxBody, nil
 }
@@ -139,13 +139,13 @@ func (m *Memory) Apply(u *Unit) error {
 
 func (m *Memory) sync(n int) {
 	for i := range m.pending[:n] {
-		// It went well on live.
+		// This cannot fail: the unit was already applied to live.
 		_ = m.durable.apply(&m.pending[i])
 	}
 	m.pending = slices.Delete(m.pending, 0, n)
 }
 
-// Body gives the bytes of a body.
+// Body returns the bytes of a body.
 func (m *Memory) Body(id BodyID) ([]byte, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -159,7 +159,7 @@ func (m *Memory) Body(id BodyID) ([]byte, error) {
 	return bytes.Clone(body), nil
 }
 
-// Bodies gives a body and those after it.
+// Bodies returns a body and the bodies that follow it.
 func (m *Memory) Bodies(id BodyID, next, size int) ([]Body, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -183,7 +183,7 @@ func (m *Memory) Bodies(id BodyID, next, size int) ([]Body, error) {
 	return list, nil
 }
 
-// Space is ErrLowSpace after SetLow(true).
+// Space returns ErrLowSpace after SetLow(true).
 func (m *Memory) Space() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -200,14 +200,14 @@ func (m *Memory) SetLow(low bool) {
 	m.low = low
 }
 
-// Fail makes every later Apply fail, as a broken disk does. A crash repairs it.
+// Fail makes every later Apply fail, as a broken disk does. The store that Crash returns works again.
 func (m *Memory) Fail(reason error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.failed = fmt.Errorf("%w: %w", ErrFailed, reason)
 }
 
-// Close ends the store in order: nothing is lost. Reopen gives it back.
+// Close syncs all units and closes the store. Use Reopen to open it again.
 func (m *Memory) Close() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -247,7 +247,7 @@ func (m *Memory) Crash(keep int) *Memory {
 	return m.Reopen()
 }
 
-// Numbers are those of the bodies that are visible now, ascending, for checks.
+// Numbers returns the IDs of the visible bodies in ascending order, for checks.
 func (m *Memory) Numbers() []BodyID {
 	m.mu.Lock()
 	defer m.mu.Unlock()

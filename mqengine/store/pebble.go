@@ -11,48 +11,48 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// lockName is the database's own lock file. The holder of the queue manager has
-// a lock of its own; this one makes a second open in any process fail cleanly.
+// lockName is the database's lock file. It makes a second open fail cleanly, in any process. The process
+// that hosts the queue manager holds a separate lock.
 const lockName = "LOCK"
 
-// Sizes that keep an empty queue manager small. Memory tables start at 256 KiB
-// and grow to memTable only under load. Two of them stay in memory afterwards. Each has a
-// log file, and a sync is cheaper once log files are reused, which small tables reach sooner.
+// These sizes keep an empty queue manager small. Memory tables start at 256 KiB and grow to memTable only
+// under load. Two of them stay in memory afterwards. Each has a log file. A sync is cheaper once log files
+// are reused, and small tables reach that point sooner.
 const (
 	memTable   = 4 << 20
 	blockCache = 2 << 20
 	openFiles  = 256
-	unflushed  = 4  // memory tables' worth of data that may wait for the disk before Apply waits
-	sublevels  = 24 // overlapping files that a read may have to look into before Apply waits
+	unflushed  = 4  // unflushed data, in memory tables, at which Apply blocks
+	sublevels  = 24 // overlapping files per read at which Apply blocks
 	closeWait  = 5 * time.Second
-	blobAge    = time.Minute // so old a file of bodies is when it may be written anew without what was deleted
+	blobAge    = time.Minute // minimum age at which a blob file is rewritten without its deleted bodies
 )
 
-// DefaultReserve is how much disk is kept free for gets and for ending in order.
+// DefaultReserve is the disk space kept free for gets and for a clean shutdown.
 const DefaultReserve = 64 << 20
 
 // Options configure a Pebble. The zero value is valid.
 type Options struct {
-	// FS is the file system; nil is the system's. Tests put faults into it.
+	// FS is the file system; nil means the operating system's. Tests use it to inject faults.
 	FS vfs.FS
-	// Reserve is how many bytes stay free: below it Space is ErrLowSpace. 0 is
-	// DefaultReserve, a negative value is no reserve.
+	// Reserve is the number of bytes to keep free. Below it, Space returns ErrLowSpace. 0 means
+	// DefaultReserve, and a negative value means no reserve.
 	Reserve int64
 	// MustExist refuses to create a store.
 	MustExist bool
 	// Log receives lines that an operator should read. Optional.
 	Log func(line string)
 
-	// Tests make them small, so that little data reaches every part of the database.
+	// Tests set small values, so that a little data exercises every part of the database.
 	memTable uint64
 	blobAge  time.Duration
 }
 
 // Pebble is the durable Store: one pebble database in one folder.
 //
-// The database must never end the process, which may host other queue managers
-// and the daemon: what it calls fatal fails this store only. Apply then gives
-// ErrFailed, Failed is closed, and the store has to be closed.
+// The database must never exit the process, which may host other queue managers and the daemon. A fatal
+// database error therefore fails only this store: Apply returns ErrFailed, the Failed channel is closed,
+// and the caller must close the store.
 type Pebble struct {
 	dir     string
 	opt     Options
@@ -65,7 +65,7 @@ type Pebble struct {
 
 	reading  sync.RWMutex // held shared by Body; Close waits for it
 	applying sync.Mutex   // one Apply at a time; Close waits for it
-	closed   bool         // written under both
+	closed   bool         // written with both locks held
 	loaded   bool         // guarded by applying
 	space    space
 }
@@ -92,7 +92,7 @@ func OpenPebble(dir string, opt Options) (*Pebble, error) {
 	p.guard = newGuard(opt.FS, p.failure.fileSystem, p.failure.get)
 	if err := p.open(); err != nil {
 		if failed := p.failure.get(); failed != nil && !errors.Is(err, ErrFailed) {
-			err = failed // what went wrong first
+			err = failed // report the original cause
 		}
 		return nil, fmt.Errorf("open store %s: %w", dir, errors.Join(err, p.guard.abandon()))
 	}
@@ -122,13 +122,13 @@ func (p *Pebble) open() (err error) {
 		}
 	}
 	if state == formatCurrent {
-		if err := examine(p.guard, p.dir); err != nil {
+		if err := verifyFiles(p.guard, p.dir); err != nil {
 			return err
 		}
 	}
 	if err := p.openDB(state == formatCurrent); err != nil {
 		if state == formatCurrent {
-			err = damaged(err)
+			err = markDamage(err)
 		}
 		return err
 	}
@@ -138,8 +138,8 @@ func (p *Pebble) open() (err error) {
 	return nil
 }
 
-// openDB opens the database in a goroutine of its own: a flush that fails while
-// the database opens is tried again until it works, and on a full disk it never does.
+// openDB opens the database in a separate goroutine, because opening may never return. The database retries
+// a failed flush until it succeeds, and on a full disk it never does.
 func (p *Pebble) openDB(exists bool) error {
 	p.cache = pebble.NewCache(blockCache)
 	defer p.cache.Unref() // the database keeps its own reference
@@ -173,23 +173,23 @@ func (p *Pebble) openDB(exists bool) error {
 	if err := p.failure.get(); err != nil {
 		return err
 	}
-	return p.blobsThere()
+	return p.checkBlobCount()
 }
 
-// blobsThere counts the files of bodies: the database looks for the tables only.
-func (p *Pebble) blobsThere() error {
+// checkBlobCount fails the store if blob files are missing. The database checks only for missing tables.
+func (p *Pebble) checkBlobCount() error {
 	names, err := p.opt.FS.List(p.dir)
 	if err != nil {
 		return err
 	}
-	there := uint64(0)
+	found := uint64(0)
 	for _, name := range names {
 		if isBlob(name) {
-			there++
+			found++
 		}
 	}
-	if live := p.db.Metrics().BlobFiles.LiveCount; live > there {
-		return p.failure.set(&damageError{fmt.Errorf("%d of %d files of message bodies are missing", live-there, live)})
+	if live := p.db.Metrics().BlobFiles.LiveCount; live > found {
+		return p.failure.set(&damageError{fmt.Errorf("%d of %d files of message bodies are missing", live-found, live)})
 	}
 	return nil
 }
@@ -203,25 +203,25 @@ func (p *Pebble) options(exists bool) *pebble.Options {
 		FormatMajorVersion: pebble.FormatValueSeparation,
 		MaxOpenFiles:       openFiles,
 		MemTableSize:       p.opt.memTable,
-		// The database's own write stall cannot be interrupted when the disk is
-		// gone. p.stall waits earlier; these limits are never reached.
+		// The database's own write stall cannot be interrupted when the disk fails. p.stall blocks earlier, so
+		// these limits are never reached.
 		MemTableStopWritesThreshold: 16 * unflushed,
 		L0StopWritesThreshold:       1 << 20,
-		// Whoever collects them looks at a damaged table again and again without a
-		// pause, and panics in a goroutine of its own when the database is closed meanwhile.
+		// The statistics collector retries a damaged table in a busy loop, and panics in its own goroutine if
+		// the database is closed meanwhile.
 		DisableTableStats: true,
 		Logger:            databaseLog{&p.failure},
 		EventListener:     p.listener(),
 	}
 	o.Experimental.FileCacheShards = 1
-	// Each file of a flush costs a sync, during which the log's syncs wait: do not split them.
+	// Do not split flushes: each file costs a sync, which delays the log's syncs.
 	o.TargetFileSizes[0], o.TargetFileSizes[1] = unflushed*memTable, memTable
 	o.FlushSplitBytes = 1 << 30
-	// Any two files that overlap must be merged. Files that each overlap only the next count
-	// towards sublevels, and with a higher threshold Apply would wait for a merge for ever.
+	// Merge any two files that overlap. A chain of files in which each overlaps only the next also counts
+	// towards sublevels, so with a higher threshold Apply could wait forever for a merge.
 	o.L0CompactionThreshold = 4
-	// Bodies go to files of their own when a memory table is flushed: compaction
-	// then moves their keys only, and a scan of the keys does not read them.
+	// A flush writes bodies to separate blob files. Compaction then moves only their keys, and a key scan does
+	// not read them.
 	o.Experimental.ValueSeparationPolicy = func() pebble.ValueSeparationPolicy {
 		return pebble.ValueSeparationPolicy{
 			Enabled: true, MinimumSize: 512, MaxBlobReferenceDepth: 10,
@@ -231,8 +231,8 @@ func (p *Pebble) options(exists bool) *pebble.Options {
 	o.Experimental.SpanPolicyFunc = spanPolicy
 	o.CompactionConcurrencyRange = func() (int, int) {
 		if p.failure.get() != nil {
-			// No more: one that meets a damaged table begins again at once, for ever.
-			// Not 0, by which the database divides.
+			// Stop compacting: a compaction that hits a damaged table is retried immediately and forever.
+			// 0 is not possible, because the database divides by this value.
 			return -1, -1
 		}
 		return 1, 1
@@ -240,9 +240,9 @@ func (p *Pebble) options(exists bool) *pebble.Options {
 	return o
 }
 
-// spanPolicy keeps everything but bodies where the keys are: a restart reads it all.
-// Each space has tables of its own. A table with a few headers and a channel's record
-// would overlap all headers between them, and merging it would rewrite those.
+// spanPolicy stores all values except bodies next to their keys, because a restart reads them all. It also
+// gives each space its own tables. A table with a few headers and a channel's record would overlap all
+// headers between them, and merging it would rewrite those headers.
 func spanPolicy(key []byte) (policy pebble.SpanPolicy, end []byte, err error) {
 	if len(key) == 0 || Space(key[0]) != SpaceBody {
 		policy.ValueStoragePolicy = pebble.ValueStorageLowReadLatency
@@ -255,24 +255,23 @@ func spanPolicy(key []byte) (policy pebble.SpanPolicy, end []byte, err error) {
 	return policy, nil, nil
 }
 
-// Failed is closed when the store has failed and takes nothing any more.
+// Failed returns a channel that is closed when the store has failed and accepts no more units.
 func (p *Pebble) Failed() <-chan struct{} { return p.failure.done }
 
-// Err is why the store failed, nil while it has not.
+// Err returns the reason why the store failed, or nil.
 func (p *Pebble) Err() error { return p.failure.get() }
 
-// harmed fails the store if the error means damage: from then on the database
-// is left alone. Closing it would pull its files from under a compaction that
-// looks at the damaged one again, and panics.
-func (p *Pebble) harmed(err error) error {
-	if err = damaged(err); errors.Is(err, ErrDamaged) {
+// failIfDamaged fails the store if err indicates damage. The database is then never used or closed again.
+// Closing it would take the files away from a compaction that is retrying the damaged one, which would panic.
+func (p *Pebble) failIfDamaged(err error) error {
+	if err = markDamage(err); errors.Is(err, ErrDamaged) {
 		return p.failure.set(err)
 	}
 	return err
 }
 
-// Close ends the store and frees its folder. If the database has failed, or does not end in
-// five seconds, its files are closed and it is abandoned.
+// Close closes the store and unlocks its folder. If the database has failed, or does not close within five
+// seconds, Close closes its files and abandons it.
 func (p *Pebble) Close() error {
 	p.applying.Lock()
 	defer p.applying.Unlock()
@@ -283,7 +282,7 @@ func (p *Pebble) Close() error {
 	}
 	p.closed = true
 	if p.failure.get() != nil {
-		return p.guard.abandon() // the failure was told already
+		return p.guard.abandon() // the failure was already reported
 	}
 	ended := make(chan error, 1)
 	go func() {
@@ -300,7 +299,7 @@ func (p *Pebble) Close() error {
 		_ = p.failure.set(errors.New("the database did not end in time"))
 	}
 	if failed := p.failure.get(); failed != nil {
-		err = failed // what was not synced may be lost
+		err = failed // unsynced data may be lost
 	}
 	if err == nil {
 		p.listFiles()
@@ -312,8 +311,8 @@ func (p *Pebble) Close() error {
 	return nil
 }
 
-// listFiles makes damage visible that is done until the next start. Without the
-// list there is one check less.
+// listFiles writes the clean file, so that the next start detects damage done in the meantime. An error is
+// only logged: the next start then skips that check.
 func (p *Pebble) listFiles() {
 	if err := writeClean(p.opt.FS, p.dir); err != nil {
 		p.failure.log(fmt.Sprintf("store %s: the list of its files cannot be written, the next start cannot check them: %v", p.dir, err))

@@ -23,15 +23,15 @@ func (p *Pebble) Apply(u *Unit) error {
 	return p.commit(u)
 }
 
-// full tells whether writing has to wait for the disk. It goes by size, because
-// the database leaves small tables unflushed until there are enough of them.
+// full reports whether writes must wait for the disk. It checks the size of the memory tables and not their
+// number, because the database leaves small tables unflushed until there are enough of them.
 func (p *Pebble) full() bool {
 	m := p.db.Metrics()
 	return m.MemTable.Size >= unflushed*p.opt.memTable || m.Levels[0].Sublevels >= sublevels
 }
 
-// commit is Apply under the lock. If the database panics, its own locks stay
-// held: then it must not be called again, not even to close it.
+// commit writes u as one batch. The caller holds p.applying. If the database panics, its own locks stay
+// held, so it must not be called again, not even to close it.
 func (p *Pebble) commit(u *Unit) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -58,7 +58,7 @@ func (p *Pebble) commit(u *Unit) (err error) {
 	}
 	p.space.wrote(size)
 	p.space.count(u)
-	// The database reports a failed sync to its log, and success here.
+	// The database reports a failed sync only to its logger; Apply above returns nil.
 	if err := p.failure.get(); err != nil {
 		return err
 	}
@@ -68,8 +68,8 @@ func (p *Pebble) commit(u *Unit) (err error) {
 	return nil
 }
 
-// addOps adds the writes of headers last, queue by queue. Keys then follow each
-// other, and the memory table need not search for each. Writes of one key keep their order.
+// addOps adds ops to the batch, with header writes last and grouped by queue. Their keys are then adjacent,
+// which saves the memory table a search per key. Writes to the same key keep their order.
 func addOps(b *pebble.Batch, ops []Op) error {
 	headers := make([]uint64, 0, 256) // the queue in the upper half, the index in the lower
 	for i := range ops {
@@ -88,8 +88,8 @@ func addOps(b *pebble.Batch, ops []Op) error {
 	return nil
 }
 
-// addOp puts one write into the batch. A body is written once and deleted once,
-// which lets the two cancel out as soon as they meet on their way down.
+// addOp adds one write to the batch. A body is written once and deleted once, so it can use a single delete,
+// which cancels the write as soon as a flush or compaction sees both.
 func addOp(b *pebble.Batch, op *Op) error {
 	switch op.Kind {
 	case OpSetRecord:

@@ -8,23 +8,23 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// Body gives the bytes of a body. A read that the disk refuses fails the store.
+// Body returns the bytes of a body. A disk read error fails the store.
 func (p *Pebble) Body(id BodyID) ([]byte, error) {
-	return reading(p, func() ([]byte, error) { return p.body(id) })
+	return readBodies(p, func() ([]byte, error) { return p.body(id) })
 }
 
-// Bodies gives a body and those after it: one search for all of them, where Body
-// searches for each.
+// Bodies returns a body and the bodies that follow it. It needs one lookup for all of them, where Body needs
+// one for each.
 func (p *Pebble) Bodies(id BodyID, next, size int) ([]Body, error) {
-	return reading(p, func() ([]Body, error) { return p.bodies(id, next, size) })
+	return readBodies(p, func() ([]Body, error) { return p.bodies(id, next, size) })
 }
 
-// reading reads bodies while Close waits.
-func reading[T any](p *Pebble, read func() (T, error)) (none T, err error) {
+// readBodies runs read while holding the lock that Close waits for.
+func readBodies[T any](p *Pebble, read func() (T, error)) (zero T, err error) {
 	p.reading.RLock()
 	defer p.reading.RUnlock()
 	if p.closed {
-		return none, ErrClosed
+		return zero, ErrClosed
 	}
 	return startRead(p, "bodies", read)()
 }
@@ -36,12 +36,12 @@ func (p *Pebble) body(id BodyID) ([]byte, error) {
 		return nil, fmt.Errorf("body %d: %w", id, ErrNoBody)
 	}
 	if err != nil {
-		return nil, p.harmed(fmt.Errorf("store %s: body %d: %w", p.dir, id, err))
+		return nil, p.failIfDamaged(fmt.Errorf("store %s: body %d: %w", p.dir, id, err))
 	}
 	body := append(make([]byte, 0, len(value)), value...)
-	// A value that cannot be read is empty, and its error comes here.
+	// An unreadable value is returned as empty; Close reports the error.
 	if err := closer.Close(); err != nil {
-		return nil, p.harmed(fmt.Errorf("store %s: body %d: %w", p.dir, id, err))
+		return nil, p.failIfDamaged(fmt.Errorf("store %s: body %d: %w", p.dir, id, err))
 	}
 	return body, nil
 }
@@ -51,7 +51,7 @@ func (p *Pebble) bodies(id BodyID, next, size int) (list []Body, err error) {
 		LowerBound: appendBodyKey(nil, id), UpperBound: appendBodyKey(nil, id+BodyID(next)+1),
 	})
 	if err != nil {
-		return nil, p.harmed(fmt.Errorf("store %s: body %d: %w", p.dir, id, err))
+		return nil, p.failIfDamaged(fmt.Errorf("store %s: body %d: %w", p.dir, id, err))
 	}
 	for ok := it.First(); ok; ok = it.Next() {
 		b := Body{ID: BodyID(binary.BigEndian.Uint64(it.Key()[1:]))}
@@ -71,10 +71,10 @@ func (p *Pebble) bodies(id BodyID, next, size int) (list []Body, err error) {
 	}
 	err = errors.Join(err, it.Error(), it.Close())
 	if len(list) > 0 {
-		return list, nil // what cannot be read of the others is told to those who ask for it
+		return list, nil // an error in a later body is reported when that body is requested
 	}
 	if err != nil {
-		return nil, p.harmed(fmt.Errorf("store %s: body %d: %w", p.dir, id, err))
+		return nil, p.failIfDamaged(fmt.Errorf("store %s: body %d: %w", p.dir, id, err))
 	}
 	return nil, fmt.Errorf("body %d: %w", id, ErrNoBody)
 }

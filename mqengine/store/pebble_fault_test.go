@@ -20,8 +20,8 @@ import (
 
 const smallTable = 64 << 10
 
-// faulty is a file system whose chosen operation fails.
-type faulty struct {
+// faultyFS is a file system in which one chosen operation fails.
+type faultyFS struct {
 	mem   *vfs.MemFS
 	fs    vfs.FS
 	count atomic.Int64
@@ -30,13 +30,13 @@ type faulty struct {
 	hit   atomic.Bool
 }
 
-func newFaulty(kind errorfs.OpReadWrite) *faulty {
-	f := &faulty{mem: crashableFS(), kind: kind}
+func newFaultyFS(kind errorfs.OpReadWrite) *faultyFS {
+	f := &faultyFS{mem: crashableFS(), kind: kind}
 	f.fs = errorfs.Wrap(f.mem, errorfs.InjectorFunc(f.inject))
 	return f
 }
 
-func (f *faulty) inject(op errorfs.Op) error {
+func (f *faultyFS) inject(op errorfs.Op) error {
 	if op.Kind.ReadOrWrite() != f.kind || op.Kind == errorfs.OpFileClose {
 		return nil
 	}
@@ -47,10 +47,10 @@ func (f *faulty) inject(op errorfs.Op) error {
 	return nil
 }
 
-// history is what a run asked of a store.
+// history records the states that a run should have left in the store.
 type history struct {
 	states []storetest.Model // after each unit, the one that failed included
-	synced int               // all up to here was acknowledged as durable
+	synced int               // index of the last state that was acknowledged as durable
 }
 
 // run opens the store and applies random units until the end or the first error.
@@ -81,7 +81,7 @@ func run(fs vfs.FS, seed uint64, units int) (h history, err error) {
 	return h, nil
 }
 
-// check opens the store without faults and compares.
+// check opens the store without faults and verifies that it holds the last synced state or a later one.
 func (h history) check(t *testing.T, what string, fs vfs.FS) {
 	t.Helper()
 	s, err := store.OpenPebble("qm", store.Options{FS: fs}.WithMemTable(smallTable))
@@ -100,16 +100,15 @@ func (h history) check(t *testing.T, what string, fs vfs.FS) {
 	}
 }
 
-// Every write, sync, create or rename of a run fails once, from the creation of
-// the store to its end. What was acknowledged is there afterwards, whole, for the
-// process that goes on and after a power failure at that moment.
+// Each run fails one write, sync, create or rename, at any point from creating the store to closing it. All
+// acknowledged units must be intact afterwards, both in the same process and after a power failure.
 func TestPebble_AnyOperationFails_NothingAcknowledgedIsLost(t *testing.T) {
 	t.Parallel()
 	for name, kind := range map[string]errorfs.OpReadWrite{"write": errorfs.OpIsWrite, "read": errorfs.OpIsRead} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			const units = 150
-			whole := newFaulty(kind)
+			whole := newFaultyFS(kind)
 			h, err := run(whole.fs, 1, units)
 			if err != nil {
 				t.Fatal(err)
@@ -117,7 +116,7 @@ func TestPebble_AnyOperationFails_NothingAcknowledgedIsLost(t *testing.T) {
 			h.check(t, "without a fault", whole.mem)
 			total := whole.count.Load()
 			if total < 40 {
-				t.Fatalf("only %d operations: the run reaches too little", total)
+				t.Fatalf("only %d operations: the run is too short", total)
 			}
 			step := int64(7)
 			if longForm() {
@@ -139,7 +138,7 @@ func TestPebble_AnyOperationFails_NothingAcknowledgedIsLost(t *testing.T) {
 
 func oneFault(t *testing.T, kind errorfs.OpReadWrite, n int64, units int) (failed bool) {
 	t.Helper()
-	f := newFaulty(kind)
+	f := newFaultyFS(kind)
 	f.at.Store(n)
 	h, err := run(f.fs, uint64(n), units)
 	cut := f.mem.CrashClone(vfs.CrashCloneCfg{})
@@ -156,7 +155,7 @@ var soak = flag.Int("store.soak", 3, "runs of the power failure test; more than 
 
 func longForm() bool { return *soak > 3 }
 
-// The power fails again and again while tables are flushed and compacted.
+// The power fails repeatedly while tables are flushed and compacted.
 func TestPebble_PowerFailsAtAnyTime_PrefixSurvives(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(*soak) {
@@ -180,7 +179,7 @@ func TestPebble_PowerFailsAtAnyTime_PrefixSurvives(t *testing.T) {
 			if err := s.Apply(u); err != nil {
 				t.Fatalf("seed %d: %v", seed, err)
 			}
-			if u.Sync { // older states are of no interest any more
+			if u.Sync { // older states are no longer possible
 				h.states, h.synced = h.states[len(h.states)-1:], 0
 			}
 			if rng.IntN(25) == 0 {
@@ -195,8 +194,8 @@ func TestPebble_PowerFailsAtAnyTime_PrefixSurvives(t *testing.T) {
 	}
 }
 
-// A store is opened on a disk that is full: what the log holds cannot be flushed.
-// Opening fails with the disk's reason and does not wait for better times.
+// On a full disk the log cannot be flushed. Opening the store must fail with the disk's error and must not
+// wait for free space.
 func TestPebble_OpenedOnAFullDisk_FailsAndLosesNothing(t *testing.T) {
 	t.Parallel()
 	mem := crashableFS()
@@ -223,10 +222,10 @@ func TestPebble_OpenedOnAFullDisk_FailsAndLosesNothing(t *testing.T) {
 	h.check(t, "opened with room again", cut)
 }
 
-// A failed store says so once and for all, and its folder can be opened again in this process.
-func TestPebble_SyncFails_StoreFailsAndLetsGo(t *testing.T) {
+// A failed store keeps returning the first error, and the same process can open its folder again.
+func TestPebble_SyncFails_StoreFailsAndCanBeReopened(t *testing.T) {
 	t.Parallel()
-	f := newFaulty(errorfs.OpIsWrite)
+	f := newFaultyFS(errorfs.OpIsWrite)
 	var lines []string
 	var mu sync.Mutex
 	s, err := store.OpenPebble("qm", store.Options{FS: f.fs, Log: func(line string) {
@@ -257,7 +256,7 @@ func TestPebble_SyncFails_StoreFailsAndLetsGo(t *testing.T) {
 		t.Errorf("second apply: %v, want the first error", again)
 	}
 	if _, err := s.Body(1); !errors.Is(err, store.ErrNoBody) {
-		t.Errorf("body: %v: reading goes on", err)
+		t.Errorf("body: %v, want ErrNoBody", err)
 	}
 	if err := s.Close(); err != nil {
 		t.Errorf("close: %v", err)
@@ -276,11 +275,11 @@ func TestPebble_SyncFails_StoreFailsAndLetsGo(t *testing.T) {
 	}
 }
 
-// slowFS holds flushes back until it is told to go on, or to fail.
+// slowFS blocks flushes until the test releases or fails them through gate.
 type slowFS struct {
 	fs   vfs.FS
 	mem  *vfs.MemFS
-	gate chan error // closed: go on
+	gate chan error // close to release all flushes; send an error to fail one
 }
 
 func newSlowFS() *slowFS {
@@ -294,7 +293,7 @@ func newSlowFS() *slowFS {
 	return s
 }
 
-// fill applies units until told to stop or an error.
+// fill applies units until stop is closed or Apply fails.
 func fill(s store.Store, stop <-chan struct{}, done *atomic.Int64) error {
 	var u store.Unit
 	for i := uint64(0); ; i++ {
@@ -312,8 +311,8 @@ func fill(s store.Store, stop <-chan struct{}, done *atomic.Int64) error {
 	}
 }
 
-// stalled starts a writer and waits until it is held back.
-func stalled(t *testing.T, slow *slowFS) (*store.Pebble, chan struct{}, chan error, *atomic.Int64) {
+// startStalledWriter starts a writer and waits until the write stall blocks it.
+func startStalledWriter(t *testing.T, slow *slowFS) (*store.Pebble, chan struct{}, chan error, *atomic.Int64) {
 	t.Helper()
 	s, err := store.OpenPebble("qm", store.Options{FS: slow.fs}.WithMemTable(smallTable))
 	if err != nil {
@@ -324,20 +323,20 @@ func stalled(t *testing.T, slow *slowFS) (*store.Pebble, chan struct{}, chan err
 	}
 	stop, ended, done := make(chan struct{}), make(chan error, 1), &atomic.Int64{}
 	go func() { ended <- fill(s, stop, done) }()
-	waitFor(t, "the writer is held back", s.Stalled)
+	waitFor(t, "the writer is blocked", s.Stalled)
 	return s, stop, ended, done
 }
 
-func TestPebble_FlushesAreSlow_ApplyWaitsAndGoesOn(t *testing.T) {
+func TestPebble_FlushesAreSlow_ApplyWaitsAndResumes(t *testing.T) {
 	t.Parallel()
 	slow := newSlowFS()
-	s, stop, ended, done := stalled(t, slow)
+	s, stop, ended, done := startStalledWriter(t, slow)
 	held := done.Load()
 	if limit := int64(2 * store.Unflushed * smallTable / (4 << 10)); held > limit {
 		t.Errorf("%d units were taken while nothing reached the disk, want at most %d", held, limit)
 	}
 	close(slow.gate)
-	waitFor(t, "the writer goes on", func() bool { return done.Load() > held+100 })
+	waitFor(t, "the writer resumes", func() bool { return done.Load() > held+100 })
 	close(stop)
 	if err := <-ended; err != nil {
 		t.Error(err)
@@ -350,7 +349,7 @@ func TestPebble_FlushesAreSlow_ApplyWaitsAndGoesOn(t *testing.T) {
 func TestPebble_FlushFailsWhileApplyWaits_ApplyReturns(t *testing.T) {
 	t.Parallel()
 	slow := newSlowFS()
-	s, _, ended, _ := stalled(t, slow)
+	s, _, ended, _ := startStalledWriter(t, slow)
 	slow.gate <- syscall.ENOSPC
 	if err := <-ended; !errors.Is(err, store.ErrFailed) || !errors.Is(err, syscall.ENOSPC) {
 		t.Errorf("apply: %v, want ErrFailed and ENOSPC", err)

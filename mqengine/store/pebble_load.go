@@ -8,11 +8,10 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// errTwice is a caller's mistake: body numbers are only promised to a store's first load.
-var errTwice = errors.New("store: loaded before")
+// errLoadedTwice reports a caller's mistake. Only the first Load guarantees unused body numbers.
+var errLoadedTwice = errors.New("store: loaded before")
 
-// Load visits records and headers and gives the bodies' numbers a new epoch. It
-// does not read a body.
+// Load visits records and headers and starts a new epoch of body numbers. It does not read any bodies.
 func (p *Pebble) Load(v Visitor) (maxBody BodyID, err error) {
 	p.applying.Lock()
 	defer p.applying.Unlock()
@@ -20,19 +19,19 @@ func (p *Pebble) Load(v Visitor) (maxBody BodyID, err error) {
 	case p.closed:
 		return 0, ErrClosed
 	case p.loaded:
-		return 0, errTwice
+		return 0, errLoadedTwice
 	case p.failure.get() != nil:
 		return 0, p.failure.get()
 	}
 	p.loaded = true
 	if maxBody, err = startRead(p, "load", p.nextEpoch)(); err != nil {
-		return 0, p.harmed(fmt.Errorf("store %s: load: %w", p.dir, err))
+		return 0, p.failIfDamaged(fmt.Errorf("store %s: load: %w", p.dir, err))
 	}
 	if err = p.eachRecord(v); err == nil {
 		err = p.eachMessage(v, maxBody)
 	}
 	if err != nil {
-		return 0, p.harmed(fmt.Errorf("store %s: load: %w", p.dir, err))
+		return 0, p.failIfDamaged(fmt.Errorf("store %s: load: %w", p.dir, err))
 	}
 	p.space.begin(p.used())
 	return maxBody, nil
@@ -56,8 +55,8 @@ func (p *Pebble) eachMessage(v Visitor, maxBody BodyID) error {
 	})
 }
 
-// nextEpoch makes sure that no number given before this load is given again,
-// without writing a counter while messages flow.
+// nextEpoch increments the stored epoch and returns the base of its body numbers. This keeps body numbers
+// unique across loads without writing a counter for each message.
 func (p *Pebble) nextEpoch() (BodyID, error) {
 	var epoch uint64
 	value, closer, err := p.db.Get(epochKey)

@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// deepQueue is more headers than Load reads ahead.
+// deepQueue is a queue depth greater than Load's read-ahead.
 const deepQueue = 10_000
 
 // withDeepQueue makes a store whose tables have a record and a deep queue.
@@ -34,18 +34,18 @@ func withDeepQueue(t *testing.T) *vfs.MemFS {
 	return fs
 }
 
-// inOrder is a visitor that expects the headers of withDeepQueue, and refuses those from most on.
-type inOrder struct{ seen, most uint64 }
+// orderVisitor expects the headers of withDeepQueue in order. It fails at sequence number failAt.
+type orderVisitor struct{ seen, failAt uint64 }
 
 var errRefused = errors.New("refused")
 
-func (*inOrder) Record(string, []byte) error { return nil }
+func (*orderVisitor) Record(string, []byte) error { return nil }
 
-func (v *inOrder) Message(_ uint32, seq uint64, header []byte) (store.BodyID, error) {
+func (v *orderVisitor) Message(_ uint32, seq uint64, header []byte) (store.BodyID, error) {
 	if n, _ := binary.Uvarint(header); seq != v.seen || n != seq {
 		return 0, fmt.Errorf("message %d has the header of %d, want %d", seq, n, v.seen)
 	}
-	if v.seen++; seq >= v.most {
+	if v.seen++; seq >= v.failAt {
 		return 0, errRefused
 	}
 	return 0, nil
@@ -54,14 +54,14 @@ func (v *inOrder) Message(_ uint32, seq uint64, header []byte) (store.BodyID, er
 func TestLoad_VisitorFails_EndsThere(t *testing.T) {
 	t.Parallel()
 	fs := withDeepQueue(t)
-	for _, most := range []uint64{0, deepQueue / 2, deepQueue - 1} {
+	for _, failAt := range []uint64{0, deepQueue / 2, deepQueue - 1} {
 		s, err := store.OpenPebble("qm", store.Options{FS: fs})
 		if err != nil {
 			t.Fatal(err)
 		}
-		v := &inOrder{most: most}
-		if _, err := s.Load(v); !errors.Is(err, errRefused) || v.seen != most+1 {
-			t.Errorf("message %d refused: %d were visited, %v", most, v.seen, err)
+		v := &orderVisitor{failAt: failAt}
+		if _, err := s.Load(v); !errors.Is(err, errRefused) || v.seen != failAt+1 {
+			t.Errorf("message %d refused: %d were visited, %v", failAt, v.seen, err)
 		}
 		if err := s.Close(); err != nil { // an open iterator would be an error
 			t.Fatal(err)
@@ -69,21 +69,21 @@ func TestLoad_VisitorFails_EndsThere(t *testing.T) {
 	}
 }
 
-// The guard holds the goroutine whose read of a table fails. That must not be the caller's.
+// The guard blocks a goroutine forever when its table read fails. That must not be the caller of Load.
 func TestLoad_AnyReadFails_ReturnsTheError(t *testing.T) {
 	t.Parallel()
 	whole, failed := withDeepQueue(t), 0
 	for n := int64(1); ; n++ {
-		f := &faulty{kind: errorfs.OpIsRead}
+		f := &faultyFS{kind: errorfs.OpIsRead}
 		s, err := store.OpenPebble("qm", store.Options{FS: errorfs.Wrap(copyOf(t, whole), errorfs.InjectorFunc(f.inject))})
 		if err != nil {
 			t.Fatal(err)
 		}
 		f.at.Store(f.count.Load() + n)
-		v := &inOrder{most: deepQueue}
+		v := &orderVisitor{failAt: deepQueue}
 		_, err = s.Load(v)
 		hit := f.hit.Load()
-		_ = s.Close() // the fault may come only now
+		_ = s.Close() // the fault may hit Close
 		switch {
 		case errors.Is(err, syscall.EIO):
 			failed++

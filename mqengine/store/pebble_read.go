@@ -9,16 +9,16 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// A scan hands entries over in chunks, and reads so many chunks ahead.
+// A scan passes entries in chunks, and reads chunksAhead chunks ahead.
 const (
 	chunkEntries = 512
 	chunkBytes   = 256 << 10
 	chunksAhead  = 4
 )
 
-// startRead reads in a goroutine of its own, because a failed read does not come
-// back. It fails the store where the database panics, as it does when a file of
-// bodies is missing: it must not be called again then, not even to close it.
+// startRead runs read in a separate goroutine, because the guard blocks a failed read forever. If the
+// database panics, as it does for a missing blob file, startRead fails the store. The database must then not
+// be called again, not even to close it.
 func startRead[T any](p *Pebble, what string, read func() (T, error)) (wait func() (T, error)) {
 	type answer struct {
 		value T

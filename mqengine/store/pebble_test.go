@@ -22,7 +22,7 @@ func waitFor(t *testing.T, what string, holds func() bool) {
 	deadline := time.Now().Add(20 * time.Second)
 	for !holds() {
 		if time.Now().After(deadline) {
-			t.Fatalf("after 20 s still not so: %s", what)
+			t.Fatalf("timed out after 20 s waiting until %s", what)
 		}
 		<-time.After(time.Millisecond)
 	}
@@ -54,7 +54,7 @@ func TestPebble_SecondOpen_RefusedCleanly(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := s.Apply(&store.Unit{Sync: true}); err != nil {
-		t.Errorf("the first one goes on: %v", err)
+		t.Errorf("apply on the first store: %v", err)
 	}
 }
 
@@ -107,7 +107,7 @@ func TestPebble_NotAFolder_OneError(t *testing.T) {
 	}
 }
 
-func TestPebble_DiskNearlyFull_SpaceSaysSoAndApplyGoesOn(t *testing.T) {
+func TestPebble_DiskNearlyFull_SpaceIsLowAndApplyWorks(t *testing.T) {
 	t.Parallel()
 	fs := crashableFS()
 	s := openDir(t, "qm", store.Options{FS: fs, Reserve: 1 << 20})
@@ -132,20 +132,20 @@ func TestPebble_Reserve_MeasuresARealFileSystem(t *testing.T) {
 	if err := plenty.Space(); err != nil {
 		t.Errorf("one byte: %v", err)
 	}
-	greedy := openDir(t, t.TempDir(), store.Options{Reserve: 1 << 60})
-	if err := greedy.Space(); !errors.Is(err, store.ErrLowSpace) {
+	huge := openDir(t, t.TempDir(), store.Options{Reserve: 1 << 60})
+	if err := huge.Space(); !errors.Is(err, store.ErrLowSpace) {
 		t.Errorf("an exabyte: %v, want ErrLowSpace", err)
 	}
-	careless := openDir(t, t.TempDir(), store.Options{Reserve: -1})
-	if err := careless.Space(); err != nil {
+	unreserved := openDir(t, t.TempDir(), store.Options{Reserve: -1})
+	if err := unreserved.Space(); err != nil {
 		t.Errorf("no reserve: %v", err)
 	}
 }
 
-// A creation that was interrupted anywhere is begun anew; nothing else is ever removed.
-func TestPebble_CreationInterrupted_BeginsAnew(t *testing.T) {
+// An interrupted creation starts over at the next open. No other files are ever removed.
+func TestPebble_CreationInterrupted_StartsOver(t *testing.T) {
 	t.Parallel()
-	count := newFaulty(errorfs.OpIsWrite)
+	count := newFaultyFS(errorfs.OpIsWrite)
 	s, err := store.OpenPebble("qm", store.Options{FS: count.fs})
 	if err != nil {
 		t.Fatal(err)
@@ -155,11 +155,11 @@ func TestPebble_CreationInterrupted_BeginsAnew(t *testing.T) {
 		t.Fatal(err)
 	}
 	for n := int64(1); n <= total; n++ {
-		f := newFaulty(errorfs.OpIsWrite)
+		f := newFaultyFS(errorfs.OpIsWrite)
 		f.at.Store(n)
 		s, err := store.OpenPebble("qm", store.Options{FS: f.fs})
 		if err == nil {
-			_ = s.Close() // a removal that failed is no harm
+			_ = s.Close() // the fault hit a removal, which is harmless
 		} else if !errors.Is(err, syscall.EIO) {
 			t.Errorf("operation %d: %v", n, err)
 		}
@@ -179,8 +179,8 @@ func TestPebble_CreationInterrupted_BeginsAnew(t *testing.T) {
 	}
 }
 
-// Messages that come and go leave no space behind, also under one that stays.
-func TestPebble_MessagesPassThrough_SpaceComesBack(t *testing.T) {
+// The space of deleted messages is reclaimed, even if an older message stays on the queue.
+func TestPebble_MessagesPassThrough_SpaceIsReclaimed(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	s := openDir(t, dir, store.Options{}.WithMemTable(256<<10))

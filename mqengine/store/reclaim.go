@@ -11,55 +11,54 @@ import (
 )
 
 const (
-	// reclaimMargin is what has to be free beside the tables that a reclaim writes.
+	// reclaimMargin is the free space that a reclaim needs in addition to the tables that it writes.
 	reclaimMargin = 4 << 20
-	// reclaimStep is how much of the tables is written anew at a time: the old ones
-	// go after the new ones are there.
+	// reclaimStep is the amount of table data rewritten at a time. It is small because the old tables are
+	// deleted only after the new ones are written.
 	reclaimStep = 2 << 20
-	// garbageTables is from how many memory tables' worth of growth on garbage is
-	// looked for, garbageShare the share of what is used that it has to be.
+	// Garbage is compacted once the tables have grown by garbageTables memory tables and by garbageShare of
+	// their size after the last compaction.
 	garbageTables = 4
 	garbageShare  = 0.5
-	// reclaimRest is how long the disk rests after a compaction, in times of what that took.
+	// reclaimRest is the pause after a compaction, as a multiple of the compaction's duration.
 	reclaimRest = 10
 )
 
-// reclaims give back the place of what was deleted. The database does it where
-// newer keys come over older ones, and those of a queue never do: what is left at
-// the lower end of a queue that is filled and drained would stay for ever. And
-// while puts are refused little more is written. The fields are under space.mu.
-type reclaims struct {
+// reclaimState tracks reclaims, which free the disk space of deleted data. The database frees it only where
+// newer keys overlap older ones. A queue's keys never do, so the data at the low end of a queue that is
+// filled and drained would stay forever. Also, while puts are refused, too little is written to trigger a
+// compaction. space.mu guards the fields.
+type reclaimState struct {
 	flushedAt   int64     // space.written at the last flush
-	compactedAt int64     // and at the last compaction
-	rest        time.Time // no compaction before
-	lookedAt    int64     // and at the last look for garbage
-	usedAfter   uint64    // what the tables took after the last compaction
+	compactedAt int64     // space.written at the last compaction
+	rest        time.Time // no compaction starts before this time
+	checkedAt   int64     // space.written at the last garbage check
+	usedAfter   uint64    // size of the tables after the last compaction
 	busy        bool
 	running     sync.WaitGroup
-	stop        context.CancelFunc // of the one under way
+	stop        context.CancelFunc // cancels the running reclaim
 
-	came, went atomic.Int64 // headers and bodies since the last compaction
+	added, deleted atomic.Int64 // headers and bodies since the last compaction
 }
 
-// count notes what a unit brings and takes away.
-func (r *reclaims) count(u *Unit) {
-	came, went := 0, 0
+// count adds the unit's writes and deletions to the counters.
+func (r *reclaimState) count(u *Unit) {
+	added, deleted := 0, 0
 	for i := range u.Ops {
 		switch u.Ops[i].Kind {
 		case OpSetMessage, OpSetBody:
-			came++
+			added++
 		case OpDeleteMessage, OpDeleteBody:
-			went++
-		case OpSetRecord, OpDeleteRecord: // few, and written over in place
+			deleted++
+		case OpSetRecord, OpDeleteRecord: // few, and overwritten in place
 		}
 	}
-	r.came.Add(int64(came))
-	r.went.Add(int64(went))
+	r.added.Add(int64(added))
+	r.deleted.Add(int64(deleted))
 }
 
-// reclaim, under the lock, begins to give back place if there is something to
-// gain: it has the newest table written out, and if that is not enough lets the
-// deletions meet what they delete.
+// reclaim starts a reclaim if there is space to gain. It flushes the memory table and, if space is low,
+// also compacts the tables to drop deleted data. The caller holds space.mu.
 func (p *Pebble) reclaim(avail uint64, low bool) {
 	s := &p.space
 	written := s.written.Load()
@@ -72,19 +71,18 @@ func (p *Pebble) reclaim(avail uint64, low bool) {
 	p.beginReclaim(func(ctx context.Context) (bool, error) { return compact, p.runReclaim(ctx, compact) })
 }
 
-// reclaimGarbage, under the lock, lets the deletions meet what they delete when
-// the tables have grown by half since that was done last, and not only by what
-// is there. So the work is in proportion to what is written.
+// reclaimGarbage compacts the tables if they have grown by half since the last compaction and the growth is
+// not just live data. This keeps the work proportional to the amount written. The caller holds space.mu.
 func (p *Pebble) reclaimGarbage() {
 	s := &p.space
 	written, least := s.written.Load(), int64(garbageTables*p.opt.memTable)
-	if s.busy || written-s.lookedAt < least/4 || p.failure.get() != nil {
+	if s.busy || written-s.checkedAt < least/4 || p.failure.get() != nil {
 		return
 	}
-	if 4*s.went.Load() < s.came.Load() {
-		return // most of it is there
+	if 4*s.deleted.Load() < s.added.Load() {
+		return // most of the data is live
 	}
-	s.lookedAt = written
+	s.checkedAt = written
 	limit := s.usedAfter + max(uint64(least), uint64(garbageShare*float64(s.usedAfter)))
 	p.beginReclaim(func(ctx context.Context) (bool, error) {
 		if p.used() < limit {
@@ -94,9 +92,8 @@ func (p *Pebble) reclaimGarbage() {
 	})
 }
 
-// beginReclaim, under the lock, starts work of which there is one at a time. It
-// asks the database in a goroutine of its own, because a database that has
-// panicked may not answer. work reports whether it compacted.
+// beginReclaim runs work in a separate goroutine, because a database that has panicked may block forever.
+// work reports whether it compacted. Only one reclaim runs at a time. The caller holds space.mu.
 func (p *Pebble) beginReclaim(work func(context.Context) (bool, error)) {
 	s := &p.space
 	s.busy = true
@@ -105,25 +102,25 @@ func (p *Pebble) beginReclaim(work func(context.Context) (bool, error)) {
 	ctx, s.stop = context.WithCancel(context.Background())
 	s.running.Go(func() {
 		began := time.Now()
-		came, went := s.came.Load(), s.went.Load()
-		compacted, used, err := p.carryOut(ctx, work)
+		added, deleted := s.added.Load(), s.deleted.Load()
+		compacted, used, err := p.runRecovering(ctx, work)
 		if err != nil && ctx.Err() == nil {
-			_ = p.failure.set(damaged(err))
+			_ = p.failure.set(markDamage(err))
 		}
 		now := time.Now()
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.busy, s.at = false, time.Time{} // the next look is a new one
+		s.busy, s.at = false, time.Time{} // invalidate the cached result of Space
 		if compacted {
 			s.compactedAt, s.usedAfter, s.rest = written, used, now.Add(reclaimRest*now.Sub(began))
-			s.came.Add(-came)
-			s.went.Add(-went)
+			s.added.Add(-added)
+			s.deleted.Add(-deleted)
 		}
 	})
 }
 
-// carryOut does the work, and gives what the tables take after a compaction.
-func (p *Pebble) carryOut(ctx context.Context, work func(context.Context) (bool, error)) (compacted bool, used uint64, err error) {
+// runRecovering runs work and turns a panic into an error. After a compaction it returns the tables' size.
+func (p *Pebble) runRecovering(ctx context.Context, work func(context.Context) (bool, error)) (compacted bool, used uint64, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("database panicked: %v", r)
@@ -135,7 +132,7 @@ func (p *Pebble) carryOut(ctx context.Context, work func(context.Context) (bool,
 	return compacted, used, err
 }
 
-// used is what tables and files of bodies take.
+// used returns the size of the live tables and blob files.
 func (p *Pebble) used() uint64 {
 	m := p.db.Metrics()
 	return m.Table.Local.LiveSize + m.BlobFiles.Local.LiveSize

@@ -17,16 +17,15 @@ type Rescuer interface {
 	// BodyOf returns the body that a header names, 0 for none. If it fails, the message counts
 	// as lost.
 	BodyOf(header []byte) (BodyID, error)
-	// Message gets a message that is whole.
+	// Message receives an intact message.
 	Message(queue uint32, seq uint64, header []byte, id BodyID, body []byte) error
 }
 
-// Gap is a range of keys of one space in which something cannot be read. What
-// lies in it is lost: of an older write that can be read nobody knows whether it
-// was deleted since, and a message that was got must not come back.
+// Gap is a range of keys of one space that contains unreadable data. The whole range is lost, even readable
+// older writes: they may have been deleted since, and a consumed message must not reappear.
 type Gap struct {
 	Space       Space
-	First, Last []byte // of the key, without its space
+	First, Last []byte // keys without the space prefix
 }
 
 // Position splits the key of a message.
@@ -38,12 +37,12 @@ func (Gap) Position(key []byte) (queue uint32, seq uint64) {
 
 // Findings is the result of a rescue.
 type Findings struct {
-	Faults            []string       // of files, a line each
-	Nothing           bool           // not even the table of contents can be read
+	Faults            []string       // one line per file fault
+	Nothing           bool           // the database cannot be opened at all
 	Gaps              []Gap          // ranges whose data is lost
-	Records, Messages int            // whole
-	Bodies            map[uint32]int // messages by queue whose body cannot be read
-	Headers           map[uint32]int // messages by queue whose header says nothing
+	Records, Messages int            // number of intact records and messages
+	Bodies            map[uint32]int // messages with an unreadable body, by queue
+	Headers           map[uint32]int // messages with an invalid header, by queue
 	epoch             uint64
 }
 
@@ -52,12 +51,12 @@ func (f *Findings) Whole() bool {
 	return len(f.Faults)+len(f.Gaps)+len(f.Bodies)+len(f.Headers) == 0 && !f.Nothing
 }
 
-// rescue reads a store past what is damaged in it.
+// rescue reads a store and skips its damaged parts.
 type rescue struct {
 	db       *pebble.DB
 	found    *Findings
 	to       Rescuer
-	panicked bool // the database did: it cannot be closed any more
+	panicked bool // the database panicked and cannot be closed
 }
 
 // Rescue reads everything in the store that can be read, bodies too, and changes
@@ -94,7 +93,7 @@ func Rescue(dir string, opt Options, to Rescuer) (_ *Findings, err error) {
 		err = fmt.Errorf("rescue store %s: %w", dir, err)
 	}
 	if r.panicked {
-		return found, err // a reader of a damaged store is not around for long
+		return found, err // leak the database; a process that reads a damaged store is short-lived
 	}
 	return found, errors.Join(err, db.Close())
 }
@@ -119,7 +118,7 @@ func (r *rescue) all() error {
 
 func (r *rescue) message(key, header []byte) error {
 	if len(key) != messageKeyLen {
-		return nil // no key of ours
+		return nil // not a message key
 	}
 	queue, seq := binary.BigEndian.Uint32(key[1:]), binary.BigEndian.Uint64(key[5:])
 	id, err := r.to.BodyOf(header)
@@ -152,7 +151,7 @@ func (r *rescue) body(id BodyID) (_ []byte, err error) {
 		return nil, err
 	}
 	body := bytes.Clone(value)
-	return body, closer.Close() // where the value cannot be read, the error comes here
+	return body, closer.Close() // Close reports the error for an unreadable value
 }
 
 // rescuerError is an error of the Rescuer and not of the store.
@@ -162,18 +161,18 @@ func (e *rescuerError) Error() string { return e.err.Error() }
 
 func (e *rescuerError) Unwrap() error { return e.err }
 
-// each visits the keys of a space in their order, and notes the gaps.
+// each visits the keys of a space in order and records the gaps.
 func (r *rescue) each(s Space, f func(key, value []byte) error) error {
 	lower, upper := s.bounds()
 	for from := lower; from != nil; {
-		last, err := r.stretch(from, upper, f)
+		last, err := r.visitUntilError(from, upper, f)
 		if theirs := (*rescuerError)(nil); err == nil || errors.As(err, &theirs) {
 			return err
 		}
 		if last != nil {
 			from = append(last, 0)
 		}
-		next := r.beyond(from, upper)
+		next := r.gapEnd(from, upper)
 		gap := Gap{Space: s, First: from[min(1, len(from)):], Last: upper}
 		if next != nil {
 			gap.Last = next
@@ -187,8 +186,8 @@ func (r *rescue) each(s Space, f func(key, value []byte) error) error {
 	return nil
 }
 
-// stretch visits keys until one cannot be read; last is the last that could.
-func (r *rescue) stretch(from, upper []byte, f func(key, value []byte) error) (last []byte, err error) {
+// visitUntilError visits keys until one cannot be read. last is the last readable key.
+func (r *rescue) visitUntilError(from, upper []byte, f func(key, value []byte) error) (last []byte, err error) {
 	it, err := r.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: upper})
 	if err != nil {
 		return nil, err
@@ -207,7 +206,7 @@ func (r *rescue) stretch(from, upper []byte, f func(key, value []byte) error) (l
 	return last, it.Error()
 }
 
-// closeAfter closes an iterator; it gives its error once more, which is known.
+// closeAfter closes an iterator. Close repeats the iterator's error, so it is dropped if known is not nil.
 func closeAfter(it *pebble.Iterator, known error) error {
 	if err := it.Close(); known == nil {
 		return err
@@ -215,7 +214,7 @@ func closeAfter(it *pebble.Iterator, known error) error {
 	return nil
 }
 
-// readable reports whether the first key from there on can be read, or there is none.
+// readable reports whether the first key at or after from can be read, or there is no such key.
 func (r *rescue) readable(from, upper []byte) bool {
 	it, err := r.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: upper})
 	if err != nil {
@@ -228,13 +227,13 @@ func (r *rescue) readable(from, upper []byte) bool {
 	return closeAfter(it, err) == nil && err == nil
 }
 
-// gapWidth is how many bytes of a key tell places apart when a gap is measured.
+// gapWidth is the number of key bytes that the search for the end of a gap distinguishes.
 const gapWidth = 64
 
-// beyond finds the end of a gap: the first place from which reading goes on. It
-// goes on in steps of growing size, and then back by halves. Nil: there is none.
-func (r *rescue) beyond(from, upper []byte) []byte {
-	bad, end := number(from), number(upper)
+// gapEnd returns the first key after from at which reading works again, or nil if there is none. It
+// advances in doubling steps and then narrows the result by binary search.
+func (r *rescue) gapEnd(from, upper []byte) []byte {
+	bad, end := keyToInt(from), keyToInt(upper)
 	step := new(big.Int).Lsh(big.NewInt(1), 8*(gapWidth-messageKeyLen)) // one message further
 	if from[0] != byte(SpaceMessage) {
 		step.SetInt64(1)
@@ -246,7 +245,7 @@ func (r *rescue) beyond(from, upper []byte) []byte {
 			good.Set(end)
 			break
 		}
-		if r.readable(place(good), upper) {
+		if r.readable(intToKey(good), upper) {
 			break
 		}
 		bad.Set(good)
@@ -258,7 +257,7 @@ func (r *rescue) beyond(from, upper []byte) []byte {
 		if middle.Sign() == 0 {
 			break
 		}
-		if middle.Add(middle, bad); r.readable(place(middle), upper) {
+		if middle.Add(middle, bad); r.readable(intToKey(middle), upper) {
 			good.Set(middle)
 		} else {
 			bad.Set(middle)
@@ -267,18 +266,18 @@ func (r *rescue) beyond(from, upper []byte) []byte {
 	if good.Cmp(end) == 0 {
 		return nil
 	}
-	return place(good)
+	return intToKey(good)
 }
 
-// number makes a key a number, in the same order.
-func number(key []byte) *big.Int {
+// keyToInt converts a key to an integer, preserving the order.
+func keyToInt(key []byte) *big.Int {
 	var b [gapWidth]byte
 	copy(b[:], key)
 	return new(big.Int).SetBytes(b[:])
 }
 
-// place makes the number a key. The zeros at its end would only make it longer.
-func place(n *big.Int) []byte {
+// intToKey converts an integer back to a key, without trailing zero bytes.
+func intToKey(n *big.Int) []byte {
 	b := n.FillBytes(make([]byte, gapWidth))
 	return bytes.TrimRight(b, "\x00")
 }

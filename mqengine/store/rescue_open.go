@@ -13,14 +13,14 @@ import (
 	"github.com/cockroachdb/pebble/v2/wal"
 )
 
-// openDamaged opens the database of a damaged store for reading, with as much of
-// its logs as is whole. Nil: it cannot be opened. What had to be left out is among the faults.
+// openDamaged opens the database of a damaged store read-only, with the intact part of its logs. It adds
+// any skipped data to found.Faults. It returns nil if the database cannot be opened.
 func openDamaged(fs vfs.FS, dir string, found *Findings) (*pebble.DB, error) {
 	names, err := fs.List(dir)
 	if err != nil {
 		return nil, err
 	}
-	v := &view{FS: fs, dir: dir, names: names, instead: map[string][]byte{}}
+	v := &overlayFS{FS: fs, dir: dir, names: names, replaced: map[string][]byte{}}
 	v.findManifest(found)
 	db, first := v.open()
 	if first == nil {
@@ -30,7 +30,7 @@ func openDamaged(fs vfs.FS, dir string, found *Findings) (*pebble.DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	// From the newest on: a log that is damaged may be one that is not needed any more.
+	// Try the newest log first, because an older damaged log may be obsolete.
 	for _, cut := range slices.Backward(cuts) {
 		v.cutLogs(cut)
 		if db, err := v.open(); err == nil {
@@ -43,15 +43,15 @@ func openDamaged(fs vfs.FS, dir string, found *Findings) (*pebble.DB, error) {
 	return nil, nil
 }
 
-// view shows a folder for reading only, with some files left out or replaced.
-type view struct {
+// overlayFS is a read-only view of a folder, with some files hidden or replaced.
+type overlayFS struct {
 	vfs.FS
-	dir     string
-	names   []string
-	instead map[string][]byte
+	dir      string
+	names    []string
+	replaced map[string][]byte
 }
 
-func (v *view) open() (db *pebble.DB, err error) {
+func (v *overlayFS) open() (db *pebble.DB, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			db, err = nil, fmt.Errorf("database panicked while opening: %v", r)
@@ -59,19 +59,19 @@ func (v *view) open() (db *pebble.DB, err error) {
 	}()
 	return pebble.Open(v.dir, &pebble.Options{
 		FS: v, ReadOnly: true, DisableConsistencyCheck: true, DisableAutomaticCompactions: true, DisableTableStats: true,
-		FormatMajorVersion: pebble.FormatValueSeparation, Logger: silence{},
+		FormatMajorVersion: pebble.FormatValueSeparation, Logger: discardLogger{},
 	})
 }
 
-// silence drops what the database says: the reader meets each fault itself.
-type silence struct{}
+// discardLogger drops the database's log output. The rescue finds each fault itself.
+type discardLogger struct{}
 
-func (silence) Infof(string, ...any)  {}
-func (silence) Errorf(string, ...any) {}
-func (silence) Fatalf(string, ...any) {}
+func (discardLogger) Infof(string, ...any)  {}
+func (discardLogger) Errorf(string, ...any) {}
+func (discardLogger) Fatalf(string, ...any) {}
 
-// findManifest makes up for a marker that is gone: the newest manifest is meant.
-func (v *view) findManifest(found *Findings) {
+// findManifest replaces a missing manifest marker with one that points to the newest manifest.
+func (v *overlayFS) findManifest(found *Findings) {
 	const marker = "marker.manifest."
 	newest := ""
 	for _, name := range v.names {
@@ -91,32 +91,32 @@ func (v *view) findManifest(found *Findings) {
 	}
 }
 
-func (v *view) replace(name string, content []byte) {
+func (v *overlayFS) replace(name string, content []byte) {
 	if content == nil {
 		content = []byte{}
 	}
-	v.instead[name] = content
+	v.replaced[name] = content
 	if !slices.Contains(v.names, name) {
 		v.names = append(v.names, name)
 	}
 }
 
-// logCut says how much of a log is whole.
+// logCut gives the size of the intact part of a log.
 type logCut struct {
 	name string
 	num  wal.NumWAL
 	size int64
 }
 
-// damagedLogs are the logs that do not end where a log may end.
-func (v *view) damagedLogs() ([]logCut, error) {
+// damagedLogs returns the logs that cannot be read to their end. The last log may end in a partial record.
+func (v *overlayFS) damagedLogs() ([]logCut, error) {
 	logs, err := wal.Scan(wal.Dir{FS: v, Dirname: v.dir})
 	if err != nil {
 		return nil, err
 	}
 	var cuts []logCut
 	for i, log := range logs {
-		size, err := wholePart(log)
+		size, err := intactSize(log)
 		if errors.Is(err, io.EOF) || errors.Is(err, record.ErrUnexpectedEOF) && i == len(logs)-1 {
 			continue
 		}
@@ -126,10 +126,10 @@ func (v *view) damagedLogs() ([]logCut, error) {
 	return cuts, nil
 }
 
-// wholePart reads a log to its end, or to where it cannot be read.
-func wholePart(log wal.LogicalLog) (size int64, err error) {
+// intactSize reads a log to its end or its first error, and returns that offset.
+func intactSize(log wal.LogicalLog) (size int64, err error) {
 	r := log.OpenForRead()
-	defer func() { _ = r.Close() }() // only read
+	defer func() { _ = r.Close() }() // read-only
 	for {
 		_, offset, err := r.NextRecord()
 		if err != nil {
@@ -138,8 +138,8 @@ func wholePart(log wal.LogicalLog) (size int64, err error) {
 	}
 }
 
-// cutLogs shows a log up to its damage, and none of those after it.
-func (v *view) cutLogs(cut logCut) {
+// cutLogs truncates a log at its damage and hides all later logs.
+func (v *overlayFS) cutLogs(cut logCut) {
 	content, err := readAll(v.FS, v.PathJoin(v.dir, cut.name))
 	if err != nil || int64(len(content)) < cut.size {
 		content = nil
@@ -161,35 +161,35 @@ func readAll(fs vfs.FS, path string) ([]byte, error) {
 	return b, errors.Join(err, f.Close())
 }
 
-func (v *view) List(dir string) ([]string, error) {
+func (v *overlayFS) List(dir string) ([]string, error) {
 	if dir != v.dir {
 		return v.FS.List(dir)
 	}
 	return slices.Clone(v.names), nil
 }
 
-func (v *view) Open(path string, o ...vfs.OpenOption) (vfs.File, error) {
-	if content, ok := v.instead[v.PathBase(path)]; ok {
+func (v *overlayFS) Open(path string, o ...vfs.OpenOption) (vfs.File, error) {
+	if content, ok := v.replaced[v.PathBase(path)]; ok {
 		return vfs.NewMemFile(content), nil
 	}
 	f, err := v.FS.Open(path, o...)
 	if err != nil || !isBlob(path) {
 		return f, err
 	}
-	// An error without the mark of corruption: at that one the database would panic.
-	if bad := checkBlobFoot(f); bad != nil {
-		return nil, errors.Join(errBlobFoot, f.Close())
+	// Return an error that is not marked as corruption, which would make the database panic.
+	if bad := checkBlobFooter(f); bad != nil {
+		return nil, errors.Join(errBlobFooter, f.Close())
 	}
 	return f, nil
 }
 
-func (v *view) Stat(path string) (vfs.FileInfo, error) {
-	if content, ok := v.instead[v.PathBase(path)]; ok {
+func (v *overlayFS) Stat(path string) (vfs.FileInfo, error) {
+	if content, ok := v.replaced[v.PathBase(path)]; ok {
 		return vfs.NewMemFile(content).Stat()
 	}
 	return v.FS.Stat(path)
 }
 
-// Lock does nothing: a view changes nothing, the queue manager's own lock is
-// held, and a database that panicked would never give this one back.
-func (v *view) Lock(string) (io.Closer, error) { return io.NopCloser(nil), nil }
+// Lock does nothing. The overlay is read-only, the queue manager's own lock is held, and a database that
+// panicked would never release this lock.
+func (v *overlayFS) Lock(string) (io.Closer, error) { return io.NopCloser(nil), nil }

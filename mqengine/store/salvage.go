@@ -12,9 +12,8 @@ import (
 // salvageUnit is how many bytes go into one unit of a salvage.
 const salvageUnit = 1 << 20
 
-// Salvage copies what can be read of the damaged store in from to a new store in
-// into, which must not exist. more adds to the last unit what the caller finds
-// missing. The damaged store is left as it is.
+// Salvage copies the readable part of the damaged store in from to a new store in into, which must not
+// exist. The caller can add missing data to the last unit in more. The damaged store is not changed.
 func Salvage(from, into string, opt Options, to Rescuer, more func(*Unit)) (*Findings, error) {
 	if opt.FS == nil {
 		opt.FS = vfs.Default
@@ -36,7 +35,7 @@ func Salvage(from, into string, opt Options, to Rescuer, more func(*Unit)) (*Fin
 	return found, errors.Join(err, p.Close())
 }
 
-// salvager writes what is rescued.
+// salvager writes the rescued data to the new store.
 type salvager struct {
 	Rescuer
 	store *Pebble
@@ -49,7 +48,7 @@ func (s *salvager) Record(key string, value []byte) error {
 		return err
 	}
 	s.unit.SetRecord(key, value)
-	return s.grown(len(key) + len(value))
+	return s.applyIfFull(len(key) + len(value))
 }
 
 func (s *salvager) Message(queue uint32, seq uint64, header []byte, id BodyID, body []byte) error {
@@ -61,10 +60,10 @@ func (s *salvager) Message(queue uint32, seq uint64, header []byte, id BodyID, b
 		s.unit.SetBody(id)
 		s.unit.Ops[len(s.unit.Ops)-1].Value = body
 	}
-	return s.grown(len(header) + len(body))
+	return s.applyIfFull(len(header) + len(body))
 }
 
-func (s *salvager) grown(bytes int) error {
+func (s *salvager) applyIfFull(bytes int) error {
 	if s.bytes += bytes; s.bytes < salvageUnit {
 		return nil
 	}
@@ -74,7 +73,7 @@ func (s *salvager) grown(bytes int) error {
 	return err
 }
 
-// finish writes the rest, and goes on with the numbers of bodies where the old store was.
+// finish writes the last unit and the old store's epoch, so that body numbers stay unique.
 func (s *salvager) finish(epoch uint64) error {
 	if err := s.store.db.Set(epochKey, binary.AppendUvarint(nil, epoch), pebble.NoSync); err != nil {
 		return err

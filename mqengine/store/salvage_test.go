@@ -17,27 +17,27 @@ import (
 	"github.com/situationd/situationd/mqengine/store/storetest"
 )
 
-// keeper is a Rescuer that keeps everything.
-type keeper struct {
+// collector is a Rescuer that keeps everything.
+type collector struct {
 	storetest.Model
 	refuse error
 }
 
-func newKeeper() *keeper { return &keeper{Model: storetest.NewModel()} }
+func newCollector() *collector { return &collector{Model: storetest.NewModel()} }
 
-func (k *keeper) Record(key string, value []byte) error {
+func (k *collector) Record(key string, value []byte) error {
 	k.Records[key] = string(value)
 	return k.refuse
 }
 
-func (k *keeper) BodyOf(header []byte) (store.BodyID, error) {
+func (k *collector) BodyOf(header []byte) (store.BodyID, error) {
 	if len(header) < 8 {
 		return 0, errors.New("header too short")
 	}
 	return store.BodyID(binary.BigEndian.Uint64(header)), nil
 }
 
-func (k *keeper) Message(queue uint32, seq uint64, header []byte, id store.BodyID, body []byte) error {
+func (k *collector) Message(queue uint32, seq uint64, header []byte, id store.BodyID, body []byte) error {
 	k.Messages[[2]uint64{uint64(queue), seq}] = string(header)
 	if id != 0 {
 		k.Bodies[id] = string(body)
@@ -45,9 +45,9 @@ func (k *keeper) Message(queue uint32, seq uint64, header []byte, id store.BodyI
 	return nil
 }
 
-// aged makes a store with files of every kind: tables, blobs and a log. The
-// states are those that it went through; the last is what it holds.
-func aged(t *testing.T, seed uint64, orderly bool) (fs *vfs.MemFS, states []storetest.Model) {
+// populatedStore creates a store with every kind of file: tables, blobs and a log. It also returns the
+// store's state after each unit; the last state is the current one.
+func populatedStore(t *testing.T, seed uint64, orderly bool) (fs *vfs.MemFS, states []storetest.Model) {
 	t.Helper()
 	fs = crashableFS()
 	s, err := store.OpenPebble("qm", store.Options{FS: fs}.WithMemTable(smallTable))
@@ -72,7 +72,7 @@ func aged(t *testing.T, seed uint64, orderly bool) (fs *vfs.MemFS, states []stor
 	}
 	if !orderly {
 		cut := fs.CrashClone(vfs.CrashCloneCfg{})
-		_ = s.Close() // it goes on in the old file system
+		_ = s.Close() // writes only to the old file system, not to the clone
 		return cut, states
 	}
 	if err := s.Close(); err != nil {
@@ -81,14 +81,14 @@ func aged(t *testing.T, seed uint64, orderly bool) (fs *vfs.MemFS, states []stor
 	return fs, states
 }
 
-// harm is one way to damage a file.
-type harm struct {
+// corruption is one way to damage a file.
+type corruption struct {
 	name string
-	do   func(content []byte, rng *rand.Rand) []byte // nil: delete it
+	do   func(content []byte, rng *rand.Rand) []byte // returns nil to delete the file
 }
 
-func harms() []harm {
-	return []harm{
+func corruptions() []corruption {
+	return []corruption{
 		{"deleted", func([]byte, *rand.Rand) []byte { return nil }},
 		{"emptied", func([]byte, *rand.Rand) []byte { return []byte{} }},
 		{"cut in half", func(b []byte, _ *rand.Rand) []byte { return b[:len(b)/2] }},
@@ -117,8 +117,8 @@ func flipAt(b []byte, i int) []byte {
 	return b
 }
 
-// chosen are the files that are harmed: in the short form one of each kind.
-func chosen(names []string) (list []string) {
+// filesToDamage selects the files to damage: all in the long form, otherwise one of each kind.
+func filesToDamage(names []string) (list []string) {
 	slices.Sort(names)
 	kinds := map[string]int{}
 	for _, name := range names {
@@ -159,7 +159,7 @@ func writeFile(t *testing.T, fs vfs.FS, path string, b []byte) {
 	}
 }
 
-// copyOf is the folder in a file system of its own.
+// copyOf copies the store's folder to a new file system.
 func copyOf(t *testing.T, from vfs.FS) *vfs.MemFS {
 	t.Helper()
 	to := vfs.NewMem()
@@ -171,12 +171,12 @@ func copyOf(t *testing.T, from vfs.FS) *vfs.MemFS {
 }
 
 // readWhole opens a store and reads everything in it.
-func readWhole(fs vfs.FS, dir string) (*storetest.Contents, *keeper, error) {
+func readWhole(fs vfs.FS, dir string) (*storetest.Contents, *collector, error) {
 	s, err := store.OpenPebble(dir, store.Options{FS: fs, MustExist: true}.WithMemTable(smallTable))
 	if err != nil {
 		return nil, nil, err
 	}
-	c, k := storetest.NewContents(), newKeeper()
+	c, k := storetest.NewContents(), newCollector()
 	if _, err = s.Load(c); err == nil {
 		for id := range c.Named {
 			var body []byte
@@ -190,16 +190,16 @@ func readWhole(fs vfs.FS, dir string) (*storetest.Contents, *keeper, error) {
 	return c, k, errors.Join(err, s.Close())
 }
 
-// like reports whether two models hold the same, bodies of messages only.
-func like(a, b storetest.Model) bool {
+// sameContents reports whether a and b have the same records and messages, and b has all bodies of a.
+func sameContents(a, b storetest.Model) bool {
 	if len(a.Records) != len(b.Records) || len(a.Messages) != len(b.Messages) {
 		return false
 	}
-	return within(a, b)
+	return isSubset(a, b)
 }
 
-// within reports whether everything in a is in b, as it is there.
-func within(a, b storetest.Model) bool {
+// isSubset reports whether every entry of a is in b with the same value.
+func isSubset(a, b storetest.Model) bool {
 	for key, value := range a.Records {
 		if v, ok := b.Records[key]; !ok || v != value {
 			return false
@@ -218,22 +218,22 @@ func within(a, b storetest.Model) bool {
 	return true
 }
 
-// Whatever happens to the files of a store, the next start has everything, or
-// says that the store is damaged; and what Salvage takes out of it is true.
+// After any damage to a store's files, the next start either finds all data or reports the damage. Salvage
+// must copy only data that the store really held.
 func TestSalvage_AnyFileDamaged_ReportedAndTheRestIsKept(t *testing.T) {
 	t.Parallel()
 	for _, orderly := range []bool{true, false} {
 		t.Run(fmt.Sprint("orderly=", orderly), func(t *testing.T) {
 			t.Parallel()
-			fs, states := aged(t, 5, orderly)
+			fs, states := populatedStore(t, 5, orderly)
 			names, err := fs.List("qm")
 			if err != nil {
 				t.Fatal(err)
 			}
-			names = chosen(names)
+			names = filesToDamage(names)
 			seen := map[string]int{}
 			for _, name := range names {
-				for i, h := range harms() {
+				for i, h := range corruptions() {
 					d := &damageCase{name: name + " " + h.name, orderly: orderly, states: states, fs: copyOf(t, fs)}
 					d.log = strings.HasSuffix(name, ".log") || strings.HasPrefix(name, "MANIFEST") || strings.HasPrefix(name, "marker")
 					b := h.do(contentOf(t, d.fs, "qm/"+name), rand.New(rand.NewPCG(uint64(i), 4)))
@@ -249,7 +249,7 @@ func TestSalvage_AnyFileDamaged_ReportedAndTheRestIsKept(t *testing.T) {
 			}
 			t.Logf("%d files: %v", len(names), seen)
 			if seen["damaged"]+seen["partly kept"] < len(names) || seen["partly kept"] == 0 {
-				t.Errorf("the harm does too little: %v", seen)
+				t.Errorf("too few cases damaged the store: %v", seen)
 			}
 		})
 	}
@@ -261,7 +261,7 @@ type damageCase struct {
 	fs      *vfs.MemFS
 	states  []storetest.Model
 	orderly bool
-	log     bool // what is lost is the end of a history, not a part of the last state
+	log     bool // the damage loses the latest changes, not a part of the last state
 }
 
 func (d *damageCase) check(t *testing.T) string {
@@ -272,12 +272,12 @@ func (d *damageCase) check(t *testing.T) string {
 	switch {
 	case errors.Is(err, store.ErrFormat), errors.Is(err, store.ErrMissing):
 		return "refused"
-	case err == nil && like(k.Model, last):
+	case err == nil && sameContents(k.Model, last):
 		return "whole"
-	case err == nil && !d.orderly && d.log && d.past(k.Model):
-		return "shorter" // as after a power failure: nobody can tell the difference
+	case err == nil && !d.orderly && d.log && d.isPastState(k.Model):
+		return "shorter" // indistinguishable from a power failure
 	case err == nil:
-		t.Errorf("%s: opened in silence with %d records and %d messages of %d and %d", d.name,
+		t.Errorf("%s: opened without an error with %d records and %d messages of %d and %d", d.name,
 			len(k.Records), len(k.Messages), len(last.Records), len(last.Messages))
 		return "silent"
 	case !errors.Is(err, store.ErrDamaged) && !errors.Is(err, store.ErrNoBody):
@@ -286,7 +286,7 @@ func (d *damageCase) check(t *testing.T) string {
 	case strings.Contains(err.Error(), "\n"):
 		t.Errorf("%s: more than one line: %v", d.name, err)
 	}
-	found, err := store.Salvage("qm", "new", store.Options{FS: before}.WithMemTable(smallTable), newKeeper(), func(*store.Unit) {})
+	found, err := store.Salvage("qm", "new", store.Options{FS: before}.WithMemTable(smallTable), newCollector(), func(*store.Unit) {})
 	if err != nil {
 		t.Errorf("%s: salvage: %v", d.name, err)
 		return "not salvaged"
@@ -300,14 +300,14 @@ func (d *damageCase) check(t *testing.T) string {
 		t.Errorf("%s: the new store has %d records and %d messages, found were %d and %d", d.name,
 			len(k.Records), len(k.Messages), found.Records, found.Messages)
 	}
-	if !within(k.Model, last) && !(d.log && d.partOfPast(k.Model)) {
-		t.Errorf("%s: the new store holds what the old one never did at one time", d.name)
+	if !isSubset(k.Model, last) && !(d.log && d.isSubsetOfHistory(k.Model)) {
+		t.Errorf("%s: the new store holds data that the old store never held together", d.name)
 	}
 	if found.Whole() {
-		if !like(k.Model, last) {
+		if !sameContents(k.Model, last) {
 			t.Errorf("%s: the salvage found nothing wrong", d.name)
 		}
-		return "nothing lost" // what is damaged was not needed any more
+		return "nothing lost" // the damaged part was obsolete
 	}
 	if !found.Nothing && len(k.Messages) > 0 {
 		return "partly kept"
@@ -315,13 +315,13 @@ func (d *damageCase) check(t *testing.T) string {
 	return "damaged"
 }
 
-// past reports whether the store once held exactly this.
-func (d *damageCase) past(m storetest.Model) bool {
-	return slices.ContainsFunc(d.states, func(s storetest.Model) bool { return like(m, s) })
+// isPastState reports whether the store once held exactly m.
+func (d *damageCase) isPastState(m storetest.Model) bool {
+	return slices.ContainsFunc(d.states, func(s storetest.Model) bool { return sameContents(m, s) })
 }
 
-func (d *damageCase) partOfPast(m storetest.Model) bool {
-	// With a hole in the history each message was there at some time, but not all at one.
+func (d *damageCase) isSubsetOfHistory(m storetest.Model) bool {
+	// With a gap in the history, each message existed at some time, but not necessarily all at once.
 	all := storetest.NewModel()
 	maps.Copy(all.Records, m.Records)
 	for _, s := range d.states {
@@ -332,5 +332,5 @@ func (d *damageCase) partOfPast(m storetest.Model) bool {
 			}
 		}
 	}
-	return within(m, all)
+	return isSubset(m, all)
 }

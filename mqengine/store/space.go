@@ -9,40 +9,40 @@ import (
 )
 
 const (
-	// spaceMaxAge and spaceStep bound how old an answer of Space may be: in time, and in bytes written since.
+	// The cached result of Space expires after spaceMaxAge, or after spaceStep bytes were written.
 	spaceMaxAge = 250 * time.Millisecond
 	spaceStep   = 4 << 20
 )
 
-// space is what a Pebble knows of its disk.
+// space tracks the free disk space of a Pebble.
 type space struct {
-	mu sync.Mutex
-	at time.Time
-	is error
-	// room is how many bytes may be written before the reserve is reached; 0: not known, or none.
+	mu  sync.Mutex
+	at  time.Time
+	err error
+	// room is the number of bytes that may be written before the reserve is reached; 0 if unknown or none.
 	room int64
-	// unseen are the bytes written since the last look, unflushed those that are in
-	// the log and not in tables yet: to flush them takes as much again, before the log goes.
+	// unseen counts the bytes written since the last check. unflushed counts the bytes that are in the log but
+	// not yet in tables. Flushing them needs the same space again before the log is deleted.
 	unseen, unflushed atomic.Int64
-	written           atomic.Int64 // in all
-	reclaims
+	written           atomic.Int64 // total bytes written
+	reclaimState
 }
 
-// begin takes what is there at the start as free of garbage.
+// begin records the size of the tables at startup, which are assumed to hold no garbage.
 func (s *space) begin(used uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.usedAfter = used
 }
 
-// wrote counts what Apply wrote.
+// wrote counts the bytes that Apply wrote.
 func (s *space) wrote(bytes int) {
 	s.written.Add(int64(bytes))
 	s.unseen.Add(int64(bytes))
 	s.unflushed.Add(int64(bytes))
 }
 
-// flushed counts tables that were written. The database's sizes are not quite ours.
+// flushed subtracts flushed bytes. It stops at 0, because the database counts sizes slightly differently.
 func (s *space) flushed(bytes uint64) {
 	for {
 		now := s.unflushed.Load()
@@ -52,7 +52,8 @@ func (s *space) flushed(bytes uint64) {
 	}
 }
 
-// Space asks the file system, when the last answer is old or much was written since.
+// Space returns ErrLowSpace if free space is below the reserve. It queries the file system only if the last
+// result is old or much was written since.
 func (p *Pebble) Space() error {
 	p.reading.RLock()
 	defer p.reading.RUnlock()
@@ -63,10 +64,10 @@ func (p *Pebble) Space() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if time.Since(s.at) < spaceMaxAge && s.unseen.Load() < spaceStep {
-		return s.is
+		return s.err
 	}
 	s.unseen.Store(0)
-	s.at, s.is, s.room = time.Now(), nil, 0
+	s.at, s.err, s.room = time.Now(), nil, 0
 	p.reclaimGarbage()
 	if p.opt.Reserve < 0 {
 		return nil
@@ -75,21 +76,21 @@ func (p *Pebble) Space() error {
 	unflushed := uint64(s.unflushed.Load())
 	switch keep := uint64(p.opt.Reserve) + unflushed; {
 	case err != nil:
-		s.is = fmt.Errorf("store %s: free space: %w", p.dir, err)
+		s.err = fmt.Errorf("store %s: free space: %w", p.dir, err)
 	case usage.AvailBytes < keep:
-		s.is = fmt.Errorf("%w: %d bytes free under %s, %d are kept", ErrLowSpace, usage.AvailBytes, p.dir, keep)
+		s.err = fmt.Errorf("%w: %d bytes free under %s, %d are kept", ErrLowSpace, usage.AvailBytes, p.dir, keep)
 		p.reclaim(usage.AvailBytes, true)
-	case usage.AvailBytes < keep+uint64(p.opt.Reserve): // before puts have to be refused
+	case usage.AvailBytes < keep+uint64(p.opt.Reserve): // reclaim early, before puts must be refused
 		s.room = int64(usage.AvailBytes - keep)
 		p.reclaim(usage.AvailBytes, false)
 	default:
 		s.room = int64(min(usage.AvailBytes-keep, math.MaxInt64))
 	}
-	return s.is
+	return s.err
 }
 
-// Room is how many bytes could be written before Space is ErrLowSpace when that
-// was looked at last; 0 if it is not known, or none.
+// Room returns the number of bytes that could be written, at the last check, before Space returns
+// ErrLowSpace. It returns 0 if that is unknown or there is no room.
 func (p *Pebble) Room() int64 {
 	p.space.mu.Lock()
 	defer p.space.mu.Unlock()

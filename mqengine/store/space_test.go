@@ -33,8 +33,8 @@ func (d *smallDisk) GetDiskUsage(dir string) (vfs.DiskUsage, error) {
 	return vfs.DiskUsage{AvailBytes: d.size - min(d.size, used), TotalBytes: d.size, UsedBytes: used}, nil
 }
 
-// putBodies writes bodies that cannot be compressed until the store is low or
-// there are most of them, and gives their number and the answer of Space.
+// putBodies writes up to most incompressible bodies and stops early if Space fails. It returns the number
+// written and the error from Space.
 func putBodies(t *testing.T, s store.Store, first store.BodyID, most int) (n int, low error) {
 	t.Helper()
 	r := rand.NewChaCha8([32]byte{1})
@@ -70,10 +70,9 @@ func deleteBodies(t *testing.T, s store.Store, first store.BodyID, n int) {
 	}
 }
 
-// The answer comes before the disk is too full to write out what is in the log
-// only; and once the messages are gone their place is given back, although
-// nothing else is written any more.
-func TestPebble_DiskFillsUp_SpaceSaysSoInTimeAndAgainWhenItIsFree(t *testing.T) {
+// Space reports ErrLowSpace while there is still room to flush the log. After the messages are deleted,
+// their space is reclaimed even though nothing else is written.
+func TestPebble_DiskFillsUp_SpaceIsLowInTimeAndRecovers(t *testing.T) {
 	t.Parallel()
 	const reserve = 16 << 20
 	disk := &smallDisk{FS: vfs.NewMem(), size: 64 << 20}

@@ -2,18 +2,17 @@ package store
 
 import "sync"
 
-// stall holds Apply back while the disk does not keep up with the memory
-// tables, or compaction not with the flushes. The database has a stall of its
-// own, but a failed flush would leave a writer in it for ever; this one ends
-// when the store fails.
+// stall blocks Apply while flushes cannot keep up with writes, or compaction cannot keep up with flushes.
+// The database has its own write stall, but a failed flush would block a writer in it forever. This stall
+// ends when the store fails.
 type stall struct {
 	failure *failure
 	mu      sync.Mutex
 	moved   sync.Cond
-	// dirty: a table was begun, flushed or compacted since the last look. Looking
-	// costs some microseconds, so Apply looks only then.
+	// dirty is set if a table was started, flushed or compacted since the last check. A check costs a few
+	// microseconds, so Apply skips it otherwise.
 	dirty   bool
-	waiting bool // an Apply is held back
+	waiting bool // an Apply is blocked
 }
 
 func (s *stall) init(f *failure) {
@@ -29,7 +28,7 @@ func (s *stall) changed() {
 	s.moved.Broadcast()
 }
 
-// wait returns when full says no, or when the store has failed.
+// wait blocks until full returns false or the store has failed.
 func (s *stall) wait(full func() bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -41,7 +40,7 @@ func (s *stall) wait(full func() bool) error {
 			return nil
 		}
 		s.dirty = false
-		s.mu.Unlock() // the database's lock comes before ours
+		s.mu.Unlock() // lock order: the database's lock, then s.mu
 		busy := full()
 		s.mu.Lock()
 		if !busy {

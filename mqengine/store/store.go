@@ -6,7 +6,7 @@ import (
 	"github.com/situationd/situationd/mqengine/internal/body"
 )
 
-// Space is one kind of record.
+// Space is a range of keys that holds one kind of data.
 type Space byte
 
 // The spaces of a queue manager's store.
@@ -28,11 +28,11 @@ const (
 	OpDeleteRecord
 	OpSetMessage
 	OpDeleteMessage
-	OpSetBody // Value is filled by the shell, which has the bytes
+	OpSetBody // the core leaves Value empty; the shell, which holds the bytes, fills it in
 	OpDeleteBody
 )
 
-// Op is one write. Which fields count depends on Kind.
+// Op is one write. Kind determines which fields are used.
 type Op struct {
 	Kind  OpKind
 	Key   string // records
@@ -45,8 +45,8 @@ type Op struct {
 // Unit is the data that one Apply makes durable, as a whole or not at all.
 type Unit struct {
 	Ops []Op
-	// Sync asks that Apply returns only when the unit and all before it
-	// survive a power failure. Without it the unit is atomic and ordered but may be lost.
+	// Sync makes Apply return only when this unit and all earlier units would survive a power failure.
+	// Without it the unit is atomic and ordered, but may be lost.
 	Sync bool
 }
 
@@ -56,17 +56,17 @@ func (u *Unit) Reset() { clear(u.Ops); u.Ops, u.Sync = u.Ops[:0], false }
 // Empty reports whether there is nothing to write.
 func (u *Unit) Empty() bool { return len(u.Ops) == 0 }
 
-// SetRecord writes a record and keeps value.
+// SetRecord writes a record. The unit retains value.
 func (u *Unit) SetRecord(key string, value []byte) {
 	u.Ops = append(u.Ops, Op{Kind: OpSetRecord, Key: key, Value: value})
 }
 
-// DeleteRecord removes a record; a missing one is no error.
+// DeleteRecord removes a record. A missing record is not an error.
 func (u *Unit) DeleteRecord(key string) {
 	u.Ops = append(u.Ops, Op{Kind: OpDeleteRecord, Key: key})
 }
 
-// SetMessage writes a header and keeps it. A header may be written again (a backout count).
+// SetMessage writes a header, which the unit retains. A header may be rewritten, such as for a backout count.
 func (u *Unit) SetMessage(queue uint32, seq uint64, header []byte) {
 	u.Ops = append(u.Ops, Op{Kind: OpSetMessage, Queue: queue, Seq: seq, Value: header})
 }
@@ -84,20 +84,19 @@ func (u *Unit) DeleteBody(id BodyID) { u.Ops = append(u.Ops, Op{Kind: OpDeleteBo
 
 // Errors of a store. Every error of Apply is fatal to the queue manager.
 var (
-	// ErrNoBody is the answer of Body for a number that is not there.
+	// ErrNoBody is returned by Body for a number that is not stored.
 	ErrNoBody = errors.New("store: no such body")
-	// ErrClosed is the answer after Close.
+	// ErrClosed is returned after Close.
 	ErrClosed = errors.New("store: closed")
-	// ErrFailed is part of every error after the disk or the database has failed. The queue
-	// manager has to end; acknowledged data is safe.
+	// ErrFailed is wrapped by every error after the disk or the database has failed. The queue manager must
+	// stop; acknowledged data is safe.
 	ErrFailed = errors.New("store: failed")
-	// ErrLowSpace is the answer of Space below the disk reserve.
+	// ErrLowSpace is returned by Space when free space is below the reserve.
 	ErrLowSpace = errors.New("store: disk reserve reached")
 )
 
-// Visitor gets every record and header of a store once: first the records in
-// the order of their keys, then the headers by queue and sequence. Values are
-// the visitor's to keep.
+// Visitor receives every record and header of a store once: first the records in key order, then the
+// headers by queue and sequence. The visitor may retain the values.
 type Visitor interface {
 	Record(key string, value []byte) error
 	// Message returns the number of the body that the header names, 0 for none.
@@ -110,25 +109,24 @@ type Body struct {
 	Data []byte
 }
 
-// Store is the durable store of one queue manager. Apply is called by one
-// goroutine at a time, Body, Bodies, Space and Close by any. After an error of Apply
-// the store takes no more units, and every later Apply gives that error.
+// Store is the durable store of one queue manager. Only one goroutine at a time may call Apply; any
+// goroutine may call Body, Bodies, Space and Close. After Apply fails, the store accepts no more units and
+// every later Apply returns the same error.
 type Store interface {
-	// Load visits what is stored, before the first Apply. No body number above
-	// maxBody was ever used in this store, so the first new body is maxBody+1.
-	// Bodies are not looked at: one unit holds a body and the header that names it.
+	// Load visits the stored data and must be called before the first Apply. No body number above maxBody was
+	// ever used in this store, so the first new body is maxBody+1. Load does not check bodies, because a body
+	// and its header are written in the same unit.
 	Load(v Visitor) (maxBody BodyID, err error)
-	// Apply makes the unit visible at once and, with Sync, durable before it returns.
-	// It keeps nothing of u.
+	// Apply makes the unit visible at once and, with Sync, durable before it returns. It does not retain u.
 	Apply(u *Unit) error
-	// Body gives the bytes of a body; they are the caller's to keep but not to change.
+	// Body returns the bytes of a body. The caller may retain them but must not modify them.
 	Body(id BodyID) ([]byte, error)
-	// Bodies gives a body and what is stored of the next numbers after it, in their
-	// order, as long as they are together no longer than size: for one who reads
-	// bodies in the order in which they came. Only the first one missing is an error.
+	// Bodies returns the stored bodies with the numbers id to id+next, in order, for callers that read
+	// sequentially. It stops before their total length exceeds size, but always returns body id. A missing body
+	// is an error only if it is body id.
 	Bodies(id BodyID, next, size int) ([]Body, error)
-	// Space is nil, or ErrLowSpace while puts must be refused with 2056.
+	// Space returns nil, or ErrLowSpace while puts must be refused with reason 2056.
 	Space() error
-	// Close ends the store. Units that were applied without Sync may be lost.
+	// Close closes the store. Units that were applied without Sync may be lost.
 	Close() error
 }

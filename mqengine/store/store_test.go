@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/mqengine/store/storetest"
 )
 
-// memoryDisk crashes a Memory.
+// memoryDisk is a storetest.Disk for a Memory.
 type memoryDisk struct{ m *store.Memory }
 
 func (d *memoryDisk) Open() (store.Store, error) {
@@ -33,7 +33,7 @@ func TestMemory(t *testing.T) {
 	storetest.Run(t, func() storetest.Disk { return &memoryDisk{store.NewMemory()} })
 }
 
-// pebbleDisk is a file system in memory that a power cut can hit.
+// pebbleDisk is a storetest.Disk for a Pebble, on an in-memory file system that simulates power failures.
 type pebbleDisk struct {
 	fs *vfs.MemFS
 	p  *store.Pebble
@@ -45,7 +45,7 @@ func (d *pebbleDisk) Open() (store.Store, error) {
 	return p, err
 }
 
-// crashableFS is a file system in memory with space on it.
+// crashableFS returns an in-memory file system that reports 1 GiB of free space.
 func crashableFS() *vfs.MemFS {
 	fs := vfs.NewCrashableMem()
 	fs.TestingSetDiskUsage(vfs.DiskUsage{AvailBytes: 1 << 30, TotalBytes: 1 << 30})
@@ -58,7 +58,7 @@ func (d *pebbleDisk) Crash(rng *rand.Rand) {
 		cfg = vfs.CrashCloneCfg{UnsyncedDataPercent: rng.IntN(101), RNG: rng}
 	}
 	clone := d.fs.CrashClone(cfg)
-	_ = d.p.Close() // the process that died goes on in the old file system
+	_ = d.p.Close() // writes only to the old file system, not to the clone
 	clone.TestingSetDiskUsage(vfs.DiskUsage{AvailBytes: 1 << 30, TotalBytes: 1 << 30})
 	d.fs = clone
 }

@@ -2,14 +2,13 @@ package workload
 
 import "github.com/situationd/situationd/mqengine/mqi"
 
-// Choose picks the destination of one message, or of all messages of a handle
-// that binds on open. It returns the winner's index in cands, or -1 with
-// MQRC_CLUSTER_PUT_INHIBITED (every instance that the ranks leave is
-// put-disabled) or MQRC_NO_DESTINATIONS_AVAILABLE (no candidates). The
-// candidates are those that share a cluster with the choosing queue manager
-// and, where a queue was named, with the queue (steps 1 and 2 of the manual);
-// who gathers them sees to that. Choose changes nothing: a caller that sends a
-// message tells its Counters. A nil trace costs nothing.
+// Choose picks the destination of one message, or of all messages of a handle that binds on open. It returns
+// the winner's index in cands. If there is none, it returns -1 with MQRC_CLUSTER_PUT_INHIBITED (all
+// top-ranked instances are put-disabled) or MQRC_NO_DESTINATIONS_AVAILABLE (no candidates).
+//
+// The caller must pass only candidates that share a cluster with the choosing queue manager and, if a queue
+// was named, with the queue (steps 1 and 2 in IBM's manual). Choose has no side effects: a caller that sends
+// a message must update its Counters. A nil trace costs nothing.
 func Choose(req *Request, cands []Candidate, trace *Trace) (winner int, reason mqi.Reason) {
 	if len(cands) == 0 {
 		return -1, mqi.MQRC_NO_DESTINATIONS_AVAILABLE
@@ -33,11 +32,11 @@ func Choose(req *Request, cands []Candidate, trace *Trace) (winner int, reason m
 	return winner, reason
 }
 
-// setWords is how many words of a set need no heap: 512 instances.
+// setWords is the number of words that a set holds without allocating, enough for 512 instances.
 const setWords = 8
 
-// set is a set of candidates. The first words lie in the value itself, since a
-// slice of them would escape and cost every choice an allocation.
+// set is a bit set of candidates. The first words are an array, because a slice would escape and cost an
+// allocation per choice.
 type set struct {
 	few  [setWords]uint64
 	more []uint64
@@ -54,14 +53,14 @@ func (s *set) has(i int) bool { return *s.word(i)&(1<<(i&63)) != 0 }
 func (s *set) add(i int)      { *s.word(i) |= 1 << (i & 63) }
 func (s *set) remove(i int)   { *s.word(i) &^= 1 << (i & 63) }
 
-// choice is the state of one run: who is still in.
+// choice is the state of one Choose call, including the remaining candidates.
 type choice struct {
 	req   *Request
 	cands []Candidate
 	trace *Trace
 	alive set
 	left  int
-	ways  map[string]int // with a trace: how often a queue manager is a candidate
+	ways  map[string]int // number of candidates per queue manager; only set when tracing
 }
 
 func (c *choice) begin() {
@@ -85,7 +84,7 @@ func (c *choice) drop(i int) {
 	c.left--
 }
 
-// first is the lowest index still in, -1 if none.
+// first returns the index of the first remaining candidate, or -1.
 func (c *choice) first() int {
 	for i := range c.cands {
 		if c.in(i) {
@@ -95,9 +94,9 @@ func (c *choice) first() int {
 	return -1
 }
 
-// eligibleModern is MQ 8.0 and later: ranks before PUT, both before the local
-// instance. So a higher rank elsewhere beats a local queue, and a top-ranked
-// put-disabled instance is 2268 though a lower rank is enabled.
+// eligibleModern applies the order of MQ 8.0 and later: ranks, then PUT, then the local instance. A higher
+// rank elsewhere therefore beats a local queue. If the top-ranked instance is put-disabled, the result is
+// reason 2268 even though a lower rank is enabled.
 func (c *choice) eligibleModern() (int, mqi.Reason) {
 	c.keepMax(StepChannelRank, channelRank, false)
 	c.keepMax(StepQueueRank, queueRank, true)
@@ -107,8 +106,7 @@ func (c *choice) eligibleModern() (int, mqi.Reason) {
 	return c.local(), mqi.MQRC_NONE
 }
 
-// eligibleV6 is MQ 6.0 to 7.5: put-disabled out first, then the local
-// instance, and ranks only among what is left.
+// eligibleV6 applies the order of MQ 6.0 to 7.5: PUT, then the local instance, then ranks.
 func (c *choice) eligibleV6() (int, mqi.Reason) {
 	if !c.putEnabled() {
 		return -1, mqi.MQRC_CLUSTER_PUT_INHIBITED
@@ -121,7 +119,7 @@ func (c *choice) eligibleV6() (int, mqi.Reason) {
 	return -1, mqi.MQRC_NONE
 }
 
-// prefer is the part both orders share: among those that may be chosen, who is best.
+// prefer picks the best of the eligible candidates. Both orders share these steps.
 func (c *choice) prefer() int {
 	c.notSuspended()
 	c.keepMax(StepChannelStatus, statusGroup, false)
@@ -137,8 +135,8 @@ func queueRank(x *Candidate) int64   { return int64(x.QRank) }
 func channelPrty(x *Candidate) int64 { return int64(x.ChlPrty) }
 func queuePrty(x *Candidate) int64   { return int64(x.QPrty) }
 
-// statusGroup gives the four groups of channel states, best highest. The
-// local instance needs no channel and is always in the best.
+// statusGroup maps the channel state to one of four groups; higher is better. The local instance needs no
+// channel and is always in the best group.
 func statusGroup(x *Candidate) int64 {
 	if x.Local {
 		return 4
@@ -155,8 +153,8 @@ func statusGroup(x *Candidate) int64 {
 	}
 }
 
-// keepMax drops whoever has less than the highest value. With exempt, queue
-// manager aliases neither count nor are dropped: they have no queue attributes.
+// keepMax drops the candidates below the highest value. If exempt is set, queue manager aliases are neither
+// compared nor dropped, because they have no queue attributes.
 func (c *choice) keepMax(step StepName, value func(*Candidate) int64, exempt bool) {
 	best, worst, seen := int64(0), int64(0), false
 	for i := range c.cands {
@@ -172,7 +170,7 @@ func (c *choice) keepMax(step StepName, value func(*Candidate) int64, exempt boo
 	before := c.snapshot()
 	for i := range c.cands {
 		if best == worst {
-			break // as mostly
+			break // the common case
 		}
 		if c.in(i) && !(exempt && c.cands[i].Alias) && value(&c.cands[i]) < best {
 			c.drop(i)
@@ -181,7 +179,7 @@ func (c *choice) keepMax(step StepName, value func(*Candidate) int64, exempt boo
 	c.note(step, before, value)
 }
 
-// putEnabled drops put-disabled instances; false if nobody else is left.
+// putEnabled drops put-disabled instances and reports whether any candidate remains.
 func (c *choice) putEnabled() bool {
 	before := c.snapshot()
 	for i := range c.cands {
@@ -193,8 +191,8 @@ func (c *choice) putEnabled() bool {
 	return c.left > 0
 }
 
-// local gives the local instance if it is still in and wins over all others:
-// CLWLUSEQ is not ANY, or the message came over a cluster channel.
+// local returns the index of the local instance if it wins outright, or -1. It wins if it is still a candidate
+// and either CLWLUSEQ is not ANY or the message came over a cluster channel.
 func (c *choice) local() int {
 	found := -1
 	for i := range c.cands {
@@ -243,7 +241,7 @@ func (c *choice) netPriority() {
 	low, high := c.netPriorities()
 	for i := range c.cands {
 		if low == high {
-			break // as nearly always: there is nothing to compare
+			break // the common case: all are equal
 		}
 		if !c.in(i) || c.cands[i].NetPrty == high {
 			continue
@@ -258,7 +256,7 @@ func (c *choice) netPriority() {
 	c.note(StepNetPriority, before, func(x *Candidate) int64 { return int64(x.NetPrty) })
 }
 
-// netPriorities are the lowest and the highest NETPRTY of those who are in.
+// netPriorities returns the lowest and highest NETPRTY of the remaining candidates.
 func (c *choice) netPriorities() (low, high int) {
 	first := true
 	for i := range c.cands {
@@ -292,8 +290,8 @@ func (c *choice) mostRecentlyUsed() {
 	c.note(StepMRU, before, func(x *Candidate) int64 { return int64(x.Seq) })
 }
 
-// leastRecentlyUsed takes the lowest destination sequence factor, then the
-// lowest sequence number; equal ones go by name so that a run can be repeated.
+// leastRecentlyUsed picks the lowest destination sequence factor, then the lowest sequence number. Ties are
+// broken by name, so that the result is deterministic.
 func (c *choice) leastRecentlyUsed() int {
 	c.share()
 	best := c.first()

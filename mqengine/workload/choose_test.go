@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// at is an instance with every value at its default.
+// at returns an instance on qm with default values and the given changes.
 func at(qm string, change ...func(*Candidate)) Candidate {
 	c := Candidate{QMgr: qm, QMID: qm + "_ID", Cluster: "C1", Channel: "TO." + qm, Put: true, Status: mqi.MQCHS_RUNNING, ChlWght: 50}
 	for _, f := range change {
@@ -74,7 +74,7 @@ func TestSteps(t *testing.T) {
 		{"alias exempt from queue rank", Request{}, []Candidate{at("A", rank(9), factor(1)), at("B", alias)}, "TO.B"},
 		{"alias exempt from PUT", Request{}, []Candidate{at("A", disabled), at("B", alias, disabled)}, "TO.B"},
 		{"alias exempt from queue priority", Request{}, []Candidate{at("A", prty(3), factor(1)), at("B", alias)}, "TO.B"},
-		// The table "legacy and modern" of the reference, both sides.
+		// The cases in which the V6 order differs from the modern one, and those in which it agrees.
 		{"v6: local before rank", Request{Order: V6}, []Candidate{at("A", local), at("B", rank(9))}, "TO.A"},
 		{"v6: ANY lets rank decide", Request{Order: V6, UseAny: true}, []Candidate{at("A", local), at("B", rank(9))}, "TO.B"},
 		{"v6: put before rank", Request{Order: V6}, []Candidate{at("A"), at("B", rank(1), disabled)}, "TO.A"},
@@ -112,7 +112,7 @@ func show(tr *Trace) string {
 	return b.String()
 }
 
-func TestTraceTellsWhoWentWhere(t *testing.T) {
+func TestTraceShowsWhichStepDroppedEachCandidate(t *testing.T) {
 	cands := []Candidate{at("A", disabled), at("B"), at("C", rank(0), suspended)}
 	var tr Trace
 	Choose(&Request{}, cands, &tr)
@@ -123,7 +123,7 @@ func TestTraceTellsWhoWentWhere(t *testing.T) {
 		}
 		for _, v := range s.Candidates {
 			if v.Why == "" || v.Value == "" {
-				t.Errorf("step %s says nothing of %s: %+v", s.Step, v.QMgr, v)
+				t.Errorf("step %s has no value or reason for %s: %+v", s.Step, v.QMgr, v)
 			}
 			if !v.Kept && want[s.Step] != v.QMgr {
 				t.Errorf("step %s dropped %s", s.Step, v.QMgr)
@@ -154,9 +154,9 @@ func genCandidates(t *rapid.T) []Candidate {
 	return cands
 }
 
-// Nobody may ever be chosen past a better rank, put-disabled, or suspended or
-// of lower priority while an equal is there.
-func TestNeverViolated(t *testing.T) {
+// The winner is never put-disabled or outranked. It is suspended or of lower priority only if no otherwise
+// equal candidate is better in that respect.
+func TestChooseRespectsRankPutSuspendAndPriority(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		cands := genCandidates(t)
 		req := &Request{UseAny: rapid.Bool().Draw(t, "any"), FromCluster: rapid.Bool().Draw(t, "from")}
@@ -212,7 +212,7 @@ func TestNeverViolated(t *testing.T) {
 	})
 }
 
-// beaten: another channel to the same queue manager has a higher NETPRTY.
+// beaten reports whether another channel to the same queue manager has a higher NETPRTY.
 func beaten(cands []Candidate, open func(*Candidate) bool, c *Candidate) bool {
 	for i := range cands {
 		d := &cands[i]

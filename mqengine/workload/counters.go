@@ -1,9 +1,9 @@
 package workload
 
-// Counters keeps, per cluster channel, how much was sent through it: the
-// factor grows by 1000/CLWLWGHT, exactly to a thousandth, and the number by one with each message. They
-// belong to the sending queue manager and are per channel, not per queue, so
-// traffic to one queue shifts the balance of another. A restart forgets them.
+// Counters tracks how much the sending queue manager has sent through each cluster channel. Each message adds
+// 1000/CLWLWGHT, to a precision of 0.001, to the channel's factor and gives it the next sequence number.
+// Counters are per channel, not per queue, so traffic to one queue shifts the balance of another. They are
+// lost on restart.
 type Counters struct {
 	of   map[counterKey]*counter
 	next uint64
@@ -41,17 +41,17 @@ func (k *Counters) Bump(c *Candidate) {
 	n.seq = k.next
 }
 
-// factorUnit is one of the manual's units in ours: 1000 divided by most weights
-// leaves a remainder, and what is cut off would shift the shares.
+// factorUnit scales the factor of IBM's manual. Most weights do not divide 1000, and the rounding error would
+// otherwise shift the shares.
 const factorUnit = 1000
 
-// stepOf is what one message adds to the factor of a channel with that CLWLWGHT.
+// stepOf returns the amount that one message adds to the factor of a channel with that CLWLWGHT.
 func stepOf(weight int) int64 {
 	return 1000 * factorUnit / int64(max(weight, 1))
 }
 
-// Reset sets the factors to zero, as a change of workload attributes or a new
-// destination does. Sequence numbers stay: they say who was used last.
+// Reset sets the factors to zero, as a change of workload attributes or a new destination does. It keeps the
+// sequence numbers, which record the order of last use.
 func (k *Counters) Reset() {
 	for _, n := range k.of {
 		n.factor = 0

@@ -11,16 +11,16 @@ import (
 	"pgregory.net/rapid"
 )
 
-// The oracle is the reference's list of steps written down a second time, as
-// plainly as it can be: lists of survivors, one function a step.
+// The oracle is a second implementation of the steps in IBM's manual, as simple as possible: each step is a
+// function that filters a list of candidates.
 
-// stage is one step of the oracle: who of those that are in stays in.
+// stage is one step of the oracle. keep returns the candidates from in that pass it.
 type stage struct {
 	step StepName
 	keep func(req *Request, cands []Candidate, in []int) []int
 }
 
-// highest keeps those with the highest value; whom exempt names is neither compared nor dropped.
+// highest keeps the candidates with the highest value. Exempt candidates are neither compared nor dropped.
 func highest(value func(Candidate) int, exempt func(Candidate) bool) func(*Request, []Candidate, []int) []int {
 	return func(_ *Request, cands []Candidate, in []int) []int {
 		var values []int
@@ -39,10 +39,10 @@ func highest(value func(Candidate) int, exempt func(Candidate) bool) func(*Reque
 	}
 }
 
-func nobody(Candidate) bool      { return false }
-func queueless(c Candidate) bool { return c.Alias }
-func enabled(c Candidate) bool   { return c.Put || c.Alias }
-func ofGroup(c Candidate) (g int) {
+func noneExempt(Candidate) bool { return false }
+func isAlias(c Candidate) bool  { return c.Alias }
+func enabled(c Candidate) bool  { return c.Put || c.Alias }
+func groupOf(c Candidate) (g int) {
 	if c.Local {
 		return 4
 	}
@@ -57,8 +57,8 @@ func ofGroup(c Candidate) (g int) {
 	return g
 }
 
-// those keeps who fulfils a condition, or everybody if nobody does.
-func those(condition func(Candidate) bool) func(*Request, []Candidate, []int) []int {
+// preferring keeps the candidates that meet a condition, or all of them if none does.
+func preferring(condition func(Candidate) bool) func(*Request, []Candidate, []int) []int {
 	return func(_ *Request, cands []Candidate, in []int) []int {
 		var out []int
 		for _, i := range in {
@@ -116,23 +116,23 @@ func oracleLRU(_ *Request, cands []Candidate, in []int) []int {
 
 var (
 	oracleRanks = []stage{
-		{StepChannelRank, highest(func(c Candidate) int { return c.ChlRank }, nobody)},
-		{StepQueueRank, highest(func(c Candidate) int { return c.QRank }, queueless)},
+		{StepChannelRank, highest(func(c Candidate) int { return c.ChlRank }, noneExempt)},
+		{StepQueueRank, highest(func(c Candidate) int { return c.QRank }, isAlias)},
 	}
-	oraclePut   = stage{StepPut, those(enabled)}
+	oraclePut   = stage{StepPut, preferring(enabled)}
 	oracleUse   = stage{StepLocal, oracleLocal}
 	oracleAfter = []stage{
-		{StepSuspend, those(func(c Candidate) bool { return !c.Suspended })},
-		{StepChannelStatus, highest(ofGroup, nobody)},
+		{StepSuspend, preferring(func(c Candidate) bool { return !c.Suspended })},
+		{StepChannelStatus, highest(groupOf, noneExempt)},
 		{StepNetPriority, oracleNet},
-		{StepChannelPriority, highest(func(c Candidate) int { return c.ChlPrty }, nobody)},
-		{StepQueuePriority, highest(func(c Candidate) int { return c.QPrty }, queueless)},
+		{StepChannelPriority, highest(func(c Candidate) int { return c.ChlPrty }, noneExempt)},
+		{StepQueuePriority, highest(func(c Candidate) int { return c.QPrty }, isAlias)},
 		{StepMRU, oracleMRU},
 		{StepLeastUsed, oracleLRU},
 	}
 )
 
-// oracle gives who is left after each step, and the winner.
+// oracle returns the candidates that remain after each step, and the winner.
 func oracle(req *Request, cands []Candidate) (after map[StepName][]int, winner int, reason mqi.Reason) {
 	stages := slices.Concat(oracleRanks, []stage{oraclePut, oracleUse}, oracleAfter)
 	if req.Order == V6 {
@@ -155,9 +155,8 @@ func oracle(req *Request, cands []Candidate) (after map[StepName][]int, winner i
 	return after, in[0], mqi.MQRC_NONE
 }
 
-// drawCluster draws instances with anything that may differ: also several
-// channels to one queue manager, aliases of queue managers, and more instances
-// than one word of the set has bits.
+// drawCluster draws random instances. It covers several channels to one queue manager, queue manager aliases,
+// and more instances than fit in one word of a set.
 func drawCluster(t *rapid.T) (*Request, []Candidate) {
 	states := []Status{
 		mqi.MQCHS_INACTIVE, mqi.MQCHS_RUNNING, mqi.MQCHS_BINDING, mqi.MQCHS_INITIALIZING, mqi.MQCHS_STARTING, mqi.MQCHS_STOPPING,
@@ -165,7 +164,7 @@ func drawCluster(t *rapid.T) (*Request, []Candidate) {
 	}
 	n := rapid.OneOf(rapid.IntRange(1, 6), rapid.IntRange(60, 70)).Draw(t, "n")
 	localAt := rapid.IntRange(-1, n-1).Draw(t, "local")
-	// Few values, and often one for all, so that every step decides now and then.
+	// Draw from few values, often just one, so that every step sometimes decides.
 	level := func(label string) func() int {
 		top := rapid.IntRange(0, 2).Draw(t, label+" up to")
 		return func() int { return rapid.IntRange(0, top).Draw(t, label) }
@@ -195,7 +194,7 @@ func drawCluster(t *rapid.T) (*Request, []Candidate) {
 	}, cands
 }
 
-// In both orders, at every step, the same ones are left as by the reference.
+// In both orders, every step of Choose keeps the same candidates as the oracle.
 func TestChooseAgreesWithOracle(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		req, cands := drawCluster(t)
@@ -230,7 +229,7 @@ func TestChooseAgreesWithOracle(t *testing.T) {
 	})
 }
 
-// checkShares: only who was left before the last step has a share, and the sum is one.
+// checkShares checks that only the candidates that reach the last step have a share, and that the sum is 1.
 func checkShares(t *rapid.T, tr *Trace, after map[StepName][]int, cands []Candidate) {
 	if tr.Winner < 0 {
 		if tr.Shares != nil {
@@ -253,8 +252,8 @@ func checkShares(t *rapid.T, tr *Trace, after map[StepName][]int, cands []Candid
 	}
 }
 
-// The shares of a trace are what many choices come to.
-func TestSharesComeTrue(t *testing.T) {
+// The shares in a trace match the distribution of many choices.
+func TestSharesMatchChoices(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		weights := rapid.SliceOfN(rapid.IntRange(1, 99), 2, 5).Draw(t, "weights")
 		counters, cands := NewCounters(), make([]Candidate, len(weights))

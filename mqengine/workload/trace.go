@@ -32,8 +32,8 @@ type Trace struct {
 	Steps  []Step
 	Winner int // index of the candidate, -1 if none could be chosen
 	Reason mqi.Reason
-	// Shares is, per candidate, the part of many messages that it gets while
-	// nothing changes; nil if none can be chosen.
+	// Shares is the fraction of messages that each candidate receives as long as nothing changes. It is nil if
+	// no candidate can be chosen.
 	Shares []float64
 }
 
@@ -41,7 +41,7 @@ type Trace struct {
 // candidates.
 type Step struct {
 	Step StepName `json:"-"`
-	// Number is the step's in the modern order, in either order of evaluation.
+	// Number is the step's number in the modern order, even if the V6 order was used.
 	Number     int       `json:"step"`
 	Rule       string    `json:"rule"`
 	Candidates []Verdict `json:"candidates"`
@@ -57,8 +57,8 @@ type Verdict struct {
 	Why     string `json:"why"`
 }
 
-// numbers are those of the manual's list, which begins with the two steps of
-// gathering; 7 and 8 are for topics and for the repositories' own commands.
+// numbers are the step numbers in IBM's manual. Steps 1 and 2 gather the candidates; 7 and 8 apply to topics
+// and to the repositories' own commands.
 var numbers = [...]struct {
 	step   StepName
 	number int
@@ -67,7 +67,7 @@ var numbers = [...]struct {
 	{StepChannelStatus, 10}, {StepNetPriority, 11}, {StepChannelPriority, 12}, {StepQueuePriority, 13}, {StepMRU, 14}, {StepLeastUsed, 15},
 }
 
-// Number is the step's place in the modern order.
+// Number returns the step's number in the modern order.
 func (s StepName) Number() int {
 	for _, n := range numbers {
 		if n.step == s {
@@ -77,7 +77,7 @@ func (s StepName) Number() int {
 	return 0
 }
 
-// StepNumbered is the name of a step; blank if there is none of that number.
+// StepNumbered returns the name of the step with this number, or "" if there is none.
 func StepNumbered(number int) StepName {
 	for _, n := range numbers {
 		if n.number == number {
@@ -87,7 +87,7 @@ func StepNumbered(number int) StepName {
 	return ""
 }
 
-// snapshot copies who is in, only if somebody wants to know afterwards.
+// snapshot copies the set of remaining candidates. It returns nil when not tracing.
 func (c *choice) snapshot() *set {
 	if c.trace == nil {
 		return nil
@@ -95,7 +95,7 @@ func (c *choice) snapshot() *set {
 	return &set{few: c.alive.few, more: slices.Clone(c.alive.more)}
 }
 
-// note records a step: before is who was in when it began.
+// note adds a step to the trace. before is the set of candidates at the start of the step.
 func (c *choice) note(step StepName, before *set, value func(*Candidate) int64) {
 	if c.trace == nil {
 		return
@@ -116,7 +116,7 @@ func (c *choice) note(step StepName, before *set, value func(*Candidate) int64) 
 	c.trace.Steps = append(c.trace.Steps, s)
 }
 
-// share notes what everyone who is left will get, by the rates at which their factors grow.
+// share records each remaining candidate's share of messages, which is proportional to its weight.
 func (c *choice) share() {
 	if c.trace == nil {
 		return
@@ -223,8 +223,8 @@ func why(step StepName, x *Candidate, v Verdict) string {
 	return "a higher one is there"
 }
 
-// usage is what the last step looks at. The factor is shown in the manual's
-// units, of which a message adds 1000 divided by the weight.
+// usage formats the inputs of the last step. The factor is shown in the units of IBM's manual, in which a
+// message adds 1000 divided by the weight.
 func usage(x *Candidate) string {
 	return fmt.Sprintf("factor %.4g, sequence number %d, weight %d", float64(x.Factor)/factorUnit, x.Seq, x.ChlWght)
 }

@@ -5,10 +5,10 @@ import "github.com/situationd/situationd/mqengine/mqi"
 // Order selects the order of evaluation.
 type Order int
 
-// The two orders (reference: "The cluster workload management algorithm").
+// The two orders. See "The cluster workload management algorithm" in IBM's manual.
 const (
 	Modern Order = iota // MQ 8.0 and later: rank, PUT, local preference, ...
-	V6                  // 6.0 to 7.5: put-disabled out first, local preference before rank
+	V6                  // 6.0 to 7.5: PUT, local preference, rank, ...
 )
 
 // Status is a channel's state as the algorithm groups it.
@@ -38,9 +38,9 @@ type Candidate struct {
 // Request has the inputs of the choice other than the candidates.
 type Request struct {
 	Order Order
-	// UseAny is CLWLUSEQ(ANY) in force: the queue's, or the queue manager's if the queue says QMGR.
+	// UseAny is set if CLWLUSEQ(ANY) applies: the queue's value, or the queue manager's if the queue has QMGR.
 	UseAny bool
-	// FromCluster: the message came in over a cluster channel, so a local instance is taken.
+	// FromCluster is set if the message arrived over a cluster channel. A local instance is then preferred.
 	FromCluster bool
 	MRUC        int // CLWLMRUC; 0 for no limit
 }

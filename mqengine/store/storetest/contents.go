@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// Contents is a Visitor that keeps what it sees. Headers must have been made by Header.
+// Contents is a Visitor that collects all records and headers. Headers must have been made by Header.
 type Contents struct {
 	Records  map[string]string
 	Messages map[[2]uint64]string
@@ -16,7 +16,7 @@ type Contents struct {
 	Order    []string // one line per visit
 }
 
-// NewContents makes an empty one.
+// NewContents returns an empty Contents.
 func NewContents() *Contents {
 	return &Contents{Records: map[string]string{}, Messages: map[[2]uint64]string{}, Named: map[store.BodyID]bool{}}
 }

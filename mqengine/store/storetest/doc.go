@@ -1,3 +1,3 @@
-// Package storetest is the conformance suite of store.Store: what a queue
-// manager relies on, crashes included. Only tests import it.
+// Package storetest is the conformance suite of store.Store. It checks the behavior that a queue manager
+// relies on, including after crashes. Only tests import it.
 package storetest

@@ -12,24 +12,24 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// Model is what a store must hold: the plainest possible implementation.
+// Model holds the expected contents of a store. It is the simplest possible implementation.
 type Model struct {
 	Records  map[string]string
 	Messages map[[2]uint64]string
 	Bodies   map[store.BodyID]string
 }
 
-// NewModel makes an empty one.
+// NewModel returns an empty Model.
 func NewModel() Model {
 	return Model{map[string]string{}, map[[2]uint64]string{}, map[store.BodyID]string{}}
 }
 
-// Clone is an independent copy.
+// Clone returns an independent copy.
 func (m Model) Clone() Model {
 	return Model{maps.Clone(m.Records), maps.Clone(m.Messages), maps.Clone(m.Bodies)}
 }
 
-// Apply does what a unit says.
+// Apply applies the operations of u to the model.
 func (m Model) Apply(u *store.Unit) {
 	for _, op := range u.Ops {
 		message := [2]uint64{uint64(op.Queue), op.Seq}
@@ -50,7 +50,7 @@ func (m Model) Apply(u *store.Unit) {
 	}
 }
 
-// Equal compares with what a store was seen to hold, bodies included.
+// Equal returns an error if the loaded contents c or the bodies in s differ from the model.
 func (m Model) Equal(c *Contents, s store.Store) error {
 	if !maps.Equal(m.Records, c.Records) {
 		return fmt.Errorf("records %v, want %v", c.Records, m.Records)
@@ -79,7 +79,7 @@ type Script struct {
 	held map[[2]uint64]store.BodyID
 }
 
-// NewScript begins with an empty store whose first free body number follows last.
+// NewScript returns a script for an empty store whose first free body number is last+1.
 func NewScript(rng *rand.Rand, last store.BodyID) *Script {
 	return &Script{rng: rng, next: last, held: map[[2]uint64]store.BodyID{}}
 }
@@ -131,8 +131,8 @@ func (s *Script) put(u *store.Unit, id store.BodyID) {
 	u.SetMessage(uint32(key[0]), key[1], Header(id, fmt.Sprint("put", s.seq)))
 }
 
-// crashKeepsPrefix: after a crash the store holds exactly the first n units for
-// some n, and every unit that was synced is among them.
+// crashKeepsPrefix checks that after a crash the store holds exactly the first n units for some n, including
+// every synced unit.
 func crashKeepsPrefix(t *rapid.T, d Disk) {
 	rng := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 1))
 	s, err := d.Open()
@@ -174,7 +174,7 @@ func crashKeepsPrefix(t *rapid.T, d Disk) {
 	}
 }
 
-// MatchPrefix checks that the store holds one of the states from the given one on.
+// MatchPrefix checks that the store holds one of states[from:].
 func MatchPrefix(states []Model, from int, c *Contents, s store.Store) error {
 	var first error
 	for _, m := range states[from:] {

@@ -14,12 +14,11 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// Disk is where a store lives across its processes.
+// Disk holds a store's data across simulated process restarts.
 type Disk interface {
-	// Open starts a process on the disk. The one before it was closed or crashed.
+	// Open opens the store as a new process would. The previous store must have been closed or crashed.
 	Open() (store.Store, error)
-	// Crash ends the process without notice. What was not synced is lost, or kept
-	// in part as rng says.
+	// Crash simulates a crash of the process. Unsynced data is lost; if rng is not nil, a random part survives.
 	Crash(rng *rand.Rand)
 }
 
@@ -52,7 +51,7 @@ func Run(t *testing.T, newDisk func() Disk) {
 	})
 }
 
-// open starts a process and loads its store.
+// open opens and loads the store.
 func open(t testing.TB, d Disk) (store.Store, *Contents, store.BodyID) {
 	t.Helper()
 	s, err := d.Open()
@@ -185,7 +184,7 @@ func testBodiesInOrder(t *testing.T, d Disk) {
 	apply(t, s, true, func(u *store.Unit) {
 		for i := range store.BodyID(20) {
 			u.SetMessage(1, uint64(i), Header(first+1+i, ""))
-			SetBody(u, first+1+i, bytes.Repeat([]byte{'a' + byte(i)}, 400*int(i%4))) // some go to files of their own
+			SetBody(u, first+1+i, bytes.Repeat([]byte{'a' + byte(i)}, 400*int(i%4))) // some are large enough for blob files
 		}
 		u.SetRecord("behind", []byte("is no body"))
 	})
@@ -202,8 +201,8 @@ func testBodiesInOrder(t *testing.T, d Disk) {
 			{1, 0, 1 << 20, "a"},
 			{1, 3, 1 << 20, "a b d"}, // c is gone
 			{2, 1, 1 << 20, "b"},
-			{4, 4, 1600, "d e f"}, // what would be too long ends it: 1200, 0 and 400 bytes
-			{4, 4, 1, "d"},        // but not the one asked for
+			{4, 4, 1600, "d e f"}, // stops before size is exceeded: 1200, 0 and 400 bytes
+			{4, 4, 1, "d"},        // the first body is returned even if it exceeds size
 			{5, 100, 1 << 20, "e f g h i j k l m n o p q r s t"},
 		} {
 			list, err := s.Bodies(first+c.id, c.next, c.size)
@@ -267,7 +266,7 @@ func testSynced(t *testing.T, d Disk) {
 		u.SetMessage(1, 1, Header(first+1, "m"))
 		SetBody(u, first+1, bytes.Repeat([]byte("x"), 100_000))
 	})
-	// A sync without contents covers what was applied before it.
+	// An empty unit with Sync makes earlier units durable.
 	apply(t, s, false, func(u *store.Unit) { u.SetRecord("later", []byte("2")) })
 	apply(t, s, true, func(*store.Unit) {})
 	d.Crash(nil)
@@ -314,16 +313,16 @@ func testFutureBody(t *testing.T, d Disk) {
 		t.Fatal(err)
 	}
 	if _, err := s.Load(NewContents()); err == nil {
-		t.Error("a header that names a body that was never given is not refused")
+		t.Error("a header that names an unassigned body number was accepted")
 	}
 	closeStore(t, s)
 }
 
-type refuses struct{ *Contents }
+type failingVisitor struct{ *Contents }
 
 var errRefused = errors.New("header of another version")
 
-func (refuses) Message(uint32, uint64, []byte) (store.BodyID, error) { return 0, errRefused }
+func (failingVisitor) Message(uint32, uint64, []byte) (store.BodyID, error) { return 0, errRefused }
 
 func testVisitorError(t *testing.T, d Disk) {
 	s, _, _ := open(t, d)
@@ -333,7 +332,7 @@ func testVisitorError(t *testing.T, d Disk) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Load(refuses{NewContents()}); !errors.Is(err, errRefused) {
+	if _, err := s.Load(failingVisitor{NewContents()}); !errors.Is(err, errRefused) {
 		t.Errorf("load: %v, want the visitor's error", err)
 	}
 	closeStore(t, s)
