@@ -61,7 +61,7 @@ func TestScript_Console(t *testing.T) {
 					console string
 					user    asUser
 				}{{consoles[0], "alice"}, {consoles[1], ""}} {
-					visited, faults, err := proctest.Crawl(t.Context(), &http.Client{Transport: c.user, Timeout: proctest.Patience}, c.console+"/")
+					visited, faults, err := proctest.Crawl(t.Context(), &http.Client{Transport: c.user, Timeout: proctest.Timeout}, c.console+"/")
 					ts.Check(err)
 					if len(faults) > 0 || !slices.Contains(visited, "/queue/PAY.IN") || slices.Contains(visited, "/change/hold?queue=PAY.IN") != (c.user != "") {
 						ts.Fatalf("user %q:\n%s\nvisited %q", c.user, strings.Join(faults, "\n"), visited)

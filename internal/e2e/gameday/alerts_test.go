@@ -18,13 +18,13 @@ import (
 // alertmanagerHost is where the daemons of a play send their alerts. No fault cuts the link to it.
 const alertmanagerHost = "alerts.example"
 
-// pager is an Alertmanager that keeps the MessagesLate alerts of one host.
+// pager is a fake Alertmanager that stores the MessagesLate alerts of one host.
 type pager struct {
 	mu     sync.Mutex
 	endsAt map[string]time.Time // by queue
 }
 
-// receive takes one post. It marks the play if an alert fires although no request was late.
+// receive handles one post of alerts, and records each firing MessagesLate alert in the ledger.
 func (p *pager) receive(req *http.Request, l *ledger) error {
 	var alerts []struct {
 		Labels map[string]string
@@ -55,7 +55,8 @@ func (p *pager) fires() bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(p.endsAt)), time.Now().Before)
 }
 
-// paged records a MessagesLate alert. A message that kills its reader stays and is late, although it is no request.
+// paged records a MessagesLate alert, and marks it as false if no request was late. It makes no such check once
+// a message has killed a reader: that message stays on the queue and becomes late, but is not a request.
 func (l *ledger) paged(qmgr string) {
 	l.logger.Info("MessagesLate fires", "qmgr", qmgr)
 	l.mu.Lock()
@@ -72,8 +73,8 @@ func (l *ledger) hasLateRequest() bool {
 	return slices.ContainsFunc(l.requests, func(r request) bool { return l.waits(&r) && !r.excused && time.Since(r.put) > maxWait })
 }
 
-// comparePager compares the alerts of a living daemon with the messages on its queue manager.
-func (a *auditor) comparePager(h *host, o *console.Overview, own reality) {
+// comparePager compares the alerts of a running daemon with the messages on its queue manager.
+func (a *auditor) comparePager(h *host, o *console.Overview, own trueState) {
 	if !own.up || !h.at.runsOn(h.number) {
 		return
 	}
@@ -87,7 +88,8 @@ func (a *auditor) comparePager(h *host, o *console.Overview, own reality) {
 	}
 }
 
-// ageWithoutHeld returns the age of the oldest message that waits. The queue's own age includes one that a reader holds.
+// ageWithoutHeld returns the age of the oldest waiting message. The queue's own age also counts a message that a
+// reader is processing.
 func (a *auditor) ageWithoutHeld(r *reader, q *mqengine.QueueStatus) time.Duration {
 	if q.CurDepth == 0 {
 		a.emptyAt[r] = time.Now()

@@ -18,7 +18,7 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// channelRetry is shorter than IBM's minute, so that requests return soon after a restart.
+// channelRetry retries sooner than IBM's default of a minute, so that requests flow again soon after a restart.
 const channelRetry = "SHORTTMR(5) SHORTRTY(100000)"
 
 // member is a queue manager of the cluster. Its data survives a stop.
@@ -103,7 +103,7 @@ func (m *member) whileUp(ctx context.Context) (context.Context, context.CancelFu
 	return ctx, cancel
 }
 
-// switchHosts makes the standby host the one that runs the queue manager.
+// switchHosts makes the standby host the active one.
 func (m *member) switchHosts() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -137,7 +137,8 @@ func (m *member) session(ctx context.Context, tag string, do func(mqengine.Conn)
 	return do(conn)
 }
 
-// abandon backs out and disconnects. Both fail if the queue manager has gone, with the same result.
+// abandon backs out and disconnects. It ignores errors: both calls fail only if the queue manager has stopped,
+// which has the same effect.
 func abandon(ctx context.Context, conn mqengine.Conn) {
 	ctx = context.WithoutCancel(ctx)
 	_ = conn.Back(ctx)

@@ -17,20 +17,21 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// maxSamplesWrong is the number of samples in a row at which a console may differ from the cluster.
+// maxSamplesWrong is the number of consecutive samples in which a console may differ from the cluster.
 const maxSamplesWrong = 2
 
 // auditor compares each console and pager with the cluster, once for each sample.
 type auditor struct {
 	*play
-	// before and now count the samples in a row with a difference, up to the last sample and up to this one.
+	// before and now count the consecutive samples with each difference, up to the previous sample and up to
+	// the current one.
 	before, now map[difference]int
-	emptyAt     map[*reader]time.Time // the last sample that found its queue empty
-	calm        bool                  // all queue managers run, and all their readers are healthy
+	emptyAt     map[*reader]time.Time // time of the last sample at which the reader's queue was empty
+	allHealthy  bool                  // all queue managers run, and all their readers are healthy
 }
 
-// difference is one wrong statement of one console. A cluster that keeps changing causes a series of
-// differences, each of them short.
+// difference is one wrong statement of one console. Each is counted separately, because a cluster that keeps
+// changing causes a series of different, short-lived ones.
 type difference struct{ host, statement string }
 
 // audit runs until ctx ends.
@@ -47,27 +48,27 @@ func (p *play) audit(ctx context.Context) {
 	}
 }
 
-// reality is the state of one instance.
-type reality struct {
+// trueState is the real state of one instance.
+type trueState struct {
 	up        bool
-	unread    int           // messages that wait for a reader that is not there
-	unreadFor time.Duration // the age of the oldest request among them
-	oldest    time.Duration // the same, whether or not the failed reader has the queue open
-	age       time.Duration // of the oldest message that waits, whatever the readers do
-	held      time.Duration // the same, with the messages that readers have in hand
-	healthy   bool          // all its readers are
-	// looksHung is set while an old message waits and nothing was got since its put. No daemon can
-	// tell then that the reader is healthy and selects other messages.
+	unread    int           // messages on queues that their failed reader does not have open
+	unreadFor time.Duration // age of the oldest of those messages
+	oldest    time.Duration // age of the oldest message whose reader has failed, with or without the queue open
+	age       time.Duration // age of the oldest waiting message, whatever the readers do
+	held      time.Duration // like age, but including messages that readers are processing
+	healthy   bool          // all its readers are healthy
+	// looksHung is set while an old message waits and there has been no get since its put. A daemon then
+	// cannot know that the reader is healthy and only selects other messages.
 	looksHung bool
 }
 
 func (a *auditor) compareAll(ctx context.Context) {
-	states, calm := map[*instance]reality{}, true
+	states, allHealthy := map[*instance]trueState{}, true
 	for _, in := range a.instances {
-		r := a.realityOf(ctx, in)
-		states[in], calm = r, calm && (in.lost.Load() || r.up && r.healthy && !r.looksHung)
+		r := a.trueStateOf(ctx, in)
+		states[in], allHealthy = r, allHealthy && (in.lost.Load() || r.up && r.healthy && !r.looksHung)
 	}
-	a.calm = calm
+	a.allHealthy = allHealthy
 	routes := map[string][]string{}
 	for _, in := range a.instances {
 		for _, h := range in.hosts {
@@ -78,7 +79,7 @@ func (a *auditor) compareAll(ctx context.Context) {
 			a.logger.Info("the console shows", "host", h.name(), "headline", o.Headline.Text, "more", o.Headline.More)
 			if fact := a.contradictHeadline(h, o, states); fact != "" {
 				statement := conclusion(&o.Headline)
-				if !states[in].up { // the restart of a queue manager is a new fact, which takes its own samples
+				if !states[in].up { // count separately, so that a restart of the queue manager gets its own allowance
 					statement += ", without a queue manager"
 				}
 				a.record(h, statement, fact)
@@ -110,9 +111,9 @@ func (a *auditor) record(h *host, statement, fact string) {
 	}
 }
 
-func (a *auditor) realityOf(ctx context.Context, in *instance) reality {
+func (a *auditor) trueStateOf(ctx context.Context, in *instance) trueState {
 	queues, err := in.queues(ctx)
-	r := reality{up: err == nil, healthy: true}
+	r := trueState{up: err == nil, healthy: true}
 	for _, reader := range in.readers {
 		q := queues[reader.queue]
 		age := oldestAge(&q)
@@ -132,7 +133,7 @@ func (a *auditor) realityOf(ctx context.Context, in *instance) reality {
 	return r
 }
 
-// conclusion reduces a headline to its meaning, because its numbers change.
+// conclusion reduces a headline to its meaning, because the numbers in its text change from sample to sample.
 func conclusion(h *judgement.Headline) string {
 	switch {
 	case h.Good:
@@ -144,7 +145,7 @@ func conclusion(h *judgement.Headline) string {
 }
 
 // contradictHeadline returns the fact that makes a headline wrong, or "".
-func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*instance]reality) string {
+func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*instance]trueState) string {
 	own, good := states[h.at], o.Headline.Good
 	waited, _ := a.ledger.oldestWait()
 	switch {
@@ -159,7 +160,7 @@ func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*i
 		return fmt.Sprintf("a message has waited %v for a failed reader", own.oldest)
 	case o.Headline.NeedYou == 0 && own.unreadFor > maxWait:
 		return fmt.Sprintf("a message has waited %v without a reader", own.unreadFor)
-	case !good && a.calm && waited < sampleInterval && !admitsDoubt(o) && !a.hasAbsentPeer(h, o, states):
+	case !good && a.allHealthy && waited < sampleInterval && !admitsDoubt(o) && !a.hasAbsentPeer(h, o, states):
 		return "all readers work"
 	}
 	for other, r := range states {
@@ -170,8 +171,8 @@ func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*i
 	return ""
 }
 
-// hasAbsentPeer reports whether a headline is right to name another queue manager whose daemon gives no report.
-func (a *auditor) hasAbsentPeer(h *host, o *console.Overview, states map[*instance]reality) bool {
+// hasAbsentPeer reports whether the headline correctly names another queue manager whose daemon does not report.
+func (a *auditor) hasAbsentPeer(h *host, o *console.Overview, states map[*instance]trueState) bool {
 	return o.Headline.NeedYou == 0 && slices.ContainsFunc(a.instances, func(in *instance) bool {
 		reports := states[in].up && slices.ContainsFunc(in.hosts, func(other *host) bool {
 			return in.runsOn(other.number) && other.handler.Load() != nil && a.lan.passes(h, other)
@@ -180,8 +181,8 @@ func (a *auditor) hasAbsentPeer(h *host, o *console.Overview, states map[*instan
 	})
 }
 
-// admitsDoubt reports whether an overview states that it cannot know: the queue manager of a silent peer may
-// run, or an unseen reader may poll.
+// admitsDoubt reports whether an overview states that the daemon is unsure: the queue manager of a silent peer may
+// still be running, or a reader may poll between samples.
 func admitsDoubt(o *console.Overview) bool {
 	if o.Headline.NeedYou == 1 && len(o.Notices) > 0 && strings.Contains(o.Notices[0].Text.String(), "if the queue manager is down") {
 		return true
@@ -204,8 +205,8 @@ func (a *auditor) realRoute(ctx context.Context, queue string) []string {
 	return to
 }
 
-// wrongDestinations lists the wrong statements about the destinations of a queue. The console may be unsure of a
-// queue manager, but only a daemon without its queue manager may know nothing.
+// wrongDestinations lists the wrong statements about the destinations of a queue. The console may be unsure about
+// some queue managers. It may show no destinations at all only if the daemon has no connection.
 func wrongDestinations(f *judgement.Flow, actual []string, connected bool) (statements []string) {
 	without := func(names, others []string) []string {
 		return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
@@ -214,7 +215,7 @@ func wrongDestinations(f *judgement.Flow, actual []string, connected bool) (stat
 	switch {
 	case !f.Determined && connected:
 		return []string{"the destinations are not known"}
-	case !f.Determined, len(f.Unsure) > 0 && (len(shown) == 0 || len(actual) == 0): // the others get messages only if these cannot
+	case !f.Determined, len(f.Unsure) > 0 && (len(shown) == 0 || len(actual) == 0): // the others get messages only if the unsure ones cannot
 		return nil
 	}
 	for _, name := range without(shown, actual) {

@@ -13,13 +13,13 @@ const (
 	sampleInterval = maxWait / 6
 )
 
-// contender is one way to watch the cluster. It has rules for daemons, a model, or neither.
+// contender is one way to watch the cluster: real daemons with rules, a model of another watchdog, or no watchdog.
 type contender struct {
 	id, name string // -contenders takes the id
-	duty     duty
-	// interval is the period of its clock, 0 if its result does not depend on one.
+	targets  targetSet
+	// interval is its sample or poll interval, or 0 if its result does not depend on one.
 	interval time.Duration
-	// warmUp is the time that it needs before the first request: longer than any grace after a start.
+	// warmUp is the time that it needs before the first request. It must exceed any startup grace.
 	warmUp time.Duration
 	// priority is the CLWLPRTY of healthy instances; 0 means 5.
 	priority int
@@ -34,9 +34,9 @@ var (
 	clmDefault  = &contender{id: "clm300", name: "AMQSCLM model, 300 s", interval: 300 * time.Second, priority: clmActive, model: amqsclm(300 * time.Second)}
 	clmFast     = &contender{id: "clm10", name: "AMQSCLM model, 10 s", interval: sampleInterval, priority: clmActive, model: amqsclm(sampleInterval)}
 	article     = &contender{id: "article", name: "article.yaml, 10 s", interval: sampleInterval, warmUp: 5 * time.Minute, rules: articleRules}
-	byPriority  = &contender{id: "priority", name: "situationd by priority", duty: dutyOfPriority, interval: sampleInterval, rules: availability("priority")}
-	byPut       = &contender{id: "put", name: "situationd by put", duty: dutyOfPut, interval: sampleInterval, rules: availability("put")}
-	withBacklog = &contender{id: "backlog", name: "situationd with backlog", duty: dutyOfBacklog, interval: sampleInterval, rules: availability("priority", "backlog: true")}
+	byPriority  = &contender{id: "priority", name: "situationd by priority", targets: priorityTargets, interval: sampleInterval, rules: availability("priority")}
+	byPut       = &contender{id: "put", name: "situationd by put", targets: putTargets, interval: sampleInterval, rules: availability("put")}
+	withBacklog = &contender{id: "backlog", name: "situationd with backlog", targets: backlogTargets, interval: sampleInterval, rules: availability("priority", "backlog: true")}
 	ideal       = &contender{id: "ideal", name: "ideal watchdog", model: watchIdeally}
 	// sharedQueue is the limit: all readers read one queue at the gateway, so no request waits while a reader is free.
 	sharedQueue = &contender{id: "shared", name: "one shared queue"}

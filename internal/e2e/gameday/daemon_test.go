@@ -25,7 +25,7 @@ import (
 // daemonUser has only the authorities of examples/ibm-mq-authorities.mqsc.
 const daemonUser = "sitd"
 
-// authorities returns the commands of that example, with the site's names.
+// authorities returns the commands of examples/ibm-mq-authorities.mqsc, with the site's names.
 func (s site) authorities() ([]string, error) {
 	text, err := os.ReadFile("../../../examples/ibm-mq-authorities.mqsc")
 	var commands []string
@@ -44,7 +44,7 @@ func (s site) authorities() ([]string, error) {
 	return commands, err
 }
 
-// host is a machine that can run a queue manager, with the daemon beside it.
+// host is a machine that can run a queue manager and its daemon.
 type host struct {
 	at     *instance
 	number int // 0, or 1 for the standby host
@@ -83,7 +83,7 @@ func (h *host) runDaemon(ctx context.Context, dir string, logger hclog.Logger) e
 		return fmt.Errorf("daemon file: %v: %w", problems, err)
 	}
 	d, err := daemon.New(ctx, daemon.Options{Config: cfg, Data: dir, Logger: logger.Named(h.name()), Outside: &daemon.Outside{
-		HTTP: route{h.lan, h},
+		HTTP: hostTransport{h.lan, h},
 		OpenLibrary: func(ctx context.Context, o ibmmqi.Options) (ibmmq.Runner, error) {
 			o.Connect = h.connectLibrary
 			runner, err := ibmmqi.Open(ctx, o)
@@ -108,7 +108,7 @@ type lan struct {
 	hosts map[string]*host // by DNS name
 
 	mu  sync.Mutex
-	cut map[*instance]bool // its daemons reach no peer, and no peer reaches them
+	cut map[*instance]bool // instances whose daemons are cut off from all peers
 }
 
 func (l *lan) setCut(at *instance, cut bool) {
@@ -123,18 +123,18 @@ func (l *lan) passes(from, to *host) bool {
 	return !l.cut[from.at] && !l.cut[to.at]
 }
 
-// route carries the HTTP requests of one host.
-type route struct {
+// hostTransport is the simulated HTTP transport of one host.
+type hostTransport struct {
 	lan  *lan
 	from *host
 }
 
-func (r route) RoundTrip(req *http.Request) (*http.Response, error) {
+func (r hostTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	if req.URL.Hostname() == alertmanagerHost {
 		return httptest.NewRecorder().Result(), r.from.pager.receive(req, r.from.ledger)
 	}
 	ctx, to := req.Context(), r.lan.hosts[req.URL.Hostname()]
-	if !r.lan.passes(r.from, to) { // the packets are dropped, so the request runs into its time limit
+	if !r.lan.passes(r.from, to) { // the packets are dropped, so the request times out
 		<-ctx.Done()
 	}
 	if !pause(ctx, time.Millisecond) {

@@ -2,7 +2,8 @@
 // watchdog, with a model of IBM's sample AMQSCLM, with situationd, with an ideal watchdog, and with one
 // shared queue. `make gameday` runs it; docs/performance.md has the table, the method and the limits.
 //
-// Each play is one bubble of testing/synctest, so time is virtual, and the code is test code. The
+// A play is one run of one outage with one of these contenders; a game is all plays of one outage.
+// Each play runs in a testing/synctest bubble, so time is virtual and all code is in test files. The
 // daemons are the real ones with `connect: mqi`, real files and the defaults that users get. Only
 // IBM's library and the processes are replaced: embedded queue managers answer the MQI calls.
 //

@@ -9,16 +9,16 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// The steps from which outages are written.
+// This file has the steps that the scripts of outages use.
 
-// read gives all readers of the instances a behavior.
-func (p *play) read(b *behavior, instances ...*instance) {
+// setReaders sets the behavior of all readers of the instances.
+func (p *play) setReaders(b *behavior, instances ...*instance) {
 	for _, in := range instances {
-		p.readSome(b, in.readers)
+		p.setBehavior(b, in.readers)
 	}
 }
 
-func (p *play) readSome(b *behavior, readers []*reader) {
+func (p *play) setBehavior(b *behavior, readers []*reader) {
 	p.logger.Info("the reader "+b.name, "qmgr", readers[0].at.name)
 	for _, r := range readers {
 		if !b.healthy {
@@ -28,24 +28,24 @@ func (p *play) readSome(b *behavior, readers []*reader) {
 	}
 }
 
-// fail gives the readers of an instance a behavior for some time, and then repairs them.
+// fail sets the behavior of an instance's readers for the time d, and then repairs them.
 func (p *play) fail(in *instance, b *behavior, d time.Duration) {
-	p.read(b, in)
+	p.setReaders(b, in)
 	p.wait(d)
-	p.read(steady, in)
+	p.setReaders(steady, in)
 }
 
 // hang stalls the readers of an instance for some time, and then restarts them.
 func (p *play) hang(in *instance, d time.Duration) {
-	p.read(stalled, in)
+	p.setReaders(stalled, in)
 	p.wait(d)
-	p.read(dead, in)
-	p.read(steady, in)
+	p.setReaders(dead, in)
+	p.setReaders(steady, in)
 }
 
-// aside runs a job after the earlier ones of the instance, while the script goes on. A daemon takes
-// time to stop, and the script must keep the same times for every contender.
-func (in *instance) aside(job func()) {
+// inBackground runs job in the background, after the instance's earlier jobs. A daemon takes time to stop, but
+// the script's timing must be the same for every contender.
+func (in *instance) inBackground(job func()) {
 	before, done := in.lastJob, make(chan struct{})
 	in.lastJob = done
 	go func() {
@@ -61,7 +61,7 @@ func (p *play) startDaemons(in *instance) {
 	if p.contender.rules == nil {
 		return
 	}
-	in.aside(func() {
+	in.inBackground(func() {
 		for _, h := range in.hosts {
 			h.daemon.start(p.ctx, func(ctx context.Context) { p.check(h.runDaemon(ctx, p.dir, p.logger)) })
 		}
@@ -70,7 +70,7 @@ func (p *play) startDaemons(in *instance) {
 
 func (p *play) stopDaemons(in *instance) {
 	p.ledger.daemonDisturbed()
-	in.aside(func() {
+	in.inBackground(func() {
 		for _, h := range in.hosts {
 			h.daemon.stop()
 		}
@@ -107,24 +107,24 @@ func (p *play) failOver(in *instance) {
 	p.check(in.start(p.ctx))
 }
 
-// loseHost ends an instance with everything on its host, for good.
+// loseHost permanently stops an instance and everything on its host.
 func (p *play) loseHost(in *instance) {
 	in.lost.Store(true)
 	p.lan.setCut(in, true)
 	p.check(in.stop())
 	p.ledger.loseAt(in.name)
-	p.read(dead, in)
+	p.setReaders(dead, in)
 	in.model.stop()
 	p.stopDaemons(in)
 }
 
-// disableGet has the first queue of an instance GET-disabled while do runs. The shared queue loses
-// the readers of that instance instead.
+// disableGet disables gets on the first queue of an instance while do runs. With the shared queue, it stops the
+// readers of that instance instead.
 func (p *play) disableGet(in *instance, do func()) {
 	p.ledger.readerFailed(in.readers[0], true)
 	if p.contender == sharedQueue {
-		p.read(ended, in)
-		defer p.read(steady, in)
+		p.setReaders(ended, in)
+		defer p.setReaders(steady, in)
 	}
 	p.check(in.run(p.ctx, fmt.Sprintf("ALTER QLOCAL(%s) GET(DISABLED)", p.site.base(0))))
 	do()
@@ -155,7 +155,7 @@ func (p *play) batch(in *instance, n int) {
 	p.putLocally(in, n, func(conn mqengine.Conn, h mqengine.Handle) { p.request(p.ctx, conn, h) })
 }
 
-// preload puts messages whose waits do not count on the first queue of an instance.
+// preload puts n messages on the first queue of an instance. They are not requests, so their waits do not count.
 func (p *play) preload(in *instance, n int, correlID mqi.MsgId, body string) {
 	p.putLocally(in, n, func(conn mqengine.Conn, h mqengine.Handle) {
 		_, err := conn.Put(p.ctx, h, newMessage(correlID, body), mqi.PMO{})
@@ -177,5 +177,5 @@ func (p *play) peak(load float64, d time.Duration) {
 	p.sender.gap.Store(int64(p.site.every))
 }
 
-// expectNoChange counts every ALTER and every move up to now against the watchdog.
+// expectNoChange counts every ALTER and every move so far as a needless change by the watchdog.
 func (p *play) expectNoChange() { p.premature = p.ledger.changes() }

@@ -8,11 +8,11 @@ import (
 	"testing"
 )
 
-// phases are the places of an outage's begin between two samples. The first is the worst for
-// noticing a fault: just after a sample.
+// phases are the times at which an outage may begin, as fractions of the sample interval. The first, just after
+// a sample, is the worst case for detection.
 var phases = []float64{0.05, 0.5, 0.95}
 
-// game is one outage with the results of several contenders, who all get the same arrivals.
+// game is one outage with the results of several contenders. Requests arrive at the same times for all of them.
 type game struct {
 	*outage
 	seed uint64
@@ -28,14 +28,14 @@ type row struct {
 	Misses []miss `json:"misses,omitempty"`
 
 	contender *contender
-	played    bool // false if -run has left it out
+	played    bool // false if -run skipped it
 }
 
-// newGame prepares the plays of the field, and of the two contenders that the targets compare with.
-func newGame(o *outage, seed uint64, field ...*contender) *game {
+// newGame prepares a game for the given contenders, plus the two baselines that the targets refer to.
+func newGame(o *outage, seed uint64, entrants ...*contender) *game {
 	g := &game{outage: o, seed: seed}
-	field = slices.DeleteFunc(slices.Clone(field), func(c *contender) bool { return c == noWatchdog || c == sharedQueue })
-	for _, c := range slices.Concat([]*contender{noWatchdog}, field, []*contender{sharedQueue}) {
+	entrants = slices.DeleteFunc(slices.Clone(entrants), func(c *contender) bool { return c == noWatchdog || c == sharedQueue })
+	for _, c := range slices.Concat([]*contender{noWatchdog}, entrants, []*contender{sharedQueue}) {
 		g.rows = append(g.rows, &row{Outage: o.id, Name: o.name, Contender: c.name, contender: c})
 	}
 	return g
@@ -65,7 +65,7 @@ func playAll(t *testing.T, games ...*game) {
 						g.play(t, r.contender, phase, func(res result) {
 							mu.Lock()
 							defer mu.Unlock()
-							r.worsen(&res)
+							r.mergeWorst(&res)
 							r.played = true
 						})
 					})
@@ -101,7 +101,7 @@ func (g *game) judge(t *testing.T) {
 		if without != nil && r.Requests != without.Requests {
 			t.Errorf("outage %s: %s had %d requests, but the play without a watchdog had %d", g.id, r.Contender, r.Requests, without.Requests)
 		}
-		r.Misses = g.misses(r.contender.duty, comparison{&r.result, without, shared})
+		r.Misses = g.misses(r.contender.targets, comparison{&r.result, without, shared})
 	}
 }
 

@@ -17,14 +17,14 @@ import (
 )
 
 var (
-	format     = flag.String("o", "", "compare the contenders, and print the results as `table`, json or markdown")
-	only       = flag.String("outages", "", "play only the outages whose id or number matches this `regexp`; m7 is the mixture of seed 7")
-	field      = flag.String("contenders", "", "play only the contenders with these `ids`, separated by commas, and those that they are compared with")
-	phaseCount = flag.Int("phases", 1, "play each contender at so many phases of its clock, 1 to 3")
-	mixtures   = flag.Int("mixtures", 0, "play so many random mixtures, from the seed upwards")
-	picture    = flag.String("picture", "", "with -o, draw the first outage into this SVG `file`")
-	verbose    = flag.Bool("log", false, "print the logs of the daemons")
-	tracing    = flag.Bool("trace", false, "print the state of each instance at each sample time")
+	format       = flag.String("o", "", "compare the contenders, and print the results as `table`, json or markdown")
+	only         = flag.String("outages", "", "play only the outages whose id or number matches this `regexp`; m7 is the mixture of seed 7")
+	contenderIDs = flag.String("contenders", "", "play only the contenders with these `ids`, separated by commas, and those that they are compared with")
+	phaseCount   = flag.Int("phases", 1, "play each contender at so many phases of its clock, 1 to 3")
+	mixtures     = flag.Int("mixtures", 0, "play so many random mixtures, from the seed upwards")
+	picture      = flag.String("picture", "", "with -o, draw the first outage into this SVG `file`")
+	verbose      = flag.Bool("log", false, "print the logs of the daemons")
+	tracing      = flag.Bool("trace", false, "print the state of each instance at each sample time")
 )
 
 // output receives the table. With -o it is the only text on standard output.
@@ -54,8 +54,8 @@ func checkFlags() error {
 	for _, c := range contenders {
 		ids = append(ids, c.id)
 	}
-	for id := range strings.SplitSeq(*field, ",") {
-		if *field != "" && !slices.Contains(ids, id) {
+	for id := range strings.SplitSeq(*contenderIDs, ",") {
+		if *contenderIDs != "" && !slices.Contains(ids, id) {
 			return fmt.Errorf("-contenders takes %s, not %q", strings.Join(ids, ", "), id)
 		}
 	}
@@ -64,12 +64,12 @@ func checkFlags() error {
 
 // chosen reports whether -contenders names a contender, or is not given.
 func chosen(c *contender) bool {
-	return *field == "" || slices.Contains(strings.Split(*field, ","), c.id)
+	return *contenderIDs == "" || slices.Contains(strings.Split(*contenderIDs, ","), c.id)
 }
 
-// chooseField returns the contenders of -contenders, or else the given ones.
-func chooseField(usual ...*contender) []*contender {
-	if *field == "" {
+// chooseContenders returns the contenders of -contenders, or else the given ones.
+func chooseContenders(usual ...*contender) []*contender {
+	if *contenderIDs == "" {
 		return usual
 	}
 	return slices.DeleteFunc(slices.Clone(contenders), func(c *contender) bool { return !chosen(c) })
@@ -91,11 +91,11 @@ func chooseOutages(most cost) ([]*outage, error) {
 	return list, nil
 }
 
-// chooseGames returns the games that the flags ask for.
+// chooseGames returns the games that the flags select.
 func chooseGames(seed uint64) ([]*game, error) {
 	most, usual := large, contenders
 	switch {
-	case *format == "table": // the gate: article.yaml has no targets, and would take a quarter of its time
+	case *format == "table": // as run by CI: article.yaml has no targets, and would take a quarter of the time
 		usual = slices.DeleteFunc(slices.Clone(contenders), func(c *contender) bool { return c == article })
 	case *format == "" && *only != "":
 		usual = []*contender{byPriority, withBacklog, byPut}
@@ -107,12 +107,12 @@ func chooseGames(seed uint64) ([]*game, error) {
 		if err != nil {
 			return nil, fmt.Errorf("-outages %s: a mixture is m and its seed, such as m7", *only)
 		}
-		return []*game{newGame(mixture(seed), seed, chooseField(usual...)...)}, nil
+		return []*game{newGame(mixture(seed), seed, chooseContenders(usual...)...)}, nil
 	}
 	list, err := chooseOutages(most)
 	var games []*game
 	for _, o := range list {
-		games = append(games, newGame(o, seed, chooseField(usual...)...))
+		games = append(games, newGame(o, seed, chooseContenders(usual...)...))
 	}
 	return games, err
 }
@@ -148,7 +148,7 @@ func TestMixtures(t *testing.T) {
 	if *mixtures > 0 {
 		first, n = testseed.Seed(t), *mixtures
 	}
-	players := chooseField(byPriority, withBacklog)
+	players := chooseContenders(byPriority, withBacklog)
 	var games []*game
 	for seed := first; len(games) < n; seed++ {
 		games = append(games, newGame(mixture(seed), seed, players...))

@@ -13,12 +13,12 @@ import (
 // request is one message that the sender put, or tried to.
 type request struct {
 	put       time.Time
-	read      time.Time // of the get that was committed
+	read      time.Time // time of the get that was committed
 	committed time.Time
 	to        string // the queue manager that the sender's put chose; empty if the put failed
 	reads     int
-	excused   bool // a reader backed it out, or hung with it in hand
-	gone      bool // a lost host took it along
+	excused   bool // a reader backed it out, or hung while processing it
+	gone      bool // it was on a host that was lost
 	dead      bool // it is on a dead-letter queue
 }
 
@@ -42,8 +42,8 @@ type faults struct {
 	FailedReaders int `json:"failed_readers,omitempty"`
 	// Lingering is set if a reader failed in another way than by dying.
 	Lingering bool `json:"lingering_reader,omitempty"`
-	// Blinded is set if a daemon was stopped or its link was cut.
-	Blinded bool `json:"daemon_disturbed,omitempty"`
+	// DaemonDisturbed is set if a daemon was stopped or its link was cut.
+	DaemonDisturbed bool `json:"daemon_disturbed,omitempty"`
 }
 
 func (l *ledger) expired(r *request) bool {
@@ -69,7 +69,7 @@ func (l *ledger) update(n int, change func(*request)) {
 	change(&l.requests[n])
 }
 
-// mark changes the record of a message, unless a script has put it as ballast.
+// mark applies change to the record of a request. It ignores preloaded messages, which are not requests.
 func (l *ledger) mark(msg *mqengine.Message, change func(*request)) {
 	if n, isRequest := requestNumber(msg); isRequest {
 		l.update(n, change)
@@ -108,7 +108,7 @@ func (l *ledger) readerFailed(r *reader, lingers bool) {
 func (l *ledger) daemonDisturbed() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.faults.Blinded = true
+	l.faults.DaemonDisturbed = true
 }
 
 func (l *ledger) readerKilled() {

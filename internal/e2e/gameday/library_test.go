@@ -14,22 +14,22 @@ import (
 	"github.com/situationd/situationd/mqengine/pcf"
 )
 
-// The virtual time that work takes. Without it, 300 queues would be lowered and drained in no time.
+// The virtual time that each kind of work takes. Otherwise 300 queues would be lowered and drained instantly.
 var (
 	connectTime = 100 * time.Millisecond // starting the helper program, and MQCONNX
-	commandTime = 10 * time.Millisecond  // of the command server, for each command
+	commandTime = 10 * time.Millisecond  // the command server's time for one command
 	moveTime    = 2 * time.Millisecond   // the get and the put of one message
 	commitTime  = 10 * time.Millisecond
 )
 
-// Options that only IBM's library knows: read-ahead, and a synchronous response to a put.
+// Options that IBM's library has and the embedded engine lacks: read-ahead, and a synchronous response to a put.
 const (
 	libraryOpenOptions = 524288 | 1048576
 	libraryPutOptions  = 131072
 )
 
-// library stands in for the helper program and IBM's library: it carries the calls of one
-// connection to an embedded queue manager.
+// library replaces the helper program and IBM's library. It forwards the calls of one connection to an embedded
+// queue manager.
 type library struct {
 	local.Port // nil: IBM MQ has no samples and no watches
 	conn       mqengine.Conn
@@ -49,7 +49,7 @@ func (h *host) connectLibrary(ctx context.Context, appl api.Appl) (local.Port, e
 	if err != nil {
 		return nil, err
 	}
-	return &library{conn: conn, host: h, mover: transfer.NewMover(&carrier{ctx: context.WithoutCancel(ctx), conn: conn}, h.at.name)}, nil
+	return &library{conn: conn, host: h, mover: transfer.NewMover(&transferConn{ctx: context.WithoutCancel(ctx), conn: conn}, h.at.name)}, nil
 }
 
 func (l *library) Names() (qmgr, qmid string) { return l.conn.QMgr() }
@@ -112,7 +112,7 @@ func (l *library) put(ctx context.Context, q *api.PutReq, body []byte) (api.PutR
 	return res, err
 }
 
-// collect gets the replies to a command, up to the last.
+// collect gets all replies to a command.
 func (l *library) collect(ctx context.Context, q api.CollectReq) (*api.CollectResult, error) {
 	res := new(api.CollectResult)
 	for reply := new(pcf.Message); !reply.Last; {
@@ -131,16 +131,16 @@ func (l *library) collect(ctx context.Context, q api.CollectReq) (*api.CollectRe
 	return res, nil
 }
 
-// carrier is a connection to an embedded queue manager as a transfer.Conn. Its calls cannot be
-// cancelled, like those of the library.
-type carrier struct {
+// transferConn adapts a connection to an embedded queue manager to transfer.Conn. Like the library's calls, its
+// calls cannot be cancelled.
+type transferConn struct {
 	ctx   context.Context
 	conn  mqengine.Conn
 	names map[uint32]string
 	msg   *mqengine.Message
 }
 
-func (c *carrier) Open(od *mqi.OD, options int32) (uint32, api.OpenResult, error) {
+func (c *transferConn) Open(od *mqi.OD, options int32) (uint32, api.OpenResult, error) {
 	h, res, err := c.conn.Open(c.ctx, *od, options&^libraryOpenOptions)
 	if c.names == nil {
 		c.names = map[uint32]string{}
@@ -149,15 +149,15 @@ func (c *carrier) Open(od *mqi.OD, options int32) (uint32, api.OpenResult, error
 	return h, res, err
 }
 
-func (c *carrier) Close(h uint32) error { return c.conn.Close(c.ctx, h, 0) }
-func (c *carrier) Back() error          { return c.conn.Back(c.ctx) }
+func (c *transferConn) Close(h uint32) error { return c.conn.Close(c.ctx, h, 0) }
+func (c *transferConn) Back() error          { return c.conn.Back(c.ctx) }
 
-func (c *carrier) Commit() error {
+func (c *transferConn) Commit() error {
 	pause(c.ctx, commitTime)
 	return c.conn.Commit(c.ctx)
 }
 
-func (c *carrier) Inquire(h uint32) (transfer.Queue, error) {
+func (c *transferConn) Inquire(h uint32) (transfer.Queue, error) {
 	rows, err := command(c.ctx, c.conn, "DISPLAY QLOCAL('%s') IPPROCS BOTHRESH", c.names[h])
 	if err != nil {
 		return transfer.Queue{}, err
@@ -165,7 +165,7 @@ func (c *carrier) Inquire(h uint32) (transfer.Queue, error) {
 	return transfer.Queue{Readers: int32(number(rows[0], "IPPROCS")), BackoutThreshold: int32(number(rows[0], "BOTHRESH"))}, nil
 }
 
-func (c *carrier) Seek(h uint32, key api.MoveKey) error {
+func (c *transferConn) Seek(h uint32, key api.MoveKey) error {
 	md := mqi.NewMD()
 	md.MsgId, md.CorrelId = key.MsgId, key.CorrelId
 	_, err := c.conn.Get(c.ctx, h, md, mqi.GMO{
@@ -174,7 +174,7 @@ func (c *carrier) Seek(h uint32, key api.MoveKey) error {
 	return err
 }
 
-func (c *carrier) Browse(h uint32) (transfer.Descriptor, error) {
+func (c *transferConn) Browse(h uint32) (transfer.Descriptor, error) {
 	msg, err := c.conn.Get(c.ctx, h, mqi.NewMD(), mqi.GMO{Options: transfer.BrowseOptions | mqi.MQGMO_BROWSE_NEXT, MaxLength: -1})
 	if err != nil {
 		return transfer.Descriptor{}, err
@@ -186,13 +186,13 @@ func (c *carrier) Browse(h uint32) (transfer.Descriptor, error) {
 	}, nil
 }
 
-func (c *carrier) Get(h uint32, _ int) (err error) {
+func (c *transferConn) Get(h uint32, _ int) (err error) {
 	pause(c.ctx, moveTime)
 	c.msg, err = c.conn.Get(c.ctx, h, mqi.NewMD(), mqi.GMO{Options: transfer.GetOptions, MaxLength: -1})
 	return err
 }
 
-func (c *carrier) Put(h, from uint32) (string, error) {
+func (c *transferConn) Put(h, from uint32) (string, error) {
 	c.msg.MD.Report &^= transfer.DroppedReports
 	res, err := c.conn.Put(c.ctx, h, c.msg, mqi.PMO{Options: transfer.PutOptions, Context: from})
 	return res.ResolvedQMgrName, err

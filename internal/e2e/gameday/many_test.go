@@ -15,12 +15,12 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// BenchmarkManyAtOnce measures the processor time of an application server that dies and returns
-// with all its queues. The time is that of the whole process: two daemons and five queue managers,
-// with the samples that they take meanwhile. The figure for draining includes the lowering.
+// BenchmarkManyAtOnce measures the CPU time needed when an application server with many queues dies and returns.
+// It measures the whole process: two daemons and five queue managers, including the samples taken meanwhile.
+// The figure for draining includes the lowering.
 func BenchmarkManyAtOnce(b *testing.B) {
-	// Calls take no virtual time here. Otherwise the larger outage would last for more samples,
-	// and the daemons take those with or without an outage.
+	// Calls take no virtual time here. Otherwise the larger outage would last for more samples, whose cost has
+	// nothing to do with the outage.
 	for _, pause := range []*time.Duration{&commandTime, &moveTime, &commitTime} {
 		was := *pause
 		*pause = 0
@@ -39,7 +39,7 @@ func BenchmarkManyAtOnce(b *testing.B) {
 					drain += d
 				})
 			}
-			b.ReportMetric(0, "ns/op") // mostly the building of the cluster
+			b.ReportMetric(0, "ns/op") // hide it: it is mostly the time to build the cluster
 			for unit, sum := range map[string]time.Duration{"lower": lower, "restore": restore, "drain": drain} {
 				b.ReportMetric(float64(sum.Milliseconds())/float64(b.N), unit+"-cpu-ms/op")
 			}
@@ -47,7 +47,7 @@ func BenchmarkManyAtOnce(b *testing.B) {
 	}
 }
 
-// onVirtualTime runs fn in a bubble of synctest, which needs a test and accepts no benchmark.
+// onVirtualTime runs fn in a synctest bubble. It starts a nested test, because synctest does not accept a benchmark.
 func onVirtualTime(b *testing.B, fn func(*testing.T)) {
 	all := func(_, _ string) (bool, error) { return true, nil }
 	if !testing.RunTests(all, []testing.InternalTest{{Name: b.Name(), F: func(t *testing.T) { synctest.Test(t, fn) }}}) {
@@ -103,7 +103,8 @@ func (p *play) openAll(in *instance, messages int) mqengine.Conn {
 	return conn
 }
 
-// processorTimeUntil waits until the daemons have made so many ALTERs and moves.
+// processorTimeUntil waits until the daemons have made the given number of ALTERs and moves, and returns the CPU
+// time used meanwhile.
 func (p *play) processorTimeUntil(changes int) time.Duration {
 	used := func() time.Duration {
 		var u unix.Rusage

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// fault is one trouble of one instance in a mixture.
+// fault is one way in which an instance fails in a mixture.
 type fault struct {
 	name string
 	play func(p *play, in *instance, d time.Duration)
@@ -18,10 +18,10 @@ func behaves(b *behavior) func(*play, *instance, time.Duration) {
 	return func(p *play, in *instance, d time.Duration) { p.fail(in, b, d) }
 }
 
-// midway lets a reader die, and runs event once its messages have had their max_wait.
+// midway kills the readers and runs event after max_wait, in the middle of the outage.
 func midway(event func(*play, *instance)) func(*play, *instance, time.Duration) {
 	return func(p *play, in *instance, d time.Duration) {
-		p.read(dead, in)
+		p.setReaders(dead, in)
 		p.wait(maxWait)
 		event(p, in)
 		p.fail(in, dead, d)
@@ -42,7 +42,7 @@ var mixtureFaults = []fault{
 	{"dies, then an upgrade", midway((*play).upgrade)},
 	{failsOver, midway((*play).failOver)},
 	{"connects late after a restart", func(p *play, in *instance, d time.Duration) {
-		p.read(dead, in)
+		p.setReaders(dead, in)
 		p.restart(in.member, 10*time.Second)
 		p.fail(in, dead, d)
 	}},
@@ -50,23 +50,23 @@ var mixtureFaults = []fault{
 	{"loses its link to the peers", func(p *play, in *instance, d time.Duration) { p.isolate(in, func() { p.wait(d) }) }},
 }
 
-// step is a fault with its times.
+// step is a fault with its delay and duration.
 type step struct {
 	fault
 	after, lasts time.Duration
 }
 
-// dice draws the parts of a mixture.
-type dice struct{ *rand.Rand }
+// mixtureRand is the random source for a mixture.
+type mixtureRand struct{ *rand.Rand }
 
-func (d dice) between(least, most time.Duration) time.Duration {
+func (d mixtureRand) between(least, most time.Duration) time.Duration {
 	return (least + time.Duration(d.Int64N(int64(most-least)))).Round(time.Millisecond)
 }
 
 // mixture returns a random outage: two to four instances at a load of 10 to 85 %, with one to four
 // faults. The faults of one instance follow each other, and those of different instances overlap.
 func mixture(seed uint64) *outage {
-	d := dice{rand.New(rand.NewPCG(seed, 2))}
+	d := mixtureRand{rand.New(rand.NewPCG(seed, 2))}
 	s := site{instances: 2 + d.IntN(3), load: float64(10+d.IntN(76)) / 100, every: d.between(time.Second/2, 2*time.Second)}
 	arrivals := []string{"even", "random", "peaked"}[d.IntN(3)]
 	s.randomArrivals = arrivals == "random"

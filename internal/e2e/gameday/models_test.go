@@ -14,10 +14,10 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// The watchdogs that situationd is compared with. Both are our own models, and neither pays for
-// its commands and moves with virtual time.
+// This file has the watchdogs that situationd is compared with. Both are our own models, and their commands and
+// moves take no virtual time.
 
-// Facts of IBM's sample AMQSCLM.
+// Values that IBM's sample AMQSCLM uses.
 const (
 	clmActive     = 1 // CLWLPRTY of an instance with readers
 	clmStartDelay = 10 * time.Second
@@ -88,8 +88,8 @@ func clmPoll(ctx context.Context, p *play, at *instance, conn mqengine.Conn) err
 			stranded = append(stranded, q.Name)
 		}
 	}
-	// In the model's favor, it subscribes to the other instances and tries twice. The first put may
-	// find their channel still starting, and the real sample would then wait for its next poll.
+	// To favor the model, subscribe to the other instances and try twice. The first put may find their channel
+	// still starting, and the real AMQSCLM would then wait for its next poll.
 	if _, err := conn.Instances(ctx, api.InstancesReq{Queues: stranded, Subscribe: true}); err != nil {
 		return err
 	}
@@ -128,7 +128,7 @@ func watchIdeally(ctx context.Context, p *play, at *instance) {
 		}
 		queues := map[*instance]map[string]mqengine.QueueStatus{}
 		for _, in := range p.instances {
-			queues[in], _ = in.queues(ctx) // one that is down has none
+			queues[in], _ = in.queues(ctx) // a queue manager that is down has no queues
 		}
 		// An error means that the queue manager is down.
 		_ = at.session(ctx, "ideal", func(conn mqengine.Conn) (err error) {
@@ -171,13 +171,14 @@ func (p *play) setPriority(ctx context.Context, conn mqengine.Conn, queue, prior
 	return err
 }
 
-// requeue gets up to limit messages and puts them again. It stops at one that would come back.
+// requeue gets up to limit messages and puts them to the queue to. It stops at the first message that would be
+// routed back to this queue manager.
 func (p *play) requeue(ctx context.Context, conn mqengine.Conn, from string, to mqi.OD, limit int) error {
 	in, _, err := conn.Open(ctx, mqi.OD{ObjectName: from}, mqi.MQOO_INPUT_SHARED)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Close(ctx, in, 0) }() // fails only with the connection
+	defer func() { _ = conn.Close(ctx, in, 0) }() // fails only if the connection is broken
 	own, _ := conn.QMgr()
 	for range limit {
 		msg, err := conn.Get(ctx, in, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MaxLength: -1})

@@ -23,7 +23,7 @@ type outage struct {
 	cost         cost
 }
 
-// cost says which runs leave an outage out, unless -outages names it.
+// cost determines which runs skip an outage, unless -outages names it.
 type cost int
 
 const (
@@ -41,18 +41,18 @@ func oneReaderDies(d time.Duration) func(*play) {
 func serverDies(d time.Duration) func(*play) {
 	return func(p *play) {
 		half := p.instances[0].readers[:p.site.queues/2]
-		p.readSome(dead, half)
+		p.setBehavior(dead, half)
 		p.wait(d)
-		p.readSome(steady, half)
+		p.setBehavior(steady, half)
 	}
 }
 
 func allReadersDie(p *play) {
-	p.read(dead, p.instances...)
+	p.setReaders(dead, p.instances...)
 	p.wait(outageTime)
-	p.read(steady, p.instances[1])
+	p.setReaders(steady, p.instances[1])
 	p.wait(3 * time.Minute)
-	p.read(steady, p.instances...)
+	p.setReaders(steady, p.instances...)
 }
 
 func firstReader(b *behavior, d time.Duration) func(*play) {
@@ -97,9 +97,9 @@ var failures = []*outage{
 		p.silence(time.Minute)
 		p.wait(time.Minute)
 		p.expectNoChange()
-		p.read(dead, p.instances[0])
+		p.setReaders(dead, p.instances[0])
 		p.wait(outageTime)
-		p.read(quickPolls, p.instances[0])
+		p.setReaders(quickPolls, p.instances[0])
 	}},
 	{id: "8b", name: "the queues are triggered", noneLate: true, site: site{triggered: true}, readers: triggered, script: func(p *play) {
 		p.silence(time.Minute)
@@ -120,16 +120,16 @@ var failures = []*outage{
 	{id: "9", name: "two failovers while an instance is lowered", noneLate: true, site: site{standby: true}, script: func(p *play) {
 		for range 2 {
 			in := p.instances[0]
-			p.read(dead, in)
+			p.setReaders(dead, in)
 			p.wait(90 * time.Second)
 			p.failOver(in)
 			p.wait(90 * time.Second)
-			p.read(steady, in)
+			p.setReaders(steady, in)
 			p.wait(2 * time.Minute)
 		}
 	}},
 	{id: "10a", name: "the daemon is upgraded during an outage", noneLate: true, script: func(p *play) {
-		p.read(dead, p.instances[0])
+		p.setReaders(dead, p.instances[0])
 		p.wait(22 * time.Second) // lowered, and not moved yet
 		p.upgrade(p.instances[0])
 		p.fail(p.instances[0], dead, outageTime)
@@ -141,16 +141,16 @@ var failures = []*outage{
 	}},
 	{id: "11a", name: "the only other instance is nearly full and slow", site: site{maxDepth: 100}, script: func(p *play) {
 		other := p.instances[1]
-		p.read(slow(1/p.site.load), other) // just enough for its own share
+		p.setReaders(slow(1/p.site.load), other) // just enough for its own share
 		p.preload(other, 80, requestID, "old")
 		p.fail(p.instances[0], dead, outageTime)
-		p.read(steady, other)
+		p.setReaders(steady, other)
 	}},
 	{id: "11b", name: "the only other instance is GET-disabled", site: site{maxDepth: 100}, script: func(p *play) {
 		p.disableGet(p.instances[1], func() { p.fail(p.instances[0], dead, outageTime) })
 	}},
 	{id: "12", name: "a restart; the readers connect three minutes later", noneLate: true, script: func(p *play) {
-		p.read(dead, p.instances[0])
+		p.setReaders(dead, p.instances[0])
 		p.restart(p.instances[0].member, 10*time.Second)
 		p.fail(p.instances[0], dead, 3*time.Minute)
 	}},

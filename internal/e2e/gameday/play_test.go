@@ -17,23 +17,23 @@ import (
 )
 
 const (
-	leadTime  = time.Minute      // of healthy traffic before the outage, and after it
-	quietTime = 30 * time.Minute // after which everything must be as it was
+	leadTime  = time.Minute      // healthy traffic before and after the outage
+	quietTime = 30 * time.Minute // the limit for restoring everything after the outage
 )
 
 // instance is a queue manager that has the queues, with its readers and hosts.
 type instance struct {
 	*member
 	index    int
-	priority int       // the CLWLPRTY that its queues are defined with
+	priority int       // the CLWLPRTY with which its queues are defined
 	readers  []*reader // by queue
 	hosts    []*host
 	model    process
 	lost     atomic.Bool
-	lastJob  chan struct{} // see aside
+	lastJob  chan struct{} // see inBackground
 }
 
-// play is one outage with one contender at one phase of its clock.
+// play is one run of an outage, with one contender and at one phase of its sample interval.
 type play struct {
 	t         *testing.T
 	ctx       context.Context
@@ -51,7 +51,7 @@ type play struct {
 	tracer       process
 	ledger       ledger
 
-	begin     time.Time   // of the outage
+	begin     time.Time   // when the outage begins
 	premature int         // see expectNoChange
 	poisonous atomic.Bool // the poison message kills its reader
 }
@@ -66,9 +66,9 @@ func newPlay(ctx context.Context, t *testing.T, s site, c *contender, dir string
 	return p
 }
 
-// playOnce plays an outage. It begins at 01:00:00 on the virtual clock, whatever the contender, and
-// phase, from 0 to 1, places that time between two ticks of the contender's clock.
-// The result goes to a function, because a failed check of the console ends the test.
+// playOnce plays an outage. It begins at 01:00:00 on the virtual clock for every contender. phase, from 0 to 1,
+// places that moment between two of the contender's samples.
+// The result is passed to record and not returned, because a failed check of the console ends the test.
 func playOnce(t *testing.T, o *outage, c *contender, phase float64, seed uint64, record func(result)) {
 	dir := scratch(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -98,7 +98,7 @@ func (p *play) prepare(readers *behavior, phase float64, random *rand.Rand) {
 	lead := leadTime + time.Duration(p.site.instances)*sampleInterval
 	ahead := lead + c.warmUp
 	if c.interval > 0 {
-		// The delay of AMQSCLM is one sample of the others, so it does not change their phase.
+		// AMQSCLM's start delay equals the sample interval of the other contenders, so it does not change their phase.
 		sinceTick := clmStartDelay + time.Duration(phase*float64(c.interval))
 		ahead = sinceTick + (ahead-sinceTick+c.interval-1)/c.interval*c.interval
 	}
@@ -108,7 +108,7 @@ func (p *play) prepare(readers *behavior, phase float64, random *rand.Rand) {
 		if p.site.reserve && in.index == p.site.instances-1 {
 			readers = dead
 		}
-		p.read(readers, in)
+		p.setReaders(readers, in)
 	}
 	p.sender.start(p.ctx, func(ctx context.Context) {
 		if pause(ctx, time.Until(p.begin.Add(-lead))) {
@@ -117,7 +117,7 @@ func (p *play) prepare(readers *behavior, phase float64, random *rand.Rand) {
 	})
 	p.wait(time.Until(p.begin.Add(-ahead)))
 	p.startWatchdogs(random)
-	if c.duty != noTargets && c.rules != nil {
+	if c.targets != noTargets && c.rules != nil {
 		p.auditor.start(p.ctx, p.audit)
 	}
 	if *tracing && chosen(c) {
@@ -134,8 +134,8 @@ func (p *play) home(in *instance) *member {
 	return in.member
 }
 
-// scratch returns a folder for the daemons, in memory where Linux offers that: their syncs would
-// take most of the real time.
+// scratch returns a temporary folder for the daemons, in memory if possible. On a disk, their syncs would take
+// most of the real time.
 func scratch(t *testing.T) string {
 	dir, err := os.MkdirTemp("/dev/shm", "gameday")
 	if err != nil {
@@ -182,8 +182,8 @@ func (p *play) build() {
 	p.wait(10 * time.Second) // the cluster forms
 }
 
-// startWatchdogs starts the contender beside each instance. The first starts at once, so that the
-// phase of the outage refers to its clock; the clocks of the others differ by chance.
+// startWatchdogs starts the contender on each instance. The first starts at once, so that the phase of the outage
+// refers to its samples. The others start after random delays.
 func (p *play) startWatchdogs(random *rand.Rand) {
 	var hosts []*host
 	for _, in := range p.instances {

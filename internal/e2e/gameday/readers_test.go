@@ -22,18 +22,18 @@ type reader struct {
 
 	process  process
 	behavior atomic.Pointer[behavior]
-	busy     atomic.Bool // it has a message in hand
+	busy     atomic.Bool // it is processing a message
 }
 
-// behavior is a way to read.
+// behavior describes how a reader reads, or how it fails.
 type behavior struct {
 	name string
-	// run returns when its connection ends, and is then called again. nil is a reader that stays
-	// connected; such a reader changes to another of its kind without a restart.
+	// run handles one connection, and is called again when it returns. If run is nil, the reader stays
+	// connected, and can switch to another such behavior without a restart.
 	run     func(context.Context, *reader) error
 	healthy bool          // known only to the ideal watchdog and the auditor
-	lingers bool          // it fails while it keeps the queue open
-	orderly bool          // the reader finishes the message in hand before it takes on this behavior
+	lingers bool          // the reader has failed but keeps the queue open
+	orderly bool          // the reader finishes its current message before it switches to this behavior
 	slower  float64       // the factor by which its work takes longer; 0 means 1
 	period  time.Duration // between two polls
 }
@@ -42,7 +42,7 @@ var (
 	steady = &behavior{name: "works", healthy: true}
 	dead   = &behavior{name: "is dead", run: idle}
 	ended  = &behavior{name: "has ended", run: idle, orderly: true}
-	// stalled does not finish the message in hand, or else the next one.
+	// stalled never finishes its current message, or its next one if it has none.
 	stalled = &behavior{name: "stalls", lingers: true}
 	// rejecting backs out every message after its work.
 	rejecting = &behavior{name: "backs out", lingers: true}
@@ -54,7 +54,7 @@ var (
 
 func slow(factor float64) *behavior { return &behavior{name: "is slow", lingers: true, slower: factor} }
 
-// polling empties the queue once in each period. The instances take turns.
+// polling returns a behavior that empties the queue once in each period. The instances take turns.
 func polling(period time.Duration) *behavior {
 	return &behavior{name: "polls", healthy: true, period: period, run: func(ctx context.Context, r *reader) error {
 		turn := period * time.Duration(r.at.index) / time.Duration(r.play.site.instances)
@@ -63,7 +63,7 @@ func polling(period time.Duration) *behavior {
 	}}
 }
 
-// crashing runs do for the time up, crashes, and starts again after the time down.
+// crashing returns a behavior that repeatedly stays down for the time down, runs do for the time up, and crashes.
 func crashing(up, down time.Duration, do func(context.Context, *reader) error) *behavior {
 	return &behavior{name: "crashes in a loop", run: func(ctx context.Context, r *reader) error {
 		pause(ctx, down)
@@ -75,7 +75,7 @@ func crashing(up, down time.Duration, do func(context.Context, *reader) error) *
 
 func (r *reader) healthy() bool { return r.behavior.Load().healthy }
 
-// become changes the behavior. A restart backs out the message in hand.
+// become changes the behavior. If that restarts the reader, its current message is backed out.
 func (r *reader) become(ctx context.Context, b *behavior) {
 	if was := r.behavior.Swap(b); was != nil && was.run == nil && (b.run == nil || b.orderly && r.busy.Load()) {
 		return
@@ -99,8 +99,8 @@ type input struct {
 	handle mqengine.Handle
 }
 
-// open has the named queue open for input while do runs. A reader of the shared queue is also
-// disconnected while its own queue manager is down, so that it has the same outages.
+// open keeps the named queue open for input while do runs. A reader of the shared queue is also disconnected
+// while its own queue manager is down, so that it suffers the same outages.
 func (r *reader) open(ctx context.Context, queue string, do func(context.Context, input) error) error {
 	home := r.play.home(r.at)
 	if home != r.at.member {

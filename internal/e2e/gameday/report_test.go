@@ -29,7 +29,7 @@ func writeRows(w io.Writer, format string, seed uint64, games []*game) error {
 		fmt.Fprintln(table, "  CONTENDER\tLATE\tLONGEST\tMEAN\tEXCUSED\tFAILED PUTS\tDEAD LETTERS\tDEAD READERS\tMOVED\tALTERS\tPERSON")
 		for _, r := range g.rows {
 			fmt.Fprintf(table, "  %s\t%d\t%.0fs\t%.1fs\t%d\t%d\t%d\t%d\t%d\t%d\t%d", r.Contender, r.Late, r.LongestWait, r.MeanWait,
-				r.Excused, r.FailedPuts, r.DeadLetters, r.DeadReaders, r.Moved, r.Alters, r.Person)
+				r.Excused, r.FailedPuts, r.DeadLetters, r.DeadReaders, r.Moved, r.Alters, r.NeedPerson)
 			for _, m := range r.Misses {
 				fmt.Fprintf(table, "  MISSED %s", m.Target)
 			}
@@ -58,7 +58,7 @@ func markdown(games []*game) string {
 		fmt.Fprintf(&b, "\n| %s | %s |", g.id, g.name)
 		for _, r := range g.rows {
 			fmt.Fprintf(&b, " %d, %.0f s, %.0f s", r.Late, r.LongestWait, r.MeanWait)
-			for n, count := range []int{r.Excused, r.FailedPuts, r.DeadLetters, r.DeadReaders, r.Person} {
+			for n, count := range []int{r.Excused, r.FailedPuts, r.DeadLetters, r.DeadReaders, r.NeedPerson} {
 				if count > 0 {
 					fmt.Fprintf(&b, ", %d %c", count, "EFDRP"[n])
 				}
@@ -71,7 +71,7 @@ func markdown(games []*game) string {
 
 // headline returns the small table of the README, or nothing if one of its plays is missing.
 func headline(games []*game) string {
-	field := []*contender{noWatchdog, clmFast, byPriority, withBacklog}
+	entrants := []*contender{noWatchdog, clmFast, byPriority, withBacklog}
 	var b strings.Builder
 	b.WriteString("\n" + tableHead("late requests, longest wait", "no watchdog", clmFast.name, "situationd, 10 s", "situationd with `backlog`, 10 s"))
 	for _, line := range []struct{ id, name string }{
@@ -80,7 +80,7 @@ func headline(games []*game) string {
 	} {
 		i := slices.IndexFunc(games, func(g *game) bool { return g.id == line.id })
 		fmt.Fprintf(&b, "\n| %s |", line.name)
-		for _, c := range field {
+		for _, c := range entrants {
 			if i < 0 || games[i].resultOf(c) == nil {
 				return ""
 			}

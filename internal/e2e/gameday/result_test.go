@@ -24,34 +24,34 @@ type result struct {
 	DeadReaders int `json:"dead_readers"` // killed by a message
 	Moved       int `json:"moved"`
 	Alters      int `json:"alters"`
-	// Person counts the instances that have a reader and are still lowered after the quiet time.
-	Person      int `json:"person_needed"`
+	// NeedPerson counts the instances that have a reader and are still lowered after quietTime.
+	NeedPerson  int `json:"person_needed"`
 	LostOrTwice int `json:"lost_or_read_twice,omitempty"`
 	Premature   int `json:"premature_changes,omitempty"` // see expectNoChange
 	faults
 
-	waits []float64 // seconds that the oldest request had waited, for each second of the outage
+	waits []float64 // for each second of the outage, the wait of the oldest request in seconds
 }
 
-// worsen takes the worse value of each column.
-func (r *result) worsen(o *result) {
+// mergeWorst keeps the worse value of r and o in each column.
+func (r *result) mergeWorst(o *result) {
 	if o.LongestWait >= r.LongestWait {
 		r.LongestWait, r.waits = o.LongestWait, o.waits
 	}
 	r.Requests, r.faults = o.Requests, o.faults
 	r.Late, r.MeanWait, r.Excused = max(r.Late, o.Late), max(r.MeanWait, o.MeanWait), max(r.Excused, o.Excused)
 	r.FailedPuts, r.DeadLetters, r.DeadReaders = max(r.FailedPuts, o.FailedPuts), max(r.DeadLetters, o.DeadLetters), max(r.DeadReaders, o.DeadReaders)
-	r.Moved, r.Alters, r.Person = max(r.Moved, o.Moved), max(r.Alters, o.Alters), max(r.Person, o.Person)
+	r.Moved, r.Alters, r.NeedPerson = max(r.Moved, o.Moved), max(r.Alters, o.Alters), max(r.NeedPerson, o.NeedPerson)
 	r.LostOrTwice, r.Premature = max(r.LostOrTwice, o.LostOrTwice), max(r.Premature, o.Premature)
 }
 
-// finish waits until the cluster is as it was, for the quiet time at most, and counts. The waits of
-// requests that were put before from do not count.
+// finish waits up to quietTime for the cluster to be restored, and computes the result. It ignores the waits of
+// requests that were put before from.
 func (p *play) finish(from time.Time) (res result) {
 	end, queued := time.Now(), 0
 	for {
-		res.Person, res.DeadLetters, queued = p.inspect()
-		if _, waiting := p.ledger.oldestWait(); res.Person == 0 && !waiting || time.Since(end) > quietTime {
+		res.NeedPerson, res.DeadLetters, queued = p.inspect()
+		if _, waiting := p.ledger.oldestWait(); res.NeedPerson == 0 && !waiting || time.Since(end) > quietTime {
 			break
 		}
 		p.wait(sampleInterval)
@@ -91,7 +91,7 @@ func (p *play) finish(from time.Time) (res result) {
 
 func tenths(x float64) float64 { return math.Round(x*10) / 10 }
 
-// count adds the wait of a request. put is its time since the begin of the outage.
+// count adds the wait of a request. put is the time of its put, relative to the start of the outage.
 func (r *result) count(put, wait time.Duration) {
 	if wait > maxWait {
 		r.Late++
@@ -102,7 +102,7 @@ func (r *result) count(put, wait time.Duration) {
 	}
 }
 
-// inspect counts the instances that are read but lowered, the dead letters, and the messages on the instances.
+// inspect counts the instances that have a reader but are lowered, the dead letters, and the queued messages.
 func (p *play) inspect() (lowered, deadLetters, queued int) {
 	for _, in := range p.instances {
 		if in.lost.Load() {

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// requestID is the CorrelId of all requests. Readers ask for it, so another message stays for ever.
+// requestID is the CorrelId of all requests. Readers select by it, so they never get any other message.
 var requestID = mqi.MsgId{'P', 'A', 'Y'}
 
 func newMessage(correlID mqi.MsgId, body string) *mqengine.Message {
@@ -36,7 +36,7 @@ type sender struct {
 	gap    atomic.Int64 // the mean time between two requests to one queue
 }
 
-// send puts requests until ctx ends. Each round has one for each queue, in a new order.
+// send puts requests until ctx ends. Each round puts one request on each queue, in random order.
 func (p *play) send(ctx context.Context) {
 	// A put is never cancelled: its result must be known.
 	calls, s := context.WithoutCancel(ctx), &p.sender

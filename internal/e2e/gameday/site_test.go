@@ -15,8 +15,8 @@ const (
 // site describes the cluster of an outage and its traffic. The zero value has one queue on two
 // queue managers, whose readers work 30 % of the time.
 type site struct {
-	instances int // queue managers with the queues
-	queues    int // on each of them
+	instances int // number of queue managers that have the queues
+	queues    int // number of queues on each of them
 	maxDepth  int
 	noMonQ    bool
 	alias     bool // the cluster queue is an alias of a local queue
@@ -66,7 +66,8 @@ func (s site) definitions(priority int) []string {
 	return s.define(s.maxDepth, fmt.Sprintf("CLUSTER(C1) DEFBIND(NOTFIXED) CLWLPRTY(%d)", priority))
 }
 
-// sharedDefinitions returns the MQSC for queues that have the room of all instances, outside the cluster.
+// sharedDefinitions returns the MQSC for the shared queues. They are not clustered, and their MAXDEPTH is that of
+// all instances together.
 func (s site) sharedDefinitions() []string { return s.define(s.instances*s.maxDepth, "") }
 
 func (s site) define(maxDepth int, clustered string) []string {

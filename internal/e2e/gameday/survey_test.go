@@ -43,9 +43,9 @@ func surveyPlays(t *testing.T) ([]*outage, []*contender) {
 // delay can tip a decision.
 func TestSurveyChangesNothing(t *testing.T) {
 	seed := testseed.Seed(t)
-	list, field := surveyPlays(t)
+	list, entrants := surveyPlays(t)
 	for _, o := range list {
-		for _, c := range field {
+		for _, c := range entrants {
 			t.Run(o.id+"/"+c.name, func(t *testing.T) {
 				t.Parallel()
 				instant := *c
@@ -66,13 +66,13 @@ func TestSurveyChangesNothing(t *testing.T) {
 // TestSurveyMissesNoTarget shows that the delay by the survey's inquiry does no harm.
 func TestSurveyMissesNoTarget(t *testing.T) {
 	seed := testseed.Seed(t)
-	list, field := surveyPlays(t)
-	for i, c := range field {
-		field[i] = withSurvey(c)
+	list, entrants := surveyPlays(t)
+	for i, c := range entrants {
+		entrants[i] = withSurvey(c)
 	}
 	var games []*game
 	for _, o := range list {
-		games = append(games, newGame(o, seed, field...))
+		games = append(games, newGame(o, seed, entrants...))
 	}
 	playAll(t, games...)
 	for _, g := range games {

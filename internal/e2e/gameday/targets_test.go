@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// target is a demand on a contender. docs/performance.md lists the targets.
+// target is a requirement that a contender must meet. docs/performance.md lists the targets.
 type target string
 
 const (
@@ -20,14 +20,14 @@ const (
 	restored    target = "restored"
 )
 
-// duty selects the targets of a contender.
-type duty int
+// targetSet selects the targets that apply to a contender.
+type targetSet int
 
 const (
-	noTargets duty = iota
-	dutyOfPut
-	dutyOfPriority
-	dutyOfBacklog
+	noTargets targetSet = iota
+	putTargets
+	priorityTargets
+	backlogTargets
 )
 
 // miss is a target that a contender has not met.
@@ -45,7 +45,8 @@ func (m miss) String() string {
 	return fmt.Sprintf("%s: %s", m.Target, m.Figures)
 }
 
-// comparison holds three plays of the same arrivals. without and shared are nil if -run has left them out.
+// comparison holds the results of a contender and of the two baselines: no watchdog, and the shared queue.
+// A baseline is nil if -run skipped it.
 type comparison struct {
 	own, without, shared *result
 }
@@ -58,35 +59,35 @@ func (l *missList) addIf(missed bool, t target, format string, args ...any) {
 	}
 }
 
-// misses lists the targets that a contender with the given duty has not met in an outage.
-func (o *outage) misses(d duty, c comparison) []miss {
+// misses lists the targets of the set d that a contender has not met in an outage.
+func (o *outage) misses(d targetSet, c comparison) []miss {
 	if d == noTargets {
 		return nil
 	}
 	var out missList
 	r := c.own
-	if d != dutyOfPut {
+	if d != putTargets {
 		out = c.waitMisses(d)
-		if o.mixed && r.Blinded && (r.FailedReaders > 1 || r.Lingering) {
+		if o.mixed && r.DaemonDisturbed && (r.FailedReaders > 1 || r.Lingering) {
 			for i := range out {
 				out[i].Tolerated = true
 			}
 		}
 		out = append(out, c.damageMisses()...)
 	}
-	if d != dutyOfPut || !o.noWitness {
+	if d != putTargets || !o.noWitness {
 		out.addIf(o.noneLate && r.Late+r.FailedPuts+r.DeadLetters > 0, noneLate,
 			"%d late, %d failed puts, %d dead letters", r.Late, r.FailedPuts, r.DeadLetters)
 		out.addIf(o.nothingMoves && r.Moved > 0, leftAlone, "%d messages moved", r.Moved)
 	}
 	out.addIf(r.Premature > 0, leftAlone, "%d changes while nothing was wrong", r.Premature)
 	out.addIf(r.LostOrTwice > 0, nothingLost, "%d requests lost or read twice", r.LostOrTwice)
-	out.addIf(r.Person > 0, restored, "%d instances with a reader are still lowered after %v", r.Person, quietTime)
+	out.addIf(r.NeedPerson > 0, restored, "%d instances with a reader are still lowered after %v", r.NeedPerson, quietTime)
 	return out
 }
 
 // waitMisses compares the waits with those without a watchdog and those of the shared queue.
-func (c comparison) waitMisses(d duty) (out missList) {
+func (c comparison) waitMisses(d targetSet) (out missList) {
 	r, limit := c.own, maxWait.Seconds()
 	if w := c.without; w != nil {
 		out.addIf(w.Late == 0 && r.Late > 0, noHarm, "%d late (up to %.1f s), none without a watchdog (up to %.1f s)", r.Late, r.LongestWait, w.LongestWait)
@@ -95,7 +96,7 @@ func (c comparison) waitMisses(d duty) (out missList) {
 		longest := max(limit, w.LongestWait+limit/2, 1.1*w.LongestWait)
 		out.addIf(r.LongestWait > longest, longestWait, "%.1f s, allowed %.1f s (%.1f s without a watchdog)", r.LongestWait, longest, w.LongestWait)
 	}
-	if s := c.shared; s != nil && s.LongestWait <= limit/6 && (d == dutyOfBacklog || !r.Lingering) {
+	if s := c.shared; s != nil && s.LongestWait <= limit/6 && (d == backlogTargets || !r.Lingering) {
 		out.addIf(r.Late > 0, promise, "%d late (up to %.1f s), while the shared queue's longest wait is %.1f s", r.Late, r.LongestWait, s.LongestWait)
 	}
 	return out
@@ -118,7 +119,7 @@ func allowedMisses(t target, n int) int {
 	return (in300[t]*n + 299) / 300
 }
 
-// missed reports whether a miss of the target is in the list and counts.
+// missed reports whether the list has a miss of the target that is not tolerated.
 func missed(misses []miss, t target) bool {
 	return slices.ContainsFunc(misses, func(m miss) bool { return m.Target == t && !m.Tolerated })
 }

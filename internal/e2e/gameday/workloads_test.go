@@ -2,7 +2,7 @@ package gameday
 
 import "time"
 
-// workloads are the outages in which the readers' work decides, and the days on which nothing fails.
+// workloads are the outages whose result depends on the readers' load, and the scenarios in which nothing fails.
 var workloads = []*outage{
 	{id: "15a", name: "all is well; peaks of 1.5 times the capacity", site: site{instances: 3}, script: func(p *play) {
 		for range 2 {
@@ -24,20 +24,20 @@ var workloads = []*outage{
 		p.preload(p.instances[0], 1, requestID, poisonBody)
 		p.wait(outageTime)
 		p.poisonous.Store(false)
-		p.read(steady, p.instances...)
+		p.setReaders(steady, p.instances...)
 	}},
 	{id: "17a", name: "all readers are down for ten minutes and return 30 s apart, at 50 %", site: site{instances: 3, load: 0.5}, script: func(p *play) {
-		p.read(dead, p.instances...)
+		p.setReaders(dead, p.instances...)
 		p.wait(10 * time.Minute)
 		for _, in := range p.instances {
-			p.read(steady, in)
+			p.setReaders(steady, in)
 			p.wait(30 * time.Second)
 		}
 	}},
 	{id: "17b", name: "all readers stall for 50 s, at 80 %", site: site{instances: 3, every: time.Second, load: 0.8}, script: func(p *play) {
-		p.read(stalled, p.instances...)
+		p.setReaders(stalled, p.instances...)
 		p.wait(50 * time.Second)
-		p.read(steady, p.instances...)
+		p.setReaders(steady, p.instances...)
 		p.wait(outageTime)
 	}},
 	{id: "18", name: "a reader stalls, its requests expire, it recovers", site: site{expiry: 90 * time.Second}, script: firstReader(stalled, outageTime)},
@@ -50,8 +50,8 @@ var workloads = []*outage{
 		script: firstReader(rejecting, 6*time.Minute),
 	},
 	{id: "20b", name: "a full queue's reader hangs", site: site{maxDepth: 6}, script: func(p *play) {
-		p.read(stalled, p.instances[0])
-		p.wait(2 * p.site.every) // it has a message in hand
+		p.setReaders(stalled, p.instances[0])
+		p.wait(2 * p.site.every) // wait until it holds a message
 		p.batch(p.instances[0], p.site.maxDepth-1)
 		p.hang(p.instances[0], outageTime)
 	}},
@@ -72,7 +72,7 @@ var workloads = []*outage{
 	}},
 	{id: "24", name: "the reader dies beside a cold reserve", site: site{reserve: true, readers: 1}, script: oneReaderDies(outageTime)},
 	{id: "25", name: "DEFINE REPLACE while an instance is lowered", script: func(p *play) {
-		p.read(dead, p.instances[0])
+		p.setReaders(dead, p.instances[0])
 		p.wait(90 * time.Second)
 		p.redeploy(p.instances[0])
 		p.fail(p.instances[0], dead, 3*time.Minute)

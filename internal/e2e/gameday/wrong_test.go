@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/mqengine"
 )
 
-// These tests show that the targets can fail.
+// These tests show that a bad watchdog misses the targets.
 
 func outageOf(t *testing.T, id string) *outage {
 	t.Helper()
@@ -50,7 +50,7 @@ func TestTargets_CatchWrongContenders(t *testing.T) {
 	} {
 		t.Run(wrong.name, func(t *testing.T) {
 			t.Parallel()
-			c := &contender{name: wrong.name, duty: dutyOfBacklog, priority: clmActive, model: wrong.model}
+			c := &contender{name: wrong.name, targets: backlogTargets, priority: clmActive, model: wrong.model}
 			g := newGame(outageOf(t, wrong.outage), 1, c)
 			playAll(t, g)
 			if got := g.rows[1].Misses; !slices.Equal(targetsOf(got), wrong.want) {
@@ -60,7 +60,7 @@ func TestTargets_CatchWrongContenders(t *testing.T) {
 	}
 }
 
-// The file has the results of commit 43831b95, whose rule judged each instance alone.
+// The test data has the results of commit 43831b95, whose rule judged each instance in isolation.
 func TestTargets_CatchTheRulesOf43831b95(t *testing.T) {
 	text, err := os.ReadFile("testdata/43831b95.json")
 	if err != nil {
@@ -75,7 +75,7 @@ func TestTargets_CatchTheRulesOf43831b95(t *testing.T) {
 	}
 	for plays := range slices.Chunk(rows, 3) { // no watchdog, situationd by priority, the shared queue
 		id := plays[0].Outage
-		got := outageOf(t, id).misses(dutyOfPriority, comparison{&plays[1].result, &plays[0].result, &plays[2].result})
+		got := outageOf(t, id).misses(priorityTargets, comparison{&plays[1].result, &plays[0].result, &plays[2].result})
 		if !slices.Equal(targetsOf(got), want[id]) {
 			t.Errorf("in outage %s they missed %v, want %v", id, got, want[id])
 		}
@@ -86,7 +86,7 @@ func TestTargets_CatchTheRulesOf43831b95(t *testing.T) {
 	}
 }
 
-// targetsOf returns the targets of the misses that count.
+// targetsOf returns the targets of the misses that are not tolerated.
 func targetsOf(misses []miss) (targets []target) {
 	for _, m := range misses {
 		if !m.Tolerated {
@@ -97,33 +97,33 @@ func targetsOf(misses []miss) (targets []target) {
 }
 
 func TestTargets_Limits(t *testing.T) {
-	calm, slowly := result{LongestWait: 10}, result{Late: 9, LongestWait: 100, MeanWait: 50}
+	prompt, slowly := result{LongestWait: 10}, result{Late: 9, LongestWait: 100, MeanWait: 50}
 	late := func(f faults) result { return result{Late: 1, LongestWait: 61, faults: f} }
 	named, mixed := outage{}, outage{mixed: true}
 	for name, c := range map[string]struct {
 		outage               outage
-		duty                 duty
+		targets              targetSet
 		own, without, shared result
 		want                 []target
 	}{
-		"at the limits":              {named, dutyOfBacklog, result{Late: 99, LongestWait: 130, MeanWait: 60}, slowly, slowly, nil},
-		"above the limits":           {named, dutyOfBacklog, result{LongestWait: 130.1, MeanWait: 60.1}, slowly, slowly, []target{meanWait, longestWait}},
-		"a tenth more":               {named, dutyOfBacklog, result{LongestWait: 1100}, result{LongestWait: 1000}, slowly, nil},
-		"max_wait itself":            {named, dutyOfBacklog, result{LongestWait: 60}, calm, calm, nil},
-		"one late":                   {named, dutyOfPriority, late(faults{}), calm, calm, []target{noHarm, longestWait, promise}},
-		"the shared queue waits":     {named, dutyOfBacklog, late(faults{}), slowly, result{LongestWait: 10.1}, nil},
-		"a hang, by priority":        {named, dutyOfPriority, late(faults{Lingering: true}), slowly, calm, nil},
-		"a hang, with backlog":       {named, dutyOfBacklog, late(faults{Lingering: true}), slowly, calm, []target{promise}},
-		"blinded in a named row":     {named, dutyOfBacklog, late(faults{Blinded: true, FailedReaders: 2}), slowly, calm, []target{promise}},
-		"blinded, two readers die":   {mixed, dutyOfBacklog, late(faults{Blinded: true, FailedReaders: 2}), slowly, calm, nil},
-		"blinded, one reader dies":   {mixed, dutyOfBacklog, late(faults{Blinded: true, FailedReaders: 1}), slowly, calm, []target{promise}},
-		"blinded, with dead letters": {mixed, dutyOfBacklog, result{DeadLetters: 1, faults: faults{Blinded: true, FailedReaders: 2}}, slowly, calm, []target{noDamage}},
-		"by put":                     {outage{noneLate: true}, dutyOfPut, late(faults{}), calm, calm, []target{noneLate}},
-		"by put without a witness":   {outage{noneLate: true, noWitness: true}, dutyOfPut, late(faults{}), calm, calm, nil},
-		"needless changes":           {outage{nothingMoves: true}, dutyOfPut, result{Moved: 1, Premature: 1}, calm, calm, []target{leftAlone, leftAlone}},
-		"a lost request":             {named, dutyOfPut, result{LostOrTwice: 1}, calm, calm, []target{nothingLost}},
+		"at the limits":                       {named, backlogTargets, result{Late: 99, LongestWait: 130, MeanWait: 60}, slowly, slowly, nil},
+		"above the limits":                    {named, backlogTargets, result{LongestWait: 130.1, MeanWait: 60.1}, slowly, slowly, []target{meanWait, longestWait}},
+		"a tenth more":                        {named, backlogTargets, result{LongestWait: 1100}, result{LongestWait: 1000}, slowly, nil},
+		"max_wait itself":                     {named, backlogTargets, result{LongestWait: 60}, prompt, prompt, nil},
+		"one late":                            {named, priorityTargets, late(faults{}), prompt, prompt, []target{noHarm, longestWait, promise}},
+		"the shared queue waits":              {named, backlogTargets, late(faults{}), slowly, result{LongestWait: 10.1}, nil},
+		"a hang, by priority":                 {named, priorityTargets, late(faults{Lingering: true}), slowly, prompt, nil},
+		"a hang, with backlog":                {named, backlogTargets, late(faults{Lingering: true}), slowly, prompt, []target{promise}},
+		"daemon disturbed in a named row":     {named, backlogTargets, late(faults{DaemonDisturbed: true, FailedReaders: 2}), slowly, prompt, []target{promise}},
+		"daemon disturbed, two readers die":   {mixed, backlogTargets, late(faults{DaemonDisturbed: true, FailedReaders: 2}), slowly, prompt, nil},
+		"daemon disturbed, one reader dies":   {mixed, backlogTargets, late(faults{DaemonDisturbed: true, FailedReaders: 1}), slowly, prompt, []target{promise}},
+		"daemon disturbed, with dead letters": {mixed, backlogTargets, result{DeadLetters: 1, faults: faults{DaemonDisturbed: true, FailedReaders: 2}}, slowly, prompt, []target{noDamage}},
+		"by put":                              {outage{noneLate: true}, putTargets, late(faults{}), prompt, prompt, []target{noneLate}},
+		"by put without a witness":            {outage{noneLate: true, noWitness: true}, putTargets, late(faults{}), prompt, prompt, nil},
+		"needless changes":                    {outage{nothingMoves: true}, putTargets, result{Moved: 1, Premature: 1}, prompt, prompt, []target{leftAlone, leftAlone}},
+		"a lost request":                      {named, putTargets, result{LostOrTwice: 1}, prompt, prompt, []target{nothingLost}},
 	} {
-		if got := c.outage.misses(c.duty, comparison{&c.own, &c.without, &c.shared}); !slices.Equal(targetsOf(got), c.want) {
+		if got := c.outage.misses(c.targets, comparison{&c.own, &c.without, &c.shared}); !slices.Equal(targetsOf(got), c.want) {
 			t.Errorf("%s: missed %v, want %v", name, got, c.want)
 		}
 	}

@@ -41,7 +41,7 @@ func fetchClasses(t *testing.T) (jar string) {
 	return jar
 }
 
-// recorder is a queue manager with one clustered alias. It keeps all commands.
+// recorder is a fake queue manager with one clustered alias. It records all commands.
 type recorder struct{ commands []*mqsc.Command }
 
 func (r *recorder) Close(context.Context) error { return nil }
@@ -85,7 +85,7 @@ func sampleCommands(t *testing.T) []*mqsc.Command {
 	return run.commands
 }
 
-// otherCommands have the forms that the daemon sends beside its samples.
+// otherCommands are examples of the commands that the daemon sends apart from sampling.
 var otherCommands = []string{
 	"DISPLAY CONN(*) TYPE(HANDLE) WHERE(OBJNAME EQ APP.ORDERS) ALL",
 	"DISPLAY CONN(3C0A1B6520000101) EXTCONN(414D5143514D31202020202020202020) TYPE(CONN) ALL",

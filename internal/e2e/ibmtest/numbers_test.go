@@ -85,8 +85,8 @@ func compareNumbers(t *testing.T, r release) {
 // ownNames are constants with a name in IBM's style that IBM does not have.
 var ownNames = []string{"MQOO_INPUT"}
 
-// compareConstants checks each constant that has one of IBM's names, itself or at the start of its
-// comment. A number of a type that the MQI uses must have such a name, or a comment that explains it.
+// compareConstants checks each constant whose name, or the first word of whose comment, is one of IBM's names.
+// A literal of a type that the MQI uses must have such a name, or a comment that explains it.
 func compareConstants(t *testing.T, files []sourceFile, compare func(where, value, name string)) {
 	packages := map[string]constants{}
 	for _, file := range files {

@@ -19,9 +19,9 @@ const moduleRoot = "../../.."
 // ibmName matches the name of one of IBM's constants.
 var ibmName = regexp.MustCompile(`^MQ[A-Z0-9]*_[A-Z0-9_]*[A-Z0-9]$`)
 
-// sourceFile is a Go file of the project that is no test.
+// sourceFile is a non-test Go file of the project.
 type sourceFile struct {
-	path, dir string // from the module's root
+	path, dir string // relative to the module root
 	syntax    *ast.File
 }
 
@@ -95,7 +95,7 @@ func (c constants) value(e ast.Expr) constant.Value {
 	return constant.MakeUnknown()
 }
 
-// text is a value in a form that can be compared: IBM pads some strings with blanks.
+// text formats a value for comparison. It trims strings, because IBM pads some with blanks.
 func (c constants) text(e ast.Expr) string {
 	v := c.value(e)
 	if v.Kind() == constant.String {
@@ -104,8 +104,8 @@ func (c constants) text(e ast.Expr) string {
 	return v.ExactString()
 }
 
-// tableRows collects the integer literals of tables, in their order, under labels. A label has the
-// table's name and the strings that stand beside the number or around it: "queueAttrs USAGE XMITQ".
+// tableRows maps labels to the integer literals of a table row, in source order. A label is the table's name
+// followed by the strings in the same and the enclosing literals, such as "queueAttrs USAGE XMITQ".
 type tableRows map[string][]string
 
 func (rows tableRows) collect(label string, e ast.Expr) {

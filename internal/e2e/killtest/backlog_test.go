@@ -29,7 +29,7 @@ situations:
 // A slow reader and the mover get from the same queue, while the helper and the daemon are killed in turn.
 func TestKill_MovesBesideAReader_NothingLostOrReadTwice(t *testing.T) {
 	t.Parallel()
-	w, r := newBacklogWard(t), testseed.Rand(t)
+	w, r := newBacklogCluster(t), testseed.Rand(t)
 	conn, err := w.qm[1].Dial(t.Context(), "sender")
 	if err != nil {
 		t.Fatal(err)
@@ -51,12 +51,12 @@ func TestKill_MovesBesideAReader_NothingLostOrReadTwice(t *testing.T) {
 	read := w.readSlowly(reading, t)
 	var sent []string
 	kills := roundsOr(2)
-	w.run(t)
+	w.startDaemon(t)
 	for round := range kills {
 		arrived := show(target, "CURDEPTH")
-		proctest.Catch(t, "a unit of work beside the reader, after one that has arrived", func() (bool, error) {
+		proctest.Catch(t, "a move in progress, after an earlier one has arrived", func() (bool, error) {
 			if show(conn, "CURDEPTH") < 500 {
-				sent = append(sent, sendHere(t, conn, names(len(sent), 500, "m"))...)
+				sent = append(sent, putOnQM2(t, conn, messageIDs(len(sent), 500, "m"))...)
 			}
 			return show(target, "CURDEPTH") != arrived && show(conn, "IPPROCS") == 2, nil
 		})
@@ -71,22 +71,23 @@ func TestKill_MovesBesideAReader_NothingLostOrReadTwice(t *testing.T) {
 	w.daemon.Stop(t)
 	stopReading()
 	here := <-read
-	w.settled(t)
-	moved, left := logged(t, w.qm[2], w.queue), logged(t, w.qm[1], w.queue)
+	w.waitTransmitted(t)
+	moved, left := loggedIDs(t, w.qm[2], w.queue), loggedIDs(t, w.qm[1], w.queue)
 	t.Logf("%d kills, %d messages: %d read beside the mover, %d moved, %d left", kills, len(sent), len(here), len(moved), len(left))
-	if once(t, sent, append(append(here, moved...), left...)); len(here) == 0 || len(moved) == 0 {
+	if checkReadOnce(t, sent, append(append(here, moved...), left...)); len(here) == 0 || len(moved) == 0 {
 		t.Error("the reader and the mover have not worked side by side")
 	}
 }
 
-// newBacklogWard starts a cluster, and writes the files of a daemon that reaches QM2 through the library. Its
-// peer gives no looks, so that one unit of work follows the other and most kills hit one.
-func newBacklogWard(t *testing.T) *ward {
+// newBacklogCluster starts a cluster and writes the files of a daemon that connects to QM2 through the library.
+// Its fake peer sends a fixed status without a fresh look at its queue. The daemon therefore runs one unit of work
+// right after another, and most kills hit one.
+func newBacklogCluster(t *testing.T) *watchedCluster {
 	t.Helper()
 	var standIn mqitest.Build
 	t.Cleanup(standIn.Remove)
 	library, helper, dir := standIn.Library(t), standIn.Helper(t), t.TempDir()
-	w := &ward{trio: newTrio(t, dcq1+"ALTER QLOCAL(DCQ1) CLWLPRTY(5) MONQ(MEDIUM)\n"), queue: "DCQ1", config: filepath.Join(dir, "d2.yaml")}
+	w := &watchedCluster{cluster: newCluster(t, dcq1+"ALTER QLOCAL(DCQ1) CLWLPRTY(5) MONQ(MEDIUM)\n"), queue: "DCQ1", config: filepath.Join(dir, "d2.yaml")}
 	conn, err := w.qm[2].Dial(t.Context(), "peer")
 	if err != nil {
 		t.Fatal(err)
@@ -106,12 +107,12 @@ func newBacklogWard(t *testing.T) *ward {
 	return w
 }
 
-// sendHere puts messages on QM2's instance, also while it is lowered, and returns their ids.
-func sendHere(t *testing.T, conn mqengine.Conn, ids []string) []string {
+// putOnQM2 puts messages on QM2's instance, even while it is lowered, and returns their ids.
+func putOnQM2(t *testing.T, conn mqengine.Conn, ids []string) []string {
 	t.Helper()
 	h, _, err := conn.Open(t.Context(), mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM2"}, mqi.MQOO_OUTPUT)
 	for i := 0; err == nil && i < len(ids); i++ {
-		err = put(conn, h, ids[i], mqi.MQPMO_SYNCPOINT, bare)
+		err = put(conn, h, ids[i], mqi.MQPMO_SYNCPOINT, bareID)
 	}
 	if err := errors.Join(err, conn.Commit(t.Context()), conn.Close(t.Context(), h, 0)); err != nil {
 		t.Fatal(err)
@@ -119,8 +120,9 @@ func sendHere(t *testing.T, conn mqengine.Conn, ids []string) []string {
 	return ids
 }
 
-// readSlowly gets messages from QM2's instance under syncpoint until ctx ends, and then delivers their ids.
-func (w *ward) readSlowly(ctx context.Context, t *testing.T) <-chan []string {
+// readSlowly gets messages from QM2's instance under syncpoint until ctx ends, and then sends their ids on the
+// returned channel.
+func (w *watchedCluster) readSlowly(ctx context.Context, t *testing.T) <-chan []string {
 	t.Helper()
 	calls := context.WithoutCancel(ctx)
 	conn, err := w.qm[1].Dial(calls, "reader")

@@ -9,38 +9,38 @@ import (
 	"testing"
 )
 
-// fate is what an application knows of something it asked for.
-type fate byte
+// outcome is the result of a request, as far as the application knows it.
+type outcome byte
 
 const (
-	unknown fate = iota // asked, and the answer never came
-	done                // the answer was yes
-	undone              // backed out, or never committed: it must not have happened
+	unknown outcome = iota // the request was sent, but no reply came
+	done                   // the request was acknowledged
+	undone                 // backed out or never committed, so it must have no effect
 )
 
 // unit is one unit of work, or one put outside syncpoint.
 type unit struct {
-	fate   fate
-	bodies []string
+	outcome outcome
+	bodies  []string
 }
 
-// book is what the applications of a test wrote down.
-type book struct {
+// ledger records the puts and gets of a test's applications, with their outcomes.
+type ledger struct {
 	mu    sync.Mutex
-	puts  []*unit            // under syncpoint, with an entry of the put log each
-	plain []*unit            // one body each
+	puts  []*unit            // under syncpoint; each body also has an entry on the put log
+	plain []*unit            // puts outside syncpoint, one body each
 	gets  map[string][]*unit // under syncpoint, per queue manager
 }
 
-func newBook() *book { return &book{gets: map[string][]*unit{}} }
+func newLedger() *ledger { return &ledger{gets: map[string][]*unit{}} }
 
-func (b *book) settle(u *unit, f fate) {
+func (b *ledger) setOutcome(u *unit, f outcome) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	u.fate = f
+	u.outcome = f
 }
 
-func (b *book) openPut(plain bool, bodies ...string) *unit {
+func (b *ledger) addPut(plain bool, bodies ...string) *unit {
 	u := &unit{bodies: bodies}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -52,7 +52,7 @@ func (b *book) openPut(plain bool, bodies ...string) *unit {
 	return u
 }
 
-func (b *book) openGet(qmgr string, bodies ...string) *unit {
+func (b *ledger) addGet(qmgr string, bodies ...string) *unit {
 	u := &unit{bodies: bodies}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -60,49 +60,49 @@ func (b *book) openGet(qmgr string, bodies ...string) *unit {
 	return u
 }
 
-// counts says how many bodies of the units have a fate.
-func counts(units []*unit, f fate) (n int) {
+// countBodies returns the number of bodies in the units that have the outcome f.
+func countBodies(units []*unit, f outcome) (n int) {
 	for _, u := range units {
-		if u.fate == f {
+		if u.outcome == f {
 			n += len(u.bodies)
 		}
 	}
 	return n
 }
 
-// verdict is what a book and the logs on the queue managers say together.
-type verdict struct {
+// audit is the result of comparing a ledger with the log queues on the queue managers.
+type audit struct {
 	put, read     int
 	lost, twice   []string
-	phantom       []string // read, and nobody can have put it
-	halfPut       []string // units of work of which only a part happened
-	forgotten     []string // answered commits that left no trace
-	unwanted      []string // backed out, and there all the same
-	unknownBodies int      // puts outside syncpoint whose answer never came
+	phantom       []string // read but never put
+	halfPut       []string // in a unit of work that took effect only in part
+	forgotten     []string // in an acknowledged commit that had no effect
+	unwanted      []string // backed out but present anyway
+	unknownBodies int      // puts outside syncpoint that got no reply
 }
 
-func (v *verdict) ok() bool {
+func (v *audit) ok() bool {
 	return len(v.lost)+len(v.twice)+len(v.phantom)+len(v.halfPut)+len(v.forgotten)+len(v.unwanted) == 0
 }
 
-// add takes in what another verdict found.
-func (v *verdict) add(w *verdict) {
+// add merges w into v.
+func (v *audit) add(w *audit) {
 	v.put, v.read, v.unknownBodies = v.put+w.put, v.read+w.read, v.unknownBodies+w.unknownBodies
 	v.lost, v.twice, v.phantom = append(v.lost, w.lost...), append(v.twice, w.twice...), append(v.phantom, w.phantom...)
 	v.halfPut, v.forgotten, v.unwanted = append(v.halfPut, w.halfPut...), append(v.forgotten, w.forgotten...), append(v.unwanted, w.unwanted...)
 }
 
-func (v *verdict) report(t *testing.T) {
+func (v *audit) report(t *testing.T) {
 	t.Helper()
-	t.Logf("%d bodies put, %d read, %d lost, %d twice, %d with an answer that never came",
+	t.Logf("%d bodies put, %d read, %d lost, %d twice, %d unanswered",
 		v.put, v.read, len(v.lost), len(v.twice), v.unknownBodies)
 	for _, x := range []struct {
 		what string
 		list []string
 	}{
 		{"lost", v.lost}, {"read twice", v.twice}, {"read and never put", v.phantom},
-		{"half a unit of puts", v.halfPut},
-		{"committed and forgotten", v.forgotten}, {"backed out and there", v.unwanted},
+		{"in a partly committed unit of puts", v.halfPut},
+		{"committed but missing", v.forgotten}, {"backed out but present", v.unwanted},
 	} {
 		if len(x.list) > 0 {
 			t.Errorf("%s: %d, such as %s", x.what, len(x.list), strings.Join(x.list[:min(len(x.list), 10)], " "))
@@ -110,21 +110,21 @@ func (v *verdict) report(t *testing.T) {
 	}
 }
 
-// judge compares the book with the logs that the units of work themselves wrote:
-// putLog has the bodies of every committed unit of puts, readLogs those of every
-// committed unit of gets, per queue manager, and left what still lies on queues.
-func (b *book) judge(putLog []string, readLogs map[string][]string, left []string) *verdict {
+// compare checks the ledger against the log queues, which the units of work wrote themselves. putLog has the
+// ids of all committed puts, and readLogs those of all committed gets, per queue manager. left has the ids of
+// the messages that are still on queues.
+func (b *ledger) compare(putLog []string, readLogs map[string][]string, left []string) *audit {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	v := &verdict{}
+	v := &audit{}
 	must, may := map[string]bool{}, map[string]bool{}
 	logged := map[string]bool{}
 	for _, id := range putLog {
 		must[id], logged[id] = true, true
 	}
-	v.unitsOfPuts(b.puts, logged)
+	v.checkPutUnits(b.puts, logged)
 	for _, u := range b.plain {
-		switch u.fate {
+		switch u.outcome {
 		case done:
 			must[u.bodies[0]] = true
 		case unknown:
@@ -140,9 +140,9 @@ func (b *book) judge(putLog []string, readLogs map[string][]string, left []strin
 			seen[id]++
 			v.read++
 		}
-		// Half a unit of gets shows itself otherwise: what it left behind is read twice or lost.
+		// A partly committed unit of gets needs no check here: its messages show up as read twice or lost.
 		for _, u := range b.gets[qmgr] {
-			if u.fate == done && missing(u, here) > 0 {
+			if u.outcome == done && missing(u, here) > 0 {
 				v.forgotten = append(v.forgotten, u.bodies...)
 			}
 		}
@@ -167,14 +167,14 @@ func (b *book) judge(putLog []string, readLogs map[string][]string, left []strin
 	return v
 }
 
-// unitsOfPuts checks that each unit happened as a whole or not at all, and as its answer says.
-func (v *verdict) unitsOfPuts(units []*unit, happened map[string]bool) {
+// checkPutUnits checks that each unit of work took effect completely or not at all, and in line with its outcome.
+func (v *audit) checkPutUnits(units []*unit, happened map[string]bool) {
 	for _, u := range units {
 		n := missing(u, happened)
 		switch {
-		case u.fate == done && n > 0:
+		case u.outcome == done && n > 0:
 			v.forgotten = append(v.forgotten, u.bodies...)
-		case u.fate == undone && n < len(u.bodies):
+		case u.outcome == undone && n < len(u.bodies):
 			v.unwanted = append(v.unwanted, u.bodies...)
 		case n > 0 && n < len(u.bodies):
 			v.halfPut = append(v.halfPut, u.bodies...)
@@ -200,8 +200,8 @@ func sortedKeys[V any](m map[string]V) []string {
 	return keys
 }
 
-// text makes the body of an id: the id, and filler that depends on it.
-func text(id string) []byte {
+// bodyOf returns the message body for an id: the id, followed by filler derived from it.
+func bodyOf(id string) []byte {
 	h := fnv.New64a()
 	h.Write([]byte(id))
 	x := h.Sum64()
@@ -218,11 +218,11 @@ func text(id string) []byte {
 	return b
 }
 
-// idOf gives back the id of a body; an error if the body is not the one that was put.
+// idOf returns the id of a body. It returns an error if the body differs from the one that was put.
 func idOf(body []byte) (string, error) {
 	id, _, _ := strings.Cut(string(body), " ")
-	if string(text(id)) != string(body) {
-		return id, fmt.Errorf("the body of %s was changed on its way: %d bytes", id, len(body))
+	if string(bodyOf(id)) != string(body) {
+		return id, fmt.Errorf("the body of %s was corrupted: %d bytes", id, len(body))
 	}
 	return id, nil
 }

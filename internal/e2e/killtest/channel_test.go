@@ -18,39 +18,38 @@ import (
 
 const xmitQ = "SYSTEM.CLUSTER.TRANSMIT.QUEUE"
 
-// trio is a cluster of three: messages are put on QM1 and read on QM2 and QM3.
-// Every link goes through the proxy of whoever is dialled.
-type trio struct {
+// cluster has three queue managers. Messages are put on QM1 and read on QM2 and QM3.
+// Every channel connects through the proxy in front of its receiver.
+type cluster struct {
 	qm    [3]*proctest.QMgr
 	front [3]*proctest.Proxy
 }
 
-// layout is how a trio is made: who is a full repository, and how its channels are.
+// layout describes a cluster: its full repositories and its channel attributes.
 type layout struct {
 	name     string
-	full     []int // members, from 0
+	full     []int // indexes of the full repositories
 	channels string
-	// cross: every member has a queue of its own, to which the others put.
+	// cross gives every member its own queue, to which the other members put.
 	cross bool
 }
 
-// layouts: the putter's queue manager knows the others first hand, shares that
-// with a reader's, or has to ask; channels with long and short batches, and such
-// that end when they have nothing to do.
+// layouts vary the full repository: the putter's queue manager, that one and a reader's, or only a reader's.
+// They also vary the channels: long batches, short batches, and channels that disconnect when idle.
 var layouts = []layout{
 	{name: "putter full", full: []int{0}},
 	{name: "two full", full: []int{0, 1}, channels: " BATCHSZ(5)"},
 	{name: "putter partial", full: []int{1}, channels: " DISCINT(1)"},
 }
 
-func newTrio(t *testing.T, queue string) *trio {
+func newCluster(t *testing.T, queue string) *cluster {
 	t.Helper()
-	return newTrioOf(t, queue, layouts[0])
+	return newClusterOf(t, queue, layouts[0])
 }
 
-func newTrioOf(t *testing.T, queue string, l layout) *trio {
+func newClusterOf(t *testing.T, queue string, l layout) *cluster {
 	t.Helper()
-	c, data := &trio{}, dataFolder(t)
+	c, data := &cluster{}, dataFolder(t)
 	for i := range c.front {
 		c.front[i] = proctest.NewProxy(t)
 	}
@@ -65,8 +64,8 @@ func newTrioOf(t *testing.T, queue string, l layout) *trio {
 	return c
 }
 
-// commands define a member. Its channels try again every second.
-func (c *trio) commands(i int, queue string, l layout) string {
+// commands returns the MQSC that defines member i. Its channels retry every second.
+func (c *cluster) commands(i int, queue string, l layout) string {
 	channel := func(to int, kind string) string {
 		return fmt.Sprintf("DEFINE CHANNEL(TO.QM%d) CHLTYPE(%s) CONNAME('%s') CLUSTER(C1) SHORTTMR(1)%s\n", to+1, kind, c.front[to].ConnName(), l.channels)
 	}
@@ -77,7 +76,7 @@ func (c *trio) commands(i int, queue string, l layout) string {
 	for _, full := range l.full {
 		if full != i {
 			text += channel(full, "CLUSSDR")
-			break // to the first other one; the rest it learns
+			break // one sender is enough; the others are defined automatically
 		}
 	}
 	if l.cross {
@@ -89,10 +88,9 @@ func (c *trio) commands(i int, queue string, l layout) string {
 	return text + queue
 }
 
-// waitKnown waits until every member knows both instances; a member asks when
-// the queue is opened, and until it is answered one that has an instance of its
-// own knows no other: who redistributes then gets 2051.
-func (c *trio) waitKnown(t *testing.T) {
+// waitKnown waits until every member knows both instances. A member queries the repository when the queue is
+// first opened. Until the reply arrives it knows only its local instance, and a redistribution fails with 2051.
+func (c *cluster) waitKnown(t *testing.T) {
 	t.Helper()
 	for _, qm := range c.qm {
 		conn, err := qm.Dial(t.Context(), "opener")
@@ -115,16 +113,16 @@ func (c *trio) waitKnown(t *testing.T) {
 
 const dcq1 = "DEFINE QLOCAL(DCQ1) CLUSTER(C1) DEFBIND(NOTFIXED) DEFPSIST(YES) MAXDEPTH(999999999)\n"
 
-// blows counts what was done to a cluster.
-type blows struct {
+// faultCounts counts the faults injected into a cluster.
+type faultCounts struct {
 	kills, cuts int
 	freezes     int
 	inDoubt     int // kills and cuts that left a channel of QM1 with messages in doubt
 	links       int // links that were cut
 }
 
-// inDoubt is how many messages the channels of QM1 have in doubt.
-func (c *trio) inDoubt(t *testing.T) (n int) {
+// inDoubt returns the number of in-doubt messages on the sender channels of QM1.
+func (c *cluster) inDoubt(t *testing.T) (n int) {
 	t.Helper()
 	for _, r := range c.qm[0].MQSC(t, "DISPLAY CHSTATUS(TO.*) CURMSGS CHLTYPE") {
 		var sender bool
@@ -134,7 +132,7 @@ func (c *trio) inDoubt(t *testing.T) (n int) {
 			case f.Key == "CHLTYPE" && f.Values[0] == "CLUSSDR":
 				sender = true
 			case f.Key == "CURMSGS":
-				msgs, _ = strconv.Atoi(f.Values[0]) // digits
+				msgs, _ = strconv.Atoi(f.Values[0]) // CURMSGS is always a number
 			}
 		}
 		if sender {
@@ -144,8 +142,8 @@ func (c *trio) inDoubt(t *testing.T) (n int) {
 	return n
 }
 
-// freeze stops one of the three for a while, as a busy host or a debugger does.
-func (c *trio) freeze(t *testing.T, r *rand.Rand, b *blows) {
+// freeze suspends a random member for a while, as a busy host or a debugger would.
+func (c *cluster) freeze(t *testing.T, r *rand.Rand, b *faultCounts) {
 	b.freezes++
 	m := c.qm[r.IntN(3)]
 	m.Signal(t, syscall.SIGSTOP)
@@ -153,17 +151,16 @@ func (c *trio) freeze(t *testing.T, r *rand.Rand, b *blows) {
 	m.Signal(t, syscall.SIGCONT)
 }
 
-// blow kills one of the three, or cuts links, and mends it. Links stay blocked
-// until it is known whether messages were in doubt, in most of the rounds; in the
-// others everything comes back as fast as it can.
-func (c *trio) blow(t *testing.T, r *rand.Rand, b *blows) {
-	look := r.IntN(4) > 0
+// injectFault kills and restarts a random member, or cuts connections. In three rounds out of four, the proxies
+// stay blocked until the in-doubt messages are counted. In the others the cluster recovers as fast as it can.
+func (c *cluster) injectFault(t *testing.T, r *rand.Rand, b *faultCounts) {
+	countInDoubt := r.IntN(4) > 0
 	victim := r.IntN(4)
 	if victim == 3 {
 		b.cuts++
 		for i := range c.front {
 			if i > 0 || r.IntN(2) == 0 {
-				if look {
+				if countInDoubt {
 					b.links += c.front[i].Block()
 				} else {
 					b.links += c.front[i].Cut()
@@ -173,7 +170,7 @@ func (c *trio) blow(t *testing.T, r *rand.Rand, b *blows) {
 	} else {
 		b.kills++
 		c.qm[victim].Kill()
-		if look {
+		if countInDoubt {
 			c.front[1].Block()
 			c.front[2].Block()
 		}
@@ -182,7 +179,7 @@ func (c *trio) blow(t *testing.T, r *rand.Rand, b *blows) {
 		}
 		c.qm[victim].Start(t)
 	}
-	if look {
+	if countInDoubt {
 		if c.inDoubt(t) > 0 {
 			b.inDoubt++
 		}
@@ -193,20 +190,20 @@ func (c *trio) blow(t *testing.T, r *rand.Rand, b *blows) {
 	}
 }
 
-// drained reports whether nothing is on its way or waits any more.
-func (c *trio) drained(queue string) (bool, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), proctest.Patience)
+// drained reports whether QM1's transmission queue and both instances of the queue are empty.
+func (c *cluster) drained(queue string) (bool, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), proctest.Timeout)
 	defer cancel()
 	for i, name := range []string{xmitQ, queue, queue} {
-		if err := empty(ctx, c.qm[i], name); err != nil {
+		if err := checkEmpty(ctx, c.qm[i], name); err != nil {
 			return false, err
 		}
 	}
 	return true, nil
 }
 
-// empty tells of a queue that is not, or has uncommitted messages.
-func empty(ctx context.Context, m *proctest.QMgr, name string) (err error) {
+// checkEmpty returns an error if a queue has messages, committed or not.
+func checkEmpty(ctx context.Context, m *proctest.QMgr, name string) (err error) {
 	conn, err := m.Dial(ctx, "watcher")
 	if err != nil {
 		return err
@@ -233,36 +230,36 @@ func TestKill_ChannelDeliversExactlyOnce(t *testing.T) {
 	}
 }
 
-// exactlyOnce kills and cuts a cluster under load and counts every message.
+// exactlyOnce injects faults into a cluster under load and accounts for every message.
 func exactlyOnce(t *testing.T, r *rand.Rand, l layout, rounds int) {
-	c := newTrioOf(t, dcq1, l)
-	book := newBook()
-	traffic := &flow{most: 2000}
-	putters, getters := newCrew(t, book, traffic), newCrew(t, book, traffic)
+	c := newClusterOf(t, dcq1, l)
+	led := newLedger()
+	traffic := &flow{limit: 2000}
+	putters, getters := newAppGroup(t, led, traffic), newAppGroup(t, led, traffic)
 	for i := range 6 {
-		p := &putter{crew: putters, name: fmt.Sprintf("p%d", i), queue: "DCQ1", plain: i%2 == 0, r: rand.New(rand.NewPCG(r.Uint64(), 2))}
-		putters.work(c.qm[0], p.name, p.session)
+		p := &putter{appGroup: putters, name: fmt.Sprintf("p%d", i), queue: "DCQ1", plain: i%2 == 0, r: rand.New(rand.NewPCG(r.Uint64(), 2))}
+		putters.runReconnecting(c.qm[0], p.name, p.session)
 	}
 	for i := range 4 {
-		g := &getter{crew: getters, m: c.qm[1+i%2], queue: "DCQ1", r: rand.New(rand.NewPCG(r.Uint64(), 3))}
-		getters.work(g.m, fmt.Sprintf("g%d", i), g.session)
+		g := &getter{appGroup: getters, m: c.qm[1+i%2], queue: "DCQ1", r: rand.New(rand.NewPCG(r.Uint64(), 3))}
+		getters.runReconnecting(g.m, fmt.Sprintf("g%d", i), g.session)
 	}
-	var b blows
+	var b faultCounts
 	for range rounds {
 		pause(between(r, 50*time.Millisecond, 400*time.Millisecond))
 		if r.IntN(6) == 0 {
 			c.freeze(t, r, &b)
 		}
-		c.blow(t, r, &b)
+		c.injectFault(t, r, &b)
 		if t.Failed() {
 			return
 		}
 	}
-	putters.stopNow()
+	putters.stopAndWait()
 	proctest.WaitFor(t, "the cluster drained", func() (bool, error) { return c.drained("DCQ1") })
-	getters.stopNow()
+	getters.stopAndWait()
 	t.Logf("%s: %d kills, %d cuts of %d links, %d freezes; %d hit a channel in doubt", l.name, b.kills, b.cuts, b.links, b.freezes, b.inDoubt)
-	book.judge(logged(t, c.qm[0], putLog), map[string][]string{
-		"QM2": logged(t, c.qm[1], readLog), "QM3": logged(t, c.qm[2], readLog),
+	led.compare(loggedIDs(t, c.qm[0], putLog), map[string][]string{
+		"QM2": loggedIDs(t, c.qm[1], readLog), "QM3": loggedIDs(t, c.qm[2], readLog),
 	}, nil).report(t)
 }

@@ -12,37 +12,36 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// crossQ is the queue that member i has.
+// crossQ returns the name of member i's queue.
 func crossQ(i int) string { return fmt.Sprintf("CROSS.Q%d", i+1) }
 
-// crossing is the cluster whose members all put to all others.
-var crossing = layout{name: "crossing", full: []int{0, 1}, channels: " BATCHSZ(20)", cross: true}
+// crossLayout is the layout in which every member puts to all others.
+var crossLayout = layout{name: "crossing", full: []int{0, 1}, channels: " BATCHSZ(20)", cross: true}
 
-// Messages cross between three queue managers in all six directions while any of
-// them is killed and links are cut: ten thousand and fifty blows in the long
-// form. What was put is what is read, each once.
+// Messages flow between three queue managers in all six directions while members are killed and connections are
+// cut. Every message that was put must be read exactly once. The long form sends 200 messages per fault.
 func TestKill_MessagesCross(t *testing.T) {
 	t.Parallel()
 	r := testseed.Rand(t)
-	blows, messages := 4, int64(400)
+	faults, messages := 4, int64(400)
 	if *rounds > 0 {
-		blows, messages = *rounds, 200*int64(*rounds)
+		faults, messages = *rounds, 200*int64(*rounds)
 	}
-	c := newTrioOf(t, "", crossing)
-	c.waitCrossing(t)
-	book, traffic := newBook(), &flow{most: 2000}
-	putters, getters := newCrew(t, book, traffic), newCrew(t, book, traffic)
+	c := newClusterOf(t, "", crossLayout)
+	c.waitCrossQueuesKnown(t)
+	led, traffic := newLedger(), &flow{limit: 2000}
+	putters, getters := newAppGroup(t, led, traffic), newAppGroup(t, led, traffic)
 	for from := range c.qm {
 		for to := range c.qm {
 			if from != to {
-				p := &putter{crew: putters, name: fmt.Sprintf("p%d%d", from+1, to+1), queue: crossQ(to), plain: (from+to)%2 == 0, r: rand.New(rand.NewPCG(r.Uint64(), 2))}
-				putters.work(c.qm[from], p.name, p.session)
+				p := &putter{appGroup: putters, name: fmt.Sprintf("p%d%d", from+1, to+1), queue: crossQ(to), plain: (from+to)%2 == 0, r: rand.New(rand.NewPCG(r.Uint64(), 2))}
+				putters.runReconnecting(c.qm[from], p.name, p.session)
 			}
 		}
-		g := &getter{crew: getters, m: c.qm[from], queue: crossQ(from), r: rand.New(rand.NewPCG(r.Uint64(), 3))}
-		getters.work(g.m, "getter", g.session)
+		g := &getter{appGroup: getters, m: c.qm[from], queue: crossQ(from), r: rand.New(rand.NewPCG(r.Uint64(), 3))}
+		getters.runReconnecting(g.m, "getter", g.session)
 	}
-	b := c.storm(t, r, blows)
+	b := c.injectFaults(t, r, faults)
 	if t.Failed() {
 		return
 	}
@@ -52,37 +51,37 @@ func TestKill_MessagesCross(t *testing.T) {
 		}
 		return true, nil
 	})
-	putters.stopNow()
-	proctest.WaitFor(t, "the cluster drained", c.crossed)
-	getters.stopNow()
+	putters.stopAndWait()
+	proctest.WaitFor(t, "the cluster drained", c.allDrained)
+	getters.stopAndWait()
 	t.Logf("%d kills, %d cuts of %d links, %d freezes; %d hit a channel in doubt", b.kills, b.cuts, b.links, b.freezes, b.inDoubt)
 	var puts []string
 	reads := map[string][]string{}
 	for _, m := range c.qm {
-		puts = append(puts, logged(t, m, putLog)...)
-		reads[m.Name] = logged(t, m, readLog)
+		puts = append(puts, loggedIDs(t, m, putLog)...)
+		reads[m.Name] = loggedIDs(t, m, readLog)
 	}
-	v := book.judge(puts, reads, nil)
+	v := led.compare(puts, reads, nil)
 	v.report(t)
 	if v.read < int(messages) {
-		t.Errorf("%d messages crossed, %d are asked for", v.read, messages)
+		t.Errorf("%d messages crossed, want at least %d", v.read, messages)
 	}
 }
 
-// storm strikes the cluster until there were enough blows.
-func (c *trio) storm(t *testing.T, r *rand.Rand, blowsWanted int) (b blows) {
-	for b.kills+b.cuts < blowsWanted && !t.Failed() {
+// injectFaults injects n kills and cuts, with random pauses and freezes between them.
+func (c *cluster) injectFaults(t *testing.T, r *rand.Rand, n int) (b faultCounts) {
+	for b.kills+b.cuts < n && !t.Failed() {
 		pause(between(r, 50*time.Millisecond, 300*time.Millisecond))
 		if r.IntN(8) == 0 {
 			c.freeze(t, r, &b)
 		}
-		c.blow(t, r, &b)
+		c.injectFault(t, r, &b)
 	}
 	return b
 }
 
-// waitCrossing waits until every member can put to the queues of the others.
-func (c *trio) waitCrossing(t *testing.T) {
+// waitCrossQueuesKnown waits until every member can put to the queues of the others.
+func (c *cluster) waitCrossQueuesKnown(t *testing.T) {
 	t.Helper()
 	for from := range c.qm {
 		conn, err := c.qm[from].Dial(t.Context(), "opener")
@@ -104,13 +103,13 @@ func (c *trio) waitCrossing(t *testing.T) {
 	}
 }
 
-// crossed reports whether nothing is on its way or waits any more.
-func (c *trio) crossed() (bool, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), proctest.Patience)
+// allDrained reports whether the transmission queue and the application queue of every member are empty.
+func (c *cluster) allDrained() (bool, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), proctest.Timeout)
 	defer cancel()
 	for i, m := range c.qm {
 		for _, name := range []string{xmitQ, crossQ(i)} {
-			if err := empty(ctx, m, name); err != nil {
+			if err := checkEmpty(ctx, m, name); err != nil {
 				return false, err
 			}
 		}

@@ -14,16 +14,16 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// ward is the cluster trio with a daemon that looks after QM2.
-type ward struct {
-	*trio
+// watchedCluster is a cluster with a daemon that watches QM2.
+type watchedCluster struct {
+	*cluster
 	queue  string
 	config string
 	daemon *proctest.Process
 	hosted string // address of the queue manager's listener if the daemon hosts it
 }
 
-// moveRules is no availability, which would double its wait for the reader in each round.
+// moveRules avoids an availability rule, which would double its wait for the reader in each round.
 const moveRules = `version: 1
 defaults: {sample: 300ms, distribution: [QM2]}
 situations:
@@ -59,10 +59,10 @@ const enableScript = `#!/bin/sh
 echo "ALTER QL($1) PUT(ENABLED)" | runmqsc "$2"
 `
 
-// newWard starts the cluster and the daemon.
-func newWard(t *testing.T, rules string, hosted bool) *ward {
+// newWatchedCluster starts the cluster and the daemon.
+func newWatchedCluster(t *testing.T, rules string, hosted bool) *watchedCluster {
 	t.Helper()
-	w := &ward{trio: newTrio(t, dcq1), queue: "DCQ1"}
+	w := &watchedCluster{cluster: newCluster(t, dcq1), queue: "DCQ1"}
 	dir := t.TempDir()
 	write := func(name, text string, mode os.FileMode) {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), mode); err != nil {
@@ -81,23 +81,23 @@ func newWard(t *testing.T, rules string, hosted bool) *ward {
 		}
 		w.hosted = l.Addr().String()
 		l.Close()
-		w.front[1].Point(w.hosted)
+		w.front[1].SetTarget(w.hosted)
 		connect = fmt.Sprintf("connect: hosted, hosted: {listen: %q}", w.hosted)
 	}
 	write("d2.yaml", fmt.Sprintf("queue_manager: {name: QM2, %s}\nrules: [rules.yaml]\ndata: %q\nexec: {allow: [.]}\n",
 		connect, w.qm[1].Data), 0o600)
 	w.config = filepath.Join(dir, "d2.yaml")
-	w.run(t)
+	w.startDaemon(t)
 	return w
 }
 
-func (w *ward) run(t *testing.T) {
+func (w *watchedCluster) startDaemon(t *testing.T) {
 	t.Helper()
 	w.daemon = proctest.Spawn(t, program.Command(t, w.qm[1].Data, "situationd", "run", "--config", w.config))
 }
 
-// is waits until the instance on QM2 has a value of PUT.
-func (w *ward) is(t *testing.T, put string) {
+// waitPut waits until the PUT attribute of QM2's instance has the given value.
+func (w *watchedCluster) waitPut(t *testing.T, put string) {
 	t.Helper()
 	proctest.WaitFor(t, "PUT("+put+") on QM2", func() (bool, error) {
 		conn, err := w.qm[1].Dial(t.Context(), "watcher")
@@ -110,11 +110,11 @@ func (w *ward) is(t *testing.T, put string) {
 	})
 }
 
-// strand puts messages on QM2's instance while somebody has it open who takes
-// none of them, and then lets him die.
-func (w *ward) strand(t *testing.T, ids []string) {
+// strand leaves messages on QM2's instance without a reader. It opens the queue for input, puts the messages,
+// and disconnects without getting any.
+func (w *watchedCluster) strand(t *testing.T, ids []string) {
 	t.Helper()
-	w.is(t, "DISABLED")
+	w.waitPut(t, "DISABLED")
 	qm2 := w.qm[1]
 	lazy, err := qm2.Dial(t.Context(), "lazy")
 	if err != nil {
@@ -123,12 +123,12 @@ func (w *ward) strand(t *testing.T, ids []string) {
 	if _, _, err := lazy.Open(t.Context(), mqi.OD{ObjectName: w.queue}, mqi.MQOO_INPUT_SHARED); err != nil {
 		t.Fatal(err)
 	}
-	w.is(t, "ENABLED")
+	w.waitPut(t, "ENABLED")
 	put := proctest.Do(t, program.Command(t, qm2.Data, "q", "-o"+w.queue, "-mQM2", "-p100"), strings.Join(ids, "\n")+"\n")
 	if put.Exit != 0 {
 		t.Fatalf("q -o%s exits %d: %s", w.queue, put.Exit, put.Stderr)
 	}
-	if n := len(content(t, qm2, w.queue)); n != len(ids) {
+	if n := len(browseAll(t, qm2, w.queue)); n != len(ids) {
 		t.Fatalf("%d messages were put on QM2, %d are there", len(ids), n)
 	}
 	if err := lazy.Disconnect(t.Context()); err != nil {
@@ -136,10 +136,9 @@ func (w *ward) strand(t *testing.T, ids []string) {
 	}
 }
 
-// killMidway kills QM2 when the daemon has brought its queue down to a depth,
-// and starts it again. It reports whether the kill hit the middle: some messages
-// had moved for good, some had not.
-func (w *ward) killMidway(t *testing.T, before, depth int) bool {
+// killMidway kills QM2 when the daemon has reduced the queue to the given depth, and restarts it. It reports
+// whether the kill interrupted the move: some messages had been moved and committed, and others had not.
+func (w *watchedCluster) killMidway(t *testing.T, before, depth int) bool {
 	t.Helper()
 	qm2 := w.qm[1]
 	conn, err := qm2.Dial(t.Context(), "watcher")
@@ -163,7 +162,7 @@ func (w *ward) killMidway(t *testing.T, before, depth int) bool {
 	})
 	if w.hosted != "" {
 		w.daemon.Kill()
-		w.run(t)
+		w.startDaemon(t)
 		proctest.Catch(t, "QM2 up again", func() (bool, error) {
 			conn, err := qm2.Dial(t.Context(), "watcher")
 			if err != nil {
@@ -171,20 +170,20 @@ func (w *ward) killMidway(t *testing.T, before, depth int) bool {
 			}
 			return true, conn.Disconnect(t.Context())
 		})
-		// Grace lasts for two samples: nothing moves yet.
-		left := len(content(t, qm2, w.queue))
+		// The startup grace lasts for two samples, so nothing moves yet.
+		left := len(browseAll(t, qm2, w.queue))
 		return left > 0 && left < before
 	}
 	qm2.Kill()
-	w.daemon.Signal(t, syscall.SIGSTOP) // it must not go on before the rest is counted
+	w.daemon.Signal(t, syscall.SIGSTOP) // the daemon must not resume before the remaining messages are counted
 	qm2.Start(t)
-	left := len(content(t, qm2, w.queue))
+	left := len(browseAll(t, qm2, w.queue))
 	w.daemon.Signal(t, syscall.SIGCONT)
 	return left > 0 && left < before
 }
 
-// empty waits until nothing is left on QM2 or on its way from there.
-func (w *ward) empty(t *testing.T) {
+// waitEmpty waits until QM2's instance and its transmission queue are empty.
+func (w *watchedCluster) waitEmpty(t *testing.T) {
 	t.Helper()
 	proctest.WaitFor(t, "QM2's instance empty", func() (bool, error) {
 		conn, err := w.qm[1].Dial(t.Context(), "watcher")
@@ -195,18 +194,18 @@ func (w *ward) empty(t *testing.T) {
 		depth, err := proctest.Show(t.Context(), conn, "DISPLAY QLOCAL("+w.queue+") CURDEPTH", "CURDEPTH")
 		return depth == "0", err
 	})
-	w.settled(t)
+	w.waitTransmitted(t)
 }
 
-// The daemon moves stranded messages, and QM2 is killed in the middle of it,
-// again and again: every persistent message is read exactly once.
+// QM2 is killed repeatedly while the daemon moves stranded messages. Every persistent message must be read
+// exactly once.
 func TestKill_DaemonsRedistributionMovesEachMessageOnce(t *testing.T) {
 	t.Parallel()
 	for _, v := range []struct {
 		name   string
 		rules  string
 		hosted bool
-		n      int // messages of a round, so that a kill has time to hit the middle
+		n      int // messages per round; enough for a kill to interrupt the move
 	}{
 		{name: "redistribute", rules: moveRules, n: 3000},
 		{name: "exec", rules: execRules, n: 500},
@@ -218,26 +217,26 @@ func TestKill_DaemonsRedistributionMovesEachMessageOnce(t *testing.T) {
 				t.Skip("needs -kill.rounds")
 			}
 			r := testseed.Rand(t)
-			w := newWard(t, v.rules, v.hosted)
+			w := newWatchedCluster(t, v.rules, v.hosted)
 			want := roundsOr(1)
 			hits, kills := 0, 0
 			var put []string
 			for ; hits < want && kills < 4*want+10 && !t.Failed(); kills++ {
-				ids := names(kills, v.n, "d")
+				ids := messageIDs(kills, v.n, "d")
 				put = append(put, ids...)
 				w.strand(t, ids)
 				if w.killMidway(t, v.n, v.n/8+r.IntN(3*v.n/4)) {
 					hits++
 				}
-				w.empty(t)
+				w.waitEmpty(t)
 			}
 			w.daemon.Stop(t)
 			if v.hosted {
 				w.qm[1].Start(t)
 			}
-			read := append(w.gather(t, 1, w.queue), w.gather(t, 2, w.queue)...)
+			read := append(w.readAll(t, 1, w.queue), w.readAll(t, 2, w.queue)...)
 			t.Logf("%d kills of QM2 during the daemon's redistribution, %d hit the middle; %d bodies put, %d read", kills, hits, len(put), len(read))
-			once(t, put, read)
+			checkReadOnce(t, put, read)
 			if hits < want {
 				t.Errorf("only %d of %d kills hit the middle", hits, kills)
 			}

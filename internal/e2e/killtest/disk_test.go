@@ -14,7 +14,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// smallDisk mounts a file system of so many MiB, where that is allowed.
+// smallDisk mounts a tmpfs of the given size. It skips the test if mounting is not allowed.
 func smallDisk(t *testing.T, size string) string {
 	t.Helper()
 	dir := dataFolder(t)
@@ -29,7 +29,7 @@ func smallDisk(t *testing.T, size string) string {
 	return dir
 }
 
-// fillDisk leaves no byte free and gives the file to remove.
+// fillDisk fills the file system completely and returns the path of the filler file.
 func fillDisk(t *testing.T, dir string) string {
 	t.Helper()
 	path := filepath.Join(dir, "filler")
@@ -42,7 +42,7 @@ func fillDisk(t *testing.T, dir string) string {
 		n, err := f.Write(block)
 		switch {
 		case errors.Is(err, syscall.ENOSPC):
-			block = block[:n/2] // the last bytes go in smaller pieces
+			block = block[:n/2] // fill the rest with smaller writes
 		case err != nil:
 			t.Fatal(err)
 		}
@@ -50,13 +50,13 @@ func fillDisk(t *testing.T, dir string) string {
 	return path
 }
 
-// putUntil puts numbered bodies outside syncpoint until one is refused.
-func putUntil(t *testing.T, conn mqengine.Conn, h mqengine.Handle, name string) (answered []string, refused error) {
+// putUntilRefused puts numbered messages outside syncpoint until a put fails.
+func putUntilRefused(t *testing.T, conn mqengine.Conn, h mqengine.Handle, name string) (answered []string, refused error) {
 	t.Helper()
 	filler := make([]byte, 64<<10)
-	_, _ = rand.Read(filler) // it never fails; bodies that compress would take a gigabyte
+	_, _ = rand.Read(filler) // never fails; compressible bodies would need a gigabyte to fill the disk
 	for i := 0; i < 20_000; i++ {
-		id := names(i, 1, name)[0]
+		id := messageIDs(i, 1, name)[0]
 		err := put(conn, h, id, mqi.MQPMO_NO_SYNCPOINT, func(id string) []byte { return []byte(id + " " + string(filler)) })
 		if err != nil {
 			return answered, err
@@ -67,9 +67,8 @@ func putUntil(t *testing.T, conn mqengine.Conn, h mqengine.Handle, name string) 
 	return nil, nil
 }
 
-// A disk that fills up: puts are refused before it is full, gets go on, and when
-// others take the rest the queue manager says so and ends. What was answered is
-// there when there is room again.
+// Puts are refused before the disk is full, while gets keep working. If another program takes the remaining
+// space, the queue manager cannot start and reports why. All acknowledged messages are there once space is freed.
 func TestDisk_FullAndFreedAgain_AnsweredMessagesSurvive(t *testing.T) {
 	t.Parallel()
 	disk := smallDisk(t, "128m")
@@ -83,7 +82,7 @@ func TestDisk_FullAndFreedAgain_AnsweredMessagesSurvive(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	answered, err := putUntil(t, conn, h, "a")
+	answered, err := putUntilRefused(t, conn, h, "a")
 	if !errors.Is(err, mqi.MQRC_Q_SPACE_NOT_AVAILABLE) || len(answered) < 50 {
 		t.Fatalf("after %d puts: %v, want 2056", len(answered), err)
 	}
@@ -98,7 +97,7 @@ func TestDisk_FullAndFreedAgain_AnsweredMessagesSurvive(t *testing.T) {
 	qm.Kill()
 	out := proctest.Do(t, program.Command(t, qm.Data, "situationd", "strmqm", "DSK1", "--listen", "none"), "")
 	if out.Exit == 0 {
-		t.Error("a start on a full disk says success")
+		t.Error("strmqm succeeded on a full disk")
 	} else if out.Exit != 1 || !strings.Contains(out.Stderr, "no space left on device") || strings.Contains(out.Stderr, "goroutine") {
 		t.Errorf("a start on a full disk exits %d: %s", out.Exit, out.Stderr)
 	}
@@ -107,10 +106,10 @@ func TestDisk_FullAndFreedAgain_AnsweredMessagesSurvive(t *testing.T) {
 	}
 	qm.Start(t)
 	var left []string
-	for _, body := range content(t, qm, "Q") {
+	for _, body := range browseAll(t, qm, "Q") {
 		id, _, _ := strings.Cut(string(body), " ")
 		left = append(left, id)
 	}
-	once(t, answered, left)
+	checkReadOnce(t, answered, left)
 	t.Logf("%d messages of 64 KiB answered before the disk was full, all there", len(answered))
 }

@@ -11,20 +11,20 @@ import (
 	"github.com/situationd/situationd/internal/e2e/proctest"
 )
 
-// refused checks that a command ends with the code and says why in one line that holds all words.
-func refused(t *testing.T, out proctest.Outcome, code int, words ...string) {
+// checkRefused checks that a command exited with the code and printed one error line that contains all words.
+func checkRefused(t *testing.T, out proctest.Outcome, code int, words ...string) {
 	t.Helper()
 	if out.Exit != code || strings.Count(out.Stderr, "\n") != 1 || out.Stdout != "" {
 		t.Errorf("exit %d, want %d, stdout %q, stderr %q", out.Exit, code, out.Stdout, out.Stderr)
 	}
 	for _, w := range words {
 		if !strings.Contains(out.Stderr, w) {
-			t.Errorf("stderr %q does not say %q", out.Stderr, w)
+			t.Errorf("stderr %q does not contain %q", out.Stderr, w)
 		}
 	}
 }
 
-func TestKeyboard_PortInUse_OneLineAndTheNextStartWorks(t *testing.T) {
+func TestCommands_PortInUse_OneLineAndTheNextStartWorks(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -33,7 +33,7 @@ func TestKeyboard_PortInUse_OneLineAndTheNextStartWorks(t *testing.T) {
 	addr := l.Addr().String()
 	data := dataFolder(t)
 	out := proctest.Do(t, program.Command(t, data, "situationd", "strmqm", "QM1", "--create", "--listen", addr), "")
-	refused(t, out, 1, "QM1", addr, "address already in use")
+	checkRefused(t, out, 1, "QM1", addr, "address already in use")
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -41,9 +41,9 @@ func TestKeyboard_PortInUse_OneLineAndTheNextStartWorks(t *testing.T) {
 	qm.Start(t)
 }
 
-// A process that does not answer still holds its queue manager: nobody may take
-// it over, and who asks is told whose it is.
-func TestKeyboard_FrozenHolderKeepsItsQueueManager(t *testing.T) {
+// A suspended process still owns its queue manager. No other process may take it over, and the error names the
+// owner.
+func TestCommands_SuspendedProcessKeepsItsQueueManager(t *testing.T) {
 	t.Parallel()
 	data := dataFolder(t)
 	qm := proctest.NewQMgr(t, &program, data, "QM1", "DEFINE QLOCAL(Q) DEFPSIST(YES)\n", nil)
@@ -52,19 +52,19 @@ func TestKeyboard_FrozenHolderKeepsItsQueueManager(t *testing.T) {
 		t.Fatalf("q exits %d: %s", out.Exit, out.Stderr)
 	}
 	qm.Signal(t, syscall.SIGSTOP)
-	refused(t, proctest.Do(t, program.Command(t, data, "strmqm", "QM1", "--listen", "none"), ""), 5, "in use by process")
-	refused(t, proctest.Do(t, program.Command(t, data, "dltmqm", "QM1"), ""), 5, "in use by process")
-	refused(t, proctest.Do(t, program.Command(t, data, "endmqm", "QM1", "--timeout", "300ms"), ""), 1, "has not ended")
+	checkRefused(t, proctest.Do(t, program.Command(t, data, "strmqm", "QM1", "--listen", "none"), ""), 5, "in use by process")
+	checkRefused(t, proctest.Do(t, program.Command(t, data, "dltmqm", "QM1"), ""), 5, "in use by process")
+	checkRefused(t, proctest.Do(t, program.Command(t, data, "endmqm", "QM1", "--timeout", "300ms"), ""), 1, "has not ended")
 	qm.Signal(t, syscall.SIGCONT)
-	qm.Kill() // the end that was asked for may have come first
-	refused(t, proctest.Do(t, program.Command(t, data, "q", "-IQ", "-mQM1"), ""), 2059%256, "2059")
+	qm.Kill() // endmqm may have ended it already
+	checkRefused(t, proctest.Do(t, program.Command(t, data, "q", "-IQ", "-mQM1"), ""), 2059%256, "2059")
 	qm.Start(t)
 	if out := proctest.Do(t, program.Command(t, data, "q", "-IQ", "-mQM1"), ""); out.Stdout != "one\ntwo\n" {
 		t.Errorf("after the restart q printed %q, %s", out.Stdout, out.Stderr)
 	}
 }
 
-func TestKeyboard_FolderThatCannotBeWritten_OneLine(t *testing.T) {
+func TestCommands_FolderThatCannotBeWritten_OneLine(t *testing.T) {
 	t.Parallel()
 	data := filepath.Join(dataFolder(t), "d")
 	if err := os.Mkdir(data, 0o500); err != nil {
@@ -76,7 +76,7 @@ func TestKeyboard_FolderThatCannotBeWritten_OneLine(t *testing.T) {
 			args = append(args, "--create", "--listen", "none")
 		}
 		cmd := program.Command(t, data, verb, args...)
-		if os.Getuid() == 0 { // who may write everywhere: as somebody who may not
+		if os.Getuid() == 0 { // root may write anywhere, so run as another user
 			for _, dir := range []string{filepath.Dir(data), filepath.Dir(cmd.Path)} {
 				if err := os.Chmod(dir, 0o755); err != nil {
 					t.Fatal(err)
@@ -87,11 +87,11 @@ func TestKeyboard_FolderThatCannotBeWritten_OneLine(t *testing.T) {
 			}
 			cmd.SysProcAttr.Credential = &syscall.Credential{Uid: 65534, Gid: 65534}
 		}
-		refused(t, proctest.Do(t, cmd, ""), 5, "QM1", "permission denied")
+		checkRefused(t, proctest.Do(t, cmd, ""), 5, "QM1", "permission denied")
 	}
 	file := filepath.Join(filepath.Dir(data), "file")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	refused(t, proctest.Do(t, program.Command(t, file, "crtmqm", "QM1"), ""), 1, file, "not a directory")
+	checkRefused(t, proctest.Do(t, program.Command(t, file, "crtmqm", "QM1"), ""), 1, file, "not a directory")
 }

@@ -60,15 +60,15 @@ func TestLoad_StrandedMessagesReachAFastReaderInTime(t *testing.T) {
 	s := newService(t, *strandedWait, "true")
 	pace := time.NewTicker(time.Second / 500)
 	defer pace.Stop()
-	s.read(t, 1, func(string) bool { return false }) // dies of its first message
+	s.read(t, 1, func(string) bool { return false }) // dies on its first message
 	s.read(t, 2, func(string) bool { <-pace.C; return true })
 	s.waitHealthy(t)
 	conn := s.dial(t, 1)
-	sendHere(t, conn, []string{"last"})
+	putOnQM2(t, conn, []string{"last"})
 	proctest.Catch(t, "the reader on QM2 dead", func() (bool, error) { return s.show(t, "IPPROCS") == "0", nil })
 	begin := time.Now()
-	ids := sendHere(t, conn, names(0, 3000, "m"))
-	pause(*strandedWait / 2) // nothing moves before that, and WaitFor has only a minute
+	ids := putOnQM2(t, conn, messageIDs(0, 3000, "m"))
+	pause(*strandedWait / 2) // nothing moves before that, and WaitFor times out after a minute
 	times := slices.SortedFunc(maps.Values(s.waitRead(t, ids)), time.Time.Compare)
 	first, last := times[0].Sub(begin), times[len(times)-1].Sub(begin)
 	t.Logf("max_wait %v: the first of %d messages was read after %.1fs, the last after %.1fs", *strandedWait, len(ids), first.Seconds(), last.Seconds())
@@ -80,7 +80,7 @@ func TestLoad_StrandedMessagesReachAFastReaderInTime(t *testing.T) {
 // service is a cluster whose instances on QM2 and QM3 each have a daemon. The daemons are peers, and connect
 // through the stand-in for IBM's library.
 type service struct {
-	*trio
+	*cluster
 	watcher mqengine.Conn // to QM2
 
 	mu     sync.Mutex
@@ -97,7 +97,7 @@ func newService(t *testing.T, maxWait time.Duration, redistribute string) *servi
 	var standIn mqitest.Build
 	t.Cleanup(standIn.Remove)
 	library, helper, dir := standIn.Library(t), standIn.Helper(t), t.TempDir()
-	s := &service{trio: newTrio(t, dcq1+"ALTER QLOCAL(DCQ1) CLWLPRTY(5) MONQ(MEDIUM)\n"), readAt: map[string]time.Time{}}
+	s := &service{cluster: newCluster(t, dcq1+"ALTER QLOCAL(DCQ1) CLWLPRTY(5) MONQ(MEDIUM)\n"), readAt: map[string]time.Time{}}
 	s.watcher = s.dial(t, 1)
 	write := func(name, text string) string {
 		path := filepath.Join(dir, name)
@@ -119,7 +119,8 @@ func newService(t *testing.T, maxWait time.Duration, redistribute string) *servi
 func workOnRequest(string) bool { pause(requestWork); return true }
 
 // playOutage sends requests throughout an outage of the reader on QM2, and checks their waiting times. That reader
-// calls fail once, with a request in hand, and dies if the result is false. outage returns when a reader works again.
+// calls fail once, between a get and its commit, and dies if fail returns false. outage must return once a reader
+// works again.
 func (s *service) playOutage(t *testing.T, fail func() bool, outage func()) {
 	t.Helper()
 	var isDue atomic.Bool
@@ -177,7 +178,7 @@ func (s *service) sendRequests(t *testing.T) (stop func() map[string]time.Time) 
 			pause(time.Until(next))
 			id := strconv.Itoa(len(sentAt))
 			sentAt[id] = time.Now()
-			if err := put(conn, h, id, mqi.MQPMO_NO_SYNCPOINT, bare); err != nil {
+			if err := put(conn, h, id, mqi.MQPMO_NO_SYNCPOINT, bareID); err != nil {
 				t.Errorf("the sender: %v", err)
 				return
 			}
@@ -235,7 +236,7 @@ func (s *service) waitRead(t *testing.T, ids []string) map[string]time.Time {
 	})
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	once(t, ids, s.reads)
+	checkReadOnce(t, ids, s.reads)
 	return maps.Clone(s.readAt)
 }
 
@@ -246,7 +247,7 @@ func (s *service) waitHealthy(t *testing.T) {
 		proctest.WaitFor(t, "a healthy status", func() (bool, error) {
 			out := proctest.Do(t, program.Command(t, qm.Data, "situationd", "status", "--qmgr", qm.Name, "-o", "jsonl"), "")
 			isOpen := strings.Contains(out.Stdout, `"state":"open"`) || strings.Contains(out.Stdout, `"state":"recovering"`)
-			return holds(strings.Contains(out.Stdout, `"ready":true`) && !isOpen, out)
+			return okOrOutput(strings.Contains(out.Stdout, `"ready":true`) && !isOpen, out)
 		})
 	}
 }

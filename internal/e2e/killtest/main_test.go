@@ -16,13 +16,13 @@ var rounds = flag.Int("kill.rounds", 0, "kills per test; 0 is the short form")
 var program proctest.Program
 
 func TestMain(m *testing.M) {
-	proctest.BecomeStopped()
+	proctest.ExecIntercepted()
 	code := m.Run()
 	program.Remove()
 	os.Exit(code)
 }
 
-// roundsOr is the number of kills: of the flag, or of the short form.
+// roundsOr returns the number of kills: -kill.rounds if it is set, or else short.
 func roundsOr(short int) int {
 	if *rounds > 0 {
 		return *rounds
@@ -30,7 +30,7 @@ func roundsOr(short int) int {
 	return short
 }
 
-// dataFolder is short: the path of a socket has room for 107 bytes.
+// dataFolder returns a temporary folder with a short path, because a socket path is limited to 107 bytes.
 func dataFolder(t *testing.T) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "sit")
@@ -41,11 +41,11 @@ func dataFolder(t *testing.T) string {
 	return dir
 }
 
-// pause lets the processes run for a while before the next blow. Nothing waits
-// for its length: the moment of a kill is the input of these tests.
+// pause sleeps while the processes run. It does not stand in for waiting on a condition: the moment of a kill is
+// an input of these tests.
 func pause(d time.Duration) { <-time.After(d) }
 
-// between is a random time.
+// between returns a random duration from least to most.
 func between(r *rand.Rand, least, most time.Duration) time.Duration {
 	return least + time.Duration(r.Int64N(int64(most-least)+1))
 }

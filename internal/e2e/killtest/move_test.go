@@ -12,12 +12,12 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// brokenExit is what a shell sees of MQRC_CONNECTION_BROKEN: 2009 mod 256.
+// brokenExit is the exit status for MQRC_CONNECTION_BROKEN: 2009 mod 256.
 const brokenExit = int(mqi.MQRC_CONNECTION_BROKEN) % 256
 
-// strand puts a round's messages on QM2's instance with q, as an application on
-// QM2 would, and takes the instance out of the balancing.
-func (c *trio) strand(t *testing.T, queue string, ids []string) {
+// strand puts messages on QM2's instance with q, as an application on QM2 would. It then disables puts, so that
+// workload balancing avoids the instance.
+func (c *cluster) strand(t *testing.T, queue string, ids []string) {
 	t.Helper()
 	qm2 := c.qm[1]
 	qm2.MQSC(t, "ALTER QLOCAL("+queue+") PUT(ENABLED)")
@@ -26,17 +26,16 @@ func (c *trio) strand(t *testing.T, queue string, ids []string) {
 		t.Fatalf("q -o%s exits %d: %s", queue, put.Exit, put.Stderr)
 	}
 	qm2.MQSC(t, "ALTER QLOCAL("+queue+") PUT(DISABLED)")
-	if n := len(content(t, qm2, queue)); n < len(ids) {
+	if n := len(browseAll(t, qm2, queue)); n < len(ids) {
 		t.Fatalf("%d messages were put on QM2, %d are there", len(ids), n)
 	}
 }
 
-// killMidway starts a redistribution by hand and kills QM2 when the
-// queue has come down to depth. It reports whether the kill hit the middle: some
-// messages had moved for good, some had not.
-func (c *trio) killMidway(t *testing.T, queue string, unit, depth int) bool {
+// killMidway starts a redistribution with q, kills QM2 when the queue is down to depth, and restarts it. It reports
+// whether the kill interrupted the move: some messages had been moved and committed, and others had not.
+func (c *cluster) killMidway(t *testing.T, queue string, unit, depth int) bool {
 	t.Helper()
-	qm2, before := c.qm[1], len(content(t, c.qm[1], queue))
+	qm2, before := c.qm[1], len(browseAll(t, c.qm[1], queue))
 	conn, err := qm2.Dial(t.Context(), "watcher")
 	if err != nil {
 		t.Fatal(err)
@@ -59,28 +58,28 @@ func (c *trio) killMidway(t *testing.T, queue string, unit, depth int) bool {
 	qm2.Kill()
 	out := <-ended
 	qm2.Start(t)
-	left := len(content(t, qm2, queue))
+	left := len(browseAll(t, qm2, queue))
 	hit := left > 0 && left < before
 	if want := []int{0, brokenExit}; !slices.Contains(want, out.Exit) || left > 0 && out.Exit == 0 {
-		t.Errorf("q of which the queue manager was killed exits %d with %d of %d messages left: %s", out.Exit, left, before, out.Stderr)
+		t.Errorf("after its queue manager was killed, q exits %d with %d of %d messages left: %s", out.Exit, left, before, out.Stderr)
 	}
 	return hit
 }
 
-// finishMove redistributes what is left, as the person at the keyboard would.
-func (c *trio) finishMove(t *testing.T, queue string) {
+// finishMove redistributes the remaining messages with q, as an operator would.
+func (c *cluster) finishMove(t *testing.T, queue string) {
 	t.Helper()
 	proctest.WaitFor(t, "QM2's instance empty", func() (bool, error) {
 		out := proctest.Do(t, program.Command(t, c.qm[1].Data, "q", "-I"+queue, "-mQM2", "-o"+queue, "-p50"), "")
 		if out.Exit != 0 {
 			return false, fmt.Errorf("q exits %d: %s", out.Exit, out.Stderr)
 		}
-		return len(content(t, c.qm[1], queue)) == 0, nil
+		return len(browseAll(t, c.qm[1], queue)) == 0, nil
 	})
 }
 
-// gather reads everything on the queue of a member with q.
-func (c *trio) gather(t *testing.T, i int, queue string) []string {
+// readAll gets all messages from the queue on member i with q.
+func (c *cluster) readAll(t *testing.T, i int, queue string) []string {
 	t.Helper()
 	out := proctest.Do(t, program.Command(t, c.qm[i].Data, "q", "-I"+queue, "-m"+c.qm[i].Name, "-p50"), "")
 	if out.Exit != 0 {
@@ -89,11 +88,11 @@ func (c *trio) gather(t *testing.T, i int, queue string) []string {
 	return strings.Fields(out.Stdout)
 }
 
-// settled waits until QM2 has nothing on its way to others.
-func (c *trio) settled(t *testing.T) {
+// waitTransmitted waits until QM2's transmission queue is empty.
+func (c *cluster) waitTransmitted(t *testing.T) {
 	t.Helper()
 	proctest.WaitFor(t, "QM2's transmission queue empty", func() (bool, error) {
-		ctx, cancel := context.WithTimeout(t.Context(), proctest.Patience)
+		ctx, cancel := context.WithTimeout(t.Context(), proctest.Timeout)
 		defer cancel()
 		conn, err := c.qm[1].Dial(ctx, "watcher")
 		if err != nil {
@@ -109,8 +108,8 @@ func (c *trio) settled(t *testing.T) {
 	})
 }
 
-// names are the ids of a round.
-func names(round, n int, kind string) []string {
+// messageIDs returns n message ids for a round.
+func messageIDs(round, n int, kind string) []string {
 	ids := make([]string, n)
 	for i := range ids {
 		ids[i] = fmt.Sprintf("%s%d-%05d", kind, round, i)
@@ -118,8 +117,8 @@ func names(round, n int, kind string) []string {
 	return ids
 }
 
-// once compares what was read with what was put.
-func once(t *testing.T, put, read []string) {
+// checkReadOnce checks that every message that was put was read exactly once, and that no other was read.
+func checkReadOnce(t *testing.T, put, read []string) {
 	t.Helper()
 	seen := map[string]int{}
 	for _, id := range read {
@@ -136,14 +135,14 @@ func once(t *testing.T, put, read []string) {
 		delete(seen, id)
 	}
 	if lost+twice+len(seen) > 0 {
-		t.Errorf("%d bodies put: %d lost, %d read twice, %d that nobody put", len(put), lost, twice, len(seen))
+		t.Errorf("%d bodies put: %d lost, %d read twice, %d never put", len(put), lost, twice, len(seen))
 	}
 }
 
 func TestKill_RedistributionByHandMovesEachMessageOnce(t *testing.T) {
 	t.Parallel()
 	r := testseed.Rand(t)
-	c := newTrio(t, dcq1)
+	c := newCluster(t, dcq1)
 	var put, read []string
 	want := roundsOr(1)
 	hits, kills := 0, 0
@@ -152,7 +151,7 @@ func TestKill_RedistributionByHandMovesEachMessageOnce(t *testing.T) {
 		if kills%2 == 1 {
 			unit, n = 50, 600
 		}
-		ids := names(kills, n, "m")
+		ids := messageIDs(kills, n, "m")
 		put = append(put, ids...)
 		c.strand(t, "DCQ1", ids)
 		if c.killMidway(t, "DCQ1", unit, n/8+r.IntN(3*n/4)) {
@@ -163,10 +162,10 @@ func TestKill_RedistributionByHandMovesEachMessageOnce(t *testing.T) {
 			return
 		}
 	}
-	c.settled(t)
-	read = append(c.gather(t, 1, "DCQ1"), c.gather(t, 2, "DCQ1")...)
+	c.waitTransmitted(t)
+	read = append(c.readAll(t, 1, "DCQ1"), c.readAll(t, 2, "DCQ1")...)
 	t.Logf("%d kills of QM2 during q -I -o, %d hit the middle; %d bodies put, %d read", kills, hits, len(put), len(read))
-	once(t, put, read)
+	checkReadOnce(t, put, read)
 	if hits < want {
 		t.Errorf("only %d of %d kills hit the middle", hits, kills)
 	}
@@ -174,38 +173,38 @@ func TestKill_RedistributionByHandMovesEachMessageOnce(t *testing.T) {
 
 const volatileQ = "DEFINE QLOCAL(DCQ1) CLUSTER(C1) DEFBIND(NOTFIXED) DEFPSIST(NO) MAXDEPTH(999999999)\n"
 
-// Nonpersistent messages do not survive their queue manager; that is MQ's, and
-// who redistributes them has to know. Persistent ones on the same queue do.
-func TestKill_RestartLosesWhatIsNotPersistent(t *testing.T) {
+// As in IBM MQ, a restart of the queue manager loses nonpersistent messages, also during a redistribution.
+// Persistent messages on the same queue survive.
+func TestKill_RestartLosesNonpersistentMessages(t *testing.T) {
 	t.Parallel()
 	r := testseed.Rand(t)
-	c := newTrioOf(t, volatileQ, layouts[1])
+	c := newClusterOf(t, volatileQ, layouts[1])
 	qm2 := c.qm[1]
-	kept, volatile := names(0, 200, "k"), names(0, 200, "v")
+	kept, volatile := messageIDs(0, 200, "k"), messageIDs(0, 200, "v")
 	if out := proctest.Do(t, program.Command(t, qm2.Data, "q", "-oDCQ1", "-mQM2", "-ap"), strings.Join(kept, "\n")); out.Exit != 0 {
 		t.Fatalf("q -ap exits %d: %s", out.Exit, out.Stderr)
 	}
-	c.strand(t, "DCQ1", volatile) // last, so that a kill in the middle finds some of them
+	c.strand(t, "DCQ1", volatile) // put last, so that some are still on QM2 at the kill
 	c.killMidway(t, "DCQ1", 1, 50+r.IntN(300))
-	onQM2 := content(t, qm2, "DCQ1")
+	onQM2 := browseAll(t, qm2, "DCQ1")
 	for _, body := range onQM2 {
 		if body[0] == 'v' {
 			t.Errorf("the nonpersistent message %s outlived its queue manager", body)
 		}
 	}
 	c.finishMove(t, "DCQ1")
-	c.settled(t)
-	read := append(c.gather(t, 1, "DCQ1"), c.gather(t, 2, "DCQ1")...)
+	c.waitTransmitted(t)
+	read := append(c.readAll(t, 1, "DCQ1"), c.readAll(t, 2, "DCQ1")...)
 	isKept := func(id string) bool { return id[0] == 'k' }
 	reads := slices.DeleteFunc(slices.Clone(read), func(id string) bool { return !isKept(id) })
-	once(t, kept, reads)
+	checkReadOnce(t, kept, reads)
 	others := slices.DeleteFunc(read, isKept)
 	slices.Sort(others)
 	if n := len(slices.Compact(slices.Clone(others))); n != len(others) {
 		t.Errorf("%d nonpersistent messages were read, %d of them twice", len(others), len(others)-n)
 	}
 	if len(others) == len(volatile) {
-		t.Errorf("the kill lost no message that it should lose: %d of %d were read", len(others), len(volatile))
+		t.Errorf("the kill lost no nonpersistent message: %d of %d were read", len(others), len(volatile))
 	}
 	t.Logf("%d of %d nonpersistent messages moved before the kill, the others are gone; %d persistent ones all there",
 		len(others), len(volatile), len(reads))

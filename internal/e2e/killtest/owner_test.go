@@ -12,11 +12,11 @@ import (
 	"github.com/situationd/situationd/internal/e2e/proctest"
 )
 
-// nobodysUID is a user that need not exist.
-const nobodysUID = 54321
+// daemonUID is the user id of the daemon. The user need not exist.
+const daemonUID = 54321
 
-// roots lists the files that are root's.
-func roots(t *testing.T, dir string) (list []string) {
+// filesOwnedByRoot lists the files under dir that root owns.
+func filesOwnedByRoot(t *testing.T, dir string) (list []string) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
@@ -37,9 +37,8 @@ func roots(t *testing.T, dir string) (list []string) {
 	return list
 }
 
-// Root looks after what a dead daemon of another user left, and gives it back: a
-// queue manager is started for that, and a journal and a token are written. The
-// daemon's user must be able to go on with all of it.
+// Root reverts the changes of a dead daemon that ran as another user. This starts the queue manager and writes a
+// journal and an owner token. The daemon's user must still be able to use all these files.
 func TestOwner_RootRevertsForADeadDaemon_FilesStayTheDaemons(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
@@ -61,17 +60,17 @@ func TestOwner_RootRevertsForADeadDaemon_FilesStayTheDaemons(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := os.Chown(data, nobodysUID, nobodysUID); err != nil {
+	if err := os.Chown(data, daemonUID, daemonUID); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"qm.mqsc", "rules.yaml", "d.yaml"} {
-		if err := os.Chown(filepath.Join(data, name), nobodysUID, nobodysUID); err != nil {
+		if err := os.Chown(filepath.Join(data, name), daemonUID, daemonUID); err != nil {
 			t.Fatal(err)
 		}
 	}
 	run := func() *proctest.Process {
 		cmd := program.Command(t, data, "situationd", "run", "--config", file)
-		cmd.SysProcAttr.Credential = &syscall.Credential{Uid: nobodysUID, Gid: nobodysUID}
+		cmd.SysProcAttr.Credential = &syscall.Credential{Uid: daemonUID, Gid: daemonUID}
 		return proctest.Spawn(t, cmd)
 	}
 	ask := func(args ...string) proctest.Outcome {
@@ -81,13 +80,13 @@ func TestOwner_RootRevertsForADeadDaemon_FilesStayTheDaemons(t *testing.T) {
 		t.Helper()
 		proctest.WaitFor(t, "lowered: "+want, func() (bool, error) {
 			out := ask("lowered", "--qmgr", "QM9")
-			return holds(strings.Contains(out.Stdout, want), out)
+			return okOrOutput(strings.Contains(out.Stdout, want), out)
 		})
 	}
 	daemon := run()
 	lowered("PUT(DISABLED)")
 	daemon.Kill()
-	// A crash in the wrong moment leaves less than there was.
+	// A crash at the wrong moment can leave these files missing.
 	for _, name := range []string{"actions.jsonl", "owner"} {
 		if err := os.Remove(filepath.Join(data, "daemon", "QM9", name)); err != nil {
 			t.Fatal(err)
@@ -98,23 +97,23 @@ func TestOwner_RootRevertsForADeadDaemon_FilesStayTheDaemons(t *testing.T) {
 		t.Fatalf("revert: %+v", out)
 	}
 	lowered("nothing is lowered")
-	if left := roots(t, data); len(left) > 0 {
-		t.Errorf("root's: %v", left)
+	if left := filesOwnedByRoot(t, data); len(left) > 0 {
+		t.Errorf("files owned by root: %v", left)
 	}
 	journal, err := os.ReadFile(filepath.Join(data, "daemon", "QM9", "actions.jsonl"))
 	if err != nil || !strings.Contains(string(journal), `"by":"root"`) {
-		t.Errorf("the journal does not say that root did it: %v\n%s", err, journal)
+		t.Errorf("the journal does not record root as the user: %v\n%s", err, journal)
 	}
 	daemon = run()
 	proctest.WaitFor(t, "the daemon at work again", func() (bool, error) {
 		out := ask("status", "--qmgr", "QM9", "-o", "json")
-		return holds(strings.Contains(strings.ReplaceAll(out.Stdout, " ", ""), `"ready":true`), out)
+		return okOrOutput(strings.Contains(strings.ReplaceAll(out.Stdout, " ", ""), `"ready":true`), out)
 	})
 	daemon.Stop(t)
 }
 
-// holds is a condition with what was said if it does not hold.
-func holds(ok bool, out proctest.Outcome) (bool, error) {
+// okOrOutput returns the result for a WaitFor condition, with the command's output as the error if ok is false.
+func okOrOutput(ok bool, out proctest.Outcome) (bool, error) {
 	if ok {
 		return true, nil
 	}

@@ -16,28 +16,28 @@ import (
 
 // Kinds of points at which a daemon is killed.
 const (
-	pointState   = "state"   // before a transaction is written, and before its end is synced
+	pointState   = "state"   // before a transaction's pages are synced, and before its commit is synced
 	pointJournal = "journal" // before a line is written, and before it is synced
 	pointCommand = "command" // before an ALTER is sent, and before it is read back
-	pointMove    = "move"    // before a unit of work of moving messages is sent
-	pointProgram = "program" // before a program begins, and before what it starts begins
+	pointMove    = "move"    // before a unit of work that moves messages is sent
+	pointProgram = "program" // before a program or one of its children is executed
 	pointPost    = "post"    // before a webhook or an alert is posted
 )
 
-// point is a moment in the life of a daemon: before it does one thing more.
+// point is a moment at which a daemon can be killed: just before one of its side effects.
 type point struct{ kind, what string }
 
-// pointOf tells which point a system call is, if it is one. Samples, answers to
-// people, logs and what the runtime writes are none.
+// pointOf returns the point that a system call represents, if any. Samples, HTTP responses, log lines and writes
+// of the Go runtime are not points.
 func pointOf(c *proctest.Call, metaLast *bool) (p point, ok bool) {
 	base := filepath.Base(c.File)
 	switch {
 	case c.Number == unix.SYS_EXECVE:
-		// The test binary becomes the daemon with one itself.
+		// Ignore the execve by which the test binary becomes the daemon.
 		return point{pointProgram, base}, !c.Own
 	case !c.Own:
 	case base == "state.db" && c.Number == unix.SYS_PWRITE64:
-		*metaLast = c.At <= 4096 // one of the two pages that say which transaction is the last
+		*metaLast = c.At <= 4096 // one of the two meta pages, which name the last transaction
 	case base == "state.db":
 		if *metaLast {
 			return point{pointState, "committed"}, true
@@ -60,9 +60,8 @@ func pointOf(c *proctest.Call, metaLast *bool) (p point, ok bool) {
 	return point{}, false
 }
 
-// requestOf finds a request to the queue manager that changes something, or
-// looks whether it changed, among the frames that are written: four bytes of
-// length, the kind, a tag and what is asked.
+// requestOf searches the written frames for a request that changes the queue manager or reads a change back.
+// A frame consists of four bytes of length, the kind, a tag and the request.
 func requestOf(data []byte) (p point, ok bool) {
 	const kindCommand, kindMove = 9, 10
 	for len(data) > 5 {
@@ -83,14 +82,14 @@ func requestOf(data []byte) (p point, ok bool) {
 	return p, false
 }
 
-// killer ends a daemon at the n-th point after it was armed.
+// killer kills a daemon at the nth point after arm was called.
 type killer struct {
 	mu       sync.Mutex
 	armed    bool
-	n        int // 0: never
+	n        int // 0 means never
 	seen     []point
 	at       point
-	died     chan struct{} // closed when it was killed
+	died     chan struct{} // closed when the daemon is killed
 	metaLast bool
 }
 
@@ -102,7 +101,7 @@ func (k *killer) arm() {
 	k.armed = true
 }
 
-func (k *killer) judge(c proctest.Call) bool {
+func (k *killer) shouldKill(c proctest.Call) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	p, ok := pointOf(&c, &k.metaLast)
@@ -118,8 +117,8 @@ func (k *killer) judge(c proctest.Call) bool {
 	return true
 }
 
-// struck tells whether the daemon was killed.
-func (k *killer) struck() bool {
+// hasKilled reports whether the daemon was killed.
+func (k *killer) hasKilled() bool {
 	select {
 	case <-k.died:
 		return true
@@ -128,10 +127,10 @@ func (k *killer) struck() bool {
 	}
 }
 
-// spawn starts a command that it may kill.
+// spawn starts the command that k may kill.
 func (k *killer) spawn(t *testing.T, cmd *exec.Cmd) *proctest.Process {
 	t.Helper()
-	// A goroutine is stopped between two calls without a signal in the middle of one.
+	// Turn off preemption by signals, which could interrupt an intercepted system call.
 	cmd.Env = append(cmd.Env, "GODEBUG=asyncpreemptoff=1")
-	return proctest.SpawnStopped(t, cmd, k.judge)
+	return proctest.SpawnIntercepted(t, cmd, k.shouldKill)
 }

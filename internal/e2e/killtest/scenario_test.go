@@ -15,43 +15,43 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// processes plays scenarios on queue managers in processes of their own, over
-// TCP through a proxy each, and through their sockets.
-type processes struct {
+// processDriver runs scenarios on queue managers in separate processes. Channels use TCP, through one proxy per
+// queue manager; applications use the Unix sockets.
+type processDriver struct {
 	t       *testing.T
 	data    string
 	members map[string]*proctest.QMgr
 	fronts  map[string]*proctest.Proxy
 }
 
-var _ enginetest.Driver = (*processes)(nil)
+var _ enginetest.Driver = (*processDriver)(nil)
 
-// The scenarios of the simulator hold on real processes too.
+// The simulator's scenarios also pass on real processes.
 func TestScenarios_OnProcesses(t *testing.T) {
 	t.Parallel()
 	for _, file := range enginetest.Scenarios(t, filepath.Join("..", "..", "..", "mqengine", "enginetest", "testdata", "scenario")) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txtar"), func(t *testing.T) {
 			t.Parallel()
-			enginetest.Play(t, file, &processes{t: t, data: dataFolder(t), members: map[string]*proctest.QMgr{}, fronts: map[string]*proctest.Proxy{}})
+			enginetest.Play(t, file, &processDriver{t: t, data: dataFolder(t), members: map[string]*proctest.QMgr{}, fronts: map[string]*proctest.Proxy{}})
 		})
 	}
 }
 
-func (p *processes) front(name string) *proctest.Proxy {
+func (p *processDriver) front(name string) *proctest.Proxy {
 	if p.fronts[name] == nil {
 		p.fronts[name] = proctest.NewProxy(p.t)
 	}
 	return p.fronts[name]
 }
 
-func (p *processes) ConnName(name string) string { return p.front(name).ConnName() }
+func (p *processDriver) ConnName(name string) string { return p.front(name).ConnName() }
 
-func (p *processes) Define(name, commands string) {
+func (p *processDriver) Define(name, commands string) {
 	p.members[name] = proctest.NewQMgr(p.t, &program, p.data, name, commands, p.front(name))
 	p.members[name].Start(p.t)
 }
 
-func (p *processes) member(name string) *proctest.QMgr {
+func (p *processDriver) member(name string) *proctest.QMgr {
 	p.t.Helper()
 	m := p.members[name]
 	if m == nil {
@@ -60,10 +60,10 @@ func (p *processes) member(name string) *proctest.QMgr {
 	return m
 }
 
-// with makes one call over a connection of its own.
-func (p *processes) with(name string, call func(context.Context, mqengine.Conn) error) mqi.Reason {
+// withConn runs call on a new connection and returns its reason code.
+func (p *processDriver) withConn(name string, call func(context.Context, mqengine.Conn) error) mqi.Reason {
 	p.t.Helper()
-	ctx, cancel := context.WithTimeout(p.t.Context(), proctest.Patience)
+	ctx, cancel := context.WithTimeout(p.t.Context(), proctest.Timeout)
 	defer cancel()
 	conn, err := p.member(name).Dial(ctx, "scenario")
 	if err != nil {
@@ -81,9 +81,9 @@ func (p *processes) with(name string, call func(context.Context, mqengine.Conn) 
 	return mqi.MQRC_NONE
 }
 
-func (p *processes) Command(name, text string) (res mqsc.Result) {
+func (p *processDriver) Command(name, text string) (res mqsc.Result) {
 	p.t.Helper()
-	p.with(name, func(ctx context.Context, conn mqengine.Conn) error {
+	p.withConn(name, func(ctx context.Context, conn mqengine.Conn) error {
 		cmd, bad := mqsc.Parse(text)
 		if bad != nil {
 			p.t.Fatalf("%s: %v", text, bad)
@@ -95,9 +95,9 @@ func (p *processes) Command(name, text string) (res mqsc.Result) {
 	return res
 }
 
-func (p *processes) Put(name string, od mqi.OD, bind int32, md mqi.MD, body string) mqi.Reason {
+func (p *processDriver) Put(name string, od mqi.OD, bind int32, md mqi.MD, body string) mqi.Reason {
 	p.t.Helper()
-	return p.with(name, func(ctx context.Context, conn mqengine.Conn) error {
+	return p.withConn(name, func(ctx context.Context, conn mqengine.Conn) error {
 		h, _, err := conn.Open(ctx, od, mqi.MQOO_OUTPUT|bind)
 		if err != nil {
 			return err
@@ -107,9 +107,9 @@ func (p *processes) Put(name string, od mqi.OD, bind int32, md mqi.MD, body stri
 	})
 }
 
-func (p *processes) Get(name, queue string) (body string, reason mqi.Reason) {
+func (p *processDriver) Get(name, queue string) (body string, reason mqi.Reason) {
 	p.t.Helper()
-	reason = p.with(name, func(ctx context.Context, conn mqengine.Conn) error {
+	reason = p.withConn(name, func(ctx context.Context, conn mqengine.Conn) error {
 		h, _, err := conn.Open(ctx, mqi.OD{ObjectName: queue}, mqi.MQOO_INPUT_SHARED)
 		if err != nil {
 			return err
@@ -123,14 +123,14 @@ func (p *processes) Get(name, queue string) (body string, reason mqi.Reason) {
 	return body, reason
 }
 
-func (p *processes) Kill(name string)  { p.member(name).Kill() }
-func (p *processes) Start(name string) { p.member(name).Start(p.t) }
-func (p *processes) Cut(name string)   { p.front(name).Cut() }
-func (p *processes) Block(name string) { p.front(name).Block() }
-func (p *processes) Open(name string)  { p.front(name).Open() }
+func (p *processDriver) Kill(name string)  { p.member(name).Kill() }
+func (p *processDriver) Start(name string) { p.member(name).Start(p.t) }
+func (p *processDriver) Cut(name string)   { p.front(name).Cut() }
+func (p *processDriver) Block(name string) { p.front(name).Block() }
+func (p *processDriver) Open(name string)  { p.front(name).Open() }
 
-func (p *processes) Until(condition func() bool) bool {
-	deadline := time.Now().Add(proctest.Patience)
+func (p *processDriver) Until(condition func() bool) bool {
+	deadline := time.Now().Add(proctest.Timeout)
 	poll := time.NewTicker(20 * time.Millisecond)
 	defer poll.Stop()
 	for !condition() {

@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/proctest"
 )
 
-// What operations people have in their scripts: MQSC through a pipe, with blanks
-// where the shell leaves them, and q with its letters glued to the values.
+// Typical lines from operators' scripts: MQSC through a pipe, with the stray blanks that shell quoting leaves,
+// and q with no space between an option and its value.
 const (
 	enableLine  = `echo 'ALTER QL(' $1 ') PUT(ENABLED)' | runmqsc $2`
 	disableLine = `echo 'ALTER QL(' $1' ) PUT(DISABLED)' | runmqsc $2; q -I$1 -m$2 -o$1 -p1`
@@ -20,7 +20,7 @@ const (
 
 // shell runs a line as the script of a situation would, with the queue as $1 and
 // the queue manager as $2.
-func (c *trio) shell(t *testing.T, line, queue, qmgr string) string {
+func (c *cluster) shell(t *testing.T, line, queue, qmgr string) string {
 	t.Helper()
 	cmd := program.Command(t, c.qm[0].Data, "sh", "-c", line, "script", queue, qmgr)
 	out := proctest.Do(t, cmd, "")
@@ -30,8 +30,8 @@ func (c *trio) shell(t *testing.T, line, queue, qmgr string) string {
 	return out.Stdout
 }
 
-// puts gives PUT of each instance, by queue manager, as a DISPLAY QCLUSTER on the queue manager prints it.
-func (c *trio) puts(t *testing.T, qmgr string) map[string]string {
+// putAttrs returns the PUT attribute of each instance by queue manager, as DISPLAY QCLUSTER on qmgr prints it.
+func (c *cluster) putAttrs(t *testing.T, qmgr string) map[string]string {
 	t.Helper()
 	got := map[string]string{}
 	for _, part := range strings.Split(c.shell(t, routesLine, "DCQ1", qmgr), "AMQ8409I")[1:] {
@@ -40,8 +40,8 @@ func (c *trio) puts(t *testing.T, qmgr string) map[string]string {
 	return got
 }
 
-// depth is CURDEPTH of DCQ1 as DISPLAY QLOCAL prints it, -1 if it prints none.
-func (c *trio) depth(t *testing.T, qmgr string) int {
+// depth returns CURDEPTH of DCQ1 as DISPLAY QLOCAL prints it, or -1 if it is missing.
+func (c *cluster) depth(t *testing.T, qmgr string) int {
 	t.Helper()
 	n, err := strconv.Atoi(inBrackets(c.shell(t, depthLine, "DCQ1", qmgr), "   CURDEPTH("))
 	if err != nil {
@@ -50,7 +50,7 @@ func (c *trio) depth(t *testing.T, qmgr string) int {
 	return n
 }
 
-// inBrackets is what stands behind open up to the next bracket.
+// inBrackets returns the text between open and the next closing parenthesis.
 func inBrackets(text, open string) string {
 	_, rest, _ := strings.Cut(text, open)
 	value, _, _ := strings.Cut(rest, ")")
@@ -59,18 +59,18 @@ func inBrackets(text, open string) string {
 
 func TestShell_CommandsInPipesDoWhatTheyDoInMQ(t *testing.T) {
 	t.Parallel()
-	c := newTrio(t, dcq1)
+	c := newCluster(t, dcq1)
 	both := map[string]string{"QM2": "ENABLED", "QM3": "ENABLED"}
 	one := map[string]string{"QM2": "DISABLED", "QM3": "ENABLED"}
 	same := func(want map[string]string) func() (bool, error) {
 		return func() (bool, error) {
-			got := c.puts(t, "QM1")
+			got := c.putAttrs(t, "QM1")
 			return len(got) == 2 && got["QM2"] == want["QM2"] && got["QM3"] == want["QM3"], nil
 		}
 	}
 	proctest.WaitFor(t, "both instances enabled as seen on QM1", same(both))
 	c.shell(t, `printf '#100\n' | q -o$1 -m$2`, "DCQ1", "QM1")
-	// Half of them each, unless a channel happens to retry; some must wait on QM2.
+	// Each instance gets half, unless a channel happens to be retrying. The test needs some on QM2.
 	proctest.WaitFor(t, "100 messages on both, some of them on QM2", func() (bool, error) {
 		two, three := c.depth(t, "QM2"), c.depth(t, "QM3")
 		return two > 0 && two+three == 100, nil
@@ -88,11 +88,11 @@ func TestShell_CommandsInPipesDoWhatTheyDoInMQ(t *testing.T) {
 	}
 	c.shell(t, enableLine, "DCQ1", "QM2")
 	proctest.WaitFor(t, "QM2 enabled again as seen on QM1", same(both))
-	c.examples(t, one, both, same)
+	c.runExamples(t, one, both, same)
 }
 
-// examples runs the scripts that people copy.
-func (c *trio) examples(t *testing.T, one, both map[string]string, same func(map[string]string) func() (bool, error)) {
+// runExamples runs the scripts of examples/exec.
+func (c *cluster) runExamples(t *testing.T, one, both map[string]string, same func(map[string]string) func() (bool, error)) {
 	t.Helper()
 	for _, x := range []struct {
 		script string
@@ -103,15 +103,15 @@ func (c *trio) examples(t *testing.T, one, both map[string]string, same func(map
 			t.Fatal(err)
 		}
 		c.shell(t, `"`+path+`" $1 $2`, "DCQ1", "QM2")
-		proctest.WaitFor(t, "what "+x.script+" does seen on QM1", same(x.want))
+		proctest.WaitFor(t, "the effect of "+x.script+" on QM1", same(x.want))
 		if out := proctest.Do(t, program.Command(t, c.qm[0].Data, "sh", path, "NOSUCH", "QM2"), ""); out.Exit == 0 {
-			t.Errorf("%s says success for a queue that is not there: %s", x.script, out.Stdout)
+			t.Errorf("%s succeeded for a queue that does not exist: %s", x.script, out.Stdout)
 		}
 	}
 }
 
-// A dash that a word processor made long appears in commands that are copied from web pages.
-func TestShell_LongDashIsToldAndNothingMoves(t *testing.T) {
+// Commands copied from web pages often have an en dash in place of a hyphen.
+func TestShell_EnDashIsRejectedWithAHint(t *testing.T) {
 	t.Parallel()
 	out := proctest.Do(t, program.Command(t, dataFolder(t), "q", "-IQ", "-mQM2", "-oQ", "\u2013p1"), "")
 	if out.Exit != 2 || !strings.Contains(out.Stderr, "plain minus sign") || strings.Count(out.Stderr, "\n") != 1 {

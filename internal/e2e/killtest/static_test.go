@@ -12,8 +12,7 @@ import (
 	"testing"
 )
 
-// The program needs nothing of the system that it runs on: no loader, no C library. Only
-// its helper situationd-mqi does.
+// The program needs neither a dynamic loader nor a C library. Only its helper situationd-mqi does.
 func TestProgram_IsStatic(t *testing.T) {
 	if info, _ := debug.ReadBuildInfo(); slices.Contains(info.Settings, debug.BuildSetting{Key: "CGO_ENABLED", Value: "1"}) {
 		t.Skip("with cgo Go links the C library; releases are built with CGO_ENABLED=0, so run this test with that")

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// expectation is how the journal has to end an attempt that was under way at a death.
+// expectation is the result that the journal must record for an attempt that a kill interrupted.
 type expectation struct {
 	attempt string
 	result  journal.Result
@@ -21,8 +21,8 @@ type expectation struct {
 
 func attemptOf(l *journal.Entry) string { return fmt.Sprintf("%s attempt %d", l.ID, l.Attempt) }
 
-// openOf are the attempts that started and have no end, with their first line.
-func openOf(lines []journal.Entry) map[string]journal.Entry {
+// unfinishedAttempts returns the attempts that have started but not ended, each with its "started" line.
+func unfinishedAttempts(lines []journal.Entry) map[string]journal.Entry {
 	open := map[string]journal.Entry{}
 	for _, l := range lines {
 		switch l.Result {
@@ -35,14 +35,14 @@ func openOf(lines []journal.Entry) map[string]journal.Entry {
 	return open
 }
 
-// expect looks at what a killed daemon left: a change that was made is done, and
-// whatever else was under way is in doubt.
-func (a *act) expect(t *testing.T) {
+// noteExpectations inspects the state that a killed daemon left. An interrupted attempt must end as done if its
+// change was made, and as in_doubt otherwise.
+func (a *cycle) noteExpectations(t *testing.T) {
 	t.Helper()
-	for attempt, l := range openOf(a.journal(t)) {
+	for attempt, l := range unfinishedAttempts(a.journal(t)) {
 		e := expectation{attempt, "in_doubt", "it was under way"}
 		if l.After != nil {
-			// The first word is the attribute of the lever.
+			// The first word is the lever's attribute.
 			after, _, _ := strings.Cut(*l.After, " ")
 			got, err := a.value(t)
 			if err != nil {
@@ -56,11 +56,11 @@ func (a *act) expect(t *testing.T) {
 	}
 }
 
-// told checks the journal of the whole act, and what others were told.
-func (a *act) told(t *testing.T) {
+// checkJournal checks the journal of the whole cycle, and the webhooks and programs that ran.
+func (a *cycle) checkJournal(t *testing.T) {
 	t.Helper()
 	proctest.WaitFor(t, "nothing lowered", func() (bool, error) {
-		a.revive(t) // it may have been about to store what it had done
+		a.restartIfKilled(t) // the daemon may have been killed before it stored its last change
 		out := proctest.Do(t, program.Command(t, a.qm2.Data, "situationd", "lowered", "--qmgr", "QM2"), "")
 		if !strings.Contains(out.Stdout, "nothing is lowered") {
 			return false, fmt.Errorf("%s%s", out.Stdout, out.Stderr)
@@ -90,7 +90,7 @@ func (a *act) told(t *testing.T) {
 		}
 	}
 	for id, n := range done {
-		// One that moves messages looks again whether there are more.
+		// A redistribution runs again to check for more messages.
 		if n != 1 && !a.moves {
 			t.Errorf("%s was done %d times", id, n)
 		}
@@ -100,7 +100,7 @@ func (a *act) told(t *testing.T) {
 			t.Errorf("%s ended with %v, want %s: %s", e.attempt, got, e.result, e.why)
 		}
 	}
-	a.toldOthers(t, starts)
+	a.checkHooksAndPrograms(t, starts)
 	if t.Failed() {
 		for _, l := range lines {
 			t.Log(l.Time.Format("05.000"), l.ID, l.Attempt, l.Edge, l.Action, l.Result, l.Reason)
@@ -108,9 +108,9 @@ func (a *act) told(t *testing.T) {
 	}
 }
 
-// toldOthers checks that no program and no webhook ran more often than the
-// journal says, and no two programs at once.
-func (a *act) toldOthers(t *testing.T, starts map[string]int) {
+// checkHooksAndPrograms checks that no program or webhook ran more often than the journal records, and that no
+// two programs ran at once.
+func (a *cycle) checkHooksAndPrograms(t *testing.T, starts map[string]int) {
 	t.Helper()
 	attempts := map[string]int{}
 	for attempt := range starts {
@@ -130,24 +130,23 @@ func (a *act) toldOthers(t *testing.T, starts map[string]int) {
 		t.Fatal(err)
 	}
 	if strings.Contains(string(ran), "overlap") {
-		t.Error("a program began while the one of the attempt before was still at work")
+		t.Error("a program began while that of the previous attempt was still running")
 	}
 	if n := strings.Count(string(ran), "begun"); n > len(starts) {
 		t.Errorf("%d programs ran in %d attempts", n, len(starts))
 	}
 }
 
-// The daemon is killed at each thing it does to the world, one by one: each
-// transaction of its state, each line of its journal, each command, unit of work,
-// program and post. After its restart the queue is as the rule says, every
-// message is there once, and the journal tells how the attempt that was under way
-// ended. The short form takes one point of each way to write the rule.
+// The daemon is killed before each of its side effects in turn: each state transaction, journal line, command,
+// unit of work, program and HTTP post. After the restart, the queue must be as the rule demands, every message
+// must exist once, and the journal must record how the interrupted attempt ended.
+// The short form tests one point for each rule variant.
 func TestKill_DaemonAtEveryStep(t *testing.T) {
 	t.Parallel()
 	r := testseed.Rand(t)
-	counts := make(chan map[string]int, len(ways))
-	t.Run("ways", func(t *testing.T) {
-		for _, w := range ways {
+	counts := make(chan map[string]int, len(ruleVariants))
+	t.Run("variants", func(t *testing.T) {
+		for _, w := range ruleVariants {
 			first, most := 1, 1
 			if *rounds > 0 {
 				most = 1000
@@ -157,7 +156,7 @@ func TestKill_DaemonAtEveryStep(t *testing.T) {
 			seed := r.Uint64()
 			t.Run(w.name, func(t *testing.T) {
 				t.Parallel()
-				counts <- everyStep(t, newStage(t, w), first, most, seed)
+				counts <- killAtEveryStep(t, newStepEnv(t, w), first, most, seed)
 			})
 		}
 	})
@@ -170,7 +169,7 @@ func TestKill_DaemonAtEveryStep(t *testing.T) {
 		}
 	}
 	if played == 0 {
-		t.Skip("no way was played")
+		t.Skip("no variant was run")
 	}
 	t.Logf("killed at %v", all)
 	for _, kind := range []string{pointState, pointJournal, pointCommand, pointMove, pointProgram, pointPost, "again"} {
@@ -180,27 +179,27 @@ func TestKill_DaemonAtEveryStep(t *testing.T) {
 	}
 }
 
-// everyStep plays until no point is left at which the daemon was not killed. In
-// the long form every third one is killed once more after its restart.
-func everyStep(t *testing.T, s *stage, first, most int, seed uint64) map[string]int {
+// killAtEveryStep runs one cycle for each point, from first on, until there are no more points or most cycles
+// have run. In the long form every third daemon is killed again after its restart.
+func killAtEveryStep(t *testing.T, s *stepEnv, first, most int, seed uint64) map[string]int {
 	counts := map[string]int{}
 	for n := first; n < first+most && !t.Failed(); n++ {
 		second := 0
 		if most > 1 && n%3 == 0 {
 			second = 1 + int((seed+uint64(n)*7)%11)
 		}
-		struck := s.play(t, n, second)
-		if len(struck) == 0 {
+		killedAt := s.runCycle(t, n, second)
+		if len(killedAt) == 0 {
 			t.Logf("no point %d", n)
 			break
 		}
-		for i, p := range struck {
+		for i, p := range killedAt {
 			counts[p.kind]++
 			if i > 0 {
 				counts["again"]++
 			}
 		}
-		t.Logf("killed at point %d, before %v", n, struck)
+		t.Logf("killed at point %d, before %v", n, killedAt)
 	}
 	return counts
 }

@@ -18,41 +18,41 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// way is a way to write the rule for a queue without readers, and its expected result.
-type way struct {
+// ruleVariant is one way to write the rule for a queue without readers, with its expected result.
+type ruleVariant struct {
 	name string
 	rule string
-	// attr is what tells a lowered instance from one that is not; blank: nothing is lowered.
-	attr, lowered, found string
-	moves                bool
-	// onIdle and onRead are the actions that the journal has as done after each edge, their beginnings.
+	// attr is the attribute that the rule lowers, or "" for none. lowered and original are its two values.
+	attr, lowered, original string
+	moves                   bool
+	// onIdle and onRead are prefixes of the actions that the journal must record as done after each edge.
 	onIdle, onRead []string
 	hook, alert    bool
 }
 
-var ways = []way{
+var ruleVariants = []ruleVariant{
 	{
-		name: "put", attr: "PUT", lowered: "DISABLED", found: "ENABLED", moves: true, alert: true,
+		name: "put", attr: "PUT", lowered: "DISABLED", original: "ENABLED", moves: true, alert: true,
 		rule:   "  - availability: {name: S, queue: Q, cluster: C1, by: put, alert: {severity: critical}}\n",
 		onIdle: []string{"put DISABLED", "redistribute"}, onRead: []string{"revert"},
 	},
 	{
-		name: "rank", attr: "CLWLRANK", lowered: "0", found: "5", moves: true,
+		name: "rank", attr: "CLWLRANK", lowered: "0", original: "5", moves: true,
 		rule:   whenIdle("{rank: 0}, {redistribute: true}", "revert"),
 		onIdle: []string{"rank 0", "redistribute"}, onRead: []string{"revert"},
 	},
 	{
-		name: "priority", attr: "CLWLPRTY", lowered: "0", found: "5", moves: true,
+		name: "priority", attr: "CLWLPRTY", lowered: "0", original: "5", moves: true,
 		rule:   whenIdle("{priority: 0, useq: any}, {redistribute: true}", "revert"),
 		onIdle: []string{"priority 0", "redistribute"}, onRead: []string{"revert"},
 	},
 	{
-		name: "exec", attr: "PUT", lowered: "DISABLED", found: "ENABLED", moves: true,
+		name: "exec", attr: "PUT", lowered: "DISABLED", original: "ENABLED", moves: true,
 		rule:   whenIdle(`{exec: [DIR/idle.sh, "${QUEUE}", "${QMGR}"]}`, `[{exec: [DIR/read.sh, "${QUEUE}", "${QMGR}"]}]`),
 		onIdle: []string{"exec DIR/idle.sh"}, onRead: []string{"exec DIR/read.sh"},
 	},
 	{
-		name: "mqsc", attr: "PUT", lowered: "DISABLED", found: "ENABLED",
+		name: "mqsc", attr: "PUT", lowered: "DISABLED", original: "ENABLED",
 		rule:   whenIdle(`{mqsc: "ALTER QLOCAL(${QUEUE}) PUT(DISABLED)"}`, `[{mqsc: "ALTER QLOCAL(${QUEUE}) PUT(ENABLED)"}]`),
 		onIdle: []string{"mqsc ALTER"}, onRead: []string{"mqsc ALTER"},
 	},
@@ -67,8 +67,8 @@ func whenIdle(do, undo string) string {
 	return "  - name: S\n    watch: {queue: Q}\n    formula: IPPROCS == 0\n    actions: [" + do + "]\n    on_clear: " + undo + "\n"
 }
 
-// The scripts of the exec way. One that begins while another one is at work says
-// so; one that was ended and that nobody has waited for yet is not at work.
+// The scripts of the exec variant. A script records "overlap" if the previous one is still running.
+// A zombie process does not count as running.
 const (
 	scriptHead = `#!/bin/sh
 if [ -s DIR/pid ] && grep -q ') [^Z]' "/proc/$(cat DIR/pid)/stat" 2>/dev/null; then echo overlap >>DIR/ran; fi
@@ -82,9 +82,9 @@ exec q "-I$1" "-m$2" "-o$1" -p1
 `
 )
 
-// stage is two queue managers with an instance of Q each, and who is posted to.
-type stage struct {
-	way
+// stepEnv has two queue managers with an instance of Q each, and a server that receives webhooks and alerts.
+type stepEnv struct {
+	ruleVariant
 	qm2, qm3 *proctest.QMgr
 	dir      string
 	server   *httptest.Server
@@ -94,19 +94,19 @@ type stage struct {
 	fired int            // alerts posted
 }
 
-const stageQ = "DEFINE QLOCAL(Q) CLUSTER(C1) DEFBIND(NOTFIXED) DEFPSIST(YES) CLWLRANK(5) CLWLPRTY(5)\n"
+const defineQ = "DEFINE QLOCAL(Q) CLUSTER(C1) DEFBIND(NOTFIXED) DEFPSIST(YES) CLWLRANK(5) CLWLPRTY(5)\n"
 
-func newStage(t *testing.T, w way) *stage {
+func newStepEnv(t *testing.T, w ruleVariant) *stepEnv {
 	t.Helper()
-	s := &stage{way: w, dir: t.TempDir(), hooks: map[string]int{}}
+	s := &stepEnv{ruleVariant: w, dir: t.TempDir(), hooks: map[string]int{}}
 	s.server = httptest.NewServer(http.HandlerFunc(s.serve))
 	t.Cleanup(s.server.Close)
 	data, front := dataFolder(t), [2]*proctest.Proxy{proctest.NewProxy(t), proctest.NewProxy(t)}
 	channel := func(to int, kind string) string {
 		return fmt.Sprintf("DEFINE CHANNEL(TO.QM%d) CHLTYPE(%s) CONNAME('%s') CLUSTER(C1) SHORTTMR(1)\n", to+2, kind, front[to].ConnName())
 	}
-	s.qm2 = proctest.NewQMgr(t, &program, data, "QM2", "ALTER QMGR REPOS(C1)\n"+channel(0, "CLUSRCVR")+stageQ, front[0])
-	s.qm3 = proctest.NewQMgr(t, &program, data, "QM3", channel(1, "CLUSRCVR")+channel(0, "CLUSSDR")+stageQ, front[1])
+	s.qm2 = proctest.NewQMgr(t, &program, data, "QM2", "ALTER QMGR REPOS(C1)\n"+channel(0, "CLUSRCVR")+defineQ, front[0])
+	s.qm3 = proctest.NewQMgr(t, &program, data, "QM3", channel(1, "CLUSRCVR")+channel(0, "CLUSSDR")+defineQ, front[1])
 	s.qm2.Start(t)
 	s.qm3.Start(t)
 	proctest.WaitFor(t, "QM3's instance known", func() (bool, error) {
@@ -120,19 +120,19 @@ func newStage(t *testing.T, w way) *stage {
 	return s
 }
 
-// fill puts the test's own places into a text.
-func (s *stage) fill(text string) string {
+// expand replaces DIR and HTTP in text with the test's folder and the server's URL.
+func (s *stepEnv) expand(text string) string {
 	return strings.NewReplacer("DIR", s.dir, "HTTP", s.server.URL).Replace(text)
 }
 
-func (s *stage) write(t *testing.T, name, text string) {
+func (s *stepEnv) write(t *testing.T, name, text string) {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(s.dir, name), []byte(s.fill(text)), 0o700); err != nil {
+	if err := os.WriteFile(filepath.Join(s.dir, name), []byte(s.expand(text)), 0o700); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func (s *stage) serve(_ http.ResponseWriter, r *http.Request) {
+func (s *stepEnv) serve(_ http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if id := r.Header.Get("Idempotency-Key"); id != "" {
@@ -142,15 +142,15 @@ func (s *stage) serve(_ http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (s *stage) alerts() int {
+func (s *stepEnv) alerts() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.fired
 }
 
-func (s *stage) folder() string { return filepath.Join(s.qm2.Data, "daemon", "QM2") }
+func (s *stepEnv) folder() string { return filepath.Join(s.qm2.Data, "daemon", "QM2") }
 
-func (s *stage) journal(t *testing.T) []journal.Entry {
+func (s *stepEnv) journal(t *testing.T) []journal.Entry {
 	t.Helper()
 	page, err := journal.Read(filepath.Join(s.folder(), "actions.jsonl"), "", 1000)
 	if err != nil {
@@ -165,40 +165,40 @@ func (s *stage) journal(t *testing.T) []journal.Entry {
 	return lines
 }
 
-// act is one life of a rule on the stage: a reader goes and comes back while a
-// daemon is killed at a point, and perhaps at another one after its restart.
-type act struct {
-	*stage
-	kill    *killer
-	second  int // point after the restart at which it is killed again, 0 for none
-	daemon  *proctest.Process
-	struck  []point
-	expects []expectation
-	posted  int // alerts before
+// cycle is one run of a rule from open to clear: a reader disconnects and comes back. Meanwhile the daemon is
+// killed at one point, and optionally at a second point after its restart.
+type cycle struct {
+	*stepEnv
+	kill     *killer
+	second   int // the point after the restart at which the daemon is killed again, or 0
+	daemon   *proctest.Process
+	killedAt []point
+	expects  []expectation
+	posted   int // alerts posted before this cycle
 }
 
-func (a *act) start(t *testing.T, n int) {
+func (a *cycle) start(t *testing.T, n int) {
 	t.Helper()
 	a.kill = newKiller(n)
 	a.daemon = a.kill.spawn(t, program.Command(t, a.qm2.Data, "situationd", "run", "--config", filepath.Join(a.dir, "d2.yaml")))
 }
 
-// revive starts the daemon again if it was killed, after a look at what it left.
-func (a *act) revive(t *testing.T) {
+// restartIfKilled notes the expected results and restarts the daemon, if it was killed.
+func (a *cycle) restartIfKilled(t *testing.T) {
 	t.Helper()
-	if !a.kill.struck() {
+	if !a.kill.hasKilled() {
 		return
 	}
 	a.daemon.Kill()
-	a.struck = append(a.struck, a.kill.at)
-	a.expect(t)
+	a.killedAt = append(a.killedAt, a.kill.at)
+	a.noteExpectations(t)
 	a.start(t, a.second)
 	a.second = 0
 	a.kill.arm()
 }
 
-// open makes the test a reader of QM2's instance that takes nothing.
-func (a *act) open(t *testing.T) mqengine.Conn {
+// openReader opens QM2's instance for input. The connection never gets a message.
+func (a *cycle) openReader(t *testing.T) mqengine.Conn {
 	t.Helper()
 	conn, err := a.qm2.Dial(t.Context(), "lazy")
 	if err == nil {
@@ -210,19 +210,19 @@ func (a *act) open(t *testing.T) mqengine.Conn {
 	return conn
 }
 
-// play is the act; it tells at which points the daemon died.
-func (s *stage) play(t *testing.T, n, second int) (struck []point) {
+// runCycle runs one cycle and returns the points at which the daemon was killed.
+func (s *stepEnv) runCycle(t *testing.T, n, second int) (killedAt []point) {
 	t.Helper()
-	a := &act{stage: s, second: second, posted: s.alerts()}
+	a := &cycle{stepEnv: s, second: second, posted: s.alerts()}
 	for _, name := range []string{s.folder(), filepath.Join(s.dir, "ran"), filepath.Join(s.dir, "pid")} {
 		if err := os.RemoveAll(name); err != nil {
 			t.Fatal(err)
 		}
 	}
-	ids := names(n, 3, "s")
-	reader := a.open(t)
+	ids := messageIDs(n, 3, "s")
+	reader := a.openReader(t)
 	put := proctest.Do(t, program.Command(t, s.qm2.Data, "q", "-oQ", "-mQM2"), strings.Join(ids, "\n")+"\n")
-	if here := content(t, s.qm2, "Q"); put.Exit != 0 || len(here) != len(ids) {
+	if here := browseAll(t, s.qm2, "Q"); put.Exit != 0 || len(here) != len(ids) {
 		t.Fatalf("q exits %d, %d messages on QM2: %s", put.Exit, len(here), put.Stderr)
 	}
 	a.start(t, n)
@@ -234,13 +234,13 @@ func (s *stage) play(t *testing.T, n, second int) (struck []point) {
 	if err := reader.Disconnect(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	a.until(t, "what an idle queue asks for", a.onIdle, a.lowered)
+	a.waitDone(t, "the actions for an idle queue", a.onIdle, a.lowered)
 	if a.moves {
-		a.arrived(t, ids)
+		a.checkArrived(t, ids)
 	}
-	reader = a.open(t)
-	a.until(t, "what a reader asks for", append(slices.Clone(a.onIdle), a.onRead...), a.found)
-	a.told(t)
+	reader = a.openReader(t)
+	a.waitDone(t, "the actions for a returned reader", append(slices.Clone(a.onIdle), a.onRead...), a.original)
+	a.checkJournal(t)
 	a.daemon.Kill()
 	if err := reader.Disconnect(t.Context()); err != nil {
 		t.Fatal(err)
@@ -248,26 +248,26 @@ func (s *stage) play(t *testing.T, n, second int) (struck []point) {
 	for _, qm := range []*proctest.QMgr{s.qm2, s.qm3} {
 		proctest.Do(t, program.Command(t, qm.Data, "q", "-IQ", "-m"+qm.Name), "")
 	}
-	return a.struck
+	return a.killedAt
 }
 
-// until waits until the journal has the actions as done and nothing as under
-// way, the attribute has its value, and the alert was posted.
-func (a *act) until(t *testing.T, what string, doneActions []string, value string) {
+// waitDone waits until the journal has the actions as done and no unfinished attempt, the attribute has the given
+// value, and the alert was posted.
+func (a *cycle) waitDone(t *testing.T, what string, doneActions []string, value string) {
 	t.Helper()
 	alerts := a.posted + 1
-	if a.found == value {
+	if a.original == value {
 		alerts++
 	}
 	proctest.WaitFor(t, what, func() (bool, error) {
-		a.revive(t)
+		a.restartIfKilled(t)
 		lines, left := a.journal(t), doneActions
-		if len(openOf(lines)) > 0 {
-			return false, fmt.Errorf("under way: %v", openOf(lines))
+		if len(unfinishedAttempts(lines)) > 0 {
+			return false, fmt.Errorf("under way: %v", unfinishedAttempts(lines))
 		}
 		for _, l := range lines {
-			i := slices.IndexFunc(left, func(begin string) bool { return strings.HasPrefix(l.Action, a.fill(begin)) })
-			// What was moved when the daemon died need not be moved again.
+			i := slices.IndexFunc(left, func(begin string) bool { return strings.HasPrefix(l.Action, a.expand(begin)) })
+			// If all messages were moved before the kill, the retry has nothing to change.
 			if i >= 0 && (l.Result == "done" || l.Result == "no_change" && l.Action == "redistribute") {
 				left = slices.Delete(slices.Clone(left), i, i+1)
 			}
@@ -286,7 +286,7 @@ func (a *act) until(t *testing.T, what string, doneActions []string, value strin
 	})
 }
 
-func (a *act) value(t *testing.T) (string, error) {
+func (a *cycle) value(t *testing.T) (string, error) {
 	conn, err := a.qm2.Dial(t.Context(), "watcher")
 	if err != nil {
 		return "", err
@@ -295,19 +295,19 @@ func (a *act) value(t *testing.T) (string, error) {
 	return proctest.Show(t.Context(), conn, "DISPLAY QLOCAL(Q) PUT CLWLRANK CLWLPRTY", a.attr)
 }
 
-// arrived checks that all messages are on QM3, once.
-func (a *act) arrived(t *testing.T, ids []string) {
+// checkArrived checks that every message is on QM3 exactly once.
+func (a *cycle) checkArrived(t *testing.T, ids []string) {
 	t.Helper()
 	var there []string
 	proctest.WaitFor(t, "all messages on QM3", func() (bool, error) {
 		there = there[:0]
-		for _, b := range content(t, a.qm3, "Q") {
+		for _, b := range browseAll(t, a.qm3, "Q") {
 			there = append(there, string(b))
 		}
 		return len(there) >= len(ids), nil
 	})
-	for _, b := range content(t, a.qm2, "Q") {
+	for _, b := range browseAll(t, a.qm2, "Q") {
 		there = append(there, string(b))
 	}
-	once(t, ids, there)
+	checkReadOnce(t, ids, there)
 }

@@ -41,41 +41,41 @@ func TestKill_EveryArrivedMessageIsOnRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	throughLibrary := fmt.Sprintf("connect: mqi, mqi: {library: %q, helper: %q}", library, helper)
-	t.Run("engine, daemon", func(t *testing.T) { killMover(t, "connect: local", (*ward).restart) })
-	t.Run("library, daemon", func(t *testing.T) { killMover(t, throughLibrary, (*ward).restart) })
-	t.Run("library, helper", func(t *testing.T) { killMover(t, throughLibrary, (*ward).killHelpers) })
+	t.Run("engine, daemon", func(t *testing.T) { killMover(t, "connect: local", (*watchedCluster).restart) })
+	t.Run("library, daemon", func(t *testing.T) { killMover(t, throughLibrary, (*watchedCluster).restart) })
+	t.Run("library, helper", func(t *testing.T) { killMover(t, throughLibrary, (*watchedCluster).killHelpers) })
 }
 
-func (w *ward) restart(t *testing.T) {
+func (w *watchedCluster) restart(t *testing.T) {
 	t.Helper()
 	w.daemon.Kill()
-	w.run(t)
+	w.startDaemon(t)
 }
 
 // killHelpers kills the daemon's children.
-func (w *ward) killHelpers(t *testing.T) {
+func (w *watchedCluster) killHelpers(t *testing.T) {
 	t.Helper()
 	lists, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", w.daemon.PID()))
 	if err != nil || len(lists) == 0 {
 		t.Fatalf("the daemon's children are unknown: %v", err)
 	}
 	for _, list := range lists {
-		children, _ := os.ReadFile(list) // a thread may have ended
+		children, _ := os.ReadFile(list) // the thread may have exited
 		for child := range strings.FieldsSeq(string(children)) {
 			if pid, err := strconv.Atoi(child); err == nil {
-				_ = syscall.Kill(pid, syscall.SIGKILL) // and so may a helper
+				_ = syscall.Kill(pid, syscall.SIGKILL) // the helper may have exited
 			}
 		}
 	}
 }
 
-func killMover(t *testing.T, connect string, kill func(*ward, *testing.T)) {
+func killMover(t *testing.T, connect string, kill func(*watchedCluster, *testing.T)) {
 	t.Helper()
 	r, dir := testseed.Rand(t), t.TempDir()
-	w := &ward{trio: newTrio(t, dcq1), queue: "DCQ1", config: filepath.Join(dir, "d2.yaml")}
+	w := &watchedCluster{cluster: newCluster(t, dcq1), queue: "DCQ1", config: filepath.Join(dir, "d2.yaml")}
 	kills, qm2 := min(*rounds, 20), w.qm[1]
 	total := 300 * kills
-	w.trio.strand(t, w.queue, names(0, total, "m"))
+	w.cluster.strand(t, w.queue, messageIDs(0, total, "m"))
 	own, peer := freeAddress(t), freeAddress(t)
 	for name, text := range map[string]string{
 		"rules.yaml": trailRules,
@@ -87,7 +87,7 @@ func killMover(t *testing.T, connect string, kill func(*ward, *testing.T)) {
 			t.Fatal(err)
 		}
 	}
-	// On IBM MQ messages move only if a peer confirms a reader. This one reads nothing.
+	// On IBM MQ, messages move only if a peer confirms a reader. This reader only keeps the queue open.
 	reader, err := w.qm[2].Dial(t.Context(), "reader")
 	if err != nil {
 		t.Fatal(err)
@@ -101,7 +101,7 @@ func killMover(t *testing.T, connect string, kill func(*ward, *testing.T)) {
 		t.Fatal(err)
 	}
 	depth := total
-	falls := func(to int) {
+	waitDepth := func(to int) {
 		proctest.Catch(t, fmt.Sprintf("a depth of %d", to), func() (bool, error) {
 			text, err := proctest.Show(t.Context(), conn, "DISPLAY QLOCAL(DCQ1) CURDEPTH", "CURDEPTH")
 			if err == nil {
@@ -110,16 +110,16 @@ func killMover(t *testing.T, connect string, kill func(*ward, *testing.T)) {
 			return err == nil && depth <= to, err
 		})
 	}
-	w.run(t)
+	w.startDaemon(t)
 	for range kills {
-		falls(total) // reads the present depth
-		falls(max(depth-100, 0))
+		waitDepth(total) // updates depth
+		waitDepth(max(depth-100, 0))
 		pause(between(r, 0, 10*time.Millisecond))
 		kill(w, t)
 	}
-	falls(0)
+	waitDepth(0)
 	w.daemon.Stop(t)
-	w.settled(t)
+	w.waitTransmitted(t)
 	checkRecords(t, w, total)
 	if err := reader.Disconnect(t.Context()); err != nil {
 		t.Error(err)
@@ -136,8 +136,8 @@ func freeAddress(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// checkRecords looks up each message on QM3 in the file of QM2's daemon.
-func checkRecords(t *testing.T, w *ward, total int) {
+// checkRecords looks up each message on QM3 in the trail that QM2's daemon wrote.
+func checkRecords(t *testing.T, w *watchedCluster, total int) {
 	t.Helper()
 	conn, err := w.qm[2].Dial(t.Context(), "auditor")
 	if err != nil {

@@ -15,35 +15,34 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Queues that units of work write what they did to, beside what they do.
+// The log queues. Each unit of work also puts the ids of its messages on one of them.
 const (
 	putLog  = "PUT.LOG"
 	readLog = "READ.LOG"
 	logs    = "DEFINE QLOCAL(PUT.LOG) DEFPSIST(YES) MAXDEPTH(999999999)\nDEFINE QLOCAL(READ.LOG) DEFPSIST(YES) MAXDEPTH(999999999)\n"
 )
 
-// crew are the applications of a test. They connect again whenever their queue
-// manager is gone, until stop.
-type crew struct {
-	t    *testing.T
-	book *book
-	ctx  context.Context
-	stop context.CancelFunc
-	wg   sync.WaitGroup
-	flow *flow
-	// patient is the context of calls. It does not end with the work: a call that was
-	// begun is waited for, so that its fate is known.
-	patient context.Context
+// appGroup runs the applications of a test until stop is called.
+type appGroup struct {
+	t      *testing.T
+	ledger *ledger
+	ctx    context.Context
+	stop   context.CancelFunc
+	wg     sync.WaitGroup
+	flow   *flow
+	// callCtx is the context of MQI calls. stop does not cancel it, so a call in progress finishes and its outcome
+	// is known.
+	callCtx context.Context
 }
 
-// flow counts answered puts and gets. Putters hold back while more than most bodies wait.
+// flow counts acknowledged puts and gets. Putters pause while more than limit messages are unread.
 type flow struct {
 	put, got atomic.Int64
-	most     int64
+	limit    int64
 }
 
-func newCrew(t *testing.T, b *book, f *flow) *crew {
-	c := &crew{t: t, book: b, flow: f, patient: context.Background()}
+func newAppGroup(t *testing.T, b *ledger, f *flow) *appGroup {
+	c := &appGroup{t: t, ledger: b, flow: f, callCtx: context.Background()}
 	c.ctx, c.stop = context.WithCancel(context.Background())
 	t.Cleanup(func() {
 		c.stop()
@@ -52,20 +51,20 @@ func newCrew(t *testing.T, b *book, f *flow) *crew {
 	return c
 }
 
-// gone reports whether a call failed because the queue manager was killed: the
-// only failure that these tests expect.
-func gone(err error) bool {
+// isQMgrDown reports whether a call failed because the queue manager was killed. These tests expect no other
+// failure.
+func isQMgrDown(err error) bool {
 	return errors.Is(err, mqi.MQRC_CONNECTION_BROKEN) || errors.Is(err, mqi.MQRC_Q_MGR_NOT_AVAILABLE)
 }
 
-// work runs an application until stop: session is one connection's work, which
-// ends with an error when the queue manager is killed.
-func (c *crew) work(m *proctest.QMgr, tag string, session func(mqengine.Conn) error) {
+// runReconnecting runs an application until stop, and reconnects whenever the queue manager is killed.
+// session does the work of one connection.
+func (c *appGroup) runReconnecting(m *proctest.QMgr, tag string, session func(mqengine.Conn) error) {
 	c.wg.Go(func() {
 		again := time.NewTicker(5 * time.Millisecond)
 		defer again.Stop()
 		for c.ctx.Err() == nil {
-			if err := c.connected(m, tag, session); err != nil && !gone(err) {
+			if err := c.connected(m, tag, session); err != nil && !isQMgrDown(err) {
 				c.t.Errorf("%s: %v", tag, err)
 				return
 			}
@@ -74,34 +73,34 @@ func (c *crew) work(m *proctest.QMgr, tag string, session func(mqengine.Conn) er
 	})
 }
 
-func (c *crew) connected(m *proctest.QMgr, tag string, session func(mqengine.Conn) error) error {
-	conn, err := m.Dial(c.patient, tag)
+func (c *appGroup) connected(m *proctest.QMgr, tag string, session func(mqengine.Conn) error) error {
+	conn, err := m.Dial(c.callCtx, tag)
 	if err != nil {
 		return err
 	}
-	return errors.Join(session(conn), conn.Disconnect(c.patient))
+	return errors.Join(session(conn), conn.Disconnect(c.callCtx))
 }
 
-// once runs an application until stop or until its queue manager is killed.
-func (c *crew) once(m *proctest.QMgr, tag string, session func(mqengine.Conn) error) {
+// runOnce runs an application until stop or until its queue manager is killed.
+func (c *appGroup) runOnce(m *proctest.QMgr, tag string, session func(mqengine.Conn) error) {
 	c.wg.Go(func() {
-		if err := c.connected(m, tag, session); err != nil && !gone(err) {
+		if err := c.connected(m, tag, session); err != nil && !isQMgrDown(err) {
 			c.t.Errorf("%s: %v", tag, err)
 		}
 	})
 }
 
-// stopNow ends the work and waits for it.
-func (c *crew) stopNow() {
+// stopAndWait stops the applications and waits for them.
+func (c *appGroup) stopAndWait() {
 	c.stop()
 	c.wg.Wait()
 }
 
-// hold waits while too much is on its way.
-func (c *crew) hold() {
+// throttle waits while too many messages are unread.
+func (c *appGroup) throttle() {
 	poll := time.NewTicker(2 * time.Millisecond)
 	defer poll.Stop()
-	for c.flow.put.Load()-c.flow.got.Load() > c.flow.most && c.ctx.Err() == nil {
+	for c.flow.put.Load()-c.flow.got.Load() > c.flow.limit && c.ctx.Err() == nil {
 		select {
 		case <-poll.C:
 		case <-c.ctx.Done():
@@ -109,10 +108,10 @@ func (c *crew) hold() {
 	}
 }
 
-// putter puts distinct bodies to a queue in units of work of random size, some
-// of which it backs out. With plain it puts outside syncpoint, several at once.
+// putter puts distinct bodies on a queue in units of work of random size, and backs out some of the units.
+// If plain is set, it puts outside syncpoint instead, several messages at once.
 type putter struct {
-	*crew
+	*appGroup
 	name  string
 	queue string
 	plain bool
@@ -126,13 +125,13 @@ func (p *putter) next() string {
 }
 
 func (p *putter) session(conn mqengine.Conn) error {
-	out, _, err := conn.Open(p.patient, mqi.OD{ObjectName: p.queue}, mqi.MQOO_OUTPUT)
+	out, _, err := conn.Open(p.callCtx, mqi.OD{ObjectName: p.queue}, mqi.MQOO_OUTPUT)
 	if err != nil {
 		return err
 	}
-	log, _, err := conn.Open(p.patient, mqi.OD{ObjectName: putLog}, mqi.MQOO_OUTPUT)
+	log, _, err := conn.Open(p.callCtx, mqi.OD{ObjectName: putLog}, mqi.MQOO_OUTPUT)
 	for err == nil && p.ctx.Err() == nil {
-		p.hold()
+		p.throttle()
 		if p.plain {
 			err = p.putSeveral(conn, out)
 		} else {
@@ -142,16 +141,16 @@ func (p *putter) session(conn mqengine.Conn) error {
 	return err
 }
 
-// putSeveral has several puts outstanding on one connection.
+// putSeveral makes several concurrent puts on one connection.
 func (p *putter) putSeveral(conn mqengine.Conn, out mqengine.Handle) error {
 	errs := make(chan error)
 	n := 1 + p.r.IntN(6)
 	for range n {
-		u := p.book.openPut(true, p.next())
+		u := p.ledger.addPut(true, p.next())
 		go func() {
-			err := put(conn, out, u.bodies[0], mqi.MQPMO_NO_SYNCPOINT, text)
+			err := put(conn, out, u.bodies[0], mqi.MQPMO_NO_SYNCPOINT, bodyOf)
 			if err == nil {
-				p.book.settle(u, done)
+				p.ledger.setOutcome(u, done)
 				p.flow.put.Add(1)
 			}
 			errs <- err
@@ -166,31 +165,31 @@ func (p *putter) putSeveral(conn mqengine.Conn, out mqengine.Handle) error {
 
 // putUnit puts each body to the queue and its id to the log, in one unit of work.
 func (p *putter) putUnit(conn mqengine.Conn, out, log mqengine.Handle) error {
-	u := p.book.openPut(false)
-	p.book.settle(u, undone) // until it asks for the commit
+	u := p.ledger.addPut(false)
+	p.ledger.setOutcome(u, undone) // until the commit is requested
 	for range 1 + p.r.IntN(8) {
 		id := p.next()
 		u.bodies = append(u.bodies, id)
-		if err := put(conn, out, id, mqi.MQPMO_SYNCPOINT, text); err != nil {
+		if err := put(conn, out, id, mqi.MQPMO_SYNCPOINT, bodyOf); err != nil {
 			return err
 		}
-		if err := put(conn, log, id, mqi.MQPMO_SYNCPOINT, bare); err != nil {
+		if err := put(conn, log, id, mqi.MQPMO_SYNCPOINT, bareID); err != nil {
 			return err
 		}
 	}
 	if p.r.IntN(10) == 0 {
 		return conn.Back(context.Background())
 	}
-	p.book.settle(u, unknown)
+	p.ledger.setOutcome(u, unknown)
 	err := conn.Commit(context.Background())
 	if err == nil {
-		p.book.settle(u, done)
+		p.ledger.setOutcome(u, done)
 		p.flow.put.Add(int64(len(u.bodies)))
 	}
 	return err
 }
 
-func bare(id string) []byte { return []byte(id) }
+func bareID(id string) []byte { return []byte(id) }
 
 func put(conn mqengine.Conn, h mqengine.Handle, id string, sync int32, body func(string) []byte) error {
 	md := mqi.NewMD()
@@ -199,21 +198,21 @@ func put(conn mqengine.Conn, h mqengine.Handle, id string, sync int32, body func
 	return err
 }
 
-// getter gets bodies in units of work, writes each down on the log in the same
-// unit and in the book before its commit.
+// getter gets messages in units of work. It puts each id on the read log in the same unit of work, and records
+// the unit in the ledger before the commit.
 type getter struct {
-	*crew
+	*appGroup
 	m     *proctest.QMgr
 	queue string
 	r     *rand.Rand
 }
 
 func (g *getter) session(conn mqengine.Conn) error {
-	in, _, err := conn.Open(g.patient, mqi.OD{ObjectName: g.queue}, mqi.MQOO_INPUT_SHARED)
+	in, _, err := conn.Open(g.callCtx, mqi.OD{ObjectName: g.queue}, mqi.MQOO_INPUT_SHARED)
 	if err != nil {
 		return err
 	}
-	log, _, err := conn.Open(g.patient, mqi.OD{ObjectName: readLog}, mqi.MQOO_OUTPUT)
+	log, _, err := conn.Open(g.callCtx, mqi.OD{ObjectName: readLog}, mqi.MQOO_OUTPUT)
 	for err == nil && g.ctx.Err() == nil {
 		err = g.getUnit(conn, in, log)
 	}
@@ -230,7 +229,7 @@ func (g *getter) getUnit(conn mqengine.Conn, in, log mqengine.Handle) error {
 		if err != nil {
 			return err
 		}
-		if err := put(conn, log, id, mqi.MQPMO_SYNCPOINT, bare); err != nil {
+		if err := put(conn, log, id, mqi.MQPMO_SYNCPOINT, bareID); err != nil {
 			return err
 		}
 		ids = append(ids, id)
@@ -241,10 +240,10 @@ func (g *getter) getUnit(conn mqengine.Conn, in, log mqengine.Handle) error {
 	if g.r.IntN(20) == 0 {
 		return conn.Back(context.Background())
 	}
-	u := g.book.openGet(g.m.Name, ids...)
+	u := g.ledger.addGet(g.m.Name, ids...)
 	err := conn.Commit(context.Background())
 	if err == nil {
-		g.book.settle(u, done)
+		g.ledger.setOutcome(u, done)
 		g.flow.got.Add(int64(len(ids)))
 	}
 	return err
@@ -259,10 +258,10 @@ func getOne(conn mqengine.Conn, in mqengine.Handle, sync, wait int32) (string, e
 	return idOf(msg.Body)
 }
 
-// content browses all bodies of a queue.
-func content(t *testing.T, m *proctest.QMgr, queue string) (bodies [][]byte) {
+// browseAll returns the bodies of all messages on a queue.
+func browseAll(t *testing.T, m *proctest.QMgr, queue string) (bodies [][]byte) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), proctest.Patience)
+	ctx, cancel := context.WithTimeout(context.Background(), proctest.Timeout)
 	defer cancel()
 	conn, err := m.Dial(ctx, "browser")
 	if err != nil {
@@ -282,19 +281,19 @@ func content(t *testing.T, m *proctest.QMgr, queue string) (bodies [][]byte) {
 	return bodies
 }
 
-// logged are the ids on a log.
-func logged(t *testing.T, m *proctest.QMgr, queue string) (ids []string) {
+// loggedIDs returns the bodies on a queue whose messages are bare ids, such as a log queue.
+func loggedIDs(t *testing.T, m *proctest.QMgr, queue string) (ids []string) {
 	t.Helper()
-	for _, b := range content(t, m, queue) {
+	for _, b := range browseAll(t, m, queue) {
 		ids = append(ids, string(b))
 	}
 	return ids
 }
 
-// waiting are the ids of the bodies on a queue.
-func waiting(t *testing.T, m *proctest.QMgr, queue string) (ids []string) {
+// queuedIDs returns the ids of the messages on a queue, and checks their bodies.
+func queuedIDs(t *testing.T, m *proctest.QMgr, queue string) (ids []string) {
 	t.Helper()
-	for _, b := range content(t, m, queue) {
+	for _, b := range browseAll(t, m, queue) {
 		id, err := idOf(b)
 		if err != nil {
 			t.Error(err)

@@ -10,15 +10,15 @@ import (
 	"testing"
 )
 
-// Outcome is how a command ended.
+// Outcome is the exit status and output of a command.
 type Outcome struct {
-	Exit   int // 128 and the signal's number for one that was killed
+	Exit   int // 128 plus the signal number if a signal ended the command
 	Stdout string
 	Stderr string
 }
 
-// Command prepares a command as a person would type it on a host with the data
-// folder: the binary and its links are the first in PATH.
+// Command returns a command that runs in a minimal environment with the given data folder.
+// The folder of the built program and its links comes first in PATH.
 func (p *Program) Command(tb testing.TB, data, name string, args ...string) *exec.Cmd {
 	tb.Helper()
 	bin := p.Bin(tb)
@@ -43,11 +43,11 @@ func lookPath(name, path string) (string, error) {
 	return "", &exec.Error{Name: name, Err: exec.ErrNotFound}
 }
 
-// Do runs a command to its end with the given input.
+// Do runs cmd with the given standard input and waits for it to exit.
 func Do(tb testing.TB, cmd *exec.Cmd, stdin string) Outcome {
 	tb.Helper()
-	var out, said bytes.Buffer
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), &out, &said
+	var out, stderr bytes.Buffer
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), &out, &stderr
 	o := Outcome{}
 	if err := cmd.Run(); err != nil {
 		var exit *exec.ExitError
@@ -59,6 +59,6 @@ func Do(tb testing.TB, cmd *exec.Cmd, stdin string) Outcome {
 			o.Exit = 128 + int(ws.Signal())
 		}
 	}
-	o.Stdout, o.Stderr = out.String(), said.String()
+	o.Stdout, o.Stderr = out.String(), stderr.String()
 	return o
 }

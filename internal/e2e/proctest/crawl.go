@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// maxCrawled limits a crawl. Filters and sort orders combine, so Crawl also visits only one address of a page for
-// each parameter value.
+// maxCrawled limits the pages of one crawl. Filters and sort orders can be combined in many ways, so Crawl also
+// visits each page only once per parameter value.
 const maxCrawled = 2000
 
 var (

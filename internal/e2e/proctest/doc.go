@@ -1,7 +1,9 @@
-// Package proctest helps tests that use the program as its users do. It builds the program, runs queue managers as
-// processes that can be killed and restarted, puts proxies between them that can break their links, and stops a process
-// before it writes, syncs or starts a program, so that a test can kill it there. Only tests import it.
+// Package proctest helps tests run the program as its users do. Only tests import it.
 //
-// Program owns the executable, QMgr its process and the goroutine that waits for it, Proxy the goroutines of its links, and
-// SpawnStopped the goroutine that answers the kernel. The test's cleanup ends all of them.
+// It builds the program and runs queue managers as processes that can be killed and restarted. It puts proxies
+// between them that can break their connections. It can also stop a process before each write, sync or exec, so
+// that a test can kill it at that point.
+//
+// Program owns the executable, QMgr its process and the goroutine that waits for it, Proxy the goroutines of its
+// connections, and SpawnIntercepted the goroutine that replies to the kernel. The test's cleanup ends all of them.
 package proctest

@@ -8,16 +8,16 @@ import (
 	"time"
 )
 
-// Process is a command in the background. It owns the goroutine that waits for
-// its end; its methods are for one goroutine.
+// Process is a command that runs in the background. It owns the goroutine that waits for the command to exit.
+// Its methods are not safe for concurrent use.
 type Process struct {
 	cmd    *exec.Cmd
 	ended  chan struct{}
 	stderr output
 }
 
-// Spawn starts a command in the background, until Kill or Stop or the end of the
-// test. What it prints on stdout is dropped.
+// Spawn starts cmd in the background. It runs until Kill, Stop or the end of the test.
+// Its standard output is discarded.
 func Spawn(tb testing.TB, cmd *exec.Cmd) *Process {
 	tb.Helper()
 	p := &Process{cmd: cmd, ended: make(chan struct{})}
@@ -26,21 +26,21 @@ func Spawn(tb testing.TB, cmd *exec.Cmd) *Process {
 		tb.Fatal(err)
 	}
 	go func() {
-		_ = cmd.Wait() // how it ended is asked of its state
+		_ = cmd.Wait() // Stop reads the exit status from ProcessState
 		close(p.ended)
 	}()
 	tb.Cleanup(func() {
 		p.Kill()
 		if tb.Failed() {
-			tb.Logf("%v said on stderr:\n%s", cmd.Args, tail(p.stderr.String(), 6000))
+			tb.Logf("stderr of %v:\n%s", cmd.Args, tail(p.stderr.String(), 6000))
 		}
 	})
 	return p
 }
 
-// Kill is kill -9: nothing of the process runs any more when it returns.
+// Kill sends SIGKILL and waits until the process has exited.
 func (p *Process) Kill() {
-	_ = p.cmd.Process.Kill() // it may have ended by itself
+	_ = p.cmd.Process.Kill() // it may have exited already
 	<-p.ended
 }
 
@@ -52,14 +52,14 @@ func (p *Process) Signal(tb testing.TB, s syscall.Signal) {
 	}
 }
 
-// Stop ends the process in order; another exit status than 0 fails the test.
+// Stop sends SIGTERM and waits until the process has exited. A nonzero exit status fails the test.
 func (p *Process) Stop(tb testing.TB) {
 	tb.Helper()
 	p.Signal(tb, syscall.SIGTERM)
 	select {
 	case <-p.ended:
-	case <-time.After(Patience):
-		tb.Fatalf("%v has not ended after %v", p.cmd.Args, Patience)
+	case <-time.After(Timeout):
+		tb.Fatalf("%v has not ended after %v", p.cmd.Args, Timeout)
 	}
 	if code := p.cmd.ProcessState.ExitCode(); code != 0 {
 		tb.Errorf("%v ended with exit status %d: %s", p.cmd.Args, code, tail(p.stderr.String(), 2000))

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// Proxy is a port of its own through which a queue manager is reached: its
-// address stays while the one behind it changes, and its links can be cut.
+// Proxy is a TCP proxy in front of a queue manager. Its address stays the same when the queue manager restarts
+// on another port, and a test can cut its connections.
 type Proxy struct {
 	listener net.Listener
 	wg       sync.WaitGroup
@@ -20,10 +20,10 @@ type Proxy struct {
 	links   map[*proxyLink]struct{}
 }
 
-// proxyLink is a link and its continuation.
+// proxyLink is an accepted connection (outer) and the matching connection to the target (inner).
 type proxyLink struct{ outer, inner net.Conn }
 
-// NewProxy listens. Nothing gets through before Point.
+// NewProxy starts a proxy on a loopback port. It closes all connections until SetTarget is called.
 func NewProxy(tb testing.TB) *Proxy {
 	tb.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -40,20 +40,20 @@ func NewProxy(tb testing.TB) *Proxy {
 	return p
 }
 
-// ConnName is the proxy's address as CONNAME has it.
+// ConnName returns the proxy's address in the format of CONNAME.
 func (p *Proxy) ConnName() string {
 	host, port, _ := net.SplitHostPort(p.listener.Addr().String()) // a listener's address has both
 	return host + "(" + port + ")"
 }
 
-// Point sets where new links lead.
-func (p *Proxy) Point(target string) {
+// SetTarget sets the address to which new connections are forwarded.
+func (p *Proxy) SetTarget(target string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.target = target
 }
 
-// Block cuts every link and refuses new ones until Open. It tells how many were cut.
+// Block cuts every connection and refuses new ones until Open. It returns the number of connections cut.
 func (p *Proxy) Block() int {
 	p.mu.Lock()
 	p.blocked = true
@@ -61,14 +61,14 @@ func (p *Proxy) Block() int {
 	return p.Cut()
 }
 
-// Open lets new links through again.
+// Open accepts new connections again after Block.
 func (p *Proxy) Open() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.blocked = false
 }
 
-// Cut resets every link: what is under way in either direction is lost.
+// Cut resets every connection and returns their number. Data in transit is lost in both directions.
 func (p *Proxy) Cut() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -81,7 +81,7 @@ func (p *Proxy) Cut() int {
 func (l *proxyLink) reset() {
 	for _, c := range []net.Conn{l.outer, l.inner} {
 		if tcp, ok := c.(*net.TCPConn); ok && tcp != nil {
-			_ = tcp.SetLinger(0) // a reset: what is buffered is thrown away
+			_ = tcp.SetLinger(0) // Close then sends a reset and discards buffered data
 			_ = tcp.Close()
 		}
 	}
@@ -94,13 +94,13 @@ func (p *Proxy) accept() {
 			return
 		}
 		if err == nil {
-			p.wg.Go(func() { p.carry(c) })
+			p.wg.Go(func() { p.forward(c) })
 		}
 	}
 }
 
-// carry copies both ways until an end closes or the link is cut.
-func (p *Proxy) carry(outer net.Conn) {
+// forward copies data in both directions until either side closes or the connection is cut.
+func (p *Proxy) forward(outer net.Conn) {
 	defer outer.Close()
 	p.mu.Lock()
 	target, blocked := p.target, p.blocked
@@ -110,7 +110,7 @@ func (p *Proxy) carry(outer net.Conn) {
 	}
 	inner, err := net.Dial("tcp", target)
 	if err != nil {
-		return // nobody is there: whoever dialled sees the link end
+		return // the target is down; the client sees its connection close
 	}
 	defer inner.Close()
 	l := &proxyLink{outer, inner}
@@ -131,9 +131,9 @@ func (p *Proxy) carry(outer net.Conn) {
 	p.mu.Unlock()
 }
 
-// pipe copies one direction and ends the link with it, as a broken connection would.
+// pipe copies data in one direction and then closes both sides, as a broken connection would.
 func pipe(to, from net.Conn) {
-	_, _ = io.Copy(to, from) // the ends of the link are what the test is about
+	_, _ = io.Copy(to, from) // these tests break connections on purpose
 	_ = to.Close()
 	_ = from.Close()
 }

@@ -19,26 +19,25 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// Patience is how long anything may take on a machine that does much else.
-const Patience = 60 * time.Second
+// Timeout limits every wait. It is long enough for a busy machine.
+const Timeout = 60 * time.Second
 
-// QMgr is a queue manager in a process of its own. Its methods are for one
-// goroutine; Dial and Folder are for any.
+// QMgr is a queue manager that runs in its own process. Only Dial and Folder are safe for concurrent use.
 type QMgr struct {
 	Name string
 	Data string
 
 	program string
-	mqsc    string // file of the creation, blank for none
+	mqsc    string // MQSC file that runs at creation, or ""
 	cmd     *exec.Cmd
-	ended   chan struct{} // closed when the process is gone
+	ended   chan struct{} // closed when the process has exited
 	addr    string
-	front   *Proxy // what others dial, nil for none
+	front   *Proxy // the proxy that other queue managers connect to, or nil
 	stderr  *output
 }
 
-// NewQMgr describes a queue manager of the data folder and creates nothing yet.
-// Its process dies with the test. front is the proxy that leads to it, or nil.
+// NewQMgr returns a queue manager in the given data folder. The first Start creates it and runs the MQSC commands.
+// Its process is killed when the test ends. front is the proxy in front of it, or nil.
 func NewQMgr(tb testing.TB, p *Program, data, name, commands string, front *Proxy) *QMgr {
 	tb.Helper()
 	m := &QMgr{Name: name, Data: data, program: p.Path(tb), front: front, stderr: new(output)}
@@ -52,7 +51,7 @@ func NewQMgr(tb testing.TB, p *Program, data, name, commands string, front *Prox
 		m.Kill()
 		if tb.Failed() {
 			log, _ := os.ReadFile(filepath.Join(m.Folder(), "errors", "AMQERR01.LOG"))
-			tb.Logf("%s said on stderr:\n%s\nand its error log ends with:\n%s", name, tail(m.stderr.String(), 4000), tail(string(log), 6000))
+			tb.Logf("stderr of %s:\n%s\nend of its error log:\n%s", name, tail(m.stderr.String(), 4000), tail(string(log), 6000))
 		}
 	})
 	return m
@@ -65,11 +64,11 @@ func tail(s string, n int) string {
 	return s
 }
 
-// Folder is the queue manager's folder.
+// Folder returns the queue manager's folder.
 func (m *QMgr) Folder() string { return filepath.Join(m.Data, "qmgrs", m.Name) }
 
-// Start starts the process and returns when it says that it is ready. It has a
-// port of its own choice, another one each time; the proxy in front knows which.
+// Start starts the process and waits until it reports that it is ready. The listener gets a new port at each
+// start, and Start points the proxy at it.
 func (m *QMgr) Start(tb testing.TB, more ...string) {
 	tb.Helper()
 	args := []string{"strmqm", m.Name, "--create", "--data", m.Data, "--listen", "127.0.0.1:0"}
@@ -92,7 +91,7 @@ func (m *QMgr) Start(tb testing.TB, more ...string) {
 	go func(cmd *exec.Cmd, ended chan struct{}) {
 		line, _ := bufio.NewReader(stdout).ReadString('\n')
 		ready <- line
-		_ = cmd.Wait() // how it ended does not matter to who killed it
+		_ = cmd.Wait() // tests kill the process, so its exit status does not matter
 		close(ended)
 	}(m.cmd, m.ended)
 	select {
@@ -104,29 +103,29 @@ func (m *QMgr) Start(tb testing.TB, more ...string) {
 			tb.Fatalf("strmqm %s printed %q and ended with %v: %s", m.Name, line, m.cmd.ProcessState, m.stderr.String())
 		}
 		m.addr = addr
-	case <-time.After(Patience):
-		tb.Fatalf("strmqm %s is not ready after %v: %s", m.Name, Patience, m.stderr.String())
+	case <-time.After(Timeout):
+		tb.Fatalf("strmqm %s is not ready after %v: %s", m.Name, Timeout, m.stderr.String())
 	}
 	if m.front != nil {
-		m.front.Point(m.addr)
+		m.front.SetTarget(m.addr)
 	}
 }
 
-// Addr is the address of the listener of the present life.
+// Addr returns the listener's address since the last Start.
 func (m *QMgr) Addr() string { return m.addr }
 
-// PID is the number of the process.
+// PID returns the id of the process.
 func (m *QMgr) PID() int { return m.cmd.Process.Pid }
 
-// Stderr is what all lives of the queue manager said on stderr.
+// Stderr returns the standard error output of all runs of the queue manager.
 func (m *QMgr) Stderr() string { return m.stderr.String() }
 
-// Kill is kill -9: nothing of the process runs any more when it returns.
+// Kill sends SIGKILL and waits until the process has exited.
 func (m *QMgr) Kill() {
 	if m.cmd == nil || m.ended == nil {
 		return
 	}
-	_ = m.cmd.Process.Kill() // it may have ended by itself
+	_ = m.cmd.Process.Kill() // it may have exited already
 	<-m.ended
 	m.cmd = nil
 }
@@ -139,14 +138,14 @@ func (m *QMgr) Signal(tb testing.TB, s syscall.Signal) {
 	}
 }
 
-// Stop ends the queue manager in order.
+// Stop sends SIGTERM and waits until the queue manager has shut down.
 func (m *QMgr) Stop(tb testing.TB) {
 	tb.Helper()
 	m.Signal(tb, syscall.SIGTERM)
 	select {
 	case <-m.ended:
-	case <-time.After(Patience):
-		tb.Fatalf("%s has not ended after %v", m.Name, Patience)
+	case <-time.After(Timeout):
+		tb.Fatalf("%s has not ended after %v", m.Name, Timeout)
 	}
 	m.cmd = nil
 }
@@ -156,10 +155,10 @@ func (m *QMgr) Dial(ctx context.Context, tag string) (mqengine.Conn, error) {
 	return mqengine.Dial(ctx, m.Folder(), m.Name, qmgr.Appl{Tag: tag})
 }
 
-// MQSC runs one command and gives the responses; a command that fails fails the test.
+// MQSC runs one command and returns the responses. If the command fails, so does the test.
 func (m *QMgr) MQSC(tb testing.TB, text string) []mqsc.Response {
 	tb.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), Patience)
+	ctx, cancel := context.WithTimeout(context.Background(), Timeout)
 	defer cancel()
 	conn, err := m.Dial(ctx, "mqsc")
 	if err != nil {
@@ -184,7 +183,7 @@ func command(ctx context.Context, conn mqengine.Conn, text string) (mqsc.Result,
 	return conn.Command(ctx, cmd)
 }
 
-// Show gives one attribute of the first object that a DISPLAY names, blank if there is none.
+// Show runs a DISPLAY command and returns the first value of the given attribute, or "" if no response has it.
 func Show(ctx context.Context, conn mqengine.Conn, display, keyword string) (string, error) {
 	res, err := command(ctx, conn, display)
 	if err != nil {
@@ -200,14 +199,14 @@ func Show(ctx context.Context, conn mqengine.Conn, display, keyword string) (str
 	return "", nil
 }
 
-// WaitFor polls until the condition holds. An error of it counts as not yet; the
-// last one is told when patience ends.
+// WaitFor polls until the condition is true, and fails the test after Timeout. An error from the condition
+// counts as false; the failure message includes the last one.
 func WaitFor(tb testing.TB, what string, condition func() (bool, error)) {
 	tb.Helper()
 	poll(tb, what, Backoff, condition)
 }
 
-// Catch is WaitFor for a state that passes quickly.
+// Catch is like WaitFor but polls every 5 ms, to catch a short-lived state.
 func Catch(tb testing.TB, what string, condition func() (bool, error)) {
 	tb.Helper()
 	poll(tb, what, func(time.Time) { <-time.After(5 * time.Millisecond) }, condition)
@@ -216,32 +215,32 @@ func Catch(tb testing.TB, what string, condition func() (bool, error)) {
 func poll(tb testing.TB, what string, pause func(begin time.Time), condition func() (bool, error)) {
 	tb.Helper()
 	begin := time.Now()
-	deadline := begin.Add(Patience)
+	deadline := begin.Add(Timeout)
 	for {
 		ok, err := condition()
 		if ok && err == nil {
 			return
 		}
 		if time.Now().After(deadline) {
-			tb.Fatalf("after %v: not %s (%v)", Patience, what, err)
+			tb.Fatalf("timed out after %v waiting for: %s (last error: %v)", Timeout, what, err)
 		}
 		pause(begin)
 	}
 }
 
-// Backoff pauses between two checks of a condition, the longer the older the wait is. Many
-// checks start a process, which takes the processor from the work that the test waits for.
+// Backoff sleeps between two checks of a condition; the pause grows with the time since begin. Many checks start
+// a process, which takes CPU time from the work that the test is waiting for.
 func Backoff(begin time.Time) {
 	<-time.After(min(5*time.Millisecond+time.Since(begin)/2, 200*time.Millisecond))
 }
 
-// output collects what a process writes; several goroutines may look.
+// output collects the output of a process. It is safe for concurrent use.
 type output struct {
 	mu  sync.Mutex
 	buf bytes.Buffer
 }
 
-// outputMax bounds what a talkative process may cost; the rest is dropped.
+// outputMax limits the stored output of a process. The rest is dropped.
 const outputMax = 1 << 20
 
 func (o *output) Write(b []byte) (int, error) {

@@ -2,5 +2,5 @@
 
 package proctest
 
-// RaceEnabled: a test under the race detector runs a binary under it too.
+// RaceEnabled reports whether the test runs under the race detector. If so, the program is built with it too.
 const RaceEnabled = false

@@ -15,43 +15,42 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Call is a system call that a process is about to make, before anything of it
-// happened.
+// Call is a system call that a process is about to make. It has had no effect yet.
 type Call struct {
-	// Number is one of stoppedCalls.
+	// Number is one of interceptedCalls.
 	Number int
-	// Own is true for the process that was started, false for what it started.
+	// Own is true if the spawned process makes the call, and false if one of its descendants does.
 	Own bool
-	// File is what is written or synced, or the program to run: a path, or a word
-	// such as socket:[4711].
+	// File is the file being written or synced, or the program being run. It is a path, or a name such as
+	// socket:[4711].
 	File string
-	// Data is what is written, its beginning, and At where in the file.
+	// Data is the start of the data being written, and At is the file offset of a pwrite.
 	Data []byte
 	At   int64
 }
 
-// stoppedCalls are how a process changes the world outside of it: files, sockets, programs.
-var stoppedCalls = []int{unix.SYS_WRITE, unix.SYS_PWRITE64, unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_EXECVE}
+// interceptedCalls are the system calls by which a process affects files, sockets and other programs.
+var interceptedCalls = []int{unix.SYS_WRITE, unix.SYS_PWRITE64, unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_EXECVE}
 
-// dataSeen is how much of what is written a judge sees.
-const dataSeen = 64 << 10
+// maxCallData limits the length of Call.Data.
+const maxCallData = 64 << 10
 
-// stopsVariable tells a test binary that it is to become another program.
+// stopsVariable is set in the environment of a test binary that must install the filter and exec another program.
 const stopsVariable = "PROCTEST_STOPS"
 
-// BecomeStopped is called first in TestMain of a package that uses SpawnStopped.
-// In the process that SpawnStopped started it does not return.
-func BecomeStopped() {
+// ExecIntercepted must be called first in the TestMain of a package that uses SpawnIntercepted. In a process
+// that SpawnIntercepted started, it installs the seccomp filter, execs the command and does not return.
+func ExecIntercepted() {
 	if os.Getenv(stopsVariable) == "" {
 		return
 	}
-	runtime.LockOSThread() // the filter is this thread's, and execve keeps it
-	err := becomeStopped()
+	runtime.LockOSThread() // the filter applies to this thread, and execve keeps it
+	err := execIntercepted()
 	fmt.Fprintln(os.Stderr, "stops:", err)
 	os.Exit(3)
 }
 
-func becomeStopped() error {
+func execIntercepted() error {
 	if err := os.Unsetenv(stopsVariable); err != nil {
 		return err
 	}
@@ -69,21 +68,23 @@ func becomeStopped() error {
 	return syscall.Exec(os.Args[1], os.Args[2:], os.Environ())
 }
 
-// installFilter has the kernel ask the holder of the descriptor before each of the calls.
+// installFilter installs a seccomp filter that suspends each of interceptedCalls until it gets a reply on the
+// returned descriptor.
 func installFilter() (listener int, err error) {
-	const load, jumpEqual, give = unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, unix.BPF_RET | unix.BPF_K
+	const load, jumpEqual, ret = unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, unix.BPF_RET | unix.BPF_K
 	filter := []unix.SockFilter{{Code: load, K: 0}} // the call's number
-	for i, number := range stoppedCalls {
-		filter = append(filter, unix.SockFilter{Code: jumpEqual, K: uint32(number), Jt: uint8(len(stoppedCalls) - i)})
+	for i, number := range interceptedCalls {
+		filter = append(filter, unix.SockFilter{Code: jumpEqual, K: uint32(number), Jt: uint8(len(interceptedCalls) - i)})
 	}
 	filter = append(filter,
-		unix.SockFilter{Code: give, K: unix.SECCOMP_RET_ALLOW},
-		unix.SockFilter{Code: give, K: unix.SECCOMP_RET_USER_NOTIF})
+		unix.SockFilter{Code: ret, K: unix.SECCOMP_RET_ALLOW},
+		unix.SockFilter{Code: ret, K: unix.SECCOMP_RET_USER_NOTIF})
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
 		return 0, fmt.Errorf("prctl: %w", err)
 	}
 	prog := unix.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]}
-	// Once it was asked about, a call waits for the answer whatever signal comes: else it would be asked about twice.
+	// With WAIT_KILLABLE_RECV, nonfatal signals do not interrupt a call whose notification has been received.
+	// Otherwise the call would restart and be reported twice.
 	const flags = unix.SECCOMP_FILTER_FLAG_NEW_LISTENER | unix.SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
 	fd, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, flags, uintptr(unsafe.Pointer(&prog)))
 	if errno != 0 {
@@ -92,12 +93,13 @@ func installFilter() (listener int, err error) {
 	return int(fd), nil
 }
 
-// SpawnStopped is Spawn of a process that asks before it writes, syncs or starts
-// a program: judge says whether it is killed there, with kill -9, so that the
-// call is never made. What the process itself started lives on. judge is called
-// by one goroutine, and not after the process and all its children ended. Where
-// the kernel does not have this the test is skipped.
-func SpawnStopped(tb testing.TB, cmd *exec.Cmd, judge func(Call) (kill bool)) *Process {
+// SpawnIntercepted is like Spawn, but calls shouldKill before each write, sync or exec of the process and its
+// descendants. If shouldKill returns true, the process is killed with SIGKILL before it can make the call.
+// Its children keep running.
+//
+// shouldKill is called from one goroutine, and never after the process and all its children have exited.
+// The test is skipped if the kernel lacks seccomp user notification.
+func SpawnIntercepted(tb testing.TB, cmd *exec.Cmd, shouldKill func(Call) (kill bool)) *Process {
 	tb.Helper()
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
@@ -115,16 +117,16 @@ func SpawnStopped(tb testing.TB, cmd *exec.Cmd, judge func(Call) (kill bool)) *P
 	cmd.ExtraFiles = []*os.File{theirs}
 	p := Spawn(tb, cmd)
 	theirs.Close()
-	listener, err := receive(ours)
+	listener, err := receiveFD(ours)
 	if err != nil {
 		<-p.ended
-		tb.Skipf("the kernel does not let a test stop a process: %v: %s", err, p.stderr.String())
+		tb.Skipf("the kernel cannot intercept system calls: %v: %s", err, p.stderr.String())
 	}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		defer unix.Close(listener)
-		serveStops(listener, p, judge)
+		serveNotifications(listener, p, shouldKill)
 	}()
 	tb.Cleanup(func() {
 		p.Kill()
@@ -133,8 +135,8 @@ func SpawnStopped(tb testing.TB, cmd *exec.Cmd, judge func(Call) (kill bool)) *P
 	return p
 }
 
-// receive takes the descriptor that the other end sends.
-func receive(from *os.File) (fd int, err error) {
+// receiveFD receives a file descriptor over a Unix socket.
+func receiveFD(from *os.File) (fd int, err error) {
 	conn, err := net.FileConn(from)
 	if err != nil {
 		return 0, err
@@ -142,7 +144,7 @@ func receive(from *os.File) (fd int, err error) {
 	defer conn.Close()
 	uc, ok := conn.(*net.UnixConn)
 	if !ok {
-		return 0, fmt.Errorf("a pair of sockets is a %T", conn)
+		return 0, fmt.Errorf("the connection is a %T, want a Unix socket", conn)
 	}
 	data, rights := make([]byte, 1), make([]byte, unix.CmsgSpace(4))
 	_, n, _, _, err := uc.ReadMsgUnix(data, rights)
@@ -160,8 +162,8 @@ func receive(from *os.File) (fd int, err error) {
 	return fds[0], nil
 }
 
-// notice and answer are the kernel's seccomp_notif and seccomp_notif_resp.
-type notice struct {
+// seccompNotif and seccompNotifResp mirror the kernel's seccomp_notif and seccomp_notif_resp.
+type seccompNotif struct {
 	id         uint64
 	pid, flags uint32
 	nr         int32
@@ -170,15 +172,15 @@ type notice struct {
 	args       [6]uint64
 }
 
-type answer struct {
+type seccompNotifResp struct {
 	id    uint64
 	val   int64
 	error int32
 	flags uint32
 }
 
-// serveStops answers until nobody is left who asks.
-func serveStops(listener int, p *Process, judge func(Call) bool) {
+// serveNotifications replies to seccomp notifications until all filtered processes have exited.
+func serveNotifications(listener int, p *Process, shouldKill func(Call) bool) {
 	for {
 		poll := []unix.PollFd{{Fd: int32(listener), Events: unix.POLLIN}}
 		if _, err := unix.Poll(poll, -1); err != nil && !errors.Is(err, unix.EINTR) {
@@ -190,30 +192,30 @@ func serveStops(listener int, p *Process, judge func(Call) bool) {
 			}
 			continue
 		}
-		var n notice
-		if control(listener, unix.SECCOMP_IOCTL_NOTIF_RECV, unsafe.Pointer(&n)) != 0 {
-			continue // who asked is gone already
+		var n seccompNotif
+		if ioctl(listener, unix.SECCOMP_IOCTL_NOTIF_RECV, unsafe.Pointer(&n)) != 0 {
+			continue // the calling process has exited
 		}
-		if judge(callOf(&n, p.cmd.Process.Pid)) {
+		if shouldKill(callOf(&n, p.cmd.Process.Pid)) {
 			p.Kill()
 		}
-		a := answer{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE}
-		control(listener, unix.SECCOMP_IOCTL_NOTIF_SEND, unsafe.Pointer(&a)) // who asked may be gone
+		a := seccompNotifResp{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE}
+		ioctl(listener, unix.SECCOMP_IOCTL_NOTIF_SEND, unsafe.Pointer(&a)) // the calling process may have exited
 	}
 }
 
-func control(fd int, request uintptr, arg unsafe.Pointer) syscall.Errno {
+func ioctl(fd int, request uintptr, arg unsafe.Pointer) syscall.Errno {
 	_, _, errno := unix.Syscall(unix.SYS_IOCTL, uintptr(fd), request, uintptr(arg))
 	return errno
 }
 
-// callOf looks at the process that asks.
-func callOf(n *notice, own int) Call {
+// callOf builds a Call from a notification and the caller's entries in /proc.
+func callOf(n *seccompNotif, own int) Call {
 	proc := "/proc/" + strconv.Itoa(int(n.pid))
 	_, err := os.Stat("/proc/" + strconv.Itoa(own) + "/task/" + strconv.Itoa(int(n.pid)))
 	c := Call{Number: int(n.nr), Own: err == nil}
 	if c.Number == unix.SYS_EXECVE {
-		path := memory(proc, n.args[0], 4096)
+		path := readMemory(proc, n.args[0], 4096)
 		for i, b := range path {
 			if b == 0 {
 				path = path[:i]
@@ -223,22 +225,22 @@ func callOf(n *notice, own int) Call {
 		c.File = string(path)
 		return c
 	}
-	c.File, _ = os.Readlink(proc + "/fd/" + strconv.FormatUint(n.args[0], 10)) // blank if it is gone
+	c.File, _ = os.Readlink(proc + "/fd/" + strconv.FormatUint(n.args[0], 10)) // empty if the descriptor is closed
 	if c.Number == unix.SYS_WRITE || c.Number == unix.SYS_PWRITE64 {
-		c.Data = memory(proc, n.args[1], int(min(n.args[2], dataSeen)))
+		c.Data = readMemory(proc, n.args[1], int(min(n.args[2], maxCallData)))
 		c.At = int64(n.args[3])
 	}
 	return c
 }
 
-// memory is what a process has at an address, as far as it has anything there.
-func memory(proc string, at uint64, size int) []byte {
+// readMemory reads up to size bytes at an address in the memory of a process.
+func readMemory(proc string, at uint64, size int) []byte {
 	f, err := os.Open(proc + "/mem")
 	if err != nil {
 		return nil
 	}
 	defer f.Close()
 	buf := make([]byte, size)
-	n, _ := f.ReadAt(buf, int64(at)) // what could be read is all that is wanted
+	n, _ := f.ReadAt(buf, int64(at)) // a short read is enough
 	return buf[:n]
 }

@@ -16,24 +16,23 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// accounted is the queue whose messages are counted.
-const accounted = "MOVE.ME"
+// accountedQueue is the queue whose messages are counted.
+const accountedQueue = "MOVE.ME"
 
-// account follows the messages of one queue: what the journal says of them, and where
-// they are. Nobody reads them, and nobody else puts.
+// account compares the journal's message counts for one queue with the real queue depths. The queue has no
+// readers, and only the test puts to it.
 type account struct {
 	w       *world
 	from    *host
-	put     int                      // at from
-	filled  map[*host]int            // at the other instances before anything moved
+	put     int                      // messages put on the source instance
+	filled  map[*host]int            // depths of the other instances before the move
 	lines   map[string]journal.Entry // the last line of each attempt
 	checked int
 }
 
-// TestJournalAddsUp moves messages between instances that are full, take only short
-// messages, are down or cannot be reached in one direction. After every line of the
-// journal its counts agree with the depths of all queues, and in the end every message
-// is in a queue of the name.
+// TestJournalAddsUp moves messages to instances that are full, accept only short messages, are down, or are
+// unreachable in one direction. After every journal line, the journal's counts must agree with the depths of all
+// queues. In the end every message must be on an instance of the queue.
 func TestJournalAddsUp(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	for i := range max(4*seeds.Count, 12) {
@@ -43,16 +42,16 @@ func TestJournalAddsUp(t *testing.T) {
 }
 
 func accountFor(t *testing.T, seed uint64) {
-	dir := folder(t)
+	dir := diskFolder(t)
 	var end strings.Builder
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, seed, dir, &locked{w: &end})
-		peers := w.shape.peers
-		w.shape = shape{members: w.shape.members, peers: peers, limits: config.Limits{Budget: 60, LedgerTTL: 10 * time.Minute}}
+		w := newWorld(t, seed, dir, &lockedWriter{w: &end})
+		peers := w.params.peers
+		w.params = runParams{members: w.params.members, peers: peers, limits: config.Limits{Budget: 60, LedgerTTL: 10 * time.Minute}}
 		a := &account{w: w, filled: map[*host]int{}, lines: map[string]journal.Entry{}}
 		w.account = a
 		a.build()
-		trouble := a.trouble()
+		trouble := a.injectFault()
 		for _, h := range w.hosts {
 			if h == a.from || peers && h.m.Up() {
 				h.startDaemon()
@@ -62,7 +61,7 @@ func accountFor(t *testing.T, seed uint64) {
 		if !w.failed() {
 			a.heal(trouble)
 			w.runFor(2*time.Minute, nil)
-			a.final()
+			a.checkFinal()
 		}
 		w.finish()
 		for _, f := range append(w.failures, w.cluster.Failures()...) {
@@ -85,7 +84,7 @@ func (a *account) mqsc(h *host, format string, args ...any) {
 	})
 }
 
-// build makes the cluster and fills the queues.
+// build creates the cluster and fills the queues.
 func (a *account) build() {
 	w := a.w
 	a.from = w.hosts[w.rng.IntN(len(w.hosts))]
@@ -101,7 +100,7 @@ func (a *account) build() {
 		}
 		rules := "version: 1\nsituations:\n  - {name: None, watch: {queue: NONE}, formula: CURDEPTH > 0, severity: info}\n"
 		if h == a.from {
-			rules = "version: 1\ndefaults: {sample: 1s}\nsituations:\n  - name: Stranded\n    watch: {queue: " + accounted + ", cluster: C1}\n" +
+			rules = "version: 1\ndefaults: {sample: 1s}\nsituations:\n  - name: Stranded\n    watch: {queue: " + accountedQueue + ", cluster: C1}\n" +
 				"    formula: IPPROCS == 0\n    actions: [{put: DISABLED}, {redistribute: {retry: 3s}}]\n"
 		}
 		if err := writeFile(h.rules, rules); err != nil {
@@ -109,42 +108,42 @@ func (a *account) build() {
 		}
 	}
 	w.runFor(10*time.Second, nil)
-	a.mqsc(a.from, "DEFINE QLOCAL(%s) CLUSTER(C1) DEFBIND(NOTFIXED) MAXDEPTH(5000)", accounted)
+	a.mqsc(a.from, "DEFINE QLOCAL(%s) CLUSTER(C1) DEFBIND(NOTFIXED) MAXDEPTH(5000)", accountedQueue)
 	a.fill(a.from, 1+w.rng.IntN(400))
 	for _, h := range w.hosts {
 		if h == a.from || w.rng.IntN(4) == 0 {
 			continue
 		}
 		room := pick(w.rng, 1, 20, 100, 5000)
-		a.mqsc(h, "DEFINE QLOCAL(%s) CLUSTER(C1) DEFBIND(NOTFIXED) MAXDEPTH(%d) MAXMSGL(%d)", accounted, room, pick(w.rng, 100, 1000, 100_000))
+		a.mqsc(h, "DEFINE QLOCAL(%s) CLUSTER(C1) DEFBIND(NOTFIXED) MAXDEPTH(%d) MAXMSGL(%d)", accountedQueue, room, pick(w.rng, 100, 1000, 100_000))
 		a.fill(h, w.rng.IntN(min(room, 50)+1))
 	}
 	w.runFor(10*time.Second, nil)
 	for _, h := range w.hosts {
-		a.filled[h] = a.depth(h, accounted)
+		a.filled[h] = a.depth(h, accountedQueue)
 	}
 	a.put = a.filled[a.from]
 	a.filled[a.from] = 0
 }
 
-// fill puts messages of all kinds.
+// fill puts n messages of mixed length, persistence and addressing.
 func (a *account) fill(h *host, n int) {
 	c := h.m.Connect(qmgr.Appl{Tag: "putter", PID: 100 + h.number, UserID: "sim"}, nil)
 	for i := range n {
-		od, md := mqi.OD{ObjectName: accounted}, mqi.NewMD()
+		od, md := mqi.OD{ObjectName: accountedQueue}, mqi.NewMD()
 		md.Persistence = mqi.MQPER_PERSISTENT
 		if h == a.from && a.w.chance(0.3) {
 			md.Persistence = mqi.MQPER_NOT_PERSISTENT
 		}
 		if a.w.chance(0.1) {
-			od.ObjectQMgrName = h.name // addressed: it stays
+			od.ObjectQMgrName = h.name // a message addressed to this queue manager must not move
 		}
 		length := 10
 		if h == a.from {
 			length = pick(a.w.rng, 10, 10, 200, 2000)
 		}
 		c.Put(qmgr.PutReq{OD: od, MD: md, PMO: mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT}}, strings.Repeat("x", length), func(ans enginetest.Answer) {
-			if err := ans.Err("MQPUT", accounted); err != nil && h == a.from {
+			if err := ans.Err("MQPUT", accountedQueue); err != nil && h == a.from {
 				a.w.fail("put %d at %s: %v", i, h.name, err)
 			}
 			if i == n-1 {
@@ -154,8 +153,8 @@ func (a *account) fill(h *host, n int) {
 	}
 }
 
-// trouble takes one member away, or one direction of its links.
-func (a *account) trouble() string {
+// injectFault crashes one member, cuts one direction of a link, or does nothing. It returns a description.
+func (a *account) injectFault() string {
 	other := a.w.hosts[a.w.rng.IntN(len(a.w.hosts))]
 	if other == a.from {
 		return "no trouble"
@@ -184,7 +183,7 @@ func (a *account) heal(string) {
 	}
 }
 
-// depth is a queue's; 0 if it is not there.
+// depth returns the depth of a queue, or 0 if the queue does not exist.
 func (a *account) depth(h *host, queue string) int {
 	rows := h.m.Display("DISPLAY QLOCAL(%s) CURDEPTH", queue)
 	if len(rows) != 1 {
@@ -197,61 +196,61 @@ func (a *account) depth(h *host, queue string) int {
 	return n
 }
 
-// where counts the messages: still there, in other instances, and dead letters.
-func (a *account) where() (here, there, dead int) {
+// locate counts the messages on the source instance, on the other instances and on dead-letter queues.
+func (a *account) locate() (here, there, dead int) {
 	for _, h := range a.w.hosts {
 		if !h.m.Up() {
 			continue // it was down before anything moved
 		}
 		dead += a.depth(h, "SYSTEM.DEAD.LETTER.QUEUE")
 		if h == a.from {
-			here = a.depth(h, accounted)
+			here = a.depth(h, accountedQueue)
 			continue
 		}
-		there += a.depth(h, accounted) - a.filled[h]
+		there += a.depth(h, accountedQueue) - a.filled[h]
 	}
 	return here, there, dead
 }
 
-// line takes a line of the journal in.
-func (a *account) line(e journal.Entry) {
+// onJournalLine schedules a check for each journal line that reports a redistribution.
+func (a *account) onJournalLine(e journal.Entry) {
 	if e.Action != "redistribute" || e.Left == nil {
 		return
 	}
-	a.w.ask(a.from.number, "account", func() { a.check(e) })
+	a.w.onDriver(a.from.number, "account", func() { a.check(e) })
 }
 
-// check compares the journal with the queues at the moment of a line.
+// check compares the journal with the queues at the time of the line e.
 func (a *account) check(e journal.Entry) {
 	a.lines[fmt.Sprint(e.ID, " ", e.Attempt)] = e
 	a.checked++
-	here, there, dead := a.where()
-	moved, transit, letters := a.told()
+	here, there, dead := a.locate()
+	moved, transit, letters := a.journalTotals()
 	if moved > there || there > moved+transit || letters > dead || dead > letters+transit || here+there+dead > a.put || here+there+dead < a.put-transit {
-		a.w.fail("the journal tells of %d moved, %d in transit, %d dead letters; of %d messages %d are there, %d are dead letters, %d are still here: %+v",
+		a.w.fail("the journal reports %d moved, %d in transit, %d dead letters; of %d messages %d are on other instances, %d are dead letters, %d are on the source: %+v",
 			moved, transit, letters, a.put, there, dead, here, *e.Left)
 	}
 	if transit == 0 && e.Remaining != here {
-		a.w.fail("the journal says that %d messages remain, and %d do", e.Remaining, here)
+		a.w.fail("the journal reports %d remaining messages, but the depth is %d", e.Remaining, here)
 	}
 }
 
-// told sums up the last lines of all attempts.
-func (a *account) told() (moved, transit, dead int) {
+// journalTotals sums the counts in the last line of each attempt.
+func (a *account) journalTotals() (moved, transit, dead int) {
 	for _, e := range a.lines {
 		moved, transit, dead = moved+e.Moved, transit+e.Left.InTransit, dead+e.Left.DeadLetter
 	}
 	return moved, transit, dead
 }
 
-// final is after the trouble: every message has landed, and none is a dead letter.
-func (a *account) final() {
-	here, there, dead := a.where()
-	moved, transit, letters := a.told()
+// checkFinal checks, after the fault has ended, that every message has arrived and none is a dead letter.
+func (a *account) checkFinal() {
+	here, there, dead := a.locate()
+	moved, transit, letters := a.journalTotals()
 	if dead != 0 || letters != 0 || here+there != a.put {
-		a.w.fail("of %d messages %d are there, %d are here, %d are dead letters", a.put, there, here, dead)
+		a.w.fail("of %d messages %d are on other instances, %d are on the source, %d are dead letters", a.put, there, here, dead)
 	}
 	if moved != there || transit != 0 {
-		a.w.fail("the journal tells of %d moved and %d in transit, and %d are there", moved, transit, there)
+		a.w.fail("the journal reports %d moved and %d in transit, but %d have arrived", moved, transit, there)
 	}
 }

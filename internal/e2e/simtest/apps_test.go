@@ -16,11 +16,11 @@ type message struct {
 	text  string
 	queue string
 	acked bool
-	read  int // units with it that were committed
-	maybe int // units whose commit was not answered
+	read  int // committed units of work that got the message
+	maybe int // units of work that got it and whose commit had no reply
 }
 
-// ledger knows every message.
+// ledger records every message of the run.
 type ledger struct {
 	w        *world
 	messages map[string]*message
@@ -37,7 +37,7 @@ func (l *ledger) unread() (n int) {
 	return n
 }
 
-// check is the last word on every message.
+// check fails the run if an acknowledged message was lost, or if a message was read twice.
 func (l *ledger) check() {
 	for _, text := range slices.Sorted(maps.Keys(l.messages)) {
 		switch m := l.messages[text]; {
@@ -49,8 +49,8 @@ func (l *ledger) check() {
 	}
 }
 
-// putSomething puts one persistent message somewhere, in one of the ways that
-// decide whether it may be moved.
+// putSomething puts one persistent message on a random queue. Some messages are addressed to a queue manager or
+// bound on open, which affects whether they may be moved.
 func (w *world) putSomething() {
 	h, queue := pick(w.rng, w.hosts...), pick(w.rng, queues...)
 	c := h.m.Connect(qmgr.Appl{Tag: "putter", PID: 100 + h.number, UserID: "sim"}, nil)
@@ -91,13 +91,13 @@ func (w *world) putSomething() {
 	}
 }
 
-// keepPutting goes on until the world is dry.
+// keepPutting puts messages at random intervals while w.putting is set.
 func (w *world) keepPutting() {
-	if !w.wet {
+	if !w.putting {
 		return
 	}
 	w.putSomething()
-	w.cluster.After(w.between(0, 2*w.shape.every.put), w.keepPutting)
+	w.cluster.After(w.between(0, 2*w.params.every.put), w.keepPutting)
 }
 
 // reader reads one queue of one queue manager, in units of work.
@@ -105,13 +105,13 @@ type reader struct {
 	w      *world
 	h      *host
 	queue  string
-	wanted bool // it shall run
+	wanted bool // the reader should be running
 	sess   *enginetest.Session
 	life   int
 	handle uint32
 	unit   []*message
 	commit bool
-	quit   bool // it ends in good order once its call is answered
+	quit   bool // the reader disconnects normally after the reply to its current call
 }
 
 func (w *world) addReader(h *host, queue string) *reader {
@@ -120,7 +120,7 @@ func (w *world) addReader(h *host, queue string) *reader {
 	return r
 }
 
-// start lets the program run; it comes back by itself when its queue manager dies.
+// start starts the reader. It reconnects by itself if its queue manager dies.
 func (r *reader) start() {
 	if r.wanted {
 		r.quit = false
@@ -141,9 +141,9 @@ func (r *reader) later(d time.Duration, do func()) {
 
 func (r *reader) connect() {
 	r.life++
-	r.sess = r.h.m.Connect(qmgr.Appl{Tag: "reader", PID: 500 + r.h.number, UserID: "sim"}, r.died)
+	r.sess = r.h.m.Connect(qmgr.Appl{Tag: "reader", PID: 500 + r.h.number, UserID: "sim"}, r.onQMgrDied)
 	if r.sess == nil {
-		r.life++ // one try is enough, if it died of it
+		r.life++ // cancel the retry that onQMgrDied may have scheduled
 		r.later(300*time.Millisecond, r.connect)
 		return
 	}
@@ -153,7 +153,7 @@ func (r *reader) connect() {
 			return
 		}
 		if ans.CompCode == mqi.MQCC_FAILED {
-			r.again()
+			r.reconnect()
 			return
 		}
 		res, _ := ans.Result.(qmgr.OpenResult)
@@ -162,13 +162,13 @@ func (r *reader) connect() {
 	})
 }
 
-// again connects anew: the queue is not there, or not as it was.
-func (r *reader) again() {
-	r.leave(true) // what it got under syncpoint is backed out
+// reconnect connects again after a failed call: the queue is missing or has changed.
+func (r *reader) reconnect() {
+	r.disconnect(true) // backs out the messages that it got under syncpoint
 	r.later(500*time.Millisecond, r.connect)
 }
 
-func (r *reader) leave(abrupt bool) {
+func (r *reader) disconnect(abrupt bool) {
 	sess := r.sess
 	r.sess, r.unit = nil, nil
 	if sess != nil {
@@ -177,8 +177,8 @@ func (r *reader) leave(abrupt bool) {
 	r.life++
 }
 
-// stop ends the program: killed, or in good order, which it does once its call is
-// answered: MQDISC commits, also what a get has taken and not answered.
+// stop ends the reader, abruptly or normally. A normal end waits for the reply to the current call, because MQDISC
+// would also commit a message that a get has removed but not yet returned.
 func (r *reader) stop(abrupt bool) {
 	if !abrupt && r.sess != nil {
 		r.quit = true
@@ -188,7 +188,7 @@ func (r *reader) stop(abrupt bool) {
 }
 
 func (r *reader) end(abrupt bool) {
-	if r.commit { // what becomes of an open MQCMIT is not known
+	if r.commit { // the outcome of an unanswered MQCMIT is unknown
 		for _, m := range r.unit {
 			m.maybe++
 		}
@@ -199,11 +199,11 @@ func (r *reader) end(abrupt bool) {
 		abrupt = true // MQDISC would commit
 	}
 	r.wanted = false
-	r.leave(abrupt)
+	r.disconnect(abrupt)
 }
 
-// died: the queue manager is gone, and with it the unit unless its commit got through.
-func (r *reader) died() {
+// onQMgrDied handles the death of the queue manager. The unit of work is backed out unless its commit got through.
+func (r *reader) onQMgrDied() {
 	r.sess = nil
 	if r.commit {
 		for _, m := range r.unit {
@@ -224,10 +224,10 @@ func (r *reader) get() {
 		}
 		if ans.CompCode == mqi.MQCC_FAILED {
 			if ans.Reason != mqi.MQRC_NO_MSG_AVAILABLE {
-				r.again()
+				r.reconnect()
 				return
 			}
-			r.settle()
+			r.finishUnit()
 			return
 		}
 		text := enginetest.Letter(string(ans.Body))
@@ -242,12 +242,12 @@ func (r *reader) get() {
 			r.get()
 			return
 		}
-		r.settle()
+		r.finishUnit()
 	})
 }
 
-// settle commits what was got and goes on.
-func (r *reader) settle() {
+// finishUnit commits the unit of work, or occasionally backs it out, and schedules the next get.
+func (r *reader) finishUnit() {
 	if len(r.unit) == 0 {
 		if r.quit {
 			r.end(false)
@@ -257,7 +257,7 @@ func (r *reader) settle() {
 		return
 	}
 	sess := r.sess
-	if r.w.chance(0.05) && !r.w.calm {
+	if r.w.chance(0.05) && !r.w.faultsOff {
 		r.unit = nil
 		sess.Call(qmgr.BackReq{}, func(ans enginetest.Answer) {
 			if !ans.Lost && sess == r.sess {

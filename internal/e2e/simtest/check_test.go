@@ -13,21 +13,21 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-// Bounds of the end of a run, in its own time.
+// Time limits for the final phases of a run, in virtual time.
 const (
-	untilLoaded  = 8 * time.Second // a rule file is looked at twice
-	untilAlone   = 50 * time.Second
-	untilRevert  = 90 * time.Second
-	untilQuiet   = 6 * time.Minute
-	quietFor     = 15 * time.Second
-	alonePeriods = 30
-	untilRead    = 15 * time.Minute
+	untilLoaded      = 8 * time.Second // long enough for two polls of a rule file
+	untilLowered     = 50 * time.Second
+	untilRevert      = 90 * time.Second
+	untilQuiet       = 6 * time.Minute
+	quietFor         = 15 * time.Second
+	maxPausedPeriods = 30
+	untilRead        = 15 * time.Minute
 )
 
-// heal ends every fault and gives every instance its reader back.
+// heal ends every fault, restarts all queue managers and daemons, and restores the original rules.
 func (w *world) heal() {
-	w.printf("calm")
-	w.calm, w.wet = true, false
+	w.printf("faults end")
+	w.faultsOff, w.putting = true, false
 	w.setDeaths(false)
 	w.cluster.Disturb(false)
 	w.mu.Lock()
@@ -40,11 +40,11 @@ func (w *world) heal() {
 			a.m.Heal(b.m)
 		}
 	}
-	// What was planned to come back by itself comes back; then what is missing is put right.
+	// Wait for the recoveries that are already scheduled, then repair the rest.
 	w.runFor(16*time.Second, nil)
 	for _, h := range w.hosts {
 		h.m.Start()
-		h.putRight()
+		h.repair()
 		h.writeRules(variant{label: "the last"})
 		if h.daemon == nil {
 			h.startDaemon()
@@ -54,9 +54,9 @@ func (w *world) heal() {
 	}
 }
 
-// alone is the calm in which nobody reads anywhere: of each queue one instance stays
-// for those who put, and then nothing changes any more.
-func (w *world) alone() {
+// checkWithoutReaders stops all readers while there are no faults. Each queue must keep one instance available for
+// putters, and then the changes must stop.
+func (w *world) checkWithoutReaders() {
 	for _, r := range w.readers {
 		r.start()
 	}
@@ -66,8 +66,8 @@ func (w *world) alone() {
 			r.end(true)
 		}
 	}
-	// The daemons begin together, so that the grace of all of them is over in the same
-	// moment: what they lower they lower at once.
+	// Restart all daemons together, so that their grace periods end at the same moment and they all try to lower
+	// their instances at once.
 	for _, h := range w.hosts {
 		if d := h.daemon; d != nil && d.alive.Load() {
 			w.counts.DaemonKilled++
@@ -77,31 +77,31 @@ func (w *world) alone() {
 			h.startDaemon()
 		}
 	}
-	// Publications wait behind a message that is retried, as in MQ: as long as there are
-	// such, a daemon acts on what its queue manager knows.
-	for range alonePeriods {
-		if w.heard(untilAlone) {
+	// As in IBM MQ, cluster publications wait behind a message that a channel retries. Until they arrive, a daemon
+	// acts on its queue manager's stale view, so wait for a period without such retries.
+	for range maxPausedPeriods {
+		if w.runUnpaused(untilLowered) {
 			break
 		}
 	}
-	before := w.changed()
-	heard := w.heard(quietFor)
-	if heard {
-		w.counts.HeardAlone++
+	before := w.daemonChanges()
+	unpaused := w.runUnpaused(quietFor)
+	if unpaused {
+		w.counts.QuietWithoutReaders++
 	}
-	if after := w.changed(); heard && before != after {
-		w.fail("nobody reads and nothing happens, and there were %d changes in %s", after-before, quietFor)
+	if after := w.daemonChanges(); unpaused && before != after {
+		w.fail("%d changes in %s without readers or faults", after-before, quietFor)
 	}
-	if w.everywhere(false) != "" {
-		w.runFor(quietFor, nil) // without peers the guard takes a lowering back a few intervals later
+	if w.loweredEverywhere(false) != "" {
+		w.runFor(quietFor, nil) // without peers, the guard undoes a lowering a few intervals later
 	}
-	if q := w.everywhere(true); q != "" {
-		w.fail("nobody reads %s, and its daemons have lowered all instances", q)
+	if q := w.loweredEverywhere(true); q != "" {
+		w.fail("%s has no readers, and its daemons have lowered all instances", q)
 	}
 	for _, h := range w.hosts {
-		in, unhindered := h.queues[queuePrty], w.shape.limits.Breaker == 0 && w.shape.limits.Budget >= 60
+		in, unhindered := h.queues[queuePrty], w.params.limits.Breaker == 0 && w.params.limits.Budget >= 60
 		if in != nil && unhindered && in.values["CLWLPRTY"] != "0" && in.by["CLWLPRTY"] != byPerson {
-			w.fail("%s is read nowhere, and keeps CLWLPRTY(%s) on %s", queuePrty, in.values["CLWLPRTY"], h.name)
+			w.fail("%s has no readers, but keeps CLWLPRTY(%s) on %s", queuePrty, in.values["CLWLPRTY"], h.name)
 		}
 	}
 	for _, r := range w.readers {
@@ -109,8 +109,8 @@ func (w *world) alone() {
 	}
 }
 
-// heard lets time pass and says whether no receiver was between retries meanwhile.
-func (w *world) heard(d time.Duration) bool {
+// runUnpaused runs for d and reports whether no receiver channel was paused for a message retry in that time.
+func (w *world) runUnpaused(d time.Duration) bool {
 	paused := false
 	w.runFor(d, func() bool {
 		if paused || w.tooSoon(500*time.Millisecond) {
@@ -124,9 +124,9 @@ func (w *world) heard(d time.Duration) bool {
 	return !paused
 }
 
-// everywhere is a queue of which the daemons have lowered every instance, blank if there is none.
-// Only a priority may be lowered everywhere.
-func (w *world) everywhere(count bool) string {
+// loweredEverywhere returns a queue whose instances have all been lowered by daemons, or "" if there is none.
+// It skips queuePrty, because a priority may be lowered everywhere.
+func (w *world) loweredEverywhere(count bool) string {
 	for _, q := range queues {
 		attr, all, instances := leverOf(q), true, 0
 		for _, h := range w.hosts {
@@ -135,11 +135,11 @@ func (w *world) everywhere(count bool) string {
 				continue
 			}
 			instances++
-			h.look(q, byNobody, nil)
+			h.recordChanges(q, byNobody, nil)
 			ours := in.by[attr] == byDaemon && (in.values[attr] == "DISABLED" || in.values[attr] == "0")
 			all = all && ours
 			if ours && count {
-				w.counts.LoweredAlone++
+				w.counts.LoweredWithoutReaders++
 			}
 		}
 		if all && instances > 0 && q != queuePrty {
@@ -149,13 +149,13 @@ func (w *world) everywhere(count bool) string {
 	return ""
 }
 
-// changed counts what daemons did to the queues of which nothing keeps them busy: no
-// window of maintenance, no budget that is used up, no rules at odds.
-func (w *world) changed() (n int) {
+// daemonChanges counts the changes that daemons made to queues. It skips the queues for which a maintenance
+// window, an exhausted budget or conflicting rules can cause later changes.
+func (w *world) daemonChanges() (n int) {
 	for _, h := range w.hosts {
 		for q, in := range h.queues {
 			switch {
-			case q == queuePlain && w.shape.maintenance, q == queueRank && w.shape.conflict, w.shape.limits.Budget < 60:
+			case q == queuePlain && w.params.maintenance, q == queueRank && w.params.conflict, w.params.limits.Budget < 60:
 			default:
 				n += in.changes
 			}
@@ -164,8 +164,8 @@ func (w *world) changed() (n int) {
 	return n
 }
 
-// putRight undoes what people did to a queue manager, but for what they set on purpose.
-func (h *host) putRight() {
+// repair undoes the operators' changes to a queue manager, except for the lever attributes that they set.
+func (h *host) repair() {
 	h.command(byNobody, "RESUME QMGR CLUSTER(C1)", nil)
 	for _, o := range h.w.hosts {
 		if o != h {
@@ -180,9 +180,9 @@ func (h *host) putRight() {
 	}
 }
 
-// settled says why the daemons are not done yet, blank if they are. An instance that flapped may
-// stay lowered for 30 minutes. With impatient, a person ends that wait.
-func (w *world) settled(impatient bool) string {
+// whyUnsettled returns why the daemons have not settled yet, or "" if they have. An instance that flapped may
+// stay lowered for 30 minutes. If impatient is set, an operator ends that wait with a revert.
+func (w *world) whyUnsettled(impatient bool) string {
 	for _, h := range w.hosts {
 		d := h.daemon
 		if d == nil {
@@ -202,14 +202,14 @@ func (w *world) settled(impatient bool) string {
 		items := 0
 		for i := range s.Items {
 			items++
-			if it := &s.Items[i]; it.Intent != "" || (it.State == "open") != raises(it.Situation) {
+			if it := &s.Items[i]; it.Intent != "" || (it.State == "open") != opensWithReader(it.Situation) {
 				if impatient && it.Intent == "" && (strings.HasSuffix(it.Situation, ".idle") || strings.HasSuffix(it.Situation, ".read")) {
 					w.revert(d, httpapi.RevertRequest{Queue: it.Queue})
 				}
 				return fmt.Sprintf("%s: %s of %s is %s, wants %q, held %v", h.name, it.Situation, it.Queue, it.State, it.Intent, it.Held)
 			}
 		}
-		if items == 0 && len(h.queues) > 0 { // a host may have drawn no queue
+		if items == 0 && len(h.queues) > 0 { // by chance, a host may have no queue
 			return h.name + " has no items"
 		}
 		for _, l := range d.app.API().Lowered().Lowered {
@@ -221,39 +221,39 @@ func (w *world) settled(impatient bool) string {
 	return ""
 }
 
-// raisedByRead: the reading half of availability by rank holds what it set.
+// raisedByRead reports whether l is the high rank that availability by rank sets while there is a reader.
 func (h *host) raisedByRead(l *httpapi.LoweredItem) bool {
 	return l.Queue == queueRank && l.Value == "9"
 }
 
-// raises says that a situation is open while there is a reader.
-func raises(situation string) bool {
+// opensWithReader reports whether a situation is open while the queue has a reader.
+func opensWithReader(situation string) bool {
 	return strings.HasSuffix(situation, ".read") || strings.HasSuffix(situation, "Up")
 }
 
-// judge is the end of a run: what has to hold once everything is well again.
-func (w *world) judge() {
+// checkFinalState checks the conditions that must hold after all faults have ended and the readers are back.
+func (w *world) checkFinalState() {
 	w.runFor(untilLoaded, nil)
 	why, begin := "", time.Now()
 	w.runFor(untilQuiet, func() bool {
 		if w.tooSoon(500 * time.Millisecond) {
 			return false
 		}
-		why = w.settled(time.Since(begin) > untilRevert)
+		why = w.whyUnsettled(time.Since(begin) > untilRevert)
 		return why == ""
 	})
 	if w.failed() {
 		return
 	}
 	if why != "" {
-		w.fail("the daemons do not come to rest: %s", why)
+		w.fail("the daemons do not settle: %s", why)
 		return
 	}
 	w.printf("settled")
 	changes := w.counts.Lowerings + w.counts.Raisings
 	w.runFor(quietFor, nil)
-	// What still comes out of channels may make a queue deep for a moment.
-	if n := w.counts.Lowerings + w.counts.Raisings - changes; n > 0 && !w.shape.conflict {
+	// Messages that still arrive from channels may briefly trigger the conflicting rule Deep.
+	if n := w.counts.Lowerings + w.counts.Raisings - changes; n > 0 && !w.params.conflict {
 		w.fail("%d changes in %s in which nothing happened", n, quietFor)
 	}
 	for _, h := range w.hosts {
@@ -263,20 +263,20 @@ func (w *world) judge() {
 		h.finishReading()
 	}
 	w.runFor(untilRead, func() bool { return !w.tooSoon(time.Second) && w.ledger.unread() == 0 })
-	w.runFor(5*time.Second, nil) // what would come twice comes now
+	w.runFor(5*time.Second, nil) // give duplicates time to arrive
 	if !w.failed() {
 		w.ledger.check()
 	}
 	if w.failed() {
-		w.tellDepths()
+		w.logDepths()
 	}
 	for _, h := range w.hosts {
-		h.collect()
+		h.checkJournal()
 	}
 }
 
-// readerFor has the reader of an instance come back.
-func (w *world) readerFor(h *host, queue string) {
+// restartReader starts the reader of an instance if it is stopped.
+func (w *world) restartReader(h *host, queue string) {
 	for _, r := range w.readers {
 		if r.h == h && r.queue == queue && !r.wanted {
 			w.counts.ReadersCame++
@@ -285,8 +285,8 @@ func (w *world) readerFor(h *host, queue string) {
 	}
 }
 
-// tellDepths says where messages are, for whoever looks for a lost one.
-func (w *world) tellDepths() {
+// logDepths logs the nonempty queues and the channel states, to help find a lost message.
+func (w *world) logDepths() {
 	for _, h := range w.hosts {
 		for _, row := range h.m.Display("DISPLAY QLOCAL(*) CURDEPTH IPPROCS WHERE(CURDEPTH GT 0)") {
 			w.printf("%s has %s messages on %s, read by %s", h.name, row["CURDEPTH"], row["QUEUE"], row["IPPROCS"])
@@ -297,23 +297,23 @@ func (w *world) tellDepths() {
 	}
 }
 
-// tooSoon limits how often something costly is looked at.
+// tooSoon rate-limits a costly check: it returns false at most once per d.
 func (w *world) tooSoon(d time.Duration) bool {
-	if now := time.Now(); now.Sub(w.looked) >= d {
-		w.looked = now
+	if now := time.Now(); now.Sub(w.lastCheck) >= d {
+		w.lastCheck = now
 		return false
 	}
 	return true
 }
 
-// checkValues: everything that is ours was put back, what a person set is there.
+// checkValues checks that the daemons restored every value they changed, and kept the values that operators set.
 func (h *host) checkValues() {
 	for _, q := range queues {
 		in := h.queues[q]
 		if in == nil {
 			continue
 		}
-		h.look(q, byNobody, nil)
+		h.recordChanges(q, byNobody, nil)
 		attr := leverOf(q)
 		value := in.values[attr]
 		low := value == "DISABLED" || value == "0"
@@ -325,7 +325,7 @@ func (h *host) checkValues() {
 		case low:
 			h.w.fail("%s on %s is still %s(%s), which was set by %d", q, h.name, attr, value, by)
 		case q == queuePrty && by == byDaemon && value != in.base[attr] && value != in.sampledBase[attr]:
-			h.w.fail("%s on %s was given back as %s(%s), and %s was found; earlier values: %+v", q, h.name, attr, value, in.base[attr], in.past[attr])
+			h.w.fail("%s on %s was restored to %s(%s), but was originally %s; earlier values: %+v", q, h.name, attr, value, in.base[attr], in.past[attr])
 		}
 		if in.by["CLWLUSEQ"] == byDaemon && in.values["CLWLUSEQ"] != "QMGR" {
 			h.w.fail("%s on %s is still CLWLUSEQ(%s)", q, h.name, in.values["CLWLUSEQ"])
@@ -333,7 +333,7 @@ func (h *host) checkValues() {
 	}
 }
 
-// finishReading lets everything that still waits somewhere get to a reader.
+// finishReading enables puts and starts a dead-letter reader, so that every remaining message reaches a reader.
 func (h *host) finishReading() {
 	for _, q := range queues {
 		if h.queues[q] != nil {
@@ -343,8 +343,8 @@ func (h *host) finishReading() {
 	h.w.addReader(h, "SYSTEM.DEAD.LETTER.QUEUE").start()
 }
 
-// collect counts what a host's journal tells, and checks that its lines come in pairs.
-func (h *host) collect() {
+// checkJournal counts the events in a host's journal, and checks that each attempt has a start and an end line.
+func (h *host) checkJournal() {
 	w := h.w
 	text, err := os.ReadFile(filepath.Join(h.daemon.data, "daemon", h.name, "actions.jsonl"))
 	if err != nil {
@@ -352,60 +352,60 @@ func (h *host) collect() {
 		return
 	}
 	open, ended := map[string]journal.Entry{}, map[string]journal.Entry{} // by ID
-	landing := map[string]bool{}                                          // attempts whose messages were on their way
+	landing := map[string]bool{}                                          // attempts whose messages were in transit
 	for line := range strings.Lines(string(text)) {
 		var e journal.Entry
 		if err := json.Unmarshal([]byte(line), &e); err != nil {
-			w.fail("the journal of %s has a line that is none: %q", h.name, line)
+			w.fail("the journal of %s has an invalid line: %q", h.name, line)
 			return
 		}
 		h.countLine(&e)
 		began, under := open[e.ID]
 		switch e.Result {
 		case "started":
-			if under && !h.excusedLine(began, e.Time) {
-				w.fail("the journal of %s has %s twice begun, at %s and %s, and not ended between", h.name, e.ID, began.Time, e.Time)
+			if under && !h.endLineExcused(began, e.Time) {
+				w.fail("the journal of %s starts %s twice, at %s and %s, with no end in between", h.name, e.ID, began.Time, e.Time)
 			}
 			open[e.ID] = e
 		case "done", "failed", "in_doubt", "superseded", "blocked", "in_transit":
 			attempt := fmt.Sprint(e.ID, " ", e.Attempt)
 			if landing[attempt] {
-				continue // its messages have landed
+				continue // this later line reports their arrival
 			}
 			landing[attempt] = e.Left != nil && e.Left.InTransit > 0
 			if under && began.Attempt == e.Attempt {
 				delete(open, e.ID)
 				ended[e.ID] = e
-			} else if e.Result == "done" && changesSomething(&e) && !foundLater(ended[e.ID], &e) && !h.beganUnwritten(&e) {
-				w.fail("the journal of %s says that %s.%d is done, and not that it began: %s", h.name, e.ID, e.Attempt, line)
+			} else if e.Result == "done" && changesSomething(&e) && !foundLater(ended[e.ID], &e) && !h.startedWithoutLine(&e) {
+				w.fail("the journal of %s has %s.%d as done without a start line: %s", h.name, e.ID, e.Attempt, line)
 			}
 		}
 	}
 	for id, e := range open {
-		if !h.excusedLine(e, time.Now()) {
+		if !h.endLineExcused(e, time.Now()) {
 			w.fail("the journal of %s does not say how %s.%d (%s of %s at %s) ended", h.name, id, e.Attempt, e.Action, e.Queue, e.Time)
 		}
 	}
 }
 
-// foundLater: an attempt that failed as far as the daemon saw, for its connection
-// broke before the answer came, may be found made by the next life, if the one
-// before died with that line.
+// foundLater reports whether e corrects the result of an attempt that has already ended. An attempt is recorded as
+// failed if the connection breaks before the reply. If the daemon then dies, its next life may find that the
+// change was made.
 func foundLater(ended journal.Entry, e *journal.Entry) bool {
 	return e.Reason == "found after a restart" && ended.Attempt == e.Attempt && ended.Result != "done"
 }
 
-// beganUnwritten: what gives back is begun although the journal cannot be written.
-func (h *host) beganUnwritten(e *journal.Entry) bool {
+// startedWithoutLine reports whether e may lack a start line. A daemon restores values even while it cannot write
+// the journal.
+func (h *host) startedWithoutLine(e *journal.Entry) bool {
 	began := e.Time.Add(-time.Duration(e.DurationMS)*time.Millisecond - time.Second)
 	_, refused := h.unwritten.Load(journal.AttemptKey(e.ID, e.Attempt))
 	return !lowers(e) && (refused || slices.ContainsFunc(h.linesLost, func(at time.Time) bool { return at.After(began) && !at.After(e.Time) }))
 }
 
-// excusedLine: the end of an attempt, which had to come until a moment, may be among
-// the lines that a loss of power took meanwhile, or that could not be written, and an
-// attempt on a queue that was deleted has none.
-func (h *host) excusedLine(began journal.Entry, until time.Time) bool {
+// endLineExcused reports whether an attempt may lack the end line that was due by until. The line may have been
+// lost to a power failure or a full disk. An attempt on a queue that was deleted has no end line.
+func (h *host) endLineExcused(began journal.Entry, until time.Time) bool {
 	meanwhile := func(at time.Time) bool {
 		return at.After(began.Time.Add(-time.Second)) && !at.After(until)
 	}
@@ -451,7 +451,8 @@ func (h *host) countLine(e *journal.Entry) {
 	}
 }
 
-// watchHolds counts what holds back actions, now and then.
+// watchHolds periodically counts the reasons why actions are blocked. It also brings some readers back during
+// a move.
 func (w *world) watchHolds() {
 	for _, h := range w.hosts {
 		d := h.daemon
@@ -467,12 +468,12 @@ func (w *world) watchHolds() {
 			}
 		}
 		for i := range s.Jobs {
-			if j := &s.Jobs[i]; j.State == "moving" && !w.calm && w.chance(0.2) {
-				w.readerFor(h, j.Queue)
+			if j := &s.Jobs[i]; j.State == "moving" && !w.faultsOff && w.chance(0.2) {
+				w.restartReader(h, j.Queue)
 			}
 		}
 	}
-	if !w.calm {
+	if !w.faultsOff {
 		w.cluster.After(300*time.Millisecond, w.watchHolds)
 	}
 }

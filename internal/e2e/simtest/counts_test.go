@@ -1,11 +1,11 @@
 package simtest
 
-// counts say how much of what can happen did happen. All of them have to.
+// counts records how often each kind of event happened. In a full run, none may be zero.
 type counts struct {
 	Samples, Puts, Reads, Addressed, Bound                       int
 	Lowerings, Raisings, PutBacks, WithdrawnToPeers              int
 	Moved, MoveRuns, LeftAddressed, LeftBound, StoppedForReaders int
-	UnknownMoves, LoweredAlone, HeardAlone                       int
+	UnknownMoves, LoweredWithoutReaders, QuietWithoutReaders     int
 	DaemonKilled, DaemonDiedWriting, DaemonStopped, HostsLost    int
 	QMgrCrashes, QMgrCrashesInRelease                            int
 	RefusedToStart                                               int
@@ -22,7 +22,7 @@ type counts struct {
 	HeldPeers                                                    int
 }
 
-// held maps the codes of holds to their counts.
+// held returns the counter for the code of a guard that blocks an action, or nil.
 func (c *counts) held(code string) *int {
 	switch code {
 	case "grace":

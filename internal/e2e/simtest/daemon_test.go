@@ -18,46 +18,45 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-// simDaemon is one life of a daemon.
+// simDaemon is one life of a daemon, from its start to its stop or death.
 type simDaemon struct {
 	h        *host
 	life     int
 	data     string
 	disk     *disk
-	moves    *moves
+	moves    *moveTracker
 	app      *daemon.Daemon
 	api      http.Handler
 	cancel   context.CancelFunc
-	alive    atomic.Bool // nothing that it does counts once this is false
+	alive    atomic.Bool // once this is false, the daemon's calls and writes have no effect
 	dead     chan struct{}
-	lines    []*line // the driver's
-	over     bool    // it stopped by itself, the driver knows
+	conns    []*simConn // owned by the driver
+	over     bool       // Run has returned; owned by the driver
 	stopping bool
 	drawing  sync.Mutex
-	drawn    map[string]int    // by what it was for
-	views    map[string][]view // by queue: what the repository told it
+	drawn    map[string]int    // number of random draws, by purpose
+	views    map[string][]view // by queue: the instances that the repository reported
 }
 
-// data is the folder of one life: what the life before left is copied into it, as
-// it was on the disk when that ended.
+// data returns the data folder of one life. It starts as a copy of the disk at the end of the previous life.
 func (h *host) data(life int) string {
 	return filepath.Join(h.w.dir, fmt.Sprintf("%s.%d", h.name, life))
 }
 
-// startDaemon gives the daemon a life from what is on its disk.
+// startDaemon starts the daemon's next life on the data that the previous one left.
 func (h *host) startDaemon() {
 	w := h.w
 	h.lives++
 	d := &simDaemon{h: h, life: h.lives, data: h.data(h.lives), dead: make(chan struct{}), views: map[string][]view{}, drawn: map[string]int{}}
-	d.disk, d.moves = newDisk(d), newMoves(d)
+	d.disk, d.moves = newDisk(d), newMoveTracker(d)
 	d.alive.Store(true)
 	cfg := config.Default()
 	cfg.QueueManager.Name, cfg.RulePatterns, cfg.Rules = h.name, []string{h.rules}, []string{h.rules}
 	cfg.QueueManager.Hosted.Workload = "modern"
 	cfg.Alertmanagers = []config.Endpoint{config.NewEndpoint("http://am.example")}
 	cfg.MQSCAllow = []string{"ALTER"}
-	cfg.Limits = w.shape.limits
-	if w.shape.peers {
+	cfg.Limits = w.params.limits
+	if w.params.peers {
 		for _, o := range w.hosts {
 			if o != h {
 				cfg.Peers = append(cfg.Peers, config.NewEndpoint("http://"+o.name+".example"))
@@ -68,14 +67,14 @@ func (h *host) startDaemon() {
 	d.cancel = cancel
 	a, err := daemon.New(ctx, daemon.Options{
 		Config: &cfg, Data: d.data, Logger: d.logger(),
-		Outside: &daemon.Outside{Dial: d.dial, HTTP: transport{d}, Programs: programs{d}, Disk: d.disk.around, Samples: h.samples},
+		Outside: &daemon.Outside{Dial: d.dial, HTTP: transport{d}, Programs: programs{d}, Disk: d.disk.wrap, Samples: h.samples},
 	})
 	if errors.Is(err, daemon.ErrBadFiles) {
-		// Whoever broke the file finds the daemon down, and it is started again.
+		// The rule file is broken. Try again later, as an operator would.
 		w.counts.RefusedToStart++
 		d.disk.end()
 		cancel()
-		h.comeBack()
+		h.restartLater()
 		return
 	}
 	if err != nil {
@@ -91,14 +90,14 @@ func (h *host) startDaemon() {
 	w.mu.Unlock()
 	w.note("daemon %s starts, life %d", h.name, d.life)
 	w.touched = true
-	w.ending.Go(func() {
+	w.goroutines.Go(func() {
 		err := a.Run(ctx)
 		err = errors.Join(err, a.Close())
 		if err != nil && d.alive.Load() {
 			w.fail("the daemon of %s ended: %v", h.name, err)
 		}
 		d.disk.end()
-		w.ask(h.number, "over", func() {
+		w.onDriver(h.number, "over", func() {
 			d.over = true
 			if err := os.RemoveAll(d.data); err != nil {
 				w.fail("%v", err)
@@ -110,7 +109,7 @@ func (h *host) startDaemon() {
 	})
 }
 
-// logger writes into the text of the run, if there is one.
+// logger returns a logger that writes to the run's log, if there is one.
 func (d *simDaemon) logger() hclog.Logger {
 	if d.h.w.text == nil {
 		return hclog.NewNullLogger()
@@ -125,26 +124,26 @@ func (l logText) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// kill ends the process at once: what is on the disk stays, and with power what
-// was not synced may be lost. By the driver only.
+// kill ends the daemon at once. Written data stays on the disk; if power is set, unsynced data may be lost.
+// Only the driver may call it.
 func (d *simDaemon) kill(power bool) {
 	if d.disk.die(power) {
 		if power {
 			d.h.linesLost = append(d.h.linesLost, time.Now())
 		}
-		d.buried("killed")
+		d.afterDeath("killed")
 	}
 }
 
-// buried cleans up after a death: the connections end, and a new life begins later.
-func (d *simDaemon) buried(how string) {
+// afterDeath closes a dead daemon's connections and schedules its next life.
+func (d *simDaemon) afterDeath(how string) {
 	w := d.h.w
 	w.note("daemon %s %s in life %d", d.h.name, how, d.life)
 	close(d.dead)
 	for q, in := range d.h.queues {
-		in.dies(time.Now(), d.disk.begun(q))
+		in.onDaemonDeath(time.Now(), d.disk.pendingValues(q))
 	}
-	for _, l := range d.lines {
+	for _, l := range d.conns {
 		l.sess.Close(true)
 	}
 	d.cancel()
@@ -152,19 +151,19 @@ func (d *simDaemon) buried(how string) {
 	if d.h.daemon == d {
 		d.h.daemon = nil
 	}
-	d.h.comeBack()
+	d.h.restartLater()
 }
 
-// comeBack starts the daemon again after a while.
-func (h *host) comeBack() {
-	h.w.cluster.After(h.w.between(100*time.Millisecond, h.w.shape.daemonDown), func() {
+// restartLater starts the daemon again after a random delay.
+func (h *host) restartLater() {
+	h.w.cluster.After(h.w.between(100*time.Millisecond, h.w.params.daemonDown), func() {
 		if h.daemon == nil {
 			h.startDaemon()
 		}
 	})
 }
 
-// stop ends the daemon in good order.
+// stop shuts the daemon down normally.
 func (d *simDaemon) stop() {
 	d.h.w.printf("daemon %s is stopped", d.h.name)
 	d.cancel()

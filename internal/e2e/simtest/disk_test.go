@@ -27,20 +27,19 @@ var (
 	errFull = errors.New("no space left on device")
 )
 
-// disk stands between a daemon and its state and journal. The process may die
-// between any two writes; from then on nothing that it writes counts, and the next
-// life finds what was there.
+// disk wraps a daemon's state and journal, and can kill the daemon between any two writes. Later writes are
+// discarded, so the next life finds the files as they were at the moment of death.
 type disk struct {
 	d *simDaemon
 
-	mu     sync.Mutex
-	state  daemon.State
-	book   daemon.Recorder
-	synced int64                    // length of the journal that power cannot take
-	full   bool                     // the journal cannot be written
-	ended  bool                     // the next life has its copy
-	open   map[string]journal.Entry // by queue: what the journal says is under way
-	// flights are the attempts that the state has as begun, by intent.
+	mu       sync.Mutex
+	state    daemon.State
+	recorder daemon.Recorder
+	synced   int64                    // length of the journal that survives a power failure
+	full     bool                     // the journal cannot be written
+	ended    bool                     // the files have been copied for the next life
+	open     map[string]journal.Entry // by queue: the attempt that the journal shows as in progress
+	// flights are the attempts that the state records as started, by intent.
 	flights map[string]*actions.Flight
 }
 
@@ -48,8 +47,8 @@ func newDisk(d *simDaemon) *disk {
 	return &disk{d: d, open: map[string]journal.Entry{}, flights: map[string]*actions.Flight{}}
 }
 
-func (k *disk) around(s daemon.State, r daemon.Recorder) (daemon.State, daemon.Recorder) {
-	k.state, k.book, k.synced = s, r, k.length()
+func (k *disk) wrap(s daemon.State, r daemon.Recorder) (daemon.State, daemon.Recorder) {
+	k.state, k.recorder, k.synced = s, r, k.length()
 	return k, k
 }
 
@@ -65,7 +64,7 @@ func (k *disk) length() int64 {
 	return info.Size()
 }
 
-// write carries out one write, and may let the process die before or after it.
+// write performs one write, and may kill the daemon before or after it.
 func (k *disk) write(what string, do func() error) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -84,28 +83,28 @@ func (k *disk) maybeDie(when string) bool {
 		return true
 	}
 	w := k.d.h.w
-	if !k.d.unlucky(when) {
+	if !k.d.shouldDie(when) {
 		return false
 	}
-	k.dies(false)
-	w.ask(k.d.h.number, "died", func() {
+	k.markDead(false)
+	w.onDriver(k.d.h.number, "died", func() {
 		w.counts.DaemonDiedWriting++
-		k.d.buried("died at its disk")
+		k.d.afterDeath("died at its disk")
 	})
 	return true
 }
 
-// unlucky draws whether a daemon dies at a write.
-func (d *simDaemon) unlucky(when string) bool {
+// shouldDie decides at random whether the daemon dies at a write.
+func (d *simDaemon) shouldDie(when string) bool {
 	w := d.h.w
 	w.mu.Lock()
-	calm := w.calmDisks
+	off := w.deathsOff
 	w.mu.Unlock()
-	return !calm && float64(d.draw(when, 1<<30)) < w.shape.dieAtWrite*(1<<30)
+	return !off && float64(d.draw(when, 1<<30)) < w.params.dieAtWrite*(1<<30)
 }
 
-// draw is a number below most. Daemons do many things at once in goroutines of
-// their own, so that what is drawn depends on what it is for, not on who was first.
+// draw returns a pseudo-random number below most. A daemon runs many goroutines, so the number depends on the
+// purpose what and not on the order in which they call.
 func (d *simDaemon) draw(what string, most int64) int64 {
 	d.drawing.Lock()
 	d.drawn[what]++
@@ -116,23 +115,23 @@ func (d *simDaemon) draw(what string, most int64) int64 {
 	return int64(rand.New(rand.NewPCG(h.Sum64(), d.h.w.seed)).Uint64N(uint64(most)))
 }
 
-// die ends the process; false if it was dead already.
+// die marks the daemon as dead and copies its disk. It returns false if the daemon was already dead.
 func (k *disk) die(power bool) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if !k.d.alive.Load() {
 		return false
 	}
-	k.dies(power)
+	k.markDead(power)
 	return true
 }
 
-func (k *disk) dies(power bool) {
+func (k *disk) markDead(power bool) {
 	k.d.alive.Store(false)
 	k.copy(power)
 }
 
-// end hands on the disk of a process that ended in good order.
+// end copies the disk of a daemon that shut down normally.
 func (k *disk) end() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -141,7 +140,8 @@ func (k *disk) end() {
 	}
 }
 
-// copy gives the next life what is on the disk now.
+// copy copies the daemon's files to the folder of its next life. If power is set, a random part of the journal's
+// unsynced tail is lost.
 func (k *disk) copy(power bool) {
 	if k.ended {
 		return
@@ -177,25 +177,25 @@ func (k *disk) copy(power bool) {
 	}
 }
 
-// setFull lets the journal fail, or write again.
+// setFull makes journal writes fail, or succeed again.
 func (k *disk) setFull(full bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.full = full
 }
 
-// budgetMinute is a minute less the time that peers may take to agree, which is between
-// the reservation and the line.
+// budgetMinute is a minute minus the time that peers may take to agree. That time passes between the reservation
+// of the budget and the journal line.
 const budgetMinute = time.Minute - 6*time.Second
 
-// lowers says that a line is of taking an instance out of the balancing.
+// lowers reports whether a journal line is about lowering an instance.
 func lowers(e *journal.Entry) bool {
 	return e.Action == "put DISABLED" || e.Action == "rank 0" || e.Action == "priority 0"
 }
 
-// budget checks that no more begins in a minute than the daemon's file allows. The
-// journal is written by one goroutine at a time.
-func (h *host) budget(e *journal.Entry) {
+// checkBudget checks that no more actions start in a minute than the daemon's configuration allows. It needs no
+// lock, because only one goroutine writes the journal at a time.
+func (h *host) checkBudget(e *journal.Entry) {
 	first, _, _ := strings.Cut(e.Action, " ")
 	if e.Result != "started" || !lowers(e) && first != "exec" && first != "mqsc" {
 		return
@@ -203,8 +203,8 @@ func (h *host) budget(e *journal.Entry) {
 	now := time.Now()
 	h.taken = slices.DeleteFunc(h.taken, func(at time.Time) bool { return now.Sub(at) >= budgetMinute })
 	h.taken = append(h.taken, now)
-	if most := h.w.shape.limits.Budget; len(h.taken) > most {
-		h.w.fail("the daemon of %s began %d actions within a minute, and may %d", h.name, len(h.taken), most)
+	if most := h.w.params.limits.Budget; len(h.taken) > most {
+		h.w.fail("the daemon of %s started %d actions within a minute; the budget is %d", h.name, len(h.taken), most)
 	}
 }
 
@@ -222,17 +222,17 @@ func (k *disk) Append(e journal.Entry, sync bool) error {
 			}
 			return errFull
 		}
-		if err := k.book.Append(e, sync); err != nil {
+		if err := k.recorder.Append(e, sync); err != nil {
 			return err
 		}
 		if sync {
 			k.synced = k.length()
 		}
-		k.d.moves.line(&e)
+		k.d.moves.onJournalLine(&e)
 		if a := k.d.h.w.account; a != nil {
-			a.line(e)
+			a.onJournalLine(e)
 		}
-		k.d.h.budget(&e)
+		k.d.h.checkBudget(&e)
 		if e.Result == "started" && sync {
 			k.open[e.Queue] = e
 		} else if o := k.open[e.Queue]; o.ID == e.ID && o.Attempt == e.Attempt {
@@ -246,13 +246,13 @@ func (k *disk) Append(e journal.Entry, sync bool) error {
 func (k *disk) Ready() bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return !k.full && k.d.alive.Load() && k.book.Ready()
+	return !k.full && k.d.alive.Load() && k.recorder.Ready()
 }
 
-func (k *disk) Ends() map[string]journal.Result { return k.book.Ends() }
+func (k *disk) Ends() map[string]journal.Result { return k.recorder.Ends() }
 
-// underWay is the attempt on a queue that the journal has synced the beginning of.
-func (k *disk) underWay(queue string) (journal.Entry, bool) {
+// inProgress returns the unfinished attempt on a queue whose start line has been synced.
+func (k *disk) inProgress(queue string) (journal.Entry, bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	e, ok := k.open[queue]
@@ -288,9 +288,9 @@ func (k *disk) SaveActions(u actions.Update) error {
 	})
 }
 
-// begun are the values that the daemon was about to set on a queue when it died. Its
-// next life cannot tell whether it did: what is there then may be a person's.
-func (k *disk) begun(queue string) map[string]string {
+// pendingValues returns the values that the daemon was about to set on a queue when it died. Its next life cannot
+// know whether it set them or an operator did.
+func (k *disk) pendingValues(queue string) map[string]string {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	values := map[string]string{}
@@ -305,7 +305,7 @@ func (k *disk) begun(queue string) map[string]string {
 	return values
 }
 
-// keyOf tells one transaction of the engine from others.
+// keyOf returns a key that identifies a transaction of the action engine.
 func keyOf(u *actions.Update) string {
 	ids := slices.Sorted(maps.Keys(u.Progress))
 	return strings.Join(append(ids, u.Finished...), " ")

@@ -13,23 +13,22 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// line is a daemon's connection to its queue manager. What it asks takes a moment
-// to get there and its answer a moment to come back, in order; a daemon or a queue
-// manager that dies meanwhile leaves a call of which nobody knows what became of it.
-type line struct {
-	d      *simDaemon
-	sess   *enginetest.Session // the driver's
-	qmid   string
-	broken chan struct{}
-	once   sync.Once
-	change chan mqengine.Change
-	ending chan struct{} // closed by Disconnect
-	gone   sync.Once
+// simConn is a daemon's connection to its queue manager. Requests and replies are delayed but stay in order.
+// If the daemon or the queue manager dies in between, the outcome of the call is unknown.
+type simConn struct {
+	d              *simDaemon
+	sess           *enginetest.Session // owned by the driver
+	qmid           string
+	broken         chan struct{}
+	once           sync.Once
+	change         chan mqengine.Change
+	ending         chan struct{} // closed by Disconnect
+	disconnectOnce sync.Once
 
-	arrive, answer time.Time // of the last call, the driver's
+	arrive, answer time.Time // when the last request and reply arrive; owned by the driver
 }
 
-var _ mqengine.Conn = (*line)(nil)
+var _ mqengine.Conn = (*simConn)(nil)
 
 var errUnused = errors.New("a daemon does not do this")
 
@@ -37,18 +36,18 @@ func broken(what string) error {
 	return mqi.Errorf(what, "", mqi.MQRC_CONNECTION_BROKEN, "the connection is gone")
 }
 
-// dial connects, or says that the queue manager is down.
+// dial connects to the queue manager, or returns an error if it is down.
 func (d *simDaemon) dial(ctx context.Context, appl qmgr.Appl) (mqengine.Conn, error) {
-	l := &line{d: d, broken: make(chan struct{}), ending: make(chan struct{}), change: make(chan mqengine.Change, 1)}
+	l := &simConn{d: d, broken: make(chan struct{}), ending: make(chan struct{}), change: make(chan mqengine.Change, 1)}
 	done := make(chan error, 1)
-	d.ask("connect", func() {
+	d.onDriver("connect", func() {
 		l.sess = d.h.m.Connect(appl, func() { l.breakOff() })
 		if l.sess == nil {
 			done <- mqi.Errorf("MQCONN", d.h.name, mqi.MQRC_Q_MGR_NOT_AVAILABLE, "it does not run")
 		} else {
 			l.qmid = l.sess.QMID()
-			d.lines = append(d.lines, l)
-			l.sess.Watch(l.told)
+			d.conns = append(d.conns, l)
+			l.sess.Watch(l.notifyChange)
 			done <- nil
 		}
 		d.h.w.touched = true
@@ -66,24 +65,24 @@ func (d *simDaemon) dial(ctx context.Context, appl qmgr.Appl) (mqengine.Conn, er
 	}
 }
 
-// ask has the driver do something for a daemon that lives.
-func (d *simDaemon) ask(key string, do func()) {
-	d.h.w.ask(d.h.number, key, func() {
+// onDriver runs do on the driver's goroutine, unless the daemon has died by then.
+func (d *simDaemon) onDriver(key string, do func()) {
+	d.h.w.onDriver(d.h.number, key, func() {
 		if d.alive.Load() {
 			do()
 		}
 	})
 }
 
-// breakOff tells everybody who waits that the queue manager is gone.
-func (l *line) breakOff() {
+// breakOff wakes all callers that wait on the connection, because the queue manager has died.
+func (l *simConn) breakOff() {
 	l.once.Do(func() { close(l.broken) })
-	l.told()
+	l.notifyChange()
 	l.d.h.w.touched = true
 }
 
-// told says that something changed; who has not looked yet need not be told again.
-func (l *line) told() {
+// notifyChange signals a change to the watcher, unless a signal is already pending.
+func (l *simConn) notifyChange() {
 	select {
 	case l.change <- mqengine.Change{}:
 		l.d.h.w.touched = true
@@ -91,11 +90,11 @@ func (l *line) told() {
 	}
 }
 
-// later plans something of this connection, after what was planned before it.
-func (l *line) later(last *time.Time, do func()) {
+// later schedules do after a random delay, but not before *last, which it updates. This keeps calls in order.
+func (l *simConn) later(last *time.Time, do func()) {
 	w := l.d.h.w
 	now := w.cluster.Now()
-	at := now.Add(w.between(0, w.shape.lag))
+	at := now.Add(w.between(0, w.params.lag))
 	if at.Before(*last) {
 		at = *last
 	}
@@ -103,14 +102,14 @@ func (l *line) later(last *time.Time, do func()) {
 	w.cluster.After(at.Sub(now), do)
 }
 
-// call makes one call: do is what the driver does when it arrives, and then gets the answer on its way.
-func (l *line) call(ctx context.Context, what string, do func(then func(any, error))) (any, error) {
+// call makes one call. The driver runs do when the request arrives, and do passes the reply to then.
+func (l *simConn) call(ctx context.Context, what string, do func(then func(any, error))) (any, error) {
 	type result struct {
 		value any
 		err   error
 	}
 	done := make(chan result, 1)
-	l.d.ask(what, func() {
+	l.d.onDriver(what, func() {
 		l.later(&l.arrive, func() {
 			if !l.d.alive.Load() {
 				return
@@ -135,33 +134,33 @@ func (l *line) call(ctx context.Context, what string, do func(then func(any, err
 	return nil, broken(what)
 }
 
-// request makes a call to the machine.
-func (l *line) request(ctx context.Context, what, object string, req qmgr.Request) (any, error) {
+// request sends req to the queue manager and waits for the reply.
+func (l *simConn) request(ctx context.Context, what, object string, req qmgr.Request) (any, error) {
 	return l.call(ctx, what+object, func(then func(any, error)) {
-		l.d.h.asked(req)
+		l.d.h.beforeRequest(req)
 		l.sess.Call(req, func(ans enginetest.Answer) {
-			l.d.h.answered(l.d, req, &ans)
+			l.d.h.onReply(l.d, req, &ans)
 			then(ans.Result, ans.Err(what, object))
 		})
-		l.d.h.asks(l.d, req)
+		l.d.h.afterRequest(l.d, req)
 	})
 }
 
-func (l *line) Command(ctx context.Context, cmd *mqsc.Command) (mqsc.Result, error) {
+func (l *simConn) Command(ctx context.Context, cmd *mqsc.Command) (mqsc.Result, error) {
 	res, err := l.request(ctx, "MQSC", cmd.Name, qmgr.CommandReq{Command: cmd})
 	result, _ := res.(mqsc.Result)
 	return result, err
 }
 
-func (l *line) Move(ctx context.Context, req qmgr.MoveReq) (*qmgr.MoveResult, error) {
-	l.d.moves.asks(&req)
+func (l *simConn) Move(ctx context.Context, req qmgr.MoveReq) (*qmgr.MoveResult, error) {
+	l.d.moves.onRequest(&req)
 	res, err := l.request(ctx, "MOVE", req.From, req)
 	result, _ := res.(*qmgr.MoveResult)
-	l.d.moves.got(&req, result, err)
+	l.d.moves.onReply(&req, result, err)
 	return result, err
 }
 
-func (l *line) Instances(ctx context.Context, req qmgr.InstancesReq) (*qmgr.InstancesResult, error) {
+func (l *simConn) Instances(ctx context.Context, req qmgr.InstancesReq) (*qmgr.InstancesResult, error) {
 	res, err := l.request(ctx, "INSTANCES", "", req)
 	if err != nil {
 		return nil, err
@@ -173,19 +172,19 @@ func (l *line) Instances(ctx context.Context, req qmgr.InstancesReq) (*qmgr.Inst
 	return result, nil
 }
 
-func (l *line) Sample(ctx context.Context, since uint64) (*mqengine.Sample, error) {
+func (l *simConn) Sample(ctx context.Context, since uint64) (*mqengine.Sample, error) {
 	res, err := l.call(ctx, "SAMPLE", func(then func(any, error)) {
 		s := l.sess.Sample(since)
-		l.d.h.sampled(s)
+		l.d.h.onSample(s)
 		then(s, nil)
 	})
 	sample, _ := res.(*mqengine.Sample)
 	return sample, err
 }
 
-func (l *line) Watch(context.Context) (<-chan mqengine.Change, error) {
+func (l *simConn) Watch(context.Context) (<-chan mqengine.Change, error) {
 	out := make(chan mqengine.Change)
-	l.d.h.w.ending.Go(func() {
+	l.d.h.w.goroutines.Go(func() {
 		defer close(out)
 		for {
 			select {
@@ -211,31 +210,31 @@ func (l *line) Watch(context.Context) (<-chan mqengine.Change, error) {
 	return out, nil
 }
 
-func (l *line) QMgr() (name, qmid string) { return l.d.h.name, l.qmid }
+func (l *simConn) QMgr() (name, qmid string) { return l.d.h.name, l.qmid }
 
-func (l *line) Disconnect(context.Context) error {
-	l.gone.Do(func() {
+func (l *simConn) Disconnect(context.Context) error {
+	l.disconnectOnce.Do(func() {
 		close(l.ending)
-		l.d.ask("disconnect", func() { l.sess.Close(false) })
+		l.d.onDriver("disconnect", func() { l.sess.Close(false) })
 	})
 	return nil
 }
 
-func (l *line) Open(context.Context, mqi.OD, int32) (mqengine.Handle, qmgr.OpenResult, error) {
+func (l *simConn) Open(context.Context, mqi.OD, int32) (mqengine.Handle, qmgr.OpenResult, error) {
 	return 0, qmgr.OpenResult{}, errUnused
 }
-func (l *line) Close(context.Context, mqengine.Handle, int32) error { return errUnused }
-func (l *line) Put(context.Context, mqengine.Handle, *mqengine.Message, mqi.PMO) (qmgr.PutResult, error) {
+func (l *simConn) Close(context.Context, mqengine.Handle, int32) error { return errUnused }
+func (l *simConn) Put(context.Context, mqengine.Handle, *mqengine.Message, mqi.PMO) (qmgr.PutResult, error) {
 	return qmgr.PutResult{}, errUnused
 }
-func (l *line) Put1(context.Context, mqi.OD, *mqengine.Message, mqi.PMO) (qmgr.PutResult, error) {
+func (l *simConn) Put1(context.Context, mqi.OD, *mqengine.Message, mqi.PMO) (qmgr.PutResult, error) {
 	return qmgr.PutResult{}, errUnused
 }
-func (l *line) Get(context.Context, mqengine.Handle, mqi.MD, mqi.GMO) (*mqengine.Message, error) {
+func (l *simConn) Get(context.Context, mqengine.Handle, mqi.MD, mqi.GMO) (*mqengine.Message, error) {
 	return nil, errUnused
 }
-func (l *line) Commit(context.Context) error { return errUnused }
-func (l *line) Back(context.Context) error   { return errUnused }
-func (l *line) Explain(context.Context, qmgr.ExplainReq) (*qmgr.Explanation, error) {
+func (l *simConn) Commit(context.Context) error { return errUnused }
+func (l *simConn) Back(context.Context) error   { return errUnused }
+func (l *simConn) Explain(context.Context, qmgr.ExplainReq) (*qmgr.Explanation, error) {
 	return nil, errUnused
 }

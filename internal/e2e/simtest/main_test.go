@@ -8,18 +8,18 @@ import (
 	"testing"
 )
 
-// still keeps the scheduler from taking the processor away from a goroutine in the
-// middle of its work, which would happen at other places in every run of a seed.
-const still = "asyncpreemptoff=1"
+// noPreempt turns off asynchronous preemption, which would interrupt goroutines at different places in every run
+// of a seed.
+const noPreempt = "asyncpreemptoff=1"
 
-// TestMain begins again with the setting, which counts from a process's start only.
+// TestMain re-executes the test binary with noPreempt, because the runtime reads that setting only at startup.
 func TestMain(m *testing.M) {
-	if now := os.Getenv("GODEBUG"); !strings.Contains(now, still) {
+	if now := os.Getenv("GODEBUG"); !strings.Contains(now, noPreempt) {
 		if self, err := os.Executable(); err == nil {
-			env := append(os.Environ(), "GODEBUG="+strings.Trim(now+","+still, ","))
-			_ = syscall.Exec(self, os.Args, env) // if it cannot, seeds are harder to repeat
+			env := append(os.Environ(), "GODEBUG="+strings.Trim(now+","+noPreempt, ","))
+			_ = syscall.Exec(self, os.Args, env) // if this fails, seeds are harder to reproduce
 		}
 	}
-	debug.SetGCPercent(400) // with little live memory, collecting takes a quarter of these tests' time
+	debug.SetGCPercent(400) // the live heap is small, so GC would take a quarter of these tests' time
 	os.Exit(m.Run())
 }

@@ -8,50 +8,52 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// moves follows what a daemon moves, to compare it with what its journal says.
-type moves struct {
-	d  *simDaemon
-	mu sync.Mutex
-	of map[string]*moving // by queue
+// moveTracker tracks the messages that a daemon moves, to compare them with its journal.
+type moveTracker struct {
+	d    *simDaemon
+	mu   sync.Mutex
+	runs map[string]*moveRun // by queue
 }
 
-// moving is the run on one queue.
-type moving struct {
-	moved, depth, looks int
-	fate                *qmgr.MoveFate // of the run that was looked at last
-	lost                bool           // an answer did not come: nobody knows what it would have said
-	readers             int            // as the last answer said
-	since               time.Time
-	begun               string // the action whose run began last
+// moveRun is the state of the redistribution of one queue.
+type moveRun struct {
+	moved, depth, replies int
+	fate                  *qmgr.MoveFate // from the last reply about a run
+	lost                  bool           // a reply was lost, so the true counts are unknown
+	readers               int            // from the last reply
+	since                 time.Time
+	begun                 string // id of the action whose run started last
 }
 
-func newMoves(d *simDaemon) *moves { return &moves{d: d, of: map[string]*moving{}} }
+func newMoveTracker(d *simDaemon) *moveTracker {
+	return &moveTracker{d: d, runs: map[string]*moveRun{}}
+}
 
-func (m *moves) on(queue string) *moving {
-	r := m.of[queue]
+func (m *moveTracker) runOf(queue string) *moveRun {
+	r := m.runs[queue]
 	if r == nil {
-		r = &moving{}
-		m.of[queue] = r
+		r = &moveRun{}
+		m.runs[queue] = r
 	}
 	return r
 }
 
-// asks is told before a unit is asked for. The queue's reader comes first: whoever
-// was told of one asks for no more.
-func (m *moves) asks(req *qmgr.MoveReq) {
+// onRequest runs before each move request. Local readers take precedence: a daemon that has been notified of one
+// must stop moving messages.
+func (m *moveTracker) onRequest(req *qmgr.MoveReq) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	r := m.on(req.To)
+	r := m.runOf(req.To)
 	if !req.DryRun && r.readers > 0 && time.Since(r.since) > time.Millisecond && m.d.alive.Load() {
-		m.d.h.w.fail("%s on %s has %d readers, the daemon was told so, and it moves messages off it", req.To, m.d.h.name, r.readers)
+		m.d.h.w.fail("%s on %s has %d readers and the daemon knows it, but still moves messages", req.To, m.d.h.name, r.readers)
 	}
 }
 
-// got is told of each answer.
-func (m *moves) got(req *qmgr.MoveReq, res *qmgr.MoveResult, err error) {
+// onReply records each reply to a move request.
+func (m *moveTracker) onReply(req *qmgr.MoveReq, res *qmgr.MoveResult, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	r := m.on(req.To)
+	r := m.runOf(req.To)
 	if err != nil {
 		r.lost = true
 		return
@@ -66,24 +68,24 @@ func (m *moves) got(req *qmgr.MoveReq, res *qmgr.MoveResult, err error) {
 		r.fate = res.Fate
 	}
 	r.readers, r.depth = res.Readers, res.Depth
-	r.looks++
+	r.replies++
 }
 
-// line is told of each line of the journal on moving messages.
-func (m *moves) line(e *journal.Entry) {
+// onJournalLine checks each journal line about a redistribution against the recorded replies.
+func (m *moveTracker) onJournalLine(e *journal.Entry) {
 	if e.Action != "redistribute" {
 		return
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	r := m.on(e.Queue)
+	r := m.runOf(e.Queue)
 	if e.Result == "started" {
-		r.begun, r.moved, r.lost, r.looks = e.ID, 0, false, 0
+		r.begun, r.moved, r.lost, r.replies = e.ID, 0, false, 0
 		return
 	}
 	w := m.d.h.w
 	moved := r.moved
-	// A run that fails before it begins has not looked: the fate is that of an earlier run.
+	// A run that fails before it starts has made no request, so r.fate belongs to an earlier run.
 	if r.fate != nil && (e.Result != journal.Failed || e.ID == r.begun) {
 		moved = r.fate.Arrived + r.fate.Unknown
 	}
@@ -92,9 +94,9 @@ func (m *moves) line(e *journal.Entry) {
 	case r.lost:
 		w.unknownMoves.Add(1)
 	case e.Moved != moved:
-		w.fail("%s on %s: the journal says that %d messages were moved (%s), and %d were", e.Queue, m.d.h.name, e.Moved, e.Result, moved)
-	case e.Result == "done" && r.looks > 0 && e.Remaining != r.depth:
-		w.fail("%s on %s: the journal says that %d messages remain, and the last look showed %d", e.Queue, m.d.h.name, e.Remaining, r.depth)
+		w.fail("%s on %s: the journal reports %d moved messages (%s), want %d", e.Queue, m.d.h.name, e.Moved, e.Result, moved)
+	case e.Result == "done" && r.replies > 0 && e.Remaining != r.depth:
+		w.fail("%s on %s: the journal reports %d remaining messages, but the last reply showed %d", e.Queue, m.d.h.name, e.Remaining, r.depth)
 	}
-	r.moved, r.fate = 0, nil // the next attempt may end before it asks anything
+	r.moved, r.fate = 0, nil // the next attempt may end before its first request
 }

@@ -13,10 +13,10 @@ import (
 	"github.com/situationd/situationd/actions/program"
 )
 
-// transport is a daemon's way to its peers and to the Alertmanager.
+// transport is the simulated HTTP transport from a daemon to its peers and the Alertmanager.
 type transport struct{ d *simDaemon }
 
-// amState is how the Alertmanager is.
+// amState is the state of the simulated Alertmanager.
 type amState int
 
 const (
@@ -25,7 +25,7 @@ const (
 	amBusy // answers 503
 )
 
-// RoundTrip carries one request, or does not.
+// RoundTrip delivers one request after a delay, or fails if the target is unreachable.
 func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Body != nil {
 		defer r.Body.Close()
@@ -46,7 +46,7 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, errors.New("connection refused")
 	}
 	rec := httptest.NewRecorder()
-	if w.shape.older && to.h.number == 0 && r.URL.Path == "/api/v1/peer" {
+	if w.params.older && to.h.number == 0 && r.URL.Path == "/api/v1/peer" {
 		http.NotFound(rec, r)
 	} else {
 		to.api.ServeHTTP(rec, r)
@@ -60,16 +60,16 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return rec.Result(), nil
 }
 
-// latency draws how long a request is on its way.
+// latency returns a random network delay.
 func (d *simDaemon) latency(what string) time.Duration {
 	return time.Microsecond + time.Duration(d.draw(what, int64(5*time.Millisecond)))
 }
 
-// reachable is the daemon of a queue manager, if it answers this one.
+// reachable returns the daemon of the named queue manager, or nil if it is down or cut off from the caller.
 func (w *world) reachable(from *simDaemon, name string) *simDaemon {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.down[way{from.h.name, name}] {
+	if w.down[peerLink{from.h.name, name}] {
 		return nil
 	}
 	d := w.running[name]
@@ -105,7 +105,7 @@ func (w *world) alertmanager(r *http.Request) (*http.Response, error) {
 	return rec.Result(), nil
 }
 
-// wait lets time pass.
+// wait sleeps for d or until ctx ends.
 func wait(ctx context.Context, d time.Duration) error {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -117,11 +117,10 @@ func wait(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// programs stands for the scripts of the operations people: `prog set ATTR(VALUE)
-// QUEUE` alters the queue as runmqsc in a script would.
+// programs simulates operators' scripts. `prog ATTR(VALUE) QUEUE` alters the queue, as runmqsc in a script would.
 type programs struct{ d *simDaemon }
 
-// Run lets the program live for a while; it may fail, and it may be killed.
+// Run simulates a program that takes a random time. It may fail or be killed.
 func (p programs) Run(ctx context.Context, prog program.Program, started func(program.Process)) program.Ended {
 	w := p.d.h.w
 	if !p.d.alive.Load() {
@@ -133,9 +132,9 @@ func (p programs) Run(ctx context.Context, prog program.Program, started func(pr
 		return program.Ended{Exit: -1, Killed: true}
 	}
 	done := make(chan error, 1)
-	p.d.ask(name, func() {
+	p.d.onDriver(name, func() {
 		w.counts.Programs++
-		if !w.calm && w.chance(w.shape.programFails) {
+		if !w.faultsOff && w.chance(w.params.programFails) {
 			done <- errors.New("exit")
 		} else {
 			p.d.h.program(prog.Args[2], prog.Args[1], func(err error) { done <- err; w.touched = true })
@@ -155,7 +154,7 @@ func (p programs) Run(ctx context.Context, prog program.Program, started func(pr
 	}
 }
 
-// End is for a program that an earlier life left: here they die with the daemon.
+// End does nothing, because simulated programs die with their daemon.
 func (programs) End(string, *program.Process) {}
 
 // program alters a queue as a script does.

@@ -58,20 +58,20 @@ func TestReplay(t *testing.T) {
 
 // record runs a cluster in which readers come and go, and daemons and queue managers crash.
 func record(t *testing.T) (w *world) {
-	dir := folder(t)
+	dir := diskFolder(t)
 	synctest.Test(t, func(t *testing.T) {
 		w = newWorld(t, *replaySeed, dir, nil)
-		w.shape.dieAtWrite = 0 // the simulated process would still record the sample at which it died
+		w.params.dieAtWrite = 0 // the simulated process would still record the sample at which it died
 		for _, h := range w.hosts {
 			h.samples = h.rules + ".samples"
 		}
 		w.build()
-		for _, r := range w.readers { // so every situation opens, whatever is drawn later
+		for _, r := range w.readers { // so that every situation opens, whatever the seed does later
 			r.stop(true)
 		}
 		w.runFor(10*time.Second, nil)
 		gap := max(time.Second, *replaySpan/3000)
-		w.calm, w.shape.every.put = false, gap
+		w.faultsOff, w.params.every.put = false, gap
 		w.every(gap, w.changeReader)
 		w.every(20*gap, w.killDaemon)
 		w.every(40*gap, w.crashQMgr)
@@ -86,7 +86,7 @@ func record(t *testing.T) (w *world) {
 	return w
 }
 
-// replayed is the timeline of a host under these rules, ordered by time and situation.
+// replayed replays a host's samples with the given rules, and returns the events ordered by time and situation.
 func replayed(t *testing.T, h *host, text string) (events []replay.Event) {
 	t.Helper()
 	rules, problems := situations.Load(situations.File{Name: h.rules, Data: []byte(text)})

@@ -9,11 +9,11 @@ import (
 	"github.com/situationd/situationd/mqengine/enginetest"
 )
 
-// shape is what a seed draws first.
-type shape struct {
+// runParams are the parameters of a run. They are the first values drawn from the seed.
+type runParams struct {
 	members int
 	peers   bool
-	older   bool // the daemon of QM1 is of an earlier version, without a route for peers
+	older   bool // QM1's daemon is an earlier version without the peer route
 	weather enginetest.Weather
 	limits  config.Limits
 	lag     time.Duration // between a daemon and its queue manager
@@ -22,23 +22,23 @@ type shape struct {
 
 	duration     time.Duration
 	daemonDown   time.Duration
-	dieAtWrite   float64 // per write of a daemon
+	dieAtWrite   float64 // probability per disk write of a daemon
 	programFails float64
 	every        rates
 }
 
-// rates are how often things happen; zero for never.
+// rates are the mean intervals between events of each kind. Zero means never.
 type rates struct {
 	put, reader, kill, stop, power, crash, rules, alter, define, trigger, hold, revert,
 	cut, suspend, channel, clock, peer, am, journal time.Duration
 }
 
-func drawShape(r interface{ IntN(int) int }) shape {
+func drawParams(r interface{ IntN(int) int }) runParams {
 	const s, ms = time.Second, time.Millisecond
 	d := func(choices ...time.Duration) time.Duration { return choices[r.IntN(len(choices))] }
 	f := func(choices ...float64) float64 { return choices[r.IntN(len(choices))] }
 	yes := func(n int) bool { return r.IntN(n) == 0 }
-	drawn := shape{
+	drawn := runParams{
 		members: 3 + r.IntN(2), peers: yes(2),
 		weather: enginetest.Weather{
 			DiskMax: d(200*time.Microsecond, 5*ms), WireMin: 50 * time.Microsecond, WireMax: d(ms, 20*ms), TurnDelay: d(0, 100*time.Microsecond),
@@ -57,7 +57,7 @@ func drawShape(r interface{ IntN(int) int }) shape {
 	return drawn
 }
 
-// The queues of a run, by how their rules take an instance out of the balancing.
+// The queues of a run. Their rules lower an instance in different ways.
 const (
 	queuePut   = "A.PUT" // availability by put, one rule for three queues
 	queuePut2  = "A.PUT2"
@@ -71,20 +71,19 @@ const (
 
 var queues = []string{queuePut, queuePut2, queuePut3, queueRank, queuePrty, queuePlain, queueProg, queueFlap}
 
-// claims says that the rules of a queue give back what they found, and leave alone
-// what a person set.
-func claims(queue string) bool {
+// usesClaims reports whether the rules of a queue restore the value they found and leave an operator's value alone.
+func usesClaims(queue string) bool {
 	return strings.HasPrefix(queue, "A.") || queue == queueFlap || queue == queuePrty
 }
 
-// brokenKinds are the ways in which rule files are broken.
+// brokenKinds is the number of ways in which a rule file can be broken.
 const brokenKinds = 3
 
 // variant is one of the rule files of a run.
 type variant struct {
 	label   string
 	without string // a queue whose rules are missing
-	broken  int    // in which way; 0 if it is not
+	broken  int    // how the file is broken, from 1 to brokenKinds; 0 for a valid file
 }
 
 func (w *world) rulesText(v variant) string {
@@ -93,7 +92,7 @@ func (w *world) rulesText(v variant) string {
 	p("# %s", v.label)
 	p("version: 1")
 	p("defaults:")
-	p("  sample: {every: 1s, on_change: %v}", w.shape.onChange)
+	p("  sample: {every: 1s, on_change: %v}", w.params.onChange)
 	p("situations:")
 	if v.without != queuePut {
 		p("  - availability: {name: A, queue: \"%s*\", cluster: C1, by: put, alert: {severity: critical}}", queuePut)
@@ -101,7 +100,7 @@ func (w *world) rulesText(v variant) string {
 	if v.without != queueRank {
 		p("  - availability: {queue: %s, cluster: C1, by: rank}", queueRank)
 	}
-	if w.shape.conflict {
+	if w.params.conflict {
 		p("  - name: Deep\n    watch: {queue: %s}\n    formula: CURDEPTH > 3 and READERS(\"zz*\") == 0\n    actions:\n      - rank: 4\n    on_clear: revert", queueRank)
 	}
 	if v.without != queuePrty {
@@ -110,10 +109,10 @@ func (w *world) rulesText(v variant) string {
 	}
 	if v.without != queuePlain {
 		p("  - name: PlainDown\n    watch: {queue: %s, cluster: C1}\n    formula: IPPROCS == 0\n    for: 2 samples", queuePlain)
-		if w.shape.minTwo {
+		if w.params.minTwo {
 			p("    guard: {min_available: 2}")
 		}
-		if w.shape.maintenance {
+		if w.params.maintenance {
 			p("    maintenance:\n      - {cron: \"*/2 * * * *\", for: 40s, suppress: act}")
 		}
 		p("    actions:\n      - put: DISABLED\n      - redistribute: {only_if: READY_ELSEWHERE > 0, rate: 5}\n      - event: \"${QUEUE} on ${QMGR} has ${CURDEPTH} waiting\"")
@@ -139,7 +138,7 @@ func (w *world) rulesText(v variant) string {
 	return text
 }
 
-// definitions are the commands that make a queue manager what it is.
+// definitions returns the MQSC commands that set up the host's queue manager.
 func (h *host) definitions() []string {
 	const attrs = "SHORTTMR(1) SHORTRTY(100000) HBINT(5) BATCHSZ(10)"
 	out := []string{"ALTER QMGR DEADQ(SYSTEM.DEAD.LETTER.QUEUE)"}

@@ -16,12 +16,12 @@ import (
 // seeds are the flags of TestDaemons.
 var seeds = enginetest.SeedFlags("daemons", 2)
 
-// fullRun is from how many seeds on everything must have happened.
+// fullRun is the number of seeds from which every kind of event must have happened.
 const fullRun = 40
 
 // TestDaemons runs seeds and prints what happened in them.
 func TestDaemons(t *testing.T) {
-	// With one processor the daemons' goroutines take turns alike in every run of a seed.
+	// With one processor, the daemons' goroutines are scheduled the same way in every run of a seed.
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	if seeds.One != 0 {
 		runOne(t, seeds.One)
@@ -49,7 +49,7 @@ func runOne(t *testing.T, seed uint64) {
 	var c counts
 	end, err := seeds.Tell(func(w io.Writer) {
 		// A failure ends the goroutine of its test. In a subtest the log is still printed below.
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { c = run(t, seed, &locked{w: w}) })
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { c = run(t, seed, &lockedWriter{w: w}) })
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -60,21 +60,21 @@ func runOne(t *testing.T, seed uint64) {
 	}
 }
 
-// locked is a writer for many.
-type locked struct {
+// lockedWriter is a writer that is safe for concurrent use.
+type lockedWriter struct {
 	mu sync.Mutex
 	w  io.Writer
 }
 
-func (l *locked) Write(b []byte) (int, error) {
+func (l *lockedWriter) Write(b []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.w.Write(b)
 }
 
-// folder is where the disks are: in memory if the machine has a place for that, for
-// a kill leaves what was written there as well.
-func folder(t *testing.T) string {
+// diskFolder returns a temporary folder for the daemons' disks. It is in memory if possible: kills are simulated,
+// so the files need not be durable.
+func diskFolder(t *testing.T) string {
 	t.Helper()
 	base := ""
 	if info, err := os.Stat("/dev/shm"); err == nil && info.IsDir() {
@@ -94,19 +94,19 @@ func folder(t *testing.T) string {
 
 // run runs one seed.
 func run(t *testing.T, seed uint64, text io.Writer) (c counts) {
-	dir := folder(t)
+	dir := diskFolder(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, seed, dir, text)
-		w.printf("shape %+v", w.shape)
+		w.printf("params %+v", w.params)
 		w.build()
-		w.trouble()
+		w.startFaults()
 		w.watchHolds()
 		w.keepPutting()
-		w.runFor(w.shape.duration, nil)
+		w.runFor(w.params.duration, nil)
 		if !w.failed() {
 			w.heal()
-			w.alone()
-			w.judge()
+			w.checkWithoutReaders()
+			w.checkFinalState()
 		}
 		w.finish()
 		w.counts.QMgrCrashes, w.counts.QMgrCrashesInRelease = w.cluster.Crashes()
@@ -124,7 +124,7 @@ func run(t *testing.T, seed uint64, text io.Writer) (c counts) {
 	return c
 }
 
-// build makes the cluster and its daemons, without faults.
+// build creates the cluster and starts its readers and daemons, without faults.
 func (w *world) build() {
 	for _, q := range queues {
 		n := 2
@@ -159,8 +159,8 @@ func (w *world) build() {
 
 func newInstance() *instance {
 	return &instance{
-		values: map[string]string{}, by: map[string]who{}, at: map[string]time.Time{}, seen: map[string]bool{},
-		acts: map[string]*act{}, last: map[string]was{}, base: map[string]string{}, past: map[string][]was{}, ours: map[string]string{}, other: map[string]time.Time{},
+		values: map[string]string{}, by: map[string]actor{}, at: map[string]time.Time{}, seen: map[string]bool{},
+		acts: map[string]*loweringAction{}, last: map[string]attrState{}, base: map[string]string{}, past: map[string][]attrState{}, ours: map[string]string{}, other: map[string]time.Time{},
 		replaced: map[string]string{}, replacedAt: map[string]time.Time{}, sampledBase: map[string]string{},
 	}
 }

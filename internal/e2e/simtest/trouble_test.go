@@ -8,10 +8,10 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-// trouble begins everything that gets into the way.
-func (w *world) trouble() {
-	r := &w.shape.every
-	w.calm = false
+// startFaults starts all recurring faults and operator actions.
+func (w *world) startFaults() {
+	r := &w.params.every
+	w.faultsOff = false
 	w.setDeaths(true)
 	w.cluster.Disturb(true)
 	w.every(r.reader, w.changeReader)
@@ -27,20 +27,20 @@ func (w *world) trouble() {
 	w.every(r.hold, w.holdSomething)
 	w.every(r.revert, w.revertSomething)
 	w.every(r.cut, w.cutSomething)
-	w.every(r.suspend, w.suspendSomebody)
+	w.every(r.suspend, w.suspendQMgr)
 	w.every(r.channel, w.stopChannel)
 	w.every(r.clock, func() {
 		w.counts.ClockJumps++
 		pick(w.rng, w.hosts...).m.Clock(w.between(0, 3*time.Hour))
 	})
 	w.every(r.peer, w.cutPeer)
-	w.every(r.am, w.troubleAlertmanager)
+	w.every(r.am, w.breakAlertmanager)
 	w.every(r.journal, w.fillJournal)
 }
 
-func (w *world) some() *host { return pick(w.rng, w.hosts...) }
+func (w *world) randomHost() *host { return pick(w.rng, w.hosts...) }
 
-// changeReader lets a reader come, go, or die.
+// changeReader starts, stops or kills a random reader.
 func (w *world) changeReader() {
 	r := pick(w.rng, w.readers...)
 	switch {
@@ -54,8 +54,7 @@ func (w *world) changeReader() {
 		w.counts.ReadersWent++
 		r.stop(false)
 	}
-	// What ends one reader often ends those of other instances, or all on its host, in
-	// the same moment.
+	// Readers often fail together: all readers of a queue, or all readers on a host.
 	if w.chance(0.3) {
 		host := w.chance(0.3)
 		for _, o := range w.readers {
@@ -67,7 +66,8 @@ func (w *world) changeReader() {
 	}
 }
 
-// flap has the readers of one queue come and go for a while, faster than anybody should act on.
+// flap starts or kills a reader of queueFlap, faster than a daemon should react. It pauses in every other period
+// of 20 seconds.
 func (w *world) flap() {
 	if time.Since(w.start).Truncate(20*time.Second)%(40*time.Second) == 0 {
 		return
@@ -86,26 +86,25 @@ func (w *world) flap() {
 }
 
 func (w *world) killDaemon() {
-	if d := w.some().daemon; d != nil && d.alive.Load() {
+	if d := w.randomHost().daemon; d != nil && d.alive.Load() {
 		w.counts.DaemonKilled++
 		d.kill(false)
 	}
 }
 
 func (w *world) stopDaemon() {
-	h := w.some()
+	h := w.randomHost()
 	if d := h.daemon; d != nil && d.alive.Load() && !d.stopping {
 		w.counts.DaemonStopped++
 		d.stopping = true
 		d.stop()
-		h.comeBack()
+		h.restartLater()
 	}
 }
 
-// losePower ends a queue manager and its daemon in the same moment, with everything
-// that was not synced.
+// losePower kills a queue manager and its daemon at the same moment. Unsynced data may be lost.
 func (w *world) losePower() {
-	h := w.some()
+	h := w.randomHost()
 	w.counts.HostsLost++
 	if h.daemon != nil {
 		h.daemon.kill(true)
@@ -115,14 +114,14 @@ func (w *world) losePower() {
 
 func (h *host) crash() {
 	h.m.Crash()
-	h.w.cluster.After(h.w.between(100*time.Millisecond, h.w.shape.weather.DownMax), h.m.Start)
+	h.w.cluster.After(h.w.between(100*time.Millisecond, h.w.params.weather.DownMax), h.m.Start)
 }
 
-func (w *world) crashQMgr() { w.some().crash() }
+func (w *world) crashQMgr() { w.randomHost().crash() }
 
-// changeRules writes another rule file, or a broken one. The daemon finds it by itself.
+// changeRules writes a new rule file, sometimes a broken one. The daemon notices it by polling.
 func (w *world) changeRules() {
-	h := w.some()
+	h := w.randomHost()
 	w.written++
 	v := variant{label: fmt.Sprint("change ", w.written)}
 	switch w.rng.IntN(4) {
@@ -145,48 +144,48 @@ func (h *host) writeRules(v variant) {
 	}
 }
 
-// hosting draws an instance.
-func (w *world) hosting() (*host, string) {
+// randomInstance returns a random instance.
+func (w *world) randomInstance() (*host, string) {
 	for {
-		h, q := w.some(), pick(w.rng, queues...)
+		h, q := w.randomHost(), pick(w.rng, queues...)
 		if h.queues[q] != nil {
 			return h, q
 		}
 	}
 }
 
-// lowered draws an instance, if there is one that a daemon has lowered: there a person
-// and a rule may come into each other's way.
-func (w *world) lowered() (*host, string) {
+// preferLowered returns a random instance, preferably one that a daemon has lowered. There an operator's change
+// can conflict with a rule.
+func (w *world) preferLowered() (*host, string) {
 	for range 8 {
-		h, q := w.hosting()
+		h, q := w.randomInstance()
 		if in, attr := h.queues[q], leverOf(q); in.by[attr] == byDaemon && (in.values[attr] == "DISABLED" || in.values[attr] == "0") {
 			return h, q
 		}
 	}
-	return w.hosting()
+	return w.randomInstance()
 }
 
-// alterSomething is a person who sets what rules set too.
+// alterSomething simulates an operator who sets an attribute that rules also set.
 func (w *world) alterSomething() {
-	h, q := w.lowered()
+	h, q := w.preferLowered()
 	what := map[string][]string{
 		"PUT": {"PUT(DISABLED)", "PUT(ENABLED)"}, "CLWLRANK": {"CLWLRANK(3)", "CLWLRANK(9)", "CLWLRANK(0)"}, "CLWLPRTY": {"CLWLPRTY(2)", "CLWLPRTY(5)", "CLWLPRTY(0)"},
 	}[leverOf(q)]
 	h.command(byPerson, fmt.Sprintf("ALTER QLOCAL(%s) %s", q, pick(w.rng, what...)), nil)
 }
 
-// deleteSomething takes an instance away, if nobody uses it, and brings it back.
+// deleteSomething deletes an instance, unless it is in use, and defines it again later.
 func (w *world) deleteSomething() {
-	h, q := w.hosting()
+	h, q := w.randomInstance()
 	h.command(byNobody, fmt.Sprintf("DELETE QLOCAL(%s)", q), countDone(&w.counts.Deleted))
 	w.cluster.After(w.between(time.Second, 10*time.Second), func() { h.command(byNobody, define(q), nil) })
 }
 
 func (w *world) triggerSomething() {
-	h, q := w.hosting()
+	h, q := w.randomInstance()
 	h.command(byNobody, fmt.Sprintf("ALTER QLOCAL(%s) TRIGGER TRIGTYPE(FIRST)", q), countDone(&w.counts.Triggers))
-	for _, r := range w.readers { // such a queue's reader is there when there is something to read
+	for _, r := range w.readers { // a triggered queue has a reader only while it has messages
 		if r.h == h && r.queue == q && r.wanted {
 			r.stop(false)
 		}
@@ -194,18 +193,18 @@ func (w *world) triggerSomething() {
 	w.cluster.After(w.between(2*time.Second, 10*time.Second), func() { h.command(byNobody, fmt.Sprintf("ALTER QLOCAL(%s) NOTRIGGER", q), nil) })
 }
 
-// holdSomething is a person who wants a queue left alone, for a while or until he says otherwise.
+// holdSomething simulates an operator who holds a queue, with or without a time limit, and later releases it.
 func (w *world) holdSomething() {
-	h, q := w.hosting()
+	h, q := w.randomInstance()
 	d := h.daemon
 	if d == nil || !d.alive.Load() {
 		return
 	}
 	name := pick(w.rng, q, q, "*")
 	req := httpapi.HoldRequest{Queue: name, Reason: "test", For: pick(w.rng, "", "5s", "1h")}
-	w.person(func() {
+	w.asOperator(func() {
 		_, err := d.app.API().Hold("person", req)
-		w.answered(&w.counts.Holds, "hold", err)
+		w.countOrLog(&w.counts.Holds, "hold", err)
 	})
 	w.cluster.After(w.between(2*time.Second, 15*time.Second), func() { h.release(name) })
 }
@@ -215,20 +214,20 @@ func (h *host) release(name string) {
 	if d == nil || !d.alive.Load() {
 		return
 	}
-	h.w.person(func() {
+	h.w.asOperator(func() {
 		_, err := d.app.API().Release("person", httpapi.ReleaseRequest{Queue: name})
-		h.w.answered(&h.w.counts.Releases, "release "+name, err)
+		h.w.countOrLog(&h.w.counts.Releases, "release "+name, err)
 	})
 }
 
-// person has somebody ask a daemon for something, in a goroutine of his own: he waits for the answer.
-func (w *world) person(do func()) {
+// asOperator runs an operator's request in its own goroutine, because the request blocks until the daemon replies.
+func (w *world) asOperator(do func()) {
 	w.touched = true
-	w.ending.Go(do)
+	w.goroutines.Go(do)
 }
 
-// answered counts what a person asked for and got; what he did not get is told.
-func (w *world) answered(n *int, what string, err error) {
+// countOrLog counts an operator's request if it succeeded, and logs the error otherwise.
+func (w *world) countOrLog(n *int, what string, err error) {
 	if err != nil {
 		w.printf("%s: %v", what, err)
 		return
@@ -238,7 +237,7 @@ func (w *world) answered(n *int, what string, err error) {
 	*n++
 }
 
-// countDone counts a command that was carried out.
+// countDone returns a callback that counts a command if it succeeded.
 func countDone(n *int) func(error) {
 	return func(err error) {
 		if err == nil {
@@ -247,9 +246,9 @@ func countDone(n *int) func(error) {
 	}
 }
 
-// revertSomething is a person who wants a queue, or all, given back.
+// revertSomething simulates an operator who reverts one queue or all.
 func (w *world) revertSomething() {
-	h, q := w.hosting()
+	h, q := w.randomInstance()
 	d := h.daemon
 	if d == nil || !d.alive.Load() {
 		return
@@ -262,20 +261,20 @@ func (w *world) revertSomething() {
 }
 
 func (w *world) revert(d *simDaemon, req httpapi.RevertRequest) {
-	w.person(func() {
+	w.asOperator(func() {
 		_, err := d.app.API().Revert(context.Background(), "person", req)
-		w.answered(&w.counts.Reverts, "revert", err)
+		w.countOrLog(&w.counts.Reverts, "revert", err)
 	})
 }
 
-func (w *world) two() (a, b *host) {
+func (w *world) twoHosts() (a, b *host) {
 	i := w.rng.IntN(len(w.hosts))
 	return w.hosts[i], w.hosts[(i+1+w.rng.IntN(len(w.hosts)-1))%len(w.hosts)]
 }
 
-// cutSomething cuts the way between two queue managers, in one direction or both, or one off from all.
+// cutSomething cuts the link between two queue managers, or between one and all others, in one or both directions.
 func (w *world) cutSomething() {
-	a, b := w.two()
+	a, b := w.twoHosts()
 	quiet := w.chance(0.5)
 	w.counts.Cuts++
 	if quiet {
@@ -305,33 +304,33 @@ func (w *world) cutSomething() {
 	})
 }
 
-func (w *world) suspendSomebody() {
-	h := w.some()
+func (w *world) suspendQMgr() {
+	h := w.randomHost()
 	h.command(byNobody, "SUSPEND QMGR CLUSTER(C1)", countDone(&w.counts.Suspensions))
 	w.cluster.After(w.between(2*time.Second, 10*time.Second), func() { h.command(byNobody, "RESUME QMGR CLUSTER(C1)", nil) })
 }
 
 func (w *world) stopChannel() {
-	a, b := w.two()
+	a, b := w.twoHosts()
 	a.command(byNobody, fmt.Sprintf("STOP CHANNEL(TO.%s)", b.name), countDone(&w.counts.ChannelStops))
 	w.cluster.After(w.between(2*time.Second, 10*time.Second), func() { a.command(byNobody, fmt.Sprintf("START CHANNEL(TO.%s)", b.name), nil) })
 }
 
 func (w *world) cutPeer() {
-	a, b := w.two()
-	if w.shape.peers { // without, nobody goes that way
+	a, b := w.twoHosts()
+	if w.params.peers { // without peers the cut has no effect
 		w.counts.PeersCut++
 	}
 	set := func(down bool) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		w.down[way{a.name, b.name}] = down
+		w.down[peerLink{a.name, b.name}] = down
 	}
 	set(true)
 	w.cluster.After(w.between(time.Second, 10*time.Second), func() { set(false) })
 }
 
-func (w *world) troubleAlertmanager() {
+func (w *world) breakAlertmanager() {
 	w.counts.AlertmanagersDown++
 	set := func(s amState) {
 		w.mu.Lock()
@@ -343,7 +342,7 @@ func (w *world) troubleAlertmanager() {
 }
 
 func (w *world) fillJournal() {
-	d := w.some().daemon
+	d := w.randomHost().daemon
 	if d == nil {
 		return
 	}
@@ -356,9 +355,9 @@ func (w *world) fillJournal() {
 	})
 }
 
-// setDeaths lets daemons die at their disks, or stops that.
+// setDeaths enables or disables the death of daemons at disk writes.
 func (w *world) setDeaths(on bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.calmDisks = !on
+	w.deathsOff = !on
 }

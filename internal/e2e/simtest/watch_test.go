@@ -14,60 +14,61 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// who changed an attribute last.
-type who int
+// actor identifies who changed an attribute.
+type actor int
 
 const (
-	byNobody who = iota
+	byNobody actor = iota
 	byPerson
 	byDaemon
-	byProgram // of a rule
-	byCrash   // a change that was not durable went away again
+	byProgram // a program that a rule runs
+	byCrash   // a crash undid a change that was not durable
 )
 
-// levers are the attributes that are followed.
+// levers are the attributes that the test tracks.
 var levers = []string{"PUT", "CLWLRANK", "CLWLPRTY", "CLWLUSEQ"}
 
-// instance is a queue on a queue manager as everybody may know it, and who made it so.
+// instance is the test's model of one queue instance: its true attribute values and who set them.
+// The maps are keyed by attribute, except for acts.
 type instance struct {
 	values  map[string]string
-	by      map[string]who
-	at      map[string]time.Time // of a person's change
-	seen    map[string]bool      // a sample that shows a person's change has reached the daemon
-	acts    map[string]*act      // that lowered it
-	raised  time.Time            // by a daemon
-	changes int                  // by daemons
-	last    map[string]was
-	ours    map[string]string    // what a daemon or program set last
-	other   map[string]time.Time // since when samples of this daemon's life show another value than ours
-	past    map[string][]was     // what it was before, for what a crash takes back
-	base    map[string]string    // what our first lowering found
-	deleted []time.Time          // when it was
+	by      map[string]actor
+	at      map[string]time.Time       // when an operator last changed the value
+	seen    map[string]bool            // the daemon has received a sample that shows the current value
+	acts    map[string]*loweringAction // the actions that lowered the instance, by journal id
+	raised  time.Time                  // when a daemon last raised the instance
+	changes int                        // number of changes by daemons
+	last    map[string]attrState
+	ours    map[string]string      // the last value that a daemon or program set
+	other   map[string]time.Time   // since when the daemon's samples have shown a value other than ours
+	past    map[string][]attrState // earlier values, to recognize one that a crash restores
+	base    map[string]string      // the value before the daemon's first lowering
+	deleted []time.Time            // when the queue was deleted
 
 	// MQSC has no conditional ALTER: a daemon cannot see a change between its sample and its
 	// lowering, and later restores the value of the sample.
 	replaced    map[string]string // the value before the last change by others
 	replacedAt  map[string]time.Time
-	sampledBase map[string]string // replaced, if that was just before our first lowering
+	sampledBase map[string]string // the replaced value, if it was replaced just before the first lowering
 }
 
-// staleFor is how old the sample behind a lowering may be, with the time that peers take to agree.
+// staleFor is the maximum age of the sample behind a lowering, including the time that peers take to agree.
 const staleFor = 7 * time.Second
 
-// act is one action of one edge: what the journal calls an id.
-type act struct {
+// loweringAction counts the lowerings by one action of one edge, that is, by one journal id.
+type loweringAction struct {
 	id      string
 	lowered int
-	excused int // reasons for lowering once more
+	excused int // number of additional lowerings allowed
 }
 
-// view is what the repository told a daemon of a queue.
+// view is the list of a queue's instances that the repository reported to a daemon.
 type view struct {
 	at        time.Time
 	instances []qmgr.Instance
 }
 
-// leverOf is the attribute by which the rules of a queue lower it.
+// leverOf returns the attribute by which the rules of a queue lower it.
 func leverOf(queue string) string {
 	switch queue {
 	case queueRank:
@@ -78,7 +79,7 @@ func leverOf(queue string) string {
 	return "PUT"
 }
 
-// read gives the attributes of a queue as they are in the machine.
+// read returns the current lever attributes of a queue, directly from the queue manager.
 func (h *host) read(queue string) map[string]string {
 	for _, row := range h.m.Display("DISPLAY QLOCAL(%s) PUT CLWLRANK CLWLPRTY CLWLUSEQ", queue) {
 		return row
@@ -86,8 +87,8 @@ func (h *host) read(queue string) map[string]string {
 	return nil
 }
 
-// look compares a queue with what was known of it, and says who changed it.
-func (h *host) look(queue string, by who, d *simDaemon) {
+// recordChanges compares a queue's attributes with the model, and attributes each difference to the actor by.
+func (h *host) recordChanges(queue string, by actor, d *simDaemon) {
 	in := h.queues[queue]
 	if in == nil || !h.m.Up() {
 		return
@@ -100,10 +101,10 @@ func (h *host) look(queue string, by who, d *simDaemon) {
 		}
 		owner, how := by, by
 		if by == byNobody && before != "" && after != "" {
-			owner, how = in.takenBack(attr, after), byCrash
+			owner, how = in.rollBack(attr, after), byCrash
 		}
-		in.past[attr] = append(in.past[attr], was{by: in.by[attr], value: before})
-		if how == byDaemon && lower(attr, before, after) && (in.by[attr] != byDaemon || in.base[attr] == "") {
+		in.past[attr] = append(in.past[attr], attrState{by: in.by[attr], value: before})
+		if how == byDaemon && isLowering(attr, before, after) && (in.by[attr] != byDaemon || in.base[attr] == "") {
 			in.base[attr], in.sampledBase[attr] = before, ""
 			if time.Since(in.replacedAt[attr]) < staleFor {
 				in.sampledBase[attr] = in.replaced[attr]
@@ -121,7 +122,7 @@ func (h *host) look(queue string, by who, d *simDaemon) {
 		switch how {
 		case byDaemon:
 			in.changes++
-			h.daemonChanged(d, queue, attr, before, after)
+			h.checkDaemonChange(d, queue, attr, before, after)
 		case byPerson:
 			in.at[attr] = h.w.cluster.Now()
 			h.w.counts.PersonsChanges++
@@ -135,15 +136,14 @@ func (h *host) look(queue string, by who, d *simDaemon) {
 	}
 }
 
-// deletedWithin says that it was deleted last no longer ago than that.
+// deletedWithin reports whether the queue was deleted within the last d.
 func (in *instance) deletedWithin(d time.Duration) bool {
 	n := len(in.deleted)
 	return n > 0 && time.Since(in.deleted[n-1]) <= d
 }
 
-// takenBack says whose value it is that is there again after a crash took away
-// what was not durable.
-func (in *instance) takenBack(attr, value string) who {
+// rollBack returns who had set the value that a crash has restored, and drops the later history.
+func (in *instance) rollBack(attr, value string) actor {
 	for i := len(in.past[attr]) - 1; i >= 0; i-- {
 		if was := in.past[attr][i]; was.value == value {
 			in.past[attr] = in.past[attr][:i]
@@ -153,7 +153,7 @@ func (in *instance) takenBack(attr, value string) who {
 	return byNobody
 }
 
-// excuse allows every act on the instance to lower it once more.
+// excuse allows each action on the instance to lower it once more.
 func (in *instance) excuse() {
 	for _, a := range in.acts {
 		a.excused++
@@ -163,8 +163,8 @@ func (in *instance) excuse() {
 // dwell is two intervals of the rules.
 const dwell = 2 * time.Second
 
-// lower says that a change of an attribute lowers the instance.
-func lower(attr, before, after string) bool {
+// isLowering reports whether a change of an attribute lowers the instance.
+func isLowering(attr, before, after string) bool {
 	switch attr {
 	case "PUT":
 		return before == "ENABLED" && after == "DISABLED"
@@ -176,16 +176,16 @@ func lower(attr, before, after string) bool {
 	return false
 }
 
-// daemonChanged judges one change that a daemon made.
-func (h *host) daemonChanged(d *simDaemon, queue, attr, before, after string) {
+// checkDaemonChange checks one change that a daemon made.
+func (h *host) checkDaemonChange(d *simDaemon, queue, attr, before, after string) {
 	w := h.w
-	entry, journaled := d.disk.underWay(queue)
+	entry, journaled := d.disk.inProgress(queue)
 	journaled = journaled && entry.After != nil && strings.Contains(*entry.After, after)
 	if attr == "CLWLUSEQ" {
 		return
 	}
 	in := h.queues[queue]
-	if !lower(attr, before, after) {
+	if !isLowering(attr, before, after) {
 		if before == "" {
 			return // the queue is new
 		}
@@ -193,12 +193,12 @@ func (h *host) daemonChanged(d *simDaemon, queue, attr, before, after string) {
 		if journaled && entry.Edge == "guard" {
 			w.counts.PutBacks++
 		}
-		if journaled && entry.Edge == "guard" || d.disk.unwritable() { // then a raising has no line
+		if journaled && entry.Edge == "guard" || d.disk.unwritable() { // with a full journal, a raising has no line
 			in.excuse()
 		}
 		in.raised = w.cluster.Now()
-		if in.persons(attr, before) && claims(queue) && entry.Edge != "manual" {
-			w.fail("%s on %s: the daemon raised %s to %s, which a person had set, and it knew", queue, h.name, attr, after)
+		if in.knownPersonsValue(attr, before) && usesClaims(queue) && entry.Edge != "manual" {
+			w.fail("%s on %s: the daemon raised %s to %s, although it knew that an operator had set the value", queue, h.name, attr, after)
 		}
 		return
 	}
@@ -208,11 +208,11 @@ func (h *host) daemonChanged(d *simDaemon, queue, attr, before, after string) {
 		return
 	}
 	if entry.Edge == "manual" {
-		return // a person reverted a raising, and guards do not hold people
+		return // an operator reverted a raising, and guards do not apply to operators
 	}
 	a := in.acts[entry.ID]
 	if a == nil {
-		a = &act{id: entry.ID}
+		a = &loweringAction{id: entry.ID}
 		in.acts[entry.ID] = a
 	}
 	if since := w.cluster.Now().Sub(in.raised); since < dwell {
@@ -221,22 +221,21 @@ func (h *host) daemonChanged(d *simDaemon, queue, attr, before, after string) {
 	if a.lowered++; a.lowered > 1+a.excused {
 		w.fail("%s on %s was lowered %d times by %s", queue, h.name, a.lowered, entry.ID)
 	}
-	if attr != "CLWLPRTY" { // it may take the last instance
+	if attr != "CLWLPRTY" { // a priority may be lowered on the last instance
 		h.checkOthers(d, queue, attr, after)
 	}
 }
 
-// persons says that the value of before was a person's, and that the daemon knew: it
-// had seen the value, and that it is not its own. It is asked when the value is gone,
-// so it looks at what was noted.
-func (in *instance) persons(attr, before string) bool {
+// knownPersonsValue reports whether an operator had set the value before, and the daemon had seen it and knew that
+// it was not its own. It runs after the value was overwritten, so it uses the snapshot in in.last.
+func (in *instance) knownPersonsValue(attr, before string) bool {
 	was := in.last[attr]
 	return was.by == byPerson && was.value == before && was.seen && was.other
 }
 
-// dies: what a daemon saw just before it died it may not have kept. A value that it had
-// begun to set counts as its own.
-func (in *instance) dies(now time.Time, begun map[string]string) {
+// onDaemonDeath adjusts the model for a dead daemon. The daemon may not have stored what it saw in its last two
+// seconds. A value that it had begun to set counts as its own.
+func (in *instance) onDaemonDeath(now time.Time, begun map[string]string) {
 	for attr, value := range begun {
 		in.ours[attr] = value
 		delete(in.other, attr)
@@ -248,9 +247,8 @@ func (in *instance) dies(now time.Time, begun map[string]string) {
 	}
 }
 
-// checkOthers: the guard. Of what the daemon had been told within the last
-// samples something must say that messages have somewhere else to go; and where the
-// daemons ask each other, somebody must be left in fact, unless a person did it.
+// checkOthers checks the last-instance guard. One of the daemon's recent views must show another instance that can
+// receive messages. If the daemons have peers, another instance must really be left, unless an operator removed it.
 func (h *host) checkOthers(d *simDaemon, queue, attr, after string) {
 	w := h.w
 	views := d.views[queue]
@@ -258,12 +256,12 @@ func (h *host) checkOthers(d *simDaemon, queue, attr, after string) {
 	ok, looked := false, 0
 	for i := len(views) - 1; i >= 0 && (looked == 0 || views[i].at.After(recent)); i-- {
 		looked++
-		ok = ok || elsewhere(views[i].instances, attr, after)
+		ok = ok || hasOtherInstance(views[i].instances, attr, after)
 	}
 	if !ok {
-		w.fail("%s on %s was lowered, and none of %d looks showed another instance that could be chosen: %+v", queue, h.name, looked, views[max(0, len(views)-2):])
+		w.fail("%s on %s was lowered, and none of %d views showed another instance that could be chosen: %+v", queue, h.name, looked, views[max(0, len(views)-2):])
 	}
-	if !w.shape.peers {
+	if !w.params.peers {
 		return
 	}
 	for _, o := range w.hosts {
@@ -272,7 +270,7 @@ func (h *host) checkOthers(d *simDaemon, queue, attr, after string) {
 			continue
 		}
 		if in.values[attr] == "" {
-			return // a person took it away, and that need not be known everywhere yet
+			return // an operator deleted it, and the news may not have reached every member
 		}
 		if in.by[attr] != byDaemon || in.values[attr] != "DISABLED" && in.values[attr] != "0" {
 			return
@@ -281,9 +279,9 @@ func (h *host) checkOthers(d *simDaemon, queue, attr, after string) {
 	w.fail("%s was lowered on %s, and its daemons have now lowered it everywhere", queue, h.name)
 }
 
-// elsewhere says that messages have another instance to go to, once the local one
-// has the new value: in the words of the workload algorithm from MQ 8 on.
-func elsewhere(list []qmgr.Instance, attr, after string) bool {
+// hasOtherInstance reports whether messages can go to another instance once the local one has the new value.
+// It follows the workload algorithm of MQ 8 and later.
+func hasOtherInstance(list []qmgr.Instance, attr, after string) bool {
 	number, _ := strconv.Atoi(after)
 	rank := -1
 	var all []qmgr.Instance
@@ -305,43 +303,43 @@ func elsewhere(list []qmgr.Instance, attr, after string) bool {
 	})
 }
 
-// asked is told before a call of a daemon gets to its queue manager.
-func (h *host) asked(req qmgr.Request) {
+// beforeRequest runs before the queue manager executes a daemon's request.
+func (h *host) beforeRequest(req qmgr.Request) {
 	if c, ok := req.(qmgr.CommandReq); ok && c.Command.Verb == "ALTER" {
-		h.note(c.Command.Name)
-		h.look(c.Command.Name, byNobody, nil)
-		h.note(c.Command.Name)
+		h.snapshot(c.Command.Name)
+		h.recordChanges(c.Command.Name, byNobody, nil)
+		h.snapshot(c.Command.Name)
 	}
 }
 
-// asks is told when the queue manager has carried out a call, before it answers.
-func (h *host) asks(d *simDaemon, req qmgr.Request) {
+// afterRequest runs after the queue manager has executed a daemon's request, and before it replies.
+func (h *host) afterRequest(d *simDaemon, req qmgr.Request) {
 	if c, ok := req.(qmgr.CommandReq); ok && c.Command.Verb == "ALTER" {
-		h.look(c.Command.Name, byDaemon, d)
+		h.recordChanges(c.Command.Name, byDaemon, d)
 	}
 }
 
-// was is who had set a value when it was last looked at.
-type was struct {
-	by    who
+// attrState is a snapshot of an attribute: its value, who set it, and what the daemon knew about it.
+type attrState struct {
+	by    actor
 	value string
 	seen  bool
 	other bool
 }
 
-// note keeps what is known of a queue before it may change.
-func (h *host) note(queue string) {
+// snapshot saves the model of a queue in its field last, before the queue may change.
+func (h *host) snapshot(queue string) {
 	in := h.queues[queue]
 	if in == nil {
 		return
 	}
 	for _, attr := range levers {
-		in.last[attr] = was{in.by[attr], in.values[attr], in.seen[attr], !in.other[attr].IsZero()}
+		in.last[attr] = attrState{in.by[attr], in.values[attr], in.seen[attr], !in.other[attr].IsZero()}
 	}
 }
 
-// answered is told when an answer leaves the queue manager.
-func (h *host) answered(d *simDaemon, req qmgr.Request, ans *enginetest.Answer) {
+// onReply runs when the queue manager sends a reply to a daemon.
+func (h *host) onReply(d *simDaemon, req qmgr.Request, ans *enginetest.Answer) {
 	now := h.w.cluster.Now()
 	switch res := ans.Result.(type) {
 	case *qmgr.InstancesResult:
@@ -370,8 +368,8 @@ func (h *host) answered(d *simDaemon, req qmgr.Request, ans *enginetest.Answer) 
 	}
 }
 
-// sampled is told what a sample shows to a daemon.
-func (h *host) sampled(s *mqengine.Sample) {
+// onSample records the values that a sample shows to a daemon.
+func (h *host) onSample(s *mqengine.Sample) {
 	h.w.counts.Samples++
 	for i := range s.Queues {
 		q := &s.Queues[i]
@@ -395,8 +393,7 @@ func (h *host) sampled(s *mqengine.Sample) {
 	}
 }
 
-// adminSession is the connection of the people at this host; nil while the queue
-// manager is down.
+// adminSession returns the operators' connection on this host, or nil while the queue manager is down.
 func (h *host) adminSession() *enginetest.Session {
 	if h.admin == nil {
 		h.admin = h.m.Connect(qmgr.Appl{Tag: "runmqsc", UserID: "mqm"}, func() { h.admin = nil })
@@ -404,8 +401,8 @@ func (h *host) adminSession() *enginetest.Session {
 	return h.admin
 }
 
-// command has somebody run one command. then is told how it went.
-func (h *host) command(by who, text string, then func(error)) {
+// command runs one MQSC command as the actor by, and passes the result to then, if it is not nil.
+func (h *host) command(by actor, text string, then func(error)) {
 	c := h.adminSession()
 	if c == nil {
 		if then != nil {
@@ -414,7 +411,7 @@ func (h *host) command(by who, text string, then func(error)) {
 		return
 	}
 	for _, q := range queues {
-		h.look(q, byNobody, nil)
+		h.recordChanges(q, byNobody, nil)
 	}
 	c.Command(text, func(res mqsc.Result, ans enginetest.Answer) {
 		err := ans.Err("MQSC", text)
@@ -427,6 +424,6 @@ func (h *host) command(by who, text string, then func(error)) {
 		}
 	})
 	for _, q := range queues {
-		h.look(q, by, nil)
+		h.recordChanges(q, by, nil)
 	}
 }

@@ -19,56 +19,55 @@ import (
 	"github.com/situationd/situationd/mqengine/enginetest"
 )
 
-// world is one run. Its goroutine, the driver, owns everything but what says that
-// it is for others too.
+// world is one run. Its goroutine, the driver, owns all fields except those marked as shared.
 type world struct {
-	t       testing.TB
-	seed    uint64
-	rng     *rand.Rand
-	cluster *enginetest.Driven
-	hosts   []*host
-	shape   shape
-	dir     string
-	text    io.Writer
-	start   time.Time
-	counts  counts
-	ledger  ledger
-	calm    bool // no more faults
-	wet     bool // messages are still put
+	t         testing.TB
+	seed      uint64
+	rng       *rand.Rand
+	cluster   *enginetest.Driven
+	hosts     []*host
+	params    runParams
+	dir       string
+	text      io.Writer
+	start     time.Time
+	counts    counts
+	ledger    ledger
+	faultsOff bool // no new faults are injected
+	putting   bool // messages are still being put
 
-	readers []*reader
-	ending  sync.WaitGroup // daemons on their way out
-	touched bool           // something reached a daemon since it was last at rest
-	written int            // rule files
-	looked  time.Time      // see tooSoon
-	account *account       // of the messages of one queue, nil for most runs
+	readers    []*reader
+	goroutines sync.WaitGroup // the goroutines of daemons, watchers and operators
+	touched    bool           // an event has reached a daemon since the daemons were last idle
+	written    int            // number of rule files written
+	lastCheck  time.Time      // see tooSoon
+	account    *account       // set only by TestJournalAddsUp
 
-	// For everybody.
+	// Shared with other goroutines.
 	mu           sync.Mutex
-	posts        []post
+	tasks        []driverTask
 	wake         chan struct{}
 	failures     []string
-	down         map[way]bool // ways between daemons that do not work
+	down         map[peerLink]bool // broken links between daemons
 	am           amState
-	unknownMoves atomic.Int64 // runs of which an answer was lost
-	alerts       int          // that the Alertmanager took
-	refused      int          // posts that it did not
+	unknownMoves atomic.Int64 // moves for which a reply was lost
+	alerts       int          // alerts that the Alertmanager accepted
+	refused      int          // posts that the Alertmanager refused
 	running      map[string]*simDaemon
-	calmDisks    bool
-	trace        hash.Hash64 // over what the daemons did, in order
+	deathsOff    bool
+	trace        hash.Hash64 // hash of the daemons' actions, in order
 }
 
-// way is from the daemon of one queue manager to that of another.
-type way struct{ from, to string }
+// peerLink is the direction from the daemon of one queue manager to that of another.
+type peerLink struct{ from, to string }
 
-// post is what a daemon asks of the driver.
-type post struct {
+// driverTask is a function that another goroutine wants the driver to run.
+type driverTask struct {
 	from int
 	key  string
 	do   func()
 }
 
-// host is one machine: a queue manager, and a daemon beside it with its disk.
+// host is one machine, with a queue manager, its daemon and the daemon's disk.
 type host struct {
 	w      *world
 	number int
@@ -79,23 +78,22 @@ type host struct {
 	lives  int
 	queues map[string]*instance
 	admin  *enginetest.Session
-	// linesLost is when lines of the journal may have been lost: with power, or
-	// because it could not be written.
+	// linesLost are the times at which journal lines may have been lost to a power failure or a full disk.
 	linesLost []time.Time
-	unwritten sync.Map    // attempts whose first line the full journal refused
-	taken     []time.Time // budget of the last minute, by the journal
+	unwritten sync.Map    // attempts whose start line could not be written
+	taken     []time.Time // start times of the last minute's actions that count against the budget
 	samples   string      // folder of the sample log, "" for none
 }
 
 func newWorld(t testing.TB, seed uint64, dir string, text io.Writer) *world {
 	w := &world{
 		t: t, seed: seed, rng: rand.New(rand.NewPCG(seed, 0x6461656d)), dir: dir, text: text, start: time.Now(),
-		wake: make(chan struct{}, 1), down: map[way]bool{}, calm: true, wet: true, running: map[string]*simDaemon{}, trace: fnv.New64a(), calmDisks: true,
+		wake: make(chan struct{}, 1), down: map[peerLink]bool{}, faultsOff: true, putting: true, running: map[string]*simDaemon{}, trace: fnv.New64a(), deathsOff: true,
 	}
-	w.shape = drawShape(w.rng)
+	w.params = drawParams(w.rng)
 	w.ledger.init(w)
-	w.cluster = enginetest.NewDriven(seed, w.start, w.shape.weather, text)
-	for i := range w.shape.members {
+	w.cluster = enginetest.NewDriven(seed, w.start, w.params.weather, text)
+	for i := range w.params.members {
 		name := fmt.Sprintf("QM%d", i+1)
 		h := &host{w: w, number: i, name: name, m: w.cluster.Add(name), queues: map[string]*instance{}}
 		h.rules = filepath.Join(dir, name+".yaml")
@@ -104,7 +102,7 @@ func newWorld(t testing.TB, seed uint64, dir string, text io.Writer) *world {
 	return w
 }
 
-// fail notes what did not hold. Anybody may call it.
+// fail records a failure. Any goroutine may call it.
 func (w *world) fail(format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
 	w.mu.Lock()
@@ -123,7 +121,7 @@ func (w *world) failed() bool {
 	return len(w.failures) > 0 || len(w.cluster.Failures()) > 0
 }
 
-// note writes a line that counts for the hash of the run.
+// note logs a line and adds it to the hash of the run.
 func (w *world) note(format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
 	w.mu.Lock()
@@ -138,10 +136,10 @@ func (w *world) printf(format string, args ...any) {
 	}
 }
 
-// ask has the driver do something. Anybody may call it.
-func (w *world) ask(from int, key string, do func()) {
+// onDriver queues do to run on the driver's goroutine. Any goroutine may call it.
+func (w *world) onDriver(from int, key string, do func()) {
 	w.mu.Lock()
-	w.posts = append(w.posts, post{from, key, do})
+	w.tasks = append(w.tasks, driverTask{from, key, do})
 	w.mu.Unlock()
 	select {
 	case w.wake <- struct{}{}:
@@ -149,22 +147,21 @@ func (w *world) ask(from int, key string, do func()) {
 	}
 }
 
-// answerPosts does what was asked for, in an order that does not depend on which
-// goroutine was faster.
-func (w *world) answerPosts() {
+// runTasks runs the queued tasks, in an order that does not depend on which goroutine was faster.
+func (w *world) runTasks() {
 	w.mu.Lock()
-	posts := w.posts
-	w.posts = nil
+	tasks := w.tasks
+	w.tasks = nil
 	w.mu.Unlock()
-	slices.SortStableFunc(posts, func(a, b post) int {
+	slices.SortStableFunc(tasks, func(a, b driverTask) int {
 		return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.key, b.key))
 	})
-	for _, p := range posts {
+	for _, p := range tasks {
 		p.do()
 	}
 }
 
-// runUntil lets things happen until the time has come, or done says so.
+// runUntil runs the simulation until the time end, or until done returns true.
 func (w *world) runUntil(end time.Time, done func() bool) {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
@@ -173,7 +170,7 @@ func (w *world) runUntil(end time.Time, done func() bool) {
 		synctest.Wait()
 		now := time.Now()
 		w.cluster.Advance(now)
-		w.answerPosts()
+		w.runTasks()
 		if !now.Before(end) || done != nil && done() {
 			return
 		}
@@ -198,7 +195,7 @@ func (w *world) runUntil(end time.Time, done func() bool) {
 
 func (w *world) runFor(d time.Duration, done func() bool) { w.runUntil(time.Now().Add(d), done) }
 
-// between draws a time.
+// between returns a random duration from low to high.
 func (w *world) between(low, high time.Duration) time.Duration {
 	if high <= low {
 		return low
@@ -210,14 +207,14 @@ func (w *world) chance(p float64) bool { return p > 0 && w.rng.Float64() < p }
 
 func pick[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 
-// every repeats something at random distances as long as there are faults.
+// every calls do at random intervals with the mean d, until the faults end.
 func (w *world) every(d time.Duration, do func()) {
 	if d == 0 {
 		return
 	}
 	var again func()
 	again = func() {
-		if w.calm {
+		if w.faultsOff {
 			return
 		}
 		do()
@@ -226,7 +223,7 @@ func (w *world) every(d time.Duration, do func()) {
 	w.cluster.After(w.between(0, 2*d), again)
 }
 
-// finish ends all daemons and waits for them.
+// finish stops all daemons and waits for them.
 func (w *world) finish() {
 	for _, h := range w.hosts {
 		if h.daemon != nil {
@@ -234,10 +231,10 @@ func (w *world) finish() {
 		}
 	}
 	done := make(chan struct{})
-	go func() { w.ending.Wait(); close(done) }()
+	go func() { w.goroutines.Wait(); close(done) }()
 	for {
 		synctest.Wait()
-		w.answerPosts()
+		w.runTasks()
 		select {
 		case <-done:
 			return

@@ -45,14 +45,14 @@ func Check(tb testing.TB, property func(*rapid.T)) {
 
 var rapidSeeded sync.Once
 
-// SeedRapid hands the seed to rapid, which takes it only as a flag. -rapid.seed wins,
-// because rapid prints that flag to repeat one case.
+// SeedRapid passes the seed to rapid, which accepts it only as a flag. An explicit -rapid.seed takes precedence,
+// because rapid prints that flag to reproduce a failure.
 func SeedRapid(tb testing.TB) {
 	tb.Helper()
 	seed := Seed(tb)
 	rapidSeeded.Do(func() {
 		if f := flag.Lookup("rapid.seed"); f.Value.String() == "0" {
-			_ = f.Value.Set(strconv.FormatUint(seed, 10)) // it takes any uint64
+			_ = f.Value.Set(strconv.FormatUint(seed, 10)) // the flag accepts any uint64
 		}
 	})
 }

@@ -10,8 +10,8 @@ import (
 // Name is a zone that is five and a half hours ahead of UTC all year.
 const Name = "Asia/Kolkata"
 
-// Entered reports whether time.Local is that zone. If not, it runs the test again in a
-// process with the zone, because other tests of this process read time.Local.
+// Entered reports whether the local time zone is Name. If not, it reruns the test in a child process with that
+// zone, and the caller should return. It cannot change time.Local, because other tests in this process read it.
 func Entered(t *testing.T) bool {
 	t.Helper()
 	if os.Getenv("TZ") == Name {
