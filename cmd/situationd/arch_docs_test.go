@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// documents are the files for people whose references have to be true.
+// documents returns the text of the Markdown files whose references are checked, by path.
 func documents(t *testing.T) map[string]string {
 	t.Helper()
 	root := moduleRoot(t)
@@ -42,8 +42,8 @@ func documents(t *testing.T) map[string]string {
 	return texts
 }
 
-// A path in a document is in backquotes and begins with a folder of the tree,
-// or is the target of a relative link.
+// Patterns for references in a document: a path in backquotes that starts with a top-level folder, the target
+// of a relative link, and the name of a test in backquotes.
 var (
 	namedPath = regexp.MustCompile("`((?:cmd|situations|actions|redistribute|mqengine|examples|docs|\\.ci)/[A-Za-z0-9_./-]*)`")
 	linkPath  = regexp.MustCompile(`\]\(([^)#:]+)(?:#[^)]*)?\)`)
@@ -88,7 +88,7 @@ func TestArch_DocumentsLinkToHeadingsThatExist(t *testing.T) {
 				target = path.Join(path.Dir(doc), m[1])
 			}
 			if !exists[target+"#"+m[2]] {
-				t.Errorf("%s links to %s#%s, which is no heading there", doc, m[1], m[2])
+				t.Errorf("%s links to %s#%s, but there is no such heading", doc, m[1], m[2])
 			}
 		}
 	}
@@ -110,7 +110,7 @@ func TestArch_DocumentsNameTestsThatExist(t *testing.T) {
 	for doc, text := range documents(t) {
 		for _, m := range namedTest.FindAllStringSubmatch(text, -1) {
 			if !exists[m[1]] {
-				t.Errorf("%s names %s, which is no test here", doc, m[1])
+				t.Errorf("%s names %s, but there is no such test", doc, m[1])
 			}
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// plantedFaults gives the files of testdata/faults, relative to the root.
+// plantedFaults returns the patches in testdata/faults, relative to the module root.
 func plantedFaults(t *testing.T) []string {
 	t.Helper()
 	patches, err := filepath.Glob(filepath.Join(moduleRoot(t), "testdata", "faults", "*.patch"))
@@ -27,7 +27,7 @@ func plantedFaults(t *testing.T) []string {
 	return patches
 }
 
-// A planted fault whose lines have changed shows nothing any more.
+// A planted fault is useless once its patch no longer applies.
 func TestArchFaults_EveryPatchApplies(t *testing.T) {
 	t.Parallel()
 	patches := plantedFaults(t)
@@ -40,7 +40,7 @@ func TestArchFaults_EveryPatchApplies(t *testing.T) {
 		cmd.Dir = moduleRoot(t)
 		return cmd.CombinedOutput()
 	}
-	// One git checks each against the tree as it is, but stops at the first that fails.
+	// One git call can check all patches, but it stops at the first failure. Check them singly only then.
 	if _, err := check(patches...); err == nil {
 		return
 	}
@@ -53,7 +53,7 @@ func TestArchFaults_EveryPatchApplies(t *testing.T) {
 
 var faultTests = regexp.MustCompile(`(?m)^Tests: (\./\S+) -run '?([^'\s]+)'?`)
 
-// Each fault names the test that sees it. A renamed test would leave it unseen.
+// Each fault names the test that detects it. That name must not go stale when a test is renamed.
 func TestArchFaults_EveryPatchNamesItsTest(t *testing.T) {
 	t.Parallel()
 	tests := map[string][]string{} // by package
@@ -70,17 +70,17 @@ func TestArchFaults_EveryPatchNamesItsTest(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !strings.HasPrefix(string(text), "Fault: ") {
-			t.Errorf("%s: the first line is not \"Fault: ...\", what is wrong then", patch)
+			t.Errorf("%s: the first line must be \"Fault: \" and a description of the bug", patch)
 		}
 		m := faultTests.FindStringSubmatch(string(text))
 		if m == nil {
 			continue
 		}
 		for _, pattern := range strings.Split(m[2], "|") {
-			pattern, _, _ = strings.Cut(pattern, "/") // a subtest
+			pattern, _, _ = strings.Cut(pattern, "/") // drop the name of a subtest
 			name, err := regexp.Compile(pattern)
 			if err != nil || !slices.ContainsFunc(tests[m[1]], name.MatchString) {
-				t.Errorf("%s names %s in %s, and there is no such test: name the one that sees this fault now", patch, pattern, m[1])
+				t.Errorf("%s names %s in %s, but there is no such test: name the test that detects this fault", patch, pattern, m[1])
 			}
 		}
 	}

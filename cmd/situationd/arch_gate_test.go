@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// A second try must not turn a real fault into a green gate.
+// The gate retries some failed tests. .ci/retryable must not allow a retry that could hide a real bug.
 func TestGate_SecondTry(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("bash"); err != nil {

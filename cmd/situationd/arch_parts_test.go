@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// maxMethods is how many methods a type may have: one with more has several jobs.
+// maxMethods limits the methods of a type. A type with more is doing several jobs.
 const maxMethods = 60
 
 func TestArch_TypesHaveOneJob(t *testing.T) {
@@ -21,14 +21,14 @@ func TestArch_TypesHaveOneJob(t *testing.T) {
 	}
 	for name, n := range methods {
 		if n > maxMethods {
-			t.Errorf("%s has %d methods, more than %d: divide it by what it does", name, n, maxMethods)
+			t.Errorf("%s has %d methods, more than %d: split it by responsibility", name, n, maxMethods)
 		}
 	}
 }
 
-// The parts of a queue manager call those above them in Machine only. What they have
-// to report to the others goes through interfaces.
-func TestArch_PartsOfAQueueManagerPointUpwards(t *testing.T) {
+// Each part of a queue manager may call only the parts that are declared before it in Machine. It notifies the
+// later ones through interfaces.
+func TestArch_QueueManagerPartsUseOnlyEarlierParts(t *testing.T) {
 	t.Parallel()
 	structs := map[string]*ast.StructType{}
 	for _, file := range sourceFiles(t) {
@@ -58,7 +58,7 @@ func TestArch_PartsOfAQueueManagerPointUpwards(t *testing.T) {
 	if machine == nil {
 		t.Fatal("there is no struct Machine")
 	}
-	var parts []string // in order; timers and schedule are for all of them
+	var parts []string // in declaration order; every part may use timers and schedule
 	for _, field := range machine.Fields.List {
 		if name := typeName(field.Type); name != "timers" && name != "schedule" {
 			parts = append(parts, name)
@@ -80,7 +80,7 @@ func TestArch_PartsOfAQueueManagerPointUpwards(t *testing.T) {
 	}
 }
 
-// typeName is the name of a type of the same package, also behind a pointer.
+// typeName returns the name of a type of the same package, or of the type that e points to.
 func typeName(e ast.Expr) string {
 	if star, ok := e.(*ast.StarExpr); ok {
 		e = star.X
@@ -94,7 +94,7 @@ func typeName(e ast.Expr) string {
 	return ""
 }
 
-// A name is resolved in a fixed number of steps, whatever aliases and definitions lead to.
+// The resolver is not recursive, so it resolves a name in a bounded number of steps, even if aliases form a loop.
 func TestArch_ResolverDoesNotCallItself(t *testing.T) {
 	t.Parallel()
 	calls := map[string][]string{} // by method

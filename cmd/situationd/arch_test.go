@@ -18,14 +18,14 @@ import (
 	"testing"
 )
 
-// These tests check rules that the compiler does not know: which package may import which,
-// which packages are pure, and how long a file or a function may be.
+// These tests check rules that the compiler cannot: which package may import which, which packages are pure,
+// and how long a file or a function may be.
 
 const modulePath = "github.com/situationd/situationd"
 
-// mayImport names, per package, which packages of ours it may import. A package
-// that is not listed here does not belong in the tree. Test files may import
-// more: see testOnly. Every package may import internal/util/wording.
+// mayImport lists, for each package, the packages of this module that it may import. Every package must be
+// listed. Test files may import anything, and every package may import internal/util/wording and
+// internal/util/redact.
 var mayImport = map[string][]string{
 	"internal/util/textfile":     {},
 	"internal/e2e/testseed":      {},
@@ -144,7 +144,8 @@ var mayImport = map[string][]string{
 // testOnly are packages that no shipped code may import.
 var testOnly = []string{"internal/e2e/testseed", "internal/e2e/testzone", "mqengine/enginetest", "mqengine/local/conntest", "ibmmq/mqi/mqitest", "mqengine/store/storetest", "mqengine/transport/tlstest", "internal/e2e/proctest", "internal/e2e/ibmtest", "internal/e2e/killtest", "internal/e2e/simtest"}
 
-// pure packages decide and do nothing else; files with one of the prefixes are their shells.
+// pure lists the packages that use no I/O, clock, randomness or goroutines. Files whose names start with one of
+// the listed prefixes are exempt: they are the package's shell.
 var pure = map[string][]string{
 	"internal/util/textfile": nil,
 	"mqengine/mqi":           nil,
@@ -177,14 +178,13 @@ var pure = map[string][]string{
 	"internal/peers/members":     {"load"},
 }
 
-// impure are imports that a pure file may not have, and calls into package time
-// that read the clock or wait.
+// The imports that a pure file may not have, and the functions of package time that read the clock or wait.
 var (
 	impureImports = []string{
 		"os", "os/exec", "net/http", "math/rand", "math/rand/v2", "crypto/rand", "log", "log/slog",
 		"github.com/hashicorp/go-hclog", "io/ioutil", "os/signal", "syscall", "golang.org/x/sys/unix",
 	}
-	netText    = []string{"SplitHostPort", "JoinHostPort", "ParseIP"} // text only, nothing is reached
+	netText    = []string{"SplitHostPort", "JoinHostPort", "ParseIP"} // allowed: they only handle strings
 	clockCalls = []string{"Now", "Since", "Until", "After", "AfterFunc", "Sleep", "Tick", "NewTimer", "NewTicker"}
 )
 
@@ -196,10 +196,10 @@ const (
 
 // sourceFile is one parsed Go file of the module.
 type sourceFile struct {
-	path    string // slash path below the module's root
+	path    string // slash-separated, relative to the module root
 	pkg     string // its folder
 	test    bool
-	shell   bool // build-tagged or a shell of a pure package
+	shell   bool // the file is the shell of a pure package
 	lines   int
 	syntax  *ast.File
 	fset    *token.FileSet
@@ -235,7 +235,7 @@ var parsedSources = sync.OnceValues(func() (files []sourceFile, err error) {
 			return err
 		}
 		if entry.IsDir() && name != root && isModule(name) {
-			return filepath.SkipDir // a tool beside the product
+			return filepath.SkipDir // a separate module, such as a tool
 		}
 		if entry.IsDir() && name != root && (strings.HasPrefix(entry.Name(), ".") || entry.Name() == "testdata" || entry.Name() == "bin") {
 			return filepath.SkipDir
@@ -338,7 +338,7 @@ func TestArch_FilesAndFunctionsAreShort(t *testing.T) {
 			limit = maxTestFileLines
 		}
 		if file.lines > limit {
-			t.Errorf("%s has %d lines, more than %d: cut it by its nouns", file.path, file.lines, limit)
+			t.Errorf("%s has %d lines, more than %d: split it by topic", file.path, file.lines, limit)
 		}
 		if file.test {
 			continue
@@ -375,11 +375,11 @@ func TestArch_EveryPackageHasADoc(t *testing.T) {
 	}
 	sort.Strings(missing)
 	if len(missing) > 0 {
-		t.Errorf("packages without a doc.go that says what they are: %v", missing)
+		t.Errorf("packages without a package comment in doc.go: %v", missing)
 	}
 }
 
-// unfinished are the words that mark work as not done.
+// unfinished are the markers of unfinished work, split so that a search does not find them here.
 var unfinished = []string{"TO" + "DO", "FIX" + "ME", "not " + "implemented"}
 
 func TestArch_NothingIsLeftUnfinished(t *testing.T) {
@@ -395,7 +395,7 @@ func TestArch_NothingIsLeftUnfinished(t *testing.T) {
 	}
 }
 
-// Tests wait for conditions. In a bubble of testing/synctest sleeping is one.
+// Tests must wait for conditions instead of sleeping. Sleeping is allowed on the virtual clock of testing/synctest.
 func TestArch_TestsDoNotSleep(t *testing.T) {
 	t.Parallel()
 	for _, file := range sourceFiles(t) {
@@ -405,7 +405,7 @@ func TestArch_TestsDoNotSleep(t *testing.T) {
 		ast.Inspect(file.syntax, func(n ast.Node) bool {
 			if sel, ok := n.(*ast.SelectorExpr); ok && sel.Sel.Name == "Sleep" {
 				if id, ok := sel.X.(*ast.Ident); ok && id.Name == "time" {
-					t.Errorf("%s: time.Sleep outside of a bubble; wait for a condition", file.fset.Position(n.Pos()))
+					t.Errorf("%s: time.Sleep outside testing/synctest; wait for a condition", file.fset.Position(n.Pos()))
 				}
 			}
 			return true
@@ -413,11 +413,11 @@ func TestArch_TestsDoNotSleep(t *testing.T) {
 	}
 }
 
-// A test with chance of its own would pass in one run of a commit and fail in the next.
+// A test with unseeded randomness could pass in one run of a commit and fail in the next.
 func TestArch_TestsUseTheSeed(t *testing.T) {
 	t.Parallel()
 	for _, file := range sourceFiles(t) {
-		// The ports of scripts differ on purpose: two runs on one host must not meet.
+		// Scripts choose random ports on purpose, so that two runs on one host do not collide.
 		if !file.test || file.path == "cmd/situationd/script_text_test.go" {
 			continue
 		}
@@ -432,7 +432,7 @@ func TestArch_TestsUseTheSeed(t *testing.T) {
 
 var unseeded = regexp.MustCompile(`^(rapid\.(Make)?Check|rand\.(Int|Uint|Float|N$|Perm|Shuffle)\w*)$`)
 
-// A container may have no time zone files, which a test on a host with them cannot notice.
+// A container may lack time zone files. Other tests would not notice, because their host has them.
 func TestArch_TimeZonesAreInTheBinary(t *testing.T) {
 	text, err := os.ReadFile("main.go")
 	if err != nil || !strings.Contains(string(text), `_ "time/tzdata"`) {

@@ -11,9 +11,9 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// TestArticle runs the test of a cluster without readers with the program's own actions: all levers
-// side by side on seven queues, in every combination of who holds the queue
-// manager, whose reader dies and what things are called.
+// TestArticle runs testdata/article, in which readers die in a cluster with seven queues, one for each way to
+// lower an instance. The variants differ in whether the daemon hosts its queue manager, whose reader dies, and
+// whether the names are random.
 func TestArticle(t *testing.T) {
 	t.Parallel()
 	if !slowScripts() {
@@ -34,7 +34,7 @@ func TestArticle(t *testing.T) {
 				names = randomNames(rand.New(rand.NewPCG(testseed.Seed(t), uint64(i))))
 				t.Logf("%v", names)
 			}
-			// The reader that dies, and the one that lives, by their queue managers.
+			// DEAD is the queue manager whose reader dies, and LIVE the one whose reader survives.
 			names["DEAD"], names["LIVE"] = names["QM2"], names["QM3"]
 			if v.swap {
 				names["DEAD"], names["LIVE"] = names["QM3"], names["QM2"]
@@ -58,8 +58,7 @@ func TestArticle(t *testing.T) {
 	}
 }
 
-// articleQueues are the queues by the variables that name them, one for each way
-// to take an instance out of the balancing.
+// articleQueues are the script variables that name the queues, one for each way to lower an instance.
 var articleQueues = []string{"QART", "QRANK", "QPRTY", "QAVP", "QAVR", "QAVY", "QEXEC"}
 
 func plainNames() map[string]string {
@@ -73,7 +72,7 @@ func plainNames() map[string]string {
 	return names
 }
 
-// randomNames draws every name, each another one, from all characters that names may have.
+// randomNames returns distinct random names that use all characters allowed in MQ names.
 func randomNames(r *rand.Rand) map[string]string {
 	const first = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
 	const later = first + "._%/._%/"
@@ -84,7 +83,7 @@ func randomNames(r *rand.Rand) map[string]string {
 			for n := 3 + r.IntN(most-3); len(b) < n; {
 				b = append(b, later[r.IntN(len(later))])
 			}
-			// Names that differ in case only are two names to MQ, and one to a reader of this test.
+			// MQ distinguishes names that differ only in case, but they would confuse a reader of the test's log.
 			if name := string(b); !slices.ContainsFunc(taken, func(t string) bool { return strings.EqualFold(t, name) }) {
 				taken = append(taken, name)
 				return name

@@ -21,8 +21,8 @@ import (
 	"github.com/situationd/situationd/mqengine/rest"
 )
 
-// authoritySite is a queue manager QM2 in a cluster with its full repository QM1. Only
-// authority records give the daemon's user any rights.
+// authoritySite is a queue manager QM2 in a cluster with its full repository QM1. The daemon's user has no
+// rights other than those in authority records.
 type authoritySite struct {
 	t       *testing.T
 	data    string
@@ -32,7 +32,7 @@ type authoritySite struct {
 }
 
 func newAuthoritySite(t *testing.T, way string, all []exampleGrant) *authoritySite {
-	data, err := os.MkdirTemp("", "sit") // the path of a socket has room for 107 bytes
+	data, err := os.MkdirTemp("", "sit") // a socket path is limited to 107 bytes
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +68,7 @@ func newAuthoritySite(t *testing.T, way string, all []exampleGrant) *authoritySi
 		}
 	}
 	for begin := time.Now(); len(s.run("DISPLAY QCLUSTER(APP.*)").Responses) < 4; proctest.Backoff(begin) {
-		if time.Since(begin) > patience {
+		if time.Since(begin) > waitLimit {
 			t.Fatal("the cluster does not form")
 		}
 	}
@@ -122,7 +122,8 @@ func (s *authoritySite) run(text string) mqsc.Result {
 	return result
 }
 
-// grant replaces all records of QM2 by those of the example that a way needs, but one.
+// grant replaces all authority records of QM2 with the example's records for a way to connect. It omits the
+// command except.
 func (s *authoritySite) grant(all []exampleGrant, way, except string) {
 	for _, text := range s.granted {
 		record, _, _ := strings.Cut(strings.TrimPrefix(text, "SET"), " AUTHADD")
@@ -139,11 +140,11 @@ func (s *authoritySite) grant(all []exampleGrant, way, except string) {
 	}
 }
 
-// complaints runs doctor, and returns its findings about rights.
-func (s *authoritySite) complaints() string {
+// findings runs doctor and returns its findings about authorities.
+func (s *authoritySite) findings() string {
 	cmd := exec.CommandContext(s.t.Context(), "situationd", "doctor", "--config", s.file)
 	cmd.Env = append(os.Environ(), "SITUATIOND_DATA="+s.data, "SITUATIOND_PRINCIPAL=sitd")
-	out, _ := cmd.CombinedOutput() // the lines show more than the exit code
+	out, _ := cmd.CombinedOutput() // the output is checked, not the exit status
 	if !bytes.Contains(out, []byte("ok: rules")) {
 		s.t.Fatalf("%s", out)
 	}
@@ -153,11 +154,11 @@ func (s *authoritySite) complaints() string {
 var (
 	rightsFinding = regexp.MustCompile(`(?m)^(missing|warning|unknown): (authority|connection|queues|sample):.*$`)
 	fixCommand    = regexp.MustCompile(`SET AUTHREC (PROFILE\('[^']*'\) )?OBJTYPE\(\w+\) GROUP\('\w+'\) AUTHADD\([A-Z,]+\)|DEFINE QLOCAL\('[^']*'\)`)
-	grantee       = regexp.MustCompile(`GROUP\('\w+'\)`) // without a connection doctor names the user of the test
+	grantee       = regexp.MustCompile(`GROUP\('\w+'\)`) // without a connection, doctor names the user who runs the test
 	grantParts    = regexp.MustCompile(`^SET AUTHREC (?:PROFILE\('([^'*]*)\**'\) )?(OBJTYPE\(\w+\)).*AUTHADD\((.*)\)$`)
 )
 
-// namesGrant reports whether a text has a command for an object and a right of the example's command.
+// namesGrant reports whether text suggests a command with the same object as command and one of its authorities.
 func namesGrant(text, command string) bool {
 	parts := grantParts.FindStringSubmatch(command)
 	if parts == nil {
@@ -169,8 +170,8 @@ func namesGrant(text, command string) bool {
 	})
 }
 
-// The commands of the example suffice for each way to connect. Without any one of them doctor
-// names it, and doctor's own commands close the gap.
+// The example's commands are sufficient for each way to connect. If any one of them is omitted, doctor reports
+// it, and the commands that doctor suggests fix the problem.
 func TestAuthorities_DoctorNamesEachLineOfTheExample(t *testing.T) {
 	t.Parallel()
 	all, err := exampleGrants()
@@ -188,8 +189,8 @@ func TestAuthorities_DoctorNamesEachLineOfTheExample(t *testing.T) {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()
 			s := newAuthoritySite(t, way, all)
-			if s.grant(all, way, ""); s.complaints() != "" {
-				t.Fatalf("with the whole example:\n%s", s.complaints())
+			if s.grant(all, way, ""); s.findings() != "" {
+				t.Fatalf("with the whole example:\n%s", s.findings())
 			}
 			for _, g := range all {
 				tried := !slowScripts() && slices.ContainsFunc(ways[:n], func(w string) bool { return slices.Contains(g.ways, w) })
@@ -198,18 +199,18 @@ func TestAuthorities_DoctorNamesEachLineOfTheExample(t *testing.T) {
 					continue
 				}
 				s.grant(all, way, g.command)
-				text := s.complaints()
+				text := s.findings()
 				if !namesGrant(text, g.command) {
 					t.Errorf("without %s:\n%s", g.command, text)
 					continue
 				}
 				if n > 0 && !slowScripts() {
-					continue // these ways start processes
+					continue // these ways are slow, because they start processes
 				}
 				for _, fix := range fixCommand.FindAllString(text, -1) {
 					s.run(grantee.ReplaceAllString(fix, "GROUP('sitd')"))
 				}
-				if after := s.complaints(); after != "" {
+				if after := s.findings(); after != "" {
 					t.Errorf("without %s:\n%s\nand after these commands:\n%s", g.command, text, after)
 				}
 			}

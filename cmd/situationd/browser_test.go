@@ -41,7 +41,7 @@ func inBrowser(ctx context.Context, ts *testscript.TestScript, script string, sp
 	ts.Check(err)
 }
 
-// A browser finds no fault in the console of a daemon that reaches its queue manager through the library.
+// The browser checks pass on the console of a daemon that connects through IBM's library.
 func TestBrowser_BesideIBMMQ(t *testing.T) {
 	playIncident(t, "mqi", quickTimes, func(ts *testscript.TestScript, consoles []string) {
 		inBrowser(t.Context(), ts, "check.mjs", map[string]any{
@@ -56,7 +56,7 @@ func TestBrowser_BesideIBMMQ(t *testing.T) {
 	})
 }
 
-// TestScreenshots_Manual draws the pictures of the manual; see make screenshots.
+// TestScreenshots_Manual takes the screenshots for the manual; see make screenshots.
 func TestScreenshots_Manual(t *testing.T) {
 	if *shotsFolder == "" {
 		t.Skip("no folder is named by -shots")

@@ -15,8 +15,8 @@ type result struct {
 	stdout, stderr string
 }
 
-// callHere runs a command line in this process; line[0] may be a link's name.
-func callHere(t *testing.T, data string, line ...string) result {
+// callInProcess runs a command line in this process. line[0] is a verb, or the name of a link such as runmqsc.
+func callInProcess(t *testing.T, data string, line ...string) result {
 	t.Helper()
 	var stdout, stderr strings.Builder
 	env := &cmdutil.Env{Stdin: strings.NewReader(""), Stdout: &stdout, Stderr: &stderr, UID: os.Getuid(), Environ: []string{"SITUATIOND_DATA=" + data}}

@@ -17,7 +17,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// dashboard is as much of Grafana's format as has queries in it.
+// dashboard has the fields of Grafana's format that contain queries.
 type dashboard struct {
 	Templating struct {
 		List []struct{ Name, Type, Definition string }
@@ -33,8 +33,8 @@ var (
 	legendLabel = regexp.MustCompile(`\{\{(\w+)\}\}`)
 )
 
-// panels asks a Prometheus for what the dashboards show: panels URL. An empty answer
-// fails, and so does a label in a legend that the answer does not have.
+// panels runs all queries of the Grafana dashboards on a Prometheus: panels URL. It fails if a result is empty
+// or lacks a label that the legend uses.
 func panels(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: panels URL")
@@ -50,7 +50,7 @@ func panels(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Check(err)
 		var d dashboard
 		ts.Check(json.Unmarshal(text, &d))
-		// All is chosen in each variable; Grafana fills in the others.
+		// Select "All" for each dashboard variable, and set Grafana's built-in variables.
 		fill := []string{"$__rate_interval", "5s", "$__range", "1m"}
 		for _, v := range d.Templating.List {
 			fill = append(fill, "$"+v.Name, ".*")
@@ -64,7 +64,7 @@ func panels(ts *testscript.TestScript, neg bool, args []string) {
 			if m == nil {
 				ts.Fatalf("%s: variable %s asks %s", file, v.Name, v.Definition)
 			}
-			hasAnswer(ts, args[0], whole.Replace(m[1]), []string{m[2]})
+			waitResult(ts, args[0], whole.Replace(m[1]), []string{m[2]})
 			queries++
 		}
 		for _, p := range d.Panels {
@@ -79,7 +79,7 @@ func panels(ts *testscript.TestScript, neg bool, args []string) {
 				for _, m := range legendLabel.FindAllStringSubmatch(target.LegendFormat, -1) {
 					labels = append(labels, m[1])
 				}
-				hasAnswer(ts, args[0], whole.Replace(target.Expr), labels)
+				waitResult(ts, args[0], whole.Replace(target.Expr), labels)
 				queries++
 			}
 		}
@@ -87,13 +87,13 @@ func panels(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Logf("%d queries have an answer", queries)
 }
 
-// hasAnswer waits until a query has an answer with these labels.
-func hasAnswer(ts *testscript.TestScript, server, query string, labels []string) {
+// waitResult waits until a query returns a result with these labels.
+func waitResult(ts *testscript.TestScript, server, query string, labels []string) {
 	poll := time.NewTicker(200 * time.Millisecond)
 	defer poll.Stop()
-	end := time.After(patience)
+	end := time.After(waitLimit)
 	for {
-		err := ask(server, query, labels)
+		err := runQuery(server, query, labels)
 		if err == nil {
 			return
 		}
@@ -105,7 +105,7 @@ func hasAnswer(ts *testscript.TestScript, server, query string, labels []string)
 	}
 }
 
-func ask(server, query string, labels []string) error {
+func runQuery(server, query string, labels []string) error {
 	answer, err := http.Get(server + "/api/v1/query?query=" + url.QueryEscape(query))
 	if err != nil {
 		return err

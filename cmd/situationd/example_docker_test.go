@@ -16,8 +16,8 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// composeService has the keys that the rehearsal plays. The module examples/docker/test loads the
-// file as Compose does.
+// composeService has the keys of a Compose service that fakeCompose uses. The module examples/docker/test loads
+// the whole file as Compose does.
 type composeService struct {
 	Command     []string
 	Environment map[string]string
@@ -26,39 +26,39 @@ type composeService struct {
 	Healthcheck struct{ Test []string }
 }
 
-// rehearsal turns the services of examples/docker into folders that testdata/docker/docker starts. It
-// changes only hosts, ports and paths.
-type rehearsal struct {
+// fakeCompose turns the services of examples/docker into folders that the script testdata/docker/docker starts.
+// It changes only hosts, ports and paths.
+type fakeCompose struct {
 	*manual
 	services   map[string]composeService
-	dockerfile string   // its last stage
+	dockerfile string   // the Dockerfile's text; the last stage counts
 	image      string   // the folder with stand-ins for IBM's programs
 	library    string   // the keys that name the stand-in for IBM's library
 	addresses  []string // pairs of an address in the containers' network and one on loopback
 }
 
-func (r *rehearsal) check(err error) {
+func (r *fakeCompose) check(err error) {
 	r.t.Helper()
 	if err != nil {
 		r.t.Fatal(err)
 	}
 }
 
-func (r *rehearsal) read(path string) string {
+func (r *fakeCompose) read(path string) string {
 	r.t.Helper()
 	text, err := os.ReadFile(path)
 	r.check(err)
 	return string(text)
 }
 
-func (r *rehearsal) write(path, text string) {
+func (r *fakeCompose) write(path, text string) {
 	r.t.Helper()
 	r.check(os.MkdirAll(filepath.Dir(path), 0o755))
 	r.check(os.WriteFile(path, []byte(text), 0o644))
 }
 
-// instruction returns the arguments of the Dockerfile's last line with this beginning.
-func (r *rehearsal) instruction(start string) string {
+// instruction returns the rest of the last Dockerfile line that begins with start.
+func (r *fakeCompose) instruction(start string) string {
 	r.t.Helper()
 	found := regexp.MustCompile(`(?s).*\n` + start + ` ([^\n]*)`).FindStringSubmatch(r.dockerfile)
 	if found == nil {
@@ -67,8 +67,8 @@ func (r *rehearsal) instruction(start string) string {
 	return found[1]
 }
 
-func newRehearsal(t *testing.T) *rehearsal {
-	r := &rehearsal{manual: newManual(t), library: fmt.Sprintf("library: %s, helper: %s, ", standIn.Library(t), standIn.Helper(t))}
+func newFakeCompose(t *testing.T) *fakeCompose {
+	r := &fakeCompose{manual: newManual(t), library: fmt.Sprintf("library: %s, helper: %s, ", standIn.Library(t), standIn.Helper(t))}
 	var compose struct{ Services map[string]composeService }
 	r.check(yaml.Unmarshal([]byte(r.read("../../examples/docker/compose.yaml")), &compose))
 	r.services, r.dockerfile, r.image = compose.Services, r.read("../../examples/docker/Dockerfile"), filepath.Join(r.root, "image")
@@ -97,7 +97,7 @@ func newRehearsal(t *testing.T) *rehearsal {
 }
 
 // create makes the folder of one container.
-func (r *rehearsal) create(name string) {
+func (r *fakeCompose) create(name string) {
 	s, dir := r.services[name], filepath.Join(r.root, "containers", name)
 	root := dir + "/root"
 	r.check(os.MkdirAll(root+"/etc/mqm", 0o755))
@@ -140,7 +140,7 @@ func (r *rehearsal) create(name string) {
 }
 
 // daemonUser returns the MCAUSER of the daemons' channel.
-func (r *rehearsal) daemonUser() string {
+func (r *fakeCompose) daemonUser() string {
 	found := regexp.MustCompile(`CHANNEL\(SITD\.SVRCONN\).* MCAUSER\('(\w+)'\)`).FindStringSubmatch(r.read("../../examples/docker/files/shared.mqsc"))
 	if found == nil {
 		r.t.Fatal("the daemons' channel has no MCAUSER")
@@ -148,7 +148,7 @@ func (r *rehearsal) daemonUser() string {
 	return found[1]
 }
 
-// dockerWaits has, for commands of the README, the conditions that a person waits for or checks afterwards.
+// dockerWaits are scripts that run after commands of the README. They do the waiting and checking that a user would.
 var dockerWaits = []struct{ after, script string }{
 	{"docker compose up -d --wait\n", `
 until docker compose exec d2 situationd doctor --config d2.yaml | grep 'APP.TRIAL: protected' >/dev/null; do sleep 0.5; done
@@ -195,7 +195,7 @@ func TestExample_Docker(t *testing.T) {
 	if _, err := exec.LookPath("setsid"); err != nil {
 		t.Skip(err)
 	}
-	r := newRehearsal(t)
+	r := newFakeCompose(t)
 	script := ""
 	for line := range strings.Lines(r.read("../../examples/docker/README.md")) {
 		if command, ok := strings.CutPrefix(line, "    "); ok {

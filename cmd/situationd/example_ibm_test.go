@@ -30,8 +30,8 @@ func htpasswd() {
 	fmt.Printf("%s:%s\n\n", os.Args[len(os.Args)-1], hash)
 }
 
-// ibmExampleCluster is the cluster that the README expects, and the function that changes to one of its
-// hosts. Each host has its own folders, and the package installed.
+// ibmExampleCluster is a script that starts the cluster that the README expects. It defines the function on,
+// which switches to one of the hosts. Each host has its own folders, with the package installed.
 const ibmExampleCluster = `
 top=$MANUAL_ROOT
 for n in 1 2 3; do
@@ -82,8 +82,8 @@ func readmeSteps(t *testing.T) map[string]string {
 	return steps
 }
 
-// The files and commands of examples/ibm-mq lead to moved messages, on the stand-in for IBM's library.
-// Only hosts, ports and paths are changed.
+// A user who follows examples/ibm-mq gets messages moved. The test runs on the stand-in for IBM's library, and
+// changes only hosts, ports and paths.
 func TestExample_IBMMQ(t *testing.T) {
 	t.Parallel()
 	if !slowScripts() {

@@ -13,15 +13,15 @@ import (
 	"time"
 )
 
-// inNamespace runs a command as process 1 of process ids of its own, as a container does.
+// inNamespace is the prefix that runs a command as PID 1 of a new PID namespace, as in a container.
 var inNamespace = []string{"unshare", "-r", "--pid", "--fork", "--kill-child", "--mount-proc"}
 
-// A daemon that is process 1 inherits what its programs leave in the background. It
-// collects their ends and still gets signals.
+// A daemon that runs as PID 1 inherits the background processes that its programs leave. It must reap them and
+// still handle signals.
 func TestRun_AsFirstProcess(t *testing.T) {
 	t.Parallel()
 	if err := exec.Command(inNamespace[0], append(inNamespace[1:], "true")...).Run(); err != nil {
-		t.Skip("no process ids of its own can be had here:", err)
+		t.Skip("cannot create a PID namespace:", err)
 	}
 	dir, err := os.MkdirTemp("", "sit") // short, for the sockets in it
 	if err != nil {
@@ -48,9 +48,9 @@ func TestRun_AsFirstProcess(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	var said bytes.Buffer
+	var output bytes.Buffer
 	cmd := exec.Command(inNamespace[0], append(inNamespace[1:], program, "run", "--config", filepath.Join(dir, "d.yaml"), "--data", dir)...)
-	cmd.Stderr, cmd.SysProcAttr = &said, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	cmd.Stderr, cmd.SysProcAttr = &output, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -60,34 +60,34 @@ func TestRun_AsFirstProcess(t *testing.T) {
 		t.Helper()
 		tick := time.NewTicker(10 * time.Millisecond)
 		defer tick.Stop()
-		for end := time.Now().Add(patience); !ok(); <-tick.C {
+		for end := time.Now().Add(waitLimit); !ok(); <-tick.C {
 			if len(ended) > 0 || time.Now().After(end) {
 				_ = cmd.Process.Kill()
-				t.Fatalf("%s: not so; the daemon said:\n%s", what, said.String())
+				t.Fatalf("gave up waiting until %s; the daemon's stderr:\n%s", what, output.String())
 			}
 		}
 	}
-	eventually("the programs left processes, which ended", func() bool {
+	eventually("the programs' background processes have exited", func() bool {
 		text, _ := os.ReadFile(filepath.Join(dir, "ended"))
 		return strings.Count(string(text), "ended") == 3
 	})
 	first := childrenOf(cmd.Process.Pid)
 	if len(first) != 1 {
-		t.Fatalf("process 1 is one of %v", first)
+		t.Fatalf("unshare has the children %v, want one", first)
 	}
-	eventually("their ends are collected", func() bool { return zombiesBelow(first[0]) == 0 })
+	eventually("the zombies are reaped", func() bool { return zombiesBelow(first[0]) == 0 })
 	if err := syscall.Kill(first[0], syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
 	if err := <-ended; err != nil {
-		t.Errorf("after SIGTERM: %v\n%s", err, said.String())
+		t.Errorf("after SIGTERM: %v\n%s", err, output.String())
 	}
 }
 
 func childrenOf(pid int) (out []int) {
 	lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid))
 	for _, list := range lists {
-		text, _ := os.ReadFile(list) // gone: it has none
+		text, _ := os.ReadFile(list) // a thread that has exited has no children
 		for _, field := range strings.Fields(string(text)) {
 			if child, err := strconv.Atoi(field); err == nil {
 				out = append(out, child)

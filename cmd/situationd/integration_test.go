@@ -18,8 +18,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// TestIntegration_Scripts runs sessions with Debian's prometheus and
-// prometheus-alertmanager, whose programs have to be on the PATH.
+// TestIntegration_Scripts runs scripts with Debian's prometheus and prometheus-alertmanager, which must be in PATH.
 func TestIntegration_Scripts(t *testing.T) {
 	t.Parallel()
 	p := scriptParams("testdata/integration")
@@ -30,8 +29,8 @@ func TestIntegration_Scripts(t *testing.T) {
 	testscript.Run(t, p)
 }
 
-// hook takes the notifications of Alertmanagers: hook FILE. The environment's
-// HOOK is its address; each alert told becomes a line of the file.
+// hook starts a webhook receiver for Alertmanager: hook FILE. It sets HOOK to the receiver's URL, and writes one
+// line to FILE for each alert.
 func hook(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: hook file")
@@ -40,7 +39,7 @@ func hook(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(err)
 	var mu sync.Mutex
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var note struct{ Alerts []told }
+		var note struct{ Alerts []reportedAlert }
 		if err := json.NewDecoder(io.LimitReader(r.Body, 1<<20)).Decode(&note); err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
@@ -58,16 +57,15 @@ func hook(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Setenv("HOOK", server.URL)
 }
 
-// told is an alert as an Alertmanager tells of it.
-type told struct {
-	Status              any // a word to a webhook, an object in the API
+// reportedAlert is an alert as Alertmanager reports it.
+type reportedAlert struct {
+	Status              any // a string in a webhook, an object in the API
 	Labels, Annotations map[string]string
 	StartsAt, EndsAt    time.Time
 }
 
-// alerts writes what an Alertmanager has of the situations' alerts: alerts FILE
-// URL. Each line is an alert's labels and start. One that would end before it is
-// sent again twice fails the script.
+// alerts writes the alerts of an Alertmanager to a file: alerts FILE URL. Each line has an alert's labels and
+// start time. The script fails if an alert would expire before the daemon has resent it twice.
 func alerts(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 2 {
 		ts.Fatalf("usage: alerts file url")
@@ -75,12 +73,12 @@ func alerts(ts *testscript.TestScript, neg bool, args []string) {
 	client := http.Client{Timeout: 10 * time.Second}
 	body, err := fetch(&client, args[1]+"/api/v2/alerts")
 	ts.Check(err)
-	var list []told
+	var list []reportedAlert
 	ts.Check(json.Unmarshal(body, &list))
 	var lines []string
 	for _, a := range list {
 		if left := time.Until(a.EndsAt); left < 2*time.Minute {
-			ts.Fatalf("%s: without a word the alert ends in %v", args[1], left)
+			ts.Fatalf("%s: unless it is resent, the alert expires in %v", args[1], left)
 		}
 		lines = append(lines, sortedPairs(a.Labels)+" since "+a.StartsAt.Format(time.RFC3339Nano)+"\n")
 	}
@@ -88,7 +86,7 @@ func alerts(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(strings.Join(lines, "")), 0o600))
 }
 
-// page writes what an address answers to a file: page FILE URL.
+// page saves the response from a URL in a file: page FILE URL.
 func page(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 2 {
 		ts.Fatalf("usage: page file url")

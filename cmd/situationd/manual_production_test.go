@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// productionHosts follows ibmExampleCluster. It installs the packaged files, and defines ORDERS with IBM's
-// defaults on QM2 and QM3. Each of the two instances has a reader.
+// productionHosts is a script that runs after ibmExampleCluster. It installs the packaged files, and defines
+// ORDERS with IBM's defaults on QM2 and QM3. Each of the two instances has a reader.
 const productionHosts = `
 on() {
 	export MANUAL_ROOT=$top/mq$1 SITUATIOND_DATA=$top/mq$1/data MQSTANDIN_QMGRS=$top/mq/qmgrs
@@ -37,7 +37,7 @@ for n in 2 3; do
 done
 `
 
-// productionBlocks returns the code blocks of the page, with the paths and addresses of the test.
+// productionBlocks returns the code blocks of docs/production.md, with the paths and addresses of the test.
 func productionBlocks(t *testing.T) []string {
 	t.Helper()
 	page, err := os.ReadFile("../../docs/production.md")
@@ -67,7 +67,8 @@ func productionBlocks(t *testing.T) []string {
 
 func onEach(commands string) string { return "for n in 1 2 3; do\non $n\n" + commands + "done\n" }
 
-// productionSetup joins the page's blocks with the steps that the page describes in words, until ORDERS is protected.
+// productionSetup returns a script for the page up to the point where ORDERS is protected. It has the page's code
+// blocks, and commands for the steps that the page describes in words.
 func productionSetup(t *testing.T, blocks []string) string {
 	t.Helper()
 	for _, program := range []string{"cc", "openssl"} {
@@ -94,7 +95,7 @@ func productionSetup(t *testing.T, blocks []string) string {
 		"await 'ORDERS: protected' situationd doctor --config situationd.yaml\n"
 }
 
-// productionUse is the rest of the page: an outage and a freeze.
+// productionUse returns a script for the rest of the page: an outage and a freeze.
 func productionUse(blocks []string) string {
 	doctor, actions, admin, freeze := blocks[7], blocks[8], blocks[9], blocks[10]
 	return "on 1\n" + doctor + "on 3\n" + doctor +
@@ -105,8 +106,8 @@ func productionUse(blocks []string) string {
 		"on 1\n" + freeze + "situationd status --members members.yaml --http-config client.yaml\n"
 }
 
-// The packaged files and the commands of docs/production.md lead to a moved message and a freeze, on the
-// stand-in for IBM's library. Only hosts, ports, paths and max_wait are changed.
+// A user who follows docs/production.md with the packaged files gets a message moved and can freeze all daemons.
+// The test runs on the stand-in for IBM's library, and changes only hosts, ports, paths and max_wait.
 func TestManual_Production(t *testing.T) {
 	t.Parallel()
 	blocks := productionBlocks(t)

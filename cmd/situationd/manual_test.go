@@ -18,22 +18,21 @@ import (
 	"github.com/situationd/situationd/internal/cli"
 )
 
-// manual runs the commands that a document prints, as printed and one after the
-// other, as somebody does who reads it from the top.
+// manual runs the commands of a document verbatim and in order, as a reader would.
 type manual struct {
 	t    *testing.T
-	root string // the clone; the host's folders are below host/
+	root string // the fake clone of the repository; the host's folders are under host/
 	bin  string
-	// ports are free ones in place of those that the documents and examples name.
+	// ports replaces the ports in documents and examples with free ones.
 	ports *strings.Replacer
-	limit time.Duration // for one script
+	limit time.Duration // time limit for one script
 }
 
-// newManual makes what a fresh clone has for a reader, and stands in for commands
-// that change the host or take minutes.
+// newManual creates a folder that looks like a fresh clone. It installs stubs for the commands that would change
+// the host or take minutes.
 func newManual(t *testing.T) *manual {
 	t.Helper()
-	root, err := os.MkdirTemp("", "manual-") // t.TempDir is too long for a socket's address
+	root, err := os.MkdirTemp("", "manual-") // the path of t.TempDir is too long for a socket
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,11 +53,11 @@ func newManual(t *testing.T) *manual {
 	for name := range cli.Links {
 		m.link(self, name)
 	}
-	stands, err := os.ReadDir("testdata/manual")
+	stubs, err := os.ReadDir("testdata/manual")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, entry := range stands {
+	for _, entry := range stubs {
 		text, err := os.ReadFile(filepath.Join("testdata/manual", entry.Name()))
 		if err != nil {
 			t.Fatal(err)
@@ -116,8 +115,8 @@ var (
 	hostPath   = regexp.MustCompile(`(^|[ ='"])/(etc/situationd|var/lib/situationd|usr/local/bin|backup|etc/systemd)`)
 )
 
-// script turns the code blocks of a document into one shell script. MQSC commands
-// are checked for their syntax, and systemd units are put where the text says.
+// script turns the code blocks of documents into one shell script. The script checks the syntax of MQSC commands,
+// and writes systemd units to the paths that the text names.
 func (m *manual) script(documents ...string) string {
 	m.t.Helper()
 	var text []byte
@@ -150,7 +149,7 @@ func (m *manual) script(documents ...string) string {
 		case shellWords.MatchString(code):
 			unit = ""
 			if command, _, _ := strings.Cut(code, "  #"); strings.Contains(command, "--watch") {
-				// Somebody looks for a while and types Ctrl-C, perhaps before it has begun.
+				// Press Ctrl-C after a second. On a slow machine the command may not have started by then.
 				code = "timeout --preserve-status -s INT 1 " + command + " || [ $? = 130 ]"
 			}
 			b.WriteString(code + "\n")
@@ -159,7 +158,7 @@ func (m *manual) script(documents ...string) string {
 	return m.ports.Replace(b.String())
 }
 
-// run runs a script in the clone. Every command has to end with 0.
+// run runs a script in the clone. Every command must exit with status 0.
 func (m *manual) run(script string) {
 	m.t.Helper()
 	prelude := `set -Eeuo pipefail; set -m
@@ -169,12 +168,12 @@ trap 'trap - ERR; for p in $(jobs -p) $(cat ` + m.root + `/host/run/*.pid 2>/dev
 	ctx, cancel := context.WithTimeout(context.Background(), m.limit)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", prelude+script)
-	// Killed at once, bash would leave behind what the script started.
+	// With SIGKILL, bash could not stop the processes that the script started.
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = 20 * time.Second
 	cmd.Dir = m.root
 	cmd.Env = append(os.Environ(), "PATH="+m.bin+":"+os.Getenv("PATH"), "MANUAL_ROOT="+m.root, "HOME="+m.root, "SITUATIOND_DATA="+m.root+"/host/var/lib/situationd")
-	cmd.Env = append(cmd.Env, thriftyRuntime()...)
+	cmd.Env = append(cmd.Env, lightRuntimeEnv()...)
 	out, err := os.Create(filepath.Join(m.root, "out"))
 	if err != nil {
 		m.t.Fatal(err)
@@ -182,8 +181,8 @@ trap 'trap - ERR; for p in $(jobs -p) $(cat ` + m.root + `/host/run/*.pid 2>/dev
 	defer out.Close()
 	cmd.Stdout, cmd.Stderr = out, out
 	if err = cmd.Run(); err != nil {
-		said, _ := os.ReadFile(out.Name())
-		m.t.Errorf("%v\n%s", err, said)
+		output, _ := os.ReadFile(out.Name())
+		m.t.Errorf("%v\n%s", err, output)
 	}
 }
 
@@ -200,7 +199,7 @@ func TestManual_Cluster(t *testing.T) {
 	m.run("ln -s \"$(readlink -f \"$(command -v situationd)\")\" situationd\n" + m.script("../../examples/cluster/README.md"))
 }
 
-// The page on rules shows a rule file and its test: the commands on it take both.
+// docs/rules.md shows a rule file and its test. The commands on that page must work with both.
 func TestManual_Rules(t *testing.T) {
 	t.Parallel()
 	m := newManual(t)
@@ -248,7 +247,7 @@ func (m *manual) install() {
 		"situations: []", "situations: [availability: {queue: DCQ1, cluster: C1, by: priority, max_wait: 6s}]"))
 }
 
-// operationsCluster starts the manual's queue managers and daemon, and makes its queues.
+// operationsCluster starts the manual's queue managers and daemon, and defines the queues.
 const operationsCluster = `
 systemctl enable --now situationd-qmgr@QM2 situationd
 situationd status --wait 1m
@@ -270,7 +269,7 @@ until situationd explain routing DCQ1 --from QM2 | grep -q QM3; do sleep 0.1; do
 until situationd explain situation DCQ1.idle DCQ1 >/dev/null 2>&1; do sleep 0.1; done
 `
 
-// operationsActs takes --observe away, as the manual says, and leaves messages to move.
+// operationsActs removes --observe, as the manual instructs, and puts messages for the daemon to move.
 const operationsActs = `
 sed -i 's/ --observe//' host/etc/systemd/system/situationd.service
 systemctl restart situationd
@@ -278,8 +277,8 @@ situationd status --wait 1m
 echo '#60' | situationd q -oDCQ1 -mQM2
 `
 
-// The manual for operators works by its own commands, from observing to uninstalling.
-// The pages on moving, clusters and metrics are read before the daemon is stopped.
+// The commands of the operator's manual work, from observing to uninstalling. The commands of the pages on
+// moving, clusters and metrics run before the daemon is stopped.
 func TestManual_Operations(t *testing.T) {
 	t.Parallel()
 	if !slowScripts() {
@@ -305,7 +304,7 @@ func TestManual_Operations(t *testing.T) {
 	m.run(script + uninstall)
 }
 
-// The application that the page on the library shows is the one that is compiled and tested.
+// docs/library.md shows the same code that examples/orders compiles and tests.
 func TestManual_Library(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../docs/library.md")

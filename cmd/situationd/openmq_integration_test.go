@@ -34,8 +34,8 @@ func TestIntegration_OpenMQ(t *testing.T) {
 	runOpenMQ(t, "broker.txtar", "127.0.0.1", installOpenMQ(t))
 }
 
-// TestOpenMQCluster watches three brokers. Members of a cluster refuse 127.* addresses, so the
-// test starts itself again in a network namespace whose loopback device has another one.
+// TestOpenMQCluster watches three brokers. Clustered brokers refuse 127.* addresses, so the test reruns itself
+// in a network namespace whose loopback device has an additional address.
 func TestOpenMQCluster(t *testing.T) {
 	const address = "10.77.9.1"
 	switch {
@@ -89,7 +89,7 @@ func installOpenMQ(t *testing.T) string {
 	return home
 }
 
-// runOpenMQ runs a script whose folder has mq.sh, which starts brokers, clients and daemons.
+// runOpenMQ runs a script of testdata/openmq. It adds mq.sh, which starts brokers, clients and daemons.
 func runOpenMQ(t *testing.T, script, address, home string) {
 	p := scriptParams("")
 	p.Files = []string{filepath.Join("testdata", "openmq", script)}

@@ -43,7 +43,7 @@ func TestUnits_RestartAfterACrashAndHideNoProcess(t *testing.T) {
 	t.Parallel()
 	for _, unit := range []string{"situationd.service", "situationd-qmgr@.service"} {
 		s := unitSettings(t, unit)
-		// The Go runtime ends with 2 after a panic, and after the SIGABRT of systemd's watchdog.
+		// A Go program exits with status 2 after a panic, and after the SIGABRT from systemd's watchdog.
 		if !slices.Equal(s["Restart"], []string{"on-failure"}) || slices.Contains(s["RestartPreventExitStatus"], "2") {
 			t.Errorf("%s is not restarted after a crash", unit)
 		}
@@ -136,7 +136,7 @@ func TestManifests_CopyTheWholeLibraryTwice(t *testing.T) {
 	files := []string{"lib64/libmqm_r.so", "lib/iconv/a.tbl", "msg/en_US/amq.cat", "gskit9/lib64/libgsk9ssl_64.so", "samp/ccsid.tbl", "licenses/status.dat"}
 	for _, manifest := range daemonManifests {
 		root := t.TempDir()
-		t.Cleanup(func() { _ = setModes(root, 0o777) }) // the removal reports what is left
+		t.Cleanup(func() { _ = setModes(root, 0o777) }) // if this fails, removing the folder reports it
 		err := os.Mkdir(root+"/library", 0o777)
 		for _, file := range files {
 			path := filepath.Join(root, "mqm", file)
@@ -162,7 +162,7 @@ func TestManifests_CopyTheWholeLibraryTwice(t *testing.T) {
 	}
 }
 
-// This test runs alone: a fork in another test could keep its new scripts open for writing.
+// This test is not parallel: a fork in another test could keep its new scripts open for writing.
 func TestManifests_ASidecarNeverStopsItsQueueManager(t *testing.T) {
 	for _, manifest := range sidecarManifests {
 		pod := podOf(t, manifest)
@@ -178,7 +178,7 @@ func TestManifests_ASidecarNeverStopsItsQueueManager(t *testing.T) {
 		if daemon.Name != "situationd" || daemon.Startup != nil || daemon.Readiness != nil {
 			t.Fatalf("%s: container %s must be situationd, and no probe may make the pod unready", manifest, daemon.Name)
 		}
-		// Here every command fails until the first pause, during which a person corrects the rules.
+		// Every situationd command fails until the first sleep, which stands for an operator correcting the rules.
 		dir := t.TempDir()
 		err := errors.Join(
 			os.WriteFile(dir+"/situationd", []byte("#!/bin/sh\necho $1; test -e corrected\n"), 0o755),

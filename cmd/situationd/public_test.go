@@ -42,9 +42,8 @@ func publicFiles(t *testing.T, dir string) []publicFile {
 	return out
 }
 
-// MQSC as people publish it goes through a queue manager of its own: the summary
-// of mqsc has the counts, and the creation of another one names the line of
-// the first error.
+// Each file is MQSC of the kind that people publish, and runs on a new queue manager. The summary of runmqsc must
+// have the expected counts, and crtmqm --mqsc must name the line of the first error.
 func TestPublicFiles(t *testing.T) {
 	t.Parallel()
 	const dir = "testdata/public"
@@ -63,25 +62,25 @@ func TestPublicFiles(t *testing.T) {
 
 func checkPublic(t *testing.T, path string, want publicFile) {
 	data := t.TempDir()
-	host(t, data, "QM1")
-	got := callHere(t, data, "runmqsc", "-f", path, "QM1")
+	hostQMgr(t, data, "QM1")
+	got := callInProcess(t, data, "runmqsc", "-f", path, "QM1")
 	code := mqsc.ExitOK
 	if want.syntax+want.failed > 0 {
 		code = mqsc.ExitFailed
 	}
-	read, syntax, failed := closingLines(got.stdout)
+	read, syntax, failed := summaryCounts(got.stdout)
 	if got.code != code || read != want.read || syntax != want.syntax || failed != want.failed {
 		t.Errorf("exit %d, %d read, %d syntax errors, %d failed; want %d %d %d %d:\n%s%s",
 			got.code, read, syntax, failed, code, want.read, want.syntax, want.failed, got.stderr, got.stdout)
 	}
-	// To check alone finds the errors of syntax and no others.
-	if got := callHere(t, data, "runmqsc", "-v", "-f", path, "QM1"); (got.code == mqsc.ExitOK) != (want.syntax == 0) {
+	// With -v, runmqsc reports syntax errors and no others.
+	if got := callInProcess(t, data, "runmqsc", "-v", "-f", path, "QM1"); (got.code == mqsc.ExitOK) != (want.syntax == 0) {
 		t.Errorf("-v exits with %d:\n%s", got.code, got.stdout)
 	}
-	made := callHere(t, data, "crtmqm", "QM2", "--mqsc", path)
+	made := callInProcess(t, data, "crtmqm", "QM2", "--mqsc", path)
 	if want.line == 0 {
 		if made.code != 0 {
-			t.Errorf("the creation refuses: %s", made.stderr)
+			t.Errorf("crtmqm failed: %s", made.stderr)
 		}
 		return
 	}
@@ -90,8 +89,8 @@ func checkPublic(t *testing.T, path string, want publicFile) {
 	}
 }
 
-// host creates a queue manager and runs it in this process until the test ends.
-func host(t *testing.T, data, name string) {
+// hostQMgr creates a queue manager and runs it in this process until the test ends.
+func hostQMgr(t *testing.T, data, name string) {
 	t.Helper()
 	if err := mqengine.Create(t.Context(), mqengine.CreateOptions{Data: data, Name: name}); err != nil {
 		t.Fatal(err)
@@ -113,8 +112,8 @@ func host(t *testing.T, data, name string) {
 
 var summaryLines = regexp.MustCompile(`(?m)^(No|One|\d+) MQSC commands? read\.\n(No|One|\d+) commands? ha(?:s|ve) a syntax error\.\n(?:(All) valid MQSC commands were|(One|\d+) valid MQSC commands? could not be) processed\.$`)
 
-// closingLines reads the closing lines of a report; -1 for what it does not say.
-func closingLines(report string) (read, syntax, failed int) {
+// summaryCounts parses the summary at the end of runmqsc's output. It returns -1 for a count that is missing.
+func summaryCounts(report string) (read, syntax, failed int) {
 	m := summaryLines.FindStringSubmatch(report)
 	if m == nil {
 		return -1, -1, -1

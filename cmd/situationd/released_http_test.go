@@ -22,8 +22,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/proctest"
 )
 
-// A running daemon answers the requests of requests.txt as the released version did. Its
-// OpenAPI document, its REST answers, its webhooks and its alerts have the keys of http.txt.
+// A running daemon responds to the requests in requests.txt as the released version did. Its OpenAPI document,
+// REST responses, webhooks and alerts still have the keys in http.txt.
 func TestReleased_HTTP(t *testing.T) {
 	t.Parallel()
 	eachRelease(t, "requests.txt", func(t *testing.T, record string) {
@@ -32,7 +32,7 @@ func TestReleased_HTTP(t *testing.T) {
 		for _, line := range recordedLines(t, record, "requests.txt") {
 			today = append(today, d.check(line)...)
 		}
-		today = slices.Concat(today, d.described(), d.posted())
+		today = slices.Concat(today, d.openAPIKeys(), d.postedKeys())
 		extendRecord(t, record, "http.txt", today)
 		for _, line := range recordedLines(t, record, "http.txt") {
 			if !slices.Contains(today, line) {
@@ -42,7 +42,7 @@ func TestReleased_HTTP(t *testing.T) {
 	})
 }
 
-// releasedDaemon is a process that runs the files in the folder "served" of a record.
+// releasedDaemon is a daemon process that runs with the files in the folder "served" of a record.
 type releasedDaemon struct {
 	t      *testing.T
 	socket *http.Client
@@ -63,7 +63,7 @@ func startReleasedDaemon(t *testing.T, record string) *releasedDaemon {
 		t.Fatal(err)
 	}
 	d := &releasedDaemon{t: t, rest: fmt.Sprintf("127.0.0.1:%d", port), ended: make(chan struct{})}
-	d.socket = &http.Client{Timeout: patience, Transport: &http.Transport{
+	d.socket = &http.Client{Timeout: waitLimit, Transport: &http.Transport{
 		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 			return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(dir, "daemon", "QM1", "daemon.sock"))
 		},
@@ -110,7 +110,7 @@ func (d *releasedDaemon) spawn(dir string) {
 		close(d.ended)
 	}()
 	d.t.Cleanup(func() {
-		_ = cmd.Process.Kill() // it may have ended by itself
+		_ = cmd.Process.Kill() // it may have exited already
 		<-d.ended
 	})
 }
@@ -123,20 +123,20 @@ func (d *releasedDaemon) await(what string, condition func() bool) {
 			d.t.Fatalf("the daemon ended before %s", what)
 		default:
 		}
-		if time.Since(begin) > patience {
-			d.t.Fatalf("after %v: not %s", patience, what)
+		if time.Since(begin) > waitLimit {
+			d.t.Fatalf("timed out after %v waiting for: %s", waitLimit, what)
 		}
 	}
 }
 
-// check sends the request of a line "STATUS METHOD PATH [BODY]". For the REST API, which
-// has no OpenAPI document, it returns the keys and MQ headers of the answer.
+// check sends the request in a line "STATUS METHOD PATH [BODY]" and checks the status. For the REST API, which
+// has no OpenAPI document, it also returns the keys and MQ headers of the response.
 func (d *releasedDaemon) check(line string) []string {
 	words := append(strings.SplitN(line, " ", 4), "")
 	status, method, path, body := words[0], words[1], words[2], words[3]
 	client, host, isREST := d.socket, "daemon", strings.HasPrefix(path, "/ibmmq/")
 	if isREST {
-		client, host = &http.Client{Timeout: patience}, d.rest
+		client, host = &http.Client{Timeout: waitLimit}, d.rest
 	}
 	request, err := http.NewRequestWithContext(d.t.Context(), method, "http://"+host+path, strings.NewReader(body))
 	if err != nil {
@@ -179,8 +179,8 @@ func (d *releasedDaemon) check(line string) []string {
 	return lines
 }
 
-// described lists the routes of the OpenAPI document with their parameters, status codes and keys.
-func (d *releasedDaemon) described() []string {
+// openAPIKeys lists the routes of the OpenAPI document with their parameters, status codes and keys.
+func (d *releasedDaemon) openAPIKeys() []string {
 	text, err := fetch(d.socket, "http://daemon/api/v1/openapi.json")
 	if err != nil {
 		d.t.Fatal(err)
@@ -220,8 +220,8 @@ func (d *releasedDaemon) described() []string {
 	return lines
 }
 
-// posted lists the keys of the daemon's first webhook and first alert.
-func (d *releasedDaemon) posted() []string {
+// postedKeys lists the keys of the daemon's first webhook and first alert.
+func (d *releasedDaemon) postedKeys() []string {
 	var lines []string
 	for kind, path := range map[string]string{"webhook": "/hook", "alert": "/api/v2/alerts"} {
 		d.await("the first "+kind+" has arrived", func() bool {
@@ -234,7 +234,7 @@ func (d *releasedDaemon) posted() []string {
 	return lines
 }
 
-// keysInJSON lists the paths of a document's values with their types; none if text is no JSON.
+// keysInJSON lists the paths of a document's values with their types. It returns nil if text is not JSON.
 func keysInJSON(prefix string, text []byte) (lines []string) {
 	var walk func(path string, value any)
 	walk = func(path string, value any) {

@@ -42,7 +42,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// releasedRecords has a folder for each version whose users must find everything that they use.
+// releasedRecords has one folder, called a record, for each released version that must stay compatible.
 const releasedRecords = "../../testdata/compat"
 
 var releasedWrite = flag.String("released.write", "", "write today's lists to the record of this new version")
@@ -101,8 +101,8 @@ func extendRecord(t *testing.T, record, file string, lines []string) {
 	}
 }
 
-// programs.txt lists what scripts and programs use of situationd. A line that
-// fails here is a broken promise.
+// programs.txt lists the verbs, flags, keys and other interfaces that users' scripts and programs rely on.
+// A line that fails here is a breaking change.
 func TestReleased_NothingVanishes(t *testing.T) {
 	t.Parallel()
 	today := slices.Concat(verbsAndFlags(cli.NewRoot(&cmdutil.Env{}), ""), jsonKeys(), attributeNames(), fileKeys(t))
@@ -115,7 +115,7 @@ func TestReleased_NothingVanishes(t *testing.T) {
 		for _, line := range recordedLines(t, record, "programs.txt") {
 			kind, _, _ := strings.Cut(line, " ")
 			checked[kind] = true
-			checkPromise(t, line, today)
+			checkRecordedLine(t, line, today)
 		}
 		for _, kind := range []string{"verb", "flag", "q", "exit", "json", "attribute"} {
 			if !checked[kind] {
@@ -125,12 +125,12 @@ func TestReleased_NothingVanishes(t *testing.T) {
 	})
 }
 
-func checkPromise(t *testing.T, line string, today []string) {
+func checkRecordedLine(t *testing.T, line string, today []string) {
 	t.Helper()
 	switch kind, rest, _ := strings.Cut(line, " "); kind {
 	case "exit":
 		code, command, _ := strings.Cut(rest, " ")
-		if got := callHere(t, t.TempDir(), strings.Fields(command)...); strconv.Itoa(got.code) != code {
+		if got := callInProcess(t, t.TempDir(), strings.Fields(command)...); strconv.Itoa(got.code) != code {
 			t.Errorf("%s: exit %d, was %s: %s", command, got.code, code, got.stderr)
 		}
 	case "q":
@@ -139,7 +139,7 @@ func checkPromise(t *testing.T, line string, today []string) {
 		}
 	case "route":
 		method, path, _ := strings.Cut(rest, " ")
-		if !served(method, path) {
+		if !hasRoute(method, path) {
 			t.Errorf("%s: this route is gone", rest)
 		}
 	default:
@@ -273,9 +273,9 @@ func attributeNames() []string {
 	return lines
 }
 
-// served reports whether the API has a route. No daemon stands behind it, so a
-// handler that asks one panics: the request has arrived.
-func served(method, path string) (found bool) {
+// hasRoute reports whether the API has a route. There is no daemon behind the handler, so a route that calls the
+// daemon panics, which also proves that the route exists.
+func hasRoute(method, path string) (found bool) {
 	anybody := func(*http.Request) (string, bool) { return "anna", true }
 	handler := httpapi.NewHandler(struct{ httpapi.Daemon }{}, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), anybody, hclog.NewNullLogger())
 	answer := httptest.NewRecorder()
@@ -284,12 +284,12 @@ func served(method, path string) (found bool) {
 	return false
 }
 
-// fileKeys lists the keys of rule, rule-test and daemon files, with the words that each allows.
+// fileKeys lists the keys of rule, rule-test and daemon files, with the values of each enumeration.
 func fileKeys(t *testing.T) []string {
 	t.Helper()
 	var lines []string
 	for _, kind := range []string{"rules", "tests", "config"} {
-		got := callHere(t, t.TempDir(), "schema", kind)
+		got := callInProcess(t, t.TempDir(), "schema", kind)
 		var schema any
 		if err := json.Unmarshal([]byte(got.stdout), &schema); err != nil {
 			t.Fatalf("schema %s: %v: %s", kind, err, got.stderr)
@@ -308,8 +308,8 @@ func fileKeys(t *testing.T) []string {
 	return lines
 }
 
-// walkSchema visits the nodes of a JSON Schema with the path of the value that each describes.
-// The references in open are being followed; skipping them ends a recursive schema.
+// walkSchema visits the nodes of a JSON Schema with the path of the value that each describes. open lists the
+// references that are being followed; they are skipped, so that a recursive schema terminates.
 func walkSchema(root, schema any, path string, open []string, visit func(path string, node map[string]any)) {
 	node, ok := schema.(map[string]any)
 	if !ok {
@@ -347,7 +347,7 @@ func jsonObject(value any, keys ...string) map[string]any {
 	return object
 }
 
-// Files with every key of a released version are still right.
+// Files that use every key of a released version are still accepted.
 func TestReleased_FilesAreAccepted(t *testing.T) {
 	t.Parallel()
 	eachRelease(t, "files", func(t *testing.T, record string) {
@@ -363,12 +363,12 @@ func TestReleased_FilesAreAccepted(t *testing.T) {
 		for _, file := range files {
 			verb, name := "check", filepath.Base(file)
 			switch {
-			case name == "wrong.yaml", name == "web.yaml": // programs.txt and situationd.yaml name them
+			case name == "wrong.yaml", name == "web.yaml": // used by programs.txt and situationd.yaml
 				continue
 			case strings.HasSuffix(name, "_test.yaml"):
 				verb = "test"
 			}
-			if got := callHere(t, t.TempDir(), verb, file); got.code != 0 {
+			if got := callInProcess(t, t.TempDir(), verb, file); got.code != 0 {
 				t.Errorf("%s %s: exit %d\n%s%s", verb, name, got.code, got.stdout, got.stderr)
 			}
 		}
@@ -385,7 +385,7 @@ func TestReleased_RuleTestsPass(t *testing.T) {
 				return err
 			}
 			ran++
-			if got := callHere(t, t.TempDir(), "test", file); got.code != 0 {
+			if got := callInProcess(t, t.TempDir(), "test", file); got.code != 0 {
 				t.Errorf("test %s: exit %d\n%s%s", file, got.code, got.stdout, got.stderr)
 			}
 			return nil
@@ -396,7 +396,7 @@ func TestReleased_RuleTestsPass(t *testing.T) {
 	})
 }
 
-// issueCertificate writes the certificate that the recorded files name; a recorded one would expire.
+// issueCertificate writes the certificate that the recorded files refer to. A stored certificate would expire.
 func issueCertificate(t *testing.T, dir string) {
 	t.Helper()
 	authority, err := tlstest.NewAuthority("released")

@@ -16,10 +16,9 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// pager runs an Alertmanager's half of the API: pager FILE sets ALERTS to its
-// address, and every alert that is posted becomes a line of FILE: firing or
-// resolved, its labels by name, and its summary. What was told before is told again
-// by the daemon and written again.
+// pager starts a fake Alertmanager and sets ALERTS to its URL: pager FILE. It writes one line to FILE for each
+// posted alert: firing or resolved, the sorted labels, and the summary. An alert that the daemon resends is
+// written again.
 func pager(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: pager file")
@@ -60,7 +59,7 @@ func pager(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Setenv("ALERTS", server.URL)
 }
 
-// sortedPairs are labels by name.
+// sortedPairs formats labels as name=value, sorted by name.
 func sortedPairs(m map[string]string) string {
 	var pairs []string
 	for _, k := range slices.Sorted(maps.Keys(m)) {

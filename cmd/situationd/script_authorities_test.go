@@ -10,14 +10,14 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// authoritiesVariable names a file of authority records. Every queue manager of a script gets
-// them, and every daemon runs as their user.
+// authoritiesVariable is the environment variable that names a file of authority records. If it is set, every
+// queue manager of a script gets these records, and every daemon runs as their user.
 const authoritiesVariable = "SITUATIOND_TEST_AUTHORITIES"
 
 // exampleGrant is one command of examples/ibm-mq-authorities.mqsc.
 type exampleGrant struct {
 	command string
-	ways    []string // from the brackets above it
+	ways    []string // the ways to connect that need it, from the bracketed comment above it
 }
 
 var waysComment = regexp.MustCompile(`^\* \[([a-z ]+)\]`)
@@ -38,8 +38,8 @@ func exampleGrants() ([]exampleGrant, error) {
 	return grants, err
 }
 
-// enforceAuthorities puts the example's authorities in force for a script. Its queues stand for
-// APP.**, and its queue managers for the remote names.
+// enforceAuthorities applies the example's authorities to a script. It widens the profiles for APP.** and for
+// remote queue managers, so that they match the script's names.
 func enforceAuthorities(e *testscript.Env) error {
 	grants, err := exampleGrants()
 	if err != nil {
@@ -60,8 +60,8 @@ func enforceAuthorities(e *testscript.Env) error {
 	return os.WriteFile(path, []byte(strings.Join(lines, "\n")+"\n"), 0o600)
 }
 
-// applyAuthorities runs before main in the programs of a script. The script's own runmqsc and q
-// stay unchecked; those that a daemon starts inherit its principal.
+// applyAuthorities runs before main in each program that a script starts. The script's own runmqsc and q are not
+// checked; those that a daemon starts inherit its principal.
 func applyAuthorities() {
 	path := os.Getenv(authoritiesVariable)
 	if path == "" || len(os.Args) < 2 || filepath.Base(os.Args[0]) != "situationd" {

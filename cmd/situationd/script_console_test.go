@@ -12,14 +12,15 @@ import (
 	"github.com/situationd/situationd/internal/e2e/proctest"
 )
 
-// operatorHeader names the user, as the proxy in the incident's daemon files would.
+// operatorHeader carries the user's name. The incident's daemon files expect a proxy to set it.
 const operatorHeader = "X-User"
 
 // quickTimes makes the rules of the incident act within seconds.
 const quickTimes = "max_wait: 6s"
 
 // playIncident runs testdata/console/incident.txtar over one way to connect. In the middle of the incident it calls
-// visit with the consoles of QM2 and QM3. Rules with other times than quickTimes get a longer lead-in, for pictures.
+// visit with the console URLs of QM2 and QM3. If times differs from quickTimes, the script runs longer before the
+// incident, so that screenshots have some history.
 func playIncident(t *testing.T, way, times string, visit func(ts *testscript.TestScript, consoles []string)) {
 	t.Helper()
 	params := scriptParams("testdata/console")

@@ -11,16 +11,16 @@ import (
 // standIn is the stand-in for IBM's library, with the helper program that loads it.
 var standIn mqitest.Build
 
-// removing deletes what tests have built.
-type removing struct{ m *testing.M }
+// cleanupRunner runs the tests and then deletes the stand-in that they built.
+type cleanupRunner struct{ m *testing.M }
 
-func (r removing) Run() int {
+func (r cleanupRunner) Run() int {
 	defer standIn.Remove()
 	return r.m.Run()
 }
 
-// library sets LIBRARY and HELPER to the stand-in for IBM's library and to
-// situationd-mqi: library. Queue managers of SITUATIOND_DATA are behind it.
+// library is the script command that builds the stand-in for IBM's library. It sets LIBRARY to its path and HELPER
+// to that of situationd-mqi. The stand-in connects to the queue managers in SITUATIOND_DATA.
 func library(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) > 0 {
 		ts.Fatalf("usage: library")

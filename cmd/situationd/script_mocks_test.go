@@ -11,8 +11,8 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// mockDaemons serves daemons on loopback, and lists them in a members file: mocks FILE COUNT N. They are called
-// QM001, QM002 and so on. Every Nth one accepts requests and never answers.
+// mockDaemons starts COUNT fake daemons on loopback and lists them in a members file: mocks FILE COUNT N. They are
+// called QM001, QM002 and so on. Every Nth one accepts requests but never responds.
 func mockDaemons(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 3 {
 		ts.Fatalf("usage: mocks FILE COUNT N")

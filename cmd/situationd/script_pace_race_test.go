@@ -2,6 +2,6 @@
 
 package main
 
-// scriptPace stretches the times of scripts that measure how fast something is:
-// under the race detector every command of a script takes a few times as long.
+// scriptPace multiplies the durations in timing-sensitive scripts. Under the race detector, every command takes
+// several times as long.
 const scriptPace = 4

@@ -2,5 +2,5 @@
 
 package main
 
-// scriptPace stretches the times of scripts that measure how fast something is.
+// scriptPace multiplies the durations in timing-sensitive scripts.
 const scriptPace = 1

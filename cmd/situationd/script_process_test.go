@@ -19,53 +19,53 @@ import (
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
 )
 
-// patience is how long anything may take on a machine that does much else.
-const patience = 60 * time.Second
+// waitLimit limits every wait. It is long enough for a busy machine.
+const waitLimit = 60 * time.Second
 
-// crewKey is where a script keeps its background processes.
-type crewKey struct{}
+// processSetKey is the key of a script's processSet in its Values.
+type processSetKey struct{}
 
-// crew are the background processes of one script. Unlike those of exec & their
-// output can be read while they run, and their death is awaited.
-type crew struct {
+// processSet holds the background processes of one script. Unlike with testscript's "exec &", a script can read
+// their output while they run, and can wait for them to exit after a signal.
+type processSet struct {
 	dir   string
-	procs map[string]*crewProcess
-	// authorities give out certificates, by the names that the script calls them.
+	procs map[string]*bgProcess
+	// authorities are the script's certificate authorities, by name.
 	authorities map[string]*tlstest.Authority
 }
 
-// crewProcess is one of them; it owns the goroutine that waits for its end.
-type crewProcess struct {
+// bgProcess is a background process. It owns the goroutine that waits for it to exit.
+type bgProcess struct {
 	cmd   *exec.Cmd
-	stdin io.WriteCloser // nil: it has none
+	stdin io.WriteCloser // nil unless it was spawned with -in
 	ended chan struct{}
 }
 
-// newCrew makes the crew of a script. When the script ends all are killed, and
-// after a failure what they said is shown.
-func newCrew(e *testscript.Env) {
-	c := &crew{dir: e.WorkDir, procs: map[string]*crewProcess{}, authorities: map[string]*tlstest.Authority{}}
-	e.Values[crewKey{}] = c
+// newProcessSet creates the processSet of a script. When the script ends, all its processes are killed. If the
+// script failed, their standard error is logged.
+func newProcessSet(e *testscript.Env) {
+	c := &processSet{dir: e.WorkDir, procs: map[string]*bgProcess{}, authorities: map[string]*tlstest.Authority{}}
+	e.Values[processSetKey{}] = c
 	e.Defer(func() {
 		for _, p := range c.procs {
-			_ = p.cmd.Process.Kill() // it may have ended by itself
+			_ = p.cmd.Process.Kill() // it may have exited already
 			<-p.ended
 		}
 		if t, ok := e.T().(interface{ Failed() bool }); ok && t.Failed() {
-			c.show(e.T())
+			c.logStderr(e.T())
 		}
 	})
 }
 
-func (c *crew) show(t testscript.T) {
+func (c *processSet) logStderr(t testscript.T) {
 	for _, name := range sortedNames(c.procs) {
-		if said, _ := os.ReadFile(c.file(name, ".err")); len(said) > 0 {
-			t.Log(fmt.Sprintf("%s said on stderr:\n%s", name, said[max(0, len(said)-4000):]))
+		if output, _ := os.ReadFile(c.file(name, ".err")); len(output) > 0 {
+			t.Log(fmt.Sprintf("stderr of %s:\n%s", name, output[max(0, len(output)-4000):]))
 		}
 	}
 }
 
-func sortedNames(procs map[string]*crewProcess) []string {
+func sortedNames(procs map[string]*bgProcess) []string {
 	var names []string
 	for name := range procs {
 		names = append(names, name)
@@ -74,17 +74,17 @@ func sortedNames(procs map[string]*crewProcess) []string {
 	return names
 }
 
-func (c *crew) file(name, suffix string) string { return filepath.Join(c.dir, name+suffix) }
+func (c *processSet) file(name, suffix string) string { return filepath.Join(c.dir, name+suffix) }
 
-func crewOf(ts *testscript.TestScript) *crew {
-	c, ok := ts.Value(crewKey{}).(*crew)
+func processSetOf(ts *testscript.TestScript) *processSet {
+	c, ok := ts.Value(processSetKey{}).(*processSet)
 	if !ok {
-		ts.Fatalf("this script has no crew")
+		ts.Fatalf("this script has no process set")
 	}
 	return c
 }
 
-func (c *crew) named(ts *testscript.TestScript, name string) *crewProcess {
+func (c *processSet) named(ts *testscript.TestScript, name string) *bgProcess {
 	p := c.procs[name]
 	if p == nil {
 		ts.Fatalf("no process %q was started", name)
@@ -92,45 +92,45 @@ func (c *crew) named(ts *testscript.TestScript, name string) *crewProcess {
 	return p
 }
 
-// spawn starts a process in the background: spawn [-in] NAME COMMAND ARG... Its
-// output goes to the files NAME.out and NAME.err; with -in it reads what feed gives it.
+// spawn starts a process in the background: spawn [-in] NAME COMMAND ARG...
+// Its output goes to the files NAME.out and NAME.err. With -in, the command feed writes to its standard input.
 func spawn(ts *testscript.TestScript, neg bool, args []string) {
-	fed := len(args) > 0 && args[0] == "-in"
-	if fed {
+	hasStdin := len(args) > 0 && args[0] == "-in"
+	if hasStdin {
 		args = args[1:]
 	}
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: spawn [-in] name command args...")
 	}
-	c, name := crewOf(ts), args[0]
-	if p := c.procs[name]; p != nil && !p.over() {
+	c, name := processSetOf(ts), args[0]
+	if p := c.procs[name]; p != nil && !p.hasExited() {
 		ts.Fatalf("%s runs already", name)
 	}
 	cmd := scriptCommand(ts, args[1:])
 	var err error
-	p := &crewProcess{cmd: cmd, ended: make(chan struct{})}
-	if fed {
+	p := &bgProcess{cmd: cmd, ended: make(chan struct{})}
+	if hasStdin {
 		p.stdin, err = cmd.StdinPipe()
 		ts.Check(err)
 	}
 	out, err := os.Create(c.file(name, ".out"))
 	ts.Check(err)
 	defer out.Close()
-	said, err := os.Create(c.file(name, ".err"))
+	output, err := os.Create(c.file(name, ".err"))
 	ts.Check(err)
-	defer said.Close()
-	cmd.Stdout, cmd.Stderr = out, said
+	defer output.Close()
+	cmd.Stdout, cmd.Stderr = out, output
 	// A test that is killed must not leave processes behind.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	ts.Check(cmd.Start())
 	c.procs[name] = p
 	go func() {
-		_ = cmd.Wait() // how it ended is asked of its state
+		_ = cmd.Wait() // await reads the exit status from ProcessState
 		close(p.ended)
 	}()
 }
 
-func (p *crewProcess) over() bool {
+func (p *bgProcess) hasExited() bool {
 	select {
 	case <-p.ended:
 		return true
@@ -144,7 +144,7 @@ func feed(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 2 {
 		ts.Fatalf("usage: feed name text")
 	}
-	p := crewOf(ts).named(ts, args[0])
+	p := processSetOf(ts).named(ts, args[0])
 	if p.stdin == nil {
 		ts.Fatalf("%s was not started with -in", args[0])
 	}
@@ -152,18 +152,18 @@ func feed(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(err)
 }
 
-var crewSignals = map[string]syscall.Signal{
+var signalsByFlag = map[string]syscall.Signal{
 	"-KILL": syscall.SIGKILL, "-TERM": syscall.SIGTERM, "-INT": syscall.SIGINT,
 	"-STOP": syscall.SIGSTOP, "-CONT": syscall.SIGCONT,
 }
 
-// slay sends processes a signal and waits until it has done its work: slay
-// [-KILL|-TERM|-INT|-STOP|-CONT] NAME... KILL is the default.
+// slay sends a signal to processes: slay [-KILL|-TERM|-INT|-STOP|-CONT] NAME...
+// The default is KILL. It waits until the processes have exited, or stopped after -STOP.
 func slay(ts *testscript.TestScript, neg bool, args []string) {
 	signal := syscall.SIGKILL
 	if len(args) > 0 && strings.HasPrefix(args[0], "-") {
 		var ok bool
-		if signal, ok = crewSignals[args[0]]; !ok {
+		if signal, ok = signalsByFlag[args[0]]; !ok {
 			ts.Fatalf("no signal %s", args[0])
 		}
 		args = args[1:]
@@ -171,9 +171,9 @@ func slay(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) == 0 {
 		ts.Fatalf("usage: slay [-signal] name...")
 	}
-	c := crewOf(ts)
+	c := processSetOf(ts)
 	for _, name := range args {
-		if p := c.named(ts, name); p.over() {
+		if p := c.named(ts, name); p.hasExited() {
 			ts.Fatalf("%s has ended already", name)
 		}
 	}
@@ -195,22 +195,22 @@ func slay(ts *testscript.TestScript, neg bool, args []string) {
 func stopped(pid int) bool {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
-		return true // no such file: a system without one, where the signal has to do
+		return true // without /proc, assume that the signal has taken effect
 	}
 	_, rest, _ := strings.Cut(string(stat), ") ")
 	return strings.HasPrefix(rest, "T")
 }
 
-func (p *crewProcess) await(ts *testscript.TestScript, name string) {
+func (p *bgProcess) await(ts *testscript.TestScript, name string) {
 	select {
 	case <-p.ended:
-	case <-time.After(patience):
-		ts.Fatalf("%s has not ended after %v", name, patience)
+	case <-time.After(waitLimit):
+		ts.Fatalf("%s has not ended after %v", name, waitLimit)
 	}
 }
 
-// await waits until processes have ended by themselves, without an error: await
-// NAME... With -CODE before the names that has to be their exit status.
+// await waits until processes have exited, and checks their exit status: await [-CODE] NAME...
+// The default for CODE is 0.
 func await(ts *testscript.TestScript, neg bool, args []string) {
 	want := 0
 	if len(args) > 0 && strings.HasPrefix(args[0], "-") {
@@ -222,7 +222,7 @@ func await(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: await [-code] name...")
 	}
 	for _, name := range args {
-		p := crewOf(ts).named(ts, name)
+		p := processSetOf(ts).named(ts, name)
 		p.await(ts, name)
 		if got := p.cmd.ProcessState.ExitCode(); got != want {
 			ts.Fatalf("%s ended with exit status %d, want %d", name, got, want)
@@ -230,7 +230,8 @@ func await(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// deadline takes a timeout, -DURATION, off the front of a command's arguments.
+// deadline removes an optional leading -DURATION from a command's arguments. It returns the resulting deadline and
+// the remaining arguments.
 func deadline(ts *testscript.TestScript, args []string, standard time.Duration) (time.Time, []string) {
 	if len(args) == 0 || !strings.HasPrefix(args[0], "-") {
 		return time.Now().Add(standard), args
@@ -240,14 +241,14 @@ func deadline(ts *testscript.TestScript, args []string, standard time.Duration) 
 	return time.Now().Add(d), args[1:]
 }
 
-// until polls a condition.
+// until polls until the condition is true, and fails the script after waitLimit.
 func until(ts *testscript.TestScript, what string, condition func() bool) {
-	end := time.Now().Add(patience)
+	end := time.Now().Add(waitLimit)
 	poll := time.NewTicker(25 * time.Millisecond)
 	defer poll.Stop()
 	for !condition() {
 		if time.Now().After(end) {
-			ts.Fatalf("after %v: not %s", patience, what)
+			ts.Fatalf("timed out after %v waiting for: %s", waitLimit, what)
 		}
 		<-poll.C
 	}
@@ -257,7 +258,7 @@ func until(ts *testscript.TestScript, what string, condition func() bool) {
 // It gives up at once if FILE is the output of a process that has ended.
 func waitFile(ts *testscript.TestScript, neg bool, args []string) {
 	begin := time.Now()
-	end, args := deadline(ts, args, patience)
+	end, args := deadline(ts, args, waitLimit)
 	if neg || len(args) != 2 {
 		ts.Fatalf("usage: waitfile [-timeout] regexp file")
 	}
@@ -266,8 +267,8 @@ func waitFile(ts *testscript.TestScript, neg bool, args []string) {
 	poll := time.NewTicker(10 * time.Millisecond)
 	defer poll.Stop()
 	for {
-		writer := crewOf(ts).procs[strings.TrimSuffix(args[1], filepath.Ext(args[1]))]
-		ended := writer != nil && writer.over() // before the file is read: then nothing follows
+		writer := processSetOf(ts).procs[strings.TrimSuffix(args[1], filepath.Ext(args[1]))]
+		ended := writer != nil && writer.hasExited() // check first, so that the read sees all its output
 		content, err := os.ReadFile(ts.MkAbs(args[1]))
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			ts.Check(err)
@@ -285,11 +286,10 @@ func waitFile(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// waitPage polls an address until what it answers matches: waitpage
-// [-TIMEOUT] REGEXP URL.
+// waitPage polls a URL until the response matches: waitpage [-TIMEOUT] REGEXP URL.
 func waitPage(ts *testscript.TestScript, neg bool, args []string) {
 	begin := time.Now()
-	end, args := deadline(ts, args, patience)
+	end, args := deadline(ts, args, waitLimit)
 	if neg || len(args) != 2 {
 		ts.Fatalf("usage: waitpage [-timeout] regexp url")
 	}

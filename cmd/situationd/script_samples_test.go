@@ -15,8 +15,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/proctest"
 )
 
-// samples waits until every running daemon has taken more samples: samples [-failed] COUNT.
-// A check that nothing happens needs that; seconds can pass without a sample on a busy machine.
+// samples waits until every running daemon has taken COUNT more samples: samples [-failed] COUNT.
+// Use it before checking that nothing happened, because on a busy machine seconds can pass without a sample.
 func samples(ts *testscript.TestScript, neg bool, args []string) {
 	result := "ok"
 	if len(args) > 0 && args[0] == "-failed" {
@@ -28,8 +28,8 @@ func samples(ts *testscript.TestScript, neg bool, args []string) {
 	duringSamples(ts, result, args[0], func() {})
 }
 
-// lasting checks that the output of a command matches throughout the next samples: lasting
-// COUNT REGEXP COMMAND ARG... With ! it must never match.
+// lasting checks that the output of a command matches throughout the next COUNT samples:
+// lasting COUNT REGEXP COMMAND ARG... With ! the output must never match.
 func lasting(ts *testscript.TestScript, neg bool, args []string) {
 	if len(args) < 3 {
 		ts.Fatalf("usage: lasting count regexp command args...")
@@ -61,8 +61,8 @@ func duringSamples(ts *testscript.TestScript, result, count string, check func()
 	begin := time.Now()
 	for socket, goal := range goals {
 		for n := 0; n < goal; proctest.Backoff(begin) {
-			if time.Since(begin) > patience {
-				ts.Fatalf("after %v the daemon at %s has %d samples, want %d", patience, socket, n, goal)
+			if time.Since(begin) > waitLimit {
+				ts.Fatalf("after %v the daemon at %s has %d samples, want %d", waitLimit, socket, n, goal)
 			}
 			n, err = sampleCount(socket, result)
 			ts.Check(err)
@@ -74,7 +74,7 @@ func duringSamples(ts *testscript.TestScript, result, count string, check func()
 var samplesTotal = regexp.MustCompile(`(?m)^situationd_samples_total\{result="(\w+)"\} (\d+)$`)
 
 func sampleCount(socket, result string) (int, error) {
-	client := http.Client{Timeout: patience, Transport: &http.Transport{
+	client := http.Client{Timeout: waitLimit, Transport: &http.Transport{
 		DisableKeepAlives: true,
 		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 			return new(net.Dialer).DialContext(ctx, "unix", socket)

@@ -25,37 +25,35 @@ import (
 	"github.com/situationd/situationd/internal/e2e/proctest"
 )
 
-// longScripts has the scripts do everything in the numbers that are asked of the
-// program. Without it they do the same with less.
+// longScripts runs the scripts at full size. Without it they do the same steps with fewer messages and rounds.
 var longScripts = flag.Bool("script.long", false, "run scripts in their long form")
 
 var withSlow = flag.Bool("script.slow", proctest.RaceEnabled, "also run the scripts that take longest")
 
 var previousRelease = flag.String("script.previous", "", "absolute path of the last release's program, for the scripts upgrade*")
 
-// slowScripts reports whether the scripts run that a plain go test leaves out.
+// slowScripts reports whether to run the scripts that a plain go test skips.
 func slowScripts() bool { return *withSlow || *longScripts || *scriptWays != "" }
 
-// thriftyRuntime is the environment of the programs that a plain go test starts. They are small and
-// many, and a third of their time would go to waking threads and collecting garbage. Beside the
-// slow scripts they run as they do for users.
-func thriftyRuntime() []string {
+// lightRuntimeEnv returns Go runtime settings for the programs that a plain go test starts. They are many and
+// short-lived, and would spend a third of their time waking threads and collecting garbage. With the slow
+// scripts enabled, programs run with the defaults, as they do for users.
+func lightRuntimeEnv() []string {
 	if slowScripts() {
 		return nil
 	}
 	return []string{"GOMAXPROCS=1", "GOGC=400"}
 }
 
-// TestMain lets scripts call the program by its own name and by its links: the
-// test binary is each of them.
+// TestMain makes the test binary act as the program and as each of its links, so that scripts can call them.
 func TestMain(m *testing.M) {
-	// Scripts wait more than they compute: more of them run at a time than there
-	// are processors. A flag of the command line still wins, it is parsed later.
+	// Scripts mostly wait, so run more of them in parallel than there are processors. A flag on the command line
+	// is parsed later and overrides this.
 	if err := flag.Set("test.parallel", "8"); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
-	// The race detector would keep each command alive for a second after its end.
+	// By default the race detector delays the exit of each command by a second.
 	if os.Getenv("GORACE") == "" {
 		_ = os.Setenv("GORACE", "atexit_sleep_ms=0") // fails for invalid names only
 	}
@@ -67,10 +65,10 @@ func TestMain(m *testing.M) {
 	for link := range cli.Links {
 		commands[link] = run
 	}
-	testscript.Main(removing{m}, commands)
+	testscript.Main(cleanupRunner{m}, commands)
 }
 
-// TestScript runs what users type: every file of testdata/script is one session.
+// TestScript runs the program as users do. Each file in testdata/script is one terminal session.
 func TestScript(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, scriptParams("testdata/script"))
@@ -83,7 +81,7 @@ func scriptParams(dir string) testscript.Params {
 		RequireUniqueNames:  true,
 		UpdateScripts:       os.Getenv("UPDATE_SCRIPTS") != "",
 		Setup: func(e *testscript.Env) error {
-			// A short data folder: the path of a socket has room for 107 bytes.
+			// Use a short data folder, because a socket path is limited to 107 bytes.
 			data, err := os.MkdirTemp("", "sit")
 			if err != nil {
 				return err
@@ -91,7 +89,7 @@ func scriptParams(dir string) testscript.Params {
 			e.Defer(func() { _ = os.RemoveAll(data) })
 			e.Setenv("SITUATIOND_DATA", data)
 			e.Setenv("HOME", e.WorkDir)
-			e.Vars = append(e.Vars, thriftyRuntime()...)
+			e.Vars = append(e.Vars, lightRuntimeEnv()...)
 			examples, err := filepath.Abs("../../examples")
 			if err != nil {
 				return err
@@ -99,7 +97,7 @@ func scriptParams(dir string) testscript.Params {
 			e.Setenv("EXAMPLES", examples)
 			e.Setenv("RELEASED", filepath.Join(filepath.Dir(examples), "testdata", "compat", "6e43e69"))
 			e.Setenv("PREVIOUS", *previousRelease)
-			newCrew(e)
+			newProcessSet(e)
 			if name := filepath.Base(e.WorkDir); strings.HasPrefix(name, "script-ibm_") && name != "script-ibm_options" {
 				return enforceAuthorities(e)
 			}
@@ -150,11 +148,11 @@ func scriptParams(dir string) testscript.Params {
 	}
 }
 
-// waitFor polls a command until its stdout matches: waitfor [-TIMEOUT]
-// REGEXP COMMAND ARG... With ! it waits until stdout does not match. A command that fails counts as one without output.
+// waitFor polls a command until its stdout matches: waitfor [-TIMEOUT] REGEXP COMMAND ARG...
+// With ! it waits until stdout does not match. The command's exit status is ignored.
 func waitFor(ts *testscript.TestScript, neg bool, args []string) {
 	begin := time.Now()
-	end, args := deadline(ts, args, patience)
+	end, args := deadline(ts, args, waitLimit)
 	if len(args) < 2 {
 		ts.Fatalf("usage: waitfor [-timeout] regexp command args...")
 	}
@@ -172,8 +170,8 @@ func waitFor(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// observe returns the stdout of a command that is polled, whatever its exit status. The verbs
-// that scripts poll most run in this process: thousands of starts would double the tests' time.
+// observe returns the stdout of a polled command, whatever its exit status. The most frequently polled verbs run
+// in this process, because thousands of process starts would double the tests' time.
 func observe(ts *testscript.TestScript, args []string) []byte {
 	cmd := scriptCommand(ts, args)
 	if line := strings.Join(args, " "); !pollsInProcess.MatchString(line) {
@@ -197,8 +195,8 @@ func observe(ts *testscript.TestScript, args []string) []byte {
 
 var pollsInProcess = regexp.MustCompile(`^(runmqsc|situationd (mqsc|status|actions))\b`)
 
-// exitStatus runs a command and checks its exit status: status CODE COMMAND
-// ARG... Its output becomes the script's stdout and stderr for later checks.
+// exitStatus runs a command and checks its exit status: status CODE COMMAND ARG...
+// Later stdout and stderr checks see its output.
 func exitStatus(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: status code command args...")
@@ -222,14 +220,14 @@ func scriptCommand(ts *testscript.TestScript, args []string) *exec.Cmd {
 	path, err := exec.LookPath(args[0])
 	ts.Check(err)
 	cmd := exec.Command(path, args[1:]...)
-	cmd.Dir, cmd.Env = ts.MkAbs("."), thriftyRuntime()
+	cmd.Dir, cmd.Env = ts.MkAbs("."), lightRuntimeEnv()
 	for _, name := range []string{"PATH", "HOME", "SITUATIOND_DATA", "TMPDIR", "GORACE", authoritiesVariable} {
 		cmd.Env = append(cmd.Env, name+"="+ts.Getenv(name))
 	}
 	return cmd
 }
 
-// hangUp sends SIGHUP to the process whose number a file holds: hangup FILE.
+// hangUp sends SIGHUP to the process whose id is in a file: hangup FILE.
 func hangUp(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: hangup file")

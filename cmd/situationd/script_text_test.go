@@ -19,10 +19,10 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// placeholder is what expand replaces in a script's files.
+// placeholder matches the text that expand replaces.
 var placeholder = regexp.MustCompile(`@[A-Z][A-Z0-9_]*@`)
 
-// expand replaces each @NAME@ in files by the environment's NAME: expand FILE...
+// expand replaces each @NAME@ in files with the value of the variable NAME: expand FILE...
 func expand(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) == 0 {
 		ts.Fatalf("usage: expand file...")
@@ -39,8 +39,8 @@ func expand(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// capture keeps what the group of a regular expression finds in the last stdout:
-// capture NAME REGEXP. The script has it as $NAME.
+// capture sets the variable NAME to the text that the regular expression's group matches in the last stdout:
+// capture NAME REGEXP.
 func capture(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 2 {
 		ts.Fatalf("usage: capture name regexp")
@@ -73,7 +73,7 @@ func rewrite(ts *testscript.TestScript, name, text string) {
 	ts.Check(os.WriteFile(path, []byte(text), info.Mode()))
 }
 
-// bodies writes distinct lines: bodies FILE COUNT PREFIX.
+// bodies writes COUNT distinct lines to use as message bodies: bodies FILE COUNT PREFIX.
 func bodies(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 3 {
 		ts.Fatalf("usage: bodies file count prefix")
@@ -87,7 +87,7 @@ func bodies(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(b.String()), 0o600))
 }
 
-// fileLines are the lines of files, put together.
+// fileLines returns the lines of all named files.
 func fileLines(ts *testscript.TestScript, names []string) []string {
 	var all []string
 	for _, name := range names {
@@ -98,7 +98,7 @@ func fileLines(ts *testscript.TestScript, names []string) []string {
 	return all
 }
 
-// waitLines polls until files have that many lines together, and no more: waitlines COUNT FILE...
+// waitLines polls until the files have COUNT lines in total, and fails if they have more: waitlines COUNT FILE...
 func waitLines(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: waitlines count file...")
@@ -110,7 +110,7 @@ func waitLines(ts *testscript.TestScript, neg bool, args []string) {
 		n = 0
 		for _, name := range args[1:] {
 			text, err := os.ReadFile(ts.MkAbs(name))
-			if err != nil && !errors.Is(err, os.ErrNotExist) { // whoever writes it may only just have started
+			if err != nil && !errors.Is(err, os.ErrNotExist) { // the writer may not have created it yet
 				ts.Check(err)
 			}
 			n += bytes.Count(text, []byte("\n"))
@@ -122,8 +122,8 @@ func waitLines(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// sameSet checks that files together have exactly the lines of others, in any
-// order, each as often: sameset WANT... = GOT...
+// sameSet checks that two groups of files have the same lines, equally often and in any order:
+// sameset WANT... = GOT...
 func sameSet(ts *testscript.TestScript, neg bool, args []string) {
 	i := slices.Index(args, "=")
 	if neg || i < 1 || i == len(args)-1 {
@@ -142,7 +142,7 @@ func sameSet(ts *testscript.TestScript, neg bool, args []string) {
 		case n > 0:
 			wrong = append(wrong, fmt.Sprintf("%d x %q missing", n, line))
 		case n < 0:
-			wrong = append(wrong, fmt.Sprintf("%d x %q too much", -n, line))
+			wrong = append(wrong, fmt.Sprintf("%d x %q extra", -n, line))
 		}
 	}
 	slices.Sort(wrong)
@@ -151,7 +151,7 @@ func sameSet(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// beyond writes down what a file has after all that it had before: beyond OLD NEW OUT.
+// beyond checks that the file NEW starts with the content of OLD, and writes the rest to OUT: beyond OLD NEW OUT.
 func beyond(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 3 {
 		ts.Fatalf("usage: beyond old new out")
@@ -163,7 +163,7 @@ func beyond(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(os.WriteFile(ts.MkAbs(args[2]), []byte(more), 0o600))
 }
 
-// ports puts free ports into variables: ports NAME...
+// ports sets each variable to a free port: ports NAME...
 func ports(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) == 0 {
 		ts.Fatalf("usage: ports name...")
@@ -175,33 +175,32 @@ func ports(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// portBook are the ports that scripts of this process have: a queue manager's
-// port has to be known before it is created, and must stay its own while it is down.
-var portBook = struct {
+// portCursor is the last port given to a script. Ports are handed out in sequence, because a queue manager's port
+// must be known before it is created, and must stay reserved while it is down.
+var portCursor = struct {
 	sync.Mutex
 	next int
 }{next: portLeast + rand.IntN(portMost-portLeast)}
 
-// Below the ports that the system gives to whoever asks for any.
+// This range is below the system's ephemeral ports.
 const portLeast, portMost = 12000, 32000
 
 func freePort() (int, error) {
-	portBook.Lock()
-	defer portBook.Unlock()
+	portCursor.Lock()
+	defer portCursor.Unlock()
 	for range portMost - portLeast {
-		if portBook.next++; portBook.next >= portMost {
-			portBook.next = portLeast
+		if portCursor.next++; portCursor.next >= portMost {
+			portCursor.next = portLeast
 		}
-		if l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", portBook.next)); err == nil {
-			return portBook.next, l.Close()
+		if l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", portCursor.next)); err == nil {
+			return portCursor.next, l.Close()
 		}
 	}
 	return 0, fmt.Errorf("no port between %d and %d is free", portLeast, portMost)
 }
 
-// slowness is how many times longer than usual the times of a script should be: a
-// script that starts processes between two samples needs longer samples where a start
-// takes long.
+// slowness returns the factor by which to stretch a script's durations. A script that starts processes between two
+// samples needs a longer sample interval on a machine where starting a process is slow.
 func slowness(ts *testscript.TestScript) int {
 	const starts, usual, most = 3, 100 * time.Millisecond, 4
 	begin := time.Now()
@@ -211,8 +210,7 @@ func slowness(ts *testscript.TestScript) int {
 	return max(scriptPace, min(most, 1+int(time.Since(begin)/starts/usual)))
 }
 
-// pace puts durations into variables, longer ones where everything is slow: pace
-// NAME=DURATION...
+// pace sets variables to durations, stretched on a slow machine: pace NAME=DURATION...
 func pace(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) == 0 {
 		ts.Fatalf("usage: pace name=duration...")
@@ -226,8 +224,8 @@ func pace(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// settled waits until every attempt in the journal has its end: settled [OPTION...] of actions.
-// The effect of an action shows a moment before that line.
+// settled waits until every attempt in the journal has ended: settled [OPTION...]. It passes the options to
+// `situationd actions`. Scripts need it because an action takes effect shortly before its end line is written.
 func settled(ts *testscript.TestScript, neg bool, args []string) {
 	if neg {
 		ts.Fatalf("usage: settled [option...]")

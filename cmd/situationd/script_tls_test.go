@@ -9,14 +9,13 @@ import (
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
 )
 
-// issue writes the key repository of a queue manager: issue AUTHORITY FOLDER
-// COMMONNAME [ORGANIZATION]. Each name of an authority is one of its own; with !
-// the certificate has expired.
+// issue writes the key repository of a queue manager: issue AUTHORITY FOLDER COMMONNAME [ORGANIZATION].
+// Each AUTHORITY name stands for a separate certificate authority. With ! the certificate is already expired.
 func issue(ts *testscript.TestScript, neg bool, args []string) {
 	if len(args) < 3 || len(args) > 4 {
 		ts.Fatalf("usage: issue authority folder commonname [organization]")
 	}
-	c := ts.Value(crewKey{}).(*crew)
+	c := ts.Value(processSetKey{}).(*processSet)
 	a := c.authorities[args[0]]
 	if a == nil {
 		var err error

@@ -25,8 +25,8 @@ var scriptWays = flag.String("script.ways", "", "run `scripts` (names with space
 // guards forbid, such as moving messages without a peer. The ibm_* scripts test those guards.
 var everyWay = []string{"breaker", "hands", "own_alerts", "person", "restart"}
 
-// oneWay lists the scripts that need more: to move messages, or a transmission queue without
-// waiting requests to the repository.
+// oneWay lists the scripts that work over only one way to connect. They move messages, or need a transmission
+// queue without pending requests to the repository.
 var oneWay = map[string][]string{"mqi": {"channels", "drain", "peers"}}
 
 var (
@@ -40,11 +40,11 @@ var (
 	pacedSamples      = regexp.MustCompile(`(?m)^pace .*SAMPLE=.*$`)
 )
 
-// TestScript_Ways runs scripts written for connect: local with daemons that meet the same
-// queue managers through IBM's library, runmqsc, or the REST API.
+// TestScript_Ways runs scripts written for connect: local with daemons that connect to the same queue managers
+// through IBM's library, runmqsc, or the REST API.
 func TestScript_Ways(t *testing.T) {
 	if *scriptWays == "" {
-		t.Skip("with -script.ways: they take minutes")
+		t.Skip("needs -script.ways; these scripts take minutes")
 	}
 	t.Parallel()
 	library, helper, err := standIn.Make()
@@ -86,8 +86,8 @@ func TestScript_Ways(t *testing.T) {
 	}
 }
 
-// installCommands puts the commands of queue managers where an installation of IBM MQ has
-// them, for the programs that rules run.
+// installCommands links the MQ commands into the folder where an IBM MQ installation has them, so that the
+// programs of rules find them.
 func installCommands(dir string) error {
 	program, err := os.Executable()
 	if err == nil {
@@ -101,9 +101,9 @@ func installCommands(dir string) error {
 	return err
 }
 
-// overWay changes the connection of a script's daemons. It also writes into their files the
-// settings whose defaults differ on IBM MQ: the daemons act, and do so on the first
-// sample. They sample every two seconds, because only connect: local is made for a faster pace.
+// overWay rewrites a script so that its daemons use another way to connect. It also overrides the defaults that
+// differ on IBM MQ, so that the daemons act, and do so on the first sample. They sample every two seconds, because
+// only connect: local supports a faster pace.
 func overWay(t *testing.T, script []byte, way, options string) []byte {
 	t.Helper()
 	if !strings.Contains(string(script), "ALTER QMGR REPOS(") {

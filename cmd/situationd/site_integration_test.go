@@ -89,9 +89,9 @@ got pager 'firing alertname=SituationdDown .*\(QM3\) does not answer'
 none pager 'Blind|Writable|NeedsPerson|QM2\) does not'
 `
 
-// A site that follows docs/production.md, with the shipped rules and routes, wakes a person only when messages are
-// late or a daemon cannot act. With -v the test prints what that person reads.
-func TestIntegration_Site_WhoIsWoken(t *testing.T) {
+// A site that follows docs/production.md, with the shipped rules and routes, pages a person only when messages are
+// late or a daemon cannot act. With -v the test prints the alerts as that person would read them.
+func TestIntegration_Site_PagesOnlyWhenNeeded(t *testing.T) {
 	t.Parallel()
 	blocks := productionBlocks(t)
 	blocks[5] = strings.Replace(blocks[5], "max_wait: 6s", "max_wait: 15s", 1) // on a busy machine, the move must still be in time
@@ -102,7 +102,8 @@ func TestIntegration_Site_WhoIsWoken(t *testing.T) {
 	m.run(m.ports.Replace("HOOK=" + receivers(t, m.root) + siteAlertmanager + productionSetup(t, blocks) + sitePrometheus + sitePlays))
 }
 
-// receivers returns the address of the webhooks /pager and /team. Each alert becomes a line in the file of that name.
+// receivers starts a server for the webhooks /pager and /team, and returns its URL. It writes one line for each
+// alert to the file with the webhook's name.
 func receivers(t *testing.T, dir string) string {
 	t.Helper()
 	var mu sync.Mutex
@@ -115,7 +116,7 @@ func receivers(t *testing.T, dir string) string {
 		}
 		t.Cleanup(func() { file.Close() })
 		mux.HandleFunc("/"+name, func(_ http.ResponseWriter, r *http.Request) {
-			var note struct{ Alerts []told }
+			var note struct{ Alerts []reportedAlert }
 			if err := json.NewDecoder(io.LimitReader(r.Body, 1<<20)).Decode(&note); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
