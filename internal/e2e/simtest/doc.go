@@ -18,7 +18,7 @@
 //   - operators alter, define, delete, hold, release and revert;
 //   - links are cut, peers and Alertmanagers do not respond, and journals cannot be written.
 //
-// Then all faults end and the readers return. These conditions must hold (see check_test.go and watch_test.go):
+// Then all faults end and the readers return. These conditions must hold (see check_test.go and model_test.go):
 //
 //   - Every message was read once.
 //   - Every lowering has a synced journal line. Each edge lowers once, unless a guard, an operator or a crash of
