@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestSumOfSyncs(t *testing.T) {
+func TestSumSyncs(t *testing.T) {
 	summary := `% time     seconds  usecs/call     calls    errors syscall
 ------ ----------- ----------- --------- --------- ----------------
  98.76    0.012345         123       100           fdatasync
@@ -22,14 +22,14 @@ func TestSumOfSyncs(t *testing.T) {
 		t.Errorf("%d, %v: want 110", n, err)
 	}
 	if n, err := sumSyncs(""); err != nil || n != 0 {
-		t.Errorf("%d, %v of nothing", n, err)
+		t.Errorf("empty summary: got %d, %v, want 0", n, err)
 	}
 	if _, err := sumSyncs("1 2 3 many fsync"); err == nil {
-		t.Error("a line that is no count was taken")
+		t.Error("a line without a numeric count was accepted")
 	}
 }
 
-// One sync can cover what is outstanding at once and no more.
+// One sync covers at most the requests that are outstanding at the same time.
 func TestRoundWithTooFewSyncsIsVoid(t *testing.T) {
 	for _, c := range []struct {
 		answers, outstanding, syncs int
@@ -45,7 +45,7 @@ func TestRoundWithTooFewSyncsIsVoid(t *testing.T) {
 	}
 }
 
-// A void round is in no median, no ratio, and no verdict.
+// A void round does not count towards a median, a ratio or a verdict.
 func TestTableLeavesVoidRoundsOut(t *testing.T) {
 	columns := []column{
 		{name: "situationd", rounds: []round{{perSecond: 200, counted: true}, {perSecond: 220, counted: true}, {perSecond: 240, counted: true}}},
@@ -63,15 +63,15 @@ func TestTableLeavesVoidRoundsOut(t *testing.T) {
 			t.Errorf("no %q in\n%s", want, text.String())
 		}
 	}
-	if err := honest(columns[:2], true); err != nil {
+	if err := checkSyncCounts(columns[:2], true); err != nil {
 		t.Error(err)
 	}
 	columns[0].rounds[1].needed = 1
-	if honest(columns[:2], true) == nil {
-		t.Error("our own void round was no error")
+	if checkSyncCounts(columns[:2], true) == nil {
+		t.Error("a void round of situationd was accepted")
 	}
-	if honest([]column{{}, {name: lazyName, rounds: []round{{counted: true}}}}, true) == nil {
-		t.Error("the lazy one passed")
+	if checkSyncCounts([]column{{}, {name: lazyName, rounds: []round{{counted: true}}}}, true) == nil {
+		t.Error("a valid round of the lazy contender was accepted")
 	}
 }
 
@@ -83,7 +83,7 @@ func TestVerdict(t *testing.T) {
 		}
 	}
 	if (goal{}).verdict(5) != "" {
-		t.Error("a verdict without a goal")
+		t.Error("got a verdict for an empty goal")
 	}
 }
 
@@ -98,8 +98,7 @@ func TestMedian(t *testing.T) {
 	}
 }
 
-// Children of children are found, whatever their names.
-func TestFamily(t *testing.T) {
+func TestProcessTree(t *testing.T) {
 	p, err := startProcess(nil, "sh", "-c", "sleep 60 & echo there; wait")
 	if err != nil {
 		t.Fatal(err)
@@ -108,17 +107,17 @@ func TestFamily(t *testing.T) {
 	if err := p.until(t.Context(), "sh", func() bool { return p.out.contains("there") }); err != nil {
 		t.Fatal(err)
 	}
-	list, err := family(p.cmd.Process.Pid)
+	list, err := processTree(p.cmd.Process.Pid)
 	if err != nil || len(list) != 2 || !slices.Contains(list, p.cmd.Process.Pid) {
 		t.Errorf("%v, %v: want the shell and its child", list, err)
 	}
 }
 
-// The count of syncs sees those of children too. Nothing is begun once it is done:
-// strace does not end if it has to while a shell begins a process with vfork.
+// countSyncs includes the syncs of child processes. The shell blocks after its last dd and starts nothing
+// more, because strace hangs if it is stopped while a shell is in vfork.
 func TestCountSyncs(t *testing.T) {
 	if _, err := exec.LookPath("strace"); err != nil {
-		t.Skip("no strace here")
+		t.Skip("strace is not installed")
 	}
 	dir := t.TempDir()
 	if err := exec.Command("mkfifo", dir+"/go").Run(); err != nil {

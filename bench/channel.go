@@ -21,55 +21,55 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// moving is one way in which messages that lie on a queue get to another one
-// exactly once, or at least once where there is no more: fill puts them while
-// nothing moves, move begins, depth counts what has arrived.
-type moving struct {
+// transfer is a running setup that moves messages from one queue to another: exactly once, or at least once
+// if the broker offers nothing better. fill puts messages on the source, and move starts the transfer.
+// depth counts the messages that have arrived, and left counts those still on the source side.
+type transfer struct {
 	fill  func(n int) error
 	move  func() error
 	depth func() (int, error)
 	left  func() (int, error)
-	// more puts messages that go the same way, after move; nil where fill does.
+	// more sends further messages after move. It is nil if fill can be used for that.
 	more func(n int) error
-	// over ends a move when all have arrived; nil where there is nothing to end.
-	over func() error
-	// receiver is what has to sync for what arrives; window how many messages may wait for one sync.
+	// finish ends the move after all messages have arrived. It may be nil.
+	finish func() error
+	// receiver is the server that must sync arriving messages. One sync may cover up to window messages.
 	receiver *server
 	window   int
 	end      func()
 }
 
-// way is a contender of a comparison of ways.
-type way struct {
+// transferMethod is one contender in a transferBenchmark.
+type transferMethod struct {
 	name  string
-	start func(context.Context, string) (*moving, error)
+	start func(context.Context, string) (*transfer, error)
 }
 
-// race is a comparison of our way with the shovel of RabbitMQ, which moves
-// between queues of one node.
-type race struct {
+// transferBenchmark compares one of our ways to move messages with RabbitMQ's shovel plugin, which moves
+// them between two queues of one node.
+type transferBenchmark struct {
 	name, title string
-	ours        func(*suite) func(context.Context, string) (*moving, error)
+	ours        func(*suite) func(context.Context, string) (*transfer, error)
 	goals       map[string]goal
 }
 
-// channelRace is G4a, redistributeRace G4b.
+// The two transfer benchmarks. G4a and G4b label their tables in the output.
 var (
-	channelRace = race{
+	channelBenchmark = transferBenchmark{
 		name: "channel", title: "G4a: %d messages of 1 KiB over a channel between two processes, beside the shovel plugin",
-		ours:  func(s *suite) func(context.Context, string) (*moving, error) { return s.channelPair },
+		ours:  func(s *suite) func(context.Context, string) (*transfer, error) { return s.channelPair },
 		goals: map[string]goal{"rabbitmq-quorum": {2.44, 3}},
 	}
-	redistributeRace = race{
+	redistributeBenchmark = transferBenchmark{
 		name: "redistribute", title: "G4b: %d messages of 1 KiB redistributed to another process, beside the shovel plugin",
-		ours:  func(s *suite) func(context.Context, string) (*moving, error) { return s.stranded },
+		ours:  func(s *suite) func(context.Context, string) (*transfer, error) { return s.stranded },
 		goals: map[string]goal{"rabbitmq-quorum": {1.87, 2.5}, "rabbitmq-classic": {2, 4}},
 	}
 )
 
-// raceMain measures one of them.
-func raceMain(r race, args []string) error {
-	s := &suite{out: os.Stdout, talk: os.Stderr}
+// transferMain parses the flags and runs one transferBenchmark.
+func transferMain(r transferBenchmark, args []string) error {
+	s := &suite{out: os.Stdout, progress: os.Stderr}
 	flags := flag.NewFlagSet("bench "+r.name, flag.ContinueOnError)
 	flags.StringVar(&s.situationd, "situationd", "situationd", "the binary to measure")
 	flags.StringVar(&s.dir, "dir", os.TempDir(), "folder on the disk to measure")
@@ -87,48 +87,48 @@ func raceMain(r race, args []string) error {
 	if s.dir, err = os.MkdirTemp(s.dir, "bench"); err != nil {
 		return err
 	}
-	return errors.Join(s.race(ctx, r), os.RemoveAll(s.dir))
+	return errors.Join(s.compareTransfers(ctx, r), os.RemoveAll(s.dir))
 }
 
-func (s *suite) race(ctx context.Context, r race) error {
-	ways := []way{{"situationd", r.ours(s)}, {"rabbitmq-quorum", s.shovel("quorum")}, {"rabbitmq-classic", s.shovel("classic")}}
-	columns := make([]column, len(ways))
-	for i, w := range ways {
+func (s *suite) compareTransfers(ctx context.Context, r transferBenchmark) error {
+	methods := []transferMethod{{"situationd", r.ours(s)}, {"rabbitmq-quorum", s.shovel("quorum")}, {"rabbitmq-classic", s.shovel("classic")}}
+	columns := make([]column, len(methods))
+	for i, w := range methods {
 		columns[i].name = w.name
 		if i > 0 {
-			columns[i].err = errors.Join(needs(rabbitProgram), needs("epmd"))
+			columns[i].err = errors.Join(requireProgram(rabbitProgram), requireProgram("epmd"))
 		}
 	}
 	for n := range s.rounds {
-		for i := range ways {
+		for i := range methods {
 			if n%2 == 1 {
-				i = len(ways) - 1 - i
+				i = len(methods) - 1 - i
 			}
 			if columns[i].err != nil {
 				continue
 			}
-			done, err := s.moveRound(ctx, ways[i].start)
+			done, err := s.moveRound(ctx, methods[i].start)
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
 			if err != nil {
 				columns[i].err = err
-				fmt.Fprintf(s.talk, "%s %s: %v\n", r.name, ways[i].name, err)
+				fmt.Fprintf(s.progress, "%s %s: %v\n", r.name, methods[i].name, err)
 				continue
 			}
 			columns[i].rounds = append(columns[i].rounds, done)
-			fmt.Fprintf(s.talk, "%s round %d %s: %.0f a second, %d syncs of the receiver for %d, at least %d needed%s\n",
-				r.name, n+1, ways[i].name, done.perSecond, done.syncs, done.answers, done.needed, note(done))
+			fmt.Fprintf(s.progress, "%s round %d %s: %.0f a second, %d syncs of the receiver for %d, at least %d needed%s\n",
+				r.name, n+1, methods[i].name, done.perSecond, done.syncs, done.answers, done.needed, roundRemarks(done))
 		}
 	}
 	printColumns(s.out, fmt.Sprintf(r.title, s.messages), columns, r.goals)
 	return columns[0].err
 }
 
-// moveRound moves all messages with fresh servers, and then a tenth of them with
-// the receiver's syncs counted.
-func (s *suite) moveRound(ctx context.Context, start func(context.Context, string) (*moving, error)) (r round, err error) {
-	dir, err := s.folder()
+// moveRound starts fresh servers and times the move of all messages. It then moves another tenth of that
+// number while it counts the receiver's syncs.
+func (s *suite) moveRound(ctx context.Context, start func(context.Context, string) (*transfer, error)) (r round, err error) {
+	dir, err := s.tempDir()
 	if err != nil {
 		return r, err
 	}
@@ -147,15 +147,15 @@ func (s *suite) moveRound(ctx context.Context, start func(context.Context, strin
 	if err := m.move(); err != nil {
 		return r, err
 	}
-	if r.perSecond, err = m.arrive(ctx, 0, s.messages); err != nil {
+	if r.perSecond, err = m.awaitArrival(ctx, 0, s.messages); err != nil {
 		return r, err
 	}
-	if m.over != nil {
-		if err := m.over(); err != nil {
+	if m.finish != nil {
+		if err := m.finish(); err != nil {
 			return r, err
 		}
 	}
-	// The way is open now: what is put goes at once.
+	// The transfer is running, so new messages move as soon as they are put.
 	more := m.fill
 	if m.more != nil {
 		more = m.more
@@ -166,14 +166,15 @@ func (s *suite) moveRound(ctx context.Context, start func(context.Context, strin
 		if err := more(r.answers); err != nil {
 			return err
 		}
-		_, err := m.arrive(ctx, s.messages, s.messages+r.answers)
+		_, err := m.awaitArrival(ctx, s.messages, s.messages+r.answers)
 		return err
 	})
 	return r, err
 }
 
-// arrive waits until all have arrived, and gives the rate between the first look that saw any and the last.
-func (m *moving) arrive(ctx context.Context, before, all int) (float64, error) {
+// awaitArrival polls until the target's depth has grown from before to all. It returns the messages per
+// second between the first poll that saw an arrival and the last poll.
+func (m *transfer) awaitArrival(ctx context.Context, before, all int) (float64, error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
 	defer cancel()
 	var first time.Time
@@ -207,8 +208,8 @@ func (m *moving) arrive(ctx context.Context, before, all int) (float64, error) {
 	}
 }
 
-// channelPair is two queue managers with a sender channel, and a remote queue on the first.
-func (s *suite) channelPair(ctx context.Context, dir string) (*moving, error) {
+// channelPair starts two queue managers connected by a sender channel, with a remote queue on the first.
+func (s *suite) channelPair(ctx context.Context, dir string) (*transfer, error) {
 	port, err := freePort()
 	if err != nil {
 		return nil, err
@@ -218,7 +219,7 @@ func (s *suite) channelPair(ctx context.Context, dir string) (*moving, error) {
 		"B": "DEFINE QLOCAL(BENCH.Q) MAXDEPTH(99999999)\nDEFINE CHANNEL(A.B) CHLTYPE(RCVR)\n",
 	}
 	var all []*process
-	m := &moving{window: 4 * 50, end: func() {
+	m := &transfer{window: 4 * 50, end: func() {
 		for _, p := range all {
 			p.kill()
 		}
@@ -284,28 +285,28 @@ func curDepth(ctx context.Context, conn mqengine.Conn, queue string) (int, error
 	return 0, fmt.Errorf("there is no queue %s", queue)
 }
 
-// shovelPrefetch is how many messages the shovel may have that are not confirmed.
+// shovelPrefetch is the maximum number of unconfirmed messages in the shovel.
 const shovelPrefetch = 1000
 
-// shovel is RabbitMQ's plugin between two queues of a node: it acknowledges a
-// message when the other queue has confirmed it.
-func (s *suite) shovel(kind string) func(context.Context, string) (*moving, error) {
-	return func(ctx context.Context, dir string) (*moving, error) {
+// shovel sets up RabbitMQ's shovel plugin between two queues of one node. The plugin acknowledges a message
+// after the target queue has confirmed it.
+func (s *suite) shovel(kind string) func(context.Context, string) (*transfer, error) {
+	return func(ctx context.Context, dir string) (*transfer, error) {
 		node, env, err := startRabbit(ctx, dir, kind, "[rabbitmq_shovel].\n")
 		if err != nil {
 			return nil, err
 		}
 		url := node.args[1]
-		m := &moving{receiver: node, window: shovelPrefetch, end: node.stop}
+		m := &transfer{receiver: node, window: shovelPrefetch, end: node.stop}
 		source := options{url: url, queue: "bench.from", kind: kind, size: 1024}
 		conn, ch, err := rabbitChannel(options{url: url, queue: "bench.to", kind: kind})
 		if err != nil {
 			m.end()
 			return nil, err
 		}
-		m.end = func() { _ = conn.Close(); node.stop() } // nothing is waited for on it
+		m.end = func() { _ = conn.Close(); node.stop() } // no request is outstanding
 		m.fill = func(n int) error {
-			// What a putter tries whether its queue is ready with counts as well.
+			// rabbitPutter puts one message to check that the queue is ready, so n-1 remain.
 			p, err := rabbitPutter(ctx, source)
 			if err != nil {
 				return err
@@ -314,7 +315,7 @@ func (s *suite) shovel(kind string) func(context.Context, string) (*moving, erro
 			return fillWindow(n-1, shovelPrefetch, p.send)
 		}
 		m.move = func() error {
-			from := strings.TrimSuffix(url, "/") // to the plugin a slash is another virtual host
+			from := strings.TrimSuffix(url, "/") // the plugin reads a trailing slash as another virtual host
 			text := fmt.Sprintf(`{"src-protocol":"amqp091","src-uri":%q,"src-queue":"bench.from","src-prefetch-count":%d,"dest-protocol":"amqp091","dest-uri":%q,"dest-queue":"bench.to","ack-mode":"on-confirm"}`,
 				from, shovelPrefetch, from)
 			ctl := exec.CommandContext(ctx, filepath.Join(filepath.Dir(rabbitProgram), "rabbitmqctl"), "set_parameter", "shovel", "bench", text)
@@ -335,7 +336,7 @@ func rabbitDepth(ch *amqp.Channel, queue string) (int, error) {
 	return q.Messages, err
 }
 
-// fillWindow sends n messages, of which window may be without an answer.
+// fillWindow sends n messages, with at most window of them unanswered at a time.
 func fillWindow(n, window int, send func() (func() error, error)) error {
 	var open []func() error
 	for i := range n + window {

@@ -6,8 +6,8 @@ import (
 	"math/rand/v2"
 )
 
-// bodyOf makes a body that cannot be compressed: disks would have less to do.
-func bodyOf(size int) []byte {
+// randomBody returns an incompressible body. Compression would reduce the load on the disk.
+func randomBody(size int) []byte {
 	body := make([]byte, size)
 	var bits uint64
 	for i := range body {
@@ -21,23 +21,24 @@ func bodyOf(size int) []byte {
 
 // putter is one connection that is ready to put.
 type putter struct {
-	put func() error // one durable put, answered
-	// send begins a put; wait returns with its answer. nil: a window is so many calls of put at once.
+	put func() error // puts one message and waits until it is durable
+	// send starts a put, and wait blocks until its answer arrives. If send is nil, concurrent calls of put
+	// fill the window.
 	send func() (wait func() error, err error)
-	// batch makes n puts and waits for all answers: what Redis' clients do fastest.
+	// batch puts n messages and waits for all answers. This is the fastest mode for Redis clients.
 	batch func(n int) error
 	end   func()
 }
 
 // taker is one connection that is ready to get.
 type taker struct {
-	// take is one destructive get, answered or acknowledged. Ours may be called several times at once.
+	// take gets one message destructively and completes or acknowledges the get. The implementation for
+	// situationd may be called concurrently.
 	take func(ctx context.Context) error
 	end  func()
 }
 
-// broker connects clients and makes what they put to. ctx bounds that, and not
-// what they do then.
+// broker connects clients and creates their queue. ctx limits only this setup, not later puts and gets.
 type broker struct {
 	putter func(ctx context.Context, o options) (putter, error)
 	taker  func(ctx context.Context, o options) (taker, error)
@@ -50,7 +51,7 @@ var brokers = map[string]broker{
 	"redis":      {redisPutter, redisTaker},
 }
 
-// connectAll connects n clients one after the other. With an error it gives those that are.
+// connectAll connects n clients in sequence. On error it also returns the clients connected so far.
 func connectAll[T any](ctx context.Context, o options, n int, connect func(context.Context, options) (T, error)) ([]T, error) {
 	ctx, cancel := context.WithTimeout(ctx, setUpMax)
 	defer cancel()
@@ -65,7 +66,7 @@ func connectAll[T any](ctx context.Context, o options, n int, connect func(conte
 	return list, nil
 }
 
-// ended tells the end of a measurement from a fault.
+// ended reports whether err only means that the measurement is over.
 func ended(ctx context.Context, err error) bool {
 	return ctx.Err() != nil && (errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded))
 }

@@ -1,11 +1,10 @@
-// Command bench measures situationd beside peers that give the same guarantee,
-// in one run on one machine: a put is counted when its answer says that it
-// would survive a power failure. It is a module of its own so that the peers'
-// clients are no dependency of the product.
+// Command bench compares situationd with other brokers that give the same guarantee, in one run on one
+// machine. A put counts once its answer confirms that the message would survive a power failure. bench is a
+// separate module so that the product does not depend on the other brokers' client libraries.
 //
-// `bench suite` starts the servers on loopback, runs interleaved rounds, counts
-// the syncs of every side (with strace), voids a round that was answered with too few, and
-// prints medians and ratios beside the goals; run.sh builds what it needs. The
-// other modes are one client each, started by the suite as processes of their
-// own. ../docs/performance.md holds what was measured.
+// `bench suite` starts the servers on loopback, runs interleaved rounds, and counts each server's syncs with
+// strace. A round with too few syncs for its answers is void. The suite prints medians and ratios next to
+// the goals; run.sh builds the programs that it needs. `bench channel` and `bench redistribute` compare
+// transfers between queues. Each of the other modes is a client that runs as a separate process.
+// Labels such as G1 and G7 identify the benchmarks in the output. ../docs/performance.md has the results.
 package main

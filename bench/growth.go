@@ -14,7 +14,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// dimension is something that a system can have ten times as much of.
+// dimension is a quantity, such as the number of queues, that the growth benchmark multiplies by ten.
 type dimension struct {
 	name  string
 	count int      // the smaller size
@@ -32,14 +32,14 @@ func dimensions() []dimension {
 
 const growthRounds = 3
 
-// growth prints the median cost of each step at two sizes. Each size has a process of its own.
+// growth prints the median cost of each step at two sizes. Each size runs in a separate process.
 func (s *suite) growth(ctx context.Context) error {
 	fmt.Fprint(s.out, "\n### Growth: ten times as many\n\n| | step | processor time, ms | ratio | live heap after it, MiB | ratio |\n|---|---|---|---|---|---|\n")
 	for _, d := range dimensions() {
 		var sizes [2][]map[string]string
 		for range growthRounds {
 			for i, count := range []int{d.count, 10 * d.count} {
-				figures, err := s.grown(ctx, d.name, count)
+				figures, err := s.measureGrowth(ctx, d.name, count)
 				if err != nil {
 					return err
 				}
@@ -67,8 +67,8 @@ func medianOf(rounds []map[string]string, key string) float64 {
 	return median(values)
 }
 
-func (s *suite) grown(ctx context.Context, name string, count int) (_ map[string]string, err error) {
-	dir, err := s.folder()
+func (s *suite) measureGrowth(ctx context.Context, name string, count int) (_ map[string]string, err error) {
+	dir, err := s.tempDir()
 	if err != nil {
 		return nil, err
 	}
@@ -145,7 +145,7 @@ func growMessages(ctx context.Context, o options, m *meter) error {
 			return repeat(o, func(int) error { return call(conn, h) })
 		}
 	}
-	put := func(c mqengine.Conn, h mqengine.Handle) error { return putOne(ctx, c, h, bodyOf(o.size)) }
+	put := func(c mqengine.Conn, h mqengine.Handle) error { return putOne(ctx, c, h, randomBody(o.size)) }
 	get := func(c mqengine.Conn, h mqengine.Handle) error {
 		_, err := c.Get(ctx, h, mqi.MD{}, mqi.GMO{Options: mqi.MQGMO_NO_SYNCPOINT, MaxLength: -1})
 		return err
@@ -153,7 +153,7 @@ func growMessages(ctx context.Context, o options, m *meter) error {
 	return m.aroundRestart(ctx, o, each(put), each(get))
 }
 
-// growMembers has all members in this process, so the figures are those of the whole cluster.
+// growMembers runs all members in this process, so the figures cover the whole cluster.
 func growMembers(ctx context.Context, o options, m *meter) error {
 	names := make([]string, max(o.count, 1))
 	for i := range names {

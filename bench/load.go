@@ -11,16 +11,16 @@ import (
 )
 
 const (
-	// setUpMax is how long the clients may take to be ready.
+	// setUpMax limits the time that clients may take to connect.
 	setUpMax = 30 * time.Second
-	// flowWarmUp runs before a flow is measured, so that its queue has a usual depth.
+	// flowWarmUp is how long a flow runs before it is measured, so that the queue reaches a typical depth.
 	flowWarmUp = 500 * time.Millisecond
-	// drainMax is how long answers may take after the end of a measurement.
+	// drainMax limits the wait for outstanding answers after a measurement.
 	drainMax = 20 * time.Second
 )
 
-// measurePuts runs the putters side by side and prints one line. Its time begins
-// when all of them are connected: how long a server takes for that is not measured.
+// measurePuts runs the putters concurrently and prints one line of results. The clock starts after all of
+// them have connected, so connection time is not measured.
 func measurePuts(ctx context.Context, mode string, o options, b broker) error {
 	putters, err := connectAll(ctx, o, o.clients, b.putter)
 	defer func() {
@@ -44,11 +44,11 @@ func measurePuts(ctx context.Context, mode string, o options, b broker) error {
 	}
 	slices.Sort(all)
 	fmt.Printf("%s clients=%d window=%d puts=%d per_second=%.0f p50_us=%d p99_us=%d\n", mode, o.clients, o.window,
-		len(all), float64(len(all))/elapsed.Seconds(), at(all, 50).Microseconds(), at(all, 99).Microseconds())
+		len(all), float64(len(all))/elapsed.Seconds(), percentile(all, 50).Microseconds(), percentile(all, 99).Microseconds())
 	return nil
 }
 
-// putAll lets every putter put until ctx ends, and gives how long each put took.
+// putAll runs every putter until ctx ends and returns the latency of each put.
 func putAll(ctx context.Context, o options, putters []putter) ([]time.Duration, error) {
 	latencies, errs := make([][]time.Duration, len(putters)), make([]error, len(putters))
 	var wg sync.WaitGroup
@@ -96,7 +96,7 @@ func windowed(ctx context.Context, o options, call func() error) ([]time.Duratio
 	return slices.Concat(latencies...), errors.Join(errs...)
 }
 
-// batched has o.window puts answered together, again and again.
+// batched sends batches of o.window puts until ctx ends.
 func batched(ctx context.Context, o options, batch func(int) error) (latencies []time.Duration, err error) {
 	for ctx.Err() == nil {
 		start := time.Now()
@@ -111,8 +111,8 @@ func batched(ctx context.Context, o options, batch func(int) error) (latencies [
 	return latencies, nil
 }
 
-// pipelined has one sender keep o.window puts outstanding: what clients that
-// wait for answers in order do fastest.
+// pipelined keeps o.window puts outstanding from one sender. This is the fastest mode for clients that
+// receive their answers in order.
 func pipelined(ctx context.Context, o options, send func() (func() error, error)) (latencies []time.Duration, err error) {
 	type pending struct {
 		wait  func() error
@@ -133,7 +133,7 @@ func pipelined(ctx context.Context, o options, send func() (func() error, error)
 	})
 	for p := range ring {
 		if e := p.wait(); e != nil {
-			err = e // go on: the sender must not wait for ever
+			err = e // keep draining, or the sender would block forever
 			continue
 		}
 		latencies = append(latencies, time.Since(p.start))
@@ -142,8 +142,8 @@ func pipelined(ctx context.Context, o options, send func() (func() error, error)
 	return latencies, errors.Join(err, failed)
 }
 
-// measureFlow has putters and takers work on one queue and prints one line: how
-// many messages were got in the measured time, and how many put.
+// measureFlow runs putters and takers on one queue. It prints one line with the number of gets and puts in
+// the measured time.
 func measureFlow(ctx context.Context, mode string, o options, b broker) error {
 	putters, err := connectAll(ctx, o, o.clients, b.putter)
 	defer func() {
@@ -185,13 +185,13 @@ func measureFlow(ctx context.Context, mode string, o options, b broker) error {
 	}
 	slices.Sort(all)
 	fmt.Printf("%s clients=%d window=%d takers=%d puts=%d gets=%d per_second=%.0f puts_per_second=%.0f p50_us=%d p99_us=%d\n", mode, o.clients, o.window,
-		o.takers, len(all), taken.Load(), <-window, float64(len(all))/elapsed.Seconds(), at(all, 50).Microseconds(), at(all, 99).Microseconds())
+		o.takers, len(all), taken.Load(), <-window, float64(len(all))/elapsed.Seconds(), percentile(all, 50).Microseconds(), percentile(all, 99).Microseconds())
 	return nil
 }
 
 func takeAll(ctx context.Context, t taker, taken *atomic.Int64) error {
 	for {
-		// A get may be answered although it was cancelled.
+		// A get may succeed even though it was cancelled.
 		if err := t.take(ctx); err != nil || ctx.Err() != nil {
 			if err == nil || ended(ctx, err) {
 				return nil
@@ -202,7 +202,7 @@ func takeAll(ctx context.Context, t taker, taken *atomic.Int64) error {
 	}
 }
 
-// rate is what the counter gains a second, from the end of the warm-up to the end of ctx.
+// rate returns the counter's increase per second between the end of the warm-up and the end of ctx.
 func rate(ctx context.Context, run time.Duration, counter *atomic.Int64) float64 {
 	select {
 	case <-time.After(flowWarmUp):
@@ -214,7 +214,7 @@ func rate(ctx context.Context, run time.Duration, counter *atomic.Int64) float64
 	return float64(counter.Load()-was) / time.Since(start).Seconds()
 }
 
-// at is the given percentile of sorted values.
-func at(sorted []time.Duration, percent int) time.Duration {
+// percentile returns the given percentile of sorted values.
+func percentile(sorted []time.Duration, percent int) time.Duration {
 	return sorted[min(len(sorted)-1, len(sorted)*percent/100)]
 }

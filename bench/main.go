@@ -13,19 +13,19 @@ import (
 // options are the flags that the clients share.
 type options struct {
 	url     string        // the peer's address
-	socket  string        // ours: the queue manager's folder
+	socket  string        // situationd only: the queue manager's folder
 	queue   string        // queue, stream or subject
 	kind    string        // rabbitmq: quorum or classic
-	size    int           // bytes of a body
+	size    int           // body size in bytes
 	clients int           // connections that put
 	window  int           // puts outstanding per connection
 	takers  int           // connections that get
 	gets    int           // gets outstanding per connection
-	run     time.Duration // how long is measured
-	count   int           // rounds of a reaction test, messages of a fill
+	run     time.Duration // duration of the measurement
+	count   int           // number of reaction rounds, or of messages to fill with
 	remote  string        // reaction: folder of the queue manager that puts
 	host    string        // reaction: name of the queue manager whose reader leaves
-	pace    time.Duration // reaction: how long a reader stays, above the dwell of two intervals
+	pace    time.Duration // reaction: how long a reader stays; must exceed the dwell of two intervals
 }
 
 func main() {
@@ -33,9 +33,9 @@ func main() {
 		exit(suiteMain(os.Args[2:]))
 		return
 	}
-	for _, r := range []race{channelRace, redistributeRace} {
+	for _, r := range []transferBenchmark{channelBenchmark, redistributeBenchmark} {
 		if len(os.Args) > 1 && os.Args[1] == r.name {
-			exit(raceMain(r, os.Args[2:]))
+			exit(transferMain(r, os.Args[2:]))
 			return
 		}
 	}

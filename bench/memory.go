@@ -17,16 +17,16 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// liveHeap is what the heap holds after a collection.
+// liveHeap returns the heap size after garbage collection.
 func liveHeap() uint64 {
 	var m runtime.MemStats
 	runtime.GC()
-	runtime.GC() // what finalizers and pools let go in the first
+	runtime.GC() // collects objects that finalizers and pools released in the first cycle
 	runtime.ReadMemStats(&m)
 	return m.HeapAlloc
 }
 
-// group shares a number of turns among goroutines.
+// group divides a fixed number of iterations among goroutines.
 type group struct {
 	sync.WaitGroup
 	left atomic.Int64
@@ -40,7 +40,7 @@ func newGroup(n int) *group {
 
 func (g *group) next() bool { return g.left.Add(-1) >= 0 }
 
-// repeat makes o.count calls, o.window at a time. Each has a number of its own.
+// repeat makes o.count calls, o.window at a time. Each call gets a unique n.
 func repeat(o options, call func(n int) error) error {
 	errs, g := make([]error, o.window), newGroup(o.count)
 	for i := range errs {
@@ -54,11 +54,10 @@ func repeat(o options, call func(n int) error) error {
 	return cmp.Or(errs...)
 }
 
-// memoryCount is how many messages the memory is measured with.
+// memoryCount is the number of messages in the memory benchmark.
 const memoryCount = 100_000
 
-// heap hosts a queue manager in this process and puts o.count messages: what the
-// live heap grows by is theirs.
+// heap hosts a queue manager in this process, puts o.count messages, and prints the growth of the live heap.
 func heap(ctx context.Context, o options) error {
 	qm, err := mqengine.Start(ctx, mqengine.Options{Name: "BENCH", Folder: o.socket})
 	if err != nil {
@@ -73,21 +72,21 @@ func heapHosted(ctx context.Context, o options, qm *mqengine.QueueManager) error
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Disconnect(context.WithoutCancel(ctx)) }() // the figures are taken by then
+	defer func() { _ = conn.Disconnect(context.WithoutCancel(ctx)) }() // the measurement is complete by then
 	h, _, err := conn.Open(ctx, mqi.OD{ObjectName: o.queue}, mqi.MQOO_OUTPUT)
 	if err != nil {
 		return err
 	}
-	if err := putOne(ctx, conn, h, bodyOf(o.size)); err != nil {
+	if err := putOne(ctx, conn, h, randomBody(o.size)); err != nil {
 		return err
 	}
 	before := liveHeap()
-	err = repeat(o, func(int) error { return putOne(ctx, conn, h, bodyOf(o.size)) })
+	err = repeat(o, func(int) error { return putOne(ctx, conn, h, randomBody(o.size)) })
 	fmt.Printf("heap messages=%d bytes=%d\n", o.count, int64(liveHeap())-int64(before))
 	return err
 }
 
-// memory is what queued messages cost: live heap in one process, and VmRSS of strmqm.
+// memory prints the memory cost of queued messages: the live heap of a hosting process and VmRSS of strmqm.
 func (s *suite) memory(ctx context.Context) error {
 	fmt.Fprintf(s.out, "\n### Memory of %d queued messages\n\n| body | live heap | a message | VmRSS of strmqm before, after | on disk |\n|---|---|---|---|---|\n", memoryCount)
 	for _, size := range []int{100, 1024} {
@@ -99,7 +98,7 @@ func (s *suite) memory(ctx context.Context) error {
 }
 
 func (s *suite) memoryOf(ctx context.Context, size int) (err error) {
-	dir, err := s.folder()
+	dir, err := s.tempDir()
 	if err != nil {
 		return err
 	}
@@ -127,7 +126,7 @@ func (s *suite) memoryOf(ctx context.Context, size int) (err error) {
 		return err
 	}
 	server.stop()
-	hosted, err := s.folder()
+	hosted, err := s.tempDir()
 	if err != nil {
 		return err
 	}

@@ -13,10 +13,10 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// How many messages a peer may send to a consumer ahead, and give it at once.
+// Limits for consumers: messages that a broker may send ahead, and messages per read.
 const (
 	prefetch  = 1000
-	takeBatch = 100 // of Redis, which is asked and not told
+	takeBatch = 100 // for Redis, whose consumers pull messages
 )
 
 func natsStream(ctx context.Context, o options) (*nats.Conn, jetstream.JetStream, jetstream.Stream, error) {
@@ -43,7 +43,7 @@ func natsPutter(ctx context.Context, o options) (putter, error) {
 	if err != nil {
 		return putter{}, err
 	}
-	background, body := context.WithoutCancel(ctx), bodyOf(o.size)
+	background, body := context.WithoutCancel(ctx), randomBody(o.size)
 	put := func() error {
 		_, err := js.Publish(background, "bench", body)
 		return err
@@ -102,14 +102,14 @@ func redisClient(ctx context.Context, o options, pool int) (*redis.Client, error
 	return c, nil
 }
 
-// redisPutter appends to a stream; the server must run with appendfsync always.
-// Puts that are outstanding together go as one pipeline.
+// redisPutter appends to a stream; the server must run with appendfsync always. A batch of puts is sent as
+// one pipeline.
 func redisPutter(ctx context.Context, o options) (putter, error) {
 	c, err := redisClient(ctx, o, 2)
 	if err != nil {
 		return putter{}, err
 	}
-	background, body := context.WithoutCancel(ctx), bodyOf(o.size)
+	background, body := context.WithoutCancel(ctx), randomBody(o.size)
 	args := &redis.XAddArgs{Stream: o.queue, Values: []any{"b", body}}
 	put := func() error { return c.XAdd(background, args).Err() }
 	batch := func(n int) error {
@@ -120,10 +120,11 @@ func redisPutter(ctx context.Context, o options) (putter, error) {
 		_, err := p.Exec(background)
 		return err
 	}
-	return putter{put: put, batch: batch, end: func() { _ = c.Close() }}, nil // the puts were answered
+	return putter{put: put, batch: batch, end: func() { _ = c.Close() }}, nil // all puts have been answered
 }
 
-// redisTaker takes by a hundred, and acknowledges and deletes what it took in one answered pipeline.
+// redisTaker reads takeBatch messages at a time. It acknowledges and deletes them in one pipeline and waits
+// for the answer.
 func redisTaker(ctx context.Context, o options) (taker, error) {
 	c, err := redisClient(ctx, o, 1)
 	if err != nil {
@@ -188,12 +189,12 @@ func rabbitPutter(ctx context.Context, o options) (putter, error) {
 	if err != nil {
 		return putter{}, err
 	}
-	end := func() { _ = conn.Close() } // the puts were answered
+	end := func() { _ = conn.Close() } // all puts have been answered
 	if err := ch.Confirm(false); err != nil {
 		end()
 		return putter{}, fmt.Errorf("rabbitmq: confirms: %w", err)
 	}
-	background, body := context.WithoutCancel(ctx), bodyOf(o.size)
+	background, body := context.WithoutCancel(ctx), randomBody(o.size)
 	send := func() (func() error, error) {
 		confirm, err := ch.PublishWithDeferredConfirmWithContext(background, "", o.queue, false, false,
 			amqp.Publishing{DeliveryMode: amqp.Persistent, Body: body})
@@ -211,7 +212,7 @@ func rabbitPutter(ctx context.Context, o options) (putter, error) {
 		}
 		return wait()
 	}
-	// A quorum queue refuses while it elects its leader: that is before the measurement.
+	// A quorum queue rejects puts while it elects its leader. Wait for that before the measurement starts.
 	again := time.NewTicker(10 * time.Millisecond)
 	defer again.Stop()
 	for err = put(); errors.Is(err, errNotConfirmed) && ctx.Err() == nil; err = put() {

@@ -17,27 +17,27 @@ import (
 )
 
 const (
-	// readyMax is how long a server may take to be ready, endMax to end after SIGKILL.
+	// readyMax limits the wait for a server to become ready, and endMax the wait for its exit after SIGKILL.
 	readyMax = 60 * time.Second
 	endMax   = 20 * time.Second
 	pollStep = 2 * time.Millisecond
 )
 
-// process is a child in a process group of its own, with what it printed.
+// process is a child process in its own process group, with its captured output.
 type process struct {
 	cmd   *exec.Cmd
-	out   *tail
-	ended chan struct{} // closed when it was waited for
-	err   error         // set before
+	out   *outputBuffer
+	ended chan struct{} // closed after Wait returns
+	err   error         // the result of Wait; valid once ended is closed
 }
 
-// startProcess starts a child. Its group is killed by kill, which every caller defers.
+// startProcess starts a child process. The caller must call kill.
 func startProcess(env []string, name string, args ...string) (*process, error) {
-	p := &process{cmd: exec.Command(name, args...), out: new(tail), ended: make(chan struct{})}
+	p := &process{cmd: exec.Command(name, args...), out: new(outputBuffer), ended: make(chan struct{})}
 	p.cmd.Env = append(os.Environ(), env...)
 	p.cmd.Stdout, p.cmd.Stderr = p.out, p.out
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	p.cmd.WaitDelay = time.Second // a grandchild may keep the pipe
+	p.cmd.WaitDelay = time.Second // a grandchild may keep the pipe open
 	if err := p.cmd.Start(); err != nil {
 		return nil, err
 	}
@@ -48,16 +48,16 @@ func startProcess(env []string, name string, args ...string) (*process, error) {
 	return p, nil
 }
 
-// kill ends the group at once and waits for the child.
+// kill sends SIGKILL to the process group and waits for the child.
 func (p *process) kill() {
-	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL) // it may be gone
+	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL) // the group may have exited already
 	select {
 	case <-p.ended:
 	case <-time.After(endMax):
 	}
 }
 
-// until waits for ok; not longer than the process lives, readyMax or ctx.
+// until polls until ok returns true. It fails if the process exits, readyMax passes or ctx ends first.
 func (p *process) until(ctx context.Context, what string, ok func() bool) error {
 	ctx, cancel := context.WithTimeout(ctx, readyMax)
 	defer cancel()
@@ -73,37 +73,37 @@ func (p *process) until(ctx context.Context, what string, ok func() bool) error 
 	return nil
 }
 
-// tail keeps the first and the last of what is written to it.
-type tail struct {
+// outputBuffer keeps the beginning and the end of its input, outputMax bytes in total.
+type outputBuffer struct {
 	mu    sync.Mutex
 	bytes []byte
 }
 
-const tailMax = 64 << 10
+const outputMax = 64 << 10
 
-func (t *tail) Write(b []byte) (int, error) {
+func (t *outputBuffer) Write(b []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.bytes = append(t.bytes, b...)
-	if over := len(t.bytes) - tailMax; over > 0 {
-		t.bytes = append(t.bytes[:tailMax/2], t.bytes[tailMax/2+over:]...)
+	if over := len(t.bytes) - outputMax; over > 0 {
+		t.bytes = append(t.bytes[:outputMax/2], t.bytes[outputMax/2+over:]...)
 	}
 	return len(b), nil
 }
 
-func (t *tail) contains(s string) bool {
+func (t *outputBuffer) contains(s string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return bytes.Contains(t.bytes, []byte(s))
 }
 
-func (t *tail) String() string {
+func (t *outputBuffer) String() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return string(t.bytes)
 }
 
-// runLines runs this program again as a client and gives the fields key=value of its line.
+// runClient runs this program again as a client and returns the key=value fields of its output.
 func runClient(ctx context.Context, limit time.Duration, args ...string) (map[string]string, error) {
 	self, err := os.Executable()
 	if err != nil {
@@ -133,7 +133,7 @@ func runClient(ctx context.Context, limit time.Duration, args ...string) (map[st
 	return fields, nil
 }
 
-// number reads a field, 0 where it is missing.
+// number parses a numeric field. It returns 0 if the field is missing.
 func number(fields map[string]string, key string) float64 {
 	n, err := strconv.ParseFloat(fields[key], 64)
 	if err != nil {
@@ -142,7 +142,7 @@ func number(fields map[string]string, key string) float64 {
 	return n
 }
 
-// freePort is a port of loopback that nobody has at the moment.
+// freePort returns a loopback port that is currently unused.
 func freePort() (int, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -151,7 +151,7 @@ func freePort() (int, error) {
 	return l.Addr().(*net.TCPAddr).Port, l.Close()
 }
 
-func answers(network, address string) bool {
+func accepts(network, address string) bool {
 	c, err := net.DialTimeout(network, address, time.Second)
 	if err != nil {
 		return false
@@ -159,8 +159,8 @@ func answers(network, address string) bool {
 	return c.Close() == nil
 }
 
-// family is a process and all that it started and that still has a parent in it.
-func family(pid int) ([]int, error) {
+// processTree returns pid and its descendants. It misses processes whose parent has exited.
+func processTree(pid int) ([]int, error) {
 	stats, err := filepath.Glob("/proc/[0-9]*/stat")
 	if err != nil {
 		return nil, err
@@ -174,7 +174,7 @@ func family(pid int) ([]int, error) {
 		if err != nil {
 			return nil, err
 		}
-		// pid (name) state parent; the name may hold anything.
+		// The format is "pid (name) state parent", and name may contain any character.
 		id, rest, _ := strings.Cut(string(text), " ")
 		fields := strings.Fields(rest[strings.LastIndex(rest, ")")+1:])
 		child, err := strconv.Atoi(id)
@@ -196,7 +196,7 @@ func family(pid int) ([]int, error) {
 	return all, nil
 }
 
-// resident is VmRSS of a process in KiB.
+// resident returns the VmRSS of a process in KiB.
 func resident(pid int) (int, error) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {

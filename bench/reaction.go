@@ -11,23 +11,22 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// warmUp is how many rounds are not counted.
+// warmUp is the number of initial rounds that are not counted.
 const warmUp = 5
 
-// reaction measures the time from the last close of a clustered queue's reader
-// to the moment at which the putter's queue manager no longer routes there: a
-// daemon with `on_change` must run beside the reader's queue manager.
+// reaction measures the time from the last reader closing a cluster queue until the putter's queue manager
+// stops routing to that instance. A daemon with `on_change` must be watching the reader's queue manager.
 func reaction(ctx context.Context, o options) error {
 	reader, err := mqengine.Dial(ctx, o.socket, "", qmgr.Appl{Tag: "bench.reader"})
 	if err != nil {
 		return err
 	}
-	defer func() { _ = reader.Disconnect(context.WithoutCancel(ctx)) }() // the figures are taken by then
+	defer func() { _ = reader.Disconnect(context.WithoutCancel(ctx)) }() // the measurement is complete by then
 	watcher, err := mqengine.Dial(ctx, o.remote, "", qmgr.Appl{Tag: "bench.putter"})
 	if err != nil {
 		return err
 	}
-	defer func() { _ = watcher.Disconnect(context.WithoutCancel(ctx)) }() // the figures are taken by then
+	defer func() { _ = watcher.Disconnect(context.WithoutCancel(ctx)) }() // the measurement is complete by then
 	changes, err := watcher.Watch(ctx)
 	if err != nil {
 		return err
@@ -41,7 +40,7 @@ func reaction(ctx context.Context, o options) error {
 		if err := waitRoute(ctx, watcher, changes, o, true); err != nil {
 			return err
 		}
-		select { // the daemon rightly holds a lowering that follows a raising too soon
+		select { // the daemon delays a lowering that comes too soon after a restore
 		case <-time.After(o.pace):
 		case <-ctx.Done():
 			return ctx.Err()
@@ -53,16 +52,16 @@ func reaction(ctx context.Context, o options) error {
 		if err := waitRoute(ctx, watcher, changes, o, false); err != nil {
 			return err
 		}
-		if round >= warmUp { // the first ones fall into the daemon's grace
+		if round >= warmUp { // the first rounds fall within the daemon's grace period
 			all = append(all, time.Since(start))
 		}
 	}
 	slices.Sort(all)
-	fmt.Printf("reaction rounds=%d p50_us=%d p99_us=%d max_us=%d\n", len(all), at(all, 50).Microseconds(), at(all, 99).Microseconds(), all[len(all)-1].Microseconds())
+	fmt.Printf("reaction rounds=%d p50_us=%d p99_us=%d max_us=%d\n", len(all), percentile(all, 50).Microseconds(), percentile(all, 99).Microseconds(), all[len(all)-1].Microseconds())
 	return nil
 }
 
-// waitRoute waits until the putter's queue manager sees o.host's instance put-enabled, or not.
+// waitRoute waits until the putter's queue manager sees o.host's instance in the given put state.
 func waitRoute(ctx context.Context, conn mqengine.Conn, changes <-chan mqengine.Change, o options, enabled bool) error {
 	deadline := time.After(30 * time.Second)
 	for {

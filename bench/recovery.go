@@ -18,8 +18,8 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// fill puts o.count messages over o.clients connections with o.window
-// outstanding, and prints how many were answered.
+// fill puts o.count messages over o.clients connections, with o.window puts outstanding on each. It prints
+// the number of answered puts.
 func fill(ctx context.Context, o options) error {
 	putters, err := connectAll(ctx, o, o.clients, situationdPutter)
 	defer func() {
@@ -69,9 +69,9 @@ func depth(ctx context.Context, o options) error {
 	return errors.Join(err, conn.Disconnect(ctx))
 }
 
-// restarts is G8: a queue manager with a million messages is killed and started.
+// restarts (G8) measures the time to start a killed queue manager that holds a million messages.
 func (s *suite) restarts(ctx context.Context) (err error) {
-	dir, err := s.folder()
+	dir, err := s.tempDir()
 	if err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ func (s *suite) restarts(ctx context.Context) (err error) {
 		from := &warm
 		if n%2 == 1 {
 			from = &cold
-			if err := forget(dir); err != nil {
+			if err := dropFromPageCache(dir); err != nil {
 				return err
 			}
 		}
@@ -104,7 +104,7 @@ func (s *suite) restarts(ctx context.Context) (err error) {
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(s.talk, "restart %d after kill -9: %v, depth %s\n", n+1, took, seen["curdepth"])
+		fmt.Fprintf(s.progress, "restart %d after kill -9: %v, depth %s\n", n+1, took, seen["curdepth"])
 		if seen["curdepth"] != fields["puts"] {
 			return fmt.Errorf("depth %s after the restart, %s puts were answered", seen["curdepth"], fields["puts"])
 		}
@@ -131,7 +131,7 @@ func (s *suite) restarts(ctx context.Context) (err error) {
 	return nil
 }
 
-// atMost is the verdict where less is better.
+// atMost returns the verdict for a value where lower is better.
 func atMost(value, must, stretch float64) string {
 	switch {
 	case value <= stretch:
@@ -142,8 +142,8 @@ func atMost(value, must, stretch float64) string {
 	return "MISSED"
 }
 
-// forget drops the files of a folder from the page cache.
-func forget(dir string) error {
+// dropFromPageCache evicts the files under dir from the page cache.
+func dropFromPageCache(dir string) error {
 	return filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() {
 			return err
@@ -152,7 +152,7 @@ func forget(dir string) error {
 		if err != nil {
 			return err
 		}
-		// What is not on the disk yet cannot be dropped.
+		// Dirty pages cannot be evicted, so sync first.
 		err = errors.Join(f.Sync(), unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED))
 		return errors.Join(err, f.Close())
 	})

@@ -16,19 +16,19 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// stranded is a cluster of two queue managers with an instance of a queue each.
-// Messages lie on A's; they are moved to B's as a person has it done, by the verb
-// redistribute without a daemon, with its ledger and journal.
-func (s *suite) stranded(ctx context.Context, dir string) (*moving, error) {
+// stranded starts a cluster of two queue managers, A and B, each with an instance of one queue. Messages are
+// put on A's instance and moved to B's as an operator would do it: with `situationd redistribute`, without
+// a daemon, and including the ledger and the journal.
+func (s *suite) stranded(ctx context.Context, dir string) (*transfer, error) {
 	c := &strandedCluster{suite: s, dir: dir, conns: map[string]mqengine.Conn{}}
 	if err := c.start(ctx); err != nil {
 		c.end()
 		return nil, err
 	}
-	m := &moving{window: 4 * 50, receiver: &server{process: c.processes["B"]}, end: c.end}
+	m := &transfer{window: 4 * 50, receiver: &server{process: c.processes["B"]}, end: c.end}
 	m.fill = func(n int) error { return c.fill(ctx, n) }
 	m.move = func() error { return c.move(ctx) }
-	m.over = c.over
+	m.finish = c.finish
 	m.more = func(n int) error {
 		if err := c.command(ctx, "ALTER QLOCAL(BENCH.Q) PUT(ENABLED)"); err != nil {
 			return err
@@ -39,7 +39,7 @@ func (s *suite) stranded(ctx context.Context, dir string) (*moving, error) {
 		if err := c.move(ctx); err != nil {
 			return err
 		}
-		return c.over()
+		return c.finish()
 	}
 	m.depth = func() (int, error) { return curDepth(ctx, c.conns["B"], "BENCH.Q") }
 	m.left = func() (int, error) {
@@ -53,14 +53,14 @@ func (s *suite) stranded(ctx context.Context, dir string) (*moving, error) {
 	return m, nil
 }
 
-// strandedCluster is the two queue managers, and the verb while it runs.
+// strandedCluster holds the two queue managers and the running redistribute command.
 type strandedCluster struct {
 	*suite
-	dir       string
-	processes map[string]*process
-	conns     map[string]mqengine.Conn
-	verb      *exec.Cmd
-	said      bytes.Buffer
+	dir          string
+	processes    map[string]*process
+	conns        map[string]mqengine.Conn
+	redistribute *exec.Cmd
+	output       bytes.Buffer
 }
 
 func (c *strandedCluster) start(ctx context.Context) error {
@@ -94,11 +94,11 @@ func (c *strandedCluster) start(ctx context.Context) error {
 			return err
 		}
 	}
-	return c.known(ctx)
+	return c.awaitInstance(ctx)
 }
 
-// known waits until A knows B's instance.
-func (c *strandedCluster) known(ctx context.Context) error {
+// awaitInstance waits until A knows B's instance.
+func (c *strandedCluster) awaitInstance(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	for {
@@ -136,34 +136,34 @@ func (c *strandedCluster) command(ctx context.Context, text string) error {
 	return err
 }
 
-// move takes A's instance out of the balancing and starts the verb.
+// move takes A's instance out of workload balancing and starts the redistribute command.
 func (c *strandedCluster) move(ctx context.Context) error {
 	if err := c.command(ctx, "ALTER QLOCAL(BENCH.Q) PUT(DISABLED)"); err != nil {
 		return err
 	}
-	c.said.Reset()
-	c.verb = exec.CommandContext(ctx, c.situationd, "redistribute", "BENCH.Q", "--qmgr", "A", "--data", c.dir)
-	c.verb.Stdout, c.verb.Stderr = &c.said, &c.said
-	return c.verb.Start()
+	c.output.Reset()
+	c.redistribute = exec.CommandContext(ctx, c.situationd, "redistribute", "BENCH.Q", "--qmgr", "A", "--data", c.dir)
+	c.redistribute.Stdout, c.redistribute.Stderr = &c.output, &c.output
+	return c.redistribute.Start()
 }
 
-// over waits for the verb's end: everything moved, or it says what did not.
-func (c *strandedCluster) over() error {
-	err := c.verb.Wait()
-	c.verb = nil
+// finish waits for the redistribute command to exit. It returns an error if any message was left.
+func (c *strandedCluster) finish() error {
+	err := c.redistribute.Wait()
+	c.redistribute = nil
 	if err != nil {
-		return fmt.Errorf("redistribute: %w: %s", err, c.said.String())
+		return fmt.Errorf("redistribute: %w: %s", err, c.output.String())
 	}
-	if !bytes.Contains(c.said.Bytes(), []byte(" 0 there now")) {
-		return errors.New("redistribute left messages: " + c.said.String())
+	if !bytes.Contains(c.output.Bytes(), []byte(" 0 there now")) {
+		return errors.New("redistribute left messages: " + c.output.String())
 	}
 	return nil
 }
 
 func (c *strandedCluster) end() {
-	if c.verb != nil {
-		_ = c.verb.Process.Kill() // it may have ended by itself
-		_ = c.verb.Wait()
+	if c.redistribute != nil {
+		_ = c.redistribute.Process.Kill() // the process may have exited already
+		_ = c.redistribute.Wait()
 	}
 	for _, p := range c.processes {
 		p.kill()

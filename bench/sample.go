@@ -14,12 +14,11 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// sampleEvery is how often samples are taken beside the puts: ten times as often as the shipped rules.
+// sampleEvery is the sampling interval during the puts, a tenth of the interval in the shipped rules.
 const sampleEvery = 100 * time.Millisecond
 
-// sample hosts the queue manager in o.socket's folder in this process, as a
-// daemon does, and samples all its queues while clients put over its socket: for
-// o.run without samples, and for o.run with.
+// sample hosts the queue manager from the folder o.socket in this process, as a daemon does. Clients put over
+// its socket, alternately for o.run without sampling and for o.run while all queues are sampled.
 func sample(ctx context.Context, o options) error {
 	qm, err := mqengine.Start(ctx, mqengine.Options{Name: "BENCH", Folder: o.socket})
 	if err != nil {
@@ -34,7 +33,7 @@ func sampleHosted(ctx context.Context, o options, qm *mqengine.QueueManager) err
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Disconnect(context.WithoutCancel(ctx)) }() // the figures are taken by then
+	defer func() { _ = conn.Disconnect(context.WithoutCancel(ctx)) }() // the measurement is complete by then
 	putters, err := connectAll(ctx, o, o.clients, situationdPutter)
 	defer func() {
 		for _, p := range putters {
@@ -47,11 +46,11 @@ func sampleHosted(ctx context.Context, o options, qm *mqengine.QueueManager) err
 	var with, without []time.Duration
 	var full, changed []time.Duration
 	seen := 0
-	for range 3 { // in turn, so that what drifts meets both alike
-		if err := loaded(ctx, o, putters, &without, func(context.Context) error { return nil }); err != nil {
+	for range 3 { // alternate, so that drift affects both cases equally
+		if err := underLoad(ctx, o, putters, &without, func(context.Context) error { return nil }); err != nil {
 			return err
 		}
-		err := loaded(ctx, o, putters, &with, func(ctx context.Context) error { return sampleAll(ctx, conn, &full, &changed, &seen) })
+		err := underLoad(ctx, o, putters, &with, func(ctx context.Context) error { return sampleAll(ctx, conn, &full, &changed, &seen) })
 		if err != nil {
 			return err
 		}
@@ -63,14 +62,14 @@ func sampleHosted(ctx context.Context, o options, qm *mqengine.QueueManager) err
 		slices.Sort(list)
 	}
 	fmt.Printf("sample queues=%d samples=%d full_p50_us=%d full_p99_us=%d full_max_us=%d changed_p50_us=%d changed_p99_us=%d", seen, len(full),
-		at(full, 50).Microseconds(), at(full, 99).Microseconds(), full[len(full)-1].Microseconds(), at(changed, 50).Microseconds(), at(changed, 99).Microseconds())
+		percentile(full, 50).Microseconds(), percentile(full, 99).Microseconds(), full[len(full)-1].Microseconds(), percentile(changed, 50).Microseconds(), percentile(changed, 99).Microseconds())
 	fmt.Printf(" puts_without=%d puts_with=%d p50_without_us=%d p50_with_us=%d p99_without_us=%d p99_with_us=%d\n", len(without), len(with),
-		at(without, 50).Microseconds(), at(with, 50).Microseconds(), at(without, 99).Microseconds(), at(with, 99).Microseconds())
+		percentile(without, 50).Microseconds(), percentile(with, 50).Microseconds(), percentile(without, 99).Microseconds(), percentile(with, 99).Microseconds())
 	return nil
 }
 
-// loaded runs the putters for o.run and beside them do, until it ends.
-func loaded(ctx context.Context, o options, putters []putter, latencies *[]time.Duration, do func(context.Context) error) error {
+// underLoad runs the putters and do concurrently for o.run, and appends the put latencies.
+func underLoad(ctx context.Context, o options, putters []putter, latencies *[]time.Duration, do func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, o.run)
 	defer cancel()
 	failed := make(chan error, 1)
@@ -80,7 +79,7 @@ func loaded(ctx context.Context, o options, putters []putter, latencies *[]time.
 	return errors.Join(err, <-failed)
 }
 
-// sampleAll takes a full sample and one of what changed, again and again.
+// sampleAll times a full sample and an incremental sample on every tick.
 func sampleAll(ctx context.Context, conn mqengine.Conn, full, changed *[]time.Duration, seen *int) error {
 	tick := time.NewTicker(sampleEvery)
 	defer tick.Stop()
@@ -104,9 +103,9 @@ func sampleAll(ctx context.Context, conn mqengine.Conn, full, changed *[]time.Du
 	}
 }
 
-// sampling is G7.
+// sampling (G7) measures the cost of sampling many queues under load.
 func (s *suite) sampling(ctx context.Context) (err error) {
-	dir, err := s.folder()
+	dir, err := s.tempDir()
 	if err != nil {
 		return err
 	}

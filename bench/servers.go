@@ -13,8 +13,8 @@ import (
 // server is a broker that was started with fresh data.
 type server struct {
 	process *process
-	mode    string   // of the client
-	args    []string // where the client finds it
+	mode    string   // the mode of this program that acts as the client
+	args    []string // client flags with the server's address
 	also    []*process
 }
 
@@ -28,39 +28,38 @@ func (s *server) stop() {
 // contender is one side of a comparison.
 type contender struct {
 	name string
-	// syncedGets: a get is answered when it is durable.
+	// syncedGets is set if a get is answered only after it is durable.
 	syncedGets bool
-	// gets is how many messages its consumer may be given and not have acknowledged,
-	// or ask for at once.
+	// gets is the number of messages that a consumer may hold unacknowledged or request at once.
 	gets  int
 	start func(ctx context.Context, s *suite, dir string) (*server, error)
-	// there names what is missing on this machine.
-	there func(s *suite) error
+	// available returns an error if a required program is not installed.
+	available func(s *suite) error
 }
 
 const rabbitProgram = "/usr/lib/rabbitmq/bin/rabbitmq-server"
 
-// contenders are all sides; the first is ours.
+// contenders returns all brokers to compare, starting with situationd.
 func contenders() []contender {
 	return []contender{
-		{"situationd", true, 64, startSituationd, func(s *suite) error { return needs(s.situationd) }},
-		{"rabbitmq-quorum", false, prefetch, rabbit("quorum"), func(*suite) error { return errors.Join(needs(rabbitProgram), needs("epmd")) }},
-		{"rabbitmq-classic", false, prefetch, rabbit("classic"), func(*suite) error { return errors.Join(needs(rabbitProgram), needs("epmd")) }},
-		{"nats", false, prefetch, natsSyncing("always"), func(s *suite) error { return needs(s.nats) }},
-		{"redis", true, takeBatch, redisSyncing("always"), func(*suite) error { return needs("redis-server") }},
+		{"situationd", true, 64, startSituationd, func(s *suite) error { return requireProgram(s.situationd) }},
+		{"rabbitmq-quorum", false, prefetch, rabbit("quorum"), func(*suite) error { return errors.Join(requireProgram(rabbitProgram), requireProgram("epmd")) }},
+		{"rabbitmq-classic", false, prefetch, rabbit("classic"), func(*suite) error { return errors.Join(requireProgram(rabbitProgram), requireProgram("epmd")) }},
+		{"nats", false, prefetch, natsSyncing("always"), func(s *suite) error { return requireProgram(s.nats) }},
+		{"redis", true, takeBatch, redisSyncing("always"), func(*suite) error { return requireProgram("redis-server") }},
 		lazy(),
 	}
 }
 
-// lazy answers before it syncs. It takes part to show that the count of syncs
-// finds that out: all its rounds must be void.
+// lazy returns a contender that answers before it syncs. It is a control for the sync count: all its rounds
+// must be void.
 func lazy() contender {
-	return contender{lazyName, false, takeBatch, redisSyncing("everysec"), func(*suite) error { return needs("redis-server") }}
+	return contender{lazyName, false, takeBatch, redisSyncing("everysec"), func(*suite) error { return requireProgram("redis-server") }}
 }
 
 const lazyName = "redis-everysec"
 
-func needs(program string) error {
+func requireProgram(program string) error {
 	_, err := exec.LookPath(program)
 	return err
 }
@@ -87,7 +86,7 @@ func (s *suite) strmqm(ctx context.Context, dir string, args ...string) (*server
 	return &server{process: p, mode: "situationd", args: []string{"-socket", filepath.Join(dir, "qmgrs", "BENCH")}}, nil
 }
 
-// redisSyncing listens on a Unix socket, which is faster than its TCP.
+// redisSyncing starts Redis with the given appendfsync mode, on a Unix socket, which is faster than TCP.
 func redisSyncing(when string) func(context.Context, *suite, string) (*server, error) {
 	return func(ctx context.Context, _ *suite, dir string) (*server, error) {
 		socket := filepath.Join(dir, "s")
@@ -96,7 +95,7 @@ func redisSyncing(when string) func(context.Context, *suite, string) (*server, e
 		if err != nil {
 			return nil, err
 		}
-		if err := p.until(ctx, "redis", func() bool { return answers("unix", socket) }); err != nil {
+		if err := p.until(ctx, "redis", func() bool { return accepts("unix", socket) }); err != nil {
 			p.kill()
 			return nil, err
 		}
@@ -119,7 +118,7 @@ func natsSyncing(interval string) func(context.Context, *suite, string) (*server
 		if err != nil {
 			return nil, err
 		}
-		if err := p.until(ctx, "nats", func() bool { return answers("tcp", address) }); err != nil {
+		if err := p.until(ctx, "nats", func() bool { return accepts("tcp", address) }); err != nil {
 			p.kill()
 			return nil, err
 		}
@@ -127,7 +126,7 @@ func natsSyncing(interval string) func(context.Context, *suite, string) (*server
 	}
 }
 
-// rabbit starts a node with a name service of its own, so that it meets no other.
+// rabbit starts a node with its own name service (epmd), to isolate it from other nodes.
 func rabbit(kind string) func(context.Context, *suite, string) (*server, error) {
 	return func(ctx context.Context, _ *suite, dir string) (*server, error) {
 		s, _, err := startRabbit(ctx, dir, kind, "[].\n")
@@ -135,7 +134,7 @@ func rabbit(kind string) func(context.Context, *suite, string) (*server, error) 
 	}
 }
 
-// startRabbit is rabbit with plugins; env is how its own commands find it.
+// startRabbit is like rabbit but enables plugins. RabbitMQ's command-line tools need env to find the node.
 func startRabbit(ctx context.Context, dir, kind, pluginList string) (_ *server, env []string, err error) {
 	var ports [3]int
 	for i := range ports {
@@ -148,7 +147,7 @@ func startRabbit(ctx context.Context, dir, kind, pluginList string) (_ *server, 
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := epmd.until(ctx, "epmd", func() bool { return answers("tcp", "127.0.0.1:"+names) }); err != nil {
+	if err := epmd.until(ctx, "epmd", func() bool { return accepts("tcp", "127.0.0.1:"+names) }); err != nil {
 		epmd.kill()
 		return nil, nil, err
 	}
@@ -167,7 +166,7 @@ func startRabbit(ctx context.Context, dir, kind, pluginList string) (_ *server, 
 	}
 	p, err := startProcess(env, rabbitProgram)
 	if err == nil {
-		if err = p.until(ctx, "rabbitmq", func() bool { return answers("tcp", address) }); err != nil {
+		if err = p.until(ctx, "rabbitmq", func() bool { return accepts("tcp", address) }); err != nil {
 			p.kill()
 		}
 	}

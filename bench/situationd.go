@@ -9,14 +9,14 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// openQueue connects through the queue manager's socket, with the client that
-// the command q uses, and opens the queue.
+// openQueue connects through the queue manager's socket and opens the queue. It uses the same client as
+// `situationd q`.
 func openQueue(ctx context.Context, o options, how int32) (mqengine.Conn, mqengine.Handle, func(), error) {
 	conn, err := mqengine.Dial(ctx, o.socket, "", qmgr.Appl{Tag: "bench"})
 	if err != nil {
 		return nil, 0, nil, err
 	}
-	end := func() { _ = conn.Disconnect(context.WithoutCancel(ctx)) } // everything was answered
+	end := func() { _ = conn.Disconnect(context.WithoutCancel(ctx)) } // all calls have been answered
 	h, _, err := conn.Open(ctx, mqi.OD{ObjectName: o.queue}, how)
 	if err != nil {
 		end()
@@ -33,7 +33,7 @@ func situationdPutter(ctx context.Context, o options) (putter, error) {
 	}
 	// Bodies differ, or the store would compress them to almost nothing.
 	const kinds = 64
-	background, bodies := context.WithoutCancel(ctx), bodyOf(kinds*o.size)
+	background, bodies := context.WithoutCancel(ctx), randomBody(kinds*o.size)
 	var n atomic.Uint32
 	put := func() error { return putOne(background, conn, h, bodies[int(n.Add(1)%kinds)*o.size:][:o.size]) }
 	return putter{put: put, end: end}, nil
@@ -46,8 +46,7 @@ func putOne(ctx context.Context, conn mqengine.Conn, h mqengine.Handle, body []b
 	return err
 }
 
-// situationdTaker gets each message outside of a unit of work: the answer comes
-// when the get is durable.
+// situationdTaker gets each message outside a unit of work, so the answer arrives once the get is durable.
 func situationdTaker(ctx context.Context, o options) (taker, error) {
 	conn, h, end, err := openQueue(ctx, o, mqi.MQOO_INPUT_SHARED)
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 	"time"
 )
 
-// suite is one run of everything.
+// suite holds the settings and outputs of one benchmark run.
 type suite struct {
 	situationd, nats string
 	dir              string
@@ -27,11 +27,11 @@ type suite struct {
 	run, counted     time.Duration
 	messages, queues int
 	peers            []string
-	out              io.Writer // tables
-	talk             io.Writer // what happens
+	out              io.Writer // result tables
+	progress         io.Writer // progress messages
 }
 
-// part is one measurement of the suite, by the name that -only takes.
+// part is one measurement of the suite. The flag -only selects parts by name.
 type part struct {
 	name string
 	run  func(*suite, context.Context) error
@@ -39,8 +39,8 @@ type part struct {
 
 func parts() []part {
 	list := []part{}
-	for _, sh := range shapes() {
-		list = append(list, part{sh.name, func(s *suite, ctx context.Context) error { return s.compare(ctx, sh) }})
+	for _, load := range workloads() {
+		list = append(list, part{load.name, func(s *suite, ctx context.Context) error { return s.compare(ctx, load) }})
 	}
 	return append(list,
 		part{"sample", (*suite).sampling},
@@ -50,7 +50,7 @@ func parts() []part {
 }
 
 func suiteMain(args []string) error {
-	s := &suite{out: os.Stdout, talk: os.Stderr}
+	s := &suite{out: os.Stdout, progress: os.Stderr}
 	flags := flag.NewFlagSet("bench suite", flag.ContinueOnError)
 	flags.StringVar(&s.situationd, "situationd", "situationd", "the binary to measure")
 	flags.StringVar(&s.nats, "nats", "nats-server", "NATS' server")
@@ -102,7 +102,7 @@ func (s *suite) all(ctx context.Context, only []string) error {
 		if !slices.Contains(only, p.name) {
 			continue
 		}
-		if err := p.run(s, ctx); err != nil { // the others may be well
+		if err := p.run(s, ctx); err != nil { // continue: the other parts may still succeed
 			errs = append(errs, fmt.Errorf("%s: %w", p.name, err))
 		}
 		if ctx.Err() != nil {
@@ -112,7 +112,7 @@ func (s *suite) all(ctx context.Context, only []string) error {
 	return errors.Join(errs...)
 }
 
-// versions asks every program of its version.
+// versions returns the version of every installed broker.
 func (s *suite) versions() string {
 	var list []string
 	for _, cmd := range [][]string{{s.situationd, "version"}, {s.nats, "--version"}, {"redis-server", "--version"},
@@ -126,19 +126,19 @@ func (s *suite) versions() string {
 	return strings.Join(list, "; ")
 }
 
-// folder makes a fresh one for a server.
-func (s *suite) folder() (string, error) { return os.MkdirTemp(s.dir, "") }
+// tempDir creates an empty data folder for a server.
+func (s *suite) tempDir() (string, error) { return os.MkdirTemp(s.dir, "") }
 
-// shape is how clients put and get in a comparison, and what is asked of us.
-type shape struct {
+// workload describes the clients of a comparison and situationd's goals in it.
+type workload struct {
 	name, title     string
 	clients, window int
 	flow            bool
 	goals           map[string]goal
 }
 
-func shapes() []shape {
-	return []shape{
+func workloads() []workload {
+	return []workload{
 		{"G1", "G1: durable puts of 1 KiB, 16 clients with one outstanding", 16, 1, false,
 			map[string]goal{"rabbitmq-quorum": {2.3, 3}, "nats": {4, 5}, "redis": {1.1, 1.3}}},
 		{"G2a", "G2: durable puts of 1 KiB, one client with one outstanding", 1, 1, false,
@@ -150,14 +150,14 @@ func shapes() []shape {
 	}
 }
 
-// compare runs the rounds of a shape. Every other round goes backwards, so that
-// what drifts meets all alike.
-func (s *suite) compare(ctx context.Context, sh shape) error {
-	list := s.taking(sh)
+// compare runs the rounds of a workload. Every second round reverses the order of the contenders, so that
+// drift affects them equally.
+func (s *suite) compare(ctx context.Context, load workload) error {
+	list := s.participants(load)
 	columns := make([]column, len(list))
 	for i, c := range list {
 		columns[i].name = c.name
-		columns[i].err = c.there(s)
+		columns[i].err = c.available(s)
 	}
 	if columns[0].err != nil {
 		return columns[0].err
@@ -170,25 +170,25 @@ func (s *suite) compare(ctx context.Context, sh shape) error {
 			if columns[i].err != nil || list[i].name == lazyName && n > 0 {
 				continue
 			}
-			r, err := s.round(ctx, sh, list[i])
+			r, err := s.round(ctx, load, list[i])
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
 			if err != nil {
 				columns[i].err = err
-				fmt.Fprintf(s.talk, "%s %s: %v\n", sh.name, list[i].name, err)
+				fmt.Fprintf(s.progress, "%s %s: %v\n", load.name, list[i].name, err)
 				continue
 			}
 			columns[i].rounds = append(columns[i].rounds, r)
-			fmt.Fprintf(s.talk, "%s round %d %s: %.0f a second, p50 %.2f ms, p99 %.2f ms, %d syncs for %d answers, at least %d needed%s\n",
-				sh.name, n+1, list[i].name, r.perSecond, r.p50/1000, r.p99/1000, r.syncs, r.answers, r.needed, note(r))
+			fmt.Fprintf(s.progress, "%s round %d %s: %.0f a second, p50 %.2f ms, p99 %.2f ms, %d syncs for %d answers, at least %d needed%s\n",
+				load.name, n+1, list[i].name, r.perSecond, r.p50/1000, r.p99/1000, r.syncs, r.answers, r.needed, roundRemarks(r))
 		}
 	}
-	printColumns(s.out, sh.title, columns, sh.goals)
-	return errors.Join(columns[0].err, honest(columns, s.counted > 0))
+	printColumns(s.out, load.title, columns, load.goals)
+	return errors.Join(columns[0].err, checkSyncCounts(columns, s.counted > 0))
 }
 
-func note(r round) string {
+func roundRemarks(r round) string {
 	text := ""
 	if r.void() {
 		text += ", void"
@@ -199,8 +199,8 @@ func note(r round) string {
 	return text
 }
 
-// honest fails a comparison whose count of syncs finds nothing where it must, or something with us.
-func honest(columns []column, counting bool) error {
+// checkSyncCounts returns an error if situationd has a void round or the lazy contender has a valid one.
+func checkSyncCounts(columns []column, counting bool) error {
 	if !counting {
 		return nil
 	}
@@ -215,17 +215,17 @@ func honest(columns []column, counting bool) error {
 	return nil
 }
 
-// taking are those that take part. With a large window few syncs are needed, and
-// the lazy one has as many by chance.
-func (s *suite) taking(sh shape) []contender {
+// participants returns the contenders for a workload. It omits the lazy contender if the window is large:
+// few syncs are needed then, and it could reach that number by chance.
+func (s *suite) participants(load workload) []contender {
 	return slices.DeleteFunc(contenders(), func(c contender) bool {
-		return c.name == lazyName && sh.window > 1 || s.peers != nil && c.name != "situationd" && !slices.Contains(s.peers, c.name)
+		return c.name == lazyName && load.window > 1 || s.peers != nil && c.name != "situationd" && !slices.Contains(s.peers, c.name)
 	})
 }
 
 // round measures one contender with a fresh server, and then counts its syncs.
-func (s *suite) round(ctx context.Context, sh shape, c contender) (r round, err error) {
-	dir, err := s.folder()
+func (s *suite) round(ctx context.Context, load workload, c contender) (r round, err error) {
+	dir, err := s.tempDir()
 	if err != nil {
 		return r, err
 	}
@@ -238,11 +238,11 @@ func (s *suite) round(ctx context.Context, sh shape, c contender) (r round, err 
 	if r.busy, err = machineBusy(ctx); err != nil {
 		return r, err
 	}
-	warm := shape{clients: 16, window: 1}
+	warm := workload{clients: 16, window: 1}
 	if _, err := s.client(ctx, warm, c, server, s.warm); err != nil {
 		return r, fmt.Errorf("warm up: %w", err)
 	}
-	fields, err := s.client(ctx, sh, c, server, s.run)
+	fields, err := s.client(ctx, load, c, server, s.run)
 	if err != nil {
 		return r, err
 	}
@@ -251,23 +251,23 @@ func (s *suite) round(ctx context.Context, sh shape, c contender) (r round, err 
 		return r, nil
 	}
 	r.syncs, err = countSyncs(ctx, server, dir, func() error {
-		fields, err = s.client(ctx, sh, c, server, s.counted)
+		fields, err = s.client(ctx, load, c, server, s.counted)
 		return err
 	})
 	if err != nil {
 		return r, fmt.Errorf("count syncs: %w", err)
 	}
 	puts, gets := int(number(fields, "puts")), int(number(fields, "gets"))
-	r.counted, r.answers, r.needed = true, puts, syncsNeeded(puts, sh.clients*sh.window)
+	r.counted, r.answers, r.needed = true, puts, syncsNeeded(puts, load.clients*load.window)
 	if c.syncedGets {
 		r.answers, r.needed = puts+gets, max(r.needed, syncsNeeded(gets, c.gets))
 	}
 	return r, nil
 }
 
-func (s *suite) client(ctx context.Context, sh shape, c contender, server *server, run time.Duration) (map[string]string, error) {
-	args := append([]string{"-clients", strconv.Itoa(sh.clients), "-window", strconv.Itoa(sh.window), "-for", run.String()}, server.args...)
-	if sh.flow {
+func (s *suite) client(ctx context.Context, load workload, c contender, server *server, run time.Duration) (map[string]string, error) {
+	args := append([]string{"-clients", strconv.Itoa(load.clients), "-window", strconv.Itoa(load.window), "-for", run.String()}, server.args...)
+	if load.flow {
 		args = append(args, "-takers", "1")
 		if c.name == "situationd" {
 			args = append(args, "-gets", strconv.Itoa(c.gets))
@@ -276,11 +276,11 @@ func (s *suite) client(ctx context.Context, sh shape, c contender, server *serve
 	return runClient(ctx, run+flowWarmUp+2*setUpMax+drainMax, append(args, server.mode)...)
 }
 
-// busyShare is the share of the machine above which others disturb a round.
+// busyShare is the CPU utilization above which other processes are considered to disturb a round.
 const busyShare = 0.2
 
-// machineBusy looks for a moment, while the server has nothing to do, how much
-// of the machine is used.
+// machineBusy briefly measures CPU utilization while the server is idle, and reports whether it exceeds
+// busyShare.
 func machineBusy(ctx context.Context) (bool, error) {
 	used, all, err := cpuTimes()
 	if err != nil {
@@ -295,7 +295,7 @@ func machineBusy(ctx context.Context) (bool, error) {
 	return all2 > all && float64(used2-used)/float64(all2-all) > busyShare, err
 }
 
-// cpuTimes are the ticks that the machine worked, and all of them.
+// cpuTimes returns the machine's busy and total CPU ticks.
 func cpuTimes() (used, all int64, err error) {
 	text, err := os.ReadFile("/proc/stat")
 	if err != nil {
@@ -308,10 +308,10 @@ func cpuTimes() (used, all int64, err error) {
 		case i == 0: // "cpu"
 		case err != nil:
 			return 0, 0, fmt.Errorf("/proc/stat: %q", line)
-		case i > 8: // guests are in user time already
+		case i > 8: // guest time is already included in user time
 		default:
 			all += n
-			if i != 4 && i != 5 { // idle, and waiting for a disk
+			if i != 4 && i != 5 { // idle and iowait
 				used += n
 			}
 		}
@@ -319,7 +319,7 @@ func cpuTimes() (used, all int64, err error) {
 	return used, all, nil
 }
 
-// size of a folder's files in bytes.
+// diskUsed returns the disk space in bytes that the files under dir occupy.
 func diskUsed(dir string) (total int64, err error) {
 	err = filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {
 		if errors.Is(err, os.ErrNotExist) {

@@ -7,26 +7,26 @@ import (
 	"strings"
 )
 
-// round is what one server did in one round.
+// round is the result of one server in one round.
 type round struct {
 	perSecond, p50, p99 float64
 	answers, syncs      int
 	needed              int
-	counted             bool // syncs is known
-	busy                bool // others used the machine meanwhile
+	counted             bool // syncs were counted
+	busy                bool // other processes were using the machine
 }
 
-// void: some answers came without the guarantee.
+// void reports whether the server synced too rarely for all its answers to have been durable.
 func (r round) void() bool { return r.counted && r.syncs < r.needed }
 
-// column is all rounds of one contender.
+// column holds all rounds of one contender.
 type column struct {
 	name   string
 	rounds []round
-	err    error // why there are fewer
+	err    error // the reason why rounds are missing
 }
 
-// valid are the rounds that count.
+// valid returns the rounds that are not void.
 func (c column) valid() []round {
 	var list []round
 	for _, r := range c.rounds {
@@ -46,7 +46,7 @@ func (c column) values(of func(round) float64) []float64 {
 	return list
 }
 
-// median of sorted values; of an even number the mean of the two in the middle.
+// median returns the median of sorted values. For an even count it is the mean of the middle two.
 func median(sorted []float64) float64 {
 	n := len(sorted)
 	if n == 0 {
@@ -55,7 +55,7 @@ func median(sorted []float64) float64 {
 	return (sorted[(n-1)/2] + sorted[n/2]) / 2
 }
 
-// goal is how many times as fast as a contender we have to be.
+// goal is the required ratio of situationd's rate to a contender's rate.
 type goal struct{ must, stretch float64 }
 
 // verdict compares a ratio with a goal.
@@ -71,7 +71,7 @@ func (g goal) verdict(ratio float64) string {
 	return "MISSED"
 }
 
-// printColumns writes one table: ours first, then each peer with the ratio of medians.
+// printColumns writes one table: situationd first, then each other broker with the ratio of the medians.
 func printColumns(w io.Writer, title string, columns []column, goals map[string]goal) {
 	fmt.Fprintf(w, "\n### %s\n\n", title)
 	fmt.Fprintln(w, "| | a second: min / median / max | p50, p99 of the median round | syncs / answers (least possible) | void | busy | situationd is | goal (stretch) | |")
@@ -128,7 +128,7 @@ func (c column) latency() string {
 	return fmt.Sprintf("%.2f, %.1f ms", m.p50/1000, m.p99/1000)
 }
 
-// counts adds up the rounds, the void ones too.
+// counts formats the totals of syncs and answers over all rounds, including void ones.
 func (c column) counts() string {
 	syncs, answers, needed, counted := 0, 0, 0, false
 	for _, r := range c.rounds {

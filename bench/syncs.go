@@ -12,16 +12,16 @@ import (
 	"time"
 )
 
-// syncCalls are the system calls after which data is on the disk. The rest of
-// the family, sync_file_range, promises nothing.
+// syncCalls are the system calls that make data durable. sync_file_range is omitted because it guarantees
+// nothing.
 const syncCalls = "fsync,fdatasync,sync,syncfs,msync"
 
-// countSyncs runs do while every process of the server is traced, and gives how
-// often it synced. Tracing slows the server: nothing else may be measured meanwhile.
+// countSyncs runs do while strace traces every process of the server, and returns the number of syncs.
+// Tracing slows the server, so nothing else may be measured at the same time.
 func countSyncs(ctx context.Context, s *server, dir string, do func() error) (int, error) {
 	out := filepath.Join(dir, "strace")
 	args := []string{"-f", "-c", "-e", "trace=" + syncCalls, "-o", out}
-	pids, err := family(s.process.cmd.Process.Pid)
+	pids, err := processTree(s.process.cmd.Process.Pid)
 	if err != nil {
 		return 0, err
 	}
@@ -33,8 +33,8 @@ func countSyncs(ctx context.Context, s *server, dir string, do func() error) (in
 		return 0, err
 	}
 	defer p.kill()
-	// "attached", or "attach:" and an error for a child that has ended. If it is the server
-	// itself, too few syncs are counted and the round is void.
+	// strace prints "attached", or "attach:" and an error if the process has exited. If that process is the
+	// server itself, too few syncs are counted and the round is void.
 	attached := func() bool { return strings.Count(p.out.String(), " attach") >= len(pids) }
 	if err := p.until(ctx, "strace", attached); err != nil {
 		return 0, err
@@ -57,8 +57,8 @@ func countSyncs(ctx context.Context, s *server, dir string, do func() error) (in
 	return sumSyncs(string(text))
 }
 
-// sumSyncs adds up the calls of strace's summary: its lines are % time, seconds,
-// usecs/call, calls, perhaps errors, and the name.
+// sumSyncs adds up the calls in strace's summary. The columns are % time, seconds, usecs/call, calls, errors
+// (may be empty) and the name.
 func sumSyncs(summary string) (int, error) {
 	total := 0
 	for line := range strings.Lines(summary) {
@@ -75,9 +75,8 @@ func sumSyncs(summary string) (int, error) {
 	return total, nil
 }
 
-// syncsNeeded is the least number of syncs with which so many answers can have
-// been given: one sync can cover no more than what is outstanding at once. A few
-// answers may come of what was synced before the count began.
+// syncsNeeded returns the minimum number of syncs for the given number of answers. One sync covers at most the
+// outstanding requests. The first answers may be for data that was synced before counting started.
 func syncsNeeded(answers, outstanding int) int {
 	return int(math.Floor(float64(max(answers-outstanding, 0)) / float64(outstanding)))
 }
