@@ -11,40 +11,40 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// app is a simulated application: one connection, one call at a time. What it
-// does is in its behaviour; app keeps the connection alive.
+// app is a simulated application with one connection and one call at a time. Its behaviour decides which
+// calls it makes; app itself connects and reconnects.
 type app struct {
-	s      *sim
-	name   string
-	number int
-	n      *node
-	does   behaviour
+	s         *sim
+	name      string
+	number    int
+	n         *node
+	behaviour behaviour
 
 	conn    qmgr.ConnID
 	tag     uint64
 	waiting bool // for the answer to tag
 	then    func(answer)
-	life    int // of the connection: plans of an older one are void
+	life    int // counts connections; callbacks scheduled for an earlier one are dropped
 }
 
-// behaviour is what an application does with its connection.
+// behaviour decides how an application uses its connection.
 type behaviour interface {
-	// connected begins anew with a fresh connection.
+	// connected is called for every new connection.
 	connected(a *app)
-	// died: the connection is gone; a.waiting says whether a call was not answered.
+	// died is called when the connection is lost. a.waiting is set if a call was unanswered.
 	died(a *app)
-	// unsent is an answer that was made and not sent before the queue manager died.
+	// unsent receives an answer that the queue manager had produced but not sent when it crashed.
 	unsent(a *app, ans answer)
 }
 
-func (s *sim) addApp(name string, n *node, does behaviour) *app {
-	a := &app{s: s, name: name, number: len(s.apps), n: n, does: does}
+func (s *sim) addApp(name string, n *node, behaviour behaviour) *app {
+	a := &app{s: s, name: name, number: len(s.apps), n: n, behaviour: behaviour}
 	s.apps = append(s.apps, a)
 	a.later(s.between(0, 100*time.Millisecond), a.connect)
 	return a
 }
 
-// later plans something that only counts while this connection lives.
+// later schedules do, which runs only if the current connection still exists.
 func (a *app) later(d time.Duration, do func()) {
 	life := a.life
 	a.s.after(d, func() {
@@ -63,12 +63,12 @@ func (a *app) connect() {
 	a.conn = a.n.lastConn
 	a.n.conns[a.conn] = a
 	a.n.step(qmgr.Connect{Conn: a.conn, Appl: qmgr.Appl{Tag: a.name, PID: 1000 + a.number, UserID: "sim"}})
-	if a.conn != 0 { // it may have died at once
-		a.does.connected(a)
+	if a.conn != 0 { // the queue manager may have crashed during Connect
+		a.behaviour.connected(a)
 	}
 }
 
-// call makes one call; then gets the answer, unless the queue manager dies first.
+// call sends a request and passes the answer to then, unless the queue manager crashes first.
 func (a *app) call(req qmgr.Request, then func(answer)) {
 	if a.waiting {
 		panic("enginetest: " + a.name + " calls while it waits")
@@ -91,8 +91,7 @@ func (a *app) answered(ans answer) {
 	then(ans)
 }
 
-// decided reports whether the open call has an answer already, which only waits
-// for the disk.
+// decided reports whether the pending call already has an answer that is only waiting for the disk.
 func (a *app) decided() bool {
 	_, ok := a.reply()
 	return ok
@@ -110,8 +109,8 @@ func (a *app) reply() (qmgr.Reply, bool) {
 	return qmgr.Reply{}, false
 }
 
-// checkChoice compares a choice that was made just now with what the oracle allows.
-func (a *app) checkChoice(queue string, may permitted) {
+// checkChoice compares the destination that was just chosen with those that the oracle allows.
+func (a *app) checkChoice(queue string, allowed permitted) {
 	r, _ := a.reply()
 	var chosen string
 	switch res := r.Result.(type) {
@@ -122,16 +121,16 @@ func (a *app) checkChoice(queue string, may permitted) {
 	}
 	inhibited := r.Reason == mqi.MQRC_CLUSTER_PUT_INHIBITED || r.Reason == mqi.MQRC_PUT_INHIBITED
 	switch {
-	case chosen != "" && may.none:
+	case chosen != "" && allowed.none:
 		a.s.fail("%s at %s: %s goes to %s, and there is no instance", a.name, a.n.name, queue, chosen)
-	case chosen != "" && may.inhibited && chosen == a.n.name && r.Tag > 0 && isOpen(r.Result):
-		// The open of a queue with a local instance works, and the put says 2051.
-	case chosen != "" && may.inhibited:
+	case chosen != "" && allowed.inhibited && chosen == a.n.name && r.Tag > 0 && isOpen(r.Result):
+		// Opening a queue with a local instance succeeds. The put then fails with 2051.
+	case chosen != "" && allowed.inhibited:
 		a.s.fail("%s at %s: %s goes to %s, and every instance is put-inhibited", a.name, a.n.name, queue, chosen)
-	case chosen != "" && !may.qmgrs[chosen]:
-		a.s.fail("%s at %s: %s goes to %s, and the rules allow %v", a.name, a.n.name, queue, chosen, slices.Sorted(maps.Keys(may.qmgrs)))
-	case inhibited && !may.inhibited:
-		a.s.fail("%s at %s: %s is refused with %v, and the rules allow %v", a.name, a.n.name, queue, r.Reason, slices.Sorted(maps.Keys(may.qmgrs)))
+	case chosen != "" && !allowed.qmgrs[chosen]:
+		a.s.fail("%s at %s: %s goes to %s, and the rules allow %v", a.name, a.n.name, queue, chosen, slices.Sorted(maps.Keys(allowed.qmgrs)))
+	case inhibited && !allowed.inhibited:
+		a.s.fail("%s at %s: %s is refused with %v, and the rules allow %v", a.name, a.n.name, queue, r.Reason, slices.Sorted(maps.Keys(allowed.qmgrs)))
 	case inhibited:
 		a.s.counts.ChoicesInhibited++
 	case chosen != "":
@@ -144,23 +143,23 @@ func isOpen(result any) bool {
 	return ok
 }
 
-// unsent passes on what the dead queue manager would have said.
+// unsent forwards an answer that the crashed queue manager had not sent.
 func (a *app) unsent(ans answer) {
 	if a.waiting && ans.Tag == a.tag {
-		a.does.unsent(a, ans)
+		a.behaviour.unsent(a, ans)
 	}
 }
 
-// died: connect again.
+// died notifies the behaviour and schedules a reconnect.
 func (a *app) died() {
 	a.life++
-	a.does.died(a)
+	a.behaviour.died(a)
 	a.conn, a.waiting, a.then = 0, false, nil
 	a.later(a.s.between(50*time.Millisecond, 500*time.Millisecond), a.connect)
 }
 
-// leave ends the connection: abruptly, as a killed program does, or with MQDISC.
-func (a *app) leave(abrupt bool) {
+// disconnect ends the connection, either abruptly like a killed program or with MQDISC.
+func (a *app) disconnect(abrupt bool) {
 	conn := a.conn
 	delete(a.n.conns, conn)
 	a.life++
@@ -168,7 +167,7 @@ func (a *app) leave(abrupt bool) {
 	a.n.step(qmgr.Disconnect{Conn: conn, Abrupt: abrupt})
 }
 
-// command runs one MQSC command and gives its result; failed ones are no fault.
+// command runs one MQSC command and passes its result to then. A failed command does not fail the run.
 func (a *app) command(text string, then func(mqsc.Result)) {
 	cmd, err := mqsc.Parse(text)
 	if err != nil {
@@ -181,7 +180,7 @@ func (a *app) command(text string, then func(mqsc.Result)) {
 	})
 }
 
-// open opens a queue, again and again until it works.
+// open opens a queue, retrying until it succeeds.
 func (a *app) open(queue string, options int32, then func(handle uint32)) {
 	a.call(qmgr.OpenReq{OD: mqi.OD{ObjectName: queue}, Options: options}, func(ans answer) {
 		if ans.CompCode == mqi.MQCC_FAILED {
@@ -193,7 +192,7 @@ func (a *app) open(queue string, options int32, then func(handle uint32)) {
 	})
 }
 
-// admin is an application for commands. It does nothing by itself.
+// admin is an application that runs the MQSC commands queued by run.
 type admin struct {
 	todo []string
 	busy bool
@@ -203,7 +202,7 @@ func (d *admin) connected(a *app)  { d.busy = false; d.next(a) }
 func (d *admin) died(*app)         {}
 func (*admin) unsent(*app, answer) {}
 
-// run adds commands; each is carried out once, or lost with its queue manager.
+// run queues commands. Each is executed once, or lost if its queue manager crashes.
 func (d *admin) run(a *app, commands ...string) {
 	d.todo = append(d.todo, commands...)
 	if a.conn != 0 && !d.busy {

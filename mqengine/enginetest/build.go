@@ -7,8 +7,7 @@ import (
 	"time"
 )
 
-// cluster is what the members are told to be: who belongs to it and who keeps
-// its full repositories.
+// cluster is the intended layout of a cluster: its members and its full repositories.
 type cluster struct {
 	name, prefix string // the channel of QM1 is prefix + "QM1"
 	members      []*node
@@ -23,18 +22,18 @@ func (c *cluster) full(n *node) bool { return slices.Contains(c.fulls, n) }
 type clusterQueue struct {
 	name    string
 	cluster *cluster
-	hosts   []*node // those that ever host it
-	started int     // how many of them do when the run begins
+	hosts   []*node // all nodes that may host it during the run
+	started int     // the number of hosts that define it at the start
 }
 
-// define is the command that makes an instance.
+// define returns the command that creates an instance.
 func (q *clusterQueue) define(c *config) string {
 	return fmt.Sprintf("DEFINE QLOCAL(%s) CLUSTER(%s) DEFBIND(%s) MAXDEPTH(%d)", q.name, q.cluster.name, c.defBind, c.maxDepth)
 }
 
-// build makes the clusters, without faults.
+// build sets up the clusters with faults turned off.
 func (s *sim) build() {
-	s.calm = true
+	s.faultsOff = true
 	for i := range s.cfg.members {
 		s.addNode(fmt.Sprintf("QM%d", i+1), fmt.Sprintf("10.0.0.%d:1414", i+1))
 	}
@@ -45,13 +44,14 @@ func (s *sim) build() {
 	s.drawQueues()
 	for _, n := range s.nodes {
 		n.admin = s.addApp("admin"+n.name, n, &admin{})
-		n.admin.does.(*admin).run(n.admin, s.definitions(n)...)
+		n.admin.behaviour.(*admin).run(n.admin, s.definitions(n)...)
 	}
 	s.runUntil(s.now.Add(20*time.Second), nil)
-	s.calm = false
+	s.faultsOff = false
 }
 
-// drawClusters: C1 has all of them, C2 a part, and full repositories of its own.
+// drawClusters puts all nodes in C1. If clusters overlap, a random subset also forms C2, which has its own
+// full repositories.
 func (s *sim) drawClusters() {
 	c1 := &cluster{name: "C1", prefix: "TO.", members: s.nodes, fulls: s.nodes[:min(s.cfg.fulls, len(s.nodes)-1)]}
 	s.clusters = []*cluster{c1}
@@ -72,14 +72,14 @@ func (s *sim) drawQueues() {
 		for _, k := range s.rng.Perm(len(q.cluster.members)) {
 			q.hosts = append(q.hosts, q.cluster.members[k])
 		}
-		// One that may host it but does not yet is what DEFINE is for.
+		// Keep one spare host, where an operator can define a new instance later.
 		q.started = min(len(q.hosts), s.cfg.hosts)
 		q.hosts = q.hosts[:min(len(q.hosts), s.cfg.hosts+1)]
 		s.queues = append(s.queues, q)
 	}
 }
 
-// definitions are the commands that make a queue manager what it is.
+// definitions returns the MQSC commands that configure n.
 func (s *sim) definitions(n *node) []string {
 	var commands, repos []string
 	attrs := fmt.Sprintf("BATCHSZ(%d) SHORTTMR(%d) SHORTRTY(100000) HBINT(%d) DISCINT(%d) NPMSPEED(%s) BATCHINT(%d)",
@@ -88,7 +88,8 @@ func (s *sim) definitions(n *node) []string {
 		if !slices.Contains(c.members, n) {
 			continue
 		}
-		// As in MQ the full repositories exchange over CLUSSDRs that somebody defined; a partial one needs a single one to join.
+		// As in IBM MQ, full repositories exchange updates over manually defined CLUSSDR channels. A partial
+		// repository needs only one CLUSSDR to join.
 		to := slices.DeleteFunc(slices.Clone(c.fulls), func(o *node) bool { return o == n })
 		if c.full(n) {
 			repos = append(repos, c.name)

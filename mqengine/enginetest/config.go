@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// config is what a seed draws first: runs differ in kind, not only in order.
-// A time that is zero means that the thing never happens in this run.
+// config holds the random parameters of a run, so that seeds differ in more than the order of events. A zero
+// interval disables its fault or operation for the run.
 type config struct {
 	shape
 	disks
@@ -15,25 +15,25 @@ type config struct {
 	operators
 
 	skew      time.Duration // clocks differ by up to this
-	jumpEvery time.Duration // a clock is set
-	jumpMax   time.Duration // forward by up to this
-	duration  time.Duration // of the faulty phase
-	crash     float64       // per event of a queue manager
-	// crashInRelease is per effect that leaves the process.
+	jumpEvery time.Duration // interval between clock jumps
+	jumpMax   time.Duration // largest forward jump
+	duration  time.Duration // length of the phase with faults
+	crash     float64       // crash probability per event of a queue manager
+	// crashInRelease is the crash probability per effect that leaves the process.
 	crashInRelease float64
 	downMax        time.Duration
-	ages           bool    // a month goes by at the end
-	oracle         float64 // share of choices that are computed again
+	ages           bool    // simulate another month at the end
+	oracle         float64 // fraction of destination choices that the oracle checks
 }
 
-// shape is how the cluster is built.
+// shape describes the cluster's layout and attributes.
 type shape struct {
 	members   int
 	fulls     int
-	overlap   bool // some are in a second cluster too
+	overlap   bool // some members also belong to a second cluster
 	queues    int
 	hosts     int  // instances of a queue when the run begins
-	modern    bool // order of the workload algorithm
+	modern    bool // use workload.Modern rather than workload.V6
 	defBind   string
 	maxDepth  int
 	useDLQ    bool
@@ -43,56 +43,56 @@ type shape struct {
 	idle      int // DISCINT in seconds
 	npmSpeed  string
 	batchInt  int // milliseconds
-	mrRty     int // each try after 300 ms
+	mrRty     int // MRRTY, with 300 ms between retries
 }
 
-// disks is how fast disks are, and when they have no room.
+// disks configures disk latency and disk faults.
 type disks struct {
 	diskMin, diskMax time.Duration
-	turnDelay        time.Duration // how long a turn takes in more steps
+	turnDelay        time.Duration // how long a turn keeps collecting steps
 	fullEvery        time.Duration // the disk reserve is reached for a while
 	slowDiskEvery    time.Duration // a disk takes slowFactor times as long for a while
 }
 
-// links is what happens between queue managers.
+// links configures network latency and network faults.
 type links struct {
 	wireMin, wireMax time.Duration
 	cutEvery         time.Duration
-	stall            float64       // share of cuts that links do not notice
-	oneWay           float64       // share of cuts in one direction only, which links never notice at once
-	splitEvery       time.Duration // the cluster falls apart into two halves
-	loseEvery        time.Duration // a link loses what is on its way and breaks
-	slowEvery        time.Duration // the way between two is slowFactor times as long for a while
+	stall            float64       // fraction of cuts that stall links without an error
+	oneWay           float64       // fraction of cuts in one direction only; these always stall
+	splitEvery       time.Duration // the cluster is partitioned in two
+	loseEvery        time.Duration // a link breaks and loses frames in flight
+	slowEvery        time.Duration // latency between two nodes rises by slowFactor for a while
 }
 
-// slowFactor is how much longer slow things take.
+// slowFactor multiplies the latency of a slow disk or link.
 const slowFactor = 20
 
-// load is what applications do.
+// load configures the applications.
 type load struct {
 	putters, getters int
 	messages         int // per putter
 	thinkMax         time.Duration
-	syncpoint        float64 // share of units under syncpoint
+	syncpoint        float64 // fraction of puts and gets that start a unit of work
 	persistent       float64
-	onOpen           float64 // share of handles that bind on open
-	grouped          float64 // of handles that put groups
-	addressed        float64 // of handles that name a queue manager
-	expiring         float64 // of messages that may expire
+	onOpen           float64 // fraction of handles that bind on open
+	grouped          float64 // fraction of handles that put groups
+	addressed        float64 // fraction of handles that name a queue manager
+	expiring         float64 // fraction of messages with an expiry
 	moveEvery        time.Duration
 }
 
-// operators is what people do to the cluster.
+// operators configures how often administrative commands run.
 type operators struct {
 	alterEvery   time.Duration
 	stopEvery    time.Duration // STOP and START CHANNEL
 	suspendEvery time.Duration // SUSPEND, RESUME and REFRESH
-	defineEvery  time.Duration // instances come and go
+	defineEvery  time.Duration // instances are defined and deleted
 	memberEvery  time.Duration // members leave and join
 	resetEvery   time.Duration // RESET CLUSTER
 }
 
-// pick draws one of the values.
+// pick returns one of the values at random.
 func pick[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 
 func drawConfig(r *rand.Rand) config {
@@ -123,7 +123,7 @@ func drawConfig(r *rand.Rand) config {
 		crash:    pick(r, 0, 0.0005, 0.003, 0.01), crashInRelease: pick(r, 0, 0.001, 0.01),
 		downMax: pick(r, 500*ms, 5*s, 30*s), ages: r.IntN(4) == 0, oracle: pick(r, 0.1, 0.5),
 	}
-	// More members have more events: the cluster as a whole is not to die more often.
+	// Larger clusters have more events. Scale the probabilities to keep the total crash rate constant.
 	share := 3 / float64(c.members)
 	c.crash, c.crashInRelease = c.crash*share, c.crashInRelease*share
 	c.putters += c.members / 6

@@ -42,7 +42,7 @@ func (l *ledger) took(from place, result any) {
 func (l *ledger) mayHaveReturned(to place) int {
 	count := 0
 	for id := range l.taken[to] {
-		if m := l.byID[id]; m == nil || m.read == 0 { // nil: a crash took the answer to its put
+		if m := l.byID[id]; m == nil || m.read == 0 { // nil if a crash lost the answer to its put
 			count++
 		}
 	}

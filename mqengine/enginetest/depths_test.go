@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// In this seed, three moved messages are refused and return to a queue that is full again.
+// With this seed, three moved messages are refused and return to a queue that has filled up again.
 func TestSimulation_ReturnedMessagesMayExceedMaxDepth(t *testing.T) {
 	t.Parallel()
 	report(t, Run(773544653, nil))

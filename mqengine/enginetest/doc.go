@@ -1,32 +1,36 @@
-// Package enginetest runs clusters of queue managers in a simulation: the real
-// cores (qmgr.Machine with everything under it, store.Memory) on virtual time, in
-// one goroutine, with disks, a network, operators and applications that one seed
-// decides. A run has 3 to 30 queue managers in one or two clusters that overlap.
+// Package enginetest simulates clusters of queue managers. It runs the real cores (qmgr.Machine and the
+// packages below it, and store.Memory) on virtual time in one goroutine. A single seed controls the disks,
+// the network, the operators and the applications. A run has 3 to 30 queue managers in one cluster or in
+// two overlapping clusters.
 //
-// What happens to them: crashes between any two effects, with the loss of what
-// was not synced; links that are cut, stall in one or both directions, break
-// with the loss of what is on its way, or are slow; the cluster in two parts;
-// slow disks and full ones; clocks that differ and jump forward. Operators alter
-// definitions, make and delete instances, stop channels, SUSPEND, REFRESH and
-// RESET, and let members leave and join. Applications come and go, put alone, in
-// units of work and in groups, bound and not, by name, with priorities and with
-// messages that expire. Then everything heals, and in some runs a month goes by.
+// A run injects these faults:
 //
-// Checked: nothing acknowledged is lost, nothing comes twice, nothing comes that
-// was backed out or has expired; order per path and priority, priority before
-// age, units whole, groups together, bound messages where they belong; every
-// choice that the oracle computes again is one that the workload rules allow;
-// only messages that return to a queue exceed its MAXDEPTH; in the end the view of
-// every member is what the owners have defined, and nothing is left anywhere.
+//   - crashes between any two effects, which lose unsynced data
+//   - links that are cut, are slow, stall in one or both directions, or break and lose frames in flight
+//   - a partition of the cluster
+//   - slow disks and full disks
+//   - clocks that differ and jump forward
 //
-// The same seed gives the same run, event for event: Result.Hash is over every
-// event and effect, so a run that differs from its repetition has found a core
-// that depends on something else than its arguments.
+// Meanwhile operators alter definitions, define and delete instances, stop channels, run SUSPEND, REFRESH
+// and RESET, and make members leave and join. Applications connect and disconnect. They put single messages,
+// units of work and groups: bound, unbound or addressed to a queue manager, with priorities and expiry.
+// Finally all faults are healed, and some runs simulate another month.
 //
-// Left out: the choices that a queue manager makes when it sends messages another
-// way are not computed again, and of those that the rules allow the oracle does
-// not say which is next: the tests of workload do. Clocks are not set back: the
-// shell lets them run slower instead. Message contents are short.
+// The simulation checks that:
 //
-// Only tests import it. No goroutines outside its own tests.
+//   - no acknowledged message is lost, and no message arrives twice, after a backed-out put or after expiry
+//   - messages stay in order per path and priority, and higher priorities come first
+//   - units of work are atomic, groups stay together, and bound messages reach their destination
+//   - the workload rules allow every destination choice that the oracle recomputes
+//   - only messages that return to a queue make it exceed MAXDEPTH
+//   - at the end, every member's repository matches the owners' definitions and no message is left
+//
+// The same seed produces the same run, event for event. Result.Hash covers every event and effect. If two
+// runs of a seed differ, a core depends on something other than its arguments.
+//
+// Some things are not covered. The oracle does not recompute the choices made during reallocation, and does
+// not predict which allowed destination is next; the tests of package workload do that. Clocks never jump
+// back, because the shell (the I/O layer around the core) slows them instead. Message bodies are short.
+//
+// Only tests import this package. It starts no goroutines outside its own tests.
 package enginetest

@@ -14,31 +14,31 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// Driven is a simulated cluster whose time somebody else moves: for tests in which
-// more takes part than queue managers. One goroutine uses it. What comes from
-// outside at one instant comes in the order in which it is told.
+// Driven is a simulated cluster whose clock the caller advances. It is for tests that simulate more than
+// queue managers. It is not safe for concurrent use. Inputs at the same instant are processed in the order
+// of the calls.
 type Driven struct{ s *sim }
 
-// Weather is what a Driven cluster has to live with while it is disturbed.
+// Weather configures the latencies and faults of a Driven cluster. Crashes occur only after Disturb(true).
 type Weather struct {
 	DiskMax, WireMin, WireMax, TurnDelay time.Duration
 	Skew                                 time.Duration // clocks differ by up to this
-	Crash                                float64       // per event of a queue manager
-	CrashInRelease                       float64       // per effect that leaves the process
-	DownMax                              time.Duration // until it is started again
+	Crash                                float64       // crash probability per event of a queue manager
+	CrashInRelease                       float64       // crash probability per effect that leaves the process
+	DownMax                              time.Duration // longest time until a crashed queue manager restarts
 }
 
-// NewDriven makes an empty cluster at a time. text, if there is one, is told what happens.
+// NewDriven returns an empty cluster whose clock is at start. If text is not nil, the run is logged to it.
 func NewDriven(seed uint64, start time.Time, w Weather, text io.Writer) *Driven {
 	s := newSim(seed, text, sabotage{})
-	s.now, s.begin, s.calm, s.sampled = start, start, true, true
+	s.now, s.begin, s.faultsOff, s.sampled = start, start, true, true
 	s.cfg = config{shape: shape{modern: true}}
 	s.cfg.diskMax, s.cfg.turnDelay, s.cfg.wireMin, s.cfg.wireMax = w.DiskMax, w.TurnDelay, w.WireMin, w.WireMax
 	s.cfg.skew, s.cfg.crash, s.cfg.crashInRelease, s.cfg.downMax = w.Skew, w.Crash, w.CrashInRelease, w.DownMax
 	return &Driven{s}
 }
 
-// Next is when something is due.
+// Next returns the time of the next event, or false if none is scheduled.
 func (d *Driven) Next() (time.Time, bool) {
 	if len(d.s.events) == 0 {
 		return time.Time{}, false
@@ -46,18 +46,18 @@ func (d *Driven) Next() (time.Time, bool) {
 	return d.s.events[0].at, true
 }
 
-// Advance lets time pass up to a moment at which nothing was due before.
+// Advance moves the clock forward to the given time. No event may be due before that time.
 func (d *Driven) Advance(to time.Time) {
 	if to.After(d.s.now) {
 		d.s.now = to
 	}
 }
 
-// Step lets the next thing happen; the time is then that of it.
+// Step moves the clock to the next event and runs it.
 func (d *Driven) Step() {
 	e := heap.Pop(&d.s.events).(event)
 	d.s.now = e.at
-	limit := eventsMax * (1 + int(e.at.Sub(d.s.begin)/time.Hour)) // a driver may run for a day
+	limit := eventsMax * (1 + int(e.at.Sub(d.s.begin)/time.Hour)) // the limit is per hour, since a caller may simulate a day
 	if d.s.counts.Events++; d.s.counts.Events > limit {
 		d.s.fail("the cluster never comes to rest: %d events", limit)
 		return
@@ -65,27 +65,28 @@ func (d *Driven) Step() {
 	e.do()
 }
 
-// After plans something.
+// After schedules do to run after wait.
 func (d *Driven) After(wait time.Duration, do func()) { d.s.after(wait, do) }
 
-// Now is the time of the cluster.
+// Now returns the simulated time.
 func (d *Driven) Now() time.Time { return d.s.now }
 
-// Disturb lets queue managers crash by themselves, or stops that.
-func (d *Driven) Disturb(on bool) { d.s.calm = !on }
+// Disturb turns random crashes of queue managers on or off.
+func (d *Driven) Disturb(on bool) { d.s.faultsOff = !on }
 
-// Failures are what the simulator itself found wrong.
+// Failures returns the violations that the simulator's own checks found.
 func (d *Driven) Failures() []string { return d.s.failure }
 
-// Crashes counts the crashes of queue managers, and those in the middle of a release.
+// Crashes returns the number of queue manager crashes, and how many of them occurred while a turn's effects
+// were being released.
 func (d *Driven) Crashes() (all, inRelease int) {
 	return d.s.counts.Crashes, d.s.counts.CrashesInRelease
 }
 
-// ConnName is the address of the member of a name, for CONNAME.
+// ConnName returns the CONNAME of the named member.
 func ConnName(name string) string { return conname(strings.ToLower(name) + ".example:1414") }
 
-// Add makes a queue manager and starts it.
+// Add creates a queue manager and starts it.
 func (d *Driven) Add(name string) *Member {
 	return &Member{d.s.addNode(name, strings.ToLower(name)+".example:1414")}
 }
@@ -93,28 +94,28 @@ func (d *Driven) Add(name string) *Member {
 // Member is one queue manager of a Driven cluster.
 type Member struct{ n *node }
 
-// Up reports whether it runs.
+// Up reports whether the queue manager is running.
 func (m *Member) Up() bool { return m.n.up }
 
-// Crash ends it without a word; what was not synced may be lost.
+// Crash kills the queue manager. Unsynced data may be lost.
 func (m *Member) Crash() {
 	if m.n.up {
 		m.n.crash()
 	}
 }
 
-// Start starts it if it is down.
+// Start starts the queue manager if it is down.
 func (m *Member) Start() {
 	if !m.n.up {
 		m.n.start()
 	}
 }
 
-// Clock sets its clock forward.
+// Clock moves the queue manager's clock forward.
 func (m *Member) Clock(by time.Duration) { m.n.setClock(by) }
 
-// Cut stops everything on the way to another member, in one direction. Quiet cuts
-// are not noticed at once; others break the links.
+// Cut blocks all traffic to another member, in one direction. A quiet cut stalls the links without an
+// error; otherwise they break.
 func (m *Member) Cut(to *Member, quiet bool) {
 	if !quiet {
 		m.n.s.net.breakLinks(m.n, to.n, "network is unreachable")
@@ -122,11 +123,11 @@ func (m *Member) Cut(to *Member, quiet bool) {
 	m.n.s.net.cut(m.n, to.n)
 }
 
-// Heal opens the way again.
+// Heal undoes Cut.
 func (m *Member) Heal(to *Member) { m.n.s.net.heal(m.n, to.n) }
 
-// Display gives what a DISPLAY command shows, one map per object, from outside
-// of time; nothing while the queue manager is down.
+// Display runs a DISPLAY command in zero simulated time and returns one map per object. It returns nil while
+// the queue manager is down.
 func (m *Member) Display(format string, args ...any) []map[string]string {
 	if !m.n.up {
 		return nil
@@ -134,7 +135,7 @@ func (m *Member) Display(format string, args ...any) []map[string]string {
 	return m.n.display(fmt.Sprintf(format, args...))
 }
 
-// Session is the connection of somebody outside. Its answers come in events.
+// Session is the caller's connection to a member. Its answers arrive during later events.
 type Session struct {
 	n      *node
 	conn   qmgr.ConnID
@@ -145,14 +146,14 @@ type Session struct {
 	watch  func()
 }
 
-// Answer is the answer to a call. Lost: the queue manager died first.
+// Answer is the answer to a call. Lost is set if the queue manager crashed before it answered.
 type Answer struct {
 	qmgr.Reply
 	Body []byte
 	Lost bool
 }
 
-// Err is what the answer says against the call, nil if nothing.
+// Err returns the call's error, or nil if the call succeeded.
 func (a *Answer) Err(op, object string) error {
 	switch {
 	case a.Lost:
@@ -163,8 +164,8 @@ func (a *Answer) Err(op, object string) error {
 	return nil
 }
 
-// Connect makes a connection; nil while the queue manager is down, or if it dies in
-// that moment. lost is told when it dies, after the calls that it leaves open.
+// Connect opens a session. It returns nil if the queue manager is down or crashes during the connect. On a
+// later crash, the pending calls fail first and then lost is called.
 func (m *Member) Connect(appl qmgr.Appl, lost func()) *Session {
 	n := m.n
 	if !n.up {
@@ -176,12 +177,12 @@ func (m *Member) Connect(appl qmgr.Appl, lost func()) *Session {
 	n.conns[c.conn] = c
 	n.step(qmgr.Connect{Conn: c.conn, Appl: appl})
 	if c.conn == 0 {
-		return nil // it died of it
+		return nil // the queue manager crashed during Connect
 	}
 	return c
 }
 
-// Call makes a call. then gets the answer, or that it is lost.
+// Call sends a request and passes the answer, which may be marked Lost, to then.
 func (c *Session) Call(req qmgr.Request, then func(Answer)) {
 	if c.conn == 0 {
 		then(Answer{Lost: true})
@@ -200,7 +201,7 @@ func (c *Session) Put(req qmgr.PutReq, body string, then func(Answer)) {
 	c.Call(req, then)
 }
 
-// Command runs MQSC.
+// Command runs an MQSC command.
 func (c *Session) Command(text string, then func(mqsc.Result, Answer)) {
 	cmd := c.n.s.parsed(text)
 	if cmd == nil {
@@ -213,7 +214,7 @@ func (c *Session) Command(text string, then func(mqsc.Result, Answer)) {
 	})
 }
 
-// Close ends the connection: abruptly as a killed program does, or with MQDISC.
+// Close ends the connection, either abruptly like a killed program or with MQDISC.
 func (c *Session) Close(abrupt bool) {
 	if c.conn == 0 {
 		return
@@ -225,7 +226,7 @@ func (c *Session) Close(abrupt bool) {
 	c.fail()
 }
 
-// fail answers what is open, in the order in which it was asked.
+// fail marks all pending calls as lost, in the order in which they were made.
 func (c *Session) fail() {
 	tags := make([]uint64, 0, len(c.open))
 	for tag := range c.open {
@@ -259,15 +260,14 @@ func (c *Session) died() {
 	}
 }
 
-// Watch has told called after every turn in which readers, attributes or
-// instances may have changed.
-func (c *Session) Watch(told func()) { c.watch = told }
+// Watch registers a callback that runs after every turn in which readers, attributes or instances may have
+// changed.
+func (c *Session) Watch(notify func()) { c.watch = notify }
 
-// Sample gives the queues that changed after a revision, 0 for all, as far as
-// their state is durable.
+// Sample returns the durable state of the queues that changed after revision since. Pass 0 for all queues.
 func (c *Session) Sample(since uint64) *mqengine.Sample { return c.n.sample(since) }
 
-// QMID of the queue manager.
+// QMID returns the queue manager's QMID.
 func (c *Session) QMID() string {
 	for _, row := range c.n.display("DISPLAY QMGR QMID") {
 		return row["QMID"]

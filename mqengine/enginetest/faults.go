@@ -6,14 +6,14 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// every repeats something at random distances until the cluster is calm.
+// every runs do at random intervals with mean d until the faults end. A zero d disables it.
 func (s *sim) every(d time.Duration, do func()) {
 	if d == 0 {
 		return
 	}
 	var again func()
 	again = func() {
-		if s.calm {
+		if s.faultsOff {
 			return
 		}
 		do()
@@ -22,9 +22,9 @@ func (s *sim) every(d time.Duration, do func()) {
 	s.after(s.between(0, 2*d), again)
 }
 
-// maybeCrash lets a queue manager die with probability p.
+// maybeCrash crashes n with probability p and schedules its restart. It reports whether n is down.
 func (s *sim) maybeCrash(n *node, p float64) bool {
-	if s.calm || !n.up || !s.chance(p) {
+	if s.faultsOff || !n.up || !s.chance(p) {
 		return !n.up
 	}
 	n.crash()
@@ -36,14 +36,14 @@ func (s *sim) maybeCrash(n *node, p float64) bool {
 	return true
 }
 
-// two draws two queue managers.
-func (s *sim) two() (a, b *node) {
+// pickPair returns two different random nodes.
+func (s *sim) pickPair() (a, b *node) {
 	i := s.rng.IntN(len(s.nodes))
 	return s.nodes[i], s.nodes[(i+1+s.rng.IntN(len(s.nodes)-1))%len(s.nodes)]
 }
 
-func (s *sim) cutSomething() {
-	a, b := s.two()
+func (s *sim) cutRandomRoute() {
+	a, b := s.pickPair()
 	switch {
 	case s.chance(s.cfg.oneWay):
 		s.counts.OneWayCuts++
@@ -64,14 +64,14 @@ func (s *sim) cutSomething() {
 	})
 }
 
-// splitSomething lets the cluster fall apart into two parts for a while.
-func (s *sim) splitSomething() {
+// partition splits the cluster into two random parts for a while.
+func (s *sim) partition() {
 	s.counts.Splits++
 	left := make([]bool, len(s.nodes))
 	for i := range left {
 		left[i] = s.rng.IntN(2) == 0
 	}
-	loud := s.rng.IntN(2) == 0
+	notifyEnds := s.rng.IntN(2) == 0
 	across := func(do func(a, b *node)) {
 		for i, a := range s.nodes {
 			for k, b := range s.nodes {
@@ -82,7 +82,7 @@ func (s *sim) splitSomething() {
 		}
 	}
 	across(func(a, b *node) {
-		if loud && left[a.number] {
+		if notifyEnds && left[a.number] {
 			s.net.breakLinks(a, b, "network is unreachable")
 		}
 		s.net.cut(a, b)
@@ -90,9 +90,9 @@ func (s *sim) splitSomething() {
 	s.after(s.between(time.Second, 20*time.Second), func() { across(s.net.heal) })
 }
 
-// loseSomething: a link cannot lose one frame and go on. What is on its way is
-// lost from some frame on, and both ends learn that the link broke.
-func (s *sim) loseSomething() {
+// breakRandomLink simulates frame loss. A link cannot lose one frame and continue, so all frames in flight
+// from a random one onward are lost, and both ends see the link break.
+func (s *sim) breakRandomLink() {
 	if len(s.net.links) == 0 {
 		return
 	}
@@ -100,11 +100,11 @@ func (s *sim) loseSomething() {
 	s.net.breakLink(s.net.links[s.rng.IntN(len(s.net.links))], "connection reset by peer", false)
 }
 
-func (s *sim) slowSomething() {
+func (s *sim) slowRandomRoute() {
 	s.counts.SlowLinks++
-	a, b := s.two()
-	s.net.slow[way{a, b}] = true
-	s.after(s.between(time.Second, 10*time.Second), func() { delete(s.net.slow, way{a, b}) })
+	a, b := s.pickPair()
+	s.net.slow[direction{a, b}] = true
+	s.after(s.between(time.Second, 10*time.Second), func() { delete(s.net.slow, direction{a, b}) })
 }
 
 func (s *sim) slowDisk() {
@@ -114,16 +114,16 @@ func (s *sim) slowDisk() {
 	s.after(s.between(time.Second, 10*time.Second), func() { n.slowDisk = false })
 }
 
-// fillSomething reaches the disk reserve of a queue manager for a while: puts are refused, gets go on.
-func (s *sim) fillSomething() {
+// fillRandomDisk makes a queue manager reach its disk reserve for a while. Puts fail, and gets continue.
+func (s *sim) fillRandomDisk() {
 	n := pick(s.rng, s.nodes...)
 	n.step(qmgr.Space{Low: true})
 	n.later(s.between(0, 10*time.Second), func() { n.step(qmgr.Space{Low: false}) })
 }
 
-// jumpSomewhere sets a clock forward. One that is set back only runs slower: the
-// shell sees to that.
-func (s *sim) jumpSomewhere() {
+// jumpRandomClock moves a clock forward. Backward jumps are not simulated, because the shell turns them into
+// a slower clock.
+func (s *sim) jumpRandomClock() {
 	s.counts.ClockJumps++
 	pick(s.rng, s.nodes...).setClock(s.between(0, s.cfg.jumpMax))
 }

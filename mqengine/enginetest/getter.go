@@ -10,17 +10,17 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// getter reads a queue of its own queue manager, alone or in units of work. Its
-// handle makes the queue a served one, sometimes for a while only.
+// getter reads a local queue, with or without syncpoint. The queue has a reader while the getter's handle is
+// open, and the getter sometimes disconnects for a while.
 type getter struct {
 	queue  string
-	drains bool // goes on when the cluster is calm, without pauses
+	drains bool // reads only after the faults have ended, and without pauses
 	handle uint32
 	unit   []*message
-	commit bool     // MQCMIT is open
-	made   []string // bodies that the dead queue manager had handed out without a syncpoint
-	done   bool     // it had carried out the open MQCMIT
-	lost   bool     // the queue was deleted under the handle
+	commit bool     // an MQCMIT is pending
+	made   []string // bodies of gets outside syncpoint whose answer a crash lost
+	done   bool     // the queue manager executed the pending MQCMIT before it crashed
+	lost   bool     // the queue was deleted or changed while it was open
 }
 
 func (g *getter) connected(a *app) {
@@ -32,10 +32,10 @@ func (g *getter) connected(a *app) {
 }
 
 func (g *getter) next(a *app) {
-	if g.drains != a.s.calm {
+	if g.drains != a.s.faultsOff {
 		if g.drains {
 			a.later(time.Second, func() { g.next(a) })
-		} else { // make room for those that drain
+		} else { // leave the queue to the draining getters
 			a.call(qmgr.CloseReq{Handle: g.handle}, func(answer) {})
 		}
 		return
@@ -47,7 +47,7 @@ func (g *getter) next(a *app) {
 	g.get(a, size)
 }
 
-// get gets one message; left is how many more the unit takes, 0 for no syncpoint.
+// get gets one message. left is the number of gets remaining in the unit of work, or 0 for no syncpoint.
 func (g *getter) get(a *app, left int) {
 	gmo := mqi.GMO{Options: mqi.MQGMO_WAIT | mqi.MQGMO_NO_SYNCPOINT, WaitInterval: 700, MaxLength: -1}
 	if left > 0 {
@@ -56,20 +56,20 @@ func (g *getter) get(a *app, left int) {
 	a.call(qmgr.GetReq{Handle: g.handle, GMO: gmo}, func(ans answer) { g.got(a, left, ans) })
 }
 
-// deadHeader is the length of the MQDLH in front of a dead letter.
-const deadHeader = 172
+// dlhLength is the length of the MQDLH in front of a dead letter.
+const dlhLength = 172
 
-// undeliverable are the reasons for which something may be on a dead-letter queue in a run.
+// undeliverable lists the reasons for which a run may dead-letter a message.
 var undeliverable = []mqi.Reason{
 	mqi.MQRC_PUT_INHIBITED, mqi.MQRC_CLUSTER_PUT_INHIBITED, mqi.MQRC_Q_FULL, mqi.MQRC_Q_SPACE_NOT_AVAILABLE, mqi.MQRC_UNKNOWN_OBJECT_NAME,
 	mqi.MQRC_NO_DESTINATIONS_AVAILABLE, mqi.MQRC_CLUSTER_RESOLUTION_ERROR, mqi.MQFB_BIND_OPEN_CLUSRCVR_DEL,
 }
 
-// checkDeadLetter: it says where the message should have gone, and a reason that occurs.
+// checkDeadLetter checks that the MQDLH names the original queue and an expected reason.
 func (a *app) checkDeadLetter(body []byte) {
-	m := a.s.ledger.messages[string(body[deadHeader:])]
+	m := a.s.ledger.messages[string(body[dlhLength:])]
 	if m == nil {
-		return // handed tells
+		return // checkDelivery reports unknown messages
 	}
 	why, queue := mqi.Reason(binary.LittleEndian.Uint32(body[8:])), strings.TrimSpace(string(body[12:60]))
 	if queue != m.queue || !slices.Contains(undeliverable, why) {
@@ -95,9 +95,9 @@ func (g *getter) got(a *app, left int, ans answer) {
 	dead := strings.HasPrefix(g.queue, "SYSTEM.DEAD")
 	if dead {
 		a.checkDeadLetter(ans.body)
-		ans.body = ans.body[deadHeader:]
+		ans.body = ans.body[dlhLength:]
 	}
-	m := a.s.ledger.handed(a, g.queue, ans, dead)
+	m := a.s.ledger.checkDelivery(a, g.queue, ans, dead)
 	if m == nil {
 		return
 	}
@@ -115,7 +115,7 @@ func (g *getter) got(a *app, left int, ans answer) {
 	g.finish(a)
 }
 
-// finish commits the unit, mostly.
+// finish ends the unit of work: usually with a commit, sometimes with a backout or an abrupt disconnect.
 func (g *getter) finish(a *app) {
 	if len(g.unit) == 0 {
 		g.pause(a)
@@ -123,19 +123,19 @@ func (g *getter) finish(a *app) {
 	}
 	choice := a.s.rng.IntN(10)
 	switch {
-	case choice == 0 && !a.s.calm:
+	case choice == 0 && !a.s.faultsOff:
 		a.s.counts.Backouts++
-		// From the call on the next getter may have them.
+		// Another getter may receive the messages as soon as MQBACK is called.
 		unit := g.unit
 		g.unit = nil
 		for _, m := range unit {
 			m.holder = nil
 		}
 		a.call(qmgr.BackReq{}, func(answer) { g.pause(a) })
-	case choice == 1 && !a.s.calm:
+	case choice == 1 && !a.s.faultsOff:
 		a.s.counts.Backouts++
-		g.let(0)
-		a.leave(true)
+		g.releaseUnit(0)
+		a.disconnect(true)
 		a.later(a.s.between(0, a.s.cfg.thinkMax), a.connect)
 	default:
 		g.commit, g.done = true, false
@@ -152,8 +152,8 @@ func (g *getter) finish(a *app) {
 	}
 }
 
-// let gives the messages of the unit back; maybe is 1 if they may be gone.
-func (g *getter) let(maybe int) {
+// releaseUnit marks the unit's messages as no longer held. maybe is 1 if the unit may have been committed.
+func (g *getter) releaseUnit(maybe int) {
 	for _, m := range g.unit {
 		m.holder = nil
 		m.maybe += maybe
@@ -161,17 +161,17 @@ func (g *getter) let(maybe int) {
 	g.unit = nil
 }
 
-// pause goes on after a while, sometimes after a long one without a handle.
+// pause continues after a short wait. Occasionally it disconnects for several seconds.
 func (g *getter) pause(a *app) {
 	switch {
 	case g.lost:
-		a.leave(false)
+		a.disconnect(false)
 		a.later(time.Second, a.connect)
-	case a.s.calm:
+	case a.s.faultsOff:
 		g.next(a)
 	case a.s.rng.IntN(30) == 0:
 		a.s.counts.Visits++
-		a.leave(false)
+		a.disconnect(false)
 		a.later(a.s.between(time.Second, 10*time.Second), a.connect)
 	default:
 		a.later(a.s.between(0, a.s.cfg.thinkMax), func() { g.next(a) })
@@ -189,15 +189,15 @@ func (g *getter) unsent(a *app, ans answer) {
 		return
 	}
 	if strings.HasPrefix(g.queue, "SYSTEM.DEAD") {
-		ans.body = ans.body[deadHeader:]
+		ans.body = ans.body[dlhLength:]
 	}
 	g.made = append(g.made, string(ans.body))
 }
 
-// died: with the connection goes the unit, unless its commit was carried out.
+// died records that the unit of work was backed out, unless its commit had been executed.
 func (g *getter) died(a *app) {
 	for _, text := range g.made {
-		// A get under syncpoint only counts too much here: it is backed out.
+		// This also counts a get under syncpoint, which is backed out. That only makes the check more lenient.
 		if m := a.s.ledger.messages[text]; m != nil {
 			m.maybe++
 			a.s.counts.UnknownGets++
@@ -207,8 +207,8 @@ func (g *getter) died(a *app) {
 	if g.commit && g.done {
 		a.s.counts.UnknownGets += len(g.unit)
 		a.s.ledger.gets = append(a.s.ledger.gets, g.unit)
-		g.let(1)
+		g.releaseUnit(1)
 		return
 	}
-	g.let(0)
+	g.releaseUnit(0)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// putState is what a putter knows of a message.
+// putState is the outcome of a put, as far as the putter knows it.
 type putState int
 
 const (
@@ -21,53 +21,53 @@ const (
 	putSending                 // the commit was called
 	putDone                    // answered or committed with success
 	putFailed                  // refused, backed out, or lost with its unit: must never be seen
-	putUnknown                 // the queue manager died before it answered
+	putUnknown                 // the queue manager crashed before it answered
 )
 
 var putStates = [...]string{"called", "in a unit", "being committed", "put", "refused or backed out", "unknown"}
 
 func (p putState) String() string { return putStates[p] }
 
-// message is what the checkers know of one message, by its body.
+// message is the checkers' record of one message. Its body identifies it.
 type message struct {
 	text       string
-	putter     string // with priority and persistence: what keeps its order together
+	putter     string // putter, priority and persistence; messages with equal values stay in order
 	queue      string
 	number     int
 	priority   int32
 	persistent bool
-	bound      bool // on open or by name: nothing may send it elsewhere
-	addressed  bool // by name
+	bound      bool // bound on open or addressed, so it must not be rerouted
+	addressed  bool // the application named the queue manager
 	state      putState
-	at         *node // where it was put
-	life       int   // of that queue manager
+	at         *node // the node where it was put
+	life       int   // that node's life at the time of the put
 	called     time.Time
-	done       time.Time // when the answer was made after which it is there
+	done       time.Time // when the successful put or commit was answered
 	expires    time.Time // zero: never
 	to         string    // the queue manager that the put was resolved to
 	group      *group
 	moved      bool
 
-	holder *app // has got it under syncpoint and not yet ended the unit
-	held   int  // how often that was
-	read   int  // gets that were acknowledged for good
-	maybe  int  // gets that the dying queue manager may have made good
+	holder *app // the getter that holds it in an open unit of work
+	held   int  // gets under syncpoint
+	read   int  // gets known to be final
+	maybe  int  // gets that may have become final before a crash
 	readAt *node
 	dead   bool // it was read from a dead-letter queue
 }
 
-// group is what was put with bind on group: all of it goes the same way.
+// group is a message group put with bind on group. All its messages must take the same route.
 type group struct{ messages []*message }
 
-// ledger knows every message of a run.
+// ledger records every message of a run and checks its delivery.
 type ledger struct {
 	s        *sim
 	messages map[string]*message
 	byID     map[mqi.MsgId]*message
-	order    map[orderKey]int // the highest number that was handed over
-	puts     [][]*message     // units of which nobody knows whether they were committed
+	order    map[orderKey]int // the highest message number delivered
+	puts     [][]*message     // units of work whose commit has an unknown outcome
 	gets     [][]*message
-	waiting  map[place]map[*message]bool  // those whose priority counts, see checkPriority
+	waiting  map[place]map[*message]bool  // messages known to be on a queue; see checkPriority
 	taken    map[place]map[mqi.MsgId]bool // see took
 }
 
@@ -77,8 +77,7 @@ type place struct {
 	queue string
 }
 
-// orderKey is a path on which MQ keeps messages in order: one putter, one
-// priority and persistence, one queue.
+// orderKey identifies a path on which MQ preserves order: one putter, priority, persistence and queue.
 type orderKey struct {
 	place
 	putter string
@@ -91,10 +90,10 @@ func (l *ledger) init(s *sim) {
 
 func (l *ledger) add(m *message) { l.messages[m.text] = m }
 
-// settled notes what became of a put.
+// settled records the outcome of a put.
 func (l *ledger) settled(m *message, state putState, made time.Time) {
 	m.state, m.done = state, made
-	// A get that waited may have its answer before the commit has its own.
+	// A waiting get may be answered before the commit is, so the message may have been read already.
 	if state == putDone && m.readAt == nil && m.to == m.at.name && m.expires.IsZero() && (m.bound || l.s.cfg.moveEvery == 0) {
 		k := place{m.at, m.queue}
 		if l.waiting[k] == nil {
@@ -104,14 +103,14 @@ func (l *ledger) settled(m *message, state putState, made time.Time) {
 	}
 }
 
-// crashed: what was got and not committed comes again in its place.
+// crashed resets the order and priority checks for n, because uncommitted gets are redelivered after a crash.
 func (l *ledger) crashed(n *node) {
 	maps.DeleteFunc(l.order, func(k orderKey, _ int) bool { return k.node == n })
 	maps.DeleteFunc(l.waiting, func(k place, _ map[*message]bool) bool { return k.node == n })
 }
 
-// handed checks a message that a get gave to an application.
-func (l *ledger) handed(a *app, queue string, ans answer, dead bool) *message {
+// checkDelivery checks a message that a get returned, and records the delivery.
+func (l *ledger) checkDelivery(a *app, queue string, ans answer, dead bool) *message {
 	m, md := l.messages[string(ans.body)], &ans.Result.(*qmgr.GetResult).MD
 	if m == nil {
 		l.s.fail("%s at %s got %q, which nobody put", a.name, a.n.name, ans.body)
@@ -151,8 +150,8 @@ func (l *ledger) handed(a *app, queue string, ans answer, dead bool) *message {
 	return m
 }
 
-// checkOrder: messages of one putter that are bound to one destination arrive in order.
-// A queue manager that is named may be reached over the channel of either cluster.
+// checkOrder checks that a putter's messages bound to one destination arrive in order. It skips addressed
+// messages if clusters overlap, because they may use the channel of either cluster.
 func (l *ledger) checkOrder(a *app, m *message) {
 	if m.addressed && l.s.cfg.overlap {
 		return
@@ -165,9 +164,8 @@ func (l *ledger) checkOrder(a *app, m *message) {
 	l.s.counts.OrderChecked++
 }
 
-// checkPriority: a message of a higher priority that certainly waited on the
-// queue comes first. Certain is what was put here, is bound to here or cannot be
-// moved, and was never in anybody's unit.
+// checkPriority checks that no message of higher priority was waiting on the queue. It considers only messages
+// that were certainly there: put locally, impossible to move, and never read under syncpoint.
 func (l *ledger) checkPriority(a *app, m *message, made time.Time) {
 	for other := range l.waiting[place{a.n, m.queue}] {
 		if other.priority > m.priority && other.done.Before(made.Add(-l.s.cfg.turnDelay)) && other.held == 0 && other.maybe == 0 && other.state == putDone && other.life == a.n.life {
@@ -178,15 +176,15 @@ func (l *ledger) checkPriority(a *app, m *message, made time.Time) {
 	l.s.counts.PriorityChecked++
 }
 
-// checkExpiry: what is expired is not handed out. The time that a message is on
-// a wire does not count, and each way may round it up.
+// checkExpiry checks that m had not expired. Time on the wire does not count towards expiry, and each hop may
+// round the remaining time up.
 func (l *ledger) checkExpiry(a *app, m *message, made time.Time) {
 	if m.expires.IsZero() {
 		return
 	}
 	slack := l.s.cfg.turnDelay + 20*time.Millisecond
 	if m.to != a.n.name || m.at != a.n || l.s.cfg.moveEvery > 0 {
-		// Nor does the time that a receiving channel tries again (MRRTY, MRTMR), with all that waits behind.
+		// Retries of a receiving channel (MRRTY, MRTMR) do not count either, also for the messages behind.
 		slack += 10*(time.Second+l.s.net.longest) + 5*time.Minute
 	}
 	if late := made.Sub(m.expires); late > slack {
@@ -194,7 +192,7 @@ func (l *ledger) checkExpiry(a *app, m *message, made time.Time) {
 	}
 }
 
-// moved notes what went elsewhere because somebody asked for it.
+// moved records messages that were moved by a move request.
 func (l *ledger) moved(all []qmgr.Moved) {
 	for i := range all {
 		if m := l.byID[all[i].Key.MsgId]; m != nil {
@@ -204,7 +202,7 @@ func (l *ledger) moved(all []qmgr.Moved) {
 	}
 }
 
-// missing are the persistent messages that were acknowledged and not read.
+// missing returns the persistent messages that were acknowledged but never read.
 func (l *ledger) missing() []*message {
 	var out []*message
 	for _, m := range l.messages {
@@ -216,7 +214,7 @@ func (l *ledger) missing() []*message {
 	return out
 }
 
-// check is the last word on every message.
+// check runs the final checks on all messages.
 func (l *ledger) check() {
 	for _, m := range l.missing() {
 		l.s.fail("%s was put at %s for %q and acknowledged, and is lost; it is %s", m.text, m.at.name, m.to, l.whereabouts(m.text))
@@ -245,8 +243,7 @@ func (l *ledger) check() {
 	l.checkUnits("got", l.gets, func(m *message) bool { return m.read == 0 })
 }
 
-// checkGroup: a group that is bound as one is read at one queue manager, as far
-// as it was not given up.
+// checkGroup checks that all messages of a group, except dead letters, were read at one queue manager.
 func (l *ledger) checkGroup(g *group) {
 	var first *message
 	for _, m := range g.messages {
@@ -261,7 +258,7 @@ func (l *ledger) checkGroup(g *group) {
 	l.s.counts.Groups++
 }
 
-// checkUnits: of a unit whose commit was not answered everything happened or nothing.
+// checkUnits checks that units of work whose commit was not answered took effect completely or not at all.
 func (l *ledger) checkUnits(verb string, units [][]*message, happened func(*message) bool) {
 	for _, unit := range units {
 		var yes, no *message
@@ -281,7 +278,7 @@ func (l *ledger) checkUnits(verb string, units [][]*message, happened func(*mess
 	}
 }
 
-// whereabouts says on which disks a body is, for whoever looks for the fault.
+// whereabouts lists the disks that hold a body, for use in failure messages.
 func (l *ledger) whereabouts(text string) string {
 	var at []string
 	for _, n := range l.s.nodes {

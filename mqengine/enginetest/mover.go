@@ -7,7 +7,7 @@ import (
 
 // mover moves messages away while its instance is put-inhibited, as the daemon does.
 type mover struct {
-	queue string // of the latest move
+	queue string // source queue of the latest move
 }
 
 func (v *mover) connected(a *app) { v.next(a) }
@@ -16,14 +16,14 @@ func (*mover) died(*app)          {}
 func (v *mover) unsent(a *app, ans answer) { a.s.ledger.took(place{a.n, v.queue}, ans.Result) }
 
 func (v *mover) next(a *app) {
-	if a.s.calm {
+	if a.s.faultsOff {
 		return
 	}
-	a.later(a.s.between(0, 2*a.s.cfg.moveEvery), func() { v.look(a) })
+	a.later(a.s.between(0, 2*a.s.cfg.moveEvery), func() { v.tryMove(a) })
 }
 
-// look moves only if the queue is put-inhibited here.
-func (v *mover) look(a *app) {
+// tryMove picks a queue and moves its messages if the local instance is put-inhibited.
+func (v *mover) tryMove(a *app) {
 	queue := pick(a.s.rng, a.s.queues...).name
 	a.call(qmgr.InstancesReq{Queues: []string{queue}}, func(ans answer) {
 		res := ans.Result.(*qmgr.InstancesResult)
@@ -50,7 +50,7 @@ func (v *mover) move(a *app, req qmgr.MoveReq) {
 		a.s.ledger.moved(res.Moved)
 		a.s.ledger.took(place{a.n, v.queue}, res)
 		a.s.printf("%s at %s moved %d, stopped %q %v", a.name, a.n.name, len(res.Moved), res.Stopped, res.Reason)
-		if !res.More || res.Stopped != "" || a.s.calm {
+		if !res.More || res.Stopped != "" || a.s.faultsOff {
 			v.next(a)
 			return
 		}

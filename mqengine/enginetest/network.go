@@ -9,22 +9,22 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// inFlightMax is how many frames may be on their way in one direction: a window
-// of four batches with what belongs to it is far less.
+// inFlightMax limits the frames in flight in one direction. A window of four batches and its control frames
+// needs far fewer.
 const inFlightMax = 64
 
-// network carries frames between nodes: in order, late, or not at all.
+// network carries frames between nodes. Frames may be delayed or lost, but are never reordered.
 type network struct {
-	s     *sim
-	links []*link // open ones, oldest first
-	ends  map[endKey]*linkEnd
-	down  map[way]bool // nothing gets through
-	slow  map[way]bool
-	shut  map[*node]bool // nobody gets a new link to it
-	doubt map[string]*doubt
-	// longest is the longest that something was on its way.
+	s       *sim
+	links   []*link // open ones, oldest first
+	ends    map[endKey]*linkEnd
+	down    map[direction]bool // routes that are cut
+	slow    map[direction]bool
+	blocked map[*node]bool // nodes that refuse new links
+	doubt   map[string]*doubt
+	// longest is the longest transit time of any frame.
 	longest time.Duration
-	// What was sent: messages in batches, and bytes of frames.
+	// Totals sent: messages in batches, and bytes of frames.
 	messages, bytes int
 }
 
@@ -33,17 +33,17 @@ type endKey struct {
 	link qmgr.LinkID
 }
 
-// way is one direction between two nodes.
-type way struct{ from, to *node }
+// direction is the one-way route between two nodes.
+type direction struct{ from, to *node }
 
 // link is one connection.
 type link struct {
-	ends   [2]*linkEnd
-	broken bool // nothing more is sent
-	loud   bool // both ends learn of it although nothing goes through
+	ends       [2]*linkEnd
+	broken     bool // nothing more is sent
+	notifyEnds bool // both ends see the break even if the route is cut
 }
 
-// linkEnd is one side of it: what is on its way to that side.
+// linkEnd is one side of a link, with the frames in flight towards it.
 type linkEnd struct {
 	l      *link
 	side   int
@@ -51,11 +51,11 @@ type linkEnd struct {
 	id     qmgr.LinkID
 	queue  []arrival
 	last   time.Time
-	closed bool // this side was told, or said itself, that the link is gone
+	closed bool // this side closed the link or was notified of its end
 	name   string
 }
 
-// arrival is a frame, or the news that the link is gone.
+// arrival is a frame, or a notification that the link is down.
 type arrival struct {
 	sent time.Time
 	at   time.Time
@@ -63,30 +63,30 @@ type arrival struct {
 	down string
 }
 
-// doubt is what a sending channel does not know yet.
+// doubt tracks the unconfirmed messages of a sending channel.
 type doubt struct {
 	sent, confirmed uint64
-	open            bool // a link broke while sent was ahead
+	open            bool // a link broke while sent was greater than confirmed
 }
 
 func (w *network) init(s *sim) {
 	w.s, w.ends, w.doubt = s, map[endKey]*linkEnd{}, map[string]*doubt{}
-	w.down, w.slow, w.shut = map[way]bool{}, map[way]bool{}, map[*node]bool{}
+	w.down, w.slow, w.blocked = map[direction]bool{}, map[direction]bool{}, map[*node]bool{}
 }
 
 func (e *linkEnd) other() *linkEnd { return e.l.ends[1-e.side] }
 
-// dial connects, or fails, after a while.
+// dial connects or fails after a network delay.
 func (w *network) dial(n *node, d qmgr.Dial) {
 	w.s.note(n, "dial", uint64(d.Link))
 	i := slices.IndexFunc(w.s.nodes, func(to *node) bool { return to.addr == d.Addr })
-	if i < 0 { // nobody is there yet
+	if i < 0 { // no node has that address yet
 		n.later(w.delay(n, n), func() { n.step(qmgr.LinkDown{Link: d.Link, Reason: "connection refused"}) })
 		return
 	}
 	to := w.s.nodes[i]
 	n.later(w.delay(n, to)+w.delay(to, n), func() {
-		if !to.up || w.shut[to] || w.down[way{n, to}] || w.down[way{to, n}] {
+		if !to.up || w.blocked[to] || w.down[direction{n, to}] || w.down[direction{to, n}] {
 			n.step(qmgr.LinkDown{Link: d.Link, Reason: "connection refused"})
 			return
 		}
@@ -105,17 +105,17 @@ func (w *network) dial(n *node, d qmgr.Dial) {
 }
 
 func (w *network) delay(from, to *node) time.Duration {
-	if w.s.broken.tossesCoins && rand.IntN(100) == 0 {
+	if w.s.broken.unseededDelays && rand.IntN(100) == 0 {
 		return w.s.cfg.wireMax
 	}
 	d := w.s.between(w.s.cfg.wireMin, w.s.cfg.wireMax)
-	if w.slow[way{from, to}] {
+	if w.slow[direction{from, to}] {
 		d *= slowFactor
 	}
 	return d
 }
 
-// send puts a frame on its way.
+// send queues a frame for delivery to the other end.
 func (w *network) send(n *node, f outFrame) {
 	w.s.counts.Frames++
 	e := w.ends[endKey{n, f.link}]
@@ -126,14 +126,14 @@ func (w *network) send(n *node, f outFrame) {
 	w.bytes += len(f.data)
 	w.watchSent(e, f.frame)
 	to := e.other()
-	w.arrive(to, arrival{data: f.data})
+	w.schedule(to, arrival{data: f.data})
 	if len(to.queue) > inFlightMax {
 		w.s.fail("%d frames are on their way from %s to %s: the window has no bound", len(to.queue), n.name, to.node.name)
 	}
 }
 
-// arrive plans the arrival of something at one end, behind all before it.
-func (w *network) arrive(to *linkEnd, a arrival) {
+// schedule queues an arrival at one end, after all earlier arrivals.
+func (w *network) schedule(to *linkEnd, a arrival) {
 	a.sent, a.at = w.s.now, w.s.now.Add(w.delay(to.other().node, to.node))
 	if a.at.Before(to.last) {
 		a.at = to.last
@@ -143,24 +143,24 @@ func (w *network) arrive(to *linkEnd, a arrival) {
 	w.s.at(a.at, func() { w.deliver(to) })
 }
 
-// deliver hands over what is due at one end, unless the network stands still.
+// deliver processes the arrivals that are due at one end, unless the route is cut.
 func (w *network) deliver(to *linkEnd) {
-	if to.closed || !to.node.up || w.down[way{to.other().node, to.node}] && !to.l.loud {
+	if to.closed || !to.node.up || w.down[direction{to.other().node, to.node}] && !to.l.notifyEnds {
 		return
 	}
 	for len(to.queue) > 0 && !to.queue[0].at.After(w.s.now) && !to.closed && to.node.up {
 		a := to.queue[0]
 		to.queue = to.queue[1:]
 		if a.down != "" {
-			w.told(to, a.down)
+			w.notifyDown(to, a.down)
 			return
 		}
 		w.longest = max(w.longest, w.s.now.Sub(a.sent))
-		w.hand(to, a.data)
+		w.deliverFrame(to, a.data)
 	}
 }
 
-func (w *network) hand(to *linkEnd, data []byte) {
+func (w *network) deliverFrame(to *linkEnd, data []byte) {
 	n := to.node
 	f, err := channel.DecodeFrame(data, channel.DefaultLimits(), n.newBody)
 	if err != nil {
@@ -176,15 +176,15 @@ func (w *network) hand(to *linkEnd, data []byte) {
 	n.step(qmgr.LinkFrame{Link: to.id, Frame: f})
 }
 
-// told ends a link for one side.
-func (w *network) told(e *linkEnd, reason string) {
-	w.forget(e)
+// notifyDown closes one side of a link and sends LinkDown to its node.
+func (w *network) notifyDown(e *linkEnd, reason string) {
+	w.detach(e)
 	w.s.note(e.node, "down", uint64(e.id))
 	e.node.step(qmgr.LinkDown{Link: e.id, Reason: reason})
 }
 
-// forget takes one side off the link; the link ends with the second.
-func (w *network) forget(e *linkEnd) {
+// detach closes one side of a link, and removes the link once both sides are closed.
+func (w *network) detach(e *linkEnd) {
 	e.closed, e.queue = true, nil
 	delete(w.ends, endKey{e.node, e.id})
 	if e.other().closed {
@@ -192,7 +192,7 @@ func (w *network) forget(e *linkEnd) {
 	}
 }
 
-// close is an orderly end by one side: what it sent before arrives.
+// close shuts a link down from one side. Frames sent earlier still arrive.
 func (w *network) close(n *node, id qmgr.LinkID) {
 	e := w.ends[endKey{n, id}]
 	if e == nil {
@@ -200,30 +200,30 @@ func (w *network) close(n *node, id qmgr.LinkID) {
 	}
 	w.watchBroken(e.l)
 	e.l.broken = true
-	w.forget(e)
+	w.detach(e)
 	if !e.other().closed {
-		w.arrive(e.other(), arrival{down: "closed by the other end"})
+		w.schedule(e.other(), arrival{down: "closed by the other end"})
 	}
 }
 
-// breakLink loses what is on its way, from some frame on, and tells both ends.
-func (w *network) breakLink(l *link, reason string, loud bool) {
+// breakLink drops the frames in flight from a random one onward, and notifies both ends.
+func (w *network) breakLink(l *link, reason string, notifyEnds bool) {
 	w.watchBroken(l)
-	l.broken, l.loud = true, loud
+	l.broken, l.notifyEnds = true, notifyEnds
 	for _, e := range l.ends {
 		if e.closed {
 			continue
 		}
 		e.queue = e.queue[:w.s.rng.IntN(len(e.queue)+1)]
 		if !e.node.up {
-			w.forget(e)
+			w.detach(e)
 			continue
 		}
-		w.arrive(e, arrival{down: reason})
+		w.schedule(e, arrival{down: reason})
 	}
 }
 
-// crashed takes a node off the network.
+// crashed breaks all links of a node.
 func (w *network) crashed(n *node) {
 	for _, l := range slices.Clone(w.links) {
 		if l.ends[0].node == n || l.ends[1].node == n {
@@ -232,7 +232,7 @@ func (w *network) crashed(n *node) {
 	}
 }
 
-// breakLinks breaks every link between two nodes, and both notice.
+// breakLinks breaks every link between two nodes and notifies both.
 func (w *network) breakLinks(a, b *node, reason string) {
 	for _, l := range slices.Clone(w.links) {
 		if from, to := l.ends[0].node, l.ends[1].node; from == a && to == b || from == b && to == a {
@@ -241,7 +241,7 @@ func (w *network) breakLinks(a, b *node, reason string) {
 	}
 }
 
-// breakInbound breaks every link that others made to a node.
+// breakInbound breaks every link that other nodes opened to a node.
 func (w *network) breakInbound(to *node) {
 	for _, l := range slices.Clone(w.links) {
 		if l.ends[1].node == to {
@@ -250,24 +250,23 @@ func (w *network) breakInbound(to *node) {
 	}
 }
 
-// cut stops everything from one node to another: it is not lost, as long as
-// nobody gives the link up.
+// cut stalls all traffic from one node to another. Frames are lost only if one side abandons the link.
 func (w *network) cut(from, to *node) {
-	if !w.down[way{from, to}] {
-		w.down[way{from, to}] = true
+	if !w.down[direction{from, to}] {
+		w.down[direction{from, to}] = true
 		w.s.note(from, "cut"+to.name)
 		w.s.printf("cut from %s to %s", from.name, to.name)
 	}
 }
 
-// heal opens the way again; what stood still goes on.
+// heal undoes cut and resumes the stalled traffic.
 func (w *network) heal(from, to *node) {
-	if !w.down[way{from, to}] {
+	if !w.down[direction{from, to}] {
 		return
 	}
 	w.s.note(from, "heal"+to.name)
 	w.s.printf("healed from %s to %s", from.name, to.name)
-	delete(w.down, way{from, to})
+	delete(w.down, direction{from, to})
 	for _, l := range w.links {
 		for _, e := range l.ends {
 			if e.node == to && e.other().node == from {
@@ -277,7 +276,7 @@ func (w *network) heal(from, to *node) {
 	}
 }
 
-// watchSent follows the sequence numbers of a sending channel.
+// watchSent tracks the sequence numbers of a sending channel.
 func (w *network) watchSent(e *linkEnd, f *channel.Frame) {
 	switch f.Kind {
 	case channel.FrameHello:
@@ -312,7 +311,7 @@ func (w *network) watchReceived(to *linkEnd, f *channel.Frame) {
 	}
 }
 
-// watchBroken notes a window that nobody confirmed.
+// watchBroken marks the channel as in doubt if it has unconfirmed messages.
 func (w *network) watchBroken(l *link) {
 	if name := l.ends[0].name; !l.broken && name != "" {
 		if d := w.doubtOf(name); d.sent > d.confirmed {

@@ -13,12 +13,11 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// turnsMax is how many turns are in flight. The shell has more; with three,
-// events wait for the disk more often.
+// turnsMax limits the turns in flight. The real shell allows more, but a low limit makes events wait for the
+// disk more often.
 const turnsMax = 3
 
-// node is one queue manager with its shell: what mqengine does with goroutines
-// and files is done here by events.
+// node is one queue manager with a simulated shell. Events replace the goroutines and files of mqengine.
 type node struct {
 	s      *sim
 	number int
@@ -37,43 +36,43 @@ type node struct {
 	bodies   map[store.BodyID][]byte
 	lastBody store.BodyID
 
-	fx       qmgr.Effects // of the turn that is being made
-	steps    int          // in it
-	flushing bool         // its end is planned
+	fx       qmgr.Effects // effects of the current turn
+	steps    int          // steps in the current turn
+	flushing bool         // a flush is scheduled
 	turns    []*turn      // in flight, oldest first
-	lastDone time.Time    // when the newest of them is done
-	applied  int          // units given to the disk in this life
-	synced   int          // of them durable
-	ticking  time.Time    // the tick that is planned, zero for none
+	lastDone time.Time    // when the newest turn in flight completes
+	applied  int          // units written to the disk since the last start
+	synced   int          // how many of those are durable
+	ticking  time.Time    // time of the scheduled tick, or zero
 	held     []store.Op   // see sabotage
 
-	conns    map[qmgr.ConnID]client
-	lastConn qmgr.ConnID
-	lastLink qmgr.LinkID
-	shown    *samples.Table // what can be sampled; nil where nobody samples
+	conns      map[qmgr.ConnID]client
+	lastConn   qmgr.ConnID
+	lastLink   qmgr.LinkID
+	sampleData *samples.Table // state for Sample; nil if sampling is off
 }
 
-// client is whoever has a connection.
+// client is the application side of a connection.
 type client interface {
 	answered(ans answer)
-	// unsent is an answer that was made and not sent before the queue manager died.
+	// unsent receives an answer that the queue manager had produced but not sent when it crashed.
 	unsent(ans answer)
-	// died: the connection is gone with its queue manager.
+	// died is called when the queue manager crashes.
 	died()
-	// order is the same for the same client in every run of a seed.
+	// order returns a sort key that is the same in every run of a seed.
 	order() int
 }
 
-// turn is what leaves the process once its unit is on disk.
+// turn holds the effects that are released once the turn's unit is on disk.
 type turn struct {
-	sync    bool
-	upTo    int // units of this life, this one included
-	replies []answer
-	frames  []outFrame
-	dials   []qmgr.Dial
-	closes  []qmgr.LinkID
-	shown   []*samples.Row
-	cluster bool // instances changed somewhere
+	sync       bool
+	upTo       int // node.applied after this turn's unit
+	replies    []answer
+	frames     []outFrame
+	dials      []qmgr.Dial
+	closes     []qmgr.LinkID
+	sampleData []*samples.Row
+	cluster    bool // cluster queue instances changed
 }
 
 type outFrame struct {
@@ -82,7 +81,7 @@ type outFrame struct {
 	frame *channel.Frame // kind and numbers only
 }
 
-// answer is a reply with the body that goes with it.
+// answer is a reply together with its message body.
 type answer struct {
 	qmgr.Reply
 	body []byte
@@ -105,10 +104,10 @@ func (s *sim) addNode(name, addr string) *node {
 	return n
 }
 
-// now is what the node's clock says.
+// now returns the time on the node's clock.
 func (n *node) now() time.Time { return n.s.now.Add(n.skew) }
 
-// start gives the queue manager a life from what is on its disk.
+// start loads the queue manager from its disk and begins a new life (a period between start and crash).
 func (n *node) start() {
 	order := workload.Modern
 	if !n.s.cfg.modern {
@@ -120,7 +119,7 @@ func (n *node) start() {
 	n.bodies, n.conns = map[store.BodyID][]byte{}, map[qmgr.ConnID]client{}
 	n.fx.Reset()
 	if n.s.sampled {
-		n.shown = samples.NewTable(n.now())
+		n.sampleData = samples.NewTable(n.now())
 	}
 	n.m = qmgr.New(qmgr.Config{Name: n.name, Order: order, StartTime: n.now(), IDSeed: uint64(n.life) << 32, Listen: n.addr, NewBody: func() store.BodyID {
 		n.lastBody++
@@ -139,7 +138,7 @@ func (n *node) start() {
 	n.stepped()
 }
 
-// step gives the machine one event. The turn's end is a matter of the shell.
+// step passes one event to the machine. The turn ends later, in flush.
 func (n *node) step(ev qmgr.Event) {
 	if !n.up {
 		return
@@ -159,7 +158,7 @@ func (n *node) stepped() {
 	}
 }
 
-// setClock lets the node's clock jump. Plans that were made with the old one are void.
+// setClock moves the node's clock forward and reschedules its tick.
 func (n *node) setClock(by time.Duration) {
 	n.s.note(n, "clock", uint64(by))
 	n.s.printf("%s sets its clock by %v", n.name, by)
@@ -170,7 +169,7 @@ func (n *node) setClock(by time.Duration) {
 	}
 }
 
-// later plans something of this life.
+// later schedules do, which runs only if the node has not crashed in between.
 func (n *node) later(d time.Duration, do func()) { n.atLife(n.s.now.Add(d), do) }
 
 func (n *node) atLife(when time.Time, do func()) {
@@ -182,7 +181,7 @@ func (n *node) atLife(when time.Time, do func()) {
 	})
 }
 
-// planTick keeps one tick planned, at the machine's next deadline or before.
+// planTick ensures that a tick is scheduled no later than the machine's next deadline.
 func (n *node) planTick() {
 	deadline := n.m.NextDeadline()
 	if deadline.IsZero() {
@@ -198,14 +197,14 @@ func (n *node) planTick() {
 	n.ticking = at
 	n.atLife(at, func() {
 		if !n.ticking.Equal(at) {
-			return // an earlier one took its place
+			return // replaced by an earlier tick
 		}
 		n.ticking = time.Time{}
 		n.step(qmgr.Tick{})
 	})
 }
 
-// flush ends the turn: everything in it becomes bytes, its unit goes to the disk.
+// flush ends the current turn. It resolves message bodies, encodes frames and writes the unit to the disk.
 func (n *node) flush() {
 	n.flushing = false
 	if n.steps == 0 {
@@ -238,17 +237,17 @@ func (n *node) flush() {
 	for _, id := range n.fx.Drop {
 		delete(n.bodies, id)
 	}
-	n.show(t)
+	n.collectSamples(t)
 	n.s.noteEffects(n, &n.fx)
 	n.s.records.wrote(n, n.fx.Unit.Ops)
 	n.write(t)
 	n.fx.Reset()
 }
 
-// write gives the unit to the disk, which is done with it later, in order.
+// write applies the turn's unit to the disk and schedules its completion. Turns complete in order.
 func (n *node) write(t *turn) {
 	if !n.fx.Unit.Empty() {
-		// The disk decides itself when this is durable.
+		// Sync is left unset: durable syncs the unit later.
 		var unit store.Unit
 		unit.Ops, n.held = n.s.broken.unit(n.fx.Unit.Ops, n.held)
 		if err := n.disk.Apply(&unit); err != nil {
@@ -260,7 +259,7 @@ func (n *node) write(t *turn) {
 	t.upTo = n.applied
 	done := n.s.now
 	if n.s.broken.answersEarly {
-		// The disk takes its time nevertheless.
+		// The effects are released now, but the write takes its normal time.
 		early := *t
 		early.sync = false
 		n.turns = append(n.turns, t)
@@ -288,7 +287,7 @@ func (n *node) diskTime() time.Duration {
 	return d
 }
 
-// durable releases the oldest turn: replies, then frames, then the rest.
+// durable syncs the oldest turn and releases it.
 func (n *node) durable(t *turn) {
 	if t.sync && t.upTo > n.synced {
 		n.disk.SyncFirst(t.upTo - n.synced)
@@ -309,10 +308,10 @@ func (n *node) durable(t *turn) {
 	}
 }
 
-// release lets a turn out, effect by effect; the process may die in between.
-// What is left then stays in t for the checkers.
+// release emits a turn's replies, frames, dials and closes, in that order. The node may crash between two
+// effects. The unsent replies then remain in t for the checkers.
 func (n *node) release(t *turn) {
-	n.showTurn(t)
+	n.publishSamples(t)
 	for len(t.replies) > 0 {
 		a := t.replies[0]
 		t.replies = t.replies[1:]
@@ -339,7 +338,7 @@ func (n *node) release(t *turn) {
 	}
 }
 
-// crash ends the process: what was not synced is lost, from some unit on.
+// crash kills the node. Unsynced units are lost from a random one onward.
 func (n *node) crash() {
 	n.s.counts.Crashes++
 	keep := n.s.rng.IntN(n.disk.Unsynced() + 1)
@@ -368,7 +367,7 @@ func (n *node) crash() {
 	}
 }
 
-// body gives bytes from memory or disk.
+// body returns a message body from memory or disk.
 func (n *node) body(ref qmgr.BodyRef) []byte {
 	if ref.ID == 0 {
 		return nil
@@ -392,7 +391,7 @@ func (n *node) newBody(b []byte) qmgr.BodyRef {
 	return qmgr.BodyRef{ID: n.lastBody, Len: len(b)}
 }
 
-// conname is host(port) of host:port.
+// conname converts host:port to host(port).
 func conname(addr string) string {
 	host, port, _ := strings.Cut(addr, ":")
 	return host + "(" + port + ")"

@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// Operators change the cluster while it works. A command is carried out, or
-// refused, or lost with the queue manager that it was given to.
+// Operators change the cluster while it runs. Each command succeeds, fails, or is lost when its queue manager
+// crashes.
 
 func (s *sim) command(n *node, format string, args ...any) {
 	s.counts.Alters++
-	n.admin.does.(*admin).run(n.admin, fmt.Sprintf(format, args...))
+	n.admin.behaviour.(*admin).run(n.admin, fmt.Sprintf(format, args...))
 }
 
-// alterSomething changes what the workload algorithm looks at.
-func (s *sim) alterSomething() {
+// alterRandomAttribute changes an input of the workload algorithm.
+func (s *sim) alterRandomAttribute() {
 	q := pick(s.rng, s.queues...)
 	if s.rng.IntN(16) == 0 {
 		s.inhibit(q)
@@ -32,8 +32,8 @@ func (s *sim) alterSomething() {
 	s.command(n, "ALTER CHANNEL(%s) CHLTYPE(CLUSRCVR) %s", q.cluster.channel(n), attribute)
 }
 
-// inhibit refuses puts at every instance of a queue for a while. Single commands hardly
-// ever meet in this state, and the workload algorithm has a rule of its own for it.
+// inhibit put-inhibits every instance of a queue for a while. Random single commands rarely reach this state,
+// and the workload algorithm has a special rule for it.
 func (s *sim) inhibit(q *clusterQueue) {
 	for _, n := range q.hosts {
 		s.command(n, "ALTER QLOCAL(%s) PUT(DISABLED)", q.name)
@@ -45,8 +45,8 @@ func (s *sim) inhibit(q *clusterQueue) {
 	})
 }
 
-// defineSomething lets an instance come or go: out of the cluster, or altogether.
-func (s *sim) defineSomething() {
+// changeRandomInstance defines or deletes an instance, or moves it into or out of the cluster.
+func (s *sim) changeRandomInstance() {
 	s.counts.Definitions++
 	q := pick(s.rng, s.queues...)
 	n := pick(s.rng, q.hosts...)
@@ -55,14 +55,14 @@ func (s *sim) defineSomething() {
 		s.command(n, "ALTER QLOCAL(%s) CLUSTER(' ')", q.name)
 	case 1:
 		s.command(n, "ALTER QLOCAL(%s) CLUSTER(%s)", q.name, q.cluster.name)
-	case 2: // refused if it has messages or is open
+	case 2: // fails if the queue has messages or is open
 		s.command(n, "DELETE QLOCAL(%s)", q.name)
 	default:
 		s.command(n, "%s", q.define(&s.cfg))
 	}
 }
 
-// partial draws a member that keeps no full repository; nil if there is none.
+// partial returns a random member that is not a full repository, or nil if there is none.
 func (s *sim) partial(c *cluster) *node {
 	if len(c.members) == len(c.fulls) {
 		return nil
@@ -74,9 +74,9 @@ func (s *sim) partial(c *cluster) *node {
 	}
 }
 
-// memberSomething lets a member leave its cluster, as the manual says: suspend,
-// and take the CLUSRCVR out. It comes back after a while.
-func (s *sim) memberSomething() {
+// leaveAndRejoin removes a member from its cluster by IBM's documented procedure: suspend it, then take its
+// CLUSRCVR out of the cluster. The member rejoins after a while.
+func (s *sim) leaveAndRejoin() {
 	c := pick(s.rng, s.clusters...)
 	n := s.partial(c)
 	if n == nil {
@@ -93,9 +93,9 @@ func (s *sim) rejoin(c *cluster, n *node) {
 	s.command(n, "RESUME QMGR CLUSTER(%s)", c.name)
 }
 
-// resetSomething removes a member by force. As the manual says it has to wait
-// before it refreshes.
-func (s *sim) resetSomething() {
+// forceRemoveMember removes a member with RESET CLUSTER. As IBM's manual requires, the member waits before
+// it refreshes.
+func (s *sim) forceRemoveMember() {
 	c := pick(s.rng, s.clusters...)
 	n := s.partial(c)
 	if n == nil {
@@ -113,16 +113,16 @@ type membership struct {
 	n *node
 }
 
-// channelOf draws a sending channel and its other end.
-func (s *sim) channelOf(n *node) (string, bool) {
+// pickChannel returns the name of the channel to a random member, and whether n can send on it.
+func (s *sim) pickChannel(n *node) (string, bool) {
 	c := pick(s.rng, s.clusters...)
 	to := pick(s.rng, c.members...)
 	return c.channel(to), to != n && slices.Contains(c.members, n)
 }
 
-func (s *sim) stopSomething() {
+func (s *sim) stopRandomChannel() {
 	n := pick(s.rng, s.nodes...)
-	name, ok := s.channelOf(n)
+	name, ok := s.pickChannel(n)
 	if !ok {
 		return
 	}
@@ -136,10 +136,10 @@ type stoppedChannel struct {
 	name string
 }
 
-// suspendSomething also refreshes, but of the full repositories only the first:
-// MQ warns of full repositories that forget everything at about the same time,
-// and what is lost then is lost until a partial one publishes again by itself.
-func (s *sim) suspendSomething() {
+// suspendOrRefresh suspends, resumes or refreshes a random member. The first full repository is the only one
+// that it refreshes. IBM warns against refreshing all of them at about the same time: the lost records return
+// only when the partial repositories republish them.
+func (s *sim) suspendOrRefresh() {
 	s.counts.Suspensions++
 	c := pick(s.rng, s.clusters...)
 	n := pick(s.rng, c.members...)

@@ -5,11 +5,11 @@ import (
 	"strings"
 )
 
-// The oracle chooses again, from what an operator can display and by the words of
-// the manual, not by the product's code: who may get a message. Which one of
-// them is next, by sequence factor, is left to the tests of the workload package.
+// The oracle computes which queue managers may receive a message. It uses only DISPLAY output and the rules
+// in IBM's manual, and none of the product's code. It does not check which of them is next by sequence
+// factor; the tests of package workload do.
 
-// destination is one way to one instance.
+// destination is a queue instance together with one channel that leads to it.
 type destination struct {
 	qmgr, qmid string
 	local      bool
@@ -23,10 +23,10 @@ type destination struct {
 	qPrty      int
 }
 
-// permitted is what the oracle allows for one choice.
+// permitted is the oracle's result for one choice.
 type permitted struct {
 	qmgrs     map[string]bool
-	inhibited bool // every destination that the ranks leave takes no puts
+	inhibited bool // every destination that remains after ranking is put-inhibited
 	none      bool // no destination at all
 }
 
@@ -35,7 +35,7 @@ func number(s string) int {
 	return v
 }
 
-// permit says who may get a message for a queue that is put at n.
+// permit returns the queue managers that may receive a message put to queue at n.
 func (n *node) permit(queue string) permitted {
 	all, useAny := n.destinations(queue)
 	if len(all) == 0 {
@@ -77,7 +77,7 @@ func (n *node) permit(queue string) permitted {
 	return p
 }
 
-// reachability ranks the states of channels: the first group that has anybody wins.
+// reachability ranks channel states. Only destinations with the highest value are used.
 func (d *destination) reachability() int {
 	switch {
 	case d.local:
@@ -115,16 +115,16 @@ func private(own []map[string]string) bool {
 	return len(own) > 0 && own[0]["CLUSTER"] == "" && own[0]["CLUSNL"] == ""
 }
 
-// destinations are the instances that n knows, with every way to each.
+// destinations returns the instances that n knows, once for each channel that leads to them.
 func (n *node) destinations(queue string) (all []destination, useAny bool) {
 	own, useQ := n.display("DISPLAY QLOCAL("+queue+") ALL"), n.display("DISPLAY QMGR CLWLUSEQ")[0]["CLWLUSEQ"]
 	qmid := n.display("DISPLAY QMGR QMID")[0]["QMID"]
 	if private(own) {
-		// Not in a cluster: the local queue is all there is.
+		// The local queue is not in a cluster, so it is the only destination.
 		return []destination{{qmgr: n.name, local: true, put: own[0]["PUT"] == "ENABLED"}}, false
 	}
 	ways := n.display("DISPLAY CLUSQMGR(*) ALL")
-	mine := map[string]map[string]string{} // the own CLUSRCVR by cluster
+	mine := map[string]map[string]string{} // n's own CLUSRCVR, by cluster
 	for _, w := range ways {
 		if w["QMID"] == qmid {
 			mine[w["CLUSTER"]] = w
@@ -132,7 +132,7 @@ func (n *node) destinations(queue string) (all []destination, useAny bool) {
 	}
 	if len(own) > 0 {
 		d := destination{qmgr: n.name, qmid: qmid, local: true, put: own[0]["PUT"] == "ENABLED", qRank: number(own[0]["CLWLRANK"]), qPrty: number(own[0]["CLWLPRTY"])}
-		d.over(mine[own[0]["CLUSTER"]])
+		d.setChannel(mine[own[0]["CLUSTER"]])
 		all = append(all, d)
 		if u := own[0]["CLWLUSEQ"]; u != "QMGR" {
 			useQ = u
@@ -147,15 +147,15 @@ func (n *node) destinations(queue string) (all []destination, useAny bool) {
 				continue
 			}
 			d := destination{qmgr: in["CLUSQMGR"], qmid: in["QMID"], put: in["PUT"] == "ENABLED", qRank: number(in["CLWLRANK"]), qPrty: number(in["CLWLPRTY"])}
-			d.over(w)
+			d.setChannel(w)
 			all = append(all, d)
 		}
 	}
 	return all, useQ == "ANY"
 }
 
-// over takes what the row of a channel in DISPLAY CLUSQMGR says.
-func (d *destination) over(w map[string]string) {
+// setChannel copies the channel's attributes from a row of DISPLAY CLUSQMGR.
+func (d *destination) setChannel(w map[string]string) {
 	if w == nil {
 		return
 	}

@@ -8,8 +8,7 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// putter puts messages with bodies of their own, alone or in units of work, to
-// one queue after the other.
+// putter puts messages with unique bodies, with or without syncpoint. It has one queue open at a time.
 type putter struct {
 	left   int
 	count  int
@@ -17,19 +16,19 @@ type putter struct {
 	to     route
 
 	group *group
-	unit  []*message // put under the syncpoint that is open
-	one   *message   // whose put is not answered
-	end   putState   // what becomes of the unit if the open MQCMIT or MQBACK works
-	made  bool       // the dead queue manager had carried the open call out
+	unit  []*message // messages in the open unit of work
+	one   *message   // the message whose put is pending
+	end   putState   // the unit's state if the pending MQCMIT or MQBACK succeeds
+	made  bool       // the queue manager executed the pending call before it crashed
 }
 
-// route is what a handle was opened for.
+// route describes the target and binding of a handle.
 type route struct {
 	queue string
 	qmgr  string // named by the application
 	bind  int32
-	fixed string // the queue manager that a handle bound on open goes to
-	// private: it was a local queue in no cluster at the open, and the handle stays with it.
+	fixed string // the chosen queue manager, for bind on open
+	// private is set if the queue was local and in no cluster when it was opened. The handle stays bound to it.
 	private bool
 }
 
@@ -38,7 +37,7 @@ func (p *putter) connected(a *app) {
 	p.open(a)
 }
 
-// drawRoute decides where the next handle leads.
+// drawRoute picks a random route for the next handle.
 func (s *sim) drawRoute() route {
 	q := pick(s.rng, s.queues...)
 	to := route{queue: q.name, bind: pick(s.rng, mqi.MQOO_BIND_NOT_FIXED, mqi.MQOO_BIND_NOT_FIXED, mqi.MQOO_BIND_AS_Q_DEF)}
@@ -53,14 +52,14 @@ func (s *sim) drawRoute() route {
 	return to
 }
 
-// open opens a queue, another one if that fails.
+// open opens a random queue, and tries another if that fails.
 func (p *putter) open(a *app) {
 	to := a.s.drawRoute()
 	to.private = private(a.n.display("DISPLAY QLOCAL(" + to.queue + ") CLUSTER CLUSNL"))
 	check := to.bind == mqi.MQOO_BIND_ON_OPEN && a.s.chance(a.s.cfg.oracle)
-	var may permitted
+	var allowed permitted
 	if check {
-		may = a.n.permit(to.queue)
+		allowed = a.n.permit(to.queue)
 	}
 	a.call(qmgr.OpenReq{OD: mqi.OD{ObjectName: to.queue, ObjectQMgrName: to.qmgr}, Options: mqi.MQOO_OUTPUT | to.bind}, func(ans answer) {
 		if ans.CompCode == mqi.MQCC_FAILED {
@@ -77,13 +76,13 @@ func (p *putter) open(a *app) {
 		p.next(a)
 	})
 	if check && a.decided() {
-		a.checkChoice(to.queue, may)
+		a.checkChoice(to.queue, allowed)
 	}
 }
 
-// next begins a unit of work, or puts one message without.
+// next starts a unit of work, or puts one message outside syncpoint.
 func (p *putter) next(a *app) {
-	if p.left <= 0 || a.s.calm {
+	if p.left <= 0 || a.s.faultsOff {
 		return
 	}
 	size := 0 // no syncpoint
@@ -99,7 +98,7 @@ func (p *putter) next(a *app) {
 	})
 }
 
-// descriptor draws a message.
+// descriptor returns a random message descriptor.
 func (p *putter) descriptor(a *app, left int) mqi.MD {
 	md := mqi.NewMD()
 	md.Persistence = mqi.MQPER_NOT_PERSISTENT
@@ -108,7 +107,7 @@ func (p *putter) descriptor(a *app, left int) mqi.MD {
 	}
 	md.Priority = int32(a.s.rng.IntN(3) * 4)
 	switch {
-	case p.group != nil: // of one kind, and it does not expire in parts
+	case p.group != nil: // a group's messages share persistence and priority, and never expire
 		md.Persistence, md.Priority, md.MsgFlags = mqi.MQPER_PERSISTENT, 4, mqi.MQMF_MSG_IN_GROUP
 		if left <= 1 {
 			md.MsgFlags = mqi.MQMF_LAST_MSG_IN_GROUP
@@ -119,7 +118,7 @@ func (p *putter) descriptor(a *app, left int) mqi.MD {
 	return md
 }
 
-// put puts one message; left is how many more the unit takes, 0 for none at all.
+// put puts one message. left is the number of puts remaining in the unit of work, or 0 for no syncpoint.
 func (p *putter) put(a *app, left int) {
 	p.left--
 	p.count++
@@ -136,20 +135,20 @@ func (p *putter) put(a *app, left int) {
 	p.one, p.made = m, false
 	a.s.printf("%s puts %s to %s %s, syncpoint %v, persistent %v", a.name, m.text, p.to.queue, p.to.qmgr, left > 0, m.persistent)
 	check := p.to.bind == mqi.MQOO_BIND_NOT_FIXED && p.to.qmgr == "" && a.s.chance(a.s.cfg.oracle) && !p.to.private
-	var may permitted
+	var allowed permitted
 	if check {
-		may = a.n.permit(p.to.queue)
+		allowed = a.n.permit(p.to.queue)
 	}
 	a.call(qmgr.PutReq{Handle: p.handle, MD: md, PMO: pmo, Body: a.n.newBody([]byte(m.text))}, func(ans answer) {
 		p.one = nil
 		p.answered(a, m, left, ans)
 	})
 	if check && a.decided() {
-		a.checkChoice(m.queue, may)
+		a.checkChoice(m.queue, allowed)
 	}
 }
 
-// message makes the entry of what is about to be put.
+// message adds the next message to the ledger.
 func (p *putter) message(a *app, md *mqi.MD) *message {
 	m := &message{
 		text: fmt.Sprintf("%s-%d", a.name, p.count), number: p.count, queue: p.to.queue, at: a.n, life: a.n.life, called: a.s.now,
@@ -157,7 +156,7 @@ func (p *putter) message(a *app, md *mqi.MD) *message {
 		persistent: md.Persistence == mqi.MQPER_PERSISTENT,
 		putter:     fmt.Sprintf("%s/%d/%d", a.name, md.Priority, md.Persistence),
 	}
-	const long = 86400 * 10 // such a life does not end in a run
+	const long = 86400 * 10 // one day; longer expiries are treated as unlimited
 	if md.Expiry > 0 && md.Expiry < long {
 		m.expires = a.s.now.Add(time.Duration(md.Expiry) * 100 * time.Millisecond)
 	}
@@ -193,7 +192,7 @@ func (p *putter) answered(a *app, m *message, left int, ans answer) {
 		a.s.ledger.settled(m, putDone, ans.made)
 	}
 	switch {
-	case failed && p.group != nil: // half a group is of no use to anybody
+	case failed && p.group != nil: // never commit an incomplete group
 		p.back(a)
 	case left > 1 && (p.left > 0 || p.group != nil):
 		p.put(a, left-1)
@@ -204,7 +203,7 @@ func (p *putter) answered(a *app, m *message, left int, ans answer) {
 	}
 }
 
-// refused counts what MQ refuses for good reasons, and fails for all others.
+// refused accepts the reason codes that a run can cause, and fails the run for any other.
 func (p *putter) refused(a *app, r mqi.Reason) {
 	switch r {
 	case mqi.MQRC_CLUSTER_PUT_INHIBITED, mqi.MQRC_PUT_INHIBITED:
@@ -218,7 +217,7 @@ func (p *putter) refused(a *app, r mqi.Reason) {
 	}
 }
 
-// finish commits the unit, mostly.
+// finish ends the unit of work: usually with a commit, sometimes with a backout or an abrupt disconnect.
 func (p *putter) finish(a *app) {
 	p.made = false
 	a.s.counts.Units++
@@ -227,7 +226,7 @@ func (p *putter) finish(a *app) {
 		p.back(a)
 	case 1: // the program is killed: its unit is backed out
 		p.settle(a, putFailed, answer{})
-		a.leave(true)
+		a.disconnect(true)
 		a.later(a.s.between(0, a.s.cfg.thinkMax), a.connect)
 	default:
 		p.end = putDone
@@ -256,12 +255,12 @@ func (p *putter) settle(a *app, state putState, ans answer) {
 	p.unit = nil
 }
 
-// again goes on, sometimes with a new handle, sometimes after a long pause.
+// again continues putting, sometimes with a new handle or after a long disconnect.
 func (p *putter) again(a *app) {
 	switch a.s.rng.IntN(60) {
 	case 0:
 		a.s.counts.Visits++
-		a.leave(false)
+		a.disconnect(false)
 		a.later(a.s.between(time.Second, 10*time.Second), a.connect)
 	case 1, 2, 3, 4:
 		a.call(qmgr.CloseReq{Handle: p.handle}, func(answer) { p.open(a) })
@@ -272,7 +271,8 @@ func (p *putter) again(a *app) {
 
 func (p *putter) unsent(*app, answer) { p.made = true }
 
-// died: an answer that was made may have become true. Without one nothing did.
+// died records the outcome of the pending call. It is unknown if the queue manager had produced an answer.
+// Otherwise the call had no effect.
 func (p *putter) died(a *app) {
 	after := putFailed
 	if p.made && p.end == putDone {
@@ -284,7 +284,7 @@ func (p *putter) died(a *app) {
 			p.one.state = putUnknown
 			a.s.counts.UnknownPuts++
 		}
-		after = putFailed // a put was open, not the commit
+		after = putFailed // the pending call was a put, so the unit was not committed
 	}
 	if after == putUnknown {
 		a.s.counts.UnknownPuts += len(p.unit)

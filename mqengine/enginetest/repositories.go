@@ -10,15 +10,14 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// view is what a queue manager shows of one cluster: a line per instance, and a
-// line per member.
+// view is a queue manager's view of one cluster, with one line per instance and per member.
 type view struct {
 	queues  []string
 	members map[string]string // by name
 }
 
-// truth is what the owners themselves have defined.
-func (s *sim) truth(c *cluster) view {
+// expectedView builds a view from each member's own definitions.
+func (s *sim) expectedView(c *cluster) view {
 	v := view{members: map[string]string{}}
 	for _, n := range c.members {
 		for _, row := range n.display("DISPLAY QLOCAL(Q*) ALL") {
@@ -45,8 +44,8 @@ func memberLine(row map[string]string, repos, suspended string) string {
 	return fmt.Sprintf("%s CLWLRANK(%s) CLWLPRTY(%s) CLWLWGHT(%s) NETPRTY(%s) QMTYPE(%s) SUSPEND(%s)", row["CHANNEL"], row["CLWLRANK"], row["CLWLPRTY"], row["CLWLWGHT"], row["NETPRTY"], repos, suspended)
 }
 
-// sees is what n shows of a cluster.
-func (n *node) sees(c *cluster) view {
+// viewOf returns n's view of a cluster.
+func (n *node) viewOf(c *cluster) view {
 	v := view{members: map[string]string{}}
 	for _, row := range n.display("DISPLAY QCLUSTER(Q*) ALL") {
 		if row["CLUSTER"] == c.name {
@@ -63,12 +62,11 @@ func (n *node) sees(c *cluster) view {
 	return v
 }
 
-// checkRepositories: in the end every member sees what the owners have defined:
-// a full repository everything, a partial one what it asked for and who the
-// full ones are.
+// checkRepositories waits until every member's view matches the owners' definitions. A full repository must
+// know everything. A partial repository must know the queues it subscribed to and the full repositories.
 func (s *sim) checkRepositories(when string) {
 	for _, n := range s.nodes {
-		s.addApp("I"+n.name, n, &asker{})
+		s.addApp("I"+n.name, n, &subscriber{})
 	}
 	var wrong []string
 	for range 30 {
@@ -92,12 +90,12 @@ func (s *sim) differences() (wrong []string) {
 		}
 	}
 	for _, c := range s.clusters {
-		want := s.truth(c)
+		want := s.expectedView(c)
 		if len(want.members) != len(c.members) {
 			wrong = append(wrong, fmt.Sprintf("cluster %s has %d members, not %d", c.name, len(want.members), len(c.members)))
 		}
 		for _, n := range c.members {
-			got := n.sees(c)
+			got := n.viewOf(c)
 			if !slices.Equal(got.queues, want.queues) {
 				wrong = append(wrong, fmt.Sprintf("%s sees in %s\n%s\nand the owners have\n%s", n.name, c.name, strings.Join(got.queues, "\n"), strings.Join(want.queues, "\n")))
 			}
@@ -119,17 +117,17 @@ func (s *sim) differences() (wrong []string) {
 	return wrong
 }
 
-// asker makes every queue known at its queue manager, as opens would, and leaves.
-type asker struct{}
+// subscriber subscribes its queue manager to every queue, as an open would, and disconnects.
+type subscriber struct{}
 
-func (asker) connected(a *app) {
+func (subscriber) connected(a *app) {
 	var names []string
 	for _, q := range a.s.queues {
 		if slices.Contains(q.cluster.members, a.n) {
 			names = append(names, q.name)
 		}
 	}
-	a.call(qmgr.InstancesReq{Queues: names, Subscribe: true}, func(answer) { a.leave(false) })
+	a.call(qmgr.InstancesReq{Queues: names, Subscribe: true}, func(answer) { a.disconnect(false) })
 }
-func (asker) died(*app)           {}
-func (asker) unsent(*app, answer) {}
+func (subscriber) died(*app)           {}
+func (subscriber) unsent(*app, answer) {}

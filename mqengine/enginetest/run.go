@@ -9,16 +9,16 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// Result is what a run came to.
+// Result is the outcome of a run.
 type Result struct {
 	Seed     uint64
 	Members  int
 	Hash     uint64 // over every event and effect
 	Counts   Counts
-	Failures []string // what did not hold; empty for a good run
+	Failures []string // failed checks; empty if the run passed
 }
 
-// Run runs one seed. With text, it writes what happens for a person.
+// Run simulates one seed. If text is not nil, it receives a readable log of the run.
 func Run(seed uint64, text io.Writer) Result { return run(seed, text, sabotage{}) }
 
 func run(seed uint64, text io.Writer, broken sabotage) Result {
@@ -32,7 +32,7 @@ func run(seed uint64, text io.Writer, broken sabotage) Result {
 	return Result{Seed: seed, Members: len(s.nodes), Hash: s.trace.Sum64(), Counts: s.counts, Failures: s.failure}
 }
 
-// disturb lets applications work, and everything that gets into their way.
+// disturb runs the applications while it injects faults and operator commands.
 func (s *sim) disturb() {
 	for i := range s.cfg.putters {
 		s.addApp(fmt.Sprintf("P%d", i+1), pick(s.rng, s.nodes...), &putter{left: s.cfg.messages})
@@ -41,19 +41,19 @@ func (s *sim) disturb() {
 		q := pick(s.rng, s.queues...)
 		s.addApp(fmt.Sprintf("G%d", i+1), pick(s.rng, q.hosts...), &getter{queue: q.name})
 	}
-	s.every(s.cfg.cutEvery, s.cutSomething)
-	s.every(s.cfg.splitEvery, s.splitSomething)
-	s.every(s.cfg.loseEvery, s.loseSomething)
-	s.every(s.cfg.slowEvery, s.slowSomething)
+	s.every(s.cfg.cutEvery, s.cutRandomRoute)
+	s.every(s.cfg.splitEvery, s.partition)
+	s.every(s.cfg.loseEvery, s.breakRandomLink)
+	s.every(s.cfg.slowEvery, s.slowRandomRoute)
 	s.every(s.cfg.slowDiskEvery, s.slowDisk)
-	s.every(s.cfg.fullEvery, s.fillSomething)
-	s.every(s.cfg.jumpEvery, s.jumpSomewhere)
-	s.every(s.cfg.alterEvery, s.alterSomething)
-	s.every(s.cfg.stopEvery, s.stopSomething)
-	s.every(s.cfg.suspendEvery, s.suspendSomething)
-	s.every(s.cfg.defineEvery, s.defineSomething)
-	s.every(s.cfg.memberEvery, s.memberSomething)
-	s.every(s.cfg.resetEvery, s.resetSomething)
+	s.every(s.cfg.fullEvery, s.fillRandomDisk)
+	s.every(s.cfg.jumpEvery, s.jumpRandomClock)
+	s.every(s.cfg.alterEvery, s.alterRandomAttribute)
+	s.every(s.cfg.stopEvery, s.stopRandomChannel)
+	s.every(s.cfg.suspendEvery, s.suspendOrRefresh)
+	s.every(s.cfg.defineEvery, s.changeRandomInstance)
+	s.every(s.cfg.memberEvery, s.leaveAndRejoin)
+	s.every(s.cfg.resetEvery, s.forceRemoveMember)
 	s.every(3*time.Second, s.checkDepths)
 	if s.cfg.moveEvery > 0 {
 		for _, n := range s.nodes {
@@ -63,11 +63,11 @@ func (s *sim) disturb() {
 	s.runUntil(s.now.Add(s.cfg.duration), nil)
 }
 
-// heal ends every fault, gives every queue back its instances, and waits until
-// everything that was put is read, at most an hour.
+// heal ends all faults and restores every queue's instances. It waits up to an hour for all messages to be
+// read, and then runs the final checks.
 func (s *sim) heal() {
-	s.calm = true
-	calm := s.now
+	s.faultsOff = true
+	healed := s.now
 	s.printf("calm")
 	clear(s.net.slow)
 	for _, a := range s.nodes {
@@ -82,19 +82,19 @@ func (s *sim) heal() {
 	}
 	s.repair()
 	s.startChannels()
-	patience := time.Hour
+	timeout := time.Hour
 	if s.broken != (sabotage{}) {
-		patience = 2 * time.Minute // what is broken need not come to rest
+		timeout = 2 * time.Minute // a sabotaged cluster may never settle
 	}
-	deadline := s.now.Add(patience)
+	deadline := s.now.Add(timeout)
 	for s.now.Before(deadline) && len(s.failure) == 0 {
 		s.runUntil(s.now.Add(10*time.Second), nil)
 		if s.atRest() {
 			break
 		}
 	}
-	// Who refreshes has to ask for queues again, so nobody looks before.
-	s.runUntil(calm.Add(refreshAfter+10*time.Second), nil)
+	// A refresh drops subscriptions, so check only after the last refresh.
+	s.runUntil(healed.Add(refreshAfter+10*time.Second), nil)
 	if len(s.failure) == 0 {
 		s.checkRepositories("after everything healed")
 	}
@@ -106,11 +106,11 @@ func (s *sim) heal() {
 	}
 }
 
-// refreshAfter is when those that were removed by force refresh once more: the
-// last RESET may have been under way when the cluster became calm.
+// refreshAfter is the delay before force-removed members refresh once more. The last RESET CLUSTER may still
+// have been propagating when the faults ended.
 const refreshAfter = 40 * time.Second
 
-// repair undoes what operators did, as far as a message may wait for it.
+// repair undoes the operator commands that could block a message, and starts getters that drain the queues.
 func (s *sim) repair() {
 	for _, q := range s.queues {
 		for _, n := range q.hosts {
@@ -132,8 +132,8 @@ func (s *sim) repair() {
 	})
 }
 
-// startChannels starts what was stopped. A channel that is not known yet, after a
-// refresh, needs it again later.
+// startChannels starts the stopped channels. It repeats every minute, because a channel may be unknown for a
+// while after a refresh.
 func (s *sim) startChannels() {
 	for _, n := range s.nodes {
 		for _, c := range s.clusters {
@@ -151,8 +151,8 @@ func (s *sim) startChannels() {
 	})
 }
 
-// age lets a month go by, in three steps, in which every publication and every
-// subscription has to be renewed: what was known is known, and news still come.
+// age advances the clocks by a month in three steps, so that every publication and subscription must be
+// renewed. It checks that no record is lost and that changes still propagate.
 func (s *sim) age() {
 	if !s.cfg.ages {
 		return
@@ -180,7 +180,7 @@ func (s *sim) age() {
 	}
 }
 
-// atRest: everything acknowledged was read, and no queue has anything left.
+// atRest reports whether every acknowledged message was read and all queues are empty.
 func (s *sim) atRest() bool {
 	if len(s.ledger.missing()) > 0 {
 		return false
@@ -198,7 +198,7 @@ func (s *sim) atRest() bool {
 	return true
 }
 
-// userBodies are the messages of the run that a disk still holds.
+// userBodies returns the bodies of application messages that are still on n's disk.
 func (n *node) userBodies() []string {
 	var out []string
 	for _, id := range n.disk.Numbers() {
@@ -209,8 +209,8 @@ func (n *node) userBodies() []string {
 	return out
 }
 
-// checkDisks: when every message is read no body is left, on disk or in memory,
-// and nothing waits for a channel.
+// checkDisks runs after all messages were read. It checks that no body remains on disk or in memory, and that
+// the queues are empty.
 func (s *sim) checkDisks() {
 	for _, n := range s.nodes {
 		if left := n.userBodies(); len(left) > 0 {

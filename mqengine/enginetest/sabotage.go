@@ -6,21 +6,21 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// sabotage breaks a part of the shell on purpose, to see whether the checkers find it.
+// sabotage injects bugs into the simulated shell, to test that the checkers detect them.
 type sabotage struct {
-	answersEarly bool // replies and frames leave before their unit is on disk
-	lateLast     bool // what a receiving channel has committed is written one unit too late
-	losesHeader  bool // a crash loses the newest message although it was synced
-	tossesCoins  bool // something depends on more than the seed
+	answersEarly       bool // replies and frames leave before their unit is on disk
+	delaysCommitRecord bool // a receiving channel's commit record is written one unit too late
+	losesHeader        bool // a crash loses the newest message although it was synced
+	unseededDelays     bool // network delays use randomness that does not come from the seed
 }
 
-// crash is store.Memory.Crash, or something worse.
+// crash calls store.Memory.Crash. With losesHeader it also deletes the newest message.
 func (b sabotage) crash(disk *store.Memory, keep int) *store.Memory {
 	after := disk.Crash(keep)
 	if !b.losesHeader {
 		return after
 	}
-	var seen survey
+	var seen newestMessage
 	if _, err := after.Reopen().Load(&seen); err != nil || seen.seq == 0 {
 		return after
 	}
@@ -32,9 +32,10 @@ func (b sabotage) crash(disk *store.Memory, keep int) *store.Memory {
 	return after
 }
 
-// unit is what the disk gets instead of ops; held is what it gets with the next unit.
+// unit splits ops into those to write now and those to delay until the next unit. held contains the operations
+// that were delayed last time.
 func (b sabotage) unit(ops, held []store.Op) (now, later []store.Op) {
-	if !b.lateLast {
+	if !b.delaysCommitRecord {
 		return ops, nil
 	}
 	now = append(now, held...)
@@ -49,15 +50,15 @@ func (b sabotage) unit(ops, held []store.Op) (now, later []store.Op) {
 	return now, later
 }
 
-// survey finds the newest message.
-type survey struct {
+// newestMessage is a store visitor that finds the message with the highest sequence number.
+type newestMessage struct {
 	queue uint32
 	seq   uint64
 }
 
-func (*survey) Record(string, []byte) error { return nil }
+func (*newestMessage) Record(string, []byte) error { return nil }
 
-func (v *survey) Message(queue uint32, seq uint64, _ []byte) (store.BodyID, error) {
+func (v *newestMessage) Message(queue uint32, seq uint64, _ []byte) (store.BodyID, error) {
 	if seq > v.seq {
 		v.queue, v.seq = queue, seq
 	}

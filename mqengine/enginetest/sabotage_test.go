@@ -5,17 +5,17 @@ import (
 	"testing"
 )
 
-// A checker that finds nothing in a broken cluster checks nothing.
+// The checkers must detect each injected bug.
 func TestSimulation_BrokenShell_IsFound(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		broken sabotage
-		first  uint64   // a seed that found it once; the search begins there
-		want   []string // any of them
+		first  uint64   // a seed that has detected the bug before; the search starts there
+		want   []string // a failure must contain one of these
 	}{
-		"answers before the disk":     {sabotage{answersEarly: true}, 6, []string{"is lost"}},
-		"loses a synced message":      {sabotage{losesHeader: true}, 3, []string{"is lost"}},
-		"writes too late what it has": {sabotage{lateLast: true}, 31, []string{"which was read before", "in its unit of work", "was read 2 times"}},
+		"answers before the disk":   {sabotage{answersEarly: true}, 6, []string{"is lost"}},
+		"loses a synced message":    {sabotage{losesHeader: true}, 3, []string{"is lost"}},
+		"writes commit record late": {sabotage{delaysCommitRecord: true}, 31, []string{"which was read before", "in its unit of work", "was read 2 times"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -30,21 +30,21 @@ func TestSimulation_BrokenShell_IsFound(t *testing.T) {
 					}
 				}
 			}
-			t.Errorf("%d seeds did not find it", seeds)
+			t.Errorf("the bug was not detected in %d seeds", seeds)
 		})
 	}
 }
 
-// A run that depends on more than its seed has another hash.
+// A run that depends on more than its seed produces different hashes.
 func TestSimulation_HiddenRandomness_ChangesTheHash(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(20) {
-		once, again := run(seed, nil, sabotage{tossesCoins: true}), run(seed, nil, sabotage{tossesCoins: true})
+		once, again := run(seed, nil, sabotage{unseededDelays: true}), run(seed, nil, sabotage{unseededDelays: true})
 		if once.Hash != again.Hash {
 			return
 		}
 	}
-	t.Error("20 seeds had the same hash twice although coins were tossed")
+	t.Error("all 20 seeds repeated their hash despite unseeded delays")
 }
 
 func TestSimulation_OtherSeed_OtherRun(t *testing.T) {

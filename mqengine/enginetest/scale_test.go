@@ -17,22 +17,22 @@ var (
 	scaleQueues  = flag.Int("scale.queues", 400, "cluster queues in TestScale, spread over the members")
 )
 
-// large is a cluster of many members: two full repositories, and queues that are
-// spread over the others. Every member has opened HOT, which three of them host.
-type large struct {
+// largeCluster has two full repositories and many other members, over which the queues are spread. Three
+// members host the queue HOT, and every member subscribes to it.
+type largeCluster struct {
 	s   *sim
 	t   *testing.T
 	hot []*node
 }
 
-func newLarge(t *testing.T, members, queues int) *large {
+func newLargeCluster(t *testing.T, members, queues int) *largeCluster {
 	t.Helper()
 	s := newSim(1, nil, sabotage{})
 	s.cfg = config{shape: shape{modern: true}}
 	s.cfg.diskMin, s.cfg.diskMax = 100*time.Microsecond, 300*time.Microsecond
 	s.cfg.wireMin, s.cfg.wireMax = 100*time.Microsecond, 500*time.Microsecond
-	s.calm = true
-	c := &large{s: s, t: t}
+	s.faultsOff = true
+	c := &largeCluster{s: s, t: t}
 	for i := range members {
 		name := fmt.Sprintf("QM%d", i+1)
 		c.define(s.addNode(name, fmt.Sprintf("10.0.%d.%d:1414", i/250, i%250+1)), i, members, queues)
@@ -41,15 +41,15 @@ func newLarge(t *testing.T, members, queues int) *large {
 		return len(s.nodes[0].display("DISPLAY QCLUSTER(*) CLUSQMGR")) == queues+3 && len(s.nodes[1].display("DISPLAY QCLUSTER(*) CLUSQMGR")) == queues+3
 	})
 	for _, n := range s.nodes {
-		s.addApp("asker", n, hotAsker{})
+		s.addApp("asker", n, hotSubscriber{})
 	}
-	c.until("everybody knows HOT", func() bool { return c.know("PUT", "ENABLED") == members })
+	c.until("every member knows HOT", func() bool { return c.countAware("PUT", "ENABLED") == members })
 	return c
 }
 
-// define gives member i its part: the first two keep full repositories, the next
-// three host HOT, and the queues are spread over all but the first two.
-func (c *large) define(n *node, i, members, queues int) {
+// define configures member i. The first two members are full repositories, and the next three host HOT. The
+// other queues are spread over all members except the first two.
+func (c *largeCluster) define(n *node, i, members, queues int) {
 	s := c.s
 	own, to := s.nodes[i], s.nodes[(i+1)%2*min(1, i)]
 	if i == 0 {
@@ -72,39 +72,39 @@ func (c *large) define(n *node, i, members, queues int) {
 		commands = append(commands, "DEFINE QLOCAL(HOT) CLUSTER(C1) DEFBIND(NOTFIXED)")
 	}
 	n.admin = s.addApp("admin"+n.name, n, &admin{})
-	n.admin.does.(*admin).run(n.admin, commands...)
+	n.admin.behaviour.(*admin).run(n.admin, commands...)
 }
 
-// hotAsker opens HOT as a putter would.
-type hotAsker struct{}
+// hotSubscriber subscribes to HOT, as a putter's open would.
+type hotSubscriber struct{}
 
-func (hotAsker) connected(a *app) {
-	a.call(qmgr.InstancesReq{Queues: []string{"HOT"}, Subscribe: true}, func(answer) { a.leave(false) })
+func (hotSubscriber) connected(a *app) {
+	a.call(qmgr.InstancesReq{Queues: []string{"HOT"}, Subscribe: true}, func(answer) { a.disconnect(false) })
 }
-func (hotAsker) died(*app)           {}
-func (hotAsker) unsent(*app, answer) {}
+func (hotSubscriber) died(*app)           {}
+func (hotSubscriber) unsent(*app, answer) {}
 
-func (c *large) until(what string, condition func() bool) {
+func (c *largeCluster) until(what string, condition func() bool) {
 	c.t.Helper()
 	for end := c.s.now.Add(10 * time.Minute); !condition(); {
 		c.s.runUntil(c.s.now.Add(time.Second), nil)
 		if len(c.s.failure) > 0 || !c.s.now.Before(end) {
-			c.t.Fatalf("not: %s; %v", what, c.s.failure)
+			c.t.Fatalf("failed waiting until %s: %v", what, c.s.failure)
 		}
 	}
 }
 
-// know counts the members that see the first host's HOT with that value, and all of its instances.
-func (c *large) know(attribute, value string) (members int) {
+// countAware counts the members that know all instances of HOT and see the given value at the first host.
+func (c *largeCluster) countAware(attribute, value string) (members int) {
 	for _, n := range c.s.nodes {
-		if c.knows(n, attribute, value) {
+		if c.isAware(n, attribute, value) {
 			members++
 		}
 	}
 	return members
 }
 
-func (c *large) knows(n *node, attribute, value string) bool {
+func (c *largeCluster) isAware(n *node, attribute, value string) bool {
 	rows := n.display("DISPLAY QCLUSTER(HOT) CLUSQMGR " + attribute)
 	for _, row := range rows {
 		if row["CLUSQMGR"] == c.hot[0].name && row[attribute] == value {
@@ -114,18 +114,18 @@ func (c *large) knows(n *node, attribute, value string) bool {
 	return false
 }
 
-// spread is what one change costs.
-type spread struct {
+// changeCost is the cost of propagating one change.
+type changeCost struct {
 	messages, bytes int
-	virtual         time.Duration // until the last member knows
-	real            time.Duration // of a processor, for everybody's part and the simulator's
-	half            time.Duration // until half of them do
+	virtual         time.Duration // simulated time until all members have the change
+	real            time.Duration // CPU time of all members and the simulator
+	half            time.Duration // simulated time until half of the members have it
 }
 
-// change alters HOT at its first host and follows the news to every member.
-func (c *large) change(attribute, value string) spread {
+// change alters HOT at its first host and runs until every member has the change.
+func (c *largeCluster) change(attribute, value string) changeCost {
 	s := c.s
-	c.until("nothing is under way", func() bool {
+	c.until("no turn is in flight", func() bool {
 		for _, n := range s.nodes {
 			if len(n.turns) > 0 {
 				return false
@@ -135,7 +135,7 @@ func (c *large) change(attribute, value string) spread {
 	})
 	messages, bytes, began := s.net.messages, s.net.bytes, s.now
 	s.command(c.hot[0], "ALTER QLOCAL(HOT) %s(%s)", attribute, value)
-	var out spread
+	var out changeCost
 	waiting := append([]*node(nil), s.nodes...)
 	for len(waiting) > 0 && s.now.Sub(began) < time.Minute {
 		start := processorTime(c.t)
@@ -143,7 +143,7 @@ func (c *large) change(attribute, value string) spread {
 		out.real += processorTime(c.t) - start
 		still := waiting[:0]
 		for _, n := range waiting {
-			if !c.knows(n, attribute, value) {
+			if !c.isAware(n, attribute, value) {
 				still = append(still, n)
 			}
 		}
@@ -156,13 +156,13 @@ func (c *large) change(attribute, value string) spread {
 		c.t.Fatalf("%s does not learn of %s(%s)", waiting[0].name, attribute, value)
 	}
 	out.virtual = s.now.Sub(began)
-	// What is still said belongs to it: confirmations, and whoever hears of it twice.
+	// Include the traffic that follows: confirmations and duplicate updates.
 	s.runUntil(s.now.Add(time.Second), nil)
 	out.messages, out.bytes = s.net.messages-messages, s.net.bytes-bytes
 	return out
 }
 
-// processorTime is what this process has used.
+// processorTime returns the CPU time that this process has used.
 func processorTime(t *testing.T) time.Duration {
 	t.Helper()
 	var u syscall.Rusage
@@ -172,8 +172,8 @@ func processorTime(t *testing.T) time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// memory is what a queue manager takes that is started from n's disk.
-func (c *large) memory(n *node) (heap uint64, start time.Duration) {
+// memory starts a queue manager from n's disk and returns its heap size and startup time.
+func (c *largeCluster) memory(n *node) (heap uint64, start time.Duration) {
 	c.t.Helper()
 	used := func() uint64 {
 		var m runtime.MemStats
@@ -198,13 +198,12 @@ func (c *large) memory(n *node) (heap uint64, start time.Duration) {
 	return after - min(before, after), start
 }
 
-// A change of PUT reaches every member that has the queue open through the full
-// repositories, with a number of messages that grows with them and nothing else:
-// the owner tells two, and each member hears of it no more than twice. With the
-// flags it is the measurement of docs/performance.md.
+// A change of PUT reaches every subscriber through the full repositories. The number of messages depends only
+// on the number of subscribers: the owner sends two, and each member receives at most two. With the -scale
+// flags, this test produces the figures in docs/performance.md.
 func TestScale_OneChange_ReachesEverySubscriber(t *testing.T) {
 	members, queues := *scaleMembers, *scaleQueues
-	c := newLarge(t, members, queues)
+	c := newLargeCluster(t, members, queues)
 	for _, change := range [][2]string{{"PUT", "DISABLED"}, {"PUT", "ENABLED"}, {"CLWLPRTY", "5"}} {
 		got := c.change(change[0], change[1])
 		t.Logf("%s(%s) with %d members that know the queue: %d messages, %d bytes, half know after %v and all after %v of the cluster's time; %v of one processor for all of them",

@@ -15,46 +15,44 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// Scenarios are scripts that play on the simulator and on real processes alike:
-// the same lines, two drivers. A scenario is a txtar file: its comment holds one
-// step per line, and NAME.mqsc the definitions of member NAME, in which ${QM2}
-// stands for the CONNAME of QM2. A step waits for what it names; none waits for
-// a length of time.
+// A scenario is a script that runs unchanged on the simulator and on real processes, through two drivers.
+// It is a txtar file whose comment has one step per line. The file NAME.mqsc defines member NAME, and ${QM2}
+// in it expands to the CONNAME of QM2. Steps wait for conditions, never for a fixed time.
 //
-//	member QM1                      makes the queue manager and starts it
-//	mqsc QM1 ALTER QLOCAL(Q) ...    the command works; with ! before it, it fails
+//	member QM1                          create the queue manager and start it
+//	mqsc QM1 ALTER QLOCAL(Q) ...        the command succeeds; with a leading !, it fails
 //	put QM1 Q TEXT [n=3] [at=QM2] [bind=open|notfixed|group] [priority=N] [expiry=TENTHS] [nonpersistent]
-//	! put QM1 Q TEXT 2268 ...       the put, or its open, fails with that reason
-//	get QM2 Q TEXT TEXT ...         these come, in this order
-//	gather Q QM2 QM3 TEXT n=100     TEXT1 to TEXT100 come there together, each once, and nothing else
-//	depth QM2 Q 50                  as deep as that
-//	show QM1 KEY=VALUE ... DISPLAY ...  one of the objects has these; with ! none has
-//	count QM1 2 DISPLAY ...         so many objects
-//	kill QM2, start QM2             kill -9, and a new life
-//	cut QM2                         every link that others made to it breaks; they may come back
-//	block QM2, open QM2             the same, and no new ones until it is opened
+//	! put QM1 Q TEXT 2268 ...           the put or its open fails with that reason
+//	get QM2 Q TEXT TEXT ...             these messages arrive in this order
+//	gather Q QM2 QM3 TEXT n=100         exactly TEXT1 to TEXT100 arrive across these members, once each
+//	depth QM2 Q 50                      the queue reaches this depth
+//	show QM1 KEY=VALUE ... DISPLAY ...  an object has these values; with a leading !, none has
+//	count QM1 2 DISPLAY ...             the command shows this many objects
+//	kill QM2, start QM2                 kill -9, and restart
+//	cut QM2                             break all inbound links; senders may reconnect
+//	block QM2, open QM2                 like cut, but refuse new links until open
 
-// Driver is what a scenario plays on.
+// Driver runs the steps of a scenario on a simulated or real cluster.
 type Driver interface {
-	// ConnName is where others reach a member, also before it was made.
+	// ConnName returns a member's address. The member need not exist yet.
 	ConnName(name string) string
-	// Define makes a member with these commands and starts it.
+	// Define creates a member with these MQSC commands and starts it.
 	Define(name, commands string)
 	Command(name, text string) mqsc.Result
-	// Put opens a queue, puts one message and closes. A number in body's place is its own.
+	// Put opens a queue, puts one message and closes the queue.
 	Put(name string, od mqi.OD, bind int32, md mqi.MD, body string) mqi.Reason
-	// Get takes one message without a wait.
+	// Get gets one message without waiting.
 	Get(name, queue string) (body string, reason mqi.Reason)
 	Kill(name string)
 	Start(name string)
 	Cut(name string)
 	Block(name string)
 	Open(name string)
-	// Until lets time pass until the condition holds; false if it never does.
+	// Until waits for the condition and returns false on timeout.
 	Until(condition func() bool) bool
 }
 
-// Scenarios are the files of a folder.
+// Scenarios returns the paths of the scenario files in a folder.
 func Scenarios(tb testing.TB, folder string) []string {
 	tb.Helper()
 	files, err := filepath.Glob(filepath.Join(folder, "*.txtar"))
@@ -64,7 +62,7 @@ func Scenarios(tb testing.TB, folder string) []string {
 	return files
 }
 
-// Play plays a file.
+// Play runs a scenario file and fails the test at the first step that fails.
 func Play(tb testing.TB, file string, d Driver) {
 	tb.Helper()
 	data, err := os.ReadFile(file)
@@ -82,7 +80,7 @@ func Play(tb testing.TB, file string, d Driver) {
 	}
 }
 
-// player carries steps out.
+// player executes scenario steps.
 type player struct {
 	d       Driver
 	archive *txtar.Archive
@@ -114,11 +112,11 @@ func (p *player) step(line string) error {
 	case "count":
 		return p.count(name, rest)
 	}
-	blow := map[string]func(string){"kill": p.d.Kill, "start": p.d.Start, "cut": p.d.Cut, "block": p.d.Block, "open": p.d.Open}[word]
-	if blow == nil || not || name == "" || rest != "" {
+	action := map[string]func(string){"kill": p.d.Kill, "start": p.d.Start, "cut": p.d.Cut, "block": p.d.Block, "open": p.d.Open}[word]
+	if action == nil || not || name == "" || rest != "" {
 		return fmt.Errorf("no such step")
 	}
-	blow(name)
+	action(name)
 	return nil
 }
 
@@ -139,7 +137,7 @@ func (p *player) mqsc(not bool, name, text string) error {
 	return nil
 }
 
-// options takes KEY=VALUE words off the end.
+// options splits trailing KEY=VALUE words from the other words.
 func options(words []string) (left []string, opts map[string]string) {
 	opts = map[string]string{}
 	for len(words) > 0 {
@@ -189,7 +187,7 @@ func (p *player) put(not bool, name string, words []string) error {
 	return nil
 }
 
-// numbered is TEXT, or TEXT1 to TEXTn.
+// numbered returns TEXT1 to TEXTn, or just TEXT if n is empty.
 func numbered(text, n string) []string {
 	if n == "" {
 		return []string{text}
@@ -264,7 +262,7 @@ func (p *player) depth(name string, words []string) error {
 	return p.show(false, name, "CURDEPTH="+words[1]+" DISPLAY QLOCAL("+words[0]+") CURDEPTH")
 }
 
-// objects are what a DISPLAY shows, as KEY(VALUE) by key.
+// objects runs a DISPLAY command and returns one keyword-to-value map per object.
 func (p *player) objects(name, text string) []map[string]string {
 	return rowsOf(p.d.Command(name, text))
 }

@@ -10,8 +10,7 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// simDriver plays scenarios on the simulator: without faults but those of the
-// scenario, on virtual time.
+// simDriver runs scenarios on the simulator, on virtual time and without random faults.
 type simDriver struct {
 	tb      testing.TB
 	s       *sim
@@ -19,20 +18,19 @@ type simDriver struct {
 	callers map[string]*app
 }
 
-// patience is the virtual time that anything may take.
-const patience = 10 * time.Minute
+// stepTimeout limits each wait, in virtual time.
+const stepTimeout = 10 * time.Minute
 
-// NewSimDriver makes a simulator for one scenario; the seed decides how long
-// disks and links take.
+// NewSimDriver returns a simulator for one scenario. The seed determines disk and link latencies.
 func NewSimDriver(tb testing.TB, seed uint64) Driver {
 	s := newSim(seed, nil, sabotage{})
 	s.cfg = config{shape: shape{modern: true}}
 	s.cfg.diskMax, s.cfg.wireMin, s.cfg.wireMax = 2*time.Millisecond, 50*time.Microsecond, 3*time.Millisecond
-	s.calm = true
+	s.faultsOff = true
 	return &simDriver{tb: tb, s: s, members: map[string]*node{}, callers: map[string]*app{}}
 }
 
-// ConnName gives every name an address of its own.
+// ConnName derives a unique address from the name.
 func (d *simDriver) ConnName(name string) string { return conname(d.addr(name)) }
 
 func (d *simDriver) addr(name string) string { return strings.ToLower(name) + ".example:1414" }
@@ -60,7 +58,7 @@ func (d *simDriver) member(name string) *node {
 	return n
 }
 
-// call makes one call on a member and lets time pass until it is answered.
+// call sends a request to a member and runs the simulation until the answer arrives.
 func (d *simDriver) call(name string, req qmgr.Request) (out answer) {
 	d.tb.Helper()
 	n, a, done := d.member(name), d.callers[name], false
@@ -71,7 +69,7 @@ func (d *simDriver) call(name string, req qmgr.Request) (out answer) {
 		d.tb.Fatalf("nobody gets a connection to %s", name)
 	}
 	a.call(req, func(ans answer) { out, done = ans, true })
-	d.s.runUntil(d.s.now.Add(patience), func() bool { return done })
+	d.s.runUntil(d.s.now.Add(stepTimeout), func() bool { return done })
 	d.check()
 	if !done {
 		d.tb.Fatalf("%s does not answer %T", name, req)
@@ -79,7 +77,7 @@ func (d *simDriver) call(name string, req qmgr.Request) (out answer) {
 	return out
 }
 
-// check tells what the simulator itself has found.
+// check fails the test if the simulator's own checks found a violation.
 func (d *simDriver) check() {
 	d.tb.Helper()
 	if len(d.s.failure) > 0 {
@@ -119,10 +117,10 @@ func (d *simDriver) Get(name, queue string) (string, mqi.Reason) {
 	return Letter(string(ans.body)), ans.Reason
 }
 
-// Letter is a message's text without the dead-letter header in front of it, if there is one.
+// Letter returns a message body without its dead-letter header, if it has one.
 func Letter(body string) string {
-	if strings.HasPrefix(body, "DLH ") && len(body) >= deadHeader {
-		return body[deadHeader:]
+	if strings.HasPrefix(body, "DLH ") && len(body) >= dlhLength {
+		return body[dlhLength:]
 	}
 	return body
 }
@@ -132,14 +130,14 @@ func (d *simDriver) Start(name string) { d.member(name).start() }
 func (d *simDriver) Cut(name string)   { d.s.net.breakInbound(d.member(name)) }
 
 func (d *simDriver) Block(name string) {
-	d.s.net.shut[d.member(name)] = true
+	d.s.net.blocked[d.member(name)] = true
 	d.Cut(name)
 }
 
-func (d *simDriver) Open(name string) { delete(d.s.net.shut, d.member(name)) }
+func (d *simDriver) Open(name string) { delete(d.s.net.blocked, d.member(name)) }
 
 func (d *simDriver) Until(condition func() bool) bool {
-	for end := d.s.now.Add(patience); d.s.now.Before(end); {
+	for end := d.s.now.Add(stepTimeout); d.s.now.Before(end); {
 		if condition() {
 			return true
 		}
@@ -149,7 +147,7 @@ func (d *simDriver) Until(condition func() bool) bool {
 	return false
 }
 
-// caller is an application that does what a scenario says.
+// caller is a passive application through which simDriver makes its calls.
 type caller struct{}
 
 func (caller) connected(*app)      {}

@@ -8,8 +8,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 )
 
-// The scenarios play on the simulator here and on real processes in
-// internal/e2e/killtest.
+// internal/e2e/killtest runs the same scenarios on real processes.
 func TestScenarios_OnTheSimulator(t *testing.T) {
 	t.Parallel()
 	for _, file := range Scenarios(t, filepath.Join("testdata", "scenario")) {
@@ -22,13 +21,12 @@ func TestScenarios_OnTheSimulator(t *testing.T) {
 	}
 }
 
-// A line that means nothing, or whose expectation does not hold, is an error: it
-// never passes silently.
+// A malformed step or an unmet expectation must return an error.
 func TestScenarios_WrongLines_Fail(t *testing.T) {
 	t.Parallel()
 	d := NewSimDriver(t, 1)
 	d.Define("QM1", "DEFINE QLOCAL(Q)")
-	p := player{d: impatient{d}, archive: &txtar.Archive{}}
+	p := player{d: noWaitDriver{d}, archive: &txtar.Archive{}}
 	for _, line := range []string{
 		"dance QM1", "! kill QM1", "kill", "cut QM1 QM2", "member QM2",
 		"put QM1", "put QM1 Q a bind=sideways", "put QM1 NONE a", "! put QM1 Q a 2085", "! put QM1 Q a notanumber",
@@ -37,12 +35,12 @@ func TestScenarios_WrongLines_Fail(t *testing.T) {
 		"show QM1 PUT=ENABLED", "show QM1 PUT=DISABLED DISPLAY QLOCAL(Q) PUT", "! show QM1 PUT=ENABLED DISPLAY QLOCAL(Q) PUT", "count QM1 3 DISPLAY QLOCAL(Q)",
 	} {
 		if err := p.step(line); err == nil {
-			t.Errorf("%q is taken", line)
+			t.Errorf("step %q succeeded, want an error", line)
 		}
 	}
 }
 
-// impatient never waits.
-type impatient struct{ Driver }
+// noWaitDriver checks a condition once instead of waiting for it.
+type noWaitDriver struct{ Driver }
 
-func (impatient) Until(condition func() bool) bool { return condition() }
+func (noWaitDriver) Until(condition func() bool) bool { return condition() }

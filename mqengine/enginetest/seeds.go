@@ -10,16 +10,15 @@ import (
 	"strings"
 )
 
-// Seeds are the flags of a test that runs many seeds, or one and tells what happens in it.
+// Seeds holds the flags of a test that runs many seeds, or one seed with a log.
 type Seeds struct {
 	Count int
 	First uint64
-	One   uint64 // this one only; 0: all
+	One   uint64 // run only this seed; 0 runs all
 	log   string
 }
 
-// SeedFlags defines the flags of a test, which begin with a prefix; standard is how
-// many seeds it runs without them.
+// SeedFlags defines a test's seed flags with the given prefix. standard is the default number of seeds.
 func SeedFlags(prefix string, standard int) *Seeds {
 	s := &Seeds{}
 	flag.IntVar(&s.Count, prefix+".seeds", standard, "how many seeds are run")
@@ -29,8 +28,8 @@ func SeedFlags(prefix string, standard int) *Seeds {
 	return s
 }
 
-// Tell runs one seed and gives the end of what it told; the file of the log flag gets
-// all of it while it runs.
+// Tell calls run with a log writer and returns the last 200 lines of the log. If the log flag names a file,
+// the whole log is streamed to it.
 func (s *Seeds) Tell(run func(io.Writer)) (end string, err error) {
 	var text bytes.Buffer
 	var out io.Writer = &text
@@ -51,7 +50,7 @@ func lastLines(text string, n int) string {
 	return strings.Join(lines[max(0, len(lines)-n):], "\n")
 }
 
-// AddCounts adds the numbers of one struct to those of another.
+// AddCounts adds each integer field of from to the same field of to.
 func AddCounts[C any](to, from *C) {
 	sum, more := reflect.ValueOf(to).Elem(), reflect.ValueOf(from).Elem()
 	for i := range sum.NumField() {
@@ -59,7 +58,7 @@ func AddCounts[C any](to, from *C) {
 	}
 }
 
-// ZeroCounts names the numbers of a struct that are zero: what never happened.
+// ZeroCounts returns the names of the fields of c that are zero.
 func ZeroCounts[C any](c *C) (names []string) {
 	v := reflect.ValueOf(c).Elem()
 	for i := range v.NumField() {
@@ -70,7 +69,7 @@ func ZeroCounts[C any](c *C) (names []string) {
 	return names
 }
 
-// CountsText lists the numbers of a struct by their names.
+// CountsText formats the fields of c as pairs of name and value.
 func CountsText[C any](c *C) string {
 	var b strings.Builder
 	v := reflect.ValueOf(c).Elem()

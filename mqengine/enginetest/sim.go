@@ -13,13 +13,13 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// eventsMax ends a run that never comes to rest.
+// eventsMax limits the events of a run, in case it never settles.
 const eventsMax = 3_000_000
 
-// epoch is when every run begins.
+// epoch is the start time of every run.
 var epoch = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
-// Counts say how much of what can happen did happen in a run.
+// Counts records how often each kind of event occurred in a run.
 type Counts struct {
 	Events, Turns, Frames                                          int
 	Puts, Gets, Nonpersistent                                      int
@@ -35,7 +35,7 @@ type Counts struct {
 	Visits, PriorityChecked                                        int
 }
 
-// sim is one run.
+// sim holds the state of one run.
 type sim struct {
 	cfg    config
 	rng    *rand.Rand
@@ -49,26 +49,25 @@ type sim struct {
 
 	clusters []*cluster
 	queues   []*clusterQueue
-	removed  []membership // by RESET CLUSTER
+	removed  []membership // members removed by RESET CLUSTER
 	stopped  map[stoppedChannel]bool
 	commands map[string]*mqsc.Command
 	records  tombstones
 
 	lastSession int
 
-	apps    []*app
-	counts  Counts
-	calm    bool // no more faults, no more puts
-	sampled bool // somebody samples queues
-	aging   bool // a month goes by: nobody starts channels
-	trace   hash.Hash64
-	text    io.Writer // nil: no text
-	failure []string
-	broken  sabotage
+	apps      []*app
+	counts    Counts
+	faultsOff bool // no faults are injected, and putters stop
+	sampled   bool // nodes maintain a table for Sample
+	aging     bool // age is running, so startChannels stops repeating
+	trace     hash.Hash64
+	text      io.Writer // the log; may be nil
+	failure   []string
+	broken    sabotage
 }
 
-// event is something that is due. Events of the same instant happen in the order
-// in which they were planned.
+// event is a scheduled callback. Events at the same instant run in the order in which they were scheduled.
 type event struct {
 	at  time.Time
 	seq uint64
@@ -94,7 +93,7 @@ func (q *eventQueue) Pop() any {
 	return e
 }
 
-// at plans something; the past is now.
+// at schedules do. A time in the past is treated as now.
 func (s *sim) at(when time.Time, do func()) {
 	if when.Before(s.now) {
 		when = s.now
@@ -105,7 +104,7 @@ func (s *sim) at(when time.Time, do func()) {
 
 func (s *sim) after(d time.Duration, do func()) { s.at(s.now.Add(d), do) }
 
-// runUntil lets events happen until the time has come or done says so.
+// runUntil runs events until the clock reaches end, done returns true, or a check fails.
 func (s *sim) runUntil(end time.Time, done func() bool) {
 	for len(s.failure) == 0 && len(s.events) > 0 && !s.events[0].at.After(end) {
 		if done != nil && done() {
@@ -124,7 +123,7 @@ func (s *sim) runUntil(end time.Time, done func() bool) {
 	}
 }
 
-// fail notes what did not hold. The run ends.
+// fail records a failed check, which ends the run.
 func (s *sim) fail(format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
 	s.failure = append(s.failure, line)
@@ -148,18 +147,18 @@ func (s *sim) note(n *node, kind string, numbers ...uint64) {
 	}
 }
 
-// noteBytes adds contents to the trace.
+// noteBytes adds raw bytes to the trace.
 func (s *sim) noteBytes(b []byte)    { _, _ = s.trace.Write(b) }
 func (s *sim) noteText(texts string) { _, _ = io.WriteString(s.trace, texts) }
 
-// printf writes a line for a person.
+// printf writes a line to the log, if there is one.
 func (s *sim) printf(format string, args ...any) {
 	if s.text != nil {
 		fmt.Fprintf(s.text, "%12.6f %s\n", s.now.Sub(s.begin).Seconds(), fmt.Sprintf(format, args...))
 	}
 }
 
-// between draws a time.
+// between returns a random duration in [low, high).
 func (s *sim) between(low, high time.Duration) time.Duration {
 	if high <= low {
 		return low
@@ -167,7 +166,7 @@ func (s *sim) between(low, high time.Duration) time.Duration {
 	return low + time.Duration(s.rng.Int64N(int64(high-low)))
 }
 
-// chance is true with probability p.
+// chance returns true with probability p.
 func (s *sim) chance(p float64) bool { return p > 0 && s.rng.Float64() < p }
 
 func newSim(seed uint64, text io.Writer, broken sabotage) *sim {
@@ -175,7 +174,7 @@ func newSim(seed uint64, text io.Writer, broken sabotage) *sim {
 	s.stopped, s.commands, s.records = map[stoppedChannel]bool{}, map[string]*mqsc.Command{}, tombstones{}
 	s.cfg = drawConfig(s.rng)
 	if broken != (sabotage{}) {
-		// What is broken is found in a small cluster too.
+		// A small cluster is enough to detect an injected bug.
 		s.cfg.members, s.cfg.ages = min(s.cfg.members, 4), false
 	}
 	s.net.init(s)

@@ -12,10 +12,10 @@ import (
 // simSeeds are the flags of TestSimulation.
 var simSeeds = SeedFlags("sim", 3)
 
-// everything must have happened at least once in a run of this many seeds.
+// fullRun is the number of seeds in which every kind of event must occur at least once.
 const fullRun = 100
 
-// TestSimulation runs seeds, each twice, and prints what happened in them.
+// TestSimulation runs each seed twice and logs the event counts.
 func TestSimulation(t *testing.T) {
 	if simSeeds.One != 0 {
 		runOne(t, simSeeds.One)
@@ -39,16 +39,15 @@ func TestSimulation(t *testing.T) {
 	}
 }
 
-// twice is one seed's two runs.
-type twice struct{ once, again Result }
+// resultPair holds the two runs of one seed.
+type resultPair struct{ once, again Result }
 
-// runAll runs the seeds, as many at a time as there are processors, and gives
-// the results in order.
-func runAll(first uint64, seeds int) iter.Seq[twice] {
-	return func(yield func(twice) bool) {
-		results := make([]chan twice, seeds)
+// runAll runs the seeds on all processors and yields the results in order.
+func runAll(first uint64, seeds int) iter.Seq[resultPair] {
+	return func(yield func(resultPair) bool) {
+		results := make([]chan resultPair, seeds)
 		for i := range results {
-			results[i] = make(chan twice, 1)
+			results[i] = make(chan resultPair, 1)
 		}
 		var next atomic.Int64
 		var workers sync.WaitGroup
@@ -57,7 +56,7 @@ func runAll(first uint64, seeds int) iter.Seq[twice] {
 			workers.Go(func() {
 				for i := next.Add(1) - 1; i < int64(seeds); i = next.Add(1) - 1 {
 					seed := first + uint64(i)
-					results[i] <- twice{Run(seed, nil), Run(seed, nil)}
+					results[i] <- resultPair{Run(seed, nil), Run(seed, nil)}
 				}
 			})
 		}
@@ -70,7 +69,7 @@ func runAll(first uint64, seeds int) iter.Seq[twice] {
 	}
 }
 
-// runOne shows a whole run.
+// runOne runs a single seed and prints the end of its log if it fails.
 func runOne(t *testing.T, seed uint64) {
 	var result Result
 	end, err := simSeeds.Tell(func(w io.Writer) { result = Run(seed, w) })

@@ -8,9 +8,9 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// tombstones watches what repositories write, to count how often a definition
-// was withdrawn and how often that took an instance from somebody else.
-type tombstones map[recordAt]bool // true: live
+// tombstones tracks the repository records that nodes write. It counts how often an owner withdrew a
+// definition, and how often that removed a live record on another node.
+type tombstones map[recordAt]bool // true if the record is live
 
 type recordAt struct {
 	node *node
@@ -19,7 +19,7 @@ type recordAt struct {
 
 const recordPrefix = repository.Prefix + "rec/"
 
-// wrote looks at what a queue manager writes.
+// wrote updates the counts from a queue manager's store operations.
 func (t tombstones) wrote(n *node, ops []store.Op) {
 	for i := range ops {
 		op := &ops[i]
@@ -41,8 +41,7 @@ func (t tombstones) wrote(n *node, ops []store.Op) {
 	}
 }
 
-// tombstone reads the beginning of a stored record: when it ends, its kind and
-// names, its number, and whether it is deleted.
+// tombstone decodes the start of a stored record: expiry, kind, names, sequence number and the deleted flag.
 func tombstone(value []byte) (qmid string, deleted bool) {
 	r := wire.NewReader(value)
 	r.Int()

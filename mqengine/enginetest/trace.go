@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// noteEvent adds what a machine is given to the trace.
+// noteEvent adds a machine's input event to the trace.
 func (s *sim) noteEvent(n *node, ev qmgr.Event) {
 	switch ev := ev.(type) {
 	case qmgr.Tick:
@@ -31,7 +31,7 @@ func (s *sim) noteEvent(n *node, ev qmgr.Event) {
 	}
 }
 
-// noteEffects adds everything that a turn wants to the trace.
+// noteEffects adds all effects of a turn to the trace.
 func (s *sim) noteEffects(n *node, fx *qmgr.Effects) {
 	s.note(n, "turn", uint64(len(fx.Unit.Ops)), uint64(len(fx.Replies)), uint64(len(fx.Frames)))
 	for i := range fx.Unit.Ops {

@@ -7,11 +7,11 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// peekConn is the connection of whoever looks at a queue manager from outside time.
+// peekConn is the connection that display uses.
 const peekConn qmgr.ConnID = 1 << 62
 
-// display asks a queue manager what an operator would ask and gives the answer
-// at once, one map per object. It is no event of the run: a display changes nothing.
+// display runs a DISPLAY command in zero simulated time and returns one map per object. It does not count as
+// an event of the run, since DISPLAY changes nothing.
 func (n *node) display(text string) []map[string]string {
 	cmd := n.s.parsed(text)
 	if cmd == nil {
@@ -34,7 +34,7 @@ func (n *node) display(text string) []map[string]string {
 	return rowsOf(res)
 }
 
-// rowsOf gives one map of keywords to values per object that a DISPLAY shows.
+// rowsOf converts a DISPLAY result to one keyword-to-value map per object.
 func rowsOf(res mqsc.Result) (rows []map[string]string) {
 	for _, r := range res.Responses {
 		if len(r.Fields) == 0 {
@@ -49,7 +49,7 @@ func rowsOf(res mqsc.Result) (rows []map[string]string) {
 	return rows
 }
 
-// parsed keeps the commands of a run, which are few and come often.
+// parsed parses an MQSC command and caches the result. A run repeats a few commands many times.
 func (s *sim) parsed(text string) *mqsc.Command {
 	if cmd := s.commands[text]; cmd != nil {
 		return cmd
