@@ -1,4 +1,4 @@
-// Package deadletter reads dead letters and sends them back. [Parse] tells why a message
-// is on a dead-letter queue and what it was before; [ParseRules] reads a rules table of
-// MQ's runmqdlq, and [Handler] does what it says. [Count] sums up a whole queue.
+// Package deadletter inspects and redelivers dead letters. [Parse] decodes the dead-letter header, which holds
+// the reason and the original destination. [ParseRules] reads a rules table in the format of IBM MQ's
+// runmqdlq, and [Handler] applies it. [Survey] summarizes the messages on a queue.
 package deadletter

@@ -17,37 +17,37 @@ type Handler struct {
 	Conn  local.Conn
 	Queue string // the dead-letter queue
 	Table *Table
-	// Log gets a line for each message that was not left where it is, and for each failure.
+	// Log receives a line for each message that is retried, forwarded or discarded, and for each failure.
 	Log func(line string)
 
 	queue local.Handle
 	qmgr  string
 	seed  maphash.Seed
-	// failed are messages of which an attempt failed.
-	failed map[uint64]*attempts
-	round  int
-	counts Counts
-	odd    bool // a message without a header was told of
+	// failed tracks the messages with at least one failed attempt.
+	failed         map[uint64]*attempts
+	round          int
+	counts         Counts
+	loggedNoHeader bool // a message without a header has been logged
 }
 
 // Counts has the number of messages by result.
 type Counts struct {
 	Retried, Forwarded, Discarded int
-	Left                          int // on the queue when it ended
+	Left                          int // still on the queue when Run returned
 }
 
-// attempts are those at one message.
+// attempts tracks the failed attempts for one message.
 type attempts struct {
-	rule  int // the rule that is being tried
-	tries int
-	over  bool // every rule failed: it is left
-	round int  // in which it was seen last
+	rule      int // the rule that is being tried
+	tries     int
+	exhausted bool // every rule failed, so the message stays
+	round     int  // the last pass that saw the message
 }
 
-// maxFailed bounds what is remembered. Of further messages nobody counts the attempts.
+// maxFailed limits the size of Handler.failed. Attempts for further messages are not counted.
 const maxFailed = 100_000
 
-// Run works until ctx ends, or the WAIT of the table is over.
+// Run handles messages until ctx ends or the table's WAIT interval expires.
 func (h *Handler) Run(ctx context.Context) (Counts, error) {
 	h.seed, h.failed = maphash.MakeSeed(), map[uint64]*attempts{}
 	h.qmgr, _ = h.Conn.QMgr()
@@ -63,57 +63,57 @@ func (h *Handler) Run(ctx context.Context) (Counts, error) {
 	}
 	for err == nil {
 		var over bool
-		if over, err = h.turn(ctx); over {
+		if over, err = h.pass(ctx); over {
 			break
 		}
 	}
-	if ctx.Err() != nil { // asked to end
+	if ctx.Err() != nil { // cancellation is a normal end
 		err = nil
 	}
 	return h.counts, errors.Join(err, h.Conn.Close(context.WithoutCancel(ctx), h.queue, 0))
 }
 
-// turn goes through the whole queue, then waits for new messages until it is time to try
-// again what failed. over: there is nothing left to wait for.
-func (h *Handler) turn(ctx context.Context) (over bool, err error) {
-	again := time.Now().Add(time.Duration(h.Table.RetryInterval) * time.Second)
+// pass handles the whole queue, then waits for new messages until the next retry is due. over is true if Run
+// should return.
+func (h *Handler) pass(ctx context.Context) (over bool, err error) {
+	nextRetry := time.Now().Add(time.Duration(h.Table.RetryInterval) * time.Second)
 	h.round++
 	h.counts.Left = 0
 	browse := mqi.MQGMO_BROWSE_FIRST
-	var waits time.Time // when WAIT is over; zero: not yet waiting
+	var waitUntil time.Time // the end of the current wait; zero if not waiting
 	for {
 		wait := time.Duration(0)
-		if browse == mqi.MQGMO_BROWSE_NEXT && !waits.IsZero() {
-			wait = max(time.Until(waits), 0)
+		if browse == mqi.MQGMO_BROWSE_NEXT && !waitUntil.IsZero() {
+			wait = max(time.Until(waitUntil), 0)
 		}
 		msg, err := h.browse(ctx, browse, wait)
 		browse = mqi.MQGMO_BROWSE_NEXT
 		switch {
-		case mqi.ReasonOf(err) == mqi.MQRC_NO_MSG_AVAILABLE && waits.IsZero(): // the end of the queue
+		case mqi.ReasonOf(err) == mqi.MQRC_NO_MSG_AVAILABLE && waitUntil.IsZero(): // the end of the queue
 			pending := h.pending()
 			switch limit := time.Now().Add(time.Duration(h.Table.Wait) * time.Second); {
 			case pending == 0 && h.Table.Wait == 0:
 				return true, nil
-			case pending == 0 && h.Table.Wait > 0 && limit.Before(again):
-				waits, over = limit, true
+			case pending == 0 && h.Table.Wait > 0 && limit.Before(nextRetry):
+				waitUntil, over = limit, true
 			default:
-				waits, over = again, false
+				waitUntil, over = nextRetry, false
 			}
-		case mqi.ReasonOf(err) == mqi.MQRC_NO_MSG_AVAILABLE && time.Now().Before(waits): // a long wait has parts
+		case mqi.ReasonOf(err) == mqi.MQRC_NO_MSG_AVAILABLE && time.Now().Before(waitUntil): // browse waits at most an hour per call
 		case mqi.ReasonOf(err) == mqi.MQRC_NO_MSG_AVAILABLE:
 			return over, nil
 		case err != nil:
 			return false, err
 		default:
-			if err := h.message(ctx, msg); err != nil {
+			if err := h.handle(ctx, msg); err != nil {
 				return false, err
 			}
-			waits = time.Time{} // WAIT counts from the last message
+			waitUntil = time.Time{} // WAIT restarts after each message
 		}
 	}
 }
 
-// browse gives the next message as far as its header goes.
+// browse returns the next message, truncated to the length of a dead-letter header.
 func (h *Handler) browse(ctx context.Context, options int32, wait time.Duration) (*local.Message, error) {
 	gmo := mqi.GMO{Options: options | mqi.MQGMO_NO_SYNCPOINT | mqi.MQGMO_ACCEPT_TRUNCATED_MSG | mqi.MQGMO_FAIL_IF_QUIESCING, MaxLength: HeaderLen}
 	if wait > 0 {
@@ -127,30 +127,29 @@ func (h *Handler) browse(ctx context.Context, options int32, wait time.Duration)
 	return msg, err
 }
 
-// pending counts the messages that will be tried again, and forgets those that are gone.
+// pending counts the messages that will be retried, and drops the entries of those that have left the queue.
 func (h *Handler) pending() int {
 	n := 0
 	for key, a := range h.failed {
 		switch {
 		case a.round != h.round:
 			delete(h.failed, key)
-		case !a.over:
+		case !a.exhausted:
 			n++
 		}
 	}
 	return n
 }
 
-// message applies the rules to the message under the cursor. The error is one after
-// which nothing goes on.
-func (h *Handler) message(ctx context.Context, msg *local.Message) error {
+// handle applies the rules to the message under the cursor. An error is fatal for Run.
+func (h *Handler) handle(ctx context.Context, msg *local.Message) error {
 	h.counts.Left++
 	header, ok := Parse(&msg.MD, msg.Body)
 	if !ok {
-		if !h.odd {
+		if !h.loggedNoHeader {
 			h.Log(fmt.Sprintf("a message of %s has no dead-letter header: such messages are left there", h.Queue))
 		}
-		h.odd = true
+		h.loggedNoHeader = true
 		return nil
 	}
 	key := h.key(msg)
@@ -179,7 +178,7 @@ func (h *Handler) message(ctx context.Context, msg *local.Message) error {
 		}
 	}
 	if tried {
-		a.rule, a.over = len(h.Table.Rules), true
+		a.rule, a.exhausted = len(h.Table.Rules), true
 		h.remember(key, a)
 	}
 	return nil
@@ -191,7 +190,7 @@ func (h *Handler) remember(key uint64, a *attempts) {
 	}
 }
 
-// key tells messages apart. Two that are alike in everything share their attempts.
+// key identifies a message by its ids and header. Messages with the same key share one attempt count.
 func (h *Handler) key(msg *local.Message) uint64 {
 	var m maphash.Hash
 	m.SetSeed(h.seed)
@@ -201,12 +200,12 @@ func (h *Handler) key(msg *local.Message) uint64 {
 	return m.Sum64()
 }
 
-// apply does what a rule says with the message under the cursor, in one unit of work.
-// false: it did not work, and the message is where it was.
+// apply performs a rule's action on the message under the cursor, in one unit of work. It returns false if the
+// action failed and the message is still on the queue.
 func (h *Handler) apply(ctx context.Context, rule *Rule, header *Header) (bool, error) {
 	msg, err := h.Conn.Get(ctx, h.queue, mqi.MD{}, mqi.GMO{Options: mqi.MQGMO_MSG_UNDER_CURSOR | mqi.MQGMO_SYNCPOINT, MaxLength: -1})
 	if mqi.ReasonOf(err) == mqi.MQRC_NO_MSG_UNDER_CURSOR {
-		return true, nil // somebody else has it
+		return true, nil // another application got the message
 	}
 	if err != nil {
 		return false, err
@@ -226,20 +225,20 @@ func (h *Handler) apply(ctx context.Context, rule *Rule, header *Header) (bool, 
 		if lost := h.Conn.Back(ctx); lost != nil {
 			return false, lost
 		}
-		h.Log(fmt.Sprintf("line %d, %s: message %X for %s stays: %v", rule.Line, rule.Action, msg.MD.MsgId, full(header.DestQ, header.DestQMgr), err))
+		h.Log(fmt.Sprintf("line %d, %s: message %X for %s stays: %v", rule.Line, rule.Action, msg.MD.MsgId, qualifiedName(header.DestQ, header.DestQMgr), err))
 		return false, nil
 	}
 	h.counts.Left--
 	switch rule.Action {
 	case Discard:
 		h.counts.Discarded++
-		h.Log(fmt.Sprintf("line %d, DISCARD: message %X for %s, %v", rule.Line, msg.MD.MsgId, full(header.DestQ, header.DestQMgr), header.Reason))
+		h.Log(fmt.Sprintf("line %d, DISCARD: message %X for %s, %v", rule.Line, msg.MD.MsgId, qualifiedName(header.DestQ, header.DestQMgr), header.Reason))
 	case Forward:
 		h.counts.Forwarded++
-		h.Log(fmt.Sprintf("line %d, FWD: message %X to %s", rule.Line, msg.MD.MsgId, full(od.ObjectName, od.ObjectQMgrName)))
+		h.Log(fmt.Sprintf("line %d, FWD: message %X to %s", rule.Line, msg.MD.MsgId, qualifiedName(od.ObjectName, od.ObjectQMgrName)))
 	default:
 		h.counts.Retried++
-		h.Log(fmt.Sprintf("line %d, RETRY: message %X to %s", rule.Line, msg.MD.MsgId, full(od.ObjectName, od.ObjectQMgrName)))
+		h.Log(fmt.Sprintf("line %d, RETRY: message %X to %s", rule.Line, msg.MD.MsgId, qualifiedName(od.ObjectName, od.ObjectQMgrName)))
 	}
 	return true, nil
 }
@@ -255,7 +254,7 @@ func (h *Handler) put(ctx context.Context, od mqi.OD, msg *local.Message) error 
 	return err
 }
 
-// target is the queue that a rule sends a message to.
+// target returns the queue to which a rule sends a message.
 func target(rule *Rule, md *mqi.MD, header *Header) mqi.OD {
 	if rule.Action == Retry {
 		return mqi.OD{ObjectName: header.DestQ, ObjectQMgrName: header.DestQMgr}
@@ -276,5 +275,5 @@ func target(rule *Rule, md *mqi.MD, header *Header) mqi.OD {
 	return mqi.OD{ObjectName: value(rule.FwdQ), ObjectQMgrName: value(rule.FwdQMgr)}
 }
 
-// full is a queue with its queue manager, if one is named.
-func full(queue, qmgr string) string { return strings.TrimSuffix(queue+" on "+qmgr, " on ") }
+// qualifiedName formats a queue name with its queue manager, if there is one.
+func qualifiedName(queue, qmgr string) string { return strings.TrimSuffix(queue+" on "+qmgr, " on ") }

@@ -13,15 +13,15 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// site is a queue manager with a dead-letter queue.
-type site struct {
+// fixture is a queue manager with a dead-letter queue.
+type fixture struct {
 	t    *testing.T
 	q    *mqengine.QueueManager
 	conn mqengine.Conn
 	log  []string
 }
 
-func newSite(t *testing.T, commands ...string) *site {
+func newFixture(t *testing.T, commands ...string) *fixture {
 	t.Helper()
 	q, err := mqengine.NewMemory(t.Context(), "QM1", append([]string{"DEFINE QLOCAL(DEAD)", "DEFINE QLOCAL(APP)"}, commands...)...)
 	if err != nil {
@@ -36,11 +36,11 @@ func newSite(t *testing.T, commands ...string) *site {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &site{t: t, q: q, conn: conn}
+	return &fixture{t: t, q: q, conn: conn}
 }
 
-// bury puts a message on DEAD as another queue manager might have: numbers are big-endian.
-func (s *site) bury(body, dest string, reason mqi.Reason) {
+// putDeadLetter puts a message on DEAD with a big-endian header, as another queue manager might.
+func (s *fixture) putDeadLetter(body, dest string, reason mqi.Reason) {
 	s.t.Helper()
 	h := make([]byte, 0, deadletter.HeaderLen)
 	long := func(v int32) { h = binary.BigEndian.AppendUint32(h, uint32(v)) }
@@ -67,7 +67,7 @@ func (s *site) bury(body, dest string, reason mqi.Reason) {
 	}
 }
 
-func (s *site) handle(ctx context.Context, rules string) deadletter.Counts {
+func (s *fixture) handle(ctx context.Context, rules string) deadletter.Counts {
 	s.t.Helper()
 	table, err := deadletter.ParseRules(strings.NewReader(rules))
 	if err != nil {
@@ -81,12 +81,12 @@ func (s *site) handle(ctx context.Context, rules string) deadletter.Counts {
 	return counts
 }
 
-// A message that is sent back is what it was before it became a dead letter.
-func TestHandler_Retry_BringsTheMessageBackAsItWas(t *testing.T) {
+// A retried message has the descriptor, body and properties that it had before it became a dead letter.
+func TestHandler_Retry_RestoresOriginalMessage(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
-	s.bury("hello", "APP", mqi.MQRC_Q_FULL)
-	s.bury("other", "APP", mqi.MQRC_PUT_INHIBITED)
+	s := newFixture(t)
+	s.putDeadLetter("hello", "APP", mqi.MQRC_Q_FULL)
+	s.putDeadLetter("other", "APP", mqi.MQRC_PUT_INHIBITED)
 	counts := s.handle(t.Context(), "WAIT(NO)\nREASON(MQRC_Q_FULL) ACTION(RETRY)")
 	if counts != (deadletter.Counts{Retried: 1, Left: 1}) {
 		t.Errorf("%+v: %q", counts, s.log)
@@ -103,12 +103,12 @@ func TestHandler_Retry_BringsTheMessageBackAsItWas(t *testing.T) {
 	}
 }
 
-// A failed attempt leaves the message; after the last one the next rule has its turn.
+// A failed attempt leaves the message on the queue. After the last attempt, the next matching rule applies.
 func TestHandler_AttemptsFail_NextRule(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, "DEFINE QLOCAL(SHUT) PUT(DISABLED)", "DEFINE QLOCAL(ASIDE)")
-	s.bury("one", "SHUT", mqi.MQRC_PUT_INHIBITED)
-	s.bury("two", "DEAD", mqi.MQRC_Q_FULL) // to itself: that would go on for ever
+	s := newFixture(t, "DEFINE QLOCAL(SHUT) PUT(DISABLED)", "DEFINE QLOCAL(ASIDE)")
+	s.putDeadLetter("one", "SHUT", mqi.MQRC_PUT_INHIBITED)
+	s.putDeadLetter("two", "DEAD", mqi.MQRC_Q_FULL) // a retry to the dead-letter queue itself would loop forever
 	if _, err := s.conn.Put1(t.Context(), mqi.OD{ObjectName: "DEAD"}, &mqengine.Message{Body: []byte("no header")}, mqi.PMO{}); err != nil {
 		t.Fatal(err)
 	}
@@ -125,21 +125,21 @@ func TestHandler_AttemptsFail_NextRule(t *testing.T) {
 	}
 }
 
-// With WAIT(YES) it takes what comes, until somebody ends it.
+// With WAIT(YES), the handler processes new messages until it is cancelled.
 func TestHandler_Waits(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
+	s := newFixture(t)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	done := make(chan deadletter.Counts)
 	go func() { done <- s.handle(ctx, "RETRYINT(3600)\nACTION(FWD) FWDQ(&DESTQ) HEADER(NO)") }()
-	other := &site{t: t, q: s.q}
+	other := &fixture{t: t, q: s.q}
 	var err error
 	if other.conn, err = s.q.Connect(t.Context(), mqengine.Appl{Tag: "other"}); err != nil {
 		t.Fatal(err)
 	}
 	for _, body := range []string{"first", "second"} {
-		other.bury(body, "APP", mqi.MQRC_Q_FULL)
+		other.putDeadLetter(body, "APP", mqi.MQRC_Q_FULL)
 		if m, err := s.q.Get(t.Context(), "APP"); err != nil || string(m.Body) != body {
 			t.Fatalf("%+v, %v", m, err)
 		}
@@ -150,13 +150,13 @@ func TestHandler_Waits(t *testing.T) {
 	}
 }
 
-// A survey tells the causes, the most frequent first, and takes nothing.
+// Survey groups messages by cause, largest group first, and leaves them on the queue.
 func TestSurvey(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
-	s.bury("one", "APP", mqi.MQRC_PUT_INHIBITED)
-	s.bury("two", "APP", mqi.MQRC_Q_FULL)
-	s.bury("three", "APP", mqi.MQRC_Q_FULL)
+	s := newFixture(t)
+	s.putDeadLetter("one", "APP", mqi.MQRC_PUT_INHIBITED)
+	s.putDeadLetter("two", "APP", mqi.MQRC_Q_FULL)
+	s.putDeadLetter("three", "APP", mqi.MQRC_Q_FULL)
 	for range 2 {
 		got, err := deadletter.Survey(t.Context(), s.conn, "DEAD", 3)
 		want := []deadletter.Group{

@@ -10,8 +10,8 @@ import (
 // HeaderLen is the length of an MQDLH.
 const HeaderLen = 172 // MQDLH_LENGTH_1
 
-// Header is an MQDLH: where the message should have gone, why it did not, and how its
-// data was described before the header came in front of it.
+// Header is an MQDLH. It holds the message's intended destination, the reason why delivery failed, and the
+// original format, encoding and character set of the data.
 type Header struct {
 	Reason         mqi.Reason
 	DestQ          string
@@ -20,20 +20,20 @@ type Header struct {
 	CodedCharSetId int32
 	Format         string
 	PutApplType    int32
-	PutApplName    string // the queue manager or program that put it there
+	PutApplName    string // the queue manager or program that dead-lettered the message
 	PutDate        string // YYYYMMDD
 	PutTime        string // HHMMSSTH, GMT
 }
 
-// integerReversed is the part of an encoding that says that numbers are little-endian.
+// integerReversed is the value in MD.Encoding for little-endian integers.
 const integerReversed = 0x2 // MQENC_INTEGER_REVERSED
 
-// Parse reads the header in front of a dead letter's data; false if there is none.
+// Parse decodes the header at the start of a dead letter's data. It returns false if there is none.
 func Parse(md *mqi.MD, data []byte) (Header, bool) {
 	if strings.TrimRight(md.Format, " ") != strings.TrimRight(mqi.MQFMT_DEAD_LETTER_HEADER, " ") || len(data) < HeaderLen || string(data[:4]) != "DLH " {
 		return Header{}, false
 	}
-	at := 8 // behind StrucId and Version
+	at := 8 // skip StrucId and Version
 	long := func() int32 {
 		b := data[at : at+4]
 		at += 4
@@ -54,7 +54,7 @@ func Parse(md *mqi.MD, data []byte) (Header, bool) {
 	}, true
 }
 
-// Restore makes the descriptor of a dead letter that of the message without the header.
+// Restore returns the descriptor for a dead letter whose header is removed. It also resets BackoutCount.
 func (h *Header) Restore(md mqi.MD) mqi.MD {
 	md.Format, md.Encoding, md.CodedCharSetId = h.Format, h.Encoding, h.CodedCharSetId
 	md.BackoutCount = 0

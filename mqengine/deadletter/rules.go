@@ -17,17 +17,17 @@ type Action string
 
 // The actions of rules.
 const (
-	Retry   Action = "RETRY"   // put it to the queue where it should have gone
-	Forward Action = "FWD"     // put it to another queue
-	Discard Action = "DISCARD" // delete it
-	Ignore  Action = "IGNORE"  // leave it
+	Retry   Action = "RETRY"   // put the message to its original destination
+	Forward Action = "FWD"     // put the message to another queue
+	Discard Action = "DISCARD" // delete the message
+	Ignore  Action = "IGNORE"  // leave the message on the queue
 )
 
 // Table is a rules table of runmqdlq.
 type Table struct {
-	InputQ, InputQMgr string // blank: not said
+	InputQ, InputQMgr string // empty if not specified
 	RetryInterval     int    // seconds
-	// Wait is how long to wait for further messages, in seconds; -1 without end.
+	// Wait is the number of seconds to wait for further messages, or -1 to wait forever.
 	Wait  int
 	Rules []Rule
 }
@@ -46,11 +46,11 @@ type Rule struct {
 // pattern is one KEYWORD(VALUE) that a message is compared with.
 type pattern struct {
 	keyword string
-	text    string // with ? and *
+	text    string // may contain the wildcards ? and *
 	number  int64
 }
 
-// limits of a table
+// Limits of a rules table.
 const (
 	maxRules    = 10_000
 	maxInterval = 999_999_999
@@ -76,7 +76,7 @@ func ParseRules(in io.Reader) (*Table, error) {
 		}
 		params, err := mqsc.Keywords(it.Text)
 		if err == nil {
-			err = t.entry(it.Line, params, first)
+			err = t.addEntry(it.Line, params, first)
 		}
 		if err == nil && len(t.Rules) > maxRules {
 			err = fmt.Errorf("there are more than %d rules", maxRules)
@@ -94,8 +94,8 @@ func ParseRules(in io.Reader) (*Table, error) {
 
 var controlWords = []string{"INPUTQ", "INPUTQM", "RETRYINT", "WAIT"}
 
-// entry is the control data, which comes first if it is there, or a rule.
-func (t *Table) entry(line int, params []mqsc.Param, first bool) error {
+// addEntry adds a rule or the control data. Control data is optional and must be the first entry.
+func (t *Table) addEntry(line int, params []mqsc.Param, first bool) error {
 	rule := Rule{Line: line, Header: true, Tries: 1}
 	control, seen := 0, map[string]bool{}
 	for _, p := range params {
@@ -140,7 +140,7 @@ func (t *Table) control(keyword, value string) error {
 	case "INPUTQM":
 		t.InputQMgr = value
 	case "RETRYINT":
-		n, err := count(keyword, value)
+		n, err := parseCount(keyword, value)
 		t.RetryInterval = n
 		return err
 	case "WAIT":
@@ -150,7 +150,7 @@ func (t *Table) control(keyword, value string) error {
 		case "NO":
 			t.Wait = 0
 		default:
-			n, err := count(keyword, value)
+			n, err := parseCount(keyword, value)
 			t.Wait = n
 			return err
 		}
@@ -158,7 +158,7 @@ func (t *Table) control(keyword, value string) error {
 	return nil
 }
 
-func count(keyword, value string) (int, error) {
+func parseCount(keyword, value string) (int, error) {
 	n, err := strconv.Atoi(value)
 	if err != nil || n < 1 || n > maxInterval {
 		return 0, fmt.Errorf("%s is a number from 1 to %d, not %q", keyword, maxInterval, value)
@@ -189,7 +189,7 @@ func (r *Rule) set(keyword, value string) error {
 		if word == "*" {
 			return nil
 		}
-		n, ok := number(keyword, word)
+		n, ok := parseNumber(keyword, word)
 		if !ok {
 			return fmt.Errorf("%s is a number, a name such as %s, or *, not %q", keyword, exampleOf[keyword], value)
 		}
@@ -213,11 +213,11 @@ func (r *Rule) set(keyword, value string) error {
 	case "HEADER":
 		r.Header = word == "YES"
 		return oneOf("YES", "NO")
-	case "PUTAUT": // who may put is up to the queue manager's socket
+	case "PUTAUT": // ignored: access to the queue manager's socket determines authority
 		return oneOf("DEF", "CTX")
 	case "RETRY":
 		var err error
-		r.Tries, err = count(keyword, word)
+		r.Tries, err = parseCount(keyword, word)
 		return err
 	default:
 		return fmt.Errorf("%s is no keyword of a rule; there are %s", keyword, strings.Join(slices.Concat(actionWords, textPatterns, numberPatterns), ", "))
@@ -229,8 +229,8 @@ var exampleOf = map[string]string{
 	"APPLTYPE": "MQAT_QMGR", "FEEDBACK": "MQFB_COA", "MSGTYPE": "MQMT_REQUEST", "PERSIST": "MQPER_PERSISTENT", "REASON": "MQRC_Q_FULL",
 }
 
-// names are those of numbers besides reason codes.
-var names = map[string]map[string]int32{
+// constants maps symbolic names other than reason codes to their values, by keyword.
+var constants = map[string]map[string]int32{
 	"MSGTYPE": {"MQMT_REQUEST": mqi.MQMT_REQUEST, "MQMT_REPLY": mqi.MQMT_REPLY, "MQMT_REPORT": mqi.MQMT_REPORT, "MQMT_DATAGRAM": mqi.MQMT_DATAGRAM},
 	"PERSIST": {"MQPER_NOT_PERSISTENT": mqi.MQPER_NOT_PERSISTENT, "MQPER_PERSISTENT": mqi.MQPER_PERSISTENT},
 	"FEEDBACK": {
@@ -244,11 +244,11 @@ var names = map[string]map[string]int32{
 	},
 }
 
-func number(keyword, word string) (int64, bool) {
+func parseNumber(keyword, word string) (int64, bool) {
 	if n, err := strconv.ParseInt(word, 10, 32); err == nil {
 		return n, true
 	}
-	if n, ok := names[keyword][word]; ok {
+	if n, ok := constants[keyword][word]; ok {
 		return int64(n), true
 	}
 	if keyword == "REASON" || keyword == "FEEDBACK" {
@@ -258,7 +258,7 @@ func number(keyword, word string) (int64, bool) {
 	return 0, false
 }
 
-// matches reports whether a rule is for a message.
+// matches reports whether all patterns of the rule match the message.
 func (r *Rule) matches(md *mqi.MD, h *Header) bool {
 	return !slices.ContainsFunc(r.patterns, func(p pattern) bool { return !p.matches(md, h) })
 }
@@ -266,21 +266,21 @@ func (r *Rule) matches(md *mqi.MD, h *Header) bool {
 func (p *pattern) matches(md *mqi.MD, h *Header) bool {
 	switch p.keyword {
 	case "APPLIDAT":
-		return wild(p.text, md.ApplIdentityData)
+		return matchWildcard(p.text, md.ApplIdentityData)
 	case "APPLNAME":
-		return wild(p.text, md.PutApplName)
+		return matchWildcard(p.text, md.PutApplName)
 	case "DESTQ":
-		return wild(p.text, h.DestQ)
+		return matchWildcard(p.text, h.DestQ)
 	case "DESTQM":
-		return wild(p.text, h.DestQMgr)
+		return matchWildcard(p.text, h.DestQMgr)
 	case "FORMAT":
-		return wild(p.text, h.Format)
+		return matchWildcard(p.text, h.Format)
 	case "REPLYQ":
-		return wild(p.text, md.ReplyToQ)
+		return matchWildcard(p.text, md.ReplyToQ)
 	case "REPLYQM":
-		return wild(p.text, md.ReplyToQMgr)
+		return matchWildcard(p.text, md.ReplyToQMgr)
 	case "USERID":
-		return wild(p.text, md.UserIdentifier)
+		return matchWildcard(p.text, md.UserIdentifier)
 	case "APPLTYPE":
 		return p.number == int64(md.PutApplType)
 	case "FEEDBACK":
@@ -293,11 +293,11 @@ func (p *pattern) matches(md *mqi.MD, h *Header) bool {
 	return p.number == int64(h.Reason)
 }
 
-// wild compares text with a pattern in which ? stands for one character and * for any.
-// Blanks at the end do not count.
-func wild(pattern, text string) bool {
+// matchWildcard reports whether text matches a pattern in which ? stands for one character and * for any
+// number of characters. Trailing blanks in text are ignored.
+func matchWildcard(pattern, text string) bool {
 	text = strings.TrimRight(text, " ")
-	// The last * seen, and how far the text was then: where it goes on after a mismatch.
+	// After a mismatch, backtrack to the last * (star) and the text position at which it was reached (mark).
 	star, mark := -1, 0
 	p, t := 0, 0
 	for t < len(text) {

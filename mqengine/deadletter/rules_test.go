@@ -16,7 +16,7 @@ func parse(t *testing.T, text string) *Table {
 	return table
 }
 
-// The first rule whose pattern fits is the one that counts.
+// The first matching rule applies.
 func TestRules_Match(t *testing.T) {
 	t.Parallel()
 	table := parse(t, `* control data comes first
@@ -57,7 +57,7 @@ ACTION(IGNORE)`)
 	}
 }
 
-// A mistake is refused with its line before a message is touched.
+// An invalid table is rejected at parse time, with the line number.
 func TestRules_Refused(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
@@ -98,7 +98,7 @@ func FuzzParseRules(f *testing.F) {
 	})
 }
 
-func TestWild(t *testing.T) {
+func TestMatchWildcard(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
 		pattern, text string
@@ -107,7 +107,7 @@ func TestWild(t *testing.T) {
 		{"", "", true}, {"", "A", false}, {"*", "", true}, {"?*", "", false}, {"?*", "A", true}, {"A*C", "ABBC", true}, {"A*C", "ABCB", false},
 		{"*B*B*", "ABAB", true}, {"*AB", "AAB", true}, {"A", "A  ", true}, {"A?", "A", false},
 	} {
-		if got := wild(tc.pattern, tc.text); got != tc.want {
+		if got := matchWildcard(tc.pattern, tc.text); got != tc.want {
 			t.Errorf("%q matches %q: %v", tc.pattern, tc.text, got)
 		}
 	}

@@ -12,12 +12,12 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Group is dead letters of one kind.
+// Group counts the dead letters that have the same reason, destination and origin.
 type Group struct {
 	Reason          mqi.Reason
-	DestQ, DestQMgr string // where they should have gone
-	From            string // the queue manager where they were put, as far as their identifiers tell
-	Program         string // that put them
+	DestQ, DestQMgr string // the intended destination
+	From            string // the originating queue manager, if the message id shows it
+	Program         string // the application that put the messages
 	Count           int
 }
 
@@ -28,8 +28,8 @@ type Browser interface {
 	Close(ctx context.Context, h local.Handle, options int32) error
 }
 
-// Survey looks at the first messages of a dead-letter queue, at most so many, and sums up
-// why they are there: the largest group first. Nothing is taken off the queue.
+// Survey browses up to most messages of a dead-letter queue and groups them by cause, largest group first.
+// It removes no messages.
 func Survey(ctx context.Context, conn Browser, queue string, most int) ([]Group, error) {
 	h, _, err := conn.Open(ctx, mqi.OD{ObjectName: queue}, mqi.MQOO_BROWSE|mqi.MQOO_FAIL_IF_QUIESCING)
 	if err != nil {
@@ -48,7 +48,7 @@ func Survey(ctx context.Context, conn Browser, queue string, most int) ([]Group,
 		}
 		options = mqi.MQGMO_BROWSE_NEXT
 		if header, ok := Parse(&msg.MD, msg.Body); ok {
-			counts[Group{Reason: header.Reason, DestQ: header.DestQ, DestQMgr: header.DestQMgr, From: madeAt(msg.MD.MsgId), Program: strings.TrimSpace(msg.MD.PutApplName)}]++
+			counts[Group{Reason: header.Reason, DestQ: header.DestQ, DestQMgr: header.DestQMgr, From: originQMgr(msg.MD.MsgId), Program: strings.TrimSpace(msg.MD.PutApplName)}]++
 		}
 	}
 	if mqi.ReasonOf(err) == mqi.MQRC_NO_MSG_AVAILABLE {
@@ -66,27 +66,27 @@ func Survey(ctx context.Context, conn Browser, queue string, most int) ([]Group,
 	return out, errors.Join(err, conn.Close(context.WithoutCancel(ctx), h, 0))
 }
 
-// madeAt is the queue manager that made an identifier; blank if a program did. The first
-// characters of its name are in it, twelve in MQ and eight here: a name that may be longer
-// ends with an asterisk.
-func madeAt(id mqi.MsgId) string {
+// originQMgr returns the queue manager that generated a message id, or "" if an application did. The id
+// contains the first twelve characters of the name in IBM MQ, and the first eight in this engine. An asterisk
+// is appended if the name may be truncated.
+func originQMgr(id mqi.MsgId) string {
 	if string(id[:4]) != "AMQ " {
 		return ""
 	}
-	odd := func(r rune) bool {
+	invalid := func(r rune) bool {
 		return !strings.ContainsRune("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/%", r)
 	}
 	name := string(id[4:16])
-	whole := strings.TrimRight(name, " ")
-	if strings.ContainsFunc(whole, odd) { // what follows a name of eight characters may be letters by chance
+	trimmed := strings.TrimRight(name, " ")
+	if strings.ContainsFunc(trimmed, invalid) { // assume eight characters; the bytes after them may be letters by chance
 		name = name[:8]
-		whole = strings.TrimRight(name, " ")
+		trimmed = strings.TrimRight(name, " ")
 	}
 	switch {
-	case strings.ContainsFunc(whole, odd):
+	case strings.ContainsFunc(trimmed, invalid):
 		return ""
-	case whole == name:
+	case trimmed == name:
 		return name + "*"
 	}
-	return whole
+	return trimmed
 }

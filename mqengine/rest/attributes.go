@@ -11,9 +11,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// member is one attribute of the queue and channel resources: its place in the JSON
-// object and the MQSC keyword behind it. words pairs the words of JSON with those of
-// MQSC; a pair of true and false makes it a boolean.
+// member maps one attribute of the queue resource between its JSON path and its MQSC keyword. words lists
+// pairs of a JSON value and its MQSC value. The JSON values "true" and "false" are encoded as booleans.
 type member struct {
 	object, name string
 	keyword      string
@@ -23,7 +22,7 @@ type member struct {
 
 func (m *member) path() string { return m.object + "." + m.name }
 
-// Pairs of words: JSON first, MQSC second.
+// Value pairs for member.words: JSON first, MQSC second.
 var (
 	inhibited  = []string{"true", "DISABLED", "false", "ENABLED"}
 	enabled    = []string{"true", "ENABLED", "false", "DISABLED"}
@@ -81,10 +80,10 @@ var queueMembers = []member{
 	words("events.serviceInterval", "okEnabled", "QSVCIEV", "true", "OK", "false", "NONE", "false", "HIGH"),
 }
 
-// json is the value of the attribute among the fields of a reply; nil if it has none.
+// json returns the attribute's JSON value from the fields of a reply, or nil if it is absent.
 func (m *member) json(fields []mqsc.Field) any {
 	for _, f := range fields {
-		value := f.Key // of a bare word
+		value := f.Key // a bare keyword is its own value
 		if !f.Bare {
 			if f.Key != m.keyword {
 				continue
@@ -111,7 +110,7 @@ func (m *member) json(fields []mqsc.Field) any {
 	return nil
 }
 
-// param is a value of the JSON object as a parameter of DEFINE or ALTER.
+// param converts a JSON value to a parameter of DEFINE or ALTER.
 func (m *member) param(value any) (mqsc.Param, error) {
 	given := fmt.Sprint(value)
 	if m.words == nil {
@@ -127,10 +126,10 @@ func (m *member) param(value any) (mqsc.Param, error) {
 		}
 		return mqsc.Param{Keyword: m.keyword, Values: []string{word}}, nil
 	}
-	return mqsc.Param{}, fmt.Errorf("%s is %s, not %v", m.path(), strings.Join(everySecond(m.words), ", "), value)
+	return mqsc.Param{}, fmt.Errorf("%s is %s, not %v", m.path(), strings.Join(jsonValues(m.words), ", "), value)
 }
 
-func everySecond(list []string) []string {
+func jsonValues(list []string) []string {
 	var out []string
 	for i := 0; i < len(list); i += 2 {
 		if !slices.Contains(out, list[i]) {
@@ -140,8 +139,8 @@ func everySecond(list []string) []string {
 	return out
 }
 
-// put sets a value at object.name, making the objects on the way.
-func put(into map[string]any, path string, value any) {
+// setPath sets the value at a dotted path and creates missing objects along it.
+func setPath(into map[string]any, path string, value any) {
 	parts := strings.Split(path, ".")
 	for _, p := range parts[:len(parts)-1] {
 		next, ok := into[p].(map[string]any)
@@ -154,7 +153,7 @@ func put(into map[string]any, path string, value any) {
 	into[parts[len(parts)-1]] = value
 }
 
-// selected reports whether a query such as attributes=general,storage.maximumDepth names a path.
+// selected reports whether a query such as attributes=general,storage.maximumDepth includes path.
 func selected(query, path string) bool {
 	for _, q := range strings.Split(query, ",") {
 		if q == "*" || q == path || q != "" && strings.HasPrefix(path, q+".") {
@@ -164,7 +163,7 @@ func selected(query, path string) bool {
 	return false
 }
 
-// value is the first value of a field; "" if the reply does not have it.
+// value returns the first value of a field, or "" if the field is absent.
 func value(fields []mqsc.Field, key string) string {
 	for _, f := range fields {
 		if f.Key == key && len(f.Values) > 0 {
@@ -174,8 +173,8 @@ func value(fields []mqsc.Field, key string) string {
 	return ""
 }
 
-// stamp is an MQSC date and time, which are of the host's zone, as the API gives them.
-func stamp(fields []mqsc.Field, date, clock string) any {
+// timestamp converts an MQSC date and time in the host's zone to the API's UTC format.
+func timestamp(fields []mqsc.Field, date, clock string) any {
 	t, err := time.ParseInLocation("2006-01-02 15.04.05", value(fields, date)+" "+value(fields, clock), time.Local)
 	if err != nil {
 		return ""

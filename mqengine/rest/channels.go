@@ -9,11 +9,10 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// channelTypes pairs the types of the API with those of MQSC. The API leaves out
-// channels of clients, as mqweb does.
+// channelTypes pairs the API's channel types with those of MQSC. Like mqweb, the API omits client channels.
 var channelTypes = []string{"sender", "SDR", "receiver", "RCVR", "clusterSender", "CLUSSDR", "clusterReceiver", "CLUSRCVR"}
 
-// channels is the channel resource of version 1.
+// channels handles the channel resource of version 1.
 func (s *Server) channels(c *call) *fault {
 	if c.r.Method != http.MethodGet {
 		return errMethod
@@ -70,10 +69,10 @@ func channelObject(fields []mqsc.Field, kind string, status []mqsc.Field, attrib
 		one[kind] = own
 	}
 	for path, v := range map[string]any{
-		"general.description": value(fields, "DESCR"), "timestamps.altered": stamp(fields, "ALTDATE", "ALTTIME"),
+		"general.description": value(fields, "DESCR"), "timestamps.altered": timestamp(fields, "ALTDATE", "ALTTIME"),
 	} {
 		if selected(attributes, path) {
-			put(one, path, v)
+			setPath(one, path, v)
 		}
 	}
 	if wanted == "" {
@@ -106,9 +105,9 @@ func connections(conname string) []any {
 	return list
 }
 
-// subscriptions is the subscription resource of version 1: there are none.
+// subscriptions handles the subscription resource of version 1. The list is always empty.
 func (s *Server) subscriptions(c *call) *fault {
-	if f := s.local(c.path[2]); f != nil {
+	if f := s.checkLocal(c.path[2]); f != nil {
 		return f
 	}
 	if c.r.Method != http.MethodGet {

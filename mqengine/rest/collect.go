@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// collect turns the members of a JSON object, and of those in it, into parameters.
+// collect converts the members of a JSON object, including nested ones, to parameters of cmd.
 func collect(cmd *mqsc.Command, object string, body map[string]any) error {
 	for _, key := range slices.Sorted(maps.Keys(body)) {
 		path := key

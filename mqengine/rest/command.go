@@ -21,11 +21,10 @@ type commandRequest struct {
 	Show       []string       `json:"responseParameters"`
 }
 
-// bareWords are keywords without a value that are not attributes. JSON gives them "yes".
+// bareWords are the MQSC keywords that take no value and are not attributes. JSON sets them to "yes".
 var bareWords = []string{"REPLACE", "NOREPLACE", "PURGE", "NOPURGE", "FORCE", "NOFORCE", "ALL", "CLUSINFO", "CURRENT", "SAVED", "SHORT", "MONITOR"}
 
-// text is the MQSC command that a runCommandJSON request means. Names and values keep
-// their case, as those in apostrophes do.
+// text converts a runCommandJSON request to MQSC. Names and values are quoted, so they keep their case.
 func (r *commandRequest) text() (string, *fault) {
 	if r.Command == "" || r.Qualifier == "" {
 		return "", badRequest("MQWB0119E", "A runCommandJSON request needs command and qualifier.", `Example: {"type":"runCommandJSON","command":"display","qualifier":"qlocal","name":"APP.*"}.`)
@@ -48,7 +47,7 @@ func (r *commandRequest) text() (string, *fault) {
 	return b.String(), nil
 }
 
-// parameter is one keyword with its value as MQSC has it, with a blank in front.
+// parameter formats one keyword and its value as MQSC, with a leading space.
 func parameter(keyword string, value any) (string, error) {
 	if keyword == "WHERE" {
 		words := strings.Fields(fmt.Sprint(value))
@@ -56,7 +55,7 @@ func parameter(keyword string, value any) (string, error) {
 			return "", fmt.Errorf("%q is no condition such as \"curdepth gt 0\"", value)
 		}
 		operand := strings.Join(words[2:], " ")
-		if operand != mqsc.Quote("") { // a blank value comes in quotes
+		if operand != mqsc.Quote("") { // a blank value arrives already quoted
 			operand = mqsc.Quote(operand)
 		}
 		return fmt.Sprintf(" WHERE(%s %s %s)", strings.ToUpper(words[0]), strings.ToUpper(words[1]), operand), nil
@@ -88,7 +87,7 @@ func isFlag(keyword string) bool {
 	return a != nil && a.Type == object.Flag
 }
 
-// noForm is the opposite of a word of a pair: TRIGGER and NOTRIGGER.
+// noForm returns the opposite of a flag keyword, such as NOTRIGGER for TRIGGER and the reverse.
 func noForm(keyword string) string {
 	if a := object.Lookup(keyword); keyword != a.Keyword {
 		return a.Keyword

@@ -12,26 +12,26 @@ import (
 
 const displayDepth = `{"type":"runCommandJSON","command":"display","qualifier":"qlocal","name":"APP.IN","responseParameters":["CURDEPTH"]}`
 
-// What clients of mqweb rely on, one by one.
+// Each subtest checks one behaviour of mqweb that clients rely on.
 func TestConformance(t *testing.T) {
 	t.Parallel()
 	c := newClient(t, nil)
 	for name, test := range map[string]func(*testing.T, *client){
-		"keys are lower case and numbers are numbers":    conformsKeys,
-		"success has neither message nor error":          conformsSuccess,
-		"nothing found is 200 with reason codes":         conformsNothingFound,
-		"an unknown queue manager is 404":                conformsUnknownManager,
-		"words are taken in any case":                    conformsCase,
-		"commands need not be complete":                  conformsTolerance,
-		"all versions run commands":                      conformsVersions,
-		"the queue manager's state, also behind a slash": conformsManager,
-		"the CSRF header must be there":                  conformsCSRF,
-		"messages":                                       conformsMessages,
-		"types of text":                                  conformsMediaTypes,
-		"segments are decoded one by one":                conformsEncoding,
-		"where, type and cluster select":                 conformsSelectors,
-		"the gateway":                                    conformsGateway,
-		"plain text commands":                            conformsText,
+		"keys are lower case and numbers are numbers":           conformsKeys,
+		"success has neither message nor error":                 conformsSuccess,
+		"nothing found is 200 with reason codes":                conformsNothingFound,
+		"an unknown queue manager is 404":                       conformsUnknownManager,
+		"keywords are case-insensitive":                         conformsCase,
+		"commands need not be complete":                         conformsTolerance,
+		"all versions run commands":                             conformsVersions,
+		"queue manager state, with or without a trailing slash": conformsManager,
+		"the CSRF header is required":                           conformsCSRF,
+		"messages":                                              conformsMessages,
+		"media types":                                           conformsMediaTypes,
+		"segments are decoded one by one":                       conformsEncoding,
+		"where, type and cluster select":                        conformsSelectors,
+		"the gateway":                                           conformsGateway,
+		"plain text commands":                                   conformsText,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -76,9 +76,9 @@ func conformsNothingFound(t *testing.T, c *client) {
 }
 
 func conformsUnknownManager(_ *testing.T, c *client) {
-	c.refused(c.do("POST", "v1/admin/action/qmgr/qm1/mqsc", displayDepth), http.StatusNotFound, "MQWB0009E")
-	c.refused(c.do("GET", "v1/admin/qmgr/QM7", ""), http.StatusNotFound, "MQWB0009E")
-	c.refused(c.do("GET", "v1/admin/action/qmgr/QM1", ""), http.StatusNotFound, "MQWB0007E")
+	c.wantError(c.do("POST", "v1/admin/action/qmgr/qm1/mqsc", displayDepth), http.StatusNotFound, "MQWB0009E")
+	c.wantError(c.do("GET", "v1/admin/qmgr/QM7", ""), http.StatusNotFound, "MQWB0009E")
+	c.wantError(c.do("GET", "v1/admin/action/qmgr/QM1", ""), http.StatusNotFound, "MQWB0007E")
 }
 
 func conformsCase(t *testing.T, c *client) {
@@ -92,7 +92,7 @@ func conformsCase(t *testing.T, c *client) {
 	}
 }
 
-// Clients leave out what MQSC needs, and ask for objects of types without effect.
+// Clients omit parameters that MQSC requires, and display object types that the engine does not implement.
 func conformsTolerance(t *testing.T, c *client) {
 	if r := c.command(`{"type":"runCommandJSON","command":"ALTER","qualifier":"CHANNEL","name":"APP.SVRCONN","parameters":{"DESCR":"x"}}`); r.OverallCompletionCode != 0 {
 		t.Errorf("without CHLTYPE: %+v", r)
@@ -108,7 +108,7 @@ func conformsVersions(t *testing.T, c *client) {
 			t.Errorf("%s: %+v", v, r)
 		}
 	}
-	c.refused(c.do("POST", "v4/admin/action/qmgr/QM1/mqsc", displayDepth), http.StatusNotFound, "MQWB0007E")
+	c.wantError(c.do("POST", "v4/admin/action/qmgr/QM1/mqsc", displayDepth), http.StatusNotFound, "MQWB0007E")
 }
 
 func conformsManager(t *testing.T, c *client) {
@@ -127,7 +127,7 @@ func conformsManager(t *testing.T, c *client) {
 }
 
 func conformsCSRF(t *testing.T, c *client) {
-	c.refused(c.do("POST", "v3/admin/action/qmgr/QM1/mqsc", displayDepth, headerCSRF, "-"), http.StatusForbidden, "MQWB0100E")
+	c.wantError(c.do("POST", "v3/admin/action/qmgr/QM1/mqsc", displayDepth, headerCSRF, "-"), http.StatusForbidden, "MQWB0100E")
 	if a := c.do("GET", "v3/admin/qmgr", "", headerCSRF, "-"); a.StatusCode != http.StatusOK {
 		t.Errorf("GET: %s", a.Status)
 	}
@@ -168,7 +168,7 @@ func conformsGateway(t *testing.T, c *client) {
 	if r := c.read(a); len(r.CommandResponse) != 1 || a.Header.Get(headerGateway) != "QM1" {
 		t.Errorf("%+v", r)
 	}
-	c.refused(c.do("POST", "v3/admin/action/qmgr/QM1/mqsc", displayDepth, headerGateway, "QM9"), http.StatusNotFound, "MQWB0009E")
+	c.wantError(c.do("POST", "v3/admin/action/qmgr/QM1/mqsc", displayDepth, headerGateway, "QM9"), http.StatusNotFound, "MQWB0009E")
 	if a := c.do("POST", "v3/admin/action/qmgr/QM9/mqsc", displayDepth, headerGateway, "QM1"); a.StatusCode < 400 {
 		t.Errorf("a queue manager that cannot be reached: %s %s", a.Status, a.body)
 	}
@@ -202,7 +202,7 @@ func conformsEncoding(t *testing.T, c *client) {
 	if a := c.do("GET", "v1/admin/qmgr/QM1/queue/lower%2Fcase%25?attributes=general.description", ""); !strings.Contains(a.body, "odd name") {
 		t.Errorf("%s %s", a.Status, a.body)
 	}
-	c.refused(c.do("GET", "v1/admin/qmgr/QM1/queue/lower/case%25", ""), http.StatusNotFound, "MQWB0007E")
+	c.wantError(c.do("GET", "v1/admin/qmgr/QM1/queue/lower/case%25", ""), http.StatusNotFound, "MQWB0007E")
 }
 
 func conformsMediaTypes(t *testing.T, c *client) {
@@ -213,13 +213,12 @@ func conformsMediaTypes(t *testing.T, c *client) {
 			t.Errorf("%s: %s %s", media, a.Status, a.body)
 		}
 	}
-	c.refused(c.do("POST", path, "x", "Content-Type", "application/octet-stream"), http.StatusUnsupportedMediaType, "MQWB0306E")
-	c.refused(c.do("POST", path, "x", "Content-Type", "text/plain;charset=latin1"), http.StatusUnsupportedMediaType, "MQWB0305E")
-	c.refused(c.do("POST", "v3/admin/action/qmgr/QM1/mqsc", displayDepth, "Content-Type", "text/xml"), http.StatusUnsupportedMediaType, "MQWB0306E")
+	c.wantError(c.do("POST", path, "x", "Content-Type", "application/octet-stream"), http.StatusUnsupportedMediaType, "MQWB0306E")
+	c.wantError(c.do("POST", path, "x", "Content-Type", "text/plain;charset=latin1"), http.StatusUnsupportedMediaType, "MQWB0305E")
+	c.wantError(c.do("POST", "v3/admin/action/qmgr/QM1/mqsc", displayDepth, "Content-Type", "text/xml"), http.StatusUnsupportedMediaType, "MQWB0306E")
 }
 
-// The scaler of KEDA asks for a depth, and takes anything in "message" of the first
-// item for a failure.
+// KEDA's scaler requests a queue depth, and treats any "message" in the first item as a failure.
 func TestKEDAScaler(t *testing.T) {
 	t.Parallel()
 	c := newClient(t, users(t))

@@ -1,13 +1,12 @@
-// Package rest serves the HTTP API that IBM MQ's mqweb server has, for one embedded
-// queue manager: MQSC commands as text and as JSON, queue-manager, queue and channel
-// resources, login, and the messaging API. Programs that speak to mqweb (autoscalers,
-// configuration tools, scripts with curl) work with it unchanged.
+// Package rest serves the HTTP API of IBM MQ's mqweb server for one embedded queue manager. It covers MQSC
+// commands as text and as JSON, the queue manager, queue and channel resources, login, and the messaging API.
+// Clients of mqweb, such as autoscalers, configuration tools and curl scripts, work with it unchanged.
 //
-// A request becomes an MQSC command or an MQI call on a connection of the queue
-// manager; the package has no state but login cookies. Versions v1, v2 and v3 of the
-// API differ only where a client can tell: the form of message identifiers, priority
-// and user properties (v3), and the queue, channel and subscription resources (v1).
+// Each request becomes an MQSC command or an MQI call on a connection to the queue manager. The package keeps
+// no state except for logins. API versions v1, v2 and v3 differ in a few points: v3 has another format for
+// message identifiers and adds priority and user properties, and only v1 has the queue, channel and
+// subscription resources.
 //
-// Not here: roles (a user of the web configuration may do everything), topics, file
-// transfer, and the console. Server.Serve owns the goroutines of its requests.
+// Roles, topics, file transfer and the console are not implemented. All users of the web configuration have
+// the same rights. Server.Serve owns the goroutines of its requests.
 package rest

@@ -7,10 +7,10 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// fault is a request that fails as a whole: its HTTP status and the error object of its body.
+// fault is the failure of a whole request: an HTTP status and the error object for the response body.
 type fault struct {
 	status int
-	id     string // MQWB0104E
+	id     string // for example MQWB0104E
 	text   string
 	reason mqi.Reason
 	action string
@@ -31,7 +31,7 @@ func badRequest(id, text, action string) *fault {
 	return &fault{status: http.StatusBadRequest, id: id, text: text, action: action}
 }
 
-// mqFault is an MQI call that failed.
+// mqFault converts the error of an MQI call to a fault.
 func mqFault(what string, err error) *fault {
 	reason := mqi.ReasonOf(err)
 	f := &fault{status: http.StatusInternalServerError, id: "MQWB0303E", text: what + ": " + err.Error() + ".", reason: reason}
@@ -52,7 +52,7 @@ func mqFault(what string, err error) *fault {
 	return f
 }
 
-// errorObject is one item of the body that goes with a status other than 2xx.
+// errorObject is one item in the body of an error response.
 type errorObject struct {
 	Type        string `json:"type"`
 	ID          string `json:"msgId"`
@@ -80,5 +80,5 @@ func writeJSON(w http.ResponseWriter, status int, body any) {
 	w.WriteHeader(status)
 	enc := json.NewEncoder(w)
 	enc.SetEscapeHTML(false)
-	_ = enc.Encode(body) // the client has gone
+	_ = enc.Encode(body) // fails only if the client has disconnected
 }

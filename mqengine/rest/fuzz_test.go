@@ -7,8 +7,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// A name and a value from JSON stay what they are in the MQSC command: they add no
-// attribute and no second command.
+// A name or value from JSON reaches the MQSC command unchanged, and cannot inject an attribute or a command.
 func FuzzCommandRequest(f *testing.F) {
 	f.Add("APP.IN", "orders of today")
 	f.Add("A') PUT(DISABLED", "x') REPLACE DESCR('y")
@@ -22,7 +21,7 @@ func FuzzCommandRequest(f *testing.F) {
 		}
 		cmd, bad := mqsc.Parse(text)
 		if bad != nil {
-			return // no name or no description, which is said
+			return // rejecting an invalid name or description is fine
 		}
 		if cmd.Name != strings.TrimRight(name, " ") || len(cmd.Params) != 1 {
 			t.Fatalf("%q became %+v", text, cmd)

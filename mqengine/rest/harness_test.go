@@ -31,7 +31,7 @@ DEFINE CHANNEL(APP.SVRCONN) CHLTYPE(SVRCONN)
 ALTER QMGR REPOS(C1)
 `
 
-// startManager starts QM1 in a folder of the test.
+// startManager starts QM1 in a temporary folder.
 func startManager(t testing.TB) *mqengine.QueueManager {
 	t.Helper()
 	data := t.TempDir()
@@ -54,7 +54,7 @@ func startManager(t testing.TB) *mqengine.QueueManager {
 	return q
 }
 
-// client speaks to a server of the test.
+// client sends requests to a test server.
 type client struct {
 	t      testing.TB
 	server *httptest.Server
@@ -71,7 +71,7 @@ func newClient(t testing.TB, web *Web) *client {
 	return &client{t: t, server: server, qm: qm, header: http.Header{headerCSRF: {""}}}
 }
 
-// users is a web configuration with the user admin and the password secret.
+// users returns a web configuration with the user "admin" and the password "secret".
 func users(t testing.TB) *Web {
 	t.Helper()
 	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
@@ -123,7 +123,7 @@ func (c *client) do(method, path, body string, headers ...string) answer {
 	return answer{resp, string(b)}
 }
 
-// item is a response to one command as a client reads it.
+// item is one entry of commandResponse, as a client decodes it.
 type item struct {
 	CompletionCode, ReasonCode int
 	Parameters                 map[string]any
@@ -152,8 +152,8 @@ func (c *client) read(a answer) (r reply) {
 	return r
 }
 
-// refused wants an error object.
-func (c *client) refused(a answer, status int, id string) {
+// wantError checks that the response has the status and exactly one error object with the id.
+func (c *client) wantError(a answer, status int, id string) {
 	c.t.Helper()
 	var e struct {
 		Error []struct {
@@ -167,7 +167,7 @@ func (c *client) refused(a answer, status int, id string) {
 	}
 }
 
-// mqsc runs a command without the API.
+// mqsc runs a command directly, bypassing the API.
 func (c *client) mqsc(text string) mqsc.Result {
 	c.t.Helper()
 	conn, err := c.qm.Connect(c.t.Context(), qmgr.Appl{Tag: "test"})

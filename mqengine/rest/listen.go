@@ -7,14 +7,14 @@ import (
 	"strconv"
 )
 
-// Endpoint is a bound address, and the access to it.
+// Endpoint is a listening address with its web configuration.
 type Endpoint struct {
 	listener net.Listener
 	web      *Web
 }
 
-// CheckAddress checks the form of an address, and that one without users or
-// certificates is reached from this host only.
+// CheckAddress checks that address has the form HOST:PORT. Without a web configuration, it must also be a
+// loopback address.
 func CheckAddress(address, webConfig string) error {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
@@ -48,7 +48,7 @@ func Listen(ctx context.Context, address, webConfig string) (*Endpoint, error) {
 	return e, nil
 }
 
-// URL is where clients find the server, without a path.
+// URL returns the server's base URL, without a path.
 func (e *Endpoint) URL() string {
 	if e.web.TLS() {
 		return "https://" + e.listener.Addr().String()
@@ -56,11 +56,10 @@ func (e *Endpoint) URL() string {
 	return "http://" + e.listener.Addr().String()
 }
 
-// Close gives the address back. Serve does it too.
+// Close closes the listener. Serve also closes it when it returns.
 func (e *Endpoint) Close() error { return e.listener.Close() }
 
-// Start serves the API in the background, until ctx ends or the function that it returns
-// is called, which waits for the end.
+// Start serves the API in the background until ctx ends or end is called. end waits for the server to stop.
 func (e *Endpoint) Start(ctx context.Context, opt Options) (end func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})

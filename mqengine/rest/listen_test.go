@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
 )
 
-// Over TLS a client is known by its certificate, with HTTP/1.1 and HTTP/2.
+// Over TLS, a client is authenticated by its certificate, with both HTTP/1.1 and HTTP/2.
 func TestEndpoint_TLS(t *testing.T) {
 	t.Parallel()
 	authority, err := tlstest.NewAuthority("ca")

@@ -21,11 +21,11 @@ const (
 	maxPasswords  = 256
 )
 
-// logins are the cookies given out, and the passwords found right lately: a comparison
-// with a bcrypt hash takes longer than the rest of a request.
+// logins holds the issued login tokens and a cache of verified passwords. The cache exists because a bcrypt
+// comparison takes longer than the rest of a request.
 type logins struct {
 	mu        sync.Mutex
-	cookie    string // its name: LtpaToken2_ and a number that differs between servers
+	cookie    string // cookie name: LtpaToken2_ and a number that differs between servers
 	tokens    map[string]login
 	passwords map[[sha256.Size]byte]bool
 }
@@ -42,13 +42,13 @@ func newLogins() logins {
 func (l *logins) add(user string, now time.Time) string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for token, is := range l.tokens {
-		if is.expires.Before(now) || len(l.tokens) >= maxLogins {
+	for token, entry := range l.tokens {
+		if entry.expires.Before(now) || len(l.tokens) >= maxLogins {
 			delete(l.tokens, token)
 		}
 	}
 	token := rand.Text()
-	token = base64.StdEncoding.EncodeToString([]byte(token + rand.Text())) // looks like one of mqweb
+	token = base64.StdEncoding.EncodeToString([]byte(token + rand.Text())) // resembles an mqweb token
 	l.tokens[token] = login{user: user, expires: now.Add(loginLifetime)}
 	return token
 }
@@ -56,12 +56,12 @@ func (l *logins) add(user string, now time.Time) string {
 func (l *logins) find(token string, now time.Time) (string, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	is, ok := l.tokens[token]
-	return is.user, ok && now.Before(is.expires)
+	entry, ok := l.tokens[token]
+	return entry.user, ok && now.Before(entry.expires)
 }
 
-// right checks a password, and remembers it if it is right.
-func (l *logins) right(w *Web, user, password string) bool {
+// verify checks a password and caches a successful result.
+func (l *logins) verify(w *Web, user, password string) bool {
 	key := sha256.Sum256([]byte(user + "\x00" + w.users[user] + "\x00" + password))
 	l.mu.Lock()
 	known := l.passwords[key]
@@ -81,7 +81,7 @@ func (l *logins) right(w *Web, user, password string) bool {
 	return true
 }
 
-// authenticate finds the user of a request by its cookie, password or certificate.
+// authenticate identifies the user of a request by cookie, password or certificate.
 func (s *Server) authenticate(c *call) *fault {
 	name, password, basic := c.r.BasicAuth()
 	for _, k := range c.r.Cookies() {
@@ -98,22 +98,22 @@ func (s *Server) authenticate(c *call) *fault {
 	switch {
 	case s.opt.Web == nil:
 		c.user = name
-		return s.ownHost(c)
-	case basic && s.logins.right(s.opt.Web, name, password):
+		return s.checkHost(c)
+	case basic && s.logins.verify(s.opt.Web, name, password):
 		c.user = name
 		return nil
 	case basic:
 		return errNoLogin
 	}
-	if c.user = certificate(c.r); c.user == "" {
+	if c.user = certificateUser(c.r); c.user == "" {
 		return errNoLogin
 	}
 	return nil
 }
 
-// ownHost refuses requests that a web page on another site sends through a name that
-// leads to this host: without users nothing else tells them from the owner's.
-func (s *Server) ownHost(c *call) *fault {
+// checkHost rejects requests for a host name other than localhost, to prevent DNS rebinding. Without
+// authentication, only the Host header distinguishes a foreign web page's requests from the owner's.
+func (s *Server) checkHost(c *call) *fault {
 	host := c.r.Host
 	if h, _, err := net.SplitHostPort(host); err == nil {
 		host = h
@@ -125,7 +125,7 @@ func (s *Server) ownHost(c *call) *fault {
 		action: "Use 127.0.0.1, or start the queue manager with --web-config."}
 }
 
-// login is POST /login: the cookie stands for the user from then on.
+// login handles POST /login. It sets a cookie that authenticates later requests.
 func (s *Server) login(c *call) *fault {
 	var body struct {
 		User     string `json:"username"`
@@ -135,10 +135,10 @@ func (s *Server) login(c *call) *fault {
 		return f
 	}
 	if s.opt.Web == nil {
-		if f := s.ownHost(c); f != nil {
+		if f := s.checkHost(c); f != nil {
 			return f
 		}
-	} else if !s.logins.right(s.opt.Web, body.User, body.Password) {
+	} else if !s.logins.verify(s.opt.Web, body.User, body.Password) {
 		return errNoLogin
 	}
 	s.setCookie(c, s.logins.add(body.User, time.Now()), 0)
@@ -146,12 +146,12 @@ func (s *Server) login(c *call) *fault {
 	return nil
 }
 
-// setCookie writes the header as mqweb does; clients read the first cookie only.
+// setCookie sets the login cookie as mqweb does. Clients read only the first cookie.
 func (s *Server) setCookie(c *call, value string, maxAge int) {
 	http.SetCookie(c.w, &http.Cookie{Name: s.logins.cookie, Value: value, Path: "/", MaxAge: maxAge, Secure: s.opt.Web.TLS(), HttpOnly: true, SameSite: http.SameSiteStrictMode})
 }
 
-// session is GET and DELETE /login: the user, and the end of a login.
+// session handles GET /login, which returns the user, and DELETE /login, which clears the cookie.
 func (s *Server) session(c *call) *fault {
 	switch c.r.Method {
 	case http.MethodGet:

@@ -12,13 +12,13 @@ import (
 func TestLogin(t *testing.T) {
 	t.Parallel()
 	c := newClient(t, users(t))
-	c.refused(c.do("GET", "v2/admin/qmgr", ""), http.StatusUnauthorized, "MQWB0104E")
-	c.refused(c.do("GET", "v2/admin/qmgr", "", "Authorization", "Basic YWRtaW46d3Jvbmc="), http.StatusUnauthorized, "MQWB0104E")
+	c.wantError(c.do("GET", "v2/admin/qmgr", ""), http.StatusUnauthorized, "MQWB0104E")
+	c.wantError(c.do("GET", "v2/admin/qmgr", "", "Authorization", "Basic YWRtaW46d3Jvbmc="), http.StatusUnauthorized, "MQWB0104E")
 	if a := c.do("GET", "v2/admin/qmgr", "", "Authorization", "Basic YWRtaW46c2VjcmV0"); a.StatusCode != http.StatusOK {
 		t.Errorf("password: %s", a.Status)
 	}
-	c.refused(c.do("POST", "v2/login", `{"username":"admin","password":"wrong"}`), http.StatusUnauthorized, "MQWB0104E")
-	c.refused(c.do("POST", "v2/login", `{"username":"admin"`), http.StatusBadRequest, "MQWB0006E")
+	c.wantError(c.do("POST", "v2/login", `{"username":"admin","password":"wrong"}`), http.StatusUnauthorized, "MQWB0104E")
+	c.wantError(c.do("POST", "v2/login", `{"username":"admin"`), http.StatusBadRequest, "MQWB0006E")
 	a := c.do("POST", "v2/login", `{"username":"admin","password":"secret"}`)
 	cookie := a.Header.Get("Set-Cookie")
 	if a.StatusCode != http.StatusNoContent || !strings.HasPrefix(cookie, "LtpaToken2_") || !strings.HasSuffix(cookie, "; Path=/; HttpOnly; SameSite=Strict") {
@@ -34,7 +34,7 @@ func TestLogin(t *testing.T) {
 	if a = c.do("DELETE", "v2/login", "", "Cookie", token); a.StatusCode != http.StatusNoContent || !strings.Contains(a.Header.Get("Set-Cookie"), "Max-Age=0") {
 		t.Errorf("%s %v", a.Status, a.Header)
 	}
-	c.refused(c.do("GET", "v2/admin/qmgr", "", "Cookie", "LtpaToken2_1=made-up"), http.StatusUnauthorized, "MQWB0112E")
+	c.wantError(c.do("GET", "v2/admin/qmgr", "", "Cookie", "LtpaToken2_1=made-up"), http.StatusUnauthorized, "MQWB0112E")
 }
 
 func TestLoginsAreBounded(t *testing.T) {
@@ -49,14 +49,14 @@ func TestLoginsAreBounded(t *testing.T) {
 	}
 	last := l.add("c", now)
 	if _, ok := l.find(last, now.Add(loginLifetime+1)); ok {
-		t.Error("a login does not end")
+		t.Error("an expired login is still valid")
 	}
 	if user, ok := l.find(last, now); !ok || user != "c" || first == last {
 		t.Error("the last login is gone")
 	}
 }
 
-// Without users a page of another site could speak to the API through a name that leads here.
+// Without authentication, a foreign web page could otherwise reach the API through DNS rebinding.
 func TestForeignHostNameIsRefused(t *testing.T) {
 	t.Parallel()
 	c := newClient(t, nil)
@@ -105,9 +105,9 @@ func TestBadCommands(t *testing.T) {
 		`{"type":"runCommandJSON","command":"define","qualifier":"qlocal","name":"A","parameters":{"trigger":"perhaps"}}`:  "MQWB0120E",
 		`{"type":"runCommand","parameters":{"command":"` + strings.Repeat("x", maxCommand) + `"}}`:                         "MQWB0006E",
 	} {
-		c.refused(c.do("POST", "v3/admin/action/qmgr/QM1/mqsc", body), http.StatusBadRequest, id)
+		c.wantError(c.do("POST", "v3/admin/action/qmgr/QM1/mqsc", body), http.StatusBadRequest, id)
 	}
-	// One command is one command: nothing may hide behind it.
+	// A name cannot inject a second command.
 	r := c.command(`{"type":"runCommandJSON","command":"display","qualifier":"qlocal","name":"A') DELETE QLOCAL(APP.IN"}`)
 	if r.OverallCompletionCode != 2 || len(c.mqsc("DISPLAY QLOCAL(APP.IN)").Responses) != 1 {
 		t.Errorf("%+v", r)

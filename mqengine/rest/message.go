@@ -28,14 +28,14 @@ const (
 	headerProperty    = "ibm-mq-usr"
 
 	formatString   = "MQSTR"
-	maxMessage     = 100 << 20 // MAXMSGL at most
+	maxMessage     = 100 << 20 // the largest possible MAXMSGL
 	expiryUnit     = 100       // milliseconds in a tenth of a second
 	defaultListed  = 1000
 	maxListed      = 10000
 	maxMessageWait = 5 * time.Minute
 )
 
-// mediaTypes are those of messages.
+// mediaTypes are the accepted content types of a message body.
 var mediaTypes = []string{"text/plain", "text/html", "text/xml", "application/json", "application/xml"}
 
 // message puts, browses or gets one message of a queue.
@@ -51,13 +51,13 @@ func (s *Server) message(c *call) *fault {
 	default:
 		return errMethod
 	}
-	return s.connected(c, do)
+	return s.withConnection(c, do)
 }
 
-// connected runs a call on a connection of its own, which closes its handles and backs
-// out its unit of work at the end.
-func (s *Server) connected(c *call, do func(context.Context, *call, mqengine.Conn) *fault) *fault {
-	if f := s.local(c.path[2]); f != nil {
+// withConnection runs do on a new connection. Disconnecting afterwards closes its handles and ends its unit of
+// work.
+func (s *Server) withConnection(c *call, do func(context.Context, *call, mqengine.Conn) *fault) *fault {
+	if f := s.checkLocal(c.path[2]); f != nil {
 		return f
 	}
 	ctx := c.r.Context()
@@ -70,7 +70,7 @@ func (s *Server) connected(c *call, do func(context.Context, *call, mqengine.Con
 }
 
 func (s *Server) put(ctx context.Context, c *call, conn mqengine.Conn) *fault {
-	if f := c.textual(); f != nil {
+	if f := c.checkContentType(); f != nil {
 		return f
 	}
 	msg := &mqengine.Message{MD: mqi.NewMD()}
@@ -92,8 +92,8 @@ func (s *Server) put(ctx context.Context, c *call, conn mqengine.Conn) *fault {
 	return nil
 }
 
-// textual checks the type of a message's body.
-func (c *call) textual() *fault {
+// checkContentType checks that the request body is UTF-8 text of an accepted type.
+func (c *call) checkContentType() *fault {
 	given := c.r.Header.Get("Content-Type")
 	media, params, err := mime.ParseMediaType(given)
 	if err != nil || !slices.Contains(mediaTypes, media) {
@@ -156,8 +156,8 @@ func (c *call) descriptor(msg *mqengine.Message) *fault {
 	return nil
 }
 
-// matching is the descriptor and match options for the identifiers in the query.
-func (c *call) matching() (md mqi.MD, options int32, f *fault) {
+// matchOptions returns the descriptor and match options for the identifiers in the query.
+func (c *call) matchOptions() (md mqi.MD, options int32, f *fault) {
 	query := c.r.URL.Query()
 	for _, q := range []struct {
 		name   string
@@ -178,9 +178,9 @@ func (c *call) matching() (md mqi.MD, options int32, f *fault) {
 	return md, options, nil
 }
 
-// look finds the first message that fits, and leaves it where it is; nil if there is none.
-func (c *call) look(ctx context.Context, conn mqengine.Conn, open int32, lock int32, wait time.Duration) (*mqengine.Message, mqengine.Handle, *fault) {
-	md, match, f := c.matching()
+// peek browses the first matching message. It returns a nil message if there is none.
+func (c *call) peek(ctx context.Context, conn mqengine.Conn, open int32, lock int32, wait time.Duration) (*mqengine.Message, mqengine.Handle, *fault) {
+	md, match, f := c.matchOptions()
 	if f != nil {
 		return nil, 0, f
 	}
@@ -207,9 +207,9 @@ func (c *call) look(ctx context.Context, conn mqengine.Conn, open int32, lock in
 }
 
 func (s *Server) browse(ctx context.Context, c *call, conn mqengine.Conn) *fault {
-	msg, _, f := c.look(ctx, conn, 0, 0, 0)
+	msg, _, f := c.peek(ctx, conn, 0, 0, 0)
 	if f == nil {
-		c.show(msg)
+		c.writeMessage(msg)
 	}
 	return f
 }
@@ -222,25 +222,25 @@ func (s *Server) get(ctx context.Context, c *call, conn mqengine.Conn) *fault {
 			return badRequest("MQWB0302E", "The query wait cannot have the value '"+v+"'.", "Give milliseconds.")
 		}
 		wait = min(time.Duration(ms)*time.Millisecond, maxMessageWait)
-		_ = http.NewResponseController(c.w).SetWriteDeadline(time.Now().Add(wait + 2*bodyTimeout)) // a recorder in a test has none
+		_ = http.NewResponseController(c.w).SetWriteDeadline(time.Now().Add(wait + 2*bodyTimeout)) // unsupported by the response recorder in tests
 	}
-	msg, h, f := c.look(ctx, conn, mqi.MQOO_INPUT_SHARED, mqi.MQGMO_LOCK, wait)
+	msg, h, f := c.peek(ctx, conn, mqi.MQOO_INPUT_SHARED, mqi.MQGMO_LOCK, wait)
 	if f != nil || msg == nil {
 		if f == nil {
-			c.show(nil)
+			c.writeMessage(nil)
 		}
 		return f
 	}
-	// It is text, so it may leave the queue. The lock keeps others from it.
+	// The message is text, so it can be removed. The browse lock has kept other getters away from it.
 	if _, err := conn.Get(ctx, h, mqi.MD{}, mqi.GMO{Options: mqi.MQGMO_MSG_UNDER_CURSOR | mqi.MQGMO_NO_SYNCPOINT | mqi.MQGMO_FAIL_IF_QUIESCING, MaxLength: -1}); err != nil {
 		return mqFault("The message cannot be got from "+c.path[4], err)
 	}
-	c.show(msg)
+	c.writeMessage(msg)
 	return nil
 }
 
-// show answers with a message; nil for none.
-func (c *call) show(msg *mqengine.Message) {
+// writeMessage writes msg as the response, or 204 No Content if msg is nil.
+func (c *call) writeMessage(msg *mqengine.Message) {
 	if msg == nil {
 		c.w.WriteHeader(http.StatusNoContent)
 		return
@@ -270,7 +270,7 @@ func (c *call) show(msg *mqengine.Message) {
 	h.Set("Content-Type", "text/plain; charset=utf-8")
 	h.Set("Content-Language", "en-US")
 	body := msg.Body
-	if !utf8.Valid(body) { // an older character set: every byte has a meaning in ISO 8859-1
+	if !utf8.Valid(body) { // assume a legacy character set; every byte is valid in ISO 8859-1
 		runes := make([]rune, len(body))
 		for i, b := range body {
 			runes[i] = rune(b)
@@ -279,10 +279,10 @@ func (c *call) show(msg *mqengine.Message) {
 	}
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	c.w.WriteHeader(http.StatusOK)
-	_, _ = c.w.Write(body) // the client has gone
+	_, _ = c.w.Write(body) // fails only if the client has disconnected
 }
 
-// messageList names the messages of a queue without their bodies.
+// messageList lists the ids and formats of a queue's messages.
 func (s *Server) messageList(c *call) *fault {
 	if c.r.Method != http.MethodGet {
 		return errMethod
@@ -295,8 +295,8 @@ func (s *Server) messageList(c *call) *fault {
 		}
 		limit = min(n, maxListed)
 	}
-	return s.connected(c, func(ctx context.Context, c *call, conn mqengine.Conn) *fault {
-		md, match, f := c.matching()
+	return s.withConnection(c, func(ctx context.Context, c *call, conn mqengine.Conn) *fault {
+		md, match, f := c.matchOptions()
 		if f != nil {
 			return f
 		}
@@ -322,7 +322,7 @@ func (s *Server) messageList(c *call) *fault {
 	})
 }
 
-// idText is an identifier as this version of the API has it.
+// idText formats an identifier for the request's API version.
 func (c *call) idText(id mqi.MsgId) string {
 	if c.version == 3 {
 		return fmt.Sprintf("ID:%x", id[:])

@@ -33,7 +33,7 @@ func conformsMessages(t *testing.T, c *client) {
 	if a = c.do("GET", "v3"+path+"?messageId=ID:"+id, ""); a.Header.Get(headerMessageID) != "ID:"+id || a.Header.Get(headerPriority) != "0" {
 		t.Errorf("browse by id in version 3: %s %v", a.Status, a.Header)
 	}
-	c.refused(c.do("GET", "v3"+path+"?messageId="+id, ""), http.StatusBadRequest, "MQWB0302E")
+	c.wantError(c.do("GET", "v3"+path+"?messageId="+id, ""), http.StatusBadRequest, "MQWB0302E")
 	if a = c.do("GET", "v2"+path+"list", ""); a.body != `{"messages":[{"format":"MQSTR","messageId":"`+id+`"}]}`+"\n" {
 		t.Errorf("list: %s", a.body)
 	}
@@ -63,11 +63,11 @@ func TestMessageProperties(t *testing.T) {
 		t.Errorf("%s %v\n%s", a.Status, a.Header, d)
 	}
 	for _, bad := range []string{"color", "color;string", "n;integer;x", "n;short;70000", "n;number;1", `c;string;"open`} {
-		c.refused(c.do("POST", path, "x", "Content-Type", "text/plain", headerProperty, bad), http.StatusBadRequest, "MQWB0302E")
+		c.wantError(c.do("POST", path, "x", "Content-Type", "text/plain", headerProperty, bad), http.StatusBadRequest, "MQWB0302E")
 	}
 }
 
-// A message that is no text cannot be shown, and must not be lost.
+// The API cannot return a binary message, so it must leave the message on the queue.
 func TestBinaryMessageStays(t *testing.T) {
 	t.Parallel()
 	c := newClient(t, nil)
@@ -80,8 +80,8 @@ func TestBinaryMessageStays(t *testing.T) {
 		t.Fatal(err)
 	}
 	const path = "v3/messaging/qmgr/QM1/queue/APP.IN/message"
-	c.refused(c.do("GET", path, ""), http.StatusNotImplemented, "MQWB0303E")
-	c.refused(c.do("DELETE", path, ""), http.StatusNotImplemented, "MQWB0303E")
+	c.wantError(c.do("GET", path, ""), http.StatusNotImplemented, "MQWB0303E")
+	c.wantError(c.do("DELETE", path, ""), http.StatusNotImplemented, "MQWB0303E")
 	if r := c.command(displayDepth); r.CommandResponse[0].Parameters["curdepth"] != 1.0 {
 		t.Errorf("%+v", r)
 	}
@@ -93,22 +93,22 @@ func TestMessageFaults(t *testing.T) {
 	put := func(queue string, headers ...string) answer {
 		return c.do("POST", "v2/messaging/qmgr/QM1/queue/"+queue+"/message", "x", append([]string{"Content-Type", "text/plain"}, headers...)...)
 	}
-	c.refused(put("MISSING"), http.StatusNotFound, "MQWB0300E")
-	c.refused(put("APP.OUT"), http.StatusMethodNotAllowed, "MQWB0303E")
-	c.refused(put("APP.IN", headerExpiry, "soon"), http.StatusBadRequest, "MQWB0302E")
-	c.refused(put("APP.IN", headerPersistence, "yes"), http.StatusBadRequest, "MQWB0302E")
-	c.refused(put("APP.IN", headerCorrelID, "zz"), http.StatusBadRequest, "MQWB0302E")
-	c.refused(c.do("PUT", "v2/messaging/qmgr/QM1/queue/APP.IN/message", ""), http.StatusMethodNotAllowed, "MQWB0005E")
-	c.refused(c.do("POST", "v2/messaging/qmgr/QM1/topic/news/message", "x"), http.StatusNotImplemented, "MQWB0301E")
+	c.wantError(put("MISSING"), http.StatusNotFound, "MQWB0300E")
+	c.wantError(put("APP.OUT"), http.StatusMethodNotAllowed, "MQWB0303E")
+	c.wantError(put("APP.IN", headerExpiry, "soon"), http.StatusBadRequest, "MQWB0302E")
+	c.wantError(put("APP.IN", headerPersistence, "yes"), http.StatusBadRequest, "MQWB0302E")
+	c.wantError(put("APP.IN", headerCorrelID, "zz"), http.StatusBadRequest, "MQWB0302E")
+	c.wantError(c.do("PUT", "v2/messaging/qmgr/QM1/queue/APP.IN/message", ""), http.StatusMethodNotAllowed, "MQWB0005E")
+	c.wantError(c.do("POST", "v2/messaging/qmgr/QM1/topic/news/message", "x"), http.StatusNotImplemented, "MQWB0301E")
 }
 
-// A get that waits takes the message that comes.
+// A get with a wait returns a message that arrives later.
 func TestWaitingGet(t *testing.T) {
 	t.Parallel()
 	c := newClient(t, nil)
 	got := make(chan answer, 1)
 	go func() { got <- c.do("DELETE", "v2/messaging/qmgr/QM1/queue/APP.IN/message?wait=20000", "") }()
-	eventually(t, "somebody reads", func() bool {
+	eventually(t, "the get has opened the queue", func() bool {
 		return strings.Contains(c.mqsc("DISPLAY QSTATUS(APP.IN) IPPROCS").Responses[0].String(), "IPPROCS(1)")
 	})
 	if a := c.do("POST", "v2/messaging/qmgr/QM1/queue/APP.IN/message", "late", "Content-Type", "text/plain"); a.StatusCode != http.StatusCreated {

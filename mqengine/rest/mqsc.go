@@ -38,7 +38,7 @@ func (c *call) decode(into any) *fault {
 	return nil
 }
 
-// command is the mqsc resource: it runs one MQSC command, which came as text or as JSON.
+// command handles the mqsc resource. It runs one MQSC command, given as text or as JSON.
 func (s *Server) command(c *call, name string) *fault {
 	if c.r.Method != http.MethodPost {
 		return errMethod
@@ -67,7 +67,7 @@ func (s *Server) command(c *call, name string) *fault {
 	}
 	cmd, bad := mqsc.Parse(text)
 	if bad != nil {
-		if asJSON && (bad.ID == "AMQ8427I" || bad.ID == "AMQ8426I") { // a word that is no command or attribute
+		if asJSON && (bad.ID == "AMQ8427I" || bad.ID == "AMQ8426I") { // unknown command or attribute
 			return badRequest("MQWB0120E", bad.Text, "Correct the command, the qualifier, or the names of attributes.")
 		}
 		cmd = &mqsc.Command{}
@@ -89,7 +89,7 @@ func (s *Server) command(c *call, name string) *fault {
 	return nil
 }
 
-// completeChannel adds the type to an ALTER CHANNEL, which MQSC wants and clients leave out.
+// completeChannel adds CHLTYPE to an ALTER CHANNEL request. MQSC requires it, but clients omit it.
 func (s *Server) completeChannel(c *call, qmgr string, req *commandRequest) *fault {
 	hasType := func(key string) bool { return strings.EqualFold(key, "chltype") }
 	if !strings.EqualFold(req.Command, "alter") || !strings.EqualFold(req.Qualifier, "channel") || slices.ContainsFunc(slices.Collect(maps.Keys(req.Parameters)), hasType) {
@@ -106,16 +106,15 @@ func (s *Server) completeChannel(c *call, qmgr string, req *commandRequest) *fau
 	return nil
 }
 
-// run carries out a command here, or at another queue manager if this one is named as
-// the gateway to it.
+// run executes a command on this queue manager, or on another one if the request names this one as gateway.
 func (s *Server) run(c *call, name string, cmd *mqsc.Command) (mqsc.Result, *fault) {
 	gateway := c.r.Header.Get(headerGateway)
 	if gateway != "" {
-		if f := s.local(gateway); f != nil {
+		if f := s.checkLocal(gateway); f != nil {
 			return mqsc.Result{}, f
 		}
 		c.w.Header().Set(headerGateway, gateway)
-	} else if f := s.local(name); f != nil {
+	} else if f := s.checkLocal(name); f != nil {
 		return mqsc.Result{}, f
 	}
 	ctx, cancel := context.WithTimeout(c.r.Context(), remoteWait)
@@ -132,7 +131,7 @@ func (s *Server) run(c *call, name string, cmd *mqsc.Command) (mqsc.Result, *fau
 	if name == s.opt.QueueManager.Name() {
 		res, err = conn.Command(ctx, cmd)
 	} else {
-		res, err = remotely(ctx, conn, name, cmd)
+		res, err = runRemote(ctx, conn, name, cmd)
 	}
 	if err != nil {
 		return res, mqFault("The command did not reach the queue manager "+name, err)
@@ -140,8 +139,8 @@ func (s *Server) run(c *call, name string, cmd *mqsc.Command) (mqsc.Result, *fau
 	return res, nil
 }
 
-// checkCommandQueues refuses a principal that may not use the queues through which IBM's server
-// sends commands and gets their replies.
+// checkCommandQueues rejects a principal without authority for the queues that IBM's mqweb uses for commands
+// and replies.
 func (s *Server) checkCommandQueues(ctx context.Context, conn mqengine.Conn) *fault {
 	if s.opt.Principal == "" {
 		return nil
@@ -163,8 +162,8 @@ func (s *Server) checkCommandQueues(ctx context.Context, conn mqengine.Conn) *fa
 	return nil
 }
 
-// remotely asks the command server of another queue manager.
-func remotely(ctx context.Context, conn mqengine.Conn, name string, cmd *mqsc.Command) (res mqsc.Result, err error) {
+// runRemote sends a command to the command server of another queue manager.
+func runRemote(ctx context.Context, conn mqengine.Conn, name string, cmd *mqsc.Command) (res mqsc.Result, err error) {
 	remote, err := mqengine.OpenRemote(ctx, conn, name, remoteWait)
 	if err != nil {
 		return res, err

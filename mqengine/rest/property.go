@@ -10,8 +10,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// parseID reads an identifier: 48 hexadecimal digits, in version 3 behind ID:. There a
-// correlation identifier may be a text of the application too; its first 24 bytes count.
+// parseID parses an identifier of 48 hexadecimal digits, which version 3 prefixes with "ID:". In version 3 a
+// correlation identifier may also be arbitrary text, of which the first 24 bytes are used.
 func (c *call) parseID(v string, correlation bool) (id mqi.MsgId, ok bool) {
 	digits, marked := strings.CutPrefix(v, "ID:")
 	if marked != (c.version == 3) {
@@ -25,10 +25,10 @@ func (c *call) parseID(v string, correlation bool) (id mqi.MsgId, ok bool) {
 	return mqi.MsgId(append(b, make([]byte, len(id))...)[:len(id)]), err == nil && len(b) == len(id)
 }
 
-// Ranges of the numbers of properties, by their type's name.
+// integerBits gives the width of each integer property type.
 var integerBits = map[string]int{"byte": 8, "short": 16, "integer": 32, "long": 64}
 
-// parseProperty reads the header of one user property: name;type;value, a text in quotes.
+// parseProperty parses a user property header of the form name;type;value. A string value may be quoted.
 func parseProperty(v string) (p mqi.Property, ok bool) {
 	parts := strings.SplitN(v, ";", 3)
 	if len(parts) != 3 || strings.TrimSpace(parts[0]) == "" {
@@ -62,7 +62,7 @@ func parseProperty(v string) (p mqi.Property, ok bool) {
 	}
 }
 
-// propertyText is a property as a header.
+// propertyText formats a property as a header value.
 func propertyText(p *mqi.Property) string {
 	number := uint64(0)
 	if len(p.Value) == 8 {
@@ -81,7 +81,7 @@ func propertyText(p *mqi.Property) string {
 	return p.Name + `;string;"` + hex.EncodeToString(p.Value) + `"`
 }
 
-// headerSafe replaces what a header cannot hold.
+// headerSafe replaces control characters, which a header cannot contain.
 func headerSafe(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r == 0x7f {

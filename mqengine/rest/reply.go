@@ -11,15 +11,15 @@ import (
 	"github.com/situationd/situationd/mqengine/pcf"
 )
 
-// commandReply is the answer to a command. A command that fails is an HTTP success: its
-// codes say what happened.
+// commandReply is the response to a command. A failed command also gets HTTP status 200, and the completion
+// and reason codes report the failure.
 type commandReply struct {
 	Items    []commandItem `json:"commandResponse"`
 	CompCode int           `json:"overallCompletionCode"`
 	Reason   int           `json:"overallReasonCode"`
 }
 
-// commandItem is one reply message: for a display one object.
+// commandItem is one reply message. For DISPLAY it describes one object.
 type commandItem struct {
 	CompCode   int            `json:"completionCode"`
 	Reason     int            `json:"reasonCode"`
@@ -28,8 +28,7 @@ type commandItem struct {
 	Text       []string       `json:"text,omitempty"`
 }
 
-// newReply begins the answer to a command. The second result is the reason code of the
-// failure, 0 without one.
+// newReply returns a reply without items, and the reason code of the failure or 0.
 func newReply(cmd *mqsc.Command, res mqsc.Result) (*commandReply, int) {
 	r := &commandReply{Items: []commandItem{}}
 	if !res.Failed {
@@ -37,11 +36,11 @@ func newReply(cmd *mqsc.Command, res mqsc.Result) (*commandReply, int) {
 	}
 	r.CompCode, r.Reason = int(mqi.MQCC_FAILED), int(mqi.MQRCCF_COMMAND_FAILED)
 	if cmd.Verb == "DISPLAY" && cmd.Absent != "" {
-		return r, int(mqi.MQRC_UNKNOWN_OBJECT_NAME) // no topics, for example: then there is none of that name
+		return r, int(mqi.MQRC_UNKNOWN_OBJECT_NAME) // an unimplemented type, such as topics, has no objects
 	}
 	reason := mqi.MQRCCF_COMMAND_FAILED
 	for _, m := range res.Responses {
-		if m.ID != "AMQ8405I" && len(m.Fields) == 0 { // which repeats the command
+		if m.ID != "AMQ8405I" && len(m.Fields) == 0 { // AMQ8405I only repeats the command
 			reason = pcf.ReasonOf(m.ID)
 			break
 		}
@@ -49,7 +48,7 @@ func newReply(cmd *mqsc.Command, res mqsc.Result) (*commandReply, int) {
 	return r, int(reason)
 }
 
-// textReply answers runCommand: each reply message as one line.
+// textReply builds the response to runCommand, with one line per reply message.
 func textReply(cmd *mqsc.Command, res mqsc.Result) *commandReply {
 	r, reason := newReply(cmd, res)
 	for _, m := range res.Responses {
@@ -58,7 +57,7 @@ func textReply(cmd *mqsc.Command, res mqsc.Result) *commandReply {
 	return r
 }
 
-// jsonReply answers runCommandJSON: each object with its attributes.
+// jsonReply builds the response to runCommandJSON, with one item per object.
 func jsonReply(cmd *mqsc.Command, res mqsc.Result) *commandReply {
 	r, reason := newReply(cmd, res)
 	var messages []string
@@ -82,7 +81,7 @@ func jsonReply(cmd *mqsc.Command, res mqsc.Result) *commandReply {
 	return r
 }
 
-// parameters are the attributes of one object: keys in small letters, numbers as numbers.
+// parameters converts an object's attributes to JSON, with lower-case keys and unquoted numbers.
 func parameters(fields []mqsc.Field) map[string]any {
 	out := make(map[string]any, len(fields))
 	for _, f := range fields {

@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/mqengine/pcf"
 )
 
-// display runs a DISPLAY command for a resource. Nothing found is an empty answer.
+// display runs a DISPLAY command for a resource. If nothing matches, the result is empty and there is no fault.
 func (s *Server) display(c *call, qmgr, text string) ([]mqsc.Response, *fault) {
 	cmd, bad := mqsc.Parse(text)
 	if bad != nil {
@@ -21,11 +21,11 @@ func (s *Server) display(c *call, qmgr, text string) ([]mqsc.Response, *fault) {
 	if f != nil || !res.Failed {
 		return res.Responses, f
 	}
-	return nil, refusal(res, true)
+	return nil, commandFault(res, true)
 }
 
-// refusal is a failed command as a fault; nil if it only found nothing.
-func refusal(res mqsc.Result, display bool) *fault {
+// commandFault converts a failed command to a fault. It returns nil for a DISPLAY that found nothing.
+func commandFault(res mqsc.Result, display bool) *fault {
 	last := res.Responses[len(res.Responses)-1]
 	reason := pcf.ReasonOf(last.ID)
 	f := &fault{status: http.StatusBadRequest, id: "MQWB0004E", text: last.Line(), reason: reason}
@@ -37,12 +37,12 @@ func refusal(res mqsc.Result, display bool) *fault {
 		f.status, f.id = http.StatusNotFound, "MQWB0102E"
 	case mqi.MQRC_NOT_AUTHORIZED:
 		f.status, f.id = http.StatusForbidden, "MQWB0103E"
-	default: // the request asks for something that cannot be
+	default: // any other failure is a bad request
 	}
 	return f
 }
 
-// installation is what dspmqver says: the release whose behaviour is modelled.
+// installation reports the IBM MQ version that the engine models, as dspmqver does.
 func (s *Server) installation(c *call) *fault {
 	if c.r.Method != http.MethodGet {
 		return errMethod
@@ -63,7 +63,7 @@ func (s *Server) installation(c *call) *fault {
 	return nil
 }
 
-// queueManagers is the qmgr resource, with a name or for all: there is one.
+// queueManagers handles the qmgr resource. Without a name it lists only this queue manager.
 func (s *Server) queueManagers(c *call) *fault {
 	if c.r.Method != http.MethodGet {
 		return errMethod
@@ -77,7 +77,7 @@ func (s *Server) queueManagers(c *call) *fault {
 		return f
 	}
 	one, fields, query := map[string]any{"name": name}, found[0].Fields, c.r.URL.Query()
-	if name == s.opt.QueueManager.Name() { // of others the gateway does not tell it
+	if name == s.opt.QueueManager.Name() { // a gateway does not report the state of other queue managers
 		one["state"] = strings.ToLower(value(fields, "STATUS"))
 		if state := query.Get("state"); state != "" && state != one["state"] {
 			writeJSON(c.w, http.StatusOK, map[string]any{"qmgr": []any{}})
@@ -88,15 +88,15 @@ func (s *Server) queueManagers(c *call) *fault {
 		"extended.isDefaultQmgr": false, "extended.permitStandby": "notPermitted", "extended.installationName": "situationd",
 	} {
 		if selected(query.Get("attributes"), path) {
-			put(one, path, v)
+			setPath(one, path, v)
 		}
 	}
 	for path, v := range map[string]any{
-		"status.started": stamp(fields, "STARTDA", "STARTTI"), "status.channelInitiatorState": strings.ToLower(value(fields, "CHINIT")),
+		"status.started": timestamp(fields, "STARTDA", "STARTTI"), "status.channelInitiatorState": strings.ToLower(value(fields, "CHINIT")),
 		"status.connectionCount": json.Number(value(fields, "CONNS")), "status.ldapConnectionState": "disconnected", "status.publishSubscribeState": "stopped",
 	} {
 		if selected(query.Get("status"), path) {
-			put(one, path, v)
+			setPath(one, path, v)
 		}
 	}
 	writeJSON(c.w, http.StatusOK, map[string]any{"qmgr": []any{one}})
@@ -106,7 +106,7 @@ func (s *Server) queueManagers(c *call) *fault {
 // queueTypes pairs the types of the API with those of MQSC.
 var queueTypes = []string{"local", "QLOCAL", "alias", "QALIAS", "remote", "QREMOTE", "model", "QMODEL", "cluster", "QCLUSTER"}
 
-// queues is the queue resource of version 1.
+// queues handles the queue resource of version 1.
 func (s *Server) queues(c *call) *fault {
 	name := ""
 	if len(c.path) == 5 {
@@ -165,7 +165,7 @@ func (s *Server) showQueues(c *call, name string) *fault {
 	return nil
 }
 
-// queueObject is one queue with the attributes and status that the query selects.
+// queueObject builds the JSON object for one queue, with the attributes and status that the query selects.
 func queueObject(fields, status []mqsc.Field, attributes, wanted string) map[string]any {
 	one := map[string]any{"name": value(fields, "QUEUE")}
 	if i := slices.Index(queueTypes, value(fields, "TYPE")); i > 0 {
@@ -181,12 +181,12 @@ func queueObject(fields, status []mqsc.Field, attributes, wanted string) map[str
 			continue
 		}
 		if v := m.json(fields); v != nil {
-			put(one, m.path(), v)
+			setPath(one, m.path(), v)
 		}
 	}
 	for path, pair := range map[string][2]string{"timestamps.altered": {"ALTDATE", "ALTTIME"}, "timestamps.created": {"CRDATE", "CRTIME"}} {
 		if value(fields, pair[0]) != "" && selected(attributes, path) {
-			put(one, path, stamp(fields, pair[0], pair[1]))
+			setPath(one, path, timestamp(fields, pair[0], pair[1]))
 		}
 	}
 	if status == nil {
@@ -199,17 +199,17 @@ func queueObject(fields, status []mqsc.Field, attributes, wanted string) map[str
 	for path, v := range map[string]any{
 		"status.currentDepth": count(value(status, "CURDEPTH")), "status.openInputCount": count(value(status, "IPPROCS")), "status.openOutputCount": count(value(status, "OPPROCS")),
 		"status.uncommittedMessages": count(uncommitted), "status.oldestMessageAge": count(value(status, "MSGAGE")),
-		"status.lastGet": stamp(status, "LGETDATE", "LGETTIME"), "status.lastPut": stamp(status, "LPUTDATE", "LPUTTIME"),
+		"status.lastGet": timestamp(status, "LGETDATE", "LGETTIME"), "status.lastPut": timestamp(status, "LPUTDATE", "LPUTTIME"),
 		"status.monitoringRate": strings.ToLower(value(status, "MONQ")),
 	} {
 		if selected(wanted, path) {
-			put(one, path, v)
+			setPath(one, path, v)
 		}
 	}
 	return one
 }
 
-// count is a number of a status; -1 where nothing is measured.
+// count converts a status value to a JSON number, or -1 if the value is not measured.
 func count(v string) json.Number {
 	if v == "" {
 		return "-1"
@@ -217,7 +217,7 @@ func count(v string) json.Number {
 	return json.Number(v)
 }
 
-// changeQueue is POST and PATCH: DEFINE and ALTER with attributes from JSON.
+// changeQueue handles POST and PATCH by running DEFINE or ALTER with the attributes in the JSON body.
 func (s *Server) changeQueue(c *call, verb, name string) *fault {
 	body := map[string]any{}
 	if f := c.decode(&body); f != nil {
@@ -245,7 +245,7 @@ func (s *Server) changeQueue(c *call, verb, name string) *fault {
 	if err := collect(cmd, "", body); err != nil {
 		return badRequest("MQWB0120E", err.Error()+".", "Correct the body.")
 	}
-	if f := s.act(c, cmd); f != nil {
+	if f := s.runChecked(c, cmd); f != nil {
 		return f
 	}
 	if verb == "DEFINE" {
@@ -266,22 +266,22 @@ func (s *Server) deleteQueue(c *call, name string) *fault {
 	if len(found) > 0 {
 		cmd.Noun = value(found[0].Fields, "TYPE")
 	}
-	if f := s.act(c, cmd); f != nil {
+	if f := s.runChecked(c, cmd); f != nil {
 		return f
 	}
 	c.w.WriteHeader(http.StatusNoContent)
 	return nil
 }
 
-// act runs a command that was made from JSON, and wants it to succeed.
-func (s *Server) act(c *call, cmd *mqsc.Command) *fault {
+// runChecked runs a command that was built from JSON, and returns a fault if it fails.
+func (s *Server) runChecked(c *call, cmd *mqsc.Command) *fault {
 	parsed, bad := mqsc.Parse(cmd.String())
 	if bad != nil {
 		return badRequest("MQWB0120E", bad.Text, "Correct the body.")
 	}
 	res, f := s.run(c, c.path[2], parsed)
 	if f == nil && res.Failed {
-		f = refusal(res, false)
+		f = commandFault(res, false)
 	}
 	return f
 }

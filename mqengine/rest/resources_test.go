@@ -45,15 +45,15 @@ func TestQueueResource(t *testing.T) {
 	if q["trigger"].(map[string]any)["enabled"] != false || q["cluster"].(map[string]any)["workloadQueueUse"] != "asQmgr" || q["status"].(map[string]any)["openInputCount"] != 0.0 {
 		t.Error(a.body)
 	}
-	c.refused(c.do("POST", path, `{"name":"R.1"}`), http.StatusBadRequest, "MQWB0004E")
-	c.refused(c.do("PATCH", path+"/R.1", `{"general":{"colour":"red"}}`), http.StatusBadRequest, "MQWB0120E")
-	c.refused(c.do("PATCH", path+"/R.1", `{"general":{"inhibitGet":"maybe"}}`), http.StatusBadRequest, "MQWB0120E")
+	c.wantError(c.do("POST", path, `{"name":"R.1"}`), http.StatusBadRequest, "MQWB0004E")
+	c.wantError(c.do("PATCH", path+"/R.1", `{"general":{"colour":"red"}}`), http.StatusBadRequest, "MQWB0120E")
+	c.wantError(c.do("PATCH", path+"/R.1", `{"general":{"inhibitGet":"maybe"}}`), http.StatusBadRequest, "MQWB0120E")
 	if a = c.do("DELETE", path+"/R.1?purge", ""); a.StatusCode != http.StatusNoContent {
 		t.Errorf("%s %s", a.Status, a.body)
 	}
-	c.refused(c.do("GET", path+"/R.1", ""), http.StatusNotFound, "MQWB0102E")
-	c.refused(c.do("DELETE", path+"/R.1", ""), http.StatusNotFound, "MQWB0102E")
-	c.refused(c.do("GET", "v2/admin/qmgr/QM1/queue", ""), http.StatusNotFound, "MQWB0007E")
+	c.wantError(c.do("GET", path+"/R.1", ""), http.StatusNotFound, "MQWB0102E")
+	c.wantError(c.do("DELETE", path+"/R.1", ""), http.StatusNotFound, "MQWB0102E")
+	c.wantError(c.do("GET", "v2/admin/qmgr/QM1/queue", ""), http.StatusNotFound, "MQWB0007E")
 }
 
 func TestChannelResource(t *testing.T) {

@@ -17,12 +17,12 @@ const (
 
 const basePath = "/ibmmq/rest/"
 
-// call is one request on its way through the server.
+// call holds the state of one request.
 type call struct {
 	w       http.ResponseWriter
 	r       *http.Request
 	version int      // 1, 2 or 3
-	path    []string // behind the version, each segment decoded
+	path    []string // the decoded segments after the version
 	user    string
 }
 
@@ -78,7 +78,7 @@ func (s *Server) answer(c *call) *fault {
 	return errNoSuchURL
 }
 
-// parse splits the path as it was sent: names may hold %2F.
+// parse splits the path before decoding it, because names may contain %2F.
 func (c *call) parse() *fault {
 	rest, ok := strings.CutPrefix(c.r.URL.EscapedPath(), basePath)
 	segments := strings.Split(strings.TrimSuffix(rest, "/"), "/")
@@ -109,8 +109,8 @@ func (c *call) at(want ...string) bool {
 	return true
 }
 
-// local checks that a resource is asked of this queue manager.
-func (s *Server) local(name string) *fault {
+// checkLocal returns a fault unless name is this queue manager.
+func (s *Server) checkLocal(name string) *fault {
 	if name == s.opt.QueueManager.Name() {
 		return nil
 	}

@@ -24,10 +24,10 @@ const (
 	maxHeader     = 32 << 10
 	maxCommand    = 64 << 10 // bytes of a request that carries a command
 	headerTimeout = 10 * time.Second
-	bodyTimeout   = time.Minute // to read a request, and to write its answer
+	bodyTimeout   = time.Minute // for reading a request and for writing its response
 	idleTimeout   = 2 * time.Minute
 	stopTimeout   = 3 * time.Second
-	remoteWait    = 30 * time.Second // for another queue manager, as mqweb waits
+	remoteWait    = 30 * time.Second // for a reply from another queue manager, as in mqweb
 )
 
 // applTag is the APPLTAG of the server's connections.
@@ -39,15 +39,15 @@ type QueueManager interface {
 	Connect(ctx context.Context, appl qmgr.Appl) (mqengine.Conn, error)
 }
 
-// Options describe a server.
+// Options configures a Server.
 type Options struct {
 	QueueManager QueueManager
-	// Web is the access: nil lets everybody in, and is for addresses that only this host reaches.
+	// Web configures authentication and TLS. If it is nil, anyone may connect, so listen on loopback only.
 	Web    *Web
-	UserID string // of the connections; blank for the user of this process
+	UserID string // user ID of the server's connections; defaults to the user of this process
 	Logger hclog.Logger
-	// Principal has all requests checked against that user's authority records, as the role
-	// MQWebUser has. Blank: no checks.
+	// Principal, if set, is the user whose authority records every request is checked against, as for the
+	// role MQWebUser.
 	Principal string
 }
 
@@ -57,7 +57,7 @@ type Server struct {
 	logins logins
 }
 
-// New makes a server; Serve or an http.Server of the caller runs it.
+// New returns a Server. Run it with Serve, or use it as the handler of an http.Server.
 func New(opt Options) *Server {
 	if opt.Logger == nil {
 		opt.Logger = hclog.NewNullLogger()
@@ -71,10 +71,10 @@ func New(opt Options) *Server {
 	return &Server{opt: opt, logins: newLogins()}
 }
 
-// Serve answers requests until ctx ends, and waits for those in work.
+// Serve serves requests until ctx ends, then waits briefly for active requests.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
-	l = newLimited(l, maxConns)
-	if s.opt.Web.TLS() { // outermost: net/http asks the connection for certificates and the protocol
+	l = newLimitedListener(l, maxConns)
+	if s.opt.Web.TLS() { // must be outermost: net/http reads certificates and protocol from the *tls.Conn
 		l = tls.NewListener(l, s.opt.Web.tls)
 	}
 	server := &http.Server{
@@ -92,7 +92,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 		grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
 		defer cancel()
 		if server.Shutdown(grace) != nil {
-			_ = server.Close() // whoever is still connected is cut off
+			_ = server.Close() // drop the remaining connections
 		}
 	})
 	err := server.Serve(l)
@@ -104,39 +104,38 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	return err
 }
 
-// connect connects for one request, so that nothing of the server keeps a queue manager
-// from ending.
+// connect opens a connection for one request. The server keeps no idle connection, which would delay the
+// queue manager's shutdown.
 func (s *Server) connect(ctx context.Context) (mqengine.Conn, error) {
 	return s.opt.QueueManager.Connect(ctx, qmgr.Appl{Tag: applTag, UserID: s.opt.UserID, Principal: s.opt.Principal})
 }
 
-// limited is a listener that has a bounded number of connections open; further
-// ones wait in the system's queue.
-type limited struct {
+// limitedListener limits the number of open connections. Further clients wait in the listen backlog.
+type limitedListener struct {
 	net.Listener
-	room chan struct{}
+	slots chan struct{}
 }
 
-func newLimited(l net.Listener, most int) *limited {
-	return &limited{Listener: l, room: make(chan struct{}, most)}
+func newLimitedListener(l net.Listener, most int) *limitedListener {
+	return &limitedListener{Listener: l, slots: make(chan struct{}, most)}
 }
 
-func (l *limited) Accept() (net.Conn, error) {
-	l.room <- struct{}{}
+func (l *limitedListener) Accept() (net.Conn, error) {
+	l.slots <- struct{}{}
 	c, err := l.Listener.Accept()
 	if err != nil {
-		<-l.room
+		<-l.slots
 		return nil, err
 	}
-	return &limitedConn{Conn: c, leave: sync.OnceFunc(func() { <-l.room })}, nil
+	return &limitedConn{Conn: c, release: sync.OnceFunc(func() { <-l.slots })}, nil
 }
 
 type limitedConn struct {
 	net.Conn
-	leave func()
+	release func()
 }
 
 func (c *limitedConn) Close() error {
-	defer c.leave()
+	defer c.release()
 	return c.Conn.Close()
 }

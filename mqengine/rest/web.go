@@ -8,8 +8,7 @@ import (
 	"github.com/situationd/situationd/internal/config/webconfig"
 )
 
-// Web is a Prometheus web configuration: certificates of the server and its clients, and
-// users with bcrypt hashes of their passwords.
+// Web is a Prometheus web configuration: server and client certificates, and users with bcrypt password hashes.
 type Web struct {
 	tls   *tls.Config
 	users map[string]string
@@ -31,11 +30,11 @@ func ReadWeb(path string) (*Web, error) {
 	return w, nil
 }
 
-// TLS reports whether clients speak HTTPS.
+// TLS reports whether the server uses HTTPS.
 func (w *Web) TLS() bool { return w != nil && w.tls != nil }
 
-// certificate is the user of a verified client certificate; "" without one.
-func certificate(r *http.Request) string {
+// certificateUser returns the common name of a verified client certificate, or "" if there is none.
+func certificateUser(r *http.Request) string {
 	if r.TLS == nil || len(r.TLS.VerifiedChains) == 0 {
 		return ""
 	}
