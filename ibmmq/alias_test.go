@@ -10,7 +10,7 @@ func aliasQueue(name, target, cluster string) string {
 		")\n   PUT(DISABLED)\n   CLWLRANK(7)\n"
 }
 
-// An alias has its own levers, and the messages, readers and CLWLUSEQ of its base queue.
+// An alias has its own levers, but takes its depth, readers and CLWLUSEQ from its base queue.
 func TestSample_ClusteredAlias_HasTheCountsOfItsBase(t *testing.T) {
 	t.Parallel()
 	run := &script{answers: map[string]string{
@@ -22,9 +22,9 @@ func TestSample_ClusteredAlias_HasTheCountsOfItsBase(t *testing.T) {
 		"DISPLAY QCLUSTER(PAY)": "AMQ8409I: Display Queue details.\n   QUEUE(PAY)\n   CLUSQMGR(QM3)\n   CLUSQT(QMGR)\n   CLUSTER(C2)\n   QMID(QM3_x)\n",
 	}}
 	c := open(t, run, Options{Owner: "token", Tag: "ours"})
-	for _, calls := range []int{2, 1} { // the second sample knows the base already
+	for _, calls := range []int{2, 1} { // the second sample already knows the base queue
 		run.asked = nil
-		s := take(t, c, Need{Queues: []string{"PAY"}, Measures: true, Handles: true, Cluster: true})
+		s := takeSample(t, c, Need{Queues: []string{"PAY"}, Measures: true, Handles: true, Cluster: true})
 		if names(s) != "APP.ORDERS PAY" || len(run.asked) != calls {
 			t.Fatalf("queues %q after the calls %q", names(s), run.asked)
 		}
@@ -38,7 +38,7 @@ func TestSample_ClusteredAlias_HasTheCountsOfItsBase(t *testing.T) {
 		if len(q.Readers) != 2 || q.Readers[0].Owner != "token" || len(q.OwnOut) != 1 {
 			t.Errorf("readers %+v, own output %+v", q.Readers, q.OwnOut)
 		}
-		// The alias of a queue manager on QM3 is no instance.
+		// The queue manager alias on QM3 is not a queue instance.
 		if in := s.Instances; len(in) != 2 || in[1].Queue != "PAY" || in[1].Type != "QALIAS" || !in[1].Local || in[1].Put {
 			t.Errorf("instances %+v", in)
 		}
@@ -58,7 +58,7 @@ func TestSample_Alias_IsListedIfClusteredAndLocal(t *testing.T) {
 			"DISPLAY QALIAS(" + tt.asked + ")": tt.aliases, "DISPLAY QLOCAL(APP.ORDERS)": ordersQueue, "DISPLAY QLOCAL(*)": ordersQueue,
 			"DISPLAY NAMELIST": "AMQ8550I: Display namelist details.\n   NAMELIST(BOTH)\n   NAMES(C1)\n",
 		}}, Options{})
-		s := take(t, c, Need{Queues: []string{tt.asked}})
+		s := takeSample(t, c, Need{Queues: []string{tt.asked}})
 		if names(s) != tt.want {
 			t.Errorf("%s: queues %q, want %q", name, names(s), tt.want)
 		}

@@ -7,14 +7,14 @@ import (
 	"testing"
 )
 
-// told is a Runner that reports the users who change queues.
-type told struct {
+// changeReporter is a Runner that reports which users changed which queues.
+type changeReporter struct {
 	script
 	changes [][]Change
 	fails   error
 }
 
-func (a *told) Changes(context.Context) ([]Change, error) {
+func (a *changeReporter) Changes(context.Context) ([]Change, error) {
 	if a.fails != nil || len(a.changes) == 0 {
 		return nil, a.fails
 	}
@@ -23,11 +23,11 @@ func (a *told) Changes(context.Context) ([]Change, error) {
 	return next, nil
 }
 
-// The last change of a queue counts, and for two samples: its event may be read before
-// a sample shows it.
+// The latest change of a queue determines Automated. It applies to two samples, because its event may be
+// read before a sample shows the change.
 func TestSample_Automated(t *testing.T) {
 	t.Parallel()
-	run := &told{script: script{answers: map[string]string{"DISPLAY QMGR": aboutQM2}}, changes: [][]Change{
+	run := &changeReporter{script: script{answers: map[string]string{"DISPLAY QMGR": aboutQM2}}, changes: [][]Change{
 		{{"A", "ansible"}, {"B", "ansible"}, {"B", "anna"}}, {}, {{"A", "anna"}}, {},
 	}}
 	c, err := Open(context.Background(), run, Options{QMgr: "QM2"})
@@ -36,12 +36,12 @@ func TestSample_Automated(t *testing.T) {
 	}
 	need := Need{Queues: []string{"*"}, Automation: []string{"ansible"}}
 	for i, want := range []string{"map[A:true B:false]", "map[A:true B:false]", "map[A:false]", "map[A:false]", "map[]"} {
-		if got := fmt.Sprint(take(t, c, need).Automated); got != want {
+		if got := fmt.Sprint(takeSample(t, c, need).Automated); got != want {
 			t.Errorf("sample %d: %s, want %s", i, got, want)
 		}
 	}
 	run.fails = errors.New("not authorized")
-	if s := take(t, c, need); len(s.Automated) > 0 || len(s.Problems) == 0 {
+	if s := takeSample(t, c, need); len(s.Automated) > 0 || len(s.Problems) == 0 {
 		t.Errorf("%+v", s)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// failing is a Runner that mishandles the commands with one beginning, and accepts all other changes.
+// failing is a Runner that calls answer for commands with the prefix command. All other changes succeed.
 type failing struct {
 	script
 	command string
@@ -68,9 +68,9 @@ func TestConn_CommandFails_IsAnError(t *testing.T) {
 	t.Parallel()
 	ctx, lowered := t.Context(), Kept{Kind: "QUEUE", Name: "Q", Changes: []KeptChange{{"PUT", "ENABLED", "DISABLED"}}}
 	for _, tt := range []struct {
-		name, command string
-		do            func(*Conn) error
-		judged        bool // a refusal is an error, and no result for the caller
+		name, command  string
+		do             func(*Conn) error
+		refusalIsError bool // a refused command must return an error rather than a result
 	}{
 		{"open", "DISPLAY QMGR", func(c *Conn) error { return errorOf(Open(ctx, c.runner, Options{})) }, true},
 		{"keep", "DEFINE NAMELIST", func(c *Conn) error { return c.Keep(ctx, lowered) }, true},
@@ -95,7 +95,7 @@ func TestConn_CommandFails_IsAnError(t *testing.T) {
 		if err := try(func() ([]mqsc.Result, error) { return nil, nil }); err == nil {
 			t.Errorf("%s succeeds without an answer", tt.name)
 		}
-		if err := try(failedWith("AMQ8135E: Not authorized.")); tt.judged && (err == nil || !strings.Contains(err.Error(), "AMQ8135E")) {
+		if err := try(failedWith("AMQ8135E: Not authorized.")); tt.refusalIsError && (err == nil || !strings.Contains(err.Error(), "AMQ8135E")) {
 			t.Errorf("%s, refused: %v", tt.name, err)
 		}
 		if err := try(failedWith("AMQ8147E: IBM MQ object not found.")); tt.command == "DELETE NAMELIST" && err != nil {
@@ -115,18 +115,18 @@ func TestLock_OpenFails_IsNotHeld(t *testing.T) {
 	}
 }
 
-// The repositories were never asked, so their silence does not prove that a queue has one instance.
+// If the subscription fails, the repositories were never asked, so the queue may have unknown instances.
 func TestSample_SubscribeFails_InstancesStayUnknown(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		f, c := openFailing(t, Options{})
 		f.other = mqi.MQRC_NOT_AUTHORIZED
 		need := Need{Queues: []string{"APP.ORDERS"}, Cluster: true}
-		if s := take(t, c, need); len(s.Problems) != 1 || !strings.Contains(s.Problems[0], "MQRC_NOT_AUTHORIZED") {
+		if s := takeSample(t, c, need); len(s.Problems) != 1 || !strings.Contains(s.Problems[0], "MQRC_NOT_AUTHORIZED") {
 			t.Errorf("problems %q", s.Problems)
 		}
 		time.Sleep(2 * repositoryReplyTime)
-		if take(t, c, need).Known["APP.ORDERS"] {
+		if takeSample(t, c, need).Known["APP.ORDERS"] {
 			t.Error("the instances count as known")
 		}
 	})

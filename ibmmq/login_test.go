@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// attempts counts the logins of a daemon that tries every five seconds.
+// attempts calls Try every five seconds, like a daemon, and counts the logins that Try allows.
 func attempts(l *Login, during time.Duration, answer error) (n int, last error) {
 	for end := time.Now().Add(during); time.Now().Before(end); time.Sleep(5 * time.Second) {
 		last = l.Try(func() error { n++; return answer })

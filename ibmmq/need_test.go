@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// A name that begins another one, such as Q1 and Q10, must not hide it from the samples.
+// Every name is covered exactly once, even if one name is a prefix of another, such as Q1 and Q10.
 func TestGeneric_CoversEveryName(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {

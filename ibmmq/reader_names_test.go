@@ -23,12 +23,12 @@ func TestSample_ReaderNames_AreAskedForAfterAChange(t *testing.T) {
 			{0, "1", "APP.*", "billing"},
 			{time.Second, "1", "", ""},
 			{time.Second, "2", "APP.A", "billing"},
-			{time.Second, "1", "APP.A", "billing"}, // the one that stays may be the last reader
+			{time.Second, "1", "APP.A", "billing"}, // ask again: the remaining reader may be the last one
 			{allHandlesInterval, "1", "APP.*", "billing"},
 		} {
 			time.Sleep(step.after)
 			s.answers["DISPLAY QLOCAL"], s.asked = "AMQ8409I: Display Queue details.\n   QUEUE(APP.A)  TYPE(QLOCAL)  IPPROCS("+step.readers+")", nil
-			named := take(t, c, Need{Queues: []string{"APP.*"}, ReaderNames: true}).Queues[0].Readers[0].Tag
+			named := takeSample(t, c, Need{Queues: []string{"APP.*"}, ReaderNames: true}).Queues[0].Readers[0].Tag
 			asked := ""
 			for _, text := range slices.Concat(s.asked...) {
 				if head, _, ok := strings.Cut(text, ") TYPE(HANDLE)"); ok {

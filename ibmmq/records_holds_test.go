@@ -22,7 +22,7 @@ func (n *namelists) must(err error) {
 	}
 }
 
-// wantHolds checks the holds, and the names in the main record, which is all that version 43831b95 reads.
+// wantHolds checks the holds and the NAMES of the main record. Version 43831b95 reads only that record.
 func (n *namelists) wantHolds(mainNames string, holds ...Hold) {
 	n.t.Helper()
 	if diff := cmp.Diff(sortedHolds(holds), HoldsIn(n.all())); diff != "" {
@@ -64,7 +64,7 @@ func TestHolds_SamePattern_AddUp(t *testing.T) {
 	}
 }
 
-// Version 43831b95 overwrites the main record to set a hold, and deletes it to release.
+// Version 43831b95 overwrites the main record to set a hold, and deletes it to release the hold.
 func TestHolds_BesideAnEarlierVersion(t *testing.T) {
 	t.Parallel()
 	qmgr, conn := newNamelists(t)

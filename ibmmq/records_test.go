@@ -15,7 +15,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// namelists is a queue manager that knows only DEFINE, DELETE and DISPLAY of namelists.
+// namelists is a fake Runner that implements only DEFINE, DELETE and DISPLAY of namelists.
 type namelists struct {
 	t    *testing.T
 	rows map[string]map[string]string
@@ -48,7 +48,7 @@ func (n *namelists) run(cmd *mqsc.Command) (result mqsc.Result) {
 	case cmd.Verb == "DEFINE":
 		for _, name := range append([]string{cmd.Name}, cmd.Params[0].Values...) {
 			if !objectName.MatchString(name) {
-				n.t.Errorf("%q is no object name", name)
+				n.t.Errorf("%q is not a valid object name", name)
 			}
 		}
 		n.rows[cmd.Name] = map[string]string{"NAMELIST": cmd.Name, "NAMES": strings.Join(cmd.Params[0].Values, ","), "DESCR": cmd.Params[1].Values[0]}
@@ -76,7 +76,7 @@ func (n *namelists) all() []map[string]string { return slices.Collect(maps.Value
 
 var recordedAt = time.Date(2026, 3, 14, 6, 0, 1, 0, time.UTC)
 
-// A record is read back as it was written, whatever the names are like.
+// A record survives a round trip, even with long names or special characters.
 func TestKept_ReadBack_IsTheSame(t *testing.T) {
 	t.Parallel()
 	put, priority := KeptChange{"PUT", "ENABLED", "DISABLED"}, KeptChange{"CLWLPRTY", "5", "0"}
@@ -98,7 +98,7 @@ func TestKept_ReadBack_IsTheSame(t *testing.T) {
 	}
 }
 
-// An edited record gives no values, and is reported with its queue.
+// A record that was edited by hand yields no values, and is reported as damaged with its queue's name.
 func TestKept_Edited_IsDamaged(t *testing.T) {
 	t.Parallel()
 	const head = "A,ON.QUEUE,AT.20260314.060001,"
@@ -109,7 +109,7 @@ func TestKept_Edited_IsDamaged(t *testing.T) {
 	} {
 		rows := []map[string]string{{"NAMELIST": "SITD.LOWERED.A", "NAMES": names}, {"NAMELIST": "SITD.DAEMON"}}
 		if got := KeptIn(rows); got != nil {
-			t.Errorf("%q is taken for %+v", names, got)
+			t.Errorf("%q was parsed as %+v", names, got)
 		}
 		if diff := cmp.Diff([]Damaged{{Namelist: "SITD.LOWERED.A", Kind: "QUEUE", Name: "A"}}, DamagedIn(rows)); diff != "" {
 			t.Errorf("%q: %s", names, diff)
@@ -154,9 +154,9 @@ func TestCreateTurn_OnlyTheFirstSucceeds(t *testing.T) {
 	}
 }
 
-// A daemon that gets ErrNotWritten acts without the entry. So a failure that may pass must not
-// give that error: the entry may be there.
-func TestCreateTurn_EntryUnreadable_OnlyALastingCauseCountsAsNotWritten(t *testing.T) {
+// A daemon that gets ErrNotWritten acts without the entry. A transient failure must not return that error,
+// because the entry may exist.
+func TestCreateTurn_EntryUnreadable_OnlyPermanentFailureIsErrNotWritten(t *testing.T) {
 	t.Parallel()
 	for answer, lasting := range map[string]bool{
 		notAuthorized:                      true,

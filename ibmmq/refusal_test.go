@@ -16,7 +16,7 @@ func TestRead_OnlyNothingFoundIsAnEmptyAnswer(t *testing.T) {
 	for _, c := range []struct {
 		noun, name, answer string
 		failed             bool
-		want               string // in the error; blank for none
+		want               string // substring of the error; empty if none is expected
 	}{
 		{"QLOCAL", "A", ordersQueue, false, ""},
 		{"QLOCAL", "A", "AMQ8147: WebSphere MQ object A not found.", true, ""},
@@ -39,7 +39,7 @@ func TestRead_OnlyNothingFoundIsAnEmptyAnswer(t *testing.T) {
 	}
 }
 
-// A repository that refuses does not show that a queue has no other instance.
+// If the repository refuses an inquiry, the queue may still have other instances.
 func TestSample_RepositoryRefuses_InstancesAreUnknown(t *testing.T) {
 	t.Parallel()
 	for name, repository := range map[string]*script{
@@ -48,14 +48,14 @@ func TestSample_RepositoryRefuses_InstancesAreUnknown(t *testing.T) {
 		"login":   {err: mqi.MQRC_NOT_AUTHORIZED},
 	} {
 		run := &script{answers: map[string]string{"DISPLAY QLOCAL": ordersQueue, "DISPLAY CLUSQMGR": twoMembers}}
-		s := take(t, open(t, run, Options{Repository: repository, RepositoryName: "QM1"}), Need{Queues: []string{"APP.ORDERS"}, Cluster: true})
+		s := takeSample(t, open(t, run, Options{Repository: repository, RepositoryName: "QM1"}), Need{Queues: []string{"APP.ORDERS"}, Cluster: true})
 		if s.Known["APP.ORDERS"] || len(s.Refused) != 1 || s.Refused[0].QMgr != "QM1" || len(s.Problems) != 1 || !strings.Contains(s.Problems[0], "SET AUTHREC") {
 			t.Errorf("%s refused: known %v, problems %q", name, s.Known, s.Problems)
 		}
 	}
 }
 
-// A record that is cut off, or has a value of a later release, reads as neither 0 nor DISABLED.
+// A truncated record, or a value from a later release, is reported as missing rather than as 0 or DISABLED.
 func TestSample_RecordOfUnknownShape_ValuesAreMissing(t *testing.T) {
 	t.Parallel()
 	cut, _, _ := strings.Cut(ordersQueue, "IPPROCS")
@@ -66,24 +66,24 @@ func TestSample_RecordOfUnknownShape_ValuesAreMissing(t *testing.T) {
 	} {
 		run := &script{answers: map[string]string{"DISPLAY QLOCAL": answer}}
 		c, need := open(t, run, Options{}), Need{Queues: []string{"APP.*"}}
-		if s := take(t, c, need); !slices.Contains(s.Queues[0].Missing, attribute) || len(s.Problems) != 1 || !strings.Contains(s.Problems[0], attribute) {
+		if s := takeSample(t, c, need); !slices.Contains(s.Queues[0].Missing, attribute) || len(s.Problems) != 1 || !strings.Contains(s.Problems[0], attribute) {
 			t.Errorf("%s: missing %v, problems %q", attribute, s.Queues[0].Missing, s.Problems)
 		}
 		run.answers["DISPLAY QLOCAL"] = ordersQueue
-		if s := take(t, c, need); slices.Contains(s.Queues[0].Missing, attribute) || len(s.Problems) > 0 {
+		if s := takeSample(t, c, need); slices.Contains(s.Queues[0].Missing, attribute) || len(s.Problems) > 0 {
 			t.Errorf("%s, later: missing %v, problems %q", attribute, s.Queues[0].Missing, s.Problems)
 		}
 	}
 }
 
-// A generic answer may leave out a queue without a message. One that a rule names is asked for.
+// A generic DISPLAY may silently omit a queue, so a queue that a rule names is also requested by name.
 func TestSample_NamedQueueHiddenUnderPattern_IsUnknown(t *testing.T) {
 	t.Parallel()
 	run := &script{answers: map[string]string{"DISPLAY QLOCAL": ordersQueue, "DISPLAY QUEUE(APP.SECRET)": notAuthorized}}
 	c, need := open(t, run, Options{}), Need{Queues: []string{"APP.*", "APP.NONE", "APP.SECRET"}}
 	for i := range 2 {
 		run.asked = nil
-		if s := take(t, c, need); names(s) != "APP.ORDERS APP.SECRET?" || len(s.Refused) != 1 {
+		if s := takeSample(t, c, need); names(s) != "APP.ORDERS APP.SECRET?" || len(s.Refused) != 1 {
 			t.Errorf("sample %d: %s, problems %q", i, names(s), s.Problems)
 		}
 	}
@@ -100,7 +100,7 @@ func TestSample_ClientConnection_DoesNotHideItsChannel(t *testing.T) {
 	d := Display{Noun: "CHANNEL", Name: "*"}
 	c := open(t, &script{answers: map[string]string{"DISPLAY CHANNEL": channel("A", "SVRCONN") + channel("A", "CLNTCONN") + channel("B", "CLNTCONN")}}, Options{})
 	result, err := c.Command(t.Context(), displayCommand(d.Noun, d.Name))
-	for _, rows := range [][]map[string]string{Rows(result), take(t, c, Need{Displays: []Display{d}}).Displayed[d]} {
+	for _, rows := range [][]map[string]string{Rows(result), takeSample(t, c, Need{Displays: []Display{d}}).Displayed[d]} {
 		if err != nil || len(rows) != 2 || rows[0]["CHLTYPE"] != "SVRCONN" || rows[1]["CHANNEL"] != "B" {
 			t.Errorf("%v, %v", rows, err)
 		}

@@ -16,8 +16,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// script is a Runner that answers from texts in runmqsc's layout. The longest key that a
-// command begins with decides; a command without a key finds nothing.
+// script is a fake Runner with canned responses in runmqsc's format. The longest key that is a prefix of the
+// command selects the response. A command that matches no key gets "object not found".
 type script struct {
 	answers map[string]string
 	err     error
@@ -66,7 +66,7 @@ func open(t *testing.T, s *script, o Options) *Conn {
 	return c
 }
 
-func take(t *testing.T, c *Conn, need Need) *Sample {
+func takeSample(t *testing.T, c *Conn, need Need) *Sample {
 	t.Helper()
 	s, err := c.Sample(context.Background(), need)
 	if err != nil {
@@ -104,7 +104,7 @@ func TestSample_DepthAndReadersAreAsNewAsTheStatus(t *testing.T) {
 			"DISPLAY QLOCAL":  ordersQueue,
 			"DISPLAY QSTATUS": "AMQ8450I: Display queue status details.\n   QUEUE(APP.ORDERS)  UNCOM(1)\n   " + status,
 		}}
-		q := take(t, open(t, run, Options{}), Need{Queues: []string{"APP.*"}, Status: true}).Queues[0]
+		q := takeSample(t, open(t, run, Options{}), Need{Queues: []string{"APP.*"}, Status: true}).Queues[0]
 		if got := [2]int{q.CurDepth, len(q.Readers)}; got != want {
 			t.Errorf("%s: depth and readers are %v, want %v", status, got, want)
 		}
@@ -116,7 +116,7 @@ func TestSample_DepthAndReadersAreAsNewAsTheStatus(t *testing.T) {
 	}
 }
 
-func TestSample_OneCallHoldsEverything(t *testing.T) {
+func TestSample_NeedsOnlyOneCall(t *testing.T) {
 	t.Parallel()
 	run := &script{answers: map[string]string{
 		"DISPLAY QMSTATUS": "AMQ8705I: Display Queue Manager Status Details.\n   QMNAME(QM2)                             STATUS(RUNNING)\n   STARTDA(2026-03-14)                     STARTTI(08.37.50)\n",
@@ -127,7 +127,7 @@ func TestSample_OneCallHoldsEverything(t *testing.T) {
 			"AMQ8450I: Display queue status details.\n   QUEUE(APP.ORDERS)                       TYPE(HANDLE)\n   APPLTAG(situationd-0a1b2c3d)            INPUT(SHARED)\n   OUTPUT(YES)                          \n",
 	}}
 	c := open(t, run, Options{Here: true, Owner: "token", Tag: "situationd-0a1b2c3d"})
-	s := take(t, c, Need{Queues: []string{"APP.*"}, Status: true, Handles: true})
+	s := takeSample(t, c, Need{Queues: []string{"APP.*"}, Status: true, Handles: true})
 	if len(run.asked) != 1 {
 		t.Errorf("%d calls: %v", len(run.asked), run.asked)
 	}
@@ -151,32 +151,32 @@ func TestSample_OneCallHoldsEverything(t *testing.T) {
 	}
 }
 
-// One damaged queue, or one that the user may not display, is that queue's problem.
+// A damaged or unauthorized queue is marked unknown and does not affect the other queues.
 func TestSample_UnreadableQueue_IsUnknownAlone(t *testing.T) {
 	t.Parallel()
 	other := strings.ReplaceAll(ordersQueue, "APP.ORDERS", "APP.PAYOUT")
 	run := &script{answers: map[string]string{"DISPLAY QLOCAL": ordersQueue + other}}
 	c := open(t, run, Options{})
 	need := Need{Queues: []string{"APP.*"}}
-	if s := take(t, c, need); names(s) != "APP.ORDERS APP.PAYOUT" {
+	if s := takeSample(t, c, need); names(s) != "APP.ORDERS APP.PAYOUT" {
 		t.Fatal(names(s))
 	}
 	run.answers["DISPLAY QLOCAL"] = "AMQ8149S: IBM MQ object damaged.\n" + ordersQueue
 	run.answers["DISPLAY QUEUE(APP.PAYOUT)"] = "AMQ8149S: IBM MQ object damaged.\n"
-	s := take(t, c, need)
+	s := takeSample(t, c, need)
 	if names(s) != "APP.ORDERS APP.PAYOUT?" || !s.Complete || len(s.Problems) != 1 {
 		t.Errorf("%s, problems %q", names(s), s.Problems)
 	}
 	delete(run.answers, "DISPLAY QUEUE(APP.PAYOUT)")
-	if s := take(t, c, need); names(s) != "APP.ORDERS" || s.Complete || len(s.Refused) != 1 || s.Refused[0].Reason != mqi.MQRC_OBJECT_DAMAGED {
+	if s := takeSample(t, c, need); names(s) != "APP.ORDERS" || s.Complete || len(s.Refused) != 1 || s.Refused[0].Reason != mqi.MQRC_OBJECT_DAMAGED {
 		t.Errorf("a damaged queue of an unknown name: %s, problems %q", names(s), s.Problems)
 	}
 	run.answers["DISPLAY QLOCAL"] = ordersQueue
-	if s := take(t, c, need); names(s) != "APP.ORDERS" || len(s.Problems) != 0 {
+	if s := takeSample(t, c, need); names(s) != "APP.ORDERS" || len(s.Problems) != 0 {
 		t.Errorf("deleted: %s, problems %q", names(s), s.Problems)
 	}
 	run.answers["DISPLAY QLOCAL"] = "AMQ8135E: Not authorized.\n"
-	if s := take(t, c, need); s.Complete || len(s.Problems) == 0 {
+	if s := takeSample(t, c, need); s.Complete || len(s.Problems) == 0 {
 		t.Errorf("a refused pattern is complete: %+v", s)
 	}
 }
@@ -203,12 +203,12 @@ func TestSample_Instances(t *testing.T) {
 	t.Parallel()
 	own, qm3 := clusterQueue("QM2", "QM2_2026-01-02_10.11.12", "ENABLED"), clusterQueue("QM3", "QM3_x", "DISABLED")
 	for _, c := range []struct {
-		name, own, repository string // what DISPLAY QCLUSTER answers here and there
+		name, own, repository string // responses to DISPLAY QCLUSTER, locally and from the full repository
 		broken                bool
 		instances             int
 		known                 bool
 	}{
-		{name: "a partial repository that shows nobody else", own: own, instances: 1},
+		{name: "a partial repository that shows no other instance", own: own, instances: 1},
 		{name: "a partial repository that shows another", own: own + qm3, instances: 2, known: true},
 		{name: "the full repository knows more", own: own, repository: own + qm3, instances: 2, known: true},
 		{name: "the full repository doesn't answer", own: own, repository: own + qm3, broken: true, instances: 1},
@@ -222,7 +222,7 @@ func TestSample_Instances(t *testing.T) {
 			}
 			o.Repository = repository
 		}
-		s := take(t, open(t, run, o), Need{Queues: []string{"APP.ORDERS"}, Cluster: true})
+		s := takeSample(t, open(t, run, o), Need{Queues: []string{"APP.ORDERS"}, Cluster: true})
 		if len(s.Instances) != c.instances || s.Known["APP.ORDERS"] != c.known || !s.Repository || c.broken != (len(s.Problems) > 0) {
 			t.Errorf("%s: known %v, instances %+v, problems %q", c.name, s.Known, s.Instances, s.Problems)
 		}
@@ -256,7 +256,7 @@ func TestGeneric_CoversWithFewNames(t *testing.T) {
 	}
 }
 
-// Times of another host are unknown until a change between two samples tells its zone.
+// Times from another host are unknown until a change between two samples reveals its time zone.
 func TestClock_LearnsTheZoneFromAChange(t *testing.T) {
 	t.Parallel()
 	var c clock
@@ -265,29 +265,28 @@ func TestClock_LearnsTheZoneFromAChange(t *testing.T) {
 		t.Error("a time without a zone is known")
 	}
 	c.recordSampleTime(now)
-	c.learnFromChange("2026-03-14", "17.30.20", now.Add(30*time.Second)) // five hours and a half ahead
+	c.learnFromChange("2026-03-14", "17.30.20", now.Add(30*time.Second)) // five and a half hours ahead
 	if at, ok := c.parse("2026-03-14", "17.30.20"); !ok || !at.Equal(now.Add(20*time.Second)) {
 		t.Errorf("%v %v", at, ok)
 	}
 }
 
-// opener is a Runner that can open cluster queues.
-type opener struct {
+// subscribingRunner is a Runner that records calls of Subscribe.
+type subscribingRunner struct {
 	script
 	opened []string
 }
 
-func (o *opener) Subscribe(_ context.Context, queue string) error {
+func (o *subscribingRunner) Subscribe(_ context.Context, queue string) error {
 	o.opened = append(o.opened, queue)
 	return nil
 }
 
-// A queue manager that was made to ask the repositories, and shows no other instance
-// after a while, was told of none.
+// If no other instance appears for a while after a subscription, the queue is known to have none.
 func TestSample_QueueWithoutOtherInstances_IsKnownAfterAWhile(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		run := &opener{script: script{answers: map[string]string{
+		run := &subscribingRunner{script: script{answers: map[string]string{
 			"DISPLAY QMGR": aboutQM2, "DISPLAY QLOCAL(APP.ORDERS)": ordersQueue,
 			"DISPLAY CLUSQMGR": `AMQ8441I: Display Cluster Queue Manager details.
    CLUSQMGR(QM1)                           CLUSTER(C1)
@@ -300,7 +299,7 @@ func TestSample_QueueWithoutOtherInstances_IsKnownAfterAWhile(t *testing.T) {
 		}
 		need := Need{Queues: []string{"APP.ORDERS"}, Cluster: true}
 		for i, want := range []bool{false, false, true} {
-			if got := take(t, c, need).Known["APP.ORDERS"]; got != want {
+			if got := takeSample(t, c, need).Known["APP.ORDERS"]; got != want {
 				t.Errorf("sample %d: known is %v", i, got)
 			}
 			time.Sleep(11 * time.Second)
@@ -311,7 +310,7 @@ func TestSample_QueueWithoutOtherInstances_IsKnownAfterAWhile(t *testing.T) {
 	})
 }
 
-// hanging is a Runner whose queue manager is down, so that nothing comes back.
+// hanging is a Runner that never answers, as if its queue manager were down.
 type hanging struct{ asked int }
 
 func (h *hanging) Run(ctx context.Context, _ []*mqsc.Command) ([]mqsc.Result, error) {
@@ -322,7 +321,7 @@ func (h *hanging) Run(ctx context.Context, _ []*mqsc.Command) ([]mqsc.Result, er
 
 func (h *hanging) Close(context.Context) error { return nil }
 
-// A full repository that is down must not keep the daemon from seeing its own queue manager.
+// A full repository that is down must not prevent the daemon from sampling its own queue manager.
 func TestSample_RepositoryHangs_QueuesAreSeen(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -331,7 +330,7 @@ func TestSample_RepositoryHangs_QueuesAreSeen(t *testing.T) {
 		need := Need{Queues: []string{"APP.ORDERS"}, Cluster: true}
 		begin := time.Now()
 		for range 20 {
-			s := take(t, c, need)
+			s := takeSample(t, c, need)
 			if names(s) != "APP.ORDERS" || s.Known["APP.ORDERS"] || len(s.Problems) != 1 || !strings.Contains(s.Problems[0], "no answer within 10s") {
 				t.Fatalf("%+v", s)
 			}
@@ -343,7 +342,7 @@ func TestSample_RepositoryHangs_QueuesAreSeen(t *testing.T) {
 	})
 }
 
-// A program that the daemon started is no reader, whatever name it gives to its connection.
+// A program that the daemon started is recognized by its PID and marked as ours, whatever its APPLTAG.
 func TestSample_ProgramWithAnotherName_IsOurs(t *testing.T) {
 	t.Parallel()
 	handle := func(pid string) string {
@@ -354,13 +353,13 @@ func TestSample_ProgramWithAnotherName_IsOurs(t *testing.T) {
 		"DISPLAY QLOCAL(APP.ORDERS)": ordersQueue, "DISPLAY QSTATUS(APP.ORDERS) TYPE(HANDLE) APPLTAG INPUT OUTPUT USERID CONNAME PID": handle("17") + handle("18"),
 	}}
 	c := open(t, s, Options{Owner: "owner", Tag: "situationd-0a1b2c3d", Here: true, Ours: func(pid int) bool { return pid == 18 }})
-	readers := take(t, c, Need{Queues: []string{"APP.ORDERS"}, Handles: true}).Queues[0].Readers
+	readers := takeSample(t, c, Need{Queues: []string{"APP.ORDERS"}, Handles: true}).Queues[0].Readers
 	if diff := cmp.Diff([]api.Reader{{Tag: "drain", Owner: "owner"}, {Tag: "drain"}}, readers); diff != "" {
 		t.Error(diff)
 	}
 }
 
-// slowForAll is a repository that does not answer an inquiry about all queues in time.
+// slowForAll is a repository that hangs on inquiries about all queues and answers the others.
 type slowForAll struct {
 	script
 	hang hanging
@@ -382,7 +381,7 @@ func TestSurvey_RepositoryTooSlow_SamplesStillAskIt(t *testing.T) {
 			if _, err := c.Survey(t.Context(), Need{Queues: []string{"*"}, Cluster: true}); err != nil {
 				t.Fatal(err)
 			}
-			if s := take(t, c, Need{Queues: []string{"APP.ORDERS"}, Cluster: true}); len(s.Problems) > 0 {
+			if s := takeSample(t, c, Need{Queues: []string{"APP.ORDERS"}, Cluster: true}); len(s.Problems) > 0 {
 				t.Fatalf("the sample has problems: %q", s.Problems)
 			}
 			time.Sleep(10 * time.Second)
@@ -398,7 +397,7 @@ func TestSurvey_RepositoryIsDown_OnlySamplesWaitForIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		repository := &hanging{}
 		c := open(t, &script{answers: map[string]string{"DISPLAY QLOCAL(APP.ORDERS)": ordersQueue}}, Options{Repository: repository})
-		take(t, c, Need{Queues: []string{"APP.ORDERS"}, Cluster: true})
+		takeSample(t, c, Need{Queues: []string{"APP.ORDERS"}, Cluster: true})
 		time.Sleep(2 * repositoryPause)
 		if _, err := c.Survey(t.Context(), Need{Queues: []string{"*"}, Cluster: true}); err != nil || repository.asked != 1 {
 			t.Errorf("the repository was asked %d times; %v", repository.asked, err)

@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// elsewhere is a zone that differs from that of this process.
-func elsewhere(by time.Duration) *time.Location {
+// otherZone returns a zone whose offset differs from the local zone's by the given duration, in either
+// direction.
+func otherZone(by time.Duration) *time.Location {
 	_, own := time.Now().Zone()
 	if own != 0 && (own > 0) == (by > 0) {
 		by = -by
@@ -17,7 +18,7 @@ func elsewhere(by time.Duration) *time.Location {
 	return time.FixedZone("", own+int(by/time.Second))
 }
 
-// statusAt is the status of a queue whose last put and get were at one time, zero for never.
+// statusAt returns a queue status whose last put and get were both at the given time. Zero means never.
 func statusAt(at time.Time, age time.Duration) string {
 	date, clock, _ := strings.Cut(at.Format(stampLayout), " ")
 	if at.IsZero() {
@@ -29,29 +30,29 @@ func statusAt(at time.Time, age time.Duration) string {
 
 var needAges = Need{Queues: []string{"APP.ORDERS"}, Status: true, Attributes: []string{"LGETAGE"}}
 
-// The last get is right in the first sample of a queue on which nothing moves, or it is unknown
+// The first sample of an idle queue either has the correct time of the last get, or reports it as unknown
 // with a warning.
 func TestSample_IdleQueueInAnotherZone(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		east, west := elsewhere(5*time.Hour+45*time.Minute), elsewhere(-8*time.Hour)
+		east, west := otherZone(5*time.Hour+45*time.Minute), otherZone(-8*time.Hour)
 		for name, c := range map[string]struct {
 			zone  *time.Location
 			ago   time.Duration
 			o     Options
 			known bool
 		}{
-			"a young message":         {east, time.Minute, Options{}, true},
-			"the same on this host":   {west, time.Minute, Options{Here: true}, true},
-			"an old message":          {east, time.Hour, Options{}, false},
-			"this host, but east":     {east, time.Hour, Options{Here: true}, false},
-			"this host, but west":     {west, time.Hour, Options{Here: true}, false},
-			"this host and its zone":  {time.Local, time.Hour, Options{Here: true}, true},
-			"the zone is in the file": {west, time.Hour, Options{Here: true, Zone: west}, true},
+			"a young message":              {east, time.Minute, Options{}, true},
+			"a young message on this host": {west, time.Minute, Options{Here: true}, true},
+			"an old message":               {east, time.Hour, Options{}, false},
+			"this host, but east":          {east, time.Hour, Options{Here: true}, false},
+			"this host, but west":          {west, time.Hour, Options{Here: true}, false},
+			"this host and its zone":       {time.Local, time.Hour, Options{Here: true}, true},
+			"the zone is configured":       {west, time.Hour, Options{Here: true, Zone: west}, true},
 		} {
 			at := time.Now().Add(-c.ago)
 			run := &script{answers: map[string]string{"DISPLAY QLOCAL": ordersQueue, "DISPLAY QSTATUS": statusAt(at.In(c.zone), c.ago)}}
-			s, want := take(t, open(t, run, c.o), needAges), int64(0)
+			s, want := takeSample(t, open(t, run, c.o), needAges), int64(0)
 			if c.known {
 				want = at.UnixMilli()
 			}
@@ -62,11 +63,11 @@ func TestSample_IdleQueueInAnotherZone(t *testing.T) {
 	})
 }
 
-// Any time that changes reveals the zone: the first get of a queue, or a renewal of the lease.
+// Any changed timestamp reveals the zone, such as a queue's first get or a renewal of the lease.
 func TestSample_ChangedTime_RevealsTheZone(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		zone := elsewhere(-3 * time.Hour)
+		zone := otherZone(-3 * time.Hour)
 		lease := func(at time.Time) string {
 			return at.In(zone).Format("\n   ALTDATE(2006-01-02)\n   ALTTIME(15.04.05)\n")
 		}
@@ -77,12 +78,12 @@ func TestSample_ChangedTime_RevealsTheZone(t *testing.T) {
 			}}
 			c, need := open(t, run, Options{}), needAges
 			need.Displays = []Display{Records}
-			take(t, c, need)
+			takeSample(t, c, need)
 			time.Sleep(10 * time.Second)
 			run.answers[command] = map[string]string{
 				"DISPLAY QSTATUS": statusAt(time.Now().In(zone), time.Hour), "DISPLAY NAMELIST": namelist + lease(time.Now()),
 			}[command]
-			take(t, c, need)
+			takeSample(t, c, need)
 			date, clock, _ := strings.Cut(time.Now().In(zone).Format(stampLayout), " ")
 			if at, ok := c.clock.parse(date, clock); !ok || !at.Equal(time.Now()) {
 				t.Errorf("%s has changed: now is %v", command, at)

@@ -62,7 +62,7 @@ func TestSample_Triggers_CostFewInquiries(t *testing.T) {
 		delete(s.answers, "DISPLAY QUEUE")
 		step("an hour later", forbiddenInterval, "[[QUEUE(I) PROCESS(P)]]", TriggerObject{Absent: true})
 		need.Triggers = false
-		step("without the need", time.Second, "[[]]", TriggerObject{})
+		step("without Need.Triggers", time.Second, "[[]]", TriggerObject{})
 		need = Need{Queues: []string{"*", "SYSTEM.X"}, Triggers: true}
 		step("a queue that a rule names", time.Second, "[[] [QUEUE(I) QUEUE(OTHER)]]", TriggerObject{Absent: true})
 	})

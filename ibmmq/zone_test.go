@@ -25,7 +25,7 @@ func TestKept_AnyZone_IsRecordedInUTC(t *testing.T) {
 	}
 }
 
-// Samples have exact moments, and displayed times are in the zone of this process.
+// Samples contain absolute times, and displayed times are converted to the zone of this process.
 func TestTimes_OfAnyHost_AreConverted(t *testing.T) {
 	t.Parallel()
 	if !testzone.Entered(t) {
@@ -38,7 +38,7 @@ func TestTimes_OfAnyHost_AreConverted(t *testing.T) {
 	}
 	for name, tt := range map[string]struct {
 		here    bool
-		learned string // the host's time at noon UTC, blank if no sample has shown it
+		learned string // the host's time at noon UTC; empty if no sample has revealed it
 		moment  time.Time
 		shown   string
 	}{
@@ -54,7 +54,7 @@ func TestTimes_OfAnyHost_AreConverted(t *testing.T) {
 			c.clock.learnFromChange(date, tt.learned, noon.Add(time.Second))
 		}
 		d := Display{Noun: "QSTATUS", Name: "APP.ORDERS"}
-		s := take(t, c, Need{Queues: []string{d.Name}, Status: true, Displays: []Display{d}})
+		s := takeSample(t, c, Need{Queues: []string{d.Name}, Status: true, Displays: []Display{d}})
 		if q, want := s.Queues[0], tt.moment.UnixMilli(); q.LPut != want || q.LGet != want || want != 0 && s.Started != want {
 			t.Errorf("%s: put at %d, got at %d, started at %d; want %d", name, q.LPut, q.LGet, s.Started, want)
 		}
@@ -74,7 +74,8 @@ func TestTimes_OfAnyHost_AreConverted(t *testing.T) {
 	}
 }
 
-// A learned offset must not replace a named zone that agrees with it: only the name knows summer time.
+// A learned offset must not replace a named zone that agrees with it, because only the named zone follows
+// daylight saving time.
 func TestClock_NamedZone_FollowsSummerTime(t *testing.T) {
 	t.Parallel()
 	berlin, err := time.LoadLocation("Europe/Berlin")

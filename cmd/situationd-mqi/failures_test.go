@@ -11,13 +11,13 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// failingConnection has a library whose calls do nothing and succeed, except for one verb.
-// The stand-in for IBM's library cannot make the calls for properties fail.
-func failingConnection(failing verb, code mqi.CompCode) (c *connection, made *[verbs]int) {
-	l, made := &library{watch: new(watchdog)}, new([verbs]int)
+// failingConnection returns a connection to a fake library in which one verb fails and the others do nothing.
+// It is needed because the C stand-in cannot make the property calls fail. calls counts the calls by verb.
+func failingConnection(failing verb, code mqi.CompCode) (c *connection, calls *[verbs]int) {
+	l, calls := &library{watch: new(watchdog)}, new([verbs]int)
 	function := purego.NewCallback(func() uintptr {
 		v := l.watch.verb
-		made[v]++
+		calls[v]++
 		switch v {
 		case failing:
 			l.out.compCode, l.out.reason = int32(code), int32(mqi.MQRC_RESOURCE_PROBLEM)
@@ -31,22 +31,22 @@ func failingConnection(failing verb, code mqi.CompCode) (c *connection, made *[v
 	for v := range verbs {
 		l.functions[v] = function
 	}
-	return &connection{lib: l, memory: new(memory)}, made
+	return &connection{lib: l, memory: new(memory)}, calls
 }
 
 // A message is never put without its properties, and its message handle is deleted after a put.
 func TestPut_CallFails_ReasonIsReturned(t *testing.T) {
 	t.Parallel()
 	for failing, puts := range map[verb]int{mqcrtmh: 0, mqsetmp: 0, mqput: 1, mqdltmh: 1} {
-		c, made := failingConnection(failing, mqi.MQCC_FAILED)
+		c, calls := failingConnection(failing, mqi.MQCC_FAILED)
 		_, err := c.put(&api.PutReq{Handle: 1, Props: []mqi.Property{{Name: "colour", Type: 's', Value: []byte("red")}}}, nil)
-		if mqi.ReasonOf(err) != mqi.MQRC_RESOURCE_PROBLEM || made[mqput] != puts || made[mqdltmh] < puts {
-			t.Errorf("%v fails: %v, after %d puts and %d deleted handles", failing, err, made[mqput], made[mqdltmh])
+		if mqi.ReasonOf(err) != mqi.MQRC_RESOURCE_PROBLEM || calls[mqput] != puts || calls[mqdltmh] < puts {
+			t.Errorf("%v fails: %v, after %d puts and %d deleted handles", failing, err, calls[mqput], calls[mqdltmh])
 		}
 	}
 }
 
-// A failure has no result, and a warning has one.
+// A failed get returns no result. A get with a warning returns both the result and the reason.
 func TestGet_CallFails_ReasonIsReturned(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -61,7 +61,7 @@ func TestGet_CallFails_ReasonIsReturned(t *testing.T) {
 	}
 }
 
-func TestIntroduce_CallFails_ReasonIsReturned(t *testing.T) {
+func TestIdentify_CallFails_ReasonIsReturned(t *testing.T) {
 	t.Parallel()
 	for _, failing := range []verb{mqopen, mqinq, mqclose, mqcrtmh} {
 		c, _ := failingConnection(failing, mqi.MQCC_FAILED)

@@ -21,7 +21,7 @@ import (
 
 var built mqitest.Build
 
-// faultEnv makes the test binary a program that connects and then has a nil dereference.
+// faultEnv makes the test binary run connectAndFault instead of the tests.
 const faultEnv = "SITUATIOND_MQI_FAULT"
 
 func TestMain(m *testing.M) {
@@ -37,7 +37,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// connectAndFault recovers from a nil dereference while the library has its handlers.
+// connectAndFault recovers from a nil dereference while the library's signal handlers are installed.
 func connectAndFault(how string) error {
 	runtime.LockOSThread()
 	lib, err := load(os.Getenv("LIBRARY"), newWatchdog(time.Minute, func(verb) {}))
@@ -48,7 +48,7 @@ func connectAndFault(how string) error {
 	if err != nil {
 		return err
 	}
-	if how == "unmended" {
+	if how == "unfixed" {
 		if err := clearSignalStack(); err != nil {
 			return err
 		}
@@ -71,8 +71,8 @@ func clearSignalStack() error {
 	return rtSigaction(syscall.SIGSEGV, &a, nil)
 }
 
-// The library's signal handlers may lack SA_ONSTACK. A fault of this program that is
-// recovered must not end it all the same.
+// The library may install signal handlers without SA_ONSTACK. The program must still be able to recover from
+// a nil dereference.
 func TestConnect_SignalHandlers_OnStack(t *testing.T) {
 	t.Parallel()
 	library, data := built.Library(t), t.TempDir()
@@ -91,13 +91,13 @@ func TestConnect_SignalHandlers_OnStack(t *testing.T) {
 	for _, tt := range []struct {
 		handlers, how, want string
 	}{
-		{"onstack", "mended", "recovered: runtime error: invalid memory address"},
-		{"plain", "mended", "recovered: runtime error: invalid memory address"},
-		{"plain", "unmended", "non-Go code set up signal handler without SA_ONSTACK flag"},
+		{"onstack", "fixed", "recovered: runtime error: invalid memory address"},
+		{"plain", "fixed", "recovered: runtime error: invalid memory address"},
+		{"plain", "unfixed", "non-Go code set up signal handler without SA_ONSTACK flag"},
 	} {
 		cmd := exec.Command(os.Args[0])
 		cmd.Env = mqitest.Environ(data, faultEnv+"="+tt.how, "LIBRARY="+library, "MQSTANDIN_SIGNALS="+tt.handlers)
-		out, _ := cmd.CombinedOutput() // the last one has to fail
+		out, _ := cmd.CombinedOutput() // the last case is expected to crash
 		if !strings.Contains(string(out), tt.want) {
 			t.Errorf("handlers %s, %s: %.500s", tt.handlers, tt.how, out)
 		}

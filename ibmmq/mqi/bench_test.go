@@ -7,8 +7,8 @@ import (
 	"github.com/situationd/situationd/mqengine/local/conntest"
 )
 
-// BenchmarkRunner is the answer for 5,000 queues, the greater part of a sample. The
-// queue manager is in the same process, its library in the helper.
+// BenchmarkRunner measures a DISPLAY of 5,000 queues, which is most of the cost of a sample. The queue manager
+// runs in this process and the library in the helper.
 func BenchmarkRunner(b *testing.B) {
 	const n = 5000
 	r := openRunner(b, options(b, startQMgr(b)))

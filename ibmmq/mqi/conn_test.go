@@ -9,8 +9,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// An application of an IBM MQ library gets the same answers as one of the embedded
-// queue manager's socket.
+// A connection through the IBM MQ library behaves like one through the embedded queue manager's socket.
 func TestConn(t *testing.T) {
 	t.Parallel()
 	for _, tt := range conntest.Calls() {
@@ -22,7 +21,7 @@ func TestConn(t *testing.T) {
 	}
 }
 
-// Requests that only the embedded queue manager has are refused, and the connection stays.
+// Requests that only the embedded queue manager supports are refused, and the connection remains usable.
 func TestConn_RequestsOfEmbedded_Refused(t *testing.T) {
 	t.Parallel()
 	ctx, c := conntest.Context(t), dialMQI(t, options(t, startQMgr(t)))
@@ -35,7 +34,7 @@ func TestConn_RequestsOfEmbedded_Refused(t *testing.T) {
 		"watch":     func() error { _, err := c.Watch(ctx); return err },
 	} {
 		if err := call(); mqi.ReasonOf(err) != mqi.MQRC_FUNCTION_NOT_SUPPORTED {
-			t.Errorf("%s gives %v", name, err)
+			t.Errorf("%s returned %v", name, err)
 		}
 	}
 	if err := c.Commit(ctx); err != nil {

@@ -23,8 +23,8 @@ func write(t testing.TB, path, text string) string {
 	return path
 }
 
-// otherMachine is the stand-in as a library for s390x.
-func otherMachine(t testing.TB) string {
+// libraryForS390 returns a copy of the stand-in whose ELF header says s390x.
+func libraryForS390(t testing.TB) string {
 	t.Helper()
 	b, err := os.ReadFile(built.Library(t))
 	if err != nil {
@@ -34,7 +34,7 @@ func otherMachine(t testing.TB) string {
 	return write(t, filepath.Join(t.TempDir(), "libmqm_r.so"), string(b))
 }
 
-// Whatever is wrong with a way to the queue manager is told in one line that names it.
+// Every connection problem is reported in one line that names the cause.
 func TestDial_Refused_OneLine(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
@@ -48,7 +48,7 @@ func TestDial_Refused_OneLine(t *testing.T) {
 	}{
 		"no library":        {func(o *Options) { o.Library = dir + "/none.so" }, "", 2495, "there is no " + dir + "/none.so; set mqi.library"},
 		"not a library":     {func(o *Options) { o.Library = password }, "", 2495, "is not a shared library"},
-		"another machine":   {func(o *Options) { o.Library = otherMachine(t) }, "", 2495, "is for S390 with 64 bits, this program for amd64"},
+		"another machine":   {func(o *Options) { o.Library = libraryForS390(t) }, "", 2495, "is for S390 with 64 bits, this program for amd64"},
 		"missing symbol":    {func(o *Options) { o.Library = built.Variant(t, "-DMQCMIT=absent") }, "", 2495, "has no MQCMIT"},
 		"too old a library": {nil, "MQSTANDIN_CNO=4", 2139, "MQRC_CNO_ERROR"},
 		"no queue manager":  {func(o *Options) { o.QMgr = "NONE" }, "", 2058, "there is no queue manager of this name"},
@@ -80,7 +80,7 @@ func TestDial_Refused_OneLine(t *testing.T) {
 	}
 }
 
-// Ways that lead to the queue manager although something is old, or in the way.
+// Dial succeeds with an old library, with a password, and despite a conflicting MQSERVER.
 func TestDial_Connects(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
@@ -108,7 +108,7 @@ func TestDial_Connects(t *testing.T) {
 	}
 }
 
-// faults makes a folder with one planted fault.
+// faults returns a folder for MQSTANDIN_FAULTS that contains one fault.
 func faults(t testing.TB, verb, what string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -116,8 +116,8 @@ func faults(t testing.TB, verb, what string) string {
 	return dir
 }
 
-// A call that hangs in the library ends its process, says so, and leaves nothing behind.
-func TestCall_Hangs_GivenUp(t *testing.T) {
+// If a library call hangs, the helper exits, the error names the call, and the unit of work is backed out.
+func TestCall_Hangs_TimesOut(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
 	o := options(t, data, "MQSTANDIN_FAULTS="+faults(t, "MQCMIT", "hang"))
@@ -128,16 +128,15 @@ func TestCall_Hangs_GivenUp(t *testing.T) {
 	conntest.Put(t, c, conntest.Open(t, c, "Q", mqi.MQOO_OUTPUT), "x", mqi.MQPMO_SYNCPOINT)
 	err := c.Commit(conntest.Context(t))
 	if mqi.ReasonOf(err) != mqi.MQRC_CONNECTION_BROKEN || !strings.Contains(err.Error(), "MQCMIT did not return within 500ms") {
-		t.Errorf("the commit gives %v", err)
+		t.Errorf("Commit returned %v", err)
 	}
-	waitFor(t, "it is backed out", func() bool { return conntest.Depth(t, other, "Q") == 0 })
+	waitFor(t, "the put is backed out", func() bool { return conntest.Depth(t, other, "Q") == 0 })
 	if err := c.Commit(conntest.Context(t)); mqi.ReasonOf(err) != mqi.MQRC_CONNECTION_BROKEN {
-		t.Errorf("the next call gives %v", err)
+		t.Errorf("the next call returned %v", err)
 	}
 }
 
-// A connection that is lost in a unit of work, or in its commit, leaves every message on
-// one of the two queues.
+// If the connection is lost during a unit of work or its commit, every message is on exactly one queue.
 func TestTransfer_ConnectionLost(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
@@ -155,10 +154,10 @@ func TestTransfer_ConnectionLost(t *testing.T) {
 			c := dialMQI(t, options(t, x.data, "MQSTANDIN_FAULTS="+faults(t, tt.verb, tt.what)))
 			res, err := c.Transfer(conntest.Context(t), api.TransferReq{From: "Q", To: "Q", Max: 50, Start: true})
 			if mqi.ReasonOf(err) != mqi.MQRC_CONNECTION_BROKEN {
-				t.Fatalf("the unit gives %+v, %v", res, err)
+				t.Fatalf("Transfer returned %+v, %v", res, err)
 			}
 			if tt.verb == "MQCMIT" && !strings.Contains(err.Error(), "it is unknown whether the 30 messages of this unit moved") {
-				t.Errorf("the unit gives %v", err)
+				t.Errorf("Transfer returned %v", err)
 			}
 			waitFor(t, "every message is on one queue", func() bool {
 				return conntest.Depth(t, x.c1, "Q") == 30-tt.arrived && conntest.Depth(t, x.c2, "Q") == tt.arrived
@@ -167,7 +166,7 @@ func TestTransfer_ConnectionLost(t *testing.T) {
 	}
 }
 
-// fill puts messages on QM1 and takes its instance out of the balancing.
+// fill puts n messages on QM1 and put-inhibits its instance.
 func (x *cluster) fill(t testing.TB, n int) {
 	t.Helper()
 	h := conntest.Open(t, x.c1, "Q", mqi.MQOO_OUTPUT)
@@ -180,8 +179,7 @@ func (x *cluster) fill(t testing.TB, n int) {
 	conntest.Command(t, x.c1, "ALTER QLOCAL(Q) PUT(DISABLED)")
 }
 
-// MAXUMSGS shortens units of work, and a message that is too long for the other queue
-// stays and holds nothing up.
+// MAXUMSGS shortens the units of work. A message that is too long for the target stays and blocks no others.
 func TestTransfer_Limits(t *testing.T) {
 	t.Parallel()
 	x := newCluster(t, "")
@@ -207,7 +205,7 @@ func TestTransfer_Limits(t *testing.T) {
 	}
 }
 
-// Nothing is taken where it would come back, or where somebody reads.
+// No message moves if the queue has a reader or if the message would be routed back to the same instance.
 func TestTransfer_Stops(t *testing.T) {
 	t.Parallel()
 	x := newCluster(t, "")
@@ -233,7 +231,7 @@ func TestTransfer_Stops(t *testing.T) {
 		res, err := x.c1.Instances(conntest.Context(t), api.InstancesReq{Queues: []string{"Q"}})
 		return err == nil && !slices.ContainsFunc(res.Instances, func(in api.Instance) bool { return in.Put })
 	})
-	unit("landed here") // the queue manager would take its own instance, and refuse
+	unit("landed here") // the queue manager would choose the local instance and reject the put
 	for _, m := range browse(t, x.c1) {
 		if m.MD.BackoutCount != 0 {
 			t.Errorf("a message was backed out %d times", m.MD.BackoutCount)

@@ -23,16 +23,16 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// startQMgr starts an embedded queue manager QM1, which the stand-in reaches.
+// startQMgr starts an embedded queue manager QM1 for the stand-in to connect to.
 func startQMgr(t testing.TB) (data string) {
 	t.Helper()
-	built.Library(t) // skips before anything is started
+	built.Library(t) // skip the test before starting anything if there is no C compiler
 	data = t.TempDir()
 	create(t, data, "QM1", "")
 	return data
 }
 
-// create makes and starts a queue manager.
+// create creates and starts a queue manager.
 func create(t testing.TB, data, name, listen string) *mqengine.QueueManager {
 	t.Helper()
 	if err := mqengine.Create(conntest.Context(t), mqengine.CreateOptions{Data: data, Name: name}); err != nil {
@@ -66,7 +66,7 @@ func embedded(t testing.TB, q *mqengine.QueueManager) local.Conn {
 	return c
 }
 
-// cluster is QM1, whose messages move, and QM2, each with an instance of Q.
+// cluster has two queue managers, each with an instance of Q. Messages move from QM1 to QM2.
 type cluster struct {
 	data   string
 	q1, q2 *mqengine.QueueManager
@@ -105,13 +105,13 @@ func waitFor(t testing.TB, what string, condition func() bool) {
 	defer poll.Stop()
 	for !condition() {
 		if time.Now().After(deadline) {
-			t.Fatalf("after 30s it is still not so: %s", what)
+			t.Fatalf("timed out after 30s waiting until %s", what)
 		}
 		<-poll.C
 	}
 }
 
-// options reach QM1 through the stand-in.
+// options returns Options that connect to QM1 through the stand-in.
 func options(t testing.TB, data string, environ ...string) Options {
 	t.Helper()
 	return Options{
@@ -120,8 +120,7 @@ func options(t testing.TB, data string, environ ...string) Options {
 	}
 }
 
-// application is a connection with the calls of the MQI, and commands through the
-// command server.
+// application combines an MQI connection with a Runner, so that Command goes through the command server.
 type application struct {
 	local.Conn
 	runner *Runner

@@ -15,8 +15,7 @@ import (
 
 var kills = flag.Int("mqi.kills", 8, "how often the helper is killed while it moves messages")
 
-// However often the helper dies while it moves messages, each of them is at the end on
-// one of the two queues, once.
+// However often the helper is killed during a transfer, each message ends up exactly once on one of the queues.
 func TestTransfer_HelperKilled_NothingLostOrDoubled(t *testing.T) {
 	t.Parallel()
 	r := testseed.Rand(t)
@@ -37,7 +36,7 @@ func TestTransfer_HelperKilled_NothingLostOrDoubled(t *testing.T) {
 		}
 		conntest.Command(t, x.c1, "ALTER QLOCAL(Q) PUT(DISABLED)")
 		c := dialMQI(t, o)
-		// The first unit tells how long one takes; the blow falls within the next few.
+		// Time the first unit, and kill the helper at a random point within the next four.
 		begin := time.Now()
 		res, err := c.Transfer(conntest.Context(t), api.TransferReq{From: "Q", To: "Q", Max: 50, Start: true})
 		if err != nil {
@@ -54,14 +53,14 @@ func TestTransfer_HelperKilled_NothingLostOrDoubled(t *testing.T) {
 		t.Fatal(err)
 	}
 	transferAll(t, dialMQI(t, o))
-	waitFor(t, "all have arrived", func() bool { return conntest.Depth(t, x.c2, "Q") == put })
+	waitFor(t, "all messages have arrived", func() bool { return conntest.Depth(t, x.c2, "Q") == put })
 	if left := conntest.Depth(t, x.c1, "Q"); left != 0 {
 		t.Errorf("%d messages are left", left)
 	}
 	if got := len(browse(t, x.c2)); got != put {
-		t.Errorf("%d of %d messages are there; others are there twice", got, put)
+		t.Errorf("only %d of %d messages are distinct; the others are duplicates", got, put)
 	}
-	t.Logf("%d messages, %d kills; of %d the move was answered before a kill", put, *kills, moved)
+	t.Logf("%d messages, %d kills; %d moves were confirmed before a kill", put, *kills, moved)
 }
 
 // transferAll moves unit after unit until the queue is empty or the connection is lost.
@@ -85,7 +84,7 @@ func transferAll(t testing.TB, c *Conn) (moved int) {
 	}
 }
 
-// uncommitted is UNCOM of Q.
+// uncommitted returns UNCOM of Q.
 func uncommitted(t testing.TB, c local.Conn) int {
 	t.Helper()
 	s, err := c.Sample(conntest.Context(t), 0)

@@ -17,7 +17,7 @@ import (
 
 var allReasons = flag.Bool("mqi.reasons", false, "plant every reason code in every call, not only in the first MQGET")
 
-// everyReason are the reason codes of MQI calls that have a name, and one that has none.
+// everyReason returns all named MQI reason codes and one unnamed code.
 func everyReason() []mqi.Reason {
 	list := []mqi.Reason{2999}
 	for r := mqi.Reason(2001); r < 2999; r++ {
@@ -28,7 +28,7 @@ func everyReason() []mqi.Reason {
 	return list
 }
 
-// sampler takes samples as a daemon does: it connects again only after a lost connection.
+// sampler takes samples as a daemon does: it reconnects only after losing the connection.
 type sampler struct {
 	options Options
 	runner  *Runner
@@ -37,7 +37,7 @@ type sampler struct {
 
 func (s *sampler) disconnect() {
 	if s.runner != nil {
-		_ = s.runner.Close(context.Background()) // a planted fault may be its result
+		_ = s.runner.Close(context.Background()) // may return an injected fault
 	}
 	s.runner, s.conn = nil, nil
 }
@@ -67,14 +67,14 @@ func (s *sampler) sample(ctx context.Context) (err error) {
 	return err
 }
 
-func (s *sampler) good(t *testing.T, after string) {
+func (s *sampler) mustSample(t *testing.T, after string) {
 	t.Helper()
 	if err := s.sample(t.Context()); err != nil {
 		t.Fatalf("after %s: %v", after, err)
 	}
 }
 
-// Whatever a call returns once, the next sample but one is good.
+// After any call fails once with any reason code, sampling recovers within two samples.
 func TestSample_AnyReasonInAnyCall_LaterSampleIsGood(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
@@ -98,7 +98,7 @@ func TestSample_AnyReasonInAnyCall_LaterSampleIsGood(t *testing.T) {
 				testseed.Rand(t).Shuffle(len(reasons), func(i, j int) { reasons[i], reasons[j] = reasons[j], reasons[i] })
 				reasons = reasons[:3]
 			}
-			s.good(t, "the start")
+			s.mustSample(t, "the start")
 			for _, reason := range reasons {
 				if c.connects && c.verb != "MQDISC" {
 					s.disconnect()
@@ -107,13 +107,13 @@ func TestSample_AnyReasonInAnyCall_LaterSampleIsGood(t *testing.T) {
 				if c.verb == "MQDISC" {
 					s.disconnect()
 				}
-				for tries := 0; exists(fault); tries++ { // replies that were read ahead need no call
+				for tries := 0; exists(fault); tries++ { // a sample served from read-ahead may not make the call
 					if _ = s.sample(t.Context()); tries == 10 {
 						t.Fatalf("%v was never returned", reason)
 					}
 				}
-				if s.sample(t.Context()) != nil { // this one may be the first to see a lost connection
-					s.good(t, reason.Error())
+				if s.sample(t.Context()) != nil { // this sample may be the first to notice a lost connection
+					s.mustSample(t, reason.Error())
 				}
 			}
 		})
@@ -125,7 +125,7 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// A call that fails again and again ends the connection, so that its owner makes a new one.
+// Repeated failures of a call count as a lost connection, so that the caller reconnects.
 func TestRunner_CallKeepsFailing_ConnectionIsLost(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -51,7 +51,7 @@ func TestConn_CallRefused_ReasonIsReturned(t *testing.T) {
 	} {
 		call{tt.verb, 0}.fail(t, u.faults, mqi.MQRC_RESOURCE_PROBLEM)
 		if err := tt.do(); mqi.ReasonOf(err) != mqi.MQRC_RESOURCE_PROBLEM {
-			t.Errorf("%s gives %v", tt.verb, err)
+			t.Errorf("%s returned %v", tt.verb, err)
 		}
 	}
 }
@@ -67,7 +67,7 @@ func TestRunner_CallRefused_ReasonIsReturned(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = r.Close(context.Background()) })
-	r.stopWatcher() // the periodic MQGET of an idle connection would take a planted fault
+	r.stopWatcher() // the periodic MQGET of an idle connection would consume an injected fault
 	r.watcher.Wait()
 
 	run := func() error { return errorOf(r.Run(ctx, []*mqsc.Command{{Verb: "DISPLAY", Noun: "QMGR", All: true}})) }
@@ -77,7 +77,7 @@ func TestRunner_CallRefused_ReasonIsReturned(t *testing.T) {
 	lock := func() error {
 		held, err := r.Lock(ctx, "Q")
 		if held != (err == nil) {
-			t.Errorf("Lock gives %v, %v", held, err)
+			t.Errorf("Lock returned %v, %v", held, err)
 		}
 		return err
 	}
@@ -100,13 +100,13 @@ func TestRunner_CallRefused_ReasonIsReturned(t *testing.T) {
 	} {
 		call{tt.verb, 0}.fail(t, dir, mqi.MQRC_NOT_AUTHORIZED)
 		if err := tt.do(); mqi.ReasonOf(err) != mqi.MQRC_NOT_AUTHORIZED {
-			t.Errorf("%s with a refused %s gives %v", tt.name, tt.verb, err)
+			t.Errorf("%s with a refused %s returned %v", tt.name, tt.verb, err)
 		}
 		if err := tt.do(); err != nil {
-			t.Errorf("%s after a refused %s gives %v", tt.name, tt.verb, err)
+			t.Errorf("%s after a refused %s returned %v", tt.name, tt.verb, err)
 		}
 	}
 	if _, _, err := units.app.Open(ctx, mqi.OD{ObjectName: "Q"}, mqi.MQOO_INPUT_SHARED); !errors.Is(err, mqi.MQRC_OBJECT_IN_USE) {
-		t.Errorf("an open of the locked queue gives %v", err)
+		t.Errorf("an open of the locked queue returned %v", err)
 	}
 }

@@ -39,8 +39,8 @@ func commands(t testing.TB, texts ...string) []*mqsc.Command {
 	return list
 }
 
-// DISPLAY comes back in MQSC's words, other commands say whether they worked, and what
-// does not exist is a failure without fields.
+// DISPLAY returns MQSC keywords and values, and other commands report success or failure. A missing object
+// is a failure without fields.
 func TestRunner_Run(t *testing.T) {
 	t.Parallel()
 	r := openRunner(t, options(t, startQMgr(t)))
@@ -55,25 +55,25 @@ func TestRunner_Run(t *testing.T) {
 		text += f.Key + "(" + strings.Join(f.Values, ",") + ") "
 	}
 	if results[0].Failed || text != "QUEUE(Q) TYPE(QLOCAL) CURDEPTH(0) DESCR(it's a queue) PUT(DISABLED) " {
-		t.Errorf("DISPLAY gives %s", text)
+		t.Errorf("DISPLAY returned %s", text)
 	}
 	for _, i := range []int{2, 4} {
 		if !results[i].Failed || len(results[i].Responses) == 0 || len(results[i].Responses[0].Fields) > 0 {
 			t.Errorf("command %d: %+v", i, results[i])
 		}
 	}
-	// A rule may use attributes that only IBM MQ knows. The command travels as written.
+	// A rule may use attributes that only IBM MQ knows, so the command is sent unchanged.
 	unknown, err := r.Run(conntest.Context(t), []*mqsc.Command{{Verb: "ALTER", Noun: "QLOCAL", Text: "ALTER QLOCAL(Q) NEWER(THING)"}})
 	if err != nil || !unknown[0].Failed || !strings.Contains(unknown[0].Responses[0].Text, "NEWER") {
-		t.Errorf("an unknown attribute gives %+v, %v", unknown, err)
+		t.Errorf("an unknown attribute returned %+v, %v", unknown, err)
 	}
 }
 
-// An answer is complete although the reply queue does not hold it: the queue is made wider.
+// If a response overflows the reply queue, the Runner raises MAXDEPTH and still returns all of it.
 func TestRunner_ManyQueues(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
-	const n = 1400 // their names exceed the first buffer of the helper
+	const n = 1400 // enough names to exceed the helper's initial buffer
 	texts := []string{"ALTER QMODEL(SYSTEM.DEFAULT.MODEL.QUEUE) MAXDEPTH(1)"}
 	for i := range n {
 		texts = append(texts, fmt.Sprintf("DEFINE QLOCAL(APP.%04d)", i))
@@ -99,7 +99,7 @@ func TestRunner_ManyQueues(t *testing.T) {
 	}
 }
 
-// Replies that find no queue any more expire or are dropped, and so no dead letters.
+// Requests specify expiry and discard, so replies to a deleted reply queue do not become dead letters.
 func TestRunner_Request_LeavesNoDeadLetters(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
@@ -124,8 +124,7 @@ func TestRunner_Request_LeavesNoDeadLetters(t *testing.T) {
 	t.Error("there is no request")
 }
 
-// A command server that does not answer is told from one that refuses, and its late
-// replies do not get into later answers.
+// A stopped command server causes a timeout error, and its late replies are not mistaken for later ones.
 func TestRunner_CommandServerStopped(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
@@ -136,10 +135,10 @@ func TestRunner_CommandServerStopped(t *testing.T) {
 	conntest.Command(t, c, "ALTER QLOCAL(SYSTEM.ADMIN.COMMAND.QUEUE) GET(DISABLED)")
 	_, err := r.Run(conntest.Context(t), commands(t, "DISPLAY QMGR"))
 	if mqi.ReasonOf(err) != mqi.MQRC_NO_MSG_AVAILABLE || !strings.Contains(err.Error(), "no reply within 300ms; see whether it runs") {
-		t.Errorf("it gives %v", err)
+		t.Errorf("Run returned %v", err)
 	}
 	conntest.Command(t, c, "ALTER QLOCAL(SYSTEM.ADMIN.COMMAND.QUEUE) GET(ENABLED)")
-	waitFor(t, "it answers again", func() bool {
+	waitFor(t, "the command server answers again", func() bool {
 		results, err := r.Run(conntest.Context(t), commands(t, "DISPLAY QLOCAL(SYSTEM.ADMIN.COMMAND.QUEUE) GET"))
 		if err != nil && mqi.ReasonOf(err) != mqi.MQRC_NO_MSG_AVAILABLE {
 			t.Fatal(err)
@@ -162,8 +161,7 @@ func dialEmbedded(t testing.TB, data string) mqengine.Conn {
 	return c
 }
 
-// An idle connection is given back when the queue manager wants to end: endmqm -c waits
-// for every application.
+// An idle connection is closed when the queue manager quiesces, because endmqm -c waits for every application.
 func TestRunner_ControlledEnd_NotDelayed(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
@@ -180,11 +178,11 @@ func TestRunner_ControlledEnd_NotDelayed(t *testing.T) {
 	}
 	_, err = r.Run(conntest.Context(t), commands(t, "DISPLAY QMGR"))
 	if !errors.Is(err, mqi.MQRC_Q_MGR_QUIESCING) {
-		t.Errorf("the next command gives %v", err)
+		t.Errorf("the next command returned %v", err)
 	}
 }
 
-// One connection has the lock, and it is free as soon as that connection is gone.
+// Only one connection can hold the lock, and the lock is released when that connection ends.
 func TestRunner_Lock(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
@@ -204,7 +202,7 @@ func TestRunner_Lock(t *testing.T) {
 		return held && err == nil
 	})
 	if _, err := b.Lock(conntest.Context(t), "NONE"); !errors.Is(err, mqi.MQRC_UNKNOWN_OBJECT_NAME) {
-		t.Errorf("a queue that is not there gives %v", err)
+		t.Errorf("a queue that is not there returned %v", err)
 	}
 }
 
@@ -215,12 +213,12 @@ func TestRunner_Protected(t *testing.T) {
 		t.Error(protected, err)
 	}
 	if _, err := r.Protected(conntest.Context(t), "*"); err == nil {
-		t.Error("an answer without a policy is taken for one")
+		t.Error("a reply without a policy was accepted")
 	}
 }
 
-// Configuration events tell who changed a queue. Each is told once, and stays on its
-// queue for other programs.
+// Changes reads from configuration events who changed a queue. It returns each event once, and leaves it on
+// the event queue for other programs.
 func TestRunner_Changes(t *testing.T) {
 	t.Parallel()
 	ctx := conntest.Context(t)
@@ -261,7 +259,7 @@ func TestRunner_Changes(t *testing.T) {
 	}
 }
 
-// The events that the queue manager itself makes name the user of each command on a queue.
+// Changes also reads the events that the queue manager generates for real commands.
 func TestRunner_Changes_OfRealCommands(t *testing.T) {
 	t.Parallel()
 	built.Library(t)

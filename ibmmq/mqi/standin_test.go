@@ -11,7 +11,8 @@ import (
 	"github.com/situationd/situationd/mqengine/pcf"
 )
 
-// The other tests prove little unless the stand-in fails where IBM's documentation says so.
+// These tests check that the stand-in fails where IBM's documentation says the real library does. The other
+// tests depend on that.
 
 func TestStandIn_ClientConnection_IsStrict(t *testing.T) {
 	t.Parallel()
@@ -47,7 +48,7 @@ func TestStandIn_ClientConnection_IsStrict(t *testing.T) {
 		{put(1, putSyncResponse, func(m *local.Message) { m.MD.Priority = 12 }), mqi.MQRC_PRIORITY_EXCEEDS_MAXIMUM},
 	} {
 		if mqi.ReasonOf(step.err) != step.want {
-			t.Errorf("step %d gives %v, want %v", i+1, step.err, step.want)
+			t.Errorf("step %d returned %v, want %v", i+1, step.err, step.want)
 		}
 	}
 }

@@ -13,13 +13,13 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// call is one call of the MQI, after so many others with the same verb.
+// call identifies one MQI call by its verb and the number of earlier calls with that verb.
 type call struct {
 	verb string
 	skip int
 }
 
-// The calls of a unit of work on a failingUnit, in their order.
+// The calls that one unit of work on a failingUnit makes, in order.
 var (
 	openInput    = call{"MQOPEN", 0}
 	inquireInput = call{"MQINQ", 0}
@@ -43,8 +43,8 @@ var (
 
 func (c call) String() string { return fmt.Sprintf("%s-%d", c.verb, c.skip+1) }
 
-// fail makes the call fail once in every helper that has this folder of faults. The test fails
-// if the call is never made.
+// fail makes the call fail once, in a helper whose MQSTANDIN_FAULTS is dir. The test fails if the call is
+// never made.
 func (c call) fail(t *testing.T, dir string, reason mqi.Reason) {
 	t.Helper()
 	path := write(t, filepath.Join(dir, c.verb), fmt.Sprintf("%d:%d", c.skip, int(reason)))
@@ -55,7 +55,7 @@ func (c call) fail(t *testing.T, dir string, reason mqi.Reason) {
 	})
 }
 
-// failingUnits is a queue manager for many units of work, each with queues of its own.
+// failingUnits is a queue manager that many failingUnit values share, each with its own queues.
 type failingUnits struct {
 	data string
 	app  local.Conn
@@ -69,8 +69,8 @@ func newFailingUnits(t *testing.T) *failingUnits {
 	return &failingUnits{data: data, app: embedded(t, create(t, data, "QM1", ""))}
 }
 
-// failingUnit is a queue with a message that may move, a reply that must stay, and another
-// message that may move. No channel runs, so moved messages remain on a transmission queue.
+// failingUnit is a queue with three messages: a movable one, a reply that must stay, and another movable one.
+// No channel runs, so moved messages remain on a transmission queue.
 type failingUnit struct {
 	app           local.Conn
 	conn          *Conn
@@ -104,8 +104,8 @@ func (u *failingUnit) run(t *testing.T) (*api.TransferResult, error) {
 	return u.conn.Transfer(conntest.Context(t), u.req)
 }
 
-// wantMoved compares the depths with a number of moved messages. It commits first, because
-// the next unit would commit any work that the last one has left open.
+// wantMoved checks by queue depth that n messages have moved. It commits first, because the next unit would
+// commit any work that the previous one left open.
 func (u *failingUnit) wantMoved(t *testing.T, n int) {
 	t.Helper()
 	if err := u.conn.Commit(conntest.Context(t)); err != nil {
@@ -116,21 +116,21 @@ func (u *failingUnit) wantMoved(t *testing.T, n int) {
 	}
 }
 
-// wantStopped runs a unit that must end for a reason, without an error and without moved messages.
+// wantStopped runs a unit and checks that it stops with the given reason, with no error and no moved message.
 func (u *failingUnit) wantStopped(t *testing.T, reason mqi.Reason) {
 	t.Helper()
 	if res, err := u.run(t); err != nil || len(res.Moved) > 0 || res.Reason != reason || res.Stopped != reason.Error() {
-		t.Fatalf("the unit gives %+v, %v; want no moved message and %v", res, err, reason)
+		t.Fatalf("Transfer returned %+v, %v; want no moved message and %v", res, err, reason)
 	}
 }
 
-// wantRecovery checks that nothing has moved, and that the next unit misses no message. A handle
-// that was left open would stop that unit, because it counts as a reader.
+// wantRecovery checks that nothing has moved, and that the next unit moves both messages. A leaked handle
+// would count as a reader and stop that unit.
 func (u *failingUnit) wantRecovery(t *testing.T) {
 	t.Helper()
 	u.wantMoved(t, 0)
 	if res, err := u.run(t); err != nil || len(res.Moved) != 2 || res.Stopped != "" {
-		t.Fatalf("the next unit gives %+v, %v", res, err)
+		t.Fatalf("the next Transfer returned %+v, %v", res, err)
 	}
 	u.wantMoved(t, 2)
 }
@@ -146,7 +146,7 @@ func TestTransfer_CallRefused_NothingMoves(t *testing.T) {
 			u.wantRecovery(t)
 		})
 	}
-	for _, c := range []call{getFirst, putFirst} { // no shorter unit is possible
+	for _, c := range []call{getFirst, putFirst} { // the unit cannot be made any shorter
 		t.Run(c.String()+" exceeds MAXUMSGS", func(t *testing.T) {
 			u := units.next(t)
 			c.fail(t, u.faults, mqi.MQRC_SYNCPOINT_LIMIT_REACHED)
@@ -173,13 +173,13 @@ func TestTransfer_BackedOutAtCommit_NothingMoves(t *testing.T) {
 	u := newFailingUnits(t).next(t)
 	commitUnit.fail(t, u.faults, mqi.MQRC_BACKED_OUT)
 	u.wantStopped(t, mqi.MQRC_BACKED_OUT)
-	if err := u.conn.Back(conntest.Context(t)); err != nil { // the stand-in only returns the reason
+	if err := u.conn.Back(conntest.Context(t)); err != nil { // the stand-in returned the reason without backing out
 		t.Fatal(err)
 	}
 	u.wantRecovery(t)
 }
 
-// The end of the connection is an error and no refusal, so that the caller connects again.
+// A lost connection is returned as an error, not as a stopped unit, so that the caller reconnects.
 func TestTransfer_ConnectionEnds_IsAnError(t *testing.T) {
 	t.Parallel()
 	units := newFailingUnits(t)
@@ -192,7 +192,7 @@ func TestTransfer_ConnectionEnds_IsAnError(t *testing.T) {
 			u, reason := units.next(t), reasons[i%len(reasons)]
 			c.fail(t, u.faults, reason)
 			if res, err := u.run(t); mqi.ReasonOf(err) != reason {
-				t.Errorf("the unit gives %+v, %v; want %v", res, err, reason)
+				t.Errorf("Transfer returned %+v, %v; want %v", res, err, reason)
 			}
 			if reason != mqi.MQRC_CONNECTION_BROKEN {
 				u.wantMoved(t, 0)
@@ -201,7 +201,7 @@ func TestTransfer_ConnectionEnds_IsAnError(t *testing.T) {
 	}
 }
 
-// A failed MQCMIT or MQBACK leaves the unit in doubt, which only an error reports.
+// A failed MQCMIT or MQBACK leaves the unit in doubt, so Transfer must return an error.
 func TestTransfer_EndOfUnitFails_IsAnError(t *testing.T) {
 	t.Parallel()
 	units := newFailingUnits(t)
@@ -210,7 +210,7 @@ func TestTransfer_EndOfUnitFails_IsAnError(t *testing.T) {
 		commitUnit.fail(t, u.faults, mqi.MQRC_RESOURCE_PROBLEM)
 		res, err := u.run(t)
 		if mqi.ReasonOf(err) != mqi.MQRC_RESOURCE_PROBLEM || !strings.Contains(err.Error(), "unknown whether the 2 messages") {
-			t.Errorf("the unit gives %+v, %v", res, err)
+			t.Errorf("Transfer returned %+v, %v", res, err)
 		}
 	})
 	for _, reason := range []mqi.Reason{mqi.MQRC_Q_FULL, mqi.MQRC_SYNCPOINT_LIMIT_REACHED, mqi.MQRC_MSG_TOO_BIG_FOR_Q} {
@@ -219,34 +219,34 @@ func TestTransfer_EndOfUnitFails_IsAnError(t *testing.T) {
 			putLast.fail(t, u.faults, reason)
 			backOut.fail(t, u.faults, mqi.MQRC_RESOURCE_PROBLEM)
 			if res, err := u.run(t); mqi.ReasonOf(err) != mqi.MQRC_RESOURCE_PROBLEM {
-				t.Errorf("the unit gives %+v, %v", res, err)
+				t.Errorf("Transfer returned %+v, %v", res, err)
 			}
 		})
 	}
 }
 
-// MQDISC commits. After a failed MQBACK that would commit a get whose put has failed.
+// MQDISC commits. After a failed MQBACK, it would commit a get whose put failed and lose the message.
 func TestTransfer_BackoutFails_DisconnectLosesNothing(t *testing.T) {
 	t.Parallel()
 	u, ctx := newFailingUnits(t).next(t), conntest.Context(t)
 	putLast.fail(t, u.faults, mqi.MQRC_Q_FULL)
 	backOut.fail(t, u.faults, mqi.MQRC_RESOURCE_PROBLEM)
 	if res, err := u.run(t); err == nil {
-		t.Fatalf("the unit gives %+v", res)
+		t.Fatalf("Transfer returned %+v", res)
 	}
 	if err := u.conn.Disconnect(ctx); err != nil {
 		t.Error(err)
 	}
 	h := conntest.Open(t, u.app, u.req.From, mqi.MQOO_INPUT_SHARED)
-	for i := range 3 { // the queue manager backs out when it notices the end of the helper
+	for i := range 3 { // wait: the backout happens when the queue manager sees the helper exit
 		if _, err := u.app.Get(ctx, h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: 10_000, MaxLength: -1}); err != nil {
 			t.Fatalf("%d of 3 messages are on the queue, and %d have left: %v", i, conntest.Depth(t, u.app, u.xmitq), err)
 		}
 	}
 }
 
-// Some failures concern one message, the length of the unit or a handle. The unit still commits.
-func TestTransfer_HarmlessFailure_CountsAreTrue(t *testing.T) {
+// Some failures affect only one message, the length of the unit or a handle. The unit still commits.
+func TestTransfer_HarmlessFailure_CountsAreCorrect(t *testing.T) {
 	t.Parallel()
 	units := newFailingUnits(t)
 	for _, tt := range []struct {
@@ -270,21 +270,21 @@ func TestTransfer_HarmlessFailure_CountsAreTrue(t *testing.T) {
 			tt.call.fail(t, u.faults, tt.reason)
 			res, err := u.run(t)
 			if err != nil || res.Stopped != "" || len(res.Moved) != tt.moved || res.TooLong != tt.tooLong || res.More != tt.more || res.Replies > 1 {
-				t.Fatalf("the unit gives %+v, %v", res, err)
+				t.Fatalf("Transfer returned %+v, %v", res, err)
 			}
 			u.wantMoved(t, tt.moved)
 		})
 	}
 }
 
-// The target decides where messages go, although its name differs from that of their queue.
+// A target with a different name may still resolve to the source queue.
 func TestTransfer_AliasOfTheSameQueue_NothingMoves(t *testing.T) {
 	t.Parallel()
 	u := newFailingUnits(t).next(t)
 	conntest.Command(t, u.app, "DEFINE QALIAS(ALIAS) TARGET("+u.req.From+")")
 	u.req.To = "ALIAS"
 	if res, err := u.run(t); err != nil || len(res.Moved) > 0 || res.Stopped != "landed here" {
-		t.Errorf("the unit gives %+v, %v", res, err)
+		t.Errorf("Transfer returned %+v, %v", res, err)
 	}
 	u.wantMoved(t, 0)
 }

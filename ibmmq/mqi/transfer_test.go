@@ -21,7 +21,7 @@ func dialMQI(t testing.TB, o Options) *Conn {
 	return c
 }
 
-// putKinds puts one message of each kind that matters for a move, and says what it is.
+// putKinds puts one message of each kind that matters for a move. The body names the kind.
 func putKinds(t *testing.T, c local.Conn, h local.Handle) {
 	t.Helper()
 	add := func(body string, change func(*local.Message)) {
@@ -44,7 +44,7 @@ func putKinds(t *testing.T, c local.Conn, h local.Handle) {
 	add(strings.Repeat("long ", 50_000), func(*local.Message) {})
 }
 
-// What may move keeps everything about it; everything else stays and is counted.
+// Movable messages keep their descriptor and properties. All others stay and are counted by reason.
 func TestTransfer_EveryKind(t *testing.T) {
 	t.Parallel()
 	x := newCluster(t, "BOTHRESH(2)")
@@ -67,7 +67,7 @@ func TestTransfer_EveryKind(t *testing.T) {
 
 	dry, err := c.Transfer(conntest.Context(t), api.TransferReq{From: "Q", To: "Q", Max: 50, Start: true, DryRun: true})
 	if err != nil || len(dry.Moved) != 4 || dry.More || conntest.Depth(t, x.c1, "Q") != len(before) {
-		t.Errorf("a dry run gives %+v, %v", dry, err)
+		t.Errorf("a dry run returned %+v, %v", dry, err)
 	}
 	res, err := c.Transfer(conntest.Context(t), api.TransferReq{From: "Q", To: "Q", Max: 50, Start: true, Skip: []api.MoveKey{keyOf(before["plain"])}})
 	if err != nil {
@@ -76,16 +76,16 @@ func TestTransfer_EveryKind(t *testing.T) {
 	want := api.TransferResult{Moved: res.Moved, Grouped: 1, Poison: 1, Replies: 1, Receipts: 1, Nonpersistent: 1, Returned: 1}
 	if res.Grouped != want.Grouped || res.Poison != want.Poison || res.Replies != want.Replies || res.Receipts != want.Receipts ||
 		res.Nonpersistent != want.Nonpersistent || res.Returned != want.Returned || res.Stopped != "" || res.More || len(res.Moved) != 3 || res.Moved[0].QMgr != "QM2" {
-		t.Errorf("the unit gives %+v", res)
+		t.Errorf("Transfer returned %+v", res)
 	}
-	waitFor(t, "they arrive", func() bool { return conntest.Depth(t, x.c2, "Q") == 3 })
+	waitFor(t, "the messages arrive", func() bool { return conntest.Depth(t, x.c2, "Q") == 3 })
 	for body, now := range browse(t, x.c2) {
 		was := before[body]
 		if now.MD.Expiry > was.MD.Expiry || was.MD.Expiry > 0 && now.MD.Expiry < was.MD.Expiry-600 {
 			t.Errorf("%.20s: expiry %d became %d", body, was.MD.Expiry, now.MD.Expiry)
 		}
 		now.MD.Expiry = was.MD.Expiry
-		was.MD.Report &^= mqi.MQRO_COA // its arrival was confirmed on QM1
+		was.MD.Report &^= mqi.MQRO_COA // QM1 has already sent the arrival report
 		if now.MD != was.MD || len(now.Props) != len(was.Props) {
 			t.Errorf("%.20s: %+v became %+v", body, was, now)
 		}
@@ -93,10 +93,10 @@ func TestTransfer_EveryKind(t *testing.T) {
 }
 
 func keyOf(m *local.Message) api.MoveKey {
-	return api.MoveKey{MsgId: m.MD.MsgId, CorrelId: m.MD.CorrelId, PutDateTime: m.MD.PutDateTime / 10 * 10} // hundredths of a second travel
+	return api.MoveKey{MsgId: m.MD.MsgId, CorrelId: m.MD.CorrelId, PutDateTime: m.MD.PutDateTime / 10 * 10} // the MQMD has a resolution of 10 ms
 }
 
-// browse gives the messages of Q by their bodies.
+// browse returns the messages on Q, keyed by body.
 func browse(t testing.TB, c local.Conn) map[string]*local.Message {
 	t.Helper()
 	h := conntest.Open(t, c, "Q", mqi.MQOO_BROWSE)
@@ -114,25 +114,25 @@ func browse(t testing.TB, c local.Conn) map[string]*local.Message {
 	}
 }
 
-// Over a client channel, with DEFPRESP(ASYNC), no odd message is lost or blocks another.
+// Over a client channel with DEFPRESP(ASYNC), an oversized message is not lost and does not block others.
 func TestTransfer_AsAClient_PassesOverLongMessages(t *testing.T) {
 	t.Parallel()
 	x := newCluster(t, "DEFPRESP(ASYNC)")
 	conntest.Command(t, x.c1, "ALTER QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) MAXMSGL(40000)")
 	h := conntest.Open(t, x.c1, "Q", mqi.MQOO_OUTPUT)
-	for _, length := range []int{10, 50_000, 70_000, 20} { // too long for the put, and for the get
+	for _, length := range []int{10, 50_000, 70_000, 20} { // 50,000 is too long for the put, 70,000 for the get
 		m := conntest.Message(strings.Repeat("x", length))
-		m.MD.Persistence, m.MD.Priority = mqi.MQPER_NOT_PERSISTENT, 12 // every put warns of this priority
+		m.MD.Persistence, m.MD.Priority = mqi.MQPER_NOT_PERSISTENT, 12 // this priority causes a warning on every put
 		if _, err := x.c1.Put(conntest.Context(t), h, m, mqi.PMO{}); mqi.ReasonOf(err) != mqi.MQRC_PRIORITY_EXCEEDS_MAXIMUM {
 			t.Fatal(err)
 		}
 	}
 	conntest.Command(t, x.c1, "ALTER QLOCAL(Q) PUT(DISABLED)")
 	o := options(t, x.data, "MQSTANDIN_MAXMSGL=60000")
-	o.Channel, o.Host = "SITD.SVRCONN", "127.0.0.1(1414)" // the stand-in dials nothing
+	o.Channel, o.Host = "SITD.SVRCONN", "127.0.0.1(1414)" // the stand-in never dials this address
 	res, err := dialMQI(t, o).Transfer(conntest.Context(t), api.TransferReq{From: "Q", To: "Q", Max: 50, Start: true, Nonpersistent: true})
 	if err != nil || len(res.Moved) != 2 || res.TooLong != 2 || res.Stopped != "" || conntest.Depth(t, x.c1, "Q") != 2 {
-		t.Fatalf("the unit gives %+v, %v", res, err)
+		t.Fatalf("Transfer returned %+v, %v", res, err)
 	}
 	waitFor(t, "the short messages arrive", func() bool { return conntest.Depth(t, x.c2, "Q") == 2 })
 }

@@ -62,7 +62,7 @@ func command(t testing.TB, text string) *mqsc.Command {
 	return cmd
 }
 
-// What comes over REST is what the queue manager itself answers.
+// Results over REST equal the queue manager's direct MQSC results.
 func TestRunner_AnswersAsMQSC(t *testing.T) {
 	t.Parallel()
 	q, server := startEngine(t, `DEFINE QLOCAL(APP.A) MAXDEPTH(7) DESCR('two  words (x)') TRIGGER MONQ(HIGH)
@@ -92,7 +92,7 @@ DEFINE CHANNEL(C) CHLTYPE(SVRCONN)
 		t.Fatalf("%d results, %v", len(got), err)
 	}
 	for i, cmd := range cmds {
-		if i == 11 { // which was carried out above
+		if i == 11 { // the ALTER, which r.Run has already executed
 			if got[i].Failed || got[i].Responses[0].ID != "AMQ8008I" {
 				t.Errorf("%s: %+v", cmd, got[i])
 			}
@@ -114,7 +114,7 @@ DEFINE CHANNEL(C) CHLTYPE(SVRCONN)
 	}
 }
 
-// byKey is a response without the order of its fields.
+// byKey converts a response to a map, so that comparisons ignore field order.
 func byKey(r mqsc.Response) map[string]string {
 	out := map[string]string{"": r.ID}
 	for _, f := range r.Fields {

@@ -22,7 +22,7 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(req *http.Request) (*http.Response, error) { return f(req) }
 
-// A change and a display fail in the same way: with a reason, one request and no result.
+// ALTER and DISPLAY fail in the same way: after one request, with a reason code and no result.
 func TestRunner_RequestFails_HasNoResult(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -81,7 +81,7 @@ func TestRun_Standby_IsRecognized(t *testing.T) {
 	}
 }
 
-// A summary behind "nothing found", and the message of z/OS for it, are no refusals.
+// "Nothing found" is an empty result, also when a summary follows it or when it comes as a z/OS message.
 func TestReply_NothingFound_IsNoRefusal(t *testing.T) {
 	t.Parallel()
 	for _, items := range []string{

@@ -24,7 +24,7 @@ func drawItem(t *rapid.T) string {
 	return `{` + head + `"parameters":{` + strings.Join(members, ",") + `}}`
 }
 
-// The quick way through an answer accepts the same texts as package json, and finds the same fields.
+// The fast reader accepts the same input as encoding/json and returns the same fields.
 func TestReader_AgreesWithPackageJSON(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {

@@ -29,8 +29,8 @@ import (
 
 const depthReply = `{"commandResponse":[{"completionCode":0,"reasonCode":0,"parameters":{"queue":"A","type":"QLOCAL","curdepth":10}}],"overallCompletionCode":0,"overallReasonCode":0}`
 
-// play is a server that answers every request in the same way.
-func play(t *testing.T, status int, media, body string) *httptest.Server {
+// fixedServer starts a server that sends the same response to every request.
+func fixedServer(t *testing.T, status int, media, body string) *httptest.Server {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", media)
@@ -45,7 +45,7 @@ func errorBody(id string, reason int, message string) string {
 	return fmt.Sprintf(`{"error":[{"type":"rest","msgId":"%s","completionCode":2,"reasonCode":%d,"message":"%s: %s"}]}`, id, reason, id, message)
 }
 
-// Each thing that can be wrong has one line that says which it is.
+// Each kind of failure produces a one-line error that names the cause.
 func TestRunner_Faults(t *testing.T) {
 	t.Parallel()
 	const js, page = "application/json; charset=utf-8", "text/html; charset=utf-8"
@@ -72,7 +72,7 @@ func TestRunner_Faults(t *testing.T) {
 		"nothing":         {200, js, "", 2009, "truncated"},
 		"messageId":       {401, js, `{"error":[{"messageId":"MQWB0112E","message":"MQWB0112E: expired"}]}`, 2035, "MQWB0112E"},
 	} {
-		r := newRunner(t, Options{URL: play(t, c.status, c.media, c.body).URL})
+		r := newRunner(t, Options{URL: fixedServer(t, c.status, c.media, c.body).URL})
 		got, err := r.Run(t.Context(), []*mqsc.Command{command(t, "DISPLAY QLOCAL(A) CURDEPTH"), command(t, "DISPLAY QMGR ALL")})
 		var e *mqi.Error
 		if len(got) != 0 || !errors.As(err, &e) || e.Reason != c.reason || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "\n") {
@@ -81,11 +81,10 @@ func TestRunner_Faults(t *testing.T) {
 	}
 }
 
-// A user who may only look is told so in the answer to the command, as on a queue
-// manager that refuses it.
+// A change by a read-only user returns a failed result, as if the queue manager had refused the command.
 func TestRunner_RefusedChange_IsAResult(t *testing.T) {
 	t.Parallel()
-	server := play(t, 403, "application/json", errorBody("MQWB0113E", 0, "The role permits only read-only operations."))
+	server := fixedServer(t, 403, "application/json", errorBody("MQWB0113E", 0, "The role permits only read-only operations."))
 	r := newRunner(t, Options{URL: server.URL})
 	got, err := r.Run(t.Context(), []*mqsc.Command{command(t, "ALTER QLOCAL(A) PUT(DISABLED)")})
 	if err != nil || len(got) != 1 || !got[0].Failed || got[0].Responses[0].ID != "AMQ8135E" || !strings.Contains(got[0].Responses[0].Text, "only read-only") {
@@ -98,7 +97,7 @@ func TestRunner_UnreachableAddresses(t *testing.T) {
 	secure := httptest.NewTLSServer(http.NotFoundHandler())
 	t.Cleanup(secure.Close)
 	secure.Config.ErrorLog = nil
-	plain := play(t, 200, "application/json", depthReply)
+	plain := fixedServer(t, 200, "application/json", depthReply)
 	closed, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -116,7 +115,7 @@ func TestRunner_UnreachableAddresses(t *testing.T) {
 		}
 	}
 	slow := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		_, _ = io.Copy(io.Discard, r.Body) // the server notices the end of a client behind its request only
+		_, _ = io.Copy(io.Discard, r.Body) // the server detects a disconnect only after it has read the request
 		<-r.Context().Done()
 	}))
 	t.Cleanup(slow.Close)
@@ -152,7 +151,7 @@ func TestNew_Addresses(t *testing.T) {
 	}
 }
 
-// recorder is a server that notes what it was sent.
+// recorder is a server that records its requests.
 type recorder struct {
 	mu       sync.Mutex
 	paths    []string
@@ -212,7 +211,7 @@ func TestRunner_Request(t *testing.T) {
 	}
 }
 
-// An older server has no v3, and no commands in JSON.
+// The Runner falls back for old servers, which have neither v3 nor JSON commands.
 func TestRunner_OldServers(t *testing.T) {
 	t.Parallel()
 	s, url := record(t, func(w http.ResponseWriter, path string, body map[string]any) {
@@ -233,12 +232,12 @@ func TestRunner_OldServers(t *testing.T) {
 			t.Fatalf("%+v, %v", res, err)
 		}
 	}
-	if len(s.paths) != 5 { // v3, v2, v1 as JSON, as text; then text at once
+	if len(s.paths) != 5 { // JSON on v3, v2 and v1, then text; the second command uses text at once
 		t.Errorf("requests: %v", s.paths)
 	}
 }
 
-// Shapes of values that servers of different releases send.
+// The reader accepts the value formats of different server releases.
 func TestReply_Shapes(t *testing.T) {
 	t.Parallel()
 	const body = `{"commandResponse":[

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/ibmmq"
 )
 
-// A sample is one request for each kind of object, however many queues there are.
+// A sample takes one request per kind of object, regardless of the number of queues.
 func TestSample_TakesFewRequests(t *testing.T) {
 	t.Parallel()
 	_, engine := startEngine(t, "DEFINE QLOCAL(APP.A)\nDEFINE QLOCAL(APP.B)\nDEFINE QLOCAL(APP.C)")

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// A change without an answer is an error and has no result, because it may have been made.
+// An unanswered change returns an error and no result, because it may or may not have been applied.
 func TestRun_ChangeWithoutAnswer_IsAnError(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -23,7 +23,7 @@ func TestRun_ChangeWithoutAnswer_IsAnError(t *testing.T) {
 		{"not run", "begin; echo 'AMQ8008I: IBM MQ queue changed.'; exit 20", mqi.MQRC_CONNECTION_BROKEN},
 		{"stopped meanwhile", "begin; echo 'AMQ8146E: IBM MQ queue manager not available.'; exit 10", mqi.MQRC_Q_MGR_NOT_AVAILABLE},
 	} {
-		r := New(Options{Command: program(t, beginning+c.script), QMgr: "QM2"})
+		r := New(Options{Command: program(t, beginFunc+c.script), QMgr: "QM2"})
 		got, err := r.Run(t.Context(), []*mqsc.Command{{Verb: "ALTER", Text: "ALTER QLOCAL(Q) PUT(DISABLED)"}})
 		if len(got) > 0 || mqi.ReasonOf(err) != c.reason {
 			t.Errorf("%s: %+v, %v; want %v", c.name, got, err, c.reason)
@@ -36,7 +36,7 @@ func TestRun_NoProcess_IsAnError(t *testing.T) {
 	cancelled, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, verb := range []string{"DISPLAY", "ALTER"} {
-		good, cmds := New(Options{Command: program(t, answering), QMgr: "QM2"}), []*mqsc.Command{{Verb: verb, Text: "A"}}
+		good, cmds := New(Options{Command: program(t, answerScript), QMgr: "QM2"}), []*mqsc.Command{{Verb: verb, Text: "A"}}
 		if got, err := good.Run(cancelled, cmds); len(got) > 0 || !errors.Is(err, context.Canceled) {
 			t.Errorf("%s, cancelled: %+v, %v", verb, got, err)
 		}

@@ -11,7 +11,8 @@ import (
 
 func field(key, value string) mqsc.Field { return mqsc.Field{Key: key, Values: []string{value}} }
 
-// A description is printed without quotes. It stays text in either column, and on a line of its own.
+// runmqsc prints a description without quotes. The parser must not read it as attributes, whether it is in
+// the first column, in the second, or on its own line.
 func TestParse_Description_NeverBecomesAttributes(t *testing.T) {
 	t.Parallel()
 	for _, descr := range []string{
@@ -23,7 +24,7 @@ func TestParse_Description_NeverBecomesAttributes(t *testing.T) {
 				field("DESCR", descr), field("IPPROCS", "0"), field("PUT", "ENABLED"))
 			got := parse(mqsc.Response{ID: "AMQ8409I", Text: "Details.", Fields: fields}.String())[0].Fields
 			if strings.HasPrefix(descr, "in columns") && len(got) == len(fields) {
-				got[before+1] = fields[before+1] // the blanks in it may be lost
+				got[before+1] = fields[before+1] // runs of blanks in it may be lost
 			}
 			if diff := cmp.Diff(fields, got); diff != "" {
 				t.Errorf("DESCR(%s) behind %d attributes:\n%s", descr, before+1, diff)

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Both outputs have the same kind of buffer, and that of stderr is the quicker one to fill.
+// stdout and stderr use the same kind of buffer. The test fills stderr, whose limit is smaller.
 func TestProcess_LongOutput_IsBounded(t *testing.T) {
 	t.Parallel()
 	r := New(Options{Command: program(t, "printf '%100000s' x >&2"), QMgr: "QM2"})
@@ -19,7 +19,7 @@ func TestProcess_LongOutput_IsBounded(t *testing.T) {
 func TestRun_EndlessOutput_EndsAtTheLimit(t *testing.T) {
 	t.Parallel()
 	r := New(Options{Command: program(t, "exec cat /dev/zero"), QMgr: "QM2", Timeout: time.Hour})
-	if _, err := r.Run(t.Context(), displayed("A")); err == nil || !strings.Contains(err.Error(), "longer than 128 MiB") {
+	if _, err := r.Run(t.Context(), displayCommands("A")); err == nil || !strings.Contains(err.Error(), "longer than 128 MiB") {
 		t.Error(err)
 	}
 }

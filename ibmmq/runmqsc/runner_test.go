@@ -15,9 +15,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// program writes a shell script that stands for runmqsc, and gives its command line.
-// The shell reads it: a file that was just written may not be executable yet while
-// another test starts a process.
+// program writes a shell script that replaces runmqsc, and returns its command line. The script runs through
+// /bin/sh, because executing a freshly written file can fail while another test starts a process.
 func program(t *testing.T, text string, args ...string) []string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "runmqsc")
@@ -27,7 +26,7 @@ func program(t *testing.T, text string, args ...string) []string {
 	return append([]string{"/bin/sh", path}, args...)
 }
 
-func displayed(texts ...string) []*mqsc.Command {
+func displayCommands(texts ...string) []*mqsc.Command {
 	cmds := make([]*mqsc.Command, len(texts))
 	for i, text := range texts {
 		cmds[i] = &mqsc.Command{Verb: "DISPLAY", Text: text}
@@ -35,8 +34,8 @@ func displayed(texts ...string) []*mqsc.Command {
 	return cmds
 }
 
-// answering prints what runmqsc would for each line that it reads.
-const answering = `
+// answerScript prints a runmqsc response for each input line.
+const answerScript = `
 echo "Starting MQSC for queue manager $2."
 while read -r line; do
   case "$line" in
@@ -49,8 +48,8 @@ done
 
 func TestRun_EachCommandHasItsAnswer(t *testing.T) {
 	t.Parallel()
-	r := New(Options{Command: program(t, answering, "-e"), QMgr: "QM2"})
-	got, err := r.Run(context.Background(), displayed("A", "NONE", "B"))
+	r := New(Options{Command: program(t, answerScript, "-e"), QMgr: "QM2"})
+	got, err := r.Run(context.Background(), displayCommands("A", "NONE", "B"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +64,7 @@ func TestRun_EachCommandHasItsAnswer(t *testing.T) {
 	}
 }
 
-func TestRun_Failures_SayWhichOfThemItIs(t *testing.T) {
+func TestRun_Failures_NameTheCause(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, script string
@@ -81,34 +80,34 @@ func TestRun_Failures_SayWhichOfThemItIs(t *testing.T) {
 		{"cut off", "printf 'AMQ8409I: Display Queue details.\n   QUEUE(A)\n'; kill -9 $$", mqi.MQRC_CONNECTION_BROKEN, "before it answered"},
 	} {
 		r := New(Options{Command: program(t, c.script), QMgr: "QM2"})
-		_, err := r.Run(context.Background(), displayed("A"))
+		_, err := r.Run(context.Background(), displayCommands("A"))
 		if mqi.ReasonOf(err) != c.reason || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%s: %v", c.name, err)
 		}
 	}
 	r := New(Options{Command: []string{"/nowhere/runmqsc"}, QMgr: "QM2"})
-	if _, err := r.Run(context.Background(), displayed("A")); err == nil || !strings.Contains(err.Error(), "there is no program /nowhere/runmqsc") {
+	if _, err := r.Run(context.Background(), displayCommands("A")); err == nil || !strings.Contains(err.Error(), "there is no program /nowhere/runmqsc") {
 		t.Errorf("no program: %v", err)
 	}
 }
 
-// A command that hangs is killed with everything that it started.
+// A command that hangs is killed together with its child processes.
 func TestRun_HangingCommand_EndsWithItsGroup(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "pid")
 	script := "sleep 600 & echo $! > " + file + "; wait"
 	var pid []byte
-	// On a busy machine the timeout can come before the script's first line.
+	// On a busy machine, the timeout can expire before the script's first line runs.
 	for timeout := 300 * time.Millisecond; len(pid) == 0; timeout *= 2 {
 		r := New(Options{Command: program(t, script), QMgr: "QM2", Timeout: timeout})
-		_, err := r.Run(context.Background(), displayed("A"))
+		_, err := r.Run(context.Background(), displayCommands("A"))
 		if !errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) || !strings.Contains(err.Error(), "no answer within "+timeout.String()) || timeout > time.Minute {
 			t.Fatalf("with a timeout of %v: %v", timeout, err)
 		}
 		pid, _ = os.ReadFile(file)
 	}
 	begin := time.Now()
-	// The kernel ends a killed process a moment later.
+	// A killed process takes a moment to exit.
 	for alive(strings.TrimSpace(string(pid))) {
 		if time.Since(begin) > time.Minute {
 			t.Fatalf("process %s still runs", pid)
@@ -117,7 +116,7 @@ func TestRun_HangingCommand_EndsWithItsGroup(t *testing.T) {
 	}
 }
 
-// alive reports whether a process runs; a dead one that nobody has collected does not.
+// alive reports whether a process exists and is not a zombie.
 func alive(pid string) bool {
 	stat, err := os.ReadFile("/proc/" + pid + "/stat")
 	if err != nil {
@@ -127,8 +126,8 @@ func alive(pid string) bool {
 	return !strings.HasPrefix(rest, "Z")
 }
 
-// beginning defines what runmqsc prints before the answer to a command.
-const beginning = `begin() {
+// beginFunc defines the shell function begin, which prints runmqsc's output before a command's response.
+const beginFunc = `begin() {
   echo 'AMQ8521I: Command completion and history unavailable.'
   printf 'AMQ8408I: Display Queue Manager details.\n   QMNAME(QM2)\n'
 }
@@ -143,10 +142,10 @@ func TestRun_Change_IsJudgedByTheExitCode(t *testing.T) {
 		{"cat > /dev/null; begin; echo 'AMQ8008I: IBM MQ queue changed.'", false},
 		{"cat > /dev/null; begin; echo 'AMQ8008: WebSphere MQ queue changed.'", false},
 		{"cat > /dev/null; begin; echo 'AMQ8147E: IBM MQ object Q not found.'; exit 10", true},
-		{"cat > /dev/null; begin; echo 'AMQ8008I: IBM MQ queue changed.'; exit 1", false}, // kubectl has codes of its own
+		{"cat > /dev/null; begin; echo 'AMQ8008I: IBM MQ queue changed.'; exit 1", false}, // kubectl has its own exit codes
 		{"cat > /dev/null; begin; echo 'AMQ8135E: Not authorized.'; exit 1", true},
 	} {
-		r := New(Options{Command: program(t, beginning+c.script), QMgr: "QM2"})
+		r := New(Options{Command: program(t, beginFunc+c.script), QMgr: "QM2"})
 		got, err := r.Run(context.Background(), []*mqsc.Command{{Verb: "ALTER", Text: "ALTER QLOCAL(Q) PUT(DISABLED)"}})
 		if err != nil || len(got) != 1 || got[0].Failed != c.failed {
 			t.Errorf("%s: %+v %v", c.script, got, err)
@@ -158,7 +157,7 @@ func TestWriteCommand_IsExactlyOne(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{"ALTER QLOCAL(A) DESCR('x') +", "ALTER QLOCAL(A) -", "ALTER QLOCAL(A)\nDELETE QLOCAL(B)", "A\rB"} {
 		if err := writeCommand(&strings.Builder{}, text); err == nil {
-			t.Errorf("%q is taken", text)
+			t.Errorf("%q was accepted", text)
 		}
 	}
 	long := "ALTER QLOCAL(A) " + strings.Repeat("PUT(ENABLED) ", 400)

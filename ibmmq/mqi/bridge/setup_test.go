@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// A program that does not know its version, as one from a plain go build, fits to any.
+// Daemon and helper must have the same version. A build without a version, as from a plain go build, matches any.
 func TestDecode_AnotherVersion_RefusedInOneLine(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -26,6 +26,6 @@ func TestDecode_AnotherVersion_RefusedInOneLine(t *testing.T) {
 		}
 	}
 	if _, err := decode([]byte("{"), ""); err == nil {
-		t.Error("half a frame is accepted")
+		t.Error("a truncated frame was accepted")
 	}
 }

@@ -16,36 +16,35 @@ import (
 //go:embed standin
 var sources embed.FS
 
-// Build is the stand-in and the helper in one folder, made at the first use, once for
-// all tests of a package.
+// Build builds the stand-in and the helper in a temporary folder on first use. All tests of a package share one.
 type Build struct {
 	once sync.Once
 	dir  string
 	err  error
 }
 
-// errNoCompiler skips tests on a machine without a C compiler.
+// errNoCompiler causes tests to be skipped on a machine without a C compiler.
 var errNoCompiler = errors.New("there is no C compiler for the stand-in of IBM's library")
 
-// Make builds library and helper, for callers without a testing.TB.
+// Make builds the library and the helper and returns their paths. It is for callers without a testing.TB.
 func (b *Build) Make() (library, helper string, err error) {
 	b.once.Do(func() { b.err = b.make() })
 	return filepath.Join(b.dir, "lib64", "libmqm_r.so"), filepath.Join(b.dir, "situationd-mqi"), b.err
 }
 
-// Library is the path of the stand-in.
+// Library returns the path of the stand-in.
 func (b *Build) Library(tb testing.TB) string {
 	tb.Helper()
 	return filepath.Join(b.folder(tb), "lib64", "libmqm_r.so")
 }
 
-// Helper is the path of situationd-mqi.
+// Helper returns the path of situationd-mqi.
 func (b *Build) Helper(tb testing.TB) string {
 	tb.Helper()
 	return filepath.Join(b.folder(tb), "situationd-mqi")
 }
 
-// Variant compiles the stand-in with more arguments for the compiler.
+// Variant compiles the stand-in with additional compiler arguments and returns its path.
 func (b *Build) Variant(tb testing.TB, args ...string) string {
 	tb.Helper()
 	path := filepath.Join(tb.TempDir(), "libmqm_r.so")
@@ -58,13 +57,13 @@ func (b *Build) Variant(tb testing.TB, args ...string) string {
 // Remove deletes the built files. TestMain calls it.
 func (b *Build) Remove() {
 	if b.dir != "" {
-		_ = os.RemoveAll(b.dir) // a folder under the system's temporary one
+		_ = os.RemoveAll(b.dir) // harmless if it fails: the folder is temporary
 	}
 }
 
 func (b *Build) folder(tb testing.TB) string {
 	tb.Helper()
-	_, _, _ = b.Make() // its error is b.err
+	_, _, _ = b.Make() // the error is also in b.err
 	switch {
 	case errors.Is(b.err, errNoCompiler):
 		tb.Skip(b.err)
@@ -97,7 +96,7 @@ func (b *Build) make() (err error) {
 	if err := compile(filepath.Join(b.dir, "standin"), filepath.Join(b.dir, "lib64", "libmqm_r.so")); err != nil {
 		return err
 	}
-	// go build would link the helper for every package. go run has it in the build cache, and hands it to cp.
+	// go build would link the helper again for every package. go run caches the binary, and -exec=cp copies it.
 	return run("go", "run", "-exec=cp", "github.com/situationd/situationd/cmd/situationd-mqi", filepath.Join(b.dir, "situationd-mqi"))
 }
 
@@ -110,7 +109,7 @@ func compile(dir, out string, more ...string) error {
 	if err != nil {
 		return err
 	}
-	// Optimising would double the compiler's time, which each package of tests spends.
+	// Optimization would double the compile time, which every test package pays.
 	args := append([]string{"-std=gnu11", "-pipe", "-shared", "-fPIC", "-o", out}, more...)
 	return run(cc, append(append(args, files...), "-lpthread")...)
 }
@@ -124,8 +123,8 @@ func run(name string, args ...string) error {
 	return nil
 }
 
-// Environ is the environment in which the stand-in finds the queue managers of a data
-// folder, with more variables of it.
+// Environ returns an environment in which the stand-in finds the queue managers of a data folder. The
+// variables in more are appended.
 func Environ(data string, more ...string) []string {
 	env := []string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "MQSTANDIN_QMGRS=" + filepath.Join(data, "qmgrs")}
 	return append(env, more...)

@@ -1,5 +1,5 @@
-/* The names of the administration interface (MQAI). The Rust crate mqi binds them all
-   when it starts; nothing calls them here. */
+/* Stubs for the administration interface (MQAI). The Rust crate mqi resolves them all at
+   startup, but nothing calls them here. */
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-/* What a client connection adds: the limit of its channel, and asynchronous puts. */
+/* Behaviour of client connections: the MAXMSGL of the channel, and asynchronous puts. */
 #include "mqi.h"
 #include <stdlib.h>
 
@@ -21,8 +21,8 @@ int asynchronous(connection *c, MQLONG hobj, const MQPMO *p) {
 	return o->response == ASYNC_RESPONSE;
 }
 
-/* The program of an asynchronous put sees no failure. Only that of a persistent message in a
-   unit of work shows later, as a commit that backs out. */
+/* An asynchronous put reports no failure. If the message is persistent and in a unit of work,
+   the failure appears later as a commit that backs out. */
 void hidefailure(connection *c, const MQMD *m, const MQPMO *p, MQLONG *cc, MQLONG *rc) {
 	if (c->gone) return;
 	c->doomed |= *cc == FAILED && p->options & SYNCPOINT && m->persistence == PERSISTENT;

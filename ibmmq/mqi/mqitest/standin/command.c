@@ -1,4 +1,4 @@
-/* The checks of IBM's command server that the embedded one lacks, and its ways on z/OS.
+/* Checks that IBM's command server makes and the embedded one lacks, and z/OS behaviour.
 
    MQSTANDIN_CCSID   the queue manager's CCSID, 819 by default
    MQSTANDIN_REFUSE  a command that contains this text is not authorized
@@ -23,7 +23,7 @@ static MQLONG longat(const unsigned char *p, size_t at) {
 	return v;
 }
 
-/* next gives the offset of the parameter behind the one at an offset, or 0 at the end. */
+/* next returns the offset of the parameter after the one at offset at, or 0 at the end. */
 static size_t next(const unsigned char *p, size_t n, size_t at) {
 	if (at && longat(p, at + 4) < 16) return 0;
 	at = at ? at + (size_t)longat(p, at + 4) : sizeof(MQCFH);
@@ -43,9 +43,9 @@ static MQLONG checkparameters(const MQCFH *h, const unsigned char *p, size_t n) 
 	return 0;
 }
 
-/* check gives the reason with which the command server refuses a command, or 0. */
+/* check returns the reason code with which the command server refuses a command, or 0. */
 static MQLONG check(const MQCFH *h, const unsigned char *p, size_t n) {
-	static const MQLONG notonzos[] = {38 /* Escape */, 97, 98 /* listeners */, 161 /* its status */, 205 /* policies */};
+	static const MQLONG notonzos[] = {38 /* Escape */, 97, 98 /* listeners */, 161 /* QMSTATUS */, 205 /* policies */};
 	const char *refused = getenv("MQSTANDIN_REFUSE");
 	if (zos() && h->type != COMMAND_XR) return 3001;
 	if (h->type == COMMAND_XR && h->version != 3) return 3003;
@@ -64,7 +64,7 @@ static void addset(unsigned char *p, MQLONG *n, MQLONG parameter, char id) {
 	*n += SET_LENGTH;
 }
 
-/* reply adds a message that the next MQGET on the reply queue of a request gives. */
+/* reply queues a message for the next MQGET on the request's reply queue. */
 static struct reply *reply(connection *c, const MQMD *request, MQCFH h) {
 	if (c->pending == MAXREPLIES) c->pending--; /* a full queue loses replies, too */
 	struct reply *r = &c->replies[c->pending++];

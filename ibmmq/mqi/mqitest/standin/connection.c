@@ -1,4 +1,4 @@
-/* MQCONNX and MQDISC, the handles of connections, signal handlers, planted faults. */
+/* MQCONNX and MQDISC, connection handles, signal handlers and fault injection. */
 #include "mqi.h"
 #include <errno.h>
 #include <signal.h>
@@ -22,7 +22,7 @@ void codes(MQLONG *cc, MQLONG *rc, MQLONG comp, MQLONG reason) {
 	*rc = reason;
 }
 
-/* ---- signals: IBM's library has handlers of its own while somebody is connected */
+/* ---- signals: IBM's library installs its own handlers while a connection is open */
 
 static const int taken[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL};
 static struct sigaction before[4];
@@ -39,7 +39,7 @@ static void caught(int sig, siginfo_t *info, void *context) {
 	}
 }
 
-/* MQSTANDIN_SIGNALS: "plain" takes the signals without SA_ONSTACK, "onstack" with it */
+/* MQSTANDIN_SIGNALS: "plain" installs the handlers without SA_ONSTACK, "onstack" with it */
 static void handlers(int on) {
 	const char *how = getenv("MQSTANDIN_SIGNALS");
 	if (!how || (on ? connected++ : --connected)) return;
@@ -50,10 +50,10 @@ static void handlers(int on) {
 	}
 }
 
-/* ---- faults: a file in MQSTANDIN_FAULTS has the name of a call and says what becomes of
-   it, once: "2009 before" and "2009 after" (the connection is lost before or after the
-   queue manager carried the call out), "hang", or any other reason code. A number and a
-   colon in front lets so many calls pass. */
+/* ---- faults: a file in MQSTANDIN_FAULTS that is named after a call makes that call fail once.
+   It contains "2009 before" or "2009 after" (the connection is lost before or after the queue
+   manager executes the call), "hang", or any other reason code. The prefix "N:" skips the
+   first N calls. */
 
 static int fault(const char *verb, char *what, size_t size) {
 	const char *dir = getenv("MQSTANDIN_FAULTS");
@@ -76,7 +76,7 @@ static int fault(const char *verb, char *what, size_t size) {
 		memmove(what, what + at, strlen(what + at) + 1);
 	}
 	snprintf(played, sizeof played, "%s.played", name);
-	return rename(name, played) == 0; /* one process plays it */
+	return rename(name, played) == 0; /* the rename ensures that only one process injects it */
 }
 
 int planted(const char *verb, MQLONG *cc, MQLONG *rc) {
@@ -86,7 +86,7 @@ int planted(const char *verb, MQLONG *cc, MQLONG *rc) {
 	return 1;
 }
 
-/* ---- counts: MQSTANDIN_COUNTS is a file that gets the number of calls at MQDISC */
+/* ---- counts: MQDISC writes the number of calls to the file MQSTANDIN_COUNTS */
 
 static struct { const char *verb; long calls; } made[32];
 
@@ -225,8 +225,8 @@ void getahead(connection *c, const buffer *payload) {
 
 /* ---- MQCONNX */
 
-/* A client connection needs a channel: MQSERVER as CHANNEL/TCP/host(port), which must be
-   what MQSTANDIN_SERVER says, or the URL of a channel table. Nothing is dialled. */
+/* A client connection needs a channel: either MQSERVER as CHANNEL/TCP/host(port), which must
+   match MQSTANDIN_SERVER, or the URL of a channel table. The address is never dialled. */
 static MQLONG client(const MQCNO *o) {
 	const char *server = getenv("MQSERVER"), *table = getenv("MQCCDTURL"), *want = getenv("MQSTANDIN_SERVER");
 	if (o->version >= 4 && o->sco && (memcmp(o->sco->id, "SCO ", 4) || o->sco->version < 1)) return 2380;
@@ -238,7 +238,7 @@ static MQLONG client(const MQCNO *o) {
 	}
 	if (!table) return 2058;
 	if (strncmp(table, "file://", 7) || access(table + 7, R_OK)) return 2058;
-	/* A table stands for a channel with TLS, which needs keys. */
+	/* A channel table is assumed to define a TLS channel, which needs a key repository. */
 	if (o->version < 4 || !o->sco || !trimmed(o->sco->repository, 256)) return 2381;
 	char keys[257] = "";
 	memcpy(keys, o->sco->repository, trimmed(o->sco->repository, 256));
@@ -246,7 +246,7 @@ static MQLONG client(const MQCNO *o) {
 	return o->sco->version >= 5 && !strncmp(o->sco->label, "wrong", 5) ? 2393 : 0;
 }
 
-/* MQSTANDIN_USER has the user and password that are asked for, with a colon between. */
+/* MQSTANDIN_USER holds the required credentials as user:password. */
 static MQLONG authenticate(const MQCNO *o) {
 	const char *want = getenv("MQSTANDIN_USER");
 	char have[256] = "";
@@ -266,7 +266,7 @@ static MQLONG check(const MQCNO *o) {
 	return bind & CLIENT_BINDING ? client(o) : 0;
 }
 
-/* MQSTANDIN_QMGRS is the folder of the queue managers' folders. */
+/* MQSTANDIN_QMGRS is the folder that contains one folder per queue manager. */
 static int dial(const char *name, MQLONG *reason) {
 	const char *dir = getenv("MQSTANDIN_QMGRS"), *data = getenv("SITUATIOND_DATA");
 	char below[512];
@@ -287,7 +287,7 @@ static int dial(const char *name, MQLONG *reason) {
 	return -1;
 }
 
-/* greet says hello on a new socket and takes the queue manager's name. */
+/* greet performs the handshake on a new socket and reads the queue manager's name. */
 static MQLONG greet(int fd, const char *name, const MQCNO *o, char *qmgr) {
 	unsigned char hello[8] = {'S', 'I', 'T', 'D', 'L', 0, 0, 1}, theirs[8];
 	const char *owner = getenv("SITUATIOND_OWNER"), *applname = getenv("MQAPPLNAME");
@@ -298,7 +298,7 @@ static MQLONG greet(int fd, const char *name, const MQCNO *o, char *qmgr) {
 	if (o && o->version >= 7 && trimmed(o->applname, 28)) addfield(&b, o->applname, 28);
 	else addtext(&b, applname ? applname : program_invocation_short_name, strnlen(applname ? applname : program_invocation_short_name, 28));
 	addtext(&b, owner ? owner : "", owner ? strlen(owner) : 0);
-	const char *principal = getenv("SITUATIOND_PRINCIPAL"); /* the user whose authorities count */
+	const char *principal = getenv("SITUATIOND_PRINCIPAL"); /* the user whose authority records apply */
 	if (principal && *principal) adduint(&b, 0), addbyte(&b, 'P'), addtext(&b, principal, strlen(principal));
 	MQLONG reason = 2059;
 	if (!transfer(fd, hello, 8, 1) && !sendframe(fd, &b) && !transfer(fd, theirs, 8, 0) && !readframe(fd, &b)) {
@@ -327,7 +327,7 @@ void MQCONNX(const char *name, MQCNO *o, MQLONG *hconn, MQLONG *cc, MQLONG *rc) 
 	for (h = 1; h < MAXCONNECTIONS; h++) {
 		connection *c = connections[h];
 		if (!c) free_ = free_ ? free_ : h;
-		else if (!shared && !c->shared && pthread_equal(c->owner, pthread_self())) { /* once for each thread */
+		else if (!shared && !c->shared && pthread_equal(c->owner, pthread_self())) { /* one unshared connection per thread */
 			*hconn = h;
 			codes(cc, rc, WARNING, 2002);
 			pthread_mutex_unlock(&all);

@@ -1,11 +1,11 @@
-/* MQINQ, out of what DISPLAY shows, and the calls that are not supported. */
+/* MQINQ, implemented with DISPLAY, and stubs for unsupported calls. */
 #include "mqi.h"
 #include <stdio.h>
 #include <stdlib.h>
 
 enum { QMGR = 5, INQUIRE = 32 };
 
-/* the attributes, their MQSC keywords and, for texts, their lengths */
+/* the attributes, their MQSC keywords and, for strings, their lengths */
 static const struct {
 	MQLONG selector;
 	const char *key;
@@ -116,8 +116,8 @@ void MQINQ(MQLONG h, MQLONG hobj, MQLONG count, const MQLONG *selectors, MQLONG 
 	leave(c);
 }
 
-/* These exist so that a program can be bound, and answer MQRC_FUNCTION_NOT_SUPPORTED. The
-   codes are their last two arguments. */
+/* These stubs let programs link, and return MQRC_FUNCTION_NOT_SUPPORTED. Their last two
+   arguments are the completion and reason codes. */
 #define UNSUPPORTED(name, ...) \
 	void name(__VA_ARGS__, MQLONG *cc, MQLONG *rc); \
 	void name(__VA_ARGS__, MQLONG *cc, MQLONG *rc)

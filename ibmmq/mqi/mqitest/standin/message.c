@@ -121,7 +121,7 @@ void MQOPEN(MQLONG h, MQOD *o, MQLONG options, MQLONG *hobj, MQLONG *cc, MQLONG 
 		*hobj = (MQLONG)takeuint(&b);
 		takefield(&b, q, 48);
 		takefield(&b, qmgr, 48);
-		/* The name of a new dynamic queue is promised only in ObjectName. */
+		/* MQ guarantees the name of a new dynamic queue only in ObjectName. */
 		size_t stem = strcspn(o->dynamic, "* ");
 		int created = stem && stem < 48 && !memcmp(q, o->dynamic, stem) && memcmp(q, o->name, trimmed(o->name, 48));
 		if (created) memcpy(o->name, q, 48);
@@ -149,7 +149,7 @@ void MQCLOSE(MQLONG h, MQLONG *hobj, MQLONG options, MQLONG *cc, MQLONG *rc) {
 	adduint(&b, (uint32_t)*hobj);
 	addint(&b, options);
 	call(c, "MQCLOSE", &b, cc, rc);
-	if (c->from == *hobj) c->first = c->last = 0; /* what came ahead is lost */
+	if (c->from == *hobj) c->first = c->last = 0; /* discard the messages that were read ahead */
 	if (*cc != FAILED) *hobj = -1;
 	free(b.p);
 	leave(c);
@@ -230,8 +230,8 @@ static void addget(buffer *b, MQLONG hobj, const MQMD *m, MQLONG options, MQLONG
 	addmd(b, m);
 }
 
-/* receive gives the answer to an MQGET, which may have come ahead. IBM's library reads
-   ahead only over a client connection; here a socket is always in between. */
+/* receive returns the answer to an MQGET, which may have been read ahead. IBM's library reads
+   ahead only on client connections. The stand-in always uses a socket, so it always may. */
 static int receive(connection *c, MQLONG hobj, const MQMD *m, const MQGMO *g, MQLONG match, MQLONG size, buffer *b, MQLONG *cc, MQLONG *rc) {
 	int ahead = hobj < MAXOBJECTS && c->objects[hobj].options & READ_AHEAD && g->options & NO_SYNCPOINT && !match;
 	while (ahead && c->from == hobj && c->first < c->last) {
@@ -257,7 +257,7 @@ static int receive(connection *c, MQLONG hobj, const MQMD *m, const MQGMO *g, MQ
 	return failed;
 }
 
-/* getwarning is the warning that comes with a message which was got whole, or 0. */
+/* getwarning returns the warning for a message that was got untruncated, or 0. */
 static MQLONG getwarning(const MQMD *m, const MQGMO *g, MQLONG wantccsid, const char *body, size_t n) {
 	enum { FOLDER = 40 }; /* where the first folder of an MQRFH2 begins */
 	MQLONG header = 0;

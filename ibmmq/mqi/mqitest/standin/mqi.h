@@ -1,7 +1,7 @@
 /*
- * The structures of the MQI as 64-bit Linux lays them out, and what the files of the
- * stand-in library share. Offsets and lengths are asserted: the Go program that loads
- * the library asserts the same numbers on its own.
+ * The structures of the MQI in their 64-bit Linux layout, and declarations shared by the
+ * files of the stand-in library. Offsets and lengths are asserted here. The Go program that
+ * loads the library asserts the same numbers independently.
  */
 #ifndef STANDIN_MQI_H
 #define STANDIN_MQI_H
@@ -131,11 +131,11 @@ LAYOUT(sizeof(MQIMPO) == 64 && sizeof(MQSMPO) == 20 && sizeof(MQPD) == 24);
 
 enum { OK, WARNING, FAILED };
 
-/* bytes that grow, and a place from which they are read */
+/* a growing byte buffer with a read position */
 typedef struct {
 	unsigned char *p;
 	size_t n, cap, at;
-	int bad; /* something was read behind the end */
+	int bad; /* a read went past the end */
 } buffer;
 
 void addbyte(buffer *b, int v);
@@ -143,7 +143,7 @@ void addbytes(buffer *b, const void *p, size_t n);
 void adduint(buffer *b, uint64_t v);
 void addint(buffer *b, int64_t v);
 void addtext(buffer *b, const char *s, size_t n);
-void addfield(buffer *b, const char *s, size_t n); /* a padded field of the MQI, without its padding */
+void addfield(buffer *b, const char *s, size_t n); /* adds an MQI field without its padding */
 int takebyte(buffer *b);
 uint64_t takeuint(buffer *b);
 int64_t takeint(buffer *b);
@@ -152,7 +152,7 @@ void takefield(buffer *b, char *to, size_t n); /* padded with blanks, as IBM's l
 void takebytes(buffer *b, void *to, size_t n);
 size_t trimmed(const char *s, size_t n);
 
-/* a connection: the queue manager's socket, and what was opened over it */
+/* a connection: the socket to the queue manager, and the objects opened on it */
 enum { MAXOBJECTS = 1024, MAXAHEAD = 64, MAXREPLIES = 8 };
 typedef struct {
 	int fd, shared, noblock, gone, client;
@@ -166,7 +166,7 @@ typedef struct {
 		MQLONG type, options, get; /* get: the options of the first MQGET, with READ_AHEAD */
 		MQLONG response;           /* DEFPRESP as a put option, 0 before the first put */
 	} objects[MAXOBJECTS];
-	/* replies to commands that the stand-in gives itself */
+	/* command replies that the stand-in generates itself */
 	struct reply {
 		char queue[48], correlid[24];
 		unsigned char body[160];
@@ -179,22 +179,22 @@ typedef struct {
 	MQLONG from;
 } connection;
 
-/* enter finds the connection of a handle and locks it; NULL: the codes are set. The
-   name of the call is what faults are planted on. */
+/* enter finds the connection of a handle and locks it. On failure it sets the codes and
+   returns NULL. The name of the call selects injected faults. */
 connection *enter(MQLONG hconn, MQLONG *cc, MQLONG *rc);
 void leave(connection *c);
-/* begin starts the frame of a call; call sends it and leaves the result to be read. It
+/* begin starts the frame of a call. call sends it and leaves the result to be read; it
    returns 0 if there is a result. */
 void begin(buffer *b, connection *c, int kind);
 int call(connection *c, const char *verb, buffer *b, MQLONG *cc, MQLONG *rc);
-/* getahead makes the same MQGET several times and keeps the messages that come. */
+/* getahead repeats an MQGET and buffers the messages that it returns. */
 void getahead(connection *c, const buffer *payload);
 int result(buffer *b, MQLONG *cc, MQLONG *rc);
 void codes(MQLONG *cc, MQLONG *rc, MQLONG comp, MQLONG reason);
 
-/* planted plays the fault of a call that does not reach the queue manager, if there is one. */
+/* planted applies the injected fault, if any, of a call that does not reach the queue manager. */
 int planted(const char *verb, MQLONG *cc, MQLONG *rc);
-/* queuehas reports whether an attribute of a queue has a value. */
+/* queuehas reports whether a queue attribute has the given value. */
 int queuehas(connection *c, const char *queue, const char *key, const char *want);
 
 /* client.c */
@@ -202,13 +202,13 @@ int overlimit(const connection *c, MQLONG length);
 int asynchronous(connection *c, MQLONG hobj, const MQPMO *p);
 void hidefailure(connection *c, const MQMD *m, const MQPMO *p, MQLONG *cc, MQLONG *rc);
 
-/* command.c: the first two see each put, before and after it. The others see each get. */
+/* command.c: the first two run before and after each put. The others run for each get. */
 int refusecommand(connection *c, MQMD *m, const void *body, MQLONG n);
 void acceptcommand(connection *c, const MQMD *m, const void *body, MQLONG n);
 int takereply(connection *c, MQLONG hobj, MQMD *m, MQLONG size, void *body, MQLONG *length);
 void extendreply(const MQMD *m, MQLONG size, void *body, MQLONG *length);
 
-/* properties of a message handle, as they travel: a count and that many properties */
+/* the properties of a message handle in wire format: a count and that many properties */
 const buffer *properties(int64_t handle);
 int keepproperties(int64_t handle, const unsigned char *p, size_t n);
 

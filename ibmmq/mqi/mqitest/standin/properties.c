@@ -8,10 +8,10 @@ enum {
 	INQ_NEXT = 8, INQ_UNDER_CURSOR = 16, MAXHANDLES = 256
 };
 
-/* A handle is a place in this table, so that a wrong one is refused and not followed. */
+/* A handle is an index into this table, so an invalid one is rejected, not dereferenced. */
 static struct {
 	int used;
-	size_t at; /* how many properties were inquired one after the other */
+	size_t at; /* position of the next property for MQINQMP */
 	buffer props;
 } handles[MAXHANDLES];
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -58,7 +58,7 @@ void MQDLTMH(MQLONG hconn, int64_t *h, void *options, MQLONG *cc, MQLONG *rc) {
 	leave(c);
 }
 
-/* big endian numbers of 8 bytes are how properties travel */
+/* Numeric properties are sent as 8-byte big-endian values. */
 static void wide(unsigned char *to, uint64_t v) {
 	for (int i = 7; i >= 0; i--, v >>= 8) to[i] = (unsigned char)v;
 }
@@ -69,8 +69,9 @@ static uint64_t narrow(const char *p, size_t n) {
 	return v;
 }
 
-/* travelling gives the type letter and the bytes of a value; 0 if the type is not known */
-static char travelling(MQLONG type, MQLONG n, const void *value, unsigned char out[8]) {
+/* encodevalue returns the type letter of a value, or 0 for an unknown type. It writes numbers
+   and booleans to out. */
+static char encodevalue(MQLONG type, MQLONG n, const void *value, unsigned char out[8]) {
 	int64_t i = 0;
 	double f = 0;
 	float single;
@@ -97,7 +98,7 @@ void MQSETMP(MQLONG hconn, int64_t h, MQSMPO *o, MQCHARV *name, MQPD *pd, MQLONG
 	if (!c) return;
 	leave(c);
 	unsigned char out[8];
-	char letter = travelling(type, n, value, out);
+	char letter = encodevalue(type, n, value, out);
 	if (!valid(h)) return codes(cc, rc, FAILED, 2460);
 	if (memcmp(o->id, "SMPO", 4) || memcmp(pd->id, "PD  ", 4)) return codes(cc, rc, FAILED, memcmp(pd->id, "PD  ", 4) ? 2482 : 2463);
 	if (!name->ptr || name->length <= 0) return codes(cc, rc, FAILED, 2442);

@@ -1,4 +1,4 @@
-/* Values of the protocol of qm.sock (mqengine/local/PROTOCOL.md). */
+/* Encoding and decoding of values for qm.sock (mqengine/local/PROTOCOL.md). */
 #include "mqi.h"
 #include <stdlib.h>
 
@@ -29,7 +29,7 @@ void addtext(buffer *b, const char *s, size_t n) {
 	addbytes(b, s, n);
 }
 
-/* A field ends at a NUL or before its last blanks. */
+/* A field ends at a NUL or before its trailing blanks. */
 size_t trimmed(const char *s, size_t n) {
 	n = strnlen(s, n);
 	while (n && s[n - 1] == ' ') n--;

@@ -1,5 +1,5 @@
 /*
- * What pymqi's C module needs of IBM's header cmqc.h, from the layouts of the stand-in.
+ * The parts of IBM's header cmqc.h that pymqi's C module needs, based on the stand-in's layouts.
  * Structures that Python packs itself are only as long as they have to be.
  */
 #ifndef FOREIGN_CMQC_H
@@ -61,7 +61,7 @@ enum { MQCC_OK, MQCNO_NONE = 0, MQRC_NONE = 0, MQCSP_AUTH_USER_ID_AND_PWD = 1, M
 #define MQOD_CURRENT_LENGTH sizeof(MQOD)
 #define MQPMO_CURRENT_LENGTH sizeof(MQPMO)
 
-/* the module asks with #ifdef which releases the library knows */
+/* the module uses #ifdef to detect which releases the library supports */
 #define MQCMDL_LEVEL_530 530
 #define MQCMDL_LEVEL_600 600
 #define MQCMDL_LEVEL_700 700

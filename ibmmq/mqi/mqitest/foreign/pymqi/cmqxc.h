@@ -1,1 +1,1 @@
-/* pymqi includes this beside cmqc.h, which has what it needs. */
+/* pymqi includes this file, but everything it needs is in cmqc.h. */

@@ -29,19 +29,19 @@ func TestRun_Standby_IsRecognized(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(filepath.Dir(command[1]), "dspmq"), []byte("echo '"+c.dspmq+"'"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := New(Options{Command: command, QMgr: "QM2"}).Run(t.Context(), displayed("A")); mqi.ReasonOf(err) != c.want {
+		if _, err := New(Options{Command: command, QMgr: "QM2"}).Run(t.Context(), displayCommands("A")); mqi.ReasonOf(err) != c.want {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}
 }
 
-// Changes that hang take a bounded number of processes, and a sample does not wait for them.
+// Hanging changes use a limited number of processes, and do not block a sample.
 func TestRun_ManyChanges_AreBounded(t *testing.T) {
 	t.Parallel()
 	running := t.TempDir()
 	r := New(Options{QMgr: "QM2", Command: program(t, `script=$(cat)
 case $script in *ALTER*) : >`+running+`/$$; exec sleep 600 ;; esac
-echo "$script" | {`+answering+`}`)})
+echo "$script" | {`+answerScript+`}`)})
 	ctx, cancel := context.WithCancel(t.Context())
 	var changes sync.WaitGroup
 	defer changes.Wait()
@@ -58,8 +58,8 @@ echo "$script" | {`+answering+`}`)})
 			t.Fatalf("only %d changes have begun", count())
 		}
 	}
-	if results, err := r.Run(t.Context(), displayed("A", "B")); err != nil || len(results) != 2 {
-		t.Errorf("the sample gives %v, %v", results, err)
+	if results, err := r.Run(t.Context(), displayCommands("A", "B")); err != nil || len(results) != 2 {
+		t.Errorf("the sample returned %v, %v", results, err)
 	}
 	if n := count(); n != maxCommands {
 		t.Errorf("%d changes run at one time", n)

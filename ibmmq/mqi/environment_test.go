@@ -24,7 +24,7 @@ func replyQueues(t *testing.T, app local.Conn) []map[string]string {
 	return ibmmq.Rows(result)
 }
 
-// A permanent reply queue goes with its connection, or else with the next connection.
+// A permanent reply queue is deleted when its connection closes or, after a crash, by the next connection.
 func TestRunner_PermanentModel_LeavesNoQueue(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
@@ -42,10 +42,10 @@ func TestRunner_PermanentModel_LeavesNoQueue(t *testing.T) {
 			t.Fatal(err)
 		}
 		if rows := replyQueues(t, app); len(rows) != 2 {
-			t.Errorf("two connections have %v", rows)
+			t.Errorf("reply queues of two connections: %v", rows)
 		}
 	}
-	if err := errors.Join(next.Close(t.Context()), other.conn.helperPort.(*helperPort).Close()); err != nil { // the second as a daemon that dies
+	if err := errors.Join(next.Close(t.Context()), other.conn.helperPort.(*helperPort).Close()); err != nil { // the second call simulates a daemon that dies
 		t.Error(err)
 	}
 	waitFor(t, "no queue is left", func() bool { return len(replyQueues(t, app)) == 0 })
@@ -68,7 +68,7 @@ func TestDisconnect_Refused_IsAnError(t *testing.T) {
 	}
 }
 
-// The helper runs in another folder than its caller.
+// The helper's working directory differs from its caller's.
 func TestDial_RelativePaths_AreFound(t *testing.T) {
 	t.Parallel()
 	here, err := os.Getwd()
@@ -76,14 +76,14 @@ func TestDial_RelativePaths_AreFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := options(t, startQMgr(t))
-	o.CCDT, o.KeyRepository = "doc.go", "doc.go" // the stand-in only wants files
+	o.CCDT, o.KeyRepository = "doc.go", "doc.go" // the stand-in only checks that the files exist
 	if o.Helper, err = filepath.Rel(here, o.Helper); err != nil {
 		t.Fatal(err)
 	}
 	dialMQI(t, o)
 }
 
-// The password may change while the first connection lives.
+// The password may change while the first connection is open.
 func TestRunner_CarrierRefused_IsNotTriedAgainAtOnce(t *testing.T) {
 	t.Parallel()
 	o := options(t, startQMgr(t), "MQSTANDIN_USER=sitd:secret")
@@ -95,7 +95,7 @@ func TestRunner_CarrierRefused_IsNotTriedAgainAtOnce(t *testing.T) {
 	}
 }
 
-// Samples are whole over every kind of queue manager and channel that the stand-in plays.
+// Samples are complete for every kind of queue manager and channel that the stand-in simulates.
 func TestSample_OtherPlatformsAndChannels(t *testing.T) {
 	t.Parallel()
 	data := startQMgr(t)
@@ -118,7 +118,7 @@ func TestSample_OtherPlatformsAndChannels(t *testing.T) {
 		zos := conn.About().Platform == "MVS"
 		result, err := conn.Send(t.Context(), "ALTER", "QLOCAL", "ALTER QLOCAL(APP.A) DESCR(x)")
 		if err != nil || zos != strings.Contains(environ, "ZOS") || zos != result.Failed || zos != strings.Contains(ibmmq.Text(result), "z/OS") {
-			t.Errorf("%s: a change on %s gives %+v, %v", environ, conn.About().Platform, result, err)
+			t.Errorf("%s: a change on %s returned %+v, %v", environ, conn.About().Platform, result, err)
 		}
 		stamp, _ := r.Stamp()
 		if at, err := time.ParseInLocation("2006-01-02 15.04.05", stamp.Date+" "+stamp.Time, time.Local); err != nil || at.Sub(stamp.At).Abs() > time.Minute {
