@@ -15,8 +15,8 @@ type message struct {
 	addressed bool
 	bound     bool
 	poison    bool
-	group     int  // it belongs to that group; 0: to none
-	taken     bool // an application has it in a unit of work
+	group     int  // 0 if the message is in no group
+	taken     bool // an application has got it under syncpoint
 	expired   bool
 }
 
@@ -27,57 +27,57 @@ func keyOf(id int) Key {
 	return k
 }
 
-// fakeQueue is a queue on QM2 with another instance on QM3 that may send
-// messages back, with faults. It counts what a real queue would do wrong.
+// fakeQueue simulates a queue on QM2 with a second instance on QM3, which may send messages back. It can inject
+// faults, and it counts units and moves so that tests can detect duplicates.
 type fakeQueue struct {
-	mu       sync.Mutex
-	here     []*message
-	there    []int
-	seq      uint64
-	readers  int
-	ready    int
-	unknown  bool
-	useQ     string
-	defBind  string
-	shown    bool
-	inFlight int
-	scan     int // how many messages a unit looks at; 0: all
-	gone     int // messages that expired
-	home     int // messages that came back because they were refused
-	getOff   bool
-	blind    bool   // it tells no horizon before the first unit
-	stopped  string // why units end early
+	mu          sync.Mutex
+	here        []*message
+	there       []int
+	seq         uint64
+	readers     int
+	ready       int
+	unknown     bool
+	useQ        string
+	defBind     string
+	shown       bool
+	inFlight    int
+	scan        int // maximum number of messages that a unit examines; 0 for all
+	gone        int // number of expired messages removed
+	returned    int // number of messages that the target refused and returned
+	getDisabled bool
+	noHorizon   bool   // Look reports no horizon
+	stopped     string // if set, every unit stops with this reason
 
-	units, flying, mostFlying int
-	moves                     map[int]int // by message
-	// backTo sends what moved back at once, as an instance without a reader whose
-	// own daemon redistributes does.
-	backTo bool
-	// before is called at the start of each unit, with its number, under the lock.
+	units, activeUnits, peakUnits int
+	moves                         map[int]int // number of moves by message id
+	// sendsBack returns every moved message at once, like an instance without a reader whose own daemon
+	// also redistributes.
+	sendsBack bool
+	// before is called with the lock held at the start of unit n.
 	before func(n int)
-	// fault gives the error of unit n: nothing moved, or (after true) all of it did.
+	// fault returns the error for unit n. If after is true, the unit commits before it fails.
 	fault func(n int) (err error, after bool)
-	// blindness is the error of look n; told says whether the fate of messages was read before it.
-	blindness func(n int) (told bool, err error)
+	// lookFault returns the error for call n of Look. If withFate is true, Look still returns the Fate.
+	lookFault func(n int) (withFate bool, err error)
 	looks     int
 	dry       int
-	away      *elsewhere // nil: what moves is there at once, and nobody follows it
+	remote    *remoteInstance // if nil, moved messages arrive at once and are not tracked
 }
 
-// elsewhere is the other instance with a channel to it: messages are on their way
-// for a while, and may not be taken.
-type elsewhere struct {
-	room   int // messages that it takes
-	pace   int // messages that land between two looks; 0: the member is down
-	dead   int // of those refused, so many become dead letters
+// remoteInstance is the other instance and the channel to it. Messages are in transit for a while, and the
+// instance may refuse them.
+type remoteInstance struct {
+	room   int // capacity in messages
+	pace   int // messages delivered per Look; 0 if the member is down
+	dead   int // how many of the refused messages become dead letters
 	moving []int
 	lost   []int // dead letters
 	fate   Fate
 }
 
-// land lets some of the messages on their way arrive. The lock is held.
+// land delivers some of the messages in transit. The caller holds the lock.
 func (q *fakeQueue) land() {
-	a := q.away
+	a := q.remote
 	for range min(a.pace, len(a.moving)) {
 		id := a.moving[0]
 		a.moving = a.moving[1:]
@@ -95,7 +95,7 @@ func (q *fakeQueue) land() {
 		default:
 			q.moves[id]--
 			q.put(id)
-			q.home++
+			q.returned++
 			a.fate.Refused++
 			a.fate.Why["FULL"]++
 			a.fate.Back = append(a.fate.Back, keyOf(id))
@@ -104,10 +104,10 @@ func (q *fakeQueue) land() {
 }
 
 func (q *fakeQueue) fate() *Fate {
-	if q.away == nil || q.away.fate.settled()+q.away.fate.Transit == 0 {
+	if q.remote == nil || q.remote.fate.settled()+q.remote.fate.Transit == 0 {
 		return nil
 	}
-	f := q.away.fate
+	f := q.remote.fate
 	return &f
 }
 
@@ -132,24 +132,24 @@ func (q *fakeQueue) Look(context.Context) (State, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.looks++
-	if q.blindness != nil {
-		if told, err := q.blindness(q.looks); err != nil && !told {
+	if q.lookFault != nil {
+		if withFate, err := q.lookFault(q.looks); err != nil && !withFate {
 			return State{}, err
 		} else if err != nil {
 			q.land()
 			return State{Fate: q.fate()}, err
 		}
 	}
-	if q.away != nil {
+	if q.remote != nil {
 		q.land()
 	}
 	s := State{
-		Fate: q.fate(), Follows: q.away != nil,
+		Fate: q.fate(), Follows: q.remote != nil,
 		Readers: q.readers, Ready: q.ready, ReadyKnown: !q.unknown, UseQ: q.useQ,
-		DefBind: q.defBind, BindShown: q.shown, Horizon: q.seq, Arrived: q.seq - uint64(q.home), Expired: uint64(q.gone),
+		DefBind: q.defBind, BindShown: q.shown, Horizon: q.seq, Arrived: q.seq - uint64(q.returned), Expired: uint64(q.gone),
 	}
-	s.GetDisabled = q.getOff
-	if q.blind {
+	s.GetDisabled = q.getDisabled
+	if q.noHorizon {
 		s.Horizon = 0
 	}
 	for _, m := range q.here {
@@ -167,9 +167,9 @@ func (q *fakeQueue) MoveUnit(_ context.Context, u Unit) (Result, error) {
 	defer q.mu.Unlock()
 	q.units++
 	n := q.units
-	q.flying++
-	q.mostFlying = max(q.mostFlying, q.flying)
-	defer func() { q.flying-- }()
+	q.activeUnits++
+	q.peakUnits = max(q.peakUnits, q.activeUnits)
+	defer func() { q.activeUnits-- }()
 	if q.before != nil {
 		q.before(n)
 	}
@@ -189,12 +189,12 @@ func (q *fakeQueue) MoveUnit(_ context.Context, u Unit) (Result, error) {
 	q.commit(res)
 	res.Fate = q.fate()
 	if fault != nil {
-		return Result{}, fault // in doubt: it moved, and nobody was told
+		return Result{}, fault // in doubt: the unit committed, but its answer is lost
 	}
 	return res, nil
 }
 
-// unit chooses what a unit takes.
+// unit selects the messages that a unit of work moves.
 func (q *fakeQueue) unit(u Unit) Result {
 	res := Result{Horizon: q.seq, Next: u.After, Stopped: q.stopped, Reader: q.stopped == readerIsBack}
 	if q.stopped != "" {
@@ -208,7 +208,7 @@ func (q *fakeQueue) unit(u Unit) Result {
 		skip[k] = true
 	}
 	looked := 0
-	going := map[*message]bool{} // with a group that was met before
+	selected := map[*message]bool{} // messages already selected as part of a group
 	for _, m := range slices.Clone(q.here) {
 		if m.seq <= u.After.Seq || m.seq > res.Horizon {
 			continue
@@ -217,7 +217,7 @@ func (q *fakeQueue) unit(u Unit) Result {
 			res.More = true
 			break
 		}
-		if m.taken || m.expired || going[m] {
+		if m.taken || m.expired || selected[m] {
 			res.Next = Cursor{Seq: m.seq, Valid: true}
 			if m.expired && !u.DryRun {
 				q.here = slices.DeleteFunc(q.here, func(x *message) bool { return x == m })
@@ -230,26 +230,26 @@ func (q *fakeQueue) unit(u Unit) Result {
 			break
 		}
 		var whole []*message
-		if why := staysFor(m, u, skip, &res.Skipped); why != nil {
+		if why := skipCounter(m, u, skip, &res.Skipped); why != nil {
 			*why++
-		} else if whole = q.together(m, u, skip, res.Horizon); whole == nil {
+		} else if whole = q.wholeGroup(m, u, skip, res.Horizon); whole == nil {
 			res.Skipped.Grouped++
 		}
 		if len(res.Moved) > 0 && len(res.Moved)+len(whole) > u.Max {
-			res.More = true // the group goes with the next unit
+			res.More = true // the group moves in the next unit
 			break
 		}
 		res.Next = Cursor{Seq: m.seq, Valid: true}
 		for _, m := range whole {
-			going[m] = true
+			selected[m] = true
 			res.Moved = append(res.Moved, Sent{Key: keyOf(m.id), QMgr: "QM3"})
 		}
 	}
 	return res
 }
 
-// staysFor is the counter of why a message must stay; nil if it may move.
-func staysFor(m *message, u Unit, skip map[Key]bool, n *Skipped) *int {
+// skipCounter returns the counter for the reason why m must stay, or nil if m may move.
+func skipCounter(m *message, u Unit, skip map[Key]bool, n *Skipped) *int {
 	switch {
 	case skip[keyOf(m.id)]:
 		return &n.Returned
@@ -263,9 +263,9 @@ func staysFor(m *message, u Unit, skip map[Key]bool, n *Skipped) *int {
 	return nil
 }
 
-// together is a message and its whole group, wherever its messages stand; nil if
-// one must stay, or if there are too many. It is empty if a dry run listed them before.
-func (q *fakeQueue) together(met *message, u Unit, skip map[Key]bool, horizon uint64) []*message {
+// wholeGroup returns all messages of met's group, wherever they are in the queue. It returns nil if one of
+// them must stay or the group is too large, and an empty slice if a dry run has already listed them.
+func (q *fakeQueue) wholeGroup(met *message, u Unit, skip map[Key]bool, horizon uint64) []*message {
 	if met.group == 0 {
 		return []*message{met}
 	}
@@ -274,7 +274,7 @@ func (q *fakeQueue) together(met *message, u Unit, skip map[Key]bool, horizon ui
 		if m.group != met.group {
 			continue
 		}
-		if m.taken || m.expired || m.seq > horizon || staysFor(m, u, skip, &Skipped{}) != nil {
+		if m.taken || m.expired || m.seq > horizon || skipCounter(m, u, skip, &Skipped{}) != nil {
 			return nil
 		}
 		list = append(list, m)
@@ -302,10 +302,10 @@ func (q *fakeQueue) commit(res Result) {
 		}
 		q.moves[m.id]++
 		switch {
-		case q.away != nil:
-			q.away.moving = append(q.away.moving, m.id)
-			q.away.fate.Transit++
-		case q.backTo:
+		case q.remote != nil:
+			q.remote.moving = append(q.remote.moving, m.id)
+			q.remote.fate.Transit++
+		case q.sendsBack:
 			back = append(back, m.id)
 		default:
 			q.there = append(q.there, m.id)
@@ -317,10 +317,10 @@ func (q *fakeQueue) commit(res Result) {
 	}
 }
 
-// total is every message there is, on both sides.
+// total returns the number of messages on both instances.
 func (q *fakeQueue) total() int { return len(q.here) + len(q.there) }
 
-// fakeStore is a ledger store that survives the Ledger.
+// fakeStore is an in-memory ledger store that can outlive a Ledger.
 type fakeStore struct {
 	entries map[string][]LedgerEntry
 	fail    error

@@ -13,8 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// Whatever the shares, everything is allotted, and nobody is more than one
-// message away from his part.
+// For any shares, all messages are allotted, and each target is within one message of its exact share.
 func TestAllot(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -41,7 +40,7 @@ func TestAllot(t *testing.T) {
 	})
 }
 
-// Nobody gets more than fits, and nothing stays as long as somebody has room.
+// No target gets more messages than fit, and none is left over while a target has room.
 func TestFit(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -74,8 +73,8 @@ func TestFit(t *testing.T) {
 	})
 }
 
-// going says where messages go, or fails.
-func going(r Routes, err error) func(context.Context) (Routes, error) {
+// fixedRoutes returns a route lookup with a fixed result.
+func fixedRoutes(r Routes, err error) func(context.Context) (Routes, error) {
 	return func(context.Context) (Routes, error) { return r, err }
 }
 
@@ -87,27 +86,27 @@ func TestForesee(t *testing.T) {
 		set     func(*fakeQueue)
 		rules   Rules
 		routes  Routes
-		outcome Outcome // blank: nothing prevents it
+		outcome Outcome // empty if nothing prevents the run
 		reason  string
 		movable int
 	}{
 		{name: "all", routes: there, movable: 30},
 		{name: "some stay", routes: there, set: func(q *fakeQueue) { q.here[3].addressed, q.here[4].bound = true, true }, movable: 28},
-		{name: "bound and told so", routes: there, rules: Rules{EvenIfBound: true}, set: func(q *fakeQueue) { q.here[4].bound = true }, movable: 30},
+		{name: "bound, with EvenIfBound", routes: there, rules: Rules{EvenIfBound: true}, set: func(q *fakeQueue) { q.here[4].bound = true }, movable: 30},
 		{name: "never", routes: there, rules: Rules{Never: true}, outcome: Refused, reason: "never", movable: 30},
 		{name: "reader", routes: there, set: func(q *fakeQueue) { q.readers = 1 }, outcome: Reader, reason: "open for input", movable: 30},
-		{name: "nobody", routes: there, set: func(q *fakeQueue) { q.ready = 0 }, outcome: Waiting, reason: "no other instance", movable: 30},
+		{name: "no other instance", routes: there, set: func(q *fakeQueue) { q.ready = 0 }, outcome: Waiting, reason: "no other instance", movable: 30},
 		{
-			name: "it comes back", routes: Routes{Here: "QM2", Share: map[string]float64{"QM3": 0.75, "QM2": 0.25}, Remedy: "do that"},
+			name: "messages would come back", routes: Routes{Here: "QM2", Share: map[string]float64{"QM3": 0.75, "QM2": 0.25}, Remedy: "do that"},
 			outcome: Refused, reason: "(25 % of them); do that", movable: 30,
 		},
-		{name: "no way", routes: Routes{Here: "QM2", Reason: "2189"}, outcome: Waiting, reason: "2189", movable: 30},
+		{name: "no route", routes: Routes{Here: "QM2", Reason: "2189"}, outcome: Waiting, reason: "2189", movable: 30},
 	} {
 		q := newFakeQueue(30)
 		if c.set != nil {
 			c.set(q)
 		}
-		f, err := job(q, c.rules).Foresee(t.Context(), going(c.routes, nil))
+		f, err := job(q, c.rules).Foresee(t.Context(), fixedRoutes(c.routes, nil))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -126,28 +125,27 @@ func TestForesee(t *testing.T) {
 	}
 }
 
-// What is not known is no forecast.
+// Foresee fails if it cannot read the routes or the queue, or if it is cancelled.
 func TestForesee_Fails(t *testing.T) {
 	t.Parallel()
 	there := Routes{Here: "QM2", Share: map[string]float64{"QM3": 1}}
 	q := newFakeQueue(3)
-	if _, err := job(q, Rules{}).Foresee(t.Context(), going(there, errDown)); err == nil {
-		t.Error("routes that are not known")
+	if _, err := job(q, Rules{}).Foresee(t.Context(), fixedRoutes(there, errDown)); err == nil {
+		t.Error("no error although the routes are unknown")
 	}
 	q.fault = func(int) (error, bool) { return errDown, false }
-	if _, err := job(q, Rules{}).Foresee(t.Context(), going(there, nil)); err == nil {
-		t.Error("a queue that cannot be looked through")
+	if _, err := job(q, Rules{}).Foresee(t.Context(), fixedRoutes(there, nil)); err == nil {
+		t.Error("no error although the queue cannot be read")
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := job(newFakeQueue(3), Rules{}).Foresee(ctx, going(there, nil)); err == nil {
-		t.Error("a caller who is gone")
+	if _, err := job(newFakeQueue(3), Rules{}).Foresee(ctx, fixedRoutes(there, nil)); err == nil {
+		t.Error("no error although the context is cancelled")
 	}
 }
 
-// With a limit as many messages move as it says, if there are so many that may,
-// however many units are under way and whatever has to stay. A group that would
-// exceed it stays whole.
+// A run with a limit moves exactly that many messages if enough are movable, regardless of units in flight and
+// of messages that must stay. A group that would exceed the limit stays as a whole.
 func TestRunLimit(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -156,32 +154,32 @@ func TestRunLimit(t *testing.T) {
 			m.group = 1 + i/150
 		}
 		runLimit(t, groups, 300, UnitSize)
-		// Without the type: rapid would ask a *testing.T for its deadline, which a bubble forbids.
+		// Hide the type: rapid would call Deadline on a *testing.T, which a synctest bubble forbids.
 		testseed.Check(struct{ testing.TB }{t}, func(t *rapid.T) {
-			q := limited(t)
+			q := drawMixedQueue(t)
 			runLimit(t, q, rapid.IntRange(1, len(q.here)+20).Draw(t, "limit"), rapid.IntRange(1, 60).Draw(t, "unit"))
 		})
 	})
 }
 
-// limited is a queue of groups and single messages, some of which must stay.
-func limited(t *rapid.T) *fakeQueue {
+// drawMixedQueue returns a queue of groups and single messages, some of which must stay.
+func drawMixedQueue(t *rapid.T) *fakeQueue {
 	q := newFakeQueue(0)
 	id, longest := 0, rapid.SampledFrom([]int{1, 20, 60}).Draw(t, "longest group")
 	for stretch := range rapid.IntRange(0, 12).Draw(t, "stretches") {
-		together := rapid.IntRange(1, longest).Draw(t, "together")
-		for range rapid.IntRange(0, 20).Draw(t, "singles") + together {
+		groupSize := rapid.IntRange(1, longest).Draw(t, "together")
+		for range rapid.IntRange(0, 20).Draw(t, "singles") + groupSize {
 			m := q.put(id)
 			id++
-			stay := 300 // of a thousand
-			if together > 1 {
+			stay := 300 // chance in a thousand that the message must stay
+			if groupSize > 1 {
 				m.group, stay = 1+stretch, 2
-				together--
+				groupSize--
 			}
 			m.addressed = rapid.IntRange(0, 999).Draw(t, "addressed") < stay
 		}
 	}
-	if rapid.Bool().Draw(t, "between one another") {
+	if rapid.Bool().Draw(t, "interleaved") {
 		q.here = rapid.Permutation(q.here).Draw(t, "order")
 		for i, m := range q.here {
 			m.seq = uint64(i + 1)
@@ -204,8 +202,7 @@ func runLimit(t rapid.TB, q *fakeQueue, limit, unit int) {
 	}
 }
 
-// withinLimit is how many messages move if each goes for which there is room,
-// with all of its group.
+// withinLimit returns how many messages move if each message or whole group moves whenever it fits the limit.
 func withinLimit(queue []*message, limit int) int {
 	members, stays, decided := map[int]int{}, map[int]bool{}, map[int]bool{}
 	for _, m := range queue {

@@ -10,29 +10,28 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// Whatever room the other instance has, whether it is up and what it makes of
-// messages that it does not take: the report says of each message where it is, and
-// the run sends few that are not taken.
+// The report accounts for every message, whether the other instance is up or down, has room or not, and
+// returns or dead-letters refused messages. The number of messages in transit stays bounded.
 func TestLanding_AddsUp(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
 		depth := rapid.IntRange(1, 400).Draw(rt, "depth")
-		away := &elsewhere{
+		remote := &remoteInstance{
 			room: rapid.IntRange(0, 500).Draw(rt, "room"), pace: rapid.SampledFrom([]int{0, 3, 20, 100}).Draw(rt, "pace"),
 			dead: rapid.SampledFrom([]int{0, 0, 3, 10_000}).Draw(rt, "dead letters"),
 			fate: Fate{To: map[string]int{}, Why: map[string]int{}},
 		}
-		flying := rapid.IntRange(1, 4).Draw(rt, "in flight")
+		activeUnits := rapid.IntRange(1, 4).Draw(rt, "in flight")
 		synctest.Test(t, func(t *testing.T) {
 			q := newFakeQueue(depth)
-			q.inFlight, q.away = flying, away
+			q.inFlight, q.remote = activeUnits, remote
 			ledger := NewLedger(0, nil)
 			rep := (&Job{Name: "Q", Queue: q, Ledger: ledger}).Run(t.Context())
-			if rep.Moved != len(q.there) || rep.InTransit != len(away.moving) || rep.DeadLetter != len(away.lost) || rep.Remaining != len(q.here) {
-				t.Fatalf("%d there, %d on their way, %d dead, %d here; the report says %+v", len(q.there), len(away.moving), len(away.lost), len(q.here), rep)
+			if rep.Moved != len(q.there) || rep.InTransit != len(remote.moving) || rep.DeadLetter != len(remote.lost) || rep.Remaining != len(q.here) {
+				t.Fatalf("%d arrived, %d in transit, %d dead, %d remaining; the report is %+v", len(q.there), len(remote.moving), len(remote.lost), len(q.here), rep)
 			}
-			if rep.Taken != 0 || rep.Refused < q.home || rep.Refused > rep.Remaining {
-				t.Fatalf("%d came home: %+v", q.home, rep)
+			if rep.Taken != 0 || rep.Refused < q.returned || rep.Refused > rep.Remaining {
+				t.Fatalf("%d were returned: %+v", q.returned, rep)
 			}
 			known, err := ledger.Known("Q", time.Now())
 			if err != nil || len(known) != rep.Moved+rep.InTransit+rep.DeadLetter {
@@ -46,11 +45,11 @@ func TestLanding_AddsUp(t *testing.T) {
 }
 
 // An instance that is down gets one message, not all of them.
-func TestLanding_OneForAMemberThatIsDown(t *testing.T) {
+func TestLanding_MemberDown_GetsOneMessage(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		q := newFakeQueue(500)
-		q.away = &elsewhere{room: 1000, fate: Fate{To: map[string]int{}, Why: map[string]int{}}}
+		q.remote = &remoteInstance{room: 1000, fate: Fate{To: map[string]int{}, Why: map[string]int{}}}
 		rep := (&Job{Name: "Q", Queue: q, Ledger: NewLedger(0, nil)}).Run(t.Context())
 		if rep.InTransit != 1 || rep.Remaining != 499 || rep.Reason != "1 message is still on its way" || rep.Took > 2*arrivalTimeout {
 			t.Errorf("%+v", rep)
@@ -58,19 +57,19 @@ func TestLanding_OneForAMemberThatIsDown(t *testing.T) {
 	})
 }
 
-// A queue manager that ends may have told the fate of messages in its last answer: it
-// counts, since nobody is there to ask again.
+// A queue manager that is ending may report the Fate of messages together with an error. The report must use
+// it, because there is no later chance to ask.
 func TestLanding_FateOfAFailedLookCounts(t *testing.T) {
 	t.Parallel()
 	for _, failed := range []int{2, 3, 4} { // after the unit, while waiting for messages to land, and at the end
 		synctest.Test(t, func(t *testing.T) {
 			q := newFakeQueue(1)
-			q.away = &elsewhere{room: 1000, fate: Fate{To: map[string]int{}, Why: map[string]int{}}}
-			q.blindness = func(n int) (bool, error) {
+			q.remote = &remoteInstance{room: 1000, fate: Fate{To: map[string]int{}, Why: map[string]int{}}}
+			q.lookFault = func(n int) (bool, error) {
 				if n < failed {
 					return false, nil
 				}
-				q.away.pace = 1
+				q.remote.pace = 1
 				return n == failed, errDown
 			}
 			rep := (&Job{Name: "Q", Queue: q, Ledger: NewLedger(0, nil)}).Run(t.Context())

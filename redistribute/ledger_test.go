@@ -27,13 +27,13 @@ func known(t interface{ Fatal(...any) }, l *Ledger, queue string, now time.Time)
 	return out
 }
 
-// A ledger that is read from its store again and again knows the same messages as
-// one that lives on, whatever the store has forgotten meanwhile.
+// A ledger that is repeatedly reloaded from its store knows the same messages as one that stays in memory,
+// even though the store prunes old entries.
 func TestLedger_RestartsChangeNothing(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		store := &fakeStore{}
-		lasting, stored := NewLedger(time.Minute, nil), NewLedger(time.Minute, store)
+		inMemory, stored := NewLedger(time.Minute, nil), NewLedger(time.Minute, store)
 		now, sent := time.Unix(2_000_000_000, 0), 0
 		for range rapid.IntRange(1, 40).Draw(t, "steps") {
 			queue := rapid.SampledFrom([]string{"A", "B"}).Draw(t, "queue")
@@ -41,11 +41,11 @@ func TestLedger_RestartsChangeNothing(t *testing.T) {
 			case 0, 1:
 				var batch []Sent
 				for range rapid.IntRange(1, 4).Draw(t, "messages") {
-					n := rapid.IntRange(max(0, sent-3), sent).Draw(t, "message") // one may move again
+					n := rapid.IntRange(max(0, sent-3), sent).Draw(t, "message") // a message may move again
 					sent = max(sent, n+1)
 					batch = append(batch, Sent{Key: messageKey(n)})
 				}
-				for _, l := range []*Ledger{lasting, stored} {
+				for _, l := range []*Ledger{inMemory, stored} {
 					if err := l.Note(queue, batch, now); err != nil {
 						t.Fatal(err)
 					}
@@ -60,14 +60,14 @@ func TestLedger_RestartsChangeNothing(t *testing.T) {
 				}
 				stored = NewLedger(time.Minute, store)
 			}
-			if want, got := known(t, lasting, queue, now), known(t, stored, queue, now); !slices.Equal(want, got) {
-				t.Fatalf("of %s the lasting ledger knows %v, the stored one %v", queue, want, got)
+			if want, got := known(t, inMemory, queue, now), known(t, stored, queue, now); !slices.Equal(want, got) {
+				t.Fatalf("queue %s: the in-memory ledger knows %v, the reloaded one %v", queue, want, got)
 			}
 		}
 	})
 }
 
-// Most of what the store has is too old, so it forgets that, and nothing else.
+// When most entries have expired, the store deletes those and keeps the others.
 func TestLedger_StoreForgetsWhatIsTooOld(t *testing.T) {
 	t.Parallel()
 	store := &fakeStore{}

@@ -11,15 +11,15 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// departure is messages that moved together.
+// departure records when one unit moved and how many messages it had.
 type departure struct {
 	at    time.Time
 	moved int
 }
 
-// paced runs a plan against a queue that takes its time: each unit moves
-// somewhere between being issued and being answered.
-func paced(t *rapid.T, rules Rules, depth, longest int, slowest time.Duration) (out []departure, took time.Duration) {
+// runPaced runs a plan against a simulated queue with latency. Each unit takes effect at a random time between
+// its request and its answer.
+func runPaced(t *rapid.T, rules Rules, depth, longest int, slowest time.Duration) (out []departure, took time.Duration) {
 	start := time.Unix(1_800_000_000, 0)
 	now := start
 	state := State{Depth: depth, Ready: 1, ReadyKnown: true, UseQ: "ANY", DefBind: "NOTFIXED", BindShown: true, Horizon: uint64(depth)}
@@ -33,7 +33,7 @@ func paced(t *rapid.T, rules Rules, depth, longest int, slowest time.Duration) (
 	}
 	for step := 0; !plan.Over(now); step++ {
 		if step > 10*depth+1000 {
-			t.Fatalf("no end in sight after %s, %d left", now.Sub(start), left)
+			t.Fatalf("the run has not ended after %s, %d left", now.Sub(start), left)
 		}
 		u, number, ok := plan.Next(now)
 		if !ok {
@@ -61,9 +61,8 @@ func paced(t *rapid.T, rules Rules, depth, longest int, slowest time.Duration) (
 	return out, now.Sub(start)
 }
 
-// TestRateIsNeverExceeded: whichever window is looked at, no more messages moved
-// in it than the rate allows and one unit of work; a group that is longer than a
-// unit counts with its length.
+// In any time window, no more messages move than the rate allows plus one unit of work. A group that is longer
+// than a unit adds its length to that allowance.
 func TestRateIsNeverExceeded(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -71,7 +70,7 @@ func TestRateIsNeverExceeded(t *testing.T) {
 		depth := rapid.IntRange(1, 400).Draw(t, "depth")
 		longest := rapid.SampledFrom([]int{0, 0, 60, 300}).Draw(t, "longest group")
 		slowest := time.Duration(rapid.IntRange(0, 2000).Draw(t, "slowest")) * time.Millisecond
-		out, _ := paced(t, Rules{Rate: rate}, depth, longest, slowest)
+		out, _ := runPaced(t, Rules{Rate: rate}, depth, longest, slowest)
 		allowed := UnitSize + longest
 		for i := range out {
 			sum := 0
@@ -102,14 +101,13 @@ func TestRate_PauseSavesNothingUp(t *testing.T) {
 	}
 }
 
-// TestRateIsReached: a queue that is quick enough is emptied at the rate, and
-// not at a tenth of it.
+// A queue without latency is emptied at the full rate.
 func TestRateIsReached(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		rate := rapid.IntRange(1, 2000).Draw(t, "rate")
 		depth := rapid.IntRange(50, 400).Draw(t, "depth")
-		_, took := paced(t, Rules{Rate: rate}, depth, 0, 0)
+		_, took := runPaced(t, Rules{Rate: rate}, depth, 0, 0)
 		if most := float64(depth)/float64(rate) + 0.01; took.Seconds() > most {
 			t.Fatalf("%d messages took %s at a rate of %d", depth, took, rate)
 		}
@@ -119,7 +117,7 @@ func TestRateIsReached(t *testing.T) {
 	})
 }
 
-// TestRateInTime runs a job: it waits between units, which go one after the other.
+// A job with a rate runs its units one at a time and waits between them.
 func TestRateInTime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -127,8 +125,8 @@ func TestRateInTime(t *testing.T) {
 		q.inFlight = MaxInFlight
 		start := time.Now()
 		rep := job(q, Rules{Rate: 20}).Run(t.Context())
-		if rep.Outcome != Empty || rep.Moved != 1000 || q.mostFlying != 1 {
-			t.Errorf("got %+v, %d units at once", rep, q.mostFlying)
+		if rep.Outcome != Empty || rep.Moved != 1000 || q.peakUnits != 1 {
+			t.Errorf("got %+v, %d units at once", rep, q.peakUnits)
 		}
 		if took := time.Since(start); took < 49*time.Second || took > 50*time.Second {
 			t.Errorf("1000 messages at 20 a second took %s", took)
@@ -139,20 +137,19 @@ func TestRateInTime(t *testing.T) {
 	})
 }
 
-// TestRateLooksWhileItWaits: a reader, a timeout or a cancel ends the waiting, and
-// so does what makes it useless.
+// A wait for the rate ends early on a reader, a timeout, a cancellation or the loss of the other instance.
 func TestRateLooksWhileItWaits(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name  string
 		rules Rules
 		want  Outcome
-		after time.Duration // at which the run ends
+		after time.Duration // latest time at which the run may end
 		do    func(q *fakeQueue, cancel func())
 	}{
-		// A group of 600 costs a minute of waiting; what happens in it is seen within a second.
+		// A group of 600 causes a wait of one minute. An event during it must be noticed within a second.
 		{"a reader", Rules{Rate: 10}, Reader, 11 * time.Second, func(q *fakeQueue, _ func()) { q.readers = 1 }},
-		{"the other instance goes", Rules{Rate: 10}, Waiting, 11 * time.Second, func(q *fakeQueue, _ func()) { q.ready = 0 }},
+		{"the other instance becomes unavailable", Rules{Rate: 10}, Waiting, 11 * time.Second, func(q *fakeQueue, _ func()) { q.ready = 0 }},
 		{"the timeout", Rules{Rate: 10, Timeout: 20 * time.Second}, Left, 20 * time.Second, func(*fakeQueue, func()) {}},
 		{"a cancel", Rules{Rate: 10}, Cancelled, 10*time.Second + time.Millisecond, func(_ *fakeQueue, cancel func()) { cancel() }},
 	}
@@ -184,8 +181,8 @@ func TestRateLooksWhileItWaits(t *testing.T) {
 	}
 }
 
-// What a crash forgets of the ledger is bounded: by units where they are quick,
-// by time where a rate makes them slow.
+// The ledger is flushed during a run, so a crash loses few entries. The bound is a number of units, or a time
+// if a rate slows the units down.
 func TestLedgerIsStoredWhileARunGoesOn(t *testing.T) {
 	t.Parallel()
 	for _, rules := range []Rules{{}, {UnitSize: 4 * UnitSize}, {Rate: 10}} {

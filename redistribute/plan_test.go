@@ -10,16 +10,17 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// TestMoving runs many runs over a queue with every fault there is and checks
-// what must hold for each: nothing is lost, nothing moves twice within the
-// ledger's time unless its unit was in doubt, a run is bounded, and nothing moves
-// past a reader or without another instance.
+// TestMoving runs jobs on a queue with random faults and checks these invariants:
+//   - No message is lost.
+//   - No message moves twice within the ledger's TTL, unless its unit was in doubt.
+//   - A run moves no more messages than the queue had at its start.
+//   - Nothing moves if the queue has a reader or no other instance is ready.
 func TestMoving(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		q := newFakeQueue(0)
 		q.inFlight = rapid.IntRange(1, 4).Draw(t, "in flight")
-		q.backTo = rapid.Bool().Draw(t, "back")
+		q.sendsBack = rapid.Bool().Draw(t, "back")
 		store := &fakeStore{}
 		ledger := NewLedger(0, store)
 		doubt := map[int]bool{} // messages of units whose answer was lost
@@ -92,15 +93,14 @@ func TestMoving(t *testing.T) {
 				t.Fatalf("empty with %d messages", len(q.here))
 			}
 			if rapid.IntRange(0, 3).Draw(t, "restart") == 0 {
-				// A crash forgets what was not flushed; every run flushes at its end.
+				// Simulate a restart. No entry is lost, because every run flushes at its end.
 				ledger = NewLedger(0, store)
 			}
 		}
 	})
 }
 
-// TestReaderStopsAtUnit: from the moment a reader is there, at most the units in
-// flight move.
+// Once a reader appears, only the units already in flight complete.
 func TestReaderStopsAtUnit(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -119,9 +119,8 @@ func TestReaderStopsAtUnit(t *testing.T) {
 	})
 }
 
-// TestRunIsThorough: a run that nothing stops leaves no message behind that may
-// move, wherever it stands: behind thousands that expired, that others have in
-// units of work, or that must stay. Its report says what was met, each once.
+// An uninterrupted run moves every movable message, even behind long stretches of messages that are expired,
+// uncommitted or must stay. Its report counts each message once.
 func TestRunIsThorough(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -129,7 +128,7 @@ func TestRunIsThorough(t *testing.T) {
 		q.inFlight = rapid.IntRange(1, 4).Draw(t, "in flight")
 		q.scan = rapid.SampledFrom([]int{0, 3, 8, 50}).Draw(t, "scan")
 		var want Skipped
-		taken, expired, may := 0, 0, 0
+		taken, expired, movable := 0, 0, 0
 		id := 0
 		for range rapid.IntRange(1, 12).Draw(t, "stretches") {
 			kind := rapid.IntRange(0, 5).Draw(t, "kind")
@@ -153,7 +152,7 @@ func TestRunIsThorough(t *testing.T) {
 					m.expired = true
 					expired++
 				default:
-					may++
+					movable++
 				}
 			}
 		}
@@ -162,8 +161,8 @@ func TestRunIsThorough(t *testing.T) {
 		if depth == 0 {
 			return
 		}
-		if rep.Moved != may || rep.Skipped != want || rep.Expired != expired {
-			t.Fatalf("moved %d of %d, expired %d of %d, skipped %+v, want %+v", rep.Moved, may, rep.Expired, expired, rep.Skipped, want)
+		if rep.Moved != movable || rep.Skipped != want || rep.Expired != expired {
+			t.Fatalf("moved %d of %d, expired %d of %d, skipped %+v, want %+v", rep.Moved, movable, rep.Expired, expired, rep.Skipped, want)
 		}
 		if rep.Start != depth || rep.Taken != 0 || rep.Start+rep.Arrived != rep.Moved+rep.Expired+rep.Taken+rep.Remaining {
 			t.Fatalf("it does not add up: %+v", rep)

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// paceBench drives a Pace by hand. Its target has one reader.
+// paceBench drives a Pace with a manual clock. Its target has one reader.
 type paceBench struct {
 	*Pace
 	now time.Time
@@ -14,7 +14,7 @@ type paceBench struct {
 func newPaceBench(maxWait time.Duration, size, depth int) *paceBench {
 	b := &paceBench{Pace: NewPace(maxWait), now: time.Unix(1_000_000, 0)}
 	b.size = size
-	b.see(0, depth, -1)
+	b.observe(0, depth, -1)
 	return b
 }
 
@@ -23,10 +23,10 @@ func (b *paceBench) deliver(n int) {
 	b.Arrived(b.now)
 }
 
-// see passes a look some seconds later. A negative age is unknown.
-func (b *paceBench) see(after float64, depth, age int) {
+// observe advances the clock by after seconds and passes a Look to the Pace. A negative age means unknown.
+func (b *paceBench) observe(after float64, depth, age int) {
 	b.now = b.now.Add(time.Duration(after * float64(time.Second)))
-	b.Arrived(b.now) // as every reading of the run's state does
+	b.Arrived(b.now) // a real run does this whenever it reads its state
 	b.Observe(Look{At: b.now, Depth: depth, Readers: 1, Oldest: time.Duration(max(age, 0)) * time.Second, AgeKnown: age >= 0})
 }
 
@@ -46,34 +46,34 @@ func TestPace_NextPortion(t *testing.T) {
 	taken := look{1, 10, -1}
 	for name, tt := range map[string]struct {
 		maxWait    time.Duration
-		size, sent int // onto a depth of 10
+		size, sent int // the target's depth before the portion is 10
 		looks      []look
 		want       int
 	}{
-		"one message shows no rate":       {long, 1, 1, []look{taken}, 2},
-		"taken by the first look":         {short, 8, 8, []look{taken}, 16},
-		"the rate allows more":            {long, 8, 8, []look{taken}, 35},
-		"a quick look shows no more":      {long, 8, 8, []look{{0.5, 10, -1}}, 35},
-		"a repeated look":                 {long, 8, 8, []look{{0.4, 10, -1}}, 0},
-		"within a twelfth":                {long, 8, 8, waits(4, taken), 16},
-		"within a sixth":                  {long, 8, 8, waits(9, taken), 8},
-		"above a sixth":                   {long, 8, 8, waits(10, taken), 4},
-		"two looks":                       {short, 8, 8, waits(1, taken), 8},
-		"one late look that misses":       {short, 8, 8, []look{{4, 50, -1}, taken}, 8},
-		"three looks":                     {short, 8, 8, waits(2, taken), 4},
-		"never less than one":             {short, 1, 1, waits(2, taken), 1},
-		"a late first look shows nothing": {short, 8, 8, []look{{3, 10, -1}}, 8},
-		"a part proves only itself":       {short, 8, 1, []look{taken}, 8},
-		"the rest of a portion":           {short, 8, 3, []look{{1, 13, -1}}, 5},
-		"all but a quarter":               {long, 8, 8, []look{{1, 12, -1}}, 25},
-		"less than that":                  {long, 8, 8, []look{{1, 13, -1}}, 0},
-		"only younger messages":           {short, 8, 8, []look{{1, 50, 0}}, 16},
-		"perhaps as old as the portion":   {short, 8, 8, []look{{1.9, 50, 1}}, 0},
+		"one message shows no rate":                {long, 1, 1, []look{taken}, 2},
+		"taken by the first look":                  {short, 8, 8, []look{taken}, 16},
+		"the rate allows more":                     {long, 8, 8, []look{taken}, 35},
+		"an early look does not raise the rate":    {long, 8, 8, []look{{0.5, 10, -1}}, 35},
+		"a repeated look":                          {long, 8, 8, []look{{0.4, 10, -1}}, 0},
+		"taken within a twelfth of max_wait":       {long, 8, 8, waits(4, taken), 16},
+		"taken within a sixth of max_wait":         {long, 8, 8, waits(9, taken), 8},
+		"slower than a sixth of max_wait":          {long, 8, 8, waits(10, taken), 4},
+		"taken by the second look":                 {short, 8, 8, waits(1, taken), 8},
+		"one late look finds the portion waiting":  {short, 8, 8, []look{{4, 50, -1}, taken}, 8},
+		"taken by the third look":                  {short, 8, 8, waits(2, taken), 4},
+		"never less than one":                      {short, 1, 1, waits(2, taken), 1},
+		"a late first look shows nothing":          {short, 8, 8, []look{{3, 10, -1}}, 8},
+		"a partial portion does not grow the size": {short, 8, 1, []look{taken}, 8},
+		"the rest of a portion":                    {short, 8, 3, []look{{1, 13, -1}}, 5},
+		"three quarters taken":                     {long, 8, 8, []look{{1, 12, -1}}, 25},
+		"less than three quarters taken":           {long, 8, 8, []look{{1, 13, -1}}, 0},
+		"only younger messages":                    {short, 8, 8, []look{{1, 50, 0}}, 16},
+		"perhaps as old as the portion":            {short, 8, 8, []look{{1.9, 50, 1}}, 0},
 	} {
 		b := newPaceBench(tt.maxWait, tt.size, 10)
 		b.deliver(tt.sent)
 		for _, l := range tt.looks {
-			b.see(l.after, l.depth, l.age)
+			b.observe(l.after, l.depth, l.age)
 		}
 		if got := b.Allowance(); got != tt.want {
 			t.Errorf("%s: the next portion has %d messages, want %d", name, got, tt.want)
@@ -94,29 +94,29 @@ func TestPace_LookBeforeTheArrival_ProvesNothing(t *testing.T) {
 	}
 }
 
-// The rest of one portion must not become the base of the next, or the target would fill step by step.
-func TestPace_RestsDoNotAddUp(t *testing.T) {
+// Messages left over from one portion must not raise the base depth, or the target would gradually fill up.
+func TestPace_LeftoversDoNotAccumulate(t *testing.T) {
 	t.Parallel()
 	b := newPaceBench(6*time.Second, 8, 0)
 	b.deliver(8)
-	b.see(1, 2, -1)
+	b.observe(1, 2, -1)
 	b.deliver(16)
-	if b.see(1, 6, -1); b.Allowance() != 0 {
+	if b.observe(1, 6, -1); b.Allowance() != 0 {
 		t.Errorf("a depth of 6 counts as taken: %+v", b.Pace)
 	}
 }
 
-// The time behind the target's own backlog does not count, up to a sixth of max_wait.
+// Time spent behind the target's own backlog does not count against a portion, up to a sixth of max_wait.
 func TestPace_BehindABacklog(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct{ depth, age, took, want int }{{10, 8, 13, 16}, {10, 8, 14, 8}, {10, 20, 21, 4}, {0, 8, 13, 4}} {
 		b := newPaceBench(time.Minute, 8, 0)
-		b.see(1, tt.depth, tt.age)
+		b.observe(1, tt.depth, tt.age)
 		b.deliver(8)
 		for range tt.took - 1 {
-			b.see(1, 50, -1)
+			b.observe(1, 50, -1)
 		}
-		if b.see(1, tt.depth, -1); b.Allowance() != tt.want {
+		if b.observe(1, tt.depth, -1); b.Allowance() != tt.want {
 			t.Errorf("%+v: the next portion has %d messages", tt, b.Allowance())
 		}
 	}
@@ -128,19 +128,19 @@ func TestPace_PortionInSeveralParts(t *testing.T) {
 	b.deliver(10)
 	b.now = b.now.Add(time.Second)
 	b.deliver(10)
-	if b.see(1, 0, -1); b.Allowance() != 47 {
+	if b.observe(1, 0, -1); b.Allowance() != 47 {
 		t.Errorf("the rate counts from the first part: %+v", b.Pace)
 	}
 	b = newPaceBench(6*time.Second, 20, 0)
 	b.deliver(10)
-	b.see(1, 10, -1)
+	b.observe(1, 10, -1)
 	b.deliver(10)
-	if b.see(1, 0, -1); b.Allowance() != 40 {
+	if b.observe(1, 0, -1); b.Allowance() != 40 {
 		t.Errorf("the looks count from the last part: %+v", b.Pace)
 	}
 }
 
-// Other senders have filled the target, and its reader has taken the portion all the same.
+// Other senders have filled the target, but the age of its oldest message shows that the portion was read.
 func TestPace_TakenByAge_SetsANewBase(t *testing.T) {
 	t.Parallel()
 	b := newPaceBench(6*time.Second, 8, 0)
@@ -148,9 +148,9 @@ func TestPace_TakenByAge_SetsANewBase(t *testing.T) {
 		t.Error("nothing was sent, and something is in transit")
 	}
 	b.deliver(8)
-	b.see(1, 50, 0)
+	b.observe(1, 50, 0)
 	b.deliver(16)
-	if b.see(1, 50, -1); b.Allowance() != 32 {
+	if b.observe(1, 50, -1); b.Allowance() != 32 {
 		t.Errorf("%+v", b.Pace)
 	}
 }
@@ -158,11 +158,11 @@ func TestPace_TakenByAge_SetsANewBase(t *testing.T) {
 func TestPace_Helps(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
-		target, source int // ages; negative if unknown
+		target, source int // ages of the oldest messages; negative if unknown
 		want           bool
 	}{{15, 30, true}, {16, 30, false}, {0, 0, true}, {-1, 0, true}, {99, -1, true}, {30, 60, true}, {31, 309, false}, {31, 310, true}} {
 		b := newPaceBench(time.Minute, 1, 0)
-		b.see(1, 5, tt.target)
+		b.observe(1, 5, tt.target)
 		if got := b.Helps(Look{Oldest: time.Duration(tt.source) * time.Second, AgeKnown: tt.source >= 0}); got != tt.want {
 			t.Errorf("%+v", tt)
 		}
@@ -173,7 +173,7 @@ func TestPace_MakesLate(t *testing.T) {
 	t.Parallel()
 	for ages, want := range map[[2]int]bool{{45, 10}: false, {46, 10}: true, {59, 0}: false, {59, 1}: true, {60, 10}: false} {
 		b := newPaceBench(time.Minute, 1, 0)
-		if b.see(1, 5, ages[1]); b.MakesLate(Look{Oldest: time.Duration(ages[0]) * time.Second, AgeKnown: true}) != want {
+		if b.observe(1, 5, ages[1]); b.MakesLate(Look{Oldest: time.Duration(ages[0]) * time.Second, AgeKnown: true}) != want {
 			t.Errorf("ages here and there %v: want %v", ages, want)
 		}
 	}
@@ -232,9 +232,9 @@ func TestPace_TargetThatKeepsUp_GetsAPortionEachTwelfth(t *testing.T) {
 		"its age is unknown":        {8, 5, -1, 0},
 	} {
 		b := newPaceBench(time.Minute, 4, 0)
-		b.see(1, 10, tt.ageBefore)
+		b.observe(1, 10, tt.ageBefore)
 		b.deliver(4)
-		if b.see(tt.after, 14, tt.age); b.Allowance() != tt.want {
+		if b.observe(tt.after, 14, tt.age); b.Allowance() != tt.want {
 			t.Errorf("%s: the next portion has %d messages, want %d", name, b.Allowance(), tt.want)
 		}
 	}
@@ -243,9 +243,9 @@ func TestPace_TargetThatKeepsUp_GetsAPortionEachTwelfth(t *testing.T) {
 func TestPace_FirstPortions_MustBeTaken(t *testing.T) {
 	t.Parallel()
 	b := newPaceBench(time.Minute, 2, 0)
-	b.see(1, 10, 8)
+	b.observe(1, 10, 8)
 	b.deliver(2)
-	if b.see(5, 12, 10); b.Allowance() != 0 {
+	if b.observe(5, 12, 10); b.Allowance() != 0 {
 		t.Errorf("the next portion has %d messages", b.Allowance())
 	}
 }

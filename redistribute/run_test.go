@@ -63,12 +63,12 @@ func TestRunOutcomes(t *testing.T) {
 		{name: "no instance", depth: 3, set: func(q *fakeQueue) { q.ready = 0 }, want: Waiting, remain: 3},
 		{name: "not known", depth: 3, set: func(q *fakeQueue) { q.unknown = true }, want: Waiting, remain: 3, reason: "not known"},
 		{
-			name: "priority needs any", depth: 3, set: func(q *fakeQueue) { q.useQ = "LOCAL" },
+			name: "priority needs CLWLUSEQ(ANY)", depth: 3, set: func(q *fakeQueue) { q.useQ = "LOCAL" },
 			rules: Rules{Lever: "CLWLPRTY"}, want: Refused, remain: 3, reason: "CLWLUSEQ(LOCAL)",
 		},
-		{name: "rank needs it only before 8", depth: 3, set: func(q *fakeQueue) { q.useQ = "LOCAL" }, rules: Rules{Lever: "CLWLRANK"}, want: Empty, moved: 3, started: true},
+		{name: "rank needs CLWLUSEQ(ANY) only before MQ 8", depth: 3, set: func(q *fakeQueue) { q.useQ = "LOCAL" }, rules: Rules{Lever: "CLWLRANK"}, want: Empty, moved: 3, started: true},
 		{
-			name: "rank before 8", depth: 3, set: func(q *fakeQueue) { q.useQ = "LOCAL" },
+			name: "rank before MQ 8", depth: 3, set: func(q *fakeQueue) { q.useQ = "LOCAL" },
 			rules: Rules{Lever: "CLWLRANK", V6: true}, want: Refused, remain: 3,
 		},
 		{
@@ -79,9 +79,9 @@ func TestRunOutcomes(t *testing.T) {
 			name: "bound to a group of queue managers", depth: 3, set: func(q *fakeQueue) { q.shown, q.defBind = false, "GROUP" },
 			want: Refused, remain: 3, reason: "DEFBIND(GROUP)",
 		},
-		{name: "nothing can be got", depth: 3, set: func(q *fakeQueue) { q.getOff = true }, want: Refused, remain: 3, reason: "GET(DISABLED)"},
+		{name: "gets are disabled", depth: 3, set: func(q *fakeQueue) { q.getDisabled = true }, want: Refused, remain: 3, reason: "GET(DISABLED)"},
 		{
-			name: "it would land here", depth: 3, set: func(q *fakeQueue) { q.stopped = "landed here" },
+			name: "the target resolves to this instance", depth: 3, set: func(q *fakeQueue) { q.stopped = "landed here" },
 			want: Left, remain: 3, reason: "stopped: landed here", started: true,
 		},
 		{
@@ -93,7 +93,7 @@ func TestRunOutcomes(t *testing.T) {
 			rules: Rules{EvenIfBound: true}, want: Empty, moved: 3, started: true,
 		},
 		{
-			name: "what must stay", depth: 60, set: func(q *fakeQueue) {
+			name: "some messages must stay", depth: 60, set: func(q *fakeQueue) {
 				q.here[0].addressed, q.here[10].poison, q.here[59].bound = true, true, true
 			},
 			want: Left, moved: 57, remain: 3, started: true,
@@ -118,7 +118,7 @@ func TestRunOutcomes(t *testing.T) {
 			want: Reader, moved: 150, remain: 350, started: true,
 		},
 		{
-			name: "the other instance goes", depth: 500, set: func(q *fakeQueue) {
+			name: "the other instance becomes unavailable", depth: 500, set: func(q *fakeQueue) {
 				q.before = func(n int) {
 					if n == 2 {
 						q.ready = 0
@@ -135,7 +135,7 @@ func TestRunOutcomes(t *testing.T) {
 					}
 				}
 			},
-			// The horizon of the first unit already leaves out what came later.
+			// The horizon of the first unit excludes messages that arrive later.
 			want: Left, moved: 100, remain: 100, reason: "came meanwhile", started: true,
 		},
 	}
@@ -184,7 +184,7 @@ func TestUnitsInFlight(t *testing.T) {
 	})
 }
 
-// Units in flight start at one place, so each of them meets the messages that stay.
+// Concurrent units start from the same cursor, so each of them sees the messages that must stay.
 func TestSkippedAreCountedOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -202,16 +202,16 @@ func TestSkippedAreCountedOnce(t *testing.T) {
 	})
 }
 
-// slowQueue takes a second for each unit, so that units are in flight together.
+// slowQueue takes a second for each unit, so that units overlap.
 type slowQueue struct {
 	*fakeQueue
-	flying, most int
+	activeUnits, most int
 }
 
 func (s *slowQueue) MoveUnit(ctx context.Context, u Unit) (Result, error) {
 	s.mu.Lock()
-	s.flying++
-	s.most = max(s.most, s.flying)
+	s.activeUnits++
+	s.most = max(s.most, s.activeUnits)
 	s.mu.Unlock()
 	select {
 	case <-time.After(time.Second):
@@ -220,12 +220,12 @@ func (s *slowQueue) MoveUnit(ctx context.Context, u Unit) (Result, error) {
 	}
 	r, err := s.fakeQueue.MoveUnit(ctx, u)
 	s.mu.Lock()
-	s.flying--
+	s.activeUnits--
 	s.mu.Unlock()
 	return r, err
 }
 
-// slowLook takes five seconds for the answer of one look.
+// slowLook delays the result of one call of Look by five seconds.
 type slowLook struct {
 	slowQueue
 	at, looks int
@@ -243,8 +243,8 @@ func (s *slowLook) Look(ctx context.Context) (State, error) {
 	return state, err
 }
 
-// A look whose answer takes its time does not undo what later ones told.
-func TestProgressOnlyGoesOn(t *testing.T) {
+// A delayed Look must not overwrite the results of later ones.
+func TestProgressNeverGoesBack(t *testing.T) {
 	t.Parallel()
 	for at := range 8 {
 		synctest.Test(t, func(t *testing.T) {
@@ -276,7 +276,7 @@ func TestCancelEndsAtUnit(t *testing.T) {
 		defer cancel()
 		start := time.Now()
 		rep := j.Run(ctx)
-		// The third unit was in flight when the run was cancelled; it is waited for and counts.
+		// The third unit was in flight at the cancellation. The run waits for it and counts it.
 		if rep.Outcome != Cancelled || rep.Moved != 150 || rep.Remaining != 850 {
 			t.Errorf("got %+v", rep)
 		}
@@ -286,7 +286,7 @@ func TestCancelEndsAtUnit(t *testing.T) {
 	})
 }
 
-// cancelledLook is a queue whose run is told to end while it is looked at.
+// cancelledLook is a queue that cancels its run during Look.
 type cancelledLook struct {
 	*fakeQueue
 	cancel func()
@@ -297,7 +297,7 @@ func (q cancelledLook) Look(ctx context.Context) (State, error) {
 	return State{}, ctx.Err()
 }
 
-// A run that is told to end before it began has not failed.
+// A run that is cancelled before it begins is reported as cancelled, not as failed.
 func TestCancelledLookIsNoFailure(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -321,7 +321,7 @@ func TestTimeoutEndsAtUnit(t *testing.T) {
 	})
 }
 
-func TestInDoubtUnitIsNotNoted(t *testing.T) {
+func TestInDoubtUnitIsNotRecorded(t *testing.T) {
 	t.Parallel()
 	q := newFakeQueue(100)
 	q.fault = func(n int) (error, bool) {
@@ -341,8 +341,8 @@ func TestInDoubtUnitIsNotNoted(t *testing.T) {
 	}
 }
 
-// A failure is told, whatever else ended the run in the same moment.
-func TestFailureIsTold(t *testing.T) {
+// A failure is reported even if something else ended the run at the same time.
+func TestFailureIsReported(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		q := newFakeQueue(1000)
@@ -366,12 +366,12 @@ func TestFailureIsTold(t *testing.T) {
 	})
 }
 
-// A queue that tells its horizon only with the first unit is bounded by that.
+// If Look reports no horizon, the run uses the horizon of its first unit.
 func TestHorizonOfTheFirstUnit(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		q := newFakeQueue(200)
-		q.blind, q.inFlight = true, MaxInFlight
+		q.noHorizon, q.inFlight = true, MaxInFlight
 		for _, m := range q.here[:150] {
 			m.addressed = true
 		}
@@ -388,8 +388,7 @@ func TestHorizonOfTheFirstUnit(t *testing.T) {
 	})
 }
 
-// A ledger with many entries is compared with the whole queue, however many looks
-// that takes.
+// A long ledger is compared with the whole queue, even if that takes many units.
 func TestReturnedMessagesStay_LongLedgerDeepQueue(t *testing.T) {
 	t.Parallel()
 	q := newFakeQueue(100)
@@ -407,8 +406,7 @@ func TestReturnedMessagesStay_LongLedgerDeepQueue(t *testing.T) {
 	}
 }
 
-// What moved twice is remembered from the second time on, and a ledger keeps so
-// many entries and no more.
+// A second move restarts a message's TTL, and the number of entries is limited.
 func TestLedgerKeepsTheLatest(t *testing.T) {
 	t.Parallel()
 	l := NewLedger(time.Minute, nil)
@@ -447,7 +445,7 @@ func TestReturnedMessagesStay(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		q := newFakeQueue(120)
-		q.backTo = true
+		q.sendsBack = true
 		store := &fakeStore{}
 		j := job(q, Rules{})
 		j.Ledger = NewLedger(0, store)
@@ -466,7 +464,7 @@ func TestReturnedMessagesStay(t *testing.T) {
 		}
 		time.Sleep(LedgerTTL)
 		if rep := j.Run(t.Context()); rep.Moved != 120 {
-			t.Errorf("after the ledger's time %d moved, want 120", rep.Moved)
+			t.Errorf("after the ledger's TTL %d moved, want 120", rep.Moved)
 		}
 	})
 }
@@ -482,7 +480,7 @@ func TestLargeLedgerIsComparedFirst(t *testing.T) {
 	if err := j.Ledger.Note("DCQ1", sent, time.Now()); err != nil {
 		t.Fatal(err)
 	}
-	for i := range 30 { // of these, the even ones moved before
+	for i := range 30 { // the even ones have moved before
 		id := i
 		if i%2 == 1 {
 			id += 1_000_000
@@ -531,7 +529,7 @@ func TestLedgerFailure(t *testing.T) {
 	}
 }
 
-// A store that never forgot would grow for as long as the daemon runs.
+// Expired entries are also deleted from the store, which would otherwise grow without limit.
 func TestLedgerForgetsInTheStoreToo(t *testing.T) {
 	t.Parallel()
 	store := &fakeStore{}
@@ -565,6 +563,6 @@ func TestKeyRoundTrip(t *testing.T) {
 		t.Error(diff)
 	}
 	if _, ok := decodeKey([]byte("short")); ok {
-		t.Error("a short key was taken")
+		t.Error("a short key was accepted")
 	}
 }

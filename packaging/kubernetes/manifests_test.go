@@ -21,7 +21,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 )
 
-// decode reads every document of a manifest. An unknown or doubled key is an error.
+// decode reads every document of a manifest. An unknown or duplicate key is an error.
 func decode(t *testing.T, name string, text []byte) []runtime.Object {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -50,7 +50,7 @@ func decode(t *testing.T, name string, text []byte) []runtime.Object {
 	}
 }
 
-// manifests are the files as kubectl takes them, and what kustomize makes.
+// manifests returns the objects of each manifest file, and those of the kustomize output.
 func manifests(t *testing.T) map[string][]runtime.Object {
 	t.Helper()
 	out := map[string][]runtime.Object{}
@@ -96,10 +96,10 @@ func podOf(object runtime.Object) *corev1.PodSpec {
 }
 
 // Every volume that a container mounts exists, and situationd is in every pod.
-func TestManifests_PodsAreWhole(t *testing.T) {
+func TestManifests_PodsAreComplete(t *testing.T) {
 	for name, objects := range manifests(t) {
 		if strings.HasSuffix(name, "sidecar.yaml") && strings.Contains(name, "/") || strings.HasSuffix(name, "queue-manager.yaml") {
-			continue // two halves
+			continue // incomplete until kustomize merges them
 		}
 		found := false
 		for _, object := range objects {
@@ -119,7 +119,7 @@ func TestManifests_PodsAreWhole(t *testing.T) {
 			for _, c := range slices.Concat(pod.InitContainers, pod.Containers) {
 				for _, m := range c.VolumeMounts {
 					if !slices.Contains(volumes, m.Name) {
-						t.Errorf("%s: container %s mounts %s, which is no volume", name, c.Name, m.Name)
+						t.Errorf("%s: container %s mounts %s, which is not a volume", name, c.Name, m.Name)
 					}
 				}
 				if c.Name != "situationd" {
@@ -127,10 +127,10 @@ func TestManifests_PodsAreWhole(t *testing.T) {
 				}
 				found = true
 				if s := c.SecurityContext; s == nil || s.ReadOnlyRootFilesystem == nil || !*s.ReadOnlyRootFilesystem {
-					t.Errorf("%s: the root of situationd can be written", name)
+					t.Errorf("%s: the root file system of situationd is writable", name)
 				}
 				if c.LivenessProbe == nil || !strings.Contains(strings.Join(c.LivenessProbe.Exec.Command, " "), "situationd healthcheck") {
-					t.Errorf("%s: situationd has no probe of its own", name)
+					t.Errorf("%s: situationd has no liveness probe that runs its healthcheck", name)
 				}
 			}
 		}
@@ -140,8 +140,8 @@ func TestManifests_PodsAreWhole(t *testing.T) {
 	}
 }
 
-// The files in the ConfigMaps are right: situationd itself checks them.
-func TestManifests_DaemonFilesAreRight(t *testing.T) {
+// The configuration files in the ConfigMaps pass `situationd check`.
+func TestManifests_DaemonFilesAreValid(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "situationd")
 	build := exec.Command("go", "build", "-o", program, "./cmd/situationd")
 	build.Dir = filepath.Join("..", "..")

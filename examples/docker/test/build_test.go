@@ -21,7 +21,7 @@ func TestAllServicesBuildFromTheRepository(t *testing.T) {
 		if s.Build == nil || s.Build.Context != root || s.Build.Dockerfile != "examples/docker/Dockerfile" {
 			t.Errorf("%s builds %+v", name, s.Build)
 		}
-		// The mode and owner of a host's file need not suit IBM's user.
+		// No bind mounts: IBM's user may be unable to read a host file with its mode and owner.
 		for _, v := range s.Volumes {
 			if v.Type != "volume" {
 				t.Errorf("%s mounts %s of the host", name, v.Source)
@@ -30,7 +30,7 @@ func TestAllServicesBuildFromTheRepository(t *testing.T) {
 	}
 }
 
-// Go's image does not download a newer release.
+// The golang image does not download a newer toolchain, so it must match go.mod.
 func TestGoImageHasTheReleaseOfTheModule(t *testing.T) {
 	contains(t, "Dockerfile", "/golang:%s AS build", find(t, "../../go.mod", `\ngo (\d+\.\d+)`)[0])
 }
@@ -43,7 +43,7 @@ func TestDockerfileCopiesAllSourcesOfThePrograms(t *testing.T) {
 			if err != nil || len(files) == 0 {
 				t.Errorf("the repository has no %s", source)
 			}
-			// Sources must keep their place in the tree; the example's files have an absolute target.
+			// Count only sources that keep their relative path. The example's own files have an absolute target.
 			if filepath.Dir(source) == filepath.Clean(line[2]) {
 				copied = append(copied, files...)
 			}

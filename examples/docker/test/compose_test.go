@@ -104,7 +104,7 @@ func checkClient(t *testing.T, s *types.ServiceConfig, qmgr, channel, address st
 	if want := fmt.Sprintf("%s(%d)", host, listener); address != want {
 		t.Errorf("%s looks for %s at %s, want %s", s.Name, qmgr, address, want)
 	}
-	// With a further dependency, `docker compose start` could start a reader that the user has stopped.
+	// With another dependency, `docker compose start` could start a reader that the user has stopped.
 	if len(s.DependsOn) != 1 || s.DependsOn[host].Condition != types.ServiceConditionHealthy {
 		t.Errorf("%s must wait until %s is healthy, and for nothing else", s.Name, host)
 	}
@@ -122,7 +122,7 @@ func TestOnlyTheUserAcceptsTheLicence(t *testing.T) {
 			t.Errorf("%s has LICENSE=%s", name, got)
 		}
 		if s.Image != "" {
-			t.Errorf("%s names its image, so `docker compose push` would pass it on", name)
+			t.Errorf("%s names its image, so `docker compose push` would redistribute it", name)
 		}
 	}
 	contains(t, "README.md", "LICENSE=view %s\n", find(t, "Dockerfile", `ARG MQ_IMAGE=(\S+)`)[0])

@@ -3,9 +3,9 @@
 //	go run . record all.zip ../VERSION/api.zip
 //	go run . uses ../VERSION/api.zip FOLDER
 //
-// record keeps the public packages of the export data that `apidiff -m -w` wrote. .ci/api runs uses.
-// Its files compile only while each name keeps its type. Names are referred to
-// as an outside program does it, so a type that moved behind an alias still fits.
+// The record command extracts the public packages from export data written by `apidiff -m -w`. The uses
+// command, which .ci/api runs, writes files that compile only while each name keeps its type. They refer to
+// names as an outside program would, so a type may move behind an alias.
 package main
 
 import (
@@ -132,7 +132,7 @@ func read(name string) ([]*types.Package, string, error) {
 type writer struct {
 	pkg     *types.Package
 	module  string
-	imports map[string]string // path to name in the file
+	imports map[string]string // local name by import path
 	consts  bytes.Buffer
 	body    bytes.Buffer
 }
@@ -171,7 +171,7 @@ func sortedKeys(m map[string]string) []string {
 	return keys
 }
 
-// qualify is a types.Qualifier: the name under which the file imports pkg.
+// qualify is a types.Qualifier. It returns the name under which the file imports pkg.
 func (w *writer) qualify(pkg *types.Package) string {
 	if name, ok := w.imports[pkg.Path()]; ok {
 		return name
@@ -210,7 +210,7 @@ func (w *writer) use(obj types.Object) {
 	}
 }
 
-// variable uses what the expression points to: a variable or a field.
+// variable writes a use of the variable or field to which the expression pointer points.
 func (w *writer) variable(what, pointer string, t types.Type) {
 	if !w.nameable(t) {
 		fmt.Fprintf(&w.body, "var _ = %s\n\n", pointer)
@@ -219,7 +219,7 @@ func (w *writer) variable(what, pointer string, t types.Type) {
 	fmt.Fprintf(&w.body, "var _ *%s = %s\n\n", paren(w.text(t)), pointer)
 }
 
-// paren keeps the arrow of a channel type and a function's result apart from the pointer.
+// paren parenthesizes function and channel types, so that a leading * applies to the whole type.
 func paren(t string) string {
 	if strings.HasPrefix(t, "func") || strings.HasPrefix(t, "chan") || strings.HasPrefix(t, "<-") {
 		return "(" + t + ")"
@@ -241,7 +241,7 @@ func (w *writer) function(name string, sig *types.Signature) {
 func (w *writer) typeName(name string, obj *types.TypeName) {
 	named, ok := types.Unalias(obj.Type()).(*types.Named)
 	if obj.IsAlias() || !ok {
-		// The target's own names are used where it is declared.
+		// The members of an alias's target are checked in the package that declares it.
 		if w.nameable(types.Unalias(obj.Type())) {
 			fmt.Fprintf(&w.body, "var _ *%s = (*%s)(nil)\n\n", paren(w.text(types.Unalias(obj.Type()))), name)
 			return
@@ -277,8 +277,8 @@ func (w *writer) fields(name string, s *types.Struct) {
 	}
 }
 
-// methods uses those of the value through the value: a receiver that becomes a
-// pointer takes them away from it.
+// methods writes a use of each exported method. Value methods are used through the value type, to detect a
+// receiver that becomes a pointer.
 func (w *writer) methods(name string, named *types.Named) {
 	byValue := types.NewMethodSet(named)
 	all := byValue
@@ -304,8 +304,8 @@ func (w *writer) methods(name string, named *types.Named) {
 	}
 }
 
-// implement declares a type that has the methods of the interface and no others:
-// a method that is added later leaves it behind.
+// implement declares a type with exactly the interface's methods. Adding a method to the interface then
+// breaks the build.
 func (w *writer) implement(name string, under *types.Interface) {
 	local := "own" + strings.ReplaceAll(strings.Title(name), ".", "") //nolint:staticcheck // ASCII names
 	for i := range under.NumMethods() {

@@ -10,8 +10,7 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// A program that embeds a queue manager, as it had to be written for the
-// recorded version: it still puts and gets a message.
+// A program that embeds a queue manager through the recorded version's API can still put and get a message.
 func TestEngine_PutAndGet(t *testing.T) {
 	data := t.TempDir()
 	if err := mqengine.Create(t.Context(), mqengine.CreateOptions{Data: data, Name: "QM1"}); err != nil {

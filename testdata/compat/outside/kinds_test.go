@@ -2,13 +2,13 @@ package outside
 
 import "testing"
 
-// mayChange are constants whose value says something of the version.
+// mayChange lists the constants that may change between versions, with the reason why that is safe.
 var mayChange = map[string]string{
 	"channel.ProtocolVersion": "both ends agree on the lower one",
 	"local.AllFeatures":       "both ends use the features that they share",
 }
 
-// constant reports a constant that has another value than in the recorded version.
+// constant fails the test if a constant's value differs from the recorded version.
 func constant(t *testing.T, name string, same bool) {
 	t.Helper()
 	if !same && mayChange[name] == "" {
@@ -16,7 +16,7 @@ func constant(t *testing.T, name string, same bool) {
 	}
 }
 
-// A type stands for its kind in the recorded version if it fits one of these.
+// Instantiating one of these functions checks that a type still has its recorded underlying type.
 func isBool[T ~bool]()       {}
 func isString[T ~string]()   {}
 func isInt[T ~int]()         {}
