@@ -1,14 +1,13 @@
 package qmgr
 
-// arenaSize is how much memory for headers is taken at a time.
+// arenaSize is the size of the blocks that an arena allocates.
 const arenaSize = 16 << 10
 
-// usualHeader is room for most headers. A longer one may get memory of its own.
+// usualHeader is enough bytes for most headers. A longer header may need its own allocation.
 const usualHeader = 512
 
-// arena cuts message headers from larger pieces, so that a put does not
-// allocate one each. A piece lives as long as any header of it is in use, which
-// is until its unit is applied.
+// arena allocates message headers from larger blocks, so that a put needs no allocation of its own.
+// A block stays in memory until the store has applied the units of all its headers.
 type arena struct{ free []byte }
 
 // header encodes the message's header.

@@ -22,7 +22,7 @@ const (
 // selfProfile is the profile of the records about the queue manager itself.
 const selfProfile = "SELF"
 
-// The rights behind ALLMQI and ALLADM. ALL is both; CRT is in neither.
+// The rights that ALLMQI and ALLADM expand to. ALL expands to both lists; CRT is in neither.
 var (
 	mqiRights   = []string{"ALTUSR", "BROWSE", "CONNECT", "GET", "INQ", "PASSALL", "PASSID", "PUT", "SET", "SETALL", "SETID"}
 	adminRights = []string{"CHG", "CLR", "CTRL", "CTRLX", "DLT", "DSP"}
@@ -150,7 +150,7 @@ func (a *authority) allowsOpen(od *mqi.OD, options int32) bool {
 	return a.allows(authQueue, od.ObjectName, wanted...)
 }
 
-// allowsCall checks a call of the MQI. Commands are checked when they run, and a call with a
+// allowsCall checks an MQI call. Commands are checked when they run, and a call with a
 // handle was checked when the handle was opened.
 func (a *authority) allowsCall(req Request) bool {
 	switch req := req.(type) {

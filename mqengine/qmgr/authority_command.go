@@ -10,8 +10,8 @@ import (
 
 func notAuthorized() mqsc.Result { return failed("AMQ8135E") }
 
-// authType is the type of the records that protect the objects of a noun, blank if the
-// authority on the queue manager decides. The field of that name identifies an object in a reply.
+// authType returns the type of the authority records that protect the objects of an MQSC noun, or "" if
+// the rights on the queue manager apply. A DISPLAY reply has the object's name in the field of that name.
 func authType(noun string) string {
 	switch noun {
 	case "QUEUE", "QLOCAL", "QALIAS", "QREMOTE", "QMODEL", "QCLUSTER", "QSTATUS":
@@ -26,7 +26,7 @@ func authType(noun string) string {
 	return ""
 }
 
-// verbRights are the rights that verbs need on their object.
+// verbRights maps each MQSC verb to the right that it needs on its object.
 var verbRights = map[string]string{
 	"ALTER": "CHG", "DELETE": "DLT", "CLEAR": "CLR", "START": "CTRL", "STOP": "CTRL", "PING": "CTRL", "RESET": "CTRLX", "RESOLVE": "CTRLX",
 }
@@ -60,10 +60,10 @@ func (a *authority) visible(cmd *mqsc.Command, res mqsc.Result) mqsc.Result {
 		return res
 	}
 	res.Responses = slices.DeleteFunc(res.Responses, func(r mqsc.Response) bool {
-		if cmd.Noun == "CHSTATUS" && r.Value("CHLTYPE") == "CLUSSDR" { // it may have no definition
+		if cmd.Noun == "CHSTATUS" && r.Value("CHLTYPE") == "CLUSSDR" { // a cluster sender may have no definition
 			return !a.allows(authQueue, cmp.Or(r.Value("XMITQ"), "SYSTEM.CLUSTER.TRANSMIT.QUEUE"), "INQ")
 		}
-		if r.Value("CHLTYPE") == "CLNTCONN" { // a type of its own
+		if r.Value("CHLTYPE") == "CLNTCONN" { // client channels have their own authority type
 			return !a.allows("CLNTCONN", r.Value(authChannel), "DSP")
 		}
 		return len(r.Fields) > 0 && !a.allows(objType, r.Value(objType), "DSP")
@@ -71,14 +71,14 @@ func (a *authority) visible(cmd *mqsc.Command, res mqsc.Result) mqsc.Result {
 	switch {
 	case len(res.Responses) > 0:
 		return res
-	case param(cmd, "TYPE") == "HANDLE" && cmd.Generic(): // the queues that it may display have none
+	case param(cmd, "TYPE") == "HANDLE" && cmd.Generic(): // the permitted queues have no handles
 		return notFound(cmd.Name)
 	}
 	return notAuthorized()
 }
 
-// displayEntityAuthority is DISPLAY ENTAUTH. The user of a connection that is not checked has
-// all rights.
+// displayEntityAuthority implements DISPLAY ENTAUTH. The user of a connection without authority
+// checks has all rights.
 func (cs *commands) displayEntityAuthority(c *conn, cmd *mqsc.Command) mqsc.Result {
 	entityType, objType, name := "PRINCIPAL", param(cmd, "OBJTYPE"), param(cmd, "OBJNAME")
 	if _, ok := cmd.Param("GROUP"); ok {

@@ -11,7 +11,7 @@ import (
 
 func TestProfileMatches(t *testing.T) {
 	t.Parallel()
-	for profile, names := range map[string]string{ // names with a ! do not match
+	for profile, names := range map[string]string{ // names that start with ! must not match
 		"**":        "A A.B",
 		"APP.**":    "APP APP.A APP.A.B !APPS.A",
 		"APP.*":     "APP.A !APP !APP.A.B",

@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// benchMachine has a queue with depth messages and a connection that has it open as handle 1.
+// benchMachine creates a queue with depth messages. The returned function puts a message and gets one.
 func benchMachine(b *testing.B, persistence int32, depth int) (*rig, func(i int)) {
 	b.Helper()
 	r := newRig(b)
@@ -86,7 +86,7 @@ func BenchmarkGetByCorrelId(b *testing.B) {
 	}
 }
 
-// BenchmarkRestore measures what a restart costs per message, without the store.
+// BenchmarkRestore measures the cost of a restart per message, excluding the store.
 func BenchmarkRestore(b *testing.B) {
 	md := mqi.NewMD()
 	md.Persistence, md.PutApplName, md.UserIdentifier = mqi.MQPER_PERSISTENT, "application", "user"

@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// space is a name space of objects: all queues share one, all channels another.
+// space is a namespace of objects: all queues share one, all channels another.
 type space uint8
 
 const (
@@ -20,7 +20,7 @@ const (
 	spaces
 )
 
-// spaceWords are the folders of the spaces in record keys.
+// spaceWords are the names of the namespaces in record keys.
 var spaceWords = [spaces]string{"queue", "channel", "namelist", "process", "listener"}
 
 func spaceOf(k object.Kind) space {
@@ -37,7 +37,7 @@ func spaceOf(k object.Kind) space {
 	return spaceQueue
 }
 
-// catalog is every object of the queue manager, and what it is itself.
+// catalog holds all objects of the queue manager, and its name, id and configuration.
 type catalog struct {
 	cfg    Config
 	name   string
@@ -49,15 +49,15 @@ type catalog struct {
 	queues   map[string]*queue
 	byNumber map[uint32]*queue
 	others   [spaces]map[string]*object.Object
-	aliases  map[string][]*queue // clustered aliases by TARGET, whether that exists or not
-	number   uint32              // last number given to a queue
-	sorted   []*queue            // queues by name; nil after one came or went
-	// triggered are queues with triggering by INITQ; nil after a definition changed.
+	aliases  map[string][]*queue // clustered aliases by TARGET, even if the target does not exist
+	number   uint32              // highest queue number assigned so far
+	sorted   []*queue            // queues sorted by name; reset to nil when one is added or removed
+	// triggered lists the queues that have triggering on, by INITQ. A changed definition resets it to nil.
 	triggered map[string][]*queue
 	xmitQs    clusterXmitQs
 	inert     inerts
 	lastAttr  *queueAttr     // the last result of firstAttributes
-	lastDef   *object.Object // and its definition
+	lastDef   *object.Object // the definition that lastAttr was built from
 }
 
 func (k *catalog) init() {
@@ -69,7 +69,7 @@ func (k *catalog) init() {
 	}
 }
 
-// sortedQueues are the queues of all kinds by name. The caller must not keep the slice.
+// sortedQueues returns the queues of all kinds, sorted by name. The caller must not keep the slice.
 func (k *catalog) sortedQueues() []*queue {
 	if k.sorted == nil {
 		k.sorted = make([]*queue, 0, len(k.queues))
@@ -81,7 +81,7 @@ func (k *catalog) sortedQueues() []*queue {
 	return k.sorted
 }
 
-// sortedObjects are the objects of a space other than the queues by name.
+// sortedObjects returns the objects of a namespace, sorted by name. It does not handle queues.
 func (k *catalog) sortedObjects(s space) []*object.Object {
 	out := make([]*object.Object, 0, len(k.others[s]))
 	for _, o := range k.others[s] {
@@ -105,7 +105,7 @@ func (k *catalog) remove(q *queue) {
 	k.sorted, k.triggered = nil, nil
 }
 
-// find is the definition of that name in a space; nil if there is none.
+// find returns the named definition in a namespace, or nil.
 func (k *catalog) find(s space, name string) *object.Object {
 	if s != spaceQueue {
 		return k.others[s][name]
@@ -116,7 +116,7 @@ func (k *catalog) find(s space, name string) *object.Object {
 	return nil
 }
 
-// names gives the names in a namelist; nil if there is no such namelist.
+// names returns the names in a namelist, or nil if there is no such namelist.
 func (k *catalog) names(namelist string) []string {
 	if o := k.others[spaceNamelist][namelist]; o != nil {
 		return o.List("NAMES")
@@ -124,7 +124,7 @@ func (k *catalog) names(namelist string) []string {
 	return nil
 }
 
-// localQueue is the local queue (QLOCAL) of that name, or nil.
+// localQueue returns the named local queue (QLOCAL), or nil.
 func (k *catalog) localQueue(name string) *queue {
 	if q := k.queues[name]; q != nil && q.def.Kind() == object.QLocal {
 		return q
@@ -132,7 +132,7 @@ func (k *catalog) localQueue(name string) *queue {
 	return nil
 }
 
-// objectNamed finds an object; nil if there is none of that kind and name.
+// objectNamed returns the object of that kind and name, or nil.
 func (k *catalog) objectNamed(kind object.Kind, name string) *object.Object {
 	if kind == object.QMgr {
 		return k.qmgr
@@ -143,7 +143,7 @@ func (k *catalog) objectNamed(kind object.Kind, name string) *object.Object {
 	return nil
 }
 
-// objectsOf gives the objects of one kind in the order of their names.
+// objectsOf returns the objects of one kind, sorted by name.
 func (k *catalog) objectsOf(kind object.Kind) []*object.Object {
 	var out []*object.Object
 	if kind.IsQueue() {
@@ -162,7 +162,7 @@ func (k *catalog) objectsOf(kind object.Kind) []*object.Object {
 	return out
 }
 
-// qmgrObject is the definition of the queue manager itself.
+// qmgrObject returns the definition of the queue manager itself.
 func (k *catalog) qmgrObject() *object.Object { return k.qmgr }
 
 // limits are the attributes of the queue manager that calls are checked against.
@@ -176,7 +176,7 @@ type limits struct {
 	deadQ, defXmitQ                     string
 }
 
-// setQMgr puts the queue manager's own definition in force.
+// setQMgr applies a definition of the queue manager itself.
 func (k *catalog) setQMgr(o *object.Object) {
 	k.qmgr = o
 	if id := o.Str("QMID"); id != "" {
@@ -192,7 +192,7 @@ func (k *catalog) setQMgr(o *object.Object) {
 	}
 }
 
-// localBase is the local queue of that name, or behind the alias of that name; nil if there is none.
+// localBase returns the local queue that has this name or is the target of this alias, or nil.
 func (k *catalog) localBase(name string) *queue {
 	q := k.queues[name]
 	if q != nil && q.def.Kind() == object.QAlias {
@@ -204,7 +204,7 @@ func (k *catalog) localBase(name string) *queue {
 	return nil
 }
 
-// monitored reports whether MONQ is in force for a queue.
+// monitored reports whether monitoring (MONQ) is on for a queue.
 func (k *catalog) monitored(q *queue) bool {
 	switch q.attr.monQ {
 	case monOn:
@@ -216,7 +216,7 @@ func (k *catalog) monitored(q *queue) bool {
 	}
 }
 
-// findTriggered lists the queues with triggering by their initiation queue.
+// findTriggered rebuilds k.triggered.
 func (k *catalog) findTriggered() {
 	k.triggered = map[string][]*queue{}
 	for _, q := range k.sortedQueues() {

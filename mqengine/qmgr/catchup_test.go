@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/mqengine/repository"
 )
 
-// putAtOnce begins an MQPUT1 before any frame is delivered. The function that it returns gives
-// the chosen queue manager, or "waits".
+// putAtOnce starts an MQPUT1 before any frame is delivered. The returned function reports the chosen
+// queue manager, or "waits".
 func (n *netNode) putAtOnce(queue string) func() string {
 	n.step(Connect{Conn: 2, Appl: Appl{Tag: "early"}})
 	n.tag++
@@ -30,8 +30,8 @@ func (n *netNode) putAtOnce(queue string) func() string {
 	}
 }
 
-// mayLower reports whether a watchdog would find the repository up to date.
-func (n *netNode) mayLower() bool {
+// upToDate reports whether the repository is up to date, which the watchdog requires before it lowers an instance.
+func (n *netNode) upToDate() bool {
 	return n.m.resolver.instances(&Effects{now: n.net.now}, InstancesReq{Queues: []string{"DCQ1"}}).Repository
 }
 
@@ -41,7 +41,7 @@ func withPutter(t *testing.T) (w *clusterNet, qm1, qm2, qm3, qm4 *netNode) {
 	w, qm1, qm2, qm3 = threeMembers(t)
 	qm2.ok("ALTER QLOCAL(DCQ1) CLWLRANK(1)")
 	qm4 = w.add("QM4")
-	qm4.joins(qm1, false)
+	qm4.joinCluster(qm1, false)
 	qm4.open("DCQ1", out)
 	w.pass(3 * time.Second)
 	return w, qm1, qm2, qm3, qm4
@@ -49,7 +49,7 @@ func withPutter(t *testing.T) (w *clusterNet, qm1, qm2, qm3, qm4 *netNode) {
 
 func TestCatchUp_BeforeRouting(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct{ away, back []int }{ // the last one that is back puts
+	for name, c := range map[string]struct{ away, back []int }{ // numbers of the nodes to crash and to restart; the last one restarted puts
 		"partial repository":                 {[]int{4}, []int{4}},
 		"full repository":                    {[]int{1}, []int{1}},
 		"one full repository is down":        {[]int{1, 4}, []int{4}},
@@ -70,10 +70,10 @@ func TestCatchUp_BeforeRouting(t *testing.T) {
 			}
 			put := n.putAtOnce("DCQ1")
 			check(t, "the put at the start", put(), "waits")
-			check(t, "lowering at the start", n.mayLower(), false)
+			check(t, "up to date at the start", n.upToDate(), false)
 			w.pass(time.Second)
 			check(t, "the put", put(), "QM3")
-			check(t, "lowering", n.mayLower(), true)
+			check(t, "up to date", n.upToDate(), true)
 		})
 	}
 }
@@ -86,13 +86,13 @@ func TestCatchUp_NoRepository_RoutesByTheOldView(t *testing.T) {
 	qm4.crash()
 	qm4.start()
 	check(t, "the put", qm4.putAtOnce("DCQ1")(), "QM2")
-	check(t, "lowering", qm4.mayLower(), false)
+	check(t, "up to date", qm4.upToDate(), false)
 	qm1.start()
 	w.pass(time.Second)
-	check(t, "lowering with a repository", qm4.mayLower(), true)
+	check(t, "up to date once a repository is back", qm4.upToDate(), true)
 }
 
-func TestCatchUp_NoAnswer_HoldsLoweringOnly(t *testing.T) {
+func TestCatchUp_NoReply_RoutesButStaysOutOfDate(t *testing.T) {
 	t.Parallel()
 	w, _, _, _, qm4 := withPutter(t)
 	qm4.crash()
@@ -103,10 +103,10 @@ func TestCatchUp_NoAnswer_HoldsLoweringOnly(t *testing.T) {
 	check(t, "the put within the limit", put(), "waits")
 	w.pass(time.Second)
 	check(t, "the put at the limit", put(), "QM2")
-	check(t, "lowering", qm4.mayLower(), false)
+	check(t, "up to date", qm4.upToDate(), false)
 	clear(w.cut)
 	w.pass(2 * time.Minute)
-	check(t, "lowering after the answer", qm4.mayLower(), true)
+	check(t, "up to date after the reply", qm4.upToDate(), true)
 }
 
 func TestCatchUp_RepositoriesChangedMeanwhile(t *testing.T) {
@@ -121,7 +121,7 @@ func TestCatchUp_RepositoriesChangedMeanwhile(t *testing.T) {
 	put := qm4.putAtOnce("DCQ1")
 	w.pass(time.Second)
 	check(t, "the put", put(), "QM3")
-	check(t, "lowering", qm4.mayLower(), true)
+	check(t, "up to date", qm4.upToDate(), true)
 }
 
 func TestCatchUp_RestoredFullRepository(t *testing.T) {
@@ -139,7 +139,7 @@ func TestCatchUp_RestoredFullRepository(t *testing.T) {
 	check(t, "the log has the change", strings.Contains(qm1.show("DISPLAY CLUSLOG(C1)", "CHGATTRS"), "CLWLRANK(2)"), true)
 }
 
-func TestClusLog_NamesWhoHasSeenAChange(t *testing.T) {
+func TestClusLog_ListsMembersThatSawAChange(t *testing.T) {
 	t.Parallel()
 	w, qm1, _, qm3, qm4 := withPutter(t)
 	last := func() string {

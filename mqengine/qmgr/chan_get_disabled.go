@@ -8,11 +8,11 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// GET(DISABLED) holds back what is on a transmission queue: a sender gets its messages
-// as everybody does. As in MQ its channel ends with AMQ9549E and retries.
+// A sender gets its messages like any application, so GET(DISABLED) on its transmission queue blocks it.
+// As in MQ, the channel then ends with AMQ9549E and retries.
 
-// xmitGetChanged ends the channels that take from a transmission queue which became
-// GET(DISABLED), once nothing is under way; after GET(ENABLED) they connect at once.
+// xmitGetChanged updates the senders of a transmission queue whose GET attribute has changed. After
+// GET(DISABLED) they end once their current batch is done. After GET(ENABLED) they connect at once.
 func (ch *channels) xmitGetChanged(fx *Effects, q *queue) {
 	for _, name := range sortedStrings(ch.senders) {
 		s := ch.senders[name]
@@ -29,17 +29,17 @@ func (ch *channels) xmitGetChanged(fx *Effects, q *queue) {
 	}
 }
 
-// getDisabled is how a link ends that such a queue does not allow.
+// getDisabled returns the event that ends a link because its transmission queue is GET(DISABLED).
 func getDisabled(q *queue) channel.LinkDown {
 	return channel.LinkDown{ID: "AMQ9549E", Reason: "transmission queue '" + q.name + "' is inhibited for MQGET"}
 }
 
-// heldPrefix begins the key of the record of a transmission queue that a stopped sender has
-// disabled. The value is TRIGGER if the queue had triggering on.
+// heldPrefix is the key prefix of the records that mark a transmission queue as disabled by a stopped
+// sender. The value is TRIGGER if the queue had triggering on.
 const heldPrefix = "held/"
 
-// holdQueue sets GET(DISABLED) and NOTRIGGER for a SDR channel that became STOPPED, as MQ does.
-// A queue that cluster senders use stays as it is.
+// holdQueue sets GET(DISABLED) and NOTRIGGER on the transmission queue of a SDR channel that became
+// STOPPED, as MQ does. It does not change a queue that cluster senders use.
 func (s *sender) holdQueue(fx *Effects) {
 	ch, q := s.ch, s.queue
 	if s.def.Kind() != object.Sender || q.deleted || !q.attr.xmit || ch.catalog.servesCluster(q) {
@@ -76,7 +76,7 @@ func (s *sender) releaseQueue(fx *Effects) {
 func (s *sender) switchQueue(fx *Effects, get, trigger string) {
 	o := s.queue.def.Clone()
 	if err := errors.Join(o.Set("GET", get), o.Set(trigger)); err != nil {
-		panic(err) // every local queue has both
+		panic(err) // every local queue has both attributes
 	}
 	s.ch.notices.events.changeQueue(fx, s.queue, o)
 }

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Nothing leaves a transmission queue that is GET(DISABLED): its channels end, with what
-// was under way, and retry. After GET(ENABLED) everything arrives, once.
+// No message leaves a transmission queue that is GET(DISABLED): its channels finish their batches, end
+// and retry. After GET(ENABLED) every message arrives exactly once.
 func TestTransmissionQueue_GetDisabledHoldsItsChannels(t *testing.T) {
 	t.Parallel()
 	for _, persistent := range []bool{true, false} {
@@ -20,7 +20,7 @@ func TestTransmissionQueue_GetDisabledHoldsItsChannels(t *testing.T) {
 			qm3.ok("DEFINE CHANNEL(SIDE) CHLTYPE(RCVR)", "DEFINE QLOCAL(SIDE.IN)", "DEFINE QLOCAL(IN3) CLUSTER(C1)")
 			w.pass(time.Second)
 			qm1.ok("START CHANNEL(SIDE)")
-			cluster, side := qm1.opens("IN3"), qm1.mustOpen("OVER.SIDE", out)
+			cluster, side := qm1.openNotFixed("IN3"), qm1.mustOpen("OVER.SIDE", out)
 			put := func(n int) {
 				for i := range n {
 					for _, h := range []uint32{cluster, side} {
@@ -55,7 +55,7 @@ func TestTransmissionQueue_GetDisabledHoldsItsChannels(t *testing.T) {
 			w.pass(time.Second)
 			want := "5 5"
 			if !persistent {
-				want = "2 2" // they did not outlive the restart
+				want = "2 2" // nonpersistent messages do not survive the restart
 			}
 			if got := there(); got != want {
 				t.Errorf("after GET(ENABLED) %s arrived, want %s; %q", got, want, qm1.log[max(0, len(qm1.log)-8):])

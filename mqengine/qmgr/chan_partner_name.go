@@ -7,17 +7,17 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// The name of a CLUSSDR may have +QMNAME+ for the name of the full repository. Such a channel
-// carries no messages: it pings its partner, with the usual retries. The answer has the
-// partner's name, and the definition is renamed.
+// The name of a CLUSSDR may contain +QMNAME+ in place of the full repository's name. Such a channel
+// carries no messages: it pings its partner, with the usual retries. The reply contains the partner's
+// name, and the definition is then renamed.
 
 // partnerInsert stands for the name of the queue manager at the other end.
 const partnerInsert = "+QMNAME+"
 
-// lacksPartnerName reports whether a channel's name still has partnerInsert.
+// lacksPartnerName reports whether a channel's name still contains partnerInsert.
 func lacksPartnerName(name string) bool { return strings.Contains(name, partnerInsert) }
 
-// withPartnerName completes a channel's name. As in MQ, a result that is too long is cut.
+// withPartnerName replaces partnerInsert in a channel's name. As in MQ, an overlong result is truncated.
 func withPartnerName(name, qmgr string) string {
 	if !lacksPartnerName(name) {
 		return name
@@ -34,8 +34,8 @@ func checkObjectName(kind object.Kind, name string) error {
 	return object.CheckName(kind, name)
 }
 
-// partnerNamed handles the answer to the ping. The renamed definition replaces a CLUSSDR of
-// that name, so that a script can run again.
+// partnerNamed handles the reply to the ping. The renamed definition replaces any CLUSSDR that
+// has the new name, so that a script can be run twice.
 func (s *sender) partnerNamed(fx *Effects, accept *channel.Frame) {
 	ch := s.ch
 	fx.Closes = append(fx.Closes, s.link)

@@ -7,19 +7,19 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// atStart are the channel attributes that the two ends agree on when a channel
-// starts. One that runs keeps its former value, in MQ too.
-var atStart = []string{"CERTLABL", "CONNAME", "SSLCAUTH", "SSLCIPH", "SSLPEER"}
+// startOnlyAttrs lists the channel attributes that take effect only when a channel starts.
+// As in MQ, a running channel keeps the old values.
+var startOnlyAttrs = []string{"CERTLABL", "CONNAME", "SSLCAUTH", "SSLCIPH", "SSLPEER"}
 
-// sayLater adds to the answer of a change which attributes a running channel does not
-// use yet: an administrator who sets up TLS would think that the channel is protected.
-func (cc *clusterCommands) sayLater(res mqsc.Result, old, o *object.Object) mqsc.Result {
+// noteRestartNeeded appends to a command's reply the changed attributes that a running channel does not use yet.
+// Otherwise an administrator who sets up TLS would think that the channel is already protected.
+func (cc *clusterCommands) noteRestartNeeded(res mqsc.Result, old, o *object.Object) mqsc.Result {
 	sender := cc.channels.senders[o.Name]
 	if !o.Kind().IsChannel() || (sender == nil || !sender.linked()) && len(cc.channels.receiversOf(o.Name)) == 0 {
 		return res
 	}
 	var changed []string
-	for _, keyword := range atStart {
+	for _, keyword := range startOnlyAttrs {
 		if o.Has(keyword) && old.Has(keyword) && o.Str(keyword) != old.Str(keyword) {
 			changed = append(changed, keyword)
 		}

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// A changed definition that a running channel does not use yet is remarked on at
-// both ends; a channel that does not run uses it at once.
-func TestAlterChannel_Running_SaysWhenItIsUsed(t *testing.T) {
+// ALTER CHANNEL warns, at either end, if a running channel does not use the new values yet.
+// There is no warning for an inactive channel.
+func TestAlterChannel_Running_ReportsNeededRestart(t *testing.T) {
 	w, qm1, _, _ := threeMembers(t)
 	remark := func(command string) string {
 		res := qm1.mqsc(command)
@@ -28,9 +28,9 @@ func TestAlterChannel_Running_SaysWhenItIsUsed(t *testing.T) {
 		t.Errorf("the receiving end: %q", got)
 	}
 	if got := remark("ALTER CHANNEL(TO.QM2) CHLTYPE(CLUSSDR) BATCHSZ(10)"); got != "" {
-		t.Errorf("what is used at once: %q", got)
+		t.Errorf("remark for an attribute that applies at once: %q", got)
 	}
-	w.pass(6001 * time.Second) // after the disconnect interval it does not run
+	w.pass(6001 * time.Second) // the channel is inactive after the disconnect interval
 	if got := remark("ALTER CHANNEL(TO.QM2) CHLTYPE(CLUSSDR) CONNAME('127.0.0.1(1415)')"); got != "" {
 		t.Errorf("inactive: %q", got)
 	}

@@ -5,11 +5,11 @@ import (
 )
 
 // switchXmitQ moves a cluster sender and its messages to the transmission queue that the
-// definitions assign to it. One unit of the store holds all moves, so a crash cannot leave
-// the messages on two queues.
+// definitions assign to it. All moves are in one store unit, so a crash cannot leave the
+// messages spread over two queues.
 //
-// The switch stays due while a message is in doubt, because the channel's record names such
-// messages by their place. It also waits for applications that have got or locked one.
+// The switch is postponed while a message is in doubt, because the channel's record identifies such
+// messages by queue position. It is also postponed while an application has got or locked a message.
 func (s *sender) switchXmitQ(fx *Effects) {
 	ch := s.ch
 	from, wanted := s.queue, ch.catalog.wantedXmitQ(s.name)
@@ -37,7 +37,7 @@ func (s *sender) switchXmitQ(fx *Effects) {
 	ch.catalog.xmitQs.inUse[s.name] = to
 	delete(ch.filled, s.backlog)
 	delete(ch.backlogs, s.backlog.key)
-	s.follow()
+	s.updateQueue()
 	for _, msg := range messages {
 		ch.queues.relocate(fx, msg, to)
 	}
@@ -60,7 +60,7 @@ func (q *queue) messagesFor(channel string) (messages []*message, movable bool) 
 	return messages, true
 }
 
-// createXmitQ defines a channel's own transmission queue. It returns nil if the model is unfit.
+// createXmitQ defines a channel's own transmission queue. It returns nil if the model queue is unsuitable.
 func (s *sender) createXmitQ(fx *Effects, name string) *queue {
 	model := s.ch.catalog.queues[transmitModel]
 	if model == nil || model.def.Kind() != object.QModel || !model.transmits() {
@@ -70,7 +70,7 @@ func (s *sender) createXmitQ(fx *Effects, name string) *queue {
 	if err != nil {
 		return nil
 	}
-	mustFix(o, "CLCHNAME", "") // the queue is for one channel, and only with DEFCLXQ(CHANNEL)
+	mustFix(o, "CLCHNAME", "") // the queue serves one channel, and only with DEFCLXQ(CHANNEL)
 	o.SetTimes(fx.now, fx.now)
 	return s.ch.events.addQueue(fx, o)
 }
@@ -80,7 +80,7 @@ func (s *sender) createXmitQ(fx *Effects, name string) *queue {
 func (qs *queues) relocate(fx *Effects, msg *message, to *queue) {
 	state, unit, arrived := msg.state, msg.unit, msg.arrived
 	qs.takeMessage(fx, msg.queue, msg)
-	qs.join(fx.now, to, msg)
+	qs.assignPosition(fx.now, to, msg)
 	msg.state, msg.unit, msg.arrived = state, unit, arrived
 	qs.insert(to, msg)
 	if state == msgPut {

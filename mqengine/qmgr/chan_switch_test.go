@@ -34,7 +34,7 @@ func boundToQM3(t *testing.T, qm1, qm3 *netNode) uint32 {
 	return h
 }
 
-// putRequest is a persistent put, for tests that need options or must not settle the network.
+// putRequest returns a persistent put, for tests that need options or must not deliver frames.
 func (n *netNode) putRequest(h uint32, text string, options int32) PutReq {
 	n.lastBody++
 	n.bodies[n.lastBody] = []byte(text)
@@ -84,7 +84,7 @@ func TestSwitch_MovesWaitingAndUncommittedMessagesInOrder(t *testing.T) {
 	qm1.wantTexts(ownXmitQOfQM3, "1", "2", "3")
 	qm1.wantTexts(sharedTransmitQ)
 
-	// After a crash the channel finds its messages, and takes them back to the shared queue.
+	// After a crash the channel finds its messages, and moves them back to the shared queue.
 	qm1.ok("STOP CHANNEL(TO.QM3)", "ALTER QMGR DEFCLXQ(SCTQ)")
 	qm1.crash()
 	qm1.start()
@@ -95,7 +95,7 @@ func TestSwitch_MovesWaitingAndUncommittedMessagesInOrder(t *testing.T) {
 	qm3.wantTexts("ONLY", "1", "2", "3")
 }
 
-// Data of a release that ignored DEFCLXQ looks the same: messages in doubt on the shared queue.
+// This also covers an upgrade from a release that ignored DEFCLXQ and left messages in doubt on the shared queue.
 func TestSwitch_WaitsForMessagesInDoubt(t *testing.T) {
 	t.Parallel()
 	w, qm1, _, qm3 := threeMembers(t)
@@ -157,7 +157,7 @@ func TestSwitch_AFullQueueBlocksNoOtherChannelsCommands(t *testing.T) {
 	check(t, "commands that wait", len(qm1.m.member.unsent), 0)
 }
 
-func TestSwitch_AnUnfitModelLeavesTheChannelRunning(t *testing.T) {
+func TestSwitch_UnsuitableModelLeavesTheChannelRunning(t *testing.T) {
 	t.Parallel()
 	_, qm1, _, _ := threeMembers(t)
 	qm1.ok("ALTER QMODEL("+transmitModel+") DEFTYPE(TEMPDYN)", "ALTER QMGR DEFCLXQ(CHANNEL)")

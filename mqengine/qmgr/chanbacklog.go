@@ -5,25 +5,25 @@ import (
 	"slices"
 )
 
-// backlogKey is a transmission queue and the cluster sender that takes from
-// it; the sender of an ordinary transmission queue takes all that is blank.
+// backlogKey identifies a backlog by transmission queue and cluster sender. The channel is blank
+// for an ordinary transmission queue, whose messages name no channel.
 type backlogKey struct {
 	queue   *queue
 	channel string
 }
 
-// backlog is the messages of one channel on a transmission queue that are not
-// sent, in order of delivery. It finds the next batch without looking at what
-// waits for others. Entries may be stale: an application took the message, or
-// it expired. Every use of an entry checks it first.
+// backlog lists one channel's unsent messages on a transmission queue, in delivery order. The channel
+// can thus find its next batch without scanning the messages of other channels. An entry is stale if an
+// application took the message or it expired, so every use of an entry checks it first.
 type backlog struct {
 	key   backlogKey
 	lanes [maxPriority + 1]fifo
-	// filled is where a cluster sender's backlog is listed while it may have messages; else nil.
+	// filled is the set that lists this backlog while it may have messages. It is nil except for cluster senders.
 	filled filledBacklogs
 }
 
-// filledBacklogs spares a full repository, which has a sender for each member, a look at the idle ones.
+// filledBacklogs is the set of backlogs that may have messages. A full repository has a sender for each
+// member, and uses the set to skip the idle ones.
 type filledBacklogs map[*backlog]struct{}
 
 // fifo is a queue of messages with ascending seq.
@@ -32,8 +32,8 @@ type fifo struct {
 	head int
 }
 
-// fifoEntry has the number that its message had when it was added. A message that is put back
-// gets a new number and a new entry, which makes the old entry stale.
+// fifoEntry records the seq that its message had when it was added. A message that is put back
+// gets a new seq and a new entry, which makes the old entry stale.
 type fifoEntry struct {
 	msg *message
 	seq uint64
@@ -45,7 +45,7 @@ func (f *fifo) add(msg *message) {
 		f.list = append(f.list, e)
 		return
 	}
-	// Given back: to its old place.
+	// The message was released, so it returns to its old position.
 	i, found := slices.BinarySearchFunc(f.list[f.head:], e.seq, func(x fifoEntry, seq uint64) int { return cmp.Compare(x.seq, seq) })
 	if !found {
 		f.list = slices.Insert(f.list, f.head+i, e)
@@ -63,7 +63,7 @@ func (f *fifo) pop() {
 	}
 }
 
-// add notes a message that may be sent.
+// add appends a message that is ready to be sent.
 func (b *backlog) add(msg *message) {
 	b.lanes[msg.lane].add(msg)
 	if b.filled != nil {
@@ -71,14 +71,14 @@ func (b *backlog) add(msg *message) {
 	}
 }
 
-// waits reports whether the entry is still what it was.
+// waits reports whether the message is still available on this queue for this channel.
 func (b *backlog) waits(msg *message) bool {
 	return msg.queue == b.key.queue && msg.channel() == b.key.channel && msg.available()
 }
 
 func (b *backlog) stale(e fifoEntry) bool { return e.msg.seq != e.seq || !b.waits(e.msg) }
 
-// next is the first message that waits; nil if there is none. Stale entries before it are dropped.
+// next returns the first waiting message, or nil. It drops the stale entries before it.
 func (b *backlog) next() *message {
 	for p := maxPriority; p >= 0; p-- {
 		f := &b.lanes[p]
@@ -94,7 +94,7 @@ func (b *backlog) next() *message {
 
 func (b *backlog) ready() bool { return b.next() != nil }
 
-// all lists what waits, in order of delivery, and drops stale entries.
+// all returns the waiting messages in delivery order, and drops stale entries.
 func (b *backlog) all() []*message {
 	var out []*message
 	for p := maxPriority; p >= 0; p-- {
@@ -107,8 +107,8 @@ func (b *backlog) all() []*message {
 	return out
 }
 
-// counts is how many messages wait, and how many of them can go to no other queue
-// manager. The sender of an ordinary transmission queue has no others.
+// counts returns the number of waiting messages, and how many of them are bound to one queue manager.
+// On an ordinary transmission queue all messages are bound.
 func (b *backlog) counts() (waiting, bound int) {
 	for _, msg := range b.all() {
 		waiting++

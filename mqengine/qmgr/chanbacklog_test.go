@@ -7,8 +7,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// What waits for a channel goes by priority and then by age; what is given back
-// goes to its old place, and what somebody else took is passed over.
+// A backlog is ordered by priority, then by age. A released message returns to its old position,
+// and a message that an application took is skipped.
 func TestBacklog_ByPriorityThenAge(t *testing.T) {
 	t.Parallel()
 	q := &queue{}
@@ -29,28 +29,28 @@ func TestBacklog_ByPriorityThenAge(t *testing.T) {
 	}
 	for i, want := range []uint64{3, 5, 1} {
 		if got := take(); got != want {
-			t.Fatalf("message %d is number %d, not %d", i, got, want)
+			t.Fatalf("message %d has seq %d, want %d", i, got, want)
 		}
 	}
-	all[4].state = msgAvailable // number 5 comes back
+	all[4].state = msgAvailable // message 5 is released
 	b.add(all[4])
-	all[3].state = msgGot // number 4 goes to somebody else
+	all[3].state = msgGot // an application gets message 4
 	for i, want := range []uint64{5, 7, 2, 6, 0} {
 		if got := take(); got != want {
-			t.Fatalf("message %d after one came back is number %d, not %d", i, got, want)
+			t.Fatalf("after a release, message %d has seq %d, want %d", i, got, want)
 		}
 	}
 }
 
-// A bound message whose channel has left the cluster waits on if no dead-letter queue takes it.
-// Each attempt puts it back with a new number, and must not list it once more.
+// A bound message whose channel has left the cluster keeps waiting if there is no dead-letter queue.
+// Each reallocation puts it back with a new seq, which must not add a second backlog entry.
 func TestBacklog_MessagesPutBackAreListedOnce(t *testing.T) {
 	t.Parallel()
 	w, _, qm2, qm3 := threeMembers(t)
 	h := qm2.openAt("DCQ1", "QM3", out|mqi.MQOO_BIND_ON_OPEN)
 	w.pass(time.Second)
 	qm2.ok("ALTER QMGR DEADQ(' ')", "STOP CHANNEL(TO.QM3)")
-	qm2.puts(h, "bound", 3)
+	qm2.putMany(h, "bound", 3)
 	qm3.ok("ALTER CHANNEL(TO.QM3) CHLTYPE(CLUSRCVR) CLUSTER(' ')")
 	w.pass(time.Second)
 	ch := &qm2.m.channels

@@ -11,26 +11,26 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// calledObject is the channel of that name which is called, not started: STOP keeps
-// callers out, START lets them in. Besides receivingObject it may be a SVRCONN.
-func (cc *clusterCommands) calledObject(name string) *object.Object {
+// inboundObject returns the named channel that accepts connections (CLUSRCVR, RCVR or SVRCONN), or nil.
+// STOP CHANNEL makes such a channel refuse connections, and START CHANNEL allows them again.
+func (cc *clusterCommands) inboundObject(name string) *object.Object {
 	if o := cc.catalog.receivingObject(name); o != nil {
 		return o
 	}
 	return cc.catalog.objectNamed(object.SvrConn, name)
 }
 
-// noClients is the remark about a command on a channel for clients.
-func noClients(o *object.Object, verb string) []mqsc.Response {
+// svrConnRemark returns the remark that a command on a SVRCONN channel has no effect, or nil for other channels.
+func svrConnRemark(o *object.Object, verb string) []mqsc.Response {
 	if o == nil || o.Kind() != object.SvrConn {
 		return nil
 	}
 	return []mqsc.Response{mqsc.Reply(mqi.AcceptedWithoutEffect, verb+" CHANNEL("+o.Name+")", "applications connect without a channel")}
 }
 
-// otherType answers a START or STOP of a channel of a type that is kept and never runs;
-// false if there is none of that name.
-func (cc *clusterCommands) otherType(verb, id, name string) (mqsc.Result, bool) {
+// inertChannelReply returns the reply to START or STOP for a channel whose type is stored but not implemented.
+// It returns false if there is no such channel.
+func (cc *clusterCommands) inertChannelReply(verb, id, name string) (mqsc.Result, bool) {
 	d := cc.catalog.inertNamed("CHANNEL", name, "")
 	switch {
 	case d == nil:
@@ -44,26 +44,26 @@ func (cc *clusterCommands) otherType(verb, id, name string) (mqsc.Result, bool) 
 
 func (cc *clusterCommands) startChannel(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	name := cmd.Name
-	if o := cc.calledObject(name); o != nil {
+	if o := cc.inboundObject(name); o != nil {
 		delete(cc.channels.stopped, name)
 		cc.channels.deleteRecord(fx, "stop/"+name)
 		fx.Unit.Sync = true
-		return done("AMQ8018I", noClients(o, "START")...)
+		return done("AMQ8018I", svrConnRemark(o, "START")...)
 	}
 	s := cc.channels.senderNamed(fx, name)
 	if s == nil || s.forgotten {
-		if res, ok := cc.otherType("START", "AMQ8018I", name); ok {
+		if res, ok := cc.inertChannelReply("START", "AMQ8018I", name); ok {
 			return res
 		}
 		return cc.noSender(fx.now, name)
 	}
 	if q, _ := cc.channels.transmitQueue(s.def); q == nil || !q.attr.xmit {
-		// It would run, and take nothing.
+		// The channel would run, but would never send a message.
 		return cc.noSender(fx.now, name)
 	}
 	switch s.machine.Status() {
 	case mqi.MQCHS_STOPPED, mqi.MQCHS_INACTIVE, mqi.MQCHS_RETRYING, mqi.MQCHS_STOPPING:
-		s.follow()
+		s.updateQueue()
 		s.releaseQueue(fx)
 		cc.channels.runSender(fx, s, channel.Start{})
 		fx.Unit.Sync = true
@@ -76,7 +76,7 @@ func (cc *clusterCommands) startChannel(fx *Effects, cmd *mqsc.Command) mqsc.Res
 	}
 }
 
-// noSender is the answer for a name without a sending channel, with the reason.
+// noSender returns the error reply that explains why a name has no sending channel.
 func (cc *clusterCommands) noSender(now time.Time, name string) mqsc.Result {
 	def, _ := cc.channels.senderDefinition(now, name)
 	switch {
@@ -90,8 +90,8 @@ func (cc *clusterCommands) noSender(now time.Time, name string) mqsc.Result {
 	return failedText("AMQ9526E", "Channel '"+name+"' cannot be used: its record is damaged; the error log tells more.")
 }
 
-// stopChannel is STOP CHANNEL. QMNAME and CONNAME pick instances of a receiving
-// channel, which as in MQ are ended and not kept from coming back.
+// stopChannel implements STOP CHANNEL. QMNAME and CONNAME select instances of a receiving channel.
+// As in MQ, those instances end but may connect again.
 func (cc *clusterCommands) stopChannel(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	status, partner, address := param(cmd, "STATUS"), param(cmd, "QMNAME"), param(cmd, "CONNAME")
 	picks := partner != "" || address != ""
@@ -102,17 +102,17 @@ func (cc *clusterCommands) stopChannel(fx *Effects, cmd *mqsc.Command) mqsc.Resu
 	if mode := param(cmd, "MODE"); mode == "FORCE" || mode == "TERMINATE" {
 		stop.Force = true
 	}
-	if o := cc.calledObject(cmd.Name); o != nil {
+	if o := cc.inboundObject(cmd.Name); o != nil {
 		res := cc.stopReceivers(fx, cmd.Name, stop, func(r *receiver) bool {
 			return (partner == "" || r.machine.Stats().Partner == partner) && (address == "" || sameAddress(address, r.remote))
 		}, picks && !ignoresState(cmd))
-		res.Responses = append(res.Responses, noClients(o, "STOP")...)
+		res.Responses = append(res.Responses, svrConnRemark(o, "STOP")...)
 		return res
 	}
 	s := cc.channels.senderNamed(fx, cmd.Name)
 	switch {
 	case s == nil:
-		if res, ok := cc.otherType("STOP", "AMQ8019I", cmd.Name); ok {
+		if res, ok := cc.inertChannelReply("STOP", "AMQ8019I", cmd.Name); ok {
 			return res
 		}
 		return cc.noSender(fx.now, cmd.Name)
@@ -128,8 +128,9 @@ func (cc *clusterCommands) stopChannel(fx *Effects, cmd *mqsc.Command) mqsc.Resu
 	return done("AMQ8019I")
 }
 
-// stopReceivers ends the instances of a receiving channel that are picked.
-func (cc *clusterCommands) stopReceivers(fx *Effects, name string, stop channel.Stop, picked func(*receiver) bool, some bool) mqsc.Result {
+// stopReceivers ends the instances of a receiving channel that picked selects. If mustMatch is set, it
+// fails unless at least one matches.
+func (cc *clusterCommands) stopReceivers(fx *Effects, name string, stop channel.Stop, picked func(*receiver) bool, mustMatch bool) mqsc.Result {
 	ended := 0
 	for _, r := range cc.channels.receiversOf(name) {
 		if picked(r) {
@@ -137,7 +138,7 @@ func (cc *clusterCommands) stopReceivers(fx *Effects, name string, stop channel.
 			ended++
 		}
 	}
-	if some && ended == 0 {
+	if mustMatch && ended == 0 {
 		return failed("AMQ9533W", name)
 	}
 	fx.Unit.Sync = true
@@ -148,7 +149,7 @@ func (cc *clusterCommands) stopReceivers(fx *Effects, name string, stop channel.
 	return done("AMQ8019I")
 }
 
-// sameAddress compares a CONNAME with host:port; without a port only the host counts.
+// sameAddress compares a CONNAME with host:port. If the CONNAME has no port, only the hosts are compared.
 func sameAddress(conname, addr string) bool {
 	host, _, port := strings.Cut(conname, "(")
 	if !port {
@@ -158,8 +159,8 @@ func sameAddress(conname, addr string) bool {
 	return len(list) == 1 && list[0] == addr
 }
 
-// resetChannel is RESET CHANNEL SEQNUM: at the sender both ends start from it
-// with the next link, at the receiver only this end.
+// resetChannel implements RESET CHANNEL SEQNUM. At the sender it resets both ends when they next
+// connect. At the receiver it resets only this end.
 func (cc *clusterCommands) resetChannel(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	seq := uint64(1)
 	if v := param(cmd, "SEQNUM"); v != "" {
@@ -198,7 +199,7 @@ func (cc *clusterCommands) resetChannel(fx *Effects, cmd *mqsc.Command) mqsc.Res
 	return done("AMQ8023I")
 }
 
-// resolveChannel is RESOLVE CHANNEL: a person decides about the messages in doubt.
+// resolveChannel implements RESOLVE CHANNEL, which commits or backs out the messages in doubt.
 func (cc *clusterCommands) resolveChannel(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	s := cc.channels.senderNamed(fx, cmd.Name)
 	switch {
@@ -217,7 +218,7 @@ func (cc *clusterCommands) resolveChannel(fx *Effects, cmd *mqsc.Command) mqsc.R
 	return done("AMQ8025I")
 }
 
-// conname is an address in the form of CONNAME: host(port).
+// conname converts host:port to the CONNAME format, host(port).
 func conname(addr string) string {
 	i := strings.LastIndexByte(addr, ':')
 	if i < 0 {
@@ -226,7 +227,7 @@ func conname(addr string) string {
 	return strings.Trim(addr[:i], "[]") + "(" + addr[i+1:] + ")"
 }
 
-// hostOnly is the address of a partner that called: its port means nothing.
+// hostOnly removes the port from the address of an inbound connection, because that port is arbitrary.
 func hostOnly(addr string) string {
 	if i := strings.LastIndexByte(addr, ':'); i >= 0 {
 		addr = addr[:i]
@@ -234,8 +235,8 @@ func hostOnly(addr string) string {
 	return strings.Trim(addr, "[]")
 }
 
-// endChannels has every channel finish the work under way. Their records still mark
-// them as in use, so that the next start continues them.
+// endChannels stops every channel after its current batch. The channels' records still mark them
+// as active, so that they run again after the next start.
 func (cc *clusterCommands) endChannels(fx *Effects) {
 	ch := cc.channels
 	if cc.member.repo == nil || ch.quiescing {
@@ -250,7 +251,7 @@ func (cc *clusterCommands) endChannels(fx *Effects) {
 	}
 }
 
-// channelsEnded reports whether an orderly end has nothing to wait for.
+// channelsEnded reports whether endChannels was called and all channels have ended.
 func (cc *clusterCommands) channelsEnded() bool {
 	ch := cc.channels
 	if !ch.quiescing || len(ch.receivers) > 0 {

@@ -29,13 +29,13 @@ func TestChannelStatus(t *testing.T) {
 	if res := qm1.mqsc("DISPLAY CHSTATUS(NOSUCH)"); !res.Failed || res.Responses[0].ID != "AMQ8420I" {
 		t.Errorf("unknown channel: %v", res)
 	}
-	// After DISCINT without messages a channel is inactive, and has no record.
+	// After DISCINT without messages a channel is inactive, and has no current status.
 	w.pass(6001 * time.Second)
 	if got := qm1.chstatus("TO.QM2"); got != "" {
 		t.Errorf("after the disconnect interval: %q", got)
 	}
 	if got := qm1.show("DISPLAY CLUSQMGR(QM2) STATUS", "STATUS"); got != "INACTIVE" {
-		t.Errorf("CLUSQMGR says %q", got)
+		t.Errorf("CLUSQMGR shows %q", got)
 	}
 	// A message starts it again.
 	h, _ := qm1.open("DCQ1", putNotFixed)
@@ -69,7 +69,7 @@ func TestStopAndStartChannel(t *testing.T) {
 	if got := qm1.chstatus("TO.QM2"); got != "TO.QM2 CLUSSDR QM2 STOPPED" {
 		t.Errorf("a restart forgets STOP: %q", got)
 	}
-	// Its own repository commands wait for it too, and go when it starts.
+	// Repository commands also wait for the stopped channel, and are sent when it starts.
 	qm1.ok("DEFINE QLOCAL(NEW) CLUSTER(C1)")
 	if got := qm2.mqsc("DISPLAY QCLUSTER(NEW)"); !got.Failed {
 		t.Errorf("a stopped channel carries publications: %v", got)
@@ -113,12 +113,12 @@ func TestStopReceiver(t *testing.T) {
 	qm2.ok("STOP CHANNEL(TO.QM2) STATUS(INACTIVE)")
 	w.pass(61 * time.Second)
 	if got := qm1.chstatus("TO.QM2"); got != "TO.QM2 CLUSSDR QM2 RUNNING" {
-		t.Errorf("STATUS(INACTIVE) at the receiver keeps the sender away: %q", got)
+		t.Errorf("the sender did not reconnect after STATUS(INACTIVE) at the receiver: %q", got)
 	}
 }
 
-// inDoubt leaves QM1 with messages to QM3 that are sent and not confirmed: QM3
-// has committed them if it took them.
+// inDoubt leaves QM1 with a message to QM3 that is sent but not confirmed. If taken is set, QM3 has
+// received and committed it.
 func inDoubt(t *testing.T, taken bool) (w *clusterNet, qm1, qm3 *netNode) {
 	w, qm1, _, qm3 = threeMembers(t)
 	h, reason := qm1.open("DCQ1", mqi.MQOO_OUTPUT|mqi.MQOO_BIND_ON_OPEN)
@@ -155,7 +155,7 @@ func TestResolveChannel(t *testing.T) {
 	for _, tc := range []struct {
 		taken  bool
 		action string
-		want   int // times that "doubt" is at QM3 in the end
+		want   int // copies of the message at QM3 in the end
 	}{
 		{true, "COMMIT", 1}, {true, "", 1}, {false, "BACKOUT", 1}, {false, "", 1}, {false, "COMMIT", 0},
 	} {
@@ -204,11 +204,11 @@ func TestResetChannel(t *testing.T) {
 	if got := qm3.show("DISPLAY CHSTATUS(TO.QM3) CURSEQNO", "CURSEQNO"); !slices.Contains(strings.Split(got, "\n"), "99") {
 		t.Errorf("receiver: %q", got)
 	}
-	// Only at the receiver: the ends differ, and the sender says so.
+	// RESET at the receiver fails while another partner still uses the channel.
 	qm1.ok("STOP CHANNEL(TO.QM3)")
 	w.settle()
 	if res := qm3.mqsc("RESET CHANNEL(TO.QM3) SEQNUM(5)"); !res.Failed {
-		t.Error("RESET at the receiver while another partner is running")
+		t.Error("RESET at the receiver succeeded while another partner is running")
 	}
 }
 
@@ -288,8 +288,7 @@ func TestSenderReceiver(t *testing.T) {
 	}
 }
 
-// TestStartWakesChannels: a queue manager that starts wakes the channels for
-// which messages wait, also one that was not in use at its end.
+// At startup a queue manager starts every channel that has waiting messages, even one that was inactive.
 func TestStartWakesChannels(t *testing.T) {
 	w, qm1, _, qm3 := threeMembers(t)
 	qm1.ok("STOP CHANNEL(TO.QM3) MODE(FORCE) STATUS(INACTIVE)")
@@ -316,8 +315,7 @@ func persistentMD() mqi.MD {
 	return md
 }
 
-// TestSenderFollowsItsTransmissionQueue: an SDR that starts takes from the queue
-// that XMITQ names then, also from one that was defined again.
+// A SDR channel uses the queue that XMITQ names when the channel starts, even if that queue was redefined.
 func TestSenderFollowsItsTransmissionQueue(t *testing.T) {
 	w := newClusterNet(t)
 	a, b := w.add("A"), w.add("B")
@@ -340,7 +338,7 @@ func TestSenderFollowsItsTransmissionQueue(t *testing.T) {
 	a.ok("ALTER CHANNEL(A.B) CHLTYPE(SDR) XMITQ(X2)")
 	put("R2")
 	if got := b.texts("Q"); !slices.Equal(got, []string{"over R1"}) {
-		t.Errorf("a running channel left its queue: %v", got)
+		t.Errorf("a running channel switched its queue: %v", got)
 	}
 	a.ok("STOP CHANNEL(A.B)", "START CHANNEL(A.B)")
 	if got := b.texts("Q"); !slices.Equal(got, []string{"over R1", "over R2"}) {
@@ -353,9 +351,9 @@ func TestSenderFollowsItsTransmissionQueue(t *testing.T) {
 	}
 }
 
-// What the queue manager itself works with is in use: by its repository and its
-// channel initiator always, by a sender while it runs.
-func TestQueuesInOwnUse(t *testing.T) {
+// Queues that the queue manager itself uses count as in use. That always holds for the queues of the
+// repository and the channel initiator, and for a transmission queue while its sender runs.
+func TestQueuesUsedByTheQueueManager(t *testing.T) {
 	w := newClusterNet(t)
 	a, b := w.add("A"), w.add("B")
 	refused := func(id string, commands ...string) {
@@ -377,14 +375,14 @@ func TestQueuesInOwnUse(t *testing.T) {
 	w.settle()
 	refused("AMQ8148E", "ALTER QLOCAL(X) USAGE(NORMAL)", "ALTER QLOCAL(X) USAGE(NORMAL) FORCE", "CLEAR QLOCAL(X)", "DELETE QLOCAL(X)", "DELETE QLOCAL(X) PURGE")
 	a.ok("STOP CHANNEL(A.B)", "CLEAR QLOCAL(X)", "ALTER QLOCAL(X) USAGE(NORMAL)")
-	// It would run and take nothing.
+	// Without a transmission queue the channel could never send, so START fails.
 	refused("AMQ8147E", "START CHANNEL(A.B)")
 	a.ok("DELETE QLOCAL(X)")
 	refused("AMQ8147E", "START CHANNEL(A.B)")
 	a.ok("DEFINE QLOCAL(X) USAGE(XMITQ)", "START CHANNEL(A.B)")
 	w.settle()
 	if got := a.show("DISPLAY CHSTATUS(A.B)", "STATUS"); got != "RUNNING" {
-		t.Errorf("with its queue again: %s", got)
+		t.Errorf("status after the queue was redefined: %s", got)
 	}
 }
 
@@ -406,8 +404,8 @@ func TestPingChannel(t *testing.T) {
 	}
 }
 
-// A channel that is gone takes nothing with it that may go elsewhere.
-func TestMessagesOfAForgottenChannel(t *testing.T) {
+// Unbound messages that wait for a removed channel go to another instance.
+func TestMessagesOfARemovedChannel(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm1.ok("STOP CHANNEL(TO.QM3)", "STOP CHANNEL(TO.QM2)")
 	h, _ := qm1.open("DCQ1", putNotFixed)

@@ -5,14 +5,13 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// channelInitQ is the initiation queue that the channel initiator reads. It is
-// part of the queue manager here: a trigger event starts the channel, and no
-// trigger message is ever seen on the queue.
+// channelInitQ is the initiation queue of the channel initiator. Here the initiator is built into the
+// queue manager: a trigger event starts the channel directly, and no trigger message appears on the queue.
 const channelInitQ = "SYSTEM.CHANNEL.INITQ"
 
-// initiate starts the sender of a transmission queue that triggers: the one that
-// TRIGDATA names, or USERDATA of its process, or else one that takes from the
-// queue. False: it runs already, which has the queue open, or there is none.
+// initiate starts the sender of a triggered transmission queue. The channel's name comes from TRIGDATA,
+// else from USERDATA of the process, else from the first SDR that uses the queue. It returns false
+// if a sender already has the queue open, or if there is no channel to start.
 func (ch *channels) initiate(fx *Effects, q *queue, process *object.Object) bool {
 	if ch.member.repo == nil || ch.quiescing {
 		return false
@@ -35,13 +34,13 @@ func (ch *channels) initiate(fx *Effects, q *queue, process *object.Object) bool
 		logf(fx, "AMQ9519E", "Channel '%s' not found: the transmission queue '%s' triggered it.", name, q.name)
 		return false
 	case s.machine.Status() != mqi.MQCHS_INACTIVE:
-		return false // it is retrying, or a person has stopped it
+		return false // the channel is retrying, or was stopped by command
 	}
 	ch.markDirty(s)
 	return true
 }
 
-// senderFrom is the first sender channel that takes from a transmission queue.
+// senderFrom returns the name of the first SDR channel that uses a transmission queue, or "".
 func (ch *channels) senderFrom(q *queue) string {
 	for _, o := range ch.catalog.objectsOf(object.Sender) {
 		if o.Str("XMITQ") == q.name {
@@ -51,8 +50,7 @@ func (ch *channels) senderFrom(q *queue) string {
 	return ""
 }
 
-// initiatePending is what the channel initiator finds when it starts: messages
-// on transmission queues that trigger.
+// initiatePending triggers the channels whose transmission queues already hold messages at startup.
 func (ch *channels) initiatePending(fx *Effects) {
 	ch.catalog.findTriggered()
 	for _, q := range ch.catalog.triggered[channelInitQ] {

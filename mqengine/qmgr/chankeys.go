@@ -11,13 +11,13 @@ type refreshes struct {
 	waiting map[uint64]waitingCall
 }
 
-// waitingCall is the call that gets the answer.
+// waitingCall identifies the call to reply to.
 type waitingCall struct {
 	conn *conn
 	tag  uint64
 }
 
-// refreshesMax is how many may wait.
+// refreshesMax limits the number of waiting REFRESH SECURITY commands.
 const refreshesMax = 100
 
 func (cc *clusterCommands) refreshKeys(fx *Effects, c *conn, tag uint64) {
@@ -38,13 +38,13 @@ func (cc *clusterCommands) refreshKeys(fx *Effects, c *conn, tag uint64) {
 	fx.Keys = append(fx.Keys, KeyChange{Folder: folder, Refresh: r.last})
 }
 
-// keysRead answers a REFRESH SECURITY. As in MQ channels with TLS connect again,
-// so that what is no longer believed ends, after the batches under way:
-// senders call again, and so do the partners of receivers.
+// keysRead replies to a REFRESH SECURITY. As in MQ, TLS channels finish their current batch and
+// reconnect, so that no link survives with a certificate that is no longer trusted. Senders reconnect
+// themselves; for receivers the partner reconnects.
 func (cc *clusterCommands) keysRead(fx *Effects, ev KeysRead) {
 	w, asked := cc.refresh.waiting[ev.Refresh]
 	if !asked {
-		return // a change of SSLKEYR: links that are up stay
+		return // SSLKEYR was changed, which does not affect open links
 	}
 	delete(cc.refresh.waiting, ev.Refresh)
 	res := done("AMQ8560I")
@@ -67,7 +67,7 @@ func (ch *channels) renewLinks(fx *Effects) {
 		case s.linked() && s.security != nil:
 			ch.runSender(fx, s, channel.Renew{})
 		case !s.linked() && s.def.Str("SSLCIPH") != "":
-			ch.runSender(fx, s, channel.Kick{}) // it may have failed for what is mended now
+			ch.runSender(fx, s, channel.Kick{}) // the new keys may fix the cause of its failure
 		}
 	}
 	for _, k := range sortedReceivers(ch.receivers) {

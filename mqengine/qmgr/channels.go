@@ -13,11 +13,11 @@ import (
 	"github.com/situationd/situationd/mqengine/repository"
 )
 
-// channelPrefix begins the keys of the records of channels: "s/NAME" for a
-// sender, "r/NAME|QMID" for what a receiver has of one partner, "stop/NAME" for a receiver stopped by command.
+// channelPrefix is the key prefix of channel records. It is followed by "s/NAME" for a sender,
+// "r/NAME|QMID" for a receiver's state with one partner, or "stop/NAME" for a receiver stopped by command.
 const channelPrefix = "channel/"
 
-// channels is every channel that runs, waits or has something in doubt.
+// channels holds the state of every channel that is running, waiting or in doubt.
 type channels struct {
 	catalog  *catalog
 	queues   *queues
@@ -36,16 +36,16 @@ type channels struct {
 	records   map[string][]byte // by key without prefix
 	stopped   map[string]bool   // receiving channels stopped by command
 	lastLink  LinkID
-	quiescing bool // the queue manager ends: what runs finishes, nothing begins
+	quiescing bool // the queue manager is ending: running channels finish, and none starts
 	dirty     []*sender
-	reroute   []*backlog // of channels that failed just now: what waits may go another way
-	rerouting bool       // what comes back to a transmission queue meanwhile has no other way
+	reroute   []*backlog // backlogs of channels that just failed, to be reallocated
+	rerouting bool       // reallocation is running: do not schedule it again for messages that it puts back
 }
 
-// channelEvents are the requests of channels to the parts after them.
+// channelEvents are the calls from channels to later parts of Machine.
 type channelEvents interface {
 	addQueue(fx *Effects, o *object.Object) *queue
-	renameObject(fx *Effects, o *object.Object, name string) // o is no queue
+	renameObject(fx *Effects, o *object.Object, name string) // not for queues
 }
 
 type receiverKey struct{ channel, qmid string }
@@ -63,7 +63,7 @@ type linkUser interface {
 	linkDown(ch *channels, fx *Effects, ev LinkDown)
 }
 
-// channelEvent gets the Link events.
+// channelEvent dispatches LinkAccepted, LinkUp, LinkFrame and LinkDown.
 func (ch *channels) channelEvent(fx *Effects, ev Event) {
 	if ch.member.repo == nil {
 		return
@@ -71,7 +71,7 @@ func (ch *channels) channelEvent(fx *Effects, ev Event) {
 	switch ev := ev.(type) {
 	case LinkAccepted:
 		ch.links[ev.Link] = &receiver{link: ev.Link, remote: ev.Remote, local: ev.Local, security: ev.Security, since: fx.now}
-		ch.schedule.channelAt(fx.now.Add(helloWithin))
+		ch.schedule.channelAt(fx.now.Add(helloTimeout))
 	case LinkUp:
 		if u := ch.links[ev.Link]; u != nil {
 			u.linkUp(ch, fx, ev)
@@ -100,7 +100,7 @@ func (fx *Effects) dropBody(b BodyRef) {
 	}
 }
 
-// setRecord keeps a record of a channel in the store and in memory.
+// setRecord writes a channel record to the store and to memory.
 func (ch *channels) setRecord(fx *Effects, key string, value []byte) {
 	ch.records[key] = value
 	fx.Unit.SetRecord(channelPrefix+key, value)
@@ -113,8 +113,8 @@ func (ch *channels) deleteRecord(fx *Effects, key string) {
 	}
 }
 
-// restoreChannels finds the messages that wait for channels, and makes the
-// senders that had messages in doubt or were not idle.
+// restoreChannels rebuilds the backlogs from the transmission queues, and recreates the senders
+// that had messages in doubt or were not idle.
 func (ch *channels) restoreChannels(fx *Effects) {
 	for key := range ch.records {
 		if name, ok := strings.CutPrefix(key, "stop/"); ok {
@@ -138,7 +138,7 @@ func (ch *channels) restoreChannels(fx *Effects) {
 	}
 }
 
-// restartChannels starts again what was running when the queue manager ended, and what has messages.
+// restartChannels starts the senders that were running when the queue manager ended, or that have messages.
 func (ch *channels) restartChannels(fx *Effects) {
 	for _, name := range sortedStrings(ch.senders) {
 		if s := ch.senders[name]; s.machine.WasActive() && !s.forgotten {
@@ -185,7 +185,7 @@ func (ch *channels) messageAvailable(fx *Effects, q *queue, msg *message) {
 	b.add(msg)
 	if msg.channel() != "" {
 		if !ch.wake(fx, msg.channel()) && !ch.rerouting {
-			// Its channel was forgotten between the put and its commit.
+			// The channel was removed between the put and its commit.
 			ch.rerouteLater(b)
 		}
 		return
@@ -197,8 +197,8 @@ func (ch *channels) messageAvailable(fx *Effects, q *queue, msg *message) {
 	}
 }
 
-// wake starts a cluster sender for which a message waits, at the end of this
-// Step; false if nothing defines it.
+// wake schedules a cluster sender to start at the end of this Step, because a message waits for it.
+// It returns false if the channel has no definition.
 func (ch *channels) wake(fx *Effects, name string) bool {
 	s := ch.senderNamed(fx, name)
 	if s != nil && !ch.quiescing {
@@ -231,7 +231,7 @@ func (ch *channels) runDirty(fx *Effects) {
 	}
 }
 
-// channelDeadline is the earliest deadline of any channel.
+// channelDeadline returns the earliest deadline of any channel.
 func (ch *channels) channelDeadline() (at time.Time) {
 	for _, s := range ch.senders {
 		at = earlier(at, s.machine.NextDeadline())
@@ -241,13 +241,13 @@ func (ch *channels) channelDeadline() (at time.Time) {
 	}
 	for _, u := range ch.links {
 		if r, ok := u.(*receiver); ok && r.machine == nil {
-			at = earlier(at, r.since.Add(helloWithin))
+			at = earlier(at, r.since.Add(helloTimeout))
 		}
 	}
 	return at
 }
 
-// channelTick handles deadlines of channels that are due.
+// channelTick handles the channel deadlines that are due.
 func (ch *channels) channelTick(fx *Effects) {
 	for _, name := range sortedStrings(ch.senders) {
 		if s := ch.senders[name]; s != nil && passed(s.machine.NextDeadline(), fx.now) {
@@ -266,10 +266,10 @@ func (ch *channels) channelTick(fx *Effects) {
 	ch.schedule.channels = ch.channelDeadline()
 }
 
-// silentLinks are inbound links without a first frame in time.
+// silentLinks returns the inbound links that did not send their first frame in time.
 func silentLinks(links map[LinkID]linkUser, now time.Time) (ids []LinkID) {
 	for id, u := range links {
-		if r, ok := u.(*receiver); ok && r.machine == nil && now.Sub(r.since) >= helloWithin {
+		if r, ok := u.(*receiver); ok && r.machine == nil && now.Sub(r.since) >= helloTimeout {
 			ids = append(ids, id)
 		}
 	}
@@ -290,7 +290,7 @@ func sortedReceivers(m map[receiverKey]*receiver) []receiverKey {
 	return keys
 }
 
-// senderStatus is the state of the channel to another queue manager, as the workload algorithm sees it.
+// senderStatus returns the status of a sending channel for the workload algorithm.
 func (ch *channels) senderStatus(name string) mqi.ChannelStatus {
 	if s := ch.senders[name]; s != nil {
 		return s.machine.Status()
@@ -298,17 +298,17 @@ func (ch *channels) senderStatus(name string) mqi.ChannelStatus {
 	return mqi.MQCHS_INACTIVE
 }
 
-// senderDefinition is what the channel of that name is made from: the
-// CLUSRCVR that the cluster knows, else the CLUSSDR or SDR definition; nil if there is none.
+// senderDefinition returns the effective definition of a sending channel, or nil. The CLUSRCVR that
+// the partner published takes precedence over a local CLUSSDR or SDR definition.
 func (ch *channels) senderDefinition(now time.Time, name string) (def *object.Object, deftype string) {
 	manual := ch.catalog.objectNamed(object.ClusSdr, name)
 	rec := ch.member.repo.Channel(now, name)
 	switch {
 	case rec != nil && manual != nil:
 		def = repository.ChannelObject(rec)
-		// This end decides whom it expects at the other end.
+		// SSLPEER comes from the local definition: the partner must not choose how it is verified.
 		if err := def.Set("SSLPEER", manual.Str("SSLPEER")); err != nil {
-			panic(err) // a value that the manual definition has
+			panic(err) // the value comes from a valid definition
 		}
 		return def, "CLUSSDRB"
 	case rec != nil:
@@ -319,7 +319,7 @@ func (ch *channels) senderDefinition(now time.Time, name string) (def *object.Ob
 	return ch.catalog.objectNamed(object.Sender, name), ""
 }
 
-// maxMsgL is MAXMSGL of a channel, where 0 stands for that of the queue manager.
+// maxMsgL returns a channel's MAXMSGL, or the queue manager's if the channel's is 0.
 func (k *catalog) maxMsgL(def *object.Object) int {
 	return cmp.Or(def.Int("MAXMSGL"), k.limits.maxMsgL)
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// renumberChannels is the part of REFRESH CLUSTER that brings a restored queue manager
-// back: where a partner has other sequence numbers, the channel gets new ones at the
-// next contact. Senders that are retrying connect at once.
+// renumberChannels is the part of REFRESH CLUSTER that repairs the channels of a queue manager restored
+// from a backup. If a partner has different sequence numbers, the two ends agree on new ones when they
+// next connect. Senders that are retrying connect at once.
 func (ch *channels) renumberChannels(fx *Effects, clusters []string) {
 	for _, o := range ch.catalog.objectsOf(object.ClusRcvr) {
 		if !slices.ContainsFunc(ch.catalog.clustersOf(o), func(c string) bool { return slices.Contains(clusters, c) }) {
@@ -39,14 +39,14 @@ func (ch *channels) renumberChannels(fx *Effects, clusters []string) {
 	}
 }
 
-// receiverMayRenumber reports whether an inbound channel accepts other numbers from
-// its partner: only in a cluster, as RESET CHANNEL is for the others.
+// receiverMayRenumber reports whether an inbound channel accepts new sequence numbers from its partner.
+// Only cluster channels do; the others need RESET CHANNEL.
 func (ch *channels) receiverMayRenumber(def *object.Object, qmid string) bool {
 	return def.Kind() == object.ClusRcvr && channel.MayRenumber(ch.records["r/"+def.Name+"|"+qmid])
 }
 
-// publishedAs is the number of the publication that defines the channel to another
-// queue manager; 0 if there is none.
+// publishedAs returns the sequence number of the publication that defines the channel to another
+// queue manager, or 0 if there is none.
 func (ch *channels) publishedAs(now time.Time, name string) uint64 {
 	if rec := ch.member.repo.Channel(now, name); rec != nil {
 		return rec.Seq

@@ -8,23 +8,23 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// pingWithin is how long PING CHANNEL waits for the other end.
-const pingWithin = 30 * time.Second
+// pingTimeout is how long PING CHANNEL waits for the other end.
+const pingTimeout = 30 * time.Second
 
-// ping is a PING CHANNEL under way: a link of its own over which nothing is
-// sent but the first frame. The command is answered when it ends.
+// ping is a PING CHANNEL in progress. It opens its own link and sends only the first frame.
+// The command gets its reply when the ping ends.
 type ping struct {
 	ch    *channels
 	conn  *conn
 	tag   uint64
 	name  string
 	def   *object.Object
-	addrs []string // still to be tried
+	addrs []string // addresses not yet tried
 	link  LinkID
 	timer timer
 }
 
-// pingChannel begins a PING CHANNEL; the answer comes later unless it is a refusal.
+// pingChannel starts a PING CHANNEL. It replies at once only if the command is refused.
 func (ch *channels) pingChannel(fx *Effects, c *conn, tag uint64, name string) {
 	def, _ := ch.senderDefinition(fx.now, name)
 	switch {
@@ -40,12 +40,12 @@ func (ch *channels) pingChannel(fx *Effects, c *conn, tag uint64, name string) {
 		return
 	}
 	p := &ping{ch: ch, conn: c, tag: tag, name: name, def: def, addrs: addresses(def.Str("CONNAME"))}
-	p.timer.what = p
-	ch.timers.set(&p.timer, fx.now.Add(pingWithin).UnixNano())
+	p.timer.handler = p
+	ch.timers.set(&p.timer, fx.now.Add(pingTimeout).UnixNano())
 	p.dial(ch, fx, "the definition has no CONNAME")
 }
 
-// dial tries the next address, or gives up.
+// dial tries the next address. If none is left, the ping fails with the reason why.
 func (p *ping) dial(ch *channels, fx *Effects, why string) {
 	if len(p.addrs) == 0 {
 		p.end(ch, fx, failedText("AMQ9558E", "The remote channel '"+p.name+"' is not currently available: "+why+"."))
@@ -58,7 +58,7 @@ func (p *ping) dial(ch *channels, fx *Effects, why string) {
 	p.addrs = p.addrs[1:]
 }
 
-// end answers the command.
+// end closes the link and replies to the command.
 func (p *ping) end(ch *channels, fx *Effects, res mqsc.Result) {
 	ch.timers.stop(&p.timer)
 	if _, ok := ch.links[p.link]; ok {
@@ -71,7 +71,7 @@ func (p *ping) end(ch *channels, fx *Effects, res mqsc.Result) {
 }
 
 func (p *ping) timeout(fx *Effects) {
-	p.end(p.ch, fx, failedText("AMQ9558E", "The remote channel '"+p.name+"' is not currently available: no answer within "+pingWithin.String()+"."))
+	p.end(p.ch, fx, failedText("AMQ9558E", "The remote channel '"+p.name+"' is not currently available: no answer within "+pingTimeout.String()+"."))
 }
 
 func (p *ping) linkUp(ch *channels, fx *Effects, ev LinkUp) {

@@ -10,15 +10,15 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// helloWithin is how long an inbound link may take to name its channel.
-const helloWithin = time.Minute
+// helloTimeout is how long an inbound link may take to send its hello frame, which names the channel.
+const helloTimeout = time.Minute
 
-// maxHops is how many channels a message may pass before it is not resolved
-// again at a put-inhibited instance: two queue managers with old views of each
-// other would pass it on for ever.
+// maxHops limits the channels that a message may pass. Beyond the limit it is no longer forwarded from a
+// put-inhibited instance. Otherwise two queue managers with outdated views of each other would forward
+// it back and forth for ever.
 const maxHops = 8
 
-// receiver is an inbound link and, after its hello, a receiving channel.
+// receiver is an inbound link. It becomes a receiving channel once its hello frame is accepted.
 type receiver struct {
 	link     LinkID
 	remote   string
@@ -30,7 +30,7 @@ type receiver struct {
 	machine  *channel.Receiver
 	fx       channel.Effects
 
-	// The Step under way, for Deliver.
+	// ch and out belong to the current Step. Deliver uses them.
 	ch  *channels
 	out *Effects
 }
@@ -47,18 +47,18 @@ func (r *receiver) linkDown(ch *channels, fx *Effects, ev LinkDown) {
 
 func (r *receiver) linkFrame(ch *channels, fx *Effects, f *channel.Frame) {
 	if r.machine == nil {
-		ch.hello(fx, r, f)
+		ch.handleHello(fx, r, f)
 		return
 	}
 	ch.runReceiver(fx, r, channel.FrameIn{Frame: f})
 }
 
-// hello decides whether an inbound link may be the channel that it names.
-func (ch *channels) hello(fx *Effects, r *receiver, f *channel.Frame) {
+// handleHello handles the first frame of an inbound link: it starts the named channel or refuses the link.
+func (ch *channels) handleHello(fx *Effects, r *receiver, f *channel.Frame) {
 	for i := range f.Messages {
 		fx.dropBody(f.Messages[i].Body)
 	}
-	def, fault := ch.welcome(f)
+	def, fault := ch.checkHello(f)
 	if fault.ID == "" {
 		fault = r.security.Judge(def.Str("SSLCIPH"), def.Str("SSLPEER"), def.Str("SSLCAUTH") == "REQUIRED")
 		fault.Text = "channel '" + f.Channel + "' of queue manager '" + ch.catalog.name + "': " + fault.Text
@@ -81,7 +81,7 @@ func (ch *channels) hello(fx *Effects, r *receiver, f *channel.Frame) {
 		return
 	}
 	if old := ch.receivers[key]; old != nil {
-		// The partner would not call again if it still had the other link.
+		// The partner has lost the old link, or it would not have reconnected.
 		ch.endReceiver(fx, old)
 	}
 	r.key, r.def = key, def
@@ -96,8 +96,8 @@ func (ch *channels) hello(fx *Effects, r *receiver, f *channel.Frame) {
 	ch.retrySenders(fx, f.QMID)
 }
 
-// welcome finds the definition for a hello, or the reason why there is none.
-func (ch *channels) welcome(f *channel.Frame) (*object.Object, channel.Fault) {
+// checkHello returns the definition of the channel that a hello frame names, or the reason to refuse it.
+func (ch *channels) checkHello(f *channel.Frame) (*object.Object, channel.Fault) {
 	no := func(format string, args ...any) (*object.Object, channel.Fault) {
 		return nil, channel.Fault{ID: "AMQ9503E", Text: fmt.Sprintf(format, args...)}
 	}
@@ -170,7 +170,7 @@ func (ch *channels) endReceiver(fx *Effects, r *receiver) {
 	ch.runReceiver(fx, r, channel.LinkDown{})
 }
 
-// runReceiver steps a receiver and carries out what it wants.
+// runReceiver passes an event to a receiver's state machine and applies the effects.
 func (ch *channels) runReceiver(fx *Effects, r *receiver, ev channel.Event) {
 	r.fx.Reset()
 	r.ch, r.out = ch, fx
@@ -209,8 +209,8 @@ func (ch *channels) afterReceiver(fx *Effects, r *receiver) {
 	}
 }
 
-// temporary reasons are those for which a receiver tries again (MRRTY, MRTMR).
-var temporary = []mqi.Reason{
+// retryableReasons lists the put failures after which a receiver retries (MRRTY, MRTMR).
+var retryableReasons = []mqi.Reason{
 	mqi.MQRC_PUT_INHIBITED, mqi.MQRC_CLUSTER_PUT_INHIBITED, mqi.MQRC_Q_FULL, mqi.MQRC_Q_SPACE_NOT_AVAILABLE,
 	mqi.MQRC_CLUSTER_RESOLUTION_ERROR, mqi.MQRC_NO_DESTINATIONS_AVAILABLE,
 }
@@ -232,31 +232,31 @@ func (r *receiver) Deliver(cm *channel.Message, final bool) (channel.Outcome, mq
 	if msg.hops++; msg.hops > maxHops && msg.targetQMgr() == "" {
 		msg.to = addressedTo(msg.targetQ(), ch.catalog.name, msg.channel())
 	}
-	home := msg.moved
-	if home != nil && home.back != mqi.MQRC_NONE && home.qmgr == ch.catalog.name && ch.comeHome(r.out, msg, home.back) == mqi.MQRC_NONE {
+	source := msg.moved
+	if source != nil && source.back != mqi.MQRC_NONE && source.qmgr == ch.catalog.name && ch.returnToSource(r.out, msg, source.back) == mqi.MQRC_NONE {
 		return channel.Delivered, mqi.MQRC_NONE
 	}
-	reason := r.place(msg)
+	reason := r.putArrived(msg)
 	switch {
 	case reason == mqi.MQRC_NONE && msg.moved != nil:
-		return channel.PassedOn, reason // it is on a transmission queue
+		return channel.PassedOn, reason // the message is on a transmission queue
 	case reason == mqi.MQRC_NONE:
 		return channel.Delivered, reason
-	case home != nil:
-		// It does not wait for room: everything behind it would wait too.
-		if back := ch.sendHome(r.out, msg, reason); back == mqi.MQRC_NONE {
+	case source != nil:
+		// A moved message goes back instead of waiting for room, which would block all messages behind it.
+		if back := ch.sendBack(r.out, msg, reason); back == mqi.MQRC_NONE {
 			return channel.SentBack, reason
-		} else if !final && slices.Contains(temporary, back) {
+		} else if !final && slices.Contains(retryableReasons, back) {
 			return channel.Retry, back
 		}
 	}
-	if !final && slices.Contains(temporary, reason) {
+	if !final && slices.Contains(retryableReasons, reason) {
 		return channel.Retry, reason
 	}
 	if ch.notices.undeliverable(r.out, msg, reason, r.def.Str("USEDLQ") != "NO") == mqi.MQRC_NONE {
 		logf(r.out, "AMQ9544W", "Message not put to destination queue: channel '%s', queue '%s', reason %s. It is on the dead-letter queue, or discarded if its sender asked for that.", r.key.channel, msg.targetQ(), reason)
-		if home == nil {
-			reason = mqi.MQRC_NONE // nobody follows it
+		if source == nil {
+			reason = mqi.MQRC_NONE // the sender tracks the outcome only for moved messages
 		}
 		return channel.Delivered, reason
 	}
@@ -266,7 +266,7 @@ func (r *receiver) Deliver(cm *channel.Message, final bool) (channel.Outcome, mq
 	return channel.Refused, reason
 }
 
-// receiversOf are the inbound links of one receiving channel.
+// receiversOf returns the running instances of a receiving channel.
 func (ch *channels) receiversOf(name string) (out []*receiver) {
 	for _, k := range sortedReceivers(ch.receivers) {
 		if k.channel == name {

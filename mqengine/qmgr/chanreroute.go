@@ -7,35 +7,34 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// rerouteStep is how many messages one round of a Step sends another way.
+// rerouteStep limits the messages of one backlog that are reallocated in one round of a Step.
 const rerouteStep = 500
 
-// rerouteLater asks, for the end of this Step, to look for other ways for what waits.
+// rerouteLater schedules the reallocation of a backlog for the end of this Step.
 func (ch *channels) rerouteLater(b *backlog) {
 	ch.reroute = append(ch.reroute, b)
 	ch.schedule.later()
 }
 
-// rerouteTroubled looks for other ways for what waits for channels in trouble: an
-// instance elsewhere was enabled, or is new.
-func (ch *channels) rerouteTroubled(now time.Time) {
+// rerouteBlocked schedules reallocation for all channels that cannot deliver. It runs when another
+// route may have become available, for example a new or put-enabled instance.
+func (ch *channels) rerouteBlocked(now time.Time) {
 	for _, k := range ch.filled.ready() {
-		if b := ch.backlogs[k]; !slices.Contains(ch.reroute, b) && ch.inTrouble(now, k.channel) {
+		if b := ch.backlogs[k]; !slices.Contains(ch.reroute, b) && ch.cannotDeliver(now, k.channel) {
 			ch.rerouteLater(b)
 		}
 	}
 }
 
-// reallocateSome runs the messages that wait for a channel in trouble through the
-// workload algorithm again: those that are not bound and not in doubt. As in MQ this
-// happens when the channel fails, and again with each attempt that fails; here also
-// when the instances of a queue change, and when the channel is gone.
+// reallocateSome runs the workload algorithm again for messages whose channel cannot deliver, unless
+// they are bound or in doubt. As in MQ, this happens when the channel fails and after each failed retry.
+// Unlike in MQ, it also happens when the instances of a queue change and when the channel is removed.
 func (ch *channels) reallocateSome(fx *Effects) {
 	list := ch.reroute
 	ch.reroute, ch.rerouting = nil, true
 	defer func() { ch.rerouting = false }()
 	for _, b := range list {
-		if b.key.queue.attr.get && !ch.member.repo.CatchingUp() && ch.inTrouble(fx.now, b.key.channel) {
+		if b.key.queue.attr.get && !ch.member.repo.CatchingUp() && ch.cannotDeliver(fx.now, b.key.channel) {
 			ch.reallocateBacklog(fx, b)
 		}
 	}
@@ -46,17 +45,17 @@ func (ch *channels) reallocateBacklog(fx *Effects, b *backlog) {
 	def, _ := ch.senderDefinition(fx.now, b.key.channel)
 	gone := def == nil
 	left := rerouteStep
-	stay := map[string]bool{} // queues that have no other way: thousands of messages may wait for one
+	stay := map[string]bool{} // caches the queues without a better route; thousands of messages may wait for one
 	for _, msg := range b.all() {
 		if !b.waits(msg) {
-			continue // it went with its group
+			continue // already reallocated with its group
 		}
 		if msg.bound() {
 			switch {
 			case withdrawn:
-				ch.strand(fx, b.key.queue, msg)
+				ch.disposeOfStranded(fx, b.key.queue, msg)
 			case gone && msg.payload() == nil && msg.targetQMgr() != "":
-				ch.resolver.ask(fx, msg.targetQMgr()) // forgotten by REFRESH CLUSTER; its answer defines the channel again
+				ch.resolver.ask(fx, msg.targetQMgr()) // REFRESH CLUSTER dropped the channel; the reply defines it again
 			}
 			continue
 		}
@@ -67,9 +66,9 @@ func (ch *channels) reallocateBacklog(fx *Effects, b *backlog) {
 			ch.rerouteLater(b)
 			return
 		}
-		group := b.together(msg, fx.now.UnixMilli())
+		group := b.withGroup(msg, fx.now.UnixMilli())
 		if len(group) == 0 {
-			continue // a part of it is on its way already
+			continue // part of the group has already been sent
 		}
 		if stay[msg.targetQ()] = !ch.reallocate(fx, b, group); !stay[msg.targetQ()] {
 			left -= len(group)
@@ -77,9 +76,9 @@ func (ch *channels) reallocateBacklog(fx *Effects, b *backlog) {
 	}
 }
 
-// bound reports whether a message on a transmission queue waits for one queue manager
-// and no other: it was put so, or it is a command of the cluster. A group that MOVE
-// took is bound to no queue manager, but stays together.
+// bound reports whether a message on a transmission queue must go to one particular queue manager,
+// because it was put that way or is a repository command. A group moved by a MoveReq is not bound,
+// but must stay together.
 func (msg *message) bound() bool {
 	if msg.payload() != nil || msg.addressed {
 		return true
@@ -91,14 +90,14 @@ func (msg *message) movedGroup() bool {
 	return msg.moved != nil && msg.moved.back == mqi.MQRC_NONE && msg.bind == bindOnGroup
 }
 
-// interruptReroute ends the reallocation of what waits for a channel: STOP
-// CHANNEL with MODE(FORCE) or MODE(TERMINATE). What has another way by then keeps it.
+// interruptReroute cancels the reallocation of a backlog, for STOP CHANNEL with MODE(FORCE) or
+// MODE(TERMINATE). Messages that were already reallocated keep their new route.
 func (ch *channels) interruptReroute(b *backlog) {
 	ch.reroute = slices.DeleteFunc(ch.reroute, func(x *backlog) bool { return x == b })
 }
 
-// inTrouble reports whether a cluster sender cannot deliver now, or is gone.
-func (ch *channels) inTrouble(now time.Time, name string) bool {
+// cannotDeliver reports whether a cluster sender is retrying, paused or stopped, or has no definition.
+func (ch *channels) cannotDeliver(now time.Time, name string) bool {
 	if name == "" {
 		return false
 	}
@@ -110,28 +109,27 @@ func (ch *channels) inTrouble(now time.Time, name string) bool {
 	return def == nil
 }
 
-// strand ends the wait of a bound message whose channel was withdrawn from the
-// cluster: as in MQ it goes to the dead-letter queue, if there is one. A
-// command for a repository that is gone has no purpose any more.
-func (ch *channels) strand(fx *Effects, q *queue, msg *message) {
+// disposeOfStranded disposes of a bound message whose channel was withdrawn from the cluster. As in MQ, it goes
+// to the dead-letter queue, if there is one. A moved message returns to its source instead, and
+// a repository command is discarded, because its recipient has left.
+func (ch *channels) disposeOfStranded(fx *Effects, q *queue, msg *message) {
 	if msg.payload() != nil {
 		ch.queues.removeMessage(fx, q, msg)
 		return
 	}
 	ch.queues.takeMessage(fx, q, msg)
-	if ch.sendHome(fx, msg, mqi.MQFB_BIND_OPEN_CLUSRCVR_DEL) == mqi.MQRC_NONE ||
+	if ch.sendBack(fx, msg, mqi.MQFB_BIND_OPEN_CLUSRCVR_DEL) == mqi.MQRC_NONE ||
 		ch.notices.undeliverable(fx, msg, mqi.MQFB_BIND_OPEN_CLUSRCVR_DEL, true) == mqi.MQRC_NONE {
 		return
 	}
 	ch.queues.putBack(fx, q, msg)
 }
 
-// reallocate sends a waiting message, or a group, another way; false if there is none
-// that is better.
+// reallocate reroutes a waiting message or group. It returns false if there is no better route.
 func (ch *channels) reallocate(fx *Effects, b *backlog, group []*message) bool {
 	q, first := b.key.queue, group[0]
 	rq := routeRequest{Name: first.targetQ(), Bind: bindNotFixed, Deadline: true, Peek: true}
-	if to := ch.resolver.route(fx, rq); !ch.better(fx.now, &to, b) {
+	if to := ch.resolver.route(fx, rq); !ch.isBetterRoute(fx.now, &to, b) {
 		return false
 	}
 	rq.Peek = false
@@ -154,7 +152,7 @@ func (ch *channels) reallocate(fx *Effects, b *backlog, group []*message) bool {
 		}
 	case ch.queues.admits(to.Queue, first) == mqi.MQRC_NONE:
 		for _, msg := range group {
-			ch.fetch(fx, q, to.Queue, msg)
+			ch.moveToLocal(fx, q, to.Queue, msg)
 		}
 	default:
 		return false
@@ -162,24 +160,23 @@ func (ch *channels) reallocate(fx *Effects, b *backlog, group []*message) bool {
 	return true
 }
 
-// admitsGroup reports whether a queue takes all messages of a group.
+// admitsGroup reports whether a queue accepts all messages of a group.
 func (qs *queues) admitsGroup(q *queue, group []*message) bool {
 	return q.depth+len(group) <= q.attr.maxDepth &&
 		!slices.ContainsFunc(group, func(msg *message) bool { return qs.admits(q, msg) != mqi.MQRC_NONE })
 }
 
-// better reports whether a way is better than to wait on.
-func (ch *channels) better(now time.Time, to *routeResult, b *backlog) bool {
+// isBetterRoute reports whether the route to is better than waiting for the backlog's channel.
+func (ch *channels) isBetterRoute(now time.Time, to *routeResult, b *backlog) bool {
 	if to.Status == routeLocal {
 		return true
 	}
-	return to.Status == routeTransmit && ch.distance(now, to.Channel) < ch.distance(now, b.key.channel)
+	return to.Status == routeTransmit && ch.statusRank(now, to.Channel) < ch.statusRank(now, b.key.channel)
 }
 
-// distance orders channels as the workload algorithm does: the nearest are in order,
-// then come those that retry, then those that wait for a person, then those that
-// nothing defines.
-func (ch *channels) distance(now time.Time, name string) int {
+// statusRank ranks channels as the workload algorithm does; lower is better. The order is: usable,
+// retrying, stopped or paused, undefined.
+func (ch *channels) statusRank(now time.Time, name string) int {
 	def, _ := ch.senderDefinition(now, name)
 	switch status := ch.senderStatus(name); {
 	case def == nil:
@@ -193,23 +190,23 @@ func (ch *channels) distance(now time.Time, name string) int {
 	}
 }
 
-// fetch takes a waiting message to a queue of this queue manager.
-func (ch *channels) fetch(fx *Effects, from, to *queue, msg *message) {
+// moveToLocal moves a waiting message from a transmission queue to a local queue.
+func (ch *channels) moveToLocal(fx *Effects, from, to *queue, msg *message) {
 	ch.queues.takeMessage(fx, from, msg)
-	if ch.sendHome(fx, msg, mqi.MQRC_NO_DESTINATIONS_AVAILABLE) == mqi.MQRC_NONE {
+	if ch.sendBack(fx, msg, mqi.MQRC_NO_DESTINATIONS_AVAILABLE) == mqi.MQRC_NONE {
 		return
 	}
 	was := *msg
-	msg.endJourney()
+	msg.clearTransit()
 	if ch.queues.putMessage(fx, nil, to, msg) != mqi.MQRC_NONE {
 		msg.to, msg.moved = was.to, was.moved
 		ch.queues.putBack(fx, from, msg)
 	}
 }
 
-// together is a waiting message, or the whole group that MOVE took; none if a part of
-// the group does not wait here any more.
-func (b *backlog) together(msg *message, ms int64) []*message {
+// withGroup returns the messages to reallocate with msg: its whole group if a MoveReq moved that, else
+// msg alone. It returns nil if part of the group no longer waits in this backlog.
+func (b *backlog) withGroup(msg *message, ms int64) []*message {
 	if !msg.movedGroup() {
 		return []*message{msg}
 	}
@@ -220,13 +217,12 @@ func (b *backlog) together(msg *message, ms int64) []*message {
 	return list
 }
 
-// rerouteOrphans looks at what waits for channels after their definitions
-// changed: where nothing defines the channel any more another way is looked
-// for, where it is defined again it starts.
+// rerouteOrphans checks the backlogs after channel definitions have changed. It reallocates the
+// messages of a channel that is no longer defined, and starts a channel that is defined again.
 func (ch *channels) rerouteOrphans(fx *Effects) {
 	for _, k := range ch.filled.ready() {
 		if ch.senders[k.channel] != nil && ch.member.repo.Channel(fx.now, k.channel) != nil {
-			continue // the usual case, in which a definition need not be made
+			continue // the usual case; avoid building the definition
 		}
 		b := ch.backlogs[k]
 		if def, _ := ch.senderDefinition(fx.now, k.channel); def == nil {

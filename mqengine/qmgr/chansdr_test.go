@@ -9,9 +9,9 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// outside is a queue manager A with a sender channel to B, which is in no
-// cluster with it. xmitq and channel are what the definitions have besides.
-func outside(t *testing.T, xmitq, channel string) (w *clusterNet, a, b *netNode, h uint32) {
+// senderReceiverNet creates queue managers A and B, in no cluster, with a SDR channel from A to B.
+// xmitq and channel are extra attributes for the transmission queue and the SDR.
+func senderReceiverNet(t *testing.T, xmitq, channel string) (w *clusterNet, a, b *netNode, h uint32) {
 	w = newClusterNet(t)
 	a, b = w.add("A"), w.add("B")
 	a.ok("ALTER QMGR DEADQ(SYSTEM.DEAD.LETTER.QUEUE)", "DEFINE QLOCAL(XB) USAGE(XMITQ) "+xmitq,
@@ -37,7 +37,7 @@ func TestTransmissionQueueTriggersItsChannel(t *testing.T) {
 		"channel unknown":  "TRIGGER TRIGTYPE(FIRST) INITQ(SYSTEM.CHANNEL.INITQ) TRIGDATA(NO.SUCH)",
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, a, b, h := outside(t, xmitq, "DISCINT(10)")
+			w, a, b, h := senderReceiverNet(t, xmitq, "DISCINT(10)")
 			a.ok("DEFINE PROCESS(P) USERDATA('A.B')", "DEFINE QLOCAL(OTHER.INITQ)")
 			a.put(h, "one", true)
 			w.settle()
@@ -49,18 +49,18 @@ func TestTransmissionQueueTriggersItsChannel(t *testing.T) {
 				t.Errorf("trigger messages %v are left", got)
 			}
 			if name == "channel unknown" && !slices.ContainsFunc(a.log, func(l string) bool { return strings.Contains(l, "AMQ9519E") && strings.Contains(l, "NO.SUCH") }) {
-				t.Errorf("nobody is told: %q", a.log)
+				t.Errorf("the unknown channel was not logged: %q", a.log)
 			}
 			if !starts {
 				return
 			}
-			// It ends by itself; what comes then starts it again, as often as that is.
+			// The channel ends after DISCINT, and the next message triggers it again.
 			w.pass(11 * time.Second)
 			if got := a.chstatus("A.B"); got != "" {
 				t.Fatalf("after the disconnect interval %q", got)
 			}
 			if name == "DEPTH" {
-				a.ok("ALTER QLOCAL(XB) TRIGGER") // the event had turned it off
+				a.ok("ALTER QLOCAL(XB) TRIGGER") // the depth trigger turned triggering off
 			}
 			a.put(h, "two", true)
 			w.settle()
@@ -71,11 +71,11 @@ func TestTransmissionQueueTriggersItsChannel(t *testing.T) {
 	}
 }
 
-// A message that came while the queue manager was down for its channel: the
-// channel initiator finds it at the start. A stopped channel stays stopped.
+// At startup the channel initiator triggers a channel whose transmission queue already has a message.
+// A stopped channel stays stopped.
 func TestTriggeringAtTheStart(t *testing.T) {
 	for _, stopped := range []bool{false, true} {
-		w, a, b, h := outside(t, "TRIGGER TRIGTYPE(FIRST) INITQ(OTHER.INITQ) TRIGDATA(A.B)", "")
+		w, a, b, h := senderReceiverNet(t, "TRIGGER TRIGTYPE(FIRST) INITQ(OTHER.INITQ) TRIGDATA(A.B)", "")
 		a.put(h, "waits", true)
 		a.ok("ALTER QLOCAL(XB) INITQ(SYSTEM.CHANNEL.INITQ)")
 		if stopped {
@@ -91,10 +91,11 @@ func TestTriggeringAtTheStart(t *testing.T) {
 	}
 }
 
-// What is longer than either end allows does not stop what is behind it.
+// A message that exceeds MAXMSGL of either end is dead-lettered and does not block later messages.
+// Without a dead-letter queue the channel stops.
 func TestTooLongForTheChannel(t *testing.T) {
 	for _, deadQ := range []bool{true, false} {
-		w, a, b, h := outside(t, "", "MAXMSGL(100)")
+		w, a, b, h := senderReceiverNet(t, "", "MAXMSGL(100)")
 		b.ok("ALTER CHANNEL(A.B) CHLTYPE(RCVR) MAXMSGL(10)")
 		if !deadQ {
 			a.ok("ALTER QMGR DEADQ(' ')")
@@ -125,18 +126,18 @@ func TestTooLongForTheChannel(t *testing.T) {
 		a.ok("ALTER QMGR DEADQ(SYSTEM.DEAD.LETTER.QUEUE)", "START CHANNEL(A.B)")
 		w.pass(time.Second)
 		if got := b.texts("Q"); !slices.Equal(got, []string{"short", "after"}) {
-			t.Errorf("with one arrived %v", got)
+			t.Errorf("with a dead-letter queue, arrived %v", got)
 		}
 	}
 }
 
-// Fast messages are lost with the link, others are not; and nobody takes twice.
+// With NPMSPEED(FAST) a nonpersistent message is lost when the link breaks. With NORMAL it arrives exactly once.
 func TestNonpersistentSpeed(t *testing.T) {
 	for _, tc := range []struct {
 		speed string
 		want  int
 	}{{"FAST", 0}, {"NORMAL", 1}} {
-		w, a, b, h := outside(t, "", "NPMSPEED("+tc.speed+")")
+		w, a, b, h := senderReceiverNet(t, "", "NPMSPEED("+tc.speed+")")
 		a.ok("START CHANNEL(A.B)")
 		w.settle()
 		a.lastBody++
@@ -152,11 +153,11 @@ func TestNonpersistentSpeed(t *testing.T) {
 	}
 }
 
-// An orderly end of either queue manager does not lose what is under way, fast
-// messages neither; what was not sent stays, and the channel goes on after the restart.
+// An orderly shutdown of either queue manager loses no message in transit, not even a fast one.
+// Unsent messages stay, and the channel resumes after the restart.
 func TestOrderlyEndOfChannels(t *testing.T) {
 	for _, ends := range []string{"A", "B"} {
-		w, a, b, h := outside(t, "", "")
+		w, a, b, h := senderReceiverNet(t, "", "")
 		a.ok("START CHANNEL(A.B)")
 		w.settle()
 		send := func(text string, persistence int32) {
@@ -172,7 +173,7 @@ func TestOrderlyEndOfChannels(t *testing.T) {
 		node := map[string]*netNode{"A": a, "B": b}[ends]
 		node.step(EndChannels{})
 		if node.fx.ChannelsEnded {
-			t.Fatalf("%s does not wait for what is under way", ends)
+			t.Fatalf("%s did not wait for messages in transit", ends)
 		}
 		send("late", mqi.MQPER_PERSISTENT)
 		ended := false
@@ -183,18 +184,18 @@ func TestOrderlyEndOfChannels(t *testing.T) {
 			}
 		}
 		if !ended {
-			t.Fatalf("%s never hears that its channels have ended: A %q, B %q", ends, a.chstatus("*"), b.chstatus("*"))
+			t.Fatalf("%s never reported ChannelsEnded: A %q, B %q", ends, a.chstatus("*"), b.chstatus("*"))
 		}
 		got := b.texts("Q")
 		slices.Sort(got)
 		want := []string{"fast", "sure"}
 		if ends == "B" {
-			want = []string{"fast", "late", "sure"} // A had not heard of it yet
+			want = []string{"fast", "late", "sure"} // A sent it before it learned of B's shutdown
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("the end of %s: arrived %v, want %v", ends, got, want)
 		}
-		node.crash() // nothing is left to lose
+		node.crash() // must lose nothing
 		node.start()
 		w.pass(time.Minute)
 		if got := b.texts("Q"); !slices.Contains(got, "late") || !slices.Contains(got, "sure") {
@@ -203,7 +204,7 @@ func TestOrderlyEndOfChannels(t *testing.T) {
 	}
 }
 
-// The saved status of channels survives, and tells an operator what RESOLVE is about.
+// The saved channel status survives a restart, and shows the values that an operator needs for RESOLVE CHANNEL.
 func TestSavedChannelStatus(t *testing.T) {
 	w, qm1, qm3 := inDoubt(t, true)
 	const current = "DISPLAY CHSTATUS(TO.QM3) CURLUWID LSTLUWID INDOUBT CURMSGS CURSEQNO LSTSEQNO"
@@ -212,12 +213,12 @@ func TestSavedChannelStatus(t *testing.T) {
 	if got := qm1.show(current, "CURLUWID"); got != luwid || len(luwid) != 16 {
 		t.Errorf("CURLUWID %q, saved %q", got, luwid)
 	}
-	// QM3 has the message: its last unit is the one that is in doubt here.
+	// QM3 has the message, so its last committed unit is the one in doubt at QM1.
 	if got := strings.Split(qm3.show(saved, "LSTLUWID"), "\n"); !slices.Contains(got, luwid) {
 		t.Errorf("LSTLUWID at the receiver %v, CURLUWID at the sender %s", got, luwid)
 	}
 	if got := qm1.show(saved, "LSTLUWID"); got == luwid {
-		t.Error("the unit in doubt counts as the last one that is done")
+		t.Error("LSTLUWID shows the unit in doubt as committed")
 	}
 	if got := qm1.show(saved, "INDOUBT", "CURMSGS", "RQMNAME", "XMITQ"); got != "YES 1 QM3 SYSTEM.CLUSTER.TRANSMIT.QUEUE" && got != "1 YES QM3 SYSTEM.CLUSTER.TRANSMIT.QUEUE" {
 		t.Errorf("saved %q", got)
@@ -241,7 +242,7 @@ func TestSavedChannelStatus(t *testing.T) {
 	w.cut = map[string]bool{}
 	w.pass(5 * time.Minute)
 	if got := qm1.show(saved, "INDOUBT", "CURLUWID", "LSTLUWID"); !strings.HasPrefix(got, "NO") && !strings.HasSuffix(got, "NO") && !strings.Contains(got, " NO") {
-		t.Errorf("settled %q", got)
+		t.Errorf("after reconnecting: %q", got)
 	}
 	// An inactive channel has no current status, but a saved one.
 	w.pass(6001 * time.Second)
@@ -253,9 +254,9 @@ func TestSavedChannelStatus(t *testing.T) {
 	}
 }
 
-// Averages are shown while MONCHL is on, and blank else.
+// Averages are shown while MONCHL is on, and are blank otherwise.
 func TestChannelMonitoring(t *testing.T) {
-	w, a, _, h := outside(t, "", "BATCHSZ(2)")
+	w, a, _, h := senderReceiverNet(t, "", "BATCHSZ(2)")
 	for range 4 {
 		a.put(h, "x", true)
 	}

@@ -11,45 +11,45 @@ import (
 	"github.com/situationd/situationd/mqengine/repository"
 )
 
-// sender is a sending channel with what it needs of the queue manager.
+// sender connects the state machine of a sending channel to its transmission queue and its link.
 type sender struct {
 	ch      *channels
 	name    string
 	def     *object.Object
 	deftype string // CLUSSDR, CLUSSDRA, CLUSSDRB; blank for SDR
-	// published is the number of the CLUSRCVR's publication that def is made from; 0 for none.
+	// published is the sequence number of the CLUSRCVR publication that def was built from, or 0.
 	published uint64
-	record    *repository.Record // at the last refresh
+	record    *repository.Record // the channel's repository record at the last refreshSenders
 	machine   *channel.Sender
 	queue     *queue
 	backlog   *backlog
-	taken     map[uint64]*message // sent and not confirmed
+	taken     map[uint64]*message // messages sent but not yet confirmed, by seq
 	link      LinkID
-	addr      string // dialled last
-	// What is known of the link that was up last.
+	addr      string // the address dialled last
+	// local and security describe the most recent link.
 	local    string
 	security *channel.Security
 	dirty    bool
-	kicked   bool // dirty, and not to wait for its next attempt
-	// forgotten: nothing defines the channel at present, but it has messages in
-	// doubt from its last life. It waits for its definition, and they with it.
+	kicked   bool // with dirty: retry now instead of waiting for the retry timer
+	// forgotten is set if the channel has no definition, but has messages in doubt from before a restart.
+	// The channel and those messages wait until it is defined again.
 	forgotten bool
-	// undefined: nothing defines the channel any more; it ends when it has nothing to do.
+	// undefined is set if the channel's definition was removed. The sender is dropped when it is idle.
 	undefined bool
-	// switchDue: a cluster sender has started, and has yet to switch its transmission queue.
+	// switchDue is set if a cluster sender has started and has yet to switch its transmission queue.
 	switchDue bool
-	// stuck: the message that is next is too long for the channel, and no other queue takes it.
+	// stuck is set if the next message is too long for the channel and no other queue accepts it.
 	stuck  bool
 	waited channel.Average // XQTIME
 	fx     channel.Effects
 
-	// The Step under way, for Take and Item.
+	// out belongs to the current Step. Take and Item use it.
 	out *Effects
 }
 
 func (s *sender) linked() bool { return s.link != 0 }
 
-// senderNamed finds the sending channel of that name or makes it; nil if nothing defines it.
+// senderNamed returns the named sender, creating it if necessary. It returns nil if the channel is undefined.
 func (ch *channels) senderNamed(fx *Effects, name string) *sender {
 	if s := ch.senders[name]; s != nil {
 		return s
@@ -72,7 +72,7 @@ func (ch *channels) senderNamed(fx *Effects, name string) *sender {
 	}
 	machine, err := channel.NewSender(ch.senderParams(def), s, ch.records["s/"+name])
 	if err != nil {
-		// Without its record the channel would send twice what is in doubt.
+		// Without its record the channel would send the messages in doubt twice.
 		logf(fx, "AMQ9526E", "Channel '%s' cannot be used: %v.", name, err)
 		return nil
 	}
@@ -86,8 +86,8 @@ func (ch *channels) senderNamed(fx *Effects, name string) *sender {
 	return s
 }
 
-// transmitQueue is the queue that a channel of this definition takes from, nil
-// if there is none, and the channel's name in the messages that it takes.
+// transmitQueue returns the transmission queue for a channel definition, or nil. It also returns the
+// channel name that the channel's messages carry, which is blank for a SDR.
 func (ch *channels) transmitQueue(def *object.Object) (q *queue, takes string) {
 	if def.Kind() == object.Sender {
 		return ch.catalog.localQueue(def.Str("XMITQ")), ""
@@ -95,10 +95,10 @@ func (ch *channels) transmitQueue(def *object.Object) (q *queue, takes string) {
 	return ch.catalog.clusterXmitQ(def.Name), def.Name
 }
 
-// follow turns to the transmission queue that the definition means now: XMITQ was altered,
-// the queue was deleted and defined again, or a cluster sender has switched. As in MQ, a SDR
-// channel keeps a queue that it has open, and every channel one with messages in doubt.
-func (s *sender) follow() {
+// updateQueue points the sender at its current transmission queue. The queue changes if XMITQ was altered,
+// the queue was deleted and redefined, or a cluster sender has switched. As in MQ, a SDR channel keeps
+// a queue that it has open, and any channel keeps a queue with messages in doubt.
+func (s *sender) updateQueue() {
 	if len(s.taken) > 0 || s.linked() && s.def.Kind() == object.Sender {
 		return
 	}
@@ -107,7 +107,7 @@ func (s *sender) follow() {
 	}
 }
 
-// lockInDoubt takes back the messages that the last life had sent.
+// lockInDoubt locks the messages that were sent but not confirmed before the restart.
 func (s *sender) lockInDoubt(fx *Effects) {
 	inDoubt := s.machine.InDoubt()
 	if len(inDoubt) == 0 {
@@ -124,7 +124,7 @@ func (s *sender) lockInDoubt(fx *Effects) {
 	}
 }
 
-// senderParams reads a definition.
+// senderParams converts a channel definition to the parameters of its state machine.
 func (ch *channels) senderParams(o *object.Object) channel.SenderParams {
 	p := channel.SenderParams{
 		Name: o.Name, Type: o.Kind().String(), Addrs: addresses(o.Str("CONNAME")),
@@ -138,7 +138,7 @@ func (ch *channels) senderParams(o *object.Object) channel.SenderParams {
 
 const defaultPort = 1414
 
-// addresses turns CONNAME into host:port, several in order: 'host(port),host2(port)'.
+// addresses converts a CONNAME such as 'host(port),host2(port)' to a list of host:port.
 func addresses(conname string) []string {
 	var out []string
 	for part := range strings.SplitSeq(conname, ",") {
@@ -160,9 +160,9 @@ func addresses(conname string) []string {
 	return out
 }
 
-// refreshSenders brings every sender to its present definition. One that
-// nothing defines any more is forgotten when it is idle. Unless local definitions
-// changed, it skips those whose record in the repository is the same.
+// refreshSenders applies the current definitions to all senders, and drops idle senders that have no
+// definition. Unless local is set because a local definition changed, it skips senders whose
+// repository record is unchanged.
 func (ch *channels) refreshSenders(now time.Time, local bool) {
 	changed := func(s *sender) bool {
 		return local || s.record == nil || s.record != ch.member.repo.Channel(now, s.name)
@@ -184,8 +184,8 @@ func (ch *channels) refreshSenders(now time.Time, local bool) {
 		s.machine.SetParams(ch.senderParams(def))
 		ch.schedule.channelAt(s.machine.NextDeadline())
 		if moved && s.machine.Status() == mqi.MQCHS_RETRYING {
-			// It was away or somewhere else, is another queue manager of that name, or was
-			// restored and has refreshed: the next attempt need not wait.
+			// The partner has rejoined, changed its address, been recreated, or been restored and refreshed.
+			// The next attempt may succeed, so do not wait for the retry timer.
 			s.kicked = true
 			ch.markDirty(s)
 		}
@@ -196,9 +196,8 @@ func (ch *channels) refreshSenders(now time.Time, local bool) {
 	}
 }
 
-// forgetSenders drops the state of senders that nothing defines any more: STOP
-// CHANNEL is a state of a channel that there is, and one of the same name that
-// is defined later starts anew. One with messages in doubt stays.
+// forgetSenders deletes the stored state of senders that have no definition, unless they have messages
+// in doubt. A channel defined later with the same name must not inherit that state, such as STOPPED.
 func (ch *channels) forgetSenders(fx *Effects) {
 	for _, key := range sortedStrings(ch.records) {
 		name, ok := strings.CutPrefix(key, "s/")
@@ -261,12 +260,12 @@ func (s *sender) Take(n, bytes, longest int) []channel.Item {
 	return items
 }
 
-// tooLong sends a message that is longer than MAXMSGL of the channel to the
-// dead-letter queue. Without one the channel has to stop, as in MQ.
+// tooLong sends a message that exceeds the channel's MAXMSGL to the dead-letter queue. If that fails,
+// the channel stops, as in MQ.
 func (s *sender) tooLong(msg *message, longest int) {
 	s.ch.queues.takeMessage(s.out, s.queue, msg)
 	why := mqi.MQRC_MSG_TOO_BIG_FOR_CHANNEL
-	if s.ch.sendHome(s.out, msg, why) == mqi.MQRC_NONE {
+	if s.ch.sendBack(s.out, msg, why) == mqi.MQRC_NONE {
 		return
 	}
 	if s.ch.notices.undeliverable(s.out, msg, why, s.def.Str("USEDLQ") != "NO") == mqi.MQRC_NONE {
@@ -283,7 +282,7 @@ func (s *sender) item(msg *message) channel.Item {
 	sent := msg
 	if msg.moved != nil && !s.machine.TellsFates() {
 		old := *msg
-		old.moved = nil // the partner cannot read it
+		old.moved = nil // an older partner cannot decode this part
 		sent = &old
 	}
 	return channel.Item{
@@ -303,9 +302,9 @@ func (s *sender) Item(pos uint64) (channel.Item, bool) {
 // Ready implements channel.Queue.
 func (s *sender) Ready() bool { return s.queue.attr.get && s.backlog.ready() }
 
-// runSender steps a sender and carries out what it wants.
+// runSender passes an event to a sender's state machine and applies the effects.
 func (ch *channels) runSender(fx *Effects, s *sender, ev channel.Event) {
-	s.follow()
+	s.updateQueue()
 	s.fx.Reset()
 	s.out = fx
 	before := s.machine.Status()
@@ -326,7 +325,7 @@ func (ch *channels) afterSender(fx *Effects, s *sender, before mqi.ChannelStatus
 	for _, pos := range want.Removed {
 		if msg := s.taken[pos]; msg != nil {
 			delete(s.taken, pos)
-			ch.moveSettled(s, msg)
+			ch.countMovedConfirmed(s, msg)
 			msg.moved = nil
 			ch.queues.removeMessage(fx, s.queue, msg)
 		}
@@ -376,11 +375,11 @@ func (ch *channels) afterSender(fx *Effects, s *sender, before mqi.ChannelStatus
 		ch.member.clusterChanged(fx)
 		ch.resolver.noteRepositories(fx)
 		if after == mqi.MQCHS_INACTIVE {
-			ch.notices.triggerClose(fx, s.queue) // it does not have it open any more
+			ch.notices.triggerClose(fx, s.queue) // the channel has closed its transmission queue
 		}
 	}
 	if after == mqi.MQCHS_RUNNING && before != after {
-		ch.rerouteTroubled(fx.now)
+		ch.rerouteBlocked(fx.now)
 	}
 	if want.Failed || after == mqi.MQCHS_STOPPED && before != mqi.MQCHS_STOPPED {
 		ch.rerouteLater(s.backlog)
@@ -396,13 +395,13 @@ func (ch *channels) afterSender(fx *Effects, s *sender, before mqi.ChannelStatus
 		s.releaseQueue(fx)
 	}
 	if s.undefined && after == mqi.MQCHS_RETRYING && ch.forgettable(s) {
-		// The queue manager that it leads to has left the cluster, so the retries end.
+		// The partner has left the cluster, so stop retrying.
 		delete(ch.senders, s.name)
 		ch.deleteRecord(fx, "s/"+s.name)
 	}
 }
 
-// forgettable reports whether nothing would be lost with a sender.
+// forgettable reports whether a sender can be dropped without losing anything.
 func (ch *channels) forgettable(s *sender) bool {
 	return !s.linked() && !s.dirty && len(s.taken) == 0 && s.machine.Stats().InDoubt == 0 && !s.backlog.ready()
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// displayChStatus is DISPLAY CHSTATUS: of channels that are active, retrying or
-// stopped; with SAVED what the store has of them and of all others that ever ran.
+// displayChStatus implements DISPLAY CHSTATUS. It shows the channels that are active, retrying or
+// stopped. With SAVED it shows the stored state of every channel that has ever run.
 func (cc *clusterCommands) displayChStatus(now time.Time, cmd *mqsc.Command) mqsc.Result {
 	all := cc.currentChannels(now)
 	if _, saved := cmd.Param("SAVED"); saved {
@@ -40,7 +40,7 @@ func (cc *clusterCommands) currentChannels(now time.Time) (rows []row) {
 		rows = append(rows, cc.receiverRow(now, ch.receivers[k]))
 	}
 	for _, name := range sortedStrings(ch.stopped) {
-		if o := cc.calledObject(name); o != nil && !seen[name] {
+		if o := cc.inboundObject(name); o != nil && !seen[name] {
 			rows = append(rows, row{object: o, hidden: "SAVED", values: map[string]string{
 				"CHANNEL": name, "CHLTYPE": o.Kind().String(), "CONNAME": "", "STATUS": mqi.MQCHS_STOPPED.String(), "STOPREQ": "NO", "MCASTAT": "STOPPED",
 				"SSLCIPH": "", "SECPROT": "", "SSLPEER": "", "MONCHL": cc.monitoringOf(o),
@@ -62,7 +62,7 @@ func (cc *clusterCommands) senderRow(now time.Time, s *sender) row {
 	v["SHORTRTS"], v["LONGRTS"] = strconv.Itoa(st.ShortLeft), strconv.Itoa(st.LongLeft)
 	unitIDs(v, cc.catalog.qmid, s.name, st)
 	if s.addr == "" {
-		v["CONNAME"] = s.def.Str("CONNAME") // it has not dialled yet
+		v["CONNAME"] = s.def.Str("CONNAME") // the sender has not dialled yet
 	}
 	if v["MONCHL"] != "OFF" {
 		r.pairs = map[string][2]string{"NETTIME": pair(st.NetTime), "XBATCHSZ": pair(st.BatchMsgs), "XQTIME": pair(s.waited)}
@@ -70,7 +70,7 @@ func (cc *clusterCommands) senderRow(now time.Time, s *sender) row {
 	return r
 }
 
-// subState is what a sender waits for.
+// subState returns SUBSTATE: the operation that a sender is waiting for.
 func (s *sender) subState(st channel.Stats, status mqi.ChannelStatus) string {
 	switch {
 	case !s.linked():
@@ -99,7 +99,7 @@ func (cc *clusterCommands) receiverRow(now time.Time, r *receiver) row {
 	return out
 }
 
-// channelRow is what the records of both ends have.
+// channelRow returns the status fields that senders and receivers have in common.
 func (cc *clusterCommands) channelRow(now time.Time, def *object.Object, st channel.Stats, status mqi.ChannelStatus, sec *channel.Security, local string) row {
 	v := map[string]string{
 		"STATUS": status.String(), "STOPREQ": yesOrNo(status == mqi.MQCHS_STOPPING), "MCASTAT": mcaState(status),
@@ -115,14 +115,15 @@ func (cc *clusterCommands) channelRow(now time.Time, def *object.Object, st chan
 	return row{values: v, object: def, hidden: "SAVED"}
 }
 
-// unitIDs are the numbers that a person compares at both ends before RESOLVE CHANNEL.
+// unitIDs sets the sequence numbers and LUWIDs that an administrator compares at both ends before
+// RESOLVE CHANNEL.
 func unitIDs(v map[string]string, senderQMID, channelName string, st channel.Stats) {
 	v["CURSEQNO"], v["LSTSEQNO"] = count(st.LastSeq), count(st.Committed)
 	v["CURLUWID"] = channel.UnitID(senderQMID, channelName, st.LastSeq)
 	v["LSTLUWID"] = channel.UnitID(senderQMID, channelName, st.Committed)
 }
 
-// savedChannels are the records of channels, running or not.
+// savedChannels returns a row for each stored channel record, whether or not the channel is running.
 func (cc *clusterCommands) savedChannels(now time.Time) (rows []row) {
 	ch := cc.channels
 	for _, key := range sortedStrings(ch.records) {
@@ -133,7 +134,7 @@ func (cc *clusterCommands) savedChannels(now time.Time) (rows []row) {
 		case "s":
 			st, err := channel.Saved(ch.records[key])
 			if err != nil {
-				continue // the log reported it when the channel was used
+				continue // the damage was logged when the channel was used
 			}
 			if def, _ = cc.channels.senderDefinition(now, name); def == nil {
 				def = object.New(object.ClusSdr, name)
@@ -166,14 +167,13 @@ func (cc *clusterCommands) savedChannels(now time.Time) (rows []row) {
 	return rows
 }
 
-// nameInQMID is the name with which a queue manager's identifier begins; the
-// date and time of its creation are behind it.
+// nameInQMID returns the queue manager name in a QMID, by removing the creation date and time.
 func nameInQMID(qmid string) string {
 	const stampLength = len("_2006-01-02_15.04.05")
 	return qmid[:max(0, len(qmid)-stampLength)]
 }
 
-// partnerName returns the partner that answered last, else the cluster's owner of the channel's name.
+// partnerName returns the queue manager that last accepted the channel, else the one that publishes it.
 func (cc *clusterCommands) partnerName(now time.Time, s *sender) string {
 	if p := s.machine.Stats().Partner; p != "" {
 		return p
@@ -184,7 +184,7 @@ func (cc *clusterCommands) partnerName(now time.Time, s *sender) string {
 	return ""
 }
 
-// monitoringOf is MONCHL in force.
+// monitoringOf returns the effective MONCHL of a channel.
 func (cc *clusterCommands) monitoringOf(def *object.Object) string {
 	word, own := cc.catalog.qmgrObject().Str("MONCHL"), def.Str("MONCHL")
 	switch {

@@ -9,10 +9,9 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// A message that is not fixed arrives where it could stay, but a better-ranked
-// instance elsewhere is put-inhibited, and there is no dead-letter queue. If it
-// stopped the channel, the news that the other instance is back could be stuck
-// behind it for ever: found by the simulator.
+// An unbound message arrives at an enabled instance. An instance of a higher rank is put-inhibited, and
+// there is no dead-letter queue. The channel must not stop, because the update that enables the other
+// instance could be stuck behind the message for ever. The simulator found this case.
 func TestArrival_BetterRankInhibitedAndNoDeadLetterQueue_TakesTheLocalInstance(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm3.ok("ALTER QMGR DEADQ(' ')")
@@ -35,9 +34,9 @@ func TestArrival_BetterRankInhibitedAndNoDeadLetterQueue_TakesTheLocalInstance(t
 	}
 }
 
-// REFRESH CLUSTER forgets the channel to a queue manager that is down, and then
-// this one restarts: what it had sent there is in doubt all the same, and must
-// not go another way. Found by the simulator: the message was read twice.
+// REFRESH CLUSTER drops the channel to a queue manager that is down, and then the sender restarts.
+// A message sent on that channel is still in doubt, and must not be reallocated. The simulator found
+// this case: the message was delivered twice.
 func TestRestart_ChannelInDoubtIsNotKnownAfterRefresh_MessagesStayInDoubt(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
@@ -51,7 +50,7 @@ func TestRestart_ChannelInDoubtIsNotKnownAfterRefresh_MessagesStayInDoubt(t *tes
 	md := mqi.NewMD()
 	md.Persistence = mqi.MQPER_PERSISTENT
 	qm1.step(Call{Conn: 1, Tag: 1 << 20, Request: PutReq{Handle: h, MD: md, Body: BodyRef{ID: qm1.lastBody, Len: 4}}})
-	// QM3 gets it; its confirmation does not arrive.
+	// QM3 receives the message, but its confirmation is lost.
 	for range 1000 {
 		for _, end := range w.ends() {
 			if end.node == qm3 || len(qm3.texts("DCQ1")) == 0 {
@@ -80,7 +79,7 @@ func TestRestart_ChannelInDoubtIsNotKnownAfterRefresh_MessagesStayInDoubt(t *tes
 	xmit := qm1.m.catalog.localQueue(sharedTransmitQ)
 	for msg := xmit.next(headOfQueue); msg != nil; msg = xmit.next(msg.position()) {
 		if string(qm1.body(msg.body)) == "once" && msg.available() {
-			t.Error("the message that is in doubt may go another way")
+			t.Error("the message in doubt is available for reallocation")
 		}
 	}
 	qm2.start()
@@ -91,7 +90,7 @@ func TestRestart_ChannelInDoubtIsNotKnownAfterRefresh_MessagesStayInDoubt(t *tes
 	qm3.start()
 	w.pass(10 * time.Minute)
 	if got := append(qm2.texts("DCQ1"), qm3.texts("DCQ1")...); len(got) != 1 {
-		t.Errorf("in the end there are %q", got)
+		t.Errorf("arrived %q, want one message", got)
 	}
 	if got := qm1.texts(sharedTransmitQ); slices.Contains(got, "once") {
 		t.Errorf("the transmission queue still has %q", got)

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// START and STOP CHANNEL are for every type of channel but CLNTCONN. Where no channel of
-// the type runs, the answer says so; a SVRCONN stays stopped over a restart.
+// START and STOP CHANNEL accept every channel type but CLNTCONN. For a type that is not implemented,
+// the reply has a remark. A stopped SVRCONN is displayed as STOPPED.
 func TestStartAndStop_EveryTypeOfChannel(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)

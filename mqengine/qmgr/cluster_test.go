@@ -39,14 +39,14 @@ func TestCluster_ThreeMembers(t *testing.T) {
 	}
 	slices.Sort(all)
 	if len(slices.Compact(all)) != 100 {
-		t.Errorf("not every body once: %v", all)
+		t.Errorf("some bodies are missing or duplicated: %v", all)
 	}
 	if left := qm1.texts(sharedTransmitQ); len(left) != 0 {
 		t.Errorf("%d left on the transmission queue", len(left))
 	}
 }
 
-func TestAlterTravels(t *testing.T) {
+func TestAlterIsPublished(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	h, _ := qm1.open("DCQ1", putNotFixed)
 	for _, n := range []*netNode{qm2, qm3} {
@@ -91,10 +91,10 @@ func TestAlterTravels(t *testing.T) {
 	}
 }
 
-func TestFirstOpenAsks(t *testing.T) {
+func TestFirstOpenQueriesTheRepositories(t *testing.T) {
 	w, qm1, _, _ := threeMembers(t)
 	qm4 := w.add("QM4")
-	qm4.joins(qm1, false)
+	qm4.joinCluster(qm1, false)
 	w.pass(time.Second)
 	if got := qm4.mqsc("DISPLAY QCLUSTER(DCQ1)"); !got.Failed {
 		t.Errorf("DIS QC before the first open: %v", got)
@@ -113,13 +113,13 @@ func TestFirstOpenAsks(t *testing.T) {
 	if _, reason := qm4.put(h, "x", true); reason != mqi.MQRC_NONE {
 		t.Error(reason)
 	}
-	// Without a full repository that answers the open waits, and then says so.
+	// If no full repository replies, the open waits and then fails.
 	for _, n := range w.nodes[:3] {
 		n.crash()
 	}
 	w.pass(time.Second)
 	if _, reason := qm4.open("OTHER", putNotFixed); reason != mqi.MQRC_CLUSTER_RESOLUTION_ERROR {
-		t.Errorf("nobody answers: %v", reason)
+		t.Errorf("open without a reachable repository: %v", reason)
 	}
 }
 
@@ -127,7 +127,7 @@ func TestTemporaryName(t *testing.T) {
 	w := newClusterNet(t)
 	qm1, qm2 := w.add("QM1"), w.add("QM2")
 	qm2.crash()
-	qm1.joins(qm2, false)
+	qm1.joinCluster(qm2, false)
 	got := qm1.show("DISPLAY CLUSQMGR(*) DEFTYPE STATUS", "CLUSQMGR", "DEFTYPE", "STATUS")
 	if want := "QM1 CLUSRCVR INACTIVE\nSYSTEM.TEMPQMGR.127.0.0.1(1415) CLUSSDR RETRYING"; got != want {
 		t.Errorf("%s\nwant\n%s", got, want)
@@ -152,7 +152,7 @@ func TestReallocation(t *testing.T) {
 	to := map[string]*netNode{"QM2": qm2, "QM3": qm3}[r.ResolvedQMgrName]
 	other := map[*netNode]*netNode{qm2: qm3, qm3: qm2}[to]
 	w.settle()
-	// The link is gone, but the channel does not know yet: its window fills and the rest waits.
+	// The partner stops responding, but the channel has not noticed: its window fills, and later messages wait.
 	to.up = false
 	for i := range 600 {
 		if _, reason := qm1.put(h, fmt.Sprintf("m%03d", i), true); reason != mqi.MQRC_NONE {
@@ -183,10 +183,10 @@ func TestReallocation(t *testing.T) {
 	}
 }
 
-func TestArrivalAtDisabledInstanceGoesOn(t *testing.T) {
+func TestArrivalAtDisabledInstanceIsForwarded(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	h, _ := qm1.open("DCQ1", putNotFixed)
-	// QM2 is disabled, but its publications do not get out: QM1 still sends to it.
+	// QM2's instance is disabled, but QM2 cannot publish that, so QM1 still sends to it.
 	w.cut["QM2>QM1"], w.cut["QM2>QM3"] = true, true
 	qm2.cutLinks()
 	w.pass(2 * time.Second)
@@ -209,14 +209,14 @@ func TestArrivalAtDisabledInstanceGoesOn(t *testing.T) {
 	}
 }
 
-// Two hosts that are both put-inhibited and do not know it of each other pass a
-// message on, but not for ever.
-func TestMessageDoesNotWanderForEver(t *testing.T) {
+// Two put-inhibited hosts, each with an outdated view of the other, forward a message back and forth
+// only until the hop limit.
+func TestForwardingStopsAtTheHopLimit(t *testing.T) {
 	w := newClusterNet(t)
 	fr, h1, h2 := w.add("FR"), w.add("H1"), w.add("H2")
-	fr.joins(h1, true)
+	fr.joinCluster(h1, true)
 	for _, n := range []*netNode{h1, h2} {
-		n.joins(fr, false)
+		n.joinCluster(fr, false)
 		n.ok("DEFINE QLOCAL(Q) CLUSTER(C1) DEFBIND(NOTFIXED)")
 	}
 	w.pass(time.Minute)

@@ -13,18 +13,18 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// chaos drives a cluster through whatever can happen to it.
+// chaos applies random events to a cluster: puts, commands, crashes and broken links.
 type chaos struct {
 	t       *rapid.T
 	w       *clusterNet
 	handles map[*netNode]uint32
-	put     []string // answered with success
+	put     []string // texts of the successful puts
 	tried   int
 }
 
 func (c *chaos) node() *netNode { return rapid.SampledFrom(c.w.nodes).Draw(c.t, "node") }
 
-// request makes a call whose answer does not have to wait for anybody.
+// request makes a call without delivering any frames. It returns false if there is no immediate reply.
 func (c *chaos) request(n *netNode, req Request) (Reply, bool) {
 	if n.m.sessions.conns[1] == nil {
 		n.connect()
@@ -59,7 +59,7 @@ func (c *chaos) putOne(n *netNode) {
 	r, ok := c.request(n, PutReq{Handle: c.handles[n], MD: md, Body: BodyRef{ID: n.lastBody, Len: len(text)}})
 	switch {
 	case !ok:
-		c.t.Fatal("a put was not answered")
+		c.t.Fatal("a put got no reply")
 	case r.Reason == mqi.MQRC_NONE:
 		c.put = append(c.put, text)
 	case r.Reason != mqi.MQRC_CLUSTER_PUT_INHIBITED && r.Reason != mqi.MQRC_PUT_INHIBITED && r.Reason != mqi.MQRC_Q_FULL:
@@ -97,7 +97,7 @@ func (c *chaos) deliver(k int) {
 	}
 }
 
-// heal lets everybody live, and every message find a place.
+// heal restarts all nodes, restores the network and enables all instances, so that every message can arrive.
 func (c *chaos) heal() {
 	c.w.cut = map[string]bool{}
 	for _, n := range c.w.nodes {
@@ -111,8 +111,8 @@ func (c *chaos) heal() {
 	c.w.pass(30 * time.Minute)
 }
 
-// everywhere is every body that is on any queue.
-func (c *chaos) everywhere() []string {
+// allTexts returns the bodies on all queues except transmission queues.
+func (c *chaos) allTexts() []string {
 	var out []string
 	for _, n := range c.w.nodes {
 		for _, q := range n.m.catalog.sortedQueues() {
@@ -125,8 +125,8 @@ func (c *chaos) everywhere() []string {
 	return out
 }
 
-// Whatever crashes, is cut or put-inhibited: no persistent message that was
-// answered is lost, and none is there twice.
+// No persistent message whose put succeeded is lost or duplicated, despite crashes, broken links and
+// put-inhibited instances.
 func TestClusterChaos(t *testing.T) { checkChaos(t, 0) }
 
 // The same holds while channels switch their transmission queues.
@@ -140,7 +140,7 @@ func (c *chaos) switchQueues(n *netNode) {
 	}).Draw(c.t, "definition"))
 }
 
-// checkChaos plays random events. switches is the weight of switchQueues among them.
+// checkChaos runs random events. switches is the weight of switchQueues among them.
 func checkChaos(t *testing.T, switches int) {
 	testseed.Check(t, func(rt *rapid.T) {
 		w, qm1, qm2, qm3 := threeMembers(t)
@@ -172,17 +172,17 @@ func checkChaos(t *testing.T, switches int) {
 			{switches / 2, func() { qm1.cutLinks() }},
 			{switches / 4, func() { c.switchQueues(c.node()) }},
 		}
-		var wheel []int
+		var weighted []int
 		for i, a := range actions {
-			wheel = append(wheel, slices.Repeat([]int{i}, a.weight)...)
+			weighted = append(weighted, slices.Repeat([]int{i}, a.weight)...)
 		}
 		for range rapid.IntRange(1, 120).Draw(rt, "steps") {
-			actions[rapid.SampledFrom(wheel).Draw(rt, "action")].do()
+			actions[rapid.SampledFrom(weighted).Draw(rt, "action")].do()
 		}
 		c.heal()
 		c.command(qm1, "START CHANNEL(TO.QM2)")
 		w.pass(30 * time.Minute)
-		got, want := c.everywhere(), slices.Clone(c.put)
+		got, want := c.allTexts(), slices.Clone(c.put)
 		slices.Sort(got)
 		slices.Sort(want)
 		if !slices.Equal(got, want) {

@@ -5,7 +5,7 @@ import (
 	"github.com/situationd/situationd/mqengine/repository"
 )
 
-// clusterCommands are the commands of clusters, channels and keys.
+// clusterCommands implements the MQSC commands for clusters, channels and TLS keys.
 type clusterCommands struct {
 	catalog  *catalog
 	member   *member
@@ -16,7 +16,7 @@ type clusterCommands struct {
 	refresh refreshes
 }
 
-// clusterCommand carries out the commands of clusters and channels; false: not one of them.
+// clusterCommand runs a cluster or channel command. It returns false for any other command.
 func (cc *clusterCommands) clusterCommand(fx *Effects, cmd *mqsc.Command) (mqsc.Result, bool) {
 	if cc.member.repo == nil {
 		return mqsc.Result{}, false
@@ -48,12 +48,12 @@ func (cc *clusterCommands) clusterCommand(fx *Effects, cmd *mqsc.Command) (mqsc.
 	return mqsc.Result{}, false
 }
 
-// failedText is a refusal whose sentence is our own.
+// failedText returns a failure with a custom text instead of IBM's standard text for id.
 func failedText(id, text string) mqsc.Result {
 	return mqsc.Result{Failed: true, Responses: []mqsc.Response{{ID: id, Text: text}}}
 }
 
-// param is the value of a keyword such as TYPE(HANDLE) or CLUSTER(C*); "" without one.
+// param returns the value of a keyword such as TYPE(HANDLE) or CLUSTER(C*), or "" if it is absent.
 func param(cmd *mqsc.Command, keyword string) string {
 	if p, ok := cmd.Param(keyword); ok && len(p.Values) > 0 {
 		return p.Values[0]
@@ -61,7 +61,8 @@ func param(cmd *mqsc.Command, keyword string) string {
 	return ""
 }
 
-// suspendQMgr is SUSPEND QMGR and RESUME QMGR: advice to the others, spread like every definition.
+// suspendQMgr implements SUSPEND QMGR and RESUME QMGR. Suspension is only advice to the other members,
+// and is published like any definition.
 func (cc *clusterCommands) suspendQMgr(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	clusters := []string{param(cmd, "CLUSTER")}
 	if nl := param(cmd, "CLUSNL"); nl != "" {
@@ -88,7 +89,7 @@ func (cc *clusterCommands) suspendQMgr(fx *Effects, cmd *mqsc.Command) mqsc.Resu
 	return done("AMQ8556I")
 }
 
-// endClusterReceivers ends the inbound channels of a cluster; a partner that still has to call again.
+// endClusterReceivers ends the inbound channels of a cluster. A partner with more to send reconnects.
 func (cc *clusterCommands) endClusterReceivers(fx *Effects, cluster string) {
 	for _, k := range sortedReceivers(cc.channels.receivers) {
 		r := cc.channels.receivers[k]
@@ -101,8 +102,8 @@ func (cc *clusterCommands) endClusterReceivers(fx *Effects, cluster string) {
 	}
 }
 
-// refreshCluster is REFRESH CLUSTER. It is also the last step of leaving one:
-// it cleans up what is known of it.
+// refreshCluster implements REFRESH CLUSTER. The command is also the last step of leaving a cluster,
+// because it deletes the cached records of that cluster.
 func (cc *clusterCommands) refreshCluster(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	clusters := []string{cmd.Name}
 	if cmd.Name == "*" {
@@ -128,7 +129,8 @@ func (cc *clusterCommands) refreshCluster(fx *Effects, cmd *mqsc.Command) mqsc.R
 	return done("AMQ8558I")
 }
 
-// resetCluster removes a queue manager by force. A name that two queue managers have does nothing: use the QMID.
+// resetCluster implements RESET CLUSTER, which removes a queue manager by force. It fails if several
+// queue managers have the given name; the command must then use QMID.
 func (cc *clusterCommands) resetCluster(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	if !cc.member.repo.IsFull(cmd.Name) {
 		return failedText("AMQ8434E", "RESET CLUSTER is for a full repository: this queue manager is not one for cluster '"+cmd.Name+"'.")

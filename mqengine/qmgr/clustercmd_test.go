@@ -35,7 +35,7 @@ func TestSuspendAndResume(t *testing.T) {
 		t.Errorf("after RESUME: %q", got)
 	}
 	if res := qm3.mqsc("SUSPEND QMGR CLUSTER(OTHER)"); !res.Failed {
-		t.Error("SUSPEND of a cluster that it is not in")
+		t.Error("SUSPEND succeeded for a cluster that QM3 is not in")
 	}
 }
 
@@ -64,7 +64,7 @@ func TestRefreshCluster(t *testing.T) {
 func TestResetCluster(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	if res := qm3.mqsc("RESET CLUSTER(C1) ACTION(FORCEREMOVE) QMNAME(QM2)"); !res.Failed {
-		t.Error("RESET CLUSTER at a partial repository")
+		t.Error("RESET CLUSTER succeeded at a partial repository")
 	}
 	qm1.ok("RESET CLUSTER(C1) ACTION(FORCEREMOVE) QMNAME(QM3) QUEUES(YES)")
 	for _, n := range []*netNode{qm1, qm2} {
@@ -95,9 +95,9 @@ func TestAddressedPut(t *testing.T) {
 	if got := qm2.texts("PRIVATE"); !slices.Equal(got, []string{"direct"}) {
 		t.Errorf("QM2 has %v", got)
 	}
-	// The partial repository asks for a queue manager that it does not know.
+	// A partial repository queries the full repositories for a queue manager that it does not know.
 	qm4 := w.add("QM4")
-	qm4.joins(qm1, false)
+	qm4.joinCluster(qm1, false)
 	w.pass(time.Second)
 	qm4.connect()
 	if r := qm4.call(OpenReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM3"}, Options: mqi.MQOO_OUTPUT}); r.Reason != mqi.MQRC_NONE {
@@ -112,7 +112,7 @@ func TestAddressedPut(t *testing.T) {
 	if r := qm4.call(OpenReq{OD: mqi.OD{ObjectName: "X", ObjectQMgrName: "NOWHERE"}, Options: mqi.MQOO_OUTPUT}); r.Reason != mqi.MQRC_UNKNOWN_REMOTE_Q_MGR {
 		t.Errorf("unknown queue manager: %v", r.Reason)
 	}
-	// An addressed message stays with its queue manager, put-inhibited or not.
+	// A message addressed to a queue manager is not forwarded, even if the queue is put-inhibited.
 	qm3.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	if r := qm4.call(OpenReq{OD: mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM3"}, Options: mqi.MQOO_OUTPUT}); r.Reason == mqi.MQRC_NONE {
 		qm4.put(r.Result.(OpenResult).Handle, "late", true)
@@ -204,7 +204,7 @@ func TestInstances(t *testing.T) {
 	qm1.crash()
 	qm2.crash()
 	h, _ := qm3.open("DCQ1", putNotFixed)
-	qm3.put(h, "x", true) // the channel finds out
+	qm3.put(h, "x", true) // makes the channel notice the crash
 	w.pass(2 * time.Second)
 	res = ask(qm3, 0, true, "DCQ1")
 	if describe(res) != "QM2 QM3(local)" || res.Repository {
@@ -275,7 +275,7 @@ func TestLeaveTheCluster(t *testing.T) {
 	}
 }
 
-// What is bound to a queue manager that leaves the cluster has nowhere to go.
+// A message bound to a queue manager that leaves the cluster goes to the dead-letter queue.
 func TestBoundMessagesOfAQueueManagerThatLeft(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm1.ok("STOP CHANNEL(TO.QM3)")
@@ -290,9 +290,8 @@ func TestBoundMessagesOfAQueueManagerThatLeft(t *testing.T) {
 	_ = qm2
 }
 
-// TestAnsweredCommandsSurvive: what RESET CHANNEL and SUSPEND QMGR were answered
-// to is there after a crash.
-func TestAnsweredCommandsSurvive(t *testing.T) {
+// The effects of RESET CHANNEL and SUSPEND QMGR survive a crash right after the reply.
+func TestConfirmedCommandsSurviveACrash(t *testing.T) {
 	w, qm1, _, qm3 := threeMembers(t)
 	qm1.ok("STOP CHANNEL(TO.QM3) MODE(FORCE)", "RESET CHANNEL(TO.QM3) SEQNUM(100)")
 	qm1.crash()
@@ -320,9 +319,9 @@ func TestAnsweredCommandsSurvive(t *testing.T) {
 	}
 }
 
-// TestWhereLeavesOutWhatHasNoSuchAttribute: the filter is one for the queues of
-// our own and for the instances elsewhere, which advertise no MAXDEPTH.
-func TestWhereLeavesOutWhatHasNoSuchAttribute(t *testing.T) {
+// WHERE applies to both local queues and cluster instances. Instances do not publish MAXDEPTH,
+// so a filter on it excludes them.
+func TestWhereExcludesRecordsWithoutTheAttribute(t *testing.T) {
 	_, qm1, qm2, _ := threeMembers(t)
 	for _, tt := range []struct{ where, want string }{
 		{"MAXDEPTH GT 0", "DCQ1 QLOCAL"},

@@ -10,13 +10,13 @@ import (
 	"github.com/situationd/situationd/mqengine/repository"
 )
 
-// row is one record of a status display: its values by keyword. A keyword that
-// is missing shows what the object has, else blank.
+// row is one record of a status display, with its values by keyword. A missing keyword shows the
+// value from object, or else blank.
 type row struct {
 	values map[string]string
 	pairs  map[string][2]string
-	object *object.Object // attributes that the row takes from a definition
-	hidden string         // a bare word that does not hold for it
+	object *object.Object // the definition that supplies missing values
+	hidden string         // a keyword without a value, such as SAVED, that this row omits
 }
 
 func (r *row) field(a *object.Attr) mqsc.Field {
@@ -38,7 +38,7 @@ func (r *row) field(a *object.Attr) mqsc.Field {
 	return mqsc.Field{Key: a.Keyword, Values: []string{""}}
 }
 
-// displayRows shows rows, or answers that there is none.
+// displayRows returns the reply that shows rows, or none if no row matches.
 func displayRows(cmd *mqsc.Command, view object.View, id string, rows []row, none mqsc.Result) mqsc.Result {
 	r, wanted := newReport(cmd, id), cmd.Wanted(view.Attrs())
 	for i := range rows {
@@ -47,7 +47,7 @@ func displayRows(cmd *mqsc.Command, view object.View, id string, rows []row, non
 	return r.or(none)
 }
 
-// wants reports whether a filter keyword of a DISPLAY, if there is one, accepts a value.
+// wants reports whether a value passes a filter keyword of a DISPLAY. An absent filter passes everything.
 func wants(cmd *mqsc.Command, keyword, value string) bool {
 	p, ok := cmd.Param(keyword)
 	return !ok || len(p.Values) == 0 || mqsc.Generic(p.Values[0], value)
@@ -61,7 +61,7 @@ func stamp(values map[string]string, date, clock string, at, now time.Time) {
 	values[date], values[clock] = at.Format(dateLayout), at.Format(timeLayout)
 }
 
-// displayQCluster is DISPLAY QCLUSTER: the instances that this queue manager knows.
+// displayQCluster implements DISPLAY QCLUSTER: the cluster queue instances known to this queue manager.
 func (cc *clusterCommands) displayQCluster(now time.Time, cmd *mqsc.Command) mqsc.Result {
 	return displayRows(cmd, object.ViewQCluster, "AMQ8409I", cc.clusterQueueRows(now, cmd), notFound(cmd.Name))
 }
@@ -85,7 +85,7 @@ func (cc *clusterCommands) clusterQueueRows(now time.Time, cmd *mqsc.Command) []
 	return rows
 }
 
-// displayClusQMgr is DISPLAY CLUSQMGR.
+// displayClusQMgr implements DISPLAY CLUSQMGR.
 func (cc *clusterCommands) displayClusQMgr(now time.Time, cmd *mqsc.Command) mqsc.Result {
 	var rows []row
 	for _, r := range cc.clusQMgrRows(now) {
@@ -135,7 +135,7 @@ func (cc *clusterCommands) clusQMgrRow(now time.Time, rec *repository.Record) ro
 	return row{values: v, object: rec.Object}
 }
 
-// receiverStatus is the state of a receiving channel over all its partners.
+// receiverStatus returns one status for a receiving channel, which may have several running instances.
 func (cc *clusterCommands) receiverStatus(name string) mqi.ChannelStatus {
 	status := mqi.MQCHS_INACTIVE
 	if cc.channels.stopped[name] {

@@ -2,7 +2,7 @@ package qmgr
 
 import "github.com/situationd/situationd/mqengine/object"
 
-// receivingObject is the CLUSRCVR or RCVR of that name; nil if there is none.
+// receivingObject returns the named CLUSRCVR or RCVR, or nil.
 func (k *catalog) receivingObject(name string) *object.Object {
 	if o := k.objectNamed(object.ClusRcvr, name); o != nil {
 		return o
@@ -10,8 +10,8 @@ func (k *catalog) receivingObject(name string) *object.Object {
 	return k.objectNamed(object.Receiver, name)
 }
 
-// reachable is the CLUSRCVR with the address that others use.
-func (k *catalog) reachable(o *object.Object) *object.Object {
+// withConnName returns a CLUSRCVR as it is published: a blank CONNAME is replaced with Config.ConnName.
+func (k *catalog) withConnName(o *object.Object) *object.Object {
 	if o.Str("CONNAME") != "" || k.cfg.ConnName == "" {
 		return o
 	}
@@ -22,7 +22,7 @@ func (k *catalog) reachable(o *object.Object) *object.Object {
 	return o
 }
 
-// clustersOf gives the clusters of an object: CLUSTER, or the names in CLUSNL.
+// clustersOf returns the clusters of an object: CLUSTER, or the names in CLUSNL.
 func (k *catalog) clustersOf(o *object.Object) []string {
 	if o == nil || !o.Has("CLUSTER") {
 		return nil
@@ -36,17 +36,16 @@ func (k *catalog) clustersOf(o *object.Object) []string {
 	return nil
 }
 
-// wayHome is how long a message may be to come back over every cluster channel to this
-// queue manager; 0 for no limit. A longer one that its new queue refused would have
-// nowhere to go.
-func (k *catalog) wayHome() (longest int) {
+// maxReturnLength returns the smallest MAXMSGL of the local CLUSRCVR channels, or 0 for no limit. A longer
+// message must not be moved away: if its new queue refused it, it could not be sent back.
+func (k *catalog) maxReturnLength() (longest int) {
 	for _, o := range k.objectsOf(object.ClusRcvr) {
 		longest = leastLimit(longest, o.Int("MAXMSGL"))
 	}
 	return longest
 }
 
-// linkAlias makes the base of a clustered alias know it, for their samples.
+// linkAlias registers a clustered alias with its base queue, whose counts the alias's samples report.
 func (k *catalog) linkAlias(q *queue) {
 	if q.def.Kind() == object.QAlias && q.attr.clustered() {
 		k.setAliases(q.attr.target, append(k.aliases[q.attr.target], q))

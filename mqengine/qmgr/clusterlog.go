@@ -23,12 +23,12 @@ func (mb *member) changes(onlyUnseen bool) []repository.Change {
 		unsent[repository.Ticket(mb.unsent[i].Channel, mb.unsent[i].Payload)] = true
 	}
 	return mb.repo.Changes(onlyUnseen, func(ticket uint64) bool {
-		// It is not recorded which commands were lost, so any may be among them.
+		// Lost commands are not recorded individually, so any change may be among them.
 		return mb.queues.tickets[ticket] > 0 || unsent[ticket] || ticket != 0 && len(mb.lost) > 0
 	})
 }
 
-// displayClusLog is DISPLAY CLUSLOG, which IBM MQ does not have. UNSEEN selects the oldest
+// displayClusLog implements DISPLAY CLUSLOG, which IBM MQ does not have. UNSEEN selects the oldest
 // change that each member has not confirmed.
 func (cc *clusterCommands) displayClusLog(cmd *mqsc.Command) mqsc.Result {
 	_, onlyUnseen := cmd.Param("UNSEEN")
@@ -72,8 +72,9 @@ func (mb *member) staleNumbers() map[string]uint64 {
 	return numbers
 }
 
-// uninformed returns a remark for each cluster that changed since staleNumbers.
-func (mb *member) uninformed(now time.Time, before map[string]uint64) (remarks []mqsc.Response) {
+// uninformedRemarks returns a warning for each cluster that has changed while no full repository is reachable.
+// before is the result of staleNumbers from before the command.
+func (mb *member) uninformedRemarks(now time.Time, before map[string]uint64) (remarks []mqsc.Response) {
 	for _, cluster := range slices.Sorted(maps.Keys(before)) {
 		if !mb.stale[cluster] || mb.repo.LastChange(cluster) == before[cluster] {
 			continue
@@ -84,7 +85,7 @@ func (mb *member) uninformed(now time.Time, before map[string]uint64) (remarks [
 				others[rec.QMID] = true
 			}
 		}
-		if len(others) > 0 { // else it is just joining
+		if len(others) > 0 { // a queue manager that knows no others is still joining
 			remarks = append(remarks, mqsc.Reply(mqi.NobodyInformed, cluster, strconv.Itoa(len(others))))
 		}
 	}

@@ -15,17 +15,16 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// clusterNet is several queue managers on virtual time, with links between
-// them that carry real frame bytes and can be cut, and stores that forget in a
-// crash what was not synced.
+// clusterNet simulates several queue managers on virtual time. Their links carry encoded frames and can
+// be cut, and their stores lose unsynced writes in a crash.
 type clusterNet struct {
 	t     testing.TB
 	now   time.Time
 	nodes []*netNode
-	// wires are frames on their way, per link end.
+	// links maps each end of a link to the other end.
 	links  map[netEnd]netEnd
-	queues map[netEnd][]netItem // to that end
-	cut    map[string]bool      // "QM1>QM2": no new links that way
+	queues map[netEnd][]netItem // frames in transit to each end
+	cut    map[string]bool      // "QM1>QM2" refuses new links in that direction
 	order  workload.Order
 }
 
@@ -45,7 +44,7 @@ type netNode struct {
 	addr     string
 	m        *Machine
 	up       bool
-	life     int
+	starts   int
 	fx       Effects
 	bodies   map[store.BodyID][]byte
 	lastBody store.BodyID
@@ -76,7 +75,7 @@ func (w *clusterNet) add(name string) *netNode {
 	return w.addAs(name, name+"_2026-03-01_12.00.00")
 }
 
-// addAs creates a queue manager with an identifier of its own.
+// addAs is like add, with a given QMID.
 func (w *clusterNet) addAs(name, qmid string) *netNode {
 	n := &netNode{
 		net: w, name: name, addr: fmt.Sprintf("127.0.0.1:%d", 1414+len(w.nodes)),
@@ -112,17 +111,17 @@ func (n *netNode) apply(ops []store.Op) {
 	}
 }
 
-// start gives the queue manager a life from what is on disk.
+// start starts the queue manager from its disk.
 func (n *netNode) start() {
 	n.restore()
 	n.turn(func() { n.m.Start(n.net.now, &n.fx) })
 }
 
-// restore reads what is on disk, and does nothing with it yet.
+// restore loads a new machine from the disk, but does not start it.
 func (n *netNode) restore() {
-	n.life++
+	n.starts++
 	n.up, n.bodies, n.replies, n.unsynced = true, map[store.BodyID][]byte{}, map[uint64]Reply{}, nil
-	n.m = New(Config{Name: n.name, Order: n.net.order, StartTime: n.net.now, IDSeed: uint64(n.life) << 32, NewBody: func() store.BodyID {
+	n.m = New(Config{Name: n.name, Order: n.net.order, StartTime: n.net.now, IDSeed: uint64(n.starts) << 32, NewBody: func() store.BodyID {
 		n.lastBody++
 		return n.lastBody
 	}})
@@ -150,7 +149,7 @@ func (n *netNode) restore() {
 	}
 }
 
-// turn runs a call of the machine and does what a shell does with its effects.
+// turn calls f, which steps the machine, and then applies the effects as package mqengine does.
 func (n *netNode) turn(f func()) {
 	n.fx.Reset()
 	f()
@@ -228,7 +227,7 @@ func (n *netNode) dial(d Dial) {
 
 func (n *netNode) step(ev Event) { n.turn(func() { n.m.Step(n.net.now, ev, &n.fx) }) }
 
-// ends are the link ends with something to deliver, in a fixed order.
+// ends returns the link ends that have something to receive, in a fixed order.
 func (w *clusterNet) ends() []netEnd {
 	var out []netEnd
 	for end, items := range w.queues {
@@ -242,7 +241,7 @@ func (w *clusterNet) ends() []netEnd {
 	return out
 }
 
-// deliver hands over the first item for an end.
+// deliver passes the first queued item to a link end.
 func (w *clusterNet) deliver(end netEnd) {
 	it := w.queues[end][0]
 	if w.queues[end] = w.queues[end][1:]; len(w.queues[end]) == 0 {
@@ -270,7 +269,7 @@ func (w *clusterNet) deliver(end netEnd) {
 	n.step(LinkFrame{Link: end.link, Frame: f})
 }
 
-// settle lets everything run that needs no time.
+// settle delivers frames until none is left, without advancing the clock.
 func (w *clusterNet) settle() {
 	for range 200000 {
 		ends := w.ends()
@@ -279,10 +278,10 @@ func (w *clusterNet) settle() {
 		}
 		w.deliver(ends[0])
 	}
-	w.t.Fatal("the network never rests")
+	w.t.Fatal("frames keep flowing: the network does not settle")
 }
 
-// pass lets time go by, in steps small enough for every deadline.
+// pass advances the clock by d, stopping at every deadline.
 func (w *clusterNet) pass(d time.Duration) {
 	end := w.now.Add(d)
 	for {
@@ -311,7 +310,7 @@ func (w *clusterNet) pass(d time.Duration) {
 // crash ends a queue manager as kill -9 and power loss do.
 func (n *netNode) crash() {
 	n.up = false
-	for _, end := range w2ends(n.net.links, n) {
+	for _, end := range linkEndsOf(n.net.links, n) {
 		to := n.net.links[end]
 		delete(n.net.links, end)
 		delete(n.net.links, to)
@@ -320,7 +319,7 @@ func (n *netNode) crash() {
 	}
 }
 
-func w2ends(links map[netEnd]netEnd, n *netNode) (out []netEnd) {
+func linkEndsOf(links map[netEnd]netEnd, n *netNode) (out []netEnd) {
 	for end := range links {
 		if end.node == n {
 			out = append(out, end)
@@ -330,9 +329,9 @@ func w2ends(links map[netEnd]netEnd, n *netNode) (out []netEnd) {
 	return out
 }
 
-// cutLinks breaks every link of a node; what is on its way is lost.
+// cutLinks breaks every link of a node. Frames in transit are lost.
 func (n *netNode) cutLinks() {
-	for _, end := range w2ends(n.net.links, n) {
+	for _, end := range linkEndsOf(n.net.links, n) {
 		to := n.net.links[end]
 		delete(n.net.links, end)
 		delete(n.net.links, to)
@@ -350,7 +349,7 @@ func (n *netNode) call(req Request) Reply {
 	if !ok {
 		n.net.pass(11 * time.Second)
 		if r, ok = n.replies[tag]; !ok {
-			n.net.t.Fatalf("%s never answers %T", n.name, req)
+			n.net.t.Fatalf("%s never replied to %T", n.name, req)
 		}
 	}
 	return r
@@ -358,7 +357,7 @@ func (n *netNode) call(req Request) Reply {
 
 func (n *netNode) connect() { n.step(Connect{Conn: 1, Appl: Appl{Tag: "test"}}) }
 
-// mqsc runs commands and gives the replies of the last one.
+// mqsc runs commands and returns the result of the last one.
 func (n *netNode) mqsc(commands ...string) mqsc.Result {
 	n.net.t.Helper()
 	if n.m.sessions.conns[1] == nil {
@@ -384,7 +383,7 @@ func (n *netNode) ok(commands ...string) {
 	}
 }
 
-// show gives the fields of a DISPLAY, one record a line: "QM2 DISABLED".
+// show returns the given fields of a DISPLAY, one record per line, as in "QM2 DISABLED".
 func (n *netNode) show(command string, keys ...string) string {
 	n.net.t.Helper()
 	var out []string
@@ -432,7 +431,7 @@ func (n *netNode) put(h uint32, text string, persistent bool) (PutResult, mqi.Re
 	return r.Result.(PutResult), mqi.MQRC_NONE
 }
 
-// texts are the bodies on a local queue, in order, without getting them.
+// texts returns the bodies on a local queue, in order, without getting them.
 func (n *netNode) texts(name string) []string {
 	q := n.m.catalog.localQueue(name)
 	if q == nil {
@@ -445,21 +444,21 @@ func (n *netNode) texts(name string) []string {
 	return out
 }
 
-// threeMembers is the usual topology: QM1 puts, QM2 and QM3 host DCQ1; QM1 and QM2 keep full repositories.
+// threeMembers builds the usual topology: QM1 puts, and QM2 and QM3 host DCQ1. QM1 and QM2 are full repositories.
 func threeMembers(t testing.TB) (w *clusterNet, qm1, qm2, qm3 *netNode) {
 	w = newClusterNet(t)
 	qm1, qm2, qm3 = w.add("QM1"), w.add("QM2"), w.add("QM3")
-	qm1.joins(qm2, true)
-	qm2.joins(qm1, true)
-	qm3.joins(qm1, false)
+	qm1.joinCluster(qm2, true)
+	qm2.joinCluster(qm1, true)
+	qm3.joinCluster(qm1, false)
 	qm2.ok("DEFINE QLOCAL(DCQ1) CLUSTER(C1) DEFBIND(NOTFIXED) DEFPSIST(YES)")
 	qm3.ok("DEFINE QLOCAL(DCQ1) CLUSTER(C1) DEFBIND(NOTFIXED) DEFPSIST(YES)")
 	w.pass(3 * time.Second)
 	return w, qm1, qm2, qm3
 }
 
-// joins makes a node a member of C1 with a CLUSSDR to another.
-func (n *netNode) joins(to *netNode, full bool) {
+// joinCluster makes a node a member of C1 with a CLUSSDR to another.
+func (n *netNode) joinCluster(to *netNode, full bool) {
 	n.net.t.Helper()
 	if full {
 		n.ok("ALTER QMGR REPOS(C1)")

@@ -10,20 +10,19 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// REFRESH CLUSTER loses nothing that waits for a channel, bound or not,
-// committed or not.
-func TestRefreshKeepsWhatWaits(t *testing.T) {
+// REFRESH CLUSTER loses no message that waits for a channel, whether bound or not and committed or not.
+func TestRefreshKeepsWaitingMessages(t *testing.T) {
 	for _, repos := range []string{"NO", "YES"} {
 		w, qm1, qm2, qm3 := threeMembers(t)
 		qm4 := w.add("QM4")
-		qm4.joins(qm1, false)
+		qm4.joinCluster(qm1, false)
 		w.pass(time.Second)
-		bound, fixed := qm4.openAt("DCQ1", "QM3", mqi.MQOO_OUTPUT), qm4.opens("DCQ1")
+		bound, fixed := qm4.openAt("DCQ1", "QM3", mqi.MQOO_OUTPUT), qm4.openNotFixed("DCQ1")
 		qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 		w.settle()
 		qm4.ok("STOP CHANNEL(TO.QM3)")
-		qm4.puts(bound, "bound", 3)
-		qm4.puts(fixed, "free", 3)
+		qm4.putMany(bound, "bound", 3)
+		qm4.putMany(fixed, "free", 3)
 		qm4.lastBody++
 		qm4.bodies[qm4.lastBody] = []byte("unit")
 		if r := qm4.call(PutReq{Handle: bound, MD: mqi.NewMD(), PMO: mqi.PMO{Options: mqi.MQPMO_SYNCPOINT}, Body: BodyRef{ID: qm4.lastBody, Len: 4}}); r.Reason != mqi.MQRC_NONE {
@@ -44,23 +43,23 @@ func TestRefreshKeepsWhatWaits(t *testing.T) {
 	}
 }
 
-// A full repository that is the only one gets everything back from the members.
+// After REFRESH CLUSTER, the only full repository recovers all records from the members.
 func TestRefreshOfTheOnlyFullRepository(t *testing.T) {
 	w := newClusterNet(t)
 	fr, a, b := w.add("FR"), w.add("A"), w.add("B")
-	fr.joins(a, true)
+	fr.joinCluster(a, true)
 	for _, n := range []*netNode{a, b} {
-		n.joins(fr, false)
+		n.joinCluster(fr, false)
 		n.ok("DEFINE QLOCAL(Q) CLUSTER(C1) DEFBIND(NOTFIXED)")
 	}
 	w.pass(time.Minute)
-	h := fr.opens("Q")
+	h := fr.openNotFixed("Q")
 	fr.ok("REFRESH CLUSTER(C1)")
 	w.pass(time.Second)
 	if got := fr.show("DISPLAY QCLUSTER(Q)", "CLUSQMGR"); got != "A\nB" {
 		t.Errorf("after REFRESH it sees %q", got)
 	}
-	fr.puts(h, "m", 4)
+	fr.putMany(h, "m", 4)
 	b.ok("ALTER QLOCAL(Q) PUT(DISABLED)")
 	w.pass(time.Second)
 	if got := a.show("DISPLAY QCLUSTER(Q) WHERE(PUT EQ DISABLED)", "CLUSQMGR"); got != "B" {
@@ -71,16 +70,16 @@ func TestRefreshOfTheOnlyFullRepository(t *testing.T) {
 	}
 }
 
-// RESET CLUSTER with QUEUES(NO) leaves the queues in every repository until
-// their time is over, and nothing is put to them; with QUEUES(YES) they go.
-// Neither is a queue manager that has been silent for more than 30 days out of reach.
+// RESET CLUSTER with QUEUES(NO) leaves the queues in every repository until they expire, but no message
+// is routed to them. QUEUES(YES) removes them. The command also works for a queue manager that has
+// not published for more than 30 days.
 func TestResetClusterKeepsOrRemovesQueues(t *testing.T) {
 	for queues, want := range map[string]string{"NO": "QM2\nQM3", "YES": "QM2"} {
 		w, qm1, qm2, qm3 := threeMembers(t)
 		qm4 := w.add("QM4")
-		qm4.joins(qm2, false)
+		qm4.joinCluster(qm2, false)
 		w.pass(time.Second)
-		h := qm4.opens("DCQ1")
+		h := qm4.openNotFixed("DCQ1")
 		qm1.ok("RESET CLUSTER(C1) ACTION(FORCEREMOVE) QMNAME(QM3) QUEUES(" + queues + ")")
 		w.pass(time.Second)
 		for _, n := range []*netNode{qm1, qm2, qm4} {
@@ -91,14 +90,14 @@ func TestResetClusterKeepsOrRemovesQueues(t *testing.T) {
 				t.Errorf("QUEUES(%s): %s still knows %q", queues, n.name, got)
 			}
 		}
-		qm4.puts(h, "m", 4)
+		qm4.putMany(h, "m", 4)
 		w.pass(time.Second)
 		if got := depths("DCQ1", qm2, qm3); got != "4 0" {
 			t.Errorf("QUEUES(%s): %s of 4", queues, got)
 		}
 		qm3.ok("REFRESH CLUSTER(C1)")
 		w.pass(time.Second)
-		qm4.puts(h, "m", 4)
+		qm4.putMany(h, "m", 4)
 		w.pass(time.Second)
 		if got := depths("DCQ1", qm2, qm3); got != "6 2" {
 			t.Errorf("QUEUES(%s), after REFRESH at QM3: %s of 8", queues, got)
@@ -109,21 +108,20 @@ func TestResetClusterKeepsOrRemovesQueues(t *testing.T) {
 	w.pass(40 * 24 * time.Hour)
 	qm1.ok("RESET CLUSTER(C1) ACTION(FORCEREMOVE) QMNAME(QM3) QUEUES(YES)")
 	if ids := qm1.m.member.repo.QMIDs("C1", "QM3"); len(ids) != 0 {
-		t.Errorf("after 40 days without a sign of life it is still %v", ids)
+		t.Errorf("RESET CLUSTER did not remove a member that was down for 40 days: %v", ids)
 	}
 	if res := qm1.mqsc("RESET CLUSTER(C1) ACTION(FORCEREMOVE) QMNAME(QM3)"); !res.Failed || !strings.HasPrefix(res.Responses[0].ID, "AMQ") {
-		t.Errorf("once more: %v", res)
+		t.Errorf("second RESET CLUSTER: %v", res)
 	}
 }
 
-// A publication that the transmission queue does not take is not lost if the
-// queue manager dies before the queue takes messages again: whoever missed it
-// would route by the old one for a month.
+// A publication that the transmission queue refuses survives a crash. Otherwise the other members
+// would route by the old record for a month.
 func TestUnsentPublication_SurvivesACrash(t *testing.T) {
 	for _, refuses := range []string{"PUT(DISABLED)", "MAXDEPTH(0)"} {
 		w, qm1, qm2, qm3 := threeMembers(t)
 		qm1.ok("ALTER QLOCAL("+sharedTransmitQ+") "+refuses, "DEFINE QLOCAL(DCQ1) CLUSTER(C1) CLWLRANK(9)")
-		qm1.ok("ALTER QLOCAL(DCQ1) CLWLRANK(3)") // the second has to come after the first
+		qm1.ok("ALTER QLOCAL(DCQ1) CLWLRANK(3)") // the two updates must arrive in order
 		w.pass(time.Minute)
 		for range 2 {
 			qm1.crash()
@@ -151,9 +149,8 @@ func TestUnsentPublication_SurvivesACrash(t *testing.T) {
 	}
 }
 
-// However much is published while the transmission queue takes nothing, no more is
-// kept of it than there is room for, and in the end everybody knows everything: of a
-// partial repository as of a full one, and if a queue manager died meanwhile.
+// The number of unsent publications is bounded while the transmission queue refuses them, yet all members
+// get the final state. This holds for partial and full repositories, and after a crash.
 func TestUnsentPublications_AreBounded(t *testing.T) {
 	t.Parallel()
 	for _, at := range []string{"QM1", "QM3"} {
@@ -163,7 +160,7 @@ func TestUnsentPublications_AreBounded(t *testing.T) {
 				w, qm1, qm2, qm3 := threeMembers(t)
 				n := map[string]*netNode{"QM1": qm1, "QM3": qm3}[at]
 				if _, reason := qm3.open("LATE", out|mqi.MQOO_BIND_NOT_FIXED); reason != mqi.MQRC_UNKNOWN_OBJECT_NAME {
-					t.Fatal(reason) // from now on QM3 wants to hear of it
+					t.Fatal(reason) // the failed open subscribes QM3 to LATE
 				}
 				n.ok("ALTER QLOCAL("+sharedTransmitQ+") PUT(DISABLED)", "DEFINE QLOCAL(MANY) CLUSTER(C1)")
 				for i := range unsentMax + 10 {
@@ -198,7 +195,7 @@ func TestUnsentPublications_AreBounded(t *testing.T) {
 	}
 }
 
-// One step puts no more of what waits than a batch.
+// One step puts at most unsentBatch of the waiting commands.
 func TestUnsentPublications_GoInBatches(t *testing.T) {
 	t.Parallel()
 	w, qm1, _, _ := threeMembers(t)
@@ -221,13 +218,13 @@ func TestUnsentPublications_GoInBatches(t *testing.T) {
 	}
 }
 
-// A publication waits behind a message whose receiver retries to put it: the
-// senders say RUNNING meanwhile, and what the other end knows is old.
+// A publication waits behind a message that the receiver is retrying to put. Meanwhile the senders
+// show RUNNING, but the receiver's view of the cluster is outdated.
 func TestPublicationWaitsBehindRetries(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	for _, n := range []*netNode{qm1, qm2} {
 		n.ok("STOP CHANNEL(TO.QM3)")
-		n.puts(n.openAt("DCQ1", "QM3", mqi.MQOO_OUTPUT), n.name, 3)
+		n.putMany(n.openAt("DCQ1", "QM3", mqi.MQOO_OUTPUT), n.name, 3)
 	}
 	qm3.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	qm2.ok("ALTER QLOCAL(DCQ1) CLWLRANK(9)")

@@ -9,16 +9,16 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Repositories, and how members join and leave.
+// This file tests repositories, and how members join and leave a cluster.
 
-// Full repositories learn only from those to which they have a CLUSSDR.
+// A full repository sends updates only to the full repositories for which it has a CLUSSDR definition.
 func TestCluster_FullRepositoriesExchangeOnlyOverTheirOwnDefinitions(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
-	third := w.add("FR3") // knows QM1, but nobody has a CLUSSDR to it
-	third.joins(qm1, true)
+	third := w.add("FR3") // has a CLUSSDR to QM1, but no repository has one to FR3
+	third.joinCluster(qm1, true)
 	w.pass(time.Second)
 	if got := third.show("DISPLAY QCLUSTER(DCQ1)", "CLUSQMGR"); got != "QM2\nQM3" {
-		t.Errorf("it asked QM1 for everything: %q", got)
+		t.Errorf("FR3 did not get all records from QM1: %q", got)
 	}
 	qm1.ok("DEFINE QLOCAL(NEWS) CLUSTER(C1)")
 	w.pass(time.Second)
@@ -28,7 +28,7 @@ func TestCluster_FullRepositoriesExchangeOnlyOverTheirOwnDefinitions(t *testing.
 		}
 	}
 	if got := third.show("DISPLAY QCLUSTER(NEWS)", "CLUSQMGR"); got != "" {
-		t.Errorf("FR3 was told though nobody has a CLUSSDR to it: %q", got)
+		t.Errorf("FR3 got the update although no repository has a CLUSSDR to it: %q", got)
 	}
 	for _, n := range []*netNode{qm1, qm2} {
 		n.ok("DEFINE CHANNEL(TO.FR3) CHLTYPE(CLUSSDR) CONNAME('" + conname(third.addr) + "') CLUSTER(C1)")
@@ -37,7 +37,7 @@ func TestCluster_FullRepositoriesExchangeOnlyOverTheirOwnDefinitions(t *testing.
 	if got := third.show("DISPLAY QCLUSTER(NEWS)", "CLUSQMGR"); got != "QM1" {
 		t.Errorf("with a CLUSSDR to it: %q", got)
 	}
-	// A member tells two of them; the others have it from those.
+	// A member publishes to two full repositories, which forward the update to the others.
 	qm3.ok("DEFINE QLOCAL(MORE) CLUSTER(C1)")
 	w.pass(time.Second)
 	for _, n := range []*netNode{qm1, qm2, third} {
@@ -47,8 +47,8 @@ func TestCluster_FullRepositoriesExchangeOnlyOverTheirOwnDefinitions(t *testing.
 	}
 }
 
-// REPOSNL and CLUSNL name namelists; one CLUSRCVR serves several
-// clusters, and a name taken off the list is a cluster that is left.
+// REPOSNL and CLUSNL name namelists, so one CLUSRCVR can serve several clusters. Removing a name
+// from the list leaves that cluster.
 func TestCluster_NamelistsOfClusters(t *testing.T) {
 	w := newClusterNet(t)
 	fr, gw, a, b := w.add("FR"), w.add("GW"), w.add("A"), w.add("B")
@@ -69,12 +69,12 @@ func TestCluster_NamelistsOfClusters(t *testing.T) {
 	if got := fr.show("DISPLAY CLUSQMGR(*) CLUSTER QMTYPE", "CLUSQMGR", "CLUSTER", "QMTYPE"); got != "A CL1 NORMAL\nFR CL1 REPOS\nGW CL1 NORMAL\nB CL2 NORMAL\nFR CL2 REPOS\nGW CL2 NORMAL" {
 		t.Errorf("FR knows\n%s", got)
 	}
-	// Both reach the gateway's queue, and the gateway, which has to ask in both clusters, both of theirs.
+	// A and B both reach the gateway's queue. The gateway queries both clusters and reaches both their queues.
 	for _, n := range []*netNode{a, b} {
-		n.puts(n.opens("Q"), n.name, 1)
+		n.putMany(n.openNotFixed("Q"), n.name, 1)
 	}
-	gw.puts(gw.opens("QA"), "g", 1)
-	gw.puts(gw.opens("QB"), "g", 1)
+	gw.putMany(gw.openNotFixed("QA"), "g", 1)
+	gw.putMany(gw.openNotFixed("QB"), "g", 1)
 	w.pass(time.Second)
 	if got := depths("Q", gw) + depths("QA", a) + depths("QB", b); got != "211" {
 		t.Errorf("arrived %s", got)
@@ -104,7 +104,7 @@ func TestCluster_NamelistsOfClusters(t *testing.T) {
 	}
 }
 
-// In two clusters over one channel a queue manager is one destination, not two.
+// A queue manager that is in two clusters with one channel counts as one destination.
 func TestCluster_MemberOfTwoClustersIsOneDestination(t *testing.T) {
 	w := newClusterNet(t)
 	fr, q1, q2 := w.add("FR"), w.add("ONE"), w.add("TWO")
@@ -121,16 +121,16 @@ func TestCluster_MemberOfTwoClustersIsOneDestination(t *testing.T) {
 	join(q1, "CLUSTER(CL1)")
 	join(q2, "CLUSNL(BOTH)")
 	w.pass(time.Second)
-	fr.puts(fr.opens("Q"), "m", 30)
+	fr.putMany(fr.openNotFixed("Q"), "m", 30)
 	w.pass(time.Second)
 	if got := depths("Q", q1, q2); got != "15 15" {
 		t.Errorf("the member of one cluster and the member of two got %s of 30", got)
 	}
-	// Suspended in one of them it is still there in the other.
+	// If it is suspended in only one cluster, it is still available through the other.
 	clearAt("Q", q1, q2)
 	q2.ok("SUSPEND QMGR CLUSTER(CL1)")
 	w.pass(time.Second)
-	fr.puts(fr.opens("Q"), "m", 10)
+	fr.putMany(fr.openNotFixed("Q"), "m", 10)
 	w.pass(time.Second)
 	if got := depths("Q", q1, q2); got != "5 5" {
 		t.Errorf("suspended in one of its clusters: %s of 10", got)
@@ -138,17 +138,17 @@ func TestCluster_MemberOfTwoClustersIsOneDestination(t *testing.T) {
 	q2.ok("SUSPEND QMGR CLUSTER(CL2)")
 	w.pass(time.Second)
 	clearAt("Q", q1, q2)
-	fr.puts(fr.opens("Q"), "m", 10)
+	fr.putMany(fr.openNotFixed("Q"), "m", 10)
 	w.pass(time.Second)
 	if got := depths("Q", q1, q2); got != "10 0" {
 		t.Errorf("suspended in both: %s of 10", got)
 	}
 }
 
-// A member joins, is taken out of the cluster step by step, and joins again.
+// A member is removed from the cluster step by step, and joins again.
 func TestCluster_MemberRemovedStepByStep(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
-	h := qm1.opens("DCQ1")
+	h := qm1.openNotFixed("DCQ1")
 	qm3.ok("SUSPEND QMGR CLUSTER(C1)")
 	w.pass(time.Second)
 	qm3.ok("ALTER CHANNEL(TO.QM3) CHLTYPE(CLUSRCVR) CLUSTER(' ')")
@@ -158,7 +158,7 @@ func TestCluster_MemberRemovedStepByStep(t *testing.T) {
 			t.Errorf("%s still knows %q", n.name, got)
 		}
 	}
-	qm1.puts(h, "m", 6)
+	qm1.putMany(h, "m", 6)
 	w.pass(time.Second)
 	if got := depths("DCQ1", qm2, qm3); got != "6 0" {
 		t.Errorf("after it left: %s of 6", got)
@@ -170,30 +170,30 @@ func TestCluster_MemberRemovedStepByStep(t *testing.T) {
 	if got := qm3.show("DISPLAY QCLUSTER(DCQ1)", "CLUSQMGR"); strings.Contains(got, "QM2") {
 		t.Errorf("it still knows instances: %q", got)
 	}
-	qm3.ok("REFRESH CLUSTER(C1)") // done twice it does no harm
+	qm3.ok("REFRESH CLUSTER(C1)") // a second REFRESH is harmless
 	if res := qm3.mqsc("REFRESH CLUSTER(NEVER)"); !res.Failed {
-		t.Error("REFRESH of a cluster that it never was in")
+		t.Error("REFRESH succeeded for a cluster that QM3 was never in")
 	}
 	w.pass(time.Hour)
-	qm3.joins(qm1, false)
+	qm3.joinCluster(qm1, false)
 	w.pass(5 * time.Second)
 	if got := qm1.show("DISPLAY CLUSQMGR(QM3) SUSPEND", "CLUSQMGR", "SUSPEND"); got != "QM3 NO" {
 		t.Errorf("joined again: %q %q %v", got, qm3.show("DISPLAY CHSTATUS(*) CHANNEL STATUS", "CHANNEL", "STATUS"), qm3.log)
 	}
 	clearAt("DCQ1", qm2)
-	qm1.puts(h, "again", 6)
+	qm1.putMany(h, "again", 6)
 	w.pass(time.Second)
 	if got := depths("DCQ1", qm2, qm3); got != "3 3" {
 		t.Errorf("joined again: %s of 6, log %q", got, qm3.log)
 	}
-	qm3.puts(qm3.opens("DCQ1"), "own", 1)
+	qm3.putMany(qm3.openNotFixed("DCQ1"), "own", 1)
 }
 
-// A full repository is taken out: others take over, then it leaves like any member.
+// A full repository is replaced by a new one, and then leaves like any member.
 func TestCluster_FullRepositoryRemovedStepByStep(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm4 := w.add("QM4") // the new full repository
-	qm4.joins(qm1, true)
+	qm4.joinCluster(qm1, true)
 	qm1.ok("DEFINE CHANNEL(TO.QM4) CHLTYPE(CLUSSDR) CONNAME('" + conname(qm4.addr) + "') CLUSTER(C1)")
 	w.pass(2 * time.Second)
 	qm2.ok("ALTER QMGR REPOS(' ')", "SUSPEND QMGR CLUSTER(C1)")
@@ -204,7 +204,7 @@ func TestCluster_FullRepositoryRemovedStepByStep(t *testing.T) {
 	qm2.ok("ALTER CHANNEL(TO.QM2) CHLTYPE(CLUSRCVR) CLUSTER(' ')")
 	w.pass(2 * time.Second)
 	qm2.ok("STOP CHANNEL(TO.QM2)", "DELETE CHANNEL(TO.QM2)", "STOP CHANNEL(TO.QM1)", "DELETE CHANNEL(TO.QM1)", "REFRESH CLUSTER(C1)")
-	// Whoever joined over a CLUSSDR to it gets another one.
+	// QM1 deletes its CLUSSDR to the old full repository. It already has one to the new.
 	qm1.ok("DELETE CHANNEL(TO.QM2)")
 	qm3.ok("ALTER QLOCAL(DCQ1) DESCR('changed without QM2')", "DEFINE QLOCAL(NEW) CLUSTER(C1)")
 	w.pass(2 * time.Second)
@@ -218,13 +218,13 @@ func TestCluster_FullRepositoryRemovedStepByStep(t *testing.T) {
 	}
 }
 
-// What a publisher does not renew is not handed out after 30 days, is kept
-// for 60 more, and then forgotten; who comes back is known again.
+// A record that its publisher does not renew is no longer served after 30 days, and is deleted after
+// 60 more. A publisher that returns is accepted again.
 func TestCluster_PublicationsExpireAtThirtyAndNinetyDays(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm3.ok("DEFINE QLOCAL(ONLY3) CLUSTER(C1) DEFBIND(NOTFIXED)")
 	late := w.add("LATE")
-	late.joins(qm1, false)
+	late.joinCluster(qm1, false)
 	w.pass(time.Second)
 	seq := func() uint64 { return qm1.m.member.repo.Instance("C1", "ONLY3", qm3.m.catalog.qmid).Seq }
 	first := seq()
@@ -236,7 +236,7 @@ func TestCluster_PublicationsExpireAtThirtyAndNinetyDays(t *testing.T) {
 	if seq() == first {
 		t.Error("not published again after 27 days")
 	}
-	qm3.crash() // one day after it has published
+	qm3.crash() // one day after it has republished
 	w.pass(28 * 24 * time.Hour)
 	if got := late.show("DISPLAY QCLUSTER(ONLY3)", "CLUSQMGR"); got != "" {
 		t.Errorf("LATE knows it without having asked: %q", got)
@@ -245,26 +245,26 @@ func TestCluster_PublicationsExpireAtThirtyAndNinetyDays(t *testing.T) {
 		t.Errorf("on day 29: %v", reason)
 	}
 	later := w.add("LATER")
-	later.joins(qm2, false)
+	later.joinCluster(qm2, false)
 	w.pass(3 * 24 * time.Hour)
 	if _, reason := later.open("ONLY3", putNotFixed); reason != mqi.MQRC_UNKNOWN_OBJECT_NAME {
 		t.Errorf("on day 32: %v", reason)
 	}
 	if qm1.m.member.repo.Instance("C1", "ONLY3", qm3.m.catalog.qmid) == nil {
-		t.Error("on day 32 it is forgotten, not only not handed out")
+		t.Error("the record is already deleted on day 32")
 	}
 	w.pass(56 * 24 * time.Hour)
 	if qm1.m.member.repo.Instance("C1", "ONLY3", qm3.m.catalog.qmid) == nil {
-		t.Error("on day 88 it is forgotten")
+		t.Error("the record is already deleted on day 88")
 	}
 	w.pass(3 * 24 * time.Hour)
 	for _, n := range []*netNode{qm1, qm2} {
 		if n.m.member.repo.Instance("C1", "ONLY3", qm3.m.catalog.qmid) != nil || len(n.m.member.repo.QMIDs("C1", "QM3")) > 0 {
-			t.Errorf("on day 91 %s has not forgotten it", n.name)
+			t.Errorf("%s still has the record on day 91", n.name)
 		}
 	}
 	if got := qm1.show("DISPLAY QCLUSTER(DCQ1)", "CLUSQMGR"); got != "QM2" {
-		t.Errorf("who goes on publishing is gone too: %q", got)
+		t.Errorf("instances are %q, want only QM2, which kept publishing", got)
 	}
 	qm3.start()
 	w.pass(time.Hour)
@@ -273,76 +273,76 @@ func TestCluster_PublicationsExpireAtThirtyAndNinetyDays(t *testing.T) {
 	}
 }
 
-// A subscription lives for 30 days and is renewed after 27 if it was used.
+// A subscription lasts 30 days, and is renewed after 27 if it was used.
 func TestCluster_UnusedSubscriptionLapses(t *testing.T) {
 	w, qm1, _, qm3 := threeMembers(t)
 	idle, busy := w.add("IDLE"), w.add("BUSY")
 	for _, n := range []*netNode{idle, busy} {
-		n.joins(qm1, false)
+		n.joinCluster(qm1, false)
 	}
 	w.pass(time.Second)
 	for _, n := range []*netNode{idle, busy} {
-		n.opens("DCQ1")
+		n.openNotFixed("DCQ1")
 	}
-	h := busy.opens("DCQ1")
+	h := busy.openNotFixed("DCQ1")
 	for range 6 {
 		w.pass(10 * 24 * time.Hour)
-		busy.puts(h, "m", 1)
+		busy.putMany(h, "m", 1)
 	}
 	qm3.ok("ALTER QLOCAL(DCQ1) CLWLRANK(7)")
 	w.pass(time.Second)
 	if got := busy.show("DISPLAY QCLUSTER(DCQ1) CLWLRANK WHERE(CLUSQMGR EQ QM3)", "CLWLRANK"); got != "7" {
-		t.Errorf("who uses the queue sees rank %q", got)
+		t.Errorf("the member that uses the queue sees rank %q", got)
 	}
 	if got := idle.show("DISPLAY QCLUSTER(DCQ1) CLWLRANK WHERE(CLUSQMGR EQ QM3)", "CLWLRANK"); got == "7" {
-		t.Error("who does not use the queue is still told")
+		t.Error("the idle member still gets updates")
 	}
-	// Deleted while nobody listens, and asked for again.
+	// An instance is withdrawn while IDLE has no subscription. The next open queries the repositories again.
 	qm3.ok("ALTER QLOCAL(DCQ1) CLUSTER(' ')")
 	w.pass(time.Second)
-	idle.opens("DCQ1")
+	idle.openNotFixed("DCQ1")
 	w.settle()
 	if got := idle.show("DISPLAY QCLUSTER(DCQ1)", "CLUSQMGR"); got != "QM2" {
 		t.Errorf("after it asked again it sees %q", got)
 	}
 }
 
-// Without a full repository that answers, an open of an unknown queue
-// waits ten seconds and fails; what is known goes on being used.
+// If no full repository replies, an open of an unknown queue waits ten seconds and fails.
+// Cached records are still used.
 func TestCluster_NoFullRepositoryReachable(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm4 := w.add("QM4")
-	qm4.joins(qm1, false)
+	qm4.joinCluster(qm1, false)
 	w.pass(time.Second)
-	h := qm4.opens("DCQ1")
+	h := qm4.openNotFixed("DCQ1")
 	qm1.crash()
 	w.pass(time.Second)
 	before := w.now
 	if _, reason := qm4.open("UNKNOWN", putNotFixed); reason != mqi.MQRC_UNKNOWN_OBJECT_NAME || w.now != before {
-		t.Errorf("one of two answers: %v after %v", reason, w.now.Sub(before))
+		t.Errorf("open with one of two repositories up: %v after %v", reason, w.now.Sub(before))
 	}
 	qm2.crash()
 	w.pass(time.Second)
 	before = w.now
 	if _, reason := qm4.open("OTHER", putNotFixed); reason != mqi.MQRC_CLUSTER_RESOLUTION_ERROR {
-		t.Errorf("nobody answers: %v", reason)
+		t.Errorf("open without a reachable repository: %v", reason)
 	}
 	if waited := w.now.Sub(before); waited < 10*time.Second || waited > 12*time.Second {
 		t.Errorf("it waited %v", waited)
 	}
 	if !slices.ContainsFunc(qm4.log, func(l string) bool { return strings.HasPrefix(l, "AMQ9420W ") && strings.Contains(l, "STALE") }) {
-		t.Errorf("nothing says that the repository is stale: %q", qm4.log)
+		t.Errorf("the log does not report a stale repository: %q", qm4.log)
 	}
-	qm4.puts(h, "cached", 4)
+	qm4.putMany(h, "cached", 4)
 	w.pass(time.Second)
 	if got := depths("DCQ1", qm3); got != "4" {
-		t.Errorf("by what is known, QM3 got %s of 4", got)
+		t.Errorf("with cached records, QM3 got %s of 4", got)
 	}
 	qm1.start()
 	qm2.start()
 	w.pass(2 * time.Minute)
 	if !slices.ContainsFunc(qm4.log, func(l string) bool { return strings.Contains(l, "reached again") }) {
-		t.Errorf("nothing says that it is not stale any more: %q", qm4.log)
+		t.Errorf("the log does not report that a repository is reachable again: %q", qm4.log)
 	}
 	if _, reason := qm4.open("OTHER", putNotFixed); reason != mqi.MQRC_UNKNOWN_OBJECT_NAME {
 		t.Errorf("both are back: %v", reason)

@@ -12,9 +12,9 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// Rules of clusters, one test for each.
+// This file has one test for each rule of IBM MQ clusters.
 
-// openAt opens a queue at a queue manager that is named.
+// openAt opens a queue at a named queue manager.
 func (n *netNode) openAt(q, qmgr string, options int32) uint32 {
 	n.net.t.Helper()
 	if n.m.sessions.conns[1] == nil {
@@ -27,8 +27,8 @@ func (n *netNode) openAt(q, qmgr string, options int32) uint32 {
 	return r.Result.(OpenResult).Handle
 }
 
-// puts puts so many messages named PREFIX0, PREFIX1 ... to a queue that is opened.
-func (n *netNode) puts(h uint32, prefix string, count int) {
+// putMany puts count persistent messages with the texts prefix0, prefix1 and so on.
+func (n *netNode) putMany(h uint32, prefix string, count int) {
 	n.net.t.Helper()
 	for i := range count {
 		if _, reason := n.put(h, fmt.Sprint(prefix, i), true); reason != mqi.MQRC_NONE {
@@ -37,8 +37,8 @@ func (n *netNode) puts(h uint32, prefix string, count int) {
 	}
 }
 
-// opens opens a queue for puts that are not fixed.
-func (n *netNode) opens(q string) uint32 {
+// openNotFixed opens a queue for output with MQOO_BIND_NOT_FIXED.
+func (n *netNode) openNotFixed(q string) uint32 {
 	n.net.t.Helper()
 	h, reason := n.open(q, putNotFixed)
 	if reason != mqi.MQRC_NONE {
@@ -47,7 +47,7 @@ func (n *netNode) opens(q string) uint32 {
 	return h
 }
 
-// depths is how many messages lie on a queue at each node: "3 1".
+// depths returns the number of messages on a queue at each node, as in "3 1".
 func depths(queue string, nodes ...*netNode) string {
 	var out []string
 	for _, n := range nodes {
@@ -56,7 +56,7 @@ func depths(queue string, nodes ...*netNode) string {
 	return strings.Join(out, " ")
 }
 
-// clear empties a queue at each node.
+// clearAt empties a queue at each node.
 func clearAt(queue string, nodes ...*netNode) {
 	for _, n := range nodes {
 		n.ok("CLEAR QLOCAL(" + queue + ")")
@@ -73,7 +73,7 @@ func TestCluster_TransmitQueueShowsDepthWhileAMemberIsAway(t *testing.T) {
 	}
 	qm3.crash()
 	w.pass(time.Second)
-	qm1.puts(qm1.openAt("DCQ1", "QM3", mqi.MQOO_OUTPUT), "m", 7)
+	qm1.putMany(qm1.openAt("DCQ1", "QM3", mqi.MQOO_OUTPUT), "m", 7)
 	if got := qm1.show(show, "CURDEPTH", "USAGE"); got != "7 XMITQ" {
 		t.Errorf("while QM3 is away: %q", got)
 	}
@@ -90,11 +90,11 @@ func TestCluster_TransmitQueueShowsDepthWhileAMemberIsAway(t *testing.T) {
 	}
 }
 
-// A CLUSRCVR says with which attributes others send to its queue manager.
+// A CLUSRCVR defines the attributes of the channels that send to its queue manager.
 func TestCluster_SenderTakesItsAttributesFromTheClusterReceiver(t *testing.T) {
 	w, qm1, _, qm3 := threeMembers(t)
 	qm3.ok("ALTER CHANNEL(TO.QM3) CHLTYPE(CLUSRCVR) DISCINT(17) BATCHSZ(3) HBINT(9) SHORTTMR(5) CLWLWGHT(60)")
-	// A CLUSSDR that is defined by hand serves to join only.
+	// A manually defined CLUSSDR is used only to join the cluster.
 	qm1.ok("DEFINE CHANNEL(TO.QM3) CHLTYPE(CLUSSDR) CLUSTER(C1) CONNAME('" + conname(qm3.addr) + "') DISCINT(999) BATCHSZ(77)")
 	show := func() string {
 		return qm1.show("DISPLAY CLUSQMGR(QM3) DEFTYPE DISCINT BATCHSZ HBINT SHORTTMR CLWLWGHT", "DEFTYPE", "DISCINT", "BATCHSZ", "HBINT", "SHORTTMR", "CLWLWGHT")
@@ -103,7 +103,7 @@ func TestCluster_SenderTakesItsAttributesFromTheClusterReceiver(t *testing.T) {
 		t.Errorf("as QM1 knows it: %q", got)
 	}
 	w.pass(20 * time.Second)
-	qm1.puts(qm1.openAt("DCQ1", "QM3", mqi.MQOO_OUTPUT), "m", 4)
+	qm1.putMany(qm1.openAt("DCQ1", "QM3", mqi.MQOO_OUTPUT), "m", 4)
 	w.settle()
 	if got := qm1.show("DISPLAY CHSTATUS(TO.QM3) STATUS MSGS BATCHES", "STATUS"); got != "RUNNING" {
 		t.Fatalf("after a put: %q", got)
@@ -114,16 +114,16 @@ func TestCluster_SenderTakesItsAttributesFromTheClusterReceiver(t *testing.T) {
 	}
 	w.pass(3 * time.Second)
 	if got := qm1.show("DISPLAY CLUSQMGR(QM3) STATUS", "STATUS"); got != "INACTIVE" {
-		t.Errorf("after the 17 s that QM3 says: %q", got)
+		t.Errorf("after QM3's DISCINT of 17 s: %q", got)
 	}
 	qm1.ok("DELETE CHANNEL(TO.QM3)")
 	if got := show(); got != "CLUSSDRA 17 3 9 5 60" {
-		t.Errorf("without the definition by hand: %q", got)
+		t.Errorf("without the manual CLUSSDR: %q", got)
 	}
 }
 
-// outside adds a queue manager in no cluster with an ordinary channel to it from a gateway.
-func (w *clusterNet) outside(name, xmitQ string, gateway *netNode) *netNode {
+// addOutside adds a queue manager that is in no cluster, and a SDR channel to it from a gateway.
+func (w *clusterNet) addOutside(name, xmitQ string, gateway *netNode) *netNode {
 	out := w.add(name)
 	ch := gateway.name + "." + name
 	out.ok("ALTER QMGR DEADQ(SYSTEM.DEAD.LETTER.QUEUE)", "DEFINE CHANNEL("+ch+") CHLTYPE(RCVR)")
@@ -132,17 +132,16 @@ func (w *clusterNet) outside(name, xmitQ string, gateway *netNode) *netNode {
 	return out
 }
 
-// A definition of a remote queue that is shared in the cluster makes a
-// queue outside known under its name. Without XMITQ the transmission queue is
-// the one named like the remote queue manager.
+// A clustered definition of a remote queue makes a queue outside the cluster available under the
+// definition's name. Without XMITQ, the transmission queue has the remote queue manager's name.
 func TestCluster_ClusteredDefinitionOfAQueueOutside(t *testing.T) {
 	for _, tt := range []struct{ xmitQ, keyword string }{{"OUT.XMIT", "XMITQ(OUT.XMIT)"}, {"OUT", ""}} {
 		w, qm1, qm2, qm3 := threeMembers(t)
-		out := w.outside("OUT", tt.xmitQ, qm2)
+		out := w.addOutside("OUT", tt.xmitQ, qm2)
 		out.ok("DEFINE QLOCAL(REAL)")
 		qm2.ok("DEFINE QREMOTE(FAR) RNAME(REAL) RQMNAME(OUT) CLUSTER(C1) DEFBIND(NOTFIXED) " + tt.keyword)
 		for _, n := range []*netNode{qm1, qm3, qm2} {
-			n.puts(n.opens("FAR"), n.name, 2)
+			n.putMany(n.openNotFixed("FAR"), n.name, 2)
 			w.settle()
 		}
 		if got := out.texts("REAL"); !slices.Equal(got, []string{"QM10", "QM11", "QM30", "QM31", "QM20", "QM21"}) {
@@ -158,8 +157,8 @@ func TestCluster_ClusteredDefinitionOfAQueueOutside(t *testing.T) {
 func TestCluster_OneNameWithInstancesOfMixedTypes(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm4 := w.add("QM4")
-	qm4.joins(qm2, false)
-	out := w.outside("OUT", "OUT", qm4)
+	qm4.joinCluster(qm2, false)
+	out := w.addOutside("OUT", "OUT", qm4)
 	out.ok("DEFINE QLOCAL(REAL)")
 	qm2.ok("DEFINE QLOCAL(SVC) CLUSTER(C1) DEFBIND(NOTFIXED)")
 	qm3.ok("DEFINE QLOCAL(BASE)", "DEFINE QALIAS(SVC) TARGET(BASE) CLUSTER(C1) DEFBIND(NOTFIXED)")
@@ -168,19 +167,19 @@ func TestCluster_OneNameWithInstancesOfMixedTypes(t *testing.T) {
 	if got := qm1.show("DISPLAY QCLUSTER(SVC) CLUSQMGR CLUSQT", "CLUSQMGR", "CLUSQT"); got != "QM2 QLOCAL\nQM3 QALIAS\nQM4 QREMOTE" {
 		t.Fatalf("QM1 sees %q", got)
 	}
-	qm1.puts(qm1.opens("SVC"), "m", 30)
+	qm1.putMany(qm1.openNotFixed("SVC"), "m", 30)
 	w.pass(time.Second)
 	if got := fmt.Sprint(len(qm2.texts("SVC")), len(qm3.texts("BASE")), len(out.texts("REAL"))); got != "10 10 10" {
 		t.Errorf("QLOCAL, QALIAS, QREMOTE got %s of 30", got)
 	}
 }
 
-// A dynamic queue cannot be shared, but a reply finds it by the name of
-// the queue manager, which that fills in itself.
+// A dynamic queue cannot be shared in the cluster. A reply still reaches it through ReplyToQMgr,
+// which the requester's queue manager fills in.
 func TestCluster_ReplyToADynamicQueueByQueueManagerName(t *testing.T) {
 	w, qm1, _, qm3 := threeMembers(t)
 	qm4 := w.add("QM4")
-	qm4.joins(qm1, false)
+	qm4.joinCluster(qm1, false)
 	w.pass(time.Second)
 	qm4.connect()
 	r := qm4.call(OpenReq{OD: mqi.OD{ObjectName: "SYSTEM.DEFAULT.MODEL.QUEUE", DynamicQName: "REPLY.*"}, Options: mqi.MQOO_INPUT_SHARED})
@@ -213,19 +212,19 @@ func TestCluster_ReplyToADynamicQueueByQueueManagerName(t *testing.T) {
 	}
 }
 
-// What names a queue manager gets there, whether it is suspended
-// or its queue inhibited; then it is up to the receiving channel.
+// A message addressed to a queue manager is sent there even if that is suspended or the queue is
+// put-inhibited. The receiving channel then retries the put, or dead-letters the message.
 func TestCluster_AddressedMessagesReachSuspendedAndInhibitedMembers(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm3.ok("SUSPEND QMGR CLUSTER(C1)")
 	h := qm1.openAt("DCQ1", "QM3", mqi.MQOO_OUTPUT)
-	qm1.puts(h, "suspended", 3)
+	qm1.putMany(h, "suspended", 3)
 	w.settle()
 	if got := depths("DCQ1", qm2, qm3); got != "0 3" {
 		t.Errorf("to a suspended member: %s", got)
 	}
 	qm3.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
-	qm1.puts(h, "inhibited", 2)
+	qm1.putMany(h, "inhibited", 2)
 	w.pass(3 * time.Second)
 	if got := qm3.show("DISPLAY CHSTATUS(TO.QM3) STATUS WHERE(RQMNAME EQ QM1)", "STATUS"); got != "PAUSED" {
 		t.Errorf("the receiving channel is %q", got)
@@ -236,30 +235,30 @@ func TestCluster_AddressedMessagesReachSuspendedAndInhibitedMembers(t *testing.T
 		t.Errorf("enabled before the retries (MRRTY) are over: %s", got)
 	}
 	qm3.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
-	qm1.puts(h, "late", 1)
+	qm1.putMany(h, "late", 1)
 	w.pass(15 * time.Second)
 	if got := depths("DCQ1", qm2, qm3); got != "0 5" || !slices.Equal(qm3.texts("SYSTEM.DEAD.LETTER.QUEUE"), []string{"late0"}) {
 		t.Errorf("after the retries: %s, dead letters %v", got, qm3.texts("SYSTEM.DEAD.LETTER.QUEUE"))
 	}
 }
 
-// 1,000 messages for ten members, about 100 each.
+// Ten members each get about 100 of 1,000 messages.
 func TestCluster_ThousandMessagesOverTenMembers(t *testing.T) {
 	w := newClusterNet(t)
 	fr1, fr2 := w.add("FR1"), w.add("FR2")
-	fr1.joins(fr2, true)
-	fr2.joins(fr1, true)
+	fr1.joinCluster(fr2, true)
+	fr2.joinCluster(fr1, true)
 	var members []*netNode
 	for i := range 10 {
 		n := w.add(fmt.Sprintf("M%02d", i))
-		n.joins(map[bool]*netNode{true: fr1, false: fr2}[i%2 == 0], false)
+		n.joinCluster(map[bool]*netNode{true: fr1, false: fr2}[i%2 == 0], false)
 		n.ok("DEFINE QLOCAL(SVC) CLUSTER(C1) DEFBIND(NOTFIXED)")
 		members = append(members, n)
 	}
 	putter := w.add("PUTTER")
-	putter.joins(fr2, false)
+	putter.joinCluster(fr2, false)
 	w.pass(time.Second)
-	putter.puts(putter.opens("SVC"), "m", 1000)
+	putter.putMany(putter.openNotFixed("SVC"), "m", 1000)
 	w.pass(time.Second)
 	var all []string
 	for _, n := range members {
@@ -275,29 +274,29 @@ func TestCluster_ThousandMessagesOverTenMembers(t *testing.T) {
 	}
 }
 
-// Weights 60 and 20, four messages: three and one.
+// Weights of 60 and 20 split every four messages three to one.
 func TestCluster_WeightsOfSixtyAndTwenty(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm2.ok("ALTER CHANNEL(TO.QM2) CHLTYPE(CLUSRCVR) CLWLWGHT(60)")
 	qm3.ok("ALTER CHANNEL(TO.QM3) CHLTYPE(CLUSRCVR) CLWLWGHT(20)")
-	h := qm1.opens("DCQ1")
+	h := qm1.openNotFixed("DCQ1")
 	for _, want := range []string{"3 1", "6 2", "9 3"} {
-		qm1.puts(h, "m", 4)
+		qm1.putMany(h, "m", 4)
 		w.settle()
 		if got := depths("DCQ1", qm2, qm3); got != want {
 			t.Errorf("QM2 and QM3 have %s, want %s", got, want)
 		}
 	}
 	clearAt("DCQ1", qm2, qm3)
-	qm1.puts(h, "m", 400)
+	qm1.putMany(h, "m", 400)
 	w.settle()
 	if n := len(qm2.texts("DCQ1")); n < 295 || n > 305 {
 		t.Errorf("QM2 got %d of 400", n)
 	}
 }
 
-// Ranks before priorities, and of each first the queue manager's
-// (its CLUSRCVR's), then the queue's.
+// Ranks take precedence over priorities. For each of them, the value of the queue manager's CLUSRCVR
+// takes precedence over that of the queue.
 func TestCluster_RankBeforePriorityAndManagerBeforeQueue(t *testing.T) {
 	for _, tt := range []struct{ name, chl2, q2, chl3, q3, want string }{
 		{"rank of the manager before that of the queue", "CLWLRANK(1)", "CLWLRANK(0)", "CLWLRANK(0)", "CLWLRANK(9)", "6 0"},
@@ -310,7 +309,7 @@ func TestCluster_RankBeforePriorityAndManagerBeforeQueue(t *testing.T) {
 		w, qm1, qm2, qm3 := threeMembers(t)
 		qm2.ok("ALTER CHANNEL(TO.QM2) CHLTYPE(CLUSRCVR) "+tt.chl2, "ALTER QLOCAL(DCQ1) "+tt.q2)
 		qm3.ok("ALTER CHANNEL(TO.QM3) CHLTYPE(CLUSRCVR) "+tt.chl3, "ALTER QLOCAL(DCQ1) "+tt.q3)
-		qm1.puts(qm1.opens("DCQ1"), "m", 6)
+		qm1.putMany(qm1.openNotFixed("DCQ1"), "m", 6)
 		w.settle()
 		if got := depths("DCQ1", qm2, qm3); got != tt.want {
 			t.Errorf("%s: QM2 and QM3 have %s, want %s", tt.name, got, tt.want)
@@ -318,16 +317,16 @@ func TestCluster_RankBeforePriorityAndManagerBeforeQueue(t *testing.T) {
 	}
 }
 
-// An enabled instance of the highest rank is waited for, while one of
-// the highest priority gives way as soon as its channel fails.
+// Messages wait for an enabled instance of the highest rank while its channel is down. An instance of
+// the highest priority is skipped as soon as its channel fails.
 func TestCluster_RankWaitsForItsMemberAndPriorityDoesNot(t *testing.T) {
 	for attr, want := range map[string]string{"CLWLRANK(5)": "0", "CLWLPRTY(5)": "4"} {
 		w, qm1, qm2, qm3 := threeMembers(t)
 		qm3.ok("ALTER QLOCAL(DCQ1) " + attr)
-		h := qm1.opens("DCQ1")
+		h := qm1.openNotFixed("DCQ1")
 		qm3.crash()
 		w.pass(time.Second)
-		qm1.puts(h, "m", 4)
+		qm1.putMany(h, "m", 4)
 		w.pass(time.Second)
 		if got := depths("DCQ1", qm2); got != want {
 			t.Errorf("%s at a member that is away: QM2 got %s of 4", attr, got)
@@ -340,13 +339,13 @@ func TestCluster_RankWaitsForItsMemberAndPriorityDoesNot(t *testing.T) {
 	}
 }
 
-// A suspended queue manager is used when nothing else is left.
+// A suspended queue manager is used only if no other instance is available.
 func TestCluster_SuspendedIsUsedOnlyWhenNothingElseIsLeft(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
-	h := qm1.opens("DCQ1")
+	h := qm1.openNotFixed("DCQ1")
 	step := func(what, want string) {
 		t.Helper()
-		qm1.puts(h, "m", 4)
+		qm1.putMany(h, "m", 4)
 		w.settle()
 		if got := depths("DCQ1", qm2, qm3); got != want {
 			t.Errorf("%s: QM2 and QM3 got %s of 4, want %s", what, got, want)
@@ -363,9 +362,8 @@ func TestCluster_SuspendedIsUsedOnlyWhenNothingElseIsLeft(t *testing.T) {
 	step("QM3 resumed", "0 4")
 }
 
-// Running and inactive channels before those that are starting, those
-// before the ones that failed and are tried again, and last those that a person
-// has to start.
+// The workload algorithm prefers channels in this order: running or inactive, starting or stopping,
+// retrying, and last stopped or paused.
 func TestCluster_ChannelStateGroupsInOrder(t *testing.T) {
 	groups := [][]mqi.ChannelStatus{
 		{mqi.MQCHS_INACTIVE, mqi.MQCHS_RUNNING},
@@ -386,25 +384,25 @@ func TestCluster_ChannelStateGroupsInOrder(t *testing.T) {
 			}
 		}
 	}
-	// The same with queue managers.
+	// Check the same order in a simulated cluster.
 	w, qm1, qm2, qm3 := threeMembers(t)
-	h := qm1.opens("DCQ1")
+	h := qm1.openNotFixed("DCQ1")
 	qm1.ok("STOP CHANNEL(TO.QM3)")
-	qm1.puts(h, "running", 4)
+	qm1.putMany(h, "running", 4)
 	w.settle()
 	if got := depths("DCQ1", qm2, qm3); got != "4 0" {
 		t.Errorf("one channel stopped: %s", got)
 	}
 	qm2.crash()
 	w.pass(time.Second)
-	qm1.puts(h, "retrying", 4)
+	qm1.putMany(h, "retrying", 4)
 	qm2.start()
 	w.pass(2 * time.Minute)
 	if got := depths("DCQ1", qm2, qm3); got != "8 0" {
 		t.Errorf("one channel retrying, one stopped: %s", got)
 	}
 	qm1.ok("STOP CHANNEL(TO.QM2)")
-	qm1.puts(h, "stopped", 4)
+	qm1.putMany(h, "stopped", 4)
 	w.pass(time.Minute)
 	if got := depths("DCQ1", qm2, qm3); got != "8 0" || len(qm1.texts(sharedTransmitQ)) != 4 {
 		t.Errorf("both stopped: %s, %d wait", got, len(qm1.texts(sharedTransmitQ)))
@@ -422,20 +420,20 @@ func TestCluster_LimitOfChannelsInUse(t *testing.T) {
 	hosts := []*netNode{qm2, qm3}
 	for _, name := range []string{"QM4", "QM5"} {
 		n := w.add(name)
-		n.joins(qm1, false)
+		n.joinCluster(qm1, false)
 		n.ok("DEFINE QLOCAL(DCQ1) CLUSTER(C1) DEFBIND(NOTFIXED)")
 		hosts = append(hosts, n)
 	}
 	w.pass(time.Second)
-	h := qm1.opens("DCQ1")
-	qm1.puts(h, "m", 40)
+	h := qm1.openNotFixed("DCQ1")
+	qm1.putMany(h, "m", 40)
 	w.settle()
 	if got := depths("DCQ1", hosts...); got != "10 10 10 10" {
 		t.Errorf("without a limit: %s", got)
 	}
 	clearAt("DCQ1", hosts...)
 	qm1.ok("ALTER QMGR CLWLMRUC(2)")
-	qm1.puts(h, "m", 40)
+	qm1.putMany(h, "m", 40)
 	w.settle()
 	used := 0
 	for _, n := range hosts {
@@ -450,13 +448,13 @@ func TestCluster_LimitOfChannelsInUse(t *testing.T) {
 	if used != 2 {
 		t.Errorf("CLWLMRUC(2): %s", depths("DCQ1", hosts...))
 	}
-	// One of the two fails: another takes its place.
+	// When one of the two hosts fails, another replaces it.
 	i := slices.IndexFunc(hosts, func(n *netNode) bool { return len(n.texts("DCQ1")) > 0 })
 	hosts[i].crash()
 	hosts = slices.Delete(hosts, i, i+1)
 	w.pass(time.Second)
 	clearAt("DCQ1", hosts...)
-	qm1.puts(h, "m", 60)
+	qm1.putMany(h, "m", 60)
 	w.pass(time.Second)
 	used = 0
 	all := 0
@@ -472,18 +470,18 @@ func TestCluster_LimitOfChannelsInUse(t *testing.T) {
 	}
 }
 
-// Queue managers of one name are told apart by their identifiers.
+// Queue managers with the same name are distinguished by their QMIDs.
 func TestCluster_TwoQueueManagersOfOneName(t *testing.T) {
 	w, qm1, qm2, _ := threeMembers(t)
 	old := w.add("TWIN")
-	old.joins(qm1, false)
+	old.joinCluster(qm1, false)
 	old.ok("DEFINE QLOCAL(TQ) CLUSTER(C1) DEFBIND(NOTFIXED)")
 	w.pass(time.Second)
 	old.crash()
 	w.pass(time.Hour)
-	anew := w.addAs("TWIN", object.QMID("TWIN", w.now))
-	anew.joins(qm1, false)
-	anew.ok("DEFINE QLOCAL(TQ) CLUSTER(C1) DEFBIND(NOTFIXED)")
+	recreated := w.addAs("TWIN", object.QMID("TWIN", w.now))
+	recreated.joinCluster(qm1, false)
+	recreated.ok("DEFINE QLOCAL(TQ) CLUSTER(C1) DEFBIND(NOTFIXED)")
 	w.pass(2 * time.Minute)
 	ids := func(n *netNode) int {
 		return len(strings.Split(n.show("DISPLAY CLUSQMGR(TWIN) QMID", "QMID"), "\n"))
@@ -492,20 +490,20 @@ func TestCluster_TwoQueueManagersOfOneName(t *testing.T) {
 		t.Fatalf("QM1 knows %q", qm1.show("DISPLAY CLUSQMGR(TWIN) QMID", "QMID"))
 	}
 	if res := qm1.mqsc("RESET CLUSTER(C1) ACTION(FORCEREMOVE) QMNAME(TWIN) QUEUES(YES)"); !res.Failed || ids(qm1) != 2 {
-		t.Errorf("by a name that two have: %v", res.Responses)
+		t.Errorf("RESET CLUSTER with an ambiguous name: %v", res.Responses)
 	}
 	qm1.ok("RESET CLUSTER(C1) ACTION(FORCEREMOVE) QMID('" + old.m.catalog.qmid + "') QUEUES(YES)")
 	for _, n := range []*netNode{qm1, qm2} {
-		if got := n.show("DISPLAY CLUSQMGR(TWIN) QMID", "QMID"); got != anew.m.catalog.qmid {
-			t.Errorf("%s knows %q, want %s", n.name, got, anew.m.catalog.qmid)
+		if got := n.show("DISPLAY CLUSQMGR(TWIN) QMID", "QMID"); got != recreated.m.catalog.qmid {
+			t.Errorf("%s knows %q, want %s", n.name, got, recreated.m.catalog.qmid)
 		}
-		if got := n.show("DISPLAY QCLUSTER(TQ) QMID", "QMID"); got != anew.m.catalog.qmid {
+		if got := n.show("DISPLAY QCLUSTER(TQ) QMID", "QMID"); got != recreated.m.catalog.qmid {
 			t.Errorf("%s knows TQ at %q", n.name, got)
 		}
 	}
-	qm1.puts(qm1.opens("TQ"), "m", 4)
+	qm1.putMany(qm1.openNotFixed("TQ"), "m", 4)
 	w.pass(time.Second)
-	if got := depths("TQ", anew); got != "4" {
+	if got := depths("TQ", recreated); got != "4" {
 		t.Errorf("the new one got %s of 4", got)
 	}
 }

@@ -7,15 +7,15 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// A cluster sender takes from one transmission queue at a time, and all messages for the
-// channel wait there. DEFCLXQ and CLCHNAME name the queue that it should use; as in MQ, the
-// channel switches when it starts. No record stores the association: after a restart, a
-// channel's queue is the one that holds its messages.
+// A cluster sender reads one transmission queue at a time, and all messages for the channel wait
+// there. DEFCLXQ and CLCHNAME name the queue that it should use; as in MQ, the channel switches
+// when it starts. No record stores the association: after a restart, a channel's queue is the one
+// that holds its messages.
 
 const (
-	// sharedTransmitQ is the transmission queue of cluster senders that have no other.
+	// sharedTransmitQ is the default transmission queue of cluster senders.
 	sharedTransmitQ = ownTransmitPrefix + "QUEUE"
-	// ownTransmitPrefix and a channel's name make the name of its queue with DEFCLXQ(CHANNEL).
+	// ownTransmitPrefix followed by a channel's name is the name of its queue with DEFCLXQ(CHANNEL).
 	ownTransmitPrefix = "SYSTEM.CLUSTER.TRANSMIT."
 	// transmitModel is the model of those queues.
 	transmitModel = ownTransmitPrefix + "MODEL.QUEUE"
@@ -27,7 +27,7 @@ type clusterXmitQs struct {
 	patterns map[*queue]string // CLCHNAME of the local queues that have one
 }
 
-// define notes the CLCHNAME of a new or changed queue.
+// define records the CLCHNAME of a new or changed queue.
 func (x *clusterXmitQs) define(q *queue) {
 	if q.def.Kind() == object.QLocal && !q.def.IsDefault("CLCHNAME") {
 		x.patterns[q] = q.def.Str("CLCHNAME")
@@ -60,7 +60,7 @@ func (k *catalog) clusterXmitQ(channel string) *queue {
 	return q
 }
 
-// clusterXmitQName is the name of clusterXmitQ, for displays and the log.
+// clusterXmitQName returns the name of the queue from clusterXmitQ, for displays and the log.
 func (k *catalog) clusterXmitQName(channel string) string {
 	if q := k.clusterXmitQ(channel); q != nil {
 		return q.name

@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// commands are the MQSC commands of queues and other objects. It passes those of
-// channels, clusters and listeners on.
+// commands implements the MQSC commands for queues and other objects. It delegates the commands for
+// channels, clusters and listeners.
 type commands struct {
 	catalog         *catalog
 	queues          *queues
@@ -21,8 +21,8 @@ type commands struct {
 	clusterCommands *clusterCommands
 }
 
-// commandCall answers one MQSC command. The command always carries its own
-// result; the call itself fails only if there is no command.
+// commandCall runs one MQSC command and replies. A failed command is reported in the result;
+// the call itself fails only if cmd is nil.
 func (cs *commands) commandCall(fx *Effects, c *conn, tag uint64, cmd *mqsc.Command) {
 	if cmd == nil {
 		c.fail(fx, tag, mqi.MQRC_INQUIRY_COMMAND_ERROR)
@@ -41,15 +41,15 @@ func (cs *commands) commandCall(fx *Effects, c *conn, tag uint64, cmd *mqsc.Comm
 		return
 	}
 	if cmd.Verb == "PING" && cmd.Noun == "CHANNEL" && cs.member.repo != nil {
-		cs.channels.pingChannel(fx, c, tag, cmd.Name) // answers when the other end does
+		cs.channels.pingChannel(fx, c, tag, cmd.Name) // replies when the other end responds
 		return
 	}
 	if cmd.Verb == "START" && cmd.Noun == "LISTENER" {
-		cs.listeners.startListenerCall(fx, c, tag, cmd) // answers when the port is bound
+		cs.listeners.startListenerCall(fx, c, tag, cmd) // replies when the port is bound
 		return
 	}
 	if cmd.Verb == "REFRESH" && cmd.Noun == "SECURITY" && param(cmd, "TYPE") == "SSL" {
-		cs.clusterCommands.refreshKeys(fx, c, tag) // answers when the files were read
+		cs.clusterCommands.refreshKeys(fx, c, tag) // replies when the key files have been read
 		return
 	}
 	before := cs.member.staleNumbers()
@@ -59,11 +59,11 @@ func (cs *commands) commandCall(fx *Effects, c *conn, tag uint64, cmd *mqsc.Comm
 	if checked != nil && cmd.Verb == "DISPLAY" {
 		res = checked.visible(cmd, res)
 	}
-	res.Responses = append(res.Responses, cs.member.uninformed(fx.now, before)...)
+	res.Responses = append(res.Responses, cs.member.uninformedRemarks(fx.now, before)...)
 	c.ok(fx, tag, res)
 }
 
-// command carries out one MQSC command.
+// command runs one MQSC command.
 func (cs *commands) command(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	if cmd.Absent != "" {
 		return cs.absentCommand(fx, cmd)
@@ -90,7 +90,7 @@ func (cs *commands) command(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 			return cs.sessions.stopConn(fx, cmd)
 		}
 	case "REFRESH":
-		// Nobody keeps authorities in a cache here: as if refreshed.
+		// Authorities are not cached, so there is nothing to refresh.
 		if cmd.Noun == "SECURITY" {
 			return done("AMQ8560I", mqsc.Reply(mqi.AcceptedWithoutEffect, "REFRESH SECURITY", "authorities are not kept in a cache"))
 		}
@@ -102,17 +102,17 @@ func (cs *commands) command(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	return failed("AMQ8404E")
 }
 
-// done is a command that was carried out, with remarks.
+// done returns the result of a successful command, with optional remarks.
 func done(id string, remarks ...mqsc.Response) mqsc.Result {
 	return mqsc.Result{Responses: append([]mqsc.Response{mqsc.Reply(id)}, remarks...)}
 }
 
-// failed is a command that could not be carried out.
+// failed returns the result of a failed command.
 func failed(id string, inserts ...string) mqsc.Result {
 	return mqsc.Result{Failed: true, Responses: []mqsc.Response{mqsc.Reply(id, inserts...)}}
 }
 
-// notFound is the answer for a name that there is not; MQ names no generic one.
+// notFound returns the result for an unknown object. As in MQ, the text omits a generic name.
 func notFound(name string) mqsc.Result {
 	if n := len(name); n > 0 && name[n-1] == '*' {
 		name = ""
@@ -120,7 +120,7 @@ func notFound(name string) mqsc.Result {
 	return failed("AMQ8147E", name)
 }
 
-// refused is the answer for values that do not do.
+// refused returns the result for invalid attribute values.
 func refused(err error) mqsc.Result {
 	var conflict *object.Conflict
 	if errors.As(err, &conflict) {
@@ -129,26 +129,27 @@ func refused(err error) mqsc.Result {
 	return failed("AMQ8425E", err.Error())
 }
 
-// objectWords are the replies to commands on objects, per kind of object.
-type objectWords struct{ created, changed, deleted, exists, shown string }
+// replyIDs holds the AMQ message ids of the replies to commands on one kind of object.
+type replyIDs struct{ created, changed, deleted, exists, shown string }
 
-func wordsOf(k object.Kind) objectWords {
+func replyIDsOf(k object.Kind) replyIDs {
 	switch {
 	case k.IsChannel():
-		return objectWords{"AMQ8014I", "AMQ8016I", "AMQ8015I", "AMQ8226E", "AMQ8414I"}
+		return replyIDs{"AMQ8014I", "AMQ8016I", "AMQ8015I", "AMQ8226E", "AMQ8414I"}
 	case k == object.Namelist:
-		return objectWords{"AMQ8552I", "AMQ8551I", "AMQ8553I", "AMQ8150E", "AMQ8550I"}
+		return replyIDs{"AMQ8552I", "AMQ8551I", "AMQ8553I", "AMQ8150E", "AMQ8550I"}
 	case k == object.Process:
-		return objectWords{"AMQ8010I", "AMQ8012I", "AMQ8011I", "AMQ8150E", "AMQ8407I"}
+		return replyIDs{"AMQ8010I", "AMQ8012I", "AMQ8011I", "AMQ8150E", "AMQ8407I"}
 	case k == object.Listener:
-		return objectWords{"AMQ8626I", "AMQ8623I", "AMQ8628I", "AMQ8150E", "AMQ8630I"}
+		return replyIDs{"AMQ8626I", "AMQ8623I", "AMQ8628I", "AMQ8150E", "AMQ8630I"}
 	case k == object.QMgr:
-		return objectWords{"", "AMQ8005I", "", "", "AMQ8408I"}
+		return replyIDs{"", "AMQ8005I", "", "", "AMQ8408I"}
 	}
-	return objectWords{"AMQ8006I", "AMQ8008I", "AMQ8007I", "AMQ8150E", "AMQ8409I"}
+	return replyIDs{"AMQ8006I", "AMQ8008I", "AMQ8007I", "AMQ8150E", "AMQ8409I"}
 }
 
-// kindOf is the kind that a command is about: for a channel without CHLTYPE, any channel.
+// kindOf returns the kind of object that a command refers to. For a channel without CHLTYPE it
+// returns Sender, which stands for any channel.
 func kindOf(cmd *mqsc.Command) object.Kind {
 	if cmd.Kind != object.KindNone {
 		return cmd.Kind

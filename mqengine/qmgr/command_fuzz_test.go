@@ -14,8 +14,8 @@ import (
 
 var amqID = regexp.MustCompile(`^(AMQ|SIT)\d{4}[IWESD]$`)
 
-// FuzzCommands runs scripts of MQSC: every command is answered with messages, none
-// panics, and what they left behind is there after a crash as it was before.
+// FuzzCommands runs MQSC scripts. Every command must get a well-formed reply without a panic,
+// and the resulting definitions must survive a crash unchanged.
 func FuzzCommands(f *testing.F) {
 	files, err := filepath.Glob("../../cmd/situationd/testdata/public/*.mqsc")
 	if err != nil || len(files) == 0 {
@@ -33,7 +33,7 @@ func FuzzCommands(f *testing.F) {
 	f.Add("DEF QL(Q)\n\x9d")
 	f.Fuzz(func(t *testing.T, script string) {
 		r := newRig(t)
-		r.cfg.Creating = true // listeners are answered without a network
+		r.cfg.Creating = true // START LISTENER then needs no network
 		r.crash()
 		r.connect(9999, "mqsc")
 		reader := mqsc.NewReader(strings.NewReader(script))
@@ -48,12 +48,12 @@ func FuzzCommands(f *testing.F) {
 			}
 			cmd, bad := mqsc.Parse(it.Text)
 			if it.Err != nil || bad != nil || cmd.Verb == "PING" && cmd.Noun == "CHANNEL" {
-				continue // a ping is answered when the other end does
+				continue // a ping has no immediate reply
 			}
 			tag := r.send(9999, CommandReq{Command: cmd})
 			reply, ok := r.replies[tag]
 			if !ok {
-				t.Fatalf("%s is not answered", cmd)
+				t.Fatalf("%s got no reply", cmd)
 			}
 			res, ok := reply.Result.(mqsc.Result)
 			if !ok || len(res.Responses) == 0 {
@@ -65,16 +65,16 @@ func FuzzCommands(f *testing.F) {
 				}
 			}
 		}
-		before := r.everything()
+		before := r.allDefinitions()
 		r.crash()
-		if after := r.everything(); after != before {
+		if after := r.allDefinitions(); after != before {
 			t.Fatalf("before the crash\n%s\nafter it\n%s", before, after)
 		}
 	})
 }
 
-// everything is all definitions that there are.
-func (r *rig) everything() string {
+// allDefinitions returns the DISPLAY output for all definitions.
+func (r *rig) allDefinitions() string {
 	var b strings.Builder
 	for _, d := range []string{"QMGR", "QUEUE(*)", "CHANNEL(*)", "NAMELIST(*)", "PROCESS(*)", "LISTENER(*)"} {
 		b.WriteString(r.mqsc("DISPLAY " + d + " ALL"))

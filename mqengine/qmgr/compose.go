@@ -10,21 +10,21 @@ import (
 // deadHeaderLen is the length of an MQDLH.
 const deadHeaderLen = 172 // MQDLH_LENGTH_1
 
-// nativeEncoding and nativeCCSID are how the queue manager writes the numbers
-// and the text of what it composes itself: little-endian, UTF-8.
+// nativeEncoding and nativeCCSID describe the numbers and text in data that the queue manager
+// generates: little-endian and UTF-8.
 const (
 	nativeEncoding int32 = 546  // MQENC_NATIVE
 	nativeCCSID    int32 = 1208 // UTF-8
 )
 
-// BodyCopy asks the shell for a new body made of a part of another, before it
-// does anything else with the bodies of a turn.
+// BodyCopy asks the caller of Step to create a new body from a part of an existing one. The caller must
+// make the copies before it applies any other body effect in the same Effects.
 type BodyCopy struct {
 	From, To    store.BodyID
 	Offset, Len int
 }
 
-// copyBody makes a new body of a part of one. Without Config.NewBody there is none.
+// copyBody creates a new body from a part of another. It returns an empty body if Config.NewBody is nil.
 func (qs *queues) copyBody(fx *Effects, from BodyRef, offset, length int) BodyRef {
 	length = min(length, from.Len-offset)
 	if from.ID == 0 || length <= 0 || qs.catalog.cfg.NewBody == nil {
@@ -35,7 +35,7 @@ func (qs *queues) copyBody(fx *Effects, from BodyRef, offset, length int) BodyRe
 	return to
 }
 
-// length is the whole length of the message as an application gets it.
+// length returns the total length of the message as an application receives it.
 func (msg *message) length() int {
 	n := len(msg.head()) + msg.body.Len
 	if msg.dead() != nil {
@@ -44,8 +44,8 @@ func (msg *message) length() int {
 	return n
 }
 
-// front is what the machine itself puts in front of the body: the dead-letter
-// header, and what it wrote when it made the message.
+// front returns the data that the queue manager puts in front of the body: the dead-letter header,
+// followed by the content of a message that it generated itself.
 func (msg *message) front() []byte {
 	if msg.dead() == nil {
 		return msg.head()
@@ -53,7 +53,7 @@ func (msg *message) front() []byte {
 	return append(msg.dead().encode(new(msg.md.unpack())), msg.head()...)
 }
 
-// encode is the MQDLH of a message with that descriptor.
+// encode returns the MQDLH for a message with the descriptor md.
 func (d *deadLetter) encode(md *mqi.MD) []byte {
 	b := make([]byte, 0, deadHeaderLen)
 	b = append(b, "DLH "...)
@@ -71,8 +71,8 @@ func (d *deadLetter) encode(md *mqi.MD) []byte {
 	return appendField(b, at.PutTime(), 8)
 }
 
-// descriptor sets md to the message's descriptor as an application gets it: that of a
-// dead letter describes the header in front of it.
+// descriptor sets md to the message's descriptor as an application receives it. For a dead letter,
+// the format fields describe the dead-letter header.
 func (msg *message) descriptor(md *mqi.MD) {
 	msg.md.unpackTo(md)
 	if msg.dead() != nil {
@@ -83,7 +83,7 @@ func (msg *message) descriptor(md *mqi.MD) {
 // appendLong appends an MQLONG.
 func appendLong(b []byte, v int32) []byte { return binary.LittleEndian.AppendUint32(b, uint32(v)) }
 
-// appendField appends a character field, cut or padded with blanks to its length.
+// appendField appends a character field, truncated or padded with blanks to length.
 func appendField(b []byte, s string, length int) []byte {
 	if len(s) > length {
 		s = s[:length]
@@ -95,7 +95,7 @@ func appendField(b []byte, s string, length int) []byte {
 	return b
 }
 
-// cut shortens a result to what the application's buffer holds; negative is any length.
+// cut truncates a result to the length of the application's buffer. A negative length means no limit.
 func cut(r *GetResult, length int) {
 	if length < 0 {
 		return

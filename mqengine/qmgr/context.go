@@ -4,10 +4,10 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// applTypeUnix is MQAT_UNIX, the PutApplType of every application here.
+// applTypeUnix is the PutApplType of all messages from applications.
 const applTypeUnix int32 = 6 // MQAT_UNIX
 
-// applTypeQMgr is MQAT_QMGR, the PutApplType of what the queue manager itself puts.
+// applTypeQMgr is the PutApplType of messages that the queue manager generates.
 const applTypeQMgr int32 = 7 // MQAT_QMGR
 
 // maxPutApplName is the length of PutApplName.
@@ -42,8 +42,8 @@ func (x *context) originTo(md *mqi.MD) {
 const contextOptions = mqi.MQPMO_DEFAULT_CONTEXT | mqi.MQPMO_PASS_IDENTITY_CONTEXT | mqi.MQPMO_PASS_ALL_CONTEXT |
 	mqi.MQPMO_SET_IDENTITY_CONTEXT | mqi.MQPMO_SET_ALL_CONTEXT | mqi.MQPMO_NO_CONTEXT
 
-// setContext fills in the message's origin and time. opened are the options of
-// the handle it is put with.
+// setContext fills in the message's context fields and put time. opened holds the open options
+// of the handle used for the put.
 func (ss *sessions) setContext(md *mqi.MD, c *conn, opened int32, pmo *mqi.PMO, now int64) mqi.Reason {
 	option := pmo.Options & contextOptions
 	if option&(option-1) != 0 {
@@ -93,7 +93,7 @@ func (c *conn) applName() string {
 	return c.appl.Tag
 }
 
-// passedContext is the context saved with the handle that PASS names.
+// passedContext returns the context saved with the handle from, for the MQPMO_PASS_* options.
 func (c *conn) passedContext(opened, option int32, from uint32) (*context, mqi.Reason) {
 	switch {
 	case option == mqi.MQPMO_PASS_ALL_CONTEXT && opened&mqi.MQOO_PASS_ALL_CONTEXT == 0:
@@ -121,5 +121,4 @@ func maySet(opened, option int32) mqi.Reason {
 	return mqi.MQRC_NONE
 }
 
-// reasonNotOpenForSetIdent is MQRC_NOT_OPEN_FOR_SET_IDENT.
 const reasonNotOpenForSetIdent mqi.Reason = 2096 // MQRC_NOT_OPEN_FOR_SET_IDENT

@@ -2,9 +2,8 @@ package qmgr
 
 import "github.com/situationd/situationd/mqengine/mqi"
 
-// deadLetter puts an undeliverable message to the dead-letter queue with its
-// MQDLH. A failure means that there is none that takes it; the message is
-// unchanged then.
+// deadLetter puts an undeliverable message on the dead-letter queue, with an MQDLH. It fails if that
+// queue is missing or refuses the message, and then leaves the message unchanged.
 func (ns *notices) deadLetter(fx *Effects, msg *message, why mqi.Reason) mqi.Reason {
 	if ns.catalog.limits.deadQ == "" {
 		return mqi.MQRC_UNKNOWN_OBJECT_NAME
@@ -22,6 +21,6 @@ func (ns *notices) deadLetter(fx *Effects, msg *message, why mqi.Reason) mqi.Rea
 		rare.dead.destQMgr = ns.catalog.name
 	}
 	dead.rare = &rare
-	dead.endJourney()
+	dead.clearTransit()
 	return ns.queues.putMessage(fx, nil, q, &dead)
 }

@@ -8,12 +8,11 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// A dead letter says why it is one and where it should have gone, whatever the
-// reason, also after a crash.
-func TestDeadLetter_SaysWhyAndWhere(t *testing.T) {
+// The dead-letter header records the reason and the intended destination, and survives a crash.
+func TestDeadLetter_RecordsReasonAndDestination(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {
-		queue, qmgr, at string // at: the queue manager that the header names
+		queue, qmgr, at string // at is the queue manager expected in the header
 		why             mqi.Reason
 	}{
 		{"OFF", "QM1", "QM1", mqi.MQRC_PUT_INHIBITED},

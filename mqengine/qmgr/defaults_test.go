@@ -7,9 +7,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Persistence and priority "as the queue has it" are those of the first definition on the
-// way, which is the transmission queue where only a queue manager is named. Of a cluster
-// queue they are those of the instance.
+// The defaults for persistence and priority come from the first definition on the resolution path.
+// If only a queue manager is named, that is the transmission queue. For a cluster queue it is the instance.
 func TestDefaultsOfTheFirstDefinition(t *testing.T) {
 	t.Parallel()
 	w, qm1, _, qm3 := threeMembers(t)

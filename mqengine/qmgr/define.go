@@ -10,17 +10,17 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// define is DEFINE. Missing values come from LIKE's object or the default
-// object of the kind, also with REPLACE.
+// define implements DEFINE. Unspecified attributes come from the LIKE object or the default object
+// of that kind, even with REPLACE.
 func (cs *commands) define(fx *Effects, cmd *mqsc.Command) mqsc.Result {
-	kind, words := cmd.Kind, wordsOf(cmd.Kind)
+	kind, ids := cmd.Kind, replyIDsOf(cmd.Kind)
 	if err := checkObjectName(kind, cmd.Name); err != nil {
 		return failed("AMQ8424E", err.Error())
 	}
 	old := cs.catalog.find(spaceOf(kind), cmd.Name)
 	switch {
 	case old != nil && !cmd.Replace:
-		return failed(words.exists)
+		return failed(ids.exists)
 	case old != nil && old.Kind() != kind:
 		return failed("AMQ8151E")
 	}
@@ -28,7 +28,7 @@ func (cs *commands) define(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	if o == nil {
 		return res
 	}
-	idle, err := applied(o, cmd)
+	remarks, err := applyParams(o, cmd)
 	if err != nil {
 		return refused(err)
 	}
@@ -39,18 +39,18 @@ func (cs *commands) define(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 		} else {
 			cs.definitions.setOther(fx, o)
 		}
-		return done(words.created, idle...)
+		return done(ids.created, remarks...)
 	}
 	keepFixed(o, old)
 	if res := cs.change(fx, old, o, false); res.Failed {
 		return res
 	}
-	return cs.clusterCommands.sayLater(done(words.created, idle...), old, o)
+	return cs.clusterCommands.noteRestartNeeded(done(ids.created, remarks...), old, o)
 }
 
-// applied sets the values of a DEFINE or ALTER on o. Values that ask for what is not
-// here are an error, or a remark where going without does no harm.
-func applied(o *object.Object, cmd *mqsc.Command) (idle []mqsc.Response, err error) {
+// applyParams sets the attributes of a DEFINE or ALTER on o. A value that needs an unimplemented feature
+// is an error, or only a remark if ignoring it is harmless.
+func applyParams(o *object.Object, cmd *mqsc.Command) (remarks []mqsc.Response, err error) {
 	if err := cmd.Apply(o); err != nil {
 		return nil, err
 	}
@@ -61,13 +61,13 @@ func applied(o *object.Object, cmd *mqsc.Command) (idle []mqsc.Response, err err
 		case lack.Refuse:
 			return nil, lack
 		default:
-			idle = append(idle, mqsc.Reply(mqi.ValueWithoutEffect, lack.Error()))
+			remarks = append(remarks, mqsc.Reply(mqi.ValueWithoutEffect, lack.Error()))
 		}
 	}
-	return idle, o.Validate()
+	return remarks, o.Validate()
 }
 
-// template is the object that a DEFINE starts from.
+// template returns the object that a DEFINE starts from.
 func (cs *commands) template(cmd *mqsc.Command) (*object.Object, mqsc.Result) {
 	from := cs.catalog.find(spaceOf(cmd.Kind), object.DefaultName(cmd.Kind))
 	if cmd.Like != "" {
@@ -87,8 +87,7 @@ func (cs *commands) template(cmd *mqsc.Command) (*object.Object, mqsc.Result) {
 	return o, mqsc.Result{}
 }
 
-// keepFixed carries over what a replacement does not change: when the object was
-// made and how.
+// keepFixed copies the attributes that REPLACE does not change: the creation time and DEFTYPE.
 func keepFixed(o, old *object.Object) {
 	for _, keyword := range []string{"CRDATE", "CRTIME"} {
 		if o.Has(keyword) {
@@ -100,15 +99,15 @@ func keepFixed(o, old *object.Object) {
 	}
 }
 
-// mustFix sets a read-only attribute to a value that was one before; an error
-// is a mistake in the attribute table.
+// mustFix sets an attribute, even a read-only one, to a value known to be valid. An error means
+// a bug in the attribute table.
 func mustFix(o *object.Object, keyword, value string) {
 	if err := o.SetFixed(keyword, value); err != nil {
 		panic(err)
 	}
 }
 
-// alter is ALTER.
+// alter implements ALTER.
 func (cs *commands) alter(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	old := cs.catalog.qmgr
 	if cmd.Kind != object.QMgr {
@@ -118,14 +117,14 @@ func (cs *commands) alter(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 		}
 	}
 	o := old.Clone()
-	idle, err := applied(o, cmd)
+	remarks, err := applyParams(o, cmd)
 	if err != nil {
 		return refused(err)
 	}
 	if res := cs.change(fx, old, o, cmd.Force); res.Failed {
 		return res
 	}
-	return cs.clusterCommands.sayLater(done(wordsOf(cmd.Kind).changed, idle...), old, o)
+	return cs.clusterCommands.noteRestartNeeded(done(replyIDsOf(cmd.Kind).changed, remarks...), old, o)
 }
 
 // lookup finds the object of a command by name and kind.
@@ -143,7 +142,7 @@ func (cs *commands) lookup(cmd *mqsc.Command) (*object.Object, mqsc.Result) {
 	return nil, failed("AMQ8151E")
 }
 
-// change puts a new definition of an object in force.
+// change replaces the definition old with o.
 func (cs *commands) change(fx *Effects, old, o *object.Object, force bool) mqsc.Result {
 	affected, res := cs.affected(old, o)
 	if res.Failed {
@@ -167,9 +166,8 @@ func (cs *commands) change(fx *Effects, old, o *object.Object, force bool) mqsc.
 	return mqsc.Result{}
 }
 
-// affected are the open handles that a change makes invalid: it needs FORCE
-// then, and they get 2041 afterwards. What a queue is used for cannot change
-// while messages are on it.
+// affected returns the open handles that a change invalidates. Such a change needs FORCE, and the handles
+// get MQRC_OBJECT_CHANGED afterwards. It refuses a change of USAGE while the queue has messages.
 func (cs *commands) affected(old, o *object.Object) ([]*handle, mqsc.Result) {
 	differs := func(keyword string) bool { return o.Has(keyword) && old.Str(keyword) != o.Str(keyword) }
 	if o.Kind() == object.QMgr {
@@ -183,7 +181,7 @@ func (cs *commands) affected(old, o *object.Object) ([]*handle, mqsc.Result) {
 	case !o.Kind().IsQueue():
 	case differs("USAGE") && q.live() > 0:
 		return nil, failed("AMQ8143E")
-	case differs("USAGE") && cs.definitions.ownUse(q):
+	case differs("USAGE") && cs.definitions.usedByQMgr(q):
 		return nil, failed("AMQ8148E")
 	case needsForce(old, o):
 		return cs.holders(q), mqsc.Result{}
@@ -193,14 +191,14 @@ func (cs *commands) affected(old, o *object.Object) ([]*handle, mqsc.Result) {
 	return nil, mqsc.Result{}
 }
 
-// needsForce reports whether a change touches what open handles were resolved with.
+// needsForce reports whether a change affects an attribute that was used to resolve open handles.
 func needsForce(old, o *object.Object) bool {
 	return slices.ContainsFunc(object.Attrs(o.Kind()), func(a *object.Attr) bool {
 		return a.Force && old.Str(a.Keyword) != o.Str(a.Keyword)
 	})
 }
 
-// holders are the handles that are open on a queue or were resolved through it.
+// holders returns the handles that are open on a queue or were resolved through it.
 func (cs *commands) holders(q *queue) []*handle {
 	if q.def.Kind() == object.QLocal {
 		return q.handles
@@ -208,7 +206,7 @@ func (cs *commands) holders(q *queue) []*handle {
 	return cs.handlesWhere(func(h *handle) bool { return h.object == q || h.dest.path[0] == q || h.dest.path[1] == q })
 }
 
-// handlesWhere are the open handles that a test picks.
+// handlesWhere returns the open handles that pick selects.
 func (cs *commands) handlesWhere(pick func(*handle) bool) []*handle {
 	var out []*handle
 	for _, c := range cs.sessions.sortedConns() {
@@ -221,11 +219,11 @@ func (cs *commands) handlesWhere(pick func(*handle) bool) []*handle {
 	return out
 }
 
-// delete is DELETE.
+// delete implements DELETE.
 func (cs *commands) delete(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	o, res := cs.lookup(cmd)
 	if o == nil && lacksPartnerName(cmd.Name) {
-		// No CLUSSDR has this name, so +QMNAME+ is the insert for this queue manager.
+		// No CLUSSDR has this literal name, so +QMNAME+ stands for this queue manager's name.
 		own := *cmd
 		own.Name = strings.ReplaceAll(cmd.Name, partnerInsert, cs.catalog.name)
 		return cs.delete(fx, &own)
@@ -241,39 +239,39 @@ func (cs *commands) delete(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	}
 	if o == nil {
 		if p, ok := cmd.Param("IGNSTATE"); ok && slices.Contains(p.Values, "YES") {
-			return done(wordsOf(kindOf(cmd)).deleted)
+			return done(replyIDsOf(kindOf(cmd)).deleted)
 		}
 		return res
 	}
 	if !o.Kind().IsQueue() {
 		if o.Kind() == object.Listener && cs.listeners.active[o.Name] != nil {
-			return failed("AMQ8148E") // as in MQ: it runs
+			return failed("AMQ8148E") // as in MQ, a running listener cannot be deleted
 		}
 		cs.definitions.deleteOther(fx, o)
-		return done(wordsOf(o.Kind()).deleted)
+		return done(replyIDsOf(o.Kind()).deleted)
 	}
 	q := cs.catalog.queues[o.Name]
 	switch {
-	case len(cs.holders(q)) > 0 || q.uncommitted > 0 || cs.definitions.ownUse(q):
+	case len(cs.holders(q)) > 0 || q.uncommitted > 0 || cs.definitions.usedByQMgr(q):
 		return failed("AMQ8148E")
 	case q.live() > 0 && !cmd.Purge:
 		return failed("AMQ8143E")
 	}
 	cs.definitions.deleteQueue(fx, q)
 	if param(cmd, "AUTHREC") == "YES" {
-		return done(wordsOf(o.Kind()).deleted, mqsc.Reply(mqi.AcceptedWithoutEffect, "AUTHREC(YES)", "authority records stay until DELETE AUTHREC"))
+		return done(replyIDsOf(o.Kind()).deleted, mqsc.Reply(mqi.AcceptedWithoutEffect, "AUTHREC(YES)", "authority records stay until DELETE AUTHREC"))
 	}
-	return done(wordsOf(o.Kind()).deleted)
+	return done(replyIDsOf(o.Kind()).deleted)
 }
 
-// clear is CLEAR QLOCAL. As in MQ, the queue must not be open.
+// clear implements CLEAR QLOCAL. As in MQ, the queue must not be open.
 func (cs *commands) clear(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	o, res := cs.lookup(cmd)
 	if o == nil {
 		return res
 	}
 	q := cs.catalog.queues[o.Name]
-	if len(q.handles) > 0 || q.uncommitted > 0 || cs.definitions.ownUse(q) {
+	if len(q.handles) > 0 || q.uncommitted > 0 || cs.definitions.usedByQMgr(q) {
 		return failed("AMQ8148E")
 	}
 	cs.definitions.purge(fx, q)

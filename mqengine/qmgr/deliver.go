@@ -4,10 +4,9 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// deliver puts a message that came in over a channel to where it goes: targetQ
-// and targetQMgr name it. A message that is not fixed is resolved again, so that
-// a queue that was put-inhibited meanwhile sends it on to another instance. On
-// failure nothing has happened and the result is the reason; deadLetter is next.
+// deliver puts a message that arrived over a channel on the queue that its targetQ and targetQMgr name.
+// A message that is not bound is resolved again, so it is forwarded to another instance if the local one
+// is now put-inhibited. On failure the message is unchanged, and the caller can dead-letter it.
 func (ch *channels) deliver(fx *Effects, msg *message) mqi.Reason {
 	to, reason := ch.resolver.resolveArrival(resolving{fx: fx, last: true}, msg)
 	if reason != mqi.MQRC_NONE {
@@ -20,7 +19,7 @@ func (ch *channels) deliver(fx *Effects, msg *message) mqi.Reason {
 		msg.address(&to, msg.bind)
 	} else {
 		msg.dropArrivalReport()
-		msg.endJourney()
+		msg.clearTransit()
 	}
 	if reason = ch.queues.putMessage(fx, nil, q, msg); reason != mqi.MQRC_NONE {
 		msg.to, msg.moved, msg.md = before, moved, md
@@ -28,19 +27,18 @@ func (ch *channels) deliver(fx *Effects, msg *message) mqi.Reason {
 	return reason
 }
 
-// decided is the destination as a route, if nothing is left to choose.
-func (d *destination) decided(own string) routeResult {
+// fixedRoute returns the route of a destination that needs no further workload choice.
+func (d *destination) fixedRoute(own string) routeResult {
 	if d.local != nil {
 		return routeResult{Status: routeLocal, Queue: d.local, TargetQ: d.local.name, TargetQMgr: own}
 	}
 	return d.fixed
 }
 
-// deliverHere puts a message that is not fixed to the queue's own instance
-// although the algorithm would have none, because it prefers instances of a
-// higher rank that take nothing. The other end of it is a channel that stops, and
-// with it the news that those instances are back: for ever, if they wait in the
-// same channel.
+// deliverHere puts an unbound message on the local instance of its queue. It is the last resort when the
+// workload algorithm finds no destination, because the instances of a higher rank are put-inhibited.
+// Otherwise the channel would stop. The update that enables those instances may be queued behind the
+// message on the same channel, and would then never arrive.
 func (ch *channels) deliverHere(fx *Effects, msg *message) mqi.Reason {
 	q := ch.catalog.localBase(msg.targetQ())
 	if msg.targetQMgr() != "" || q == nil || !ch.catalog.queues[msg.targetQ()].attr.put {
@@ -48,6 +46,6 @@ func (ch *channels) deliverHere(fx *Effects, msg *message) mqi.Reason {
 	}
 	own := *msg
 	own.dropArrivalReport()
-	own.endJourney()
+	own.clearTransit()
 	return ch.queues.putMessage(fx, nil, q, &own)
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// arrive delivers a message as a channel does and settles its effects.
+// arrive delivers a message as a channel does, and applies the effects. It returns the reason code,
+// negated if the message went to the dead-letter queue.
 func (r *rig) arrive(queue, qmgr string, change func(*message)) mqi.Reason {
 	md := mqi.NewMD()
 	md.Priority, md.Persistence = 0, mqi.MQPER_PERSISTENT
@@ -72,7 +73,7 @@ func TestArrivals(t *testing.T) {
 	msg := r.m.catalog.localQueue("L").firstAvailable()
 	check(t, "the transmission header is gone", msg.targetQ()+msg.targetQMgr()+msg.channel(), "")
 	msg = r.m.catalog.localQueue("QM9").firstAvailable()
-	check(t, "sent on", msg.targetQ()+"@"+msg.targetQMgr(), "Q@QM9")
+	check(t, "forwarded", msg.targetQ()+"@"+msg.targetQMgr(), "Q@QM9")
 }
 
 func TestDeadLetterQueue(t *testing.T) {
@@ -87,7 +88,7 @@ func TestDeadLetterQueue(t *testing.T) {
 	tag := r.send(c, getReq(h, 0))
 	text, res := r.texts[tag], r.replies[tag].Result.(*GetResult)
 	equal(t, "length", len(text), 172+len("arrived"))
-	check(t, "length told", res.Length, len(text))
+	check(t, "reported length", res.Length, len(text))
 	check(t, "format", res.MD.Format, "MQDEAD")
 	check(t, "body", text[172:], "arrived")
 	check(t, "header", text[:8], "DLH \x01\x00\x00\x00")
@@ -95,15 +96,15 @@ func TestDeadLetterQueue(t *testing.T) {
 	check(t, "queue", text[12:60], fmt.Sprintf("%-48s", "NONE"))
 	check(t, "queue manager", text[60:108], fmt.Sprintf("%-48s", "QM1"))
 	check(t, "format of the message", text[116:124], "        ")
-	check(t, "who", text[128:156], fmt.Sprintf("%-28s", "QM1"))
-	check(t, "when", text[156:172], "2026050410000000")
+	check(t, "PutApplName", text[128:156], fmt.Sprintf("%-28s", "QM1"))
+	check(t, "put date and time", text[156:172], "2026050410000000")
 	r.define("ALTER QMGR DEADQ(MISSING)")
 	check(t, "the dead-letter queue is missing", r.arrive("NONE", "QM1", nil), mqi.MQRC_UNKNOWN_OBJECT_NAME)
 	r.define("ALTER QMGR DEADQ(SYSTEM.CLUSTER.TRANSMIT.QUEUE)")
-	check(t, "a transmission queue is none", r.arrive("NONE", "QM1", nil), mqi.MQRC_UNKNOWN_OBJECT_NAME)
+	check(t, "a transmission queue cannot be the dead-letter queue", r.arrive("NONE", "QM1", nil), mqi.MQRC_UNKNOWN_OBJECT_NAME)
 }
 
-// TestLockedMessages: a channel's batch is in doubt until it is confirmed.
+// A message that a channel has locked counts as an uncommitted get until it is confirmed or released.
 func TestLockedMessages(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -125,7 +126,7 @@ func TestLockedMessages(t *testing.T) {
 	msg = q.firstAvailable()
 	r.m.queues.lockMessage(&r.fx, q, msg)
 	r.m.queues.removeMessage(&r.fx, q, msg)
-	r.m.queues.removeMessage(&r.fx, q, msg) // a second confirmation does no harm
+	r.m.queues.removeMessage(&r.fx, q, msg) // a second confirmation is harmless
 	r.settle()
 	check(t, "counts", r.counts("Q"), "0/0")
 	headers, bodies := stored(r)

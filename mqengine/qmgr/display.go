@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// display is DISPLAY of everything that clusterCommand does not know.
+// display implements the DISPLAY commands that clusterCommand does not handle.
 func (cs *commands) display(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	switch cmd.Noun {
 	case "QUEUE", "QLOCAL", "QALIAS", "QREMOTE", "QMODEL":
@@ -18,7 +18,7 @@ func (cs *commands) display(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	case "CONN":
 		return cs.displayConns(fx.now, cmd)
 	case "QMGR":
-		r := newReport(cmd, wordsOf(object.QMgr).shown)
+		r := newReport(cmd, replyIDsOf(object.QMgr).shown)
 		r.object(cs.catalog.qmgr, nil)
 		return r.result()
 	case "QMSTATUS":
@@ -31,25 +31,25 @@ func (cs *commands) display(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	return failed("AMQ8404E")
 }
 
-// maxReport is the longest answer of one DISPLAY in bytes: well below what a frame to
-// an application holds. MQ answers each object by itself and knows no such limit.
+// maxReport limits the bytes in the reply to one DISPLAY, well below the maximum frame size of a client
+// connection. MQ has no such limit, because it sends a separate reply for each object.
 const maxReport = 64 << 20
 
-// report gathers the records of one DISPLAY.
+// report collects the records of one DISPLAY.
 type report struct {
 	cmd  *mqsc.Command
 	id   string
 	out  mqsc.Result
 	seen map[object.Kind][]*object.Attr
-	room int // bytes that the answer may still grow
+	room int // bytes left until maxReport
 }
 
 func newReport(cmd *mqsc.Command, id string) *report {
 	return &report{cmd: cmd, id: id, seen: map[object.Kind][]*object.Attr{}, room: maxReport}
 }
 
-// add appends a record of fields that value gives, if it passes the filter of
-// WHERE. Attributes that value does not know are left out.
+// add appends a record with the fields that value returns, if it passes the WHERE filter.
+// Attributes for which value returns false are omitted.
 func (r *report) add(wanted []*object.Attr, value func(a *object.Attr) (mqsc.Field, bool)) {
 	fields := make([]mqsc.Field, 0, len(wanted))
 	passed := r.cmd.Where == nil
@@ -68,7 +68,7 @@ func (r *report) add(wanted []*object.Attr, value func(a *object.Attr) (mqsc.Fie
 	}
 }
 
-// append adds a record while there is room.
+// append adds records until the reply exceeds maxReport.
 func (r *report) append(records ...mqsc.Response) {
 	for _, rec := range records {
 		r.room -= len(rec.ID) + len(rec.Text)
@@ -86,7 +86,7 @@ func (r *report) append(records ...mqsc.Response) {
 	}
 }
 
-// object appends an object's record; live gives the values that it does not hold itself.
+// object appends an object's record. live supplies run-time values, which the definition does not hold.
 func (r *report) object(o *object.Object, live func(keyword string) (string, bool)) {
 	wanted, ok := r.seen[o.Kind()]
 	if !ok {
@@ -104,10 +104,10 @@ func (r *report) object(o *object.Object, live func(keyword string) (string, boo
 	})
 }
 
-// result is the answer: all records, or that there is nothing.
+// result returns all records, or a "not found" failure if there are none.
 func (r *report) result() mqsc.Result { return r.or(notFound(r.cmd.Name)) }
 
-// or is result with another answer for nothing.
+// or is like result, but returns none if there are no records.
 func (r *report) or(none mqsc.Result) mqsc.Result {
 	switch {
 	case r.room < 0:
@@ -120,14 +120,14 @@ func (r *report) or(none mqsc.Result) mqsc.Result {
 
 func field(key string, values ...string) mqsc.Field { return mqsc.Field{Key: key, Values: values} }
 
-// displayQueues is DISPLAY QUEUE and its narrower forms. With CLUSINFO the
-// instances in clusters follow the queues of our own.
+// displayQueues implements DISPLAY QUEUE and its forms for one queue type. With CLUSINFO, the cluster
+// instances follow the local queues.
 func (cs *commands) displayQueues(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	kind, typ := object.ParseKind(cmd.Noun), param(cmd, "TYPE")
 	if typ != "" && typ != "ALL" {
 		kind = object.ParseKind(typ)
 	}
-	r := newReport(cmd, wordsOf(object.QLocal).shown)
+	r := newReport(cmd, replyIDsOf(object.QLocal).shown)
 	if typ != "QCLUSTER" {
 		cluster, clusNL := param(cmd, "CLUSTER"), param(cmd, "CLUSNL")
 		for _, q := range cs.namedQueues(cmd.Name) {
@@ -145,7 +145,7 @@ func (cs *commands) displayQueues(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	return r.result()
 }
 
-// namedQueues are the queues that a name, generic or not, stands for.
+// namedQueues returns the queues that match a name, which may be generic.
 func (cs *commands) namedQueues(name string) []*queue {
 	if q := cs.catalog.queues[name]; q != nil {
 		return []*queue{q}
@@ -159,7 +159,7 @@ func (cs *commands) namedQueues(name string) []*queue {
 	return out
 }
 
-// clusterInstances asks the cluster's side for the same names.
+// clusterInstances returns the records of DISPLAY QCLUSTER for the same name.
 func (cs *commands) clusterInstances(fx *Effects, cmd *mqsc.Command) []mqsc.Response {
 	other := *cmd
 	other.Noun, other.Kind, other.Params = "QCLUSTER", object.KindNone, nil
@@ -175,7 +175,7 @@ func (cs *commands) clusterInstances(fx *Effects, cmd *mqsc.Command) []mqsc.Resp
 	return res.Responses
 }
 
-// liveValue is a value of a queue that no definition holds.
+// liveValue returns a run-time value of a queue, such as CURDEPTH.
 func (q *queue) liveValue(keyword string) (string, bool) {
 	switch keyword {
 	case "CURDEPTH":
@@ -188,10 +188,10 @@ func (q *queue) liveValue(keyword string) (string, bool) {
 	return "", false
 }
 
-// displayObjects is DISPLAY of channels, namelists, processes and listeners.
+// displayObjects implements DISPLAY for channels, namelists, processes and listeners.
 func (cs *commands) displayObjects(cmd *mqsc.Command) mqsc.Result {
 	kind := kindOf(cmd)
-	r := newReport(cmd, wordsOf(kind).shown)
+	r := newReport(cmd, replyIDsOf(kind).shown)
 	typ := param(cmd, "CHLTYPE")
 	for _, o := range cs.catalog.sortedObjects(spaceOf(kind)) {
 		if mqsc.Generic(cmd.Name, o.Name) && (typ == "" || typ == "ALL" || typ == o.Kind().String()) {

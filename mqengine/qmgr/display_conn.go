@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// displayConns is DISPLAY CONN, of connections, their handles, or both.
+// displayConns implements DISPLAY CONN, for connections, their handles, or both.
 func (cs *commands) displayConns(now time.Time, cmd *mqsc.Command) mqsc.Result {
 	r := newReport(cmd, "AMQ8276I")
 	typ := param(cmd, "TYPE")

@@ -13,8 +13,8 @@ import (
 // maxShown is the highest number that MQ shows for averages.
 const maxShown = 999999999
 
-// status appends a record of a view. Values that value does not know are blank,
-// as MQ shows what it has not measured.
+// status appends one record of a status view. If value returns nil, the field is blank, as MQ shows
+// values that it has not measured.
 func (r *report) status(view object.View, value func(keyword string) []string) {
 	r.add(r.cmd.Wanted(view.Attrs()), func(a *object.Attr) (mqsc.Field, bool) {
 		v := value(a.Keyword)
@@ -28,7 +28,7 @@ func (r *report) status(view object.View, value func(keyword string) []string) {
 	})
 }
 
-// clock shows Unix milliseconds as MQ shows dates and times, in the zone of now; blank for never.
+// clock formats Unix milliseconds as an MQ date or time, in the zone of now. It returns nil for 0.
 func clock(now time.Time, ms int64, layout string) []string {
 	if ms == 0 {
 		return nil
@@ -45,7 +45,7 @@ func yesNo(yes bool) []string { return []string{yesOrNo(yes)} }
 
 func number(n int) []string { return []string{strconv.Itoa(n)} }
 
-// displayQStatus is DISPLAY QSTATUS, of queues or of the handles open on them.
+// displayQStatus implements DISPLAY QSTATUS, for queues or for their open handles.
 func (cs *commands) displayQStatus(now time.Time, cmd *mqsc.Command) mqsc.Result {
 	r := newReport(cmd, "AMQ8450I")
 	handles, open := param(cmd, "TYPE") == "HANDLE", param(cmd, "OPENTYPE")
@@ -114,12 +114,12 @@ func (q *queue) monitoredValue(now time.Time, keyword string) []string {
 		}
 		return number(int(min(max(now.UnixMilli()-oldest, 0)/1000, maxShown)))
 	case "QTIME":
-		return []string{strconv.FormatInt(min(q.shortTime, maxShown), 10), strconv.FormatInt(min(q.longOne, maxShown), 10)}
+		return []string{strconv.FormatInt(min(q.shortTime, maxShown), 10), strconv.FormatInt(min(q.longTime, maxShown), 10)}
 	}
 	return nil
 }
 
-// monitoringWord is MONQ in force.
+// monitoringWord returns the effective MONQ of a queue.
 func (cs *commands) monitoringWord(q *queue) string {
 	if !cs.catalog.monitored(q) {
 		return "OFF"
@@ -164,7 +164,7 @@ func (h *handle) inputWord() string {
 	return "SHARED"
 }
 
-// stateWord is HSTATE: whether a call is in progress on the handle.
+// stateWord returns HSTATE: whether a call is in progress on the handle.
 func (h *handle) stateWord() string {
 	if h.busy {
 		return "ACTIVE"
@@ -172,7 +172,7 @@ func (h *handle) stateWord() string {
 	return "INACTIVE"
 }
 
-// applValue is an application's value in displays of handles and connections.
+// applValue returns a field that describes the application, for displays of handles and connections.
 func (cs *commands) applValue(c *conn, keyword string) []string {
 	switch keyword {
 	case "APPLTAG":
@@ -198,7 +198,7 @@ func (cs *commands) applValue(c *conn, keyword string) []string {
 	return nil
 }
 
-// displayQMStatus is DISPLAY QMSTATUS.
+// displayQMStatus implements DISPLAY QMSTATUS.
 func (cs *commands) displayQMStatus(now time.Time, cmd *mqsc.Command) mqsc.Result {
 	r := newReport(cmd, "AMQ8705I")
 	started := cs.catalog.cfg.StartTime.UnixMilli()
@@ -231,8 +231,8 @@ func (cs *commands) displayQMStatus(now time.Time, cmd *mqsc.Command) mqsc.Resul
 	return r.result()
 }
 
-// commandServerStatus is CMDSERV of DISPLAY QMSTATUS: the command server is an
-// application of the shell, seen by its handle.
+// commandServerStatus returns CMDSERV for DISPLAY QMSTATUS. The command server is an ordinary
+// application, so it counts as running while its queue is open for input.
 func (cs *commands) commandServerStatus() string {
 	if q := cs.catalog.localQueue(adminCommandQueue); q != nil && q.inputs > 0 {
 		return "RUNNING"
@@ -240,5 +240,5 @@ func (cs *commands) commandServerStatus() string {
 	return "STOPPED"
 }
 
-// adminCommandQueue is where commands in PCF are put.
+// adminCommandQueue is the queue for PCF commands.
 const adminCommandQueue = "SYSTEM.ADMIN.COMMAND.QUEUE"

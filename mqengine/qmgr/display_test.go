@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// An answer that is too long is refused as a whole, with what to do; no part of it is given.
+// A DISPLAY whose reply is too long fails with advice, and returns no partial result.
 func TestReportIsBounded(t *testing.T) {
 	t.Parallel()
 	cmd, perr := mqsc.Parse("DISPLAY QLOCAL(*) ALL")

@@ -13,20 +13,20 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// allConditions has TestWhereOnEveryDisplay try each value that there is.
+// allConditions makes TestWhereOnEveryDisplay try every condition instead of a sample.
 var allConditions = flag.Bool("where.all", false, "try every condition on every display")
 
-// someConditions are tried on each display without it.
+// someConditions is the size of the sample for each display.
 const someConditions = 60
 
-// everyDisplay are the displays that take WHERE, each of everything.
+// everyDisplay lists the DISPLAY commands that accept WHERE, each for all objects.
 var everyDisplay = []string{
 	"QUEUE(*)", "QUEUE(*) TYPE(QLOCAL)", "QUEUE(*) CLUSINFO", "QLOCAL(*)", "QALIAS(*)", "QREMOTE(*)", "QMODEL(*)", "QCLUSTER(*)", "QCLUSTER(*) CLUSINFO",
 	"QSTATUS(*)", "QSTATUS(*) TYPE(HANDLE)", "CHANNEL(*)", "CHSTATUS(*)", "CLUSQMGR(*)", "CONN(*)", "CONN(*) TYPE(HANDLE)",
 	"CONN(*) TYPE(ALL)", "QMGR", "QMSTATUS", "NAMELIST(*)", "PROCESS(*)", "LISTENER(*)", "LSSTATUS(*)",
 }
 
-// busyMember is a member of a cluster that has something of everything.
+// busyMember returns a cluster member that has objects and status records of every kind.
 func busyMember(t *testing.T) *netNode {
 	w, qm1, _, _ := threeMembers(t)
 	qm1.ok("DEFINE QLOCAL(Q1) MAXDEPTH(7) DESCR('alpha') MONQ(HIGH)", "DEFINE QLOCAL(Q2) TRIGGER NOSHARE DESCR('beta; gamma')",
@@ -53,11 +53,10 @@ func busyMember(t *testing.T) *netNode {
 	return qm1
 }
 
-// wantedBy evaluates a condition on a record of DISPLAY ... ALL, by the words of
-// the manual: numbers are compared as numbers, everything else as text; LK and
-// NL compare the beginning; the operators of lists look at every item. What a
-// record does not have, or does not know, meets no condition.
-func wantedBy(fields []mqsc.Field, a *object.Attr, op, value string) bool {
+// referenceWhere is a reference implementation of WHERE as IBM documents it, for a record of DISPLAY ... ALL.
+// Numbers are compared as numbers, and everything else as text. LK and NL compare a prefix, and the
+// list operators examine every item. A missing or unknown value meets no condition.
+func referenceWhere(fields []mqsc.Field, a *object.Attr, op, value string) bool {
 	i := slices.IndexFunc(fields, func(f mqsc.Field) bool {
 		return f.Key == a.Keyword || a.Type == object.Flag && f.Key == a.NoForm()
 	})
@@ -119,8 +118,7 @@ func asNumber(a *object.Attr, v string) (int, bool) {
 	return n, err == nil
 }
 
-// Every operator that goes with an attribute picks the records of every DISPLAY
-// that the manual's words pick.
+// For every DISPLAY, attribute and operator, WHERE selects the same records as the reference implementation.
 func TestWhereOnEveryDisplay(t *testing.T) {
 	t.Parallel()
 	n := busyMember(t)
@@ -144,7 +142,7 @@ func TestWhereOnEveryDisplay(t *testing.T) {
 			continue
 		}
 		for _, cond := range conditionsFor(t, display, all) {
-			want := slices.DeleteFunc(slices.Clone(all), func(r mqsc.Response) bool { return !wantedBy(r.Fields, cond.attr, cond.op, cond.value) })
+			want := slices.DeleteFunc(slices.Clone(all), func(r mqsc.Response) bool { return !referenceWhere(r.Fields, cond.attr, cond.op, cond.value) })
 			got := run("DISPLAY " + display + " ALL WHERE(" + cond.attr.Keyword + " " + cond.op + " " + mqsc.Quote(cond.value) + ")")
 			conditions++
 			picked += len(got)
@@ -172,8 +170,7 @@ type condition struct {
 	op, value string
 }
 
-// conditionsFor makes conditions of the values that the records have and of one
-// that they have not.
+// conditionsFor builds conditions from the values in the records, plus one arbitrary value.
 func conditionsFor(t *testing.T, display string, all []mqsc.Response) []condition {
 	var out []condition
 	seen := map[string]bool{}
@@ -198,7 +195,7 @@ func conditionsFor(t *testing.T, display string, all []mqsc.Response) []conditio
 					text := "DISPLAY " + display + " WHERE(" + keyword + " " + op + " " + mqsc.Quote(value) + ")"
 					c, err := mqsc.Parse(text)
 					if err != nil {
-						continue // the operator or the value does not go with the attribute
+						continue // the operator or value is invalid for this attribute
 					}
 					out = append(out, condition{object.Lookup(c.Where.Keyword), op, c.Where.Value})
 				}
@@ -211,7 +208,7 @@ func conditionsFor(t *testing.T, display string, all []mqsc.Response) []conditio
 	if *allConditions || len(out) <= someConditions {
 		return out
 	}
-	// Another part of them for each display: attributes come in the same order everywhere.
+	// Shift the sample for each display, because all displays list their attributes in the same order.
 	some := make([]condition, 0, someConditions)
 	for i := range someConditions {
 		some = append(some, out[(i*len(out)/someConditions+len(display))%len(out)])

@@ -1,31 +1,29 @@
-// Package qmgr is one queue manager as a machine: queues, handles, units of
-// work, MQSC commands, cluster routing and message channels, without clock,
-// goroutines, randomness or I/O. Step takes an event and the time and writes
-// what has to be done into Effects; a shell (mqengine, or the simulator) does
-// it. It never sees a message body, only a reference.
+// Package qmgr implements one queue manager as a state machine: queues, handles, units of work, MQSC
+// commands, cluster routing and message channels. It has no clock, goroutines, randomness or I/O.
+// Step takes an event and the time, and writes the I/O that it needs into Effects. The caller, called
+// the shell (package mqengine, or the simulator), performs that I/O. The machine never sees a message
+// body, only a reference to it.
 //
-// The rule between machine and shell: the machine acts as if every unit were
-// durable at once; the shell releases the replies and frames of a turn only
-// after that turn's Unit, and all before it, are durable. So nothing leaves the
-// process that depends on an unsynced record, and the machine knows no tokens.
+// A turn is one or more Steps that share one Effects. The machine behaves as if every store unit were
+// durable at once. The shell must therefore hold back the replies and frames of a turn until that
+// turn's Unit and all earlier ones are durable. Then nothing that leaves the process depends on an
+// unsynced record, and the machine need not track syncs.
 //
-// Modelled: MQOPEN to MQDISC with sharing rules, resolution through aliases,
-// definitions of remote queues and the cluster, waits, browse cursors and locks,
-// get by id, selection, priorities, expiry, context, groups and segments, units
-// of work, backout counts, report messages, triggering, events of depth and
-// inhibited calls, dynamic queues, the dead-letter header, MQSC, message channels
-// and repositories. Left out: signals, distribution lists, asynchronous consume,
-// service-interval, channel and configuration events. Nonpersistent messages are
-// lost at every restart, also NPMCLASS(HIGH).
+// Implemented: MQOPEN to MQDISC with sharing rules; resolution through aliases, definitions of remote
+// queues and the cluster; waits, browse cursors and locks; get by id, selection, priorities, expiry and
+// context; groups and segments; units of work and backout counts; report messages and triggering;
+// depth, inhibit and some configuration events; dynamic queues; the dead-letter header; MQSC; message
+// channels and repositories. Not implemented: signals, distribution lists, asynchronous consume, and
+// service-interval and channel events. Nonpersistent messages are lost at every restart, even with
+// NPMCLASS(HIGH).
 //
-// What the machine writes itself (dead-letter headers, trigger messages, events)
-// stands in the message's header and goes in front of the body. What it makes of
-// a part of a body (reports with data, segments) is an effect, BodyCopy. Reports,
-// trigger messages and events are put at the end of the step that brings them
-// about, so that they become durable with it.
+// Data that the machine generates (dead-letter headers, trigger messages, events) is stored in the
+// message's header, and an application receives it in front of the body. When the machine needs a part
+// of a body (reports with data, segments), it requests a BodyCopy. Reports, trigger messages and events
+// are put at the end of the step that causes them, so that they become durable with it.
 //
-// Three things differ from MQ and can be seen. A report whose reply-to queue the
-// full repositories have not yet told of waits in memory for up to ten seconds.
-// A get that waits does not hold up later calls of its connection. An expired
-// message that a crash brings back is expired still, and discarded again.
+// Applications can observe three differences from IBM MQ:
+//   - A report waits in memory for up to ten seconds until the full repositories locate its reply-to queue.
+//   - A waiting get does not block later calls on its connection.
+//   - An expired message that reappears after a crash is still expired, and is discarded again.
 package qmgr

@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// defaultDynamicName is what an open of a model queue names its queue after.
+// defaultDynamicName is used when the open of a model queue specifies no DynamicQName.
 const defaultDynamicName = "AMQ.*"
 
 func dynamicName(asked string) string {
@@ -18,7 +18,7 @@ func dynamicName(asked string) string {
 	return asked
 }
 
-// makeDynamic makes a queue of a model. A name that ends in * is completed so that it is unique.
+// makeDynamic creates a queue from a model queue. A trailing * in name is replaced with a unique suffix.
 func (ds *definitions) makeDynamic(fx *Effects, model *queue, name string) (*queue, mqi.Reason) {
 	if prefix, ok := strings.CutSuffix(name, "*"); ok {
 		if len(prefix) > 33 {
@@ -41,7 +41,7 @@ func (ds *definitions) makeDynamic(fx *Effects, model *queue, name string) (*que
 	return ds.addQueue(fx, o), mqi.MQRC_NONE
 }
 
-// dynamicObject is a local queue with the model's attributes.
+// dynamicObject returns the definition of a local queue with the model's attributes.
 func dynamicObject(model *object.Object, name string) (*object.Object, error) {
 	o := object.New(object.QLocal, name)
 	for _, a := range object.Attrs(object.QModel) {

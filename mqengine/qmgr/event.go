@@ -7,78 +7,79 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// ConnID numbers a local application's connection for the life of the process.
+// ConnID identifies a local application's connection. It is unique for the life of the process.
 type ConnID uint64
 
-// LinkID numbers a network link of a message channel for the life of the process.
+// LinkID identifies a network link of a message channel. It is unique for the life of the process.
 type LinkID = channel.LinkID
 
-// BodyRef is a message body as the machine sees it: the shell has the bytes.
+// BodyRef refers to a message body. The bytes are held by the shell: the code that calls Step and does all I/O.
 type BodyRef = channel.BodyRef
 
-// Event is something that happened to the queue manager.
+// Event is an input to Machine.Step.
 type Event interface{ event() }
 
 type (
-	// Connect is an MQCONN: a connection may only send requests after it.
+	// Connect is an MQCONN. It must precede the connection's requests.
 	Connect struct {
 		Conn ConnID
 		Appl Appl
 	}
-	// Disconnect is an MQDISC (commits) or, if Abrupt, the death of the application (backs out).
+	// Disconnect is an MQDISC, which commits. If Abrupt is set, the application died and its work is backed out.
 	Disconnect struct {
 		Conn   ConnID
 		Abrupt bool
 	}
-	// Call is one request of an application. Tag comes back in the Reply.
+	// Call is one request from an application. The Reply carries the same Tag.
 	Call struct {
 		Conn    ConnID
 		Tag     uint64
 		Request Request
 	}
-	// LinkAccepted is an inbound network connection; the machine answers its first frame.
+	// LinkAccepted reports an inbound network connection. The machine waits for its first frame.
 	LinkAccepted struct {
 		Link     LinkID
 		Remote   string
 		Local    string
 		Security *channel.Security // nil: no TLS
 	}
-	// LinkUp answers a Dial that worked.
+	// LinkUp reports that a Dial succeeded.
 	LinkUp struct {
 		Link     LinkID
 		Local    string
 		Security *channel.Security
 	}
-	// LinkFrame is a decoded frame; bodies in it are already numbered by the shell.
+	// LinkFrame delivers a decoded frame. The shell has already assigned ids to the bodies in it.
 	LinkFrame struct {
 		Link  LinkID
 		Frame *channel.Frame
 	}
-	// LinkDown answers a failed Dial, or reports that a link ended. No more events of that link follow.
+	// LinkDown reports that a Dial failed or a link ended. It is the last event of that link.
 	LinkDown struct {
 		Link   LinkID
 		Reason string
-		ID     string // the AMQ message that MQ has for it; blank for none of its own
+		ID     string // MQ's AMQ message id for the cause, or blank if it has no specific one
 	}
-	// ListenerUp answers a Listen that worked: Addr is what was bound.
+	// ListenerUp reports that a Listen succeeded. Addr is the bound address.
 	ListenerUp struct{ Name, Addr string }
-	// ListenerDown answers a Listen that failed, or reports that a listener ended by itself.
+	// ListenerDown reports that a Listen failed, or that a listener ended unexpectedly.
 	ListenerDown struct{ Name, Reason string }
-	// KeysRead answers a KeyChange: the key repository was read, or why not.
+	// KeysRead reports the result of a KeyChange.
 	KeysRead struct {
 		Refresh uint64
-		Reason  string // blank: it was
+		Reason  string // why the key repository could not be read; blank on success
 	}
-	// EndChannels is the first step of an orderly end: channels finish what is under
-	// way, and no new ones begin. Effects.ChannelsEnded reports the end.
+	// EndChannels is the first step of an orderly shutdown: channels finish their current batches, and
+	// no channel starts. Effects.ChannelsEnded reports completion.
 	EndChannels struct{}
-	// Space reports whether the disk reserve is reached (puts then get 2056), and how
-	// many bytes may be written before it is; 0 if that is not known.
+	// Space reports free disk space. Low is set when the reserve is reached; puts then fail with
+	// MQRC_Q_SPACE_NOT_AVAILABLE. Room is the number of bytes left before that, or 0 if unknown.
 	Space struct {
 		Low  bool
 		Room int64
 	}
-	// Quiesce begins a controlled end (endmqm -c): Effects.Ended follows when no application has work under way.
+	// Quiesce starts a controlled shutdown (endmqm -c). Effects.Ended is set once no application
+	// has work in progress.
 	Quiesce struct{}
 	// Tick fires timers that are due; the shell sends it at NextDeadline.
 	Tick struct{}
@@ -99,31 +100,32 @@ func (Space) event()        {}
 func (Quiesce) event()      {}
 func (Tick) event()         {}
 
-// Effects is what one or several Steps want done. A shell reuses one value: Reset keeps the memory.
+// Effects collects the outputs of one or more Steps, which together form a turn. The shell reuses one
+// value, and Reset keeps its memory.
 type Effects struct {
 	Unit    store.Unit
 	Replies []Reply
 	Frames  []FrameOut
 	Dials   []Dial
-	Keys    []KeyChange // before Dials
+	Keys    []KeyChange // apply before Dials
 	Closes  []LinkID
-	// Listens asks for listeners, Unlistens ends some: before the answers of the turn are given.
+	// Listens and Unlistens start and stop listeners. Apply them before sending the turn's replies.
 	Listens   []Listen
 	Unlistens []string
-	Copies    []BodyCopy     // new bodies, made before everything else of the turn
+	Copies    []BodyCopy     // new bodies; create them before applying anything else
 	Drop      []store.BodyID // bodies that nothing refers to any more
 	Touched   []uint32       // numbers of queues whose Status changed (may repeat)
-	// ClusterChanged: the instances of some cluster queue changed.
+	// ClusterChanged is set if the instances of a cluster queue changed.
 	ClusterChanged bool
 	Log            []LogEntry
-	// Stopped are connections that the shell breaks after their answers: STOP CONN.
+	// Stopped lists the connections to close after their replies are sent, as for STOP CONN.
 	Stopped []ConnID
-	// Ended: a controlled end has come to its end; the shell begins to end after releasing this turn.
+	// Ended is set when a Quiesce is complete. The shell shuts down after it has applied this turn.
 	Ended bool
-	// ChannelsEnded: after EndChannels, no channel has a link any more.
+	// ChannelsEnded is set when, after EndChannels, no channel has a link any more.
 	ChannelsEnded bool
 
-	now time.Time // of the Step that is under way
+	now time.Time // the time of the current Step
 }
 
 // Reset empties the effects.
@@ -140,13 +142,13 @@ func (fx *Effects) Reset() {
 	fx.ClusterChanged, fx.Ended, fx.ChannelsEnded = false, false, false
 }
 
-// FrameOut is a frame for a link. Body references in it are resolved by the shell before the unit is applied.
+// FrameOut is a frame to send on a link. The shell resolves its body references before it applies the unit.
 type FrameOut struct {
 	Link  LinkID
 	Frame *channel.Frame
 }
 
-// Dial asks for a network connection; LinkUp or LinkDown answers with the same Link.
+// Dial requests a network connection. The result is a LinkUp or LinkDown with the same Link.
 type Dial struct {
 	Link LinkID
 	Addr string // host:port, from CONNAME host(port)
@@ -154,20 +156,20 @@ type Dial struct {
 	CipherSpec string
 }
 
-// KeyChange asks for the key repository to be read from a folder; KeysRead answers.
+// KeyChange requests that the key repository be read from a folder. The result is a KeysRead.
 type KeyChange struct {
 	Folder  string // SSLKEYR; blank for none
-	Refresh uint64 // comes back in KeysRead
+	Refresh uint64 // echoed in KeysRead
 }
 
-// Listen asks for a listener; ListenerUp or ListenerDown answers with the same Name.
+// Listen requests a listener. The result is a ListenerUp or ListenerDown with the same Name.
 type Listen struct {
 	Name string
-	Addr string // host:port; a blank host is every address, port 0 any free one
+	Addr string // host:port; a blank host means all addresses, and port 0 any free port
 }
 
 // LogEntry is a line for the error log: an AMQ message with its text.
 type LogEntry struct {
-	ID   string // AMQ9002I
+	ID   string // for example AMQ9002I
 	Text string
 }

@@ -10,7 +10,7 @@ import (
 
 const configEventQ = "SYSTEM.ADMIN.CONFIG.EVENT"
 
-// Numbers of configuration events.
+// PCF constants of configuration events.
 const (
 	cmdConfigEvent int32 = 43 // MQCMD_CONFIG_EVENT
 
@@ -27,7 +27,8 @@ const (
 	objectTypeNamelist int64 = 2 // MQOT_NAMELIST
 )
 
-// configured returns the queue or namelist that a command names, or nil if there is none.
+// configured returns the queue or namelist that a command may change. It returns nil if there is none,
+// or if configuration events are off.
 func (k *catalog) configured(cmd *mqsc.Command) *object.Object {
 	if !k.limits.configEvents || cmd.Verb == "DISPLAY" || !cmd.Kind.IsQueue() && cmd.Kind != object.Namelist {
 		return nil
@@ -35,18 +36,18 @@ func (k *catalog) configured(cmd *mqsc.Command) *object.Object {
 	return k.find(spaceOf(cmd.Kind), cmd.Name)
 }
 
-// configEvents makes the events of a command that turned one definition into another. was is
-// nil for a new object, is for a deleted one. As in MQ, a change makes two messages: one for the
-// object before it, and one for the object after it. Unlike MQ's, they lack the attributes.
-func (ns *notices) configEvents(now time.Time, user string, was, is *object.Object) {
-	o, reason, messages := is, reasonObjectChanged, int32(2)
+// configEvents generates the events for a command that changed a definition. before is nil for a new
+// object, and after is nil for a deleted one. As in MQ, a change generates two messages: one for the old
+// object and one for the new. Unlike MQ's messages, they do not contain the attributes.
+func (ns *notices) configEvents(now time.Time, user string, before, after *object.Object) {
+	o, reason, messages := after, reasonObjectChanged, int32(2)
 	switch {
-	case was == is:
+	case before == after:
 		return
-	case was == nil:
+	case before == nil:
 		reason, messages = reasonObjectCreated, 1
-	case is == nil:
-		o, reason, messages = was, reasonObjectDeleted, 1
+	case after == nil:
+		o, reason, messages = before, reasonObjectDeleted, 1
 	}
 	if isEventQueue(o.Name) {
 		return

@@ -23,8 +23,8 @@ const (
 	reasonDepthLow  mqi.Reason = 2225 // MQRC_Q_DEPTH_LOW
 )
 
-// depthEvents are the switches of a queue's depth events. The definition sets
-// them; an event turns itself off and its counterpart on.
+// depthEvents records which depth events are enabled for a queue. The definition sets the initial
+// values. Each event disables itself and enables its counterpart.
 type depthEvents struct{ high, low, full bool }
 
 func depthEventsOf(o *object.Object) depthEvents {
@@ -39,7 +39,7 @@ type perfmStats struct {
 	put, taken int   // messages
 }
 
-// depthRose follows a put to a queue with depth-high events: it may be time for one.
+// depthRose generates a depth-high event if one is due. It runs after a put while that event is enabled.
 func (ns *notices) depthRose(now time.Time, q *queue) {
 	if q.depth >= q.attr.percent(q.attr.public.QDepthHi) {
 		q.events.high, q.events.low = false, true
@@ -47,7 +47,7 @@ func (ns *notices) depthRose(now time.Time, q *queue) {
 	}
 }
 
-// depthFell follows a get.
+// depthFell counts a get, and generates a depth-low event if one is due.
 func (ns *notices) depthFell(now time.Time, q *queue) {
 	q.stats.taken++
 	if q.events.low && ns.catalog.limits.perfmEvents && q.depth <= q.attr.percent(q.attr.public.QDepthLo) {
@@ -56,7 +56,7 @@ func (ns *notices) depthFell(now time.Time, q *queue) {
 	}
 }
 
-// queueFull follows a put that failed with 2053.
+// queueFull generates a queue-full event, if enabled, after a put failed with MQRC_Q_FULL.
 func (ns *notices) queueFull(now time.Time, q *queue) {
 	if q.events.full && ns.catalog.limits.perfmEvents {
 		q.events.full, q.events.low = false, true
@@ -64,10 +64,10 @@ func (ns *notices) queueFull(now time.Time, q *queue) {
 	}
 }
 
-// percent is a part of MAXDEPTH.
+// percent returns n percent of MAXDEPTH.
 func (a *queueAttr) percent(n int) int { return a.maxDepth/100*n + a.maxDepth%100*n/100 }
 
-// perfmEvent makes a performance event message. Event queues have none themselves.
+// perfmEvent generates a performance event message, unless q is itself an event queue.
 func (ns *notices) perfmEvent(now time.Time, q *queue, reason mqi.Reason) {
 	if isEventQueue(q.name) {
 		return
@@ -91,7 +91,7 @@ func isEventQueue(name string) bool {
 	return strings.HasPrefix(name, "SYSTEM.ADMIN.") && strings.HasSuffix(name, ".EVENT")
 }
 
-// inhibited makes the event of a put that failed with 2051.
+// inhibited generates the event for a put that failed with MQRC_PUT_INHIBITED.
 func (ns *notices) inhibited(now time.Time, d *destination, c *conn, to *routeResult) {
 	name := d.name
 	for _, q := range d.path {
@@ -106,7 +106,7 @@ func (ns *notices) inhibited(now time.Time, d *destination, c *conn, to *routeRe
 	ns.inhibitEvent(now, c, mqi.MQRC_PUT_INHIBITED, name)
 }
 
-// inhibitEvent makes a put-inhibited or get-inhibited event.
+// inhibitEvent generates a put-inhibited or get-inhibited event.
 func (ns *notices) inhibitEvent(now time.Time, c *conn, reason mqi.Reason, name string) {
 	if !ns.catalog.limits.inhibitEvents || isEventQueue(name) {
 		return

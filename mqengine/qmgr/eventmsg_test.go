@@ -10,13 +10,13 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// readEvent takes a PCF event apart by its structures' own lengths: command,
-// reason, then parameters in order.
+// readEvent decodes a PCF event, using the length field of each structure. It returns the command,
+// the reason and the parameters as text.
 func readEvent(t *testing.T, b string) string {
 	t.Helper()
 	long := func(at int) int { return int(int32(binary.LittleEndian.Uint32([]byte(b[at:])))) }
 	if len(b) < 36 || long(0) != 7 || long(4) != 36 || long(8) != 1 || long(16) != 1 || long(20) != 1 || long(24) != 1 {
-		t.Fatalf("no header of an event: %q", b)
+		t.Fatalf("invalid event header: %q", b)
 	}
 	out := fmt.Sprintf("%d %d:", long(12), long(28))
 	at := 36
@@ -47,12 +47,12 @@ func (r *rig) events(t *testing.T, c ConnID, queue string) string {
 		}
 		md := r.replies[tag].Result.(*GetResult).MD
 		check(t, "format", md.Format, "MQEVENT")
-		check(t, "who", md.PutApplName, "QM1")
+		check(t, "PutApplName", md.PutApplName, "QM1")
 		out = append(out, readEvent(t, r.texts[tag]))
 	}
 }
 
-// TestDepthEvents: high, low and full, each once until its counterpart came.
+// Each high, low or full event occurs once, and again only after its counterpart.
 func TestDepthEvents(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -96,7 +96,7 @@ func TestDepthEvents(t *testing.T) {
 	check(t, "none", r.events(t, c, perfmEventQ), "")
 }
 
-// TestInhibitEvents: a put and a get that are not allowed.
+// An inhibited put or get generates an event if INHIBTEV is enabled.
 func TestInhibitEvents(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -114,7 +114,7 @@ func TestInhibitEvents(t *testing.T) {
 	}, "\n"))
 }
 
-// TestEventQueuesHaveNoEvents: a full event queue is not told of on itself.
+// A full event queue generates no event about itself.
 func TestEventQueuesHaveNoEvents(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -129,9 +129,8 @@ func TestEventQueuesHaveNoEvents(t *testing.T) {
 	check(t, "the other is logged", len(r.log)-before, 1)
 }
 
-// TestDepthSwitchesStartAnew: the switch that an event turned off is on again
-// after a restart, and the definition never showed it off.
-func TestDepthSwitchesStartAnew(t *testing.T) {
+// An event disables its own switch only in memory: the definition is unchanged, and a restart enables it again.
+func TestDepthEventSwitchesResetAtRestart(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.define("ALTER QMGR PERFMEV(ENABLED)", "DEFINE QLOCAL(Q) MAXDEPTH(4) QDEPTHHI(50) QDPHIEV(ENABLED)")

@@ -6,9 +6,8 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// The parts of a Machine call those above them only. What they report to the parts after
-// them goes through the interfaces queueEvents, memberEvents, noticeEvents and channelEvents:
-// this file passes it on.
+// Each part of a Machine calls only the parts declared above it. It reaches later parts through the
+// interfaces queueEvents, memberEvents, noticeEvents and channelEvents. This file implements them.
 
 func (m *Machine) arrive(fx *Effects, q *queue, msg *message) { m.notices.arrive(fx, q, msg) }
 func (m *Machine) delivered(fx *Effects, msg *message)        { m.notices.delivered(fx, msg) }
@@ -42,13 +41,13 @@ func (m *Machine) renameObject(fx *Effects, o *object.Object, name string) {
 
 func (m *Machine) offer(fx *Effects, q *queue, msg *message) { m.sessions.offer(fx, q, msg) }
 
-// workloadChanged runs after a change of what the choice between instances depends on.
+// workloadChanged runs after a change to any input of the workload algorithm.
 func (m *Machine) workloadChanged(fx *Effects) {
 	m.resolver.counters.Reset()
-	m.channels.rerouteTroubled(fx.now)
+	m.channels.rerouteBlocked(fx.now)
 }
 
-// channelsChanged runs after the repository learned of channels or forgot some.
+// channelsChanged runs after the repository has added, changed or removed channel records.
 func (m *Machine) channelsChanged(fx *Effects) {
 	m.channels.refreshSenders(fx.now, false)
 	m.channels.rerouteOrphans(fx)

@@ -2,19 +2,19 @@ package qmgr
 
 import "time"
 
-// sweepStep is how many messages one turn looks at; the rest waits for the next.
+// sweepStep limits the messages that one timeout examines. The sweep continues a millisecond later.
 const sweepStep = 2000
 
-// expirySweep discards expired messages that no application gets. As in MQ they count
-// in CURDEPTH until it, or a get, finds them.
+// expirySweep discards expired messages that no application gets. As in MQ, they count in CURDEPTH
+// until the sweep or a get finds them.
 type expirySweep struct {
 	notices *notices
 	timer   timer
-	todo    []*queue // still to be looked at in this round
-	at      position // in todo[0]
+	todo    []*queue // queues not yet scanned in this sweep
+	at      position // current position in todo[0]
 }
 
-// timeout begins a round, or goes on with one.
+// timeout starts a sweep or continues the current one.
 func (s *expirySweep) timeout(fx *Effects) {
 	if len(s.todo) == 0 {
 		s.todo, s.at = s.notices.queues.expiringQueues(), headOfQueue
@@ -45,7 +45,7 @@ func (s *expirySweep) timeout(fx *Effects) {
 	s.notices.timers.set(&s.timer, fx.now.Add(s.notices.catalog.cfg.ExpiryInterval).UnixNano())
 }
 
-// expiringQueues are the queues with messages that can expire, by name.
+// expiringQueues returns the queues that have messages with an expiry, sorted by name.
 func (qs *queues) expiringQueues() []*queue {
 	var out []*queue
 	for _, q := range qs.catalog.sortedQueues() {

@@ -7,8 +7,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// A message can be had until its life is over and never after, by whatever kind
-// of get; what expired leaves nothing behind.
+// Every kind of get returns a message until the millisecond of its expiry, and never afterwards.
+// An expired message leaves nothing in the store.
 func TestExpiry_ToTheMillisecond(t *testing.T) {
 	t.Parallel()
 	const life = 2 * time.Second
@@ -28,7 +28,7 @@ func TestExpiry_ToTheMillisecond(t *testing.T) {
 			c := r.connect(1, "app")
 			h := r.open(c, "Q", inOut|mqi.MQOO_BROWSE)
 			r.put(c, h, "short", persistent, func(req *PutReq) { req.MD.Expiry, req.MD.CorrelId = 20, mqi.MsgId{7} })
-			r.now = r.now.Add(life - early) // no tick: the get itself has to see it
+			r.now = r.now.Add(life - early) // no Tick, so the get itself must notice the expiry
 			want := "2033"
 			if early > 0 {
 				want = "short"

@@ -7,9 +7,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// TestExpiryTravels: what is left of a message's life goes with it through a
-// channel, and again when it moves to another instance.
-func TestExpiryTravels(t *testing.T) {
+// A message keeps its remaining expiry when it is moved over a channel to another instance.
+func TestExpiryIsKeptAcrossAMove(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 0, "")
 	h := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)

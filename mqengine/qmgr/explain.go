@@ -15,7 +15,7 @@ func (ss *sessions) explain(fx *Effects, c *conn, tag uint64, req *ExplainReq, l
 	to, d, reason := ss.resolveExplained(r, req)
 	switch {
 	case reason == reasonWait:
-		ss.park(fx.now, c, tag, *req, ss.resolver.awaited(&d))
+		ss.park(fx.now, c, tag, *req, ss.resolver.awaitedName(&d))
 		return
 	case reason != mqi.MQRC_NONE && len(x.cands) == 0:
 		fx.Replies = append(fx.Replies, Reply{
@@ -43,7 +43,7 @@ func (ss *sessions) explain(fx *Effects, c *conn, tag uint64, req *ExplainReq, l
 	c.ok(fx, tag, e)
 }
 
-// resolveExplained goes the way of a put: MQOPEN, then MQPUT; or that of an arrival.
+// resolveExplained resolves the name as MQOPEN and MQPUT would, or as for a message that arrives or is moved.
 func (ss *sessions) resolveExplained(r resolving, req *ExplainReq) (to routeResult, d destination, reason mqi.Reason) {
 	if r.moving = req.Moving; r.moving {
 		to, reason = ss.resolver.routeArrival(r, req.Queue, false)
@@ -62,7 +62,7 @@ func (ss *sessions) resolveExplained(r resolving, req *ExplainReq) (to routeResu
 	return to, d, reason
 }
 
-// choose names the instance that gets the message: the winner, or the only one.
+// choose records in e the queue manager that gets the message: the workload winner, or the only destination.
 func choose(e *Explanation, x *choice, to *routeResult) {
 	if len(x.cands) == 0 {
 		chosen := to.TargetQMgr
@@ -79,7 +79,7 @@ func choose(e *Explanation, x *choice, to *routeResult) {
 	e.Chosen, e.Share = &chosen, shares(&x.trace, x.cands)
 }
 
-// shares sums the parts by queue manager.
+// shares sums the candidates' shares of the messages by queue manager.
 func shares(t *workload.Trace, cands []workload.Candidate) map[string]float64 {
 	out := make(map[string]float64)
 	for i, s := range t.Shares {
@@ -108,7 +108,7 @@ func orderWord(o workload.Order) string {
 	return "modern"
 }
 
-// path names the definitions that the name goes through, as MQSC would show them.
+// path returns the definitions through which the name resolves, in MQSC notation.
 func (ss *sessions) path(req *ExplainReq, d *destination) []string {
 	var out []string
 	for _, q := range d.path {
@@ -139,7 +139,7 @@ func orBlank(s string) string {
 	return s
 }
 
-// remedy is the advice for a name that leads nowhere.
+// remedy returns advice for a name that cannot be resolved.
 func (ss *sessions) remedy(req *ExplainReq, d *destination, reason mqi.Reason) string {
 	where := "it is in no cluster"
 	if clusters := ss.member.repo.Clusters(); len(clusters) > 0 {

@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// explain asks where a message would go.
+// explain returns the explanation of where a message would go.
 func (n *netNode) explain(req ExplainReq) (*Explanation, Reply) {
 	n.net.t.Helper()
 	if n.m.sessions.conns[1] == nil {
@@ -24,8 +24,8 @@ func (n *netNode) explain(req ExplainReq) (*Explanation, Reply) {
 	return e, r
 }
 
-// routingNet is five queue managers, four of which host Q: QM1 and QM2 keep the
-// repositories of C1, and QM1 to QM3 are members of C2, too, where Q is as well.
+// routingNet builds cluster C1 of five queue managers. QM1 and QM2 are full repositories, all but QM1
+// host Q, and each has an alias A for Q.
 func routingNet(t testing.TB, order workload.Order) *clusterNet {
 	w := newClusterNet(t)
 	w.order = order
@@ -33,11 +33,11 @@ func routingNet(t testing.TB, order workload.Order) *clusterNet {
 		w.add(fmt.Sprintf("QM%d", i+1))
 	}
 	n := w.nodes
-	n[0].joins(n[1], true)
-	n[1].joins(n[0], true)
+	n[0].joinCluster(n[1], true)
+	n[1].joinCluster(n[0], true)
 	for i, q := range n {
 		if i > 1 {
-			q.joins(n[i%2], false)
+			q.joinCluster(n[i%2], false)
 		}
 		if i > 0 {
 			q.ok("DEFINE QLOCAL(Q) CLUSTER(C1) DEFBIND(NOTFIXED) MAXDEPTH(999999999)")
@@ -48,8 +48,8 @@ func routingNet(t testing.TB, order workload.Order) *clusterNet {
 	return w
 }
 
-// disturb changes something that weighs in a choice, somewhere.
-func disturb(w *clusterNet, rnd *rand.Rand) string {
+// randomChange changes a random input of the workload algorithm at a random node, and returns the command.
+func randomChange(w *clusterNet, rnd *rand.Rand) string {
 	i := rnd.IntN(len(w.nodes))
 	n := w.nodes[i]
 	host := i > 0
@@ -78,13 +78,13 @@ func disturb(w *clusterNet, rnd *rand.Rand) string {
 	default:
 		command = fmt.Sprintf("START CHANNEL(TO.QM%d)", 1+rnd.IntN(5))
 	}
-	n.mqsc(command) // a START of what runs fails, which is no matter
+	n.mqsc(command) // may fail, for example START of a running channel
 	w.settle()
 	return n.name + ": " + command
 }
 
-// What explain routing says is what the next put does, in both orders, however
-// the cluster looks; and to ask, also twice, does not change it.
+// An explanation predicts the next put in any cluster state, for both orders of the workload algorithm.
+// Requesting it, even twice, does not affect that put.
 func TestExplainIsTheNextChoice(t *testing.T) {
 	t.Parallel()
 	for _, order := range []workload.Order{workload.Modern, workload.V6} {
@@ -95,7 +95,7 @@ func TestExplainIsTheNextChoice(t *testing.T) {
 			var did []string
 			outcomes := map[string]int{}
 			for range 500 {
-				did = append(did, disturb(w, rnd))
+				did = append(did, randomChange(w, rnd))
 				from := w.nodes[rnd.IntN(len(w.nodes))]
 				req := ExplainReq{Queue: [...]string{"Q", "Q", "A"}[rnd.IntN(3)]}
 				options := mqi.MQOO_OUTPUT
@@ -127,14 +127,14 @@ func TestExplainIsTheNextChoice(t *testing.T) {
 			}
 			t.Logf("outcomes %v", outcomes)
 			if len(outcomes) < 6 {
-				t.Errorf("hardly anything happened: %v", outcomes)
+				t.Errorf("too few distinct outcomes: %v", outcomes)
 			}
 		})
 	}
 }
 
-// checkExplanation: each step begins with whom the one before it kept, the
-// chosen one was kept by all, and the shares are one.
+// checkExplanation checks that each step starts with the candidates that the previous one kept,
+// that the chosen queue manager has a share, and that the shares add up to one.
 func checkExplanation(t *testing.T, e *Explanation) {
 	t.Helper()
 	var kept []string
@@ -157,21 +157,20 @@ func checkExplanation(t *testing.T, e *Explanation) {
 	}
 	switch {
 	case e.Chosen == nil && (len(e.Share) != 0 || e.Reason == ""):
-		t.Fatalf("nobody is chosen: %+v", e)
+		t.Fatalf("no choice, but shares or no reason: %+v", e)
 	case e.Chosen != nil && (e.Share[*e.Chosen] == 0 || sum < 0.999 || sum > 1.001):
 		t.Fatalf("shares %v, chosen %s", e.Share, *e.Chosen)
 	}
 }
 
-// A partial repository asks for what it does not know yet, as MQOPEN does; the
-// names of queue managers as well.
+// Like MQOPEN, an explanation queries the full repositories for unknown queues and queue managers.
 func TestExplainAsksTheRepository(t *testing.T) {
 	t.Parallel()
 	w, qm1, _, _ := threeMembers(t)
 	qm4 := w.add("QM4")
-	qm4.joins(qm1, false)
+	qm4.joinCluster(qm1, false)
 	for i := 5; i <= 7; i++ {
-		w.add(fmt.Sprintf("QM%d", i)).joins(qm1, false)
+		w.add(fmt.Sprintf("QM%d", i)).joinCluster(qm1, false)
 	}
 	w.pass(time.Second)
 	before := w.now
@@ -199,7 +198,7 @@ func TestExplainAsksTheRepository(t *testing.T) {
 	w.pass(time.Second)
 	before = w.now
 	if _, r := qm4.explain(ExplainReq{Queue: "OTHER"}); r.Reason != mqi.MQRC_CLUSTER_RESOLUTION_ERROR || r.Detail == "" {
-		t.Errorf("nobody answers: %v %q", r.Reason, r.Detail)
+		t.Errorf("without a reachable repository: %v %q", r.Reason, r.Detail)
 	}
 	if waited := w.now.Sub(before); waited < repositoryWait {
 		t.Errorf("gave up after %v", waited)
@@ -209,8 +208,8 @@ func TestExplainAsksTheRepository(t *testing.T) {
 	}
 }
 
-// Handles that are bound to their instance are told of.
-func TestExplainTellsOfBoundHandles(t *testing.T) {
+// The notes warn about handles that are bound to an instance.
+func TestExplainReportsBoundHandles(t *testing.T) {
 	t.Parallel()
 	_, qm1, _, _ := threeMembers(t)
 	for range 2 {

@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// notes lists what would change the choice, and what a reader should know about it.
+// notes returns the warnings about a choice, and the changes that would alter it.
 func (ss *sessions) notes(now time.Time, req *ExplainReq, d *destination, x *choice, to *routeResult, reason mqi.Reason) []string {
 	if len(x.cands) == 0 {
 		return nil
@@ -54,10 +54,11 @@ func (ss *sessions) boundHandles(name string) (n int) {
 	return n
 }
 
-// maxWhatIf bounds the alternatives in notes.
+// maxWhatIf limits the number of notes from whatIf.
 const maxWhatIf = 3
 
-// whatIf runs the choice again for those that PUT(DISABLED) or SUSPEND took out, as if it had not.
+// whatIf repeats the choice for each candidate that PUT(DISABLED) or SUSPEND excluded, as if the
+// candidate were available. It returns one note for each result.
 func whatIf(x *choice) []string {
 	var out []string
 	for _, s := range x.trace.Steps {
@@ -81,17 +82,17 @@ func whatIf(x *choice) []string {
 				}
 			}
 			var t workload.Trace
-			_, _ = workload.Choose(&x.req, cands, &t) // the trace has all
+			_, _ = workload.Choose(&x.req, cands, &t) // only the trace is needed
 			out = append(out, fmt.Sprintf("If %s were %s: %s.", v.QMgr, word, Shares(shares(&t, cands))))
 		}
 	}
 	return out
 }
 
-// maxShares is how many queue managers Shares names.
+// maxShares limits the queue managers that Shares lists.
 const maxShares = 8
 
-// Shares puts shares in words, the greatest first: "QM2 75 %, QM3 25 %".
+// Shares formats shares as text, the largest first: "QM2 75 %, QM3 25 %".
 func Shares(share map[string]float64) string {
 	names := make([]string, 0, len(share))
 	for name := range share {

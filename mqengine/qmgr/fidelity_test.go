@@ -15,7 +15,7 @@ func TestStoppedSender_DisablesItsTransmissionQueue(t *testing.T) {
 		{"NOTRIGGER", "START CHANNEL(A.B)"},
 		{"TRIGGER", "STOP CHANNEL(A.B) STATUS(INACTIVE)"},
 	} {
-		w, a, b, h := outside(t, x.trigger+" INITQ(SYSTEM.CHANNEL.INITQ)", "")
+		w, a, b, h := senderReceiverNet(t, x.trigger+" INITQ(SYSTEM.CHANNEL.INITQ)", "")
 		want := func(get string, trigger bool) {
 			t.Helper()
 			def := a.m.catalog.localQueue("XB").def
@@ -41,7 +41,7 @@ func TestStoppedSender_DisablesItsTransmissionQueue(t *testing.T) {
 
 func TestChannelMaxMsgL_ZeroIsThatOfTheQueueManager(t *testing.T) {
 	t.Parallel()
-	w, a, b, h := outside(t, "", "")
+	w, a, b, h := senderReceiverNet(t, "", "")
 	b.ok("ALTER QMGR MAXMSGL(32768)", "ALTER CHANNEL(A.B) CHLTYPE(RCVR) MAXMSGL(0)")
 	a.put(h, strings.Repeat("x", 32769), true)
 	a.ok("START CHANNEL(A.B)")
@@ -49,7 +49,7 @@ func TestChannelMaxMsgL_ZeroIsThatOfTheQueueManager(t *testing.T) {
 	check(t, "dead letters", len(a.texts("SYSTEM.DEAD.LETTER.QUEUE")), 1)
 }
 
-// Messages that wait trigger as soon as the last missing condition is met.
+// Messages already on the queue cause a trigger as soon as the last missing condition is met.
 func TestTrigger_ConditionMetLater(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"FIRST", "EVERY", "DEPTH"} {

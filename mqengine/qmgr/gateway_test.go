@@ -9,21 +9,20 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Queue manager aliases in clusters, one test for each use.
+// This file has one test for each use of queue manager aliases in clusters.
 
-// DEFINE QREMOTE(YORK) RNAME(' ') RQMNAME(CLUSQM): YORK is another name of
-// CLUSQM for whoever puts at the queue manager that has the definition, and the
-// transmission header says CLUSQM.
-func TestGateway_York(t *testing.T) {
+// DEFINE QREMOTE(YORK) RNAME(' ') RQMNAME(CLUSQM) makes YORK an alias of CLUSQM at the queue manager
+// that has the definition. The transmission header names CLUSQM.
+func TestGateway_LocalQueueManagerAlias(t *testing.T) {
 	w, qm1, qm2, _ := threeMembers(t)
 	clusqm := w.add("CLUSQM")
-	clusqm.joins(qm2, false)
+	clusqm.joinCluster(qm2, false)
 	clusqm.ok("DEFINE QLOCAL(Q)")
 	qm1.ok("DEFINE QREMOTE(YORK) RNAME(' ') RQMNAME(CLUSQM)")
 	w.pass(time.Second)
 	qm1.ok("STOP CHANNEL(TO.CLUSQM)")
 	h := qm1.openAt("Q", "YORK", mqi.MQOO_OUTPUT)
-	qm1.puts(h, "m", 2)
+	qm1.putMany(h, "m", 2)
 	if msg := qm1.m.catalog.localQueue(sharedTransmitQ).next(headOfQueue); msg == nil || msg.targetQMgr() != "CLUSQM" || msg.targetQ() != "Q" || msg.channel() != "TO.CLUSQM" {
 		t.Errorf("on the cluster transmission queue: %+v", msg)
 	}
@@ -32,32 +31,31 @@ func TestGateway_York(t *testing.T) {
 	if got := clusqm.texts("Q"); !slices.Equal(got, []string{"m0", "m1"}) {
 		t.Errorf("CLUSQM has %v", got)
 	}
-	// Where the local queue manager is CLUSQM itself, nothing is transmitted.
+	// At CLUSQM itself the alias resolves locally.
 	clusqm.ok("DEFINE QREMOTE(YORK) RNAME(' ') RQMNAME(CLUSQM)")
-	clusqm.puts(clusqm.openAt("Q", "YORK", mqi.MQOO_OUTPUT), "own", 1)
+	clusqm.putMany(clusqm.openAt("Q", "YORK", mqi.MQOO_OUTPUT), "own", 1)
 	if got := clusqm.texts("Q"); len(got) != 3 {
 		t.Errorf("put at CLUSQM: %v", got)
 	}
-	// Nobody else knows the name: it is not clustered.
+	// The alias is not clustered, so other queue managers do not know it.
 	qm2.connect()
 	if r := qm2.call(OpenReq{OD: mqi.OD{ObjectName: "Q", ObjectQMgrName: "YORK"}, Options: mqi.MQOO_OUTPUT}); r.Reason != mqi.MQRC_UNKNOWN_REMOTE_Q_MGR {
 		t.Errorf("YORK at QM2: %v", r.Reason)
 	}
 }
 
-// DEFINE QREMOTE(ROME) RNAME(' ') RQMNAME(PALERMO) XMITQ(X) CLUSTER(ITALY):
-// from every member of the cluster over the gateway and its queue X to PALERMO.
-// The names of the alias and of the queue manager may be the same.
-func TestGateway_RomeOverXmitqX(t *testing.T) {
+// With DEFINE QREMOTE(ROME) RNAME(' ') RQMNAME(PALERMO) XMITQ(X) CLUSTER(C1), every member reaches
+// PALERMO through the gateway's transmission queue X. The alias may also be named PALERMO.
+func TestGateway_ClusteredAliasOfAnOutsideQueueManager(t *testing.T) {
 	for _, rome := range []string{"ROME", "PALERMO"} {
 		w, qm1, qm2, qm3 := threeMembers(t)
-		palermo := w.outside("PALERMO", "X", qm2)
+		palermo := w.addOutside("PALERMO", "X", qm2)
 		palermo.ok("DEFINE QLOCAL(Q)")
 		qm2.ok(fmt.Sprintf("DEFINE QREMOTE(%s) RNAME(' ') RQMNAME(PALERMO) XMITQ(X) CLUSTER(C1)", rome))
 		w.pass(time.Second)
 		qm2.ok("STOP CHANNEL(QM2.PALERMO)")
 		for _, n := range []*netNode{qm1, qm3, qm2} {
-			n.puts(n.openAt("Q", rome, mqi.MQOO_OUTPUT), n.name, 1)
+			n.putMany(n.openAt("Q", rome, mqi.MQOO_OUTPUT), n.name, 1)
 			w.settle()
 		}
 		if got := qm2.texts("X"); !slices.Equal(got, []string{"QM10", "QM30", "QM20"}) {
@@ -74,9 +72,9 @@ func TestGateway_RomeOverXmitqX(t *testing.T) {
 	}
 }
 
-// EDINBURGH is defined at several members; messages from outside, addressed to
-// a name that the gateway resolves to no queue manager, are balanced over them.
-func TestGateway_EdinburghBalancedFromOutside(t *testing.T) {
+// EDINBURGH has several instances. Messages from outside the cluster are balanced over them if they are
+// addressed to an alias that the gateway resolves to a blank queue manager name.
+func TestGateway_BalancesMessagesFromOutside(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	for _, n := range []*netNode{qm2, qm3} {
 		n.ok("DEFINE QLOCAL(EDINBURGH) CLUSTER(C1) DEFBIND(NOTFIXED)")
@@ -87,27 +85,27 @@ func TestGateway_EdinburghBalancedFromOutside(t *testing.T) {
 		"DEFINE QREMOTE(ANY.CLUSTER) RNAME(' ') RQMNAME(ANY.CLUSTER) XMITQ(QM1)",
 		"DEFINE QREMOTE(CAPITAL) RNAME(EDINBURGH) RQMNAME(ANY.CLUSTER) XMITQ(QM1)", "START CHANNEL(OUT.QM1)")
 	w.pass(time.Second)
-	out.puts(out.openAt("EDINBURGH", "ANY.CLUSTER", mqi.MQOO_OUTPUT), "m", 10)
+	out.putMany(out.openAt("EDINBURGH", "ANY.CLUSTER", mqi.MQOO_OUTPUT), "m", 10)
 	h, reason := out.open("CAPITAL", mqi.MQOO_OUTPUT)
 	if reason != mqi.MQRC_NONE {
 		t.Fatal(reason)
 	}
-	out.puts(h, "c", 10)
+	out.putMany(h, "c", 10)
 	w.pass(time.Second)
 	if got := depths("EDINBURGH", qm2, qm3); got != "10 10" {
 		t.Errorf("QM2 and QM3 got %s of 20; QM1's dead letters %v", got, qm1.texts("SYSTEM.DEAD.LETTER.QUEUE"))
 	}
-	// It is balanced anew for each message: one instance is disabled.
+	// Each message is routed separately, so a disabled instance gets no more.
 	qm2.ok("ALTER QLOCAL(EDINBURGH) PUT(DISABLED)")
-	out.puts(h, "d", 4)
+	out.putMany(h, "d", 4)
 	w.pass(time.Second)
 	if got := depths("EDINBURGH", qm2, qm3); got != "10 14" {
 		t.Errorf("with QM2's disabled: %s", got)
 	}
 }
 
-// gatewayNet is the page's figure: QM1 is the gateway of CL1, where QM2 is, and
-// of CL2, where QM3 is, with an alias for each of them in both clusters.
+// gatewayNet builds two clusters: CL1 with QM2, and CL2 with QM3. QM1 is in both as their gateway,
+// and publishes an alias for each of the three queue managers in both.
 func gatewayNet(t *testing.T) (w *clusterNet, qm1, qm2, qm3 *netNode) {
 	w = newClusterNet(t)
 	qm1, qm2, qm3 = w.add("QM1"), w.add("QM2"), w.add("QM3")
@@ -126,7 +124,7 @@ func gatewayNet(t *testing.T) (w *clusterNet, qm1, qm2, qm3 *netNode) {
 	return w, qm1, qm2, qm3
 }
 
-// putReply puts a message that a temporary dynamic queue takes.
+// putReply puts a nonpersistent message, as a temporary dynamic queue requires.
 func (n *netNode) putReply(h uint32, text string) {
 	n.net.t.Helper()
 	if _, reason := n.put(h, text, false); reason != mqi.MQRC_NONE {
@@ -134,8 +132,8 @@ func (n *netNode) putReply(h uint32, text string) {
 	}
 }
 
-// request opens a dynamic queue RQ at QM2 and puts a request that names it to
-// the server's queue at QM3, and gives the dynamic queue's name.
+// request opens a dynamic reply-to queue at QM2, and puts a request on the queue SERVER at QM3.
+// It returns the name of the dynamic queue.
 func request(t *testing.T, w *clusterNet, qm2, qm3 *netNode) string {
 	t.Helper()
 	qm2.connect()
@@ -145,7 +143,7 @@ func request(t *testing.T, w *clusterNet, qm2, qm3 *netNode) string {
 	}
 	md := mqi.NewMD()
 	md.MsgType, md.ReplyToQ = mqi.MQMT_REQUEST, r.Result.(OpenResult).ResolvedQName
-	// Not a cluster queue: opened by its name and the alias of its queue manager.
+	// SERVER is not a cluster queue, so it is opened through the alias of its queue manager.
 	if r := qm2.call(PutReq{Handle: qm2.openAt("SERVER", "QM3", mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED), MD: md}); r.Reason != mqi.MQRC_NONE {
 		t.Fatal(r.Reason)
 	}
@@ -157,7 +155,7 @@ func request(t *testing.T, w *clusterNet, qm2, qm3 *netNode) string {
 	return md.ReplyToQ
 }
 
-// The request goes from CL1 over the gateway to CL2 and the reply back.
+// The request goes from CL1 through the gateway to CL2, and the reply goes back the same way.
 func TestGateway_RequestAndReplyOverTheGateway(t *testing.T) {
 	w, qm1, qm2, qm3 := gatewayNet(t)
 	rq := request(t, w, qm2, qm3)
@@ -173,7 +171,7 @@ func TestGateway_RequestAndReplyOverTheGateway(t *testing.T) {
 			t.Errorf("%s has dead letters %v", n.name, dead)
 		}
 	}
-	// At the gateway the alias of QM2 stands for the real one: no circle.
+	// At the gateway the alias QM2 resolves to the real QM2, not to itself.
 	qm1.putReply(qm1.openAt(rq, "QM2", mqi.MQOO_OUTPUT), "own")
 	w.settle()
 	if got := qm2.texts(rq); len(got) != 3 {
@@ -181,8 +179,8 @@ func TestGateway_RequestAndReplyOverTheGateway(t *testing.T) {
 	}
 }
 
-// A reply queue that is opened bound is bound to the gateway, which does not
-// pass the message on: it becomes a dead letter there.
+// A reply queue that is opened with MQOO_BIND_ON_OPEN is bound to the gateway. The gateway does not
+// forward the message, but dead-letters it.
 func TestGateway_BoundReplyOnTheDeadLetterQueue(t *testing.T) {
 	w, qm1, qm2, qm3 := gatewayNet(t)
 	rq := request(t, w, qm2, qm3)
@@ -195,7 +193,7 @@ func TestGateway_BoundReplyOnTheDeadLetterQueue(t *testing.T) {
 	if dead == nil || dead.dead() == nil || dead.dead().reason != mqi.MQRC_UNKNOWN_OBJECT_NAME || dead.dead().destQ != rq {
 		t.Fatalf("dead letter at the gateway: %+v", dead)
 	}
-	// Within one cluster the queue manager is reached itself, bound or not.
+	// Within one cluster the message goes directly to the queue manager, bound or not.
 	qm1.putReply(qm1.openAt(rq, "QM2", mqi.MQOO_OUTPUT|mqi.MQOO_BIND_ON_OPEN), "direct")
 	w.settle()
 	if got := qm2.texts(rq); !slices.Equal(got, []string{"direct"}) {
@@ -203,10 +201,10 @@ func TestGateway_BoundReplyOnTheDeadLetterQueue(t *testing.T) {
 	}
 }
 
-// Two gateways with the same alias share what is put not fixed.
-func TestGateway_TwoGatewaysShareWhatIsNotFixed(t *testing.T) {
+// Unbound messages are balanced over two gateways that publish the same alias.
+func TestGateway_TwoGatewaysShareUnboundMessages(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
-	out := w.outside("OUT", "OUT", qm2)
+	out := w.addOutside("OUT", "OUT", qm2)
 	out.ok("DEFINE QLOCAL(Q)", "DEFINE CHANNEL(QM3.OUT) CHLTYPE(RCVR)")
 	qm3.ok("DEFINE QLOCAL(OUT) USAGE(XMITQ)", "DEFINE CHANNEL(QM3.OUT) CHLTYPE(SDR) CONNAME('"+conname(out.addr)+"') XMITQ(OUT)", "START CHANNEL(QM3.OUT)")
 	for _, n := range []*netNode{qm2, qm3} {
@@ -215,7 +213,7 @@ func TestGateway_TwoGatewaysShareWhatIsNotFixed(t *testing.T) {
 	w.pass(time.Second)
 	qm2.ok("STOP CHANNEL(QM2.OUT)")
 	qm3.ok("STOP CHANNEL(QM3.OUT)")
-	qm1.puts(qm1.openAt("Q", "FAR", mqi.MQOO_OUTPUT), "m", 10)
+	qm1.putMany(qm1.openAt("Q", "FAR", mqi.MQOO_OUTPUT), "m", 10)
 	w.pass(time.Second)
 	if got := depths("OUT", qm2, qm3); got != "5 5" {
 		t.Errorf("over QM2 and QM3 go %s of 10", got)

@@ -7,13 +7,12 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// Bounds of messages that the queue manager puts itself.
+// Limits for messages that the queue manager generates.
 const (
-	// maxGenerated is how many wait to be put. What comes on top is not made: one step
-	// brings about a few for each message that it handles, which are bounded too.
+	// maxGenerated limits the messages that wait to be put; further ones are not generated. A step
+	// generates a few for each message that it handles, and the number of those is bounded too.
 	maxGenerated = 100_000
-	// A report is tried again until the full repositories have answered where its
-	// reply-to queue is.
+	// A report is retried until the full repositories have located its reply-to queue.
 	reportRetry   = time.Second
 	reportRetries = 10
 )
@@ -23,13 +22,12 @@ const (
 type generatedMessage struct {
 	msg     *message
 	q, qmgr string
-	// letter: what cannot be put goes to the dead-letter queue.
-	letter bool
+	// useDLQ sends the message to the dead-letter queue if the put fails.
+	useDLQ bool
 	tries  int
 }
 
-// notices are the messages that the queue manager writes itself: reports, trigger
-// messages and events.
+// notices generates the queue manager's own messages: reports, trigger messages and events.
 type notices struct {
 	catalog  *catalog
 	queues   *queues
@@ -41,22 +39,22 @@ type notices struct {
 	expiry    expirySweep
 }
 
-// noticeEvents is what triggering brings about in the parts after notices.
+// noticeEvents are the calls that triggering makes to later parts of Machine.
 type noticeEvents interface {
 	initiate(fx *Effects, q *queue, process *object.Object) bool // starts the channel of a transmission queue
 	changeQueue(fx *Effects, q *queue, o *object.Object)
 }
 
-// generatedMessages are the messages to be put, and those that wait for the repository.
+// generatedMessages holds the messages to put in this step (now), and those that wait for the repository (held).
 type generatedMessages struct {
 	notices *notices
 	timer   timer
 	now     []generatedMessage
 	held    []generatedMessage
-	lost    int // messages of this step that were too many
+	lost    int // messages dropped in this step because of maxGenerated
 }
 
-// mayGenerate reports whether the step may make one more message.
+// mayGenerate reports whether the step may generate another message. If not, it counts the message as lost.
 func (ns *notices) mayGenerate() bool {
 	if len(ns.generated.now) < maxGenerated {
 		return true
@@ -65,11 +63,11 @@ func (ns *notices) mayGenerate() bool {
 	return false
 }
 
-// putLater has a message put at the end of the step.
+// putLater schedules a message to be put at the end of the step.
 func (ns *notices) putLater(x generatedMessage) { ns.generated.now = append(ns.generated.now, x) }
 
-// putGenerated puts what the step made. A message that is put can bring about
-// others: events and triggers, never reports, so that there is an end.
+// putGenerated puts the messages that the step generated. Each put can generate events and trigger
+// messages, but never a report, so the loop terminates.
 func (ns *notices) putGenerated(fx *Effects) {
 	for i := 0; i < len(ns.generated.now); i++ {
 		ns.putOne(fx, ns.generated.now[i])
@@ -81,14 +79,14 @@ func (ns *notices) putGenerated(fx *Effects) {
 		ns.generated.lost = 0
 	}
 	if len(ns.generated.held) > 0 && ns.generated.timer.pos == 0 {
-		ns.generated.timer.what = &ns.generated
+		ns.generated.timer.handler = &ns.generated
 		ns.timers.set(&ns.generated.timer, fx.now.Add(reportRetry).UnixNano())
 	}
 }
 
-// timeout tries again what waits for the repository.
+// timeout retries the messages that wait for the repository.
 func (k *generatedMessages) timeout(*Effects) {
-	// At most maxWaiters are held, so that they need no asking for room.
+	// At most maxWaiters messages are held, so mayGenerate need not be checked.
 	for _, x := range k.held {
 		k.notices.putLater(x)
 	}
@@ -110,7 +108,7 @@ func (ns *notices) putOne(fx *Effects, x generatedMessage) {
 	if reason == mqi.MQRC_NONE {
 		return
 	}
-	if x.letter {
+	if x.useDLQ {
 		x.msg.to = addressedTo(x.q, x.qmgr, "")
 		if x.msg.md.report()&mqi.MQRO_DISCARD_MSG == 0 && ns.deadLetter(fx, x.msg, reason) == mqi.MQRC_NONE {
 			return
@@ -123,7 +121,7 @@ func (ns *notices) putOne(fx *Effects, x generatedMessage) {
 
 func (ns *notices) putGeneratedTo(fx *Effects, d *destination, msg *message) mqi.Reason {
 	md := msg.md.unpack()
-	_ = ns.queues.complete(&md, d, 0) // no application to warn of a lowered priority
+	_ = ns.queues.complete(&md, d, 0) // there is no application to warn about the priority
 	msg.md, msg.bind, msg.addressed = packMD(md, msg.md.origin()), d.bind, d.addressed
 	to, reason := ns.resolver.target(resolving{fx: fx}, d, &md)
 	if reason != mqi.MQRC_NONE {

@@ -18,7 +18,7 @@ const (
 		mqi.MQMO_MATCH_MSG_SEQ_NUMBER | mqi.MQMO_MATCH_OFFSET
 )
 
-// getCall is an MQGET under way.
+// getCall is an MQGET in progress.
 type getCall struct {
 	tag       uint64
 	handle    *handle
@@ -34,11 +34,11 @@ func (g *getCall) underSyncpoint(msg *message) bool {
 	return g.has(mqi.MQGMO_SYNCPOINT) || g.has(mqi.MQGMO_SYNCPOINT_IF_PERSISTENT) && msg.persistent()
 }
 
-// get is MQGET.
+// get implements MQGET.
 func (ss *sessions) get(fx *Effects, c *conn, tag uint64, req *GetReq) {
 	h, reason := c.handleOf(req.Handle)
 	if h != nil {
-		h.asked = fx.now.UnixMilli()
+		h.lastCall = fx.now.UnixMilli()
 	}
 	if reason == mqi.MQRC_NONE && req.GMO.Options&mqi.MQGMO_UNLOCK != 0 {
 		ss.queues.unlockCall(fx, c, tag, h, &req.GMO)
@@ -76,7 +76,7 @@ func (ss *sessions) get(fx *Effects, c *conn, tag uint64, req *GetReq) {
 	case reason != mqi.MQRC_NONE:
 		c.fail(fx, tag, reason)
 	default:
-		ss.give(fx, c, &g, msg)
+		ss.answerGet(fx, c, &g, msg)
 	}
 }
 
@@ -93,7 +93,7 @@ func checkGet(h *handle, gmo *mqi.GMO) mqi.Reason {
 		return mqi.MQRC_OPTIONS_ERROR
 	case gmo.MatchOptions&^knownMatchOptions != 0:
 		return mqi.MQRC_MATCH_OPTIONS_ERROR
-	case gmo.Selection != "": // a selection string belongs to the open
+	case gmo.Selection != "": // a selection string is allowed only in MQOPEN
 		return mqi.MQRC_FUNCTION_NOT_SUPPORTED
 	case (browse != 0 || o&mqi.MQGMO_MSG_UNDER_CURSOR != 0) && !h.has(mqi.MQOO_BROWSE):
 		return mqi.MQRC_NOT_OPEN_FOR_BROWSE
@@ -107,7 +107,7 @@ func checkGet(h *handle, gmo *mqi.GMO) mqi.Reason {
 	return mqi.MQRC_NONE
 }
 
-// mayGet checks GET(ENABLED) along the path.
+// mayGet checks that the opened object and its base queue are both GET(ENABLED).
 func (h *handle) mayGet() mqi.Reason {
 	if !h.queue.attr.get || !h.object.attr.get {
 		return mqi.MQRC_GET_INHIBITED
@@ -115,7 +115,7 @@ func (h *handle) mayGet() mqi.Reason {
 	return mqi.MQRC_NONE
 }
 
-// choose finds the message that a get is for, and discards what expired on the way.
+// choose finds the message for a get, and discards the expired messages that it encounters.
 func (ss *sessions) choose(fx *Effects, g *getCall) (*message, mqi.Reason) {
 	h := g.handle
 	q, ms := h.queue, fx.now.UnixMilli()
@@ -141,7 +141,7 @@ func (ss *sessions) choose(fx *Effects, g *getCall) (*message, mqi.Reason) {
 	if h.locked == nil {
 		msg = ss.findLive(fx, q, &g.want, from)
 	} else {
-		msg = ss.findOwn(fx, g, from)
+		msg = ss.findWithLocked(fx, g, from)
 	}
 	if msg == nil {
 		return nil, mqi.MQRC_NO_MSG_AVAILABLE
@@ -149,13 +149,13 @@ func (ss *sessions) choose(fx *Effects, g *getCall) (*message, mqi.Reason) {
 	return msg, mqi.MQRC_NONE
 }
 
-// findOwn is findLive for a handle that has locked a message.
-func (ss *sessions) findOwn(fx *Effects, g *getCall, from position) (msg *message) {
-	g.handle.withOwn(func() { msg = ss.findLive(fx, g.handle.queue, &g.want, from) })
+// findWithLocked is like findLive, but also sees the message that the handle has locked.
+func (ss *sessions) findWithLocked(fx *Effects, g *getCall, from position) (msg *message) {
+	g.handle.withLockedVisible(func() { msg = ss.findLive(fx, g.handle.queue, &g.want, from) })
 	return msg
 }
 
-// findLive is the first message behind from that matches and has not expired.
+// findLive returns the first message after from that matches and has not expired.
 func (ss *sessions) findLive(fx *Effects, q *queue, want *matcher, from position) *message {
 	for {
 		msg := q.find(want, from)
@@ -166,8 +166,9 @@ func (ss *sessions) findLive(fx *Effects, q *queue, want *matcher, from position
 	}
 }
 
-// give answers a get with a message: it goes, or joins the unit of work, or the cursor moves.
-func (ss *sessions) give(fx *Effects, c *conn, g *getCall, msg *message) {
+// answerGet replies to a get with a message. It then removes the message, adds it to the unit of work,
+// or moves the browse cursor to it.
+func (ss *sessions) answerGet(fx *Effects, c *conn, g *getCall, msg *message) {
 	h, reason := g.handle, mqi.MQRC_NONE
 	browse := g.options&browseOptions != 0
 	ss.parts = g.parts(ss.parts[:0], fx.now, msg)
@@ -180,12 +181,12 @@ func (ss *sessions) give(fx *Effects, c *conn, g *getCall, msg *message) {
 	res := g.result(fx.now, parts)
 	if g.maxLength >= 0 && int(g.maxLength) < res.Length {
 		if reason = mqi.MQRC_TRUNCATED_MSG_ACCEPTED; !g.has(mqi.MQGMO_ACCEPT_TRUNCATED_MSG) {
-			// Nothing happens to the message or the cursor; the application sees how long it is.
+			// The message and the cursor are unchanged. The reply reports the full length.
 			c.reply(fx, g.tag, mqi.MQRC_TRUNCATED_MSG_FAILED, res)
 			return
 		}
 	}
-	if warning := g.moveOn(msg, unit); warning != mqi.MQRC_NONE && reason == mqi.MQRC_NONE {
+	if warning := g.advance(msg, unit); warning != mqi.MQRC_NONE && reason == mqi.MQRC_NONE {
 		reason = warning
 	}
 	c.reply(fx, g.tag, reason, res)
@@ -204,7 +205,7 @@ func (ss *sessions) give(fx *Effects, c *conn, g *getCall, msg *message) {
 	}
 }
 
-// browsed moves the cursor, and the lock with it.
+// browsed moves the browse cursor to msg, and updates the handle's lock.
 func (ss *sessions) browsed(fx *Effects, g *getCall, msg *message) {
 	h := g.handle
 	h.cursor = msg.position()
@@ -217,7 +218,7 @@ func (ss *sessions) browsed(fx *Effects, g *getCall, msg *message) {
 	}
 }
 
-// consume gives a message away: at once, or with the unit of work.
+// consume removes a message that was got, either at once or when the unit of work commits.
 func (ss *sessions) consume(fx *Effects, c *conn, msg *message, unit bool) {
 	q := msg.queue
 	q.got(fx.now, msg)
@@ -233,7 +234,7 @@ func (ss *sessions) consume(fx *Effects, c *conn, msg *message, unit bool) {
 	ss.notices.depthFell(fx.now, q)
 }
 
-// result is the message as an application gets it, put together of its parts.
+// result assembles the message that the application receives from its segments.
 func (g *getCall) result(now time.Time, parts []*message) *GetResult {
 	msg := parts[0]
 	r := &GetResult{

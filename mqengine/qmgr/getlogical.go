@@ -6,15 +6,15 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// place is where the handle is in groups for calls of this kind.
-func (g *getCall) place() *groupPlace {
+// place returns the handle's group position for this kind of call: browse or destructive get.
+func (g *getCall) place() *groupPosition {
 	if g.options&browseOptions != 0 {
 		return &g.handle.browsing
 	}
 	return &g.handle.getting
 }
 
-// chooseLogical finds the message for a get that minds groups or segments.
+// chooseLogical finds the message for a get with group or segment options.
 func (ss *sessions) chooseLogical(fx *Effects, g *getCall) (*message, mqi.Reason) {
 	h, place, ms := g.handle, g.place(), fx.now.UnixMilli()
 	q := h.queue
@@ -26,20 +26,20 @@ func (ss *sessions) chooseLogical(fx *Effects, g *getCall) (*message, mqi.Reason
 			from = h.resume
 		}
 	}
-	goesOn := g.has(mqi.MQGMO_LOGICAL_ORDER) && place.open() && !g.has(mqi.MQGMO_BROWSE_FIRST)
-	if goesOn && g.options&browseOptions == 0 && place.unit != g.has(mqi.MQGMO_SYNCPOINT) {
+	continues := g.has(mqi.MQGMO_LOGICAL_ORDER) && place.open() && !g.has(mqi.MQGMO_BROWSE_FIRST)
+	if continues && g.options&browseOptions == 0 && place.unit != g.has(mqi.MQGMO_SYNCPOINT) {
 		return nil, mqi.MQRC_INCONSISTENT_UOW
 	}
 	var found *message
-	h.withOwn(func() {
-		if goesOn {
+	h.withLockedVisible(func() {
+		if continues {
 			if msg := groups.at(place.id, place.number, place.offset, ms); msg != nil && g.fits(groups, msg, ms) {
 				found = msg
 			}
 			return
 		}
 		for msg := ss.findLive(fx, q, &g.want, from); msg != nil; msg = ss.findLive(fx, q, &g.want, msg.position()) {
-			if g.begins(msg) && g.fits(groups, msg, ms) && g.all(groups, msg, ms) {
+			if g.begins(msg) && g.fits(groups, msg, ms) && g.allAvailable(groups, msg, ms) {
 				found = msg
 				return
 			}
@@ -51,20 +51,21 @@ func (ss *sessions) chooseLogical(fx *Effects, g *getCall) (*message, mqi.Reason
 	return found, mqi.MQRC_NONE
 }
 
-// begins reports whether a get in logical order may begin with the message: it
-// is in no group, or the first of one.
+// begins reports whether a get may start with the message. In logical order the message must be
+// in no group, or be the first of its group.
 func (g *getCall) begins(msg *message) bool {
 	return !g.has(mqi.MQGMO_LOGICAL_ORDER) ||
 		(!msg.grouped() || msg.md.group().MsgSeqNumber == 1) && (!msg.segment() || msg.md.group().Offset == 0)
 }
 
-// fits: COMPLETE_MSG wants the first segment, with all others there.
+// fits checks MQGMO_COMPLETE_MSG: msg must be a first segment, and all other segments must be available.
 func (g *getCall) fits(groups groupIndex, msg *message, ms int64) bool {
 	return !g.has(mqi.MQGMO_COMPLETE_MSG) || groups.logical(msg, ms) != nil
 }
 
-// all: ALL_SEGMENTS_AVAILABLE and ALL_MSGS_AVAILABLE hold back what is not complete.
-func (g *getCall) all(groups groupIndex, msg *message, ms int64) bool {
+// allAvailable checks MQGMO_ALL_SEGMENTS_AVAILABLE and MQGMO_ALL_MSGS_AVAILABLE, which skip incomplete
+// messages and groups.
+func (g *getCall) allAvailable(groups groupIndex, msg *message, ms int64) bool {
 	switch {
 	case g.has(mqi.MQGMO_ALL_MSGS_AVAILABLE):
 		return groups.complete(msg, ms) != nil
@@ -74,19 +75,19 @@ func (g *getCall) all(groups groupIndex, msg *message, ms int64) bool {
 	return true
 }
 
-// parts appends the messages on the queue that a get of msg takes: more than
-// one only where it puts segments together.
+// parts appends the physical messages that a get of msg removes. There are several only if the get
+// reassembles segments.
 func (g *getCall) parts(parts []*message, now time.Time, msg *message) []*message {
 	if !g.has(mqi.MQGMO_COMPLETE_MSG) || !msg.segment() {
 		return append(parts, msg)
 	}
-	g.handle.withOwn(func() { parts = append(parts, msg.queue.grouping().logical(msg, now.UnixMilli())...) })
+	g.handle.withLockedVisible(func() { parts = append(parts, msg.queue.grouping().logical(msg, now.UnixMilli())...) })
 	return parts
 }
 
-// moveOn notes where the handle is in groups after a get of msg. The reason is
-// a warning: a group that was got in logical order is left in the middle.
-func (g *getCall) moveOn(msg *message, unit bool) mqi.Reason {
+// advance updates the handle's group position after a get of msg. It returns a warning if the get
+// abandons a group that was being read in logical order.
+func (g *getCall) advance(msg *message, unit bool) mqi.Reason {
 	place := g.place()
 	logical := g.has(mqi.MQGMO_LOGICAL_ORDER)
 	if !logical && !place.logical && !place.open() {
@@ -97,16 +98,16 @@ func (g *getCall) moveOn(msg *message, unit bool) mqi.Reason {
 	}
 	if !logical {
 		warning := place.incomplete()
-		*place = groupPlace{}
+		*place = groupPosition{}
 		return warning
 	}
 	if !place.open() || g.has(mqi.MQGMO_BROWSE_FIRST) {
-		*place = groupPlace{unit: g.has(mqi.MQGMO_SYNCPOINT)}
+		*place = groupPosition{unit: g.has(mqi.MQGMO_SYNCPOINT)}
 		g.handle.resume = msg.position()
 	}
 	place.logical = true
 	if msg.dead() == nil {
-		place.past(new(msg.md.unpack()), msg.body.Len, g.has(mqi.MQGMO_COMPLETE_MSG))
+		place.advance(new(msg.md.unpack()), msg.body.Len, g.has(mqi.MQGMO_COMPLETE_MSG))
 	}
 	return mqi.MQRC_NONE
 }

@@ -9,8 +9,8 @@ import (
 
 const segmentFlags = mqi.MQMF_SEGMENT | mqi.MQMF_LAST_SEGMENT
 
-// grouped reports whether the message is part of a group; a dead letter is not,
-// since its header makes it another message.
+// grouped reports whether the message is part of a group. A dead letter never is, because its header
+// makes it a different message.
 func (msg *message) grouped() bool {
 	return msg.dead() == nil && msg.md.group().MsgFlags&groupFlags != 0
 }
@@ -20,8 +20,8 @@ func (msg *message) segment() bool {
 	return msg.dead() == nil && len(msg.head()) == 0 && msg.md.group().MsgFlags&segmentFlags != 0
 }
 
-// groupIndex finds the messages of a group in logical order: by number in the
-// group, then offset, then arrival. A queue has one once a call asks for groups.
+// groupIndex lists the messages of each group in logical order: by sequence number, then offset, then
+// arrival. A queue builds its index when a call first needs it.
 type groupIndex map[mqi.MsgId][]*message
 
 func newGroupIndex(q *queue) groupIndex {
@@ -32,7 +32,7 @@ func newGroupIndex(q *queue) groupIndex {
 	return x
 }
 
-// grouping is the queue's index of groups, made if need be.
+// grouping returns the queue's group index, and builds it if necessary.
 func (q *queue) grouping() groupIndex {
 	if q.groups == nil {
 		q.groups = newGroupIndex(q)
@@ -66,7 +66,7 @@ func (x groupIndex) remove(msg *message) {
 	x[msg.md.group().GroupId] = slices.Delete(list, i, i+1)
 }
 
-// at is the first available message of a group with that number and offset.
+// at returns the first available message of a group with that sequence number and offset, or nil.
 func (x groupIndex) at(id mqi.MsgId, number, offset int32, ms int64) *message {
 	list := x[id]
 	probe := message{md: packedMD{inGroup: &groupFields{MsgSeqNumber: number, Offset: offset}}}
@@ -79,8 +79,8 @@ func (x groupIndex) at(id mqi.MsgId, number, offset int32, ms int64) *message {
 	return nil
 }
 
-// logical is the logical message that begins with first: itself, or all its
-// segments in order; nil if one is missing or not available.
+// logical returns the logical message that starts with first: first itself, or all segments in order.
+// It returns nil if a segment is missing or not available.
 func (x groupIndex) logical(first *message, ms int64) []*message {
 	if !first.segment() {
 		return []*message{first}
@@ -91,7 +91,7 @@ func (x groupIndex) logical(first *message, ms int64) []*message {
 	parts := []*message{first}
 	for msg := first; msg.md.group().MsgFlags&mqi.MQMF_LAST_SEGMENT == 0; {
 		if msg.body.Len == 0 {
-			return nil // it would be its own successor
+			return nil // an empty segment would be its own successor
 		}
 		msg = x.at(msg.md.group().GroupId, msg.md.group().MsgSeqNumber, msg.md.group().Offset+int32(msg.body.Len), ms)
 		if msg == nil || !msg.segment() || msg.grouped() != first.grouped() {
@@ -102,8 +102,7 @@ func (x groupIndex) logical(first *message, ms int64) []*message {
 	return parts
 }
 
-// whole is the logical message that a segment belongs to, or a message itself; nil
-// if it is not all there.
+// whole returns the logical message that contains msg, or nil if it is incomplete.
 func (x groupIndex) whole(msg *message, ms int64) []*message {
 	if !msg.segment() {
 		return []*message{msg}
@@ -114,8 +113,7 @@ func (x groupIndex) whole(msg *message, ms int64) []*message {
 	return nil
 }
 
-// complete is msg's group in logical order, every message with every segment; nil
-// if something is missing.
+// complete returns all messages and segments of msg's group in logical order, or nil if any is missing.
 func (x groupIndex) complete(msg *message, ms int64) []*message {
 	if !msg.grouped() {
 		return x.whole(msg, ms)
@@ -141,24 +139,24 @@ func (x groupIndex) complete(msg *message, ms int64) []*message {
 	}
 }
 
-// groupPlace is where a handle is in a group, for puts, gets or browses.
-type groupPlace struct {
+// groupPosition is a handle's position within a group, for puts, gets or browses.
+type groupPosition struct {
 	logical bool // the last call had LOGICAL_ORDER
-	inGroup bool // the group goes on
-	inMsg   bool // the logical message goes on
+	inGroup bool // more messages of the group follow
+	inMsg   bool // more segments of the logical message follow
 	id      mqi.MsgId
-	number  int32 // of the next message
-	offset  int32 // of the next segment
-	last    bool  // puts: the logical message that goes on is the group's last
+	number  int32 // sequence number of the next message
+	offset  int32 // offset of the next segment
+	last    bool  // puts: the current logical message is the last of its group
 	unit    bool  // the first call was part of a unit of work
 	persist int32 // puts: persistence of the first message
 }
 
-// open reports whether there is more to come.
-func (p *groupPlace) open() bool { return p.inGroup || p.inMsg }
+// open reports whether a group or logical message is unfinished.
+func (p *groupPosition) open() bool { return p.inGroup || p.inMsg }
 
-// incomplete is the reason code for an open group or message.
-func (p *groupPlace) incomplete() mqi.Reason {
+// incomplete returns the reason code for an unfinished group or logical message.
+func (p *groupPosition) incomplete() mqi.Reason {
 	switch {
 	case p.inMsg:
 		return mqi.MQRC_INCOMPLETE_MSG
@@ -168,8 +166,8 @@ func (p *groupPlace) incomplete() mqi.Reason {
 	return mqi.MQRC_NONE
 }
 
-// past moves the place behind a message with these fields.
-func (p *groupPlace) past(md *mqi.MD, length int, whole bool) {
+// advance moves the position to just after the message that md describes.
+func (p *groupPosition) advance(md *mqi.MD, length int, whole bool) {
 	p.id, p.number, p.offset = md.GroupId, md.MsgSeqNumber, 0
 	p.inMsg = !whole && md.MsgFlags&mqi.MQMF_SEGMENT != 0 && md.MsgFlags&mqi.MQMF_LAST_SEGMENT == 0
 	p.last = md.MsgFlags&mqi.MQMF_LAST_MSG_IN_GROUP != 0
@@ -181,15 +179,15 @@ func (p *groupPlace) past(md *mqi.MD, length int, whole bool) {
 	}
 }
 
-// placeBefore is what a handle's place was before the unit of work, for its backout.
-type placeBefore struct {
-	place *groupPlace
-	was   groupPlace
+// savedPosition saves a handle's group position from before the unit of work, so that a backout can restore it.
+type savedPosition struct {
+	place *groupPosition
+	was   groupPosition
 }
 
-// remember keeps a place for the unit's backout, once.
-func (u *unitOfWork) remember(place *groupPlace) {
-	if !slices.ContainsFunc(u.places, func(b placeBefore) bool { return b.place == place }) {
-		u.places = append(u.places, placeBefore{place, *place})
+// remember saves a group position for a backout, unless the unit has already saved it.
+func (u *unitOfWork) remember(place *groupPosition) {
+	if !slices.ContainsFunc(u.places, func(b savedPosition) bool { return b.place == place }) {
+		u.places = append(u.places, savedPosition{place, *place})
 	}
 }

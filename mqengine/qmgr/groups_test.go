@@ -25,13 +25,13 @@ const (
 	browseNxt = mqi.MQGMO_BROWSE_NEXT
 )
 
-// flagged puts with flags, in logical order.
-func flagged(flags int32) func(*PutReq) {
+// withFlags sets the message flags and puts in logical order.
+func withFlags(flags int32) func(*PutReq) {
 	return func(p *PutReq) { p.MD.MsgFlags, p.PMO.Options = flags, p.PMO.Options|mqi.MQPMO_LOGICAL_ORDER }
 }
 
-// at puts a message at a place in a group, in any order.
-func at(id byte, number, offset, flags int32) func(*PutReq) {
+// groupAt sets the group id, sequence number, offset and flags, so that messages can be put in any order.
+func groupAt(id byte, number, offset, flags int32) func(*PutReq) {
 	return func(p *PutReq) {
 		p.MD.GroupId, p.MD.MsgSeqNumber, p.MD.Offset, p.MD.MsgFlags = mqi.MsgId{id}, number, offset, flags
 	}
@@ -44,7 +44,7 @@ func groupRig(t *testing.T) (*rig, ConnID, uint32) {
 	return r, c, r.open(c, "Q", inOut|mqi.MQOO_BROWSE)
 }
 
-// TestLogicalOrder: two groups that lie between each other come one after the other.
+// In logical order, two interleaved groups are returned one after the other.
 func TestLogicalOrder(t *testing.T) {
 	t.Parallel()
 	r, c, h := groupRig(t)
@@ -52,8 +52,8 @@ func TestLogicalOrder(t *testing.T) {
 		text string
 		f    func(*PutReq)
 	}{
-		{"a2", at(1, 2, 0, inGroup)}, {"b1", at(2, 1, 0, inGroup)}, {"single", nil}, {"a1", at(1, 1, 0, inGroup)},
-		{"b2", at(2, 2, 0, lastIn)}, {"a3", at(1, 3, 0, lastIn)},
+		{"a2", groupAt(1, 2, 0, inGroup)}, {"b1", groupAt(2, 1, 0, inGroup)}, {"single", nil}, {"a1", groupAt(1, 1, 0, inGroup)},
+		{"b2", groupAt(2, 2, 0, lastIn)}, {"a3", groupAt(1, 3, 0, lastIn)},
 	} {
 		if x.f == nil {
 			x.f = func(*PutReq) {}
@@ -72,14 +72,14 @@ func TestLogicalOrder(t *testing.T) {
 	check(t, "got", strings.Join(got, " "), "b1 b2 single a1 a2 a3 2033")
 }
 
-// TestGroupIsWaitedFor: in the middle of a group only its next message will do.
+// In the middle of a group, a get in logical order accepts only the group's next message.
 func TestGroupIsWaitedFor(t *testing.T) {
 	t.Parallel()
 	r, c, h := groupRig(t)
-	r.put(c, h, "a1", at(1, 1, 0, inGroup))
+	r.put(c, h, "a1", groupAt(1, 1, 0, inGroup))
 	check(t, "first", r.get(c, h, logical), "a1")
 	r.put(c, h, "other")
-	r.put(c, h, "a3", at(1, 3, 0, lastIn))
+	r.put(c, h, "a3", groupAt(1, 3, 0, lastIn))
 	check(t, "the second is not there", r.get(c, h, logical), "2033")
 	req := getReq(h, logical|mqi.MQGMO_WAIT)
 	req.GMO.WaitInterval = mqi.MQWI_UNLIMITED
@@ -87,45 +87,45 @@ func TestGroupIsWaitedFor(t *testing.T) {
 	check(t, "waits", r.answer(tag), "waiting")
 	r.put(c, h, "again", func(*PutReq) {})
 	check(t, "still waits", r.answer(tag), "waiting")
-	r.put(c, h, "a2", at(1, 2, 0, inGroup))
-	check(t, "comes", r.answer(tag), "a2")
+	r.put(c, h, "a2", groupAt(1, 2, 0, inGroup))
+	check(t, "second message arrives", r.answer(tag), "a2")
 	check(t, "the end", r.get(c, h, logical), "a3")
 	check(t, "then the rest", r.get(c, h, logical), "other")
 }
 
-// TestAllMessagesAvailable: a group shows only once it is whole.
+// With MQGMO_ALL_MSGS_AVAILABLE a group is visible only once it is complete.
 func TestAllMessagesAvailable(t *testing.T) {
 	t.Parallel()
 	r, c, h := groupRig(t)
 	req := getReq(h, logical|allMsgs|mqi.MQGMO_WAIT)
 	req.GMO.WaitInterval = 60_000
 	tag := r.send(c, req)
-	r.put(c, h, "g1", at(1, 1, 0, inGroup))
-	r.put(c, h, "g3", at(1, 3, 0, lastIn))
+	r.put(c, h, "g1", groupAt(1, 1, 0, inGroup))
+	r.put(c, h, "g3", groupAt(1, 3, 0, lastIn))
 	check(t, "incomplete", r.answer(tag), "waiting")
-	r.put(c, h, "g2-uncommitted", at(1, 2, 0, inGroup), inUnit)
+	r.put(c, h, "g2-uncommitted", groupAt(1, 2, 0, inGroup), inUnit)
 	check(t, "uncommitted", r.answer(tag), "waiting")
 	r.must(c, CommitReq{})
 	check(t, "complete", r.answer(tag), "g1")
-	// The rest comes also if the group is not complete any more.
+	// The remaining messages are returned although the group is no longer complete.
 	check(t, "second", r.get(c, h, logical|allMsgs), "g2-uncommitted")
 	check(t, "third", r.get(c, h, logical|allMsgs), "g3")
-	r.put(c, h, "x2", at(2, 2, 0, lastIn))
+	r.put(c, h, "x2", groupAt(2, 2, 0, lastIn))
 	check(t, "a group without its beginning, any order", r.get(c, h, allMsgs), "2033")
 	check(t, "without the option", r.get(c, h, 0), "x2")
 }
 
-// TestSegmentsArePutTogether: COMPLETE_MSG gives one message of its segments.
+// MQGMO_COMPLETE_MSG reassembles segments into one message.
 func TestSegmentsArePutTogether(t *testing.T) {
 	t.Parallel()
 	r, c, h := groupRig(t)
-	r.put(c, h, "one-", flagged(segment), persistent)
-	r.put(c, h, "two-", flagged(segment), persistent)
+	r.put(c, h, "one-", withFlags(segment), persistent)
+	r.put(c, h, "two-", withFlags(segment), persistent)
 	check(t, "not whole", r.get(c, h, complete), "2033")
 	check(t, "not whole", r.get(c, h, allSegs), "2033")
-	res := r.put(c, h, "three", flagged(lastSeg), persistent)
-	check(t, "offset told", res.Offset, 8)
-	check(t, "flags told", res.MsgFlags, segment|lastSeg)
+	res := r.put(c, h, "three", withFlags(lastSeg), persistent)
+	check(t, "returned offset", res.Offset, 8)
+	check(t, "returned flags", res.MsgFlags, segment|lastSeg)
 	r.crash()
 	c = r.connect(1, "app")
 	h = r.open(c, "Q", inOut|mqi.MQOO_BROWSE)
@@ -136,7 +136,7 @@ func TestSegmentsArePutTogether(t *testing.T) {
 	tag := r.send(c, req)
 	check(t, "too long", r.answer(tag), "2080")
 	check(t, "the length", r.replies[tag].Result.(*GetResult).Length, 13)
-	check(t, "what fits", r.texts[tag], "one-tw")
+	check(t, "truncated text", r.texts[tag], "one-tw")
 	tag = r.send(c, getReq(h, complete|mqi.MQGMO_SYNCPOINT))
 	check(t, "got", r.answer(tag), "one-two-three")
 	md := r.replies[tag].Result.(*GetResult).MD
@@ -145,13 +145,13 @@ func TestSegmentsArePutTogether(t *testing.T) {
 	r.must(c, BackReq{})
 	check(t, "back", r.counts("Q"), "3/0")
 	check(t, "browse the second", r.get(c, h, browse1st)+r.get(c, h, browseNxt), "one-two-")
-	check(t, "no beginning under the cursor", r.get(c, h, mqi.MQGMO_MSG_UNDER_CURSOR|complete), "2034")
+	check(t, "cursor is not on a first segment", r.get(c, h, mqi.MQGMO_MSG_UNDER_CURSOR|complete), "2034")
 	check(t, "each alone", r.get(c, h, 0)+r.get(c, h, 0), "one-two-")
 	check(t, "the last alone", r.get(c, h, logical), "2033")
 }
 
-// TestQueueManagerCutsSegments: a message that may be cut can be longer than MAXMSGL.
-func TestQueueManagerCutsSegments(t *testing.T) {
+// With MQMF_SEGMENTATION_ALLOWED, the queue manager splits a message that exceeds MAXMSGL.
+func TestQueueManagerSplitsIntoSegments(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.define("DEFINE QLOCAL(Q) MAXMSGL(40) MAXDEPTH(3)")
@@ -159,7 +159,7 @@ func TestQueueManagerCutsSegments(t *testing.T) {
 	h := r.open(c, "Q", inOut)
 	long := strings.Repeat("0123456789", 9)
 	may := func(p *PutReq) { p.MD.MsgFlags |= mqi.MQMF_SEGMENTATION_ALLOWED }
-	check(t, "may not be cut", r.call(c, r.putReq(h, long)).Reason, mqi.MQRC_MSG_TOO_BIG_FOR_Q)
+	check(t, "segmentation not allowed", r.call(c, r.putReq(h, long)).Reason, mqi.MQRC_MSG_TOO_BIG_FOR_Q)
 	r.put(c, h, long, may, persistent)
 	check(t, "three of 32 bytes", r.counts("Q"), "3/0")
 	check(t, "no room for more", r.call(c, r.putReq(h, long, may)).Reason, mqi.MQRC_Q_FULL)
@@ -177,26 +177,25 @@ func TestQueueManagerCutsSegments(t *testing.T) {
 	check(t, "nothing is left", fmt.Sprint(headers, bodies, len(r.bodies)), "0 0 0")
 }
 
-// TestSegmentsAreAUnitOfWork: MAXUMSGS bounds the segments of one message, also
-// those of a put outside a unit of work.
+// MAXUMSGS limits the segments of one message, even for a put outside syncpoint.
 func TestSegmentsAreAUnitOfWork(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.define("DEFINE QLOCAL(Q) MAXMSGL(16)", "ALTER QMGR MAXUMSGS(2)")
 	c := r.connect(1, "app")
 	h := r.open(c, "Q", inOut)
-	may := flagged(mqi.MQMF_SEGMENTATION_ALLOWED)
+	may := withFlags(mqi.MQMF_SEGMENTATION_ALLOWED)
 	long := strings.Repeat("0123456789abcdef", 3)
 	for what, unit := range map[string]func(*PutReq){"outside": func(*PutReq) {}, "inside": inUnit} {
 		check(t, what+" a unit", r.call(c, r.putReq(h, long, may, unit)).Reason, mqi.MQRC_SYNCPOINT_LIMIT_REACHED)
 	}
-	check(t, "nothing is left of it", r.counts("Q"), "0/0")
+	check(t, "no segment remains", r.counts("Q"), "0/0")
 	r.put(c, h, long[:32], may)
 	check(t, "two", r.counts("Q"), "2/0")
 }
 
-// TestOrderIsKept: puts and gets in logical order notice when a group is left.
-func TestOrderIsKept(t *testing.T) {
+// Puts and gets in logical order report an abandoned group, inconsistent options and invalid fields.
+func TestLogicalOrderViolations(t *testing.T) {
 	t.Parallel()
 	r, c, h := groupRig(t)
 	put := func(change ...func(*PutReq)) string {
@@ -204,18 +203,18 @@ func TestOrderIsKept(t *testing.T) {
 		return fmt.Sprint(reply.CompCode, int(reply.Reason))
 	}
 	failed, warned := fmt.Sprint(mqi.MQCC_FAILED), fmt.Sprint(mqi.MQCC_WARNING)
-	r.put(c, h, "g", flagged(inGroup))
-	check(t, "not in the group", put(flagged(0)), failed+" 2241")
-	check(t, "another unit", put(flagged(inGroup), inUnit), failed+" 2245")
-	check(t, "persistence", put(flagged(inGroup), persistent), failed+" 2185")
-	r.put(c, h, "g", flagged(inGroup|segment))
-	check(t, "no segment", put(flagged(inGroup)), failed+" 2242")
-	check(t, "another last", put(flagged(lastIn|segment)), failed+" 2242")
-	check(t, "left in the middle of a message", put(), warned+" 2242")
-	r.put(c, h, "g", flagged(inGroup))
-	check(t, "left in the middle of a group", put(), warned+" 2241")
-	check(t, "left", put(), fmt.Sprint(mqi.MQCC_OK, 0))
-	r.put(c, h, "g", flagged(inGroup))
+	r.put(c, h, "g", withFlags(inGroup))
+	check(t, "not in the group", put(withFlags(0)), failed+" 2241")
+	check(t, "another unit", put(withFlags(inGroup), inUnit), failed+" 2245")
+	check(t, "persistence", put(withFlags(inGroup), persistent), failed+" 2185")
+	r.put(c, h, "g", withFlags(inGroup|segment))
+	check(t, "no segment", put(withFlags(inGroup)), failed+" 2242")
+	check(t, "inconsistent last-in-group flag", put(withFlags(lastIn|segment)), failed+" 2242")
+	check(t, "logical message abandoned", put(), warned+" 2242")
+	r.put(c, h, "g", withFlags(inGroup))
+	check(t, "group abandoned", put(), warned+" 2241")
+	check(t, "after leaving logical order", put(), fmt.Sprint(mqi.MQCC_OK, 0))
+	r.put(c, h, "g", withFlags(inGroup))
 	reply := r.call(c, CloseReq{Handle: h})
 	check(t, "closed in the middle", fmt.Sprint(reply.CompCode, int(reply.Reason)), warned+" 2241")
 	check(t, "closed", r.get(c, h, 0), "2019")
@@ -224,10 +223,10 @@ func TestOrderIsKept(t *testing.T) {
 	check(t, "one", r.get(c, h, logical|mqi.MQGMO_SYNCPOINT), "g")
 	check(t, "another unit", r.get(c, h, logical), "2245")
 	tag := r.send(c, getReq(h, mqi.MQGMO_SYNCPOINT))
-	check(t, "left", fmt.Sprint(r.replies[tag].CompCode, int(r.replies[tag].Reason), r.texts[tag]), warned+" 2241g")
+	check(t, "after leaving logical order", fmt.Sprint(r.replies[tag].CompCode, int(r.replies[tag].Reason), r.texts[tag]), warned+" 2241g")
 	r.must(c, BackReq{})
 	check(t, "browse", r.get(c, h, browse1st|logical), "g")
-	check(t, "browse another way", r.get(c, h, browseNxt), "2259")
+	check(t, "browse without logical order", r.get(c, h, browseNxt), "2259")
 	check(t, "no handle", r.call(c, PutReq{OD: mqi.OD{ObjectName: "Q"}, MD: mqi.NewMD(), PMO: mqi.PMO{Options: mqi.MQPMO_LOGICAL_ORDER}}).Reason, mqi.MQRC_OPTIONS_ERROR)
 	for want, change := range map[string]func(*PutReq){
 		"2249": func(p *PutReq) { p.MD.MsgFlags = 1 << 7 },
@@ -243,12 +242,12 @@ func TestOrderIsKept(t *testing.T) {
 	}
 }
 
-// TestBackoutGoesBackInTheGroup: after a backout the group begins where it was.
-func TestBackoutGoesBackInTheGroup(t *testing.T) {
+// A backout restores the handle's position in the group.
+func TestBackoutRestoresGroupPosition(t *testing.T) {
 	t.Parallel()
 	r, c, h := groupRig(t)
 	for i, flags := range []int32{inGroup, inGroup, lastIn} {
-		r.put(c, h, fmt.Sprint("g", i+1), flagged(flags))
+		r.put(c, h, fmt.Sprint("g", i+1), withFlags(flags))
 	}
 	const sync = logical | mqi.MQGMO_SYNCPOINT
 	check(t, "one", r.get(c, h, sync), "g1")
@@ -258,7 +257,7 @@ func TestBackoutGoesBackInTheGroup(t *testing.T) {
 	r.must(c, BackReq{})
 	check(t, "two again", r.get(c, h, sync), "g2")
 	r.must(c, BackReq{})
-	put := func(flags int32) PutResult { return r.put(c, h, "p", flagged(flags), inUnit) }
+	put := func(flags int32) PutResult { return r.put(c, h, "p", withFlags(flags), inUnit) }
 	first := put(inGroup)
 	r.must(c, CommitReq{})
 	check(t, "second", put(inGroup).MsgSeqNumber, 2)
@@ -269,9 +268,9 @@ func TestBackoutGoesBackInTheGroup(t *testing.T) {
 	check(t, "the same group", again.GroupId, first.GroupId)
 }
 
-// TestLogicalOrderOfAnything: whatever the order of arrival, logical order gives
-// each group whole and in order, and with ALL_MSGS_AVAILABLE no incomplete one.
-func TestLogicalOrderOfAnything(t *testing.T) {
+// For any order of arrival, logical order returns each group whole and in order.
+// With MQGMO_ALL_MSGS_AVAILABLE it returns no incomplete group.
+func TestLogicalOrderForAnyArrivalOrder(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
 		r := newRig(t)
@@ -283,7 +282,7 @@ func TestLogicalOrderOfAnything(t *testing.T) {
 		want := map[int]string{}
 		for g := 1; g <= rapid.IntRange(1, 4).Draw(rt, "groups"); g++ {
 			size := rapid.IntRange(1, 4).Draw(rt, "size")
-			missing := rapid.IntRange(0, 3).Draw(rt, "missing") // of four groups one lacks its first message
+			missing := rapid.IntRange(0, 3).Draw(rt, "missing") // one group in four lacks its last segment
 			var texts []string
 			for n := 1; n <= size; n++ {
 				segments := rapid.IntRange(1, 3).Draw(rt, "segments")
@@ -299,7 +298,7 @@ func TestLogicalOrderOfAnything(t *testing.T) {
 			}
 			for i := range parts {
 				if parts[i].group == g && parts[i].number == size {
-					parts[i].number = -size // the last
+					parts[i].number = -size // a negative number marks the group's last message
 				}
 			}
 		}
@@ -315,7 +314,7 @@ func TestLogicalOrderOfAnything(t *testing.T) {
 				}
 			}
 			text := fmt.Sprint(p.group, number)
-			r.put(c, h, text, at(byte(p.group), int32(number), int32(p.segment*len(text)), flags), persistent)
+			r.put(c, h, text, groupAt(byte(p.group), int32(number), int32(p.segment*len(text)), flags), persistent)
 		}
 		if rapid.Bool().Draw(rt, "restart") {
 			r.crash()
@@ -332,7 +331,7 @@ func TestLogicalOrderOfAnything(t *testing.T) {
 			}
 			g := int(r.replies[tag].Result.(*GetResult).MD.GroupId[0])
 			if len(got[g]) > 0 && last != g {
-				rt.Fatalf("group %d was left and taken up again", g)
+				rt.Fatalf("group %d was interleaved with another", g)
 			}
 			last = g
 			got[g] = append(got[g], text)
@@ -348,7 +347,7 @@ func TestLogicalOrderOfAnything(t *testing.T) {
 	})
 }
 
-// TestBrowseLock: a locked message is there for its handle only.
+// A locked message is visible only to the handle that locked it.
 func TestBrowseLock(t *testing.T) {
 	t.Parallel()
 	r, c, h := groupRig(t)
@@ -364,7 +363,7 @@ func TestBrowseLock(t *testing.T) {
 	check(t, "nothing else", r.get(d, g, 0), "2033")
 	r.must(d, BackReq{})
 	check(t, "visible to its handle", r.get(c, h, mqi.MQGMO_BROWSE_MSG_UNDER_CURSOR|lock), "one")
-	check(t, "the lock moves on", r.get(c, h, browseNxt|lock), "two")
+	check(t, "the lock follows the cursor", r.get(c, h, browseNxt|lock), "two")
 	check(t, "free again", r.get(d, g, browse1st), "one")
 	r.must(c, GetReq{Handle: h, GMO: mqi.GMO{Options: mqi.MQGMO_UNLOCK, MaxLength: -1}})
 	check(t, "unlocked", r.get(d, g, browseNxt), "two")
@@ -390,7 +389,7 @@ func TestBrowseLock(t *testing.T) {
 	check(t, "free", r.get(d, g, 0), "three")
 }
 
-// TestSelection: a handle with a selection string sees only what it selects.
+// A handle with a selection string sees only matching messages.
 func TestSelection(t *testing.T) {
 	t.Parallel()
 	r, c, h := groupRig(t)
@@ -423,17 +422,17 @@ func TestSelection(t *testing.T) {
 	id := r.put(c, r.open(c, "Q", out), "id").MsgId
 	one := open(fmt.Sprintf(`Root.MQMD.MsgId = "0x%x" AND JMSPriority = 0 AND JMSDeliveryMode = 'NON_PERSISTENT' AND Root.MQMD.PutDate = '20260504'`, id), in).Result.(OpenResult).Handle
 	check(t, "by the identifier", r.get(c, one, 0), "id")
-	check(t, "wrong", open("colour == 1", in).Reason, mqi.MQRC_SELECTOR_SYNTAX_ERROR)
+	check(t, "invalid selector", open("colour == 1", in).Reason, mqi.MQRC_SELECTOR_SYNTAX_ERROR)
 	check(t, "too long", open(strings.Repeat("x", 10241), in).Reason, mqi.MQRC_SELECTION_STRING_ERROR)
 	check(t, "not for output", open("colour = 1", out).Reason, mqi.MQRC_SELECTION_STRING_ERROR)
 }
 
-// TestExpiredGroupIsNotComplete: what expired is not there, also for groups.
+// A group with an expired message is incomplete.
 func TestExpiredGroupIsNotComplete(t *testing.T) {
 	t.Parallel()
 	r, c, h := groupRig(t)
-	r.put(c, h, "g1", at(1, 1, 0, inGroup))
-	r.put(c, h, "g2", at(1, 2, 0, lastIn), func(p *PutReq) { p.MD.Expiry = 10 })
+	r.put(c, h, "g1", groupAt(1, 1, 0, inGroup))
+	r.put(c, h, "g2", groupAt(1, 2, 0, lastIn), func(p *PutReq) { p.MD.Expiry = 10 })
 	check(t, "complete", r.get(c, h, browse1st|allMsgs), "g1")
 	r.after(2 * time.Second)
 	check(t, "incomplete", r.get(c, h, browse1st|allMsgs), "2033")

@@ -11,29 +11,29 @@ import (
 type handle struct {
 	conn    *conn
 	number  uint32
-	name    string // the object as it was named
+	name    string // the object name given to MQOPEN
 	options int32
-	object  *queue // the definition that was opened; nil: a name known only in the cluster, or the queue manager
-	queue   *queue // the local queue behind it, or the transmission queue it is bound to; nil: chosen for each put
-	input   int32  // MQOO_INPUT_SHARED or MQOO_INPUT_EXCLUSIVE, what AS_Q_DEF meant; 0: not for input
+	object  *queue // the opened definition; nil for a name known only in the cluster, or for the queue manager
+	queue   *queue // the resolved local or transmission queue; nil if each put chooses one
+	input   int32  // MQOO_INPUT_SHARED or MQOO_INPUT_EXCLUSIVE, with AS_Q_DEF resolved; 0 if not open for input
 	dest    destination
-	changed bool   // what it resolves through was changed by force: 2041
-	made    *queue // the dynamic queue that this open made: a temporary one goes with it
+	changed bool   // a definition on its path was altered with FORCE: calls get MQRC_OBJECT_CHANGED
+	created *queue // the dynamic queue that this open created; a temporary one is deleted on close
 
 	selection *sel.Selector // which messages the handle sees; nil for all
 	cursor    position      // browse cursor
-	resume    position      // where browsing in logical order goes on behind a group
+	resume    position      // where a browse in logical order resumes after a group
 	locked    *message      // MQGMO_LOCK
 	saved     *context      // MQOO_SAVE_ALL_CONTEXT
-	busy      bool          // a get waits on it
-	asked     int64         // when its last MQGET began or ended, or it was opened, Unix milliseconds
-	// Where the handle is in groups, for each kind of call.
-	putting, getting, browsing groupPlace
+	busy      bool          // a get is waiting on the handle
+	lastCall  int64         // Unix milliseconds of the open, or of the last start or end of an MQGET
+	// The handle's group position for each kind of call.
+	putting, getting, browsing groupPosition
 }
 
 func (h *handle) has(option int32) bool { return h.options&option != 0 }
 
-// attach counts the handle on its queue.
+// attach adds the handle to its queue and updates the open counts.
 func (ss *sessions) attach(fx *Effects, h *handle) {
 	q := h.queue
 	if q == nil {
@@ -51,7 +51,7 @@ func (ss *sessions) attach(fx *Effects, h *handle) {
 	fx.touch(q)
 }
 
-// detach takes the handle off its queue again.
+// detach undoes attach.
 func (ss *sessions) detach(fx *Effects, h *handle) {
 	q := h.queue
 	if q == nil {
@@ -74,8 +74,7 @@ func (ss *sessions) detach(fx *Effects, h *handle) {
 	fx.touch(q)
 }
 
-// listHandles makes the lists of readers and of putters with an owner anew,
-// where the handle that came or went matters for them.
+// listHandles rebuilds q.readers and q.ownOut, if opening or closing h affects them.
 func (q *queue) listHandles(h *handle) {
 	if h.input != 0 {
 		q.readers = nil
@@ -98,7 +97,7 @@ func (q *queue) listHandles(h *handle) {
 	}
 }
 
-// close is MQCLOSE.
+// close implements MQCLOSE.
 func (ss *sessions) close(fx *Effects, c *conn, number uint32, options int32) mqi.Reason {
 	h, reason := c.handleOf(number)
 	if h == nil {
@@ -120,15 +119,14 @@ func (ss *sessions) close(fx *Effects, c *conn, number uint32, options int32) mq
 	return h.incomplete()
 }
 
-// mayDelete checks MQCO_DELETE and MQCO_DELETE_PURGE. A temporary dynamic queue is
-// deleted by the handle that made it, whatever is on it. Who else has a deleted
-// queue open gets 2052.
+// mayDelete checks MQCO_DELETE and MQCO_DELETE_PURGE. Only the handle that created a temporary dynamic
+// queue may delete it, even with messages on it. Other handles on a deleted queue get MQRC_Q_DELETED.
 func (h *handle) mayDelete(options int32) mqi.Reason {
 	q := h.queue
 	switch {
 	case q == nil || h.object != q || !q.attr.dynamic:
 		return mqi.MQRC_OPTION_NOT_VALID_FOR_TYPE
-	case q.attr.temporary && h.made != q:
+	case q.attr.temporary && h.created != q:
 		return mqi.MQRC_OPTION_NOT_VALID_FOR_TYPE
 	case q.attr.temporary:
 		return mqi.MQRC_NONE
@@ -138,9 +136,9 @@ func (h *handle) mayDelete(options int32) mqi.Reason {
 	return mqi.MQRC_NONE
 }
 
-// incomplete is the warning of an MQCLOSE in the middle of a group.
+// incomplete returns the warning for an MQCLOSE in the middle of a group.
 func (h *handle) incomplete() mqi.Reason {
-	for _, p := range [...]*groupPlace{&h.putting, &h.getting, &h.browsing} {
+	for _, p := range [...]*groupPosition{&h.putting, &h.getting, &h.browsing} {
 		if reason := p.incomplete(); reason != mqi.MQRC_NONE {
 			return reason
 		}
@@ -148,7 +146,7 @@ func (h *handle) incomplete() mqi.Reason {
 	return mqi.MQRC_NONE
 }
 
-// closeHandle closes a handle whatever it is doing.
+// closeHandle closes a handle unconditionally, and fails its waiting gets.
 func (ss *sessions) closeHandle(fx *Effects, c *conn, number uint32) {
 	h := c.handles[number-1]
 	c.handles[number-1] = nil
@@ -166,7 +164,7 @@ func (ss *sessions) closeHandle(fx *Effects, c *conn, number uint32) {
 	if h.input != 0 && h.queue != nil && h.queue.attr.trigger != trigNone {
 		ss.notices.triggerClose(fx, h.queue)
 	}
-	if q := h.made; q != nil && q.attr.temporary && !q.deleted {
+	if q := h.created; q != nil && q.attr.temporary && !q.deleted {
 		ss.definitions.deleteQueue(fx, q)
 	}
 }

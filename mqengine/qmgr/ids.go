@@ -7,9 +7,9 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// idSource makes message identifiers: "AMQ ", eight characters of the queue
-// manager's name, four bytes that distinguish queue managers of one name, and a
-// counter whose start differs between starts of the queue manager.
+// idSource generates message identifiers. Each consists of "AMQ ", eight characters of the queue
+// manager's name, a four-byte hash that distinguishes queue managers of the same name, and a counter.
+// The counter's initial value differs at each start of the queue manager.
 type idSource struct {
 	prefix  [16]byte
 	counter uint64

@@ -10,20 +10,20 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// inertPrefix begins the records of definitions that have no effect here.
+// inertPrefix is the key prefix of inert definitions, which are stored but have no effect.
 const inertPrefix = "inert/"
 
-// inertSystem marks a queue manager that has the system objects of this sort. One of
-// an earlier release gets them at its next start.
+// inertSystem is the key of the record that shows that the inert system objects were created.
+// A queue manager from an earlier release gets them at its next start.
 const inertSystem = inertPrefix + "system"
 
-// inerts are definitions of types that this queue manager keeps and does not act on.
+// inerts holds the definitions of object types that this queue manager stores but does not implement.
 type inerts struct {
 	byKey  map[string]*object.Inert
-	system bool // the system objects were made once
+	system bool // the system objects have been created
 }
 
-// restoreInert takes back a record of this sort; false: it is none.
+// restoreInert loads the record of an inert definition. It returns false for any other record.
 func (k *catalog) restoreInert(key string, value []byte) (bool, error) {
 	if !strings.HasPrefix(key, inertPrefix) {
 		return false, nil
@@ -39,8 +39,8 @@ func (k *catalog) restoreInert(key string, value []byte) (bool, error) {
 	return true, err
 }
 
-// addSystemObjects gives a queue manager the system objects that it does not have yet,
-// since an earlier release made it.
+// addSystemObjects creates the system objects that are missing because an earlier release created
+// the queue manager.
 func (k *catalog) addSystemObjects(fx *Effects) {
 	if k.inert.system {
 		return
@@ -72,7 +72,7 @@ func (k *catalog) deleteInert(fx *Effects, d *object.Inert) {
 	fx.Unit.Sync = true
 }
 
-// inertsWhere are the definitions of a noun that a test picks, in order.
+// inertsWhere returns the definitions of an MQSC noun that pick selects, sorted by key.
 func (k *catalog) inertsWhere(noun string, pick func(*object.Inert) bool) []*object.Inert {
 	var out []*object.Inert
 	for _, key := range sortedStrings(k.inert.byKey) {
@@ -83,9 +83,9 @@ func (k *catalog) inertsWhere(noun string, pick func(*object.Inert) bool) []*obj
 	return out
 }
 
-// inertWords are MQ's replies about definitions of a noun; blank where no source for the
-// id was found, and the reply is our own.
-var inertWords = map[string]objectWords{
+// inertReplyIDs holds MQ's reply ids for each noun. An id is blank where no source for it was found;
+// the reply then uses an id of this project.
+var inertReplyIDs = map[string]replyIDs{
 	"AUTHINFO": {created: "AMQ8563I", changed: "AMQ8567I", deleted: "AMQ8564I", shown: "AMQ8566I"},
 	"AUTHREC":  {created: "AMQ8862I", changed: "AMQ8862I", shown: "AMQ8864I"},
 	"CHANNEL":  {created: "AMQ8014I", changed: "AMQ8016I", deleted: "AMQ8015I", exists: "AMQ8226E", shown: "AMQ8414I"},
@@ -106,8 +106,8 @@ func subject(cmd *mqsc.Command) string {
 	return cmd.Noun + "(" + cmd.Name + ")"
 }
 
-// kept is the answer to a change of a definition that has no effect.
-func kept(id string, own string, cmd *mqsc.Command) mqsc.Result {
+// inertReply returns the reply to a command that changed an inert definition.
+func inertReply(id string, own string, cmd *mqsc.Command) mqsc.Result {
 	var res mqsc.Result
 	if id != "" {
 		res = done(id)
@@ -120,7 +120,7 @@ func kept(id string, own string, cmd *mqsc.Command) mqsc.Result {
 	return res
 }
 
-// newInert is the definition that a command describes, from one that was there or LIKE's.
+// newInert returns the definition that a command describes. It starts from a copy of from, if that is not nil.
 func newInert(cmd *mqsc.Command, from *object.Inert) *object.Inert {
 	d := &object.Inert{}
 	if from != nil {
@@ -137,7 +137,7 @@ func newInert(cmd *mqsc.Command, from *object.Inert) *object.Inert {
 	return d
 }
 
-// inertNamed finds a definition by name; for a channel also by its type, if the command has one.
+// inertNamed finds a definition by name, and also by channel type if chlType is not blank.
 func (k *catalog) inertNamed(noun, name, chlType string) *object.Inert {
 	found := k.inertsWhere(noun, func(d *object.Inert) bool {
 		return d.Name == name && (chlType == "" || d.Value("CHLTYPE") == chlType)
@@ -148,7 +148,7 @@ func (k *catalog) inertNamed(noun, name, chlType string) *object.Inert {
 	return found[0]
 }
 
-// authorities are those of a record after AUTHADD and AUTHRMV.
+// authorities returns the rights of an authority record after applying AUTHADD and AUTHRMV.
 func authorities(d *object.Inert, cmd *mqsc.Command) []string {
 	list := slices.Clone(authList(d))
 	if p, ok := cmd.Param("AUTHRMV"); ok {
@@ -161,9 +161,9 @@ func authorities(d *object.Inert, cmd *mqsc.Command) []string {
 	return slices.Compact(list)
 }
 
-// inertRecord shows a definition as a DISPLAY asks for it; false if it does not pick it.
+// inertRecord formats a definition for a DISPLAY. It returns false if the command's filters exclude it.
 func inertRecord(cmd *mqsc.Command, d *object.Inert) (mqsc.Response, bool) {
-	id := inertWords[cmd.Noun].shown
+	id := inertReplyIDs[cmd.Noun].shown
 	rec := mqsc.Reply(id)
 	if id == "" {
 		rec = mqsc.Reply(mqi.DisplayDefinition, cmd.Noun)
@@ -195,7 +195,7 @@ func inertRecord(cmd *mqsc.Command, d *object.Inert) (mqsc.Response, bool) {
 	return rec, passes && whereInert(cmd, rec.Fields)
 }
 
-// whereInert checks WHERE(KEYWORD OP VALUE), as words.
+// whereInert evaluates WHERE(KEYWORD OP VALUE), which the parser leaves as three words for inert objects.
 func whereInert(cmd *mqsc.Command, fields []mqsc.Field) bool {
 	p, ok := cmd.Param("WHERE")
 	if !ok || len(p.Values) != 3 {
@@ -205,7 +205,7 @@ func whereInert(cmd *mqsc.Command, fields []mqsc.Field) bool {
 	return slices.ContainsFunc(fields, func(f mqsc.Field) bool { return f.Key == w.Keyword && w.Match(f) })
 }
 
-// otherChannels are the definitions of channel types that there are none of, for DISPLAY CHANNEL.
+// otherChannels returns the DISPLAY CHANNEL records for channel types that are stored but not implemented.
 func (k *catalog) otherChannels(cmd *mqsc.Command, chlType string) []mqsc.Response {
 	var out []mqsc.Response
 	for _, d := range k.inertsWhere("CHANNEL", func(d *object.Inert) bool { return mqsc.Generic(cmd.Name, d.Name) }) {

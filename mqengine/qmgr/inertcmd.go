@@ -6,9 +6,9 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// absentCommand carries out a command for which this queue manager has nothing: a
-// definition is kept, a request that would change nothing is accepted, both with a
-// remark. What asks for an answer that there is not is refused.
+// absentCommand runs a command for a feature that this queue manager does not implement. It stores
+// definitions and accepts requests that would change nothing, both with a remark. It refuses a DISPLAY
+// for which it has no data.
 func (cs *commands) absentCommand(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	switch cmd.Verb {
 	case "DEFINE":
@@ -34,7 +34,7 @@ func (cs *commands) defineInert(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	if cmd.Noun == "CHANNEL" && lacksPartnerName(cmd.Name) {
 		return failed("AMQ8424E", "Only the name of a CLUSSDR may have "+partnerInsert+".")
 	}
-	words := inertWords[cmd.Noun]
+	ids := inertReplyIDs[cmd.Noun]
 	var like *object.Inert
 	if name := param(cmd, "LIKE"); name != "" {
 		if like = cs.catalog.inertNamed(cmd.Noun, name, param(cmd, "CHLTYPE")); like == nil {
@@ -48,13 +48,13 @@ func (cs *commands) defineInert(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 		return failed("AMQ8226E")
 	}
 	if taken && !replace {
-		if words.exists == "" {
+		if ids.exists == "" {
 			return failed("AMQ8150E")
 		}
-		return failed(words.exists)
+		return failed(ids.exists)
 	}
 	cs.catalog.setInert(fx, d)
-	return kept(words.created, "created", cmd)
+	return inertReply(ids.created, "created", cmd)
 }
 
 func (cs *commands) alterInert(fx *Effects, cmd *mqsc.Command) mqsc.Result {
@@ -63,7 +63,7 @@ func (cs *commands) alterInert(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 		return notFound(cmd.Name)
 	}
 	cs.catalog.setInert(fx, newInert(cmd, old))
-	return kept(inertWords[cmd.Noun].changed, "changed", cmd)
+	return inertReply(inertReplyIDs[cmd.Noun].changed, "changed", cmd)
 }
 
 func (cs *commands) deleteInerts(fx *Effects, cmd *mqsc.Command) mqsc.Result {
@@ -71,19 +71,19 @@ func (cs *commands) deleteInerts(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 		return cs.setRecords(fx, cmd)
 	}
 	d := cs.catalog.inertNamed(cmd.Noun, cmd.Name, "")
-	if d == nil { // a file that cleans up first; nothing here depends on it
+	if d == nil { // scripts often delete before they define, and nothing depends on the object
 		return mqsc.Result{Responses: []mqsc.Response{mqsc.Reply(mqi.AcceptedWithoutEffect, "DELETE "+subject(cmd), "there is none of that name")}}
 	}
 	cs.catalog.deleteInert(fx, d)
-	return kept(inertWords[cmd.Noun].deleted, "deleted", cmd)
+	return inertReply(inertReplyIDs[cmd.Noun].deleted, "deleted", cmd)
 }
 
-// setRecords is SET CHLAUTH, SET AUTHREC and SET POLICY, and DELETE AUTHREC.
+// setRecords implements SET CHLAUTH, SET AUTHREC, SET POLICY and DELETE AUTHREC.
 func (cs *commands) setRecords(fx *Effects, cmd *mqsc.Command) mqsc.Result {
-	id := inertWords[cmd.Noun].created
+	id := inertReplyIDs[cmd.Noun].created
 	if cmd.Noun == "AUTHREC" {
 		cs.setAuthorities(fx, cmd)
-		return kept(id, "set", cmd)
+		return inertReply(id, "set", cmd)
 	}
 	d := newInert(cmd, nil)
 	switch param(cmd, "ACTION") {
@@ -99,10 +99,10 @@ func (cs *commands) setRecords(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	default:
 		cs.catalog.setInert(fx, d)
 	}
-	return kept(id, "set", cmd)
+	return inertReply(id, "set", cmd)
 }
 
-// setAuthorities keeps an authority record for each user and group that is named.
+// setAuthorities updates the authority record of each user and group that the command names.
 func (cs *commands) setAuthorities(fx *Effects, cmd *mqsc.Command) {
 	profile := param(cmd, "PROFILE")
 	if profile == "" {
@@ -130,8 +130,8 @@ func (cs *commands) setAuthorities(fx *Effects, cmd *mqsc.Command) {
 	}
 }
 
-// displayInert is DISPLAY of such definitions. Keywords with a value pick, bare ones
-// say what to show.
+// displayInert implements DISPLAY for inert definitions. Keywords with a value are filters, and
+// keywords without one select the attributes to show.
 func (cs *commands) displayInert(cmd *mqsc.Command) mqsc.Result {
 	r := newReport(cmd, "")
 	for _, d := range cs.catalog.inertsWhere(cmd.Noun, func(d *object.Inert) bool { return cmd.Name == "" || mqsc.Generic(cmd.Name, d.Name) }) {

@@ -8,9 +8,9 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// A message that is taken off a queue and finds no other place goes back,
-// whatever the queue's limits have become: refusing it there would lose it.
-func TestBoundMessageThatNobodyTakesStays(t *testing.T) {
+// A message that was taken off a queue and cannot be put elsewhere is put back, regardless of the queue's
+// current limits. Refusing it would lose it.
+func TestUndeliverableBoundMessageStays(t *testing.T) {
 	t.Parallel()
 	w, qm1, _, qm3 := threeMembers(t)
 	qm1.ok("STOP CHANNEL(TO.QM3)")
@@ -32,8 +32,8 @@ func TestBoundMessageThatNobodyTakesStays(t *testing.T) {
 	}
 }
 
-// A move away from a full disk is what makes room: it writes headers only.
-func TestMoveGoesOnBelowTheDiskReserve(t *testing.T) {
+// A move works below the disk reserve: it writes only headers, and frees space.
+func TestMoveWorksBelowTheDiskReserve(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 10, "PUT(DISABLED)")
 	qm2.step(Space{Low: true})

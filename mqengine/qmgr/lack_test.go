@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// otherValue is a value of an attribute that is not its default.
+// otherValue returns a value other than the attribute's default.
 func otherValue(a *object.Attr, k object.Kind) string {
 	switch {
 	case a.Type == object.Enum:
@@ -29,13 +29,13 @@ func otherValue(a *object.Attr, k object.Kind) string {
 	return "'X'"
 }
 
-// Every value that asks for what is not here is refused, or said to do nothing:
-// of the whole table none is taken in silence.
-func TestValuesWithoutBehaviour(t *testing.T) {
+// Every attribute value that needs an unimplemented feature is refused, or accepted with a remark
+// that it has no effect. None is accepted silently.
+func TestUnimplementedAttributeValues(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.define("DEFINE QLOCAL(X)", "DEFINE QLOCAL(T) USAGE(XMITQ)")
-	refused, idle := 0, 0
+	refused, ignored := 0, 0
 	for k := object.QLocal; k <= object.QMgr; k++ {
 		alter := "ALTER " + k.Noun()
 		if k != object.QMgr {
@@ -76,20 +76,20 @@ func TestValuesWithoutBehaviour(t *testing.T) {
 					t.Errorf("%s: %s is not refused: %s, and shows\n%s", k, a.Keyword, got, shown)
 				}
 			default:
-				idle++
+				ignored++
 				if !strings.Contains(got, "changed.") || !strings.Contains(got, mqi.ValueWithoutEffect) || !strings.Contains(got, a.Idle) || !kept {
-					t.Errorf("%s: %s is not remarked on: %s, and shows\n%s", k, a.Keyword, got, shown)
+					t.Errorf("%s: %s got no remark: %s, and shows\n%s", k, a.Keyword, got, shown)
 				}
 			}
 		}
 	}
-	if refused < 60 || idle < 60 {
-		t.Errorf("only %d refused and %d idle values were tried", refused, idle)
+	if refused < 60 || ignored < 60 {
+		t.Errorf("only %d refused and %d ignored values were tried", refused, ignored)
 	}
 }
 
-// Definitions for what is not here are kept, shown as they were written, and come
-// back after a crash; each answer says that they have no effect.
+// Definitions of unimplemented object types are stored, displayed as written, and survive a crash.
+// Each reply remarks that they have no effect.
 func TestInertDefinitions(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -103,7 +103,7 @@ func TestInertDefinitions(t *testing.T) {
 		{"DEFINE TOPIC(LIKE.IT) LIKE(DEV.BASE.TOPIC) PUB(ENABLED)", "AMQ8690I"},
 		{"DISPLAY TOPIC(LIKE.IT) TOPICSTR PUB", "TOPIC(LIKE.IT) PUB(ENABLED) TOPICSTR(dev/)"},
 		{"DELETE TOPIC(LIKE.IT)", "AMQ8692I"},
-		{"DELETE TOPIC(LIKE.IT)", "SIT0002W"}, // a file that cleans up first
+		{"DELETE TOPIC(LIKE.IT)", "SIT0002W"}, // scripts often delete objects that do not exist
 		{"DEFINE SUB(S) TOPICSTR('a/b') DEST(Q)", "AMQ8094I"},
 		{"ALTER AUTHINFO(SYSTEM.DEFAULT.AUTHINFO.IDPWOS) AUTHTYPE(IDPWOS) CHCKCLNT(NONE)", "AMQ8567I"},
 		{"DISPLAY AUTHINFO(SYSTEM.DEFAULT.AUTHINFO.IDPWOS) CHCKCLNT", "CHCKCLNT(NONE)"},
@@ -132,7 +132,7 @@ func TestInertDefinitions(t *testing.T) {
 		}
 		if changes := !strings.HasPrefix(step.command, "D") || strings.HasPrefix(step.command, "DEF"); changes &&
 			!strings.Contains(got, "no effect") && !strings.Contains(got, "E: ") && !strings.Contains(step.command, "SVRCONN") {
-			t.Errorf("%s does not say that it has no effect: %s", step.command, got)
+			t.Errorf("%s lacks the remark that it has no effect: %s", step.command, got)
 		}
 	}
 	show := func() (out string) {
@@ -147,10 +147,10 @@ func TestInertDefinitions(t *testing.T) {
 		t.Errorf("before the crash\n%s\nafter it\n%s", before, after)
 	}
 	if got := r.mqsc("DIS APS(*) TYPE(APPL)"); !strings.HasPrefix(got, "AMQ8404E: Command failed.") {
-		t.Errorf("what cannot be shown: %s", got)
+		t.Errorf("DISPLAY of an unimplemented type: %s", got)
 	}
 	if _, err := mqsc.Parse("SET AUTHREC PROFILE('x"); err == nil {
-		t.Error("the grammar of such a command is not checked")
+		t.Error("a syntax error in an inert command was accepted")
 	}
 }
 
@@ -178,12 +178,12 @@ func TestCapExpry(t *testing.T) {
 	check(t, "unlimited becomes the cap", expiry("Q", 0), 100)
 	check(t, "longer becomes the cap", expiry("Q", 5000), 100)
 	check(t, "shorter stays", expiry("Q", 20), 20)
-	check(t, "the lowest on the way", expiry("A", 0), 50)
+	check(t, "lowest cap on the path", expiry("A", 0), 50)
 	check(t, "none", expiry("FREE", 0), mqi.MQEI_UNLIMITED)
 	if got := r.mqsc("ALTER QLOCAL(FREE) CUSTOM('CAPEXPRY(70)')"); strings.Contains(got, mqi.ValueWithoutEffect) {
 		t.Error(got)
 	}
-	check(t, "as MQ had it before the attribute", expiry("FREE", 0), 70)
+	check(t, "older form with CUSTOM", expiry("FREE", 0), 70)
 	h := r.open(c, "Q", inOut)
 	r.put(c, h, "gone")
 	r.after(11 * time.Second)

@@ -5,17 +5,16 @@ import (
 	"sort"
 )
 
-// chunkSize is how many messages one chunk of a lane holds. 256 entries are one
-// page: small enough for ten thousand queues, large enough that a deep queue is
-// a short list of chunks.
+// chunkSize is the number of entries in one chunk of a lane. 256 entries fill one memory page: small
+// enough for ten thousand queues, and large enough that a deep queue needs few chunks.
 const (
 	chunkSize  = 256
 	smallChunk = 8
 	maxSpare   = 64
 )
 
-// laneEntry is a place in a lane. The place stays when the message goes, so
-// that the order of the others can be searched; msg is then nil.
+// laneEntry is a slot in a lane. When its message is removed, msg becomes nil but seq stays,
+// so that binary search still works.
 type laneEntry struct {
 	seq uint64
 	msg *message
@@ -26,10 +25,10 @@ type chunk struct {
 	live    int
 }
 
-// chunkPool keeps a few empty chunks, so that a busy queue allocates none.
+// chunkPool keeps a few empty chunks for reuse, so that a busy queue does not allocate.
 type chunkPool struct{ spare []*chunk }
 
-// get gives an empty chunk; the first one of a lane starts small, since most queues hold little.
+// get returns an empty chunk. A lane's first chunk starts small, because most queues hold few messages.
 func (p *chunkPool) get(first bool) *chunk {
 	if n := len(p.spare); n > 0 {
 		c := p.spare[n-1]
@@ -51,23 +50,22 @@ func (p *chunkPool) put(c *chunk) {
 	}
 }
 
-// lane is the messages of one priority in the order in which they came. Messages
-// that are not available (uncommitted) keep their place in it: a backout gives
-// them back by changing their state. Positions are sequence numbers, so cursors
-// need no care when messages go.
+// lane holds a queue's messages of one priority, in arrival order. Uncommitted messages keep their
+// slots, so a backout only changes their state. Positions are sequence numbers, so cursors stay valid
+// when messages are removed.
 type lane struct {
 	chunks []*chunk
 	first  int // index in chunks[0] of its first live entry
 	live   int
-	// from: every message before it is known not to be available. It makes the
-	// next get O(1) also while a long unit of work holds the head of the queue.
+	// No message with a seq below from is available. This keeps a get O(1) even while a long unit of work
+	// holds the messages at the head of the queue.
 	from uint64
-	// Where after last stood: a scan goes on from there without searching. The
-	// seq found there proves that it still is the place, so it may be stale.
+	// scanChunk and scanEntry cache the position of the last result of after, so that a scan continues
+	// without a search. They may be stale: after checks the seq at that position first.
 	scanChunk, scanEntry int
 }
 
-// push appends a message; its seq is higher than every other in the lane.
+// push appends a message, whose seq must be higher than any other in the lane.
 func (l *lane) push(p *chunkPool, msg *message) {
 	n := len(l.chunks)
 	if n == 0 || len(l.chunks[n-1].entries) == chunkSize {
@@ -80,7 +78,7 @@ func (l *lane) push(p *chunkPool, msg *message) {
 	l.live++
 }
 
-// seek finds the first entry with a seq not below the given one.
+// seek returns the chunk index and entry index of the first entry whose seq is at least seq.
 func (l *lane) seek(seq uint64) (ci, ei int) {
 	if len(l.chunks) == 0 {
 		return 0, 0
@@ -114,7 +112,7 @@ func searchEntries(e []laneEntry, seq uint64) int {
 	return lo
 }
 
-// after is the first message behind seq, available or not; nil at the end.
+// after returns the first message after seq, available or not. It returns nil at the end of the lane.
 func (l *lane) after(seq uint64) *message {
 	ci, ei := l.scanChunk, l.scanEntry
 	if ci < len(l.chunks) && ei < len(l.chunks[ci].entries) && l.chunks[ci].entries[ei].seq == seq {
@@ -133,7 +131,7 @@ func (l *lane) after(seq uint64) *message {
 	return nil
 }
 
-// firstAvailable is the first message that a getter could have; nil if there is none.
+// firstAvailable returns the first message that an application could get, or nil.
 func (l *lane) firstAvailable() *message {
 	ci, ei := l.seek(l.from)
 	for ; ci < len(l.chunks); ci, ei = ci+1, 0 {
@@ -173,7 +171,7 @@ func (l *lane) remove(p *chunkPool, msg *message) {
 			l.first++
 		}
 	case len(c.entries) >= chunkSize/4 && c.live < len(c.entries)/4:
-		// Few are left of many: close the gaps so that scans do not pay for them.
+		// The chunk is mostly empty. Compact it, so that scans need not skip the gaps.
 		c.entries = slices.DeleteFunc(c.entries, func(e laneEntry) bool { return e.msg == nil })
 		if ci == 0 {
 			l.first = 0
@@ -181,7 +179,7 @@ func (l *lane) remove(p *chunkPool, msg *message) {
 	}
 }
 
-// drop removes a chunk in which nothing lives.
+// drop removes a chunk that has no messages left.
 func (l *lane) drop(p *chunkPool, ci int) {
 	c := l.chunks[ci]
 	switch {

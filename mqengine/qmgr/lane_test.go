@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// TestLaneAgainstSlice drives a lane and a plain slice with the same operations.
+// TestLaneAgainstSlice applies the same operations to a lane and a plain slice, and compares them.
 func TestLaneAgainstSlice(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -87,8 +87,7 @@ func TestLaneAgainstSlice(t *testing.T) {
 	})
 }
 
-// TestLaneMemoryIsBounded: a queue through which a million messages passed while
-// one stayed does not hold a million places.
+// A lane stays small when a million messages pass through it while one stays at its head.
 func TestLaneMemoryIsBounded(t *testing.T) {
 	t.Parallel()
 	var pool chunkPool
@@ -108,6 +107,6 @@ func TestLaneMemoryIsBounded(t *testing.T) {
 		places += cap(c.entries)
 	}
 	if places > 4*chunkSize {
-		t.Errorf("%d places for one message", places)
+		t.Errorf("%d slots for one message", places)
 	}
 }

@@ -14,44 +14,44 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// listenerPrefix begins the records of listeners that a script of the creation
-// started: there is no network then, the first start makes up for it.
+// listenerPrefix is the key prefix of the records of listeners that a creation script started.
+// There is no network during creation, so these listeners start with the queue manager's first start.
 const listenerPrefix = "listener/"
 
-// OwnListener is what the listener of Config.Listen is called.
+// OwnListener is the name of the listener on Config.Listen.
 const OwnListener = "SYSTEM.DEFAULT.LISTENER.TCP"
 
-// ListenerOfCreation is what MQ calls the listener that crtmqm -p makes. Files that stop
-// it mean the one that came with the queue manager, whatever its name.
+// ListenerOfCreation is MQ's name for the listener that crtmqm -p creates. Scripts use it to refer to the
+// queue manager's default listener, so it stands for OwnListener unless an object has this name.
 const ListenerOfCreation = "SYSTEM.LISTENER.TCP.1"
 
-// listener is a listener that runs or is being started. What it was started with
-// stays in force until it is stopped, whatever becomes of the definition.
+// listener is a listener that is running or starting. It keeps its settings until it is stopped,
+// even if its definition changes.
 type listener struct {
 	name    string
-	def     *object.Object // nil for the process's own address without a definition of that name
-	addr    string         // host:port that was asked for, then the one that is bound
+	def     *object.Object // nil for OwnListener if no object has that name
+	addr    string         // host:port as requested, and once running as bound
 	running bool
-	// came: it started with the process, and no command has started it yet.
-	came    bool
-	started time.Time
-	// Who waits for it to start; nil for the queue manager itself.
+	// autoStarted is set if the listener started with the process and has had no START LISTENER yet.
+	autoStarted bool
+	started     time.Time
+	// conn and tag identify the START LISTENER call that awaits a reply. conn is nil for an automatic start.
 	conn *conn
 	tag  uint64
 }
 
-// listeners are those that run or are being started.
+// listeners holds the listeners that are running or starting.
 type listeners struct {
 	catalog *catalog
 
 	active map[string]*listener
-	// wanted are those that the creation's script started.
+	// wanted holds the names of the listeners that a creation script started.
 	wanted map[string]bool
 }
 
 func (ls *listeners) init() { ls.active, ls.wanted = map[string]*listener{}, map[string]bool{} }
 
-// sorted are the active listeners by name.
+// sorted returns the active listeners, sorted by name.
 func (ls *listeners) sorted() []*listener {
 	out := make([]*listener, 0, len(ls.active))
 	for _, a := range ls.active {
@@ -61,18 +61,18 @@ func (ls *listeners) sorted() []*listener {
 	return out
 }
 
-// startListeners starts what runs with the queue manager: its own address, which
-// the shell has bound already, and the listeners with CONTROL(QMGR) or (STARTONLY).
+// startListeners runs when the queue manager starts. It registers Config.Listen, which is already bound,
+// and starts the listeners with CONTROL(QMGR) or CONTROL(STARTONLY).
 func (ls *listeners) startListeners(fx *Effects) {
 	if ls.catalog.cfg.Listen != "" {
 		ls.active[OwnListener] = &listener{
-			name: OwnListener, def: ls.catalog.objectNamed(object.Listener, OwnListener), addr: ls.catalog.cfg.Listen, running: true, came: true, started: fx.now,
+			name: OwnListener, def: ls.catalog.objectNamed(object.Listener, OwnListener), addr: ls.catalog.cfg.Listen, running: true, autoStarted: true, started: fx.now,
 		}
 	}
 	if ls.catalog.cfg.Creating || ls.catalog.cfg.NoListeners {
 		return
 	}
-	for _, name := range sortedStrings(ls.wanted) { // also one that was deleted since
+	for _, name := range sortedStrings(ls.wanted) { // including listeners that were deleted since
 		fx.Unit.DeleteRecord(listenerPrefix + name)
 		fx.Unit.Sync = true
 	}
@@ -84,8 +84,8 @@ func (ls *listeners) startListeners(fx *Effects) {
 	clear(ls.wanted)
 }
 
-// YieldListen, called before Start, gives up the process's own address if a listener that
-// starts with the queue manager wants the same port.
+// YieldListen clears Config.Listen if a listener that starts with the queue manager needs the same
+// port, and reports whether it did. Call it before Start.
 func (m *Machine) YieldListen() bool {
 	host, port, err := net.SplitHostPort(m.catalog.cfg.Listen)
 	if err != nil || m.catalog.cfg.NoListeners {
@@ -102,36 +102,36 @@ func (m *Machine) YieldListen() bool {
 	return false
 }
 
-// startListener asks the shell to bind the address of a definition, and answers c after that, if set.
+// startListener requests that a definition's address be bound. If c is not nil, it gets a reply afterwards.
 func (ls *listeners) startListener(fx *Effects, def *object.Object, c *conn, tag uint64) {
 	l := &listener{name: def.Name, def: def, addr: net.JoinHostPort(def.Str("IPADDR"), strconv.Itoa(def.Int("PORT"))), conn: c, tag: tag}
 	if def.Name == OwnListener && ls.catalog.cfg.Listen != "" {
-		l.addr = ls.catalog.cfg.Listen // stopped by hand: it comes back where it was
+		l.addr = ls.catalog.cfg.Listen // after STOP LISTENER, restart on the same address
 	}
 	ls.active[def.Name] = l
 	fx.Listens = append(fx.Listens, Listen{Name: l.name, Addr: l.addr})
 }
 
-// listenerMeant is the name of the listener that a START or STOP is about.
-func (ls *listeners) listenerMeant(name string) string {
+// resolveName returns the name of the listener that a START or STOP refers to. See ListenerOfCreation.
+func (ls *listeners) resolveName(name string) string {
 	if name == ListenerOfCreation && ls.catalog.objectNamed(object.Listener, name) == nil && ls.active[name] == nil {
 		return OwnListener
 	}
 	return name
 }
 
-// startListenerCall is START LISTENER. It is answered when the port is bound, or is not.
+// startListenerCall implements START LISTENER. The reply follows once binding the port succeeds or fails.
 func (ls *listeners) startListenerCall(fx *Effects, c *conn, tag uint64, cmd *mqsc.Command) {
-	name := ls.listenerMeant(cmd.Name)
+	name := ls.resolveName(cmd.Name)
 	def := ls.catalog.objectNamed(object.Listener, name)
 	switch {
 	case def == nil:
 		c.ok(fx, tag, notFound(name))
 	case ls.active[name] != nil && ignoresState(cmd):
 		c.ok(fx, tag, done("AMQ8021I"))
-	case ls.active[name] != nil && ls.active[name].came:
+	case ls.active[name] != nil && ls.active[name].autoStarted:
 		l := ls.active[name]
-		l.came = false
+		l.autoStarted = false
 		c.ok(fx, tag, done("AMQ8021I", mqsc.Reply(mqi.AcceptedWithoutEffect, "START LISTENER("+name+")", "it has been running on "+l.addr+" since the queue manager started")))
 	case ls.active[name] != nil:
 		c.ok(fx, tag, failed("AMQ8730E"))
@@ -139,15 +139,15 @@ func (ls *listeners) startListenerCall(fx *Effects, c *conn, tag uint64, cmd *mq
 		ls.wanted[name] = true
 		fx.Unit.SetRecord(listenerPrefix+name, []byte{recordVersion})
 		fx.Unit.Sync = true
-		c.ok(fx, tag, done("AMQ8021I", openListener(def.Name, net.JoinHostPort(def.Str("IPADDR"), "0"))...))
+		c.ok(fx, tag, done("AMQ8021I", allAddressesRemark(def.Name, net.JoinHostPort(def.Str("IPADDR"), "0"))...))
 	default:
 		ls.startListener(fx, def, c, tag)
 	}
 }
 
-// stopListener is STOP LISTENER: it refuses new links, and running channels continue.
+// stopListener implements STOP LISTENER. New links are refused, but running channels continue.
 func (ls *listeners) stopListener(fx *Effects, cmd *mqsc.Command) mqsc.Result {
-	name := ls.listenerMeant(cmd.Name)
+	name := ls.resolveName(cmd.Name)
 	l := ls.active[name]
 	switch {
 	case ls.wanted[name]:
@@ -155,7 +155,7 @@ func (ls *listeners) stopListener(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 		fx.Unit.DeleteRecord(listenerPrefix + name)
 		fx.Unit.Sync = true
 		return done("AMQ8706I")
-	case l == nil && name != cmd.Name: // there is none that came with the queue manager
+	case l == nil && name != cmd.Name: // ListenerOfCreation was named, but OwnListener is not running
 		return done("AMQ8706I", mqsc.Reply(mqi.AcceptedWithoutEffect, "STOP LISTENER("+cmd.Name+")", "it is not running"))
 	case l == nil && ls.catalog.objectNamed(object.Listener, name) == nil:
 		return notFound(name)
@@ -172,10 +172,10 @@ func (ls *listeners) stopListener(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	return done("AMQ8706I")
 }
 
-// ignoresState reports whether a command succeeds also if things are as it wants them already.
+// ignoresState reports whether a command should succeed if the object is already in the requested state.
 func ignoresState(cmd *mqsc.Command) bool { return param(cmd, "IGNSTATE") == "YES" }
 
-// listenerUp: the port is bound, links may come.
+// listenerUp marks a listener as running once its port is bound.
 func (ls *listeners) listenerUp(fx *Effects, ev ListenerUp) {
 	l := ls.active[ev.Name]
 	if l == nil || l.running {
@@ -183,14 +183,14 @@ func (ls *listeners) listenerUp(fx *Effects, ev ListenerUp) {
 	}
 	l.running, l.addr, l.started = true, ev.Addr, fx.now
 	logf(fx, "AMQ5026I", "The listener '%s' has started on %s.", l.name, l.addr)
-	remarks := openListener(l.name, l.addr)
+	remarks := allAddressesRemark(l.name, l.addr)
 	for _, r := range remarks {
 		logf(fx, r.ID, "%s", r.Text)
 	}
 	ls.answerStarter(fx, l, done("AMQ8021I", remarks...))
 }
 
-// AllAddresses reports whether a listener's address, host:port, is every address of the host.
+// AllAddresses reports whether a listener on addr, host:port, accepts connections on all addresses of the host.
 func AllAddresses(addr string) bool {
 	host, _, err := net.SplitHostPort(addr)
 	if err != nil {
@@ -200,15 +200,15 @@ func AllAddresses(addr string) bool {
 	return host == "" || ip != nil && ip.IsUnspecified()
 }
 
-// openListener is the remark about a listener that anybody can reach.
-func openListener(name, addr string) []mqsc.Response {
+// allAddressesRemark returns a warning if the listener accepts connections on all addresses.
+func allAddressesRemark(name, addr string) []mqsc.Response {
 	if !AllAddresses(addr) {
 		return nil
 	}
 	return []mqsc.Response{mqsc.Reply(mqi.ListensToAll, name)}
 }
 
-// inUse is a listener's definition with the address that is bound, while it runs.
+// inUse returns the definition to display. For a running listener it contains the bound address.
 func (ls *listeners) inUse(o *object.Object) *object.Object {
 	l := ls.active[o.Name]
 	if o.Kind() != object.Listener || l == nil || !l.running {
@@ -226,7 +226,7 @@ func (ls *listeners) inUse(o *object.Object) *object.Object {
 	return shown
 }
 
-// listenerDown: the port could not be bound, or the listener ended by itself.
+// listenerDown removes a listener whose port could not be bound, or that ended unexpectedly.
 func (ls *listeners) listenerDown(fx *Effects, ev ListenerDown) {
 	l := ls.active[ev.Name]
 	if l == nil {
@@ -237,7 +237,7 @@ func (ls *listeners) listenerDown(fx *Effects, ev ListenerDown) {
 		logf(fx, "AMQ5027I", "The listener '%s' has ended: %s.", l.name, ev.Reason)
 		return
 	}
-	_, port, _ := net.SplitHostPort(l.addr) // joined above
+	_, port, _ := net.SplitHostPort(l.addr) // l.addr came from net.JoinHostPort
 	text := fmt.Sprintf("%s: %s", mqi.AMQ("AMQ9218E", port), ev.Reason)
 	if other := ls.listenerOn(port); other != "" {
 		text += "; listener " + other + " of this queue manager has that port"
@@ -247,7 +247,7 @@ func (ls *listeners) listenerDown(fx *Effects, ev ListenerDown) {
 	ls.answerStarter(fx, l, failedText("AMQ9218E", text))
 }
 
-// listenerOn names the running listener that has a port; blank if none has.
+// listenerOn returns the name of the running listener that uses a port, or "".
 func (ls *listeners) listenerOn(port string) string {
 	for _, l := range ls.sorted() {
 		if _, p, err := net.SplitHostPort(l.addr); err == nil && l.running && p == port {
@@ -264,7 +264,7 @@ func (ls *listeners) answerStarter(fx *Effects, l *listener, res mqsc.Result) {
 	l.conn = nil
 }
 
-// restoreListener takes back a record of a listener that the creation started.
+// restoreListener loads a record with listenerPrefix. It returns false for any other key.
 func (ls *listeners) restoreListener(key string) bool {
 	name, ok := strings.CutPrefix(key, listenerPrefix)
 	if ok {
@@ -273,7 +273,7 @@ func (ls *listeners) restoreListener(key string) bool {
 	return ok
 }
 
-// displayListener is DISPLAY LSSTATUS: the listeners that run or are being started.
+// displayListener implements DISPLAY LSSTATUS for the listeners that are running or starting.
 func (ls *listeners) displayListener(now time.Time, cmd *mqsc.Command) mqsc.Result {
 	r := newReport(cmd, "AMQ8631I")
 	for _, l := range ls.sorted() {
@@ -287,7 +287,7 @@ func (ls *listeners) displayListener(now time.Time, cmd *mqsc.Command) mqsc.Resu
 func (ls *listeners) listenerValue(now time.Time, l *listener, keyword string) []string {
 	host, port, err := net.SplitHostPort(l.addr)
 	if err != nil {
-		host = l.addr // a network without ports: the simulator's
+		host = l.addr // the simulator's addresses have no port
 	}
 	switch keyword {
 	case "LISTENER":
@@ -309,7 +309,7 @@ func (ls *listeners) listenerValue(now time.Time, l *listener, keyword string) [
 		return clock(now, milli(l.started), timeLayout)
 	case "CONTROL":
 		if l.name == OwnListener && ls.catalog.cfg.Listen != "" {
-			return []string{"QMGR"} // it began with the process
+			return []string{"QMGR"} // it started with the process
 		}
 	case "TRPTYPE":
 		return []string{"TCP"}
@@ -321,7 +321,7 @@ func (ls *listeners) listenerValue(now time.Time, l *listener, keyword string) [
 	return values
 }
 
-// milli is a time in Unix milliseconds, 0 for none.
+// milli returns t in Unix milliseconds, or 0 for the zero time.
 func milli(t time.Time) int64 {
 	if t.IsZero() {
 		return 0

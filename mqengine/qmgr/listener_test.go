@@ -7,15 +7,15 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// asked tells what was asked of the network since the last time.
-func (r *rig) asked() string {
+// listenEffects returns the listener effects since its last call.
+func (r *rig) listenEffects() string {
 	s := strings.Join(r.listens, ", ")
 	r.listens = nil
 	return s
 }
 
-// startListener sends START LISTENER, which is answered later.
-func (r *rig) startListener(text string) uint64 {
+// sendCommand sends a command and returns its tag, because the reply to START LISTENER is delayed.
+func (r *rig) sendCommand(text string) uint64 {
 	r.t.Helper()
 	cmd, err := mqsc.Parse(text)
 	if err != nil {
@@ -39,12 +39,12 @@ func TestListenerStartsAndStops(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.define("DEFINE LISTENER(L1) TRPTYPE(TCP) PORT(1500) IPADDR('10.0.0.1') DESCR('the first')")
-	check(t, "a definition does nothing", r.asked(), "")
+	check(t, "a definition does nothing", r.listenEffects(), "")
 	if got := r.mqsc("DISPLAY LSSTATUS(*)"); !strings.HasPrefix(got, "AMQ8147E") {
 		t.Error(got)
 	}
-	start := r.startListener("START LISTENER(L1)")
-	check(t, "asked", r.asked(), "L1 10.0.0.1:1500")
+	start := r.sendCommand("START LISTENER(L1)")
+	check(t, "listen request", r.listenEffects(), "L1 10.0.0.1:1500")
 	check(t, "not before it is bound", r.result(start), "waiting")
 	if got := r.mqsc("DISPLAY LSSTATUS(L1) STATUS"); !strings.Contains(got, "STATUS(STARTING)") {
 		t.Error(got)
@@ -73,27 +73,27 @@ func TestListenerStartsAndStops(t *testing.T) {
 		"STOP LISTENER('lower')":             "AMQ8147E",
 		"DELETE LISTENER(NONE) IGNSTATE(NO)": "AMQ8147E",
 	} {
-		if got := r.result(r.startListener(text)); got != want {
+		if got := r.result(r.sendCommand(text)); got != want {
 			t.Errorf("%s: %s, want %s", text, got, want)
 		}
 	}
-	check(t, "nothing of it reached the network", r.asked(), "")
+	check(t, "no listen requests", r.listenEffects(), "")
 	if got := r.mqsc("DISPLAY LSSTATUS(L1) PORT"); !strings.Contains(got, "PORT(1500)") {
 		t.Errorf("a change took effect on a running listener: %s", got)
 	}
-	check(t, "stop", r.result(r.startListener("STOP LISTENER(L1)")), "AMQ8706I")
-	check(t, "closed", r.asked(), "-L1")
-	check(t, "twice", r.result(r.startListener("STOP LISTENER(L1)")), "AMQ8731E")
-	check(t, "twice, ignored", r.result(r.startListener("STOP LISTENER(L1) IGNSTATE(YES)")), "AMQ8706I")
-	again := r.startListener("START LISTENER(L1)")
-	check(t, "with what was altered", r.asked(), "L1 10.0.0.1:1600")
+	check(t, "stop", r.result(r.sendCommand("STOP LISTENER(L1)")), "AMQ8706I")
+	check(t, "closed", r.listenEffects(), "-L1")
+	check(t, "twice", r.result(r.sendCommand("STOP LISTENER(L1)")), "AMQ8731E")
+	check(t, "twice, ignored", r.result(r.sendCommand("STOP LISTENER(L1) IGNSTATE(YES)")), "AMQ8706I")
+	again := r.sendCommand("START LISTENER(L1)")
+	check(t, "restart uses the altered port", r.listenEffects(), "L1 10.0.0.1:1600")
 	r.step(ListenerUp{Name: "L1", Addr: "10.0.0.1:1600"})
 	check(t, "started again", r.result(again), "AMQ8021I")
 	r.step(ListenerDown{Name: "L1", Reason: "the network is gone"})
 	if got := r.mqsc("DISPLAY LSSTATUS(L1)"); !strings.HasPrefix(got, "AMQ8147E") {
 		t.Error(got)
 	}
-	check(t, "deleted", r.result(r.startListener("DELETE LISTENER(L1)")), "AMQ8628I")
+	check(t, "deleted", r.result(r.sendCommand("DELETE LISTENER(L1)")), "AMQ8628I")
 }
 
 func TestListenerPortInUse(t *testing.T) {
@@ -105,8 +105,8 @@ func TestListenerPortInUse(t *testing.T) {
 	if got := r.mqsc("DISPLAY LSSTATUS(*) PORT CONTROL"); !strings.Contains(got, "LISTENER(SYSTEM.DEFAULT.LISTENER.TCP) STATUS(RUNNING) CONTROL(QMGR) PID(0) PORT(1414)") {
 		t.Error(got)
 	}
-	start := r.startListener("START LISTENER(L1)")
-	check(t, "every address", r.asked(), "L1 :1414")
+	start := r.sendCommand("START LISTENER(L1)")
+	check(t, "every address", r.listenEffects(), "L1 :1414")
 	r.step(ListenerDown{Name: "L1", Reason: "listen on :1414: address already in use"})
 	res := r.replies[start].Result.(mqsc.Result)
 	if text := res.Responses[0].String(); !res.Failed || !strings.Contains(text, "AMQ9218E") || !strings.Contains(text, "port number 1414") ||
@@ -116,18 +116,18 @@ func TestListenerPortInUse(t *testing.T) {
 	if len(r.log) == 0 || r.log[len(r.log)-1].ID != "AMQ9218E" {
 		t.Errorf("the log has %v", r.log)
 	}
-	// The process's own address can be stopped too, and comes back where it was.
+	// The listener on Config.Listen can be stopped too, and restarts on the same address.
 	r.mqsc("STOP LISTENER(SYSTEM.DEFAULT.LISTENER.TCP)")
-	check(t, "own", r.asked(), "-SYSTEM.DEFAULT.LISTENER.TCP")
-	r.startListener("START LISTENER(SYSTEM.DEFAULT.LISTENER.TCP)")
-	check(t, "own again", r.asked(), "SYSTEM.DEFAULT.LISTENER.TCP 127.0.0.1:1414")
-	// An application that left while its listener was being started is not answered.
+	check(t, "stop the default listener", r.listenEffects(), "-SYSTEM.DEFAULT.LISTENER.TCP")
+	r.sendCommand("START LISTENER(SYSTEM.DEFAULT.LISTENER.TCP)")
+	check(t, "restart the default listener", r.listenEffects(), "SYSTEM.DEFAULT.LISTENER.TCP 127.0.0.1:1414")
+	// An application that disconnects while its listener is starting gets no reply.
 	r.step(Disconnect{Conn: 9999, Abrupt: true})
 	r.step(ListenerUp{Name: "SYSTEM.DEFAULT.LISTENER.TCP", Addr: "127.0.0.1:1414"})
 }
 
-// CONTROL says which listeners start with the queue manager; one that the
-// creation's script started is started once more.
+// CONTROL determines which listeners start with the queue manager. A listener that the creation script
+// started also starts, but only the first time.
 func TestListenerControl(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -135,23 +135,22 @@ func TestListenerControl(t *testing.T) {
 	r.crash()
 	r.define("DEFINE LISTENER(A) PORT(1) CONTROL(QMGR)", "DEFINE LISTENER(B) PORT(2) CONTROL(STARTONLY)",
 		"DEFINE LISTENER(C) PORT(3)", "DEFINE LISTENER(D) PORT(4)", "DEFINE LISTENER(E) PORT(5)")
-	check(t, "C", r.result(r.startListener("START LISTENER(C)")), "AMQ8021I")
-	check(t, "D", r.result(r.startListener("START LISTENER(D)")), "AMQ8021I")
-	check(t, "not D", r.result(r.startListener("STOP LISTENER(D)")), "AMQ8706I")
-	check(t, "E", r.result(r.startListener("START LISTENER(E)")), "AMQ8021I")
+	check(t, "C", r.result(r.sendCommand("START LISTENER(C)")), "AMQ8021I")
+	check(t, "D", r.result(r.sendCommand("START LISTENER(D)")), "AMQ8021I")
+	check(t, "not D", r.result(r.sendCommand("STOP LISTENER(D)")), "AMQ8706I")
+	check(t, "E", r.result(r.sendCommand("START LISTENER(E)")), "AMQ8021I")
 	r.define("DELETE LISTENER(E)")
 	r.crash()
-	check(t, "no network during the creation", r.asked(), "")
+	check(t, "no network during the creation", r.listenEffects(), "")
 	r.cfg.Creating = false
 	r.crash()
-	check(t, "the first start", r.asked(), "A :1, B :2, C :3")
+	check(t, "the first start", r.listenEffects(), "A :1, B :2, C :3")
 	r.define("DEFINE LISTENER(E) PORT(5)")
 	r.crash()
-	check(t, "later ones", r.asked(), "A :1, B :2")
+	check(t, "later starts", r.listenEffects(), "A :1, B :2")
 }
 
-// The process's own address gives way to a listener that starts with the queue manager
-// and wants the same port.
+// Config.Listen is dropped if a listener that starts with the queue manager needs the same port.
 func TestYieldListen(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
@@ -175,18 +174,17 @@ func TestYieldListen(t *testing.T) {
 	}
 }
 
-// Files for containers of MQ stop the listener that came with the queue manager, or start
-// it once more: both are accepted.
-func TestListener_OfTheCreation(t *testing.T) {
+// Scripts for IBM's container image stop the default listener, or start it again. Both are accepted.
+func TestListener_DefaultListenerAcceptsStartAndStop(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	stop := "STOP LISTENER('" + ListenerOfCreation + "')"
 	if got := r.mqsc(stop); !strings.Contains(got, "AMQ8706I") || !strings.Contains(got, "it is not running") {
 		t.Error(got)
 	}
-	r.m.listeners.active[OwnListener] = &listener{name: OwnListener, addr: "127.0.0.1:1414", running: true, came: true}
+	r.m.listeners.active[OwnListener] = &listener{name: OwnListener, addr: "127.0.0.1:1414", running: true, autoStarted: true}
 	for _, want := range []string{"AMQ8021I", "AMQ8730E"} {
-		check(t, "start", r.result(r.startListener("START LISTENER("+OwnListener+")")), want)
+		check(t, "start", r.result(r.sendCommand("START LISTENER("+OwnListener+")")), want)
 	}
 	if got := r.mqsc(stop); !strings.Contains(got, "AMQ8706I") || r.m.listeners.active[OwnListener] != nil {
 		t.Error(got)

@@ -4,8 +4,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// lock hides a browsed message from everybody but the handle that browses. It
-// still counts in CURDEPTH.
+// lock hides a browsed message from all other handles. The message still counts in CURDEPTH.
 func (h *handle) lock(msg *message) {
 	msg.state = msgLocked
 	h.locked = msg
@@ -16,7 +15,7 @@ func (h *handle) holds(msg *message) bool {
 	return msg != nil && h.locked == msg && msg.state == msgLocked
 }
 
-// unlock shows the handle's locked message to everybody again; false: there is none.
+// unlock makes the handle's locked message available again. It returns false if there is none.
 func (qs *queues) unlock(fx *Effects, h *handle) bool {
 	msg := h.locked
 	h.locked = nil
@@ -29,7 +28,7 @@ func (qs *queues) unlock(fx *Effects, h *handle) bool {
 	return true
 }
 
-// unlockCall is an MQGET with MQGMO_UNLOCK: it gives no message.
+// unlockCall implements MQGET with MQGMO_UNLOCK, which returns no message.
 func (qs *queues) unlockCall(fx *Effects, c *conn, tag uint64, h *handle, gmo *mqi.GMO) {
 	switch {
 	case gmo.Options&^(mqi.MQGMO_UNLOCK|mqi.MQGMO_NO_SYNCPOINT|mqi.MQGMO_FAIL_IF_QUIESCING) != 0:
@@ -43,8 +42,8 @@ func (qs *queues) unlockCall(fx *Effects, c *conn, tag uint64, h *handle, gmo *m
 	}
 }
 
-// withOwn shows the handle its own locked message during one look at the queue.
-func (h *handle) withOwn(look func()) {
+// withLockedVisible calls look while the handle's own locked message is temporarily available.
+func (h *handle) withLockedVisible(look func()) {
 	msg := h.locked
 	if !h.holds(msg) {
 		look()

@@ -9,35 +9,36 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// Config is what a queue manager is made of besides its records.
+// Config holds the settings of a queue manager that are not in its stored records.
 type Config struct {
 	Name string
-	// QMID may be blank: the records have it.
+	// QMID may be blank, because the stored records contain it.
 	QMID  string
 	Order workload.Order
-	// IDSeed is where the counter in message ids begins; it must differ between
-	// starts. 0 takes StartTime in nanoseconds.
+	// IDSeed is the initial value of the counter in message ids. It must differ between starts.
+	// If it is 0, StartTime in nanoseconds is used.
 	IDSeed    uint64
 	StartTime time.Time
-	// ConnName is where other queue managers reach this one, host(port), for a CLUSRCVR without CONNAME.
+	// ConnName is the address, host(port), that is published for a CLUSRCVR without CONNAME.
 	ConnName string
-	// Listen is the address, host:port, on which the shell takes channels, for DISPLAY LSSTATUS; blank for none.
+	// Listen is the address, host:port, on which the process accepts channels, or blank for none.
+	// DISPLAY LSSTATUS shows it.
 	Listen string
-	// PID is the process and Host the name of its computer, for displays.
+	// PID and Host are the process id and host name that DISPLAY commands show.
 	PID  int
 	Host string
-	// Creating: the scripts of the creation are being run, there is no network yet.
+	// Creating is set while the creation scripts run. There is no network at that time.
 	Creating bool
-	// NoListeners: those that run with the queue manager are not started.
+	// NoListeners suppresses the listeners that would start with the queue manager.
 	NoListeners bool
-	// NewBody numbers a body that the machine has made of another (Effects.Copies).
-	// Without it reports carry no data and no message is cut into segments.
+	// NewBody allocates the id of a body that the machine copies from another (Effects.Copies).
+	// If it is nil, reports carry no data and no message is split into segments.
 	NewBody func() store.BodyID
-	// MaxPending limits the bytes of messages in all units of work; 0 for 1 GiB.
+	// MaxPending limits the bytes of uncommitted messages in all units of work. The default is 1 GiB.
 	MaxPending int64
-	// MaxConns limits connections; 0 for 10,000.
+	// MaxConns limits the number of connections. The default is 10,000.
 	MaxConns int
-	// ExpiryInterval is how often expired messages are looked for; 0 for five minutes, as in MQ.
+	// ExpiryInterval is the time between scans for expired messages. The default is five minutes, as in MQ.
 	ExpiryInterval time.Duration
 }
 
@@ -47,10 +48,10 @@ const (
 	defaultExpiryInterval = 5 * time.Minute
 )
 
-// Machine is one queue manager. Its methods are for one goroutine.
+// Machine is one queue manager. It is not safe for concurrent use.
 //
-// It consists of parts. A part calls only those above it in this list, and
-// reports to the others through small interfaces, which Machine implements.
+// Its fields are its parts. A part calls only the parts listed above it. It notifies the later parts
+// through small interfaces, which Machine implements.
 type Machine struct {
 	catalog         catalog
 	queues          queues
@@ -66,10 +67,10 @@ type Machine struct {
 
 	timers   timers
 	schedule schedule
-	restore  *restoring // until Start
+	restore  *restoring // nil after Start
 }
 
-// New makes a queue manager without any object. Restore its records and messages, then Start it.
+// New returns a queue manager without objects. Restore its records and messages, then call Start.
 func New(cfg Config) *Machine {
 	if cfg.MaxConns <= 0 {
 		cfg.MaxConns = defaultMaxConns
@@ -91,7 +92,7 @@ func New(cfg Config) *Machine {
 	return m
 }
 
-// connectParts gives every part those that it calls: parts above it in Machine only.
+// connectParts gives each part pointers to the parts that it calls, all of which are above it in Machine.
 func (m *Machine) connectParts() {
 	m.queues = queues{catalog: &m.catalog, timers: &m.timers, events: m}
 	m.member = member{catalog: &m.catalog, queues: &m.queues, schedule: &m.schedule, events: m}
@@ -116,13 +117,13 @@ func (m *Machine) connectParts() {
 	}
 }
 
-// Name is the queue manager's name.
+// Name returns the queue manager's name.
 func (m *Machine) Name() string { return m.catalog.name }
 
-// QMID is the queue manager's identifier, known after its records are restored.
+// QMID returns the queue manager's identifier, which is known once its records are restored.
 func (m *Machine) QMID() string { return m.catalog.qmid }
 
-// Step takes one event.
+// Step handles one event and appends the results to fx.
 func (m *Machine) Step(now time.Time, ev Event, fx *Effects) {
 	fx.now = now
 	switch ev := ev.(type) {
@@ -160,14 +161,14 @@ func (m *Machine) Step(now time.Time, ev Event, fx *Effects) {
 func (m *Machine) tick(fx *Effects) {
 	for t := m.timers.next(); t != nil && t.when <= fx.now.UnixNano(); t = m.timers.next() {
 		m.timers.stop(t)
-		t.what.timeout(fx)
+		t.handler.timeout(fx)
 	}
 	if d := m.clusterDeadline(); !d.IsZero() && !d.After(fx.now) {
 		m.clusterTick(fx)
 	}
 }
 
-// NextDeadline is when a Tick is due at the latest; zero for never.
+// NextDeadline returns the time at which the next Tick is due, or zero if none is.
 func (m *Machine) NextDeadline() time.Time {
 	next := m.clusterDeadline()
 	if t := m.timers.next(); t != nil {
@@ -178,7 +179,7 @@ func (m *Machine) NextDeadline() time.Time {
 	return next
 }
 
-// call carries out one request, or keeps it until the calls before it are done.
+// call runs one request, or queues it if an earlier call of the connection is still parked.
 func (m *Machine) call(fx *Effects, ev Call) {
 	c := m.sessions.conns[ev.Conn]
 	if c == nil {
@@ -206,7 +207,7 @@ func (m *Machine) call(fx *Effects, ev Call) {
 	m.perform(fx, c, ev.Tag, ev.Request, false)
 }
 
-// discard drops the body of a request that will not be carried out.
+// discard drops the body of a request that will not run.
 func discard(fx *Effects, req Request) {
 	switch put := req.(type) {
 	case PutReq:
@@ -216,9 +217,10 @@ func discard(fx *Effects, req Request) {
 	}
 }
 
-// perform carries out a request. last: it waited for the repository as long as it may.
+// perform runs a request. If last is set, the request has timed out waiting for the repository
+// and must not wait again.
 func (m *Machine) perform(fx *Effects, c *conn, tag uint64, req Request, last bool) {
-	if m.sessions.quiescing && failsNow(req) {
+	if m.sessions.quiescing && failsIfQuiescing(req) {
 		discard(fx, req)
 		c.fail(fx, tag, mqi.MQRC_Q_MGR_QUIESCING)
 		return
@@ -231,7 +233,7 @@ func (m *Machine) perform(fx *Effects, c *conn, tag uint64, req Request, last bo
 	switch req := req.(type) {
 	case PutReq:
 		m.sessions.put(fx, c, tag, &req, last)
-	case *PutReq: // spares the caller a copy
+	case *PutReq: // saves the caller a copy
 		m.sessions.put(fx, c, tag, req, last)
 	case GetReq:
 		m.sessions.get(fx, c, tag, &req)
@@ -260,8 +262,8 @@ func (m *Machine) perform(fx *Effects, c *conn, tag uint64, req Request, last bo
 	}
 }
 
-// StartsCommandServer reports whether the shell shall start the command server, SCMDSERV(QMGR).
-// It is for the start, before the first Step.
+// StartsCommandServer reports whether the caller should start the command server: SCMDSERV(QMGR).
+// Call it before the first Step.
 func (m *Machine) StartsCommandServer() bool {
 	return m.catalog.qmgrObject().Str("SCMDSERV") != "MANUAL"
 }

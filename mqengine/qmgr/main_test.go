@@ -6,6 +6,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	debug.SetGCPercent(400) // with little live memory, collecting takes a quarter of these tests' time
+	debug.SetGCPercent(400) // the heap is small, so by default GC takes a quarter of the test time
 	m.Run()
 }

@@ -7,26 +7,26 @@ import (
 	sel "github.com/situationd/situationd/mqengine/selector"
 )
 
-// indexFrom is the number of messages from which a get by id uses an index:
-// below it a scan is as fast, and most queues never need one.
+// indexFrom is the queue depth from which a get by id uses an index. Below it a scan is as fast,
+// so most queues never need an index.
 const indexFrom = 16
 
-// matcher is what a get asks of a message. The zero value takes any.
+// matcher holds the conditions of a get. The zero value matches any message.
 type matcher struct {
-	by       int32 // MQMO_* bits that count
+	by       int32 // MQMO_* bits of the fields to compare
 	msgID    mqi.MsgId
 	correlID mqi.MsgId
 	groupID  mqi.MsgId
 	seqNo    int32
 	offset   int32
-	// selection is what the handle's selection string asks; nil for nothing.
+	// selection is the handle's compiled selection string, or nil.
 	selection *sel.Selector
 }
 
-// any reports whether every message will do.
+// any reports whether the matcher accepts every message.
 func (w *matcher) any() bool { return w.by == 0 && w.selection == nil }
 
-// matcherOf reads the match options. An id of MQMI_NONE matches any message, as MQ has it.
+// matcherOf builds a matcher from match options. As in MQ, an id of MQMI_NONE matches any message.
 func matcherOf(options int32, md *mqi.MD) matcher {
 	w := matcher{msgID: md.MsgId, correlID: md.CorrelId, groupID: md.GroupId, seqNo: md.MsgSeqNumber, offset: md.Offset}
 	for _, id := range [...]struct {
@@ -53,8 +53,8 @@ func (w *matcher) matches(msg *message) bool {
 			(w.selection == nil || w.selection.Matches(msg))
 }
 
-// find is the first available message behind p that matches. Expired messages
-// are found too: the caller discards them and asks again.
+// find returns the first available message after p that matches. It may return an expired message,
+// which the caller discards before it calls find again.
 func (q *queue) find(w *matcher, p position) *message {
 	if w.any() && p == headOfQueue {
 		return q.firstAvailable()
@@ -86,8 +86,8 @@ func (q *queue) findIndexed(w *matcher, p position) *message {
 	return nil
 }
 
-// matchIndex finds messages by MsgId and by CorrelId. Chains of equal ids are
-// kept per lane, so that a message is always added at the end.
+// matchIndex finds messages by MsgId and by CorrelId. Messages with equal ids form one linked list
+// per lane, so that a new message is always appended.
 type matchIndex struct {
 	byMsgID, byCorrelID map[indexKey]indexChain
 }
@@ -99,7 +99,7 @@ type indexKey struct {
 
 type indexChain struct{ head, tail *message }
 
-// indexLinks are a message's places in its two chains.
+// indexLinks are a message's links in the lists for its MsgId and its CorrelId.
 type indexLinks struct {
 	msgIDPrev, msgIDNext, correlPrev, correlNext *message
 }
@@ -154,7 +154,7 @@ func (x *matchIndex) remove(msg *message) {
 	}
 }
 
-// unchain corrects the ends of a chain when the message between prev and next goes.
+// unchain updates the head and tail of a list when the message between prev and next is removed.
 func unchain(chains map[indexKey]indexChain, k indexKey, prev, next *message) {
 	if prev != nil && next != nil {
 		return

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// TestIndexAgreesWithScan: a get by id finds the same message with an index as by looking at every message.
+// A get by id finds the same message with the index as with a scan.
 func TestIndexAgreesWithScan(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {

@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/mqengine/repository"
 )
 
-// member is the queue manager as a member of clusters: what it knows and what it has published.
+// member holds the queue manager's cluster state: its repository and its own publications.
 type member struct {
 	catalog  *catalog
 	queues   *queues
@@ -16,19 +16,19 @@ type member struct {
 	events   memberEvents
 
 	repo     *repository.Repository // nil until clusterStart
-	records  []restored             // until clusterStart
-	revision uint64                 // of what instances answers
-	stale    map[string]bool        // clusters of which no full repository is reached
+	records  []restored             // stored records, buffered until clusterStart
+	revision uint64                 // incremented when the result of resolver.instances changes
+	stale    map[string]bool        // clusters with no reachable full repository
 
-	unsent     []unsentCommand // that the transmission queue did not take
-	unsentSize int             // of their payloads
+	unsent     []unsentCommand // commands that the transmission queue refused
+	unsentSize int             // total bytes of their payloads
 	unsentAt   time.Time
-	lost       map[string]bool // clusters in which one was lost
+	lost       map[string]bool // clusters for which a command was dropped
 
 	answered []string // names whose waiting opens must be tried again
 }
 
-// memberEvents are the reports and questions of member to the parts after it.
+// memberEvents are the calls from member to later parts of Machine.
 type memberEvents interface {
 	workloadChanged(fx *Effects)
 	channelsChanged(fx *Effects)
@@ -40,21 +40,21 @@ type restored struct {
 	value []byte
 }
 
-// commandQueue is where repositories get their commands.
+// commandQueue is the queue to which repository commands are addressed.
 const commandQueue = "SYSTEM.CLUSTER.COMMAND.QUEUE"
 
-// changed notes that what instances answers is different now.
+// clusterChanged records that the result of resolver.instances has changed.
 func (mb *member) clusterChanged(fx *Effects) {
 	mb.revision++
 	fx.ClusterChanged = true
 }
 
-// membership gathers the cluster attributes of all definitions.
+// membership collects the cluster attributes of the channel and queue manager definitions.
 func (mb *member) membership() repository.Membership {
 	ms := repository.Membership{InUse: mb.events.channelInUse}
 	for _, o := range mb.catalog.objectsOf(object.ClusRcvr) {
 		if clusters := mb.catalog.clustersOf(o); len(clusters) > 0 {
-			ms.Channels = append(ms.Channels, repository.OwnChannel{Clusters: clusters, Object: mb.catalog.reachable(o)})
+			ms.Channels = append(ms.Channels, repository.OwnChannel{Clusters: clusters, Object: mb.catalog.withConnName(o)})
 		}
 	}
 	for _, o := range mb.catalog.objectsOf(object.ClusSdr) {
@@ -75,17 +75,16 @@ func (mb *member) membershipChanged(fx *Effects) {
 	mb.withRepository(fx, func(rx *repository.Effects) { mb.repo.SetMembership(fx.now, mb.membership(), rx) })
 }
 
-func (mb *member) queueChanged(fx *Effects, name string, was, is *object.Object) {
-	if len(mb.catalog.clustersOf(was)) == 0 && len(mb.catalog.clustersOf(is)) == 0 {
+func (mb *member) queueChanged(fx *Effects, name string, before, after *object.Object) {
+	if len(mb.catalog.clustersOf(before)) == 0 && len(mb.catalog.clustersOf(after)) == 0 {
 		return
 	}
 	mb.withRepository(fx, func(rx *repository.Effects) {
-		mb.repo.SetQueue(fx.now, name, is, mb.catalog.clustersOf(is), rx)
+		mb.repo.SetQueue(fx.now, name, after, mb.catalog.clustersOf(after), rx)
 	})
 }
 
-// publishQueues passes the queues that which selects to the repository, and the
-// names of those that are gone.
+// publishQueues publishes the queues that which selects, and withdraws published queues that no longer exist.
 func (mb *member) publishQueues(fx *Effects, which func(*queue) bool) {
 	mb.withRepository(fx, func(rx *repository.Effects) {
 		for _, name := range mb.repo.OwnQueues() {
@@ -104,7 +103,7 @@ func (mb *member) publishQueues(fx *Effects, which func(*queue) bool) {
 	})
 }
 
-// withRepository makes one call of the repository and carries out what it wants.
+// withRepository makes one call to the repository and applies its effects.
 func (mb *member) withRepository(fx *Effects, call func(*repository.Effects)) {
 	var rx repository.Effects
 	call(&rx)
@@ -140,7 +139,7 @@ func (mb *member) withRepository(fx *Effects, call func(*repository.Effects)) {
 	}
 }
 
-// receiveCommand takes a command of another repository.
+// receiveCommand handles a command from another queue manager's repository.
 func (mb *member) receiveCommand(fx *Effects, payload []byte) {
 	if mb.repo.CatchingUp() {
 		mb.schedule.later() // for checkSources

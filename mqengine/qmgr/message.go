@@ -4,7 +4,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// bindType is when the destination of a message is chosen.
+// bindType specifies when the destination of a message is chosen.
 type bindType uint8
 
 // The kinds of binding. bindAsQDef appears only in requests to resolve.
@@ -19,7 +19,7 @@ const (
 type msgState uint8
 
 const (
-	// msgFree: in no queue, just made or just taken.
+	// msgFree: on no queue, because it was just created or removed.
 	msgFree msgState = iota
 	// msgAvailable: on its queue and committed.
 	msgAvailable
@@ -31,47 +31,47 @@ const (
 	msgLocked
 )
 
-// message is one message. What the machine knows of its body is a reference.
+// message is one message. It holds only a reference to its body.
 //
-// The first group of fields travels in the header and survives; the second is
-// where the message is now. The small fields of both stand together to avoid padding.
+// The first group of fields is stored and transmitted in the header. The second describes the message's
+// current location. The small fields of both groups are adjacent to avoid padding.
 type message struct {
 	md          packedMD
 	body        BodyRef
 	expiresAt   int64                // Unix milliseconds, 0 for never
-	arrived     int64                // Unix milliseconds: when it came to this queue
-	to          shared[transmission] // set on a transmission queue and on its way
-	moved       *movedFrom           // set on the way from one instance to another (MOVE)
+	arrived     int64                // Unix milliseconds of its arrival on this queue
+	to          shared[transmission] // set on a transmission queue and in transit
+	moved       *movedFrom           // set while a MoveReq transfers it to another instance
 	rare        *rareParts
-	bind        bindType // how it was put; bindNotFixed for everything that may be resolved again
-	addressed   bool     // the putter named a queue manager
-	lane        uint8    // priority in force on its queue, which MSGDLVSQ(FIFO) makes DEFPRTY
-	hops        uint8    // channels passed
+	bind        bindType // binding of the put; bindNotFixed if it may be resolved again
+	addressed   bool     // the sending application named a queue manager
+	lane        uint8    // effective priority on its queue; DEFPRTY with MSGDLVSQ(FIFO)
+	hops        uint8    // number of channels passed
 	fromCluster bool     // came in over a cluster channel
 
 	state      msgState
-	stored     bool        // its header is in the store, or in the unit being made
-	bodyStored bool        // its body is in the store, or in the unit being made
+	stored     bool        // its header is in the store, or in the current store unit
+	bodyStored bool        // its body is in the store, or in the current store unit
 	queue      *queue      // nil: on no queue
 	seq        uint64      // position in the queue and key in the store
-	unit       *unitOfWork // whose it is in msgPut and msgGot; nil in msgGot: a channel's
+	unit       *unitOfWork // the owner in msgPut and msgGot; nil in msgGot if a channel holds it
 	links      *indexLinks // nil unless its queue has an index
 }
 
-// deadLetter is what MQDLH keeps: where the message should have gone and why it did not.
+// deadLetter holds the fields of an MQDLH: the intended destination, and why delivery failed.
 type deadLetter struct {
 	reason   mqi.Reason
 	destQ    string
 	destQMgr string
-	putBy    string // the queue manager that put it there
+	putBy    string // the queue manager that dead-lettered the message
 	at       int64  // Unix milliseconds
 }
 
 // persistent reports whether the message survives a restart.
 func (msg *message) persistent() bool { return msg.md.Persistence == mqi.MQPER_PERSISTENT }
 
-// expired reports whether the message's life is over at now, in Unix milliseconds.
+// expired reports whether the message has expired at now, in Unix milliseconds.
 func (msg *message) expired(now int64) bool { return msg.expiresAt != 0 && msg.expiresAt <= now }
 
-// available reports whether a getter could have the message.
+// available reports whether an application could get the message.
 func (msg *message) available() bool { return msg.state == msgAvailable }

@@ -11,12 +11,11 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// headerVersion is the first byte of a message header. Everything behind it is
-// that version's business: a field added later needs a new version, which still
-// reads this one.
+// headerVersion is the first byte of a message header, and determines the format of the rest.
+// A new field needs a new version, and the decoder must still read this one.
 const headerVersion = 1
 
-// Bits of a header: which parts follow, and facts that need no part.
+// Header flags. The first three are boolean fields; the others mark the optional parts that follow.
 const (
 	headerPersistent = 1 << iota
 	headerAddressed
@@ -36,8 +35,8 @@ const (
 	headerAll = 1<<iota - 1
 )
 
-// Limits of what a header may hold; a put is checked against them, so that what
-// was accepted can always be read back.
+// Limits on the contents of a header. Puts are checked against them, so that every accepted message
+// can be decoded again.
 const (
 	maxProperties    = 1000
 	maxPropertyBytes = 1 << 20
@@ -71,8 +70,8 @@ func (msg *message) headerFlags(md *mqi.MD) uint64 {
 	return f
 }
 
-// appendHeader appends the message's stored form. The body comes first, so that
-// headerBodyID need not read on.
+// appendHeader appends the message's stored form. The body reference comes first, so that
+// headerBodyID need not decode the rest.
 func appendHeader(b []byte, msg *message) []byte {
 	var md mqi.MD
 	msg.md.unpackTo(&md)
@@ -162,7 +161,7 @@ func appendProperties(b []byte, props []mqi.Property) []byte {
 	return b
 }
 
-// decodeHeader reads what appendHeader wrote. The message keeps parts of header.
+// decodeHeader is the inverse of appendHeader. The message retains slices of header.
 func decodeHeader(header []byte, words *interner) (*message, error) {
 	if len(header) == 0 {
 		return nil, errNoHeader
@@ -269,7 +268,7 @@ func decodeProperties(r *wire.Reader, words *interner) []mqi.Property {
 	return props
 }
 
-// headerBodyID is the number of the body that a header names, 0 for none.
+// headerBodyID returns the id of the body that a header refers to, or 0 if there is none.
 func headerBodyID(header []byte) store.BodyID {
 	r := wire.NewReader(header)
 	if r.Byte() != headerVersion || r.Uint()&headerBody == 0 {
@@ -278,22 +277,21 @@ func headerBodyID(header []byte) store.BodyID {
 	return store.BodyID(r.Uint())
 }
 
-// transmissionHeader is the message's header as a channel carries it: the body
-// travels beside it under another number, and the expiry is what remains, since
+// transmissionHeader returns the message's header as a channel sends it. It omits the body reference,
+// because the receiver assigns its own id. It holds the remaining expiry rather than a time, because
 // clocks differ between hosts.
 func transmissionHeader(now time.Time, msg *message) []byte {
 	out := *msg
 	out.body, out.lane, out.arrived, out.to = BodyRef{}, 0, 0, addressedTo(msg.targetQ(), msg.targetQMgr(), "")
 	if out.expiresAt != 0 {
-		// An expired message still has one millisecond to live: 0 would be for ever.
+		// An expired message gets one millisecond, because 0 means that it never expires.
 		out.expiresAt = max(out.expiresAt-now.UnixMilli(), 1)
 	}
 	var room [usualHeader]byte
 	return bytes.Clone(appendHeader(room[:0], &out))
 }
 
-// receivedMessage is the message that a transmission header and a numbered body
-// make. It keeps parts of header.
+// receivedMessage builds a message from a transmission header and a body. The message retains slices of header.
 func (qs *queues) receivedMessage(now time.Time, header []byte, body BodyRef) (*message, error) {
 	msg, err := decodeHeader(header, &qs.words)
 	if err != nil {
@@ -309,14 +307,14 @@ func (qs *queues) receivedMessage(now time.Time, header []byte, body BodyRef) (*
 	return msg, nil
 }
 
-// maxExpiryMillis is the longest life an MQMD can ask for.
+// maxExpiryMillis is the longest expiry that an MQMD can specify.
 const maxExpiryMillis = (1<<31 - 1) * 100
 
-// interner keeps one copy of words that many messages share. It forgets
-// everything when it is full: what is in use stays alive by its users.
+// interner deduplicates strings that many messages share. It clears its table when that is full;
+// strings still in use stay alive through their messages.
 type interner struct {
 	words  map[string]string
-	common shared[commonFields] // of the last header; the next one most often has the same
+	common shared[commonFields] // from the last header; the next one usually has the same
 }
 
 const maxInterned = 4096

@@ -18,7 +18,7 @@ var sameMessage = cmp.Options{
 	cmp.Transformer("common", shared[commonFields].value), cmp.Transformer("to", shared[transmission].value),
 }
 
-// drawMessage makes any message that can be on a queue.
+// drawMessage generates an arbitrary message that could be on a queue.
 func drawMessage(t *rapid.T) *message {
 	text := func(name string) string { return rapid.StringMatching(`[ -~]{0,20}`).Draw(t, name) }
 	id := func(name string) (id mqi.MsgId) {
@@ -64,7 +64,7 @@ func drawMessage(t *rapid.T) *message {
 	return msg
 }
 
-func TestHeaderComesBack(t *testing.T) {
+func TestHeaderRoundTrip(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		msg := drawMessage(t)
@@ -86,7 +86,7 @@ func TestHeaderComesBack(t *testing.T) {
 	})
 }
 
-func TestTransmissionHeaderCarriesWhatRemains(t *testing.T) {
+func TestTransmissionHeaderCarriesRemainingExpiry(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	sent := time.UnixMilli(1_000_000)
@@ -127,13 +127,13 @@ func FuzzDecodeHeader(f *testing.F) {
 		}
 		again, err := decodeHeader(appendHeader(nil, msg), &interner{})
 		if err != nil {
-			t.Fatalf("what was written cannot be read: %v", err)
+			t.Fatalf("cannot decode the re-encoded header: %v", err)
 		}
 		if diff := cmp.Diff(msg, again, sameMessage, cmp.Comparer(func(a, b []byte) bool { return bytes.Equal(a, b) })); diff != "" {
 			t.Fatal(diff)
 		}
 		if headerBodyID(header) != msg.body.ID {
-			t.Fatal("two opinions of the body")
+			t.Fatal("headerBodyID and decodeHeader disagree")
 		}
 	})
 }

@@ -7,11 +7,11 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// A queue may hold millions of messages, so a message has room only for the values that
-// differ from one to the next. Values that repeat are shared, and rare ones lie behind a
-// pointer. Neither is ever changed in place: a copy of a message is independent of it.
+// A queue may hold millions of messages, so the message struct holds only the values that differ between
+// messages. Repeated values are shared, and rare ones are behind a pointer. Neither kind is ever
+// modified in place, so a copy of a message is independent of the original.
 
-// shared is one copy of a value for all its users. The zero shared is the zero value.
+// shared is an interned value. The zero shared stands for the zero value of T.
 type shared[T comparable] struct{ handle unique.Handle[T] }
 
 func share[T comparable](v T) shared[T] {
@@ -31,21 +31,21 @@ func (s shared[T]) value() (v T) {
 	return s.handle.Value()
 }
 
-// packedMD is a message descriptor in a quarter of the memory. It has no Expiry: see message.expiresAt.
+// packedMD stores a message descriptor in a quarter of the memory. It has no Expiry: see message.expiresAt.
 type packedMD struct {
 	MsgId, CorrelId mqi.MsgId
 	PutDateTime     int64
 	BackoutCount    int32
 	Persistence     int32
 
-	inGroup *groupFields // nil: those of noGroup
+	inGroup *groupFields // nil means noGroup
 	common  shared[commonFields]
 }
 
 // commonFields are usually equal in all messages of one application.
 type commonFields struct {
 	md     mqi.MD // without the fields of packedMD and groupFields
-	origin string // QMID of the queue manager where the message was put first
+	origin string // QMID of the queue manager where the message was first put
 }
 
 // groupFields are the fields of MQMD for groups and segments.
@@ -58,7 +58,7 @@ var noGroup = groupFields{MsgSeqNumber: 1, OriginalLength: -1}
 
 func packMD(md mqi.MD, origin string) packedMD { return packLike(shared[commonFields]{}, &md, origin) }
 
-// packLike is packMD with a guess of the common fields: comparing is faster than sharing anew.
+// packLike is packMD with a guess for the common fields, because comparing is faster than interning.
 func packLike(guess shared[commonFields], md *mqi.MD, origin string) packedMD {
 	p := packedMD{MsgId: md.MsgId, CorrelId: md.CorrelId, PutDateTime: md.PutDateTime, BackoutCount: md.BackoutCount, Persistence: md.Persistence}
 	p.setGroup(groupFields{md.GroupId, md.MsgSeqNumber, md.Offset, md.MsgFlags, md.OriginalLength})
@@ -76,7 +76,7 @@ func (p *packedMD) unpack() (md mqi.MD) {
 	return md
 }
 
-// unpackTo is unpack without copies, for every put and get.
+// unpackTo is like unpack but avoids a copy, because every put and get calls it.
 func (p *packedMD) unpackTo(md *mqi.MD) {
 	*md = p.handle().Value().md
 	p.copyOwn(md)
@@ -121,7 +121,7 @@ func (p *packedMD) setGroup(g groupFields) {
 type transmission struct {
 	queue   string
 	qmgr    string // blank: the receiver resolves again
-	channel string // the cluster sender that takes the message; MQ has it in the outer CorrelId
+	channel string // the cluster sender for the message; MQ stores it in the outer CorrelId
 }
 
 func addressedTo(queue, qmgr, channel string) shared[transmission] {
@@ -132,15 +132,15 @@ func (msg *message) targetQ() string    { return msg.to.value().queue }
 func (msg *message) targetQMgr() string { return msg.to.value().qmgr }
 func (msg *message) channel() string    { return msg.to.value().channel }
 
-// endJourney removes the parts that a message has only on its way to a queue.
-func (msg *message) endJourney() { msg.to, msg.moved = shared[transmission]{}, nil }
+// clearTransit clears the fields that a message has only while it is in transit.
+func (msg *message) clearTransit() { msg.to, msg.moved = shared[transmission]{}, nil }
 
 // rareParts are the parts that most messages lack.
 type rareParts struct {
 	props []mqi.Property
-	// head is data that the machine wrote itself: it is in front of the body.
+	// head is data that the queue manager generated. It precedes the body.
 	head []byte
-	// payload is an internal command of the cluster, carried in the header; such a message has no body.
+	// payload is a repository command, carried in the header. Such a message has no body.
 	payload []byte
 	// dead is the dead-letter header (MQDLH); nil for every other message.
 	dead *deadLetter

@@ -16,7 +16,7 @@ func TestQueuedMessage_TakesAtMost200Bytes(t *testing.T) {
 	}
 }
 
-func TestPackMD_MessagesOfOneApplicationShareTheRest(t *testing.T) {
+func TestPackMD_MessagesOfOneApplicationShareCommonFields(t *testing.T) {
 	t.Parallel()
 	md := mqi.NewMD()
 	md.PutApplName, md.ReplyToQ = "application", "REPLY"

@@ -12,33 +12,33 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// modelMessage is a message as the simplest possible queue manager keeps it.
+// modelMessage is a message in the reference model.
 type modelMessage struct {
 	text       string
 	priority   int32
 	persistent bool
-	put, got   ConnID // whose uncommitted put or get it is; 0 for nobody's
+	put, got   ConnID // the connection with an uncommitted put or get; 0 for none
 	backouts   int32
 	correl     mqi.MsgId
-	locked     ConnID    // whose browse has locked it
+	locked     ConnID    // the connection that holds the browse lock
 	expires    time.Time // zero for never
-	group      byte      // 0 for none; a group has one message more than its number says
+	group      byte      // 0 for none; group n has n+1 messages
 	number     int
 }
 
-// visible reports whether a connection could have the message.
+// visible reports whether a connection could get the message.
 func (msg *modelMessage) visible(c ConnID) bool {
 	return msg.put == 0 && msg.got == 0 && (msg.locked == 0 || msg.locked == c)
 }
 
-// model is two queues as plain slices, in order of arrival.
+// model is a reference implementation of two queues, as plain slices in arrival order.
 type model struct {
 	queues       map[string][]*modelMessage
 	noPut, noGet map[string]bool
-	met          map[string]int // how often what happened, over all runs
+	covered      map[string]int // how often each case occurred, over all runs
 }
 
-// modelDepth is MAXDEPTH of B; A holds more than a run puts.
+// modelDepth is MAXDEPTH of queue B. Queue A never fills up.
 const modelDepth = 4
 
 func (q *model) next(c ConnID, name string, want func(*modelMessage) bool) *modelMessage {
@@ -51,7 +51,7 @@ func (q *model) next(c ConnID, name string, want func(*modelMessage) bool) *mode
 	return best
 }
 
-// complete reports whether all of a message's group is there for a connection.
+// complete reports whether a connection can see all messages of msg's group.
 func (q *model) complete(c ConnID, name string, msg *modelMessage) bool {
 	for number := 1; msg.group != 0 && number <= int(msg.group)+1; number++ {
 		if q.next(c, name, func(x *modelMessage) bool { return x.group == msg.group && x.number == number }) == nil {
@@ -70,12 +70,12 @@ func (q *model) unlock(c ConnID, name string) {
 	}
 }
 
-// expire drops what a sweep at that time finds.
+// expire drops the messages that a sweep at now would discard.
 func (q *model) expire(now time.Time) {
 	q.drop(func(msg *modelMessage) bool {
 		gone := msg.put == 0 && msg.got == 0 && msg.locked == 0 && !msg.expires.IsZero() && !msg.expires.After(now)
 		if gone {
-			q.met["expired"]++
+			q.covered["expired"]++
 		}
 		return gone
 	})
@@ -114,7 +114,7 @@ func (q *model) backout(c ConnID) {
 	})
 }
 
-// crash: units in flight are undone without a backout being counted.
+// crash undoes the open units of work without counting a backout, and drops nonpersistent messages.
 func (q *model) crash() {
 	q.drop(func(msg *modelMessage) bool { return msg.put != 0 || !msg.persistent })
 	q.each(func(msg *modelMessage) { msg.got, msg.locked = 0, 0 })
@@ -137,7 +137,7 @@ func (q *model) counts(name string) string {
 	return fmt.Sprintf("%d/%d", depth, uncommitted)
 }
 
-// modelRun is the machine and the model side by side.
+// modelRun runs the machine and the model side by side.
 type modelRun struct {
 	*rig
 	model
@@ -148,7 +148,7 @@ var modelConns = []ConnID{1, 2, 3}
 
 func newModelRun(t testing.TB) *modelRun {
 	x := &modelRun{rig: newRig(t), model: model{
-		queues: map[string][]*modelMessage{"A": nil, "B": nil}, noPut: map[string]bool{}, noGet: map[string]bool{}, met: map[string]int{},
+		queues: map[string][]*modelMessage{"A": nil, "B": nil}, noPut: map[string]bool{}, noGet: map[string]bool{}, covered: map[string]int{},
 	}}
 	x.cfg.ExpiryInterval = time.Second // every time in a run is a whole second
 	x.rig.crash()
@@ -163,7 +163,7 @@ func (x *modelRun) attach() {
 	}
 }
 
-// reattach connects; A is handle 1 and B handle 2 of every connection.
+// reattach connects and opens both queues. A is handle 1 and B is handle 2 of every connection.
 func (x *modelRun) reattach(c ConnID) {
 	x.connect(c, "model")
 	for _, name := range []string{"A", "B"} {
@@ -182,8 +182,8 @@ func (x *modelRun) drawWhere(t *rapid.T) (ConnID, string) {
 	return rapid.SampledFrom(modelConns).Draw(t, "conn"), rapid.SampledFrom([]string{"A", "B"}).Draw(t, "queue")
 }
 
-// second lets one pass: what expired is found.
-func (x *modelRun) second() {
+// advanceSecond advances the clock by one second, so that the expiry sweep runs.
+func (x *modelRun) advanceSecond() {
 	x.after(time.Second)
 	x.expire(x.now)
 }
@@ -210,7 +210,7 @@ func (x *modelRun) doPut(t *rapid.T) {
 	x.putDrawn(t, c, name, msg, rapid.Bool().Draw(t, "unit"))
 }
 
-// doPutGroup puts a group whole, which chance alone hardly ever does.
+// doPutGroup puts a complete group, which random puts rarely produce.
 func (x *modelRun) doPutGroup(t *rapid.T) {
 	c, name := x.drawWhere(t)
 	group := rapid.IntRange(1, 2).Draw(t, "group")
@@ -246,10 +246,10 @@ func (x *modelRun) putDrawn(t *rapid.T, c ConnID, name string, msg *modelMessage
 	switch {
 	case x.noPut[name]:
 		want = mqi.MQRC_PUT_INHIBITED
-		x.met["put inhibited"]++
+		x.covered["put inhibited"]++
 	case name == "B" && depth >= modelDepth:
 		want = mqi.MQRC_Q_FULL
-		x.met["full"]++
+		x.covered["full"]++
 	}
 	if got := x.call(c, req).Reason; got != want {
 		t.Fatalf("put to %s: %v, want %v", name, got, want)
@@ -272,7 +272,7 @@ func (x *modelRun) doGet(t *rapid.T) {
 		return (!correl || msg.correl == req.MD.CorrelId) && (!whole || x.complete(c, name, msg))
 	})
 	if how == "lock" && want != nil && !want.expires.IsZero() {
-		how = "browse" // when a locked message expires is the machine's business
+		how = "browse" // the model does not specify when a locked message expires
 	}
 	req.GMO.Options = map[string]int32{
 		"get": 0, "unit": mqi.MQGMO_SYNCPOINT, "browse": mqi.MQGMO_BROWSE_FIRST, "lock": mqi.MQGMO_BROWSE_FIRST | mqi.MQGMO_LOCK,
@@ -284,7 +284,7 @@ func (x *modelRun) doGet(t *rapid.T) {
 	tag := x.send(c, req)
 	switch {
 	case x.noGet[name]:
-		x.met["get inhibited"]++
+		x.covered["get inhibited"]++
 		if got := x.answer(tag); got != "2016" {
 			t.Fatalf("got %s, want 2016", got)
 		}
@@ -293,7 +293,7 @@ func (x *modelRun) doGet(t *rapid.T) {
 		x.unlock(c, name)
 	}
 	if whole && (want == nil || want.group != 0) {
-		x.met[map[bool]string{true: "complete group", false: "incomplete group"}[want != nil]]++
+		x.covered[map[bool]string{true: "complete group", false: "incomplete group"}[want != nil]]++
 	}
 	if want == nil {
 		if got := x.answer(tag); got != "2033" {
@@ -312,11 +312,11 @@ func (x *modelRun) doGet(t *rapid.T) {
 		x.drop(func(msg *modelMessage) bool { return msg == want })
 	case "lock":
 		want.locked = c
-		x.met["lock"]++
+		x.covered["lock"]++
 	}
 }
 
-// doInhibit allows or forbids puts or gets.
+// doInhibit enables or disables puts and gets at random.
 func (x *modelRun) doInhibit(t *rapid.T) {
 	name := rapid.SampledFrom([]string{"A", "B"}).Draw(t, "queue")
 	x.noPut[name] = rapid.IntRange(0, 3).Draw(t, "no puts") == 0
@@ -325,29 +325,28 @@ func (x *modelRun) doInhibit(t *rapid.T) {
 	x.define(fmt.Sprintf("ALTER QLOCAL(%s) PUT(%s) GET(%s)", name, word[x.noPut[name]], word[x.noGet[name]]))
 }
 
-// TestMachineAgainstModel: whatever applications do, and whenever the process is
-// killed, the machine has what the model has.
+// The machine matches the model for any sequence of calls and crashes.
 func TestMachineAgainstModel(t *testing.T) {
 	t.Parallel()
-	met := map[string]int{}
+	covered := map[string]int{}
 	testseed.Check(t, func(rt *rapid.T) {
 		x := newModelRun(t)
-		x.met = met
+		x.covered = covered
 		actions := map[string]func(*rapid.T){
 			"put": x.doPut, "put again": x.doPut, "put more": x.doPut, "put a group": x.doPutGroup,
 			"get": x.doGet, "get again": x.doGet, "inhibit": x.doInhibit,
-			"time": func(*rapid.T) { x.second() },
+			"time": func(*rapid.T) { x.advanceSecond() },
 			"commit": func(rt *rapid.T) {
 				c, _ := x.drawWhere(rt)
 				x.must(c, CommitReq{})
 				x.commit(c)
-				x.second()
+				x.advanceSecond()
 			},
 			"back": func(rt *rapid.T) {
 				c, _ := x.drawWhere(rt)
 				x.must(c, BackReq{})
 				x.backout(c)
-				x.second()
+				x.advanceSecond()
 			},
 			"disconnect": func(rt *rapid.T) {
 				c, _ := x.drawWhere(rt)
@@ -361,12 +360,12 @@ func TestMachineAgainstModel(t *testing.T) {
 				x.unlock(c, "A")
 				x.unlock(c, "B")
 				x.reattach(c)
-				x.second()
+				x.advanceSecond()
 			},
 			"crash": func(*rapid.T) {
 				x.rig.crash()
 				x.model.crash()
-				x.second()
+				x.advanceSecond()
 				x.attach()
 			},
 			"": func(rt *rapid.T) {
@@ -377,24 +376,24 @@ func TestMachineAgainstModel(t *testing.T) {
 				}
 			},
 		}
-		for range 4 { // one Repeat alone is about thirty steps
+		for range 4 { // one Repeat has only about thirty steps
 			rt.Repeat(actions)
 		}
 		x.finish(rt)
 	})
-	// What never happened was not tested.
+	// Check that the random runs covered every case.
 	for _, what := range []string{"put inhibited", "get inhibited", "full", "expired", "incomplete group", "complete group", "lock"} {
-		if met[what] == 0 {
-			t.Errorf("no run met: %s (%v)", what, met)
+		if covered[what] == 0 {
+			t.Errorf("no run covered the case %s (%v)", what, covered)
 		}
 	}
 }
 
-// finish crashes once more and looks at what is left in store and memory.
+// finish crashes once more, and compares the store and the queues with the model.
 func (x *modelRun) finish(t *rapid.T) {
 	x.rig.crash()
 	x.model.crash()
-	x.second()
+	x.advanceSecond()
 	left := len(x.queues["A"]) + len(x.queues["B"])
 	if headers, bodies := stored(x.rig); headers != left || bodies != left {
 		t.Fatalf("the store has %d headers and %d bodies of %d messages", headers, bodies, left)

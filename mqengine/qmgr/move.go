@@ -2,52 +2,53 @@ package qmgr
 
 import "github.com/situationd/situationd/mqengine/mqi"
 
-// Bounds of one MoveReq.
+// Limits of one MoveReq.
 const (
 	maxMoveUnit = 10_000
-	// moveScan is how many messages one unit looks at: a queue full of messages
-	// that must stay is passed in several units, and puts are served in between.
+	// moveScan limits the messages that one unit examines. A queue full of unmovable messages is thus
+	// scanned in several units, and puts are served in between.
 	moveScan = 4096
 )
 
-// Why a move stopped, in MoveResult.Stopped, besides reason codes' names.
+// Values of MoveResult.Stopped, other than the names of reason codes.
 const (
 	stoppedLanded     = "landed here"
 	stoppedNoInstance = "no instance"
 )
 
-// move is one unit of a redistribution under way. First everything is planned,
-// then carried out in the same step: nothing can come between.
+// move is the state of one MoveReq: one unit of work of a redistribution. The unit is planned and then
+// applied within one step, so nothing can change in between.
 type move struct {
-	req     *MoveReq
-	from    *queue
-	skip    map[MoveKey]struct{}
-	res     *MoveResult
-	stayed  stayed
-	plan    []planned
-	budget  int
-	room    *moveRoom
-	wayHome int        // the longest message that could come back
-	origin  *movedFrom // of every message of the unit
-	fate    *MoveFate  // of the run; nil if it is not followed
-	// families are the groups met by this unit, by how that ended.
-	families map[mqi.MsgId]familyFate
-	onlyUsed int // entries of MoveReq.Only that the unit has passed
+	req             *MoveReq
+	from            *queue
+	skip            map[MoveKey]struct{}
+	res             *MoveResult
+	stayed          stayed
+	plan            []planned
+	budget          int
+	room            *moveRoom
+	maxReturnLength int        // length of the longest message that could be sent back
+	origin          *movedFrom // shared by all messages of the unit
+	fate            *MoveFate  // the run's outcome counters; nil if the run is not tracked
+	// decisions records the decision for each group that this unit has encountered.
+	decisions map[mqi.MsgId]groupDecision
+	onlyUsed  int // entries of MoveReq.Only consumed so far
 }
 
-// planned is one message and where it goes.
+// planned is a message to move, with its route.
 type planned struct {
 	msg *message
 	to  *routeResult
-	// together is how many messages, from this one on, go together or not at all; 0 inside a group.
+	// together is the number of messages, starting with this one, that move all or none. It is 0 for
+	// the later members of a group.
 	together int
-	// before is the place in front of it, or of the member that its group was met
-	// at; stayed is what the unit had counted by then.
+	// before and stayed are the cursor and counters to restore if this message cannot be put. For a
+	// group they refer to the member that the scan found first.
 	before MoveCursor
 	stayed stayed
 }
 
-// stayed counts the messages that may not move.
+// stayed counts the messages that must not move, by reason.
 type stayed struct{ addressed, bound, grouped, poison, returned, tooLong, backedOut int }
 
 func (ss *sessions) moveCall(fx *Effects, c *conn, tag uint64, req *MoveReq) {
@@ -60,12 +61,12 @@ func (ss *sessions) moveCall(fx *Effects, c *conn, tag uint64, req *MoveReq) {
 		c.fail(fx, tag, mqi.MQRC_UNKNOWN_OBJECT_NAME)
 		return
 	}
-	if req.Plan { // a plan decides as the real unit does
+	if req.Plan { // a plan makes the same decisions as a real move
 		planReq := *req
 		planReq.DryRun, req = false, &planReq
 	}
 	v := &move{
-		req: req, from: from, res: &MoveResult{Horizon: req.Until}, budget: moveScan, room: newMoveRoom(req.Room), wayHome: ss.catalog.wayHome(),
+		req: req, from: from, res: &MoveResult{Horizon: req.Until}, budget: moveScan, room: newMoveRoom(req.Room), maxReturnLength: ss.catalog.maxReturnLength(),
 		origin: &movedFrom{run: req.Run, qmgr: ss.catalog.name, queue: from.name}, fate: ss.queues.moves.of(req.Run, !req.DryRun),
 	}
 	if req.Until == 0 {
@@ -84,7 +85,7 @@ func (ss *sessions) moveCall(fx *Effects, c *conn, tag uint64, req *MoveReq) {
 	c.ok(fx, tag, v.res)
 }
 
-// stop ends the unit where it is.
+// stop ends the unit at its current position, with the given reason.
 func (v *move) stop(reason mqi.Reason) {
 	v.res.Reason, v.res.Stopped = reason, reason.String()
 	switch reason {
@@ -113,16 +114,16 @@ func (ss *sessions) runMove(fx *Effects, v *move) {
 	}
 	at = ss.planMove(fx, v, at)
 	if v.res.Stopped == stoppedLanded && !v.req.DryRun {
-		return // the whole unit is backed out: nothing was looked at
+		return // the whole unit is backed out, so the cursor stays
 	}
 	v.res.Next = MoveCursor{Priority: int32(at.lane), Seq: at.seq, Valid: at != headOfQueue}
-	ss.carryOut(fx, v)
+	ss.applyPlan(fx, v)
 	r, n := v.res, v.stayed
 	r.Addressed, r.Bound, r.Grouped, r.Poison, r.Returned, r.TooLong = n.addressed, n.bound, n.grouped, n.poison, n.returned, n.tooLong
 	r.KeptBackedOut = n.backedOut
 }
 
-// name is what the cluster is asked for.
+// name returns the cluster queue name to resolve for the messages.
 func (v *move) name() string {
 	if v.req.To == "" {
 		return v.from.name
@@ -130,8 +131,8 @@ func (v *move) name() string {
 	return v.req.To
 }
 
-// planMove walks the queue from at and decides for each message; it gives the
-// place of the last one that it decided about.
+// planMove scans the queue from at and decides for each message whether and where it moves. It returns
+// the position of the last message that it decided on.
 func (ss *sessions) planMove(fx *Effects, v *move, at position) position {
 	ms := fx.now.UnixMilli()
 	for v.budget > 0 && len(v.plan) < v.req.Max {
@@ -157,7 +158,7 @@ func (ss *sessions) planMove(fx *Effects, v *move, at position) position {
 				break
 			}
 			if len(v.plan)+len(group) > v.req.Max && len(v.plan) > 0 {
-				// A group goes whole: with the next unit.
+				// A group is never split, so leave it to the next unit.
 				return at
 			}
 			if !ss.routeMove(fx, v, msg, group) {
@@ -169,8 +170,8 @@ func (ss *sessions) planMove(fx *Effects, v *move, at position) position {
 	return at
 }
 
-// eligible gives the messages that move together with msg: itself, its whole
-// group, or none, and counts why not.
+// eligible returns the messages to move for msg: msg alone, or its whole group. If msg must stay,
+// it counts the reason and returns nil.
 func (v *move) eligible(msg *message, ms int64) []*message {
 	switch {
 	case msg.addressed:
@@ -179,48 +180,47 @@ func (v *move) eligible(msg *message, ms int64) []*message {
 		v.stayed.bound++
 	case v.poison(msg):
 		v.stayed.poison++
-	case v.came(msg):
+	case v.inSkipList(msg):
 		v.stayed.returned++
 	case v.keptBackedOut(msg):
 		v.stayed.backedOut++
 	case msg.grouped() || msg.segment():
-		return v.family(msg, ms)
+		return v.movableGroup(msg, ms)
 	default:
 		return []*message{msg}
 	}
 	return nil
 }
 
-// poison reports whether applications backed the message out so often that they
-// are to give up on it: as they do, at BOTHRESH and above.
+// poison reports whether the message's backout count has reached BOTHRESH, at which applications give up on it.
 func (v *move) poison(msg *message) bool {
 	limit := v.from.attr.boThresh
 	return limit > 0 && msg.md.BackoutCount >= limit
 }
 
-// keptBackedOut reports whether the message stays because it may have ended the application that backed it out.
+// keptBackedOut reports whether the message stays because it may have crashed the application that backed it out.
 func (v *move) keptBackedOut(msg *message) bool {
 	return v.req.KeepBackedOut && msg.md.BackoutCount > 0
 }
 
-func (v *move) came(msg *message) bool {
-	_, came := v.skip[keyOf(msg)]
-	return came
+func (v *move) inSkipList(msg *message) bool {
+	_, ok := v.skip[keyOf(msg)]
+	return ok
 }
 
 func keyOf(msg *message) MoveKey {
 	return MoveKey{MsgId: msg.md.MsgId, CorrelId: msg.md.CorrelId, PutDateTime: msg.md.PutDateTime}
 }
 
-// routeMove chooses where messages go together that were met at one of them;
-// false ends the unit.
+// routeMove chooses the target for a message or group, and adds it to the plan. met is the member that
+// the scan found. It returns false if the unit must end.
 func (ss *sessions) routeMove(fx *Effects, v *move, met *message, group []*message) bool {
 	to := ss.chooseTarget(fx, v, group)
 	if to.Status != routeTransmit && (v.room.full || v.room.tooLong) {
-		return v.crowded(met, len(group))
+		return v.handleNoRoom(met, len(group))
 	}
 	if to.Status != routeTransmit {
-		v.astray(&to)
+		v.stopUnrouted(&to)
 		if !v.req.DryRun {
 			return false
 		}
@@ -234,13 +234,13 @@ func (ss *sessions) routeMove(fx *Effects, v *move, met *message, group []*messa
 		v.plan = append(v.plan, planned{msg, &to, together, cursorBefore(met), v.stayed})
 		together = 0
 	}
-	v.decided(met, familyPlanned)
+	v.recordDecision(met, groupPlanned)
 	return true
 }
 
-// crowded deals with messages that no instance has room for. Shorter ones may fit
-// where these are too long; where there is no place left the unit ends.
-func (v *move) crowded(met *message, together int) bool {
+// handleNoRoom handles messages that no instance can accept. If an instance is full, it ends the unit and
+// returns false. If they are only too long, they stay and the scan continues with other messages.
+func (v *move) handleNoRoom(met *message, together int) bool {
 	if v.room.full {
 		v.res.NoRoom += together
 		v.stop(mqi.MQRC_Q_FULL)
@@ -248,12 +248,12 @@ func (v *move) crowded(met *message, together int) bool {
 		return false
 	}
 	v.stayed.tooLong++
-	v.decided(met, familyStays)
+	v.recordDecision(met, groupStays)
 	return true
 }
 
-// astray stops the unit: no message can go away from here.
-func (v *move) astray(to *routeResult) {
+// stopUnrouted stops the unit because the route does not lead to another queue manager.
+func (v *move) stopUnrouted(to *routeResult) {
 	switch to.Status {
 	case routeLocal:
 		v.res.Stopped = stoppedLanded
@@ -264,8 +264,8 @@ func (v *move) astray(to *routeResult) {
 	}
 }
 
-// carryOut moves what is planned: only headers are written, bodies stay where they are.
-func (ss *sessions) carryOut(fx *Effects, v *move) {
+// applyPlan moves the planned messages. It rewrites only their headers, not their bodies.
+func (ss *sessions) applyPlan(fx *Effects, v *move) {
 	for i, p := range v.plan {
 		msg := p.msg
 		if v.req.DryRun || v.req.Plan {
@@ -292,7 +292,7 @@ func (ss *sessions) carryOut(fx *Effects, v *move) {
 	}
 }
 
-// admitsAll checks whether the transmission queue takes all of a group.
+// admitsAll checks that the transmission queue accepts a whole group.
 func (ss *sessions) admitsAll(group []planned) mqi.Reason {
 	size := int64(0)
 	for _, p := range group {
@@ -312,9 +312,8 @@ func (ss *sessions) admitsAll(group []planned) mqi.Reason {
 	return mqi.MQRC_NONE
 }
 
-// rebind addresses a message that moves. It is not fixed from now on, so that it
-// is resolved again where it arrives; a group stays together and names its
-// queue manager.
+// rebind addresses a moved message. A single message becomes unbound, so that it is resolved again on
+// arrival. The members of a group name their queue manager, so that they stay together.
 func (msg *message) rebind(to *routeResult) {
 	if msg.grouped() || msg.segment() {
 		msg.bind = bindOnGroup
@@ -324,12 +323,12 @@ func (msg *message) rebind(to *routeResult) {
 	msg.address(to, msg.bind)
 }
 
-// cursorBefore is the place just before a message.
+// cursorBefore returns the cursor just before a message.
 func cursorBefore(msg *message) MoveCursor {
 	return MoveCursor{Priority: int32(msg.lane), Seq: msg.seq - 1, Valid: true}
 }
 
-// finishMove reports the queue as the unit leaves it.
+// finishMove records the state of the queue after the unit in the result.
 func (ss *sessions) finishMove(v *move, c *conn) {
 	q, r := v.from, v.res
 	r.Depth, r.Uncom = q.depth, q.uncommitted

@@ -10,9 +10,9 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// stranded is the usual topology with QM2's instance of DCQ1 out of the
-// balancing and n messages on it.
-func stranded(t *testing.T, n int, level string) (w *clusterNet, qm2, qm3 *netNode) {
+// stranded builds the usual topology with n messages on QM2's instance of DCQ1. It then alters that
+// instance with attrs, such as PUT(DISABLED).
+func stranded(t *testing.T, n int, attrs string) (w *clusterNet, qm2, qm3 *netNode) {
 	t.Helper()
 	w, _, qm2, qm3 = threeMembers(t)
 	h := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)
@@ -22,8 +22,8 @@ func stranded(t *testing.T, n int, level string) (w *clusterNet, qm2, qm3 *netNo
 	if got := len(qm2.texts("DCQ1")); got != n {
 		t.Fatalf("%d of %d messages are at QM2", got, n)
 	}
-	if level != "" {
-		qm2.ok("ALTER QLOCAL(DCQ1) " + level)
+	if attrs != "" {
+		qm2.ok("ALTER QLOCAL(DCQ1) " + attrs)
 	}
 	w.pass(time.Second)
 	return w, qm2, qm3
@@ -79,7 +79,7 @@ func TestMoveEmptiesTheQueueExactlyOnce(t *testing.T) {
 			t.Fatalf("stopped: %s", res.Stopped)
 		}
 		for _, moved := range res.Moved {
-			check(t, "where", moved.QMgr, "QM3")
+			check(t, "target", moved.QMgr, "QM3")
 		}
 		units = append(units, len(res.Moved))
 		req.After, req.Until, more = res.Next, res.Horizon, res.More
@@ -92,8 +92,8 @@ func TestMoveEmptiesTheQueueExactlyOnce(t *testing.T) {
 	check(t, "arrived", len(slices.Compact(got)), 120)
 	qm2.crash()
 	qm2.start()
-	w.pass(5 * time.Minute) // what was in doubt is resolved
-	check(t, "still once", len(qm3.texts("DCQ1")), 120)
+	w.pass(5 * time.Minute) // resolves any messages in doubt
+	check(t, "no duplicates", len(qm3.texts("DCQ1")), 120)
 	check(t, "after a restart", len(qm2.texts("DCQ1"))+len(qm2.texts(sharedTransmitQ)), 0)
 	qm2.apply(qm2.unsynced)
 	check(t, "headers in the store", len(qm2.disk.messages), 0)
@@ -124,7 +124,7 @@ func TestMoveKeepsTheMessage(t *testing.T) {
 	check(t, "property", string(got.Props[0].Value), "red")
 }
 
-func TestMoveLeavesWhatMustStay(t *testing.T) {
+func TestMoveSkipsUnmovableMessages(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 0, "BOTHRESH(1)")
 	free := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)
@@ -180,7 +180,7 @@ func TestMoveTakesWholeGroups(t *testing.T) {
 	res := qm2.move(MoveReq{Max: 5})
 	check(t, "the group does not fit any more", len(res.Moved), 3)
 	res = qm2.move(MoveReq{Max: 5, After: res.Next, Until: res.Horizon})
-	check(t, "the group and what lies between", len(res.Moved), 5)
+	check(t, "the group and the messages between its members", len(res.Moved), 5)
 	res = qm2.move(MoveReq{Max: 5, After: res.Next, Until: res.Horizon})
 	check(t, "the rest", len(res.Moved), 1)
 	w.pass(time.Second)
@@ -188,18 +188,18 @@ func TestMoveTakesWholeGroups(t *testing.T) {
 	check(t, "arrived", len(qm3.texts("DCQ1")), 9)
 }
 
-func TestMoveStopsWhereItWouldLand(t *testing.T) {
+func TestMoveStopsIfTheLocalInstanceIsChosen(t *testing.T) {
 	t.Parallel()
 	w, qm2, _ := stranded(t, 10, "")
 	res := qm2.move(MoveReq{})
 	check(t, "the local instance is preferred", res.Stopped, stoppedLanded)
 	check(t, "nothing moved", len(res.Moved), 0)
-	check(t, "nothing passed", res.Next.Valid, false)
+	check(t, "cursor unchanged", res.Next.Valid, false)
 	check(t, "all there", res.Depth, 10)
 	qm2.ok("ALTER QLOCAL(DCQ1) CLWLUSEQ(ANY)")
 	w.pass(time.Second)
 	h := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)
-	for i := range 40 { // by now both instances had their share
+	for i := range 40 { // balances the workload counters of both instances
 		qm2.mustPut(h, fmt.Sprint("both ", i), nil)
 	}
 	before := len(qm2.texts("DCQ1"))
@@ -229,7 +229,7 @@ func TestMoveWithoutAnInstance(t *testing.T) {
 		req.From = "DCQ1"
 		check(t, fmt.Sprint(req.Max, " and ", req.Group), qm2.call(req).Reason, mqi.MQRC_OPTIONS_ERROR)
 	}
-	check(t, "the most", qm2.call(MoveReq{From: "DCQ1", Max: maxMoveUnit, Group: maxMoveUnit}).Reason, mqi.MQRC_NONE)
+	check(t, "maximum sizes", qm2.call(MoveReq{From: "DCQ1", Max: maxMoveUnit, Group: maxMoveUnit}).Reason, mqi.MQRC_NONE)
 }
 
 func TestMoveStopsAtAFullTransmissionQueue(t *testing.T) {
@@ -263,7 +263,7 @@ func TestMoveIsBounded(t *testing.T) {
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
 	res := qm2.move(MoveReq{})
-	check(t, "looked at", res.Bound, moveScan)
+	check(t, "scanned", res.Bound, moveScan)
 	check(t, "more", res.More, true)
 	res = qm2.move(MoveReq{After: res.Next, Until: res.Horizon})
 	check(t, "the rest", res.Bound, 10)
@@ -274,13 +274,13 @@ func TestDisplayQueueWithInstances(t *testing.T) {
 	t.Parallel()
 	_, qm2, _ := stranded(t, 0, "")
 	got := qm2.show("DISPLAY QUEUE(DCQ1) CLUSINFO TYPE CLUSQMGR", "TYPE", "CLUSQMGR")
-	check(t, "our own and every instance", got, "QLOCAL\nQCLUSTER QM2\nQCLUSTER QM3")
+	check(t, "local queue and every instance", got, "QLOCAL\nQCLUSTER QM2\nQCLUSTER QM3")
 	check(t, "only instances", qm2.show("DISPLAY QUEUE(DCQ1) TYPE(QCLUSTER) CLUSQMGR", "TYPE", "CLUSQMGR"), "QCLUSTER QM2\nQCLUSTER QM3")
 	check(t, "without CLUSINFO", qm2.show("DISPLAY QUEUE(DCQ1)", "TYPE"), "QLOCAL")
 }
 
 // A moved message confirms its arrival once, and its delivery only when an application gets it.
-func TestMoveIsNoGet(t *testing.T) {
+func TestMoveGeneratesNoReports(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 0, "")
 	qm2.ok("DEFINE QLOCAL(ANSWERS)")
@@ -307,8 +307,8 @@ func TestMoveIsNoGet(t *testing.T) {
 	check(t, "got", feedback(), fmt.Sprint([]int32{mqi.MQFB_COA, mqi.MQFB_COD}))
 }
 
-// What stays is counted once, also where a unit ended before it came to it.
-func TestMoveCountsOnceWhatStaysBehindAFullTransmissionQueue(t *testing.T) {
+// A message that stays is counted once, even if a unit ends early at a full transmission queue.
+func TestMoveCountsSkippedMessagesOnce(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 0, "")
 	free, fixed := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED), qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_ON_OPEN)
@@ -333,14 +333,14 @@ func TestMoveCountsOnceWhatStaysBehindAFullTransmissionQueue(t *testing.T) {
 	check(t, "bound", bound, 4)
 }
 
-// A message that moved is free: where it arrives at an instance that takes none
-// any more it is resolved again, and finds the one that does.
+// A moved message is unbound. If its target is put-inhibited by the time it arrives, it is resolved
+// again and forwarded to an enabled instance.
 func TestMovedMessageIsNotFixed(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 5, "CLWLUSEQ(ANY)")
 	qm3.ok("ALTER QLOCAL(DCQ1) CLWLPRTY(9) CLWLUSEQ(ANY)")
 	w.pass(time.Second)
-	// QM3's instance is disabled, but its publications do not get out.
+	// QM3's instance is disabled, but QM3 cannot publish that.
 	w.cut["QM3>QM2"], w.cut["QM3>QM1"] = true, true
 	qm3.cutLinks()
 	w.pass(2 * time.Second)

@@ -7,19 +7,19 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// A moved group arrives message by message, and its queue may fill, drain or change in
-// between. The first message therefore decides for the group: the others follow it onto the
-// queue, or back home.
+// A moved group arrives one message at a time, and its queue may fill, drain or change in between.
+// The first message therefore decides for the group: the others follow it onto the queue, or back
+// to the source.
 
-// refusedKey names the record of the groups whose first message was refused: their identifiers,
-// oldest first. It outlives a restart, since a group may span batches.
+// refusedKey is the key of the record that lists the ids of groups whose first message was refused,
+// oldest first. The list is stored because a group may span batches, and thus a restart.
 const refusedKey = "refused-groups"
 
-// maxRefused bounds that record. A group is needed there only until its last message has come.
+// maxRefused limits that list. An entry is needed only until the group's last message has arrived.
 const maxRefused = 64
 
-// place puts an arrived message on its queue. On failure the message is unchanged.
-func (r *receiver) place(msg *message) mqi.Reason {
+// putArrived puts an arrived message on its queue. On failure the message is unchanged.
+func (r *receiver) putArrived(msg *message) mqi.Reason {
 	if !msg.movedGroup() {
 		return r.ch.deliver(r.out, msg)
 	}
@@ -31,7 +31,7 @@ func (r *receiver) place(msg *message) mqi.Reason {
 		return mqi.MQRC_INCOMPLETE_GROUP
 	}
 	reason := r.ch.deliver(r.out, msg)
-	if r.rejoin(msg, reason, first) {
+	if r.joinGroup(msg, reason, first) {
 		reason = mqi.MQRC_NONE
 	}
 	if first && (known || reason != mqi.MQRC_NONE) {
@@ -43,8 +43,9 @@ func (r *receiver) place(msg *message) mqi.Reason {
 	return reason
 }
 
-// rejoin puts a message that the attributes of its queue refuse beside the rest of its group.
-func (r *receiver) rejoin(msg *message, refusal mqi.Reason, first bool) bool {
+// joinGroup puts a refused message on its queue anyway, if the rest of its group is already there.
+// It reports whether it did.
+func (r *receiver) joinGroup(msg *message, refusal mqi.Reason, first bool) bool {
 	switch refusal {
 	case mqi.MQRC_PUT_INHIBITED, mqi.MQRC_CLUSTER_PUT_INHIBITED, mqi.MQRC_Q_FULL, mqi.MQRC_MSG_TOO_BIG_FOR_Q:
 	default:
@@ -59,10 +60,10 @@ func (r *receiver) rejoin(msg *message, refusal mqi.Reason, first bool) bool {
 		return false
 	}
 	msg.dropArrivalReport()
-	msg.endJourney()
+	msg.clearTransit()
 	msg.capExpiry(r.out.now, q.attr.capExpiry)
-	r.ch.queues.join(r.out.now, q, msg)
-	r.ch.queues.place(r.out, q, msg)
+	r.ch.queues.assignPosition(r.out.now, q, msg)
+	r.ch.queues.makeAvailable(r.out, q, msg)
 	return true
 }
 

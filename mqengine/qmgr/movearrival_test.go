@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// An instance that refuses only a part of a moved group gets all of it, or none.
-func TestMove_GroupArrivesWholeOrComesHome(t *testing.T) {
+// An instance that would refuse part of a moved group gets either the whole group or none of it.
+func TestMove_GroupArrivesWholeOrReturns(t *testing.T) {
 	t.Parallel()
 	long := strings.Repeat("x", 5000)
 	for name, test := range map[string]struct {
@@ -33,21 +33,21 @@ func TestMove_GroupArrivesWholeOrComesHome(t *testing.T) {
 			}
 			qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 			w.pass(time.Second)
-			qm2.ok("STOP CHANNEL(TO.QM3)") // so that QM3 changes after the messages are on their way
-			check(t, "on their way", qm2.moves(MoveReq{From: "DCQ1", Run: 7}).Fate.Transit, 3)
+			qm2.ok("STOP CHANNEL(TO.QM3)") // so that QM3 changes while the messages are in transit
+			check(t, "in transit", qm2.moveAll(MoveReq{From: "DCQ1", Run: 7}).Fate.Transit, 3)
 			qm3.ok("ALTER QLOCAL(DCQ1) " + test.target)
 			qm2.ok("START CHANNEL(TO.QM3)")
 			w.pass(time.Second)
-			check(t, "there", len(qm3.texts("DCQ1")), test.there)
-			check(t, "home", len(qm2.texts("DCQ1")), 3-test.there)
+			check(t, "at the target", len(qm3.texts("DCQ1")), test.there)
+			check(t, "back at the source", len(qm2.texts("DCQ1")), 3-test.there)
 			check(t, "counted as arrived", qm2.fate("DCQ1", 7).Arrived, test.there)
 
-			// A refusal does not count for the next attempt.
+			// An earlier refusal does not affect the next attempt.
 			qm3.ok("ALTER QLOCAL(DCQ1) MAXDEPTH(10) MAXMSGL(10000)", "DISPLAY CHSTATUS(*) SAVED")
 			w.pass(time.Second)
-			qm2.moves(MoveReq{From: "DCQ1", Run: 8})
+			qm2.moveAll(MoveReq{From: "DCQ1", Run: 8})
 			w.pass(time.Second)
-			check(t, "there in the end", len(qm3.texts("DCQ1")), 3)
+			check(t, "at the target in the end", len(qm3.texts("DCQ1")), 3)
 		})
 	}
 }

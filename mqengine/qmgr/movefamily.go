@@ -2,72 +2,71 @@ package qmgr
 
 import "github.com/situationd/situationd/mqengine/mqi"
 
-// A family is what a move keeps together: the messages of a group, or the
-// segments of one message. It goes whole, in one unit of work and to one queue
-// manager, or it stays.
+// A move keeps together the messages of a group, and the segments of one message; "group" means both here.
+// A group moves whole, in one unit of work and to one queue manager, or it stays.
 
-// familyFate is what a unit made of a family when it met it first.
-type familyFate uint8
+// groupDecision is the decision that a unit made when it first encountered a group.
+type groupDecision uint8
 
 const (
-	familyPlanned familyFate = iota + 1 // every member is in the plan
-	familyStays                         // each member is counted when it is met
+	groupPlanned groupDecision = iota + 1 // every member is in the plan
+	groupStays                            // each member is counted when the scan reaches it
 )
 
-// decided notes what became of the family of a message, if it has one.
-func (v *move) decided(msg *message, fate familyFate) {
+// recordDecision records the decision for the group of msg, if it has one.
+func (v *move) recordDecision(msg *message, decision groupDecision) {
 	if !msg.grouped() && !msg.segment() {
 		return
 	}
-	if v.families == nil {
-		v.families = map[mqi.MsgId]familyFate{}
+	if v.decisions == nil {
+		v.decisions = map[mqi.MsgId]groupDecision{}
 	}
-	v.families[msg.md.group().GroupId] = fate
+	v.decisions[msg.md.group().GroupId] = decision
 }
 
-// family gives the family of a message that may move itself, in logical order;
-// nil if it cannot go whole, or is gone with the member that was met before.
-func (v *move) family(msg *message, ms int64) []*message {
-	switch v.families[msg.md.group().GroupId] {
-	case familyPlanned:
+// movableGroup returns the group of a movable message, in logical order. It returns nil if the group cannot
+// move whole, or was already planned through another member.
+func (v *move) movableGroup(msg *message, ms int64) []*message {
+	switch v.decisions[msg.md.group().GroupId] {
+	case groupPlanned:
 		return nil
-	case familyStays:
+	case groupStays:
 		v.stayed.grouped++
 		return nil
 	}
 	groups := v.from.grouping()
-	there := len(groups[msg.md.group().GroupId])
+	members := len(groups[msg.md.group().GroupId])
 	var list []*message
-	if there <= max(v.req.Max, v.req.Group) {
+	if members <= max(v.req.Max, v.req.Group) {
 		list = groups.complete(msg, ms)
 	}
-	// What is more than the complete group is a member that is there twice.
-	if len(list) != there || !v.allJoin(list, ms) {
-		v.decided(msg, familyStays)
+	// If the queue has more members than the complete group, one of them is a duplicate.
+	if len(list) != members || !v.allMovable(list, ms) {
+		v.recordDecision(msg, groupStays)
 		v.stayed.grouped++
 		return nil
 	}
-	if v.req.DryRun && v.listed(list) {
-		v.decided(msg, familyPlanned)
+	if v.req.DryRun && v.countedEarlier(list) {
+		v.recordDecision(msg, groupPlanned)
 		return nil
 	}
 	return list
 }
 
-// allJoin reports whether every member may move.
-func (v *move) allJoin(list []*message, ms int64) bool {
+// allMovable reports whether every member may move.
+func (v *move) allMovable(list []*message, ms int64) bool {
 	for _, msg := range list {
 		if !msg.available() || msg.expired(ms) || msg.seq > v.res.Horizon || msg.addressed ||
-			msg.bind == bindOnOpen && !v.req.EvenIfBound || v.poison(msg) || v.came(msg) || v.keptBackedOut(msg) {
+			msg.bind == bindOnOpen && !v.req.EvenIfBound || v.poison(msg) || v.inSkipList(msg) || v.keptBackedOut(msg) {
 			return false
 		}
 	}
 	return true
 }
 
-// listed reports whether a dry run met a member in an earlier unit: nothing
-// moved then, so the others are still there.
-func (v *move) listed(list []*message) bool {
+// countedEarlier reports whether an earlier unit of a dry run already counted the group. A dry run moves
+// nothing, so the scan meets the remaining members again.
+func (v *move) countedEarlier(list []*message) bool {
 	if !v.req.After.Valid {
 		return false
 	}

@@ -9,22 +9,22 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// member makes a put one message of group n.
+// groupMember marks a put as message number of group n.
 func groupMember(n byte, number int, last bool, more ...func(*PutReq)) func(*PutReq) {
 	flags := inGroup
 	if last {
 		flags |= lastIn
 	}
 	return func(p *PutReq) {
-		at(n, int32(number), 0, flags)(p)
+		groupAt(n, int32(number), 0, flags)(p)
 		for _, change := range more {
 			change(p)
 		}
 	}
 }
 
-// A group of which a message comes only after the run began stays for the next
-// one: half of it would go, and the other half after it who knows where.
+// A group stays for the next run if one of its messages arrived after this run began. Otherwise its
+// parts could go to different instances.
 func TestMoveLeavesGroupsThatPassTheHorizon(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 0, "")
@@ -51,9 +51,9 @@ func TestMoveLeavesGroupsThatPassTheHorizon(t *testing.T) {
 	check(t, "arrived", len(qm3.texts("DCQ1")), 6)
 }
 
-// A group's messages are found wherever they stand: of other priorities, the
-// last before the first, thousands of messages apart.
-func TestMoveFindsGroupsWhereverTheyStand(t *testing.T) {
+// A group's messages are found anywhere on the queue: with different priorities, in reverse order,
+// and thousands of messages apart.
+func TestMoveFindsScatteredGroups(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 0, "MAXDEPTH(100000)")
 	h := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)
@@ -68,8 +68,8 @@ func TestMoveFindsGroupsWhereverTheyStand(t *testing.T) {
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
 	res := qm2.move(MoveReq{Max: 2, Group: 2})
-	check(t, "longer than it may be", len(res.Moved), 0)
-	check(t, "grouped", res.Grouped, 1) // the others are behind what a unit looks at
+	check(t, "group exceeds the limit", len(res.Moved), 0)
+	check(t, "grouped", res.Grouped, 1) // the other members are beyond moveScan
 	res = qm2.move(MoveReq{})
 	check(t, "moved", len(res.Moved), 3)
 	check(t, "grouped", res.Grouped, 0)
@@ -80,7 +80,7 @@ func TestMoveFindsGroupsWhereverTheyStand(t *testing.T) {
 	check(t, "left", len(qm2.texts("DCQ1")), moveScan+100)
 }
 
-// A group that is longer than a unit of work goes in one of its own.
+// A group that is larger than MoveReq.Max moves in a unit of work of its own.
 func TestMoveTakesAGroupThatIsLongerThanAUnit(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 3, "")
@@ -104,16 +104,16 @@ func TestMoveTakesAGroupThatIsLongerThanAUnit(t *testing.T) {
 	check(t, "arrived", len(qm3.texts("DCQ1")), 3+long+1)
 }
 
-// The segments of a message go together, in their order, or stay.
+// The segments of a message move together and in order, or they stay.
 func TestMoveTakesWholeMessagesInSegments(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 0, "")
 	h := qm2.mustOpen("DCQ1", out|mqi.MQOO_BIND_NOT_FIXED)
-	qm2.mustPut(h, "45", at(1, 1, 3, lastSeg))
-	qm2.mustPut(h, "half", at(2, 1, 0, segment))
-	qm2.mustPut(h, "123", at(1, 1, 0, segment))
-	qm2.mustPut(h, "gap", at(3, 1, 0, segment))
-	qm2.mustPut(h, "end", at(3, 1, 4, lastSeg))
+	qm2.mustPut(h, "45", groupAt(1, 1, 3, lastSeg))
+	qm2.mustPut(h, "half", groupAt(2, 1, 0, segment))
+	qm2.mustPut(h, "123", groupAt(1, 1, 0, segment))
+	qm2.mustPut(h, "gap", groupAt(3, 1, 0, segment))
+	qm2.mustPut(h, "end", groupAt(3, 1, 4, lastSeg))
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.pass(time.Second)
 	res := qm2.move(MoveReq{})
@@ -123,7 +123,7 @@ func TestMoveTakesWholeMessagesInSegments(t *testing.T) {
 	check(t, "arrived", fmt.Sprint(qm3.texts("DCQ1")), "[123 45]")
 }
 
-// A message at BOTHRESH is given up on, one below is not.
+// A message whose backout count has reached BOTHRESH stays as poison. One below it moves.
 func TestMovePoisonBeginsAtTheThreshold(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 0, "BOTHRESH(3)")
@@ -144,10 +144,10 @@ func TestMovePoisonBeginsAtTheThreshold(t *testing.T) {
 	w.pass(time.Second)
 	check(t, "arrived", fmt.Sprint(qm3.texts("DCQ1")), "[0 times 1 times 2 times]")
 	qm2.ok("ALTER QLOCAL(DCQ1) BOTHRESH(0)")
-	check(t, "without a threshold nothing is given up on", len(qm2.move(MoveReq{}).Moved), 2)
+	check(t, "no poison without a threshold", len(qm2.move(MoveReq{}).Moved), 2)
 }
 
-// Dry runs in several units list each message of a group once.
+// A dry run over several units lists each message of a group once.
 func TestDryRunListsAGroupOnce(t *testing.T) {
 	t.Parallel()
 	w, qm2, _ := stranded(t, 0, "")
@@ -162,7 +162,7 @@ func TestDryRunListsAGroupOnce(t *testing.T) {
 	req := MoveReq{Max: 2, Group: 10, DryRun: true}
 	for units, more := 0, true; more; units++ {
 		if units > 20 {
-			t.Fatal("no end")
+			t.Fatal("the dry run does not end")
 		}
 		res := qm2.move(req)
 		for _, m := range res.Moved {
@@ -171,12 +171,12 @@ func TestDryRunListsAGroupOnce(t *testing.T) {
 		req.After, req.Until, more = res.Next, res.Horizon, res.More
 	}
 	for _, n := range seen {
-		check(t, "times", n, 1)
+		check(t, "times listed", n, 1)
 	}
 	check(t, "messages", len(seen), 8)
 }
 
-// A transmission queue that takes half a group takes none of it.
+// If the transmission queue has room for only part of a group, none of the group moves.
 func TestMoveOfAGroupThatDoesNotFit(t *testing.T) {
 	t.Parallel()
 	w, qm2, qm3 := stranded(t, 2, "")
@@ -201,13 +201,13 @@ func TestMoveOfAGroupThatDoesNotFit(t *testing.T) {
 	check(t, "arrived", len(qm3.texts("DCQ1")), 8)
 }
 
-// One message that must stay keeps its whole group, whichever it is and whyever.
+// If any one message of a group must stay, for any reason, the whole group stays.
 func TestMoveLeavesAGroupOfWhichOneMustStay(t *testing.T) {
 	t.Parallel()
-	type blemish struct {
+	type obstacle struct {
 		addressed, bound, poison, returned, uncommitted, expired, gotten bool
 	}
-	for name, m := range map[string]blemish{
+	for name, m := range map[string]obstacle{
 		"addressed": {addressed: true}, "bound": {bound: true}, "poison": {poison: true}, "returned": {returned: true},
 		"put uncommitted": {uncommitted: true}, "expired": {expired: true}, "got uncommitted": {gotten: true},
 	} {
@@ -219,10 +219,10 @@ func TestMoveLeavesAGroupOfWhichOneMustStay(t *testing.T) {
 				get := qm2.mustOpen("DCQ1", in)
 				var skip []MoveKey
 				for i := range 3 {
-					spoilt := i == which
+					affected := i == which
 					put := groupMember(1, i+1, i == 2, func(p *PutReq) {
 						switch {
-						case !spoilt:
+						case !affected:
 						case m.addressed:
 							p.Handle, p.OD = 0, mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM2"}
 						case m.bound:
@@ -234,10 +234,10 @@ func TestMoveLeavesAGroupOfWhichOneMustStay(t *testing.T) {
 						}
 					})
 					res := qm2.mustPut(free, fmt.Sprint(i), put)
-					if spoilt && m.returned {
+					if affected && m.returned {
 						skip = []MoveKey{{MsgId: res.MsgId, CorrelId: res.CorrelId, PutDateTime: res.PutDateTime}}
 					}
-					if spoilt && (m.poison || m.gotten) {
+					if affected && (m.poison || m.gotten) {
 						req := getReq(get, mqi.MQGMO_SYNCPOINT)
 						req.MD.MsgId, req.GMO.MatchOptions = res.MsgId, mqi.MQMO_MATCH_MSG_ID
 						check(t, "get", qm2.call(req).Reason, mqi.MQRC_NONE)
@@ -258,27 +258,27 @@ func TestMoveLeavesAGroupOfWhichOneMustStay(t *testing.T) {
 	}
 }
 
-// A family that is not what its flags say stays: with a member that is there twice
-// or comes after the last, or of which one is in the group and another is not.
-func TestMoveLeavesFamiliesThatAreNone(t *testing.T) {
+// A malformed group stays: one with a duplicate or missing member, a member after the last,
+// or inconsistent flags.
+func TestMoveLeavesMalformedGroups(t *testing.T) {
 	t.Parallel()
 	type put struct {
 		text   string
 		change func(*PutReq)
 	}
 	for name, puts := range map[string][]put{
-		"twice":                     {{"a", at(1, 1, 0, inGroup)}, {"b", at(1, 2, 0, inGroup|lastIn)}, {"b", at(1, 2, 0, inGroup|lastIn)}},
-		"after the last":            {{"a", at(1, 1, 0, inGroup|lastIn)}, {"b", at(1, 2, 0, inGroup|lastIn)}},
-		"a segment twice":           {{"a", at(1, 1, 0, segment)}, {"b", at(1, 1, 1, lastSeg)}, {"b", at(1, 1, 1, lastSeg)}},
-		"after the last segment":    {{"a", at(1, 1, 0, lastSeg)}, {"b", at(1, 1, 1, lastSeg)}},
-		"overlapping":               {{"abc", at(1, 1, 0, segment)}, {"c", at(1, 1, 2, segment)}, {"d", at(1, 1, 3, lastSeg)}},
-		"not all in the group":      {{"a", at(1, 1, 0, inGroup|lastIn|segment)}, {"b", at(1, 1, 1, lastSeg)}},
-		"the first is in no group":  {{"a", at(1, 1, 0, segment)}, {"b", at(1, 1, 1, inGroup|lastIn|lastSeg)}},
-		"its segments are not all":  {{"a", at(1, 1, 0, inGroup|segment)}, {"b", at(1, 2, 0, inGroup|lastIn)}},
-		"it does not begin":         {{"b", at(1, 2, 0, inGroup)}, {"c", at(1, 3, 0, inGroup|lastIn)}},
-		"segments do not begin":     {{"b", at(1, 1, 1, segment)}, {"c", at(1, 1, 2, lastSeg)}},
-		"segments and no end":       {{"a", at(1, 1, 0, segment)}, {"b", at(1, 1, 1, segment)}},
-		"a number that is left out": {{"a", at(1, 1, 0, inGroup)}, {"c", at(1, 3, 0, inGroup|lastIn)}},
+		"duplicate message":           {{"a", groupAt(1, 1, 0, inGroup)}, {"b", groupAt(1, 2, 0, inGroup|lastIn)}, {"b", groupAt(1, 2, 0, inGroup|lastIn)}},
+		"after the last":              {{"a", groupAt(1, 1, 0, inGroup|lastIn)}, {"b", groupAt(1, 2, 0, inGroup|lastIn)}},
+		"duplicate segment":           {{"a", groupAt(1, 1, 0, segment)}, {"b", groupAt(1, 1, 1, lastSeg)}, {"b", groupAt(1, 1, 1, lastSeg)}},
+		"after the last segment":      {{"a", groupAt(1, 1, 0, lastSeg)}, {"b", groupAt(1, 1, 1, lastSeg)}},
+		"overlapping":                 {{"abc", groupAt(1, 1, 0, segment)}, {"c", groupAt(1, 1, 2, segment)}, {"d", groupAt(1, 1, 3, lastSeg)}},
+		"not all in the group":        {{"a", groupAt(1, 1, 0, inGroup|lastIn|segment)}, {"b", groupAt(1, 1, 1, lastSeg)}},
+		"the first is in no group":    {{"a", groupAt(1, 1, 0, segment)}, {"b", groupAt(1, 1, 1, inGroup|lastIn|lastSeg)}},
+		"missing last segment":        {{"a", groupAt(1, 1, 0, inGroup|segment)}, {"b", groupAt(1, 2, 0, inGroup|lastIn)}},
+		"missing first message":       {{"b", groupAt(1, 2, 0, inGroup)}, {"c", groupAt(1, 3, 0, inGroup|lastIn)}},
+		"missing first segment":       {{"b", groupAt(1, 1, 1, segment)}, {"c", groupAt(1, 1, 2, lastSeg)}},
+		"segments without a last one": {{"a", groupAt(1, 1, 0, segment)}, {"b", groupAt(1, 1, 1, segment)}},
+		"gap in the sequence numbers": {{"a", groupAt(1, 1, 0, inGroup)}, {"c", groupAt(1, 3, 0, inGroup|lastIn)}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -312,5 +312,5 @@ func TestMove_KeepBackedOut_LeavesTheWholeGroup(t *testing.T) {
 	w.pass(time.Second)
 	res := qm2.move(MoveReq{KeepBackedOut: true})
 	check(t, "moved, grouped, backed out", [3]int{len(res.Moved), res.Grouped, res.KeptBackedOut}, [3]int{0, 1, 1})
-	check(t, "moved otherwise", len(qm2.move(MoveReq{}).Moved), 2)
+	check(t, "moved without KeepBackedOut", len(qm2.move(MoveReq{}).Moved), 2)
 }

@@ -6,29 +6,28 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// movedFrom travels with a message that MOVE took, until another queue has it. The
-// message was safe where it was, so it goes back there if its new queue does not
-// take it, rather than to a dead-letter queue.
+// movedFrom records the source of a moved message until another queue has accepted it. If the new queue
+// refuses the message, it returns to the source, where it was safe, instead of becoming a dead letter.
 type movedFrom struct {
 	run   uint64 // MoveReq.Run
 	qmgr  string
 	queue string
-	back  mqi.Reason // on its way home, and why
+	back  mqi.Reason // why the message is being sent back; MQRC_NONE on the way out
 }
 
-// Bounds of what is remembered about redistributions.
+// Limits on the state kept about redistributions.
 const (
 	maxMoveRuns = 1000
-	maxMoveBack = 1000 // keys of messages that came home, for each run
+	maxMoveBack = 1000 // keys of returned messages, per run
 )
 
-// moveRuns are the redistributions whose messages are followed, the newest last.
+// moveRuns holds the outcome counters of recent redistributions. order lists their ids, oldest first.
 type moveRuns struct {
 	byID  map[uint64]*MoveFate
 	order []uint64
 }
 
-// of finds the counts of a run, or with create begins them; nil if it is not followed.
+// of returns the counters of a run, or nil if it is not tracked. With create it starts tracking the run.
 func (r *moveRuns) of(run uint64, create bool) *MoveFate {
 	if f := r.byID[run]; f != nil || run == 0 || !create {
 		return f
@@ -46,7 +45,7 @@ func (r *moveRuns) of(run uint64, create bool) *MoveFate {
 	return f
 }
 
-// report copies the counts for an answer, which others read while they go on.
+// report returns a copy of a run's counters, because other goroutines read the reply while they change.
 func (r *moveRuns) report(run uint64) *MoveFate {
 	f := r.of(run, false)
 	if f == nil {
@@ -63,8 +62,7 @@ func (r *moveRuns) report(run uint64) *MoveFate {
 	return &out
 }
 
-// moveFate is the count that a message on the way belongs to; nil if it is not
-// followed here.
+// moveFate returns the counters of the run that moved msg, or nil if this queue manager does not track it.
 func (qs *queues) moveFate(msg *message) *MoveFate {
 	if msg.moved == nil || msg.moved.qmgr != qs.catalog.name {
 		return nil
@@ -72,16 +70,15 @@ func (qs *queues) moveFate(msg *message) *MoveFate {
 	return qs.moves.of(msg.moved.run, false)
 }
 
-// moveGone counts a moved message that ends on a transmission queue: it expired, or a
-// person removed it.
-func (qs *queues) moveGone(msg *message) {
+// countMovedRemoved counts a moved message that expired on a transmission queue or was removed from it.
+func (qs *queues) countMovedRemoved(msg *message) {
 	if f := qs.moveFate(msg); f != nil {
 		f.Transit--
 		f.Expired++
 	}
 }
 
-// leastLimit is the smaller of two limits, of which 0 is none.
+// leastLimit returns the smaller of two limits, where 0 means no limit.
 func leastLimit(a, b int) int {
 	if a == 0 || b > 0 && b < a {
 		return b
@@ -89,11 +86,11 @@ func leastLimit(a, b int) int {
 	return a
 }
 
-// moveRoom is what a unit of a redistribution knows of the room at instances.
+// moveRoom tracks the remaining capacity of the target instances during one unit of a redistribution.
 type moveRoom struct {
-	left    map[string]*MoveRoom // by QMID; what is left of it
-	full    bool                 // an instance was passed over since it has no room
-	tooLong bool                 // ... or since the message is too long for it
+	left    map[string]*MoveRoom // remaining capacity by QMID
+	full    bool                 // an instance was skipped because it is full
+	tooLong bool                 // an instance was skipped because the message is too long for it
 }
 
 func newMoveRoom(rooms []MoveRoom) *moveRoom {
@@ -104,8 +101,8 @@ func newMoveRoom(rooms []MoveRoom) *moveRoom {
 	return r
 }
 
-// takes reports whether an instance has room for messages that go together, the
-// longest of which has length bytes. maxMsgL is that of its channel.
+// takes reports whether an instance has room for a group of messages. length is the size of the longest
+// one, and maxMsgL is the limit of the channel to the instance.
 func (r *moveRoom) takes(qmid string, messages, length, maxMsgL int) bool {
 	x := r.left[qmid]
 	switch {
@@ -119,7 +116,7 @@ func (r *moveRoom) takes(qmid string, messages, length, maxMsgL int) bool {
 	return false
 }
 
-// took notes that messages will go to an instance.
+// took subtracts planned messages from an instance's capacity.
 func (r *moveRoom) took(qmid string, messages int) {
 	if x := r.left[qmid]; x != nil {
 		x.Messages -= messages

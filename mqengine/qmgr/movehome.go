@@ -5,9 +5,9 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// moveSettled counts a moved message that a partner has committed. One that is sent
-// back, or on to a further queue manager, is still on its way.
-func (ch *channels) moveSettled(s *sender, msg *message) {
+// countMovedConfirmed counts a moved message that the partner has committed. A message that the partner sent
+// back or forwarded still counts as in transit.
+func (ch *channels) countMovedConfirmed(s *sender, msg *message) {
 	f := ch.queues.moveFate(msg)
 	if f == nil {
 		return
@@ -33,18 +33,17 @@ func (ch *channels) moveSettled(s *sender, msg *message) {
 	f.Transit--
 }
 
-// sendHome sends a moved message that cannot be delivered back to the queue that it
-// was taken from. On failure nothing has happened. A message that does not get home
-// either is an ordinary undeliverable one.
-func (ch *channels) sendHome(fx *Effects, msg *message, why mqi.Reason) mqi.Reason {
-	home := msg.moved
-	if home == nil || home.back != mqi.MQRC_NONE {
+// sendBack sends an undeliverable moved message back to its source queue. On failure nothing has changed.
+// It fails for a message that is already on its way back, which is then treated like any undeliverable one.
+func (ch *channels) sendBack(fx *Effects, msg *message, why mqi.Reason) mqi.Reason {
+	source := msg.moved
+	if source == nil || source.back != mqi.MQRC_NONE {
 		return mqi.MQRC_UNKNOWN_OBJECT_NAME
 	}
-	if home.qmgr == ch.catalog.name {
-		return ch.comeHome(fx, msg, why)
+	if source.qmgr == ch.catalog.name {
+		return ch.returnToSource(fx, msg, why)
 	}
-	to := ch.resolver.route(fx, routeRequest{Name: home.queue, QMgr: home.qmgr, Bind: bindOnOpen, Deadline: true})
+	to := ch.resolver.route(fx, routeRequest{Name: source.queue, QMgr: source.qmgr, Bind: bindOnOpen, Deadline: true})
 	switch to.Status {
 	case routeTransmit:
 	case routeWait:
@@ -52,17 +51,16 @@ func (ch *channels) sendHome(fx *Effects, msg *message, why mqi.Reason) mqi.Reas
 	default:
 		return max(to.Reason, mqi.MQRC_UNKNOWN_OBJECT_NAME)
 	}
-	back, returned := *msg, *home
+	back, returned := *msg, *source
 	returned.back = why
 	back.moved = &returned
-	back.to = addressedTo(home.queue, home.qmgr, to.Channel)
+	back.to = addressedTo(source.queue, source.qmgr, to.Channel)
 	return ch.queues.putMessage(fx, nil, to.XmitQ, &back)
 }
 
-// comeHome puts a moved message on the queue that it was taken from, whatever that
-// queue's attributes say by now: it was safe there, and must not be lost. The
-// message must be on no queue.
-func (ch *channels) comeHome(fx *Effects, msg *message, why mqi.Reason) mqi.Reason {
+// returnToSource puts a moved message back on its source queue. It ignores the queue's current attributes and
+// limits, because the message was safe there and must not be lost. The message must be on no queue.
+func (ch *channels) returnToSource(fx *Effects, msg *message, why mqi.Reason) mqi.Reason {
 	q := ch.catalog.localQueue(msg.moved.queue)
 	if q == nil {
 		return mqi.MQRC_UNKNOWN_OBJECT_NAME
@@ -77,10 +75,10 @@ func (ch *channels) comeHome(fx *Effects, msg *message, why mqi.Reason) mqi.Reas
 		f.Back = append(f.Back, keyOf(msg))
 	}
 	msg.hops = 0
-	msg.endJourney()
+	msg.clearTransit()
 	lastPut := q.lastPut
-	ch.queues.join(fx.now, q, msg)
-	q.arrived, q.lastPut = q.arrived-1, lastPut // it is no new message
+	ch.queues.assignPosition(fx.now, q, msg)
+	q.arrived, q.lastPut = q.arrived-1, lastPut // a returned message is not a new put
 	msg.state = msgAvailable
 	ch.queues.insert(q, msg)
 	ch.queues.storeMessage(fx, msg)

@@ -9,8 +9,8 @@ import (
 // A caller that records messages before they move makes two calls for each unit. MoveReq.Plan lists the
 // messages with their targets, and MoveReq.Only then moves those and no others.
 
-// chooseTarget routes messages that go together. Messages of a plan go to their planned target as long as it accepts
-// them; the plan has already counted that choice.
+// chooseTarget routes a message or group. Messages in MoveReq.Only go to their planned target as long as it
+// accepts them. The plan has already counted that choice for workload balancing.
 func (ss *sessions) chooseTarget(fx *Effects, v *move, group []*message) routeResult {
 	longest := 0
 	for _, msg := range group {
@@ -21,7 +21,7 @@ func (ss *sessions) chooseTarget(fx *Effects, v *move, group []*message) routeRe
 		return ss.resolver.route(fx, routeRequest{
 			Name: v.name(), Bind: bindNotFixed, Peek: v.req.DryRun || len(v.req.Only) > 0, Deadline: true, Moving: true,
 			Takes: func(host *repository.Record) bool {
-				return (only == "" || host.QMgr == only) && v.room.takes(host.QMID, len(group), longest, leastLimit(host.Workload.MaxMsgL, v.wayHome))
+				return (only == "" || host.QMgr == only) && v.room.takes(host.QMID, len(group), longest, leastLimit(host.Workload.MaxMsgL, v.maxReturnLength))
 			},
 		})
 	}
@@ -43,7 +43,7 @@ func (v *move) findListed(group []*message) int {
 	return -1
 }
 
-// useListed reports whether MoveReq.Only allows a group to move, and uses up its entries.
+// useListed reports whether MoveReq.Only allows a group to move, and consumes its entries.
 func (v *move) useListed(group []*message) bool {
 	if len(v.req.Only) == 0 {
 		return true

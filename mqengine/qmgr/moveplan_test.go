@@ -16,7 +16,7 @@ func TestMoveFollowsItsPlan(t *testing.T) {
 		qm2.mustPut(h, "x", nil)
 	}
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
-	qm2.move(MoveReq{Max: 4}) // starts the channels, which the balancing then treats alike
+	qm2.move(MoveReq{Max: 4}) // starts both channels, so that the workload algorithm treats them alike
 	w.pass(3 * time.Second)
 	before1, before3 := len(qm1.texts("DCQ1")), len(qm3.texts("DCQ1"))
 

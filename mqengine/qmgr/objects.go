@@ -7,8 +7,8 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// definitions changes the objects of the catalog, and passes each change on to queues,
-// channels and the cluster.
+// definitions changes the objects of the catalog, and propagates each change to queues, channels
+// and the cluster.
 type definitions struct {
 	catalog  *catalog
 	queues   *queues
@@ -16,7 +16,7 @@ type definitions struct {
 	channels *channels
 }
 
-// addQueue makes a queue object of a definition whose name is free.
+// addQueue creates a queue from a definition. The name must be unused.
 func (ds *definitions) addQueue(fx *Effects, o *object.Object) *queue {
 	q := &queue{name: o.Name, number: ds.catalog.number + 1, def: o, attr: ds.catalog.firstAttributes(o)}
 	q.events, q.stats.since = q.attr.events, fx.now.UnixMilli()
@@ -36,7 +36,7 @@ func saveQueue(fx *Effects, q *queue) {
 	}
 }
 
-// changeQueue gives a queue a new definition of the same kind.
+// changeQueue replaces a queue's definition with another of the same kind.
 func (ds *definitions) changeQueue(fx *Effects, q *queue, o *object.Object) {
 	old, oldAttr := q.def, q.attr
 	ds.catalog.unlinkAlias(q)
@@ -63,7 +63,7 @@ func (ds *definitions) changeQueue(fx *Effects, q *queue, o *object.Object) {
 	ds.objectChanged(fx, old, o)
 }
 
-// announceAll passes the messages of a queue that became a transmission queue to the channels.
+// announceAll notifies the channels of the messages on a queue that has become a transmission queue.
 func (ds *definitions) announceAll(fx *Effects, q *queue) {
 	for msg := q.next(headOfQueue); msg != nil; msg = q.next(msg.position()) {
 		if msg.available() {
@@ -72,8 +72,8 @@ func (ds *definitions) announceAll(fx *Effects, q *queue) {
 	}
 }
 
-// deleteQueue ends a queue with every message on it. Handles that are still open
-// on it get 2052 from then on, waiting gets at once.
+// deleteQueue deletes a queue and all its messages. Waiting gets and later calls on its open handles
+// fail with MQRC_Q_DELETED.
 func (ds *definitions) deleteQueue(fx *Effects, q *queue) {
 	ds.purge(fx, q)
 	ds.queues.refuseWaiters(fx, q, mqi.MQRC_Q_DELETED)
@@ -89,7 +89,7 @@ func (ds *definitions) deleteQueue(fx *Effects, q *queue) {
 	ds.objectChanged(fx, q.def, nil)
 }
 
-// purge removes every message, also those of units of work, which forget them.
+// purge removes every message, including uncommitted ones. Their units of work skip them later.
 func (ds *definitions) purge(fx *Effects, q *queue) {
 	for msg := q.next(headOfQueue); msg != nil; msg = q.next(headOfQueue) {
 		fx.Unit.Sync = fx.Unit.Sync || msg.stored
@@ -97,7 +97,7 @@ func (ds *definitions) purge(fx *Effects, q *queue) {
 	}
 }
 
-// setOther puts an object that is no queue in force.
+// setOther creates or replaces an object that is not a queue.
 func (ds *definitions) setOther(fx *Effects, o *object.Object) {
 	s := spaceOf(o.Kind())
 	old := ds.catalog.others[s][o.Name]
@@ -109,7 +109,7 @@ func (ds *definitions) setOther(fx *Effects, o *object.Object) {
 	ds.objectChanged(fx, old, o)
 }
 
-// deleteOther ends an object that is no queue.
+// deleteOther deletes an object that is not a queue.
 func (ds *definitions) deleteOther(fx *Effects, o *object.Object) {
 	s := spaceOf(o.Kind())
 	delete(ds.catalog.others[s], o.Name)
@@ -121,7 +121,7 @@ func (ds *definitions) deleteOther(fx *Effects, o *object.Object) {
 	ds.objectChanged(fx, o, nil)
 }
 
-// namelistChanged: queues shared in the clusters of a namelist follow it.
+// namelistChanged recomputes the clusters of the queues whose CLUSNL is this namelist.
 func (ds *definitions) namelistChanged(fx *Effects, name string) {
 	for _, q := range ds.catalog.sortedQueues() {
 		if q.attr.public.ClusNL == name {
@@ -133,7 +133,7 @@ func (ds *definitions) namelistChanged(fx *Effects, name string) {
 	}
 }
 
-// changeQMgr puts a new definition of the queue manager in force.
+// changeQMgr applies and stores a new definition of the queue manager.
 func (ds *definitions) changeQMgr(fx *Effects, o *object.Object) {
 	old, monitored := ds.catalog.qmgr, ds.catalog.limits.monQ
 	ds.catalog.setQMgr(o)
@@ -149,23 +149,23 @@ func (ds *definitions) changeQMgr(fx *Effects, o *object.Object) {
 	ds.objectChanged(fx, old, o)
 }
 
-// objectChanged runs after every DEFINE, ALTER and DELETE, including ALTER QMGR. was is nil
-// for a new object, is for a deleted one.
-func (ds *definitions) objectChanged(fx *Effects, was, is *object.Object) {
+// objectChanged runs after every DEFINE, ALTER and DELETE, including ALTER QMGR. before is nil
+// for a new object, and after is nil for a deleted one.
+func (ds *definitions) objectChanged(fx *Effects, before, after *object.Object) {
 	if ds.member.repo == nil {
 		return
 	}
-	o := is
+	o := after
 	if o == nil {
-		o = was
+		o = before
 	}
 	switch k := o.Kind(); {
 	case k.IsQueue():
-		ds.member.queueChanged(fx, o.Name, was, is)
+		ds.member.queueChanged(fx, o.Name, before, after)
 	case k == object.ClusRcvr || k == object.ClusSdr || k == object.QMgr:
 		ds.member.membershipChanged(fx)
-		ds.channels.refreshSenders(fx.now, true) // a CLUSSDR counts, and the queue manager's MAXMSGL
-		if is == nil {
+		ds.channels.refreshSenders(fx.now, true) // senders depend on their CLUSSDR and on the queue manager's MAXMSGL
+		if after == nil {
 			ds.channels.forgetChannel(fx, o)
 			ds.channels.forgetSenders(fx)
 		} else if lacksPartnerName(o.Name) {
@@ -178,14 +178,14 @@ func (ds *definitions) objectChanged(fx *Effects, was, is *object.Object) {
 		}
 	case k == object.Sender:
 		ds.channels.refreshSenders(fx.now, true)
-		if is == nil {
+		if after == nil {
 			ds.channels.forgetSenders(fx)
 		}
-	case is == nil && k.IsChannel():
+	case after == nil && k.IsChannel():
 		ds.channels.forgetChannel(fx, o)
 	}
 	if o.Kind() == object.QMgr {
-		// CLWLUSEQ and CLWLMRUC weigh in every choice.
+		// CLWLUSEQ and CLWLMRUC affect every workload choice.
 		ds.member.clusterChanged(fx)
 	}
 }

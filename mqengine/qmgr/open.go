@@ -19,9 +19,9 @@ const (
 		mqi.MQOO_SET_IDENTITY_CONTEXT | mqi.MQOO_SET_ALL_CONTEXT | mqi.MQOO_FAIL_IF_QUIESCING
 )
 
-// open is MQOPEN. It may have to wait for the repository.
+// open implements MQOPEN. It may have to wait for the repository.
 func (ss *sessions) open(fx *Effects, c *conn, tag uint64, req *OpenReq, last bool) {
-	h := &handle{conn: c, name: req.OD.ObjectName, options: req.Options, asked: fx.now.UnixMilli()}
+	h := &handle{conn: c, name: req.OD.ObjectName, options: req.Options, lastCall: fx.now.UnixMilli()}
 	reason := ss.checkOpen(c, req)
 	if reason == mqi.MQRC_NONE && req.Selection != "" {
 		h.selection, reason = selectionOf(req.Selection)
@@ -29,12 +29,12 @@ func (ss *sessions) open(fx *Effects, c *conn, tag uint64, req *OpenReq, last bo
 	if reason == mqi.MQRC_NONE && req.OD.ObjectType != typeQMgr {
 		reason = ss.openQueue(fx, h, &req.OD, last)
 	}
-	if reason != mqi.MQRC_NONE && h.made != nil {
-		ss.definitions.deleteQueue(fx, h.made)
+	if reason != mqi.MQRC_NONE && h.created != nil {
+		ss.definitions.deleteQueue(fx, h.created)
 	}
 	switch reason {
 	case reasonWait:
-		ss.park(fx.now, c, tag, *req, ss.resolver.awaited(&h.dest))
+		ss.park(fx.now, c, tag, *req, ss.resolver.awaitedName(&h.dest))
 		return
 	case mqi.MQRC_NONE:
 	default:
@@ -49,7 +49,7 @@ func (ss *sessions) open(fx *Effects, c *conn, tag uint64, req *OpenReq, last bo
 	c.ok(fx, tag, h.opened(ss.catalog.name))
 }
 
-// opened is the result of MQOPEN: the resolved names, blank where each put decides.
+// opened returns the result of MQOPEN. The resolved queue manager name is blank if each put chooses one.
 func (h *handle) opened(own string) OpenResult {
 	r := OpenResult{Handle: h.number}
 	switch {
@@ -86,7 +86,7 @@ func (ss *sessions) checkOpen(c *conn, req *OpenReq) mqi.Reason {
 	return mqi.MQRC_NONE
 }
 
-// openQueue resolves what is opened; nothing is counted yet.
+// openQueue resolves the name that is opened. It does not update the open counts; attach does.
 func (ss *sessions) openQueue(fx *Effects, h *handle, od *mqi.OD, last bool) mqi.Reason {
 	q := ss.catalog.queues[od.ObjectName]
 	own := od.ObjectQMgrName == "" || od.ObjectQMgrName == ss.catalog.name
@@ -95,7 +95,7 @@ func (ss *sessions) openQueue(fx *Effects, h *handle, od *mqi.OD, last bool) mqi
 		if reason != mqi.MQRC_NONE {
 			return reason
 		}
-		q, h.made, made.creator = made, made, h.conn.appl.Principal
+		q, h.created, made.creator = made, made, h.conn.appl.Principal
 	}
 	if h.has(localOptions) {
 		return ss.openLocal(h, q, od)
@@ -105,8 +105,8 @@ func (ss *sessions) openQueue(fx *Effects, h *handle, od *mqi.OD, last bool) mqi
 	}
 	h.object = q
 	name := od.ObjectName
-	if h.made != nil {
-		name = h.made.name
+	if h.created != nil {
+		name = h.created.name
 	}
 	d, reason := ss.resolver.resolveOutput(resolving{fx: fx, last: last}, name, od.ObjectQMgrName, bindOption(h.options))
 	h.dest = d
@@ -122,8 +122,8 @@ func (ss *sessions) openQueue(fx *Effects, h *handle, od *mqi.OD, last bool) mqi
 	return reason
 }
 
-// openLocal opens for input or browse: only a queue of our own will do. Puts
-// through such a handle go there too.
+// openLocal opens a queue for input or browse, which requires a local queue. Puts through such a handle
+// go to that local queue too.
 func (ss *sessions) openLocal(h *handle, q *queue, od *mqi.OD) mqi.Reason {
 	switch {
 	case od.ObjectQMgrName != "" && od.ObjectQMgrName != ss.catalog.name:
@@ -148,7 +148,7 @@ func (ss *sessions) openLocal(h *handle, q *queue, od *mqi.OD) mqi.Reason {
 	}
 	if h.has(mqi.MQOO_OUTPUT) {
 		h.dest = destination{name: q.name, bind: bindOption(h.options), addressed: od.ObjectQMgrName != "", local: h.queue}
-		h.dest.passes(q)
+		h.dest.addToPath(q)
 		if h.dest.bind == bindAsQDef {
 			h.dest.bind = q.attr.defBind
 		}
@@ -159,7 +159,7 @@ func (ss *sessions) openLocal(h *handle, q *queue, od *mqi.OD) mqi.Reason {
 	return h.queue.share(h)
 }
 
-// share decides whether the queue can be opened for input the way h wants it.
+// share sets the handle's input mode, and checks it against the queue's other input handles.
 func (q *queue) share(h *handle) mqi.Reason {
 	switch h.options & mqi.MQOO_INPUT {
 	case 0:
@@ -178,7 +178,7 @@ func (q *queue) share(h *handle) mqi.Reason {
 	return mqi.MQRC_NONE
 }
 
-// openDefinition opens only to inquire or set.
+// openDefinition opens a queue for inquire or set only.
 func (ss *sessions) openDefinition(h *handle, q *queue, own bool) mqi.Reason {
 	if q == nil || !own {
 		return mqi.MQRC_UNKNOWN_OBJECT_NAME

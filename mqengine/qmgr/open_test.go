@@ -67,15 +67,15 @@ func TestCountsOfHandles(t *testing.T) {
 	r.open(c, "BASE", mqi.MQOO_BROWSE|in)
 	now := counts()
 	check(t, "readers through the alias", len(before.Readers), 1)
-	check(t, "who", before.Readers[0], Reader{Tag: "reader", Owner: "token"})
+	check(t, "reader", before.Readers[0], Reader{Tag: "reader", Owner: "token"})
 	check(t, "readers; browse only does not count", len(now.Readers), 2)
-	check(t, "the earlier list is not written", len(before.Readers), 1)
+	check(t, "the earlier list is unchanged", len(before.Readers), 1)
 	check(t, "output", now.OpProcs, 2)
 	check(t, "output with an owner", len(now.OwnOut), 1)
 	check(t, "touched", r.touched[base], true)
 	r.step(Disconnect{Conn: 1})
 	r.step(Disconnect{Conn: c})
-	check(t, "nobody", len(counts().Readers)+counts().OpProcs+len(counts().OwnOut), 0)
+	check(t, "no handles left", len(counts().Readers)+counts().OpProcs+len(counts().OwnOut), 0)
 }
 
 func TestNamesThatDoNotResolve(t *testing.T) {
@@ -185,7 +185,7 @@ func TestHandleAndConnectionLimits(t *testing.T) {
 	r.step(Disconnect{Conn: 3})
 	r.step(Disconnect{Conn: c})
 	r.connect(3, "now")
-	check(t, "a place is free", r.openReason(3, "Q", "", out), mqi.MQRC_NONE)
+	check(t, "a connection slot is free", r.openReason(3, "Q", "", out), mqi.MQRC_NONE)
 }
 
 func TestDynamicQueues(t *testing.T) {
@@ -218,7 +218,8 @@ func TestDynamicQueues(t *testing.T) {
 	check(t, "purged", r.openReason(c, "KEEP", "", in), mqi.MQRC_UNKNOWN_OBJECT_NAME)
 }
 
-// Who may delete a dynamic queue with MQCLOSE, and who has it open then.
+// TestCloseDeletesDynamicQueues checks which handle may delete a dynamic queue with MQCLOSE, and what
+// the other handles get afterwards.
 func TestCloseDeletesDynamicQueues(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -233,10 +234,10 @@ func TestCloseDeletesDynamicQueues(t *testing.T) {
 		temp := r.must(c, OpenReq{OD: mqi.OD{ObjectName: "TEMP"}, Options: inOut}).Result.(OpenResult)
 		theirs := r.open(other, temp.ResolvedQName, inOut)
 		r.put(other, theirs, "x")
-		check(t, "a temporary one of others", closeWith(other, theirs, options), mqi.MQRC_OPTION_NOT_VALID_FOR_TYPE)
-		check(t, "its maker", closeWith(c, temp.Handle, options), mqi.MQRC_NONE)
-		check(t, "is gone", r.get(other, theirs, 0), "2052")
-		check(t, "also for who closes", closeWith(other, theirs, 0), mqi.MQRC_NONE)
+		check(t, "another handle's temporary queue", closeWith(other, theirs, options), mqi.MQRC_OPTION_NOT_VALID_FOR_TYPE)
+		check(t, "the creating handle", closeWith(c, temp.Handle, options), mqi.MQRC_NONE)
+		check(t, "get after the deletion", r.get(other, theirs, 0), "2052")
+		check(t, "close after the deletion", closeWith(other, theirs, 0), mqi.MQRC_NONE)
 
 		perm := r.must(c, OpenReq{OD: mqi.OD{ObjectName: "PERM", DynamicQName: "KEEP"}, Options: inOut}).Result.(OpenResult)
 		theirs = r.open(other, "KEEP", inOut)
@@ -246,12 +247,12 @@ func TestCloseDeletesDynamicQueues(t *testing.T) {
 		check(t, "through an alias", closeWith(c, r.open(c, "ALIAS", in), options), mqi.MQRC_OPTION_NOT_VALID_FOR_TYPE)
 		waiting := r.send(other, GetReq{Handle: theirs, GMO: mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1}})
 		check(t, "empty", closeWith(c, perm.Handle, options), mqi.MQRC_NONE)
-		check(t, "who waited on it", r.answer(waiting), "2052")
-		check(t, "it is not there", r.openReason(c, "KEEP", "", in), mqi.MQRC_UNKNOWN_OBJECT_NAME)
+		check(t, "waiting get", r.answer(waiting), "2052")
+		check(t, "open after the deletion", r.openReason(c, "KEEP", "", in), mqi.MQRC_UNKNOWN_OBJECT_NAME)
 	}
 }
 
-// A reply-to alias gives the names that travel; a queue-manager alias is no queue.
+// A reply-to alias replaces the reply-to names in the message. A queue-manager alias cannot be opened as a queue.
 func TestReplyToAlias(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -262,7 +263,7 @@ func TestReplyToAlias(t *testing.T) {
 	for asked, want := range map[[2]string][2]string{
 		{"ANSWERS", ""}:      {"REAL.Q", "REPLY.QM"},
 		{"HERE", ""}:         {"REAL.Q", "QM1"},
-		{"ANSWERS", "QM1"}:   {"ANSWERS", "QM1"}, // named in full: as it is
+		{"ANSWERS", "QM1"}:   {"ANSWERS", "QM1"}, // an explicit queue manager prevents the replacement
 		{"PLAIN", ""}:        {"PLAIN", "QM1"},
 		{"REPLY.QM", ""}:     {"REPLY.QM", "QM1"},
 		{"ANSWERS", "OTHER"}: {"ANSWERS", "OTHER"},

@@ -7,8 +7,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// internalMessage is a command of the cluster as a message without a body. Who
-// makes it sets where it goes.
+// internalMessage wraps a repository command in a message without a body. The caller sets the destination.
 func (qs *queues) internalMessage(now time.Time, payload []byte) *message {
 	md := mqi.NewMD()
 	md.MsgId, md.Format = qs.catalog.ids.next(), "MQADMIN"
@@ -17,7 +16,7 @@ func (qs *queues) internalMessage(now time.Time, payload []byte) *message {
 	return &message{md: packMD(md, qs.catalog.qmid), rare: &rareParts{payload: payload}, bind: bindOnOpen, addressed: true}
 }
 
-// ownMessage is a message with the queue manager's own context.
+// ownMessage returns a new message with the queue manager's own context.
 func (qs *queues) ownMessage(now time.Time, format string) *message {
 	return &message{md: packMD(qs.ownMD(now, format), qs.catalog.qmid)}
 }
@@ -30,7 +29,7 @@ func (qs *queues) ownMD(now time.Time, format string) mqi.MD {
 	return md
 }
 
-// putName is the queue manager's name as a PutApplName.
+// putName returns the queue manager's name, truncated to the length of PutApplName.
 func (qs *queues) putName() string {
 	return qs.catalog.name[:min(len(qs.catalog.name), maxPutApplName)]
 }
@@ -63,8 +62,8 @@ func (qs *queues) complete(md *mqi.MD, d *destination, options int32) (warning m
 	return warning
 }
 
-// nameReplyQueue completes the name of the queue for replies. A local definition
-// of a remote queue with that name is a reply-to alias: its names travel instead.
+// nameReplyQueue fills in a blank ReplyToQMgr. If ReplyToQ names a local definition of a remote queue,
+// that definition is a reply-to alias, and its RNAME and RQMNAME replace the names.
 func (qs *queues) nameReplyQueue(md *mqi.MD) {
 	if md.ReplyToQ == "" || md.ReplyToQMgr != "" {
 		return

@@ -2,12 +2,11 @@ package qmgr
 
 import "github.com/situationd/situationd/mqengine/mqi"
 
-// ownUse reports whether the queue manager itself works with a queue. In MQ its
-// processes have such a queue open, so that no command deletes it, clears it or
-// gives it another use: the repository manager and the channel initiator have
-// theirs for as long as the queue manager runs, a sender its transmission queue
-// while it does. Here they have no handles.
-func (ds *definitions) ownUse(q *queue) bool {
+// usedByQMgr reports whether the queue manager itself is using a queue. In MQ its processes have such a
+// queue open, so no command can delete it, clear it or change its USAGE. The repository manager and the
+// channel initiator always have their queues open, and a sender has its transmission queue open while
+// it runs. Here these components have no handles, so this function checks for them.
+func (ds *definitions) usedByQMgr(q *queue) bool {
 	switch q.name {
 	case sharedTransmitQ, commandQueue, "SYSTEM.CLUSTER.REPOSITORY.QUEUE", channelInitQ, "SYSTEM.CHANNEL.SYNCQ":
 		return true

@@ -5,7 +5,7 @@ import "time"
 // repositoryWait is how long an open waits for the full repositories.
 const repositoryWait = 10 * time.Second
 
-// parked is an MQOPEN or MQPUT1 that waits until the repository knows a name.
+// parked is a call, such as MQOPEN or MQPUT1, that waits until the repository has looked up a name.
 type parked struct {
 	sessions *sessions
 	conn     *conn
@@ -15,10 +15,10 @@ type parked struct {
 	timer    timer
 }
 
-// park keeps a call. It waits once: when its time is over perform gets last.
+// park suspends a call. After repositoryWait the call runs with last set, so that it cannot wait again.
 func (ss *sessions) park(now time.Time, c *conn, tag uint64, req Request, name string) {
 	p := &parked{sessions: ss, conn: c, tag: tag, req: req, name: name}
-	p.timer.what = p
+	p.timer.handler = p
 	c.parked = p
 	ss.waiting = append(ss.waiting, p)
 	ss.timers.set(&p.timer, now.Add(repositoryWait).UnixNano())
@@ -30,7 +30,7 @@ func (ss *sessions) unpark(p *parked) {
 	p.conn.parked = nil
 }
 
-// timeout tries once more, and no waiting is allowed then.
+// timeout retries the call for the last time.
 func (p *parked) timeout(fx *Effects) {
 	p.sessions.retry(fx, p, true)
 }
@@ -40,15 +40,14 @@ func (ss *sessions) retry(fx *Effects, p *parked, last bool) {
 	ss.unpark(p)
 	ss.perform(fx, p.conn, p.tag, p.req, last)
 	if again := p.conn.parked; again != nil {
-		// It waits for another name now, or still: the ten seconds are those of the call.
+		// The call is parked again, perhaps for another name. It keeps its original deadline.
 		ss.timers.set(&again.timer, until)
 		return
 	}
 	ss.runQueued(fx, p.conn)
 }
 
-// resumeOpens tries again the calls that wait for the repository to know
-// queueName; blank for all that wait.
+// resumeOpens retries the calls that wait for queueName, or all parked calls if queueName is blank.
 func (ss *sessions) resumeOpens(fx *Effects, queueName string) {
 	var ready []*parked
 	for _, p := range ss.waiting {

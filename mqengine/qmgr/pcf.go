@@ -34,7 +34,7 @@ const (
 // pcf is an event message in the programmable command format.
 type pcf struct{ b []byte }
 
-// newPCF begins an event: an MQCFH, whose count of parameters grows.
+// newPCF starts an event message with an MQCFH. Each appended parameter increments its count.
 func newPCF(command int32, reason mqi.Reason) *pcf {
 	e := &pcf{b: make([]byte, 0, 256)}
 	for _, v := range [...]int32{
@@ -45,7 +45,7 @@ func newPCF(command int32, reason mqi.Reason) *pcf {
 	return e
 }
 
-// numbered makes the message one of several of an event.
+// numbered marks the message as one of several messages of the same event.
 func (e *pcf) numbered(sequence, of int32) {
 	const sequenceAt, controlAt = 16, 20
 	binary.LittleEndian.PutUint32(e.b[sequenceAt:], uint32(sequence))
@@ -59,7 +59,7 @@ func (e *pcf) count() {
 	binary.LittleEndian.PutUint32(e.b[pcfCountAt:], n+1)
 }
 
-// number appends an MQCFIN; what does not fit is cut to the greatest MQLONG.
+// number appends an MQCFIN. A value that is too large becomes the maximum MQLONG.
 func (e *pcf) number(parameter int32, v int64) {
 	e.count()
 	for _, v := range [...]int32{pcfInteger, pcfIntegerLen, parameter, int32(min(v, 1<<31-1))} {
@@ -67,7 +67,7 @@ func (e *pcf) number(parameter int32, v int64) {
 	}
 }
 
-// text appends an MQCFST of a fixed length, which is a multiple of four.
+// text appends an MQCFST of a fixed length, which must be a multiple of four.
 func (e *pcf) text(parameter int32, s string, length int) {
 	e.count()
 	for _, v := range [...]int32{pcfString, int32(pcfStringLen + length), parameter, nativeCCSID, int32(length)} {

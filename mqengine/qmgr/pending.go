@@ -2,21 +2,21 @@ package qmgr
 
 import "github.com/situationd/situationd/mqengine/mqi"
 
-// defaultMaxPending is how many bytes of messages may be put under syncpoint and
-// not committed, by all applications together: they are in memory until then.
+// defaultMaxPending limits the bytes of uncommitted puts of all applications together, because
+// those messages stay in memory until the commit.
 const defaultMaxPending = 1 << 30
 
-// pending are bytes of messages that were put under syncpoint and not committed.
+// pending counts the bytes of messages that were put under syncpoint and are not yet committed.
 type pending struct {
 	all  int64
-	disk int64 // of those which the commit writes
+	disk int64 // the part of all that the commit writes to disk
 }
 
 func (p *pending) add(q pending)  { p.all, p.disk = p.all+q.all, p.disk+q.disk }
 func (p *pending) take(q pending) { p.all, p.disk = p.all-q.all, p.disk-q.disk }
 
-// pends is what a message adds. One that only moves has its body in the store already.
-func (msg *message) pends() pending {
+// pendingBytes returns the bytes that an uncommitted put of msg adds. A body that is already stored adds none.
+func (msg *message) pendingBytes() pending {
 	if msg.payload() != nil || msg.bodyStored {
 		return pending{}
 	}
@@ -27,11 +27,10 @@ func (msg *message) pends() pending {
 	return p
 }
 
-// holds checks that what would be uncommitted with a message fits into memory,
-// and its commit onto the disk: a commit that fails there would end the queue
-// manager, and this put can still be refused. What is written is in the log and
-// then in tables, so it takes its size twice.
-func (qs *queues) holds(p pending) mqi.Reason {
+// checkPending checks that p and all other uncommitted bytes fit in memory, and that their commit fits on disk.
+// A put can still be refused, whereas a commit that fails on a full disk would end the queue manager.
+// The store writes data to its log and then to its tables, so it needs twice the size.
+func (qs *queues) checkPending(p pending) mqi.Reason {
 	p.add(qs.pending)
 	switch {
 	case p.all > qs.catalog.cfg.MaxPending:

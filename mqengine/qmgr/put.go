@@ -9,7 +9,7 @@ const knownPutOptions = mqi.MQPMO_SYNCPOINT | mqi.MQPMO_NO_SYNCPOINT | contextOp
 
 const groupFlags = mqi.MQMF_MSG_IN_GROUP | mqi.MQMF_LAST_MSG_IN_GROUP
 
-// put is MQPUT, or without a handle MQPUT1, which may have to wait for the repository.
+// put implements MQPUT and, without a handle, MQPUT1. MQPUT1 may have to wait for the repository.
 func (ss *sessions) put(fx *Effects, c *conn, tag uint64, req *PutReq, last bool) {
 	if req.Handle == 0 {
 		ss.put1(fx, c, tag, req, last)
@@ -34,14 +34,14 @@ func (ss *sessions) refusePut(fx *Effects, c *conn, tag uint64, req *PutReq, rea
 	c.fail(fx, tag, reason)
 }
 
-// put1 opens, puts and closes; PASS and SET context need no open option.
+// put1 implements MQPUT1. The PASS and SET context options need no matching open option.
 func (ss *sessions) put1(fx *Effects, c *conn, tag uint64, req *PutReq, last bool) {
 	const asOpened = mqi.MQOO_PASS_ALL_CONTEXT | mqi.MQOO_SET_ALL_CONTEXT
 	switch {
 	case req.OD.ObjectType != 0 && req.OD.ObjectType != typeQueue:
 		ss.refusePut(fx, c, tag, req, mqi.MQRC_OBJECT_TYPE_ERROR)
 		return
-	case req.PMO.Options&mqi.MQPMO_LOGICAL_ORDER != 0: // there is no handle to be in a group with
+	case req.PMO.Options&mqi.MQPMO_LOGICAL_ORDER != 0: // logical order needs a handle to keep the group position
 		ss.refusePut(fx, c, tag, req, mqi.MQRC_OPTIONS_ERROR)
 		return
 	}
@@ -56,15 +56,15 @@ func (ss *sessions) put1(fx *Effects, c *conn, tag uint64, req *PutReq, last boo
 			ss.refusePut(fx, c, tag, req, reason)
 		}
 	case reasonWait:
-		ss.park(fx.now, c, tag, *req, ss.resolver.awaited(&d))
+		ss.park(fx.now, c, tag, *req, ss.resolver.awaitedName(&d))
 	default:
 		ss.refusePut(fx, c, tag, req, reason)
 	}
 }
 
-// putOpen puts with an open handle, which may be in a group.
+// putOpen puts a message through an open handle, and updates the handle's group position.
 func (ss *sessions) putOpen(fx *Effects, c *conn, tag uint64, req *PutReq, h *handle) mqi.Reason {
-	impliedFlags(&req.MD)
+	setImpliedFlags(&req.MD)
 	next, warning, reason := ss.inOrder(h, req)
 	if reason != mqi.MQRC_NONE {
 		return reason
@@ -81,8 +81,8 @@ func (ss *sessions) putOpen(fx *Effects, c *conn, tag uint64, req *PutReq, h *ha
 	return mqi.MQRC_NONE
 }
 
-// putTo puts one message to a resolved destination and answers, unless it fails:
-// then nothing happened. warning is the reason code of the reply if no failure follows.
+// putTo puts one message to a resolved destination. On success it replies, with warning as the reason
+// code. On failure it changes nothing and returns the reason without a reply.
 func (ss *sessions) putTo(
 	fx *Effects, c *conn, tag uint64, req *PutReq, d *destination, opened int32, warning mqi.Reason,
 ) mqi.Reason {
@@ -115,8 +115,8 @@ func (ss *sessions) putTo(
 	return mqi.MQRC_NONE
 }
 
-// putAt makes the message and puts it on the queue that was found for it, in
-// segments if it is too long and may be cut.
+// putAt creates the message and puts it on the queue that the route selects. It splits a message that
+// is too long into segments, if segmentation is allowed.
 func (ss *sessions) putAt(fx *Effects, c *conn, req *PutReq, d *destination, to *routeResult) mqi.Reason {
 	msg := &message{
 		md: packLike(c.lastPut, &req.MD, ss.catalog.qmid), rare: rareParts{props: req.Props}.pack(), body: req.Body, bind: d.bind, addressed: d.addressed,
@@ -145,9 +145,9 @@ func (ss *sessions) putAt(fx *Effects, c *conn, req *PutReq, d *destination, to 
 	return ss.queues.putMessage(fx, unit, q, msg)
 }
 
-// address writes the transmission header. A message that is not fixed does not name the
-// queue manager whose instance was chosen: the receiver resolves the queue again. One that
-// an application or a definition named stays.
+// address sets the transmission header. For an unbound message it omits the chosen queue manager, so
+// that the receiver resolves the queue again. It keeps a queue manager that an application or a
+// definition named.
 func (msg *message) address(to *routeResult, bind bindType) {
 	qmgr := to.TargetQMgr
 	if bind == bindNotFixed && to.TargetQMID != "" && !msg.addressed {
@@ -156,7 +156,7 @@ func (msg *message) address(to *routeResult, bind bindType) {
 	msg.to = addressedTo(to.TargetQ, qmgr, to.Channel)
 }
 
-// checkPut checks what does not depend on where the message goes.
+// checkPut runs the checks that do not depend on the destination.
 func (ss *sessions) checkPut(req *PutReq) mqi.Reason {
 	o, md := req.PMO.Options, &req.MD
 	switch {
@@ -183,11 +183,10 @@ func (ss *sessions) checkPut(req *PutReq) mqi.Reason {
 	return ss.checkProperties(req.Props)
 }
 
-// reasonPropertiesTooBig is MQRC_PROPERTIES_TOO_BIG.
 const reasonPropertiesTooBig mqi.Reason = 2478 // MQRC_PROPERTIES_TOO_BIG
 
-// checkProperties holds properties to MAXPROPL, and to what a header may hold
-// if that is NOLIMIT.
+// checkProperties checks the size of properties against MAXPROPL, or against maxPropertyBytes if
+// MAXPROPL is NOLIMIT.
 func (ss *sessions) checkProperties(props []mqi.Property) mqi.Reason {
 	if len(props) == 0 {
 		return mqi.MQRC_NONE

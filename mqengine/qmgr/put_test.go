@@ -29,15 +29,15 @@ func TestPutIsRefused(t *testing.T) {
 	check(t, "got under syncpoint does not count", r.get(c, q, mqi.MQGMO_SYNCPOINT), "1")
 	check(t, "room", put(q, "3"), mqi.MQRC_NONE)
 	r.must(c, BackReq{})
-	check(t, "a backout restores above MAXDEPTH or not", r.counts("Q"), "2/0")
+	check(t, "depth after the backout", r.counts("Q"), "2/0")
 	r.step(Space{Low: true})
 	check(t, "disk reserve", put(big, "x"), mqi.MQRC_Q_SPACE_NOT_AVAILABLE)
-	check(t, "gets go on", r.get(c, q, 0), "1")
+	check(t, "gets still work", r.get(c, q, 0), "1")
 	r.step(Space{Low: false})
 	check(t, "space again", put(big, "x"), mqi.MQRC_NONE)
 	r.define("ALTER QLOCAL(BIG) PUT(DISABLED)")
 	check(t, "inhibited", put(big, "x"), mqi.MQRC_PUT_INHIBITED)
-	check(t, "bodies of refused puts are let go", len(r.bodies), 2)
+	check(t, "bodies of refused puts are released", len(r.bodies), 2)
 }
 
 func TestPutUnderSyncpointCommitsAfterInhibit(t *testing.T) {
@@ -63,7 +63,7 @@ func TestIdentifiersAreUnique(t *testing.T) {
 		for range 100 {
 			got := r.put(c, h, "", func(p *PutReq) { p.PMO.Options |= mqi.MQPMO_NEW_CORREL_ID })
 			if seen[got.MsgId] || seen[got.CorrelId] || got.MsgId.IsZero() || got.CorrelId.IsZero() {
-				t.Fatalf("identifier %x or %x is there twice", got.MsgId, got.CorrelId)
+				t.Fatalf("identifier %x or %x is duplicated", got.MsgId, got.CorrelId)
 			}
 			seen[got.MsgId], seen[got.CorrelId] = true, true
 		}

@@ -4,15 +4,14 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Bounds of numbers in groups and of offsets in messages.
+// maxGroupNumber is the highest sequence number in a group, and the highest offset in a logical message.
 const maxGroupNumber = 999_999_999
 
-// segmentUnit is what the length of a segment that the queue manager cuts is a
-// multiple of.
+// segmentUnit is the granularity of segmentation: the queue manager splits at multiples of this length.
 const segmentUnit = 16
 
-// impliedFlags: what is the last of a group or message is part of it.
-func impliedFlags(md *mqi.MD) {
+// setImpliedFlags sets MQMF_MSG_IN_GROUP on the last message of a group, and MQMF_SEGMENT on a last segment.
+func setImpliedFlags(md *mqi.MD) {
 	if md.MsgFlags&mqi.MQMF_LAST_MSG_IN_GROUP != 0 {
 		md.MsgFlags |= mqi.MQMF_MSG_IN_GROUP
 	}
@@ -21,10 +20,10 @@ func impliedFlags(md *mqi.MD) {
 	}
 }
 
-// knownType reports whether a message type is one of the system's or an application's.
+// knownType reports whether t is a system message type or in the range of application types.
 func knownType(t int32) bool {
 	switch t {
-	case mqi.MQMT_REQUEST, mqi.MQMT_REPLY, mqi.MQMT_REPORT, mqi.MQMT_DATAGRAM, 112, 113: // MQe's
+	case mqi.MQMT_REQUEST, mqi.MQMT_REPLY, mqi.MQMT_REPORT, mqi.MQMT_DATAGRAM, 112, 113: // 112 and 113 are the types of MQ Everyplace
 		return true
 	}
 	return t >= 65536 && t <= 999_999_999
@@ -48,12 +47,12 @@ func checkGroup(md *mqi.MD, length int) mqi.Reason {
 	return mqi.MQRC_NONE
 }
 
-// inOrder numbers a message that is put in logical order and checks that it
-// goes on where the one before stopped. next is where the handle is if the put works.
-func (ss *sessions) inOrder(h *handle, req *PutReq) (next groupPlace, warning, reason mqi.Reason) {
-	now, md := h.putting, &req.MD
+// inOrder numbers a message that is put in logical order, and checks that it continues the current group
+// or logical message. next is the handle's group position if the put succeeds.
+func (ss *sessions) inOrder(h *handle, req *PutReq) (next groupPosition, warning, reason mqi.Reason) {
+	current, md := h.putting, &req.MD
 	if req.PMO.Options&mqi.MQPMO_LOGICAL_ORDER == 0 {
-		return groupPlace{}, now.incomplete(), mqi.MQRC_NONE
+		return groupPosition{}, current.incomplete(), mqi.MQRC_NONE
 	}
 	unit := req.PMO.Options&mqi.MQPMO_SYNCPOINT != 0
 	persistence := md.Persistence
@@ -65,35 +64,35 @@ func (ss *sessions) inOrder(h *handle, req *PutReq) (next groupPlace, warning, r
 	}
 	last := md.MsgFlags&mqi.MQMF_LAST_MSG_IN_GROUP != 0
 	switch {
-	case now.inMsg && (md.MsgFlags&segmentFlags == 0 || now.last != last || now.inGroup != (md.MsgFlags&groupFlags != 0)):
-		return now, 0, mqi.MQRC_INCOMPLETE_MSG
-	case now.inGroup && md.MsgFlags&groupFlags == 0:
-		return now, 0, mqi.MQRC_INCOMPLETE_GROUP
-	case now.open() && now.unit != unit:
-		return now, 0, mqi.MQRC_INCONSISTENT_UOW
-	case now.open() && now.persist != persistence:
-		return now, 0, mqi.MQRC_INCONSISTENT_PERSISTENCE
-	case now.open():
-		md.GroupId, md.MsgSeqNumber, md.Offset = now.id, now.number, now.offset
+	case current.inMsg && (md.MsgFlags&segmentFlags == 0 || current.last != last || current.inGroup != (md.MsgFlags&groupFlags != 0)):
+		return current, 0, mqi.MQRC_INCOMPLETE_MSG
+	case current.inGroup && md.MsgFlags&groupFlags == 0:
+		return current, 0, mqi.MQRC_INCOMPLETE_GROUP
+	case current.open() && current.unit != unit:
+		return current, 0, mqi.MQRC_INCONSISTENT_UOW
+	case current.open() && current.persist != persistence:
+		return current, 0, mqi.MQRC_INCONSISTENT_PERSISTENCE
+	case current.open():
+		md.GroupId, md.MsgSeqNumber, md.Offset = current.id, current.number, current.offset
 	default:
 		md.GroupId, md.MsgSeqNumber, md.Offset = mqi.MsgId{}, 1, 0
 		if md.MsgFlags&(groupFlags|segmentFlags) != 0 {
 			md.GroupId = ss.catalog.ids.next()
 		}
 	}
-	next = groupPlace{logical: true, unit: unit, persist: persistence}
-	next.past(md, req.Body.Len, false)
+	next = groupPosition{logical: true, unit: unit, persist: persistence}
+	next.advance(md, req.Body.Len, false)
 	return next, 0, mqi.MQRC_NONE
 }
 
-// putSegments puts a message that is too long for its queue as several: all or none.
+// putSegments splits a message that is too long for its queue, and puts all segments or none.
 func (ss *sessions) putSegments(fx *Effects, unit *unitOfWork, q *queue, msg *message) mqi.Reason {
 	size := q.attr.maxMsgL / segmentUnit * segmentUnit
 	if size == 0 {
 		return mqi.MQRC_MSG_TOO_BIG_FOR_Q
 	}
 	n := (msg.body.Len + size - 1) / size
-	// Without a unit of work the segments make one of their own: they appear together.
+	// Outside syncpoint, use a temporary unit of work so that the segments appear together.
 	own := unitOfWork{}
 	if unit == nil {
 		unit = &own

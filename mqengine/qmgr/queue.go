@@ -8,31 +8,31 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// queues are the messages of all queues, and the units of work that they belong to.
+// queues manages the messages on all queues, and the units of work that they belong to.
 type queues struct {
 	catalog *catalog
 	timers  *timers
 	events  queueEvents
 
-	seq        uint64 // last position given to a message on any queue
+	seq        uint64 // highest seq assigned to a message on any queue
 	spaceLow   bool
-	spaceRoom  int64   // bytes that may be written before it is low; 0: not known
-	pending    pending // of all units of work
+	spaceRoom  int64   // bytes that may be written before disk space is low; 0 if unknown
+	pending    pending // total of all units of work
 	moves      moveRuns
-	commandsTo map[string]int // the repository's commands on the transmission queue, by queue manager
-	tickets    map[uint64]int // the same by repository.Ticket
+	commandsTo map[string]int // number of repository commands on transmission queues, by recipient
+	tickets    map[uint64]int // the same commands, counted by repository.Ticket
 
 	chunks  chunkPool
 	headers arena
 	words   interner
 }
 
-// queueEvents are the reports of queues to the parts after them.
+// queueEvents are the calls from queues to later parts of Machine.
 type queueEvents interface {
 	arrive(fx *Effects, q *queue, msg *message)           // a message is available for the first time
-	messageAvailable(fx *Effects, q *queue, msg *message) // on a transmission queue
-	offer(fx *Effects, q *queue, msg *message)            // to the gets that wait
-	delivered(fx *Effects, msg *message)                  // an application has it for good
+	messageAvailable(fx *Effects, q *queue, msg *message) // a message is available on a transmission queue
+	offer(fx *Effects, q *queue, msg *message)            // a message is available for waiting gets
+	delivered(fx *Effects, msg *message)                  // an application's get of a message is committed
 	depthRose(now time.Time, q *queue)
 	queueFull(now time.Time, q *queue)
 }
@@ -46,39 +46,39 @@ type queue struct {
 	name   string
 	number uint32         // stable for the life of the queue
 	def    *object.Object // immutable: ALTER makes a new one
-	attr   *queueAttr     // def, ready for use
+	attr   *queueAttr     // values parsed from def
 
 	lanes       *[maxPriority + 1]lane // nil until the first message
-	nonEmpty    uint16                 // bit p: lane p has messages
+	nonEmpty    uint16                 // bit p is set if lane p has messages
 	depth       int                    // CURDEPTH: uncommitted puts count, uncommitted gets do not
 	uncommitted int                    // puts and gets not committed
 	expiring    int                    // messages that have an expiry
-	arrived     uint64                 // messages that came here since the start
-	expired     uint64                 // messages that expired here since the start
-	bytes       int64                  // of all bodies
-	index       *matchIndex            // nil until a get by id meets a deep queue
-	groups      groupIndex             // nil until a call asks for groups
-	waiters     []*waiter              // gets that wait, in order of arrival
+	arrived     uint64                 // messages that arrived since the queue manager started
+	expired     uint64                 // messages that expired since the queue manager started
+	bytes       int64                  // total size of the bodies
+	index       *matchIndex            // nil until the first get by id on a deep queue
+	groups      groupIndex             // nil until a call needs groups
+	waiters     []*waiter              // waiting gets, in the order in which they are served
 
 	handles         []*handle // every handle open on the queue, in order of opening
 	inputs, outputs int
 	exclusive       bool     // the one input handle is exclusive
-	readers, ownOut []Reader // immutable; made again when a handle comes or goes
+	readers, ownOut []Reader // immutable; rebuilt when a handle is opened or closed
 
-	lastGet, lastPut   int64  // Unix milliseconds
-	taken              uint64 // messages that applications got since the start
-	shortTime, longOne int64  // QTIME: moving averages in microseconds
+	lastGet, lastPut    int64  // Unix milliseconds
+	taken               uint64 // messages that applications got since the queue manager started
+	shortTime, longTime int64  // QTIME: moving averages in microseconds
 
-	triggered int64       // Unix milliseconds: when a trigger message was made last
+	triggered int64       // Unix milliseconds of the last trigger message
 	events    depthEvents // which depth events are on now
 	stats     perfmStats
 
-	aliases []*queue // clustered aliases whose TARGET this is; their samples carry these counts
-	creator string   // the principal that made this dynamic queue, and so has all rights on it
+	aliases []*queue // clustered aliases with this queue as TARGET; their samples report its counts
+	creator string   // the principal that created this dynamic queue, and so has all rights on it
 	deleted bool
 }
 
-// position is a place in the order of delivery: higher lanes first, then by seq.
+// position is a position in delivery order: higher lanes first, then by seq.
 type position struct {
 	lane int
 	seq  uint64
@@ -86,7 +86,7 @@ type position struct {
 
 var headOfQueue = position{lane: maxPriority}
 
-// live is the number of messages on the queue, whatever their state.
+// live returns the number of messages on the queue, in any state.
 func (q *queue) live() int {
 	n := 0
 	for mask := q.nonEmpty; mask != 0; mask &= mask - 1 {
@@ -95,10 +95,10 @@ func (q *queue) live() int {
 	return n
 }
 
-// next is the first message behind p in delivery order, in any state.
+// next returns the first message after p in delivery order, in any state.
 func (q *queue) next(p position) *message { return q.nextUntil(p, math.MaxUint64) }
 
-// nextUntil is next among the messages that came no later than the horizon.
+// nextUntil is like next, but ignores messages whose seq is above horizon.
 func (q *queue) nextUntil(p position, horizon uint64) *message {
 	for lane, seq := p.lane, p.seq; lane >= 0; lane, seq = lane-1, 0 {
 		if q.nonEmpty&(1<<lane) == 0 {
@@ -111,7 +111,7 @@ func (q *queue) nextUntil(p position, horizon uint64) *message {
 	return nil
 }
 
-// at is the message at p; nil if it is gone.
+// at returns the message at p, or nil if it was removed.
 func (q *queue) at(p position) *message {
 	if p.seq == 0 || q.nonEmpty&(1<<p.lane) == 0 {
 		return nil
@@ -122,7 +122,7 @@ func (q *queue) at(p position) *message {
 	return nil
 }
 
-// firstAvailable is the message that a get without conditions takes.
+// firstAvailable returns the message that a get without conditions would take.
 func (q *queue) firstAvailable() *message {
 	for mask := q.nonEmpty; mask != 0; {
 		lane := bits.Len16(mask) - 1
@@ -136,7 +136,7 @@ func (q *queue) firstAvailable() *message {
 
 func (msg *message) position() position { return position{int(msg.lane), msg.seq} }
 
-// laneFor is the lane in which a new message of that priority queues.
+// laneFor returns the lane for a new message of that priority.
 func (q *queue) laneFor(priority int32) uint8 {
 	if q.attr.fifo {
 		priority = q.attr.defPriority
@@ -144,7 +144,7 @@ func (q *queue) laneFor(priority int32) uint8 {
 	return uint8(min(max(priority, 0), maxPriority))
 }
 
-// insert puts a message at the end of its lane; seq and lane are set.
+// insert appends a message to its lane. The caller has set its seq and lane.
 func (qs *queues) insert(q *queue, msg *message) {
 	if q.lanes == nil {
 		q.lanes = new([maxPriority + 1]lane)
@@ -165,7 +165,7 @@ func (qs *queues) insert(q *queue, msg *message) {
 	}
 }
 
-// extract takes a message out of its queue's lane. Counts are the caller's.
+// extract removes a message from its lane. The caller updates depth and uncommitted.
 func (qs *queues) extract(q *queue, msg *message) {
 	if q.index != nil {
 		q.index.remove(msg)
@@ -189,7 +189,7 @@ func (qs *queues) extract(q *queue, msg *message) {
 	msg.queue = nil
 }
 
-// oldest is the time at which the oldest message came to the queue, 0 if it is empty.
+// oldest returns the arrival time of the oldest message, or 0 if the queue is empty.
 func (q *queue) oldest() int64 {
 	var oldest int64
 	for mask := q.nonEmpty; mask != 0; mask &= mask - 1 {
@@ -201,7 +201,7 @@ func (q *queue) oldest() int64 {
 	return oldest
 }
 
-// touch reports a changed status of the queue to the shell.
+// touch records that the Status of the queue, and of its aliases, has changed.
 func (fx *Effects) touch(q *queue) {
 	if n := len(fx.Touched); n == 0 || fx.Touched[n-1] != q.number {
 		fx.Touched = append(fx.Touched, q.number)
@@ -211,15 +211,15 @@ func (fx *Effects) touch(q *queue) {
 	}
 }
 
-// got notes the time of a get for the monitoring attributes.
+// got updates the monitoring values, such as LGETTIME and QTIME, after a get.
 func (q *queue) got(now time.Time, msg *message) {
 	q.lastGet = now.UnixMilli()
 	q.taken++
 	stay := max(q.lastGet-msg.arrived, 0) * 1000
-	if q.shortTime == 0 && q.longOne == 0 {
-		q.shortTime, q.longOne = stay, stay
+	if q.shortTime == 0 && q.longTime == 0 {
+		q.shortTime, q.longTime = stay, stay
 		return
 	}
 	q.shortTime += (stay - q.shortTime) / 4
-	q.longOne += (stay - q.longOne) / 64
+	q.longTime += (stay - q.longTime) / 64
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// queueAttr is a queue's definition in the form in which the hot path wants it.
-// It is immutable: a change of the definition makes a new one.
+// queueAttr is a queue's definition, parsed for fast access by puts and gets.
+// It is immutable: a change of the definition creates a new one.
 type queueAttr struct {
 	public      *QueueAttributes
 	put, get    bool
@@ -44,10 +44,10 @@ const (
 	monOn
 )
 
-// firstAttributes prepares the definition of a new or restored queue. Where there are
-// thousands of queues, most equal the one before, and share its attributes.
+// firstAttributes returns the queueAttr for a new or restored queue. Among thousands of queues most have
+// the same attributes as the previous one, so it reuses the previous result if it can.
 func (k *catalog) firstAttributes(o *object.Object) *queueAttr {
-	namelist := o.Has("CLUSNL") && !o.IsDefault("CLUSNL") // it may have changed since
+	namelist := o.Has("CLUSNL") && !o.IsDefault("CLUSNL") // the namelist may have changed since the last call
 	if k.lastDef != nil && o.SameValues(k.lastDef) && !namelist {
 		return k.lastAttr
 	}
@@ -58,7 +58,7 @@ func (k *catalog) firstAttributes(o *object.Object) *queueAttr {
 	return k.lastAttr
 }
 
-// attributesOf prepares a queue's definition. names gives the names in a namelist.
+// attributesOf parses a queue's definition. names returns the names in a namelist.
 func attributesOf(o *object.Object, names func(namelist string) []string) *queueAttr {
 	a := &queueAttr{
 		put:         o.Str("PUT") == "ENABLED",

@@ -10,8 +10,8 @@ import (
 // failIfQuiescing is the bit of MQOO_, MQPMO_ and MQGMO_FAIL_IF_QUIESCING.
 const failIfQuiescing = mqi.MQGMO_FAIL_IF_QUIESCING
 
-// quiesce begins a controlled end: new connections are refused, and calls that ask to
-// fail then do, also those that wait. What goes on without asking has its time.
+// quiesce starts a controlled shutdown. New connections are refused. Calls with FAIL_IF_QUIESCING fail,
+// including those that are waiting. Other calls continue to work.
 func (ss *sessions) quiesce(fx *Effects) {
 	ss.quiescing = true
 	for _, c := range ss.sortedConns() {
@@ -23,7 +23,7 @@ func (ss *sessions) quiesce(fx *Effects) {
 			}
 			i++
 		}
-		if p := c.parked; p != nil && failsNow(p.req) {
+		if p := c.parked; p != nil && failsIfQuiescing(p.req) {
 			ss.unpark(p)
 			discard(fx, p.req)
 			c.fail(fx, p.tag, mqi.MQRC_Q_MGR_QUIESCING)
@@ -32,8 +32,8 @@ func (ss *sessions) quiesce(fx *Effects) {
 	}
 }
 
-// failsNow reports whether a call is one that a controlled end lets fail.
-func failsNow(req Request) bool {
+// failsIfQuiescing reports whether a call must fail during a controlled shutdown.
+func failsIfQuiescing(req Request) bool {
 	switch req := req.(type) {
 	case OpenReq:
 		return req.Options&failIfQuiescing != 0
@@ -49,8 +49,8 @@ func failsNow(req Request) bool {
 	return false
 }
 
-// quiesced reports whether no connection has work under way: an open object, a unit of
-// work, a call. Who is only connected loses nothing.
+// quiesced reports whether no connection has an open object, a unit of work or a parked call.
+// An idle connection does not delay the shutdown, because it has nothing to lose.
 func (ss *sessions) quiesced() bool {
 	for _, c := range ss.conns {
 		if c.openHandles() > 0 || len(c.unit.entries) > 0 || c.parked != nil {
@@ -60,8 +60,7 @@ func (ss *sessions) quiesced() bool {
 	return true
 }
 
-// stopConn is STOP CONN: the application loses its connection, and what it did
-// not commit is backed out.
+// stopConn implements STOP CONN. It closes an application's connection and backs out its uncommitted work.
 func (ss *sessions) stopConn(fx *Effects, cmd *mqsc.Command) mqsc.Result {
 	name := strings.ToUpper(cmd.Name)
 	if ext := param(cmd, "EXTCONN"); ext == "" || strings.EqualFold(ext, ss.extConn()) {

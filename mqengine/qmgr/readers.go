@@ -8,9 +8,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// readers lists the connections that have a queue open for input, and ends those that
-// the request is for. A unit of work that was open is backed out, so its messages can
-// be got or moved again.
+// readers lists the connections that have a queue open for input. With req.Stop it ends those that match
+// the request, and backs out their units of work so that the messages can be got or moved again.
 func (ss *sessions) readers(fx *Effects, c *conn, tag uint64, req *ReadersReq) {
 	q := ss.catalog.localQueue(req.Queue)
 	if q == nil {
@@ -24,9 +23,9 @@ func (ss *sessions) readers(fx *Effects, c *conn, tag uint64, req *ReadersReq) {
 			res.Readers, conns = append(res.Readers, r), append(conns, other)
 		}
 	}
-	// All are looked at first: a message that is backed out goes to a reader that waits.
+	// Describe all readers before stopping any, because a backout hands messages to waiting readers.
 	for i, other := range conns {
-		if r := &res.Readers[i]; req.Stop && other != c && stops(req, r, fx.now) {
+		if r := &res.Readers[i]; req.Stop && other != c && shouldStop(req, r, fx.now) {
 			ss.disconnect(fx, Disconnect{Conn: other.id, Abrupt: true})
 			fx.Stopped = append(fx.Stopped, other.id)
 			r.Stopped = true
@@ -35,14 +34,14 @@ func (ss *sessions) readers(fx *Effects, c *conn, tag uint64, req *ReadersReq) {
 	c.ok(fx, tag, res)
 }
 
-// reads describes the connection as a reader of a queue; false if it is none.
+// reads describes the connection as a reader of q. It returns false if it does not have q open for input.
 func (c *conn) reads(q *queue) (r ConnectedReader, ok bool) {
 	for _, h := range c.handles {
 		if h == nil || h.queue != q || h.input == 0 {
 			continue
 		}
 		ok = true
-		r.Asked = max(r.Asked, h.asked)
+		r.Asked = max(r.Asked, h.lastCall)
 		r.Waiting = r.Waiting || h.busy
 	}
 	r.Conn, r.Appl = c.identifier(), c.appl
@@ -53,8 +52,8 @@ func (c *conn) reads(q *queue) (r ConnectedReader, ok bool) {
 	return r, ok
 }
 
-// stops reports whether a request is to end the connection of a reader.
-func stops(req *ReadersReq, r *ConnectedReader, now time.Time) bool {
+// shouldStop reports whether the request selects a reader to be disconnected.
+func shouldStop(req *ReadersReq, r *ConnectedReader, now time.Time) bool {
 	named := len(req.Conns) == 0 || slices.ContainsFunc(req.Conns, func(id string) bool { return strings.EqualFold(id, r.Conn) })
 	ours := req.Owner != "" && r.Appl.Owner == req.Owner
 	hangs := !r.Waiting && now.UnixMilli()-r.Asked >= req.Idle

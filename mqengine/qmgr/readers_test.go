@@ -13,12 +13,12 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// readersOf describes the answer to a request: tag, what it does, its unit of work.
+// readersOf sends a ReadersReq and formats each reader: tag, idle time, state and unit of work.
 func (r *rig) readersOf(c ConnID, req ReadersReq) string {
 	r.t.Helper()
 	res, ok := r.call(c, req).Result.(*ReadersResult)
 	if !ok {
-		r.t.Fatalf("no readers in the answer")
+		r.t.Fatalf("the reply has no ReadersResult")
 	}
 	var list []string
 	for i := range res.Readers {
@@ -38,7 +38,8 @@ func (r *rig) readersOf(c ConnID, req ReadersReq) string {
 	return strings.Join(list, "; ")
 }
 
-// A reader hangs if it makes no MQGET: one that waits, or that found nothing lately, works.
+// A reader counts as hung if it makes no MQGET. A waiting get counts as activity, and so does a recent
+// get that found nothing.
 func TestReaders(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -60,7 +61,7 @@ func TestReaders(t *testing.T) {
 	check(t, "a get that finds nothing", r.get(polls, pollsQ, 0), "2033")
 	r.after(5 * time.Second)
 
-	check(t, "who reads", r.readersOf(admin, ReadersReq{Queue: "Q"}),
+	check(t, "all readers", r.readersOf(admin, ReadersReq{Queue: "Q"}),
 		"hung 75s unit 1/75s; waits 75s waits; polls 5s; daemon 75s")
 	check(t, "another connection is named", r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Conns: []string{"00000000000000FF"}}),
 		"hung 75s unit 1/75s; waits 75s waits; polls 5s; daemon 75s")
@@ -68,15 +69,15 @@ func TestReaders(t *testing.T) {
 		"hung 75s unit 1/75s; waits 75s waits; polls 5s; daemon 75s")
 	check(t, "the hung one", r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Idle: 60_000, Owner: "token"}),
 		"hung 75s unit 1/75s stopped; waits 75s waits; polls 5s; daemon 75s")
-	check(t, "the shell's work", fmt.Sprint(r.stopped), fmt.Sprint([]ConnID{hung}))
+	check(t, "Effects.Stopped", fmt.Sprint(r.stopped), fmt.Sprint([]ConnID{hung}))
 	check(t, "its message goes to the reader that waits", r.answer(waiting), "one")
-	check(t, "by name, whatever it does", r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Conns: []string{"0000000000000003"}}),
+	check(t, "stop by name, although active", r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Conns: []string{"0000000000000003"}}),
 		"waits 0s stopped; polls 5s; daemon 75s")
-	check(t, "who is left", r.readersOf(admin, ReadersReq{Queue: "Q"}), "polls 5s; daemon 75s")
+	check(t, "remaining readers", r.readersOf(admin, ReadersReq{Queue: "Q"}), "polls 5s; daemon 75s")
 	check(t, "no queue", r.call(admin, ReadersReq{Queue: "NONE"}).Reason, mqi.MQRC_UNKNOWN_OBJECT_NAME)
 }
 
-// A wait that ends without a message was a get until then.
+// A waiting get counts as activity until the moment that it fails.
 func TestReaders_WaitThatWasRefused(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -89,7 +90,7 @@ func TestReaders_WaitThatWasRefused(t *testing.T) {
 	check(t, "just refused", r.readersOf(admin, ReadersReq{Queue: "Q", Stop: true, Idle: 1000}), "app 0s")
 }
 
-// Whoever crashes and connects again, IPPROCS and the list of handles show the open input handles.
+// IPPROCS and the list of handles match the open input handles, after any sequence of crashes and reconnects.
 func TestProperty_ReadersAreOpenHandles(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
@@ -115,7 +116,7 @@ func TestProperty_ReadersAreOpenHandles(t *testing.T) {
 			case "close":
 				if len(open[c]) > 0 {
 					r.must(c, CloseReq{Handle: open[c][0]})
-					r.call(c, CloseReq{Handle: open[c][0]}) // twice does not count twice
+					r.call(c, CloseReq{Handle: open[c][0]}) // a second close must not count again
 					open[c] = open[c][1:]
 				}
 			case "killed", "ends":

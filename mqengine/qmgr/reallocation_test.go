@@ -10,27 +10,27 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Messages that wait for, or arrive at, an instance that does not take them: one test
-// for each rule.
+// This file has one test for each rule about messages that wait for, or arrive at, an instance that
+// cannot accept them.
 
 const putBound = mqi.MQOO_OUTPUT | mqi.MQOO_BIND_ON_OPEN
 
-// behind lets QM2 change its queue without anybody hearing of it, has QM1 put
-// ten messages that are not fixed meanwhile, and lets them talk again.
-func behind(w *clusterNet, qm1, qm2 *netNode, h uint32, change func()) {
+// putWithStaleView calls change while QM2 cannot publish, and puts ten messages at QM1 with its outdated view.
+// Then it restores the network.
+func putWithStaleView(w *clusterNet, qm1, qm2 *netNode, h uint32, change func()) {
 	w.cut["QM2>QM1"], w.cut["QM2>QM3"] = true, true
 	qm2.cutLinks()
 	w.pass(2 * time.Second)
 	change()
-	qm1.puts(h, "m", 10)
+	qm1.putMany(h, "m", 10)
 	w.pass(5 * time.Second)
 	w.cut = map[string]bool{}
 	w.pass(3 * time.Minute)
 }
 
-// The destination is not there any more, its state has changed, or it is an
-// alias without its base when the message arrives: it goes to another instance.
-func TestReallocation_ThreeProblemsAreRoutedAgain(t *testing.T) {
+// A message is forwarded to another instance if, on arrival, its queue is deleted, put-inhibited,
+// or an alias without a base queue.
+func TestReallocation_UnusableDestinationIsRoutedAgain(t *testing.T) {
 	for _, tt := range []struct {
 		problem string
 		change  []string
@@ -57,7 +57,7 @@ func TestReallocation_ThreeProblemsAreRoutedAgain(t *testing.T) {
 		case "the base of an alias is inhibited":
 			tt.change = []string{"ALTER QALIAS(SVC) PUT(DISABLED)"}
 		}
-		behind(w, qm1, qm2, qm1.opens("SVC"), func() { qm2.ok(tt.change...) })
+		putWithStaleView(w, qm1, qm2, qm1.openNotFixed("SVC"), func() { qm2.ok(tt.change...) })
 		got := qm3.texts(target)
 		slices.Sort(got)
 		if len(slices.Compact(got)) != 10 || len(qm2.texts(target)) != 0 {
@@ -77,8 +77,8 @@ func TestReallocation_NothingAvailableGoesToTheDeadLetterQueue(t *testing.T) {
 		{"not there", "DELETE QLOCAL(DCQ1)", mqi.MQRC_CLUSTER_PUT_INHIBITED},
 	} {
 		w, qm1, qm2, qm3 := threeMembers(t)
-		h := qm1.opens("DCQ1")
-		// QM1 hears of neither change before it has put.
+		h := qm1.openNotFixed("DCQ1")
+		// QM1 learns of neither change before its puts.
 		qm1.ok("STOP CHANNEL(TO.QM1)")
 		w.settle()
 		qm3.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
@@ -86,7 +86,7 @@ func TestReallocation_NothingAvailableGoesToTheDeadLetterQueue(t *testing.T) {
 		qm2.ok(tt.at2)
 		w.settle()
 		for range 2 {
-			qm1.puts(h, "m", 1)
+			qm1.putMany(h, "m", 1)
 		}
 		w.pass(time.Minute)
 		qm1.ok("START CHANNEL(TO.QM1)")
@@ -105,7 +105,7 @@ func TestReallocation_NothingAvailableGoesToTheDeadLetterQueue(t *testing.T) {
 	}
 }
 
-// What is bound at MQOPEN is never put to another instance or channel.
+// A message bound at MQOPEN is never rerouted to another instance or channel.
 func TestReallocation_BoundIsNeverRoutedAgain(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	qm3.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)") // so that QM2 is chosen
@@ -116,10 +116,10 @@ func TestReallocation_BoundIsNeverRoutedAgain(t *testing.T) {
 	}
 	qm3.ok("ALTER QLOCAL(DCQ1) PUT(ENABLED)")
 	w.settle()
-	// QM2 fails: they wait for it.
+	// QM2 fails, and the messages wait for it.
 	qm2.crash()
 	w.pass(time.Second)
-	qm1.puts(h, "m", 3)
+	qm1.putMany(h, "m", 3)
 	w.pass(10 * time.Minute)
 	if got := qm1.texts(sharedTransmitQ); !slices.Contains(got, "m0") || !slices.Contains(got, "m2") || len(qm3.texts("DCQ1")) != 0 {
 		t.Errorf("while QM2 is away %v wait, QM3 has %v", got, qm3.texts("DCQ1"))
@@ -129,26 +129,26 @@ func TestReallocation_BoundIsNeverRoutedAgain(t *testing.T) {
 	if got := qm2.texts("DCQ1"); !slices.Equal(got, []string{"m0", "m1", "m2"}) {
 		t.Errorf("QM2 has %v", got)
 	}
-	// QM2's instance is inhibited: a dead letter there, though QM3's is not.
+	// QM2's instance is put-inhibited. The message is dead-lettered there, although QM3's instance is enabled.
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
-	qm1.puts(h, "late", 1)
+	qm1.putMany(h, "late", 1)
 	w.pass(time.Minute)
 	if got := qm2.texts("SYSTEM.DEAD.LETTER.QUEUE"); !slices.Equal(got, []string{"late0"}) || len(qm3.texts("DCQ1")) != 0 {
 		t.Errorf("QM2's dead letters %v, QM3 has %v", got, qm3.texts("DCQ1"))
 	}
 }
 
-// What a queue manager that failed has left in doubt is not routed again: it
-// would be lost or come twice.
+// Messages in doubt on the channel to a failed queue manager are not rerouted, because they could be
+// lost or duplicated.
 func TestReallocation_InDoubtStays(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
-	h := qm1.opens("DCQ1")
+	h := qm1.openNotFixed("DCQ1")
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.settle()
-	qm1.puts(h, "before", 1)
+	qm1.putMany(h, "before", 1)
 	w.settle()
-	qm3.up = false          // what is sent now is not confirmed
-	qm1.puts(h, "doubt", 4) // a batch each, and as many as may be on their way
+	qm3.up = false             // batches sent from now on are not confirmed
+	qm1.putMany(h, "doubt", 4) // one batch each, which fills the channel's window
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(ENABLED)")
 	qm3.up = true
 	qm3.crash()
@@ -159,7 +159,7 @@ func TestReallocation_InDoubtStays(t *testing.T) {
 	if got := len(qm1.texts(sharedTransmitQ)); got < 4 || len(qm2.texts("DCQ1")) != 0 {
 		t.Errorf("%d wait, QM2 has %v", got, qm2.texts("DCQ1"))
 	}
-	qm1.crash() // not even by a restart
+	qm1.crash() // a restart must not reroute them either
 	qm1.start()
 	w.pass(time.Minute)
 	if got := qm2.texts("DCQ1"); len(got) != 0 {
@@ -172,8 +172,8 @@ func TestReallocation_InDoubtStays(t *testing.T) {
 	}
 }
 
-// STOP CHANNEL with MODE(FORCE) or MODE(TERMINATE) interrupts a reallocation:
-// some messages have another way by then, the others stay.
+// STOP CHANNEL with MODE(FORCE) or MODE(TERMINATE) interrupts a reallocation. Messages that are already
+// rerouted keep their new route, and the others stay.
 func TestReallocation_ForceAndTerminateInterruptReallocation(t *testing.T) {
 	const count = 12000
 	for _, mode := range []string{"QUIESCE", "FORCE", "TERMINATE"} {
@@ -182,10 +182,10 @@ func TestReallocation_ForceAndTerminateInterruptReallocation(t *testing.T) {
 		for _, n := range []*netNode{qm2, qm3} {
 			n.ok("ALTER QLOCAL(DCQ1) MAXDEPTH(999999)")
 		}
-		h := qm1.opens("DCQ1")
+		h := qm1.openNotFixed("DCQ1")
 		qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 		w.settle()
-		// Nobody delivers what is on its way to QM3 while these are put.
+		// QM3 receives nothing during these puts.
 		qm3.up = false
 		for range count {
 			n := qm1
@@ -195,7 +195,7 @@ func TestReallocation_ForceAndTerminateInterruptReallocation(t *testing.T) {
 		}
 		qm2.ok("ALTER QLOCAL(DCQ1) PUT(ENABLED)")
 		qm3.up = true
-		// The link breaks; in the same moment the channel is stopped.
+		// The link breaks, and the channel is stopped at the same moment.
 		qm3.crash()
 		for _, end := range w.ends() {
 			for end.node == qm1 && len(w.queues[end]) > 0 && qm1.m.channels.senderStatus("TO.QM3") == mqi.MQCHS_RUNNING {
@@ -216,8 +216,8 @@ func TestReallocation_ForceAndTerminateInterruptReallocation(t *testing.T) {
 	}
 }
 
-// The instances of a queue should be defined alike: else what MQINQ and MQOPEN
-// find depends on which they meet. It is reported.
+// The instances of a queue should have equal defaults, or the results of MQINQ and MQOPEN depend on
+// the instance. A difference is logged once.
 func TestCluster_DifferingDefinitionsAreReported(t *testing.T) {
 	w, qm1, qm2, qm3 := threeMembers(t)
 	reports := func(n *netNode) (out []string) {
@@ -229,12 +229,12 @@ func TestCluster_DifferingDefinitionsAreReported(t *testing.T) {
 		return out
 	}
 	if got := reports(qm1); len(got) != 0 {
-		t.Errorf("alike: %q", got)
+		t.Errorf("logged for equal definitions: %q", got)
 	}
 	qm3.ok("ALTER QLOCAL(DCQ1) CLWLRANK(3) PUT(DISABLED) DESCR('mine')")
 	w.pass(time.Second)
 	if got := reports(qm1); len(got) != 0 {
-		t.Errorf("what is meant to differ: %q", got)
+		t.Errorf("logged for attributes that may differ: %q", got)
 	}
 	qm3.ok("ALTER QLOCAL(DCQ1) DEFBIND(OPEN) DEFPRTY(7)")
 	w.pass(time.Second)
@@ -244,8 +244,8 @@ func TestCluster_DifferingDefinitionsAreReported(t *testing.T) {
 			t.Errorf("%s reports %q", n.name, got)
 		}
 	}
-	qm3.ok("ALTER QLOCAL(DCQ1) PUT(ENABLED)") // nothing new
-	w.pass(40 * 24 * time.Hour)               // nor when they are published again
+	qm3.ok("ALTER QLOCAL(DCQ1) PUT(ENABLED)") // no new difference
+	w.pass(40 * 24 * time.Hour)               // republishing must not log it again
 	if got := reports(qm1); len(got) != 1 {
 		t.Errorf("reported again: %q", got)
 	}

@@ -11,15 +11,15 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// Keys of records. Records of the cluster and of channels begin with
-// "cluster/" and "channel/" and are read by clusterRecord.
+// Keys of object records. The keys of cluster and channel records start with "cluster/" and "channel/",
+// and clusterRecord loads those.
 const (
 	objectPrefix  = "object/"
 	qmgrKey       = objectPrefix + "qmgr"
 	recordVersion = 1
 )
 
-// objectKey is the key of an object's record.
+// objectKey returns the key of an object's record.
 func objectKey(o *object.Object) string {
 	if o.Kind() == object.QMgr {
 		return qmgrKey
@@ -27,7 +27,7 @@ func objectKey(o *object.Object) string {
 	return objectPrefix + spaceWords[spaceOf(o.Kind())] + "/" + o.Name
 }
 
-// objectRecord is an object's record: version, the queue's number (0 for other objects), the definition.
+// objectRecord encodes an object's record: the version, the queue number (0 for other objects) and the definition.
 func objectRecord(o *object.Object, number uint32) ([]byte, error) {
 	b := wire.AppendUint([]byte{recordVersion}, uint64(number))
 	b, err := o.AppendBinary(b)
@@ -37,8 +37,8 @@ func objectRecord(o *object.Object, number uint32) ([]byte, error) {
 	return b, nil
 }
 
-// saveObject writes an object's record; a definition that was answered survives.
-// An object that cannot be encoded never got past the language, hence the panic.
+// saveObject writes an object's record and requests a sync, so that a confirmed definition survives a crash.
+// It panics if the object cannot be encoded, because the MQSC parser never accepts such an object.
 func saveObject(fx *Effects, o *object.Object, number uint32) {
 	b, err := objectRecord(o, number)
 	if err != nil {
@@ -48,13 +48,13 @@ func saveObject(fx *Effects, o *object.Object, number uint32) {
 	fx.Unit.Sync = true
 }
 
-// restoring is what a start has read so far. Headers may come before the queue
-// that they belong to.
+// restoring holds the queues loaded so far during a start. Message headers may be loaded before the
+// definition of their queue.
 type restoring struct {
 	queues map[uint32]*queue
 }
 
-// queue is the queue of that number, perhaps without its definition yet.
+// queue returns the queue with that number, which may not have its definition yet.
 func (r *restoring) queue(number uint32) *queue {
 	q := r.queues[number]
 	if q == nil {
@@ -66,7 +66,7 @@ func (r *restoring) queue(number uint32) *queue {
 
 var errStarted = errors.New("queue manager: restored after its start")
 
-// RestoreRecord takes back one record of the store.
+// RestoreRecord loads one record from the store.
 func (m *Machine) RestoreRecord(key string, value []byte) error {
 	if m.restore == nil {
 		return errStarted
@@ -105,7 +105,7 @@ func (m *Machine) restoreObject(value []byte) error {
 	switch {
 	case o.Kind() == object.QMgr:
 		if o.Name != m.catalog.name {
-			// A folder that was copied or renamed: two queue managers of one QMID would take each other's messages.
+			// The folder was copied or renamed. Two queue managers with one QMID would take each other's messages.
 			return fmt.Errorf("these are the data of queue manager %s, not of %s", o.Name, m.catalog.name)
 		}
 		m.catalog.setQMgr(o)
@@ -122,8 +122,8 @@ func (m *Machine) restoreObject(value []byte) error {
 	return nil
 }
 
-// RestoreMessage takes back one message header of the store, and returns which
-// body it names. Headers of one queue come in the order of seq.
+// RestoreMessage loads one message header from the store, and returns the id of its body.
+// The headers of each queue must be passed in the order of seq.
 func (m *Machine) RestoreMessage(queue uint32, seq uint64, header []byte) (store.BodyID, error) {
 	if m.restore == nil {
 		return 0, errStarted
@@ -141,7 +141,7 @@ func (m *Machine) RestoreMessage(queue uint32, seq uint64, header []byte) (store
 	return msg.body.ID, nil
 }
 
-// Visitor gives the machine what a store loads.
+// Visitor returns a store.Visitor that restores the store's contents into the machine.
 func (m *Machine) Visitor() store.Visitor { return visitor{m} }
 
 type visitor struct{ m *Machine }
@@ -152,8 +152,8 @@ func (v visitor) Message(queue uint32, seq uint64, header []byte) (store.BodyID,
 	return v.m.RestoreMessage(queue, seq, header)
 }
 
-// Start begins work after everything is restored: every queue is reported as
-// touched, and channels for which messages wait are woken.
+// Start starts the queue manager after everything is restored. It reports every queue as touched, and
+// starts the channels that have waiting messages.
 func (m *Machine) Start(now time.Time, fx *Effects) {
 	fx.now = now
 	seed := m.catalog.cfg.IDSeed
@@ -161,8 +161,8 @@ func (m *Machine) Start(now time.Time, fx *Effects) {
 		seed = uint64(m.catalog.cfg.StartTime.UnixNano())
 	}
 	m.catalog.ids = newIDSource(m.catalog.name, m.catalog.qmid, seed)
-	// Positions never come again, also not after a restart with empty queues: a
-	// cursor that a client kept does not mean messages that came later.
+	// Sequence numbers are never reused, even after a restart with empty queues. A cursor that a client
+	// kept therefore cannot refer to newer messages.
 	if started := m.catalog.cfg.StartTime.UnixMilli(); started > 0 {
 		m.queues.seq = max(m.queues.seq, uint64(started)<<seqBits)
 	}
@@ -178,21 +178,21 @@ func (m *Machine) Start(now time.Time, fx *Effects) {
 		m.catalog.linkAlias(q)
 		fx.touch(q)
 	}
-	m.notices.expiry.timer.what = &m.notices.expiry
+	m.notices.expiry.timer.handler = &m.notices.expiry
 	m.timers.set(&m.notices.expiry.timer, now.Add(m.catalog.cfg.ExpiryInterval).UnixNano())
 	m.listeners.startListeners(fx)
 	if folder := m.catalog.qmgrObject().Str("SSLKEYR"); folder != "" {
 		fx.Keys = append(fx.Keys, KeyChange{Folder: folder})
 	}
-	m.clusterStart(fx) // finds what waits on transmission queues
+	m.clusterStart(fx) // also rebuilds the backlogs of the transmission queues
 	m.notices.putGenerated(fx)
 }
 
-// seqBits leaves room for a million positions a millisecond.
+// seqBits allows for a million sequence numbers per millisecond.
 const seqBits = 20
 
-// dropOrphans reports headers of queues that have no definition. They stay in
-// the store: they can be read once the cause is repaired.
+// dropOrphans logs the messages whose queue has no definition. They stay in the store, so that they
+// can be read once the cause is repaired.
 func (m *Machine) dropOrphans(fx *Effects) {
 	orphans, messages := 0, 0
 	for _, q := range m.restore.queues {
@@ -212,6 +212,6 @@ func Create(now time.Time, name, qmid string, fx *Effects) error {
 	if err := object.CheckQueueName(name); err != nil {
 		return fmt.Errorf("queue manager %s: %w", name, err)
 	}
-	_, err := NewSalvage().found(now, name, qmid, fx)
+	_, err := NewSalvage().createMissing(now, name, qmid, fx)
 	return err
 }

@@ -4,15 +4,14 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// reportOptions are the reports that a queue manager makes by itself.
+// reportOptions are the options for the reports that a queue manager generates.
 const reportOptions = mqi.MQRO_COA | mqi.MQRO_COD | mqi.MQRO_EXPIRATION | mqi.MQRO_EXCEPTION
 
-// reportBytes is how much of the message goes into a report with data.
+// reportBytes is the number of bytes of the original message in a report "with data".
 const reportBytes = 100
 
-// report makes the report message that kind asks for, if the message asks for
-// it. The three bits of a report option lie side by side: report, with data,
-// with all data. What the message is at that moment goes into the report.
+// report generates a report message of the given kind, if msg requests it. The report describes msg
+// as it is at this moment.
 func (ns *notices) report(fx *Effects, msg *message, kind, feedback int32) {
 	md := msg.md.unpack()
 	if md.Report&kind == 0 || md.ReplyToQ == "" || msg.payload() != nil || !ns.mayGenerate() {
@@ -43,11 +42,11 @@ func (ns *notices) report(fx *Effects, msg *message, kind, feedback int32) {
 	}
 	rep.md = packMD(out, ns.catalog.qmid)
 	ns.takeData(fx, rep, msg, kind)
-	ns.putLater(generatedMessage{msg: rep, q: md.ReplyToQ, qmgr: md.ReplyToQMgr, letter: true})
+	ns.putLater(generatedMessage{msg: rep, q: md.ReplyToQ, qmgr: md.ReplyToQMgr, useDLQ: true})
 }
 
-// takeData copies into a report as much of the message as was asked for. The
-// option's second bit asks for some, the third for everything.
+// takeData copies the requested part of msg into a report. Each report option has three adjacent bits:
+// report, with data, and with full data.
 func (ns *notices) takeData(fx *Effects, rep, msg *message, kind int32) {
 	limit := 0
 	switch {
@@ -63,8 +62,8 @@ func (ns *notices) takeData(fx *Effects, rep, msg *message, kind int32) {
 	rep.body = ns.queues.copyBody(fx, msg.body, 0, limit-len(rep.head()))
 }
 
-// arrive runs when a message becomes available on its queue for the first time:
-// there may be a confirmation of arrival to send, and a program to start.
+// arrive runs when a message becomes available on its queue for the first time. It generates the
+// confirmation of arrival and the trigger message, if they are due.
 func (ns *notices) arrive(fx *Effects, q *queue, msg *message) {
 	if msg.md.report()&mqi.MQRO_COA != 0 && msg.dead() == nil && !q.attr.xmit {
 		ns.report(fx, msg, mqi.MQRO_COA, mqi.MQFB_COA)
@@ -74,14 +73,14 @@ func (ns *notices) arrive(fx *Effects, q *queue, msg *message) {
 	}
 }
 
-// delivered runs when an application has got a message for good.
+// delivered generates the confirmation of delivery, if requested, once an application's get is committed.
 func (ns *notices) delivered(fx *Effects, msg *message) {
 	if msg.md.report()&mqi.MQRO_COD != 0 && msg.dead() == nil {
 		ns.report(fx, msg, mqi.MQRO_COD, mqi.MQFB_COD)
 	}
 }
 
-// expire discards a message whose life is over.
+// expire discards an expired message.
 func (ns *notices) expire(fx *Effects, q *queue, msg *message) {
 	if msg.md.report()&mqi.MQRO_EXPIRATION != 0 {
 		ns.report(fx, msg, mqi.MQRO_EXPIRATION, mqi.MQFB_EXPIRATION)
@@ -92,9 +91,9 @@ func (ns *notices) expire(fx *Effects, q *queue, msg *message) {
 	ns.queues.removeMessage(fx, q, msg)
 }
 
-// undeliverable deals with a message that a channel cannot deliver: the sender
-// may want to know, and may want it discarded; else it is a dead letter. On
-// failure nothing has happened.
+// undeliverable handles a message that a channel cannot deliver. It discards the message if the report
+// options request that, and otherwise dead-letters it. It also generates the exception report, if
+// requested. On failure nothing has changed.
 func (ns *notices) undeliverable(fx *Effects, msg *message, why mqi.Reason, deadLetters bool) mqi.Reason {
 	if msg.md.report()&mqi.MQRO_DISCARD_MSG != 0 && msg.payload() == nil {
 		ns.report(fx, msg, mqi.MQRO_EXCEPTION, int32(why))

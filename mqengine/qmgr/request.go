@@ -47,6 +47,6 @@ type Reply struct {
 	Tag      uint64
 	CompCode mqi.CompCode
 	Reason   mqi.Reason
-	Detail   string // a sentence for a person, may be empty
+	Detail   string // human-readable explanation; may be empty
 	Result   any    // OpenResult, PutResult, *GetResult, mqsc.Result, *MoveResult, *InstancesResult, *Explanation, *ReadersResult
 }

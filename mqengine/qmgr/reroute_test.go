@@ -10,8 +10,9 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// ways is where each message of the transmission queue is bound for.
-func (n *netNode) ways() (of map[uint64]string, to map[string]int) {
+// routes returns the route of each message on the cluster transmission queue by seq, and the number of
+// messages for each channel.
+func (n *netNode) routes() (of map[uint64]string, to map[string]int) {
 	of, to = map[uint64]string{}, map[string]int{}
 	q := n.m.catalog.localQueue(sharedTransmitQ)
 	for msg := q.next(headOfQueue); msg != nil; msg = q.next(msg.position()) {
@@ -21,50 +22,48 @@ func (n *netNode) ways() (of map[uint64]string, to map[string]int) {
 	return of, to
 }
 
-// What was sent another way when a channel failed goes that way after a restart
-// too: the store knows of it.
+// Reallocated messages keep their new route after a restart, because it is stored.
 func TestReallocationOutlivesARestart(t *testing.T) {
 	t.Parallel()
 	w, qm1, qm2, qm3 := threeMembers(t)
 	h, _ := qm1.open("DCQ1", putNotFixed)
 	w.settle()
-	// Both links are gone, but the channels do not know yet: their windows fill and the rest waits.
+	// Both partners stop responding, but the channels have not noticed: their windows fill, and later messages wait.
 	qm2.up, qm3.up = false, false
 	for i := range 1200 {
 		if _, reason := qm1.put(h, fmt.Sprintf("m%04d", i), true); reason != mqi.MQRC_NONE {
 			t.Fatal(reason)
 		}
 	}
-	_, before := qm1.ways()
+	_, before := qm1.routes()
 	qm2.up = true
 	qm2.crash()
 	w.settle()
-	want, after := qm1.ways()
+	want, after := qm1.routes()
 	if before["TO.QM2"] < 200 || after["TO.QM2"] >= before["TO.QM2"] || after["TO.QM3"] <= before["TO.QM3"] {
 		t.Fatalf("nothing was reallocated: %v, then %v", before, after)
 	}
 	qm1.apply(qm1.unsynced)
 	qm1.crash()
 	qm1.restore()
-	got, _ := qm1.ways()
-	for seq, way := range want {
-		if got[seq] != way {
-			t.Fatalf("message %d went %q, and after a restart %q", seq, way, got[seq])
+	got, _ := qm1.routes()
+	for seq, route := range want {
+		if got[seq] != route {
+			t.Fatalf("message %d went %q, and after a restart %q", seq, route, got[seq])
 		}
 	}
 	check(t, "messages", len(got), len(want))
 }
 
-// waitingFor makes messages that are not bound wait at QM1 for QM3, which is down, while
-// no other instance takes them.
+// waitingFor leaves n unbound messages waiting at QM1 for QM3, which is down. No other instance is enabled.
 func waitingFor(t *testing.T, n int) (w *clusterNet, qm1, qm2, qm3 *netNode) {
 	w, qm1, qm2, qm3 = threeMembers(t)
-	h := qm1.opens("DCQ1")
+	h := qm1.openNotFixed("DCQ1")
 	qm2.ok("ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	w.settle()
 	qm3.crash()
 	w.pass(5 * time.Second)
-	qm1.puts(h, "m", n)
+	qm1.putMany(h, "m", n)
 	w.pass(time.Minute)
 	if got := qm1.texts(sharedTransmitQ); len(got) < n {
 		t.Fatalf("%d messages wait, want %d", len(got), n)
@@ -72,9 +71,9 @@ func waitingFor(t *testing.T, n int) (w *clusterNet, qm1, qm2, qm3 *netNode) {
 	return w, qm1, qm2, qm3
 }
 
-// Messages that wait for a queue manager that is down go to another instance as soon
-// as one is enabled, or new, or its channel runs again.
-func TestWaitingMessages_GoToAnInstanceThatOpens(t *testing.T) {
+// Messages that wait for a queue manager that is down are rerouted as soon as another instance is
+// enabled or defined, or its channel runs again.
+func TestWaitingMessages_GoToAnInstanceThatBecomesAvailable(t *testing.T) {
 	t.Parallel()
 	for name, opens := range map[string]func(w *clusterNet, qm1, qm2 *netNode){
 		"enabled": func(_ *clusterNet, _, qm2 *netNode) { qm2.ok("ALTER QLOCAL(DCQ1) PUT(ENABLED)") },
@@ -84,7 +83,7 @@ func TestWaitingMessages_GoToAnInstanceThatOpens(t *testing.T) {
 			qm2.ok("ALTER QLOCAL(DCQ1) PUT(ENABLED)")
 			w.pass(time.Minute)
 			if len(qm1.texts(sharedTransmitQ)) < 600 {
-				w.t.Fatal("no channel runs, but the messages went")
+				w.t.Fatal("messages left although no channel is running")
 			}
 			qm1.ok("START CHANNEL(TO.QM2)")
 		},
@@ -106,9 +105,8 @@ func TestWaitingMessages_GoToAnInstanceThatOpens(t *testing.T) {
 	}
 }
 
-// What does not announce itself, such as room on a queue that was full, is found with
-// the next attempt of the channel that fails.
-func TestWaitingMessages_LookedAtWithEveryFailedAttempt(t *testing.T) {
+// A change that is not published, such as new room on a full queue, is noticed at the channel's next failed retry.
+func TestWaitingMessages_ReallocatedAtEveryFailedRetry(t *testing.T) {
 	t.Parallel()
 	w, qm1, _, _ := waitingFor(t, 4)
 	qm1.ok("DEFINE QLOCAL(DCQ1) CLUSTER(C1) DEFBIND(NOTFIXED) MAXDEPTH(0)")
@@ -126,9 +124,8 @@ func TestWaitingMessages_LookedAtWithEveryFailedAttempt(t *testing.T) {
 	}
 }
 
-// Messages that MOVE took and that wait for a queue manager that is down find another
-// instance too, a group whole; if the queue that they came from is served again, they
-// come home.
+// Moved messages that wait for a queue manager that is down are rerouted too, and groups stay whole.
+// If their source queue is enabled again, they return to it.
 func TestWaitingMessages_MovedOnes(t *testing.T) {
 	t.Parallel()
 	for _, open := range []string{"QM1", "QM2"} {
@@ -151,7 +148,7 @@ func TestWaitingMessages_MovedOnes(t *testing.T) {
 			w.settle()
 			qm3.crash()
 			w.pass(5 * time.Second)
-			if res := qm2.moves(MoveReq{From: "DCQ1", Run: 5}); len(res.Moved) != 6 {
+			if res := qm2.moveAll(MoveReq{From: "DCQ1", Run: 5}); len(res.Moved) != 6 {
 				t.Fatalf("%+v", res)
 			}
 			w.pass(time.Minute)
@@ -168,21 +165,21 @@ func TestWaitingMessages_MovedOnes(t *testing.T) {
 				t.Errorf("%s has %q", open, got)
 			}
 			if got := shortFate(qm2.fate("DCQ1", 5)); got != fate {
-				t.Errorf("the fate is %q, want %q", got, fate)
+				t.Errorf("the outcome is %q, want %q", got, fate)
 			}
 		})
 	}
 }
 
-// DISPLAY CHSTATUS tells how many of the waiting messages are bound, if it is asked.
+// DISPLAY CHSTATUS shows the number of bound waiting messages, but only if XQBOUND is requested by name.
 func TestWaitingMessages_BoundOnesCounted(t *testing.T) {
 	t.Parallel()
 	_, qm1, _, _ := waitingFor(t, 5)
-	qm1.puts(qm1.openAt("DCQ1", "QM3", mqi.MQOO_OUTPUT), "addressed", 3)
+	qm1.putMany(qm1.openAt("DCQ1", "QM3", mqi.MQOO_OUTPUT), "addressed", 3)
 	if got := qm1.show("DISPLAY CHSTATUS(TO.QM3) XQBOUND XQMSGSA", "XQBOUND", "XQMSGSA"); got != "3 8" {
 		t.Errorf("bound and waiting: %q", got)
 	}
 	if got := qm1.show("DISPLAY CHSTATUS(TO.QM3) ALL", "XQBOUND"); got != "" {
-		t.Errorf("ALL shows an attribute that MQ has not: %q", got)
+		t.Errorf("ALL shows an attribute that IBM MQ does not have: %q", got)
 	}
 }

@@ -8,27 +8,27 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// reasonWait is no reason code: the full repositories have been asked and the
-// call must be kept until they answer.
+// reasonWait is not an MQ reason code. It means that the full repositories have been queried, and the
+// call must be parked until they reply.
 const reasonWait mqi.Reason = -1
 
-// destination is where puts to an opened name go.
+// destination is the result of resolving a name for output. It determines where puts go.
 type destination struct {
 	bind      bindType
 	addressed bool   // the application named a queue manager
-	name      string // as the cluster is asked for it
+	name      string // the queue name to look up in the cluster
 	qmgr      string
-	local     *queue      // decided: this local queue
-	fixed     routeResult // decided: a transmission queue, if XmitQ is set
-	routed    bool        // chosen for each put, or for each group
+	local     *queue      // set if the destination is a fixed local queue
+	fixed     routeResult // the destination is a fixed transmission queue if XmitQ is set
+	routed    bool        // the destination is chosen for each put, or for each group
 	byDefault bool        // found through DEFXMITQ
-	path      [2]*queue   // definitions passed on the way; their PUT counts too
-	// What AS_Q_DEF means: of the first definition on the path, or of the instance found at open.
+	path      [2]*queue   // aliases and remote definitions resolved through; their PUT attribute applies too
+	// The defaults for AS_Q_DEF come from the first definition on the path, or from the instance found at open.
 	defQueue    *queue
 	defPersist  bool
 	defPriority int32
 	defSet      bool
-	// The choice for the present group (bind on group).
+	// The route chosen for the current group, with bindOnGroup.
 	groupID    mqi.MsgId
 	groupRoute routeResult
 }
@@ -38,23 +38,23 @@ type resolver struct {
 	catalog *catalog
 	queues  *queues
 	member  *member
-	// channelStatus gives the status of a sending channel.
+	// channelStatus returns the status of a sending channel.
 	channelStatus func(name string) mqi.ChannelStatus
 
 	counters *workload.Counters
-	cands    []workload.Candidate // scratch of route
+	cands    []workload.Candidate // reusable buffer for route
 }
 
-// resolving is one resolution under way.
+// resolving holds the parameters of one name resolution.
 type resolving struct {
 	fx     *Effects
-	last   bool // no more waiting for the repository
+	last   bool // the call must not wait for the repository any longer
 	moving bool // see routeRequest.Moving
-	// choice, if set: nothing will be put, and the way to the choice is recorded here.
+	// choice, if not nil, records how the choice is made. Nothing is put in that case.
 	choice *choice
 }
 
-// wait is what becomes of a call that would have to wait for the repository.
+// wait returns the reason code for a call that needs a reply from the full repositories.
 func (r *resolving) wait() mqi.Reason {
 	if r.last {
 		return mqi.MQRC_CLUSTER_RESOLUTION_ERROR
@@ -62,7 +62,7 @@ func (r *resolving) wait() mqi.Reason {
 	return reasonWait
 }
 
-func (d *destination) passes(q *queue) {
+func (d *destination) addToPath(q *queue) {
 	if d.path[0] == nil {
 		d.path[0] = q
 	} else {
@@ -77,7 +77,8 @@ func (d *destination) defaults(persist bool, priority int32) {
 	}
 }
 
-// defaultsOf keeps the queue, not its values: an ALTER also counts for handles that are open.
+// defaultsOf takes the defaults from q. It stores the queue rather than its values, because an ALTER
+// also applies to open handles.
 func (d *destination) defaultsOf(q *queue) {
 	if !d.defSet {
 		d.defQueue, d.defSet = q, true
@@ -98,15 +99,15 @@ func (d *destination) priority() int32 {
 	return d.defPriority
 }
 
-// through takes the defaults of the transmission queue if no other definition was on the
-// way: a put to a named queue manager uses no local definition of its queue.
-func (d *destination) through(xmitQ *queue) {
+// defaultsOfXmitQ takes the defaults from the transmission queue, unless another definition has supplied them.
+// A put to a named queue manager uses no local definition of its queue.
+func (d *destination) defaultsOfXmitQ(xmitQ *queue) {
 	if xmitQ != nil {
 		d.defaultsOf(xmitQ)
 	}
 }
 
-// bindOption is the binding that open options ask for.
+// bindOption returns the binding that open options request.
 func bindOption(options int32) bindType {
 	switch {
 	case options&mqi.MQOO_BIND_ON_OPEN != 0:
@@ -119,21 +120,21 @@ func bindOption(options int32) bindType {
 	return bindAsQDef
 }
 
-// awaited is what the repository is asked for while a call waits: the queue
-// manager if one is named, else the queue.
-func (rs *resolver) awaited(d *destination) string {
+// awaitedName returns the name that a parked call waits for: the remote queue manager if one is named,
+// else the queue.
+func (rs *resolver) awaitedName(d *destination) string {
 	if d.qmgr != "" && d.qmgr != rs.catalog.name {
 		return d.qmgr
 	}
 	return d.name
 }
 
-// resolveOutput resolves names for putting. After reasonWait, awaited returns the missing name.
+// resolveOutput resolves names for output. After reasonWait, awaitedName returns the missing name.
 func (rs *resolver) resolveOutput(r resolving, name, qmgr string, bind bindType) (destination, mqi.Reason) {
 	d := destination{name: name, qmgr: qmgr, bind: bind, addressed: qmgr != ""}
 	xmitQ := ""
 	if alias := rs.qmgrAlias(qmgr); alias != nil {
-		d.passes(alias)
+		d.addToPath(alias)
 		d.qmgr, xmitQ = alias.attr.rqmname, alias.attr.xmitq
 		d.addressed = d.qmgr != ""
 	}
@@ -159,7 +160,7 @@ func (rs *resolver) resolveOutput(r resolving, name, qmgr string, bind bindType)
 	}
 }
 
-// qmgrAlias is the queue-manager alias of that name: a QREMOTE without RNAME.
+// qmgrAlias returns the named queue-manager alias, a QREMOTE without RNAME, or nil.
 func (rs *resolver) qmgrAlias(name string) *queue {
 	if name == "" || name == rs.catalog.name {
 		return nil
@@ -170,7 +171,7 @@ func (rs *resolver) qmgrAlias(name string) *queue {
 	return nil
 }
 
-// resolveLocal: a queue of our own, which may be one instance of several.
+// resolveLocal resolves a local queue, which may be one of several cluster instances.
 func (rs *resolver) resolveLocal(r resolving, d destination, q *queue) (destination, mqi.Reason) {
 	d.defaultsOf(q)
 	if d.qmgr == "" && q.attr.clustered() {
@@ -179,14 +180,14 @@ func (rs *resolver) resolveLocal(r resolving, d destination, q *queue) (destinat
 	}
 	d.local = q
 	if d.bind == bindAsQDef {
-		// Nothing was chosen, so nothing is bound.
+		// There was no choice of instances, so the message is not bound.
 		d.bind = bindNotFixed
 	}
 	return d, mqi.MQRC_NONE
 }
 
 func (rs *resolver) resolveAlias(r resolving, d destination, alias *queue) (destination, mqi.Reason) {
-	d.passes(alias)
+	d.addToPath(alias)
 	if d.qmgr == "" && alias.attr.clustered() {
 		return rs.resolveCluster(r, d)
 	}
@@ -212,12 +213,12 @@ func (rs *resolver) resolveAlias(r resolving, d destination, alias *queue) (dest
 	}
 }
 
-// resolveDefinition: a local definition of a remote queue.
+// resolveDefinition resolves a local definition of a remote queue.
 func (rs *resolver) resolveDefinition(r resolving, d destination, q *queue) (destination, mqi.Reason) {
-	if q.attr.rname == "" { // a queue-manager alias is no queue
+	if q.attr.rname == "" { // a queue-manager alias is not a queue
 		return d, mqi.MQRC_REMOTE_Q_NAME_ERROR
 	}
-	d.passes(q)
+	d.addToPath(q)
 	d.name, d.qmgr = q.attr.rname, q.attr.rqmname
 	switch {
 	case d.qmgr == rs.catalog.name:
@@ -233,9 +234,9 @@ func (rs *resolver) resolveDefinition(r resolving, d destination, q *queue) (des
 	return rs.resolveCluster(r, d)
 }
 
-// resolveRemote: another queue manager, over an ordinary transmission queue or through the cluster.
-// What is opened not fixed and reaches its queue manager through aliases at
-// gateways is routed with each put.
+// resolveRemote resolves a queue at another queue manager, through an ordinary transmission queue or
+// the cluster. If the name is opened unbound and the queue manager is reached through aliases at
+// gateways, each put chooses a gateway.
 func (rs *resolver) resolveRemote(r resolving, d destination, xmitQ string) (destination, mqi.Reason) {
 	asked := d.bind
 	d.bind = bindOnOpen
@@ -254,7 +255,7 @@ func (rs *resolver) resolveRemote(r resolving, d destination, xmitQ string) (des
 		if res.Gateway && (asked == bindNotFixed || asked == bindAsQDef && res.DefBind == bindNotFixed) {
 			d.bind, d.routed = bindNotFixed, true
 		}
-		d.through(res.XmitQ)
+		d.defaultsOfXmitQ(res.XmitQ)
 		return d.fix(res), mqi.MQRC_NONE
 	case routeFailed:
 	}
@@ -281,7 +282,7 @@ func (rs *resolver) transmissionQueue(name string, unknown, usage mqi.Reason) (*
 }
 
 func (d destination) transmit(xmitQ *queue) destination {
-	d.through(xmitQ)
+	d.defaultsOfXmitQ(xmitQ)
 	d.fixed = routeResult{Status: routeTransmit, XmitQ: xmitQ, TargetQ: d.name, TargetQMgr: d.qmgr}
 	return d
 }
@@ -295,8 +296,8 @@ func (d destination) fix(res routeResult) destination {
 	return d
 }
 
-// resolveCluster asks the cluster for d.name: at open for the instance if it is
-// bound, else only whether there is one.
+// resolveCluster resolves d.name in the cluster. With bind on open it chooses the instance now.
+// Otherwise it only checks that an instance exists.
 func (rs *resolver) resolveCluster(r resolving, d destination) (destination, mqi.Reason) {
 	res := rs.route(r.fx, routeRequest{Name: d.name, QMgr: d.qmgr, Bind: d.bind, Open: true, Deadline: r.last, Choice: r.choice})
 	switch res.Status {
@@ -317,7 +318,7 @@ func (rs *resolver) resolveCluster(r resolving, d destination) (destination, mqi
 	return d, mqi.MQRC_NONE
 }
 
-// target is where one message goes now.
+// target returns the route for one message.
 func (rs *resolver) target(r resolving, d *destination, md *mqi.MD) (routeResult, mqi.Reason) {
 	for _, q := range d.path {
 		if q != nil && !q.attr.put {
@@ -348,7 +349,7 @@ func (rs *resolver) target(r resolving, d *destination, md *mqi.MD) (routeResult
 	return res, mqi.MQRC_NONE
 }
 
-// refreshed updates a route that a handle keeps: its channel may have switched its transmission queue.
+// refreshed updates a handle's cached route, because the channel may have switched its transmission queue.
 func (rs *resolver) refreshed(to *routeResult) routeResult {
 	if to.Channel != "" {
 		to.XmitQ = cmp.Or(rs.catalog.clusterXmitQ(to.Channel), to.XmitQ)

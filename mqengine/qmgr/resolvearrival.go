@@ -5,7 +5,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// resolveArrival finds where an arrived message goes.
+// resolveArrival returns the route for a message that arrived over a channel.
 func (rs *resolver) resolveArrival(r resolving, msg *message) (routeResult, mqi.Reason) {
 	qmgr, xmitQ := msg.targetQMgr(), ""
 	if alias := rs.qmgrAlias(qmgr); alias != nil {
@@ -16,7 +16,7 @@ func (rs *resolver) resolveArrival(r resolving, msg *message) (routeResult, mqi.
 	}
 	if qmgr != "" && qmgr != rs.catalog.name {
 		d, reason := rs.resolveRemote(r, destination{name: msg.targetQ(), qmgr: qmgr}, xmitQ)
-		return d.decided(rs.catalog.name), reason
+		return d.fixedRoute(rs.catalog.name), reason
 	}
 	fixed := qmgr == rs.catalog.name
 	q := rs.catalog.queues[msg.targetQ()]
@@ -58,7 +58,7 @@ func (rs *resolver) resolveThrough(r resolving, msg *message, q *queue) (routeRe
 	if d.routed && d.qmgr == "" {
 		return rs.routeArrival(r, d.name, msg.fromCluster)
 	}
-	return d.decided(rs.catalog.name), mqi.MQRC_NONE
+	return d.fixedRoute(rs.catalog.name), mqi.MQRC_NONE
 }
 
 func (rs *resolver) routeArrival(r resolving, name string, fromCluster bool) (routeResult, mqi.Reason) {

@@ -12,9 +12,8 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// rig is a queue manager with a store and a clock, and does what its shell does:
-// it fills bodies in, applies the unit, resolves the bodies of replies, drops
-// what is dropped.
+// rig runs one Machine with an in-memory store and a fake clock. It applies the effects as package
+// mqengine does: it supplies message bodies, applies the store unit, and collects the replies.
 type rig struct {
 	t       testing.TB
 	m       *Machine
@@ -24,21 +23,21 @@ type rig struct {
 	disk    *store.Memory
 	bodies  map[store.BodyID]string
 	maxBody store.BodyID
-	// everBody are all bodies there ever were.
-	everBody []store.BodyID
-	tag      uint64
-	replies  map[uint64]Reply
-	texts    map[uint64]string // bodies of the replies that carry one
-	touched  map[uint32]bool
-	log      []LogEntry
-	// What the machine asked for of listeners: "L1 10.0.0.1:1414", and "-L1" for one that ends.
+	// allBodies lists the id of every body ever created.
+	allBodies []store.BodyID
+	tag       uint64
+	replies   map[uint64]Reply
+	texts     map[uint64]string // message bodies of get replies, by tag
+	touched   map[uint32]bool
+	log       []LogEntry
+	// listens records the listener effects: "L1 10.0.0.1:1414" for a start, "-L1" for a stop.
 	listens []string
 	syncs   int
 	stopped []ConnID
 	ended   bool
 }
 
-// newRig makes a queue manager QM1 with the system objects.
+// newRig creates the queue manager QM1 with its system objects.
 func newRig(t testing.TB) *rig { return newRigNamed(t, "QM1") }
 
 func newRigNamed(t testing.TB, name string) *rig {
@@ -54,7 +53,7 @@ func newRigNamed(t testing.TB, name string) *rig {
 	return r
 }
 
-// boot starts a machine from what the disk holds.
+// boot starts a new machine from the store's contents.
 func (r *rig) boot() {
 	r.bodies, r.replies, r.texts, r.touched = map[store.BodyID]string{}, map[uint64]Reply{}, map[uint64]string{}, map[uint32]bool{}
 	r.cfg.NewBody = func() store.BodyID {
@@ -71,7 +70,7 @@ func (r *rig) boot() {
 	r.settle()
 }
 
-// crash loses what was not synced and starts again.
+// crash discards unsynced writes and restarts the queue manager.
 func (r *rig) crash() {
 	r.now = r.now.Add(time.Second)
 	r.cfg.StartTime = r.now
@@ -94,12 +93,12 @@ func (r *rig) apply(fx *Effects) {
 	}
 }
 
-// settle does what the effects of a step ask for.
+// settle applies the effects of a step.
 func (r *rig) settle() {
 	fx := &r.fx
 	for _, c := range fx.Copies {
 		r.bodies[c.To] = r.body(BodyRef{ID: c.From, Len: c.Offset + c.Len})[c.Offset:]
-		r.everBody = append(r.everBody, c.To)
+		r.allBodies = append(r.allBodies, c.To)
 	}
 	for _, reply := range fx.Replies {
 		if got, ok := reply.Result.(*GetResult); ok {
@@ -110,7 +109,7 @@ func (r *rig) settle() {
 			r.texts[reply.Tag] = string(whole)
 		}
 		if _, twice := r.replies[reply.Tag]; twice {
-			r.t.Fatalf("call %d is answered twice", reply.Tag)
+			r.t.Fatalf("call %d got two replies", reply.Tag)
 		}
 		r.replies[reply.Tag] = reply
 	}
@@ -158,7 +157,7 @@ func (r *rig) step(ev Event) {
 	r.settle()
 }
 
-// after lets time pass, with a tick at every deadline.
+// after advances the clock by d, with a Tick at every deadline.
 func (r *rig) after(d time.Duration) {
 	end := r.now.Add(d)
 	for {
@@ -180,7 +179,7 @@ func (r *rig) connect(id ConnID, tag string) ConnID {
 	return id
 }
 
-// send makes a call and gives its tag.
+// send makes a call and returns its tag.
 func (r *rig) send(c ConnID, req Request) uint64 {
 	r.tag++
 	tag := r.tag
@@ -188,18 +187,18 @@ func (r *rig) send(c ConnID, req Request) uint64 {
 	return tag
 }
 
-// call makes a call that is answered at once.
+// call makes a call that must get an immediate reply.
 func (r *rig) call(c ConnID, req Request) Reply {
 	r.t.Helper()
 	tag := r.send(c, req)
 	reply, ok := r.replies[tag]
 	if !ok {
-		r.t.Fatalf("%T is not answered", req)
+		r.t.Fatalf("%T got no reply", req)
 	}
 	return reply
 }
 
-// must makes a call that must work.
+// must makes a call that must succeed.
 func (r *rig) must(c ConnID, req Request) Reply {
 	r.t.Helper()
 	reply := r.call(c, req)
@@ -214,18 +213,18 @@ func (r *rig) open(c ConnID, name string, options int32) uint32 {
 	return r.must(c, OpenReq{OD: mqi.OD{ObjectName: name}, Options: options}).Result.(OpenResult).Handle
 }
 
-// newBody numbers a body as the shell does.
+// newBody registers a message body and returns a reference to it.
 func (r *rig) newBody(text string) BodyRef {
 	if text == "" {
 		return BodyRef{}
 	}
 	r.maxBody++
 	r.bodies[r.maxBody] = text
-	r.everBody = append(r.everBody, r.maxBody)
+	r.allBodies = append(r.allBodies, r.maxBody)
 	return BodyRef{ID: r.maxBody, Len: len(text)}
 }
 
-// putReq is a put of a text; change may set more.
+// putReq returns a request to put text, modified by the change functions.
 func (r *rig) putReq(h uint32, text string, change ...func(*PutReq)) PutReq {
 	req := PutReq{Handle: h, MD: mqi.NewMD(), Body: r.newBody(text)}
 	for _, f := range change {
@@ -245,12 +244,12 @@ func priority(p int32) func(*PutReq) {
 	return func(req *PutReq) { req.MD.Priority = p }
 }
 
-// getReq gets any message.
+// getReq returns a request to get any message.
 func getReq(h uint32, options int32) GetReq {
 	return GetReq{Handle: h, GMO: mqi.GMO{Options: options, MaxLength: -1}}
 }
 
-// get gives the text of the next message, or the reason why there is none.
+// get returns the text of the next message, or the reason code as a number.
 func (r *rig) get(c ConnID, h uint32, options int32) string {
 	r.t.Helper()
 	return r.getWith(c, getReq(h, options))
@@ -261,7 +260,7 @@ func (r *rig) getWith(c ConnID, req GetReq) string {
 	return r.answer(r.send(c, req))
 }
 
-// answer is what a get was answered with: a text, a reason code's number, or nothing yet.
+// answer returns the result of a call: the message text, the reason code as a number, or "waiting".
 func (r *rig) answer(tag uint64) string {
 	reply, ok := r.replies[tag]
 	switch {
@@ -273,7 +272,7 @@ func (r *rig) answer(tag uint64) string {
 	return r.texts[tag]
 }
 
-// drain gets everything.
+// drain gets all messages and returns their texts, separated by blanks.
 func (r *rig) drain(c ConnID, h uint32) string {
 	var out []string
 	for {
@@ -285,7 +284,7 @@ func (r *rig) drain(c ConnID, h uint32) string {
 	}
 }
 
-// mqsc carries out one command and gives the answer as text, a line per response.
+// mqsc runs one command and returns the reply as text, one line per response.
 func (r *rig) mqsc(text string) string {
 	r.t.Helper()
 	cmd, err := mqsc.Parse(text)
@@ -311,7 +310,7 @@ func (r *rig) mqsc(text string) string {
 	return b.String()
 }
 
-// define runs commands that must all work.
+// define runs commands that must all succeed.
 func (r *rig) define(commands ...string) {
 	r.t.Helper()
 	for _, text := range commands {
@@ -321,7 +320,7 @@ func (r *rig) define(commands ...string) {
 	}
 }
 
-// counts is depth and uncommitted messages of a queue: "3/1".
+// counts returns a queue's depth and its number of uncommitted messages, as in "3/1".
 func (r *rig) counts(name string) string {
 	q := r.m.catalog.localQueue(name)
 	s, ok := r.m.Status(q.number)
@@ -331,7 +330,7 @@ func (r *rig) counts(name string) string {
 	return fmt.Sprintf("%d/%d", s.Counts.CurDepth, s.Counts.Uncom)
 }
 
-// check compares a value with what it should be.
+// check reports an error unless got equals want.
 func check[T comparable](t testing.TB, what string, got, want T) {
 	t.Helper()
 	if got != want {
@@ -339,7 +338,7 @@ func check[T comparable](t testing.TB, what string, got, want T) {
 	}
 }
 
-// equal stops the test if a value is not what it should be.
+// equal is like check, but stops the test.
 func equal[T comparable](t testing.TB, what string, got, want T) {
 	t.Helper()
 	if got != want {

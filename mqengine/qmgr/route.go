@@ -10,27 +10,28 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// routeRequest asks where a message for a cluster name goes.
+// routeRequest is a request to choose the route for a cluster queue or queue manager.
 type routeRequest struct {
 	Name string // queue; blank when only the queue manager matters
-	QMgr string // queue manager that was named, already through the aliases; blank to choose
+	QMgr string // the named queue manager, after alias resolution; blank to choose one
 	Bind bindType
-	// Open: asked by MQOPEN. With bindNotFixed only existence counts, and nothing is chosen.
+	// Open is set for MQOPEN. With bindNotFixed it only checks that the queue exists, and chooses nothing.
 	Open bool
-	// Deadline: the time that an open may wait for the repository is over; routeWait is no answer.
+	// Deadline is set if the call must not wait for the repository, so the result must not be routeWait.
 	Deadline bool
-	// FromCluster: the message came in over a cluster channel.
+	// FromCluster is set if the message arrived over a cluster channel.
 	FromCluster bool
-	// Peek: nothing will be put, so the choice must not count for the next one.
+	// Peek is set if nothing will be put, so the choice must not update the workload counters.
 	Peek bool
-	// Last: asked for what an alias or a definition of our own stands for, which must not be another one.
+	// Last is set when resolving the target of a local alias or remote definition. That target must not
+	// be another alias or remote definition.
 	Last bool
-	// Moving: the message is moved off this queue manager. Behind an alias, which has no
-	// CLWLUSEQ, the local instance is then not preferred.
+	// Moving is set if the message is being moved off this queue manager. The local instance of an alias,
+	// which has no CLWLUSEQ, is then not preferred.
 	Moving bool
-	// Takes, if set, excludes instances whose queue manager does not take what is to be put.
+	// Takes, if not nil, excludes the instances whose queue manager cannot accept the messages.
 	Takes func(host *repository.Record) bool
-	// Choice, if set, records the way to the choice; nothing counts then either.
+	// Choice, if not nil, records how the choice is made. Like Peek, it leaves the counters unchanged.
 	Choice *choice
 }
 
@@ -41,7 +42,7 @@ type choice struct {
 	trace workload.Trace
 }
 
-// choose makes the choice, and keeps it if it is to be explained.
+// choose runs the workload algorithm, and records a trace if rq.Choice is set.
 func (rq *routeRequest) choose(req *workload.Request, cands []workload.Candidate) (winner int, reason mqi.Reason) {
 	if rq.Choice == nil {
 		return workload.Choose(req, cands, nil)
@@ -50,7 +51,7 @@ func (rq *routeRequest) choose(req *workload.Request, cands []workload.Candidate
 	return workload.Choose(req, cands, &rq.Choice.trace)
 }
 
-// count counts a message that goes to the candidate that was chosen.
+// count updates the workload counters for the chosen candidate, unless nothing will be put.
 func (rs *resolver) count(rq *routeRequest, c *workload.Candidate) {
 	if !rq.Peek && rq.Choice == nil {
 		rs.counters.Bump(c)
@@ -67,11 +68,11 @@ const (
 	routeLocal
 	// routeTransmit: put to XmitQ with Channel, TargetQ and TargetQMgr.
 	routeTransmit
-	// routeWait: the full repositories were asked; resumeOpens runs when they have answered.
+	// routeWait: the full repositories were queried; resumeOpens runs when they reply.
 	routeWait
 )
 
-// routeResult is route's answer.
+// routeResult is the result of route.
 type routeResult struct {
 	Status      routeStatus
 	Queue       *queue // routeLocal
@@ -79,17 +80,16 @@ type routeResult struct {
 	XmitQ       *queue // routeTransmit
 	TargetQ     string // queue name at the destination
 	TargetQMgr  string // queue manager chosen
-	TargetQMID  string // of an instance of a cluster queue
-	Gateway     bool   // the queue manager that was named is an alias at the one chosen
+	TargetQMID  string // set for an instance of a cluster queue
+	Gateway     bool   // the named queue manager is an alias at the chosen one
 	DefBind     bindType
-	DefPersist  bool // defaults of the instance, for puts that ask for the queue's
+	DefPersist  bool // the instance's defaults, for puts with AS_Q_DEF
 	DefPriority int32
 	Reason      mqi.Reason
 }
 
-// route resolves a name through the cluster: an instance is chosen, and if it is an alias
-// or a definition of our own, that is followed. What this leads to may be a cluster queue
-// once more, for which a second choice is the last one.
+// route resolves a name through the cluster. It chooses an instance, and follows it if it is a local
+// alias or remote definition. If that leads to another cluster queue, it makes a second and final choice.
 func (rs *resolver) route(fx *Effects, rq routeRequest) routeResult {
 	found, own := rs.choose(fx, &rq)
 	if own == nil {
@@ -103,7 +103,7 @@ func (rs *resolver) route(fx *Effects, rq routeRequest) routeResult {
 		if found, base = rs.choose(fx, &next); base != nil {
 			found, _ = rs.follow(fx, &next, base)
 		}
-		if found.Reason == mqi.MQRC_UNKNOWN_OBJECT_NAME && rs.elsewhere(own) {
+		if found.Reason == mqi.MQRC_UNKNOWN_OBJECT_NAME && rs.lacksLocalBase(own) {
 			found.Reason = mqi.MQRC_UNKNOWN_ALIAS_BASE_Q
 		}
 	}
@@ -111,9 +111,9 @@ func (rs *resolver) route(fx *Effects, rq routeRequest) routeResult {
 	return found
 }
 
-// choose finds the instance of a cluster queue, or the queue manager, that a request is
-// for. If it is a queue of our own, it gives that instead of a result: follow finds where
-// it leads. If nothing will be put, the request becomes one that does not count.
+// choose selects the instance of a cluster queue, or the queue manager, for a request. If the choice is
+// defined locally, it returns that queue instead of a result, and the caller passes it to follow.
+// If nothing will be put, it sets rq.Peek.
 func (rs *resolver) choose(fx *Effects, rq *routeRequest) (routeResult, *queue) {
 	if rq.QMgr != "" && rq.QMgr != rs.catalog.name {
 		return rs.routeAddressed(fx, *rq), nil
@@ -126,15 +126,15 @@ func (rs *resolver) choose(fx *Effects, rq *routeRequest) (routeResult, *queue) 
 		return routeResult{Reason: mqi.MQRC_UNKNOWN_OBJECT_NAME}, nil
 	}
 	known := rs.ask(fx, rq.Name)
-	if own != nil && rs.elsewhere(own) {
+	if own != nil && rs.lacksLocalBase(own) {
 		rs.ask(fx, own.attr.target)
 	}
-	if rs.tooEarly(rq) {
+	if rs.mustCatchUp(rq) {
 		return routeResult{Status: routeWait}, nil
 	}
 	cands, local := rs.candidates(fx.now, *rq, own)
 	switch {
-	case len(cands) == 0 && own != nil: // an alias without its base
+	case len(cands) == 0 && own != nil: // an alias whose base queue does not exist
 		return routeResult{}, own
 	case len(cands) == 0:
 		return rs.routeUnknown(fx.now, *rq, known), nil
@@ -143,7 +143,7 @@ func (rs *resolver) choose(fx *Effects, rq *routeRequest) (routeResult, *queue) 
 	req.UseAny = req.UseAny || rq.Moving && own != nil && own.attr.target != ""
 	winner, reason := rq.choose(&req, cands)
 	chosen := &cands[max(winner, 0)]
-	shown := chosen // whose defaults count: those of our own instance if there is one
+	shown := chosen // supplies the defaults: the local instance if there is one
 	if local >= 0 {
 		shown = &cands[local]
 	}
@@ -154,9 +154,9 @@ func (rs *resolver) choose(fx *Effects, rq *routeRequest) (routeResult, *queue) 
 	}
 	switch {
 	case rq.Open && bind != bindOnOpen, winner < 0 && local >= 0 && !shown.Put && (rq.Open || len(cands) == 1):
-		// An open that binds nothing only asks for existence and defaults. Bound to our own
-		// instance, disabled as all are, the open succeeds and each put fails with 2051. One
-		// that is enabled was passed over by rank.
+		// An open that does not bind needs only existence and defaults. If all instances are put-inhibited,
+		// an open binds to the local one and succeeds, and each put fails with MQRC_PUT_INHIBITED. That
+		// does not apply if the local instance is put-enabled and only lost on rank.
 		rq.Peek, rq.Choice = true, nil
 		chosen = shown
 	case winner < 0:
@@ -167,23 +167,23 @@ func (rs *resolver) choose(fx *Effects, rq *routeRequest) (routeResult, *queue) 
 	if chosen.Local {
 		return routeResult{}, own
 	}
-	found := rs.wayTo(rq.Name, chosen)
+	found := rs.routeTo(rq.Name, chosen)
 	if chosen != shown {
 		found.DefBind = defBind
 	}
 	return found, nil
 }
 
-// tooEarly reports whether an open must wait until the repository has caught up. A message that
+// mustCatchUp reports whether an open must wait until the repository has caught up. A message that
 // arrives over a channel never waits: the missing changes may be behind it in that channel.
-func (rs *resolver) tooEarly(rq *routeRequest) bool {
+func (rs *resolver) mustCatchUp(rq *routeRequest) bool {
 	return rq.Open && !rq.Deadline && rs.member.repo.CatchingUp()
 }
 
-// defBind is the DEFBIND of an instance; bindAsQDef if it is one of our own that leads nowhere.
+// defBind returns the DEFBIND of an instance, or bindAsQDef for a local instance that cannot be resolved.
 func (rs *resolver) defBind(rq *routeRequest, own *queue, c *workload.Candidate) bindType {
 	if !c.Local {
-		return rs.wayTo(rq.Name, c).DefBind
+		return rs.routeTo(rq.Name, c).DefBind
 	}
 	if _, reason := rs.baseOf(own, rq.Last); reason != mqi.MQRC_NONE {
 		return bindAsQDef
@@ -191,13 +191,13 @@ func (rs *resolver) defBind(rq *routeRequest, own *queue, c *workload.Candidate)
 	return own.attr.defBind
 }
 
-// ask makes sure that the full repositories are asked for a name.
+// ask queries the full repositories for a name, unless they have been queried already.
 func (rs *resolver) ask(fx *Effects, name string) (known repository.Known) {
 	rs.member.withRepository(fx, func(rx *repository.Effects) { known = rs.member.repo.Ask(fx.now, name, rx) })
 	return known
 }
 
-// routeUnknown: nothing can be chosen from.
+// routeUnknown returns the result for a name without candidates.
 func (rs *resolver) routeUnknown(now time.Time, rq routeRequest, known repository.Known) routeResult {
 	switch {
 	case known == repository.KnownNo && !rq.Deadline:
@@ -205,17 +205,17 @@ func (rs *resolver) routeUnknown(now time.Time, rq routeRequest, known repositor
 	case known == repository.KnownNo:
 		return routeResult{Reason: mqi.MQRC_CLUSTER_RESOLUTION_ERROR}
 	case len(rs.member.repo.Instances(now, rq.Name)) > 0:
-		// There are instances, but no way to any of them.
+		// There are instances, but no channel to any of them.
 		return routeResult{Reason: mqi.MQRC_NO_DESTINATIONS_AVAILABLE}
 	}
 	return routeResult{Reason: mqi.MQRC_UNKNOWN_OBJECT_NAME}
 }
 
-// candidates gathers the instances of a queue with the routes to them; local
-// is the index of our own, -1 if there is none. The slice is good until the next call.
+// candidates returns the instances of a queue with their routes. local is the index of the local
+// instance, or -1. The slice is valid until the next call.
 func (rs *resolver) candidates(now time.Time, rq routeRequest, own *queue) (cands []workload.Candidate, local int) {
 	cands, local = rs.cands[:0], -1
-	if own != nil && !(rq.FromCluster && rs.baseless(now, own)) {
+	if own != nil && !(rq.FromCluster && rs.lacksAnyBase(now, own)) {
 		local = 0
 		cands = append(cands, rs.localCandidate(now, own))
 	}
@@ -227,20 +227,20 @@ func (rs *resolver) candidates(now time.Time, rq routeRequest, own *queue) (cand
 			if rq.Takes != nil && !rq.Takes(host) {
 				continue
 			}
-			cands = rs.addWay(now, cands, rec, host, (*resolver).candidate)
+			cands = rs.addCandidate(now, cands, rec, host, (*resolver).candidate)
 		}
 	}
 	rs.cands = cands
 	return cands, local
 }
 
-// addWay adds a way to an instance, unless its channel is among them: in
-// overlapping clusters a queue manager with one CLUSRCVR for all of them is one
-// destination, and not suspended as long as it is not in one of them. Nor is it
-// added if its channel leads to another queue manager of that name by now.
-func (rs *resolver) addWay(
+// addCandidate appends the candidate for one channel to an instance, unless that channel is already listed.
+// A queue manager with one CLUSRCVR for several overlapping clusters is a single destination, which is
+// suspended only if it is suspended in all of them. addCandidate also skips a channel whose name now belongs
+// to a queue manager with another QMID.
+func (rs *resolver) addCandidate(
 	now time.Time, cands []workload.Candidate, rec, host *repository.Record,
-	way func(rs *resolver, rec, host *repository.Record) workload.Candidate,
+	build func(rs *resolver, rec, host *repository.Record) workload.Candidate,
 ) []workload.Candidate {
 	if to := rs.member.repo.Channel(now, host.Name); to != nil && to.QMID != host.QMID {
 		return cands
@@ -251,16 +251,16 @@ func (rs *resolver) addWay(
 			continue
 		}
 		if c.Cluster == rec.Cluster {
-			break // they are in the order of clusters: the rest is of this one
+			break // candidates are ordered by cluster, so the rest belong to this cluster
 		}
 		if c.Channel == host.Name {
 			if c.Suspended && !host.Suspended {
-				*c = way(rs, rec, host)
+				*c = build(rs, rec, host)
 			}
 			return cands
 		}
 	}
-	return append(cands, way(rs, rec, host))
+	return append(cands, build(rs, rec, host))
 }
 
 func (rs *resolver) inCluster(cluster string) bool {
@@ -272,7 +272,7 @@ func (rs *resolver) inCluster(cluster string) bool {
 	return false
 }
 
-// localCandidate is our own instance with the values of our own CLUSRCVR.
+// localCandidate returns the candidate for the local instance, with the workload values of the local CLUSRCVR.
 func (rs *resolver) localCandidate(now time.Time, q *queue) workload.Candidate {
 	c := workload.Candidate{
 		QMgr: rs.catalog.name, QMID: rs.catalog.qmid, Cluster: q.attr.public.Clusters[0], Local: true, Put: q.attr.put,
@@ -291,7 +291,7 @@ func (rs *resolver) localCandidate(now time.Time, q *queue) workload.Candidate {
 	return c
 }
 
-// candidate is an instance elsewhere over one channel.
+// candidate returns the candidate for a remote instance and one channel to it.
 func (rs *resolver) candidate(rec, host *repository.Record) workload.Candidate {
 	c := workload.Candidate{
 		QMgr: rec.QMgr, QMID: rec.QMID, Cluster: rec.Cluster, Channel: host.Name, Alias: rec.QMgrAlias(),
@@ -303,7 +303,7 @@ func (rs *resolver) candidate(rec, host *repository.Record) workload.Candidate {
 	return c
 }
 
-// workloadRequest is what the choice depends on besides the instances.
+// workloadRequest returns the inputs of the workload algorithm other than the candidates.
 func (rs *resolver) workloadRequest(own *queue, fromCluster bool) workload.Request {
 	q := rs.catalog.qmgrObject()
 	useQ := q.Str("CLWLUSEQ")
@@ -315,8 +315,8 @@ func (rs *resolver) workloadRequest(own *queue, fromCluster bool) workload.Reque
 	return workload.Request{Order: rs.catalog.cfg.Order, UseAny: useQ == "ANY", FromCluster: fromCluster, MRUC: q.Int("CLWLMRUC")}
 }
 
-// wayTo is the way to an instance at another queue manager.
-func (rs *resolver) wayTo(name string, c *workload.Candidate) routeResult {
+// routeTo returns the route to an instance at another queue manager.
+func (rs *resolver) routeTo(name string, c *workload.Candidate) routeResult {
 	res := routeResult{
 		Status: routeTransmit, Channel: c.Channel, XmitQ: rs.catalog.clusterXmitQ(c.Channel), TargetQ: name, TargetQMgr: c.QMgr, TargetQMID: c.QMID, DefBind: bindNotFixed,
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// BenchmarkClusterPut is what the machine does for one persistent message to a
-// remote instance: route, put, batch, and at the receiver the arrival; without store and network.
+// BenchmarkClusterPut measures the machine's work for a persistent message to a remote instance:
+// routing, put, batching and arrival. It excludes the store and the network.
 func BenchmarkClusterPut(b *testing.B) {
 	w, qm1, qm2, qm3 := threeMembers(b)
 	for _, n := range []*netNode{qm2, qm3} {
@@ -48,12 +48,12 @@ func BenchmarkRoute(b *testing.B) {
 		b.Run(fmt.Sprint(hosts), func(b *testing.B) {
 			w := newClusterNet(b)
 			qm1, qm2 := w.add("QM1"), w.add("QM2")
-			qm1.joins(qm2, true)
-			qm2.joins(qm1, true)
+			qm1.joinCluster(qm2, true)
+			qm2.joinCluster(qm1, true)
 			qm2.ok("DEFINE QLOCAL(Q) CLUSTER(C1) DEFBIND(NOTFIXED)")
 			for i := 3; i <= hosts+1; i++ {
 				n := w.add(fmt.Sprintf("QM%d", i))
-				n.joins(qm1, false)
+				n.joinCluster(qm1, false)
 				n.ok("DEFINE QLOCAL(Q) CLUSTER(C1) DEFBIND(NOTFIXED)")
 			}
 			w.settle()

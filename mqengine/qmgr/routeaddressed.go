@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// routeAddressed finds the way to a queue manager that was named: its channels,
-// or if it is in no cluster of ours a clustered alias of that name at a gateway.
+// routeAddressed returns the route to a named queue manager. If it shares no cluster with this one,
+// the route leads to a gateway that publishes a queue-manager alias of that name.
 func (rs *resolver) routeAddressed(fx *Effects, rq routeRequest) routeResult {
 	if rs.member.repo == nil {
 		return routeResult{Reason: mqi.MQRC_UNKNOWN_REMOTE_Q_MGR}
@@ -18,7 +18,7 @@ func (rs *resolver) routeAddressed(fx *Effects, rq routeRequest) routeResult {
 	cands := rs.qmgrCandidates(fx.now, rq.QMgr)
 	gateway := len(cands) == 0
 	if gateway {
-		if rs.tooEarly(&rq) {
+		if rs.mustCatchUp(&rq) {
 			return routeResult{Status: routeWait}
 		}
 		cands = rs.gatewayCandidates(fx.now, rq.QMgr)
@@ -53,7 +53,7 @@ func (rs *resolver) routeAddressed(fx *Effects, rq routeRequest) routeResult {
 		res.DefBind = bindOf(rec.Workload.DefBind)
 	}
 	if rq.Bind == bindOnOpen {
-		// Bound to the gateway itself, which does not pass it on.
+		// The message is bound to the gateway itself, which does not forward it.
 		res.TargetQMgr = cands[winner].QMgr
 	}
 	return res
@@ -63,7 +63,7 @@ func (rs *resolver) qmgrCandidates(now time.Time, qmgr string) []workload.Candid
 	cands := rs.cands[:0]
 	for _, host := range rs.member.repo.QMgrNamed(now, qmgr) {
 		if host.QMID != rs.catalog.qmid && rs.inCluster(host.Cluster) {
-			cands = rs.addWay(now, cands, host, host, (*resolver).qmgrCandidate)
+			cands = rs.addCandidate(now, cands, host, host, (*resolver).qmgrCandidate)
 		}
 	}
 	rs.cands = cands
@@ -77,7 +77,7 @@ func (rs *resolver) gatewayCandidates(now time.Time, alias string) []workload.Ca
 			continue
 		}
 		for _, host := range rs.member.repo.Hosts(now, rec.Cluster, rec.QMID) {
-			cands = rs.addWay(now, cands, rec, host, (*resolver).qmgrCandidate)
+			cands = rs.addCandidate(now, cands, rec, host, (*resolver).qmgrCandidate)
 		}
 	}
 	rs.cands = cands

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// instances answers InstancesReq.
+// instances handles an InstancesReq.
 func (rs *resolver) instances(fx *Effects, req InstancesReq) *InstancesResult {
 	res := &InstancesResult{Revision: rs.member.revision, Known: make([]bool, len(req.Queues))}
 	if rs.member.repo == nil {
@@ -36,13 +36,13 @@ func (rs *resolver) instances(fx *Effects, req InstancesReq) *InstancesResult {
 	return res
 }
 
-// repositoriesReachable: in every cluster of the queues of ours that are asked
-// for, or where none of them is ours in any cluster, a full repository can be reached.
+// repositoriesReachable reports whether a full repository is reachable in every cluster of the named local
+// queues. If none of them is a local cluster queue, one reachable cluster is enough.
 func (rs *resolver) repositoriesReachable(now time.Time, queues []string) bool {
 	all := rs.member.repo.Clusters()
 	cutOff := slices.DeleteFunc(slices.Clone(all), func(c string) bool { return rs.upToDate(now, c) })
 	if len(cutOff) == 0 || len(cutOff) == len(all) {
-		return len(cutOff) < len(all) // every sample asks, so the usual cases look at no queue
+		return len(cutOff) < len(all) // every sample calls this, so the usual cases skip the queues
 	}
 	return !slices.ContainsFunc(queues, func(name string) bool {
 		q := rs.catalog.queues[name]
@@ -50,12 +50,12 @@ func (rs *resolver) repositoriesReachable(now time.Time, queues []string) bool {
 	})
 }
 
-// upToDate: this queue manager has caught up with the cluster, and can learn of further changes.
+// upToDate reports whether this queue manager has caught up with a cluster and can receive further changes.
 func (rs *resolver) upToDate(now time.Time, cluster string) bool {
 	return !rs.member.repo.Behind(cluster) && rs.repositoryReachable(now, cluster)
 }
 
-// checkSources ends the wait after a start if no repository is left that could answer.
+// checkSources ends the catch-up after a start if no repository that could reply is reachable.
 func (rs *resolver) checkSources(fx *Effects) {
 	if !rs.member.repo.CatchingUp() {
 		return
@@ -65,16 +65,15 @@ func (rs *resolver) checkSources(fx *Effects) {
 	})
 }
 
-// repositoryReachable: this is a full repository of the cluster, or a channel to one is not in trouble.
+// repositoryReachable reports whether this is a full repository of the cluster, or has a usable channel to one.
 func (rs *resolver) repositoryReachable(now time.Time, cluster string) bool {
 	return rs.member.repo.IsFull(cluster) || slices.ContainsFunc(rs.member.repo.FullRepositories(now, cluster), func(channel string) bool {
 		return reachable(rs.channelStatus(channel))
 	})
 }
 
-// noteRepositories logs when the knowledge about a cluster becomes
-// STALE because no full repository can be reached, and when one is there again.
-// Messages are routed by what is known meanwhile.
+// noteRepositories logs when the view of a cluster becomes STALE because no full repository is reachable,
+// and when one is reachable again. In between, messages are routed by the stale view.
 func (rs *resolver) noteRepositories(fx *Effects) {
 	if rs.member.repo.CatchingUp() {
 		rs.member.schedule.later() // for checkSources
@@ -82,7 +81,7 @@ func (rs *resolver) noteRepositories(fx *Effects) {
 	for _, cluster := range rs.member.repo.Clusters() {
 		switch {
 		case !rs.member.repo.IsFull(cluster) && len(rs.member.repo.FullRepositories(fx.now, cluster)) == 0:
-			// Just joining: there is no CLUSSDR yet.
+			// The queue manager is still joining, and has no CLUSSDR yet.
 		case !rs.repositoryReachable(fx.now, cluster):
 			if !rs.member.stale[cluster] {
 				rs.member.stale[cluster] = true
@@ -95,7 +94,7 @@ func (rs *resolver) noteRepositories(fx *Effects) {
 	}
 }
 
-// repositoryRuns: a channel to a full repository runs, rather than being tried once more.
+// repositoryRuns is like repositoryReachable, but requires a running channel, not just a connection attempt.
 func (rs *resolver) repositoryRuns(now time.Time, cluster string) bool {
 	return rs.member.repo.IsFull(cluster) || slices.ContainsFunc(rs.member.repo.FullRepositories(now, cluster), func(channel string) bool {
 		return rs.channelStatus(channel) == mqi.MQCHS_RUNNING
@@ -106,7 +105,7 @@ func reachable(s mqi.ChannelStatus) bool {
 	return s != mqi.MQCHS_RETRYING && s != mqi.MQCHS_PAUSED && s != mqi.MQCHS_STOPPED
 }
 
-// appendInstances lists the instances of one queue with what the algorithm would make of each.
+// appendInstances appends the instances of one queue, and marks those that the workload algorithm could use.
 func (rs *resolver) appendInstances(now time.Time, out []Instance, name string) []Instance {
 	own := rs.catalog.queues[name]
 	if own != nil && !own.attr.clustered() {
@@ -135,7 +134,7 @@ func (rs *resolver) appendInstances(now time.Time, out []Instance, name string) 
 	return out
 }
 
-// topRank is the highest channel rank, and the highest queue rank among those that have it.
+// topRank returns the highest channel rank, and the highest queue rank among the candidates that have it.
 func topRank(cands []workload.Candidate) (top [2]int) {
 	for i, c := range cands {
 		r := [2]int{c.ChlRank, c.QRank}

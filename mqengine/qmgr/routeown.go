@@ -7,8 +7,8 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// follow finds where a queue of our own leads: to a result, or if name is not blank to the
-// cluster queue of that name.
+// follow resolves a locally defined queue. It returns either a result, or the name of a cluster queue
+// that the caller must resolve next.
 func (rs *resolver) follow(fx *Effects, rq *routeRequest, q *queue) (res routeResult, name string) {
 	base, reason := rs.baseOf(q, rq.Last)
 	switch {
@@ -22,8 +22,8 @@ func (rs *resolver) follow(fx *Effects, rq *routeRequest, q *queue) (res routeRe
 	return routeResult{Status: routeLocal, Queue: base, TargetQ: q.name, TargetQMgr: rs.catalog.name}, ""
 }
 
-// baseOf is the queue that an alias of our own stands for, or the queue itself; nil if only
-// the cluster can know it. With last it must be a local queue.
+// baseOf returns the target of a local alias, or q itself if it is not an alias. It returns nil if the
+// target is not defined here. If last is set, the result must be a local queue.
 func (rs *resolver) baseOf(q *queue, last bool) (*queue, mqi.Reason) {
 	base := q
 	if q.def.Kind() == object.QAlias {
@@ -38,13 +38,13 @@ func (rs *resolver) baseOf(q *queue, last bool) (*queue, mqi.Reason) {
 	return nil, mqi.MQRC_ALIAS_BASE_Q_TYPE_ERROR
 }
 
-// followDefinition finds where a definition of a remote queue of our own leads.
+// followDefinition is follow for a local definition of a remote queue.
 func (rs *resolver) followDefinition(fx *Effects, rq *routeRequest, q *queue) (res routeResult, name string) {
 	inhibited := !rq.Open && !q.attr.put
 	d := destination{name: q.attr.rname, qmgr: q.attr.rqmname, bind: rq.Bind}
 	reason := mqi.MQRC_NONE
 	switch {
-	case d.name == "": // a queue-manager alias is no queue
+	case d.name == "": // a queue-manager alias is not a queue
 		reason = mqi.MQRC_REMOTE_Q_NAME_ERROR
 	case d.qmgr == rs.catalog.name:
 		if d.local = rs.catalog.localQueue(d.name); d.local == nil {
@@ -53,7 +53,7 @@ func (rs *resolver) followDefinition(fx *Effects, rq *routeRequest, q *queue) (r
 	case d.qmgr != "" || q.attr.xmitq != "":
 		r := resolving{fx: fx, last: rq.Deadline, choice: rq.Choice}
 		if rq.Peek && r.choice == nil {
-			r.choice = &choice{} // so that nothing counts
+			r.choice = &choice{} // leaves the workload counters unchanged
 		}
 		d, reason = rs.resolveRemote(r, d, q.attr.xmitq)
 	case !inhibited:
@@ -67,16 +67,16 @@ func (rs *resolver) followDefinition(fx *Effects, rq *routeRequest, q *queue) (r
 	case inhibited:
 		return routeResult{Reason: mqi.MQRC_PUT_INHIBITED}, ""
 	}
-	return d.decided(rs.catalog.name), ""
+	return d.fixedRoute(rs.catalog.name), ""
 }
 
-// elsewhere reports whether a queue is an alias whose base is not here.
-func (rs *resolver) elsewhere(q *queue) bool {
+// lacksLocalBase reports whether q is an alias whose base queue is not defined locally.
+func (rs *resolver) lacksLocalBase(q *queue) bool {
 	return q.def.Kind() == object.QAlias && rs.catalog.queues[q.attr.target] == nil
 }
 
-// baseless reports whether a queue is an alias whose base is nowhere. What
-// arrives for it goes to another instance.
-func (rs *resolver) baseless(now time.Time, q *queue) bool {
-	return rs.elsewhere(q) && len(rs.member.repo.Instances(now, q.attr.target)) == 0
+// lacksAnyBase reports whether q is an alias whose base queue exists neither locally nor in the cluster.
+// Messages that arrive for it are forwarded to another instance.
+func (rs *resolver) lacksAnyBase(now time.Time, q *queue) bool {
+	return rs.lacksLocalBase(q) && len(rs.member.repo.Instances(now, q.attr.target)) == 0
 }

@@ -8,22 +8,22 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// aliasNet is a cluster of three members, in which QM4 takes part, too.
+// aliasNet is threeMembers plus a fourth member, QM4.
 func aliasNet(t *testing.T) (w *clusterNet, qm1, qm2, qm3, qm4 *netNode) {
 	w, qm1, qm2, qm3 = threeMembers(t)
 	qm4 = w.add("QM4")
-	qm4.joins(qm1, false)
+	qm4.joinCluster(qm1, false)
 	w.pass(time.Second)
 	return w, qm1, qm2, qm3, qm4
 }
 
-// A clustered alias may stand for a cluster queue that is not on its host: that
-// is how a queue gets a second name in the cluster.
+// The target of a clustered alias may be a cluster queue on other hosts. That gives the queue a second
+// name in the cluster.
 func TestClusteredAliasOfAClusterQueue(t *testing.T) {
 	t.Parallel()
 	w, _, qm2, qm3, qm4 := aliasNet(t)
 	gate := w.add("QM5")
-	gate.joins(w.nodes[0], false)
+	gate.joinCluster(w.nodes[0], false)
 	gate.ok("DEFINE QALIAS(SECOND) TARGET(DCQ1) CLUSTER(C1) DEFBIND(NOTFIXED)")
 	w.pass(time.Second)
 	put := func(n *netNode, options int32) {
@@ -37,7 +37,7 @@ func TestClusteredAliasOfAClusterQueue(t *testing.T) {
 				t.Fatalf("put on %s: %v", n.name, reason)
 			}
 		}
-		// The gateway asks for what the alias stands for when the first message comes.
+		// The gateway looks up the alias's target when the first message arrives.
 		w.pass(15 * time.Second)
 	}
 	for i, step := range []struct {
@@ -51,7 +51,7 @@ func TestClusteredAliasOfAClusterQueue(t *testing.T) {
 				gate.texts("SYSTEM.DEAD.LETTER.QUEUE"), gate.log)
 		}
 	}
-	// Bound to the alias's host, where its base is missing: a dead letter.
+	// A message bound to the alias's host, which lacks the base queue, becomes a dead letter.
 	put(qm4, mqi.MQOO_BIND_ON_OPEN)
 	if got := gate.texts("SYSTEM.DEAD.LETTER.QUEUE"); len(got) != 4 {
 		t.Errorf("bound: dead letters %v", got)
@@ -66,12 +66,12 @@ func TestClusteredAliasOfAClusterQueue(t *testing.T) {
 	}
 }
 
-// A clustered alias may stand for a definition of a queue outside.
+// The target of a clustered alias may be a definition of a remote queue outside the cluster.
 func TestClusteredAliasOfARemoteQueue(t *testing.T) {
 	t.Parallel()
 	w, _, _, _, qm4 := aliasNet(t)
 	gate := w.add("QM5")
-	gate.joins(w.nodes[0], false)
+	gate.joinCluster(w.nodes[0], false)
 	gate.ok("DEFINE QLOCAL(X) USAGE(XMITQ)", "DEFINE QREMOTE(FAR) RNAME(THERE) RQMNAME(PALERMO) XMITQ(X)",
 		"DEFINE QALIAS(OUTSIDE) TARGET(FAR) CLUSTER(C1) DEFBIND(NOTFIXED)")
 	w.pass(time.Second)
@@ -100,9 +100,8 @@ func TestClusteredAliasOfARemoteQueue(t *testing.T) {
 	}
 }
 
-// Names that lead to themselves, or through more than one definition, end with a
-// reason code, wherever they are asked for.
-func TestNamesThatLeadInCircles(t *testing.T) {
+// A name that resolves to itself, or through several definitions, fails with a reason code and never loops.
+func TestCircularNames(t *testing.T) {
 	t.Parallel()
 	w, qm1, qm2, _, _ := aliasNet(t)
 	qm2.ok(
@@ -128,8 +127,8 @@ func TestNamesThatLeadInCircles(t *testing.T) {
 	}
 }
 
-// A clustered definition of a remote queue may name a queue manager that is only known as
-// an alias at a gateway. A queue of the same name here has nothing to do with it.
+// A clustered definition of a remote queue may name a queue manager that is known only as an alias at a
+// gateway. A local queue with the same name as RNAME is not used.
 func TestClusteredDefinition_OverAGateway(t *testing.T) {
 	t.Parallel()
 	w, qm1, qm2, _, qm4 := aliasNet(t)

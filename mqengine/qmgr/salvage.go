@@ -9,22 +9,22 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// Salvage follows what is taken out of a damaged store: it knows the queues by
-// their numbers, and makes up for the objects without which a queue manager cannot be.
+// Salvage tracks the records and messages recovered from a damaged store. It maps queue numbers to names,
+// and recreates the objects that every queue manager needs.
 type Salvage struct {
 	words   interner
 	queues  map[uint32]string
-	strays  map[uint32]int // messages by queue whose definition is lost
+	strays  map[uint32]int // number of messages for each queue whose definition is lost
 	keys    map[string]bool
 	highest uint32
 }
 
-// NewSalvage begins with nothing.
+// NewSalvage returns an empty Salvage.
 func NewSalvage() *Salvage {
 	return &Salvage{queues: map[uint32]string{}, strays: map[uint32]int{}, keys: map[string]bool{}}
 }
 
-// Record notes a record that can be read.
+// Record registers a readable record.
 func (s *Salvage) Record(key string, value []byte) error {
 	s.keys[key] = true
 	r := wire.NewReader(value)
@@ -39,7 +39,7 @@ func (s *Salvage) Record(key string, value []byte) error {
 	return nil
 }
 
-// BodyOf is the number of the body that a message's header names.
+// BodyOf returns the id of the body that a message's header refers to.
 func (s *Salvage) BodyOf(header []byte) (store.BodyID, error) {
 	msg, err := decodeHeader(header, &s.words)
 	if err != nil {
@@ -48,7 +48,7 @@ func (s *Salvage) BodyOf(header []byte) (store.BodyID, error) {
 	return msg.body.ID, nil
 }
 
-// Message notes a message that is whole.
+// Message registers an intact message.
 func (s *Salvage) Message(queue uint32, _ uint64, _ []byte, _ store.BodyID, _ []byte) error {
 	s.highest = max(s.highest, queue)
 	if s.queues[queue] == "" {
@@ -57,11 +57,11 @@ func (s *Salvage) Message(queue uint32, _ uint64, _ []byte, _ store.BodyID, _ []
 	return nil
 }
 
-// Strays counts the whole messages, by queue, that no application can get any
-// more: the definition of their queue is lost.
+// Strays returns, by queue number, how many intact messages no application can get because the
+// definition of their queue is lost.
 func (s *Salvage) Strays() map[uint32]int { return s.strays }
 
-// Queue is the name of a queue, or a description of one whose definition is lost.
+// Queue describes a queue for a log message: by name, or by number if its definition is lost.
 func (s *Salvage) Queue(number uint32) string {
 	if name := s.queues[number]; name != "" {
 		return "queue " + name
@@ -69,17 +69,17 @@ func (s *Salvage) Queue(number uint32) string {
 	return fmt.Sprintf("the queue of number %d, whose definition is lost", number)
 }
 
-// Refound adds the records of the queue manager's own object and of the system
-// objects that are lost, as of a new one, and returns their names.
+// Refound recreates the queue manager's own object and the system objects with default values, if they
+// are lost. It adds their records to u and returns their names.
 func (s *Salvage) Refound(now time.Time, name, qmid string, u *store.Unit) ([]string, error) {
 	var fx Effects
-	made, err := s.found(now, name, qmid, &fx)
+	made, err := s.createMissing(now, name, qmid, &fx)
 	u.Ops = append(u.Ops, fx.Unit.Ops...)
 	return made, err
 }
 
-// found is Refound with effects. With nothing salvaged it makes a new queue manager.
-func (s *Salvage) found(now time.Time, name, qmid string, fx *Effects) (made []string, err error) {
+// createMissing implements Refound. On an empty Salvage it creates a new queue manager.
+func (s *Salvage) createMissing(now time.Time, name, qmid string, fx *Effects) (made []string, err error) {
 	own := object.New(object.QMgr, name)
 	if err := own.SetFixed("QMID", qmid); err != nil {
 		return nil, fmt.Errorf("queue manager %s: %w", name, err)

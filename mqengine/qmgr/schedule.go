@@ -9,17 +9,17 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// schedule is when clusters and channels want a turn.
+// schedule tracks when clusterTick must next run for the repository and the channels.
 type schedule struct {
 	pending  bool // clusterTick has to run at the end of this Step
 	deadline time.Time
-	known    bool // deadline is right
-	// channels is no later than the deadline of any channel. Only channelTick moves it
-	// on, so that other events need not look at every channel.
+	known    bool // deadline is up to date
+	// channels is no later than the deadline of any channel. Only channelTick advances it, so that other
+	// events need not scan every channel.
 	channels time.Time
 }
 
-// clusterRecord takes back a record of the cluster or the channels; false: not one of them.
+// clusterRecord buffers a stored cluster or channel record for clusterStart. It returns false for other keys.
 func (m *Machine) clusterRecord(key string, value []byte) bool {
 	if !strings.HasPrefix(key, repository.Prefix) && !strings.HasPrefix(key, channelPrefix) {
 		return false
@@ -28,7 +28,7 @@ func (m *Machine) clusterRecord(key string, value []byte) bool {
 	return true
 }
 
-// clusterStart runs once at the start, after every object and message is there.
+// clusterStart runs once at the start, after all objects and messages are restored.
 func (m *Machine) clusterStart(fx *Effects) {
 	m.member.repo = repository.New(m.catalog.name, m.catalog.qmid)
 	m.resolver.counters, m.member.stale, m.member.lost = workload.NewCounters(), map[string]bool{}, map[string]bool{}
@@ -36,8 +36,8 @@ func (m *Machine) clusterStart(fx *Effects) {
 	m.member.revision = 1
 	for _, r := range m.member.records {
 		if err := m.restoreCluster(r); err != nil {
-			// A record that cannot be read is left out. Another queue manager's is still at the
-			// full repositories, an own one is published again; a command that waited is lost.
+			// Skip an unreadable record. The full repositories still have the records of other queue managers,
+			// and local ones are published again. An unsent command is lost.
 			fx.Log = append(fx.Log, LogEntry{ID: "AMQ9422E", Text: "Repository manager error: " + err.Error()})
 		}
 	}
@@ -71,8 +71,8 @@ func (m *Machine) restoreCluster(r restored) error {
 	return nil
 }
 
-// clusterDeadline is when clusterTick must be called at the latest; zero for
-// never. While something is pending it has always come.
+// clusterDeadline returns when clusterTick is next due, or zero for never. If work is pending, it returns
+// a time in the past.
 func (m *Machine) clusterDeadline() time.Time {
 	if m.member.repo == nil {
 		return time.Time{}
@@ -97,8 +97,8 @@ func earlier(a, b time.Time) time.Time {
 	return a
 }
 
-// clusterTick handles deadlines of clusters and channels that are due, and the work
-// that this Step has left for its end.
+// clusterTick handles the cluster and channel deadlines that are due, and the work deferred to the end
+// of this Step.
 func (m *Machine) clusterTick(fx *Effects) {
 	if m.member.repo == nil {
 		return
@@ -120,13 +120,13 @@ func (m *Machine) clusterTick(fx *Effects) {
 	m.schedule.known = false
 }
 
-// maxRounds bounds what one Step does for its end; the rest is for the next.
+// maxRounds limits the rounds of deferred work in one Step. The next Step does the rest.
 const maxRounds = 16
 
-// channelAt notes the deadline of a channel that has changed.
+// channelAt registers a channel's new deadline.
 func (s *schedule) channelAt(at time.Time) { s.channels, s.known = earlier(s.channels, at), false }
 
-// later asks for clusterTick at the end of this Step.
+// later schedules clusterTick for the end of this Step.
 func (s *schedule) later() { s.pending, s.known = true, false }
 
 func (m *Machine) resumeAnswered(fx *Effects) {
@@ -136,7 +136,7 @@ func (m *Machine) resumeAnswered(fx *Effects) {
 	for _, name := range slices.Compact(names) {
 		m.sessions.resumeOpens(fx, name)
 		if name == "" { // catching up has ended
-			m.channels.rerouteTroubled(fx.now)
+			m.channels.rerouteBlocked(fx.now)
 		}
 	}
 }

@@ -30,8 +30,8 @@ func (mb *member) seenBy(now time.Time, name string) (seenBy, notYet []string) {
 	return seenBy, notYet
 }
 
-// countCommand adds n to the number of repository commands that wait for a queue
-// manager. One in a channel's batch still waits: it is not confirmed.
+// countCommand adds n to the counts of waiting repository commands, if msg is such a command.
+// A command that a channel has sent counts as waiting until it is confirmed.
 func (qs *queues) countCommand(msg *message, n int) {
 	if msg.targetQ() != commandQueue || msg.channel() == "" {
 		return

@@ -10,13 +10,13 @@ import (
 	sel "github.com/situationd/situationd/mqengine/selector"
 )
 
-// mqmdPrefix are the fields of the descriptor in a selection string.
+// mqmdPrefix marks a descriptor field in a selection string.
 const mqmdPrefix = "Root.MQMD."
 
-// usrPrefix is the folder of properties that an application makes without naming one.
+// usrPrefix is the default folder of application properties.
 const usrPrefix = "usr."
 
-// selectionOf reads the selection string of an MQOPEN.
+// selectionOf compiles the selection string of an MQOPEN.
 func selectionOf(text string) (*sel.Selector, mqi.Reason) {
 	s, err := sel.Compile(text)
 	switch {
@@ -42,7 +42,7 @@ func (msg *message) Property(name string) sel.Value {
 	return msg.jmsField(name)
 }
 
-// propertyValue reads a property. Numbers come in the width they were written with.
+// propertyValue decodes a property. The length of a number's value determines its width.
 func propertyValue(p *mqi.Property) sel.Value {
 	v := p.Value
 	switch p.Type {
@@ -80,7 +80,7 @@ func wholeValue(n int64) sel.Value  { return sel.Value{Kind: sel.Int, Int: n} }
 func textValue(s string) sel.Value  { return sel.Value{Kind: sel.String, Str: s} }
 func bytesValue(b []byte) sel.Value { return sel.Value{Kind: sel.Bytes, Str: string(b)} }
 
-// field is a field of the descriptor by its IBM name.
+// field returns the descriptor field with that IBM name.
 func (msg *message) field(name string) sel.Value {
 	md := msg.md.unpack()
 	switch name {
@@ -122,7 +122,7 @@ func (msg *message) field(name string) sel.Value {
 	return textFieldOf(&md, name)
 }
 
-// textFieldOf is one of the descriptor's character fields.
+// textFieldOf returns one of the descriptor's character fields.
 func textFieldOf(md *mqi.MD, name string) sel.Value {
 	switch name {
 	case "Format":

@@ -9,8 +9,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// maxQueuedCalls is how many calls of one connection may wait behind one that
-// waits for the repository.
+// maxQueuedCalls limits the calls that may queue up behind a connection's parked call.
 const maxQueuedCalls = 1024
 
 // conn is one local application's connection.
@@ -18,16 +17,16 @@ type conn struct {
 	id      ConnID
 	appl    Appl
 	unit    unitOfWork
-	handles []*handle // handle n is at n-1; nil: free
+	handles []*handle // handle n is at index n-1; nil if that number is free
 	free    []uint32  // numbers of closed handles
 	waiters []*waiter // gets that wait
 	parked  *parked   // a call that waits for the repository
-	queued  []Call    // calls behind it
+	queued  []Call    // calls queued behind the parked one
 	ended   bool
-	lastPut shared[commonFields] // the next put probably has the same
+	lastPut shared[commonFields] // from the last put; the next put probably has the same
 }
 
-// sessions are the connections of local applications, and their calls.
+// sessions holds the connections of local applications, and implements their calls.
 type sessions struct {
 	catalog     *catalog
 	queues      *queues
@@ -37,14 +36,14 @@ type sessions struct {
 	channels    *channels
 	definitions *definitions
 	timers      *timers
-	// perform carries out a request that waited.
+	// perform runs a request that was parked or queued.
 	perform func(fx *Effects, c *conn, tag uint64, req Request, last bool)
 
 	conns     map[ConnID]*conn
-	refused   map[ConnID]mqi.Reason // not connected, and why: what their calls are answered with
+	refused   map[ConnID]mqi.Reason // refused connections, with the reason that their calls get
 	waiting   []*parked             // calls that wait for the repository, in order
-	quiescing bool                  // a controlled end has begun
-	parts     []*message            // scratch of give
+	quiescing bool                  // a controlled shutdown has started
+	parts     []*message            // reusable buffer for answerGet
 }
 
 func (ss *sessions) connect(ev Connect) {
@@ -66,7 +65,7 @@ func (ss *sessions) connect(ev Connect) {
 	ss.conns[ev.Conn] = &conn{id: ev.Conn, appl: ev.Appl}
 }
 
-// disconnect ends a connection: MQDISC commits, death backs out.
+// disconnect ends a connection. MQDISC commits its unit of work; an abrupt end backs it out.
 func (ss *sessions) disconnect(fx *Effects, ev Disconnect) {
 	delete(ss.refused, ev.Conn)
 	c := ss.conns[ev.Conn]
@@ -123,7 +122,7 @@ func (ss *sessions) cancel(fx *Effects, c *conn, tag uint64) {
 	}
 }
 
-// runQueued carries out the calls that waited behind a parked one.
+// runQueued runs the calls that were queued behind a parked one.
 func (ss *sessions) runQueued(fx *Effects, c *conn) {
 	for len(c.queued) > 0 && c.parked == nil {
 		call := c.queued[0]
@@ -141,7 +140,7 @@ func (c *conn) reply(fx *Effects, tag uint64, reason mqi.Reason, result any) {
 	case mqi.MQRC_NONE:
 	case mqi.MQRC_TRUNCATED_MSG_ACCEPTED, mqi.MQRC_TRUNCATED_MSG_FAILED, mqi.MQRC_PRIORITY_EXCEEDS_MAXIMUM:
 		r.CompCode = mqi.MQCC_WARNING
-	case mqi.MQRC_INCOMPLETE_GROUP, mqi.MQRC_INCOMPLETE_MSG: // with a result it is only said
+	case mqi.MQRC_INCOMPLETE_GROUP, mqi.MQRC_INCOMPLETE_MSG: // only a warning if there is a result
 		r.CompCode = mqi.MQCC_WARNING
 		if result == nil {
 			r.CompCode = mqi.MQCC_FAILED
@@ -156,7 +155,7 @@ func (c *conn) ok(fx *Effects, tag uint64, result any) {
 	fx.Replies = append(fx.Replies, Reply{Conn: c.id, Tag: tag, Result: result})
 }
 
-// closed answers an MQCLOSE: of an incomplete group it only warns.
+// closed replies to an MQCLOSE. An incomplete group is only a warning.
 func (c *conn) closed(fx *Effects, tag uint64, reason mqi.Reason) {
 	if reason == mqi.MQRC_INCOMPLETE_GROUP || reason == mqi.MQRC_INCOMPLETE_MSG {
 		fx.Replies = append(fx.Replies, Reply{Conn: c.id, Tag: tag, CompCode: mqi.MQCC_WARNING, Reason: reason})
@@ -184,7 +183,7 @@ func (c *conn) handleOf(n uint32) (*handle, mqi.Reason) {
 	return h, mqi.MQRC_NONE
 }
 
-// newHandle gives h a number.
+// newHandle registers h and returns its number.
 func (c *conn) newHandle(h *handle) uint32 {
 	if n := len(c.free); n > 0 {
 		number := c.free[n-1]
@@ -196,10 +195,10 @@ func (c *conn) newHandle(h *handle) uint32 {
 	return uint32(len(c.handles))
 }
 
-// open handles of the connection.
+// openHandles returns the number of open handles.
 func (c *conn) openHandles() int { return len(c.handles) - len(c.free) }
 
-// sortedConns are the connections in the order in which they came.
+// sortedConns returns the connections in the order in which they connected.
 func (ss *sessions) sortedConns() []*conn {
 	out := make([]*conn, 0, len(ss.conns))
 	for _, c := range ss.conns {
@@ -209,7 +208,8 @@ func (ss *sessions) sortedConns() []*conn {
 	return out
 }
 
-// extConn is the first half of every connection's identifier here: AMQC and the queue manager's name.
+// extConn returns EXTCONN, the first half of every connection identifier: AMQC and the queue manager's
+// name, in hexadecimal.
 func (ss *sessions) extConn() string {
 	b := []byte("AMQC            ")
 	copy(b[4:], ss.catalog.name)

@@ -2,7 +2,7 @@ package qmgr
 
 import "github.com/situationd/situationd/mqengine/object"
 
-// QueueStatus is what a shell samples of one queue.
+// QueueStatus is a sample of one queue's attributes and counts.
 type QueueStatus struct {
 	Number     uint32
 	Name       string
@@ -12,8 +12,8 @@ type QueueStatus struct {
 	Counts     QueueCounts
 }
 
-// Status is the present state of the queue with that number: a local queue, or
-// a clustered alias with the counts of its base; false if there is none (any more).
+// Status returns the current state of the queue with that number. A clustered alias reports the counts of
+// its base queue. The result is false unless the number belongs to a local queue or such an alias.
 func (m *Machine) Status(number uint32) (QueueStatus, bool) {
 	q := m.catalog.byNumber[number]
 	if q == nil {

@@ -15,7 +15,7 @@ func TestStatusOfClusteredAlias(t *testing.T) {
 	_, ok := r.m.Status(number("PRIVATE"))
 	check(t, "an alias in no cluster is not sampled", ok, false)
 	_, ok = r.m.Status(number("LATE"))
-	check(t, "nor one of a namelist that is not there", ok, false)
+	check(t, "an alias with a missing namelist is not sampled", ok, false)
 	r.define("DEFINE NAMELIST(NL) NAMES(C1,C2)")
 	c := r.connect(1, "app")
 	h := r.open(c, "BASE", inOut)

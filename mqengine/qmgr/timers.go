@@ -1,28 +1,28 @@
 package qmgr
 
-// timed is what a timer wakes.
-type timed interface {
+// timeoutHandler is called when a timer fires.
+type timeoutHandler interface {
 	timeout(fx *Effects)
 }
 
-// timer is a deadline of the machine. It is embedded in what waits.
+// timer is a deadline of the machine. It is a field of the object that waits for it.
 type timer struct {
-	what timed
-	when int64 // Unix nanoseconds
-	born uint64
-	pos  int // index in the heap plus one; 0 is not in it
+	handler timeoutHandler
+	when    int64 // Unix nanoseconds
+	order   uint64
+	pos     int // index in the heap plus one; 0 if the timer is not set
 }
 
-// timers is a heap of deadlines; those of the same time fire in the order in which they were set.
+// timers is a heap of deadlines. Timers with equal deadlines fire in the order in which they were set.
 type timers struct {
-	heap []*timer
-	born uint64
+	heap      []*timer
+	lastOrder uint64
 }
 
 func (t *timers) set(x *timer, when int64) {
 	t.stop(x)
-	t.born++
-	x.when, x.born = when, t.born
+	t.lastOrder++
+	x.when, x.order = when, t.lastOrder
 	t.heap = append(t.heap, x)
 	x.pos = len(t.heap)
 	t.up(len(t.heap) - 1)
@@ -46,7 +46,7 @@ func (t *timers) stop(x *timer) {
 	t.down(moved.pos - 1)
 }
 
-// next is the earliest deadline; nil if there is none.
+// next returns the earliest timer, or nil.
 func (t *timers) next() *timer {
 	if len(t.heap) == 0 {
 		return nil
@@ -56,7 +56,7 @@ func (t *timers) next() *timer {
 
 func (t *timers) less(i, j int) bool {
 	a, b := t.heap[i], t.heap[j]
-	return a.when < b.when || a.when == b.when && a.born < b.born
+	return a.when < b.when || a.when == b.when && a.order < b.order
 }
 
 func (t *timers) swap(i, j int) {

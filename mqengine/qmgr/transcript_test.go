@@ -15,10 +15,10 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-var update = flag.Bool("update", false, "write what the transcripts answer now")
+var update = flag.Bool("update", false, "rewrite the expected output of the transcripts")
 
-// TestTranscripts runs testdata/transcripts: the file "in" has MQSC commands and
-// steps of applications, "out" what is answered. A line of "in" is a command, or
+// TestTranscripts runs the archives in testdata/transcripts. The file "in" has MQSC commands and
+// application steps, and "out" has the expected replies. A line of "in" is a command, or one of:
 //
 //	app N open QUEUE[@QMGR] option...    app N put HANDLE TEXT option...
 //	app N get HANDLE option...    app N close HANDLE | commit | back | die
@@ -83,7 +83,7 @@ var optionWords = map[string]int32{
 	"set": mqi.MQOO_SET, "unit": mqi.MQGMO_SYNCPOINT, "first": mqi.MQGMO_BROWSE_FIRST, "next": mqi.MQGMO_BROWSE_NEXT,
 }
 
-// appStep carries out one step of an application and gives its result in a line.
+// appStep runs one application step and returns its result as one line.
 func (r *rig) appStep(conn string, words []string) string {
 	c := ConnID(conn[0] - '0')
 	if r.m.sessions.conns[c] == nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// trigType is TRIGTYPE of a queue with TRIGGER; trigNone for every other.
+// trigType is a queue's TRIGTYPE, or trigNone if triggering is off.
 type trigType uint8
 
 const (
@@ -18,7 +18,7 @@ const (
 	trigDepth
 )
 
-// triggerAttributes are a definition's attributes of triggering.
+// triggerAttributes are the trigger attributes of a queue definition.
 type triggerAttributes struct {
 	trigger     trigType
 	trigDepth   int
@@ -43,7 +43,7 @@ func triggering(o *object.Object) triggerAttributes {
 func (ns *notices) triggerArrival(fx *Effects, q *queue, msg *message) {
 	a := q.attr
 	if int(msg.lane) < a.trigMinPrty || msg.md.unpack().Format == mqi.MQFMT_TRIGGER && msg.md.unpack().PutApplType == applTypeQMgr {
-		return // trigger messages start no chain
+		return // a trigger message must not cause another one
 	}
 	switch a.trigger {
 	case trigEvery:
@@ -61,7 +61,7 @@ func (ns *notices) triggerArrival(fx *Effects, q *queue, msg *message) {
 	}
 }
 
-// triggerClose: the last reader of a queue is gone, and there still is work.
+// triggerClose triggers if the last reader has closed the queue and enough messages remain.
 func (ns *notices) triggerClose(fx *Effects, q *queue) {
 	if q.inputs > 0 || q.deleted {
 		return
@@ -79,8 +79,8 @@ func (ns *notices) triggerClose(fx *Effects, q *queue) {
 	}
 }
 
-// triggerPending: a trigger monitor opened an initiation queue. Queues that
-// waited for it trigger now.
+// triggerPending runs when a trigger monitor opens an initiation queue. The queues that use it trigger
+// now if they have messages.
 func (ns *notices) triggerPending(fx *Effects, initQ *queue) {
 	if ns.catalog.triggered == nil {
 		ns.catalog.findTriggered()
@@ -99,8 +99,8 @@ func (ns *notices) triggerWaiting(fx *Effects, q *queue) {
 	}
 }
 
-// triggerChanged runs after a change of a queue's definition, which can be a trigger event
-// for the queue itself, or for the queues whose initiation queue it is.
+// triggerChanged runs after a queue's definition changes. The change can be a trigger event for the
+// queue itself, or for the queues that use it as their initiation queue.
 func (ns *notices) triggerChanged(fx *Effects, q *queue, was *queueAttr) {
 	is := q.attr
 	if is.trigger != was.trigger || is.trigMinPrty != was.trigMinPrty || is.get && !was.get ||
@@ -124,7 +124,7 @@ func (q *queue) moreThan(n, priority int) bool {
 	return false
 }
 
-// liveFrom is the number of messages of that priority or above, uncommitted ones included.
+// liveFrom returns the number of messages of that priority or above, including uncommitted ones.
 func (q *queue) liveFrom(priority int) int {
 	n := 0
 	for lane := priority; q.lanes != nil && lane <= maxPriority; lane++ {
@@ -133,7 +133,7 @@ func (q *queue) liveFrom(priority int) int {
 	return n
 }
 
-// trigger makes the trigger message, if an application reads the initiation queue.
+// trigger generates the trigger message, if an application has the initiation queue open for input.
 func (ns *notices) trigger(fx *Effects, q *queue) {
 	initQ := ns.catalog.localBase(q.attr.initQ)
 	if !q.attr.get || q.attr.initQ == "" || initQ == nil || !initQ.attr.get || !initQ.attr.put || initQ.attr.xmit {
@@ -157,7 +157,7 @@ func (ns *notices) trigger(fx *Effects, q *queue) {
 		return
 	}
 	if q.attr.trigger == trigDepth {
-		// As in MQ: the program that was started turns it on again.
+		// As in MQ, a depth trigger turns triggering off. The triggered program must turn it on again.
 		o := q.def.Clone()
 		if err := o.Set("NOTRIGGER"); err != nil {
 			panic(err)
@@ -166,7 +166,7 @@ func (ns *notices) trigger(fx *Effects, q *queue) {
 	}
 }
 
-// sendTrigger puts the trigger message; false if there is no room for it.
+// sendTrigger generates the trigger message. It returns false if maxGenerated is reached.
 func (ns *notices) sendTrigger(now time.Time, q *queue, process *object.Object) bool {
 	if !ns.mayGenerate() {
 		return false
@@ -174,7 +174,7 @@ func (ns *notices) sendTrigger(now time.Time, q *queue, process *object.Object) 
 	msg := ns.queues.ownMessage(now, mqi.MQFMT_TRIGGER)
 	msg.md.Persistence = mqi.MQPER_NOT_PERSISTENT
 	msg.rare = &rareParts{head: triggerMessage(q, process)}
-	ns.putLater(generatedMessage{msg: msg, q: q.attr.initQ, qmgr: ns.catalog.name, letter: true})
+	ns.putLater(generatedMessage{msg: msg, q: q.attr.initQ, qmgr: ns.catalog.name, useDLQ: true})
 	return true
 }
 
@@ -184,7 +184,7 @@ var applTypes = map[string]int32{
 	"OPENVMS": 12, "DEF": 6, "USER": 25, "NOTESAGENT": 22,
 }
 
-// triggerMessage is an MQTM: what to start, and for which queue.
+// triggerMessage encodes an MQTM, which names the program to start and the triggered queue.
 func triggerMessage(q *queue, process *object.Object) []byte {
 	b := make([]byte, 0, 684)
 	b = append(b, "TM  "...)

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// monitor reads the initiation queue and gives the names of the queues that triggered.
+// monitor is a trigger monitor: it reads the initiation queue and reports which queues triggered.
 type monitor struct {
 	*rig
 	c ConnID
@@ -39,7 +39,7 @@ func triggerRig(t *testing.T, attributes string) (*rig, ConnID, uint32) {
 	return r, c, r.open(c, "Q", out)
 }
 
-// TestTriggerMessage: what it says.
+// TestTriggerMessage checks the fields of the MQTM.
 func TestTriggerMessage(t *testing.T) {
 	t.Parallel()
 	r, c, h := triggerRig(t, "TRIGTYPE(EVERY)")
@@ -49,7 +49,7 @@ func TestTriggerMessage(t *testing.T) {
 	text, md := r.texts[tag], r.replies[tag].Result.(*GetResult).MD
 	equal(t, "length", len(text), 684)
 	check(t, "format", md.Format, "MQTRIG")
-	check(t, "who", fmt.Sprint(md.PutApplType, md.PutApplName), "7QM1")
+	check(t, "context", fmt.Sprint(md.PutApplType, md.PutApplName), "7QM1")
 	check(t, "structure", text[:8], "TM  \x01\x00\x00\x00")
 	for _, f := range []struct {
 		at, length int
@@ -60,8 +60,8 @@ func TestTriggerMessage(t *testing.T) {
 	check(t, "type of the program", binary.LittleEndian.Uint32([]byte(text[168:])), 6)
 }
 
-// TestTriggerFirst: from empty to not empty while nobody reads; again when the
-// reader leaves work, and after TRIGINT.
+// TRIGTYPE(FIRST) triggers when a queue without a reader becomes non-empty. It triggers again when the
+// reader closes a non-empty queue, and after TRIGINT.
 func TestTriggerFirst(t *testing.T) {
 	t.Parallel()
 	r, c, h := triggerRig(t, "TRIGTYPE(FIRST) TRIGMPRI(2)")
@@ -79,7 +79,7 @@ func TestTriggerFirst(t *testing.T) {
 	g := r.open(reader, "Q", in)
 	r.drain(reader, g)
 	r.put(c, h, "served", priority(2))
-	check(t, "somebody reads", x.triggered(), "")
+	check(t, "a reader is active", x.triggered(), "")
 	r.must(reader, CloseReq{Handle: g})
 	check(t, "the reader leaves work behind", x.triggered(), "Q")
 	r.define("ALTER QMGR TRIGINT(5000)")
@@ -94,10 +94,10 @@ func TestTriggerFirst(t *testing.T) {
 	r.put(c, h, "nobody listens", priority(2))
 	check(t, "no monitor, no message", r.counts("INIT"), "0/0")
 	x = newMonitor(r)
-	check(t, "the monitor comes", x.triggered(), "Q")
+	check(t, "the monitor starts", x.triggered(), "Q")
 }
 
-// TestTriggerEveryAndDepth: every message; a depth, once, which turns triggering off.
+// TRIGTYPE(EVERY) triggers for every message. TRIGTYPE(DEPTH) triggers once and turns triggering off.
 func TestTriggerEveryAndDepth(t *testing.T) {
 	t.Parallel()
 	r, c, h := triggerRig(t, "TRIGTYPE(EVERY)")
@@ -124,7 +124,7 @@ func TestTriggerEveryAndDepth(t *testing.T) {
 	check(t, "none", x.triggered(), "")
 }
 
-// TestTriggerConditions: an inhibited initiation queue or a process that does not exist.
+// There is no trigger if the initiation queue is put-inhibited or the process does not exist.
 func TestTriggerConditions(t *testing.T) {
 	t.Parallel()
 	r, c, h := triggerRig(t, "TRIGTYPE(EVERY)")
@@ -137,7 +137,7 @@ func TestTriggerConditions(t *testing.T) {
 	r.define("ALTER QLOCAL(Q) PROCESS('')")
 	r.put(c, h, "3")
 	check(t, "without a process", x.triggered(), "Q")
-	// Trigger messages do not trigger: two initiation queues cannot feed each other.
+	// Trigger messages do not trigger, so two initiation queues cannot form a loop.
 	r.define("DEFINE QLOCAL(INIT2) TRIGGER TRIGTYPE(EVERY) INITQ(INIT)", "ALTER QLOCAL(INIT) TRIGGER TRIGTYPE(EVERY) INITQ(INIT2)")
 	r.open(x.c, "INIT2", in)
 	r.put(c, h, "4")
@@ -145,7 +145,7 @@ func TestTriggerConditions(t *testing.T) {
 	check(t, "none", r.counts("INIT2"), "0/0")
 }
 
-// TestDepthTriggerSurvives: the queue's state and NOTRIGGER survive together.
+// After a depth trigger, both the message and NOTRIGGER survive a crash.
 func TestDepthTriggerSurvives(t *testing.T) {
 	t.Parallel()
 	r, c, h := triggerRig(t, "TRIGTYPE(DEPTH) TRIGDPTH(1)")

@@ -8,14 +8,13 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// unitOfWork is what one connection put and got under syncpoint and has not
-// yet committed.
+// unitOfWork holds one connection's uncommitted puts and gets.
 type unitOfWork struct {
-	entries []*message // puts and gets in order; the state of each shows which
-	spare   []*message // the memory of the unit before
-	started int64      // Unix milliseconds of the first one
+	entries []*message // puts and gets in order; a message's state shows which it is
+	spare   []*message // the previous unit's slice, kept for reuse
+	started int64      // Unix milliseconds of the first entry
 	pending pending
-	places  []placeBefore
+	places  []savedPosition
 }
 
 // full reports whether MAXUMSGS is reached.
@@ -29,11 +28,11 @@ func (u *unitOfWork) add(now time.Time, msg *message) {
 	msg.unit = u
 }
 
-// keptEntries is how many entries a finished unit keeps room for.
+// keptEntries is the largest capacity of an entries slice that is kept for reuse.
 const keptEntries = 64
 
-// end empties the unit and gives its entries, to be read before release. A
-// waiting get may put the first entry into the next unit before that.
+// end empties the unit and returns its entries, which stay valid until release. A waiting get may add
+// an entry to the next unit before then.
 func (u *unitOfWork) end() []*message {
 	done := u.entries
 	u.entries, u.spare = u.spare, nil
@@ -49,17 +48,17 @@ func (u *unitOfWork) release(done []*message) {
 	}
 }
 
-// endUnit empties a unit of work, and gives what was in it.
+// endUnit empties a unit of work, releases its pending bytes and returns its entries.
 func (qs *queues) endUnit(u *unitOfWork) []*message {
 	qs.pending.take(u.pending)
 	u.pending = pending{}
 	return u.end()
 }
 
-// commit makes a unit of work true: one unit for the store, then everybody sees it.
+// commit commits a unit of work. It writes all changes to one store unit, then announces the new messages.
 func (qs *queues) commit(fx *Effects, u *unitOfWork) {
 	entries := qs.endUnit(u)
-	shown := entries[:0] // the puts; every entry is read before its place is written
+	available := entries[:0] // collects the puts in place; each entry is read before it is overwritten
 	for _, msg := range entries {
 		switch q := msg.queue; {
 		case q == nil: // its dynamic queue was deleted meanwhile
@@ -70,7 +69,7 @@ func (qs *queues) commit(fx *Effects, u *unitOfWork) {
 			msg.state = msgAvailable
 			q.lanes[msg.lane].freed(msg.seq)
 			qs.arrived(fx, q, msg)
-			shown = append(shown, msg)
+			available = append(available, msg)
 		default:
 			if msg.md.report() != 0 {
 				qs.events.delivered(fx, msg)
@@ -79,17 +78,17 @@ func (qs *queues) commit(fx *Effects, u *unitOfWork) {
 			qs.removeMessage(fx, q, msg)
 		}
 	}
-	qs.show(fx, shown)
+	qs.announceInOrder(fx, available)
 	u.release(entries)
 }
 
-// backout undoes a unit of work: puts vanish, gets are back in their places.
+// backout undoes a unit of work. It removes the puts, and makes the gets available at their old positions.
 func (qs *queues) backout(fx *Effects, u *unitOfWork) {
 	entries := qs.endUnit(u)
 	for _, b := range u.places {
 		*b.place = b.was
 	}
-	shown := entries[:0]
+	available := entries[:0]
 	for _, msg := range entries {
 		switch q := msg.queue; {
 		case q == nil:
@@ -106,22 +105,21 @@ func (qs *queues) backout(fx *Effects, u *unitOfWork) {
 			q.depth++
 			msg.state = msgAvailable
 			q.lanes[msg.lane].freed(msg.seq)
-			shown = append(shown, msg)
+			available = append(available, msg)
 		}
 	}
-	qs.show(fx, shown)
+	qs.announceInOrder(fx, available)
 	u.release(entries)
 }
 
-// show announces messages that became available together:
-// the best first on each queue.
-func (qs *queues) show(fx *Effects, shown []*message) {
-	if len(shown) > 1 {
-		slices.SortStableFunc(shown, func(a, b *message) int {
+// announceInOrder announces messages that became available together, in delivery order.
+func (qs *queues) announceInOrder(fx *Effects, messages []*message) {
+	if len(messages) > 1 {
+		slices.SortStableFunc(messages, func(a, b *message) int {
 			return cmp.Or(int(b.lane)-int(a.lane), cmp.Compare(a.seq, b.seq))
 		})
 	}
-	for _, msg := range shown {
+	for _, msg := range messages {
 		if q := msg.queue; q != nil && msg.available() {
 			qs.announce(fx, q, msg)
 		}
@@ -153,7 +151,7 @@ func (qs *queues) storeMessage(fx *Effects, msg *message) {
 	fx.Unit.Sync = true
 }
 
-// admits checks whether a queue takes one more message of that kind.
+// admits checks whether a queue can accept msg.
 func (qs *queues) admits(q *queue, msg *message) mqi.Reason {
 	a := q.attr
 	switch {
@@ -168,7 +166,7 @@ func (qs *queues) admits(q *queue, msg *message) mqi.Reason {
 	case q.bytes+int64(msg.length()) > a.maxBytes:
 		return mqi.MQRC_Q_SPACE_NOT_AVAILABLE
 	case qs.spaceLow && msg.payload() == nil && !msg.bodyStored:
-		// The reserve is there for what the cluster has to know; what is stored already only moves.
+		// Repository commands may use the disk reserve, and a body that is already stored needs no new space.
 		return mqi.MQRC_Q_SPACE_NOT_AVAILABLE
 	case a.temporary && msg.persistent():
 		return mqi.MQRC_PERSISTENT_NOT_ALLOWED
@@ -176,9 +174,9 @@ func (qs *queues) admits(q *queue, msg *message) mqi.Reason {
 	return mqi.MQRC_NONE
 }
 
-// putMessage puts a message on a local queue: under unit, or at once if unit is
-// nil. The queue's limits are checked; on failure nothing has happened. The
-// message's descriptor must be complete, its persistence and priority decided.
+// putMessage puts a message on a local queue, in unit or, if unit is nil, outside syncpoint. It checks
+// the queue's limits, and changes nothing on failure. The message's descriptor must be complete, with
+// its persistence and priority resolved.
 func (qs *queues) putMessage(fx *Effects, unit *unitOfWork, q *queue, msg *message) mqi.Reason {
 	if reason := qs.admits(q, msg); reason != mqi.MQRC_NONE {
 		if reason == mqi.MQRC_Q_FULL {
@@ -189,29 +187,29 @@ func (qs *queues) putMessage(fx *Effects, unit *unitOfWork, q *queue, msg *messa
 	if unit != nil && qs.full(unit) {
 		return mqi.MQRC_SYNCPOINT_LIMIT_REACHED
 	}
-	pends := msg.pends()
-	if unit != nil && pends.all > 0 {
-		if reason := qs.holds(pends); reason != mqi.MQRC_NONE {
+	added := msg.pendingBytes()
+	if unit != nil && added.all > 0 {
+		if reason := qs.checkPending(added); reason != mqi.MQRC_NONE {
 			return reason
 		}
 	}
 	msg.capExpiry(fx.now, q.attr.capExpiry)
-	qs.join(fx.now, q, msg)
+	qs.assignPosition(fx.now, q, msg)
 	if unit != nil {
 		msg.state = msgPut
 		unit.add(fx.now, msg)
-		unit.pending.add(pends)
-		qs.pending.add(pends)
+		unit.pending.add(added)
+		qs.pending.add(added)
 		q.uncommitted++
 		qs.insert(q, msg)
 		fx.touch(q)
 		return mqi.MQRC_NONE
 	}
-	qs.place(fx, q, msg)
+	qs.makeAvailable(fx, q, msg)
 	return mqi.MQRC_NONE
 }
 
-// capExpiry ends a message's life at a queue's CAPEXPRY at the latest; 0 is no limit.
+// capExpiry limits a message's remaining expiry to a queue's CAPEXPRY. A limit of 0 has no effect.
 func (msg *message) capExpiry(now time.Time, limit int64) {
 	if limit == 0 {
 		return
@@ -221,15 +219,15 @@ func (msg *message) capExpiry(now time.Time, limit int64) {
 	}
 }
 
-// putBack puts a message that was just taken off a queue on it again, at its end
-// and whatever has become of the queue's limits: it may not be lost.
+// putBack appends a message to the queue that it was just taken from. It ignores the queue's limits,
+// because the message must not be lost.
 func (qs *queues) putBack(fx *Effects, q *queue, msg *message) {
-	qs.join(fx.now, q, msg)
-	qs.place(fx, q, msg)
+	qs.assignPosition(fx.now, q, msg)
+	qs.makeAvailable(fx, q, msg)
 }
 
-// join gives a message its place at the end of a queue.
-func (qs *queues) join(now time.Time, q *queue, msg *message) {
+// assignPosition assigns a message its position at the end of a queue, and counts the put.
+func (qs *queues) assignPosition(now time.Time, q *queue, msg *message) {
 	qs.seq++
 	msg.seq, msg.lane, msg.arrived = qs.seq, q.laneFor(msg.md.priority()), now.UnixMilli()
 	q.lastPut = msg.arrived
@@ -242,8 +240,8 @@ func (qs *queues) join(now time.Time, q *queue, msg *message) {
 	}
 }
 
-// place makes a message that joined available to everybody.
-func (qs *queues) place(fx *Effects, q *queue, msg *message) {
+// makeAvailable inserts, stores and announces a message after assignPosition.
+func (qs *queues) makeAvailable(fx *Effects, q *queue, msg *message) {
 	msg.state = msgAvailable
 	qs.insert(q, msg)
 	qs.storeMessage(fx, msg)
@@ -251,16 +249,15 @@ func (qs *queues) place(fx *Effects, q *queue, msg *message) {
 	qs.announce(fx, q, msg)
 }
 
-// arrived reports the first arrival of a message, if a report message or a trigger may
-// follow from it.
+// arrived reports the first arrival of a message, if it may cause a report or a trigger.
 func (qs *queues) arrived(fx *Effects, q *queue, msg *message) {
 	if msg.md.report() != 0 || q.attr.trigger != trigNone {
 		qs.events.arrive(fx, q, msg)
 	}
 }
 
-// lockMessage reserves an available message for a channel: in doubt, it counts
-// as an uncommitted get. False: it is taken, or gone.
+// lockMessage reserves an available message for a channel. While in doubt, the message counts as an
+// uncommitted get. It returns false if the message is not available on q.
 func (qs *queues) lockMessage(fx *Effects, q *queue, msg *message) bool {
 	if msg.queue != q || msg.state != msgAvailable {
 		return false
@@ -269,7 +266,7 @@ func (qs *queues) lockMessage(fx *Effects, q *queue, msg *message) bool {
 	return true
 }
 
-// hold takes an available message out of everybody's reach.
+// hold marks an available message as got but not committed.
 func (qs *queues) hold(fx *Effects, q *queue, msg *message) {
 	msg.state = msgGot
 	q.depth--
@@ -277,7 +274,7 @@ func (qs *queues) hold(fx *Effects, q *queue, msg *message) {
 	fx.touch(q)
 }
 
-// unlockMessage gives a locked message back to its place.
+// unlockMessage undoes lockMessage. The message keeps its position.
 func (qs *queues) unlockMessage(fx *Effects, q *queue, msg *message) {
 	if msg.queue != q || msg.state != msgGot || msg.unit != nil {
 		return
@@ -289,13 +286,13 @@ func (qs *queues) unlockMessage(fx *Effects, q *queue, msg *message) {
 	qs.announce(fx, q, msg)
 }
 
-// removeMessage ends a message in any state: header and body go. It does not
-// ask for a sync: the caller decides what may not come back after a crash.
+// removeMessage deletes the header and body of a message in any state. It does not request a sync:
+// the caller decides whether the message may reappear after a crash.
 func (qs *queues) removeMessage(fx *Effects, q *queue, msg *message) {
 	if msg.queue != q {
 		return
 	}
-	qs.moveGone(msg)
+	qs.countMovedRemoved(msg)
 	qs.takeMessage(fx, q, msg)
 	if msg.body.ID == 0 {
 		return
@@ -321,7 +318,7 @@ func (qs *queues) takeMessage(fx *Effects, q *queue, msg *message) {
 		q.uncommitted--
 	case msgGot:
 		q.uncommitted--
-	case msgFree: // it would be on no queue
+	case msgFree: // not reached: a free message is on no queue
 	}
 	if msg.stored {
 		fx.Unit.DeleteMessage(q.number, msg.seq)
@@ -332,7 +329,7 @@ func (qs *queues) takeMessage(fx *Effects, q *queue, msg *message) {
 	fx.touch(q)
 }
 
-// rewriteMessage writes a message's header again after fields of it changed.
+// rewriteMessage stores a message's header again after a change to its fields.
 func (qs *queues) rewriteMessage(fx *Effects, q *queue, msg *message) {
 	if msg.stored {
 		fx.Unit.SetMessage(q.number, msg.seq, qs.headers.header(msg))

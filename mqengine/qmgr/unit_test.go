@@ -20,20 +20,20 @@ func TestUnitOfWorkOverTwoQueues(t *testing.T) {
 	r.put(c, b, "reply", persistent, inUnit)
 	check(t, "a", r.counts("A"), "1/1")
 	check(t, "b counts the uncommitted put", r.counts("B"), "1/1")
-	check(t, "nobody sees it", r.get(other, seen, 0), "2033")
+	check(t, "invisible to other connections", r.get(other, seen, 0), "2033")
 	r.must(c, BackReq{})
 	check(t, "a", r.counts("A"), "2/0")
 	check(t, "b", r.counts("B"), "0/0")
 	reply := r.must(c, getReq(a, mqi.MQGMO_SYNCPOINT)).Result.(*GetResult)
-	check(t, "its place and backout count", reply.MD.BackoutCount, 1)
+	check(t, "backout count", reply.MD.BackoutCount, 1)
 	r.put(c, b, "reply", persistent, inUnit)
 	r.must(c, CommitReq{})
 	check(t, "a", r.counts("A"), "1/0")
 	check(t, "committed", r.get(other, seen, 0), "reply")
 }
 
-// A committed unit is there after a crash with all its parts, wherever they went:
-// to a queue here, under another name, or to another queue manager.
+// All parts of a committed unit survive a crash, whether they went to a local queue, through an alias,
+// or to a transmission queue.
 func TestCommittedUnitSurvivesWhole(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -50,10 +50,10 @@ func TestCommittedUnitSurvivesWhole(t *testing.T) {
 	r.crash()
 	check(t, "local and alias", r.counts("A"), "2/0")
 	check(t, "transmission queue", r.counts("QM2"), "1/0")
-	check(t, "what was got", r.counts("DONE"), "0/0")
+	check(t, "the queue that was read", r.counts("DONE"), "0/0")
 }
 
-func TestBackoutRestoresPlaces(t *testing.T) {
+func TestBackoutRestoresMessageOrder(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.define("DEFINE QLOCAL(Q)")
@@ -68,7 +68,7 @@ func TestBackoutRestoresPlaces(t *testing.T) {
 	r.must(two, BackReq{})
 	check(t, "b is back in front of d", r.get(two, h2, 0), "b")
 	r.step(Disconnect{Conn: one, Abrupt: true})
-	check(t, "a death backs out", r.drain(two, h2), "a c d e")
+	check(t, "an abrupt disconnect backs out", r.drain(two, h2), "a c d e")
 }
 
 func TestWaitingGetJoinsTheNextUnit(t *testing.T) {
@@ -88,7 +88,7 @@ func TestWaitingGetJoinsTheNextUnit(t *testing.T) {
 	check(t, "backed out", r.counts("Q"), "1/0")
 }
 
-func TestCommitShowsTheBestFirst(t *testing.T) {
+func TestCommitOffersHighestPriorityFirst(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.define("DEFINE QLOCAL(Q)")
@@ -199,8 +199,8 @@ func TestBackoutCountIsHardened(t *testing.T) {
 	}
 }
 
-// TestSyncsOnlyWhatMustSurvive counts the turns that wait for the disk.
-func TestSyncsOnlyWhatMustSurvive(t *testing.T) {
+// TestSyncsOnlyForPersistentChanges counts the syncs that each kind of call needs.
+func TestSyncsOnlyForPersistentChanges(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.define("DEFINE QLOCAL(Q)")
@@ -233,7 +233,7 @@ func stored(r *rig) (headers, bodies int) {
 	for _, q := range scratch.restore.queues {
 		headers += q.depth
 	}
-	for _, id := range r.everBody {
+	for _, id := range r.allBodies {
 		if _, err := r.disk.Body(id); err == nil {
 			bodies++
 		}
@@ -241,8 +241,8 @@ func stored(r *rig) (headers, bodies int) {
 	return headers, bodies
 }
 
-// What is put under syncpoint is in memory until its commit, and then on the
-// disk: there is a limit to both, which a put hears of and not the commit.
+// Uncommitted puts need memory, and disk space when they commit. If either limit would be exceeded,
+// the put fails rather than the commit.
 func TestUnitsOfWorkAreBoundedInBytes(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -257,23 +257,23 @@ func TestUnitsOfWorkAreBoundedInBytes(t *testing.T) {
 	check(t, "the first", put(c, h, 60, inUnit), mqi.MQRC_NONE)
 	check(t, "too much", put(c, h, 41, inUnit), mqi.MQRC_RESOURCE_PROBLEM)
 	check(t, "too much with another's", put(other, g, 41, inUnit), mqi.MQRC_RESOURCE_PROBLEM)
-	check(t, "as much as there may be", put(other, g, 40, inUnit), mqi.MQRC_NONE)
+	check(t, "exactly at the limit", put(other, g, 40, inUnit), mqi.MQRC_NONE)
 	check(t, "outside syncpoint", put(c, h, 500), mqi.MQRC_NONE)
 	r.must(c, CommitReq{})
-	check(t, "what is committed does not count", put(c, h, 60, inUnit), mqi.MQRC_NONE)
+	check(t, "committed bytes do not count", put(c, h, 60, inUnit), mqi.MQRC_NONE)
 	r.must(c, BackReq{})
 	r.step(Disconnect{Conn: other, Abrupt: true})
-	check(t, "nor what is backed out", put(c, h, 100, inUnit), mqi.MQRC_NONE)
+	check(t, "backed-out bytes do not count", put(c, h, 100, inUnit), mqi.MQRC_NONE)
 	r.must(c, BackReq{})
 	check(t, "the refused ones left nothing", r.counts("Q"), "2/0")
 
 	r.step(Space{Room: 100})
 	check(t, "half of the room", put(c, h, 50, inUnit, persistent), mqi.MQRC_NONE)
 	check(t, "more", put(c, h, 1, inUnit, persistent), mqi.MQRC_Q_SPACE_NOT_AVAILABLE)
-	check(t, "what is not written", put(c, h, 50, inUnit), mqi.MQRC_NONE)
+	check(t, "nonpersistent put", put(c, h, 50, inUnit), mqi.MQRC_NONE)
 	check(t, "outside syncpoint", put(c, h, 60, persistent), mqi.MQRC_NONE)
 	r.must(c, CommitReq{})
 	r.step(Space{})
-	check(t, "where nobody knows", put(c, h, 100, inUnit, persistent), mqi.MQRC_NONE)
-	check(t, "bodies of refused puts are let go", len(r.bodies), 6)
+	check(t, "unknown disk space", put(c, h, 100, inUnit, persistent), mqi.MQRC_NONE)
+	check(t, "bodies of refused puts are released", len(r.bodies), 6)
 }

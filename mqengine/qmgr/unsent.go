@@ -13,32 +13,30 @@ import (
 	"github.com/situationd/situationd/mqengine/repository"
 )
 
-// unsentCommand is a command of the repository that the transmission queue did
-// not take: it is full, inhibits puts, or is not there. It is in the store until
-// it is on the queue, for the repository believes that it was sent: what is lost
-// here would be missed until the record is published again, for up to 27 days. Of
-// those for which there is no room it is kept which clusters they were about:
-// there everything is told again once these here are on the queue.
+// unsentCommand is a repository command that could not be put, because the transmission queue is full,
+// put-inhibited or missing. The repository assumes that the command was sent, so a lost update would be
+// missing until its record is published again, up to 27 days later. The command is therefore stored
+// until the put succeeds. If too many commands wait, new ones are dropped and only their cluster is
+// recorded. Everything in that cluster is published again once the stored commands have been put.
 type unsentCommand struct {
-	number uint64 // in the order in which they are to be sent
+	number uint64 // send order
 	repository.Send
 }
 
-// unsentPrefix begins the keys of these records. A release that does not know
-// them passes them over.
+// unsentPrefix is the key prefix of unsentCommand records. Releases that do not know them skip them.
 const unsentPrefix = repository.Prefix + "unsent/"
 
-// lostPrefix begins the keys of clusters in which a command was lost.
+// lostPrefix is the key prefix of the records that mark clusters for which a command was dropped.
 const lostPrefix = repository.Prefix + "lost/"
 
 const (
-	// retryUnsent is how soon a command is tried again that the transmission queue refused.
+	// retryUnsent is the interval between attempts to put unsent commands.
 	retryUnsent = time.Second
-	// unsentMax and unsentBytes are how many commands may wait, and how long all of
-	// them may be: a queue that stays disabled must not use ever more memory.
+	// unsentMax and unsentBytes limit the number and total size of unsent commands, so that memory stays
+	// bounded while a transmission queue is disabled.
 	unsentMax   = 4096
 	unsentBytes = 64 << 20
-	// unsentBatch is how many one Step puts, so that calls are served in between.
+	// unsentBatch limits the commands that one Step puts, so that calls are served in between.
 	unsentBatch = 256
 )
 
@@ -52,7 +50,7 @@ func (u *unsentCommand) record() []byte {
 	return wire.AppendBytes(b, u.Payload)
 }
 
-// restoreUnsent takes back one that waited when the last life ended.
+// restoreUnsent loads an unsent command from the store after a restart.
 func (mb *member) restoreUnsent(r restored) error {
 	number, err := strconv.ParseUint(strings.TrimPrefix(r.key, unsentPrefix), 16, 64)
 	if err != nil {
@@ -108,7 +106,7 @@ func (mb *member) putCommand(fx *Effects, s repository.Send) bool {
 	return mb.queues.putMessage(fx, nil, q, msg) == 0
 }
 
-// loseCommand notes that a command of a cluster was lost.
+// loseCommand records that a command for a cluster was dropped.
 func (mb *member) loseCommand(fx *Effects, cluster, xmitQ string) {
 	if mb.lost[cluster] {
 		return
@@ -119,8 +117,7 @@ func (mb *member) loseCommand(fx *Effects, cluster, xmitQ string) {
 		"': no more repository commands can wait. Everything is told again in cluster '" + cluster + "' once they can be put."})
 }
 
-// sendUnsent tries the commands that wait, and where some were lost has the
-// repository publish everything again.
+// sendUnsent retries the unsent commands. Once all are put, it calls republish.
 func (mb *member) sendUnsent(fx *Effects) {
 	if len(mb.unsent) == 0 && len(mb.lost) == 0 || fx.now.Before(mb.unsentAt) {
 		return
@@ -146,7 +143,7 @@ func (mb *member) sendUnsent(fx *Effects) {
 	}
 }
 
-// republish has the repository publish everything again in clusters that lost a command.
+// republish publishes everything again in the clusters for which a command was dropped.
 func (mb *member) republish(fx *Effects) {
 	lost := slices.Sorted(maps.Keys(mb.lost))
 	clear(mb.lost)

@@ -18,7 +18,7 @@ type waiter struct {
 	timer  timer
 }
 
-// wait keeps a get until a message comes or the interval, in milliseconds, is over.
+// wait suspends a get until a message arrives or the interval, in milliseconds, has passed.
 func (qs *queues) wait(now time.Time, c *conn, g *getCall, interval int32) {
 	w := &waiter{getCall: *g, queues: qs, conn: c}
 	c.waiters = append(c.waiters, w)
@@ -26,24 +26,24 @@ func (qs *queues) wait(now time.Time, c *conn, g *getCall, interval int32) {
 	q := g.handle.queue
 	at := len(q.waiters)
 	for !w.want.any() && at > 0 && q.waiters[at-1].want.any() {
-		at-- // as in MQ, a get for certain messages comes before gets for any
+		at-- // as in MQ, a get with match conditions is served before gets without any
 	}
 	q.waiters = slices.Insert(q.waiters, at, w)
 	if interval != mqi.MQWI_UNLIMITED {
-		w.timer.what = w
+		w.timer.handler = w
 		qs.timers.set(&w.timer, now.UnixNano()+int64(interval)*int64(time.Millisecond))
 	}
 }
 
-// timeout ends the wait: 2033.
+// timeout fails the get with MQRC_NO_MSG_AVAILABLE.
 func (w *waiter) timeout(fx *Effects) {
 	w.queues.stopWaiting(fx.now, w)
 	w.conn.fail(fx, w.tag, mqi.MQRC_NO_MSG_AVAILABLE)
 }
 
-// stopWaiting forgets a waiting get; the answer is the caller's.
+// stopWaiting removes a waiting get. The caller sends the reply.
 func (qs *queues) stopWaiting(now time.Time, w *waiter) {
-	w.handle.asked = now.UnixMilli()
+	w.handle.lastCall = now.UnixMilli()
 	qs.timers.stop(&w.timer)
 	q := w.handle.queue
 	q.waiters = without(q.waiters, w)
@@ -51,7 +51,7 @@ func (qs *queues) stopWaiting(now time.Time, w *waiter) {
 	w.handle.busy = slices.ContainsFunc(w.conn.waiters, func(x *waiter) bool { return x.handle == w.handle })
 }
 
-// without takes one element out and keeps the order.
+// without removes x from list and preserves the order.
 func without[T comparable](list []T, x T) []T {
 	if i := slices.Index(list, x); i >= 0 {
 		return slices.Delete(list, i, i+1)
@@ -59,8 +59,8 @@ func without[T comparable](list []T, x T) []T {
 	return list
 }
 
-// offer gives a message that became available to the first waiting get that it
-// is for; waiting browses before it see it too.
+// offer passes a newly available message to the first waiting get that matches it. Waiting browses
+// ahead of that get receive it too.
 func (ss *sessions) offer(fx *Effects, q *queue, msg *message) {
 	ms := fx.now.UnixMilli()
 	for i := 0; i < len(q.waiters) && msg.available() && !msg.expired(ms); {
@@ -84,18 +84,18 @@ func (ss *sessions) offer(fx *Effects, q *queue, msg *message) {
 			c.fail(fx, w.tag, reason)
 			continue
 		}
-		ss.give(fx, c, &w.getCall, chosen)
+		ss.answerGet(fx, c, &w.getCall, chosen)
 	}
 }
 
-// reaches reports whether a waiting BROWSE_NEXT would come to the message.
+// reaches reports whether the message is after the cursor of a waiting BROWSE_NEXT. It is true for other gets.
 func (w *waiter) reaches(msg *message) bool {
 	at := w.handle.cursor
 	return !w.has(mqi.MQGMO_BROWSE_NEXT) || at.seq == 0 ||
 		int(msg.lane) < at.lane || int(msg.lane) == at.lane && msg.seq > at.seq
 }
 
-// refuseWaiters answers every waiting get of a queue, as when GET(DISABLED) is set.
+// refuseWaiters fails every waiting get on a queue, for example when GET(DISABLED) is set.
 func (qs *queues) refuseWaiters(fx *Effects, q *queue, reason mqi.Reason) {
 	for len(q.waiters) > 0 {
 		w := q.waiters[0]
