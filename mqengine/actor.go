@@ -13,28 +13,27 @@ import (
 // idleWait is how long the actor sleeps when the machine has no deadline.
 const idleWait = time.Hour
 
-// actor owns the machine: it drains the mailbox, lets the machine step, and hands
-// each turn to the committer. A turn is released, in order, once it and all
-// before it are durable.
+// actor owns the machine. It drains the mailbox, steps the machine, and passes each turn to the committer.
+// Turns are released in order, each as soon as it and all earlier turns are durable.
 type actor struct {
 	machine   *qmgr.Machine
 	mailbox   *mailbox
 	clock     *clock
 	bodies    *bodyTable
 	committer *store.Committer
-	// release does what a turn wants done outside; with an error its callers get that.
+	// release applies the external effects of a turn. With an error, the turn's callers get that error instead.
 	release func(*turn, error)
-	// failed is told why no further turn can be made durable.
+	// failed is called with the reason when no further turn can be made durable.
 	failed func(error)
 	space  *spaceGauge
 
 	free     chan *turn
-	inFlight atomic.Int64   // turns that the committer has
+	inFlight atomic.Int64   // turns submitted to the committer and not finished
 	applied  *atomic.Uint64 // number of the last turn that the committer finished
 	turns    uint64
 	items    []item
-	armed    time.Time // what the timer is set to
-	over     bool      // the machine is broken
+	armed    time.Time // the deadline that the timer is set to
+	broken   bool      // a turn failed, so the machine's state is unusable
 }
 
 func newActor(m *qmgr.Machine, box *mailbox, reader bodyReader, budget int) *actor {
@@ -48,10 +47,10 @@ func newActor(m *qmgr.Machine, box *mailbox, reader bodyReader, budget int) *act
 	return a
 }
 
-// start lets the machine begin, as the first turn. It runs before run.
+// start runs the machine's Start as the first turn. It must be called before run.
 func (a *actor) start(now time.Time) {
 	a.clock = newClock(now)
-	a.take(<-a.free, func(fx *qmgr.Effects) { a.machine.Start(now, fx) })
+	a.runTurn(<-a.free, func(fx *qmgr.Effects) { a.machine.Start(now, fx) })
 }
 
 // run is the actor's goroutine. It ends when the mailbox is closed and empty, or
@@ -60,17 +59,17 @@ func (a *actor) run() {
 	timer := time.NewTimer(idleWait)
 	defer timer.Stop()
 	ticked := false
-	for !a.over {
+	for !a.broken {
 		a.arm(timer, ticked)
 		ticked = false
 		select {
 		case <-a.mailbox.wake:
 		case <-timer.C:
 			ticked, a.armed = true, time.Time{}
-			a.take(<-a.free, func(fx *qmgr.Effects) { a.machine.Step(a.clock.now(), qmgr.Tick{}, fx) })
+			a.runTurn(<-a.free, func(fx *qmgr.Effects) { a.machine.Step(a.clock.now(), qmgr.Tick{}, fx) })
 			continue
 		}
-		// Turns are few: events gather here while the disk works.
+		// The number of turns is limited, so events accumulate in the mailbox while the disk is busy.
 		t := <-a.free
 		a.items = a.mailbox.take(a.items)
 		if len(a.items) == 0 {
@@ -80,22 +79,22 @@ func (a *actor) run() {
 			}
 			continue
 		}
-		a.take(t, a.step)
+		a.runTurn(t, a.step)
 		clear(a.items)
 		a.items = a.items[:0]
 		a.readAhead()
 	}
 }
 
-// readAhead uses the time until the next event.
+// readAhead prefetches bodies until the next event arrives.
 func (a *actor) readAhead() {
-	for more := !a.over; more && len(a.mailbox.wake) == 0; {
+	for more := !a.broken; more && len(a.mailbox.wake) == 0; {
 		more = a.bodies.ahead.readSpare(a.bodies.reader)
 	}
 }
 
-// arm sets the timer to the machine's next deadline. Right after a tick it waits
-// a moment at least, so that a deadline that does not move cannot spin.
+// arm sets the timer to the machine's next deadline. Right after a tick it waits at least a millisecond, so
+// that a deadline that stays in the past cannot cause a busy loop.
 func (a *actor) arm(timer *time.Timer, ticked bool) {
 	at := a.machine.NextDeadline()
 	if at.Equal(a.armed) {
@@ -114,7 +113,7 @@ func (a *actor) arm(timer *time.Timer, ticked bool) {
 
 func (a *actor) step(fx *qmgr.Effects) {
 	now := a.clock.now()
-	a.space.tell(now, a.machine, fx)
+	a.space.report(now, a.machine, fx)
 	for i := range a.items {
 		it := &a.items[i]
 		if it.body.id != 0 {
@@ -129,8 +128,8 @@ func (a *actor) step(fx *qmgr.Effects) {
 	}
 }
 
-// take does one turn: the work, its effects made independent, the commit.
-func (a *actor) take(t *turn, work func(*qmgr.Effects)) {
+// runTurn runs work as one turn, detaches its effects from the actor's state, and commits them.
+func (a *actor) runTurn(t *turn, work func(*qmgr.Effects)) {
 	a.turns++
 	t.number = a.turns
 	for i := range a.items {
@@ -139,10 +138,10 @@ func (a *actor) take(t *turn, work func(*qmgr.Effects)) {
 		}
 	}
 	if t.fault = a.try(t, work); t.fault != nil {
-		t.fx.Unit.Reset() // half a turn must not become durable
-		a.over = true
+		t.fx.Unit.Reset() // a partial turn must not become durable
+		a.broken = true
 	}
-	// A turn that writes nothing need not go through the committer unless it would overtake another.
+	// A turn that writes nothing bypasses the committer, unless it would overtake an earlier turn.
 	if t.fx.Unit.Empty() && a.inFlight.Load() == 0 {
 		a.finish(t, nil)
 		return
@@ -151,16 +150,16 @@ func (a *actor) take(t *turn, work func(*qmgr.Effects)) {
 	a.committer.Submit(&t.fx.Unit, t.done)
 }
 
-// fault is a panic of the machine. The stack is for the error log; everybody else is told in one line.
+// fault is a recovered panic of the machine. Only the error log gets the stack; Error returns one line.
 type fault struct {
-	what  any
+	value any
 	stack []byte
 }
 
-func (f *fault) Error() string { return fmt.Sprintf("fault in the queue manager: %v", f.what) }
+func (f *fault) Error() string { return fmt.Sprintf("fault in the queue manager: %v", f.value) }
 
-// try turns a panic of the machine into the end of this queue manager: other
-// work of the process must not die of a fault in here.
+// try runs work and converts a panic into an error. The error ends this queue manager, but not the rest of
+// the process.
 func (a *actor) try(t *turn, work func(*qmgr.Effects)) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -176,11 +175,11 @@ func (a *actor) committed(t *turn, err error) {
 	a.applied.Store(t.number)
 	a.space.wrote(t.written)
 	a.finish(t, err)
-	a.inFlight.Add(-1) // last: from here on the actor may finish turns itself
+	a.inFlight.Add(-1) // must come last: after this the actor may finish turns itself
 }
 
-// finish releases a turn and gives it back. One finish runs at a time: the
-// actor's own only while the committer has nothing.
+// finish releases a turn and returns it to the free list. Calls never overlap, because the actor calls finish
+// only while the committer has no turn.
 func (a *actor) finish(t *turn, err error) {
 	if err == nil {
 		err = t.fault

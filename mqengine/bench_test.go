@@ -16,8 +16,8 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// BenchmarkSocketPut is durable puts of 1 KiB over qm.sock: clients with so many
-// calls outstanding each. SITUATIOND_BENCH_DIR names a folder on the disk to measure.
+// BenchmarkSocketPut measures durable puts of 1 KiB over qm.sock, by number of clients and outstanding calls
+// per client. SITUATIOND_BENCH_DIR selects a folder on the disk to measure.
 func BenchmarkSocketPut(b *testing.B) {
 	for _, bb := range []struct{ clients, window int }{{1, 1}, {16, 1}, {16, 64}} {
 		b.Run(fmt.Sprintf("%dx%d", bb.clients, bb.window), func(b *testing.B) { benchmarkPut(b, bb.clients, bb.window) })
@@ -74,7 +74,7 @@ func benchmarkPut(b *testing.B, clients, window int) {
 	b.ReportMetric(float64(b.N)/float64(counted.applies.Load()), "msgs/apply")
 }
 
-// countingStore counts how often the disk was asked.
+// countingStore counts the calls of Apply.
 type countingStore struct {
 	store.Store
 	applies atomic.Int64
@@ -106,8 +106,7 @@ func startCounted(b *testing.B, data string) (*countingStore, string) {
 	return s, folder
 }
 
-// BenchmarkSample50k is a sample of 50,000 queues from the table, all of them and
-// the hundred that changed.
+// BenchmarkSample50k samples a table of 50,000 queues, in full and incrementally after 100 have changed.
 func BenchmarkSample50k(b *testing.B) {
 	table := samples.NewTable(time.Now())
 	attrs := &qmgr.QueueAttributes{Put: true, Get: true, Share: true, MaxDepth: 5000, DefType: "PREDEFINED", Cluster: "C1", Clusters: []string{"C1"}}

@@ -14,7 +14,7 @@ type bodyReader interface {
 	Bodies(id store.BodyID, next, size int) ([]store.Body, error)
 }
 
-// bodyNumbers gives bodies their numbers. Safe for concurrent use.
+// bodyNumbers allocates body IDs. It is safe for concurrent use.
 type bodyNumbers struct{ last atomic.Uint64 }
 
 func (n *bodyNumbers) next() store.BodyID { return store.BodyID(n.last.Add(1)) }
@@ -24,21 +24,20 @@ func (n *bodyNumbers) next() store.BodyID { return store.BodyID(n.last.Add(1)) }
 // queue need the oldest bodies, which come from the store anyway.
 const storedBodiesMax = 4096
 
-// bodyTable keeps message bodies in memory: those that are not in the store
-// because they must be kept, those that are because they are likely to be
-// wanted soon, up to a budget. The oldest stored ones leave first: messages that
-// stay for long are the ones nobody reads. It belongs to the actor.
+// bodyTable holds message bodies in memory. Bodies that are not in the store are pinned. Stored bodies are
+// cached up to a budget, since they are likely to be read soon. The oldest are evicted first, because a
+// message that has waited long probably has no reader. Only the actor uses the table.
 type bodyTable struct {
 	reader bodyReader
 	budget int
-	// applied is the last turn whose unit is in the store; a body can be read back from then on.
+	// applied is the last turn that was written to the store. Bodies up to that turn can be read back.
 	applied *atomic.Uint64
 
 	entries map[store.BodyID]bodyEntry
 	ahead   bodyPrefetcher
-	stored  int       // bytes of bodies that are in the store too
-	count   int       // number of those bodies
-	age     []agedRef // stored bodies by age; entries that are gone are skipped
+	stored  int       // bytes of the cached bodies, which are also in the store
+	count   int       // number of cached bodies
+	age     []agedRef // cached bodies, oldest first; may still list dropped ones
 	ageHead int
 }
 
@@ -57,10 +56,10 @@ func newBodyTable(reader bodyReader, budget int, applied *atomic.Uint64) *bodyTa
 	return &bodyTable{reader: reader, budget: budget, applied: applied, entries: make(map[store.BodyID]bodyEntry)}
 }
 
-// add takes in a new body. It stays until it is dropped, or written and evicted.
+// add inserts a new body. It stays until it is dropped, or written and then evicted.
 func (t *bodyTable) add(b numberedBody) { t.entries[b.id] = bodyEntry{data: b.data, pinned: true} }
 
-// copyPart makes a new body of a part of another.
+// copyPart creates a new body from a byte range of an existing body.
 func (t *bodyTable) copyPart(c qmgr.BodyCopy) error {
 	data, err := t.bytes(c.From)
 	if err != nil {
@@ -73,7 +72,7 @@ func (t *bodyTable) copyPart(c qmgr.BodyCopy) error {
 	return nil
 }
 
-// write gives the bytes for the unit of a turn that stores the body.
+// write marks a body as stored by the given turn, and returns the bytes to store.
 func (t *bodyTable) write(id store.BodyID, turn uint64) ([]byte, error) {
 	e, ok := t.entries[id]
 	if !ok {
@@ -88,7 +87,7 @@ func (t *bodyTable) write(id store.BodyID, turn uint64) ([]byte, error) {
 	return e.data, nil
 }
 
-// bytes gives a body, from the store if need be.
+// bytes returns a body, reading it from the store if it is not in memory.
 func (t *bodyTable) bytes(id store.BodyID) ([]byte, error) {
 	if id == 0 {
 		return nil, nil
@@ -103,7 +102,7 @@ func (t *bodyTable) bytes(id store.BodyID) ([]byte, error) {
 	return data, nil
 }
 
-// drop forgets a body that nothing refers to any more.
+// drop removes a body that is no longer referenced.
 func (t *bodyTable) drop(id store.BodyID) {
 	e, ok := t.entries[id]
 	if !ok {
@@ -116,8 +115,8 @@ func (t *bodyTable) drop(id store.BodyID) {
 	delete(t.entries, id)
 }
 
-// trim evicts the oldest stored bodies beyond the budget. Bodies whose turn is
-// not applied yet stay: they could not be read back.
+// trim evicts the oldest cached bodies until the table is within its limits. It stops at a body whose turn
+// is not applied yet, because that body could not be read back.
 func (t *bodyTable) trim() {
 	applied := t.applied.Load()
 	for (t.stored > t.budget || t.count > storedBodiesMax) && t.ageHead < len(t.age) {
@@ -133,7 +132,7 @@ func (t *bodyTable) trim() {
 	t.compact()
 }
 
-// compact keeps the list of ages in proportion to what is in memory.
+// compact removes dropped bodies from t.age, so that its size stays proportional to the table's.
 func (t *bodyTable) compact() {
 	for t.ageHead < len(t.age) {
 		ref := t.age[t.ageHead]

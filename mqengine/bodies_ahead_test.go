@@ -13,12 +13,12 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// readAllSpare does what the actor does between two events.
+// readAllSpare makes all pending spare reads, as the actor does when it is idle.
 func readAllSpare(t rapid.TB, a *bodyPrefetcher, from bodyReader) {
 	t.Helper()
 	for reads := 1; a.readSpare(from); reads++ {
-		if reads > aheadRuns*aheadSpare {
-			t.Fatalf("%d spare reads, and no end", reads)
+		if reads > prefetchRuns*spareReadsMax {
+			t.Fatalf("readSpare still reads after %d calls", reads)
 		}
 	}
 }
@@ -45,8 +45,8 @@ func TestSpareReads_AChannelsWindow_NeedsNoRead(t *testing.T) {
 	}
 }
 
-// Numbers have gaps, the reader jumps, and bodies are deleted behind it.
-func TestSpareReads_GiveTheRightBodies(t *testing.T) {
+// The IDs have gaps, the reader sometimes jumps, and each body is deleted after it is read.
+func TestSpareReads_ReturnCorrectBodies(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		r := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 0))

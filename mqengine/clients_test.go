@@ -19,9 +19,9 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// startImpatient starts a queue manager with a queue Q that ends clients which
-// stop in the middle after a fraction of a second.
-func startImpatient(t *testing.T) (c Conn, folder string) {
+// startWithShortSendWait starts a queue manager that has a queue Q and disconnects stalled clients after 200
+// ms.
+func startWithShortSendWait(t *testing.T) (c Conn, folder string) {
 	t.Helper()
 	_, folder = startFolder(t, dataFolder(t))
 	if err := End(testContext(t), folder, "QM1", EndMode{}); err != nil {
@@ -37,7 +37,7 @@ func startImpatient(t *testing.T) (c Conn, folder string) {
 	return c, folder
 }
 
-// rawSocket is a connection below frames, after the preface and a hello.
+// rawSocket returns a plain socket on which the preface and a hello were sent.
 func rawSocket(t *testing.T, folder string) net.Conn {
 	t.Helper()
 	nc, err := net.Dial("unix", SocketPath(folder))
@@ -75,15 +75,15 @@ func logged(t *testing.T, folder, text string) func() bool {
 	}
 }
 
-// A client that is in the middle of a long put, with a message in its unit of work,
-// holds nobody up; when it ends there nothing is left of it.
+// A client that pauses within a large put does not block other clients. When it disconnects there, its unit of
+// work is backed out and its handles are closed.
 func TestClient_EndsInAFrame_BackedOut(t *testing.T) {
 	t.Parallel()
-	c, folder := startImpatient(t)
+	c, folder := startWithShortSendWait(t)
 	nc := rawSocket(t, folder)
 	sendFrame(t, nc, 1, qmgr.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: outputAndInput}, nil)
 	sendFrame(t, nc, 2, &qmgr.PutReq{Handle: 1, MD: mqi.NewMD(), PMO: mqi.PMO{Options: mqi.MQPMO_SYNCPOINT}}, []byte("mine"))
-	eventually(t, "its message is there", func() bool { st, _ := statusOf(t, c, "Q"); return st.Uncom == 1 })
+	eventually(t, "the client's put is uncommitted", func() bool { st, _ := statusOf(t, c, "Q"); return st.Uncom == 1 })
 	if _, err := nc.Write(binary.BigEndian.AppendUint32(nil, 50<<20)); err != nil {
 		t.Fatal(err)
 	}
@@ -97,32 +97,32 @@ func TestClient_EndsInAFrame_BackedOut(t *testing.T) {
 	if err := nc.(*net.UnixConn).CloseWrite(); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "it is gone and backed out", func() bool {
+	eventually(t, "the client is disconnected and its put backed out", func() bool {
 		st, _ := statusOf(t, c, "Q")
 		return len(st.Readers) == 0 && st.Uncom == 0 && st.CurDepth == 10
 	})
 }
 
-// One that goes no further in a short frame is ended in time, with a line that says why.
+// A client that stalls within a short frame is disconnected after the timeout, and the reason is logged.
 func TestClient_StallsInAFrame_Ended(t *testing.T) {
 	t.Parallel()
-	c, folder := startImpatient(t)
+	c, folder := startWithShortSendWait(t)
 	nc := rawSocket(t, folder)
 	sendFrame(t, nc, 1, qmgr.OpenReq{OD: mqi.OD{ObjectName: "Q"}, Options: mqi.MQOO_INPUT_SHARED}, nil)
-	eventually(t, "it reads", func() bool { st, _ := statusOf(t, c, "Q"); return len(st.Readers) == 1 })
+	eventually(t, "the client has the queue open", func() bool { st, _ := statusOf(t, c, "Q"); return len(st.Readers) == 1 })
 	if _, err := nc.Write(binary.BigEndian.AppendUint32(nil, 20_000)); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "it reads no more", func() bool { st, _ := statusOf(t, c, "Q"); return len(st.Readers) == 0 })
-	eventually(t, "the error log says why", logged(t, folder, "AMQ9207E"))
-	eventually(t, "the error log says why", logged(t, folder, transport.ErrStalled.Error()))
+	eventually(t, "the client is disconnected", func() bool { st, _ := statusOf(t, c, "Q"); return len(st.Readers) == 0 })
+	eventually(t, "the reason is logged", logged(t, folder, "AMQ9207E"))
+	eventually(t, "the reason is logged", logged(t, folder, transport.ErrStalled.Error()))
 }
 
-// One that does not read its answers, few as they are, is ended in time: its unit
-// of work must not wait for a program that hangs.
+// A client that stops reading its replies is disconnected after the timeout, even if only a few are queued. A
+// hung program must not keep its unit of work open.
 func TestClient_StopsReading_EndedInTime(t *testing.T) {
 	t.Parallel()
-	c, folder := startImpatient(t)
+	c, folder := startWithShortSendWait(t)
 	h := open(t, c, "Q", mqi.MQOO_OUTPUT)
 	for range 8 {
 		put(t, c, h, strings.Repeat("x", 1<<20), 0)
@@ -132,33 +132,33 @@ func TestClient_StopsReading_EndedInTime(t *testing.T) {
 	for tag := range uint64(8) {
 		sendFrame(t, nc, tag+2, &qmgr.GetReq{Handle: 1, MD: mqi.NewMD(), GMO: mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MaxLength: -1}}, nil)
 	}
-	eventually(t, "it has got messages", func() bool { st, _ := statusOf(t, c, "Q"); return st.Gets > 0 })
+	eventually(t, "the client has got messages", func() bool { st, _ := statusOf(t, c, "Q"); return st.Gets > 0 })
 	put(t, c, h, "others go on", 0)
-	eventually(t, "they are back", func() bool {
+	eventually(t, "the gets are backed out", func() bool {
 		st, _ := statusOf(t, c, "Q")
 		return st.Uncom == 0 && st.CurDepth == 9 && len(st.Readers) == 0
 	})
-	eventually(t, "the error log says why", logged(t, folder, "does not read its answers"))
+	eventually(t, "the reason is logged", logged(t, folder, "does not read its answers"))
 }
 
-// An answer may find the link broken before the session's reader does.
+// The reason is also logged if sending a reply detects the slow link before the session's reader does.
 func TestSession_AnswerFindsSlowLink_ReasonIsLogged(t *testing.T) {
 	t.Parallel()
 	q, folder := startFolder(t, dataFolder(t))
 	s := &session{qm: q, link: rawLink(t, folder)}
-	s.breakOff(transport.ErrSlow)
-	eventually(t, "the error log says why", logged(t, folder, "does not read its answers"))
+	s.abort(transport.ErrSlow)
+	eventually(t, "the reason is logged", logged(t, folder, "does not read its answers"))
 }
 
-// A client that sends as fast as it can has its bounds; others get through.
-func TestClient_Floods_OthersGoOn(t *testing.T) {
+// A client that sends calls as fast as it can does not starve other clients.
+func TestClient_Floods_OthersAreServed(t *testing.T) {
 	t.Parallel()
 	_, folder := startFolder(t, dataFolder(t))
 	c := dialTo(t, folder)
 	run(t, c, "DEFINE QLOCAL(Q)")
 	link := rawLink(t, folder)
 	stop, flooded := make(chan struct{}), make(chan int)
-	go func() { // reads its answers, so that it may go on for ever
+	go func() { // read the replies, so that the client is not disconnected as slow
 		for {
 			if _, err := link.Receive(); err != nil {
 				return
@@ -191,13 +191,12 @@ func TestClient_Floods_OthersGoOn(t *testing.T) {
 	}
 	close(stop)
 	if n := <-flooded; n < local.MaxOutstanding {
-		t.Errorf("the flood had %d calls", n)
+		t.Errorf("the flooding client sent only %d calls", n)
 	}
 }
 
-// Frames that are nearly right, whatever they are made of, are answered with a
-// reason code or end their own connection; nobody else notices.
-func TestSession_HostileFrames_HurtNobody(t *testing.T) {
+// Randomly corrupted frames get a reason code or end their own connection. Other connections are not affected.
+func TestSession_CorruptFrames_OthersUnaffected(t *testing.T) {
 	t.Parallel()
 	q, folder := startFolder(t, dataFolder(t))
 	c := dialTo(t, folder)
@@ -209,8 +208,8 @@ func TestSession_HostileFrames_HurtNobody(t *testing.T) {
 	for range 150 {
 		link := rawLink(t, folder)
 		for range 1 + r.IntN(20) {
-			if link.Send(hostile(r, frames)) != nil {
-				break // it was ended
+			if link.Send(mutateFrame(r, frames)) != nil {
+				break // the queue manager closed the connection
 			}
 		}
 		if r.IntN(2) == 0 {
@@ -227,7 +226,7 @@ func TestSession_HostileFrames_HurtNobody(t *testing.T) {
 	}
 }
 
-// validFrames has frames of the kinds that a client sends after its hello.
+// validFrames returns examples of the frames that a client sends after its hello.
 func validFrames(t *testing.T) (frames [][]byte) {
 	t.Helper()
 	command, bad := mqsc.Parse("DISPLAY QLOCAL(*) WHERE(CURDEPTH GT 0)")
@@ -252,8 +251,9 @@ func validFrames(t *testing.T) (frames [][]byte) {
 		local.AppendHead(nil, local.KindWatch, 3), local.AppendHead(nil, local.KindDisconnect, 3))
 }
 
-// hostile is a frame with bytes changed, cut or added; no end, which would be obeyed.
-func hostile(r *rand.Rand, frames [][]byte) []byte {
+// mutateFrame returns one of frames with bytes changed, removed or added. It never returns KindEnd, which would
+// end the queue manager.
+func mutateFrame(r *rand.Rand, frames [][]byte) []byte {
 	for {
 		frame := append([]byte(nil), frames[r.IntN(len(frames))]...)
 		for range r.IntN(4) {

@@ -2,33 +2,31 @@ package mqengine
 
 import "time"
 
-// clock is the time of one queue manager. It follows the system's clock, but
-// never goes back: every deadline of the machine would wait until the system's
-// clock had made up for it. Instead it runs slower until the two agree again.
-// It belongs to the actor.
+// clock is the time source of one queue manager. It follows the system clock but never goes backwards, since
+// that would delay every deadline of the machine. When the system clock is set back, clock runs slower until
+// the two agree again. Only the actor uses it.
 type clock struct {
-	read  time.Time // when it was read last, with the system's monotonic reading
-	shown time.Time // what it showed then
+	read  time.Time // system time of the last reading, including the monotonic clock
+	shown time.Time // result of the last reading
 }
 
-// slowdown is what part of the passing time a clock that is ahead leaves out.
+// slowdown makes a clock that is ahead of the system clock lose 1/slowdown of the elapsed time.
 const slowdown = 10
 
 func newClock(now time.Time) *clock { return &clock{read: now, shown: now.Round(0)} }
 
-// now reads the clock.
 func (c *clock) now() time.Time {
 	now := time.Now()
-	c.shown = steady(c.shown, now.Sub(c.read), now.Round(0))
+	c.shown = nextReading(c.shown, now.Sub(c.read), now.Round(0))
 	c.read = now
 	return c.shown
 }
 
-// until is how long it takes at least until the clock shows that time.
+// until returns the minimum time until the clock reaches at.
 func (c *clock) until(at time.Time) time.Duration { return at.Sub(c.now()) }
 
-// steady is what a clock shows after some time has passed, when the system's shows wall.
-func steady(shown time.Time, passed time.Duration, wall time.Time) time.Time {
+// nextReading returns the clock's new value, given its previous value, the elapsed time and the system time.
+func nextReading(shown time.Time, passed time.Duration, wall time.Time) time.Time {
 	next := shown.Add(passed)
 	if !wall.Before(next) {
 		return wall

@@ -23,15 +23,15 @@ func TestClock_SystemClockIsSet_NeverGoesBackAndAgreesAgain(t *testing.T) {
 		"set back, no time":    {0, -time.Hour, 0},
 		"a little ahead still": {10 * s, 9 * s, 9 * s},
 	} {
-		if got := steady(noon, test.passed, noon.Add(test.wall)); !got.Equal(noon.Add(test.want)) {
-			t.Errorf("%s: it shows %v after noon, want %v", name, got.Sub(noon), test.want)
+		if got := nextReading(noon, test.passed, noon.Add(test.wall)); !got.Equal(noon.Add(test.want)) {
+			t.Errorf("%s: the clock shows %v after noon, want %v", name, got.Sub(noon), test.want)
 		}
 	}
-	// Set back by a minute: after ten minutes the two agree.
+	// If the system clock is set back by a minute, the two clocks agree again after ten minutes.
 	shown := noon
 	for i := range 600 {
 		last := shown
-		shown = steady(shown, s, noon.Add(time.Duration(i+1)*s-time.Minute))
+		shown = nextReading(shown, s, noon.Add(time.Duration(i+1)*s-time.Minute))
 		if !shown.After(last) {
 			t.Fatalf("second %d: it went from %v to %v", i, last, shown)
 		}
@@ -41,7 +41,7 @@ func TestClock_SystemClockIsSet_NeverGoesBackAndAgreesAgain(t *testing.T) {
 	}
 }
 
-func TestClock_Reads_WithTheSystem(t *testing.T) {
+func TestClock_FollowsSystemClock(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
@@ -56,11 +56,11 @@ func TestClock_Reads_WithTheSystem(t *testing.T) {
 	})
 }
 
-// While the system's clock is behind, events and deadlines have one time: a
-// deadline that an event sets by the system's clock would be over at once.
+// While the system clock is behind, events must use the actor's clock, as deadlines do. A deadline computed
+// from the system clock would expire at once.
 func TestActor_SystemClockIsBehind_EventsHaveTheClocksTime(t *testing.T) {
 	t.Parallel()
-	s := foundMemory(t)
+	s := newMemoryStore(t)
 	var numbers bodyNumbers
 	m := qmgr.New(qmgr.Config{Name: "QM1", StartTime: time.Now(), NewBody: numbers.next})
 	if _, err := s.Load(restorer{m}); err != nil {

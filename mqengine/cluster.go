@@ -19,12 +19,11 @@ type Cluster struct {
 	members []*QueueManager
 }
 
-// NewCluster starts queue managers as [NewMemory] does and joins them in a cluster. The
-// first two are its full repositories. Each is reached under its own name: a channel
-// between two of them has CONNAME(QM2).
+// NewCluster starts queue managers as [NewMemory] does and joins them in a cluster. The first two are the
+// full repositories. The address of each is its name, as in CONNAME(QM2).
 //
-// A queue with CLUSTER(name) is known to the others a moment after its definition:
-// [Cluster.Settle] waits for that.
+// Other members learn of a queue with CLUSTER(name) shortly after it is defined. Use [Cluster.Settle] to wait
+// for that.
 func NewCluster(ctx context.Context, name string, qmgrs ...string) (*Cluster, error) {
 	c := &Cluster{name: name}
 	network := transport.NewMemory(channelLinks())
@@ -71,16 +70,15 @@ func (c *Cluster) Close() error {
 	return errors.Join(errs...)
 }
 
-// settlePoll is how often Settle looks.
+// settlePoll is the polling interval of Settle.
 const settlePoll = 2 * time.Millisecond
 
-// Settle waits until every running queue manager knows the present definitions of the
-// cluster's queues.
+// Settle waits until every running queue manager knows the current definitions of the cluster's queues.
 func (c *Cluster) Settle(ctx context.Context) error {
 	var conns []Conn
 	defer func() {
 		for _, conn := range conns {
-			_ = conn.Disconnect(context.WithoutCancel(ctx)) // nothing was put
+			_ = conn.Disconnect(context.WithoutCancel(ctx)) // there is nothing to commit
 		}
 	}()
 	for _, q := range c.members {
@@ -108,31 +106,31 @@ func (c *Cluster) Settle(ctx context.Context) error {
 	}
 }
 
-// known is what the members must agree on.
-type known struct {
+// instanceState holds the attributes of a queue instance on which all members must agree.
+type instanceState struct {
 	queue, qmgr    string
 	put, suspended bool
 	rank, priority int
 }
 
-// settled reports whether all that run know the same of each other's queues.
+// settled reports whether all running members have the same view of the cluster's queues.
 func (c *Cluster) settled(ctx context.Context, conns []Conn) (bool, error) {
 	queues, err := c.queues(ctx, conns)
 	if err != nil {
 		return false, err
 	}
-	defined, seen := map[known]bool{}, make([]map[known]bool, len(conns))
+	defined, seen := map[instanceState]bool{}, make([]map[instanceState]bool, len(conns))
 	for i, conn := range conns {
 		res, err := conn.Instances(ctx, api.InstancesReq{Queues: queues, Subscribe: true})
 		if err != nil || !res.Repository {
 			return false, err
 		}
-		seen[i] = map[known]bool{}
+		seen[i] = map[instanceState]bool{}
 		for _, in := range res.Instances {
 			if q := c.QMgr(in.QMgr); in.Cluster != c.name || q == nil || q.ended() {
 				continue
 			}
-			k := known{in.Queue, in.QMgr, in.Put, in.Suspended, in.Rank, in.Prty}
+			k := instanceState{in.Queue, in.QMgr, in.Put, in.Suspended, in.Rank, in.Prty}
 			seen[i][k] = true
 			if in.Local {
 				defined[k] = true
@@ -147,7 +145,7 @@ func (c *Cluster) settled(ctx context.Context, conns []Conn) (bool, error) {
 	return true, nil
 }
 
-// queues are the names of all queues of the cluster that any member knows.
+// queues returns the names of all cluster queues that any member knows.
 func (c *Cluster) queues(ctx context.Context, conns []Conn) ([]string, error) {
 	show, err := mqsc.ParseCommand("DISPLAY QCLUSTER(*) CLUSTER")
 	if err != nil {
@@ -155,7 +153,7 @@ func (c *Cluster) queues(ctx context.Context, conns []Conn) ([]string, error) {
 	}
 	names := map[string]bool{}
 	for _, conn := range conns {
-		res, err := conn.Command(ctx, show) // refused where there is none
+		res, err := conn.Command(ctx, show) // res has no queues if the cluster has none
 		if err != nil {
 			return nil, err
 		}

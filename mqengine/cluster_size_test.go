@@ -12,7 +12,7 @@ import (
 
 var members = flag.Int("cluster.members", 10, "queue managers of TestCluster_ManyMembers")
 
-// The simulator's large cluster has no real links, so it cannot meet their limits.
+// This test covers the limits on links. The simulator's large cluster cannot, because it has no real links.
 func TestCluster_ManyMembers(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)

@@ -14,12 +14,12 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// member starts a queue manager of a cluster that listens on loopback.
-func member(t *testing.T, name, listen string, s *store.Memory) (*QueueManager, Conn) {
+// startMember starts an in-memory queue manager with the given listener address. A nil s creates a new store.
+func startMember(t *testing.T, name, listen string, s *store.Memory) (*QueueManager, Conn) {
 	t.Helper()
 	if s == nil {
 		s = store.NewMemory()
-		if err := found(s, name); err != nil {
+		if err := initStore(s, name); err != nil {
 			t.Fatal(err)
 		}
 		s = s.Reopen()
@@ -44,17 +44,16 @@ func join(t *testing.T, q *QueueManager, c Conn, repos string, connname string) 
 	}
 }
 
-// Two queue managers over real TCP: a queue of the one is found and used from
-// the other, also after the receiving side was lost and came back.
+// QM1 finds and uses a queue on QM2 over real TCP. Messages put while QM2 is down arrive after its restart.
 func TestCluster_TwoQueueManagers_OverTCP(t *testing.T) {
 	t.Parallel()
-	q1, c1 := member(t, "QM1", "127.0.0.1:0", nil)
+	q1, c1 := startMember(t, "QM1", "127.0.0.1:0", nil)
 	s2 := store.NewMemory()
-	if err := found(s2, "QM2"); err != nil {
+	if err := initStore(s2, "QM2"); err != nil {
 		t.Fatal(err)
 	}
 	s2 = s2.Reopen()
-	q2, c2 := member(t, "QM2", "127.0.0.1:0", s2)
+	q2, c2 := startMember(t, "QM2", "127.0.0.1:0", s2)
 	join(t, q1, c1, "QM1", "")
 	join(t, q2, c2, "QM1", connName(q1.Addr()))
 	run(t, c2, "DEFINE QLOCAL(DCQ1) CLUSTER(C1) DEFBIND(NOTFIXED) DEFPSIST(YES)")
@@ -80,7 +79,7 @@ func TestCluster_TwoQueueManagers_OverTCP(t *testing.T) {
 	for i := range n {
 		put(t, c1, h, fmt.Sprint(i), 0)
 	}
-	_, c2 = member(t, "QM2", q2.Addr(), s2.Reopen())
+	_, c2 = startMember(t, "QM2", q2.Addr(), s2.Reopen())
 	in = open(t, c2, "DCQ1", mqi.MQOO_INPUT_SHARED)
 	for i := range n {
 		m, err := c2.Get(testContext(t), in, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: 15000, MaxLength: -1})
@@ -95,11 +94,11 @@ func TestCluster_TwoQueueManagers_OverTCP(t *testing.T) {
 	}
 }
 
-// A change of an instance is seen as an event where it is routed.
-func TestCluster_Watch_TellsOfInstances(t *testing.T) {
+// A new instance on QM2 causes a ClusterChanged event on QM1.
+func TestCluster_Watch_ReportsNewInstance(t *testing.T) {
 	t.Parallel()
-	q1, c1 := member(t, "QM1", "127.0.0.1:0", nil)
-	q2, c2 := member(t, "QM2", "127.0.0.1:0", nil)
+	q1, c1 := startMember(t, "QM1", "127.0.0.1:0", nil)
+	q2, c2 := startMember(t, "QM2", "127.0.0.1:0", nil)
 	changes, err := c1.Watch(testContext(t))
 	if err != nil {
 		t.Fatal(err)
@@ -122,8 +121,8 @@ func TestCluster_Watch_TellsOfInstances(t *testing.T) {
 	t.Error("the watch ended")
 }
 
-// Bytes of any content at the listener are refused and logged, and hurt nobody.
-func TestLinks_Stranger_Refused(t *testing.T) {
+// Invalid data at the listener is refused and logged, and the queue manager keeps working.
+func TestLinks_InvalidData_Refused(t *testing.T) {
 	t.Parallel()
 	_, folder := startFolder(t, dataFolder(t))
 	if err := End(testContext(t), folder, "QM1", EndMode{}); err != nil {
@@ -152,17 +151,17 @@ func TestLinks_Stranger_Refused(t *testing.T) {
 	if err := link.Send([]byte{99, 1, 2, 3}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the error log tells of all three", func() bool {
+	eventually(t, "all three connections are logged", func() bool {
 		log, err := os.ReadFile(errorLogName(folder+"/errors", 1))
 		return err == nil && strings.Count(string(log), "AMQ9207E") >= 3
 	})
 	run(t, connectTo(t, q), "DEFINE QLOCAL(STILL.WORKS)")
 }
 
-// A queue manager that cannot be reached leaves the channel retrying, and Stop does not wait for it.
-func TestLinks_NobodyThere_Retrying(t *testing.T) {
+// A channel to an unreachable queue manager goes into RETRYING, and Stop does not wait for it.
+func TestLinks_Unreachable_Retrying(t *testing.T) {
 	t.Parallel()
-	q, c := member(t, "QM1", "127.0.0.1:0", nil)
+	q, c := startMember(t, "QM1", "127.0.0.1:0", nil)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

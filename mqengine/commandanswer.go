@@ -14,10 +14,10 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// answer carries out one command message and puts the response messages to its reply-to queue.
+// answer executes one command message and puts the responses to its reply-to queue.
 func (s *commandServer) answer(ctx context.Context, msg *Message) error {
 	if msg.MD.MsgType != mqi.MQMT_REQUEST || msg.MD.ReplyToQ == "" {
-		s.qm.say("AMQ8507E", "Command server: a message of user '%s' is no request with a reply-to queue; it is discarded.", msg.MD.UserIdentifier)
+		s.qm.logf("AMQ8507E", "Command server: a message of user '%s' is no request with a reply-to queue; it is discarded.", msg.MD.UserIdentifier)
 		return nil
 	}
 	od := mqi.OD{ObjectName: msg.MD.ReplyToQ, ObjectQMgrName: msg.MD.ReplyToQMgr}
@@ -31,7 +31,7 @@ func (s *commandServer) answer(ctx context.Context, msg *Message) error {
 	return nil
 }
 
-// respond carries out a command and makes the response messages.
+// respond executes a command and returns the response messages.
 func (s *commandServer) respond(ctx context.Context, msg *Message) []pcf.Message {
 	m, err := pcf.Decode(msg.Body, msg.MD.Encoding)
 	refuse := func(reason mqi.Reason) []pcf.Message { return []pcf.Message{pcf.Refusal(m, reason)} }
@@ -69,8 +69,8 @@ func (s *commandServer) respond(ctx context.Context, msg *Message) []pcf.Message
 	return pcf.Responses(m, res)
 }
 
-// escape carries out MQSC that came as text. As in MQ the number in the response is
-// that of the command inside, and each object has a message of its own.
+// escape executes the MQSC text of a PCF Escape command. As in MQ, the responses carry the ID of the
+// embedded command, and there is one message for each object.
 func (s *commandServer) escape(ctx context.Context, msg *Message, text string) []pcf.Message {
 	var res mqsc.Result
 	var command int32
@@ -82,7 +82,7 @@ func (s *commandServer) escape(ctx context.Context, msg *Message, text string) [
 		res, reason = s.command(ctx, msg, cmd)
 	}
 	if strings.HasPrefix(msg.MD.ReplyToQ, replyPrefix) {
-		return pcf.EscapeResponses(pcf.CommandEscape, reason, reports(res.Responses)...)
+		return pcf.EscapeResponses(pcf.CommandEscape, reason, renderParts(res.Responses)...)
 	}
 	lines := make([]string, len(res.Responses))
 	for i, r := range res.Responses {
@@ -91,22 +91,22 @@ func (s *commandServer) escape(ctx context.Context, msg *Message, text string) [
 	return pcf.EscapeResponses(command, reason, lines...)
 }
 
-// command runs a command for the user of the message and logs every change. The reason is
-// MQRCCF_COMMAND_FAILED if the result says why the command failed.
+// command runs a command as the message's user, and logs it unless it is a DISPLAY. The reason is
+// MQRCCF_COMMAND_FAILED if the cause of the failure is in the result.
 func (s *commandServer) command(ctx context.Context, msg *Message, cmd *mqsc.Command) (mqsc.Result, mqi.Reason) {
 	failed := func(reason mqi.Reason, r mqsc.Response) (mqsc.Result, mqi.Reason) {
 		return mqsc.Result{Failed: true, Responses: []mqsc.Response{r}}, reason
 	}
 	res, err := s.commandAs(ctx, msg.MD.UserIdentifier, cmd)
 	if errors.Is(err, mqi.MQRC_NOT_AUTHORIZED) {
-		s.qm.say("AMQ8077W", "Entity '%s' of queue manager %s has insufficient authority to administer this queue manager.", msg.MD.UserIdentifier, msg.MD.ReplyToQMgr)
+		s.qm.logf("AMQ8077W", "Entity '%s' of queue manager %s has insufficient authority to administer this queue manager.", msg.MD.UserIdentifier, msg.MD.ReplyToQMgr)
 		return failed(mqi.MQRC_NOT_AUTHORIZED, mqsc.Reply("AMQ8135E"))
 	}
 	if err != nil {
 		return failed(mqi.ReasonOf(err), mqsc.Reply("AMQ8404E", err.Error()))
 	}
 	if cmd.Verb != "DISPLAY" {
-		s.qm.say(mqi.RemoteCommand, "Command server: '%s' for user '%s' of queue manager %s.", cmd, msg.MD.UserIdentifier, msg.MD.ReplyToQMgr)
+		s.qm.logf(mqi.RemoteCommand, "Command server: '%s' for user '%s' of queue manager %s.", cmd, msg.MD.UserIdentifier, msg.MD.ReplyToQMgr)
 	}
 	if res.Failed {
 		return res, mqi.MQRCCF_COMMAND_FAILED
@@ -117,7 +117,7 @@ func (s *commandServer) command(ctx context.Context, msg *Message, cmd *mqsc.Com
 // commandAs runs a command for a user. An administrator may run any; for other users the
 // authority records decide.
 func (s *commandServer) commandAs(ctx context.Context, user string, cmd *mqsc.Command) (mqsc.Result, error) {
-	if s.may(user) {
+	if s.isAdmin(user) {
 		return s.conn.Command(ctx, cmd)
 	}
 	if user == "" {
@@ -127,7 +127,7 @@ func (s *commandServer) commandAs(ctx context.Context, user string, cmd *mqsc.Co
 	if err != nil {
 		return mqsc.Result{}, err
 	}
-	defer func() { _ = conn.Disconnect(ctx) }() // it holds nothing
+	defer func() { _ = conn.Disconnect(ctx) }() // there is nothing to commit
 	res, err := conn.Command(ctx, cmd)
 	if err == nil && res.Failed && len(res.Responses) > 0 && res.Responses[0].ID == "AMQ8135E" {
 		err = mqi.MQRC_NOT_AUTHORIZED
@@ -135,13 +135,13 @@ func (s *commandServer) commandAs(ctx context.Context, user string, cmd *mqsc.Co
 	return res, err
 }
 
-// reports renders responses as runmqsc prints them, in parts that fit a message. The
-// mqsc command of every release prints them as they come.
-func reports(responses []mqsc.Response) []string {
+// renderParts formats responses as runmqsc prints them, split into parts of about replyTextMax bytes. The mqsc
+// command of every release prints the parts unchanged.
+func renderParts(responses []mqsc.Response) []string {
 	var out []string
 	var b []byte
 	for _, r := range responses {
-		if b = r.AppendText(b); len(b) >= replyText {
+		if b = r.AppendText(b); len(b) >= replyTextMax {
 			out, b = append(out, string(b)), b[:0]
 		}
 	}
@@ -151,13 +151,13 @@ func reports(responses []mqsc.Response) []string {
 	return out
 }
 
-// reply puts one response message. It lives as long as somebody may wait for it, and
-// one that nobody waits for any more is no dead letter.
+// reply puts one response message. It expires after replyExpiry, and is discarded rather than dead-lettered if
+// it cannot be delivered.
 func (s *commandServer) reply(ctx context.Context, od mqi.OD, to *Message, body []byte) error {
 	md := mqi.NewMD()
 	md.MsgType, md.Format, md.CorrelId = mqi.MQMT_REPLY, pcf.Format, to.MD.MsgId
 	md.Priority, md.Persistence, md.Report = to.MD.Priority, mqi.MQPER_NOT_PERSISTENT, mqi.MQRO_DISCARD_MSG
-	md.Expiry = int32(replyLife / (100 * time.Millisecond))
+	md.Expiry = int32(replyExpiry / (100 * time.Millisecond))
 	_, err := s.conn.Put1(ctx, od, &Message{MD: md, Body: body}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT | mqi.MQPMO_FAIL_IF_QUIESCING})
 	return err
 }

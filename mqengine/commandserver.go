@@ -15,30 +15,28 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// commandQueue is where commands in PCF are put, by local applications and,
-// through channels, by those of other queue managers.
+// commandQueue receives PCF commands from local applications and, through channels, from other queue managers.
 const commandQueue = "SYSTEM.ADMIN.COMMAND.QUEUE"
 
-// commandServerTag is the APPLTAG of the command server, MQ's name of its program.
+// commandServerTag is the APPLTAG of the command server. It is the program's name in IBM MQ.
 const commandServerTag = "amqpcsea"
 
 const (
-	// commandRetry is how long the command server leaves a queue alone that it cannot get from.
+	// commandRetry is how long the command server waits after it failed to get from its queue.
 	commandRetry = 5 * time.Second
-	// replyText is how much text of a response goes into one message, and replyLife how long that waits to be got.
-	replyText = 64 << 10
-	replyLife = 10 * time.Minute
+	// replyTextMax is the amount of text in one response message, and replyExpiry is the message's lifetime.
+	replyTextMax = 64 << 10
+	replyExpiry  = 10 * time.Minute
 )
 
-// commandServer carries out the PCF messages of the command queue, one after the
-// other, and answers to their reply-to queue. It is an application of this process
-// like any other; its goroutine ends with its connection.
+// commandServer executes the PCF messages on the command queue in order, and answers to their reply-to queues.
+// It connects like any other in-process application. Its goroutine ends with the queue manager.
 type commandServer struct {
-	qm   *QueueManager
-	conn Conn
-	may  func(user string) bool
-	said mqi.Reason // the last trouble with the queue, told once
-	wg   sync.WaitGroup
+	qm         *QueueManager
+	conn       Conn
+	isAdmin    func(user string) bool
+	lastReason mqi.Reason // the last failure to read the queue, so that it is logged only once
+	wg         sync.WaitGroup
 
 	tried     chan struct{} // closed after the first attempt to open the queue
 	triedOnce sync.Once
@@ -48,12 +46,12 @@ func newCommandServer(q *QueueManager) *commandServer {
 	return &commandServer{qm: q, tried: make(chan struct{})}
 }
 
-// start begins to serve, unless SCMDSERV(MANUAL) left the command server out.
+// start starts the server's goroutine. s is nil with SCMDSERV(MANUAL).
 func (s *commandServer) start() {
 	if s == nil {
 		return
 	}
-	s.may = administrators(s.qm.socket)
+	s.isAdmin = adminCheck(s.qm.socket)
 	s.wg.Go(func() { s.run(context.Background()) }) // every call ends with the connection
 }
 
@@ -79,8 +77,8 @@ func (s *commandServer) wait() {
 	}
 }
 
-// run is the goroutine: it serves until the queue manager ends, and begins anew
-// when its queue could not be got from or somebody stopped its connection.
+// run serves commands until the queue manager ends. It reconnects after a get fails or its connection is
+// stopped.
 func (s *commandServer) run(ctx context.Context) {
 	appl := qmgr.Appl{Tag: commandServerTag, PID: os.Getpid(), UserID: userName(os.Geteuid())}
 	for {
@@ -88,15 +86,15 @@ func (s *commandServer) run(ctx context.Context) {
 		if err == nil {
 			s.conn = conn
 			err = s.serve(ctx)
-			_ = conn.Disconnect(ctx) // it may be gone
+			_ = conn.Disconnect(ctx) // the connection may be broken already
 		}
 		s.markTried()
 		switch reason := mqi.ReasonOf(err); {
 		case reason == mqi.MQRC_Q_MGR_QUIESCING, reason == mqi.MQRC_Q_MGR_STOPPING:
 			return
-		case reason != s.said && !s.qm.ended():
-			s.qm.say("AMQ8506E", "Command server MQGET request failed with reason code %v; it is tried again.", err)
-			s.said = reason
+		case reason != s.lastReason && !s.qm.ended():
+			s.qm.logf("AMQ8506E", "Command server MQGET request failed with reason code %v; it is tried again.", err)
+			s.lastReason = reason
 		}
 		select {
 		case <-s.qm.ending:
@@ -118,23 +116,23 @@ func (s *commandServer) serve(ctx context.Context) error {
 		MaxLength: -1, WaitInterval: mqi.MQWI_UNLIMITED,
 	}
 	for {
-		// Not in a unit of work: after a crash a command was carried out once or not at all.
+		// Get outside syncpoint, so that a command runs at most once across a crash.
 		msg, err := s.conn.Get(ctx, h, mqi.MD{}, gmo)
 		if err != nil {
 			return errors.Join(err, s.conn.Close(ctx, h, 0))
 		}
-		s.said = mqi.MQRC_NONE
+		s.lastReason = mqi.MQRC_NONE
 		if err := s.answer(ctx, msg); err != nil {
-			s.qm.say("AMQ8507E", "Command server MQPUT1 request for the reply to user '%s' at %s(%s) failed: %v",
+			s.qm.logf("AMQ8507E", "Command server MQPUT1 request for the reply to user '%s' at %s(%s) failed: %v",
 				msg.MD.UserIdentifier, msg.MD.ReplyToQMgr, msg.MD.ReplyToQ, err)
 		}
 	}
 }
 
-// administrators says which users may administer this queue manager by messages:
-// those who could open its socket. As in MQ it is the user of the message that
-// counts, and the name is believed.
-func administrators(socket string) func(name string) bool {
+// adminCheck returns a function that reports whether a user may administer this queue manager by message.
+// That is true of the users who could open its socket. As in MQ, the user name comes from the message and is
+// not authenticated.
+func adminCheck(socket string) func(name string) bool {
 	own := userName(os.Geteuid())
 	group := ""
 	if info, err := os.Stat(socket); err == nil {

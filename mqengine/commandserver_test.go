@@ -21,7 +21,7 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// admin is a connection whose messages carry the user of this process.
+// admin returns a connection whose messages carry the user of this process.
 func admin(t testing.TB, q *QueueManager) Conn {
 	t.Helper()
 	c, err := q.Connect(testContext(t), qmgr.Appl{Tag: "admin", UserID: userName(os.Geteuid())})
@@ -41,8 +41,8 @@ func parse(t testing.TB, text string) *mqsc.Command {
 	return cmd
 }
 
-// remotely runs a command through the command queue and wants it to succeed or fail.
-func remotely(t testing.TB, r *Remote, text string, failed bool) string {
+// runRemote runs a command through the command queue, checks that it fails or succeeds, and returns the text.
+func runRemote(t testing.TB, r *Remote, text string, failed bool) string {
 	t.Helper()
 	res, err := r.Command(testContext(t), parse(t, text))
 	if err != nil || res.Failed != failed {
@@ -51,8 +51,8 @@ func remotely(t testing.TB, r *Remote, text string, failed bool) string {
 	return res.Text
 }
 
-// layout is a result as runmqsc prints it.
-func layout(res mqsc.Result) string {
+// formatResult formats a result as runmqsc prints it.
+func formatResult(res mqsc.Result) string {
 	var b []byte
 	for _, r := range res.Responses {
 		b = r.AppendText(b)
@@ -62,7 +62,7 @@ func layout(res mqsc.Result) string {
 
 func openRemote(t testing.TB, c Conn) *Remote {
 	t.Helper()
-	r, err := OpenRemote(testContext(t), c, "QM1", within)
+	r, err := OpenRemote(testContext(t), c, "QM1", testTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,36 +71,36 @@ func openRemote(t testing.TB, c Conn) *Remote {
 
 func TestCommandServer_AnswersAsRunmqsc(t *testing.T) {
 	t.Parallel()
-	q := startMemory(t, foundMemory(t))
+	q := startMemory(t, newMemoryStore(t))
 	c := admin(t, q)
 	r := openRemote(t, c)
-	remotely(t, r, "DEFINE QLOCAL(A)", false)
-	if text := remotely(t, r, "DISPLAY QLOCAL(A) PUT", false); text != layout(run(t, c, "DISPLAY QLOCAL(A) PUT")) {
+	runRemote(t, r, "DEFINE QLOCAL(A)", false)
+	if text := runRemote(t, r, "DISPLAY QLOCAL(A) PUT", false); text != formatResult(run(t, c, "DISPLAY QLOCAL(A) PUT")) {
 		t.Errorf("the answer is %q", text)
 	}
-	if text := remotely(t, r, "DEFINE QLOCAL(A)", true); !strings.HasPrefix(text, "AMQ8150E") {
+	if text := runRemote(t, r, "DEFINE QLOCAL(A)", true); !strings.HasPrefix(text, "AMQ8150E") {
 		t.Errorf("the answer is %q", text)
 	}
 	// An answer of more than one part.
 	for i := range 120 {
 		run(t, c, "DEFINE QLOCAL(LONG."+strings.Repeat("X", i/26+1)+string(rune('A'+i%26))+") DESCR('"+strings.Repeat("d", 60)+"')")
 	}
-	want := layout(run(t, c, "DISPLAY QUEUE(*) ALL"))
-	if len(want) < 2*replyText {
+	want := formatResult(run(t, c, "DISPLAY QUEUE(*) ALL"))
+	if len(want) < 2*replyTextMax {
 		t.Fatalf("the answer has only %d bytes", len(want))
 	}
-	// The reply queue, one of the queues, is read from meanwhile.
-	if got := remotely(t, r, "DISPLAY QUEUE(LONG.*) ALL", false); got != layout(run(t, c, "DISPLAY QUEUE(LONG.*) ALL")) {
-		t.Errorf("%d bytes came, not those of a local answer", len(got))
+	// Leave out the reply queue, whose state changes while the answer is read.
+	if got := runRemote(t, r, "DISPLAY QUEUE(LONG.*) ALL", false); got != formatResult(run(t, c, "DISPLAY QUEUE(LONG.*) ALL")) {
+		t.Errorf("the remote answer (%d bytes) differs from the local one", len(got))
 	}
 }
 
-// answerOn gets the messages of one answer.
-func answerOn(t testing.TB, c Conn, replies Handle) []*pcf.Message {
+// getResponses gets all messages of one response.
+func getResponses(t testing.TB, c Conn, replies Handle) []*pcf.Message {
 	t.Helper()
 	var out []*pcf.Message
 	for {
-		gmo := mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: int32(within / time.Millisecond), MaxLength: -1}
+		gmo := mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: int32(testTimeout / time.Millisecond), MaxLength: -1}
 		msg, err := c.Get(testContext(t), replies, mqi.NewMD(), gmo)
 		if err != nil {
 			t.Fatalf("after %v: %v", out, err)
@@ -115,8 +115,8 @@ func answerOn(t testing.TB, c Conn, replies Handle) []*pcf.Message {
 	}
 }
 
-// ask sends a PCF command and gets its answer.
-func ask(t testing.TB, c Conn, m *pcf.Message) []*pcf.Message {
+// sendPCF sends a PCF command and returns the responses.
+func sendPCF(t testing.TB, c Conn, m *pcf.Message) []*pcf.Message {
 	t.Helper()
 	model := mqi.OD{ObjectName: "SYSTEM.DEFAULT.MODEL.QUEUE", DynamicQName: "TEST.*"}
 	replies, opened, err := c.Open(testContext(t), model, mqi.MQOO_INPUT_EXCLUSIVE)
@@ -129,13 +129,13 @@ func ask(t testing.TB, c Conn, m *pcf.Message) []*pcf.Message {
 	if _, err := c.Put1(testContext(t), mqi.OD{ObjectName: commandQueue}, &Message{MD: md, Body: m.Append(nil)}, mqi.PMO{}); err != nil {
 		t.Fatal(err)
 	}
-	return answerOn(t, c, replies)
+	return getResponses(t, c, replies)
 }
 
-// A program that speaks PCF gets what MQSC would answer, one message for each object.
+// A PCF inquiry returns the same data as the MQSC command, with one message for each object.
 func TestCommandServer_Inquiries(t *testing.T) {
 	t.Parallel()
-	q := startMemory(t, foundMemory(t))
+	q := startMemory(t, newMemoryStore(t))
 	c := admin(t, q)
 	for _, text := range []string{"DEFINE QLOCAL(APP.A) MAXDEPTH(7)", "DEFINE QALIAS(APP.B) TARGET(APP.A)", "DEFINE NAMELIST(N) NAMES(X,Y)", "DEFINE CHANNEL(C) CHLTYPE(SVRCONN)",
 		"DEFINE PROCESS(P) APPLICID('/bin/true')", "DEFINE LISTENER(L) TRPTYPE(TCP) PORT(0)"} {
@@ -153,13 +153,13 @@ func TestCommandServer_Inquiries(t *testing.T) {
 			t.Fatal(err)
 		}
 		want := runParsed(t, c, cmd)
-		got := answer(t, ask(t, c, inquiry))
+		got := answer(t, sendPCF(t, c, inquiry))
 		if got.Failed != want.Failed || len(got.Responses) != len(want.Responses) {
 			t.Errorf("%s: %d responses, failed %t; MQSC gives %d, %t", text, len(got.Responses), got.Failed, len(want.Responses), want.Failed)
 			continue
 		}
 		for i, r := range want.Responses {
-			if d := cmp.Diff(carried(r), carried(got.Responses[i])); d != "" {
+			if d := cmp.Diff(comparableFields(r), comparableFields(got.Responses[i])); d != "" {
 				t.Errorf("%s (-MQSC +PCF):\n%s", text, d)
 			}
 		}
@@ -186,9 +186,9 @@ func answer(t testing.TB, messages []*pcf.Message) mqsc.Result {
 	return a.Result()
 }
 
-// carried are the fields that PCF carries: a blank number is left out of a message. The
-// number of connections and the command server's own state change between two looks.
-func carried(r mqsc.Response) map[string]string {
+// comparableFields returns the fields of r that must be equal in MQSC and PCF. It omits blank fields, since PCF
+// leaves out blank numbers, and fields that can change between two commands.
+func comparableFields(r mqsc.Response) map[string]string {
 	out := map[string]string{}
 	for _, f := range r.Fields {
 		if s := f.String(); s != f.Key+"( )" && !slices.Contains([]string{"QMURID", "URID", "CONNS", "HSTATE"}, f.Key) {
@@ -198,26 +198,26 @@ func carried(r mqsc.Response) map[string]string {
 	return out
 }
 
-// MQ's own answers to an Escape: the number of the command inside, one text for each object.
+// As in MQ, the responses to an Escape carry the ID of the embedded command, and there is one for each object.
 func TestCommandServer_Escape(t *testing.T) {
 	t.Parallel()
-	c := admin(t, startMemory(t, foundMemory(t)))
+	c := admin(t, startMemory(t, newMemoryStore(t)))
 	run(t, c, "DEFINE QLOCAL(APP.A)")
 	run(t, c, "DEFINE QLOCAL(APP.B)")
-	got := ask(t, c, pcf.Escape("DISPLAY QLOCAL(APP.*) PUT"))
+	got := sendPCF(t, c, pcf.Escape("DISPLAY QLOCAL(APP.*) PUT"))
 	if len(got) != 2 || got[0].Command != 13 || got[1].ResponseText() != "AMQ8409I: Display Queue details.   QUEUE(APP.B)   TYPE(QLOCAL)   PUT(ENABLED)" {
 		t.Errorf("%v: %q", got, got[len(got)-1].ResponseText())
 	}
-	got = ask(t, c, pcf.Escape("DEFINE QLOCAL(APP.A)"))
+	got = sendPCF(t, c, pcf.Escape("DEFINE QLOCAL(APP.A)"))
 	if len(got) != 1 || got[0].Command != 11 || got[0].CompCode != mqi.MQCC_FAILED || got[0].ResponseText() != "AMQ8150E: IBM MQ object already exists." {
 		t.Errorf("%v: %q", got, got[0].ResponseText())
 	}
 }
 
-// A program may also define, change and delete without MQSC.
+// PCF commands create, change and delete a queue.
 func TestCommandServer_Actions(t *testing.T) {
 	t.Parallel()
-	c := admin(t, startMemory(t, foundMemory(t)))
+	c := admin(t, startMemory(t, newMemoryStore(t)))
 	name := pcf.Param{Type: pcf.TypeString, ID: 2016, Text: "APP.A"}
 	local := pcf.Param{Type: pcf.TypeInteger, ID: 20, Int: 1}
 	for _, x := range []struct {
@@ -229,18 +229,18 @@ func TestCommandServer_Actions(t *testing.T) {
 		{8, pcf.Param{Type: pcf.TypeInteger, ID: 10, Int: 1}, 0}, {12, pcf.Param{Type: pcf.TypeInteger, ID: 1007, Int: 1}, 0},
 		{12, pcf.Param{Type: pcf.TypeInteger, ID: 1007, Int: 1}, mqi.MQRC_UNKNOWN_OBJECT_NAME},
 	} {
-		got := ask(t, c, &pcf.Message{Type: pcf.TypeCommand, Command: x.command, Sequence: 1, Last: true, Params: []pcf.Param{name, local, x.extra}})
+		got := sendPCF(t, c, &pcf.Message{Type: pcf.TypeCommand, Command: x.command, Sequence: 1, Last: true, Params: []pcf.Param{name, local, x.extra}})
 		if got[0].Reason != x.want {
 			t.Errorf("command %d: %v, want %d", x.command, got, x.want)
 		}
 	}
 }
 
-// Nothing that is put on the command queue ends the command server, and what
-// can be answered is answered with a reason code.
+// No invalid message on the command queue ends the command server. Each gets a reason code if it can be
+// answered.
 func TestCommandServer_HostileMessages(t *testing.T) {
 	t.Parallel()
-	q := startMemory(t, foundMemory(t))
+	q := startMemory(t, newMemoryStore(t))
 	c := admin(t, q)
 	run(t, c, "DEFINE QLOCAL(VICTIM)")
 	run(t, c, "DEFINE QLOCAL(REPLIES)")
@@ -260,7 +260,7 @@ func TestCommandServer_HostileMessages(t *testing.T) {
 	}
 	answered := func(what string, want mqi.Reason) {
 		t.Helper()
-		if got := answerOn(t, c, replies); got[len(got)-1].Reason != want {
+		if got := getResponses(t, c, replies); got[len(got)-1].Reason != want {
 			t.Errorf("%s: answered with %v, want %d", what, got, want)
 		}
 	}
@@ -286,29 +286,29 @@ func TestCommandServer_HostileMessages(t *testing.T) {
 	long := pcf.Escape("DISPLAY QMGR" + strings.Repeat("X", local.MaxCommand)).Append(nil)
 	run(t, c, "ALTER QLOCAL(SYSTEM.ADMIN.COMMAND.QUEUE) MAXMSGL(4194304)")
 	send(long, nil, 0)
-	answered("a command without end", pcf.ReasonStringLength)
+	answered("an overlong command", pcf.ReasonStringLength)
 	send(pcf.Escape("DROP TABLE messages\x00\x1b[2J").Append(nil), nil, 0)
 	answered("no MQSC", mqi.MQRCCF_COMMAND_FAILED)
-	// A user that may not open the socket; a message that says nobody.
+	// Unknown, blank and malformed user names are not authorized.
 	for _, name := range []string{"no-such-user", "", "root ", "../root"} {
 		send(drop, func(md *mqi.MD) { md.UserIdentifier = name }, mqi.MQPMO_SET_ALL_CONTEXT)
 		answered("user "+name, mqi.MQRC_NOT_AUTHORIZED)
 	}
-	// No way to answer: it is not carried out, and not waited for.
+	// A message without a reply-to queue is not executed, and an undeliverable reply does not block the server.
 	send(drop, func(md *mqi.MD) { md.MsgType = mqi.MQMT_DATAGRAM; md.ReplyToQ = "" }, 0)
 	ping := pcf.Escape("DISPLAY QMGR").Append(nil)
 	send(ping, func(md *mqi.MD) { md.ReplyToQ = "NOT.THERE" }, 0)
 	send(ping, func(md *mqi.MD) { md.ReplyToQMgr = "NOWHERE" }, 0)
-	send(ping, func(md *mqi.MD) { md.ReplyToQ = commandQueue }, 0) // its own answers come back to it
-	remotely(t, r, "DISPLAY QLOCAL(VICTIM)", false)
+	send(ping, func(md *mqi.MD) { md.ReplyToQ = commandQueue }, 0) // the server receives its own replies
+	runRemote(t, r, "DISPLAY QLOCAL(VICTIM)", false)
 }
 
-func TestCommandServer_SaysWhoChangedWhat(t *testing.T) {
+func TestCommandServer_LogsChangesWithUser(t *testing.T) {
 	t.Parallel()
 	q, folder := startFolder(t, dataFolder(t))
 	r := openRemote(t, admin(t, q))
-	remotely(t, r, "DEFINE QLOCAL(A)", false)
-	remotely(t, r, "DISPLAY QLOCAL(A)", false)
+	runRemote(t, r, "DEFINE QLOCAL(A)", false)
+	runRemote(t, r, "DISPLAY QLOCAL(A)", false)
 	log, err := os.ReadFile(filepath.Join(folder, "errors", "AMQERR01.LOG"))
 	if err != nil {
 		t.Fatal(err)
@@ -318,11 +318,11 @@ func TestCommandServer_SaysWhoChangedWhat(t *testing.T) {
 	}
 }
 
-// GET(DISABLED) makes the command server wait, and it goes on when that is over.
+// The command server waits while its queue has GET(DISABLED), and resumes afterwards.
 func TestCommandServer_GetDisabled_Waits(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		q, err := Start(t.Context(), Options{Name: "QM1", Store: foundMemory(t), Network: noNetwork{}})
+		q, err := Start(t.Context(), Options{Name: "QM1", Store: newMemoryStore(t), Network: noNetwork{}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -332,19 +332,19 @@ func TestCommandServer_GetDisabled_Waits(t *testing.T) {
 		synctest.Wait()
 		r.wait = 2 * time.Second
 		if _, err := r.Command(t.Context(), parse(t, "DEFINE QLOCAL(LATE)")); !errors.Is(err, ErrNoResponse) {
-			t.Errorf("while it is disabled: %v", err)
+			t.Errorf("DEFINE while gets are disabled: %v", err)
 		}
 		if _, err := r.Command(t.Context(), parse(t, "DISPLAY QLOCAL(LATE)")); !errors.Is(err, ErrNoResponse) {
-			t.Errorf("a question while it is disabled: %v", err)
+			t.Errorf("DISPLAY while gets are disabled: %v", err)
 		}
-		time.Sleep(10 * time.Minute) // it counts until it is found
+		time.Sleep(10 * time.Minute) // the expired DISPLAY counts in CURDEPTH until it is discarded
 		if depth := value(t, c, "DISPLAY QLOCAL(SYSTEM.ADMIN.COMMAND.QUEUE) CURDEPTH", "CURDEPTH"); depth != "1" {
-			t.Errorf("%s commands wait, and the question is over", depth)
+			t.Errorf("%s commands are queued, want 1: the DISPLAY should have expired", depth)
 		}
 		run(t, c, "ALTER QLOCAL(SYSTEM.ADMIN.COMMAND.QUEUE) GET(ENABLED)")
 		time.Sleep(2 * commandRetry)
 		synctest.Wait()
-		run(t, c, "DISPLAY QLOCAL(LATE)") // it was carried out, late
+		run(t, c, "DISPLAY QLOCAL(LATE)") // the delayed DEFINE was executed
 		if err := q.Stop(context.Background()); err != nil {
 			t.Error(err)
 		}
@@ -354,8 +354,8 @@ func TestCommandServer_GetDisabled_Waits(t *testing.T) {
 func TestCommandServer_RunsWhenStartReturns(t *testing.T) {
 	t.Parallel()
 	for range 20 {
-		c := connectTo(t, startMemory(t, foundMemory(t)))
-		if got := layout(run(t, c, "DISPLAY QMSTATUS CMDSERV")); !strings.Contains(got, "CMDSERV(RUNNING)") {
+		c := connectTo(t, startMemory(t, newMemoryStore(t)))
+		if got := formatResult(run(t, c, "DISPLAY QMSTATUS CMDSERV")); !strings.Contains(got, "CMDSERV(RUNNING)") {
 			t.Fatal(got)
 		}
 	}
@@ -363,10 +363,10 @@ func TestCommandServer_RunsWhenStartReturns(t *testing.T) {
 
 func TestCommandServer_Manual_DoesNotStart(t *testing.T) {
 	t.Parallel()
-	s := foundMemory(t)
+	s := newMemoryStore(t)
 	q := startMemory(t, s)
 	c := connectTo(t, q)
-	status := func(c Conn) string { return layout(run(t, c, "DISPLAY QMSTATUS CMDSERV")) }
+	status := func(c Conn) string { return formatResult(run(t, c, "DISPLAY QMSTATUS CMDSERV")) }
 	run(t, c, "ALTER QMGR SCMDSERV(MANUAL)")
 	if err := q.Stop(context.Background()); err != nil {
 		t.Fatal(err)
@@ -377,7 +377,7 @@ func TestCommandServer_Manual_DoesNotStart(t *testing.T) {
 	}
 }
 
-// Who may open the socket may administer by message: its owner, root, its group.
+// The users who may open the socket may also administer by message: its owner, root and its group.
 func TestCommandServer_Authority(t *testing.T) {
 	t.Parallel()
 	own := userName(os.Geteuid())
@@ -385,19 +385,19 @@ func TestCommandServer_Authority(t *testing.T) {
 	if err := os.WriteFile(socket, nil, 0o660); err != nil {
 		t.Fatal(err)
 	}
-	may := administrators(socket)
+	isAdmin := adminCheck(socket)
 	for name, want := range map[string]bool{own: true, "root": true, "": false, "no-such-user": false, "0": own == "0"} {
-		if may(name) != want {
+		if isAdmin(name) != want {
 			t.Errorf("user %q: %v", name, !want)
 		}
 	}
-	// A user of another group may not.
+	// A user outside the socket's group is refused.
 	if u, err := user.Lookup("nobody"); err == nil && u.Username != own {
-		if may("nobody") {
-			t.Error("nobody may")
+		if isAdmin("nobody") {
+			t.Error("user nobody is an administrator")
 		}
 	}
-	if administrators("")("nobody") {
-		t.Error("without a socket others than ourselves may")
+	if adminCheck("")("nobody") {
+		t.Error("user nobody is an administrator if there is no socket")
 	}
 }

@@ -5,18 +5,16 @@ import (
 	"github.com/situationd/situationd/mqengine/local"
 )
 
-// The connection of a local application, and what its calls take and give. Package
-// local declares them, because programs that only speak to a queue manager do not
-// need the engine.
+// These types describe the connection of a local application. They are declared in package local, so that
+// clients do not have to import the engine.
 type (
-	// Conn is a local application's connection: the same interface in this process
-	// and over qm.sock.
+	// Conn is a local application's connection, either in-process or over qm.sock.
 	Conn = local.Conn
 	// Appl describes the application that connects, as DISPLAY CONN shows it.
 	Appl = api.Appl
 	// Handle is an open object of one connection.
 	Handle = local.Handle
-	// Message is a message with its body, as MQGET gives it and MQPUT takes it.
+	// Message is a message with its body, as used by MQGET and MQPUT.
 	Message = local.Message
 	// Sample is a snapshot of local queues.
 	Sample = local.Sample
@@ -30,7 +28,7 @@ type (
 	EndMode = local.EndMode
 )
 
-// The kinds of Change. They may come combined as bits.
+// The kinds of Change. They are bits and may be combined.
 const (
 	ReadersChanged    = local.ReadersChanged
 	AttributesChanged = local.AttributesChanged
@@ -39,5 +37,5 @@ const (
 	ClusterChanged    = local.ClusterChanged
 )
 
-// ProtocolVersion is the version of the local protocol that this build speaks.
+// ProtocolVersion is the version of the local protocol that this build implements.
 const ProtocolVersion = local.ProtocolVersion

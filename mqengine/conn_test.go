@@ -13,8 +13,7 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// Every test of Conn runs for a program in the queue manager's process and for
-// one at its socket: an application must not be able to tell the difference.
+// Every test of Conn runs both in-process and over the socket, since the two must behave identically.
 func TestConn(t *testing.T) {
 	t.Parallel()
 	tests := append(conntest.Calls(),
@@ -29,7 +28,7 @@ func TestConn(t *testing.T) {
 	for _, tt := range tests {
 		t.Run("in process/"+tt.Name, func(t *testing.T) {
 			t.Parallel()
-			q := startMemory(t, foundMemory(t))
+			q := startMemory(t, newMemoryStore(t))
 			tt.Run(t, func() Conn { return connectTo(t, q) })
 		})
 		t.Run("socket/"+tt.Name, func(t *testing.T) {
@@ -56,7 +55,8 @@ func testReaders(t *testing.T, connect func() Conn) {
 	}
 }
 
-// changedSince samples without the command queue, which its server opens at a time of its own.
+// changedSince returns a sample without the command queue, whose status the command server changes
+// asynchronously.
 func changedSince(t *testing.T, c Conn, revision uint64) (*Sample, error) {
 	s, err := c.Sample(testContext(t), revision)
 	if err == nil {
@@ -85,7 +85,7 @@ func testSampleSince(t *testing.T, connect func() Conn) {
 	if second.Full || len(second.Queues) != 1 || len(second.Deleted) != 1 || second.Deleted[0] != "ONE" {
 		t.Fatalf("the second sample is %+v", second)
 	}
-	// Attributes are there although they did not change.
+	// The row has its attributes although they did not change.
 	if two := second.Queues[0]; two.Name != "TWO" || two.CurDepth != 1 || two.Attributes == nil || two.Attributes.MaxDepth != 10 {
 		t.Errorf("TWO is %+v", two)
 	}
@@ -93,7 +93,7 @@ func testSampleSince(t *testing.T, connect func() Conn) {
 	if err != nil || len(third.Queues) != 0 || third.Started != first.Started {
 		t.Errorf("the third sample is %+v, %v", third, err)
 	}
-	// Another connection goes on where this one stopped, and still gets attributes.
+	// Another connection can use the same revision, and also gets the attributes.
 	other, err := changedSince(t, connect(), first.Revision)
 	if err != nil || len(other.Queues) != 1 || other.Queues[0].Attributes == nil {
 		t.Errorf("another connection's sample is %+v, %v", other, err)
@@ -130,7 +130,7 @@ func testWatch(t *testing.T, connect func() Conn) {
 	queue := "Q"
 	expect := func(what string, kind ChangeKind) {
 		t.Helper()
-		timeout := time.NewTimer(within)
+		timeout := time.NewTimer(testTimeout)
 		defer timeout.Stop()
 		for {
 			select {
@@ -176,7 +176,7 @@ func testMove(t *testing.T, connect func() Conn) {
 	c := connect()
 	run(t, c, "DEFINE QLOCAL(Q)")
 	put(t, c, open(t, c, "Q", mqi.MQOO_OUTPUT), "stays", 0)
-	// Nobody else has the queue, so nothing moves, and the result says why.
+	// The queue has no other instance, so nothing moves.
 	res, err := c.Move(testContext(t), qmgr.MoveReq{From: "Q", To: "Q", Max: 50})
 	if err != nil {
 		t.Fatal(err)

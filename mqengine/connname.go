@@ -5,8 +5,8 @@ import (
 	"os"
 )
 
-// connName is host(port) of a bound address, as CONNAME has it; blank for none.
-// Others reach a listener on every address under the host's name.
+// connName formats a listener address as host(port) for CONNAME, or returns "" if there is none. A wildcard
+// address is replaced by the host name.
 func connName(addr string) string {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil || port == "" {

@@ -19,23 +19,22 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// CreateOptions is how a queue manager is created.
+// CreateOptions configures [Create].
 type CreateOptions struct {
 	Data string // the data folder, see DataDir
 	Name string
-	// MQSC are files of commands that are run once, as part of the creation.
+	// MQSC lists command files that are run once, during the creation.
 	MQSC []string
 	// Commands are run before the files.
 	Commands []string
-	// Listen is the address of the listener at the first start, unless Options name another;
-	// see FormerListen.
+	// Listen is the listener address for the first start, unless Options.Listen overrides it. See FormerListen.
 	Listen string
-	// Workload is the order of choice while the files run.
+	// Workload is the order of the workload algorithm while the files run.
 	Workload workload.Order
 	Logger   hclog.Logger
 	Reserve  int64
-	// Refused gets each command of the files that is refused; without it Create returns
-	// the first one as its error, after everything else was done.
+	// Refused is called for each command that is refused. If it is nil, Create completes the creation and then
+	// returns the first refusal as its error.
 	Refused func(*ScriptError)
 	// Remark receives the remarks on commands that are accepted but have no effect, or less
 	// effect than in MQ. Optional.
@@ -44,13 +43,13 @@ type CreateOptions struct {
 	Inserts map[string]string
 }
 
-// ErrExists means that a queue manager of that name exists already.
+// ErrExists means that a queue manager of that name already exists.
 var ErrExists = errors.New("queue manager exists already")
 
 // ScriptError is a command of an MQSC file that was refused. The queue manager was
 // created, and the other commands were run.
 type ScriptError struct {
-	File string // blank for a command that came from no file
+	File string // blank if the command did not come from a file
 	Line int
 	Text string // the command
 	Why  string // the replies
@@ -63,7 +62,7 @@ func (e *ScriptError) Error() string {
 	return fmt.Sprintf("%s:%d: %s: %s", e.File, e.Line, e.Text, e.Why)
 }
 
-// UnreadableError is an MQSC file that cannot be read: nothing was done.
+// UnreadableError means that an MQSC file cannot be read. The queue manager was not created.
 type UnreadableError struct{ Err error }
 
 func (e *UnreadableError) Error() string { return fmt.Sprintf("MQSC file: %v", e.Err) }
@@ -115,9 +114,9 @@ func create(ctx context.Context, o CreateOptions) (err error) {
 		return fmt.Errorf("create queue manager %s: %w", o.Name, err)
 	}
 	defer func() { err = errors.Join(err, release()) }()
-	err = fill(ctx, work, o, files)
+	err = populateFolder(ctx, work, o, files)
 	if err == nil {
-		if err = appear(work, folder); errors.Is(err, os.ErrExist) {
+		if err = publishFolder(work, folder); errors.Is(err, os.ErrExist) {
 			err = fmt.Errorf("%s: %w", o.Name, ErrExists)
 		}
 	}
@@ -127,8 +126,8 @@ func create(ctx context.Context, o CreateOptions) (err error) {
 	return nil
 }
 
-// fill makes the contents of a queue manager's folder.
-func fill(ctx context.Context, work string, o CreateOptions, files scripts) error {
+// populateFolder creates the queue manager's files in the work folder.
+func populateFolder(ctx context.Context, work string, o CreateOptions, files scripts) error {
 	inner := filepath.Join(work, "qm")
 	if err := os.Mkdir(inner, 0o750); err != nil {
 		return fmt.Errorf("create queue manager %s: %w", o.Name, err)
@@ -141,7 +140,7 @@ func fill(ctx context.Context, work string, o CreateOptions, files scripts) erro
 	if err != nil {
 		return fmt.Errorf("create queue manager %s: %w", o.Name, err)
 	}
-	if err := found(s, o.Name); err != nil {
+	if err := initStore(s, o.Name); err != nil {
 		return errors.Join(fmt.Errorf("create queue manager %s: %w", o.Name, err), s.Close())
 	}
 	if err := s.Close(); err != nil {
@@ -158,8 +157,8 @@ func fill(ctx context.Context, work string, o CreateOptions, files scripts) erro
 	return runScripts(ctx, inner, o, files)
 }
 
-// found writes the records of a new queue manager.
-func found(s store.Store, name string) error {
+// initStore writes the records of a new queue manager to an empty store.
+func initStore(s store.Store, name string) error {
 	if err := s.Space(); err != nil {
 		return err
 	}
@@ -169,23 +168,23 @@ func found(s store.Store, name string) error {
 		return err
 	}
 	fx.Unit.Sync = true
-	if _, err := s.Load(nothing{}); err != nil {
+	if _, err := s.Load(emptyStoreVisitor{}); err != nil {
 		return err
 	}
 	return s.Apply(&fx.Unit)
 }
 
-// nothing visits a store that must be empty.
-type nothing struct{}
+// emptyStoreVisitor is a visitor for Store.Load that fails on any record or message.
+type emptyStoreVisitor struct{}
 
-func (nothing) Record(string, []byte) error { return errors.New("the store is not empty") }
+func (emptyStoreVisitor) Record(string, []byte) error { return errors.New("the store is not empty") }
 
-func (nothing) Message(uint32, uint64, []byte) (store.BodyID, error) {
+func (emptyStoreVisitor) Message(uint32, uint64, []byte) (store.BodyID, error) {
 	return 0, errors.New("the store is not empty")
 }
 
-// syncAtClose is the store of a queue manager that is being created. A crash discards it
-// anyway, so thousands of definitions share one sync.
+// syncAtClose wraps the store of a queue manager that is being created, and syncs only in Close. A crash
+// discards that store anyway, so thousands of definitions can share one sync.
 type syncAtClose struct{ *store.Pebble }
 
 func (s syncAtClose) Apply(u *store.Unit) error { return s.Pebble.Apply(&store.Unit{Ops: u.Ops}) }
@@ -194,7 +193,7 @@ func (s syncAtClose) Close() error {
 	return errors.Join(s.Pebble.Apply(&store.Unit{Sync: true}), s.Pebble.Close())
 }
 
-// runScripts starts the new queue manager where nobody sees it, and runs the files.
+// runScripts starts the new queue manager without a socket or network, and runs the commands and files.
 func runScripts(ctx context.Context, inner string, o CreateOptions, files scripts) error {
 	s, err := store.OpenPebble(storePath(inner), store.Options{Reserve: o.Reserve, MustExist: true})
 	if err != nil {
@@ -217,7 +216,7 @@ func runScripts(ctx context.Context, inner string, o CreateOptions, files script
 	return errors.Join(err, q.Stop(ctx))
 }
 
-// script is what runs a file of the creation.
+// script returns the runner for one MQSC file.
 func (o *CreateOptions) script(conn Conn, name string) *script {
 	return &script{
 		conn: conn, name: name, inserts: mqsc.Inserts(o.Name, o.Inserts),
@@ -225,14 +224,14 @@ func (o *CreateOptions) script(conn Conn, name string) *script {
 	}
 }
 
-// appear gives the finished folder its name.
-func appear(work, folder string) error {
+// publishFolder renames the finished folder to its final name.
+func publishFolder(work, folder string) error {
 	inner := filepath.Join(work, "qm")
 	if err := atomicfile.SyncDir(inner); err != nil {
 		return err
 	}
 	if err := os.Rename(inner, folder); err != nil {
-		// A folder that is not empty is in the way: somebody was faster.
+		// The folder exists if another process created the queue manager first.
 		if there, e := exists(folder); e == nil && there {
 			return os.ErrExist
 		}
@@ -241,7 +240,7 @@ func appear(work, folder string) error {
 	return errors.Join(atomicfile.SyncDir(filepath.Dir(folder)), os.Remove(work))
 }
 
-// scripts are open MQSC files: opened before anything is made, so that a wrong name costs nothing.
+// scripts are open MQSC files. They are opened first, so that a wrong name fails before anything is created.
 type scripts []*os.File
 
 func openScripts(names []string) (scripts, error) {
@@ -265,6 +264,6 @@ func openScripts(names []string) (scripts, error) {
 
 func (s scripts) close() {
 	for _, f := range s {
-		_ = f.Close() // only read
+		_ = f.Close() // opened read-only
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// systemData is where root keeps data.
+// systemData is the default data folder of root.
 const systemData = "/var/lib/situationd"
 
 // DataDir returns the data folder: asked if it is set, else SITUATIOND_DATA, else
@@ -41,8 +41,7 @@ func DataDir(asked string, getenv func(string) string, uid int) (string, error) 
 	return abs, nil
 }
 
-// FolderName is the name of the folder of a queue manager: names may hold
-// characters that folders may not.
+// FolderName returns the folder name for a queue manager. It replaces the characters '/' and '%' of MQ names.
 func FolderName(qmgr string) (string, error) {
 	if err := object.CheckName(object.QMgr, qmgr); err != nil {
 		return "", fmt.Errorf("queue manager: %w", err)
@@ -53,17 +52,17 @@ func FolderName(qmgr string) (string, error) {
 	return strings.NewReplacer("/", "&", "%", "~").Replace(qmgr), nil
 }
 
-// qmgrOfFolder is the inverse of FolderName; false if no queue manager has such a folder.
+// qmgrOfFolder is the inverse of FolderName. It returns false if no valid name maps to folder.
 func qmgrOfFolder(folder string) (string, bool) {
 	name := strings.NewReplacer("&", "/", "~", "%").Replace(folder)
 	back, err := FolderName(name)
 	return name, err == nil && back == folder
 }
 
-// qmgrsDir holds a folder for each queue manager.
+// qmgrsDir returns the folder that contains the folders of all queue managers.
 func qmgrsDir(data string) string { return filepath.Join(data, "qmgrs") }
 
-// Folder is the folder of a queue manager under data, whether or not it exists.
+// Folder returns the folder of a queue manager under data, whether or not it exists.
 func Folder(data, qmgr string) (string, error) {
 	name, err := FolderName(qmgr)
 	if err != nil {
@@ -72,7 +71,7 @@ func Folder(data, qmgr string) (string, error) {
 	return filepath.Join(qmgrsDir(data), name), nil
 }
 
-// SocketPath is the socket of local applications in a queue manager's folder.
+// SocketPath returns the path of the socket for local applications in a queue manager's folder.
 func SocketPath(folder string) string { return filepath.Join(folder, "qm.sock") }
 
 func storePath(folder string) string { return filepath.Join(folder, "store") }

@@ -20,14 +20,14 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// disk is a file system in memory that a power failure can hit, and whose n-th
-// write, sync or rename fails.
+// disk is an in-memory file system that can simulate a power failure. The write, sync or rename whose number
+// equals at fails with EIO.
 type disk struct {
 	mem   *vfs.MemFS
 	fs    vfs.FS
 	count atomic.Int64
 	at    atomic.Int64
-	hook  atomic.Pointer[func()] // runs before each of them
+	hook  atomic.Pointer[func()] // runs before each write, sync or rename
 }
 
 func newDisk(mem *vfs.MemFS) *disk {
@@ -58,15 +58,15 @@ func (d *disk) start(t *testing.T, logger hclog.Logger) (*QueueManager, error) {
 	return Start(testContext(t), Options{Name: "QM1", Store: s, Network: noNetwork{}, Logger: logger})
 }
 
-// founded is a disk with a new queue manager that has the queues Q and LOG.
-func founded(t *testing.T) *disk {
+// newDiskWithQMgr returns a disk with a new queue manager that has the queues Q and LOG.
+func newDiskWithQMgr(t *testing.T) *disk {
 	t.Helper()
 	d := newDisk(vfs.NewCrashableMem())
 	s, err := store.OpenPebble("store", store.Options{FS: d.fs})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(found(s, "QM1"), s.Close()); err != nil {
+	if err := errors.Join(initStore(s, "QM1"), s.Close()); err != nil {
 		t.Fatal(err)
 	}
 	q, err := d.start(t, nil)
@@ -82,27 +82,27 @@ func founded(t *testing.T) *disk {
 	return d
 }
 
-// ledger is what applications were answered. The fate of a unit whose answer
-// never came is open; all of it happened or nothing.
+// ledger records the commits that applications requested, and which of them were acknowledged. An
+// unacknowledged unit of work may or may not have been committed, but never in part.
 type ledger struct {
 	mu    sync.Mutex
-	put   map[string]bool // answered: true
-	got   map[string]bool // answered: true; asked for: false
-	units [][]string      // of puts: they are there as a whole or not at all
+	put   map[string]bool // by message; true once the commit is acknowledged
+	got   map[string]bool // likewise for gets
+	units [][]string      // the messages of each unit of puts
 }
 
 func newLedger() *ledger { return &ledger{put: map[string]bool{}, got: map[string]bool{}} }
 
-func (l *ledger) note(book map[string]bool, ids []string, answered bool) {
+func (l *ledger) note(commits map[string]bool, ids []string, answered bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, id := range ids {
-		book[id] = answered
+		commits[id] = answered
 	}
 }
 
-// work puts and gets in units of work until the end or the first error: what is
-// got goes to LOG in the same unit.
+// work runs random units of puts or gets, for the given number of rounds or until the first error. Each message
+// that it gets is put to LOG in the same unit.
 func (l *ledger) work(c Conn, name string, r *rand.Rand, rounds int) error {
 	ctx := context.Background()
 	q, _, err := c.Open(ctx, mqi.OD{ObjectName: "Q"}, outputAndInput)
@@ -170,7 +170,7 @@ func (l *ledger) gets(ctx context.Context, c Conn, q, log Handle, r *rand.Rand) 
 	return err
 }
 
-// snapshot is what was answered up to now: a power failure that comes later must keep it.
+// snapshot copies the ledger. Everything acknowledged in the copy must survive a later power failure.
 func (l *ledger) snapshot() *ledger {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -184,9 +184,9 @@ func (l *ledger) snapshot() *ledger {
 	return s
 }
 
-// balance starts the queue manager of a disk and compares. all knows everything
-// that was ever asked for, l what had been answered when the disk stopped.
-func (l *ledger) balance(t *testing.T, what string, mem *vfs.MemFS, all *ledger) {
+// verify starts the queue manager on mem and checks its queues. l holds the commits that were acknowledged when
+// the disk stopped, and all holds every commit that was ever requested.
+func (l *ledger) verify(t *testing.T, what string, mem *vfs.MemFS, all *ledger) {
 	t.Helper()
 	q, err := newDisk(mem).start(t, nil)
 	if err != nil {
@@ -207,12 +207,12 @@ func (l *ledger) balance(t *testing.T, what string, mem *vfs.MemFS, all *ledger)
 	}
 	for id, answered := range l.got {
 		if answered && read[id] == 0 {
-			t.Errorf("%s: the get of %s was committed and forgotten", what, id)
+			t.Errorf("%s: the get of %s was committed but is lost", what, id)
 		}
 	}
 	for id, n := range waiting {
 		if _, asked := all.put[id]; n > 1 || !asked {
-			t.Errorf("%s: %s is there %d times; was its commit asked for? %v", what, id, n, asked)
+			t.Errorf("%s: %s is present %d times; commit requested: %v", what, id, n, asked)
 		}
 	}
 	for _, unit := range all.units {
@@ -221,7 +221,7 @@ func (l *ledger) balance(t *testing.T, what string, mem *vfs.MemFS, all *ledger)
 			there += min(waiting[id], 1)
 		}
 		if there != 0 && there != len(unit) {
-			t.Errorf("%s: of the unit %v only %d are there", what, unit, there)
+			t.Errorf("%s: unit %v is partial: only %d messages are present", what, unit, there)
 		}
 	}
 	if err := q.Stop(testContext(t)); err != nil {
@@ -229,7 +229,7 @@ func (l *ledger) balance(t *testing.T, what string, mem *vfs.MemFS, all *ledger)
 	}
 }
 
-// drain counts the bodies on a queue.
+// drain empties a queue and counts how often each body occurs.
 func drain(t *testing.T, c Conn, queue string) map[string]int {
 	t.Helper()
 	h := open(t, c, queue, mqi.MQOO_INPUT_SHARED)
@@ -246,12 +246,11 @@ func drain(t *testing.T, c Conn, queue string) map[string]int {
 	}
 }
 
-// The power fails again and again under a whole queue manager at work, and the
-// disk keeps nothing, or some, of what was not synced: what was committed is
-// there, once, and no unit of work is there by halves.
-func TestQueueManager_PowerFails_LedgerBalances(t *testing.T) {
+// The test simulates repeated power failures under load, which lose some or all unsynced data. Every committed
+// message must be present exactly once, and no unit of work may be partial.
+func TestQueueManager_PowerFails_KeepsCommits(t *testing.T) {
 	t.Parallel()
-	d := founded(t)
+	d := newDiskWithQMgr(t)
 	q, err := d.start(t, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -273,39 +272,39 @@ func TestQueueManager_PowerFails_LedgerBalances(t *testing.T) {
 		if seen++; seen%3 != 0 || len(cuts) == 40 {
 			return
 		}
-		answered := l.snapshot() // before the cut: the disk may know more
+		answered := l.snapshot() // before the clone, so that the disk is at least as new
 		cuts = append(cuts, cut{answered, d.mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: r.IntN(2) * r.IntN(101), RNG: r})})
 	}
 	d.hook.Store(&hook)
-	var crews sync.WaitGroup
+	var workers sync.WaitGroup
 	for i := range 4 {
 		c := connectTo(t, q)
-		crews.Go(func() {
+		workers.Go(func() {
 			if err := l.work(c, fmt.Sprint(i), rand.New(rand.NewPCG(uint64(i), 7)), 120); err != nil {
 				t.Error(err)
 			}
 		})
 	}
-	crews.Wait()
+	workers.Wait()
 	if err := q.Stop(testContext(t)); err != nil {
 		t.Fatal(err)
 	}
 	d.hook.Store(nil)
 	for i, c := range cuts {
-		c.answered.balance(t, fmt.Sprint("power failure ", i), c.mem, l)
+		c.answered.verify(t, fmt.Sprint("power failure ", i), c.mem, l)
 	}
-	l.balance(t, "in the end", d.mem, l)
+	l.verify(t, "in the end", d.mem, l)
 	t.Logf("%d power failures, %d messages put", len(cuts), len(l.put))
 	if len(cuts) < 15 || len(l.put) < 100 {
-		t.Errorf("the run shows too little")
+		t.Errorf("too few power failures or messages for a meaningful test")
 	}
 }
 
-// Every write, sync and rename of a run fails once: the queue manager ends with
-// one line that says why, and the next start has everything that was answered.
-func TestQueueManager_AnyWriteFails_EndsWithOneLineAndLedgerBalances(t *testing.T) {
+// Each write, sync and rename of a run fails in turn. The queue manager must end with a one-line error, and the
+// next start must have every acknowledged commit.
+func TestQueueManager_AnyWriteFails_EndsAndKeepsCommits(t *testing.T) {
 	t.Parallel()
-	base := founded(t)
+	base := newDiskWithQMgr(t)
 	failed := 0
 	for n := int64(1); ; n++ {
 		d := newDisk(base.mem.CrashClone(vfs.CrashCloneCfg{}))
@@ -320,7 +319,7 @@ func TestQueueManager_AnyWriteFails_EndsWithOneLineAndLedgerBalances(t *testing.
 	}
 	t.Logf("%d faults ended the queue manager", failed)
 	if failed < 10 {
-		t.Error("the faults reach too little")
+		t.Error("too few faults ended the queue manager for a meaningful test")
 	}
 }
 
@@ -346,8 +345,8 @@ func (d *disk) oneFault(t *testing.T, n int64) (ended bool, l *ledger) {
 				t.Errorf("%s: the queue manager ended with %v, want one line with the disk's reason", what, q.Err())
 			}
 			mu.Lock()
-			if told := strings.Count(lines.String(), "[ERROR]"); told > 1 {
-				t.Errorf("%s: %d lines tell of the error:\n%s", what, told, lines.String())
+			if errorLines := strings.Count(lines.String(), "[ERROR]"); errorLines > 1 {
+				t.Errorf("%s: the error is logged %d times:\n%s", what, errorLines, lines.String())
 			}
 			mu.Unlock()
 		} else if err := q.Stop(testContext(t)); err != nil && !errors.Is(err, syscall.EIO) {
@@ -356,6 +355,6 @@ func (d *disk) oneFault(t *testing.T, n int64) (ended bool, l *ledger) {
 	case !errors.Is(err, syscall.EIO):
 		t.Errorf("%s: the start gives %v", what, err)
 	}
-	l.snapshot().balance(t, what+", after a power failure", d.mem.CrashClone(vfs.CrashCloneCfg{}), l)
+	l.snapshot().verify(t, what+", after a power failure", d.mem.CrashClone(vfs.CrashCloneCfg{}), l)
 	return ended, l
 }

@@ -10,29 +10,30 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// endRetry is how often a queue manager is tried that is still starting.
+// endRetry is the interval between attempts to connect to a queue manager that is still starting.
 const endRetry = 20 * time.Millisecond
 
 // endTag is the APPLTAG of the command that ends a queue manager.
 const endTag = "endmqm"
 
-// quiesce begins a controlled end, once; a later call only changes how long it may take.
+// quiesce begins a controlled end, which becomes immediate after within if that is positive. Later calls only
+// replace the time limit.
 func (q *QueueManager) quiesce(within time.Duration) {
 	q.quiesceMu.Lock()
 	defer q.quiesceMu.Unlock()
-	if q.patience != nil {
-		q.patience.Stop()
+	if q.quiesceTimer != nil {
+		q.quiesceTimer.Stop()
 	}
 	if within > 0 {
-		q.patience = time.AfterFunc(within, func() { q.end(nil) })
+		q.quiesceTimer = time.AfterFunc(within, func() { q.end(nil) })
 	}
 	if q.isQuiescing.Swap(true) {
 		return
 	}
-	q.say("AMQ8156I", "The queue manager is quiescing.")
+	q.logf("AMQ8156I", "The queue manager is quiescing.")
 	if q.lock != nil {
 		if err := q.lock.quiescing(); err != nil {
-			q.say(mqi.LockFileFailed, "The lock file cannot be written: %v", err)
+			q.logf(mqi.LockFileFailed, "The lock file cannot be written: %v", err)
 		}
 	}
 	q.mailbox.post(item{event: qmgr.Quiesce{}})
@@ -41,12 +42,12 @@ func (q *QueueManager) quiesce(within time.Duration) {
 // quiescing reports whether a controlled end has begun.
 func (q *QueueManager) quiescing() bool { return q.isQuiescing.Load() }
 
-// calm stops the clock of a controlled end.
-func (q *QueueManager) calm() {
+// stopQuiesceTimer cancels the time limit of a controlled end.
+func (q *QueueManager) stopQuiesceTimer() {
 	q.quiesceMu.Lock()
 	defer q.quiesceMu.Unlock()
-	if q.patience != nil {
-		q.patience.Stop()
+	if q.quiesceTimer != nil {
+		q.quiesceTimer.Stop()
 	}
 }
 
@@ -64,7 +65,7 @@ func End(ctx context.Context, folder, name string, mode EndMode) error {
 	return errors.Join(err, p.Close(), WaitEnded(ctx, folder))
 }
 
-// dialHolder connects to whoever holds the folder, as soon as that answers.
+// dialHolder connects to the process that holds the folder's lock, and retries while it is starting.
 func dialHolder(ctx context.Context, folder, name string) (*local.SocketPort, error) {
 	retry := time.NewTicker(endRetry)
 	defer retry.Stop()
@@ -73,7 +74,7 @@ func dialHolder(ctx context.Context, folder, name string) (*local.SocketPort, er
 		if !errors.Is(err, mqi.MQRC_Q_MGR_NOT_AVAILABLE) {
 			return p, err
 		}
-		held, _, lookErr := lookAtLock(folder)
+		held, _, lookErr := inspectLock(folder)
 		if lookErr != nil || !held {
 			return nil, errors.Join(err, lookErr)
 		}
@@ -90,7 +91,7 @@ func WaitEnded(ctx context.Context, folder string) error {
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		running, _, err := lookAtLock(folder)
+		running, _, err := inspectLock(folder)
 		if err != nil || !running {
 			return err
 		}

@@ -13,8 +13,8 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// A controlled end waits for who has work under way, refuses who comes, and is
-// over as soon as the last one has closed.
+// A controlled end refuses new connections, waits for applications with open queues, and finishes as soon as
+// the last queue is closed.
 func TestEnd_Controlled_WaitsForApplications(t *testing.T) {
 	t.Parallel()
 	data := dataFolder(t)
@@ -25,15 +25,15 @@ func TestEnd_Controlled_WaitsForApplications(t *testing.T) {
 	put(t, c, h, "under way", mqi.MQPMO_SYNCPOINT)
 	ended := make(chan error, 1)
 	go func() { ended <- End(testContext(t), folder, "QM1", EndMode{Controlled: true}) }()
-	eventually(t, "it is shown", func() bool {
+	eventually(t, "the status is Quiescing", func() bool {
 		info, err := Look(data, "QM1")
 		return err == nil && info.Status == StatusQuiescing && info.PID == os.Getpid()
 	})
 	if _, err := Dial(testContext(t), folder, "QM1", qmgr.Appl{Tag: "late"}); !errors.Is(err, mqi.MQRC_Q_MGR_QUIESCING) {
-		t.Errorf("who comes gets %v", err)
+		t.Errorf("a new connection gets %v", err)
 	}
 	if _, err := q.Connect(testContext(t), qmgr.Appl{Tag: "late"}); !errors.Is(err, mqi.MQRC_Q_MGR_QUIESCING) {
-		t.Errorf("who comes in this process gets %v", err)
+		t.Errorf("a new in-process connection gets %v", err)
 	}
 	_, err := c.Get(testContext(t), h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_FAIL_IF_QUIESCING, MaxLength: -1})
 	if !errors.Is(err, mqi.MQRC_Q_MGR_QUIESCING) {
@@ -44,7 +44,7 @@ func TestEnd_Controlled_WaitsForApplications(t *testing.T) {
 	}
 	select {
 	case <-q.Done():
-		t.Fatal("it ended under an open queue")
+		t.Fatal("the queue manager ended while a queue was open")
 	default:
 	}
 	if err := c.Close(testContext(t), h, 0); err != nil {
@@ -54,22 +54,22 @@ func TestEnd_Controlled_WaitsForApplications(t *testing.T) {
 		t.Error(err)
 	}
 	if err := idle.Commit(testContext(t)); !errors.Is(err, mqi.MQRC_CONNECTION_BROKEN) {
-		t.Errorf("who was only connected gets %v", err)
+		t.Errorf("an idle connection gets %v", err)
 	}
 	restartFolder(t, folder)
 	if st, _ := statusOf(t, dialTo(t, folder), "Q"); st.CurDepth != 1 {
-		t.Errorf("what was committed meanwhile: depth %d", st.CurDepth)
+		t.Errorf("depth %d, want the message committed during the quiesce", st.CurDepth)
 	}
 }
 
-// An application that does not end has its time; a second, immediate end does not wait for it.
+// A controlled end stops waiting for an application when its time limit expires or an immediate end follows.
 func TestEnd_Controlled_IsBounded(t *testing.T) {
 	t.Parallel()
-	for name, hurry := range map[string]func(folder string) EndMode{
+	for name, endMode := range map[string]func(folder string) EndMode{
 		"in time": func(string) EndMode { return EndMode{Controlled: true, Within: time.Second} },
 		"a second end": func(folder string) EndMode {
 			go func() {
-				for { // once the first one is under way
+				for { // wait until the controlled end refuses connections
 					if p, err := dialSocket(context.Background(), folder, "QM1", qmgr.Appl{Tag: "probe"}); err != nil {
 						_ = End(context.Background(), folder, "QM1", EndMode{})
 						return
@@ -87,7 +87,7 @@ func TestEnd_Controlled_IsBounded(t *testing.T) {
 			c := dialTo(t, folder)
 			run(t, c, "DEFINE QLOCAL(Q)")
 			h := open(t, c, "Q", outputAndInput)
-			if err := End(testContext(t), folder, "QM1", hurry(folder)); err != nil {
+			if err := End(testContext(t), folder, "QM1", endMode(folder)); err != nil {
 				t.Error(err)
 			}
 			if err := c.Close(testContext(t), h, 0); !errors.Is(err, mqi.MQRC_CONNECTION_BROKEN) {
@@ -97,7 +97,7 @@ func TestEnd_Controlled_IsBounded(t *testing.T) {
 	}
 }
 
-// A start that fails leaves the queue manager as it was.
+// A failed start leaves the queue manager's status unchanged.
 func TestStart_Fails_StatusAsBefore(t *testing.T) {
 	t.Parallel()
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
@@ -125,12 +125,12 @@ func TestStart_Fails_StatusAsBefore(t *testing.T) {
 			t.Fatal("the address was free")
 		}
 		if info, err := Look(data, "QM1"); err != nil || info.Status != before.status {
-			t.Errorf("%q: it is shown as %+v, %v", before.line, info, err)
+			t.Errorf("%q: Look returns %+v, %v", before.line, info, err)
 		}
 	}
 }
 
-// STOP CONN breaks the connection of another program, and of who says it.
+// STOP CONN breaks another program's connection and backs out its unit of work.
 func TestStopConn_Broken(t *testing.T) {
 	t.Parallel()
 	_, folder := startFolder(t, dataFolder(t))
@@ -147,14 +147,14 @@ func TestStopConn_Broken(t *testing.T) {
 	}
 	run(t, c, "STOP CONN("+id+")")
 	if _, err := victim.Get(testContext(t), h, mqi.NewMD(), mqi.GMO{}); !errors.Is(err, mqi.MQRC_CONNECTION_BROKEN) {
-		t.Errorf("it gets %v", err)
+		t.Errorf("the stopped connection gets %v", err)
 	}
 	if st, _ := statusOf(t, c, "Q"); st.CurDepth != 0 || len(st.Readers) != 0 {
 		t.Errorf("afterwards: %+v", st.QueueCounts)
 	}
 }
 
-// Start and end are in the error log.
+// The error log has one line each for the start, the quiesce and the end.
 func TestErrorLog_StartAndEnd(t *testing.T) {
 	t.Parallel()
 	_, folder := startFolder(t, dataFolder(t))

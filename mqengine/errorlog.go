@@ -21,8 +21,8 @@ const (
 	errorLineMax  = 4 << 10
 )
 
-// errorLog is a queue manager's error log: one line per AMQ message. It never
-// fails its caller: what cannot be written goes to the logger, once.
+// errorLog is a queue manager's error log, with one line per AMQ message. Its methods return no errors: the
+// first of a series of write failures is reported to the logger.
 type errorLog struct {
 	dir    string // blank: no files
 	logger hclog.Logger
@@ -45,35 +45,34 @@ func errorLogName(dir string, n int) string {
 // write appends entries. Safe for concurrent use.
 func (l *errorLog) write(entries []qmgr.LogEntry) {
 	for _, e := range entries {
-		l.one(e)
+		l.writeEntry(e)
 	}
 }
 
-func (l *errorLog) one(e qmgr.LogEntry) {
+func (l *errorLog) writeEntry(e qmgr.LogEntry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
 	ok, before := l.quota.admit(now, e)
 	if before != nil {
-		l.put(now, *before)
+		l.writeLine(now, *before)
 	}
 	if ok {
-		l.put(now, e)
+		l.writeLine(now, e)
 	}
 }
 
-// tell writes what is due about messages that were left out. Somebody calls it now and then.
-func (l *errorLog) tell() {
+// flushSummaries writes the summaries of suppressed messages that are due. watchStore calls it periodically.
+func (l *errorLog) flushSummaries() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
 	for _, e := range l.quota.due(now, false) {
-		l.put(now, e)
+		l.writeLine(now, e)
 	}
 }
 
-// put writes one line.
-func (l *errorLog) put(now time.Time, e qmgr.LogEntry) {
+func (l *errorLog) writeLine(now time.Time, e qmgr.LogEntry) {
 	text := strings.Map(printable, e.Text)
 	if len(text) > errorLineMax {
 		text = strings.ToValidUTF8(text[:errorLineMax], "") + " ..."
@@ -83,7 +82,7 @@ func (l *errorLog) put(now time.Time, e qmgr.LogEntry) {
 		return
 	}
 	line := now.UTC().Format("2006-01-02T15:04:05.000Z") + " " + e.ID + ": " + text + "\n"
-	err := l.ready(len(line))
+	err := l.ensureOpen(len(line))
 	if err == nil {
 		var n int
 		n, err = l.file.WriteString(line)
@@ -95,8 +94,8 @@ func (l *errorLog) put(now time.Time, e qmgr.LogEntry) {
 	l.failed = err != nil
 }
 
-// ready opens the file, or begins a new one when it is full.
-func (l *errorLog) ready(n int) error {
+// ensureOpen opens the file. It rotates the files first if n more bytes would not fit.
+func (l *errorLog) ensureOpen(n int) error {
 	if l.file != nil && l.size+int64(n) > errorLogMax {
 		if err := l.rotate(); err != nil {
 			return err
@@ -137,7 +136,7 @@ func (l *errorLog) close() {
 	defer l.mu.Unlock()
 	now := time.Now()
 	for _, e := range l.quota.due(now, true) {
-		l.put(now, e)
+		l.writeLine(now, e)
 	}
 	if l.file != nil {
 		if err := l.file.Close(); err != nil {
@@ -147,7 +146,7 @@ func (l *errorLog) close() {
 	}
 }
 
-// levelOf goes by the severity letter of an AMQ id.
+// levelOf maps the severity letter of an AMQ ID to a log level.
 func levelOf(id string) hclog.Level {
 	switch id[max(len(id)-1, 0):] {
 	case "E", "S", "T":
@@ -158,8 +157,8 @@ func levelOf(id string) hclog.Level {
 	return hclog.Info
 }
 
-// printable keeps what a terminal would obey, and bytes that are no text, of
-// other people's words out of the log.
+// printable replaces control characters and invalid UTF-8 with spaces, so that text from a client cannot send
+// escape sequences to a terminal.
 func printable(r rune) rune {
 	if r < ' ' || r >= 0x7f && r < 0xa0 || r == utf8.RuneError {
 		return ' '

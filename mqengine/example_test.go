@@ -75,7 +75,7 @@ func ExampleQueueManager_Command() {
 	// queue manager QM1: DEFINE QLOCAL(ORDERS): AMQ8150E: IBM MQ object already exists.
 }
 
-// A unit of work over a connection, which has the whole MQI.
+// A connection provides the whole MQI. This example backs out a unit of work.
 func ExampleQueueManager_Connect() {
 	ctx := context.Background()
 	qm, err := mqengine.NewMemory(ctx, "QM1", "DEFINE QLOCAL(ORDERS)")

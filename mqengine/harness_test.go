@@ -12,28 +12,28 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// within is how long a test waits for something that happens in milliseconds.
-const within = 10 * time.Second
+// testTimeout is how long a test waits for something that normally takes milliseconds.
+const testTimeout = 10 * time.Second
 
-// dataFolder is a data folder with a short name, as the path of a socket is bounded.
+// dataFolder returns a temporary data folder.
 func dataFolder(t testing.TB) string { return t.TempDir() }
 
-// startMemory starts a queue manager on a store in memory.
+// startMemory starts a queue manager on an in-memory store.
 func startMemory(t testing.TB, s *store.Memory) *QueueManager {
 	t.Helper()
 	q, err := Start(testContext(t), Options{Name: "QM1", Store: s, Network: noNetwork{}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = q.Stop(context.Background()) }) // tests that care look at it themselves
+	t.Cleanup(func() { _ = q.Stop(context.Background()) }) // tests that need the error call Stop themselves
 	return q
 }
 
-// foundMemory is a store in memory with a new queue manager in it.
-func foundMemory(t testing.TB) *store.Memory {
+// newMemoryStore returns an in-memory store that contains a new queue manager QM1.
+func newMemoryStore(t testing.TB) *store.Memory {
 	t.Helper()
 	s := store.NewMemory()
-	if err := found(s, "QM1"); err != nil {
+	if err := initStore(s, "QM1"); err != nil {
 		t.Fatal(err)
 	}
 	return s.Reopen()
@@ -84,7 +84,7 @@ func dialTo(t testing.TB, folder string) Conn {
 
 const outputAndInput = conntest.OutputAndInput
 
-// The steps that tests of a connection are made of.
+// Short names for the helpers in conntest.
 func testContext(t testing.TB) context.Context { return conntest.Context(t) }
 
 func run(t testing.TB, c Conn, text string) mqsc.Result {
@@ -116,7 +116,7 @@ func wantGet(t testing.TB, c Conn, h Handle, want string, options int32) {
 
 func wantEmpty(t testing.TB, c Conn, h Handle) { t.Helper(); conntest.WantEmpty(t, c, h) }
 
-// statusOf samples one queue; false if it is not there.
+// statusOf samples one queue. It returns false if the queue does not exist.
 func statusOf(t testing.TB, c Conn, queue string) (QueueStatus, bool) {
 	t.Helper()
 	s, err := c.Sample(testContext(t), 0)
@@ -134,12 +134,12 @@ func statusOf(t testing.TB, c Conn, queue string) (QueueStatus, bool) {
 // eventually polls a condition until it holds.
 func eventually(t testing.TB, what string, condition func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(within)
+	deadline := time.Now().Add(testTimeout)
 	poll := time.NewTicker(2 * time.Millisecond)
 	defer poll.Stop()
 	for !condition() {
 		if time.Now().After(deadline) {
-			t.Fatalf("after %v it is still not so: %s", within, what)
+			t.Fatalf("after %v the condition is still false: %s", testTimeout, what)
 		}
 		<-poll.C
 	}

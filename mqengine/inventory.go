@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// States of a queue manager, in MQ's words.
+// States of a queue manager, as IBM MQ names them.
 const (
 	StatusStarting          = "Starting"
 	StatusRunning           = "Running"
@@ -23,11 +23,11 @@ const (
 type Info struct {
 	Name   string
 	Status string
-	PID    int // of the process that hosts it; 0 unless it is starting or runs
+	PID    int // of the hosting process; 0 if the queue manager has ended
 	Folder string
 }
 
-// List gives the queue managers under data, by name.
+// List returns the queue managers under data, sorted by folder name.
 func List(data string) ([]Info, error) {
 	entries, err := os.ReadDir(qmgrsDir(data))
 	if errors.Is(err, os.ErrNotExist) {
@@ -69,13 +69,13 @@ func Look(data, name string) (Info, error) {
 
 func look(name, folder string) (Info, error) {
 	info := Info{Name: name, Folder: folder, Status: StatusEndedUnexpectedly}
-	running, h, err := lookAtLock(folder)
+	running, h, err := inspectLock(folder)
 	switch {
 	case err != nil:
 		return info, fmt.Errorf("queue manager %s: %w", name, err)
 	case running && h.starting:
 		info.Status, info.PID = StatusStarting, h.pid
-	case running && h.quiesces:
+	case running && h.isQuiescing:
 		info.Status, info.PID = StatusQuiescing, h.pid
 	case running:
 		info.Status, info.PID = StatusRunning, h.pid
@@ -89,11 +89,10 @@ func errNoQMgr(op, data, name string) error {
 	return mqi.Errorf(op, name, mqi.MQRC_Q_MGR_NAME_ERROR, "there is no queue manager of that name under %s", data)
 }
 
-// workPrefix starts the names of folders that are being made or removed. No
-// queue manager has one: the character is in no MQ name.
+// workPrefix starts the names of folders that are being created or deleted. MQ names cannot contain it.
 const workPrefix = "#"
 
-// Delete removes a queue manager and everything in it. One that runs is refused.
+// Delete removes a queue manager and all its data. It fails if the queue manager is running.
 func Delete(data, name string) error {
 	folder, err := Folder(data, name)
 	if err != nil {
@@ -110,17 +109,17 @@ func Delete(data, name string) error {
 	if err != nil {
 		return err
 	}
-	// Out of sight first: whatever stops the removal half way, no half queue manager is left.
-	grave, release, err := workFolder(data, "deleted-")
+	// Rename the folder first, so that an interrupted removal leaves no partial queue manager.
+	trash, release, err := workFolder(data, "deleted-")
 	if err == nil {
-		if err = os.Rename(folder, filepath.Join(grave, "qm")); err != nil {
-			err = errors.Join(err, release(), os.Remove(grave))
+		if err = os.Rename(folder, filepath.Join(trash, "qm")); err != nil {
+			err = errors.Join(err, release(), os.Remove(trash))
 		}
 	}
 	if err != nil {
 		return errors.Join(fmt.Errorf("delete queue manager %s: %w", name, err), lock.release(true))
 	}
-	err = errors.Join(lock.release(true), os.RemoveAll(grave), release())
+	err = errors.Join(lock.release(true), os.RemoveAll(trash), release())
 	if err != nil {
 		return fmt.Errorf("delete queue manager %s: %w", name, err)
 	}

@@ -22,17 +22,17 @@ import (
 
 // Files of a key repository, the folder that SSLKEYR of the queue manager names.
 const (
-	certFile = "cert.pem" // our certificate, then those between it and the authority's
+	certFile = "cert.pem" // our certificate, followed by any intermediates
 	keyFile  = "key.pem"  // its private key, not encrypted
-	caFile   = "ca.pem"   // the authorities whose certificates are believed
-	// pemMax bounds each of them.
+	caFile   = "ca.pem"   // the trusted certificate authorities
+	// pemMax is the maximum size of each file.
 	pemMax = 1 << 20
 )
 
-// keyRepository gives TLS its certificates: those of the folder as they were
-// when it was last read, which is at the first use and at REFRESH SECURITY.
+// keyRepository provides the certificates for TLS. It reads the folder at the first use and at REFRESH
+// SECURITY, and caches the result.
 type keyRepository struct {
-	base string // what a relative SSLKEYR is below
+	base string // the folder against which a relative SSLKEYR is resolved
 
 	mu     sync.Mutex
 	folder string
@@ -47,7 +47,7 @@ type keys struct {
 
 var errNoKeyRepository = errors.New("the queue manager has no key repository: SSLKEYR is blank")
 
-// use names the folder. What was read of another is forgotten.
+// use sets the folder, and drops the cached keys if it changed.
 func (r *keyRepository) use(folder string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -56,7 +56,7 @@ func (r *keyRepository) use(folder string) {
 	}
 }
 
-// refresh reads the folder again. If that fails everything stays as it was.
+// refresh reads the folder again. If that fails, the previous keys stay in use.
 func (r *keyRepository) refresh() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -67,7 +67,7 @@ func (r *keyRepository) refresh() error {
 	return err
 }
 
-// current gives the keys, and reads them if nobody did.
+// current returns the keys, reading them first if necessary.
 func (r *keyRepository) current() (*keys, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -107,7 +107,7 @@ func (r *keyRepository) read() (*keys, error) {
 	return &keys{cert, cas}, nil
 }
 
-// readPEM reads a file of bounded length that has at least one block.
+// readPEM reads a file of at most pemMax bytes that contains at least one PEM block.
 func readPEM(path string) (_ []byte, err error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -127,7 +127,7 @@ func readPEM(path string) (_ []byte, err error) {
 	return clean, nil
 }
 
-// keyFault is a key repository that cannot be used.
+// keyFault is the error for a key repository that cannot be used.
 type keyFault struct{ err error }
 
 func (f *keyFault) Error() string { return "the key repository cannot be used: " + f.err.Error() }
@@ -135,10 +135,9 @@ func (f *keyFault) Unwrap() error { return f.err }
 
 func keyError(err error) error { return &keyFault{err} }
 
-// listening is what an accepted link is answered with. Whether the caller must
-// show a certificate is for the channel to say, which is not known yet; one that
-// is shown must be good.
-func (r *keyRepository) listening() (*tls.Config, error) {
+// serverConfig returns the TLS configuration for accepted links. It requests a client certificate but does
+// not require one: that depends on the channel, which is not known yet. A presented certificate must be valid.
+func (r *keyRepository) serverConfig() (*tls.Config, error) {
 	k, err := r.current()
 	if err != nil {
 		return nil, err
@@ -148,8 +147,8 @@ func (r *keyRepository) listening() (*tls.Config, error) {
 	return conf, nil
 }
 
-// calling is what a channel of a CipherSpec dials with.
-func (r *keyRepository) calling(cipherSpec string) (*tls.Config, error) {
+// clientConfig returns the TLS configuration for dialling with the given CipherSpec.
+func (r *keyRepository) clientConfig(cipherSpec string) (*tls.Config, error) {
 	spec, err := object.ParseCipherSpec(cipherSpec)
 	if err != nil {
 		return nil, err
@@ -159,7 +158,7 @@ func (r *keyRepository) calling(cipherSpec string) (*tls.Config, error) {
 		return nil, err
 	}
 	conf := k.config(spec)
-	conf.InsecureSkipVerify = true // as in MQ no host is in a certificate: VerifyConnection checks the rest
+	conf.InsecureSkipVerify = true // as in MQ, host names are not checked; VerifyConnection checks the chain
 	conf.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &k.cert, nil }
 	return conf, nil
 }
@@ -167,7 +166,7 @@ func (r *keyRepository) calling(cipherSpec string) (*tls.Config, error) {
 func (k *keys) config(spec object.CipherSpec) *tls.Config {
 	return &tls.Config{
 		Certificates: []tls.Certificate{k.cert}, MinVersion: spec.Min, MaxVersion: spec.Max, CipherSuites: spec.Suites(),
-		SessionTicketsDisabled: true, // every link shows its certificates
+		SessionTicketsDisabled: true, // every link must present its certificates
 		VerifyConnection:       k.verify,
 	}
 }
@@ -177,19 +176,19 @@ func (k *keys) verify(cs tls.ConnectionState) error {
 	if len(cs.PeerCertificates) == 0 {
 		return nil // SSLCAUTH decides
 	}
-	between := x509.NewCertPool()
+	intermediates := x509.NewCertPool()
 	for _, c := range cs.PeerCertificates[1:] {
-		between.AddCert(c)
+		intermediates.AddCert(c)
 	}
 	leaf := cs.PeerCertificates[0]
-	_, err := leaf.Verify(x509.VerifyOptions{Roots: k.cas, Intermediates: between, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}})
+	_, err := leaf.Verify(x509.VerifyOptions{Roots: k.cas, Intermediates: intermediates, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}})
 	if err != nil {
 		return &badCertificate{distinguishedName(leaf.Subject).String(), err}
 	}
 	return nil
 }
 
-// badCertificate is one that the other end showed.
+// badCertificate is the error for a peer certificate that failed verification.
 type badCertificate struct {
 	name string
 	err  error
@@ -200,7 +199,7 @@ func (b *badCertificate) Error() string {
 }
 func (b *badCertificate) Unwrap() error { return b.err }
 
-// linkFault is the message that a failed link gets in the error log; blank for an ordinary one.
+// linkFault returns the AMQ message ID for a TLS failure, or "" for any other error.
 func linkFault(err error) string {
 	var fault *keyFault
 	var bad *badCertificate
@@ -215,7 +214,7 @@ func linkFault(err error) string {
 	return ""
 }
 
-// security is what the machine has to know of a link.
+// security returns the TLS properties of a link for the machine, or nil without TLS.
 func security(link transport.Link) *channel.Security {
 	state := link.TLS()
 	if state == nil {
@@ -238,8 +237,8 @@ func serialNumber(c *x509.Certificate) string {
 	return strings.Join(pairs, ":")
 }
 
-// dnWords are MQ's words for the attributes of a name.
-var dnWords = map[string]string{
+// dnAttributeNames maps the OIDs in a distinguished name to MQ's attribute names.
+var dnAttributeNames = map[string]string{
 	"2.5.4.3": "CN", "2.5.4.6": "C", "2.5.4.7": "L", "2.5.4.8": "ST", "2.5.4.9": "STREET", "2.5.4.10": "O", "2.5.4.11": "OU",
 	"2.5.4.12": "T", "2.5.4.17": "PC", "2.5.4.46": "DNQ", "0.9.2342.19200300.100.1.1": "UID", "0.9.2342.19200300.100.1.25": "DC",
 	"1.2.840.113549.1.9.1": "MAIL", "1.2.840.113549.1.9.2": "UNSTRUCTUREDNAME", "1.2.840.113549.1.9.8": "UNSTRUCTUREDADDRESS",
@@ -247,15 +246,15 @@ var dnWords = map[string]string{
 
 func distinguishedName(name pkix.Name) (d object.DN) {
 	for _, part := range name.Names {
-		if word := dnWords[part.Type.String()]; word != "" {
+		if word := dnAttributeNames[part.Type.String()]; word != "" {
 			d = append(d, object.DNPart{Type: word, Value: fmt.Sprint(part.Value)})
 		}
 	}
 	return d
 }
 
-// changeKeys carries out what the machine wants with the key repository. Files
-// are read by a goroutine of their own, whose result the machine gets.
+// changeKeys applies the machine's change of the key repository. It reads the files in a new goroutine and
+// posts the result to the machine.
 func (l *links) changeKeys(c qmgr.KeyChange) {
 	l.keys.use(c.Folder)
 	if c.Folder == "" && c.Refresh == 0 {

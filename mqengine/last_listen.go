@@ -9,15 +9,15 @@ import (
 	"github.com/situationd/situationd/internal/util/atomicfile"
 )
 
-// formerFile holds the address that the queue manager's own listener had last.
-const formerFile = "listen"
+// lastListenFile holds the most recent address of the queue manager's own listener.
+const lastListenFile = "listen"
 
-// FormerListen is the address of the listener that a queue manager had when it ran last,
-// as Options.Listen takes it; blank if it never ran, or an earlier release ran it.
+// FormerListen returns the listener address of a queue manager's last run, in the format of Options.Listen.
+// It returns "" if the queue manager never ran, or last ran under a release that did not record the address.
 func FormerListen(folder string) string {
-	text, err := os.ReadFile(filepath.Join(folder, formerFile))
+	text, err := os.ReadFile(filepath.Join(folder, lastListenFile))
 	if err != nil {
-		return "" // it only saves typing: the default does as well
+		return "" // the file is only a convenience, so fall back to the default
 	}
 	addr := strings.TrimSpace(string(text))
 	if CheckListen(addr) != nil {
@@ -26,7 +26,7 @@ func FormerListen(folder string) string {
 	return addr
 }
 
-// rememberListen notes where the listener is, for the next start.
+// rememberListen records the listener address for the next start.
 func rememberListen(folder, addr string) error {
 	if addr == "" {
 		addr = NoListener
@@ -34,7 +34,7 @@ func rememberListen(folder, addr string) error {
 	if FormerListen(folder) == addr {
 		return nil
 	}
-	if err := atomicfile.Write(filepath.Join(folder, formerFile), []byte(addr+"\n"), 0o640); err != nil {
+	if err := atomicfile.Write(filepath.Join(folder, lastListenFile), []byte(addr+"\n"), 0o640); err != nil {
 		return fmt.Errorf("note the listener's address: %w", err)
 	}
 	return nil

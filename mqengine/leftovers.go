@@ -11,13 +11,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// leftoverAge is how old a work folder must be before others may take it for
-// left behind: its maker needs an instant from making it to locking it.
+// leftoverAge is the minimum age at which an unlocked work folder counts as abandoned. It covers the moment
+// between the folder's creation and its locking.
 const leftoverAge = time.Minute
 
-// workFolder makes a folder beside those of the queue managers for what is being
-// made or removed there, and holds it until release. A process that is killed
-// leaves the folder behind and its lock not, so the next one can tell.
+// workFolder creates a temporary folder next to the queue managers' folders, for a creation or deletion. The
+// folder is locked until release is called. A killed process leaves the folder unlocked, which lets sweep
+// recognize it.
 func workFolder(data, purpose string) (dir string, release func() error, err error) {
 	if err := sweep(data, time.Now()); err != nil {
 		return "", nil, err
@@ -35,8 +35,8 @@ func workFolder(data, purpose string) (dir string, release func() error, err err
 	return dir, f.Close, nil
 }
 
-// sweep removes the work folders that killed processes left behind. One that
-// cannot be removed costs disk and nothing else, so it stops nobody.
+// sweep removes the work folders that killed processes left behind. A failed removal only wastes disk space,
+// so it is ignored.
 func sweep(data string, now time.Time) error {
 	entries, err := os.ReadDir(qmgrsDir(data))
 	if err != nil {
@@ -48,7 +48,7 @@ func sweep(data string, now time.Time) error {
 		}
 		info, err := e.Info()
 		if err != nil || now.Sub(info.ModTime()) < leftoverAge {
-			continue // gone meanwhile, or too young to tell
+			continue // already removed, or possibly not locked yet
 		}
 		sweepOne(filepath.Join(qmgrsDir(data), e.Name()))
 	}
@@ -61,7 +61,7 @@ func sweepOne(dir string) {
 		return
 	}
 	defer f.Close()
-	if unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil { // else its maker is at work
+	if unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil { // a locked folder is still in use
 		_ = os.RemoveAll(dir)
 	}
 }

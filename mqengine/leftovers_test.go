@@ -9,9 +9,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A creation or deletion that was killed leaves a folder of many megabytes. The
-// next one removes it, but no folder that somebody works in.
-func TestCreate_RemovesWhatKilledCreationsLeft(t *testing.T) {
+// A killed creation or deletion leaves a folder of many megabytes. The next creation removes it, but spares
+// folders that are locked or recent.
+func TestCreate_RemovesAbandonedWorkFolders(t *testing.T) {
 	t.Parallel()
 	data := dataFolder(t)
 	make := func(name string, age time.Duration) string {

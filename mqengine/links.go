@@ -16,32 +16,32 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// Bounds of the network.
+// Network limits.
 const (
 	// linksMax is how many links may be open; inbound ones beyond it are refused. A full
 	// repository has two for each member.
 	linksMax = 4000
 	// dialTimeout bounds one attempt to reach a queue manager.
 	dialTimeout = 10 * time.Second
-	// linkQueue is what may wait to be sent on one link: the window of four batches is less.
+	// linkQueue is the size in bytes of a link's send queue. It exceeds the send window of four batches.
 	linkQueue = 160 << 20
-	// answerQueue is the same for accepted links: a receiver only confirms.
+	// answerQueue is the same for accepted links. It is small, because a receiver sends only confirmations.
 	answerQueue = 1 << 20
 )
 
-// links are the network links of a queue manager's channels: a goroutine each
-// reads, decodes and posts; what is to be sent comes from the release.
+// links manages the network links of a queue manager's channels. One goroutine per link reads and decodes
+// frames and posts them to the mailbox. Outgoing frames are queued when a turn is released.
 type links struct {
-	network  transport.Network
-	keys     *keyRepository
-	mailbox  *mailbox
-	numbers  *bodyNumbers
-	log      func(id, format string, args ...any)
-	patience time.Duration // with a link that says nothing
-	ctx      context.Context
-	cancel   context.CancelFunc
-	wg       sync.WaitGroup
-	silent   pendingLinks
+	network      transport.Network
+	keys         *keyRepository
+	mailbox      *mailbox
+	numbers      *bodyNumbers
+	log          func(id, format string, args ...any)
+	helloTimeout time.Duration // how long to wait for a link's first frame
+	ctx          context.Context
+	cancel       context.CancelFunc
+	wg           sync.WaitGroup
+	pending      pendingLinks
 
 	mu        sync.Mutex
 	open      map[qmgr.LinkID]netLink
@@ -56,7 +56,7 @@ type netLink struct {
 	cancel context.CancelFunc
 }
 
-// channelLinks are the options of links between queue managers.
+// channelLinks returns the transport options for links between queue managers.
 func channelLinks() transport.Options {
 	return transport.Options{
 		Protocol: transport.ProtocolChannel, MaxFrame: channel.DefaultLimits().MaxFrame,
@@ -74,8 +74,8 @@ func newLinks(network transport.Network, box *mailbox, numbers *bodyNumbers) *li
 	return l
 }
 
-// accept takes the links of one listener until that ends. Accepted links are
-// numbered downwards from the top, since the machine numbers those that it dials.
+// accept accepts links until the listener closes. Their IDs count down from the maximum, so that they do not
+// collide with the IDs that the machine assigns to dialled links.
 func (l *links) accept(name string, listener transport.Listener) {
 	for {
 		link, err := listener.Accept()
@@ -91,12 +91,12 @@ func (l *links) accept(name string, listener transport.Listener) {
 			l.closeLink(link)
 			continue
 		}
-		if old := l.silent.enter(link); old != nil {
+		if old := l.pending.enter(link); old != nil {
 			l.log("AMQ9513E", "Too many new connections without a request; that of %s was closed.", old.RemoteAddr())
 			l.closeSoon(old)
 		}
 		l.wg.Go(func() {
-			if frame, ok := l.greet(link); ok && l.mailbox.post(item{event: qmgr.LinkAccepted{Link: id, Remote: link.RemoteAddr(), Local: link.LocalAddr(), Security: security(link)}}) {
+			if frame, ok := l.awaitHello(link); ok && l.mailbox.post(item{event: qmgr.LinkAccepted{Link: id, Remote: link.RemoteAddr(), Local: link.LocalAddr(), Security: security(link)}}) {
 				l.read(id, link, frame)
 				return
 			}
@@ -106,13 +106,12 @@ func (l *links) accept(name string, listener transport.Listener) {
 	}
 }
 
-// greet waits for a link's first frame. A stranger is refused here, before the
-// machine hears of it.
-func (l *links) greet(link transport.Link) (frame []byte, ok bool) {
-	frame, err := firstFrame(link, l.patience)
+// awaitHello waits for a link's first frame. Links that fail here are never reported to the machine.
+func (l *links) awaitHello(link transport.Link) (frame []byte, ok bool) {
+	frame, err := firstFrame(link, l.helloTimeout)
 	switch {
-	case !l.silent.leave(link): // it was said when it had to go
-	case err == nil && l.crowded():
+	case !l.pending.leave(link): // evicted by accept, which logged it
+	case err == nil && l.overLimit():
 		l.log("AMQ9513E", "Maximum number of channels reached; %s was refused.", link.RemoteAddr())
 	case err == nil:
 		return frame, true
@@ -124,21 +123,21 @@ func (l *links) greet(link transport.Link) (frame []byte, ok bool) {
 	return nil, false
 }
 
-// crowded reports whether more links are open than may be, pending links aside.
-func (l *links) crowded() bool {
-	silent := l.silent.count()
+// overLimit reports whether more than linksMax links are open, not counting pending links.
+func (l *links) overLimit() bool {
+	pending := l.pending.count()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return len(l.open)-silent > linksMax
+	return len(l.open)-pending > linksMax
 }
 
-// firstFrame is Receive with a limit to the wait: a link that says nothing is closed.
-func firstFrame(link transport.Link, patience time.Duration) ([]byte, error) {
+// firstFrame receives one frame, and closes the link if none arrives in time.
+func firstFrame(link transport.Link, helloTimeout time.Duration) ([]byte, error) {
 	closed := make(chan error, 1)
-	timer := time.AfterFunc(patience, func() { closed <- link.Close() })
+	timer := time.AfterFunc(helloTimeout, func() { closed <- link.Close() })
 	frame, err := link.Receive()
 	if !timer.Stop() {
-		return nil, errors.Join(fmt.Errorf("no data for %v", patience), <-closed)
+		return nil, errors.Join(fmt.Errorf("no data for %v", helloTimeout), <-closed)
 	}
 	return frame, err
 }
@@ -155,7 +154,7 @@ func (l *links) accepted(link transport.Link) (qmgr.LinkID, bool) {
 	return id, true
 }
 
-// read posts a link's frames until it ends; first is the one that was read already, or nil.
+// read posts a link's frames until the link ends. first is a frame that was already received, or nil.
 func (l *links) read(id qmgr.LinkID, link transport.Link, first []byte) {
 	err := l.readFrames(id, link, first)
 	l.forget(id)
@@ -182,7 +181,7 @@ func (l *links) readFrames(id qmgr.LinkID, link transport.Link, data []byte) err
 		}
 		var bodies []numberedBody
 		frame, err := channel.DecodeFrame(data, limits, func(b []byte) channel.BodyRef {
-			// Copied: one message that stays must not keep its whole batch in memory.
+			// Copy the body, so that one remaining message does not keep its whole batch in memory.
 			body := numberedBody{id: l.numbers.next(), data: append([]byte(nil), b...)}
 			bodies = append(bodies, body)
 			return channel.BodyRef{ID: body.id, Len: len(b)}
@@ -198,16 +197,17 @@ func (l *links) readFrames(id qmgr.LinkID, link transport.Link, data []byte) err
 	}
 }
 
-// carryOut sends a turn's frames, dials and closes. It does not block.
-func (l *links) carryOut(t *turn) {
+// apply performs the network effects of a turn: sends, key changes, dials, listens and closes. It does not
+// block.
+func (l *links) apply(t *turn) {
 	for i := range t.frames {
 		f := &t.frames[i]
 		link := l.get(f.link)
 		if link == nil {
-			continue // it ended; the machine learns of that from LinkDown
+			continue // the link has ended; the machine gets LinkDown
 		}
 		if err := offer(link, i == len(t.frames)-1, f.data); err != nil {
-			// The reader sees the closed link and tells the machine.
+			// Closing the link makes its reader post LinkDown.
 			l.log("AMQ9206E", "Error sending data to %s: %v", link.RemoteAddr(), err)
 			l.closeSoon(link)
 		}
@@ -255,19 +255,19 @@ func (l *links) dial(d qmgr.Dial) {
 	})
 }
 
-// connect dials as the channel wants it.
+// connect dials the address, with TLS if the channel has a CipherSpec.
 func (l *links) connect(ctx context.Context, d qmgr.Dial) (transport.Link, error) {
 	if d.CipherSpec == "" {
 		return l.network.Dial(ctx, d.Addr)
 	}
-	conf, err := l.keys.calling(d.CipherSpec)
+	conf, err := l.keys.clientConfig(d.CipherSpec)
 	if err != nil {
 		return nil, err
 	}
 	return l.network.DialTLS(ctx, d.Addr, conf)
 }
 
-// dialled notes the link of a dial; false if everything is being closed.
+// dialled registers a dialled link. It returns false during shutdown.
 func (l *links) dialled(id qmgr.LinkID, link transport.Link) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -290,7 +290,7 @@ func (l *links) forget(id qmgr.LinkID) {
 	delete(l.open, id)
 }
 
-// closeSoon closes a link without waiting for what is queued on it.
+// closeSoon closes a link in the background, since Close waits for queued frames.
 func (l *links) closeSoon(link transport.Link) { l.wg.Go(func() { l.closeLink(link) }) }
 
 func (l *links) closeLink(link transport.Link) {

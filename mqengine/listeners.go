@@ -9,15 +9,15 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// start begins to accept on the listener that the process was started with.
+// start begins to accept on the listener of Options.Listen, if there is one.
 func (l *links) start(own transport.Listener) {
 	if own != nil && l.listening(qmgr.OwnListener, own) {
 		l.wg.Go(func() { l.accept(qmgr.OwnListener, own) })
 	}
 }
 
-// listen binds what START LISTENER asks for and accepts on it, in a goroutine: an
-// address may have to be looked up.
+// listen binds the address of a START LISTENER and accepts on it. It uses a goroutine, because resolving the
+// address may block.
 func (l *links) listen(s qmgr.Listen) {
 	l.wg.Go(func() {
 		listener, err := l.network.Listen(s.Addr)
@@ -28,7 +28,7 @@ func (l *links) listen(s qmgr.Listen) {
 		if !l.listening(s.Name, listener) {
 			err = listener.Close()
 		} else if l.mailbox.post(item{event: qmgr.ListenerUp{Name: s.Name, Addr: listener.Addr()}}) {
-			// Told before the first link is, so that the machine knows where that comes from.
+			// ListenerUp is posted first, so that the machine knows the listener before any of its links.
 			l.accept(s.Name, listener)
 			return
 		} else {
@@ -40,7 +40,7 @@ func (l *links) listen(s qmgr.Listen) {
 	})
 }
 
-// listening notes a bound listener; false if everything is being closed.
+// listening registers a bound listener. It returns false during shutdown.
 func (l *links) listening(name string, listener transport.Listener) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -50,7 +50,7 @@ func (l *links) listening(name string, listener transport.Listener) bool {
 	return !l.closed
 }
 
-// stopListening closes listeners. Their goroutines end soon; the ports are free at once.
+// stopListening closes listeners. The ports are free when it returns; the goroutines end shortly afterwards.
 func (l *links) stopListening(names []string) error {
 	var failed error
 	for _, name := range names {

@@ -10,8 +10,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// shown is a field of the first record of a DISPLAY.
-func shown(t *testing.T, c Conn, text, key string) string {
+// firstField returns a field of the first response to a DISPLAY command.
+func firstField(t *testing.T, c Conn, text, key string) string {
 	t.Helper()
 	for _, f := range run(t, c, text).Responses[0].Fields {
 		if f.Key == key && len(f.Values) > 0 {
@@ -21,17 +21,16 @@ func shown(t *testing.T, c Conn, text, key string) string {
 	return ""
 }
 
-// A port of which START LISTENER says that it is bound takes connections, one of
-// which STOP LISTENER says that it is closed is free for the next. The address is
-// the test's own, so that nobody else takes a port that is free for a moment.
+// The port accepts connections when START LISTENER returns, and is free when STOP LISTENER returns. The test
+// uses its own loopback address, so that no other test takes the port in between.
 func TestListeners_AnswerAndPortAgree(t *testing.T) {
 	t.Parallel()
-	_, c := member(t, "QM1", NoListener, nil)
+	_, c := startMember(t, "QM1", NoListener, nil)
 	run(t, c, "DEFINE LISTENER(L1) TRPTYPE(TCP) IPADDR('127.77.0.1') PORT(0)")
 	for range 20 {
 		run(t, c, "START LISTENER(L1)")
-		addr := net.JoinHostPort("127.77.0.1", shown(t, c, "DISPLAY LSSTATUS(L1) PORT", "PORT"))
-		nc, err := net.DialTimeout("tcp", addr, within)
+		addr := net.JoinHostPort("127.77.0.1", firstField(t, c, "DISPLAY LSSTATUS(L1) PORT", "PORT"))
+		nc, err := net.DialTimeout("tcp", addr, testTimeout)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -47,14 +46,13 @@ func TestListeners_AnswerAndPortAgree(t *testing.T) {
 	}
 }
 
-// Listeners that come and go while their queue manager ends hold up nothing, and
-// leave no port behind.
-func TestListeners_StartedWhileItEnds(t *testing.T) {
+// Starting and stopping listeners during the shutdown neither blocks it nor leaks a port.
+func TestListeners_StartedDuringShutdown(t *testing.T) {
 	t.Parallel()
 	for round := range 10 {
-		q, c := member(t, "QM1", "127.0.0.1:0", nil)
+		q, c := startMember(t, "QM1", "127.0.0.1:0", nil)
 		ports := make([]int, 4)
-		var people sync.WaitGroup
+		var workers sync.WaitGroup
 		for i := range ports {
 			name := fmt.Sprintf("L%d", i)
 			l, err := net.Listen("tcp", "127.77.0.2:0")
@@ -67,7 +65,7 @@ func TestListeners_StartedWhileItEnds(t *testing.T) {
 			}
 			run(t, c, fmt.Sprintf("DEFINE LISTENER(%s) IPADDR('127.77.0.2') PORT(%d)", name, ports[i]))
 			own := connectTo(t, q)
-			people.Go(func() {
+			workers.Go(func() {
 				for _, verb := range []string{"START", "STOP"} {
 					cmd, bad := mqsc.Parse(verb + " LISTENER(" + name + ")")
 					if bad != nil {
@@ -75,20 +73,20 @@ func TestListeners_StartedWhileItEnds(t *testing.T) {
 						return
 					}
 					if _, err := own.Command(testContext(t), cmd); err != nil {
-						return // it ended
+						return // the queue manager has ended
 					}
 				}
 			})
 		}
 		if round%2 == 0 {
-			run(t, c, "DISPLAY LISTENER(L0)") // some are under way by now
+			run(t, c, "DISPLAY LISTENER(L0)") // let some of the commands start first
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), within)
+		ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 		if err := q.Stop(ctx); err != nil {
 			t.Fatal(err)
 		}
 		cancel()
-		people.Wait()
+		workers.Wait()
 		for _, port := range ports {
 			l, err := net.Listen("tcp", fmt.Sprintf("127.77.0.2:%d", port))
 			if err != nil {

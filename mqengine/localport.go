@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// localPort is a connection of this process: calls go straight into the mailbox.
+// localPort is an in-process connection. It posts calls directly to the mailbox.
 type localPort struct {
 	qm     *QueueManager
 	id     qmgr.ConnID
@@ -28,8 +28,8 @@ var (
 	_ sink       = (*localPort)(nil)
 )
 
-// Connect is MQCONN of a program in this process. The connection must be
-// disconnected; it ends with the queue manager at the latest.
+// Connect is MQCONN for a program in this process. The caller must disconnect the connection. It breaks when
+// the queue manager ends.
 func (q *QueueManager) Connect(_ context.Context, appl qmgr.Appl) (Conn, error) {
 	if q.quiescing() {
 		return nil, mqi.Errorf("MQCONN", q.name, mqi.MQRC_Q_MGR_QUIESCING, "the queue manager is ending")
@@ -58,7 +58,7 @@ func (p *localPort) RoundTrip(ctx context.Context, req qmgr.Request, body []byte
 		put := *r
 		put.Body.Len = len(body)
 		if len(body) > 0 {
-			// Copied: the caller may use its buffer again once the call returned.
+			// Copy the body, because the caller may reuse its buffer after the call.
 			it.body = numberedBody{id: p.qm.numbers.next(), data: slices.Clone(body)}
 			put.Body.ID = it.body.id
 		}
@@ -71,11 +71,11 @@ func (p *localPort) RoundTrip(ctx context.Context, req qmgr.Request, body []byte
 		p.calls.Fail(local.ConnectionBroken("the queue manager has ended"))
 	}
 	rep, err := p.calls.Wait(ctx, c, tag, p.canceller(req, tag))
-	rep.Body = slices.Clone(rep.Body) // a browsed message, or one that is backed out, stays ours
+	rep.Body = slices.Clone(rep.Body) // the queue manager keeps the body after a browse or a backout
 	return rep, err
 }
 
-// canceller asks the machine to end a call that may wait; nil for calls that do not.
+// canceller returns a function that cancels a waiting call, or nil if the request never waits.
 func (p *localPort) canceller(req qmgr.Request, tag uint64) func() error {
 	if !local.MayWait(req) {
 		return nil
@@ -129,7 +129,7 @@ func (p *localPort) Leave(ctx context.Context) error {
 		p.watchMu.Unlock()
 		gone := make(chan struct{})
 		if !p.qm.mailbox.post(item{event: qmgr.Disconnect{Conn: p.id}, after: func() { close(gone) }}) {
-			return // it ended with the queue manager
+			return // the queue manager has ended
 		}
 		select {
 		case <-gone:

@@ -11,12 +11,12 @@ import (
 // localsMax is how many local applications may be connected.
 const localsMax = 4096
 
-// locals is the socket of local applications: a listener and a goroutine per connection.
+// locals serves the socket for local applications, with one goroutine per connection.
 type locals struct {
-	listener transport.Listener // nil: no socket
-	patience time.Duration      // with a connection that says nothing
-	wg       sync.WaitGroup
-	silent   pendingLinks
+	listener     transport.Listener // nil: no socket
+	helloTimeout time.Duration      // how long to wait for a connection's hello
+	wg           sync.WaitGroup
+	pending      pendingLinks
 
 	mu     sync.Mutex
 	open   map[transport.Link]struct{}
@@ -38,7 +38,7 @@ func (l *locals) accept(q *QueueManager) {
 		link, err := l.listener.Accept()
 		if err != nil {
 			if !errors.Is(err, transport.ErrClosed) {
-				q.say("AMQ9208E", "The socket of local applications has ended: %v", err)
+				q.logf("AMQ9208E", "The socket of local applications has ended: %v", err)
 			}
 			return
 		}
@@ -46,8 +46,8 @@ func (l *locals) accept(q *QueueManager) {
 			l.drop(link)
 			continue
 		}
-		if old := l.silent.enter(link); old != nil {
-			q.say("AMQ9513E", "Too many new local connections without a request; one was closed.")
+		if old := l.pending.enter(link); old != nil {
+			q.logf("AMQ9513E", "Too many new local connections without a request; one was closed.")
 			l.drop(old)
 		}
 		l.wg.Go(func() {
@@ -57,15 +57,15 @@ func (l *locals) accept(q *QueueManager) {
 	}
 }
 
-// drop closes a stranger's link: nothing is lost with it.
+// drop closes a link that has not sent a hello. It carries no work, so the error is ignored.
 func (l *locals) drop(link transport.Link) { l.wg.Go(func() { _ = link.Close() }) }
 
-// crowded reports whether more applications are connected than may be, pending links aside.
-func (l *locals) crowded() bool {
-	silent := l.silent.count()
+// overLimit reports whether more than localsMax applications are connected, not counting pending links.
+func (l *locals) overLimit() bool {
+	pending := l.pending.count()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return len(l.open)-silent > localsMax
+	return len(l.open)-pending > localsMax
 }
 
 func (l *locals) add(link transport.Link) bool {
@@ -98,7 +98,7 @@ func (l *locals) close() error {
 		err = l.listener.Close()
 	}
 	for _, link := range all {
-		l.wg.Go(func() { _ = link.Close() }) // its own goroutine reports
+		l.wg.Go(func() { _ = link.Close() }) // the session's goroutine logs the error
 	}
 	l.wg.Wait()
 	return err

@@ -13,12 +13,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A look at the lock by another command holds it for an instant, which is long on a
-// busy machine. lockPatience is how long the lock is tried for if the file names a
-// live process, lookPatience if it names none.
+// inspectLock in another command holds the lock briefly, which can be long on a busy host, so lockFolder
+// retries. It gives up after lockTimeout if the file names a live process, else after unknownHolderTimeout.
 const (
-	lockPatience = 200 * time.Millisecond
-	lookPatience = 10 * time.Second
+	lockTimeout          = 200 * time.Millisecond
+	unknownHolderTimeout = 10 * time.Second
 )
 
 // InUseError means that another process holds a queue manager's folder.
@@ -34,14 +33,13 @@ func (e *InUseError) Error() string {
 	return fmt.Sprintf("queue manager %s is in use by process %d", e.QMgr, e.PID)
 }
 
-// folderLock is the exclusive right to a queue manager's folder. The kernel
-// takes it back when the process dies, however it dies.
+// folderLock is an exclusive lock on a queue manager's folder. The kernel releases it when the process dies.
 type folderLock struct {
 	f      *os.File
-	before string // what the file said of the last holder
+	before string // the file's first line before this process took the lock
 }
 
-// lockFolder takes the lock and notes the process in it.
+// lockFolder takes the lock and writes the process ID to the lock file.
 func lockFolder(folder, name string) (*folderLock, error) {
 	f, err := os.OpenFile(lockPath(folder), os.O_RDWR|os.O_CREATE, 0o640)
 	if err != nil {
@@ -57,23 +55,23 @@ func lockFolder(folder, name string) (*folderLock, error) {
 			return nil, errors.Join(fmt.Errorf("lock queue manager %s: %w", name, err), f.Close())
 		}
 		held, waited := readHolder(f), time.Since(began)
-		if waited > lookPatience || waited > lockPatience && held.alive() {
+		if waited > unknownHolderTimeout || waited > lockTimeout && held.alive() {
 			return nil, errors.Join(&InUseError{QMgr: name, PID: held.pid}, f.Close())
 		}
-		<-time.After(lockPatience / 20)
+		<-time.After(lockTimeout / 20)
 	}
 	l := &folderLock{f: f, before: firstLine(f)}
-	if err := l.stillThere(folder); err != nil {
+	if err := l.checkNotReplaced(folder); err != nil {
 		return nil, errors.Join(fmt.Errorf("lock queue manager %s: %w", name, err), f.Close())
 	}
-	if err := l.note(fmt.Sprintf("starting %d", os.Getpid())); err != nil {
+	if err := l.writeState(fmt.Sprintf("starting %d", os.Getpid())); err != nil {
 		return nil, errors.Join(fmt.Errorf("lock queue manager %s: %w", name, err), f.Close())
 	}
 	return l, nil
 }
 
-// stillThere guards against a deletion between the opening of the file and the lock on it.
-func (l *folderLock) stillThere(folder string) error {
+// checkNotReplaced fails if the lock file was deleted between opening and locking it.
+func (l *folderLock) checkNotReplaced(folder string) error {
 	own, err := l.f.Stat()
 	if err != nil {
 		return err
@@ -88,15 +86,15 @@ func (l *folderLock) stillThere(folder string) error {
 	return nil
 }
 
-// running notes that the queue manager can be used.
-func (l *folderLock) running() error { return l.note(fmt.Sprintf("pid %d", os.Getpid())) }
+// running records that the queue manager is ready.
+func (l *folderLock) running() error { return l.writeState(fmt.Sprintf("pid %d", os.Getpid())) }
 
-// quiescing notes that a controlled end has begun.
-func (l *folderLock) quiescing() error { return l.note(fmt.Sprintf("quiescing %d", os.Getpid())) }
+// quiescing records that a controlled end has begun.
+func (l *folderLock) quiescing() error { return l.writeState(fmt.Sprintf("quiescing %d", os.Getpid())) }
 
-// note replaces the content of the lock file. Only the first line counts, so the
-// file is cut after the write: a reader never finds it empty.
-func (l *folderLock) note(line string) error {
+// writeState replaces the content of the lock file. It truncates after writing, so that a reader never sees an
+// empty file. Readers use only the first line.
+func (l *folderLock) writeState(line string) error {
 	text := []byte(line + "\n")
 	if _, err := l.f.WriteAt(text, 0); err != nil {
 		return err
@@ -104,44 +102,44 @@ func (l *folderLock) note(line string) error {
 	return l.f.Truncate(int64(len(text)))
 }
 
-// giveBack releases the lock of a start that failed: the queue manager is as it
-// was. A file that says nothing is that of one that was never started.
-func (l *folderLock) giveBack() error {
-	return errors.Join(l.note(cmp.Or(l.before, "ended")), l.f.Close())
+// rollBack releases the lock after a failed start, and restores the previous state. An empty file means that
+// the queue manager never started, which is recorded as "ended".
+func (l *folderLock) rollBack() error {
+	return errors.Join(l.writeState(cmp.Or(l.before, "ended")), l.f.Close())
 }
 
-// release gives the lock back; normally says that the end was orderly.
+// release releases the lock. If normally is set, it records an orderly end first.
 func (l *folderLock) release(normally bool) error {
 	var err error
 	if normally {
-		err = l.note("ended")
+		err = l.writeState("ended")
 	}
 	return errors.Join(err, l.f.Close())
 }
 
-// holder is what a lock file says: of its present holder, or of the last one.
+// holder is the parsed lock file. It describes the current holder of the lock, or the last one.
 type holder struct {
-	pid      int
-	starting bool // not ready yet
-	quiesces bool // a controlled end has begun
-	ended    bool // the last holder ended in order
+	pid         int
+	starting    bool // not ready yet
+	isQuiescing bool // a controlled end has begun
+	ended       bool // the last holder ended normally
 }
 
 func readHolder(f *os.File) holder {
 	var h holder
 	word, pid, _ := strings.Cut(firstLine(f), " ")
-	h.pid, _ = strconv.Atoi(pid) // 0, unknown, for whatever else is there
-	// An empty file is that of a queue manager that never started.
-	h.starting, h.quiesces, h.ended = word == "starting", word == "quiescing", word == "ended" || word == ""
+	h.pid, _ = strconv.Atoi(pid) // 0 (unknown) if there is no number
+	// An empty file means that the queue manager never started.
+	h.starting, h.isQuiescing, h.ended = word == "starting", word == "quiescing", word == "ended" || word == ""
 	return h
 }
 
-// alive reports whether the process that the file names can be the one that holds the lock.
+// alive reports whether the file names a live process that has not recorded its end.
 func (h holder) alive() bool {
 	return !h.ended && h.pid > 0 && !errors.Is(unix.Kill(h.pid, 0), unix.ESRCH)
 }
 
-// firstLine is what a lock file says; blank if there is nothing, or nothing that can be read.
+// firstLine returns the first line of a lock file, or "" if the file is empty or unreadable.
 func firstLine(f *os.File) string {
 	line := make([]byte, 64)
 	n, err := f.ReadAt(line, 0)
@@ -152,12 +150,12 @@ func firstLine(f *os.File) string {
 	return text
 }
 
-// lookAtLock reports whether a process holds the lock, and the state in the file.
+// inspectLock reports whether a process holds the lock, and returns the state in the lock file.
 //
-// A holder writes its state just after it took the lock, and "ended" just before
-// it releases it. The file therefore counts only if it is read after the test of
-// the lock; while the lock is held, it is read until it names a live process.
-func lookAtLock(folder string) (running bool, h holder, err error) {
+// A holder writes its state just after it takes the lock, and "ended" just before it releases it. The file is
+// therefore read only after the lock is tested. While the lock is held, the file is reread until it names a
+// live process.
+func inspectLock(folder string) (running bool, h holder, err error) {
 	f, err := os.Open(lockPath(folder))
 	if errors.Is(err, os.ErrNotExist) {
 		return false, holder{ended: true}, nil // created and never started
@@ -166,19 +164,19 @@ func lookAtLock(folder string) (running bool, h holder, err error) {
 		return false, holder{}, err
 	}
 	defer f.Close()
-	deadline := time.Now().Add(lockPatience)
+	deadline := time.Now().Add(lockTimeout)
 	for {
 		err := unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB)
 		if err == nil {
-			return false, readHolder(f), nil // nobody changes the file while this lock is held
+			return false, readHolder(f), nil // our shared lock excludes writers
 		}
 		if !errors.Is(err, unix.EWOULDBLOCK) && !errors.Is(err, unix.EINTR) {
 			return false, holder{}, fmt.Errorf("look at %s: %w", lockPath(folder), err)
 		}
-		// The process may also be one of another container, which cannot be seen from here.
+		// The deadline covers a holder in another container, whose process is not visible here.
 		if h = readHolder(f); h.alive() || time.Now().After(deadline) {
 			return true, h, nil
 		}
-		<-time.After(lockPatience / 100)
+		<-time.After(lockTimeout / 100)
 	}
 }

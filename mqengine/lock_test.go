@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// A queue manager starts and ends again and again, every second time by a kill.
-// A look at it finds the process that holds it, or how the last one ended.
-func TestLookAtLock_StartsAndEnds_NoStateBetween(t *testing.T) {
+// A queue manager starts and ends repeatedly, and every second end simulates a kill. inspectLock must always
+// report either the current holder or how the last one ended.
+func TestInspectLock_StartsAndEnds_AlwaysConsistent(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
 	const (
@@ -28,7 +28,7 @@ func TestLookAtLock_StartsAndEnds_NoStateBetween(t *testing.T) {
 					return err
 				}
 				if i%2 == 0 {
-					err = errors.Join(l.note(fmt.Sprintf("pid %d", killed)), l.release(false))
+					err = errors.Join(l.writeState(fmt.Sprintf("pid %d", killed)), l.release(false))
 				} else {
 					err = l.release(true)
 				}
@@ -41,7 +41,7 @@ func TestLookAtLock_StartsAndEnds_NoStateBetween(t *testing.T) {
 	}()
 	seen := map[bool]int{}
 	for {
-		running, h, err := lookAtLock(folder)
+		running, h, err := inspectLock(folder)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -58,7 +58,7 @@ func TestLookAtLock_StartsAndEnds_NoStateBetween(t *testing.T) {
 				t.Fatal(err)
 			}
 			if seen[true] == 0 || seen[false] == 0 {
-				t.Errorf("looks while it ran and while it did not: %v", seen)
+				t.Errorf("want both states to be seen, got counts by running: %v", seen)
 			}
 			return
 		default:

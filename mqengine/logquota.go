@@ -9,26 +9,25 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// Bounds of what one kind of message may fill the error log with: strangers at
-// the port, or a thousand messages for a full queue, must not push out the line
-// that tells of something else.
+// The error log takes at most quotaLines messages of one ID in each quotaEvery. Otherwise a flood, such as
+// invalid connections or puts to a full queue, would rotate other messages out of the log.
 const (
 	quotaLines = 50
 	quotaEvery = time.Minute
 )
 
-// quota counts the messages of each id in the present minute of that id.
+// quota counts the messages of each ID in that ID's current interval.
 type quota map[string]*quotaCount
 
 type quotaCount struct {
 	since    time.Time
 	lines    int
 	leftOut  int
-	lastText string // of those that were left out
+	lastText string // text of the last suppressed message
 }
 
-// admit reports whether an entry may be written. before is a line that is due
-// about entries that were left out, or nil.
+// admit reports whether an entry may be written. If before is not nil, it summarizes the entries suppressed in
+// the previous interval and must be written first.
 func (q quota) admit(now time.Time, e qmgr.LogEntry) (ok bool, before *qmgr.LogEntry) {
 	c := q[e.ID]
 	if c == nil {
@@ -47,7 +46,7 @@ func (q quota) admit(now time.Time, e qmgr.LogEntry) (ok bool, before *qmgr.LogE
 	return false, before
 }
 
-// summary is the line about what was left out, nil if nothing was.
+// summary returns the line that reports the suppressed entries, or nil if there are none.
 func (c *quotaCount) summary(id string) *qmgr.LogEntry {
 	if c.leftOut == 0 {
 		return nil
@@ -56,8 +55,7 @@ func (c *quotaCount) summary(id string) *qmgr.LogEntry {
 		c.leftOut, c.since.UTC().Format(time.TimeOnly), c.lastText)}
 }
 
-// due gives the lines about what was left out in minutes that are over, or in
-// all of them.
+// due closes the intervals that have ended, or all intervals, and returns their summaries.
 func (q quota) due(now time.Time, all bool) []qmgr.LogEntry {
 	var list []qmgr.LogEntry
 	for _, id := range slices.Sorted(maps.Keys(q)) {

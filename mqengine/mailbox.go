@@ -9,24 +9,24 @@ import (
 
 // Bounds of the mailbox and of a turn.
 const (
-	// mailboxMax is how many events may wait; posters beyond it wait too.
+	// mailboxMax is the maximum number of queued events. Beyond it, post blocks.
 	mailboxMax = 8192
-	// mailboxBytes is how much of other people's words may wait: a poster that
-	// finds so much there waits, whatever it brings itself.
+	// mailboxBytes limits the queued bytes from clients and partners. Once it is reached, post blocks for items
+	// of any size.
 	mailboxBytes = 64 << 20
 	// turnEvents and turnBytes end a turn, so that one unit does not grow without limit.
 	turnEvents = 1024
 	turnBytes  = 4 << 20
 )
 
-// item is one event on its way to the actor, with the bodies that it brings.
+// item is an event for the actor, together with its message bodies.
 type item struct {
 	event  qmgr.Event
 	body   numberedBody   // of a put
 	bodies []numberedBody // of a batch
 	// weight is how many bytes the event keeps in memory while it waits.
 	weight int
-	// after runs when everything that the event brought about is durable and released.
+	// after runs when all effects of the event are durable and released.
 	after func()
 }
 
@@ -38,7 +38,7 @@ func (it *item) size() int {
 	return n
 }
 
-// numberedBody is a message body that got its number.
+// numberedBody is a message body with its ID.
 type numberedBody struct {
 	id   store.BodyID
 	data []byte
@@ -46,7 +46,7 @@ type numberedBody struct {
 
 // mailbox is the actor's bounded queue of events.
 type mailbox struct {
-	wake chan struct{} // one token: something waits, or the box closed
+	wake chan struct{} // holds a token when items are queued or the mailbox has closed
 
 	mu     sync.Mutex
 	room   sync.Cond
@@ -61,7 +61,7 @@ func newMailbox() *mailbox {
 	return m
 }
 
-// post adds an event; it waits while the box is full. False: the box is closed and nothing was added.
+// post adds an event, blocking while the mailbox is full. It returns false if the mailbox is closed.
 func (m *mailbox) post(it item) bool {
 	m.mu.Lock()
 	for (len(m.items) >= mailboxMax || m.weight >= mailboxBytes) && !m.closed {
@@ -88,8 +88,8 @@ func (m *mailbox) signal() {
 	}
 }
 
-// take swaps what waits, as far as it fits a turn, for the empty slice into. The
-// rest stays and keeps the wake token.
+// take removes and returns as many items as fit in one turn. It reuses the empty slice into as a buffer. If
+// items remain, it signals wake again.
 func (m *mailbox) take(into []item) []item {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -109,20 +109,20 @@ func (m *mailbox) take(into []item) []item {
 		m.signal()
 	}
 	if m.closed {
-		m.signal() // the token of the close may have been the one that led here
+		m.signal() // the actor may have just consumed the token that close sent
 	}
 	m.room.Broadcast()
 	return into
 }
 
-// finished reports whether the box is closed and empty.
+// finished reports whether the mailbox is closed and empty.
 func (m *mailbox) finished() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.closed && len(m.items) == 0
 }
 
-// close refuses later events. What waits is still taken.
+// close rejects further events. Queued events can still be taken.
 func (m *mailbox) close() {
 	m.mu.Lock()
 	m.closed = true

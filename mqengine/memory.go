@@ -15,17 +15,16 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// NewMemory creates and starts a queue manager that keeps everything in memory, and
-// runs MQSC commands on it, as [QueueManager.Command] does. It uses no file and no
-// socket, so tests may have as many as they like, of the same name too. [NewCluster]
-// makes several that reach each other.
+// NewMemory creates and starts an in-memory queue manager, and runs MQSC commands on it as
+// [QueueManager.Command] does. It uses no files or sockets, so tests may start any number of them, even with
+// the same name. Use [NewCluster] for queue managers that connect to each other.
 func NewMemory(ctx context.Context, name string, commands ...string) (*QueueManager, error) {
 	return newMemory(ctx, Options{Name: name, Network: transport.NewMemory(channelLinks())}, commands)
 }
 
 func newMemory(ctx context.Context, o Options, commands []string) (*QueueManager, error) {
 	s := store.NewMemory()
-	if err := found(s, o.Name); err != nil {
+	if err := initStore(s, o.Name); err != nil {
 		return nil, fmt.Errorf("create queue manager %s: %w", o.Name, err)
 	}
 	o.Store = s.Reopen()
@@ -45,7 +44,7 @@ func (q *QueueManager) Close() error { return q.Stop(context.Background()) }
 // Put puts a message to a local, alias, remote or cluster queue. Connect gives access to
 // message descriptors, units of work and the rest of the MQI.
 func (q *QueueManager) Put(ctx context.Context, queue string, body []byte) error {
-	return q.connected(ctx, func(c Conn) error {
+	return q.withConn(ctx, func(c Conn) error {
 		_, err := c.Put1(ctx, mqi.OD{ObjectName: queue}, &Message{Body: body}, mqi.PMO{})
 		return err
 	})
@@ -54,11 +53,11 @@ func (q *QueueManager) Put(ctx context.Context, queue string, body []byte) error
 // getWait is how long Get waits for a message.
 const getWait = 10 * time.Second
 
-// Get takes the next message off a queue. It waits for one until ctx ends, and no
-// longer than ten seconds: then the error is [mqi.MQRC_NO_MSG_AVAILABLE].
+// Get removes and returns the next message of a queue. It waits until ctx ends, but at most ten seconds. After
+// ten seconds the error is [mqi.MQRC_NO_MSG_AVAILABLE].
 func (q *QueueManager) Get(ctx context.Context, queue string) (*Message, error) {
 	var m *Message
-	err := q.connected(ctx, func(c Conn) error {
+	err := q.withConn(ctx, func(c Conn) error {
 		h, _, err := c.Open(ctx, mqi.OD{ObjectName: queue}, mqi.MQOO_INPUT_SHARED)
 		if err != nil {
 			return err
@@ -69,12 +68,11 @@ func (q *QueueManager) Get(ctx context.Context, queue string) (*Message, error) 
 	return m, err
 }
 
-// Command runs MQSC commands and gives their answers. A text may hold several
-// commands, as a file for runmqsc does. It stops at the first that is refused; the
-// error has the command and the queue manager's answer.
+// Command runs MQSC commands and returns their responses. Each string may contain several commands, like a file
+// for runmqsc. Command stops at the first refused command, and the error quotes that command and the response.
 func (q *QueueManager) Command(ctx context.Context, commands ...string) ([]mqsc.Response, error) {
 	var answers []mqsc.Response
-	err := q.connected(ctx, func(c Conn) error {
+	err := q.withConn(ctx, func(c Conn) error {
 		for _, text := range commands {
 			err := (&script{
 				conn: c, refused: func(e *ScriptError) error { return e },
@@ -92,8 +90,8 @@ func (q *QueueManager) Command(ctx context.Context, commands ...string) ([]mqsc.
 	return answers, err
 }
 
-// connected does something with a connection of its own.
-func (q *QueueManager) connected(ctx context.Context, do func(Conn) error) error {
+// withConn calls do with a temporary connection.
+func (q *QueueManager) withConn(ctx context.Context, do func(Conn) error) error {
 	c, err := q.Connect(ctx, Appl{Tag: filepath.Base(os.Args[0]), PID: os.Getpid()})
 	if err != nil {
 		return err

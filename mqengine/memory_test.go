@@ -25,8 +25,8 @@ func newCluster(t *testing.T, qmgrs ...string) *Cluster {
 	return c
 }
 
-// must runs commands that must not be refused.
-func must(t *testing.T, q *QueueManager, commands ...string) {
+// mustCommand runs MQSC commands and fails the test if one is refused.
+func mustCommand(t *testing.T, q *QueueManager, commands ...string) {
 	t.Helper()
 	if _, err := q.Command(testContext(t), commands...); err != nil {
 		t.Fatal(err)
@@ -52,13 +52,13 @@ func TestNewMemory_RefusedCommand_Fails(t *testing.T) {
 		}
 	}
 	if _, err := NewMemory(testContext(t), "no name"); err == nil {
-		t.Error("a queue manager has a name with a blank")
+		t.Error("a name with a space was accepted")
 	}
 }
 
-// A whole queue manager runs in a bubble of testing/synctest, so that a program's
-// waits cost no time in its test.
-func TestNewMemory_InABubble(t *testing.T) {
+// A queue manager works inside a testing/synctest bubble, so that waits in an application's test take no real
+// time.
+func TestNewMemory_UnderSynctest(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		q, err := NewMemory(t.Context(), "QM1", "DEFINE QLOCAL(Q)")
@@ -92,29 +92,29 @@ func TestNewMemory_InABubble(t *testing.T) {
 	})
 }
 
-// Settle follows every kind of change, with partial repositories too, and does not
-// wait for queue managers that are gone.
+// Settle waits for every kind of change, also at partial repositories, and ignores queue managers that have
+// ended.
 func TestCluster_Settle_FollowsChanges(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, "QM1", "QM2", "QM3", "QM4")
 	puts := func(from string) error { return c.QMgr(from).Put(testContext(t), "Q", []byte("x")) }
-	must(t, c.QMgr("QM3"), "DEFINE QLOCAL(Q) CLUSTER(C1) CLWLPRTY(5)", "DEFINE QALIAS(A) TARGET(Q) CLUSTER(C1)", "DEFINE QREMOTE(R) RNAME(Q) RQMNAME(QM4) CLUSTER(C1)")
+	mustCommand(t, c.QMgr("QM3"), "DEFINE QLOCAL(Q) CLUSTER(C1) CLWLPRTY(5)", "DEFINE QALIAS(A) TARGET(Q) CLUSTER(C1)", "DEFINE QREMOTE(R) RNAME(Q) RQMNAME(QM4) CLUSTER(C1)")
 	settle(t, c)
 	for _, from := range []string{"QM1", "QM4"} {
 		if err := puts(from); err != nil {
 			t.Fatalf("%s: %v", from, err)
 		}
-		// A message that is still on its way would go to the next instance that is defined.
+		// Wait for the message, or it could be rerouted to the instance that is defined below.
 		if _, err := c.QMgr("QM3").Get(testContext(t), "Q"); err != nil {
 			t.Fatalf("%s: %v", from, err)
 		}
 	}
-	must(t, c.QMgr("QM3"), "ALTER QLOCAL(Q) PUT(DISABLED)")
+	mustCommand(t, c.QMgr("QM3"), "ALTER QLOCAL(Q) PUT(DISABLED)")
 	settle(t, c)
 	if err := puts("QM4"); !errors.Is(err, mqi.MQRC_CLUSTER_PUT_INHIBITED) {
 		t.Errorf("a disabled queue gives %v", err)
 	}
-	must(t, c.QMgr("QM4"), "DEFINE QLOCAL(Q) CLUSTER(C1)", "SUSPEND QMGR CLUSTER(C1)")
+	mustCommand(t, c.QMgr("QM4"), "DEFINE QLOCAL(Q) CLUSTER(C1)", "SUSPEND QMGR CLUSTER(C1)")
 	settle(t, c)
 	if err := puts("QM1"); err != nil {
 		t.Error(err)
@@ -125,19 +125,19 @@ func TestCluster_Settle_FollowsChanges(t *testing.T) {
 	if err := c.QMgr("QM3").Close(); err != nil {
 		t.Error(err)
 	}
-	must(t, c.QMgr("QM4"), "DELETE QLOCAL(Q)", "DEFINE QLOCAL(Q2) CLUSTER(C1)")
+	mustCommand(t, c.QMgr("QM4"), "DELETE QLOCAL(Q)", "DEFINE QLOCAL(Q2) CLUSTER(C1)")
 	settle(t, c)
 	if err := c.QMgr("QM2").Put(testContext(t), "Q2", nil); err != nil {
 		t.Error(err)
 	}
 }
 
-// Queue managers of a cluster also reach each other by channels that are defined by hand.
-func TestCluster_ChannelsByHand(t *testing.T) {
+// The members of a Cluster can also connect through manually defined sender and receiver channels.
+func TestCluster_ManualChannels(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, "QM1", "QM2")
-	must(t, c.QMgr("QM2"), "DEFINE QLOCAL(NEAR)", "DEFINE CHANNEL(A.B) CHLTYPE(RCVR)")
-	must(t, c.QMgr("QM1"), "DEFINE QLOCAL(X) USAGE(XMITQ)\nDEFINE QREMOTE(FAR) RNAME(NEAR) RQMNAME(QM2) XMITQ(X)",
+	mustCommand(t, c.QMgr("QM2"), "DEFINE QLOCAL(NEAR)", "DEFINE CHANNEL(A.B) CHLTYPE(RCVR)")
+	mustCommand(t, c.QMgr("QM1"), "DEFINE QLOCAL(X) USAGE(XMITQ)\nDEFINE QREMOTE(FAR) RNAME(NEAR) RQMNAME(QM2) XMITQ(X)",
 		"DEFINE CHANNEL(A.B) CHLTYPE(SDR) XMITQ(X) CONNAME(QM2)", "START CHANNEL(A.B)")
 	if err := c.QMgr("QM1").Put(testContext(t), "FAR", []byte("x")); err != nil {
 		t.Fatal(err)

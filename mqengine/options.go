@@ -16,17 +16,17 @@ import (
 // DefaultBodyBudget is how many bytes of stored message bodies stay in memory.
 const DefaultBodyBudget = 16 << 20
 
-// Options is how a queue manager is started.
+// Options configures [Start].
 type Options struct {
 	Name string
-	// Folder is the queue manager's own, see the function Folder. Blank starts one
-	// without lock, socket and error log, on Store: for tests and for the simulation of clusters.
+	// Folder is the queue manager's folder; see the function Folder. If it is blank, the queue manager runs on
+	// Store without a lock, socket or error log. That is meant for tests and simulated clusters.
 	Folder string
-	// Listen is the host:port of the message channels' listener. Blank or "none": there is
-	// none, and no other queue manager can reach this one. Port 0 chooses one.
+	// Listen is the host:port of the listener for message channels. Port 0 chooses a free port. Blank or "none"
+	// starts no such listener.
 	Listen string
-	// ListenYields: Listen is only a default. A listener that is defined with CONTROL(QMGR)
-	// and the same port is started instead.
+	// ListenYields makes Listen only a default. A listener that is defined with CONTROL(QMGR) and the same port
+	// is started instead.
 	ListenYields bool
 	// NoListeners starts none of the listeners that are defined with CONTROL(QMGR).
 	NoListeners bool
@@ -45,25 +45,25 @@ type Options struct {
 	// the store's default, a negative value no reserve.
 	Reserve int64
 
-	// creating: the scripts of the creation are being run.
+	// creating is set while Create runs its scripts.
 	creating bool
 	// keys are the certificates that Network uses.
 	keys *keyRepository
-	// helloWait is how long a new link or local connection may stay silent.
+	// helloWait is how long a new link or local connection may take to send its first frame.
 	helloWait time.Duration
-	// sendWait is how long a local application may not read, or not go on with a frame; 0: the transport's default.
+	// sendWait is how long a local application may stop reading, or pause within a frame. 0 is the transport's
+	// default.
 	sendWait time.Duration
 }
 
-// defaultHelloWait is long enough for a busy host, and short enough that silent
-// strangers do not use up all connections.
+// defaultHelloWait is long enough for a busy host, and short enough that idle clients do not use up all
+// connections.
 const defaultHelloWait = 10 * time.Second
 
 // NoListener as Options.Listen starts no listener.
 const NoListener = "none"
 
-// CheckListen checks the form of Options.Listen. Whether the address is ours and
-// free shows when the queue manager starts.
+// CheckListen checks the syntax of Options.Listen. Only Start finds out whether the address can be bound.
 func CheckListen(listen string) error {
 	if listen == "" || listen == NoListener {
 		return nil
@@ -85,7 +85,7 @@ func (o Options) withDefaults() Options {
 	o.keys = &keyRepository{base: o.Folder}
 	if o.Network == nil {
 		options := channelLinks()
-		options.TLS = o.keys.listening
+		options.TLS = o.keys.serverConfig
 		o.Network = transport.TCP(options)
 	}
 	if o.BodyBudget == 0 {

@@ -20,7 +20,7 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// bodyMap is a store's bodies.
+// bodyMap is a bodyReader backed by a map.
 type bodyMap map[store.BodyID]string
 
 func (m bodyMap) Body(id store.BodyID) ([]byte, error) {
@@ -45,7 +45,7 @@ func (m bodyMap) Bodies(id store.BodyID, next, size int) ([]store.Body, error) {
 	return list, nil
 }
 
-// order is one in which bodies may be asked for.
+// order returns the IDs of bodies, either sorted or shuffled.
 func order(t *rapid.T, bodies map[store.BodyID]string) []store.BodyID {
 	ids := slices.Sorted(maps.Keys(bodies))
 	if rapid.Bool().Draw(t, "in order") {
@@ -54,7 +54,7 @@ func order(t *rapid.T, bodies map[store.BodyID]string) []store.BodyID {
 	return rapid.Permutation(ids).Draw(t, "order")
 }
 
-// countedBodies is a store of one-byte bodies that counts.
+// countedBodies is a bodyReader that returns one-byte bodies and counts the calls and the bodies read.
 type countedBodies struct{ one, many, read int }
 
 func (c *countedBodies) Body(store.BodyID) ([]byte, error) {
@@ -72,14 +72,13 @@ func (c *countedBodies) Bodies(id store.BodyID, next, _ int) ([]store.Body, erro
 	return list, nil
 }
 
-// Who reads body after body finds them read ahead; who reads every hundredth, or here
-// and there, does not have those between read.
+// Sequential reads are served from prefetched bodies. Sparse or random reads cause little or no prefetching.
 func TestBodiesAreReadAhead(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name        string
 		id          func(i int) store.BodyID
-		calls, read int // at most, of 10,000
+		calls, read int // upper limits for 10,000 requests
 	}{
 		{"one after the other", func(i int) store.BodyID { return store.BodyID(1 + i) }, 90, 10_200},
 		{"three readers", func(i int) store.BodyID { return store.BodyID(1 + i/3 + i%3*1_000_000) }, 280, 10_700},
@@ -101,13 +100,13 @@ func TestBodiesAreReadAhead(t *testing.T) {
 	}
 }
 
-// However long the bodies are that are read in order, what is kept of them is bounded.
+// The prefetcher's memory is bounded for bodies of any size.
 func TestBodiesReadAheadAreBounded(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		disk := bodyMap{}
 		for id := range store.BodyID(rapid.IntRange(1, 40).Draw(t, "bodies")) {
-			disk[id+1] = strings.Repeat("x", rapid.SampledFrom([]int{0, 1, 1000, aheadSize / 2, aheadSize, aheadSize + 1, 3 * aheadSize}).Draw(t, "length"))
+			disk[id+1] = strings.Repeat("x", rapid.SampledFrom([]int{0, 1, 1000, prefetchMaxBytes / 2, prefetchMaxBytes, prefetchMaxBytes + 1, 3 * prefetchMaxBytes}).Draw(t, "length"))
 		}
 		var a bodyPrefetcher
 		for _, id := range order(t, disk) {
@@ -120,16 +119,15 @@ func TestBodiesReadAheadAreBounded(t *testing.T) {
 					kept += len(b)
 				}
 			}
-			if kept > aheadRuns*aheadSize {
-				t.Fatalf("%d bytes are kept, at most %d may be", kept, aheadRuns*aheadSize)
+			if kept > prefetchRuns*prefetchMaxBytes {
+				t.Fatalf("%d bytes are kept, at most %d may be", kept, prefetchRuns*prefetchMaxBytes)
 			}
 		}
 	})
 }
 
-// Whatever is added, written, evicted and dropped: a body that is referred to
-// can be had, stored bytes stay within the budget once their turns are applied,
-// and nothing stays of what was dropped.
+// After any sequence of adds, writes, evictions and drops, every live body is readable and dropped bodies use
+// no memory. Cached bytes are within the budget once their turns are applied.
 func TestBodyTable_Model(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -233,7 +231,7 @@ func TestBodyTable_SmallBodies_AreLimitedInNumber(t *testing.T) {
 	}
 }
 
-// A close that comes while the token of a post is not taken yet still wakes the actor.
+// A close wakes the actor even if the wake token of an earlier post is still pending.
 func TestMailbox_CloseIsNeverMissed(t *testing.T) {
 	t.Parallel()
 	m := newMailbox()
@@ -255,7 +253,7 @@ func TestMailbox_CloseIsNeverMissed(t *testing.T) {
 	}
 }
 
-// A full mailbox makes posters wait.
+// post blocks while the mailbox is full.
 func TestMailbox_Full_PostersWait(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -272,12 +270,12 @@ func TestMailbox_Full_PostersWait(t *testing.T) {
 		})
 		synctest.Wait()
 		if n := posted.Load(); n != mailboxMax {
-			t.Errorf("%d events were taken in, the box holds %d", n, mailboxMax)
+			t.Errorf("%d events were posted, want %d", n, mailboxMax)
 		}
 		n := len(m.take(nil))
 		synctest.Wait()
 		if now := posted.Load(); now != mailboxMax+int64(n) {
-			t.Errorf("%d events were taken in after %d made room", now, n)
+			t.Errorf("%d events were posted after %d were taken", now, n)
 		}
 		m.close()
 		wg.Wait()
@@ -326,7 +324,7 @@ func TestMailbox_Full_TurnsAreBounded(t *testing.T) {
 	}
 }
 
-// The error log is three files of a bounded size, and one line per entry whatever is in it.
+// The error log consists of three files of bounded size, and an entry is one line even if it contains newlines.
 func TestErrorLog_Rotated(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

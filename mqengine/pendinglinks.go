@@ -7,30 +7,30 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// Bounds of what those can cost who have not said who they are.
+// Limits on the resources of clients that have not identified themselves.
 const (
-	// strangersMax is how many accepted links of one listener may be before their first frame.
-	strangersMax = 256
-	// firstFrameMax is the longest first frame: a hello is names and numbers.
+	// pendingLinksMax is the maximum number of accepted links that have not sent a frame. It applies separately
+	// to channels and to the local socket.
+	pendingLinksMax = 256
+	// firstFrameMax is the maximum size of a first frame. A hello contains only names and numbers.
 	firstFrameMax = local.MaxFirstFrame
-	// receiveBudget is how many bytes of long frames one listener's links may be receiving.
+	// receiveBudget limits the total size of the long frames that are being received at once.
 	receiveBudget = 256 << 20
 )
 
-// pendingLinks are the accepted links without a first frame. When there are
-// too many the one that was silent for longest has to go: a partner says hello at
-// once, so those that keep silent cannot keep it out.
+// pendingLinks tracks the accepted links that have not sent a frame. When there are too many, the oldest is
+// evicted. A real partner sends its hello at once, so idle connections cannot lock it out.
 type pendingLinks struct {
 	mu    sync.Mutex
-	links []transport.Link // by age
+	links []transport.Link // oldest first
 }
 
-// enter notes a new link, and gives one that is to be closed for it, or nil.
+// enter adds a new link. It returns the evicted link, which the caller must close, or nil.
 func (s *pendingLinks) enter(link transport.Link) (tooMany transport.Link) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.links = append(s.links, link)
-	if len(s.links) <= strangersMax {
+	if len(s.links) <= pendingLinksMax {
 		return nil
 	}
 	tooMany = s.links[0]
@@ -38,7 +38,7 @@ func (s *pendingLinks) enter(link transport.Link) (tooMany transport.Link) {
 	return tooMany
 }
 
-// leave forgets a link that spoke or ended; false if it had to go before.
+// leave removes a link that sent a frame or ended. It returns false if the link was already evicted.
 func (s *pendingLinks) leave(link transport.Link) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -51,7 +51,6 @@ func (s *pendingLinks) leave(link transport.Link) bool {
 	return false
 }
 
-// count is how many there are.
 func (s *pendingLinks) count() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -38,13 +38,13 @@ func startListening(t *testing.T) (q *QueueManager, folder string) {
 	return q, folder
 }
 
-// However many connect and say nothing: a partner that says hello is heard, at
-// the listener and at the socket, and what the silent ones cost is bounded.
-func TestStrangers_Silent_KeepNobodyOut(t *testing.T) {
+// Any number of idle connections cannot lock out a client that sends a hello, at the listener or at the socket.
+// The number that stay open is bounded.
+func TestPendingLinks_IdleConnections_DoNotBlockClients(t *testing.T) {
 	t.Parallel()
 	q, folder := startListening(t)
 	for network, addr := range map[string]string{"tcp": q.Addr(), "unix": SocketPath(folder)} {
-		for range strangersMax + 100 {
+		for range pendingLinksMax + 100 {
 			nc, err := net.Dial(network, addr)
 			if err != nil {
 				t.Fatal(err)
@@ -70,17 +70,17 @@ func TestStrangers_Silent_KeepNobodyOut(t *testing.T) {
 		t.Errorf("the answer is %+v, %v", f, err)
 	}
 	run(t, dialTo(t, folder), "DEFINE QLOCAL(STILL.WORKS)")
-	eventually(t, "all but the youngest strangers are gone", func() bool {
+	eventually(t, "the oldest idle connections are closed", func() bool {
 		q.links.mu.Lock()
 		defer q.links.mu.Unlock()
 		q.locals.mu.Lock()
 		defer q.locals.mu.Unlock()
-		return len(q.links.open) <= strangersMax && len(q.locals.open) <= strangersMax+1
+		return len(q.links.open) <= pendingLinksMax && len(q.locals.open) <= pendingLinksMax+1
 	})
 }
 
-// The order in which strangers go is that of their coming.
-func TestStrangers_OldestGoes(t *testing.T) {
+// Pending links are evicted oldest first.
+func TestPendingLinks_OldestIsEvicted(t *testing.T) {
 	t.Parallel()
 	var s pendingLinks
 	net := transport.NewMemory(transport.Options{Protocol: transport.ProtocolChannel})
@@ -90,7 +90,7 @@ func TestStrangers_OldestGoes(t *testing.T) {
 	}
 	defer l.Close()
 	var links []transport.Link
-	for range strangersMax + 2 {
+	for range pendingLinksMax + 2 {
 		go func() { _, _ = net.Dial(t.Context(), "QM1") }()
 		link, err := l.Accept()
 		if err != nil {
@@ -99,51 +99,51 @@ func TestStrangers_OldestGoes(t *testing.T) {
 		defer link.Close()
 		links = append(links, link)
 	}
-	for i, link := range links[:strangersMax] {
+	for i, link := range links[:pendingLinksMax] {
 		if old := s.enter(link); old != nil {
-			t.Fatalf("number %d was too many", i)
+			t.Fatalf("link %d caused an eviction below the limit", i)
 		}
 	}
 	if !s.leave(links[0]) || s.leave(links[0]) {
-		t.Error("who spoke did not leave once")
+		t.Error("leave must succeed exactly once for a link")
 	}
-	if old := s.enter(links[strangersMax]); old != nil {
-		t.Error("there was room again")
+	if old := s.enter(links[pendingLinksMax]); old != nil {
+		t.Error("a link was evicted although there was room")
 	}
-	if old := s.enter(links[strangersMax+1]); old != links[1] || s.leave(links[1]) || s.count() != strangersMax {
-		t.Errorf("%v had to go of %d", old, s.count())
+	if old := s.enter(links[pendingLinksMax+1]); old != links[1] || s.leave(links[1]) || s.count() != pendingLinksMax {
+		t.Errorf("evicted %v with %d links left, want the oldest", old, s.count())
 	}
 }
 
-// What waits for the actor is bounded in bytes, too.
+// The mailbox is also bounded in bytes.
 func TestMailbox_Weight_PostersWait(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newMailbox()
 		m.post(item{weight: mailboxBytes - 1})
-		m.post(item{weight: 100 << 20}) // one goes over, so that the largest message fits an empty box
+		m.post(item{weight: 100 << 20}) // one item may exceed the limit, so that the largest message always fits
 		posted := make(chan bool)
 		go func() { posted <- m.post(item{weight: 1}) }()
 		synctest.Wait()
 		select {
 		case <-posted:
-			t.Fatal("a full box took more")
+			t.Fatal("post did not block on a full mailbox")
 		default:
 		}
 		if n := len(m.take(nil)); n != 2 {
 			t.Fatalf("%d items", n)
 		}
 		if !<-posted {
-			t.Error("the box refused")
+			t.Error("post failed")
 		}
 		m.take(nil)
 		if m.weight != 0 {
-			t.Errorf("an empty box weighs %d", m.weight)
+			t.Errorf("an empty mailbox has weight %d", m.weight)
 		}
 	})
 }
 
-// One kind of message, however many, leaves room for others, and is counted.
+// A flood of one message ID is summarized and does not suppress other IDs.
 func TestErrorLog_Flood_CountedNotWritten(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -151,15 +151,15 @@ func TestErrorLog_Flood_CountedNotWritten(t *testing.T) {
 		dir := t.TempDir()
 		log := openErrorLog(dir, hclog.New(&hclog.LoggerOptions{Output: &console}))
 		for i := range 1000 {
-			log.one(qmgr.LogEntry{ID: "AMQ9207E", Text: fmt.Sprintf("stranger %d \x1b[31m\u009b\xff", i)})
+			log.writeEntry(qmgr.LogEntry{ID: "AMQ9207E", Text: fmt.Sprintf("stranger %d \x1b[31m\u009b\xff", i)})
 		}
-		log.one(qmgr.LogEntry{ID: mqi.SpaceLow, Text: "disk"})
-		log.tell()
+		log.writeEntry(qmgr.LogEntry{ID: mqi.SpaceLow, Text: "disk"})
+		log.flushSummaries()
 		time.Sleep(quotaEvery)
-		log.tell()
-		log.tell()
+		log.flushSummaries()
+		log.flushSummaries()
 		for i := range quotaLines + 1 {
-			log.one(qmgr.LogEntry{ID: "AMQ9207E", Text: fmt.Sprintf("later %d", i)})
+			log.writeEntry(qmgr.LogEntry{ID: "AMQ9207E", Text: fmt.Sprintf("later %d", i)})
 		}
 		log.close()
 		b, err := os.ReadFile(errorLogName(dir, 1))
@@ -176,7 +176,7 @@ func TestErrorLog_Flood_CountedNotWritten(t *testing.T) {
 				}
 			}
 			if strings.ContainsAny(text, "\x1b\u009b\ufffd") {
-				t.Errorf("%s: a terminal would obey it", where)
+				t.Errorf("%s: contains control characters or invalid UTF-8", where)
 			}
 		}
 	})

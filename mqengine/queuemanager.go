@@ -41,29 +41,29 @@ type QueueManager struct {
 	samples   *samples.Table
 	watches   *local.WatchHub
 	links     *links
-	own       transport.Listener // what Options.Listen asked for; nil without
+	own       transport.Listener // the listener of Options.Listen, or nil
 	locals    *locals
 	errorLog  *errorLog
 	socket    string         // qm.sock; blank if there is none
 	commands  *commandServer // nil with SCMDSERV(MANUAL)
 
-	// The releasing goroutine's own.
+	// changes is a buffer that only the releasing goroutine uses.
 	changes []Change
 
-	isQuiescing atomic.Bool // a controlled end has begun
-	quiesceMu   sync.Mutex
-	patience    *time.Timer // until a controlled end is immediate; nil: none
+	isQuiescing  atomic.Bool // a controlled end has begun
+	quiesceMu    sync.Mutex
+	quiesceTimer *time.Timer // makes a controlled end immediate; nil without a time limit
 
 	// actorDone is closed when the actor has ended.
-	actorDone chan struct{}
-	quiet     chan struct{} // closed when an orderly end has no channel to wait for
-	ending    chan struct{} // closed by the first end
-	quietOnce sync.Once
-	endOnce   sync.Once
-	endCause  error // set before ending is closed
-	done      chan struct{}
-	err       error // set before done is closed
-	group     sync.WaitGroup
+	actorDone         chan struct{}
+	channelsEnded     chan struct{} // closed when all channels have stopped during an orderly end
+	ending            chan struct{} // closed by the first call of end
+	channelsEndedOnce sync.Once
+	endOnce           sync.Once
+	endCause          error // set before ending is closed
+	done              chan struct{}
+	err               error // set before done is closed
+	group             sync.WaitGroup
 }
 
 // Start starts a queue manager that was created before. It returns when the
@@ -76,7 +76,7 @@ func Start(ctx context.Context, o Options) (*QueueManager, error) {
 	}
 	q.launch()
 	select {
-	case <-q.ending: // the machine did not get through its first turn
+	case <-q.ending: // the machine's first turn failed
 		<-q.done
 		return nil, q.err
 	default:
@@ -92,19 +92,19 @@ func Start(ctx context.Context, o Options) (*QueueManager, error) {
 		}
 	}
 	if qmgr.AllAddresses(q.addr) {
-		q.say(mqi.ListensToAll, "%s", mqi.AMQ(mqi.ListensToAll, qmgr.OwnListener))
+		q.logf(mqi.ListensToAll, "%s", mqi.AMQ(mqi.ListensToAll, qmgr.OwnListener))
 	}
 	q.commands.awaitOpen(ctx)
-	q.say("AMQ8003I", "IBM MQ queue manager '%s' started, process %d, listener %s.", o.Name, os.Getpid(), cmp.Or(q.addr, NoListener))
+	q.logf("AMQ8003I", "IBM MQ queue manager '%s' started, process %d, listener %s.", o.Name, os.Getpid(), cmp.Or(q.addr, NoListener))
 	return q, nil
 }
 
-// assemble gets hold of everything that a queue manager is made of. What was got
-// is given back if something fails.
+// assemble acquires the resources of a queue manager, but starts no goroutines of its own. On failure it
+// releases them again.
 func assemble(ctx context.Context, o Options) (_ *QueueManager, err error) {
 	q := &QueueManager{
 		name: o.Name, logger: o.Logger.Named(o.Name), mailbox: newMailbox(), sinks: newSinks(),
-		watches: local.NewWatchHub(), ending: make(chan struct{}), done: make(chan struct{}), quiet: make(chan struct{}), actorDone: make(chan struct{}),
+		watches: local.NewWatchHub(), ending: make(chan struct{}), done: make(chan struct{}), channelsEnded: make(chan struct{}), actorDone: make(chan struct{}),
 	}
 	var undo []func() error
 	defer func() {
@@ -122,7 +122,7 @@ func assemble(ctx context.Context, o Options) (_ *QueueManager, err error) {
 		if q.lock, err = lockFolder(o.Folder, o.Name); err != nil {
 			return nil, err
 		}
-		undo = append(undo, q.lock.giveBack)
+		undo = append(undo, q.lock.rollBack)
 		q.errorLog = openErrorLog(filepath.Join(o.Folder, "errors"), q.logger)
 	} else {
 		q.errorLog = openErrorLog("", q.logger)
@@ -149,7 +149,7 @@ func assemble(ctx context.Context, o Options) (_ *QueueManager, err error) {
 		}
 	}
 	q.links = newLinks(o.Network, q.mailbox, &q.numbers)
-	q.links.log, q.links.keys = q.say, o.keys
+	q.links.log, q.links.keys = q.logf, o.keys
 	if q.own = network; o.ListenYields && network != nil && q.machine.YieldListen() {
 		q.own = nil
 		if err := network.Close(); err != nil {
@@ -157,7 +157,7 @@ func assemble(ctx context.Context, o Options) (_ *QueueManager, err error) {
 		}
 	}
 	q.locals = newLocals(local)
-	q.links.patience, q.locals.patience = o.helloWait, o.helloWait
+	q.links.helloTimeout, q.locals.helloTimeout = o.helloWait, o.helloWait
 	return q, nil
 }
 
@@ -174,7 +174,7 @@ func openStore(o Options, logger hclog.Logger) (store.Store, error) {
 	})
 }
 
-// restorer gives a machine back what the store has of it.
+// restorer is a visitor for Store.Load that restores records and messages into a machine.
 type restorer struct{ m *qmgr.Machine }
 
 func (r restorer) Record(key string, value []byte) error { return r.m.RestoreRecord(key, value) }
@@ -183,7 +183,7 @@ func (r restorer) Message(queue uint32, seq uint64, header []byte) (store.BodyID
 	return r.m.RestoreMessage(queue, seq, header)
 }
 
-// load makes the machine from what is stored.
+// load builds the machine from the store.
 func (q *QueueManager) load(o Options) error {
 	now := time.Now()
 	host, err := os.Hostname()
@@ -225,13 +225,13 @@ func (q *QueueManager) launch() {
 	})
 	q.group.Go(q.watchStore)
 	q.commands.start()
-	go q.supervise() // waited for through done
+	go q.supervise() // closes q.done when it ends
 }
 
-// Name is the queue manager's name, QMID its identifier.
+// Name returns the queue manager's name.
 func (q *QueueManager) Name() string { return q.name }
 
-// QMID is the identifier that no other queue manager ever has.
+// QMID returns the queue manager's unique identifier.
 func (q *QueueManager) QMID() string { return q.qmid }
 
 // Addr returns the address of the listener, blank without one.
@@ -240,7 +240,8 @@ func (q *QueueManager) Addr() string { return q.addr }
 // Done is closed once the queue manager has ended and its folder is free.
 func (q *QueueManager) Done() <-chan struct{} { return q.done }
 
-// Err is why the queue manager ended by itself; nil while it runs, and after Stop or endmqm.
+// Err returns the error that ended the queue manager. It is nil while the queue manager runs, and after an
+// orderly end by Stop or endmqm.
 func (q *QueueManager) Err() error {
 	select {
 	case <-q.done:
@@ -261,7 +262,7 @@ func (q *QueueManager) Stop(ctx context.Context) error {
 	}
 }
 
-// end begins the end, once. It does not wait.
+// end starts the shutdown without waiting for it. Only the first call has an effect.
 func (q *QueueManager) end(cause error) {
 	q.endOnce.Do(func() {
 		q.endCause = cause
@@ -269,7 +270,7 @@ func (q *QueueManager) end(cause error) {
 	})
 }
 
-// ended reports whether the end has begun.
+// ended reports whether the shutdown has started.
 func (q *QueueManager) ended() bool {
 	select {
 	case <-q.ending:
@@ -279,16 +280,16 @@ func (q *QueueManager) ended() bool {
 	}
 }
 
-// supervise waits for the end and takes everything down: first what brings work,
-// then what does it, then what it was done on.
+// supervise waits for a call of end and then shuts down in order: the mailbox, the actor and committer, and
+// finally the connections and the store.
 func (q *QueueManager) supervise() {
 	<-q.ending
 	defer close(q.done)
-	q.calm()
+	q.stopQuiesceTimer()
 	if q.endCause != nil {
-		q.say(mqi.QueueManagerEnds, "The queue manager ends: %v", q.endCause)
+		q.logf(mqi.QueueManagerEnds, "The queue manager ends: %v", q.endCause)
 		if f := (*fault)(nil); errors.As(q.endCause, &f) {
-			q.say("AMQ6118E", "Internal error: %v: %s", f.what, f.stack)
+			q.logf("AMQ6118E", "Internal error: %v: %s", f.value, f.stack)
 		}
 		q.err = fmt.Errorf("queue manager %s: %w", q.name, q.endCause)
 	}
@@ -298,12 +299,12 @@ func (q *QueueManager) supervise() {
 	q.mailbox.close()
 	q.group.Wait()
 	q.committer.Close()
-	q.leaveOut()
+	q.drainMailbox()
 	q.sinks.close(local.ConnectionBroken("the queue manager has ended"))
 	q.commands.wait()
 	q.watches.Close()
 	err := errors.Join(q.locals.close(), q.links.close(), q.store.Close())
-	q.say("AMQ8004I", "IBM MQ queue manager '%s' ended.", q.name)
+	q.logf("AMQ8004I", "IBM MQ queue manager '%s' ended.", q.name)
 	if q.lock != nil {
 		err = errors.Join(err, q.lock.release(q.endCause == nil))
 	}
@@ -313,27 +314,27 @@ func (q *QueueManager) supervise() {
 	}
 }
 
-// channelsWithin bounds how long an orderly end waits for channels.
-const channelsWithin = 3 * time.Second
+// channelEndTimeout limits how long an orderly end waits for channels.
+const channelEndTimeout = 3 * time.Second
 
-// endChannels lets channels finish the batches that are under way: what is
-// nonpersistent in them is nowhere else. A partner that does not answer is not waited for long.
+// endChannels waits up to channelEndTimeout for the channels to finish their current batches. Nonpersistent
+// messages in those batches have no other copy.
 func (q *QueueManager) endChannels() {
 	if !q.mailbox.post(item{event: qmgr.EndChannels{}}) {
 		return
 	}
-	timer := time.NewTimer(channelsWithin)
+	timer := time.NewTimer(channelEndTimeout)
 	defer timer.Stop()
 	select {
-	case <-q.quiet:
+	case <-q.channelsEnded:
 	case <-timer.C:
-		q.say(mqi.ChannelsUnfinished, "Some channels did not end in time: a partner does not answer.")
+		q.logf(mqi.ChannelsUnfinished, "Some channels did not end in time: a partner does not answer.")
 	case <-q.actorDone:
 	}
 }
 
-// leaveOut lets go of those who wait for events that the actor did not get to.
-func (q *QueueManager) leaveOut() {
+// drainMailbox discards the events that the actor did not process, and unblocks the callers that wait for them.
+func (q *QueueManager) drainMailbox() {
 	for {
 		left := q.mailbox.take(nil)
 		for _, it := range left {
@@ -347,7 +348,7 @@ func (q *QueueManager) leaveOut() {
 	}
 }
 
-// say writes a line of the shell's own to the error log.
-func (q *QueueManager) say(id, format string, args ...any) {
-	q.errorLog.one(qmgr.LogEntry{ID: id, Text: fmt.Sprintf(format, args...)})
+// logf writes a message to the error log.
+func (q *QueueManager) logf(id, format string, args ...any) {
+	q.errorLog.writeEntry(qmgr.LogEntry{ID: id, Text: fmt.Sprintf(format, args...)})
 }

@@ -44,8 +44,8 @@ func TestStart_FolderOfAnother_Refused(t *testing.T) {
 	restartFolder(t, folder)
 }
 
-// Bodies beyond the budget are read back from the store, before and after a
-// restart, also when one turn deletes what it answers.
+// Bodies beyond the budget are read back from the store, before and after a restart. This includes a get whose
+// turn also deletes the body.
 func TestQueueManager_BodiesBeyondBudget_ReadBack(t *testing.T) {
 	t.Parallel()
 	data := dataFolder(t)
@@ -93,10 +93,10 @@ func TestQueueManager_BodiesBeyondBudget_ReadBack(t *testing.T) {
 	wantEmpty(t, c, h)
 }
 
-// A crash after the answers loses nothing that was persistent, and everything that was not.
-func TestQueueManager_Crash_KeepsAnswered(t *testing.T) {
+// A crash keeps committed persistent messages, and loses uncommitted and nonpersistent ones.
+func TestQueueManager_Crash_KeepsCommitted(t *testing.T) {
 	t.Parallel()
-	s := foundMemory(t)
+	s := newMemoryStore(t)
 	q := startMemory(t, s)
 	c := connectTo(t, q)
 	run(t, c, "DEFINE QLOCAL(Q)")
@@ -108,18 +108,18 @@ func TestQueueManager_Crash_KeepsAnswered(t *testing.T) {
 	if _, err := c.Put(testContext(t), h, volatile, mqi.PMO{}); err != nil {
 		t.Fatal(err)
 	}
-	after := s.Crash(0) // of what was not synced nothing is left
+	after := s.Crash(0) // all unsynced data is lost
 	c = connectTo(t, startMemory(t, after))
 	h = open(t, c, "Q", outputAndInput)
 	wantGet(t, c, h, "answered", 0)
 	wantEmpty(t, c, h)
 }
 
-// When the store fails, the callers of that turn and all others get an error,
-// nothing is answered as done, and Err says why.
+// When the store fails, the current call, waiting calls and later calls all get an error. Err returns the
+// cause.
 func TestQueueManager_StoreFails_Ends(t *testing.T) {
 	t.Parallel()
-	s := foundMemory(t)
+	s := newMemoryStore(t)
 	q := startMemory(t, s)
 	c, waiting := connectTo(t, q), connectTo(t, q)
 	run(t, c, "DEFINE QLOCAL(Q)")
@@ -127,7 +127,7 @@ func TestQueueManager_StoreFails_Ends(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() {
 		md := mqi.NewMD()
-		md.MsgId = mqi.MsgId{1} // not what is put
+		md.MsgId = mqi.MsgId{1} // matches no message
 		_, err := waiting.Get(testContext(t), hw, md, mqi.GMO{
 			Options: mqi.MQGMO_WAIT, WaitInterval: mqi.MQWI_UNLIMITED, MaxLength: -1,
 			MatchOptions: mqi.MQMO_MATCH_MSG_ID,
@@ -154,10 +154,10 @@ func TestQueueManager_StoreFails_Ends(t *testing.T) {
 	}
 }
 
-// Below the disk reserve puts get 2056 and gets go on.
+// Below the disk reserve, puts fail with 2056 and gets still work.
 func TestQueueManager_LowSpace_RefusesPuts(t *testing.T) {
 	t.Parallel()
-	s := foundMemory(t)
+	s := newMemoryStore(t)
 	c := connectTo(t, startMemory(t, s))
 	run(t, c, "DEFINE QLOCAL(Q)")
 	h := open(t, c, "Q", outputAndInput)
@@ -175,7 +175,7 @@ func TestQueueManager_LowSpace_RefusesPuts(t *testing.T) {
 	})
 }
 
-// Stop ends waiting calls and leaves no process-wide trace: the folder can be started again at once.
+// Stop ends waiting calls and releases all resources, so the queue manager can be restarted at once.
 func TestQueueManager_Stop_Restart(t *testing.T) {
 	t.Parallel()
 	q, folder := startFolder(t, dataFolder(t))
@@ -212,15 +212,14 @@ func TestQueueManager_Stop_Restart(t *testing.T) {
 		t.Errorf("QMID %s became %s", q.QMID(), again.QMID())
 	}
 	if info, err := Look(filepath.Dir(filepath.Dir(folder)), "QM1"); err != nil || info.Status != StatusRunning || info.PID != os.Getpid() {
-		t.Errorf("it is shown as %+v, %v", info, err)
+		t.Errorf("Look returns %+v, %v", info, err)
 	}
 }
 
-// A fault of the machine ends this queue manager and nothing else: nothing of
-// the broken turn is answered or stored.
-func TestActor_Panic_EndsAlone(t *testing.T) {
+// A panic of the machine ends only this queue manager, and no part of the failed turn is stored.
+func TestActor_Panic_EndsOnlyTheQueueManager(t *testing.T) {
 	t.Parallel()
-	s := foundMemory(t)
+	s := newMemoryStore(t)
 	var console bytes.Buffer
 	q, err := assemble(testContext(t), Options{
 		Name: "QM1", Store: s, Network: noNetwork{}, Logger: hclog.New(&hclog.LoggerOptions{Output: &console}),
@@ -231,7 +230,7 @@ func TestActor_Panic_EndsAlone(t *testing.T) {
 	q.committer = store.NewCommitter(q.store, store.CommitterOptions{})
 	q.actor.committer = q.committer
 	go q.supervise()
-	q.actor.take(<-q.actor.free, func(fx *qmgr.Effects) {
+	q.actor.runTurn(<-q.actor.free, func(fx *qmgr.Effects) {
 		fx.Unit.SetRecord("half", []byte("a turn"))
 		panic("a fault")
 	})
@@ -242,13 +241,14 @@ func TestActor_Panic_EndsAlone(t *testing.T) {
 	if text := console.String(); !strings.Contains(text, "id=AMQ6118E") || !strings.Contains(text, "queuemanager_test.go") {
 		t.Errorf("the log does not say where the fault is: %s", text)
 	}
-	c := counting{}
+	c := countingVisitor{}
 	if _, err := s.Reopen().Load(&c); err != nil || c.half {
 		t.Errorf("half a turn was stored: %+v, %v", c, err)
 	}
 }
 
-// The default queue manager has no listener that others reach, unless it is asked for.
+// A start on a port in use fails with a one-line error that names the address. A start on a folder in use fails
+// with InUseError.
 func TestStart_PortInUse_OneLine(t *testing.T) {
 	t.Parallel()
 	data := dataFolder(t)
@@ -261,7 +261,7 @@ func TestStart_PortInUse_OneLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer first.Stop(context.Background())
-	s := foundMemory(t)
+	s := newMemoryStore(t)
 	_, err = Start(testContext(t), Options{Name: "QM1", Store: s, Listen: first.Addr()})
 	if err == nil || !strings.Contains(err.Error(), first.Addr()) || strings.Contains(err.Error(), "\n") {
 		t.Errorf("start on a port in use gives %v", err)
@@ -273,8 +273,7 @@ func TestStart_PortInUse_OneLine(t *testing.T) {
 	}
 }
 
-// A store without the queue manager's own record is no queue manager, and nobody
-// may take it for an empty one.
+// A store without the queue manager's own record must be refused, not started as an empty queue manager.
 func TestStart_RecordsGone_Refused(t *testing.T) {
 	t.Parallel()
 	_, err := Start(testContext(t), Options{Name: "QM1", Store: store.NewMemory(), Network: noNetwork{}})
@@ -283,36 +282,36 @@ func TestStart_RecordsGone_Refused(t *testing.T) {
 	}
 }
 
-// What was founded but never filled has the records of a new queue manager.
-func TestFound_NotEmpty_Refused(t *testing.T) {
+// initStore refuses a store that already has a queue manager, and leaves its records in place.
+func TestInitStore_NotEmpty_Refused(t *testing.T) {
 	t.Parallel()
-	s := foundMemory(t)
-	if err := found(s, "QM1"); err == nil {
-		t.Error("a store with a queue manager was founded again")
+	s := newMemoryStore(t)
+	if err := initStore(s, "QM1"); err == nil {
+		t.Error("a store with a queue manager was initialized again")
 	}
-	var v counting
+	var v countingVisitor
 	if _, err := s.Reopen().Load(&v); err != nil || v.records == 0 || v.messages != 0 {
 		t.Errorf("%d records, %d messages, %v", v.records, v.messages, err)
 	}
 }
 
-type counting struct {
+type countingVisitor struct {
 	records, messages int
 	half              bool
 }
 
-func (c *counting) Record(key string, _ []byte) error {
+func (c *countingVisitor) Record(key string, _ []byte) error {
 	c.records++
 	c.half = c.half || key == "half"
 	return nil
 }
 
-func (c *counting) Message(uint32, uint64, []byte) (store.BodyID, error) {
+func (c *countingVisitor) Message(uint32, uint64, []byte) (store.BodyID, error) {
 	c.messages++
 	return 0, nil
 }
 
-// A folder with a path longer than a socket's address works like any other.
+// A queue manager works in a folder whose path exceeds the length limit of a socket address.
 func TestQueueManager_LongPath(t *testing.T) {
 	t.Parallel()
 	data := filepath.Join(dataFolder(t), strings.Repeat("long", 40), strings.Repeat("path", 10))
@@ -335,8 +334,8 @@ func TestQueueManager_LongPath(t *testing.T) {
 	}
 }
 
-// A refused command is told with its file and line, and the others are run. A file that
-// cannot be read leaves nothing.
+// A refused command is reported with its file and line, and the other commands still run. If a file cannot be
+// read, nothing is created.
 func TestCreate_RefusedCommand_RunsTheOthers(t *testing.T) {
 	t.Parallel()
 	data := dataFolder(t)
@@ -383,6 +382,6 @@ func TestCreate_RefusedCommand_RunsTheOthers(t *testing.T) {
 		t.Errorf("a second creation gives %v", err)
 	}
 	if _, err := Look(data, "QM2"); !errors.Is(err, mqi.MQRC_Q_MGR_NAME_ERROR) {
-		t.Errorf("a look at nothing gives %v", err)
+		t.Errorf("Look of an unknown name gives %v", err)
 	}
 }

@@ -9,11 +9,11 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// sink is one application's connection as the release sees it. Its methods run
-// in the releasing goroutine and must not block.
+// sink receives the replies for one application's connection. Its methods run in the releasing goroutine and
+// must not block.
 type sink interface {
 	deliver(rep local.Reply)
-	// lost tells that the queue manager is gone; nothing follows.
+	// lost reports that the connection is broken. No calls follow.
 	lost(err error)
 }
 
@@ -22,12 +22,12 @@ type sinks struct {
 	mu     sync.Mutex
 	byConn map[qmgr.ConnID]sink
 	last   qmgr.ConnID
-	err    error // why there are no more connections
+	err    error // set by close; add returns it
 }
 
 func newSinks() *sinks { return &sinks{byConn: make(map[qmgr.ConnID]sink)} }
 
-// add registers a connection and numbers it.
+// add registers a connection and assigns its ID.
 func (s *sinks) add(k sink) (qmgr.ConnID, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -51,7 +51,7 @@ func (s *sinks) get(id qmgr.ConnID) sink {
 	return s.byConn[id]
 }
 
-// close tells everybody that the queue manager is gone.
+// close breaks all connections with err and rejects new ones.
 func (s *sinks) close(err error) {
 	s.mu.Lock()
 	s.err = err
@@ -66,15 +66,15 @@ func (s *sinks) close(err error) {
 	}
 }
 
-// release lets a turn out that is durable: what can be sampled first, so that
-// whoever has an answer also sees its effect; then answers, frames and dials. With an
-// error nothing gets out but that error.
+// release applies the external effects of a durable turn. It publishes samples first, so that a caller who has
+// a reply also sees its effect. Replies, frames and dials follow. If err is not nil, the turn's callers get
+// that error and nothing else is applied.
 func (q *QueueManager) release(t *turn, err error) {
 	if err == nil {
 		q.publish(t)
-		// Before its answer, so that the port is free when STOP LISTENER is answered.
+		// Close listeners before replying, so that the port is free when STOP LISTENER returns.
 		if err := q.links.stopListening(t.fx.Unlistens); err != nil {
-			q.say(mqi.CloseFailed, "Error closing a listener: %v", err)
+			q.logf(mqi.CloseFailed, "Error closing a listener: %v", err)
 		}
 	}
 	for i := range t.fx.Replies {
@@ -94,22 +94,22 @@ func (q *QueueManager) release(t *turn, err error) {
 	}
 	if err == nil {
 		q.disconnect(t.fx.Stopped)
-		q.links.carryOut(t)
+		q.links.apply(t)
 		q.errorLog.write(t.fx.Log)
 	}
 	for _, f := range t.after {
 		f()
 	}
 	if t.fx.ChannelsEnded && err == nil {
-		q.quietOnce.Do(func() { close(q.quiet) })
+		q.channelsEndedOnce.Do(func() { close(q.channelsEnded) })
 	}
 	if t.fx.Ended && err == nil {
 		q.end(nil)
 	}
 }
 
-// offer queues a frame without waiting. If no other follows, it is written from this
-// goroutine, which is faster than waking the link's writer.
+// offer queues a frame without blocking. The last frame of a series is written from this goroutine, which is
+// faster than waking the link's writer.
 func offer(link transport.Link, last bool, frame ...[]byte) error {
 	b, ok := link.(transport.Batcher)
 	if !ok || !last {
@@ -119,7 +119,7 @@ func offer(link transport.Link, last bool, frame ...[]byte) error {
 	return b.Queue(frame...)
 }
 
-// disconnect breaks connections that a command has stopped. Their answers are out.
+// disconnect breaks the connections that a command has stopped. Their replies were already delivered.
 func (q *QueueManager) disconnect(stopped []qmgr.ConnID) {
 	for _, id := range stopped {
 		if k := q.sinks.get(id); k != nil {
@@ -129,7 +129,7 @@ func (q *QueueManager) disconnect(stopped []qmgr.ConnID) {
 	}
 }
 
-// publish makes the touched queues' states visible and tells the watchers what changed.
+// publish updates the sample table with the turn's queues, and notifies the watchers of changes.
 func (q *QueueManager) publish(t *turn) {
 	q.samples.Publish(t.rows, t.old)
 	if !q.watches.Watched() {

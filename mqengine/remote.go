@@ -13,19 +13,19 @@ import (
 	"github.com/situationd/situationd/mqengine/pcf"
 )
 
-// replyModel is the model of the queue that responses of command servers come to.
+// replyModel is the model queue for the replies of command servers.
 const replyModel = "SYSTEM.MQSC.REPLY.QUEUE"
 
-// replyPrefix begins the names of the queues to which Remote has responses sent. The command
-// server answers there with the layout of runmqsc, which mqsc prints as it comes.
+// replyPrefix starts the names of Remote's reply queues. For such a queue the command server formats its
+// responses as runmqsc does, and mqsc prints them unchanged.
 const replyPrefix = "RUNMQSC."
 
 // ErrNoResponse means that the command server did not answer in time. The command may still
 // run.
 var ErrNoResponse = errors.New("the command server did not answer in time")
 
-// Remote runs MQSC commands on another queue manager: its command server gets
-// them as messages, through the cluster or over channels, and answers the same way.
+// Remote runs MQSC commands on another queue manager. Commands and responses travel as messages to and from its
+// command server, through the cluster or over channels.
 type Remote struct {
 	conn    Conn
 	qmgr    string
@@ -41,8 +41,8 @@ type RemoteResult struct {
 	Text   string
 }
 
-// OpenRemote prepares commands for the named queue manager; wait is how long each
-// part of a response may take. The queues are closed with the connection.
+// OpenRemote opens the queues for sending commands to the named queue manager. wait is the timeout for each
+// part of a response. The queues are closed with the connection.
 func OpenRemote(ctx context.Context, conn Conn, qmgr string, wait time.Duration) (*Remote, error) {
 	r := &Remote{conn: conn, qmgr: qmgr, wait: wait}
 	var err error
@@ -68,7 +68,7 @@ func (r *Remote) Command(ctx context.Context, cmd *mqsc.Command) (RemoteResult, 
 	md := mqi.NewMD()
 	md.MsgType, md.Format, md.ReplyToQ = mqi.MQMT_REQUEST, pcf.Format, r.replyTo
 	md.Persistence, md.Report = mqi.MQPER_NOT_PERSISTENT, mqi.MQRO_DISCARD_MSG
-	if cmd.Verb == "DISPLAY" { // nobody reads the answer later: it must not wait for a channel that is down
+	if cmd.Verb == "DISPLAY" { // a late answer is useless, so do not queue behind a channel that is down
 		md.Expiry = int32(max(1, r.wait/(100*time.Millisecond)))
 	}
 	put, err := r.conn.Put(ctx, r.command, &Message{MD: md, Body: pcf.Escape(text).Append(nil)}, mqi.PMO{Options: mqi.MQPMO_NO_SYNCPOINT | mqi.MQPMO_FAIL_IF_QUIESCING})
@@ -78,7 +78,7 @@ func (r *Remote) Command(ctx context.Context, cmd *mqsc.Command) (RemoteResult, 
 	return r.collect(ctx, put.MsgId)
 }
 
-// maxParts bounds what one response may take in memory here.
+// maxParts limits the number of parts of a response, and so its memory.
 const maxParts = 1 << 14
 
 // collect gets the parts of the response to one request. Nonpersistent messages

@@ -24,18 +24,17 @@ func Damaged(err error) bool {
 
 // Losses describes the damage of a store and the lost data.
 type Losses struct {
-	Whole bool     // nothing is wrong
-	Lines []string // for a person, one finding each
+	Whole bool     // the store is not damaged
+	Lines []string // a report with one finding per line
 	Kept  string   // folder of the damaged store after a salvage
 
 	salvage *qmgr.Salvage
 }
 
-// salvageLines bounds a report.
+// salvageLines is the maximum number of lines in a report.
 const salvageLines = 100
 
-// Examine reads the whole store of a queue manager that does not run, bodies
-// too, and changes nothing.
+// Examine reads the whole store of a stopped queue manager, including the bodies. It changes nothing.
 func Examine(data, name string) (*Losses, error) {
 	lock, folder, err := lockNamed(data, name)
 	if err != nil {
@@ -49,8 +48,8 @@ func Examine(data, name string) (*Losses, error) {
 	return lossesOf(found, s, nil), nil
 }
 
-// Salvage replaces the store of a queue manager that does not run by one that
-// has everything that can still be read. The damaged one is kept beside it.
+// Salvage replaces the store of a stopped queue manager with a copy of all readable data. The damaged store is
+// kept next to the new one.
 func Salvage(data, name string) (_ *Losses, err error) {
 	lock, folder, err := lockNamed(data, name)
 	if err != nil {
@@ -63,7 +62,7 @@ func Salvage(data, name string) (_ *Losses, err error) {
 	}()
 	old, fresh := storePath(folder), storePath(folder)+".new"
 	if _, err := os.Stat(old); errors.Is(err, os.ErrNotExist) {
-		if _, err := os.Stat(fresh); err == nil { // a salvage was interrupted when it was all but done
+		if _, err := os.Stat(fresh); err == nil { // an earlier salvage was interrupted before its last rename
 			return &Losses{Lines: []string{"an earlier salvage was completed"}}, atomicfile.Rename(fresh, old)
 		}
 	}
@@ -72,11 +71,11 @@ func Salvage(data, name string) (_ *Losses, err error) {
 	}
 	s, now := qmgr.NewSalvage(), time.Now()
 	var remade []string
-	var refound error
+	var recreateErr error
 	found, err := store.Salvage(old, fresh, store.Options{}, s, func(u *store.Unit) {
-		remade, refound = s.Refound(now, name, object.QMID(name, now), u)
+		remade, recreateErr = s.Refound(now, name, object.QMID(name, now), u)
 	})
-	if err = errors.Join(err, refound); err != nil {
+	if err = errors.Join(err, recreateErr); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(fresh))
 	}
 	kept := old + ".damaged-" + now.UTC().Format("20060102T150405.000Z")
@@ -97,42 +96,42 @@ func lockNamed(data, name string) (*folderLock, string, error) {
 	return lock, info.Folder, err
 }
 
-// lossesOf puts findings into words.
+// lossesOf formats the findings as a report.
 func lossesOf(found *store.Findings, s *qmgr.Salvage, remade []string) *Losses {
 	l := &Losses{Whole: found.Whole(), salvage: s}
-	say := func(format string, args ...any) {
+	addLine := func(format string, args ...any) {
 		if len(l.Lines) < salvageLines {
 			l.Lines = append(l.Lines, fmt.Sprintf(format, args...))
 		}
 	}
 	for _, fault := range found.Faults {
-		say("damaged: %s", oneLine(fault))
+		addLine("damaged: %s", oneLine(fault))
 	}
 	if found.Nothing {
-		say("lost: everything: all definitions and messages")
+		addLine("lost: everything: all definitions and messages")
 	}
 	for _, q := range slices.Sorted(maps.Keys(found.Bodies)) {
-		say("lost: %s of %s, whose %s cannot be read", wording.Count(found.Bodies[q], "message"), s.Queue(q), wording.Agree(found.Bodies[q], "body", "bodies"))
+		addLine("lost: %s of %s, whose %s cannot be read", wording.Count(found.Bodies[q], "message"), s.Queue(q), wording.Agree(found.Bodies[q], "body", "bodies"))
 	}
 	for _, q := range slices.Sorted(maps.Keys(found.Headers)) {
-		say("lost: %s of %s, whose %s cannot be read", wording.Count(found.Headers[q], "message"), s.Queue(q), wording.Agree(found.Headers[q], "header", "headers"))
+		addLine("lost: %s of %s, whose %s cannot be read", wording.Count(found.Headers[q], "message"), s.Queue(q), wording.Agree(found.Headers[q], "header", "headers"))
 	}
 	for _, gap := range found.Gaps {
-		say("lost: %s", l.gap(gap))
+		addLine("lost: %s", l.gap(gap))
 	}
 	strays := s.Strays()
 	for _, q := range slices.Sorted(maps.Keys(strays)) {
-		say("out of reach: %s of %s; %s in the store and cannot be got", wording.Count(strays[q], "message"), s.Queue(q), wording.Agree(strays[q], "it stays", "they stay"))
+		addLine("out of reach: %s of %s; %s in the store and cannot be got", wording.Count(strays[q], "message"), s.Queue(q), wording.Agree(strays[q], "it stays", "they stay"))
 	}
 	for _, name := range remade {
-		say("as new: %s, whose definition is lost", name)
+		addLine("as new: %s, whose definition is lost", name)
 	}
-	say("whole: %d definitions and states, %s", found.Records, wording.Count(found.Messages, "message"))
+	addLine("whole: %d definitions and states, %s", found.Records, wording.Count(found.Messages, "message"))
 	return l
 }
 
-// gap says what may lie in a range that cannot be read. A blank end is that of
-// the whole space.
+// gap describes the possible contents of an unreadable key range. An empty First or Last means that the range
+// is unbounded on that side.
 func (l *Losses) gap(g store.Gap) string {
 	if g.Space == store.SpaceRecord {
 		if len(g.Last) == 0 {
@@ -155,8 +154,8 @@ func (l *Losses) gap(g store.Gap) string {
 	return fmt.Sprintf("the messages of %s from position %d on, up to position %d of %s", l.salvage.Queue(from), first, last, l.salvage.Queue(to))
 }
 
-// keyText is the key of a record without what only measures a gap: the bytes of
-// a name end before the first that is zero.
+// keyText returns a record key up to its first zero byte. The remainder only delimits a gap and is no part of
+// the name.
 func keyText(key []byte) []byte {
 	text, _, _ := bytes.Cut(key, []byte{0})
 	return text

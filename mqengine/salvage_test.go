@@ -13,8 +13,8 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// stocked is a queue manager with messages in tables and blobs, ended in order.
-func stocked(t *testing.T, messages int) (data, folder string) {
+// newFilledQMgr creates a stopped queue manager whose messages are in Pebble's table and blob files.
+func newFilledQMgr(t *testing.T, messages int) (data, folder string) {
 	t.Helper()
 	data = dataFolder(t)
 	q, folder := startFolder(t, data)
@@ -27,14 +27,14 @@ func stocked(t *testing.T, messages int) (data, folder string) {
 	if err := q.Stop(testContext(t)); err != nil {
 		t.Fatal(err)
 	}
-	// A start writes what is in the log to tables.
+	// A restart flushes the write-ahead log to tables.
 	if err := restartFolder(t, folder).Stop(testContext(t)); err != nil {
 		t.Fatal(err)
 	}
 	return data, folder
 }
 
-// largest is the largest file of the store with that ending.
+// largest returns the largest file of the store with the given extension.
 func largest(t *testing.T, folder, ending string) (path string, size int64) {
 	t.Helper()
 	names, err := filepath.Glob(filepath.Join(storePath(folder), "*"+ending))
@@ -52,13 +52,12 @@ func largest(t *testing.T, folder, ending string) (path string, size int64) {
 	return path, size
 }
 
-// A store that lost bodies is reported before anything is given up, queue by
-// queue; after a salvage the rest is there, each message once, and the damaged
-// store is kept.
+// Examine reports lost bodies by queue before anything is changed. After Salvage, every other message is
+// present exactly once, and the damaged store is kept.
 func TestSalvage_BodiesLost_ReportedAndTheRestIsThere(t *testing.T) {
 	t.Parallel()
 	const messages = 300
-	data, folder := stocked(t, messages)
+	data, folder := newFilledQMgr(t, messages)
 	blob, size := largest(t, folder, ".blob")
 	text, err := os.ReadFile(blob)
 	if err != nil {
@@ -113,8 +112,7 @@ func TestSalvage_BodiesLost_ReportedAndTheRestIsThere(t *testing.T) {
 	wantGet(t, c, h, "new", 0)
 }
 
-// Where the definition of a queue is lost, the messages that are whole and that
-// nobody can get any more are counted.
+// If a queue's definition is lost, the report counts its intact but unreachable messages.
 func TestLosses_DefinitionLost_MessagesOutOfReachAreCounted(t *testing.T) {
 	t.Parallel()
 	s := qmgr.NewSalvage()
@@ -131,8 +129,8 @@ func TestLosses_DefinitionLost_MessagesOutOfReachAreCounted(t *testing.T) {
 	}
 }
 
-// A range that cannot be read is told as what lies in it, also where it has no end.
-func TestLosses_Gaps_SayWhatLiesInThem(t *testing.T) {
+// The report describes the contents of each unreadable range, including unbounded ranges.
+func TestLosses_Gaps_AreDescribed(t *testing.T) {
 	t.Parallel()
 	key := func(queue uint32, seq uint64) []byte {
 		return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32(nil, queue), seq)
@@ -158,14 +156,14 @@ func TestLosses_Gaps_SayWhatLiesInThem(t *testing.T) {
 	}
 }
 
-// Files that are cut or gone stop the start with one line that says damaged.
-func TestStart_FilesCutOrGone_SaysDamaged(t *testing.T) {
+// A truncated or missing store file makes Start fail with a one-line error for which Damaged is true.
+func TestStart_FilesTruncatedOrMissing_Damaged(t *testing.T) {
 	t.Parallel()
 	for _, ending := range []string{".log", ".sst", ".blob"} {
 		for _, gone := range []bool{true, false} {
 			t.Run(fmt.Sprint(ending, gone), func(t *testing.T) {
 				t.Parallel()
-				data, folder := stocked(t, 20)
+				data, folder := newFilledQMgr(t, 20)
 				path, size := largest(t, folder, ending)
 				var err error
 				if gone {

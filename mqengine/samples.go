@@ -6,8 +6,8 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// sampleSince is a sample of the table. With attributes every row has its
-// attributes; without, known marks rows whose attributes are older than since.
+// sampleSince returns the rows that changed after revision since. Every row has its attributes, and Known
+// marks the rows whose attributes have not changed since then.
 func sampleSince(table *samples.Table, since uint64) *local.SampleRows {
 	s := table.Since(since)
 	out := &local.SampleRows{Sample: Sample{Revision: s.Revision, Full: s.Full, Started: s.Started, Deleted: s.Deleted}}
@@ -22,7 +22,7 @@ func sampleSince(table *samples.Table, since uint64) *local.SampleRows {
 	return out
 }
 
-// changeOf compares two published states of a queue.
+// changeOf returns the kinds of change between two published states of a queue.
 func changeOf(old, now *samples.Row) ChangeKind {
 	if old == nil || now.Gone {
 		return ReadersChanged | AttributesChanged

@@ -10,20 +10,20 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// script runs the MQSC commands of an input one after the other.
+// script runs the MQSC commands of an input in order.
 type script struct {
 	conn    Conn
-	name    string // of the file; blank for commands that come from none
+	name    string // file name; blank if the input is not a file
 	inserts mqsc.Insertions
-	// refused gets each command that is refused; an error ends the script.
+	// refused is called for each refused command. If it returns an error, the script ends.
 	refused func(*ScriptError) error
-	// remark, if it is there, gets what is said of commands without their whole effect.
+	// remark, if not nil, receives the remarks on commands that had less effect than in MQ.
 	remark func(*ScriptError)
-	// done, if it is there, gets the answers to the commands that were carried out.
+	// done, if not nil, receives the result of each successful command.
 	done func(mqsc.Result)
 }
 
-// run runs everything up to END. An error is one after which no command can be run.
+// run runs the commands up to END or the end of the input. It stops at the first error.
 func (s *script) run(ctx context.Context, in io.Reader) error {
 	r := mqsc.NewReader(in)
 	defer func() {
@@ -63,7 +63,6 @@ func (s *script) at(line int, err error) error {
 	return fmt.Errorf("%s:%d: %w", s.name, line, err)
 }
 
-// command runs one command.
 func (s *script) command(ctx context.Context, it mqsc.Item) error {
 	note := func(why string) *ScriptError {
 		return &ScriptError{File: s.name, Line: it.Line, Text: oneLine(it.Text), Why: oneLine(why)}

@@ -17,25 +17,25 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// session is the queue manager's side of one local application's socket. Its
-// goroutine reads, decodes and posts; answers come from the release.
+// session is the queue manager's side of one local application's socket. Its goroutine decodes calls and
+// posts them to the mailbox. The replies are sent when their turn is released.
 type session struct {
 	qm   *QueueManager
 	link transport.Link
 	id   qmgr.ConnID
-	// outstanding calls; a client that has more than it may is not one of ours.
+	// outstanding counts unanswered calls. A client that exceeds local.MaxOutstanding is disconnected.
 	outstanding atomic.Int64
 	cancelWatch func()
 	watching    sync.WaitGroup
-	buf         []byte // the releasing goroutine's
+	buf         []byte // used only by the releasing goroutine
 	features    local.Feature
 	broken      atomic.Bool
-	unread      atomic.Bool // sayUnread has logged
+	unread      atomic.Bool // logUnread has logged
 }
 
 var _ sink = (*session)(nil)
 
-// servedLinks are those of the queue manager's side.
+// servedLinks returns the transport options for the server side of the socket.
 func servedLinks(sendWait time.Duration) transport.Options {
 	o := local.LinkOptions()
 	o.SendTimeout = sendWait
@@ -43,31 +43,31 @@ func servedLinks(sendWait time.Duration) transport.Options {
 	return o
 }
 
-// serve is a session's goroutine: from the hello to the end of the connection.
+// serve runs a session from the hello to the end of the connection.
 func (q *QueueManager) serve(link transport.Link) {
 	s := &session{qm: q, link: link}
 	err := s.greet()
 	if err == nil {
 		err = s.run()
-		s.part()
+		s.cleanUp()
 	}
 	switch {
 	case err == nil, errors.Is(err, io.EOF), errors.Is(err, transport.ErrClosed):
 	case errors.Is(err, transport.ErrSlow):
-		s.sayUnread()
+		s.logUnread()
 	default:
-		q.say("AMQ9207E", "A local application's connection was ended: %v", err)
+		q.logf("AMQ9207E", "A local application's connection was ended: %v", err)
 	}
 	if err := link.Close(); err != nil {
-		q.say(mqi.CloseFailed, "Error closing a local application's connection: %v", err)
+		q.logf(mqi.CloseFailed, "Error closing a local application's connection: %v", err)
 	}
 }
 
-// greet reads the hello and answers it. The machine knows the connection from here on.
+// greet reads and answers the hello, and registers the connection with the machine.
 func (s *session) greet() error {
-	frame, err := firstFrame(s.link, s.qm.locals.patience)
-	if !s.qm.locals.silent.leave(s.link) {
-		return transport.ErrClosed // it had to go, which was said then
+	frame, err := firstFrame(s.link, s.qm.locals.helloTimeout)
+	if !s.qm.locals.pending.leave(s.link) {
+		return transport.ErrClosed // evicted by accept, which logged it
 	}
 	if err != nil {
 		return err
@@ -86,12 +86,12 @@ func (s *session) greet() error {
 	if h.QMgr != "" && h.QMgr != s.qm.name {
 		return refuse(mqi.MQRC_Q_MGR_NAME_ERROR, "this is the queue manager %s", s.qm.name)
 	}
-	// A command that ends the queue manager may come in a controlled end, which waits; its calls are refused.
+	// endmqm may still connect, so that it can cut a controlled end short. Its MQI calls are refused.
 	if s.qm.quiescing() && h.Tag != endTag {
 		return refuse(mqi.MQRC_Q_MGR_QUIESCING, "the queue manager is ending")
 	}
-	if s.qm.locals.crowded() {
-		s.qm.say("AMQ9513E", "Maximum number of local applications reached; one was refused.")
+	if s.qm.locals.overLimit() {
+		s.qm.logf("AMQ9513E", "Maximum number of local applications reached; one was refused.")
 		return refuse(mqi.MQRC_MAX_CONNS_LIMIT_REACHED, "the queue manager has reached its limit of connections")
 	}
 	if h.Principal != "" && s.qm.refusesPrincipal(h.Principal) {
@@ -117,12 +117,12 @@ func (q *QueueManager) refusesPrincipal(principal string) bool {
 	conn, err := q.Connect(ctx, qmgr.Appl{Principal: principal})
 	if err == nil {
 		err = conn.Commit(ctx)
-		_ = conn.Disconnect(ctx) // it holds nothing
+		_ = conn.Disconnect(ctx) // there is nothing to commit
 	}
 	return errors.Is(err, mqi.MQRC_NOT_AUTHORIZED)
 }
 
-// appl is who is connected: what the application says of itself, and what the kernel says of it.
+// appl identifies the application from its hello and the socket's peer credentials.
 func (s *session) appl(h local.Hello) qmgr.Appl {
 	a := qmgr.Appl{Tag: h.Tag, Owner: h.Owner, Principal: h.Principal}
 	if peer, ok := s.link.Peer(); ok {
@@ -131,7 +131,7 @@ func (s *session) appl(h local.Hello) qmgr.Appl {
 	return a
 }
 
-// userName is the user's name, or the number if it has none here.
+// userName returns the name for uid, or the number if the lookup fails.
 func userName(uid int) string {
 	n := strconv.Itoa(uid)
 	if u, err := user.LookupId(n); err == nil {
@@ -149,7 +149,7 @@ func (s *session) run() error {
 		}
 		c, err := local.DecodeFrame(frame)
 		if err != nil {
-			return fmt.Errorf("frame of %d bytes from process %s: %w", len(frame), s.who(), err)
+			return fmt.Errorf("frame of %d bytes from process %s: %w", len(frame), s.peerName(), err)
 		}
 		if c.Kind == local.KindDisconnect {
 			return s.disconnect(c.Tag)
@@ -160,7 +160,7 @@ func (s *session) run() error {
 	}
 }
 
-func (s *session) who() string {
+func (s *session) peerName() string {
 	if peer, ok := s.link.Peer(); ok {
 		return strconv.Itoa(peer.PID)
 	}
@@ -184,15 +184,15 @@ func (s *session) handle(c *local.Frame) error {
 			s.qm.end(nil)
 		}
 		return err
-	default: // the machine's
+	default: // a request for the machine
 		return s.call(c)
 	}
 }
 
-// call posts what the machine answers.
+// call posts a request to the machine.
 func (s *session) call(c *local.Frame) error {
 	if s.outstanding.Add(1) > local.MaxOutstanding {
-		return fmt.Errorf("process %s has more than %d calls outstanding", s.who(), local.MaxOutstanding)
+		return fmt.Errorf("process %s has more than %d calls outstanding", s.peerName(), local.MaxOutstanding)
 	}
 	it := item{weight: len(c.Body)}
 	if c.Put != nil {
@@ -207,7 +207,7 @@ func (s *session) call(c *local.Frame) error {
 	return nil
 }
 
-// sample answers without the actor.
+// sample answers a sample request from the table, without involving the actor.
 func (s *session) sample(c *local.Frame) error {
 	rows := sampleSince(s.qm.samples, c.Since)
 	rows.Counts, rows.Details = s.features&local.FeatureCounts != 0, s.features&local.FeatureDetails != 0
@@ -218,7 +218,7 @@ func (s *session) sample(c *local.Frame) error {
 	return s.answer(local.Reply{Tag: c.Tag, Result: rows})
 }
 
-// answer sends an answer of the session's own. It may wait: only this application waits with it.
+// answer sends a reply that does not come from the machine. It may block, which delays only this application.
 func (s *session) answer(rep local.Reply) error {
 	b, err := local.AppendReply(nil, &rep)
 	if err != nil {
@@ -227,7 +227,7 @@ func (s *session) answer(rep local.Reply) error {
 	return s.link.Send(b)
 }
 
-// watch starts the events; an earlier watch of the session ends.
+// watch starts sending change events, and cancels any earlier watch of the session.
 func (s *session) watch(tag uint64) error {
 	s.unwatch()
 	w := s.qm.watches.Subscribe()
@@ -264,7 +264,7 @@ func (s *session) unwatch() {
 	s.watching.Wait()
 }
 
-// disconnect is MQDISC: the answer goes out when the commit is durable.
+// disconnect handles MQDISC. It replies once the implicit commit is durable.
 func (s *session) disconnect(tag uint64) error {
 	s.qm.sinks.remove(s.id)
 	gone := make(chan struct{})
@@ -275,8 +275,8 @@ func (s *session) disconnect(tag uint64) error {
 	return errors.Join(io.EOF, s.answer(local.Reply{Tag: tag}))
 }
 
-// part tells the machine that the application is gone, unless it said so itself.
-func (s *session) part() {
+// cleanUp ends the watch and posts an abrupt Disconnect, unless the application called MQDISC.
+func (s *session) cleanUp() {
 	s.unwatch()
 	if s.id != 0 {
 		s.qm.sinks.remove(s.id)
@@ -284,7 +284,7 @@ func (s *session) part() {
 	}
 }
 
-// deliver sends an answer of the machine.
+// deliver sends a reply from the machine.
 func (s *session) deliver(rep local.Reply) {
 	if rep.Tag == 0 || s.broken.Load() {
 		return
@@ -296,31 +296,31 @@ func (s *session) deliver(rep local.Reply) {
 		err = offer(s.link, last, s.buf, rep.Body)
 	}
 	if err != nil {
-		s.breakOff(err)
+		s.abort(err)
 	}
 }
 
-func (s *session) sayUnread() {
+func (s *session) logUnread() {
 	if s.unread.Swap(true) {
 		return
 	}
-	s.qm.say("AMQ9206E", "Process %s does not read its answers; its connection was ended.", s.who())
+	s.qm.logf("AMQ9206E", "Process %s does not read its answers; its connection was ended.", s.peerName())
 }
 
-func (s *session) lost(error) { s.breakOff(nil) }
+func (s *session) lost(error) { s.abort(nil) }
 
-// breakOff ends the connection from the releasing goroutine, which must not
-// wait for the bytes that are still queued.
-func (s *session) breakOff(err error) {
+// abort closes the connection in the background. The releasing goroutine calls it, and must not wait for queued
+// bytes to be sent.
+func (s *session) abort(err error) {
 	if s.broken.Swap(true) {
 		return
 	}
 	if errors.Is(err, transport.ErrFull) || errors.Is(err, transport.ErrSlow) {
-		s.sayUnread()
+		s.logUnread()
 	}
 	s.qm.locals.wg.Go(func() {
 		if err := s.link.Close(); err != nil {
-			s.qm.say(mqi.CloseFailed, "Error closing a local application's connection: %v", err)
+			s.qm.logf(mqi.CloseFailed, "Error closing a local application's connection: %v", err)
 		}
 	})
 }

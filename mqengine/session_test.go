@@ -16,7 +16,7 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// rawLink is a connection that speaks frames by hand, after a proper hello.
+// rawLink returns a link for sending arbitrary frames, after a valid hello.
 func rawLink(t *testing.T, folder string) transport.Link {
 	t.Helper()
 	link := rawDial(t, folder)
@@ -53,8 +53,7 @@ func wantEnd(t *testing.T, link transport.Link) {
 	}
 }
 
-// Frames of any content end that connection, with a line in the error log, and
-// hurt nobody else.
+// A malformed frame ends its connection and is logged. Other connections are not affected.
 func TestSession_Malformed_Ended(t *testing.T) {
 	t.Parallel()
 	_, folder := startFolder(t, dataFolder(t))
@@ -88,7 +87,7 @@ func TestSession_Malformed_Ended(t *testing.T) {
 		t.Fatal(err)
 	}
 	run(t, c, "DEFINE QLOCAL(STILL.WORKS)")
-	eventually(t, "the error log tells of it", func() bool {
+	eventually(t, "every malformed frame is logged", func() bool {
 		log, err := os.ReadFile(errorLogName(folder+"/errors", 1))
 		return err == nil && strings.Count(string(log), "AMQ9207E") >= 6
 	})
@@ -117,7 +116,7 @@ func TestSession_Hello_Refused(t *testing.T) {
 	}
 }
 
-// More calls than allowed are a broken client's.
+// A client that exceeds local.MaxOutstanding calls is disconnected.
 func TestSession_TooManyCalls_Ended(t *testing.T) {
 	t.Parallel()
 	_, folder := startFolder(t, dataFolder(t))
@@ -146,7 +145,7 @@ func TestSession_TooManyCalls_Ended(t *testing.T) {
 	for tag := range uint64(local.MaxOutstanding + 1) {
 		err := send(tag+2, &qmgr.GetReq{Handle: h, MD: mqi.NewMD(), GMO: mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: mqi.MQWI_UNLIMITED}})
 		if err != nil {
-			break // it was noticed already
+			break // the queue manager already closed the connection
 		}
 	}
 	wantEnd(t, link)
@@ -156,7 +155,7 @@ func TestSession_TooManyCalls_Ended(t *testing.T) {
 	})
 }
 
-// The death of an application shows at once in the readers, and backs out what it did.
+// When an application dies, its handles are closed and its unit of work is backed out at once.
 func TestSession_Dies_BackedOut(t *testing.T) {
 	t.Parallel()
 	_, folder := startFolder(t, dataFolder(t))
@@ -183,9 +182,9 @@ func TestSession_Dies_BackedOut(t *testing.T) {
 	})
 }
 
-// A client that does not read its answers holds nobody back, and is ended when
-// they are more than it may leave.
-func TestSession_SlowClient_HoldsNobody(t *testing.T) {
+// A client that does not read its replies blocks no other client, and is disconnected when its send queue
+// overflows.
+func TestSession_SlowClient_DoesNotBlockOthers(t *testing.T) {
 	t.Parallel()
 	_, folder := startFolder(t, dataFolder(t))
 	c := dialTo(t, folder)
@@ -218,7 +217,7 @@ func TestSession_SlowClient_HoldsNobody(t *testing.T) {
 		if link.Send(b) != nil {
 			break
 		}
-		// Somebody who waited for the slow client would wait for ever: it never reads.
+		// These calls would hang if they had to wait for the slow client.
 		if _, ok := statusOf(t, c, "Q"); !ok {
 			t.Fatal("the queue is gone")
 		}
@@ -226,13 +225,13 @@ func TestSession_SlowClient_HoldsNobody(t *testing.T) {
 			t.Fatalf("another client's put: %v", err)
 		}
 	}
-	eventually(t, "the error log tells of the slow client", func() bool {
+	eventually(t, "the slow client is logged", func() bool {
 		log, err := os.ReadFile(errorLogName(folder+"/errors", 1))
 		return err == nil && strings.Contains(string(log), "does not read its answers")
 	})
 }
 
-// Who connects and says nothing is ended after a while, at the socket and at the listener.
+// A client that connects and sends no frame is disconnected after helloWait, at the socket and at the listener.
 func TestSession_Silent_Ended(t *testing.T) {
 	t.Parallel()
 	_, folder := startFolder(t, dataFolder(t))
@@ -249,14 +248,14 @@ func TestSession_Silent_Ended(t *testing.T) {
 	} {
 		link, err := network.Dial(testContext(t), addr)
 		if err != nil {
-			continue // on a busy host even the dial took too long, and was ended
+			continue // on a busy host, helloWait can expire during the dial
 		}
 		defer link.Close()
 		wantEnd(t, link)
 	}
 }
 
-// A queue manager that is starting is shown as such, and endmqm waits for it.
+// A starting queue manager has the status Starting, and endmqm waits for it.
 func TestEnd_Starting_Waits(t *testing.T) {
 	t.Parallel()
 	data := dataFolder(t)
@@ -272,7 +271,7 @@ func TestEnd_Starting_Waits(t *testing.T) {
 		t.Fatal(err)
 	}
 	if info, err := Look(data, "QM1"); err != nil || info.Status != StatusStarting || info.PID != os.Getpid() {
-		t.Errorf("it is shown as %+v, %v", info, err)
+		t.Errorf("Look returns %+v, %v", info, err)
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- End(testContext(t), folder, "QM1", EndMode{}) }()
@@ -282,7 +281,7 @@ func TestEnd_Starting_Waits(t *testing.T) {
 	}
 	<-q.Done()
 	if info, err := Look(data, "QM1"); err != nil || info.Status != StatusEnded {
-		t.Errorf("it is shown as %+v, %v", info, err)
+		t.Errorf("Look returns %+v, %v", info, err)
 	}
 	if err := End(testContext(t), folder, "QM1", EndMode{}); !errors.Is(err, mqi.MQRC_Q_MGR_NOT_AVAILABLE) {
 		t.Errorf("a second end gives %v", err)

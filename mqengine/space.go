@@ -11,47 +11,45 @@ import (
 )
 
 const (
-	// spaceEvery is how often the free space of the disk is looked at, and
-	// spaceBytes after how many bytes of bodies at the latest.
+	// Free disk space is checked every spaceEvery, and also after every spaceBytes of written bodies.
 	spaceEvery = time.Second
 	spaceBytes = 8 << 20
 )
 
-// spaceGauge carries word of the disk between those who write and those who look.
+// spaceGauge shares the state of the disk between the committer, the actor and watchStore.
 type spaceGauge struct {
-	low     atomic.Bool   // the reserve is reached
-	room    atomic.Int64  // bytes until it is; 0: not known
-	look    chan struct{} // one token: much was written
-	written int           // since the last token; the committer's own
-	told    qmgr.Space    // what the machine knows; the actor's own
-	unsure  bool          // the last look got no answer; the watcher's own
+	low      atomic.Bool   // the reserve is reached
+	room     atomic.Int64  // bytes left above the reserve; 0 if unknown
+	check    chan struct{} // holds a token when spaceBytes were written
+	written  int           // bytes since the last token; committer only
+	reported qmgr.Space    // the last state passed to the machine; actor only
+	unknown  bool          // the last check failed; watchStore only
 }
 
-func newSpaceGauge() *spaceGauge { return &spaceGauge{look: make(chan struct{}, 1)} }
+func newSpaceGauge() *spaceGauge { return &spaceGauge{check: make(chan struct{}, 1)} }
 
-// wrote counts the bodies of a turn that is durable.
+// wrote adds the body bytes of a durable turn, and requests a check when they reach spaceBytes.
 func (g *spaceGauge) wrote(bytes int) {
 	if g.written += bytes; g.written < spaceBytes {
 		return
 	}
 	g.written = 0
 	select {
-	case g.look <- struct{}{}:
+	case g.check <- struct{}{}:
 	default:
 	}
 }
 
-// tell lets the machine know before it takes further events. What waits in the
-// mailbox may be more than the reserve, so word must not queue up behind it.
-func (g *spaceGauge) tell(now time.Time, m *qmgr.Machine, fx *qmgr.Effects) {
-	if is := (qmgr.Space{Low: g.low.Load(), Room: g.room.Load()}); is != g.told {
-		g.told = is
+// report passes a changed disk state to the machine before the turn's events. It bypasses the mailbox, because
+// the puts queued there could exceed the reserve.
+func (g *spaceGauge) report(now time.Time, m *qmgr.Machine, fx *qmgr.Effects) {
+	if is := (qmgr.Space{Low: g.low.Load(), Room: g.room.Load()}); is != g.reported {
+		g.reported = is
 		m.Step(now, is, fx)
 	}
 }
 
-// watchStore looks at the disk, and ends the queue manager when the store fails
-// without anybody writing.
+// watchStore monitors the free disk space. It also ends the queue manager if the store fails in the background.
 func (q *QueueManager) watchStore() {
 	cause := func() error { return nil }
 	var failed <-chan struct{}
@@ -63,7 +61,7 @@ func (q *QueueManager) watchStore() {
 	}
 	tick := time.NewTicker(spaceEvery)
 	defer tick.Stop()
-	q.lookAtDisk()
+	q.checkDisk()
 	for {
 		select {
 		case <-q.ending:
@@ -72,38 +70,38 @@ func (q *QueueManager) watchStore() {
 			q.end(cause())
 			return
 		case <-tick.C:
-			q.errorLog.tell()
-		case <-q.actor.space.look:
+			q.errorLog.flushSummaries()
+		case <-q.actor.space.check:
 		}
-		q.lookAtDisk()
+		q.checkDisk()
 	}
 }
 
-// lookAtDisk asks how full the disk is. Where the system does not tell, what was
-// known stays: nobody knows that there is room again.
-func (q *QueueManager) lookAtDisk() {
+// checkDisk updates the space gauge. If the check fails, the previous state stays, so that an error is never
+// taken for free space.
+func (q *QueueManager) checkDisk() {
 	err := q.store.Space()
 	low := errors.Is(err, store.ErrLowSpace)
-	unsure := err != nil && !low
-	if unsure && !q.actor.space.unsure && !errors.Is(err, store.ErrClosed) {
-		q.say(mqi.SpaceLow, "The free disk space is not known: %v", err)
+	unknown := err != nil && !low
+	if unknown && !q.actor.space.unknown && !errors.Is(err, store.ErrClosed) {
+		q.logf(mqi.SpaceLow, "The free disk space is not known: %v", err)
 	}
-	if q.actor.space.unsure = unsure; unsure {
+	if q.actor.space.unknown = unknown; unknown {
 		return
 	}
 	if s, ok := q.store.(interface{ Room() int64 }); ok {
 		q.actor.space.room.Store(s.Room())
 	}
 	if low != q.actor.space.low.Swap(low) {
-		q.sayLow(low, err)
-		q.mailbox.post(item{}) // a turn, so that the machine hears of it
+		q.logSpaceChange(low, err)
+		q.mailbox.post(item{}) // trigger a turn, which reports the change to the machine
 	}
 }
 
-func (q *QueueManager) sayLow(low bool, err error) {
+func (q *QueueManager) logSpaceChange(low bool, err error) {
 	if low {
-		q.say(mqi.SpaceLow, "A disk full condition is near, puts are refused: %v", err)
+		q.logf(mqi.SpaceLow, "A disk full condition is near, puts are refused: %v", err)
 		return
 	}
-	q.say(mqi.SpaceEnough, "There is enough free disk space again, puts are accepted.")
+	q.logf(mqi.SpaceEnough, "There is enough free disk space again, puts are accepted.")
 }

@@ -13,14 +13,14 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// filling is a store whose reserve is reached after so many bytes of bodies.
-type filling struct {
+// fillingStore is a store that reaches its reserve after limit bytes of bodies.
+type fillingStore struct {
 	*store.Memory
 	written atomic.Int64
-	most    atomic.Int64
+	limit   atomic.Int64
 }
 
-func (f *filling) Apply(u *store.Unit) error {
+func (f *fillingStore) Apply(u *store.Unit) error {
 	for i := range u.Ops {
 		if op := &u.Ops[i]; op.Kind == store.OpSetBody {
 			f.written.Add(int64(len(op.Value)))
@@ -29,20 +29,19 @@ func (f *filling) Apply(u *store.Unit) error {
 	return f.Memory.Apply(u)
 }
 
-func (f *filling) Space() error {
-	if f.written.Load() > f.most.Load() {
+func (f *fillingStore) Space() error {
+	if f.written.Load() > f.limit.Load() {
 		return store.ErrLowSpace
 	}
 	return nil
 }
 
-// Putters that are faster than the look once a second must not write through the
-// reserve: puts are refused soon after it is reached, gets go on, and puts are
-// taken again when there is room.
+// Fast puts must not use up the reserve between two periodic checks. Puts are refused soon after the reserve is
+// reached, gets still work, and puts resume when there is room.
 func TestQueueManager_DiskFillsUpFast_PutsAreRefusedWithinTheReserve(t *testing.T) {
 	t.Parallel()
-	s := &filling{Memory: foundMemory(t)}
-	s.most.Store(20 << 20)
+	s := &fillingStore{Memory: newMemoryStore(t)}
+	s.limit.Store(20 << 20)
 	q, err := Start(testContext(t), Options{Name: "QM1", Store: s, Network: noNetwork{}})
 	if err != nil {
 		t.Fatal(err)
@@ -58,27 +57,27 @@ func TestQueueManager_DiskFillsUpFast_PutsAreRefusedWithinTheReserve(t *testing.
 	if !errors.Is(err, mqi.MQRC_Q_SPACE_NOT_AVAILABLE) {
 		t.Fatalf("after %d bytes: %v, want 2056", s.written.Load(), err)
 	}
-	// What is counted between two looks, and what was under way.
-	if over := s.written.Load() - s.most.Load(); over > spaceBytes+4*turnBytes {
+	// Allow for the bytes between two checks, and for the turns in flight.
+	if over := s.written.Load() - s.limit.Load(); over > spaceBytes+4*turnBytes {
 		t.Errorf("%d bytes were written beyond the reserve", over)
 	}
 	wantGet(t, c, h, body, 0)
-	s.most.Store(1 << 40)
+	s.limit.Store(1 << 40)
 	eventually(t, "puts are accepted again", func() bool {
 		_, err := c.Put(testContext(t), h, message(body), mqi.PMO{})
 		return err == nil
 	})
 }
 
-// Room is what is left of it, as a look at the disk would tell.
-func (f *filling) Room() int64 { return f.most.Load() - f.written.Load() }
+// Room returns the bytes left above the reserve.
+func (f *fillingStore) Room() int64 { return f.limit.Load() - f.written.Load() }
 
-// A unit of work that the disk would not hold is refused while it is put: the
-// commit of what was taken works.
+// If a unit of work outgrows the free space, its puts are refused, and the commit of the accepted puts
+// succeeds.
 func TestQueueManager_UnitLargerThanTheDisk_PutsAreRefused(t *testing.T) {
 	t.Parallel()
-	s := &filling{Memory: foundMemory(t)}
-	s.most.Store(20 << 20)
+	s := &fillingStore{Memory: newMemoryStore(t)}
+	s.limit.Store(20 << 20)
 	q, err := Start(testContext(t), Options{Name: "QM1", Store: s, Network: noNetwork{}})
 	if err != nil {
 		t.Fatal(err)
@@ -87,7 +86,7 @@ func TestQueueManager_UnitLargerThanTheDisk_PutsAreRefused(t *testing.T) {
 	c := connectTo(t, q)
 	run(t, c, "DEFINE QLOCAL(Q)")
 	h := open(t, c, "Q", outputAndInput)
-	eventually(t, "the disk was looked at", func() bool { return q.actor.space.room.Load() > 0 })
+	eventually(t, "the disk was checked", func() bool { return q.actor.space.room.Load() > 0 })
 	n := 0
 	for ; err == nil && n < 100; n++ {
 		_, err = c.Put(testContext(t), h, message(strings.Repeat("x", 1<<20)), mqi.PMO{Options: mqi.MQPMO_SYNCPOINT})
@@ -103,30 +102,30 @@ func TestQueueManager_UnitLargerThanTheDisk_PutsAreRefused(t *testing.T) {
 	}
 }
 
-// unsure is a store whose disk does not tell how full it is.
-type unsure struct {
+// spaceErrorStore is a store whose Space returns err.
+type spaceErrorStore struct {
 	*store.Memory
 	err error
 }
 
-func (u *unsure) Space() error { return u.err }
+func (u *spaceErrorStore) Space() error { return u.err }
 
-// A disk that does not answer is not one that has room again.
-func TestQueueManager_DiskDoesNotTell_StaysAsItWas(t *testing.T) {
+// A failed check of the disk does not clear the low-space state.
+func TestQueueManager_SpaceCheckFails_StateIsKept(t *testing.T) {
 	t.Parallel()
-	var said bytes.Buffer
-	s := &unsure{Memory: foundMemory(t)}
+	var logged bytes.Buffer
+	s := &spaceErrorStore{Memory: newMemoryStore(t)}
 	q := &QueueManager{store: s, mailbox: newMailbox(), actor: &actor{space: newSpaceGauge()}}
-	q.errorLog = openErrorLog("", hclog.New(&hclog.LoggerOptions{Output: &said}))
+	q.errorLog = openErrorLog("", hclog.New(&hclog.LoggerOptions{Output: &logged}))
 	for _, err := range []error{store.ErrLowSpace, errors.New("statfs: input/output error")} {
 		s.err = err
-		q.lookAtDisk()
+		q.checkDisk()
 	}
-	if !q.actor.space.low.Load() || !strings.Contains(said.String(), "input/output error") || strings.Contains(said.String(), "enough") {
-		t.Errorf("low is %v, and the log says\n%s", q.actor.space.low.Load(), said.String())
+	if !q.actor.space.low.Load() || !strings.Contains(logged.String(), "input/output error") || strings.Contains(logged.String(), "enough") {
+		t.Errorf("low is %v, and the log says\n%s", q.actor.space.low.Load(), logged.String())
 	}
 	s.err = nil
-	if q.lookAtDisk(); q.actor.space.low.Load() || !strings.Contains(said.String(), "enough") {
-		t.Errorf("with room again low is %v, and the log says\n%s", q.actor.space.low.Load(), said.String())
+	if q.checkDisk(); q.actor.space.low.Load() || !strings.Contains(logged.String(), "enough") {
+		t.Errorf("with room again low is %v, and the log says\n%s", q.actor.space.low.Load(), logged.String())
 	}
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
 )
 
-// tlsPair is a sender's queue manager and a receiver's, with a channel A.B
-// between them and remote queue FAR on the sender's.
+// tlsPair is a sending and a receiving queue manager, connected by channel A.B. The sender has a remote queue
+// FAR.
 type tlsPair struct {
 	folders  [2]string
 	managers [2]*QueueManager
@@ -46,14 +46,14 @@ func newTLSPair(t *testing.T) *tlsPair {
 	return p
 }
 
-// channel defines both ends, with attributes of their own.
+// channel defines both ends of A.B, each with the given extra attributes.
 func (p *tlsPair) channel(t *testing.T, sender, receiver string) {
 	t.Helper()
 	run(t, p.conns[1], "DEFINE CHANNEL(A.B) CHLTYPE(RCVR) "+receiver)
 	run(t, p.conns[0], "DEFINE CHANNEL(A.B) CHLTYPE(SDR) XMITQ(B) SHORTTMR(1) CONNAME('"+connName(p.managers[1].Addr())+"') "+sender)
 }
 
-// keys gives one of the two a key repository: relative to its folder.
+// keys creates a key repository for queue manager i, and sets SSLKEYR to its relative path.
 func (p *tlsPair) keys(t *testing.T, i int, a *tlstest.Authority, name pkix.Name, ends time.Time) {
 	t.Helper()
 	if err := a.Issue(filepath.Join(p.folders[i], "ssl"), name, ends); err != nil {
@@ -63,7 +63,7 @@ func (p *tlsPair) keys(t *testing.T, i int, a *tlstest.Authority, name pkix.Name
 }
 
 func (p *tlsPair) log(i int) string {
-	text, _ := os.ReadFile(errorLogName(filepath.Join(p.folders[i], "errors"), 1)) // none yet is empty
+	text, _ := os.ReadFile(errorLogName(filepath.Join(p.folders[i], "errors"), 1)) // a missing log counts as empty
 	return string(text)
 }
 
@@ -90,7 +90,7 @@ func command(t *testing.T, c Conn, text string) mqsc.Result {
 	return res
 }
 
-// value is one attribute of the first record of a display; blank if there is none.
+// value returns the first attribute named key in the responses to a DISPLAY command, or "".
 func value(t *testing.T, c Conn, text, key string) string {
 	t.Helper()
 	for _, r := range command(t, c, text).Responses {
@@ -144,14 +144,15 @@ func TestTLS_BothEndsSecured_Runs(t *testing.T) {
 	}
 }
 
-// Whatever does not fit: the sender goes into retry, both logs have one clear line, and nothing arrives.
-func TestTLS_EndsThatDoNotFit_Retry(t *testing.T) {
+// For every TLS mismatch, the sender goes into RETRYING, the error logs give the reason, and no message
+// arrives.
+func TestTLS_Mismatch_Retries(t *testing.T) {
 	t.Parallel()
 	good, gone := time.Now().Add(time.Hour), time.Now().Add(-time.Hour)
 	for _, tc := range []struct {
 		name, sender, receiver string
-		with                   string // what of the world is different
-		atSender, atReceiver   string // what the logs have
+		with                   string // the fault in the key repositories, if any
+		atSender, atReceiver   string // text expected in each error log
 	}{
 		{"plain sender", "", "SSLCIPH(ANY)", "", "the other end uses no TLS, but the channel has SSLCIPH(ANY) here", "AMQ9639E"},
 		{"plain receiver", "SSLCIPH(ANY)", "", "", "the channel has no CipherSpec here (SSLCIPH is blank)", "AMQ9635E"},
@@ -159,7 +160,7 @@ func TestTLS_EndsThatDoNotFit_Retry(t *testing.T) {
 		{"peer name at the sender", "SSLCIPH(ANY) SSLPEER('CN=C')", "SSLCIPH(ANY)", "", "AMQ9636E", ""},
 		{"versions", "SSLCIPH(ANY_TLS12)", "SSLCIPH(ANY_TLS13)", "", "is not that of the channel, ANY_TLS13", "AMQ9631E"},
 		{"cipher suites", "SSLCIPH(ECDHE_ECDSA_AES_128_GCM_SHA256)", "SSLCIPH(ECDHE_ECDSA_AES_256_GCM_SHA384)", "", "ECDHE_ECDSA_AES_128_GCM_SHA256, is not that", "AMQ9631E"},
-		{"other authority", "SSLCIPH(ANY)", "SSLCIPH(ANY)", "stranger", "AMQ9633E", ""},
+		{"other authority", "SSLCIPH(ANY)", "SSLCIPH(ANY)", "other CA", "AMQ9633E", ""},
 		{"expired at the receiver", "SSLCIPH(ANY)", "SSLCIPH(ANY)", "B expired", "certificate has expired", ""},
 		{"expired at the sender", "SSLCIPH(ANY_TLS13)", "SSLCIPH(ANY)", "A expired", "the other end says: tls: bad certificate", "AMQ9633E"},
 		{"no keys at the receiver", "SSLCIPH(ANY)", "SSLCIPH(ANY)", "B without", "AMQ9638E", "AMQ9657E"},
@@ -175,7 +176,7 @@ func TestTLS_EndsThatDoNotFit_Retry(t *testing.T) {
 					continue
 				case name + " expired":
 					ends = gone
-				case "stranger":
+				case "other CA":
 					by = authority(t)
 				}
 				p.keys(t, i, by, pkix.Name{CommonName: name}, ends)
@@ -188,7 +189,7 @@ func TestTLS_EndsThatDoNotFit_Retry(t *testing.T) {
 			p.channel(t, tc.sender, tc.receiver)
 			run(t, p.conns[0], "START CHANNEL(A.B)")
 			put(t, p.conns[0], open(t, p.conns[0], "FAR", mqi.MQOO_OUTPUT), "secret", mqi.MQPMO_NO_SYNCPOINT)
-			eventually(t, "RETRYING, and both logs tell why", func() bool {
+			eventually(t, "RETRYING, and both logs give the reason", func() bool {
 				return value(t, p.conns[0], "DISPLAY CHSTATUS(A.B)", "STATUS") == "RETRYING" &&
 					strings.Contains(p.log(0), tc.atSender) && strings.Contains(p.log(1), tc.atReceiver)
 			})
@@ -199,8 +200,8 @@ func TestTLS_EndsThatDoNotFit_Retry(t *testing.T) {
 	}
 }
 
-// REFRESH SECURITY TYPE(SSL) reads the files again: a certificate that is not
-// believed any more ends the channel, and a bad file leaves everything as it was.
+// REFRESH SECURITY TYPE(SSL) rereads the files. A certificate that is no longer trusted ends the channel, and
+// an invalid file leaves the old keys in use.
 func TestTLS_Refresh_TakesNewKeys(t *testing.T) {
 	t.Parallel()
 	p, ca := newTLSPair(t), authority(t)
@@ -226,7 +227,7 @@ func TestTLS_Refresh_TakesNewKeys(t *testing.T) {
 	eventually(t, "B sees the new certificate", func() bool {
 		return strings.Contains(value(t, p.conns[1], "DISPLAY CHSTATUS(A.B) SSLPEER", "SSLPEER"), "CN=A2")
 	})
-	// B now believes another authority only.
+	// B now trusts only a different authority.
 	p.keys(t, 1, authority(t), pkix.Name{CommonName: "B"}, time.Now().Add(time.Hour))
 	run(t, p.conns[1], "REFRESH SECURITY TYPE(SSL)")
 	eventually(t, "the old channel has ended", func() bool {

@@ -11,14 +11,14 @@ import (
 	"github.com/situationd/situationd/mqengine/store"
 )
 
-// turnsMax is how many turns may be in flight. The committer writes all that
-// wait as one batch, so at most two batches are: the one that is being written,
-// and the one that gathers. With few turns, events that come during a sync would
-// miss the next one: sixteen clients share a sync by 7 with sixteen turns, by 5 with three.
+// turnsMax is the maximum number of turns in flight. The committer writes all waiting turns as one batch, so
+// there are at most two batches: one being written and one accumulating. With few turns, events that arrive
+// during a sync would miss the next sync. With sixteen clients, a sync covers 7 puts if turnsMax is 16, and 5
+// if it is 3.
 const turnsMax = 16
 
-// turn is what one round of the actor wants done, and everything that its
-// release needs, so that the release touches nothing of the actor's.
+// turn holds the effects of one round of the actor. It includes all data that its release needs, so the release
+// never touches the actor's state.
 type turn struct {
 	number uint64
 	fx     qmgr.Effects
@@ -27,10 +27,10 @@ type turn struct {
 	rows   []*samples.Row
 	old    []*samples.Row
 	after  []func()
-	fault  error // the turn could not be made: nothing of it may leave
-	// written are the bytes of bodies that the turn writes.
+	fault  error // the turn failed; none of its effects may be applied
+	// written is the total size of the bodies that the turn stores.
 	written int
-	done    func(error) // made once, so that a submission costs no memory
+	done    func(error) // created once, so that submitting a turn does not allocate
 }
 
 type outFrame struct {
@@ -49,8 +49,8 @@ func (t *turn) reset() {
 	t.bodies, t.frames, t.rows, t.old, t.after = t.bodies[:0], t.frames[:0], t.rows[:0], t.old[:0], t.after[:0]
 }
 
-// finish makes the turn independent of the actor: bodies of its unit, replies
-// and frames become bytes, touched queues become rows.
+// finish detaches the turn from the actor's state. It resolves the body references in the unit, the replies and
+// the frames to bytes, and takes a snapshot of each touched queue.
 func (t *turn) finish(m *qmgr.Machine, bodies *bodyTable) error {
 	for _, c := range t.fx.Copies {
 		if err := bodies.copyPart(c); err != nil {
@@ -92,7 +92,7 @@ func (t *turn) finish(m *qmgr.Machine, bodies *bodyTable) error {
 	return nil
 }
 
-// replyBody is the body that goes with a reply, cut to what the getter's buffer holds.
+// replyBody returns the body for an MQGET reply, truncated to the getter's buffer.
 func replyBody(rep *qmgr.Reply, bodies *bodyTable) ([]byte, error) {
 	res, ok := rep.Result.(*qmgr.GetResult)
 	if !ok || res == nil {
@@ -121,7 +121,7 @@ func (t *turn) encode(out *qmgr.FrameOut, bodies *bodyTable) error {
 	return nil
 }
 
-// touch makes a row of each queue whose status changed.
+// touch adds a row for each queue whose status changed.
 func (t *turn) touch(m *qmgr.Machine) {
 	t.rows = samples.AppendTouched(t.rows, m, t.fx.Touched)
 	for range t.rows {
@@ -129,7 +129,7 @@ func (t *turn) touch(m *qmgr.Machine) {
 	}
 }
 
-// failedReply is what a caller gets whose turn could not be made durable.
+// failedReply returns the reply for a call whose turn could not be made durable.
 func failedReply(tag uint64, err error) local.Reply {
 	return local.Reply{
 		Tag: tag, CompCode: mqi.MQCC_FAILED, Reason: mqi.MQRC_UNEXPECTED_ERROR,

@@ -6,19 +6,19 @@ import "github.com/situationd/situationd/mqengine/mqi"
 // thousands of objects takes one request. The reply carries *CollectResult.
 type CollectReq struct {
 	Handle   uint32
-	CorrelId mqi.MsgId // zero for any; messages with another one are dropped
-	Wait     int32     // milliseconds for each message
+	CorrelId mqi.MsgId // zero matches any; messages with another CorrelId are discarded
+	Wait     int32     // timeout for each message, in milliseconds
 }
 
 func (CollectReq) request() {}
 
-// CollectResult has all messages up to the one that marks the end, or as many as fit.
+// CollectResult holds the messages up to the last one of the response, or as many as fit.
 type CollectResult struct {
 	Messages []Collected
-	Late     bool // the next did not come in time
+	Late     bool // the wait for the next message timed out
 }
 
-// Collected is the body of a message. The encoding is that of its numbers.
+// Collected is the body of a message, with the encoding of its numbers.
 type Collected struct {
 	Encoding int32
 	Body     []byte

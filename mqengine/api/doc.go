@@ -3,5 +3,5 @@
 // queues, moves and explanations of a route. The queue manager (qmgr), the protocol of
 // its socket (local) and programs that reach a queue manager by other means share them.
 //
-// Types only: package qmgr carries the requests out.
+// The package has only types. Package qmgr executes the requests.
 package api

@@ -7,9 +7,9 @@ import "github.com/situationd/situationd/mqengine/workload"
 // carries *Explanation, or a reason code with a detail that says what to do.
 type ExplainReq struct {
 	Queue string
-	QMgr  string // queue manager that the putter names; blank for none
+	QMgr  string // target queue manager named by the application; blank for none
 	Bind  int32  // one of MQOO_BIND_*
-	// Arriving: the message is not put by an application but comes over a cluster channel, not fixed.
+	// Arriving explains a message that arrives over a cluster channel and is not bound, instead of a local put.
 	Arriving bool
 	// Moving is set for messages that MOVE takes off this queue. They are routed by the
 	// cluster only, not by local definitions.
@@ -24,19 +24,19 @@ type Explanation struct {
 	From     string `json:"from"`
 	Bind     string `json:"bind"`     // open, notfixed or group
 	Workload string `json:"workload"` // modern or v6
-	// Steps of the workload algorithm; none where nothing was to be chosen.
+	// Steps are the steps of the workload algorithm. There are none if there was no choice to make.
 	Steps  []workload.Step `json:"steps"`
 	Chosen *string         `json:"chosen"` // the queue manager; nil if a put would fail
-	// Share is the part of many messages that each queue manager gets.
+	// Share is the fraction of messages that each queue manager would get over many puts.
 	Share map[string]float64 `json:"share"`
-	QMgr  string             `json:"qmgr,omitempty"` // that the putter named
-	// Arriving: of a message that comes over a cluster channel.
+	QMgr  string             `json:"qmgr,omitempty"` // ExplainReq.QMgr
+	// Arriving repeats ExplainReq.Arriving.
 	Arriving bool `json:"arriving,omitempty"`
-	// Path are the definitions that the name was resolved through.
+	// Path lists the definitions through which the name was resolved.
 	Path []string `json:"path,omitempty"`
 	// Reason is the result that a put would have.
 	Reason string `json:"reason,omitempty"`
-	// Notes are sentences for a person: what would change the choice, and what to consider.
+	// Notes are hints for the user, such as which change would alter the choice.
 	Notes []string `json:"notes,omitempty"`
 	// Unknown lists the influences that the explanation cannot take into account. Only a daemon beside IBM MQ
 	// sets it. Chosen is then any of the queue managers in Share.

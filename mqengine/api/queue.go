@@ -3,7 +3,7 @@ package api
 // Reader is a handle open for input.
 type Reader struct {
 	Tag        string // APPLTAG
-	Owner      string // owner token of the program; blank for everybody else's
+	Owner      string // owner token; blank unless the program belongs to a daemon
 	User, Host string // USERID and CONNAME
 }
 

@@ -1,19 +1,18 @@
 package api
 
-// ReadersReq asks which applications have a local queue open for input, and can end
-// the connections of those that hang. Looking and ending are one step of the queue
-// manager, so a reader that gets a message in between keeps its connection. The reply
-// carries *ReadersResult.
+// ReadersReq asks which applications have a local queue open for input, and can end the connections of hung
+// readers. The check and the stop are atomic, so a reader that has just got a message keeps its connection. The
+// reply carries *ReadersResult.
 type ReadersReq struct {
 	Queue string
-	// Stop ends connections: those of Conns, or all if it is empty. A reader without
-	// an MQGET for less than Idle milliseconds, or with one that waits, keeps its own;
-	// with 0 none does.
+	// Stop ends the connections in Conns, or those of all readers if Conns is empty. A reader is spared if it
+	// is waiting in an MQGET, or made one within the last Idle milliseconds. If Idle is 0, no reader is
+	// spared.
 	Stop bool
 	Idle int64
 	// Conns are connection identifiers as DISPLAY CONN shows them.
 	Conns []string
-	// Owner's connections are never ended: it is the token of the asking daemon.
+	// Owner is the token of the requesting daemon. Its connections are never ended.
 	Owner string
 }
 
@@ -29,12 +28,12 @@ type ConnectedReader struct {
 	// Asked is the time when the last MQGET of this queue began or ended, in Unix
 	// milliseconds; before the first one, the time when the queue was opened.
 	Asked int64
-	// Waiting: an MQGET of this queue waits for a message.
+	// Waiting is set while an MQGET of this queue waits for a message.
 	Waiting bool
-	// Unit is the number of uncommitted messages of the connection, put or got, and
-	// Since when the first of them was, Unix milliseconds; 0 for no open unit of work.
+	// Unit is the number of uncommitted puts and gets of the connection. Since is the time of the first, in
+	// Unix milliseconds. Both are 0 without an open unit of work.
 	Unit  int
 	Since int64
-	// Stopped: this request ended the connection.
+	// Stopped is set if this request ended the connection.
 	Stopped bool
 }

@@ -11,9 +11,9 @@ type Appl struct {
 	Tag    string // APPLTAG: the name that the application sent, else the name of its program
 	PID    int
 	UserID string
-	Owner  string // SITUATIOND_OWNER of the program; blank for everybody else's
+	Owner  string // SITUATIOND_OWNER of the program; blank unless it belongs to a daemon
 	Conn   string // CONNAME; blank for local bindings
-	// Principal has the authority records of that user checked for every call. Blank: no checks.
+	// Principal is the user whose authority records are checked for every call. Blank disables the checks.
 	Principal string
 }
 
@@ -60,23 +60,26 @@ type (
 	MoveReq struct {
 		From string // local queue
 		To   string // object name to put to: the same name, or the clustered alias over it; bind not fixed
-		// Max is the number of messages of the unit (1..10000); a message counts when it moves.
+		// Max is the maximum number of messages that the unit moves (1..10000). Skipped messages do not count.
 		Max int
-		// Group is how many messages of a group that is longer than Max may go together, alone in their unit (0..10000); 0 for no more than Max.
+		// Group is the size of the largest group that may exceed Max (0..10000). Such a group moves in a unit
+		// of its own. 0 limits groups to Max.
 		Group int
-		// After skips to messages behind this position, the last MoveResult's Next; the zero cursor starts at the head.
+		// After is the position at which to resume: the Next of the previous MoveResult. The zero cursor
+		// starts at the head of the queue.
 		After MoveCursor
-		// Until bounds the run: only messages that were there when the run began move (MoveResult.Horizon of the first call).
+		// Until limits the run to the messages that were there when it began. It is the first call's
+		// MoveResult.Horizon.
 		Until uint64
 		// EvenIfBound also moves messages that were put with bind on open.
 		EvenIfBound bool
-		// Skip are keys (MsgId + CorrelId + PutDateTime) that moved and came back.
+		// Skip lists the messages that moved before and came back.
 		Skip []MoveKey
 		// DryRun only plans and changes nothing. If no message could go anywhere, Stopped has
 		// the reason, and Moved still lists the messages that could move otherwise.
 		DryRun bool
-		// Run is a random number that the caller chose for one redistribution: its
-		// messages are followed, and the result has their Fate. 0 for none.
+		// Run is a random number that identifies one redistribution. The queue manager tracks its messages and
+		// reports them in MoveResult.Fate. 0 disables the tracking.
 		Run uint64
 		// Room is the known room at instances. Instances that are not listed count as having
 		// room.
@@ -139,19 +142,19 @@ type PutResult struct {
 	MsgSeqNumber, Offset, MsgFlags int32
 }
 
-// GetResult is a message: Head, then Body, then More, which the shell puts
-// together with Whole. Length is the whole message's even if it was truncated.
+// GetResult is a message whose data is Head, Body and More, in that order. Whole joins them. Length is the full
+// length of the message, even if it was truncated.
 type GetResult struct {
 	MD            mqi.MD
 	Props         []mqi.Property
 	Head          []byte // data that the queue manager wrote in front of the body: MQDLH, trigger messages, events
 	Body          body.Ref
-	More          []body.Ref // further segments of a message that was put together
+	More          []body.Ref // further segments of a reassembled message
 	Length        int
 	ResolvedQName string
 }
 
-// Whole puts a result's message together from the bytes that bytesOf gives for a reference.
+// Whole returns the message data as one slice. bytesOf resolves a body reference.
 func (r *GetResult) Whole(bytesOf func(body.Ref) ([]byte, error)) ([]byte, error) {
 	data, err := bytesOf(r.Body)
 	if err != nil || len(r.Head) == 0 && len(r.More) == 0 {
@@ -184,7 +187,7 @@ type MoveCursor struct {
 // MoveRoom is the room that one instance of the queue has.
 type MoveRoom struct {
 	QMID     string
-	Messages int // that it takes; at most so many of this unit go there
+	Messages int // free capacity; the unit sends at most this many messages there
 	MaxMsgL  int // of the queue; 0 if it is not known
 }
 
@@ -192,13 +195,13 @@ type MoveRoom struct {
 // counts is the number of moved messages.
 type MoveFate struct {
 	Arrived int // put to the queue at another queue manager
-	// Transit: on a transmission queue, sent and not confirmed, or sent on by the
-	// instance to a further one.
+	// Transit counts messages that are on a transmission queue, sent but not confirmed, or forwarded to yet
+	// another instance.
 	Transit int
-	Refused int            // came home: back on the queue that they were taken from
-	Dead    int            // became dead letters all the same
-	Expired int            // on the way, or removed by a person there
-	Unknown int            // taken by a partner of an older release, which may have made a dead letter
+	Refused int            // returned to the queue from which they were taken
+	Dead    int            // put to a dead-letter queue
+	Expired int            // expired in transit, or removed by an administrator
+	Unknown int            // accepted by a partner of an older release, which may have dead-lettered them
 	To      map[string]int // Arrived by queue manager
 	Why     map[string]int // Refused and Dead by the name of the reason code
 	Back    []MoveKey      // the newest keys of Refused
@@ -207,7 +210,7 @@ type MoveFate struct {
 // Moved is one message that moved.
 type Moved struct {
 	Key  MoveKey
-	QMgr string // where it went
+	QMgr string // the destination
 }
 
 // MoveResult reports a unit. Counts are of this unit only.
@@ -215,11 +218,11 @@ type MoveResult struct {
 	Moved     []Moved
 	Addressed int // put to one queue manager by name
 	Bound     int // bound on open
-	Grouped   int // messages of groups, and segments of messages, that could not go whole
+	Grouped   int // messages of groups, and segments, that could not be moved together
 	Poison    int // over BOTHRESH
 	Returned  int // in Skip
-	// NoRoom and TooLong count messages that stay because no instance of MoveReq.Room,
-	// or no channel to one, takes them.
+	// NoRoom and TooLong count messages that stay because the instances in MoveReq.Room are full, or because
+	// the messages are too long for those instances or their channels.
 	NoRoom, TooLong int
 	Stopped         string // why the unit ended early: "", "landed here", "no instance", or a reason code's name
 	Reason          mqi.Reason
@@ -236,14 +239,14 @@ type MoveResult struct {
 	Held, Dead int
 	Readers    int  // IPPROCS now, not counting the caller's owner
 	More       bool // there are messages after Next
-	// Fate is that of all messages that moved with MoveReq.Run so far; nil without Run,
-	// or if the queue manager does not follow messages or started again since.
+	// Fate covers all messages moved with MoveReq.Run so far. It is nil without Run, or if the queue manager
+	// does not track messages or has restarted since.
 	Fate *MoveFate
 	// KeptBackedOut counts the messages that stay only because of MoveReq.KeepBackedOut.
 	KeptBackedOut int
 }
 
-// Instance is one instance of a cluster queue, seen from here.
+// Instance is one instance of a cluster queue, as this queue manager sees it.
 type Instance struct {
 	Queue     string
 	Cluster   string
@@ -261,23 +264,23 @@ type Instance struct {
 	Channel   string
 	Status    mqi.ChannelStatus
 	MaxMsgL   int // MAXMSGL of the channel's receiving end; 0 if it is not known
-	// Usable: the workload algorithm could choose it from here now: put-enabled,
-	// not suspended, top rank among all, channel not RETRYING, PAUSED or STOPPED.
+	// Usable is set if the workload algorithm could choose the instance now: it is put-enabled, not suspended
+	// and of the highest rank, and its channel is not RETRYING, PAUSED or STOPPED.
 	Usable bool
 }
 
 // InstancesResult answers InstancesReq.
 type InstancesResult struct {
-	Revision  uint64 // give it as Since next time
+	Revision  uint64 // pass it as Since in the next request
 	Unchanged bool   // nothing changed since Since; Instances is nil
 	Instances []Instance
 	// Known reports for each requested queue whether the repository has answered. It is also
 	// true for "no such queue".
 	Known []bool
-	// Repository: at least one full repository is reachable, or this queue manager is one;
-	// and it has caught up since its start.
+	// Repository is set if this queue manager is a full repository or can reach one, and has caught up since
+	// its start.
 	Repository bool
-	// SeenBy and NotYet answer Heard. Both list queue managers that receive this queue
-	// manager's publications; for those in NotYet some still wait here.
+	// SeenBy and NotYet answer Heard. Both list queue managers that receive this queue manager's publications.
+	// Those in NotYet still have publications waiting here.
 	SeenBy, NotYet []string
 }

@@ -14,7 +14,7 @@ type TransferReq struct {
 	Start bool
 	// Nonpersistent also moves messages that a failing channel would lose.
 	Nonpersistent bool
-	// Skip are keys of messages that moved before and came back.
+	// Skip lists the messages that moved before and came back.
 	Skip []MoveKey
 	// DryRun only browses; Moved lists the messages that would move.
 	DryRun bool
@@ -23,12 +23,11 @@ type TransferReq struct {
 	// BindTo restricts the cluster's choice to some queue managers. The messages are then bound
 	// to the one that is chosen.
 	BindTo []string
-	// After is the Last of the unit before, which may have used another connection. It
-	// overrides Start.
+	// After is the Last of the previous unit, which may have used another connection. It overrides Start.
 	After *MoveKey
-	// MaxLength is the length of the longest message that the targets take; 0 if unknown.
+	// MaxLength is the maximum message length that the targets accept; 0 if unknown.
 	MaxLength int
-	// Rejections are those of earlier units. Their messages stay without another attempt.
+	// Rejections come from earlier units. Their messages stay without another attempt.
 	Rejections []Rejection
 	// Step divides the unit into two requests, so that the caller can record its messages before the commit.
 	Step TransferStep
@@ -68,25 +67,25 @@ const StoppedByReader = "a reader is back"
 // StoppedByLocalRoute is the value of Stopped if a message would return to its queue.
 const StoppedByLocalRoute = "landed here"
 
-// TransferResult reports a unit whose commit was answered, or one that was backed out:
-// Moved is empty then. The counts are of messages that the unit left where they are.
+// TransferResult reports a unit that was committed or backed out. After a backout, Moved is empty. The counts
+// cover the messages that the unit left on the queue.
 type TransferResult struct {
 	Moved         []Moved
 	Grouped       int // messages of groups, and segments
 	Poison        int // backed out at least BOTHRESH times
 	Replies       int // replies and reports, which an application expects here
-	Receipts      int // ask for a report when they are got, which moving them would send
+	Receipts      int // request a report on delivery, which a move would trigger
 	Nonpersistent int
 	Returned      int // in Skip
-	TooLong       int // for the queue or channel where they would go
+	TooLong       int // too long for the target queue or its channel
 	// Stopped is the reason why the unit ended early, blank if it did not. Reason is the
 	// reason code behind it, if there is one.
 	Stopped string
 	Reason  mqi.Reason
-	More    bool // there may be messages behind the last one that was looked at
-	// Rejected counts messages that the queue manager refuses for another fault than their length.
+	More    bool // more messages may follow the last one examined
+	// Rejected counts messages that the queue manager refuses for a reason other than their length.
 	Rejected int
-	// Rejections are the messages that this unit found too long or rejected by an attempt.
+	// Rejections lists the messages that this unit tried to move and found too long or rejected.
 	Rejections []Rejection
 	// Last is the last message that the units so far left on the queue; nil for none.
 	Last *MoveKey

@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/mqengine/internal/wire"
 )
 
-// ProtocolVersion is the version of the frames that this package writes. A hello always has
-// the form of version 1, because its sender does not know the version of the other end yet.
+// ProtocolVersion is the version of the frames that this package writes. A hello always has the layout of
+// version 1, because its sender does not know the other end's version yet.
 const ProtocolVersion = 3
 
 // Limits restrict the input of DecodeFrame, so that a frame never costs more memory than its
@@ -21,17 +21,17 @@ type Limits struct {
 	MaxMsgL     int // bytes of a body
 }
 
-// DefaultLimits fit every channel that our own attributes can describe.
+// DefaultLimits returns limits that are large enough for any channel definition.
 func DefaultLimits() Limits {
 	return Limits{MaxFrame: 128 << 20, MaxMessages: 9999, MaxHeader: 1 << 20, MaxMsgL: 100 << 20}
 }
 
-const maxText = 4096 // names, reasons
+const maxText = 4096 // maximum length of a name or reason
 
-// ErrFrame is the fault of bytes that are no frame.
+// ErrFrame means that the input is not a valid frame.
 var ErrFrame = errors.New("channel: malformed frame")
 
-// AppendFrame appends the frame's bytes. body gives the bytes of a message body.
+// AppendFrame appends the encoded frame to dst. body resolves a body reference to its bytes.
 func AppendFrame(dst []byte, f *Frame, body func(BodyRef) []byte) []byte {
 	dst = append(dst, byte(f.Kind))
 	switch f.Kind {
@@ -58,7 +58,7 @@ func AppendFrame(dst []byte, f *Frame, body func(BodyRef) []byte) []byte {
 	case FrameConfirm:
 		dst = wire.AppendUint(dst, f.Batch)
 		dst = wire.AppendUint(dst, f.Seq)
-		if len(f.Fates) > 0 { // only for a sender that knows them
+		if len(f.Fates) > 0 { // never set for a sender older than fateVersion
 			dst = appendFates(dst, f.Fates)
 		}
 	case FrameBatch:
@@ -72,14 +72,14 @@ func AppendFrame(dst []byte, f *Frame, body func(BodyRef) []byte) []byte {
 			dst = wire.AppendBytes(dst, m.Header)
 			dst = wire.AppendBytes(dst, body(m.Body))
 		}
-	default: // heartbeats say nothing
+	default: // heartbeats have no payload
 	}
 	return dst
 }
 
-// batchRoom is enough room for an encoded batch, so that its bodies are copied once.
+// batchRoom returns an upper bound for the size of an encoded batch, so that its bodies are copied only once.
 func batchRoom(f *Frame) int {
-	const numbers = 24 // of the batch, and of each message
+	const numbers = 24 // allowance for the varints of the batch, and of each message
 	room := numbers
 	for i := range f.Messages {
 		room += numbers + len(f.Messages[i].Header) + f.Messages[i].Body.Len
@@ -87,8 +87,8 @@ func batchRoom(f *Frame) int {
 	return room
 }
 
-// DecodeFrame reads one frame that takes up all of b. newBody is called for
-// each body, with bytes that alias b, once the frame has proved sound. Headers are copied.
+// DecodeFrame decodes one frame that takes up all of b. It calls newBody for each body, but only after the
+// whole frame is known to be valid. The bytes passed to newBody alias b; headers are copied.
 func DecodeFrame(b []byte, lim Limits, newBody func([]byte) BodyRef) (*Frame, error) {
 	if len(b) > lim.MaxFrame {
 		return nil, fmt.Errorf("%w: %d bytes, %d are allowed", ErrFrame, len(b), lim.MaxFrame)
@@ -158,12 +158,12 @@ func text(r *wire.Reader, what string) (string, error) {
 	return string(b), nil
 }
 
-// leastMessage is the least that an encoded message takes.
-const leastMessage = 4
+// minMessageSize is the minimum size of an encoded message.
+const minMessageSize = 4
 
 func decodeBatch(r *wire.Reader, f *Frame, lim Limits) ([][]byte, error) {
 	f.Batch = r.Uint()
-	n := r.Count(leastMessage)
+	n := r.Count(minMessageSize)
 	if n > lim.MaxMessages {
 		return nil, fmt.Errorf("%d messages, %d are allowed", n, lim.MaxMessages)
 	}

@@ -57,10 +57,10 @@ func TestFrameRoundTrip(t *testing.T) {
 	}
 }
 
-// noBody: bodies of a frame that proves bad must not be taken.
+// noBody returns a newBody callback that fails the test. It must not be called for an invalid frame.
 func noBody(t testing.TB) func([]byte) BodyRef {
 	return func([]byte) BodyRef {
-		t.Error("a body of a bad frame was taken")
+		t.Error("newBody was called for an invalid frame")
 		return BodyRef{}
 	}
 }
@@ -80,7 +80,7 @@ func TestLimits(t *testing.T) {
 	}
 }
 
-// Anything may come in over a port that is open to the network.
+// DecodeFrame reads from the network, so it must handle arbitrary input.
 func FuzzDecodeFrame(f *testing.F) {
 	for _, fr := range frames() {
 		f.Add(AppendFrame(nil, fr, func(r BodyRef) []byte { return bodies[r.ID] }))

@@ -2,20 +2,20 @@ package channel
 
 import "time"
 
-// Effects is what a Sender or Receiver wants done by a Step, in this order:
-// positions and record into one unit of the store, then the frames, then the
-// end of the link. With Sync nothing may leave before that unit is durable.
+// Effects lists the work that the caller must do after a Step, in this order: write the positions and the
+// record in one store unit, send the frames, close the link. If Sync is set, nothing may be sent before that
+// unit is durable.
 type Effects struct {
-	Dial   string // ask for a link to this address; LinkUp or LinkDown answers
+	Dial   string // address to connect to; the caller answers with LinkUp or LinkDown
 	Frames []*Frame
 	Close  bool // end the link after the frames
 	Record []byte
 	Sync   bool
-	// Removed are positions on the transmission queue whose messages arrived;
-	// Released are positions that are free again (RESOLVE, or stopped before sending).
+	// Removed lists the positions on the transmission queue whose messages have arrived. Released lists those
+	// that are available again, after RESOLVE or a stop before they were sent.
 	Removed, Released []uint64
-	Dropped           []BodyRef // receiver: bodies of messages that had arrived before
-	// Fates are those of messages in Removed that are not where they were to go.
+	Dropped           []BodyRef // receiver: bodies of duplicate or undelivered messages
+	// Fates lists the messages in Removed that did not reach their destination queue.
 	Fates []Settled
 	// Failed is set if the link broke or could not be made; waiting messages may then be
 	// routed again.
@@ -26,7 +26,7 @@ type Effects struct {
 // Log is a line for the error log.
 type Log struct{ ID, Text string }
 
-// Reset empties the effects and keeps their memory.
+// Reset empties the effects but keeps the slices' capacity.
 func (fx *Effects) Reset() {
 	clear(fx.Frames)
 	*fx = Effects{
@@ -40,31 +40,32 @@ func (fx *Effects) log(id, text string) { fx.Log = append(fx.Log, Log{id, text})
 // Event is something that happens to a channel.
 type Event interface{ channelEvent() }
 
-// The events of a Sender, and those of a Receiver that are named so.
+// The events of a Sender. Those marked "also Receiver" apply to a Receiver too.
 type (
-	// Start is START CHANNEL, and the restart of one that was running.
+	// Start is START CHANNEL. It also restarts a channel that was running when the queue manager ended.
 	Start struct{}
-	// Wake: a message for the channel is on the transmission queue. It triggers an inactive channel.
+	// Wake reports a message for the channel on the transmission queue. It triggers an inactive channel.
 	Wake struct{}
-	// Kick: the partner was seen alive; a channel in retry tries at once. Anew: the
-	// partner has published its channel again, so that numbers which did not fit may fit now.
+	// Kick reports that the partner is alive, so a retrying channel connects at once. Anew means that the
+	// partner has published its channel again, which may have cured a sequence number mismatch.
 	Kick struct{ Anew bool }
 	// Renumber is REFRESH CLUSTER: the channel begins a new numbering with its next link (also Receiver).
 	Renumber struct{}
-	// LinkUp and LinkDown report the state of the dialled link (Receiver: LinkDown only).
+	// LinkUp reports that the dialled link is connected.
 	LinkUp struct{}
-	// LinkDown reports that the link has ended.
+	// LinkDown reports that the link has ended or could not be made (also Receiver).
 	LinkDown struct {
 		Reason string
-		ID     string // the AMQ message of the reason; blank for AMQ9999E
+		ID     string // AMQ message ID for the reason; blank for AMQ9999E
 	}
 	// FrameIn is a frame from the other end (also Receiver).
 	FrameIn struct{ Frame *Frame }
-	// Renew: the channel ends its batches and connects again, for a reason; blank: the certificates changed.
+	// Renew makes the channel finish its batches and reconnect. A blank Reason means that the certificates
+	// changed.
 	Renew struct{ Reason string }
-	// Stop is STOP CHANNEL. Force ends the link without waiting for
-	// confirmations; Inactive leaves the channel startable by a message. Keep: the
-	// queue manager ends, and its restart goes on with the channel (also Receiver).
+	// Stop is STOP CHANNEL (also Receiver). Force ends the link without waiting for confirmations. Inactive
+	// lets a later message trigger the channel again. Keep means that the queue manager is ending, and that the
+	// channel resumes after its restart.
 	Stop struct{ Force, Inactive, Keep bool }
 	// Tick fires all timers that are due (also Receiver).
 	Tick struct{}
@@ -81,7 +82,7 @@ func (Renew) channelEvent()    {}
 func (Stop) channelEvent()     {}
 func (Tick) channelEvent()     {}
 
-// earliest is the earlier of two deadlines, of which zero means none.
+// earliest returns the earlier of two deadlines. The zero time means no deadline.
 func earliest(a, b time.Time) time.Time {
 	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b
@@ -89,12 +90,12 @@ func earliest(a, b time.Time) time.Time {
 	return a
 }
 
-// due reports whether a deadline has come.
+// due reports whether the deadline at is set and has been reached.
 func due(at, now time.Time) bool { return !at.IsZero() && !now.Before(at) }
 
-// silence is how long nothing may be heard of a partner that heartbeats every
-// hb: twice that, or one minute more for long intervals, as MQ waits.
-func silence(hb time.Duration) time.Duration {
+// receiveTimeout returns how long to wait for a frame, given the heartbeat interval hb. As in MQ, that is twice
+// hb, or hb plus a minute if hb is a minute or more.
+func receiveTimeout(hb time.Duration) time.Duration {
 	if hb < time.Minute {
 		return 2 * hb
 	}

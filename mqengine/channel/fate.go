@@ -11,12 +11,12 @@ import (
 // queue. Only messages that the receiver's Sink reports have one.
 type Fate struct {
 	Seq     uint64
-	Outcome Outcome // Delivered with a Reason: a dead letter
+	Outcome Outcome // Delivered with a Reason means a dead letter
 	Reason  mqi.Reason
-	batch   uint64 // receiver: that brought it; 0: an earlier link's
+	batch   uint64 // receiver: the message's batch; 0 if it came on an earlier link
 }
 
-// Settled is a Fate at the sender, by the message's place on the transmission queue.
+// Settled is a Fate at the sender, identified by the message's position on the transmission queue.
 type Settled struct {
 	Pos     uint64
 	Outcome Outcome
@@ -48,20 +48,20 @@ func readFates(r *wire.Reader) []Fate {
 	return fates
 }
 
-// noted keeps the fate of a message until the sender has heard of it.
-func (r *Receiver) noted(m *Message, outcome Outcome, reason mqi.Reason) {
+// recordFate stores the fate of a message until the sender is known to have received it.
+func (r *Receiver) recordFate(m *Message, outcome Outcome, reason mqi.Reason) {
 	if m.Seq != 0 && r.version >= fateVersion && (outcome != Delivered || reason != mqi.MQRC_NONE) {
 		r.fates = append(r.fates, Fate{Seq: m.Seq, Outcome: outcome, Reason: reason, batch: r.pending[0].Batch})
 	}
 }
 
-// heard forgets the fates that the sender knows when it sends a batch: those that the
-// Accept of this link had, and those of batches that must be confirmed by now.
-func (r *Receiver) heard(batch uint64) {
+// pruneFates drops the fates that the sender must have received before it sent batch: those in this link's
+// Accept, and those of batches that have left the window.
+func (r *Receiver) pruneFates(batch uint64) {
 	r.fates = slices.DeleteFunc(r.fates, func(f Fate) bool { return f.batch == 0 || f.batch+Window <= batch })
 }
 
-// fatesOf are the fates of a batch's messages.
+// fatesOf returns the fates of a batch's messages.
 func (r *Receiver) fatesOf(batch uint64) []Fate {
 	n := len(r.fates)
 	for n > 0 && r.fates[n-1].batch == batch {
@@ -70,7 +70,7 @@ func (r *Receiver) fatesOf(batch uint64) []Fate {
 	return append([]Fate(nil), r.fates[n:]...)
 }
 
-// report hands on the fates of messages that are about to be settled.
+// report adds to fx the fates of messages that are about to be settled.
 func (s *Sender) report(fx *Effects, fates []Fate) {
 	at := 0
 	for _, f := range fates {
@@ -83,5 +83,5 @@ func (s *Sender) report(fx *Effects, fates []Fate) {
 	}
 }
 
-// TellsFates reports whether the partner reports the results of messages.
+// TellsFates reports whether the partner's protocol version includes fates.
 func (s *Sender) TellsFates() bool { return s.peer.version >= fateVersion }

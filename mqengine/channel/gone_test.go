@@ -6,9 +6,8 @@ import (
 	"time"
 )
 
-// A message in doubt that is on the queue no more, for whatever reason, is in
-// doubt no more once the other end has said what it has: else the channel would
-// hold it, and RESET and RESOLVE up, for ever.
+// A message in doubt that is no longer on the transmission queue leaves the window at the next Accept.
+// Otherwise it would stay in doubt, and block RESET and RESOLVE forever.
 func TestSender_InDoubtMessageIsGone_IsForgotten(t *testing.T) {
 	t.Parallel()
 	for name, gone := range map[string][]uint64{
@@ -27,7 +26,7 @@ func TestSender_InDoubtMessageIsGone_IsForgotten(t *testing.T) {
 					t.Fatalf("only %v are in doubt", w.sender.InDoubt())
 				}
 			}
-			w.cut() // what was sent does not arrive
+			w.cut() // the frames in flight are lost
 			w.out.messages = slices.DeleteFunc(slices.Clone(w.out.messages), func(p uint64) bool { return slices.Contains(gone, p) })
 			want := slices.Clone(w.out.messages)
 			for range 200 {

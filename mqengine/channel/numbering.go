@@ -8,33 +8,34 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Exactly-once delivery rests on sequence numbers: at each contact the receiver
-// reports the last number that it committed, and the sender removes everything up
-// to it. A queue manager that was restored from a backup has lost numbers. Its
-// partner notices, and the channel waits. REFRESH CLUSTER at either end has the sender
-// begin a new numbering. If the old numbers fit, they still settle what is in doubt; if
-// not, it is sent again: a message may arrive twice, but none is lost.
+// Exactly-once delivery relies on sequence numbers. On each new link the receiver reports the last number
+// that it committed, and the sender removes all messages up to it.
 //
-// A number has two parts. The upper part names the numbering and is never used
-// twice by a sender, so that numbers of different histories cannot be confused. The
-// lower part counts from 1 and is what people see.
+// A queue manager that was restored from a backup has outdated numbers. The sender detects the mismatch, and
+// the channel waits. REFRESH CLUSTER at either end makes the sender begin a new numbering. If the old numbers
+// match, they still settle the messages in doubt. If not, those messages are sent again: they may arrive
+// twice, but none is lost.
+//
+// A sequence number has two parts. The upper part identifies the numbering. A sender never reuses it, so
+// numbers from before and after a restore cannot be confused. The lower part counts from 1 and is shown to
+// users.
 
 const (
 	countBits = 32
 	countMask = 1<<countBits - 1
-	// maxSeq bounds what a partner may report: a numbering after it must be possible.
+	// maxSeq limits the number that a partner may report, so that there is always room for a later numbering.
 	maxSeq = 1 << 63
-	// epoch is 2020-01-01 in Unix seconds: numberings are named after the time since then.
+	// epoch is 2020-01-01 in Unix seconds. The ID of a numbering is derived from the seconds since then.
 	epoch = 1577836800
 )
 
-// Number is a sequence number as DISPLAY CHSTATUS and RESET CHANNEL have it.
+// Number returns the lower part of a sequence number, as used by DISPLAY CHSTATUS and RESET CHANNEL.
 func Number(seq uint64) uint64 { return seq & countMask }
 
 // withNumber replaces the lower part of a sequence number.
 func withNumber(seq, number uint64) uint64 { return seq&^countMask | number&countMask }
 
-// first is the number of the next message that the receiver has to take.
+// first returns the lowest sequence number that is not confirmed.
 func (s *Sender) first() uint64 {
 	if len(s.st.window) > 0 {
 		return s.st.window[0].seq
@@ -42,7 +43,8 @@ func (s *Sender) first() uint64 {
 	return s.st.next
 }
 
-// begin starts a new numbering later than those of `after`, and has the receiver take it.
+// begin starts a numbering that is later than both the current one and that of after. The next hello makes the
+// receiver adopt it.
 func (s *Sender) begin(now time.Time, after uint64) {
 	numbering := max(uint64(max(now.Unix()-epoch, 1)), s.st.next>>countBits+1, after>>countBits+1)
 	s.st.next = numbering<<countBits + 1
@@ -51,15 +53,15 @@ func (s *Sender) begin(now time.Time, after uint64) {
 		s.st.next++
 	}
 	s.st.confirmed = s.first() - 1
-	s.st.reset, s.st.renumber, s.wrote = true, false, true
+	s.st.reset, s.st.renumber, s.dirty = true, false, true
 }
 
-// restart begins a new numbering with a receiver that has answered. The receiver
-// takes a numbering only at the beginning of a link, so the sender connects again.
+// restart begins a new numbering after the receiver's Accept. The receiver adopts a numbering only from a
+// hello, so the sender reconnects.
 func (s *Sender) restart(now time.Time, fx *Effects, f *Frame) {
 	s.begin(now, f.Seq)
-	// If the receiver knew the new numbers and this end did not, messages in doubt
-	// would count as arrived.
+	// Sync first. If a crash left the new numbers only at the receiver, messages in doubt would count as
+	// delivered.
 	fx.Sync, fx.Close = true, true
 	s.dial(now, fx)
 }
@@ -67,28 +69,28 @@ func (s *Sender) restart(now time.Time, fx *Effects, f *Frame) {
 // renumber is REFRESH CLUSTER at the sender. It takes effect with the next link.
 func (s *Sender) renumber(now time.Time, fx *Effects) {
 	if !s.st.renumber {
-		s.st.renumber, s.wrote, fx.Sync = true, true, true
+		s.st.renumber, s.dirty, fx.Sync = true, true, true
 	}
 	s.mismatch = false
 	s.kick(now, fx)
 }
 
-// agree compares the numbers of both ends; false if the link was given up.
-func (s *Sender) agree(now time.Time, fx *Effects, f *Frame) bool {
+// checkNumbers compares the sequence numbers of both ends. It returns false if it closed the link.
+func (s *Sender) checkNumbers(now time.Time, fx *Effects, f *Frame) bool {
 	asked := s.st.reset
 	s.report(fx, f.Fates)
 	if s.st.partner != f.QMID {
 		if s.st.partner != "" && len(s.st.window) > 0 {
-			return s.disagree(now, fx, fmt.Sprintf("messages are in doubt with %s, but %s answers; RESOLVE CHANNEL decides", s.st.partner, f.QMID))
+			return s.failMismatch(now, fx, fmt.Sprintf("messages are in doubt with %s, but %s answers; RESOLVE CHANNEL decides", s.st.partner, f.QMID))
 		}
-		s.st.partner, s.wrote = f.QMID, true
+		s.st.partner, s.dirty = f.QMID, true
 		if !asked {
 			s.restart(now, fx, f)
 			return false
 		}
 	}
 	if asked {
-		s.st.reset, s.wrote = false, true
+		s.st.reset, s.dirty = false, true
 		s.st.confirmed = s.first() - 1
 		fx.Sync = fx.Sync || len(s.st.window) > 0
 	}
@@ -105,19 +107,19 @@ func (s *Sender) agree(now time.Time, fx *Effects, f *Frame) bool {
 	if !fits {
 		fx.log("AMQ9526E", fmt.Sprintf("Message sequence number error for channel '%s': the receiver has %d, the sender expects %d to %d; %s.",
 			s.p.Name, Number(f.Seq), Number(s.st.confirmed), Number(s.st.next-1), s.remedy()))
-		return s.disagree(now, fx, "message sequence number error")
+		return s.failMismatch(now, fx, "message sequence number error")
 	}
 	return true
 }
 
-// disagree gives up a link to a partner whose numbers do not fit.
-func (s *Sender) disagree(now time.Time, fx *Effects, reason string) bool {
+// failMismatch drops the link to a partner whose sequence numbers do not match. It always returns false.
+func (s *Sender) failMismatch(now time.Time, fx *Effects, reason string) bool {
 	s.mismatch = true
 	s.drop(now, fx, reason)
 	return false
 }
 
-// remedy is what a person does about numbers that do not fit.
+// remedy returns the error log's advice for a sequence number mismatch.
 func (s *Sender) remedy() string {
 	if s.p.Type == "SDR" {
 		return "RESET CHANNEL at the sender sets both"
@@ -136,11 +138,11 @@ func (s *Sender) Reset(seq uint64, fx *Effects) bool {
 	return true
 }
 
-// receiverRecord is what a receiver keeps of one partner.
+// receiverRecord is the durable state that a receiver keeps for one partner.
 type receiverRecord struct {
-	last     uint64 // committed last
+	last     uint64 // last committed sequence number
 	renumber bool   // REFRESH CLUSTER ran since the partner began its numbering
-	fates    []Fate // that the partner may not know yet
+	fates    []Fate // fates that the partner may not have received yet
 }
 
 func (r receiverRecord) encode() []byte {
@@ -156,7 +158,7 @@ func (r receiverRecord) encode() []byte {
 
 func decodeReceiver(record []byte) (receiverRecord, error) {
 	if record == nil {
-		return receiverRecord{renumber: true}, nil // nothing is known of the partner
+		return receiverRecord{renumber: true}, nil // an unknown partner
 	}
 	r := wire.NewReader(record)
 	rec := receiverRecord{last: r.Uint()}
@@ -172,13 +174,13 @@ func decodeReceiver(record []byte) (receiverRecord, error) {
 	return rec, nil
 }
 
-// DecodeLast reads a receiver's record: the last committed sequence number.
+// DecodeLast returns the last committed sequence number in a receiver's record.
 func DecodeLast(record []byte) (uint64, error) {
 	rec, err := decodeReceiver(record)
 	return rec.last, err
 }
 
-// DecodeFates reads from a receiver's record the results that the partner may not know yet.
+// DecodeFates returns the fates in a receiver's record, which the partner may not have received yet.
 func DecodeFates(record []byte) []Fate {
 	rec, err := decodeReceiver(record)
 	if err != nil {
@@ -187,15 +189,15 @@ func DecodeFates(record []byte) []Fate {
 	return rec.fates
 }
 
-// MayRenumber reports whether the partner of a receiver's record may begin a new
-// numbering: REFRESH CLUSTER ran since the last one, or nothing is known of the partner.
+// MayRenumber reports whether a receiver's record allows the partner to begin a new numbering. It does if the
+// partner is unknown, or if REFRESH CLUSTER ran since its numbering began.
 func MayRenumber(record []byte) bool {
 	rec, err := decodeReceiver(record)
 	return err == nil && rec.renumber
 }
 
-// AllowRenumber is REFRESH CLUSTER for a partner that has no link: it returns the record
-// to write. A Receiver gets the event Renumber.
+// AllowRenumber is REFRESH CLUSTER for a partner that has no link. It returns the record to write. If there
+// is a link, send Renumber to its Receiver instead.
 func AllowRenumber(record []byte) ([]byte, error) {
 	rec, err := decodeReceiver(record)
 	rec.renumber = true
@@ -206,7 +208,7 @@ func AllowRenumber(record []byte) ([]byte, error) {
 func ResetLast(record []byte, seq uint64) []byte {
 	last, err := DecodeLast(record)
 	if err != nil {
-		last = 0 // the number that is set replaces a damaged one
+		last = 0 // the reset replaces the damaged record
 	}
 	return receiverRecord{last: withNumber(last, seq-1)}.encode()
 }

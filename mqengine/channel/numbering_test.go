@@ -30,7 +30,7 @@ func (w *pair) refreshReceiver() {
 	w.rdisk.write(w.in, true)
 }
 
-// restoreSender and restoreReceiver put a backup in the place of what an end has.
+// restoreSender and restoreReceiver replace the state of one end with a backup.
 func (w *pair) restoreSender(backup outbox) {
 	w.now = w.now.Add(time.Minute)
 	w.up, w.dialled, w.toR, w.toS = false, false, nil, nil
@@ -52,15 +52,14 @@ func (w *pair) restoreReceiver(backup inbox) {
 	}
 }
 
-// inDoubt gives the sender n messages that were sent and of which it does not know
-// whether they arrived; arrived of them did.
+// inDoubt leaves the sender with n messages in doubt. The first arrived of them have reached the receiver.
 func (w *pair) inDoubt(n, arrived int) {
 	w.t.Helper()
 	for range n {
 		w.putOne()
 	}
 	for got := len(w.in.got) + arrived; len(w.in.got) < got; {
-		w.toS = nil // what the receiver answers is lost
+		w.toS = nil // the confirmations are lost
 		w.deliverToReceiver()
 	}
 	w.toS = nil
@@ -70,9 +69,8 @@ func (w *pair) inDoubt(n, arrived int) {
 	}
 }
 
-// A restored sender, with messages in doubt, and a restored receiver, to which
-// messages are in doubt: the channel waits until REFRESH CLUSTER, then every message
-// that the sender has arrives.
+// One end is restored from a backup while messages are in doubt. The channel waits until REFRESH CLUSTER, and
+// then delivers every message that the sender has.
 func TestRestored_InDoubt_RunsAfterRefresh(t *testing.T) {
 	t.Parallel()
 	one := func(p *SenderParams, _ *ReceiverParams) { p.BatchSz = 1 }
@@ -93,7 +91,7 @@ func TestRestored_InDoubt_RunsAfterRefresh(t *testing.T) {
 				w.drain()
 				w.restoreSender(backup)
 			}, (*pair).refreshSender,
-			// 3 to 5 were in doubt when the backup was made: they come twice.
+			// 3 to 5 were in doubt at the time of the backup, so they arrive twice.
 			[]uint64{1, 2, 3, 4, 5, 6, 7, 8, 9, 3, 4, 5, 10},
 		},
 		"receiver": {
@@ -112,7 +110,7 @@ func TestRestored_InDoubt_RunsAfterRefresh(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w := connected(t, one)
+			w := newDefaultPair(t, one)
 			w.putOne()
 			w.putOne()
 			w.drain()
@@ -122,18 +120,18 @@ func TestRestored_InDoubt_RunsAfterRefresh(t *testing.T) {
 			w.settle()
 			w.want(mqi.MQCHS_RETRYING)
 			got := len(w.in.got)
-			if id := strings.Fields(w.refusals())[0]; id != "AMQ9526E" {
-				t.Fatalf("before REFRESH CLUSTER: %s", w.refusals())
+			if id := strings.Fields(w.retryLog())[0]; id != "AMQ9526E" {
+				t.Fatalf("before REFRESH CLUSTER: %s", w.retryLog())
 			}
 			if test.refresh(w); w.sender.Status() == mqi.MQCHS_RETRYING {
-				w.stepSender(Kick{Anew: true}) // the publication of the restored receiver
+				w.stepSender(Kick{Anew: true}) // as if the restored receiver had published its channel
 			}
 			w.settle()
 			w.want(mqi.MQCHS_RUNNING)
 			if !slices.Equal(w.in.got, test.want) {
 				t.Fatalf("arrived %v, want %v; %d before REFRESH CLUSTER", w.in.got, test.want, got)
 			}
-			// The new numbering holds after another cut.
+			// The new numbering survives another broken link.
 			w.cut()
 			w.putOne()
 			w.pass(time.Hour)
@@ -145,8 +143,8 @@ func TestRestored_InDoubt_RunsAfterRefresh(t *testing.T) {
 	}
 }
 
-// refusals connects a retrying sender once more and returns what it logs.
-func (w *pair) refusals() string {
+// retryLog lets a retrying sender connect once more, and returns the first line that it logs.
+func (w *pair) retryLog() string {
 	w.t.Helper()
 	w.pass(time.Hour)
 	for w.advance() {
@@ -158,16 +156,15 @@ func (w *pair) refusals() string {
 	return ""
 }
 
-// Whatever is restored, when, and from which backup: after REFRESH CLUSTER at that
-// end every message that one of the two ends has is at the receiver in the end, and
-// comes at most once more for each restore.
+// Either end is restored from a random backup at a random time, followed by REFRESH CLUSTER there. Every
+// message that either end still has must reach the receiver, with at most one duplicate per restore.
 func TestRestored_NothingVanishes(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		p, rp := defaults()
 		p.BatchSz = rapid.IntRange(1, 4).Draw(t, "batchsz")
 		w := newPair(t, p, rp)
 		sent, arrived := []outbox{{}}, []inbox{{}}
-		have := map[uint64]bool{} // must be at the receiver in the end
+		have := map[uint64]bool{} // messages that must reach the receiver
 		restores := 0
 		keep := func() {
 			clear(have)
@@ -201,12 +198,12 @@ func TestRestored_NothingVanishes(t *testing.T) {
 				w.refreshReceiver()
 			}},
 		}
-		var wheel []int
+		var weighted []int
 		for i, a := range actions {
-			wheel = append(wheel, slices.Repeat([]int{i}, a.weight)...)
+			weighted = append(weighted, slices.Repeat([]int{i}, a.weight)...)
 		}
 		for range rapid.IntRange(1, 250).Draw(t, "steps") {
-			actions[rapid.SampledFrom(wheel).Draw(t, "action")].do()
+			actions[rapid.SampledFrom(weighted).Draw(t, "action")].do()
 		}
 		w.stepSender(Start{})
 		w.drain()

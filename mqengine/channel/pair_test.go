@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// disk is a store in which everything after the last sync may be lost in a
-// crash: versions are whole states, the first is the durable one.
+// disk simulates a store in which a crash may lose the writes after the last sync. Each version is a complete
+// state, and the first is durable.
 type disk[T any] struct{ versions []T }
 
 func (d *disk[T]) write(v T, sync bool) {
@@ -31,7 +31,7 @@ func (d *disk[T]) crash(t *rapid.T) T {
 
 // outbox is a sending queue manager: its transmission queue and its record.
 type outbox struct {
-	messages []uint64 // positions, ascending; what is put is durable at once
+	messages []uint64 // positions, ascending; a put is durable at once
 	record   []byte
 }
 
@@ -40,7 +40,7 @@ type inbox struct {
 	record []byte
 }
 
-// tester is what a pair needs of a test, be it a plain one or one of rapid.
+// tester is the part of *testing.T and *rapid.T that a pair uses.
 type tester interface {
 	Helper()
 	Fatal(args ...any)
@@ -176,10 +176,10 @@ func (w *pair) stepReceiver(ev Event) {
 	}
 	w.rfx.Reset()
 	w.receiver.Step(w.now, ev, &w.rfx)
-	w.receiverDid()
+	w.applyReceiverEffects()
 }
 
-func (w *pair) receiverDid() {
+func (w *pair) applyReceiverEffects() {
 	fx := &w.rfx
 	if fx.Record != nil {
 		w.in.record = fx.Record
@@ -191,7 +191,7 @@ func (w *pair) receiverDid() {
 		}
 	}
 	if fx.Close {
-		// What was sent before the close still arrives.
+		// Frames sent before the close still arrive.
 		for len(w.toS) > 0 {
 			w.deliverToSender()
 		}
@@ -205,7 +205,7 @@ func (w *pair) deliverToSender() {
 	w.stepSender(FrameIn{f})
 }
 
-// linkEnds: both sides notice; the sender only if it did not do it itself.
+// linkEnds drops the link and notifies the receiver. It also notifies the sender, unless the sender closed it.
 func (w *pair) linkEnds(bySender bool) {
 	w.up, w.toR, w.toS = false, nil, nil
 	w.stepReceiver(LinkDown{Reason: "cut"})
@@ -239,7 +239,7 @@ func (w *pair) deliverToReceiver() {
 	p := w.rparams
 	p.Renumber = MayRenumber(w.in.record)
 	w.receiver = NewReceiver(w.now, p, (*pairSink)(w), f, last, &w.rfx)
-	w.receiverDid()
+	w.applyReceiverEffects()
 }
 
 func (w *pair) putOne() {
@@ -281,8 +281,8 @@ func (w *pair) pass(d time.Duration) {
 	w.stepReceiver(Tick{})
 }
 
-// alter is ALTER CHANNEL at either end, with whatever is in doubt or under way. The
-// sender takes it at once, the receiver with the next link.
+// alter changes random channel attributes at both ends, even while messages are in doubt. The sender applies
+// them at once, the receiver on the next link.
 func (w *pair) alter(t *rapid.T) {
 	w.rparams.BatchSz = rapid.IntRange(0, 8).Draw(t, "receiver's batchsz")
 	p := &w.params
@@ -294,7 +294,8 @@ func (w *pair) alter(t *rapid.T) {
 	w.sender.SetParams(*p)
 }
 
-// advance lets the next thing happen that needs no time; false: nothing is on its way.
+// advance completes one pending dial or delivers one frame, without advancing the clock. It returns false if
+// nothing is pending.
 func (w *pair) advance() bool {
 	switch {
 	case w.dialled:
@@ -309,7 +310,7 @@ func (w *pair) advance() bool {
 	return true
 }
 
-// drain lets everything run undisturbed until nothing is left.
+// drain runs the channel without faults until the transmission queue is empty.
 func (w *pair) drain() {
 	for range 20000 {
 		if w.advance() {
@@ -343,8 +344,8 @@ func defaults() (SenderParams, ReceiverParams) {
 		}
 }
 
-// Whatever is cut and whoever crashes, and however much of what was not synced
-// is lost: every message arrives once and in order.
+// Every message arrives once and in order, despite broken links, crashes at either end and the loss of unsynced
+// writes.
 func TestExactlyOnce(t *testing.T) {
 	testseed.Check(t, func(t *rapid.T) {
 		p, rp := defaults()
@@ -384,16 +385,16 @@ func TestExactlyOnce(t *testing.T) {
 			{1, func() { w.stepSender(Stop{Force: rapid.Bool().Draw(t, "force")}) }},
 			{2, func() { w.stepSender(Start{}) }},
 			{2, func() { w.alter(t) }},
-			// REFRESH CLUSTER where nothing was restored changes nothing.
+			// REFRESH CLUSTER is harmless if nothing was restored.
 			{1, w.refreshSender},
 			{1, w.refreshReceiver},
 		}
-		var wheel []int
+		var weighted []int
 		for i, a := range actions {
-			wheel = append(wheel, slices.Repeat([]int{i}, a.weight)...)
+			weighted = append(weighted, slices.Repeat([]int{i}, a.weight)...)
 		}
 		for range rapid.IntRange(1, 250).Draw(t, "steps") {
-			actions[rapid.SampledFrom(wheel).Draw(t, "action")].do()
+			actions[rapid.SampledFrom(weighted).Draw(t, "action")].do()
 			if len(w.in.got) > int(w.put) {
 				t.Fatalf("%d arrived, %d were put", len(w.in.got), w.put)
 			}
@@ -401,7 +402,7 @@ func TestExactlyOnce(t *testing.T) {
 		w.fail = nil
 		for w.sender.Status() == mqi.MQCHS_STOPPING && w.advance() {
 		}
-		for range 30 { // a paused receiver ends its retries
+		for range 30 { // let a paused receiver finish its retries
 			w.pass(time.Second)
 		}
 		w.stepSender(Start{})
@@ -410,8 +411,8 @@ func TestExactlyOnce(t *testing.T) {
 	})
 }
 
-// Messages in doubt are more than the window takes once BATCHSZ is lower: those of
-// the first batches are confirmed while the last ones still have to be sent again.
+// After BATCHSZ is lowered, the messages in doubt no longer fit in one window. The first batches are confirmed
+// while the last messages still have to be resent.
 func TestBatchSzLowered_MessagesInDoubt_AllAreSentAgain(t *testing.T) {
 	t.Parallel()
 	p, rp := defaults()
@@ -432,8 +433,8 @@ func TestBatchSzLowered_MessagesInDoubt_AllAreSentAgain(t *testing.T) {
 	w.exactlyOnce()
 }
 
-// BATCHINT is longer than BATCHHB: by the end of the interval the receiver has been
-// silent for too long, and is asked first. Its answer sends the batch.
+// If BATCHINT is longer than BATCHHB, the sender needs a heartbeat at the end of the interval. The answer to
+// that heartbeat must release the batch.
 func TestBatchInt_LongerThanBatchHB_BatchIsSent(t *testing.T) {
 	t.Parallel()
 	p, rp := defaults()

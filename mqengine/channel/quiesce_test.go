@@ -7,16 +7,15 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// A receiver that has to end lets the sender finish what is under way, and the
-// sender begins nothing new.
+// When the receiver stops, the sender finishes its open batches and starts no new ones.
 func TestQuiesceLosesNothing(t *testing.T) {
 	for _, code := range []struct {
 		name string
 		stop Stop
-		wait time.Duration // until the sender calls again
-	}{{"for now", Stop{Keep: true}, time.Second}, {"by command", Stop{}, time.Minute}} {
+		wait time.Duration // until the sender reconnects
+	}{{"queue manager ends", Stop{Keep: true}, time.Second}, {"by command", Stop{}, time.Minute}} {
 		t.Run(code.name, func(t *testing.T) {
-			w := connected(t, func(p *SenderParams, _ *ReceiverParams) { p.BatchSz = 1 })
+			w := newDefaultPair(t, func(p *SenderParams, _ *ReceiverParams) { p.BatchSz = 1 })
 			w.putOne()
 			w.settle()
 			for range Window {
@@ -29,7 +28,7 @@ func TestQuiesceLosesNothing(t *testing.T) {
 			if got := w.receiver.Status(); got != mqi.MQCHS_STOPPING {
 				t.Fatalf("the receiver is %v", got)
 			}
-			w.deliverToSender() // it learns of it before anything is confirmed
+			w.deliverToSender() // the Quiesce frame arrives before any confirmation
 			w.putOne()
 			w.settle()
 			if w.receiver != nil || len(w.in.got) != 1+Window || len(w.sender.InDoubt()) != 0 {
@@ -38,7 +37,7 @@ func TestQuiesceLosesNothing(t *testing.T) {
 			w.want(mqi.MQCHS_RETRYING)
 			w.pass(code.wait - time.Millisecond)
 			if w.dialled {
-				t.Fatal("it calls too early")
+				t.Fatal("the sender reconnects too early")
 			}
 			w.pass(time.Millisecond)
 			w.settle()
@@ -47,9 +46,9 @@ func TestQuiesceLosesNothing(t *testing.T) {
 	}
 }
 
-// A sender that does not answer is not waited for long, and a second stop does not ask again.
+// The receiver waits at most quiesceTimeout for the sender, and a second Stop sends no second Quiesce frame.
 func TestQuiesceIsBounded(t *testing.T) {
-	w := connected(t, nil)
+	w := newDefaultPair(t, nil)
 	w.putOne()
 	w.settle()
 	w.stepReceiver(Stop{Keep: true})
@@ -58,18 +57,18 @@ func TestQuiesceIsBounded(t *testing.T) {
 		t.Fatalf("%d frames", len(w.toS))
 	}
 	w.toS = nil
-	if at := w.receiver.NextDeadline(); at.Sub(w.now) != quiesceWithin {
+	if at := w.receiver.NextDeadline(); at.Sub(w.now) != quiesceTimeout {
 		t.Fatalf("the deadline is in %v", at.Sub(w.now))
 	}
-	w.pass(quiesceWithin)
+	w.pass(quiesceTimeout)
 	if w.receiver != nil {
 		t.Fatal("the receiver still waits")
 	}
 }
 
-// A sender of version 1 does not know the question: the link is closed.
+// A sender of version 1 does not know the Quiesce frame, so the receiver closes the link at once.
 func TestQuiesceOfAnOldSender(t *testing.T) {
-	w := connected(t, nil)
+	w := newDefaultPair(t, nil)
 	w.putOne()
 	w.settle()
 	w.receiver.version = 1
@@ -83,10 +82,10 @@ func TestQuiesceOfAnOldSender(t *testing.T) {
 	w.exactlyOnce()
 }
 
-// The end of a queue manager is none of the channel: its record goes on to say
-// that it was in use, and the next life starts it.
-func TestStopThatIsKept(t *testing.T) {
-	w := connected(t, nil)
+// Stop with Keep leaves the channel marked as active, so that it starts again with the queue manager. A channel
+// that was stopped by command stays stopped.
+func TestStopWithKeep_ResumesAfterRestart(t *testing.T) {
+	w := newDefaultPair(t, nil)
 	w.putOne()
 	w.settle()
 	w.putOne()
@@ -99,7 +98,7 @@ func TestStopThatIsKept(t *testing.T) {
 	}
 	w.startSender()
 	if !w.sender.WasActive() {
-		t.Fatal("the channel is forgotten")
+		t.Fatal("the channel is not marked as active")
 	}
 	w.settle()
 	w.stepSender(Stop{})
@@ -110,12 +109,12 @@ func TestStopThatIsKept(t *testing.T) {
 	w.want(mqi.MQCHS_STOPPED)
 }
 
-// With BATCHHB a link that has been silent is tried before anything gets in doubt on it.
+// With BATCHHB, the sender checks an idle link with a heartbeat before it puts messages in doubt.
 func TestBatchHeartbeat(t *testing.T) {
-	w := connected(t, func(p *SenderParams, _ *ReceiverParams) { p.BatchHB = 1000 })
+	w := newDefaultPair(t, func(p *SenderParams, _ *ReceiverParams) { p.BatchHB = 1000 })
 	w.putOne()
 	w.settle()
-	w.putOne() // heard of just now
+	w.putOne() // a frame has just arrived, so no heartbeat is needed
 	if f := decode(w.t, w.toR[0]); f.Kind != FrameBatch {
 		t.Fatalf("a frame of kind %v", f.Kind)
 	}
@@ -130,7 +129,7 @@ func TestBatchHeartbeat(t *testing.T) {
 	w.exactlyOnce()
 	w.pass(2 * time.Second)
 	w.putOne()
-	w.toR = nil // nobody is there
+	w.toR = nil // the heartbeat is lost
 	w.pass(999 * time.Millisecond)
 	w.want(mqi.MQCHS_RUNNING)
 	w.pass(time.Millisecond)
@@ -143,9 +142,9 @@ func TestBatchHeartbeat(t *testing.T) {
 	w.exactlyOnce()
 }
 
-// Both ends agree on the smaller batch and on the shorter message.
+// The channel uses the smaller BATCHSZ and the smaller MAXMSGL of its two ends.
 func TestLimitsAreAgreed(t *testing.T) {
-	w := connected(t, func(p *SenderParams, rp *ReceiverParams) {
+	w := newDefaultPair(t, func(p *SenderParams, rp *ReceiverParams) {
 		p.BatchSz, rp.BatchSz, p.MaxMsgL, rp.MaxMsgL = 5, 2, 1000, 500
 	})
 	for range 5 {
@@ -169,9 +168,10 @@ func TestLimitsAreAgreed(t *testing.T) {
 	}
 }
 
-// What an operator compares before RESOLVE CHANNEL.
+// The unit IDs of both ends are equal exactly if all messages in doubt have arrived. An operator compares them
+// before RESOLVE CHANNEL.
 func TestUnitIDsOfBothEnds(t *testing.T) {
-	w := connected(t, func(p *SenderParams, _ *ReceiverParams) { p.BatchSz = 1 })
+	w := newDefaultPair(t, func(p *SenderParams, _ *ReceiverParams) { p.BatchSz = 1 })
 	ids := func() (current, last string) {
 		at, err := DecodeLast(w.in.record)
 		if err != nil {
@@ -191,26 +191,26 @@ func TestUnitIDsOfBothEnds(t *testing.T) {
 	w.putOne()
 	w.putOne()
 	if current, last := ids(); current == last {
-		t.Fatalf("in doubt and not there: %s and %s", current, last)
+		t.Fatalf("in doubt, none arrived: %s and %s", current, last)
 	}
 	w.deliverToReceiver()
 	if current, last := ids(); current == last {
-		t.Fatalf("one of two is there: %s and %s", current, last)
+		t.Fatalf("in doubt, one of two arrived: %s and %s", current, last)
 	}
 	w.deliverToReceiver()
 	w.toS = nil
 	w.cut()
 	if current, last := ids(); current != last {
-		t.Fatalf("in doubt and there: %s and %s", current, last)
+		t.Fatalf("in doubt, all arrived: %s and %s", current, last)
 	}
 	if UnitID("A", "C", 1) == UnitID("B", "C", 1) {
-		t.Error("units of two senders have one name")
+		t.Error("units of two senders have the same ID")
 	}
 }
 
-// A partner of version 1 reads our hello, and we its answer.
-func TestVersionsUnderstandEachOther(t *testing.T) {
-	w := connected(t, nil)
+// A hello of version 1 has the current layout, and gets an Accept of version 1 that the sender can read.
+func TestVersion1IsCompatible(t *testing.T) {
+	w := newDefaultPair(t, nil)
 	w.putOne()
 	w.connect()
 	hello := decode(w.t, w.toR[0])
@@ -218,7 +218,7 @@ func TestVersionsUnderstandEachOther(t *testing.T) {
 	if old[1] != ProtocolVersion {
 		t.Fatalf("version %d", old[1])
 	}
-	old[1] = 1 // the form is the same in both
+	old[1] = 1 // only the version byte differs
 	if f := decode(w.t, old); f.Version != 1 || f.Channel != hello.Channel || f.Seq != hello.Seq {
 		t.Fatalf("read as %+v", f)
 	}

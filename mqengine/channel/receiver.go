@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// ReceiverParams are the attributes of the definition that count, in MQSC's units.
+// ReceiverParams are the channel attributes that a Receiver uses, in MQSC's units.
 type ReceiverParams struct {
 	Name         string
 	HBInt        int // seconds
@@ -15,44 +15,40 @@ type ReceiverParams struct {
 	MaxMsgL      int
 	BatchSz      int
 	QMgr, QMID   string
-	// Renumber: where the numbers of both ends differ, the sender may begin a new
-	// numbering (MayRenumber).
+	// Renumber allows the sender to begin a new numbering; see MayRenumber.
 	Renumber bool
-	Fates    []Fate // of the partner's record (DecodeFates)
+	Fates    []Fate // from the partner's record; see DecodeFates
 }
 
-// maxAhead is how far a partner's numbers can be ahead of ours when a link
-// begins: by what it sent and did not see confirmed. Of these some may be missing,
-// since nonpersistent messages do not outlive a restart; those that it sends for
-// the first time follow each other. A jump is a partner with another history, or
-// somebody who says that he is the partner: taken as it comes it would make us
-// throw away what the real one sends under the numbers in between.
+// maxAhead is how far a sender's numbers can be ahead of the receiver's at the start of a link: the maximum
+// number of messages in doubt. These may have gaps, since nonpersistent messages do not survive a restart.
+// New messages have consecutive numbers. Any other jump comes from a restored partner or an impostor.
+// Accepting it would make the receiver discard the real partner's messages with the skipped numbers as
+// duplicates.
 const maxAhead = Window * 9999
 
-// maxHBInt is MQ's bound of HBINT in seconds, for what a partner says.
+// maxHBInt is MQ's maximum HBINT in seconds. It caps the value that a partner sends.
 const maxHBInt = 999999
 
 // Outcome is the result for a message that arrived.
 type Outcome int
 
-// The outcomes. Refused is answered only to a final attempt: neither the
-// destination nor the dead-letter queue takes the message. PassedOn and SentBack
-// count as delivered, and so does Delivered with a reason, which is a dead letter:
-// the sender of version 3 is told.
+// The outcomes. Refused is allowed only on a final attempt, and means that neither the destination nor the
+// dead-letter queue accepts the message. Delivered with a reason code means a dead letter. That case,
+// PassedOn and SentBack all count as delivered, and are reported to a sender of version 3 or later.
 const (
 	Delivered Outcome = iota
 	Retry
 	Refused
-	PassedOn // on its way to a further queue manager
-	SentBack // on its way to the queue that it was moved from
+	PassedOn // forwarded to another queue manager
+	SentBack // being returned to the queue from which it was moved
 )
 
 func (o Outcome) taken() bool { return o != Retry && o != Refused }
 
-// Sink takes the messages that arrive. Deliver is called within Step; what it
-// does must become durable in the same unit as the Step's record. With final
-// there is no later attempt, so what cannot be delivered goes to the
-// dead-letter queue.
+// Sink receives the arriving messages. Deliver is called within Step, and its writes must become durable in the
+// same unit as the Step's record. If final is set there is no further attempt, so an undeliverable message goes
+// to the dead-letter queue.
 type Sink interface {
 	Deliver(m *Message, final bool) (Outcome, mqi.Reason)
 }
@@ -66,24 +62,24 @@ type Receiver struct {
 
 	last     uint64 // last committed sequence number of this partner
 	renumber bool   // the partner is to begin a new numbering with its next link
-	reach    uint64 // up to it numbers may be missing, see maxAhead
+	reach    uint64 // sequence numbers up to this may have gaps; see maxAhead
 	number   uint64 // last batch received on this link
-	fates    []Fate // that the sender may not know yet
+	fates    []Fate // fates that the sender may not have received yet
 	pending  []*Frame
-	at       int // next message of pending[0]
-	attempts int // made for that message
+	at       int // index of the next message in pending[0]
+	attempts int // failed attempts for that message
 	retryAt  time.Time
 	lastIn   time.Time
 	hb       time.Duration
-	version  int       // of the frames on this link
-	endBy    time.Time // asked to end: what is under way may take until then
+	version  int       // protocol version of this link
+	endBy    time.Time // while quiescing: the deadline for the sender to finish
 }
 
-// quiesceWithin is how long a receiver that has to end waits for the sender to finish.
-const quiesceWithin = 10 * time.Second
+// quiesceTimeout is how long a stopping receiver waits for the sender to finish.
+const quiesceTimeout = 10 * time.Second
 
-// NewReceiver answers a Hello that names a channel which takes it. last is the
-// last committed sequence number of that partner.
+// NewReceiver accepts a Hello that the caller has matched to a channel. last is the last committed sequence
+// number of that partner.
 func NewReceiver(now time.Time, p ReceiverParams, sink Sink, hello *Frame, last uint64, fx *Effects) *Receiver {
 	r := &Receiver{p: p, sink: sink, last: last, renumber: p.Renumber, status: mqi.MQCHS_RUNNING, lastIn: now}
 	r.version = min(hello.Version, ProtocolVersion)
@@ -106,7 +102,7 @@ func NewReceiver(now time.Time, p ReceiverParams, sink Sink, hello *Frame, last 
 	return r
 }
 
-// Status is the state in MQ's words.
+// Status returns the channel's status.
 func (r *Receiver) Status() mqi.ChannelStatus {
 	if !r.endBy.IsZero() && r.status != mqi.MQCHS_INACTIVE {
 		return mqi.MQCHS_STOPPING
@@ -114,17 +110,17 @@ func (r *Receiver) Status() mqi.ChannelStatus {
 	return r.status
 }
 
-// Last is the last committed sequence number.
+// Last returns the last committed sequence number.
 func (r *Receiver) Last() uint64 { return r.last }
 
-// Stats gives the counters.
+// Stats returns the channel's counters.
 func (r *Receiver) Stats() Stats {
 	st := r.stats
 	st.LastSeq, st.Committed, st.HBInt, st.BatchSz = Number(r.last), Number(r.last), r.hb, r.p.BatchSz
 	return st
 }
 
-// Step takes one event.
+// Step processes one event and adds its effects to fx.
 func (r *Receiver) Step(now time.Time, ev Event, fx *Effects) {
 	last := r.last
 	switch ev := ev.(type) {
@@ -150,14 +146,14 @@ func (r *Receiver) Step(now time.Time, ev Event, fx *Effects) {
 
 func (r *Receiver) record() []byte { return receiverRecord{r.last, r.renumber, r.fates}.encode() }
 
-// NextDeadline is when a Tick is due; zero for never.
+// NextDeadline returns when the next Tick is due, or the zero time if none is.
 func (r *Receiver) NextDeadline() time.Time {
 	if r.status == mqi.MQCHS_INACTIVE {
 		return time.Time{}
 	}
 	var at time.Time
 	if r.hb > 0 {
-		at = r.lastIn.Add(silence(r.hb))
+		at = r.lastIn.Add(receiveTimeout(r.hb))
 	}
 	if r.status == mqi.MQCHS_PAUSED {
 		at = earliest(at, r.retryAt)
@@ -165,8 +161,8 @@ func (r *Receiver) NextDeadline() time.Time {
 	return earliest(at, r.endBy)
 }
 
-// stop ends the channel: at once, or when the sender has finished what is under
-// way. What the sender does not number is nowhere else than on the link.
+// stop ends the channel. Unless the stop is forced, it first lets the sender finish its open batches, because
+// fast nonpersistent messages in them have no other copy.
 func (r *Receiver) stop(now time.Time, fx *Effects, ev Stop) {
 	f := Frame{Kind: FrameQuiesce, Code: 1, Reason: "the channel is stopped at the receiver"}
 	if ev.Keep {
@@ -174,7 +170,7 @@ func (r *Receiver) stop(now time.Time, fx *Effects, ev Stop) {
 	}
 	if !ev.Force && r.version >= 2 && r.status != mqi.MQCHS_INACTIVE {
 		if r.endBy.IsZero() {
-			r.endBy = now.Add(quiesceWithin)
+			r.endBy = now.Add(quiesceTimeout)
 			fx.Frames = append(fx.Frames, &f)
 		}
 		return
@@ -191,15 +187,15 @@ func (r *Receiver) tick(now time.Time, fx *Effects) {
 	case r.status != mqi.MQCHS_INACTIVE && due(r.endBy, now):
 		r.stop(now, fx, Stop{Force: true, Keep: true})
 	case r.status == mqi.MQCHS_PAUSED && due(r.retryAt, now):
-		r.work(now, fx)
-	case r.hb > 0 && r.status != mqi.MQCHS_INACTIVE && now.Sub(r.lastIn) >= silence(r.hb):
+		r.deliverPending(now, fx)
+	case r.hb > 0 && r.status != mqi.MQCHS_INACTIVE && now.Sub(r.lastIn) >= receiveTimeout(r.hb):
 		fx.Close = true
-		fx.log("AMQ9999E", fmt.Sprintf("Channel '%s' from '%s' ended: nothing was heard for %s.", r.p.Name, r.stats.Partner, silence(r.hb)))
+		fx.log("AMQ9999E", fmt.Sprintf("Channel '%s' from '%s' ended: nothing was heard for %s.", r.p.Name, r.stats.Partner, receiveTimeout(r.hb)))
 		r.end(fx)
 	}
 }
 
-// end drops what is not delivered: the sender still has it.
+// end drops the undelivered messages and makes the channel inactive. The sender still has the numbered ones.
 func (r *Receiver) end(fx *Effects) {
 	at := r.at
 	for _, f := range r.pending {
@@ -225,10 +221,10 @@ func (r *Receiver) frame(now time.Time, fx *Effects, f *Frame) {
 			r.refuse(fx, fmt.Sprintf("batch %d came where %d was due", f.Batch, r.number))
 			return
 		}
-		r.heard(f.Batch)
+		r.pruneFates(f.Batch)
 		r.pending = append(r.pending, f)
 		if r.status == mqi.MQCHS_RUNNING {
-			r.work(now, fx)
+			r.deliverPending(now, fx)
 		}
 	case FrameHeartbeat:
 		fx.Frames = append(fx.Frames, &Frame{Kind: FrameHeartbeatAck})
@@ -256,13 +252,13 @@ func (r *Receiver) refuse(fx *Effects, reason string) {
 	r.end(fx)
 }
 
-// work delivers what is pending, in order, until something has to wait.
-func (r *Receiver) work(now time.Time, fx *Effects) {
+// deliverPending delivers and confirms the pending batches in order, until a message cannot be delivered.
+func (r *Receiver) deliverPending(now time.Time, fx *Effects) {
 	r.status = mqi.MQCHS_RUNNING
 	for len(r.pending) > 0 {
 		f := r.pending[0]
 		for r.at < len(f.Messages) {
-			if !r.one(now, fx, &f.Messages[r.at]) {
+			if !r.deliver(now, fx, &f.Messages[r.at]) {
 				return
 			}
 			r.at++
@@ -274,8 +270,8 @@ func (r *Receiver) work(now time.Time, fx *Effects) {
 	}
 }
 
-// one deals with one message; false if everything behind it has to wait, or the link is over.
-func (r *Receiver) one(now time.Time, fx *Effects, m *Message) bool {
+// deliver delivers one message. It returns false if the message must be retried later, or the link was closed.
+func (r *Receiver) deliver(now time.Time, fx *Effects, m *Message) bool {
 	if m.Seq != 0 && m.Seq <= r.last {
 		fx.Dropped = append(fx.Dropped, m.Body)
 		return true
@@ -294,7 +290,7 @@ func (r *Receiver) one(now time.Time, fx *Effects, m *Message) bool {
 		r.retryAt = now.Add(time.Duration(max(1, r.p.MRTmr)) * time.Millisecond)
 		return false
 	case !outcome.taken() && m.Seq == 0:
-		// MQ discards fast messages that nothing takes: the sender has no copy to keep.
+		// MQ discards an undeliverable fast message, since the sender has no copy to keep.
 		fx.Dropped = append(fx.Dropped, m.Body)
 		fx.log("AMQ9544W", fmt.Sprintf("A fast nonpersistent message on channel '%s' was discarded: %s.", r.p.Name, reason))
 		return true
@@ -305,7 +301,7 @@ func (r *Receiver) one(now time.Time, fx *Effects, m *Message) bool {
 	}
 	if m.Seq != 0 {
 		r.last = m.Seq
-		r.noted(m, outcome, reason)
+		r.recordFate(m, outcome, reason)
 	}
 	r.stats.Msgs++
 	r.stats.Bytes += uint64(m.Body.Len)

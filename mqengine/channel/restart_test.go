@@ -5,9 +5,8 @@ import (
 	"testing"
 )
 
-// A nonpersistent message does not outlive its queue manager, and its place may
-// be another message's afterwards: a sender that starts from its record has in
-// doubt what is persistent, and nothing else.
+// After a restart, only persistent messages are still in doubt. Nonpersistent ones are gone, and other messages
+// may reuse their positions.
 func TestNewSender_ForgetsNonpersistentMessages(t *testing.T) {
 	t.Parallel()
 	for _, kinds := range [][]bool{{true}, {false}, {true, false, true}, {false, true, false, false}, {false, false}, {true, true, false}} {
@@ -28,7 +27,7 @@ func TestNewSender_ForgetsNonpersistentMessages(t *testing.T) {
 			t.Errorf("of %v sent, %v are in doubt after a restart, want %v", kinds, got, want)
 		}
 		if got := s.Stats().LastSeq; got != uint64(len(kinds)) {
-			t.Errorf("the number of the last one is %d after a restart, want %d: a number is given once", got, len(kinds))
+			t.Errorf("LastSeq is %d after a restart, want %d: numbers must not be reused", got, len(kinds))
 		}
 	}
 }

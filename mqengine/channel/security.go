@@ -6,10 +6,10 @@ import "github.com/situationd/situationd/mqengine/object"
 // certificate. Nil means a link without TLS.
 type Security struct {
 	Version, Suite uint16
-	Peer, Issuer   object.DN // blank: the other end showed no certificate
+	Peer, Issuer   object.DN // empty if the other end presented no certificate
 }
 
-// Protocol is the version as SECPROT of CHSTATUS shows it.
+// Protocol returns the TLS version as SECPROT of CHSTATUS shows it.
 func (s *Security) Protocol() string {
 	switch {
 	case s == nil:
@@ -21,11 +21,11 @@ func (s *Security) Protocol() string {
 	}
 }
 
-// Fault is a refusal with MQ's message for it. A blank Fault means that nothing is wrong.
+// Fault is the reason for refusing a link, as an AMQ message. The zero value means no fault.
 type Fault struct{ ID, Text string }
 
-// Judge checks a link for a channel with this SSLCIPH and SSLPEER. certificate is set if the
-// other end must show one.
+// Judge checks a link against a channel's SSLCIPH and SSLPEER. certificate is set if the other end must present
+// a certificate.
 func (s *Security) Judge(cipherSpec, peerName string, certificate bool) Fault {
 	switch {
 	case cipherSpec == "" && s == nil:

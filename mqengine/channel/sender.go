@@ -10,7 +10,7 @@ import (
 
 // Item is a message on a transmission queue.
 type Item struct {
-	Pos        uint64 // its place on the queue, the key for everything that happens to it
+	Pos        uint64 // position on the queue; identifies the message in Effects
 	Persistent bool
 	// Numbered marks a nonpersistent message that must not be lost on the link, whatever
 	// NPMSPEED says.
@@ -21,17 +21,17 @@ type Item struct {
 
 // Queue is the transmission queue of a sender. The sender calls it within Step.
 type Queue interface {
-	// Take locks the next messages for this channel and gives them: at most n,
-	// and none after the one with which their bodies reach bytes. One that is longer
-	// than longest is not for this channel; where it goes is the queue's business.
+	// Take locks and returns the next messages for this channel. It stops after n messages, or once their
+	// bodies total at least bytes. It never returns a message longer than longest; the queue must dispose of
+	// those.
 	Take(n, bytes, longest int) []Item
-	// Item gives a message that was taken before, also by an earlier life of the process.
+	// Item returns a message that was taken earlier, possibly before a restart.
 	Item(pos uint64) (Item, bool)
-	// Ready reports whether Take would give something.
+	// Ready reports whether Take would return any message.
 	Ready() bool
 }
 
-// SenderParams are the attributes of the definition that count, in MQSC's units.
+// SenderParams are the channel attributes that a Sender uses, in MQSC's units.
 type SenderParams struct {
 	Name, Type         string // Type: CLUSSDR or SDR
 	Addrs              []string
@@ -48,7 +48,7 @@ type SenderParams struct {
 // Window is how many batches may be unconfirmed on one link.
 const Window = 4
 
-// batchBytes bounds the bodies of one frame when BATCHLIM does not.
+// batchBytes limits the total size of a batch's bodies, whatever BATCHLIM is.
 const batchBytes = 32 << 20
 
 // Sender is the sending end of a channel.
@@ -59,34 +59,34 @@ type Sender struct {
 	status mqi.ChannelStatus
 	stats  Stats
 
-	linked   bool // a link exists or is being made
-	accepted bool
-	rejected bool // the other end closed with a fault, which will not be over in a moment
-	mismatch bool // the other end has other numbers: that it is there is no reason to try at once
-	wrote    bool // the record must be written at the end of this Step
-	addr     int  // which address is tried
-	retries  int
-	soon     int // attempts made before the first that counts
-	retryAt  time.Time
-	stopTo   mqi.ChannelStatus // STOPPING: what comes after
-	keep     bool              // STOPPING: the record goes on to say that the channel was in use
-	renew    bool              // connect again when nothing is under way
-	renewWhy string
-	leave    *Frame // the receiver asked to be left when nothing is under way
-	peer     limits // what the receiver takes
+	linked       bool // a link exists or is being made
+	accepted     bool
+	rejected     bool // the receiver closed with a lasting error, so skip the quick retries
+	mismatch     bool // the sequence numbers do not match, so ignore Kick
+	dirty        bool // the record must be written at the end of this Step
+	addr         int  // index of the current address in p.Addrs
+	retries      int
+	quickRetries int // quick retries so far, which do not count towards SHORTRTY
+	retryAt      time.Time
+	stopTo       mqi.ChannelStatus // STOPPING: the status to enter afterwards
+	keep         bool              // STOPPING: leave the channel marked as active in the record
+	renew        bool              // reconnect once no batch is open
+	renewReason  string
+	quiesce      *Frame // the receiver's Quiesce frame: close once no batch is open
+	peer         limits // from the receiver's Accept
 
-	number    uint64    // of the last batch on this link
+	number    uint64    // number of the last batch on this link
 	open      []sent    // batches of this link that are not confirmed
-	resend    int       // entries of the window before this one were sent on this link
-	holdUntil time.Time // BATCHINT: the batch being collected goes then
-	probed    time.Time // BATCHHB: when the receiver was asked whether it is there
+	resend    int       // index of the first window entry not yet sent on this link
+	holdUntil time.Time // BATCHINT: when to send the batch being collected
+	probed    time.Time // BATCHHB: when the unanswered heartbeat was sent
 	lastIn    time.Time // last frame received
 	lastOut   time.Time
 	lastMsg   time.Time // for DISCINT
 	hb        time.Duration
 }
 
-// limits are what a receiver says of itself, 0 for nothing.
+// limits holds the receiver's limits and protocol version. 0 means unspecified.
 type limits struct{ batchSz, maxMsgL, version int }
 
 // sent is one batch of this link.
@@ -104,7 +104,7 @@ func NewSender(p SenderParams, q Queue, record []byte) (*Sender, error) {
 		if err != nil {
 			return nil, fmt.Errorf("channel %s: %w", p.Name, err)
 		}
-		// Nonpersistent messages did not outlive the process, so their places may belong to others now.
+		// Nonpersistent messages did not survive the restart, and other messages may reuse their positions.
 		kept := st.window[:0]
 		for _, e := range st.window {
 			if e.persistent {
@@ -120,16 +120,16 @@ func NewSender(p SenderParams, q Queue, record []byte) (*Sender, error) {
 	return s, nil
 }
 
-// Status is the state in MQ's words.
+// Status returns the channel's status.
 func (s *Sender) Status() mqi.ChannelStatus { return s.status }
 
 // WasActive reports whether the channel was in use when its record was written.
 func (s *Sender) WasActive() bool { return s.st.active && !s.st.stopped }
 
-// Idle reports whether nothing is in doubt and no link exists, so that the sender can be forgotten.
+// Idle reports whether the sender has no link and no messages in doubt, so that it can be discarded.
 func (s *Sender) Idle() bool { return !s.linked && len(s.st.window) == 0 }
 
-// InDoubt gives the positions of the messages that were sent and not confirmed.
+// InDoubt returns the positions of the messages that were sent and not confirmed.
 func (s *Sender) InDoubt() []uint64 {
 	pos := make([]uint64, len(s.st.window))
 	for i, e := range s.st.window {
@@ -138,7 +138,8 @@ func (s *Sender) InDoubt() []uint64 {
 	return pos
 }
 
-// SetParams takes an altered definition. It counts from the next batch; addresses from the next dial.
+// SetParams applies an altered definition. It takes effect with the next batch, and for addresses with the
+// next dial.
 func (s *Sender) SetParams(p SenderParams) {
 	s.p = p
 	if s.addr >= len(p.Addrs) {
@@ -146,7 +147,7 @@ func (s *Sender) SetParams(p SenderParams) {
 	}
 }
 
-// Step takes one event.
+// Step processes one event and adds its effects to fx.
 func (s *Sender) Step(now time.Time, ev Event, fx *Effects) {
 	switch ev := ev.(type) {
 	case Start:
@@ -176,19 +177,19 @@ func (s *Sender) Step(now time.Time, ev Event, fx *Effects) {
 	case Stop:
 		s.stop(now, fx, ev)
 	case Renew:
-		s.renew, s.renewWhy = s.accepted && s.status == mqi.MQCHS_RUNNING, cmp.Or(ev.Reason, "the certificates changed")
-		s.renewed(now, fx)
+		s.renew, s.renewReason = s.accepted && s.status == mqi.MQCHS_RUNNING, cmp.Or(ev.Reason, "the certificates changed")
+		s.closeIfRequested(now, fx)
 	case Tick:
 		s.tick(now, fx)
 	}
 	s.pump(now, fx)
-	if s.wrote {
-		s.wrote = false
+	if s.dirty {
+		s.dirty = false
 		fx.Record = s.st.encode()
 	}
 }
 
-// NextDeadline is when a Tick is due; zero for never.
+// NextDeadline returns when the next Tick is due, or the zero time if none is.
 func (s *Sender) NextDeadline() time.Time {
 	var at time.Time
 	if s.status == mqi.MQCHS_RETRYING && !s.linked {
@@ -208,7 +209,7 @@ func (s *Sender) NextDeadline() time.Time {
 	}
 	if s.hb > 0 {
 		at = earliest(at, s.lastOut.Add(s.hb))
-		at = earliest(at, s.lastIn.Add(silence(s.hb)))
+		at = earliest(at, s.lastIn.Add(receiveTimeout(s.hb)))
 	}
 	if s.p.DiscInt > 0 && len(s.open) == 0 && s.holdUntil.IsZero() {
 		at = earliest(at, s.lastMsg.Add(time.Duration(s.p.DiscInt)*time.Second))
@@ -219,12 +220,12 @@ func (s *Sender) NextDeadline() time.Time {
 func (s *Sender) start(now time.Time, fx *Effects) {
 	switch s.status {
 	case mqi.MQCHS_STOPPED, mqi.MQCHS_INACTIVE:
-		s.retries, s.soon, s.addr = 0, 0, 0
+		s.retries, s.quickRetries, s.addr = 0, 0, 0
 		s.setFlags(false, true)
 		s.status = mqi.MQCHS_STARTING
 		s.dial(now, fx)
 	case mqi.MQCHS_STOPPING:
-		// The batches that a quiesce waits for need not be the last ones.
+		// START CHANNEL cancels a stop that is still waiting for confirmations.
 		s.status, s.keep = mqi.MQCHS_RUNNING, false
 		s.setFlags(false, true)
 	case mqi.MQCHS_RETRYING:
@@ -232,11 +233,11 @@ func (s *Sender) start(now time.Time, fx *Effects) {
 			s.retries, s.addr = 0, 0
 			s.dial(now, fx)
 		}
-	default: // it runs, or is about to
+	default: // already running or starting
 	}
 }
 
-// kick makes a channel that waits for its next attempt connect at once.
+// kick makes a retrying channel connect at once.
 func (s *Sender) kick(now time.Time, fx *Effects) {
 	if s.status == mqi.MQCHS_RETRYING && !s.linked && !s.mismatch {
 		s.dial(now, fx)
@@ -249,11 +250,11 @@ func (s *Sender) wake(now time.Time, fx *Effects) {
 	}
 }
 
-// setFlags changes what a restart of the queue manager should do with the channel.
+// setFlags sets the durable flags that determine the channel's status after a restart of the queue manager.
 func (s *Sender) setFlags(stopped, active bool) {
 	if s.st.stopped != stopped || s.st.active != active {
 		s.st.stopped, s.st.active = stopped, active
-		s.wrote = true
+		s.dirty = true
 	}
 }
 
@@ -275,10 +276,10 @@ func (s *Sender) linkUp(now time.Time, fx *Effects) {
 	s.number, s.open, s.resend = 0, s.open[:0], 0
 	s.lastIn, s.probed = now, time.Time{}
 	if s.st.reset && s.st.renumber || !s.st.reset && s.st.partner == "" && len(s.st.window) == 0 {
-		// The sender is new, or restored from before a receiver took its numbering.
+		// The sender is new, or was restored to a state before a receiver adopted its numbering.
 		s.begin(now, 0)
 	}
-	// What is counted is of this session, as at the receiver.
+	// The counters start again with each link, as at the receiver.
 	s.stats.Msgs, s.stats.Batches, s.stats.Bytes, s.stats.FramesIn, s.stats.FramesOut = 0, 0, 0, 0, 0
 	seq := s.st.next
 	if s.st.reset {
@@ -307,8 +308,8 @@ func (s *Sender) tick(now time.Time, fx *Effects) {
 		if !s.lastIn.IsZero() && now.Sub(s.lastIn) >= time.Minute {
 			s.drop(now, fx, "the other end does not answer")
 		}
-	case s.hb > 0 && now.Sub(s.lastIn) >= silence(s.hb):
-		s.drop(now, fx, fmt.Sprintf("nothing was heard for %s", silence(s.hb)))
+	case s.hb > 0 && now.Sub(s.lastIn) >= receiveTimeout(s.hb):
+		s.drop(now, fx, fmt.Sprintf("nothing was heard for %s", receiveTimeout(s.hb)))
 	case !s.probed.IsZero() && now.Sub(s.probed) >= s.batchHB():
 		s.drop(now, fx, fmt.Sprintf("no answer within the batch heartbeat interval of %s", s.batchHB()))
 	case s.p.DiscInt > 0 && len(s.open) == 0 && !s.q.Ready() && now.Sub(s.lastMsg) >= time.Duration(s.p.DiscInt)*time.Second:
@@ -318,21 +319,21 @@ func (s *Sender) tick(now time.Time, fx *Effects) {
 	}
 }
 
-// drop ends a link that is of no use and treats it as broken.
+// drop closes an unusable link and treats it as broken.
 func (s *Sender) drop(now time.Time, fx *Effects, reason string) {
 	fx.Close = true
 	s.linked = false
 	s.fail(now, fx, reason)
 }
 
-// fail is what follows a link that could not be made or broke: the next
-// address, else retry, else STOPPED when the retries are used up.
+// fail handles a link that broke or could not be made. It tries the next address, or else schedules a retry.
+// When the retries are used up, the channel is STOPPED.
 func (s *Sender) fail(now time.Time, fx *Effects, reason string) { s.failWith(now, fx, "", reason) }
 
-// failWith is fail with the AMQ message of the reason.
+// failWith is like fail, but logs the reason under the AMQ message id.
 func (s *Sender) failWith(now time.Time, fx *Effects, id, reason string) {
 	wasUp, rejected := s.accepted, s.rejected
-	s.rejected, s.renew, s.leave = false, false, nil
+	s.rejected, s.renew, s.quiesce = false, false, nil
 	s.accepted, s.holdUntil = false, time.Time{}
 	s.open, s.resend = s.open[:0], 0
 	if s.status == mqi.MQCHS_STOPPING {
@@ -350,14 +351,14 @@ func (s *Sender) failWith(now time.Time, fx *Effects, id, reason string) {
 	fx.Failed = true
 	fx.log(cmp.Or(id, "AMQ9999E"), fmt.Sprintf("Channel '%s' ended abnormally: %s.", s.p.Name, reason))
 	if wasUp {
-		s.retries, s.soon = 0, 0
+		s.retries, s.quickRetries = 0, 0
 	}
 	short := time.Duration(s.p.ShortTmr) * time.Second
-	if soon := time.Second << s.soon; !rejected && soon < short && s.p.ShortRty+s.p.LongRty > 0 {
-		// The other side is mostly just starting: before the waits of the
-		// definition begin there are a few shorter ones that do not count.
-		s.soon++
-		s.retryAt = now.Add(soon)
+	if delay := time.Second << s.quickRetries; !rejected && delay < short && s.p.ShortRty+s.p.LongRty > 0 {
+		// Usually the other side is just starting. So a few quick retries with doubling delays come before
+		// those of SHORTTMR, and do not count towards SHORTRTY.
+		s.quickRetries++
+		s.retryAt = now.Add(delay)
 		s.status = mqi.MQCHS_RETRYING
 		return
 	}
@@ -399,13 +400,13 @@ func (s *Sender) stop(now time.Time, fx *Effects, ev Stop) {
 	}
 }
 
-// renewed connects again once the batches under way are confirmed, or leaves a
-// receiver that asked for that.
-func (s *Sender) renewed(now time.Time, fx *Effects) {
+// closeIfRequested carries out a pending Quiesce or Renew once all batches are confirmed. For a Renew it also
+// reconnects.
+func (s *Sender) closeIfRequested(now time.Time, fx *Effects) {
 	if len(s.open) > 0 || !s.accepted {
 		return
 	}
-	if f := s.leave; f != nil {
+	if f := s.quiesce; f != nil {
 		s.rejected = f.Code != 0
 		s.send(now, fx, &Frame{Kind: FrameClose, Reason: "as the receiver asked"})
 		s.drop(now, fx, "the other end ends it: "+f.Reason)
@@ -414,11 +415,11 @@ func (s *Sender) renewed(now time.Time, fx *Effects) {
 	if !s.renew {
 		return
 	}
-	s.finish(now, fx, mqi.MQCHS_INACTIVE, s.renewWhy)
+	s.finish(now, fx, mqi.MQCHS_INACTIVE, s.renewReason)
 	s.start(now, fx)
 }
 
-// finish ends a link in order.
+// finish closes the link normally and enters the status to.
 func (s *Sender) finish(now time.Time, fx *Effects, to mqi.ChannelStatus, reason string) {
 	if s.accepted {
 		s.send(now, fx, &Frame{Kind: FrameClose, Reason: reason})
@@ -426,7 +427,7 @@ func (s *Sender) finish(now time.Time, fx *Effects, to mqi.ChannelStatus, reason
 	}
 	fx.Close = true
 	s.linked, s.accepted, s.holdUntil, s.retryAt = false, false, time.Time{}, time.Time{}
-	s.open, s.resend, s.renew, s.leave = s.open[:0], 0, false, nil
+	s.open, s.resend, s.renew, s.quiesce = s.open[:0], 0, false, nil
 	s.status = to
 	if !s.keep {
 		s.setFlags(to == mqi.MQCHS_STOPPED, false)

@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// connected makes a pair with changed defaults.
-func connected(t *testing.T, change func(*SenderParams, *ReceiverParams)) *pair {
+// newDefaultPair returns a pair with the default parameters, modified by change if it is not nil.
+func newDefaultPair(t *testing.T, change func(*SenderParams, *ReceiverParams)) *pair {
 	p, rp := defaults()
 	if change != nil {
 		change(&p, &rp)
@@ -17,14 +17,14 @@ func connected(t *testing.T, change func(*SenderParams, *ReceiverParams)) *pair 
 	return newPair(t, p, rp)
 }
 
-// settle delivers frames until nothing is on its way; no time passes.
+// settle delivers frames until none is in flight, without advancing the clock.
 func (w *pair) settle() {
 	for range 10000 {
 		if !w.advance() {
 			return
 		}
 	}
-	w.t.Fatalf("the channel never rests: %d frames for the receiver, %d for the sender", len(w.toR), len(w.toS))
+	w.t.Fatalf("frames keep flowing: %d frames for the receiver, %d for the sender", len(w.toR), len(w.toS))
 }
 
 func (w *pair) want(status mqi.ChannelStatus) {
@@ -35,7 +35,7 @@ func (w *pair) want(status mqi.ChannelStatus) {
 }
 
 func TestTriggerAndDisconnect(t *testing.T) {
-	w := connected(t, func(p *SenderParams, _ *ReceiverParams) { p.DiscInt = 100 })
+	w := newDefaultPair(t, func(p *SenderParams, _ *ReceiverParams) { p.DiscInt = 100 })
 	w.want(mqi.MQCHS_INACTIVE)
 	w.putOne()
 	w.want(mqi.MQCHS_STARTING)
@@ -55,10 +55,10 @@ func TestTriggerAndDisconnect(t *testing.T) {
 	w.exactlyOnce()
 }
 
-// TestHeldBatchOutlivesDisconnectInterval: while BATCHINT holds a batch, DISCINT
-// is no deadline. One that has passed and has no effect would be ticked without end.
+// While BATCHINT holds a batch, DISCINT must not set a deadline. An expired deadline that has no effect would
+// cause endless ticks.
 func TestHeldBatchOutlivesDisconnectInterval(t *testing.T) {
-	w := connected(t, func(p *SenderParams, _ *ReceiverParams) { p.DiscInt, p.HBInt, p.BatchInt = 10, 0, 60_000 })
+	w := newDefaultPair(t, func(p *SenderParams, _ *ReceiverParams) { p.DiscInt, p.HBInt, p.BatchInt = 10, 0, 60_000 })
 	w.putOne()
 	w.settle()
 	w.pass(11 * time.Second)
@@ -74,7 +74,7 @@ func TestHeldBatchOutlivesDisconnectInterval(t *testing.T) {
 }
 
 func TestHeartbeats(t *testing.T) {
-	w := connected(t, func(p *SenderParams, rp *ReceiverParams) { p.HBInt, rp.HBInt, p.DiscInt = 5, 10, 0 })
+	w := newDefaultPair(t, func(p *SenderParams, rp *ReceiverParams) { p.HBInt, rp.HBInt, p.DiscInt = 5, 10, 0 })
 	w.putOne()
 	w.settle()
 	for range 20 {
@@ -85,7 +85,7 @@ func TestHeartbeats(t *testing.T) {
 		w.settle()
 		w.want(mqi.MQCHS_RUNNING)
 	}
-	// The partner falls silent: after twice the interval the link is given up.
+	// The partner stops answering, so the sender drops the link after twice the interval.
 	w.pass(10 * time.Second)
 	w.toR = nil
 	w.pass(10 * time.Second)
@@ -93,7 +93,7 @@ func TestHeartbeats(t *testing.T) {
 }
 
 func TestRetries(t *testing.T) {
-	w := connected(t, func(p *SenderParams, _ *ReceiverParams) {
+	w := newDefaultPair(t, func(p *SenderParams, _ *ReceiverParams) {
 		p.ShortRty, p.ShortTmr, p.LongRty, p.LongTmr = 2, 60, 1, 1200
 		p.Addrs = []string{"h(1)", "h(2)"}
 	})
@@ -114,7 +114,7 @@ func TestRetries(t *testing.T) {
 	refuse(2) // both addresses, then wait
 	w.want(mqi.MQCHS_RETRYING)
 	if !w.sfx.Failed {
-		t.Fatal("the first failure is not told")
+		t.Fatal("the first failure does not set Failed")
 	}
 	for _, soon := range []time.Duration{1, 2, 4, 8, 16, 32} {
 		w.pass(soon*time.Second - time.Millisecond)
@@ -131,7 +131,7 @@ func TestRetries(t *testing.T) {
 	w.pass(time.Second)
 	refuse(2)
 	if !w.sfx.Failed {
-		t.Fatal("a further failed attempt is not told: what waits may find another way now")
+		t.Fatal("a later failure does not set Failed, so waiting messages are not rerouted")
 	}
 	w.pass(60 * time.Second)
 	refuse(2)
@@ -150,8 +150,8 @@ func TestRetries(t *testing.T) {
 	w.exactlyOnce()
 }
 
-func TestKickEndsTheWait(t *testing.T) {
-	w := connected(t, nil)
+func TestKickRetriesAtOnce(t *testing.T) {
+	w := newDefaultPair(t, nil)
 	w.putOne()
 	w.cut()
 	w.want(mqi.MQCHS_RETRYING)
@@ -161,7 +161,7 @@ func TestKickEndsTheWait(t *testing.T) {
 }
 
 func TestWindowAndBatchSize(t *testing.T) {
-	w := connected(t, func(p *SenderParams, _ *ReceiverParams) { p.BatchSz = 5 })
+	w := newDefaultPair(t, func(p *SenderParams, _ *ReceiverParams) { p.BatchSz = 5 })
 	for range 32 {
 		w.put++
 		w.out.messages = append(w.out.messages, w.put)
@@ -183,7 +183,7 @@ func TestWindowAndBatchSize(t *testing.T) {
 	if st := w.sender.Stats(); st.Msgs != 32 || st.Batches != 7 || st.InDoubt != 0 || st.LastSeq != 32 {
 		t.Fatalf("counted %+v", st)
 	}
-	// A session counts for itself, as at the receiver; the sequence goes on.
+	// The counters restart with a new link, as at the receiver, but the sequence numbers continue.
 	w.cut()
 	w.stepSender(Kick{})
 	w.settle()
@@ -197,7 +197,7 @@ func TestWindowAndBatchSize(t *testing.T) {
 // The first confirmation settles its whole batch, while later batches are open.
 func TestConfirmation_SettlesItsBatch(t *testing.T) {
 	const size = 5
-	w := connected(t, func(p *SenderParams, _ *ReceiverParams) { p.BatchSz = size })
+	w := newDefaultPair(t, func(p *SenderParams, _ *ReceiverParams) { p.BatchSz = size })
 	for range 2 * Window * size {
 		w.put++
 		w.out.messages = append(w.out.messages, w.put)
@@ -214,7 +214,7 @@ func TestConfirmation_SettlesItsBatch(t *testing.T) {
 }
 
 func TestBatchInterval(t *testing.T) {
-	w := connected(t, func(p *SenderParams, _ *ReceiverParams) { p.BatchInt = 200 })
+	w := newDefaultPair(t, func(p *SenderParams, _ *ReceiverParams) { p.BatchInt = 200 })
 	w.putOne()
 	w.settle()
 	if len(w.in.got) != 0 {
@@ -235,13 +235,13 @@ func TestBatchInterval(t *testing.T) {
 }
 
 func TestQuiesceWaitsForConfirmation(t *testing.T) {
-	w := connected(t, nil)
+	w := newDefaultPair(t, nil)
 	w.putOne()
 	w.settle()
-	w.putOne() // on its way
+	w.putOne() // in flight
 	w.stepSender(Stop{})
 	w.want(mqi.MQCHS_STOPPING)
-	w.putOne() // stays
+	w.putOne() // stays on the queue
 	w.settle()
 	w.want(mqi.MQCHS_STOPPED)
 	if len(w.in.got) != 2 || len(w.sender.InDoubt()) != 0 {
@@ -250,7 +250,7 @@ func TestQuiesceWaitsForConfirmation(t *testing.T) {
 }
 
 func TestUndeliverableMessageEndsTheChannel(t *testing.T) {
-	w := connected(t, func(_ *SenderParams, rp *ReceiverParams) { rp.MRRty, rp.MRTmr = 2, 1000 })
+	w := newDefaultPair(t, func(_ *SenderParams, rp *ReceiverParams) { rp.MRRty, rp.MRTmr = 2, 1000 })
 	tries := 0
 	w.fail = func(_ uint64, final bool) Outcome {
 		tries++
@@ -284,7 +284,7 @@ func TestUndeliverableMessageEndsTheChannel(t *testing.T) {
 }
 
 func TestPartnerWithAnotherIdentity(t *testing.T) {
-	w := connected(t, nil)
+	w := newDefaultPair(t, nil)
 	w.putOne()
 	w.settle()
 	w.putOne()
@@ -296,7 +296,7 @@ func TestPartnerWithAnotherIdentity(t *testing.T) {
 	w.settle()
 	w.want(mqi.MQCHS_RETRYING)
 	if len(w.in.got) != 0 {
-		t.Fatal("a message in doubt went to a stranger")
+		t.Fatal("a message in doubt went to a different queue manager")
 	}
 	w.sfx.Reset()
 	if !w.sender.Resolve(false, &w.sfx) {

@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// frame takes a frame of the receiver.
+// frame handles a frame from the receiver.
 func (s *Sender) frame(now time.Time, fx *Effects, f *Frame) {
 	switch f.Kind {
 	case FrameAccept:
@@ -25,17 +25,17 @@ func (s *Sender) frame(now time.Time, fx *Effects, f *Frame) {
 	case FrameHeartbeatAck:
 		s.probed = time.Time{}
 	case FrameQuiesce:
-		if s.accepted && s.leave == nil {
-			s.leave = f
-			s.renewed(now, fx)
+		if s.accepted && s.quiesce == nil {
+			s.quiesce = f
+			s.closeIfRequested(now, fx)
 		}
 	default:
 		s.drop(now, fx, fmt.Sprintf("the other end sent a frame of kind %d", f.Kind))
 	}
 }
 
-// accept is the receiver's welcome. Its last committed number settles every
-// message in doubt: up to it they arrived, after it they did not.
+// accept handles the receiver's Accept. Its last committed number settles every message in doubt: those up to
+// it have arrived, and later ones have not.
 func (s *Sender) accept(now time.Time, fx *Effects, f *Frame) {
 	if s.accepted || s.status != mqi.MQCHS_BINDING {
 		s.drop(now, fx, "the other end accepted twice")
@@ -45,13 +45,13 @@ func (s *Sender) accept(now time.Time, fx *Effects, f *Frame) {
 		s.drop(now, fx, fmt.Sprintf("the other end speaks version %d", f.Version))
 		return
 	}
-	if !s.agree(now, fx, f) {
+	if !s.checkNumbers(now, fx, f) {
 		return
 	}
 	s.settle(fx, f.Seq)
 	s.dropGone()
 	s.accepted, s.status = true, mqi.MQCHS_RUNNING
-	s.retries, s.soon, s.addr = 0, 0, 0
+	s.retries, s.quickRetries, s.addr = 0, 0, 0
 	s.hb = time.Duration(min(f.HBInt, maxHBInt)) * time.Second
 	s.peer = limits{f.BatchSz, f.MaxMsgL, f.Version}
 	s.lastMsg = now
@@ -70,14 +70,15 @@ func (s *Sender) settle(fx *Effects, seq uint64) {
 	if n > 0 {
 		s.st.window = append(s.st.window[:0], s.st.window[n:]...)
 		s.resend = max(0, s.resend-n)
-		s.wrote = true
+		s.dirty = true
 	}
 	if seq > s.st.confirmed {
-		s.st.confirmed, s.wrote = seq, true
+		s.st.confirmed, s.dirty = seq, true
 	}
 }
 
-// dropGone forgets messages that are no longer on the queue (nonpersistent ones that expired with a restart).
+// dropGone removes from the window the messages that are no longer on the queue, such as nonpersistent ones
+// after a restart.
 func (s *Sender) dropGone() {
 	kept := s.st.window[:0]
 	for _, e := range s.st.window {
@@ -86,7 +87,7 @@ func (s *Sender) dropGone() {
 		}
 	}
 	if len(kept) != len(s.st.window) {
-		s.st.window, s.wrote = kept, true
+		s.st.window, s.dirty = kept, true
 	}
 }
 
@@ -107,24 +108,24 @@ func (s *Sender) confirm(now time.Time, fx *Effects, f *Frame) {
 	if s.status == mqi.MQCHS_STOPPING && len(s.open) == 0 {
 		s.finish(now, fx, s.stopTo, "stopped by a command")
 	}
-	s.renewed(now, fx)
+	s.closeIfRequested(now, fx)
 }
 
-// pump sends as long as the window has room: first again what is in doubt, then what waits.
+// pump sends batches while the window has room. It resends messages in doubt before it takes new ones.
 func (s *Sender) pump(now time.Time, fx *Effects) {
 	for s.sending() && len(s.open) < Window {
 		if s.resend < len(s.st.window) {
-			s.again(now, fx)
+			s.resendBatch(now, fx)
 			continue
 		}
 		if !s.q.Ready() {
 			s.holdUntil = time.Time{}
 			return
 		}
-		if s.p.BatchInt > 0 && !s.held(now) {
+		if s.p.BatchInt > 0 && !s.batchIntervalOver(now) {
 			return
 		}
-		if !s.answers(now, fx) {
+		if !s.checkAlive(now, fx) {
 			return
 		}
 		s.holdUntil = time.Time{}
@@ -138,22 +139,22 @@ func (s *Sender) pump(now time.Time, fx *Effects) {
 
 // sending reports whether new batches may begin on this link.
 func (s *Sender) sending() bool {
-	return s.accepted && s.status == mqi.MQCHS_RUNNING && !s.renew && s.leave == nil
+	return s.accepted && s.status == mqi.MQCHS_RUNNING && !s.renew && s.quiesce == nil
 }
 
-// held reports whether the batch interval, which waits for company, is over. It
-// stays over until the batch is sent: the receiver may have to be asked first, and
-// a new interval after each answer would hold the messages for ever.
-func (s *Sender) held(now time.Time) bool {
+// batchIntervalOver starts the BATCHINT timer if necessary, and reports whether it has expired. It stays
+// expired until the batch is sent. The batch may need a heartbeat first, and restarting the timer after each
+// heartbeat would hold the messages forever.
+func (s *Sender) batchIntervalOver(now time.Time) bool {
 	if s.holdUntil.IsZero() {
 		s.holdUntil = now.Add(time.Duration(s.p.BatchInt) * time.Millisecond)
 	}
 	return !now.Before(s.holdUntil)
 }
 
-// answers reports whether the receiver was heard within BATCHHB; if not it is
-// asked first, so that nothing gets in doubt on a link that is dead.
-func (s *Sender) answers(now time.Time, fx *Effects) bool {
+// checkAlive reports whether the receiver has sent a frame within BATCHHB. If not, it sends a heartbeat, so
+// that no message is put in doubt on a dead link.
+func (s *Sender) checkAlive(now time.Time, fx *Effects) bool {
 	if s.p.BatchHB == 0 || len(s.open) > 0 || now.Sub(s.lastIn) < s.batchHB() {
 		return true
 	}
@@ -166,7 +167,7 @@ func (s *Sender) answers(now time.Time, fx *Effects) bool {
 
 func (s *Sender) batchHB() time.Duration { return time.Duration(s.p.BatchHB) * time.Millisecond }
 
-// batchSz is BATCHSZ as both ends agree.
+// batchSz returns the smaller BATCHSZ of the two ends.
 func (s *Sender) batchSz() int {
 	if s.peer.batchSz > 0 {
 		return max(1, min(s.p.BatchSz, s.peer.batchSz))
@@ -174,7 +175,7 @@ func (s *Sender) batchSz() int {
 	return max(1, s.p.BatchSz)
 }
 
-// longest is MAXMSGL as both ends agree, of which 0 is no limit.
+// longest returns the smaller MAXMSGL of the two ends. A MAXMSGL of 0 means no limit.
 func (s *Sender) longest() int {
 	longest := math.MaxInt
 	for _, n := range []int{s.p.MaxMsgL, s.peer.maxMsgL} {
@@ -192,8 +193,8 @@ func (s *Sender) limit() int {
 	return batchBytes
 }
 
-// batch sends new messages: those that must arrive get a number and are in
-// doubt from now on; fast nonpersistent ones are gone from here.
+// batch sends new messages. Those that must not be lost get a sequence number and are in doubt from now on.
+// Fast nonpersistent messages are removed from the queue at once.
 func (s *Sender) batch(now time.Time, fx *Effects, items []Item) {
 	f := s.newBatch(len(items))
 	for i := range items {
@@ -203,7 +204,7 @@ func (s *Sender) batch(now time.Time, fx *Effects, items []Item) {
 			m.Seq = s.st.next
 			s.st.next++
 			s.st.window = append(s.st.window, entry{seq: m.Seq, pos: it.Pos, persistent: it.Persistent})
-			s.wrote, fx.Sync = true, true
+			s.dirty, fx.Sync = true, true
 		} else {
 			fx.Removed = append(fx.Removed, it.Pos)
 		}
@@ -216,8 +217,8 @@ func (s *Sender) batch(now time.Time, fx *Effects, items []Item) {
 	s.send(now, fx, f)
 }
 
-// again sends messages in doubt once more, under the numbers they had.
-func (s *Sender) again(now time.Time, fx *Effects) {
+// resendBatch resends one batch of messages in doubt, with their original sequence numbers.
+func (s *Sender) resendBatch(now time.Time, fx *Effects) {
 	f := s.newBatch(s.batchSz())
 	bytes := 0
 	for s.resend < len(s.st.window) && len(f.Messages) < s.batchSz() && bytes < s.limit() {
@@ -238,8 +239,8 @@ func (s *Sender) newBatch(n int) *Frame {
 	return &Frame{Kind: FrameBatch, Batch: s.number, Messages: make([]Message, 0, n)}
 }
 
-// Resolve is RESOLVE CHANNEL: messages in doubt are taken as arrived (commit)
-// or as not arrived. It is refused (false) while a link is up or nothing is in doubt.
+// Resolve is RESOLVE CHANNEL. It treats the messages in doubt as delivered if commit is set, and otherwise
+// releases them. It returns false if a link exists or nothing is in doubt.
 func (s *Sender) Resolve(commit bool, fx *Effects) bool {
 	if s.linked || len(s.st.window) == 0 {
 		return false
@@ -254,7 +255,7 @@ func (s *Sender) Resolve(commit bool, fx *Effects) bool {
 		s.st.next = w[0].seq
 		s.st.window = nil
 	}
-	s.wrote = false
+	s.dirty = false
 	fx.Record = s.st.encode()
 	return true
 }

@@ -6,30 +6,28 @@ import (
 	"github.com/situationd/situationd/mqengine/internal/wire"
 )
 
-// state is what a sender must not lose: which messages were sent under which
-// numbers and are not confirmed. It is written before those messages are sent,
-// so that after a crash the receiver's last committed number tells which of
+// state is a sender's durable state, mainly the sequence numbers of its unconfirmed messages. It is written
+// before those messages are sent. After a crash, the receiver's last committed number then shows which of
 // them to delete.
 type state struct {
 	partner   string // QMID at the other end, blank before the first Accept
 	next      uint64 // next sequence number
-	confirmed uint64 // the receiver is known to have everything up to this
-	reset     bool   // tell the receiver to start from next
+	confirmed uint64 // the receiver has confirmed all numbers up to this
+	reset     bool   // the next hello resets the receiver's sequence number
 	stopped   bool   // STOP CHANNEL; survives a restart
-	active    bool   // was in use: a restart of the queue manager starts it again
-	renumber  bool   // REFRESH CLUSTER: a partner with other numbers is given new ones
+	active    bool   // the channel was in use, so it starts again after a restart
+	renumber  bool   // REFRESH CLUSTER ran, so begin a new numbering on the next link
 	window    []entry
 }
 
-// entry is one message in doubt: its number on the channel and its place on
-// the transmission queue. The place of a nonpersistent one means nothing after a restart.
+// entry is one message in doubt, with its sequence number and its position on the transmission queue. The
+// position of a nonpersistent message is invalid after a restart.
 type entry struct {
 	seq, pos   uint64
 	persistent bool
 }
 
-// A record of version 2 ends with renumber. Version 1 is written as long as that is
-// not set, which it hardly ever is.
+// Version 2 of the record adds renumber at the end. It is written only while that flag is set, which is rare.
 const (
 	stateVersion         = 1
 	stateVersionRenumber = 2

@@ -20,7 +20,7 @@ type Stats struct {
 	BatchSz              int
 	// ShortLeft and LongLeft are the attempts that a retrying sender has left.
 	ShortLeft, LongLeft int
-	// Averages, short and long: messages of a batch, time until a batch is confirmed.
+	// BatchMsgs averages the messages per batch, and NetTime the microseconds until a batch is confirmed.
 	BatchMsgs, NetTime Average
 }
 
@@ -30,7 +30,7 @@ type Average struct {
 	any         bool
 }
 
-// Add takes a value in.
+// Add updates both averages with v.
 func (a *Average) Add(v int64) {
 	if !a.any {
 		a.Short, a.Long, a.any = v, v, true
@@ -40,7 +40,7 @@ func (a *Average) Add(v int64) {
 	a.Long += (v - a.Long) / 64
 }
 
-// Stats gives the counters.
+// Stats returns the channel's counters.
 func (s *Sender) Stats() Stats {
 	st := s.stats
 	st.InDoubt, st.LastSeq, st.Committed, st.PartnerQMID = len(s.st.window), Number(s.st.next-1), Number(s.st.confirmed), s.st.partner
@@ -50,7 +50,7 @@ func (s *Sender) Stats() Stats {
 	return st
 }
 
-// Saved is the content of a sender's stored record.
+// Saved returns the values in a sender's stored record.
 func Saved(record []byte) (Stats, error) {
 	st, err := decodeState(record)
 	if err != nil {
@@ -59,9 +59,9 @@ func Saved(record []byte) (Stats, error) {
 	return Stats{InDoubt: len(st.window), LastSeq: Number(st.next - 1), Committed: Number(st.confirmed), PartnerQMID: st.partner}, nil
 }
 
-// UnitID names the unit of work that ends with a message: what the sender of
-// that QMID shows of the last message in doubt equals what the receiver shows of
-// the last it has committed, if that one is it. A person compares them before RESOLVE CHANNEL.
+// UnitID returns the ID of the unit of work that ends with message seq. The sender shows it for its last
+// message in doubt, and the receiver for its last committed message. An operator compares the two before
+// RESOLVE CHANNEL: equal IDs mean that the messages arrived.
 func UnitID(senderQMID, channel string, seq uint64) string {
 	if seq == 0 {
 		return "0000000000000000"

@@ -7,19 +7,19 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// answers reads what a queue manager sends. A caller that is alone reads its own answer,
-// because waking it from another goroutine costs a tenth of a put. The goroutine in run
-// reads all else: for callers that overlap or have given up, long frames, and events.
+// answers reads the frames from a queue manager. One goroutine at a time has the turn to read. A single
+// caller reads its own reply, because waking it from another goroutine costs a tenth of a put. The goroutine
+// in run reads everything else: replies to concurrent or abandoned calls, long frames, and events.
 type answers struct {
 	link  transport.Link
 	calls *Calls
 	hub   *WatchHub
 	lose  func(error)
 
-	events  atomic.Bool   // they were asked for, and may come at any time
+	events  atomic.Bool   // a watch was requested, so events may arrive at any time
 	reading atomic.Bool   // set while a goroutine has the turn to read, and after the link is lost
 	turn    chan struct{} // passes that turn to run
-	names   Interner      // belongs to whoever has the turn
+	names   Interner      // used only by the goroutine that has the turn
 }
 
 // run reads whenever it gets the turn, until the link is lost or ctx ends.
@@ -38,7 +38,7 @@ func (a *answers) run(ctx context.Context) {
 	}
 }
 
-// fetch makes sure that the answer to a call that was sent is read.
+// fetch ensures that the reply to call c is read, either by the caller or by run.
 func (a *answers) fetch(ctx context.Context, c *Call) {
 	if !a.reading.CompareAndSwap(false, true) {
 		return
@@ -54,17 +54,17 @@ func (a *answers) fetch(ctx context.Context, c *Call) {
 
 func (a *answers) due() bool { return a.events.Load() || a.calls.unanswered() }
 
-// keepTurn gives up the turn unless more is due.
+// keepTurn keeps the turn if more frames are expected, and releases it otherwise.
 func (a *answers) keepTurn() bool {
 	if a.due() {
 		return true
 	}
 	a.reading.Store(false)
-	// A caller may have come in between, and found the turn taken.
+	// Check again: a new caller may have found the turn taken just before it was released.
 	return a.due() && a.reading.CompareAndSwap(false, true)
 }
 
-// read passes on one frame, and reports whether the link is still good.
+// read receives and dispatches one frame. It returns false if the link is lost.
 func (a *answers) read() bool {
 	frame, err := a.link.Receive()
 	if err != nil {

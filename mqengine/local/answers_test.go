@@ -13,47 +13,47 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// scripted is a port whose other end the test plays.
-type scripted struct {
-	t    *testing.T
-	port *SocketPort
-	far  transport.Link
+// fakeServer is a SocketPort together with the server end of its link, which the test drives.
+type fakeServer struct {
+	t      *testing.T
+	port   *SocketPort
+	server transport.Link
 }
 
-func (s *scripted) check(err error) {
+func (s *fakeServer) check(err error) {
 	s.t.Helper()
 	if err != nil {
 		s.t.Fatal(err)
 	}
 }
 
-func newScripted(t *testing.T) *scripted {
+func newFakeServer(t *testing.T) *fakeServer {
 	t.Helper()
-	s, network := &scripted{t: t}, transport.NewMemory(LinkOptions())
+	s, network := &fakeServer{t: t}, transport.NewMemory(LinkOptions())
 	listener, err := network.Listen("qm:1")
 	s.check(err)
 	defer listener.Close()
 	greeted := make(chan error)
 	go func() {
-		near, err := network.Dial(t.Context(), "qm:1")
+		client, err := network.Dial(t.Context(), "qm:1")
 		if err == nil {
-			s.port, err = Greet(near, "QM1", api.Appl{})
+			s.port, err = Greet(client, "QM1", api.Appl{})
 		}
 		greeted <- err
 	}()
-	s.far, err = listener.Accept()
+	s.server, err = listener.Accept()
 	s.check(err)
-	_, err = s.far.Receive()
+	_, err = s.server.Receive()
 	s.check(err)
 	welcome := Welcome{Version: ProtocolVersion, QMgr: "QM1"}
-	s.check(s.far.Send(welcome.Encode()))
+	s.check(s.server.Send(welcome.Encode()))
 	s.check(<-greeted)
-	t.Cleanup(func() { s.check(errors.Join(s.far.Close(), s.port.Close())) })
+	t.Cleanup(func() { s.check(errors.Join(s.server.Close(), s.port.Close())) })
 	return s
 }
 
-// call returns once the caller waits.
-func (s *scripted) call(ctx context.Context) (tag uint64, result <-chan error) {
+// call starts a call, and returns once the caller is blocked.
+func (s *fakeServer) call(ctx context.Context) (tag uint64, result <-chan error) {
 	done := make(chan error, 1)
 	go func() { done <- s.port.End(ctx, EndMode{}) }()
 	tag = s.request()
@@ -61,24 +61,24 @@ func (s *scripted) call(ctx context.Context) (tag uint64, result <-chan error) {
 	return tag, done
 }
 
-func (s *scripted) request() (tag uint64) {
-	data, err := s.far.Receive()
+func (s *fakeServer) request() (tag uint64) {
+	data, err := s.server.Receive()
 	s.check(err)
 	frame, err := DecodeFrame(data)
 	s.check(err)
 	return frame.Tag
 }
 
-func (s *scripted) answer(tag uint64, length int) {
+func (s *fakeServer) answer(tag uint64, length int) {
 	data, err := AppendReply(nil, &Reply{Tag: tag, Detail: strings.Repeat("x", length)})
-	s.check(errors.Join(err, s.far.Send(data)))
+	s.check(errors.Join(err, s.server.Send(data)))
 }
 
 // An unread answer fails the test with a deadlock.
-func TestAnswers_AreReadWhoeverHasTheTurn(t *testing.T) {
+func TestAnswers_EveryReplyIsRead(t *testing.T) {
 	t.Parallel()
-	for name, play := range map[string]func(context.Context, *scripted){
-		"the second call is answered first": func(ctx context.Context, s *scripted) {
+	for name, play := range map[string]func(context.Context, *fakeServer){
+		"the second call is answered first": func(ctx context.Context, s *fakeServer) {
 			first, firstDone := s.call(ctx)
 			second, secondDone := s.call(ctx)
 			s.answer(second, 0)
@@ -86,7 +86,7 @@ func TestAnswers_AreReadWhoeverHasTheTurn(t *testing.T) {
 			s.answer(first, 0)
 			s.check(<-firstDone)
 		},
-		"the caller that reads gives up": func(ctx context.Context, s *scripted) {
+		"the caller that reads gives up": func(ctx context.Context, s *fakeServer) {
 			ctx, cancel := context.WithCancel(ctx)
 			tag, done := s.call(ctx)
 			cancel()
@@ -99,22 +99,22 @@ func TestAnswers_AreReadWhoeverHasTheTurn(t *testing.T) {
 			synctest.Wait()
 			s.answer(tag, 0)
 		},
-		"a lone caller needs no reader": func(_ context.Context, s *scripted) {
+		"a lone caller needs no reader": func(_ context.Context, s *fakeServer) {
 			s.port.cancel()
 			s.port.reader.Wait()
 		},
-		"a long answer": func(ctx context.Context, s *scripted) {
+		"a long answer": func(ctx context.Context, s *fakeServer) {
 			tag, done := s.call(ctx)
 			s.answer(tag, 40_000)
 			s.check(<-done)
 		},
-		"an answer to no call": func(ctx context.Context, s *scripted) {
+		"an answer to no call": func(ctx context.Context, s *fakeServer) {
 			s.answer(99, 0)
 			tag, done := s.call(ctx)
 			s.answer(tag, 0)
 			s.check(<-done)
 		},
-		"callers come and go": func(ctx context.Context, s *scripted) {
+		"concurrent callers": func(ctx context.Context, s *fakeServer) {
 			const callers, calls = 3, 1000
 			var wg sync.WaitGroup
 			for range callers {
@@ -135,11 +135,11 @@ func TestAnswers_AreReadWhoeverHasTheTurn(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				s := newScripted(t)
+				s := newFakeServer(t)
 				play(t.Context(), s)
 				synctest.Wait()
 				if n := len(s.port.calls.slots); n > 0 {
-					t.Errorf("%d calls still count", n)
+					t.Errorf("%d slots are still taken", n)
 				}
 				tag, done := s.call(t.Context())
 				s.answer(tag, 0)
@@ -152,8 +152,8 @@ func TestAnswers_AreReadWhoeverHasTheTurn(t *testing.T) {
 func TestAnswers_LinkLostBetweenCalls_TheNextCallFails(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := newScripted(t)
-		s.check(s.far.Close())
+		s := newFakeServer(t)
+		s.check(s.server.Close())
 		for range 2 {
 			if err := s.port.End(t.Context(), EndMode{}); mqi.ReasonOf(err) != mqi.MQRC_CONNECTION_BROKEN {
 				t.Errorf("the call ends with %v", err)
@@ -162,10 +162,10 @@ func TestAnswers_LinkLostBetweenCalls_TheNextCallFails(t *testing.T) {
 	})
 }
 
-func TestAnswers_Close_EndsTheCallerThatReads(t *testing.T) {
+func TestAnswers_Close_UnblocksReadingCaller(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := newScripted(t)
+		s := newFakeServer(t)
 		_, done := s.call(t.Context())
 		s.check(s.port.Close())
 		if err := <-done; mqi.ReasonOf(err) != mqi.MQRC_HCONN_ERROR {

@@ -9,31 +9,30 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// cancelGrace is how long a cancelled call waits for the answer that the
-// cancellation brings, before it is given up.
+// cancelGrace is how long a cancelled call waits for its reply before it is abandoned.
 const cancelGrace = 5 * time.Second
 
-// Call is one Call that waits for its answer.
+// Call is a request that waits for its reply.
 type Call struct {
 	done chan struct{} // one token when rep or err is set
 	rep  Reply
 	err  error
 }
 
-// Calls are the outstanding Calls of one connection. Closing it fails them and all later ones.
+// Calls tracks the outstanding calls of one connection. Fail ends them and all later calls.
 type Calls struct {
-	slots  chan struct{} // one per outstanding call: more wait here
-	closed chan struct{} // by fail
+	slots  chan struct{} // semaphore with one token per outstanding call
+	closed chan struct{} // closed by Fail
 
-	mu      sync.Mutex
-	waiting map[uint64]*Call
-	givenUp int // calls whose answers are still to come
-	lastTag uint64
-	err     error // why there will be no more answers
-	spare   []*Call
+	mu        sync.Mutex
+	waiting   map[uint64]*Call
+	abandoned int // abandoned calls whose replies are still expected
+	lastTag   uint64
+	err       error // the argument of Fail
+	spare     []*Call
 }
 
-// NewCalls makes the calls of a new connection.
+// NewCalls returns the Calls for a new connection.
 func NewCalls() *Calls {
 	return &Calls{
 		slots: make(chan struct{}, MaxOutstanding), closed: make(chan struct{}),
@@ -41,7 +40,7 @@ func NewCalls() *Calls {
 	}
 }
 
-// Begin takes a slot and a tag.
+// Begin registers a new call and returns it with its tag. It blocks while MaxOutstanding calls are outstanding.
 func (cs *Calls) Begin(ctx context.Context) (*Call, uint64, error) {
 	select {
 	case cs.slots <- struct{}{}:
@@ -71,7 +70,7 @@ func (cs *Calls) Begin(ctx context.Context) (*Call, uint64, error) {
 	return c, cs.lastTag, nil
 }
 
-// Finish gives the answer to the call that waits for it; false if none does.
+// Finish delivers a reply to the call with its tag. It returns false if no such call is waiting.
 func (cs *Calls) Finish(rep Reply) bool {
 	cs.mu.Lock()
 	c, ok := cs.waiting[rep.Tag]
@@ -84,7 +83,7 @@ func (cs *Calls) Finish(rep Reply) bool {
 	return ok
 }
 
-// end takes the answer and gives back the slot. The call must be done.
+// end returns the result of a finished call and frees its slot.
 func (cs *Calls) end(c *Call) (Reply, error) {
 	rep, err := c.rep, c.err
 	c.rep, c.err = Reply{}, nil
@@ -97,8 +96,8 @@ func (cs *Calls) end(c *Call) (Reply, error) {
 	return rep, err
 }
 
-// abandon forgets a call whose answer is not waited for any more. Its slot stays
-// taken until the answer comes (late), as the call still counts at the other side.
+// abandon stops waiting for a call, or reports that it was already answered. An abandoned call keeps its slot
+// until Late is called, because the server still counts it as outstanding.
 func (cs *Calls) abandon(tag uint64) (answered bool) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
@@ -106,24 +105,24 @@ func (cs *Calls) abandon(tag uint64) (answered bool) {
 		return true
 	}
 	delete(cs.waiting, tag)
-	cs.givenUp++
+	cs.abandoned++
 	return false
 }
 
-// unanswered reports whether an answer is still to come.
+// unanswered reports whether any reply is still expected.
 func (cs *Calls) unanswered() bool {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
-	return len(cs.waiting)+cs.givenUp > 0
+	return len(cs.waiting)+cs.abandoned > 0
 }
 
-// Late receives answers that no caller waits for any more. It frees only the slot of a call
-// that was given up: any other still has a caller, who frees it.
+// Late handles a reply for which no caller waits. It frees a slot only if a call was abandoned. Every other
+// slot is freed by its caller.
 func (cs *Calls) Late() {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
-	if cs.givenUp > 0 {
-		cs.givenUp--
+	if cs.abandoned > 0 {
+		cs.abandoned--
 		<-cs.slots
 	}
 }
@@ -146,9 +145,9 @@ func (cs *Calls) Fail(err error) {
 	}
 }
 
-// Wait waits for the answer. When ctx ends, cancel asks the queue manager to end
-// the call, which then answers at once; nil cancel gives the call up. An answer
-// that was a success counts, so that a message that was got is not lost.
+// Wait waits for the reply to c. If ctx ends first, Wait calls cancel, which makes the queue manager reply at
+// once. If cancel is nil, the call is abandoned. A successful reply is returned even after a cancellation, so
+// that a message is not lost.
 func (cs *Calls) Wait(ctx context.Context, c *Call, tag uint64, cancel func() error) (Reply, error) {
 	select {
 	case <-c.done:
@@ -175,15 +174,15 @@ func (cs *Calls) Wait(ctx context.Context, c *Call, tag uint64, cancel func() er
 	return Reply{}, ctx.Err()
 }
 
-// ConnectionBroken is the result of calls after the queue manager has gone.
+// ConnectionBroken returns the error (2009) for calls after the connection was lost.
 func ConnectionBroken(detail string) error {
 	return &mqi.Error{CompCode: mqi.MQCC_FAILED, Reason: mqi.MQRC_CONNECTION_BROKEN, Op: "MQI", Detail: detail}
 }
 
-// ErrDisconnected is the result of calls after MQDISC. It is never changed.
+// ErrDisconnected is the error for calls after MQDISC. It must not be modified.
 var ErrDisconnected = &mqi.Error{CompCode: mqi.MQCC_FAILED, Reason: mqi.MQRC_HCONN_ERROR, Op: "MQI", Detail: "the connection was disconnected"}
 
-// MayWait reports whether the machine can hold the answer back for longer than a sync.
+// MayWait reports whether the reply to req can take longer than a disk sync.
 func MayWait(req api.Request) bool {
 	switch req.(type) {
 	case api.GetReq, *api.GetReq, api.OpenReq, api.PutReq, *api.PutReq, api.ExplainReq, api.CollectReq:

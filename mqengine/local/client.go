@@ -11,11 +11,11 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// Port is how the calls of one connection reach their queue manager: straight
-// into its mailbox, or over a socket.
+// Port carries the calls of one connection to the queue manager, either directly to its mailbox or over a
+// socket.
 type Port interface {
-	// RoundTrip sends a request and waits for its answer. ctx ends the wait; a
-	// call that the machine can cancel is cancelled first.
+	// RoundTrip sends a request and waits for its reply. If ctx ends, it cancels the call where possible and
+	// stops waiting.
 	RoundTrip(ctx context.Context, req api.Request, body []byte) (Reply, error)
 	SampleSince(ctx context.Context, since uint64) (*Sample, error)
 	Subscribe(ctx context.Context) (<-chan Change, error)
@@ -24,17 +24,17 @@ type Port interface {
 	Leave(ctx context.Context) error
 }
 
-// client is a Conn over any port: it turns answers into results and errors.
+// client implements Conn on top of a Port. It converts replies to results and errors.
 type client struct {
 	Port
 
 	mu      sync.Mutex
-	objects map[Handle]string // for error texts
+	objects map[Handle]string // object names, for error messages
 }
 
 var _ Conn = (*client)(nil)
 
-// NewClient makes a Conn of a port.
+// NewClient returns a Conn that uses p.
 func NewClient(p Port) Conn { return &client{Port: p, objects: make(map[Handle]string)} }
 
 func (c *client) Open(ctx context.Context, od mqi.OD, options int32) (Handle, api.OpenResult, error) {
@@ -87,7 +87,7 @@ func (c *client) put(ctx context.Context, op string, req *api.PutReq, body []byt
 		object = c.object(req.Handle)
 	}
 	if err := CallError(op, object, &rep, err); err != nil {
-		return res, err // a warning has a result
+		return res, err // the result is valid if err is a warning
 	}
 	return api.PutResult{}, noResult(op, object)
 }
@@ -171,7 +171,7 @@ func (c *client) Disconnect(ctx context.Context) error {
 	return nil
 }
 
-// do is a round trip whose failed answer is an error.
+// do makes a round trip and converts a failed reply to an error.
 func (c *client) do(ctx context.Context, op, object string, req api.Request) (Reply, error) {
 	rep, err := c.RoundTrip(ctx, req, nil)
 	return rep, CallError(op, object, &rep, err)
@@ -183,7 +183,8 @@ func (c *client) object(h Handle) string {
 	return c.objects[h]
 }
 
-// CallError is the error of a call: that of the way there, or the answer's.
+// CallError returns the error of a call, labelled with op and object. That is err if the round trip failed,
+// and otherwise the reply's warning or failure, if any.
 func CallError(op, object string, rep *Reply, err error) error {
 	if err == nil {
 		if rep.CompCode == mqi.MQCC_OK {

@@ -11,28 +11,29 @@ import (
 // Handle is an open object of one connection.
 type Handle = uint32
 
-// Message is a message with its body, as MQGET gives it and MQPUT takes it. A zero MD
-// is put as mqi.NewMD.
+// Message is a message with its body, as used by MQGET and MQPUT. A put treats a zero MD as mqi.NewMD.
 type Message struct {
 	MD    mqi.MD
 	Props []mqi.Property
 	Body  []byte
-	// Length is the whole length of a message that was truncated.
+	// Length is the full length of the message, even if Body was truncated.
 	Length int
 }
 
-// Conn is a local application's connection: the same interface in this process
-// and over qm.sock. It is safe for concurrent use; calls are carried out in the
-// order in which they were made, and several may be outstanding. Errors are
-// *mqi.Error; a lost queue manager gives 2009 from then on. A cancelled context
-// ends a waiting call (CancelReq) and gives ctx's error.
+// Conn is a local application's connection, either in-process or over qm.sock. It is safe for concurrent use.
+// Several calls may be outstanding, and they are executed in the order in which they were made.
+//
+// Errors are *mqi.Error. After the queue manager is lost, every call fails with 2009. Cancelling the context
+// ends a waiting call, which then returns the context's error.
 type Conn interface {
 	Open(ctx context.Context, od mqi.OD, options int32) (Handle, api.OpenResult, error)
 	Close(ctx context.Context, h Handle, options int32) error
-	// Put and Put1: a message that was put with a warning comes with an *mqi.Error of MQCC_WARNING.
+	// Put and Put1 return both the result and an *mqi.Error with MQCC_WARNING if the put succeeds with a
+	// warning.
 	Put(ctx context.Context, h Handle, msg *Message, pmo mqi.PMO) (api.PutResult, error)
 	Put1(ctx context.Context, od mqi.OD, msg *Message, pmo mqi.PMO) (api.PutResult, error)
-	// Get: md holds the ids to match; a zero gmo takes a message of any length; a truncated message comes with an *mqi.Error of MQCC_WARNING.
+	// Get gets a message that matches the IDs in md. A zero gmo accepts a message of any length. A truncated
+	// message is returned together with an *mqi.Error with MQCC_WARNING.
 	Get(ctx context.Context, h Handle, md mqi.MD, gmo mqi.GMO) (*Message, error)
 	Commit(ctx context.Context) error
 	Back(ctx context.Context) error
@@ -42,13 +43,13 @@ type Conn interface {
 	// Explain reports where a message for a queue would go now, and why. It puts nothing and
 	// does not change the next choice.
 	Explain(ctx context.Context, req api.ExplainReq) (*api.Explanation, error)
-	// Sample gives the status of every local queue that changed after revision
-	// since (0 for all), from counters read without the actor.
+	// Sample returns the status of every local queue that changed after revision since, or of all queues if
+	// since is 0. It reads published counters and does not wait for other calls.
 	Sample(ctx context.Context, since uint64) (*Sample, error)
-	// Watch gives changes as they happen; slow readers see them merged per queue,
-	// never miss that there was one. The channel closes with the connection or ctx.
+	// Watch returns a channel of changes. If the reader is slow, changes of the same queue are merged, but
+	// never dropped. The channel closes when the connection or ctx ends.
 	Watch(ctx context.Context) (<-chan Change, error)
-	// QMgr is the name and QMID of the queue manager.
+	// QMgr returns the name and QMID of the queue manager.
 	QMgr() (name, qmid string)
 	// Disconnect is MQDISC: it commits, closes and waits.
 	Disconnect(ctx context.Context) error
@@ -56,9 +57,9 @@ type Conn interface {
 
 // Sample is a snapshot of local queues.
 type Sample struct {
-	Revision uint64 // give it as since next time
-	Full     bool   // all queues are in it; those not named are gone
-	Started  int64  // when the queue manager started, Unix ms: a changed value is a restart
+	Revision uint64 // pass it as since in the next call
+	Full     bool   // Queues is complete, so any queue not listed is gone
+	Started  int64  // start time of the queue manager in Unix ms; it changes with a restart
 	Queues   []QueueStatus
 	Deleted  []string // since the requested revision
 }
@@ -76,13 +77,13 @@ type QueueStatus struct {
 // ChangeKind is the kind of a Change.
 type ChangeKind byte
 
-// The kinds of Change. They may come combined as bits.
+// The kinds of Change. They are bits and may be combined.
 const (
 	ReadersChanged ChangeKind = 1 << iota
 	AttributesChanged
 	DepthHigh      // CURDEPTH passed QDEPTHHI, or the queue is full
-	DepthLow       // CURDEPTH came down to QDEPTHLO
-	ClusterChanged // an instance somewhere changed; Queue is blank
+	DepthLow       // CURDEPTH fell to QDEPTHLO
+	ClusterChanged // an instance of a cluster queue changed; Queue is blank
 )
 
 // Change is one event of a watch.

@@ -12,16 +12,16 @@ type EndMode struct {
 	// Controlled waits until no application has an object open or an unfinished unit of work.
 	// New connections are refused, and calls with FAIL_IF_QUIESCING get 2161.
 	Controlled bool
-	// Within bounds that wait: the end is immediate then. 0 waits for as long as it takes.
+	// Within limits that wait. After it, the end is immediate. 0 means no limit.
 	Within time.Duration
 }
 
-// Append encodes the mode; part of a second counts as one.
+// Append encodes the mode. Within is rounded up to whole seconds.
 func (m EndMode) Append(b []byte) []byte {
 	return wire.AppendUint(wire.AppendBool(b, m.Controlled), uint64((m.Within+time.Second-1)/time.Second))
 }
 
-// endWithinMax is the longest wait that a controlled end may be given.
+// endWithinMax caps a decoded EndMode.Within.
 const endWithinMax = 365 * 24 * time.Hour
 
 func readEndMode(r *wire.Reader) EndMode {

@@ -10,8 +10,8 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// Explain tells where a message would go that were put now, and why. A name that
-// leads nowhere is an *mqi.Error whose detail says what to do.
+// Explain reports where a message would go if it were put now, and why. If the name cannot be resolved, the
+// error is an *mqi.Error whose detail suggests a fix.
 func (c *client) Explain(ctx context.Context, req api.ExplainReq) (*api.Explanation, error) {
 	rep, err := c.do(ctx, "EXPLAIN", req.Queue, req)
 	if err != nil {
@@ -35,7 +35,7 @@ func readExplain(r *wire.Reader) api.ExplainReq {
 	return api.ExplainReq{Queue: r.String(), QMgr: r.String(), Bind: r.Int32(), Arriving: r.Bool(), Moving: r.Bool()}
 }
 
-// appendExplanation sends the text that programs read anyway.
+// appendExplanation encodes the result as JSON, since that format exists anyway for the command's output.
 func appendExplanation(b []byte, res *api.Explanation) ([]byte, error) {
 	text, err := json.Marshal(res)
 	if err != nil {

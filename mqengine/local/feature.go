@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Feature is an addition to the protocol that only travels between two sides which
-// both have it, so that programs and queue managers of different releases work together.
+// Feature is a protocol extension. It is used only if both sides support it, so that programs and queue
+// managers of different releases work together.
 type Feature uint64
 
 const (
@@ -37,7 +37,7 @@ const (
 	// FeatureQTime is QueueCounts.QTime in samples.
 	FeatureQTime
 
-	// AllFeatures are those that this build has.
+	// AllFeatures are the features that this build supports.
 	AllFeatures = 1<<iota - 1
 
 	// Features are those up to FeatureChangeLog.
@@ -72,7 +72,7 @@ func withoutBacklog(req api.Request) api.Request {
 	return req
 }
 
-// appendMoveFate appends what FeatureFate added to the result of a move.
+// appendMoveFate appends the fields of a MoveResult that FeatureFate added.
 func appendMoveFate(b []byte, res *api.MoveResult) []byte {
 	b = wire.AppendInt(b, int64(res.NoRoom))
 	b = wire.AppendInt(b, int64(res.TooLong))

@@ -10,7 +10,7 @@ import (
 )
 
 // The port has no link, so the test also fails if anything is sent.
-func TestSend_ChangeLogOfAnOlderRelease_IsRefusedHere(t *testing.T) {
+func TestSend_ChangeLogWithoutFeature_RefusedByClient(t *testing.T) {
 	t.Parallel()
 	var p SocketPort
 	err := p.send(1, api.CommandReq{Command: &mqsc.Command{Verb: "DISPLAY", Noun: "CLUSLOG", Name: "*"}}, nil)

@@ -7,21 +7,21 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// ProtocolVersion is the version of the local protocol that this build speaks.
-// PROTOCOL.md describes it; a change that an older side cannot read raises it.
+// ProtocolVersion is the version of the local protocol that this build implements; see PROTOCOL.md. It is
+// raised for any change that an older side cannot read.
 const ProtocolVersion = 2
 
 // Bounds of the local protocol. Both sides check them.
 const (
 	// MaxFrame holds the longest message that MQ allows (100 MB) with its descriptor and properties.
 	MaxFrame = 100<<20 + 1<<20
-	// MaxFirstFrame is the longest hello: names and numbers.
+	// MaxFirstFrame is the maximum size of a hello, which contains only names and numbers.
 	MaxFirstFrame = 32 << 10
 	// MaxOutstanding is how many calls of one connection may wait for their answer.
 	MaxOutstanding = 256
 	// MaxUnread is how many bytes of answers may wait for a client that does not read them.
 	MaxUnread = 128 << 20
-	// MaxCommand is the longest MQSC command, as runmqsc has it.
+	// MaxCommand is the maximum length of an MQSC command, as in runmqsc.
 	MaxCommand = 32 << 10
 	// MaxName bounds APPLTAG, the owner's token and every other name of a hello.
 	MaxName = 256
@@ -30,8 +30,8 @@ const (
 // Kind is the kind of a frame.
 type Kind byte
 
-// Frames of the client. Each but hello carries a tag, and each but hello and
-// cancel has exactly one reply with the same tag.
+// Frames from the client. All except hello carry a tag. All except hello and cancel get exactly one reply,
+// which has the same tag.
 const (
 	KindHello Kind = iota + 1
 	KindOpen
@@ -54,7 +54,7 @@ const (
 	KindReaders
 )
 
-// Frames of the server.
+// Frames from the server.
 const (
 	KindWelcome Kind = iota + 64
 	KindRefuse
@@ -90,7 +90,7 @@ type Refusal struct {
 	Text   string
 }
 
-// Encode gives the frame.
+// Encode returns the hello as a frame.
 func (h *Hello) Encode() []byte {
 	b := []byte{byte(KindHello)}
 	b = wire.AppendUint(b, uint64(h.Version))
@@ -120,14 +120,14 @@ func DecodeHello(frame []byte) (Hello, error) {
 	if err := r.Err(); err != nil {
 		return Hello{}, fmt.Errorf("hello: %w", err)
 	}
-	// What a later version adds is after what we know, so what is left over is no fault.
+	// Trailing bytes are allowed, because later versions append their fields.
 	if len(h.QMgr) > MaxName || len(h.Tag) > MaxName || len(h.Owner) > MaxName || len(h.Principal) > MaxName {
 		return Hello{}, fmt.Errorf("hello: a name is longer than %d bytes", MaxName)
 	}
 	return h, nil
 }
 
-// Encode gives the frame.
+// Encode returns the welcome as a frame.
 func (w *Welcome) Encode() []byte {
 	b := []byte{byte(KindWelcome)}
 	b = wire.AppendUint(b, uint64(w.Version))
@@ -136,14 +136,14 @@ func (w *Welcome) Encode() []byte {
 	return wire.AppendUint(b, uint64(w.Features))
 }
 
-// Encode gives the frame.
+// Encode returns the refusal as a frame.
 func (f *Refusal) Encode() []byte {
 	b := []byte{byte(KindRefuse)}
 	b = wire.AppendInt(b, int64(f.Reason))
 	return wire.AppendString(b, f.Text)
 }
 
-// DecodeWelcome reads the server's answer to a hello: a refusal comes as an *mqi.Error.
+// DecodeWelcome decodes the server's answer to a hello. It returns a refusal as an *mqi.Error.
 func DecodeWelcome(frame []byte) (Welcome, error) {
 	r := wire.NewReader(frame)
 	switch k := Kind(r.Byte()); k {

@@ -7,8 +7,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Presence bits of a message descriptor: a field travels only if it differs
-// from MQMD_DEFAULT, which nearly all of them do not.
+// Presence bits of a message descriptor. A field is sent only if it differs from MQMD_DEFAULT, which is rare.
 const (
 	mdReport = 1 << iota
 	mdMsgType
@@ -39,9 +38,9 @@ const (
 	mdEnd
 )
 
-var defaultMD = mqi.NewMD() // never written
+var defaultMD = mqi.NewMD() // read-only
 
-// mdInts are the integer fields in the order of their bits, strings and identifiers left out.
+// mdInts returns the integer fields of md in the order of mdIntBits.
 func mdInts(md *mqi.MD) [14]*int32 {
 	return [14]*int32{
 		&md.Report, &md.MsgType, &md.Expiry, &md.Feedback, &md.Encoding, &md.CodedCharSetId,
@@ -128,7 +127,7 @@ func appendMD(b []byte, md *mqi.MD) []byte {
 	return b
 }
 
-// readMD reads a descriptor into md. An unknown bit is a fault: what it stands for cannot be skipped.
+// readMD decodes a descriptor into md. An unknown bit is an error, because its field cannot be skipped.
 func readMD(r *wire.Reader, md *mqi.MD) error {
 	*md = defaultMD
 	mask := r.Uint()
@@ -183,7 +182,7 @@ func appendProps(b []byte, props []mqi.Property) []byte {
 	return b
 }
 
-// readProps copies the values: the frame's memory belongs to the body.
+// readProps decodes message properties. It copies the values, because the message body owns the frame's memory.
 func readProps(r *wire.Reader) []mqi.Property {
 	n := r.Count(3)
 	if n == 0 {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// The page names every frame by the number that it has.
+// PROTOCOL.md lists every kind of frame with its number.
 func TestProtocolPage_KindsOfFrames(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("PROTOCOL.md")

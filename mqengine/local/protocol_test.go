@@ -51,7 +51,7 @@ func drawProps(t *rapid.T) []mqi.Property {
 	return props
 }
 
-// Every field of a descriptor survives the wire, and a default one costs one byte.
+// Every field of a descriptor survives encoding and decoding, and a default descriptor takes one byte.
 func TestMD_RoundTrip(t *testing.T) {
 	t.Parallel()
 	if b := appendMD(nil, &defaultMD); len(b) != 1 {
@@ -202,7 +202,7 @@ func replyCases() []Reply {
 		{Tag: 7, Features: FeatureFate, Result: &api.InstancesResult{Instances: []api.Instance{{Queue: "Q"}}, SeenBy: []string{"QM3"}, NotYet: []string{"QM1", "QM4"}}},
 		{Tag: 6, Features: FeatureFate, Result: &api.MoveResult{KeptBackedOut: 3}},
 		{Tag: 10, Result: &api.TransferResult{KeptBackedOut: 3}},
-		{Tag: 10, Result: &api.TransferResult{KeptBackedOut: -3}}, // what can be read can be written again
+		{Tag: 10, Result: &api.TransferResult{KeptBackedOut: -3}}, // every decodable value must also be encodable
 		{Tag: 10, Result: &api.TransferResult{Undone: []api.MoveKey{{PutDateTime: 4}}}},
 		{Tag: 10, Result: &api.TransferResult{
 			Moved:   []api.Moved{{Key: api.MoveKey{MsgId: mqi.MsgId{1}, PutDateTime: 5}, QMgr: "QM3"}},
@@ -257,7 +257,7 @@ func TestReply_RoundTrip(t *testing.T) {
 			continue
 		}
 		if list != nil {
-			t.Errorf("%T: a reply came as events", want.Result)
+			t.Errorf("%T: a reply was decoded as events", want.Result)
 		}
 		if diff := cmp.Diff(want, got, cmp.AllowUnexported(Reply{}, SampleRows{})); diff != "" {
 			t.Errorf("%T: %s", want.Result, diff)
@@ -321,7 +321,7 @@ func TestDecode_Malformed_Refused(t *testing.T) {
 	}
 }
 
-// sampleFrames has one valid frame at least of each kind that a client sends after its hello.
+// sampleFrames returns at least one valid frame of each kind that a client sends after its hello.
 func sampleFrames(tb testing.TB) (frames [][]byte) {
 	tb.Helper()
 	command, bad := mqsc.Parse("DISPLAY QLOCAL(*) WHERE(CURDEPTH GT 0)")
@@ -348,7 +348,7 @@ func sampleFrames(tb testing.TB) (frames [][]byte) {
 		EndMode{Controlled: true, Within: time.Minute}.Append(AppendHead(nil, KindEnd, 3)))
 }
 
-// The seeds of the fuzzer, and those of the hostile session, leave no kind out.
+// sampleFrames, which seeds the fuzzer, covers every kind of frame.
 func TestSampleFrames_EveryKind(t *testing.T) {
 	t.Parallel()
 	seen := map[Kind]bool{KindHello: true}
@@ -367,7 +367,7 @@ func TestSampleFrames_EveryKind(t *testing.T) {
 	}
 }
 
-// Whatever a client sends is refused or means the same when it is sent again.
+// Any client frame either fails to decode, or is unchanged by encoding and decoding it again.
 func FuzzDecodeRequest(f *testing.F) {
 	for _, frame := range sampleFrames(f) {
 		f.Add(frame)
@@ -412,8 +412,7 @@ func FuzzDecodeRequest(f *testing.F) {
 	})
 }
 
-// A row says at most once what becomes of its attributes, and nothing that this
-// version does not know.
+// A row is invalid if it sets both rowAttributes and rowKnown, or an unknown bit.
 func TestRowBits(t *testing.T) {
 	t.Parallel()
 	for bits := range 256 {
@@ -455,7 +454,7 @@ func FuzzDecodeAnswer(f *testing.F) {
 		if err != nil {
 			t.Fatalf("%x decodes but %x does not: %v", frame, b, err)
 		}
-		again.Features = rep.Features // only says whether optional fields followed, and empty ones may be left out
+		again.Features = rep.Features // Features only records which optional fields were present; empty ones may be omitted
 		if diff := cmp.Diff(rep, again, cmp.AllowUnexported(Reply{}, SampleRows{})); diff != "" {
 			t.Error(diff)
 		}
@@ -463,7 +462,7 @@ func FuzzDecodeAnswer(f *testing.F) {
 }
 
 // A client without FeatureDetails would refuse the additional bytes.
-func TestSampleRow_DetailsTravelOnlyWithTheFeature(t *testing.T) {
+func TestSampleRow_DetailsNeedFeature(t *testing.T) {
 	t.Parallel()
 	sent := QueueStatus{Name: "Q", Attributes: &api.QueueAttributes{DepthTrigger: true}}
 	sent.Readers = []api.Reader{{Tag: "billing", User: "app1", Host: "10.0.0.7"}}
@@ -478,7 +477,7 @@ func TestSampleRow_DetailsTravelOnlyWithTheFeature(t *testing.T) {
 }
 
 // A client without FeatureTriggers would refuse the additional bytes.
-func TestSampleRow_TriggersTravelOnlyWithTheFeature(t *testing.T) {
+func TestSampleRow_TriggersNeedFeature(t *testing.T) {
 	t.Parallel()
 	sent := api.QueueAttributes{DepthTrigger: true, TrigType: "DEPTH", InitQ: "INIT", Process: "PAY", TrigDepth: 25, Created: "2026-05-04 10.00.00"}
 	for triggers, want := range map[bool]api.QueueAttributes{true: sent, false: {DepthTrigger: true}} {

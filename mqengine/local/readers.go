@@ -8,9 +8,9 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Readers lists the applications that have a local queue open for input, and ends the
-// connections of those that the request is for. It is no method of Conn, which others
-// implement: ask a connection whether it has it.
+// Readers lists the applications that have a local queue open for input, and ends the connections that req
+// selects. It is not part of Conn, because a new method would break other implementations. Use a type
+// assertion to reach it.
 func (c *client) Readers(ctx context.Context, req api.ReadersReq) (*api.ReadersResult, error) {
 	rep, err := c.do(ctx, "READERS", req.Queue, req)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// resultKind says what a reply carries after its codes.
+// resultKind identifies the result that follows a reply's completion and reason codes.
 type resultKind byte
 
 const (
@@ -27,21 +27,20 @@ const (
 	resultReaders
 )
 
-// Reply is an answer as the caller sees it, in this process or from the socket.
+// Reply is the answer to a call, whether in-process or over the socket.
 type Reply struct {
 	Tag      uint64
 	CompCode mqi.CompCode
 	Reason   mqi.Reason
 	Detail   string
-	Result   any    // as api.Reply, or *sampleRows
-	Body     []byte // of a message that was got
-	// Features that both sides support. Fields that an older client does not know are not
-	// sent.
+	Result   any    // a result type of package api, mqsc.Result or *SampleRows
+	Body     []byte // the message data of an MQGET
+	// Features are those that both sides support. Fields that an older client does not know are not sent.
 	Features Feature
 }
 
-// Interner gives one string for equal bytes, so that the same queue name in
-// every answer costs no memory. It keeps a bounded number. Not safe for concurrent use.
+// Interner returns the same string for equal bytes, so that a queue name repeated in every reply is allocated
+// only once. Its size is bounded. It is not safe for concurrent use.
 type Interner map[string]string
 
 func (in Interner) string(b []byte) string {
@@ -56,8 +55,8 @@ func (in Interner) string(b []byte) string {
 	return s
 }
 
-// AppendReply appends the frame of an answer, all but the body of a message,
-// which follows everything else.
+// AppendReply appends the frame of a reply, without the message body. The caller sends the body as the rest of
+// the frame.
 func AppendReply(b []byte, rep *Reply) ([]byte, error) {
 	b = AppendHead(b, KindReply, rep.Tag)
 	b = append(b, byte(rep.CompCode))
@@ -80,7 +79,7 @@ func AppendReply(b []byte, rep *Reply) ([]byte, error) {
 		b = appendMoveResult(append(b, byte(resultMove)), res)
 		if rep.Features&FeatureFate != 0 {
 			b = appendMoveFate(b, res)
-			if res.KeptBackedOut != 0 { // asked for, so it is understood
+			if res.KeptBackedOut != 0 { // only set for a client that requested it, and so can decode it
 				b = wire.AppendInt(b, int64(res.KeptBackedOut))
 			}
 		}
@@ -92,7 +91,7 @@ func AppendReply(b []byte, rep *Reply) ([]byte, error) {
 				b = wire.AppendInt(b, int64(res.Instances[i].MaxMsgL))
 			}
 		}
-		if len(res.SeenBy)+len(res.NotYet) > 0 { // asked for, so it is understood
+		if len(res.SeenBy)+len(res.NotYet) > 0 { // only set for a client that requested it, and so can decode it
 			b = appendStrings(appendStrings(b, res.SeenBy), res.NotYet)
 		}
 		return b, nil

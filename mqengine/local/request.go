@@ -14,16 +14,16 @@ import (
 type Frame struct {
 	Kind Kind
 	Tag  uint64
-	// Req is the request for the machine, for kinds that it answers. A put is in put until its
-	// body has a number.
+	// Req is the request, for the kinds that the machine handles. A put is in Put instead, because its body
+	// needs an ID first.
 	Req api.Request
 	Put *api.PutReq
 	// Body is the message of a put. It aliases the frame.
 	Body []byte
-	// Since and attributes belong to a sample.
+	// Since and Attributes are the parameters of KindSample.
 	Since      uint64
 	Attributes bool // send every row's attributes, also unchanged ones
-	// End is how the queue manager is to End.
+	// End is the parameter of KindEnd.
 	End EndMode
 }
 
@@ -35,8 +35,8 @@ func AppendHead(b []byte, k Kind, tag uint64) []byte {
 	return wire.AppendUint(append(b, byte(k)), tag)
 }
 
-// AppendRequest appends the frame of a request that the machine answers, all
-// but the body of a put: that follows everything else and needs no length.
+// AppendRequest appends the frame of a request for the machine, without the body of a put. The caller sends the
+// body as the rest of the frame.
 func AppendRequest(b []byte, tag uint64, req api.Request) ([]byte, error) {
 	switch q := req.(type) {
 	case *api.PutReq:
@@ -153,7 +153,7 @@ func (c *Frame) decodePut(r *wire.Reader) error {
 func readHandle(r *wire.Reader) uint32 {
 	v := r.Uint()
 	if v != uint64(uint32(v)) {
-		return ^uint32(0) // no such handle: the machine says 2019
+		return ^uint32(0) // an invalid handle, which the machine rejects with 2019
 	}
 	return uint32(v)
 }
@@ -178,8 +178,8 @@ func readGet(r *wire.Reader) (api.Request, error) {
 	return q, err
 }
 
-// appendCommand sends a command as its canonical text, so that whatever comes
-// over a socket passes the one parser with its checks.
+// appendCommand encodes a command as its canonical text, so that every command from a socket goes through the
+// MQSC parser and its checks.
 func appendCommand(b []byte, cmd *mqsc.Command) ([]byte, error) {
 	text := cmd.String()
 	if len(text) > MaxCommand {

@@ -8,30 +8,31 @@ import (
 	"github.com/situationd/situationd/mqengine/internal/wire"
 )
 
-// SampleRows is a sample as it travels: attributes only where the client does
-// not have them yet, since they hardly ever change and counters always do.
+// SampleRows is the wire form of a sample. Attributes rarely change, so they are sent only if the client does
+// not have them yet.
 type SampleRows struct {
 	Sample
 	// Known marks rows whose attributes the client has from its last sample.
 	Known []bool
-	// Counts: the client reads the numbers of gets and puts.
+	// Counts is set if the client has FeatureCounts.
 	Counts bool
-	// Details: the client has FeatureDetails. They follow at the end of their parts.
+	// Details is set if the client has FeatureDetails. Those fields come last in the readers and the
+	// attributes.
 	Details bool
-	// Triggers: the client has FeatureTriggers. Its attributes follow the details.
+	// Triggers is set if the client has FeatureTriggers. Those fields follow the details.
 	Triggers bool
-	// QTime: the client has FeatureQTime.
+	// QTime is set if the client has FeatureQTime.
 	QTime bool
 }
 
 // Bits of a row.
 const (
 	rowAttributes = 1 << iota // attributes follow
-	rowKnown                  // the client has them
+	rowKnown                  // the client already has the attributes
 	rowMonQ
 	rowCounts
 	rowQTime
-	rowEnd // the first that means nothing
+	rowEnd // the first unused bit
 )
 
 func (s *SampleRows) append(b []byte) []byte {
@@ -61,7 +62,7 @@ func readSampleRows(r *wire.Reader) *SampleRows {
 	return s
 }
 
-// rowMin is the least that a row takes.
+// rowMin is the minimum size of an encoded row.
 const rowMin = 12
 
 // sharedParts decodes equal parts of rows once: thousands of queues have the
@@ -113,8 +114,8 @@ func (s *SampleRows) appendRow(b []byte, q *QueueStatus, known bool) []byte {
 	return b
 }
 
-// appendSized appends a part with its length before it, so that a reader can
-// compare it as a whole. Most parts are shorter than 128 bytes.
+// appendSized appends a part with a length prefix, so that the decoder can look it up as a whole. It reserves
+// one byte for the prefix, since most parts are shorter than 128 bytes.
 func appendSized(b []byte, part func([]byte) []byte) []byte {
 	at := len(b)
 	b = part(append(b, 0))
@@ -125,14 +126,14 @@ func appendSized(b []byte, part func([]byte) []byte) []byte {
 	}
 	var head [10]byte
 	size := binary.PutUvarint(head[:], uint64(n))
-	b = append(b, head[:size-1]...) // room
+	b = append(b, head[:size-1]...) // make room for the longer prefix
 	copy(b[at+size:], b[at+1:at+1+n])
 	copy(b[at:], head[:size])
 	return b
 }
 
-// readRow reports whether the client has the attributes already. An unknown bit is
-// a fault: what it stands for cannot be skipped.
+// readRow decodes a row, and reports whether the client already has its attributes. An unknown bit is an error,
+// because its field cannot be skipped.
 func (p *sharedParts) readRow(r *wire.Reader, q *QueueStatus) (known bool) {
 	bits := r.Byte()
 	if bits >= rowEnd || bits&rowAttributes != 0 && bits&rowKnown != 0 {
@@ -201,19 +202,19 @@ func (p *sharedParts) readReaders(r *wire.Reader) []api.Reader {
 			list[i].User, list[i].Host = in.String(), in.String()
 		}
 	}
-	p.fault(r, in)
+	p.checkPart(r, in)
 	p.readers[string(part)] = list
 	return list
 }
 
-// fault makes a part that is not sound a fault of the whole.
-func (p *sharedParts) fault(r, part *wire.Reader) {
+// checkPart fails r if part was not decoded completely and without error.
+func (p *sharedParts) checkPart(r, part *wire.Reader) {
 	if err := part.Done(); err != nil {
 		r.Fail(err)
 	}
 }
 
-// The fields of QueueAttributes by type, in the order in which they travel.
+// attributeFields returns the fields of a by type, in wire order.
 func attributeFields(a *api.QueueAttributes) ([4]*bool, [8]*int, [8]*string) {
 	return [4]*bool{&a.Put, &a.Get, &a.Trigger, &a.Share},
 		[8]*int{&a.ClwlRank, &a.ClwlPrty, &a.MaxDepth, &a.MaxMsgL, &a.BoThresh, &a.QDepthHi, &a.QDepthLo, &a.DefPrty},
@@ -268,7 +269,7 @@ func (p *sharedParts) readAttributes(r *wire.Reader) *api.QueueAttributes {
 	if in.Len() > 0 {
 		a.TrigType, a.InitQ, a.Process, a.Created, a.TrigDepth = in.String(), in.String(), in.String(), in.String(), int(in.Int32())
 	}
-	p.fault(r, in)
+	p.checkPart(r, in)
 	p.attrs[string(part)] = a
 	return a
 }

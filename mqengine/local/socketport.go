@@ -18,13 +18,13 @@ type SocketPort struct {
 	link     transport.Link
 	name     string
 	qmid     string
-	has      Feature // of both sides
+	features Feature // the features that both sides support
 	calls    *Calls
 	answers  answers
 	reader   sync.WaitGroup
 	bufs     sync.Pool
 	once     sync.Once
-	left     atomic.Bool // we disconnected, so the end of the connection is no loss
+	left     atomic.Bool // the client disconnected, so the end of the link is expected
 	flushing atomic.Bool // a caller is about to flush the link
 
 	hub     *WatchHub // this connection's watchers, fed by the reader
@@ -35,7 +35,7 @@ type SocketPort struct {
 	watches bool // the queue manager sends events
 
 	sampleMu sync.Mutex
-	sampled  uint64 // revision of which attrs is complete; 0: it is not
+	sampled  uint64 // the revision for which attrs is complete; 0 for none
 	attrs    map[string]*api.QueueAttributes
 }
 
@@ -61,7 +61,7 @@ func Greet(link transport.Link, name string, appl api.Appl) (*SocketPort, error)
 		}
 		return nil, mqi.Errorf("MQCONN", name, mqi.MQRC_Q_MGR_NOT_AVAILABLE, "%v", err)
 	}
-	p := &SocketPort{link: link, name: w.QMgr, qmid: w.QMID, has: w.Features, calls: NewCalls(), hub: NewWatchHub()}
+	p := &SocketPort{link: link, name: w.QMgr, qmid: w.QMID, features: w.Features, calls: NewCalls(), hub: NewWatchHub()}
 	p.bufs.New = func() any { return new([]byte) }
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	p.answers = answers{link: link, calls: p.calls, hub: p.hub, lose: p.lose, turn: make(chan struct{}, 1), names: make(Interner)}
@@ -69,7 +69,7 @@ func Greet(link transport.Link, name string, appl api.Appl) (*SocketPort, error)
 	return p, nil
 }
 
-// lose ends everything that waits. The reader does it, and the disconnect.
+// lose fails all calls and ends all watches. It runs when the link is lost, and in Close.
 func (p *SocketPort) lose(err error) {
 	if p.left.Load() {
 		err = ErrDisconnected
@@ -102,30 +102,30 @@ func (p *SocketPort) RoundTrip(ctx context.Context, req api.Request, body []byte
 }
 
 func (p *SocketPort) send(tag uint64, req api.Request, body []byte) error {
-	if c, ok := req.(api.CommandReq); ok && p.has&FeatureChangeLog == 0 && c.Command.Noun == "CLUSLOG" {
+	if c, ok := req.(api.CommandReq); ok && p.features&FeatureChangeLog == 0 && c.Command.Noun == "CLUSLOG" {
 		return errNoChangeLog
 	}
 	buf := p.bufs.Get().(*[]byte)
 	defer p.bufs.Put(buf)
-	if move, ok := req.(api.MoveReq); ok && p.has&FeatureFate == 0 {
+	if move, ok := req.(api.MoveReq); ok && p.features&FeatureFate == 0 {
 		move.Run, move.Room = 0, nil // an older queue manager does not read them
 		req = move
 	}
-	if move, ok := req.(api.MoveReq); ok && p.has&FeatureSteps == 0 {
+	if move, ok := req.(api.MoveReq); ok && p.features&FeatureSteps == 0 {
 		move.Plan, move.Only = false, nil
 		req = move
 	}
-	if transfer, ok := req.(api.TransferReq); ok && transfer.Step != api.TransferWhole && p.has&FeatureSteps == 0 {
+	if transfer, ok := req.(api.TransferReq); ok && transfer.Step != api.TransferWhole && p.features&FeatureSteps == 0 {
 		return errNoSteps
 	}
-	if p.has&FeatureBacklog == 0 {
+	if p.features&FeatureBacklog == 0 {
 		req = withoutBacklog(req)
 	}
-	if in, ok := req.(api.InstancesReq); ok && p.has&FeatureHeard == 0 {
+	if in, ok := req.(api.InstancesReq); ok && p.features&FeatureHeard == 0 {
 		in.Heard = false
 		req = in
 	}
-	if _, ok := req.(api.ReadersReq); ok && p.has&FeatureReaders == 0 {
+	if _, ok := req.(api.ReadersReq); ok && p.features&FeatureReaders == 0 {
 		return errNoReaders
 	}
 	b, err := AppendRequest((*buf)[:0], tag, req)
@@ -136,7 +136,7 @@ func (p *SocketPort) send(tag uint64, req api.Request, body []byte) error {
 	return p.transmit(b, body)
 }
 
-// transmit sends a frame. A link that takes nothing any more is a lost queue manager.
+// transmit sends a frame. Any error but transport.ErrTooLong breaks the connection.
 func (p *SocketPort) transmit(parts ...[]byte) error {
 	err := p.write(parts)
 	if err == nil || errors.Is(err, transport.ErrTooLong) {
@@ -147,11 +147,11 @@ func (p *SocketPort) transmit(parts ...[]byte) error {
 	return lost
 }
 
-// busyCalls is the number of outstanding calls from which frames share system calls.
+// busyCalls is the number of outstanding calls at which write starts to batch frames.
 const busyCalls = 4
 
-// write passes a frame to the link. On a busy connection, answers wake many callers at
-// once: the first of them yields to the others, and then writes the frames of all.
+// write passes a frame to the link. On a busy connection, replies wake many callers at once. The first of them
+// yields so that the others can queue their frames, and then flushes them all in one system call.
 func (p *SocketPort) write(parts [][]byte) error {
 	link, ok := p.link.(transport.Batcher)
 	if !ok || len(p.calls.slots) < busyCalls || link.Queue(parts...) != nil {
@@ -165,14 +165,14 @@ func (p *SocketPort) write(parts [][]byte) error {
 	return nil
 }
 
-// ask sends a frame of the port's own and waits for its answer.
-func (p *SocketPort) ask(ctx context.Context, frame func(b []byte, tag uint64) []byte) (Reply, error) {
+// roundTripFrame sends a frame that is not an api.Request, and waits for the reply.
+func (p *SocketPort) roundTripFrame(ctx context.Context, frame func(b []byte, tag uint64) []byte) (Reply, error) {
 	c, tag, err := p.calls.Begin(ctx)
 	if err != nil {
 		return Reply{}, err
 	}
 	if err := p.transmit(frame(nil, tag)); err != nil {
-		<-c.done // transmit failed every call
+		<-c.done // transmit has failed all calls, including this one
 		_, _ = p.calls.end(c)
 		return Reply{}, err
 	}
@@ -180,13 +180,13 @@ func (p *SocketPort) ask(ctx context.Context, frame func(b []byte, tag uint64) [
 	return p.calls.Wait(ctx, c, tag, nil)
 }
 
-// SampleSince asks for attributes only when it has none of that revision: they
-// hardly ever change, and a SampleSince of many queues comes every second.
+// SampleSince returns the queues that changed after revision since. It requests unchanged attributes only if it
+// has none cached for that revision, because they rarely change and large samples are taken every second.
 func (p *SocketPort) SampleSince(ctx context.Context, since uint64) (*Sample, error) {
 	p.sampleMu.Lock()
 	defer p.sampleMu.Unlock()
 	whole := since == 0 || since != p.sampled
-	rep, err := p.ask(ctx, func(b []byte, tag uint64) []byte {
+	rep, err := p.roundTripFrame(ctx, func(b []byte, tag uint64) []byte {
 		b = wire.AppendUint(AppendHead(b, KindSample, tag), since)
 		return wire.AppendBool(b, whole)
 	})
@@ -197,14 +197,14 @@ func (p *SocketPort) SampleSince(ctx context.Context, since uint64) (*Sample, er
 	if !ok {
 		return nil, noResult("SAMPLE", "")
 	}
-	p.remember(rows, whole)
+	p.cacheAttributes(rows, whole)
 	return &rows.Sample, nil
 }
 
-// remember fills in the attributes that did not travel, and keeps those that did.
-func (p *SocketPort) remember(rows *SampleRows, whole bool) {
+// cacheAttributes fills in the attributes that the server omitted, and caches those that it sent.
+func (p *SocketPort) cacheAttributes(rows *SampleRows, whole bool) {
 	if whole && !rows.Full {
-		return // a part of a history that is not ours
+		return // an increment on a revision that the cache does not hold
 	}
 	if rows.Full {
 		p.attrs = make(map[string]*api.QueueAttributes, len(rows.Queues))
@@ -223,7 +223,7 @@ func (p *SocketPort) remember(rows *SampleRows, whole bool) {
 	p.sampled = rows.Revision
 }
 
-// Subscribe asks for events once; further watches of the connection share them.
+// Subscribe starts a watch. Only the first call requests events from the server; later watches share them.
 func (p *SocketPort) Subscribe(ctx context.Context) (<-chan Change, error) {
 	p.watchMu.Lock()
 	defer p.watchMu.Unlock()
@@ -232,8 +232,8 @@ func (p *SocketPort) Subscribe(ctx context.Context) (<-chan Change, error) {
 		return nil, ConnectionBroken("the connection has ended")
 	}
 	if !p.watches {
-		p.answers.events.Store(true) // also if the call is given up: events may come all the same
-		if _, err := p.ask(ctx, func(b []byte, tag uint64) []byte { return AppendHead(b, KindWatch, tag) }); err != nil {
+		p.answers.events.Store(true) // events may arrive even if the call is abandoned
+		if _, err := p.roundTripFrame(ctx, func(b []byte, tag uint64) []byte { return AppendHead(b, KindWatch, tag) }); err != nil {
 			w.Cancel()
 			return nil, err
 		}
@@ -257,7 +257,7 @@ func (p *SocketPort) Leave(ctx context.Context) error {
 	p.once.Do(func() {
 		p.left.Store(true)
 		var rep Reply
-		rep, err = p.ask(ctx, func(b []byte, tag uint64) []byte { return AppendHead(b, KindDisconnect, tag) })
+		rep, err = p.roundTripFrame(ctx, func(b []byte, tag uint64) []byte { return AppendHead(b, KindDisconnect, tag) })
 		if err == nil && rep.CompCode != mqi.MQCC_OK {
 			err = rep.Reason
 		}
@@ -269,9 +269,9 @@ func (p *SocketPort) Leave(ctx context.Context) error {
 	return err
 }
 
-// End asks the queue manager to End.
+// End asks the queue manager to end.
 func (p *SocketPort) End(ctx context.Context, mode EndMode) error {
-	_, err := p.ask(ctx, func(b []byte, tag uint64) []byte {
+	_, err := p.roundTripFrame(ctx, func(b []byte, tag uint64) []byte {
 		return mode.Append(AppendHead(b, KindEnd, tag))
 	})
 	return err
@@ -289,10 +289,10 @@ func (p *SocketPort) Close() error {
 	return err
 }
 
-// Names are those of the queue manager.
+// Names returns the queue manager's name and QMID.
 func (p *SocketPort) Names() (name, qmid string) { return p.name, p.qmid }
 
-// LinkOptions are the options of qm.sock.
+// LinkOptions returns the transport options for qm.sock.
 func LinkOptions() transport.Options {
 	return transport.Options{Protocol: transport.ProtocolLocal, MaxFrame: MaxFrame, SendQueue: MaxUnread, FirstFrame: MaxFirstFrame}
 }

@@ -11,7 +11,7 @@ import (
 // An older helper would end the connection, without a reason that a user can act on.
 func TestSend_StepsAreRefusedForAnOlderHelper(t *testing.T) {
 	t.Parallel()
-	p := &SocketPort{has: AllFeatures &^ FeatureSteps}
+	p := &SocketPort{features: AllFeatures &^ FeatureSteps}
 	p.bufs.New = func() any { return new([]byte) }
 	if err := p.send(1, api.TransferReq{Step: api.TransferPrepare}, nil); err == nil || !strings.Contains(err.Error(), "from the same release") {
 		t.Errorf("got %v", err)

@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// Transfer moves a unit of work over a connection to a queue manager without MOVE.
+// Transfer moves messages in one unit of work, on a queue manager that does not support MoveReq.
 func Transfer(ctx context.Context, p Port, req api.TransferReq) (*api.TransferResult, error) {
 	rep, err := p.RoundTrip(ctx, req, nil)
 	if err := CallError("TRANSFER", req.From, &rep, err); err != nil {
@@ -161,7 +161,7 @@ func appendTransferResult(b []byte, res *api.TransferResult) []byte {
 	b = appendRejections(b, res.Rejections)
 	b = appendOptionalKey(b, res.Last)
 	b = wire.AppendBool(b, res.BackedOut)
-	if res.KeptBackedOut != 0 || len(res.Undone) > 0 { // asked for, so it is understood
+	if res.KeptBackedOut != 0 || len(res.Undone) > 0 { // only set for a client that requested it, and so can decode it
 		b = appendMoveKeys(wire.AppendInt(b, int64(res.KeptBackedOut)), res.Undone)
 	}
 	return b

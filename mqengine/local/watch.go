@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// watchBatch is how many events travel in one frame.
+// watchBatch is the maximum number of events in one frame.
 const watchBatch = 1024
 
 // WatchHub distributes changes to watchers.
@@ -15,11 +15,11 @@ type WatchHub struct {
 	closed   bool
 }
 
-// Watcher is one subscription. It merges changes that its reader has not received yet by
-// queue, so it never holds more entries than there are queues.
+// Watcher is one subscription. It merges undelivered changes by queue, so it never holds more entries than
+// there are queues.
 type Watcher struct {
 	hub  *WatchHub
-	Wake chan struct{} // one token: something is pending, or the hub closed
+	Wake chan struct{} // holds a token when changes are pending or the watcher has ended
 
 	mu      sync.Mutex
 	pending map[string]ChangeKind
@@ -27,10 +27,10 @@ type Watcher struct {
 	closed  bool
 }
 
-// NewWatchHub makes a hub without watchers.
+// NewWatchHub returns an empty hub.
 func NewWatchHub() *WatchHub { return &WatchHub{watchers: make(map[*Watcher]struct{})} }
 
-// Subscribe adds a watcher; nil once the hub is closed.
+// Subscribe adds a watcher. It returns nil if the hub is closed.
 func (h *WatchHub) Subscribe() *Watcher {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -42,7 +42,7 @@ func (h *WatchHub) Subscribe() *Watcher {
 	return w
 }
 
-// Watched reports whether anybody listens.
+// Watched reports whether the hub has any watchers.
 func (h *WatchHub) Watched() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -106,7 +106,7 @@ func (w *Watcher) Cancel() {
 	w.end()
 }
 
-// Take gives up to watchBatch pending changes; false once the watcher has ended.
+// Take appends up to watchBatch pending changes to into. It returns false once the watcher has ended.
 func (w *Watcher) Take(into []Change) ([]Change, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

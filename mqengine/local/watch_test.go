@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// A reader that does not keep up sees changes merged per queue and misses none.
+// A slow reader gets the changes merged by queue, and misses none.
 func TestWatcher_Slow_Merged(t *testing.T) {
 	t.Parallel()
 	hub := NewWatchHub()
@@ -36,6 +36,6 @@ func TestWatcher_Slow_Merged(t *testing.T) {
 	}
 	wg.Wait()
 	if hub.Subscribe() != nil {
-		t.Error("a closed hub takes watchers")
+		t.Error("Subscribe succeeded on a closed hub")
 	}
 }

@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// Awaiter is a Link on which a wait for the next frame can be given up without harm.
+// Awaiter is a Link that supports a cancellable wait for the next frame.
 type Awaiter interface {
-	// Await waits until a frame begins to arrive, the link ends or ctx does. It reports whether
-	// a whole frame is there, so that Receive will not wait. It consumes nothing, and must not
-	// run beside Receive.
+	// Await waits until a frame begins to arrive, or the link or ctx ends. It reports whether a whole frame
+	// is buffered, so that Receive will not block. It consumes nothing, and must not run concurrently with
+	// Receive.
 	Await(ctx context.Context) bool
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// BenchmarkRoundTrip is a request of 1 KiB and a short answer, over a Unix
-// socket, with so many clients that have one request outstanding each.
+// BenchmarkRoundTrip measures a request of 1 KiB and a short reply over a Unix socket. Each client has one
+// request outstanding.
 func BenchmarkRoundTrip(b *testing.B) {
 	for _, clients := range []int{1, 16} {
 		b.Run(fmt.Sprint(clients), func(b *testing.B) {

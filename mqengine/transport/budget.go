@@ -2,10 +2,9 @@ package transport
 
 import "sync"
 
-// Budget bounds the bytes of long frames that the links of one listener receive
-// at the same time. A frame waits for its share, in the order in which they
-// began; meanwhile nothing more of it is read, so that the other side waits too.
-// The zero value and nil have no limit.
+// Budget limits the total size of the long frames that several links receive at the same time. Frames get
+// their shares in the order of their requests. A waiting frame is not read further, which blocks its sender
+// too. A nil or zero Budget has no limit.
 type Budget struct {
 	mu    sync.Mutex
 	size  int
@@ -13,21 +12,21 @@ type Budget struct {
 	queue []*share
 }
 
-// share is what one frame asked for.
+// share is one frame's request for a part of the budget.
 type share struct {
 	bytes int
 	ready chan struct{} // closed when it is granted
 }
 
-// NewBudget makes a budget. A frame longer than the whole of it goes alone.
+// NewBudget returns a budget of size bytes. A larger frame is admitted when no other frame holds a share.
 func NewBudget(size int) *Budget { return &Budget{size: size} }
 
-// take waits for a share; false if done was closed before it was granted.
+// take waits for a share. It returns false if done is closed first.
 func (b *Budget) take(bytes int, done <-chan struct{}) bool {
 	if b == nil || b.size == 0 {
 		return true
 	}
-	s := b.ask(bytes)
+	s := b.request(bytes)
 	select {
 	case <-s.ready:
 		return true
@@ -37,13 +36,13 @@ func (b *Budget) take(bytes int, done <-chan struct{}) bool {
 	case <-s.ready:
 		return true
 	case <-done:
-		b.leave(s)
+		b.cancel(s)
 		return false
 	}
 }
 
-// ask queues up for a share, which may be granted at once.
-func (b *Budget) ask(bytes int) *share {
+// request queues a request for a share, which may be granted at once.
+func (b *Budget) request(bytes int) *share {
 	s := &share{bytes, make(chan struct{})}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -52,11 +51,11 @@ func (b *Budget) ask(bytes int) *share {
 	return s
 }
 
-// fits: what is too long for the budget is not refused, but nothing is beside it.
+// fits reports whether a share can be granted now. An oversized share fits if the budget is unused.
 func (b *Budget) fits(bytes int) bool { return b.taken == 0 || b.taken+bytes <= b.size }
 
-// give returns a share.
-func (b *Budget) give(bytes int) {
+// release returns a share to the budget.
+func (b *Budget) release(bytes int) {
 	if b == nil || b.size == 0 || bytes == 0 {
 		return
 	}
@@ -66,7 +65,7 @@ func (b *Budget) give(bytes int) {
 	b.grant()
 }
 
-// grant serves those who wait, as far as it goes.
+// grant grants waiting requests in order, as long as they fit.
 func (b *Budget) grant() {
 	for len(b.queue) > 0 && b.fits(b.queue[0].bytes) {
 		b.taken += b.queue[0].bytes
@@ -75,8 +74,8 @@ func (b *Budget) grant() {
 	}
 }
 
-// leave takes a share back that nobody waits for any more.
-func (b *Budget) leave(s *share) {
+// cancel withdraws a request, or releases its share if it was already granted.
+func (b *Budget) cancel(s *share) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for i := range b.queue {
@@ -86,6 +85,6 @@ func (b *Budget) leave(s *share) {
 			return
 		}
 	}
-	b.taken -= s.bytes // it was granted at the same moment
+	b.taken -= s.bytes // granted concurrently with the cancellation
 	b.grant()
 }

@@ -17,9 +17,8 @@ func (s *share) granted() bool {
 	}
 }
 
-// Shares are granted in the order in which they were asked for, never more than
-// the budget holds but for one frame that is alone; nobody waits without need, and
-// all comes back.
+// Shares are granted in request order and never exceed the budget, except for a single oversized frame. No
+// request waits while it would fit, and all bytes are returned in the end.
 func TestBudget_Model(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -40,7 +39,7 @@ func TestBudget_Model(t *testing.T) {
 			}
 			for i, w := range waiting {
 				if w.granted() {
-					t.Fatalf("number %d was served before those that waited longer", i)
+					t.Fatalf("request %d was granted out of order", i)
 				}
 			}
 			if len(waiting) > 0 && (taken == 0 || taken+waiting[0].bytes <= size) {
@@ -49,25 +48,25 @@ func TestBudget_Model(t *testing.T) {
 		}
 		t.Repeat(map[string]func(*rapid.T){
 			"ask": func(t *rapid.T) {
-				waiting = append(waiting, b.ask(rapid.IntRange(1, 15).Draw(t, "bytes")))
+				waiting = append(waiting, b.request(rapid.IntRange(1, 15).Draw(t, "bytes")))
 			},
 			"give": func(t *rapid.T) {
 				if len(holding) > 0 {
 					i := rapid.IntRange(0, len(holding)-1).Draw(t, "who")
-					b.give(holding[i].bytes)
+					b.release(holding[i].bytes)
 					holding = append(holding[:i], holding[i+1:]...)
 				}
 			},
 			"leave": func(t *rapid.T) {
 				if len(waiting) > 0 {
 					i := rapid.IntRange(0, len(waiting)-1).Draw(t, "who")
-					b.leave(waiting[i])
+					b.cancel(waiting[i])
 					waiting = append(waiting[:i], waiting[i+1:]...)
 				}
 			},
 			"leave when it is granted": func(t *rapid.T) {
 				if len(holding) > 0 {
-					b.leave(holding[0])
+					b.cancel(holding[0])
 					holding = holding[1:]
 				}
 			},
@@ -75,7 +74,7 @@ func TestBudget_Model(t *testing.T) {
 		})
 		for len(holding)+len(waiting) > 0 {
 			settle(t)
-			b.give(holding[0].bytes)
+			b.release(holding[0].bytes)
 			holding = holding[1:]
 		}
 		if b.taken != 0 {
@@ -90,6 +89,6 @@ func TestBudget_None_NoLimit(t *testing.T) {
 		if !b.take(1<<40, nil) {
 			t.Error("refused")
 		}
-		b.give(1 << 40)
+		b.release(1 << 40)
 	}
 }

@@ -13,56 +13,56 @@ import (
 	"time"
 )
 
-// closeGrace is how long Close lets queued frames go out.
+// closeGrace is how long Close waits for queued frames to be sent.
 const closeGrace = time.Second
 
-// writeAtOnce is the most that a sender writes itself.
-const writeAtOnce = 32 << 10
+// directWriteMax is the most that Flush writes directly, without the writer goroutine.
+const directWriteMax = 32 << 10
 
 // keepBuffer is the largest send buffer that an idle link keeps.
 const keepBuffer = 256 << 10
 
-// readBuffer is what a link reads ahead.
+// readBuffer is the size of a link's read buffer.
 const readBuffer = 16 << 10
 
-// conn is a Link over any stream. One goroutine writes what Send and Offer
-// queued, all that waits in one write, so that frames of one turn share a system
-// call. Send spares it the waking where the stream takes a short frame at once.
+// conn is a Link over any stream. A writer goroutine sends all queued frames in one write, so that the frames
+// of one turn share a system call. Send and Flush write short frames directly if that does not block, to
+// avoid waking it.
 type conn struct {
-	nc     net.Conn        // changed once, by the first Receive of an accepted link that speaks TLS
-	tls    *tls.Conn       // nc, if it is one
-	raw    syscall.RawConn // nil: the stream is no descriptor, or speaks TLS
-	opt    Options
-	name   string
-	peer   Peer
-	known  bool // peer is
-	r      *bufio.Reader
-	server bool // the preface has yet to be checked by the first Receive
-	greets bool // the frame of the first Receive has yet to come
-	writer sync.WaitGroup
-	done   chan struct{} // closed by Close
+	nc         net.Conn        // replaced once, by the first Receive of an accepted TLS link
+	tls        *tls.Conn       // nc if it is a TLS connection, else nil
+	raw        syscall.RawConn // nil if the stream has no file descriptor or uses TLS
+	opt        Options
+	name       string
+	peer       Peer
+	hasPeer    bool // peer is valid
+	r          *bufio.Reader
+	server     bool // an accepted link whose preface the first Receive must check
+	firstFrame bool // no frame was received yet, so Options.FirstFrame applies
+	writer     sync.WaitGroup
+	done       chan struct{} // closed by Close
 
-	mu      sync.Mutex
-	work    sync.Cond // the writer waits: something is queued, or the link ends
-	room    sync.Cond // senders wait: bytes left the queue, or the link ended
-	queue   []byte
-	spare   []byte
-	writing int  // bytes of the write in progress
-	met     bool // the other side's preface was seen
-	held    bool
-	closing bool
-	lease   int   // share of the budget that the last frame has
-	err     error // why nothing can be sent any more
+	mu         sync.Mutex
+	work       sync.Cond // wakes the writer when frames are queued or the link ends
+	room       sync.Cond // wakes senders when the queue has room or the link ends
+	queue      []byte
+	spare      []byte
+	writing    int  // bytes of the write in progress
+	gotPreface bool // the other side's preface has arrived
+	held       bool
+	closing    bool
+	lease      int   // bytes of the budget that the last received frame holds
+	err        error // the error that all further sends return
 }
 
-// newConn makes a link of a connection. The writer of an accepted one starts
-// only after the other side's preface was seen: a foreign caller gets no byte of ours.
+// newConn wraps a connection in a link. An accepted link writes nothing until it has seen a valid preface, so a
+// client of another protocol gets no answer.
 func newConn(nc net.Conn, opt Options, name string, server bool) *conn {
 	if server && opt.AcceptQueue > 0 {
 		opt.SendQueue = opt.AcceptQueue
 	}
-	c := &conn{nc: nc, opt: opt, name: name, r: bufio.NewReaderSize(nc, readBuffer), server: server, held: server, greets: true, done: make(chan struct{})}
-	c.tls, _ = nc.(*tls.Conn) // nil is another answer
+	c := &conn{nc: nc, opt: opt, name: name, r: bufio.NewReaderSize(nc, readBuffer), server: server, held: server, firstFrame: true, done: make(chan struct{})}
+	c.tls, _ = nc.(*tls.Conn) // nil without TLS
 	c.work.L, c.room.L = &c.mu, &c.mu
 	if sc, ok := nc.(syscall.Conn); ok {
 		if raw, err := sc.SyscallConn(); err == nil {
@@ -75,29 +75,29 @@ func newConn(nc net.Conn, opt Options, name string, server bool) *conn {
 	return c
 }
 
-// greet checks the other side's preface.
-func (c *conn) greet(deadline time.Time) error {
+// checkPreface reads and checks the other side's preface.
+func (c *conn) checkPreface(deadline time.Time) error {
 	c.deadline(deadline)
 	if err := readPreface(c.r, c.opt.Protocol); err != nil {
 		return err
 	}
 	c.mu.Lock()
-	c.met = true
+	c.gotPreface = true
 	err := c.err
 	c.mu.Unlock()
 	if err != nil {
-		return err // our preface did not go out
+		return err // sending our own preface failed
 	}
 	return c.nc.SetReadDeadline(time.Time{})
 }
 
-// welcome checks the caller's preface and answers it.
-func (c *conn) welcome() error {
+// serverHandshake performs the TLS handshake if there is one, checks the client's preface, and sends ours.
+func (c *conn) serverHandshake() error {
 	deadline := time.Now().Add(c.opt.DialTimeout)
-	if err := c.secure(deadline); err != nil {
+	if err := c.acceptTLS(deadline); err != nil {
 		return err
 	}
-	if err := c.greet(deadline); err != nil {
+	if err := c.checkPreface(deadline); err != nil {
 		return err
 	}
 	c.mu.Lock()
@@ -109,7 +109,7 @@ func (c *conn) welcome() error {
 
 func (c *conn) Receive() ([]byte, error) {
 	if c.server {
-		if err := c.welcome(); err != nil {
+		if err := c.serverHandshake(); err != nil {
 			return nil, c.broken("preface", err)
 		}
 		c.server = false
@@ -124,23 +124,23 @@ func (c *conn) Receive() ([]byte, error) {
 	return frame, nil
 }
 
-// frame reads one frame. The share that the one before it had goes back: whoever
-// asks for the next has dealt with the last.
+// frame reads one frame. It first releases the previous frame's share of the budget, since the caller has
+// finished with that frame.
 func (c *conn) frame() ([]byte, error) {
-	c.giveBack()
+	c.releaseShare()
 	limit := c.opt.MaxFrame
-	if c.greets && c.opt.FirstFrame > 0 {
+	if c.firstFrame && c.opt.FirstFrame > 0 {
 		limit = min(limit, c.opt.FirstFrame)
 	}
 	n, err := readLength(c.r, limit)
 	if err != nil {
 		return nil, err
 	}
-	c.greets = false
+	c.firstFrame = false
 	if n <= c.r.Buffered() {
 		return readBody(c.r, n, nil)
 	}
-	c.hurry(n)
+	c.setFrameDeadline(n)
 	frame, err := readBody(c.r, n, c.reserve)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		err = ErrStalled
@@ -152,14 +152,13 @@ func (c *conn) frame() ([]byte, error) {
 	return frame, nil
 }
 
-// deadline bounds reading. A connection that takes none has ended: the next read
-// says so, and how, after it gave what had come before.
+// deadline sets the read deadline. That fails only if the connection has ended. The error is ignored, because
+// reads still return the buffered data and then the actual cause.
 func (c *conn) deadline(at time.Time) { _ = c.nc.SetReadDeadline(at) }
 
-// hurry sets the time by which a frame that has begun must have come: what is
-// half there costs memory.
-func (c *conn) hurry(bytes int) {
-	c.deadline(time.Now().Add(c.opt.SendTimeout + time.Duration(bytes/leastRate)*time.Second))
+// setFrameDeadline limits the time for the rest of a frame, since a partial frame occupies memory.
+func (c *conn) setFrameDeadline(bytes int) {
+	c.deadline(time.Now().Add(c.opt.SendTimeout + time.Duration(bytes/minRate)*time.Second))
 }
 
 // reserve waits for a share of the budget.
@@ -169,21 +168,21 @@ func (c *conn) reserve(bytes int) error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.closing { // Close has given back what there was before
-		c.opt.Budget.give(bytes)
+	if c.closing { // Close has already released the previous share
+		c.opt.Budget.release(bytes)
 		return ErrClosed
 	}
 	c.lease = bytes
-	c.hurry(bytes) // the wait was not the other side's fault
+	c.setFrameDeadline(bytes) // the wait for the budget does not count against the sender
 	return nil
 }
 
-func (c *conn) giveBack() {
+func (c *conn) releaseShare() {
 	c.mu.Lock()
 	lease := c.lease
 	c.lease = 0
 	c.mu.Unlock()
-	c.opt.Budget.give(lease)
+	c.opt.Budget.release(lease)
 }
 
 func (c *conn) Send(frame ...[]byte) error {
@@ -233,10 +232,10 @@ func (c *conn) enqueue(frame [][]byte, wait bool) error {
 	return nil
 }
 
-// writeNow writes what is queued as far as the stream takes it without waiting.
-// Whatever goes wrong is left to the writer, which finds it again and says so.
+// writeNow writes as much of the queue as possible without blocking. It ignores errors: the writer goroutine
+// will hit the same error and record it.
 func (c *conn) writeNow() {
-	if c.raw == nil || c.writing > 0 || c.held || c.err != nil || len(c.queue) == 0 || len(c.queue) > writeAtOnce {
+	if c.raw == nil || c.writing > 0 || c.held || c.err != nil || len(c.queue) == 0 || len(c.queue) > directWriteMax {
 		return
 	}
 	n := 0
@@ -251,7 +250,8 @@ func (c *conn) writeNow() {
 	c.room.Broadcast()
 }
 
-// fits: an empty queue takes any frame, so that SendQueue may be smaller than MaxFrame.
+// fits reports whether n more bytes may be queued. An empty queue accepts any frame, so that SendQueue may be
+// smaller than MaxFrame.
 func (c *conn) fits(n int) bool {
 	waiting := len(c.queue) + c.writing
 	return waiting == 0 || waiting+n <= c.opt.SendQueue
@@ -272,7 +272,7 @@ func (c *conn) write() {
 	}
 }
 
-// writeOnce writes everything that is queued. The lock is free meanwhile.
+// writeOnce writes the whole queue. It releases c.mu during the write.
 func (c *conn) writeOnce() {
 	out := c.queue
 	c.queue, c.spare, c.writing = c.spare, nil, len(out)
@@ -280,8 +280,8 @@ func (c *conn) writeOnce() {
 	switch {
 	case c.closing:
 		limit = closeGrace
-	case !c.met:
-		limit = max(limit, c.opt.DialTimeout) // a greeting has a time of its own
+	case !c.gotPreface:
+		limit = max(limit, c.opt.DialTimeout) // the preface has at least DialTimeout
 	}
 	nc := c.nc
 	err := nc.SetWriteDeadline(time.Now().Add(limit))
@@ -297,8 +297,8 @@ func (c *conn) writeOnce() {
 	if err != nil && c.err == nil {
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			err = ErrSlow
-			if c.met {
-				_ = nc.Close() // who waits in Receive has to know, too; greet looks itself
+			if c.gotPreface {
+				_ = nc.Close() // unblock Receive too; before the preface, checkPreface checks c.err
 			}
 		}
 		c.err = fmt.Errorf("send to %s: %w", c.name, err)
@@ -313,16 +313,16 @@ func (c *conn) Close() error {
 		c.closing = true
 		close(c.done)
 		if c.writing > 0 {
-			// The writer set a longer deadline before it knew.
+			// Shorten the deadline of the write in progress.
 			_ = c.nc.SetWriteDeadline(time.Now().Add(closeGrace))
 		}
 	}
 	c.mu.Unlock()
 	c.work.Signal()
 	c.room.Broadcast()
-	c.giveBack()
+	c.releaseShare()
 	c.writer.Wait()
-	// A peer that has gone needs no farewell.
+	// Failing to send the TLS close alert to a peer that has gone is not an error.
 	if err := c.closeBounded(); !errors.Is(err, net.ErrClosed) && (c.tls == nil || !unreachable(err)) {
 		return err
 	}
@@ -335,7 +335,7 @@ func (c *conn) closed() bool {
 	return c.closing
 }
 
-// broken notes that the link cannot go on, so that senders learn of it too.
+// broken records a receive error, so that senders fail too, and returns it with op and the address.
 func (c *conn) broken(op string, err error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -362,4 +362,4 @@ func (c *conn) LocalAddr() string {
 	return c.nc.LocalAddr().String()
 }
 
-func (c *conn) Peer() (Peer, bool) { return c.peer, c.known }
+func (c *conn) Peer() (Peer, bool) { return c.peer, c.hasPeer }

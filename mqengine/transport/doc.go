@@ -3,7 +3,7 @@
 // corresponds to MQ's listener and the network part of its channel agents, without IBM's wire
 // format. TLS is optional.
 //
-// Every link starts with a preface, so that a browser or port scanner on the wrong port gets one
-// clear error. A link owns at most two goroutines, a writer and the caller's reader; Close waits
-// for both.
+// Every link starts with a preface, so that a browser or port scanner on the wrong port causes one
+// clear error. A link owns one goroutine, its writer, and Close waits for it. Reads happen in the
+// caller's goroutine.
 package transport

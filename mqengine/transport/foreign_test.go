@@ -15,8 +15,9 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// raw connects to a listener without our framing and gives what its first Receive says.
-func raw(t *testing.T, send string, closeAfter bool) (answer []byte, err error) {
+// sendRaw sends raw bytes to a new listener. It returns the listener's answer and the error of its first
+// Receive.
+func sendRaw(t *testing.T, send string, closeAfter bool) (answer []byte, err error) {
 	t.Helper()
 	opt := options
 	opt.DialTimeout = 100 * time.Millisecond
@@ -70,12 +71,12 @@ func TestAccept_ForeignBytes_RefusedWithoutAnAnswer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			answer, err := raw(t, test.send, test.end)
+			answer, err := sendRaw(t, test.send, test.end)
 			if !errors.Is(err, test.want) || strings.Contains(err.Error(), "\n") {
 				t.Errorf("receive: %v, want one line with %v", err, test.want)
 			}
 			if len(answer) > 0 {
-				t.Errorf("a stranger got %q", answer)
+				t.Errorf("the refused client got %q", answer)
 			}
 		})
 	}
@@ -95,7 +96,7 @@ func TestReceive_BrokenFrames_OneError(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if _, err := raw(t, test.send, true); !errors.Is(err, test.want) {
+			if _, err := sendRaw(t, test.send, true); !errors.Is(err, test.want) {
 				t.Errorf("receive: %v, want %v", err, test.want)
 			}
 		})
@@ -131,7 +132,7 @@ func TestDial_ForeignServer_RefusedWithOneLine(t *testing.T) {
 	}
 }
 
-// longDir is a folder whose name does not fit a socket address.
+// longDir creates a folder whose path is too long for a socket address.
 func longDir(t *testing.T) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), strings.Repeat("a", 100), strings.Repeat("b", 100))
@@ -182,7 +183,7 @@ func TestUnix_StaleSocket_IsReplaced(t *testing.T) {
 	}
 }
 
-// leaveSocket makes the file that a killed process leaves.
+// leaveSocket creates a stale socket file, as a killed process leaves behind.
 func leaveSocket(t *testing.T, dir, name string) {
 	t.Helper()
 	d, err := os.Open(dir)

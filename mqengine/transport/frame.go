@@ -7,20 +7,19 @@ import (
 	"io"
 )
 
-// frameHeader is the length of a frame's length.
+// frameHeader is the size of a frame's length prefix.
 const frameHeader = 4
 
 const (
-	// firstChunk is how much is allocated on the word of a length alone; more only as
-	// the bytes arrive, so that lengths without contents cost nothing. What is longer
-	// than freeChunk, which is reached on the way, needs a share of the budget.
+	// firstChunk is the most that is allocated for a frame before its bytes arrive. The buffer grows as they
+	// do, so a false length costs little. Growing beyond freeChunk needs a share of the budget.
 	firstChunk = 64 << 10
 	freeChunk  = 4 * firstChunk
-	// leastRate is how many bytes of a frame must arrive in a second, on average.
-	leastRate = 512 << 10
+	// minRate is the minimum average rate at which a frame must arrive, in bytes per second.
+	minRate = 512 << 10
 )
 
-// readLength reads a frame's length. io.EOF only between frames.
+// readLength reads a frame's length prefix. It returns io.EOF only between frames.
 func readLength(r *bufio.Reader, limit int) (int, error) {
 	head, err := r.Peek(frameHeader)
 	if err != nil {
@@ -37,8 +36,8 @@ func readLength(r *bufio.Reader, limit int) (int, error) {
 	return int(length), err
 }
 
-// readBody reads the n bytes of a frame. reserve is asked before a long one is
-// made room for; it may be nil if the bytes are there.
+// readBody reads the n bytes of a frame. It calls reserve before the buffer grows beyond freeChunk. reserve
+// may be nil if all n bytes are already buffered.
 func readBody(r *bufio.Reader, n int, reserve func(int) error) ([]byte, error) {
 	frame := make([]byte, min(n, firstChunk))
 	for read := 0; ; {

@@ -9,8 +9,6 @@ import (
 	"testing"
 )
 
-// Any bytes give frames within the limit, then one error; frames that were
-// written are read again.
 // readFrame reads one frame without a budget.
 func readFrame(r *bufio.Reader, limit int) ([]byte, error) {
 	n, err := readLength(r, limit)
@@ -20,6 +18,7 @@ func readFrame(r *bufio.Reader, limit int) ([]byte, error) {
 	return readBody(r, n, func(int) error { return nil })
 }
 
+// Any input yields frames within the limit and then one error. Re-encoded, the frames equal the input.
 func FuzzReadFrame(f *testing.F) {
 	f.Add([]byte{})
 	f.Add([]byte{0, 0, 0, 0})
@@ -65,7 +64,7 @@ func FuzzReadPreface(f *testing.F) {
 	})
 }
 
-// A length without contents must not cost its memory.
+// A large length prefix without data must not allocate that much memory.
 func TestReadFrame_LengthWithoutContents_CostsLittle(t *testing.T) {
 	in := append([]byte{0x3f, 0xff, 0xff, 0xff}, make([]byte, 100)...)
 	var before, after runtime.MemStats

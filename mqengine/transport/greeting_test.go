@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// greeted dials an end that reads our preface after some time, and sends its own
-// after another.
-func greeted(t *testing.T, opt Options, reads, sends time.Duration) (Link, net.Conn, error) {
+// dialSlowPeer dials a peer that reads our preface after the delay reads, and sends its own after the delay
+// sends.
+func dialSlowPeer(t *testing.T, opt Options, reads, sends time.Duration) (Link, net.Conn, error) {
 	near, far := net.Pipe()
 	time.AfterFunc(reads, func() { _, _ = io.ReadFull(far, make([]byte, prefaceLen)) })
 	time.AfterFunc(sends, func() { _, _ = far.Write(appendPreface(nil, opt.Protocol)) })
@@ -21,26 +21,26 @@ func greeted(t *testing.T, opt Options, reads, sends time.Duration) (Link, net.C
 	return link, far, err
 }
 
-// A greeting has DialTimeout in both directions, however short SendTimeout is: a
-// link that was given out can send.
-func TestGreetingHasItsOwnTime(t *testing.T) {
+// The exchange of prefaces may take DialTimeout in each direction, however short SendTimeout is. Afterwards
+// the link can send.
+func TestPreface_UsesDialTimeout(t *testing.T) {
 	t.Parallel()
 	opt := Options{Protocol: ProtocolLocal, DialTimeout: 10 * time.Second, SendTimeout: 10 * time.Millisecond}.withDefaults()
 	for _, tc := range []struct{ reads, sends time.Duration }{
 		{0, 0}, {time.Second, 2 * time.Second}, {2 * time.Second, time.Second}, {9 * time.Second, 9 * time.Second}, {11 * time.Second, 11 * time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			link, far, err := greeted(t, opt, tc.reads, tc.sends)
+			link, far, err := dialSlowPeer(t, opt, tc.reads, tc.sends)
 			if fails := max(tc.reads, tc.sends) > opt.DialTimeout; fails {
 				if err == nil {
-					t.Errorf("%v: a link after the time was over", tc)
+					t.Errorf("%v: the dial succeeded after DialTimeout", tc)
 				}
 				return
 			}
 			if err != nil {
 				t.Fatalf("%v: %v", tc, err)
 			}
-			time.Sleep(tc.reads) // until ours is read in any case
+			time.Sleep(tc.reads) // make sure that the peer has read our preface
 			got := make(chan error, 1)
 			go func() {
 				_, err := io.ReadFull(far, make([]byte, frameHeader+1))
@@ -59,13 +59,13 @@ func TestGreetingHasItsOwnTime(t *testing.T) {
 	}
 }
 
-// Whoever greets and never reads is found out, by who waits to receive as well.
-func TestGreetingThatIsNeverRead(t *testing.T) {
+// If the peer sends its preface but never reads, both Receive and Send fail with ErrSlow.
+func TestPreface_NeverRead_ErrSlow(t *testing.T) {
 	t.Parallel()
 	opt := Options{Protocol: ProtocolLocal, DialTimeout: 10 * time.Second, SendTimeout: 10 * time.Millisecond}.withDefaults()
 	for _, sends := range []time.Duration{0, 5 * time.Second, 10*time.Second - 1} {
 		synctest.Test(t, func(t *testing.T) {
-			link, _, err := greeted(t, opt, time.Hour, sends)
+			link, _, err := dialSlowPeer(t, opt, time.Hour, sends)
 			if err != nil {
 				t.Fatalf("%s: %v", sends, err)
 			}
@@ -80,8 +80,8 @@ func TestGreetingThatIsNeverRead(t *testing.T) {
 	}
 }
 
-// A pipe that has ended takes no deadline. That must not hide how it ended.
-func TestGreetingAfterTheOtherSideClosed(t *testing.T) {
+// Setting a deadline on a closed pipe fails. That error must not hide the real cause.
+func TestPreface_PeerClosed_ErrForeign(t *testing.T) {
 	t.Parallel()
 	near, far := net.Pipe()
 	_ = far.Close()

@@ -15,7 +15,7 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// network is one of the kinds, and where to listen in it.
+// network is a constructor of one kind of Network, with an address to listen on.
 type network struct {
 	make func(transport.Options) transport.Network
 	addr func(t *testing.T) string
@@ -33,7 +33,7 @@ var networks = map[string]network{
 		func(*testing.T) string { return "QM1" }},
 }
 
-// The promises of Link, Listener and Network, for each kind.
+// Every kind of network must meet the contracts of Link, Listener and Network.
 func TestNetworks(t *testing.T) {
 	t.Parallel()
 	for kind, n := range networks {
@@ -52,7 +52,7 @@ func TestNetworks(t *testing.T) {
 			"ListenerCloseUnblocksAccept":  testListenerClose,
 			"AddressInUse":                 testInUse,
 			"CancelledDialEnds":            testCancel,
-			"SilentCallerDoesNotHoldOther": testSilent,
+			"IdleClientDoesNotBlockOthers": testSilent,
 			"ConcurrentSendersKeepFrames":  func(t *testing.T, n network) { testConcurrent(t, n, options) },
 			"ConcurrentSendersFewBytesQueued": func(t *testing.T, n network) {
 				small := options
@@ -70,7 +70,7 @@ func TestNetworks(t *testing.T) {
 
 var options = transport.Options{Protocol: transport.ProtocolChannel, MaxFrame: 4 << 20, DialTimeout: 10 * time.Second}
 
-// pair gives both ends of a link, preface done.
+// pair returns both ends of a link that has exchanged its prefaces.
 func (n network) pair(t *testing.T, opt transport.Options) (near, far transport.Link) {
 	t.Helper()
 	net := n.make(opt)
@@ -185,7 +185,7 @@ func testTooLong(t *testing.T, n network) {
 		t.Errorf("send: %v, want ErrTooLong", err)
 	}
 	if err := near.Send(make([]byte, 1000)); err != nil {
-		t.Errorf("the link goes on: %v", err)
+		t.Errorf("send after ErrTooLong: %v", err)
 	}
 	if frame, err := far.Receive(); err != nil || len(frame) != 1000 {
 		t.Errorf("receive: %d bytes, %v", len(frame), err)
@@ -271,7 +271,7 @@ func testFull(t *testing.T, n network) {
 			t.Fatalf("receive: %d bytes, %v", len(got), err)
 		}
 	}
-	// Offers that came after the queue had room again may be there too.
+	// Skip any other frames until the one from the blocked Send arrives.
 	for {
 		got, err := far.Receive()
 		if err != nil {
@@ -298,10 +298,10 @@ func testSlow(t *testing.T, n network) {
 		t.Errorf("send: %v, want ErrSlow", err)
 	}
 	if again := near.Offer([]byte("x")); again == nil || again.Error() != err.Error() {
-		t.Errorf("after it: %v, want the same", again)
+		t.Errorf("offer after ErrSlow: %v, want the same error", again)
 	}
 	if _, err := near.Receive(); !errors.Is(err, transport.ErrSlow) {
-		t.Errorf("who waits to receive gets %v, want ErrSlow", err)
+		t.Errorf("receive: %v, want ErrSlow", err)
 	}
 }
 
@@ -372,7 +372,7 @@ func testListenerClose(t *testing.T, n network) {
 func testInUse(t *testing.T, n network) {
 	net := n.make(options)
 	l := listen(t, net, n.addr(t))
-	go func() { // a Unix socket is asked whether it lives
+	go func() { // the second Listen on a Unix socket dials it, to see whether it is stale
 		for {
 			link, err := l.Accept()
 			if err != nil {
@@ -386,10 +386,10 @@ func testInUse(t *testing.T, n network) {
 		t.Errorf("second listen: %v, %v", second, err)
 	}
 	near, err := net.Dial(t.Context(), l.Addr())
-	if err == nil { // it is closed at once, but it was the first listener that answered
+	if err == nil { // the first listener still answers, and closes the link at once
 		_ = near.Close()
 	} else if !errors.Is(err, transport.ErrForeign) && !errors.Is(err, io.ErrClosedPipe) && !strings.Contains(err.Error(), "reset") {
-		t.Errorf("the first one goes on: %v", err)
+		t.Errorf("dial of the first listener: %v", err)
 	}
 }
 
@@ -413,7 +413,7 @@ func testSilent(t *testing.T, n network) {
 	opt.DialTimeout = 50 * time.Millisecond
 	net := n.make(opt)
 	l := listen(t, net, n.addr(t))
-	// Nobody receives on the accepted link, so the dialling side waits in vain.
+	// Receive is never called on the accepted link, so it sends no preface and the dial times out.
 	dialled := make(chan error, 1)
 	go func() {
 		_, err := net.Dial(t.Context(), l.Addr())
@@ -470,7 +470,7 @@ func waitFor(t *testing.T, what string, holds func() bool) {
 	deadline := time.Now().Add(20 * time.Second)
 	for !holds() {
 		if time.Now().After(deadline) {
-			t.Fatalf("after 20 s still not so: %s", what)
+			t.Fatalf("timed out after 20 s waiting until %s", what)
 		}
 		<-time.After(50 * time.Microsecond)
 	}

@@ -12,7 +12,7 @@ import (
 // process has no file descriptors left.
 const acceptRetryMax = time.Second
 
-// listener makes links of accepted connections.
+// listener wraps accepted connections in links.
 type listener struct {
 	l     net.Listener
 	opt   Options
@@ -33,7 +33,7 @@ func (l *listener) Accept() (Link, error) {
 		nc, err := l.l.Accept()
 		if err == nil {
 			c := newConn(nc, l.opt, remoteName(nc), true)
-			c.peer, c.known = peerOf(nc)
+			c.peer, c.hasPeer = peerOf(nc)
 			return c, nil
 		}
 		select {
@@ -44,7 +44,7 @@ func (l *listener) Accept() (Link, error) {
 		if errors.Is(err, net.ErrClosed) {
 			return nil, fmt.Errorf("accept on %s: %w", l.addr, cause(err))
 		}
-		// Everything else passes: an aborted connection, or a limit that is reached.
+		// Other errors are temporary, such as an aborted connection or a resource limit.
 		select {
 		case <-l.done:
 		case <-time.After(pause):
@@ -66,7 +66,8 @@ func (l *listener) Close() error {
 	return l.err
 }
 
-// remoteName is what logs and CONNAME show; Unix sockets have no name at the other end.
+// remoteName returns the address for logs and CONNAME. A Unix client has no address, so the socket's path is
+// used.
 func remoteName(nc net.Conn) string {
 	if s := nc.RemoteAddr().String(); s != "" && s != "@" {
 		return s

@@ -16,15 +16,14 @@ var (
 	errInUse   = errors.New("address already in use")
 )
 
-// Memory is a network inside the process, with the framing of the real ones and
-// links that can be cut. Addresses are any names. It is for tests: it works in a
-// testing/synctest bubble.
+// Memory is an in-process network for tests. It uses the same framing as the real networks, and its links can
+// be cut. Any string is a valid address. It works inside a testing/synctest bubble.
 type Memory struct {
 	opt Options
 	*memoryState
 }
 
-// memoryState is what the parties of a network share.
+// memoryState is the state that all users of a Memory network share.
 type memoryState struct {
 	mu        sync.Mutex
 	listeners map[string]*memoryListener
@@ -32,21 +31,21 @@ type memoryState struct {
 	streams   map[*memoryStream]struct{}
 }
 
-// NewMemory makes an empty network.
+// NewMemory returns an empty network.
 func NewMemory(opt Options) *Memory {
 	return &Memory{opt.withDefaults(), &memoryState{
 		listeners: map[string]*memoryListener{}, cut: map[string]bool{}, streams: map[*memoryStream]struct{}{},
 	}}
 }
 
-// Speaking is the same network for parties that speak another protocol.
+// Speaking returns a view of the same network that uses protocol p.
 func (m *Memory) Speaking(p Protocol) *Memory {
 	other := &Memory{m.opt, m.memoryState}
 	other.opt.Protocol = p
 	return other
 }
 
-// Dial connects to a name that is listened on and not cut.
+// Dial connects to an address that has a listener and is not cut.
 func (m *Memory) Dial(ctx context.Context, addr string) (Link, error) {
 	return dial(ctx, m.opt, addr, m.connect(addr))
 }
@@ -80,7 +79,7 @@ func (m *Memory) connect(addr string) func(context.Context) (net.Conn, error) {
 	}
 }
 
-// Listen takes a name.
+// Listen listens on addr, which must not be in use.
 func (m *Memory) Listen(addr string) (Listener, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -135,16 +134,16 @@ type memoryStream struct {
 
 func (s *memoryStream) Read(b []byte) (int, error) {
 	n, err := s.Conn.Read(b)
-	return n, s.explain(err)
+	return n, s.mapError(err)
 }
 
 func (s *memoryStream) Write(b []byte) (int, error) {
 	n, err := s.Conn.Write(b)
-	return n, s.explain(err)
+	return n, s.mapError(err)
 }
 
-// explain turns what the pipe says after a cut into the error of a reset.
-func (s *memoryStream) explain(err error) error {
+// mapError replaces the pipe's error with errCut if the link was cut.
+func (s *memoryStream) mapError(err error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err != nil && s.broke {
@@ -172,7 +171,7 @@ func (s *memoryStream) Close() error {
 
 func (s *memoryStream) RemoteAddr() net.Addr { return memoryAddr(s.addr) }
 
-// memoryListener is the net.Listener of a name.
+// memoryListener is the net.Listener for one address.
 type memoryListener struct {
 	net     *memoryState
 	addr    string

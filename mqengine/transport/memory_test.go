@@ -18,7 +18,7 @@ func TestMemory_Cut_BreaksLinksAndRefusesUntilHealed(t *testing.T) {
 		l := listen(t, m, "QM1")
 		other := listen(t, m, "QM2")
 		near, far := connect(t, m, l)
-		unhurt, _ := connect(t, m, other)
+		unaffected, _ := connect(t, m, other)
 		m.Cut("QM1")
 		for _, link := range []transport.Link{near, far} {
 			if _, err := link.Receive(); err == nil || errors.Is(err, io.EOF) || !strings.Contains(err.Error(), "cut") {
@@ -28,7 +28,7 @@ func TestMemory_Cut_BreaksLinksAndRefusesUntilHealed(t *testing.T) {
 		if err := near.Send([]byte("x")); err == nil {
 			t.Error("a cut link sends")
 		}
-		if err := unhurt.Send([]byte("x")); err != nil {
+		if err := unaffected.Send([]byte("x")); err != nil {
 			t.Errorf("the link to QM2: %v", err)
 		}
 		if _, err := m.Dial(t.Context(), "QM1"); err == nil || !strings.Contains(err.Error(), "refused") {
@@ -39,7 +39,7 @@ func TestMemory_Cut_BreaksLinksAndRefusesUntilHealed(t *testing.T) {
 	})
 }
 
-// Time passes in the bubble only: the timeout is the link's own.
+// The test runs on synctest's fake clock, so the measured wait is exactly the link's timeout.
 func TestMemory_SilentCaller_TimesOut(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -5,33 +5,33 @@ import (
 	"time"
 )
 
-// Options bounds a link. Zero values give the defaults.
+// Options configures the links of a network. Zero values select the defaults.
 type Options struct {
 	// Protocol is the protocol on the link; both sides must name the same one.
 	Protocol Protocol
 	// MaxFrame is the longest frame in bytes, both ways. Default 64 MiB.
 	MaxFrame int
-	// FirstFrame is the longest first frame, from those of whom nothing is known yet. Default MaxFrame.
+	// FirstFrame is the longest first frame, which comes from a still unidentified peer. Default MaxFrame.
 	FirstFrame int
-	// Budget bounds the long frames of all links that share it. Default no bound.
+	// Budget limits the memory for long frames across all links that share it. Default no limit.
 	Budget *Budget
-	// AcceptQueue is SendQueue of accepted links, where little is sent. Default SendQueue.
+	// AcceptQueue replaces SendQueue for accepted links, which may need less. Default SendQueue.
 	AcceptQueue int
 	// SendQueue is how many bytes may wait to be sent; one frame always fits. Default 8 MiB.
 	SendQueue int
-	// DialTimeout bounds connecting and the preface; also the wait for an
-	// accepted link's preface. Default 10 s.
+	// DialTimeout limits connecting plus the exchange of prefaces. It also limits the wait for an accepted
+	// link's preface. Default 10 s.
 	DialTimeout time.Duration
-	// SendTimeout breaks a link whose other side does not read, or which does not
-	// go on with a frame that it began. Default 60 s.
+	// SendTimeout breaks a link whose other side stops reading, or stalls within a frame. Default 60 s.
 	SendTimeout time.Duration
-	// TLS gives what a listener answers callers with who speak TLS. Without it there are none.
+	// TLS returns the server configuration for clients that start a TLS handshake. If it is nil, they are
+	// refused.
 	TLS func() (*tls.Config, error)
 	// KeepAlive is TCP's probe interval. Default 30 s.
 	KeepAlive time.Duration
 }
 
-// Protocol says what is spoken on a link.
+// Protocol identifies the protocol inside a link's frames.
 type Protocol byte
 
 // The protocols of the project.

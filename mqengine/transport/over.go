@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// Over makes a link of a connection that exists already, such as one end of a socket
-// pair, and waits for the preface of the other end, which has to be Accepted. The
-// connection is closed if that fails. name is for messages.
+// Over wraps an existing connection, such as one end of a socket pair, in a link. It waits for the preface of
+// the other end, which must use Accepted, and closes the connection if that fails. name appears in error
+// messages.
 func Over(ctx context.Context, nc net.Conn, name string, opt Options) (Link, error) {
 	opt = opt.withDefaults()
 	deadline := time.Now().Add(opt.DialTimeout)
@@ -17,8 +17,8 @@ func Over(ctx context.Context, nc net.Conn, name string, opt Options) (Link, err
 	return awaitPreface(ctx, opt, name, nc, deadline)
 }
 
-// Accepted makes a link of the other end of such a connection. Its first Receive
-// checks the preface.
+// Accepted wraps the other end of a connection that was passed to Over. The link's first Receive checks the
+// preface.
 func Accepted(nc net.Conn, name string, opt Options) Link {
 	return newConn(nc, opt.withDefaults(), name, true)
 }

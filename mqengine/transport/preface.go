@@ -5,8 +5,8 @@ import (
 	"io"
 )
 
-// framingVersion is the version of preface and framing, not of what the frames
-// say: that is the business of the protocol above.
+// framingVersion is the version of the preface and the framing. The protocols inside the frames have their own
+// versions.
 const framingVersion = 1
 
 // prefaceLen is the length of the preface: four letters, the protocol, a zero, and the version.
@@ -19,9 +19,8 @@ func appendPreface(b []byte, p Protocol) []byte {
 	return append(b, byte(p), 0, framingVersion>>8, framingVersion&0xff)
 }
 
-// readPreface takes the other side's preface off r. It gives up at the first
-// byte that is wrong, so that a foreign caller who sends less than a preface and
-// waits is refused as well.
+// readPreface reads and checks the other side's preface. It fails at the first wrong byte of the magic, so
+// that a client of another protocol is refused even if it sends only a few bytes and waits.
 func readPreface(r io.Reader, want Protocol) error {
 	var got [prefaceLen]byte
 	for i := range got {
@@ -44,7 +43,7 @@ func readPreface(r io.Reader, want Protocol) error {
 	return nil
 }
 
-// String names the protocol for a person.
+// String returns the protocol's name for error messages.
 func (p Protocol) String() string {
 	switch p {
 	case ProtocolChannel:

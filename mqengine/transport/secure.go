@@ -14,9 +14,9 @@ import (
 // handshakeRecord is the first byte of a TLS connection. A preface begins with a letter.
 const handshakeRecord = 0x16
 
-// secure is the accepting end of TLS, if the caller begins with it: which of the
-// two a caller speaks is for the protocol above to judge, that knows who it is.
-func (c *conn) secure(deadline time.Time) error {
+// acceptTLS performs the server's TLS handshake if the client starts one. The protocol above decides whether
+// TLS is required, since only it can identify the client.
+func (c *conn) acceptTLS(deadline time.Time) error {
 	if c.opt.TLS == nil {
 		return nil
 	}
@@ -29,7 +29,7 @@ func (c *conn) secure(deadline time.Time) error {
 	}
 	conf, err := c.opt.TLS()
 	if err != nil {
-		// The alert tells the caller at least that it is not at fault.
+		// Fail within the handshake, so that the client gets an alert that points to the server.
 		failure := err
 		conf = &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return nil, failure }}
 	}
@@ -48,12 +48,12 @@ func (c *conn) secure(deadline time.Time) error {
 	if c.closing {
 		return ErrClosed
 	}
-	// No frame goes past TLS.
+	// Clear c.raw, so that no write bypasses TLS.
 	c.nc, c.raw, c.tls, c.r = tc, nil, tc, bufio.NewReaderSize(tc, readBuffer)
 	return nil
 }
 
-// peeked is a connection of which the first bytes are in a reader.
+// peeked is a connection that reads through r, which has already buffered its first bytes.
 type peeked struct {
 	net.Conn
 	r *bufio.Reader
@@ -61,9 +61,9 @@ type peeked struct {
 
 func (p *peeked) Read(b []byte) (int, error) { return p.r.Read(b) }
 
-// handshakeError tells a failed handshake from a broken connection.
+// handshakeError wraps the error of a failed handshake in ErrHandshake.
 func handshakeError(err error) error {
-	if alert(err) {
+	if isAlert(err) {
 		return fmt.Errorf("%w: the other end says: %w", ErrHandshake, cause(err))
 	}
 	if errors.Is(err, io.EOF) {
@@ -72,22 +72,22 @@ func handshakeError(err error) error {
 	return fmt.Errorf("%w: %w", ErrHandshake, cause(err))
 }
 
-// alert reports whether the other end ended TLS with a reason: package tls says so in this way only.
-func alert(err error) bool {
+// isAlert reports whether err is a TLS alert from the other end. Package tls has no better way to detect one.
+func isAlert(err error) bool {
 	var op *net.OpError
 	return errors.As(err, &op) && op.Op == "remote error"
 }
 
-// refusedCertificate turns the alert of a server that did not like our
-// certificate into a failed handshake: with TLS 1.3 it comes after our half of it.
+// refusedCertificate converts a server's alert into a handshake error. With TLS 1.3, the server rejects a
+// client certificate only after the client has completed its handshake.
 func refusedCertificate(err error) error {
-	if alert(err) {
+	if isAlert(err) {
 		return handshakeError(err)
 	}
 	return err
 }
 
-// overTLS is a way to connect that goes on with the calling end of TLS.
+// overTLS wraps connect so that it also performs the client's TLS handshake.
 func overTLS(conf *tls.Config, connect func(context.Context) (net.Conn, error)) func(context.Context) (net.Conn, error) {
 	return func(ctx context.Context) (net.Conn, error) {
 		nc, err := connect(ctx)
@@ -102,8 +102,8 @@ func overTLS(conf *tls.Config, connect func(context.Context) (net.Conn, error)) 
 	}
 }
 
-// TLS is what was agreed with the other end; nil on a link without TLS. On an
-// accepted link it is known after the first Receive.
+// TLS returns the negotiated parameters, or nil without TLS. On an accepted link they are known after the first
+// Receive.
 func (c *conn) TLS() *tls.ConnectionState {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -114,8 +114,8 @@ func (c *conn) TLS() *tls.ConnectionState {
 	return &state
 }
 
-// closeBounded closes a connection. The farewell of TLS waits for a caller that
-// does not read; not longer than frames do.
+// closeBounded closes the connection. Sending the TLS close alert blocks if the peer does not read, so it is
+// limited to closeGrace.
 func (c *conn) closeBounded() error {
 	c.mu.Lock()
 	nc, secure := c.nc, c.tls

@@ -7,13 +7,13 @@ import (
 	"syscall"
 )
 
-// readAtOnce bounds one read, during which the runtime cannot stop the goroutine.
-const readAtOnce = 128 << 10
+// readMax limits the size of one read, because the runtime cannot preempt a raw system call.
+const readMax = 128 << 10
 
 // socketReader reads a socket with readSocket. Deadlines and Close work as for the net.Conn.
 type socketReader struct {
 	raw  syscall.RawConn
-	try  func(fd uintptr) bool // made once, so that a read allocates nothing
+	try  func(fd uintptr) bool // created once, so that a read does not allocate
 	into []byte
 	n    int
 	err  error
@@ -32,7 +32,7 @@ func newSocketReader(raw syscall.RawConn) *socketReader {
 }
 
 func (r *socketReader) Read(b []byte) (int, error) {
-	r.into = b[:min(len(b), readAtOnce)]
+	r.into = b[:min(len(b), readMax)]
 	err := r.raw.Read(r.try)
 	r.into = nil
 	switch {

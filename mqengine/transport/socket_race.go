@@ -4,7 +4,7 @@ package transport
 
 import "syscall"
 
-// The race detector learns from these calls that a write happens before its read.
+// Unlike raw system calls, these let the race detector see that a write happens before the matching read.
 
 func readSocket(fd uintptr, b []byte) (int, error)  { return syscall.Read(int(fd), b) }
 func writeSocket(fd uintptr, b []byte) (int, error) { return syscall.Write(int(fd), b) }

@@ -7,8 +7,8 @@ import (
 	"unsafe"
 )
 
-// Sockets of package net never block, so these calls bypass the scheduler. An ordinary
-// system call wakes its monitor thread, which costs a waiting client a tenth of each put.
+// Sockets of package net never block, so these calls bypass the scheduler. An ordinary system call wakes the
+// runtime's monitor thread, which costs a waiting client a tenth of each put.
 
 func readSocket(fd uintptr, b []byte) (int, error)  { return rawCall(syscall.SYS_READ, fd, b) }
 func writeSocket(fd uintptr, b []byte) (int, error) { return rawCall(syscall.SYS_WRITE, fd, b) }

@@ -10,16 +10,17 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-// half begins a frame of so many bytes and sends some of them.
-func half(t *testing.T, nc net.Conn, length uint32, bytes int) {
+// writePartial writes a length prefix followed by the given number of bytes, which may be fewer than length.
+func writePartial(t *testing.T, nc net.Conn, length uint32, bytes int) {
 	t.Helper()
 	if _, err := nc.Write(append(binary.BigEndian.AppendUint32(nil, length), make([]byte, bytes)...)); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// stranger connects by hand and says the preface; the listener's link is given too.
-func stranger(t *testing.T, opt transport.Options) (net.Conn, transport.Link) {
+// rawClient opens a plain TCP connection and sends the preface. It returns that connection and the accepted
+// link.
+func rawClient(t *testing.T, opt transport.Options) (net.Conn, transport.Link) {
 	t.Helper()
 	l := listen(t, transport.TCP(opt), "127.0.0.1:0")
 	nc, err := net.Dial("tcp", l.Addr())
@@ -42,14 +43,14 @@ func TestReceive_FirstFrameTooLong_Refused(t *testing.T) {
 	t.Parallel()
 	opt := options
 	opt.FirstFrame = 100
-	nc, link := stranger(t, opt)
-	half(t, nc, 101, 0)
+	nc, link := rawClient(t, opt)
+	writePartial(t, nc, 101, 0)
 	if _, err := link.Receive(); !errors.Is(err, transport.ErrTooLong) {
 		t.Errorf("receive: %v, want ErrTooLong", err)
 	}
-	nc, link = stranger(t, opt)
-	half(t, nc, 100, 100)
-	half(t, nc, 5000, 5000)
+	nc, link = rawClient(t, opt)
+	writePartial(t, nc, 100, 100)
+	writePartial(t, nc, 5000, 5000)
 	for _, want := range []int{100, 5000} {
 		if frame, err := link.Receive(); err != nil || len(frame) != want {
 			t.Errorf("receive: %d bytes, %v, want %d", len(frame), err, want)
@@ -61,20 +62,20 @@ func TestReceive_FrameNotFinished_Ended(t *testing.T) {
 	t.Parallel()
 	opt := options
 	opt.SendTimeout = 20 * time.Millisecond
-	nc, link := stranger(t, opt)
-	half(t, nc, 500_000, 300)
+	nc, link := rawClient(t, opt)
+	writePartial(t, nc, 500_000, 300)
 	if _, err := link.Receive(); !errors.Is(err, transport.ErrStalled) {
 		t.Errorf("receive: %v, want ErrStalled", err)
 	}
 }
 
-// A link without a frame on the way may be silent for as long as it likes.
-func TestReceive_BetweenFrames_NoHurry(t *testing.T) {
+// SendTimeout does not apply between frames, so a link may be idle for any time.
+func TestReceive_BetweenFrames_NoTimeout(t *testing.T) {
 	t.Parallel()
 	opt := options
 	opt.SendTimeout = 10 * time.Millisecond
-	nc, link := stranger(t, opt)
-	half(t, nc, 50_000, 50_000)
+	nc, link := rawClient(t, opt)
+	writePartial(t, nc, 50_000, 50_000)
 	if _, err := link.Receive(); err != nil {
 		t.Fatal(err)
 	}
@@ -85,8 +86,8 @@ func TestReceive_BetweenFrames_NoHurry(t *testing.T) {
 	}
 }
 
-// The long frames of all links of a listener have one budget: the second waits
-// until the first was dealt with, or its link is closed.
+// Links share one budget for long frames. A second frame waits until the first releases its share, or until
+// its own link is closed.
 func TestReceive_LongFrames_ShareTheBudget(t *testing.T) {
 	t.Parallel()
 	const long = 1 << 20
@@ -115,18 +116,18 @@ func TestReceive_LongFrames_ShareTheBudget(t *testing.T) {
 	}()
 	select {
 	case err := <-second:
-		t.Fatalf("the second frame came beside the first: %v", err)
+		t.Fatalf("the second frame arrived while the first held the budget: %v", err)
 	case err := <-third:
-		t.Fatalf("the third frame came beside the first: %v", err)
+		t.Fatalf("the third frame arrived while the first held the budget: %v", err)
 	case <-time.After(50 * time.Millisecond):
 	}
 	if err := far[1].Close(); err != nil {
 		t.Error(err)
 	}
 	if err := <-second; !errors.Is(err, transport.ErrClosed) {
-		t.Errorf("the closed link says %v", err)
+		t.Errorf("receive on the closed link: %v, want ErrClosed", err)
 	}
-	if err := far[0].Close(); err != nil { // gives back the share, as the next Receive does
+	if err := far[0].Close(); err != nil { // releases the share, as another Receive would
 		t.Error(err)
 	}
 	if err := <-third; err != nil {
@@ -134,8 +135,8 @@ func TestReceive_LongFrames_ShareTheBudget(t *testing.T) {
 	}
 }
 
-// Little is sent on accepted links, so little may wait there.
-func TestAccept_SendQueue_OfItsOwn(t *testing.T) {
+// AcceptQueue limits the send queue of an accepted link.
+func TestAccept_UsesAcceptQueue(t *testing.T) {
 	t.Parallel()
 	opt := options
 	opt.AcceptQueue = 10_000
@@ -147,7 +148,7 @@ func TestAccept_SendQueue_OfItsOwn(t *testing.T) {
 	for ; err == nil; sent += 5000 {
 		err = far.Offer(make([]byte, 5000))
 	}
-	// The system's own buffers take some megabytes.
+	// The kernel's socket buffers take several megabytes.
 	if !errors.Is(err, transport.ErrFull) || sent > 64<<20 {
 		t.Errorf("after %d bytes: %v", sent, err)
 	}

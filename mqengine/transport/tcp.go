@@ -15,7 +15,7 @@ import (
 // tcp is the network of message channels.
 type tcp struct{ opt Options }
 
-// TCP is the network of host:port addresses.
+// TCP returns the network of host:port addresses.
 func TCP(opt Options) Network { return &tcp{opt.withDefaults()} }
 
 func (t *tcp) Dial(ctx context.Context, addr string) (Link, error) {
@@ -53,12 +53,12 @@ func dial(ctx context.Context, opt Options, name string, connect func(context.Co
 	return awaitPreface(ctx, opt, name, nc, deadline)
 }
 
-// awaitPreface makes a link of a connection and waits for the other side's preface.
+// awaitPreface wraps a connection in a link and waits for the other side's preface.
 func awaitPreface(ctx context.Context, opt Options, name string, nc net.Conn, deadline time.Time) (Link, error) {
 	c := newConn(nc, opt, name, false)
 	// A cancelled context ends the wait for the preface as well.
 	stop := context.AfterFunc(ctx, func() { _ = nc.SetReadDeadline(time.Unix(1, 0)) })
-	err := c.greet(deadline)
+	err := c.checkPreface(deadline)
 	if errors.Is(err, io.EOF) {
 		err = fmt.Errorf("%w: it closed the connection at once", ErrForeign)
 	}
@@ -75,7 +75,7 @@ func awaitPreface(ctx context.Context, opt Options, name string, nc net.Conn, de
 	return c, nil
 }
 
-// cause strips what net adds: the operation and the address are in our own words already.
+// cause unwraps a *net.OpError, since our own messages already name the operation and the address.
 func cause(err error) error {
 	var op *net.OpError
 	if errors.As(err, &op) {
@@ -84,7 +84,7 @@ func cause(err error) error {
 	return err
 }
 
-// unreachable: the other side reset or left the connection before our last words.
+// unreachable reports whether err means that the other side reset the connection, closed it or stopped reading.
 func unreachable(err error) bool {
 	return errors.Is(err, syscall.EPIPE) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, os.ErrDeadlineExceeded)
 }

@@ -14,16 +14,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// socketMode lets the owner and its group in.
+// socketMode allows the owner and the group to connect.
 const socketMode = 0o660
 
-// sunPathMax is the longest path that fits a socket address, without its zero.
+// sunPathMax is the longest path that fits a socket address, not counting the terminating NUL.
 const sunPathMax = len(syscall.RawSockaddrUnix{}.Path) - 1
 
 // unixNet is the network of socket files.
 type unixNet struct{ opt Options }
 
-// Unix is the network of Unix sockets; addresses are paths of any length.
+// Unix returns the network of Unix sockets. Addresses are paths of any length.
 func Unix(opt Options) Network { return &unixNet{opt.withDefaults()} }
 
 func (u *unixNet) Dial(ctx context.Context, path string) (Link, error) {
@@ -37,14 +37,14 @@ func (u *unixNet) Dial(ctx context.Context, path string) (Link, error) {
 	})
 }
 
-// DialTLS is refused: the mode of the file says who may connect.
+// DialTLS always fails. The mode of the socket file controls access instead.
 func (u *unixNet) DialTLS(_ context.Context, path string, _ *tls.Config) (Link, error) {
 	return nil, fmt.Errorf("connect to %s: %w: there is no TLS on local sockets", path, ErrHandshake)
 }
 
-// Listen binds a socket file with mode 0660. A file that a dead process left is
-// replaced; one that still answers, or is no socket, is an error. Only the holder
-// of the folder's lock may listen in it: that makes the test and the bind one step.
+// Listen binds a socket file with mode 0660. It replaces a stale socket file, but fails if the socket is in
+// use or the file is not a socket. The caller must hold the folder's lock, which makes that check and the
+// bind atomic.
 func (u *unixNet) Listen(path string) (Listener, error) {
 	l, err := u.listen(path)
 	if err != nil {
@@ -62,8 +62,8 @@ func (u *unixNet) listen(path string) (_ *listener, err error) {
 	if err := removeStale(path, short); err != nil {
 		return nil, err
 	}
-	// The mode is set on the socket before it has a name, so there is no moment
-	// in which a wide umask lets others in; chmod then lifts a narrow one.
+	// Set the mode before bind, so that a permissive umask never exposes the socket. The chmod below then
+	// undoes a restrictive umask.
 	lc := net.ListenConfig{Control: func(_, _ string, c syscall.RawConn) error {
 		var failed error
 		if err := c.Control(func(fd uintptr) { failed = unix.Fchmod(int(fd), socketMode) }); err != nil {
@@ -76,7 +76,7 @@ func (u *unixNet) listen(path string) (_ *listener, err error) {
 		return nil, err
 	}
 	ul := nl.(*net.UnixListener)
-	ul.SetUnlinkOnClose(false) // its path may be a short one that is gone by then
+	ul.SetUnlinkOnClose(false) // the path under /proc/self/fd is no longer valid at Close
 	if err := os.Chmod(path, socketMode); err != nil {
 		return nil, errors.Join(err, ul.Close(), os.Remove(path))
 	}
@@ -101,7 +101,7 @@ func removeOwn(path string, own os.FileInfo) error {
 	return os.Remove(path)
 }
 
-// removeStale removes a socket file that nobody listens on.
+// removeStale removes a socket file that has no listener.
 func removeStale(path, short string) error {
 	info, err := os.Lstat(path)
 	if errors.Is(err, os.ErrNotExist) {
@@ -123,8 +123,8 @@ func removeStale(path, short string) error {
 	return os.Remove(path)
 }
 
-// shortPath gives a name of the path that fits a socket address, and what
-// releases it: the folder is opened and addressed through its descriptor.
+// shortPath returns an alias of path that fits a socket address, and a function that releases it. For a long
+// path it opens the folder and addresses it through /proc/self/fd.
 func shortPath(path string) (short string, done func() error, err error) {
 	if len(path) <= sunPathMax {
 		return path, func() error { return nil }, nil
@@ -140,7 +140,7 @@ func shortPath(path string) (short string, done func() error, err error) {
 	return short, dir.Close, nil
 }
 
-// peerOf asks the kernel who is at the other end.
+// peerOf returns the credentials of the process at the other end of a Unix socket.
 func peerOf(nc net.Conn) (Peer, bool) {
 	uc, ok := nc.(*net.UnixConn)
 	if !ok {

@@ -8,19 +8,19 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// tombstonesMax is how many deleted queues a sample can name; whoever asks since
-// an older revision gets everything.
+// tombstonesMax is how many deleted queues the table remembers. A request for an older revision gets a full
+// sample.
 const tombstonesMax = 4096
 
 // Row is the published state of one queue. Immutable once it is published.
 type Row struct {
-	qmgr.QueueStatus      // only its number if the queue is gone
+	qmgr.QueueStatus      // only Number is set if the queue is gone
 	Gone             bool // the queue was deleted
 	rev              uint64
-	attrRev          uint64 // when the attributes last changed
+	attrRev          uint64 // the revision in which the attributes last changed
 }
 
-// AppendTouched makes a row of each queue whose status changed in a turn.
+// AppendTouched appends a row for each queue whose status changed in a turn.
 func AppendTouched(rows []*Row, m *qmgr.Machine, touched []uint32) []*Row {
 	for i, number := range touched {
 		if repeated(touched[:i], number) {
@@ -33,8 +33,8 @@ func AppendTouched(rows []*Row, m *qmgr.Machine, touched []uint32) []*Row {
 	return rows
 }
 
-// repeated looks at a few neighbours only: a turn touches few queues many times,
-// and a row too many costs little.
+// repeated reports whether number is among the last few of seen. That is enough, because a turn usually
+// touches a few queues many times, and a duplicate row costs little.
 func repeated(seen []uint32, number uint32) bool {
 	for i := len(seen) - 1; i >= 0 && i >= len(seen)-8; i-- {
 		if seen[i] == number {
@@ -44,34 +44,33 @@ func repeated(seen []uint32, number uint32) bool {
 	return false
 }
 
-// Sample is what changed after a revision.
+// Sample holds the changes after a revision.
 type Sample struct {
 	Revision uint64
 	Started  int64 // when the queue manager started, Unix milliseconds
-	Full     bool  // every queue is in it
+	Full     bool  // Rows contains every queue
 	Rows     []*Row
 	Deleted  []string
 	since    uint64
 }
 
-// Known says of a row of the sample that its attributes are those of the revision.
+// Known reports whether the attributes of r are unchanged since the requested revision.
 func (s *Sample) Known(r *Row) bool { return r.attrRev <= s.since }
 
-// Table holds the state of every queue as far as it is durable, readable
-// without the actor. One goroutine publishes; any may sample, and neither waits
-// for the other: a sample of 50,000 queues must not hold up a put.
+// Table holds the durable state of every queue, and can be read without the actor. One goroutine publishes,
+// and any may sample. Rows are read without a lock, because a sample of 50,000 queues must not delay a put.
 type Table struct {
 	started  int64
 	revision atomic.Uint64
 	slots    atomic.Pointer[[]*atomic.Pointer[Row]]
 
-	// The publisher's own.
+	// Only the publisher uses these.
 	index map[uint32]int // queue number to slot
 	free  []int
 
 	mu         sync.Mutex
 	tombstones []tombstone
-	forgotten  uint64 // highest revision of a tombstone that was forgotten
+	forgotten  uint64 // highest revision of a discarded tombstone
 }
 
 type tombstone struct {
@@ -79,8 +78,8 @@ type tombstone struct {
 	name string
 }
 
-// NewTable begins its revisions at a value of this start, so that a
-// revision from an earlier start is older than everything.
+// NewTable returns an empty table. Its first revision is derived from the start time, so that revisions from
+// before a restart are older than all of its own.
 func NewTable(started time.Time) *Table {
 	t := &Table{started: started.UnixMilli(), index: make(map[uint32]int)}
 	base := uint64(t.started) << 20
@@ -90,8 +89,8 @@ func NewTable(started time.Time) *Table {
 	return t
 }
 
-// Publish makes rows visible and gives what they replaced, nil where there was
-// none, in old, which has the length of rows.
+// Publish makes rows visible as one revision. It sets old[i] to the row that rows[i] replaced, or nil. old
+// must be as long as rows.
 func (t *Table) Publish(rows []*Row, old []*Row) {
 	if len(rows) == 0 {
 		return
@@ -113,7 +112,7 @@ func (t *Table) publishOne(r *Row, rev uint64) (old *Row) {
 		if ok {
 			delete(t.index, r.Number)
 			t.free = append(t.free, at)
-			t.bury(old.Name, rev)
+			t.addTombstone(old.Name, rev)
 			slots[at].Store(nil)
 		}
 		return old
@@ -131,7 +130,7 @@ func (t *Table) publishOne(r *Row, rev uint64) (old *Row) {
 	return old
 }
 
-// newSlot takes a free slot, or adds some: readers keep the slice that they have.
+// newSlot returns a free slot, or appends one. Readers can keep using the slice that they loaded earlier.
 func (t *Table) newSlot(slots []*atomic.Pointer[Row]) int {
 	if n := len(t.free); n > 0 {
 		at := t.free[n-1]
@@ -143,7 +142,7 @@ func (t *Table) newSlot(slots []*atomic.Pointer[Row]) int {
 	return len(grown) - 1
 }
 
-func (t *Table) bury(name string, rev uint64) {
+func (t *Table) addTombstone(name string, rev uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if len(t.tombstones) >= tombstonesMax {
@@ -154,7 +153,8 @@ func (t *Table) bury(name string, rev uint64) {
 	t.tombstones = append(t.tombstones, tombstone{rev, name})
 }
 
-// deletedSince names what was deleted; false if that is not known any more.
+// deletedSince returns the queues deleted after a revision. It returns false if those tombstones were
+// discarded.
 func (t *Table) deletedSince(since uint64) ([]string, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -170,10 +170,10 @@ func (t *Table) deletedSince(since uint64) ([]string, bool) {
 	return names, true
 }
 
-// Since gives the rows that changed after a revision, 0 for all.
+// Since returns the rows that changed after a revision, or all rows if since is 0.
 func (t *Table) Since(since uint64) *Sample {
 	s := new(Sample)
-	// The revision first: what is published meanwhile comes again next time.
+	// Load the revision first, so that rows published during the scan are returned again next time.
 	s.Revision, s.Started = t.revision.Load(), t.started
 	deleted, ok := t.deletedSince(since)
 	if s.Full = !ok || since > s.Revision; s.Full {

@@ -19,7 +19,7 @@ func gone(number uint32) *Row {
 	return &Row{QueueStatus: qmgr.QueueStatus{Number: number}, Gone: true}
 }
 
-// Samples since a revision, applied one after the other, always give the present state.
+// Applying incremental samples in order always reproduces the current state.
 func TestTable_Model(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -41,7 +41,7 @@ func TestTable_Model(t *testing.T) {
 			},
 			"sample": func(t *rapid.T) {
 				if rapid.IntRange(0, 9).Draw(t, "forget") == 0 {
-					since = rapid.SampledFrom([]uint64{0, 1, 1 << 63}).Draw(t, "since") // another life's
+					since = rapid.SampledFrom([]uint64{0, 1, 1 << 63}).Draw(t, "since") // no revision, or one from another run
 				}
 				s := table.Since(since)
 				if s.Full {
@@ -62,7 +62,7 @@ func TestTable_Model(t *testing.T) {
 	})
 }
 
-// Whoever asks since before the oldest remembered deletion gets everything.
+// A request for a revision before the oldest tombstone gets a full sample.
 func TestTable_ManyDeletions_Full(t *testing.T) {
 	t.Parallel()
 	table := NewTable(time.Now())

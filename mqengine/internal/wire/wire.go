@@ -6,7 +6,7 @@ import (
 	"fmt"
 )
 
-// ErrShort is the fault of an input that ends before its contents do.
+// ErrShort means that the input ended in the middle of a value.
 var ErrShort = errors.New("wire: input too short")
 
 // AppendUint appends an unsigned varint.
@@ -35,29 +35,29 @@ func AppendBool(b []byte, v bool) []byte {
 	return append(b, 0)
 }
 
-// Reader takes values off a byte slice. The zero value reads nothing.
+// Reader decodes values from a byte slice. The zero value is an empty input.
 type Reader struct {
 	b   []byte
 	err error
 }
 
-// NewReader reads b; Bytes results alias it.
+// NewReader returns a Reader for b. The results of Bytes and Rest alias b.
 func NewReader(b []byte) *Reader { return &Reader{b: b} }
 
-// Err is the first fault, nil if none.
+// Err returns the first error, or nil.
 func (r *Reader) Err() error { return r.err }
 
-// Len is the number of unread bytes.
+// Len returns the number of unread bytes.
 func (r *Reader) Len() int { return len(r.b) }
 
-// Rest is everything unread; the reader is then empty.
+// Rest consumes and returns all unread bytes.
 func (r *Reader) Rest() []byte {
 	b := r.b
 	r.b = nil
 	return b
 }
 
-// Done is Err, or a fault if input is left over.
+// Done returns Err, or an error if any input is left unread.
 func (r *Reader) Done() error {
 	if r.err == nil && len(r.b) > 0 {
 		return fmt.Errorf("wire: %d bytes left over", len(r.b))
@@ -124,7 +124,7 @@ func (r *Reader) Bool() bool {
 	return v == 1
 }
 
-// Fail makes what is read a fault, for one who knows what may stand there.
+// Fail sets the reader's error. Callers use it to reject a value that decodes but is invalid.
 func (r *Reader) Fail(err error) { r.fail(err) }
 
 // Bytes reads a length and that many bytes, without copying.
@@ -142,7 +142,7 @@ func (r *Reader) Bytes() []byte {
 // String reads a length and that many bytes.
 func (r *Reader) String() string { return string(r.Bytes()) }
 
-// Fixed fills dst.
+// Fixed reads exactly len(dst) bytes into dst.
 func (r *Reader) Fixed(dst []byte) {
 	if len(r.b) < len(dst) {
 		r.fail(ErrShort)
@@ -152,8 +152,8 @@ func (r *Reader) Fixed(dst []byte) {
 	r.b = r.b[len(dst):]
 }
 
-// Count reads a length of a list whose items take at least min bytes each, so
-// that a hostile count cannot make the caller allocate more than the input.
+// Count reads the length of a list whose items take at least min bytes each. It fails if the remaining input
+// is too short for that, so that a false count cannot cause a large allocation.
 func (r *Reader) Count(min int) int {
 	n := r.Uint()
 	if min < 1 {

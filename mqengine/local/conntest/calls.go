@@ -23,7 +23,7 @@ func testPutGet(t *testing.T, connect func() local.Conn) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	copy(body, "other") // the caller's buffer is the caller's again
+	copy(body, "other") // the caller may reuse its buffer
 	if res.MsgId.IsZero() || res.PutDateTime == 0 || res.ResolvedQName != "Q" || res.ResolvedQMgrName != "QM1" {
 		t.Errorf("put result %+v", res)
 	}
@@ -35,7 +35,7 @@ func testPutGet(t *testing.T, connect func() local.Conn) {
 	if string(m.Body) != "first" || m.Length != 5 || m.MD.MsgId != res.MsgId {
 		t.Errorf("browsed %+v", m)
 	}
-	copy(m.Body, "YYYYY") // nor does a browser's buffer touch the message
+	copy(m.Body, "YYYYY") // changing a browsed body must not change the queued message
 	WantGet(t, c, h, "first", 0)
 	WantGet(t, c, h, "", 0)
 	WantEmpty(t, c, h)
@@ -146,7 +146,7 @@ func testWaitingGet(t *testing.T, connect func() local.Conn) {
 	}
 	_, err := a.Get(Context(t), ha, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_WAIT, WaitInterval: 20, MaxLength: -1})
 	if !errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) {
-		t.Errorf("a wait that ends gives %v", err)
+		t.Errorf("an expired wait gives %v", err)
 	}
 }
 
@@ -173,7 +173,7 @@ func testPipelined(t *testing.T, connect func() local.Conn) {
 	Command(t, c, "DEFINE QLOCAL(Q) MAXDEPTH(100000)")
 	h := Open(t, c, "Q", OutputAndInput)
 	var wg sync.WaitGroup
-	const callers, each = 300, 5 // more callers than calls may be outstanding
+	const callers, each = 300, 5 // more callers than local.MaxOutstanding
 	for range callers {
 		wg.Go(func() {
 			for range each {

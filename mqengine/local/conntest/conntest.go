@@ -12,14 +12,14 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// Test is one test of a Conn. connect gives a new connection each time, all to one
-// queue manager QM1 without queues, with APPLTAG test.
+// Test is one test of a Conn. Each call of connect returns a new connection with the APPLTAG "test". All lead
+// to the same queue manager QM1, which has no application queues.
 type Test struct {
 	Name string
 	Run  func(t *testing.T, connect func() local.Conn)
 }
 
-// Calls are the tests of the MQI and of commands.
+// Calls returns the tests of the MQI calls and of MQSC commands.
 func Calls() []Test {
 	return []Test{
 		{"put and get", testPutGet},
@@ -41,17 +41,17 @@ func Calls() []Test {
 	}
 }
 
-// OutputAndInput opens a queue for both.
+// OutputAndInput are the options that open a queue for output and shared input.
 const OutputAndInput = mqi.MQOO_OUTPUT | mqi.MQOO_INPUT_SHARED
 
-// Context ends with the test, or when it takes far too long.
+// Context returns a context that ends with the test, or after a minute.
 func Context(t testing.TB) context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
 	t.Cleanup(cancel)
 	return ctx
 }
 
-// Command carries out a command that must succeed.
+// Command runs an MQSC command that must succeed.
 func Command(t testing.TB, c local.Conn, text string) mqsc.Result {
 	t.Helper()
 	cmd, bad := mqsc.Parse(text)
@@ -78,14 +78,14 @@ func Open(t testing.TB, c local.Conn, queue string, options int32) local.Handle 
 	return h
 }
 
-// Message is a persistent message.
+// Message returns a persistent message with the given body.
 func Message(body string) *local.Message {
 	md := mqi.NewMD()
 	md.Persistence = mqi.MQPER_PERSISTENT
 	return &local.Message{MD: md, Body: []byte(body)}
 }
 
-// Put puts a message with a body.
+// Put puts a persistent message with the given body.
 func Put(t testing.TB, c local.Conn, h local.Handle, body string, options int32) api.PutResult {
 	t.Helper()
 	res, err := c.Put(Context(t), h, Message(body), mqi.PMO{Options: options})
@@ -95,7 +95,7 @@ func Put(t testing.TB, c local.Conn, h local.Handle, body string, options int32)
 	return res
 }
 
-// Get gives the next message's body, or the reason why there is none.
+// Get returns the body of the next message, or the reason code if the get fails.
 func Get(t testing.TB, c local.Conn, h local.Handle, options int32) (string, mqi.Reason) {
 	t.Helper()
 	m, err := c.Get(Context(t), h, mqi.NewMD(), mqi.GMO{Options: options, MaxLength: -1})
@@ -105,7 +105,7 @@ func Get(t testing.TB, c local.Conn, h local.Handle, options int32) (string, mqi
 	return string(m.Body), mqi.MQRC_NONE
 }
 
-// WantGet gets the next message, which must have the body.
+// WantGet gets the next message and checks that its body is want.
 func WantGet(t testing.TB, c local.Conn, h local.Handle, want string, options int32) {
 	t.Helper()
 	if got, reason := Get(t, c, h, options); got != want || reason != mqi.MQRC_NONE {
@@ -113,7 +113,7 @@ func WantGet(t testing.TB, c local.Conn, h local.Handle, want string, options in
 	}
 }
 
-// WantEmpty checks that no message can be got.
+// WantEmpty checks that no message is available.
 func WantEmpty(t testing.TB, c local.Conn, h local.Handle) {
 	t.Helper()
 	if got, reason := Get(t, c, h, 0); reason != mqi.MQRC_NO_MSG_AVAILABLE {
@@ -121,7 +121,7 @@ func WantEmpty(t testing.TB, c local.Conn, h local.Handle) {
 	}
 }
 
-// PutMessage puts one message as it is.
+// PutMessage puts msg and returns its MsgId.
 func PutMessage(t testing.TB, c local.Conn, h local.Handle, msg *local.Message, options int32) mqi.MsgId {
 	t.Helper()
 	res, err := c.Put(Context(t), h, msg, mqi.PMO{Options: options})
@@ -139,7 +139,7 @@ func rendered(res mqsc.Result) string {
 	return string(b)
 }
 
-// Depth is CURDEPTH of a local queue.
+// Depth returns the CURDEPTH of a local queue.
 func Depth(t testing.TB, c local.Conn, queue string) int {
 	t.Helper()
 	for _, r := range Command(t, c, "DISPLAY QLOCAL("+queue+") CURDEPTH").Responses {

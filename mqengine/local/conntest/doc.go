@@ -1,7 +1,5 @@
-// Package conntest has the tests that every Conn has to pass: in the process of the
-// queue manager, over its socket, and over an MQI library. An application must not be
-// able to tell the difference. It also has the small steps that tests of a Conn are
-// made of.
+// Package conntest has the tests that every Conn must pass, whether it is in-process, uses the socket or uses
+// an MQI library. All of them must behave identically. The package also has helpers for writing such tests.
 //
 // Only tests import it.
 package conntest

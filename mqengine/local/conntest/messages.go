@@ -9,7 +9,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// testGroups: segments are cut by the queue manager and put together again, with bodies of both kinds.
+// testGroups checks that persistent and nonpersistent messages are segmented and reassembled, and that an
+// incomplete group is detected.
 func testGroups(t *testing.T, connect func() local.Conn) {
 	c := connect()
 	Command(t, c, "DEFINE QLOCAL(Q) MAXMSGL(1000)")
@@ -42,7 +43,7 @@ func testGroups(t *testing.T, connect func() local.Conn) {
 	}
 }
 
-// testSelection: a selection string travels with the open.
+// testSelection checks that a selection string given at MQOPEN applies to the handle's gets.
 func testSelection(t *testing.T, connect func() local.Conn) {
 	c := connect()
 	Command(t, c, "DEFINE QLOCAL(Q)")
@@ -65,8 +66,7 @@ func testSelection(t *testing.T, connect func() local.Conn) {
 	}
 }
 
-// testReports: what the queue manager composes arrives byte for byte, also after
-// the message it is about is gone.
+// testReports checks that COA and COD reports carry the right data, even after the original message is gone.
 func testReports(t *testing.T, connect func() local.Conn) {
 	c := connect()
 	Command(t, c, "DEFINE QLOCAL(Q)")
@@ -91,7 +91,7 @@ func testReports(t *testing.T, connect func() local.Conn) {
 	}
 }
 
-// testTrigger: a trigger message is 684 bytes that no application put.
+// testTrigger checks that a put generates a trigger message, which is an MQTM of 684 bytes.
 func testTrigger(t *testing.T, connect func() local.Conn) {
 	c := connect()
 	Command(t, c, "DEFINE QLOCAL(INIT)")
@@ -107,7 +107,8 @@ func testTrigger(t *testing.T, connect func() local.Conn) {
 	}
 }
 
-// testBrowseLock: UNLOCK gives no message and no error.
+// testBrowseLock checks that a locked message is hidden from others, and that MQGMO_UNLOCK returns neither a
+// message nor an error.
 func testBrowseLock(t *testing.T, connect func() local.Conn) {
 	c, d := connect(), connect()
 	Command(t, c, "DEFINE QLOCAL(Q)")

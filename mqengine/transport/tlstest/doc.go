@@ -1,3 +1,3 @@
-// Package tlstest makes certificate authorities and the key repositories of
-// queue managers for tests, so that no certificate has to be kept, nor to expire.
+// Package tlstest generates certificate authorities and queue manager key repositories for tests, so that no
+// certificate has to be checked in and later expire.
 package tlstest

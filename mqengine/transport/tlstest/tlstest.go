@@ -22,18 +22,18 @@ type Authority struct {
 	last int64
 }
 
-// NewAuthority makes one with a name of its own.
+// NewAuthority creates a self-signed authority with the given common name.
 func NewAuthority(name string) (*Authority, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, err
 	}
-	form := &x509.Certificate{
+	template := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name, Organization: []string{"Test"}},
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(24 * time.Hour),
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
 	}
-	der, err := x509.CreateCertificate(rand.Reader, form, form, &key.PublicKey, key)
+	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
 	if err != nil {
 		return nil, err
 	}
@@ -44,19 +44,19 @@ func NewAuthority(name string) (*Authority, error) {
 	return &Authority{cert: cert, key: key, pem: block("CERTIFICATE", der), last: 1}, nil
 }
 
-// Issue writes a key repository into folder: a certificate for name that this
-// authority gives out, its key, and the authority's own. ends is when it expires.
+// Issue writes a key repository to folder: a new certificate for name that expires at ends, its private key,
+// and the authority's certificate.
 func (a *Authority) Issue(folder string, name pkix.Name, ends time.Time) error {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return err
 	}
 	a.last++
-	form := &x509.Certificate{
+	template := &x509.Certificate{
 		SerialNumber: big.NewInt(a.last), Subject: name, NotBefore: time.Now().Add(-2 * time.Hour), NotAfter: ends,
 		KeyUsage: x509.KeyUsageDigitalSignature,
 	}
-	der, err := x509.CreateCertificate(rand.Reader, form, a.cert, &key.PublicKey, a.key)
+	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, &key.PublicKey, a.key)
 	if err != nil {
 		return err
 	}
