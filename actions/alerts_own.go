@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/situations"
 )
@@ -70,7 +71,7 @@ func (en *entry) setHolds(holds []Hold, now time.Time) {
 		if en.unexpectedHolds.since.IsZero() {
 			en.unexpectedHolds.since = now
 		}
-		en.unexpectedHolds.reason = describeHolds(holds)
+		en.unexpectedHolds.reason = decide.DescribeHolds(holds)
 		en.unexpectedHolds.conflict = slices.ContainsFunc(holds, func(h Hold) bool { return h.Code == HoldConflict })
 	case !unexpected && !unknown: // a missed sample does not prove that the guards have cleared
 		en.unexpectedHolds = unexpectedHolds{}
@@ -88,7 +89,7 @@ func (e *Engine) Blocked(now time.Time) []Blocked {
 			continue
 		}
 		out = append(out, Blocked{
-			Key: en.intent.Key, Action: describeAction(a, &en.intent.Row),
+			Key: en.intent.Key, Action: decide.DescribeAction(a, &en.intent.Row),
 			Reason: en.unexpectedHolds.reason, Conflict: en.unexpectedHolds.conflict, Since: en.unexpectedHolds.since,
 		})
 	}

@@ -74,7 +74,7 @@ func TestAlias_UseQOfAnEarlierRelease_IsRestoredOnTheBase(t *testing.T) {
 	bubble(t, func(w *world) {
 		w.typ, w.values[attrUseQ] = "QALIAS", useAny
 		cl := Claim{Target: here, Attr: attrUseQ, Baseline: "QMGR", Set: useAny, Holders: []Holder{{Owner: "D", Value: useAny}}}
-		w.store.claims[string(claimID(&cl))] = cl
+		w.store.claims[keyOf(cl.Target, cl.Attr)] = cl
 	}, func(t *testing.T, w *world) {
 		m := &addressedManager{QueueManager: w.engine.opt.Manager, w: w}
 		w.engine.opt.Manager = m

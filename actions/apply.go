@@ -3,6 +3,9 @@ package actions
 import (
 	"fmt"
 	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/situations"
 )
 
 // maxChanges limits the queues that are changed at the same time if the daemon writes records to the
@@ -21,7 +24,7 @@ func (e *executor) apply(s *step) (withdrawn bool, err error) {
 		defer func() { <-e.changeSlots }()
 	}
 	e.writeRecordBefore(s)
-	if s.decision.Kind != kindRaising && e.withdrawIfOverruled(s) {
+	if s.decision.Kind != decide.KindRaising && e.withdrawIfOverruled(s) {
 		return true, nil
 	}
 	err = e.alterAndRecord(s)
@@ -43,7 +46,7 @@ func (e *executor) checkStillValid(s *step) error {
 		return nil
 	}
 	for _, c := range s.decision.Changes {
-		if value, ok := sampledValue(&f.Row, c.Attr); ok && c.Attr != attrStatus && value != c.Before && value != c.After {
+		if value, ok := decide.SampledValue(&f.Row, c.Attr); ok && c.Attr != situations.AttrStatus && value != c.Before && value != c.After {
 			return notAttemptedError(fmt.Sprintf("%s was set to %s while this change waited", c.Attr, value))
 		}
 	}

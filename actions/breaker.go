@@ -5,16 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
-
-// Trip describes a tripped breaker: implausibly many items of a situation opened within one interval.
-type Trip struct {
-	Situation string    `json:"situation"`
-	At        time.Time `json:"at"`
-	Opened    int       `json:"opened"`
-	Items     int       `json:"items"`
-}
 
 // breaker counts how many items of a situation open within one interval. It is off by default, because
 // one dead server can legitimately open the items of many queues.
@@ -92,9 +85,9 @@ func (e *Engine) updateBreakers(intents []situations.Intent, now time.Time) {
 // wouldLower reports whether an intent lowers its target, as far as the sample that opened it shows.
 func wouldLower(in *situations.Intent) bool {
 	return slices.ContainsFunc(in.Actions, func(a situations.Action) bool {
-		attr := attrOf(a.Verb)
-		if value, ok := sampledValue(&in.Row, attr); ok {
-			return directionOf(attr, value, a.Wanted()) == lowering
+		attr := a.Verb.Attr()
+		if value, ok := decide.SampledValue(&in.Row, attr); ok {
+			return decide.DirectionOf(attr, value, a.Wanted()) == decide.Down
 		}
 		return a.Lowest()
 	})

@@ -8,58 +8,6 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// A daemon that is careful disables an instance only if it hears the daemons of all
-// others; a priority takes nothing away for good.
-func TestDecide_Careful_PutNeedsEveryOtherDaemon(t *testing.T) {
-	t.Parallel()
-	row := func(known bool) situations.Row {
-		return situations.Row{
-			Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-			Env: situations.Attributes{QUEUE: "DCQ1", PUT: enabled, CLWLPRTY: 5, CLWLUSEQ: useAny, CLUSTER: "C1"},
-			Instances: []situations.Instance{
-				{QMgr: "QM2", Local: true, Put: true, ClwlPrty: 5, Reachable: true},
-				{QMgr: "QM3", Put: true, ClwlPrty: 5, Reachable: true, ReadersKnown: known},
-			},
-		}
-	}
-	put := situations.Action{Verb: situations.VerbPut, Value: disabled}
-	last := put
-	last.AllowLast = true
-	for _, c := range []struct {
-		name     string
-		a        situations.Action
-		known    bool
-		careless bool
-		want     string
-	}{
-		{name: "nobody hears QM3", a: put, want: "held peers: the daemon of QM3 is not among the peers"},
-		{name: "QM3 is a peer", a: put, known: true, want: "PUT ENABLED->DISABLED"},
-		{name: "the last may go", a: last, want: "PUT ENABLED->DISABLED"},
-		{name: "priority", a: situations.Action{Verb: situations.VerbPriority, Value: "0", UseQ: "any"}, want: "CLWLPRTY 5->0"},
-		{name: "the embedded engine", a: put, careless: true, want: "PUT ENABLED->DISABLED"},
-	} {
-		f := factsOf(row(c.known))
-		f.Careful = !c.careless
-		if got := inShort(decideOne(f, c.a)); !strings.HasPrefix(got, c.want) {
-			t.Errorf("%s: %s, want %s", c.name, got, c.want)
-		}
-	}
-}
-
-func TestDecide_Inactive_HoldsEverythingButEvents(t *testing.T) {
-	t.Parallel()
-	f := factsOf(situations.Row{Queue: "Q", Type: "QLOCAL", Env: situations.Attributes{QUEUE: "Q", PUT: disabled}})
-	f.Inactive = "the daemon on host7 acts for QM2"
-	for _, a := range []situations.Action{{Verb: situations.VerbPut, Value: enabled}, {Verb: situations.VerbExec, Args: []string{"x"}}, {Verb: situations.VerbRevert}} {
-		if got := inShort(decideOne(f, a)); got != "held inactive: the daemon on host7 acts for QM2" {
-			t.Errorf("%s: %s", a.Verb, got)
-		}
-	}
-	if got := decideOne(f, situations.Action{Verb: situations.VerbEvent}); got.Result != doAct {
-		t.Errorf("an event: %s", inShort(got))
-	}
-}
-
 // On IBM MQ a rule's messages move only off queues that it names, and only while the
 // daemon of another instance says that somebody reads there.
 func TestMoving_Careful_NeedsANameAndAReader(t *testing.T) {
@@ -173,7 +121,7 @@ func TestJudge_ValueUndoneByARestart_IsAppliedAgain(t *testing.T) {
 				}
 				w.person(attrPut, enabled)
 				w.pass(2)
-				cl := w.engine.own.claims.get(here, attrPut)
+				cl := w.engine.own.claims.Get(here, attrPut)
 				if got := strings.Join(again, " "); got != c.again || (cl != nil && cl.Foreign) != c.foreign {
 					t.Errorf("again %q, claim %+v", got, cl)
 				}

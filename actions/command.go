@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/situations"
 )
@@ -63,7 +64,7 @@ func (e *executor) runExternal(s *step, refusal string, act func(args []string) 
 		e.recordFailure(s, errors.New(refusal))
 		return
 	}
-	args, err := expandArguments(s.action(), &s.row)
+	args, err := decide.ExpandArguments(s.action(), &s.row)
 	if err != nil {
 		e.recordFailure(s, err)
 		return
@@ -89,7 +90,7 @@ func (e *executor) runExternal(s *step, refusal string, act func(args []string) 
 func (s *step) recordExternalRun() {
 	now := time.Now()
 	s.target.programEndedAt = now
-	s.target.lastExternal = &Out{Situation: s.entry.intent.Key.Situation, Action: describeAction(s.action(), &s.row), ID: s.entry.id(s.index), At: now.UTC()}
+	s.target.lastExternal = &Out{Situation: s.entry.intent.Key.Situation, Action: decide.DescribeAction(s.action(), &s.row), ID: s.entry.id(s.index), At: now.UTC()}
 }
 
 // notice is the JSON body of a webhook. Unknown values are null.
@@ -116,11 +117,11 @@ func noticeOf(s *step) notice {
 	}
 	switch env := s.row.Env.(type) {
 	case situations.Attributes:
-		n.Cluster, n.Values = env.CLUSTER, situations.ValuesOf(&s.row, "IPPROCS", "OPPROCS", "CURDEPTH", attrPut, attrRank, attrPriority)
+		n.Cluster, n.Values = env.CLUSTER, situations.ValuesOf(&s.row, "IPPROCS", "OPPROCS", "CURDEPTH", situations.AttrPut, situations.AttrRank, situations.AttrPriority)
 	case situations.ChannelAttributes:
-		n.Cluster, n.Values = env.CLUSTER, situations.ValuesOf(&s.row, attrStatus, "SUBSTATE", "INDOUBT", "XQMSGSA", "RQMNAME", attrWeight)
+		n.Cluster, n.Values = env.CLUSTER, situations.ValuesOf(&s.row, situations.AttrStatus, "SUBSTATE", "INDOUBT", "XQMSGSA", "RQMNAME", situations.AttrWeight)
 	case situations.QMgrAttributes:
-		n.Cluster, n.Values = env.CLUSTER, situations.ValuesOf(&s.row, attrStatus, attrSuspend, "CHINIT", "CMDSERV", "REPOSITORY")
+		n.Cluster, n.Values = env.CLUSTER, situations.ValuesOf(&s.row, situations.AttrStatus, situations.AttrSuspend, "CHINIT", "CMDSERV", "REPOSITORY")
 	case situations.Values:
 		n.Values = env.Map(&s.row)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
@@ -189,8 +190,8 @@ func (e *workers) doneAfterClear(tg *target, en *entry) bool {
 	if !en.progress.Parting || en.action() != nil || good == nil || e.guards.view.latest.Err != nil || !good.At.After(en.move.endedAt) {
 		return false
 	}
-	row, ok := rowOf(good, tg.Queue)
-	return ok && (depthOf(&row) == 0 || readerCount(&row) > 0)
+	row, ok := decide.RowOf(good, tg.Queue)
+	return ok && (decide.DepthOf(&row) == 0 || decide.ReaderCount(&row) > 0)
 }
 
 // ErrHeldQueue is returned for a manual request on a queue that is on hold.

@@ -3,6 +3,7 @@ package actions
 import (
 	"slices"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -13,10 +14,10 @@ func (e *reconciler) redoAfterDeployment(tg *target, row *situations.Row, byAuto
 	if e.opt.Redo == nil {
 		return
 	}
-	claims := e.own.claims.on(tg.Target)
+	claims := e.own.claims.On(tg.Target)
 	values := make(map[string]string, len(claims))
 	for _, cl := range claims {
-		value, ok := sampledValue(row, cl.Attr)
+		value, ok := decide.SampledValue(row, cl.Attr)
 		if !ok {
 			return
 		}
@@ -32,22 +33,22 @@ func (e *reconciler) redoAfterDeployment(tg *target, row *situations.Row, byAuto
 		e.log.Info("a deployment has undone a lowering; the rule lowers the queue again", "queue", tg.Queue)
 		for _, cl := range claims {
 			if recreated || changed(cl) { // any other value is still the daemon's
-				e.own.claims.restart(cl, values[cl.Attr])
-				e.own.lowerings.drop(tg.Target, cl.Attr)
+				e.own.claims.Restart(cl, values[cl.Attr])
+				e.own.lowerings.Drop(tg.Target, cl.Attr)
 			}
 		}
 	}
 	for _, cl := range claims {
-		e.own.claims.setCreated(tg.Target, cl.Attr, row.Created)
+		e.own.claims.SetCreated(tg.Target, cl.Attr, row.Created)
 	}
 }
 
 // bothAreBack reports whether CLWLPRTY and CLWLUSEQ have both lost the daemon's values, as after DEFINE REPLACE. A
 // person who restores an instance sets only the priority. A higher priority than the original one is back, too.
 func (e *reconciler) bothAreBack(t Target, values map[string]string) bool {
-	priority, useQ := e.own.claims.get(t, attrPriority), e.own.claims.get(t, attrUseQ)
-	return priority != nil && useQ != nil && values[attrUseQ] == useQ.Baseline &&
-		directionOf(attrPriority, priority.Baseline, values[attrPriority]) != lowering
+	priority, useQ := e.own.claims.Get(t, situations.AttrPriority), e.own.claims.Get(t, decide.AttrUseQ)
+	return priority != nil && useQ != nil && values[decide.AttrUseQ] == useQ.Baseline &&
+		decide.DirectionOf(situations.AttrPriority, priority.Baseline, values[situations.AttrPriority]) != decide.Down
 }
 
 // askToRedo asks the holders of the claims to act again, and reports whether one of them will.

@@ -270,12 +270,3 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 		t.Run(name, func(t *testing.T) { withLoweredQueue(t, test) })
 	}
 }
-
-func TestDeployment_TheSameCreationTimeIsNotStoredAgain(t *testing.T) {
-	t.Parallel()
-	claims := NewClaims([]Claim{{Target: here, Attr: attrPriority, Created: "Monday"}})
-	claims.setCreated(here, attrPriority, "Monday")
-	if put, _ := claims.flush(); len(put) > 0 {
-		t.Errorf("stored again: %+v", put)
-	}
-}

@@ -1,8 +1,6 @@
 package actions
 
-import (
-	"github.com/situationd/situationd/actions/program"
-)
+import "github.com/situationd/situationd/actions/program"
 
 // The names in this file have moved to package program. These aliases keep older programs compiling.
 

@@ -1,9 +1,9 @@
 // Package actions carries out intents. It sets attributes, moves messages, runs programs and MQSC
 // commands, calls webhooks, and writes each attempt to the journal.
 //
-// Deciding is pure (decide*.go, guard.go, lever.go, claims.go, peers.go, fallback.go). From an action,
-// the newest sample and the time, it returns one of three results: act, nothing to change, or held by
-// a guard. Acting is the job of the Engine, which has one worker for each busy queue.
+// Deciding is the job of the pure package internal/decide. From an action, the newest sample and the time,
+// it returns one of three results: act, nothing to change, or held by a guard. Acting is the job of the
+// Engine, which has one worker for each busy queue. Package internal/statedb stores the state in state.db.
 //
 // The runner of package situations passes confirmed intents to Engine.Dispatch and every sample to
 // Engine.Observe. The two packages agree on these rules:
@@ -15,10 +15,7 @@
 //   - Observation.At is the time of the request, not of the answer. A sample that was requested before
 //     one of the daemon's changes ended may not show that change.
 //
-// The package knows MQ's attribute names and values (PUT, CLWLRANK, CLWLPRTY, CLWLUSEQ), and which
-// instances the workload algorithm could choose. It does not contain that algorithm, or any code that
-// connects to a queue manager. decide_groups.go decides the changes of channels and of the queue
-// manager, and scope.go finds the instances that such a change affects.
+// The package contains no code that connects to a queue manager. It uses the interfaces in ports.go.
 //
 // The intents of rules with `observe: true` go to a second engine inside the first one; see observer.go.
 //

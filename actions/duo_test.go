@@ -95,9 +95,9 @@ func (s *side) ReadBack(context.Context, string, string, []string) ([]Value, err
 	s.d.mu.Lock()
 	defer s.d.mu.Unlock()
 	if s.suspend {
-		return []Value{{suspendIn("C1"), s.suspended()}}, nil
+		return []Value{{Attr: suspendIn("C1"), Value: s.suspended()}}, nil
 	}
-	return []Value{{attrPut, s.value()}}, nil
+	return []Value{{Attr: attrPut, Value: s.value()}}, nil
 }
 
 // item is what the rule acts on.

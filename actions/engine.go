@@ -11,6 +11,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/internal/statedb"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -133,7 +135,7 @@ func New(opt Options) (*Engine, error) {
 	if err != nil {
 		return nil, fmt.Errorf("load the outbox: %w", err)
 	}
-	acting, observed := stored.splitObserved()
+	acting, observed := statedb.SplitObserved(&stored)
 	e := newEngine(&opt, &acting)
 	e.observer = newObserver(opt, &observed)
 	return e, nil
@@ -241,7 +243,7 @@ func (e *Engine) dispatch(in *situations.Intent, now time.Time) {
 		return // the runner dispatched a stored intent again
 	}
 	e.outbox.admit(&entry{intent: *in, afterSample: e.guards.view.sampleCount})
-	e.workers.startWorker(e.outbox.targetOf(targetOfIntent(in)), now)
+	e.workers.startWorker(e.outbox.targetOf(decide.TargetOf(in)), now)
 }
 
 // Concerns reports whether an item of the group has an unfinished action or a changed value. Such a

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -169,7 +170,7 @@ func TestGuardsHoldLowering(t *testing.T) {
 				w.wantHeld("S", tc.code)
 				tc.free(w)
 				w.pass(2)
-				w.want(attrOf(tc.act.Verb), tc.act.Value)
+				w.want(tc.act.Verb.Attr(), tc.act.Value)
 				if got := w.held("S"); len(got) != 0 {
 					t.Errorf("still held: %v", got)
 				}

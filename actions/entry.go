@@ -1,57 +1,18 @@
 package actions
 
 import (
-	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
-	"github.com/situationd/situationd/actions/program"
-	"github.com/situationd/situationd/internal/util/redact"
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
-// Flight is an attempt in progress: it has started, and its result is not stored yet. A Flight that is
-// found at startup is in doubt, because the daemon ended during the attempt.
-type Flight struct {
-	At      time.Time        `json:"at"`
-	Index   int              `json:"index"`
-	Kind    kind             `json:"kind,omitempty"`
-	Owner   string           `json:"owner,omitempty"`
-	Changes []change         `json:"changes,omitempty"`
-	Drop    []string         `json:"drop,omitempty"`
-	Release []string         `json:"release,omitempty"`
-	Program *program.Process `json:"program,omitempty"`
-	Moving  bool             `json:"moving,omitempty"`
-	Guard   bool             `json:"guard,omitempty"` // the last-instance guard is undoing a lowering
-}
-
-// Progress records how far an intent has been carried out. It is stored with the intent.
-type Progress struct {
-	Next    int `json:"next"`    // index of the next action
-	Attempt int `json:"attempt"` // number of the last attempt of that action, 0 before the first
-	// Begun counts the attempts of each action over the whole life of the intent. A move, or a
-	// lowering that the guard undid, can start again, and each attempt needs its own number in the
-	// journal.
-	Begun   []int     `json:"begun,omitempty"`
-	Tries   int       `json:"tries"` // failures in a row, for the backoff
-	Flight  *Flight   `json:"flight,omitempty"`
-	Lowered []Lowered `json:"lowered,omitempty"`
-	Moved   int       `json:"moved,omitempty"` // messages moved by all runs of this intent
-	// Landings are the runs that ended with messages in transit.
-	Landings []Landing `json:"landings,omitempty"`
-	// Ended counts the connections that stop_connection ended. Parting is set if ending them cleared
-	// the situation, but the waiting messages still have to be moved.
-	Ended   int  `json:"ended,omitempty"`
-	Parting bool `json:"parting,omitempty"`
-	// Cancelled is the person who cancelled this intent's moves, or "".
-	Cancelled string `json:"cancelled,omitempty"`
-}
-
 // countAttempt counts one more attempt of an action.
-func (p *Progress) countAttempt(index int) {
+func (en *entry) countAttempt(index int) {
+	p := &en.progress
 	for len(p.Begun) <= index {
 		p.Begun = append(p.Begun, 0)
 	}
@@ -63,13 +24,15 @@ func (p *Progress) countAttempt(index int) {
 }
 
 // uncountAttempt cancels the count of an attempt that could not be recorded.
-func (p *Progress) uncountAttempt(index int) {
+func (en *entry) uncountAttempt(index int) {
+	p := &en.progress
 	p.Begun[index]--
 	p.Attempt = p.Begun[index]
 }
 
 // nextAttempt returns the number of an action's next attempt.
-func (p *Progress) nextAttempt(index int) int {
+func (en *entry) nextAttempt(index int) int {
+	p := &en.progress
 	begun := 0
 	if index < len(p.Begun) {
 		begun = p.Begun[index]
@@ -81,9 +44,9 @@ func (p *Progress) nextAttempt(index int) int {
 }
 
 // notStarted reports whether no attempt has started.
-func (p *Progress) notStarted() bool { return p.Next == 0 && p.Attempt == 0 }
+func (en *entry) notStarted() bool { return en.progress.Next == 0 && en.progress.Attempt == 0 }
 
-func (p Progress) clone() Progress {
+func cloneProgress(p Progress) Progress {
 	p.Lowered = append([]Lowered(nil), p.Lowered...)
 	p.Begun, p.Landings = slices.Clone(p.Begun), slices.Clone(p.Landings)
 	if p.Flight != nil {
@@ -125,7 +88,7 @@ type entry struct {
 	unconfirmed *Lowered
 
 	// After the actions:
-	outage               outageTimer
+	outage               decide.ShortageTimer
 	mustPutBack          bool // the last-instance guard has decided to undo progress.Lowered
 	move                 moveHistory
 	transitCheckedSample uint64 // number of the sample at which the messages in transit were last checked
@@ -240,58 +203,6 @@ func (en *entry) inherit(old *entry) {
 
 // id returns the journal's ID of an action. All its attempts share it.
 func (en *entry) id(index int) string { return fmt.Sprintf("%s.%d", en.intent.ID, index) }
-
-// describeAction returns the journal's text for an action.
-func describeAction(a *situations.Action, row *situations.Row) string {
-	switch a.Verb {
-	case situations.VerbRedistribute, situations.VerbRevert:
-		return string(a.Verb)
-	case situations.VerbExec, situations.VerbMQSC, situations.VerbWebhook:
-		args, err := expandArguments(a, row)
-		if err != nil {
-			return a.String()
-		}
-		return string(a.Verb) + " " + hideSecrets(a.Verb, strings.Join(args, " "), row)
-	case situations.VerbEvent:
-		return "event " + situations.Expand(a.Value, row)
-	default:
-		return a.String()
-	}
-}
-
-// hideSecrets returns the arguments of an action without the secrets in their addresses.
-func hideSecrets(verb situations.Verb, args string, row *situations.Row) string {
-	switch verb {
-	case situations.VerbWebhook:
-		return redact.Address(args, row.Item().Name)
-	case situations.VerbExec:
-		return redact.Text(args, row.Item().Name)
-	default:
-		return args
-	}
-}
-
-// expandArguments expands the placeholders in an action's command, address or program arguments. The
-// program's name is not expanded, because a sample must not decide which program runs.
-func expandArguments(a *situations.Action, row *situations.Row) ([]string, error) {
-	switch a.Verb {
-	case situations.VerbMQSC:
-		text, err := situations.ExpandMQSC(a.Value, row)
-		return []string{text}, err
-	case situations.VerbWebhook:
-		text, err := situations.ExpandAddress(a.Value, row)
-		return []string{text}, err
-	default:
-	}
-	if len(a.Args) == 0 {
-		return nil, errors.New("no program is named")
-	}
-	rest, err := situations.ExpandArgs(a.Args[1:], row)
-	if err != nil {
-		return nil, err
-	}
-	return append([]string{a.Args[0]}, rest...), nil
-}
 
 const (
 	backoffFirst = time.Second

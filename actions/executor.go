@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -32,7 +33,7 @@ func (e *executor) perform(s *step) {
 	case stepRemove:
 		e.removeIntent(s)
 	case stepReportHold:
-		e.journalHeld(s, describeHolds(s.decision.Holds))
+		e.journalHeld(s, decide.DescribeHolds(s.decision.Holds))
 	case stepSkip:
 		e.skipAction(s)
 	case stepPutBack:
@@ -120,7 +121,7 @@ func (e *executor) simulateAction(s *step) {
 	for _, c := range s.decision.Changes {
 		s.target.simulateValue(c.Attr, c.After)
 	}
-	if len(s.decision.Changes) > 0 && s.decision.Kind == kindRaising {
+	if len(s.decision.Changes) > 0 && s.decision.Kind == decide.KindRaising {
 		e.own.markRaised(s.target.Target, time.Now())
 	}
 	s.entry.advance()
@@ -148,9 +149,9 @@ func (e *executor) writeEvent(s *step) {
 // attempt acts. updateClaims, if set, runs under the lock. If either write fails, a lowering, a
 // program or a move does not start, but a raising does.
 func (e *executor) beginAttempt(s *step, flight *Flight, updateClaims func()) error {
-	recordRequired := s.kind != stepPutBack && s.decision.Kind != kindRaising
+	recordRequired := s.kind != stepPutBack && s.decision.Kind != decide.KindRaising
 	e.mu.Lock()
-	s.entry.progress.countAttempt(s.index)
+	s.entry.countAttempt(s.index)
 	s.entry.progress.Flight = flight
 	if updateClaims != nil {
 		updateClaims()
@@ -171,7 +172,7 @@ func (e *executor) beginAttempt(s *step, flight *Flight, updateClaims func()) er
 		return nil
 	}
 	e.mu.Lock()
-	s.entry.progress.uncountAttempt(s.index)
+	s.entry.uncountAttempt(s.index)
 	s.entry.progress.Flight = nil
 	s.entry.setHolds([]Hold{{Code: HoldJournal, Text: err.Error()}}, time.Now())
 	s.entry.retryAt = time.Now().Add(backoffFirst)

@@ -139,23 +139,36 @@ type memStore struct {
 	order    []string
 	intents  map[string][]byte
 	progress map[string][]byte
-	claims   map[string]Claim
+	claims   map[attrKey]Claim
 	raised   map[Target]time.Time
 	budget   []time.Time
 	holds    []PersonHold
 	tripped  []Trip
-	out      map[string]Out
+	out      map[attrKey]Out
 	bad      bool
 }
 
+type attrKey struct {
+	target Target
+	attr   string
+}
+
+func keyOf(t Target, attr string) attrKey { return attrKey{t, attr} }
+
+// marshalIntent encodes an intent without its instances and readers, as DB does.
+func marshalIntent(in situations.Intent) ([]byte, error) {
+	in.Row.Instances, in.Row.Readers = nil, nil
+	return json.Marshal(in)
+}
+
 func newMemStore() *memStore {
-	return &memStore{intents: map[string][]byte{}, progress: map[string][]byte{}, claims: map[string]Claim{}, raised: map[Target]time.Time{}, out: map[string]Out{}}
+	return &memStore{intents: map[string][]byte{}, progress: map[string][]byte{}, claims: map[attrKey]Claim{}, raised: map[Target]time.Time{}, out: map[attrKey]Out{}}
 }
 
 func (s *memStore) add(in situations.Intent) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	data, err := encodeIntent(&in)
+	data, err := marshalIntent(in)
 	if err != nil {
 		panic(err)
 	}
@@ -172,8 +185,8 @@ func (s *memStore) LoadActions() (Stored, error) {
 		if !ok {
 			continue
 		}
-		in, err := decodeIntent(data)
-		if err != nil {
+		var in situations.Intent
+		if err := json.Unmarshal(data, &in); err != nil {
 			return out, err
 		}
 		st := StoredIntent{Intent: in}
@@ -204,7 +217,7 @@ func (s *memStore) SaveActions(u Update) error {
 		return errors.New("disk full")
 	}
 	for _, in := range u.Intents {
-		data, err := encodeIntent(&in)
+		data, err := marshalIntent(in)
 		if err != nil {
 			return err
 		}
@@ -218,10 +231,10 @@ func (s *memStore) SaveActions(u Update) error {
 		s.tripped = *u.Tripped
 	}
 	for _, o := range u.Out {
-		s.out[string(loweringID(&o))] = o
+		s.out[keyOf(o.Target, o.Attr)] = o
 	}
 	for _, o := range u.In {
-		delete(s.out, string(loweringID(&o)))
+		delete(s.out, keyOf(o.Target, o.Attr))
 	}
 	for id, p := range u.Progress {
 		data, err := json.Marshal(p)
@@ -235,10 +248,10 @@ func (s *memStore) SaveActions(u Update) error {
 		delete(s.progress, id)
 	}
 	for _, c := range u.Claims {
-		s.claims[string(claimID(&c))] = c
+		s.claims[keyOf(c.Target, c.Attr)] = c
 	}
 	for _, c := range u.Unclaimed {
-		delete(s.claims, string(claimID(&c)))
+		delete(s.claims, keyOf(c.Target, c.Attr))
 	}
 	if u.Budget != nil {
 		s.budget = u.Budget

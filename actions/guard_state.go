@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -46,25 +47,25 @@ func (g *guards) refund(s *step) {
 	}
 }
 
-// affectedInstances lists the instances that a lowering takes out of the balancing. The lock is held.
+// decide.AffectedInstances lists the instances that a lowering takes out of the balancing. The lock is held.
 func (g *guards) affectedInstances(s *step) []*situations.Row {
 	var queues []situations.Row
 	if g.view.lastGood != nil {
 		queues = g.view.lastGood.Rows
 	}
-	return affectedInstances(s.target.Target, s.action(), &s.row, queues, clustersIn(s.decision.Changes))
+	return decide.AffectedInstances(s.target.Target, s.action(), &s.row, queues, decide.ClustersIn(s.decision.Changes))
 }
 
 // guardedInstances lists the affected instances whose queue must keep another instance. The lock is held.
 func (g *guards) guardedInstances(s *step, lever Lever) []*situations.Row {
 	return slices.DeleteFunc(g.affectedInstances(s), func(row *situations.Row) bool {
-		return requiredInstances(s.action(), &s.entry.intent.Guard, row, lever) == 0
+		return decide.RequiredInstances(s.action(), &s.entry.intent.Guard, row, lever) == 0
 	})
 }
 
 // graceOf returns the start-up grace of an intent.
 func (o *Options) graceOf(in *situations.Intent) time.Duration {
-	return GraceFor(in.Version, o.Grace, !o.GraceIsDefault, in.Interval)
+	return decide.GraceFor(in.Version, o.Grace, !o.GraceIsDefault, in.Interval)
 }
 
 func (g *guards) dirty() bool { return g.holds.dirty || g.breaker.dirty }

@@ -31,52 +31,6 @@ func (w *world) wantLastReason(part string) {
 	w.t.Error("the guard took nothing back")
 }
 
-func TestWeigh(t *testing.T) {
-	t.Parallel()
-	report := func(qmgr string, change func(*PeerInstance)) PeerInstance {
-		p := PeerInstance{QMgr: qmgr, QMID: qmgr, Put: true, Service: situations.ServiceServed}
-		if change != nil {
-			change(&p)
-		}
-		return p
-	}
-	reports := func(list ...PeerInstance) []PeerInstance { return list }
-	wants := func(qmgr string) []PeerIntent { return []PeerIntent{{QMgr: qmgr, QMID: qmgr}} }
-	qm1, qm3 := report("QM1", nil), report("QM3", nil)
-	unserved := report("QM3", func(p *PeerInstance) { p.Service = situations.ServiceBehind })
-	withdrawn := report("QM3", func(p *PeerInstance) { p.Withdrawn = true })
-	for _, c := range []struct {
-		name   string
-		need   int
-		served bool
-		look   PeerLook
-		want   peerDecision
-		why    string
-	}{
-		{"one witness, one silent", 1, false, PeerLook{Instances: reports(qm3)}, peersAllow, ""},
-		{"all silent", 1, false, PeerLook{Absent: []string{"refused"}}, peersWithdraw, "reports on QM1, QM3 (refused)"},
-		{"a daemon without an instance", 1, false, PeerLook{Instances: reports(report("QM9", nil))}, peersWithdraw, "0 of 1"},
-		{"the same name with another QMID", 1, false, PeerLook{Instances: reports(report("QM3", func(p *PeerInstance) { p.QMID = "new" }))}, peersWithdraw, ""},
-		{"a rival beside a witness", 1, false, PeerLook{Instances: reports(qm1, qm3), Intents: wants("QM1")}, peersAllow, ""},
-		{"two needed, lower rival", 2, false, PeerLook{Instances: reports(qm1, qm3), Intents: wants("QM1")}, peersWithdraw, "QM1 lowers Q first"},
-		{"two needed, higher rival", 2, false, PeerLook{Instances: reports(qm1, qm3), Intents: wants("QM3")}, peersWait, "QM3 also wants"},
-		{"one queue manager in two clusters", 2, false, PeerLook{Instances: reports(qm3)}, peersWithdraw, "1 of 2"},
-		{"unserved in version 1", 1, false, PeerLook{Instances: reports(unserved)}, peersAllow, ""},
-		{"unserved in version 2", 1, true, PeerLook{Instances: reports(unserved)}, peersWithdraw, "reports on QM1"},
-		{"none served", 1, true, PeerLook{Instances: reports(unserved, report("QM1", func(p *PeerInstance) { p.Service = "" }))}, peersTooFew, "are served"},
-		{"suspended before the repository knows", 2, false, PeerLook{Instances: reports(qm1, withdrawn)}, peersTooFew, ""},
-	} {
-		row := situations.Row{Queue: "Q", InstancesKnown: true}
-		for _, qmgr := range []string{"QM1", "QM2", "QM3", "QM3"} {
-			row.Instances = append(row.Instances, situations.Instance{QMgr: qmgr, QMID: qmgr, Local: qmgr == "QM2", Put: true, Reachable: true})
-		}
-		q := witnessQuery{qmid: "QM2", row: &row, lever: Lever{Lever: situations.Lever{Verb: situations.VerbPut}}, need: c.need, servedOnly: c.served}
-		if got, why := decideByWitnesses(&q, &c.look); got != c.want || !strings.Contains(why, c.why) {
-			t.Errorf("%s: %d (%s), want %d (%s)", c.name, got, why, c.want, c.why)
-		}
-	}
-}
-
 func TestPriority_NeedsNoConsent(t *testing.T) {
 	t.Parallel()
 	for name, setup := range map[string]func(*world){
@@ -244,23 +198,6 @@ func TestFlapping_DoesNotHoldAvailability(t *testing.T) {
 		w.tick(w.intent("Q.idle", open, availability("Q", claimed(put(disabled)))))
 		w.want(attrPut, disabled)
 	})
-}
-
-func TestGraceFor(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		version        int
-		stated         bool
-		interval, want time.Duration
-	}{
-		{0, false, 10 * time.Second, 5 * time.Minute},
-		{2, false, 10 * time.Second, 20 * time.Second},
-		{2, true, time.Second, 5 * time.Minute},
-	} {
-		if got := GraceFor(c.version, 5*time.Minute, c.stated, c.interval); got != c.want {
-			t.Errorf("%+v: %s", c, got)
-		}
-	}
 }
 
 func TestGrace_Version2_IsTwoSamples(t *testing.T) {

@@ -7,51 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
-
-// PersonHold is a person's order to leave some queues alone. The actions of all situations on these
-// queues wait, and the status shows the hold. Holds add up: a hold never changes another.
-type PersonHold struct {
-	Queue  string    `json:"queue"` // a name or pattern; * for all
-	By     string    `json:"by"`
-	Reason string    `json:"reason,omitempty"`
-	Since  time.Time `json:"since"`
-	Until  time.Time `json:"until,omitzero"` // zero: until it is released
-	// AllowRestore lets instances come back: changes that end a lowering still run.
-	AllowRestore bool `json:"allow_restore,omitempty"`
-	// Shared is set once the hold has a record in the queue manager, where every daemon sees it.
-	Shared bool `json:"shared,omitempty"`
-}
-
-func (h *PersonHold) expired(now time.Time) bool { return !h.Until.IsZero() && !now.Before(h.Until) }
-
-// blocks reports whether the hold stops an action of this kind. h may be nil.
-func (h *PersonHold) blocks(k kind) bool { return h != nil && (k != kindRaising || !h.AllowRestore) }
-
-// Sentence describes the hold.
-func (h *PersonHold) Sentence() string {
-	s := "held by " + h.By + " since " + h.Since.UTC().Format(time.RFC3339)
-	if !h.Until.IsZero() {
-		s += " until " + h.Until.UTC().Format(time.RFC3339)
-	}
-	if h.AllowRestore {
-		s += ", restoring is allowed"
-	}
-	if h.Reason != "" {
-		s += ": " + h.Reason
-	}
-	return s
-}
-
-// SentenceFor describes the hold on an item. It names the hold if that applies through another name of the queue.
-func (h *PersonHold) SentenceFor(item string) string {
-	if h.Covers(item, nil) {
-		return h.Sentence()
-	}
-	return "under the name " + h.Queue + " it is " + h.Sentence()
-}
 
 // maxHolds limits the number of holds.
 const maxHolds = 1000
@@ -82,52 +41,6 @@ func newHolds(stored []PersonHold) personHolds {
 	return personHolds{list: stored, writeSlot: make(chan struct{}, 1)}
 }
 
-// HoldsOn returns the holds in force on an item, the strictest first. A hold protects the local queue, so it
-// applies under the name of the base queue and of every alias. row is the item's row in the newest sample. If it is
-// nil, only the item's own name is known. HoldsOn is pure, and the guards decide by its result.
-func HoldsOn(list []PersonHold, item string, row *situations.Row, now time.Time) []PersonHold {
-	var found []PersonHold
-	for i := range list {
-		if h := &list[i]; !h.expired(now) && h.Covers(item, row) {
-			found = append(found, *h)
-		}
-	}
-	slices.SortStableFunc(found, compareStrictness)
-	return found
-}
-
-// StrictestHold returns the first result of HoldsOn, or nil.
-func StrictestHold(list []PersonHold, item string, row *situations.Row, now time.Time) *PersonHold {
-	if found := HoldsOn(list, item, row, now); len(found) > 0 {
-		return &found[0]
-	}
-	return nil
-}
-
-// HoldOf returns the strictest hold on a name. It knows no aliases; use StrictestHold if there is a sample.
-func HoldOf(list []PersonHold, queue string, now time.Time) *PersonHold {
-	return StrictestHold(list, queue, nil, now)
-}
-
-// Covers reports whether the hold's name or pattern matches an item under any of its names. row may be nil.
-func (h *PersonHold) Covers(item string, row *situations.Row) bool {
-	names := situations.NewNames(h.Queue)
-	return names.Match(item) || row != nil && row.AnyName(names.Match)
-}
-
-// compareStrictness sorts holds that forbid restoring first, and then by their end, the latest first.
-func compareStrictness(a, b PersonHold) int {
-	switch {
-	case a.AllowRestore != b.AllowRestore && b.AllowRestore:
-		return -1
-	case a.AllowRestore != b.AllowRestore:
-		return 1
-	case a.Until.IsZero() || b.Until.IsZero():
-		return a.Until.Compare(b.Until) // the zero time is the earliest, and means no end
-	}
-	return b.Until.Compare(a.Until)
-}
-
 // holdOn returns the strictest hold on an item, under the names that the last good sample shows. The lock is held.
 func (g *guards) holdOn(item string, now time.Time) *PersonHold {
 	if len(g.holds.list) == 0 {
@@ -135,9 +48,9 @@ func (g *guards) holdOn(item string, now time.Time) *PersonHold {
 	}
 	var row situations.Row
 	if good := g.view.lastGood; good != nil {
-		row, _ = rowOf(good, item)
+		row, _ = decide.RowOf(good, item)
 	}
-	return StrictestHold(g.holds.list, item, &row, now)
+	return decide.StrictestHold(g.holds.list, item, &row, now)
 }
 
 // noteNewName must be called before a hold is added to the list. The lock is held.
@@ -214,11 +127,6 @@ func (e *Engine) SetHold(h PersonHold) (PersonHold, error) {
 	return stored, nil
 }
 
-// Same reports whether both are the same order, with or without a record.
-func (h *PersonHold) Same(o *PersonHold) bool {
-	return h.Queue == o.Queue && h.By == o.By && h.Reason == o.Reason && h.Since.Equal(o.Since) && h.Until.Equal(o.Until) && h.AllowRestore == o.AllowRestore
-}
-
 // add adds a hold, unless it repeats one without an end. It returns the hold in the list. The lock is held.
 func (h *personHolds) add(hold PersonHold) (PersonHold, error) {
 	for _, old := range h.list {
@@ -251,11 +159,6 @@ func (st *state) haltHeldMoves(now time.Time) {
 // decided on the next sample. A shared hold stays if its record cannot be deleted.
 func (e *Engine) Release(by, queue string) (released []PersonHold, err error) {
 	return e.ReleaseOnly(by, queue, "")
-}
-
-// EndedBy reports whether a release ends the hold. A blank reason selects all holds with the name.
-func (h *PersonHold) EndedBy(queue, reason string) bool {
-	return (h.Queue == queue || queue == "*") && (reason == "" || h.Reason == reason)
 }
 
 // ReleaseOnly is like Release, but ends only the holds with this reason, unless it is blank.
@@ -310,7 +213,7 @@ func (e *Engine) Holds() []PersonHold {
 // expireHolds removes the expired holds. The lock is held.
 func (st *state) expireHolds(now time.Time) {
 	st.guards.holds.list = slices.DeleteFunc(st.guards.holds.list, func(p PersonHold) bool {
-		expired := p.expired(now)
+		expired := decide.HoldExpired(&p, now)
 		if expired {
 			st.guards.holds.dirty = true
 			st.log.Info("a hold has expired", "queue", p.Queue, "by", p.By)

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
 )
 
 // HoldKeeper is a Keeper that also records holds, so that they apply to every daemon of the queue
@@ -173,15 +175,15 @@ func (st *state) mergeHolds(at time.Time, r *Records) {
 	for _, p := range h.list { // the local copy is preferred, because the record may shorten the reason
 		if k := key(&p); !p.Shared || recorded[k] || mayBeHidden {
 			list, known[k] = append(list, p), true
-		} else if !p.expired(now) {
+		} else if !decide.HoldExpired(&p, now) {
 			st.log.Info("a hold was released on another host", "queue", p.Queue, "by", p.By)
 		}
 	}
 	for _, p := range r.Holds {
 		switch p.Shared = true; {
-		case p.expired(now) && st.own.cache.role.Acting:
+		case decide.HoldExpired(&p, now) && st.own.cache.role.Acting:
 			h.expired = append(h.expired, p)
-		case !p.expired(now) && !known[key(&p)] && len(list) < maxHolds:
+		case !decide.HoldExpired(&p, now) && !known[key(&p)] && len(list) < maxHolds:
 			st.log.Info("a hold was made on another host", "queue", p.Queue, "by", p.By, "reason", p.Reason)
 			h.noteNewName(p.Queue, now)
 			list = append(list, p)

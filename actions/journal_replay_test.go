@@ -9,10 +9,12 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/actions/internal/statedb"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations"
-	"pgregory.net/rapid"
 )
 
 // lost is a daemon on disk whose state goes away between two lives.
@@ -193,41 +195,6 @@ func TestLostState_AnyItemThatDidNotEnd(t *testing.T) {
 	}
 }
 
-// The lines of several changes of one attribute come to what the changes came to.
-func TestLostState_SeveralChangesOfOne(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		values []string
-		before string // of the lowering that stands, blank for none
-	}{
-		{[]string{"9", "0", "5"}, "9"},
-		{[]string{"9", "0", "9"}, ""},
-		{[]string{"9", "5", "0"}, "9"},
-		{[]string{"9", "0", "5", "9"}, ""},
-		{[]string{"9", "0", "5", "0"}, "9"},
-		{[]string{"5", "9", "0"}, "9"},
-	} {
-		r := journalReplay{qmgr: here.QMgr, lowerings: newLowerings(nil), unfinished: map[string]journal.Entry{}}
-		for i, after := range c.values[1:] {
-			e := journal.Entry{ID: fmt.Sprint(i), QMgr: here.QMgr, Queue: here.Queue, Action: "rank " + after, Before: &c.values[i], After: &after}
-			for _, e.Result = range []journal.Result{journal.Started, journal.Done} {
-				r.replayEntry(&e)
-			}
-		}
-		r.applyUnfinished()
-		before := ""
-		if out := r.lowerings.get(here, attrRank); out != nil {
-			before = out.Before
-			if last := c.values[len(c.values)-1]; out.After != last {
-				t.Errorf("%v: down at %s", c.values, out.After)
-			}
-		}
-		if before != c.before {
-			t.Errorf("%v: was %q before, want %q", c.values, before, c.before)
-		}
-	}
-}
-
 // A state is new until the journal was read once to its end: not after an error,
 // and not for a daemon that ended on the way.
 func TestLostState_NewUntilTheJournalWasRead(t *testing.T) {
@@ -287,46 +254,6 @@ func TestLostState_NothingElseComesFromTheJournal(t *testing.T) {
 	}
 }
 
-// Somebody removes the file of a running daemon, or its folder: what is recorded
-// afterwards is in a file at its place, with all that was there before.
-func TestState_RemovedWhileInUse_IsWrittenAnew(t *testing.T) {
-	t.Parallel()
-	dir := filepath.Join(t.TempDir(), "daemon")
-	must(t, os.Mkdir(dir, 0o750))
-	path := filepath.Join(dir, "state.db")
-	db, err := OpenDB(path)
-	must(t, err)
-	note := func(word string) error {
-		return db.SaveActions(Update{Raised: map[Target]time.Time{{QMgr: "QM2", Queue: word}: time.Now()}})
-	}
-	must(t, note("A"))
-	must(t, os.Remove(path))
-	must(t, note("B"))
-	must(t, os.RemoveAll(dir))
-	if err := note("C"); err == nil {
-		t.Error("a state without a folder was written")
-	}
-	must(t, os.Mkdir(dir, 0o750))
-	must(t, note("C"))
-	must(t, os.Remove(path))
-	must(t, db.Close())
-	db, err = OpenDB(path)
-	must(t, err)
-	stored, err := db.LoadActions()
-	must(t, err)
-	if len(stored.Raised) != 3 {
-		t.Errorf("kept %v", stored.Raised)
-	}
-	must(t, os.Rename(path, path+".old"))
-	must(t, os.WriteFile(path, nil, 0o600))
-	if err := note("D"); err == nil {
-		t.Error("recorded beside a file that somebody else put there")
-	}
-	if err := db.Close(); err == nil {
-		t.Error("closed as if all were kept")
-	}
-}
-
 // Whatever levers of one item several rules move, down, up, and back: the journal
 // tells what the state does.
 func TestLostState_TheJournalTellsWhatTheStateDoes(t *testing.T) {
@@ -366,23 +293,22 @@ func TestLostState_TheJournalTellsWhatTheStateDoes(t *testing.T) {
 				}
 				w.pass(4)
 				want := map[string]string{}
-				for k, out := range w.engine.own.lowerings.byKey {
-					want[k.attr] = out.After + " for " + out.Before
+				for out := range w.engine.own.lowerings.All {
+					want[out.Attr] = out.After + " for " + out.Before
 				}
-				if c := w.engine.own.claims.get(Target{QMgr: here.QMgr, Queue: w.item}, attrUseQ); c != nil {
+				if c := w.engine.own.claims.Get(Target{QMgr: here.QMgr, Queue: w.item}, attrUseQ); c != nil {
 					want[attrUseQ] = c.Set + " for " + c.Baseline
 				}
-				r := journalReplay{qmgr: here.QMgr, lowerings: newLowerings(nil), unfinished: map[string]journal.Entry{}}
+				r := statedb.NewReplay(here.QMgr)
 				for _, line := range w.journal.all() {
-					r.replayEntry(&line)
+					r.Add(&line)
 				}
-				r.applyUnfinished()
 				got := map[string]string{}
-				for k, out := range r.lowerings.byKey {
-					if k.target.Queue != w.item {
-						rt.Errorf("of %s", k.target.Queue)
+				for _, out := range r.Finish() {
+					if out.Target.Queue != w.item {
+						rt.Errorf("of %s", out.Target.Queue)
 					}
-					got[k.attr] = out.After + " for " + out.Before
+					got[out.Attr] = out.After + " for " + out.Before
 				}
 				if diff := cmp.Diff(want, got); diff != "" {
 					for _, l := range w.journal.all() {

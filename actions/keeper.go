@@ -2,9 +2,11 @@ package actions
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/internal/statedb"
 )
 
 // Keeper records lowered values in the queue manager itself, so that a daemon on another host
@@ -99,7 +101,11 @@ func (r *record) matches(lowered []Out) bool {
 // those that are being lowered or restored. The lock is held.
 func (st *state) wantedRecord(t Target) []Out {
 	claims, lowered := st.own.copyOf(t)
-	maps.DeleteFunc(lowered.byKey, func(_ claimKey, out *Out) bool { return out.Record == RecordMissing })
+	for out := range lowered.All {
+		if out.Record == RecordMissing {
+			lowered.Drop(t, out.Attr)
+		}
+	}
 	for i := range claims {
 		if cl := &claims[i]; cl.Doubt && cl.Set == cl.Baseline { // the restore may still fail
 			cl.Set = cl.Prev
@@ -107,18 +113,18 @@ func (st *state) wantedRecord(t Target) []Out {
 	}
 	if tg := st.outbox.targets[t]; tg != nil {
 		for _, en := range tg.entries {
-			lowered.addInFlight(t, &en.intent, en.progress.Flight)
+			statedb.AddInFlight(lowered, t, &en.intent, en.progress.Flight)
 		}
 	}
-	values := mergeChangedValues(claims, lowered.byKey)
+	values := decide.MergeChangedValues(claims, lowered)
 	list := make([]Out, len(values))
 	for i := range values {
 		list[i] = values[i].Out
 		// CLWLUSEQ has only a claim. It belongs to the situation that lowered the lever.
 		lever := slices.IndexFunc(values, func(s Standing) bool {
-			return s.Attr != attrUseQ && slices.Contains(s.Rules, list[i].Situation)
+			return s.Attr != decide.AttrUseQ && slices.Contains(s.Rules, list[i].Situation)
 		})
-		if list[i].Attr == attrUseQ && lever >= 0 {
+		if list[i].Attr == decide.AttrUseQ && lever >= 0 {
 			list[i].Situation = values[lever].Situation
 		}
 	}
@@ -170,7 +176,7 @@ func (st *state) writeRecord(ctx context.Context, t Target) error {
 func (st *state) markWritten(t Target, r *record) {
 	for _, out := range r.lowered {
 		if !r.unknown {
-			st.own.lowerings.setRecordState(t, out.Attr, RecordWritten)
+			st.own.lowerings.SetRecordState(t, out.Attr, RecordWritten)
 		}
 	}
 }
@@ -179,7 +185,7 @@ func (st *state) markWritten(t Target, r *record) {
 // lose it. If the record cannot be written, the lowering still proceeds, because the state file and
 // the journal contain it.
 func (e *executor) writeRecordBefore(s *step) {
-	if s.decision.Kind != kindLowering {
+	if s.decision.Kind != decide.KindLowering {
 		return
 	}
 	if err := e.writeRecord(e.workCtx, s.target.Target); err != nil {
@@ -195,7 +201,7 @@ func (e *executor) writeRecordAfter(s *step) {
 		return
 	}
 	var err error
-	if s.decision.Kind == kindLowering && e.recheckInactive(e.workCtx) != "" {
+	if s.decision.Kind == decide.KindLowering && e.recheckInactive(e.workCtx) != "" {
 		ctx, cancel := context.WithTimeout(e.workCtx, recordTimeout)
 		defer cancel()
 		err = e.opt.Keeper.Keep(ctx, s.target.Target, e.recordWithChanges(s))
@@ -213,7 +219,7 @@ func (e *executor) recordWithChanges(s *step) []Out {
 	defer e.mu.Unlock()
 	list := slices.Clone(e.own.cache.recordOf(s.target.Target).lowered)
 	for _, c := range s.decision.Changes {
-		if c.lowers() && !slices.ContainsFunc(list, func(o Out) bool { return o.Attr == c.Attr }) {
+		if decide.NeedsRestore(c) && !slices.ContainsFunc(list, func(o Out) bool { return o.Attr == c.Attr }) {
 			list = append(list, Out{Target: s.target.Target, Attr: c.Attr, Before: c.Before, After: c.After, Situation: s.entry.intent.Key.Situation, At: s.at.UTC()})
 		}
 	}

@@ -9,22 +9,6 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Landing describes a run that ended with messages in transit. A later journal line reports whether
-// they arrived.
-type Landing struct {
-	Run       uint64       `json:"run"`
-	Base      string       `json:"base"` // the queue that the messages came from
-	Index     int          `json:"index"`
-	Attempt   int          `json:"attempt"`
-	At        time.Time    `json:"at"`
-	Moved     int          `json:"moved"`
-	Remaining int          `json:"remaining"`
-	Left      journal.Left `json:"left"`
-	Back      int          `json:"back"` // messages that were refused and came back
-	// Unfinished is set if the run ended while movable messages remained.
-	Unfinished bool `json:"unfinished,omitempty"`
-}
-
 // Follower is a Mover that can report whether messages have arrived, after their run has ended.
 type Follower interface {
 	// Landed returns the current counts of a run. ok is false if the run is no longer known.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -20,7 +21,7 @@ func (s *step) journalEntry(r journal.Result, reason string) journal.Entry {
 	line := journal.Entry{
 		Time: time.Now().UTC(), ID: en.id(s.index), Attempt: max(en.progress.Attempt, 1),
 		Situation: key.Situation, QMgr: key.QMgr, Queue: key.Item().Queue(), Channel: key.Item().Channel(), Item: key.Item().Other(),
-		Edge: en.intent.Edge, Action: describeAction(a, row), By: "rule", Result: r, Reason: reason, Observe: en.intent.Observer != "",
+		Edge: en.intent.Edge, Action: decide.DescribeAction(a, row), By: "rule", Result: r, Reason: reason, Observe: en.intent.Observer != "",
 	}
 	if en.intent.By != "" {
 		line.By = en.intent.By
@@ -41,11 +42,11 @@ func (s *step) journalEntry(r journal.Result, reason string) journal.Entry {
 		line.Action = describeUndo(a, changes[0])
 	}
 	if len(changes) > 0 {
-		if attr := changes[0].Attr; attr != attrOf(a.Verb) {
+		if attr := changes[0].Attr; attr != a.Verb.Attr() {
 			line.Attribute = attr
 		}
-		line.Before, line.After = formatValues(changes, func(c change) string { return c.Before }), formatValues(changes, func(c change) string { return c.After })
-	} else if v, ok := sampledValue(row, attrOf(a.Verb)); ok {
+		line.Before, line.After = formatValues(changes, func(c decide.Change) string { return c.Before }), formatValues(changes, func(c decide.Change) string { return c.After })
+	} else if v, ok := decide.SampledValue(row, a.Verb.Attr()); ok {
 		line.Before = &v
 	}
 	if r != journal.Started {
@@ -55,10 +56,10 @@ func (s *step) journalEntry(r journal.Result, reason string) journal.Entry {
 }
 
 // describeUndo describes, for the journal, the raising with which a guard undoes a lowering.
-func describeUndo(a *situations.Action, c change) string {
-	switch baseAttr(c.Attr) {
-	case attrStatus, attrSuspend:
-		undo := situations.Action{Verb: verbOf(c.Attr, c.After), Clusters: a.Clusters}
+func describeUndo(a *situations.Action, c decide.Change) string {
+	switch decide.BaseAttr(c.Attr) {
+	case situations.AttrStatus, situations.AttrSuspend:
+		undo := situations.Action{Verb: decide.VerbOf(c.Attr, c.After), Clusters: a.Clusters}
 		return undo.String()
 	}
 	return string(a.Verb) + " " + c.After
@@ -66,7 +67,7 @@ func describeUndo(a *situations.Action, c change) string {
 
 // formatValues formats the old or the new values of changes. The first value stands alone, and the others
 // are written as NAME(VALUE).
-func formatValues(changes []change, side func(change) string) *string {
+func formatValues(changes []decide.Change, side func(decide.Change) string) *string {
 	parts := make([]string, len(changes))
 	for i, c := range changes {
 		parts[i] = side(c)
@@ -89,20 +90,6 @@ func subjectOf(e *journal.Entry) (kind, name string) {
 		return "item", e.Item
 	}
 	return "qmgr", e.QMgr
-}
-
-// targetOf returns the Target of a journal entry.
-func targetOf(e *journal.Entry) Target {
-	item := e.Queue
-	switch {
-	case e.Channel != "":
-		item = situations.ChannelItem(e.Channel).String()
-	case e.Item != "":
-		item = e.Item
-	case item == "":
-		item = situations.QMgrItem(e.QMgr).String()
-	}
-	return Target{QMgr: e.QMgr, Queue: item}
 }
 
 func isUnavailable(err error) bool { return errors.Is(err, ErrUnavailable) }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -200,7 +201,7 @@ func (e *Engine) mayMove(t Target, now time.Time) error {
 	if good == nil || e.opt.Items == nil {
 		return nil // the run's first sample decides
 	}
-	if row, ok := rowOf(good, t.Queue); ok && e.opt.Items.NeverRedistribute(t.QMgr, &row) {
+	if row, ok := decide.RowOf(good, t.Queue); ok && e.opt.Items.NeverRedistribute(t.QMgr, &row) {
 		return ErrNever
 	}
 	return nil
@@ -272,9 +273,9 @@ func (e *Engine) cancelMove(en *entry, by string) bool {
 func (e *executor) refuseManualRun(s *step) {
 	reason := s.decision.Reason
 	if len(s.decision.Holds) > 0 {
-		reason = describeHolds(s.decision.Holds)
+		reason = decide.DescribeHolds(s.decision.Holds)
 	}
-	depth := depthOf(&s.row)
+	depth := decide.DepthOf(&s.row)
 	e.finishRun(s, Moved{Outcome: MoveRefused, Reason: reason, Start: depth, Remaining: depth}, false)
 }
 
@@ -297,11 +298,11 @@ func (e *workers) nextManualStep(tg *target, en *entry, now time.Time) *step {
 		return s
 	}
 	f := e.factsFor(tg, en, en.action(), now)
-	s.decision, s.row = decide(&en.intent, s.index, f), f.Row
+	s.decision, s.row = decide.Action(&en.intent, s.index, f), f.Row
 	switch {
-	case s.decision.Result == doAct:
+	case s.decision.Result == decide.Act:
 		s.kind = stepAct
-	case s.decision.Result == doHold && !f.Sampled:
+	case s.decision.Result == decide.Wait && !f.Sampled:
 		return nil
 	default:
 		s.kind = stepRefuse
@@ -333,6 +334,6 @@ func (r *runs) finishManual(s *step, m Moved, reason string) {
 // raisesInstance reports whether an intent raises an instance.
 func raisesInstance(in *situations.Intent) bool {
 	return slices.ContainsFunc(in.Actions, func(a situations.Action) bool {
-		return a.Verb == situations.VerbRevert || attrOf(a.Verb) != "" && !a.Lowest()
+		return a.Verb == situations.VerbRevert || a.Verb.Attr() != "" && !a.Lowest()
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
@@ -51,7 +52,7 @@ func (e *executor) redistribute(s *step) {
 		return nil
 	}, func(m Moved) { e.publishRun(s, m, RunMoving) })
 	if res.Outcome == MoveRefused && res.Start == 0 { // the mover did not read the queue
-		res.Start, res.Remaining = depthOf(&s.row), depthOf(&s.row)
+		res.Start, res.Remaining = decide.DepthOf(&s.row), decide.DepthOf(&s.row)
 	}
 	e.finishRun(s, res, started)
 }
@@ -59,9 +60,9 @@ func (e *executor) redistribute(s *step) {
 func (e *executor) orderOf(s *step) Order {
 	a := s.action()
 	return Order{
-		Queue: s.target.Queue, Base: s.row.Base, Type: s.row.Type, Lever: LeverOf(s.entry.intent.Actions, e.opt.V6),
+		Queue: s.target.Queue, Base: s.row.Base, Type: s.row.Type, Lever: decide.LeverOf(s.entry.intent.Actions, e.opt.V6),
 		EvenIfBound: a.EvenIfBound, Nonpersistent: a.Nonpersistent, Rate: a.Rate, Limit: a.Limit, Timeout: a.Timeout, Interval: s.entry.intent.Interval,
-		Version: s.entry.intent.Version, Confirm: requiredConfirmation(&s.entry.intent, a, e.opt.Careful && s.row.Type == "QALIAS"), Address: a.Address,
+		Version: s.entry.intent.Version, Confirm: decide.RequiredConfirmation(&s.entry.intent, a, e.opt.Careful && s.row.Type == "QALIAS"), Address: a.Address,
 		ID: s.entry.id(s.index), Situation: s.entry.key().Situation,
 		MaxWait: s.entry.intent.MaxWait, Backlog: a.Backlog, BackedOut: a.BackedOut,
 	}
@@ -280,8 +281,8 @@ func (e *workers) moveConditionsOf(en *entry, row *situations.Row) moveCondition
 	if !row.InstancesKnown {
 		return conditions
 	}
-	conditions.ready = ReadyElsewhere(*row, LeverOf(en.intent.Actions, e.opt.V6))
-	conditions.readers = readersElsewhere(row)
+	conditions.ready = decide.ReadyElsewhere(*row, decide.LeverOf(en.intent.Actions, e.opt.V6))
+	conditions.readers = decide.ReadersElsewhere(row)
 	return conditions
 }
 
@@ -296,8 +297,8 @@ func (e *workers) nextRepeatRun(tg *target, en *entry, now time.Time) *step {
 	if index < 0 || e.opt.Observe || good == nil || e.guards.view.latest.Err != nil {
 		return nil
 	}
-	row, ok := rowOf(good, tg.Queue)
-	if !ok || depthOf(&row) == 0 || readerCount(&row) > 0 && !en.intent.Actions[index].Backlog {
+	row, ok := decide.RowOf(good, tg.Queue)
+	if !ok || decide.DepthOf(&row) == 0 || decide.ReaderCount(&row) > 0 && !en.intent.Actions[index].Backlog {
 		return nil
 	}
 	if last := en.move.last.Outcome; (last == MoveEmpty || last == MoveReader) && !good.At.After(en.move.endedAt) {
@@ -321,24 +322,8 @@ func (e *workers) nextRepeatRun(tg *target, en *entry, now time.Time) *step {
 // shows no others. When hundreds of queues move, another run would only delay those that still wait for their first.
 func (h *moveHistory) leftNothingToMove(row *situations.Row, sampledAt time.Time, maxWait time.Duration) bool {
 	last := &h.last
-	return maxWait > 0 && last.Moved > 0 && last.Remaining == last.Left.Unmovable() && readerCount(row) == 0 &&
-		sampledAt.Sub(h.endedAt) < maxWait && (depthOf(row) == last.Remaining || !sampledAt.After(h.endedAt))
-}
-
-func depthOf(row *situations.Row) int {
-	env, ok := row.Env.(situations.Attributes)
-	if !ok {
-		return 0
-	}
-	return env.CURDEPTH
-}
-
-func readerCount(row *situations.Row) int {
-	env, ok := row.Env.(situations.Attributes)
-	if !ok {
-		return 0
-	}
-	return env.IPPROCS
+	return maxWait > 0 && last.Moved > 0 && last.Remaining == last.Left.Unmovable() && decide.ReaderCount(row) == 0 &&
+		sampledAt.Sub(h.endedAt) < maxWait && (decide.DepthOf(row) == last.Remaining || !sampledAt.After(h.endedAt))
 }
 
 // Job is the status of the runs on one queue.

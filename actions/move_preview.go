@@ -3,6 +3,7 @@ package actions
 import (
 	"context"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -31,9 +32,9 @@ func (e *executor) wouldMove(s *step) bool {
 		defer func() { <-e.moveSlots }()
 		ctx, cancel := context.WithTimeout(e.workCtx, setTimeout)
 		defer cancel()
-		useQ, _ := sampledValue(&s.row, attrUseQ) // the row has the simulated values
+		useQ, _ := decide.SampledValue(&s.row, decide.AttrUseQ) // the row has the simulated values
 		var begins bool
-		m, begins = mover.Preview(ctx, e.orderOf(s), useQ == useAny)
+		m, begins = mover.Preview(ctx, e.orderOf(s), useQ == decide.UseQAny)
 		stopped = !begins
 	}
 	if stopped {

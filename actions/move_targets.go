@@ -3,136 +3,36 @@ package actions
 import (
 	"slices"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
-
-// Reasons why a rule's messages have no target.
-const (
-	noReaders   = "no daemon among the peers confirms a reader elsewhere"
-	allUnserved = "the daemons of the other instances report that none of them is served"
-)
-
-// AliasNeedsAddress is the reason why the messages behind a clustered alias stay.
-const AliasNeedsAddress = "a put to a clustered alias resolves to the local queue behind it; " +
-	"its messages move only if the rule has redistribute: {address: true}"
-
-// PatternNeedsNames is the reason why a rule of version 1 leaves the messages of a pattern's queues.
-const PatternNeedsNames = "on IBM MQ a rule of version 1 moves messages only off queues that it names, not off those of a pattern"
-
-// requiredConfirmation returns which peer reports a move requires about its target instances. ibmAlias
-// is set for a clustered alias on IBM MQ.
-func requiredConfirmation(in *situations.Intent, a *situations.Action, ibmAlias bool) Confirmation {
-	switch {
-	case a.Confirm:
-		return ConfirmServed
-	case in.Version >= 2 && LeverOf(in.Actions, false).Verb == situations.VerbPriority:
-		return ConfirmUnlessUnserved // no report is needed: if a target were unserved, its own daemon would have lowered its priority
-	case in.Version >= 2 && in.MaxWait == 0:
-		return ConfirmUnlessUnserved // a situation without max_wait states its own conditions in only_if
-	case in.Version >= 2, ibmAlias && a.Address:
-		return ConfirmServed
-	default:
-		return ConfirmNone
-	}
-}
 
 // moveObstacle checks whether the sample rules out a rule's run. If so, it returns the report for that
 // run. It changes nothing.
 func (st *state) moveObstacle(in *situations.Intent, a *situations.Action, row *situations.Row) (m Moved, found bool) {
-	depth := depthOf(row)
+	depth := decide.DepthOf(row)
 	m = Moved{Outcome: MoveRefused, Start: depth, Remaining: depth}
 	switch {
 	case in.By != "":
 	case in.Version >= 2 && depth == 0 && !slices.Contains(row.Missing, "CURDEPTH"):
 		return Moved{Outcome: MoveEmpty}, true // if messages arrive later, another sample starts a run
 	default:
-		if m.Reason = moveRefusal(in, a, row, st.opt.Careful); m.Reason == "" {
-			m.Outcome, m.Reason = MoveWaiting, noTargetReason(in, a, row, st.opt.V6, st.opt.Careful)
+		if m.Reason = decide.MoveRefusal(in, a, row, st.opt.Careful); m.Reason == "" {
+			m.Outcome, m.Reason = MoveWaiting, decide.NoTargetReason(in, a, row, st.opt.V6, st.opt.Careful)
 		}
 	}
 	return m, m.Reason != ""
 }
 
-// moveRefusal returns the reason why a rule never moves the messages of a queue, or "".
-func moveRefusal(in *situations.Intent, a *situations.Action, row *situations.Row, careful bool) string {
-	switch {
-	case in.Version < 2 && careful && !in.Named:
-		return PatternNeedsNames
-	case in.Version >= 2 && row.Type == "QALIAS" && !a.Address:
-		return AliasNeedsAddress
-	}
-	return ""
-}
-
-// noTargetReason returns the reason why no other instance may get a rule's messages, or "" if
-// one may. The mover itself reports instances that the cluster would not choose.
-func noTargetReason(in *situations.Intent, a *situations.Action, row *situations.Row, v6, careful bool) string {
-	confirm, lever := requiredConfirmation(in, a, false), LeverOf(in.Actions, v6)
-	switch {
-	case confirm == ConfirmNone:
-		if careful && readersElsewhere(row) == 0 {
-			return noReaders
-		}
-	case !row.InstancesKnown, ReadyElsewhere(*row, lever) == 0, ReadyElsewhere(suspendUnconfirmed(*row, confirm, in.MaxWait > 0), lever) > 0:
-	case confirm == ConfirmServed:
-		return noReaders
-	default:
-		return allUnserved
-	}
-	return ""
-}
-
-// suspendUnconfirmed returns a copy of the row in which the instances that must not get messages are
-// marked as suspended. ReadyElsewhere then ignores them. A paced run may use an instance that is behind, because
-// the mover compares the ages of their messages.
-func suspendUnconfirmed(row situations.Row, confirm Confirmation, paced bool) situations.Row {
-	row.Instances = slices.Clone(row.Instances)
-	for i := range row.Instances {
-		in := &row.Instances[i]
-		if paced && in.Peer.State == situations.StateBehind {
-			continue
-		}
-		if n, known := activeReaders(in); !in.Local && n == 0 && (known || confirm == ConfirmServed) {
-			in.Suspended = true
-		}
-	}
-	return row
-}
-
-// activeReaders counts the readers that serve another instance, according to that instance's daemon. A
-// polling reader counts as one. Daemons of earlier releases report only open handles.
-func activeReaders(in *situations.Instance) (n int, known bool) {
-	switch service := in.Peer.Service; {
-	case in.Peer.Known && service == situations.ServiceServed:
-		return max(in.Readers, 1), true
-	case in.Peer.Known && service != situations.ServiceUnknown:
-		return 0, true
-	case in.ReadersKnown:
-		return in.Readers, true
-	default:
-		return 0, false
-	}
-}
-
-// readersElsewhere counts the readers that serve other instances, according to the peers.
-func readersElsewhere(row *situations.Row) int {
-	total := 0
-	for in := range row.OtherInstances() {
-		n, _ := activeReaders(in)
-		total += n
-	}
-	return total
-}
-
 // haltWithoutTarget ends a rule's run once a sample shows that no instance may get its messages.
 // The lock is held.
 func (st *state) haltWithoutTarget(tg *target, en *entry, obs *situations.Observation) {
-	row, ok := rowOf(obs, tg.Queue)
+	row, ok := decide.RowOf(obs, tg.Queue)
 	i := slices.IndexFunc(en.intent.Actions, func(a situations.Action) bool { return a.Verb == situations.VerbRedistribute })
 	if !ok || i < 0 || en.intent.By != "" {
 		return
 	}
-	if why := noTargetReason(&en.intent, &en.intent.Actions[i], &row, st.opt.V6, st.opt.Careful); why != "" {
+	if why := decide.NoTargetReason(&en.intent, &en.intent.Actions[i], &row, st.opt.V6, st.opt.Careful); why != "" {
 		en.haltMove(why)
 	}
 }

@@ -2,10 +2,9 @@ package actions
 
 import (
 	"slices"
-	"sort"
-	"strconv"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -59,7 +58,7 @@ func (e *Engine) acceptSample(obs *situations.Observation) {
 // movesForbidden reports whether the current rules forbid moving messages off a queue. The rules may have
 // been reloaded since the run began.
 func (st *state) movesForbidden(tg *target, obs *situations.Observation) bool {
-	row, ok := rowOf(obs, tg.Queue)
+	row, ok := decide.RowOf(obs, tg.Queue)
 	return ok && st.opt.Items != nil && st.opt.Items.NeverRedistribute(tg.QMgr, &row)
 }
 
@@ -100,19 +99,6 @@ func (v *sampleView) addSample(obs *situations.Observation) (restarted bool) {
 	return restarted
 }
 
-// rowOf returns the row of an item in a sample.
-func rowOf(obs *situations.Observation, queue string) (situations.Row, bool) {
-	rows := obs.Rows
-	if situations.ParseItem(queue).Group != situations.GroupQueue {
-		rows = obs.Others
-	}
-	i := sort.Search(len(rows), func(i int) bool { return rows[i].Queue >= queue }) // BinarySearchFunc would copy each row
-	if i == len(rows) || rows[i].Queue != queue {
-		return situations.Row{}, false
-	}
-	return rows[i], true
-}
-
 // provesAbsence reports whether an item that is missing from the sample has really been deleted. It is
 // always false for the queue manager itself.
 func provesAbsence(obs *situations.Observation, item string) bool {
@@ -130,7 +116,7 @@ func provesAbsence(obs *situations.Observation, item string) bool {
 // daemon's actions or programs explains is a foreign change. If the queue was deleted, its claims and
 // intents end.
 func (e *Engine) detectForeignChanges(tg *target, obs *situations.Observation) {
-	row, ok := rowOf(obs, tg.Queue)
+	row, ok := decide.RowOf(obs, tg.Queue)
 	if !ok {
 		if provesAbsence(obs, tg.Queue) {
 			if tg.missingSamples++; tg.missingSamples >= samplesToProveDeletion {
@@ -148,11 +134,11 @@ func (e *Engine) detectForeignChanges(tg *target, obs *situations.Observation) {
 	if !programRan {
 		e.reconciler.redoAfterDeployment(tg, &row, func(cl *Claim) bool { return e.reconciler.isAutomated(tg, cl, obs) })
 	}
-	for _, attr := range attributesOf(tg.Target, &row, e.own.claims, &e.own.lowerings) {
-		if value, ok := sampledValue(&row, attr); ok {
+	for _, attr := range decide.AttributesOf(tg.Target, &row, e.own.claims.Claims, e.own.lowerings) {
+		if value, ok := decide.SampledValue(&row, attr); ok {
 			e.reapply(tg, attr, value, obs)
-			e.own.claims.compareWithSample(tg.Target, attr, value, programRan)
-			e.own.lowerings.compareWithSample(tg, attr, value, programRan)
+			e.own.claims.CompareWithSample(tg.Target, attr, value, programRan)
+			e.own.compareLowering(tg, attr, value, programRan)
 		}
 	}
 	tg.comparedAt = obs.At
@@ -179,14 +165,14 @@ func (e *reconciler) isAutomated(tg *target, cl *Claim, obs *situations.Observat
 // reapply runs a rule again if automation has undone its value. Unlike redoAfterDeployment it serves all rules,
 // and keeps the original value.
 func (e *Engine) reapply(tg *target, attr, value string, obs *situations.Observation) {
-	cl := e.own.claims.get(tg.Target, attr)
+	cl := e.own.claims.Get(tg.Target, attr)
 	if e.opt.Reapply == nil || cl == nil || cl.Foreign || cl.Doubt || value == cl.Set || !e.reconciler.isAutomated(tg, cl, obs) {
 		return
 	}
 	for _, h := range cl.Holders {
 		e.opt.Reapply(h.Owner, tg.Queue)
 	}
-	e.own.claims.compareWithSample(tg.Target, attr, value, true)
+	e.own.claims.CompareWithSample(tg.Target, attr, value, true)
 }
 
 // samplesToProveDeletion is the number of consecutive complete samples without a queue that prove its
@@ -225,92 +211,4 @@ func (e *Engine) dropIdleTarget(tg *target) {
 	if good := e.guards.view.lastGood; good != nil && good.At.After(tg.changedAt) && good.At.After(tg.programEndedAt) {
 		delete(e.outbox.targets, tg.Target)
 	}
-}
-
-// altersAttributes reports whether an action alters attributes, and so depends on their sampled values.
-func altersAttributes(a *situations.Action) bool {
-	return attrOf(a.Verb) != "" || a.Verb == situations.VerbRevert
-}
-
-// overlayValues updates a row with values that were read back after the sample was taken.
-func overlayValues(row *situations.Row, known []Value) {
-	if len(known) == 0 {
-		return
-	}
-	switch env := row.Env.(type) {
-	case situations.Attributes:
-		overlayQueue(row, env, known)
-	case situations.ChannelAttributes:
-		overlayChannel(row, env, known)
-	case situations.QMgrAttributes:
-		overlayQMgr(row, env, known)
-	}
-}
-
-func overlayChannel(row *situations.Row, env situations.ChannelAttributes, known []Value) {
-	for _, v := range known {
-		n, err := strconv.Atoi(v.Value)
-		switch {
-		case v.Attr == attrStatus && v.Value == situations.Stopped:
-			env.STATUS = "STOPPED"
-		case v.Attr == attrStatus && !runningOrStarting(env.STATUS):
-			env.STATUS = "STARTING"
-		case err != nil:
-		case v.Attr == attrWeight:
-			env.CLWLWGHT = n
-		case v.Attr == attrRank:
-			env.CLWLRANK = n
-		case v.Attr == attrPriority:
-			env.CLWLPRTY = n
-		}
-	}
-	row.Env = env
-}
-
-func overlayQMgr(row *situations.Row, env situations.QMgrAttributes, known []Value) {
-	row.Suspended = slices.Clone(row.Suspended)
-	for _, v := range known {
-		cluster := clusterIn(v.Attr)
-		row.Suspended = slices.DeleteFunc(row.Suspended, func(c string) bool { return c == cluster })
-		if v.Value == situations.Yes {
-			row.Suspended = append(row.Suspended, cluster)
-		}
-	}
-	env.SUSPEND = situations.No
-	if len(row.Suspended) > 0 {
-		env.SUSPEND = situations.Yes
-	}
-	row.Env = env
-}
-
-func overlayQueue(row *situations.Row, env situations.Attributes, known []Value) {
-	row.Instances = slices.Clone(row.Instances)
-	updateLocal := func(set func(*situations.Instance)) {
-		for i := range row.Instances {
-			if row.Instances[i].Local {
-				set(&row.Instances[i])
-			}
-		}
-	}
-	for _, v := range known {
-		n, err := strconv.Atoi(v.Value)
-		switch v.Attr {
-		case attrPut:
-			env.PUT = v.Value
-			updateLocal(func(i *situations.Instance) { i.Put = v.Value == enabled })
-		case attrUseQ:
-			env.CLWLUSEQ = v.Value
-		case attrRank:
-			if err == nil {
-				env.CLWLRANK = n
-				updateLocal(func(i *situations.Instance) { i.ClwlRank = n })
-			}
-		case attrPriority:
-			if err == nil {
-				env.CLWLPRTY = n
-				updateLocal(func(i *situations.Instance) { i.ClwlPrty = n })
-			}
-		}
-	}
-	row.Env = env
 }

@@ -3,6 +3,7 @@ package actions
 import (
 	"slices"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -24,38 +25,12 @@ func newObserver(opt Options, stored *Stored) *Engine {
 	return e
 }
 
-// targetOfIntent returns the target of an intent's actions.
-func targetOfIntent(in *situations.Intent) Target {
-	return Target{QMgr: in.Key.QMgr, Queue: in.Key.Queue, Observer: in.Observer}
-}
-
 // engineFor returns the engine that carries out an intent.
 func (e *Engine) engineFor(in *situations.Intent) *Engine {
 	if in.Observer != "" {
 		return e.observer
 	}
 	return e
-}
-
-// splitObserved separates the state of observing rules from that of all others.
-func (s *Stored) splitObserved() (acting, observed Stored) {
-	acting = Stored{Budget: s.Budget, Holds: s.Holds, Tripped: s.Tripped, Out: s.Out}
-	partOf := func(observer string) *Stored {
-		if observer != "" {
-			return &observed
-		}
-		return &acting
-	}
-	for i := range s.Intents {
-		part := partOf(s.Intents[i].Intent.Observer)
-		part.Intents = append(part.Intents, s.Intents[i])
-	}
-	for i := range s.Claims {
-		part := partOf(s.Claims[i].Target.Observer)
-		part.Claims = append(part.Claims, s.Claims[i])
-	}
-	acting.Raised = s.Raised // observerStore stores no dwell times
-	return acting, observed
 }
 
 // passToObserver gives the observer a sample, together with the facts that only the acting engine has.
@@ -85,7 +60,7 @@ func (st *state) unrestoredItems(obs *situations.Observation) map[situations.Key
 			items[en.intent.Key] = true
 		}
 	}
-	for _, out := range st.own.lowerings.byKey {
+	for out := range st.own.lowerings.All {
 		if out.Record != RecordMissing {
 			items[situations.Key{Situation: out.Situation, QMgr: out.Target.QMgr, Queue: out.Target.Queue}] = true
 		}
@@ -97,8 +72,8 @@ func (st *state) unrestoredItems(obs *situations.Observation) map[situations.Key
 // otherwise hide a later change by a person. The lock is held.
 func (st *state) forgetSimulated(tg *target, row *situations.Row) {
 	tg.simulated = slices.DeleteFunc(tg.simulated, func(v Value) bool {
-		value, _ := sampledValue(row, v.Attr)
-		return value == v.Value && st.own.claims.get(tg.Target, v.Attr) == nil
+		value, _ := decide.SampledValue(row, v.Attr)
+		return value == v.Value && st.own.claims.Get(tg.Target, v.Attr) == nil
 	})
 }
 
@@ -109,7 +84,7 @@ func (e *Engine) Simulated(rule, item string) []Standing {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	claims, _ := o.own.copyOf(Target{QMgr: o.opt.QMgr, Queue: item, Observer: rule})
-	return mergeChangedValues(claims, nil)
+	return decide.MergeChangedValues(claims, decide.NewLowerings(nil))
 }
 
 // observerStore stores the observer's intents and claims. All other stored data belongs to the acting engine.
@@ -118,7 +93,7 @@ type observerStore struct{ Store }
 // SaveActions stores the observer's part of an update.
 func (s observerStore) SaveActions(u Update) error {
 	u = Update{Progress: u.Progress, Finished: u.Finished, Claims: u.Claims, Unclaimed: u.Unclaimed}
-	if u.empty() {
+	if isEmptyUpdate(&u) {
 		return nil
 	}
 	return s.Store.SaveActions(u)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -26,7 +27,7 @@ func newOutbox() outbox {
 func (b *outbox) add(en *entry) {
 	b.seq++
 	en.seq = b.seq
-	en.target = targetOfIntent(&en.intent)
+	en.target = decide.TargetOf(&en.intent)
 	en.intent.Row.Instances, en.intent.Row.Readers = nil, nil // decisions use the newest sample instead
 	b.entries[en.intent.ID] = en
 	tg := b.targetOf(en.target)
@@ -58,7 +59,7 @@ const edgeReversed = "the situation opened or cleared in the meantime"
 // admitted again in their original order.
 func (b *outbox) admit(en *entry) {
 	in := &en.intent
-	tg := b.targetOf(targetOfIntent(in))
+	tg := b.targetOf(decide.TargetOf(in))
 	for _, old := range tg.entries {
 		if !old.live() {
 			continue
@@ -72,7 +73,7 @@ func (b *outbox) admit(en *entry) {
 			b.supersede(old, in.Key.Situation+" puts the instance back into the balancing")
 		case old.intent.Key == in.Key && in.Edge == situations.EdgeRepeat:
 			// An availability rule repeats only when its actions or the queue have changed.
-			if in.MaxWait == 0 && old.busy() && en.progress.notStarted() && len(in.Actions) <= len(old.intent.Actions) {
+			if in.MaxWait == 0 && old.busy() && en.notStarted() && len(in.Actions) <= len(old.intent.Actions) {
 				// The same actions are still running, so the repeat adds nothing.
 				b.finished = append(b.finished, in.ID)
 				return
@@ -134,7 +135,7 @@ func (b *outbox) flush(u *Update, entries []*entry) []*entry {
 		if u.Progress == nil {
 			u.Progress = make(map[string]Progress, len(entries))
 		}
-		u.Progress[en.intent.ID] = en.progress.clone()
+		u.Progress[en.intent.ID] = cloneProgress(en.progress)
 	}
 	return entries
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -14,7 +15,7 @@ const peersTimeout = 5 * time.Second
 // for the next sample. A lowering that affects several instances needs witnesses for each of them.
 func (e *executor) agreeWithPeers(s *step) bool {
 	lever := s.lever(e.opt.V6)
-	if s.decision.Kind != kindLowering || e.opt.Peers == nil || lever.isQueuePriority() {
+	if s.decision.Kind != decide.KindLowering || e.opt.Peers == nil || decide.IsQueuePriority(lever) {
 		return true
 	}
 	if e.peerSlots != nil {
@@ -36,31 +37,31 @@ func (e *executor) agreeWithPeers(s *step) bool {
 	published := e.guards.published.isPlanned(s.target.Target)
 	e.mu.Unlock()
 
-	result, why := peersAllow, ""
+	result, why := decide.PeersAllow, ""
 	if !published {
 		// This first request is only a precheck. A daemon that cannot lower anyway should not publish,
 		// because it would stop being a witness for the others.
 		result, why = e.askPeers(ctx, s, guarded, qmid)
 	}
-	if result <= peersWait && !e.opt.Observe {
+	if result <= decide.PeersWait && !e.opt.Observe {
 		e.mu.Lock()
 		e.guards.published.publish(s.target.Target, rows)
 		e.mu.Unlock()
 		result, why = e.askPeers(ctx, s, guarded, qmid)
 	}
-	if result != peersAllow {
+	if result != decide.PeersAllow {
 		e.waitForPeers(s, result, why)
 	}
-	return result == peersAllow
+	return result == decide.PeersAllow
 }
 
 // askPeers queries the peers, and returns the strictest decision among the given instances.
-func (e *executor) askPeers(ctx context.Context, s *step, rows []*situations.Row, qmid string) (result peerDecision, why string) {
+func (e *executor) askPeers(ctx context.Context, s *step, rows []*situations.Row, qmid string) (result decide.PeerResult, why string) {
 	if len(rows) == 0 {
-		return peersAllow, ""
+		return decide.PeersAllow, ""
 	}
 	if qmid == "" {
-		return peersWithdraw, "the QMID of this queue manager is not known"
+		return decide.PeersWithdraw, "the QMID of this queue manager is not known"
 	}
 	queue := "" // one request for all queues: there may be thousands
 	if len(rows) == 1 {
@@ -68,13 +69,13 @@ func (e *executor) askPeers(ctx context.Context, s *step, rows []*situations.Row
 	}
 	reply, err := e.opt.Peers.Look(ctx, queue)
 	if err != nil {
-		return peersWithdraw, "the peers cannot be asked: " + err.Error()
+		return decide.PeersWithdraw, "the peers cannot be asked: " + err.Error()
 	}
-	answers := reply.splitByQueue(rows, queue)
-	q := witnessQuery{qmid: qmid, lever: s.lever(e.opt.V6), servedOnly: s.entry.intent.Version >= 2}
+	answers := decide.SplitByQueue(&reply, rows, queue)
+	q := decide.WitnessQuery{QMID: qmid, Lever: s.lever(e.opt.V6), ServedOnly: s.entry.intent.Version >= 2}
 	for _, row := range rows {
-		q.row, q.need = row, requiredInstances(s.action(), &s.entry.intent.Guard, row, q.lever)
-		if rowResult, reason := decideByWitnesses(&q, answers[row.Queue]); rowResult > result {
+		q.Row, q.Need = row, decide.RequiredInstances(s.action(), &s.entry.intent.Guard, row, q.Lever)
+		if rowResult, reason := decide.ByWitnesses(&q, answers[row.Queue]); rowResult > result {
 			result, why = rowResult, reason
 		}
 	}
@@ -83,13 +84,13 @@ func (e *executor) askPeers(ctx context.Context, s *step, rows []*situations.Row
 
 // waitForPeers delays a step until the next sample. It writes a journal line if the code of the hold
 // has changed.
-func (e *executor) waitForPeers(s *step, result peerDecision, why string) {
+func (e *executor) waitForPeers(s *step, result decide.PeerResult, why string) {
 	code := HoldPeers
-	if result == peersTooFew {
+	if result == decide.PeersTooFew {
 		code = HoldLastInstance
 	}
 	e.mu.Lock()
-	if result != peersWait {
+	if result != decide.PeersWait {
 		e.guards.unpublish(s.target.Target)
 	}
 	s.entry.setHolds([]Hold{{Code: code, Text: why}}, time.Now())

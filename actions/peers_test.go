@@ -3,8 +3,10 @@ package actions
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -208,3 +210,66 @@ func TestPeers(t *testing.T) {
 		})
 	})
 }
+
+var (
+	theChannel = situations.ChannelItem("TO.QM2").String()
+	theManager = situations.QMgrItem("QM2").String()
+)
+
+// hosted is a queue of QM2 in C1 that QM3 has too, put-enabled or not.
+func hosted(name string, elsewhere bool) situations.Row {
+	return situations.Row{
+		Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
+		Env: situations.Attributes{QUEUE: name, CLUSTER: "C1", PUT: enabled},
+		Instances: []situations.Instance{
+			{QMgr: "QM2", Cluster: "C1", Local: true, Put: true, Reachable: true},
+			{QMgr: "QM3", Cluster: "C1", Put: elsewhere, Reachable: true},
+		},
+	}
+}
+
+// What takes several queues away asks about all of them in one look, and waits
+// for whoever wants one of them first.
+func TestAsk_AboutEveryQueue(t *testing.T) {
+	t.Parallel()
+	a, b := hosted("A", true), hosted("B", true)
+	a.Instances[1].QMID, b.Instances[1].QMID = "QM3", "QM3"
+	intent := func(qmid, queue string) PeerIntent { return PeerIntent{QMgr: qmid, QMID: qmid, Queue: queue} }
+	both := []PeerInstance{{QMgr: "QM3", QMID: "QM3", Queue: "A", Put: true}, {QMgr: "QM3", QMID: "QM3", Queue: "B", Put: true}}
+	for _, c := range []struct {
+		name string
+		qmid string
+		look PeerLook
+		want decide.PeerResult
+	}{
+		{"a witness for both", "QM2", PeerLook{Instances: both}, decide.PeersAllow},
+		{"a witness for the first only", "QM2", PeerLook{Instances: both[:1]}, decide.PeersWithdraw},
+		{"a lower one wants the second", "QM4", PeerLook{Instances: both, Intents: []PeerIntent{intent("QM3", "B")}}, decide.PeersWithdraw},
+		{"a higher one wants the second", "QM2", PeerLook{Instances: both, Intents: []PeerIntent{intent("QM3", "B")}}, decide.PeersWait},
+		{"another queue", "QM2", PeerLook{Instances: both, Intents: []PeerIntent{intent("QM3", "C")}}, decide.PeersAllow},
+		{"the second is down there", "QM2", PeerLook{Instances: []PeerInstance{both[0], {QMgr: "QM3", QMID: "QM3", Queue: "B"}}}, decide.PeersTooFew},
+	} {
+		p := &countedPeers{look: c.look}
+		e := &executor{state: &state{opt: Options{Peers: p}}}
+		in := situations.Intent{Actions: []situations.Action{{Verb: situations.VerbSuspend}}}
+		s := &step{target: &target{Target: Target{QMgr: "QM2", Queue: theManager}}, entry: &entry{intent: in}}
+		got, why := e.askPeers(t.Context(), s, []*situations.Row{&a, &b}, c.qmid)
+		if got != c.want || !slices.Equal(p.asked, []string{""}) {
+			t.Errorf("%s: %d (%s); asked %q", c.name, got, why, p.asked)
+		}
+	}
+}
+
+// countedPeers answer always the same.
+type countedPeers struct {
+	look  PeerLook
+	asked []string
+}
+
+func (p *countedPeers) Look(_ context.Context, queue string) (PeerLook, error) {
+	p.asked = append(p.asked, queue)
+	return p.look, nil
+}
+
+// suspendIn returns the attribute for SUSPEND in one cluster.
+func suspendIn(cluster string) string { return situations.AttrSuspend + "(" + cluster + ")" }

@@ -6,13 +6,13 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/situations"
@@ -438,30 +438,6 @@ func TestRename_WhileACommandWaits_FreesItsPlace(t *testing.T) {
 			t.Errorf("%d commands ran; places still taken: %v", ran, slots.inUse)
 		}
 	})
-}
-
-// TestRename_InTheStore: in the transaction in which the item gets its new name.
-func TestRename_InTheStore(t *testing.T) {
-	t.Parallel()
-	db := openTestDB(t, filepath.Join(t.TempDir(), "state.db"))
-	at := time.Date(2026, 11, 30, 10, 0, 0, 0, time.UTC)
-	in := storedIntentNamed("one", at)
-	must(t, db.Commit(t.Context(), nil, []situations.Intent{in, storedIntentNamed("two", at)}))
-	must(t, db.SaveActions(Update{
-		Progress: map[string]Progress{"one": {Attempt: 1, Flight: &Flight{At: at, Owner: "S"}}},
-		Claims:   []Claim{{Target: here, Attr: attrPut, Holders: []Holder{{Owner: "S"}, {Owner: "T"}}}},
-	}))
-	to := in.Key
-	to.Situation = "N"
-	must(t, db.Commit(t.Context(), []situations.ItemChange{{Key: in.Key}, {Key: to, Data: []byte("x"), Was: "S"}}, nil))
-	got, err := db.LoadActions()
-	must(t, err)
-	if len(got.Intents) != 2 || got.Intents[0].Intent.Key != to || got.Intents[1].Intent.Key != to || got.Intents[0].Intent.ID != "one" {
-		t.Errorf("intents %+v", got.Intents)
-	}
-	if got.Intents[0].Progress.Flight.Owner != "N" || got.Claims[0].Holders[0].Owner != "N" || got.Claims[0].Holders[1].Owner != "T" {
-		t.Errorf("progress %+v, claims %+v", got.Intents[0].Progress, got.Claims)
-	}
 }
 
 // fakeCommands take so long and then give an error.

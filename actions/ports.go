@@ -11,23 +11,6 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Target is the object of an action: a queue, a channel or the queue manager itself. Queue is the
-// item's name (see situations.Group). A target has one worker, so its actions never overlap.
-type Target struct {
-	QMgr, Queue string
-	// Observer is set for the simulated copy of an item that observing rules work on. See
-	// situations.Intent.Observer.
-	Observer string `json:",omitempty"`
-}
-
-// Item returns the target's group and name.
-func (t Target) Item() situations.Item { return situations.ParseItem(t.Queue) }
-
-// Value is an attribute and its value in MQSC's spelling, such as PUT DISABLED or CLWLRANK 0. A
-// channel's STATUS is STARTED or STOPPED, and a MODE may accompany STOPPED. A queue manager's
-// SUSPEND(C1) is YES or NO.
-type Value struct{ Attr, Value string }
-
 // ErrUnavailable is wrapped by QueueManager and Mover if they cannot reach the queue manager. The
 // attempt then counts as failed, and the next attempt waits for a new sample.
 var ErrUnavailable = errors.New("queue manager not available")
@@ -77,19 +60,6 @@ type Order struct {
 	// has backed out.
 	Backlog, BackedOut bool
 }
-
-// Confirmation selects the instances that may get moved messages.
-type Confirmation int
-
-// The confirmations.
-const (
-	// ConfirmNone allows every instance that the cluster chooses.
-	ConfirmNone Confirmation = iota
-	// ConfirmUnlessUnserved excludes instances whose daemon reports that they are unserved.
-	ConfirmUnlessUnserved
-	// ConfirmServed allows only instances whose daemon reports that they are served.
-	ConfirmServed
-)
 
 // Outcome is the reason why a run that moves messages ended.
 type Outcome = redistribute.Outcome
@@ -172,37 +142,6 @@ type Programs interface {
 type Hooks interface {
 	// Post sends the body to the address. Any response other than success is an error.
 	Post(ctx context.Context, address, id string, body []byte) error
-}
-
-// PeerIntent is a planned lowering that another daemon has published.
-type PeerIntent struct {
-	QMgr, QMID, Queue string
-}
-
-// PeerInstance is an instance of a queue as its own daemon sees it.
-type PeerInstance struct {
-	QMgr, QMID         string
-	Queue              string // may be empty in an answer about a single queue
-	Put                bool
-	ClwlRank, ClwlPrty int
-	Service            situations.Service
-	// Withdrawn is set if the queue manager is suspended, or its cluster receivers are stopped.
-	Withdrawn bool
-	// ChannelRank and ChannelPrty are the values of the queue manager's cluster receiver, if
-	// ChannelKnown is set.
-	ChannelKnown             bool
-	ChannelRank, ChannelPrty int
-}
-
-// PeerLook contains the answers of the other daemons about one queue, or about all.
-type PeerLook struct {
-	Intents []PeerIntent
-	// Instances come only from daemons that act for their queue manager and have a fresh sample.
-	// Such a daemon is a witness for each queue for which it has no intent.
-	Instances []PeerInstance
-	// Absent lists why each remaining peer cannot be a witness. The reasons appear in the text of a
-	// hold.
-	Absent []string
 }
 
 // Peers asks the other daemons. A peer that does not answer is left out of the result. After an

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -30,22 +31,22 @@ func (e *Engine) Preview(obs *situations.Observation, intents []situations.Inten
 func (st *state) previewAction(obs *situations.Observation, in *situations.Intent, index int, holds []PersonHold, assumed map[Target][]Value) situations.ActionOutcome {
 	st.mu.Lock()
 	defer st.mu.Unlock()
-	now, a, t := time.Now(), &in.Actions[index], targetOfIntent(in)
+	now, a, t := time.Now(), &in.Actions[index], decide.TargetOf(in)
 	f := st.factsFor(&target{Target: t}, &entry{intent: *in}, a, now)
 	f.Sampled, f.Grace, f.Repository, f.Queues, f.NeverMove = true, 0, obs.Repository, obs.Rows, false
-	f.Row, f.Present = rowOf(obs, t.Queue)
-	f.Person = StrictestHold(holds, t.Queue, &f.Row, now)
+	f.Row, f.Present = decide.RowOf(obs, t.Queue)
+	f.Person = decide.StrictestHold(holds, t.Queue, &f.Row, now)
 	if tg := st.outbox.targets[t]; tg != nil {
-		overlayValues(&f.Row, tg.simulated)
+		decide.OverlayValues(&f.Row, tg.simulated)
 	}
-	overlayValues(&f.Row, assumed[Target{QMgr: t.QMgr, Queue: t.Queue}]) // an observing rule sees the real changes too
-	overlayValues(&f.Row, assumed[t])
-	d := decide(in, index, f)
-	o := situations.ActionOutcome{Key: in.Key, Edge: in.Edge, Action: describeAction(a, &f.Row), Verb: a.Verb, Value: a.Value, Result: string(journal.Would)}
+	decide.OverlayValues(&f.Row, assumed[Target{QMgr: t.QMgr, Queue: t.Queue}]) // an observing rule sees the real changes too
+	decide.OverlayValues(&f.Row, assumed[t])
+	d := decide.Action(in, index, f)
+	o := situations.ActionOutcome{Key: in.Key, Edge: in.Edge, Action: decide.DescribeAction(a, &f.Row), Verb: a.Verb, Value: a.Value, Result: string(journal.Would)}
 	switch {
-	case d.Result == doHold:
-		o.Result, o.Reason = string(journal.Blocked), describeHolds(d.Holds)
-	case d.Result == doNoChange:
+	case d.Result == decide.Wait:
+		o.Result, o.Reason = string(journal.Blocked), decide.DescribeHolds(d.Holds)
+	case d.Result == decide.NoChange:
 		o.Result, o.Reason = string(journal.NoChange), d.Reason
 	case a.Verb == situations.VerbRedistribute:
 		if m, found := st.moveObstacle(in, a, &f.Row); m.Outcome == MoveEmpty {

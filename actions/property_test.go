@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/situations"
@@ -205,18 +206,18 @@ func (d *drive) edge(now string) []situations.Intent {
 func (d *drive) check(c setCall) {
 	main := c.values[0]
 	before := d.values[main.Attr]
-	dir := directionOf(main.Attr, before, main.Value)
+	dir := decide.DirectionOf(main.Attr, before, main.Value)
 	if before == main.Value {
 		d.t.Errorf("altered %s(%s), which it is already", main.Attr, before)
 	}
 	if d.person && !d.edgeSince {
 		d.t.Errorf("a person's change was undone by %v without an edge", c.values)
 	}
-	if dir != lowering {
+	if dir != decide.Down {
 		return
 	}
-	row, _ := rowOf(d.seen, queueName)
-	lever := leverOf(&situations.Action{Verb: verbOf(main.Attr, main.Value), Value: main.Value}, false).forTarget(Target{QMgr: here.QMgr, Queue: d.item})
+	row, _ := decide.RowOf(d.seen, queueName)
+	lever := decide.LeverOn(Target{QMgr: here.QMgr, Queue: d.item}, &situations.Action{Verb: decide.VerbOf(main.Attr, main.Value), Value: main.Value}, nil, false)
 	if !d.allowLast && ReadyElsewhere(row, lever) == 0 {
 		d.t.Errorf("lowered the last instance: %v", c.values)
 	}
@@ -228,7 +229,7 @@ func (d *drive) check(c setCall) {
 	}
 	d.within(c.at, time.Minute, d.opt.Budget)
 	for _, s := range d.sets {
-		if up := directionOf(main.Attr, main.Value, s.values[0].Value) == raising; up && s.values[0].Attr == main.Attr && c.at.Sub(s.at) < 2*d.interval {
+		if up := decide.DirectionOf(main.Attr, main.Value, s.values[0].Value) == decide.Up; up && s.values[0].Attr == main.Attr && c.at.Sub(s.at) < 2*d.interval {
 			d.t.Errorf("lowered %s after a raising", c.at.Sub(s.at))
 		}
 	}
@@ -328,7 +329,7 @@ func (d *drive) storedWhole() {
 	known := Stored{
 		Claims: e.own.claims.All(), Raised: e.own.raisedAt, Budget: e.guards.budget.chargedAt, Holds: e.guards.holds.list, Tripped: stored.Tripped,
 	}
-	for _, out := range e.own.lowerings.byKey {
+	for out := range e.own.lowerings.All {
 		known.Out = append(known.Out, *out)
 	}
 	for _, en := range e.outbox.entries {
@@ -456,10 +457,13 @@ type failer struct {
 	rt *rapid.T
 }
 
-func (f failer) Error(args ...any)            { f.rt.Error(args...) }
+func (f failer) Error(args ...any) { f.rt.Error(args...) }
+
 func (f failer) Errorf(s string, args ...any) { f.rt.Errorf(s, args...) }
-func (f failer) Fatal(args ...any)            { f.rt.Fatal(args...) }
-func (f failer) Helper()                      {}
+
+func (f failer) Fatal(args ...any) { f.rt.Fatal(args...) }
+
+func (f failer) Helper() {}
 
 func (d *drive) dump() {
 	for _, l := range d.journal.all() {
@@ -474,5 +478,6 @@ func (d *drive) dump() {
 	}
 }
 
-func (f failer) Log(args ...any)            { f.rt.Log(args...) }
+func (f failer) Log(args ...any) { f.rt.Log(args...) }
+
 func (f failer) Logf(s string, args ...any) { f.rt.Logf(s, args...) }

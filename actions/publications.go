@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -28,11 +29,11 @@ func newPublications(stored []StoredIntent, now time.Time) publications {
 	ps := publications{}
 	for i := range stored {
 		in, flight := &stored[i].Intent, stored[i].Progress.Flight
-		t := targetOfIntent(in)
-		if flight == nil || flight.Kind != kindLowering || flight.Index >= len(in.Actions) {
+		t := decide.TargetOf(in)
+		if flight == nil || flight.Kind != decide.KindLowering || flight.Index >= len(in.Actions) {
 			continue
 		}
-		if !loweringLever(&in.Actions[flight.Index], flight.Changes, false).forTarget(t).isQueuePriority() {
+		if !decide.IsQueuePriority(decide.LeverOn(t, &in.Actions[flight.Index], flight.Changes, false)) {
 			until := now.Add(in.Interval)
 			ps[t] = &publication{queues: map[string]bool{}, all: t.Item().Group != situations.GroupQueue, until: until, sampleAfter: until}
 			if !ps[t].all {

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -19,7 +20,7 @@ func TestPruneLowered_ForgetsAFailedAttemptOnlyAfterIt(t *testing.T) {
 		"an earlier sample": {back: now.Add(time.Second), want: now.Add(time.Second)},
 		"a later sample":    {back: now.Add(-time.Second)},
 	} {
-		en := &entry{progress: Progress{Lowered: []Lowered{{Changes: []change{{Attr: attrPut, Before: enabled, After: disabled}}, Back: c.back}}}}
+		en := &entry{progress: Progress{Lowered: []Lowered{{Changes: []decide.Change{{Attr: attrPut, Before: enabled, After: disabled}}, Back: c.back}}}}
 		changed := en.pruneLowered(&row, now)
 		if got := en.progress.Lowered[0].Back; !got.Equal(c.want) || changed == c.back.Equal(c.want) {
 			t.Errorf("%s: Back is %s; must be stored: %v", name, got, changed)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -27,18 +28,6 @@ type DamagedRecord struct {
 	Target Target // Queue is blank if the record does not show its item
 	Hold   bool   // set for the record of a hold
 }
-
-// RecordState is the relation between a lowering and its record in the queue manager.
-type RecordState string
-
-// The states. The zero value means that the record is not known to have existed.
-const (
-	RecordWritten RecordState = "written"
-	// RecordMissing means that the record vanished while this daemon did not act. Another daemon
-	// may have restored the value, and a person may have lowered it since. So only a person's
-	// revert restores it.
-	RecordMissing RecordState = "missing"
-)
 
 // RecordProblem describes a record that a person must repair.
 type RecordProblem struct {
@@ -131,7 +120,7 @@ func (e *reconciler) reconcile(t Target, obs *situations.Observation, takeover b
 	if tg := e.outbox.targets[t]; tg != nil && (tg.isBeingChanged() || !obs.At.After(tg.changedAt)) || k.stale[t] && !takeover {
 		return nil // the state is newer than the record
 	}
-	row, ok := rowOf(obs, t.Queue)
+	row, ok := decide.RowOf(obs, t.Queue)
 	if !ok {
 		// The first sample may not have asked for the item.
 		if provesAbsence(obs, t.Queue) {
@@ -149,13 +138,13 @@ func (e *reconciler) reconcile(t Target, obs *situations.Observation, takeover b
 	trusted := !takeover || slices.ContainsFunc(own, func(o Out) bool { return o.At.Unix() == rec.lowered[0].At.Unix() })
 	complete := true
 	for _, out := range rec.lowered {
-		value, known := sampledValue(&row, out.Attr)
+		value, known := decide.SampledValue(&row, out.Attr)
 		complete = complete && known
 		i := slices.IndexFunc(own, func(o Out) bool { return o.Attr == out.Attr })
 		switch {
 		case !known:
 		case i >= 0 && own[i].After == value && (trusted || own[i].Before == out.Before):
-			e.own.lowerings.setRecordState(t, out.Attr, RecordWritten)
+			e.own.lowerings.SetRecordState(t, out.Attr, RecordWritten)
 		case value == out.After:
 			opened = append(opened, e.adoptRecord(out))
 		}
@@ -170,7 +159,7 @@ func (e *reconciler) reconcile(t Target, obs *situations.Observation, takeover b
 // SUSPEND.
 func (r *record) leftAllClusters(row *situations.Row) bool {
 	return !slices.ContainsFunc(r.lowered, func(o Out) bool {
-		return clusterIn(o.Attr) == "" || len(row.Missing) > 0 || slices.Contains(row.Clusters, clusterIn(o.Attr))
+		return decide.ClusterIn(o.Attr) == "" || len(row.Missing) > 0 || slices.Contains(row.Clusters, decide.ClusterIn(o.Attr))
 	})
 }
 
@@ -179,9 +168,9 @@ func (e *reconciler) adoptRecord(out Out) situations.Key {
 	t := out.Target
 	cause := e.causeOf(&out, out.Situation)
 	out.Situation, out.Restored, out.Record = cmp.Or(cause.Rule, out.Situation), true, RecordWritten
-	e.own.claims.drop(t, out.Attr)
-	e.own.lowerings.put(claimKey{t, out.Attr}, &out)
-	if cause.Claim != "" || out.Attr == attrUseQ {
+	e.own.claims.Drop(t, out.Attr)
+	e.own.lowerings.Put(&out)
+	if cause.Claim != "" || out.Attr == decide.AttrUseQ {
 		e.own.claimExisting(&out, cmp.Or(cause.Claim, out.Situation))
 	}
 	e.outbox.targetOf(t) // so that samples show changes by others
@@ -194,13 +183,13 @@ func (e *reconciler) adoptRecord(out Out) situations.Key {
 // unless it vanished while another daemon could act.
 func (e *reconciler) findUnrecorded(takeover bool) {
 	k := &e.own.cache
-	for key, out := range e.own.lowerings.byKey {
+	for out := range e.own.lowerings.All {
 		switch {
-		case k.records[key.target] != nil, out.Record == RecordMissing:
+		case k.records[out.Target] != nil, out.Record == RecordMissing:
 		case takeover && out.Record == RecordWritten:
-			e.own.markRecordMissing(key.target)
+			e.own.markRecordMissing(out.Target)
 		default:
-			k.markStale(key.target)
+			k.markStale(out.Target)
 		}
 	}
 }
@@ -223,8 +212,8 @@ func (e *reconciler) collectProblems(now time.Time, damaged []DamagedRecord) {
 			add(d.Target, "%s was edited and cannot be read, so no daemon acts on it; set the values by hand, then DELETE %[1]s", d.Name)
 		}
 	}
-	for _, out := range e.own.lowerings.byKey {
-		if tg := e.outbox.targets[out.Target]; out.Record == RecordMissing && out.Attr != attrUseQ && tg != nil && tg.sampledValues[out.Attr] == out.After {
+	for out := range e.own.lowerings.All {
+		if tg := e.outbox.targets[out.Target]; out.Record == RecordMissing && out.Attr != decide.AttrUseQ && tg != nil && tg.sampledValues[out.Attr] == out.After {
 			add(out.Target, "%s has %s(%s) as this daemon once set it, but the record in the queue manager is gone, so a person may want it; "+
 				"situationd revert %[1]s restores %[2]s(%[4]s)", out.Target.Queue, out.Attr, out.After, out.Before)
 		}
@@ -247,9 +236,9 @@ func (e *Engine) Adopt(lowered []Out) (adopted []Out) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, out := range lowered {
-		if e.own.lowerings.get(out.Target, out.Attr) == nil && e.own.claims.get(out.Target, out.Attr) == nil {
+		if e.own.lowerings.Get(out.Target, out.Attr) == nil && e.own.claims.Get(out.Target, out.Attr) == nil {
 			e.reconciler.adoptRecord(out)
-			adopted = append(adopted, *e.own.lowerings.get(out.Target, out.Attr))
+			adopted = append(adopted, *e.own.lowerings.Get(out.Target, out.Attr))
 		}
 	}
 	e.wakeLoop()

@@ -39,20 +39,6 @@ func (en *entry) key() situations.Key {
 	return en.intent.Key
 }
 
-// rename changes the name of a holder in the claims of a target.
-func (c *Claims) rename(t Target, from, to string) {
-	for _, attr := range attributesOf(t, nil, c, nil) {
-		cl := c.get(t, attr)
-		if cl == nil {
-			continue
-		}
-		if i := cl.holderIndex(from); i >= 0 {
-			cl.Holders[i].Owner = to
-			c.markDirty(cl)
-		}
-	}
-}
-
 // Suppress writes a journal line for each intent that a maintenance window suppresses. The runner
 // decides again when the window ends.
 func (e *Engine) Suppress(intents []situations.Intent) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -38,7 +39,7 @@ func (e *reconciler) restoreIfCauseGone(tg *target, obs *situations.Observation)
 	}
 	var due []Out
 	claims, lowered := e.own.copyOf(tg.Target)
-	for _, s := range mergeChangedValues(claims, lowered.byKey) {
+	for _, s := range decide.MergeChangedValues(claims, lowered) {
 		applies := k.role.Acting && !s.Program || e.causeOf(&s.Out, s.Situation).Observes
 		if applies && s.Record != RecordMissing && e.causeIsGone(&s) {
 			due = append(due, s.Out)
@@ -49,13 +50,13 @@ func (e *reconciler) restoreIfCauseGone(tg *target, obs *situations.Observation)
 			e.outbox.supersede(en, "a rule wants the lowering again")
 		}
 	}
-	if len(due) == 0 || slices.ContainsFunc(tg.entries, (*entry).willChange) || e.guards.holdOn(tg.Queue, time.Now()).blocks(kindRaising) {
+	if len(due) == 0 || slices.ContainsFunc(tg.entries, (*entry).willChange) || decide.HoldBlocks(e.guards.holdOn(tg.Queue, time.Now()), decide.KindRaising) {
 		return
 	}
 	cause := e.causeOf(&due[0], due[0].Situation)
 	owner := cmp.Or(cause.Claim, due[0].Situation)
 	for i := range due {
-		e.own.claims.drop(tg.Target, due[i].Attr)
+		e.own.claims.Drop(tg.Target, due[i].Attr)
 		e.own.claimExisting(&due[i], owner)
 	}
 	in := situations.Intent{
@@ -93,5 +94,5 @@ func (en *entry) willChange() bool {
 		return true
 	}
 	rest := en.intent.Actions[min(en.progress.Next, len(en.intent.Actions)):]
-	return en.live() && slices.ContainsFunc(rest, func(a situations.Action) bool { return altersAttributes(&a) })
+	return en.live() && slices.ContainsFunc(rest, func(a situations.Action) bool { return decide.AltersAttributes(&a) })
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -18,9 +19,9 @@ func flightOf(s *step) *Flight {
 	}
 }
 
-// decision rebuilds the decision that started a flight.
-func (f *Flight) decision() decision {
-	return decision{Result: doAct, Kind: f.Kind, Owner: f.Owner, Changes: f.Changes, Drop: f.Drop, Release: f.Release}
+// decisionOf rebuilds the decision that started a flight.
+func decisionOf(f *Flight) decide.Decision {
+	return decide.Decision{Result: decide.Act, Kind: f.Kind, Owner: f.Owner, Changes: f.Changes, Drop: f.Drop, Release: f.Release}
 }
 
 // closeInterruptedAttempts finishes the attempts of programs and moves that were interrupted when the
@@ -82,7 +83,7 @@ func (e *executor) applyJournaledResult(s *step) bool {
 // stepOfFlight rebuilds the step of a stored flight. The lock is held.
 func (e *executor) stepOfFlight(en *entry) *step {
 	f := en.progress.Flight
-	s := &step{target: e.outbox.targets[en.target], entry: en, index: f.Index, at: f.At, decision: f.decision(), isRepeatRun: f.Index < en.progress.Next}
+	s := &step{target: e.outbox.targets[en.target], entry: en, index: f.Index, at: f.At, decision: decisionOf(f), isRepeatRun: f.Index < en.progress.Next}
 	if f.Guard {
 		s.kind = stepPutBack
 	}
@@ -107,10 +108,10 @@ func (e *workers) nextFlightCheck(tg *target, en *entry, now time.Time) *step {
 	if !f.Sampled || !f.Present {
 		return nil
 	}
-	applied := !slices.ContainsFunc(en.progress.Flight.Changes, func(c change) bool { return !showsChange(&f.Row, c) })
+	applied := !slices.ContainsFunc(en.progress.Flight.Changes, func(c decide.Change) bool { return !decide.ShowsChange(&f.Row, c) })
 	s := e.executor.stepOfFlight(en)
 	s.row = f.Row
-	applied = applied && (!s.startsChannel() || channelIsUp(&f.Row))
+	applied = applied && (!s.startsChannel() || decide.ChannelIsUp(&f.Row))
 	s.kind = stepRecordInDoubt
 	switch e.executor.journaledResult(s) {
 	case journal.Done:
@@ -191,8 +192,8 @@ func (e *executor) applyJournaledChanges() {
 			continue
 		}
 		e.own.commitClaims(s, s.decision.Changes)
-		if s.decision.Kind == kindRaising {
-			e.own.lowerings.recordStep(s, s.at)
+		if s.decision.Kind == decide.KindRaising {
+			e.own.recordStep(s, s.at)
 		}
 	}
 }

@@ -15,39 +15,6 @@ func isManualRevert(in *situations.Intent) bool {
 	return len(in.Actions) == 1 && in.Actions[0].Verb == situations.VerbRevert && in.Actions[0].All
 }
 
-// decideRevertAll restores every value that the daemon changed on a queue, for any rule. No guard
-// applies, because a person requested it.
-func decideRevertAll(in *situations.Intent, f *Facts) decision {
-	d := decision{Kind: kindRaising, Owner: in.Key.Situation}
-	for _, attr := range attributesOf(f.Target, &f.Row, f.Claims, f.Outs) {
-		cl, out := f.Claims.get(f.Target, attr), f.Outs.get(f.Target, attr)
-		if cl == nil && out == nil {
-			continue
-		}
-		cur, ok := sampledValue(&f.Row, attr)
-		if !ok {
-			return unknownDecision("%s has no value in this sample", attr)
-		}
-		setValue, before := "", ""
-		switch {
-		case cl != nil && !cl.Foreign:
-			setValue, before = cl.Set, cl.Baseline
-		case cl == nil:
-			setValue, before = out.After, out.Before
-		}
-		d.Drop = append(d.Drop, attr)
-		if cur == setValue && cur != before {
-			base := attr == attrUseQ && f.Row.Type == "QALIAS" && f.Row.Base != f.Row.Queue
-			d.Changes = append(d.Changes, change{Attr: attr, Before: cur, After: before, Base: base})
-		}
-	}
-	d.Result = doAct
-	if len(d.Changes) == 0 {
-		d.Result, d.Reason = doNoChange, "nothing of ours is there any more"
-	}
-	return d
-}
-
 // Revert restores the values that this daemon changed. queue is a name or a pattern; "" selects all
 // queues. Revert returns when the restores have succeeded or failed. If ctx ends first, it returns and
 // the work continues. With ErrEnding it returns the values that the next start will restore. Call

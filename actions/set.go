@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -36,7 +37,7 @@ func (e *executor) setAttributes(s *step) {
 	now := time.Now()
 	e.mu.Lock()
 	s.entry.unconfirmed = nil
-	if s.decision.Kind == kindLowering {
+	if s.decision.Kind == decide.KindLowering {
 		e.guards.published.recordAttempt(s.target.Target, now, s.entry.intent.Interval, err == nil)
 		if err != nil && !errors.As(err, new(notAttemptedError)) {
 			s.entry.unconfirmed = &Lowered{Action: s.index, Changes: s.decision.Changes, At: now}
@@ -45,7 +46,7 @@ func (e *executor) setAttributes(s *step) {
 	e.mu.Unlock()
 	out := attemptResult{err: err, onFinish: func() {
 		s.entry.advance()
-		if s.decision.Kind == kindLowering {
+		if s.decision.Kind == decide.KindLowering {
 			s.entry.moveNotBefore = now.Add(propagationWait(s.entry.intent.Interval))
 		}
 	}}
@@ -66,7 +67,7 @@ func (e *executor) alterAndRecord(s *step) error {
 	defer e.mu.Unlock()
 	if err == nil {
 		e.recordChanges(s, now)
-	} else if s.decision.Kind == kindRaising && !isUnavailable(err) {
+	} else if s.decision.Kind == decide.KindRaising && !isUnavailable(err) {
 		e.own.markRaised(s.target.Target, now) // the change may have been made despite the error
 	}
 	return err
@@ -153,8 +154,8 @@ func (s *step) stopMode() []Value {
 // startsUnstoppedChannel reports whether the step starts a channel that was not stopped. A read-back
 // cannot show such a change.
 func (s *step) startsUnstoppedChannel() bool {
-	return slices.ContainsFunc(s.decision.Changes, func(c change) bool {
-		return c.Attr == attrStatus && c.After == situations.Started && c.Before != situations.Stopped
+	return slices.ContainsFunc(s.decision.Changes, func(c decide.Change) bool {
+		return c.Attr == situations.AttrStatus && c.After == situations.Started && c.Before != situations.Stopped
 	})
 }
 
@@ -185,11 +186,11 @@ func (e *executor) recordChanges(s *step, now time.Time) {
 	for _, c := range s.decision.Changes {
 		s.target.readBack = append(s.target.readBack, Value{Attr: c.Attr, Value: c.After})
 	}
-	if s.decision.Kind == kindRaising {
+	if s.decision.Kind == decide.KindRaising {
 		e.own.markRaised(s.target.Target, now)
 	}
-	e.own.lowerings.recordStep(s, now)
-	if s.decision.Kind == kindLowering {
+	e.own.recordStep(s, now)
+	if s.decision.Kind == decide.KindLowering {
 		e.watchLowering(s, s.decision.Changes, now)
 	}
 }

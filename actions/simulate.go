@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/program"
 	"github.com/situationd/situationd/situations"
@@ -84,13 +85,13 @@ func (s *Simulator) reportHeld(tg *target, en *entry) {
 	if a == nil || !en.live() {
 		return
 	}
-	d := decide(&en.intent, en.progress.Next, s.engine.engineFor(&en.intent).factsFor(tg, en, a, s.now))
-	reason := describeHolds(d.Holds)
+	d := decide.Action(&en.intent, en.progress.Next, s.engine.engineFor(&en.intent).factsFor(tg, en, a, s.now))
+	reason := decide.DescribeHolds(d.Holds)
 	if reason == "" {
 		reason = d.Reason
 	}
 	s.out = append(s.out, situations.ActionOutcome{
-		Key: en.intent.Key, Edge: en.intent.Edge, Action: describeAction(a, &en.intent.Row), Verb: a.Verb, Value: a.Value,
+		Key: en.intent.Key, Edge: en.intent.Edge, Action: decide.DescribeAction(a, &en.intent.Row), Verb: a.Verb, Value: a.Value,
 		Result: string(journal.Blocked), Reason: reason,
 	})
 }
@@ -143,10 +144,10 @@ func (s *Simulator) recordLine(line *journal.Entry) {
 		Result: string(line.Result), Reason: line.Reason, Moved: line.Moved,
 	}
 	applied := s.step.decision.Changes
-	if i := slices.IndexFunc(applied, func(c change) bool { return c.Attr != attrUseQ }); i >= 0 && (line.Result == journal.Done || line.Result == journal.Would) {
-		o.Verb, o.Value = verbOf(applied[i].Attr, applied[i].After), applied[i].After // for a revert or an undone lowering, report the value that was set
+	if i := slices.IndexFunc(applied, func(c decide.Change) bool { return c.Attr != decide.AttrUseQ }); i >= 0 && (line.Result == journal.Done || line.Result == journal.Would) {
+		o.Verb, o.Value = decide.VerbOf(applied[i].Attr, applied[i].After), applied[i].After // for a revert or an undone lowering, report the value that was set
 	}
-	if i := slices.IndexFunc(applied, func(c change) bool { return c.Attr == attrUseQ }); i >= 0 && line.Result == journal.Done {
+	if i := slices.IndexFunc(applied, func(c decide.Change) bool { return c.Attr == decide.AttrUseQ }); i >= 0 && line.Result == journal.Done {
 		o.UseQ = applied[i].After
 	}
 	s.out = append(s.out, o)
@@ -225,7 +226,7 @@ type simulatedConnections struct{ *Simulator }
 
 // Readers returns the hung reader of the running step's queue.
 func (c simulatedConnections) Readers(context.Context, string) ([]ReaderConn, error) {
-	if readerCount(&c.step.row) == 0 {
+	if decide.ReaderCount(&c.step.row) == 0 {
 		return nil, nil
 	}
 	return []ReaderConn{{Appl: "reader", Idle: c.step.action().Idle, IdleKnown: true}}, nil

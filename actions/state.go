@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -76,7 +78,7 @@ func (st *state) trySave(entries ...*entry) error {
 		st.markRecordsStale(&u)
 	}
 	st.mu.Unlock()
-	if u.empty() {
+	if isEmptyUpdate(&u) {
 		return nil
 	}
 	err := st.opt.Store.SaveActions(u)
@@ -129,7 +131,7 @@ func (st *state) journalStep(s *step, r journal.Result, reason string) {
 // because the lines of the previous attempt are complete.
 func (st *state) journalHeld(s *step, reason string) {
 	line := s.journalEntry(journal.Blocked, reason)
-	line.Attempt = s.entry.progress.nextAttempt(s.index)
+	line.Attempt = s.entry.nextAttempt(s.index)
 	st.writeJournal(line, s.action().Verb)
 }
 
@@ -146,7 +148,7 @@ func (st *state) factsFor(tg *target, en *entry, a *situations.Action, now time.
 	f := &Facts{
 		Now: now, Target: tg.Target, GraceFrom: st.guards.view.graceFrom, Grace: st.opt.graceOf(&en.intent),
 		Raised: st.own.raisedAt[tg.Target], JournalOK: st.opt.Journal.Ready(), BudgetFree: st.guards.budget.allows(&en.intent, a, now),
-		V6: st.opt.V6, Careful: st.opt.Careful, Peers: st.opt.Peers != nil, Claims: st.own.claims, Outs: &st.own.lowerings,
+		V6: st.opt.V6, Careful: st.opt.Careful, Peers: st.opt.Peers != nil, Claims: st.own.claims.Claims, Outs: st.own.lowerings,
 		Person: st.guards.holdOn(tg.Queue, now), Broken: st.guards.breaker.tripReason(en.intent.Key.Situation),
 		Cancelled: en.progress.Cancelled,
 	}
@@ -161,26 +163,26 @@ func (st *state) factsFor(tg *target, en *entry, a *situations.Action, now time.
 	// A sample is stale after two intervals. With a limit below 10 s, a busy host could never act.
 	maxAge := max(2*en.intent.Interval, 10*time.Second)
 	f.Sampled = now.Sub(good.At) <= maxAge && good.At.After(en.freshAfter) && st.guards.view.sampleCount > en.afterSample
-	if altersAttributes(a) && !good.At.After(tg.programEndedAt) {
+	if decide.AltersAttributes(a) && !good.At.After(tg.programEndedAt) {
 		f.Sampled = false // a program may have changed the queue after this sample
 	}
-	if f.Inactive == "" && !f.Person.blocks(kindRaising) && good.At.Before(st.guards.holds.namedAt) {
+	if f.Inactive == "" && !decide.HoldBlocks(f.Person, decide.KindRaising) && good.At.Before(st.guards.holds.namedAt) {
 		f.Sampled = false // a new hold may name an alias of the queue
 	}
 	if st.guards.restoring[en.intent.Key] {
 		f.Sampled = false // the sample still shows the rule's own lowering from the time when it acted
 	}
 	f.Repository = good.Repository
-	f.Row, f.Present = rowOf(good, tg.Queue)
+	f.Row, f.Present = decide.RowOf(good, tg.Queue)
 	f.Queues = good.Rows
 	if f.Present && st.opt.Items != nil {
 		f.NeverMove = st.opt.Items.NeverRedistribute(tg.QMgr, &f.Row)
 	}
 	if f.Present && !good.At.After(tg.changedAt) {
-		overlayValues(&f.Row, tg.readBack)
+		decide.OverlayValues(&f.Row, tg.readBack)
 	}
 	if f.Present && st.opt.Observe {
-		overlayValues(&f.Row, tg.simulated)
+		decide.OverlayValues(&f.Row, tg.simulated)
 	}
 	return f
 }
@@ -192,7 +194,7 @@ func (st *state) stillWanted(s *step) bool {
 		return false // the new hold may name an alias of the queue
 	}
 	cancelled := s.entry.progress.Cancelled != "" && s.action().Verb == situations.VerbRedistribute
-	held := (s.entry.intent.By == "" || s.entry.isManualRun()) && st.guards.holdOn(s.target.Queue, time.Now()).blocks(s.decision.Kind)
+	held := (s.entry.intent.By == "" || s.entry.isManualRun()) && decide.HoldBlocks(st.guards.holdOn(s.target.Queue, time.Now()), s.decision.Kind)
 	return s.entry.live() && !st.stopping && !cancelled && !held
 }
 

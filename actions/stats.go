@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -56,7 +57,7 @@ func (e *Engine) Stats() Stats {
 	}
 	st := Stats{
 		Moved: e.stats.moved, StoreErrors: e.stats.storeErrors + storeErrors, Waiting: len(e.outbox.entries),
-		Held: map[string]int{}, Claims: len(e.own.claims.byKey),
+		Held: map[string]int{}, Claims: e.own.claims.Len(),
 	}
 	for _, k := range slices.SortedFunc(maps.Keys(counts), func(a, b countKey) int {
 		return strings.Compare(string(a.verb)+" "+string(a.result), string(b.verb)+" "+string(b.result))
@@ -125,8 +126,8 @@ func (st *state) snapshot() Snapshot {
 				continue
 			}
 			st := ItemState{
-				Intent: describeAction(a, &en.intent.Row), Held: Codes(en.holds), Holds: slices.Clone(en.holds),
-				Failure: en.failure, Reason: describeHolds(en.holds), Running: en.running(), Attempt: en.progress.Attempt,
+				Intent: decide.DescribeAction(a, &en.intent.Row), Held: decide.Codes(en.holds), Holds: slices.Clone(en.holds),
+				Failure: en.failure, Reason: decide.DescribeHolds(en.holds), Running: en.running(), Attempt: en.progress.Attempt,
 			}
 			if st.Reason == "" {
 				st.Reason = en.failure
@@ -167,7 +168,7 @@ func (e *Engine) Failing() []Failure {
 	var out []Failure
 	for _, en := range e.outbox.entries {
 		if a := en.action(); a != nil && en.failure != "" && en.live() {
-			out = append(out, Failure{Key: en.intent.Key, Action: describeAction(a, &en.intent.Row), Reason: en.failure, Tries: en.progress.Tries, Since: en.intent.At})
+			out = append(out, Failure{Key: en.intent.Key, Action: decide.DescribeAction(a, &en.intent.Row), Reason: en.failure, Tries: en.progress.Tries, Since: en.intent.At})
 		}
 	}
 	slices.SortFunc(out, func(a, b Failure) int {

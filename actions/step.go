@@ -3,6 +3,7 @@ package actions
 import (
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -31,7 +32,7 @@ type step struct {
 	entry       *entry
 	index       int  // of the action in the intent
 	isRepeatRun bool // a finished redistribute runs again for new messages
-	decision    decision
+	decision    decide.Decision
 	row         situations.Row
 	journaled   bool      // the journal already has the result
 	endReason   string    // the reason why the intent is superseded
@@ -51,7 +52,7 @@ func (s *step) action() *situations.Action { return &s.entry.intent.Actions[s.in
 
 // lever returns the lever that the step lowers.
 func (s *step) lever(v6 bool) Lever {
-	return loweringLever(s.action(), s.decision.Changes, v6).forTarget(s.target.Target)
+	return decide.LeverOn(s.target.Target, s.action(), s.decision.Changes, v6)
 }
 
 // advance moves on to the intent's next action. The lock is held.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -64,7 +65,7 @@ func (e *reconciler) yieldToActingDaemon() {
 	why := "the daemon on " + e.own.cache.role.Other + " acts for the queue manager"
 	for _, en := range e.outbox.entries {
 		en.haltMove(why)
-		en.mustPutBack, en.outage = false, outageTimer{}
+		en.mustPutBack, en.outage = false, decide.ShortageTimer{}
 		if (en.intent.By != "" || en.intent.Reason == reasonCauseGone) && en.live() {
 			e.outbox.supersede(en, why)
 		}
@@ -80,7 +81,7 @@ func (e *workers) skipIfOtherActs(en *entry, f *Facts) *step {
 	if !f.Sampled || en.intent.By != "" || en.progress.Attempt > 0 || a.Verb == situations.VerbEvent {
 		return nil
 	}
-	if len(operatorHolds(f)) > 0 { // the same holds delay the acting daemon
+	if len(decide.OperatorHolds(f)) > 0 { // the same holds delay the acting daemon
 		en.dueSince = f.Now
 	}
 	// The acting daemon samples up to one interval later than this daemon, and acting takes time.
@@ -93,14 +94,14 @@ func (e *workers) skipIfOtherActs(en *entry, f *Facts) *step {
 	switch {
 	case a.Verb == situations.VerbRevert, a.Verb == situations.VerbRedistribute:
 		skip = e.otherDaemonActs() // after a takeover, restoreIfCauseGone and nextRepeatRun catch up
-	case !altersAttributes(a):
+	case !decide.AltersAttributes(a):
 		skip = otherHadTime
 	case e.otherDaemonActs() && en.reportedHolds != "" || otherHadTime:
 		// A guard may delay a lowering for a long time, so only the value shows that it was made.
 		asActing := *f
 		asActing.Inactive = ""
-		d := decide(&en.intent, en.progress.Next, &asActing)
-		skip = d.Result == doNoChange && e.otherDaemonActs() || d.Result == doAct && d.Kind == kindRaising && otherHadTime
+		d := decide.Action(&en.intent, en.progress.Next, &asActing)
+		skip = d.Result == decide.NoChange && e.otherDaemonActs() || d.Result == decide.Act && d.Kind == decide.KindRaising && otherHadTime
 	}
 	if !skip {
 		return nil
@@ -108,7 +109,7 @@ func (e *workers) skipIfOtherActs(en *entry, f *Facts) *step {
 	if e.otherDaemonActs() {
 		en.dueSince = f.Now
 	}
-	return &step{kind: stepSkip, index: en.progress.Next, row: f.Row, decision: decision{Result: doNoChange, Reason: "left to the daemon that acts for the queue manager"}}
+	return &step{kind: stepSkip, index: en.progress.Next, row: f.Row, decision: decide.Decision{Result: decide.NoChange, Reason: "left to the daemon that acts for the queue manager"}}
 }
 
 // Overdue returns since when a waiting daemon has seen work that the acting daemon has not done: an
@@ -124,7 +125,7 @@ func (e *Engine) Overdue() time.Time {
 		}
 		for t, rec := range k.records {
 			pending = pending || slices.ContainsFunc(rec.lowered, func(o Out) bool { return e.causeOf(&o, o.Situation).Gone }) &&
-				!e.guards.holdOn(t.Queue, time.Now()).blocks(kindRaising)
+				!decide.HoldBlocks(e.guards.holdOn(t.Queue, time.Now()), decide.KindRaising)
 		}
 	}
 	if !pending {
@@ -144,7 +145,7 @@ func (st *state) recordedByOthers() []Standing {
 	var list []Standing
 	for t, rec := range st.own.cache.records {
 		for _, out := range rec.lowered {
-			if st.own.lowerings.get(t, out.Attr) == nil && st.own.claims.get(t, out.Attr) == nil {
+			if st.own.lowerings.Get(t, out.Attr) == nil && st.own.claims.Get(t, out.Attr) == nil {
 				list = append(list, Standing{Out: out, Claimed: st.causeOf(&out, out.Situation).Claim != "", Rules: []string{out.Situation}})
 			}
 		}
@@ -154,15 +155,15 @@ func (st *state) recordedByOthers() []Standing {
 
 // loweredByOther lists the recorded changes that the acting daemon made for the action of a step.
 // The last-instance guard needs them after a takeover. The lock is held.
-func (e *executor) loweredByOther(s *step) (list []change) {
+func (e *executor) loweredByOther(s *step) (list []decide.Change) {
 	rec, a := e.own.cache.records[s.target.Target], s.action()
 	if !e.otherDaemonActs() || rec == nil {
 		return nil
 	}
 	for _, out := range rec.lowered { // sorted, so that a priority comes before its CLWLUSEQ
-		lever := baseAttr(out.Attr) == attrOf(a.Verb) && out.After == a.Wanted()
-		if lever || out.Attr == attrUseQ && a.UseQ != "" && len(list) > 0 {
-			list = append(list, change{Attr: out.Attr, Before: out.Before, After: out.After, Base: altersBaseQueue(&s.row, out.Attr)})
+		lever := decide.BaseAttr(out.Attr) == a.Verb.Attr() && out.After == a.Wanted()
+		if lever || out.Attr == decide.AttrUseQ && a.UseQ != "" && len(list) > 0 {
+			list = append(list, decide.Change{Attr: out.Attr, Before: out.Before, After: out.After, Base: decide.AltersBaseQueue(&s.row, out.Attr)})
 		}
 	}
 	return list

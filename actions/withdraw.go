@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -43,7 +44,7 @@ func (e *executor) withdrawIfOverruled(s *step) bool {
 // overruleReason returns why a step must not act any more, or "". The lock is held.
 func (e *executor) overruleReason(s *step) string {
 	f := e.factsFor(s.target, s.entry, s.action(), time.Now())
-	if !f.Person.blocks(s.decision.Kind) {
+	if !decide.HoldBlocks(f.Person, s.decision.Kind) {
 		f.Person = nil
 	}
 	switch {
@@ -54,7 +55,7 @@ func (e *executor) overruleReason(s *step) string {
 	case f.Inactive != "":
 		return f.Inactive
 	case s.entry.intent.By == "":
-		return describeHolds(operatorHolds(f))
+		return decide.DescribeHolds(decide.OperatorHolds(f))
 	}
 	return ""
 }

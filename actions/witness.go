@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -16,7 +17,7 @@ type Witness interface {
 }
 
 // publishedAttrs lists the attributes that a queue manager publishes to the cluster.
-var publishedAttrs = []string{attrOf(situations.VerbPut), attrOf(situations.VerbRank), attrOf(situations.VerbPriority)}
+var publishedAttrs = []string{situations.AttrPut, situations.AttrRank, situations.AttrPriority}
 
 // firstWitnessPause is the first pause between calls of SeenBy. It doubles after each call.
 const firstWitnessPause = 5 * time.Millisecond
@@ -31,7 +32,7 @@ func (e *executor) awaitPropagation(s *step) (seen, notYet []string) {
 			values = append(values, Value{Attr: c.Attr, Value: c.After})
 		}
 	}
-	if e.opt.Witness == nil || s.decision.Kind != kindLowering || len(values) == 0 || s.target.Item().Queue() == "" || len(s.row.Clusters) == 0 {
+	if e.opt.Witness == nil || s.decision.Kind != decide.KindLowering || len(values) == 0 || s.target.Item().Queue() == "" || len(s.row.Clusters) == 0 {
 		return nil, nil
 	}
 	ctx, cancel := context.WithTimeout(e.workCtx, maxPropagationWait)

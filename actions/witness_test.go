@@ -13,7 +13,7 @@ import (
 type sight struct{ blind, looks int }
 
 func (s *sight) SeenBy(_ context.Context, queue string, values []Value) (seen, notYet []string) {
-	if queue != "DCQ1" || len(values) != 1 || values[0] != (Value{attrPut, disabled}) {
+	if queue != "DCQ1" || len(values) != 1 || values[0] != (Value{Attr: attrPut, Value: disabled}) {
 		panic(fmt.Sprint(queue, values))
 	}
 	if s.looks++; s.looks <= s.blind {

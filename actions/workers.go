@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -179,7 +180,7 @@ func (e *workers) nextStepOf(tg *target, en *entry, now time.Time) *step {
 	case en.mustPutBack && len(en.progress.Lowered) > 0:
 		l := en.progress.Lowered[0]
 		f := e.factsFor(tg, en, &en.intent.Actions[l.Action], now)
-		if !f.Sampled || !f.Present || f.Person.blocks(kindRaising) || f.Inactive != "" {
+		if !f.Sampled || !f.Present || decide.HoldBlocks(f.Person, decide.KindRaising) || f.Inactive != "" {
 			return nil // a person's hold may also stop raising
 		}
 		return &step{kind: stepPutBack, index: l.Action, row: f.Row}
@@ -207,31 +208,31 @@ func (e *workers) nextAction(tg *target, en *entry, index int, now time.Time) *s
 	if a.Verb == situations.VerbRedistribute && (now.Before(en.move.due) || now.Before(en.moveNotBefore)) {
 		return nil
 	}
-	d := decide(&en.intent, index, f)
+	d := decide.Action(&en.intent, index, f)
 	s := &step{index: index, isRepeatRun: isRepeatRun, decision: d, row: f.Row}
-	if en.holds = nil; d.Result != doAct { // doAct is not final yet, because the peers must agree
+	if en.holds = nil; d.Result != decide.Act { // decide.Act is not final yet, because the peers must agree
 		en.setHolds(d.Holds, now)
 	}
 	if e.otherDaemonActs() {
 		en.unexpectedHolds = unexpectedHolds{} // the acting daemon raises the alert, if there is a reason
 	}
 	switch d.Result {
-	case doHold:
+	case decide.Wait:
 		e.guards.unpublish(tg.Target)
-		key := reportKey(d.Holds)
+		key := decide.ReportKey(d.Holds)
 		if key == "" || key == en.reportedHolds || strings.ReplaceAll(key, "?", "") == en.reportedHolds || isRepeatRun {
 			return nil
 		}
 		en.reportedHolds = key
 		s.kind = stepReportHold
-	case doNoChange:
+	case decide.NoChange:
 		if isRepeatRun {
 			return nil // not now; its condition may become true while the situation is open
 		}
 		s.kind = stepSkip
-	case doAct:
+	case decide.Act:
 		s.kind = stepAct
-		if !isRepeatRun && !e.opt.Observe && (d.Kind == kindLowering || d.Kind == kindNeutral) && e.guards.budget.appliesTo(&en.intent, a) {
+		if !isRepeatRun && !e.opt.Observe && (d.Kind == decide.KindLowering || d.Kind == decide.KindNeutral) && e.guards.budget.appliesTo(&en.intent, a) {
 			e.guards.budget.charge(now)
 			s.chargedAt = now
 		}
@@ -250,20 +251,4 @@ func sortByOldestIntent(set map[*target]bool) []*target {
 	}
 	slices.SortFunc(out, func(a, b *target) int { return cmp.Compare(a.entries[0].seq, b.entries[0].seq) })
 	return out
-}
-
-// reportKey identifies a set of holds, so that the journal gets one line for each new set. Waiting for
-// a sample gets no line.
-func reportKey(holds []Hold) string {
-	var b strings.Builder
-	for _, h := range holds {
-		if h.Code != HoldUnknown {
-			b.WriteString(string(h.Code))
-			if h.provisional {
-				b.WriteByte('?')
-			}
-			b.WriteByte(' ')
-		}
-	}
-	return b.String()
 }

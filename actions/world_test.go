@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
@@ -123,6 +124,19 @@ func (g *gate) armed() bool {
 }
 
 const queueName = "DCQ1"
+
+// Short names of attributes and values.
+const (
+	attrPut      = situations.AttrPut
+	attrRank     = situations.AttrRank
+	attrPriority = situations.AttrPriority
+	attrWeight   = situations.AttrWeight
+	attrStatus   = situations.AttrStatus
+	attrUseQ     = decide.AttrUseQ
+	enabled      = situations.Enabled
+	disabled     = situations.Disabled
+	useAny       = decide.UseQAny
+)
 
 var here = Target{QMgr: "QM2", Queue: queueName}
 

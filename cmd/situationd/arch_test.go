@@ -81,7 +81,9 @@ var mayImport = map[string][]string{
 	"actions/journal":            {"internal/util/atomicfile", "situations"},
 	"actions/notify":             {"internal/config/httpconfig", "situations"},
 	"actions/program":            {},
-	"actions":                    {"internal/util/atomicfile", "situations", "redistribute", "actions/journal", "actions/notify", "actions/program"},
+	"actions/internal/decide":    {"situations"},
+	"actions/internal/statedb":   {"internal/util/atomicfile", "situations", "redistribute", "actions/internal/decide", "actions/journal", "actions/notify", "actions/program"},
+	"actions":                    {"situations", "redistribute", "actions/internal/decide", "actions/internal/statedb", "actions/journal", "actions/notify", "actions/program"},
 	"redistribute":               {},
 	"internal/config":            {"internal/config/httpconfig", "internal/util/lastgood", "internal/config/webconfig", "situations/yamlfile", "mqengine/object"},
 	"internal/httpapi":           {"internal/config/webconfig", "internal/backend/trail", "situations", "actions", "actions/journal", "redistribute"},
@@ -161,6 +163,8 @@ var pure = map[string][]string{
 	"situations":             {"run"},
 	"situations/yamlfile":    nil,
 	"redistribute":           {"run"},
+
+	"actions/internal/decide": nil,
 
 	"internal/tools/replay":            {"file"},
 	"internal/tools/report":            {"gather"},

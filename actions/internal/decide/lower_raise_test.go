@@ -1,7 +1,6 @@
-package actions
+package decide
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -9,67 +8,6 @@ import (
 
 	"github.com/situationd/situationd/situations"
 )
-
-var (
-	theChannel = situations.ChannelItem("TO.QM2").String()
-	theManager = situations.QMgrItem("QM2").String()
-)
-
-// hosted is a queue of QM2 in C1 that QM3 has too, put-enabled or not.
-func hosted(name string, elsewhere bool) situations.Row {
-	return situations.Row{
-		Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-		Env: situations.Attributes{QUEUE: name, CLUSTER: "C1", PUT: enabled},
-		Instances: []situations.Instance{
-			{QMgr: "QM2", Cluster: "C1", Local: true, Put: true, Reachable: true},
-			{QMgr: "QM3", Cluster: "C1", Put: elsewhere, Reachable: true},
-		},
-	}
-}
-
-// channelFacts are those of a decision about a channel of so and so type and status.
-func channelFacts(chlType, status string, queues ...situations.Row) *Facts {
-	return factsOf(situations.Row{
-		Queue: theChannel, Type: chlType, Clusters: []string{"C1"},
-		Env: situations.ChannelAttributes{CHANNEL: "TO.QM2", CHLTYPE: chlType, STATUS: status, CLWLWGHT: 50, CLUSTER: "C1"},
-	}, queues...)
-}
-
-func managerFacts(clusters, suspended []string, queues ...situations.Row) *Facts {
-	env := situations.QMgrAttributes{QMGR: "QM2", SUSPEND: situations.No}
-	if len(suspended) > 0 {
-		env.SUSPEND = situations.Yes
-	}
-	return factsOf(situations.Row{Queue: theManager, Clusters: clusters, Suspended: suspended, Env: env}, queues...)
-}
-
-func factsOf(row situations.Row, queues ...situations.Row) *Facts {
-	o := newLowerings(nil)
-	return &Facts{
-		Now: time.Unix(1000, 0), Target: Target{QMgr: "QM2", Queue: row.Queue}, Sampled: true, Present: true, Row: row,
-		Queues: queues, Repository: true, JournalOK: true, BudgetFree: true, Claims: NewClaims(nil), Outs: &o,
-	}
-}
-
-func decideOne(f *Facts, a situations.Action) decision {
-	in := situations.Intent{Key: situations.Key{Situation: "S", QMgr: "QM2", Queue: f.Target.Queue}, Edge: open, Interval: time.Second, Actions: []situations.Action{a}}
-	return decide(&in, 0, f)
-}
-
-// inShort is a decision in short: what is set, what holds it, or why nothing is done.
-func inShort(d decision) string {
-	switch d.Result {
-	case doHold:
-		return "held " + strings.Join(Codes(d.Holds), " ") + ": " + describeHolds(d.Holds)
-	case doNoChange:
-		return "no change: " + d.Reason
-	}
-	var out []string
-	for _, c := range d.Changes {
-		out = append(out, c.Attr+" "+c.Before+"->"+c.After)
-	}
-	return strings.Join(out, ", ")
-}
 
 // TestDecideOf: the levers of channels and of the queue manager.
 func TestDecideOf(t *testing.T) {
@@ -145,18 +83,19 @@ func TestDecideOf_RankOfTheChannel(t *testing.T) {
 func TestDecideOf_APersonsValueStays(t *testing.T) {
 	t.Parallel()
 	f := managerFacts([]string{"C1", "C2"}, nil, hosted("Q", true))
-	now := time.Unix(900, 0)
+	now, claims := time.Unix(900, 0), NewClaimTable(nil)
+	f.Claims = claims.Claims
 	for _, c := range []string{"C1", "C2"} {
-		f.Claims.beginClaimedChange(f.Target, suspendIn(c), "S", situations.No, situations.Yes, now)
-		f.Claims.resolveDoubt(f.Target, suspendIn(c), situations.Yes)
+		claims.BeginClaimedChange(f.Target, suspendIn(c), "S", situations.No, situations.Yes, now)
+		claims.ResolveDoubt(f.Target, suspendIn(c), situations.Yes)
 	}
-	f.Claims.compareWithSample(f.Target, suspendIn("C1"), situations.No, false)
+	claims.CompareWithSample(f.Target, suspendIn("C1"), situations.No, false)
 	d := decideOne(f, situations.Action{Verb: situations.VerbSuspend, Claim: true})
 	if got := inShort(d); got != "SUSPEND(C2) NO->YES" || !slices.Equal(d.Drop, []string{suspendIn("C1")}) {
 		t.Errorf("%s, drops %v", got, d.Drop)
 	}
 	d = decideOne(f, situations.Action{Verb: situations.VerbRevert})
-	if d.Result != doNoChange || !slices.Contains(d.Drop, suspendIn("C1")) {
+	if d.Result != NoChange || !slices.Contains(d.Drop, suspendIn("C1")) {
 		t.Errorf("revert: %s, drops %v", inShort(d), d.Drop)
 	}
 }
@@ -173,7 +112,7 @@ func TestMade(t *testing.T) {
 		{"RETRYING", "STOPPED", false}, {situations.Stopped, "INACTIVE", true}, {situations.Stopped, "STOPPED", false},
 	} {
 		row := situations.Row{Env: situations.ChannelAttributes{STATUS: c.status}}
-		if got := showsChange(&row, change{Attr: attrStatus, Before: c.before, After: situations.Started}); got != c.want {
+		if got := ShowsChange(&row, Change{Attr: attrStatus, Before: c.before, After: situations.Started}); got != c.want {
 			t.Errorf("it was %s and is %s: made %v", c.before, c.status, got)
 		}
 	}
@@ -200,54 +139,11 @@ func TestAffected(t *testing.T) {
 		{channelFacts("CLUSSDR", "RUNNING"), nil, ""},
 	} {
 		var got []string
-		for _, r := range affectedInstances(c.f.Target, &suspend, &c.f.Row, queues, c.clusters) {
+		for _, r := range AffectedInstances(c.f.Target, &suspend, &c.f.Row, queues, c.clusters) {
 			got = append(got, r.Queue)
 		}
 		if strings.Join(got, " ") != c.want {
 			t.Errorf("%s in %v: %v, want %s", c.f.Target.Queue, c.clusters, got, c.want)
 		}
 	}
-}
-
-// What takes several queues away asks about all of them in one look, and waits
-// for whoever wants one of them first.
-func TestAsk_AboutEveryQueue(t *testing.T) {
-	t.Parallel()
-	a, b := hosted("A", true), hosted("B", true)
-	a.Instances[1].QMID, b.Instances[1].QMID = "QM3", "QM3"
-	intent := func(qmid, queue string) PeerIntent { return PeerIntent{QMgr: qmid, QMID: qmid, Queue: queue} }
-	both := []PeerInstance{{QMgr: "QM3", QMID: "QM3", Queue: "A", Put: true}, {QMgr: "QM3", QMID: "QM3", Queue: "B", Put: true}}
-	for _, c := range []struct {
-		name string
-		qmid string
-		look PeerLook
-		want peerDecision
-	}{
-		{"a witness for both", "QM2", PeerLook{Instances: both}, peersAllow},
-		{"a witness for the first only", "QM2", PeerLook{Instances: both[:1]}, peersWithdraw},
-		{"a lower one wants the second", "QM4", PeerLook{Instances: both, Intents: []PeerIntent{intent("QM3", "B")}}, peersWithdraw},
-		{"a higher one wants the second", "QM2", PeerLook{Instances: both, Intents: []PeerIntent{intent("QM3", "B")}}, peersWait},
-		{"another queue", "QM2", PeerLook{Instances: both, Intents: []PeerIntent{intent("QM3", "C")}}, peersAllow},
-		{"the second is down there", "QM2", PeerLook{Instances: []PeerInstance{both[0], {QMgr: "QM3", QMID: "QM3", Queue: "B"}}}, peersTooFew},
-	} {
-		p := &countedPeers{look: c.look}
-		e := &executor{state: &state{opt: Options{Peers: p}}}
-		in := situations.Intent{Actions: []situations.Action{{Verb: situations.VerbSuspend}}}
-		s := &step{target: &target{Target: Target{QMgr: "QM2", Queue: theManager}}, entry: &entry{intent: in}}
-		got, why := e.askPeers(t.Context(), s, []*situations.Row{&a, &b}, c.qmid)
-		if got != c.want || !slices.Equal(p.asked, []string{""}) {
-			t.Errorf("%s: %d (%s); asked %q", c.name, got, why, p.asked)
-		}
-	}
-}
-
-// countedPeers answer always the same.
-type countedPeers struct {
-	look  PeerLook
-	asked []string
-}
-
-func (p *countedPeers) Look(_ context.Context, queue string) (PeerLook, error) {
-	p.asked = append(p.asked, queue)
-	return p.look, nil
 }

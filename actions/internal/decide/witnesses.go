@@ -1,4 +1,4 @@
-package actions
+package decide
 
 import (
 	"cmp"
@@ -10,65 +10,96 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// peerDecision is the decision on a lowering, based on the peers' answers.
-type peerDecision int
+// PeerIntent is a planned lowering that another daemon has published.
+type PeerIntent struct {
+	QMgr, QMID, Queue string
+}
+
+// PeerInstance is an instance of a queue as its own daemon sees it.
+type PeerInstance struct {
+	QMgr, QMID         string
+	Queue              string // may be empty in an answer about a single queue
+	Put                bool
+	ClwlRank, ClwlPrty int
+	Service            situations.Service
+	// Withdrawn is set if the queue manager is suspended, or its cluster receivers are stopped.
+	Withdrawn bool
+	// ChannelRank and ChannelPrty are the values of the queue manager's cluster receiver, if
+	// ChannelKnown is set.
+	ChannelKnown             bool
+	ChannelRank, ChannelPrty int
+}
+
+// PeerLook contains the answers of the other daemons about one queue, or about all.
+type PeerLook struct {
+	Intents []PeerIntent
+	// Instances come only from daemons that act for their queue manager and have a fresh sample.
+	// Such a daemon is a witness for each queue for which it has no intent.
+	Instances []PeerInstance
+	// Absent lists why each remaining peer cannot be a witness. The reasons appear in the text of a
+	// hold.
+	Absent []string
+}
+
+// PeerResult is the decision on a lowering, based on the peers' answers.
+type PeerResult int
 
 // The decisions, from the mildest to the strictest.
 const (
-	peersAllow    peerDecision = iota // enough witnesses: lower
-	peersWait                         // daemons with higher QMIDs will withdraw: stay published, and ask again
-	peersWithdraw                     // too few witnesses: unpublish, so that this daemon can be a witness for others
-	peersTooFew                       // the peers report too few instances that could take the messages
+	PeersAllow    PeerResult = iota // enough witnesses: lower
+	PeersWait                       // daemons with higher QMIDs will withdraw: stay published, and ask again
+	PeersWithdraw                   // too few witnesses: unpublish, so that this daemon can be a witness for others
+	PeersTooFew                     // the peers report too few instances that could take the messages
 )
 
-// witnessQuery is the input for deciding whether one instance may be lowered.
-type witnessQuery struct {
-	qmid       string // of this queue manager
-	row        *situations.Row
-	lever      Lever
-	need       int  // other instances that must have a witness
-	servedOnly bool // only served instances count
+// WitnessQuery is the input for deciding whether one instance may be lowered.
+type WitnessQuery struct {
+	QMID       string // of this queue manager
+	Row        *situations.Row
+	Lever      Lever
+	Need       int  // other instances that must have a witness
+	ServedOnly bool // only served instances count
 }
 
-// decideByWitnesses decides a lowering by counting the witnesses in the peers' answers about the
+// ByWitnesses decides a lowering by counting the witnesses in the peers' answers about the
 // query's queue. A witness is a daemon whose instance could be chosen, and that has not published an
 // intent to lower it.
 //
 // Every daemon publishes before it asks, and unpublishes only when its sample shows the change.
 // Of all daemons that lower, the one that published last therefore saw all the others. Its
 // witnesses are not among them, so their instances stay.
-func decideByWitnesses(q *witnessQuery, reply *PeerLook) (peerDecision, string) {
-	row := applyPeerReports(q.row, reply.Instances, q.servedOnly)
-	row.V6 = row.V6 || q.lever.V6
-	if ready := ReadyElsewhere(row, q.lever); ready < q.need {
+func ByWitnesses(q *WitnessQuery, reply *PeerLook) (PeerResult, string) {
+	row := applyPeerReports(q.Row, reply.Instances, q.ServedOnly)
+	row.V6 = row.V6 || q.Lever.V6
+	if ready := ReadyElsewhere(row, q.Lever); ready < q.Need {
 		state := "could be chosen"
-		if q.servedOnly {
+		if q.ServedOnly {
 			state += " and " + wording.Agree(ready, "is", "are") + " served,"
 		}
-		return peersTooFew, fmt.Sprintf("%s of %s %s as %s it, and %d must be left",
-			wording.Count(ready, "other instance"), row.Queue, state, wording.Agree(ready, "its own daemon sees", "their own daemons see"), q.need)
+		return PeersTooFew, fmt.Sprintf("%s of %s %s as %s it, and %d must be left",
+			wording.Count(ready, "other instance"), row.Queue, state, wording.Agree(ready, "its own daemon sees", "their own daemons see"), q.Need)
 	}
 	// countWitnesses counts the ready instances whose daemon answered, and published either no intent
 	// or a harmless intent.
 	countWitnesses := func(harmless func(*PeerIntent) bool) int {
-		return situations.ReadyAmong(&row, q.lever.Lever, func(in *situations.Instance) bool {
+		return situations.ReadyAmong(&row, q.Lever.Lever, func(in *situations.Instance) bool {
 			intent := intentOf(reply.Intents, in)
 			return reportOf(reply.Instances, in) != nil && (intent == nil || harmless(intent))
 		})
 	}
 	witnesses := countWitnesses(func(*PeerIntent) bool { return false })
-	if witnesses >= q.need {
-		return peersAllow, ""
+	if witnesses >= q.Need {
+		return PeersAllow, ""
 	}
-	goesLater := func(p *PeerIntent) bool { return p.QMID > q.qmid }
-	if countWitnesses(goesLater) >= q.need {
+	goesLater := func(p *PeerIntent) bool { return p.QMID > q.QMID }
+	if countWitnesses(goesLater) >= q.Need {
 		rival := slices.IndexFunc(reply.Intents, func(p PeerIntent) bool { return goesLater(&p) })
-		return peersWait, fmt.Sprintf("the daemon of %s also wants to lower %s", reply.Intents[rival].QMgr, row.Queue)
+		return PeersWait, fmt.Sprintf("the daemon of %s also wants to lower %s", reply.Intents[rival].QMgr, row.Queue)
 	}
-	if rival := slices.IndexFunc(reply.Intents, func(p PeerIntent) bool { return p.QMID < q.qmid }); rival >= 0 {
-		return peersWithdraw, fmt.Sprintf("the daemon of %s lowers %s first", reply.Intents[rival].QMgr, row.Queue)
+	if rival := slices.IndexFunc(reply.Intents, func(p PeerIntent) bool { return p.QMID < q.QMID }); rival >= 0 {
+		return PeersWithdraw, fmt.Sprintf("the daemon of %s lowers %s first", reply.Intents[rival].QMgr, row.Queue)
 	}
-	return peersWithdraw, describeMissingWitnesses(&row, reply, witnesses, q.need)
+	return PeersWithdraw, describeMissingWitnesses(&row, reply, witnesses, q.Need)
 }
 
 // describeMissingWitnesses names the instances without a witness, and the peers that cannot be witnesses.
@@ -141,8 +172,8 @@ func intentOf(intents []PeerIntent, in *situations.Instance) *PeerIntent {
 	return nil
 }
 
-// splitByQueue splits the answers by queue. A report without a queue name belongs to askedQueue.
-func (l *PeerLook) splitByQueue(rows []*situations.Row, askedQueue string) map[string]*PeerLook {
+// SplitByQueue splits the answers by queue. A report without a queue name belongs to askedQueue.
+func SplitByQueue(l *PeerLook, rows []*situations.Row, askedQueue string) map[string]*PeerLook {
 	out := make(map[string]*PeerLook, len(rows))
 	for _, row := range rows {
 		out[row.Queue] = &PeerLook{Absent: l.Absent}

@@ -1,7 +1,8 @@
-package actions
+package decide
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -52,7 +53,8 @@ func Codes(holds []Hold) []string {
 	return out
 }
 
-func describeHolds(holds []Hold) string {
+// DescribeHolds joins the texts of holds.
+func DescribeHolds(holds []Hold) string {
 	texts := make([]string, len(holds))
 	for i, h := range holds {
 		texts[i] = h.Text
@@ -60,14 +62,15 @@ func describeHolds(holds []Hold) string {
 	return strings.Join(texts, "; ")
 }
 
-// kind classifies an action for the guards.
-type kind int
+// Kind classifies an action for the guards.
+type Kind int
 
+// The kinds. Their numbers are stored in state.db.
 const (
-	kindEvent   kind = iota // event: held only if the journal cannot be written
-	kindRaising             // held only by a person
-	kindNeutral             // neither raises nor lowers, such as exec and redistribute
-	kindLowering
+	KindEvent   Kind = iota // event: held only if the journal cannot be written
+	KindRaising             // held only by a person
+	KindNeutral             // neither raises nor lowers, such as exec and redistribute
+	KindLowering
 )
 
 // Facts are the complete input of one decision.
@@ -103,7 +106,7 @@ type Facts struct {
 	Peers      bool   // the daemon has peers
 	Inactive   string // why this daemon does not act at all, blank if it does
 	Claims     *Claims
-	Outs       *lowerings
+	Outs       *Lowerings
 }
 
 // Grace returns the length of the start-up grace for a situation: the configured time, or two samples
@@ -130,21 +133,21 @@ func GraceFor(version int, configured time.Duration, explicit bool, interval tim
 }
 
 // guardHolds returns all holds that apply to an action of this kind now.
-func guardHolds(f *Facts, k kind, a *situations.Action, lever Lever, in *situations.Intent) []Hold {
+func guardHolds(f *Facts, k Kind, a *situations.Action, lever Lever, in *situations.Intent) []Hold {
 	var holds []Hold
 	add := func(c Code, format string, args ...any) {
 		holds = append(holds, Hold{Code: c, Text: fmt.Sprintf(format, args...)})
 	}
-	if k == kindRaising {
+	if k == KindRaising {
 		return nil
 	}
-	if f.Row.Dynamic && (k == kindLowering || a.Verb == situations.VerbRedistribute) {
+	if f.Row.Dynamic && (k == KindLowering || a.Verb == situations.VerbRedistribute) {
 		add(HoldDynamic, "%s is a dynamic queue, which is never lowered or drained: replies for one application wait there", f.Target.Queue)
 	}
 	if !f.JournalOK {
 		add(HoldJournal, "the journal cannot be written")
 	}
-	if k == kindEvent {
+	if k == KindEvent {
 		return holds
 	}
 	if in.By != "" { // a person's request skips the other guards
@@ -162,10 +165,10 @@ func guardHolds(f *Facts, k kind, a *situations.Action, lever Lever, in *situati
 	if f.Broken != "" {
 		add(HoldBreaker, "%s", f.Broken)
 	}
-	if (k == kindLowering || a.Verb == situations.VerbRedistribute) && leavesTriggerAlone(in, &f.Row) {
+	if (k == KindLowering || a.Verb == situations.VerbRedistribute) && leavesTriggerAlone(in, &f.Row) {
 		add(HoldTrigger, "%s is a trigger queue", f.Target.Queue)
 	}
-	if k == kindLowering {
+	if k == KindLowering {
 		holds = append(holds, loweringHolds(f, a, lever, in)...)
 	}
 	return holds
@@ -200,7 +203,7 @@ func loweringHolds(f *Facts, a *situations.Action, lever Lever, in *situations.I
 	if dwell := in.Guard.DwellTime(in.Interval); !f.Raised.IsZero() && f.Now.Before(f.Raised.Add(dwell)) {
 		add(HoldDwell, "raised at %s, less than %s ago", f.Raised.UTC().Format(time.RFC3339), dwell)
 	}
-	unguarded := lever.isQueuePriority() && !in.Guard.AvailableSet
+	unguarded := IsQueuePriority(lever) && !in.Guard.AvailableSet
 	if len(f.Row.Clusters) > 0 && !f.Repository && !unguarded {
 		add(HoldRepository, "no full repository can be reached, or none has answered since the queue manager started")
 	}
@@ -209,7 +212,7 @@ func loweringHolds(f *Facts, a *situations.Action, lever Lever, in *situations.I
 			add(HoldPeers, "the daemon of %s is not among the peers; put needs the daemon of another instance as a witness, or allow_last; priority needs neither", qmgr)
 		}
 	}
-	if lever.isQueuePriority() && !in.Guard.AllowsLast(a) && onlyLocalHasRoom(&f.Row, f.Queues) {
+	if IsQueuePriority(lever) && !in.Guard.AllowsLast(a) && onlyLocalHasRoom(&f.Row, f.Queues) {
 		add(HoldLastInstance, "%s", othersHalfFullReason(f.Row.Queue))
 	}
 	return append(holds, lastInstanceHolds(f, a, lever, in)...)
@@ -218,8 +221,8 @@ func loweringHolds(f *Facts, a *situations.Action, lever Lever, in *situations.I
 // instanceWithoutPeer names a queue manager with another instance whose daemon is unknown here,
 // or returns "". Two daemons that do not know each other can both disable their instances.
 func instanceWithoutPeer(f *Facts, a *situations.Action, lever Lever, in *situations.Intent) string {
-	for _, row := range affectedInstances(f.Target, a, &f.Row, f.Queues, f.Clusters) {
-		if requiredInstances(a, &in.Guard, row, lever) == 0 {
+	for _, row := range AffectedInstances(f.Target, a, &f.Row, f.Queues, f.Clusters) {
+		if RequiredInstances(a, &in.Guard, row, lever) == 0 {
 			continue
 		}
 		for i := range row.Instances {
@@ -237,8 +240,8 @@ func lastInstanceHolds(f *Facts, a *situations.Action, lever Lever, in *situatio
 	g := f.Target.Item().Group
 	more := 0
 	var first *Hold
-	for _, row := range affectedInstances(f.Target, a, &f.Row, f.Queues, f.Clusters) {
-		h := holdIfTooFew(row, requiredInstances(a, &in.Guard, row, lever), lever)
+	for _, row := range AffectedInstances(f.Target, a, &f.Row, f.Queues, f.Clusters) {
+		h := holdIfTooFew(row, RequiredInstances(a, &in.Guard, row, lever), lever)
 		switch {
 		case h == nil:
 		case first == nil:
@@ -283,18 +286,18 @@ func holdIfTooFew(row *situations.Row, need int, lever Lever) *Hold {
 	return nil
 }
 
-// requiredInstances returns how many other instances must remain available after a lowering. It is 0
+// RequiredInstances returns how many other instances must remain available after a lowering. It is 0
 // if the last instance may be lowered.
-func requiredInstances(a *situations.Action, g *situations.GuardLimits, row *situations.Row, lever Lever) int {
-	if a.AllowLast || lever.isQueuePriority() && !g.AvailableSet {
+func RequiredInstances(a *situations.Action, g *situations.GuardLimits, row *situations.Row, lever Lever) int {
+	if a.AllowLast || IsQueuePriority(lever) && !g.AvailableSet {
 		return 0
 	}
 	return g.Need(row.InstanceCount())
 }
 
-// operatorHolds returns the holds that stop all actions, even raising: a maintenance window, and a
+// OperatorHolds returns the holds that stop all actions, even raising: a maintenance window, and a
 // person's hold.
-func operatorHolds(f *Facts) []Hold {
+func OperatorHolds(f *Facts) []Hold {
 	var holds []Hold
 	if f.Person != nil {
 		holds = append(holds, Hold{Code: HoldPerson, Text: f.Person.SentenceFor(f.Target.Queue)})
@@ -303,4 +306,25 @@ func operatorHolds(f *Facts) []Hold {
 		holds = append(holds, Hold{Code: HoldMaintenance, Text: "a maintenance window is open"})
 	}
 	return holds
+}
+
+// HasHold reports whether one of the holds has the code.
+func HasHold(holds []Hold, code Code) bool {
+	return slices.ContainsFunc(holds, func(h Hold) bool { return h.Code == code })
+}
+
+// ReportKey identifies a set of holds, so that the journal gets one line for each new set. Waiting for
+// a sample gets no line.
+func ReportKey(holds []Hold) string {
+	var b strings.Builder
+	for _, h := range holds {
+		if h.Code != HoldUnknown {
+			b.WriteString(string(h.Code))
+			if h.provisional {
+				b.WriteByte('?')
+			}
+			b.WriteByte(' ')
+		}
+	}
+	return b.String()
 }

@@ -1,10 +1,6 @@
-package actions
+package decide
 
-import (
-	"slices"
-
-	"github.com/situationd/situationd/situations"
-)
+import "github.com/situationd/situationd/situations"
 
 // Prospect asks the guards what they would decide if the readers of an instance failed now. Its methods call the
 // functions that decide real actions, and are pure. They leave out the guards that end by themselves, and those that
@@ -44,7 +40,7 @@ func (p *Prospect) RequiredInstances() int {
 	if p.Lower == nil {
 		return 0
 	}
-	return requiredInstances(p.Lower, &p.Rule.Guard, p.Row, leverOf(p.Lower, p.V6))
+	return RequiredInstances(p.Lower, &p.Rule.Guard, p.Row, leverOf(p.Lower, p.V6))
 }
 
 // LoweringHolds returns the holds on the lowering. The peers' last reports stand in for their answers as witnesses.
@@ -54,9 +50,9 @@ func (p *Prospect) LoweringHolds() []Hold {
 	}
 	in, lever := p.intent(), leverOf(p.Lower, p.V6)
 	holds := loweringHolds(p.facts(), p.Lower, lever, in)
-	if need := p.RequiredInstances(); len(holds) == 0 && need > 0 && p.Peers && !lever.isQueuePriority() {
-		q := &witnessQuery{row: p.Row, lever: lever, need: need, servedOnly: in.Version >= 2}
-		if result, why := decideByWitnesses(q, lookFromReports(p.Row)); result != peersAllow {
+	if need := p.RequiredInstances(); len(holds) == 0 && need > 0 && p.Peers && !IsQueuePriority(lever) {
+		q := &WitnessQuery{Row: p.Row, Lever: lever, Need: need, ServedOnly: in.Version >= 2}
+		if result, why := ByWitnesses(q, lookFromReports(p.Row)); result != PeersAllow {
 			holds = append(holds, Hold{Code: HoldPeers, Text: why})
 		}
 	}
@@ -80,21 +76,16 @@ func lookFromReports(row *situations.Row) *PeerLook {
 // MoveRefusal returns the reason why the rule's move could never begin, or "". It is AliasNeedsAddress or
 // PatternNeedsNames.
 func (p *Prospect) MoveRefusal() string {
-	return moveRefusal(p.intent(), p.Move, p.Row, p.Careful)
+	return MoveRefusal(p.intent(), p.Move, p.Row, p.Careful)
 }
 
 // MoveLacksTarget reports whether the peers' reports leave the move no instance to go to.
 func (p *Prospect) MoveLacksTarget() bool {
-	return noTargetReason(p.intent(), p.Move, p.Row, p.V6, p.Careful) != ""
+	return NoTargetReason(p.intent(), p.Move, p.Row, p.V6, p.Careful) != ""
 }
 
 // MoveNeedsReport reports whether messages move only to an instance that its daemon confirms as served.
 func (p *Prospect) MoveNeedsReport() bool {
-	confirm := requiredConfirmation(p.intent(), p.Move, p.Careful && p.Row.Type == "QALIAS")
+	confirm := RequiredConfirmation(p.intent(), p.Move, p.Careful && p.Row.Type == "QALIAS")
 	return confirm == ConfirmServed || confirm == ConfirmNone && p.Careful
-}
-
-// HasHold reports whether one of the holds has the code.
-func HasHold(holds []Hold, code Code) bool {
-	return slices.ContainsFunc(holds, func(h Hold) bool { return h.Code == code })
 }

@@ -1,4 +1,4 @@
-package actions
+package statedb
 
 import (
 	"encoding/binary"

@@ -1,4 +1,4 @@
-package actions
+package statedb
 
 import (
 	"cmp"
@@ -10,15 +10,17 @@ import (
 	"slices"
 	"strings"
 
+	bolt "go.etcd.io/bbolt"
+
+	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
-	bolt "go.etcd.io/bbolt"
 )
 
 // Restore rebuilds the lowerings from the journal after state.db was deleted or damaged, because the
 // daemon would otherwise not know which values to set back. It changes no attribute. After it has
 // succeeded once for a new state file, it does nothing. It returns the lowerings that it found.
-func (db *DB) Restore(path, qmgr string) ([]Out, error) {
+func (db *DB) Restore(path, qmgr string) ([]decide.Out, error) {
 	var fresh bool
 	err := db.view("check whether the state is new", func(tx *bolt.Tx) error {
 		fresh = tx.Bucket(bucketMeta).Get(keyFresh) != nil
@@ -37,7 +39,7 @@ func (db *DB) Restore(path, qmgr string) ([]Out, error) {
 }
 
 // loweringsInJournal reads a journal and returns the lowerings that are in force at its end.
-func loweringsInJournal(path, qmgr string) ([]Out, error) {
+func loweringsInJournal(path, qmgr string) ([]decide.Out, error) {
 	switch info, err := os.Stat(path); {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil
@@ -46,7 +48,7 @@ func loweringsInJournal(path, qmgr string) ([]Out, error) {
 	case !info.Mode().IsRegular():
 		return nil, nil // a pipe or a device cannot be read back
 	}
-	r := journalReplay{qmgr: qmgr, lowerings: newLowerings(nil), unfinished: map[string]journal.Entry{}}
+	r := NewReplay(qmgr)
 	for after := ""; ; {
 		page, err := journal.Read(path, after, journal.MaxPage)
 		if err != nil {
@@ -55,27 +57,30 @@ func loweringsInJournal(path, qmgr string) ([]Out, error) {
 		for _, line := range page.Lines {
 			var e journal.Entry
 			if json.Unmarshal(line, &e) == nil {
-				r.replayEntry(&e)
+				r.Add(&e)
 			}
 		}
 		if after = page.Next; after == "" {
 			break
 		}
 	}
-	r.applyUnfinished()
-	list, _ := r.lowerings.flush()
-	slices.SortFunc(list, func(a, b Out) int { return strings.Compare(a.Target.Queue+"\x00"+a.Attr, b.Target.Queue+"\x00"+b.Attr) })
-	return list, nil
+	return r.Finish(), nil
 }
 
-// journalReplay replays the journal from its first line.
-type journalReplay struct {
+// Replay finds the lowerings in force by following the journal from its first line.
+type Replay struct {
 	qmgr       string
-	lowerings  lowerings
+	lowerings  *decide.Lowerings
 	unfinished map[string]journal.Entry // attempts that began and did not end
 }
 
-func (r *journalReplay) replayEntry(e *journal.Entry) {
+// NewReplay returns a replay that ignores the lines of other queue managers.
+func NewReplay(qmgr string) *Replay {
+	return &Replay{qmgr: qmgr, lowerings: decide.NewLowerings(nil), unfinished: map[string]journal.Entry{}}
+}
+
+// Add applies the next line of the journal.
+func (r *Replay) Add(e *journal.Entry) {
 	if e.QMgr != r.qmgr || e.Before == nil || e.After == nil {
 		return
 	}
@@ -92,47 +97,51 @@ func (r *journalReplay) replayEntry(e *journal.Entry) {
 	}
 }
 
+// Finish returns the lowerings that are in force after the last line, sorted. Call it only once.
+func (r *Replay) Finish() []decide.Out {
+	r.applyUnfinished()
+	list, _ := r.lowerings.Flush()
+	slices.SortFunc(list, func(a, b decide.Out) int {
+		return strings.Compare(a.Target.Queue+"\x00"+a.Attr, b.Target.Queue+"\x00"+b.Attr)
+	})
+	return list
+}
+
 // applyUnfinished assumes that unfinished lowerings were made. If one was not, the first sample shows
 // another value, and the lowering is dropped.
-func (r *journalReplay) applyUnfinished() {
+func (r *Replay) applyUnfinished() {
 	entries := slices.SortedFunc(maps.Values(r.unfinished), func(a, b journal.Entry) int { return a.Time.Compare(b.Time) })
 	for i := range entries {
-		if slices.ContainsFunc(changesIn(&entries[i]), change.lowers) {
+		if slices.ContainsFunc(changesIn(&entries[i]), decide.NeedsRestore) {
 			r.applyChanges(&entries[i])
 		}
 	}
 }
 
 // applyChanges applies the changes of a journal line.
-func (r *journalReplay) applyChanges(e *journal.Entry) {
-	out := Out{Target: targetOf(e), Situation: e.Situation, Action: e.Action, ID: e.ID, At: e.Time, Restored: true}
+func (r *Replay) applyChanges(e *journal.Entry) {
+	out := decide.Out{Target: targetOf(e), Situation: e.Situation, Action: e.Action, ID: e.ID, At: e.Time, Restored: true}
 	for _, c := range changesIn(e) {
 		switch {
-		case c.Attr != attrUseQ:
-			r.lowerings.recordChange(c, out)
-		case c.lowers():
-			r.lowerings.recordLowering(c, out)
+		case c.Attr != decide.AttrUseQ:
+			r.lowerings.RecordChange(c, out)
+		case decide.NeedsRestore(c):
+			r.lowerings.RecordLowering(c, out)
 		default:
-			r.lowerings.drop(out.Target, c.Attr)
+			r.lowerings.Drop(out.Target, c.Attr)
 		}
 	}
 }
 
-// lowers reports whether a change has to be restored. CLWLUSEQ(ANY) counts, because it is set and
-// restored together with a lowering.
-func (c change) lowers() bool {
-	return directionOf(c.Attr, c.Before, c.After) == lowering || c.Attr == attrUseQ && c.After == useAny
-}
-
 // changesIn returns the changes in a journal line. Lines of earlier versions name neither the cluster
 // of a SUSPEND nor the first attribute of a revert.
-func changesIn(e *journal.Entry) (list []change) {
+func changesIn(e *journal.Entry) (list []decide.Change) {
 	verb, _, _ := strings.Cut(e.Action, " ")
-	first := cmp.Or(e.Attribute, attrOf(situations.Verb(verb)))
+	first := cmp.Or(e.Attribute, situations.Verb(verb).Attr())
 	before := attributesIn(first, *e.Before)
 	for attr, value := range attributesIn(first, *e.After) {
-		if attr != "" && attr != attrSuspend && before[attr] != value {
-			list = append(list, change{Attr: attr, Before: before[attr], After: value})
+		if attr != "" && attr != situations.AttrSuspend && before[attr] != value {
+			list = append(list, decide.Change{Attr: attr, Before: before[attr], After: value})
 		}
 	}
 	return list
@@ -154,4 +163,18 @@ func attributesIn(first, text string) map[string]string {
 		}
 	}
 	return out
+}
+
+// targetOf returns the Target of a journal entry.
+func targetOf(e *journal.Entry) decide.Target {
+	item := e.Queue
+	switch {
+	case e.Channel != "":
+		item = situations.ChannelItem(e.Channel).String()
+	case e.Item != "":
+		item = e.Item
+	case item == "":
+		item = situations.QMgrItem(e.QMgr).String()
+	}
+	return decide.Target{QMgr: e.QMgr, Queue: item}
 }

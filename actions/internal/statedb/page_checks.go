@@ -1,4 +1,4 @@
-package actions
+package statedb
 
 import (
 	"bytes"
@@ -29,7 +29,9 @@ const (
 )
 
 func u16(b []byte) uint64 { return uint64(binary.NativeEndian.Uint16(b)) }
+
 func u32(b []byte) uint64 { return uint64(binary.NativeEndian.Uint32(b)) }
+
 func u64(b []byte) uint64 { return binary.NativeEndian.Uint64(b) }
 
 func damageError(format string, args ...any) error {

@@ -1,4 +1,4 @@
-package actions
+package statedb
 
 import (
 	"errors"
@@ -7,7 +7,27 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// ReadNotes returns settings that Note has saved, by name. Unlike OpenDB, it never writes to the file.
+// Note saves a setting of the daemon, for the commands that run while the daemon is down.
+func (db *DB) Note(name, value string) error {
+	return db.update("note "+name, func(tx *bolt.Tx) error {
+		meta, key := tx.Bucket(bucketMeta), []byte("note "+name)
+		if string(meta.Get(key)) == value {
+			return nil
+		}
+		return meta.Put(key, []byte(value))
+	})
+}
+
+// Noted returns a setting that Note saved, or "".
+func (db *DB) Noted(name string) (value string, err error) {
+	err = db.view("read "+name, func(tx *bolt.Tx) error {
+		value = string(tx.Bucket(bucketMeta).Get([]byte("note " + name)))
+		return nil
+	})
+	return value, err
+}
+
+// ReadNotes returns settings that Note has saved, by name. Unlike Open, it never writes to the file.
 func ReadNotes(path string, names ...string) (map[string]string, error) {
 	notes := map[string]string{}
 	err := catchFaults(func() error {

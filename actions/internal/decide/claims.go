@@ -1,4 +1,4 @@
-package actions
+package decide
 
 import (
 	"slices"
@@ -42,12 +42,11 @@ type claimKey struct {
 // Claims contains all claims of a daemon. The zero value is not usable; use NewClaims.
 type Claims struct {
 	byKey map[claimKey]*Claim
-	dirty map[claimKey]struct{}
 }
 
 // NewClaims returns a Claims with the stored claims.
 func NewClaims(stored []Claim) *Claims {
-	c := &Claims{byKey: make(map[claimKey]*Claim, len(stored)), dirty: map[claimKey]struct{}{}}
+	c := &Claims{byKey: make(map[claimKey]*Claim, len(stored))}
 	for i := range stored {
 		cl := stored[i]
 		c.byKey[claimKey{cl.Target, cl.Attr}] = &cl
@@ -60,7 +59,7 @@ func (c *Claims) get(t Target, attr string) *Claim { return c.byKey[claimKey{t, 
 // on lists the claims on a target, in the order of their attributes.
 func (c *Claims) on(t Target) []*Claim {
 	var out []*Claim
-	for _, attr := range attributesOf(t, nil, c, nil) {
+	for _, attr := range AttributesOf(t, nil, c, nil) {
 		if cl := c.get(t, attr); cl != nil {
 			out = append(out, cl)
 		}
@@ -117,11 +116,55 @@ func (cl *Claim) valueWithout(owner string) string {
 	return cl.Baseline
 }
 
-func (c *Claims) markDirty(cl *Claim) { c.dirty[claimKey{cl.Target, cl.Attr}] = struct{}{} }
+// ClaimTable changes Claims, and tracks the changes that are not stored yet. Only the engine has one.
+// A decision gets the embedded Claims, which it can only read.
+type ClaimTable struct {
+	*Claims
+	dirty map[claimKey]struct{}
+}
 
-// beginClaimedChange records that owner changes an attribute from prev to value. It creates the claim
-// if necessary. The value is in doubt until resolveDoubt is called.
-func (c *Claims) beginClaimedChange(t Target, attr, owner, prev, value string, now time.Time) {
+// NewClaimTable returns a table with the stored claims.
+func NewClaimTable(stored []Claim) *ClaimTable {
+	return &ClaimTable{Claims: NewClaims(stored), dirty: map[claimKey]struct{}{}}
+}
+
+// Get returns the claim on an attribute, or nil.
+func (c *ClaimTable) Get(t Target, attr string) *Claim { return c.get(t, attr) }
+
+// On lists the claims on a target, in the order of their attributes.
+func (c *ClaimTable) On(t Target) []*Claim { return c.on(t) }
+
+// ClaimedBy lists the claims on a target that have owner as a holder.
+func (c *ClaimTable) ClaimedBy(t Target, owner string) []*Claim { return c.claimedBy(t, owner) }
+
+// Copy returns copies of the claims on a target, in the order of their attributes.
+func (c *ClaimTable) Copy(t Target) (list []Claim) {
+	for _, cl := range c.on(t) {
+		list = append(list, cl.clone())
+	}
+	return list
+}
+
+// Len returns the number of claims.
+func (c *ClaimTable) Len() int { return len(c.byKey) }
+
+// Targets yields the target of each claim.
+func (c *ClaimTable) Targets(yield func(Target) bool) {
+	for k := range c.byKey {
+		if !yield(k.target) {
+			return
+		}
+	}
+}
+
+// Dirty reports whether Flush has changes to return.
+func (c *ClaimTable) Dirty() bool { return len(c.dirty) > 0 }
+
+func (c *ClaimTable) markDirty(cl *Claim) { c.dirty[claimKey{cl.Target, cl.Attr}] = struct{}{} }
+
+// BeginClaimedChange records that owner changes an attribute from prev to value. It creates the claim
+// if necessary. The value is in doubt until ResolveDoubt is called.
+func (c *ClaimTable) BeginClaimedChange(t Target, attr, owner, prev, value string, now time.Time) {
 	k := claimKey{t, attr}
 	cl := c.byKey[k]
 	if cl == nil {
@@ -136,8 +179,8 @@ func (c *Claims) beginClaimedChange(t Target, attr, owner, prev, value string, n
 	c.markDirty(cl)
 }
 
-// addHolder makes owner a holder of a value that another rule has set already.
-func (c *Claims) addHolder(t Target, attr, owner string, now time.Time) {
+// AddHolder makes owner a holder of a value that another rule has set already.
+func (c *ClaimTable) AddHolder(t Target, attr, owner string, now time.Time) {
 	cl := c.get(t, attr)
 	if cl == nil || cl.holderIndex(owner) >= 0 {
 		return
@@ -146,9 +189,9 @@ func (c *Claims) addHolder(t Target, attr, owner string, now time.Time) {
 	c.markDirty(cl)
 }
 
-// beginUnclaimedChange records a change by a rule that makes no claim, so that another rule's claim
+// BeginUnclaimedChange records a change by a rule that makes no claim, so that another rule's claim
 // does not treat the new value as foreign.
-func (c *Claims) beginUnclaimedChange(t Target, attr, prev, value string) {
+func (c *ClaimTable) BeginUnclaimedChange(t Target, attr, prev, value string) {
 	if cl := c.get(t, attr); cl != nil && !cl.Foreign {
 		cl.beginChange(prev, value)
 		c.markDirty(cl)
@@ -159,23 +202,23 @@ func (cl *Claim) beginChange(prev, value string) {
 	cl.Prev, cl.Set, cl.Doubt, cl.Foreign, cl.Undone = prev, value, true, false, false
 }
 
-// restart makes a deployment's value the baseline of a claim. The holders stay, and set their value again.
-func (c *Claims) restart(cl *Claim, value string) {
+// Restart makes a deployment's value the baseline of a claim. The holders stay, and set their value again.
+func (c *ClaimTable) Restart(cl *Claim, value string) {
 	*cl = Claim{Target: cl.Target, Attr: cl.Attr, Holders: cl.Holders, Baseline: value, Set: value, Undone: true}
 	c.markDirty(cl)
 }
 
-// setCreated stores the creation time of the claim's queue, if that is known.
-func (c *Claims) setCreated(t Target, attr, created string) {
+// SetCreated stores the creation time of the claim's queue, if that is known.
+func (c *ClaimTable) SetCreated(t Target, attr, created string) {
 	if cl := c.get(t, attr); created != "" && cl.Created != created {
 		cl.Created = created
 		c.markDirty(cl)
 	}
 }
 
-// resolveDoubt ends the doubt about a claim. value is the attribute's present value, whether or not the
+// ResolveDoubt ends the doubt about a claim. value is the attribute's present value, whether or not the
 // change was made.
-func (c *Claims) resolveDoubt(t Target, attr, value string) {
+func (c *ClaimTable) ResolveDoubt(t Target, attr, value string) {
 	if cl := c.get(t, attr); cl != nil && cl.Doubt {
 		c.acceptValue(cl, value)
 	}
@@ -183,7 +226,7 @@ func (c *Claims) resolveDoubt(t Target, attr, value string) {
 
 // acceptValue records value as set by the daemon. It deletes a claim without holders, and a claim whose
 // only holder has restored the baseline.
-func (c *Claims) acceptValue(cl *Claim, value string) {
+func (c *ClaimTable) acceptValue(cl *Claim, value string) {
 	cl.Set, cl.Prev, cl.Doubt = value, "", false
 	c.markDirty(cl)
 	if len(cl.Holders) == 0 || len(cl.Holders) == 1 && value == cl.Baseline {
@@ -191,8 +234,8 @@ func (c *Claims) acceptValue(cl *Claim, value string) {
 	}
 }
 
-// release removes owner from a claim, after the value was restored or left to the other holders.
-func (c *Claims) release(t Target, attr, owner string) {
+// Release removes owner from a claim, after the value was restored or left to the other holders.
+func (c *ClaimTable) Release(t Target, attr, owner string) {
 	cl := c.get(t, attr)
 	if cl == nil {
 		return
@@ -206,18 +249,18 @@ func (c *Claims) release(t Target, attr, owner string) {
 	}
 }
 
-// drop deletes a claim, because the value is foreign or the queue is gone.
-func (c *Claims) drop(t Target, attr string) {
+// Drop deletes a claim, because the value is foreign or the queue is gone.
+func (c *ClaimTable) Drop(t Target, attr string) {
 	if cl := c.get(t, attr); cl != nil {
 		c.markDirty(cl)
 		delete(c.byKey, claimKey{t, attr})
 	}
 }
 
-// compareWithSample compares a claim with a sample that began while the daemon was not changing the
+// CompareWithSample compares a claim with a sample that began while the daemon was not changing the
 // target. If programRan is set, a rule's program has run since the last sample, and a new value is not
 // foreign.
-func (c *Claims) compareWithSample(t Target, attr, value string, programRan bool) {
+func (c *ClaimTable) CompareWithSample(t Target, attr, value string, programRan bool) {
 	cl := c.get(t, attr)
 	if cl == nil || cl.Foreign {
 		return
@@ -233,8 +276,8 @@ func (c *Claims) compareWithSample(t Target, attr, value string, programRan bool
 	}
 }
 
-// flush returns the claims to store and the claims to delete since the last flush.
-func (c *Claims) flush() (put []Claim, del []Claim) {
+// Flush returns the claims to store and the claims to delete since the last flush.
+func (c *ClaimTable) Flush() (put []Claim, del []Claim) {
 	for k := range c.dirty {
 		if cl := c.byKey[k]; cl != nil {
 			put = append(put, cl.clone())
@@ -246,11 +289,29 @@ func (c *Claims) flush() (put []Claim, del []Claim) {
 	return put, del
 }
 
-// markUnsaved marks the claims of a failed transaction as unsaved again.
-func (c *Claims) markUnsaved(put, del []Claim) {
+// MarkUnsaved marks the claims of a failed transaction as unsaved again.
+func (c *ClaimTable) MarkUnsaved(put, del []Claim) {
 	for _, list := range [][]Claim{put, del} {
 		for i := range list {
 			c.dirty[claimKey{list[i].Target, list[i].Attr}] = struct{}{}
 		}
 	}
+}
+
+// Rename changes the name of a holder in the claims of a target.
+func (c *ClaimTable) Rename(t Target, from, to string) {
+	for _, cl := range c.on(t) {
+		if RenameHolder(cl, from, to) {
+			c.markDirty(cl)
+		}
+	}
+}
+
+// RenameHolder changes the name of a holder, and reports whether the claim has that holder.
+func RenameHolder(cl *Claim, from, to string) bool {
+	i := cl.holderIndex(from)
+	if i >= 0 {
+		cl.Holders[i].Owner = to
+	}
+	return i >= 0
 }

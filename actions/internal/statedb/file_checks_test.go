@@ -1,4 +1,4 @@
-package actions
+package statedb
 
 import (
 	"bytes"
@@ -14,6 +14,8 @@ import (
 	"time"
 
 	bolt "go.etcd.io/bbolt"
+
+	"github.com/situationd/situationd/actions/internal/decide"
 )
 
 // filledState returns an open state with pages of every type, its bytes, and a page number by type.
@@ -41,7 +43,7 @@ func filledState(t *testing.T) (db *DB, data []byte, pages map[string]int) {
 }
 
 func useState(path string) error {
-	db, err := OpenDB(path)
+	db, err := Open(path)
 	if err != nil {
 		return err
 	}
@@ -161,5 +163,45 @@ func TestCheckPages_HealthyFiles(t *testing.T) {
 		}))
 		_, err := checkFile(db.path)
 		must(t, err)
+	}
+}
+
+// Somebody removes the file of a running daemon, or its folder: what is recorded
+// afterwards is in a file at its place, with all that was there before.
+func TestState_RemovedWhileInUse_IsWrittenAnew(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(t.TempDir(), "daemon")
+	must(t, os.Mkdir(dir, 0o750))
+	path := filepath.Join(dir, "state.db")
+	db, err := Open(path)
+	must(t, err)
+	note := func(word string) error {
+		return db.SaveActions(Update{Raised: map[decide.Target]time.Time{{QMgr: "QM2", Queue: word}: time.Now()}})
+	}
+	must(t, note("A"))
+	must(t, os.Remove(path))
+	must(t, note("B"))
+	must(t, os.RemoveAll(dir))
+	if err := note("C"); err == nil {
+		t.Error("a state without a folder was written")
+	}
+	must(t, os.Mkdir(dir, 0o750))
+	must(t, note("C"))
+	must(t, os.Remove(path))
+	must(t, db.Close())
+	db, err = Open(path)
+	must(t, err)
+	stored, err := db.LoadActions()
+	must(t, err)
+	if len(stored.Raised) != 3 {
+		t.Errorf("kept %v", stored.Raised)
+	}
+	must(t, os.Rename(path, path+".old"))
+	must(t, os.WriteFile(path, nil, 0o600))
+	if err := note("D"); err == nil {
+		t.Error("recorded beside a file that somebody else put there")
+	}
+	if err := db.Close(); err == nil {
+		t.Error("closed as if all were kept")
 	}
 }

@@ -1,0 +1,219 @@
+package actions
+
+import (
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/internal/statedb"
+	"github.com/situationd/situationd/situations"
+)
+
+// This file exports the public names of the packages decide and statedb. Their fields and methods are
+// documented there.
+
+// Holder is a rule that wants a claimed value.
+type Holder = decide.Holder
+
+// Claim records that the daemon has set an attribute, and the value that it found. Only rules that
+// restore values (on_clear: revert, availability) make claims. The option `useq` also makes a claim,
+// for CLWLUSEQ.
+type Claim = decide.Claim
+
+// Claims contains all claims of a daemon. The zero value is not usable; use NewClaims.
+type Claims = decide.Claims
+
+// NewClaims returns a Claims with the stored claims.
+func NewClaims(stored []Claim) *Claims { return decide.NewClaims(stored) }
+
+// Code is the kind of a hold, as the status shows it.
+type Code = decide.Code
+
+// The codes, in the order in which they are shown.
+const (
+	HoldUnknown      = decide.HoldUnknown      // no fresh sample, or the sample lacks the value
+	HoldGrace        = decide.HoldGrace        // the daemon has just started or reconnected
+	HoldJournal      = decide.HoldJournal      // the journal cannot be written
+	HoldPerson       = decide.HoldPerson       // a person has set a hold
+	HoldMaintenance  = decide.HoldMaintenance  // a maintenance window is in effect
+	HoldBudget       = decide.HoldBudget       // the budget for this minute is used up
+	HoldBreaker      = decide.HoldBreaker      // too many items of the situation opened at once
+	HoldConflict     = decide.HoldConflict     // two rules claim different values for the attribute
+	HoldTrigger      = decide.HoldTrigger      // a trigger queue is left alone
+	HoldDynamic      = decide.HoldDynamic      // a dynamic queue belongs to the application that opened it
+	HoldChannelType  = decide.HoldChannelType  // the attribute has no effect on this type of channel
+	HoldFlapping     = decide.HoldFlapping     // the item changes too often
+	HoldDwell        = decide.HoldDwell        // raised less than two intervals ago
+	HoldRepository   = decide.HoldRepository   // no full repository can be reached
+	HoldLastInstance = decide.HoldLastInstance // no other instance could be chosen
+	HoldSpared       = decide.HoldSpared       // no other instance is better, or this one is on trial
+	HoldPeers        = decide.HoldPeers        // too few witnesses, or another daemon goes first
+	HoldInactive     = decide.HoldInactive     // this daemon does not act for the queue manager
+	HoldReader       = decide.HoldReader       // no reader has been idle for long enough to end its connection
+)
+
+// Hold is one reason why an action waits. The action is decided again on every fresh sample.
+type Hold = decide.Hold
+
+// Codes lists the codes of holds.
+func Codes(holds []Hold) []string { return decide.Codes(holds) }
+
+// Facts are the complete input of one decision.
+type Facts = decide.Facts
+
+// Grace returns the length of the start-up grace for a situation: the configured time, or two samples
+// if it is sampled more often than every 5 seconds.
+func Grace(configured, interval time.Duration) time.Duration {
+	return decide.Grace(configured, interval)
+}
+
+// GraceFor returns the length of the start-up grace for a rule of the given file version. Version 1
+// rules use the function Grace. Version 2 rules wait for two sample intervals, unless the configured
+// time was set explicitly.
+func GraceFor(version int, configured time.Duration, explicit bool, interval time.Duration) time.Duration {
+	return decide.GraceFor(version, configured, explicit, interval)
+}
+
+// HasHold reports whether one of the holds has the code.
+func HasHold(holds []Hold, code Code) bool { return decide.HasHold(holds, code) }
+
+// Lever is the attribute that a rule lowers to take an instance out of the workload balancing,
+// together with the version of the workload algorithm.
+type Lever = decide.Lever
+
+// LeverOf returns the lever of the first action that has one. Without a lever, all other instances
+// that could be chosen count as ready.
+func LeverOf(actions []situations.Action, v6 bool) Lever { return decide.LeverOf(actions, v6) }
+
+// ReadyElsewhere computes READY_ELSEWHERE for formulas. It counts the other instances that the
+// workload algorithm could choose once the lever is down. For rank and priority these must be strictly
+// above the local instance. Readers play no part. The result is valid only if row.InstancesKnown.
+func ReadyElsewhere(row situations.Row, lever Lever) int { return decide.ReadyElsewhere(row, lever) }
+
+// Out describes a lowering in force: an attribute that the daemon changed to take an instance out of
+// the balancing. It includes the previous value and the rule that made the change.
+type Out = decide.Out
+
+// RecordState is the relation between a lowering and its record in the queue manager.
+type RecordState = decide.RecordState
+
+// The states. The zero value means that the record is not known to have existed.
+const (
+	RecordWritten = decide.RecordWritten
+	// RecordMissing means that the record vanished while this daemon did not act. Another daemon
+	// may have restored the value, and a person may have lowered it since. So only a person's
+	// revert restores it.
+	RecordMissing = decide.RecordMissing
+)
+
+// Standing describes a value that the daemon changed and has not restored yet. The revert command
+// would restore it.
+type Standing = decide.Standing
+
+// Confirmation selects the instances that may get moved messages.
+type Confirmation = decide.Confirmation
+
+// The confirmations.
+const (
+	// ConfirmNone allows every instance that the cluster chooses.
+	ConfirmNone = decide.ConfirmNone
+	// ConfirmUnlessUnserved excludes instances whose daemon reports that they are unserved.
+	ConfirmUnlessUnserved = decide.ConfirmUnlessUnserved
+	// ConfirmServed allows only instances whose daemon reports that they are served.
+	ConfirmServed = decide.ConfirmServed
+)
+
+// AliasNeedsAddress is the reason why the messages behind a clustered alias stay.
+const AliasNeedsAddress = decide.AliasNeedsAddress
+
+// PatternNeedsNames is the reason why a rule of version 1 leaves the messages of a pattern's queues.
+const PatternNeedsNames = decide.PatternNeedsNames
+
+// PersonHold is a person's order to leave some queues alone. The actions of all situations on these
+// queues wait, and the status shows the hold. Holds add up: a hold never changes another.
+type PersonHold = decide.PersonHold
+
+// HoldsOn returns the holds in force on an item, the strictest first. A hold protects the local queue, so it
+// applies under the name of the base queue and of every alias. row is the item's row in the newest sample. If it is
+// nil, only the item's own name is known. HoldsOn is pure, and the guards decide by its result.
+func HoldsOn(list []PersonHold, item string, row *situations.Row, now time.Time) []PersonHold {
+	return decide.HoldsOn(list, item, row, now)
+}
+
+// StrictestHold returns the first result of HoldsOn, or nil.
+func StrictestHold(list []PersonHold, item string, row *situations.Row, now time.Time) *PersonHold {
+	return decide.StrictestHold(list, item, row, now)
+}
+
+// HoldOf returns the strictest hold on a name. It knows no aliases; use StrictestHold if there is a sample.
+func HoldOf(list []PersonHold, queue string, now time.Time) *PersonHold {
+	return decide.HoldOf(list, queue, now)
+}
+
+// Prospect asks the guards what they would decide if the readers of an instance failed now. Its methods call the
+// functions that decide real actions, and are pure. They leave out the guards that end by themselves, and those that
+// depend on the daemon instead of the cluster.
+type Prospect = decide.Prospect
+
+// Value is an attribute and its value in MQSC's spelling, such as PUT DISABLED or CLWLRANK 0. A
+// channel's STATUS is STARTED or STOPPED, and a MODE may accompany STOPPED. A queue manager's
+// SUSPEND(C1) is YES or NO.
+type Value = decide.Value
+
+// Target is the object of an action: a queue, a channel or the queue manager itself. Queue is the
+// item's name (see situations.Group). A target has one worker, so its actions never overlap.
+type Target = decide.Target
+
+// PeerIntent is a planned lowering that another daemon has published.
+type PeerIntent = decide.PeerIntent
+
+// PeerInstance is an instance of a queue as its own daemon sees it.
+type PeerInstance = decide.PeerInstance
+
+// PeerLook contains the answers of the other daemons about one queue, or about all.
+type PeerLook = decide.PeerLook
+
+// DB is the file state.db, which stores the data that must survive a restart: the items of situations,
+// the outbox with its progress, claims, dwell times, the ledger and alerts. It implements
+// situations.StateStore and Store. Each tick is one transaction.
+type DB = statedb.DB
+
+// ErrInUse is wrapped when another process has the state open.
+var ErrInUse = statedb.ErrInUse
+
+// ErrDamaged is wrapped when the file is not a valid state file.
+var ErrDamaged = statedb.ErrDamaged
+
+// OpenDB opens or creates a state file.
+func OpenDB(path string) (*DB, error) { return statedb.Open(path) }
+
+// ReadNotes returns settings that Note has saved, by name. Unlike OpenDB, it never writes to the file.
+func ReadNotes(path string, names ...string) (map[string]string, error) {
+	return statedb.ReadNotes(path, names...)
+}
+
+// Stored is the state that the engine loads at startup.
+type Stored = statedb.Stored
+
+// StoredIntent is an intent of the outbox with its progress.
+type StoredIntent = statedb.StoredIntent
+
+// Update is one transaction of the engine.
+type Update = statedb.Update
+
+// Progress records how far an intent has been carried out. It is stored with the intent.
+type Progress = statedb.Progress
+
+// Flight is an attempt in progress: it has started, and its result is not stored yet. A Flight that is
+// found at startup is in doubt, because the daemon ended during the attempt.
+type Flight = statedb.Flight
+
+// Lowered is a lowering of an intent that is still in force. The last-instance guard undoes the
+// lowering if the other instances cannot take the messages.
+type Lowered = statedb.Lowered
+
+// Landing describes a run that ended with messages in transit. A later journal line reports whether
+// they arrived.
+type Landing = statedb.Landing
+
+// Trip describes a tripped breaker: implausibly many items of a situation opened within one interval.
+type Trip = statedb.Trip

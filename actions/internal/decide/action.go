@@ -1,0 +1,157 @@
+package decide
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// Result is the next thing to do with an action: wait, skip it or act.
+type Result int
+
+// The results.
+const (
+	Wait     Result = iota // wait, for the reasons in Holds
+	NoChange               // there is nothing to change; the next action follows
+	Act
+)
+
+// Change is one attribute to alter. Before is its value in the sample.
+type Change struct {
+	Attr   string `json:"attr"`
+	Before string `json:"before"`
+	After  string `json:"after"`
+	// Base is set if the attribute is altered on the base queue of a clustered alias.
+	Base bool `json:"base,omitempty"`
+}
+
+// Decision is the result of deciding one action on the newest sample.
+type Decision struct {
+	Result  Result
+	Holds   []Hold
+	Reason  string
+	Kind    Kind
+	Changes []Change
+	// The changes to claims. Claim is applied before the action. Join, Drop and Release are applied
+	// after the action, or at once if there is nothing to change.
+	Claim   []string // attributes to claim for Owner; for other changes see Claims.BeginUnclaimedChange
+	Join    []string // attributes that another rule has claimed; Owner becomes a holder, too
+	Drop    []string // claims to delete: the value is foreign, or restored
+	Release []string // attributes that Owner restores, or leaves to the other holders
+	Owner   string
+}
+
+// holdDecision returns the decision to wait for the given reasons.
+func holdDecision(holds ...Hold) Decision { return Decision{Result: Wait, Holds: holds} }
+
+// unknownDecision returns the decision to wait because the sample lacks a fact.
+func unknownDecision(format string, args ...any) Decision {
+	return holdDecision(Hold{Code: HoldUnknown, Text: fmt.Sprintf(format, args...)})
+}
+
+// Action returns the decision on the action of an intent with the given index.
+func Action(in *situations.Intent, index int, f *Facts) Decision {
+	a := &in.Actions[index]
+	if d, ok := restoreOnHold(in, index, f); ok {
+		return d
+	}
+	if !f.Sampled {
+		return unknownDecision("waiting for a sample")
+	}
+	if !f.Present {
+		if !in.Row.Absent || AltersAttributes(a) || a.Verb == situations.VerbRedistribute {
+			return unknownDecision("the sample has no row of %s", f.Target.Queue)
+		}
+		f.Row = in.Row // the situation is about the missing item
+	}
+	if f.Inactive != "" && a.Verb != situations.VerbEvent {
+		return holdDecision(Hold{Code: HoldInactive, Text: f.Inactive})
+	}
+	if holds := OperatorHolds(f); len(holds) > 0 && in.By == "" && (a.Verb != situations.VerbEvent || f.Maintained) {
+		return holdDecision(holds...)
+	}
+	if a.OnlyIf != nil {
+		if d, ok := checkOnlyIf(a, f); !ok {
+			return d
+		}
+	}
+	switch a.Verb {
+	case situations.VerbPut, situations.VerbRank, situations.VerbPriority:
+		return setOnQueue(in, a, f)
+	case situations.VerbWeight, situations.VerbStartChannel, situations.VerbStopChannel, situations.VerbSuspend, situations.VerbResume:
+		return setOnChannelOrQMgr(in, a, f)
+	case situations.VerbRevert:
+		if a.All {
+			return revertAll(in, f)
+		}
+		return revertClaims(in, a, f)
+	case situations.VerbRedistribute:
+		switch {
+		case a.Never || f.NeverMove:
+			return Decision{Result: NoChange, Reason: "a rule sets redistribute: never for this queue"}
+		case f.Cancelled != "":
+			return Decision{Result: NoChange, Reason: "cancelled by " + f.Cancelled}
+		case f.Person != nil: // a hold also stops a manual run
+			return holdDecision(OperatorHolds(f)...)
+		}
+		return byGuards(in, a, f, KindNeutral)
+	case situations.VerbEvent:
+		return byGuards(in, a, f, KindEvent)
+	case situations.VerbExec, situations.VerbMQSC, situations.VerbWebhook:
+		if _, err := ExpandArguments(a, &f.Row); err != nil {
+			return unknownDecision("%v", err)
+		}
+		return byGuards(in, a, f, KindNeutral)
+	default:
+		return byGuards(in, a, f, KindNeutral)
+	}
+}
+
+// restoreOnHold returns the decision on an action that a hold with AllowRestore lets through. Only the
+// decision itself shows whether a change raises or lowers.
+func restoreOnHold(in *situations.Intent, index int, f *Facts) (Decision, bool) {
+	if f.Person == nil || !f.Person.AllowRestore || !AltersAttributes(&in.Actions[index]) {
+		return Decision{}, false
+	}
+	free := *f
+	free.Person = nil
+	d := Action(in, index, &free)
+	return d, d.Result == NoChange || d.Result == Act && d.Kind == KindRaising && endsLowering(in, &in.Actions[index], &d, f)
+}
+
+// endsLowering reports whether a raising ends a lowering. Others are new changes, such as promoting a reserve or
+// starting a channel that a person has stopped.
+func endsLowering(in *situations.Intent, a *situations.Action, d *Decision, f *Facts) bool {
+	isQueue := f.Target.Item().Group == situations.GroupQueue
+	return a.Verb == situations.VerbRevert || in.Edge == situations.EdgeClear || slices.ContainsFunc(d.Changes, func(c Change) bool {
+		return f.Outs.Get(f.Target, c.Attr) != nil || f.Claims.get(f.Target, c.Attr) != nil ||
+			isQueue && (c.Before == "0" || c.Before == situations.Disabled)
+	})
+}
+
+// checkOnlyIf reports whether an action's only_if is true. If not, it returns the decision. The condition
+// is evaluated when the action is due, and again before each further run that moves messages.
+func checkOnlyIf(a *situations.Action, f *Facts) (Decision, bool) {
+	switch a.OnlyIf.Eval(&f.Row) {
+	case situations.True:
+		return Decision{}, true
+	case situations.Unknown:
+		return unknownDecision("only_if %s is unknown", a.OnlyIf), false
+	default:
+		return Decision{Result: NoChange, Reason: fmt.Sprintf("only_if %s is false", a.OnlyIf)}, false
+	}
+}
+
+// byGuards decides an action that changes no attribute, so that only the guards can stop it.
+func byGuards(in *situations.Intent, a *situations.Action, f *Facts, k Kind) Decision {
+	if holds := guardHolds(f, k, a, Lever{}, in); len(holds) > 0 {
+		return holdDecision(holds...)
+	}
+	return Decision{Result: Act, Kind: k}
+}
+
+// AltersAttributes reports whether an action alters attributes, and so depends on their sampled values.
+func AltersAttributes(a *situations.Action) bool {
+	return a.Verb.Attr() != "" || a.Verb == situations.VerbRevert
+}

@@ -1,0 +1,23 @@
+// Package decide decides what to do with an action: act, change nothing, or wait because a guard holds it.
+//
+// The package is pure. It has no goroutines, clock, I/O or logger: the caller passes the newest sample, the
+// time and the daemon's state as [Facts], and carries out the [Decision].
+//
+// Begin reading at [Action]. A lowering passes these steps:
+//
+//   - lower_raise.go compares the wanted value with the sample and the claims, and lists the changes.
+//   - guards.go lists the reasons why the changes must wait.
+//   - witnesses.go decides on the peers' answers whether enough other instances will remain.
+//   - shortage.go decides, on every later sample, whether the lowering must be undone.
+//   - revert.go lists the changes that restore the previous values.
+//
+// claims.go and lowered_values.go track the values that the daemon has changed. move_targets.go decides whether
+// another instance may get a queue's messages.
+//
+// The package knows MQ's attribute names and values (PUT, CLWLRANK, CLWLPRTY, CLWLUSEQ), and which
+// instances the workload algorithm could choose. It does not contain that algorithm.
+//
+// Package actions has aliases of some types, so their exported methods are public API. Operations that only
+// the engine needs are therefore functions, such as [HoldBlocks]. The JSON form of [Claim], [Out], [Change],
+// [PersonHold] and [Target] is stored in state.db.
+package decide

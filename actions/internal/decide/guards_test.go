@@ -1,0 +1,154 @@
+package decide
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// A daemon that is careful disables an instance only if it hears the daemons of all
+// others; a priority takes nothing away for good.
+func TestDecide_Careful_PutNeedsEveryOtherDaemon(t *testing.T) {
+	t.Parallel()
+	row := func(known bool) situations.Row {
+		return situations.Row{
+			Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
+			Env: situations.Attributes{QUEUE: "DCQ1", PUT: enabled, CLWLPRTY: 5, CLWLUSEQ: UseQAny, CLUSTER: "C1"},
+			Instances: []situations.Instance{
+				{QMgr: "QM2", Local: true, Put: true, ClwlPrty: 5, Reachable: true},
+				{QMgr: "QM3", Put: true, ClwlPrty: 5, Reachable: true, ReadersKnown: known},
+			},
+		}
+	}
+	put := situations.Action{Verb: situations.VerbPut, Value: disabled}
+	last := put
+	last.AllowLast = true
+	for _, c := range []struct {
+		name     string
+		a        situations.Action
+		known    bool
+		careless bool
+		want     string
+	}{
+		{name: "nobody hears QM3", a: put, want: "held peers: the daemon of QM3 is not among the peers"},
+		{name: "QM3 is a peer", a: put, known: true, want: "PUT ENABLED->DISABLED"},
+		{name: "the last may go", a: last, want: "PUT ENABLED->DISABLED"},
+		{name: "priority", a: situations.Action{Verb: situations.VerbPriority, Value: "0", UseQ: "any"}, want: "CLWLPRTY 5->0"},
+		{name: "the embedded engine", a: put, careless: true, want: "PUT ENABLED->DISABLED"},
+	} {
+		f := factsOf(row(c.known))
+		f.Careful = !c.careless
+		if got := inShort(decideOne(f, c.a)); !strings.HasPrefix(got, c.want) {
+			t.Errorf("%s: %s, want %s", c.name, got, c.want)
+		}
+	}
+}
+
+func TestDecide_Inactive_HoldsEverythingButEvents(t *testing.T) {
+	t.Parallel()
+	f := factsOf(situations.Row{Queue: "Q", Type: "QLOCAL", Env: situations.Attributes{QUEUE: "Q", PUT: disabled}})
+	f.Inactive = "the daemon on host7 acts for QM2"
+	for _, a := range []situations.Action{{Verb: situations.VerbPut, Value: enabled}, {Verb: situations.VerbExec, Args: []string{"x"}}, {Verb: situations.VerbRevert}} {
+		if got := inShort(decideOne(f, a)); got != "held inactive: the daemon on host7 acts for QM2" {
+			t.Errorf("%s: %s", a.Verb, got)
+		}
+	}
+	if got := decideOne(f, situations.Action{Verb: situations.VerbEvent}); got.Result != Act {
+		t.Errorf("an event: %s", inShort(got))
+	}
+}
+
+func TestGuard_TriggeredQueues(t *testing.T) {
+	t.Parallel()
+	canFire := situations.Row{OnDemand: true}
+	cannotFire := situations.Row{OnDemand: true, TriggerFault: "it has no INITQ"}
+	belowDepth := situations.Row{OnDemand: true, BelowTriggerDepth: true}
+	for name, c := range map[string]struct {
+		intent situations.Intent
+		held   [3]bool // for canFire, cannotFire and belowDepth
+	}{
+		"version 1":       {situations.Intent{}, [3]bool{true, true, true}},
+		"a formula":       {situations.Intent{Version: 2}, [3]bool{true, true, true}},
+		"an availability": {situations.Intent{Version: 2, MaxWait: time.Minute}, [3]bool{false, false, true}},
+		"a person":        {situations.Intent{By: "anna"}, [3]bool{true, false, true}},
+	} {
+		for i, row := range []situations.Row{canFire, cannotFire, belowDepth} {
+			for k, a := range map[Kind]situations.Action{KindLowering: put(disabled), KindNeutral: moving} {
+				codes := Codes(guardHolds(&Facts{Row: row}, k, &a, Lever{}, &c.intent))
+				if slices.Contains(codes, string(HoldTrigger)) != c.held[i] {
+					t.Errorf("%s, %s of %+v: held by %v", name, a.Verb, row, codes)
+				}
+			}
+		}
+	}
+}
+
+func TestGraceFor(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		version        int
+		stated         bool
+		interval, want time.Duration
+	}{
+		{0, false, 10 * time.Second, 5 * time.Minute},
+		{2, false, 10 * time.Second, 20 * time.Second},
+		{2, true, time.Second, 5 * time.Minute},
+	} {
+		if got := GraceFor(c.version, 5*time.Minute, c.stated, c.interval); got != c.want {
+			t.Errorf("%+v: %s", c, got)
+		}
+	}
+}
+
+func TestGraceOfShortIntervals(t *testing.T) {
+	t.Parallel()
+	tests := []struct{ configured, interval, want time.Duration }{
+		{10 * time.Second, 5 * time.Minute, 10 * time.Second},
+		{10 * time.Second, 5 * time.Second, 10 * time.Second},
+		{10 * time.Second, time.Second, 2 * time.Second},
+		{10 * time.Second, 4900 * time.Millisecond, 9800 * time.Millisecond},
+		{time.Second, time.Second, time.Second},
+		{0, time.Second, 0},
+	}
+	for _, tc := range tests {
+		if got := Grace(tc.configured, tc.interval); got != tc.want {
+			t.Errorf("Grace(%s, %s) = %s, want %s", tc.configured, tc.interval, got, tc.want)
+		}
+	}
+}
+
+// overlapping returns a row with instances on QM1, QM2 and QM3, each in two clusters. QM2 is the local one.
+func overlapping() *situations.Row {
+	row := &situations.Row{Queue: queueName, Clusters: []string{"C1", "C2"}, InstancesKnown: true}
+	for _, cluster := range row.Clusters {
+		for _, qmgr := range []string{"QM1", "QM2", "QM3"} {
+			row.Instances = append(row.Instances, situations.Instance{
+				QMgr: qmgr, Cluster: cluster, Local: qmgr == "QM2", Put: true, Reachable: true, Readers: 1, ReadersKnown: true,
+			})
+		}
+	}
+	return row
+}
+
+func TestGuards_OverlappingClusters_CountEachInstanceOnce(t *testing.T) {
+	t.Parallel()
+	row, lower := overlapping(), put(disabled)
+	lever := leverOf(&lower, false)
+	half := situations.GuardLimits{AvailableSet: true, Available: 50, Percent: true}
+	if need := RequiredInstances(&lower, &half, row, lever); need != 2 {
+		t.Errorf("half of three instances are %d", need)
+	}
+	if holdIfTooFew(row, 2, lever) != nil || holdIfTooFew(row, 3, lever) == nil || ReadersElsewhere(row) != 2 {
+		t.Errorf("%d instances are ready, with %d readers", ReadyElsewhere(*row, lever), ReadersElsewhere(row))
+	}
+	reports := []PeerInstance{{QMgr: "QM1", Put: true}, {QMgr: "QM3", Put: true}}
+	for answers, want := range map[int]PeerResult{2: PeersAllow, 1: PeersWithdraw} {
+		got, why := ByWitnesses(&WitnessQuery{Row: row, Lever: lever, Need: 2}, &PeerLook{Instances: slices.Clone(reports[:answers])})
+		if got != want {
+			t.Errorf("%d peers answer: decision %d, %s", answers, got, why)
+		}
+	}
+}

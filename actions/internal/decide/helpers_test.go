@@ -1,0 +1,87 @@
+package decide
+
+import (
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/situations"
+)
+
+const queueName = "DCQ1"
+
+var here = Target{QMgr: "QM2", Queue: queueName}
+
+const (
+	open   = situations.EdgeOpen
+	closed = situations.EdgeClear
+)
+
+var moving = situations.Action{Verb: situations.VerbRedistribute}
+
+func rank(value string) situations.Action {
+	return situations.Action{Verb: situations.VerbRank, Value: value}
+}
+
+func put(value string) situations.Action {
+	return situations.Action{Verb: situations.VerbPut, Value: value}
+}
+
+var (
+	theChannel = situations.ChannelItem("TO.QM2").String()
+	theManager = situations.QMgrItem("QM2").String()
+)
+
+// hosted is a queue of QM2 in C1 that QM3 has too, put-enabled or not.
+func hosted(name string, elsewhere bool) situations.Row {
+	return situations.Row{
+		Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
+		Env: situations.Attributes{QUEUE: name, CLUSTER: "C1", PUT: enabled},
+		Instances: []situations.Instance{
+			{QMgr: "QM2", Cluster: "C1", Local: true, Put: true, Reachable: true},
+			{QMgr: "QM3", Cluster: "C1", Put: elsewhere, Reachable: true},
+		},
+	}
+}
+
+// channelFacts are those of a decision about a channel of so and so type and status.
+func channelFacts(chlType, status string, queues ...situations.Row) *Facts {
+	return factsOf(situations.Row{
+		Queue: theChannel, Type: chlType, Clusters: []string{"C1"},
+		Env: situations.ChannelAttributes{CHANNEL: "TO.QM2", CHLTYPE: chlType, STATUS: status, CLWLWGHT: 50, CLUSTER: "C1"},
+	}, queues...)
+}
+
+func managerFacts(clusters, suspended []string, queues ...situations.Row) *Facts {
+	env := situations.QMgrAttributes{QMGR: "QM2", SUSPEND: situations.No}
+	if len(suspended) > 0 {
+		env.SUSPEND = situations.Yes
+	}
+	return factsOf(situations.Row{Queue: theManager, Clusters: clusters, Suspended: suspended, Env: env}, queues...)
+}
+
+func factsOf(row situations.Row, queues ...situations.Row) *Facts {
+	return &Facts{
+		Now: time.Unix(1000, 0), Target: Target{QMgr: "QM2", Queue: row.Queue}, Sampled: true, Present: true, Row: row,
+		Queues: queues, Repository: true, JournalOK: true, BudgetFree: true, Claims: NewClaims(nil), Outs: NewLowerings(nil),
+	}
+}
+
+func decideOne(f *Facts, a situations.Action) Decision {
+	in := situations.Intent{Key: situations.Key{Situation: "S", QMgr: "QM2", Queue: f.Target.Queue}, Edge: open, Interval: time.Second, Actions: []situations.Action{a}}
+	return Action(&in, 0, f)
+}
+
+// inShort is a decision in short: what is set, what holds it, or why nothing is done.
+func inShort(d Decision) string {
+	switch d.Result {
+	case Wait:
+		return "held " + strings.Join(Codes(d.Holds), " ") + ": " + DescribeHolds(d.Holds)
+	case NoChange:
+		return "no change: " + d.Reason
+	}
+	var out []string
+	for _, c := range d.Changes {
+		out = append(out, c.Attr+" "+c.Before+"->"+c.After)
+	}
+	return strings.Join(out, ", ")
+}

@@ -1,0 +1,85 @@
+package decide
+
+import (
+	"fmt"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// revertClaims decides how to restore the values that one rule has claimed.
+func revertClaims(in *situations.Intent, a *situations.Action, f *Facts) Decision {
+	owner := a.ClaimKey(in.Key).Situation
+	d := Decision{Owner: owner, Kind: KindRaising}
+	claims := f.Claims.claimedBy(f.Target, owner)
+	if len(claims) == 0 {
+		return Decision{Result: NoChange, Reason: "nothing of ours to give back"}
+	}
+	var reason string
+	for _, cl := range claims {
+		cur, ok := SampledValue(&f.Row, cl.Attr)
+		if !ok {
+			return unknownDecision("%s has no value in this sample", cl.Attr)
+		}
+		want := cl.valueWithout(owner)
+		switch {
+		case cl.Foreign:
+			d.Drop = append(d.Drop, cl.Attr)
+			reason = fmt.Sprintf("somebody else set %s(%s), which stays", cl.Attr, cur)
+			continue
+		case want == cur:
+			d.Release = append(d.Release, cl.Attr)
+			continue
+		}
+		d.Changes = append(d.Changes, Change{Attr: cl.Attr, Before: cur, After: want, Base: AltersBaseQueue(&f.Row, cl.Attr)})
+		d.Release = append(d.Release, cl.Attr)
+		if DirectionOf(cl.Attr, cur, want) == Down {
+			d.Kind = KindLowering
+		}
+	}
+	if len(d.Changes) == 0 {
+		d.Result, d.Reason = NoChange, reason
+		if reason == "" {
+			d.Reason = "already has its original value"
+		}
+		return d
+	}
+	f.Clusters = ClustersIn(d.Changes)
+	if holds := guardHolds(f, d.Kind, a, loweringLever(a, d.Changes, f.V6), in); len(holds) > 0 {
+		return holdDecision(holds...)
+	}
+	d.Result = Act
+	return d
+}
+
+// revertAll restores every value that the daemon changed on a queue, for any rule. No guard
+// applies, because a person requested it.
+func revertAll(in *situations.Intent, f *Facts) Decision {
+	d := Decision{Kind: KindRaising, Owner: in.Key.Situation}
+	for _, attr := range AttributesOf(f.Target, &f.Row, f.Claims, f.Outs) {
+		cl, out := f.Claims.get(f.Target, attr), f.Outs.Get(f.Target, attr)
+		if cl == nil && out == nil {
+			continue
+		}
+		cur, ok := SampledValue(&f.Row, attr)
+		if !ok {
+			return unknownDecision("%s has no value in this sample", attr)
+		}
+		setValue, before := "", ""
+		switch {
+		case cl != nil && !cl.Foreign:
+			setValue, before = cl.Set, cl.Baseline
+		case cl == nil:
+			setValue, before = out.After, out.Before
+		}
+		d.Drop = append(d.Drop, attr)
+		if cur == setValue && cur != before {
+			base := attr == AttrUseQ && f.Row.Type == "QALIAS" && f.Row.Base != f.Row.Queue
+			d.Changes = append(d.Changes, Change{Attr: attr, Before: cur, After: before, Base: base})
+		}
+	}
+	d.Result = Act
+	if len(d.Changes) == 0 {
+		d.Result, d.Reason = NoChange, "nothing of ours is there any more"
+	}
+	return d
+}

@@ -1,0 +1,71 @@
+package decide
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// Target is the object of an action: a queue, a channel or the queue manager itself. Queue is the
+// item's name (see situations.Group). A target has one worker, so its actions never overlap.
+type Target struct {
+	QMgr, Queue string
+	// Observer is set for the simulated copy of an item that observing rules work on. See
+	// situations.Intent.Observer.
+	Observer string `json:",omitempty"`
+}
+
+// Item returns the target's group and name.
+func (t Target) Item() situations.Item { return situations.ParseItem(t.Queue) }
+
+// TargetOf returns the target of an intent's actions.
+func TargetOf(in *situations.Intent) Target {
+	return Target{QMgr: in.Key.QMgr, Queue: in.Key.Queue, Observer: in.Observer}
+}
+
+// isClusterReceiver reports whether a row is a cluster-receiver channel.
+func isClusterReceiver(row *situations.Row) bool {
+	env, ok := row.Env.(situations.ChannelAttributes)
+	return ok && env.CHLTYPE == "CLUSRCVR"
+}
+
+// AffectedInstances returns the instances that a lowering takes out of the balancing. For a queue,
+// that is the queue itself. For the queue manager or a cluster-receiver channel, it is every local
+// queue in the given clusters, watched or not. If neither the caller nor the action names clusters,
+// all clusters of the item count. Other channels affect no local instance.
+func AffectedInstances(t Target, a *situations.Action, row *situations.Row, queues []situations.Row, clusters []string) []*situations.Row {
+	switch t.Item().Group {
+	case situations.GroupQueue:
+		return []*situations.Row{row}
+	case situations.GroupChannel:
+		if !isClusterReceiver(row) {
+			return nil
+		}
+	default:
+	}
+	if len(clusters) == 0 {
+		clusters = a.Clusters
+	}
+	if len(clusters) == 0 {
+		clusters = row.Clusters
+	}
+	var out []*situations.Row
+	for i := range queues {
+		q := &queues[i]
+		if !q.System && !q.Transmission && slices.ContainsFunc(q.Clusters, func(c string) bool { return slices.Contains(clusters, c) }) {
+			out = append(out, q)
+		}
+	}
+	return out
+}
+
+// ClustersIn returns the clusters that the changes name. Only SUSPEND names one.
+func ClustersIn(changes []Change) []string {
+	var out []string
+	for _, c := range changes {
+		if cluster := ClusterIn(c.Attr); cluster != "" {
+			out = append(out, cluster)
+		}
+	}
+	return out
+}
