@@ -17,10 +17,14 @@
 //
 // The package contains no code that connects to a queue manager. It uses the interfaces in ports.go.
 //
-// The intents of rules with `observe: true` go to a second engine inside the first one; see observer.go.
+// The intents of rules with `observe: true` go to a second engine inside the first one; see
+// engine_observer.go.
 //
-// The subpackages contain the journal (journal), alerts and webhooks (notify), and the programs that
-// rules run (program).
+// Files are named after the parts of the engine, which docs/architecture.md describes: engine, workers,
+// reconciler, executor, state, outbox, ownership, guards and runs.
+//
+// The other subpackages contain the journal (journal), alerts and webhooks (notify), and the programs
+// that rules run (program).
 //
 // Some exported names here and in package redistribute are shorter than their meaning:
 //

@@ -17,14 +17,6 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Recorder is the part of the journal that the engine needs.
-type Recorder interface {
-	// Append writes one line. With sync it returns only after the line is on disk.
-	Append(e journal.Entry, sync bool) error
-	// Ready reports whether a line could be written now.
-	Ready() bool
-}
-
 // Options configure an Engine. Manager, Journal and Store are required.
 type Options struct {
 	QMgr     string
@@ -99,30 +91,6 @@ type Engine struct {
 	observer   *Engine       // the engine of observing rules; nil in that engine itself
 }
 
-// target is the engine's state for one queue, channel or queue manager.
-type target struct {
-	Target
-	entries   []*entry // ordered by seq
-	hasWorker bool
-	alarm     alarm
-	// changedAt is when the daemon's last change ended. programEndedAt is when its last program ended.
-	changedAt, programEndedAt time.Time
-	comparedAt                time.Time         // time of the last sample that the claims were compared with
-	readBack                  []Value           // the values read back after the last change
-	lastExternal              *Out              // the last program or command; a lowering that appears next is attributed to it
-	sampledValues             map[string]string // attribute values in the sample at comparedAt
-	missingSamples            int               // consecutive complete samples that lack the queue
-	simulated                 []Value           // in observe mode, the values that would have been set
-}
-
-// sampleView contains the newest sample, and the start of the current grace.
-type sampleView struct {
-	latest      *situations.Observation // the last sample, even if it failed
-	lastGood    *situations.Observation // the last successful sample
-	sampleCount uint64                  // number of samples so far
-	graceFrom   time.Time
-}
-
 // New returns an engine with the state from its store. Nothing happens before Run.
 func New(opt Options) (*Engine, error) {
 	if opt.Logger == nil {
@@ -162,12 +130,6 @@ func newEngine(opt *Options, stored *Stored) *Engine {
 	x.readJournaledResults()
 	x.applyJournaledChanges()
 	return e
-}
-
-// simulateValue records, in observe mode, the value that an attribute would have now.
-func (tg *target) simulateValue(attr, value string) {
-	tg.simulated = slices.DeleteFunc(tg.simulated, func(v Value) bool { return v.Attr == attr })
-	tg.simulated = append(tg.simulated, Value{Attr: attr, Value: value})
 }
 
 // Run works until ctx ends. Runs that move messages then stop after their current unit of work.
@@ -270,4 +232,41 @@ func (e *Engine) Kept() []string {
 	}
 	slices.Sort(items)
 	return slices.Compact(items)
+}
+
+// Rename moves the intents and claims of an item to the new name of its situation. The runner has
+// already renamed them in the store.
+func (e *Engine) Rename(from, to situations.Key) {
+	e.rename(from, to)
+	e.observer.rename(from, to)
+}
+
+func (st *state) rename(from, to situations.Key) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	for _, en := range st.outbox.entries {
+		if en.intent.Key != from {
+			continue
+		}
+		en.keyMu.Lock()
+		en.intent.Key = to
+		en.keyMu.Unlock()
+		if en.progress.Flight != nil && en.progress.Flight.Owner == from.Situation {
+			en.progress.Flight.Owner = to.Situation
+			st.outbox.unsavedProgress[en] = true
+		}
+	}
+	t := Target{QMgr: from.QMgr, Queue: from.Queue}
+	st.own.rename(t, from.Situation, to.Situation)
+	st.wakeLoop()
+}
+
+// Suppress writes a journal line for each intent that a maintenance window suppresses. The runner
+// decides again when the window ends.
+func (e *Engine) Suppress(intents []situations.Intent) {
+	for i := range intents {
+		in := &intents[i]
+		s := &step{entry: &entry{intent: *in}, row: in.Row, at: in.At}
+		e.engineFor(in).journalStep(s, journal.Blocked, "a maintenance window is open")
+	}
 }

@@ -1,6 +1,8 @@
 package actions
 
 import (
+	"encoding/json"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -8,52 +10,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/e2e/testzone"
 	"github.com/situationd/situationd/situations"
 )
-
-const (
-	open   = situations.EdgeOpen
-	closed = situations.EdgeClear
-)
-
-func put(value string) situations.Action {
-	return situations.Action{Verb: situations.VerbPut, Value: value}
-}
-
-func claimed(a situations.Action) situations.Action {
-	a.Claim = true
-	return a
-}
-
-func last(a situations.Action) situations.Action {
-	a.AllowLast = true
-	return a
-}
-
-var (
-	revert     = situations.Action{Verb: situations.VerbRevert}
-	moving     = situations.Action{Verb: situations.VerbRedistribute}
-	script     = situations.Action{Verb: situations.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}}
-	event      = situations.Action{Verb: situations.VerbEvent, Value: "nobody reads ${QUEUE}"}
-	priority   = func(v string) situations.Action { return situations.Action{Verb: situations.VerbPriority, Value: v} }
-	rank       = func(v string) situations.Action { return situations.Action{Verb: situations.VerbRank, Value: v} }
-	disableAll = []situations.Action{put(disabled), moving}
-)
-
-// bubble runs a test in a synctest bubble with a world whose engine runs.
-func bubble(t *testing.T, set func(*world), test func(*testing.T, *world)) {
-	t.Helper()
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t)
-		if set != nil {
-			set(w)
-		}
-		w.run()
-		test(t, w)
-		w.end()
-	})
-}
 
 // Two instances lose their readers in the same moment, and both daemons lower:
 // neither sends its messages to an instance that takes none any more.
@@ -115,161 +74,6 @@ func TestArticle(t *testing.T) {
 		w.pass(1)
 		if n := w.store.left(); n != 0 {
 			t.Errorf("%d intents left in the outbox", n)
-		}
-	})
-}
-
-// What is not known yet is said once, and so is what comes of it.
-func TestGuards_InstancesBecomeKnown_AreReported(t *testing.T) {
-	bubble(t, func(w *world) { w.known, w.others[0].Put = false, false }, func(t *testing.T, w *world) {
-		w.tick(w.intent("S", open, put(disabled)))
-		w.pass(3)
-		for range 3 {
-			w.known = !w.known
-			w.pass(3)
-		}
-		var reasons []string
-		for _, l := range w.journal.all() {
-			reasons = append(reasons, l.Reason)
-		}
-		want := []string{"the other instances of " + queueName + " are not known yet", "no other instance of " + queueName + " could be chosen"}
-		if diff := cmp.Diff(want, reasons); diff != "" {
-			t.Error(diff)
-		}
-	})
-}
-
-func TestGuardsHoldLowering(t *testing.T) {
-	t.Parallel()
-	tests := []struct {
-		name string
-		set  func(*world)
-		free func(*world) // takes the cause away
-		code Code
-		act  situations.Action
-	}{
-		{"last instance", func(w *world) { w.others[0].Put = false }, func(w *world) { w.others[0].Put = true }, HoldLastInstance, put(disabled)},
-		{"suspended", func(w *world) { w.others[0].Suspended = true }, func(w *world) { w.others[0].Suspended = false }, HoldLastInstance, put(disabled)},
-		{"channel down", func(w *world) { w.others[0].Reachable = false }, func(w *world) { w.others[0].Reachable = true }, HoldLastInstance, put(disabled)},
-		{"lower rank", func(w *world) { w.values[attrRank] = "3" }, func(w *world) { w.others[0].ClwlRank = 3 }, HoldLastInstance, put(disabled)},
-		{"not known", func(w *world) { w.known = false }, func(w *world) { w.known = true }, HoldLastInstance, put(disabled)},
-		{"same rank", func(w *world) { w.values[attrRank], w.others[0].ClwlRank = "9", 0 }, func(w *world) { w.others[0].ClwlRank = 9 }, HoldLastInstance, rank("0")},
-		{"stale repository", func(w *world) { w.stale = true }, func(w *world) { w.stale = false }, HoldRepository, last(put(disabled))},
-		{"trigger queue", func(w *world) { w.trigger = true }, func(w *world) { w.trigger = false }, HoldTrigger, put(disabled)},
-		{"dynamic queue", func(w *world) { w.dynamic = true }, func(w *world) { w.dynamic = false }, HoldDynamic, put(disabled)},
-		{"flapping", func(w *world) { w.items.flapping = true }, func(w *world) { w.items.flapping = false }, HoldFlapping, put(disabled)},
-		{"journal", func(w *world) { w.journal.setBad(true) }, func(w *world) { w.journal.setBad(false) }, HoldJournal, put(disabled)},
-	}
-	for _, tc := range tests {
-		t.Run(tc.name, func(t *testing.T) {
-			bubble(t, tc.set, func(t *testing.T, w *world) {
-				before := w.get(attrPut)
-				w.tick(w.intent("S", open, tc.act))
-				w.pass(3)
-				w.want(attrPut, before)
-				w.wantHeld("S", tc.code)
-				tc.free(w)
-				w.pass(2)
-				w.want(tc.act.Verb.Attr(), tc.act.Value)
-				if got := w.held("S"); len(got) != 0 {
-					t.Errorf("still held: %v", got)
-				}
-				blocked := 0
-				for _, l := range w.journal.all() {
-					if l.Result == journal.Blocked {
-						blocked++
-					}
-				}
-				if want := 1; blocked != want && tc.code != HoldJournal {
-					t.Errorf("%d blocked lines, want %d", blocked, want)
-				}
-			})
-		})
-	}
-}
-
-func TestAllowLast(t *testing.T) {
-	bubble(t, func(w *world) { w.others = nil }, func(_ *testing.T, w *world) {
-		w.tick(w.intent("S", open, last(put(disabled))))
-		w.want(attrPut, disabled)
-		w.pass(10) // and nobody puts it back
-		w.want(attrPut, disabled)
-	})
-}
-
-func TestRaisingIsNotHeld(t *testing.T) {
-	bubble(t, func(w *world) {
-		w.opt.Grace = time.Hour
-		w.interval = time.Minute
-		w.values[attrPut] = disabled
-		w.others = nil
-		w.stale, w.items.flapping = true, true
-		w.journal.setBad(true)
-	}, func(_ *testing.T, w *world) {
-		w.tick(w.intent("S", open, put(enabled)))
-		w.want(attrPut, enabled)
-	})
-}
-
-func TestGrace(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Grace = 10 * time.Second }, func(_ *testing.T, w *world) {
-		w.tick(w.intent("S", open, script, put(disabled)))
-		w.wantHeld("S", HoldGrace)
-		w.sleep(2*time.Second - time.Millisecond) // two samples are less than 10 s
-		w.tick()
-		w.wantHeld("S", HoldGrace)
-		w.sleep(time.Millisecond)
-		w.tick()
-		w.pass(1) // a sample after the program
-		w.want(attrPut, disabled)
-		// A restart of the queue manager begins another grace.
-		w.tick(w.intent("S", closed, put(enabled)))
-		w.pass(1)
-		w.started, w.connect = time.Now(), time.Now()
-		w.tick(w.intent("S", open, put(disabled)))
-		w.wantHeld("S", HoldGrace, HoldDwell)
-		w.pass(2)
-		w.want(attrPut, disabled)
-		w.tick(w.intent("S", closed, put(enabled)))
-		w.pass(3)
-		w.connect = time.Now() // and so does a reconnect
-		w.tick(w.intent("S", open, put(disabled)))
-		w.wantHeld("S", HoldGrace)
-	})
-}
-
-func TestDwell(t *testing.T) {
-	bubble(t, func(w *world) { w.values[attrPut] = disabled }, func(_ *testing.T, w *world) {
-		w.tick(w.intent("E", open, put(enabled)))
-		w.want(attrPut, enabled)
-		w.sleep(w.interval)
-		w.tick(w.intent("E", closed), w.intent("D", open, put(disabled)))
-		w.wantHeld("D", HoldDwell)
-		// An edge back supersedes what was held; no change starts no dwell.
-		w.tick(w.intent("D", closed), w.intent("E", open, put(enabled)))
-		w.want(attrPut, enabled)
-		w.sleep(w.interval)
-		w.tick(w.intent("E", closed), w.intent("D", open, put(disabled)))
-		w.want(attrPut, disabled)
-	})
-}
-
-func TestBudget(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Budget = 2 }, func(t *testing.T, w *world) {
-		for _, s := range []string{"A", "B", "C"} {
-			w.tick(w.intent(s, open, script))
-		}
-		if n := w.programs.count(); n != 2 {
-			t.Fatalf("%d programs ran, want 2", n)
-		}
-		w.wantHeld("C", HoldBudget)
-		w.pass(58)
-		if n := w.programs.count(); n != 2 {
-			t.Fatalf("%d programs ran within a minute, want 2", n)
-		}
-		w.pass(3)
-		if n := w.programs.count(); n != 3 {
-			t.Errorf("%d programs ran, want 3", n)
 		}
 	})
 }
@@ -507,51 +311,6 @@ func TestRepeatOfAnAvailabilityReplacesItsWaitingActions(t *testing.T) {
 	}
 }
 
-func TestObserveChangesNothing(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Observe = true }, func(t *testing.T, w *world) {
-		w.depth = 5
-		w.tick(w.intent("S", open, put(disabled), moving, script, event))
-		w.pass(2)
-		want := []string{"put DISABLED would", "redistribute would", "exec /opt/fix DCQ1 would", "event nobody reads DCQ1 would"}
-		if diff := cmp.Diff(want, w.results()); diff != "" {
-			t.Error(diff)
-		}
-		if len(w.sets) != 0 || w.mover.runs != 0 || w.programs.count() != 0 {
-			t.Error("something was done")
-		}
-	})
-}
-
-// An observer's journal is that of a daemon that acts: what it would have lowered
-// it would raise again, also after a restart, and what was there already is not its own.
-func TestObserveGoesOnAsIfItHadActed(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Observe = true }, func(t *testing.T, w *world) {
-		w.tick(w.intent("S", open, claimed(put(disabled))))
-		w.pass(3)
-		w.tick(w.intent("S", open, claimed(put(disabled))))
-		w.end()
-		w.run()
-		w.tick(w.intent("S", closed, revert))
-		w.pass(3)
-		w.tick(w.intent("T", open, put(disabled)))
-		w.pass(3)
-		w.tick(w.intent("U", open, put(enabled)))
-		w.pass(3)
-		w.tick(w.intent("S", closed, revert))
-		want := []string{
-			"put DISABLED would", "put DISABLED no_change", "revert would",
-			"put DISABLED would", "put ENABLED would", "revert no_change",
-		}
-		if diff := cmp.Diff(want, w.results()); diff != "" {
-			t.Error(diff)
-		}
-		w.want(attrPut, enabled)
-		if len(w.sets) != 0 {
-			t.Errorf("set %v", w.sets)
-		}
-	})
-}
-
 func TestGoneQueueTakesEverythingAlong(t *testing.T) {
 	bubble(t, nil, func(t *testing.T, w *world) {
 		w.tick(w.intent("S", open, claimed(put(disabled)), moving))
@@ -576,69 +335,6 @@ func TestEvent(t *testing.T) {
 		want := []Count{{Verb: situations.VerbEvent, Result: journal.Done, N: 1}}
 		if diff := cmp.Diff(want, w.engine.Stats().Counts); diff != "" {
 			t.Error(diff)
-		}
-	})
-}
-
-func TestProgramsWaitForRoom(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Budget = 1000 }, func(t *testing.T, w *world) {
-		w.programs.takes = time.Minute
-		for range slotsPerAction {
-			w.engine.executor.slots.acquire(t.Context(), "D.0")
-		}
-		w.tick(w.intent("D", open, script))
-		if n := w.programs.count(); n != 0 {
-			t.Fatal("more programs at once than there may be")
-		}
-		// A reversed edge ends the wait, so that a raising does not wait for others' programs.
-		w.values[attrPut] = disabled
-		w.tick(w.intent("D", closed), w.intent("E", open, put(enabled)))
-		w.want(attrPut, enabled)
-		for range slotsPerAction {
-			w.engine.executor.slots.release("D.0")
-		}
-		w.pass(2)
-		if n := w.programs.count(); n != 0 {
-			t.Error("a program ran after its edge reversed")
-		}
-	})
-}
-
-// A program that hangs for all queues of its rule keeps no other rule's waiting.
-func TestProgramsOfOthersDoNotWait(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
-		for range slotsPerAction {
-			w.engine.executor.slots.acquire(t.Context(), "D.0")
-		}
-		w.tick(w.intent("E", open, script))
-		if n := w.programs.count(); n != 1 {
-			t.Errorf("%d programs ran", n)
-		}
-	})
-}
-
-// Runs that take hours, as one with a low rate does, keep no program waiting.
-func TestProgramsDoNotWaitForMoves(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
-		for range maxMoves {
-			w.engine.executor.moveSlots <- struct{}{}
-		}
-		w.tick(w.intent("D", open, script))
-		if n := w.programs.count(); n != 1 {
-			t.Errorf("%d programs ran", n)
-		}
-		w.depth = 5
-		w.tick(w.intent("M", open, moving))
-		w.pass(2)
-		if w.mover.runs != 0 {
-			t.Error("more runs of moving messages at once than there may be")
-		}
-		for range maxMoves {
-			<-w.engine.executor.moveSlots
-		}
-		w.pass(2)
-		if w.mover.runs != 1 {
-			t.Errorf("%d runs when there was room", w.mover.runs)
 		}
 	})
 }
@@ -677,5 +373,56 @@ func TestSampleBeforeRun(t *testing.T) {
 		w.start()
 		w.want(attrPut, disabled)
 		w.end()
+	})
+}
+
+func TestViewCountsGraceFromTheLatestStart(t *testing.T) {
+	t.Parallel()
+	at := func(s int) time.Time { return time.Date(2026, 11, 30, 10, 0, s, 0, time.UTC) }
+	v := sampleView{graceFrom: at(0)}
+	step := func(obs *situations.Observation, restarted bool, from time.Time) {
+		t.Helper()
+		if got := v.addSample(obs); got != restarted || !v.graceFrom.Equal(from) {
+			t.Errorf("sample at %s: restarted %v, grace from %s; want %v, %s", obs.At, got, v.graceFrom, restarted, from)
+		}
+	}
+	step(&situations.Observation{At: at(10), Started: at(5), Connected: at(8)}, false, at(8))
+	step(&situations.Observation{At: at(11), Err: errCrashed}, false, at(8))
+	step(&situations.Observation{At: at(20), Started: at(15), Connected: at(18)}, true, at(18))
+	step(&situations.Observation{At: at(30), Started: at(15), Connected: at(29)}, false, at(29))
+	// The source's clock is off: counted from the sample.
+	step(&situations.Observation{At: at(40), Started: at(59), Connected: at(29)}, true, at(40))
+	step(&situations.Observation{At: at(50), Started: at(1), Connected: at(29)}, true, at(50))
+	step(&situations.Observation{At: at(60), Started: at(1), Connected: at(29)}, false, at(50))
+}
+
+func TestActionAlerts_ThirdFailureInARow(t *testing.T) {
+	t.Parallel()
+	key, at := situations.Key{Situation: "S", QMgr: "QM2", Queue: "Q"}, time.Now()
+	failing := []Failure{{Key: key, Action: "put DISABLED", Reason: "2035", Tries: 2}, {Key: key, Action: "put DISABLED", Reason: "2035", Tries: 3, Since: at}}
+	alerts := ActionAlerts(failing)
+	if len(alerts) != 1 || alerts[0].Labels["alertname"] != "ActionFailed" || alerts[0].Annotations["description"] != "2035" {
+		t.Errorf("%+v", alerts)
+	}
+}
+
+// The journal and the texts for people have UTC on every host, so that those of a cluster can be compared.
+func TestTimes_AnyZone_AreUTC(t *testing.T) {
+	if !testzone.Entered(t) {
+		return
+	}
+	bubble(t, func(w *world) { w.depth = 10 }, func(t *testing.T, w *world) {
+		w.tick(w.intent("S", open, put(disabled), moving))
+		w.pass(3)
+		lowered := w.engine.Lowered()
+		revertNow(t, w, "anna")
+		hold := PersonHold{Since: time.Now(), Until: time.Now()}
+		for _, value := range []any{w.journal.all(), lowered, hold.Sentence()} {
+			text, err := json.Marshal(value)
+			must(t, err)
+			if strings.Contains(string(text), "+05:30") || !strings.Contains(string(text), "2000-01-01T00:") {
+				t.Errorf("not in UTC: %s", text)
+			}
+		}
 	})
 }

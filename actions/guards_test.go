@@ -2,33 +2,190 @@ package actions
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
 
-// reported sets the peer's report on the other instance.
-func (w *world) reported(service situations.Service, depth int) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.others[0].Peer = situations.PeerReport{ServiceReport: situations.ServiceReport{Service: service}, Known: true, CurDepth: depth, MaxDepth: 100}
+// What is not known yet is said once, and so is what comes of it.
+func TestGuards_InstancesBecomeKnown_AreReported(t *testing.T) {
+	bubble(t, func(w *world) { w.known, w.others[0].Put = false, false }, func(t *testing.T, w *world) {
+		w.tick(w.intent("S", open, put(disabled)))
+		w.pass(3)
+		for range 3 {
+			w.known = !w.known
+			w.pass(3)
+		}
+		var reasons []string
+		for _, l := range w.journal.all() {
+			reasons = append(reasons, l.Reason)
+		}
+		want := []string{"the other instances of " + queueName + " are not known yet", "no other instance of " + queueName + " could be chosen"}
+		if diff := cmp.Diff(want, reasons); diff != "" {
+			t.Error(diff)
+		}
+	})
 }
 
-func (w *world) wantLastReason(part string) {
-	w.t.Helper()
-	lines := w.journal.all()
-	for i := len(lines) - 1; i >= 0; i-- {
-		if lines[i].Edge == situations.EdgeGuard {
-			if !strings.Contains(lines[i].Reason, part) {
-				w.t.Errorf("the guard's reason is %q, want %q", lines[i].Reason, part)
-			}
-			return
-		}
+func TestGuardsHoldLowering(t *testing.T) {
+	t.Parallel()
+	tests := []struct {
+		name string
+		set  func(*world)
+		free func(*world) // takes the cause away
+		code Code
+		act  situations.Action
+	}{
+		{"last instance", func(w *world) { w.others[0].Put = false }, func(w *world) { w.others[0].Put = true }, HoldLastInstance, put(disabled)},
+		{"suspended", func(w *world) { w.others[0].Suspended = true }, func(w *world) { w.others[0].Suspended = false }, HoldLastInstance, put(disabled)},
+		{"channel down", func(w *world) { w.others[0].Reachable = false }, func(w *world) { w.others[0].Reachable = true }, HoldLastInstance, put(disabled)},
+		{"lower rank", func(w *world) { w.values[attrRank] = "3" }, func(w *world) { w.others[0].ClwlRank = 3 }, HoldLastInstance, put(disabled)},
+		{"not known", func(w *world) { w.known = false }, func(w *world) { w.known = true }, HoldLastInstance, put(disabled)},
+		{"same rank", func(w *world) { w.values[attrRank], w.others[0].ClwlRank = "9", 0 }, func(w *world) { w.others[0].ClwlRank = 9 }, HoldLastInstance, rank("0")},
+		{"stale repository", func(w *world) { w.stale = true }, func(w *world) { w.stale = false }, HoldRepository, last(put(disabled))},
+		{"trigger queue", func(w *world) { w.trigger = true }, func(w *world) { w.trigger = false }, HoldTrigger, put(disabled)},
+		{"dynamic queue", func(w *world) { w.dynamic = true }, func(w *world) { w.dynamic = false }, HoldDynamic, put(disabled)},
+		{"flapping", func(w *world) { w.items.flapping = true }, func(w *world) { w.items.flapping = false }, HoldFlapping, put(disabled)},
+		{"journal", func(w *world) { w.journal.setBad(true) }, func(w *world) { w.journal.setBad(false) }, HoldJournal, put(disabled)},
 	}
-	w.t.Error("the guard took nothing back")
+	for _, tc := range tests {
+		t.Run(tc.name, func(t *testing.T) {
+			bubble(t, tc.set, func(t *testing.T, w *world) {
+				before := w.get(attrPut)
+				w.tick(w.intent("S", open, tc.act))
+				w.pass(3)
+				w.want(attrPut, before)
+				w.wantHeld("S", tc.code)
+				tc.free(w)
+				w.pass(2)
+				w.want(tc.act.Verb.Attr(), tc.act.Value)
+				if got := w.held("S"); len(got) != 0 {
+					t.Errorf("still held: %v", got)
+				}
+				blocked := 0
+				for _, l := range w.journal.all() {
+					if l.Result == journal.Blocked {
+						blocked++
+					}
+				}
+				if want := 1; blocked != want && tc.code != HoldJournal {
+					t.Errorf("%d blocked lines, want %d", blocked, want)
+				}
+			})
+		})
+	}
+}
+
+func TestAllowLast(t *testing.T) {
+	bubble(t, func(w *world) { w.others = nil }, func(_ *testing.T, w *world) {
+		w.tick(w.intent("S", open, last(put(disabled))))
+		w.want(attrPut, disabled)
+		w.pass(10) // and nobody puts it back
+		w.want(attrPut, disabled)
+	})
+}
+
+func TestRaisingIsNotHeld(t *testing.T) {
+	bubble(t, func(w *world) {
+		w.opt.Grace = time.Hour
+		w.interval = time.Minute
+		w.values[attrPut] = disabled
+		w.others = nil
+		w.stale, w.items.flapping = true, true
+		w.journal.setBad(true)
+	}, func(_ *testing.T, w *world) {
+		w.tick(w.intent("S", open, put(enabled)))
+		w.want(attrPut, enabled)
+	})
+}
+
+func TestGrace(t *testing.T) {
+	bubble(t, func(w *world) { w.opt.Grace = 10 * time.Second }, func(_ *testing.T, w *world) {
+		w.tick(w.intent("S", open, script, put(disabled)))
+		w.wantHeld("S", HoldGrace)
+		w.sleep(2*time.Second - time.Millisecond) // two samples are less than 10 s
+		w.tick()
+		w.wantHeld("S", HoldGrace)
+		w.sleep(time.Millisecond)
+		w.tick()
+		w.pass(1) // a sample after the program
+		w.want(attrPut, disabled)
+		// A restart of the queue manager begins another grace.
+		w.tick(w.intent("S", closed, put(enabled)))
+		w.pass(1)
+		w.started, w.connect = time.Now(), time.Now()
+		w.tick(w.intent("S", open, put(disabled)))
+		w.wantHeld("S", HoldGrace, HoldDwell)
+		w.pass(2)
+		w.want(attrPut, disabled)
+		w.tick(w.intent("S", closed, put(enabled)))
+		w.pass(3)
+		w.connect = time.Now() // and so does a reconnect
+		w.tick(w.intent("S", open, put(disabled)))
+		w.wantHeld("S", HoldGrace)
+	})
+}
+
+func TestDwell(t *testing.T) {
+	bubble(t, func(w *world) { w.values[attrPut] = disabled }, func(_ *testing.T, w *world) {
+		w.tick(w.intent("E", open, put(enabled)))
+		w.want(attrPut, enabled)
+		w.sleep(w.interval)
+		w.tick(w.intent("E", closed), w.intent("D", open, put(disabled)))
+		w.wantHeld("D", HoldDwell)
+		// An edge back supersedes what was held; no change starts no dwell.
+		w.tick(w.intent("D", closed), w.intent("E", open, put(enabled)))
+		w.want(attrPut, enabled)
+		w.sleep(w.interval)
+		w.tick(w.intent("E", closed), w.intent("D", open, put(disabled)))
+		w.want(attrPut, disabled)
+	})
+}
+
+func TestBudget(t *testing.T) {
+	bubble(t, func(w *world) { w.opt.Budget = 2 }, func(t *testing.T, w *world) {
+		for _, s := range []string{"A", "B", "C"} {
+			w.tick(w.intent(s, open, script))
+		}
+		if n := w.programs.count(); n != 2 {
+			t.Fatalf("%d programs ran, want 2", n)
+		}
+		w.wantHeld("C", HoldBudget)
+		w.pass(58)
+		if n := w.programs.count(); n != 2 {
+			t.Fatalf("%d programs ran within a minute, want 2", n)
+		}
+		w.pass(3)
+		if n := w.programs.count(); n != 3 {
+			t.Errorf("%d programs ran, want 3", n)
+		}
+	})
+}
+
+// TestBudget_OverARestart: a daemon that crashes again and again does not act
+// without a bound.
+func TestBudget_OverARestart(t *testing.T) {
+	bubble(t, func(w *world) { w.opt.Budget = 2 }, func(t *testing.T, w *world) {
+		for i := range 4 {
+			w.tick(w.intent("S"+strings.Repeat("x", i), open, script))
+			w.pass(1)
+			w.crash()
+			w.run()
+		}
+		w.pass(2)
+		if n := w.programs.count(); n != 2 {
+			t.Errorf("%d programs ran, the budget is 2", n)
+		}
+		w.pass(70)
+		if n := w.programs.count(); n != 4 {
+			t.Errorf("%d programs ran a minute later, want all 4", n)
+		}
+	})
 }
 
 func TestPriority_NeedsNoConsent(t *testing.T) {
@@ -59,137 +216,6 @@ func TestPriority_StatedMinAvailable_Counts(t *testing.T) {
 		in.Guard = situations.GuardLimits{Available: 1, AvailableSet: true}
 		w.tick(in)
 		w.wantHeld("D", HoldLastInstance)
-	})
-}
-
-func TestPriority_OthersHalfFull_IsNotKeptLowered(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Peers, w.values[attrPriority], w.maxDepth = &fakePeers{}, "5", 100 }, func(_ *testing.T, w *world) {
-		down := claimed(priority("0"))
-		down.UseQ = "any"
-		w.reported(situations.ServiceServed, 49)
-		w.tick(w.intent("D", open, down))
-		w.want(attrPriority, "0")
-		w.reported(situations.ServiceServed, 50)
-		w.pass(1)
-		w.want(attrPriority, "5")
-		w.want(attrUseQ, "QMGR")
-		w.wantLastReason("half full")
-		w.pass(4)
-		w.wantHeld("D", HoldLastInstance)
-		w.others[0].Peer = situations.PeerReport{} // silence holds nothing
-		w.pass(1)
-		w.want(attrPriority, "0")
-	})
-}
-
-func TestLastInstance_WithPeers_ComesBack(t *testing.T) {
-	t.Parallel()
-	leaves := func(w *world) { w.others = nil }
-	unserved := func(w *world) { w.reported(situations.ServiceUnserved, 0) }
-	for _, c := range []struct {
-		name    string
-		action  situations.Action
-		version int
-		lost    bool // the reply to the ALTER
-		then    func(*world)
-		want    string
-	}{
-		{"the other leaves", claimed(put(disabled)), 1, false, leaves, enabled},
-		{"after a lost reply", claimed(put(disabled)), 1, true, leaves, enabled},
-		{"after a lost reply, unclaimed", put(disabled), 1, true, leaves, enabled},
-		{"allow_last", last(put(disabled)), 2, false, leaves, disabled},
-		{"held by a person", put(disabled), 1, false, func(w *world) { w.hold(queueName); leaves(w) }, disabled},
-		{"none served, version 1", put(disabled), 1, false, unserved, disabled},
-		{"none served, version 2", put(disabled), 2, false, unserved, enabled},
-		{"no report, version 2", put(disabled), 2, false, func(*world) {}, disabled},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			p := &fakePeers{rows: quietQM3()}
-			bubble(t, func(w *world) { w.opt.Peers = p }, func(_ *testing.T, w *world) {
-				if c.lost {
-					w.lostSets = 1
-				}
-				in := w.intent("D", open, c.action)
-				in.Version = c.version
-				w.tick(in)
-				w.pass(3)
-				w.want(attrPut, disabled)
-				p.rows = nil
-				c.then(w)
-				w.pass(2)
-				w.want(attrPut, c.want)
-			})
-		})
-	}
-}
-
-// A person enables and disables the queue while its messages move. The value is then the person's.
-func TestLastInstance_ValueOfAPersonDuringAMove_Stays(t *testing.T) {
-	bubble(t, func(w *world) { w.depth, w.mover.perSecond = 100, 1 }, func(_ *testing.T, w *world) {
-		w.tick(w.intent("D", open, claimed(put(disabled)), moving))
-		w.pass(2)
-		w.person(attrPut, enabled)
-		w.pass(1)
-		w.person(attrPut, disabled)
-		w.others[0].Put = false
-		w.pass(5)
-		w.want(attrPut, disabled)
-	})
-}
-
-// The ALTER was not carried out, and a person disables the queue before the next attempt.
-func TestLastInstance_ValueOfAPersonAfterAFailure_Stays(t *testing.T) {
-	bubble(t, func(w *world) { w.setErrs, w.opt.Budget = 1, 1 }, func(_ *testing.T, w *world) {
-		w.tick(w.intent("D", open, claimed(put(disabled))))
-		w.pass(3)
-		w.person(attrPut, disabled)
-		w.others[0].Put = false
-		w.pass(5)
-		w.want(attrPut, disabled)
-	})
-}
-
-func TestPublication_LostReply_StaysUntilAGoodSample(t *testing.T) {
-	t.Parallel()
-	for _, restart := range []bool{false, true} {
-		t.Run(fmt.Sprint("restart=", restart), func(t *testing.T) {
-			bubble(t, func(w *world) { w.opt.Peers = &fakePeers{rows: quietQM3()} }, func(t *testing.T, w *world) {
-				w.lostSets, w.dieAfterSet = 1, restart
-				w.tick(w.intent("D", open, put(disabled)))
-				w.sampleOK = false
-				if restart {
-					w.end()
-					w.run()
-				}
-				w.pass(30)
-				if len(w.engine.Publishing()) != 1 {
-					t.Error("the lowering is not published, and no sample has shown its result")
-				}
-				w.sampleOK = true
-				w.pass(1)
-				if got := w.engine.Publishing(); len(got) != 0 {
-					t.Errorf("still published after a good sample: %v", got)
-				}
-			})
-		})
-	}
-}
-
-func TestObserve_WithoutAWitness_WritesNoWould(t *testing.T) {
-	p := &fakePeers{}
-	bubble(t, func(w *world) { w.opt.Peers, w.opt.Observe = p, true }, func(t *testing.T, w *world) {
-		p.onAsk = func() {
-			if len(w.engine.Publishing()) > 0 {
-				t.Error("an observing daemon publishes an intent")
-			}
-		}
-		w.tick(w.intent("D", open, put(disabled)))
-		w.pass(2)
-		p.rows = quietQM3()
-		w.pass(1)
-		if got := strings.Join(w.results(), ", "); got != "put DISABLED blocked, put DISABLED would" {
-			t.Error(got)
-		}
 	})
 }
 
@@ -271,5 +297,101 @@ func TestBreaker_TurnedOff_ClosesStoredTrips(t *testing.T) {
 	bubble(t, func(w *world) { w.store.tripped = []Trip{{Situation: "D", Opened: 3, Items: 6}} }, func(_ *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
 		w.want(attrPut, disabled)
+	})
+}
+
+func TestBreaker_OneAfterTheOtherIsNoFlood(t *testing.T) {
+	bubble(t, func(w *world) { w.opt.Breaker = 30; w.items.count = 10 }, func(_ *testing.T, w *world) {
+		for i := range 6 {
+			in := w.intent("D", open, last(put(disabled)))
+			in.Key.Queue = queueName + strings.Repeat("X", i)
+			w.tick(in)
+			w.pass(1)
+		}
+		w.want(attrPut, disabled)
+	})
+}
+
+func TestBreaker(t *testing.T) {
+	bubble(t, func(w *world) { w.opt.Breaker = 30; w.items.count = 10 }, func(t *testing.T, w *world) {
+		var many []situations.Intent
+		for _, queue := range []string{queueName, "Q2", "Q3", "Q4"} {
+			in := w.intent("D", open, last(put(disabled)))
+			in.Key.Queue, in.ID = queue, in.ID+queue
+			many = append(many, in)
+		}
+		w.tick(many...)
+		w.want(attrPut, enabled)
+		w.wantHeld("D", HoldBreaker)
+		if trips := w.engine.Tripped(); len(trips) != 1 || trips[0].Opened != 4 || trips[0].Items != 10 {
+			t.Errorf("trips %+v", trips)
+		}
+		w.crash()
+		w.run()
+		w.pass(2)
+		w.want(attrPut, enabled)
+		must(t, w.engine.ReleaseBreaker("anna", "D"))
+		w.pass(1)
+		w.want(attrPut, disabled)
+		if err := w.engine.ReleaseBreaker("anna", "D"); !errors.Is(err, ErrNothingHeld) {
+			t.Errorf("released twice: %v", err)
+		}
+	})
+}
+
+// TestGuardOfARule: more than one other instance may have to be left, or none.
+func TestGuardOfARule(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		name  string
+		guard situations.GuardLimits
+		want  string
+	}{
+		{"two must be left", situations.GuardLimits{Available: 2, AvailableSet: true}, enabled},
+		{"half of two", situations.GuardLimits{Available: 50, Percent: true, AvailableSet: true}, disabled},
+		{"more than half of two", situations.GuardLimits{Available: 51, Percent: true, AvailableSet: true}, enabled},
+		{"none", situations.GuardLimits{AvailableSet: true}, disabled},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			bubble(t, nil, func(_ *testing.T, w *world) {
+				in := w.intent("D", open, put(disabled))
+				in.Guard = tc.guard
+				w.tick(in)
+				w.want(attrPut, tc.want)
+			})
+		})
+	}
+	t.Run("dwell", func(t *testing.T) {
+		bubble(t, nil, func(_ *testing.T, w *world) {
+			w.person(attrPut, disabled)
+			w.tick(w.intent("E", open, put(enabled)))
+			in := w.intent("D", open, put(disabled))
+			in.Guard = situations.GuardLimits{Dwell: situations.Persistence{Samples: 5}, DwellSet: true}
+			w.tick(in)
+			w.pass(4)
+			w.want(attrPut, enabled)
+			w.wantHeld("D", HoldDwell)
+			w.pass(2)
+			w.want(attrPut, disabled)
+		})
+	})
+}
+
+// TestConflict: two rules that hold one attribute at different values: the value
+// stays, whichever came first, and who is left has it.
+func TestConflict(t *testing.T) {
+	bubble(t, func(w *world) { w.values[attrRank] = "5"; w.others[0].ClwlRank = 5 }, func(_ *testing.T, w *world) {
+		w.tick(w.intent("A", open, claimed(last(rank("0")))))
+		w.want(attrRank, "0")
+		w.tick(w.intent("B", open, claimed(last(rank("3")))))
+		w.pass(2)
+		w.want(attrRank, "0")
+		w.wantHeld("B", HoldConflict)
+		w.tick(w.intent("A", closed, revert))
+		w.pass(3)
+		w.want(attrRank, "3")
+		w.tick(w.intent("B", closed, revert))
+		w.pass(1)
+		w.want(attrRank, "5")
 	})
 }

@@ -3,6 +3,7 @@ package actions
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/situations"
@@ -147,4 +148,20 @@ func (b *outbox) markUnsaved(u *Update, entries []*entry) {
 	for _, en := range entries {
 		b.unsavedProgress[en] = true
 	}
+}
+
+// target is the engine's state for one queue, channel or queue manager.
+type target struct {
+	Target
+	entries   []*entry // ordered by seq
+	hasWorker bool
+	alarm     alarm
+	// changedAt is when the daemon's last change ended. programEndedAt is when its last program ended.
+	changedAt, programEndedAt time.Time
+	comparedAt                time.Time         // time of the last sample that the claims were compared with
+	readBack                  []Value           // the values read back after the last change
+	lastExternal              *Out              // the last program or command; a lowering that appears next is attributed to it
+	sampledValues             map[string]string // attribute values in the sample at comparedAt
+	missingSamples            int               // consecutive complete samples that lack the queue
+	simulated                 []Value           // in observe mode, the values that would have been set
 }

@@ -192,3 +192,37 @@ func (o *ownership) markUnsaved(u *Update) {
 		o.unsavedRaisedAt[t] = true
 	}
 }
+
+// recordStep records the changes that a step has made.
+func (o *ownership) recordStep(s *step, now time.Time) {
+	out := Out{
+		Target: s.target.Target, Situation: s.entry.intent.Key.Situation,
+		Action: decide.DescribeAction(s.action(), &s.row), ID: s.entry.id(s.index), At: now.UTC(),
+	}
+	if f := s.entry.progress.Flight; f != nil {
+		out.At = f.At // match the time in the record that was written before the change
+	}
+	for _, c := range s.decision.Changes {
+		o.lowerings.RecordChange(c, out)
+	}
+}
+
+// compareLowering compares a lowering with a sample that began while the daemon was not changing the
+// target. It drops a lowering whose value has changed. If programRan is set, a rule's program has run,
+// and a newly lowered value is attributed to that program.
+func (o *ownership) compareLowering(tg *target, attr, value string, programRan bool) {
+	previous := tg.sampledValues[attr]
+	if tg.sampledValues == nil {
+		tg.sampledValues = map[string]string{}
+	}
+	tg.sampledValues[attr] = value
+	out := o.lowerings.Get(tg.Target, attr)
+	switch {
+	case out != nil && out.After != value:
+		o.lowerings.Drop(tg.Target, attr)
+	case out == nil && programRan && previous != "" && decide.DirectionOf(attr, previous, value) == decide.Down && tg.lastExternal != nil:
+		attributed := *tg.lastExternal
+		attributed.Target, attributed.Attr, attributed.Before, attributed.After, attributed.Program = tg.Target, attr, previous, value, true
+		o.lowerings.Put(&attributed)
+	}
+}

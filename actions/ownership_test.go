@@ -1,19 +1,6 @@
 package actions
 
-import (
-	"testing"
-
-	"github.com/situationd/situationd/situations"
-)
-
-// availability makes the actions of the short form: idle and read share a claim.
-func availability(name string, a situations.Action) situations.Action {
-	a.Claim, a.ClaimName = true, name
-	if a.Verb == situations.VerbRevert {
-		a.Claim = false
-	}
-	return a
-}
+import "testing"
 
 func TestRevertGivesBackWhatWasFound(t *testing.T) {
 	bubble(t, func(w *world) { w.values[attrRank], w.others[0].ClwlRank = "4", 9 }, func(t *testing.T, w *world) {

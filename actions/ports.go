@@ -169,3 +169,45 @@ type SparingItems interface {
 	// Spared returns the reason why the item's instance must stay in the balancing or return to it, or "".
 	Spared(situations.Key) string
 }
+
+// Recorder is the part of the journal that the engine needs.
+type Recorder interface {
+	// Append writes one line. With sync it returns only after the line is on disk.
+	Append(e journal.Entry, sync bool) error
+	// Ready reports whether a line could be written now.
+	Ready() bool
+}
+
+// Store keeps the outbox, claims and dwell times across restarts. The runner's StateStore adds the
+// intents. The engine updates their progress and removes them.
+type Store interface {
+	LoadActions() (Stored, error)
+	SaveActions(Update) error
+}
+
+// Witness finds out which queue managers have seen a change of a cluster queue.
+type Witness interface {
+	// SeenBy lists the other queue managers that see these values for the local instance, and those
+	// that should see them but do not yet. Both lists are empty if this is unknown.
+	SeenBy(ctx context.Context, queue string, values []Value) (seen, notYet []string)
+}
+
+// Follower is a Mover that can report whether messages have arrived, after their run has ended.
+type Follower interface {
+	// Landed returns the current counts of a run. ok is false if the run is no longer known.
+	Landed(ctx context.Context, queue string, l *Landing) (now Landing, ok bool)
+}
+
+// Previewer is a Mover that can check a run without starting it, for observe mode.
+type Previewer interface {
+	// Preview reports whether a run would begin. If not, m describes the obstacle. Preview assumes
+	// that the order's lever is lowered. With useQAny it also assumes CLWLUSEQ(ANY).
+	Preview(ctx context.Context, o Order, useQAny bool) (m Moved, begins bool)
+}
+
+// Causes is an optional interface of Items. It reports whether the rules still want a value that a
+// rule once set. It is called with the engine's lock held.
+type Causes interface {
+	// Cause reports whether the reason for a value is gone. See situations.Runner.Cause.
+	Cause(rule, item, attr, value string) situations.Cause
+}

@@ -481,3 +481,81 @@ func (d *drive) dump() {
 func (f failer) Log(args ...any) { f.rt.Log(args...) }
 
 func (f failer) Logf(s string, args ...any) { f.rt.Logf(s, args...) }
+
+// Property 12: a dry run never touches anything, and decides what the real one
+// decides when everything works.
+func TestProperty_DryRunDecidesTheSame(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		testseed.Check(struct{ testing.TB }{t}, func(rt *rapid.T) {
+			kind := ruleKind(rapid.IntRange(0, int(availabilityPut)).Draw(rt, "kind"))
+			walk := rapid.SliceOfN(rapid.IntRange(0, 1), 2, 12).Draw(rt, "readers")
+			run := func(observe bool) []string {
+				w := newWorld(failer{t, rt})
+				w.opt.Observe = observe
+				d := &drive{world: w, kind: kind}
+				w.run()
+				for _, readers := range walk {
+					w.readers = readers
+					for range 4 { // beyond the dwell
+						w.sleep(w.interval)
+						d.step()
+					}
+				}
+				w.end()
+				if observe && (len(w.sets) > 0 || w.programs.count() > 0 || w.mover.runs > 0) {
+					rt.Fatalf("a dry run set %v", w.sets)
+				}
+				var out []string
+				for _, l := range w.journal.all() {
+					switch l.Result {
+					case journal.Done, journal.Would:
+						out = append(out, string(l.Edge)+" "+l.Action)
+					case journal.NoChange:
+						out = append(out, string(l.Edge)+" "+l.Action+" no change")
+					default:
+					}
+				}
+				return out
+			}
+			real, dry := run(false), run(true)
+			if !slices.Equal(real, dry) {
+				rt.Fatalf("real\n%s\ndry\n%s", strings.Join(real, "\n"), strings.Join(dry, "\n"))
+			}
+		})
+	})
+}
+
+// Property 15: however many queues want something, no more actions than the
+// budget begin in any minute, and in the end all of it is done.
+func TestProperty_BudgetHolds(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		testseed.Check(struct{ testing.TB }{t}, func(rt *rapid.T) {
+			w := newWorld(failer{t, rt})
+			w.opt.Budget = rapid.IntRange(1, 5).Draw(rt, "budget")
+			w.run()
+			n := rapid.IntRange(1, 12).Draw(rt, "programs")
+			for i := range n {
+				in := w.intent(fmt.Sprint("S", i), open, script)
+				w.tick(in)
+				w.sleep(time.Duration(rapid.IntRange(0, 20).Draw(rt, "pause")) * time.Second)
+			}
+			w.pass(13 * 60)
+			w.end()
+			var starts []time.Time
+			for _, l := range w.journal.all() {
+				if l.Result != journal.Started {
+					continue
+				}
+				starts = append(starts, l.Time)
+				if i := len(starts) - 1 - w.opt.Budget; i >= 0 && l.Time.Sub(starts[i]) < time.Minute {
+					rt.Fatalf("%d actions within %s, the budget is %d", w.opt.Budget+1, l.Time.Sub(starts[i]), w.opt.Budget)
+				}
+			}
+			if len(starts) != n {
+				rt.Fatalf("%d of %d programs ran", len(starts), n)
+			}
+		})
+	})
+}

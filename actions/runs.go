@@ -1,5 +1,14 @@
 package actions
 
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/situations"
+)
+
 // runs contains the state of the runs that move messages, for the status and for callers that wait.
 // The engine's lock guards it.
 type runs struct {
@@ -19,4 +28,136 @@ func (r *runs) updateTransit(t Target, inTransit []Landing, moved int) {
 	for i := range inTransit {
 		job.Left.InTransit += inTransit[i].Left.InTransit
 	}
+}
+
+// Job is the status of the runs on one queue.
+type Job struct {
+	Target    Target
+	Moved     int // by all runs while the situation is open
+	Remaining int
+	Rate      float64
+	State     string // moving, or the outcome of the last run
+	Skipped   Skipped
+	Left      journal.Left
+	By        string // the person who requested the run, blank for a rule
+	// The last three fields describe the newest report of a run.
+	At         time.Time
+	Reason     string // why the run ended or could not begin; may be blank
+	Progressed bool   // the run sent messages
+	// EmptiedAt is the last time at which a run took the last message off the queue.
+	EmptiedAt time.Time
+}
+
+// publishRun updates the status of a run for Snapshot and MoveRun.
+func (e *executor) publishRun(s *step, m Moved, state string) {
+	m.fillSkipped()
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	job := &Job{
+		Target: s.target.Target, Moved: s.entry.progress.Moved + m.Moved, Remaining: m.Remaining,
+		Rate: m.Rate, State: state, Skipped: m.Skipped, Left: m.Left, By: s.entry.intent.By,
+		At: time.Now(), Reason: m.Reason, Progressed: m.Moved+m.Left.InTransit > 0,
+	}
+	if job.Progressed && job.Remaining == 0 {
+		job.EmptiedAt = job.At
+	} else if before := e.runs.jobs[job.Target]; before != nil {
+		job.EmptiedAt = before.EmptiedAt
+	}
+	e.runs.jobs[job.Target] = job
+	e.runs.manual.update(s.entry.intent.ID, func(r *MoveRun) { r.State, r.Why, r.Report = state, "", m })
+}
+
+// fillSkipped copies Left into the deprecated field Skipped, for callers that still read it.
+func (m *Moved) fillSkipped() {
+	if l := &m.Left; m.Skipped == (Skipped{}) {
+		m.Skipped = Skipped{Addressed: l.Addressed, Bound: l.Bound, Grouped: l.Grouped, Poison: l.Poison, Returned: l.Returned}
+	}
+}
+
+const (
+	maxTrackedRuns      = 16        // per intent
+	maxTrackingTime     = time.Hour // per run
+	transitCheckTimeout = 5 * time.Second
+)
+
+// trackTransit remembers a run whose messages are still in transit. The lock is held.
+func (e *executor) trackTransit(s *step, m *Moved, unfinished bool) {
+	if _, ok := e.opt.Mover.(Follower); !ok || m.Run == 0 || m.Left.InTransit == 0 {
+		return
+	}
+	p := &s.entry.progress
+	p.Landings = append(p.Landings, Landing{
+		Run: m.Run, Base: s.row.Base, Index: s.index, Attempt: p.Attempt, At: time.Now().UTC(),
+		Moved: m.Moved, Remaining: m.Remaining, Left: m.Left, Back: m.Back, Unfinished: unfinished,
+	})
+	if n := len(p.Landings) - maxTrackedRuns; n > 0 {
+		p.Landings = slices.Delete(p.Landings, 0, n)
+	}
+	s.entry.transitCheckedSample = e.guards.view.sampleCount
+}
+
+// nextTransitCheck returns a step that checks the messages in transit: once for each sample, and once
+// more when the intent ends. The lock is held.
+func (e *workers) nextTransitCheck(en *entry) *step {
+	if len(en.progress.Landings) == 0 || e.stopping || en.live() && e.guards.view.sampleCount <= en.transitCheckedSample {
+		return nil
+	}
+	en.transitCheckedSample = e.guards.view.sampleCount
+	return &step{kind: stepCheckTransit, index: en.progress.Landings[0].Index}
+}
+
+// checkTransit checks the tracked runs. If a run's counts have changed, it writes another journal line
+// with the ID and attempt of that run.
+func (e *executor) checkTransit(s *step) {
+	follower, ok := e.opt.Mover.(Follower)
+	e.mu.Lock()
+	list, isLastCheck := slices.Clone(s.entry.progress.Landings), !s.entry.live()
+	e.mu.Unlock()
+	var stillInTransit []Landing
+	changed, arrived := false, 0
+	for i := range list {
+		l := &list[i]
+		updated, known := Landing{}, false
+		if ok {
+			ctx, cancel := context.WithTimeout(e.workCtx, transitCheckTimeout)
+			updated, known = follower.Landed(ctx, s.target.Queue, l)
+			cancel()
+		}
+		switch {
+		case !known:
+			changed = true // the last journal line stays final
+			continue
+		case updated.Left.InTransit != l.Left.InTransit:
+			arrived += updated.Moved - l.Moved
+			changed = true
+			e.journalTransit(s, &updated)
+		}
+		if updated.Left.InTransit > 0 && !isLastCheck && time.Since(l.At) < maxTrackingTime {
+			stillInTransit = append(stillInTransit, updated)
+		}
+	}
+	e.mu.Lock()
+	s.entry.progress.Landings = stillInTransit
+	e.runs.updateTransit(s.target.Target, stillInTransit, s.entry.progress.Moved+arrived)
+	s.entry.progress.Moved += arrived
+	e.stats.moved += uint64(max(arrived, 0))
+	e.mu.Unlock()
+	if changed || len(stillInTransit) != len(list) {
+		e.save(s.entry)
+	}
+}
+
+func (e *executor) journalTransit(s *step, l *Landing) {
+	result, reason := journal.Done, "the messages that were on their way have arrived"
+	switch {
+	case l.Left.InTransit > 0:
+		result, reason = journal.InTransit, "some of the messages that were on their way have arrived"
+	case l.Left.Refused+l.Left.DeadLetter > 0:
+		result, reason = journal.Blocked, "not all messages that were on their way have arrived"
+	case l.Unfinished:
+		result, reason = journal.Blocked, "the messages that were on their way have arrived; others still wait"
+	}
+	line := s.journalEntry(result, reason)
+	line.Attempt, line.Moved, line.Remaining, line.Left = l.Attempt, l.Moved, l.Remaining, &l.Left
+	e.writeJournal(line, situations.VerbRedistribute)
 }

@@ -2,13 +2,13 @@ package actions
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions/internal/decide"
-	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -103,38 +103,6 @@ func (st *state) wakeLoop() {
 	}
 }
 
-// writeJournal appends a line to the journal without waiting for a sync, counts it, and logs it.
-func (st *state) writeJournal(line journal.Entry, verb situations.Verb) {
-	if err := st.opt.Journal.Append(line, false); err != nil {
-		st.log.Error("journal not writable", "error", err)
-	}
-	st.mu.Lock()
-	st.stats.add(verb, line.Result)
-	st.mu.Unlock()
-	log := st.log.Info
-	if line.Result == journal.Failed || line.Result == journal.InDoubt {
-		log = st.log.Warn
-	} else if line.Observe {
-		log = st.log.Debug // one rule may observe thousands of queues
-	}
-	kind, name := subjectOf(&line)
-	log(string(line.Result), "action", line.Action, kind, name, "situation", line.Situation,
-		"edge", string(line.Edge), "reason", line.Reason, "id", line.ID, "attempt", line.Attempt)
-}
-
-// journalStep writes the journal line for a step. See writeJournal.
-func (st *state) journalStep(s *step, r journal.Result, reason string) {
-	st.writeJournal(s.journalEntry(r, reason), s.action().Verb)
-}
-
-// journalHeld writes that the next attempt is held. The line carries the number of that attempt,
-// because the lines of the previous attempt are complete.
-func (st *state) journalHeld(s *step, reason string) {
-	line := s.journalEntry(journal.Blocked, reason)
-	line.Attempt = s.entry.nextAttempt(s.index)
-	st.writeJournal(line, s.action().Verb)
-}
-
 // spared returns the reason why an intent must not lower its instance, or "".
 func (st *state) spared(in *situations.Intent) string {
 	if items, ok := st.opt.Items.(SparingItems); ok && in.MaxWait > 0 {
@@ -221,3 +189,25 @@ func (st *state) attemptContext(a *situations.Action, timeout time.Duration) (co
 	}
 	return context.WithTimeout(st.workCtx, timeout)
 }
+
+// isEmptyUpdate reports whether an update changes nothing.
+func isEmptyUpdate(u *Update) bool {
+	return len(u.Progress)+len(u.Finished)+len(u.Claims)+len(u.Unclaimed)+len(u.Raised)+len(u.Intents)+len(u.Out)+len(u.In) == 0 &&
+		u.Budget == nil && u.Holds == nil && u.Tripped == nil
+}
+
+// itemKind returns the kind of an item in words, such as "queue" or "channel".
+func itemKind(item string) string {
+	switch situations.ParseItem(item).Group {
+	case situations.GroupChannel:
+		return "channel"
+	case situations.GroupQMgr:
+		return "queue manager"
+	case situations.GroupQueue:
+		return "queue"
+	default:
+		return string(situations.ParseItem(item).Group)
+	}
+}
+
+func isUnavailable(err error) bool { return errors.Is(err, ErrUnavailable) }

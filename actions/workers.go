@@ -2,12 +2,14 @@ package actions
 
 import (
 	"cmp"
+	"container/heap"
 	"context"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -251,4 +253,150 @@ func sortByOldestIntent(set map[*target]bool) []*target {
 	}
 	slices.SortFunc(out, func(a, b *target) int { return cmp.Compare(a.entries[0].seq, b.entries[0].seq) })
 	return out
+}
+
+// stepKind is the kind of work that a step does.
+type stepKind int
+
+const (
+	stepRemove     stepKind = iota // the intent is finished or superseded
+	stepReportHold                 // the action is newly held; write that to the journal
+	stepSkip                       // the action has nothing to change
+	stepAct
+	stepPutBack        // the last-instance guard undoes a lowering
+	stepAdopt          // a change begun before a restart was made
+	stepRecordInDoubt  // a change begun before a restart was not made
+	stepApplyJournaled // the journal has the result of an attempt that the state still shows as unfinished
+	stepRefuse         // a manual run is not allowed to begin
+	stepUnreachable    // a manual run cannot reach the queue manager
+	stepCheckTransit   // check on messages that were in transit when a run ended
+)
+
+// step is one piece of work of a worker, decided under the lock.
+type step struct {
+	kind        stepKind
+	target      *target
+	entry       *entry
+	index       int  // of the action in the intent
+	isRepeatRun bool // a finished redistribute runs again for new messages
+	decision    decide.Decision
+	row         situations.Row
+	journaled   bool      // the journal already has the result
+	endReason   string    // the reason why the intent is superseded
+	reason      string    // for the "started" line
+	slotKey     string    // the key of the step's slot; renaming the situation does not change it
+	chargedAt   time.Time // when the step was charged to the budget; zero if it was not
+	at          time.Time
+}
+
+// attempt returns the journal's key of the current attempt. It needs no lock, because only the step's
+// worker counts attempts.
+func (s *step) attempt() string {
+	return journal.AttemptKey(s.entry.id(s.index), max(s.entry.progress.Attempt, 1))
+}
+
+func (s *step) action() *situations.Action { return &s.entry.intent.Actions[s.index] }
+
+// lever returns the lever that the step lowers.
+func (s *step) lever(v6 bool) Lever {
+	return decide.LeverOn(s.target.Target, s.action(), s.decision.Changes, v6)
+}
+
+// scheduleRetry sets the time of the next attempt. The lock is held.
+func (s *step) scheduleRetry(err error) {
+	now := time.Now()
+	s.entry.progress.Flight = nil
+	s.entry.progress.Tries++
+	s.entry.failure = err.Error()
+	s.entry.setHolds(nil, now)
+	s.entry.retryAt = now.Add(backoff(s.action(), s.entry.progress.Tries))
+	if isUnavailable(err) {
+		s.entry.freshAfter = now
+	}
+}
+
+// alarms is a heap of the targets that wait for a time, the earliest first. With thousands of targets,
+// the loop cannot afford to scan all of them after every change.
+type alarms []*target
+
+// alarm is a target's place in the heap.
+type alarm struct {
+	at    time.Time // zero if the target is not in the heap
+	index int
+}
+
+// deadlines returns the times that an entry waits for. A zero time stands for none.
+func (en *entry) deadlines() [3]*time.Time {
+	return [3]*time.Time{&en.retryAt, &en.moveNotBefore, &en.move.due}
+}
+
+// schedule inserts a target at the earliest deadline of its entries. It removes a target that has no
+// deadline.
+func (a *alarms) schedule(tg *target) {
+	var first time.Time
+	for _, en := range tg.entries {
+		for _, at := range en.deadlines() {
+			if !at.IsZero() && (first.IsZero() || at.Before(first)) {
+				first = *at
+			}
+		}
+	}
+	if !tg.alarm.at.IsZero() {
+		heap.Remove(a, tg.alarm.index)
+	}
+	if tg.alarm.at = first; !first.IsZero() {
+		heap.Push(a, tg)
+	}
+}
+
+// popDue clears the deadlines that have passed, and returns their targets. The entries then wait only
+// for a sample. popDue omits a target that has a worker, because the worker schedules the target
+// again.
+func (a *alarms) popDue(now time.Time) map[*target]bool {
+	due := map[*target]bool{}
+	for len(*a) > 0 && !(*a)[0].alarm.at.After(now) {
+		tg := (*a)[0]
+		heap.Pop(a)
+		if tg.alarm.at = (time.Time{}); tg.hasWorker {
+			continue
+		}
+		due[tg] = true
+		for _, en := range tg.entries {
+			for _, at := range en.deadlines() {
+				if !at.After(now) {
+					*at = time.Time{}
+				}
+			}
+		}
+	}
+	return due
+}
+
+// Len implements heap.Interface.
+func (a *alarms) Len() int { return len(*a) }
+
+// Less implements heap.Interface.
+func (a *alarms) Less(i, j int) bool { return (*a)[i].alarm.at.Before((*a)[j].alarm.at) }
+
+// Swap implements heap.Interface.
+func (a *alarms) Swap(i, j int) {
+	h := *a
+	h[i], h[j] = h[j], h[i]
+	h[i].alarm.index, h[j].alarm.index = i, j
+}
+
+// Push implements heap.Interface.
+func (a *alarms) Push(x any) {
+	if tg, ok := x.(*target); ok {
+		tg.alarm.index = len(*a)
+		*a = append(*a, tg)
+	}
+}
+
+// Pop implements heap.Interface.
+func (a *alarms) Pop() any {
+	last := len(*a) - 1
+	tg := (*a)[last]
+	*a = slices.Delete(*a, last, last+1)
+	return tg
 }

@@ -1,0 +1,226 @@
+package actions
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/situations"
+)
+
+// maxObserverRequests limits the observer's concurrent requests to the peers, and its previews of moves. Both share
+// their connections with the acting engine, whose requests would time out behind thousands of others.
+const maxObserverRequests = 2
+
+// newObserver returns the engine for the rules that have `observe: true`. It decides as the acting engine would,
+// and writes `would` instead of acting. The two engines share no lock, claim, budget, breaker or planned
+// lowering, so an observing rule cannot influence an acting one.
+func newObserver(opt Options, stored *Stored) *Engine {
+	opt.Observe, opt.Breaker = true, 0
+	opt.Keeper, opt.Inactive, opt.Confirm, opt.Reapply, opt.Redo = nil, nil, nil, nil, nil
+	opt.Store, opt.Journal = observerStore{opt.Store}, observerJournal{opt.Journal, make(chan struct{}, 1)}
+	e := newEngine(&opt, stored)
+	e.saveLater = true
+	e.executor.peerSlots, e.executor.moveSlots = make(chan struct{}, maxObserverRequests), make(chan struct{}, maxObserverRequests)
+	return e
+}
+
+// engineFor returns the engine that carries out an intent.
+func (e *Engine) engineFor(in *situations.Intent) *Engine {
+	if in.Observer != "" {
+		return e.observer
+	}
+	return e
+}
+
+// passToObserver gives the observer a sample, together with the facts that only the acting engine has.
+func (st *state) passToObserver(o *Engine, obs *situations.Observation) {
+	o.mu.Lock()
+	idle := len(o.outbox.entries) == 0
+	o.mu.Unlock()
+	var restoring map[situations.Key]bool
+	st.mu.Lock()
+	holds := slices.Clone(st.guards.holds.list)
+	if !idle {
+		restoring = st.unrestoredItems(obs)
+	}
+	st.mu.Unlock()
+	o.mu.Lock()
+	o.guards.holds.list, o.guards.restoring = holds, restoring
+	o.mu.Unlock()
+	o.acceptSample(obs)
+}
+
+// unrestoredItems returns the items whose rule has switched to observing, and whose real changes the sample may
+// still show. The lock is held.
+func (st *state) unrestoredItems(obs *situations.Observation) map[situations.Key]bool {
+	items := map[situations.Key]bool{}
+	for _, en := range st.outbox.entries {
+		if en.intent.Reason == situations.ReasonObserves && (en.willChange() || !obs.At.After(st.outbox.targetOf(en.target).changedAt)) {
+			items[en.intent.Key] = true
+		}
+	}
+	for out := range st.own.lowerings.All {
+		if out.Record != RecordMissing {
+			items[situations.Key{Situation: out.Situation, QMgr: out.Target.QMgr, Queue: out.Target.Queue}] = true
+		}
+	}
+	return items
+}
+
+// forgetSimulated removes the simulated values that equal the real ones and are not claimed. They would
+// otherwise hide a later change by a person. The lock is held.
+func (st *state) forgetSimulated(tg *target, row *situations.Row) {
+	tg.simulated = slices.DeleteFunc(tg.simulated, func(v Value) bool {
+		value, _ := decide.SampledValue(row, v.Attr)
+		return value == v.Value && st.own.claims.Get(tg.Target, v.Attr) == nil
+	})
+}
+
+// Simulated lists the values that the observing rule with this name would have changed on an item. For an
+// availability, the name is that of the rule, not of its situation.
+func (e *Engine) Simulated(rule, item string) []Standing {
+	o := e.observer
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	claims, _ := o.own.copyOf(Target{QMgr: o.opt.QMgr, Queue: item, Observer: rule})
+	return decide.MergeChangedValues(claims, decide.NewLowerings(nil))
+}
+
+// observerStore stores the observer's intents and claims. All other stored data belongs to the acting engine.
+type observerStore struct{ Store }
+
+// SaveActions stores the observer's part of an update.
+func (s observerStore) SaveActions(u Update) error {
+	u = Update{Progress: u.Progress, Finished: u.Finished, Claims: u.Claims, Unclaimed: u.Unclaimed}
+	if isEmptyUpdate(&u) {
+		return nil
+	}
+	return s.Store.SaveActions(u)
+}
+
+// observerJournal serializes the writes of the observer's workers. Thousands of workers would otherwise wait for the
+// journal ahead of an acting rule.
+type observerJournal struct {
+	Recorder
+	turn chan struct{}
+}
+
+// Append writes one line.
+func (j observerJournal) Append(e journal.Entry, sync bool) error {
+	j.turn <- struct{}{}
+	defer func() { <-j.turn }()
+	return j.Recorder.Append(e, sync)
+}
+
+// simulateAction writes a "would" line to the journal in observe mode, instead of acting. Later decisions
+// assume that the action was done. Otherwise the journal would never show a restore.
+func (e *executor) simulateAction(s *step) {
+	e.journalStep(s, journal.Would, "")
+	e.mu.Lock()
+	e.own.beginClaims(s)
+	e.own.commitClaims(s, s.decision.Changes)
+	for _, c := range s.decision.Changes {
+		s.target.simulateValue(c.Attr, c.After)
+	}
+	if len(s.decision.Changes) > 0 && s.decision.Kind == decide.KindRaising {
+		e.own.markRaised(s.target.Target, time.Now())
+	}
+	s.entry.advance()
+	e.mu.Unlock()
+	e.save(s.entry)
+}
+
+// simulateValue records, in observe mode, the value that an attribute would have now.
+func (tg *target) simulateValue(attr, value string) {
+	tg.simulated = slices.DeleteFunc(tg.simulated, func(v Value) bool { return v.Attr == attr })
+	tg.simulated = append(tg.simulated, Value{Attr: attr, Value: value})
+}
+
+// wouldMove reports in observe mode whether an acting daemon would begin a run. If not, it writes the
+// journal line that an acting daemon would write. It returns true for all other kinds of action.
+func (e *executor) wouldMove(s *step) bool {
+	if s.action().Verb != situations.VerbRedistribute {
+		return true
+	}
+	m, stopped := e.moveObstacle(&s.entry.intent, s.action(), &s.row)
+	if s.target.Observer != "" && !stopped && !s.row.InstancesKnown { // Preview would subscribe to the queue
+		m.Outcome, m.Reason, stopped = MoveWaiting, "the other instances of "+s.row.Queue+" are not known, and an observing rule does not subscribe to them", true
+	}
+	if mover, ok := e.opt.Mover.(Previewer); ok && !stopped {
+		if !acquire(e.workCtx, e.moveSlots) {
+			e.finishRun(s, Moved{Outcome: MoveCancelled}, false)
+			return false
+		}
+		defer func() { <-e.moveSlots }()
+		ctx, cancel := context.WithTimeout(e.workCtx, setTimeout)
+		defer cancel()
+		useQ, _ := decide.SampledValue(&s.row, decide.AttrUseQ) // the row has the simulated values
+		var begins bool
+		m, begins = mover.Preview(ctx, e.orderOf(s), useQ == decide.UseQAny)
+		stopped = !begins
+	}
+	if stopped {
+		e.finishRun(s, m, false)
+	}
+	return !stopped
+}
+
+// Preview decides the actions of intents on a sample, with the engine's present claims and holds. The result of
+// each is would, blocked or no_change. Preview changes nothing, ignores the grace period, and does not ask the peers or
+// look at messages.
+func (e *Engine) Preview(obs *situations.Observation, intents []situations.Intent) []situations.ActionOutcome {
+	var out []situations.ActionOutcome
+	holds := e.Holds()
+	assumed := map[Target][]Value{} // the changes of the earlier actions
+	for i := range intents {
+		in := &intents[i]
+		for index := range in.Actions {
+			o := e.engineFor(in).previewAction(obs, in, index, holds, assumed)
+			if out = append(out, o); o.Result == string(journal.Blocked) {
+				break // the later actions wait for this one
+			}
+		}
+	}
+	return out
+}
+
+func (st *state) previewAction(obs *situations.Observation, in *situations.Intent, index int, holds []PersonHold, assumed map[Target][]Value) situations.ActionOutcome {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	now, a, t := time.Now(), &in.Actions[index], decide.TargetOf(in)
+	f := st.factsFor(&target{Target: t}, &entry{intent: *in}, a, now)
+	f.Sampled, f.Grace, f.Repository, f.Queues, f.NeverMove = true, 0, obs.Repository, obs.Rows, false
+	f.Row, f.Present = decide.RowOf(obs, t.Queue)
+	f.Person = decide.StrictestHold(holds, t.Queue, &f.Row, now)
+	if tg := st.outbox.targets[t]; tg != nil {
+		decide.OverlayValues(&f.Row, tg.simulated)
+	}
+	decide.OverlayValues(&f.Row, assumed[Target{QMgr: t.QMgr, Queue: t.Queue}]) // an observing rule sees the real changes too
+	decide.OverlayValues(&f.Row, assumed[t])
+	d := decide.Action(in, index, f)
+	o := situations.ActionOutcome{Key: in.Key, Edge: in.Edge, Action: decide.DescribeAction(a, &f.Row), Verb: a.Verb, Value: a.Value, Result: string(journal.Would)}
+	switch {
+	case d.Result == decide.Wait:
+		o.Result, o.Reason = string(journal.Blocked), decide.DescribeHolds(d.Holds)
+	case d.Result == decide.NoChange:
+		o.Result, o.Reason = string(journal.NoChange), d.Reason
+	case a.Verb == situations.VerbRedistribute:
+		if m, found := st.moveObstacle(in, a, &f.Row); m.Outcome == MoveEmpty {
+			o.Result, o.Reason = string(journal.NoChange), "the queue is empty"
+		} else if found {
+			o.Result, o.Reason = string(journal.Blocked), m.Reason
+		}
+	default:
+		var texts []string
+		for _, c := range d.Changes {
+			assumed[t] = append(assumed[t], Value{Attr: c.Attr, Value: c.After})
+			texts = append(texts, c.Attr+" from "+c.Before+" to "+c.After)
+		}
+		o.Reason = strings.Join(texts, ", ")
+	}
+	return o
+}

@@ -1,0 +1,88 @@
+package actions
+
+import (
+	"context"
+	"testing"
+
+	"github.com/situationd/situationd/situations"
+)
+
+// TestRename_GoesOn: what waits and what is held goes on under the new name.
+func TestRename_GoesOn(t *testing.T) {
+	bubble(t, nil, func(t *testing.T, w *world) {
+		w.items.set(func(f *fakeItems) { f.flapping = true })
+		w.tick(w.intent("Old", open, claimed(rank("0")), claimed(put(disabled))))
+		from := situations.Key{Situation: "Old", QMgr: here.QMgr, Queue: queueName}
+		to := from
+		to.Situation = "New"
+		w.engine.Rename(from, to)
+		w.wantHeld("New", HoldFlapping)
+		w.items.set(func(f *fakeItems) { f.flapping = false })
+		w.pass(2)
+		w.want(attrPut, disabled)
+		to.Situation = "Newest"
+		w.engine.Rename(situations.Key{Situation: "New", QMgr: here.QMgr, Queue: queueName}, to)
+		w.tick(w.intent("Newest", closed, revert))
+		w.want(attrPut, enabled)
+		if c := w.engine.Claims(); len(c) != 0 {
+			t.Errorf("claims %+v", c)
+		}
+	})
+}
+
+// commandFunc runs in place of a command.
+type commandFunc func()
+
+func (f commandFunc) Command(context.Context, string) error {
+	f()
+	return nil
+}
+
+// The renames go on while the attempt ends, for the race detector.
+func TestRename_WhileACommandRuns_FreesItsPlace(t *testing.T) {
+	from := situations.Key{Situation: "Old", QMgr: here.QMgr, Queue: queueName}
+	to := situations.Key{Situation: "New", QMgr: here.QMgr, Queue: queueName}
+	renamed := make(chan struct{}, 1)
+	bubble(t, func(w *world) {
+		w.opt.Commands = commandFunc(func() {
+			w.engine.Rename(from, to)
+			begun := make(chan struct{})
+			go func() {
+				close(begun)
+				for range 1000 {
+					w.engine.Rename(to, to)
+				}
+				renamed <- struct{}{}
+			}()
+			<-begun
+		})
+	}, func(t *testing.T, w *world) {
+		w.tick(w.intent("Old", open, situations.Action{Verb: situations.VerbMQSC, Value: "PING QMGR"}))
+		w.pass(2)
+		if taken := w.engine.executor.slots.inUse; len(renamed) == 0 || len(taken) > 0 {
+			t.Errorf("%d commands ran; places still taken: %v", len(renamed), taken)
+		}
+	})
+}
+
+func TestRename_WhileACommandWaits_FreesItsPlace(t *testing.T) {
+	from := situations.Key{Situation: "Old", QMgr: here.QMgr, Queue: queueName}
+	to := situations.Key{Situation: "New", QMgr: here.QMgr, Queue: queueName}
+	ran := 0
+	bubble(t, func(w *world) { w.opt.Commands = commandFunc(func() { ran++ }) }, func(t *testing.T, w *world) {
+		slots := w.engine.executor.slots
+		for range slotsPerAction {
+			slots.acquire(t.Context(), "Old.0")
+		}
+		if w.tick(w.intent("Old", open, situations.Action{Verb: situations.VerbMQSC, Value: "PING QMGR"})); ran > 0 {
+			t.Fatal("the command did not wait")
+		}
+		w.engine.Rename(from, to)
+		for range slotsPerAction {
+			slots.release("Old.0")
+		}
+		if w.pass(2); ran != 1 || len(slots.inUse) > 0 {
+			t.Errorf("%d commands ran; places still taken: %v", ran, slots.inUse)
+		}
+	})
+}

@@ -1,0 +1,102 @@
+package actions
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/internal/statedb"
+	"github.com/situationd/situationd/situations"
+)
+
+// isManualRevert reports whether an intent is a person's revert. Such an intent supersedes all others on
+// the queue.
+func isManualRevert(in *situations.Intent) bool {
+	return len(in.Actions) == 1 && in.Actions[0].Verb == situations.VerbRevert && in.Actions[0].All
+}
+
+// Revert restores the values that this daemon changed. queue is a name or a pattern; "" selects all
+// queues. Revert returns when the restores have succeeded or failed. If ctx ends first, it returns and
+// the work continues. With ErrEnding it returns the values that the next start will restore. Call
+// Lowered to see which values remain.
+func (e *Engine) Revert(ctx context.Context, by, queue string) ([]Standing, error) {
+	return e.RevertFor(ctx, by, "", queue)
+}
+
+// RevertFor is like Revert, but takes a reason for the journal.
+func (e *Engine) RevertFor(ctx context.Context, by, reason, queue string) ([]Standing, error) {
+	e.mu.Lock()
+	toRestore, ending, refusal := e.revertibleValues(), e.stopping, e.refuseIfOtherActs()
+	e.mu.Unlock()
+	if ending {
+		return nil, ErrEnding
+	}
+	if refusal != nil {
+		return nil, refusal
+	}
+	if queue != "" {
+		names := situations.NewNames(queue)
+		toRestore = slices.DeleteFunc(toRestore, func(s Standing) bool { return !names.Match(s.Target.Queue) })
+	}
+	now := time.Now()
+	var waits []chan struct{}
+	e.mu.Lock()
+	requested := map[Target]bool{}
+	for i := range toRestore {
+		t := toRestore[i].Target
+		if requested[t] {
+			continue
+		}
+		requested[t] = true
+		en := e.admitRevert(t, by, reason, now)
+		waits = append(waits, en.removed)
+	}
+	e.mu.Unlock()
+	if err := e.trySave(); err != nil {
+		return nil, fmt.Errorf("restore: %w", err)
+	}
+	e.mu.Lock()
+	for t := range requested {
+		e.workers.startWorker(e.outbox.targetOf(t), now)
+	}
+	e.mu.Unlock()
+	e.wakeLoop()
+	for _, removed := range waits {
+		select {
+		case <-removed:
+		case <-e.done:
+			return toRestore, ErrEnding
+		case <-ctx.Done():
+			return toRestore, ctx.Err()
+		}
+	}
+	return toRestore, nil
+}
+
+// admitRevert creates the intent of a person's revert. The lock is held.
+func (e *Engine) admitRevert(t Target, by, reason string, now time.Time) *entry {
+	in := situations.Intent{
+		ID:  fmt.Sprintf("%s:%s:revert:%d.1", t.QMgr, t.Queue, now.UnixNano()),
+		Key: situations.Key{QMgr: t.QMgr, Queue: t.Queue}, Edge: situations.EdgeManual, At: now.UTC(), By: by, Reason: reason,
+		Actions: []situations.Action{{Verb: situations.VerbRevert, All: true}}, Row: situations.Row{Queue: t.Queue},
+	}
+	en := &entry{intent: in, afterSample: e.guards.view.sampleCount, removed: make(chan struct{})}
+	e.outbox.unsavedIntents = append(e.outbox.unsavedIntents, in)
+	e.outbox.admit(en)
+	return en
+}
+
+// revertibleValues lists the values that revert restores. With Options.Manual it includes the
+// lowerings of interrupted attempts, which a running daemon would resolve itself. The lock is held.
+func (st *state) revertibleValues() []Standing {
+	if !st.opt.Manual {
+		return decide.MergeChangedValues(st.own.claims.All(), st.own.lowerings)
+	}
+	lowerings := st.own.lowerings.Clone()
+	for _, en := range st.outbox.entries {
+		statedb.AddInFlight(lowerings, en.target, &en.intent, en.progress.Flight)
+	}
+	return decide.MergeChangedValues(st.own.claims.All(), lowerings)
+}

@@ -1,0 +1,179 @@
+package actions
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/situations"
+)
+
+// TestLowered_Revert: whatever lowered, a person gets back what was there before,
+// and nothing lowers it again without an edge.
+func TestLowered_Revert(t *testing.T) {
+	t.Parallel()
+	lowerPriority := priority("0")
+	lowerPriority.UseQ = "any"
+	for _, tc := range []struct {
+		name    string
+		actions []situations.Action
+		attrs   string
+		claimed bool
+	}{
+		{"plain", []situations.Action{put(disabled)}, "PUT", false},
+		{"allow_last", []situations.Action{last(put(disabled))}, "PUT", false},
+		{"claimed", []situations.Action{claimed(put(disabled))}, "PUT", true},
+		{"rank", []situations.Action{rank("0")}, "CLWLRANK", false},
+		{"priority with useq", []situations.Action{lowerPriority}, "CLWLPRTY CLWLUSEQ", false},
+		{"program", []situations.Action{script}, "PUT", false},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			bubble(t, func(w *world) {
+				w.values[attrRank], w.values[attrPriority] = "5", "4"
+				w.others[0].ClwlRank, w.others[0].ClwlPrty = 5, 4
+				w.programs.do = func() { w.person(attrPut, disabled) }
+			}, func(t *testing.T, w *world) {
+				before := map[string]string{}
+				for k, v := range w.values {
+					before[k] = v
+				}
+				w.pass(2)
+				w.tick(w.intent("D", open, tc.actions...))
+				w.pass(2)
+				var attrs []string
+				for _, s := range w.engine.Lowered() {
+					attrs = append(attrs, s.Attr)
+					if s.Situation != "D" || s.At.IsZero() || s.Before != before[s.Attr] || s.After != w.get(s.Attr) {
+						t.Errorf("standing %+v", s)
+					}
+					if s.Claimed != tc.claimed && s.Attr != attrUseQ {
+						t.Errorf("claimed %v", s.Claimed)
+					}
+				}
+				if got := strings.Join(attrs, " "); got != tc.attrs {
+					t.Fatalf("lowered %q, want %q", got, tc.attrs)
+				}
+				w.crash()
+				w.run()
+				w.pass(1)
+				revertNow(t, w, "anna")
+				if diff := cmp.Diff(before, w.values); diff != "" {
+					t.Error(diff)
+				}
+				if left := w.engine.Lowered(); len(left) != 0 {
+					t.Errorf("still lowered: %+v", left)
+				}
+				lines := w.journal.all()
+				if l := lines[len(lines)-1]; l.By != "anna" || l.Edge != situations.EdgeManual || l.Action != "revert" || l.Result != journal.Done {
+					t.Errorf("last line %+v", l)
+				}
+				w.pass(5)
+				if diff := cmp.Diff(before, w.values); diff != "" {
+					t.Error("later:", diff)
+				}
+			})
+		})
+	}
+}
+
+// TestRevert_LeavesWhatIsAPersons: what somebody changed since stays.
+func TestRevert_LeavesWhatIsAPersons(t *testing.T) {
+	bubble(t, nil, func(t *testing.T, w *world) {
+		w.values[attrRank] = "7"
+		w.others[0].ClwlRank = 7
+		w.tick(w.intent("D", open, claimed(rank("0"))))
+		w.pass(1)
+		w.person(attrRank, "3")
+		w.pass(1)
+		if got := w.engine.Lowered(); len(got) != 0 {
+			t.Errorf("lowered %+v", got)
+		}
+		revertNow(t, w, "anna")
+		w.want(attrRank, "3")
+	})
+}
+
+// TestRevert_AtEveryCrash: a crash at any effect of giving back: the restart
+// finishes it, and the journal tells.
+func TestRevert_AtEveryCrash(t *testing.T) {
+	for n := 1; n <= 6; n++ {
+		t.Run("", func(t *testing.T) {
+			bubble(t, nil, func(t *testing.T, w *world) {
+				w.tick(w.intent("D", open, claimed(put(disabled)), moving))
+				w.pass(2)
+				w.gate.set(n)
+				go func() { _, _ = w.engine.Revert(context.Background(), "anna", "") }()
+				synctest.Wait()
+				w.pass(2)
+				w.end()
+				w.run()
+				w.pass(3)
+				if n == 1 { // it was never recorded: nobody was told that it would be done
+					w.want(attrPut, disabled)
+					return
+				}
+				w.want(attrPut, enabled)
+				if len(w.engine.Claims())+len(w.engine.Lowered()) != 0 {
+					t.Errorf("left: %+v %+v", w.engine.Claims(), w.engine.Lowered())
+				}
+				if got := w.results(); got[len(got)-1] != "revert done" {
+					t.Errorf("after a crash at effect %d: %v", n, got)
+				}
+			})
+		})
+	}
+}
+
+// TestLowered_DaemonDiedLowering kills a daemon at each thing that it does while
+// it lowers: whatever is down is told from its state and given back with the
+// daemon down, and the daemon that comes back does not lower it again.
+func TestLowered_DaemonDiedLowering(t *testing.T) {
+	t.Parallel()
+	down := 0
+	killAtEach(t, 2, func(t *testing.T, n int) bool {
+		killed, lowered := diedLowering(t, n)
+		if killed && lowered {
+			down++
+		}
+		return killed
+	})
+	if down < 2 {
+		t.Errorf("only %d times it was down", down)
+	}
+}
+
+func diedLowering(t *testing.T, n int) (crashed, lowered bool) {
+	w := newWorld(t)
+	w.toDisk(t.TempDir())
+	defer w.offDisk()
+	w.run()
+	w.gate.set(n)
+	w.send(w.intent("D", open, put(disabled), moving))
+	w.pass(2)
+	crashed, lowered = w.gate.isDead(), w.get(attrPut) == disabled
+	w.end()
+	stored, err := w.db.LoadActions()
+	must(t, err)
+	told := len(stored.Lowered()) == 1 && stored.Lowered()[0].Attr == attrPut && stored.Lowered()[0].Before == enabled
+	if lowered && !told {
+		t.Errorf("killed at %d: down, and its state tells of %+v", n, stored.Lowered())
+	}
+	if !lowered {
+		return crashed, lowered
+	}
+	w.opt.Manual = true
+	w.run()
+	revertNow(t, w, "anna")
+	w.want(attrPut, enabled)
+	w.end()
+	w.opt.Manual = false
+	w.run()
+	w.pass(5)
+	w.want(attrPut, enabled)
+	w.end()
+	return crashed, lowered
+}

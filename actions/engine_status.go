@@ -1,0 +1,290 @@
+package actions
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/situations"
+)
+
+// Count is the number of attempts with one verb and result.
+type Count struct {
+	Verb   situations.Verb
+	Result journal.Result
+	N      uint64
+}
+
+// Stats are the engine's counters.
+type Stats struct {
+	Counts      []Count // sorted by verb, then result
+	Moved       uint64  // messages
+	StoreErrors uint64
+	Waiting     int            // intents in the outbox
+	Held        map[string]int // currently held actions, by code
+	Running     int
+	Claims      int
+}
+
+type counters struct {
+	counts      map[countKey]uint64
+	moved       uint64
+	storeErrors uint64
+}
+
+type countKey struct {
+	verb   situations.Verb
+	result journal.Result
+}
+
+func newCounters() counters { return counters{counts: map[countKey]uint64{}} }
+
+func (c *counters) add(v situations.Verb, r journal.Result) { c.counts[countKey{v, r}]++ }
+
+// Stats returns a copy of the counters. Observing rules add only their `would` results and their store errors.
+func (e *Engine) Stats() Stats {
+	e.observer.mu.Lock()
+	counts, storeErrors := maps.Clone(e.observer.stats.counts), e.observer.stats.storeErrors
+	e.observer.mu.Unlock()
+	maps.DeleteFunc(counts, func(k countKey, _ uint64) bool { return k.result != journal.Would })
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for k, n := range e.stats.counts {
+		counts[k] += n
+	}
+	st := Stats{
+		Moved: e.stats.moved, StoreErrors: e.stats.storeErrors + storeErrors, Waiting: len(e.outbox.entries),
+		Held: map[string]int{}, Claims: e.own.claims.Len(),
+	}
+	for _, k := range slices.SortedFunc(maps.Keys(counts), func(a, b countKey) int {
+		return strings.Compare(string(a.verb)+" "+string(a.result), string(b.verb)+" "+string(b.result))
+	}) {
+		st.Counts = append(st.Counts, Count{Verb: k.verb, Result: k.result, N: counts[k]})
+	}
+	for _, en := range e.outbox.entries {
+		if en.running() {
+			st.Running++
+		}
+		for _, h := range en.holds {
+			st.Held[string(h.Code)]++
+		}
+	}
+	return st
+}
+
+// ItemState is the engine's part of an item's status.
+type ItemState struct {
+	Intent  string   // the current action; "" if there is none
+	Held    []string // the codes of Holds
+	Holds   []Hold
+	Reason  string // the holds or the last failure, in words
+	Failure string // error of the last attempt; "" after a success
+	Running bool
+	Attempt int
+}
+
+// Snapshot is the engine's part of the status.
+type Snapshot struct {
+	Items   map[situations.Key]ItemState
+	Jobs    []Job // sorted by queue manager and queue
+	Publish []PeerIntent
+	// Changed has the last change of each item, at least until a sample shows it.
+	Changed map[string]Change
+}
+
+// Change is the result of one action on an item.
+type Change struct {
+	At     time.Time
+	Values []Value
+}
+
+// Snapshot returns a copy of the engine's current work. Only its Items include observing rules.
+func (e *Engine) Snapshot() Snapshot {
+	snap := e.snapshot()
+	for key, item := range e.observer.snapshot().Items {
+		if _, restoring := snap.Items[key]; !restoring {
+			snap.Items[key] = item
+		}
+	}
+	return snap
+}
+
+func (st *state) snapshot() Snapshot {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	snap := Snapshot{Items: make(map[situations.Key]ItemState, len(st.outbox.entries)), Changed: map[string]Change{}}
+	for _, tg := range st.outbox.targets {
+		if len(tg.readBack) > 0 {
+			snap.Changed[tg.Queue] = Change{At: tg.changedAt, Values: slices.Clone(tg.readBack)}
+		}
+		for _, en := range tg.entries { // the last intent of an item wins
+			a := en.action()
+			if a == nil || !en.live() && !en.running() {
+				continue
+			}
+			st := ItemState{
+				Intent: decide.DescribeAction(a, &en.intent.Row), Held: decide.Codes(en.holds), Holds: slices.Clone(en.holds),
+				Failure: en.failure, Reason: decide.DescribeHolds(en.holds), Running: en.running(), Attempt: en.progress.Attempt,
+			}
+			if st.Reason == "" {
+				st.Reason = en.failure
+			}
+			snap.Items[en.intent.Key] = st
+		}
+	}
+	for _, j := range st.runs.jobs {
+		snap.Jobs = append(snap.Jobs, *j)
+	}
+	slices.SortFunc(snap.Jobs, func(a, b Job) int {
+		return strings.Compare(a.Target.QMgr+"\x00"+a.Target.Queue, b.Target.QMgr+"\x00"+b.Target.Queue)
+	})
+	snap.Publish = st.publishedIntents()
+	return snap
+}
+
+// Claims lists the values that this daemon has changed and will restore.
+func (e *Engine) Claims() []Claim {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.own.claims.All()
+}
+
+// Failure is an action whose last attempt failed.
+type Failure struct {
+	Key    situations.Key
+	Action string
+	Reason string
+	Tries  int // consecutive failures
+	Since  time.Time
+}
+
+// Failing lists the actions whose last attempt failed, for alerts.
+func (e *Engine) Failing() []Failure {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	var out []Failure
+	for _, en := range e.outbox.entries {
+		if a := en.action(); a != nil && en.failure != "" && en.live() {
+			out = append(out, Failure{Key: en.intent.Key, Action: decide.DescribeAction(a, &en.intent.Row), Reason: en.failure, Tries: en.progress.Tries, Since: en.intent.At})
+		}
+	}
+	slices.SortFunc(out, func(a, b Failure) int {
+		return strings.Compare(a.Key.QMgr+"\x00"+a.Key.Queue+"\x00"+a.Key.Situation, b.Key.QMgr+"\x00"+b.Key.Queue+"\x00"+b.Key.Situation)
+	})
+	return out
+}
+
+// Lowered lists the values that this daemon changed and would restore, by queue and attribute.
+func (e *Engine) Lowered() []Standing {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return decide.SortChangedValues(append(decide.MergeChangedValues(e.own.claims.All(), e.own.lowerings), e.recordedByOthers()...))
+}
+
+// Touched returns when the daemon's last action or program on a queue ended, or zero if a sample was
+// taken since.
+func (e *Engine) Touched(queue string) time.Time {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	tg := e.outbox.targets[Target{QMgr: e.opt.QMgr, Queue: queue}]
+	switch {
+	case tg == nil:
+		return time.Time{}
+	case tg.programEndedAt.After(tg.changedAt):
+		return tg.programEndedAt
+	}
+	return tg.changedAt
+}
+
+// alertAfterFailures is the number of consecutive failures that raises an alert.
+const alertAfterFailures = 3
+
+// ActionAlerts returns an alert for each action that has failed several times in a row.
+func ActionAlerts(failing []Failure) []notify.Alert {
+	var out []notify.Alert
+	for _, f := range failing {
+		if f.Tries < alertAfterFailures {
+			continue
+		}
+		out = append(out, notify.OwnAlert(notify.AlertFailed, f.Key, f.Since,
+			fmt.Sprintf("%s of %s failed %d times in a row", f.Action, notify.Place(f.Key), f.Tries), f.Reason))
+	}
+	return out
+}
+
+// BlockedAlerts returns an alert for each action that a guard holds.
+func BlockedAlerts(blocked []Blocked) []notify.Alert {
+	out := make([]notify.Alert, 0, len(blocked))
+	for _, b := range blocked {
+		name := notify.AlertBlocked
+		if b.Conflict {
+			name = notify.AlertConflict
+		}
+		out = append(out, notify.OwnAlert(name, b.Key, b.Since, fmt.Sprintf("%s of %s is blocked", b.Action, notify.Place(b.Key)), b.Reason))
+	}
+	return out
+}
+
+// Blocked is an action that guards have held for more than an interval.
+type Blocked struct {
+	Key      situations.Key
+	Action   string
+	Reason   string
+	Conflict bool // another rule claims the same attribute
+	Since    time.Time
+}
+
+// expectedHoldCodes lists the holds that raise no alert, because they are intended, end soon, or have
+// their own alert.
+var expectedHoldCodes = []Code{HoldUnknown, HoldGrace, HoldPerson, HoldMaintenance, HoldDwell, HoldFlapping, HoldSpared, HoldReader}
+
+// unexpectedHolds describes the holds of an intent that deserve an alert. The zero value means none.
+type unexpectedHolds struct {
+	since    time.Time
+	reason   string
+	conflict bool
+}
+
+// setHolds replaces the holds of an intent, and records when the first unexpected hold began. The lock is
+// held.
+func (en *entry) setHolds(holds []Hold, now time.Time) {
+	en.holds = holds
+	unexpected := slices.ContainsFunc(holds, func(h Hold) bool { return !slices.Contains(expectedHoldCodes, h.Code) })
+	unknown := slices.ContainsFunc(holds, func(h Hold) bool { return h.Code == HoldUnknown })
+	switch {
+	case unexpected:
+		if en.unexpectedHolds.since.IsZero() {
+			en.unexpectedHolds.since = now
+		}
+		en.unexpectedHolds.reason = decide.DescribeHolds(holds)
+		en.unexpectedHolds.conflict = slices.ContainsFunc(holds, func(h Hold) bool { return h.Code == HoldConflict })
+	case !unexpected && !unknown: // a missed sample does not prove that the guards have cleared
+		en.unexpectedHolds = unexpectedHolds{}
+	}
+}
+
+// Blocked lists the actions that guards have held for more than an interval, sorted by item.
+func (e *Engine) Blocked(now time.Time) []Blocked {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	var out []Blocked
+	for _, en := range e.outbox.entries {
+		a := en.action()
+		if a == nil || !en.live() || en.unexpectedHolds.since.IsZero() || now.Sub(en.unexpectedHolds.since) < en.intent.Interval {
+			continue
+		}
+		out = append(out, Blocked{
+			Key: en.intent.Key, Action: decide.DescribeAction(a, &en.intent.Row),
+			Reason: en.unexpectedHolds.reason, Conflict: en.unexpectedHolds.conflict, Since: en.unexpectedHolds.since,
+		})
+	}
+	slices.SortFunc(out, func(a, b Blocked) int {
+		return strings.Compare(a.Key.QMgr+"\x00"+a.Key.Queue+"\x00"+a.Key.Situation, b.Key.QMgr+"\x00"+b.Key.Queue+"\x00"+b.Key.Situation)
+	})
+	return out
+}

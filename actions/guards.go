@@ -1,0 +1,336 @@
+package actions
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/situations"
+)
+
+// guards contains the data that decides whether an action must wait: the newest sample, the budget,
+// people's holds, breakers and published lowerings. The engine's lock protects it.
+type guards struct {
+	view      sampleView
+	budget    budget
+	holds     personHolds
+	breaker   breaker
+	published publications
+	// changedByAutomation maps each recently changed queue to whether automation made its last change.
+	changedByAutomation map[string]bool
+	// restoring is set only in the observer. It has the items that the acting engine is still restoring.
+	restoring map[situations.Key]bool
+}
+
+func newGuards(opt *Options, stored *Stored) guards {
+	return guards{
+		budget: budget{configured: opt.Budget, chargedAt: stored.Budget}, holds: newHolds(stored.Holds),
+		breaker: newBreaker(opt.Breaker, stored.Tripped), published: newPublications(stored.Intents, time.Now()),
+	}
+}
+
+// unpublish withdraws the planned lowering of a target. The lock is held.
+func (g *guards) unpublish(t Target) { g.published.withdraw(t) }
+
+func (g *guards) qmid() string {
+	if g.view.lastGood == nil {
+		return ""
+	}
+	return g.view.lastGood.QMID
+}
+
+// refund undoes the budget charge of a step that did nothing. The lock is held.
+func (g *guards) refund(s *step) {
+	if !s.chargedAt.IsZero() {
+		g.budget.refund(s.chargedAt)
+		s.chargedAt = time.Time{}
+	}
+}
+
+// decide.AffectedInstances lists the instances that a lowering takes out of the balancing. The lock is held.
+func (g *guards) affectedInstances(s *step) []*situations.Row {
+	var queues []situations.Row
+	if g.view.lastGood != nil {
+		queues = g.view.lastGood.Rows
+	}
+	return decide.AffectedInstances(s.target.Target, s.action(), &s.row, queues, decide.ClustersIn(s.decision.Changes))
+}
+
+// guardedInstances lists the affected instances whose queue must keep another instance. The lock is held.
+func (g *guards) guardedInstances(s *step, lever Lever) []*situations.Row {
+	return slices.DeleteFunc(g.affectedInstances(s), func(row *situations.Row) bool {
+		return decide.RequiredInstances(s.action(), &s.entry.intent.Guard, row, lever) == 0
+	})
+}
+
+// graceOf returns the start-up grace of an intent.
+func (o *Options) graceOf(in *situations.Intent) time.Duration {
+	return decide.GraceFor(in.Version, o.Grace, !o.GraceIsDefault, in.Interval)
+}
+
+func (g *guards) dirty() bool { return g.holds.dirty || g.breaker.dirty }
+
+// flush adds the unsaved changes to a transaction.
+func (g *guards) flush(u *Update) {
+	u.Budget, u.Holds, u.Tripped = g.budget.flush(), g.holds.flush(), g.breaker.flush()
+}
+
+// markUnsaved marks the changes of a failed transaction as unsaved again.
+func (g *guards) markUnsaved(u *Update) {
+	g.budget.dirty = g.budget.dirty || u.Budget != nil
+	g.holds.dirty = g.holds.dirty || u.Holds != nil
+	g.breaker.dirty = g.breaker.dirty || u.Tripped != nil
+}
+
+// sampleView contains the newest sample, and the start of the current grace.
+type sampleView struct {
+	latest      *situations.Observation // the last sample, even if it failed
+	lastGood    *situations.Observation // the last successful sample
+	sampleCount uint64                  // number of samples so far
+	graceFrom   time.Time
+}
+
+// addSample stores a sample, and reports whether the queue manager has restarted since the previous one.
+func (v *sampleView) addSample(obs *situations.Observation) (restarted bool) {
+	last := v.lastGood
+	v.latest = obs
+	v.sampleCount++
+	if obs.Err != nil {
+		return false
+	}
+	v.lastGood = obs
+	startGrace := func(at time.Time, earliest time.Time) {
+		// The grace begins at the reported time, or at the sample's time if the reported one is
+		// impossible.
+		if at.After(obs.At) || at.Before(earliest) {
+			at = obs.At
+		}
+		if at.After(v.graceFrom) {
+			v.graceFrom = at
+		}
+	}
+	if last == nil {
+		for _, at := range []time.Time{obs.Started, obs.Connected} {
+			if !at.IsZero() {
+				startGrace(at, time.Time{})
+			}
+		}
+		return false
+	}
+	if !obs.Connected.Equal(last.Connected) {
+		startGrace(obs.Connected, last.At)
+	}
+	if !obs.Started.Equal(last.Started) {
+		startGrace(obs.Started, last.At)
+		restarted = !last.Started.IsZero()
+	}
+	return restarted
+}
+
+// The default number of actions per minute, for rule files of version 1 and of version 2.
+const (
+	defaultBudget   = 60
+	defaultBudgetV2 = 1000
+)
+
+// budgetStoreFraction limits how often the budget is stored, because each store writes the whole list
+// of times. The list is stored once 1/64 of it has changed. So at up to 64 actions a minute, every
+// action is stored before it begins.
+const budgetStoreFraction = 64
+
+// budget limits the actions in any sixty seconds. It survives restarts, so that a daemon in a crash
+// loop cannot act without limit.
+type budget struct {
+	configured int         // actions per minute; 0 selects the defaults
+	chargedAt  []time.Time // times of the last minute's actions, oldest first
+	unsaved    int         // changes since the last flush
+	dirty      bool        // the list must be stored
+}
+
+// appliesTo reports whether an action is charged to the budget. With version 2 rules and the default
+// budget, redistribute is free. That default is meant to limit lowerings, and must not delay stranded
+// messages.
+func (b *budget) appliesTo(in *situations.Intent, a *situations.Action) bool {
+	return b.configured > 0 || in.Version < 2 || a.Verb != situations.VerbRedistribute
+}
+
+// allows reports whether the budget has room for an action now.
+func (b *budget) allows(in *situations.Intent, a *situations.Action, now time.Time) bool {
+	for len(b.chargedAt) > 0 && now.Sub(b.chargedAt[0]) >= time.Minute {
+		b.chargedAt = b.chargedAt[1:]
+	}
+	limit := defaultBudget
+	switch {
+	case b.configured > 0:
+		limit = b.configured
+	case in.Version >= 2:
+		limit = defaultBudgetV2
+	}
+	return len(b.chargedAt) < limit || !b.appliesTo(in, a)
+}
+
+func (b *budget) charge(now time.Time) {
+	b.chargedAt = append(b.chargedAt, now)
+	b.markChanged()
+}
+
+// refund removes the charge of a step that did not act.
+func (b *budget) refund(at time.Time) {
+	for i := len(b.chargedAt) - 1; i >= 0; i-- {
+		if b.chargedAt[i].Equal(at) {
+			b.chargedAt = append(b.chargedAt[:i], b.chargedAt[i+1:]...)
+			b.markChanged()
+			return
+		}
+	}
+}
+
+func (b *budget) markChanged() {
+	b.unsaved++
+	b.dirty = b.dirty || b.unsaved*budgetStoreFraction >= len(b.chargedAt)
+}
+
+// flush returns the list to store, or nil if the stored list is recent enough.
+func (b *budget) flush() []time.Time {
+	if !b.dirty {
+		return nil
+	}
+	b.dirty, b.unsaved = false, 0
+	return append([]time.Time{}, b.chargedAt...)
+}
+
+// breaker counts how many items of a situation open within one interval. It is off by default, because
+// one dead server can legitimately open the items of many queues.
+type breaker struct {
+	percent  int // see Options.Breaker; 0 turns the breaker off
+	openings map[string][]opening
+	tripped  []Trip
+	dirty    bool
+}
+
+// opening records when an item opened.
+type opening struct {
+	queue string
+	at    time.Time
+}
+
+func newBreaker(percent int, tripped []Trip) breaker {
+	return breaker{percent: percent, openings: map[string][]opening{}, tripped: tripped}
+}
+
+// tripReason returns why a situation's breaker has tripped, or "" if it has not.
+func (b *breaker) tripReason(situation string) string {
+	for _, t := range b.tripped {
+		if t.Situation == situation {
+			return fmt.Sprintf("%d of %d items opened within one interval at %s; they wait until they clear, or until release --situation %s",
+				t.Opened, t.Items, t.At.UTC().Format(time.RFC3339), situation)
+		}
+	}
+	return ""
+}
+
+// countOpening counts an item that opened, and reports whether that item trips the breaker.
+func (b *breaker) countOpening(in *situations.Intent, items int, now time.Time) bool {
+	name := in.Key.Situation
+	list := slices.DeleteFunc(b.openings[name], func(o opening) bool {
+		return now.Sub(o.at) >= in.Interval || o.queue == in.Key.Queue
+	})
+	list = append(list, opening{in.Key.Queue, now})
+	b.openings[name] = list
+	return len(list) > max(1, items*b.percent/100) && b.tripReason(name) == ""
+}
+
+// flush returns the tripped breakers to store, or nil if they have not changed.
+func (b *breaker) flush() *[]Trip {
+	if !b.dirty {
+		return nil
+	}
+	b.dirty = false
+	list := slices.Clone(b.tripped)
+	return &list
+}
+
+// updateBreakers counts the opened items before any of them is decided. Otherwise the first few would act
+// before the breaker trips. The lock is held.
+func (e *Engine) updateBreakers(intents []situations.Intent, now time.Time) {
+	if e.guards.breaker.percent <= 0 || e.opt.Items == nil {
+		return
+	}
+	for i := range intents {
+		in := &intents[i]
+		if in.Edge != situations.EdgeOpen || !wouldLower(in) {
+			continue
+		}
+		items := e.opt.Items.Count(in.Key.Situation)
+		if !e.guards.breaker.countOpening(in, items, now) {
+			continue
+		}
+		t := Trip{Situation: in.Key.Situation, At: now.UTC(), Opened: len(e.guards.breaker.openings[in.Key.Situation]), Items: items}
+		e.guards.breaker.tripped = append(e.guards.breaker.tripped, t)
+		e.guards.breaker.dirty = true
+		e.log.Warn("the breaker opened: too many items at once", "situation", t.Situation, "opened", t.Opened, "items", t.Items)
+	}
+}
+
+// wouldLower reports whether an intent lowers its target, as far as the sample that opened it shows.
+func wouldLower(in *situations.Intent) bool {
+	return slices.ContainsFunc(in.Actions, func(a situations.Action) bool {
+		attr := a.Verb.Attr()
+		if value, ok := decide.SampledValue(&in.Row, attr); ok {
+			return decide.DirectionOf(attr, value, a.Wanted()) == decide.Down
+		}
+		return a.Lowest()
+	})
+}
+
+// resetIdleBreakers resets each tripped breaker that no longer delays an action of an open item. If the
+// breaker option was turned off, it resets all breakers. The lock is held.
+func (e *Engine) resetIdleBreakers() {
+	b := &e.guards.breaker
+	if len(b.tripped) == 0 || e.opt.Manual {
+		return
+	}
+	hasOpenItem := map[string]bool{}
+	for _, en := range e.outbox.entries {
+		opened := en.intent.Edge == situations.EdgeOpen || en.intent.Edge == situations.EdgeRepeat
+		if b.percent > 0 && opened && en.live() && en.action() != nil {
+			hasOpenItem[en.intent.Key.Situation] = true
+		}
+	}
+	for _, t := range slices.Clone(b.tripped) {
+		if !hasOpenItem[t.Situation] {
+			b.reset(t.Situation)
+			e.log.Info("the breaker closed: it blocks no open item", "situation", t.Situation)
+		}
+	}
+}
+
+// reset clears the breaker of a situation, and reports whether it had tripped.
+func (b *breaker) reset(situation string) bool {
+	before := len(b.tripped)
+	b.tripped = slices.DeleteFunc(b.tripped, func(t Trip) bool { return t.Situation == situation })
+	delete(b.openings, situation)
+	found := len(b.tripped) < before
+	b.dirty = b.dirty || found
+	return found
+}
+
+// Tripped lists the breakers that have tripped.
+func (e *Engine) Tripped() []Trip {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return slices.Clone(e.guards.breaker.tripped)
+}
+
+// ReleaseBreaker resets the breaker of a situation, so that its actions continue.
+func (e *Engine) ReleaseBreaker(by, situation string) error {
+	e.mu.Lock()
+	found := e.guards.breaker.reset(situation)
+	e.mu.Unlock()
+	if !found {
+		return ErrNothingHeld
+	}
+	e.journalRequest("release breaker of "+situation, by, "*", "", time.Now().UTC())
+	return e.trySave()
+}

@@ -1,0 +1,224 @@
+package actions
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/situations"
+)
+
+// TestHold_HoldsEverything: lowering, raising, programs; what a situation wanted
+// meanwhile happens when it is released, as far as it is still wanted.
+func TestHold_HoldsEverything(t *testing.T) {
+	bubble(t, nil, func(t *testing.T, w *world) {
+		must(t, w.engine.Hold("anna", queueName, "patching", time.Time{}))
+		w.tick(w.intent("D", open, put(disabled), script))
+		w.pass(5)
+		w.want(attrPut, enabled)
+		w.wantHeld("D", HoldPerson)
+		w.crash() // it holds over a restart
+		w.run()
+		w.pass(2)
+		w.want(attrPut, enabled)
+		gone, err := w.engine.Release("bert", queueName)
+		must(t, err)
+		if len(gone) != 1 || gone[0].By != "anna" {
+			t.Errorf("released %+v", gone)
+		}
+		w.pass(2)
+		w.want(attrPut, disabled)
+		if w.programs.count() != 1 {
+			t.Errorf("%d programs ran", w.programs.count())
+		}
+		must(t, w.engine.Hold("anna", "DC*", "", time.Time{}))
+		w.tick(w.intent("D", closed), w.intent("E", open, put(enabled)))
+		w.pass(3)
+		w.want(attrPut, disabled) // a person's hold holds raising, too
+		w.wantHeld("E", HoldPerson)
+		if _, err := w.engine.Release("anna", queueName); !errors.Is(err, ErrNothingHeld) || !strings.Contains(err.Error(), "DC*") {
+			t.Errorf("release by another name: %v", err)
+		}
+		_, err = w.engine.Release("anna", "*")
+		must(t, err)
+		w.pass(1)
+		w.want(attrPut, enabled)
+		var by []string
+		for _, l := range w.journal.all() {
+			if l.Action == "hold" || l.Action == "release" {
+				by = append(by, l.Action+" "+l.Queue+" by "+l.By)
+				if l.Edge != situations.EdgeManual || l.Result != journal.Done {
+					t.Errorf("line %+v", l)
+				}
+			}
+		}
+		want := []string{"hold DCQ1 by anna", "release DCQ1 by bert", "hold DC* by anna", "release DC* by anna"}
+		if diff := cmp.Diff(want, by); diff != "" {
+			t.Error(diff)
+		}
+	})
+}
+
+// TestHold_Ends: with its time, and a run of moving messages ends when it begins.
+func TestHold_Ends(t *testing.T) {
+	bubble(t, nil, func(t *testing.T, w *world) {
+		w.depth, w.mover.perSecond = 100, 5
+		w.tick(w.intent("D", open, disableAll...))
+		w.pass(3)
+		left := w.depth
+		if left == 100 || left == 0 {
+			t.Fatalf("depth %d", left)
+		}
+		must(t, w.engine.Hold("anna", queueName, "", time.Now().Add(10*time.Second)))
+		synctest.Wait()
+		w.pass(8)
+		if moved := left - w.depth; moved > 5 {
+			t.Errorf("%d messages moved while it was held", moved)
+		}
+		w.pass(30)
+		if w.depth != 0 {
+			t.Errorf("depth %d after the hold", w.depth)
+		}
+		if len(w.engine.Holds()) != 0 {
+			t.Error("it is still listed")
+		}
+	})
+}
+
+// TestHold_HoldsThePuttingBack: also of a lowering that two daemons made at once.
+func TestHold_HoldsThePuttingBack(t *testing.T) {
+	bubble(t, func(w *world) { w.qmid = "QM2_A"; lowerBoth(w) }, func(t *testing.T, w *world) {
+		w.tick(w.intent("D", open, put(disabled)))
+		must(t, w.engine.Hold("anna", queueName, "", time.Time{}))
+		w.pass(6)
+		w.want(attrPut, disabled)
+		_, err := w.engine.Release("anna", queueName)
+		must(t, err)
+		w.pass(2)
+		w.want(attrPut, enabled)
+	})
+}
+
+func TestMaintenance_HoldsWhatWasDecidedBefore(t *testing.T) {
+	bubble(t, nil, func(t *testing.T, w *world) {
+		w.items.set(func(f *fakeItems) { f.window = true })
+		w.tick(w.intent("D", open, put(disabled), event))
+		w.pass(3)
+		w.want(attrPut, enabled)
+		w.wantHeld("D", HoldMaintenance)
+		w.items.set(func(f *fakeItems) { f.window = false })
+		w.pass(1)
+		w.want(attrPut, disabled)
+		if got := w.results(); got[0] != "put DISABLED blocked" || len(got) != 4 {
+			t.Errorf("journal %v", got)
+		}
+		w.engine.Suppress([]situations.Intent{w.intent("X", open, put(disabled))})
+		lines := w.journal.all()
+		if l := lines[len(lines)-1]; l.Result != journal.Blocked || l.Situation != "X" || !strings.Contains(l.Reason, "maintenance") {
+			t.Errorf("line %+v", l)
+		}
+	})
+}
+
+func freeze(t *testing.T, w *world) {
+	t.Helper()
+	_, err := w.engine.SetHold(PersonHold{Queue: "*", By: "anna", AllowRestore: true})
+	must(t, err)
+}
+
+func TestFreeze_RestoresAndDoesNothingElse(t *testing.T) {
+	bubble(t, nil, func(t *testing.T, w *world) {
+		w.tick(w.intent("D", open, put(disabled)))
+		w.want(attrPut, disabled)
+		freeze(t, w)
+		w.crash()
+		w.run()
+		w.tick(w.intent("D", closed, put(enabled), script))
+		w.pass(2)
+		w.want(attrPut, enabled)
+		w.wantHeld("D", HoldPerson)
+
+		w.depth = 10
+		w.tick(w.intent("E", open, put(disabled)), w.intent("F", open, disableAll[1]))
+		w.pass(30)
+		w.want(attrPut, enabled)
+		w.wantHeld("E", HoldPerson)
+		w.wantHeld("F", HoldPerson)
+		if w.programs.count() != 0 || w.depth != 10 {
+			t.Errorf("%d programs ran, and %d of 10 messages are left", w.programs.count(), w.depth)
+		}
+	})
+}
+
+func TestFreeze_AFullHoldWinsInAnyOrder(t *testing.T) {
+	for name, freezeFirst := range map[string]bool{"freeze first": true, "freeze last": false} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, nil, func(t *testing.T, w *world) {
+				w.tick(w.intent("D", open, put(disabled)))
+				if freezeFirst {
+					freeze(t, w)
+				}
+				must(t, w.engine.Hold("bert", queueName, "", time.Time{}))
+				if !freezeFirst {
+					freeze(t, w)
+				}
+				w.tick(w.intent("D", closed, put(enabled)))
+				w.pass(3)
+				w.want(attrPut, disabled)
+				_, err := w.engine.Release("bert", queueName)
+				must(t, err)
+				w.pass(2)
+				w.want(attrPut, enabled)
+			})
+		})
+	}
+}
+
+func TestFreeze_TheLastInstanceGuardStillRestores(t *testing.T) {
+	bubble(t, func(w *world) { w.qmid = "QM2_A"; lowerBoth(w) }, func(t *testing.T, w *world) {
+		w.tick(w.intent("D", open, put(disabled)))
+		w.want(attrPut, disabled)
+		freeze(t, w)
+		w.pass(6)
+		w.want(attrPut, enabled)
+	})
+}
+
+func TestFreeze_RaisesOnlyWhatIsLowered(t *testing.T) {
+	priority := func(value string) situations.Action {
+		return situations.Action{Verb: situations.VerbPriority, Value: value}
+	}
+	start, stop := situations.Action{Verb: situations.VerbStartChannel}, situations.Action{Verb: situations.VerbStopChannel, AllowLast: true}
+	channel := situations.ChannelItem("TO.QM2").String()
+	for name, c := range map[string]struct {
+		item, attr, value string
+		before            []situations.Action
+		raise             situations.Action
+		want              string
+	}{
+		"a promotion":                 {queueName, attrPriority, "5", nil, priority("9"), "5"},
+		"a queue that a rule lowered": {queueName, attrPriority, "5", []situations.Action{priority("2")}, priority("5"), "5"},
+		"a queue that was found at 0": {queueName, attrPriority, "0", nil, priority("1"), "1"},
+		"a channel stopped by hand":   {channel, attrStatus, situations.Stopped, nil, start, situations.Stopped},
+		"a channel stopped by a rule": {channel, attrStatus, situations.Started, []situations.Action{stop}, start, situations.Started},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(w *world) { w.item, w.values[c.attr] = c.item, c.value }, func(t *testing.T, w *world) {
+				if c.before != nil {
+					w.tick(w.intent("Down", open, c.before...))
+					w.pass(2)
+					w.want(c.attr, c.before[0].Wanted())
+				}
+				freeze(t, w)
+				w.tick(w.intent("Up", open, c.raise))
+				w.pass(3)
+				w.want(c.attr, c.want)
+			})
+		})
+	}
+}

@@ -1,0 +1,156 @@
+package actions
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/situations"
+)
+
+// loweringOf returns the lowering that an action made, or nil.
+func (en *entry) loweringOf(action int) *Lowered {
+	p := &en.progress
+	if i := slices.IndexFunc(p.Lowered, func(l Lowered) bool { return l.Action == action }); i >= 0 {
+		return &p.Lowered[i]
+	}
+	return nil
+}
+
+// watchLowering registers a lowering with the last-instance guard, unless that guard could never undo
+// it. The lock is held.
+func (e *executor) watchLowering(s *step, changes []decide.Change, now time.Time) {
+	a, lever := s.action(), s.lever(e.opt.V6)
+	if len(changes) == 0 || decide.BaseAttr(changes[0].Attr) != a.Verb.Attr() || s.entry.loweringOf(s.index) != nil {
+		return
+	}
+	checksPeers := decide.IsQueuePriority(lever) && e.opt.Peers != nil && !s.entry.intent.Guard.AllowsLast(a)
+	if checksPeers || s.entry.intent.MaxWait > 0 || len(e.guards.guardedInstances(s, lever)) > 0 {
+		s.entry.progress.Lowered = append(s.entry.progress.Lowered, Lowered{Action: s.index, Changes: changes, At: now.UTC()})
+		s.entry.outage = decide.ShortageTimer{}
+	}
+}
+
+// existingLowering lists the changes of a lowering that the step's rule has already made. Either the
+// reply to an earlier attempt was lost, or another daemon made the change. The lock is held.
+func (e *executor) existingLowering(s *step) []decide.Change {
+	inForce := func(c decide.Change) bool { return decide.ShowsChange(&s.row, c) }
+	if l := s.entry.unconfirmed; l != nil && inForce(leverChange(l.Changes)) {
+		return slices.DeleteFunc(slices.Clone(l.Changes), func(c decide.Change) bool { return !inForce(c) })
+	}
+	var changes []decide.Change
+	for _, cl := range e.own.claims.ClaimedBy(s.target.Target, s.decision.Owner) {
+		c := decide.Change{Attr: cl.Attr, Before: cl.Baseline, After: cl.Set, Base: decide.AltersBaseQueue(&s.row, cl.Attr)}
+		lever := slices.Contains(s.decision.Join, c.Attr) && decide.DirectionOf(c.Attr, c.Before, c.After) == decide.Down
+		if !cl.Foreign && (lever || c.Attr == decide.AttrUseQ && len(changes) > 0) {
+			changes = append(changes, c)
+		}
+	}
+	return changes
+}
+
+// putBackOnShortage schedules the undoing of an intent's lowerings when the other instances cannot
+// take the messages. The lock is held.
+func (e *Engine) putBackOnShortage(tg *target, en *entry, obs *situations.Observation) {
+	en.clearUnconfirmed(obs)
+	if len(en.progress.Lowered) == 0 || en.progress.Flight != nil && !en.progress.Flight.Moving || !en.live() || tg.isBeingChanged() || !obs.At.After(tg.changedAt) {
+		return
+	}
+	row, ok := decide.RowOf(obs, tg.Queue)
+	if !ok {
+		return
+	}
+	if en.pruneLowered(&row, obs.At) {
+		e.outbox.unsavedProgress[en] = true
+	}
+	if en.outage.Observe(obs.At, e.shortageOf(en, &row, obs), en.intent.Interval) && !e.opt.Observe {
+		if !en.mustPutBack {
+			en.mustPutBack, en.retryAt = true, time.Time{}
+		}
+		en.interrupt()
+	}
+}
+
+// clearUnconfirmed forgets a failed attempt once a later sample shows that it had no effect. Any
+// later lowering of the value is then a person's.
+func (en *entry) clearUnconfirmed(obs *situations.Observation) {
+	if l := en.unconfirmed; l != nil && obs.At.After(l.At) {
+		row, _ := decide.RowOf(obs, en.target.Queue)
+		if value, ok := decide.SampledValue(&row, leverChange(l.Changes).Attr); ok && value != leverChange(l.Changes).After {
+			en.unconfirmed = nil
+		}
+	}
+}
+
+// pruneLowered drops the lowerings that a sample no longer shows, and reports whether any changed.
+func (en *entry) pruneLowered(row *situations.Row, at time.Time) (changed bool) {
+	for _, l := range slices.Clone(en.progress.Lowered) {
+		value, ok := decide.SampledValue(row, leverChange(l.Changes).Attr)
+		switch {
+		case !ok, en.running() && (en.mustPutBack || !l.Back.IsZero()): // no value, or the lowering is being undone right now; a running move does not matter
+			continue
+		case value == leverChange(l.Changes).After:
+			if l.Back.IsZero() || !at.After(l.Back) {
+				continue
+			}
+			en.loweringOf(l.Action).Back = time.Time{} // the attempt to put it back had no effect
+		case !l.Back.IsZero() && value == leverChange(l.Changes).Before:
+			en.rewindTo(l.Action) // the attempt worked, and only its reply was lost
+		default: // a person or another program changed the value
+			en.progress.Lowered = slices.DeleteFunc(en.progress.Lowered, func(x Lowered) bool { return x.Action == l.Action })
+		}
+		changed = true
+	}
+	return changed
+}
+
+// shortageOf finds the first reason to undo a lowering of the intent.
+func (e *Engine) shortageOf(en *entry, row *situations.Row, obs *situations.Observation) decide.Shortage {
+	if reason := e.spared(&en.intent); reason != "" && len(en.progress.Lowered) > 0 {
+		return decide.Shortage{Reason: reason, Urgent: true}
+	}
+	for _, l := range en.progress.Lowered {
+		if s := decide.ShortageAfter(&en.intent, l.Action, l.Changes, row, obs, e.opt.V6); s.Reason != "" {
+			return s
+		}
+	}
+	return decide.Shortage{}
+}
+
+// leverChange returns the change of the lever itself. A change of CLWLUSEQ may follow it.
+func leverChange(changes []decide.Change) decide.Change { return changes[0] }
+
+// putBack undoes a lowering because the other instances cannot take the messages. The intent returns
+// to that action, which is decided again on every sample.
+func (e *executor) putBack(s *step) {
+	e.mu.Lock()
+	l, why := s.entry.progress.Lowered[0], cmp.Or(s.entry.outage.Reason, decide.NoOtherInstance)
+	s.decision = decide.Decision{Kind: decide.KindRaising, Owner: s.action().ClaimKey(s.entry.intent.Key).Situation}
+	for _, c := range l.Changes {
+		s.decision.Changes = append(s.decision.Changes, decide.Change{Attr: c.Attr, Before: c.After, After: c.Before, Base: c.Base})
+		s.decision.Release = append(s.decision.Release, c.Attr)
+	}
+	e.mu.Unlock()
+	if err := e.beginAttempt(s, flightOf(s), func() { e.own.beginClaims(s) }); err != nil {
+		return // unreachable: beginAttempt does not fail for a raising
+	}
+	_, err := e.apply(s) // a raising is never withdrawn
+	if err != nil {
+		e.mu.Lock()
+		s.entry.loweringOf(s.index).Back = time.Now().UTC()
+		e.mu.Unlock()
+	}
+	e.finishAttempt(s, attemptResult{err: err, reason: why, onFinish: func() { s.entry.rewindTo(s.index) }})
+}
+
+// rewindTo rewinds an intent to a lowering that was undone. The lowering is held, and decided again
+// on every sample. The lock is held.
+func (en *entry) rewindTo(index int) {
+	en.progress.Lowered = slices.DeleteFunc(en.progress.Lowered, func(l Lowered) bool { return l.Action == index })
+	en.mustPutBack = len(en.progress.Lowered) > 0
+	en.outage = decide.ShortageTimer{}
+	en.progress.Next = min(en.progress.Next, index)
+	en.progress.Attempt, en.progress.Tries, en.progress.Flight, en.reportedHolds, en.failure = 0, 0, nil, "", ""
+	en.retryAt, en.move = time.Time{}, moveHistory{}
+}

@@ -1,0 +1,215 @@
+package actions
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/situations"
+)
+
+// peersTimeout limits the total time of the two requests to the peers about one lowering.
+const peersTimeout = 5 * time.Second
+
+// agreeWithPeers publishes a lowering and finds its witnesses. If it returns false, the intent waits
+// for the next sample. A lowering that affects several instances needs witnesses for each of them.
+func (e *executor) agreeWithPeers(s *step) bool {
+	lever := s.lever(e.opt.V6)
+	if s.decision.Kind != decide.KindLowering || e.opt.Peers == nil || decide.IsQueuePriority(lever) {
+		return true
+	}
+	if e.peerSlots != nil {
+		if !acquire(e.workCtx, e.peerSlots) {
+			return false
+		}
+		defer func() { <-e.peerSlots }()
+		e.mu.Lock()
+		wanted := e.stillWanted(s) // the wait may have been long
+		e.mu.Unlock()
+		if !wanted {
+			return false
+		}
+	}
+	ctx, cancel := context.WithTimeout(e.workCtx, peersTimeout)
+	defer cancel()
+	e.mu.Lock()
+	qmid, rows, guarded := e.guards.qmid(), e.guards.affectedInstances(s), e.guards.guardedInstances(s, lever)
+	published := e.guards.published.isPlanned(s.target.Target)
+	e.mu.Unlock()
+
+	result, why := decide.PeersAllow, ""
+	if !published {
+		// This first request is only a precheck. A daemon that cannot lower anyway should not publish,
+		// because it would stop being a witness for the others.
+		result, why = e.askPeers(ctx, s, guarded, qmid)
+	}
+	if result <= decide.PeersWait && !e.opt.Observe {
+		e.mu.Lock()
+		e.guards.published.publish(s.target.Target, rows)
+		e.mu.Unlock()
+		result, why = e.askPeers(ctx, s, guarded, qmid)
+	}
+	if result != decide.PeersAllow {
+		e.waitForPeers(s, result, why)
+	}
+	return result == decide.PeersAllow
+}
+
+// askPeers queries the peers, and returns the strictest decision among the given instances.
+func (e *executor) askPeers(ctx context.Context, s *step, rows []*situations.Row, qmid string) (result decide.PeerResult, why string) {
+	if len(rows) == 0 {
+		return decide.PeersAllow, ""
+	}
+	if qmid == "" {
+		return decide.PeersWithdraw, "the QMID of this queue manager is not known"
+	}
+	queue := "" // one request for all queues: there may be thousands
+	if len(rows) == 1 {
+		queue = rows[0].Queue
+	}
+	reply, err := e.opt.Peers.Look(ctx, queue)
+	if err != nil {
+		return decide.PeersWithdraw, "the peers cannot be asked: " + err.Error()
+	}
+	answers := decide.SplitByQueue(&reply, rows, queue)
+	q := decide.WitnessQuery{QMID: qmid, Lever: s.lever(e.opt.V6), ServedOnly: s.entry.intent.Version >= 2}
+	for _, row := range rows {
+		q.Row, q.Need = row, decide.RequiredInstances(s.action(), &s.entry.intent.Guard, row, q.Lever)
+		if rowResult, reason := decide.ByWitnesses(&q, answers[row.Queue]); rowResult > result {
+			result, why = rowResult, reason
+		}
+	}
+	return result, why
+}
+
+// waitForPeers delays a step until the next sample. It writes a journal line if the code of the hold
+// has changed.
+func (e *executor) waitForPeers(s *step, result decide.PeerResult, why string) {
+	code := HoldPeers
+	if result == decide.PeersTooFew {
+		code = HoldLastInstance
+	}
+	e.mu.Lock()
+	if result != decide.PeersWait {
+		e.guards.unpublish(s.target.Target)
+	}
+	s.entry.setHolds([]Hold{{Code: code, Text: why}}, time.Now())
+	s.entry.peersRefusedSample = e.guards.view.sampleCount
+	e.guards.refund(s)
+	isNew := s.entry.reportedHolds != string(code)
+	s.entry.reportedHolds = string(code)
+	e.mu.Unlock()
+	if isNew {
+		e.journalHeld(s, why)
+	}
+}
+
+// publication is a lowering that the peers can see. While it exists, this daemon is not a witness for
+// the affected queues.
+type publication struct {
+	queues  map[string]bool
+	all     bool // every queue; set after a restart for a target that is not a queue
+	planned bool // the change is planned or under way
+	// An attempted change stays published until both conditions are met.
+	until       time.Time // this time has passed, so that the repositories know of the change
+	sampleAfter time.Time // a good sample began after this time, and shows the result
+}
+
+// publications maps each target to its publication. The engine's lock guards it.
+type publications map[Target]*publication
+
+// newPublications publishes the lowerings that were under way when the daemon ended.
+// The queue manager may still carry them out.
+func newPublications(stored []StoredIntent, now time.Time) publications {
+	ps := publications{}
+	for i := range stored {
+		in, flight := &stored[i].Intent, stored[i].Progress.Flight
+		t := decide.TargetOf(in)
+		if flight == nil || flight.Kind != decide.KindLowering || flight.Index >= len(in.Actions) {
+			continue
+		}
+		if !decide.IsQueuePriority(decide.LeverOn(t, &in.Actions[flight.Index], flight.Changes, false)) {
+			until := now.Add(in.Interval)
+			ps[t] = &publication{queues: map[string]bool{}, all: t.Item().Group != situations.GroupQueue, until: until, sampleAfter: until}
+			if !ps[t].all {
+				ps[t].queues[t.Queue] = true
+			}
+		}
+	}
+	return ps
+}
+
+func (ps publications) isPlanned(t Target) bool { return ps[t] != nil && ps[t].planned }
+
+// publish announces to the peers that lowering a target will take these instances out of the
+// balancing.
+func (ps publications) publish(t Target, rows []*situations.Row) {
+	p := ps[t]
+	if p == nil {
+		p = &publication{queues: map[string]bool{}}
+		ps[t] = p
+	}
+	p.planned = true
+	for _, row := range rows {
+		p.queues[row.Queue] = true
+	}
+}
+
+// recordAttempt records the end of an attempt to lower a target. A command without a reply may still wait
+// in the queue manager, so only a sample that begins an interval later shows its result.
+func (ps publications) recordAttempt(t Target, now time.Time, interval time.Duration, confirmed bool) {
+	if !ps.isPlanned(t) {
+		return
+	}
+	p := ps[t]
+	p.planned, p.until, p.sampleAfter = false, now.Add(interval), now
+	if !confirmed {
+		p.sampleAfter = p.until
+	}
+}
+
+// withdraw cancels the plan to lower a target. An earlier attempt stays published until a sample shows
+// its result.
+func (ps publications) withdraw(t Target) {
+	if p := ps[t]; p != nil {
+		if p.planned = false; p.until.IsZero() {
+			delete(ps, t)
+		}
+	}
+}
+
+// obsolete reports whether the publication is no longer needed, given the last successful sample.
+func (p *publication) obsolete(now time.Time, good *situations.Observation) bool {
+	return !p.planned && now.After(p.until) && good != nil && good.At.After(p.sampleAfter)
+}
+
+// Publishing lists the lowerings that this daemon plans, and the attempted lowerings whose result no
+// sample has shown yet. The peers read the list in this daemon's status.
+func (e *Engine) Publishing() []PeerIntent {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.publishedIntents()
+}
+
+func (st *state) publishedIntents() []PeerIntent {
+	now := time.Now()
+	var out []PeerIntent
+	for t, p := range st.guards.published {
+		if p.obsolete(now, st.guards.view.lastGood) {
+			delete(st.guards.published, t)
+			continue
+		}
+		if good := st.guards.view.lastGood; p.all && good != nil {
+			for i := range good.Rows {
+				p.queues[good.Rows[i].Queue] = true
+			}
+		}
+		for queue := range p.queues {
+			out = append(out, PeerIntent{QMgr: st.opt.QMgr, QMID: st.guards.qmid(), Queue: queue})
+		}
+	}
+	slices.SortFunc(out, func(a, b PeerIntent) int { return strings.Compare(a.Queue, b.Queue) })
+	return slices.Compact(out)
+}

@@ -1,0 +1,130 @@
+package actions
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/actions/program"
+	"github.com/situationd/situationd/situations"
+)
+
+var (
+	_ situations.StateStore = (*DB)(nil)
+	_ situations.Sink       = (*Engine)(nil)
+	_ Store                 = (*DB)(nil)
+	_ notify.Store          = (*DB)(nil)
+	_ Programs              = (*program.Runner)(nil)
+	_ Recorder              = (*journal.Journal)(nil)
+)
+
+func openTestDB(t *testing.T, path string) *DB {
+	t.Helper()
+	db, err := OpenDB(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { db.Close() })
+	return db
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func storedIntentNamed(id string, at time.Time) situations.Intent {
+	return situations.Intent{
+		ID: id, Key: situations.Key{Situation: "S", QMgr: "QM2", Queue: "DCQ1"}, Edge: situations.EdgeOpen, At: at,
+		Interval: time.Second,
+		Actions: []situations.Action{
+			{Verb: situations.VerbPut, Value: disabled, Claim: true, ClaimName: "Q"},
+			{Verb: situations.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}, Timeout: time.Minute},
+		},
+		Row: situations.Row{Queue: "DCQ1", Clusters: []string{"C1"}, Env: situations.Attributes{QUEUE: "DCQ1", CURDEPTH: 7}},
+	}
+}
+
+const (
+	open   = situations.EdgeOpen
+	closed = situations.EdgeClear
+)
+
+func put(value string) situations.Action {
+	return situations.Action{Verb: situations.VerbPut, Value: value}
+}
+
+func claimed(a situations.Action) situations.Action {
+	a.Claim = true
+	return a
+}
+
+func last(a situations.Action) situations.Action {
+	a.AllowLast = true
+	return a
+}
+
+// availability makes the actions of the short form: idle and read share a claim.
+func availability(name string, a situations.Action) situations.Action {
+	a.Claim, a.ClaimName = true, name
+	if a.Verb == situations.VerbRevert {
+		a.Claim = false
+	}
+	return a
+}
+
+var (
+	revert     = situations.Action{Verb: situations.VerbRevert}
+	moving     = situations.Action{Verb: situations.VerbRedistribute}
+	script     = situations.Action{Verb: situations.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}}
+	event      = situations.Action{Verb: situations.VerbEvent, Value: "nobody reads ${QUEUE}"}
+	priority   = func(v string) situations.Action { return situations.Action{Verb: situations.VerbPriority, Value: v} }
+	rank       = func(v string) situations.Action { return situations.Action{Verb: situations.VerbRank, Value: v} }
+	disableAll = []situations.Action{put(disabled), moving}
+)
+
+// bubble runs a test in a synctest bubble with a world whose engine runs.
+func bubble(t *testing.T, set func(*world), test func(*testing.T, *world)) {
+	t.Helper()
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		if set != nil {
+			set(w)
+		}
+		w.run()
+		test(t, w)
+		w.end()
+	})
+}
+
+// revertNow asks for everything back and lets samples come until it is done.
+func revertNow(t *testing.T, w *world, by string) {
+	t.Helper()
+	done := make(chan error, 1)
+	go func() {
+		_, err := w.engine.Revert(context.Background(), by, "")
+		done <- err
+	}()
+	synctest.Wait()
+	w.pass(2)
+	select {
+	case err := <-done:
+		must(t, err)
+	default:
+		t.Fatal("it does not come back")
+	}
+}
+
+// suspendIn returns the attribute for SUSPEND in one cluster.
+func suspendIn(cluster string) string { return situations.AttrSuspend + "(" + cluster + ")" }
+
+var (
+	theChannel = situations.ChannelItem("TO.QM2").String()
+	theManager = situations.QMgrItem("QM2").String()
+)

@@ -1,0 +1,238 @@
+package actions
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/situations"
+)
+
+// countAttempt counts one more attempt of an action.
+func (en *entry) countAttempt(index int) {
+	p := &en.progress
+	for len(p.Begun) <= index {
+		p.Begun = append(p.Begun, 0)
+	}
+	if index == p.Next { // earlier versions stored only Attempt
+		p.Begun[index] = max(p.Begun[index], p.Attempt)
+	}
+	p.Begun[index]++
+	p.Attempt = p.Begun[index]
+}
+
+// uncountAttempt cancels the count of an attempt that could not be recorded.
+func (en *entry) uncountAttempt(index int) {
+	p := &en.progress
+	p.Begun[index]--
+	p.Attempt = p.Begun[index]
+}
+
+// nextAttempt returns the number of an action's next attempt.
+func (en *entry) nextAttempt(index int) int {
+	p := &en.progress
+	begun := 0
+	if index < len(p.Begun) {
+		begun = p.Begun[index]
+	}
+	if index == p.Next {
+		begun = max(begun, p.Attempt)
+	}
+	return begun + 1
+}
+
+// notStarted reports whether no attempt has started.
+func (en *entry) notStarted() bool { return en.progress.Next == 0 && en.progress.Attempt == 0 }
+
+func cloneProgress(p Progress) Progress {
+	p.Lowered = append([]Lowered(nil), p.Lowered...)
+	p.Begun, p.Landings = slices.Clone(p.Begun), slices.Clone(p.Landings)
+	if p.Flight != nil {
+		f := *p.Flight
+		p.Flight = &f
+	}
+	return p
+}
+
+// entry is an intent in the outbox. The engine's lock guards it. Progress is stored; all other
+// fields begin anew after a restart.
+type entry struct {
+	intent   situations.Intent // the actions, and the edge that triggered them
+	keyMu    sync.Mutex        // held in addition to the engine's lock while intent.Key changes
+	seq      uint64            // order of arrival
+	target   Target
+	progress Progress // stored with the intent
+
+	state         entryState
+	endReason     string            // why it was superseded
+	interruptible interruptibleWork // the current step, if it can be interrupted
+	removed       chan struct{}     // closed when the entry is removed; nil if no caller waits for that
+
+	// The next step waits until all of these conditions are met:
+	afterSample        uint64    // wait for a sample with a higher number; initially the sample that created the intent
+	peersRefusedSample uint64    // wait for a sample with a higher number, because the peers refused a lowering
+	freshAfter         time.Time // wait for a sample that began later; set after a program ran or the connection was lost
+	retryAt            time.Time
+	moveNotBefore      time.Time // delays only redistribute; see propagationWait
+
+	// The current action:
+	dueSince        time.Time // when the action became due, if that was after the edge; see skipIfOtherActs
+	holds           []Hold
+	unexpectedHolds unexpectedHolds
+	reportedHolds   string // codes of the last "blocked" line in the journal
+	failure         string // error of the last attempt, blank after a success
+	// unconfirmed is the last attempt to lower, if it reported an error but may still have taken
+	// effect.
+	unconfirmed *Lowered
+
+	// After the actions:
+	outage               decide.ShortageTimer
+	mustPutBack          bool // the last-instance guard has decided to undo progress.Lowered
+	move                 moveHistory
+	transitCheckedSample uint64 // number of the sample at which the messages in transit were last checked
+}
+
+// moveHistory stores the result of the last run, so that a queue with only unmovable messages is not
+// searched at every sample.
+type moveHistory struct {
+	hasRun          bool
+	last            Moved
+	conditions      moveConditions // from the last sample that was checked
+	idleRuns        int            // runs in a row that moved nothing
+	lockedSince     time.Time      // since when runs have found only uncommitted messages
+	due             time.Time
+	endedAt         time.Time // end of the last run
+	reportedOutcome Outcome   // the last outcome in the journal
+}
+
+// moveConditions summarizes the waiting messages of a queue and their possible targets, as one sample
+// shows them.
+type moveConditions struct {
+	valid              bool
+	depth, uncommitted int
+	definition         string // the attributes that allow or forbid moving
+	ready, readers     int    // other instances that could be chosen, and their readers
+}
+
+// justifiesRun reports whether the change since the previous sample makes another run worth trying. If
+// nothingMoved is set, the last run could move nothing, and every change counts.
+func (c moveConditions) justifiesRun(previous moveConditions, nothingMoved bool) bool {
+	switch {
+	case !previous.valid:
+		return false
+	case c.ready > previous.ready || c.readers > previous.readers || c.definition != previous.definition:
+		return true
+	default:
+		return nothingMoved && c != previous
+	}
+}
+
+func (en *entry) action() *situations.Action {
+	if en.progress.Next >= len(en.intent.Actions) {
+		return nil
+	}
+	return &en.intent.Actions[en.progress.Next]
+}
+
+// watchingMoveIndex returns the index of a redistribute action that has run and keeps watching the
+// queue, or -1.
+func (en *entry) watchingMoveIndex() int {
+	if en.isManualRun() || en.progress.Cancelled != "" {
+		return -1
+	}
+	for i := range min(en.progress.Next, len(en.intent.Actions)) {
+		if a := &en.intent.Actions[i]; a.Verb == situations.VerbRedistribute && !a.Never {
+			return i
+		}
+	}
+	return -1
+}
+
+// finished reports whether the intent has nothing left to do or to watch.
+func (en *entry) finished() bool {
+	return en.progress.Next >= len(en.intent.Actions) && en.watchingMoveIndex() < 0 && len(en.progress.Lowered) == 0 && len(en.progress.Landings) == 0
+}
+
+// busy reports whether an action of the intent is running or still to be done.
+func (en *entry) busy() bool { return en.running() || en.progress.Next < len(en.intent.Actions) }
+
+// opposes reports whether a newer intent sets an attribute to another value than this one. The newer
+// intent then wins.
+func (en *entry) opposes(newer *situations.Intent) bool {
+	for i := range en.intent.Actions {
+		if !en.actionInEffect(i) {
+			continue
+		}
+		for j := range newer.Actions {
+			if en.intent.Actions[i].Opposes(&newer.Actions[j]) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// actionInEffect reports whether an action still matters: it is not done yet, its lowering is in
+// force, or the intent still moves messages.
+func (en *entry) actionInEffect(i int) bool {
+	if i >= en.progress.Next || en.watchingMoveIndex() >= 0 {
+		return true
+	}
+	for _, l := range en.progress.Lowered {
+		if l.Action == i {
+			return true
+		}
+	}
+	return false
+}
+
+// inherit takes over the lowerings and the state of moves from an older intent of the same situation.
+func (en *entry) inherit(old *entry) {
+	for _, l := range old.progress.Lowered {
+		if l.Action < len(en.intent.Actions) && l.Action < len(old.intent.Actions) &&
+			en.intent.Actions[l.Action].Verb == old.intent.Actions[l.Action].Verb &&
+			en.intent.Actions[l.Action].Value == old.intent.Actions[l.Action].Value {
+			en.progress.Lowered = append(en.progress.Lowered, l)
+		}
+	}
+	en.progress.Moved += old.progress.Moved
+	en.progress.Cancelled = old.progress.Cancelled
+}
+
+// id returns the journal's ID of an action. All its attempts share it.
+func (en *entry) id(index int) string { return fmt.Sprintf("%s.%d", en.intent.ID, index) }
+
+const (
+	backoffFirst = time.Second
+	backoffMax   = time.Minute
+)
+
+// backoff returns the wait after the given number of failures in a row.
+func backoff(a *situations.Action, tries int) time.Duration {
+	if a.Retry > 0 {
+		return a.Retry
+	}
+	d := backoffFirst
+	for i := 1; i < tries && d < backoffMax; i++ {
+		d *= 2
+	}
+	return min(d, backoffMax)
+}
+
+// key returns the intent's key. It is safe to call without the engine's lock.
+func (en *entry) key() situations.Key {
+	en.keyMu.Lock()
+	defer en.keyMu.Unlock()
+	return en.intent.Key
+}
+
+// advance moves on to the intent's next action. The lock is held.
+func (en *entry) advance() {
+	en.progress.Next++
+	en.progress.Attempt, en.progress.Tries, en.progress.Flight = 0, 0, nil
+	en.setHolds(nil, time.Time{})
+	en.reportedHolds, en.failure, en.unconfirmed = "", "", nil
+	en.retryAt = time.Time{}
+}

@@ -1,0 +1,176 @@
+package actions
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/situations"
+)
+
+// reasonCauseGone is the Reason in the intents that restoreIfCauseGone makes.
+const reasonCauseGone = "the cause of the recorded lowering is gone"
+
+// causeOf returns whether the given rule's reason for a lowering still exists. The lock is held.
+func (st *state) causeOf(out *Out, rule string) situations.Cause {
+	if c, ok := st.opt.Items.(Causes); ok {
+		return c.Cause(rule, out.Target.Queue, out.Attr, out.After)
+	}
+	return situations.Cause{}
+}
+
+// restoreIfCauseGone restores the recorded values of a target whose cause is gone. Usually a rule's
+// clear edge does that first. But that edge never comes after a takeover, a loss of the state, or a
+// change of the rules, so this check runs on every sample. Without records it restores only the values of rules
+// that have begun to observe. The lock is held.
+func (e *reconciler) restoreIfCauseGone(tg *target, obs *situations.Observation) {
+	k := &e.own.cache
+	if !e.ownsRecords() || e.opt.Observe || e.opt.Manual || !tg.comparedAt.Equal(obs.At) || !e.own.owns(tg.Target) {
+		return
+	}
+	var due []Out
+	claims, lowered := e.own.copyOf(tg.Target)
+	for _, s := range decide.MergeChangedValues(claims, lowered) {
+		applies := k.role.Acting && !s.Program || e.causeOf(&s.Out, s.Situation).Observes
+		if applies && s.Record != RecordMissing && e.causeIsGone(&s) {
+			due = append(due, s.Out)
+		}
+	}
+	for _, en := range tg.entries {
+		if en.intent.Reason == reasonCauseGone && len(due) == 0 && en.live() && en.busy() {
+			e.outbox.supersede(en, "a rule wants the lowering again")
+		}
+	}
+	if len(due) == 0 || slices.ContainsFunc(tg.entries, (*entry).willChange) || decide.HoldBlocks(e.guards.holdOn(tg.Queue, time.Now()), decide.KindRaising) {
+		return
+	}
+	cause := e.causeOf(&due[0], due[0].Situation)
+	owner := cmp.Or(cause.Claim, due[0].Situation)
+	for i := range due {
+		e.own.claims.Drop(tg.Target, due[i].Attr)
+		e.own.claimExisting(&due[i], owner)
+	}
+	in := situations.Intent{
+		ID:   fmt.Sprintf("%s:%s:restore:%d.1", tg.QMgr, tg.Queue, obs.At.UnixNano()),
+		Key:  situations.Key{Situation: due[0].Situation, QMgr: tg.QMgr, Queue: tg.Queue},
+		Edge: situations.EdgeClear, At: obs.At.UTC(), Reason: reasonCauseGone, Row: situations.Row{Queue: tg.Queue},
+		Actions: []situations.Action{{Verb: situations.VerbRevert, ClaimName: owner}},
+		// This intent has no rule to take an interval from. This value makes the current sample count
+		// as fresh, however long it took.
+		Interval: time.Since(obs.At),
+	}
+	if cause.Observes {
+		in.Reason = situations.ReasonObserves
+	}
+	e.outbox.unsavedIntents = append(e.outbox.unsavedIntents, in)
+	e.outbox.add(&entry{intent: in, afterSample: e.guards.view.sampleCount - 1})
+}
+
+// causeIsGone reports whether a value is no longer wanted by the rule that lowered it, nor by any
+// holder of its claim. Open rules that want an adopted value become its holders, because a record
+// names only one rule.
+func (e *reconciler) causeIsGone(s *Standing) bool {
+	cause := e.causeOf(&s.Out, s.Situation)
+	if s.Restored {
+		for _, holder := range cause.Holders {
+			e.own.claimExisting(&s.Out, holder)
+		}
+	}
+	return cause.Gone && !slices.ContainsFunc(s.Rules, func(rule string) bool { return !e.causeOf(&s.Out, rule).Gone })
+}
+
+// willChange reports whether the intent still has to set or restore an attribute.
+func (en *entry) willChange() bool {
+	if en.progress.Flight != nil && len(en.progress.Flight.Changes) > 0 {
+		return true
+	}
+	rest := en.intent.Actions[min(en.progress.Next, len(en.intent.Actions)):]
+	return en.live() && slices.ContainsFunc(rest, func(a situations.Action) bool { return decide.AltersAttributes(&a) })
+}
+
+// redoAfterDeployment makes the rules lower a queue again after a deployment has undone their lowering. The values
+// of the deployment become the ones to restore. byAutomation is set if the change is known not to be a person's.
+// The lock is held.
+func (e *reconciler) redoAfterDeployment(tg *target, row *situations.Row, byAutomation func(*Claim) bool) {
+	if e.opt.Redo == nil {
+		return
+	}
+	claims := e.own.claims.On(tg.Target)
+	values := make(map[string]string, len(claims))
+	for _, cl := range claims {
+		value, ok := decide.SampledValue(row, cl.Attr)
+		if !ok {
+			return
+		}
+		values[cl.Attr] = value
+	}
+	changed := func(cl *Claim) bool { return values[cl.Attr] != cl.Set && !cl.Doubt }
+	recreated := slices.ContainsFunc(claims, func(cl *Claim) bool { return cl.Created != "" && row.Created != "" && cl.Created != row.Created })
+	automated := slices.ContainsFunc(claims, func(cl *Claim) bool { return changed(cl) && !cl.Foreign && byAutomation(cl) })
+	undone := slices.ContainsFunc(claims, changed) && (recreated || automated || e.bothAreBack(tg.Target, values))
+	// The request to the rule is not stored, so a daemon that has restarted repeats it.
+	pending := tg.comparedAt.IsZero() && slices.ContainsFunc(claims, func(cl *Claim) bool { return cl.Undone })
+	if (undone || pending) && e.askToRedo(tg, claims) && undone {
+		e.log.Info("a deployment has undone a lowering; the rule lowers the queue again", "queue", tg.Queue)
+		for _, cl := range claims {
+			if recreated || changed(cl) { // any other value is still the daemon's
+				e.own.claims.Restart(cl, values[cl.Attr])
+				e.own.lowerings.Drop(tg.Target, cl.Attr)
+			}
+		}
+	}
+	for _, cl := range claims {
+		e.own.claims.SetCreated(tg.Target, cl.Attr, row.Created)
+	}
+}
+
+// bothAreBack reports whether CLWLPRTY and CLWLUSEQ have both lost the daemon's values, as after DEFINE REPLACE. A
+// person who restores an instance sets only the priority. A higher priority than the original one is back, too.
+func (e *reconciler) bothAreBack(t Target, values map[string]string) bool {
+	priority, useQ := e.own.claims.Get(t, situations.AttrPriority), e.own.claims.Get(t, decide.AttrUseQ)
+	return priority != nil && useQ != nil && values[decide.AttrUseQ] == useQ.Baseline &&
+		decide.DirectionOf(situations.AttrPriority, priority.Baseline, values[situations.AttrPriority]) != decide.Down
+}
+
+// askToRedo asks the holders of the claims to act again, and reports whether one of them will.
+func (e *reconciler) askToRedo(tg *target, claims []*Claim) (accepted bool) {
+	for _, cl := range claims {
+		for _, h := range cl.Holders {
+			accepted = e.opt.Redo(h.Owner, tg.Queue) || accepted
+		}
+	}
+	return accepted
+}
+
+// isAutomated reports whether something other than a person has changed a claimed value. There are two such cases:
+// the queue manager restarted and its startup scripts set the usual values, or automation changed the queue.
+func (e *reconciler) isAutomated(tg *target, cl *Claim, obs *situations.Observation) bool {
+	restarted := obs.Started.After(tg.comparedAt)
+	for _, h := range cl.Holders {
+		restarted = restarted && obs.Started.After(h.Since) // a restart cannot have undone a value that was set after it
+	}
+	return restarted || e.guards.changedByAutomation[tg.Queue]
+}
+
+// reapply runs a rule again if automation has undone its value. Unlike redoAfterDeployment it serves all rules,
+// and keeps the original value.
+func (e *Engine) reapply(tg *target, attr, value string, obs *situations.Observation) {
+	cl := e.own.claims.Get(tg.Target, attr)
+	if e.opt.Reapply == nil || cl == nil || cl.Foreign || cl.Doubt || value == cl.Set || !e.reconciler.isAutomated(tg, cl, obs) {
+		return
+	}
+	for _, h := range cl.Holders {
+		e.opt.Reapply(h.Owner, tg.Queue)
+	}
+	e.own.claims.CompareWithSample(tg.Target, attr, value, true)
+}
+
+// Automated records, for each recently changed queue, whether automation made the last change. Call
+// it before passing the sample that shows these changes to Observe.
+func (e *Engine) Automated(queues map[string]bool) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.guards.changedByAutomation = queues
+}

@@ -1,0 +1,71 @@
+package actions
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+)
+
+// reconciled passes a sample with the keeper's records to a daemon that acts in the given term.
+// If the inquiry is refused, the sample has no records.
+func (w *world) reconciled(k *fakeKeeper, term int, refused bool) {
+	w.sleep(w.interval)
+	obs, records := w.observation(), &Records{Partial: refused}
+	k.mu.Lock()
+	if !refused {
+		records.Lowered = slices.Clone(k.records[here])
+	}
+	k.mu.Unlock()
+	w.engine.Reconcile(obs, records, Role{Acting: true, Term: term})
+	w.engine.Observe(obs)
+	synctest.Wait()
+}
+
+// While this daemon was away, another one restored the queue and deleted the record. A person
+// then disabled the queue.
+func TestReconcile_RecordVanishedBeforeATakeover_TheValueStays(t *testing.T) {
+	for name, refused := range map[string]bool{"records read at once": false, "first inquiry refused": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				keeper := &fakeKeeper{records: map[Target][]Out{}}
+				w := newWorld(t)
+				w.opt.Keeper = keeper
+				w.run()
+				w.reconciled(keeper, 1, false)
+				w.tick(w.intent("S", open, claimed(put(disabled))))
+				w.reconciled(keeper, 1, false)
+				w.want(attrPut, disabled)
+
+				must(t, keeper.Keep(t.Context(), here, nil))
+				w.reconciled(keeper, 2, refused)
+				w.reconciled(keeper, 2, false)
+				w.tick(w.intent("S", closed, revert))
+				w.reconciled(keeper, 2, false)
+				w.want(attrPut, disabled)
+				if problems := w.engine.RecordProblems(); len(problems) != 1 {
+					t.Errorf("problems %+v", problems)
+				}
+				w.end()
+			})
+		})
+	}
+}
+
+// A record whose value a person has changed is deleted.
+func TestReconcile_RecordOfAnotherDaemon_IsAdoptedOnlyWhileItIsTrue(t *testing.T) {
+	for value, want := range map[string]int{"0": 1, "3": 0} {
+		synctest.Test(t, func(t *testing.T) {
+			keeper := &fakeKeeper{records: map[Target][]Out{here: {{Target: here, Attr: attrPriority, Before: "5", After: "0", Situation: "S"}}}}
+			w := newWorld(t)
+			w.opt.Keeper = keeper
+			w.person(attrPriority, value)
+			w.run()
+			w.sleep(w.interval)
+			adopted := w.engine.Reconcile(w.observation(), &Records{Lowered: slices.Clone(keeper.records[here])}, Role{Acting: true, Term: 1})
+			w.end()
+			if len(adopted) != want || len(keeper.records) != want {
+				t.Errorf("CLWLPRTY(%s): adopted %v, records %v", value, adopted, keeper.records)
+			}
+		})
+	}
+}
