@@ -10,35 +10,33 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// TestCrashAtEveryEffect kills a daemon at each thing it does to the world, one
-// by one: each transaction, each line of the journal, each command. It has a
-// journal and a state of its own on disk. After the restart the queue is as the
-// rule says, nothing is claimed or lowered without a reason, and the journal
-// tells of every attempt how it ended.
+// TestCrashAtEveryEffect kills the daemon at each of its side effects in turn: each transaction, journal line
+// and command. The journal and the state are on disk. After the restart the queue must match the rule, no claim
+// or lowering may be left over, and the journal must have a result for every attempt.
 func TestCrashAtEveryEffect(t *testing.T) {
 	t.Parallel()
-	killAtEach(t, 15, crashAt)
+	killAtEach(t, 15, crashQueueAt)
 }
 
-// killAtEach runs a life in which the daemon is killed at its n-th effect, for
-// every n until it comes through, and wants at least so many of them.
-func killAtEach(t *testing.T, least int, life func(t *testing.T, n int) (killed bool)) {
+// killAtEach runs a scenario for n = 1, 2, ... until the daemon survives. The scenario kills the daemon at its
+// n-th side effect. The test fails if there are fewer than least crash points.
+func killAtEach(t *testing.T, least int, scenario func(t *testing.T, n int) (killed bool)) {
 	t.Helper()
 	points := 0
 	for killed := true; killed; points++ {
 		killed = false
 		t.Run(fmt.Sprint(points+1), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { killed = life(t, points+1) })
+			synctest.Test(t, func(t *testing.T) { killed = scenario(t, points+1) })
 		})
 	}
-	if points--; points < least { // the last life was whole
+	if points--; points < least { // the last run had no crash
 		t.Errorf("only %d points to crash at", points)
 	}
 	t.Logf("killed at %d points", points)
 }
 
-// toDisk gives a world a state and a journal on disk.
-func (w *world) toDisk(dir string) {
+// openFiles makes the world use a state file and a journal in dir.
+func (w *world) openFiles(dir string) {
 	w.t.Helper()
 	var err error
 	w.db, err = OpenDB(filepath.Join(dir, "state.db"))
@@ -47,21 +45,21 @@ func (w *world) toDisk(dir string) {
 	must(w.t, err)
 }
 
-func (w *world) offDisk() {
+func (w *world) closeFiles() {
 	w.t.Helper()
 	must(w.t, w.db.Close())
 	must(w.t, w.file.Close())
 }
 
-// diskJournal is the journal on disk, behind a gate, and remembers its lines.
+// diskJournal writes to a journal file until the daemon crashes. It also keeps the lines in memory.
 type diskJournal struct {
 	file *journal.Journal
 	mem  *memJournal
-	g    *gate
+	g    *crashSwitch
 }
 
 func (j diskJournal) Append(e journal.Entry, sync bool) error {
-	if err := j.g.pass(); err != nil {
+	if err := j.g.check(); err != nil {
 		return err
 	}
 	if err := j.file.Append(e, sync); err != nil {
@@ -74,16 +72,16 @@ func (j diskJournal) Ready() bool { return j.file.Ready() }
 
 func (j diskJournal) Ends() map[string]journal.Result { return j.file.Ends() }
 
-func crashAt(t *testing.T, n int) bool {
+func crashQueueAt(t *testing.T, n int) bool {
 	w := newWorld(t)
 	dir := t.TempDir()
-	w.toDisk(dir)
-	defer w.offDisk()
+	w.openFiles(dir)
+	defer w.closeFiles()
 	w.run()
 	w.depth = 30
-	w.gate.set(n)
-	w.send(w.intent("Q", open, claimed(put(disabled)), moving, script))
-	lowering := w.survive(6)
+	w.crasher.crashAt(n)
+	w.send(w.intent("Q", open, claimed(put(disabled)), moveAction, script))
+	lowering := w.runWithRestarts(6)
 	w.want(attrPut, disabled)
 	if w.depth != 0 || w.programs.count() == 0 || w.programs.count() > 2 {
 		t.Errorf("depth %d, %d programs", w.depth, w.programs.count())
@@ -93,26 +91,27 @@ func crashAt(t *testing.T, n int) bool {
 	}
 	w.readers = 1
 	w.send(w.intent("Q", closed, revert))
-	raising := w.survive(6)
+	raising := w.runWithRestarts(6)
 	w.want(attrPut, enabled)
 	if len(w.engine.Lowered())+len(w.engine.Claims()) > 0 {
 		t.Errorf("left %+v %+v", w.engine.Lowered(), w.engine.Claims())
 	}
-	journalTells(t, filepath.Join(dir, "actions.jsonl"), w)
+	checkJournal(t, filepath.Join(dir, "actions.jsonl"), w)
 	w.end()
 	return lowering || raising
 }
 
-// journalTells reads the file: every attempt that started has an end.
-func journalTells(t *testing.T, path string, w *world) {
+// checkJournal checks that the file has all lines, that every started attempt has a result, and that the queue
+// was lowered once.
+func checkJournal(t *testing.T, path string, w *world) {
 	t.Helper()
 	page, err := journal.Read(path, "", 1000)
 	must(t, err)
 	if len(page.Lines) != len(w.journal.all()) {
 		t.Errorf("%d lines in the file, %d were written", len(page.Lines), len(w.journal.all()))
 	}
-	d := &drive{world: w}
-	d.pairs()
+	d := &driver{world: w}
+	d.checkAttemptsEnded()
 	sets := 0
 	for _, l := range w.journal.all() {
 		if l.Action == "put DISABLED" && l.Result == journal.Done {
@@ -124,22 +123,21 @@ func journalTells(t *testing.T, path string, w *world) {
 	}
 }
 
-// gatedDB is the state on disk behind a gate.
-type gatedDB struct {
+// crashingDB writes to a state file until the daemon crashes.
+type crashingDB struct {
 	*DB
-	g *gate
+	g *crashSwitch
 }
 
-func (s gatedDB) SaveActions(u Update) error {
-	if err := s.g.pass(); err != nil {
+func (s crashingDB) SaveActions(u Update) error {
+	if err := s.g.check(); err != nil {
 		return err
 	}
 	return s.DB.SaveActions(u)
 }
 
-// TestCrashAtEveryEffect_OtherItems kills a daemon at each thing it does while it
-// lowers a channel or the queue manager and gives it back, on a journal and a
-// state on disk: nothing is set twice that was set, and all of it is given back.
+// TestCrashAtEveryEffect_OtherItems is like TestCrashAtEveryEffect, but lowers and restores a channel or the
+// queue manager. No change may be made twice, and every value must be restored.
 func TestCrashAtEveryEffect_OtherItems(t *testing.T) {
 	t.Parallel()
 	for kind := weightRevert; kind < suspendResume; kind++ {
@@ -152,25 +150,25 @@ func TestCrashAtEveryEffect_OtherItems(t *testing.T) {
 func crashItemAt(t *testing.T, kind ruleKind, n int) bool {
 	w := newWorld(t)
 	w.item = kind.item()
-	w.toDisk(t.TempDir())
-	defer w.offDisk()
+	w.openFiles(t.TempDir())
+	defer w.closeFiles()
 	attr, idle, read := kind.values()
-	d := &drive{world: w, kind: kind}
+	d := &driver{world: w, kind: kind}
 	w.run()
-	w.gate.set(n)
+	w.crasher.crashAt(n)
 	w.send(w.intent("S", open, d.lowering()))
-	lowering := w.survive(6)
+	lowering := w.runWithRestarts(6)
 	w.want(attr, idle)
 	if s := w.engine.Lowered(); len(s) != 1 || s[0].Before != read || !s[0].Claimed || s[0].Target.Queue != w.item {
 		t.Errorf("lowered %+v", s)
 	}
 	w.send(w.intent("S", closed, revert))
-	raising := w.survive(6)
+	raising := w.runWithRestarts(6)
 	w.want(attr, read)
 	if left := len(w.engine.Lowered()) + len(w.engine.Claims()); left > 0 || len(w.sets) != 2 {
 		t.Errorf("%d left, %d changes", left, len(w.sets))
 	}
-	d.pairs()
+	d.checkAttemptsEnded()
 	for _, l := range w.journal.all() {
 		if l.Queue != "" || l.Channel != situations.ParseItem(w.item).Channel() {
 			t.Errorf("a line is of queue %q, channel %q", l.Queue, l.Channel)

@@ -19,7 +19,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// onDisk is an engine over real files and programs, with an imagined queue manager.
+// onDisk runs an engine with real files and programs. It is also the engine's fake queue manager.
 type onDisk struct {
 	t    *testing.T
 	dir  string
@@ -45,7 +45,7 @@ func (d *onDisk) observation() *situations.Observation {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return &situations.Observation{
-		QMgr: here.QMgr, QMID: "QM2_B", At: time.Now(), Complete: true, Repository: true,
+		QMgr: localQueue.QMgr, QMID: "QM2_B", At: time.Now(), Complete: true, Repository: true,
 		Rows: []situations.Row{{
 			Queue: queueName, Base: queueName, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
 			Env:       situations.Attributes{QUEUE: queueName, PUT: d.put, CLWLUSEQ: "QMGR"},
@@ -54,16 +54,16 @@ func (d *onDisk) observation() *situations.Observation {
 	}
 }
 
-// life opens everything, runs an engine, commits and dispatches the intents, and
-// samples until done says so.
-func (d *onDisk) life(intents []situations.Intent, done func(*Engine) bool) {
+// runUntil opens the files, starts an engine, and commits and dispatches the intents. It then passes samples to
+// the engine until done returns true.
+func (d *onDisk) runUntil(intents []situations.Intent, done func(*Engine) bool) {
 	d.t.Helper()
 	db := openTestDB(d.t, filepath.Join(d.dir, "state.db"))
 	defer db.Close()
 	lines, err := journal.Open(filepath.Join(d.dir, "actions.jsonl"))
 	must(d.t, err)
 	defer lines.Close()
-	e, err := New(Options{QMgr: here.QMgr, Manager: d, Programs: d.exec, Journal: lines, Store: db, Drain: time.Millisecond})
+	e, err := New(Options{QMgr: localQueue.QMgr, Manager: d, Programs: d.exec, Journal: lines, Store: db, Drain: time.Millisecond})
 	must(d.t, err)
 	ctx, cancel := context.WithCancel(d.t.Context())
 	ended := make(chan error, 1)
@@ -78,8 +78,8 @@ func (d *onDisk) life(intents []situations.Intent, done func(*Engine) bool) {
 	must(d.t, <-ended)
 }
 
-// TestOnDisk lowers a queue and runs a program, is stopped in the middle of it,
-// goes on after a restart, and gives back what it changed after another.
+// TestOnDisk lowers a queue, and stops the engine while a program runs. After a restart the program runs again.
+// After a second restart the queue is restored.
 func TestOnDisk(t *testing.T) {
 	t.Parallel()
 	x, path := scriptRunner(t, `echo "$1" >> runs; [ -e go ] || exec sleep 60; echo moved`)
@@ -92,9 +92,9 @@ func TestOnDisk(t *testing.T) {
 	in := storedIntentNamed("one", time.Now())
 	in.Interval = time.Minute
 	in.Actions = []situations.Action{claimed(put(disabled)), {Verb: situations.VerbExec, Args: []string{path, "${QUEUE}"}}}
-	d.life([]situations.Intent{in}, func(*Engine) bool { return runs() == 1 })
+	d.runUntil([]situations.Intent{in}, func(*Engine) bool { return runs() == 1 })
 	must(t, os.WriteFile(filepath.Join(dir, "go"), nil, 0o644))
-	d.life(nil, func(e *Engine) bool {
+	d.runUntil(nil, func(e *Engine) bool {
 		return runs() == 2 && e.Stats().Waiting == 1 && e.Stats().Running == 0 && e.Snapshot().Items[in.Key].Intent == ""
 	})
 	if d.put != disabled {
@@ -103,7 +103,7 @@ func TestOnDisk(t *testing.T) {
 	back := storedIntentNamed("two", time.Now())
 	back.Edge, back.Actions = closed, []situations.Action{revert}
 	back.Actions[0].ClaimName = in.Actions[0].ClaimName
-	d.life([]situations.Intent{back}, func(e *Engine) bool { return e.Stats().Waiting == 0 })
+	d.runUntil([]situations.Intent{back}, func(e *Engine) bool { return e.Stats().Waiting == 0 })
 	if d.put != enabled {
 		t.Errorf("PUT(%s) after the situation cleared", d.put)
 	}
@@ -124,14 +124,14 @@ func TestOnDisk(t *testing.T) {
 	}
 }
 
-// scriptRunner is a folder with a script, and an Exec that may run it.
+// scriptRunner writes a script to a temporary folder. It returns a Runner that may run it, and its path.
 func scriptRunner(t *testing.T, script string) (x *program.Runner, path string) {
 	t.Helper()
 	dir := t.TempDir()
 	must(t, os.Chmod(dir, 0o755))
 	path = filepath.Join(dir, "fix.sh")
-	// No other test may fork while the file is open for writing: its child would
-	// hold it open until its exec, and running it would be refused as busy.
+	// No other test may fork while the file is open for writing. The child would keep the file open until its exec,
+	// and running the script would fail with ETXTBSY.
 	syscall.ForkLock.RLock()
 	err := os.WriteFile(path, []byte("#!/bin/sh\n"+script), 0o755)
 	syscall.ForkLock.RUnlock()
@@ -142,17 +142,17 @@ func scriptRunner(t *testing.T, script string) (x *program.Runner, path string) 
 	}), path
 }
 
-// waitFor waits until something is so.
-func waitFor(t *testing.T, what string, so func() bool) {
+// waitFor polls until cond returns true.
+func waitFor(t *testing.T, what string, cond func() bool) {
 	t.Helper()
 	deadline := time.After(30 * time.Second)
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
-	for !so() {
+	for !cond() {
 		select {
 		case <-tick.C:
 		case <-deadline:
-			t.Fatalf("not yet: %s", what)
+			t.Fatalf("timed out waiting until %s", what)
 		}
 	}
 }

@@ -14,10 +14,10 @@ import (
 )
 
 func TestObserveChangesNothing(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Observe = true }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.opt.Observe = true }, func(t *testing.T, w *world) {
 		w.depth = 5
-		w.tick(w.intent("S", open, put(disabled), moving, script, event))
-		w.pass(2)
+		w.tick(w.intent("S", open, put(disabled), moveAction, script, event))
+		w.runIntervals(2)
 		want := []string{"put DISABLED would", "redistribute would", "exec /opt/fix DCQ1 would", "event nobody reads DCQ1 would"}
 		if diff := cmp.Diff(want, w.results()); diff != "" {
 			t.Error(diff)
@@ -28,21 +28,21 @@ func TestObserveChangesNothing(t *testing.T) {
 	})
 }
 
-// An observer's journal is that of a daemon that acts: what it would have lowered
-// it would raise again, also after a restart, and what was there already is not its own.
-func TestObserveGoesOnAsIfItHadActed(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Observe = true }, func(t *testing.T, w *world) {
+// An observing daemon writes the same journal as an acting one. It reports the restore of a simulated lowering,
+// even after a restart, and does not claim a value that it found.
+func TestObserve_ContinuesWithSimulatedValues(t *testing.T) {
+	withEngine(t, func(w *world) { w.opt.Observe = true }, func(t *testing.T, w *world) {
 		w.tick(w.intent("S", open, claimed(put(disabled))))
-		w.pass(3)
+		w.runIntervals(3)
 		w.tick(w.intent("S", open, claimed(put(disabled))))
 		w.end()
 		w.run()
 		w.tick(w.intent("S", closed, revert))
-		w.pass(3)
+		w.runIntervals(3)
 		w.tick(w.intent("T", open, put(disabled)))
-		w.pass(3)
+		w.runIntervals(3)
 		w.tick(w.intent("U", open, put(enabled)))
-		w.pass(3)
+		w.runIntervals(3)
 		w.tick(w.intent("S", closed, revert))
 		want := []string{
 			"put DISABLED would", "put DISABLED no_change", "revert would",
@@ -60,23 +60,23 @@ func TestObserveGoesOnAsIfItHadActed(t *testing.T) {
 
 func TestObserve_WithoutAWitness_WritesNoWould(t *testing.T) {
 	p := &fakePeers{}
-	bubble(t, func(w *world) { w.opt.Peers, w.opt.Observe = p, true }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.opt.Peers, w.opt.Observe = p, true }, func(t *testing.T, w *world) {
 		p.onAsk = func() {
 			if len(w.engine.Publishing()) > 0 {
 				t.Error("an observing daemon publishes an intent")
 			}
 		}
 		w.tick(w.intent("D", open, put(disabled)))
-		w.pass(2)
-		p.rows = quietQM3()
-		w.pass(1)
+		w.runIntervals(2)
+		p.rows = witnessOnQM3()
+		w.runIntervals(1)
 		if got := strings.Join(w.results(), ", "); got != "put DISABLED blocked, put DISABLED would" {
 			t.Error(got)
 		}
 	})
 }
 
-// previewer is a mover whose previews end as its field says.
+// previewer is a Mover whose Preview returns end.
 type previewer struct {
 	Mover
 	end Moved
@@ -94,10 +94,10 @@ func TestObserve_WritesWouldOnlyIfARunWouldBegin(t *testing.T) {
 	} {
 		observe := func(w *world) { w.opt.Observe, w.opt.Mover = true, &previewer{Mover: w.mover, end: end} }
 		t.Run(want, func(t *testing.T) {
-			bubble(t, observe, func(t *testing.T, w *world) {
+			withEngine(t, observe, func(t *testing.T, w *world) {
 				w.depth = 5
-				w.tick(w.intent("S", open, put(disabled), moving))
-				w.pass(2)
+				w.tick(w.intent("S", open, put(disabled), moveAction))
+				w.runIntervals(2)
 				if got := strings.Join(w.results(), ", "); got != "put DISABLED would, "+want || w.mover.runs != 0 {
 					t.Errorf("%s after %d runs, want %s", got, w.mover.runs, want)
 				}
@@ -126,7 +126,7 @@ func (p distantPeer) Look(ctx context.Context, _ string) (PeerLook, error) {
 
 func TestObserver_LeavesThePeersToActingRules(t *testing.T) {
 	const observing = 300
-	bubble(t, func(w *world) { w.opt.Peers = distantPeer{make(chan struct{}, 8)} }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.opt.Peers = distantPeer{make(chan struct{}, 8)} }, func(t *testing.T, w *world) {
 		var intents []situations.Intent
 		for i := range observing {
 			in := w.intent(fmt.Sprint("O", i), open, put(disabled))

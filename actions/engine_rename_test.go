@@ -7,21 +7,21 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// TestRename_GoesOn: what waits and what is held goes on under the new name.
-func TestRename_GoesOn(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// A blocked intent and a claim continue under the situation's new name.
+func TestRename_KeepsIntentsAndClaims(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.items.set(func(f *fakeItems) { f.flapping = true })
 		w.tick(w.intent("Old", open, claimed(rank("0")), claimed(put(disabled))))
-		from := situations.Key{Situation: "Old", QMgr: here.QMgr, Queue: queueName}
+		from := situations.Key{Situation: "Old", QMgr: localQueue.QMgr, Queue: queueName}
 		to := from
 		to.Situation = "New"
 		w.engine.Rename(from, to)
 		w.wantHeld("New", HoldFlapping)
 		w.items.set(func(f *fakeItems) { f.flapping = false })
-		w.pass(2)
+		w.runIntervals(2)
 		w.want(attrPut, disabled)
 		to.Situation = "Newest"
-		w.engine.Rename(situations.Key{Situation: "New", QMgr: here.QMgr, Queue: queueName}, to)
+		w.engine.Rename(situations.Key{Situation: "New", QMgr: localQueue.QMgr, Queue: queueName}, to)
 		w.tick(w.intent("Newest", closed, revert))
 		w.want(attrPut, enabled)
 		if c := w.engine.Claims(); len(c) != 0 {
@@ -30,7 +30,7 @@ func TestRename_GoesOn(t *testing.T) {
 	})
 }
 
-// commandFunc runs in place of a command.
+// commandFunc is a Commander that calls a function.
 type commandFunc func()
 
 func (f commandFunc) Command(context.Context, string) error {
@@ -38,12 +38,12 @@ func (f commandFunc) Command(context.Context, string) error {
 	return nil
 }
 
-// The renames go on while the attempt ends, for the race detector.
-func TestRename_WhileACommandRuns_FreesItsPlace(t *testing.T) {
-	from := situations.Key{Situation: "Old", QMgr: here.QMgr, Queue: queueName}
-	to := situations.Key{Situation: "New", QMgr: here.QMgr, Queue: queueName}
+// The renames continue while the attempt ends, so that the race detector can see a conflict.
+func TestRename_WhileACommandRuns_FreesItsSlot(t *testing.T) {
+	from := situations.Key{Situation: "Old", QMgr: localQueue.QMgr, Queue: queueName}
+	to := situations.Key{Situation: "New", QMgr: localQueue.QMgr, Queue: queueName}
 	renamed := make(chan struct{}, 1)
-	bubble(t, func(w *world) {
+	withEngine(t, func(w *world) {
 		w.opt.Commands = commandFunc(func() {
 			w.engine.Rename(from, to)
 			begun := make(chan struct{})
@@ -58,18 +58,18 @@ func TestRename_WhileACommandRuns_FreesItsPlace(t *testing.T) {
 		})
 	}, func(t *testing.T, w *world) {
 		w.tick(w.intent("Old", open, situations.Action{Verb: situations.VerbMQSC, Value: "PING QMGR"}))
-		w.pass(2)
+		w.runIntervals(2)
 		if taken := w.engine.executor.slots.inUse; len(renamed) == 0 || len(taken) > 0 {
-			t.Errorf("%d commands ran; places still taken: %v", len(renamed), taken)
+			t.Errorf("%d commands ran; slots still in use: %v", len(renamed), taken)
 		}
 	})
 }
 
-func TestRename_WhileACommandWaits_FreesItsPlace(t *testing.T) {
-	from := situations.Key{Situation: "Old", QMgr: here.QMgr, Queue: queueName}
-	to := situations.Key{Situation: "New", QMgr: here.QMgr, Queue: queueName}
+func TestRename_WhileACommandWaits_FreesItsSlot(t *testing.T) {
+	from := situations.Key{Situation: "Old", QMgr: localQueue.QMgr, Queue: queueName}
+	to := situations.Key{Situation: "New", QMgr: localQueue.QMgr, Queue: queueName}
 	ran := 0
-	bubble(t, func(w *world) { w.opt.Commands = commandFunc(func() { ran++ }) }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.opt.Commands = commandFunc(func() { ran++ }) }, func(t *testing.T, w *world) {
 		slots := w.engine.executor.slots
 		for range slotsPerAction {
 			slots.acquire(t.Context(), "Old.0")
@@ -81,8 +81,8 @@ func TestRename_WhileACommandWaits_FreesItsPlace(t *testing.T) {
 		for range slotsPerAction {
 			slots.release("Old.0")
 		}
-		if w.pass(2); ran != 1 || len(slots.inUse) > 0 {
-			t.Errorf("%d commands ran; places still taken: %v", ran, slots.inUse)
+		if w.runIntervals(2); ran != 1 || len(slots.inUse) > 0 {
+			t.Errorf("%d commands ran; slots still in use: %v", ran, slots.inUse)
 		}
 	})
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// TestLowered_Revert: whatever lowered, a person gets back what was there before,
-// and nothing lowers it again without an edge.
+// A person's revert restores the previous values after every kind of lowering. The queue is not lowered again
+// before the next edge.
 func TestLowered_Revert(t *testing.T) {
 	t.Parallel()
 	lowerPriority := priority("0")
@@ -25,25 +25,25 @@ func TestLowered_Revert(t *testing.T) {
 		claimed bool
 	}{
 		{"plain", []situations.Action{put(disabled)}, "PUT", false},
-		{"allow_last", []situations.Action{last(put(disabled))}, "PUT", false},
+		{"allow_last", []situations.Action{allowLast(put(disabled))}, "PUT", false},
 		{"claimed", []situations.Action{claimed(put(disabled))}, "PUT", true},
 		{"rank", []situations.Action{rank("0")}, "CLWLRANK", false},
 		{"priority with useq", []situations.Action{lowerPriority}, "CLWLPRTY CLWLUSEQ", false},
 		{"program", []situations.Action{script}, "PUT", false},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			bubble(t, func(w *world) {
+			withEngine(t, func(w *world) {
 				w.values[attrRank], w.values[attrPriority] = "5", "4"
 				w.others[0].ClwlRank, w.others[0].ClwlPrty = 5, 4
-				w.programs.do = func() { w.person(attrPut, disabled) }
+				w.programs.do = func() { w.setByPerson(attrPut, disabled) }
 			}, func(t *testing.T, w *world) {
 				before := map[string]string{}
 				for k, v := range w.values {
 					before[k] = v
 				}
-				w.pass(2)
+				w.runIntervals(2)
 				w.tick(w.intent("D", open, tc.actions...))
-				w.pass(2)
+				w.runIntervals(2)
 				var attrs []string
 				for _, s := range w.engine.Lowered() {
 					attrs = append(attrs, s.Attr)
@@ -59,7 +59,7 @@ func TestLowered_Revert(t *testing.T) {
 				}
 				w.crash()
 				w.run()
-				w.pass(1)
+				w.runIntervals(1)
 				revertNow(t, w, "anna")
 				if diff := cmp.Diff(before, w.values); diff != "" {
 					t.Error(diff)
@@ -71,7 +71,7 @@ func TestLowered_Revert(t *testing.T) {
 				if l := lines[len(lines)-1]; l.By != "anna" || l.Edge != situations.EdgeManual || l.Action != "revert" || l.Result != journal.Done {
 					t.Errorf("last line %+v", l)
 				}
-				w.pass(5)
+				w.runIntervals(5)
 				if diff := cmp.Diff(before, w.values); diff != "" {
 					t.Error("later:", diff)
 				}
@@ -80,15 +80,15 @@ func TestLowered_Revert(t *testing.T) {
 	}
 }
 
-// TestRevert_LeavesWhatIsAPersons: what somebody changed since stays.
-func TestRevert_LeavesWhatIsAPersons(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// A revert leaves a value that a person has changed since the lowering.
+func TestRevert_LeavesAValueSetByAPerson(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.values[attrRank] = "7"
 		w.others[0].ClwlRank = 7
 		w.tick(w.intent("D", open, claimed(rank("0"))))
-		w.pass(1)
-		w.person(attrRank, "3")
-		w.pass(1)
+		w.runIntervals(1)
+		w.setByPerson(attrRank, "3")
+		w.runIntervals(1)
 		if got := w.engine.Lowered(); len(got) != 0 {
 			t.Errorf("lowered %+v", got)
 		}
@@ -97,22 +97,22 @@ func TestRevert_LeavesWhatIsAPersons(t *testing.T) {
 	})
 }
 
-// TestRevert_AtEveryCrash: a crash at any effect of giving back: the restart
-// finishes it, and the journal tells.
+// The daemon crashes at each side effect of a revert in turn. After the restart it finishes the revert and
+// writes the result to the journal.
 func TestRevert_AtEveryCrash(t *testing.T) {
 	for n := 1; n <= 6; n++ {
 		t.Run("", func(t *testing.T) {
-			bubble(t, nil, func(t *testing.T, w *world) {
-				w.tick(w.intent("D", open, claimed(put(disabled)), moving))
-				w.pass(2)
-				w.gate.set(n)
+			withEngine(t, nil, func(t *testing.T, w *world) {
+				w.tick(w.intent("D", open, claimed(put(disabled)), moveAction))
+				w.runIntervals(2)
+				w.crasher.crashAt(n)
 				go func() { _, _ = w.engine.Revert(context.Background(), "anna", "") }()
 				synctest.Wait()
-				w.pass(2)
+				w.runIntervals(2)
 				w.end()
 				w.run()
-				w.pass(3)
-				if n == 1 { // it was never recorded: nobody was told that it would be done
+				w.runIntervals(3)
+				if n == 1 { // the request was never stored, so it was not accepted
 					w.want(attrPut, disabled)
 					return
 				}
@@ -128,39 +128,38 @@ func TestRevert_AtEveryCrash(t *testing.T) {
 	}
 }
 
-// TestLowered_DaemonDiedLowering kills a daemon at each thing that it does while
-// it lowers: whatever is down is told from its state and given back with the
-// daemon down, and the daemon that comes back does not lower it again.
+// TestLowered_DaemonDiedLowering kills the daemon at each side effect of a lowering. The stored state must list
+// the lowered value, and a manual engine must restore it. The restarted daemon must not lower it again.
 func TestLowered_DaemonDiedLowering(t *testing.T) {
 	t.Parallel()
 	down := 0
 	killAtEach(t, 2, func(t *testing.T, n int) bool {
-		killed, lowered := diedLowering(t, n)
+		killed, lowered := crashWhileLowering(t, n)
 		if killed && lowered {
 			down++
 		}
 		return killed
 	})
 	if down < 2 {
-		t.Errorf("only %d times it was down", down)
+		t.Errorf("only %d crashes left the queue lowered", down)
 	}
 }
 
-func diedLowering(t *testing.T, n int) (crashed, lowered bool) {
+func crashWhileLowering(t *testing.T, n int) (crashed, lowered bool) {
 	w := newWorld(t)
-	w.toDisk(t.TempDir())
-	defer w.offDisk()
+	w.openFiles(t.TempDir())
+	defer w.closeFiles()
 	w.run()
-	w.gate.set(n)
-	w.send(w.intent("D", open, put(disabled), moving))
-	w.pass(2)
-	crashed, lowered = w.gate.isDead(), w.get(attrPut) == disabled
+	w.crasher.crashAt(n)
+	w.send(w.intent("D", open, put(disabled), moveAction))
+	w.runIntervals(2)
+	crashed, lowered = w.crasher.isDead(), w.get(attrPut) == disabled
 	w.end()
 	stored, err := w.db.LoadActions()
 	must(t, err)
-	told := len(stored.Lowered()) == 1 && stored.Lowered()[0].Attr == attrPut && stored.Lowered()[0].Before == enabled
-	if lowered && !told {
-		t.Errorf("killed at %d: down, and its state tells of %+v", n, stored.Lowered())
+	listed := len(stored.Lowered()) == 1 && stored.Lowered()[0].Attr == attrPut && stored.Lowered()[0].Before == enabled
+	if lowered && !listed {
+		t.Errorf("killed at %d: the queue is lowered, but the state lists %+v", n, stored.Lowered())
 	}
 	if !lowered {
 		return crashed, lowered
@@ -172,7 +171,7 @@ func diedLowering(t *testing.T, n int) (crashed, lowered bool) {
 	w.end()
 	w.opt.Manual = false
 	w.run()
-	w.pass(5)
+	w.runIntervals(5)
 	w.want(attrPut, enabled)
 	w.end()
 	return crashed, lowered

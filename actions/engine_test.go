@@ -14,33 +14,33 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Two instances lose their readers in the same moment, and both daemons lower:
-// neither sends its messages to an instance that takes none any more.
+// Two instances lose their readers at the same moment, and both daemons lower. Neither may move its messages to
+// the other, disabled instance.
 func TestMoving_BothLowerAtOnce_NothingMoves(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth = 50
 		lower := put(disabled)
 		lower.AllowLast = true
-		w.tick(w.intent("MQQueueDisable", open, lower, moving))
+		w.tick(w.intent("MQQueueDisable", open, lower, moveAction))
 		w.want(attrPut, disabled)
-		w.sleep(maxPropagationWait / 2) // longer than it takes to hear of the others
+		w.sleep(maxPropagationWait / 2) // the other lowering becomes visible during the wait
 		for i := range w.others {
 			w.others[i].Put = false
 		}
-		w.pass(3)
+		w.runIntervals(3)
 		if w.depth != 50 {
-			t.Errorf("%d messages left for where nothing is taken", 50-w.depth)
+			t.Errorf("%d messages moved to a disabled instance", 50-w.depth)
 		}
 		w.others[0].Put = true
-		w.pass(2)
+		w.runIntervals(2)
 		if w.depth != 0 {
 			t.Errorf("depth %d, although another instance is ready", w.depth)
 		}
 	})
 }
 
-func TestArticle(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+func TestDisableMoveAndEnable(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.readers = 1
 		w.tick(w.intent("MQQueueEnable", open, put(enabled)))
 		w.readers, w.depth = 0, 50
@@ -51,7 +51,7 @@ func TestArticle(t *testing.T) {
 		if w.depth != 0 {
 			t.Errorf("depth %d", w.depth)
 		}
-		w.pass(5)
+		w.runIntervals(5)
 		w.readers = 1
 		w.tick(w.intent("MQQueueDisable", closed), w.intent("MQQueueEnable", open, put(enabled)))
 		w.want(attrPut, enabled)
@@ -71,31 +71,31 @@ func TestArticle(t *testing.T) {
 		if l := lines[2]; *l.Before != enabled || *l.After != disabled || l.By != "rule" {
 			t.Errorf("put line %+v", l)
 		}
-		w.pass(1)
-		if n := w.store.left(); n != 0 {
+		w.runIntervals(1)
+		if n := w.store.pending(); n != 0 {
 			t.Errorf("%d intents left in the outbox", n)
 		}
 	})
 }
 
-func TestUnknownMovesNothing(t *testing.T) {
-	bubble(t, nil, func(_ *testing.T, w *world) {
+func TestUnknownValueBlocksActions(t *testing.T) {
+	withEngine(t, nil, func(_ *testing.T, w *world) {
 		w.sampleOK = false
 		w.tick(w.intent("S", open, put(disabled), script))
-		w.pass(3)
+		w.runIntervals(3)
 		w.want(attrPut, enabled)
 		w.wantHeld("S", HoldUnknown)
 		w.sampleOK, w.missing = true, []string{"PUT"}
-		w.pass(1)
+		w.runIntervals(1)
 		w.wantHeld("S", HoldUnknown)
 		w.missing = nil
-		w.pass(1)
+		w.runIntervals(1)
 		w.want(attrPut, disabled)
 	})
 }
 
 func TestFailedIsRetriedUntilTheEdgeReverses(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.programs.exit = []int{1, 1, 1, 1}
 		w.tick(w.intent("S", open, script, event))
 		at := []int{1, 2, 2, 3, 3, 3, 3, 4} // after 0, 1, 3 and 7 seconds
@@ -103,13 +103,13 @@ func TestFailedIsRetriedUntilTheEdgeReverses(t *testing.T) {
 			if n := w.programs.count(); n != want {
 				t.Fatalf("after %d s: %d runs, want %d", i, n, want)
 			}
-			w.pass(1)
+			w.runIntervals(1)
 		}
 		if w.journal.all()[1].Reason != "exit 1: said" {
 			t.Errorf("reason %q", w.journal.all()[1].Reason)
 		}
 		w.tick(w.intent("S", closed))
-		w.pass(30)
+		w.runIntervals(30)
 		if n := w.programs.count(); n != 4 {
 			t.Errorf("%d runs after the edge reversed, want 4", n)
 		}
@@ -121,12 +121,12 @@ func TestFailedIsRetriedUntilTheEdgeReverses(t *testing.T) {
 }
 
 func TestProgramWaitsForTheQueueManagerAndRunsOnceAfterIt(t *testing.T) {
-	bubble(t, func(w *world) { w.interval = 10 * time.Second }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.interval = 10 * time.Second }, func(t *testing.T, w *world) {
 		w.programs.exit = []int{1, 1, 1, 1, 1, 1}
 		w.tick(w.intent("S", open, script))
 		w.sampleOK = false
-		w.pass(1) // retries after 1, 3 and 7 s, then the sample that fails
-		w.pass(20)
+		w.runIntervals(1) // retries after 1, 3 and 7 s, then the sample that fails
+		w.runIntervals(20)
 		if n := w.programs.count(); n != 4 {
 			t.Fatalf("%d runs while the queue manager was down, want none beyond the 4 before", n)
 		}
@@ -139,29 +139,29 @@ func TestProgramWaitsForTheQueueManagerAndRunsOnceAfterIt(t *testing.T) {
 }
 
 func TestActionsRunInOrder(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.others[0].Put = false
 		w.depth = 10
-		w.tick(w.intent("S", open, event, put(disabled), moving, script))
-		w.pass(2)
+		w.tick(w.intent("S", open, event, put(disabled), moveAction, script))
+		w.runIntervals(2)
 		if w.programs.count() != 0 || w.mover.runs != 0 {
 			t.Error("an action after a held lowering ran")
 		}
 		w.others[0].Put = true
 		w.setErrs = 2
-		w.pass(1)
+		w.runIntervals(1)
 		if w.programs.count() != 0 || w.mover.runs != 0 {
 			t.Error("an action after a failed lowering ran")
 		}
-		w.pass(5)
+		w.runIntervals(5)
 		if w.programs.count() != 1 || w.depth != 0 {
 			t.Errorf("%d programs, depth %d", w.programs.count(), w.depth)
 		}
 	})
 }
 
-func TestNoChangeLetsTheRestRun(t *testing.T) {
-	bubble(t, func(w *world) { w.values[attrPut] = disabled }, func(t *testing.T, w *world) {
+func TestNoChangeContinuesWithTheNextAction(t *testing.T) {
+	withEngine(t, func(w *world) { w.values[attrPut] = disabled }, func(t *testing.T, w *world) {
 		w.depth = 10
 		w.tick(w.intent("S", open, disableAll...))
 		if w.depth != 0 || len(w.sets) != 0 {
@@ -170,36 +170,36 @@ func TestNoChangeLetsTheRestRun(t *testing.T) {
 	})
 }
 
-func TestProgramIsLetFinish(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+func TestReversedEdgeDoesNotInterruptAProgram(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.programs.takes = 90 * time.Second
 		w.tick(w.intent("D", open, script))
-		w.pass(5)
+		w.runIntervals(5)
 		w.tick(w.intent("D", closed), w.intent("E", open, script))
-		w.pass(60)
+		w.runIntervals(60)
 		if n := w.programs.count(); n != 1 {
 			t.Fatalf("%d programs at once", n)
 		}
-		w.pass(40)
+		w.runIntervals(40)
 		if n := w.programs.count(); n != 2 {
 			t.Errorf("%d programs ran, want the other edge's after the first", n)
 		}
 		if diff := cmp.Diff([]string{"exec /opt/fix DCQ1 started", "exec /opt/fix DCQ1 done", "exec /opt/fix DCQ1 started"}, w.results()); diff != "" {
 			t.Error(diff)
 		}
-		w.pass(100)
+		w.runIntervals(100)
 	})
 }
 
 func TestReversedEdgeEndsMoving(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.mover.perSecond = 10
 		w.depth = 1000
 		w.tick(w.intent("D", open, disableAll...))
-		w.pass(3)
+		w.runIntervals(3)
 		w.readers = 1
 		w.tick(w.intent("D", closed), w.intent("E", open, put(enabled)))
-		w.pass(1)
+		w.runIntervals(1)
 		w.want(attrPut, enabled)
 		if w.depth == 0 || w.depth == 1000 {
 			t.Errorf("depth %d", w.depth)
@@ -215,17 +215,17 @@ func TestReversedEdgeEndsMoving(t *testing.T) {
 }
 
 func TestLateMessagesMoveToo(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth = 5
 		w.tick(w.intent("D", open, disableAll...))
-		w.pass(2)
+		w.runIntervals(2)
 		w.depth = 3 // a reader's unit of work was backed out
-		w.pass(2)
+		w.runIntervals(2)
 		if w.depth != 0 {
 			t.Errorf("depth %d", w.depth)
 		}
 		runs := w.mover.runs
-		w.pass(10)
+		w.runIntervals(10)
 		if w.mover.runs != runs {
 			t.Errorf("%d runs over an empty queue", w.mover.runs-runs)
 		}
@@ -233,15 +233,15 @@ func TestLateMessagesMoveToo(t *testing.T) {
 }
 
 func TestWaitsForAnInstanceElsewhere(t *testing.T) {
-	bubble(t, func(w *world) { w.others = nil }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.others = nil }, func(t *testing.T, w *world) {
 		w.depth = 5
-		w.tick(w.intent("D", open, last(put(disabled)), moving))
-		w.pass(5)
+		w.tick(w.intent("D", open, allowLast(put(disabled)), moveAction))
+		w.runIntervals(5)
 		if w.depth != 5 {
-			t.Fatal("moved to nowhere")
+			t.Fatal("messages moved without another instance")
 		}
 		w.others = []situations.Instance{{QMgr: "QM3", QMID: "QM3_C", Cluster: "C1", Put: true, Reachable: true}}
-		w.pass(2)
+		w.runIntervals(2)
 		if w.depth != 0 {
 			t.Errorf("depth %d after an instance became ready", w.depth)
 		}
@@ -252,17 +252,17 @@ func TestWaitsForAnInstanceElsewhere(t *testing.T) {
 	})
 }
 
-func TestUnmovableMessagesAreNotSearchedAlways(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
-		w.depth, w.mover.stays = 5, 3
+func TestUnmovableMessagesSlowDownRuns(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		w.depth, w.mover.unmovable = 5, 3
 		w.tick(w.intent("D", open, disableAll...))
-		w.pass(100)
+		w.runIntervals(100)
 		if w.mover.runs > 10 {
 			t.Errorf("%d runs in 100 samples", w.mover.runs)
 		}
-		w.mover.stays = 0
-		w.depth = 4 // one more came: look at once
-		w.pass(2)
+		w.mover.unmovable = 0
+		w.depth = 4 // a new message starts a run at once
+		w.runIntervals(2)
 		if w.depth != 0 {
 			t.Errorf("depth %d", w.depth)
 		}
@@ -270,18 +270,18 @@ func TestUnmovableMessagesAreNotSearchedAlways(t *testing.T) {
 }
 
 func TestRedistributeNeverWins(t *testing.T) {
-	bubble(t, func(w *world) { w.items.never = true }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.items.never = true }, func(t *testing.T, w *world) {
 		w.depth = 5
 		w.tick(w.intent("D", open, disableAll...))
-		w.pass(3)
+		w.runIntervals(3)
 		if w.mover.runs != 0 {
-			t.Error("moved although a rule says never")
+			t.Error("moved although a rule sets redistribute: never")
 		}
 	})
 }
 
 func TestRepeatDoesNotPileUp(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.programs.takes = 5500 * time.Millisecond
 		w.tick(w.intent("S", open, script))
 		for range 11 {
@@ -291,8 +291,8 @@ func TestRepeatDoesNotPileUp(t *testing.T) {
 		if n := w.programs.count(); n != 2 {
 			t.Errorf("%d runs, want 2", n)
 		}
-		w.pass(6)
-		if n := w.store.left(); n != 0 {
+		w.runIntervals(6)
+		if n := w.store.pending(); n != 0 {
 			t.Errorf("%d intents in the outbox", n)
 		}
 	})
@@ -301,7 +301,7 @@ func TestRepeatDoesNotPileUp(t *testing.T) {
 func TestRepeatOfAnAvailabilityReplacesItsWaitingActions(t *testing.T) {
 	t.Parallel()
 	b := newOutbox()
-	old := &entry{intent: situations.Intent{ID: "1", Edge: open, MaxWait: time.Minute, Actions: []situations.Action{put(disabled), moving}}}
+	old := &entry{intent: situations.Intent{ID: "1", Edge: open, MaxWait: time.Minute, Actions: []situations.Action{put(disabled), moveAction}}}
 	repeat := &entry{intent: situations.Intent{ID: "2", Edge: situations.EdgeRepeat, MaxWait: time.Minute, Actions: old.intent.Actions[:1]}}
 	b.runs = &runs{}
 	b.admit(old)
@@ -311,23 +311,23 @@ func TestRepeatOfAnAvailabilityReplacesItsWaitingActions(t *testing.T) {
 	}
 }
 
-func TestGoneQueueTakesEverythingAlong(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
-		w.tick(w.intent("S", open, claimed(put(disabled)), moving))
+func TestDeletedQueueEndsItsClaimsAndIntents(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		w.tick(w.intent("S", open, claimed(put(disabled)), moveAction))
 		w.gone = true
-		w.pass(1)
+		w.runIntervals(1)
 		if len(w.engine.Claims()) != 1 {
 			t.Error("gone after one sample")
 		}
-		w.pass(2)
-		if c := w.engine.Claims(); len(c) != 0 || w.store.left() != 0 {
-			t.Errorf("claims %v, %d intents", c, w.store.left())
+		w.runIntervals(2)
+		if c := w.engine.Claims(); len(c) != 0 || w.store.pending() != 0 {
+			t.Errorf("claims %v, %d intents", c, w.store.pending())
 		}
 	})
 }
 
 func TestEvent(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.tick(w.intent("S", open, event))
 		if diff := cmp.Diff([]string{"event nobody reads DCQ1 done"}, w.results()); diff != "" {
 			t.Error(diff)
@@ -344,18 +344,18 @@ func TestOnlyIf(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	move := moving
+	move := moveAction
 	move.OnlyIf = ready
-	bubble(t, func(w *world) { w.others[0].Put = false }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.others[0].Put = false }, func(t *testing.T, w *world) {
 		w.depth = 5
-		w.tick(w.intent("D", open, last(put(disabled)), move, event))
-		w.pass(3)
+		w.tick(w.intent("D", open, allowLast(put(disabled)), move, event))
+		w.runIntervals(3)
 		want := []string{"put DISABLED started", "put DISABLED done", "redistribute no_change", "event nobody reads DCQ1 done"}
 		if diff := cmp.Diff(want, w.results()); diff != "" || w.depth != 5 {
 			t.Errorf("depth %d %s", w.depth, diff)
 		}
 		w.others[0].Put = true
-		w.pass(2)
+		w.runIntervals(2)
 		if w.depth != 0 {
 			t.Errorf("depth %d after its condition became true", w.depth)
 		}
@@ -366,7 +366,7 @@ func TestSampleBeforeRun(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
-		w.make()
+		w.newEngine()
 		w.engine.Dispatch(t.Context(), []situations.Intent{w.intent("S", open, put(disabled))})
 		w.engine.Observe(w.observation())
 		w.want(attrPut, enabled)
@@ -390,7 +390,7 @@ func TestViewCountsGraceFromTheLatestStart(t *testing.T) {
 	step(&situations.Observation{At: at(11), Err: errCrashed}, false, at(8))
 	step(&situations.Observation{At: at(20), Started: at(15), Connected: at(18)}, true, at(18))
 	step(&situations.Observation{At: at(30), Started: at(15), Connected: at(29)}, false, at(29))
-	// The source's clock is off: counted from the sample.
+	// The reported start time is impossible, so the grace begins at the time of the sample.
 	step(&situations.Observation{At: at(40), Started: at(59), Connected: at(29)}, true, at(40))
 	step(&situations.Observation{At: at(50), Started: at(1), Connected: at(29)}, true, at(50))
 	step(&situations.Observation{At: at(60), Started: at(1), Connected: at(29)}, false, at(50))
@@ -406,14 +406,14 @@ func TestActionAlerts_ThirdFailureInARow(t *testing.T) {
 	}
 }
 
-// The journal and the texts for people have UTC on every host, so that those of a cluster can be compared.
+// The journal and the texts for people use UTC on every host, so that times can be compared across a cluster.
 func TestTimes_AnyZone_AreUTC(t *testing.T) {
 	if !testzone.Entered(t) {
 		return
 	}
-	bubble(t, func(w *world) { w.depth = 10 }, func(t *testing.T, w *world) {
-		w.tick(w.intent("S", open, put(disabled), moving))
-		w.pass(3)
+	withEngine(t, func(w *world) { w.depth = 10 }, func(t *testing.T, w *world) {
+		w.tick(w.intent("S", open, put(disabled), moveAction))
+		w.runIntervals(3)
 		lowered := w.engine.Lowered()
 		revertNow(t, w, "anna")
 		hold := PersonHold{Since: time.Now(), Until: time.Now()}

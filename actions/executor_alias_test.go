@@ -11,34 +11,34 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// addressedManager notes the object of each attribute that is set or read back.
-type addressedManager struct {
+// recordingManager records the object of each attribute that is set or read back.
+type recordingManager struct {
 	QueueManager
 	w     *world
 	calls []string
 }
 
-func (m *addressedManager) note(verb, queue, typ, attr string) {
+func (m *recordingManager) record(verb, queue, typ, attr string) {
 	m.w.mu.Lock()
 	defer m.w.mu.Unlock()
 	m.calls = append(m.calls, verb+" "+typ+"("+queue+") "+attr)
 }
 
-func (m *addressedManager) Set(ctx context.Context, queue, typ string, values []Value) error {
+func (m *recordingManager) Set(ctx context.Context, queue, typ string, values []Value) error {
 	for _, v := range values {
-		m.note("ALTER", queue, typ, v.Attr)
+		m.record("ALTER", queue, typ, v.Attr)
 	}
 	return m.QueueManager.Set(ctx, queue, typ, values)
 }
 
-func (m *addressedManager) ReadBack(ctx context.Context, queue, typ string, attrs []string) ([]Value, error) {
+func (m *recordingManager) ReadBack(ctx context.Context, queue, typ string, attrs []string) ([]Value, error) {
 	for _, attr := range attrs {
-		m.note("DISPLAY", queue, typ, attr)
+		m.record("DISPLAY", queue, typ, attr)
 	}
 	return m.QueueManager.ReadBack(ctx, queue, typ, attrs)
 }
 
-// An alias has a priority and no CLWLUSEQ, on every way down and back.
+// An alias has a priority but no CLWLUSEQ, so lowering and every kind of restore change only the priority.
 func TestAlias_Priority_ChangesOnlyTheAlias(t *testing.T) {
 	t.Parallel()
 	down := priority("0")
@@ -53,13 +53,13 @@ func TestAlias_Priority_ChangesOnlyTheAlias(t *testing.T) {
 		"a person":     {down, func(t *testing.T, w *world) { revertNow(t, w, "anna") }},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble(t, func(w *world) { w.typ, w.values[attrPriority], w.missing = "QALIAS", "1", []string{attrUseQ} }, func(t *testing.T, w *world) {
-				m := &addressedManager{QueueManager: w.engine.opt.Manager, w: w}
+			withEngine(t, func(w *world) { w.typ, w.values[attrPriority], w.missing = "QALIAS", "1", []string{attrUseQ} }, func(t *testing.T, w *world) {
+				m := &recordingManager{QueueManager: w.engine.opt.Manager, w: w}
 				w.engine.opt.Manager = m
 				w.tick(w.intent("D", open, tt.down))
-				w.pass(1)
+				w.runIntervals(1)
 				tt.back(t, w)
-				w.pass(1)
+				w.runIntervals(1)
 				w.want(attrUseQ, "QMGR")
 				if diff := cmp.Diff(slices.Concat(once, once), m.calls); diff != "" {
 					t.Error(diff)
@@ -71,12 +71,12 @@ func TestAlias_Priority_ChangesOnlyTheAlias(t *testing.T) {
 
 // Earlier releases set CLWLUSEQ(ANY) on the base queue of an alias.
 func TestAlias_UseQOfAnEarlierRelease_IsRestoredOnTheBase(t *testing.T) {
-	bubble(t, func(w *world) {
+	withEngine(t, func(w *world) {
 		w.typ, w.values[attrUseQ] = "QALIAS", useAny
-		cl := Claim{Target: here, Attr: attrUseQ, Baseline: "QMGR", Set: useAny, Holders: []Holder{{Owner: "D", Value: useAny}}}
+		cl := Claim{Target: localQueue, Attr: attrUseQ, Baseline: "QMGR", Set: useAny, Holders: []Holder{{Owner: "D", Value: useAny}}}
 		w.store.claims[keyOf(cl.Target, cl.Attr)] = cl
 	}, func(t *testing.T, w *world) {
-		m := &addressedManager{QueueManager: w.engine.opt.Manager, w: w}
+		m := &recordingManager{QueueManager: w.engine.opt.Manager, w: w}
 		w.engine.opt.Manager = m
 		w.tick(w.intent("D", closed, revert))
 		if diff := cmp.Diff([]string{"ALTER QLOCAL(DCQ1.BASE) CLWLUSEQ", "DISPLAY QLOCAL(DCQ1.BASE) CLWLUSEQ"}, m.calls); diff != "" {
@@ -85,7 +85,7 @@ func TestAlias_UseQOfAnEarlierRelease_IsRestoredOnTheBase(t *testing.T) {
 	})
 }
 
-// baseReaders notes the queues whose readers are listed or stopped. It has no readers.
+// baseReaders records the queues whose readers are listed or stopped. It reports no readers.
 type baseReaders struct{ asked []string }
 
 func (b *baseReaders) Readers(_ context.Context, queue string) ([]ReaderConn, error) {
@@ -99,15 +99,15 @@ func (b *baseReaders) Stop(ctx context.Context, o StopOrder) ([]ReaderConn, erro
 
 func TestAlias_StopConnection_AsksForReadersOfTheBase(t *testing.T) {
 	b := &baseReaders{}
-	bubble(t, func(w *world) { w.typ, w.readers, w.opt.Connections = "QALIAS", 1, b }, func(t *testing.T, w *world) {
-		w.tick(w.intent("Hung", open, hang(time.Second)))
+	withEngine(t, func(w *world) { w.typ, w.readers, w.opt.Connections = "QALIAS", 1, b }, func(t *testing.T, w *world) {
+		w.tick(w.intent("Hung", open, stopConnection(time.Second)))
 		if got := slices.Compact(b.asked); !slices.Equal(got, []string{"DCQ1.BASE"}) {
 			t.Errorf("asked for the readers of %q", got)
 		}
 	})
 }
 
-// baseFollower notes the queues of messages in transit.
+// baseFollower records the queues of messages in transit.
 type baseFollower struct {
 	*fakeMover
 	asked string
@@ -119,11 +119,11 @@ func (b *baseFollower) Landed(ctx context.Context, queue string, l *Landing) (La
 }
 
 func TestAlias_Move_TakesMessagesFromTheBase(t *testing.T) {
-	bubble(t, func(w *world) { w.typ, w.depth = "QALIAS", 10 }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.typ, w.depth = "QALIAS", 10 }, func(t *testing.T, w *world) {
 		b := &baseFollower{fakeMover: w.mover}
-		w.engine.opt.Mover, w.mover.onTheWay = b, 3
-		w.tick(w.intent("S", open, moving))
-		w.pass(3)
+		w.engine.opt.Mover, w.mover.inTransit = b, 3
+		w.tick(w.intent("S", open, moveAction))
+		w.runIntervals(3)
 		if o := w.mover.orders; len(o) == 0 || o[0].Queue != "DCQ1" || o[0].Base != "DCQ1.BASE" || o[0].Type != "QALIAS" || b.asked != "DCQ1.BASE to DCQ1" {
 			t.Errorf("orders %+v, messages in transit from %s", o, b.asked)
 		}

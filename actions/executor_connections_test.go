@@ -13,35 +13,35 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// hungWorld is the world with applications that read its queue.
-type hungWorld struct {
-	w    *world
-	list []ReaderConn
-	asks int
+// fakeConnections implements Connections for the readers of the world's queue.
+type fakeConnections struct {
+	w     *world
+	list  []ReaderConn
+	calls int
 	// These apply to the first Stop only.
-	lag    time.Duration // before it answers
-	fault  error         // that it returns
-	spares bool          // it ends no connection
+	lag      time.Duration // delay before it returns
+	fault    error         // the error that it returns
+	endsNone bool          // it ends no connection
 }
 
-func (h *hungWorld) Readers(_ context.Context, queue string) ([]ReaderConn, error) {
+func (h *fakeConnections) Readers(_ context.Context, queue string) ([]ReaderConn, error) {
 	h.w.mu.Lock()
 	defer h.w.mu.Unlock()
-	if h.asks++; queue != queueName {
+	if h.calls++; queue != queueName {
 		return nil, errors.New("another queue: " + queue)
 	}
 	out := make([]ReaderConn, len(h.list))
 	for i, c := range h.list {
-		c.Idle = time.Since(c.Since) // when it last asked
+		c.Idle = time.Since(c.Since) // Since holds the time of the last get
 		c.Since = time.Time{}
 		out[i] = c
 	}
 	return out, nil
 }
 
-func (h *hungWorld) Stop(ctx context.Context, o StopOrder) (list []ReaderConn, err error) {
-	lag, fault, spares := h.lag, h.fault, h.spares
-	h.lag, h.fault, h.spares = 0, nil, false
+func (h *fakeConnections) Stop(ctx context.Context, o StopOrder) (list []ReaderConn, err error) {
+	lag, fault, spares := h.lag, h.fault, h.endsNone
+	h.lag, h.fault, h.endsNone = 0, nil, false
 	if !spares {
 		list, err = h.stop(ctx, o)
 	}
@@ -56,7 +56,7 @@ func (h *hungWorld) Stop(ctx context.Context, o StopOrder) (list []ReaderConn, e
 	return list, err
 }
 
-func (h *hungWorld) stop(ctx context.Context, o StopOrder) ([]ReaderConn, error) {
+func (h *fakeConnections) stop(ctx context.Context, o StopOrder) ([]ReaderConn, error) {
 	list, err := h.Readers(ctx, o.Queue)
 	h.w.mu.Lock()
 	defer h.w.mu.Unlock()
@@ -79,11 +79,11 @@ func (w *world) wantDepth(n int) {
 	}
 }
 
-func hang(idle time.Duration) situations.Action {
+func stopConnection(idle time.Duration) situations.Action {
 	return situations.Action{Verb: situations.VerbStopConnection, Idle: idle}
 }
 
-func withReader(h *hungWorld) func(*world) {
+func withReader(h *fakeConnections) func(*world) {
 	return func(w *world) {
 		h.w = w
 		h.list = []ReaderConn{{ID: "0A", Appl: "app", PID: 7, User: "amy", Since: time.Now(), IdleKnown: true, Uncommitted: 2}}
@@ -92,13 +92,13 @@ func withReader(h *hungWorld) func(*world) {
 	}
 }
 
-// The reader is ended when it was idle for as long as the rule says. Its situation clears
-// with that, and the messages behind it move all the same.
+// The reader's connection is ended after the rule's idle time. That clears the situation, but the waiting
+// messages must still move.
 func TestStopConnection_MessagesMoveAfterTheSituationCleared(t *testing.T) {
-	h := &hungWorld{}
-	bubble(t, withReader(h), func(t *testing.T, w *world) {
+	h := &fakeConnections{}
+	withEngine(t, withReader(h), func(t *testing.T, w *world) {
 		w.sleep(2 * time.Second)
-		w.tick(w.intent("Hung", open, hang(5*time.Second), moving))
+		w.tick(w.intent("Hung", open, stopConnection(5*time.Second), moveAction))
 		w.wantHeld("Hung", HoldReader)
 		w.sleep(2900 * time.Millisecond)
 		if w.readers != 1 || len(w.results()) != 0 {
@@ -110,7 +110,7 @@ func TestStopConnection_MessagesMoveAfterTheSituationCleared(t *testing.T) {
 			t.Fatal("the reader is still there after 5 s")
 		}
 		w.tick(w.intent("Hung", closed))
-		w.pass(3)
+		w.runIntervals(3)
 		w.wantDepth(0)
 		want := []string{"stop_connection 5s started", "stop_connection 5s done", "redistribute started", "redistribute done"}
 		if diff := cmp.Diff(want, w.results()); diff != "" {
@@ -120,83 +120,83 @@ func TestStopConnection_MessagesMoveAfterTheSituationCleared(t *testing.T) {
 			t.Errorf("the application and its unit of work are not named before its end: %q", line.Reason)
 		}
 		if n := len(w.engine.Kept()); n != 0 {
-			t.Errorf("%d items are still followed", n)
+			t.Errorf("%d items are still kept", n)
 		}
 	})
 }
 
-// A sample may clear the situation before the attempt has its answer. The messages move if
-// the reader was ended; if it was not, nothing more is done.
+// A sample may clear the situation before the attempt returns. The messages move only if the reader's connection
+// was ended.
 func TestStopConnection_ClearsDuringTheAttempt(t *testing.T) {
 	lost := errors.New("no answer")
 	for name, c := range map[string]struct {
-		world          hungWorld
+		world          fakeConnections
 		want           []string // after the attempt's first line
 		readers, depth int
 	}{
-		"ended":             {hungWorld{}, []string{"stop_connection 5s done", "redistribute started", "redistribute done"}, 0, 0},
-		"ended, no answer":  {hungWorld{fault: lost}, []string{"stop_connection 5s failed", "stop_connection 5s no_change", "redistribute started", "redistribute done"}, 0, 0},
-		"spared":            {hungWorld{spares: true}, []string{"stop_connection 5s no_change", "redistribute superseded"}, 1, 50},
-		"spared, no answer": {hungWorld{spares: true, fault: lost}, []string{"stop_connection 5s failed", "stop_connection 5s no_change", "redistribute superseded"}, 1, 50},
+		"ended":             {fakeConnections{}, []string{"stop_connection 5s done", "redistribute started", "redistribute done"}, 0, 0},
+		"ended, no answer":  {fakeConnections{fault: lost}, []string{"stop_connection 5s failed", "stop_connection 5s no_change", "redistribute started", "redistribute done"}, 0, 0},
+		"spared":            {fakeConnections{endsNone: true}, []string{"stop_connection 5s no_change", "redistribute superseded"}, 1, 50},
+		"spared, no answer": {fakeConnections{endsNone: true, fault: lost}, []string{"stop_connection 5s failed", "stop_connection 5s no_change", "redistribute superseded"}, 1, 50},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := &c.world
 			h.lag = 2 * time.Second
-			bubble(t, withReader(h), func(t *testing.T, w *world) {
+			withEngine(t, withReader(h), func(t *testing.T, w *world) {
 				w.sleep(5 * time.Second)
-				w.tick(w.intent("Hung", open, hang(5*time.Second), moving))
+				w.tick(w.intent("Hung", open, stopConnection(5*time.Second), moveAction))
 				w.tick(w.intent("Hung", closed))
 				if got := w.results(); len(got) != 1 {
 					t.Fatalf("the attempt is not under way: %v", got)
 				}
-				w.pass(10)
+				w.runIntervals(10)
 				if diff := cmp.Diff(c.want, w.results()[1:]); diff != "" {
 					t.Error(diff)
 				}
 				w.wantDepth(c.depth)
 				if kept := len(w.engine.Kept()); w.readers != c.readers || kept != 0 {
-					t.Errorf("%d readers, %d items are still followed", w.readers, kept)
+					t.Errorf("%d readers, %d items are still kept", w.readers, kept)
 				}
 			})
 		})
 	}
 }
 
-// A reader that waits for a message works, whatever the rule thinks of the queue.
+// A reader that waits in an MQGET is not hung, even if the rule's situation is open.
 func TestStopConnection_ReaderThatWaits_Stays(t *testing.T) {
-	h := &hungWorld{}
-	bubble(t, func(w *world) {
+	h := &fakeConnections{}
+	withEngine(t, func(w *world) {
 		withReader(h)(w)
 		h.list[0].Waiting = true
 	}, func(t *testing.T, w *world) {
 		w.sleep(time.Hour)
-		w.tick(w.intent("Hung", open, hang(5*time.Second)))
-		w.pass(2)
+		w.tick(w.intent("Hung", open, stopConnection(5*time.Second)))
+		w.runIntervals(2)
 		if diff := cmp.Diff([]string{"stop_connection 5s no_change"}, w.results()); diff != "" || w.readers != 1 {
 			t.Errorf("%d readers, journal %s", w.readers, diff)
 		}
 	})
 }
 
-// On IBM MQ no rule ends a connection, whatever let it in.
+// On IBM MQ the engine refuses stop_connection from every rule.
 func TestStopConnection_Careful_Refused(t *testing.T) {
-	h := &hungWorld{}
-	bubble(t, func(w *world) {
+	h := &fakeConnections{}
+	withEngine(t, func(w *world) {
 		withReader(h)(w)
 		w.opt.Careful = true
 	}, func(t *testing.T, w *world) {
 		w.sleep(time.Hour)
-		w.tick(w.intent("Hung", open, hang(5*time.Second)))
-		if diff := cmp.Diff([]string{"stop_connection 5s failed"}, w.results()); diff != "" || h.asks != 0 {
-			t.Errorf("asked %d times, journal %s", h.asks, diff)
+		w.tick(w.intent("Hung", open, stopConnection(5*time.Second)))
+		if diff := cmp.Diff([]string{"stop_connection 5s failed"}, w.results()); diff != "" || h.calls != 0 {
+			t.Errorf("asked %d times, journal %s", h.calls, diff)
 		}
 	})
 }
 
-// A person ends a connection by name; a hold keeps it.
+// A person can end a connection by its ID, unless the queue is on hold.
 func TestStopReaders(t *testing.T) {
-	h := &hungWorld{}
-	bubble(t, withReader(h), func(t *testing.T, w *world) {
+	h := &fakeConnections{}
+	withEngine(t, withReader(h), func(t *testing.T, w *world) {
 		order := StopOrder{Queue: queueName, Idle: time.Minute}
 		list, err := w.engine.StopReaders(t.Context(), "anna", "", queueName, order)
 		if err != nil || len(list) != 1 || list[0].Stopped || len(w.results()) != 0 {

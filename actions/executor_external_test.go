@@ -22,15 +22,15 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// fakeCommands take so long and then give an error.
+// fakeCommands records each command, waits for takes, and returns err.
 type fakeCommands struct {
-	said  []string
-	err   error
-	takes time.Duration
+	commands []string
+	err      error
+	takes    time.Duration
 }
 
 func (f *fakeCommands) Command(ctx context.Context, text string) error {
-	f.said = append(f.said, text)
+	f.commands = append(f.commands, text)
 	select {
 	case <-time.After(f.takes):
 	case <-ctx.Done():
@@ -41,25 +41,25 @@ func (f *fakeCommands) Command(ctx context.Context, text string) error {
 
 func TestMQSCAction(t *testing.T) {
 	f := &fakeCommands{}
-	bubble(t, func(w *world) { w.opt.Commands = f }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.opt.Commands = f }, func(t *testing.T, w *world) {
 		cmd := situations.Action{Verb: situations.VerbMQSC, Value: "ALTER QLOCAL(${QUEUE}) DESCR('x')"}
 		w.tick(w.intent("S", open, cmd))
-		w.pass(1)
+		w.runIntervals(1)
 		f.err = errors.New("AMQ8147E")
 		w.tick(w.intent("T", open, cmd))
-		w.pass(4)
+		w.runIntervals(4)
 		f.err, f.takes = nil, time.Hour
 		w.tick(w.intent("U", open, cmd))
 		w.sleep(time.Minute)
-		w.pass(1)
+		w.runIntervals(1)
 		text := "mqsc ALTER QLOCAL('DCQ1') DESCR('x')"
 		got := w.results()
 		want := []string{text + " started", text + " done", text + " started", text + " failed", text + " started", text + " failed"}
 		if diff := cmp.Diff(want, got[:len(want)]); diff != "" {
 			t.Error(diff)
 		}
-		if f.said[0] != "ALTER QLOCAL('DCQ1') DESCR('x')" {
-			t.Errorf("said %q", f.said[0])
+		if f.commands[0] != "ALTER QLOCAL('DCQ1') DESCR('x')" {
+			t.Errorf("command %q", f.commands[0])
 		}
 	})
 }
@@ -96,11 +96,11 @@ func TestWebhook(t *testing.T) {
 	}
 	server.Close()
 	if err := hooks.Post(t.Context(), server.URL, "id", nil); err == nil {
-		t.Error("nobody is there, and it worked")
+		t.Error("a post to a closed server succeeded")
 	}
 }
 
-// fakeHooks remember what was posted.
+// fakeHooks records each post.
 type fakeHooks struct{ bodies []string }
 
 func (f *fakeHooks) Post(_ context.Context, address, id string, body []byte) error {
@@ -110,7 +110,7 @@ func (f *fakeHooks) Post(_ context.Context, address, id string, body []byte) err
 
 func TestWebhookAction(t *testing.T) {
 	f := &fakeHooks{}
-	bubble(t, func(w *world) { w.opt.Hooks = f; w.missing = []string{"OPPROCS"} }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.opt.Hooks = f; w.missing = []string{"OPPROCS"} }, func(t *testing.T, w *world) {
 		w.depth = 7
 		w.tick(w.intent("S", open, situations.Action{Verb: situations.VerbWebhook, Value: "http://h/${QUEUE}"}))
 		if len(f.bodies) != 1 {
@@ -124,33 +124,33 @@ func TestWebhookAction(t *testing.T) {
 	})
 }
 
-func TestProgramsWaitForRoom(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Budget = 1000 }, func(t *testing.T, w *world) {
+func TestProgramsWaitForASlot(t *testing.T) {
+	withEngine(t, func(w *world) { w.opt.Budget = 1000 }, func(t *testing.T, w *world) {
 		w.programs.takes = time.Minute
 		for range slotsPerAction {
 			w.engine.executor.slots.acquire(t.Context(), "D.0")
 		}
 		w.tick(w.intent("D", open, script))
 		if n := w.programs.count(); n != 0 {
-			t.Fatal("more programs at once than there may be")
+			t.Fatal("a program ran without a free slot")
 		}
-		// A reversed edge ends the wait, so that a raising does not wait for others' programs.
+		// A reversed edge ends the wait for a slot, so the raising does not wait for the programs of other queues.
 		w.values[attrPut] = disabled
 		w.tick(w.intent("D", closed), w.intent("E", open, put(enabled)))
 		w.want(attrPut, enabled)
 		for range slotsPerAction {
 			w.engine.executor.slots.release("D.0")
 		}
-		w.pass(2)
+		w.runIntervals(2)
 		if n := w.programs.count(); n != 0 {
 			t.Error("a program ran after its edge reversed")
 		}
 	})
 }
 
-// A program that hangs for all queues of its rule keeps no other rule's waiting.
-func TestProgramsOfOthersDoNotWait(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// A program that hangs for all queues of its rule does not delay the programs of other rules.
+func TestProgramsOfOtherRulesDoNotWait(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		for range slotsPerAction {
 			w.engine.executor.slots.acquire(t.Context(), "D.0")
 		}
@@ -161,9 +161,9 @@ func TestProgramsOfOthersDoNotWait(t *testing.T) {
 	})
 }
 
-// Runs that take hours, as one with a low rate does, keep no program waiting.
+// Moves with a low rate can take hours. They must not delay programs.
 func TestProgramsDoNotWaitForMoves(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		for range maxMoves {
 			w.engine.executor.moveSlots <- struct{}{}
 		}
@@ -172,24 +172,24 @@ func TestProgramsDoNotWaitForMoves(t *testing.T) {
 			t.Errorf("%d programs ran", n)
 		}
 		w.depth = 5
-		w.tick(w.intent("M", open, moving))
-		w.pass(2)
+		w.tick(w.intent("M", open, moveAction))
+		w.runIntervals(2)
 		if w.mover.runs != 0 {
-			t.Error("more runs of moving messages at once than there may be")
+			t.Error("a move ran without a free slot")
 		}
 		for range maxMoves {
 			<-w.engine.executor.moveSlots
 		}
-		w.pass(2)
+		w.runIntervals(2)
 		if w.mover.runs != 1 {
-			t.Errorf("%d runs when there was room", w.mover.runs)
+			t.Errorf("%d runs after the slots were freed", w.mover.runs)
 		}
 	})
 }
 
-// Whatever hangs and is given up: an action never has more places than it may, an
-// action with none gets one as long as there is any, and all come back.
-func TestPlaces(t *testing.T) {
+// However many actions hang, none exceeds its limit of slots, and another action still gets a slot. After
+// cancellation all slots are free again.
+func TestSlots(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
 		hanging := rapid.IntRange(0, 12).Draw(rt, "actions that hang")
@@ -215,12 +215,12 @@ func TestPlaces(t *testing.T) {
 			synctest.Wait()
 			for i := range hanging {
 				if n := held[i].Load(); n < 1 || n > slotsPerAction {
-					t.Errorf("%d places of one action", n)
+					t.Errorf("one action has %d slots", n)
 				}
 			}
 			soon, cancel := context.WithTimeout(ctx, time.Second)
 			if !p.acquire(soon, "other") {
-				t.Errorf("%d actions that hang for %d items each hold up another", hanging, each)
+				t.Errorf("%d actions that hang for %d items each delay another action", hanging, each)
 			}
 			cancel()
 			p.release("other")

@@ -16,17 +16,16 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// slowly is a redistribute that tries again only after ten minutes.
-var slowly = situations.Action{Verb: situations.VerbRedistribute, Retry: 10 * time.Minute}
+// slowRetryMove is a redistribute action that retries only after ten minutes.
+var slowRetryMove = situations.Action{Verb: situations.VerbRedistribute, Retry: 10 * time.Minute}
 
-// What is new elsewhere is not left waiting for the retry: one sample later the
-// messages are on their way.
-func TestMoving_ElsewhereIsNew_WithinASample(t *testing.T) {
+// A change that makes messages movable starts a run at the next sample, without waiting for the retry time.
+func TestMoving_ObstacleGone_RunsAtTheNextSample(t *testing.T) {
 	elsewhere := []situations.Instance{{QMgr: "QM3", QMID: "QM3_C", Cluster: "C1", Put: true, Reachable: true}}
 	tests := []struct {
 		name   string
-		before func(*world) // when the messages are stranded
-		then   func(*world) // what is new
+		before func(*world) // sets up the obstacle
+		then   func(*world) // removes it
 	}{
 		{"an instance", func(w *world) { w.others = nil }, func(w *world) { w.others = elsewhere }},
 		{
@@ -38,55 +37,55 @@ func TestMoving_ElsewhereIsNew_WithinASample(t *testing.T) {
 			func(w *world) { w.others[0].Reachable = false }, func(w *world) { w.others[0].Reachable = true },
 		},
 		{
-			"a reader that a peer tells of",
-			func(w *world) { w.mover.stays = w.depth; w.others[0].ReadersKnown = true },
-			func(w *world) { w.mover.stays = 0; w.others[0].Readers = 1 },
+			"a reader that a peer reports",
+			func(w *world) { w.mover.unmovable = w.depth; w.others[0].ReadersKnown = true },
+			func(w *world) { w.mover.unmovable = 0; w.others[0].Readers = 1 },
 		},
 		{
 			"a second reader", func(w *world) {
-				w.mover.stays = w.depth
+				w.mover.unmovable = w.depth
 				w.others[0].ReadersKnown, w.others[0].Readers = true, 1
 			},
-			func(w *world) { w.mover.stays = 0; w.others[0].Readers = 2 },
+			func(w *world) { w.mover.unmovable = 0; w.others[0].Readers = 2 },
 		},
 		{
-			"the end of a unit of work of others",
-			func(w *world) { w.mover.stays, w.uncom = w.depth, 5 },
-			func(w *world) { w.mover.stays, w.uncom = 0, 0 },
+			"the end of another application's unit of work",
+			func(w *world) { w.mover.unmovable, w.uncom = w.depth, 5 },
+			func(w *world) { w.mover.unmovable, w.uncom = 0, 0 },
 		},
 		{
-			"a queue that gives its messages",
+			"a queue that allows gets again",
 			func(w *world) { w.mover.refuse, w.gets = "the queue is GET(DISABLED)", disabled },
 			func(w *world) { w.mover.refuse, w.gets = "", enabled },
 		},
 		{
 			"an instance after one that came and went",
-			func(w *world) { w.mover.stays = w.depth },
+			func(w *world) { w.mover.unmovable = w.depth },
 			func(w *world) {
 				w.others[0].Put = false
-				w.pass(1)
-				w.mover.stays = 0
+				w.runIntervals(1)
+				w.mover.unmovable = 0
 				w.others[0].Put = true
 			},
 		},
 	}
 	for _, tc := range tests {
 		t.Run(tc.name, func(t *testing.T) {
-			bubble(t, nil, func(t *testing.T, w *world) {
+			withEngine(t, nil, func(t *testing.T, w *world) {
 				w.depth = 5
 				tc.before(w)
-				w.tick(w.intent("D", open, last(put(disabled)), slowly))
-				w.pass(30)
+				w.tick(w.intent("D", open, allowLast(put(disabled)), slowRetryMove))
+				w.runIntervals(30)
 				runs := w.mover.runs
 				if w.depth != 5 || runs > 2 {
 					t.Fatalf("depth %d after %d runs; nothing was there to move to", w.depth, runs)
 				}
 				tc.then(w)
-				w.pass(1)
+				w.runIntervals(1)
 				if w.depth != 0 {
 					t.Errorf("depth %d one sample later", w.depth)
 				}
-				w.pass(30)
+				w.runIntervals(30)
 				if n := w.mover.runs - runs; n != 1 {
 					t.Errorf("%d runs, want 1", n)
 				}
@@ -95,55 +94,55 @@ func TestMoving_ElsewhereIsNew_WithinASample(t *testing.T) {
 	}
 }
 
-// A retry throttles what could not be done, not what comes later.
+// The retry time applies to messages that could not move, not to those that arrive later.
 func TestMoving_EmptiedQueue_LateMessagesDoNotWaitForTheRetry(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth = 5
-		w.tick(w.intent("D", open, put(disabled), slowly))
-		w.pass(3)
+		w.tick(w.intent("D", open, put(disabled), slowRetryMove))
+		w.runIntervals(3)
 		w.depth = 3
-		w.pass(2)
+		w.runIntervals(2)
 		if w.depth != 0 {
 			t.Errorf("depth %d two samples after late messages", w.depth)
 		}
 	})
 }
 
-// What nothing new was heard of waits for the retry, exactly.
+// If nothing changes, the next run waits for the full retry time.
 func TestMoving_NothingNew_WaitsForTheRetry(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
-		w.depth, w.mover.stays, w.mover.fail = 5, 0, 1
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		w.depth, w.mover.unmovable, w.mover.fail = 5, 0, 1
 		start := time.Now()
-		w.tick(w.intent("D", open, put(disabled), slowly))
-		w.pass(590)
+		w.tick(w.intent("D", open, put(disabled), slowRetryMove))
+		w.runIntervals(590)
 		if w.mover.runs != 1 {
 			t.Errorf("%d runs in %s", w.mover.runs, time.Since(start))
 		}
-		w.pass(15)
+		w.runIntervals(15)
 		if w.mover.runs != 2 || w.depth != 0 {
 			t.Errorf("%d runs, depth %d after %s", w.mover.runs, w.depth, time.Since(start))
 		}
 	})
 }
 
-// A queue manager that came back is another matter than one that failed.
+// A restart of the queue manager ends the wait after a failed run.
 func TestMoving_QueueManagerRestarts_DoesNotWaitForTheRetry(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth, w.mover.fail = 5, 1
-		w.tick(w.intent("D", open, put(disabled), slowly))
-		w.pass(2)
+		w.tick(w.intent("D", open, put(disabled), slowRetryMove))
+		w.runIntervals(2)
 		w.started = time.Now()
 		w.connect = w.started
-		w.pass(3)
+		w.runIntervals(3)
 		if w.depth != 0 {
 			t.Errorf("depth %d after %d runs", w.depth, w.mover.runs)
 		}
 	})
 }
 
-// Rules that say never from now on, and a person's hold, end a run that is under
-// way; the journal says which. Without them it goes on.
-func TestMoving_ForbiddenMeanwhile_EndsAtItsUnit(t *testing.T) {
+// A new `redistribute: never` or a person's hold ends a running move, and the journal has the reason. The move
+// continues once the obstacle is gone.
+func TestMoving_ForbiddenMeanwhile_EndsAfterItsUnitOfWork(t *testing.T) {
 	tests := []struct {
 		name            string
 		forbid, permit  func(*world)
@@ -163,22 +162,22 @@ func TestMoving_ForbiddenMeanwhile_EndsAtItsUnit(t *testing.T) {
 	}
 	for _, tc := range tests {
 		t.Run(tc.name, func(t *testing.T) {
-			bubble(t, nil, func(t *testing.T, w *world) {
+			withEngine(t, nil, func(t *testing.T, w *world) {
 				w.depth, w.mover.perSecond = 1000, 10
-				w.tick(w.intent("D", open, put(disabled), last(put(disabled)), slowly, event))
-				w.pass(5)
+				w.tick(w.intent("D", open, put(disabled), allowLast(put(disabled)), slowRetryMove, event))
+				w.runIntervals(5)
 				tc.forbid(w)
-				w.pass(2)
+				w.runIntervals(2)
 				left := w.depth
 				if left == 0 || left == 1000 {
 					t.Fatalf("depth %d", left)
 				}
-				w.pass(20)
+				w.runIntervals(20)
 				if w.depth != left {
 					t.Errorf("%d moved although it is forbidden", left-w.depth)
 				}
 				if w.get(attrPut) != disabled {
-					t.Error("the lowering does not stand any more")
+					t.Error("the lowering was undone")
 				}
 				found := false
 				for _, e := range w.journal.all() {
@@ -188,7 +187,7 @@ func TestMoving_ForbiddenMeanwhile_EndsAtItsUnit(t *testing.T) {
 					t.Errorf("the journal does not say why it stopped: %v", w.results())
 				}
 				tc.permit(w)
-				w.pass(120)
+				w.runIntervals(120)
 				if w.depth != 0 {
 					t.Errorf("depth %d although nothing forbids it any more", w.depth)
 				}
@@ -197,13 +196,13 @@ func TestMoving_ForbiddenMeanwhile_EndsAtItsUnit(t *testing.T) {
 	}
 }
 
-// The order that the mover gets is what the rule says.
-func TestMoving_OrderIsTheRules(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// The mover's Order has the settings of the rule.
+func TestMoving_OrderHasTheSettingsOfTheRule(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth = 5
 		a := situations.Action{Verb: situations.VerbRedistribute, Rate: 7, EvenIfBound: true, Timeout: time.Minute}
 		w.tick(w.intent("D", open, put(disabled), a))
-		w.pass(2)
+		w.runIntervals(2)
 		want := []Order{{
 			Queue: queueName, Base: queueName, Type: "QLOCAL", Lever: LeverOf([]situations.Action{put(disabled)}, false),
 			EvenIfBound: true, Rate: 7, Timeout: time.Minute, Interval: w.interval, ID: "D/1.1", Situation: "D",
@@ -214,43 +213,42 @@ func TestMoving_OrderIsTheRules(t *testing.T) {
 	})
 }
 
-// What was read back after a sample differs from the sample; that is no news, and
-// no reason to search the queue over and over until the next one.
-func TestMoving_ValuesReadBackAreNoNews(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// Values that were read back differ from the last sample. That difference must not start further runs.
+func TestMoving_ValuesReadBackStartNoRun(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.others[0].ClwlPrty = 5
 		w.values[attrPriority] = "5"
-		w.depth, w.mover.stays = 5, 5
+		w.depth, w.mover.unmovable = 5, 5
 		lower := priority("0")
 		lower.UseQ = "any"
-		w.tick(w.intent("D", open, lower, slowly))
+		w.tick(w.intent("D", open, lower, slowRetryMove))
 		w.sleep(w.interval)
 		if w.mover.runs > 1 {
 			t.Errorf("%d runs on one sample", w.mover.runs)
 		}
-		w.pass(20)
+		w.runIntervals(20)
 		if w.mover.runs > 2 {
 			t.Errorf("%d runs in twenty samples", w.mover.runs)
 		}
 	})
 }
 
-// Journal, status and metrics agree on what moved, run by run and in all.
+// The journal, the status and the metrics agree on the moved messages, for each run and in total.
 func TestMoving_IsCounted(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
-		w.depth, w.mover.stays = 5, 3
-		w.tick(w.intent("D", open, put(disabled), moving))
-		w.pass(3)
-		w.readers = 1 // the situation takes its time to clear
-		w.pass(1)
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		w.depth, w.mover.unmovable = 5, 3
+		w.tick(w.intent("D", open, put(disabled), moveAction))
+		w.runIntervals(3)
+		w.readers = 1 // the situation has not cleared yet
+		w.runIntervals(1)
 		runs := w.mover.runs
-		w.pass(5)
+		w.runIntervals(5)
 		if w.mover.runs != runs {
 			t.Errorf("%d runs although the samples show a reader", w.mover.runs-runs)
 		}
-		w.readers, w.mover.stays = 0, 0
+		w.readers, w.mover.unmovable = 0, 0
 		w.depth = 4
-		w.pass(3)
+		w.runIntervals(3)
 		var got [][2]int
 		for _, e := range w.journal.all() {
 			if e.Action == "redistribute" && e.Result == journal.Done && e.Moved > 0 {
@@ -265,16 +263,16 @@ func TestMoving_IsCounted(t *testing.T) {
 			t.Errorf("jobs %+v", jobs)
 		}
 		if n := w.engine.Stats().Moved; n != 6 {
-			t.Errorf("the metrics say %d", n)
+			t.Errorf("the metrics count %d moved messages", n)
 		}
 	})
 }
 
-// Replies for one application wait on a dynamic queue: nobody else reads them.
+// A dynamic queue holds the replies for one application, so they must not move.
 func TestMove_NeverDrainsADynamicQueue(t *testing.T) {
-	bubble(t, func(w *world) { w.dynamic, w.depth = true, 50 }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.dynamic, w.depth = true, 50 }, func(t *testing.T, w *world) {
 		w.tick(w.intent("S", open, situations.Action{Verb: situations.VerbRedistribute}))
-		w.pass(3)
+		w.runIntervals(3)
 		w.wantHeld("S", HoldDynamic)
 		if diff := cmp.Diff([]string{"redistribute blocked"}, w.results()); diff != "" {
 			t.Error(diff)
@@ -284,17 +282,17 @@ func TestMove_NeverDrainsADynamicQueue(t *testing.T) {
 
 // A mover that refuses before it reads the queue must not make the queue look empty.
 func TestMoving_RefusedUnread_ShowsTheSampledDepth(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth, w.mover.refuse = 5, cannotMove
-		w.tick(w.intent("D", open, put(disabled), slowly))
-		w.pass(2)
+		w.tick(w.intent("D", open, put(disabled), slowRetryMove))
+		w.runIntervals(2)
 		if jobs := w.engine.Snapshot().Jobs; len(jobs) != 1 || jobs[0].Remaining != 5 {
 			t.Errorf("got %+v, want 5 remaining messages", jobs)
 		}
 	})
 }
 
-func peerReports(service situations.Service, readers int) func(*world) {
+func withPeerReport(service situations.Service, readers int) func(*world) {
 	return func(w *world) {
 		in := &w.others[0]
 		in.ReadersKnown, in.Readers, in.Peer.Known, in.Peer.Service = true, readers, true, service
@@ -304,8 +302,8 @@ func peerReports(service situations.Service, readers int) func(*world) {
 func TestMoving_NeedsAServedTarget(t *testing.T) {
 	silent := func(*world) {}
 	alias := func(w *world) { w.typ = "QALIAS" }
-	byPriority, byPut := last(priority("0")), last(put(disabled))
-	confirmed, addressed := moving, moving
+	byPriority, byPut := allowLast(priority("0")), allowLast(put(disabled))
+	confirmed, addressed := moveAction, moveAction
 	confirmed.Confirm, addressed.Address = true, true
 	for name, tt := range map[string]struct {
 		version     int
@@ -314,22 +312,22 @@ func TestMoving_NeedsAServedTarget(t *testing.T) {
 		moves       bool
 		confirm     Confirmation
 	}{
-		"priority, no peer":        {2, byPriority, moving, silent, true, ConfirmUnlessUnserved},
-		"priority, unserved":       {2, byPriority, moving, peerReports(situations.ServiceUnserved, 0), false, 0},
-		"priority, behind":         {2, byPriority, moving, peerReports(situations.ServiceBehind, 1), false, 0},
+		"priority, no peer":        {2, byPriority, moveAction, silent, true, ConfirmUnlessUnserved},
+		"priority, unserved":       {2, byPriority, moveAction, withPeerReport(situations.ServiceUnserved, 0), false, 0},
+		"priority, behind":         {2, byPriority, moveAction, withPeerReport(situations.ServiceBehind, 1), false, 0},
 		"confirm, no peer":         {2, byPriority, confirmed, silent, false, 0},
-		"confirm, served":          {2, byPriority, confirmed, peerReports(situations.ServiceServed, 1), true, ConfirmServed},
-		"put, no peer":             {2, byPut, moving, silent, false, 0},
-		"put, polling reader":      {2, byPut, moving, peerReports(situations.ServiceServed, 0), true, ConfirmServed},
-		"put, peer without rule":   {2, byPut, moving, peerReports(situations.ServiceUnknown, 1), true, ConfirmServed},
-		"plain situation, no peer": {2, byPut, moving, silent, true, ConfirmUnlessUnserved},
-		"alias":                    {2, byPriority, moving, alias, false, 0},
+		"confirm, served":          {2, byPriority, confirmed, withPeerReport(situations.ServiceServed, 1), true, ConfirmServed},
+		"put, no peer":             {2, byPut, moveAction, silent, false, 0},
+		"put, polling reader":      {2, byPut, moveAction, withPeerReport(situations.ServiceServed, 0), true, ConfirmServed},
+		"put, peer without rule":   {2, byPut, moveAction, withPeerReport(situations.ServiceUnknown, 1), true, ConfirmServed},
+		"plain situation, no peer": {2, byPut, moveAction, silent, true, ConfirmUnlessUnserved},
+		"alias":                    {2, byPriority, moveAction, alias, false, 0},
 		"alias with address":       {2, byPriority, addressed, alias, true, ConfirmUnlessUnserved},
-		"version 1, served":        {1, byPut, moving, peerReports(situations.ServiceServed, 1), true, ConfirmNone},
-		"version 1, get disabled":  {1, byPut, moving, peerReports(situations.ServiceUnserved, 1), false, 0},
+		"version 1, served":        {1, byPut, moveAction, withPeerReport(situations.ServiceServed, 1), true, ConfirmNone},
+		"version 1, get disabled":  {1, byPut, moveAction, withPeerReport(situations.ServiceUnserved, 1), false, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble(t, func(w *world) { w.opt.Careful, w.depth = true, 5 }, func(t *testing.T, w *world) {
+			withEngine(t, func(w *world) { w.opt.Careful, w.depth = true, 5 }, func(t *testing.T, w *world) {
 				w.values[attrPriority], w.others[0].ClwlPrty = "5", 5
 				tt.target(w)
 				in := w.intent("D", open, tt.lever, tt.move)
@@ -338,7 +336,7 @@ func TestMoving_NeedsAServedTarget(t *testing.T) {
 					in.MaxWait = time.Minute
 				}
 				w.tick(in)
-				w.pass(3)
+				w.runIntervals(3)
 				if moved := w.depth == 0; moved != tt.moves || slices.Contains(w.results(), "redistribute blocked") == moved {
 					t.Fatalf("depth %d, journal %q", w.depth, w.results())
 				}
@@ -365,20 +363,20 @@ func TestMoving_StopsWithMovableMessages_IsBlockedAndTriedAgain(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble(t, func(w *world) { w.depth = 5 }, func(t *testing.T, w *world) {
-				peerReports(situations.ServiceServed, 1)(w)
+			withEngine(t, func(w *world) { w.depth = 5 }, func(t *testing.T, w *world) {
+				withPeerReport(situations.ServiceServed, 1)(w)
 				w.mover.stopsWith = &tt.report
-				in := w.intent("D", open, last(put(disabled)), moving)
+				in := w.intent("D", open, allowLast(put(disabled)), moveAction)
 				in.Version = 2
 				w.tick(in)
-				w.pass(40)
+				w.runIntervals(40)
 				for _, e := range w.journal.all() {
 					if e.Action == "redistribute" && e.Result != journal.Started && e.Result != tt.want {
 						t.Fatalf("the journal has %+v", e)
 					}
 				}
 				w.mover.stopsWith = nil
-				if w.pass(2); w.depth != 0 {
+				if w.runIntervals(2); w.depth != 0 {
 					t.Errorf("depth %d two samples after the obstacle has gone", w.depth)
 				}
 			})
@@ -389,13 +387,13 @@ func TestMoving_StopsWithMovableMessages_IsBlockedAndTriedAgain(t *testing.T) {
 func TestMoving_Availability_MayUseATargetThatIsBehind(t *testing.T) {
 	for maxWait, moves := range map[time.Duration]bool{time.Minute: true, 0: false} {
 		t.Run(fmt.Sprint(maxWait), func(t *testing.T) {
-			bubble(t, func(w *world) { w.depth = 5 }, func(t *testing.T, w *world) {
-				peerReports(situations.ServiceBehind, 1)(w)
+			withEngine(t, func(w *world) { w.depth = 5 }, func(t *testing.T, w *world) {
+				withPeerReport(situations.ServiceBehind, 1)(w)
 				w.others[0].Peer.State = situations.StateBehind
-				in := w.intent("D", open, last(put(disabled)), moving)
+				in := w.intent("D", open, allowLast(put(disabled)), moveAction)
 				in.Version, in.MaxWait = 2, maxWait
 				w.tick(in)
-				if w.pass(3); (w.depth == 0) != moves {
+				if w.runIntervals(3); (w.depth == 0) != moves {
 					t.Errorf("max_wait %v: depth %d", maxWait, w.depth)
 				}
 			})
@@ -406,14 +404,14 @@ func TestMoving_Availability_MayUseATargetThatIsBehind(t *testing.T) {
 func TestMoving_Backlog_RunsAgainBesideAReader(t *testing.T) {
 	for _, backlog := range []bool{false, true} {
 		t.Run(fmt.Sprint(backlog), func(t *testing.T) {
-			bubble(t, func(w *world) { w.depth = 5 }, func(t *testing.T, w *world) {
-				peerReports(situations.ServiceServed, 1)(w)
-				in := w.intent("D", open, last(put(disabled)), situations.Action{Verb: situations.VerbRedistribute, Backlog: backlog, BackedOut: backlog})
+			withEngine(t, func(w *world) { w.depth = 5 }, func(t *testing.T, w *world) {
+				withPeerReport(situations.ServiceServed, 1)(w)
+				in := w.intent("D", open, allowLast(put(disabled)), situations.Action{Verb: situations.VerbRedistribute, Backlog: backlog, BackedOut: backlog})
 				in.Version, in.MaxWait = 2, time.Minute
 				w.tick(in)
-				w.pass(3)
+				w.runIntervals(3)
 				w.depth, w.readers = 3, 1
-				w.pass(1)
+				w.runIntervals(1)
 				if o := w.mover.orders[0]; (w.mover.runs > 1) != backlog || o.Backlog != backlog || o.BackedOut != backlog || o.MaxWait != time.Minute {
 					t.Errorf("backlog %v: %d runs, %+v", backlog, w.mover.runs, o)
 				}
@@ -422,7 +420,8 @@ func TestMoving_Backlog_RunsAgainBesideAReader(t *testing.T) {
 	}
 }
 
-// Messages that came during a run have been waiting since, and their target has just taken others.
+// Messages that arrived during a successful run are already waiting, and their target accepts messages. The next
+// run therefore follows within a second.
 func TestMoving_Availability_NextRunFollowsWithinASecond(t *testing.T) {
 	for name, tt := range map[string]struct {
 		report         Moved
@@ -448,47 +447,47 @@ func TestMoving_Availability_NextRunFollowsWithinASecond(t *testing.T) {
 	}
 }
 
-// On IBM MQ a rule's messages move only off queues that it names, and only while the
-// daemon of another instance says that somebody reads there.
+// On IBM MQ a version 1 rule moves messages only off queues that it names, and only while a peer reports a reader
+// on another instance.
 func TestMoving_Careful_NeedsANameAndAReader(t *testing.T) {
 	careful := func(w *world) { w.opt.Careful, w.depth = true, 5 }
 	order := func(w *world, named bool) situations.Intent {
-		in := w.intent("D", open, last(put(disabled)), situations.Action{Verb: situations.VerbRedistribute})
+		in := w.intent("D", open, allowLast(put(disabled)), situations.Action{Verb: situations.VerbRedistribute})
 		in.Named = named
 		return in
 	}
 	t.Run("by a pattern", func(t *testing.T) {
-		bubble(t, careful, func(t *testing.T, w *world) {
+		withEngine(t, careful, func(t *testing.T, w *world) {
 			w.others[0].ReadersKnown, w.others[0].Readers = true, 1
 			w.tick(order(w, false))
-			w.pass(5)
+			w.runIntervals(5)
 			if w.depth != 5 || !strings.Contains(strings.Join(w.results(), "\n"), "blocked") {
 				t.Errorf("depth %d of a queue that only a pattern names: %q", w.depth, w.results())
 			}
 		})
 	})
 	t.Run("without a reader elsewhere", func(t *testing.T) {
-		bubble(t, careful, func(t *testing.T, w *world) {
+		withEngine(t, careful, func(t *testing.T, w *world) {
 			w.tick(order(w, true))
-			w.pass(5)
+			w.runIntervals(5)
 			if w.depth != 5 {
-				t.Errorf("depth %d, and nobody has said that there are readers", w.depth)
+				t.Errorf("depth %d, although no peer has reported a reader", w.depth)
 			}
 			w.others[0].ReadersKnown, w.others[0].Readers = true, 1
-			w.pass(2)
+			w.runIntervals(2)
 			if w.depth != 0 {
-				t.Errorf("depth %d two samples after a peer told of a reader", w.depth)
+				t.Errorf("depth %d two samples after a peer reported a reader", w.depth)
 			}
 		})
 	})
 	t.Run("uncommitted messages", func(t *testing.T) {
-		bubble(t, careful, func(t *testing.T, w *world) {
-			w.mover.stays, w.mover.locked = 5, true
+		withEngine(t, careful, func(t *testing.T, w *world) {
+			w.mover.unmovable, w.mover.uncommitted = 5, true
 			w.others[0].ReadersKnown, w.others[0].Readers = true, 1
 			w.tick(order(w, true))
 			for range 4 {
 				w.sleep(10 * time.Minute)
-				w.pass(1)
+				w.runIntervals(1)
 			}
 			entries := w.journal.all()
 			if last := entries[len(entries)-1]; !strings.HasPrefix(last.Reason, "held by a transaction: ") {
@@ -496,29 +495,29 @@ func TestMoving_Careful_NeedsANameAndAReader(t *testing.T) {
 			}
 			runs := w.mover.runs
 			w.sleep(time.Hour)
-			w.pass(3)
+			w.runIntervals(3)
 			if w.mover.runs != runs {
 				t.Errorf("%d runs more while nothing has changed", w.mover.runs-runs)
 			}
 			w.mu.Lock()
-			w.depth, w.mover.stays = 6, 0
+			w.depth, w.mover.unmovable = 6, 0
 			w.mu.Unlock()
-			w.pass(2)
+			w.runIntervals(2)
 			if w.depth != 0 {
 				t.Errorf("depth %d after the transaction ended", w.depth)
 			}
 		})
 	})
-	t.Run("while the reader goes", func(t *testing.T) {
-		bubble(t, careful, func(t *testing.T, w *world) {
+	t.Run("the reader leaves during the run", func(t *testing.T) {
+		withEngine(t, careful, func(t *testing.T, w *world) {
 			w.depth, w.mover.perSecond = 100, 5
 			w.others[0].ReadersKnown, w.others[0].Readers = true, 1
 			w.tick(order(w, true))
-			w.pass(4)
+			w.runIntervals(4)
 			w.others[0].Readers = 0
-			w.pass(2)
+			w.runIntervals(2)
 			left := w.depth
-			w.pass(10)
+			w.runIntervals(10)
 			if left == 100 || left == 0 || w.depth != left {
 				t.Errorf("depth %d, then %d without a reader anywhere", left, w.depth)
 			}

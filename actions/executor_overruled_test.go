@@ -15,13 +15,13 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// decided is what the next sample decides, before anything of it begins.
-func (w *world) decided(intents ...situations.Intent) *step {
+// decideStep passes a sample to the engine, and returns the next step without performing it.
+func (w *world) decideStep(intents ...situations.Intent) *step {
 	w.t.Helper()
 	e := w.engine
 	e.mu.Lock()
-	tg := e.outbox.targetOf(here)
-	tg.hasWorker = true // this test is its worker
+	tg := e.outbox.targetOf(localQueue)
+	tg.hasWorker = true // the test acts as the worker
 	e.mu.Unlock()
 	w.tick(intents...)
 	e.mu.Lock()
@@ -34,8 +34,7 @@ func (w *world) decided(intents ...situations.Intent) *step {
 	return s
 }
 
-// What is said between a decision and its beginning is heard: what was decided
-// does not begin.
+// A hold, a cancellation or a reversed edge that arrives between a decision and its start prevents the action.
 func TestOverruledBeforeItBegins(t *testing.T) {
 	hold := func(w *world) { w.hold(queueName) }
 	cancel := func(w *world) {
@@ -44,40 +43,40 @@ func TestOverruledBeforeItBegins(t *testing.T) {
 	}
 	reversed := func(w *world) { w.tick(w.intent("D", closed, revert)) }
 	for _, c := range []struct {
-		name   string
-		action situations.Action // nothing: a person's run
-		say    func(*world)
-		line   string // what the journal has of it in the end
-		later  bool   // it is made when the hold is released
+		name     string
+		action   situations.Action // the zero value means a manual run
+		overrule func(*world)
+		line     string // the expected journal line
+		later    bool   // the action runs after the hold is released
 	}{
 		{"a hold, a person's run", situations.Action{}, hold, "redistribute blocked: held by anna", false},
 		{"a cancel, a person's run", situations.Action{}, cancel, "redistribute superseded: cancelled by anna", false},
-		{"a hold, a rule's run", moving, hold, "redistribute blocked: held by anna", true},
-		{"a cancel, a rule's run", moving, cancel, "redistribute no_change: cancelled by anna", false},
+		{"a hold, a rule's run", moveAction, hold, "redistribute blocked: held by anna", true},
+		{"a cancel, a rule's run", moveAction, cancel, "redistribute no_change: cancelled by anna", false},
 		{"a hold, a program", script, hold, "exec /opt/fix DCQ1 blocked: held by anna", true},
 		{"a hold, a change", put(disabled), hold, "put DISABLED blocked: held by anna", true},
-		{"the reversed edge, a rule's run", moving, reversed, "redistribute superseded: the situation opened or cleared in the meantime", false},
+		{"the reversed edge, a rule's run", moveAction, reversed, "redistribute superseded: the situation opened or cleared in the meantime", false},
 		{"the reversed edge, a program", script, reversed, "exec /opt/fix DCQ1 superseded: the situation opened or cleared in the meantime", false},
 		{"the reversed edge, a change", put(disabled), reversed, "put DISABLED superseded: the situation opened or cleared in the meantime", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			bubble(t, nil, func(t *testing.T, w *world) {
+			withEngine(t, nil, func(t *testing.T, w *world) {
 				w.depth = 40
 				var s *step
 				var run MoveRun
 				if c.action.Verb == "" {
 					w.tick()
 					run = w.move(MoveRequest{By: "bert"})
-					s = w.decided()
+					s = w.decideStep()
 				} else {
-					s = w.decided(w.intent("D", open, c.action))
+					s = w.decideStep(w.intent("D", open, c.action))
 				}
 				done := func() int { return w.mover.runs + w.programs.count() + len(w.sets) }
-				c.say(w)
+				c.overrule(w)
 				w.engine.workers.runWorker(s.target, s)
-				w.pass(3)
+				w.runIntervals(3)
 				if n := done(); n != 0 {
-					t.Errorf("%d things done", n)
+					t.Errorf("%d actions ran", n)
 				}
 				var lines []string
 				for _, l := range w.journal.all() {
@@ -98,17 +97,17 @@ func TestOverruledBeforeItBegins(t *testing.T) {
 					}
 				}
 				_, _ = w.engine.Release("anna", queueName)
-				w.pass(3)
+				w.runIntervals(3)
 				if n := done(); n > 0 != c.later {
-					t.Errorf("%d things done after all", n)
+					t.Errorf("%d actions ran after the release", n)
 				}
 			})
 		})
 	}
 }
 
-// A person's run that ends while it waits for its turn among many has its line, too.
-func TestByHandCutShortBeforeItBegins(t *testing.T) {
+// A manual run that ends while it waits for a slot still gets a journal line.
+func TestManualRun_EndedWhileWaitingForASlot(t *testing.T) {
 	for name, c := range map[string]struct {
 		end    func(*world)
 		reason string
@@ -118,11 +117,11 @@ func TestByHandCutShortBeforeItBegins(t *testing.T) {
 		"never": {
 			func(w *world) { w.items.set(func(f *fakeItems) { f.never = true }) }, "redistribute: never",
 		},
-		"put back":       {func(w *world) { w.tick(w.intent("E", open, put(enabled))) }, "E puts the instance back"},
-		"the daemon end": {func(w *world) { w.stop() }, reasonStopping},
+		"put back": {func(w *world) { w.tick(w.intent("E", open, put(enabled))) }, "E puts the instance back"},
+		"shutdown": {func(w *world) { w.stop() }, reasonStopping},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble(t, nil, func(t *testing.T, w *world) {
+			withEngine(t, nil, func(t *testing.T, w *world) {
 				w.depth = 40
 				w.tick()
 				for range maxMoves {
@@ -132,7 +131,7 @@ func TestByHandCutShortBeforeItBegins(t *testing.T) {
 				w.tick()
 				c.end(w)
 				synctest.Wait()
-				w.pass(2)
+				w.runIntervals(2)
 				got := w.runOf(run.ID)
 				if !got.Over || got.State != string(MoveCancelled) || !strings.Contains(got.Report.Reason, c.reason) {
 					t.Errorf("run %+v", got)
@@ -146,16 +145,16 @@ func TestByHandCutShortBeforeItBegins(t *testing.T) {
 				if len(lines) != 1 || lines[0].Result != journal.Superseded || lines[0].By != "anna" || !strings.Contains(lines[0].Reason, c.reason) {
 					t.Errorf("journal %+v", lines)
 				}
-				if w.mover.runs != 0 || w.store.left() > 0 {
-					t.Errorf("%d runs, %d intents left", w.mover.runs, w.store.left())
+				if w.mover.runs != 0 || w.store.pending() > 0 {
+					t.Errorf("%d runs, %d intents left", w.mover.runs, w.store.pending())
 				}
 			})
 		})
 	}
 }
 
-// What a guard held and what has begun since is not blocked any more; what cannot
-// begin since its start cannot be recorded is, from the first time on.
+// An action counts as blocked from its first hold until it starts, even if the reason changes from the journal to
+// the state file.
 func TestBlockedUntilItBegins(t *testing.T) {
 	for name, in := range map[string]func(*world) situations.Intent{
 		"a program": func(w *world) situations.Intent {
@@ -168,11 +167,11 @@ func TestBlockedUntilItBegins(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble(t, nil, func(t *testing.T, w *world) {
+			withEngine(t, nil, func(t *testing.T, w *world) {
 				since := time.Now()
-				w.journal.setBad(true)
+				w.journal.setFailing(true)
 				w.tick(in(w))
-				w.pass(3)
+				w.runIntervals(3)
 				blocked := func(want bool) {
 					t.Helper()
 					got := w.engine.Blocked(time.Now())
@@ -181,14 +180,14 @@ func TestBlockedUntilItBegins(t *testing.T) {
 					}
 				}
 				blocked(true)
-				w.store.setBad(true)
-				w.journal.setBad(false)
+				w.store.setFailing(true)
+				w.journal.setFailing(false)
 				for range 10 {
-					w.pass(1)
+					w.runIntervals(1)
 					blocked(true)
 				}
-				w.store.setBad(false)
-				w.pass(3)
+				w.store.setFailing(false)
+				w.runIntervals(3)
 				if lines := w.journal.all(); len(lines) == 0 || lines[len(lines)-1].Result != journal.Started {
 					t.Errorf("journal %q", w.results())
 				}
@@ -217,15 +216,15 @@ func TestSlowStart_ReaderIsBack_NothingIsLowered(t *testing.T) {
 	for _, slow := range []string{"journal", "keeper"} {
 		t.Run(slow, func(t *testing.T) {
 			keeper := &fakeKeeper{records: map[Target][]Out{}}
-			bubble(t, func(w *world) {
+			withEngine(t, func(w *world) {
 				if w.opt.Keeper = (slowKeeper{keeper}); slow == "journal" {
 					w.opt.Keeper, w.journal.syncTakes = keeper, slowWrite
 				}
 			}, func(t *testing.T, w *world) {
-				w.tick(w.intent("S", open, claimed(put(disabled)), moving))
-				w.pass(1)
+				w.tick(w.intent("S", open, claimed(put(disabled)), moveAction))
+				w.runIntervals(1)
 				w.tick(w.intent("S", closed, revert))
-				w.pass(10)
+				w.runIntervals(10)
 				want := []string{"put DISABLED started", "put DISABLED superseded", "revert no_change"}
 				if diff := cmp.Diff(want, w.results()); diff != "" {
 					t.Error(diff)
@@ -239,9 +238,9 @@ func TestSlowStart_ReaderIsBack_NothingIsLowered(t *testing.T) {
 }
 
 func TestSlowStart_ReaderStaysAway_IsLowered(t *testing.T) {
-	bubble(t, slowJournal, func(_ *testing.T, w *world) {
+	withEngine(t, slowJournal, func(_ *testing.T, w *world) {
 		w.tick(w.intent("S", open, claimed(put(disabled))))
-		w.pass(3)
+		w.runIntervals(3)
 		w.want(attrPut, enabled)
 		time.Sleep(time.Second)
 		synctest.Wait()
@@ -251,19 +250,19 @@ func TestSlowStart_ReaderStaysAway_IsLowered(t *testing.T) {
 
 func TestSlowStart_SituationCleared_NoActionRuns(t *testing.T) {
 	t.Parallel()
-	for _, a := range []situations.Action{script, {Verb: situations.VerbMQSC, Value: "PING QMGR"}, hang(time.Second)} {
+	for _, a := range []situations.Action{script, {Verb: situations.VerbMQSC, Value: "PING QMGR"}, stopConnection(time.Second)} {
 		t.Run(string(a.Verb), func(t *testing.T) {
 			commands := 0
-			bubble(t, func(w *world) {
+			withEngine(t, func(w *world) {
 				slowJournal(w)
-				withReader(&hungWorld{})(w)
+				withReader(&fakeConnections{})(w)
 				w.opt.Commands = commandFunc(func() { commands++ })
 			}, func(t *testing.T, w *world) {
-				w.pass(2)
-				w.tick(w.intent("S", open, a, moving))
-				w.pass(1)
+				w.runIntervals(2)
+				w.tick(w.intent("S", open, a, moveAction))
+				w.runIntervals(1)
 				w.tick(w.intent("S", closed))
-				w.pass(15)
+				w.runIntervals(15)
 				if commands > 0 || w.programs.count() > 0 || w.readers != 1 || w.depth != 50 {
 					t.Errorf("%d commands and %d programs ran; %d readers and %d messages are left", commands, w.programs.count(), w.readers, w.depth)
 				}
@@ -285,22 +284,22 @@ func TestSlowStart_Obstacle_LowersAfterIt(t *testing.T) {
 		"another daemon": {func(*world) { inactive.Store("host7 acts") }, func(*world) { inactive.Store("") }},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble(t, func(w *world) {
+			withEngine(t, func(w *world) {
 				if slowJournal(w); name == "another daemon" {
 					inactive.Store("")
 					w.opt.Inactive = func() string { return inactive.Load().(string) }
 				}
 			}, func(t *testing.T, w *world) {
 				w.tick(w.intent("S", open, claimed(put(disabled))))
-				w.pass(1)
+				w.runIntervals(1)
 				obstacle.begin(w)
-				w.pass(10)
+				w.runIntervals(10)
 				w.want(attrPut, enabled)
 				obstacle.end(w)
-				w.pass(5)
+				w.runIntervals(5)
 				w.want(attrPut, disabled)
 				w.tick(w.intent("S", closed, revert))
-				w.pass(5)
+				w.runIntervals(5)
 				w.want(attrPut, enabled)
 				if !slices.Contains(w.results(), "put DISABLED superseded") {
 					t.Errorf("the first attempt has no end: %v", w.results())

@@ -15,13 +15,13 @@ import (
 )
 
 func TestResumeFindsTheChangeMade(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
-		w.dieAfterSet = true // from then on nothing gets out
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		w.dieAfterSet = true // all later side effects fail
 		w.tick(w.intent("S", open, claimed(put(disabled))))
 		w.end()
 		w.want(attrPut, disabled)
 		w.run()
-		w.pass(1)
+		w.runIntervals(1)
 		want := []string{"put DISABLED started", "put DISABLED done"}
 		if diff := cmp.Diff(want, w.results()); diff != "" {
 			t.Error(diff)
@@ -32,13 +32,13 @@ func TestResumeFindsTheChangeMade(t *testing.T) {
 }
 
 func TestResumeRedoesTheChangeNotMade(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.dieBeforeSet = true
 		w.tick(w.intent("S", open, claimed(put(disabled))))
 		w.end()
 		w.want(attrPut, enabled)
 		w.run()
-		w.pass(1)
+		w.runIntervals(1)
 		want := []string{"put DISABLED started", "put DISABLED in_doubt", "put DISABLED started", "put DISABLED done"}
 		if diff := cmp.Diff(want, w.results()); diff != "" {
 			t.Error(diff)
@@ -50,17 +50,17 @@ func TestResumeRedoesTheChangeNotMade(t *testing.T) {
 }
 
 func TestProgramInDoubtIsEndedAndRunsAgain(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.programs.takes = time.Hour
 		w.tick(w.intent("S", open, script))
-		w.pass(2)
+		w.runIntervals(2)
 		w.crash()
 		w.programs.takes = 0
 		w.run()
 		if len(w.programs.ended) != 1 || w.programs.ended[0].PID != 4711 {
 			t.Errorf("ended %v", w.programs.ended)
 		}
-		w.pass(1)
+		w.runIntervals(1)
 		want := []string{"exec /opt/fix DCQ1 started", "exec /opt/fix DCQ1 in_doubt", "exec /opt/fix DCQ1 started", "exec /opt/fix DCQ1 done"}
 		if diff := cmp.Diff(want, w.results()); diff != "" {
 			t.Error(diff)
@@ -68,21 +68,20 @@ func TestProgramInDoubtIsEndedAndRunsAgain(t *testing.T) {
 	})
 }
 
-// TestBlockedTellsOfTheAttemptToCome: what waits is the next attempt, not the
-// one that ended; each has its own lines.
-func TestBlockedTellsOfTheAttemptToCome(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// A "blocked" line has the number of the next attempt, not of the attempt that has ended.
+func TestBlockedLineHasTheNextAttemptNumber(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.programs.takes = time.Hour
 		w.tick(w.intent("S", open, script))
-		w.pass(2)
+		w.runIntervals(2)
 		must(t, w.engine.Hold("anna", queueName, "", time.Time{}))
 		w.crash()
 		w.programs.takes = 0
 		w.run()
-		w.pass(2)
+		w.runIntervals(2)
 		_, err := w.engine.Release("anna", queueName)
 		must(t, err)
-		w.pass(2)
+		w.runIntervals(2)
 		var got []string
 		for _, l := range w.journal.all() {
 			if strings.HasPrefix(l.Action, "exec") {
@@ -96,14 +95,14 @@ func TestBlockedTellsOfTheAttemptToCome(t *testing.T) {
 	})
 }
 
-func TestMovingGoesOnAfterARestart(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+func TestMovingContinuesAfterARestart(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth, w.mover.perSecond = 100, 10
 		w.tick(w.intent("D", open, disableAll...))
-		w.pass(3)
+		w.runIntervals(3)
 		w.crash()
 		w.run()
-		w.pass(10)
+		w.runIntervals(10)
 		if w.depth != 0 {
 			t.Errorf("depth %d", w.depth)
 		}
@@ -117,8 +116,8 @@ func TestMovingGoesOnAfterARestart(t *testing.T) {
 	})
 }
 
-func TestEndStopsProgramsInTime(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+func TestShutdownStopsProgramsInTime(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.programs.takes = time.Hour
 		w.tick(w.intent("S", open, script))
 		start := time.Now()
@@ -128,7 +127,7 @@ func TestEndStopsProgramsInTime(t *testing.T) {
 		}
 		w.programs.takes = 0
 		w.run()
-		w.pass(1)
+		w.runIntervals(1)
 		if n := w.programs.count(); n != 2 {
 			t.Errorf("%d runs", n)
 		}
@@ -136,21 +135,21 @@ func TestEndStopsProgramsInTime(t *testing.T) {
 }
 
 func TestStateThatCannotBeStoredHoldsLowering(t *testing.T) {
-	bubble(t, nil, func(_ *testing.T, w *world) {
+	withEngine(t, nil, func(_ *testing.T, w *world) {
 		in := w.intent("S", open, put(disabled))
-		w.store.setBad(true)
+		w.store.setFailing(true)
 		w.tick(in)
-		w.pass(3)
+		w.runIntervals(3)
 		w.want(attrPut, enabled)
 		w.wantHeld("S", HoldJournal)
-		w.store.setBad(false)
-		w.pass(3)
+		w.store.setFailing(false)
+		w.runIntervals(3)
 		w.want(attrPut, disabled)
 	})
 }
 
-func TestIntentsStoredBeforeACrashAreSettledAmongThemselves(t *testing.T) {
-	bubble(t, func(w *world) { w.others[0].Put = false }, func(_ *testing.T, w *world) {
+func TestStoredIntentsSupersedeEachOtherAfterACrash(t *testing.T) {
+	withEngine(t, func(w *world) { w.others[0].Put = false }, func(_ *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
 		w.wantHeld("D", HoldLastInstance)
 		// The tick with the opposite edge was committed, but never dispatched.
@@ -158,17 +157,16 @@ func TestIntentsStoredBeforeACrashAreSettledAmongThemselves(t *testing.T) {
 		w.crash()
 		w.others[0].Put = true
 		w.run()
-		w.pass(5)
+		w.runIntervals(5)
 		w.want(attrPut, enabled)
-		if n := w.store.left(); n != 0 {
+		if n := w.store.pending(); n != 0 {
 			w.t.Errorf("%d intents left", n)
 		}
 	})
 }
 
-// attemptsOnce checks that the journal begins every attempt once, and ends each
-// that it began.
-func attemptsOnce(t *testing.T, w *world) {
+// checkAttempts checks that every attempt in the journal starts once and has a result.
+func checkAttempts(t *testing.T, w *world) {
 	t.Helper()
 	state := map[string]journal.Result{}
 	for _, e := range w.journal.all() {
@@ -191,23 +189,23 @@ func attemptsOnce(t *testing.T, w *world) {
 	}
 }
 
-func TestAMoveThatGoesOnLaterHasAttemptsOfItsOwn(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+func TestRepeatedMoveHasItsOwnAttemptNumbers(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth = 10
 		w.tick(w.intent("D", open, disableAll...))
-		w.pass(3)
+		w.runIntervals(3)
 		if w.depth != 0 {
 			t.Fatalf("depth %d", w.depth)
 		}
-		// More comes, and the daemon ends while it is moved.
+		// More messages arrive, and the daemon crashes while it moves them.
 		w.mu.Lock()
 		w.depth, w.mover.perSecond = 100, 10
 		w.mu.Unlock()
-		w.pass(3)
+		w.runIntervals(3)
 		w.crash()
 		w.run()
-		w.pass(20)
-		attemptsOnce(t, w)
+		w.runIntervals(20)
+		checkAttempts(t, w)
 		want := []string{
 			"put DISABLED started", "put DISABLED done", "redistribute started", "redistribute done",
 			"redistribute started", "redistribute in_doubt", "redistribute started", "redistribute done",
@@ -218,49 +216,48 @@ func TestAMoveThatGoesOnLaterHasAttemptsOfItsOwn(t *testing.T) {
 	})
 }
 
-// A lowering that the guard took back is begun anew. If the daemon ends before the
-// change, it was not made, whatever became of the first one.
-func TestALoweringAfterAPutBackIsNotTakenForTheFirst(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// The guard undoes a lowering, and the daemon crashes before it repeats the change. The result of the first
+// attempt must not count for the second.
+func TestLoweringAfterAPutBackIsANewAttempt(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
-		w.pass(1)
+		w.runIntervals(1)
 		w.want(attrPut, disabled)
 		w.others[0].Put = false
-		w.pass(6)
+		w.runIntervals(6)
 		w.want(attrPut, enabled)
 		w.others[0].Put = true
-		w.gate.set(3) // save, journal; the change does not get out
-		w.pass(6)
+		w.crasher.crashAt(3) // the save and the journal line succeed, the ALTER fails
+		w.runIntervals(6)
 		w.end()
 		w.want(attrPut, enabled)
 		w.run()
-		w.pass(6)
+		w.runIntervals(6)
 		w.want(attrPut, disabled)
-		attemptsOnce(t, w)
+		checkAttempts(t, w)
 	})
 }
 
-// Nothing is done to the queue any more, and the lowering stands, until somebody
-// else raises it: then it is no lowering of ours, also if the daemon was down.
-func TestLoweringEndsWhenSomebodyRaises(t *testing.T) {
+// A lowering outlives its intent. It ends when a person raises the value, even while the daemon is down.
+func TestLoweringEndsWhenAPersonRaises(t *testing.T) {
 	for _, down := range []bool{false, true} {
 		t.Run(map[bool]string{false: "running", true: "down meanwhile"}[down], func(t *testing.T) {
-			bubble(t, nil, func(t *testing.T, w *world) {
+			withEngine(t, nil, func(t *testing.T, w *world) {
 				lower := put(disabled)
-				lower.AllowLast = true // so that no guard watches over it
+				lower.AllowLast = true // so that the last-instance guard does not track it
 				w.tick(w.intent("S", open, lower))
-				w.pass(3)
-				if got := w.engine.Lowered(); len(got) != 1 || w.store.left() != 0 {
-					t.Fatalf("lowered %+v, %d intents left", got, w.store.left())
+				w.runIntervals(3)
+				if got := w.engine.Lowered(); len(got) != 1 || w.store.pending() != 0 {
+					t.Fatalf("lowered %+v, %d intents left", got, w.store.pending())
 				}
 				if down {
 					w.end()
 				}
-				w.person(attrPut, enabled)
+				w.setByPerson(attrPut, enabled)
 				if down {
 					w.run()
 				}
-				w.pass(2)
+				w.runIntervals(2)
 				if got := w.engine.Lowered(); len(got) != 0 {
 					t.Errorf("lowered %+v", got)
 				}
@@ -270,9 +267,9 @@ func TestLoweringEndsWhenSomebodyRaises(t *testing.T) {
 	}
 }
 
-// A look that failed before anything moved is told under the number of the attempt
-// that comes next, and is not its end.
-func TestEndsAreThoseOfWhatBegan(t *testing.T) {
+// A run that fails before it starts is journaled under the number of the next attempt. That line is not the
+// result of the attempt.
+func TestJournalEnds_OnlyOfStartedAttempts(t *testing.T) {
 	t.Parallel()
 	j, err := journal.Open(filepath.Join(t.TempDir(), "actions.jsonl"))
 	if err != nil {
@@ -292,91 +289,90 @@ func TestEndsAreThoseOfWhatBegan(t *testing.T) {
 	}
 }
 
-// The change that takes a lowering back works, and looks as if it had not. After a
-// restart it is still ours, not a person's: the lowering is made when it may be.
-func TestPutBackWithoutAnAnswer_IsOursAfterARestart(t *testing.T) {
-	bubble(t, nil, func(_ *testing.T, w *world) {
+// The ALTER that undoes a lowering works, but its reply is lost. After a restart the raised value must not count
+// as a person's, so the daemon lowers again once the guard allows it.
+func TestPutBackWithLostReply_IsRecognizedAfterARestart(t *testing.T) {
+	withEngine(t, nil, func(_ *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
-		w.pass(1)
+		w.runIntervals(1)
 		w.want(attrPut, disabled)
 		w.others[0].Put, w.lostSets = false, 1
 		for range 10 {
-			if w.pass(1); w.get(attrPut) == enabled {
+			if w.runIntervals(1); w.get(attrPut) == enabled {
 				break
 			}
 		}
 		w.want(attrPut, enabled)
 		w.end() // before a sample shows that it worked
 		w.run()
-		w.pass(3)
+		w.runIntervals(3)
 		w.others[0].Put = true
-		w.pass(6)
+		w.runIntervals(6)
 		w.want(attrPut, disabled)
 	})
 }
 
-// What is given back while the state cannot be stored is stored with the next
-// transaction. Else the daemon would find a claim after a restart, and take its own
-// change for a person's.
-func TestGivenBackOnAFullDisk_NextEdgeLowers(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// A restore that cannot be stored is stored with the next transaction. Otherwise the daemon would find the claim
+// after a restart, and mistake its own change for a person's.
+func TestRestoreOnAFullDisk_NextEdgeLowers(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.tick(w.intent("S", open, claimed(put(disabled))))
-		w.pass(3)
+		w.runIntervals(3)
 		w.want(attrPut, disabled)
 		back := w.intent("S", closed, revert)
-		w.store.setBad(true)
+		w.store.setFailing(true)
 		w.tick(back)
-		w.pass(2)
+		w.runIntervals(2)
 		w.want(attrPut, enabled)
-		w.store.setBad(false)
-		w.pass(2)
+		w.store.setFailing(false)
+		w.runIntervals(2)
 		w.end()
 		w.run()
-		w.pass(3)
+		w.runIntervals(3)
 		w.tick(w.intent("S", open, claimed(put(disabled))))
-		w.pass(3)
+		w.runIntervals(3)
 		w.want(attrPut, disabled)
 	})
 }
 
-// The dwell time after a raising goes on over a restart.
-func TestDwell_GoesOnAfterARestart(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// The dwell time after a raising survives a restart.
+func TestDwell_SurvivesARestart(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		lower := func() situations.Intent {
 			in := w.intent("D", open, put(disabled))
 			in.Guard = situations.GuardLimits{DwellSet: true, Dwell: situations.Persistence{Duration: time.Minute}}
 			return in
 		}
 		w.tick(lower())
-		w.pass(3)
+		w.runIntervals(3)
 		w.want(attrPut, disabled)
 		w.tick(w.intent("D", closed), w.intent("E", open, put(enabled)))
-		w.pass(3)
+		w.runIntervals(3)
 		w.want(attrPut, enabled)
 		w.end()
 		w.run()
-		w.pass(10) // the grace after the start is over
+		w.runIntervals(10) // the grace after the start is over
 		w.tick(w.intent("E", closed), lower())
-		w.pass(40)
+		w.runIntervals(40)
 		w.want(attrPut, enabled)
 		w.wantHeld("D", HoldDwell)
-		w.pass(10)
+		w.runIntervals(10)
 		w.want(attrPut, disabled)
 	})
 }
 
-// A daemon finds its change not made, journals that and dies. A person then sets the same value.
-func TestResume_ChangeAfterAnAttemptInDoubt_IsAPersons(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// A daemon journals that its change was not made, and crashes. A person then sets the same value.
+func TestResume_ChangeAfterAnAttemptInDoubt_IsForeign(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.dieBeforeSet = true
 		w.tick(w.intent("S", open, claimed(put(disabled))))
 		w.end()
-		w.person(attrPut, disabled)
+		w.setByPerson(attrPut, disabled)
 		began := w.journal.all()[0]
-		w.make()
+		w.newEngine()
 		w.engine.workers.executor.journaledResults = map[string]journal.Result{journal.AttemptKey(began.ID, began.Attempt): journal.InDoubt}
 		w.start()
-		w.pass(1)
+		w.runIntervals(1)
 		if diff := cmp.Diff([]string{"put DISABLED started", "put DISABLED no_change"}, w.results()); diff != "" {
 			t.Error(diff)
 		}
@@ -384,14 +380,14 @@ func TestResume_ChangeAfterAnAttemptInDoubt_IsAPersons(t *testing.T) {
 }
 
 func TestResume_PutBackInDoubt_IsJournalledAsTheRaising(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
-		w.pass(1)
+		w.runIntervals(1)
 		w.others[0].Put, w.dieBeforeSet = false, true
-		w.pass(10)
+		w.runIntervals(10)
 		w.end()
 		w.run()
-		w.pass(1)
+		w.runIntervals(1)
 		want := []string{"put DISABLED started", "put DISABLED done", "put ENABLED started", "put ENABLED in_doubt"}
 		if diff := cmp.Diff(want, w.results()); diff != "" {
 			t.Error(diff)
@@ -399,14 +395,14 @@ func TestResume_PutBackInDoubt_IsJournalledAsTheRaising(t *testing.T) {
 	})
 }
 
-// The journal has the end of a raising, but the daemon dies before its state has. A person then
-// disables the queue, so the sample shows the value from before the raising.
+// The daemon journals the result of a raising, and crashes before it stores its state. A person then disables
+// the queue, so the sample shows the value from before the raising.
 func TestResume_RaisingDoneThenUndoneByAPerson_TheValueStays(t *testing.T) {
 	for name, raise := range map[string]func(*world){
 		"by the rule": func(w *world) { w.tick(w.intent("S", closed, revert)) },
 		"by the guard": func(w *world) {
 			w.others[0].Put = false
-			w.pass(10)
+			w.runIntervals(10)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -418,34 +414,34 @@ func TestResume_RaisingDoneThenUndoneByAPerson_TheValueStays(t *testing.T) {
 				defer w.file.Close()
 				w.run()
 				w.tick(w.intent("S", open, claimed(put(disabled))))
-				w.pass(2)
-				w.onSet = func(setCall) { w.store.setBad(true) }
+				w.runIntervals(2)
+				w.onSet = func(setCall) { w.store.setFailing(true) }
 				raise(w)
 				w.want(attrPut, enabled)
 				w.crash()
 
 				w.onSet = nil
-				w.store.setBad(false)
-				w.person(attrPut, disabled)
+				w.store.setFailing(false)
+				w.setByPerson(attrPut, disabled)
 				w.run()
 				defer w.end()
-				w.pass(10)
+				w.runIntervals(10)
 				if lowered := w.engine.Lowered(); len(lowered) > 0 {
 					t.Errorf("the daemon owns the person's value: %+v", lowered)
 				}
 				w.tick(w.intent("S", open, claimed(put(disabled))))
-				w.pass(2)
+				w.runIntervals(2)
 				w.tick(w.intent("S", closed, revert))
-				w.pass(2)
+				w.runIntervals(2)
 				w.want(attrPut, disabled)
 			})
 		})
 	}
 }
 
-// TestResume_JournalKnowsTheEnd: the last line was written and the state was
-// not. What is done is not done again, and what a person changed since is his.
-func TestResume_JournalKnowsTheEnd(t *testing.T) {
+// The daemon journals the result of a change, and crashes before it stores its state. It must not repeat the
+// change, even if a person has altered the value since.
+func TestResume_ResultInTheJournal_IsNotRepeated(t *testing.T) {
 	t.Parallel()
 	for _, since := range []string{"", enabled} {
 		t.Run("changed to "+since, func(t *testing.T) {
@@ -456,15 +452,15 @@ func TestResume_JournalKnowsTheEnd(t *testing.T) {
 				must(t, err)
 				defer w.file.Close()
 				w.run()
-				w.gate.set(6) // save, line, set, read back, line; then nothing more gets out
+				w.crasher.crashAt(6) // save, journal, set, read back and journal succeed; the next save fails
 				w.tick(w.intent("D", open, put(disabled), script))
 				w.end()
 				w.want(attrPut, disabled)
 				if since != "" {
-					w.person(attrPut, since)
+					w.setByPerson(attrPut, since)
 				}
 				w.run()
-				w.pass(4)
+				w.runIntervals(4)
 				want := disabled
 				if since != "" {
 					want = since

@@ -15,7 +15,7 @@ import (
 
 type fakeManager struct {
 	w *world
-	g *gate
+	g *crashSwitch
 }
 
 func (m *fakeManager) Set(ctx context.Context, queue, typ string, values []Value) error {
@@ -32,13 +32,13 @@ func (m *fakeManager) Set(ctx context.Context, queue, typ string, values []Value
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	sent := w.trouble
-	w.trouble = time.Now()
+	sent := w.lastFailure
+	w.lastFailure = time.Now()
 	if w.dieBeforeSet {
 		w.dieBeforeSet = false
 		m.g.kill()
 	}
-	if err := m.g.pass(); err != nil {
+	if err := m.g.check(); err != nil {
 		return err
 	}
 	if ctx.Err() != nil {
@@ -64,15 +64,15 @@ func (m *fakeManager) Set(ctx context.Context, queue, typ string, values []Value
 		w.lostSets--
 		return errors.New("2009 after the command was sent")
 	}
-	w.trouble = sent
+	w.lastFailure = sent
 	return nil
 }
 
 func (m *fakeManager) ReadBack(_ context.Context, _, _ string, attrs []string) ([]Value, error) {
 	m.w.mu.Lock()
 	defer m.w.mu.Unlock()
-	if err := m.g.pass(); err != nil {
-		m.w.trouble = time.Now()
+	if err := m.g.check(); err != nil {
+		m.w.lastFailure = time.Now()
 		return nil, err
 	}
 	var out []Value
@@ -83,11 +83,11 @@ func (m *fakeManager) ReadBack(_ context.Context, _, _ string, attrs []string) (
 }
 
 type memJournal struct {
-	mu    sync.Mutex
-	lines []journal.Entry
-	bad   bool
+	mu      sync.Mutex
+	lines   []journal.Entry
+	failing bool
 
-	syncTakes time.Duration // for a line that starts an attempt
+	syncTakes time.Duration // delay of each "started" line
 }
 
 func (j *memJournal) Append(e journal.Entry, _ bool) error {
@@ -96,7 +96,7 @@ func (j *memJournal) Append(e journal.Entry, _ bool) error {
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if j.bad {
+	if j.failing {
 		return errors.New("no space left on device")
 	}
 	j.lines = append(j.lines, e)
@@ -106,13 +106,13 @@ func (j *memJournal) Append(e journal.Entry, _ bool) error {
 func (j *memJournal) Ready() bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	return !j.bad
+	return !j.failing
 }
 
-func (j *memJournal) setBad(bad bool) {
+func (j *memJournal) setFailing(bad bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.bad = bad
+	j.failing = bad
 }
 
 func (j *memJournal) all() []journal.Entry {
@@ -121,19 +121,19 @@ func (j *memJournal) all() []journal.Entry {
 	return append([]journal.Entry(nil), j.lines...)
 }
 
-type gatedJournal struct {
+type crashingJournal struct {
 	*memJournal
-	g *gate
+	g *crashSwitch
 }
 
-func (j gatedJournal) Append(e journal.Entry, sync bool) error {
-	if err := j.g.pass(); err != nil {
+func (j crashingJournal) Append(e journal.Entry, sync bool) error {
+	if err := j.g.check(); err != nil {
 		return err
 	}
 	return j.memJournal.Append(e, sync)
 }
 
-// memStore keeps what DB keeps, in the same encodings.
+// memStore is a Store in memory. Like DB, it stores intents and progress as JSON.
 type memStore struct {
 	mu       sync.Mutex
 	order    []string
@@ -145,7 +145,7 @@ type memStore struct {
 	holds    []PersonHold
 	tripped  []Trip
 	out      map[attrKey]Out
-	bad      bool
+	failing  bool
 }
 
 type attrKey struct {
@@ -213,7 +213,7 @@ func (s *memStore) LoadActions() (Stored, error) {
 func (s *memStore) SaveActions(u Update) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.bad {
+	if s.failing {
 		return errors.New("disk full")
 	}
 	for _, in := range u.Intents {
@@ -266,32 +266,32 @@ func (s *memStore) SaveActions(u Update) error {
 	return nil
 }
 
-func (s *memStore) setBad(bad bool) {
+func (s *memStore) setFailing(bad bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.bad = bad
+	s.failing = bad
 }
 
-func (s *memStore) isBad() bool {
+func (s *memStore) isFailing() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.bad
+	return s.failing
 }
 
-// left is the number of intents in the outbox.
-func (s *memStore) left() int {
+// pending returns the number of intents in the outbox.
+func (s *memStore) pending() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.intents)
 }
 
-type gatedStore struct {
+type crashingStore struct {
 	*memStore
-	g *gate
+	g *crashSwitch
 }
 
-func (s gatedStore) SaveActions(u Update) error {
-	if err := s.g.pass(); err != nil {
+func (s crashingStore) SaveActions(u Update) error {
+	if err := s.g.check(); err != nil {
 		return err
 	}
 	return s.memStore.SaveActions(u)
@@ -301,7 +301,7 @@ type fakePrograms struct {
 	w     *world
 	mu    sync.Mutex
 	takes time.Duration
-	exit  []int // of the next runs; then 0
+	exit  []int // exit codes of the next runs; later runs exit with 0
 	runs  [][]string
 	began map[string]program.Process // by attempt
 	ended []program.Process
@@ -340,7 +340,7 @@ func (p *fakePrograms) Run(ctx context.Context, prog program.Program, started fu
 	return program.Ended{Exit: exit, Output: "said"}
 }
 
-// End ends what Run began under the same name of the attempt, and nothing else.
+// End records the end of the program that Run started for the attempt.
 func (p *fakePrograms) End(attempt string, pr *program.Process) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -393,28 +393,28 @@ func (f *fakeItems) NeverRedistribute(string, *situations.Row) bool {
 
 // fakeMover moves perSecond messages a second off the world's queue.
 type fakeMover struct {
-	w         *world
-	perSecond int  // 0: all at once
-	stays     int  // that many cannot move
-	locked    bool // they are uncommitted
-	refuse    string
-	fail      int
-	runs      int
-	orders    []Order
-	onTheWay  int // messages of the last run that have not arrived
-	refused   int // of these, how many come back in the end
-	forgets   bool
-	stopsWith *Moved // the report of every run, which leaves all messages
+	w           *world
+	perSecond   int  // 0: all at once
+	unmovable   int  // number of messages that cannot move
+	uncommitted bool // the unmovable messages are uncommitted
+	refuse      string
+	fail        int
+	runs        int
+	orders      []Order
+	inTransit   int // messages of the last run that have not arrived
+	refused     int // number of messages in transit that will be refused
+	forgets     bool
+	stopsWith   *Moved // if set, every run returns this and moves nothing
 }
 
-// Landed tells what became of the messages that were on their way.
+// Landed counts the messages that are no longer in transit as moved or refused.
 func (m *fakeMover) Landed(_ context.Context, _ string, l *Landing) (Landing, bool) {
 	m.w.mu.Lock()
 	defer m.w.mu.Unlock()
 	now := *l
-	if landed := l.Left.InTransit - m.onTheWay; landed > 0 {
+	if landed := l.Left.InTransit - m.inTransit; landed > 0 {
 		now.Moved += landed - m.refused
-		now.Left.Refused, now.Left.InTransit = l.Left.Refused+m.refused, m.onTheWay
+		now.Left.Refused, now.Left.InTransit = l.Left.Refused+m.refused, m.inTransit
 		m.refused = 0
 	}
 	return now, l.Run == 7 && !m.forgets
@@ -460,7 +460,7 @@ func (m *fakeMover) Move(ctx context.Context, o Order, started func() error, pro
 	moved := 0
 	for {
 		w.mu.Lock()
-		n := w.depth - m.stays
+		n := w.depth - m.unmovable
 		if m.perSecond > 0 {
 			n = min(n, m.perSecond)
 		}
@@ -471,9 +471,9 @@ func (m *fakeMover) Move(ctx context.Context, o Order, started func() error, pro
 		progress(Moved{Moved: moved, Remaining: left})
 		switch left {
 		case 0:
-			return Moved{Outcome: MoveEmpty, Moved: moved - m.onTheWay, Run: 7, Left: journal.Left{InTransit: m.onTheWay}}
-		case m.stays:
-			if m.locked {
+			return Moved{Outcome: MoveEmpty, Moved: moved - m.inTransit, Run: 7, Left: journal.Left{InTransit: m.inTransit}}
+		case m.unmovable:
+			if m.uncommitted {
 				return Moved{Outcome: MoveLeft, Reason: "uncommitted", Moved: moved, Remaining: left, Uncommitted: left}
 			}
 			return Moved{Outcome: MoveLeft, Reason: "addressed", Moved: moved, Remaining: left, Skipped: Skipped{Addressed: left}}

@@ -13,40 +13,39 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// TestHold_HoldsEverything: lowering, raising, programs; what a situation wanted
-// meanwhile happens when it is released, as far as it is still wanted.
-func TestHold_HoldsEverything(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// A hold blocks lowering, raising and programs. After its release, the actions that are still wanted run.
+func TestHold_BlocksAllActions(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		must(t, w.engine.Hold("anna", queueName, "patching", time.Time{}))
 		w.tick(w.intent("D", open, put(disabled), script))
-		w.pass(5)
+		w.runIntervals(5)
 		w.want(attrPut, enabled)
 		w.wantHeld("D", HoldPerson)
-		w.crash() // it holds over a restart
+		w.crash() // the hold survives a restart
 		w.run()
-		w.pass(2)
+		w.runIntervals(2)
 		w.want(attrPut, enabled)
 		gone, err := w.engine.Release("bert", queueName)
 		must(t, err)
 		if len(gone) != 1 || gone[0].By != "anna" {
 			t.Errorf("released %+v", gone)
 		}
-		w.pass(2)
+		w.runIntervals(2)
 		w.want(attrPut, disabled)
 		if w.programs.count() != 1 {
 			t.Errorf("%d programs ran", w.programs.count())
 		}
 		must(t, w.engine.Hold("anna", "DC*", "", time.Time{}))
 		w.tick(w.intent("D", closed), w.intent("E", open, put(enabled)))
-		w.pass(3)
-		w.want(attrPut, disabled) // a person's hold holds raising, too
+		w.runIntervals(3)
+		w.want(attrPut, disabled) // a hold blocks raising, too
 		w.wantHeld("E", HoldPerson)
 		if _, err := w.engine.Release("anna", queueName); !errors.Is(err, ErrNothingHeld) || !strings.Contains(err.Error(), "DC*") {
 			t.Errorf("release by another name: %v", err)
 		}
 		_, err = w.engine.Release("anna", "*")
 		must(t, err)
-		w.pass(1)
+		w.runIntervals(1)
 		w.want(attrPut, enabled)
 		var by []string
 		for _, l := range w.journal.all() {
@@ -64,23 +63,23 @@ func TestHold_HoldsEverything(t *testing.T) {
 	})
 }
 
-// TestHold_Ends: with its time, and a run of moving messages ends when it begins.
-func TestHold_Ends(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// A hold stops a running move, and the move continues when the hold expires.
+func TestHold_StopsAMoveUntilItExpires(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth, w.mover.perSecond = 100, 5
 		w.tick(w.intent("D", open, disableAll...))
-		w.pass(3)
+		w.runIntervals(3)
 		left := w.depth
 		if left == 100 || left == 0 {
 			t.Fatalf("depth %d", left)
 		}
 		must(t, w.engine.Hold("anna", queueName, "", time.Now().Add(10*time.Second)))
 		synctest.Wait()
-		w.pass(8)
+		w.runIntervals(8)
 		if moved := left - w.depth; moved > 5 {
 			t.Errorf("%d messages moved while it was held", moved)
 		}
-		w.pass(30)
+		w.runIntervals(30)
 		if w.depth != 0 {
 			t.Errorf("depth %d after the hold", w.depth)
 		}
@@ -90,29 +89,29 @@ func TestHold_Ends(t *testing.T) {
 	})
 }
 
-// TestHold_HoldsThePuttingBack: also of a lowering that two daemons made at once.
-func TestHold_HoldsThePuttingBack(t *testing.T) {
-	bubble(t, func(w *world) { w.qmid = "QM2_A"; lowerBoth(w) }, func(t *testing.T, w *world) {
+// A hold also keeps the last-instance guard from undoing a lowering that two daemons made at once.
+func TestHold_BlocksTheLastInstanceGuard(t *testing.T) {
+	withEngine(t, func(w *world) { w.qmid = "QM2_A"; lowerBoth(w) }, func(t *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
 		must(t, w.engine.Hold("anna", queueName, "", time.Time{}))
-		w.pass(6)
+		w.runIntervals(6)
 		w.want(attrPut, disabled)
 		_, err := w.engine.Release("anna", queueName)
 		must(t, err)
-		w.pass(2)
+		w.runIntervals(2)
 		w.want(attrPut, enabled)
 	})
 }
 
-func TestMaintenance_HoldsWhatWasDecidedBefore(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+func TestMaintenance_BlocksEarlierIntents(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.items.set(func(f *fakeItems) { f.window = true })
 		w.tick(w.intent("D", open, put(disabled), event))
-		w.pass(3)
+		w.runIntervals(3)
 		w.want(attrPut, enabled)
 		w.wantHeld("D", HoldMaintenance)
 		w.items.set(func(f *fakeItems) { f.window = false })
-		w.pass(1)
+		w.runIntervals(1)
 		w.want(attrPut, disabled)
 		if got := w.results(); got[0] != "put DISABLED blocked" || len(got) != 4 {
 			t.Errorf("journal %v", got)
@@ -132,20 +131,20 @@ func freeze(t *testing.T, w *world) {
 }
 
 func TestFreeze_RestoresAndDoesNothingElse(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
 		w.want(attrPut, disabled)
 		freeze(t, w)
 		w.crash()
 		w.run()
 		w.tick(w.intent("D", closed, put(enabled), script))
-		w.pass(2)
+		w.runIntervals(2)
 		w.want(attrPut, enabled)
 		w.wantHeld("D", HoldPerson)
 
 		w.depth = 10
 		w.tick(w.intent("E", open, put(disabled)), w.intent("F", open, disableAll[1]))
-		w.pass(30)
+		w.runIntervals(30)
 		w.want(attrPut, enabled)
 		w.wantHeld("E", HoldPerson)
 		w.wantHeld("F", HoldPerson)
@@ -158,7 +157,7 @@ func TestFreeze_RestoresAndDoesNothingElse(t *testing.T) {
 func TestFreeze_AFullHoldWinsInAnyOrder(t *testing.T) {
 	for name, freezeFirst := range map[string]bool{"freeze first": true, "freeze last": false} {
 		t.Run(name, func(t *testing.T) {
-			bubble(t, nil, func(t *testing.T, w *world) {
+			withEngine(t, nil, func(t *testing.T, w *world) {
 				w.tick(w.intent("D", open, put(disabled)))
 				if freezeFirst {
 					freeze(t, w)
@@ -168,11 +167,11 @@ func TestFreeze_AFullHoldWinsInAnyOrder(t *testing.T) {
 					freeze(t, w)
 				}
 				w.tick(w.intent("D", closed, put(enabled)))
-				w.pass(3)
+				w.runIntervals(3)
 				w.want(attrPut, disabled)
 				_, err := w.engine.Release("bert", queueName)
 				must(t, err)
-				w.pass(2)
+				w.runIntervals(2)
 				w.want(attrPut, enabled)
 			})
 		})
@@ -180,11 +179,11 @@ func TestFreeze_AFullHoldWinsInAnyOrder(t *testing.T) {
 }
 
 func TestFreeze_TheLastInstanceGuardStillRestores(t *testing.T) {
-	bubble(t, func(w *world) { w.qmid = "QM2_A"; lowerBoth(w) }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.qmid = "QM2_A"; lowerBoth(w) }, func(t *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
 		w.want(attrPut, disabled)
 		freeze(t, w)
-		w.pass(6)
+		w.runIntervals(6)
 		w.want(attrPut, enabled)
 	})
 }
@@ -208,15 +207,15 @@ func TestFreeze_RaisesOnlyWhatIsLowered(t *testing.T) {
 		"a channel stopped by a rule": {channel, attrStatus, situations.Started, []situations.Action{stop}, start, situations.Started},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble(t, func(w *world) { w.item, w.values[c.attr] = c.item, c.value }, func(t *testing.T, w *world) {
+			withEngine(t, func(w *world) { w.item, w.values[c.attr] = c.item, c.value }, func(t *testing.T, w *world) {
 				if c.before != nil {
 					w.tick(w.intent("Down", open, c.before...))
-					w.pass(2)
+					w.runIntervals(2)
 					w.want(c.attr, c.before[0].Wanted())
 				}
 				freeze(t, w)
 				w.tick(w.intent("Up", open, c.raise))
-				w.pass(3)
+				w.runIntervals(3)
 				w.want(c.attr, c.want)
 			})
 		})

@@ -28,7 +28,7 @@ func (e *executor) watchLowering(s *step, changes []decide.Change, now time.Time
 	checksPeers := decide.IsQueuePriority(lever) && e.opt.Peers != nil && !s.entry.intent.Guard.AllowsLast(a)
 	if checksPeers || s.entry.intent.MaxWait > 0 || len(e.guards.guardedInstances(s, lever)) > 0 {
 		s.entry.progress.Lowered = append(s.entry.progress.Lowered, Lowered{Action: s.index, Changes: changes, At: now.UTC()})
-		s.entry.outage = decide.ShortageTimer{}
+		s.entry.shortage = decide.ShortageTimer{}
 	}
 }
 
@@ -64,7 +64,7 @@ func (e *Engine) putBackOnShortage(tg *target, en *entry, obs *situations.Observ
 	if en.pruneLowered(&row, obs.At) {
 		e.outbox.unsavedProgress[en] = true
 	}
-	if en.outage.Observe(obs.At, e.shortageOf(en, &row, obs), en.intent.Interval) && !e.opt.Observe {
+	if en.shortage.Observe(obs.At, e.shortageOf(en, &row, obs), en.intent.Interval) && !e.opt.Observe {
 		if !en.mustPutBack {
 			en.mustPutBack, en.retryAt = true, time.Time{}
 		}
@@ -125,7 +125,7 @@ func leverChange(changes []decide.Change) decide.Change { return changes[0] }
 // to that action, which is decided again on every sample.
 func (e *executor) putBack(s *step) {
 	e.mu.Lock()
-	l, why := s.entry.progress.Lowered[0], cmp.Or(s.entry.outage.Reason, decide.NoOtherInstance)
+	l, why := s.entry.progress.Lowered[0], cmp.Or(s.entry.shortage.Reason, decide.NoOtherInstance)
 	s.decision = decide.Decision{Kind: decide.KindRaising, Owner: s.action().ClaimKey(s.entry.intent.Key).Situation}
 	for _, c := range l.Changes {
 		s.decision.Changes = append(s.decision.Changes, decide.Change{Attr: c.Attr, Before: c.After, After: c.Before, Base: c.Base})
@@ -149,7 +149,7 @@ func (e *executor) putBack(s *step) {
 func (en *entry) rewindTo(index int) {
 	en.progress.Lowered = slices.DeleteFunc(en.progress.Lowered, func(l Lowered) bool { return l.Action == index })
 	en.mustPutBack = len(en.progress.Lowered) > 0
-	en.outage = decide.ShortageTimer{}
+	en.shortage = decide.ShortageTimer{}
 	en.progress.Next = min(en.progress.Next, index)
 	en.progress.Attempt, en.progress.Tries, en.progress.Flight, en.reportedHolds, en.failure = 0, 0, nil, "", ""
 	en.retryAt, en.move = time.Time{}, moveHistory{}

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// lowerBoth lets the daemon of QM3 lower at the moment ours does.
+// lowerBoth disables the instance on QM3 at the moment when the local one is disabled.
 func lowerBoth(w *world) {
 	w.onSet = func(c setCall) {
 		if c.values[0].Value == disabled && c.values[0].Attr == attrPut {
@@ -24,19 +24,19 @@ func TestTwoDaemonsLowerAtOnce(t *testing.T) {
 	for _, tc := range []struct {
 		name string
 		qmid string
-		wait int // intervals until ours is put back
+		wait int // intervals until the local lowering is undone
 	}{
 		{"lowest", "QM2_A", 2},
-		{"second", "QM4_Z", 3}, // seen at the first sample, two intervals later its turn
+		{"second", "QM4_Z", 3}, // the first sample shows the shortage, and this daemon waits two more intervals
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			bubble(t, func(w *world) { w.qmid = tc.qmid; lowerBoth(w) }, func(t *testing.T, w *world) {
+			withEngine(t, func(w *world) { w.qmid = tc.qmid; lowerBoth(w) }, func(t *testing.T, w *world) {
 				w.depth, w.mover.perSecond = 100, 1
 				w.tick(w.intent("D", open, disableAll...))
 				w.want(attrPut, disabled)
-				w.pass(tc.wait - 1)
+				w.runIntervals(tc.wait - 1)
 				w.want(attrPut, disabled)
-				w.pass(1)
+				w.runIntervals(1)
 				w.want(attrPut, enabled)
 				w.wantHeld("D", HoldDwell, HoldLastInstance)
 				lines := w.journal.all()
@@ -44,47 +44,47 @@ func TestTwoDaemonsLowerAtOnce(t *testing.T) {
 				if guard.Edge != situations.EdgeGuard || guard.Action != "put ENABLED" || guard.Result != journal.Done {
 					t.Errorf("line %+v", guard)
 				}
-				w.pass(5)
+				w.runIntervals(5)
 				w.want(attrPut, enabled)
 				w.wantHeld("D", HoldLastInstance)
 				w.mu.Lock()
 				w.onSet, w.others[0].Put = nil, true
 				w.mu.Unlock()
-				w.pass(1)
-				w.want(attrPut, disabled) // deferred, not dropped
+				w.runIntervals(1)
+				w.want(attrPut, disabled) // the lowering was only deferred
 			})
 		})
 	}
 }
 
 func TestTheOtherPutsBackFirst(t *testing.T) {
-	bubble(t, func(w *world) { w.qmid = "QM4_Z"; lowerBoth(w) }, func(_ *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.qmid = "QM4_Z"; lowerBoth(w) }, func(_ *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
-		w.pass(1)
+		w.runIntervals(1)
 		w.others[0].Put = true
-		w.pass(5)
+		w.runIntervals(5)
 		w.want(attrPut, disabled)
 	})
 }
 
 func TestPutBackGivesUpAClaim(t *testing.T) {
-	bubble(t, func(w *world) { w.qmid = "QM2_A"; lowerBoth(w) }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.qmid = "QM2_A"; lowerBoth(w) }, func(t *testing.T, w *world) {
 		w.tick(w.intent("S", open, claimed(put(disabled))))
-		w.pass(3)
+		w.runIntervals(3)
 		w.want(attrPut, enabled)
 		if c := w.engine.Claims(); len(c) != 0 {
 			t.Errorf("claims %v", c)
 		}
-		w.person(attrPut, disabled)
-		w.pass(3)
+		w.setByPerson(attrPut, disabled)
+		w.runIntervals(3)
 		w.tick(w.intent("S", closed, revert))
-		w.pass(1)
+		w.runIntervals(1)
 		w.want(attrPut, disabled)
 	})
 }
 
-// reported sets the peer's report on the other instance.
-func (w *world) reported(service situations.Service, depth int) {
+// setPeerReport sets the peer's report on the other instance.
+func (w *world) setPeerReport(service situations.Service, depth int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.others[0].Peer = situations.PeerReport{ServiceReport: situations.ServiceReport{Service: service}, Known: true, CurDepth: depth, MaxDepth: 100}
@@ -105,21 +105,21 @@ func (w *world) wantLastReason(part string) {
 }
 
 func TestPriority_OthersHalfFull_IsNotKeptLowered(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Peers, w.values[attrPriority], w.maxDepth = &fakePeers{}, "5", 100 }, func(_ *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.opt.Peers, w.values[attrPriority], w.maxDepth = &fakePeers{}, "5", 100 }, func(_ *testing.T, w *world) {
 		down := claimed(priority("0"))
 		down.UseQ = "any"
-		w.reported(situations.ServiceServed, 49)
+		w.setPeerReport(situations.ServiceServed, 49)
 		w.tick(w.intent("D", open, down))
 		w.want(attrPriority, "0")
-		w.reported(situations.ServiceServed, 50)
-		w.pass(1)
+		w.setPeerReport(situations.ServiceServed, 50)
+		w.runIntervals(1)
 		w.want(attrPriority, "5")
 		w.want(attrUseQ, "QMGR")
 		w.wantLastReason("half full")
-		w.pass(4)
+		w.runIntervals(4)
 		w.wantHeld("D", HoldLastInstance)
-		w.others[0].Peer = situations.PeerReport{} // silence holds nothing
-		w.pass(1)
+		w.others[0].Peer = situations.PeerReport{} // a missing report does not block the lowering
+		w.runIntervals(1)
 		w.want(attrPriority, "0")
 	})
 }
@@ -127,38 +127,38 @@ func TestPriority_OthersHalfFull_IsNotKeptLowered(t *testing.T) {
 func TestLastInstance_WithPeers_ComesBack(t *testing.T) {
 	t.Parallel()
 	leaves := func(w *world) { w.others = nil }
-	unserved := func(w *world) { w.reported(situations.ServiceUnserved, 0) }
+	unserved := func(w *world) { w.setPeerReport(situations.ServiceUnserved, 0) }
 	for _, c := range []struct {
 		name    string
 		action  situations.Action
 		version int
-		lost    bool // the reply to the ALTER
+		lost    bool // the reply to the ALTER is lost
 		then    func(*world)
 		want    string
 	}{
 		{"the other leaves", claimed(put(disabled)), 1, false, leaves, enabled},
 		{"after a lost reply", claimed(put(disabled)), 1, true, leaves, enabled},
 		{"after a lost reply, unclaimed", put(disabled), 1, true, leaves, enabled},
-		{"allow_last", last(put(disabled)), 2, false, leaves, disabled},
+		{"allow_last", allowLast(put(disabled)), 2, false, leaves, disabled},
 		{"held by a person", put(disabled), 1, false, func(w *world) { w.hold(queueName); leaves(w) }, disabled},
 		{"none served, version 1", put(disabled), 1, false, unserved, disabled},
 		{"none served, version 2", put(disabled), 2, false, unserved, enabled},
 		{"no report, version 2", put(disabled), 2, false, func(*world) {}, disabled},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			p := &fakePeers{rows: quietQM3()}
-			bubble(t, func(w *world) { w.opt.Peers = p }, func(_ *testing.T, w *world) {
+			p := &fakePeers{rows: witnessOnQM3()}
+			withEngine(t, func(w *world) { w.opt.Peers = p }, func(_ *testing.T, w *world) {
 				if c.lost {
 					w.lostSets = 1
 				}
 				in := w.intent("D", open, c.action)
 				in.Version = c.version
 				w.tick(in)
-				w.pass(3)
+				w.runIntervals(3)
 				w.want(attrPut, disabled)
 				p.rows = nil
 				c.then(w)
-				w.pass(2)
+				w.runIntervals(2)
 				w.want(attrPut, c.want)
 			})
 		})
@@ -167,26 +167,26 @@ func TestLastInstance_WithPeers_ComesBack(t *testing.T) {
 
 // A person enables and disables the queue while its messages move. The value is then the person's.
 func TestLastInstance_ValueOfAPersonDuringAMove_Stays(t *testing.T) {
-	bubble(t, func(w *world) { w.depth, w.mover.perSecond = 100, 1 }, func(_ *testing.T, w *world) {
-		w.tick(w.intent("D", open, claimed(put(disabled)), moving))
-		w.pass(2)
-		w.person(attrPut, enabled)
-		w.pass(1)
-		w.person(attrPut, disabled)
+	withEngine(t, func(w *world) { w.depth, w.mover.perSecond = 100, 1 }, func(_ *testing.T, w *world) {
+		w.tick(w.intent("D", open, claimed(put(disabled)), moveAction))
+		w.runIntervals(2)
+		w.setByPerson(attrPut, enabled)
+		w.runIntervals(1)
+		w.setByPerson(attrPut, disabled)
 		w.others[0].Put = false
-		w.pass(5)
+		w.runIntervals(5)
 		w.want(attrPut, disabled)
 	})
 }
 
 // The ALTER was not carried out, and a person disables the queue before the next attempt.
 func TestLastInstance_ValueOfAPersonAfterAFailure_Stays(t *testing.T) {
-	bubble(t, func(w *world) { w.setErrs, w.opt.Budget = 1, 1 }, func(_ *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.setErrs, w.opt.Budget = 1, 1 }, func(_ *testing.T, w *world) {
 		w.tick(w.intent("D", open, claimed(put(disabled))))
-		w.pass(3)
-		w.person(attrPut, disabled)
+		w.runIntervals(3)
+		w.setByPerson(attrPut, disabled)
 		w.others[0].Put = false
-		w.pass(5)
+		w.runIntervals(5)
 		w.want(attrPut, disabled)
 	})
 }

@@ -12,14 +12,14 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// What is not known yet is said once, and so is what comes of it.
+// The journal gets one line while the other instances are unknown, and one more when they become known.
 func TestGuards_InstancesBecomeKnown_AreReported(t *testing.T) {
-	bubble(t, func(w *world) { w.known, w.others[0].Put = false, false }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.known, w.others[0].Put = false, false }, func(t *testing.T, w *world) {
 		w.tick(w.intent("S", open, put(disabled)))
-		w.pass(3)
+		w.runIntervals(3)
 		for range 3 {
 			w.known = !w.known
-			w.pass(3)
+			w.runIntervals(3)
 		}
 		var reasons []string
 		for _, l := range w.journal.all() {
@@ -37,7 +37,7 @@ func TestGuardsHoldLowering(t *testing.T) {
 	tests := []struct {
 		name string
 		set  func(*world)
-		free func(*world) // takes the cause away
+		free func(*world) // removes the cause
 		code Code
 		act  situations.Action
 	}{
@@ -47,22 +47,22 @@ func TestGuardsHoldLowering(t *testing.T) {
 		{"lower rank", func(w *world) { w.values[attrRank] = "3" }, func(w *world) { w.others[0].ClwlRank = 3 }, HoldLastInstance, put(disabled)},
 		{"not known", func(w *world) { w.known = false }, func(w *world) { w.known = true }, HoldLastInstance, put(disabled)},
 		{"same rank", func(w *world) { w.values[attrRank], w.others[0].ClwlRank = "9", 0 }, func(w *world) { w.others[0].ClwlRank = 9 }, HoldLastInstance, rank("0")},
-		{"stale repository", func(w *world) { w.stale = true }, func(w *world) { w.stale = false }, HoldRepository, last(put(disabled))},
+		{"stale repository", func(w *world) { w.stale = true }, func(w *world) { w.stale = false }, HoldRepository, allowLast(put(disabled))},
 		{"trigger queue", func(w *world) { w.trigger = true }, func(w *world) { w.trigger = false }, HoldTrigger, put(disabled)},
 		{"dynamic queue", func(w *world) { w.dynamic = true }, func(w *world) { w.dynamic = false }, HoldDynamic, put(disabled)},
 		{"flapping", func(w *world) { w.items.flapping = true }, func(w *world) { w.items.flapping = false }, HoldFlapping, put(disabled)},
-		{"journal", func(w *world) { w.journal.setBad(true) }, func(w *world) { w.journal.setBad(false) }, HoldJournal, put(disabled)},
+		{"journal", func(w *world) { w.journal.setFailing(true) }, func(w *world) { w.journal.setFailing(false) }, HoldJournal, put(disabled)},
 	}
 	for _, tc := range tests {
 		t.Run(tc.name, func(t *testing.T) {
-			bubble(t, tc.set, func(t *testing.T, w *world) {
+			withEngine(t, tc.set, func(t *testing.T, w *world) {
 				before := w.get(attrPut)
 				w.tick(w.intent("S", open, tc.act))
-				w.pass(3)
+				w.runIntervals(3)
 				w.want(attrPut, before)
 				w.wantHeld("S", tc.code)
 				tc.free(w)
-				w.pass(2)
+				w.runIntervals(2)
 				w.want(tc.act.Verb.Attr(), tc.act.Value)
 				if got := w.held("S"); len(got) != 0 {
 					t.Errorf("still held: %v", got)
@@ -82,22 +82,22 @@ func TestGuardsHoldLowering(t *testing.T) {
 }
 
 func TestAllowLast(t *testing.T) {
-	bubble(t, func(w *world) { w.others = nil }, func(_ *testing.T, w *world) {
-		w.tick(w.intent("S", open, last(put(disabled))))
+	withEngine(t, func(w *world) { w.others = nil }, func(_ *testing.T, w *world) {
+		w.tick(w.intent("S", open, allowLast(put(disabled))))
 		w.want(attrPut, disabled)
-		w.pass(10) // and nobody puts it back
+		w.runIntervals(10) // the last-instance guard does not undo it
 		w.want(attrPut, disabled)
 	})
 }
 
 func TestRaisingIsNotHeld(t *testing.T) {
-	bubble(t, func(w *world) {
+	withEngine(t, func(w *world) {
 		w.opt.Grace = time.Hour
 		w.interval = time.Minute
 		w.values[attrPut] = disabled
 		w.others = nil
 		w.stale, w.items.flapping = true, true
-		w.journal.setBad(true)
+		w.journal.setFailing(true)
 	}, func(_ *testing.T, w *world) {
 		w.tick(w.intent("S", open, put(enabled)))
 		w.want(attrPut, enabled)
@@ -105,40 +105,40 @@ func TestRaisingIsNotHeld(t *testing.T) {
 }
 
 func TestGrace(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Grace = 10 * time.Second }, func(_ *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.opt.Grace = 10 * time.Second }, func(_ *testing.T, w *world) {
 		w.tick(w.intent("S", open, script, put(disabled)))
 		w.wantHeld("S", HoldGrace)
-		w.sleep(2*time.Second - time.Millisecond) // two samples are less than 10 s
+		w.sleep(2*time.Second - time.Millisecond) // the grace is two samples, because that is less than 10 s
 		w.tick()
 		w.wantHeld("S", HoldGrace)
 		w.sleep(time.Millisecond)
 		w.tick()
-		w.pass(1) // a sample after the program
+		w.runIntervals(1) // a sample after the program
 		w.want(attrPut, disabled)
 		// A restart of the queue manager begins another grace.
 		w.tick(w.intent("S", closed, put(enabled)))
-		w.pass(1)
+		w.runIntervals(1)
 		w.started, w.connect = time.Now(), time.Now()
 		w.tick(w.intent("S", open, put(disabled)))
 		w.wantHeld("S", HoldGrace, HoldDwell)
-		w.pass(2)
+		w.runIntervals(2)
 		w.want(attrPut, disabled)
 		w.tick(w.intent("S", closed, put(enabled)))
-		w.pass(3)
-		w.connect = time.Now() // and so does a reconnect
+		w.runIntervals(3)
+		w.connect = time.Now() // a reconnect also begins another grace
 		w.tick(w.intent("S", open, put(disabled)))
 		w.wantHeld("S", HoldGrace)
 	})
 }
 
 func TestDwell(t *testing.T) {
-	bubble(t, func(w *world) { w.values[attrPut] = disabled }, func(_ *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.values[attrPut] = disabled }, func(_ *testing.T, w *world) {
 		w.tick(w.intent("E", open, put(enabled)))
 		w.want(attrPut, enabled)
 		w.sleep(w.interval)
 		w.tick(w.intent("E", closed), w.intent("D", open, put(disabled)))
 		w.wantHeld("D", HoldDwell)
-		// An edge back supersedes what was held; no change starts no dwell.
+		// The reversed edge supersedes the blocked lowering. The raising changes nothing, so it starts no new dwell time.
 		w.tick(w.intent("D", closed), w.intent("E", open, put(enabled)))
 		w.want(attrPut, enabled)
 		w.sleep(w.interval)
@@ -148,7 +148,7 @@ func TestDwell(t *testing.T) {
 }
 
 func TestBudget(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Budget = 2 }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.opt.Budget = 2 }, func(t *testing.T, w *world) {
 		for _, s := range []string{"A", "B", "C"} {
 			w.tick(w.intent(s, open, script))
 		}
@@ -156,51 +156,50 @@ func TestBudget(t *testing.T) {
 			t.Fatalf("%d programs ran, want 2", n)
 		}
 		w.wantHeld("C", HoldBudget)
-		w.pass(58)
+		w.runIntervals(58)
 		if n := w.programs.count(); n != 2 {
 			t.Fatalf("%d programs ran within a minute, want 2", n)
 		}
-		w.pass(3)
+		w.runIntervals(3)
 		if n := w.programs.count(); n != 3 {
 			t.Errorf("%d programs ran, want 3", n)
 		}
 	})
 }
 
-// TestBudget_OverARestart: a daemon that crashes again and again does not act
-// without a bound.
-func TestBudget_OverARestart(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Budget = 2 }, func(t *testing.T, w *world) {
+// The budget survives restarts, so a daemon in a crash loop cannot act without limit.
+func TestBudget_SurvivesARestart(t *testing.T) {
+	withEngine(t, func(w *world) { w.opt.Budget = 2 }, func(t *testing.T, w *world) {
 		for i := range 4 {
 			w.tick(w.intent("S"+strings.Repeat("x", i), open, script))
-			w.pass(1)
+			w.runIntervals(1)
 			w.crash()
 			w.run()
 		}
-		w.pass(2)
+		w.runIntervals(2)
 		if n := w.programs.count(); n != 2 {
 			t.Errorf("%d programs ran, the budget is 2", n)
 		}
-		w.pass(70)
+		w.runIntervals(70)
 		if n := w.programs.count(); n != 4 {
 			t.Errorf("%d programs ran a minute later, want all 4", n)
 		}
 	})
 }
 
-func TestPriority_NeedsNoConsent(t *testing.T) {
+func TestPriority_NeedsNoWitness(t *testing.T) {
 	t.Parallel()
 	for name, setup := range map[string]func(*world){
 		"silent peers":        func(w *world) { w.opt.Peers = &fakePeers{err: errors.New("refused")} },
 		"the other is lower":  func(w *world) { w.others[0].ClwlPrty = 0 },
 		"no other instance":   func(w *world) { w.others = nil },
 		"no full repository":  func(w *world) { w.stale, w.known = true, false },
-		"the other half full": func(w *world) { w.opt.Peers, w.depth = &fakePeers{}, 50; w.reported(situations.ServiceServed, 50) },
+		"the other half full": func(w *world) { w.opt.Peers, w.depth = &fakePeers{}, 50; w.setPeerReport(situations.ServiceServed, 50) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble(t, func(w *world) { w.values[attrPriority], w.others[0].ClwlPrty, w.maxDepth = "5", 5, 100; setup(w) }, func(t *testing.T, w *world) {
+			withEngine(t, func(w *world) { w.values[attrPriority], w.others[0].ClwlPrty, w.maxDepth = "5", 5, 100; setup(w) }, func(t *testing.T, w *world) {
 				w.tick(w.intent("D", open, claimed(priority("0"))))
-				w.pass(6)
+				w.runIntervals(6)
 				w.want(attrPriority, "0")
 				if len(w.sets) != 1 || len(w.engine.Publishing()) != 0 {
 					t.Errorf("changes %v, published %v", w.sets, w.engine.Publishing())
@@ -211,7 +210,7 @@ func TestPriority_NeedsNoConsent(t *testing.T) {
 }
 
 func TestPriority_StatedMinAvailable_Counts(t *testing.T) {
-	bubble(t, func(w *world) { w.values[attrPriority] = "5" }, func(_ *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.values[attrPriority] = "5" }, func(_ *testing.T, w *world) {
 		in := w.intent("D", open, priority("0"))
 		in.Guard = situations.GuardLimits{Available: 1, AvailableSet: true}
 		w.tick(in)
@@ -220,20 +219,20 @@ func TestPriority_StatedMinAvailable_Counts(t *testing.T) {
 }
 
 func TestFlapping_DoesNotHoldAvailability(t *testing.T) {
-	bubble(t, func(w *world) { w.items.flapping = true }, func(_ *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.items.flapping = true }, func(_ *testing.T, w *world) {
 		w.tick(w.intent("Q.idle", open, availability("Q", claimed(put(disabled)))))
 		w.want(attrPut, disabled)
 	})
 }
 
 func TestGrace_Version2_IsTwoSamples(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Grace, w.opt.GraceIsDefault, w.interval = 5*time.Minute, true, 10*time.Second }, func(_ *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.opt.Grace, w.opt.GraceIsDefault, w.interval = 5*time.Minute, true, 10*time.Second }, func(_ *testing.T, w *world) {
 		in := w.intent("D", open, put(disabled))
 		in.Version = 2
 		w.tick(in)
-		w.pass(1)
+		w.runIntervals(1)
 		w.wantHeld("D", HoldGrace)
-		w.pass(1)
+		w.runIntervals(1)
 		w.want(attrPut, disabled)
 	})
 }
@@ -243,7 +242,7 @@ func TestBudget_DependsOnTheVersionUnlessStated(t *testing.T) {
 	down, now := put(disabled), time.Unix(0, 0)
 	for _, c := range []struct {
 		stated, version, want int
-		moves                 bool // after the budget is used up
+		moves                 bool // redistribute is allowed after the budget is used up
 	}{{0, 0, 60, false}, {0, 2, 1000, true}, {7, 2, 7, false}} {
 		b, in := budget{configured: c.stated}, situations.Intent{Version: c.version}
 		taken, written := 0, 0
@@ -251,14 +250,14 @@ func TestBudget_DependsOnTheVersionUnlessStated(t *testing.T) {
 			b.charge(now)
 			written += len(b.flush())
 		}
-		if taken != c.want || b.allows(&in, &moving, now) != c.moves || written > budgetStoreFraction*taken {
+		if taken != c.want || b.allows(&in, &moveAction, now) != c.moves || written > budgetStoreFraction*taken {
 			t.Errorf("%+v: %d acts, %d times written", c, taken, written)
 		}
 	}
 }
 
-// storm opens a situation for four of its ten queues at once.
-func (w *world) storm(edge situations.Edge, actions ...situations.Action) (intents []situations.Intent) {
+// fourIntents returns the same intent for four queues of one situation.
+func (w *world) fourIntents(edge situations.Edge, actions ...situations.Action) (intents []situations.Intent) {
 	for _, queue := range []string{queueName, "Q2", "Q3", "Q4"} {
 		in := w.intent("D", edge, actions...)
 		in.Key.Queue, in.ID = queue, in.ID+queue
@@ -268,20 +267,20 @@ func (w *world) storm(edge situations.Edge, actions ...situations.Action) (inten
 }
 
 func TestBreaker_CountsOnlyLowerings(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Breaker, w.items.count = 30, 10 }, func(t *testing.T, w *world) {
-		w.tick(w.storm(open, revert, priority("1"), situations.Action{Verb: situations.VerbEvent, Value: "x"})...)
+	withEngine(t, func(w *world) { w.opt.Breaker, w.items.count = 30, 10 }, func(t *testing.T, w *world) {
+		w.tick(w.fourIntents(open, revert, priority("1"), situations.Action{Verb: situations.VerbEvent, Value: "x"})...)
 		if trips := w.engine.Tripped(); len(trips) != 0 {
 			t.Errorf("trips %+v", trips)
 		}
 	})
 }
 
-func TestBreaker_EndsWithTheStorm(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Breaker, w.items.count = 30, 10 }, func(t *testing.T, w *world) {
-		w.tick(w.storm(open, put(disabled))...)
-		cleared := w.storm(closed)
+func TestBreaker_ResetsWhenAllItemsClear(t *testing.T) {
+	withEngine(t, func(w *world) { w.opt.Breaker, w.items.count = 30, 10 }, func(t *testing.T, w *world) {
+		w.tick(w.fourIntents(open, put(disabled))...)
+		cleared := w.fourIntents(closed)
 		w.tick(cleared[1:]...)
-		w.pass(2)
+		w.runIntervals(2)
 		w.wantHeld("D", HoldBreaker)
 		w.tick(cleared[0])
 		if trips := w.engine.Tripped(); len(trips) != 0 || len(w.store.tripped) != 0 {
@@ -292,31 +291,31 @@ func TestBreaker_EndsWithTheStorm(t *testing.T) {
 	})
 }
 
-// c6d1481 had a breaker by default on IBM MQ. One that it left open must not outlive the upgrade.
+// Release c6d1481 had a breaker by default on IBM MQ. A trip that it stored must not outlive the upgrade.
 func TestBreaker_TurnedOff_ClosesStoredTrips(t *testing.T) {
-	bubble(t, func(w *world) { w.store.tripped = []Trip{{Situation: "D", Opened: 3, Items: 6}} }, func(_ *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.store.tripped = []Trip{{Situation: "D", Opened: 3, Items: 6}} }, func(_ *testing.T, w *world) {
 		w.tick(w.intent("D", open, put(disabled)))
 		w.want(attrPut, disabled)
 	})
 }
 
-func TestBreaker_OneAfterTheOtherIsNoFlood(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Breaker = 30; w.items.count = 10 }, func(_ *testing.T, w *world) {
+func TestBreaker_IgnoresItemsThatOpenOneByOne(t *testing.T) {
+	withEngine(t, func(w *world) { w.opt.Breaker = 30; w.items.count = 10 }, func(_ *testing.T, w *world) {
 		for i := range 6 {
-			in := w.intent("D", open, last(put(disabled)))
+			in := w.intent("D", open, allowLast(put(disabled)))
 			in.Key.Queue = queueName + strings.Repeat("X", i)
 			w.tick(in)
-			w.pass(1)
+			w.runIntervals(1)
 		}
 		w.want(attrPut, disabled)
 	})
 }
 
 func TestBreaker(t *testing.T) {
-	bubble(t, func(w *world) { w.opt.Breaker = 30; w.items.count = 10 }, func(t *testing.T, w *world) {
+	withEngine(t, func(w *world) { w.opt.Breaker = 30; w.items.count = 10 }, func(t *testing.T, w *world) {
 		var many []situations.Intent
 		for _, queue := range []string{queueName, "Q2", "Q3", "Q4"} {
-			in := w.intent("D", open, last(put(disabled)))
+			in := w.intent("D", open, allowLast(put(disabled)))
 			in.Key.Queue, in.ID = queue, in.ID+queue
 			many = append(many, in)
 		}
@@ -328,10 +327,10 @@ func TestBreaker(t *testing.T) {
 		}
 		w.crash()
 		w.run()
-		w.pass(2)
+		w.runIntervals(2)
 		w.want(attrPut, enabled)
 		must(t, w.engine.ReleaseBreaker("anna", "D"))
-		w.pass(1)
+		w.runIntervals(1)
 		w.want(attrPut, disabled)
 		if err := w.engine.ReleaseBreaker("anna", "D"); !errors.Is(err, ErrNothingHeld) {
 			t.Errorf("released twice: %v", err)
@@ -339,7 +338,7 @@ func TestBreaker(t *testing.T) {
 	})
 }
 
-// TestGuardOfARule: more than one other instance may have to be left, or none.
+// A rule's guard sets how many other instances must remain, and the dwell time.
 func TestGuardOfARule(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
@@ -353,7 +352,7 @@ func TestGuardOfARule(t *testing.T) {
 		{"none", situations.GuardLimits{AvailableSet: true}, disabled},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			bubble(t, nil, func(_ *testing.T, w *world) {
+			withEngine(t, nil, func(_ *testing.T, w *world) {
 				in := w.intent("D", open, put(disabled))
 				in.Guard = tc.guard
 				w.tick(in)
@@ -362,36 +361,36 @@ func TestGuardOfARule(t *testing.T) {
 		})
 	}
 	t.Run("dwell", func(t *testing.T) {
-		bubble(t, nil, func(_ *testing.T, w *world) {
-			w.person(attrPut, disabled)
+		withEngine(t, nil, func(_ *testing.T, w *world) {
+			w.setByPerson(attrPut, disabled)
 			w.tick(w.intent("E", open, put(enabled)))
 			in := w.intent("D", open, put(disabled))
 			in.Guard = situations.GuardLimits{Dwell: situations.Persistence{Samples: 5}, DwellSet: true}
 			w.tick(in)
-			w.pass(4)
+			w.runIntervals(4)
 			w.want(attrPut, enabled)
 			w.wantHeld("D", HoldDwell)
-			w.pass(2)
+			w.runIntervals(2)
 			w.want(attrPut, disabled)
 		})
 	})
 }
 
-// TestConflict: two rules that hold one attribute at different values: the value
-// stays, whichever came first, and who is left has it.
+// Two rules claim different values of one attribute. The first value stays until its rule releases it, and then
+// the second rule sets its own.
 func TestConflict(t *testing.T) {
-	bubble(t, func(w *world) { w.values[attrRank] = "5"; w.others[0].ClwlRank = 5 }, func(_ *testing.T, w *world) {
-		w.tick(w.intent("A", open, claimed(last(rank("0")))))
+	withEngine(t, func(w *world) { w.values[attrRank] = "5"; w.others[0].ClwlRank = 5 }, func(_ *testing.T, w *world) {
+		w.tick(w.intent("A", open, claimed(allowLast(rank("0")))))
 		w.want(attrRank, "0")
-		w.tick(w.intent("B", open, claimed(last(rank("3")))))
-		w.pass(2)
+		w.tick(w.intent("B", open, claimed(allowLast(rank("3")))))
+		w.runIntervals(2)
 		w.want(attrRank, "0")
 		w.wantHeld("B", HoldConflict)
 		w.tick(w.intent("A", closed, revert))
-		w.pass(3)
+		w.runIntervals(3)
 		w.want(attrRank, "3")
 		w.tick(w.intent("B", closed, revert))
-		w.pass(1)
+		w.runIntervals(1)
 		w.want(attrRank, "5")
 	})
 }

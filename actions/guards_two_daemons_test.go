@@ -12,45 +12,45 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// duo is a cluster of two queue managers with one instance each, both with a
-// daemon. A change is known at the other one after a while.
-type duo struct {
+// twoDaemons is a cluster of two queue managers, each with one instance and one daemon. A change reaches the
+// other queue manager after a delay.
+type twoDaemons struct {
 	t     testing.TB
-	delay time.Duration // propagation
+	delay time.Duration // time that a change needs to propagate
 
-	mu      sync.Mutex
-	rng     *rand.Rand
-	sides   [2]*side
-	alone   time.Time // since when nobody is available, zero if somebody is
-	longest time.Duration
-	both    int
+	mu            sync.Mutex
+	rng           *rand.Rand
+	nodes         [2]*clusterNode
+	bothDownSince time.Time // since when both instances are down; zero if one is up
+	longestOutage time.Duration
+	timesBothDown int
 }
 
-// side is one of them.
-type side struct {
-	d      *duo
+// clusterNode is one of the two queue managers. It implements QueueManager and Peers for its engine.
+type clusterNode struct {
+	d      *twoDaemons
 	n      int
 	engine *Engine
-	// suspend: its rule suspends the queue manager, instead of PUT(DISABLED) on the queue.
+	// suspend is set if the rule suspends the queue manager instead of disabling the queue.
 	suspend bool
-	put     []version // of the own instance, newest last; a suspended one is disabled here
+	put     []putChange // history of the local instance, newest last; suspended counts as disabled
 	seen    *situations.Observation
 	store   *memStore
 	stop    context.CancelFunc
 	ended   chan error
 }
 
-type version struct {
+type putChange struct {
 	at  time.Time
 	put string
 }
 
-var duoNames = [2]string{"QM2", "QM3"}
+var nodeNames = [2]string{"QM2", "QM3"}
 
-func (s *side) value() string { return s.put[len(s.put)-1].put }
+func (s *clusterNode) value() string { return s.put[len(s.put)-1].put }
 
-// heard is what the other side knows of this one.
-func (s *side) heard(now time.Time) string {
+// propagatedValue returns this node's value as the other node sees it.
+func (s *clusterNode) propagatedValue(now time.Time) string {
 	value := s.put[0].put
 	for _, v := range s.put {
 		if !v.at.Add(s.d.delay).After(now) {
@@ -60,15 +60,15 @@ func (s *side) heard(now time.Time) string {
 	return value
 }
 
-// upTo is a random time below most.
-func (d *duo) upTo(most time.Duration) time.Duration {
+// upTo returns a random duration below limit.
+func (d *twoDaemons) upTo(limit time.Duration) time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return time.Duration(d.rng.Int64N(int64(most)))
+	return time.Duration(d.rng.Int64N(int64(limit)))
 }
 
-// Set changes the own instance after a moment.
-func (s *side) Set(_ context.Context, _, _ string, values []Value) error {
+// Set changes the local instance after a random delay.
+func (s *clusterNode) Set(_ context.Context, _, _ string, values []Value) error {
 	time.Sleep(s.d.upTo(20 * time.Millisecond))
 	d := s.d
 	d.mu.Lock()
@@ -78,20 +78,20 @@ func (s *side) Set(_ context.Context, _, _ string, values []Value) error {
 	if s.suspend {
 		value = map[string]string{situations.Yes: disabled, situations.No: enabled}[value]
 	}
-	s.put = append(s.put, version{now, value})
-	down := d.sides[0].value() == disabled && d.sides[1].value() == disabled
+	s.put = append(s.put, putChange{now, value})
+	down := d.nodes[0].value() == disabled && d.nodes[1].value() == disabled
 	switch {
 	case down:
-		d.alone = now
-		d.both++
-	case !d.alone.IsZero():
-		d.longest = max(d.longest, now.Sub(d.alone))
-		d.alone = time.Time{}
+		d.bothDownSince = now
+		d.timesBothDown++
+	case !d.bothDownSince.IsZero():
+		d.longestOutage = max(d.longestOutage, now.Sub(d.bothDownSince))
+		d.bothDownSince = time.Time{}
 	}
 	return nil
 }
 
-func (s *side) ReadBack(context.Context, string, string, []string) ([]Value, error) {
+func (s *clusterNode) ReadBack(context.Context, string, string, []string) ([]Value, error) {
 	s.d.mu.Lock()
 	defer s.d.mu.Unlock()
 	if s.suspend {
@@ -100,79 +100,79 @@ func (s *side) ReadBack(context.Context, string, string, []string) ([]Value, err
 	return []Value{{Attr: attrPut, Value: s.value()}}, nil
 }
 
-// item is what the rule acts on.
-func (s *side) item() string {
+// item returns the item that the rule acts on.
+func (s *clusterNode) item() string {
 	if s.suspend {
-		return situations.QMgrItem(duoNames[s.n]).String()
+		return situations.QMgrItem(nodeNames[s.n]).String()
 	}
 	return queueName
 }
 
-// suspended is SUSPEND of a side whose rule suspends.
-func (s *side) suspended() string {
+// suspended returns SUSPEND of a node whose rule suspends.
+func (s *clusterNode) suspended() string {
 	if s.value() == disabled {
 		return situations.Yes
 	}
 	return situations.No
 }
 
-// putValue is PUT of the own instance: suspending leaves it as it is.
-func (s *side) putValue() string {
+// putValue returns PUT of the local instance. Suspending does not change it.
+func (s *clusterNode) putValue() string {
 	if s.suspend {
 		return enabled
 	}
 	return s.value()
 }
 
-// action is what the rule does.
-func (s *side) action() situations.Action {
+// action returns the rule's action.
+func (s *clusterNode) action() situations.Action {
 	if s.suspend {
 		return situations.Action{Verb: situations.VerbSuspend}
 	}
 	return put(disabled)
 }
 
-// Look reads what the other daemon shows, after a moment.
-func (s *side) Look(ctx context.Context, queue string) (PeerLook, error) {
+// Look returns the status of the other daemon after a random delay.
+func (s *clusterNode) Look(ctx context.Context, queue string) (PeerLook, error) {
 	select {
 	case <-time.After(s.d.upTo(30 * time.Millisecond)):
 	case <-ctx.Done():
 		return PeerLook{}, errors.New("nothing came")
 	}
-	other := s.d.sides[1-s.n]
+	other := s.d.nodes[1-s.n]
 	look := PeerLook{Intents: other.engine.Publishing()}
 	s.d.mu.Lock()
 	defer s.d.mu.Unlock()
 	if other.seen != nil {
 		env := other.seen.Rows[0].Env.(situations.Attributes)
-		look.Instances = []PeerInstance{{QMgr: duoNames[other.n], QMID: duoNames[other.n], Put: env.PUT == enabled}}
+		look.Instances = []PeerInstance{{QMgr: nodeNames[other.n], QMID: nodeNames[other.n], Put: env.PUT == enabled}}
 	}
 	return look, nil
 }
 
-func (s *side) sample() {
+func (s *clusterNode) sample() {
 	d := s.d
 	d.mu.Lock()
 	now := time.Now()
 	row := situations.Row{
 		Queue: queueName, Base: queueName, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
-		Env: situations.Attributes{QUEUE: queueName, QMGR: duoNames[s.n], CLUSTER: "C1", PUT: s.putValue(), CLWLUSEQ: "ANY", TRIGGER: "NO"},
+		Env: situations.Attributes{QUEUE: queueName, QMGR: nodeNames[s.n], CLUSTER: "C1", PUT: s.putValue(), CLWLUSEQ: "ANY", TRIGGER: "NO"},
 	}
-	for i, other := range d.sides {
+	for i, other := range d.nodes {
 		value := other.value()
 		if i != s.n {
-			value = other.heard(now)
+			value = other.propagatedValue(now)
 		}
 		row.Instances = append(row.Instances, situations.Instance{
-			QMgr: duoNames[i], QMID: duoNames[i], Cluster: "C1", Local: i == s.n, Put: value == enabled || other.suspend,
+			QMgr: nodeNames[i], QMID: nodeNames[i], Cluster: "C1", Local: i == s.n, Put: value == enabled || other.suspend,
 			Suspended: other.suspend && value == disabled, Reachable: true,
 		})
 	}
 	obs := &situations.Observation{
-		QMgr: duoNames[s.n], QMID: duoNames[s.n], At: now, Complete: true, Repository: true, Rows: []situations.Row{row},
+		QMgr: nodeNames[s.n], QMID: nodeNames[s.n], At: now, Complete: true, Repository: true, Rows: []situations.Row{row},
 	}
 	if s.suspend {
-		row := situations.Row{Queue: s.item(), Clusters: []string{"C1"}, Env: situations.QMgrAttributes{QMGR: duoNames[s.n], SUSPEND: s.suspended()}}
+		row := situations.Row{Queue: s.item(), Clusters: []string{"C1"}, Env: situations.QMgrAttributes{QMGR: nodeNames[s.n], SUSPEND: s.suspended()}}
 		if s.value() == disabled {
 			row.Suspended = row.Clusters
 		}
@@ -183,12 +183,12 @@ func (s *side) sample() {
 	s.engine.Observe(obs)
 }
 
-func newDuo(t testing.TB, rng *rand.Rand, peers bool) *duo {
-	d := &duo{t: t, rng: rng, delay: time.Duration(1+rng.IntN(400)) * time.Millisecond}
-	for n := range d.sides {
-		s := &side{d: d, n: n, suspend: rng.IntN(2) == 1, put: []version{{time.Now().Add(-time.Hour), enabled}}, store: newMemStore(), ended: make(chan error, 1)}
-		d.sides[n] = s
-		opt := Options{QMgr: duoNames[n], Manager: s, Journal: &memJournal{}, Store: s.store}
+func newTwoDaemons(t testing.TB, rng *rand.Rand, peers bool) *twoDaemons {
+	d := &twoDaemons{t: t, rng: rng, delay: time.Duration(1+rng.IntN(400)) * time.Millisecond}
+	for n := range d.nodes {
+		s := &clusterNode{d: d, n: n, suspend: rng.IntN(2) == 1, put: []putChange{{time.Now().Add(-time.Hour), enabled}}, store: newMemStore(), ended: make(chan error, 1)}
+		d.nodes[n] = s
+		opt := Options{QMgr: nodeNames[n], Manager: s, Journal: &memJournal{}, Store: s.store}
 		if peers {
 			opt.Peers = s
 		}
@@ -200,11 +200,11 @@ func newDuo(t testing.TB, rng *rand.Rand, peers bool) *duo {
 	return d
 }
 
-// live runs both daemons for so many intervals; the readers of both instances
-// die in the same millisecond. Each samples at moments of its own.
-func (d *duo) live(interval time.Duration, intervals int) {
+// run runs both daemons for the given number of intervals. Both instances have lost their readers at the start.
+// Each daemon samples with its own random offset.
+func (d *twoDaemons) run(interval time.Duration, intervals int) {
 	var wait sync.WaitGroup
-	for _, s := range d.sides {
+	for _, s := range d.nodes {
 		ctx, cancel := context.WithCancel(context.Background())
 		s.stop = cancel
 		go func() { s.ended <- s.engine.Run(ctx) }()
@@ -212,8 +212,8 @@ func (d *duo) live(interval time.Duration, intervals int) {
 		wait.Go(func() {
 			time.Sleep(phase)
 			in := situations.Intent{
-				ID: duoNames[s.n] + "/1", Edge: situations.EdgeOpen, At: time.Now(), Interval: interval, Actions: []situations.Action{s.action()},
-				Key: situations.Key{Situation: "D", QMgr: duoNames[s.n], Queue: s.item()},
+				ID: nodeNames[s.n] + "/1", Edge: situations.EdgeOpen, At: time.Now(), Interval: interval, Actions: []situations.Action{s.action()},
+				Key: situations.Key{Situation: "D", QMgr: nodeNames[s.n], Queue: s.item()},
 			}
 			s.store.add(in)
 			s.engine.Dispatch(ctx, []situations.Intent{in})
@@ -224,7 +224,7 @@ func (d *duo) live(interval time.Duration, intervals int) {
 		})
 	}
 	wait.Wait()
-	for _, s := range d.sides {
+	for _, s := range d.nodes {
 		s.stop()
 		if err := <-s.ended; err != nil {
 			d.t.Error(err)
@@ -233,51 +233,50 @@ func (d *duo) live(interval time.Duration, intervals int) {
 }
 
 const (
-	duoRounds   = 200
-	duoInterval = time.Second
+	twoDaemonRounds   = 200
+	twoDaemonInterval = time.Second
 )
 
-// TestTwoDaemons_WithPeers_NeverBothLower: 200 times, with sampling, network and
-// changes at every moment of one another; one lowers the queue, or suspends its
-// queue manager, which takes the same instance away.
+// Daemons that are peers never lower both instances. The 200 rounds vary the timing of samples, requests and
+// changes. Each daemon either disables its queue or suspends its queue manager.
 func TestTwoDaemons_WithPeers_NeverBothLower(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		lowered := 0
-		for seed := range uint64(duoRounds) {
-			d := newDuo(t, rand.New(rand.NewPCG(seed, 1)), true)
-			d.live(duoInterval, 8)
-			if d.both > 0 {
-				t.Errorf("round %d: both were lowered %d times", seed, d.both)
+		for seed := range uint64(twoDaemonRounds) {
+			d := newTwoDaemons(t, rand.New(rand.NewPCG(seed, 1)), true)
+			d.run(twoDaemonInterval, 8)
+			if d.timesBothDown > 0 {
+				t.Errorf("round %d: both were lowered %d times", seed, d.timesBothDown)
 			}
-			for _, s := range d.sides {
+			for _, s := range d.nodes {
 				if s.value() == disabled {
 					lowered++
 				}
 			}
 		}
-		if lowered != duoRounds {
-			t.Errorf("%d rounds, and %d instances lowered; want one in each", duoRounds, lowered)
+		if lowered != twoDaemonRounds {
+			t.Errorf("%d rounds, and %d instances lowered; want one in each", twoDaemonRounds, lowered)
 		}
-		t.Logf("%d rounds: never both, always one", duoRounds)
+		t.Logf("%d rounds: never both, always one", twoDaemonRounds)
 	})
 }
 
-// TestTwoDaemons_WithoutPeers_OneRaises: both may be lowered for one propagation
-// and two samples, then exactly one raises.
+// Without peers, both instances may be down for one propagation delay and two samples. Then exactly one daemon
+// raises its instance.
 func TestTwoDaemons_WithoutPeers_OneRaises(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		together, longest := 0, time.Duration(0)
-		for seed := range uint64(duoRounds) {
-			d := newDuo(t, rand.New(rand.NewPCG(seed, 2)), false)
-			d.live(duoInterval, 12)
-			const changing = 40 * time.Millisecond // two changes take so long
-			if most := d.delay + 2*duoInterval + changing; d.longest > most {
-				t.Errorf("round %d: nobody was available for %s, a propagation takes %s", seed, d.longest, d.delay)
+		for seed := range uint64(twoDaemonRounds) {
+			d := newTwoDaemons(t, rand.New(rand.NewPCG(seed, 2)), false)
+			d.run(twoDaemonInterval, 12)
+			const changing = 40 * time.Millisecond // the longest time for two changes
+			if most := d.delay + 2*twoDaemonInterval + changing; d.longestOutage > most {
+				t.Errorf("round %d: no instance was available for %s, a propagation takes %s", seed, d.longestOutage, d.delay)
 			}
 			up := 0
-			for _, s := range d.sides {
+			for _, s := range d.nodes {
 				if s.value() == enabled {
 					up++
 				}
@@ -285,15 +284,15 @@ func TestTwoDaemons_WithoutPeers_OneRaises(t *testing.T) {
 			if up != 1 {
 				t.Errorf("round %d: %d instances are up in the end, want one", seed, up)
 			}
-			if d.both > 1 {
-				t.Errorf("round %d: both were lowered %d times", seed, d.both)
+			if d.timesBothDown > 1 {
+				t.Errorf("round %d: both were lowered %d times", seed, d.timesBothDown)
 			}
-			together += min(d.both, 1)
-			longest = max(longest, d.longest)
+			together += min(d.timesBothDown, 1)
+			longest = max(longest, d.longestOutage)
 		}
 		if together == 0 {
-			t.Error("in no round both were lowered: this shows nothing")
+			t.Error("no round lowered both instances, so the test proves nothing")
 		}
-		t.Logf("%d rounds, both lowered in %d of them, the longest window %s", duoRounds, together, longest)
+		t.Logf("%d rounds, both lowered in %d of them, the longest window %s", twoDaemonRounds, together, longest)
 	})
 }

@@ -64,12 +64,12 @@ func claimed(a situations.Action) situations.Action {
 	return a
 }
 
-func last(a situations.Action) situations.Action {
+func allowLast(a situations.Action) situations.Action {
 	a.AllowLast = true
 	return a
 }
 
-// availability makes the actions of the short form: idle and read share a claim.
+// availability turns an action into that of an availability rule, whose idle and read situations share a claim.
 func availability(name string, a situations.Action) situations.Action {
 	a.Claim, a.ClaimName = true, name
 	if a.Verb == situations.VerbRevert {
@@ -80,22 +80,22 @@ func availability(name string, a situations.Action) situations.Action {
 
 var (
 	revert     = situations.Action{Verb: situations.VerbRevert}
-	moving     = situations.Action{Verb: situations.VerbRedistribute}
+	moveAction = situations.Action{Verb: situations.VerbRedistribute}
 	script     = situations.Action{Verb: situations.VerbExec, Args: []string{"/opt/fix", "${QUEUE}"}}
 	event      = situations.Action{Verb: situations.VerbEvent, Value: "nobody reads ${QUEUE}"}
 	priority   = func(v string) situations.Action { return situations.Action{Verb: situations.VerbPriority, Value: v} }
 	rank       = func(v string) situations.Action { return situations.Action{Verb: situations.VerbRank, Value: v} }
-	disableAll = []situations.Action{put(disabled), moving}
+	disableAll = []situations.Action{put(disabled), moveAction}
 )
 
-// bubble runs a test in a synctest bubble with a world whose engine runs.
-func bubble(t *testing.T, set func(*world), test func(*testing.T, *world)) {
+// withEngine runs a test in a synctest bubble, with a running engine. setup may change the world before the start.
+func withEngine(t *testing.T, setup func(*world), test func(*testing.T, *world)) {
 	t.Helper()
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
-		if set != nil {
-			set(w)
+		if setup != nil {
+			setup(w)
 		}
 		w.run()
 		test(t, w)
@@ -103,7 +103,7 @@ func bubble(t *testing.T, set func(*world), test func(*testing.T, *world)) {
 	})
 }
 
-// revertNow asks for everything back and lets samples come until it is done.
+// revertNow requests a revert of all queues, and passes samples until it is done.
 func revertNow(t *testing.T, w *world, by string) {
 	t.Helper()
 	done := make(chan error, 1)
@@ -112,12 +112,12 @@ func revertNow(t *testing.T, w *world, by string) {
 		done <- err
 	}()
 	synctest.Wait()
-	w.pass(2)
+	w.runIntervals(2)
 	select {
 	case err := <-done:
 		must(t, err)
 	default:
-		t.Fatal("it does not come back")
+		t.Fatal("Revert has not returned")
 	}
 }
 
@@ -125,6 +125,6 @@ func revertNow(t *testing.T, w *world, by string) {
 func suspendIn(cluster string) string { return situations.AttrSuspend + "(" + cluster + ")" }
 
 var (
-	theChannel = situations.ChannelItem("TO.QM2").String()
-	theManager = situations.QMgrItem("QM2").String()
+	channelItem = situations.ChannelItem("TO.QM2").String()
+	qmgrItem    = situations.QMgrItem("QM2").String()
 )

@@ -17,49 +17,49 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// lost is a daemon on disk whose state goes away between two lives.
-type lost struct {
+// diskDaemon is a world with files on disk, whose state file can be deleted between two runs.
+type diskDaemon struct {
 	*world
 	dir string
 }
 
-func (l *lost) live() {
+func (l *diskDaemon) boot() {
 	l.t.Helper()
-	l.toDisk(l.dir)
-	_, err := l.db.Restore(filepath.Join(l.dir, "actions.jsonl"), here.QMgr)
+	l.openFiles(l.dir)
+	_, err := l.db.Restore(filepath.Join(l.dir, "actions.jsonl"), localQueue.QMgr)
 	must(l.t, err)
 	l.run()
 }
 
-func (l *lost) die(state bool) {
+func (l *diskDaemon) shutDown(deleteState bool) {
 	l.t.Helper()
 	l.end()
-	l.offDisk()
-	if state {
+	l.closeFiles()
+	if deleteState {
 		must(l.t, os.Remove(filepath.Join(l.dir, "state.db")))
 	}
 }
 
-func (l *lost) send(in situations.Intent) {
+func (l *diskDaemon) send(in situations.Intent) {
 	l.t.Helper()
 	l.world.send(in)
-	l.pass(4)
+	l.runIntervals(4)
 }
 
-// The state is taken away while something is lowered. The journal knows it: it is
-// listed, and given back by who would have given it back.
-func TestLostState_WhatIsLoweredComesFromTheJournal(t *testing.T) {
+// The state file is deleted while a value is lowered. The daemon rebuilds the lowering from the journal, lists it,
+// and restores it as it would have with the state.
+func TestLostState_LoweringsAreRebuiltFromTheJournal(t *testing.T) {
 	priority := situations.Action{Verb: situations.VerbPriority, Value: "0", UseQ: "any", Claim: true}
-	byPerson := func(t *testing.T, l *lost) { revertNow(t, l.world, "anna") }
+	byPerson := func(t *testing.T, l *diskDaemon) { revertNow(t, l.world, "anna") }
 	type lostCase struct {
 		name, attr, found, low string
 		lower                  []situations.Action
-		back                   func(t *testing.T, l *lost)
+		back                   func(t *testing.T, l *diskDaemon)
 		listed                 int
 		item                   string
 	}
 	cases := []lostCase{
-		{"the rule finds it idle again, and then served", attrPut, enabled, disabled, []situations.Action{claimed(put(disabled))}, func(t *testing.T, l *lost) {
+		{"the rule finds it idle again, and then served", attrPut, enabled, disabled, []situations.Action{claimed(put(disabled))}, func(t *testing.T, l *diskDaemon) {
 			l.send(l.intent("S", open, claimed(put(disabled))))
 			if c := l.engine.Claims(); len(c) != 1 || c[0].Baseline != enabled || c[0].Set != disabled {
 				t.Errorf("claims %+v", c)
@@ -67,11 +67,11 @@ func TestLostState_WhatIsLoweredComesFromTheJournal(t *testing.T) {
 			l.send(l.intent("S", closed, revert))
 		}, 1, queueName},
 		{"the rule finds it idle in the first sample", attrPut, enabled, disabled, []situations.Action{claimed(put(disabled))}, nil, 1, queueName},
-		{"an availability finds it served", attrPut, enabled, disabled, []situations.Action{availability("S", put(disabled))}, func(t *testing.T, l *lost) {
+		{"an availability finds it served", attrPut, enabled, disabled, []situations.Action{availability("S", put(disabled))}, func(t *testing.T, l *diskDaemon) {
 			l.send(l.intent("S.read", open, availability("S", revert)))
 		}, 1, queueName},
 		{"a person", attrPut, enabled, disabled, []situations.Action{claimed(put(disabled))}, byPerson, 1, queueName},
-		{"priority and useq", attrPriority, "5", "0", []situations.Action{priority}, func(t *testing.T, l *lost) {
+		{"priority and useq", attrPriority, "5", "0", []situations.Action{priority}, func(t *testing.T, l *diskDaemon) {
 			l.send(l.intent("S", open, priority))
 			l.send(l.intent("S", closed, revert))
 			l.want(attrUseQ, "QMGR")
@@ -79,8 +79,8 @@ func TestLostState_WhatIsLoweredComesFromTheJournal(t *testing.T) {
 	}
 	for kind := weightRevert; kind <= suspendResume; kind++ {
 		attr, low, found := kind.values()
-		lower := claimed((&drive{kind: kind}).lowering())
-		again := func(_ *testing.T, l *lost) {
+		lower := claimed((&driver{kind: kind}).lowering())
+		again := func(_ *testing.T, l *diskDaemon) {
 			l.send(l.intent("S", open, lower))
 			if c := l.engine.Claims(); len(c) != 1 || c[0].Baseline != found || c[0].Set != low {
 				l.t.Errorf("claims %+v", c)
@@ -94,7 +94,7 @@ func TestLostState_WhatIsLoweredComesFromTheJournal(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				l := &lost{world: newWorld(t), dir: t.TempDir()}
+				l := &diskDaemon{world: newWorld(t), dir: t.TempDir()}
 				l.item = c.item
 				l.values[attrPriority], l.values[attrUseQ] = "5", "QMGR"
 				l.others[0].ClwlPrty = 9
@@ -102,161 +102,160 @@ func TestLostState_WhatIsLoweredComesFromTheJournal(t *testing.T) {
 				if c.lower[0].ClaimName != "" {
 					situation = "S.idle"
 				}
-				l.live()
+				l.boot()
 				l.send(l.intent(situation, open, c.lower...))
 				l.want(c.attr, c.low)
-				l.die(true)
-				l.live()
+				l.shutDown(true)
+				l.boot()
 				if c.back == nil {
 					l.send(l.intent("S", open, c.lower...))
-					c.back = func(t *testing.T, l *lost) { l.send(l.intent("S", closed, revert)) }
+					c.back = func(t *testing.T, l *diskDaemon) { l.send(l.intent("S", closed, revert)) }
 				}
-				l.pass(2)
+				l.runIntervals(2)
 				if got := l.engine.Lowered(); len(got) != c.listed {
 					t.Errorf("lowered %+v", got)
 				}
 				c.back(t, l)
-				l.pass(2)
+				l.runIntervals(2)
 				l.want(c.attr, c.found)
 				if n := len(l.engine.Lowered()) + len(l.engine.Claims()); n != 0 {
 					t.Errorf("left: %+v %+v", l.engine.Lowered(), l.engine.Claims())
 				}
-				l.die(false)
+				l.shutDown(false)
 			})
 		})
 	}
 }
 
-// The daemon was killed in the middle of the change, made or not, and its state is gone.
-func TestLostState_AnAttemptThatDidNotEnd(t *testing.T) {
+// The daemon is killed just before or after a change, and its state file is lost.
+func TestLostState_UnfinishedAttempt(t *testing.T) {
 	for i := range 4 {
 		made, first := i%2 == 1, i > 1
 		t.Run(fmt.Sprintf("made %t, idle in the first sample %t", made, first), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				l := &lost{world: newWorld(t), dir: t.TempDir()}
-				l.live()
+				l := &diskDaemon{world: newWorld(t), dir: t.TempDir()}
+				l.boot()
 				before, after := enabled, disabled
 				must(t, l.file.Append(journal.Entry{
-					Time: time.Now(), ID: "S/1.0", Attempt: 1, Situation: "S", QMgr: here.QMgr, Queue: here.Queue, Edge: open,
+					Time: time.Now(), ID: "S/1.0", Attempt: 1, Situation: "S", QMgr: localQueue.QMgr, Queue: localQueue.Queue, Edge: open,
 					Action: "put DISABLED", Before: &before, After: &after, Result: journal.Started,
 				}, true))
 				if made {
-					l.person(attrPut, disabled)
+					l.setByPerson(attrPut, disabled)
 				}
-				l.die(true)
-				l.live()
+				l.shutDown(true)
+				l.boot()
 				if first {
 					l.send(l.intent("S", open, claimed(put(disabled))))
 					l.want(attrPut, disabled)
 					l.send(l.intent("S", closed, revert))
 					l.want(attrPut, enabled)
-					l.die(false)
+					l.shutDown(false)
 					return
 				}
-				l.pass(2)
+				l.runIntervals(2)
 				if got := l.engine.Lowered(); len(got) == 1 != made || made && got[0].Before != enabled {
 					t.Errorf("lowered %+v", got)
 				}
-				// It is idle still: it is lowered in the end, and given back.
+				// The queue is still idle, so the rule lowers it and later restores it.
 				l.send(l.intent("S", open, claimed(put(disabled))))
 				l.want(attrPut, disabled)
 				l.send(l.intent("S", closed, revert))
 				l.want(attrPut, enabled)
-				l.die(false)
+				l.shutDown(false)
 			})
 		})
 	}
 }
 
-// What began and did not end, of every kind of item.
-func TestLostState_AnyItemThatDidNotEnd(t *testing.T) {
+// An unfinished lowering of a channel or of the queue manager is rebuilt, too.
+func TestLostState_UnfinishedAttemptOnOtherItems(t *testing.T) {
 	for kind := weightRevert; kind <= suspendResume; kind++ {
 		t.Run(fmt.Sprint(kind), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				l := &lost{world: newWorld(t), dir: t.TempDir()}
+				l := &diskDaemon{world: newWorld(t), dir: t.TempDir()}
 				l.item = kind.item()
 				attr, low, found := kind.values()
-				l.live()
+				l.boot()
 				l.dieAfterSet = true
-				l.send(l.intent("S", open, (&drive{kind: kind}).lowering()))
-				l.die(true)
+				l.send(l.intent("S", open, (&driver{kind: kind}).lowering()))
+				l.shutDown(true)
 				l.want(attr, low)
-				l.live()
-				l.pass(2)
+				l.boot()
+				l.runIntervals(2)
 				if got := l.engine.Lowered(); len(got) != 1 || got[0].Attr != attr || got[0].Before != found || got[0].Target.Queue != l.item {
 					t.Errorf("lowered %+v", got)
 				}
 				revertNow(t, l.world, "anna")
-				l.pass(2)
+				l.runIntervals(2)
 				l.want(attr, found)
-				l.die(false)
+				l.shutDown(false)
 			})
 		})
 	}
 }
 
-// A state is new until the journal was read once to its end: not after an error,
-// and not for a daemon that ended on the way.
+// A state file counts as new until Restore has read the whole journal once. An error or a restart does not end that.
 func TestLostState_NewUntilTheJournalWasRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := &lost{world: newWorld(t), dir: t.TempDir()}
-		l.live()
+		l := &diskDaemon{world: newWorld(t), dir: t.TempDir()}
+		l.boot()
 		l.send(l.intent("S", open, put(disabled)))
-		l.die(true)
-		l.toDisk(l.dir)
-		l.offDisk()
-		l.toDisk(l.dir)
+		l.shutDown(true)
+		l.openFiles(l.dir)
+		l.closeFiles()
+		l.openFiles(l.dir)
 		path := filepath.Join(l.dir, "actions.jsonl")
-		if _, err := l.db.Restore(filepath.Join(path, "no folder"), here.QMgr); err == nil {
-			t.Error("a journal that cannot be looked at is taken for none")
+		if _, err := l.db.Restore(filepath.Join(path, "no folder"), localQueue.QMgr); err == nil {
+			t.Error("an unreadable journal counts as missing")
 		}
-		l.offDisk()
-		l.toDisk(l.dir)
+		l.closeFiles()
+		l.openFiles(l.dir)
 		for i, want := range []int{1, 0} {
-			got, err := l.db.Restore(path, here.QMgr)
+			got, err := l.db.Restore(path, localQueue.QMgr)
 			must(t, err)
 			if len(got) != want {
 				t.Errorf("time %d: %+v", i, got)
 			}
 		}
-		l.offDisk()
+		l.closeFiles()
 	})
 }
 
-// What was given back, and what a person has changed since, is not lowered; a
-// state that is there is believed, whatever the journal says.
+// The journal yields no lowering for a value that was restored, or that a person has changed. If the state file
+// exists, the journal is ignored.
 func TestLostState_NothingElseComesFromTheJournal(t *testing.T) {
 	for _, c := range []struct {
-		name  string
-		since func(t *testing.T, l *lost)
-		state bool
+		name        string
+		since       func(t *testing.T, l *diskDaemon)
+		deleteState bool
 	}{
-		{"given back", func(t *testing.T, l *lost) { l.send(l.intent("S", closed, revert)) }, true},
-		{"changed by a person", func(_ *testing.T, l *lost) { l.person(attrPut, enabled) }, true},
-		{"changed by a person, the state is there", func(_ *testing.T, l *lost) { l.person(attrPut, enabled) }, false},
+		{"restored", func(t *testing.T, l *diskDaemon) { l.send(l.intent("S", closed, revert)) }, true},
+		{"changed by a person", func(_ *testing.T, l *diskDaemon) { l.setByPerson(attrPut, enabled) }, true},
+		{"changed by a person, the state is there", func(_ *testing.T, l *diskDaemon) { l.setByPerson(attrPut, enabled) }, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				l := &lost{world: newWorld(t), dir: t.TempDir()}
-				l.live()
+				l := &diskDaemon{world: newWorld(t), dir: t.TempDir()}
+				l.boot()
 				l.send(l.intent("S", open, claimed(put(disabled))))
 				c.since(t, l)
-				l.die(c.state)
-				l.live()
-				l.pass(3)
+				l.shutDown(c.deleteState)
+				l.boot()
+				l.runIntervals(3)
 				if got := l.engine.Lowered(); len(got) != 0 {
 					t.Errorf("lowered %+v", got)
 				}
 				l.want(attrPut, enabled)
-				l.die(false)
+				l.shutDown(false)
 			})
 		})
 	}
 }
 
-// Whatever levers of one item several rules move, down, up, and back: the journal
-// tells what the state does.
-func TestLostState_TheJournalTellsWhatTheStateDoes(t *testing.T) {
+// Several rules lower, raise and restore the levers of one item at random. A replay of the journal must always
+// yield the engine's lowerings.
+func TestLostState_ReplayMatchesTheEngine(t *testing.T) {
 	t.Parallel()
 	lever := func(v situations.Verb, value string, claim bool) situations.Action {
 		a := situations.Action{Verb: v, Value: value, AllowLast: true, Claim: claim}
@@ -267,14 +266,14 @@ func TestLostState_TheJournalTellsWhatTheStateDoes(t *testing.T) {
 	}
 	synctest.Test(t, func(t *testing.T) {
 		testseed.Check(struct{ testing.TB }{t}, func(rt *rapid.T) {
-			w := newWorld(failer{t, rt})
+			w := newWorld(rapidReporter{t, rt})
 			verbs := []situations.Verb{situations.VerbRank, situations.VerbPriority}
 			if rapid.Bool().Draw(rt, "channel") {
-				w.item = theChannel
+				w.item = channelItem
 				verbs = append(verbs, situations.VerbWeight)
 			}
 			for _, attr := range []string{attrRank, attrPriority, attrWeight} {
-				w.values[attr] = rapid.SampledFrom([]string{"0", "5"}).Draw(rt, "found") // equal ones are hard to tell
+				w.values[attr] = rapid.SampledFrom([]string{"0", "5"}).Draw(rt, "found") // equal values are the hardest to distinguish
 			}
 			w.run()
 			defer w.end()
@@ -291,22 +290,22 @@ func TestLostState_TheJournalTellsWhatTheStateDoes(t *testing.T) {
 				default:
 					revertNow(t, w, "anna")
 				}
-				w.pass(4)
+				w.runIntervals(4)
 				want := map[string]string{}
 				for out := range w.engine.own.lowerings.All {
 					want[out.Attr] = out.After + " for " + out.Before
 				}
-				if c := w.engine.own.claims.Get(Target{QMgr: here.QMgr, Queue: w.item}, attrUseQ); c != nil {
+				if c := w.engine.own.claims.Get(Target{QMgr: localQueue.QMgr, Queue: w.item}, attrUseQ); c != nil {
 					want[attrUseQ] = c.Set + " for " + c.Baseline
 				}
-				r := statedb.NewReplay(here.QMgr)
+				r := statedb.NewReplay(localQueue.QMgr)
 				for _, line := range w.journal.all() {
 					r.Add(&line)
 				}
 				got := map[string]string{}
 				for _, out := range r.Finish() {
 					if out.Target.Queue != w.item {
-						rt.Errorf("of %s", out.Target.Queue)
+						rt.Errorf("a lowering of another item: %s", out.Target.Queue)
 					}
 					got[out.Attr] = out.After + " for " + out.Before
 				}

@@ -88,7 +88,7 @@ type entry struct {
 	unconfirmed *Lowered
 
 	// After the actions:
-	outage               decide.ShortageTimer
+	shortage             decide.ShortageTimer
 	mustPutBack          bool // the last-instance guard has decided to undo progress.Lowered
 	move                 moveHistory
 	transitCheckedSample uint64 // number of the sample at which the messages in transit were last checked

@@ -29,7 +29,7 @@ func TestEntryState_AllPaths_KeepTheInvariants(t *testing.T) {
 			case en.running() != (name == "start" || was.running() && name != "stop"):
 				t.Fatalf("%v, %s: running is %v", state, name, en.running())
 			case !was.live() && (en.unjournaledEndReason() == "") != (was.unjournaledEndReason() == "" || name == "logEnd"):
-				t.Fatalf("%v, %s: the journal is owed %q", state, name, en.unjournaledEndReason())
+				t.Fatalf("%v, %s: the unjournaled reason is %q", state, name, en.unjournaledEndReason())
 			}
 			walk(en.state, en.endReason, depth+1)
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// fakeKeeper is the part of a queue manager that holds records.
+// fakeKeeper is a Keeper that stores the records in memory.
 type fakeKeeper struct {
 	mu      sync.Mutex
 	records map[Target][]Out
@@ -38,31 +38,31 @@ func (k *fakeKeeper) Keep(_ context.Context, t Target, lowered []Out) error {
 	return nil
 }
 
-// A lowering is recorded in the queue manager before it is made. A daemon without a
-// state takes the record over and gives the queue back, and then the record is gone.
-func TestKeeper_AnotherDaemonGivesBack(t *testing.T) {
+// A lowering is recorded in the queue manager. A daemon without a state adopts the record, restores the queue and
+// deletes the record.
+func TestKeeper_AnotherDaemonRestores(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		keeper := &fakeKeeper{records: map[Target][]Out{}}
 		w := newWorld(t)
 		w.opt.Keeper = keeper
 		w.run()
 		w.tick(w.intent("S", open, claimed(put(disabled))))
-		w.pass(2)
+		w.runIntervals(2)
 		w.want(attrPut, disabled)
 		w.crash()
 
-		recorded := keeper.records[here]
+		recorded := keeper.records[localQueue]
 		if len(recorded) != 1 || recorded[0].Before != enabled || recorded[0].Situation != "S" {
 			t.Fatalf("recorded %+v", recorded)
 		}
 		w.store = newMemStore() // another host
 		w.run()
 		w.engine.Adopt(recorded)
-		w.pass(2)
+		w.runIntervals(2)
 		w.tick(w.intent("S", open, claimed(put(disabled))))
-		w.pass(2)
+		w.runIntervals(2)
 		w.tick(w.intent("S", closed, revert))
-		w.pass(4)
+		w.runIntervals(4)
 		w.want(attrPut, enabled)
 		w.end()
 		if len(keeper.records) != 0 {
@@ -74,14 +74,14 @@ func TestKeeper_AnotherDaemonGivesBack(t *testing.T) {
 	})
 }
 
-// Records that can't be written keep nothing from being lowered.
-func TestKeeper_Broken_ActionsGoOn(t *testing.T) {
+// A record that cannot be written does not prevent the lowering.
+func TestKeeper_WriteFails_ActionsContinue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		w.opt.Keeper = &fakeKeeper{records: map[Target][]Out{}, broken: true}
 		w.run()
 		w.tick(w.intent("S", open, claimed(put(disabled))))
-		w.pass(2)
+		w.runIntervals(2)
 		w.want(attrPut, disabled)
 		w.end()
 	})

@@ -21,7 +21,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// rules are the ways to write the rule for a queue without readers.
+// ruleKind is one way to write the rule for a queue without readers.
 type ruleKind int
 
 const (
@@ -29,7 +29,7 @@ const (
 	withRevert
 	availabilityPut
 	availabilityRank
-	// Levers of other items than queues.
+	// The remaining kinds lower a channel or the queue manager.
 	weightRevert
 	stopRevert
 	suspendRevert
@@ -37,7 +37,7 @@ const (
 	ruleKinds
 )
 
-// item is what a rule of the kind watches.
+// item returns the item that the rule watches.
 func (k ruleKind) item() string {
 	switch k {
 	case weightRevert, stopRevert:
@@ -49,12 +49,12 @@ func (k ruleKind) item() string {
 	}
 }
 
-// reverts: on_clear: revert gives back, no second rule.
+// reverts reports whether the rule restores with on_clear: revert, instead of with a second rule.
 func (k ruleKind) reverts() bool {
 	return k == withRevert || k == weightRevert || k == stopRevert || k == suspendRevert
 }
 
-// values are the lever, and what it is while nobody reads and while somebody does.
+// values returns the lever's attribute, its value without readers, and its value with readers.
 func (k ruleKind) values() (attr, idle, read string) {
 	switch k {
 	case availabilityRank:
@@ -70,26 +70,27 @@ func (k ruleKind) values() (attr, idle, read string) {
 	}
 }
 
-// drive plays the runner: it turns the readers of good samples into edges.
-type drive struct {
+// driver replaces the runner: it derives edges from the number of readers in each good sample.
+type driver struct {
 	*world
 	kind  ruleKind
-	extra []situations.Action // after the lowering
-	state string              // "", idle, read: what was acted on
+	extra []situations.Action // actions that follow the lowering
+	state string              // the state of the last edge: "", idle or read
 	edges int
-	// allowLast is on the lowering.
+	// allowLast sets allow_last on the lowering.
 	allowLast bool
 	// seen is the last good sample that the engine was given.
 	seen *situations.Observation
-	// edgeSince: an edge came since a person's change; person: there was one at all.
+	// person and everPerson are set once a person has changed the value. everPerson is also set if a change of the
+	// daemon may look like a person's. edgeSince is set if an edge followed the person's last change.
 	edgeSince, person, everPerson bool
-	// everBad: the journal could not be written for a while, or a daemon ended with a
-	// state that could not. A raising goes on without either, and may leave no end.
+	// everBad is set if the journal was ever unwritable, or if a daemon ended with an unwritable state. A raising
+	// proceeds in both cases, so its attempt may have no result in the journal.
 	everBad bool
-	peers   *lossyPeers // nil: there are none
+	peers   *lossyPeers // nil for a daemon without peers
 }
 
-func (d *drive) lowering() situations.Action {
+func (d *driver) lowering() situations.Action {
 	a := put(disabled)
 	switch d.kind {
 	case withRevert:
@@ -111,7 +112,7 @@ func (d *drive) lowering() situations.Action {
 	return a
 }
 
-func (d *drive) step() {
+func (d *driver) step() {
 	obs := d.observation()
 	var intents []situations.Intent
 	if obs.Err == nil {
@@ -132,30 +133,30 @@ func (d *drive) step() {
 	}
 	d.engine.Observe(obs)
 	synctest.Wait()
-	d.reservations()
+	d.checkPublications()
 }
 
-// lossyPeers are other daemons that want nothing, and cannot be reached at some looks.
+// lossyPeers are other daemons that plan no lowering. Some requests to them fail.
 type lossyPeers struct {
-	mu   sync.Mutex
-	lost map[int]bool // by the number of the look
-	look int
-	err  error // of the last look
+	mu       sync.Mutex
+	lost     map[int]bool // the requests that fail, by their number modulo 20
+	requests int
+	err      error // result of the last request
 }
 
 func (p *lossyPeers) Look(context.Context, string) (PeerLook, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.look++
-	if p.err = nil; p.lost[p.look%20] {
+	p.requests++
+	if p.err = nil; p.lost[p.requests%20] {
 		p.err = errors.New("connection refused")
 	}
-	return PeerLook{Instances: quietQM3()}, p.err
+	return PeerLook{Instances: witnessOnQM3()}, p.err
 }
 
-// reservations checks that a lowering that failed at the peers is not shown to
-// them any more: they would wait for it.
-func (d *drive) reservations() {
+// checkPublications checks that a lowering is withdrawn after a failed request. The peers would otherwise wait
+// for it.
+func (d *driver) checkPublications() {
 	if d.peers == nil {
 		return
 	}
@@ -165,12 +166,12 @@ func (d *drive) reservations() {
 	defer d.engine.mu.Unlock()
 	for t, p := range d.engine.guards.published {
 		if d.peers.err != nil && p.planned {
-			d.t.Errorf("the lowering of %s is still shown, though a peer could not be reached", t.Queue)
+			d.t.Errorf("the lowering of %s is still published, although a peer could not be reached", t.Queue)
 		}
 	}
 }
 
-func (d *drive) edge(now string) []situations.Intent {
+func (d *driver) edge(now string) []situations.Intent {
 	lower := append([]situations.Action{d.lowering()}, d.extra...)
 	first := d.state == ""
 	if now == "idle" {
@@ -202,8 +203,8 @@ func (d *drive) edge(now string) []situations.Intent {
 	return append(out, d.intent("Q.read", open, raise))
 }
 
-// check is called for every change that reaches the queue manager.
-func (d *drive) check(c setCall) {
+// check checks the invariants at every change that reaches the queue manager.
+func (d *driver) check(c setCall) {
 	main := c.values[0]
 	before := d.values[main.Attr]
 	dir := decide.DirectionOf(main.Attr, before, main.Value)
@@ -217,7 +218,7 @@ func (d *drive) check(c setCall) {
 		return
 	}
 	row, _ := decide.RowOf(d.seen, queueName)
-	lever := decide.LeverOn(Target{QMgr: here.QMgr, Queue: d.item}, &situations.Action{Verb: decide.VerbOf(main.Attr, main.Value), Value: main.Value}, nil, false)
+	lever := decide.LeverOn(Target{QMgr: localQueue.QMgr, Queue: d.item}, &situations.Action{Verb: decide.VerbOf(main.Attr, main.Value), Value: main.Value}, nil, false)
 	if !d.allowLast && ReadyElsewhere(row, lever) == 0 {
 		d.t.Errorf("lowered the last instance: %v", c.values)
 	}
@@ -227,7 +228,7 @@ func (d *drive) check(c setCall) {
 	if grace := d.engine.guards.view.graceFrom.Add(2 * d.interval); c.at.Before(grace) {
 		d.t.Errorf("lowered within the grace, %s before its end", grace.Sub(c.at))
 	}
-	d.within(c.at, time.Minute, d.opt.Budget)
+	d.checkBudget(c.at, time.Minute, d.opt.Budget)
 	for _, s := range d.sets {
 		if up := decide.DirectionOf(main.Attr, main.Value, s.values[0].Value) == decide.Up; up && s.values[0].Attr == main.Attr && c.at.Sub(s.at) < 2*d.interval {
 			d.t.Errorf("lowered %s after a raising", c.at.Sub(s.at))
@@ -235,8 +236,8 @@ func (d *drive) check(c setCall) {
 	}
 }
 
-// within counts lowerings in the time before one.
-func (d *drive) within(at time.Time, span time.Duration, most int) {
+// checkBudget checks the number of lowerings in the span that ends with the lowering at the given time.
+func (d *driver) checkBudget(at time.Time, span time.Duration, most int) {
 	n := 1
 	for _, s := range d.sets {
 		v := s.values[0]
@@ -249,21 +250,21 @@ func (d *drive) within(at time.Time, span time.Duration, most int) {
 	}
 }
 
-// TestEngine runs random lives of a daemon: readers, a person, other instances,
-// failures and crashes come and go. What must hold is checked at every change,
-// and at the end, when faults have stopped, the queue must be as the rule says.
+// TestEngine runs a daemon through random events: readers and other instances come and go, a person changes
+// values, commands fail, and the daemon crashes. The invariants are checked at every change. After the faults
+// have stopped, the queue must match the rule.
 func TestEngine(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		// Without the type: rapid would ask a *testing.T for its deadline, which a bubble forbids.
-		testseed.Check(struct{ testing.TB }{t}, func(rt *rapid.T) { oneLife(t, rt) })
+		// The wrapper hides *testing.T. Otherwise rapid would call its Deadline method, which a bubble forbids.
+		testseed.Check(struct{ testing.TB }{t}, func(rt *rapid.T) { runRandomScenario(t, rt) })
 	})
 }
 
-func oneLife(t *testing.T, rt *rapid.T) {
-	w := newWorld(failer{t, rt})
+func runRandomScenario(t *testing.T, rt *rapid.T) {
+	w := newWorld(rapidReporter{t, rt})
 	w.opt.Grace, w.opt.Budget = 10*time.Second, 5
-	d := &drive{
+	d := &driver{
 		world: w, kind: ruleKind(rapid.IntRange(0, int(ruleKinds)-1).Draw(rt, "kind")),
 		allowLast: rapid.IntRange(0, 4).Draw(rt, "allow last") == 0,
 	}
@@ -279,48 +280,47 @@ func oneLife(t *testing.T, rt *rapid.T) {
 	}
 	w.item = d.kind.item()
 	if w.item == queueName && rapid.Bool().Draw(rt, "more actions") {
-		d.extra = []situations.Action{moving, script}
+		d.extra = []situations.Action{moveAction, script}
 	}
 	w.readers = rapid.IntRange(0, 1).Draw(rt, "readers")
 	w.onSet = d.check
-	w.setTakes = 10 * time.Millisecond // so that retries and samples do not fall on one instant
+	w.setTakes = 10 * time.Millisecond // so that retries and samples never happen at the same instant
 	w.run()
 	for range rapid.IntRange(3, 40).Draw(rt, "ticks") {
 		w.sleep(w.interval / 2)
 		d.disturb(rt)
 		w.sleep(w.interval / 2)
 		d.step()
-		if w.gate.isDead() {
+		if w.crasher.isDead() {
 			d.restart()
 		}
 	}
 	d.heal(rapid.IntRange(0, 1).Draw(rt, "finally"))
 	if !rt.Failed() {
-		d.judgeEnd()
+		d.checkFinalState()
 	}
 	if rt.Failed() {
 		d.dump()
 	}
 	w.end()
-	d.storedWhole()
+	d.checkStored()
 }
 
-// restart ends the daemon, if it is not dead yet, and starts the next one. What a
-// daemon raised and could not record looks like a person's change to the next.
-func (d *drive) restart() {
-	d.everBad = d.everBad || d.store.isBad()
-	d.everPerson = d.everPerson || d.store.isBad()
+// restart stops the daemon and starts a new one. A raising that could not be stored looks like a person's change
+// to the new daemon.
+func (d *driver) restart() {
+	d.everBad = d.everBad || d.store.isFailing()
+	d.everPerson = d.everPerson || d.store.isFailing()
 	d.end()
-	d.storedWhole()
+	d.checkStored()
 	d.run()
 	d.seen = nil
 }
 
-// storedWhole checks that the store has all that an engine knew when it ended: the
-// next one goes on from there.
-func (d *drive) storedWhole() {
+// checkStored checks that the store has the whole state of an engine that has ended.
+func (d *driver) checkStored() {
 	d.t.Helper()
-	if d.gate.isDead() || d.store.isBad() {
+	if d.crasher.isDead() || d.store.isFailing() {
 		return
 	}
 	stored, err := d.store.LoadActions()
@@ -341,14 +341,14 @@ func (d *drive) storedWhole() {
 	// Tries only lengthens the wait before the next attempt.
 	ignored := []cmp.Option{cmpopts.EquateEmpty(), cmpopts.IgnoreFields(StoredIntent{}, "Intent"), cmpopts.IgnoreFields(Progress{}, "Tries")}
 	if diff := cmp.Diff(known, stored, ignored...); diff != "" {
-		d.t.Errorf("the engine knew (-) what the store does not have (+):\n%s", diff)
+		d.t.Errorf("the engine's state (-) differs from the stored state (+):\n%s", diff)
 	}
 }
 
-// disturb changes something in the world.
-func (d *drive) disturb(rt *rapid.T) {
+// disturb applies one random event to the world.
+func (d *driver) disturb(rt *rapid.T) {
 	w := d.world
-	clean := !w.gate.armed() && w.setErrs == 0 && w.lostSets == 0 && !w.store.isBad()
+	clean := !w.crasher.armed() && w.setErrs == 0 && w.lostSets == 0 && !w.store.isFailing()
 	switch rapid.IntRange(0, 16).Draw(rt, "event") {
 	case 0, 1, 2:
 		w.readers = 1 - w.readers
@@ -363,11 +363,11 @@ func (d *drive) disturb(rt *rapid.T) {
 	case 7:
 		w.lostSets = 1
 	case 8:
-		w.gate.set(rapid.IntRange(1, 12).Draw(rt, "crash after"))
+		w.crasher.crashAt(rapid.IntRange(1, 12).Draw(rt, "crash after"))
 	case 9:
 		w.stale = !w.stale
 	case 10:
-		w.journal.setBad(w.journal.Ready())
+		w.journal.setFailing(w.journal.Ready())
 		d.everBad = true
 	case 11:
 		w.depth += 7
@@ -375,7 +375,7 @@ func (d *drive) disturb(rt *rapid.T) {
 		if clean && d.seen != nil && w.sampleOK && d.kind != availabilityRank && d.settled() {
 			attr, idle, read := d.kind.values()
 			flip := map[string]string{idle: read, read: idle}
-			w.person(attr, flip[w.get(attr)])
+			w.setByPerson(attr, flip[w.get(attr)])
 			d.person, d.everPerson, d.edgeSince = true, true, false
 		}
 	case 13:
@@ -383,25 +383,25 @@ func (d *drive) disturb(rt *rapid.T) {
 	case 14:
 		w.programs.exit = []int{1}
 	case 15:
-		w.store.setBad(!w.store.isBad())
+		w.store.setFailing(!w.store.isFailing())
 	case 16:
 		d.restart()
 	}
 }
 
-// settled says that no change failed or was cut off lately: otherwise nobody can
-// tell a person's change from one that did not work.
-func (d *drive) settled() bool {
-	return d.seen.At.After(d.trouble.Add(2 * d.interval))
+// settled reports whether no change has failed recently. After a failure, the daemon cannot distinguish a
+// person's change from its own.
+func (d *driver) settled() bool {
+	return d.seen.At.After(d.lastFailure.Add(2 * d.interval))
 }
 
-// heal ends all faults and lets things settle.
-func (d *drive) heal(readers int) {
+// heal ends all faults, and runs until the daemon has caught up.
+func (d *driver) heal(readers int) {
 	w := d.world
 	w.sampleOK, w.stale, w.setErrs, w.lostSets = true, false, 0, 0
-	w.gate.set(-1)
-	w.journal.setBad(false)
-	w.store.setBad(false)
+	w.crasher.crashAt(-1)
+	w.journal.setFailing(false)
+	w.store.setFailing(false)
 	w.others[0].Put, w.others[0].Reachable = true, true
 	w.readers = readers
 	w.programs.exit = nil
@@ -411,13 +411,13 @@ func (d *drive) heal(readers int) {
 	}
 }
 
-func (d *drive) judgeEnd() {
+func (d *driver) checkFinalState() {
 	attr, idle, read := d.kind.values()
 	want := read
 	if d.readers == 0 {
 		want = idle
 	}
-	// A person's change since the last edge stays; rules that give back leave what he set before.
+	// A person's change after the last edge stays. Rules that restore values also keep a person's earlier change.
 	skip := d.person && !d.edgeSince || d.everPerson && d.kind != plainPair && d.kind != suspendResume
 	if got := d.get(attr); got != want && !skip {
 		d.t.Errorf("in the end %s(%s), want %s", attr, got, want)
@@ -425,14 +425,14 @@ func (d *drive) judgeEnd() {
 	if len(d.extra) > 0 && d.readers == 0 && d.depth > 0 && d.get(attr) == idle {
 		d.t.Errorf("in the end depth %d", d.depth)
 	}
-	d.pairs()
-	if d.readers > 0 && d.store.left() > 0 {
-		d.t.Errorf("%d intents left in the outbox", d.store.left())
+	d.checkAttemptsEnded()
+	if d.readers > 0 && d.store.pending() > 0 {
+		d.t.Errorf("%d intents left in the outbox", d.store.pending())
 	}
 }
 
-// pairs checks that every attempt that started ended, once.
-func (d *drive) pairs() {
+// checkAttemptsEnded checks that every started attempt has a result, and that none starts twice.
+func (d *driver) checkAttemptsEnded() {
 	open := map[string]bool{}
 	for _, l := range d.journal.all() {
 		key := fmt.Sprintf("%s attempt %d", l.ID, l.Attempt)
@@ -451,21 +451,21 @@ func (d *drive) pairs() {
 	}
 }
 
-// failer reports what a world finds wrong to rapid, so that it is shrunk.
-type failer struct {
+// rapidReporter passes the failures of a world to rapid, so that rapid can shrink the test case.
+type rapidReporter struct {
 	testing.TB
 	rt *rapid.T
 }
 
-func (f failer) Error(args ...any) { f.rt.Error(args...) }
+func (f rapidReporter) Error(args ...any) { f.rt.Error(args...) }
 
-func (f failer) Errorf(s string, args ...any) { f.rt.Errorf(s, args...) }
+func (f rapidReporter) Errorf(s string, args ...any) { f.rt.Errorf(s, args...) }
 
-func (f failer) Fatal(args ...any) { f.rt.Fatal(args...) }
+func (f rapidReporter) Fatal(args ...any) { f.rt.Fatal(args...) }
 
-func (f failer) Helper() {}
+func (f rapidReporter) Helper() {}
 
-func (d *drive) dump() {
+func (d *driver) dump() {
 	for _, l := range d.journal.all() {
 		d.t.Log(l.Time.Format("04:05.000"), l.ID, l.Attempt, l.Edge, l.Action, l.Result, l.Reason)
 	}
@@ -478,12 +478,11 @@ func (d *drive) dump() {
 	}
 }
 
-func (f failer) Log(args ...any) { f.rt.Log(args...) }
+func (f rapidReporter) Log(args ...any) { f.rt.Log(args...) }
 
-func (f failer) Logf(s string, args ...any) { f.rt.Logf(s, args...) }
+func (f rapidReporter) Logf(s string, args ...any) { f.rt.Logf(s, args...) }
 
-// Property 12: a dry run never touches anything, and decides what the real one
-// decides when everything works.
+// Observe mode changes nothing, and makes the same decisions as an acting daemon whose actions all succeed.
 func TestProperty_DryRunDecidesTheSame(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -491,13 +490,13 @@ func TestProperty_DryRunDecidesTheSame(t *testing.T) {
 			kind := ruleKind(rapid.IntRange(0, int(availabilityPut)).Draw(rt, "kind"))
 			walk := rapid.SliceOfN(rapid.IntRange(0, 1), 2, 12).Draw(rt, "readers")
 			run := func(observe bool) []string {
-				w := newWorld(failer{t, rt})
+				w := newWorld(rapidReporter{t, rt})
 				w.opt.Observe = observe
-				d := &drive{world: w, kind: kind}
+				d := &driver{world: w, kind: kind}
 				w.run()
 				for _, readers := range walk {
 					w.readers = readers
-					for range 4 { // beyond the dwell
+					for range 4 { // longer than the dwell time
 						w.sleep(w.interval)
 						d.step()
 					}
@@ -526,13 +525,12 @@ func TestProperty_DryRunDecidesTheSame(t *testing.T) {
 	})
 }
 
-// Property 15: however many queues want something, no more actions than the
-// budget begin in any minute, and in the end all of it is done.
+// The actions that start in any minute never exceed the budget, and all of them run in the end.
 func TestProperty_BudgetHolds(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		testseed.Check(struct{ testing.TB }{t}, func(rt *rapid.T) {
-			w := newWorld(failer{t, rt})
+			w := newWorld(rapidReporter{t, rt})
 			w.opt.Budget = rapid.IntRange(1, 5).Draw(rt, "budget")
 			w.run()
 			n := rapid.IntRange(1, 12).Draw(rt, "programs")
@@ -541,7 +539,7 @@ func TestProperty_BudgetHolds(t *testing.T) {
 				w.tick(in)
 				w.sleep(time.Duration(rapid.IntRange(0, 20).Draw(rt, "pause")) * time.Second)
 			}
-			w.pass(13 * 60)
+			w.runIntervals(13 * 60)
 			w.end()
 			var starts []time.Time
 			for _, l := range w.journal.all() {

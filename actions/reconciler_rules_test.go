@@ -11,7 +11,7 @@ import (
 // deployment is a world whose rule D has lowered the priority of a queue that had CLWLPRTY(5) and CLWLUSEQ(QMGR).
 type deployment struct {
 	*world
-	refuses bool // the rule is not one that lowers again
+	refuses bool // the rule does not lower again
 	asked   bool
 }
 
@@ -24,7 +24,7 @@ func lowerPriority() situations.Action {
 func withLoweredQueue(t *testing.T, test func(*testing.T, *deployment)) {
 	t.Helper()
 	d := &deployment{}
-	bubble(t, func(w *world) {
+	withEngine(t, func(w *world) {
 		d.world, w.created, w.values[attrPriority], w.others[0].ClwlPrty = w, "Monday", "5", 5
 		w.opt.Redo = func(claim, item string) bool {
 			accepted := claim == "D" && item == queueName && !d.refuses
@@ -40,14 +40,14 @@ func withLoweredQueue(t *testing.T, test func(*testing.T, *deployment)) {
 
 func (d *deployment) define(created, priority, useQ string) {
 	d.created = created
-	d.person(attrPriority, priority)
-	d.person(attrUseQ, useQ)
+	d.setByPerson(attrPriority, priority)
+	d.setByPerson(attrUseQ, useQ)
 }
 
 // settle takes samples, and repeats the rule's action whenever the engine asks for it.
 func (d *deployment) settle() {
 	for range 4 {
-		if d.pass(1); d.asked {
+		if d.runIntervals(1); d.asked {
 			d.asked = false
 			d.repeat()
 		}
@@ -71,7 +71,7 @@ func (d *deployment) wantValues(priority, useQ string) {
 func (d *deployment) wantRestored(priority, useQ string) {
 	d.t.Helper()
 	d.tick(d.intent("D", closed, revert))
-	d.pass(2)
+	d.runIntervals(2)
 	d.wantValues(priority, useQ)
 	if left := d.engine.Lowered(); len(left)+len(d.engine.Claims()) > 0 {
 		d.t.Errorf("still lowered: %+v, claims %+v", left, d.engine.Claims())
@@ -159,7 +159,7 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 			d.wantRestored("2", "LOCAL")
 		},
 		"a program of a rule sets both values": func(_ *testing.T, d *deployment) {
-			d.pass(1)
+			d.runIntervals(1)
 			d.tick(d.intent("S", open, script))
 			d.define("Monday", "5", "QMGR")
 			d.settle()
@@ -169,7 +169,7 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 			d.wantRestored("5", "QMGR")
 			d.define("Monday", "5", useAny)
 			d.tick(d.intent("D", open, lowerPriority()))
-			d.pass(3)
+			d.runIntervals(3)
 			d.wantValues("0", useAny)
 			d.define("Monday", "5", useAny)
 			d.settle()
@@ -179,7 +179,7 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 			d.wantRestored("5", "QMGR")
 			d.define("Monday", "0", "QMGR")
 			d.tick(d.intent("D", open, lowerPriority()))
-			d.pass(3)
+			d.runIntervals(3)
 			d.wantValues("0", useAny)
 			d.define("Monday", "0", "QMGR")
 			d.settle()
@@ -189,7 +189,7 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 			d.wantRestored("5", "QMGR")
 			d.created = ""
 			d.tick(d.intent("D", open, lowerPriority()))
-			d.pass(3)
+			d.runIntervals(3)
 			d.define("Monday", "2", useAny)
 			d.settle()
 			d.wantValues("2", useAny)
@@ -218,9 +218,9 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 		},
 		"the daemon restarts before it lowers again": func(t *testing.T, d *deployment) {
 			d.define("Monday", "7", "QMGR")
-			d.pass(1)
+			d.runIntervals(1)
 			d.asked = false
-			if d.pass(1); d.asked {
+			if d.runIntervals(1); d.asked {
 				t.Error("the rule is asked at every sample")
 			}
 			d.end()
@@ -229,14 +229,14 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 			d.wantValues("0", useAny)
 			d.end()
 			d.run()
-			if d.pass(1); d.asked {
+			if d.runIntervals(1); d.asked {
 				t.Error("the rule is asked although it has lowered again")
 			}
 			d.wantRestored("7", "QMGR")
 		},
 		"a person overrules the deployment while the daemon is down": func(_ *testing.T, d *deployment) {
 			d.define("Monday", "7", "QMGR")
-			d.pass(1)
+			d.runIntervals(1)
 			d.end()
 			d.define("Monday", "3", "QMGR")
 			d.run()
@@ -247,23 +247,23 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 			d.wantRestored("5", "QMGR")
 			d.define("Monday", "5", useAny)
 			d.tick(d.intent("D", open, lowerPriority()))
-			d.pass(3)
+			d.runIntervals(3)
 			d.tick(d.intent("E", open, lowerPriority()))
-			d.pass(1)
+			d.runIntervals(1)
 			d.define("Tuesday", "5", useAny)
 			d.settle()
 			d.wantValues("0", useAny)
 		},
 		"the reader returns first": func(_ *testing.T, d *deployment) {
 			d.define("Monday", "7", "QMGR")
-			d.pass(1)
+			d.runIntervals(1)
 			d.wantRestored("7", "QMGR")
 		},
 		"an ALTER that fails": func(t *testing.T, d *deployment) {
 			d.wantRestored("5", "QMGR")
 			d.setErrs = 1
 			d.tick(d.intent("D", open, lowerPriority()))
-			if d.pass(1); d.asked {
+			if d.runIntervals(1); d.asked {
 				t.Error("the failure counts as a deployment")
 			}
 		},
@@ -272,10 +272,9 @@ func TestDeployment_InSeveralSteps(t *testing.T) {
 	}
 }
 
-// What a script at the start of the queue manager sets is no person's word: the rule is
-// applied again. A change without a restart is a person's, and so is one after the first
-// sample.
-func TestJudge_ValueUndoneByARestart_IsAppliedAgain(t *testing.T) {
+// If a startup script of the queue manager or other automation undoes a value, the rule is applied again. Any
+// other change is a person's, including one after the first sample that follows a restart.
+func TestReapply_ValueUndoneByARestart(t *testing.T) {
 	for _, c := range []struct {
 		name                      string
 		restart, later, automated bool
@@ -289,25 +288,25 @@ func TestJudge_ValueUndoneByARestart_IsAppliedAgain(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var again []string
-			bubble(t, func(w *world) {
+			withEngine(t, func(w *world) {
 				w.opt.Reapply = func(claim, item string) { again = append(again, claim) }
 			}, func(t *testing.T, w *world) {
-				w.tick(w.intent("D", open, last(claimed(put(disabled)))))
-				w.pass(3)
+				w.tick(w.intent("D", open, allowLast(claimed(put(disabled)))))
+				w.runIntervals(3)
 				w.want(attrPut, disabled)
 				if c.restart {
 					w.sleep(100 * time.Millisecond)
 					w.started = time.Now()
 				}
 				if c.later {
-					w.pass(2)
+					w.runIntervals(2)
 				}
 				if c.automated {
 					w.engine.Automated(map[string]bool{queueName: true})
 				}
-				w.person(attrPut, enabled)
-				w.pass(2)
-				cl := w.engine.own.claims.Get(here, attrPut)
+				w.setByPerson(attrPut, enabled)
+				w.runIntervals(2)
+				cl := w.engine.own.claims.Get(localQueue, attrPut)
 				if got := strings.Join(again, " "); got != c.again || (cl != nil && cl.Foreign) != c.foreign {
 					t.Errorf("again %q, claim %+v", got, cl)
 				}

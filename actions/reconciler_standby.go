@@ -65,7 +65,7 @@ func (e *reconciler) yieldToActingDaemon() {
 	why := "the daemon on " + e.own.cache.role.Other + " acts for the queue manager"
 	for _, en := range e.outbox.entries {
 		en.haltMove(why)
-		en.mustPutBack, en.outage = false, decide.ShortageTimer{}
+		en.mustPutBack, en.shortage = false, decide.ShortageTimer{}
 		if (en.intent.By != "" || en.intent.Reason == reasonCauseGone) && en.live() {
 			e.outbox.supersede(en, why)
 		}

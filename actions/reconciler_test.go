@@ -6,14 +6,14 @@ import (
 	"testing/synctest"
 )
 
-// reconciled passes a sample with the keeper's records to a daemon that acts in the given term.
-// If the inquiry is refused, the sample has no records.
-func (w *world) reconciled(k *fakeKeeper, term int, refused bool) {
+// reconcile passes a sample with the keeper's records to a daemon that acts in the given term. If the inquiry is
+// refused, the sample has no records.
+func (w *world) reconcile(k *fakeKeeper, term int, refused bool) {
 	w.sleep(w.interval)
 	obs, records := w.observation(), &Records{Partial: refused}
 	k.mu.Lock()
 	if !refused {
-		records.Lowered = slices.Clone(k.records[here])
+		records.Lowered = slices.Clone(k.records[localQueue])
 	}
 	k.mu.Unlock()
 	w.engine.Reconcile(obs, records, Role{Acting: true, Term: term})
@@ -31,16 +31,16 @@ func TestReconcile_RecordVanishedBeforeATakeover_TheValueStays(t *testing.T) {
 				w := newWorld(t)
 				w.opt.Keeper = keeper
 				w.run()
-				w.reconciled(keeper, 1, false)
+				w.reconcile(keeper, 1, false)
 				w.tick(w.intent("S", open, claimed(put(disabled))))
-				w.reconciled(keeper, 1, false)
+				w.reconcile(keeper, 1, false)
 				w.want(attrPut, disabled)
 
-				must(t, keeper.Keep(t.Context(), here, nil))
-				w.reconciled(keeper, 2, refused)
-				w.reconciled(keeper, 2, false)
+				must(t, keeper.Keep(t.Context(), localQueue, nil))
+				w.reconcile(keeper, 2, refused)
+				w.reconcile(keeper, 2, false)
 				w.tick(w.intent("S", closed, revert))
-				w.reconciled(keeper, 2, false)
+				w.reconcile(keeper, 2, false)
 				w.want(attrPut, disabled)
 				if problems := w.engine.RecordProblems(); len(problems) != 1 {
 					t.Errorf("problems %+v", problems)
@@ -55,13 +55,13 @@ func TestReconcile_RecordVanishedBeforeATakeover_TheValueStays(t *testing.T) {
 func TestReconcile_RecordOfAnotherDaemon_IsAdoptedOnlyWhileItIsTrue(t *testing.T) {
 	for value, want := range map[string]int{"0": 1, "3": 0} {
 		synctest.Test(t, func(t *testing.T) {
-			keeper := &fakeKeeper{records: map[Target][]Out{here: {{Target: here, Attr: attrPriority, Before: "5", After: "0", Situation: "S"}}}}
+			keeper := &fakeKeeper{records: map[Target][]Out{localQueue: {{Target: localQueue, Attr: attrPriority, Before: "5", After: "0", Situation: "S"}}}}
 			w := newWorld(t)
 			w.opt.Keeper = keeper
-			w.person(attrPriority, value)
+			w.setByPerson(attrPriority, value)
 			w.run()
 			w.sleep(w.interval)
-			adopted := w.engine.Reconcile(w.observation(), &Records{Lowered: slices.Clone(keeper.records[here])}, Role{Acting: true, Term: 1})
+			adopted := w.engine.Reconcile(w.observation(), &Records{Lowered: slices.Clone(keeper.records[localQueue])}, Role{Acting: true, Term: 1})
 			w.end()
 			if len(adopted) != want || len(keeper.records) != want {
 				t.Errorf("CLWLPRTY(%s): adopted %v, records %v", value, adopted, keeper.records)

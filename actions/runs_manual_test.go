@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// move asks for a run by hand and fails the test if that is not taken.
+// move requests a manual run, and fails the test if the request is refused.
 func (w *world) move(r MoveRequest) MoveRun {
 	w.t.Helper()
 	r.Queue = queueName
@@ -26,8 +26,8 @@ func (w *world) move(r MoveRequest) MoveRun {
 	return run
 }
 
-// midway asks for a run over so many messages, and stops when some have moved.
-func (w *world) midway(depth, perSecond int) MoveRun {
+// startSlowMove starts a manual run on a queue with depth messages, and returns when some of them have moved.
+func (w *world) startSlowMove(depth, perSecond int) MoveRun {
 	w.t.Helper()
 	w.depth, w.mover.perSecond = depth, perSecond
 	w.tick()
@@ -47,8 +47,8 @@ func (w *world) runOf(id string) MoveRun {
 	return run
 }
 
-func TestByHandMovesOnceAndIsOver(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+func TestManualRun_MovesOnce(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth = 40
 		w.tick()
 		run := w.move(MoveRequest{EvenIfBound: true, Rate: 7, Limit: 50, Timeout: time.Minute})
@@ -61,16 +61,16 @@ func TestByHandMovesOnceAndIsOver(t *testing.T) {
 			t.Errorf("%+v", got)
 		}
 		want := []Order{{
-			Queue: queueName, Base: queueName, Type: "QLOCAL", Lever: LeverOf([]situations.Action{moving}, false),
+			Queue: queueName, Base: queueName, Type: "QLOCAL", Lever: LeverOf([]situations.Action{moveAction}, false),
 			EvenIfBound: true, Rate: 7, Limit: 50, Timeout: time.Minute, ID: "QM2:DCQ1:redistribute:946684800000000000.0",
 		}}
 		if diff := cmp.Diff(want, w.mover.orders); diff != "" {
 			t.Error(diff)
 		}
 		w.depth = 10
-		w.pass(5)
-		if w.mover.runs != 1 || w.store.left() != 0 {
-			t.Errorf("%d runs, %d intents left", w.mover.runs, w.store.left())
+		w.runIntervals(5)
+		if w.mover.runs != 1 || w.store.pending() != 0 {
+			t.Errorf("%d runs, %d intents left", w.mover.runs, w.store.pending())
 		}
 		lines := w.journal.all()
 		if diff := cmp.Diff([]string{"redistribute started", "redistribute done"}, w.results()); diff != "" {
@@ -82,7 +82,7 @@ func TestByHandMovesOnceAndIsOver(t *testing.T) {
 	})
 }
 
-func TestByHandIsRefusedAtOnce(t *testing.T) {
+func TestManualRun_RefusedAtOnce(t *testing.T) {
 	for name, c := range map[string]struct {
 		prepare func(*world)
 		want    error
@@ -90,10 +90,10 @@ func TestByHandIsRefusedAtOnce(t *testing.T) {
 		"held":     {func(w *world) { must(w.t, w.engine.Hold("bert", "DCQ*", "patching", time.Time{})) }, ErrHeld},
 		"never":    {func(w *world) { w.items.set(func(f *fakeItems) { f.never = true }) }, ErrNever},
 		"two":      {func(w *world) { w.mover.perSecond = 1; w.move(MoveRequest{By: "bert"}) }, ErrMoving},
-		"the rule": {func(w *world) { w.mover.perSecond = 1; w.tick(w.intent("D", open, disableAll...)); w.pass(3) }, ErrMoving},
+		"the rule": {func(w *world) { w.mover.perSecond = 1; w.tick(w.intent("D", open, disableAll...)); w.runIntervals(3) }, ErrMoving},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble(t, nil, func(t *testing.T, w *world) {
+			withEngine(t, nil, func(t *testing.T, w *world) {
 				w.depth = 40
 				w.tick()
 				c.prepare(w)
@@ -109,8 +109,8 @@ func TestByHandIsRefusedAtOnce(t *testing.T) {
 	}
 }
 
-// What was not known when a person asked is decided on the sample that the run begins with.
-func TestByHandIsRefusedOnTheSample(t *testing.T) {
+// An obstacle that appears after the request ends the run at its first sample.
+func TestManualRun_RefusedAtItsFirstSample(t *testing.T) {
 	for name, prepare := range map[string]func(*world){
 		"never":       func(w *world) { w.items.set(func(f *fakeItems) { f.never = true }) },
 		"held":        func(w *world) { must(w.t, w.engine.Hold("bert", queueName, "", time.Time{})) },
@@ -120,7 +120,7 @@ func TestByHandIsRefusedOnTheSample(t *testing.T) {
 		"no sample":   func(w *world) { w.sampleOK = false },
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble(t, nil, func(t *testing.T, w *world) {
+			withEngine(t, nil, func(t *testing.T, w *world) {
 				w.depth = 40
 				w.tick()
 				run := w.move(MoveRequest{})
@@ -133,8 +133,8 @@ func TestByHandIsRefusedOnTheSample(t *testing.T) {
 				if w.depth != 40 {
 					t.Errorf("depth %d", w.depth)
 				}
-				w.pass(3)
-				if n := w.store.left(); n != 0 {
+				w.runIntervals(3)
+				if n := w.store.pending(); n != 0 {
 					t.Errorf("%d intents left", n)
 				}
 				if r := w.results(); len(r) == 0 || slices.Contains(r, "redistribute done") {
@@ -145,14 +145,14 @@ func TestByHandIsRefusedOnTheSample(t *testing.T) {
 	}
 }
 
-func TestCancelEndsARunByHand(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
-		run := w.midway(40, 10)
+func TestManualRun_Cancel(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		run := w.startSlowMove(40, 10)
 		who, err := w.engine.CancelMove("bert", queueName)
 		if err != nil || !slices.Equal(who, []string{"anna"}) {
 			t.Errorf("%v, %v", who, err)
 		}
-		w.pass(2)
+		w.runIntervals(2)
 		got := w.runOf(run.ID)
 		if !got.Over || got.State != string(MoveCancelled) || got.Report.Reason != "cancelled by bert, at the end of a unit of work" {
 			t.Errorf("%+v", got)
@@ -160,7 +160,7 @@ func TestCancelEndsARunByHand(t *testing.T) {
 		if got.Report.Moved == 0 || got.Report.Moved+w.depth != 40 {
 			t.Errorf("%d moved, %d left", got.Report.Moved, w.depth)
 		}
-		// The run may end before the line that says who ended it is written.
+		// The run's last line may be written before the line of the cancellation.
 		want := []string{"cancel redistribute done", "redistribute done", "redistribute started"}
 		lines := w.results()
 		if diff := cmp.Diff(want, slices.Sorted(slices.Values(lines))); diff != "" || lines[0] != "redistribute started" {
@@ -172,32 +172,32 @@ func TestCancelEndsARunByHand(t *testing.T) {
 	})
 }
 
-// A run that was cancelled before it began never does.
-func TestCancelEndsARunThatWaits(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// A run that is cancelled while it waits never starts.
+func TestManualRun_CancelBeforeStart(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth = 40
 		w.tick()
 		run := w.move(MoveRequest{})
 		if _, err := w.engine.CancelMove("bert", queueName); err != nil {
 			t.Fatal(err)
 		}
-		w.pass(3)
+		w.runIntervals(3)
 		got := w.runOf(run.ID)
 		if !got.Over || got.State != string(MoveCancelled) || got.Report.Reason != "cancelled by bert" {
 			t.Errorf("%+v", got)
 		}
-		if w.mover.runs != 0 || w.depth != 40 || w.store.left() != 0 {
-			t.Errorf("%d runs, depth %d, %d intents left", w.mover.runs, w.depth, w.store.left())
+		if w.mover.runs != 0 || w.depth != 40 || w.store.pending() != 0 {
+			t.Errorf("%d runs, depth %d, %d intents left", w.mover.runs, w.depth, w.store.pending())
 		}
 	})
 }
 
-// Who waits for a run that waits for a program is told at once that it is cancelled.
-func TestCancelIsToldWhileAProgramRuns(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// A run that waits for a program reports its cancellation at once.
+func TestManualRun_CancelWhileAProgramRuns(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth, w.programs.takes = 40, 3*time.Second
 		w.tick(w.intent("S", open, script))
-		w.pass(1)
+		w.runIntervals(1)
 		run := w.move(MoveRequest{})
 		if _, err := w.engine.CancelMove("bert", queueName); err != nil {
 			t.Fatal(err)
@@ -208,36 +208,35 @@ func TestCancelIsToldWhileAProgramRuns(t *testing.T) {
 		if _, err := w.engine.CancelMove("bert", queueName); !errors.Is(err, ErrNothingMoves) {
 			t.Errorf("a second time: %v", err)
 		}
-		w.pass(5)
-		if w.mover.runs != 0 || w.store.left() != 0 {
-			t.Errorf("%d runs, %d intents left", w.mover.runs, w.store.left())
+		w.runIntervals(5)
+		if w.mover.runs != 0 || w.store.pending() != 0 {
+			t.Errorf("%d runs, %d intents left", w.mover.runs, w.store.pending())
 		}
 	})
 }
 
-// A rule whose moving was cancelled moves nothing until its next edge, also over
-// a restart; what else it did stands.
+// After a cancellation a rule moves nothing until its next edge, even after a restart. Its lowering stays.
 func TestCancelledRuleMovesAgainAtItsNextEdge(t *testing.T) {
 	for name, when := range map[string]func(w *world){
 		"while it moves": func(w *world) {
 			w.mover.perSecond = 10
 			w.tick(w.intent("D", open, disableAll...))
-			w.pass(4)
+			w.runIntervals(4)
 		},
 		"while it watches": func(w *world) {
-			w.mover.stays = 5
+			w.mover.unmovable = 5
 			w.tick(w.intent("D", open, disableAll...))
-			w.pass(4)
+			w.runIntervals(4)
 		},
 		"while it waits": func(w *world) {
 			w.others = append(w.others, w.others[0])
 			w.tick(w.intent("D", open, disableAll...))
 			must(w.t, w.engine.Hold("bert", queueName, "", time.Time{}))
-			w.pass(4)
+			w.runIntervals(4)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble(t, nil, func(t *testing.T, w *world) {
+			withEngine(t, nil, func(t *testing.T, w *world) {
 				w.depth = 400
 				when(w)
 				who, err := w.engine.CancelMove("bert", queueName)
@@ -245,21 +244,21 @@ func TestCancelledRuleMovesAgainAtItsNextEdge(t *testing.T) {
 					t.Fatalf("%v, %v", who, err)
 				}
 				_, _ = w.engine.Release("bert", queueName)
-				w.pass(2)
+				w.runIntervals(2)
 				runs := w.mover.runs
-				w.mover.stays, w.mover.perSecond = 0, 0
-				w.pass(3)
+				w.mover.unmovable, w.mover.perSecond = 0, 0
+				w.runIntervals(3)
 				w.end()
 				w.run()
-				w.pass(12)
+				w.runIntervals(12)
 				w.want(attrPut, disabled)
 				if w.mover.runs != runs || w.depth == 0 {
 					t.Fatalf("%d runs more, depth %d", w.mover.runs-runs, w.depth)
 				}
 				w.tick(w.intent("D", closed, put(enabled)))
-				w.pass(3)
+				w.runIntervals(3)
 				w.tick(w.intent("D", open, disableAll...))
-				w.pass(5)
+				w.runIntervals(5)
 				if w.depth != 0 {
 					t.Errorf("depth %d after the next edge", w.depth)
 				}
@@ -268,39 +267,38 @@ func TestCancelledRuleMovesAgainAtItsNextEdge(t *testing.T) {
 	}
 }
 
-// A person's run is not taken up after a crash: the journal says that it is in
-// doubt, and whoever wants the rest moved says so again.
-func TestByHandDoesNotOutliveTheDaemon(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
-		w.midway(100, 10)
+// A manual run does not resume after a crash. The journal reports it as in doubt, and a new request moves the rest.
+func TestManualRun_DoesNotResumeAfterACrash(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		w.startSlowMove(100, 10)
 		w.crash()
 		runs := w.mover.runs
 		w.run()
-		w.pass(5)
+		w.runIntervals(5)
 		if diff := cmp.Diff([]string{"redistribute started", "redistribute in_doubt"}, w.results()); diff != "" {
 			t.Error(diff)
 		}
-		if w.mover.runs != runs || w.store.left() != 0 {
-			t.Errorf("%d runs more, %d intents left", w.mover.runs-runs, w.store.left())
+		if w.mover.runs != runs || w.store.pending() != 0 {
+			t.Errorf("%d runs more, %d intents left", w.mover.runs-runs, w.store.pending())
 		}
 		w.move(MoveRequest{})
-		w.pass(12)
+		w.runIntervals(12)
 		if w.depth != 0 {
 			t.Errorf("depth %d", w.depth)
 		}
 	})
 }
 
-func TestByHandThatNeverBeganIsForgotten(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+func TestManualRun_UnstartedIsDroppedAfterACrash(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth = 100
 		w.tick()
 		w.move(MoveRequest{})
 		w.crash()
 		w.run()
-		w.pass(5)
-		if w.mover.runs != 0 || w.store.left() != 0 {
-			t.Errorf("%d runs, %d intents left", w.mover.runs, w.store.left())
+		w.runIntervals(5)
+		if w.mover.runs != 0 || w.store.pending() != 0 {
+			t.Errorf("%d runs, %d intents left", w.mover.runs, w.store.pending())
 		}
 		if diff := cmp.Diff([]string{"redistribute superseded"}, w.results()); diff != "" {
 			t.Error(diff)
@@ -308,16 +306,16 @@ func TestByHandThatNeverBeganIsForgotten(t *testing.T) {
 	})
 }
 
-// A rule that puts the instance back does not wait until a person's run is through.
-func TestRaisingEndsARunByHand(t *testing.T) {
-	bubble(t, func(w *world) { w.values[attrPut] = disabled }, func(t *testing.T, w *world) {
+// A rule that raises the instance does not wait for a manual run to finish.
+func TestManualRun_EndedByARaising(t *testing.T) {
+	withEngine(t, func(w *world) { w.values[attrPut] = disabled }, func(t *testing.T, w *world) {
 		w.depth, w.mover.perSecond = 1000, 1
 		w.tick()
 		run := w.move(MoveRequest{})
 		w.tick()
-		w.pass(3)
+		w.runIntervals(3)
 		w.tick(w.intent("E", open, put(enabled)))
-		w.pass(3)
+		w.runIntervals(3)
 		w.want(attrPut, enabled)
 		if got := w.runOf(run.ID); !got.Over || got.Report.Moved == 0 || got.Report.Reason != "E puts the instance back into the balancing" {
 			t.Errorf("%+v", got)
@@ -325,62 +323,61 @@ func TestRaisingEndsARunByHand(t *testing.T) {
 	})
 }
 
-// One thing at a time is done to a queue; whoever waits is told for what.
-func TestByHandWaitsForWhatIsUnderWay(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// A queue has one running action at a time. The status of a waiting run names that action.
+func TestManualRun_WaitsForTheRunningAction(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth, w.programs.takes = 40, 10*time.Second
 		w.tick(w.intent("S", open, script))
-		w.pass(2)
+		w.runIntervals(2)
 		run := w.move(MoveRequest{})
-		w.pass(2)
+		w.runIntervals(2)
 		if got := w.runOf(run.ID); got.State != RunWaiting || got.Why != "the end of exec of situation S" || w.mover.runs != 0 {
 			t.Errorf("%+v, %d runs", got, w.mover.runs)
 		}
-		w.pass(12)
+		w.runIntervals(12)
 		if got := w.runOf(run.ID); got.Report.Moved != 40 {
 			t.Errorf("%+v", got)
 		}
 	})
 }
 
-// A hold ends what a person had begun to move, and tells him whose it is.
-func TestHoldEndsARunByHand(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
-		run := w.midway(1000, 1)
+// A hold ends a manual run, and the report names the person who set the hold.
+func TestManualRun_EndedByAHold(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		run := w.startSlowMove(1000, 1)
 		must(w.t, w.engine.Hold("bert", queueName, "patching", time.Time{}))
-		w.pass(3)
+		w.runIntervals(3)
 		got := w.runOf(run.ID)
 		if !got.Over || got.State != string(MoveCancelled) || !strings.HasPrefix(got.Report.Reason, "held by bert") || got.Report.Moved == 0 {
 			t.Errorf("%+v", got)
 		}
-		if n := w.store.left(); n != 0 {
+		if n := w.store.pending(); n != 0 {
 			t.Errorf("%d intents left", n)
 		}
 	})
 }
 
-// The end of the daemon ends a run at its unit of work, and says so.
-func TestEndOfTheDaemonEndsARunByHand(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
-		run := w.midway(1000, 1)
+// A shutdown ends a run after its unit of work, and the report has that reason.
+func TestManualRun_EndedByShutdown(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
+		run := w.startSlowMove(1000, 1)
 		w.end()
 		if got := w.runOf(run.ID); !got.Over || got.Report.Reason != "the daemon ends" {
 			t.Errorf("%+v", got)
 		}
 		w.run()
-		if n := w.store.left(); n != 0 {
+		if n := w.store.pending(); n != 0 {
 			t.Errorf("%d intents left", n)
 		}
 	})
 }
 
-// What has not begun when the daemon ends is ended too, and nothing is taken on
-// any more: not while it ends, and not after.
-func TestEndOfTheDaemonEndsWhatWaits(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// A shutdown also ends the runs that have not started. New requests are refused during and after the shutdown.
+func TestShutdown_EndsWaitingRunsAndRefusesRequests(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.depth, w.programs.takes = 40, 3*time.Second
 		w.tick(w.intent("S", open, script))
-		w.pass(1)
+		w.runIntervals(1)
 		run := w.move(MoveRequest{}) // waits for the program
 		ending := make(chan struct{})
 		go func() { w.end(); close(ending) }()
@@ -401,37 +398,36 @@ func TestEndOfTheDaemonEndsWhatWaits(t *testing.T) {
 			t.Errorf("after the end: %v", err)
 		}
 		w.run()
-		if n := w.store.left(); n != 0 {
+		if n := w.store.pending(); n != 0 {
 			t.Errorf("%d intents left", n)
 		}
 	})
 }
 
-// A run that is asked for before the engine has come up is not taken for one that
-// an earlier process left.
-func TestByHandBeforeTheEngineRuns(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// A run that is requested before Engine.Run must not be mistaken for a leftover of an earlier process.
+func TestManualRun_RequestedBeforeTheEngineRuns(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.end()
 		w.depth = 40
-		w.make()
+		w.newEngine()
 		run := w.move(MoveRequest{})
 		w.start()
-		w.pass(2)
+		w.runIntervals(2)
 		if got := w.runOf(run.ID); !got.Over || got.Report.Moved != 40 {
 			t.Errorf("%+v", got)
 		}
 	})
 }
 
-// However many runs there were, few are remembered.
-func TestRunsByHandAreForgotten(t *testing.T) {
-	bubble(t, nil, func(t *testing.T, w *world) {
+// The engine keeps the status of at most maxRuns finished runs.
+func TestManualRun_HistoryIsLimited(t *testing.T) {
+	withEngine(t, nil, func(t *testing.T, w *world) {
 		w.tick()
 		first := w.move(MoveRequest{})
-		w.pass(1)
+		w.runIntervals(1)
 		for range maxRuns {
 			w.move(MoveRequest{})
-			w.pass(1)
+			w.runIntervals(1)
 		}
 		if _, _, err := w.engine.MoveRun(first.ID); !errors.Is(err, ErrNoSuchRun) {
 			t.Errorf("the first run: %v", err)

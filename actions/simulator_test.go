@@ -40,8 +40,8 @@ tests:
 	}
 }
 
-// A rule test must not show an action as done that the daemon would hold: after
-// seven changes in a row lowering waits until two are left in the window.
+// A rule test must not report an action as done if the daemon would block it. After seven changes in a row, a
+// lowering waits until only two changes are left in the flapping window.
 func TestSimulatorHoldsLoweringWhileFlapping(t *testing.T) {
 	t.Parallel()
 	const rules = `version: 1

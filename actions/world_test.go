@@ -14,16 +14,16 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// world is a queue manager QM2 with one queue in cluster C1, another instance on
-// QM3, and everything the engine needs, in memory. It runs in a synctest bubble.
+// world is the engine's environment, in memory: a queue manager QM2 with one queue in cluster C1, a second
+// instance on QM3, and fakes of all ports. It runs in a synctest bubble.
 type world struct {
 	t        testing.TB
 	interval time.Duration
 	opt      Options
 
 	mu       sync.Mutex
-	item     string            // that is acted on
-	values   map[string]string // of the item
+	item     string            // the item that the rules act on
+	values   map[string]string // the item's attributes
 	typ      string
 	created  string // CRDATE and CRTIME
 	trigger  bool
@@ -46,27 +46,27 @@ type world struct {
 	// The daemon crashes just before, or just after, its next change.
 	dieBeforeSet, dieAfterSet bool
 
-	setErrs  int // the next so many alters fail
-	lostSets int // the next so many alters work, but say that they failed
-	setTakes time.Duration
-	trouble  time.Time // when a change last failed
-	busy     int
-	sets     []setCall
-	onSet    func(setCall)
+	setErrs     int // number of ALTERs that will fail
+	lostSets    int // number of ALTERs that will work, but report an error
+	setTakes    time.Duration
+	lastFailure time.Time // when a change last failed
+	busy        int
+	sets        []setCall
+	onSet       func(setCall)
 
-	journal  *memJournal
-	store    *memStore
-	programs *fakePrograms
-	mover    *fakeMover
-	items    *fakeItems
-	gate     *gate
-	db       *DB              // in the store's place, nil for none
-	file     *journal.Journal // beside the journal, nil for none
-	engine   *Engine
-	stop     context.CancelFunc
-	ended    chan error
-	number   int
-	naps     int
+	journal     *memJournal
+	store       *memStore
+	programs    *fakePrograms
+	mover       *fakeMover
+	items       *fakeItems
+	crasher     *crashSwitch
+	db          *DB              // if set, replaces store
+	file        *journal.Journal // if set, gets the same lines as journal
+	engine      *Engine
+	stop        context.CancelFunc
+	ended       chan error
+	intentCount int
+	sleeps      int
 }
 
 type setCall struct {
@@ -74,21 +74,20 @@ type setCall struct {
 	values []Value
 }
 
-// gate cuts a daemon off from the world after so many of its effects, as a crash
-// at that point does.
-type gate struct {
-	mu   sync.Mutex
-	left int // -1: never
-	dead bool
+// crashSwitch simulates a crash: from a chosen side effect on, all side effects of the daemon fail.
+type crashSwitch struct {
+	mu        sync.Mutex
+	countdown int // countdown to the crash; -1 for never
+	dead      bool
 }
 
 var errCrashed = errors.New("the daemon crashed")
 
-func (g *gate) pass() error {
+func (g *crashSwitch) check() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.left > 0 {
-		if g.left--; g.left == 0 {
+	if g.countdown > 0 {
+		if g.countdown--; g.countdown == 0 {
 			g.dead = true
 		}
 	}
@@ -98,29 +97,29 @@ func (g *gate) pass() error {
 	return nil
 }
 
-func (g *gate) kill() {
+func (g *crashSwitch) kill() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.dead = true
 }
 
-func (g *gate) isDead() bool {
+func (g *crashSwitch) isDead() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.dead
 }
 
-// set crashes the daemon at its n-th effect from now; -1 for never.
-func (g *gate) set(n int) {
+// crashQueueAt makes the daemon crash at its n-th side effect from now, or never for -1.
+func (g *crashSwitch) crashAt(n int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.left = n
+	g.countdown = n
 }
 
-func (g *gate) armed() bool {
+func (g *crashSwitch) armed() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.left >= 0
+	return g.countdown >= 0
 }
 
 const queueName = "DCQ1"
@@ -138,7 +137,7 @@ const (
 	useAny       = decide.UseQAny
 )
 
-var here = Target{QMgr: "QM2", Queue: queueName}
+var localQueue = Target{QMgr: "QM2", Queue: queueName}
 
 func newWorld(t testing.TB) *world {
 	w := &world{
@@ -152,7 +151,7 @@ func newWorld(t testing.TB) *world {
 			QMgr: "QM3", QMID: "QM3_C", Cluster: "C1", Put: true, Reachable: true, DefBind: "NOTFIXED",
 		}},
 		journal: &memJournal{}, store: newMemStore(), programs: &fakePrograms{}, items: &fakeItems{},
-		gate: &gate{left: -1},
+		crasher: &crashSwitch{countdown: -1},
 	}
 	w.mover = &fakeMover{w: w}
 	w.programs.w = w
@@ -160,27 +159,27 @@ func newWorld(t testing.TB) *world {
 	return w
 }
 
-// run starts an engine over what the store holds.
+// run creates an engine from the stored state, and starts it.
 func (w *world) run() {
 	w.t.Helper()
-	w.make()
+	w.newEngine()
 	w.start()
 }
 
-func (w *world) make() {
+func (w *world) newEngine() {
 	w.t.Helper()
-	g := &gate{left: -1}
-	w.gate = g
+	g := &crashSwitch{countdown: -1}
+	w.crasher = g
 	opt := w.opt
-	opt.QMgr = here.QMgr
+	opt.QMgr = localQueue.QMgr
 	opt.Manager = &fakeManager{w: w, g: g}
-	opt.Journal = gatedJournal{w.journal, g}
-	opt.Store = gatedStore{w.store, g}
+	opt.Journal = crashingJournal{w.journal, g}
+	opt.Store = crashingStore{w.store, g}
 	if w.file != nil {
 		opt.Journal = diskJournal{w.file, w.journal, g}
 	}
 	if w.db != nil {
-		opt.Store = gatedDB{w.db, g}
+		opt.Store = crashingDB{w.db, g}
 	}
 	opt.Programs, opt.Items = w.programs, w.items
 	if opt.Mover == nil {
@@ -198,27 +197,27 @@ func (w *world) start() {
 	synctest.Wait()
 }
 
-// end stops the engine in order.
+// end shuts the engine down, and waits for it.
 func (w *world) end() {
 	w.t.Helper()
 	w.stop()
 	must(w.t, <-w.ended)
 }
 
-// crash cuts the engine off and waits for it to be gone.
+// crash makes all side effects fail, and then ends the engine.
 func (w *world) crash() {
-	w.gate.mu.Lock()
-	w.gate.dead = true
-	w.gate.mu.Unlock()
+	w.crasher.mu.Lock()
+	w.crasher.dead = true
+	w.crasher.mu.Unlock()
 	w.end()
 }
 
-// observation is a sample asked for now.
+// observation returns a sample of the world's present state.
 func (w *world) observation() *situations.Observation {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	obs := &situations.Observation{
-		QMgr: here.QMgr, QMID: w.qmid, At: time.Now(), Started: w.started, Connected: w.connect,
+		QMgr: localQueue.QMgr, QMID: w.qmid, At: time.Now(), Started: w.started, Connected: w.connect,
 		Complete: true, Repository: !w.stale,
 	}
 	if !w.sampleOK {
@@ -236,7 +235,7 @@ func (w *world) observation() *situations.Observation {
 	return obs
 }
 
-// itemRow is the row of the item that is acted on.
+// itemRow returns the row of the item that the rules act on.
 func (w *world) itemRow() situations.Row {
 	item := situations.ParseItem(w.item)
 	if item.Group == situations.GroupQueue {
@@ -251,7 +250,7 @@ func (w *world) itemRow() situations.Row {
 		r.Env = env
 		return r
 	}
-	env := situations.ChannelAttributes{CHANNEL: item.Name, QMGR: here.QMgr, CLUSTER: "C1", CHLTYPE: "CLUSRCVR", STATUS: "RUNNING"}
+	env := situations.ChannelAttributes{CHANNEL: item.Name, QMGR: localQueue.QMgr, CLUSTER: "C1", CHLTYPE: "CLUSRCVR", STATUS: "RUNNING"}
 	if w.values[attrStatus] == situations.Stopped {
 		env.STATUS = "STOPPED"
 	}
@@ -264,7 +263,7 @@ func (w *world) itemRow() situations.Row {
 
 func (w *world) row() situations.Row {
 	env := situations.Attributes{
-		QUEUE: queueName, QMGR: here.QMgr, CLUSTER: "C1", TYPE: w.typ, IPPROCS: w.readers, CURDEPTH: w.depth, MAXDEPTH: w.maxDepth, UNCOM: w.uncom,
+		QUEUE: queueName, QMGR: localQueue.QMgr, CLUSTER: "C1", TYPE: w.typ, IPPROCS: w.readers, CURDEPTH: w.depth, MAXDEPTH: w.maxDepth, UNCOM: w.uncom,
 		PUT: w.values[attrPut], GET: w.gets, CLWLUSEQ: w.values[attrUseQ], TRIGGER: "NO",
 	}
 	if w.trigger {
@@ -281,33 +280,32 @@ func (w *world) row() situations.Row {
 	}
 	if w.known {
 		r.Instances = append([]situations.Instance{{
-			QMgr: here.QMgr, QMID: w.qmid, Cluster: "C1", Local: true, Reachable: true,
+			QMgr: localQueue.QMgr, QMID: w.qmid, Cluster: "C1", Local: true, Reachable: true,
 			Put: env.PUT == enabled, ClwlRank: env.CLWLRANK, ClwlPrty: env.CLWLPRTY,
 		}}, w.others...)
 	}
 	return r
 }
 
-// intent makes an intent of a situation as the runner would, and stores it.
+// intent creates and stores an intent, as the runner does.
 func (w *world) intent(situation string, edge situations.Edge, actions ...situations.Action) situations.Intent {
-	w.number++
+	w.intentCount++
 	in := situations.Intent{
-		ID: fmt.Sprintf("%s/%d", situation, w.number), Edge: edge, At: time.Now(), Interval: w.interval, Actions: actions,
-		Key: situations.Key{Situation: situation, QMgr: here.QMgr, Queue: w.item}, Row: w.itemRow(),
+		ID: fmt.Sprintf("%s/%d", situation, w.intentCount), Edge: edge, At: time.Now(), Interval: w.interval, Actions: actions,
+		Key: situations.Key{Situation: situation, QMgr: localQueue.QMgr, Queue: w.item}, Row: w.itemRow(),
 	}
 	w.store.add(in)
 	return in
 }
 
-// send has an intent committed to the state on disk, and a sample with it.
+// send commits an intent to the state file, and passes it to the engine with a sample.
 func (w *world) send(in situations.Intent) {
 	w.t.Helper()
 	must(w.t, w.db.Commit(context.Background(), nil, []situations.Intent{in}))
 	w.tick(in)
 }
 
-// tick is one sample with the intents it decided. It lets the engine do all it
-// can do at once.
+// tick passes intents and a sample to the engine, and waits until the engine is idle.
 func (w *world) tick(intents ...situations.Intent) {
 	obs := w.observation()
 	if len(intents) > 0 {
@@ -317,29 +315,29 @@ func (w *world) tick(intents ...situations.Intent) {
 	synctest.Wait()
 }
 
-// sleep lets time pass, with what the test changed visible to all, and what they
-// did visible to the test.
+// sleep advances the time, and waits until the engine is idle. It takes the lock first, so that the engine's
+// goroutines see the test's changes.
 func (w *world) sleep(d time.Duration) {
 	w.mu.Lock()
-	w.naps++
+	w.sleeps++
 	w.mu.Unlock()
 	time.Sleep(d)
 	synctest.Wait()
 }
 
-// pass lets intervals go by, a sample at the end of each.
-func (w *world) pass(n int) {
+// runIntervals advances the time by n intervals, with a sample at the end of each.
+func (w *world) runIntervals(n int) {
 	for range n {
 		w.sleep(w.interval)
 		w.tick()
 	}
 }
 
-// survive lets intervals go by, and starts the daemon again whenever it was killed.
-func (w *world) survive(n int) (killed bool) {
+// runWithRestarts is like runIntervals, but restarts the daemon after each crash.
+func (w *world) runWithRestarts(n int) (killed bool) {
 	for range n {
-		w.pass(1)
-		if w.gate.isDead() {
+		w.runIntervals(1)
+		if w.crasher.isDead() {
 			killed = true
 			w.end()
 			w.run()
@@ -354,8 +352,8 @@ func (w *world) get(attr string) string {
 	return w.values[attr]
 }
 
-// person changes an attribute by hand.
-func (w *world) person(attr, value string) {
+// setByPerson changes an attribute as a person would.
+func (w *world) setByPerson(attr, value string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.values[attr] = value
@@ -368,9 +366,9 @@ func (w *world) want(attr, value string) {
 	}
 }
 
-// held is what the status says of the situation's item.
+// held returns the codes of the holds on the situation's item.
 func (w *world) held(situation string) []string {
-	return w.engine.Snapshot().Items[situations.Key{Situation: situation, QMgr: here.QMgr, Queue: w.item}].Held
+	return w.engine.Snapshot().Items[situations.Key{Situation: situation, QMgr: localQueue.QMgr, Queue: w.item}].Held
 }
 
 func (w *world) wantHeld(situation string, codes ...Code) {
@@ -390,12 +388,12 @@ func (w *world) results() []string {
 	return out
 }
 
-// enter notes that something is being done to the queue; nothing else may be.
+// enter marks an action on the queue as running. It fails the test if another action is running.
 func (w *world) enter() (leave func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.busy++; w.busy > 1 {
-		w.t.Error("two things at once on one queue")
+		w.t.Error("two actions run on one queue at the same time")
 	}
 	return func() {
 		w.mu.Lock()
@@ -404,7 +402,7 @@ func (w *world) enter() (leave func()) {
 	}
 }
 
-// hold and release are what a person says.
+// hold sets a person's hold on a queue.
 func (w *world) hold(queue string) {
 	w.t.Helper()
 	must(w.t, w.engine.Hold("anna", queue, "look first", time.Time{}))

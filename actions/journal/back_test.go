@@ -15,10 +15,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// Whatever the lengths of the lines and the number of files, the way back gives
-// the same lines as the way forth, in the other order, and begins at the time
-// that was asked for.
-func TestReadBack_IsTheWayForthReversed(t *testing.T) {
+// ReadBack yields the lines in reverse order, starting at the given time, for any line lengths and rotation.
+func TestReadBack_YieldsLinesInReverse(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
 		dir, err := os.MkdirTemp(t.TempDir(), "journal")
@@ -64,7 +62,7 @@ func TestReadBack_IsTheWayForthReversed(t *testing.T) {
 	})
 }
 
-func TestReadBack_EndsWhenNobodyWantsMore(t *testing.T) {
+func TestReadBack_StopsWhenYieldReturnsFalse(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "actions.jsonl")
 	if err := os.WriteFile(path, []byte("{\"id\":\"1\"}\n{\"id\":\"2\"}\n{\"id\":\"3\"}\n{\"id\":\"half"), 0o600); err != nil {

@@ -14,9 +14,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// However the journal is rotated, however large the pages and whatever the filter:
-// back from the end and forth from the beginning give the lines that are picked.
-func TestFind_BothWaysGiveWhatIsPicked(t *testing.T) {
+// Find and FindLast both return exactly the matching lines, for any rotation, page size and filter.
+func TestFind_BothDirectionsReturnTheMatches(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	testseed.Check(t, func(t *rapid.T) {
@@ -64,13 +63,13 @@ func TestFind_BothWaysGiveWhatIsPicked(t *testing.T) {
 			}
 		}
 		size := rapid.IntRange(1, 60).Draw(t, "page")
-		var forth, back []string
+		var forward, back []string
 		for after := ""; ; {
 			page, err := Find(path, after, size, filter)
 			if err != nil {
 				t.Fatal(err)
 			}
-			forth = append(forth, names(t, page.Lines)...)
+			forward = append(forward, names(t, page.Lines)...)
 			if after = page.Next; after == "" {
 				break
 			}
@@ -85,8 +84,8 @@ func TestFind_BothWaysGiveWhatIsPicked(t *testing.T) {
 				break
 			}
 		}
-		if diff := cmp.Diff(want, forth); diff != "" {
-			t.Errorf("forth: %s", diff)
+		if diff := cmp.Diff(want, forward); diff != "" {
+			t.Errorf("forward: %s", diff)
 		}
 		if diff := cmp.Diff(want, back); diff != "" {
 			t.Errorf("back: %s", diff)

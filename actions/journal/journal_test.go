@@ -132,7 +132,7 @@ func TestJournalRotates(t *testing.T) {
 	if diff := cmp.Diff(all[20:], ids(t, tail)); diff != "" {
 		t.Error(diff)
 	}
-	// A cursor stays good over a rotation, and says so when its file is gone.
+	// A cursor stays valid after a rotation. Once its file is deleted, it yields ErrCursor.
 	first, err := Read(path, "", 4)
 	if err != nil {
 		t.Fatal(err)
@@ -161,7 +161,7 @@ func TestJournalRotates(t *testing.T) {
 	}
 }
 
-func TestJournalOfNothing(t *testing.T) {
+func TestJournalMissingFile(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "actions.jsonl")
 	page, err := Read(path, "", 10)
@@ -213,12 +213,12 @@ func TestJournalThatCannotBeWritten(t *testing.T) {
 	}
 	j.Close()
 	if j.Ready() || j.Append(entryNamed("i4"), false) == nil {
-		t.Error("a closed journal takes lines")
+		t.Error("a closed journal accepts lines")
 	}
 }
 
-// Somebody moves the journal or its folder away: lines must not go where nobody
-// finds them, and without a place for them nothing may be done.
+// If the journal is moved away, new lines go to a new file at its path. If its folder is gone, Append fails and
+// the journal is not ready.
 func TestJournalMovedAway(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "daemon")
@@ -232,7 +232,7 @@ func TestJournalMovedAway(t *testing.T) {
 		return ids(t, page.Lines)
 	}
 	write(t, j, "i1")
-	must(t, os.Rename(path, path+".old")) // as a tool that rotates logs does
+	must(t, os.Rename(path, path+".old")) // as logrotate does
 	write(t, j, "i2")
 	if diff := cmp.Diff([]string{"i2"}, read()); diff != "" {
 		t.Error("after the file was moved:", diff)
@@ -249,12 +249,11 @@ func TestJournalMovedAway(t *testing.T) {
 	must(t, os.RemoveAll(dir))
 	must(t, os.WriteFile(dir, nil, 0o600))
 	if err := j.Append(entryNamed("i5"), true); err == nil {
-		t.Error("a line went nowhere")
+		t.Error("Append succeeded without a folder")
 	}
 }
 
-// A tool that copies the journal and empties it (copytruncate) changes nothing for
-// the lines after that, also while they are written.
+// Another tool may truncate the journal (copytruncate), even during a write. Later lines must stay intact.
 func TestJournal_EmptiedByOthers_KeepsLaterLines(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "actions.jsonl")
@@ -267,7 +266,7 @@ func TestJournal_EmptiedByOthers_KeepsLaterLines(t *testing.T) {
 	if diff := cmp.Diff([]string{"i4", "i5"}, ids(t, page.Lines)); diff != "" {
 		t.Error(diff)
 	}
-	// Cut in the middle of a line, which is gone then.
+	// A truncation in the middle of a line loses only that line.
 	must(t, os.Truncate(path, 10))
 	write(t, j, "i6")
 	page, err = Read(path, "", 100)

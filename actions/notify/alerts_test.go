@@ -22,13 +22,13 @@ import (
 	"pgregory.net/rapid"
 )
 
-// fakeAlertmanager is one in memory: it takes posts as the API does.
+// fakeAlertmanager is an http.RoundTripper that accepts posts as Alertmanager's API does.
 type fakeAlertmanager struct {
 	mu    sync.Mutex
 	posts [][]apiAlert
 	at    []time.Time
 	down  bool
-	bad   string // alertname that makes a post 400
+	bad   string // a post with this alertname gets status 400
 }
 
 func (m *fakeAlertmanager) RoundTrip(req *http.Request) (*http.Response, error) {
@@ -58,7 +58,7 @@ func (m *fakeAlertmanager) RoundTrip(req *http.Request) (*http.Response, error) 
 	return rec.Result(), nil
 }
 
-// last is the newest form of an alert that was posted.
+// last returns the most recently posted version of an alert.
 func (m *fakeAlertmanager) last(name string) *apiAlert {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -78,7 +78,7 @@ func (m *fakeAlertmanager) count() int {
 	return len(m.posts)
 }
 
-// fakeSource is what is open.
+// fakeSource is a Source with a fixed list of open alerts.
 type fakeSource struct {
 	mu      sync.Mutex
 	open    []Alert
@@ -130,7 +130,7 @@ func startNotifier(t *testing.T, opt Options) (n *Notifier, stop func()) {
 	}
 }
 
-func TestAlertLife(t *testing.T) {
+func TestAlertLifecycle(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		ms := []*fakeAlertmanager{{}, {}}
@@ -153,7 +153,7 @@ func TestAlertLife(t *testing.T) {
 				t.Error(diff)
 			}
 		}
-		n.Kick() // a tick without news sends nothing
+		n.Kick() // nothing has changed, so nothing is sent
 		synctest.Wait()
 		if c := ms[0].count(); c != 1 {
 			t.Errorf("%d posts", c)
@@ -181,7 +181,7 @@ func TestAlertLife(t *testing.T) {
 	})
 }
 
-// Beside a standby instance nothing is said, and nothing is taken back.
+// A paused notifier, such as that of a standby instance, neither sends nor resolves alerts.
 func TestAlertsWhilePaused(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -197,7 +197,7 @@ func TestAlertsWhilePaused(t *testing.T) {
 		before := m.count()
 		time.Sleep(5 * time.Minute)
 		if c := m.count(); c != before {
-			t.Errorf("%d posts while another daemon speaks for the queue manager", c-before)
+			t.Errorf("%d posts while the notifier is paused", c-before)
 		}
 		paused.Store(false)
 		n.Kick()
@@ -208,7 +208,7 @@ func TestAlertsWhilePaused(t *testing.T) {
 	})
 }
 
-func TestAlertsOverRestart(t *testing.T) {
+func TestAlertsSurviveARestart(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m, src, store := &fakeAlertmanager{}, &fakeSource{}, &memAlerts{}
@@ -253,7 +253,7 @@ func TestAlertmanagerDown(t *testing.T) {
 		}})
 		defer stop()
 		if up.last("A") == nil {
-			t.Error("one that is down holds up the other")
+			t.Error("an Alertmanager that is down delays the other")
 		}
 		time.Sleep(20 * time.Second)
 		down.mu.Lock()
@@ -270,7 +270,7 @@ func TestAlertmanagerDown(t *testing.T) {
 	})
 }
 
-func TestRefusedAlertDoesNotTakeTheOthersAlong(t *testing.T) {
+func TestRejectedAlertDoesNotFailItsBatch(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := &fakeAlertmanager{bad: "B"}
@@ -300,7 +300,7 @@ func TestSenderQueueIsBounded(t *testing.T) {
 		many = append(many, apiAlert{id: time.Duration(i).String()})
 	}
 	s.add(many)
-	s.add(many[len(many)-3:]) // newer forms take no room
+	s.add(many[len(many)-3:]) // a newer version replaces the queued alert
 	if st := s.snapshot(); st.Queued != maxQueuedAlerts || st.Dropped != 5 {
 		t.Errorf("%+v", st)
 	}
@@ -311,7 +311,7 @@ func TestSenderQueueIsBounded(t *testing.T) {
 	s.add([]apiAlert{{id: batch[0].id, GeneratorURL: "newer"}})
 	s.requeue(batch)
 	if got := s.takeBatch(); got[0].id != batch[1].id {
-		t.Errorf("the older form of %s came back", batch[0].id)
+		t.Errorf("the older version of %s was queued again", batch[0].id)
 	}
 }
 
@@ -323,11 +323,11 @@ func TestAlertNames(t *testing.T) {
 		}
 	}
 	if _, ok := cleanLabels(map[string]string{"queue": "Q"}); ok {
-		t.Error("an alert without alertname was taken")
+		t.Error("an alert without alertname was accepted")
 	}
 	for _, url := range []string{"127.0.0.1:9093", "ftp://x", "http://", "http://a\x00"} {
 		if _, err := New(Options{Source: &fakeSource{}, Managers: []Alertmanager{{URL: url}}}); err == nil {
-			t.Errorf("%q was taken", url)
+			t.Errorf("%q was accepted", url)
 		}
 	}
 }
@@ -361,9 +361,8 @@ func TestNotifierOverHTTP(t *testing.T) {
 	}
 }
 
-// TestFeed: an open alert never lapses between two posts, and whatever was sent
-// as open is in the end sent as resolved.
-func TestFeed(t *testing.T) {
+// An open alert never expires between two posts, and every alert that was sent as open is later sent as resolved.
+func TestAlertTable_RandomEvents(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		now := time.Date(2026, 11, 30, 10, 0, 0, 0, time.UTC)

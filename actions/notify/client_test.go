@@ -17,7 +17,7 @@ import (
 	"github.com/prometheus/common/config"
 )
 
-// alertPosts keeps what reaches a server, by path.
+// alertPosts records the alerts that a server receives, by path.
 type alertPosts struct {
 	mu    sync.Mutex
 	names map[string][]string // alert names
@@ -60,9 +60,8 @@ func batchOf(names ...string) []apiAlert {
 	return out
 }
 
-// Whatever a server answers that sends posts on, an alert arrives or is posted again:
-// it never counts as sent without being there.
-func TestAlerts_SentOn_Arrive(t *testing.T) {
+// After every kind of redirect the alerts are posted to the new address. They must not count as sent otherwise.
+func TestAlerts_Redirected_Arrive(t *testing.T) {
 	t.Parallel()
 	for _, code := range []int{301, 302, 303, 307, 308} {
 		posts := &alertPosts{names: map[string][]string{}}
@@ -82,7 +81,7 @@ func TestAlerts_SentOn_Arrive(t *testing.T) {
 	}
 }
 
-func TestAlerts_SentOnToNobody_StayWaiting(t *testing.T) {
+func TestAlerts_BadRedirect_StayQueued(t *testing.T) {
 	t.Parallel()
 	login := serve(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
@@ -109,8 +108,7 @@ func TestAlerts_SentOnToNobody_StayWaiting(t *testing.T) {
 	}
 }
 
-// A post that a server calls too large is divided until its parts fit. Only an alert
-// that is too large by itself is refused.
+// A post that gets status 413 is split until its parts fit. Only an alert that is too large by itself is rejected.
 func TestAlerts_TooLarge_AreDivided(t *testing.T) {
 	t.Parallel()
 	posts := &alertPosts{names: map[string][]string{}}
@@ -146,7 +144,7 @@ func fileOf(t *testing.T, text string) string {
 	return path
 }
 
-// A password reaches the server that it is for, and no other one.
+// A password is sent only to the server that it is configured for.
 func TestWebhooks_Credentials_StayWithTheirServer(t *testing.T) {
 	t.Parallel()
 	var got []string
@@ -194,7 +192,7 @@ func TestWebhookServer_Covers(t *testing.T) {
 	}
 }
 
-// A proxy is used if a key names it.
+// A webhook uses the proxy in its server's proxy_url.
 func TestWebhooks_Proxy_IsTheOneNamed(t *testing.T) {
 	t.Parallel()
 	var asked []string

@@ -13,8 +13,8 @@ import (
 	"github.com/prometheus/common/config"
 )
 
-// replies answers each request with its next status, without a network. 0 is a lost connection,
-// and a negative status has a body that breaks off.
+// replies answers each request with its next status, without a network. 0 is a lost connection, and a negative
+// status has a truncated body.
 type replies []int
 
 func (r *replies) RoundTrip(req *http.Request) (*http.Response, error) {

@@ -17,14 +17,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// programs is a folder with a script, and a Runner that may run it.
-func programs(t *testing.T, script string) (x *Runner, path string) {
+// scriptRunner writes a script to a temporary folder. It returns a Runner that may run it, and its path.
+func scriptRunner(t *testing.T, script string) (x *Runner, path string) {
 	t.Helper()
 	dir := t.TempDir()
 	must(t, os.Chmod(dir, 0o755))
 	path = filepath.Join(dir, "fix.sh")
-	// No other test may fork while the file is open for writing: its child would
-	// hold it open until its exec, and running it would be refused as busy.
+	// No other test may fork while the file is open for writing. The child would keep the file open until its exec,
+	// and running the script would fail with ETXTBSY.
 	syscall.ForkLock.RLock()
 	err := os.WriteFile(path, []byte("#!/bin/sh\n"+script), 0o755)
 	syscall.ForkLock.RUnlock()
@@ -35,15 +35,15 @@ func programs(t *testing.T, script string) (x *Runner, path string) {
 	}), path
 }
 
-func runIt(t *testing.T, x *Runner, timeout time.Duration, args ...string) Ended {
+func runProgram(t *testing.T, x *Runner, timeout time.Duration, args ...string) Ended {
 	t.Helper()
 	return x.Run(t.Context(), Program{Args: args, Timeout: timeout, Attempt: "id.0 1"}, nil)
 }
 
 func TestExecEnvironment(t *testing.T) {
 	t.Parallel()
-	x, path := programs(t, "env | grep -v -e '^PWD=' -e '^_=' -e '^SHLVL=' -e '^OLDPWD=' | sort; cat; echo \"args: $*\"; echo to stderr >&2")
-	got := runIt(t, x, time.Minute, path, "a b", "$HOME;")
+	x, path := scriptRunner(t, "env | grep -v -e '^PWD=' -e '^_=' -e '^SHLVL=' -e '^OLDPWD=' | sort; cat; echo \"args: $*\"; echo to stderr >&2")
+	got := runProgram(t, x, time.Minute, path, "a b", "$HOME;")
 	want := strings.Join([]string{
 		"HOME=/the/home", "LANG=C", "PATH=/the/bin:" + systemPath, "SITUATIOND_ATTEMPT=id.0 1", "SITUATIOND_DATA=/the/data", "SITUATIOND_OWNER=token",
 		"args: a b $HOME;", "to stderr",
@@ -55,16 +55,16 @@ func TestExecEnvironment(t *testing.T) {
 
 func TestExecExit(t *testing.T) {
 	t.Parallel()
-	x, path := programs(t, "echo no; exit 7")
-	if got := runIt(t, x, time.Minute, path); got.Exit != 7 || got.Output != "no" || got.Err != nil {
+	x, path := scriptRunner(t, "echo no; exit 7")
+	if got := runProgram(t, x, time.Minute, path); got.Exit != 7 || got.Output != "no" || got.Err != nil {
 		t.Errorf("%+v", got)
 	}
 }
 
 func TestExecKeepsTheEndOfTheOutput(t *testing.T) {
 	t.Parallel()
-	x, path := programs(t, "i=0; while [ $i -lt 2000 ]; do echo line $i; i=$((i+1)); done")
-	got := runIt(t, x, time.Minute, path)
+	x, path := scriptRunner(t, "i=0; while [ $i -lt 2000 ]; do echo line $i; i=$((i+1)); done")
+	got := runProgram(t, x, time.Minute, path)
 	if len(got.Output) > maxOutputBytes+3 || !strings.HasSuffix(got.Output, "line 1999") || !strings.HasPrefix(got.Output, "...") {
 		t.Errorf("%d bytes, %q", len(got.Output), got.Output)
 	}
@@ -78,7 +78,7 @@ func TestExecTimeout(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			x, path := programs(t, script)
+			x, path := scriptRunner(t, script)
 			var p Process
 			start := time.Now()
 			var got Ended
@@ -92,47 +92,47 @@ func TestExecTimeout(t *testing.T) {
 			if d := time.Since(start); d > 2*time.Minute {
 				t.Errorf("took %s", d)
 			}
-			goneGroup(t, p.PID)
+			waitForGroupExit(t, p.PID)
 		})
 	}
 }
 
-// goneGroup waits until no process of a group is left.
-func goneGroup(t *testing.T, pid int) {
+// waitForGroupExit waits until all processes of a group have exited.
+func waitForGroupExit(t *testing.T, pid int) {
 	t.Helper()
 	eventually(t, "no process of the group is left", func() bool { return syscall.Kill(-pid, 0) != nil })
 }
 
-// eventually waits until something is so.
-func eventually(t *testing.T, what string, so func() bool) {
+// eventually polls until cond returns true.
+func eventually(t *testing.T, what string, cond func() bool) {
 	t.Helper()
 	deadline := time.After(30 * time.Second)
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
-	for !so() {
+	for !cond() {
 		select {
 		case <-tick.C:
 		case <-deadline:
-			t.Fatalf("not yet: %s", what)
+			t.Fatalf("timed out waiting until %s", what)
 		}
 	}
 }
 
 func TestExecEndsWithTheDaemon(t *testing.T) {
 	t.Parallel()
-	x, path := programs(t, "sleep 60")
+	x, path := scriptRunner(t, "sleep 60")
 	ctx, cancel := context.WithCancel(t.Context())
 	var p Process
 	got := x.Run(ctx, Program{Args: []string{path}, Timeout: time.Minute}, func(q Process) { p = q; cancel() })
 	if !got.Killed || got.Timeout {
 		t.Errorf("%+v", got)
 	}
-	goneGroup(t, p.PID)
+	waitForGroupExit(t, p.PID)
 }
 
 func TestExecDoesNotWaitForTheBackground(t *testing.T) {
 	t.Parallel()
-	x, path := programs(t, "sleep 600 & echo done")
+	x, path := scriptRunner(t, "sleep 600 & echo done")
 	var p Process
 	start := time.Now()
 	got := x.Run(t.Context(), Program{Args: []string{path}, Timeout: time.Minute}, func(q Process) { p = q })
@@ -145,9 +145,9 @@ func TestExecDoesNotWaitForTheBackground(t *testing.T) {
 	}
 }
 
-func TestExecEndsWhatAnEarlierRunLeft(t *testing.T) {
+func TestEnd_LeftoverProgram(t *testing.T) {
 	t.Parallel()
-	x, path := programs(t, "sleep 60")
+	x, path := scriptRunner(t, "sleep 60")
 	started := make(chan Process, 1)
 	ended := make(chan Ended, 1)
 	go func() {
@@ -160,9 +160,9 @@ func TestExecEndsWhatAnEarlierRunLeft(t *testing.T) {
 		t.Fatalf("not started: %+v", got)
 	}
 	if p.Started == 0 {
-		t.Skip("this system does not tell when a process was started")
+		t.Skip("this system does not report the start time of a process")
 	}
-	x.End("id.0 1", &Process{PID: p.PID, Started: p.Started + 1}) // somebody else's by now
+	x.End("id.0 1", &Process{PID: p.PID, Started: p.Started + 1}) // as if the PID had been reused
 	if processOf(p.PID).Started != p.Started {
 		t.Fatal("a process with another start time was ended")
 	}
@@ -172,12 +172,12 @@ func TestExecEndsWhatAnEarlierRunLeft(t *testing.T) {
 	}
 }
 
-// The daemon ended before it could note which process it had begun: the program
-// is found by its attempt, and only that one. What gave itself a session lives on.
-func TestExecEndsWhatAnEarlierRunJustBegan(t *testing.T) {
+// The daemon ended before it could store the PID. End finds the program by its attempt, and ends no other. A child
+// that has started its own session survives.
+func TestEnd_FindsAProgramByItsAttempt(t *testing.T) {
 	t.Parallel()
-	x, path := programs(t, `[ "$1" = leave ] && { setsid sleep 60 & echo $! >"$2"; }; exec sleep 60`)
-	id := fmt.Sprintf("%s:%d.0 ", t.Name(), os.Getpid()) // another run of the tests is not to be ended
+	x, path := scriptRunner(t, `[ "$1" = leave ] && { setsid sleep 60 & echo $! >"$2"; }; exec sleep 60`)
+	id := fmt.Sprintf("%s:%d.0 ", t.Name(), os.Getpid()) // the PID keeps parallel test runs apart
 	left := filepath.Join(filepath.Dir(path), "left")
 	begin := func(attempt string, args ...string) (Process, chan Ended) {
 		started, ended := make(chan Process, 1), make(chan Ended, 1)
@@ -190,7 +190,7 @@ func TestExecEndsWhatAnEarlierRunJustBegan(t *testing.T) {
 	mine, ended := begin(id+"1", "leave", left)
 	other, alsoEnded := begin(id + "11")
 	if mine.Started == 0 {
-		t.Skip("this system does not tell when a process was started")
+		t.Skip("this system does not report the start time of a process")
 	}
 	var free int
 	eventually(t, "the program began", func() bool {
@@ -214,7 +214,7 @@ func TestExecEndsWhatAnEarlierRunJustBegan(t *testing.T) {
 		t.Error("the program of another attempt was ended")
 	}
 	if processOf(free).Started == 0 {
-		t.Error("what left the program's session was ended")
+		t.Error("a child with its own session was ended")
 	}
 	syscall.Kill(free, syscall.SIGKILL)
 	x.End("", &other)
@@ -224,7 +224,7 @@ func TestExecEndsWhatAnEarlierRunJustBegan(t *testing.T) {
 // The kernel shows no environment while a process replaces its program, as a script does with exec.
 func TestExecFindsAProgramThatReplacesItself(t *testing.T) {
 	t.Parallel()
-	x, path := programs(t, `exec "$0"`)
+	x, path := scriptRunner(t, `exec "$0"`)
 	attempt := fmt.Sprintf("%s:%d.0 1", t.Name(), os.Getpid())
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -244,7 +244,7 @@ func TestExecFindsAProgramThatReplacesItself(t *testing.T) {
 
 func TestExecAllowed(t *testing.T) {
 	t.Parallel()
-	x, path := programs(t, "exit 0")
+	x, path := scriptRunner(t, "exit 0")
 	dir := filepath.Dir(path)
 	outside := filepath.Join(t.TempDir(), "other.sh")
 	must(t, os.WriteFile(outside, []byte("#!/bin/sh\n"), 0o755))
@@ -287,7 +287,7 @@ func TestExecAllowed(t *testing.T) {
 			t.Errorf("%s: %v, want %q", tc.name, err, tc.want)
 		}
 	}
-	if got := runIt(t, x, time.Minute, outside); !errors.Is(got.Err, ErrNotAllowed) || got.Exit != -1 {
+	if got := runProgram(t, x, time.Minute, outside); !errors.Is(got.Err, ErrNotAllowed) || got.Exit != -1 {
 		t.Errorf("%+v", got)
 	}
 	file := New(Options{Allow: []string{path}})
@@ -301,11 +301,11 @@ func TestExecAllowed(t *testing.T) {
 
 func TestExecFindsProgramsByName(t *testing.T) {
 	t.Parallel()
-	x, path := programs(t, "echo \"called $0\"")
+	x, path := scriptRunner(t, "echo \"called $0\"")
 	bin := t.TempDir()
 	must(t, os.Symlink(path, filepath.Join(bin, "runmqsc")))
 	x.opt.BinDir = bin
-	got := runIt(t, x, time.Minute, "runmqsc")
+	got := runProgram(t, x, time.Minute, "runmqsc")
 	if got.Exit != 0 || got.Err != nil {
 		t.Errorf("%+v", got)
 	}

@@ -35,7 +35,7 @@ type Decision struct {
 	Changes []Change
 	// The changes to claims. Claim is applied before the action. Join, Drop and Release are applied
 	// after the action, or at once if there is nothing to change.
-	Claim   []string // attributes to claim for Owner; for other changes see Claims.BeginUnclaimedChange
+	Claim   []string // attributes to claim for Owner; for other changes see ClaimTable.BeginUnclaimedChange
 	Join    []string // attributes that another rule has claimed; Owner becomes a holder, too
 	Drop    []string // claims to delete: the value is foreign, or restored
 	Release []string // attributes that Owner restores, or leaves to the other holders

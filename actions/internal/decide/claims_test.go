@@ -11,9 +11,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// Property 9: what the claims on an attribute come to does not depend on the
-// order in which they came: all of one value have it, different ones leave what
-// is there, and in the end what was found is back.
+// The order of claims on an attribute does not matter. Rules that want the same value share it, a rule that wants
+// another value waits, and the original value is restored in the end.
 func TestProperty_ClaimsDoNotDependOnOrder(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
@@ -26,18 +25,18 @@ func TestProperty_ClaimsDoNotDependOnOrder(t *testing.T) {
 		held := map[int]bool{}
 		want := func(i int) { // as setOnQueue and the engine do
 			owner := fmt.Sprint(i)
-			if cl := c.get(here, attrRank); cl != nil {
+			if cl := c.get(localQueue, attrRank); cl != nil {
 				if cl.conflictingHolder(owner, values[i]) != nil {
 					return
 				}
 				if value == values[i] {
-					c.AddHolder(here, attrRank, owner, now)
+					c.AddHolder(localQueue, attrRank, owner, now)
 					held[i] = true
 					return
 				}
 			}
-			c.BeginClaimedChange(here, attrRank, owner, value, values[i], now)
-			c.ResolveDoubt(here, attrRank, values[i])
+			c.BeginClaimedChange(localQueue, attrRank, owner, value, values[i], now)
+			c.ResolveDoubt(localQueue, attrRank, values[i])
 			value, held[i] = values[i], true
 		}
 		for _, i := range order {
@@ -56,14 +55,14 @@ func TestProperty_ClaimsDoNotDependOnOrder(t *testing.T) {
 			if !held[i] {
 				continue
 			}
-			cl := c.get(here, attrRank)
+			cl := c.get(localQueue, attrRank)
 			back := cl.valueWithout(fmt.Sprint(i))
-			c.BeginUnclaimedChange(here, attrRank, value, back)
-			c.ResolveDoubt(here, attrRank, back)
-			c.Release(here, attrRank, fmt.Sprint(i))
+			c.BeginUnclaimedChange(localQueue, attrRank, value, back)
+			c.ResolveDoubt(localQueue, attrRank, back)
+			c.Release(localQueue, attrRank, fmt.Sprint(i))
 			value = back
 			delete(held, i)
-			for _, j := range leave[n+1:] { // those that waited have their turn
+			for _, j := range leave[n+1:] { // the waiting rules try again
 				if !held[j] {
 					want(j)
 				}
@@ -85,8 +84,8 @@ func seq(n int) []int {
 
 func TestDeployment_TheSameCreationTimeIsNotStoredAgain(t *testing.T) {
 	t.Parallel()
-	claims := NewClaimTable([]Claim{{Target: here, Attr: attrPriority, Created: "Monday"}})
-	claims.SetCreated(here, attrPriority, "Monday")
+	claims := NewClaimTable([]Claim{{Target: localQueue, Attr: attrPriority, Created: "Monday"}})
+	claims.SetCreated(localQueue, attrPriority, "Monday")
 	if put, _ := claims.Flush(); len(put) > 0 {
 		t.Errorf("stored again: %+v", put)
 	}

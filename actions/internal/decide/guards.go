@@ -90,7 +90,7 @@ type Facts struct {
 	// Raised is when the daemon last raised the target, zero for never.
 	Raised     time.Time
 	Flapping   bool
-	Spared     string   // see SparingItems
+	Spared     string   // why the instance must stay in the balancing, or ""; see actions.SparingItems
 	Clusters   []string // the clusters that the changes affect; only for SUSPEND
 	NeverMove  bool     // a rule sets redistribute: never for this queue
 	JournalOK  bool
@@ -102,7 +102,7 @@ type Facts struct {
 	Broken     string
 	Cancelled  string // the person who cancelled this intent's moves
 	V6         bool   // workload order before MQ 8
-	Careful    bool   // see Options
+	Careful    bool   // see actions.Options
 	Peers      bool   // the daemon has peers
 	Inactive   string // why this daemon does not act at all, blank if it does
 	Claims     *Claims

@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// A daemon that is careful disables an instance only if it hears the daemons of all
-// others; a priority takes nothing away for good.
+// With Careful, PUT(DISABLED) needs a report from the daemon of every other instance. Lowering the priority does
+// not, because it never makes a put fail.
 func TestDecide_Careful_PutNeedsEveryOtherDaemon(t *testing.T) {
 	t.Parallel()
 	row := func(known bool) situations.Row {
@@ -30,18 +30,18 @@ func TestDecide_Careful_PutNeedsEveryOtherDaemon(t *testing.T) {
 		name     string
 		a        situations.Action
 		known    bool
-		careless bool
+		embedded bool
 		want     string
 	}{
-		{name: "nobody hears QM3", a: put, want: "held peers: the daemon of QM3 is not among the peers"},
+		{name: "QM3 is not a peer", a: put, want: "held peers: the daemon of QM3 is not among the peers"},
 		{name: "QM3 is a peer", a: put, known: true, want: "PUT ENABLED->DISABLED"},
-		{name: "the last may go", a: last, want: "PUT ENABLED->DISABLED"},
+		{name: "allow_last", a: last, want: "PUT ENABLED->DISABLED"},
 		{name: "priority", a: situations.Action{Verb: situations.VerbPriority, Value: "0", UseQ: "any"}, want: "CLWLPRTY 5->0"},
-		{name: "the embedded engine", a: put, careless: true, want: "PUT ENABLED->DISABLED"},
+		{name: "the embedded engine", a: put, embedded: true, want: "PUT ENABLED->DISABLED"},
 	} {
 		f := factsOf(row(c.known))
-		f.Careful = !c.careless
-		if got := inShort(decideOne(f, c.a)); !strings.HasPrefix(got, c.want) {
+		f.Careful = !c.embedded
+		if got := summary(decideOne(f, c.a)); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s: %s, want %s", c.name, got, c.want)
 		}
 	}
@@ -52,12 +52,12 @@ func TestDecide_Inactive_HoldsEverythingButEvents(t *testing.T) {
 	f := factsOf(situations.Row{Queue: "Q", Type: "QLOCAL", Env: situations.Attributes{QUEUE: "Q", PUT: disabled}})
 	f.Inactive = "the daemon on host7 acts for QM2"
 	for _, a := range []situations.Action{{Verb: situations.VerbPut, Value: enabled}, {Verb: situations.VerbExec, Args: []string{"x"}}, {Verb: situations.VerbRevert}} {
-		if got := inShort(decideOne(f, a)); got != "held inactive: the daemon on host7 acts for QM2" {
+		if got := summary(decideOne(f, a)); got != "held inactive: the daemon on host7 acts for QM2" {
 			t.Errorf("%s: %s", a.Verb, got)
 		}
 	}
 	if got := decideOne(f, situations.Action{Verb: situations.VerbEvent}); got.Result != Act {
-		t.Errorf("an event: %s", inShort(got))
+		t.Errorf("an event: %s", summary(got))
 	}
 }
 

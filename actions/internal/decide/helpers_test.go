@@ -9,7 +9,7 @@ import (
 
 const queueName = "DCQ1"
 
-var here = Target{QMgr: "QM2", Queue: queueName}
+var localQueue = Target{QMgr: "QM2", Queue: queueName}
 
 const (
 	open   = situations.EdgeOpen
@@ -27,26 +27,26 @@ func put(value string) situations.Action {
 }
 
 var (
-	theChannel = situations.ChannelItem("TO.QM2").String()
-	theManager = situations.QMgrItem("QM2").String()
+	channelItem = situations.ChannelItem("TO.QM2").String()
+	qmgrItem    = situations.QMgrItem("QM2").String()
 )
 
-// hosted is a queue of QM2 in C1 that QM3 has too, put-enabled or not.
-func hosted(name string, elsewhere bool) situations.Row {
+// clusterQueue returns a queue of QM2 in C1 with a second instance on QM3. otherTakesPuts is that instance's PUT.
+func clusterQueue(name string, otherTakesPuts bool) situations.Row {
 	return situations.Row{
 		Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
 		Env: situations.Attributes{QUEUE: name, CLUSTER: "C1", PUT: enabled},
 		Instances: []situations.Instance{
 			{QMgr: "QM2", Cluster: "C1", Local: true, Put: true, Reachable: true},
-			{QMgr: "QM3", Cluster: "C1", Put: elsewhere, Reachable: true},
+			{QMgr: "QM3", Cluster: "C1", Put: otherTakesPuts, Reachable: true},
 		},
 	}
 }
 
-// channelFacts are those of a decision about a channel of so and so type and status.
+// channelFacts returns the facts for a channel with the given type and status.
 func channelFacts(chlType, status string, queues ...situations.Row) *Facts {
 	return factsOf(situations.Row{
-		Queue: theChannel, Type: chlType, Clusters: []string{"C1"},
+		Queue: channelItem, Type: chlType, Clusters: []string{"C1"},
 		Env: situations.ChannelAttributes{CHANNEL: "TO.QM2", CHLTYPE: chlType, STATUS: status, CLWLWGHT: 50, CLUSTER: "C1"},
 	}, queues...)
 }
@@ -56,7 +56,7 @@ func managerFacts(clusters, suspended []string, queues ...situations.Row) *Facts
 	if len(suspended) > 0 {
 		env.SUSPEND = situations.Yes
 	}
-	return factsOf(situations.Row{Queue: theManager, Clusters: clusters, Suspended: suspended, Env: env}, queues...)
+	return factsOf(situations.Row{Queue: qmgrItem, Clusters: clusters, Suspended: suspended, Env: env}, queues...)
 }
 
 func factsOf(row situations.Row, queues ...situations.Row) *Facts {
@@ -71,8 +71,8 @@ func decideOne(f *Facts, a situations.Action) Decision {
 	return Action(&in, 0, f)
 }
 
-// inShort is a decision in short: what is set, what holds it, or why nothing is done.
-func inShort(d Decision) string {
+// summary describes a decision: its changes, its holds, or the reason why nothing changes.
+func summary(d Decision) string {
 	switch d.Result {
 	case Wait:
 		return "held " + strings.Join(Codes(d.Holds), " ") + ": " + DescribeHolds(d.Holds)

@@ -9,8 +9,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// TestDecideOf: the levers of channels and of the queue manager.
-func TestDecideOf(t *testing.T) {
+func TestAction_ChannelOrQMgr(t *testing.T) {
 	t.Parallel()
 	weight := func(v string) situations.Action { return situations.Action{Verb: situations.VerbWeight, Value: v} }
 	start, stop := situations.Action{Verb: situations.VerbStartChannel}, situations.Action{Verb: situations.VerbStopChannel}
@@ -18,8 +17,8 @@ func TestDecideOf(t *testing.T) {
 	inC2 := situations.Action{Verb: situations.VerbSuspend, Clusters: []string{"C2"}}
 	last := suspend
 	last.AllowLast = true
-	both, alone := hosted("BOTH", true), hosted("ALONE", false)
-	unknown := hosted("UNKNOWN", true)
+	both, alone := clusterQueue("BOTH", true), clusterQueue("ALONE", false)
+	unknown := clusterQueue("UNKNOWN", true)
 	unknown.InstancesKnown = false
 	for _, c := range []struct {
 		name string
@@ -30,17 +29,17 @@ func TestDecideOf(t *testing.T) {
 		{"weight", channelFacts("CLUSRCVR", "RUNNING", both), weight("1"), "CLWLWGHT 50->1"},
 		{"weight raised", channelFacts("CLUSRCVR", "RUNNING", alone), weight("99"), "CLWLWGHT 50->99"},
 		{"weight, one queue is only here", channelFacts("CLUSRCVR", "RUNNING", both, alone), weight("1"), "held last_instance: no other instance of ALONE"},
-		{"weight of another's channel", channelFacts("CLUSSDR", "RUNNING", both), weight("1"), "held channel_type: CHANNEL(TO.QM2) is a CLUSSDR"},
+		{"weight of a sender", channelFacts("CLUSSDR", "RUNNING", both), weight("1"), "held channel_type: CHANNEL(TO.QM2) is a CLUSSDR"},
 		{"weight already", channelFacts("CLUSRCVR", "RUNNING", alone), weight("50"), "no change: CLWLWGHT(50) already"},
 		{"stop a sender", channelFacts("SDR", "RUNNING", alone), stop, "STATUS STARTED->STOPPED"},
 		{"stop the receiver", channelFacts("CLUSRCVR", "RUNNING", alone), stop, "held last_instance"},
-		{"stop what is stopped", channelFacts("SDR", "STOPPED"), stop, "no change: STATUS(STOPPED) already"},
-		{"stop what is stopping", channelFacts("SDR", "STOPPING"), stop, "no change: STATUS(STOPPING) already"},
-		{"start what runs", channelFacts("SDR", "RUNNING"), start, "no change: STATUS(RUNNING) already"},
-		{"start what is on its way", channelFacts("SDR", "BINDING"), start, "held unknown: CHANNEL(TO.QM2) is BINDING"},
-		{"start what is idle", channelFacts("SDR", "INACTIVE"), start, "STATUS INACTIVE->STARTED"},
-		{"start what retries", channelFacts("SDR", "RETRYING"), start, "STATUS RETRYING->STARTED"},
-		{"start what is stopped", channelFacts("SDR", "STOPPED"), start, "STATUS STOPPED->STARTED"},
+		{"stop a channel that is stopped", channelFacts("SDR", "STOPPED"), stop, "no change: STATUS(STOPPED) already"},
+		{"stop a channel that is stopping", channelFacts("SDR", "STOPPING"), stop, "no change: STATUS(STOPPING) already"},
+		{"start a running channel", channelFacts("SDR", "RUNNING"), start, "no change: STATUS(RUNNING) already"},
+		{"start a binding channel", channelFacts("SDR", "BINDING"), start, "held unknown: CHANNEL(TO.QM2) is BINDING"},
+		{"start a channel that is idle", channelFacts("SDR", "INACTIVE"), start, "STATUS INACTIVE->STARTED"},
+		{"start a retrying channel", channelFacts("SDR", "RETRYING"), start, "STATUS RETRYING->STARTED"},
+		{"start a channel that is stopped", channelFacts("SDR", "STOPPED"), start, "STATUS STOPPED->STARTED"},
 		{"status unknown", channelFacts("SDR", ""), start, "held unknown"},
 		{"suspend", managerFacts([]string{"C1", "C2"}, nil, both), suspend, "SUSPEND(C1) NO->YES, SUSPEND(C2) NO->YES"},
 		{"suspend the rest", managerFacts([]string{"C1", "C2"}, []string{"C1"}, alone), suspend, "SUSPEND(C2) NO->YES"},
@@ -49,40 +48,40 @@ func TestDecideOf(t *testing.T) {
 		{"suspend from another cluster", managerFacts([]string{"C1", "C2"}, nil, alone), inC2, "SUSPEND(C2) NO->YES"},
 		{"suspend, even the last", managerFacts([]string{"C1"}, nil, alone), last, "SUSPEND(C1) NO->YES"},
 		{"suspend in no cluster", managerFacts(nil, nil), suspend, "held unknown: QM2 is in no cluster"},
-		{"suspend from one it is not in", managerFacts([]string{"C1"}, nil), inC2, "held unknown: SUSPEND(C2) has no value"},
-		{"suspend, nothing hosted", managerFacts([]string{"C1"}, nil), suspend, "SUSPEND(C1) NO->YES"},
+		{"suspend from a foreign cluster", managerFacts([]string{"C1"}, nil), inC2, "held unknown: SUSPEND(C2) has no value"},
+		{"suspend, no local queues", managerFacts([]string{"C1"}, nil), suspend, "SUSPEND(C1) NO->YES"},
 		{"resume", managerFacts([]string{"C1"}, []string{"C1"}, alone), resume, "SUSPEND(C1) YES->NO"},
-		{"resume what is not suspended", managerFacts([]string{"C1"}, nil), resume, "no change: SUSPEND(C1)(NO) already"},
+		{"resume without a suspension", managerFacts([]string{"C1"}, nil), resume, "no change: SUSPEND(C1)(NO) already"},
 	} {
-		if got := inShort(decideOne(c.f, c.a)); !strings.HasPrefix(got, c.want) {
+		if got := summary(decideOne(c.f, c.a)); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s: %s, want %s", c.name, got, c.want)
 		}
 	}
 }
 
-// A rank of the channel is weighed before the queues' own: what is above ours
-// once it is down counts, not what is above it now.
-func TestDecideOf_RankOfTheChannel(t *testing.T) {
+// A channel's rank counts before the ranks of queues. Another instance must be above the new rank, not the
+// present one.
+func TestAction_ChannelRank(t *testing.T) {
 	t.Parallel()
-	q := hosted("Q", true)
+	q := clusterQueue("Q", true)
 	q.Instances[0].ChannelRank = 9
 	f := channelFacts("CLUSRCVR", "RUNNING", q)
 	env := f.Row.Env.(situations.ChannelAttributes)
 	env.CLWLRANK = 9
 	f.Row.Env = env
 	q.Instances[1].ChannelRank = 5
-	if got := inShort(decideOne(f, rank("0"))); got != "CLWLRANK 9->0" {
+	if got := summary(decideOne(f, rank("0"))); got != "CLWLRANK 9->0" {
 		t.Error(got)
 	}
-	if got := inShort(decideOne(f, rank("6"))); !strings.HasPrefix(got, "held last_instance") {
+	if got := summary(decideOne(f, rank("6"))); !strings.HasPrefix(got, "held last_instance") {
 		t.Errorf("still above the other: %s", got)
 	}
 }
 
-// A person's value stays: the claim is dropped, whatever the rule wants.
-func TestDecideOf_APersonsValueStays(t *testing.T) {
+// A value that a person has set stays, and its claim is dropped.
+func TestAction_ValueSetByAPersonStays(t *testing.T) {
 	t.Parallel()
-	f := managerFacts([]string{"C1", "C2"}, nil, hosted("Q", true))
+	f := managerFacts([]string{"C1", "C2"}, nil, clusterQueue("Q", true))
 	now, claims := time.Unix(900, 0), NewClaimTable(nil)
 	f.Claims = claims.Claims
 	for _, c := range []string{"C1", "C2"} {
@@ -91,18 +90,17 @@ func TestDecideOf_APersonsValueStays(t *testing.T) {
 	}
 	claims.CompareWithSample(f.Target, suspendIn("C1"), situations.No, false)
 	d := decideOne(f, situations.Action{Verb: situations.VerbSuspend, Claim: true})
-	if got := inShort(d); got != "SUSPEND(C2) NO->YES" || !slices.Equal(d.Drop, []string{suspendIn("C1")}) {
+	if got := summary(d); got != "SUSPEND(C2) NO->YES" || !slices.Equal(d.Drop, []string{suspendIn("C1")}) {
 		t.Errorf("%s, drops %v", got, d.Drop)
 	}
 	d = decideOne(f, situations.Action{Verb: situations.VerbRevert})
 	if d.Result != NoChange || !slices.Contains(d.Drop, suspendIn("C1")) {
-		t.Errorf("revert: %s, drops %v", inShort(d), d.Drop)
+		t.Errorf("revert: %s, drops %v", summary(d), d.Drop)
 	}
 }
 
-// TestMade: after a restart a channel that was idle when it was to be started is
-// started when it does something else.
-func TestMade(t *testing.T) {
+// After a restart, the START of a channel that was not stopped counts as done if its status has changed.
+func TestShowsChange_StartChannel(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		before, status string
@@ -113,19 +111,19 @@ func TestMade(t *testing.T) {
 	} {
 		row := situations.Row{Env: situations.ChannelAttributes{STATUS: c.status}}
 		if got := ShowsChange(&row, Change{Attr: attrStatus, Before: c.before, After: situations.Started}); got != c.want {
-			t.Errorf("it was %s and is %s: made %v", c.before, c.status, got)
+			t.Errorf("from %s to %s: got %v", c.before, c.status, got)
 		}
 	}
 }
 
-// TestAffected: what takes an item out of the balancing takes which queues.
-func TestAffected(t *testing.T) {
+// A suspended queue manager or a lowered cluster receiver affects all local queues of its clusters.
+func TestAffectedInstances(t *testing.T) {
 	t.Parallel()
-	elsewhere := hosted("ELSEWHERE", true)
+	elsewhere := clusterQueue("ELSEWHERE", true)
 	elsewhere.Clusters = []string{"C2"}
-	system := hosted("SYSTEM.X", true)
+	system := clusterQueue("SYSTEM.X", true)
 	system.System = true
-	queues := []situations.Row{hosted("A", true), elsewhere, hosted("B", false), system, {Queue: "NONE"}}
+	queues := []situations.Row{clusterQueue("A", true), elsewhere, clusterQueue("B", false), system, {Queue: "NONE"}}
 	suspend := situations.Action{Verb: situations.VerbSuspend}
 	for _, c := range []struct {
 		f        *Facts

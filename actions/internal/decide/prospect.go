@@ -11,7 +11,7 @@ type Prospect struct {
 	Lower, Move *situations.Action
 	Sample      *situations.Observation
 	Row         *situations.Row
-	V6          bool // see Options
+	V6          bool // see actions.Options
 	Careful     bool
 	Peers       bool // the daemon has peers
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-func TestWeigh(t *testing.T) {
+func TestByWitnesses(t *testing.T) {
 	t.Parallel()
 	report := func(qmgr string, change func(*PeerInstance)) PeerInstance {
 		p := PeerInstance{QMgr: qmgr, QMID: qmgr, Put: true, Service: situations.ServiceServed}

@@ -17,7 +17,7 @@ import (
 
 // DB is the file state.db, which stores the data that must survive a restart: the items of situations,
 // the outbox with its progress, claims, dwell times, the ledger and alerts. It implements
-// situations.StateStore and Store. Each tick is one transaction.
+// situations.StateStore and actions.Store. Each tick is one transaction.
 type DB struct {
 	path string
 

@@ -25,7 +25,7 @@ const (
 	disabled  = situations.Disabled
 )
 
-var here = decide.Target{QMgr: "QM2", Queue: queueName}
+var localQueue = decide.Target{QMgr: "QM2", Queue: queueName}
 
 func must(t testing.TB, err error) {
 	t.Helper()
@@ -63,7 +63,7 @@ func TestStateSurvivesReopening(t *testing.T) {
 	at := time.Date(2026, 11, 30, 10, 0, 0, 5, time.UTC)
 	key := situations.Key{Situation: "S", QMgr: "QM2", Queue: "DCQ1"}
 	other := situations.Key{Situation: "S", QMgr: "QM2", Queue: "DCQ2"}
-	// Names that sort otherwise than they came.
+	// The IDs sort in another order than the intents are stored.
 	one, two := storedIntentNamed("z1", at), storedIntentNamed("a2", at)
 	must(t, db.Commit(t.Context(), []situations.ItemChange{{Key: key, Data: []byte("x")}, {Key: other, Data: []byte("y")}}, []situations.Intent{one}))
 	must(t, db.Commit(t.Context(), []situations.ItemChange{{Key: other}}, []situations.Intent{two, storedIntentNamed("m3", at)}))
@@ -71,11 +71,11 @@ func TestStateSurvivesReopening(t *testing.T) {
 		Next: 1, Attempt: 2, Tries: 1, Moved: 9, Flight: &Flight{At: at, Index: 1, Kind: decide.KindLowering, Program: &program.Process{PID: 7, Started: 8}},
 		Lowered: []Lowered{{Action: 0, Changes: []decide.Change{{Attr: attrPut, Before: enabled, After: disabled}}, At: at}},
 	}
-	claim := decide.Claim{Target: here, Attr: attrPut, Baseline: enabled, Set: disabled, Holders: []decide.Holder{{Owner: "Q", Value: disabled, Since: at}}}
-	lost := decide.Claim{Target: here, Attr: attrRank, Baseline: "1"}
+	claim := decide.Claim{Target: localQueue, Attr: attrPut, Baseline: enabled, Set: disabled, Holders: []decide.Holder{{Owner: "Q", Value: disabled, Since: at}}}
+	lost := decide.Claim{Target: localQueue, Attr: attrRank, Baseline: "1"}
 	must(t, db.SaveActions(Update{
 		Progress: map[string]Progress{"z1": progress, "no such": {Next: 1}}, Claims: []decide.Claim{claim, lost},
-		Raised: map[decide.Target]time.Time{here: at, {QMgr: "QM2", Queue: "X"}: at}, Budget: []time.Time{at},
+		Raised: map[decide.Target]time.Time{localQueue: at, {QMgr: "QM2", Queue: "X"}: at}, Budget: []time.Time{at},
 	}))
 	must(t, db.SaveActions(Update{Finished: []string{"m3"}, Unclaimed: []decide.Claim{lost}, Raised: map[decide.Target]time.Time{{QMgr: "QM2", Queue: "X"}: {}}}))
 	sent := []notify.SentAlert{{Labels: map[string]string{"alertname": "S"}, StartsAt: at, ResolvedAt: at}}
@@ -93,7 +93,7 @@ func TestStateSurvivesReopening(t *testing.T) {
 	must(t, err)
 	want := Stored{
 		Intents: []StoredIntent{{Intent: one, Progress: progress}, {Intent: two}},
-		Claims:  []decide.Claim{claim}, Raised: map[decide.Target]time.Time{here: at}, Budget: []time.Time{at},
+		Claims:  []decide.Claim{claim}, Raised: map[decide.Target]time.Time{localQueue: at}, Budget: []time.Time{at},
 	}
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
 		t.Error(diff)
@@ -116,8 +116,7 @@ func TestStateSurvivesReopening(t *testing.T) {
 	}
 }
 
-// What an older version wrote of an intent is read, with the attributes where it
-// had them.
+// The first release stored the attributes of an intent beside its row. Such an intent can still be read.
 func TestIntentOfAnOlderVersion(t *testing.T) {
 	t.Parallel()
 	want := storedIntentNamed("one", time.Date(2026, 11, 30, 10, 0, 0, 5, time.UTC))
@@ -136,11 +135,11 @@ func TestIntentOfAnOlderVersion(t *testing.T) {
 	}
 }
 
-// Whoever reads the state does not keep others from changing it.
+// A reader does not block a write.
 func TestStateIsChangedWhileItIsRead(t *testing.T) {
 	t.Parallel()
 	db := openTestDB(t, filepath.Join(t.TempDir(), "state.db"))
-	db.mu.RLock() // as long as the read takes
+	db.mu.RLock() // simulates a long read
 	changed := make(chan error, 1)
 	go func() { changed <- db.Note("a", "b") }()
 	select {
@@ -152,16 +151,16 @@ func TestStateIsChangedWhileItIsRead(t *testing.T) {
 	db.mu.RUnlock()
 }
 
-func TestStateHasOneUser(t *testing.T) {
+func TestOpen_FileInUse_IsAnError(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "state.db")
 	openTestDB(t, path)
 	if _, err := Open(path); !errors.Is(err, ErrInUse) {
-		t.Errorf("a second user: %v", err)
+		t.Errorf("a second Open: %v", err)
 	}
 }
 
-// TestRename_InTheStore: in the transaction in which the item gets its new name.
+// The transaction that renames an item also renames its intents, progress and claims.
 func TestRename_InTheStore(t *testing.T) {
 	t.Parallel()
 	db := openTestDB(t, filepath.Join(t.TempDir(), "state.db"))
@@ -170,7 +169,7 @@ func TestRename_InTheStore(t *testing.T) {
 	must(t, db.Commit(t.Context(), nil, []situations.Intent{in, storedIntentNamed("two", at)}))
 	must(t, db.SaveActions(Update{
 		Progress: map[string]Progress{"one": {Attempt: 1, Flight: &Flight{At: at, Owner: "S"}}},
-		Claims:   []decide.Claim{{Target: here, Attr: attrPut, Holders: []decide.Holder{{Owner: "S"}, {Owner: "T"}}}},
+		Claims:   []decide.Claim{{Target: localQueue, Attr: attrPut, Holders: []decide.Holder{{Owner: "S"}, {Owner: "T"}}}},
 	}))
 	to := in.Key
 	to.Situation = "N"

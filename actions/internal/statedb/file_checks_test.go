@@ -93,7 +93,7 @@ func TestDamagedState(t *testing.T) {
 			t.Errorf("%s: the file was changed (%v)", name, err)
 		}
 	}
-	// A power failure during a commit is no damage.
+	// A power failure during a commit does not count as damage.
 	must(t, os.WriteFile(path, with("meta", 72, number(0)), 0o640))
 	must(t, useState(path))
 
@@ -133,7 +133,7 @@ func TestState_BackupCopiedOverIt(t *testing.T) {
 	t.Parallel()
 	db, backup, _ := filledState(t)
 	touch := func() { must(t, os.Chtimes(db.path, time.Time{}, time.Unix(1e9, 0))) }
-	touch() // alone it is harmless
+	touch() // a new modification time alone is harmless
 	must(t, db.Note("a", "b"))
 	must(t, os.WriteFile(db.path, backup, 0o640))
 	touch()
@@ -166,9 +166,8 @@ func TestCheckPages_HealthyFiles(t *testing.T) {
 	}
 }
 
-// Somebody removes the file of a running daemon, or its folder: what is recorded
-// afterwards is in a file at its place, with all that was there before.
-func TestState_RemovedWhileInUse_IsWrittenAnew(t *testing.T) {
+// If the file or its folder is removed while it is open, the next write recreates the file with all earlier data.
+func TestState_RemovedWhileInUse_IsRecreated(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "daemon")
 	must(t, os.Mkdir(dir, 0o750))
@@ -199,9 +198,9 @@ func TestState_RemovedWhileInUse_IsWrittenAnew(t *testing.T) {
 	must(t, os.Rename(path, path+".old"))
 	must(t, os.WriteFile(path, nil, 0o600))
 	if err := note("D"); err == nil {
-		t.Error("recorded beside a file that somebody else put there")
+		t.Error("a write succeeded although the file was replaced")
 	}
 	if err := db.Close(); err == nil {
-		t.Error("closed as if all were kept")
+		t.Error("Close succeeded although the file was replaced")
 	}
 }
