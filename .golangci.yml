@@ -29,10 +29,10 @@ linters:
             - pkg: gopkg.in/yaml.v3
               desc: YAML is read by situations/yamlfile
         one-expr:
-          files: ["$all", "!**/situations/**"]
+          files: ["$all", "!**/situations/internal/formula/**"]
           deny:
             - pkg: github.com/expr-lang/expr
-              desc: formulas are compiled in situations only
+              desc: formulas are compiled in situations/internal/formula only
         one-pebble:
           files: ["$all", "!**/mqengine/store/**", "!**/mqengine/durability_test.go"] # the last gives the store a file system that fails
           deny:

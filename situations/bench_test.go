@@ -29,15 +29,6 @@ func ruleText(rules []string) string {
 	return text
 }
 
-func mustLoad(tb testing.TB, text string) *RuleSet {
-	tb.Helper()
-	rs, ps := Load(File{Name: "rules.yaml", Data: []byte(text)})
-	if rs == nil {
-		tb.Fatalf("rules do not load:\n%s", FormatText(ps))
-	}
-	return rs
-}
-
 func benchRows(n int) []Row {
 	rows := make([]Row, n)
 	for i := range rows {
@@ -85,24 +76,6 @@ func BenchmarkTick_50000Queues50Rules(b *testing.B) {
 	benchTick(b, 50_000, rules)
 }
 
-func BenchmarkFormula(b *testing.B) {
-	row := benchRows(1)[0]
-	for _, src := range tenRules {
-		b.Run(src, func(b *testing.B) {
-			f, err := NewFormula(src, Lever{})
-			if err != nil {
-				b.Fatal(err)
-			}
-			var e evaluation
-			e.load(&row, f.usedAttrs)
-			b.ReportAllocs()
-			for b.Loop() {
-				f.evalLoaded(&e)
-			}
-		})
-	}
-}
-
 // TestTick_Quiet_AllocatesNothingPerEvaluation pins the goal of no allocation per
 // evaluation: a whole tick may allocate a few times, whatever it evaluates.
 func TestTick_Quiet_AllocatesNothingPerEvaluation(t *testing.T) {
@@ -116,5 +89,35 @@ func TestTick_Quiet_AllocatesNothingPerEvaluation(t *testing.T) {
 	bk.apply(&out)
 	if n := testing.AllocsPerRun(20, func() { bk.tick(obs, at) }); n > 5 {
 		t.Errorf("a tick of 2000 evaluations allocates %v times", n)
+	}
+}
+
+// BenchmarkReload_OneSituationForEachQueue must not cost situations times queues.
+func BenchmarkReload_OneSituationForEachQueue(b *testing.B) {
+	const n = 5000
+	rules := [2]*RuleSet{{}, {}}
+	var rows []Row
+	deep, err := NewFormula("CURDEPTH > 5", Lever{})
+	if err != nil {
+		b.Fatal(err)
+	}
+	for i := range n {
+		name := fmt.Sprintf("Q%04d", i)
+		for _, r := range rules {
+			r.Situations = append(r.Situations, &Situation{Name: name, Enabled: true, Distribution: NewNames("all"), Watch: Watch{Queue: NewNames(name)}, Formula: deep})
+		}
+		rows = append(rows, Row{Queue: name, Env: Attributes{QUEUE: name}})
+	}
+	k := newEvaluator("QM1", rules[0], testStart)
+	for i := 0; b.Loop(); i++ {
+		k.reload(rules[i%2], testStart)
+		for _, s := range k.live {
+			s.extra = true
+		}
+		out := k.tick(&Observation{QMgr: "QM1", At: testStart, Complete: true, Rows: rows}, testStart)
+		k.apply(&out)
+		if items := k.slots[n-1].items; len(k.slots) != n || len(items) != 1 {
+			b.Fatalf("%d queues, the last with %d items", len(k.slots), len(items))
+		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/situationd/situationd/situations/internal/formula"
 )
 
 func rulesDoc(t *testing.T) string {
@@ -50,7 +52,7 @@ func TestDocs_NameEveryAttribute(t *testing.T) {
 			t.Errorf("the attribute %s is not described", a.Name)
 		}
 	}
-	for _, name := range functionNames {
+	for _, name := range formula.FunctionNames {
 		if !strings.Contains(doc, name) {
 			t.Errorf("docs/rules.md does not name %s", name)
 		}
@@ -108,7 +110,7 @@ func TestExamples_Load(t *testing.T) {
 // attributes and the manual know every function of formulas.
 func TestFunctionTable_HasEveryFunction(t *testing.T) {
 	t.Parallel()
-	for _, name := range functionNames {
+	for _, name := range formula.FunctionNames {
 		listed := slices.ContainsFunc(FunctionTable(GroupQueue), func(a Attribute) bool { return strings.HasPrefix(a.Name, name+"(") })
 		if !listed {
 			t.Errorf("FunctionTable does not have %s", name)

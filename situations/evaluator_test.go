@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/situations/internal/rule"
 )
 
 // bench is an evaluator with a store, for tests that look at what is recorded.
@@ -31,7 +32,7 @@ var benchStart = time.Unix(2_000_000_000, 0).UTC()
 func newEvaluatorBench(t testing.TB, rules string) *evaluatorBench {
 	b := &evaluatorBench{t: t, group: GroupQueue, rules: mustLoad(t, rules), store: map[Key][]byte{}, at: benchStart}
 	if len(b.rules.Situations) > 0 {
-		b.group = b.rules.Situations[0].Watch.group()
+		b.group = rule.WatchedGroup(&b.rules.Situations[0].Watch)
 	}
 	b.restart()
 	return b
@@ -106,7 +107,7 @@ func otherRows(g Group, letter rune) []Row {
 		if name == "TO.QM1" && letter == 'T' {
 			env.STATUS = "RETRYING"
 		}
-		rows = append(rows, Row{Queue: Item{g, name}.String(), Clusters: []string{"C1"}, Env: env})
+		rows = append(rows, Row{Queue: Item{Group: g, Name: name}.String(), Clusters: []string{"C1"}, Env: env})
 	}
 	return rows
 }
@@ -133,7 +134,7 @@ func groupRule(g Group, rules string) (string, string) {
 	case GroupQueue:
 		return rules, name
 	}
-	return strings.NewReplacer(append(pairs, "queue: DCQ1", watch)...).Replace(rules), Item{g, name}.String()
+	return strings.NewReplacer(append(pairs, "queue: DCQ1", watch)...).Replace(rules), Item{Group: g, Name: name}.String()
 }
 
 // evaluate runs a due tick a minute later and gives what it wants recorded.
@@ -267,7 +268,7 @@ func TestProperty_EditedNumbers_DoNotAct(t *testing.T) {
 			}
 			open := strings.HasSuffix(b.edges(), "open")
 			text, _ := groupRule(g, fmt.Sprintf(idleRule, rapid.IntRange(1, 3).Draw(rt, "for"), rapid.IntRange(1, 3).Draw(rt, "clear")))
-			b.rules = mustLoad(t, text+"    severity: "+rapid.SampledFrom(severities).Draw(rt, "severity")+"\n")
+			b.rules = mustLoad(t, text+"    severity: "+rapid.SampledFrom([]string{"fatal", "critical", "major", "minor", "warning", "harmless", "informational", "info"}).Draw(rt, "severity")+"\n")
 			b.evaluator.reload(b.rules, b.at)
 			n := len(b.sent)
 			if open && last == 'T' {
@@ -472,7 +473,7 @@ func TestEvaluator_ManyMissing_AreDoubtedOnce(t *testing.T) {
 		b.evaluator.apply(&out)
 	}
 	verdict := func(q string) string {
-		it := b.evaluator.findItem(Key{"idle", "QM2", q})
+		it := b.evaluator.findItem(Key{Situation: "idle", QMgr: "QM2", Queue: q})
 		if it == nil {
 			return "none"
 		}
@@ -545,7 +546,7 @@ func TestEvaluator_Verdicts(t *testing.T) {
 			b.at = b.at.Add(5 * time.Minute)
 			out = b.evaluate(c.obs(b.at))
 			b.evaluator.apply(&out)
-			if got := b.evaluator.findItem(Key{"idle", "QM2", "Q1"}).verdict.String(); got != c.want {
+			if got := b.evaluator.findItem(Key{Situation: "idle", QMgr: "QM2", Queue: "Q1"}).verdict.String(); got != c.want {
 				t.Errorf("verdict %s, want %s", got, c.want)
 			}
 		})
@@ -669,6 +670,44 @@ func TestRunner_Redo_OnlyForAvailabilityOfVersion2(t *testing.T) {
 		b.tick('T')
 		if accepted != want || strings.Contains(b.edges(), "repeat") != want {
 			t.Errorf("version %d: accepted %v, edges %q", version, accepted, b.edges())
+		}
+	}
+}
+
+// A channel that two complete samples do not have is gone; the queue manager
+// never is; and a group that was not sampled at all tells nothing.
+func TestEvaluator_GoneByGroup(t *testing.T) {
+	t.Parallel()
+	for _, g := range Groups() {
+		rules, name := groupRule(g, strings.Replace(idleRule, "%d samples", "1 sample", 2))
+		b := newEvaluatorBench(t, rules)
+		for _, letter := range "TTGG" {
+			b.tick(letter)
+		}
+		it := b.evaluator.findItem(Key{Situation: "idle", QMgr: "QM2", Queue: name})
+		if gone := it == nil; gone == (g == GroupQMgr) {
+			t.Errorf("%s: gone is %v", name, gone)
+		}
+		if g == GroupQMgr && it.verdict != Unknown {
+			t.Errorf("%s is %s", name, it.verdict)
+		}
+		if g != GroupChannel {
+			continue
+		}
+		b = newEvaluatorBench(t, rules)
+		b.tick('T')
+		for range 4 { // queues were sampled, channels were not
+			b.n++
+			b.at = benchStart.Add(time.Duration(b.n) * 5 * time.Minute)
+			out := b.evaluate(completeSample(b.at, queueRow("OTHER.A", 1)))
+			b.commit(&out)
+			b.evaluator.apply(&out)
+		}
+		if it := b.evaluator.findItem(Key{Situation: "idle", QMgr: "QM2", Queue: name}); it == nil || it.verdict != Unknown || it.unknownSamples < unknownSamplesToBlind {
+			t.Errorf("channels were not sampled: %+v", it)
+		}
+		if b.edges() != "idle open" {
+			t.Errorf("edges %s", b.edges())
 		}
 	}
 }

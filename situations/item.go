@@ -1,105 +1,122 @@
 package situations
 
 import (
-	"cmp"
-	"strings"
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
 )
 
-// Item is the name of a watched queue, channel or queue manager.
-type Item struct {
-	Group Group
-	Name  string
+// item is the pair of one situation and one queue, or other object, that it watches. A tick visits every
+// item, and most items are always false. So an item fits in one cache line, and the rare fields are behind
+// pointers.
+type item struct {
+	situation      *liveSituation
+	slot           *slot
+	state          *State       // nil for an item without history
+	history        *itemHistory // nil until ensureHistory is called
+	verdictSince   time.Time
+	verdict        Verdict
+	ended          bool  // to be removed after the current iteration over the slot
+	settled        bool  // during a replay: repeating the verdict changes nothing
+	absentSamples  uint8 // samples that lacked the queue, while state is nil
+	unknownSamples uint8 // consecutive scheduled samples without a verdict, up to unknownSamplesToBlind
+	// muted is set if the item opened during a window that suppresses alerts, and that window is still
+	// open. An alert that opened earlier is still sent, because it would otherwise look resolved.
+	muted bool
+	// reapply is set if the effect of the item's actions was undone, so they must run again while it is open.
+	reapply bool
 }
 
-// QueueItem returns the item for a queue.
-func QueueItem(name string) Item { return Item{GroupQueue, name} }
+// itemHistory has the fields that few items need.
+type itemHistory struct {
+	unknownSince  time.Time        // time of the first sample that item.unknownSamples counts
+	suppressed    Edge             // the edge that a maintenance window suppresses, reported once
+	flappingSince time.Time        // when the flapping began; zero if that was before a restart
+	series        []formula.Series // earlier samples, nil unless a formula uses them
+	tracker       *serviceTracker  // nil except for NAME.idle of an availability
+}
 
-// ChannelItem returns the item for a channel.
-func ChannelItem(name string) Item { return Item{GroupChannel, name} }
-
-// QMgrItem returns the item for a queue manager.
-func QMgrItem(name string) Item { return Item{GroupQMgr, name} }
-
-// ParseItem reads the text form of an item.
-func ParseItem(s string) Item {
-	if !strings.HasSuffix(s, ")") {
-		return Item{GroupQueue, s}
+// ensureHistory returns the history of the item, and creates it if there is none.
+func (it *item) ensureHistory() *itemHistory {
+	if it.history == nil {
+		it.history = &itemHistory{}
 	}
-	for _, g := range prefixedGroups {
-		if name, ok := strings.CutPrefix(s, g.info().prefix); ok {
-			return Item{g, name[:len(name)-1]}
+	return it.history
+}
+
+func (it *item) suppressedEdge() Edge {
+	if it.history == nil {
+		return ""
+	}
+	return it.history.suppressed
+}
+
+// updateHistory adds a sample to the series of an item, before its formulas are evaluated.
+func (t *tickRun) updateHistory(it *item) {
+	s := it.situation
+	if s.historyCallCount == 0 {
+		return
+	}
+	h := it.ensureHistory()
+	if h.series == nil {
+		h.series = make([]formula.Series, s.historyCallCount)
+	}
+	list := h.series
+	for _, f := range [2]*Formula{s.Formula, s.Recovery} {
+		if f != nil {
+			list = t.eval.UpdateHistory(f, list, t.at, s.tickInterval, s.due)
 		}
 	}
-	return Item{GroupQueue, s}
 }
 
-// prefixedGroups lists the groups whose items have a prefix in their text form.
-var prefixedGroups = AllGroups()[1:]
-
-// String returns the text form that keys, rows, operators' holds and rule tests use. A queue is its bare
-// name; other items use MQSC notation, such as CHANNEL(TO.QM1) and QMGR(QM2). Queue names cannot contain
-// parentheses, so the forms never collide.
-func (i Item) String() string {
-	if i.Group.index() == 0 {
-		return i.Name
+// historySeries returns the series of an item's formula and recovery, or nil.
+func (it *item) historySeries() (formulaSeries, recoverySeries []formula.Series) {
+	if it.history == nil || it.history.series == nil {
+		return nil, nil
 	}
-	return i.Group.info().prefix + i.Name + ")"
+	n := len(formula.InfoOf(it.situation.Formula).HistoryCalls)
+	return it.history.series[:n], it.history.series[n:]
 }
 
-// Queue returns the name of a queue, or "" for another item. It is the key "queue" in JSON output.
-func (i Item) Queue() string { return i.nameIfGroup(GroupQueue) }
+// sameHistoryCalls reports whether two versions of a situation have the same history functions, so that
+// the series stay valid.
+func sameHistoryCalls(a, b *Situation) bool {
+	return formula.SameHistoryCalls(a.Formula, b.Formula) && formula.SameHistoryCalls(a.Recovery, b.Recovery)
+}
 
-// Channel is the name of a channel, empty for another item.
-func (i Item) Channel() string { return i.nameIfGroup(GroupChannel) }
+// evaluate combines the formula and the recovery into one verdict.
+func (it *item) evaluate(e *formula.Evaluation, refs []Verdict) Verdict {
+	s := it.situation
+	formulaSeries, recoverySeries := it.historySeries()
+	if s.Recovery != nil && e.Lacks(formula.InfoOf(s.Recovery).RequiredAttrs) {
+		return Unknown // do not open an item that might never be able to clear
+	}
+	e.Inputs = formula.Inputs{History: formulaSeries, Situations: refs, HostValues: s.hostValues}
+	v := e.Eval(s.Formula)
+	if v == True && !s.readersExpected {
+		return Hold // an open item stays open, and a closed one does not open
+	}
+	if v != False || s.Recovery == nil {
+		return v
+	}
+	e.Inputs = s.recoveryInputs(recoverySeries, refs)
+	switch e.Eval(s.Recovery) {
+	case True:
+		return False
+	case False:
+		return Hold
+	case Unknown, Hold, Gone:
+	}
+	return Unknown
+}
 
-// Other returns the text form of the item, or "" for a queue, channel or queue manager. It is the
-// key "item" in JSON output.
-func (i Item) Other() string {
-	switch i.Group {
-	case GroupQueue, GroupChannel, GroupQMgr:
-		return ""
-	default:
-		return i.String()
+// recoveryInputs returns the inputs of the recovery formula. In refs and s.hostValues, its entries follow those of
+// the formula.
+func (s *liveSituation) recoveryInputs(history []formula.Series, refs []Verdict) formula.Inputs {
+	first := formula.InfoOf(s.Formula)
+	return formula.Inputs{
+		History:    history,
+		Situations: refs[min(len(first.Situations), len(refs)):],
+		HostValues: s.hostValues[min(len(first.HostRefs), len(s.hostValues)):],
 	}
 }
-
-func (i Item) nameIfGroup(g Group) string {
-	if i.Group == g {
-		return i.Name
-	}
-	return ""
-}
-
-// compare orders items: queues first, then the others by their text forms.
-func (i Item) compare(o Item) int {
-	return cmp.Or(i.Group.index()-o.Group.index(), strings.Compare(i.Name, o.Name))
-}
-
-// Item returns the item of the key.
-func (k Key) Item() Item { return ParseItem(k.Queue) }
-
-// Item returns the item of the row.
-func (r *Row) Item() Item { return ParseItem(r.Queue) }
-
-// Item is the text form of an item of the group.
-//
-// Deprecated: use Item.String.
-func (g Group) Item(name string) string { return Item{g, name}.String() }
-
-// GroupOf returns an item's group and its bare name.
-//
-// Deprecated: use ParseItem.
-func GroupOf(item string) (Group, string) {
-	i := ParseItem(item)
-	return i.Group, i.Name
-}
-
-// QueueOf is the queue of an item, empty for one of another group.
-//
-// Deprecated: use Item.Queue.
-func QueueOf(item string) string { return ParseItem(item).Queue() }
-
-// ChannelOf is the channel of an item, empty for one of another group.
-//
-// Deprecated: use Item.Channel.
-func ChannelOf(item string) string { return ParseItem(item).Channel() }

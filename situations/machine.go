@@ -3,13 +3,39 @@ package situations
 import (
 	"math/bits"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
 )
+
+// Phase is the state of an item: how far its condition is confirmed.
+type Phase uint8
+
+// The phases. An item counts as open in both Open and Recovering.
+const (
+	Inactive Phase = iota
+	Pending
+	Open
+	Recovering
+)
+
+// String returns the phase as status output shows it.
+func (p Phase) String() string {
+	switch p {
+	case Pending:
+		return "pending"
+	case Open:
+		return "open"
+	case Recovering:
+		return "recovering"
+	case Inactive:
+	}
+	return "inactive"
+}
 
 // Limits of the state machine, in samples.
 const (
 	absentSamplesToDrop   = 2 // samples without the queue until the item is dropped
 	unknownSamplesToBlind = 3 // unknown samples until the item is reported as blind (it cannot be monitored)
-	maxGapIntervals       = 3 // a confirmation starts again after more intervals than this without a good sample
 	flapWindow            = 21
 	flapStartChanges      = 6 // confirmed changes within the window that start flapping
 	flapEndChanges        = 2 // flapping ends when the window has no more changes than this
@@ -33,7 +59,7 @@ type machineInput struct {
 	// change) can cause an edge, but do not count toward a required number of samples.
 	scheduled bool
 	// samplesDue is the number of samples that were due since the last good one, including this one. It must
-	// be exact only up to maxGapIntervals+1.
+	// be exact only up to formula.MaxGapIntervals+1.
 	samplesDue int
 	// epoch is assigned to an item that starts a new history.
 	epoch int64
@@ -96,7 +122,7 @@ func (s *State) addElapsedTime(settings *machineSettings, in machineInput) {
 	if s.Phase != Pending && s.Phase != Recovering {
 		return
 	}
-	if in.samplesDue > maxGapIntervals {
+	if in.samplesDue > formula.MaxGapIntervals {
 		s.Count, s.Held, s.LastGood = 0, 0, in.at
 		return
 	}

@@ -4,6 +4,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
 )
 
 // minute is the interval of the machines under test.
@@ -38,7 +41,7 @@ func (w *machineWalk) sample(letter rune) stepResult {
 	ticks := 0
 	if !w.state.LastGood.IsZero() {
 		s := Schedule{Every: minute}
-		ticks = s.countDue(w.state.LastGood, w.at, time.Unix(1_000_000, 0), maxGapIntervals+1)
+		ticks = rule.CountDue(&s, w.state.LastGood, w.at, time.Unix(1_000_000, 0), formula.MaxGapIntervals+1)
 	}
 	var out stepResult
 	w.state, out = nextState(&w.l, w.state, machineInput{verdict: v, at: w.at, scheduled: scheduled, samplesDue: ticks, epoch: int64(w.now + 1)})
@@ -148,35 +151,79 @@ func TestMachine_Flapping_IsKeptOverSamplesAndEnds(t *testing.T) {
 	}
 }
 
-func TestState_Codec_KeepsEverything(t *testing.T) {
+// conditions runs a word of samples and gives its edges: O, C, R, x for removed,
+// E for a clear by until, s for a suppressed edge.
+func conditions(l machineSettings, word string, stopped, held func(i int) bool) string {
+	w := newWalk(l)
+	var out strings.Builder
+	for i, v := range word {
+		w.now++
+		w.at = time.Unix(1_000_000, 0).UTC().Add(time.Duration(w.now) * minute)
+		ticks := 0
+		if !w.state.LastGood.IsZero() {
+			ticks = rule.CountDue((&Schedule{Every: minute}), w.state.LastGood, w.at, time.Unix(1_000_000, 0), formula.MaxGapIntervals+1)
+		}
+		in := machineInput{verdict: verdictLetters[v], at: w.at, scheduled: true, samplesDue: ticks, epoch: int64(i + 1)}
+		in.endedByOther, in.inMaintenance = stopped != nil && stopped(i), held != nil && held(i)
+		var o stepResult
+		w.state, o = nextState(&w.l, w.state, in)
+		switch {
+		case o.endedByUntil:
+			out.WriteByte('E')
+		case o.suppressed != "":
+			out.WriteByte('s')
+		default:
+			out.WriteByte(edgeLetter(o))
+		}
+	}
+	return out.String()
+}
+
+func between(from, to int) func(int) bool { return func(i int) bool { return i >= from && i < to } }
+
+// TestMachine_Until: what until ended opens again only after it was false.
+func TestMachine_Until(t *testing.T) {
 	t.Parallel()
-	s := State{
-		Phase: Recovering, Count: 3, Held: 90 * time.Second, LastGood: time.Unix(5, 6).UTC(), Opened: time.Unix(1, 0).UTC(),
-		Acted: true, LastActed: time.Unix(2, 0).UTC(), Epoch: 7, Sequence: 8, Gone: 1, History: 5, Flapping: true, Disarmed: true,
-		Claim: "DCQ1", Fingerprint: 1 << 63, Cluster: "C1", Summary: "s", Description: "d",
-	}
-	b, err := s.encode()
-	if err != nil {
-		t.Fatal(err)
-	}
-	got, err := decodeState(b)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got != s {
-		t.Errorf("got %+v\nwant %+v", got, s)
-	}
-	again, err := got.encode()
-	if err != nil || string(again) != string(b) {
-		t.Errorf("encoding it again gives other bytes:\n%s\n%s (%v)", b, again, err)
+	for _, tc := range []struct {
+		name, word, want string
+		after            time.Duration
+		stopped          func(int) bool
+	}{
+		{"after", "TTTTTFT", "O..E..O", 3 * minute, nil},
+		{"after, counted over unknown samples, decided by a good one", "TUUUUTT", "O....E.", 3 * minute, nil},
+		{"after, in the hysteresis band", "THHHHHF", "O..E...", 3 * minute, nil},
+		{"another opens", "TTTTTFT", "O.E...O", 0, between(2, 4)},
+		{"another is open before", "TTTTT", "..O..", 0, between(0, 2)},
+		{"another opens with the false sample", "TTFTT", "O.CO.", 0, between(2, 3)},
+		{"gone ends it for good", "TTTTGGT", "O..E.xO", 3 * minute, nil},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			t.Parallel()
+			if got := conditions(machineSettings{maxOpenTime: tc.after}, tc.word, tc.stopped, nil); got != tc.want {
+				t.Errorf("%s: got %s, want %s", tc.word, got, tc.want)
+			}
+		})
 	}
 }
 
-func TestState_Decode_RefusesWhatNoMachineWrote(t *testing.T) {
+// TestMachine_Maintenance: in a window nothing fires, and after it at most one
+// edge, which is the difference.
+func TestMachine_Maintenance(t *testing.T) {
 	t.Parallel()
-	for _, bad := range []string{"", "{", "[]", "{}", `{"v":2}`, `{"v":1,"phase":9}`, `{"v":1,"count":-1}`, `{"v":1,"phase":"open"}`} {
-		if _, err := decodeState([]byte(bad)); err == nil {
-			t.Errorf("%q is read", bad)
+	for _, tc := range []struct{ word, want string }{
+		{"FTTTTTT", ".sssO.."}, // opens in it and stays
+		{"FTTFTTT", ".ss.O.."},
+		{"FTTFFFF", ".ss...."}, // over before it ends
+		{"FTTTUUT", ".sss..O"}, // the first good sample after it
+	} {
+		if got := conditions(machineSettings{}, tc.word, nil, between(1, 4)); got != tc.want {
+			t.Errorf("%s: got %s, want %s", tc.word, got, tc.want)
 		}
+	}
+	if got := conditions(machineSettings{}, "TFFFTF", nil, between(1, 3)); got != "OssCOC" {
+		t.Errorf("a clear in the window: %s", got)
+	}
+	if got := conditions(machineSettings{actAgain: ActAgain{EverySample: true}}, "TTTTT", nil, between(1, 3)); got != "OssRR" {
+		t.Errorf("repeats in the window: %s", got)
 	}
 }

@@ -9,3 +9,12 @@ func TestMain(m *testing.M) {
 	debug.SetGCPercent(400) // with little live memory, collecting takes a quarter of these tests' time
 	m.Run()
 }
+
+func mustLoad(tb testing.TB, text string) *RuleSet {
+	tb.Helper()
+	rs, ps := Load(File{Name: "rules.yaml", Data: []byte(text)})
+	if rs == nil {
+		tb.Fatalf("rules do not load:\n%s", FormatText(ps))
+	}
+	return rs
+}

@@ -11,35 +11,16 @@ import (
 // from those of situations.
 const sharedObserver = ":shared"
 
-// observer returns Intent.Observer for the situation's intents.
-func (s *Situation) observer() string {
+// observerOf returns Intent.Observer for the situation's intents.
+func observerOf(s *Situation) string {
 	if !s.Observe {
 		return ""
 	}
 	return cmp.Or(s.Availability, s.Claims(), sharedObserver)
 }
 
-// Acting returns the rules without those that only observe.
-func (rs *RuleSet) Acting() *RuleSet { return rs.subset(false) }
-
-// Observing returns only the rules that have `observe: true`.
-func (rs *RuleSet) Observing() *RuleSet { return rs.subset(true) }
-
-func (rs *RuleSet) subset(observe bool) *RuleSet {
-	out := *rs
-	out.Situations = slices.DeleteFunc(slices.Clone(rs.Situations), func(s *Situation) bool { return s.Observe != observe })
-	return &out
-}
-
-// isSurvey reports whether the situation observes every item of its group. It is normal for such a rule to find
-// none.
-func (s *Situation) isSurvey() bool {
-	names := s.Watch.names()
-	return s.Observe && (names.all || slices.Contains(names.patterns, "*"))
-}
-
 // isSilent reports whether the daemon must not alert about the situation's items.
-func (s *Situation) isSilent() bool { return s.Observe && s.Alert == nil }
+func (s *liveSituation) isSilent() bool { return s.Observe && s.Alert == nil }
 
 // endIfModeChanged drops the state of an item whose rule has changed from acting to observing or back, and
 // reports whether it did. The item then starts again. If the rule was acting, its item ends as if it had cleared.

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/rule"
 )
 
 // SampleKind selects the situations that a sample is evaluated for.
@@ -28,7 +30,7 @@ type Decision struct {
 }
 
 // newDecision returns a decision of the situation.
-func (s *Situation) newDecision(k Key, edge Edge, actions []Action, suppressed bool) Decision {
+func (s *liveSituation) newDecision(k Key, edge Edge, actions []Action, suppressed bool) Decision {
 	d := Decision{Key: k, Edge: edge, Held: suppressed, Observe: s.Observe}
 	for i := range actions {
 		d.Actions = append(d.Actions, actions[i].String())
@@ -109,7 +111,7 @@ func (r *Replay) Step(s *Sampled) ([]Decision, error) {
 		kind = ExtraSample // a runner also starts with an extra sample
 	case s.Every != r.every:
 		r.every = s.Every
-		r.evaluator.reload(r.rules.withMinInterval(s.Every, s.Anchor), s.Now)
+		r.evaluator.reload(withMinInterval(r.rules, s.Every, s.Anchor), s.Now)
 	}
 	ev := r.evaluator
 	if kind == DueSample {
@@ -139,13 +141,13 @@ func (r *Replay) Step(s *Sampled) ([]Decision, error) {
 func (r *Replay) initEvaluator(s *Sampled) error {
 	if r.evaluator == nil && s.Memory != nil {
 		for _, record := range s.Memory() {
-			if found, _ := r.rules.Known(record.Key.Situation); len(found) > 0 && found[0].isIdleSituation() {
-				r.states[record.Key] = withObserver(record.Data, found[0].observer())
+			if found, _ := r.rules.Known(record.Key.Situation); len(found) > 0 && rule.IsIdle(found[0]) {
+				r.states[record.Key] = withObserver(record.Data, observerOf(found[0]))
 			}
 		}
 	}
 	r.anchor, r.every = s.Anchor, s.Every
-	r.evaluator = newEvaluator(r.qmgr, r.rules.withMinInterval(s.Every, s.Anchor), s.Anchor)
+	r.evaluator = newEvaluator(r.qmgr, withMinInterval(r.rules, s.Every, s.Anchor), s.Anchor)
 	records := make([]ItemRecord, 0, len(r.states))
 	for k, data := range r.states {
 		records = append(records, ItemRecord{Key: k, Data: data})
@@ -167,7 +169,7 @@ func (r *Replay) initEvaluator(s *Sampled) error {
 // time, earlier samples, other items, the host or probes.
 func (s *liveSituation) dependsOnlyOnRow() bool {
 	return !s.checksService() && s.historyCallCount == 0 && len(s.usedHostRefs) == 0 && len(s.refs) == 0 && !s.isReferenced && !s.endsAnother && s.endedBy == nil && s.Until.After == 0 &&
-		s.ActAgain == (ActAgain{}) && len(s.Maintenance) == 0 && len(s.Served.ranges) == 0 && !s.FirstItem && len(s.Expect) == 0
+		s.ActAgain == (ActAgain{}) && len(s.Maintenance) == 0 && rule.AlwaysServed(&s.Served) && !s.FirstItem && len(s.Expect) == 0
 }
 
 // dependsOnlyOnRow reports whether the item's verdict and state currently depend only on its row. After a recent
@@ -211,23 +213,16 @@ func (ev *evaluator) slotsMatchRows(rows []Row) bool {
 
 func sameSlice(a, b []Row) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
 
-// markActive marks the situations that a sample is evaluated for. Those that are due are already marked.
-func (ev *evaluator) markActive(kind SampleKind) {
-	for _, s := range ev.live {
-		if kind != DueSample {
-			s.due = false
+// withMinInterval returns a copy of the rules in which no interval, as of start, is shorter than minInterval.
+// Tests and replays have only one sample in that time.
+func withMinInterval(rs *RuleSet, minInterval time.Duration, start time.Time) *RuleSet {
+	out := &RuleSet{Files: rs.Files, Revision: rs.Revision, Probes: rs.Probes}
+	for _, s := range rs.Situations {
+		c := *s
+		if s.Schedule.Interval(start) < minInterval {
+			c.Schedule = Schedule{Every: minInterval}
 		}
-		s.extra = kind == ExtraSample || kind == ChangeSample && s.Schedule.OnChange
+		out.Situations = append(out.Situations, &c)
 	}
-}
-
-// shortestInterval is the shortest interval of the situations in force, 0 without any.
-func (ev *evaluator) shortestInterval() time.Duration {
-	shortest := time.Duration(0)
-	for _, s := range ev.live {
-		if every := s.Schedule.Interval(ev.anchor); shortest == 0 || every < shortest {
-			shortest = every
-		}
-	}
-	return shortest
+	return out
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations/internal/rule"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -102,7 +103,7 @@ func (e testExplainer) explainItem(ev *evaluator, it *item) []string {
 	s, x := it.situation, ev.explain(it, e.now)
 	out := e.explainState(it, &x)
 	if !s.evaluatedNow() && !x.Next.IsZero() {
-		out = append(out, fmt.Sprintf("not evaluated at this time; it samples %s, next at %s", s.Schedule.describeInterval(), e.elapsed(x.Next)))
+		out = append(out, fmt.Sprintf("not evaluated at this time; it samples %s, next at %s", rule.DescribeInterval(&s.Schedule), e.elapsed(x.Next)))
 	}
 	if row := ev.lastRow(it.slot); row != nil && x.Result == Unknown && !s.checksService() {
 		out = append(out, "the formula is unknown"+describeUnknown(it.values(row)))

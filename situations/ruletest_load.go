@@ -14,6 +14,9 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/internal/util/redact"
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/internal/rulefile"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -124,7 +127,7 @@ func (l *testLoader) readRuleFiles(top yamlfile.Entries) {
 			continue
 		}
 		files = append(files, File{Name: full, Data: data})
-		if size += len(data); size > maxRuleBytes {
+		if size += len(data); size > rulefile.MaxTotalBytes {
 			break // LoadWith reports it
 		}
 	}
@@ -243,7 +246,7 @@ func (l *testLoader) isWatched(queue string) bool {
 	return slices.ContainsFunc(l.rules.Situations, func(s *Situation) bool {
 		// A rule that suspends the queue manager or changes a channel affects the queue without watching it.
 		affected := item.Group == GroupQueue && s.TakesAway(&Row{Queue: queue, Clusters: []string{""}})
-		return affected || s.Watch.group() == item.Group && s.Watch.names().Match(item.Name)
+		return affected || rule.WatchedGroup(&s.Watch) == item.Group && rule.WatchedNames(&s.Watch).Match(item.Name)
 	})
 }
 
@@ -252,14 +255,14 @@ func (l *testLoader) isWatched(queue string) bool {
 func parseTestItemName(s string) (qmgr, item string, ok bool) {
 	qmgr, item, ok = strings.Cut(s, "/")
 	if !ok {
-		item = Item{GroupQMgr, qmgr}.String()
+		item = Item{Group: GroupQMgr, Name: qmgr}.String()
 	}
 	parsed := ParseItem(item)
-	validName := mqName.MatchString(parsed.Name)
+	validName := formula.IsMQName(parsed.Name)
 	if parsed.Other() != "" {
-		validName = nonMQName().MatchString(parsed.Name)
+		validName = formula.IsNonMQName(parsed.Name)
 	}
-	ok = mqName.MatchString(qmgr) && validName && (parsed.Group != GroupQMgr || parsed.Name == qmgr)
+	ok = formula.IsMQName(qmgr) && validName && (parsed.Group != GroupQMgr || parsed.Name == qmgr)
 	return qmgr, item, ok
 }
 
@@ -267,13 +270,13 @@ func parseTestItemName(s string) (qmgr, item string, ok bool) {
 const applTag = "APPLTAG"
 
 // readSeries reads the values of one attribute.
-func (l *testLoader) readSeries(table *attributeTable, name, value *yaml.Node) []string {
-	a := table.lookup(name.Value)
+func (l *testLoader) readSeries(table *formula.Table, name, value *yaml.Node) []string {
+	a := table.Lookup(name.Value)
 	if parseHostRef(name.Value) != nil {
-		a = &Attribute{Name: name.Value, Type: typeNumber}
+		a = &Attribute{Name: name.Value, Type: formula.TypeNumber}
 	}
-	if a == nil && (name.Value != applTag || table != queueTable) {
-		message, help := table.unknownNameError(strings.ToUpper(name.Value), name.Value)
+	if a == nil && (name.Value != applTag || table != formula.QueueTable) {
+		message, help := table.UnknownNameError(strings.ToUpper(name.Value), name.Value)
 		l.Fail(l.At(name), "unknown-attribute", help, "%s", message)
 		return nil
 	}
@@ -291,11 +294,11 @@ func (l *testLoader) readSeries(table *attributeTable, name, value *yaml.Node) [
 			continue
 		}
 		number, err := strconv.Atoi(s)
-		if a.Name == "READY_ELSEWHERE" && number > maxAvailable {
-			l.Fail(l.At(value), "series", "", "a test has at most %d other instances", maxAvailable)
+		if a.Name == "READY_ELSEWHERE" && number > rulefile.MaxAvailable {
+			l.Fail(l.At(value), "series", "", "a test has at most %d other instances", rulefile.MaxAvailable)
 			return nil
 		}
-		if a.Type == typeNumber && err != nil {
+		if a.Type == formula.TypeNumber && err != nil {
 			l.Fail(l.At(value), "series", "a series has numbers, _ for no answer, ? for no value, - for no queue, and 1x6 for six times 1", "%s is not a number", s)
 			return nil
 		}
@@ -405,7 +408,7 @@ func (l *testLoader) readExpectedActions(entries yamlfile.Entries, key string) *
 		if len(words) < 2 || words[0] != string(VerbExec) || !strings.Contains(words[1], "/") || path.IsAbs(words[1]) {
 			continue
 		}
-		words[1] = resolveProgram(path.Dir(l.Name), words[1])
+		words[1] = rulefile.ResolveProgram(path.Dir(l.Name), words[1])
 		runsProgram := func(a Action) bool { return a.Verb == VerbExec && a.Args[0] == words[1] }
 		for _, s := range l.rules.Situations {
 			if slices.ContainsFunc(s.Actions, runsProgram) || slices.ContainsFunc(s.OnClear, runsProgram) {
@@ -501,4 +504,65 @@ func (l *testLoader) readExpectedAlerts(n *yaml.Node) *[]map[string]string {
 		out = append(out, labels)
 	}
 	return &out
+}
+
+// tableOf returns the attributes of an item of a test.
+func (l *testLoader) tableOf(item Item) *formula.Table {
+	if l.rules != nil && item.Group == GroupProbe {
+		name, _ := formula.SplitProbeItem(item)
+		if p := rule.FindProbe(l.rules, name); p != nil {
+			return rule.ItemTable(p)
+		}
+	}
+	return formula.TableOf(item.Group)
+}
+
+// readExpectedService reads the keys state and on_trial of an expectation.
+func (l *testLoader) readExpectedService(x *expectation, entries yamlfile.Entries) {
+	state, onTrial := entries.Get("state"), entries.Get("on_trial")
+	if state != nil {
+		x.state = ServiceState(l.OneOf(state, "state", []string{string(StateUnserved), string(StateBehind), string(StateBusy), string(StateKeepsUp)}))
+	}
+	if onTrial != nil {
+		x.onTrial = new(l.Boolean(onTrial, "on_trial"))
+	}
+	if x.item == "" && (state != nil || onTrial != nil) {
+		l.Fail(x.position, "missing", "write: item: QM2/DCQ1", "state and on_trial need an item")
+	}
+}
+
+// readStartTime reads the key start. A time without an offset is in the zone of the first rule file.
+func (l *testLoader) readStartTime(n *yaml.Node) time.Time {
+	const help = "write: start: 2025-03-03T09:00:00Z"
+	text, ok := l.Scalar(n, "start", help)
+	if !ok {
+		return testStart
+	}
+	zone := time.UTC
+	if l.rules != nil && rule.Zone(l.rules) != nil {
+		zone = rule.Zone(l.rules)
+	}
+	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05", "2006-01-02T15:04", time.DateTime, "2006-01-02 15:04", time.DateOnly} {
+		if at, err := time.ParseInLocation(layout, text, zone); err == nil && at.Year() > 1970 && at.Year() < 2200 {
+			return at
+		}
+	}
+	l.Fail(l.At(n), "time", help, "start is a date and a time between the years 1971 and 2199, not %s", text)
+	return testStart
+}
+
+// ruleIntervals returns the sample intervals of the situations from version 2 rule files, shortest first. A
+// test samples at these intervals, as the daemon does.
+func (l *testLoader) ruleIntervals(start time.Time) []time.Duration {
+	if l.rules == nil {
+		return nil
+	}
+	var intervals []time.Duration
+	for _, s := range l.rules.Situations {
+		if s.Enabled && s.Version >= 2 {
+			intervals = append(intervals, s.Schedule.Interval(start))
+		}
+	}
+	slices.Sort(intervals)
+	return slices.Compact(intervals)
 }

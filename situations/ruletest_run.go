@@ -1,14 +1,10 @@
 package situations
 
 import (
-	"errors"
-	"fmt"
-	"maps"
-	"reflect"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/rule"
 )
 
 // testCluster is the simulated cluster of one rule test.
@@ -106,7 +102,7 @@ func playTest(l *testLoader, t *ruleTest, visit func(*testCluster)) {
 }
 
 func newTestCluster(l *testLoader, t *ruleTest) *testCluster {
-	w := &testCluster{test: t, rules: l.rules.withMinInterval(t.columnInterval, t.start), now: t.start}
+	w := &testCluster{test: t, rules: withMinInterval(l.rules, t.columnInterval, t.start), now: t.start}
 	for i, s := range l.rules.Situations {
 		if s.Version >= 2 {
 			w.rules.Situations[i] = s // keeps its own interval
@@ -128,20 +124,6 @@ func newTestCluster(l *testLoader, t *ruleTest) *testCluster {
 	return w
 }
 
-// withMinInterval returns a copy of the rules in which no interval, as of start, is shorter than minInterval.
-// Tests and replays have only one sample in that time.
-func (rs *RuleSet) withMinInterval(minInterval time.Duration, start time.Time) *RuleSet {
-	out := &RuleSet{Files: rs.Files, Revision: rs.Revision, Probes: rs.Probes}
-	for _, s := range rs.Situations {
-		c := *s
-		if s.Schedule.Interval(start) < minInterval {
-			c.Schedule = Schedule{Every: minInterval}
-		}
-		out.Situations = append(out.Situations, &c)
-	}
-	return out
-}
-
 // clusterOf returns the cluster of a test item. The default is the cluster that the rules watch.
 func (w *testCluster) clusterOf(it *testItem) string {
 	if s := it.series["CLUSTER"]; len(s) > 0 {
@@ -149,8 +131,8 @@ func (w *testCluster) clusterOf(it *testItem) string {
 	}
 	item := ParseItem(it.queue)
 	for _, s := range w.rules.Situations {
-		if s.Watch.group() == item.Group && s.Watch.names().Match(item.Name) && len(s.Watch.Cluster.exact) > 0 {
-			return s.Watch.Cluster.exact[0]
+		if rule.WatchedGroup(&s.Watch) == item.Group && rule.WatchedNames(&s.Watch).Match(item.Name) && len(rule.ExactNames(&s.Watch.Cluster)) > 0 {
+			return rule.ExactNames(&s.Watch.Cluster)[0]
 		}
 	}
 	return ""
@@ -239,307 +221,41 @@ func (w *testCluster) findQueue(qmgr, queue string) *testQueue {
 	return nil
 }
 
-// observe builds the sample that a queue manager would give now.
-func (w *testCluster) observe(qmgr string) *Observation {
-	obs := &Observation{QMgr: qmgr, QMID: qmgr, At: w.now, Started: w.test.start, Connected: w.test.start, Complete: true, Repository: true}
-	for _, q := range w.queues {
-		if q.qmgr != qmgr {
-			continue
-		}
-		for _, s := range q.series {
-			if s[w.column] == noAnswer {
-				obs.Err, obs.Rows = errors.New("the queue manager did not answer"), nil
-				return obs
-			}
-		}
-		switch {
-		case w.isAbsent(q):
-		case q.item.Group == GroupQueue:
-			obs.Rows = append(obs.Rows, w.queueRow(q))
-		default:
-			obs.Others = append(obs.Others, w.nonQueueRow(q))
-		}
-	}
-	w.addDefaultObjects(obs, qmgr)
-	obs.Around = w.surroundings(qmgr)
-	return obs
+// testStart is the default start of a test, a Saturday at midnight.
+var testStart = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+
+const (
+	// defaultTestSample is the default time between two columns (two values of a series) when all rule files
+	// have version 1.
+	defaultTestSample = time.Minute
+	// maxTestSamples bounds the samples that one situation takes in one test.
+	maxTestSamples = 100_000
+)
+
+// hasSampleAt reports whether the test takes a sample at this time since its start.
+func (t *ruleTest) hasSampleAt(elapsed time.Duration) bool {
+	return elapsed%t.columnInterval == 0 || slices.ContainsFunc(t.intervals, func(every time.Duration) bool { return every < t.columnInterval && elapsed%every == 0 })
 }
 
-// isAbsent reports whether the queue is absent in this column.
-func (w *testCluster) isAbsent(q *testQueue) bool {
-	for _, s := range q.series {
-		if s[w.column] == noQueue {
-			return true
+// advanceClock goes to the next sample: the next column, or an earlier time at which one of ruleTest.intervals is
+// due. It returns false at the end of the test.
+func (w *testCluster) advanceClock() bool {
+	t := w.test
+	next := t.start.Add(time.Duration(w.column+1) * t.columnInterval)
+	for _, every := range t.intervals {
+		if due := t.start.Add((w.now.Sub(t.start)/every + 1) * every); every < t.columnInterval && due.Before(next) {
+			next = due
 		}
 	}
-	return false
+	w.now, w.column = next, int(next.Sub(t.start)/t.columnInterval)
+	return w.column < t.columns
 }
 
-// queueRow returns the row of a queue. Attributes that the test does not set have MQ's defaults.
-func (w *testCluster) queueRow(q *testQueue) Row {
-	a := Attributes{
-		QUEUE: q.queue, QMGR: q.qmgr, CLUSTER: q.cluster, TYPE: "QLOCAL",
-		MAXDEPTH: 5000, MAXMSGL: 4194304, QDEPTHHI: 80, QDEPTHLO: 20,
-		PUT: q.current["PUT"], GET: "ENABLED", TRIGGER: "NO", SHARE: "YES", CLWLUSEQ: q.current[attrUseQ], DEFBIND: "NOTFIXED",
-		DEFPSIST: "NO", USAGE: "NORMAL", DEFTYPE: "PREDEFINED", MONQ: "QMGR",
-		CLWLRANK: intOrZero(q.current["CLWLRANK"]), CLWLPRTY: intOrZero(q.current["CLWLPRTY"]),
-	}
-	row := Row{Queue: q.queue, Base: q.queue, Type: "QLOCAL", InstancesKnown: true, Moved: q.movedAt}
-	if q.cluster != "" {
-		row.Clusters = []string{q.cluster}
-	}
-	w.fillRow(q, &row, reflect.ValueOf(&a).Elem())
-	tag := ""
-	if s := q.series[applTag]; len(s) > 0 {
-		tag = s[w.column]
-	}
-	for range min(a.IPPROCS, 1000) {
-		row.Readers = append(row.Readers, Reader{ApplTag: tag})
-	}
-	row.Env = a
-	w.addInstances(q, &row)
-	return row
-}
-
-// fillRow copies the values of the current column into the row. It skips attributes that are
-// counted from other instances.
-func (w *testCluster) fillRow(q *testQueue, row *Row, v reflect.Value) {
-	table := tableOf(q.item.Group)
-	for i := range table.list {
-		attr := &table.list[i]
-		s, given := q.series[attr.Name]
-		switch {
-		case !given && (attr.Monitoring || attr.Name == "LSTMSGAGE"):
-			row.Missing = append(row.Missing, attr.Name)
-		case !given || slices.Contains(q.trackedAttributes(), attr.Name) && s[w.column] != noValue || q.item.Group == GroupQueue && attr.Unit == "instances":
-		case s[w.column] == noValue:
-			row.Missing = append(row.Missing, attr.Name)
-		case attr.Type == typeText:
-			v.FieldByName(attr.Name).SetString(s[w.column])
-		default:
-			v.FieldByName(attr.Name).SetInt(int64(intOrZero(s[w.column])))
-		}
-	}
-}
-
-// intOrZero parses a number that was validated when the test was loaded.
-func intOrZero(s string) int {
-	n, err := strconv.Atoi(s)
-	if err != nil {
-		return 0
-	}
-	return n
-}
-
-// addInstances fills in the row's instances: the test's queues of the same name, and extra ones for
-// counts that the test sets directly.
-func (w *testCluster) addInstances(q *testQueue, row *Row) {
-	for _, other := range w.queues {
-		if other.queue != q.queue || w.isAbsent(other) {
-			continue
-		}
-		in := Instance{
-			QMgr: other.qmgr, QMID: other.qmgr, Cluster: other.cluster, Local: other == q, DefBind: "NOTFIXED",
-			Put: other.current["PUT"] == "ENABLED", ClwlRank: intOrZero(other.current["CLWLRANK"]), ClwlPrty: intOrZero(other.current["CLWLPRTY"]),
-			Reachable: true, ReadersKnown: true,
-		}
-		if s := other.series["IPPROCS"]; len(s) > 0 {
-			in.Readers, in.ReadersKnown = intOrZero(s[w.column]), s[w.column] != noAnswer && s[w.column] != noValue
-		}
-		if i := slices.IndexFunc(w.daemons, func(d *testDaemon) bool { return d.qmgr == other.qmgr }); other != q && in.ReadersKnown {
-			in.Peer = PeerReport{ServiceReport: w.daemons[i].evaluator.service(other.queue), Known: true}
-		}
-		row.Instances = append(row.Instances, in)
-	}
-	ready, given := q.series["READY_ELSEWHERE"]
-	if given {
-		row.Instances = slices.DeleteFunc(row.Instances, func(i Instance) bool { return !i.Local })
-		row.InstancesKnown = ready[w.column] != noValue
-		for i := range intOrZero(ready[w.column]) {
-			row.Instances = append(row.Instances, Instance{
-				QMgr: fmt.Sprintf("OTHER%d", i+1), Put: true, Reachable: true, ClwlRank: 9, ClwlPrty: 9, ReadersKnown: true,
-				Peer: PeerReport{ServiceReport: ServiceReport{Service: ServiceServed}, Known: true},
-			})
-		}
-	}
-	if readers, given := q.series["READERS_ELSEWHERE"]; given {
-		for i := range row.Instances {
-			row.Instances[i].Readers = 0
-		}
-		row.Instances = append(row.Instances, Instance{QMgr: "OTHER", Readers: intOrZero(readers[w.column]), ReadersKnown: readers[w.column] != noValue})
-	}
-}
-
-// checkExpectation returns a message for each key of an expectation that is not met now.
-func (w *testCluster) checkExpectation(x *expectation) []string {
-	var out []string
-	mismatch := func(key string, want, got []string) {
-		out = append(out, fmt.Sprintf("%s: want [%s], got [%s]", key, strings.Join(want, ", "), strings.Join(got, ", ")))
-	}
-	if x.active != nil {
-		if got := w.openSituations(x.item); !sameSet(*x.active, got) {
-			mismatch("active", *x.active, got)
-		}
-	}
-	if x.actions != nil {
-		if got := w.actionOutcomes(x.item, (*ActionOutcome).happened); !slices.Equal(*x.actions, outcomeTexts(got)) {
-			mismatch("actions", *x.actions, outcomeTexts(got))
-		}
-	}
-	if x.would != nil {
-		if got := w.actionOutcomes(x.item, (*ActionOutcome).simulated); !slices.Equal(*x.would, outcomeTexts(got)) {
-			mismatch("would", *x.would, outcomeTexts(got))
-		}
-	}
-	if x.skipped != nil {
-		got := w.actionOutcomes(x.item, (*ActionOutcome).skipped)
-		if !skippedMatch(*x.skipped, got) {
-			mismatch("skipped", *x.skipped, withReasons(got))
-		}
-	}
-	if x.alerts != nil {
-		if got := w.alerts(x.item); !alertsMatch(*x.alerts, got, x.item != "") {
-			mismatch("alerts", labelTexts(*x.alerts), labelTexts(got))
-		}
-	}
-	if x.stale != nil {
-		if got := w.isStale(x.item); got != *x.stale {
-			mismatch("stale", []string{strconv.FormatBool(*x.stale)}, []string{strconv.FormatBool(got)})
-		}
-	}
-	return append(out, w.checkService(x)...)
-}
-
-func (w *testCluster) forEachItem(item string, fn func(d *testDaemon, it *item)) {
-	for _, d := range w.daemons {
-		for _, sl := range d.evaluator.slots {
-			if item != "" && item != d.qmgr+"/"+sl.queue {
-				continue
-			}
-			for _, it := range sl.items {
-				if it != nil {
-					fn(d, it)
-				}
-			}
-		}
-	}
-}
-
-func (w *testCluster) openSituations(name string) []string {
-	out := []string{}
-	w.forEachItem(name, func(_ *testDaemon, it *item) {
-		if it.state != nil && it.state.isOpen() {
-			out = append(out, it.situation.Name)
-		}
-	})
-	return out
-}
-
-func (w *testCluster) isStale(name string) bool {
-	known, hasItem := false, false
-	w.forEachItem(name, func(_ *testDaemon, it *item) {
-		hasItem = true
-		known = known || it.verdict != Unknown
-	})
-	return hasItem && !known
-}
-
-func (w *testCluster) actionOutcomes(name string, keep func(*ActionOutcome) bool) []ActionOutcome {
-	var out []ActionOutcome
-	for _, d := range w.daemons {
-		for i := range d.outcomes {
-			if o := &d.outcomes[i]; keep(o) && (name == "" || name == o.Key.QMgr+"/"+o.Key.Queue) {
-				out = append(out, *o)
-			}
-		}
-	}
-	return out
-}
-
-func outcomeTexts(list []ActionOutcome) []string {
-	out := make([]string, len(list))
-	for i := range list {
-		out[i] = list[i].String()
-	}
-	return out
-}
-
-func withReasons(list []ActionOutcome) []string {
-	out := outcomeTexts(list)
-	for i := range list {
-		if list[i].Reason != "" {
-			out[i] += " (" + list[i].Reason + ")"
-		}
-	}
-	return out
-}
-
-func sameSet(want, got []string) bool {
-	return slices.Equal(slices.Sorted(slices.Values(want)), slices.Sorted(slices.Values(got)))
-}
-
-// singular updates a reason that a test file has copied from an earlier release.
-var singular = strings.NewReplacer("(1 other instances ", "(1 other instance ")
-
-// skippedMatch reports whether the skipped actions match the expected ones. The reason in parentheses is
-// optional.
-func skippedMatch(want []string, got []ActionOutcome) bool {
-	if len(want) != len(got) {
-		return false
-	}
-	plain, full := outcomeTexts(got), withReasons(got)
-	for i := range want {
-		if want[i] != plain[i] && singular.Replace(want[i]) != full[i] {
-			return false
-		}
-	}
-	return true
-}
-
-func (w *testCluster) alerts(name string) []map[string]string {
-	out := []map[string]string{}
-	for _, d := range w.daemons {
-		for _, a := range d.evaluator.alerts() {
-			if name == "" || name == a.Key.QMgr+"/"+a.Key.Queue {
-				out = append(out, a.Labels)
-			}
-		}
-	}
-	return out
-}
-
-// alertsMatch reports whether every expected alert is open. Further alerts are a mismatch if none is
-// expected, or if the expectation names an item.
-func alertsMatch(want, got []map[string]string, exact bool) bool {
-	if (len(want) == 0 || exact) && len(got) != len(want) {
-		return false
-	}
-	used := make([]bool, len(got))
-	for _, labels := range want {
-		i := slices.IndexFunc(got, func(g map[string]string) bool {
-			for k, v := range labels {
-				if g[k] != v {
-					return false
-				}
-			}
-			return true
-		})
-		if i < 0 || used[i] && exact {
-			return false
-		}
-		used[i] = true
-	}
-	return true
-}
-
-func labelTexts(list []map[string]string) []string {
-	out := make([]string, len(list))
-	for i, labels := range list {
-		parts := make([]string, 0, len(labels))
-		for _, k := range slices.Sorted(maps.Keys(labels)) {
-			parts = append(parts, k+": "+labels[k])
-		}
-		out[i] = "{" + strings.Join(parts, ", ") + "}"
-	}
-	return out
+// withActorTime returns a copy of a sample, with its times shifted as if the test had started at testStart. A
+// test may start at any date, but the Actor must only get times in the past. It treats a time in the future
+// as one that came from the real clock.
+func (w *testCluster) withActorTime(obs *Observation) *Observation {
+	shifted := *obs
+	shifted.At, shifted.Started, shifted.Connected = testStart.Add(w.now.Sub(w.test.start)), testStart, testStart
+	return &shifted
 }

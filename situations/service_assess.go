@@ -2,7 +2,13 @@ package situations
 
 import (
 	"cmp"
+	"fmt"
 	"time"
+
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 // storedFindings are findings that later samples cannot reproduce, because a lowered instance gets no
@@ -68,7 +74,7 @@ func assess(previous *assessment, current *queueReading, maxWait time.Duration) 
 		a.samplesUntilSteady = steadySamples
 	}
 	a.measureWait(before, sawGet, maxWait)
-	a.followVisits(previous, sawGet, cmp.Or(maxWait, defaultMaxWait))
+	a.followVisits(previous, sawGet, cmp.Or(maxWait, rule.DefaultMaxWait))
 	a.detectStall(previous, sawGet, maxWait)
 	a.reason = a.findReason(sawGet, maxWait)
 	a.state = a.reason.state()
@@ -197,7 +203,7 @@ func (a *assessment) hasJustStalled(maxWait time.Duration) bool {
 // service returns the state in the words of earlier releases.
 func (a *assessment) service() Service {
 	switch {
-	case a.state.isServed():
+	case formula.IsServed(a.state):
 		return ServiceServed
 	case a.old:
 		return ServiceBehind
@@ -210,4 +216,159 @@ func (a *assessment) service() Service {
 // may miss these gaps.
 func (a *assessment) needsFasterSampling(maxWait time.Duration) bool {
 	return a.old && a.samplesUntilSteady > 0 && a.wait < maxWait
+}
+
+// periodSteps is the number of steps in max_wait to which a period is rounded up. That leaves the reader some
+// slack, and keeps the stored state from changing at each visit.
+const periodSteps = 12
+
+// followVisits detects a reader that comes and goes, and measures how long it stays away.
+func (a *assessment) followVisits(previous *assessment, sawGet bool, maxWait time.Duration) {
+	current, before := &a.latest, &previous.latest
+	first, sign := before.at.IsZero(), current.at // sign is the first sign of a reader in this reading
+	gotSince := (sawGet || first) && current.sinceGet >= 0
+	if gotSince {
+		sign = current.lastGetAt()
+	}
+	stay := current.at.Sub(a.cameAt)
+	switch {
+	case !current.monitored, current.triggered:
+		a.Polling, a.Brief, a.Period = false, false, 0
+	case first:
+		a.cameAt = current.at
+	case before.readers == 0 && (current.readers > 0 || gotSince):
+		a.learnPeriod(sign.Sub(a.seenAt), previous.wait, maxWait)
+		a.Polling, a.cameAt, a.sawArrival = a.Polling || current.readers == 0, current.at, true
+	case before.readers == 0:
+	case current.readers == 0 && stay < maxWait:
+		worked := current.lastGetAt().After(a.cameAt.Add(-maxWait / rule.SamplesPerWait))
+		a.Polling = a.Polling || worked && a.Period > 0 && a.Period <= maxWait
+		a.Brief = worked || a.sawArrival
+	case stay >= maxWait && !a.Polling, a.samplesUntilSteady == 0 && before.depth+current.depth == 0: // a poll lasts only while there is work
+		a.Polling, a.Brief, a.Period = false, false, 0
+	}
+	a.polls = a.Polling && (current.readers == 0 || current.at.Sub(a.cameAt) < maxWait)
+	if current.readers > 0 {
+		a.seenAt = current.at
+	} else if gotSince {
+		a.seenAt = sign
+	}
+}
+
+// learnPeriod takes the time between two signs of the reader, and how long messages have waited meanwhile. Visits to
+// an empty queue leave no sign, so a longer time counts only if messages have waited. A shorter one may follow a
+// long visit, so the period shrinks slowly.
+func (a *assessment) learnPeriod(away, waited, maxWait time.Duration) {
+	step, known := maxWait/periodSteps, cmp.Or(a.Period, maxWait)
+	away = min(away, 2*max(known, maxWait))
+	switch period := (away + ageRounding + step - 1).Truncate(step); {
+	case period > known && waited < away/2 && !a.Stalled:
+	case a.Period > maxWait:
+		a.Period = period
+	default:
+		a.Period = max(period, a.Period-step)
+	}
+}
+
+// pollsTooSeldom reports whether the reader's period leaves no time to move its messages if it stays away.
+func (a *assessment) pollsTooSeldom(maxWait time.Duration) bool {
+	return a.polls && maxWait > 0 && a.Period > maxWait-maxWait/rule.SamplesPerWait
+}
+
+// emptiesByPolling reports whether the reader polls, and its last visit left no message behind. One that crashes in
+// a loop also comes and goes, and must not get a whole backlog at once.
+func (a *assessment) emptiesByPolling() bool {
+	return a.polls && (a.latest.readers > 0 || a.wait <= a.latest.sinceGet+ageRounding)
+}
+
+// othersPoll reports whether the reader of another instance polls, and none stays connected and keeps up. The local
+// reader then probably polls too.
+func othersPoll(row *Row) (polls bool) {
+	for i := range row.Instances {
+		report := &row.Instances[i].Peer
+		if report.State == StateKeepsUp {
+			return false
+		}
+		polls = polls || report.Polls
+	}
+	return polls
+}
+
+// serviceReason explains the state of an instance. The method state relies on the order of the values.
+type serviceReason uint8
+
+const (
+	reasonNotAssessed serviceReason = iota
+
+	reasonReaderOpen
+	reasonRecentGet
+	reasonPollingReader
+	reasonTriggered
+
+	reasonSlowReader
+	reasonSeldomPoll
+
+	reasonNoReader
+	reasonGetDisabled
+	reasonAbandoned
+	reasonHungReader
+	reasonMissedPoll
+	reasonTriggerIdle
+)
+
+// state returns the best state that an instance can have for this reason.
+func (r serviceReason) state() ServiceState {
+	switch {
+	case r == reasonNotAssessed:
+		return ""
+	case r < reasonSlowReader:
+		return StateKeepsUp
+	case r < reasonNoReader:
+		return StateBehind
+	}
+	return StateUnserved
+}
+
+// String describes why the instance has its state.
+func (a *assessment) String() string {
+	text := a.describeReason()
+	if a.state == StateBusy && a.wait > 0 {
+		text += "; the oldest message has waited " + yamlfile.FormatDuration(a.wait.Truncate(ageRounding))
+	}
+	if a.Leftovers > 0 {
+		text += "; no reader asks for " + wording.Count(a.Leftovers, "old message")
+	}
+	return text
+}
+
+func (a *assessment) describeReason() string {
+	age := yamlfile.FormatDuration(a.wait.Truncate(ageRounding))
+	switch a.reason {
+	case reasonReaderOpen:
+		return "an application has the queue open for input"
+	case reasonRecentGet:
+		return "an application got a message since the last sample"
+	case reasonPollingReader:
+		return "a reader polls the queue between samples, and no message has waited too long"
+	case reasonTriggered:
+		return "the queue is triggered, so it needs no reader"
+	case reasonSlowReader:
+		return "the reader does not keep up: the oldest message has waited " + age
+	case reasonSeldomPoll:
+		return fmt.Sprintf("the reader polls only about every %s: the oldest message has waited %s", yamlfile.FormatDuration(a.Period), age)
+	case reasonNoReader:
+		return "no application has the queue open for input, and none got a message since the last sample"
+	case reasonGetDisabled:
+		return "GET is disabled"
+	case reasonAbandoned:
+		return fmt.Sprintf("the oldest message has waited %s, and no application reads", age)
+	case reasonHungReader:
+		return "the reader hangs, or asks for none of the waiting messages: it has the queue open, and got none"
+	case reasonMissedPoll:
+		return "the polling reader did not come in its usual time"
+	case reasonTriggerIdle:
+		return fmt.Sprintf("the oldest message has waited %s, and the trigger has started no reader", age)
+	case reasonNotAssessed:
+	}
+	return "no sample shows the readers and the depth"
 }

@@ -1,6 +1,7 @@
 package situations
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -140,5 +141,19 @@ func TestAssess_OnlyAReaderThatEmptiesTheQueueIsReportedAsPolling(t *testing.T) 
 		if all := assessAll(t, samples); all[len(all)-1].emptiesByPolling() != want {
 			t.Errorf("%s: want %v", samples, want)
 		}
+	}
+}
+
+// A reader that has been there from the start is steady. After a gap it needs three samples.
+func TestAssess_ReaderBecomesSteady(t *testing.T) {
+	t.Parallel()
+	var a assessment
+	var steady []bool
+	for i, readers := range []int{1, 0, 1, 1, 0, 1, 1, 1} {
+		a = assess(&a, &queueReading{at: time.Unix(int64(10*i+1), 0), readers: readers, sinceGet: -1}, 0)
+		steady = append(steady, a.samplesUntilSteady == 0)
+	}
+	if want := []bool{true, false, false, false, false, false, false, true}; !slices.Equal(steady, want) {
+		t.Errorf("steady: %v", steady)
 	}
 }

@@ -3,6 +3,9 @@ package situations
 import (
 	"cmp"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
 )
 
 // ServiceHistory decides for each recorded sample of one instance whether it was served. It uses the
@@ -24,12 +27,12 @@ type ServiceHistory struct {
 
 // NewServiceHistory takes its times from a rule. If the rule is nil or is not an availability rule of version 2, the
 // times are the defaults of such a rule.
-func NewServiceHistory(rule *Situation) *ServiceHistory {
-	h := &ServiceHistory{maxWait: defaultMaxWait}
-	if rule != nil && rule.checksService() {
-		h.maxWait, h.interval, h.served = rule.agedAfter(), rule.Schedule.Every, rule.Served
-		if rule.IgnoreBehind {
-			h.aged = &ServiceHistory{maxWait: rule.MaxWait, interval: h.interval}
+func NewServiceHistory(s *Situation) *ServiceHistory {
+	h := &ServiceHistory{maxWait: rule.DefaultMaxWait}
+	if s != nil && rule.ChecksService(s) {
+		h.maxWait, h.interval, h.served = agedAfter(s), s.Schedule.Every, s.Served
+		if s.IgnoreBehind {
+			h.aged = &ServiceHistory{maxWait: s.MaxWait, interval: h.interval}
 		}
 	}
 	return h
@@ -37,7 +40,7 @@ func NewServiceHistory(rule *Situation) *ServiceHistory {
 
 // Assessor advances ServiceHistory values, sample by sample.
 type Assessor struct {
-	eval evaluation
+	eval formula.Evaluation
 	at   time.Time
 	// step is the time since the last scheduled sample of the runner; 0 for an extra sample.
 	step          time.Duration
@@ -49,7 +52,7 @@ type Assessor struct {
 func (a *Assessor) Begin(s *Sampled) (continues bool) {
 	at := s.Observation.At
 	gap := at.Sub(a.at)
-	continues = !a.at.IsZero() && gap >= 0 && gap <= (maxGapIntervals+1)*max(s.Every, MinSample)
+	continues = !a.at.IsZero() && gap >= 0 && gap <= (formula.MaxGapIntervals+1)*max(s.Every, MinSample)
 	a.at, a.step = at, 0
 	if !continues {
 		a.lastScheduled = time.Time{}
@@ -83,7 +86,7 @@ func (a *Assessor) Skip(h *ServiceHistory) bool {
 
 // Assess returns the service and the depth of a row.
 func (a *Assessor) Assess(h *ServiceHistory, row *Row) (service Service, depth int) {
-	a.eval.load(row, 0)
+	a.eval.Load(row, 0)
 	current, ok := readQueueValues(&a.eval, a.at)
 	if !ok {
 		h.Interrupt()

@@ -1,6 +1,10 @@
 package situations
 
-import "time"
+import (
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+)
 
 // ageRounding is the error of a difference between ages, which have whole seconds.
 const ageRounding = time.Second
@@ -23,34 +27,33 @@ type queueReading struct {
 }
 
 var (
-	readingBits  = queueTable.bitsOf("IPPROCS", "CURDEPTH")
-	getBit       = queueTable.bitsOf("GET")
-	ageBit       = queueTable.bitsOf("MSGAGE")
-	getAgeBit    = queueTable.bitsOf("LGETAGE")
-	queueTimeBit = queueTable.bitsOf("QTIME")
-	// assessedBits are all attributes that a reading uses.
-	assessedBits = readingBits | getBit | queueTable.bitsOf("UNCOM") | ageBit | getAgeBit | queueTimeBit
+	readingBits  = formula.QueueTable.Bits("IPPROCS", "CURDEPTH")
+	getBit       = formula.QueueTable.Bits("GET")
+	ageBit       = formula.QueueTable.Bits("MSGAGE")
+	getAgeBit    = formula.QueueTable.Bits("LGETAGE")
+	queueTimeBit = formula.QueueTable.Bits("QTIME")
 )
 
 // readQueueValues takes a reading from the loaded row. It fails if the readers or the depth are unknown.
-func readQueueValues(e *evaluation, at time.Time) (queueReading, bool) {
-	if e.missing&readingBits != 0 {
+// Each attribute that it reads must be in rule.AssessedAttrs, or it may not be sampled.
+func readQueueValues(e *formula.Evaluation, at time.Time) (queueReading, bool) {
+	if e.Lacks(readingBits) {
 		return queueReading{}, false
 	}
-	a, row := e.attrs, e.row
+	a, row := e.Attrs, e.Row
 	r := queueReading{
 		at: at, readers: a.IPPROCS, depth: a.CURDEPTH, uncommitted: a.UNCOM, sinceGet: -1, queueTime: -1,
 		triggered: row.CanTrigger(), belowTriggerDepth: row.BelowTriggerDepth,
-		getDisabled: e.missing&getBit == 0 && a.GET == Disabled,
-		monitored:   e.missing&ageBit == 0, oldestAge: time.Duration(a.MSGAGE) * time.Second,
+		getDisabled: !e.Lacks(getBit) && a.GET == Disabled,
+		monitored:   !e.Lacks(ageBit), oldestAge: time.Duration(a.MSGAGE) * time.Second,
 	}
 	if row.Type == "QALIAS" { // an alias for senders may forbid gets while readers open the base queue
 		r.getDisabled = row.BaseGetDisabled
 	}
-	if r.monitored && e.missing&getAgeBit == 0 {
+	if r.monitored && !e.Lacks(getAgeBit) {
 		r.sinceGet, r.lastGet = time.Duration(a.LGETAGE)*time.Second, a.LastGet
 	}
-	if e.missing&queueTimeBit == 0 {
+	if !e.Lacks(queueTimeBit) {
 		r.queueTime = time.Duration(a.QTIME) * time.Microsecond
 	}
 	if row.Moved != 0 {

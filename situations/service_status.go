@@ -3,7 +3,53 @@ package situations
 import (
 	"strings"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
 )
+
+// Service reports whether the local instance of a queue was served at the last sample. Only availability
+// rules in version 2 rule files look at gets and message ages. Without such a rule, a queue is served while
+// an application can get from it. Observing rules do not count, because the peers act on the report.
+func (r *Runner) Service(queue string) ServiceReport {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.evaluator.service(queue)
+}
+
+func (ev *evaluator) service(queue string) ServiceReport {
+	i, found := ev.search(QueueItem(queue))
+	if !found || ev.samples.failures > 0 {
+		return ServiceReport{}
+	}
+	var report ServiceReport
+	for _, it := range ev.slots[i].items {
+		if f := it.existingTracker(); f != nil && it.situation.isIdleSituation() && !it.situation.Observe {
+			report.Growing = f.newest.depthRises >= backlogRises
+			if it.situation.checksService() {
+				if it.verdict != Unknown && it.verdict != Gone {
+					a := &f.newest
+					report.Service, report.State, report.Polls, report.Leftovers = a.service(), a.state, a.emptiesByPolling(), a.Leftovers
+					report.Unsteady = report.Growing || a.samplesUntilSteady > 0
+					report.AgeMisleads = a.latest.oldestAge-a.wait >= it.situation.MaxWait/4
+					if a.state == StateBehind {
+						report.Wait = a.wait.Truncate(time.Second)
+					}
+				}
+				return report
+			}
+		}
+	}
+	if row := ev.lastRow(ev.slots[i]); row != nil {
+		var e formula.Evaluation
+		e.Load(row, 0)
+		if current, ok := readQueueValues(&e, ev.samples.at); ok {
+			a := assess(&assessment{}, &current, 0)
+			report.Service, report.State = a.service(), a.state
+		}
+	}
+	return report
+}
 
 // ServiceStatus describes an instance as an availability rule of version 2 found it at the last sample. It is the
 // zero value for other rules, and if the samples are inconclusive.
@@ -54,19 +100,14 @@ func (it *item) serviceStatus() ServiceStatus {
 		return ServiceStatus{}
 	}
 	a := &tracker.newest
-	status := ServiceStatus{State: a.state, Polls: a.polls, PollsTooSeldom: a.pollsTooSeldom(s.agedAfter()), Leftovers: a.Leftovers}
+	status := ServiceStatus{State: a.state, Polls: a.polls, PollsTooSeldom: a.pollsTooSeldom(agedAfter(s.Situation)), Leftovers: a.Leftovers}
 	if a.polls {
 		status.Period = a.Period
 	}
 	if it.state != nil && it.state.isOpen() && it.verdict != False {
-		status.CatchingUp, status.OnTrial, status.Spared = a.state.isServed(), tracker.trial.On, tracker.spared
+		status.CatchingUp, status.OnTrial, status.Spared = formula.IsServed(a.state), tracker.trial.On, tracker.spared
 	}
 	return status
-}
-
-// IsServed reports whether the daemon of another instance has confirmed that its readers take the messages in time.
-func (x *Instance) IsServed() bool {
-	return x.ServiceState().isServed() && (x.Peer.State != "" || x.Peer.Service != ServiceUnknown || x.Readers > 0)
 }
 
 // correctAlertTexts adapts the default texts of an alert, which describe an unserved instance, to the other states.
@@ -77,15 +118,15 @@ func (it *item) correctAlertTexts(annotations map[string]string) {
 		summary, description = "is behind", "the instance is behind: its readers do not take the messages in time"
 	case status.CatchingUp:
 		summary, description = "is catching up", "the instance is catching up: it stays lowered until its readers keep up"
-	case status.State.isServed():
+	case formula.IsServed(status.State):
 		summary, description = "is served again", "the instance is served again: the alert ends when further samples confirm that"
 	default:
 		return
 	}
-	if it.situation.Alert.Summary == outageSummary {
+	if it.situation.Alert.Summary == rule.OutageSummary {
 		annotations["summary"] = strings.Replace(annotations["summary"], "is not served", summary, 1)
 	}
-	if it.situation.Alert.Description == outageDescription {
+	if it.situation.Alert.Description == rule.OutageDescription {
 		annotations["description"] = description
 	}
 }

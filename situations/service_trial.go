@@ -3,6 +3,8 @@ package situations
 import (
 	"cmp"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/rule"
 )
 
 // firstReaderDelay is the time until the first trial of an instance that never showed a lasting reader, as a
@@ -57,19 +59,19 @@ func (it *item) advanceTrial(row *Row) {
 	}
 }
 
-// doubled doubles a delay n times, up to flapMemory.
+// doubled doubles a delay n times, up to rule.DefaultFlapMemory.
 func doubled(delay time.Duration, n int) time.Duration {
-	if delay >= flapMemory {
+	if delay >= rule.DefaultFlapMemory {
 		return delay
 	}
-	return min(delay<<n, flapMemory)
+	return min(delay<<n, rule.DefaultFlapMemory)
 }
 
 // mayPollUnseen reports whether an instance without a reader may have one that polls, and may be tried. Only
 // messages can show such a reader. The trial is safe if the rule finds and moves those that no reader takes.
 func (it *item) mayPollUnseen() bool {
 	s, a := it.situation, &it.existingTracker().newest
-	return (a.reason == reasonNoReader || a.reason == reasonAbandoned) && a.latest.monitored && s.agedAfter() > 0 && s.movesMessages()
+	return (a.reason == reasonNoReader || a.reason == reasonAbandoned) && a.latest.monitored && agedAfter(s.Situation) > 0 && s.movesMessages()
 }
 
 // judgeTrial ends a trial that has failed, or that later samples have made needless.

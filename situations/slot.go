@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/rule"
 )
 
 // slot contains the items of one queue, channel or queue manager: one for each situation that watches it. The
@@ -54,47 +56,6 @@ func (s *slot) endItem(it *item) { it.ended, s.matchedOn.known, s.settled = true
 
 func (s *slot) isEmpty() bool { return len(s.items) == 0 }
 
-// situationIndex finds the situations that may watch a queue.
-type situationIndex struct {
-	byName       map[Item][]*liveSituation // situations with exact names only
-	withPatterns []*liveSituation          // situations with patterns
-}
-
-func newSituationIndex(live []*liveSituation) situationIndex {
-	w := situationIndex{byName: map[Item][]*liveSituation{}}
-	for _, s := range live {
-		names := s.Watch.names()
-		if names.Patterns() {
-			w.withPatterns = append(w.withPatterns, s)
-			continue
-		}
-		for _, name := range names.exact {
-			at := Item{s.Watch.group(), name}
-			w.byName[at] = append(w.byName[at], s)
-		}
-	}
-	return w
-}
-
-// Selector returns a function that reports whether any situation of a queue manager watches a
-// queue, or may lower its instance. Its cost does not depend on the number of situations that
-// name their queues.
-func (rs *RuleSet) Selector(qmgr string) func(*Row) bool {
-	var live []*liveSituation
-	for _, s := range rs.Situations {
-		if s.Runs(qmgr) {
-			live = append(live, &liveSituation{Situation: s})
-		}
-	}
-	w := newSituationIndex(live)
-	nonQueueSituations := slices.DeleteFunc(live, func(s *liveSituation) bool { return s.Watch.group() == GroupQueue })
-	return func(row *Row) bool {
-		matches := func(s *liveSituation) bool { return s.Watch.Match(row) }
-		return slices.ContainsFunc(w.byName[row.Item()], matches) || slices.ContainsFunc(w.withPatterns, matches) ||
-			slices.ContainsFunc(nonQueueSituations, func(s *liveSituation) bool { return s.TakesAway(row) })
-	}
-}
-
 // matchSituations matches a queue against the situations that may watch it. It does so only when the queue's
 // matchFacts have changed.
 func (ev *evaluator) matchSituations(sl *slot, row *Row, now time.Time) {
@@ -108,7 +69,7 @@ func (ev *evaluator) matchSituations(sl *slot, row *Row, now time.Time) {
 		}
 	}
 	sl.removeEnded()
-	for _, list := range [][]*liveSituation{ev.index.withPatterns, ev.index.byName[sl.name]} {
+	for _, list := range [][]*liveSituation{ev.index.WithPatterns, ev.index.ByName[sl.name]} {
 		for _, s := range list {
 			if s.Watch.Match(row) && sl.itemFor(s) == nil {
 				sl.put(&item{situation: s, slot: sl})
@@ -137,7 +98,7 @@ type matchFacts struct {
 
 func matchFactsOf(row *Row) matchFacts {
 	f := matchFacts{known: true, clusters: strings.Join(row.Clusters, " ")}
-	for i, b := range []bool{row.System, row.Dynamic, row.Transmission, row.clustersUnknown()} {
+	for i, b := range []bool{row.System, row.Dynamic, row.Transmission, rule.ClustersUnknown(row)} {
 		if b {
 			f.flags |= 1 << i
 		}
@@ -148,23 +109,11 @@ func matchFactsOf(row *Row) matchFacts {
 // equalsRow reports whether a row has these facts. For a row in one cluster it allocates nothing.
 func (f *matchFacts) equalsRow(row *Row) bool {
 	if !f.known || (f.flags&1 != 0) != row.System || (f.flags&2 != 0) != row.Dynamic || (f.flags&4 != 0) != row.Transmission ||
-		(f.flags&8 != 0) != row.clustersUnknown() {
+		(f.flags&8 != 0) != rule.ClustersUnknown(row) {
 		return false
 	}
 	if len(row.Clusters) == 1 {
 		return f.clusters == row.Clusters[0]
 	}
 	return f.clusters == strings.Join(row.Clusters, " ")
-}
-
-// sortedRows returns the rows sorted by name. It copies them only if the source did not sort them.
-func sortedRows(rows []Row) []Row {
-	for i := 1; i < len(rows); i++ { // slices.IsSortedFunc would copy each row twice
-		if rows[i].Queue < rows[i-1].Queue {
-			rows = slices.Clone(rows)
-			slices.SortStableFunc(rows, func(a, b Row) int { return strings.Compare(a.Queue, b.Queue) })
-			break
-		}
-	}
-	return rows
 }

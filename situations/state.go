@@ -157,12 +157,12 @@ func fromUnixNanos(n int64) time.Time {
 	return time.Unix(0, n).UTC()
 }
 
-// fingerprint hashes the formulas, so that a count that began with one formula is not completed with another.
-func (s *Situation) fingerprint() uint64 {
+// fingerprintOf hashes the formulas, so that a count that began with one formula is not completed with another.
+func fingerprintOf(s *Situation) uint64 {
 	h := fnv.New64a()
 	for _, f := range []*Formula{s.Formula, s.Recovery} {
 		if f != nil {
-			fmt.Fprint(h, f.source)
+			fmt.Fprint(h, f.String())
 		}
 		fmt.Fprint(h, "\x00")
 	}

@@ -5,6 +5,9 @@ import (
 	"sort"
 	"strings"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
 )
 
 // tick evaluates one sample for the situations that are marked due or extra. It returns the changes
@@ -16,11 +19,11 @@ func (ev *evaluator) tick(obs *Observation, now time.Time) batch {
 		at = now
 	}
 	out.at, ev.recheckAfter = at, 0
-	rows, others := obs.Rows, sortedRows(obs.Others)
+	rows, others := obs.Rows, rule.SortedRows(obs.Others)
 	sameRows := sameSlice(rows, ev.samples.rows)
 	ev.slotsAligned = ev.slotsAligned && ev.rowChanged != nil && len(others) == 0 && sameRows
 	if !sameRows {
-		if rows = sortedRows(rows); !sameSlice(rows, obs.Rows) {
+		if rows = rule.SortedRows(rows); !sameSlice(rows, obs.Rows) {
 			ev.rowChanged = nil // its indexes refer to the unsorted rows
 		}
 	}
@@ -28,7 +31,7 @@ func (ev *evaluator) tick(obs *Observation, now time.Time) batch {
 	t := tickRun{evaluator: ev, out: &out, at: at, now: now, age: now.Sub(at), surroundings: obs.Around}
 	for _, s := range ev.order {
 		s.pendingOpenItem = s.openItem
-		s.inMaintenance, s.mutedSince = s.maintenanceAt(now)
+		s.inMaintenance, s.mutedSince = rule.MaintenanceAt(s.Situation, now)
 		s.readersExpected = s.Served.Expects(now)
 		if s.evaluatedNow() {
 			s.tickInterval = s.interval(at)
@@ -54,23 +57,23 @@ func (ev *evaluator) tick(obs *Observation, now time.Time) batch {
 
 // verdictsForAbsent returns, for each group, the verdict for an item without a row. A group without any rows
 // is unknown, except for probes. The queue manager is never gone.
-func (ev *evaluator) verdictsForAbsent(obs *Observation, rows, others []Row) [groupCount]Verdict {
-	out := [groupCount]Verdict{}
+func (ev *evaluator) verdictsForAbsent(obs *Observation, rows, others []Row) [formula.GroupCount]Verdict {
+	out := [formula.GroupCount]Verdict{}
 	for i := range out {
 		out[i] = Unknown
 	}
 	if len(rows) > 0 && obs.Complete && ev.trustAbsences(GroupQueue, rows) {
-		out[GroupQueue.index()] = Gone
+		out[formula.GroupIndex(GroupQueue)] = Gone
 	}
 	isProbeRow := func(r Row) bool { return r.Item().Group == GroupProbe }
 	if obs.Around != nil && !slices.ContainsFunc(others, isProbeRow) && ev.trustAbsences(GroupProbe, nil) {
-		out[GroupProbe.index()] = Gone // a probe reports its own failure, see evaluateAbsent
+		out[formula.GroupIndex(GroupProbe)] = Gone // a probe reports its own failure, see evaluateAbsent
 	}
 	for len(others) > 0 { // group by group
 		g := others[0].Item().Group
 		n := sort.Search(len(others), func(i int) bool { return others[i].Item().Group != g })
 		if g != GroupQMgr && ev.trustAbsences(g, others[:n]) {
-			out[g.index()] = Gone
+			out[formula.GroupIndex(g)] = Gone
 		}
 		others = others[n:]
 	}
@@ -120,7 +123,7 @@ func (ev *evaluator) trustAbsences(g Group, rows []Row) bool {
 		}
 	}
 	mostlyMissing := 2*missing > known
-	lastWasSuspect := &ev.suspectSample[g.index()]
+	lastWasSuspect := &ev.suspectSample[formula.GroupIndex(g)]
 	ok := !mostlyMissing || *lastWasSuspect
 	*lastWasSuspect = mostlyMissing && !ok
 	return ok
@@ -131,8 +134,8 @@ type tickRun struct {
 	*evaluator
 	out           *batch
 	at, now       time.Time
-	age           time.Duration       // of the sample
-	absentVerdict [groupCount]Verdict // verdict for an item without a row, by group
+	age           time.Duration               // of the sample
+	absentVerdict [formula.GroupCount]Verdict // verdict for an item without a row, by group
 	surroundings  *Surroundings
 	// openThisTick records whether an item that others depend on is open after this tick.
 	openThisTick map[*item]bool
@@ -151,7 +154,7 @@ func (t *tickRun) evaluateRows(lists ...[]Row) {
 		}
 		for r := 0; r < len(rows); {
 			row := &rows[r]
-			for i < len(slots) && slots[i].queue != row.Queue && slots[i].name.compare(row.Item()) < 0 {
+			for i < len(slots) && slots[i].queue != row.Queue && formula.CompareItems(slots[i].name, row.Item()) < 0 {
 				prune = t.evaluateAbsent(slots[i]) || prune
 				i++
 			}
@@ -182,7 +185,7 @@ func (t *tickRun) evaluateRows(lists ...[]Row) {
 	}
 	if len(newSlots) > 0 {
 		t.slots = append(t.slots, newSlots...)
-		slices.SortFunc(t.slots, func(a, b *slot) int { return a.name.compare(b.name) })
+		slices.SortFunc(t.slots, func(a, b *slot) int { return formula.CompareItems(a.name, b.name) })
 	}
 	if prune {
 		t.slots = slices.DeleteFunc(t.slots, func(s *slot) bool { return !s.present && s.isEmpty() })
@@ -191,14 +194,14 @@ func (t *tickRun) evaluateRows(lists ...[]Row) {
 
 // probeSucceeded reports whether an item's probe succeeded. Otherwise its items do not count as gone.
 func (t *tickRun) probeSucceeded(item Item) bool {
-	name, _ := splitProbeItem(item)
+	name, _ := formula.SplitProbeItem(item)
 	return t.surroundings != nil && t.surroundings.Probes[name].OK
 }
 
 // evaluateAbsent evaluates the items of a slot that has no row in the sample. It reports whether the slot
 // has become empty.
 func (t *tickRun) evaluateAbsent(sl *slot) bool {
-	v := t.absentVerdict[sl.name.Group.index()]
+	v := t.absentVerdict[formula.GroupIndex(sl.name.Group)]
 	if v == Gone && sl.name.Group == GroupProbe && !t.probeSucceeded(sl.name) {
 		v = Unknown
 	}
@@ -243,7 +246,7 @@ func (t *tickRun) evaluateRow(sl *slot, row *Row, duplicate bool) {
 			continue
 		}
 		if !loaded {
-			t.eval.load(row, t.usedAttrs[sl.name.Group.index()])
+			t.eval.Load(row, t.usedAttrs[formula.GroupIndex(sl.name.Group)])
 			loaded = true
 		}
 		if s.Availability != "" {
@@ -257,32 +260,6 @@ func (t *tickRun) evaluateRow(sl *slot, row *Row, duplicate bool) {
 		t.updateHistory(it)
 		t.applyVerdict(sl, it, it.evaluate(&t.eval, nil), row)
 	}
-}
-
-// evaluate combines the formula and the recovery into one verdict.
-func (it *item) evaluate(e *evaluation, refs []Verdict) Verdict {
-	s := it.situation
-	formula, recovery := it.historySeries()
-	if s.Recovery != nil && s.Recovery.requiredAttrs&e.missing != 0 {
-		return Unknown // do not open an item that might never be able to clear
-	}
-	e.history, e.refs, e.hostValues = formula, refs, s.hostValues
-	v := s.Formula.evalLoaded(e)
-	if v == True && !s.readersExpected {
-		return Hold // an open item stays open, and a closed one does not open
-	}
-	if v != False || s.Recovery == nil {
-		return v
-	}
-	e.extraInputs = extraInputs{history: recovery, refs: refs[min(len(s.Formula.refs), len(refs)):], hostValues: s.hostValues[min(len(s.Formula.hostRefs), len(s.hostValues)):]}
-	switch s.Recovery.evalLoaded(e) {
-	case True:
-		return False
-	case False:
-		return Hold
-	case Unknown, Hold, Gone:
-	}
-	return Unknown
 }
 
 func (s *liveSituation) interval(t time.Time) time.Duration { return s.Schedule.Interval(t) }
@@ -369,7 +346,7 @@ func (t *tickRun) runStateMachine(sl *slot, it *item, v Verdict, row *Row) {
 	settings := machineSettings{openAfter: s.For, clearAfter: s.ClearFor, actAgain: s.ActAgain, maxOpenTime: s.Until.After, interval: s.tickInterval}
 	in := machineInput{verdict: v, at: s.effectiveTime(t.at), scheduled: s.due, epoch: t.nextEpoch(), inMaintenance: s.inMaintenance, endedByOther: t.isEndedByOther(sl, s), reapply: it.reapply}
 	if before.Phase == Pending || before.Phase == Recovering {
-		in.samplesDue = s.Schedule.countDue(before.LastGood, t.at, t.anchor, maxGapIntervals+1)
+		in.samplesDue = rule.CountDue(&s.Schedule, before.LastGood, t.at, t.anchor, formula.MaxGapIntervals+1)
 	}
 	var after State
 	var result stepResult
@@ -437,144 +414,14 @@ func (s *liveSituation) clusterOf(row *Row) string {
 			return c
 		}
 	}
-	if row.Absent && len(s.Watch.Cluster.exact) == 1 {
-		return s.Watch.Cluster.exact[0]
+	if row.Absent && len(rule.ExactNames(&s.Watch.Cluster)) == 1 {
+		return rule.ExactNames(&s.Watch.Cluster)[0]
 	}
 	return ""
 }
 
-// addToBatch adds an item's new state, its decision and its intent to the batch.
-func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, row *Row) {
-	stored := it.state != nil
-	if before == after && stored && !result.removed {
-		return
-	}
-	k := t.key(it.situation, it.slot.queue)
-	update := stateUpdate{item: it, removed: result.removed}
-	if !after.isDiscardable() {
-		st := after
-		update.state = &st
-	}
-	t.out.updates = append(t.out.updates, update)
-	switch {
-	case update.state == nil && stored:
-		t.out.changes = append(t.out.changes, ItemChange{Key: k})
-	case update.state != nil && (!stored || worthStoring(&before, &after)):
-		data, err := after.encode()
-		if err != nil { // plain fields only: cannot fail
-			return
-		}
-		t.out.changes = append(t.out.changes, ItemChange{Key: k, Data: data})
-	}
-	intent, ok := t.buildIntent(k, it.situation, &after, result.edge, row)
-	switch {
-	case result.edge != "":
-		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, result.edge, intent.Actions, false))
-	case result.suppressed != "" || before.isOpen() == after.isOpen(): // recordSuppressed handles a suppressed edge
-	case after.isOpen():
-		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, EdgeOpen, nil, false))
-	default: // an item that opened in a maintenance window has nothing to undo
-		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, EdgeClear, nil, false))
-	}
-	if ok {
-		if intent.Reason = it.outageReason(); result.endedByUntil {
-			intent.Reason = it.situation.Until.reason(result.endedByOther)
-		}
-		t.out.intents = append(t.out.intents, intent)
-	}
-}
-
-// recordSuppressed records an edge that a maintenance window suppresses, once.
-func (t *tickRun) recordSuppressed(it *item, st *State, edge Edge, row *Row) {
-	if edge == it.suppressedEdge() {
-		return
-	}
-	it.ensureHistory().suppressed = edge
-	if edge == "" || edge == EdgeRepeat {
-		return
-	}
-	next := *st
-	next.Sequence++
-	k := t.key(it.situation, it.slot.queue)
-	intent, ok := t.buildIntent(k, it.situation, &next, edge, row)
-	t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, edge, intent.Actions, true))
-	if ok && len(intent.Actions) > 0 {
-		t.out.suppressed = append(t.out.suppressed, intent)
-	}
-}
-
-// buildIntent builds the intent for an edge. It returns false if there is none.
-func (t *tickRun) buildIntent(k Key, s *liveSituation, st *State, edge Edge, row *Row) (Intent, bool) {
-	actions := s.actionsFor(st)
-	switch edge {
-	case "":
-		return Intent{}, false
-	case EdgeClear:
-		actions = s.OnClear
-	case EdgeOpen, EdgeRepeat, EdgeRetry, EdgeManual, EdgeGuard:
-	}
-	if len(s.Actions) == 0 && len(s.OnClear) == 0 {
-		return Intent{}, false // an alert only
-	}
-	intent := s.IntentFor(k)
-	intent.ID, intent.Edge, intent.At = intentID(k, st.Epoch, st.Sequence), edge, t.at
-	intent.Actions, intent.Interval, intent.Observer = actions, s.tickInterval, s.observerName
-	if row != nil {
-		intent.Row = *row
-		intent.Actions = t.applyNeverRedistribute(actions, row)
-	}
-	return intent, true
-}
-
-// applyNeverRedistribute disables the redistribute actions if any rule sets redistribute: never for the queue.
-func (ev *evaluator) applyNeverRedistribute(actions []Action, row *Row) []Action {
-	moves := func(a Action) bool { return a.Verb == VerbRedistribute && !a.Never }
-	if !slices.ContainsFunc(actions, moves) || !ev.rules.NeverRedistribute(ev.qmgr, row) {
-		return actions
-	}
-	out := slices.Clone(actions)
-	for i := range out {
-		out[i].Never = out[i].Never || out[i].Verb == VerbRedistribute
-	}
-	return out
-}
-
-// apply makes a stored batch take effect.
-func (ev *evaluator) apply(out *batch) {
-	removed := false
-	for _, a := range out.updates {
-		if a.state != nil && a.state.Flapping && (a.item.state == nil || !a.item.state.Flapping) {
-			a.item.ensureHistory().flappingSince = out.at
-		}
-		if a.state == nil || a.item.state == nil || a.state.Sequence != a.item.state.Sequence {
-			a.item.reapply = false
-		}
-		if a.item.situation.isIdleSituation() {
-			ev.cachedStates = nil
-		}
-		a.item.state = a.state
-		if a.removed {
-			a.item.absentSamples, removed = absentSamplesToDrop, true
-		}
-	}
-	for _, s := range ev.live {
-		s.openItem = s.pendingOpenItem
-	}
-	ev.unstored = batch{}
-	if removed {
-		ev.dropRemovedItems()
-	}
-}
-
-// dropRemovedItems takes removed items out of their slots.
-func (ev *evaluator) dropRemovedItems() {
-	for _, sl := range ev.slots {
-		for _, it := range sl.items {
-			if it.absentSamples >= absentSamplesToDrop {
-				sl.endItem(it)
-			}
-		}
-		sl.removeEnded()
-	}
-	ev.slots = slices.DeleteFunc(ev.slots, func(s *slot) bool { return !s.present && s.isEmpty() })
+// reportAbsent gives the verdict True to an expected queue that does not exist, or is not in the watched cluster.
+func (t *tickRun) reportAbsent(sl *slot, it *item) {
+	row := absentRow(t.qmgr, sl.name)
+	t.applyVerdict(sl, it, True, &row)
 }

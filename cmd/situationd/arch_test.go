@@ -77,7 +77,6 @@ var mayImport = map[string][]string{
 	"ibmmq/runmqsc":              {"mqengine/mqi", "mqengine/mqsc"},
 	"ibmmq/mqweb":                {"internal/config/httpconfig", "mqengine/mqi", "mqengine/object", "mqengine/mqsc", "mqengine/pcf"},
 	"situations/yamlfile":        {"internal/util/textfile"},
-	"situations":                 {"situations/yamlfile"},
 	"actions/journal":            {"internal/util/atomicfile", "situations"},
 	"actions/notify":             {"internal/config/httpconfig", "situations"},
 	"actions/program":            {},
@@ -129,6 +128,11 @@ var mayImport = map[string][]string{
 	"internal/cli/mqadmin":      {"internal/cli/cmdutil", "internal/util/wording", "mqengine", "mqengine/deadletter", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/qmgr", "mqengine/rest"},
 	"cmd/situationd":            {"internal/cli", "internal/cli/cmdutil"},
 
+	"situations/internal/formula":  {"situations/yamlfile"},
+	"situations/internal/rule":     {"situations/yamlfile", "situations/internal/formula"},
+	"situations/internal/rulefile": {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule"},
+	"situations":                   {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule", "situations/internal/rulefile"},
+
 	"internal/tools/importer/ruletext": {"situations/yamlfile"},
 	"internal/tools/importer/tivoli":   {"internal/util/textfile", "situations", "mqengine/mqsc", "internal/tools/importer/ruletext"},
 	"internal/tools/importer/amqsclm":  {"internal/tools/importer/ruletext"},
@@ -160,11 +164,15 @@ var pure = map[string][]string{
 	"mqengine/repository":    nil,
 	"mqengine/channel":       nil,
 	"mqengine/qmgr":          nil,
-	"situations":             {"run"},
-	"situations/yamlfile":    nil,
 	"redistribute":           {"run"},
 
 	"actions/internal/decide": nil,
+
+	"situations":                   {"runner"},
+	"situations/internal/formula":  nil,
+	"situations/internal/rule":     nil,
+	"situations/internal/rulefile": nil,
+	"situations/yamlfile":          nil,
 
 	"internal/tools/replay":            {"file"},
 	"internal/tools/report":            {"gather"},

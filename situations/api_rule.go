@@ -1,0 +1,129 @@
+package situations
+
+import (
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/rule"
+)
+
+// This file has the public names of internal/rule. The fields and methods of the types are documented there.
+
+// RuleSet has the checked and compiled rules of all rule files of a daemon. Immutable.
+type RuleSet = rule.Set
+
+// Situation is one rule, checked and compiled. Immutable.
+type Situation = rule.Situation
+
+// ActAgain controls whether an open situation acts more than once.
+type ActAgain = rule.ActAgain
+
+// Persistence is how long a condition must stay true, as a number of samples or a duration.
+type Persistence = rule.Persistence
+
+// Until closes an open situation even though its condition is still true. The situation can open again once
+// its formula was false.
+type Until = rule.Until
+
+// Alert is the alert that is sent while a situation is open.
+type Alert = rule.Alert
+
+// Label is one label of an alert.
+type Label = rule.Label
+
+// Action is one item of a rule's actions, checked and compiled. Immutable.
+type Action = rule.Action
+
+// Key names one item of one situation.
+type Key = rule.Key
+
+// Edge is the event that caused an intent, usually a confirmed change of a situation's condition.
+type Edge = rule.Edge
+
+// The edges. The journal uses the same values.
+const (
+	EdgeOpen   = rule.EdgeOpen   // the situation became true
+	EdgeClear  = rule.EdgeClear  // it became false
+	EdgeRepeat = rule.EdgeRepeat // still true, repeated because of act_again
+	EdgeRetry  = rule.EdgeRetry
+	EdgeManual = rule.EdgeManual
+	EdgeGuard  = rule.EdgeGuard // the last-instance guard undid a lowering
+)
+
+// Intent is the ordered list of actions to run after a situation opened or cleared for one item. The list of
+// a clear edge may be empty; the intent still ends the waiting actions and retries of an earlier edge with
+// the same key.
+type Intent = rule.Intent
+
+// GuardLimits restrict when a situation may take an instance out of the balancing. The zero value means the
+// defaults: one other instance must stay available, and two sample intervals must pass between opposite
+// changes.
+type GuardLimits = rule.GuardLimits
+
+// Watch selects the items of a situation.
+type Watch = rule.Watch
+
+// Names is a list of names and patterns. An entry with a leading ! excludes. In a pattern, *
+// matches any characters and ? matches one.
+type Names = rule.Names
+
+// NewNames compiles a list. An empty list, or "all", matches everything.
+func NewNames(list ...string) Names { return rule.NewNames(list...) }
+
+// Probe is a check that the daemon runs in addition to its samples. Immutable.
+type Probe = rule.Probe
+
+// Limits of a sampling interval. Below the minimum, a queue manager would do little but answer
+// samples. The maximum is the same as Tivoli's.
+const (
+	MinSample = rule.MinSample
+	MaxSample = rule.MaxSample
+)
+
+// Schedule determines when a situation is sampled. The zero value means never.
+type Schedule = rule.Schedule
+
+// ParseCron compiles a cron line of five fields, or a descriptor such as @hourly. It rejects a time
+// zone prefix: the zone belongs in the file's timezone key, and the underlying parser panics on
+// some prefixes.
+func ParseCron(line string, loc *time.Location) (s Schedule, err error) {
+	return rule.ParseCron(line, loc)
+}
+
+// Served is a weekly schedule of the hours in which readers are expected. Outside of them a situation does
+// not open. The zero value means always.
+type Served = rule.Served
+
+// Window is a time in which a situation does not act, or does not alert.
+type Window = rule.Window
+
+// Needs are the queues, attributes and groups that the situations of one queue manager use. A
+// source can restrict its sample to them.
+type Needs = rule.Needs
+
+// ObservedNeeds let a source serve observing rules without an effect on the others.
+type ObservedNeeds = rule.ObservedNeeds
+
+// Unfound describes a situation that finds nothing to watch, or a name in its list that is probably misspelt.
+// Such a rule looks healthy and never does anything.
+type Unfound = rule.Unfound
+
+// AbsentQueues returns the sorted names and patterns of the queues that the situations lack here.
+func AbsentQueues(unfound []Unfound) []string { return rule.AbsentQueues(unfound) }
+
+// Unmeasured is an attribute in a formula that is never measured, so that the situation cannot
+// decide anything.
+type Unmeasured = rule.Unmeasured
+
+// Print writes the rules with all defaults. An availability rule from a version 1 file appears as its two
+// situations.
+func Print(rs *RuleSet) []byte { return rule.Print(rs) }
+
+// PrintRedacted is Print without the secrets in the addresses of webhooks, probes and programs.
+func PrintRedacted(rs *RuleSet) []byte { return rule.PrintRedacted(rs) }
+
+// Digests maps the name of each situation and probe to a digest of its settings. A probe is called PROBE(NAME).
+// Comments, layout and the place in a file do not count.
+type Digests = rule.Digests
+
+// Changes lists the situations and probes in which two rule sets differ. Each list is sorted.
+type Changes = rule.Changes

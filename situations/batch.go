@@ -1,0 +1,217 @@
+package situations
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// batch is the result of a tick or reload. It is stored first and applied afterwards.
+type batch struct {
+	changes []ItemChange
+	intents []Intent
+	updates []stateUpdate
+	// suppressed lists the edges that a maintenance window began to suppress at this tick.
+	suppressed     []Intent
+	decisions      []Decision
+	revertedClaims map[Key]bool // claims that this batch already reverts
+	at             time.Time    // time of the sample
+}
+
+// stateUpdate is a new state that takes effect once it is stored.
+type stateUpdate struct {
+	item    *item
+	state   *State
+	removed bool
+}
+
+// adaptAndStore adapts a state to an edited situation and stores the result. Otherwise the old count would
+// come back if the edit were undone before a restart.
+func (b *batch) adaptAndStore(k Key, st *State, s *liveSituation) {
+	before := *st
+	if st.adaptToFormula(s.fingerprint); *st == before {
+		return
+	}
+	if data, err := st.encode(); err == nil { // plain fields only: cannot fail
+		b.changes = append(b.changes, ItemChange{Key: k, Data: data})
+	}
+}
+
+// drop removes an item that its situation no longer watches. Values that its actions claimed are
+// restored. Its waiting, retried and running actions end, even if they claimed nothing.
+func (b *batch) drop(k Key, st *State, now time.Time, reason string) {
+	b.changes = append(b.changes, ItemChange{Key: k})
+	if st.isOpen() {
+		b.decisions = append(b.decisions, Decision{Key: k, Edge: EdgeClear, Observe: st.observer != ""})
+	}
+	intent := Intent{
+		ID: intentID(k, st.Epoch, st.Sequence+1), Key: k, Edge: EdgeClear, At: now,
+		Row: Row{Queue: k.Queue}, Reason: reason,
+	}
+	claim := Key{Situation: st.Claim, QMgr: k.QMgr, Queue: k.Queue}
+	switch {
+	case st.observer != "":
+		intent.Observer, intent.Forget = st.observer, true
+	case st.Claim != "" && !b.revertedClaims[claim]:
+		if b.revertedClaims == nil {
+			b.revertedClaims = map[Key]bool{}
+		}
+		b.revertedClaims[claim] = true
+		intent.Actions = []Action{{Verb: VerbRevert, ClaimName: st.Claim}}
+	case !st.Acted:
+		return
+	}
+	b.intents = append(b.intents, intent)
+}
+
+// intentID returns an id that never repeats: an epoch is never used twice, and the names of queue
+// managers and queues contain no colon.
+func intentID(k Key, epoch int64, sequence int) string {
+	return fmt.Sprintf("%s:%s:%s:%d.%d", k.QMgr, k.Queue, k.Situation, epoch, sequence)
+}
+
+// addToBatch adds an item's new state, its decision and its intent to the batch.
+func (t *tickRun) addToBatch(it *item, before, after State, result stepResult, row *Row) {
+	stored := it.state != nil
+	if before == after && stored && !result.removed {
+		return
+	}
+	k := t.key(it.situation, it.slot.queue)
+	update := stateUpdate{item: it, removed: result.removed}
+	if !after.isDiscardable() {
+		st := after
+		update.state = &st
+	}
+	t.out.updates = append(t.out.updates, update)
+	switch {
+	case update.state == nil && stored:
+		t.out.changes = append(t.out.changes, ItemChange{Key: k})
+	case update.state != nil && (!stored || worthStoring(&before, &after)):
+		data, err := after.encode()
+		if err != nil { // plain fields only: cannot fail
+			return
+		}
+		t.out.changes = append(t.out.changes, ItemChange{Key: k, Data: data})
+	}
+	intent, ok := t.buildIntent(k, it.situation, &after, result.edge, row)
+	switch {
+	case result.edge != "":
+		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, result.edge, intent.Actions, false))
+	case result.suppressed != "" || before.isOpen() == after.isOpen(): // recordSuppressed handles a suppressed edge
+	case after.isOpen():
+		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, EdgeOpen, nil, false))
+	default: // an item that opened in a maintenance window has nothing to undo
+		t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, EdgeClear, nil, false))
+	}
+	if ok {
+		if intent.Reason = it.outageReason(); result.endedByUntil {
+			intent.Reason = untilReason(&it.situation.Until, result.endedByOther)
+		}
+		t.out.intents = append(t.out.intents, intent)
+	}
+}
+
+// recordSuppressed records an edge that a maintenance window suppresses, once.
+func (t *tickRun) recordSuppressed(it *item, st *State, edge Edge, row *Row) {
+	if edge == it.suppressedEdge() {
+		return
+	}
+	it.ensureHistory().suppressed = edge
+	if edge == "" || edge == EdgeRepeat {
+		return
+	}
+	next := *st
+	next.Sequence++
+	k := t.key(it.situation, it.slot.queue)
+	intent, ok := t.buildIntent(k, it.situation, &next, edge, row)
+	t.out.decisions = append(t.out.decisions, it.situation.newDecision(k, edge, intent.Actions, true))
+	if ok && len(intent.Actions) > 0 {
+		t.out.suppressed = append(t.out.suppressed, intent)
+	}
+}
+
+// buildIntent builds the intent for an edge. It returns false if there is none.
+func (t *tickRun) buildIntent(k Key, s *liveSituation, st *State, edge Edge, row *Row) (Intent, bool) {
+	actions := s.actionsFor(st)
+	switch edge {
+	case "":
+		return Intent{}, false
+	case EdgeClear:
+		actions = s.OnClear
+	case EdgeOpen, EdgeRepeat, EdgeRetry, EdgeManual, EdgeGuard:
+	}
+	if len(s.Actions) == 0 && len(s.OnClear) == 0 {
+		return Intent{}, false // an alert only
+	}
+	intent := s.IntentFor(k)
+	intent.ID, intent.Edge, intent.At = intentID(k, st.Epoch, st.Sequence), edge, t.at
+	intent.Actions, intent.Interval, intent.Observer = actions, s.tickInterval, s.observerName
+	if row != nil {
+		intent.Row = *row
+		intent.Actions = t.applyNeverRedistribute(actions, row)
+	}
+	return intent, true
+}
+
+// applyNeverRedistribute disables the redistribute actions if any rule sets redistribute: never for the queue.
+func (ev *evaluator) applyNeverRedistribute(actions []Action, row *Row) []Action {
+	moves := func(a Action) bool { return a.Verb == VerbRedistribute && !a.Never }
+	if !slices.ContainsFunc(actions, moves) || !ev.rules.NeverRedistribute(ev.qmgr, row) {
+		return actions
+	}
+	out := slices.Clone(actions)
+	for i := range out {
+		out[i].Never = out[i].Never || out[i].Verb == VerbRedistribute
+	}
+	return out
+}
+
+// apply makes a stored batch take effect.
+func (ev *evaluator) apply(out *batch) {
+	removed := false
+	for _, a := range out.updates {
+		if a.state != nil && a.state.Flapping && (a.item.state == nil || !a.item.state.Flapping) {
+			a.item.ensureHistory().flappingSince = out.at
+		}
+		if a.state == nil || a.item.state == nil || a.state.Sequence != a.item.state.Sequence {
+			a.item.reapply = false
+		}
+		if a.item.situation.isIdleSituation() {
+			ev.cachedStates = nil
+		}
+		a.item.state = a.state
+		if a.removed {
+			a.item.absentSamples, removed = absentSamplesToDrop, true
+		}
+	}
+	for _, s := range ev.live {
+		s.openItem = s.pendingOpenItem
+	}
+	ev.unstored = batch{}
+	if removed {
+		ev.dropRemovedItems()
+	}
+}
+
+// dropRemovedItems takes removed items out of their slots.
+func (ev *evaluator) dropRemovedItems() {
+	for _, sl := range ev.slots {
+		for _, it := range sl.items {
+			if it.absentSamples >= absentSamplesToDrop {
+				sl.endItem(it)
+			}
+		}
+		sl.removeEnded()
+	}
+	ev.slots = slices.DeleteFunc(ev.slots, func(s *slot) bool { return !s.present && s.isEmpty() })
+}
+
+// untilReason returns the journal's text for a clear edge that Until caused.
+func untilReason(u *Until, endedByOther bool) string {
+	if endedByOther {
+		return "until " + u.Situation + " is open"
+	}
+	return "until it was open for " + yamlfile.FormatDuration(u.After)
+}

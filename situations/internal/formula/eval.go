@@ -1,0 +1,155 @@
+package formula
+
+import "math/bits"
+
+// Evaluation contains the inputs of a formula's terms. It is reused from row to row, so evaluating allocates
+// nothing.
+type Evaluation struct {
+	table   *Table
+	Attrs   *Attributes
+	channel *ChannelAttributes
+	qmgr    *QMgrAttributes
+	values  *Values
+	Row     *Row
+	lever   Lever
+	missing uint64 // bits of attributes without a value
+	// failed is set if a term had no value or no finite result. The verdict is then unknown, whatever
+	// the operators returned.
+	failed bool
+	Inputs
+
+	// The pointers above point into these fields, so that loading a row allocates nothing.
+	queueStore   Attributes
+	channelStore ChannelAttributes
+	qmgrStore    QMgrAttributes
+	valuesStore  Values
+}
+
+// Inputs are the inputs of a formula that do not come from its row.
+type Inputs struct {
+	History    []Series    // one series for each history function, updated to this sample
+	Situations []Verdict   // for each referenced situation, whether it is open
+	HostValues []HostValue // host and probe values
+}
+
+var (
+	readyBit   = QueueTable.Lookup("READY_ELSEWHERE").bit
+	readersBit = QueueTable.Lookup("READERS_ELSEWHERE").bit
+)
+
+// Load prepares the evaluation of one row. It checks only the attributes whose bits are set in uses.
+func (e *Evaluation) Load(row *Row, uses uint64) {
+	e.Row, e.missing, e.failed = row, 0, false
+	e.Attrs, e.channel, e.qmgr = &e.queueStore, &e.channelStore, &e.qmgrStore
+	switch a := row.Env.(type) {
+	case Attributes:
+		e.table, e.queueStore = QueueTable, a
+	case *Attributes:
+		e.table, e.Attrs = QueueTable, a
+	case ChannelAttributes:
+		e.table, e.channelStore = ChannelTable, a
+	case QMgrAttributes:
+		e.table, e.qmgrStore = QMgrTable, a
+	case Values:
+		e.table, e.valuesStore = a.table, a
+		e.values = &e.valuesStore
+	default:
+		e.table, e.missing = TableOf(row.Item().Group), ^uint64(0) // no sample, no values
+		return
+	}
+	for _, name := range row.Missing {
+		if a := e.table.Lookup(name); a != nil {
+			e.missing |= a.bit
+		}
+	}
+	if e.table == QueueTable {
+		e.markMissingInstanceCounts(row, uses)
+	}
+	e.markBlanksMissing(uses)
+}
+
+// Lacks reports whether one of the given attributes has no value in the loaded row.
+func (e *Evaluation) Lacks(attrs uint64) bool { return e.missing&attrs != 0 }
+
+// markMissingInstanceCounts determines whether READY_ELSEWHERE and READERS_ELSEWHERE have values. They are
+// counted from the row's instances, not sampled.
+func (e *Evaluation) markMissingInstanceCounts(row *Row, uses uint64) {
+	e.missing &^= readyBit | readersBit
+	if !row.InstancesKnown {
+		e.missing |= readyBit | readersBit
+	}
+	if uses&readersBit != 0 && !readersKnown(row.Instances) {
+		e.missing |= readersBit
+	}
+}
+
+// markBlanksMissing marks keyword attributes with a blank text as missing. A queue manager returns a blank for
+// data that it does not collect.
+func (e *Evaluation) markBlanksMissing(uses uint64) {
+	for rest := uses & e.table.keywordBits; rest != 0; rest &= rest - 1 {
+		if a := &e.table.List[bits.TrailingZeros64(rest)]; a.text(e) == "" {
+			e.missing |= a.bit
+		}
+	}
+}
+
+func readersKnown(list []Instance) bool {
+	for i := range list {
+		if !list[i].Local && !list[i].ReadersKnown {
+			return false
+		}
+	}
+	return true
+}
+
+func (e *Evaluation) readyElsewhere() int {
+	return ReadyElsewhere(e.Row, e.lever)
+}
+
+func (e *Evaluation) readersElsewhere() int {
+	n := 0
+	for x := range e.Row.OtherInstances() {
+		n += x.Readers
+	}
+	return n
+}
+
+// countReaders counts the handles whose APPLTAG matches a pattern.
+func (e *Evaluation) countReaders(pattern string) int {
+	n := 0
+	for i := range e.Row.Readers {
+		if Glob(pattern, e.Row.Readers[i].ApplTag) {
+			n++
+		}
+	}
+	return n
+}
+
+// Eval evaluates a formula for the loaded row.
+func (e *Evaluation) Eval(f *Formula) Verdict {
+	if !f.info.Table.compatibleWith(e.table) {
+		return Unknown // the row is of another group, whose attribute bits differ
+	}
+	if f.info.RequiredAttrs&e.missing != 0 {
+		return Unknown
+	}
+	return e.evalCondition(f.eval, f.info.Lever)
+}
+
+// evalCondition runs one condition and turns any failure into Unknown.
+func (e *Evaluation) evalCondition(eval func(*Evaluation) bool, lever Lever) (v Verdict) {
+	defer func() {
+		if recover() != nil { // a bug in this package; Unknown triggers no action
+			v = Unknown
+		}
+	}()
+	e.failed, e.lever = false, lever
+	isTrue := eval(e)
+	switch {
+	case e.failed:
+		return Unknown
+	case isTrue:
+		return True
+	}
+	return False
+}

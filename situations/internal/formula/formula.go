@@ -1,0 +1,272 @@
+package formula
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+)
+
+// Limits of a formula. They also limit its cost, because a formula cannot loop.
+const (
+	MaxLength = 4096 // bytes
+	MaxNodes  = 200
+)
+
+// Formula is a compiled, checked condition in the language of expr-lang/expr.
+// Immutable, and safe for use by several goroutines.
+type Formula struct {
+	source      string
+	info        Info
+	eval        func(*Evaluation) bool
+	comparisons []formulaComparison
+}
+
+// Info describes the inputs and the cost of a formula, as the compiler found them.
+type Info struct {
+	Table *Table // attributes of the formula's group
+	Lever Lever  // the lowering that READY_ELSEWHERE assumes
+
+	UsedAttrs          uint64 // bits of all attributes in the formula
+	RequiredAttrs      uint64 // bits of the attributes that must have a value
+	UsesReadersOrKnown bool   // the formula calls READERS or known
+
+	// These three lists are in source order.
+	HistoryCalls []HistoryCall // history functions, such as CHANGE and AVG
+	Situations   []string      // names of the situations that the formula refers to
+	HostRefs     []HostRef     // host and probe values
+
+	Calculates  bool // the formula does more than compare attributes, so TestValues cannot prove it constant
+	PatternSize int  // estimated size of all its regular expressions
+}
+
+// InfoOf returns the description of a formula. The caller must not modify it.
+func InfoOf(f *Formula) *Info { return &f.info }
+
+// formulaComparison is one comparison of a formula, for explaining a verdict.
+type formulaComparison struct {
+	text      string
+	usedAttrs uint64
+	eval      func(*Evaluation) bool
+}
+
+// String is the formula as written.
+func (f *Formula) String() string { return f.source }
+
+// Eval returns True, False or Unknown for a row. A formula that needs data from outside the row is
+// unknown, unless its other terms decide the result.
+func (f *Formula) Eval(row *Row) Verdict { return EvalWith(f, row, Inputs{}) }
+
+// EvalWith is Formula.Eval with the inputs from outside the row.
+func EvalWith(f *Formula, row *Row, inputs Inputs) Verdict {
+	var e Evaluation
+	e.Load(row, f.info.UsedAttrs)
+	e.Inputs = inputs
+	return e.Eval(f)
+}
+
+// Part is one comparison of a formula with its result.
+type Part struct {
+	Text   string // as written
+	Values string // the same with values in place of names
+	Result Verdict
+}
+
+// String returns a text such as `CURDEPTH > 100 (7 > 100) -> false`.
+func (p Part) String() string {
+	if p.Values == p.Text || p.Values == "" {
+		return fmt.Sprintf("%s -> %s", p.Text, p.Result)
+	}
+	return fmt.Sprintf("%s (%s) -> %s", p.Text, p.Values, p.Result)
+}
+
+// Explain evaluates each comparison of the formula on its own.
+func (f *Formula) Explain(row *Row) []Part { return ExplainWith(f, row, Inputs{}) }
+
+// ExplainWith is Formula.Explain with the inputs from outside the row.
+func ExplainWith(f *Formula, row *Row, inputs Inputs) []Part {
+	var e Evaluation
+	e.Load(row, f.info.UsedAttrs)
+	e.Inputs = inputs
+	out := make([]Part, 0, len(f.comparisons))
+	for _, p := range f.comparisons {
+		part := Part{Text: p.text, Result: Unknown}
+		if f.info.Table.compatibleWith(e.table) && p.usedAttrs&e.missing&f.info.RequiredAttrs == 0 {
+			part.Result = e.evalCondition(p.eval, f.info.Lever)
+		}
+		e.lever = f.info.Lever
+		part.Values = e.insertValues(f, p.text)
+		out = append(out, part)
+	}
+	return out
+}
+
+// Values returns the attributes that the formula uses, with their values. A missing value is nil.
+func (f *Formula) Values(row *Row) map[string]any { return ValuesWith(f, row, Inputs{}) }
+
+// ValuesWith is Formula.Values with the inputs from outside the row.
+func ValuesWith(f *Formula, row *Row, inputs Inputs) map[string]any {
+	var e Evaluation
+	e.Load(row, f.info.UsedAttrs)
+	e.Inputs = inputs
+	e.lever = f.info.Lever
+	out := make(map[string]any)
+	if !f.info.Table.compatibleWith(e.table) {
+		return out
+	}
+	for i := range f.info.Table.List {
+		if a := &f.info.Table.List[i]; f.info.UsedAttrs&a.bit != 0 {
+			out[a.Name] = e.value(a)
+		}
+	}
+	for i := range f.info.HistoryCalls {
+		out[f.info.HistoryCalls[i].text] = e.historyDisplayValue(i)
+	}
+	for i := range f.info.HostRefs {
+		out[f.info.HostRefs[i].text] = e.hostDisplayValue(f, i)
+	}
+	return out
+}
+
+// ValuesOf returns the named attributes of a row. A missing value is nil.
+func ValuesOf(row *Row, names ...string) map[string]any {
+	var e Evaluation
+	e.Load(row, ^uint64(0))
+	out := make(map[string]any, len(names))
+	for _, name := range names {
+		out[name] = nil
+		if a := e.table.Lookup(name); a != nil {
+			out[name] = e.value(a)
+		}
+	}
+	return out
+}
+
+// value returns an attribute's value as an int or a string, or nil if it is missing.
+func (e *Evaluation) value(a *Attribute) any {
+	switch {
+	case e.missing&a.bit != 0:
+		return nil
+	case a.text != nil:
+		return a.text(e)
+	}
+	return a.number(e)
+}
+
+// insertValues replaces the names in a piece of formula by their values.
+func (e *Evaluation) insertValues(f *Formula, src string) string {
+	var b strings.Builder
+	toks := Scan(src)
+	for i := 0; i < len(toks); i++ {
+		t := toks[i]
+		if value, used, ok := e.displayValueAt(f, toks[i:]); ok {
+			b.WriteString(value)
+			i += used - 1
+			continue
+		}
+		a := e.table.Lookup(t.Text)
+		if t.Kind != TokenWord || a == nil {
+			b.WriteString(t.Text)
+			continue
+		}
+		switch v := e.value(a).(type) {
+		case nil:
+			b.WriteByte('?')
+		case string:
+			fmt.Fprintf(&b, "%q", v)
+		default:
+			fmt.Fprint(&b, v)
+		}
+	}
+	return b.String()
+}
+
+// storedFormula is the stored form of a Formula in an intent. It is compiled again when read.
+type storedFormula struct {
+	Source string `json:"source"`
+	Verb   Verb   `json:"lever,omitempty"`
+	Value  int    `json:"value,omitempty"`
+	Group  Group  `json:"group,omitempty"` // the group of its attributes; empty for queues
+	// Attributes are the declared attributes of a probe's items. A text attribute has the suffix :text.
+	Attributes []string `json:"attributes,omitempty"`
+}
+
+// MarshalJSON stores the formula's text.
+func (f *Formula) MarshalJSON() ([]byte, error) {
+	s := storedFormula{Source: f.source, Verb: f.info.Lever.Verb, Value: f.info.Lever.Value}
+	if f.info.Table.Group != GroupQueue {
+		s.Group = f.info.Table.Group
+	}
+	if f.info.Table.Group == GroupProbe {
+		s.Attributes = f.info.Table.DeclaredAttributes()
+	}
+	return json.Marshal(s)
+}
+
+// UnmarshalJSON compiles a stored formula.
+func (f *Formula) UnmarshalJSON(b []byte) error {
+	var s storedFormula
+	if err := json.Unmarshal(b, &s); err != nil {
+		return fmt.Errorf("stored formula: %w", err)
+	}
+	table := TableOf(s.Group)
+	if len(s.Attributes) > 0 {
+		table = NewProbeTable(s.Attributes)
+	}
+	got, mistakes := Compile(table, s.Source, Lever{Verb: s.Verb, Value: s.Value})
+	if len(mistakes) > 0 {
+		return fmt.Errorf("stored formula %q: %s", s.Source, mistakes[0].Message)
+	}
+	*f = *got
+	return nil
+}
+
+// New compiles a formula over queues. The error names its first mistake.
+func New(source string, lever Lever) (*Formula, error) {
+	return NewOf(GroupQueue, source, lever)
+}
+
+// NewOf compiles a formula over rows of a group.
+func NewOf(g Group, source string, lever Lever) (*Formula, error) {
+	f, mistakes := Compile(TableOf(g), source, lever)
+	if len(mistakes) > 0 {
+		return nil, fmt.Errorf("column %d: %s", mistakes[0].From+1, mistakes[0].Message)
+	}
+	return f, nil
+}
+
+// StandIn returns a copy of f for a condition that is decided in Go. The copy prints as text, has no comparisons
+// to explain, and also uses the given attributes.
+func StandIn(f *Formula, text string, attrs uint64) *Formula {
+	out := *f
+	out.source, out.comparisons = text, nil
+	out.info.UsedAttrs |= attrs
+	return &out
+}
+
+// Verdict is the result of one sample for one item of one situation.
+type Verdict uint8
+
+// The verdicts. Unknown is the zero value, so an unset verdict is unknown.
+const (
+	Unknown Verdict = iota
+	True
+	False
+	Hold // neither the formula nor its recovery is true, so the item neither opens nor clears
+	Gone // the queue does not exist any more
+)
+
+// String returns the verdict as status output shows it.
+func (v Verdict) String() string {
+	switch v {
+	case True:
+		return "true"
+	case False:
+		return "false"
+	case Hold:
+		return "hold"
+	case Gone:
+		return "gone"
+	case Unknown:
+	}
+	return "unknown"
+}

@@ -1,0 +1,407 @@
+package formula
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/expr-lang/expr"
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/e2e/testseed"
+)
+
+func sampleRow() Row {
+	return Row{
+		Queue: "DCQ1", Clusters: []string{"C1"}, InstancesKnown: true, Missing: []string{"MSGAGE", "LGETAGE", "LPUTAGE"},
+		Env: Attributes{
+			QUEUE: "DCQ1", QMGR: "QM2", CLUSTER: "C1", TYPE: "QLOCAL", IPPROCS: 2, OPPROCS: 0, CURDEPTH: 4100, MAXDEPTH: 5000,
+			PUT: "ENABLED", GET: "ENABLED", CLWLRANK: 9, CLWLUSEQ: "QMGR", DEFBIND: "NOTFIXED", TRIGGER: "", MONQ: "OFF",
+		},
+		Readers: []Reader{{ApplTag: "ORDERS"}, {ApplTag: "ORDERS.BATCH"}},
+		Instances: []Instance{
+			{QMgr: "QM2", Local: true, Put: true, Reachable: true},
+			{QMgr: "QM3", Put: true, Reachable: true, Readers: 3, ReadersKnown: true},
+		},
+	}
+}
+
+func TestFormula_Eval(t *testing.T) {
+	t.Parallel()
+	cases := []struct {
+		src  string
+		want Verdict
+	}{
+		{"IPPROCS == 2", True},
+		{"IPPROCS == 0", False},
+		{"IPPROCS > 0 and CURDEPTH > 0.8 * MAXDEPTH", True},
+		{"IPPROCS > 0 && !(CURDEPTH < 4000) || false", True},
+		{"percent(CURDEPTH, MAXDEPTH) >= 82", True},
+		{"percent(CURDEPTH, OPPROCS) > 0", Unknown}, // a division by zero
+		{"CURDEPTH / OPPROCS > 1", Unknown},
+		{"CURDEPTH % OPPROCS == 1", Unknown},
+		{"OPPROCS > 0 and CURDEPTH / OPPROCS > 1", False}, // the guard keeps it from being computed
+		{"CURDEPTH % 3 == 2", True},
+		{"CURDEPTH - 4000 == 100 and -CURDEPTH < 0 and +CURDEPTH > 0", True},
+		{"CURDEPTH / 1000 == 4.1", True},
+		{`PUT == "ENABLED" and GET != "DISABLED"`, True},
+		{`PUT in ["ENABLED"] and IPPROCS in [1, 2, 3]`, True},
+		{`IPPROCS not in [1, 3]`, True},
+		{`QUEUE startsWith "DC" and QUEUE endsWith "Q1" and QUEUE contains "CQ" and QUEUE matches "^D.Q[0-9]$"`, True},
+		{`QUEUE < "E"`, True},
+		{`READERS("ORDERS") == 1 and READERS("ORDERS*") == 2 and READERS("*") == 2 and READERS("X*") == 0`, True},
+		{"MSGAGE > 60", Unknown},
+		{"IPPROCS == 2 or MSGAGE > 60", Unknown}, // what is named must be known
+		{"known(MSGAGE) and MSGAGE > 60", False},
+		{"not known(MSGAGE) or MSGAGE > 60", True},
+		{"known(MSGAGE) or MSGAGE > 60", Unknown},
+		{"known(IPPROCS)", True},
+		{`TRIGGER == "NO"`, Unknown}, // blank is no value
+		{"READY_ELSEWHERE == 1 and READERS_ELSEWHERE == 3", True},
+		{"(IPPROCS > 0) == true", True},
+		{"1 < IPPROCS < 3", True},
+		{"IPPROCS > 0 // a comment", True},
+		{"IPPROCS > 0 /* a\n comment */ and CURDEPTH > 1_000", True},
+	}
+	row := sampleRow()
+	for _, c := range cases {
+		t.Run(c.src, func(t *testing.T) {
+			t.Parallel()
+			f, err := New(c.src, Lever{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := f.Eval(&row); got != c.want {
+				t.Errorf("%s, want %s", got, c.want)
+			}
+		})
+	}
+}
+
+func TestFormula_UnknownWithoutASample(t *testing.T) {
+	t.Parallel()
+	f, err := New("IPPROCS == 0", Lever{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	row := Row{Queue: "DCQ1"}
+	if got := f.Eval(&row); got != Unknown {
+		t.Errorf("no environment: %s", got)
+	}
+}
+
+func TestFormula_InstancesNotAnsweredYet_Unknown(t *testing.T) {
+	t.Parallel()
+	f, err := New("READY_ELSEWHERE > 0", Lever{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	row := sampleRow()
+	row.InstancesKnown = false
+	if got := f.Eval(&row); got != Unknown {
+		t.Errorf("the repository has not answered: %s", got)
+	}
+}
+
+func TestFormula_Mistakes(t *testing.T) {
+	t.Parallel()
+	cases := []struct{ src, want string }{
+		{"", "column 1: a formula is empty"},
+		{"IPPROCS ==", "column 10: the formula ends too early; something must follow here"},
+		{"IPPROCS == 0 CURDEPTH > 1", "column 14: CURDEPTH does not belong here; join two conditions with and or or"},
+		{"(IPPROCS == 0", "column 1: this ( is never closed"},
+		{"IPPROCS == 0)", "column 13: this ) closes nothing"},
+		{"IPPROCS <> 0", "column 9: <> is not an operator here; write !="},
+		{"IPPROCS =< 0", "column 9: =< is not an operator here; write <="},
+		{"IPPROCS === 0", "column 11: === does not compare; write =="},
+		{"IPPROCS EQ 0", "column 9: EQ is not an operator here; write =="},
+		{"NOT IPPROCS == 0", "column 1: NOT is not an operator here; write not"},
+		{"MSGAGE > 5m", "column 10: 5m is not a number; times in a formula are whole seconds"},
+		{"CURDEPTH > 10k", "column 12: 10k is not a number"},
+		{`DESCR == "abc`, "column 10: this text has no closing quote"},
+		{"PUT == “ENABLED”", "column 8: “ is not a quote here; write \""},
+		{"${IPPROCS} == 0", "column 1: a formula has names without ${}; write IPPROCS"},
+		{"&{Queue_Data.Input_Opens} == 0", "column 1: a formula has names without &{}; write IPPROCS"},
+		{"Queue_Data.Input_Opens == 0", "column 1: Queue_Data.Input_Opens is called IPPROCS here"},
+		{"IPPROCS == 0 ? true : false", "column 14: a formula has no ? and :; join conditions with and, or, not"},
+		{"let x = 1; x == 1", "column 1: let is not part of a formula; a formula is one condition"},
+		{"IPPROCS == nil", "column 12: nil is not a value; ask with known() whether there is one"},
+		{"all([1], # > 0)", "column 1: all is not a function here; write READERS, known, percent, CHANGE, PCTCHANGE, AVG, MIN, MAX, SITUATION, PROCESSES or PROBE"},
+		{"now() > 1", "column 1: now is not a function here; write READERS, known, percent, CHANGE, PCTCHANGE, AVG, MIN, MAX, SITUATION, PROCESSES or PROBE"},
+		{"readers(\"X\") == 0", "column 1: the function is spelled READERS"},
+		{"READERS(QUEUE) == 0", "column 1: READERS needs one pattern of application names, in quotes"},
+		{"known(1)", "column 1: known needs the name of one attribute"},
+		{"percent(CURDEPTH) > 1", "column 1: percent needs two numbers, the part and the whole"},
+		{"GETRATE() > 1", "column 1: GETRATE has no ( )"},
+		{"AVG(CURDEPTH) > 1", "column 1: AVG needs an attribute and a time, in quotes"},
+		{"CURDEPTH in 1..5", "column 13: a formula has no ranges; compare with both ends"},
+		{"CURDEPTH in PUT", "column 13: in must be followed by a list in [ ]"},
+		{"CURDEPTH in []", "column 13: the list after in is empty"},
+		{`CURDEPTH in ["a"]`, "column 14: the list after in needs constants of the same type as CURDEPTH"},
+		{`PUT in ["ENABLE"]`, `column 9: PUT is never "ENABLE"; it is ENABLED or DISABLED; did you mean ENABLED?`},
+		{`PUT == "enabled"`, `column 8: PUT is never "enabled"; it is ENABLED or DISABLED; did you mean ENABLED?`},
+		{`DESCR matches "["`, `column 15: "[" is not a regular expression`},
+		{"CURDEPTH / 0 > 1", "column 12: a division by 0 has no result"},
+		{"CURDEPTH + PUT > 1", "column 12: PUT is a text, not a number"},
+		{"IPPROCS and CURDEPTH > 1", "column 1: and joins conditions; IPPROCS is a number"},
+		{"not IPPROCS == 0", "column 1: not applies to IPPROCS alone here; the comparison belongs in ( )"},
+		{"IPPROCS == true", "column 9: a number is compared with a condition"},
+		{"CURDEPTH ** 2 > 1", "column 10: ** has no meaning in a formula"},
+		{"IPPROCS ?? 0 == 0", "column 9: ?? has no meaning in a formula"},
+		{"USAGE == XMIT", "column 10: USAGE is never XMIT; it is NORMAL or XMITQ"},
+		{"IPPROCS == 99999999999999999999", "column 12: this number is too large"},
+		{"IPPROCS == 0 #", "column 14: # does not belong here; join two conditions with and or or"},
+		{"a.b.c", "column 1: a formula has plain names only, nothing with . or [ ]"},
+		{strings.Repeat("IPPROCS == 0 or ", 60) + "true", "column 1: a formula has at most 200 operands and operators; split this one into several situations"},
+		{strings.Repeat("(", 5000), "column 1: a formula has at most 4096 bytes; this has 5000"},
+	}
+	for _, c := range cases {
+		name := c.src
+		if len(name) > 60 {
+			name = name[:60]
+		}
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			_, err := New(c.src, Lever{})
+			got := "no mistake"
+			if err != nil {
+				got = err.Error()
+			}
+			if got != c.want {
+				t.Errorf("got  %s\nwant %s", got, c.want)
+			}
+			for _, word := range []string{"*ast", "expr.", "interface", "float64", "situations.", "reflect", "panic"} {
+				if strings.Contains(got, word) {
+					t.Errorf("the message speaks of Go: %s", got)
+				}
+			}
+		})
+	}
+}
+
+func TestFormula_Explain(t *testing.T) {
+	t.Parallel()
+	f, err := New(`IPPROCS == 2 and (CURDEPTH > 0.8 * MAXDEPTH or PUT == "DISABLED") and MSGAGE > 1`, Lever{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	row := sampleRow()
+	var got []string
+	for _, p := range f.Explain(&row) {
+		got = append(got, p.String())
+	}
+	want := []string{
+		"IPPROCS == 2 (2 == 2) -> true",
+		"CURDEPTH > 0.8 * MAXDEPTH (4100 > 0.8 * 5000) -> true",
+		`PUT == "DISABLED" ("ENABLED" == "DISABLED") -> false`,
+		"MSGAGE > 1 (? > 1) -> unknown",
+	}
+	if d := cmp.Diff(want, got); d != "" {
+		t.Error(d)
+	}
+	wantValues := map[string]any{"IPPROCS": 2, "CURDEPTH": 4100, "MAXDEPTH": 5000, "PUT": "ENABLED", "MSGAGE": nil}
+	if d := cmp.Diff(wantValues, f.Values(&row)); d != "" {
+		t.Error(d)
+	}
+}
+
+// conditionGen draws formulas that compile, of the kinds that expr evaluates too.
+func conditionGen(depth int) *rapid.Generator[string] {
+	return rapid.Custom(func(t *rapid.T) string {
+		number := func() string {
+			return rapid.SampledFrom([]string{
+				"IPPROCS", "CURDEPTH", "MAXDEPTH", "OPPROCS", "0", "1", "2", "0.5", "4100", "CURDEPTH - IPPROCS", "IPPROCS * 3",
+				"(CURDEPTH + 1)", "-IPPROCS", "CURDEPTH % 7", "MAXDEPTH / 3",
+			}).Draw(t, "number")
+		}
+		text := func() string {
+			return rapid.SampledFrom([]string{"QUEUE", "QMGR", `"DCQ1"`, `"X"`, "DESCR"}).Draw(t, "text")
+		}
+		switch n := rapid.IntRange(0, 8).Draw(t, "kind"); {
+		case depth > 0 && n < 2:
+			return "(" + conditionGen(depth-1).Draw(t, "left") + ") and (" + conditionGen(depth-1).Draw(t, "right") + ")"
+		case depth > 0 && n < 4:
+			return "(" + conditionGen(depth-1).Draw(t, "left") + ") or (" + conditionGen(depth-1).Draw(t, "right") + ")"
+		case depth > 0 && n == 4:
+			return "not (" + conditionGen(depth-1).Draw(t, "inner") + ")"
+		case n == 5:
+			return text() + " " + rapid.SampledFrom([]string{"==", "!=", "<", ">=", "contains", "startsWith", "endsWith"}).Draw(t, "op") + " " + text()
+		case n == 6:
+			return number() + " in [1, 2, 4100]"
+		}
+		return number() + " " + rapid.SampledFrom([]string{"==", "!=", "<", "<=", ">", ">="}).Draw(t, "op") + " " + number()
+	})
+}
+
+// Our evaluation and expr's machine must agree wherever expr gives an answer:
+// expr's language is what the documents promise.
+func TestProperty_EvaluatesAsExprDoes(t *testing.T) {
+	t.Parallel()
+	testseed.Check(t, func(t *rapid.T) {
+		src := conditionGen(3).Draw(t, "formula")
+		f, err := New(src, Lever{})
+		if err != nil {
+			t.Skip(err)
+		}
+		row := sampleRow()
+		a := row.Env.(Attributes)
+		a.IPPROCS, a.CURDEPTH = rapid.IntRange(0, 5).Draw(t, "IPPROCS"), rapid.IntRange(0, 5000).Draw(t, "CURDEPTH")
+		row.Env = a
+		program, err := expr.Compile(src, expr.Env(Attributes{}), expr.AsBool())
+		if err != nil {
+			t.Fatalf("%s compiles here and not there: %v", src, err)
+		}
+		theirs, err := expr.Run(program, a)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := False
+		if theirs.(bool) {
+			want = True
+		}
+		if got := f.Eval(&row); got != want {
+			t.Fatalf("%s: %s here, %s there", src, got, want)
+		}
+	})
+}
+
+// Property 17: whatever value a formula names is taken away, the verdict is unknown.
+func TestProperty_MissingValue_Unknown(t *testing.T) {
+	t.Parallel()
+	testseed.Check(t, func(t *rapid.T) {
+		src := conditionGen(3).Draw(t, "formula")
+		f, err := New(src, Lever{})
+		if err != nil {
+			t.Skip(err)
+		}
+		for i := range QueueTable.List {
+			if f.info.UsedAttrs&QueueTable.List[i].bit == 0 {
+				continue
+			}
+			row := sampleRow()
+			row.Missing = append(row.Missing, QueueTable.List[i].Name)
+			if got := f.Eval(&row); got != Unknown {
+				t.Fatalf("%s without %s: %s", src, QueueTable.List[i].Name, got)
+			}
+		}
+	})
+}
+
+// tenRules are conditions as people write them: comparisons, texts, arithmetic,
+// counts of readers and of other instances.
+var tenRules = []string{
+	"IPPROCS == 0 and CURDEPTH > 0",
+	"IPPROCS > 100",
+	`CURDEPTH > 0.8 * MAXDEPTH`,
+	`PUT == "DISABLED" and GET == "ENABLED"`,
+	"CURDEPTH > 1000 and IPPROCS < 2",
+	`percent(CURDEPTH, MAXDEPTH) > 90`,
+	`READERS("ORDER*") == 0 and CURDEPTH > 5`,
+	`IPPROCS == 0 and READY_ELSEWHERE > 0 and CURDEPTH > 10`,
+	`DEFBIND in ["OPEN", "GROUP"] and OPPROCS > 3`,
+	`not (UNCOM == 0) or QUEUE endsWith ".DLQ"`,
+}
+
+func benchRows(n int) []Row {
+	rows := make([]Row, n)
+	for i := range rows {
+		name := fmt.Sprintf("APP.QUEUE.%06d", i)
+		rows[i] = Row{
+			Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
+			Env: Attributes{QUEUE: name, QMGR: "QM1", CLUSTER: "C1", TYPE: "QLOCAL", IPPROCS: 3, OPPROCS: 2, CURDEPTH: 4 + i%3,
+				MAXDEPTH: 5000, PUT: "ENABLED", GET: "ENABLED", DEFBIND: "NOTFIXED", CLWLUSEQ: "QMGR"},
+			Readers:   []Reader{{ApplTag: "ORDERS"}, {ApplTag: "ORDERS"}, {ApplTag: "BATCH"}},
+			Instances: []Instance{{QMgr: "QM1", Local: true, Put: true, Reachable: true}, {QMgr: "QM2", Put: true, Reachable: true}},
+		}
+	}
+	return rows
+}
+
+func BenchmarkFormula(b *testing.B) {
+	row := benchRows(1)[0]
+	for _, src := range tenRules {
+		b.Run(src, func(b *testing.B) {
+			f, err := New(src, Lever{})
+			if err != nil {
+				b.Fatal(err)
+			}
+			var e Evaluation
+			e.Load(&row, f.info.UsedAttrs)
+			b.ReportAllocs()
+			for b.Loop() {
+				e.Eval(f)
+			}
+		})
+	}
+}
+
+// FuzzFormula: a formula compiles or has mistakes within it; what compiles gives
+// a verdict for any row, and the same one twice.
+func FuzzFormula(f *testing.F) {
+	for _, s := range tenRules {
+		f.Add(s, 1, 2)
+	}
+	for _, s := range []string{"", "IPPROCS = 0", "((((", `"a`, "1 / OPPROCS > 0", "known(MSGAGE) and MSGAGE > 1", "&{x", "not in", "a.b?.c[1:2]", "0x", "IPPROCS in [-1, 2]"} {
+		f.Add(s, 0, 0)
+	}
+	f.Fuzz(func(t *testing.T, src string, readers, depth int) {
+		got, bad := Compile(QueueTable, src, Lever{Verb: VerbRank})
+		if (got == nil) != (len(bad) > 0) {
+			t.Fatalf("formula %v with mistakes %v", got != nil, bad)
+		}
+		n := utf8.RuneCountInString(src)
+		for _, e := range bad {
+			if e.From < 0 || e.To < e.From || e.From > n || e.Message == "" || e.Code == "" {
+				t.Errorf("a mistake without a place in %d characters: %+v", n, e)
+			}
+		}
+		if got == nil {
+			return
+		}
+		row := sampleRow()
+		a := row.Env.(Attributes)
+		a.IPPROCS, a.CURDEPTH = readers, depth
+		row.Env = a
+		if once, twice := got.Eval(&row), got.Eval(&row); once != twice {
+			t.Errorf("the same row gives %s and %s", once, twice)
+		}
+		got.Explain(&row)
+		row.Missing = QueueTable.Names()
+		row.InstancesKnown = false
+		if v := got.Eval(&row); v != Unknown && got.info.RequiredAttrs != 0 {
+			t.Errorf("nothing is known and the verdict is %s", v)
+		}
+	})
+}
+
+// A formula sees rows of its own group only.
+func TestFormula_OfAnotherGroup_Unknown(t *testing.T) {
+	t.Parallel()
+	f, err := NewOf(GroupChannel, `QMGR == "QM2"`, Lever{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		env  any
+		want Verdict
+	}{
+		{ChannelAttributes{QMGR: "QM2"}, True}, {QMgrAttributes{QMGR: "QM2"}, Unknown}, {Attributes{QMGR: "QM2"}, Unknown}, {nil, Unknown},
+	} {
+		row := Row{Queue: ChannelItem("A").String(), Env: c.env}
+		if got := f.Eval(&row); got != c.want {
+			t.Errorf("%T: %s", c.env, got)
+		}
+		f.Explain(&row)
+		f.Values(&row)
+	}
+	data, err := f.MarshalJSON()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var back Formula
+	if err := back.UnmarshalJSON(data); err != nil || back.info.Table != ChannelTable {
+		t.Errorf("stored and read: %v", err)
+	}
+}

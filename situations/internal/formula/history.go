@@ -1,0 +1,317 @@
+package formula
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/expr-lang/expr/ast"
+
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// historyFunctions lists the history functions, and whether each takes a time window.
+var historyFunctions = map[string]bool{"CHANGE": false, "PCTCHANGE": false, "AVG": true, "MIN": true, "MAX": true}
+
+// rateNames maps each rate to the counter that it derives from.
+var rateNames = map[string]string{"GETRATE": "GETS", "PUTRATE": "PUTS"}
+
+// compileRate compiles GETRATE or PUTRATE: messages a second since the previous sample.
+func (c *compiler) compileRate(name string, counter *Attribute) term {
+	c.usedAttrs |= counter.bit
+	c.calculates = true
+	i := len(c.historyCalls)
+	c.historyCalls = append(c.historyCalls, HistoryCall{Name: name, attr: counter, text: name})
+	return term{kind: kindFloat, float: func(e *Evaluation) float64 { return e.historyResult(i) }}
+}
+
+// maxWindow bounds how far back a formula looks.
+const maxWindow = 31 * 24 * time.Hour
+
+// compileHistoryCall compiles CHANGE(CURDEPTH) or AVG(CURDEPTH, "5m").
+func (c *compiler) compileHistoryCall(n *ast.CallNode, name string) term {
+	windowed, example := historyFunctions[name], "for example: "+name+"(CURDEPTH) > 0"
+	if windowed {
+		example = "for example: " + name + `(CURDEPTH, "5m") > 100`
+	}
+	if c.table.Group != GroupQueue {
+		example = ""
+	}
+	wantArgs := map[bool]int{false: 1, true: 2}[windowed]
+	if len(n.Arguments) != wantArgs {
+		if windowed {
+			return c.fail(n, "type", example, "%s needs an attribute and a time, in quotes", name)
+		}
+		return c.fail(n, "type", example, "%s needs one attribute", name)
+	}
+	id, ok := n.Arguments[0].(*ast.IdentifierNode)
+	if !ok {
+		return c.fail(n.Arguments[0], "type", example, "%s looks at one attribute, not at a calculation", name)
+	}
+	t := c.compile(id)
+	if t.kind == kindInvalid {
+		return t
+	}
+	if t.kind != kindInt {
+		return c.fail(n, "type", example, "%s needs a number; %s is %s", name, id.Value, t.kind)
+	}
+	r := HistoryCall{Name: name, attr: t.attr, text: c.source(n)}
+	if windowed {
+		text, ok := n.Arguments[1].(*ast.StringNode)
+		if !ok {
+			return c.fail(n.Arguments[1], "type", example, "the time of %s must be in quotes", name)
+		}
+		d, mistake := yamlfile.ParseDuration(text.Value)
+		switch {
+		case mistake != nil:
+			return c.fail(n.Arguments[1], "type", example, "%s", mistake.Message)
+		case d <= 0 || d > maxWindow:
+			return c.fail(n.Arguments[1], "type", example, "the time of %s must be above 0 and at most %d days", name, int(maxWindow.Hours())/24)
+		}
+		r.window = d
+	}
+	c.calculates = true
+	i := len(c.historyCalls)
+	c.historyCalls = append(c.historyCalls, r)
+	if name == "AVG" || name == "PCTCHANGE" {
+		return term{kind: kindFloat, float: func(e *Evaluation) float64 { return e.historyResult(i) }}
+	}
+	return intTerm(func(e *Evaluation) int { return int(e.historyResult(i)) })
+}
+
+// historyResult returns the result of a history function. It fails the evaluation if there are too few samples.
+func (e *Evaluation) historyResult(i int) float64 {
+	if i >= len(e.History) || e.History[i].unknown {
+		e.failed = true
+		return 0
+	}
+	return e.History[i].result
+}
+
+// historyDisplayValue returns the result of a history function for status output, or nil.
+func (e *Evaluation) historyDisplayValue(i int) any {
+	switch {
+	case i >= len(e.History) || e.History[i].unknown:
+		return nil
+	case e.History[i].result == float64(int(e.History[i].result)):
+		return int(e.History[i].result)
+	}
+	return e.History[i].result
+}
+
+// shortNumber formats an integer in full, and any other number with four digits.
+func shortNumber(v any) string {
+	if f, ok := v.(float64); ok {
+		return strconv.FormatFloat(f, 'g', 4, 64)
+	}
+	return fmt.Sprint(v)
+}
+
+// hostDisplayValue returns a host or probe value for status output, or nil.
+func (e *Evaluation) hostDisplayValue(f *Formula, i int) any {
+	switch {
+	case i >= len(e.HostValues) || !e.HostValues[i].known:
+		return nil
+	case f.info.HostRefs[i].Kind == "PROBE":
+		return map[bool]string{true: "OK", false: "FAILED"}[e.HostValues[i].value != 0]
+	case f.info.HostRefs[i].Kind == "PROCESSES":
+		return int(e.HostValues[i].value)
+	}
+	return e.HostValues[i].value
+}
+
+// displayValueAt checks whether toks begin with a history function, a rate or a host value. If so, it
+// returns the value as text and the number of tokens used.
+func (e *Evaluation) displayValueAt(f *Formula, toks []Token) (value string, used int, ok bool) {
+	show := func(v any, n int) (string, int, bool) {
+		if v == nil {
+			return "?", n, true
+		}
+		return shortNumber(v), n, true
+	}
+	for i := range f.info.HistoryCalls {
+		if n := countMatchingTokens(toks, f.info.HistoryCalls[i].text); n > 0 {
+			return show(e.historyDisplayValue(i), n)
+		}
+	}
+	for i := range f.info.HostRefs {
+		if n := countMatchingTokens(toks, f.info.HostRefs[i].text); n > 0 && f.info.HostRefs[i].Kind != "PROBE" {
+			return show(e.hostDisplayValue(f, i), n)
+		}
+	}
+	return "", 0, false
+}
+
+// countMatchingTokens returns the number of leading tokens that spell text, or 0 if they do not.
+func countMatchingTokens(toks []Token, text string) int {
+	for n, t := range toks {
+		rest, ok := strings.CutPrefix(text, t.Text)
+		if !ok {
+			return 0
+		}
+		if text = rest; text == "" {
+			return n + 1
+		}
+	}
+	return 0
+}
+
+// MaxGapIntervals is the longest gap between good samples, in intervals, across which they still count as
+// consecutive. After a longer gap, a series and a confirmation start again.
+const MaxGapIntervals = 3
+
+// maxBuckets limits the memory of one window. A window with more samples is stored in buckets of equal length,
+// each of which keeps only its sum, minimum and maximum.
+const maxBuckets = 60
+
+// HistoryCall is a history function in a formula: it uses earlier samples of its item.
+type HistoryCall struct {
+	Name   string // CHANGE, PCTCHANGE, AVG, MIN, MAX
+	attr   *Attribute
+	window time.Duration // for AVG, MIN and MAX
+	text   string        // as written
+}
+
+// Series stores an item's history for one HistoryCall. Its memory is allocated once, so that a tick allocates
+// nothing.
+type Series struct {
+	value   int       // at the last scheduled sample
+	at      time.Time // time of that sample; zero for none
+	since   time.Time // start of the current unbroken run of samples
+	buckets []bucket  // oldest first; for AVG, MIN and MAX
+	result  float64   // at the newest sample
+	unknown bool
+}
+
+// bucket summarizes one or more consecutive samples.
+type bucket struct {
+	at       time.Time // time of the first sample
+	sum      float64
+	n        int
+	min, max int
+}
+
+func (p *bucket) add(v int) {
+	if p.n == 0 {
+		p.min, p.max = v, v
+	}
+	p.sum += float64(v)
+	p.n++
+	p.min, p.max = min(p.min, v), max(p.max, v)
+}
+
+// update computes the result for a sample's value, and stores the value if the sample was scheduled.
+// Extra samples, such as those on a change, are compared with the last scheduled one.
+func (s *Series) update(r *HistoryCall, v int, at time.Time, interval time.Duration, scheduled bool) {
+	if !s.at.IsZero() && (at.Sub(s.at) > MaxGapIntervals*interval || at.Before(s.at)) {
+		s.at, s.since, s.buckets = time.Time{}, time.Time{}, s.buckets[:0] // the gap is too long, so start again
+	}
+	if r.window == 0 {
+		s.unknown = s.at.IsZero()
+		s.result = float64(v - s.value)
+		switch r.Name {
+		case "GETRATE", "PUTRATE":
+			s.unknown = s.unknown || v < s.value || !at.After(s.at) // the counter was reset
+			s.result /= max(at.Sub(s.at).Seconds(), 1e-3)
+		case "PCTCHANGE":
+			if s.unknown = s.unknown || s.value == 0 && v != 0; v != s.value && !s.unknown {
+				s.result = 100 * s.result / float64(s.value)
+			}
+		}
+	} else {
+		s.aggregate(r, v, at, interval)
+	}
+	if !scheduled && !s.at.IsZero() {
+		return
+	}
+	if s.since.IsZero() {
+		s.since = at
+	}
+	s.value, s.at = v, at
+	if r.window > 0 {
+		s.addToWindow(r, v, at, interval)
+	}
+}
+
+// aggregate computes the result over the window, including the current value. The result is unknown
+// until the samples span the window.
+func (s *Series) aggregate(r *HistoryCall, v int, at time.Time, interval time.Duration) {
+	s.dropBefore(at.Add(-r.window))
+	var total bucket
+	total.add(v)
+	for i := range s.buckets {
+		p := &s.buckets[i]
+		total.sum += p.sum
+		total.n += p.n
+		total.min, total.max = min(total.min, p.min), max(total.max, p.max)
+	}
+	covered := interval * 3 / 2 // the current sample counts as one interval, plus a tolerance for early samples
+	if !s.since.IsZero() {
+		covered += at.Sub(s.since)
+	}
+	s.unknown = covered < r.window
+	switch r.Name {
+	case "MIN":
+		s.result = float64(total.min)
+	case "MAX":
+		s.result = float64(total.max)
+	default:
+		s.result = total.sum / float64(total.n)
+	}
+}
+
+// dropBefore drops the buckets that began at or before a time.
+func (s *Series) dropBefore(before time.Time) {
+	expired := 0
+	for expired < len(s.buckets) && !s.buckets[expired].at.After(before) {
+		expired++
+	}
+	if expired > 0 {
+		s.buckets = s.buckets[:copy(s.buckets, s.buckets[expired:])]
+	}
+}
+
+// addToWindow adds a value to the window.
+func (s *Series) addToWindow(r *HistoryCall, v int, at time.Time, interval time.Duration) {
+	if s.buckets == nil {
+		s.buckets = make([]bucket, 0, min(maxBuckets, int(r.window/max(interval, 1)))+2)
+	}
+	n := len(s.buckets)
+	if n > 0 && (n == cap(s.buckets) || at.Sub(s.buckets[n-1].at) < r.window/maxBuckets) {
+		s.buckets[n-1].add(v)
+		return
+	}
+	s.buckets = append(s.buckets, bucket{at: at})
+	s.buckets[n].add(v)
+}
+
+// UpdateHistory adds the loaded row to the series of a formula, which are the first ones of list. It returns the
+// rest of list. scheduled is false for an extra sample.
+func (e *Evaluation) UpdateHistory(f *Formula, list []Series, at time.Time, interval time.Duration, scheduled bool) []Series {
+	for i := range f.info.HistoryCalls {
+		r := &f.info.HistoryCalls[i]
+		if e.Lacks(r.attr.bit) {
+			list[i].unknown = true
+			continue
+		}
+		list[i].update(r, r.attr.number(e), at, interval, scheduled)
+	}
+	return list[len(f.info.HistoryCalls):]
+}
+
+// SameHistoryCalls reports whether two formulas have the same history functions. Either may be nil.
+func SameHistoryCalls(a, b *Formula) bool {
+	if a == nil || b == nil {
+		return a == b || a == nil && len(b.info.HistoryCalls) == 0 || b == nil && len(a.info.HistoryCalls) == 0
+	}
+	if len(a.info.HistoryCalls) != len(b.info.HistoryCalls) {
+		return false
+	}
+	for i := range a.info.HistoryCalls {
+		if a.info.HistoryCalls[i] != b.info.HistoryCalls[i] {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,54 @@
+package formula
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// A window of more samples than are kept apart is right to a sixtieth of its length.
+func TestRecall_LongWindow_IsBounded(t *testing.T) {
+	t.Parallel()
+	r := &HistoryCall{Name: "MAX", attr: QueueTable.Lookup("CURDEPTH"), window: time.Hour}
+	var s Series
+	at := time.Unix(1000, 0)
+	for i := range 10_000 {
+		s.update(r, i%7200, at, time.Second, true) // grows for two hours
+		if i == 7000 && (s.result != 7000 || s.unknown) {
+			t.Errorf("at its highest: %v", s.result)
+		}
+		at = at.Add(time.Second)
+	}
+	if s.result < 7199 || len(s.buckets) > maxBuckets+2 {
+		t.Errorf("it was 7199 47 minutes ago: %v, in %d parts", s.result, len(s.buckets))
+	}
+	for range 3700 {
+		s.update(r, 5, at, time.Second, true)
+		at = at.Add(time.Second)
+	}
+	if s.result != 5 {
+		t.Errorf("after an hour and a minute: %v", s.result)
+	}
+}
+
+func TestRecall_Wrong_OneError(t *testing.T) {
+	t.Parallel()
+	for source, want := range map[string]string{
+		"CHANGE() > 0":                       "CHANGE needs one attribute",
+		"CHANGE(CURDEPTH * 2) > 0":           "CHANGE looks at one attribute, not at a calculation",
+		"CHANGE(PUT) > 0":                    "CHANGE needs a number; PUT is a text",
+		"CHANGE(CURDEPT) > 0":                "CURDEPT is not an attribute of a queue; did you mean CURDEPTH?",
+		`CHANGE(CURDEPTH, "5m") > 0`:         "CHANGE needs one attribute",
+		"AVG(CURDEPTH) > 0":                  "AVG needs an attribute and a time, in quotes",
+		`AVG(CURDEPTH, "soon") > 0`:          "soon is not a duration",
+		`MAX(CURDEPTH, "0s") > 0`:            "at most 31 days",
+		`MAX(CURDEPTH, "5m")`:                "a formula must be true or false; this one is a number",
+		`change(CURDEPTH) > 0`:               "the function is spelled CHANGE",
+		`SUM(CURDEPTH, "5m") > 0`:            "SUM is not a function here",
+		"MAX(CURDEPTH, MAXDEPTH) > MAXDEPTH": "the time of MAX must be in quotes",
+	} {
+		if _, err := New(source, Lever{}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %s", source, err, want)
+		}
+	}
+}

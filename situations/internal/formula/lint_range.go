@@ -1,0 +1,159 @@
+package formula
+
+import (
+	"math"
+	"strings"
+
+	"github.com/expr-lang/expr/ast"
+)
+
+// valueRange contains every value that a numeric term can have. It may be wider than necessary.
+type valueRange struct {
+	low, high float64
+	// power is the power of MAXDEPTH that low and high are multiples of. CURDEPTH is 0 to 1 times MAXDEPTH, so
+	// that CURDEPTH / MAXDEPTH is 0 to 1.
+	power int
+}
+
+var (
+	anyNumber   = valueRange{low: math.Inf(-1), high: math.Inf(1)}
+	notNegative = valueRange{high: math.Inf(1)}
+)
+
+// attributeRange returns the values that an attribute has in practice.
+func attributeRange(a *Attribute) valueRange {
+	switch {
+	case a.Group == GroupProbe && a.Name != "TIME":
+		return anyNumber
+	case a.Name == "CURDEPTH":
+		return valueRange{0, 1, 1}
+	case a.Name == "MAXDEPTH":
+		return valueRange{1, 1, 1}
+	case a.Name == AttrRank, a.Name == AttrPriority, a.Name == "DEFPRTY":
+		return valueRange{high: 9}
+	case a.Name == AttrWeight:
+		return valueRange{low: MinWeight, high: MaxWeight}
+	case a.Unit == "percent":
+		return valueRange{high: 100}
+	}
+	return notNegative
+}
+
+// rangeOf returns the range of a node. It is anyNumber for a node that is not a number.
+func (t *Table) rangeOf(n ast.Node) valueRange {
+	switch n := n.(type) {
+	case *ast.IntegerNode:
+		return valueRange{low: float64(n.Value), high: float64(n.Value)}
+	case *ast.FloatNode:
+		return valueRange{low: n.Value, high: n.Value}
+	case *ast.IdentifierNode:
+		if a := t.Lookup(n.Value); a != nil && a.Type == TypeNumber {
+			return attributeRange(a)
+		} else if a == nil && rateNames[n.Value] != "" {
+			return notNegative
+		}
+	case *ast.MemberNode: // HOST.CPU and the like
+		return valueRange{high: 100}
+	case *ast.UnaryNode:
+		if n.Operator == "-" {
+			return t.rangeOf(n.Node).negated()
+		}
+	case *ast.BinaryNode:
+		if len(n.Operator) == 1 && strings.Contains("+-*/%", n.Operator) {
+			return t.rangeOf(n.Left).apply(n.Operator, t.rangeOf(n.Right))
+		}
+	case *ast.CallNode:
+		return t.rangeOfCall(n)
+	}
+	return anyNumber
+}
+
+// rangeOfCall returns the range of a call that has compiled.
+func (t *Table) rangeOfCall(n *ast.CallNode) valueRange {
+	switch n.Callee.String() {
+	case "READERS", "PROCESSES":
+		return notNegative
+	case "AVG", "MIN", "MAX":
+		return t.rangeOf(n.Arguments[0])
+	case "percent":
+		return valueRange{low: 100, high: 100}.apply("*", t.rangeOf(n.Arguments[0])).apply("/", t.rangeOf(n.Arguments[1]))
+	}
+	return anyNumber
+}
+
+func (r valueRange) negated() valueRange { return valueRange{-r.high, -r.low, r.power} }
+
+// absolute returns the range for any MAXDEPTH.
+func (r valueRange) absolute() valueRange {
+	if r.power == 0 {
+		return r
+	}
+	return valueRange{low: r.low, high: r.high}.apply("*", notNegative)
+}
+
+// apply returns the range of an arithmetic operation.
+func (r valueRange) apply(operator string, o valueRange) valueRange {
+	switch operator {
+	case "+":
+		if r.power != o.power {
+			r, o = r.absolute(), o.absolute()
+		}
+		return valueRange{r.low + o.low, r.high + o.high, r.power}
+	case "-":
+		return r.apply("+", o.negated())
+	case "*":
+		return r.corners(o, r.power+o.power, func(x, y float64) float64 { return x * y })
+	case "/":
+		if o.low >= 0 && o.high > 0 { // a division by 0 is unknown, neither true nor false
+			o.low = math.Abs(o.low) // not -0
+			return r.corners(o, r.power-o.power, func(x, y float64) float64 { return x / y })
+		}
+	case "%":
+		if o = o.absolute(); r.low >= 0 && o.low >= 0 {
+			return valueRange{high: max(o.high-1, 0)}
+		}
+	}
+	return anyNumber
+}
+
+// corners returns the range of a product or quotient, whose extremes lie at the ends of both ranges.
+func (r valueRange) corners(o valueRange, power int, operation func(x, y float64) float64) valueRange {
+	out := valueRange{math.Inf(1), math.Inf(-1), power}
+	for _, x := range []float64{r.low, r.high} {
+		for _, y := range []float64{o.low, o.high} {
+			v := operation(x, y)
+			if math.IsNaN(v) { // 0 times infinity, or the like; a neighbouring corner has the other extreme
+				v = 0
+			}
+			out.low, out.high = min(out.low, v), max(out.high, v)
+		}
+	}
+	return out
+}
+
+// compare returns True or False if a comparison has that result for all values of two ranges.
+func (r valueRange) compare(operator string, o valueRange) Verdict {
+	d := r.apply("-", o)
+	var never, always bool
+	switch operator {
+	case ">":
+		never, always = d.high <= 0, d.low > 0
+	case ">=":
+		never, always = d.high < 0, d.low >= 0
+	case "<":
+		never, always = d.low >= 0, d.high < 0
+	case "<=":
+		never, always = d.low > 0, d.high <= 0
+	case "==":
+		never = d.low > 0 || d.high < 0
+	case "!=":
+		always = d.low > 0 || d.high < 0
+	}
+	switch {
+	case never:
+		return False
+	case always:
+		return True
+	}
+	return Unknown
+}

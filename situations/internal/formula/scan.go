@@ -1,0 +1,103 @@
+package formula
+
+import (
+	"strings"
+	"unicode"
+)
+
+// TokenKind classifies the tokens of a formula.
+type TokenKind uint8
+
+// The kinds of tokens.
+const (
+	TokenSpace TokenKind = iota // also comments
+	TokenWord
+	TokenNumber // including any letters that follow directly
+	TokenString
+	TokenOperator
+)
+
+// Token is a word, number, text, operator or stretch of white space in a formula.
+type Token struct {
+	Kind TokenKind
+	Text string
+	From int // in characters
+	To   int
+}
+
+// Scan splits a formula into tokens that together cover the whole text. It accepts any
+// input. expr's parser is not enough, because it stops at the first error and does not recognize =
+// or AND.
+func Scan(src string) []Token {
+	var out []Token
+	runes := []rune(src)
+	for i := 0; i < len(runes); {
+		kind, end := TokenOperator, 0
+		switch r := runes[i]; {
+		case unicode.IsSpace(r):
+			kind, end = TokenSpace, skipWhile(runes, i, unicode.IsSpace)
+		case r == '/' && i+1 < len(runes) && (runes[i+1] == '/' || runes[i+1] == '*'):
+			kind, end = TokenSpace, commentEnd(runes, i)
+		case r == '"' || r == '\'' || r == '`':
+			kind, end = TokenString, stringEnd(runes, i)
+		case (r == '$' || r == '&') && i+1 < len(runes) && runes[i+1] == '{':
+			end = i + 2
+		case unicode.IsDigit(r):
+			kind, end = TokenNumber, skipWhile(runes, i, isNumberChar)
+		case isWordChar(r):
+			kind, end = TokenWord, skipWhile(runes, i, isWordChar)
+		default:
+			end = operatorEnd(runes, i)
+		}
+		out = append(out, Token{kind, string(runes[i:end]), i, end})
+		i = end
+	}
+	return out
+}
+
+func isWordChar(r rune) bool {
+	return r == '_' || r == '$' || unicode.IsLetter(r) || unicode.IsDigit(r)
+}
+
+// isNumberChar reports whether a character continues a number. A range such as 1..5 becomes one token;
+// formulas do not allow ranges anyway.
+func isNumberChar(r rune) bool { return r == '.' || isWordChar(r) }
+
+func skipWhile(runes []rune, i int, ok func(rune) bool) int {
+	for i < len(runes) && ok(runes[i]) {
+		i++
+	}
+	return i
+}
+
+func commentEnd(runes []rune, i int) int {
+	if runes[i+1] == '/' {
+		return skipWhile(runes, i, func(r rune) bool { return r != '\n' })
+	}
+	if n := strings.Index(string(runes[i+2:]), "*/"); n >= 0 {
+		return i + 2 + len([]rune(string(runes[i+2:])[:n])) + 2
+	}
+	return len(runes)
+}
+
+func stringEnd(runes []rune, i int) int {
+	quote := runes[i]
+	for j := i + 1; j < len(runes); j++ {
+		if runes[j] == '\\' && quote != '`' {
+			j++
+		} else if runes[j] == quote {
+			return j + 1
+		}
+	}
+	return len(runes)
+}
+
+func operatorEnd(runes []rune, i int) int {
+	if i+1 < len(runes) {
+		switch string(runes[i : i+2]) {
+		case "==", "!=", "<=", ">=", "=<", "=>", "<>", "&&", "||", "**", "..", "?.", "??":
+			return i + 2
+		}
+	}
+	return i + 1
+}

@@ -1,0 +1,280 @@
+package formula
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/e2e/testseed"
+)
+
+// proposal is the formula that check proposes for a wrong one, empty if none.
+func proposal(g Group, src string) string {
+	_, bad := Compile(TableOf(g), src, Lever{})
+	for _, e := range bad {
+		for _, h := range e.Help {
+			if fixed, ok := strings.CutPrefix(h, "write: "); ok {
+				return fixed
+			}
+		}
+	}
+	return ""
+}
+
+// A proposal is the whole formula, and means what its writer meant. Where that is
+// not known there is none.
+func TestFormula_Proposals(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		group     Group
+		src, want string
+	}{
+		{GroupQueue, `not CURDEPTH > 5`, `not (CURDEPTH > 5)`},
+		{GroupQueue, `!CURDEPTH > 5`, `! (CURDEPTH > 5)`},
+		{GroupQueue, `NOT CURDEPTH > 5 AND IPPROCS = 0`, `not (CURDEPTH > 5) and IPPROCS == 0`},
+		{GroupQueue, `not CURDEPTH - IPPROCS > 5 or IPPROCS == 0`, `not (CURDEPTH - IPPROCS > 5) or IPPROCS == 0`},
+		{GroupQueue, `not IPPROCS`, `IPPROCS == 0`},
+		{GroupQueue, `not PUT == "ENABLED"`, `not (PUT == "ENABLED")`},
+		{GroupQueue, `not PUT in ["ENABLED"]`, `not (PUT in ["ENABLED"])`},
+		{GroupQueue, `IPPROCS is not 0`, `IPPROCS != 0`},
+		{GroupQueue, `IPPROCS IS NOT 0 AND PUT IS ENABLED`, `IPPROCS != 0 and PUT == "ENABLED"`},
+		{GroupQueue, `IPPROCS and CURDEPTH`, `IPPROCS > 0 and CURDEPTH > 0`},
+		{GroupQueue, `IPPROCS in (0, 1)`, `IPPROCS in [0, 1]`},
+		{GroupQueue, `PUT IN (ENABLED) and IPPROCS == 0`, `PUT in ["ENABLED"] and IPPROCS == 0`},
+		{GroupQueue, `QUEUE == ORDERS.IN and CURDEPTH > 5`, `QUEUE == "ORDERS.IN" and CURDEPTH > 5`},
+		{GroupQueue, `QUEUE == DCQ1`, `QUEUE == "DCQ1"`},
+		{GroupQueue, `DESCR == "a  b" and curdepth > 5 // deep`, `DESCR == "a  b" and CURDEPTH > 5`},
+		{GroupQueue, `QUEUE LK 'ORD*'`, `QUEUE startsWith "ORD"`},
+		{GroupQueue, `QUEUE like '%ORD%'`, `QUEUE contains "ORD"`},
+		{GroupQueue, `QUEUE LIKE 'A*B'`, ``},
+		{GroupQueue, `CURDEPTH > 80 %`, `CURDEPTH > 0.8 * MAXDEPTH`},
+		{GroupQueue, `IPPROCS > 80%`, ``},
+		{GroupQueue, `MSGAGE > 5m`, `MSGAGE > 300`},
+		{GroupQueue, `MSGAGE > "5m"`, `MSGAGE > 300`},
+		{GroupQueue, `MSGAGE > 500ms`, ``},
+		{GroupQueue, `CURDEPTH > 5m`, ``},
+		{GroupChannel, `XQTIME > 5ms`, `XQTIME > 5000`},
+		{GroupQueue, `ENABLED`, ``}, // of PUT or of GET
+		{GroupQueue, `Queue_Data.Input_Opens = 0 and CURDEPTH > 5`, `IPPROCS == 0 and CURDEPTH > 5`},
+		{GroupQueue, `*IF *VALUE Queue_Data.Input_Opens *EQ 0`, `IPPROCS == 0`},
+		{GroupQueue, `*IF ( *VALUE MQSERIES.Queue_Data.Current_Depth *GT 10 *AND *VALUE Queue_Data.Queue_Name *EQ 'DCQ1' )`, `(CURDEPTH > 10 and QUEUE == "DCQ1")`},
+		{GroupQueue, `*IF *VALUE Queue_Data.Queue_Name *EQ 'D*'`, ``},
+		{GroupQueue, `*IF *MISSING Queue_Data.Queue_Name *EQ ('A')`, ``},
+		{GroupQueue, `CURDEPTH > 80% * MAXDEPTH`, `CURDEPTH > 0.8 * MAXDEPTH`},
+		{GroupQueue, `MAXDEPTH * 7% <= CURDEPTH`, `MAXDEPTH * 7 / 100 <= CURDEPTH`},
+		{GroupQueue, `CURDEPTH >= 7%`, `CURDEPTH >= 7 * MAXDEPTH / 100`},
+		{GroupQueue, `CURDEPTH > 80% * QDEPTHHI`, ``},
+		{GroupQueue, `CURDEPTH > 0x10%`, ``},
+		{GroupHost, `CPU > 80%`, `CPU > 80`},
+		{GroupQueue, `DESCR IS NULL`, ``},
+		{GroupQueue, `DESCR == “this AND that”`, `DESCR == "this AND that"`},
+		{GroupQueue, `TRIGGER == ON`, ``},
+		{GroupQueue, `PUT == UNABLED`, ``},
+		{GroupQueue, `PUT == DISABLE`, `PUT == "DISABLED"`},
+		{GroupQueue, `IPPROCS == 0 and OPEN`, ``},
+		{GroupQueue, `IPPROCS or OPPROCS == 0`, ``},
+		{GroupQueue, `CURDEPTH and IPPROCS == 0`, `CURDEPTH > 0 and IPPROCS == 0`},
+		{GroupQueue, `CHANGE(CURDEPTH)`, `CHANGE(CURDEPTH) != 0`},
+		{GroupQueue, `not IPPROCS - OPPROCS`, ``},
+		{GroupQueue, `not (IPPROCS + 1) * 2 > (3)`, `not ((IPPROCS + 1) * 2 > (3))`},
+		{GroupQueue, `CURDEPTH // 2 > 5`, ``},
+		{GroupQueue, `CURDEPTH>IPPROCS&OPPROCS>0`, `CURDEPTH>IPPROCS and OPPROCS>0`},
+		{GroupQueue, `GETRATE("5m") < 1`, ``},
+		{GroupQueue, `GETRATE() < 1`, `GETRATE < 1`},
+		{GroupQueue, `known(GETRATE)`, ``},
+		{GroupQueue, `max(IPPROCS, OPPROCS) > 0`, ``},
+		{GroupQueue, `QUEUE == ${ORDERS}`, ``},
+		{GroupQueue, `QUEUE LK 'A%'`, ``},
+		{GroupQueue, `DESCR != "Queue_Data.Queue_Name" and Queue_Data.Input_Opens == 0`, `DESCR != "Queue_Data.Queue_Name" and IPPROCS == 0`},
+		{GroupQueue, `*IF *VALUE Queue_Data.Queue_Name *EQ 'D?'`, ``},
+		{GroupQueue, `CURDEPTH ≥ 5 && PUT = “ENABLED”`, `CURDEPTH >= 5 && PUT == "ENABLED"`},
+	} {
+		if got := proposal(c.group, c.src); got != c.want {
+			t.Errorf("%s\n got %q\nwant %q", c.src, got, c.want)
+		} else if _, err := NewOf(c.group, got, Lever{}); got != "" && err != nil {
+			t.Errorf("%s: the proposal %s is refused: %v", c.src, got, err)
+		}
+	}
+}
+
+// Property: a formula that is spelled as people do from habit gets a proposal
+// that judges every sample as the formula itself.
+func TestProperty_Proposal_KeepsTheMeaning(t *testing.T) {
+	t.Parallel()
+	habits := []struct{ from, to string }{
+		{"==", "="}, {"!=", "<>"}, {">=", "=>"}, {" and ", " AND "}, {" or ", " OR "}, {"not (", "NOT ("}, {"IPPROCS", "ipprocs"}, {"!=", "is not"}, {"in [1, 2, 4100]", "in (1, 2, 4100)"},
+	}
+	testseed.Check(t, func(t *rapid.T) {
+		src := conditionGen(2).Draw(t, "formula")
+		want, err := New(src, Lever{})
+		if err != nil {
+			t.Skip(err)
+		}
+		written := src
+		for _, h := range habits {
+			if rapid.Bool().Draw(t, h.to) {
+				written = strings.ReplaceAll(written, h.from, h.to)
+			}
+		}
+		if _, err := New(written, Lever{}); err == nil {
+			return
+		}
+		fixed := proposal(GroupQueue, written)
+		if fixed == "" {
+			return // longer than what is proposed
+		}
+		got, err := New(fixed, Lever{})
+		if err != nil {
+			t.Fatalf("%s leads to %s, which is refused: %v", written, fixed, err)
+		}
+		row := sampleRow()
+		a := row.Env.(Attributes)
+		a.IPPROCS, a.CURDEPTH = rapid.IntRange(0, 5).Draw(t, "IPPROCS"), rapid.IntRange(0, 5000).Draw(t, "CURDEPTH")
+		row.Env = a
+		if want.Eval(&row) != got.Eval(&row) {
+			t.Fatalf("%s leads to %s, which judges otherwise than %s", written, fixed, src)
+		}
+	})
+}
+
+// meantCondition is a condition as somebody might write it, with its meaning in Go.
+type meantCondition struct {
+	text    string
+	meaning func(a *Attributes) bool
+}
+
+func pickOne[T any](t *rapid.T, list ...T) T { return rapid.SampledFrom(list).Draw(t, "choice") }
+
+// drawComparison returns a spelling of an operator, and its meaning for the difference of its operands.
+func drawComparison(t *rapid.T) (string, func(difference int) bool) {
+	meanings := []func(int) bool{
+		func(d int) bool { return d == 0 }, func(d int) bool { return d != 0 }, func(d int) bool { return d > 0 },
+		func(d int) bool { return d >= 0 }, func(d int) bool { return d < 0 }, func(d int) bool { return d <= 0 },
+	}
+	spellings := []string{"==,=,===,EQ,is", "!=,<>,≠,NE,IS NOT,!==", ">,GT", ">=,=>,≥,GE", "<,LT", "<=,=<,≤,LE"}
+	i := rapid.IntRange(0, len(meanings)-1).Draw(t, "operator")
+	return pickOne(t, strings.Split(spellings[i], ",")...), meanings[i]
+}
+
+// drawSimpleCondition covers each kind of mistake for which check has a correction.
+func drawSimpleCondition(t *rapid.T) meantCondition {
+	op, is := drawComparison(t)
+	n := rapid.IntRange(1, 100).Draw(t, "number")
+	write := func(forms ...string) string {
+		return strings.NewReplacer("OP", op, "#", fmt.Sprint(n)).Replace(pickOne(t, forms...))
+	}
+	switch rapid.IntRange(0, 11).Draw(t, "kind") {
+	case 0:
+		return meantCondition{write(`CURDEPTH OP #`, `curdepth OP #`, `${CURDEPTH} OP #`, `Queue_Data.Current_Depth OP #`, `CURDEPTH OP "#"`, `(CURDEPTH - 1) + 1 OP (#)`),
+			func(a *Attributes) bool { return is(a.CURDEPTH - n) }}
+	case 1, 2:
+		return meantCondition{write(`CURDEPTH OP #%`, `CURDEPTH OP # %`, `CURDEPTH OP #% * MAXDEPTH`, `CURDEPTH OP MAXDEPTH * #%`, `PERCENT(CURDEPTH, MAXDEPTH) OP #`),
+			func(a *Attributes) bool { return is(100*a.CURDEPTH - n*a.MAXDEPTH) }}
+	case 3:
+		return meantCondition{write(`CURDEPTH OP #% + 1`, `CURDEPTH - 1 OP #%`, `CURDEPTH OP 1 + #% * MAXDEPTH`),
+			func(a *Attributes) bool { return is(100*(a.CURDEPTH-1) - n*a.MAXDEPTH) }}
+	case 4:
+		return meantCondition{write(`MSGAGE OP #m`, `MSGAGE OP "#m"`, `MSGAGE OP #m0s`, `MSGAGE / 60 OP #`), func(a *Attributes) bool { return is(a.MSGAGE - 60*n) }}
+	case 5:
+		return meantCondition{write(`IPPROCS`, `(IPPROCS)`, `not not IPPROCS`, `IPPROCS NOT IN (0)`), func(a *Attributes) bool { return a.IPPROCS != 0 }}
+	case 6:
+		return meantCondition{write(`not IPPROCS`, `!IPPROCS`, `NOT (IPPROCS)`, `IPPROCS in (0)`), func(a *Attributes) bool { return a.IPPROCS == 0 }}
+	case 7:
+		return meantCondition{write(`not (IPPROCS - BOTHRESH)`, `not IPPROCS - BOTHRESH`), func(a *Attributes) bool { return a.IPPROCS == a.BOTHRESH }}
+	case 8:
+		return meantCondition{write(`not CURDEPTH OP #`, `NOT (CURDEPTH + 1) - 1 OP (#)`, `! CURDEPTH * 2 OP 2 * #`), func(a *Attributes) bool { return !is(a.CURDEPTH - n) }}
+	case 9:
+		return meantCondition{write(`DESCR == “a AND b = 5%”`, `DESCR = ‘a AND b = 5%’`, `DESCR LIKE 'a AND*'`, `DESCR IS NOT EMPTY`, `DESCR <> NULL`),
+			func(a *Attributes) bool { return a.DESCR != "" }}
+	case 10:
+		return meantCondition{write(`TRIGGER = yes`, `TRIGGER == ON`, `TRIGGER IN (YES)`, `TRIGGER <> OFF`), func(a *Attributes) bool { return a.TRIGGER == Yes }}
+	}
+	return meantCondition{write(`QUEUE = ORDERS.IN`, `QUEUE LK 'ORD*'`, `QUEUE like '%.IN'`, `QUEUE IN (ORDERS.IN, X1)`), func(a *Attributes) bool { return a.QUEUE == "ORDERS.IN" }}
+}
+
+func drawCondition(t *rapid.T) meantCondition {
+	x := drawSimpleCondition(t)
+	if rapid.Bool().Draw(t, "simple") {
+		return x
+	}
+	y := drawSimpleCondition(t)
+	if rapid.Bool().Draw(t, "and") {
+		return meantCondition{x.text + pickOne(t, " and ", " AND ", " & ", "&&") + y.text, func(a *Attributes) bool { return x.meaning(a) && y.meaning(a) }}
+	}
+	return meantCondition{"NOT (" + x.text + pickOne(t, " or ", " OR ", "|") + y.text + ")", func(a *Attributes) bool { return !x.meaning(a) && !y.meaning(a) }}
+}
+
+// sweep calls visit for queues of every whole percentage of depth, so that each threshold is met exactly.
+func sweep(visit func(a *Attributes, row *Row)) {
+	for i := range 2 * 101 {
+		size := []int{100, 5000}[i%2]
+		a := Attributes{
+			CURDEPTH: i / 2 * size / 100, MAXDEPTH: size, MSGAGE: i * 30, IPPROCS: i % 3, BOTHRESH: i / 3 % 3, CLWLPRTY: i % 10,
+			QUEUE: []string{"ORDERS.IN", "PAY"}[i/2%2], DESCR: []string{"", "a AND b = 5%"}[i/4%2], TRIGGER: []string{Yes, No}[i/8%2],
+		}
+		visit(&a, &Row{Env: a})
+	}
+}
+
+// Property: a formula that check proposes is valid, and means what its writer meant.
+func TestProperty_Proposal_MeansWhatWasWritten(t *testing.T) {
+	t.Parallel()
+	testseed.Check(t, func(t *rapid.T) {
+		for range 5 {
+			written := drawCondition(t)
+			fixed := proposal(GroupQueue, written.text)
+			if fixed == "" {
+				continue
+			}
+			f, err := New(fixed, Lever{})
+			if err != nil {
+				t.Fatalf("%s leads to %s, which is refused: %v", written.text, fixed, err)
+			}
+			sweep(func(a *Attributes, row *Row) {
+				if got := f.Eval(row); got != verdictOf(written.meaning(a)) {
+					t.Fatalf("%s leads to %s, which is %s for %+v", written.text, fixed, got, *a)
+				}
+			})
+		}
+	})
+}
+
+func drawNumber(t *rapid.T, depth int) string {
+	if depth == 0 || rapid.Bool().Draw(t, "plain") {
+		return pickOne(t, "CURDEPTH", "MAXDEPTH", "IPPROCS", "CLWLPRTY", "0", "1", "9", "80", "0.5", "-2", "percent(CURDEPTH, MAXDEPTH)")
+	}
+	return "(" + drawNumber(t, depth-1) + pickOne(t, " + ", " - ", " * ", " / ", " % ") + drawNumber(t, depth-1) + ")"
+}
+
+// Property: a condition that check calls never or always true has no other result.
+func TestProperty_ConstantWarning_IsTrue(t *testing.T) {
+	t.Parallel()
+	testseed.Check(t, func(t *rapid.T) {
+		for range 5 {
+			left := drawNumber(t, 2)
+			comparison := func() string {
+				return left + pickOne(t, " == ", " != ", " < ", " <= ", " > ", " >= ") + drawNumber(t, 1)
+			}
+			f, err := New(comparison()+pickOne(t, " and ", " or ")+comparison(), Lever{})
+			if err != nil {
+				continue
+			}
+			for _, w := range Lint(f) {
+				if w.Code != "constant" {
+					continue
+				}
+				part, err := New(f.source[w.From:w.To], Lever{})
+				if err != nil {
+					t.Fatalf("%s: the warning marks %s: %v", f, f.source[w.From:w.To], err)
+				}
+				sweep(func(a *Attributes, row *Row) {
+					if got := part.Eval(row); got == verdictOf(strings.HasSuffix(w.Message, "never true")) {
+						t.Fatalf("%s: %s, but it is %s for %+v", f, w.Message, got, *a)
+					}
+				})
+			}
+		}
+	})
+}

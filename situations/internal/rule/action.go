@@ -1,0 +1,123 @@
+package rule
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/internal/util/redact"
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// Action is one item of a rule's actions, checked and compiled. Immutable.
+type Action struct {
+	Verb  formula.Verb
+	Value string
+	Args  []string // exec: program and arguments, unexpanded
+	// Claim is set if the original value must be recorded, because on_clear: revert or an availability restores it.
+	Claim bool
+	// ClaimName is the name under which original values are recorded; empty means the situation's name.
+	// See ClaimKey.
+	ClaimName string
+	// All restores everything that the daemon changed on the queue, for any situation.
+	All       bool
+	AllowLast bool
+	UseQ      string // "any" or ""
+	OnlyIf    *formula.Formula
+	Retry     time.Duration // 0: the verb's default
+	Timeout   time.Duration // 0: the verb's default
+	// Fields for redistribute only.
+	Never       bool
+	EvenIfBound bool
+	Limit       int // maximum messages in one run, 0 for all
+	// Nonpersistent also moves messages that are not persistent, on IBM MQ.
+	Nonpersistent bool
+	Rate          int // messages a second, 0 for no limit
+	// Implied marks the default move of an availability rule in a version 1 rule file, which moves messages
+	// even without the key redistribute.
+	Implied bool `json:"-"`
+	// Confirm forbids a move to an instance whose daemon has not confirmed that it is served.
+	Confirm bool `json:",omitempty"`
+	// Address allows the mover to name the target queue manager, which a clustered alias needs.
+	Address bool `json:",omitempty"`
+	// Backlog also moves messages while a reader has the queue open, if that reader hangs or is too slow.
+	Backlog bool `json:",omitempty"`
+	// BackedOut also moves messages that a reader has backed out fewer than BOTHRESH times. Only an availability
+	// rule of version 2 leaves them on the queue otherwise.
+	BackedOut bool `json:",omitempty"`
+	// Clusters are the clusters for suspend and resume; empty means all clusters of the queue manager.
+	Clusters []string
+	// Idle is the time without an MQGET after which stop_connection ends the connection of a
+	// reader.
+	Idle time.Duration `json:",omitempty"`
+}
+
+// ClaimKey is the key under which the original value is recorded. The two situations of an availability share
+// one, so that a restore always returns to the value from before the first change.
+func (a *Action) ClaimKey(k Key) Key {
+	if a.ClaimName != "" {
+		k.Situation = a.ClaimName
+	}
+	return k
+}
+
+// String returns the action as the journal shows it, before substitution. Addresses are without their secrets.
+func (a *Action) String() string {
+	switch a.Verb {
+	case formula.VerbExec:
+		return "exec " + redact.Text(strings.Join(a.Args, " "))
+	case formula.VerbWebhook:
+		return "webhook " + redact.Address(a.Value)
+	case formula.VerbPut, formula.VerbRank, formula.VerbPriority, formula.VerbWeight, formula.VerbMQSC, formula.VerbEvent:
+		return string(a.Verb) + " " + a.Value
+	case formula.VerbSuspend, formula.VerbResume, formula.VerbStopChannel, formula.VerbStartChannel:
+		return strings.Join(strings.Fields(string(a.Verb)+" "+strings.Join(a.Clusters, " ")+" "+a.Value), " ")
+	case formula.VerbStopConnection:
+		return string(a.Verb) + " " + yamlfile.FormatDuration(a.Idle)
+	case formula.VerbRedistribute, formula.VerbRevert:
+	}
+	return string(a.Verb)
+}
+
+// Wanted returns the value that the action gives its attribute.
+func (a *Action) Wanted() string {
+	switch a.Verb {
+	case formula.VerbStartChannel:
+		return formula.Started
+	case formula.VerbStopChannel:
+		return formula.Stopped
+	case formula.VerbSuspend:
+		return formula.Yes
+	case formula.VerbResume:
+		return formula.No
+	default:
+		return a.Value
+	}
+}
+
+// Opposes reports whether two actions set one attribute of one item to different values.
+func (a *Action) Opposes(b *Action) bool {
+	if attr := a.Verb.Attr(); attr == "" || attr != b.Verb.Attr() || a.Wanted() == b.Wanted() {
+		return false
+	}
+	return len(a.Clusters) == 0 || len(b.Clusters) == 0 ||
+		slices.ContainsFunc(a.Clusters, func(c string) bool { return slices.Contains(b.Clusters, c) })
+}
+
+// Lowest reports whether the action sets its attribute to the lowest possible value.
+func (a *Action) Lowest() bool {
+	switch a.Verb {
+	case formula.VerbPut:
+		return a.Value == formula.Disabled
+	case formula.VerbRank, formula.VerbPriority:
+		return a.Value == "0"
+	case formula.VerbWeight:
+		return a.Value == strconv.Itoa(formula.MinWeight)
+	case formula.VerbStopChannel, formula.VerbSuspend:
+		return true
+	default:
+		return false
+	}
+}

@@ -1,0 +1,210 @@
+package rule
+
+import (
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+)
+
+// Needs are the queues, attributes and groups that the situations of one queue manager use. A
+// source can restrict its sample to them.
+type Needs struct {
+	// Queues are the names and patterns of queues, sorted. Patterns may contain * and ?.
+	Queues []string
+	// Aliases are names and patterns under which a queue is protected. If they match an alias, the source must add it
+	// to Row.OtherNames, even if no rule watches that alias.
+	Aliases []string
+	// Attributes are the queue attributes that formulas, texts, programs and levers
+	// use, by their names in formulas, in the order of the documentation.
+	Attributes []string
+	// Readers is set if a formula needs the names of the reading applications.
+	Readers bool
+	// ReaderNames is set if a rule looks at the readers. Some samples then need their names, to report the last one.
+	ReaderNames bool
+	// Clustered is set if the instances on other queue managers are needed.
+	Clustered bool
+	// Triggers is set if a rule asks whether triggers can fire, and Created if one needs Row.Created.
+	Triggers, Created bool
+	// Channels and QMgr are set if situations watch channels or the queue manager.
+	Channels, QMgr bool
+	// Times is set if a formula over these groups uses an age, which needs the queue manager's time zone.
+	Times bool
+	// Programs is set if a rule runs programs, which may open queues themselves.
+	Programs bool
+	// Listeners and HostItem are set if situations watch listeners or the host. Watched lists the names of
+	// the watched processes, sorted.
+	Listeners, HostItem bool
+	Watched             []string
+	// Host and Processes are set if formulas use HOST or PROCESSES.
+	Host, Processes bool
+	// Observed describes the part that only observing rules need.
+	Observed ObservedNeeds
+}
+
+// ObservedNeeds let a source serve observing rules without an effect on the others.
+type ObservedNeeds struct {
+	// Queues are the names and patterns in Needs.Queues that only observing rules have.
+	Queues []string
+	// Readers is set if these rules need the names of the reading applications.
+	Readers bool
+	// OnlyClustered is set if only these rules need the other instances, so that no queue may be subscribed to.
+	OnlyClustered bool
+	// InClusters is set if these rules watch no queue outside of clusters.
+	InClusters bool
+	// Every is their shortest interval.
+	Every time.Duration
+	// ActingEvery is the shortest interval of the other rules, or 0 if none of them has an interval.
+	ActingEvery time.Duration
+}
+
+// Needs collects the needs of the situations that run on a queue manager.
+func (rs *Set) Needs(qmgr string) Needs {
+	n := rs.collectNeeds(qmgr)
+	observing := slices.DeleteFunc(slices.Clone(rs.Situations), func(s *Situation) bool { return !s.Observe || !s.Runs(qmgr) })
+	if len(observing) == 0 {
+		return n
+	}
+	acting, o := rs.Acting().collectNeeds(qmgr), &n.Observed
+	o.Queues = slices.DeleteFunc(slices.Clone(n.Queues), func(name string) bool {
+		_, found := slices.BinarySearch(acting.Queues, name)
+		return found
+	})
+	o.Readers, o.OnlyClustered, o.Every = rs.Observing().collectNeeds(qmgr).Readers, !acting.Clustered, LongestSample
+	o.InClusters = !slices.ContainsFunc(observing, func(s *Situation) bool {
+		return WatchedGroup(&s.Watch) == formula.GroupQueue && s.Watch.Cluster.Empty()
+	})
+	for _, s := range observing {
+		o.Readers = o.Readers || s.Alert != nil
+		if s.Schedule.Every > 0 {
+			o.Every = min(o.Every, s.Schedule.Every)
+		}
+	}
+	for _, s := range rs.Situations {
+		if every := s.Schedule.Every; !s.Observe && s.Runs(qmgr) && every > 0 && (o.ActingEvery == 0 || every < o.ActingEvery) {
+			o.ActingEvery = every
+		}
+	}
+	return n
+}
+
+func (rs *Set) collectNeeds(qmgr string) Needs {
+	var (
+		n    Needs
+		uses uint64
+	)
+	for _, s := range rs.Situations {
+		if !s.Runs(qmgr) {
+			continue
+		}
+		for _, m := range HostRefs(s) {
+			n.Host, n.Processes = n.Host || m.Kind == "HOST", n.Processes || m.Kind == "PROCESSES"
+		}
+		switch WatchedGroup(&s.Watch) {
+		case formula.GroupQueue:
+			n.Queues = append(n.Queues, s.Watch.Queue.included()...)
+			n.Queues = append(n.Queues, s.Expect...)
+			if s.forbidsMoves() {
+				n.Aliases = append(n.Aliases, s.Watch.Queue.included()...)
+			}
+			uses |= n.addFormulas(s) | attributesInTexts(s)
+			n.Triggers, n.Created = n.Triggers || ChecksService(s), n.Created || ChecksService(s) && !s.Observe
+			n.ReaderNames = n.ReaderNames || ChecksService(s) ||
+				s.Formula != nil && formula.InfoOf(s.Formula).UsedAttrs&formula.QueueTable.Bits("IPPROCS") != 0
+		case formula.GroupChannel:
+			n.Channels = true
+			n.Times = n.Times || formula.InfoOf(s.Formula).UsedAttrs&formula.ChannelTable.Bits("LSTMSGAGE", "CHSTAAGE") != 0
+		case formula.GroupQMgr:
+			n.QMgr = true
+			n.Times = n.Times || formula.InfoOf(s.Formula).UsedAttrs&formula.QMgrTable.Bits("UPTIME") != 0
+		case formula.GroupListener:
+			n.Listeners = true
+		case formula.GroupProcess:
+			n.Processes = true
+			n.Watched = append(n.Watched, s.Watch.Other.exact...)
+		case formula.GroupHost:
+			n.Host, n.HostItem = true, true
+		case formula.GroupProbe:
+		}
+		for _, list := range [2][]Action{s.Actions, s.OnClear} {
+			for i := range list {
+				uses |= n.addAction(s, &list[i])
+			}
+		}
+	}
+	n.ReaderNames = n.ReaderNames && !n.Readers // with Readers every sample has the names
+	slices.Sort(n.Watched)
+	n.Watched = slices.Compact(n.Watched)
+	slices.Sort(n.Queues)
+	n.Queues = slices.Compact(n.Queues)
+	for _, a := range formula.QueueTable.Select(uses) {
+		if formula.AvailableOnIBMMQ(a) {
+			n.Attributes = append(n.Attributes, a.Name)
+		}
+	}
+	n.Clustered = n.Clustered || uses&formula.QueueTable.Bits("READY_ELSEWHERE", "READERS_ELSEWHERE") != 0
+	return n
+}
+
+// included returns the names and patterns that a list includes.
+func (n *Names) included() []string {
+	if n.all {
+		return []string{"*"}
+	}
+	return slices.Concat(n.exact, n.patterns)
+}
+
+// addFormulas returns the attributes that the conditions of a situation use.
+func (n *Needs) addFormulas(s *Situation) (uses uint64) {
+	for _, f := range []*formula.Formula{s.Formula, s.Recovery} {
+		if f != nil {
+			uses |= formula.InfoOf(f).UsedAttrs
+			n.Readers = n.Readers || formula.InfoOf(f).UsesReadersOrKnown
+		}
+	}
+	return uses
+}
+
+// addAction records the needs of one action, and returns the attributes that it uses.
+func (n *Needs) addAction(s *Situation, a *Action) (uses uint64) {
+	if a.OnlyIf != nil && formula.InfoOf(a.OnlyIf).Table == formula.QueueTable {
+		uses |= formula.InfoOf(a.OnlyIf).UsedAttrs
+		n.Readers = n.Readers || formula.InfoOf(a.OnlyIf).UsesReadersOrKnown
+	}
+	switch a.Verb {
+	case formula.VerbExec, formula.VerbMQSC:
+		n.Programs = n.Programs || a.Verb == formula.VerbExec
+	case formula.VerbRedistribute:
+		n.Clustered = true
+		uses |= formula.QueueTable.Bits("GET", "CLWLUSEQ", "DEFBIND", "UNCOM")
+	default:
+		if a.Verb.Attr() == "" {
+			break
+		}
+		n.Clustered = true
+		if WatchedGroup(&s.Watch) != formula.GroupQueue { // the action takes every clustered queue out of the balancing
+			n.Queues = append(n.Queues, "*")
+		}
+	}
+	return uses
+}
+
+// attributesInTexts returns the attributes that are substituted into a situation's texts.
+func attributesInTexts(s *Situation) (uses uint64) {
+	texts := []string{}
+	for _, list := range [2][]Action{s.Actions, s.OnClear} {
+		for i := range list {
+			texts = append(append(texts, list[i].Value), list[i].Args...)
+		}
+	}
+	if a := s.Alert; a != nil {
+		texts = append(texts, a.Summary, a.Description, a.Runbook)
+		for _, l := range a.Labels {
+			texts = append(texts, l.Value)
+		}
+	}
+	for _, text := range texts {
+		uses |= formula.QueueTable.BitsInText(text)
+	}
+	return uses
+}

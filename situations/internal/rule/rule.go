@@ -1,0 +1,247 @@
+package rule
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// Set has the checked and compiled rules of all rule files of a daemon. Immutable.
+type Set struct {
+	// Situations in the order of the files. An availability rule appears as the situation NAME.idle. In a
+	// version 1 rule file it has a second situation, NAME.read.
+	Situations []*Situation
+	Probes     []Probe
+	Files      []string
+	// Revision is a digest of the texts: equal texts have equal revisions.
+	Revision string
+	zone     *time.Location // time zone of the first file
+}
+
+// Situation is one rule, checked and compiled. Immutable.
+type Situation struct {
+	Name        string
+	Description string
+	Enabled     bool
+	// Observe is set by `observe: true`: the rule journals what it would do, and changes nothing.
+	Observe  bool
+	Watch    Watch
+	Schedule Schedule
+	// Distribution names the queue managers on which the situation runs.
+	Distribution Names
+	FirstItem    bool // act_on: first_item
+	ActAgain     ActAgain
+	Formula      *formula.Formula
+	Recovery     *formula.Formula // nil: recovered when the formula is false
+	For          Persistence
+	ClearFor     Persistence
+	Served       Served // when readers are expected
+	Actions      []Action
+	OnClear      []Action
+	Alert        *Alert
+	Until        Until
+	Maintenance  []Window
+	Guard        GuardLimits
+	// Expect are the queues that must exist.
+	Expect []string
+	// MaxWait is the longest allowed wait, 0 if the rule sets none.
+	MaxWait time.Duration
+	// RenamedFrom is the name whose state the situation takes over, else empty.
+	RenamedFrom string
+	// Availability is the name of the availability rule that this situation came from, else empty.
+	Availability string
+	// Version is the version of the file.
+	Version int
+	// IgnoreBehind is set by `behind: ignore`: an instance whose messages wait too long still counts as
+	// served.
+	IgnoreBehind bool
+	// FlapMemory is set only for the situation NAME.idle of an availability rule. If the instance is lowered
+	// again within FlapMemory of being restored, ClearFor doubles. It grows to at most FlapMemory.
+	FlapMemory   time.Duration
+	File         string
+	Line, Column int
+
+	lever         formula.Lever
+	usesStandards bool // at least one setting is a default from rulefile.Standards
+}
+
+// ActAgain controls whether an open situation acts more than once.
+type ActAgain struct {
+	EverySample bool
+	After       time.Duration // repeat after this time; with 0, act again only after the condition was false
+}
+
+// Persistence is how long a condition must stay true, as a number of samples or a duration.
+type Persistence struct {
+	Samples  int // at least 1
+	Duration time.Duration
+}
+
+// Until closes an open situation even though its condition is still true. The situation can open again once
+// its formula was false.
+type Until struct {
+	Situation string        // end when this situation is open for the same queue; empty for none
+	After     time.Duration // end after being open this long; 0 for no limit
+}
+
+func (u *Until) isEmpty() bool { return u.Situation == "" && u.After == 0 }
+
+func (u *Until) toYAML() string {
+	var parts []string
+	if u.Situation != "" {
+		parts = append(parts, "situation: "+yamlText(u.Situation))
+	}
+	if u.After > 0 {
+		parts = append(parts, "after: "+yamlfile.FormatDuration(u.After))
+	}
+	return "{" + strings.Join(parts, ", ") + "}"
+}
+
+// Alert is the alert that is sent while a situation is open.
+type Alert struct {
+	Severity    string
+	Summary     string
+	Description string
+	Runbook     string
+	Labels      []Label // sorted by name
+}
+
+// Label is one label of an alert.
+type Label struct{ Name, Value string }
+
+// Runs reports whether the situation is sampled on this queue manager.
+func (s *Situation) Runs(qmgr string) bool {
+	return s.Enabled && s.Distribution.Match(qmgr)
+}
+
+// Claims is the key under which the situation's actions record original values, or empty if
+// they record none.
+func (s *Situation) Claims() string {
+	for _, list := range [2][]Action{s.Actions, s.OnClear} {
+		for i := range list {
+			if list[i].Claim {
+				return list[i].ClaimKey(Key{Situation: s.Name}).Situation
+			}
+		}
+	}
+	return ""
+}
+
+// NeverRedistribute reports whether a rule sets `redistribute: never` for this queue, which
+// overrides every other rule. Observing rules do not count.
+// The rule may watch the queue under any of its names.
+func (rs *Set) NeverRedistribute(qmgr string, row *formula.Row) bool {
+	return slices.ContainsFunc(rs.Situations, func(s *Situation) bool { return s.forbidsMoves() && s.Runs(qmgr) && s.Watch.matchesAnyName(row) })
+}
+
+func (s *Situation) forbidsMoves() bool {
+	for i := range s.Actions {
+		if s.Actions[i].Never {
+			return !s.Observe
+		}
+	}
+	return false
+}
+
+// Watches reports whether any situation on a queue manager watches items of a group.
+func (rs *Set) Watches(qmgr string, g formula.Group) bool {
+	return slices.ContainsFunc(rs.Situations, func(s *Situation) bool { return s.Runs(qmgr) && WatchedGroup(&s.Watch) == g })
+}
+
+// TakesAway reports whether the situation may take a queue's instance out of the balancing without
+// watching the queue. It can do that by suspending the queue manager or changing its channel.
+// Samples must then include the other instances too.
+func (s *Situation) TakesAway(row *formula.Row) bool {
+	if WatchedGroup(&s.Watch) == formula.GroupQueue || len(row.Clusters) == 0 || row.System {
+		return false
+	}
+	for _, list := range [2][]Action{s.Actions, s.OnClear} {
+		if slices.ContainsFunc(list, func(a Action) bool { return a.Verb.Attr() != "" }) {
+			return true
+		}
+	}
+	return false
+}
+
+// Add appends a situation to rules that are being loaded. lever is the attribute that its actions lower.
+// usesStandards is set if one of its settings is a default that depends on the kind of queue manager.
+func Add(rs *Set, s *Situation, lever formula.Lever, usesStandards bool) {
+	s.lever, s.usesStandards = lever, usesStandards
+	rs.Situations = append(rs.Situations, s)
+}
+
+// Zone returns the time zone of the first rule file, or nil if there is none.
+func Zone(rs *Set) *time.Location { return rs.zone }
+
+// SetZone sets the time zone of rules that are being loaded.
+func SetZone(rs *Set, zone *time.Location) { rs.zone = zone }
+
+// LeverOf returns the attribute that the situation's actions lower.
+func LeverOf(s *Situation) formula.Lever { return s.lever }
+
+// Acting returns the rules without those that only observe.
+func (rs *Set) Acting() *Set { return rs.subset(false) }
+
+// Observing returns only the rules that have `observe: true`.
+func (rs *Set) Observing() *Set { return rs.subset(true) }
+
+func (rs *Set) subset(observe bool) *Set {
+	out := *rs
+	out.Situations = slices.DeleteFunc(slices.Clone(rs.Situations), func(s *Situation) bool { return s.Observe != observe })
+	return &out
+}
+
+// Known returns the situation with a name, or the situations of the availability with that name. If
+// there is none, it returns the most similar name.
+func (rs *Set) Known(name string) (found []*Situation, similar string) {
+	var names []string
+	for _, s := range rs.Situations {
+		if s.Name == name || s.Availability == name {
+			found = append(found, s)
+		}
+		names = append(names, s.Name)
+	}
+	if len(found) == 0 {
+		slices.Sort(names)
+		similar = yamlfile.Nearest(name, names)
+	}
+	return found, similar
+}
+
+// UsesStandards reports whether some situation uses a default from the Standards that it was loaded with.
+// Only version 1 rule files do, and their rules then depend on the kind of queue manager.
+func (rs *Set) UsesStandards() bool {
+	return slices.ContainsFunc(rs.Situations, func(s *Situation) bool { return s.usesStandards })
+}
+
+// HostRefs returns the host and probe values that the formula and the recovery use.
+func HostRefs(s *Situation) []formula.HostRef {
+	list := formula.InfoOf(s.Formula).HostRefs
+	if s.Recovery != nil {
+		list = slices.Concat(list, formula.InfoOf(s.Recovery).HostRefs)
+	}
+	return list
+}
+
+// ReferencedSituations returns the situations that the formula and the recovery refer to.
+func ReferencedSituations(s *Situation) []string {
+	list := formula.InfoOf(s.Formula).Situations
+	if s.Recovery != nil {
+		list = append(list[:len(list):len(list)], formula.InfoOf(s.Recovery).Situations...)
+	}
+	return list
+}
+
+// TimeToOpen returns the longest time from the start of a condition until the situation opens.
+func TimeToOpen(s *Situation) time.Duration {
+	interval := s.Schedule.longestInterval()
+	if s.For.Duration > 0 {
+		return s.For.Duration + interval
+	}
+	samples := time.Duration(max(s.For.Samples, 1))
+	return min(interval, math.MaxInt64/4/samples) * samples // without an overflow
+}

@@ -1,0 +1,227 @@
+package rulefile
+
+import (
+	"time"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// availabilityLoader reads availability rules.
+type availabilityLoader struct{ *loader }
+
+// readAvailability reads an availability rule, a short form that expands to situations. The situation NAME.idle
+// lowers an instance that no application reads. In a version 1 rule file a second situation, NAME.read,
+// raises the instance again. Both record the original values under NAME, so removing the rule restores them.
+func (l availabilityLoader) readAvailability(n *yaml.Node, entries yamlfile.Entries) {
+	for _, e := range entries {
+		if e.Name != "availability" {
+			l.Fail(l.At(e.Key), "unknown-key", "write it inside: availability: {"+e.Name+": ...}", "%s cannot be used beside availability", e.Name)
+		}
+	}
+	value := entries.Get("availability")
+	if actionLoader(l).rejectBacklogWithNever(value) {
+		return
+	}
+	keys := l.mappingForVersion(value, placeAvailability, "write: availability: {queue: DCQ1, cluster: C1, by: put}")
+	if keys == nil {
+		return
+	}
+	l.group, l.table = formula.GroupQueue, formula.QueueTable
+	problemsBefore := l.Count()
+	by := l.readLever(value, keys)
+	name, nameNode := l.readAvailabilityName(value, keys)
+	if l.FailedSince(problemsBefore) || name == "" {
+		return
+	}
+	settings := l.readSharedSettings(keys, l.defaults)
+	lever := formula.Lever{Verb: by}
+	lower, raise := leverActions(by, l.standards.Restore)
+	lower.ClaimName, raise.ClaimName = name, name
+	if x := keys.Get("allow_last"); x != nil {
+		lower.AllowLast = l.Boolean(x, "allow_last")
+	}
+	idle := &parsedSituation{doc: l.Document, nameNode: nameNode, lever: lever}
+	idle.Situation = &rule.Situation{
+		Name: name + ".idle", Availability: name, Version: l.version, Enabled: true, Watch: l.readAvailabilityWatch(keys),
+		Schedule: settings.schedule, Distribution: settings.distribution, FirstItem: settings.firstItem, ActAgain: settings.actAgain,
+		For: settings.openAfter, ClearFor: settings.clearAfter, FlapMemory: rule.DefaultFlapMemory, Actions: []rule.Action{lower},
+		File: l.Name, Line: n.Line, Column: n.Column,
+	}
+	if o := keys.Get("observe"); o != nil {
+		idle.Observe = l.Boolean(o, "observe")
+	}
+	if r := keys.Get("redistribute"); r != nil || l.version == 1 {
+		idle.Actions = append(idle.Actions, l.readAvailabilityMove(r, lever))
+	}
+	if n := keys.Get("served"); n != nil {
+		idle.Served = l.readServed(n)
+	}
+	idle.usesStandards = l.version == 1 && (settings.sampleNode == nil || settings.forNode == nil || by != formula.VerbPut)
+	l.add(idle)
+	if l.version >= 2 {
+		l.buildServiceSituation(idle, keys, &settings)
+		return
+	}
+	read := *idle
+	read.Situation = new(*idle.Situation)
+	read.Name, read.Description = name+".read", "at least one application has the queue open for input"
+	read.Formula, read.Actions = l.builtinFormula("IPPROCS > 0", lever), []rule.Action{raise}
+	read.For, read.Served, read.FlapMemory = rule.Persistence{Samples: 1}, rule.Served{}, 0
+	l.add(&read)
+
+	idle.Description = "no application is ready to take messages from this queue"
+	idle.Formula = l.builtinFormula("IPPROCS == 0", lever)
+	if n := keys.Get("alert"); n != nil && yamlfile.Follow(n).Value == "never" {
+		l.reportNeedsVersion2(n, "alert: never")
+		return
+	}
+	idle.Alert = l.readAlert(idle, keys)
+}
+
+// readAvailabilityMove reads the key redistribute. n is nil if the key is absent.
+func (l availabilityLoader) readAvailabilityMove(n *yaml.Node, lever formula.Lever) rule.Action {
+	move := rule.Action{Verb: formula.VerbRedistribute, Implied: n == nil}
+	if n != nil {
+		actionLoader(l).readRedistribute(&move, n, lever, true)
+	}
+	if move.OnlyIf == nil && !move.Never {
+		move.OnlyIf = l.builtinFormula("READY_ELSEWHERE > 0", lever)
+	}
+	return move
+}
+
+func (l availabilityLoader) readLever(value *yaml.Node, keys yamlfile.Entries) formula.Verb {
+	n := keys.Get("by")
+	if n == nil {
+		l.Fail(l.At(value), "missing", "write: by: priority\nit never fails a put and needs no peer; put and rank are the other levers",
+			"availability has no by")
+		return ""
+	}
+	return formula.Verb(l.OneOf(n, "by", []string{"put", "rank", "priority"}))
+}
+
+// readAvailabilityName returns the rule's name, which defaults to the name of its queue.
+func (l availabilityLoader) readAvailabilityName(value *yaml.Node, keys yamlfile.Entries) (string, *yaml.Node) {
+	if n := keys.Get("name"); n != nil {
+		return l.readSituationName(n), n
+	}
+	q := keys.Get("queue")
+	if q == nil {
+		l.Fail(l.At(value), "missing", "write: availability: {queue: DCQ1, by: put}", "availability has no queue")
+		return "", value
+	}
+	if m := yamlfile.Follow(q); m.Kind == yaml.SequenceNode {
+		l.Fail(l.At(q), "missing", "write: name: orders", "availability of several queues needs a name")
+		return "", q
+	}
+	return l.readSituationName(q), q
+}
+
+func (l availabilityLoader) readAvailabilityWatch(keys yamlfile.Entries) rule.Watch {
+	w := rule.Watch{Queue: rule.NewNames(), Cluster: rule.NewNames()}
+	if q := keys.Get("queue"); q != nil {
+		w.Queue = l.readNames(q, "queue", false)
+		l.lintSystemPattern(formula.GroupQueue, q)
+	} else {
+		l.Fail(l.At(keys.Key("by")), "missing", "write: availability: {queue: DCQ1, by: put}", "availability has no queue")
+	}
+	if c := keys.Get("cluster"); c != nil {
+		w.Cluster = l.readNames(c, "cluster", false)
+	}
+	return w
+}
+
+// leverActions returns the actions that lower and raise an instance. PUT is always restored to its
+// original value, because an operator's PUT(DISABLED) must stay. Rank and priority get a fixed
+// value for each state, unless restore is set.
+func leverActions(by formula.Verb, restore bool) (lower, raise rule.Action) {
+	defer func() {
+		if restore {
+			raise = rule.Action{Verb: formula.VerbRevert}
+		}
+	}()
+	switch by {
+	case formula.VerbRank:
+		return rule.Action{Verb: by, Value: "0", Claim: true}, rule.Action{Verb: by, Value: "9", Claim: true}
+	case formula.VerbPriority:
+		return rule.Action{Verb: by, Value: "0", Claim: true, UseQ: "any"}, rule.Action{Verb: by, Value: "1", Claim: true}
+	default:
+	}
+	return rule.Action{Verb: formula.VerbPut, Value: "DISABLED", Claim: true}, rule.Action{Verb: formula.VerbRevert}
+}
+
+// buildServiceSituation completes the single situation of an availability rule in a version 2 rule file. It
+// tests whether the instance is served, instead of evaluating a formula.
+func (l availabilityLoader) buildServiceSituation(s *parsedSituation, keys yamlfile.Entries, settings *sharedSettings) {
+	s.Description = rule.OutageDescription
+	// The evaluator assesses the instance itself. The formula only lists the attributes, for status, checks and samples.
+	s.Formula = formula.StandIn(l.builtinFormula("IPPROCS == 0", s.lever), "not served", rule.AssessedAttrs)
+	s.OnClear = []rule.Action{{Verb: formula.VerbRevert, ClaimName: s.Actions[0].ClaimName}}
+	l.deriveAvailabilityTimes(s, settings)
+	if n := keys.Get("behind"); n != nil {
+		s.IgnoreBehind = l.OneOf(n, "behind", []string{"lower", "ignore"}) == "ignore"
+	}
+	if n := keys.Get("guard"); n != nil {
+		l.readGuard(s, n)
+	}
+	s.Guard.DwellSet = true // no dwell: it would delay a lowering, and doubling clear_for already prevents flapping
+	s.Alert = &rule.Alert{Severity: "warning", Summary: rule.OutageSummary, Description: s.Description}
+	switch n := keys.Get("alert"); {
+	case n == nil && s.Observe:
+		s.Alert = nil
+	case n == nil:
+	case yamlfile.Follow(n).Kind != yaml.ScalarNode:
+		l.readAlertMap(s.Alert, n)
+	case yamlfile.Listed(yamlfile.Follow(n).Value, []string{"never"}) != "":
+		s.Alert = nil
+	default:
+		l.Fail(l.At(n), "unknown-value", "leave it out for a warning, or write a map such as {severity: critical}", "alert is a map or never")
+	}
+}
+
+// deriveAvailabilityTimes derives the times that a rule does not state from max_wait, and checks the
+// stated ones against it.
+func (l availabilityLoader) deriveAvailabilityTimes(s *parsedSituation, settings *sharedSettings) {
+	s.For, s.ClearFor, s.MaxWait = settings.openAfter, settings.clearAfter, settings.maxWait
+	if settings.clearForNode == nil {
+		s.ClearFor = rule.Persistence{Samples: defaultForSamples}
+	}
+	if s.MaxWait == 0 {
+		s.MaxWait = rule.DefaultMaxWait
+	}
+	if settings.sampleNode == nil {
+		if minWait := rule.SamplesPerWait * rule.ShortestSample; s.MaxWait < minWait {
+			l.Fail(l.At(settings.maxWaitNode), "max-wait", "write: max_wait: "+yamlfile.FormatDuration(minWait)+"\nor state a short interval, such as sample: "+
+				yamlfile.FormatDuration(max(s.MaxWait/rule.SamplesPerWait, rule.MinSample).Truncate(time.Millisecond)),
+				"max_wait %s is too short: it needs six samples, and they are at least 1s apart unless the rule states sample", yamlfile.FormatDuration(s.MaxWait))
+			return
+		}
+		s.Schedule = rule.Schedule{Every: min(s.MaxWait/rule.SamplesPerWait, rule.LongestSample).Truncate(time.Millisecond)}
+	}
+	timeToLower := rule.TimeToOpen(s.Situation)
+	if timeToLower == s.MaxWait && settings.forNode != nil {
+		l.Warn(l.At(settings.forNode), "max-wait", "leave out for: it follows from max_wait",
+			"with these times it can take all of max_wait (%s) to lower the instance, so its messages will be late", yamlfile.FormatDuration(timeToLower))
+	}
+	if timeToLower <= s.MaxWait {
+		return
+	}
+	sufficientWait := min(2*timeToLower, yamlfile.MaxDuration)
+	help := "write: max_wait: " + yamlfile.FormatDuration(sufficientWait) + "\nor leave out sample and for: they follow from max_wait"
+	if settings.maxWaitNode != nil {
+		l.Fail(l.At(settings.maxWaitNode), "max-wait", help, "max_wait is %s, but with a sample %s and for %s it can take %s to lower the instance",
+			yamlfile.FormatDuration(s.MaxWait), rule.DescribeInterval(&s.Schedule), rule.FormatPersistence(&s.For), yamlfile.FormatDuration(timeToLower))
+		return
+	}
+	node := settings.forNode
+	if node == nil {
+		node = settings.sampleNode
+	}
+	l.Warn(l.At(node), "max-wait", help, "with these times it can take %s to lower the instance, so max_wait is %s and not its default of %s",
+		yamlfile.FormatDuration(timeToLower), yamlfile.FormatDuration(sufficientWait), yamlfile.FormatDuration(rule.DefaultMaxWait))
+	s.MaxWait = sufficientWait
+}

@@ -1,0 +1,84 @@
+package rulefile
+
+import (
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// readFormula compiles a formula and reports its mistakes at their positions in the file.
+func (l *loader) readFormula(n *yaml.Node, name string, lever formula.Lever) *formula.Formula {
+	m := yamlfile.Follow(n)
+	if m.Kind == yaml.ScalarNode && (m.Tag == "!!bool" || m.Tag == "!!int" || m.Tag == "!!float") && m.Value == "" {
+		return nil
+	}
+	s, ok := l.Scalar(n, name, "write: "+name+": "+formula.ExampleFormula(l.group))
+	if !ok {
+		return nil
+	}
+	s, expansions, ok := l.expandMacros(n, s)
+	if !ok || l.GaveUp() {
+		return nil
+	}
+	f, mistakes := formula.Compile(l.table, s, lever)
+	l.used.addFormula(l.Document, n, s, f)
+	report := l.Fail
+	if f != nil {
+		report, mistakes = l.Warn, formula.Lint(f)
+		l.warned[f] = len(mistakes) > 0
+	}
+	for _, e := range mistakes {
+		if len(expansions) > 0 {
+			e.From, e.To = toSourceRange(expansions, e.From, e.To)
+		}
+		if len(expansions) > 0 && f == nil { // a suggestion would show lists and macros expanded
+			e.Help = []string{"with its lists and macros the formula is " + formula.OneLine(s)}
+		}
+		report(l.Stretch(m, e.From, e.To), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
+	}
+	return f
+}
+
+// readOnlyIf reads the condition of an action. It is evaluated on one sample, after the edge.
+func (l *loader) readOnlyIf(n *yaml.Node, lever formula.Lever) *formula.Formula {
+	f := l.readFormula(n, "only_if", lever)
+	if f != nil && len(formula.InfoOf(f).Situations)+len(formula.InfoOf(f).HostRefs) > 0 {
+		l.Fail(l.At(n), "only-one-sample", "write it in the formula", "only_if looks at the attributes of its item, and at nothing else")
+		return nil
+	}
+	if f != nil && len(formula.InfoOf(f).HistoryCalls) > 0 {
+		l.Fail(l.At(n), "only-one-sample", "write it in the formula", "only_if looks at one sample; %s needs earlier ones", formula.InfoOf(f).HistoryCalls[0].Name)
+		return nil
+	}
+	return f
+}
+
+// builtinFormula compiles a built-in formula, which is known to be valid.
+func (l *loader) builtinFormula(source string, lever formula.Lever) *formula.Formula {
+	f, _ := formula.Compile(l.table, source, lever)
+	return f
+}
+
+// readText reads a human-readable text, which may contain ${NAME} substitutions.
+func (l *loader) readText(n *yaml.Node, name string, allowed ...string) string {
+	s, ok := l.Scalar(n, name, "")
+	if !ok {
+		return ""
+	}
+	if len(s) > maxTextBytes {
+		l.Fail(l.At(n), "too-long", "", "%s has %d bytes; the maximum is %d", name, len(s), maxTextBytes)
+		return ""
+	}
+	for _, e := range l.table.TextErrors(s, allowed...) {
+		l.Fail(l.Stretch(yamlfile.Follow(n), e.From, e.To), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
+	}
+	if l.used.firstVisit(yamlfile.Follow(n)) {
+		for _, e := range l.table.LintPlaceholders(s, name == "argument") {
+			l.Warn(l.Stretch(yamlfile.Follow(n), e.From, e.To), e.Code, strings.Join(e.Help, "\n"), "%s", e.Message)
+		}
+	}
+	return s
+}

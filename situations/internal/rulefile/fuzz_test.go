@@ -1,0 +1,62 @@
+package rulefile
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// goWords must never reach a person who writes rules.
+var goWords = []string{"yaml.Node", "interface {}", "map[string]", "situations.", "*ast.", "reflect.", "strconv.", "runtime error", "invalid memory", "goroutine"}
+
+func seedRules(f *testing.F) {
+	for _, name := range []string{"../../testdata/base.yaml", "testdata/availability_rank.yaml", "../../../examples/article.yaml", "../../../examples/rules.yaml", "../../../examples/channels.yaml"} {
+		if b, err := os.ReadFile(name); err == nil {
+			f.Add(b)
+		}
+	}
+	for _, s := range []string{
+		"", "version: 1", "version: 1\nsituations: []\n", "- - - -", "[[[[[", "{a: {b: {c: *x}}}", "a: &x {b: *x}\n", "a: |\n  x\n b: >\n",
+		ruleHead + ruleTail, ruleHead + "    formula: \"IPPROCS \\u003d\\x3d 0\"\n", "\ufeffversion: 1\r\n", "%YAML 1.1\n---\na: b\n...\n",
+		ruleHead + "    formula: >-\n\n      IPPROCS\n\n      = 0\n", "? a\n: b\n", "a: 'x''y\n z'\n", "key: !tag *a &b\n",
+	} {
+		f.Add([]byte(s))
+	}
+}
+
+// FuzzLoad: whatever the bytes, there are rules or errors, each with a place
+// inside the file and in words for people.
+func FuzzLoad(f *testing.F) {
+	seedRules(f)
+	f.Fuzz(func(t *testing.T, data []byte) {
+		rs, ps := Load(yamlfile.File{Name: "fuzz.yaml", Data: data})
+		if (rs == nil) != yamlfile.HasErrors(ps) {
+			t.Fatalf("rules %v with problems %v", rs != nil, ps)
+		}
+		lines := strings.Count(string(data), "\n") + strings.Count(string(data), "\r") + 1
+		for _, p := range ps {
+			if p.Line < 1 || p.Line > lines || p.Column < 1 || p.Length < 1 || p.Message == "" || p.Code == "" {
+				t.Errorf("a problem without a place: %+v", p)
+			}
+			for _, w := range goWords {
+				if strings.Contains(p.Message, w) && !strings.Contains(string(data), w) {
+					t.Errorf("the message speaks of Go: %s", p.Message)
+				}
+			}
+		}
+		if text := yamlfile.FormatText(ps); !utf8.Valid(text) && utf8.Valid(data) {
+			t.Errorf("the text form is not UTF-8: %q", text)
+		}
+		if rs == nil {
+			return
+		}
+		printed := rule.Print(rs)
+		if back, ps := Load(yamlfile.File{Name: "print.yaml", Data: printed}); back == nil {
+			t.Errorf("what print writes does not load:\n%s\n%s", printed, yamlfile.FormatText(ps))
+		}
+	})
+}

@@ -1,0 +1,77 @@
+package rulefile
+
+import (
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// lintSituation warns about settings of one situation that are valid but probably unintended.
+func (l *loader) lintSituation(s *parsedSituation, entries yamlfile.Entries) {
+	if s.Formula != nil && s.formulaNode != nil {
+		l.lintConstant(s)
+	}
+	if s.Formula != nil && s.Recovery != nil {
+		l.lintRecovery(s)
+	}
+	lowered := false
+	for i := range s.Actions {
+		a := &s.Actions[i]
+		lowered = lowered || a.Verb.Attr() != "" && !raises(a)
+		switch {
+		case a.Verb == formula.VerbRedistribute && !a.Never && !lowered:
+			l.Warn(verbPlace(l.Document, s.actionNodes[i]), "redistribute-alone", "write before it: - put: DISABLED, or - rank: 0",
+				"nothing lowers this instance first, so messages could come straight back")
+		case a.Verb == formula.VerbPriority && !raises(a) && a.UseQ == "" && rule.WatchedGroup(&s.Watch) == formula.GroupQueue:
+			l.Warn(verbPlace(l.Document, s.actionNodes[i]), "useq", "write beside it: useq: any",
+				"applications on this queue manager keep putting to the local instance unless CLWLUSEQ is ANY")
+		}
+	}
+	if len(s.Actions) == 0 && s.Alert == nil && entries.Key("actions") == nil && entries.Key("alert") == nil && len(s.OnClear) == 0 {
+		l.Warn(yamlfile.Place{Line: s.Line, Column: s.Column, Length: 1}, "no-effect", "", "situation %s neither acts nor alerts", s.Name)
+	}
+}
+
+// raises reports whether an action's value puts an instance back into the balancing.
+func raises(a *rule.Action) bool {
+	return !a.Lowest()
+}
+
+// lintRecovery warns about a situation that can never clear, because its recovery is false whenever
+// its formula is false.
+func (l *loader) lintRecovery(s *parsedSituation) {
+	p := formula.NewTestValues(s.Formula, s.Recovery)
+	if p == nil || formula.InfoOf(s.Formula).Calculates || formula.InfoOf(s.Recovery).Calculates || l.warned[s.Recovery] {
+		return
+	}
+	canClear := false
+	p.ForEachCombination(func(row *formula.Row, _ []int) bool {
+		canClear = !l.used.mayTry() || s.Formula.Eval(row) == formula.False && s.Recovery.Eval(row) == formula.True
+		return !canClear
+	})
+	if !canClear {
+		l.Warn(l.At(s.recoveryNode), "constant", "", "this is never true while the formula is false, so the situation would never end")
+	}
+}
+
+func (l *loader) lintConstant(s *parsedSituation) {
+	p := formula.NewTestValues(s.Formula)
+	if p == nil || formula.InfoOf(s.Formula).Calculates || l.warned[s.Formula] {
+		return
+	}
+	seen := map[formula.Verdict]bool{}
+	p.ForEachCombination(func(row *formula.Row, _ []int) bool {
+		if seen[s.Formula.Eval(row)] = true; !l.used.mayTry() {
+			seen[formula.True], seen[formula.False] = true, true
+		}
+		return len(seen) < 2
+	})
+	at := l.At(s.formulaNode)
+	switch {
+	case len(seen) != 1:
+	case seen[formula.True]:
+		l.Warn(at, "constant", "", "this formula is always true")
+	case seen[formula.False]:
+		l.Warn(at, "constant", "", "this formula is never true")
+	}
+}

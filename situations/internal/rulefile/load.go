@@ -1,0 +1,252 @@
+package rulefile
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// Bounds of a rule set.
+const (
+	maxSituations = 5000
+	maxActions    = 32
+	maxListItems  = 1000
+	maxTextBytes  = 4096
+)
+
+// Standards are the default values for version 1 rule files. They depend on the kind of queue manager.
+// Version 2 rule files have the same defaults everywhere, and ignore Standards.
+type Standards struct {
+	Sample time.Duration
+	// For is how long a condition must stay true; 0 for one sample.
+	For time.Duration
+	// Short is the interval below which `situationd check` warns.
+	Short time.Duration
+	// Restore makes an availability restore the original value, never a higher one.
+	Restore bool
+}
+
+// DefaultStandards returns the defaults for the embedded engine.
+func DefaultStandards() Standards {
+	return Standards{Sample: 5 * time.Minute, Short: shortSampleWarning}
+}
+
+// Load reads rule files and returns the rules and all problems. The rules are nil if any problem is an error.
+func Load(files ...yamlfile.File) (*rule.Set, []yamlfile.Problem) {
+	return LoadWith(DefaultStandards(), files...)
+}
+
+// LoadWith is Load with other defaults.
+func LoadWith(std Standards, files ...yamlfile.File) (*rule.Set, []yamlfile.Problem) {
+	return loadWithBudget(maxCheckCost, std, files...)
+}
+
+// loadWithBudget is LoadWith with a budget for the checks across situations.
+func loadWithBudget(budget int, std Standards, files ...yamlfile.File) (*rule.Set, []yamlfile.Problem) {
+	rs := &rule.Set{}
+	digest := sha256.New()
+	var docs []*yamlfile.Document
+	var situations []*parsedSituation
+	used, complete := &loadTotals{}, true
+	for _, f := range files {
+		d := yamlfile.Read(f, ruleKind)
+		docs = append(docs, d)
+		rs.Files = append(rs.Files, f.Name)
+		// Without the folder, so that daemons with equal files in different folders have one revision.
+		fmt.Fprintf(digest, "%d %s\n%s", len(f.Data), filepath.Base(f.Name), f.Data)
+		if used.addFile(d, len(f.Data)) && d.Root != nil {
+			l := newLoader(d, rs, used, std)
+			l.readFile()
+			situations = append(situations, l.situations...)
+		}
+		d.Root = nil // the situations keep the few nodes that they need
+		if complete = !d.GaveUp(); !complete {
+			break
+		}
+	}
+	rs.Revision = hex.EncodeToString(digest.Sum(nil))[:12]
+	if complete { // else the skipped situations would seem to be missing
+		checkAcrossSituations(situations, rs.Probes, budget)
+	}
+	var problems []yamlfile.Problem
+	for _, d := range docs {
+		problems = append(problems, d.Problems()...)
+	}
+	if yamlfile.HasErrors(problems) {
+		return nil, problems
+	}
+	return rs, problems
+}
+
+// loader reads one file.
+type loader struct {
+	*yamlfile.Document
+	rules      *rule.Set
+	used       *loadTotals
+	loc        *time.Location
+	version    int
+	standards  Standards
+	defaults   sharedSettings
+	group      formula.Group // group of the situation being read
+	table      *formula.Table
+	macroTable macroTable
+	situations []*parsedSituation        // those of this file
+	warned     map[*formula.Formula]bool // formulas that already have a warning
+}
+
+func newLoader(d *yamlfile.Document, rs *rule.Set, used *loadTotals, std Standards) *loader {
+	return &loader{
+		Document: d, rules: rs, used: used, standards: std, warned: map[*formula.Formula]bool{},
+		macroTable: macroTable{map[string][]string{}, map[string]string{}, map[string]string{}},
+	}
+}
+
+// actionLoader reads lists of actions.
+type actionLoader struct{ *loader }
+
+// probeLoader reads probes.
+type probeLoader struct{ *loader }
+
+// sharedSettings has the settings that may appear both under defaults and in a situation.
+type sharedSettings struct {
+	schedule              rule.Schedule
+	distribution          rule.Names
+	firstItem             bool
+	actAgain              rule.ActAgain
+	openAfter, clearAfter rule.Persistence // for and clear_for
+	maxWait               time.Duration
+	// The nodes are nil for keys that the file does not state.
+	sampleNode, forNode, clearForNode, maxWaitNode *yaml.Node
+}
+
+func (l *loader) readFile() {
+	top := l.Mapping(l.Root, placeTop, "a rule file begins with: version: 2")
+	if top == nil {
+		return
+	}
+	l.readVersion(top)
+	l.loc = time.Local
+	if n := top.Get("timezone"); n != nil {
+		l.readTimeZone(n)
+	}
+	if rule.Zone(l.rules) == nil {
+		rule.SetZone(l.rules, l.loc)
+	}
+	if n := top.Get("lists"); n != nil {
+		l.readLists(n)
+	}
+	if n := top.Get("macros"); n != nil {
+		l.readMacros(n)
+	}
+	if n := top.Get("defaults"); n != nil {
+		l.defaults = l.readSharedSettings(l.mappingForVersion(n, placeDefaults, "write: defaults: {sample: 5m}"), l.defaults)
+	}
+	if n := top.Get("probes"); n != nil {
+		l.group, l.table = formula.GroupQueue, formula.QueueTable
+		probeLoader{l}.readProbes(n)
+	}
+	n := top.Get("situations")
+	if n == nil {
+		if top.Key("situations") == nil {
+			l.Fail(l.At(l.Root), "missing", "write: situations: and a list of them", "the file has no situations")
+		}
+		return
+	}
+	list := yamlfile.Follow(n)
+	if list.Kind != yaml.SequenceNode {
+		l.Fail(l.At(n), "type", "write: - name: ... for each", "situations is a list; this is %s", l.KindOf(list))
+		return
+	}
+	for _, item := range list.Content {
+		if len(l.rules.Situations) >= maxSituations {
+			l.Abort(l.At(item), "", "there are more than %d situations", maxSituations)
+		}
+		if l.GaveUp() {
+			return
+		}
+		l.readSituation(item)
+	}
+}
+
+func (l *loader) readTimeZone(n *yaml.Node) {
+	s, ok := l.Scalar(n, "timezone", "write: timezone: Europe/Zurich")
+	if !ok {
+		return
+	}
+	loc, err := time.LoadLocation(s)
+	if err != nil || s == "" {
+		l.Fail(l.At(n), "timezone", "write a name like Europe/Zurich or UTC", "%s is not a time zone", s)
+		return
+	}
+	l.loc = loc
+}
+
+// Defaults of version 2 rule files. They are the same on every kind of queue manager.
+const (
+	defaultSample     = 10 * time.Second
+	defaultForSamples = 2 // default of the key for, and of an availability's clear_for
+)
+
+// version2Keys lists, for each section, the keys that version 1 rule files do not allow.
+var version2Keys = map[string][]string{
+	placeDefaults:     {"for", "clear_for", "max_wait"},
+	placeAvailability: {"max_wait", "clear_for", "behind", "guard"},
+	placeRedistribute: {"confirm", "backlog", "backed_out"},
+}
+
+// Version2Keys lists the keys of a section that only version 2 rule files allow.
+func Version2Keys(place string) []string { return slices.Clone(version2Keys[place]) }
+
+// readVersion reads the version of the file and sets its defaults.
+func (l *loader) readVersion(top yamlfile.Entries) {
+	const help = "write: version: 2"
+	l.version = 2 // an invalid version should cause no further errors about keys
+	if n := top.Get("version"); n == nil {
+		l.Fail(yamlfile.StartOf(l.Root), "missing", help, "the file has no version")
+	} else if s, ok := l.Scalar(n, "version", help); s == "1" {
+		l.version = 1
+	} else if ok && s != "2" {
+		l.Fail(l.At(n), "version", help, "this release reads versions 1 and 2, not %s", s)
+	}
+	oneSample := rule.Persistence{Samples: 1}
+	l.defaults = sharedSettings{distribution: rule.NewNames(), openAfter: oneSample, clearAfter: oneSample}
+	l.defaults.openAfter.Duration = l.standards.For
+	if l.version == 2 {
+		l.standards = Standards{Sample: defaultSample, Short: rule.ShortestSample, Restore: true}
+		l.defaults.openAfter = rule.Persistence{Samples: defaultForSamples}
+	}
+	l.defaults.schedule.Every = l.standards.Sample
+}
+
+// mappingForVersion reads a map like Mapping. In a version 1 rule file it also rejects the keys that need
+// version 2.
+func (l *loader) mappingForVersion(n *yaml.Node, place, help string) yamlfile.Entries {
+	entries := l.Mapping(n, place, help)
+	if l.version >= 2 {
+		return entries
+	}
+	return slices.DeleteFunc(entries, func(e yamlfile.Entry) bool {
+		needsVersion2 := slices.Contains(version2Keys[place], e.Name)
+		if needsVersion2 {
+			l.reportNeedsVersion2(e.Key, e.Name+" in "+place)
+		}
+		return needsVersion2
+	})
+}
+
+func (l *loader) reportNeedsVersion2(n *yaml.Node, feature string) {
+	l.Fail(l.At(n), "version", "begin the file with version: 2; its defaults differ, and situationd check --print shows them",
+		"%s needs version 2, and this file has version 1", feature)
+}
+
+// shortSampleWarning is the interval below which `situationd check` warns on the embedded engine.
+const shortSampleWarning = 5 * time.Second

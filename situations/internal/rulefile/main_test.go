@@ -1,0 +1,23 @@
+package rulefile
+
+import (
+	"runtime/debug"
+	"testing"
+
+	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // with little live memory, collecting takes a quarter of these tests' time
+	m.Run()
+}
+
+func mustLoad(tb testing.TB, text string) *rule.Set {
+	tb.Helper()
+	rs, ps := Load(yamlfile.File{Name: "rules.yaml", Data: []byte(text)})
+	if rs == nil {
+		tb.Fatalf("rules do not load:\n%s", yamlfile.FormatText(ps))
+	}
+	return rs
+}

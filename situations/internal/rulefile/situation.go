@@ -1,0 +1,192 @@
+package rulefile
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// parsedSituation is a situation with its positions in the file, which the checks need for their findings.
+type parsedSituation struct {
+	*rule.Situation
+	lever         formula.Lever
+	usesStandards bool // at least one setting is a default from Standards
+
+	doc         *yamlfile.Document
+	nameNode    *yaml.Node
+	formulaNode *yaml.Node
+	// These nodes are nil if the key is absent.
+	recoveryNode, untilNode, renamedNode *yaml.Node
+	actionNodes                          []*yaml.Node
+	clearNodes                           []*yaml.Node
+}
+
+// add adds a situation to the rules.
+func (l *loader) add(s *parsedSituation) {
+	rule.Add(l.rules, s.Situation, s.lever, s.usesStandards)
+	l.situations = append(l.situations, s)
+}
+
+// readSituation reads one entry of the list of situations.
+func (l *loader) readSituation(n *yaml.Node) {
+	entries := l.Mapping(n, placeSituation, "write: - name: ...")
+	if entries == nil {
+		return
+	}
+	if entries.Key("availability") != nil {
+		availabilityLoader{l}.readAvailability(n, entries)
+		return
+	}
+	s := &parsedSituation{Situation: &rule.Situation{Enabled: true, Version: l.version, File: l.Name, Line: n.Line, Column: n.Column}, doc: l.Document}
+	l.readNameAndEnabled(n, s, entries)
+	subject := "a situation"
+	if s.Name != "" {
+		subject = "situation " + s.Name
+	}
+	settings := l.readSharedSettings(entries, l.defaults)
+	s.Schedule, s.Distribution, s.FirstItem, s.ActAgain = settings.schedule, settings.distribution, settings.firstItem, settings.actAgain
+	l.group, l.table = formula.GroupQueue, formula.QueueTable
+	if w := entries.Get("watch"); w != nil {
+		s.Watch = l.readWatch(w)
+		l.group = rule.WatchedGroup(&s.Watch)
+		l.table = l.tableOf(&s.Watch)
+	} else if entries.Key("watch") == nil {
+		l.Fail(yamlfile.StartOf(n), "missing", "write: watch: {queue: DCQ1}", "%s watches nothing", subject)
+	}
+	if d := entries.Get("description"); d != nil {
+		s.Description = l.readText(d, "description")
+	}
+	s.For, s.ClearFor, s.MaxWait = settings.openAfter, settings.clearAfter, settings.maxWait
+	s.usesStandards = l.version == 1 && (settings.sampleNode == nil || settings.forNode == nil)
+	if s.MaxWait > 0 {
+		l.checkMaxWait(s, l.At(settings.maxWaitNode))
+	}
+	s.lever = leverOf(entries)
+	if f := entries.Get("formula"); f != nil {
+		s.Formula = l.readFormula(f, "formula", s.lever)
+		s.formulaNode = yamlfile.Follow(f)
+	} else if entries.Key("expect") != nil && entries.Key("formula") == nil {
+		s.Formula = l.builtinFormula("false", s.lever) // the situation only checks that queues exist
+	} else {
+		l.Fail(yamlfile.StartOf(n), "missing", "", "%s has no formula, so it could never become true", subject)
+	}
+	l.readConditions(s, entries)
+	l.readActionsAndAlert(s, entries)
+	if n := entries.Get("sample"); n != nil && s.Schedule.OnChange && l.group == formula.GroupChannel {
+		l.Warn(l.At(n), "on-change", "", "queue managers do not report changes of channels, so they are only sampled %s", rule.DescribeInterval(&s.Schedule))
+	}
+	l.add(s)
+	l.lintSituation(s, entries)
+}
+
+// readNameAndEnabled reads the keys that name and describe the situation.
+func (l *loader) readNameAndEnabled(n *yaml.Node, s *parsedSituation, entries yamlfile.Entries) {
+	s.nameNode = n
+	if name := entries.Get("name"); name != nil {
+		s.Name = l.readSituationName(name)
+		s.nameNode = name
+	} else {
+		l.Fail(yamlfile.StartOf(n), "missing", "write: name: MQQueueDisable", "a situation has no name")
+	}
+	if e := entries.Get("enabled"); e != nil {
+		s.Enabled = l.Boolean(e, "enabled")
+	}
+	if o := entries.Get("observe"); o != nil {
+		s.Observe = l.Boolean(o, "observe")
+	}
+}
+
+// readActionsAndAlert reads the situation's actions and alert.
+func (l *loader) readActionsAndAlert(s *parsedSituation, entries yamlfile.Entries) {
+	revert := false
+	if n := entries.Get("on_clear"); n != nil {
+		if m := yamlfile.Follow(n); m.Kind == yaml.ScalarNode {
+			revert = l.OneOf(n, "on_clear", []string{"revert"}) == "revert"
+			if revert {
+				s.OnClear = []rule.Action{{Verb: formula.VerbRevert}}
+			}
+		} else {
+			s.OnClear, s.clearNodes = actionLoader{l}.readActions(n, "on_clear", s.lever)
+		}
+	}
+	if n := entries.Get("actions"); n != nil {
+		s.Actions, s.actionNodes = actionLoader{l}.readActions(n, "actions", s.lever)
+	}
+	if revert {
+		claimed := false
+		for i := range s.Actions {
+			if s.Actions[i].Verb.Attr() != "" {
+				s.Actions[i].Claim, claimed = true, true
+			}
+		}
+		if !claimed {
+			l.Fail(l.At(entries.Get("on_clear")), "nothing-to-revert", "revert restores what "+yamlfile.OrList(formula.LeverVerbs(l.group))+" changed",
+				"the actions of this situation change nothing that can be restored")
+		}
+	}
+	s.Alert = l.readAlert(s, entries)
+}
+
+const maxSituationName = 256
+
+func (l *loader) readSituationName(n *yaml.Node) string {
+	s, ok := l.Scalar(n, "name", "write: name: MQQueueDisable")
+	if !ok {
+		return ""
+	}
+	if len(s) > maxSituationName || s == "" {
+		l.Fail(l.At(n), "name", "", "a situation's name has 1 to %d characters", maxSituationName)
+		return ""
+	}
+	for i, r := range []rune(s) {
+		if r <= ' ' || r == 0x7f || strings.ContainsRune("\"'`\\:", r) || r == utf8.RuneError {
+			l.Fail(l.Stretch(yamlfile.Follow(n), i, i+1), "name", "", "a situation's name has no blanks, quotes, colons or backslashes")
+			return ""
+		}
+	}
+	return s
+}
+
+// leverOf finds the attribute that the actions lower. The formula needs it for READY_ELSEWHERE.
+func leverOf(entries yamlfile.Entries) formula.Lever {
+	n := yamlfile.Follow(entries.Get("actions"))
+	if n == nil || n.Kind != yaml.SequenceNode {
+		return formula.Lever{}
+	}
+	for _, item := range n.Content {
+		m := yamlfile.Follow(item)
+		if m.Kind != yaml.MappingNode {
+			continue
+		}
+		for i := 0; i+1 < len(m.Content); i += 2 {
+			verb := formula.Verb(m.Content[i].Value)
+			if slices.Contains([]formula.Verb{formula.VerbPut, formula.VerbRank, formula.VerbPriority}, verb) {
+				v := 0
+				if s := m.Content[i+1].Value; len(s) == 1 && s[0] >= '0' && s[0] <= '9' {
+					v = int(s[0] - '0')
+				}
+				return formula.Lever{Verb: verb, Value: v}
+			}
+		}
+	}
+	return formula.Lever{}
+}
+
+// checkMaxWait warns if the situation may take longer than max_wait to open. A reader that stops just
+// after a sample goes unnoticed for the whole first interval.
+func (l *loader) checkMaxWait(s *parsedSituation, at yamlfile.Place) {
+	worst := rule.TimeToOpen(s.Situation)
+	if s.Schedule.OnChange && l.group == formula.GroupQueue && s.For.Samples <= 1 && s.For.Duration == 0 {
+		return // a change is seen at once
+	}
+	if worst > s.MaxWait {
+		l.Warn(at, "max-wait", "shorten sample or for, or sample on_change",
+			"it can take %s to notice this, but max_wait is %s", yamlfile.FormatDuration(worst), yamlfile.FormatDuration(s.MaxWait))
+	}
+}

@@ -1,0 +1,115 @@
+package situations
+
+import (
+	"slices"
+	"strings"
+)
+
+// Cause describes whether the active rules still need a value that a rule once set.
+type Cause struct {
+	// Rule is the present name of that rule, blank if the rules do not have it.
+	Rule string
+	// Claim is the name under which that rule restores values, blank if it restores none.
+	Claim string
+	// Gone is set if the value should be restored: no rule needs it, and its rule has cleared or no
+	// longer watches the item.
+	Gone bool
+	// Holders are the claim names of the open situations that need the value.
+	Holders []string
+	// Observes is set if that rule only observes now.
+	Observes bool
+}
+
+// truncatedNameLength is the length to which older daemons cut the name of a rule in their records.
+const truncatedNameLength = 64
+
+// Cause checks, against the last sample, whether a value that a rule has set is still needed. It uses the
+// current state and not edges, so every daemon gets the same answer. ruleName may be a former name, a claim name
+// or a name that an older daemon truncated.
+func (r *Runner) Cause(ruleName, item, attr, value string) Cause {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.evaluator.cause(ruleName, item, attr, value)
+}
+
+func (ev *evaluator) cause(ruleName, name, attr, value string) Cause {
+	var items []*item
+	i, sampled := ev.search(ParseItem(name))
+	if sampled = sampled && ev.slots[i].present; sampled {
+		items = ev.slots[i].items
+	}
+	var c Cause
+	situation := ev.findRecordedRule(ruleName, items)
+	if situation != nil {
+		c.Rule, c.Claim, c.Observes = situation.Name, situation.Claims(), situation.Observe && situation.Enabled
+	}
+	needed, watched, cleared := false, false, false
+	for _, it := range items {
+		s, isOpen := it.situation, it.state != nil && it.state.isOpen()
+		if s.Observe {
+			continue
+		}
+		if !it.isSettledFalse() && slices.ContainsFunc(s.Actions, func(a Action) bool { return setsValue(&a, attr, value) }) {
+			needed = true
+			if isOpen && s.claimName != "" {
+				c.Holders = append(c.Holders, s.claimName)
+			}
+		}
+		watched = watched || s.Situation == situation
+		switch {
+		case s.inMaintenance:
+		case s.restoresClaim(s.Actions, c.Claim):
+			cleared = cleared || isOpen && it.verdict == True
+		case s.restoresClaim(s.OnClear, c.Claim):
+			cleared = cleared || it.isSettledFalse()
+		}
+	}
+	c.Gone = sampled && !needed && (cleared || !watched && (situation == nil || situation.Enabled))
+	return c
+}
+
+// findRecordedRule finds the situation that a record names. It searches the given items first, because
+// there may be thousands of rules.
+func (ev *evaluator) findRecordedRule(name string, items []*item) *Situation {
+	for _, it := range items {
+		if it.situation.Name == name {
+			return it.situation.Situation
+		}
+	}
+	hasOtherName := func(s *Situation) bool {
+		return name != "" && (s.RenamedFrom == name || s.Claims() == name) || len(name) == truncatedNameLength && strings.HasPrefix(s.Name, name)
+	}
+	for _, matches := range []func(*Situation) bool{func(s *Situation) bool { return s.Name == name }, hasOtherName} {
+		if i := slices.IndexFunc(items, func(it *item) bool { return matches(it.situation.Situation) }); i >= 0 {
+			return items[i].situation.Situation
+		}
+		if i := slices.IndexFunc(ev.rules.Situations, matches); i >= 0 {
+			return ev.rules.Situations[i]
+		}
+	}
+	return nil
+}
+
+// isSettledFalse reports whether a sample has shown that the item is closed and not about to open.
+func (it *item) isSettledFalse() bool {
+	if st := it.state; st != nil && (st.Phase != Inactive || st.Acted) {
+		return false
+	}
+	return !it.verdictSince.IsZero() && it.verdict == False || it.state != nil && it.state.Disarmed
+}
+
+// restoresClaim reports whether one of the situation's actions restores the values of a claim.
+func (s *liveSituation) restoresClaim(actions []Action, claim string) bool {
+	return claim != "" && slices.ContainsFunc(actions, func(a Action) bool {
+		return a.Verb == VerbRevert && a.ClaimKey(Key{Situation: s.Name}).Situation == claim
+	})
+}
+
+// setsValue reports whether the action gives an attribute a value. attr may have a cluster in brackets.
+func setsValue(a *Action, attr, value string) bool {
+	if attr == "CLWLUSEQ" {
+		return strings.EqualFold(a.UseQ, value)
+	}
+	base, cluster, _ := strings.Cut(strings.TrimSuffix(attr, ")"), "(")
+	return a.Verb.Attr() == base && a.Wanted() == value && (len(a.Clusters) == 0 || slices.Contains(a.Clusters, cluster))
+}

@@ -1,0 +1,116 @@
+package situations
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// Explained describes why one item is in its current state.
+type Explained struct {
+	ItemStatus
+	Sampled time.Time // when the sample that Parts shows was requested; zero without one
+	Next    time.Time // when the situation is next evaluated; zero if that is not scheduled
+	Formula *Formula
+	Parts   []Part
+	// Result and RecoveryResult are the results of the two conditions.
+	Result, RecoveryResult Verdict
+	Recovery               *Formula // nil if the situation clears when the formula is false
+	// RecoveryParts are the comparisons of the recovery formula.
+	RecoveryParts []Part
+	// Progress describes the progress toward the next phase, such as "1 of 2 samples". It is empty if
+	// no change is pending.
+	Progress string
+	// Maintained is set if a maintenance window suppresses the situation's actions.
+	Maintained bool
+	Until      Until
+	Expected   bool // the queue must exist
+}
+
+// Explain returns the explanations for the items of a situation, or of both situations of an
+// availability. An empty queue means all items.
+func (r *Runner) Explain(name, queue string) []Explained {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	ev, now := r.evaluator, time.Now()
+	var out []Explained
+	for _, sl := range ev.slots {
+		if queue != "" && sl.queue != queue {
+			continue
+		}
+		for _, it := range sl.items {
+			if it != nil && (it.situation.Name == name || it.situation.Availability == name) {
+				out = append(out, ev.explain(it, now))
+			}
+		}
+	}
+	return out
+}
+
+func (ev *evaluator) explain(it *item, now time.Time) Explained {
+	s, row := it.situation, ev.lastRow(it.slot)
+	out := Explained{
+		ItemStatus: ev.status(it, row), Formula: s.Formula, Recovery: s.Recovery, Until: s.Until, Expected: s.expects(it.slot.name),
+		Progress: s.describeProgress(it), Next: s.nextDue,
+	}
+	out.Maintained, _ = rule.MaintenanceAt(s.Situation, now)
+	if row == nil {
+		return out
+	}
+	out.Sampled = ev.samples.at
+	if s.checksService() {
+		out.Parts = it.explainOutage()
+		out.Result = out.Parts[0].Result
+		return out
+	}
+	formulaSeries, recoverySeries := it.historySeries()
+	ev.countReferencedItems(nil)
+	refs := it.appendRefs(nil, nil)
+	inputs := formula.Inputs{History: formulaSeries, Situations: refs, HostValues: s.hostValues}
+	out.Parts, out.Result = formula.ExplainWith(s.Formula, row, inputs), formula.EvalWith(s.Formula, row, inputs)
+	if s.Recovery != nil {
+		inputs = s.recoveryInputs(recoverySeries, refs)
+		out.RecoveryResult = formula.EvalWith(s.Recovery, row, inputs)
+		out.RecoveryParts = formula.ExplainWith(s.Recovery, row, inputs)
+	}
+	return out
+}
+
+// describeProgress describes the progress toward the next phase.
+func (s *liveSituation) describeProgress(it *item) string {
+	st := it.state
+	if st == nil {
+		return ""
+	}
+	p, nextEvent := s.For, "opens"
+	switch st.Phase {
+	case Pending:
+	case Recovering:
+		p, nextEvent = s.ClearFor, "clears"
+		if st.relapses.count > 0 {
+			p, nextEvent = st.relapses.extendClearFor(p, s.tickInterval, s.FlapMemory), "was lowered again soon after a restore, so it clears"
+		}
+	case Open:
+		if it.serviceStatus().CatchingUp {
+			return "the instance is catching up, and returns when it keeps up or no other instance does"
+		}
+		if s.checksService() && !st.outage.overdue {
+			return "the alert and any move follow " + yamlfile.FormatDuration(rule.OverdueAfter(s.Situation)) + " after the instance was last served"
+		}
+		return ""
+	case Inactive:
+		return ""
+	}
+	var counts []string
+	if p.Samples > 1 {
+		counts = append(counts, fmt.Sprintf("%d of %d samples", st.Count, p.Samples))
+	}
+	if p.Duration > 0 {
+		counts = append(counts, fmt.Sprintf("%s of %s", st.Held.Round(time.Millisecond), yamlfile.FormatDuration(p.Duration)))
+	}
+	return nextEvent + " after " + strings.Join(counts, " and ")
+}

@@ -1,0 +1,99 @@
+package situations
+
+import (
+	"slices"
+	"time"
+)
+
+// Preview is the effect that new rules would have on one sample, if its conditions lasted.
+type Preview struct {
+	// Intents are those of the reload itself, and of the items that would open or clear.
+	Intents []Intent
+	// Open are the items that are open already, and would not act again.
+	Open []Key
+	// Unknown are the items for which the sample has no verdict.
+	Unknown []Key
+}
+
+// Preview evaluates new rules on a sample, starting from the present states of the items. It changes nothing.
+func (r *Runner) Preview(rules *RuleSet, obs *Observation) (Preview, error) {
+	r.mu.Lock()
+	records, err := r.evaluator.records()
+	r.mu.Unlock()
+	if err != nil {
+		return Preview{}, err
+	}
+	return preview(r.opts.QMgr, rules, records, obs)
+}
+
+// records returns the states of all items in their stored form.
+func (ev *evaluator) records() ([]ItemRecord, error) {
+	var out []ItemRecord
+	add := func(k Key, st *State) error {
+		data, err := st.encode()
+		out = append(out, ItemRecord{Key: k, Data: data})
+		return err
+	}
+	for _, sl := range ev.slots {
+		for _, it := range sl.items {
+			if it.state == nil {
+				continue
+			}
+			if err := add(ev.key(it.situation, sl.queue), it.state); err != nil {
+				return nil, err
+			}
+		}
+	}
+	for k, st := range ev.disabledStates {
+		if err := add(k, st); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+func preview(qmgr string, rules *RuleSet, records []ItemRecord, obs *Observation) (Preview, error) {
+	ev := newEvaluator(qmgr, withoutWaiting(rules, obs.At), obs.At)
+	if err := ev.loadRecords(records); err != nil {
+		return Preview{}, err
+	}
+	for _, s := range ev.live {
+		s.due = true
+	}
+	out := ev.tick(obs, obs.At)
+	p := Preview{Intents: slices.Concat(ev.unstored.intents, out.intents, out.suppressed)}
+	ev.apply(&out)
+	hasIntent := map[Key]bool{}
+	for i := range p.Intents {
+		in := &p.Intents[i]
+		hasIntent[in.Key] = true
+		if it := ev.findItem(in.Key); it != nil && in.Edge == EdgeOpen && it.situation.checksService() && it.situation.movesMessages() {
+			in.Actions = ev.applyNeverRedistribute(it.situation.Actions, &in.Row) // with the second stage of the outage
+		}
+	}
+	for _, d := range out.decisions {
+		if !hasIntent[d.Key] && d.Edge == EdgeOpen { // the rule has only an alert
+			hasIntent[d.Key], p.Intents = true, append(p.Intents, Intent{Key: d.Key, Edge: d.Edge})
+		}
+	}
+	for _, sl := range ev.slots {
+		for _, it := range sl.items {
+			switch k := ev.key(it.situation, sl.queue); {
+			case it.verdict == Unknown:
+				p.Unknown = append(p.Unknown, k)
+			case it.state != nil && it.state.isOpen() && !hasIntent[k]:
+				p.Open = append(p.Open, k)
+			}
+		}
+	}
+	return p, nil
+}
+
+// withoutWaiting returns a copy of the rules in which one sample opens or clears an item.
+func withoutWaiting(rs *RuleSet, now time.Time) *RuleSet {
+	out := withMinInterval(rs, 0, now)
+	for _, s := range out.Situations {
+		s.For, s.ClearFor = Persistence{Samples: 1}, Persistence{Samples: 1}
+	}
+	return out
+}

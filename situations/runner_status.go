@@ -1,0 +1,405 @@
+package situations
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
+)
+
+// Snapshot returns a copy of the runner's status.
+func (r *Runner) Snapshot() Status {
+	return r.SnapshotOf(func(Key, Phase) bool { return true })
+}
+
+// SnapshotOf is Snapshot for the items that keep selects; the others cost almost nothing. keep is
+// called with the runner's lock held.
+func (r *Runner) SnapshotOf(keep func(Key, Phase) bool) Status {
+	return r.snapshot(func(k Key, phase Phase, _ *item) bool { return keep(k, phase) }, true)
+}
+
+// Unsettled is Snapshot for the items that are not inactive, have no verdict, are doubtful or have late messages.
+// also is called for each other item, with the runner's lock held, and may select it too.
+func (r *Runner) Unsettled(also func(Key) bool) Status {
+	return r.snapshot(func(k Key, phase Phase, it *item) bool {
+		return phase != Inactive || it.verdict == Unknown || it.isDoubtful() || it.longestWait() > it.situation.MaxWait || also(k)
+	}, true)
+}
+
+// Outline is Snapshot without the attribute values, which take most of its time and memory.
+func (r *Runner) Outline() Status {
+	return r.snapshot(func(Key, Phase, *item) bool { return true }, false)
+}
+
+// Revision returns the revision of the rules in force.
+func (r *Runner) Revision() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.evaluator.rules.Revision
+}
+
+// CommitErr is the reason why the last write of the state failed; blank if it worked.
+func (r *Runner) CommitErr() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.commitErr
+}
+
+func (r *Runner) snapshot(keep func(Key, Phase, *item) bool, withValues bool) Status {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	ev := r.evaluator
+	st := Status{
+		QMgr: r.opts.QMgr, Revision: ev.rules.Revision, Situations: len(ev.live),
+		LoadedAt: r.loadedAt, SampleErr: r.sampleErr, CommitErr: r.commitErr,
+	}
+	st.SampledAt = ev.samples.at
+	for _, s := range ev.live {
+		if s.Observe {
+			st.Observing++
+		}
+	}
+	for _, sl := range ev.slots {
+		for _, it := range sl.items {
+			if it == nil {
+				continue
+			}
+			phase := Inactive
+			if it.state != nil {
+				phase = it.state.Phase
+			}
+			if keep(ev.key(it.situation, it.slot.queue), phase, it) {
+				item := ev.statusWithoutValues(it)
+				if withValues {
+					item = ev.status(it, ev.lastRow(sl))
+				}
+				st.Items = append(st.Items, item)
+			}
+		}
+	}
+	return st
+}
+
+// lastRow returns a queue's row in the last good sample, or nil if that sample lacks the queue.
+func (ev *evaluator) lastRow(sl *slot) *Row {
+	rows := ev.samples.rows
+	if sl.name.Group != GroupQueue {
+		rows = ev.samples.others
+	}
+	i, ok := slices.BinarySearchFunc(rows, sl.queue, func(r Row, q string) int { return strings.Compare(r.Queue, q) })
+	if !ok {
+		return nil
+	}
+	return &rows[i]
+}
+
+func (ev *evaluator) status(it *item, row *Row) ItemStatus {
+	out := ev.statusWithoutValues(it)
+	out.Values = map[string]any{}
+	if row != nil && it.verdict != Gone {
+		out.Values, out.Reason = it.values(row), it.outageReason()
+	}
+	return out
+}
+
+// statusWithoutValues returns an item's status without the attribute values.
+func (ev *evaluator) statusWithoutValues(it *item) ItemStatus {
+	out := ItemStatus{
+		Key: ev.key(it.situation, it.slot.queue), Verdict: it.verdict, Since: it.verdictSince,
+		Blind: it.unknownSamples >= unknownSamplesToBlind, Observe: it.situation.Observe,
+		Wait: it.longestWait(),
+	}
+	if st := it.state; st != nil {
+		out.Phase, out.Opened, out.Flapping, out.Acted = st.Phase, st.Opened, st.Flapping, st.Acted
+		out.Disarmed, out.LastActed, out.Alerting = st.Disarmed, st.LastActed, it.isAlerting()
+	}
+	out.Suppressed, out.Doubtful, out.Service = it.suppressedActions(), it.isDoubtful(), it.serviceStatus()
+	return out
+}
+
+// suppressedActions returns the actions that a maintenance window suppresses.
+func (it *item) suppressedActions() []Action {
+	switch it.suppressedEdge() {
+	case EdgeOpen:
+		return it.situation.Actions
+	case EdgeClear:
+		return it.situation.OnClear
+	case "", EdgeRepeat, EdgeRetry, EdgeManual, EdgeGuard:
+	}
+	return nil
+}
+
+// values returns the values that the formula and the recovery use.
+func (it *item) values(row *Row) map[string]any {
+	s := it.situation
+	formulaSeries, recoverySeries := it.historySeries()
+	out := formula.ValuesWith(s.Formula, row, formula.Inputs{History: formulaSeries, HostValues: s.hostValues})
+	if s.Recovery != nil {
+		maps.Copy(out, formula.ValuesWith(s.Recovery, row, s.recoveryInputs(recoverySeries, nil)))
+	}
+	return out
+}
+
+// LastObservation returns the newest sample, even a failed one. It is nil before the first.
+func (r *Runner) LastObservation() *Observation {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.last
+}
+
+// Flapping reports whether an item's condition changes too often to act on. It is always false for
+// an availability, which keeps a flapping instance lowered instead.
+func (r *Runner) Flapping(k Key) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.evaluator.isFlapping(k)
+}
+
+// Maintained reports whether a maintenance window suppresses the item's actions.
+func (r *Runner) Maintained(k Key) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.evaluator.inMaintenance(k, time.Now())
+}
+
+// Count is how many items a situation has now.
+func (r *Runner) Count(situation string) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	n := 0
+	for _, sl := range r.evaluator.slots {
+		for _, it := range sl.items {
+			if it != nil && it.situation.Name == situation {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+func (ev *evaluator) inMaintenance(k Key, now time.Time) bool {
+	it := ev.findItem(k)
+	if it == nil || len(it.situation.Maintenance) == 0 {
+		return false
+	}
+	suppressed, _ := rule.MaintenanceAt(it.situation.Situation, now)
+	return suppressed
+}
+
+func (ev *evaluator) isFlapping(k Key) bool {
+	it := ev.findItem(k)
+	return it != nil && it.state != nil && it.state.Flapping && it.situation.Availability == ""
+}
+
+func (ev *evaluator) findItem(k Key) *item {
+	i, ok := ev.search(k.Item())
+	if !ok || k.QMgr != ev.qmgr {
+		return nil
+	}
+	for _, it := range ev.slots[i].items {
+		if it != nil && it.situation.Name == k.Situation {
+			return it
+		}
+	}
+	return nil
+}
+
+// Alerts lists the open items of situations with an alert, by queue and then in
+// the order of the rules.
+func (r *Runner) Alerts() []OpenAlert {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.evaluator.alerts()
+}
+
+func (ev *evaluator) alerts() []OpenAlert {
+	var out []OpenAlert
+	for _, sl := range ev.slots {
+		for _, it := range sl.items {
+			if it.isAlerting() {
+				out = append(out, ev.alert(it))
+			}
+		}
+	}
+	return out
+}
+
+func (ev *evaluator) alert(it *item) OpenAlert {
+	s, st, k := it.situation, it.state, ev.key(it.situation, it.slot.queue)
+	out := OpenAlert{
+		Key: k, StartsAt: st.Opened, Verdict: it.verdict, Blind: it.unknownSamples >= unknownSamplesToBlind, Flapping: st.Flapping,
+		Labels:      map[string]string{"alertname": s.Name, "severity": s.Alert.Severity, "qmgr": k.QMgr},
+		Annotations: map[string]string{},
+	}
+	if st.Cluster != "" {
+		out.Labels["cluster"] = st.Cluster
+	}
+	identity := Row{Queue: k.Queue}
+	switch name := it.slot.name.Name; it.slot.name.Group {
+	case GroupChannel:
+		out.Labels["channel"] = name
+		identity.Env = ChannelAttributes{CHANNEL: name, QMGR: k.QMgr, CLUSTER: st.Cluster}
+	case GroupQMgr:
+		identity.Env = QMgrAttributes{QMGR: k.QMgr, CLUSTER: st.Cluster}
+	case GroupQueue:
+		out.Labels["queue"] = name
+		identity.Env = Attributes{QUEUE: name, QMGR: k.QMgr, CLUSTER: st.Cluster}
+	default:
+		out.Labels[string(it.slot.name.Group)] = name
+		ownerName, part := formula.SplitProbeItem(it.slot.name)
+		group := it.slot.name.Group
+		values := map[string]any{formula.StableAttributes(group)[0]: ownerName, "ITEM": part, "QMGR": k.QMgr}
+		identity = formula.TableOf(group).NewRow(it.slot.name, values)
+	}
+	for _, l := range s.Alert.Labels {
+		if v := Expand(l.Value, &identity); v != "" {
+			out.Labels[l.Name] = v
+		}
+	}
+	summary, description := st.Summary, st.Description
+	if row := ev.lastRow(it.slot); row != nil && it.verdict != Gone {
+		summary, description = Expand(s.Alert.Summary, row), Expand(s.Alert.Description, row)
+	}
+	for _, a := range [][2]string{{"summary", summary}, {"description", description}, {"runbook_url", Expand(s.Alert.Runbook, &identity)}} {
+		if a[1] != "" {
+			out.Annotations[a[0]] = a[1]
+		}
+	}
+	if s.checksService() {
+		it.correctAlertTexts(out.Annotations)
+		it.annotateOutage(out.Annotations)
+	}
+	return out
+}
+
+// Blind lists the items that have been unknown for three or more samples.
+func (r *Runner) Blind() []BlindItem {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	ev := r.evaluator
+	if ev.samples.failures >= unknownSamplesToBlind {
+		return []BlindItem{{Key: Key{QMgr: ev.qmgr}, Since: ev.samples.unknownSince}}
+	}
+	var out []BlindItem
+	for _, sl := range ev.slots {
+		for _, it := range sl.items {
+			if it != nil && it.unknownSamples >= unknownSamplesToBlind && !it.situation.isSilent() {
+				out = append(out, BlindItem{Key: ev.key(it.situation, it.slot.queue), Since: it.history.unknownSince})
+			}
+		}
+	}
+	return out
+}
+
+// Assume declares that these items were open before their stored state was lost. If the formula of such an
+// item is false, the item clears and runs on_clear. Otherwise it opens again.
+func (r *Runner) Assume(keys []Key) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.evaluator.assumedOpen == nil {
+		r.evaluator.assumedOpen = map[Key]bool{}
+	}
+	for _, k := range keys {
+		r.evaluator.assumedOpen[k] = true
+	}
+}
+
+// Reapply makes the open items of a queue act again with the next sample. Claim is the key
+// under which their situation records original values, see Situation.Claims.
+func (r *Runner) Reapply(claim, queue string) {
+	r.reapply(claim, queue, func(*Situation) bool { return true })
+}
+
+// Redo is Reapply for availability rules of version 2 only. It reports whether such a rule will act again.
+func (r *Runner) Redo(claim, queue string) bool {
+	return r.reapply(claim, queue, rule.ChecksService)
+}
+
+func (r *Runner) reapply(claim, queue string, include func(*Situation) bool) (found bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, sl := range r.evaluator.slots {
+		if sl.queue != queue {
+			continue
+		}
+		for _, it := range sl.items {
+			if it != nil && it.situation.claimName == claim && it.state != nil && it.state.isOpen() && include(it.situation.Situation) {
+				it.reapply, found = true, true
+			}
+		}
+	}
+	return found
+}
+
+// FlappingItems lists the items that change too often at present.
+func (r *Runner) FlappingItems() []FlappingItem {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	ev := r.evaluator
+	var out []FlappingItem
+	for _, sl := range ev.slots {
+		for _, it := range sl.items {
+			if it == nil || it.state == nil || !it.state.Flapping || it.situation.isSilent() {
+				continue
+			}
+			since := ev.anchor
+			if it.history != nil && !it.history.flappingSince.IsZero() {
+				since = it.history.flappingSince
+			}
+			out = append(out, FlappingItem{Key: ev.key(it.situation, it.slot.queue), Since: since})
+		}
+	}
+	return out
+}
+
+// Next returns when the next sample is due, or zero if none is scheduled.
+func (r *Runner) Next() time.Time {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var next time.Time
+	for _, s := range r.evaluator.live {
+		if !s.nextDue.IsZero() && (next.IsZero() || s.nextDue.Before(next)) {
+			next = s.nextDue
+		}
+	}
+	return next
+}
+
+// Active lists the items that are not inactive, and those whose verdict changed after the given time. It
+// copies no other item, so it is cheap even with 10,000 items. The function wanted selects the situations.
+func (r *Runner) Active(changedAfter time.Time, wanted func(*Situation) bool) []ItemStatus {
+	return r.activeItems(changedAfter, time.Time{}, wanted)
+}
+
+// Changes is a cheaper Active for a caller that tracks verdicts. It omits the Values of items whose
+// verdict is older than the given time. Values are most of the cost while thousands of items are open.
+func (r *Runner) Changes(changedAfter time.Time, wanted func(*Situation) bool) []ItemStatus {
+	return r.activeItems(changedAfter, changedAfter, wanted)
+}
+
+func (r *Runner) activeItems(changedAfter, valuesFrom time.Time, wanted func(*Situation) bool) []ItemStatus {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	ev := r.evaluator
+	out := slices.Grow([]ItemStatus(nil), ev.lastActiveLen)
+	for _, sl := range ev.slots {
+		for _, it := range sl.items {
+			if it == nil {
+				continue
+			}
+			if inactive := it.state == nil || it.state.Phase == Inactive; inactive && !it.verdictSince.After(changedAfter) || !wanted(it.situation.Situation) {
+				continue
+			}
+			if it.verdictSince.Before(valuesFrom) {
+				out = append(out, ev.statusWithoutValues(it))
+			} else {
+				out = append(out, ev.status(it, ev.lastRow(it.slot)))
+			}
+		}
+	}
+	ev.lastActiveLen = len(out)
+	return out
+}

@@ -1,0 +1,272 @@
+package situations
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+func reporting(state ServiceState) PeerReport {
+	a := assessment{state: state}
+	return PeerReport{ServiceReport: ServiceReport{Service: a.service(), State: state}, Known: true, CurDepth: 1}
+}
+
+// An instance is lowered only while another one is clearly better.
+func TestAvailability_ComparesInstances(t *testing.T) {
+	t.Parallel()
+	const dead, slow, late = "1/0 0/1x3", "1/5/20g 1/9/30g", "1/5/50g 1/9/60g"
+	const loops = "1/0/0g 0/3/14g 1/5/24g 0/8/34g 0/7/44m"
+	const stalls = "1/0/0g 1/2/10 1/4/20 1/6/30 1/8/40 1/9/50"
+	for _, tc := range []struct {
+		other               ServiceState
+		keys, samples, want string
+	}{
+		{StateKeepsUp, "", dead, ". . L !"},
+		{StateBehind, "", dead, ". . L !"},
+		{"", "", dead, ". . L !"},
+		{StateUnserved, "", dead, ". . Ls s!"},
+		{StateUnserved, "allow_last: true", dead, ". . L !"},
+		{StateKeepsUp, "", stalls, ". . . L! ! !"},
+		{"", "", stalls, ". . . L! ! !"},
+		{StateBusy, "", stalls + " 1/5/55m", ". . . Ls! s! ! !"},
+		{StateBusy, "", "1/0/0gx7 0/1/5x2", ".x8 L"},
+		{StateKeepsUp, "", "0/0/0 0/0/0g 0/9/30g 0/5/20g 0/5/20g", ". . L! ! R"},          // a polling reader never keeps up
+		{StateKeepsUp, "", "0/0x2 1/0x3 0/0x2 1/9/30g 1/0/0gx4", ". L . R . . L ! !x3 R"}, // a backlog does not end the relapses
+		{StateKeepsUp, "", slow, ". L!"},
+		{StateBusy, "", slow, ". ."},
+		{StateBusy, "allow_last: true", slow, ". ."},
+		{"", "", slow, ". ."},
+		{"", "", loops, ". . . L! !"},
+		{StateBusy, "", loops, ".x5"},
+		{"", "", "1/0/0g 0/3/14g 1/5/24g 0/8/30g 0/9/35g", ".x5"}, // the oldest message changes
+		{StateBusy, "", late, ". Lk!"},
+		{StateBusy, "", late + " 1/5/50g", ". Lk! R"},
+		{StateKeepsUp, "", slow + " 1/5/20g 1/5/15g 1/2/14g 1/0/0g", ". L! ! ! ! R"},
+		{StateKeepsUp, "behind: ignore", late, ". ."},
+		{StateKeepsUp, "", "1/9/30g 1/0/0gx2 1/9/30g 1/0/0gx2", "L! ! R L! ! R"}, // no relapse
+	} {
+		b := newOutageBench(t, 2, tc.keys)
+		if tc.other != "" {
+			b.other.Peer = reporting(tc.other)
+		}
+		b.want(tc.samples, tc.want)
+	}
+}
+
+func TestAvailability_BehindReturnsWhenNoOtherKeepsUp(t *testing.T) {
+	t.Parallel()
+	for _, sample := range []string{"1/9/40g", "1/5/20g"} {
+		b := newOutageBench(t, 2, "")
+		b.other.Peer = reporting(StateKeepsUp)
+		b.want("1/9/30g", "L!")
+		b.other.Peer = reporting(StateBusy)
+		b.want(sample, "R")
+	}
+}
+
+// A backlog that is more than half as old as the outage would outlast it.
+func TestAvailability_UnservedBesideABacklog(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "alert: never")
+	b.other.Peer = reporting(StateBehind)
+	b.other.Peer.Wait = 30 * time.Second
+	b.want("1/0 0/0x6", ". . Ls sx3 .")
+	b.other.Peer.Wait = 36 * time.Second
+	b.want("0/0 0/0", "s .")
+	b.play("1/9/45g")
+	if got := b.evaluator.service("Q"); got.State != StateBehind || got.Wait != 45*time.Second {
+		t.Errorf("report: %+v", got)
+	}
+}
+
+func TestAvailability_AnEmptyInstanceSharesNoStall(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "")
+	b.other.Peer = reporting(StateBusy)
+	b.other.Peer.CurDepth = 0
+	b.want("1/0/0g 1/2/10 1/4/20 1/6/30", ". . . L!")
+}
+
+func TestAvailability_ALoweredInstanceTakesNoLoad(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "")
+	b.other.Peer, b.other.ClwlPrty = reporting(StateKeepsUp), 0
+	b.want("1/9/30g", ".")
+}
+
+// If messages could move, an extra sample comes when the oldest message has waited half of max_wait.
+func TestAvailability_SamplesWhenABacklogIsDue(t *testing.T) {
+	t.Parallel()
+	const backlog = "redistribute: {backlog: true}"
+	for _, tc := range []struct {
+		keys, sample string
+		other        ServiceState
+		want         time.Duration
+	}{
+		{backlog, "1/5/23g", StateKeepsUp, 7 * time.Second},
+		{backlog, "1/5/29g", StateKeepsUp, 2 * time.Second},
+		{backlog, "1/5/20g", StateKeepsUp, 0},
+		{backlog, "1/5/23g", StateBusy, 0},
+		{backlog + ", observe: true", "1/5/23g", StateKeepsUp, 0},
+		{backlog + ", sample: 40s, for: 1 sample", "1/0/0g", StateKeepsUp, 0},
+		{"redistribute: true", "1/5/23g", StateKeepsUp, 0},
+		{"redistribute: true", "0/3/13 1/5/23g", StateKeepsUp, 7 * time.Second},
+		{"", "0/3/13 1/5/23g", StateKeepsUp, 0},
+		{"redistribute: true", "0/5/30", StateKeepsUp, 2 * time.Second},
+		{"redistribute: true", "0/5/30", StateUnserved, 0},
+		{"redistribute: true", "0/5/60", StateKeepsUp, 0},
+		{"redistribute: true", "0/5/10", StateKeepsUp, 0},
+		{"redistribute: true", "1/5/30g", StateKeepsUp, 0},
+		{"redistribute: true, observe: true", "0/5/30", StateKeepsUp, 0},
+		{"", "0/5/30", StateKeepsUp, 0},
+	} {
+		b := newOutageBench(t, 2, tc.keys)
+		b.other.Peer = reporting(tc.other)
+		if b.play(tc.sample); b.evaluator.recheckAfter != tc.want {
+			t.Errorf("%s, %s beside %s: the next sample comes after %v, want %v", tc.keys, tc.sample, tc.other, b.evaluator.recheckAfter, tc.want)
+		}
+	}
+}
+
+func TestHasBetterInstance_IgnoresInstancesThatGetNoMessages(t *testing.T) {
+	t.Parallel()
+	for name, edit := range map[string]func(*Instance){
+		"put is disabled": func(x *Instance) { x.Put = false },
+		"suspended":       func(x *Instance) { x.Suspended = true },
+		"withdrawn":       func(x *Instance) { x.Peer.Withdrawn = true },
+		"lost":            func(x *Instance) { x.Reachable, x.Peer = false, PeerReport{} },
+		"local":           func(x *Instance) { x.Local = true },
+	} {
+		row := Row{Instances: []Instance{{Put: true, Reachable: true, Peer: reporting(StateUnserved)}, {Put: true, Peer: reporting(StateKeepsUp)}}}
+		hasBetter := func(state ServiceState) bool { return standing{state: state}.hasBetterInstance(&row, Lever{}) }
+		if !hasBetter(StateUnserved) {
+			t.Fatal("an instance whose daemon reports counts, also if the channel from here is down")
+		}
+		if row.Instances[1].Reachable, row.Instances[1].Peer = true, (PeerReport{}); !hasBetter(StateUnserved) {
+			t.Fatal("an instance without a report counts while it can be reached")
+		}
+		if edit(&row.Instances[1]); hasBetter(StateUnserved) {
+			t.Errorf("%s: the instance counts as better", name)
+		}
+		if row.Instances = row.Instances[1:]; !hasBetter(StateUnserved) || hasBetter(StateBehind) {
+			t.Errorf("%s: the last instance is lowered only if it is unserved", name)
+		}
+	}
+}
+
+func TestAvailability_CatchingUp(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "")
+	b.other.Peer = reporting(StateKeepsUp)
+	for _, step := range []struct {
+		samples string
+		want    Verdict
+	}{{"1/9/30g 1/5/20g", Hold}, {"1/0/0gx2 1/5/20g", False}} {
+		if b.play(step.samples); b.evaluator.slots[0].items[0].verdict != step.want {
+			t.Errorf("after %s the verdict is not %v", step.samples, step.want)
+		}
+	}
+	b.other.Peer = reporting(StateBusy)
+	b.want("1/9/60g", "Lk!")
+	if got := b.evaluator.explain(b.evaluator.slots[0].items[0], b.at).Parts[0].Values; !strings.HasSuffix(got, sparedNoneKeepsUp) {
+		t.Errorf("explanation: %s", got)
+	}
+	b.other.Peer = reporting(StateKeepsUp)
+	b.want("1/5/20g", "R") // it was never lowered
+}
+
+func TestAvailability_SparesOnlyWhatItJudges(t *testing.T) {
+	t.Parallel()
+	b := newEvaluatorBench(t, "version: 2\nsituations:\n  - availability: {queue: Q, by: put}\n")
+	if why := b.evaluator.live[0].whySpared(standing{state: StateUnserved}, false, false); why != "" {
+		t.Errorf("the guards of put decide, not the rule: %s", why)
+	}
+	if b.evaluator.live[0].whySpared(standing{state: StateUnserved, newStall: true}, false, false) == "" {
+		t.Error("the guards of put cannot know that a stall is shared")
+	}
+	if why := b.evaluator.spared(Key{Situation: "gone", Queue: "Q"}); why != "" {
+		t.Errorf("an unknown item is spared: %s", why)
+	}
+}
+
+func TestAvailability_IgnoredAgesDoNotMakeBusy(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "behind: ignore")
+	if b.play("1/0/0"); b.evaluator.service("Q").State != StateKeepsUp {
+		t.Errorf("report: %+v", b.evaluator.service("Q"))
+	}
+}
+
+func TestAvailability_ReportsAnAgeThatIsNoWait(t *testing.T) {
+	t.Parallel()
+	for sample, want := range map[string]bool{"1/9/15Un": true, "1/9/14Un": false, "1/9/20g": false} {
+		b := newOutageBench(t, 2, "")
+		if b.play(sample); b.evaluator.service("Q").AgeMisleads != want {
+			t.Errorf("%s: %+v", sample, b.evaluator.service("Q"))
+		}
+	}
+}
+
+func TestAvailability_LeftoversSurviveARestart(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "")
+	b.want("1/2/900/0g 1/2/910/0x5", ".x6")
+	b.restart()
+	b.want("1/3/999", ".")
+}
+
+func TestAvailability_TheEarliestRecheckCounts(t *testing.T) {
+	t.Parallel()
+	run, s := tickRun{evaluator: &evaluator{}}, &liveSituation{tickInterval: sampleGap}
+	for _, after := range []time.Duration{7, 3, 5} {
+		run.recheck(s, after*time.Second)
+	}
+	if run.recheckAfter != 3*time.Second {
+		t.Errorf("the next sample comes after %v", run.recheckAfter)
+	}
+}
+
+// The status and the alert's texts describe the same state.
+func TestAvailability_StatusAndAlertNameTheState(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		other            ServiceState
+		samples, summary string
+		want             ServiceStatus
+	}{
+		{StateKeepsUp, "1/9/30g", "is behind", ServiceStatus{State: StateBehind}},
+		{StateKeepsUp, "1/9/30g 1/5/20g", "is catching up", ServiceStatus{State: StateBusy, CatchingUp: true}},
+		{StateKeepsUp, "1/9/30g 1/0/0g", "is served again", ServiceStatus{State: StateKeepsUp}},
+		{StateBusy, "1/5/50g 1/9/60g", "is behind", ServiceStatus{State: StateBehind, Spared: sparedNoneKeepsUp}},
+		{StateUnserved, "1/0 0/1x3", "is not served", ServiceStatus{State: StateUnserved, Spared: sparedNoneServed}},
+		{
+			StateKeepsUp, "1/0/0g 1/1/10 1/1/20 1/1/30 1/1/40 1/1/50 1/1/60 1/1/70 1/1/80 1/1/90 1/1/100", "is not served",
+			ServiceStatus{State: StateUnserved, OnTrial: true, Spared: sparedOnTrial},
+		},
+	} {
+		b := newOutageBench(t, 2, "")
+		b.other.Peer = reporting(tc.other)
+		b.play(tc.samples)
+		if got := b.evaluator.serviceStatus("Q"); got != tc.want {
+			t.Errorf("%s: the status is %+v, want %+v", tc.samples, got, tc.want)
+		}
+		texts := b.evaluator.alerts()[0].Annotations
+		if !strings.HasPrefix(texts["summary"], "Q on QM2 "+tc.summary+";") || !strings.HasPrefix(texts["description"], "the instance "+tc.summary+":") {
+			t.Errorf("%s: the alert has %q, want %q", tc.samples, texts, tc.summary)
+		}
+	}
+}
+
+func TestAvailability_StatusHasThePollingPeriod(t *testing.T) {
+	t.Parallel()
+	for samples, tooSeldom := range map[string]bool{
+		"0/0/0 0/0/0g 0/1/5 0/2/15 0/0/0g":                      false,
+		"0/0/0 0/0/0g 0/1/5 0/2/15 0/3/25 0/4/35 0/5/45 0/0/0g": true,
+	} {
+		b := newOutageBench(t, 2, "")
+		b.play(samples)
+		if got := b.evaluator.serviceStatus("Q"); !got.Polls || got.Period == 0 || got.PollsTooSeldom != tooSeldom {
+			t.Errorf("%s: %+v", samples, got)
+		}
+	}
+}

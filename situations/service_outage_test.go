@@ -1,0 +1,391 @@
+package situations
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+)
+
+const sampleGap = 10 * time.Second
+
+// parseReading reads "READERS/DEPTH/MSGAGE/QTIME" and flags: g for a get a second ago and G for one nine seconds
+// ago, n for no known get, m for a run of the mover, d for GET(DISABLED), t for a trigger, b for a depth below
+// TRIGDPTH, u for one uncommitted message and U for all. A reading without MSGAGE has no MONQ.
+func parseReading(t *testing.T, text string, before *queueReading) queueReading {
+	t.Helper()
+	numbers := strings.Split(strings.TrimRight(text, "gGnmdtbuU"), "/")
+	number := func(i int) int {
+		n, err := strconv.Atoi(numbers[i])
+		if err != nil {
+			t.Fatalf("reading %q: %v", text, err)
+		}
+		return n
+	}
+	has := func(flag string) bool { return strings.Contains(text, flag) }
+	r := queueReading{
+		at: benchStart, readers: number(0), depth: number(1), sinceGet: -1, queueTime: -1, movedAt: before.movedAt,
+		getDisabled: has("d"), triggered: has("t"), belowTriggerDepth: has("b"),
+		uncommitted: strings.Count(text, "u") + strings.Count(text, "U")*number(1),
+	}
+	if !before.at.IsZero() {
+		r.at = before.at.Add(sampleGap)
+	}
+	if has("m") {
+		r.movedAt = r.at.Add(-time.Second)
+	}
+	if r.monitored = len(numbers) > 2; r.monitored {
+		r.oldestAge = time.Duration(number(2)) * time.Second
+		r.sinceGet, r.lastGet = max(before.sinceGet, 0)+sampleGap, max(before.lastGet, 1)
+		switch {
+		case has("g"), has("m"):
+			r.sinceGet, r.lastGet = time.Second, r.lastGet+1
+		case has("G"):
+			r.sinceGet, r.lastGet = 9*time.Second, r.lastGet+1
+		case has("n"):
+			r.sinceGet = -1
+		}
+	}
+	if len(numbers) > 3 {
+		r.queueTime = time.Duration(number(3)) * time.Second
+	}
+	return r
+}
+
+// outageBench plays samples of one queue, ten seconds apart, against an availability rule.
+type outageBench struct {
+	*evaluatorBench
+	t     *testing.T
+	last  queueReading
+	other Instance
+	edit  func(*Row)
+}
+
+func newOutageBench(t *testing.T, version int, keys string) *outageBench {
+	rules := fmt.Sprintf("version: %d\nsituations:\n  - availability: {queue: Q, by: priority, %s}\n", version, keys)
+	return &outageBench{
+		evaluatorBench: newEvaluatorBench(t, rules), t: t,
+		other: Instance{QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5},
+	}
+}
+
+func (b *outageBench) row(r *queueReading) Row {
+	env := Attributes{QUEUE: "Q", QMGR: "QM2", IPPROCS: r.readers, CURDEPTH: r.depth, UNCOM: r.uncommitted, GET: Enabled, TRIGGER: No}
+	row := Row{
+		Queue: "Q", Base: "Q", Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true, OnDemand: r.triggered, BelowTriggerDepth: r.belowTriggerDepth,
+		Instances: []Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true, ClwlPrty: 5}, b.other},
+	}
+	if r.getDisabled {
+		env.GET = Disabled
+	}
+	if r.monitored {
+		env.MSGAGE, env.LGETAGE, env.LastGet = int(r.oldestAge.Seconds()), int(r.sinceGet.Seconds()), r.lastGet
+	} else {
+		row.Missing = []string{"MSGAGE", "LGETAGE"}
+	}
+	if r.monitored && r.sinceGet < 0 {
+		row.Missing = append(row.Missing, "LGETAGE")
+	}
+	if env.QTIME = int(r.queueTime.Microseconds()); r.queueTime < 0 {
+		row.Missing = append(row.Missing, "QTIME")
+	}
+	if !r.movedAt.IsZero() {
+		row.Moved = r.movedAt.UnixMilli()
+	}
+	for range r.readers {
+		row.Readers = append(row.Readers, Reader{ApplTag: "pay", User: "app1", Host: "10.0.0.7"})
+	}
+	if row.Env = env; b.edit != nil {
+		b.edit(&row)
+	}
+	return row
+}
+
+// play returns one word for each sample: L lowers, M moves, R restores, ! is an open alert, and . is nothing.
+// The instance is spared on trial (t), because no other is served (s), or because none keeps up (k).
+func (b *outageBench) play(samples string) string {
+	b.t.Helper()
+	var words []string
+	for _, text := range expandSeries(samples) {
+		b.last = parseReading(b.t, text, &b.last)
+		b.at = b.last.at
+		for _, s := range b.evaluator.live {
+			s.due = true
+		}
+		out := b.evaluator.tick(completeSample(b.at, b.row(&b.last)), b.at)
+		for _, c := range slices.Concat(b.evaluator.unstored.changes, out.changes) {
+			if b.store[c.Key] = c.Data; c.Data == nil {
+				delete(b.store, c.Key)
+			}
+		}
+		b.sent = slices.Concat(b.evaluator.unstored.intents, out.intents)
+		b.evaluator.apply(&out)
+		word := ""
+		for _, in := range b.sent {
+			for _, a := range in.Actions {
+				word += map[string]string{"priority 0": "L", "redistribute": "M", "revert": "R", "priority 1": "R"}[a.String()]
+			}
+		}
+		if it := b.evaluator.slots[0].items[0]; it.verdict == True && it.state.isOpen() {
+			word += map[string]string{sparedOnTrial: "t", sparedNoneServed: "s", sparedNoneKeepsUp: "k"}[b.evaluator.spared(b.evaluator.key(it.situation, "Q"))]
+		}
+		if len(b.evaluator.alerts()) > 0 {
+			word += "!"
+		}
+		if word == "" {
+			word = "."
+		}
+		words = append(words, word)
+	}
+	return strings.Join(words, " ")
+}
+
+func (b *outageBench) want(samples, want string) {
+	b.t.Helper()
+	if got, want := b.play(samples), strings.Join(expandSeries(want), " "); got != want {
+		b.t.Errorf("samples %s\n got %s\nwant %s", samples, got, want)
+	}
+}
+
+func TestAvailability_Stages(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct{ name, keys, samples, want string }{
+		{"a reader dies", "redistribute: true", "1/0 0/1 0/2 0/3 0/0m 1/0 1/0", ". . L LM! ! ! R"},
+		{"nothing moves unasked", "", "1/0 0/1 0/2 0/3 1/0 1/0", ". . L ! ! R"},
+		{"never", "redistribute: never, alert: never", "1/0 0/1x4", ". . L . ."},
+		{"a restart moves nothing and alerts nobody", "redistribute: true", "1/0 0/1 0/2 1/0 1/0", ". . L . R"},
+		{"one sample without a reader", "redistribute: true", "1/0 0/1 1/0 0/1 1/0", ".x5"},
+		{"behind at once", "redistribute: true", "1/9/25g 0/12/35", ". LM!"},
+		{"behind while lowered", "redistribute: true, for: 1 sample", "1/9/15g 0/12/25 0/14/35", ". L LM!"},
+		{"behind is ignored", "behind: ignore", "1/2/40 1/4/50 1/6/60 1/8/70", ".x4"},
+		{"a relapse during the wait", "redistribute: true", "1/0 0/1x3 1/0 0/1", ". . L LM! ! LM!"},
+		{"a trigger", "", "0/5/59tx5 0/5/60t", ".x5 L!"},
+		{"a trigger below its depth", "", "0/5/900tbx5", ".x5"},
+		{"outside the served hours", `served: "Mon 00:00-00:01"`, "0/5/90x5", ".x5"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			t.Parallel()
+			newOutageBench(t, 2, tc.keys).want(tc.samples, tc.want)
+		})
+	}
+}
+
+func TestAvailability_IntentsAndService(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "max_wait: 1m, redistribute: {address: true, confirm: peer}")
+	if b.play("1/1/1g 1/2/1g"); b.evaluator.service("Q").Growing {
+		t.Error("one rise is no backlog")
+	}
+	b.play("1/3/1g")
+	if got := b.evaluator.service("Q"); got != (ServiceReport{Service: ServiceServed, State: StateKeepsUp, Growing: true, Unsteady: true}) {
+		t.Errorf("a growing queue: %+v", got)
+	}
+	b.play("0/3/31")
+	if got := b.evaluator.service("Q"); got != (ServiceReport{Service: ServiceBehind, State: StateUnserved, Unsteady: true}) {
+		t.Errorf("an abandoned queue: %+v", got)
+	}
+	in := b.sent[0]
+	if !strings.HasPrefix(in.Reason, "the oldest message has waited 31s") {
+		t.Errorf("reason for the journal: %q", in.Reason)
+	}
+	if move := in.Actions[1]; in.Version != 2 || in.MaxWait != time.Minute || in.Interval != sampleGap || !move.Address || !move.Confirm || in.Actions[0].UseQ != "any" {
+		t.Errorf("intent: %+v", in)
+	}
+	if got := b.evaluator.explain(b.evaluator.slots[0].items[0], b.at).Parts[0].Values; got != "unserved: the oldest message has waited 31s, and no application reads" {
+		t.Errorf("explanation: %s", got)
+	}
+}
+
+// The zero in place of a value that could not be read is no evidence, for an outage or for its end.
+func TestAvailability_UnknownValuesDecideNothing(t *testing.T) {
+	t.Parallel()
+	for _, attribute := range []string{"IPPROCS", "CURDEPTH"} {
+		b := newOutageBench(t, 2, "alert: never")
+		hide := func(row *Row) { row.Missing = append(row.Missing, attribute) }
+		b.edit = hide
+		b.want("0/0x4", ".x4")
+		b.edit = nil
+		b.want("0/0x2", ". L")
+		b.edit = hide
+		b.want("1/0x4", ".x4")
+		if got := b.evaluator.service("Q"); got.State != "" || got.Service != ServiceUnknown {
+			t.Errorf("without %s the report is %+v", attribute, got)
+		}
+	}
+}
+
+func TestAvailability_Alias(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "")
+	baseDisabled := false
+	b.edit = func(row *Row) {
+		env := row.Env.(Attributes)
+		env.GET = Disabled // the alias is for putters only
+		row.Env, row.Type, row.Base, row.BaseGetDisabled = env, "QALIAS", "BASE", baseDisabled
+	}
+	b.want("1/0x3", ".x3")
+	baseDisabled = true
+	b.want("1/0x2", ". L")
+}
+
+func TestAvailability_RestartKeepsTheOutage(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "redistribute: true")
+	b.want("1/0 0/1 0/2", ". . L")
+	b.restart()
+	b.want("0/3", "LM!")
+	b.restart()
+	b.want("0/3", "!")
+	want := "Q on QM2 is not served; 3 messages are waiting; last reader: pay, user app1, host 10.0.0.7"
+	if a := b.evaluator.alerts()[0]; a.Annotations["summary"] != want || a.Labels["severity"] != "warning" {
+		t.Errorf("alert: %+v", a)
+	}
+
+	polling := newOutageBench(t, 2, "")
+	polling.want("0/0/0 0/0/0g", ". .")
+	polling.restart()
+	polling.want("0/0/0x9", ".x9")
+}
+
+func TestAvailability_RelapsesDoubleTheWait(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "alert: never")
+	b.want("0/0x2 1/0x2", ". L . R")
+	b.want("0/0x2 1/0x4", ". L .x3 R")
+	b.want("0/0x2 1/0x3", ". L .x3")
+	b.restart()
+	b.want("1/0x5", ".x4 R")
+	for _, samples := range []int{16, 32, 64, 128, 180, 180} { // 180 samples are 30 minutes
+		b.want(fmt.Sprintf("0/0x2 1/0x%d", samples), fmt.Sprintf(". L .x%d R", samples-1))
+	}
+	if b.want("1/0x181", ".x181"); len(b.store) > 0 {
+		t.Errorf("a quiet item has a stored state: %q", b.store)
+	}
+	b.want("0/0x2 1/0x2", ". L . R")
+}
+
+func TestAvailability_Version1(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 1, "sample: 10s, redistribute: never")
+	b.want("0/0 1/0", "LM R")
+	b.want("0/0 1/0x2", "LM . R")
+	b.want("0/0 1/0x4", "LM .x3 R")
+	b.want("0/0 1/0x7", "LM .x7")
+	if k := b.evaluator.key(b.evaluator.live[0], "Q"); b.evaluator.isFlapping(k) || !b.evaluator.findItem(k).state.Flapping {
+		t.Error("flapping must alert, and must not hold the lowering")
+	}
+	newOutageBench(t, 1, "sample: 10s").want("0/5t 1/5t 0/0t", ".x3")
+}
+
+func TestAvailability_TheWaitEndsEarly(t *testing.T) {
+	t.Parallel()
+	report := func(r ServiceReport) func(*outageBench) {
+		return func(b *outageBench) { b.other.Peer = PeerReport{ServiceReport: r, Known: true} }
+	}
+	for name, event := range map[string]func(*outageBench){
+		"revert":                  func(b *outageBench) { b.evaluator.markReverted("Q") },
+		"the other is unserved":   report(ServiceReport{Service: ServiceUnserved}),
+		"the other has a backlog": report(ServiceReport{Service: ServiceServed, Growing: true}),
+		"the other is lowered":    func(b *outageBench) { b.other.ClwlPrty = 0 },
+		"the other is away":       func(b *outageBench) { b.other.Reachable = false },
+	} {
+		for version := 1; version <= 2; version++ {
+			b := newOutageBench(t, version, "sample: 10s, for: 1 sample")
+			b.play("0/0 1/0x2 0/0 1/0x4 0/0 1/0")
+			event(b)
+			if got := b.play("1/0"); got != "R" {
+				t.Errorf("%s, version %d: %s, want R", name, version, got)
+			}
+		}
+	}
+}
+
+func TestAvailability_UpgradeDuringAnOutage(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 1, "sample: 10s")
+	b.want("1/0 0/0", "R LM")
+	b.evaluator.reload(newOutageBench(t, 2, "").rules, b.at)
+	b.want("0/0 1/0x2", "RL . R") // the end of Q.read restores, and Q.idle lowers again
+}
+
+func TestAvailability_ChangedRuleCountsDuringAnOutage(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "")
+	b.want("1/0 0/1x4", ". . L ! !")
+	for _, step := range []struct{ keys, want string }{
+		{"redistribute: true", "LM! !"},
+		{"redistribute: true, clear_for: 1m", "! !"},
+		{"redistribute: {address: true}", "LM! !"},
+		{"redistribute: never", "L! !"},
+	} {
+		b.rules = newOutageBench(t, 2, step.keys).rules
+		b.evaluator.reload(b.rules, b.at)
+		b.want("0/1x2", step.want)
+		b.restart()
+		b.want("0/1", "!")
+	}
+}
+
+func TestAvailability_NewLeverRestoresTheOldOne(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "")
+	b.want("1/0 0/1x3", ". . L !")
+	b.evaluator.reload(newEvaluatorBench(t, "version: 2\nsituations:\n  - availability: {queue: Q, by: put}\n").evaluator.rules, b.at)
+	b.want("0/1x3", "R . !")
+	if len(b.sent) != 1 || b.sent[0].Actions[0].Verb != VerbPut {
+		t.Errorf("intents: %+v", b.sent)
+	}
+	b.want("1/0x2", "! R") // it was no relapse
+}
+
+func TestAvailability_QuietTickAllocatesNothingPerQueue(t *testing.T) {
+	ev := newEvaluator("QM1", mustLoad(t, "version: 2\nsituations:\n  - availability: {queue: \"*\", by: priority}\n"), benchStart)
+	obs := &Observation{QMgr: "QM1", At: benchStart, Complete: true, Rows: benchRows(200)}
+	ev.live[0].due = true
+	ev.tick(obs, obs.At)
+	if n := testing.AllocsPerRun(20, func() { obs.At = obs.At.Add(sampleGap); ev.tick(obs, obs.At) }); n > 5 {
+		t.Errorf("a tick of 200 queues allocates %v times", n)
+	}
+}
+
+func TestAvailability_Wait(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		name, keys, samples string
+		want                int // seconds
+	}{
+		{"the age of the oldest", "", "1/0/0g 0/3/8 0/5/18", 18},
+		{"behind a slow reader", "", "1/9/60g 1/9/70g", 70},
+		{"an empty queue", "", "1/9/60g 1/0/0g", 0},
+		{"leftovers", "", "1/2/500/0g 1/2/510/0g", 0},
+		{"the mover passed over the oldest before a restart", "", "0/5/70/0G", 70},
+		{"uncommitted puts", "", "1/0/0g 1/2/5U 1/2/15U", 0},
+		{"a message in hand is older than those behind it", "", "1/0/0g 1/0/10u 1/0/20u 1/0/70u 1/3/80u", 10},
+		{"no MONQ: the reader died", "", "1/4 0/4x8", 70},
+		{"no MONQ: a message arrives in a long outage", "", "1/0 0/0x20 0/1x2", 10},
+		{"no MONQ: a connected reader", "", "1/4x9", 0},
+		{"ignored behind a reader", "behind: ignore", "1/9/600 1/9/610", 0},
+		{"ignored, and the reader died", "behind: ignore", "1/9/600 0/9/610 0/9/620 0/9/630", 20},
+		{"ignored, and the old ones were moved", "behind: ignore", "1/9/600 0/9/610 0/9/620 0/2/5", 5},
+		{"outside the served hours", `served: ["Sat 08:00-12:00"]`, "0/9/600 0/9/610", 0},
+	} {
+		b := newOutageBench(t, 2, tc.keys)
+		b.play(tc.samples)
+		if got := b.evaluator.slots[0].items[0].longestWait(); got != time.Duration(tc.want)*time.Second {
+			t.Errorf("%s: the wait is %s, want %ds", tc.name, got, tc.want)
+		}
+	}
+}
+
+func TestWaitClock_StartsWithTheServedHours(t *testing.T) {
+	t.Parallel()
+	var c waitClock
+	a := assessment{waiting: 9, wait: 8 * time.Hour, latest: queueReading{at: benchStart, monitored: true}}
+	c.advance(&a, true, false)
+	a.latest.at = benchStart.Add(sampleGap)
+	if c.advance(&a, true, true); c.wait != sampleGap {
+		t.Errorf("the night's messages have waited %s", c.wait)
+	}
+}

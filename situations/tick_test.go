@@ -1,0 +1,355 @@
+package situations
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/situations/internal/formula"
+)
+
+const pairRule = `version: 1
+situations:
+  - name: idle
+    watch: {queue: DCQ1, cluster: C1}
+    formula: IPPROCS == 0
+    actions: [{put: DISABLED}]
+    severity: minor
+  - name: read
+    watch: {queue: DCQ1, cluster: C1}
+    formula: IPPROCS > 0
+    actions: [{put: ENABLED}]
+    severity: minor
+`
+
+// Property 19: two situations of one tick with complementary formulas are never
+// both true, and never both without a verdict while the other has one.
+func TestProperty_ComplementaryNeverBoth(t *testing.T) {
+	t.Parallel()
+	testseed.Check(t, func(rt *rapid.T) {
+		rules, name := inGroup(rt, pairRule)
+		b := newEvaluatorBench(t, rules)
+		for _, letter := range walkGen(rt, "TFUG") {
+			b.tick(letter)
+			idle, read := b.evaluator.findItem(Key{Situation: "idle", QMgr: "QM2", Queue: name}), b.evaluator.findItem(Key{Situation: "read", QMgr: "QM2", Queue: name})
+			if idle == nil || read == nil {
+				continue
+			}
+			if idle.verdict == True && read.verdict == True || (idle.verdict == Unknown) != (read.verdict == Unknown) {
+				rt.Fatalf("idle is %s and read is %s", idle.verdict, read.verdict)
+			}
+			open := func(it *item) bool { return it.state != nil && it.state.isOpen() }
+			if open(idle) && open(read) {
+				rt.Fatal("both are open")
+			}
+		}
+	})
+}
+
+// Property 14, the runner's part: a situation that is removed, at whatever point,
+// leaves no record and no alert, and one intent ends what its actions hold.
+func TestProperty_RemovalEndsEverything(t *testing.T) {
+	t.Parallel()
+	testseed.Check(t, func(rt *rapid.T) {
+		rules, name := inGroup(rt, `version: 1
+situations:
+  - name: idle
+    watch: {queue: DCQ1, cluster: C1}
+    formula: IPPROCS == 0
+    actions: [{put: DISABLED}]
+    on_clear: revert
+    severity: minor
+`)
+		b := newEvaluatorBench(t, rules)
+		for _, letter := range walkGen(rt, "TFUG") {
+			b.tick(letter)
+		}
+		it := b.evaluator.findItem(Key{Situation: "idle", QMgr: "QM2", Queue: name})
+		acted := it != nil && it.state != nil && it.state.Acted
+		before := len(b.sent)
+		b.rules = mustLoad(t, "version: 1\nsituations: []\n")
+		if rapid.Bool().Draw(rt, "by restart") {
+			b.restart()
+		} else {
+			b.evaluator.reload(b.rules, b.at)
+		}
+		b.tick('T')
+		b.tick('F')
+		if len(b.store) > 0 || len(b.evaluator.alerts()) > 0 {
+			rt.Fatalf("left: %d records, %d alerts", len(b.store), len(b.evaluator.alerts()))
+		}
+		ends := b.sent[before:]
+		if acted != (len(ends) == 1) || acted && (ends[0].Edge != EdgeClear || len(ends[0].Actions) != 1 || ends[0].Actions[0].Verb != VerbRevert) {
+			rt.Fatalf("acted %v, and the removal sent %+v", acted, ends)
+		}
+	})
+}
+
+// TestExpect_MissingIsTrue: a queue that must exist is an item before any sample
+// has it; one that a doubtful sample lacks is not missed.
+func TestExpect_MissingIsTrue(t *testing.T) {
+	t.Parallel()
+	b := newEvaluatorBench(t, `version: 1
+situations:
+  - name: Missing
+    watch: {queue: DCQ1, cluster: C1}
+    expect: DCQ1
+    alert: {severity: critical, summary: "${QUEUE} is missing, ${CURDEPTH}"}
+    actions: [{exec: [/opt/define, "${QUEUE}"]}]
+`)
+	b.tick('F')
+	b.tick('U')
+	if got := b.edges(); got != "" {
+		t.Fatalf("edges %q while it is there or unknown", got)
+	}
+	b.tick('G')
+	b.tick('G')
+	if got := b.edges(); got != "Missing open" {
+		t.Fatalf("edges %q", got)
+	}
+	if in := b.sent[0]; !in.Row.Absent || in.Row.Queue != "DCQ1" {
+		t.Errorf("row %+v", in.Row)
+	}
+	alerts := b.evaluator.alerts()
+	if len(alerts) != 1 || alerts[0].Annotations["summary"] != "DCQ1 is missing, unknown" || alerts[0].Labels["cluster"] != "C1" {
+		t.Errorf("alerts %+v", alerts)
+	}
+	b.restart()
+	b.tick('G')
+	b.tick('F')
+	b.tick('G')
+	b.restart()
+	b.tick('G')
+	if got := b.edges(); got != "Missing open, Missing clear, Missing open" {
+		t.Errorf("edges %s", got)
+	}
+	row := queueRow("DCQ1", 1)
+	row.Clusters = []string{"C2"}
+	fresh := newEvaluatorBench(t, `version: 1
+situations:
+  - name: Missing
+    watch: {queue: DCQ1, cluster: C1}
+    expect: DCQ1
+    severity: critical
+`)
+	out := fresh.evaluate(completeSample(fresh.at, row))
+	fresh.evaluator.apply(&out)
+	if n := len(fresh.evaluator.alerts()); n != 1 {
+		t.Errorf("%d alerts for a queue outside the cluster that is watched", n)
+	}
+}
+
+// TestRecovery_IsABand: between formula and recovery nothing changes, and a
+// value that either of them lacks leaves the verdict open.
+func TestRecovery_IsABand(t *testing.T) {
+	t.Parallel()
+	b := newEvaluatorBench(t, `version: 1
+situations:
+  - name: deep
+    watch: {queue: DCQ1}
+    formula: CURDEPTH > 100
+    recovery: CURDEPTH < 10 and MSGAGE < 60
+    actions: [{event: deep}]
+`)
+	for _, tc := range []struct {
+		depth int
+		age   int // -1: no value
+		want  Verdict
+		edges string
+	}{
+		{50, 0, Hold, ""},
+		{101, -1, Unknown, ""},
+		{101, 0, True, "deep open"},
+		{50, 0, Hold, "deep open"},
+		{9, 90, Hold, "deep open"},
+		{9, -1, Unknown, "deep open"},
+		{9, 0, False, "deep open, deep clear"},
+		{50, 0, Hold, "deep open, deep clear"},
+	} {
+		b.n++
+		b.at = benchStart.Add(time.Duration(b.n) * 5 * minute)
+		row := Row{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL", Env: Attributes{QUEUE: "DCQ1", CURDEPTH: tc.depth, MSGAGE: tc.age}}
+		if tc.age < 0 {
+			row.Missing = []string{"MSGAGE"}
+		}
+		out := b.evaluate(completeSample(b.at, row))
+		b.commit(&out)
+		b.evaluator.apply(&out)
+		if it := b.evaluator.findItem(Key{Situation: "deep", QMgr: "QM2", Queue: "DCQ1"}); it.verdict != tc.want || b.edges() != tc.edges {
+			t.Errorf("depth %d, age %d: %s, edges %q; want %s, %q", tc.depth, tc.age, it.verdict, b.edges(), tc.want, tc.edges)
+		}
+	}
+}
+
+// Outside its hours a situation doesn't open, and an open one stays.
+func TestServed_DecidesWhatOpens(t *testing.T) {
+	t.Parallel()
+	rules, problems := Load(File{Name: "r.yaml", Data: []byte(`version: 1
+timezone: UTC
+defaults: {sample: 1h}
+situations:
+  - name: Idle
+    watch: {queue: Q}
+    formula: IPPROCS == 0
+    served: "Mon-Fri 06:00-20:00"
+`)})
+	if rules == nil {
+		t.Fatal(problems)
+	}
+	s := &liveSituation{Situation: rules.Situations[0]}
+	var e formula.Evaluation
+	row := Row{Queue: "Q", Env: Attributes{QUEUE: "Q"}}
+	e.Load(&row, ^uint64(0))
+	for served, want := range map[bool]Verdict{true: True, false: Hold} {
+		it := &item{situation: s}
+		if s.readersExpected = served; it.evaluate(&e, nil) != want {
+			t.Errorf("served %v: %v, want %v", served, it.evaluate(&e, nil), want)
+		}
+	}
+	if !strings.Contains(string(Print(rules)), `served: "Mon-Fri 06:00-20:00"`) {
+		t.Errorf("printed:\n%s", Print(rules))
+	}
+}
+
+// open names the situations that are open for a queue after samples of several queues'
+// CURDEPTH, written as "A=5 B=7".
+func openAfter(t *testing.T, rules string, samples ...string) string {
+	t.Helper()
+	bk := newEvaluator("QM1", mustLoad(t, "version: 1\ndefaults: {sample: 1m}\nsituations:\n"+rules), time.Unix(0, 0))
+	at := time.Unix(1000, 0)
+	for _, sample := range samples {
+		obs := &Observation{QMgr: "QM1", At: at, Complete: true, Repository: true}
+		for _, queue := range strings.Fields(sample) {
+			env := Attributes{QUEUE: queue[:1]}
+			fmt.Sscan(queue[2:], &env.CURDEPTH)
+			obs.Rows = append(obs.Rows, Row{Queue: env.QUEUE, Base: env.QUEUE, Env: env})
+		}
+		for _, s := range bk.live {
+			s.due = true
+		}
+		out := bk.tick(obs, at)
+		bk.apply(&out)
+		at = at.Add(time.Minute)
+	}
+	var open []string
+	for _, sl := range bk.slots {
+		for _, it := range sl.items {
+			if it.state != nil && it.state.isOpen() {
+				open = append(open, it.situation.Name+":"+sl.queue)
+			}
+		}
+	}
+	slices.Sort(open)
+	return strings.Join(open, " ")
+}
+
+func TestSituation_OneSampleDecidesAll(t *testing.T) {
+	t.Parallel()
+	const rules = `  - {name: Both, watch: {queue: "*"}, formula: 'SITUATION("Deep") and SITUATION("Full")', severity: minor}
+  - {name: Full, watch: {queue: Z}, formula: 'CURDEPTH > 100', severity: minor}
+  - {name: Deep, watch: {queue: [A, B]}, formula: 'CURDEPTH > 5', severity: minor}
+  - {name: Third, watch: {queue: A}, formula: 'not SITUATION("Both")', severity: minor}
+`
+	for _, c := range []struct{ samples, want string }{
+		{"A=9 B=1 Z=200", "Both:A Both:Z Deep:A Full:Z"}, // Z has no item of Deep, so any counts
+		{"A=9 B=1 Z=20", "Deep:A Third:A"},
+		{"A=1 B=9 Z=200", "Both:B Both:Z Deep:B Full:Z Third:A"},
+		{"A=9 B=1 Z=200,A=1 B=1 Z=200", "Full:Z Third:A"},
+	} {
+		if got := openAfter(t, rules, strings.Split(c.samples, ",")...); got != c.want {
+			t.Errorf("%s:\n got %s\nwant %s", c.samples, got, c.want)
+		}
+	}
+}
+
+// drawNames draws a list of queues for watch.
+func drawNames(t *rapid.T, label string) []string {
+	return rapid.SliceOfN(rapid.SampledFrom([]string{"A", "B", "C", "SYSTEM.X", "A*", "*", "!B", "all"}), 1, 3).Draw(t, label)
+}
+
+// However situations name their queues, a queue meets exactly those that watch it, and
+// the selector says whether there is one.
+func TestWatchers_FindAllThatMatch(t *testing.T) {
+	t.Parallel()
+	deep, err := NewFormula("CURDEPTH > 5", Lever{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	testseed.Check(t, func(t *rapid.T) {
+		rules := &RuleSet{}
+		for i := range rapid.IntRange(0, 8).Draw(t, "situations") {
+			s := &Situation{Name: fmt.Sprint("S", i), Enabled: true, Distribution: NewNames("all"), Formula: deep, Watch: Watch{Queue: NewNames(drawNames(t, "names")...)}}
+			if rapid.Bool().Draw(t, "cluster") {
+				s.Watch.Cluster = NewNames("C1")
+			}
+			rules.Situations = append(rules.Situations, s)
+		}
+		b := newEvaluator("QM1", rules, testStart)
+		selects := rules.Selector("QM1")
+		for range 4 {
+			name := rapid.SampledFrom([]string{"A", "B", "AB", "SYSTEM.X"}).Draw(t, "queue")
+			row := Row{Queue: name, System: name == "SYSTEM.X", Env: Attributes{QUEUE: name}}
+			if rapid.Bool().Draw(t, "clustered") {
+				row.Clusters = []string{"C1"}
+			}
+			sl := b.ensureSlot(row.Item())
+			b.matchSituations(sl, &row, testStart)
+			for _, s := range b.live {
+				if want := s.Watch.Match(&row); want != (sl.itemFor(s) != nil) {
+					t.Fatalf("%s %v: %s has an item: %v, want %v", name, row.Clusters, s.Name, !want, want)
+				}
+			}
+			if want := slices.ContainsFunc(b.live, func(s *liveSituation) bool { return s.Watch.Match(&row) }); selects(&row) != want {
+				t.Fatalf("%s %v: selected %v, want %v", name, row.Clusters, !want, want)
+			}
+		}
+	})
+}
+
+// distributions are the ways to say whether a situation runs on QM1.
+var distributions = map[string]bool{
+	"distribution: all": true, "distribution: [QM1]": true, `distribution: ["QM*"]`: true,
+	"distribution: [QM2]": false, `distribution: ["QM*", "!QM1"]`: false, "enabled: false": false,
+}
+
+// A situation has an effect on a queue manager only if it runs there.
+func TestDistribution_DecidesEveryEffect(t *testing.T) {
+	t.Parallel()
+	const (
+		probes = "probes: [{name: check, command: [/opt/check.sh]}]\n"
+		idle   = "watch: {queue: Q}, formula: IPPROCS == 0"
+	)
+	row := &Row{Queue: "Q", Base: "Q", Clusters: []string{"C1"}}
+	probed := func(rs *RuleSet) bool { return len(rs.ProbesOf("QM1")) > 0 }
+	selected := func(rs *RuleSet) bool { return rs.Selector("QM1")(row) }
+	for name, tt := range map[string]struct {
+		keys   string
+		effect func(*RuleSet) bool
+	}{
+		"a watched probe":      {`watch: {probe: check}, formula: RESULT == "FAILED"`, probed},
+		"a probe in a formula": {`watch: {queue: Q}, formula: 'not PROBE("check")'`, probed},
+		"a selected queue":     {idle, selected},
+		"a queue's lever":      {"watch: {qmgr: QM1}, formula: CONNS == 0, actions: [{suspend: all}]", selected},
+		"needs":                {idle, func(rs *RuleSet) bool { return !reflect.DeepEqual(rs.Needs("QM1"), Needs{}) }},
+		"a watched group":      {idle, func(rs *RuleSet) bool { return rs.Watches("QM1", GroupQueue) }},
+		"evaluation":           {idle, func(rs *RuleSet) bool { return len(newEvaluator("QM1", rs, time.Unix(0, 0)).live) > 0 }},
+		"a missing queue":      {idle, func(rs *RuleSet) bool { return len(rs.Unfound(&Observation{QMgr: "QM1", Complete: true})) > 0 }},
+		"redistribute: never":  {idle + ", actions: [{redistribute: never}]", func(rs *RuleSet) bool { return rs.NeverRedistribute("QM1", row) }},
+		"monitoring that is off": {"watch: {queue: Q}, formula: MSGAGE > 5", func(rs *RuleSet) bool {
+			return len(rs.Unmeasured("QM1", "mqi", &Observation{Rows: []Row{{Queue: "Q", Missing: []string{"MSGAGE"}}}})) > 0
+		}},
+	} {
+		for where, runs := range distributions {
+			rs := mustLoad(t, "version: 1\n"+probes+"situations: [{name: S, severity: minor, "+where+", "+tt.keys+"}]\n")
+			if got := tt.effect(rs); got != runs {
+				t.Errorf("%s with %s: %v, want %v", name, where, got, runs)
+			}
+		}
+	}
+}
