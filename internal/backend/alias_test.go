@@ -14,7 +14,7 @@ import (
 
 // Messages, readers, GET and CLWLUSEQ belong to the base queue. DEFBIND and the instances
 // belong to the alias.
-func TestTransferQueue_Alias_EachFactIsOfItsQueue(t *testing.T) {
+func TestTransferQueue_Alias_ReadsEachAttributeFromTheRightQueue(t *testing.T) {
 	t.Parallel()
 	f, link := newFakeIBM(t)
 	m := NewMover(link, nil)
@@ -31,7 +31,7 @@ func TestTransferQueue_Alias_EachFactIsOfItsQueue(t *testing.T) {
 		t.Errorf("units %+v, %v", f.units, err)
 	}
 	if !m.OpenedSince("BASE", begin) || m.OpenedSince("PAY", begin) {
-		t.Error("the run's handle does not count for the base queue alone")
+		t.Error("the run's handle must count for the base queue and not for the alias")
 	}
 }
 
@@ -56,7 +56,7 @@ func TestTransferQueue_Alias_EitherQueueForbidsTheMove(t *testing.T) {
 	}
 }
 
-// A run opens the base queue, and its handle is no reader of the alias either.
+// A run opens the base queue. Its handle does not count as a reader of the alias either.
 func TestSurvey_Alias_OwnHandleIsNoReader(t *testing.T) {
 	t.Parallel()
 	for reading, readers := range map[string]int{"BASE": 0, "PAY": 1} {
@@ -85,10 +85,10 @@ func TestMove_Alias_FromItsBaseToTheOtherInstance(t *testing.T) {
 	mqscRun(t, p.c2, "DEFINE QALIAS(DCQ1) TARGET(BASE) CLUSTER(C1) DEFBIND(NOTFIXED) GET(DISABLED)")
 	strand(t, p, 3, nil)
 	mqscRun(t, p.c2, "ALTER QALIAS(DCQ1) PUT(DISABLED)")
-	p.elsewhere(t, "another instance", func(in *qmgr.Instance) bool { return in.Usable })
+	p.waitForRemote(t, "another instance", func(in *qmgr.Instance) bool { return in.Usable })
 	<-p.link.Tried()
 	alias := func(o *actions.Order) { o.Base, o.Type = "BASE", "QALIAS" }
-	reader := appl(t, p.qm2, "")
+	reader := connectApp(t, p.qm2, "")
 	h := open(t, reader, "BASE", mqi.MQOO_INPUT_SHARED)
 	if m := p.move(t, alias); m.Outcome != actions.MoveReader {
 		t.Errorf("with a reader of the base queue: %+v", m)
@@ -102,8 +102,8 @@ func TestMove_Alias_FromItsBaseToTheOtherInstance(t *testing.T) {
 	eventually(t, "three messages on QM3", func() bool { return depth(t, p.c3, "DCQ1") == 3 })
 }
 
-// An alias has no CLWLUSEQ, so a put to a lowered alias still resolves here. Its messages move
-// all the same: by the engine's MOVE, and over the library if they may be addressed.
+// An alias has no CLWLUSEQ, so a put to a lowered alias still resolves locally. Its messages can move anyway:
+// with the engine's MOVE, and over the library if the order allows addressing the target.
 func TestMove_AliasLoweredByPriority(t *testing.T) {
 	t.Parallel()
 	for name, connect := range map[string]func(*testing.T, string) *pair{"embedded": newPair, "library": overLibrary} {
@@ -114,7 +114,7 @@ func TestMove_AliasLoweredByPriority(t *testing.T) {
 			mqscRun(t, p.c2, "DELETE QLOCAL(DCQ1)")
 			mqscRun(t, p.c2, "DEFINE QALIAS(DCQ1) TARGET(BASE) CLUSTER(C1) DEFBIND(NOTFIXED) CLWLPRTY(0)")
 			strand(t, p, 3, nil)
-			p.elsewhere(t, "another instance", func(in *qmgr.Instance) bool { return in.Usable })
+			p.waitForRemote(t, "another instance", func(in *qmgr.Instance) bool { return in.Usable })
 			<-p.link.Tried()
 			order := func(address bool) func(*actions.Order) {
 				return func(o *actions.Order) {

@@ -34,14 +34,14 @@ func TestAllows_ByVerbTypeAndName(t *testing.T) {
 	}
 }
 
-// What goes to IBM MQ is exactly one command.
+// The text that is sent to IBM MQ must be exactly one command.
 func TestParseRule_AsWritten_IsOneCommand(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{
 		"ALTER QLOCAL(A) PUT(DISABLED); DELETE QLOCAL(B)", "ALTER QLOCAL(A)\nDELETE QLOCAL(B)", "ALTER", "", "ALTER QLOCAL(A,B)", "ALTER QLOCAL(A",
 	} {
 		if cmd, err := parseRuleCommand(text, true); err == nil {
-			t.Errorf("%q is taken as %+v", text, cmd)
+			t.Errorf("%q was accepted as %+v", text, cmd)
 		}
 	}
 	cmd, err := parseRuleCommand(" ALTER QLOCAL('A;B') NEWATTR(1) ; ", true)

@@ -13,15 +13,15 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Formulas see the values that DISPLAY shows. Every attribute has a value of its
-// own, and after ALTER another one, so that none can be taken for another.
+// Formulas see the values that DISPLAY shows. The attributes have distinct values, before and after ALTER,
+// so the test notices if two are mixed up.
 func TestSource_Attributes_AreThoseOfDisplay(t *testing.T) {
 	t.Parallel()
-	qm := hosted(t, `DEFINE QLOCAL(Q) DESCR('first') CLUSTER(C1) CLWLRANK(1) CLWLPRTY(2) DEFPRTY(3) MAXDEPTH(4000) MAXMSGL(5000) +
+	qm := startQMgr(t, `DEFINE QLOCAL(Q) DESCR('first') CLUSTER(C1) CLWLRANK(1) CLWLPRTY(2) DEFPRTY(3) MAXDEPTH(4000) MAXMSGL(5000) +
   BOTHRESH(6) QDEPTHHI(70) QDEPTHLO(8) PUT(ENABLED) GET(DISABLED) DEFBIND(OPEN) CLWLUSEQ(LOCAL) DEFPSIST(YES) MONQ(LOW)
 `)
-	link := connected(t, qm)
-	source, conn := NewSource(link, SourceOptions{QMgr: "QM1", Owner: token}), appl(t, qm, "")
+	link := connectedLink(t, qm)
+	source, conn := NewSource(link, SourceOptions{QMgr: "QM1", Owner: token}), connectApp(t, qm, "")
 	for range 3 {
 		open(t, conn, "Q", mqi.MQOO_INPUT_SHARED)
 	}
@@ -37,7 +37,7 @@ func TestSource_Attributes_AreThoseOfDisplay(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	compared := asDisplayed(t, source, link)
+	compared := compareWithDisplay(t, source, link)
 	alter := newCommand("ALTER", "Q", "QLOCAL")
 	for key, value := range map[string]string{
 		"DESCR": "second", "CLWLRANK": "9", "CLWLPRTY": "8", "DEFPRTY": "7", "MAXDEPTH": "6000", "MAXMSGL": "7000", "BOTHRESH": "5",
@@ -48,13 +48,14 @@ func TestSource_Attributes_AreThoseOfDisplay(t *testing.T) {
 	if _, err := runCommand(context.Background(), link, alter); err != nil {
 		t.Fatal(err)
 	}
-	if again := asDisplayed(t, source, link); again != compared || compared < 20 {
+	if again := compareWithDisplay(t, source, link); again != compared || compared < 20 {
 		t.Errorf("%d attributes were compared, after ALTER %d", compared, again)
 	}
 }
 
-// asDisplayed compares a sample of Q with what DISPLAY shows, and counts the attributes that both have.
-func asDisplayed(t *testing.T, source *Source, link *Link) (compared int) {
+// compareWithDisplay compares a sample of Q with the output of DISPLAY. It returns the number of attributes
+// that both have.
+func compareWithDisplay(t *testing.T, source *Source, link *Link) (compared int) {
 	t.Helper()
 	shown := map[string]string{}
 	for _, noun := range []string{"QSTATUS", "QLOCAL"} {

@@ -41,7 +41,7 @@ func (p *pair) ruleMover() *Mover {
 	return m
 }
 
-// moveByRule is the run of an availability rule of version 2.
+// moveByRule runs a move as an availability rule of version 2 would.
 func moveByRule(t *testing.T, m *Mover, o actions.Order) actions.Moved {
 	o.Queue, o.Base, o.Type, o.Lever.Verb = "DCQ1", "DCQ1", "QLOCAL", situations.VerbPut
 	o.Version, o.MaxWait, o.Confirm = 2, time.Minute, actions.ConfirmUnlessUnserved
@@ -82,7 +82,7 @@ func TestMove_BackedOutMessages_Stay(t *testing.T) {
 			t.Errorf("with backed_out: %+v", m)
 		}
 		if m := p.move(t, nil); m.Moved != 1 || m.Left.Poison != 1 {
-			t.Errorf("a person's run: %+v", m)
+			t.Errorf("a manual run: %+v", m)
 		}
 	})
 }
@@ -92,7 +92,7 @@ func TestMove_Backlog_MovesBesideAReader(t *testing.T) {
 	onEngineAndLibrary(t, "", func(t *testing.T, p *pair) {
 		strand(t, p, 60, nil)
 		p.lower(t)
-		reader, backlog := appl(t, p.qm2, ""), actions.Order{Backlog: true}
+		reader, backlog := connectApp(t, p.qm2, ""), actions.Order{Backlog: true}
 		row := []*situations.Row{{Queue: "PAY", Base: "DCQ1"}}
 		if modes, err := ReadExclusive(t.Context(), p.link, row); err != nil || len(modes) != 0 {
 			t.Errorf("without a reader: %v, %v", modes, err)
@@ -129,7 +129,7 @@ func TestMove_Backlog_MovesBesideAReader(t *testing.T) {
 	})
 }
 
-// A portion is smaller than a group, which must move whole.
+// A group must move whole, even if it is larger than the portion that pacing allows.
 func TestMove_Embedded_PortionsAndGroups(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, "")
@@ -164,13 +164,13 @@ func TestMove_Embedded_PortionsAndGroups(t *testing.T) {
 	}
 }
 
-// The transmission queue takes only a part of the unit, so the mover backs all of it out.
+// The transmission queue has room for only a part of the unit, so the mover backs out the whole unit.
 func TestMove_OverLibrary_OwnBackouts_DoNotCountAfterARestart(t *testing.T) {
 	t.Parallel()
 	p, dir := overLibrary(t, "BOTHRESH(1)"), t.TempDir()
 	strand(t, p, 9, nil)
 	p.lower(t)
-	p.arrived(t)
+	p.waitForDelivery(t)
 	restarted := func() *Mover {
 		m := p.ruleMover()
 		m.KeepBackoutsIn(dir, hclog.NewNullLogger())
@@ -179,7 +179,7 @@ func TestMove_OverLibrary_OwnBackouts_DoNotCountAfterARestart(t *testing.T) {
 	mqscRun(t, p.c2, "ALTER QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) MAXDEPTH(6)")
 	first := restarted()
 	moveByRule(t, first, actions.Order{})
-	if left := content(t, p.c2, "DCQ1"); len(left) == 0 || left[0].MD.BackoutCount != 1 || len(first.LastMoveTimes()) != 1 {
+	if left := browseAll(t, p.c2, "DCQ1"); len(left) == 0 || left[0].MD.BackoutCount != 1 || len(first.LastMoveTimes()) != 1 {
 		t.Fatalf("no unit was backed out, or it does not count as a get: %d messages are left", len(left))
 	}
 	mqscRun(t, p.c2, "ALTER QLOCAL(SYSTEM.CLUSTER.TRANSMIT.QUEUE) MAXDEPTH(999)")
@@ -204,7 +204,7 @@ func TestOwnBackouts_UnitWithoutAnAnswer_CountsAsBackedOut(t *testing.T) {
 		res  *api.TransferResult // nil for a helper that dies
 		want []api.MoveKey
 	}{
-		{"a reader was back", &api.TransferResult{}, nil},
+		{"a reader returned", &api.TransferResult{}, nil},
 		{"killed", nil, []api.MoveKey{one, two}},
 		{"backed out again", &api.TransferResult{Undone: []api.MoveKey{two}}, []api.MoveKey{one, two, two}},
 		{"moved", &api.TransferResult{Moved: planned[1:]}, []api.MoveKey{one}},

@@ -15,7 +15,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// pacedCapacity returns the capacity of a paced run after its first request. QM2 and QM3 give the looks.
+// pacedCapacity returns the capacity of a paced run after its first request to the peers. qm2 and qm3 are
+// the looks that the two peers report.
 func pacedCapacity(t *testing.T, qm2, qm3 *Look) *capacity {
 	mover := &Mover{roomsWithLooks: func(context.Context, string, []string) []Room {
 		return []Room{{QMgr: "QM2", QMID: "2", Free: 100, MaxDepth: 100, Look: qm2}, {QMgr: "QM3", QMID: "3", Free: 100, MaxDepth: 100, Look: qm3}}
@@ -39,10 +40,10 @@ func TestCapacity_NextLook(t *testing.T) {
 			t.Errorf("both daemons have a new look after 700 ms, not at %v", c.nextLook.Sub(now))
 		}
 		if c.recordSent([]api.Moved{{QMgr: "QM2"}}); c.lookIsDue(after(1699)) || !c.lookIsDue(after(1700)) {
-			t.Error("a message in transit puts the look off once")
+			t.Error("a message in transit must delay the next look by one interval")
 		}
 		if c.recordOutcomes(nil); !c.lookIsDue(after(700)) {
-			t.Error("a queue manager that reports no arrivals has nothing in transit")
+			t.Error("a queue manager that reports no arrivals must have nothing in transit")
 		}
 		if c.recordLooks(nil, now); c.lookIsDue(after(999)) {
 			t.Error("daemons that do not answer are asked again at once")
@@ -53,16 +54,16 @@ func TestCapacity_NextLook(t *testing.T) {
 	})
 }
 
-// Only a target that can get the unit limits its size.
-func TestCapacity_Reserve_SizeIsTheLeastPortion(t *testing.T) {
+// Only a target that can receive the unit limits its size.
+func TestCapacity_Reserve_SizeIsTheSmallestPortion(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		change func(*capacity)
 		want   int
 	}{
-		"a portion of one":   {func(*capacity) {}, 1},
-		"it is used up":      {func(c *capacity) { c.recordSent([]api.Moved{{QMgr: "QM2"}}) }, 9},
-		"the target is down": {func(c *capacity) { c.ready = []string{"QM3"} }, 9},
+		"a portion of one":       {func(*capacity) {}, 1},
+		"the portion is used up": {func(c *capacity) { c.recordSent([]api.Moved{{QMgr: "QM2"}}) }, 9},
+		"the target is down":     {func(c *capacity) { c.ready = []string{"QM3"} }, 9},
 	} {
 		c := pacedCapacity(t, &Look{At: time.Now()}, nil)
 		tt.change(c)
@@ -96,7 +97,7 @@ func TestIBMQueue_EstimatesTheDepthOnlyBetweenPacedUnits(t *testing.T) {
 		moved, want int
 	}{
 		"more follow": {time.Minute, true, 2, 3}, "the last unit": {time.Minute, false, 2, 5},
-		"it may be empty": {time.Minute, true, 5, 5}, "a person's run": {0, true, 2, 5},
+		"the queue may be empty": {time.Minute, true, 5, 5}, "a manual run": {0, true, 2, 5},
 	} {
 		q := &ibmSource{order: actions.Order{MaxWait: tt.maxWait}, depthReadAt: time.Now()}
 		q.survey.state.Depth = 5

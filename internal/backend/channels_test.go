@@ -14,7 +14,7 @@ func depths(m map[string]int) func(string) (int, bool) {
 	return func(name string) (int, bool) { n, ok := m[name]; return n, ok }
 }
 
-// channelOf gives the row and the attributes of one channel.
+// channelOf returns the row and the attributes of one channel.
 func channelOf(t *testing.T, rows []situations.Row, name string) (situations.Row, situations.ChannelAttributes) {
 	t.Helper()
 	i := slices.IndexFunc(rows, func(r situations.Row) bool { return r.Queue == situations.ChannelItem(name).String() })
@@ -28,8 +28,8 @@ func missing(r situations.Row, names ...string) bool {
 	return !slices.ContainsFunc(names, func(n string) bool { return !slices.Contains(r.Missing, n) })
 }
 
-// TestChannelRows: a channel that is defined, one that the cluster made, one that
-// is both; with status rows and without.
+// The rows cover defined channels, auto-defined cluster channels and channels that are both, with and without
+// a status.
 func TestChannelRows(t *testing.T) {
 	t.Parallel()
 	at := time.Date(2026, 11, 30, 12, 0, 0, 0, time.Local)
@@ -69,7 +69,7 @@ func TestChannelRows(t *testing.T) {
 	if env.LSTMSGAGE != 30 || env.CHSTAAGE != 120 || env.RETRIES != 2 || env.XQMSGSA != 3 || env.XQTIME != 17 || !missing(row, "NETTIME") {
 		t.Errorf("its status: %+v, missing %v", env, row.Missing)
 	}
-	// Nobody has a status of it: it is INACTIVE, and what is only of an active one has no value.
+	// A channel without a status is INACTIVE. The attributes that only active channels have are missing.
 	row, env = channelOf(t, rows, "S1")
 	if env.STATUS != "INACTIVE" || env.INDOUBT != "NO" || env.INSTANCES != 0 || env.XQMSGSA != 12 || env.DISCINT != 6000 {
 		t.Errorf("inactive: %+v", env)
@@ -77,12 +77,12 @@ func TestChannelRows(t *testing.T) {
 	if !missing(row, "LSTMSGAGE", "CHSTAAGE", "SHORTRTS", "LONGRTS", "RETRIES", "CLWLWGHT") || missing(row, "XQMSGSA") || env.DEFTYPE != "" {
 		t.Errorf("missing of an inactive sender: %v", row.Missing)
 	}
-	// Its transmission queue holds messages, and nobody says whose.
+	// The shared transmission queue holds messages, but without a status their channel is unknown.
 	row, env = channelOf(t, rows, "TO.QM3")
 	if env.CHLTYPE != "CLUSSDR" || env.SUSPEND != "YES" || env.STATUS != "INACTIVE" || !missing(row, "XQMSGSA") || row.Type != "CLUSSDR" {
-		t.Errorf("made by the cluster: %+v, missing %v", env, row.Missing)
+		t.Errorf("auto-defined: %+v, missing %v", env, row.Missing)
 	}
-	// Two instances: sums, and no value where they differ.
+	// With two instances, counters are summed, and an attribute is missing if its values differ.
 	row, env = channelOf(t, rows, "TO.QM2")
 	if env.STATUS != "" || env.INSTANCES != 2 || env.MSGS != 8 || env.CHLTYPE != "CLUSRCVR" || env.SUSPEND != "" || env.CLWLWGHT != 50 {
 		t.Errorf("two instances: %+v", env)
@@ -95,8 +95,8 @@ func TestChannelRows(t *testing.T) {
 	}
 }
 
-// A channel of one name to two queue managers has no value where they differ,
-// whichever of them is told of last, but where its status knows better.
+// One channel name may lead to two queue managers. An attribute is missing if their records differ, in whatever
+// order they come, unless the channel status supplies the value.
 func TestChannelRows_WhereTheEndsDiffer(t *testing.T) {
 	t.Parallel()
 	one := fields{
@@ -124,11 +124,11 @@ func TestChannelRows_WhereTheEndsDiffer(t *testing.T) {
 		}
 	}
 	if one["QMTYPE"] != "REPOS" {
-		t.Error("the answer was changed")
+		t.Error("channelRows modified its input")
 	}
 }
 
-// TestManagerRow: in two clusters, suspended from one; and in none.
+// The queue manager is first in two clusters and suspended from one of them, and then in no cluster.
 func TestManagerRow(t *testing.T) {
 	t.Parallel()
 	at := time.Date(2026, 11, 30, 12, 0, 0, 0, time.Local)
@@ -138,7 +138,7 @@ func TestManagerRow(t *testing.T) {
 		cluster: []fields{
 			{"CLUSQMGR": "QM2", "QMID": "QM2_X", "CLUSTER": "C2", "SUSPEND": "YES", "QMTYPE": "NORMAL"},
 			{"CLUSQMGR": "QM2", "QMID": "QM2_X", "CLUSTER": "C1", "SUSPEND": "NO", "QMTYPE": "REPOS"},
-			{"CLUSQMGR": "QM2", "QMID": "QM2_OLD", "CLUSTER": "C3", "SUSPEND": "YES", "QMTYPE": "NORMAL"}, // another of the same name
+			{"CLUSQMGR": "QM2", "QMID": "QM2_OLD", "CLUSTER": "C3", "SUSPEND": "YES", "QMTYPE": "NORMAL"}, // another queue manager with the same name
 			{"CLUSQMGR": "QM1", "QMID": "QM1_X", "CLUSTER": "C1", "SUSPEND": "YES", "QMTYPE": "REPOS"},
 		},
 		status: []fields{{"STATUS": "RUNNING"}, {"STATUS": "RETRYING", "INDOUBT": "YES"}, {"STATUS": "STOPPED"}},

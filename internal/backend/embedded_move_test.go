@@ -32,7 +32,7 @@ func TestReadDefinition_BehindAnotherLook_EndsWithItsContext(t *testing.T) {
 			t.Fatal(err)
 		}
 		q := &embeddedSource{link: link, order: actions.Order{Queue: "Q", Base: "Q", Type: "QLOCAL"}, definitionLock: make(chan struct{}, 1)}
-		go q.readDefinition(t.Context()) // the bubble waits for it
+		go q.readDefinition(t.Context()) // synctest.Test waits for this goroutine
 		synctest.Wait()
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()

@@ -19,8 +19,8 @@ import (
 
 const token = "0123456789abcdef0123456789abcdef"
 
-// hosted starts a queue manager of this process with the given commands.
-func hosted(t *testing.T, commands string) *mqengine.QueueManager {
+// startQMgr starts an in-process queue manager and runs the given MQSC commands on it.
+func startQMgr(t *testing.T, commands string) *mqengine.QueueManager {
 	t.Helper()
 	data := t.TempDir()
 	file := filepath.Join(data, "q.mqsc")
@@ -47,8 +47,8 @@ func hosted(t *testing.T, commands string) *mqengine.QueueManager {
 	return qm
 }
 
-// connected gives a Link that is connected to the queue manager.
-func connected(t *testing.T, qm *mqengine.QueueManager) *Link {
+// connectedLink returns a Link that is connected to the queue manager.
+func connectedLink(t *testing.T, qm *mqengine.QueueManager) *Link {
 	t.Helper()
 	link := NewLink(LinkOptions{
 		Dial: func(ctx context.Context) (Conn, error) {
@@ -60,7 +60,7 @@ func connected(t *testing.T, qm *mqengine.QueueManager) *Link {
 	return link
 }
 
-// run keeps the link until the test ends, and waits for its first connection.
+// run runs the link until the test ends, and waits for its first connection.
 func run(t *testing.T, link *Link) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -103,8 +103,8 @@ func row(t *testing.T, obs *situations.Observation, queue string) (situations.Ro
 	return situations.Row{}, situations.Attributes{}
 }
 
-// appl connects an application to the queue manager.
-func appl(t *testing.T, qm *mqengine.QueueManager, owner string) mqengine.Conn {
+// connectApp connects an application to the queue manager.
+func connectApp(t *testing.T, qm *mqengine.QueueManager, owner string) mqengine.Conn {
 	t.Helper()
 	conn, err := qm.Connect(context.Background(), qmgr.Appl{Tag: "reader", Owner: owner})
 	if err != nil {
@@ -125,9 +125,9 @@ func open(t *testing.T, conn mqengine.Conn, queue string, options int32) mqengin
 
 func TestSource_OwnHandles_AreNotSeenByFormulas(t *testing.T) {
 	t.Parallel()
-	qm := hosted(t, "DEFINE QLOCAL(A)\n")
-	source := NewSource(connected(t, qm), SourceOptions{QMgr: "QM1", Owner: token})
-	theirs, ours := appl(t, qm, ""), appl(t, qm, token)
+	qm := startQMgr(t, "DEFINE QLOCAL(A)\n")
+	source := NewSource(connectedLink(t, qm), SourceOptions{QMgr: "QM1", Owner: token})
+	theirs, ours := connectApp(t, qm, ""), connectApp(t, qm, token)
 	open(t, theirs, "A", mqi.MQOO_INPUT_SHARED)
 	open(t, ours, "A", mqi.MQOO_INPUT_SHARED|mqi.MQOO_OUTPUT)
 	r, env := row(t, sample(t, source), "A")
@@ -143,13 +143,13 @@ func TestSource_OwnHandles_AreNotSeenByFormulas(t *testing.T) {
 
 func TestSource_Unmonitored_AgesAreMissing(t *testing.T) {
 	t.Parallel()
-	qm := hosted(t, "DEFINE QLOCAL(OFF)\nDEFINE QLOCAL(ON) MONQ(LOW)\n")
-	source := NewSource(connected(t, qm), SourceOptions{QMgr: "QM1", Owner: token})
+	qm := startQMgr(t, "DEFINE QLOCAL(OFF)\nDEFINE QLOCAL(ON) MONQ(LOW)\n")
+	source := NewSource(connectedLink(t, qm), SourceOptions{QMgr: "QM1", Owner: token})
 	off, _ := row(t, sample(t, source), "OFF")
 	if len(off.Missing) != 4 {
 		t.Errorf("missing without MONQ: %v", off.Missing)
 	}
-	conn := appl(t, qm, "")
+	conn := connectApp(t, qm, "")
 	_, err := conn.Put1(context.Background(), mqi.OD{ObjectName: "ON"}, &mqengine.Message{MD: mqi.NewMD()}, mqi.PMO{})
 	if err != nil {
 		t.Fatal(err)
@@ -160,11 +160,11 @@ func TestSource_Unmonitored_AgesAreMissing(t *testing.T) {
 	}
 }
 
-// Rows change from sample to sample, old observations do not.
+// A new sample has the changes, and earlier observations are not modified.
 func TestSource_Changes_LeaveOldObservationsAlone(t *testing.T) {
 	t.Parallel()
-	qm := hosted(t, "DEFINE QLOCAL(A)\nDEFINE QLOCAL(B)\n")
-	link := connected(t, qm)
+	qm := startQMgr(t, "DEFINE QLOCAL(A)\nDEFINE QLOCAL(B)\n")
+	link := connectedLink(t, qm)
 	source, manager := NewSource(link, SourceOptions{QMgr: "QM1", Owner: token}), NewManager(link)
 	first := sample(t, source)
 	if !first.Complete || first.Started.IsZero() || first.Connected.IsZero() || first.QMID != qm.QMID() {
@@ -182,7 +182,7 @@ func TestSource_Changes_LeaveOldObservationsAlone(t *testing.T) {
 		t.Errorf("after ALTER: PUT %s CLWLRANK %d", env.PUT, env.CLWLRANK)
 	}
 	if _, env := row(t, first, "A"); env.PUT != "ENABLED" {
-		t.Error("an observation that was handed on has changed")
+		t.Error("an earlier observation was modified")
 	}
 	for _, r := range second.Rows {
 		if r.Queue == "B" {
@@ -200,14 +200,14 @@ func TestSource_Changes_LeaveOldObservationsAlone(t *testing.T) {
 
 func TestLink_QueueManagerEnds_SampleFails(t *testing.T) {
 	t.Parallel()
-	qm := hosted(t, "DEFINE QLOCAL(A)\n")
-	source := NewSource(connected(t, qm), SourceOptions{QMgr: "QM1", Owner: token})
+	qm := startQMgr(t, "DEFINE QLOCAL(A)\n")
+	source := NewSource(connectedLink(t, qm), SourceOptions{QMgr: "QM1", Owner: token})
 	sample(t, source)
 	if err := qm.Stop(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "failed sample", func() bool { _, err := source.Sample(context.Background()); return err != nil })
 	if latest := source.Latest(); latest == nil || !latest.Stale {
-		t.Errorf("what was known is %+v, want it kept as stale", latest)
+		t.Errorf("the latest sample is %+v, want it kept as stale", latest)
 	}
 }

@@ -13,12 +13,12 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// fakeIBM is IBM MQ behind its library, with the clustered alias PAY over the local queue BASE.
-// It is the Runner and the Carrier of one goroutine.
+// fakeIBM fakes IBM MQ behind its library. It has the clustered alias PAY over the local queue BASE.
+// It implements Runner and Carrier, and is not safe for concurrent use.
 type fakeIBM struct {
-	// objects are the fields of an answer, by the beginning of the command without quotes.
+	// objects maps the prefix of a command, without quotes, to the fields of its answer.
 	objects map[string]string
-	// failing is the beginning of a command, or the name of a method, that returns err.
+	// failing is the prefix of the commands, or the name of the method, that must return err.
 	failing string
 	err     error
 	refusal string // the answer to failing commands if err is nil

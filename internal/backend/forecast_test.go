@@ -15,7 +15,7 @@ import (
 	"github.com/situationd/situationd/redistribute"
 )
 
-// foresee says what the order that p.move gives would do.
+// foresee returns the forecast for the order that p.move would use.
 func (p *pair) foresee(t *testing.T, change func(*actions.Order)) redistribute.Forecast {
 	t.Helper()
 	o := actions.Order{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL"}
@@ -32,9 +32,8 @@ func (p *pair) foresee(t *testing.T, change func(*actions.Order)) redistribute.F
 	return f
 }
 
-// TestForesee_AgreesWithTheRun: whatever lies on the queue, what was foreseen is
-// what the run then does, message for message of each kind, and looking moved
-// nothing. The first queue is longer than one look of the engine goes.
+// For any mix of messages, the run matches its forecast in every count, and the forecast itself moves nothing.
+// The first queue is deeper than the engine scans in one call.
 func TestForesee_AgreesWithTheRun(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, "BOTHRESH(2) HARDENBO")
@@ -44,9 +43,9 @@ func TestForesee_AgreesWithTheRun(t *testing.T) {
 		t.Logf("seed %d, %d messages", seed, n)
 		mqscRun(t, p.c2, "ALTER QLOCAL(DCQ1) PUT(ENABLED)")
 		x := newPopulation(t, p, seed)
-		x.draw(n)
+		x.generate(n)
 		x.put()
-		for _, s := range x.subjects {
+		for _, s := range x.testMessages {
 			if s.fate == returned {
 				md := &s.msg.MD
 				key := redistribute.Key{MsgID: md.MsgId, CorrelID: md.CorrelId, PutDateTime: md.PutDateTime}
@@ -55,26 +54,28 @@ func TestForesee_AgreesWithTheRun(t *testing.T) {
 				}
 			}
 		}
-		x.mortals(n/25+1, time.Millisecond)
-		eventually(t, "death of all that may die between a forecast and a run", func() bool {
-			return x.count(func(s *subject) bool { return s.fate == dies && !time.Now().After(s.expires.Add(10*time.Millisecond)) }) == 0
+		x.putExpiring(n/25+1, time.Millisecond)
+		eventually(t, "expiry of all short-lived messages", func() bool {
+			return x.count(func(s *testMessage) bool {
+				return s.fate == expiring && !time.Now().After(s.expires.Add(10*time.Millisecond))
+			}) == 0
 		})
 		p.lower(t)
 		evenIfBound := func(o *actions.Order) { o.EvenIfBound = i == 1 }
-		p.agree(t, evenIfBound)
+		p.compareForecastWithRun(t, evenIfBound)
 		if err := x.getter.Back(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if err := x.putter.Commit(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		p.agree(t, evenIfBound)
-		p.arrived(t)
+		p.compareForecastWithRun(t, evenIfBound)
+		p.waitForDelivery(t)
 	}
 }
 
-// agree compares a forecast with the run that follows.
-func (p *pair) agree(t *testing.T, change func(*actions.Order)) {
+// compareForecastWithRun makes a forecast, runs the move and compares the two.
+func (p *pair) compareForecastWithRun(t *testing.T, change func(*actions.Order)) {
 	t.Helper()
 	before := depth(t, p.c2, "DCQ1")
 	f := p.foresee(t, change)
@@ -93,13 +94,13 @@ func (p *pair) agree(t *testing.T, change func(*actions.Order)) {
 		want.To = "map[]"
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("foreseen and done: %s\n%+v\n%+v", diff, f, m)
+		t.Errorf("-forecast +run: %s\n%+v\n%+v", diff, f, m)
 	}
 }
 
-// TestForesee_WhatPrevents: a run that would be refused or would be in vain is
-// said to be, with what could move if it were not so, and begins no differently.
-func TestForesee_WhatPrevents(t *testing.T) {
+// The forecast reports why a run would be refused or would have to wait, and how many messages could move
+// otherwise. Prevented reports the same reason.
+func TestForesee_ReportsWhyARunIsPrevented(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, "")
 	h := open(t, p.c2, "DCQ1", mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED)
@@ -115,22 +116,22 @@ func TestForesee_WhatPrevents(t *testing.T) {
 		reason               string
 	}{
 		{
-			"in the balancing", "ALTER QLOCAL(DCQ1) PUT(ENABLED)", "", redistribute.Refused,
+			"not lowered", "ALTER QLOCAL(DCQ1) PUT(ENABLED)", "", redistribute.Refused,
 			"messages put here return here (100 % of them); disable this instance first: ALTER QLOCAL(DCQ1) PUT(DISABLED)",
 		},
 		{
-			"shared with the other", "ALTER QLOCAL(DCQ1) CLWLUSEQ(ANY)", "ALTER QLOCAL(DCQ1) CLWLUSEQ(QMGR)", redistribute.Refused,
+			"not lowered, CLWLUSEQ(ANY)", "ALTER QLOCAL(DCQ1) CLWLUSEQ(ANY)", "ALTER QLOCAL(DCQ1) CLWLUSEQ(QMGR)", redistribute.Refused,
 			"messages put here return here (50 % of them); disable this instance first: ALTER QLOCAL(DCQ1) PUT(DISABLED)",
 		},
-		{"nothing to be got", "ALTER QLOCAL(DCQ1) GET(DISABLED)", "ALTER QLOCAL(DCQ1) GET(ENABLED)", redistribute.Refused, "the queue is GET(DISABLED)"},
-		{"nobody else", "SUSPEND QMGR CLUSTER(C1)", "RESUME QMGR CLUSTER(C1)", redistribute.Waiting, "no other instance is ready"},
+		{"gets are disabled", "ALTER QLOCAL(DCQ1) GET(DISABLED)", "ALTER QLOCAL(DCQ1) GET(ENABLED)", redistribute.Refused, "the queue is GET(DISABLED)"},
+		{"no other instance", "SUSPEND QMGR CLUSTER(C1)", "RESUME QMGR CLUSTER(C1)", redistribute.Waiting, "no other instance is ready"},
 	} {
 		at := p.c2
-		if c.name == "nobody else" {
+		if c.name == "no other instance" {
 			mqscRun(t, p.c2, "ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 			at = p.c3
 		} else {
-			p.lower(t) // the other is known
+			p.lower(t) // waits until QM2 knows the other instance
 			mqscRun(t, p.c2, "ALTER QLOCAL(DCQ1) PUT(ENABLED)")
 		}
 		mqscRun(t, at, c.commands)

@@ -16,8 +16,8 @@ import (
 // errorOf drops the result of a call.
 func errorOf[T any](_ T, err error) error { return err }
 
-// Every caller returns the error of IBM MQ. A lost connection and a timeout are worth another
-// attempt, and only the lost connection is given up.
+// Every caller returns the error of IBM MQ. A lost connection and a timeout can both be retried, but only
+// a lost connection makes the link disconnect.
 func TestIBM_CallFails_ErrorIsClassified(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
@@ -30,9 +30,9 @@ func TestIBM_CallFails_ErrorIsClassified(t *testing.T) {
 	}
 	look := func(l *Link) error { return errorOf(aliasQueue(t, NewMover(l, nil)).Look(ctx)) }
 	for name, tt := range map[string]struct {
-		failing string
-		do      func(*Link) error
-		judged  bool // a refusal is an error
+		failing      string
+		do           func(*Link) error
+		refusalFails bool // a refusal is an error
 	}{
 		"keep": {"DEFINE NAMELIST", func(l *Link) error {
 			return NewKeeper(l).Keep(ctx, actions.Target{Queue: "PAY"}, []actions.Out{{Attr: "PUT", Before: "ENABLED", After: "DISABLED"}})
@@ -61,7 +61,7 @@ func TestIBM_CallFails_ErrorIsClassified(t *testing.T) {
 				t.Errorf("%s after %v: %v; the link has %v", name, cause, err, lost)
 			}
 		}
-		if !tt.judged {
+		if !tt.refusalFails {
 			continue
 		}
 		f, link := newFakeIBM(t)
@@ -72,7 +72,7 @@ func TestIBM_CallFails_ErrorIsClassified(t *testing.T) {
 	}
 }
 
-func TestIBM_SampleFails_ConnectionIsGivenUp(t *testing.T) {
+func TestIBM_SampleFails_ConnectionIsDropped(t *testing.T) {
 	t.Parallel()
 	f, link := newFakeIBM(t)
 	s := NewSource(link, SourceOptions{QMgr: "QM2"})
@@ -86,7 +86,7 @@ func TestIBM_SampleFails_ConnectionIsGivenUp(t *testing.T) {
 	}
 }
 
-// Without an answer a daemon must not conclude that the way to the queue manager has no locks.
+// If the call fails, a daemon must not conclude that this kind of connection does not support locks.
 func TestKeeper_LockFails_IsNotHeld(t *testing.T) {
 	t.Parallel()
 	f, link := newFakeIBM(t)
@@ -114,7 +114,7 @@ func TestLook_PolicyUnreadable_MoveIsRefused(t *testing.T) {
 	}
 }
 
-func TestLook_AnswerLacksTheDepth_QueueIsNotTakenForEmpty(t *testing.T) {
+func TestLook_AnswerLacksTheDepth_Fails(t *testing.T) {
 	t.Parallel()
 	f, link := newFakeIBM(t)
 	const base = "DISPLAY QLOCAL(BASE)"
@@ -137,7 +137,7 @@ func TestSample_RecordsRefused_TheLeaseEntryIsUnknown(t *testing.T) {
 	}
 }
 
-// A unit in doubt ends with its connection, and the next unit connects again.
+// After a unit in doubt the mover disconnects, and the next unit connects again.
 func TestMoveUnit_CallFails_NothingCountsAsMoved(t *testing.T) {
 	t.Parallel()
 	for failing, disconnects := range map[string]int{"Carrier": 0, "Transfer": 1} {
@@ -154,7 +154,7 @@ func TestMoveUnit_CallFails_NothingCountsAsMoved(t *testing.T) {
 	}
 }
 
-// A missing answer is no empty transmission queue.
+// A failed inquiry does not mean that the transmission queue is empty.
 func TestLanded_LookFails_MessagesStayInTransit(t *testing.T) {
 	t.Parallel()
 	f, link := newFakeIBM(t)

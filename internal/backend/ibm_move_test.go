@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// overLibrary has QM2's daemon reach it through the library of IBM MQ.
+// overLibrary returns a pair in which the daemon connects to QM2 through the stand-in for IBM's library.
 func overLibrary(t *testing.T, attributes string) *pair {
 	t.Helper()
 	o := library.Options{QMgr: "QM2", Library: standIn.Library(t), Helper: standIn.Helper(t), Appl: api.Appl{Tag: "situationd-" + token[:4], Owner: token}}
@@ -71,8 +71,8 @@ func strand(t *testing.T, p *pair, n int, change func(*mqengine.Message)) {
 	}
 }
 
-// The daemon's mover works over the library as it does on the embedded engine: what may
-// move arrives, the rest stays and is counted, and the report adds up.
+// The mover works over the library as it does on the embedded engine. Movable messages arrive, the others
+// stay and are counted, and the report adds up.
 func TestMove_OverLibrary(t *testing.T) {
 	t.Parallel()
 	p := overLibrary(t, "")
@@ -85,9 +85,9 @@ func TestMove_OverLibrary(t *testing.T) {
 		t.Errorf("the run gives %+v", m)
 	}
 	if !strings.Contains(m.Reason, "3 addressed to this queue manager, 4 not persistent") {
-		t.Errorf("it says %q", m.Reason)
+		t.Errorf("the reason is %q", m.Reason)
 	}
-	p.arrived(t)
+	p.waitForDelivery(t)
 	if n := depth(t, p.c3, "DCQ1"); n != 120 {
 		t.Errorf("%d messages arrived", n)
 	}
@@ -97,7 +97,7 @@ func TestMove_OverLibrary(t *testing.T) {
 	}
 }
 
-// What forbids a move is told before a message is touched.
+// A move that is not allowed is refused before it gets any message.
 func TestMove_OverLibrary_Refused(t *testing.T) {
 	t.Parallel()
 	p := overLibrary(t, "")
@@ -115,7 +115,7 @@ func TestMove_OverLibrary_Refused(t *testing.T) {
 		}
 		mqscRun(t, p.c2, "ALTER QLOCAL(DCQ1) "+tt.back)
 	}
-	reader := appl(t, p.qm2, "")
+	reader := connectApp(t, p.qm2, "")
 	h := open(t, reader, "DCQ1", mqi.MQOO_INPUT_SHARED)
 	if m := p.move(t, nil); m.Outcome != actions.MoveReader {
 		t.Errorf("with a reader: %+v", m)
@@ -124,7 +124,7 @@ func TestMove_OverLibrary_Refused(t *testing.T) {
 		t.Fatal(err)
 	}
 	if m := p.move(t, nil); m.Moved != 2 {
-		t.Errorf("at last: %+v", m)
+		t.Errorf("after the reader closed the queue: %+v", m)
 	}
 }
 
@@ -139,7 +139,7 @@ func TestReadDefinitions_PersistenceOfAnAliasIsItsOwn(t *testing.T) {
 	}
 }
 
-// A preview ends as the run of a lowered instance would, and the definitions name the same causes.
+// A preview has the outcome that a run on the lowered instance would have. ReadDefinitions reports the same causes.
 func TestPreview_OverLibrary(t *testing.T) {
 	t.Parallel()
 	p := overLibrary(t, "CLWLPRTY(5)")
@@ -176,8 +176,8 @@ func TestPreview_OverLibrary(t *testing.T) {
 	}
 }
 
-// A unit that was backed out is not tried again at once: messages that are backed out too
-// often are poison.
+// A unit that was backed out is not retried at once, because messages that are backed out too often become
+// poison messages.
 func TestQueueHistory_Backout_PausesGrow(t *testing.T) {
 	t.Parallel()
 	var h queueHistory
@@ -202,19 +202,18 @@ func TestQueueHistory_Backout_PausesGrow(t *testing.T) {
 	}
 }
 
-// The handle of a run that moves messages is no reader: the situation would end because
-// of what it does itself.
+// The mover's own handle does not count as a reader. Otherwise the move would clear the situation that started it.
 func TestMover_OwnHandle_IsNoReader(t *testing.T) {
 	t.Parallel()
 	m := NewMover(nil, nil)
 	begin := time.Now()
-	over := m.ibm.markOpen("Q")
+	markClosed := m.ibm.markOpen("Q")
 	if !m.OpenedSince("Q", time.Now()) || m.OpenedSince("OTHER", begin) {
-		t.Error("the open queue is not the one that is read")
+		t.Error("OpenedSince must report the open queue and no other")
 	}
-	over()
+	markClosed()
 	if !m.OpenedSince("Q", begin) || m.OpenedSince("Q", time.Now()) {
-		t.Error("it matters to samples that began before the queue was closed, and to no others")
+		t.Error("the handle must count only for samples that began before the queue was closed")
 	}
 	unknown, app, ours := qmgr.Reader{}, qmgr.Reader{Tag: "app"}, qmgr.Reader{Tag: "situationd", Owner: "owner"}
 	for _, c := range [][2][]qmgr.Reader{
@@ -283,7 +282,7 @@ func TestIBMQueue_Targets_AvoidUnsuitableInstances(t *testing.T) {
 	}
 }
 
-// The engine's MOVE keeps to the same limits: half of MAXDEPTH, and nothing to an unserved instance.
+// The engine's MOVE has the same limits: it fills a target to half of MAXDEPTH, and skips an unserved instance.
 func TestMove_Embedded_Version2_FillsAServedTargetToHalf(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, "")

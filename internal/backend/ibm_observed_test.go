@@ -23,7 +23,7 @@ type partialRepository struct {
 	asked      []string // noun and name of each command
 	surveys    int
 	hangs      bool          // it never answers the survey's inquiry
-	takes      time.Duration // for such an inquiry
+	takes      time.Duration // the duration of that inquiry
 }
 
 func (*partialRepository) Close(context.Context) error { return nil }
@@ -151,7 +151,7 @@ func TestSurvey_SlowInquiryLeavesTheTimeToActingRules(t *testing.T) {
 	})
 }
 
-func TestSurvey_ListsSeldomAndAsksOnlyForClusterQueues(t *testing.T) {
+func TestSurvey_ListsRarelyAndAsksOnlyForClusterQueues(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		qm := &partialRepository{}
@@ -284,7 +284,8 @@ func TestSurvey_NamesThatFitNoReply_AreListedInOneGo(t *testing.T) {
 	})
 }
 
-// A rule that changes to observing restores its queue, so the survey's reading of the lowered queue is wrong by then.
+// A rule that changes to observing restores its queue. The survey's earlier reading of the lowered queue is then
+// out of date.
 func TestSurvey_ReadingOlderThanAnActingSample_IsUnknown(t *testing.T) {
 	t.Parallel()
 	now := time.Now()

@@ -32,10 +32,10 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// forbidden is the name that each way to connect answers with its own form of "not authorized".
+// forbidden is an object name that every kind of connection answers with its own form of "not authorized".
 const forbidden = "FORBIDDEN"
 
-// refuser is a Runner that replaces one inquiry by one for the forbidden name.
+// refuser is a Runner that makes one inquiry fail, by replacing it with an inquiry for the forbidden name.
 type refuser struct {
 	ibmmq.Runner
 	refused string
@@ -53,8 +53,8 @@ func (r *refuser) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.Result,
 	return r.Runner.Run(ctx, cmds)
 }
 
-// refusingWays lead to QM2 of a pair.
-var refusingWays = map[string]func(*testing.T, *pair) (ibmmq.Runner, error){
+// refusingDialers connect to QM2 of a pair, one for each kind of connection.
+var refusingDialers = map[string]func(*testing.T, *pair) (ibmmq.Runner, error){
 	"mqi": func(t *testing.T, p *pair) (ibmmq.Runner, error) {
 		return library.Open(t.Context(), library.Options{
 			QMgr: "QM2", Library: standIn.Library(t), Helper: standIn.Helper(t), Environ: mqitest.Environ(p.data, "MQSTANDIN_REFUSE="+forbidden),
@@ -92,7 +92,7 @@ func pipedRunMQSC(t *testing.T, p *pair) []string {
 		if bad != nil || cmd.Name == forbidden {
 			return []mqsc.Response{mqsc.Reply("AMQ8135E")}
 		}
-		result, _ := p.c2.Command(context.Background(), cmd) // no response fails the sample
+		result, _ := p.c2.Command(context.Background(), cmd) // after an error there is no response, which fails the sample
 		return result.Responses
 	}
 	ended := make(chan struct{})
@@ -109,7 +109,7 @@ func pipedRunMQSC(t *testing.T, p *pair) []string {
 					report = r.AppendText(report)
 				}
 			}
-			_ = os.WriteFile(out, report, 0o600) // likewise
+			_ = os.WriteFile(out, report, 0o600) // an error fails the sample
 		}
 	}()
 	t.Cleanup(func() {
@@ -119,8 +119,8 @@ func pipedRunMQSC(t *testing.T, p *pair) []string {
 	return []string{"/bin/sh", "-c", `cat >"$0" && exec cat "$1"`, in, out}
 }
 
-// Each formula is true while all inquiries work, and false if some refusal reads as "there are none".
-var truths = []struct{ watch, formula string }{
+// trueFormulas are true while all inquiries work. Each would turn false if a refusal were read as an empty result.
+var trueFormulas = []struct{ watch, formula string }{
 	{"queue: DCQ1", `IPPROCS == 1 and CURDEPTH == 1 and PUT == "ENABLED"`},
 	{"queue: DCQ1", `READERS("billing") == 1`},
 	{"queue: DCQ1", "UNCOM == 1"},
@@ -135,11 +135,11 @@ var truths = []struct{ watch, formula string }{
 	{"qmgr: QM2", `QMTYPE == "REPOS" and REPOS == "C1"`},
 }
 
-// truthRules has a situation for each truth, and one for its opposite.
-func truthRules(t *testing.T) *situations.RuleSet {
+// trueAndFalseRules returns two situations for each of trueFormulas: the formula and its negation.
+func trueAndFalseRules(t *testing.T) *situations.RuleSet {
 	t.Helper()
 	text := "version: 1\ndefaults: {sample: 1s}\nsituations:\n"
-	for i, c := range truths {
+	for i, c := range trueFormulas {
 		text += fmt.Sprintf("  - {name: true%d, watch: {%s}, for: 1 sample, formula: '%s'}\n", i, c.watch, c.formula)
 		text += fmt.Sprintf("  - {name: false%d, watch: {%s}, for: 1 sample, formula: 'not (%s)'}\n", i, c.watch, c.formula)
 	}
@@ -150,8 +150,8 @@ func truthRules(t *testing.T) *situations.RuleSet {
 	return rules
 }
 
-// populated is a pair whose QM2 makes all truths true.
-func populated(t *testing.T) *pair {
+// populatedPair returns a pair in which all trueFormulas hold on QM2.
+func populatedPair(t *testing.T) *pair {
 	t.Helper()
 	p := newPair(t, "")
 	for _, text := range []string{
@@ -171,7 +171,7 @@ func populated(t *testing.T) *pair {
 			t.Fatal(err)
 		}
 	}
-	p.elsewhere(t, "the channel to QM3 runs", func(in *qmgr.Instance) bool { return in.Status == mqi.MQCHS_RUNNING })
+	p.waitForRemote(t, "the channel to QM3 runs", func(in *qmgr.Instance) bool { return in.Status == mqi.MQCHS_RUNNING })
 	return p
 }
 
@@ -195,7 +195,7 @@ func (w *refusalWatcher) connect(t *testing.T, run ibmmq.Runner, rules *situatio
 	w.source = NewSource(link, SourceOptions{QMgr: "QM2", Wants: Wants{Needs: func() situations.Needs { return rules.Needs("QM2") }}})
 }
 
-// sample takes one sample, and evaluates it as often as an item needs to count as deleted.
+// sample takes one sample and evaluates it repeatedly, often enough for a missing item to count as deleted.
 func (w *refusalWatcher) sample(t *testing.T) (decisions []situations.Decision) {
 	t.Helper()
 	obs, err := w.source.Sample(t.Context())
@@ -215,12 +215,12 @@ func (w *refusalWatcher) sample(t *testing.T) (decisions []situations.Decision) 
 	return decisions
 }
 
-// A refusal of any one inquiry opens and clears no situation, and the warning names the command
-// that grants it. That also holds for the first sample of a daemon that has just started.
+// No single refused inquiry opens or clears a situation, and the warning names the command that grants the
+// missing authority. This also holds for the first sample after a restart.
 func TestSample_EachInquiryRefused_ChangesNoSituation(t *testing.T) {
 	t.Parallel()
-	p, rules := populated(t), truthRules(t)
-	for way, dial := range refusingWays {
+	p, rules := populatedPair(t), trueAndFalseRules(t)
+	for way, dial := range refusingDialers {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()
 			runner, err := dial(t, p)
@@ -235,7 +235,7 @@ func TestSample_EachInquiryRefused_ChangesNoSituation(t *testing.T) {
 			for _, d := range w.sample(t) {
 				opened[d.Key.Situation] = true
 			}
-			if names := slices.Sorted(maps.Keys(opened)); len(names) != len(truths) || !strings.HasPrefix(names[0], "true") {
+			if names := slices.Sorted(maps.Keys(opened)); len(names) != len(trueFormulas) || !strings.HasPrefix(names[0], "true") {
 				t.Fatalf("at first these are open: %v", names)
 			}
 			run.asked = nil
@@ -264,7 +264,7 @@ func TestSample_EachInquiryRefused_ChangesNoSituation(t *testing.T) {
 	}
 }
 
-// checkWarning wants a warning about the inquiry, unless its answer made no difference.
+// checkWarning checks that there is a warning about the inquiry, unless its answer made no difference.
 func checkWarning(t *testing.T, inquiry string, complete, got *Latest) {
 	t.Helper()
 	command, _, _ := strings.Cut(strings.TrimPrefix(inquiry, "DISPLAY "), " ")
@@ -306,15 +306,15 @@ func TestDisplay_Refused_IsAnError(t *testing.T) {
 		t.Errorf("refused: %v", err)
 	}
 	if _, _, err := link.Find(t.Context(), "QM2", "PAY"); err == nil {
-		t.Error("a queue that may not be displayed does not exist")
+		t.Error("Find returned no error for a queue that may not be displayed")
 	}
 	if _, _, err := link.Conn(); err != nil {
-		t.Errorf("the connection was given up: %v", err)
+		t.Errorf("the connection was dropped: %v", err)
 	}
 }
 
-// With mqweb each command carries the password, so a refused one must end the connection.
-func TestSample_LoginRefused_ConnectionIsGivenUp(t *testing.T) {
+// With mqweb every command carries the password, so a refused login must end the connection.
+func TestSample_LoginRefused_ConnectionIsDropped(t *testing.T) {
 	t.Parallel()
 	f, link := newFakeIBM(t)
 	f.failing, f.err = "DISPLAY", mqi.MQRC_NOT_AUTHORIZED

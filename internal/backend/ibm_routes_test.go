@@ -30,9 +30,9 @@ func TestWorkloadShares_FollowWeightsAndNetworkPriority(t *testing.T) {
 	}
 }
 
-// ReadyElsewhere is the quick form of the workload algorithm. Once the lever is down, the
-// algorithm chooses only instances that ReadyElsewhere counts, if it counts any. If it counts
-// none, put has left no healthy instance to choose.
+// ReadyElsewhere is a fast approximation of the workload algorithm. If it counts any instances, the algorithm
+// chooses only among those once the local instance is lowered. If it counts none and the lever is PUT, the
+// algorithm has no healthy instance to choose.
 func TestReadyElsewhere_AgreesWithWorkloadChoose(t *testing.T) {
 	t.Parallel()
 	statuses := []mqi.ChannelStatus{mqi.MQCHS_RUNNING, mqi.MQCHS_RUNNING, mqi.MQCHS_INACTIVE, mqi.MQCHS_RETRYING, mqi.MQCHS_STOPPED}

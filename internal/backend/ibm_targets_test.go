@@ -21,7 +21,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Times of modelMQ, those of a slow client connection.
+// The latencies of modelMQ. They match a slow client connection.
 const (
 	modelCommand = 5 * time.Millisecond
 	modelConnect = 200 * time.Millisecond
@@ -30,23 +30,23 @@ const (
 	modelChannel = 30 * time.Millisecond
 )
 
-// modelMQ is IBM MQ on virtual time: QM1 has lowered the priority of its queues, and one channel
-// leads to their other instances on QM2. Its command server runs one command at a time.
+// modelMQ simulates IBM MQ on virtual time. QM1 has lowered the priority of its queues, and one channel
+// leads to their other instances on QM2. The command server runs one command at a time.
 type modelMQ struct {
 	server chan struct{}
 
 	mu        sync.Mutex
-	here      map[string]int // depths
+	here      map[string]int // queue depths on QM1; there has those on QM2
 	there     map[string]int
 	maxDepth  int  // on QM2
-	deepest   int  // of any queue on QM2
+	deepest   int  // the greatest depth that a queue on QM2 has reached
 	unserved  bool // as QM2's daemon reports it
 	batches   []modelBatch
 	delivered int
 	stalled   bool   // QM2 confirms nothing
 	foreign   int    // messages for a dead queue manager on the transmission queue
 	refused   string // DISPLAY commands with one of these words fail with 2035
-	units     []int  // their sizes
+	units     []int  // the sizes of the units that were moved
 	carriers  int
 	serial    int64
 	age       int // MSGAGE on QM1
@@ -76,7 +76,7 @@ func newModelMQ(t *testing.T, peer bool) (*modelMQ, *Mover) {
 	return m, mover
 }
 
-// moveByPriority is the run of a rule of version 2 with by: priority.
+// moveByPriority runs a move as a rule of version 2 with "by: priority" would.
 func moveByPriority(t *testing.T, mover *Mover, queue string, confirm actions.Confirmation) (m actions.Moved, started bool) {
 	o := actions.Order{Queue: queue, Base: queue, Type: "QLOCAL", Version: 2, Confirm: confirm}
 	o.Lever.Verb = situations.VerbPriority
@@ -84,7 +84,7 @@ func moveByPriority(t *testing.T, mover *Mover, queue string, confirm actions.Co
 	return m, started
 }
 
-// with runs f on the state of this moment.
+// with delivers the batches that are due, and then runs f under the lock.
 func (m *modelMQ) with(f func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -193,8 +193,8 @@ func (m *modelMQ) Transfer(_ context.Context, req api.TransferReq) (*api.Transfe
 	return res, nil
 }
 
-// An application server with 300 queues has died, and half of max_wait is left. The engine of
-// actions admits 64 runs at a time.
+// An application server with 300 queues has died, and half of max_wait is left. The action engine allows
+// 64 concurrent runs.
 func TestMove_300QueuesAtOnce_TakeLessThanHalfAMinute(t *testing.T) {
 	t.Parallel()
 	for _, peer := range []bool{true, false} {
@@ -290,7 +290,7 @@ func TestMove_SilentTarget_GoesOnOnlyWhileMessagesArrive(t *testing.T) {
 			t.Errorf("with a batch in doubt: %+v", first)
 		}
 		if m, started := moveByPriority(t, mover, "Q", actions.ConfirmUnlessUnserved); started {
-			t.Errorf("the next run begins all the same: %+v", m)
+			t.Errorf("the next run started anyway: %+v", m)
 		}
 		mq.stalled = false
 		if l, known := mover.Landed(t.Context(), "Q", &actions.Landing{Run: first.Run}); !known || l.Moved != 1 || l.Left.InTransit != 0 {
@@ -308,10 +308,10 @@ func TestMove_SilentTarget_GoesOnOnlyWhileMessagesArrive(t *testing.T) {
 func TestMove_CountsOnlyConfirmedMessages(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string]func(*modelMQ){
-		"all readable":       func(*modelMQ) {},
-		"queue refused":      func(m *modelMQ) { m.refused = "OWN.XMITQ" },
-		"channel refused":    func(m *modelMQ) { m.refused = "CHSTATUS" },
-		"backlog of another": func(m *modelMQ) { m.foreign = 5000 },
+		"all readable":              func(*modelMQ) {},
+		"queue refused":             func(m *modelMQ) { m.refused = "OWN.XMITQ" },
+		"channel refused":           func(m *modelMQ) { m.refused = "CHSTATUS" },
+		"another channel's backlog": func(m *modelMQ) { m.foreign = 5000 },
 	} {
 		for _, stalled := range []bool{false, true} {
 			synctest.Test(t, func(t *testing.T) {

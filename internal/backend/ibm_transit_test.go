@@ -8,16 +8,16 @@ import (
 	"github.com/situationd/situationd/mqengine/api"
 )
 
-// A channel that is never idle has delivered a message once it has confirmed all that were
-// on the transmission queue with it.
+// On a channel that is never idle, a message counts as delivered once the channel has confirmed as many messages
+// as the transmission queue held with it.
 func TestTransit_BusyChannel(t *testing.T) {
 	t.Parallel()
 	var tr transit
 	for i, step := range []struct{ sent, waiting, counter, unconfirmed, want int }{
-		{1, 10, 100, 0, 0},  // one of ours among nine of others
-		{0, 12, 105, 0, 0},  // five have gone
+		{1, 10, 100, 0, 0},  // one moved message among nine others
+		{0, 12, 105, 0, 0},  // five are delivered
 		{0, 12, 110, 5, 0},  // five more are in doubt
-		{50, 60, 110, 0, 1}, // and confirmed
+		{50, 60, 110, 0, 1}, // those five are confirmed
 		{0, 70, 169, 0, 1},
 		{0, 70, 170, 0, 51},
 		{5, 9, 180, 0, 51},

@@ -13,13 +13,13 @@ import (
 	"github.com/situationd/situationd/redistribute"
 )
 
-// What moved and came back stays, also for the daemon's next life, until the
-// ledger's time is over. A message that looks the same and never moved goes.
-func TestLedger_OutlivesTheDaemon(t *testing.T) {
+// A message that was moved and came back is not moved again until its ledger entry expires, even after a restart
+// of the daemon. A similar message that was never moved does move.
+func TestLedger_SurvivesARestart(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, "DEFPSIST(YES)")
 	state := filepath.Join(t.TempDir(), "state.db")
-	life := func(ttl time.Duration, do func()) {
+	withLedger := func(ttl time.Duration, do func()) {
 		db, err := actions.OpenDB(state)
 		if err != nil {
 			t.Fatal(err)
@@ -45,16 +45,16 @@ func TestLedger_OutlivesTheDaemon(t *testing.T) {
 	const n = 120
 	put(n)
 	p.lower(t)
-	life(0, func() {
+	withLedger(0, func() {
 		if m := p.move(t, nil); m.Outcome != actions.MoveEmpty || m.Moved != n {
 			t.Fatalf("%+v", m)
 		}
 	})
-	p.arrived(t)
-	// Nobody reads at QM3 either: its daemon sends them back.
+	p.waitForDelivery(t)
+	// QM3 has no reader either, so its daemon moves the messages back.
 	mqscRun(t, p.c2, "ALTER QLOCAL(DCQ1) PUT(ENABLED)")
 	mqscRun(t, p.c3, "ALTER QLOCAL(DCQ1) PUT(DISABLED)")
-	eventually(t, "all of them back", func() bool {
+	eventually(t, "return of all messages", func() bool {
 		if _, err := p.c3.Move(t.Context(), qmgr.MoveReq{From: "DCQ1", To: "DCQ1", Max: 1000}); err != nil {
 			t.Fatal(err)
 		}
@@ -64,20 +64,20 @@ func TestLedger_OutlivesTheDaemon(t *testing.T) {
 	mqscRun(t, p.c3, "ALTER QLOCAL(DCQ1) PUT(ENABLED)")
 	p.lower(t)
 	for range 2 {
-		life(0, func() {
+		withLedger(0, func() {
 			m := p.move(t, nil)
 			if m.Outcome != actions.MoveLeft || m.Left.Returned != n || m.Remaining != n {
 				t.Errorf("they came back: %+v", m)
 			}
 		})
 	}
-	p.arrived(t)
+	p.waitForDelivery(t)
 	if got := depth(t, p.c3, "DCQ1"); got != 5 {
 		t.Errorf("%d are at QM3, want the 5 that never moved", got)
 	}
-	life(time.Nanosecond, func() { // as if the time was over
+	withLedger(time.Nanosecond, func() { // as if the entries had expired
 		if m := p.move(t, nil); m.Outcome != actions.MoveEmpty || m.Moved != n {
-			t.Errorf("after the ledger's time: %+v", m)
+			t.Errorf("after the ledger entries expired: %+v", m)
 		}
 	})
 }

@@ -16,25 +16,25 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// byRank lowers QM2's instance by rank: it goes on taking what is addressed to it.
+// byRank lowers QM2's instance by rank, so it still accepts messages that are addressed to it.
 func (p *pair) byRank(t *testing.T) func(*actions.Order) {
 	t.Helper()
 	mqscRun(t, p.c3, "ALTER QLOCAL(DCQ1) CLWLRANK(9)")
 	lever := actions.LeverOf([]situations.Action{{Verb: situations.VerbRank, Value: "0"}}, false)
-	p.elsewhere(t, "QM3's rank", func(in *qmgr.Instance) bool { return in.Usable && in.Rank == 9 })
+	p.waitForRemote(t, "QM3's rank", func(in *qmgr.Instance) bool { return in.Usable && in.Rank == 9 })
 	return func(o *actions.Order) { o.Lever = lever }
 }
 
-// TestMove_OthersTakeAndBring has others get and put while messages move, between
-// one unit of work and the next, and holds the report to what they did.
-func TestMove_OthersTakeAndBring(t *testing.T) {
+// Applications get and put messages between the units of work of a move. The report must count their gets and
+// puts exactly.
+func TestMove_ConcurrentGetsAndPuts(t *testing.T) {
 	t.Parallel()
 	seed := testseed.Seed(t)
 	rng := rand.New(rand.NewPCG(seed, seed))
 	p := newPair(t, "BOTHRESH(9)")
 	h := open(t, p.c2, "DCQ1", mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED)
 	in := open(t, p.c2, "DCQ1", mqi.MQOO_INPUT_SHARED)
-	held := appl(t, p.qm2, token) // has messages in a unit of work
+	held := connectApp(t, p.qm2, token) // has messages in a unit of work
 	in2 := open(t, held, "DCQ1", mqi.MQOO_INPUT_SHARED)
 	ctx := t.Context()
 	put := func(qmgr string) {
@@ -56,11 +56,11 @@ func TestMove_OthersTakeAndBring(t *testing.T) {
 	}
 	lever := p.byRank(t)
 	for round := range 8 {
-		mqscRun(t, p.c3, "ALTER QLOCAL(DCQ1) PUT(DISABLED)") // now they stay with QM2
+		mqscRun(t, p.c3, "ALTER QLOCAL(DCQ1) PUT(DISABLED)") // the next puts stay on QM2
 		for range 200 + rng.IntN(200) {
-			put("QM2") // addressed: only what is put without a name moves
+			put("QM2") // addressed to QM2, so it must not move
 		}
-		p.elsewhere(t, "QM2 alone", func(in *qmgr.Instance) bool { return !in.Put })
+		p.waitForRemote(t, "QM2 alone", func(in *qmgr.Instance) bool { return !in.Put })
 		mqscRun(t, p.c2, "ALTER QLOCAL(DCQ1) CLWLRANK(9)")
 		for range 300 {
 			m := mqengine.Message{MD: mqi.NewMD(), Body: []byte(fmt.Sprint(rng.Uint64()))}
@@ -76,7 +76,7 @@ func TestMove_OthersTakeAndBring(t *testing.T) {
 		for range rng.IntN(5) {
 			waiting += get(held, in2, mqi.MQGMO_SYNCPOINT)
 		}
-		took, brought := 0, 0
+		took, added := 0, 0
 		o := actions.Order{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL"}
 		lever(&o)
 		m := NewMover(p.link, redistribute.NewLedger(0, nil)).Move(ctx, o, func() error { return nil }, func(actions.Moved) {
@@ -88,9 +88,9 @@ func TestMove_OthersTakeAndBring(t *testing.T) {
 			case 1:
 				for range rng.IntN(20) {
 					put("QM2")
-					brought++
+					added++
 				}
-			case 2: // in a unit of work: gone as well, for now
+			case 2: // an uncommitted get counts as taken until it is backed out
 				n := get(held, in2, mqi.MQGMO_SYNCPOINT)
 				took, waiting = took+n, waiting+n
 			case 3:
@@ -103,8 +103,8 @@ func TestMove_OthersTakeAndBring(t *testing.T) {
 		if m.Outcome != actions.MoveLeft || m.Moved == 0 {
 			t.Errorf("round %d: %+v", round, m)
 		}
-		if m.Taken != took || m.Arrived != brought || m.Start+m.Arrived != m.Moved+m.Expired+m.Taken+m.Remaining {
-			t.Errorf("round %d: others took %d and brought %d, and the report says %+v", round, took, brought, m)
+		if m.Taken != took || m.Arrived != added || m.Start+m.Arrived != m.Moved+m.Expired+m.Taken+m.Remaining {
+			t.Errorf("round %d: applications got %d and put %d, and the report says %+v", round, took, added, m)
 		}
 		if now := depth(t, p.c2, "DCQ1"); m.Remaining != now {
 			t.Errorf("round %d: %d remain, the report says %d", round, now, m.Remaining)
@@ -112,13 +112,12 @@ func TestMove_OthersTakeAndBring(t *testing.T) {
 		if err := held.Back(ctx); err != nil {
 			t.Fatal(err)
 		}
-		p.arrived(t)
+		p.waitForDelivery(t)
 	}
 }
 
-// TestMove_WhatForbidsIt asks the real queue managers for each thing that keeps
-// messages where they are, and that it is gone when it is gone.
-func TestMove_WhatForbidsIt(t *testing.T) {
+// Each condition that prevents a move is set up on real queue managers. Once all are removed, the move succeeds.
+func TestMove_ConditionsThatPreventIt(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, "DEFPSIST(YES)")
 	ctx := t.Context()
@@ -133,7 +132,7 @@ func TestMove_WhatForbidsIt(t *testing.T) {
 	byPriority := func(o *actions.Order) {
 		o.Lever = actions.LeverOf([]situations.Action{{Verb: situations.VerbPriority, Value: "0"}}, false)
 	}
-	theirs, ours := appl(t, p.qm2, ""), appl(t, p.qm2, token)
+	theirs, ours := connectApp(t, p.qm2, ""), connectApp(t, p.qm2, token)
 	var reader mqengine.Handle
 	alter := func(c mqengine.Conn, text string) func() { return func() { mqscRun(t, c, text) } }
 	want := func(what string, m actions.Moved, outcome actions.Outcome, reason string) {
@@ -153,18 +152,18 @@ func TestMove_WhatForbidsIt(t *testing.T) {
 		{"a reader", nil, func() { reader = open(t, theirs, "DCQ1", mqi.MQOO_INPUT_SHARED) }, func() { _ = theirs.Close(ctx, reader, 0) }, actions.MoveReader, "reader"},
 		{"local messages land here", byPriority, func() {}, func() {}, actions.MoveRefused, "CLWLUSEQ(LOCAL)"},
 		{
-			"none that is higher", byPriority, alter(p.c2, "ALTER QMGR CLWLUSEQ(ANY)"), alter(p.c2, "ALTER QMGR CLWLUSEQ(LOCAL)"),
+			"no instance has a higher priority", byPriority, alter(p.c2, "ALTER QMGR CLWLUSEQ(ANY)"), alter(p.c2, "ALTER QMGR CLWLUSEQ(LOCAL)"),
 			actions.MoveWaiting, "no other instance",
 		},
 		{
-			"the other one takes none", nil,
+			"the other instance is PUT(DISABLED)", nil,
 			func() {
 				mqscRun(t, p.c3, "ALTER QLOCAL(DCQ1) PUT(DISABLED)")
-				p.elsewhere(t, "QM3 disabled", func(in *qmgr.Instance) bool { return !in.Put })
+				p.waitForRemote(t, "QM3 disabled", func(in *qmgr.Instance) bool { return !in.Put })
 			},
 			func() {
 				mqscRun(t, p.c3, "ALTER QLOCAL(DCQ1) PUT(ENABLED)")
-				p.elsewhere(t, "QM3 enabled", func(in *qmgr.Instance) bool { return in.Put })
+				p.waitForRemote(t, "QM3 enabled", func(in *qmgr.Instance) bool { return in.Put })
 			}, actions.MoveWaiting, "no other instance",
 		},
 		{"a queue that is gone", func(o *actions.Order) { o.Base = "NONE" }, func() {}, func() {}, actions.MoveFailed, ""},
@@ -186,10 +185,10 @@ func TestMove_WhatForbidsIt(t *testing.T) {
 	if m := NewMover(p.link, p.ledger).Move(cancelled, o, func() error { return nil }, func(actions.Moved) {}); m.Outcome != actions.MoveCancelled || m.Moved != 0 {
 		t.Errorf("cancelled before it began: %+v", m)
 	}
-	open(t, ours, "DCQ1", mqi.MQOO_INPUT_SHARED) // the daemon's own is no reader
+	open(t, ours, "DCQ1", mqi.MQOO_INPUT_SHARED) // the daemon's own handle does not count as a reader
 	mqscRun(t, p.c2, "ALTER QMGR CLWLUSEQ(ANY)")
 	mqscRun(t, p.c3, "ALTER QLOCAL(DCQ1) CLWLPRTY(1)")
-	p.elsewhere(t, "QM3's priority", func(in *qmgr.Instance) bool { return in.Prty == 1 })
+	p.waitForRemote(t, "QM3's priority", func(in *qmgr.Instance) bool { return in.Prty == 1 })
 	if m := p.move(t, byPriority); m.Outcome != actions.MoveEmpty || m.Moved != 30 || m.To["QM3"] != 30 {
 		t.Errorf("when nothing forbids it: %+v", m)
 	}

@@ -16,7 +16,7 @@ import (
 
 func TestSource_Embedded_HasWhatAvailabilityAssesses(t *testing.T) {
 	t.Parallel()
-	qm := hosted(t, `DEFINE QLOCAL(PLAIN) TRIGTYPE(DEPTH)
+	qm := startQMgr(t, `DEFINE QLOCAL(PLAIN) TRIGTYPE(DEPTH)
 DEFINE QLOCAL(FIRED) NOTRIGGER TRIGTYPE(DEPTH) INITQ(INITQ)
 DEFINE QLOCAL(BASE)
 DEFINE QALIAS(PAY) TARGET(BASE) CLUSTER(C1)
@@ -27,7 +27,7 @@ DEFINE QALIAS(PAY) TARGET(BASE) CLUSTER(C1)
 	}
 	t.Cleanup(func() { _ = reader.Disconnect(context.Background()) }) // the queue manager may have ended it
 	open(t, reader, "BASE", mqi.MQOO_INPUT_SHARED)
-	source := NewSource(connected(t, qm), SourceOptions{QMgr: "QM1"})
+	source := NewSource(connectedLink(t, qm), SourceOptions{QMgr: "QM1"})
 	obs := sample(t, source)
 	for queue, want := range map[string]bool{"PLAIN": false, "FIRED": true, "PAY": false} {
 		if r, _ := row(t, obs, queue); r.Triggered() != want {

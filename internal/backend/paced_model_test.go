@@ -17,16 +17,16 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// modelTarget is QM2 of a modelMQ, with one reader for each queue, and a daemon that gives looks.
+// modelTarget simulates QM2 of a modelMQ. It has one reader per queue, and a daemon that reports looks.
 type modelTarget struct {
 	*modelMQ
 	mover  *Mover
 	looker *Looker
 
-	work      time.Duration // of a reader for one message
+	work      time.Duration // the time that a reader needs for one message
 	messages  map[string][]modelStay
 	inquiries []string
-	requests  int         // of QM1's daemon
+	requests  int         // the number of requests from QM1's daemon
 	change    func(*Room) // edits each report
 }
 
@@ -99,7 +99,7 @@ func (m *modelTarget) status(name string) string {
 	return text.String()
 }
 
-// looks is the answer of QM2's daemon.
+// looks returns the report of QM2's daemon.
 func (m *modelTarget) looks(ctx context.Context, queue string, _ []string) []Room {
 	var all []string
 	m.with(func() { all, m.requests = slices.Collect(maps.Keys(m.here)), m.requests+1 })

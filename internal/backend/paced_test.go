@@ -46,7 +46,7 @@ func TestPacedMove_300Queues_ShareOneInquiryASecond(t *testing.T) {
 		for i := range queues {
 			m.here[fmt.Sprint("PAY.", i)] = depth
 		}
-		begin, runs := time.Now(), make(chan struct{}, 64) // as many as the engine of actions admits
+		begin, runs := time.Now(), make(chan struct{}, 64) // as many runs as the action engine allows
 		var wait sync.WaitGroup
 		for i := range queues {
 			runs <- struct{}{}
@@ -75,7 +75,7 @@ func TestLooker_AsksForFewQueuesByName_AndNeverForAllQueues(t *testing.T) {
 		}
 		time.Sleep(demandTTL + time.Second)
 		if _, ok := m.looker.Look(t.Context(), "PAY.4", nil); ok {
-			t.Error("a look at a queue that does not exist")
+			t.Error("Look succeeded for a queue that does not exist")
 		}
 		if want := []string{"ORD.1", "PAY.1", "PAY.2", "PAY.3", "PAY.*", "PAY.4"}; !slices.Equal(m.inquiries, want) {
 			t.Errorf("inquiries: %v", m.inquiries)
@@ -95,7 +95,7 @@ func TestPacedMove_SlowReader_GetsNoBacklog(t *testing.T) {
 	})
 }
 
-// The reader takes one message and hangs. The next run must not begin anew.
+// The reader takes one message and hangs. The next run must not send another portion.
 func TestPacedMove_HangingReader_GetsOnePortion(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -137,14 +137,14 @@ func TestPacedMove_Targets(t *testing.T) {
 	}
 }
 
-// The depth of a repeated look lacks the messages of the run before.
+// A cached look does not include the messages that the previous run moved.
 func TestPacedMove_PollingTarget_IsFilledToHalf(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newModelTarget(t, time.Hour)
 		m.maxDepth, m.change = 100, func(r *Room) { r.Polls = true }
 		first, next := m.strand(t, "Q", 40, time.Minute), m.strand(t, "Q", 40, time.Minute)
-		if first.Moved != 40 || next.Moved != 11 || !strings.Contains(next.Reason, "half full") { // the reader has one in hand
+		if first.Moved != 40 || next.Moved != 11 || !strings.Contains(next.Reason, "half full") { // the reader has taken one
 			t.Errorf("%+v\n%+v", first, next)
 		}
 	})
@@ -174,7 +174,7 @@ func TestPacedMove_LearnedPace_Ends(t *testing.T) {
 		"soon":             {func(*testing.T, *modelTarget) { time.Sleep(4 * time.Minute) }, true},
 		"much later":       {func(*testing.T, *modelTarget) { time.Sleep(6 * time.Minute) }, false},
 		"another max_wait": {func(t *testing.T, m *modelTarget) { m.strand(t, "Q", 0, time.Hour) }, false},
-		"a person's run":   {func(t *testing.T, m *modelTarget) { m.strand(t, "Q", 0, 0) }, true},
+		"a manual run":     {func(t *testing.T, m *modelTarget) { m.strand(t, "Q", 0, 0) }, true},
 		"the reader was away": {func(t *testing.T, m *modelTarget) {
 			m.change = func(r *Room) { r.Unserved = true }
 			m.strand(t, "Q", 1, time.Minute)

@@ -25,17 +25,17 @@ import (
 // an instance of DCQ1 in cluster C1.
 type pair struct {
 	qm2, qm3 *mqengine.QueueManager
-	c2, c3   mqengine.Conn // applications of nobody's: what they open does not count as a reader
-	link     *Link         // of QM2's daemon
+	c2, c3   mqengine.Conn // these carry the daemon's owner token, so their handles do not count as readers
+	link     *Link         // the link of QM2's daemon
 	ledger   *redistribute.Ledger
-	data     string // of QM2
+	data     string // the data folder of QM2
 }
 
 func newPair(t *testing.T, attributes string) *pair {
 	t.Helper()
 	p := &pair{data: t.TempDir(), ledger: redistribute.NewLedger(0, nil)}
-	p.qm2, p.qm3 = onDisk(t, p.data, "QM2"), onDisk(t, t.TempDir(), "QM3")
-	p.c2, p.c3 = appl(t, p.qm2, token), appl(t, p.qm3, token)
+	p.qm2, p.qm3 = startListeningQMgr(t, p.data, "QM2"), startListeningQMgr(t, t.TempDir(), "QM3")
+	p.c2, p.c3 = connectApp(t, p.qm2, token), connectApp(t, p.qm3, token)
 	address := func(q *mqengine.QueueManager) string {
 		host, port, _ := strings.Cut(q.Addr(), ":")
 		return host + "(" + port + ")"
@@ -57,8 +57,8 @@ func newPair(t *testing.T, attributes string) *pair {
 	return p
 }
 
-// onDisk creates and starts a queue manager that listens on loopback.
-func onDisk(t *testing.T, data, name string) *mqengine.QueueManager {
+// startListeningQMgr creates and starts a queue manager that listens on loopback.
+func startListeningQMgr(t *testing.T, data, name string) *mqengine.QueueManager {
 	t.Helper()
 	ctx := context.Background()
 	if err := mqengine.Create(ctx, mqengine.CreateOptions{Data: data, Name: name}); err != nil {
@@ -97,16 +97,15 @@ func mqscRun(t *testing.T, conn mqengine.Conn, text string) {
 	}
 }
 
-// lower takes QM2's instance out of the balancing and waits until its daemon
-// sees the other one.
+// lower disables puts on QM2's instance, and waits until QM2 knows another usable instance.
 func (p *pair) lower(t *testing.T) {
 	t.Helper()
 	mqscRun(t, p.c2, "ALTER QLOCAL(DCQ1) PUT(DISABLED)")
-	p.elsewhere(t, "another instance", func(in *qmgr.Instance) bool { return in.Usable })
+	p.waitForRemote(t, "another instance", func(in *qmgr.Instance) bool { return in.Usable })
 }
 
-// elsewhere waits until QM2's daemon sees another instance for which ok holds.
-func (p *pair) elsewhere(t *testing.T, what string, ok func(*qmgr.Instance) bool) {
+// waitForRemote waits until QM2 knows a remote instance for which ok returns true.
+func (p *pair) waitForRemote(t *testing.T, what string, ok func(*qmgr.Instance) bool) {
 	t.Helper()
 	eventually(t, what, func() bool {
 		res, err := p.c2.Instances(context.Background(), qmgr.InstancesReq{Queues: []string{"DCQ1"}, Subscribe: true})
@@ -122,7 +121,7 @@ func (p *pair) elsewhere(t *testing.T, what string, ok func(*qmgr.Instance) bool
 	})
 }
 
-// move is one run as the daemon's rule with put: DISABLED orders it.
+// move runs one move as a rule with "put: DISABLED" would, and checks that the report adds up.
 func (p *pair) move(t *testing.T, change func(*actions.Order)) actions.Moved {
 	t.Helper()
 	o := actions.Order{
@@ -139,8 +138,8 @@ func (p *pair) move(t *testing.T, change func(*actions.Order)) actions.Moved {
 	return m
 }
 
-// content browses a queue to its end.
-func content(t *testing.T, conn mqengine.Conn, queue string) []*mqengine.Message {
+// browseAll returns all messages on a queue without removing them.
+func browseAll(t *testing.T, conn mqengine.Conn, queue string) []*mqengine.Message {
 	t.Helper()
 	ctx := context.Background()
 	h := open(t, conn, queue, mqi.MQOO_BROWSE)
@@ -158,7 +157,7 @@ func content(t *testing.T, conn mqengine.Conn, queue string) []*mqengine.Message
 	}
 }
 
-// depth is CURDEPTH.
+// depth returns the queue's CURDEPTH.
 func depth(t *testing.T, conn mqengine.Conn, queue string) int {
 	t.Helper()
 	return status(t, conn, queue).CurDepth
@@ -179,9 +178,9 @@ func status(t *testing.T, conn mqengine.Conn, queue string) mqengine.QueueStatus
 	return mqengine.QueueStatus{}
 }
 
-// arrived waits until everything that left QM2 is at QM3: what a channel is
-// sending is no more in the depth, and not committed yet.
-func (p *pair) arrived(t *testing.T) {
+// waitForDelivery waits until all messages that left QM2 have arrived on QM3. It also checks UNCOM, because
+// CURDEPTH excludes the uncommitted batch that the channel is sending.
+func (p *pair) waitForDelivery(t *testing.T) {
 	t.Helper()
 	eventually(t, "an empty transmission queue", func() bool {
 		q := status(t, p.c2, "SYSTEM.CLUSTER.TRANSMIT.QUEUE")

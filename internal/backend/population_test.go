@@ -13,40 +13,40 @@ import (
 	"github.com/situationd/situationd/redistribute"
 )
 
-// fate is what has to become of a message. The checker knows nothing of how
-// messages are moved, only what was put and what design section 8 says of it.
+// fate is the expected outcome for a message. It follows only from how the message was put, and does not depend
+// on the mover's implementation.
 type fate string
 
 const (
-	goes      fate = "goes"
-	addressed fate = "addressed"
-	bound     fate = "bound"
-	grouped   fate = "grouped"
-	poison    fate = "poison"
-	returned  fate = "returned"
-	foreign   fate = "uncommitted" // goes when the others' unit of work is over
-	dies      fate = "dies"        // expires, wherever it is by then
+	movable     fate = "goes"
+	addressed   fate = "addressed"
+	bound       fate = "bound"
+	grouped     fate = "grouped"
+	poison      fate = "poison"
+	returned    fate = "returned"
+	uncommitted fate = "uncommitted" // moves once the application's unit of work has ended
+	expiring    fate = "dies"        // expires on either queue manager
 )
 
-// subject is one message that was put, by the number that its body begins with.
-type subject struct {
-	fate    fate
-	family  int // number of its group or segmented message, 0 for none
-	msg     mqengine.Message
-	put     func(*mqengine.Message) error
-	backs   int32 // how often it is backed out
-	gotten  bool  // an application has it in a unit of work
-	unended bool  // its put is not committed
-	expires time.Time
+// testMessage is a message that the test puts. Its body begins with its index in the population.
+type testMessage struct {
+	fate           fate
+	groupNumber    int // the number of its group or segmented message, or 0
+	msg            mqengine.Message
+	put            func(*mqengine.Message) error
+	backouts       int32 // how often it is backed out
+	uncommittedGet bool  // an application has got it and not committed
+	uncommittedPut bool  // its put is not committed
+	expires        time.Time
 }
 
-// population is every message of a test.
+// population holds all messages of a test.
 type population struct {
-	t        *testing.T
-	p        *pair
-	rng      *rand.Rand
-	subjects []*subject
-	families int
+	t            *testing.T
+	p            *pair
+	rng          *rand.Rand
+	testMessages []*testMessage
+	groupCount   int
 
 	free, fixed    mqengine.Handle
 	putter, getter mqengine.Conn // applications whose units of work stay open
@@ -59,34 +59,34 @@ func newPopulation(t *testing.T, p *pair, seed uint64) *population {
 	x := &population{t: t, p: p, rng: rand.New(rand.NewPCG(seed, seed))}
 	x.free = open(t, p.c2, "DCQ1", options|mqi.MQOO_BIND_NOT_FIXED)
 	x.fixed = open(t, p.c2, "DCQ1", options|mqi.MQOO_BIND_ON_OPEN)
-	x.putter, x.getter = appl(t, p.qm2, token), appl(t, p.qm2, token)
+	x.putter, x.getter = connectApp(t, p.qm2, token), connectApp(t, p.qm2, token)
 	x.putterFree = open(t, x.putter, "DCQ1", options|mqi.MQOO_BIND_NOT_FIXED)
 	return x
 }
 
-// draw makes n messages of every kind, in an order of its own.
-func (x *population) draw(n int) {
-	var queue []*subject
+// generate creates at least n messages of all kinds, in random order.
+func (x *population) generate(n int) {
+	var queue []*testMessage
 	for len(queue) < n {
 		switch r := x.rng.IntN(100); {
 		case r < 60:
-			queue = append(queue, x.one(goes))
+			queue = append(queue, x.newMessage(movable))
 		case r < 64:
-			queue = append(queue, x.one(addressed))
+			queue = append(queue, x.newMessage(addressed))
 		case r < 68:
-			queue = append(queue, x.one(bound))
+			queue = append(queue, x.newMessage(bound))
 		case r < 71:
-			queue = append(queue, x.one(poison))
+			queue = append(queue, x.newMessage(poison))
 		case r < 73:
-			s := x.one(goes) // backed out, but not too often
-			s.backs = 1
+			s := x.newMessage(movable) // backed out, but less often than BOTHRESH
+			s.backouts = 1
 			queue = append(queue, s)
 		case r < 75:
-			queue = append(queue, x.one(returned))
+			queue = append(queue, x.newMessage(returned))
 		case r < 77:
-			queue = append(queue, x.one(foreign))
+			queue = append(queue, x.newMessage(uncommitted))
 		case r < 80:
-			s := x.one(goes) // lives long enough
+			s := x.newMessage(movable) // expires long after the test
 			s.msg.MD.Expiry = int32(36_000 + x.rng.IntN(100_000))
 			queue = append(queue, s)
 		case r < 94:
@@ -96,11 +96,11 @@ func (x *population) draw(n int) {
 		}
 	}
 	x.rng.Shuffle(len(queue), func(i, j int) { queue[i], queue[j] = queue[j], queue[i] })
-	x.subjects = queue
+	x.testMessages = queue
 }
 
-// one is a message with a descriptor, properties and body of its own.
-func (x *population) one(f fate) *subject {
+// newMessage returns a message with a random descriptor, properties and body.
+func (x *population) newMessage(f fate) *testMessage {
 	md := mqi.NewMD()
 	md.Priority, md.Persistence = int32(x.rng.IntN(10)), int32(x.rng.IntN(2))
 	md.MsgType = []int32{mqi.MQMT_DATAGRAM, mqi.MQMT_REQUEST, mqi.MQMT_REPLY}[x.rng.IntN(3)]
@@ -120,7 +120,7 @@ func (x *population) one(f fate) *subject {
 	if x.rng.IntN(4) == 0 {
 		md.CorrelId = mqi.MsgId{}
 	}
-	s := &subject{fate: f, msg: mqengine.Message{MD: md, Body: x.body(x.rng.IntN(300))}}
+	s := &testMessage{fate: f, msg: mqengine.Message{MD: md, Body: x.body(x.rng.IntN(300))}}
 	for i := range x.rng.IntN(3) {
 		s.msg.Props = append(s.msg.Props, mqi.Property{Name: fmt.Sprint("p", i), Type: 's', Value: x.body(x.rng.IntN(20))})
 	}
@@ -131,19 +131,19 @@ func (x *population) one(f fate) *subject {
 			return err
 		}
 	case bound:
-		s.put = x.through(x.p.c2, x.fixed)
-	case foreign:
-		s.put = x.through(x.p.c2, x.free)
-		if s.unended = x.rng.IntN(2) == 0; s.unended {
-			s.put = x.through(x.putter, x.putterFree)
+		s.put = x.putVia(x.p.c2, x.fixed)
+	case uncommitted:
+		s.put = x.putVia(x.p.c2, x.free)
+		if s.uncommittedPut = x.rng.IntN(2) == 0; s.uncommittedPut {
+			s.put = x.putVia(x.putter, x.putterFree)
 		} else {
-			s.gotten, s.backs = true, 1
+			s.uncommittedGet, s.backouts = true, 1
 		}
 	case poison:
-		s.backs = 2 + int32(x.rng.IntN(2))
-		s.put = x.through(x.p.c2, x.free)
+		s.backouts = 2 + int32(x.rng.IntN(2))
+		s.put = x.putVia(x.p.c2, x.free)
 	default:
-		s.put = x.through(x.p.c2, x.free)
+		s.put = x.putVia(x.p.c2, x.free)
 	}
 	return s
 }
@@ -160,97 +160,97 @@ func (x *population) pmo() mqi.PMO {
 	return mqi.PMO{Options: mqi.MQPMO_SYNCPOINT | mqi.MQPMO_SET_ALL_CONTEXT}
 }
 
-func (x *population) through(conn mqengine.Conn, h mqengine.Handle) func(*mqengine.Message) error {
+func (x *population) putVia(conn mqengine.Conn, h mqengine.Handle) func(*mqengine.Message) error {
 	return func(m *mqengine.Message) error {
 		_, err := conn.Put(context.Background(), h, m, x.pmo())
 		return err
 	}
 }
 
-// group is a group of some length. Of two in three nothing keeps it from going;
-// the others lack a message, have one twice, or have one that must stay.
-func (x *population) group() []*subject {
+// group returns a message group of random length. About two in three groups can move. The others lack a message,
+// have a duplicate, or contain a message that must stay.
+func (x *population) group() []*testMessage {
 	n := 1 + x.rng.IntN(8)
 	if x.rng.IntN(20) == 0 {
 		n = redistribute.UnitSize + x.rng.IntN(40) // longer than a unit of work
 	}
-	x.families++
+	x.groupCount++
 	var id mqi.MsgId
-	binary.BigEndian.PutUint64(id[:], uint64(x.families))
-	list := make([]*subject, n)
+	binary.BigEndian.PutUint64(id[:], uint64(x.groupCount))
+	list := make([]*testMessage, n)
 	for i := range list {
-		s := x.one(goes)
-		s.family = x.families
+		s := x.newMessage(movable)
+		s.groupNumber = x.groupCount
 		s.msg.MD.GroupId, s.msg.MD.MsgSeqNumber, s.msg.MD.MsgFlags = id, int32(i+1), mqi.MQMF_MSG_IN_GROUP
 		list[i] = s
 	}
 	list[n-1].msg.MD.MsgFlags |= mqi.MQMF_LAST_MSG_IN_GROUP
 	at := x.rng.IntN(n)
 	switch f := x.rng.IntN(24); {
-	case f == 0: // the last message is missing; of one alone that is the flag
+	case f == 0: // no message is flagged as the last
 		list[n-1].msg.MD.MsgFlags = mqi.MQMF_MSG_IN_GROUP
 	case f == 1 && n > 1:
 		list = append(list[:at:at], list[at+1:]...)
-	case f == 2: // one of them twice
-		twin := x.one(grouped)
-		twin.family, twin.msg.MD.GroupId = x.families, id
-		twin.msg.MD.MsgSeqNumber, twin.msg.MD.MsgFlags = list[at].msg.MD.MsgSeqNumber, list[at].msg.MD.MsgFlags
-		list = append(list, twin)
+	case f == 2: // a duplicate sequence number
+		duplicate := x.newMessage(grouped)
+		duplicate.groupNumber, duplicate.msg.MD.GroupId = x.groupCount, id
+		duplicate.msg.MD.MsgSeqNumber, duplicate.msg.MD.MsgFlags = list[at].msg.MD.MsgSeqNumber, list[at].msg.MD.MsgFlags
+		list = append(list, duplicate)
 	case f >= 3 && f <= 7:
-		s := x.one([]fate{addressed, bound, poison, returned, foreign}[f-3])
-		s.family, s.msg.MD.GroupId = x.families, id
+		s := x.newMessage([]fate{addressed, bound, poison, returned, uncommitted}[f-3])
+		s.groupNumber, s.msg.MD.GroupId = x.groupCount, id
 		s.msg.MD.MsgSeqNumber, s.msg.MD.MsgFlags = list[at].msg.MD.MsgSeqNumber, list[at].msg.MD.MsgFlags
 		list[at] = s
-		if s.fate == foreign { // it is whole once the others' unit of work is over
+		if s.fate == uncommitted { // the group is complete once the application's unit of work has ended
 			for _, m := range list {
-				m.fate = foreign
+				m.fate = uncommitted
 			}
 			return list
 		}
 	default:
 		return list
 	}
-	return stays(list)
+	return markGrouped(list)
 }
 
-// segments is a message in segments, now and then with one missing.
-func (x *population) segments() []*subject {
-	x.families++
+// segments returns a segmented message. Sometimes one segment is missing.
+func (x *population) segments() []*testMessage {
+	x.groupCount++
 	var id mqi.MsgId
-	binary.BigEndian.PutUint64(id[8:], uint64(x.families))
-	list := make([]*subject, 2+x.rng.IntN(3))
+	binary.BigEndian.PutUint64(id[8:], uint64(x.groupCount))
+	list := make([]*testMessage, 2+x.rng.IntN(3))
 	offset := 0
 	for i := range list {
-		s := x.one(goes)
-		s.family, s.msg.Body = x.families, x.body(20)
+		s := x.newMessage(movable)
+		s.groupNumber, s.msg.Body = x.groupCount, x.body(20)
 		s.msg.MD.GroupId, s.msg.MD.Offset, s.msg.MD.MsgFlags = id, int32(offset), mqi.MQMF_SEGMENT
-		offset += 8 + len(s.msg.Body) // the number in front of it
+		offset += 8 + len(s.msg.Body) // put prepends an index of 8 bytes
 		list[i] = s
 	}
 	list[len(list)-1].msg.MD.MsgFlags = mqi.MQMF_LAST_SEGMENT
 	if x.rng.IntN(3) == 0 {
 		at := x.rng.IntN(len(list))
-		return stays(append(list[:at:at], list[at+1:]...))
+		return markGrouped(append(list[:at:at], list[at+1:]...))
 	}
 	return list
 }
 
-// stays says of a family that it stays, each member for its own reason if it has one.
-func stays(list []*subject) []*subject {
+// markGrouped marks the messages of a group that cannot move. A message with its own reason to stay keeps it.
+func markGrouped(list []*testMessage) []*testMessage {
 	for _, s := range list {
-		if s.fate == goes {
+		if s.fate == movable {
 			s.fate = grouped
 		}
 	}
 	return list
 }
 
-// put puts everything, and gives each message its number and what else makes it
-// what it is. Then the units of work of others are open.
+// put numbers and puts all messages, and backs out those that need a backout count. It leaves the units of work
+// of putter and getter open.
 func (x *population) put() {
 	x.t.Helper()
 	ctx := context.Background()
-	for i, s := range x.subjects {
+	for i, s := range x.testMessages {
 		s.msg.Body = append(binary.BigEndian.AppendUint64(nil, uint64(i)), s.msg.Body...)
 		m := s.msg
 		if err := s.put(&m); err != nil {
@@ -262,11 +262,11 @@ func (x *population) put() {
 	}
 	x.commit()
 	for round := int32(0); round < 3; round++ {
-		x.backOut(ctx, func(s *subject) bool { return !s.gotten && s.backs > round })
+		x.backOut(ctx, func(s *testMessage) bool { return !s.uncommittedGet && s.backouts > round })
 	}
 	h := open(x.t, x.getter, "DCQ1", mqi.MQOO_INPUT_SHARED)
-	for _, s := range x.subjects {
-		if s.gotten {
+	for _, s := range x.testMessages {
+		if s.uncommittedGet {
 			x.get(x.getter, h, s)
 		}
 	}
@@ -282,7 +282,7 @@ func (x *population) commit() {
 }
 
 // backOut gets messages in a unit of work and backs it out.
-func (x *population) backOut(ctx context.Context, which func(*subject) bool) {
+func (x *population) backOut(ctx context.Context, which func(*testMessage) bool) {
 	h := open(x.t, x.p.c2, "DCQ1", mqi.MQOO_INPUT_SHARED)
 	n := 0
 	back := func() {
@@ -290,7 +290,7 @@ func (x *population) backOut(ctx context.Context, which func(*subject) bool) {
 			x.t.Fatal(err)
 		}
 	}
-	for _, s := range x.subjects {
+	for _, s := range x.testMessages {
 		if !which(s) {
 			continue
 		}
@@ -305,7 +305,7 @@ func (x *population) backOut(ctx context.Context, which func(*subject) bool) {
 	}
 }
 
-func (x *population) get(conn mqengine.Conn, h mqengine.Handle, s *subject) {
+func (x *population) get(conn mqengine.Conn, h mqengine.Handle, s *testMessage) {
 	md := mqi.NewMD()
 	md.MsgId = s.msg.MD.MsgId
 	m, err := conn.Get(context.Background(), h, md, mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MatchOptions: mqi.MQMO_MATCH_MSG_ID, MaxLength: -1})
@@ -316,12 +316,12 @@ func (x *population) get(conn mqengine.Conn, h mqengine.Handle, s *subject) {
 
 func number(m *mqengine.Message) int { return int(binary.BigEndian.Uint64(m.Body)) }
 
-// mortals adds n messages that expire: some at once, some while messages move.
-func (x *population) mortals(n int, longest time.Duration) {
+// putExpiring puts n messages that expire: some almost at once, others during the move.
+func (x *population) putExpiring(n int, longest time.Duration) {
 	x.t.Helper()
-	first := len(x.subjects)
+	first := len(x.testMessages)
 	for i := range n {
-		s := x.one(dies)
+		s := x.newMessage(expiring)
 		life := time.Duration(1+x.rng.IntN(2)) * 100 * time.Millisecond
 		if i%2 == 0 && i < n-1 {
 			life = 100*time.Millisecond + time.Duration(x.rng.Int64N(int64(longest)))
@@ -333,7 +333,7 @@ func (x *population) mortals(n int, longest time.Duration) {
 		if err := s.put(&m); err != nil {
 			x.t.Fatal(err)
 		}
-		x.subjects = append(x.subjects, s)
+		x.testMessages = append(x.testMessages, s)
 		if i%500 == 499 {
 			x.commit()
 		}
@@ -341,15 +341,17 @@ func (x *population) mortals(n int, longest time.Duration) {
 	x.commit()
 }
 
-// count is how many messages have a fate.
-func (x *population) count(which func(*subject) bool) int {
+// count returns the number of messages that match.
+func (x *population) count(match func(*testMessage) bool) int {
 	n := 0
-	for _, s := range x.subjects {
-		if which(s) {
+	for _, s := range x.testMessages {
+		if match(s) {
 			n++
 		}
 	}
 	return n
 }
 
-func (x *population) with(f fate) int { return x.count(func(s *subject) bool { return s.fate == f }) }
+func (x *population) with(f fate) int {
+	return x.count(func(s *testMessage) bool { return s.fate == f })
+}

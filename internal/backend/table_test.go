@@ -18,7 +18,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// plainRow is a row that shows everything its queue and the time put into it.
+// plainRow builds a minimal row that depends on both the queue's status and the time.
 func plainRow(q mqengine.QueueStatus, at time.Time) situations.Row {
 	age := 0
 	if q.MonQ && q.Oldest != 0 {
@@ -27,8 +27,8 @@ func plainRow(q mqengine.QueueStatus, at time.Time) situations.Row {
 	return situations.Row{Queue: q.Name, Clusters: q.Attributes.Clusters, Env: situations.Attributes{CURDEPTH: q.CurDepth, MSGAGE: age}}
 }
 
-// Whatever order changes come in, the table is what a full sample would make it,
-// and no slice that was handed on changes afterwards.
+// After any sequence of changes, the table equals one built from a full sample. Slices that it returned earlier
+// are never modified.
 func TestTable_AnyChanges_EqualAFullSample(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -36,8 +36,8 @@ func TestTable_AnyChanges_EqualAFullSample(t *testing.T) {
 		queues := map[string]mqengine.QueueStatus{}
 		answer := map[string]instances{}
 		at := time.UnixMilli(1_000_000)
-		type handed struct{ given, copied []situations.Row }
-		var before []handed
+		type snapshot struct{ given, copied []situations.Row }
+		var before []snapshot
 		full := true
 		for range rapid.IntRange(1, 20).Draw(t, "samples") {
 			at = at.Add(time.Second)
@@ -85,10 +85,10 @@ func TestTable_AnyChanges_EqualAFullSample(t *testing.T) {
 			}
 			for _, h := range before {
 				if diff := gocmp.Diff(h.copied, h.given); diff != "" {
-					t.Fatalf("rows that were handed on have changed:\n%s", diff)
+					t.Fatalf("rows that were returned earlier have changed:\n%s", diff)
 				}
 			}
-			before = append(before, handed{tab.rows, slices.Clone(tab.rows)})
+			before = append(before, snapshot{tab.rows, slices.Clone(tab.rows)})
 		}
 	})
 }

@@ -60,14 +60,14 @@ func onBothBackends(t *testing.T, definitions string, test func(t *testing.T, li
 	for name, isIBM := range map[string]bool{"embedded": false, "IBM MQ": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			qm := hosted(t, definitions)
+			qm := startQMgr(t, definitions)
 			app, err := qm.Connect(t.Context(), api.Appl{Tag: "runmqtrm"})
 			if err != nil {
 				t.Fatal(err)
 			}
 			t.Cleanup(func() { _ = app.Disconnect(context.Background()) }) // the queue manager may have ended it
 			if !isIBM {
-				test(t, connected(t, qm), app, false)
+				test(t, connectedLink(t, qm), app, false)
 				return
 			}
 			link := NewLink(LinkOptions{Logger: hclog.NewNullLogger(), Dial: func(ctx context.Context) (Conn, error) {
@@ -114,7 +114,7 @@ func TestSource_NamesWhatKeepsATriggerFromFiring(t *testing.T) {
 
 		needs.Triggers = false
 		if r, _ := row(t, sample(t, source), "Q.NONE"); !r.CanTrigger() {
-			t.Errorf("no rule asks, and the fault is %q", r.TriggerFault)
+			t.Errorf("no rule needs triggers, but the fault is %q", r.TriggerFault)
 		}
 
 		needs.Triggers = true

@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testzone"
 )
 
-// DISPLAY shows times in the zone of the host.
+// DISPLAY shows times in the host's time zone.
 func TestDisplayedTimes_AreLocal(t *testing.T) {
 	t.Parallel()
 	if !testzone.Entered(t) {

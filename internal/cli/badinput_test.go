@@ -16,26 +16,25 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// said is what a command did that was called with something wrong.
-type said struct {
+// cmdResult is the exit code and output of a command.
+type cmdResult struct {
 	code           int
 	stdout, stderr string
 }
 
-// call runs a command line in this process; line[0] may be a link's name.
-func call(t *testing.T, data string, line ...string) said {
+// call runs a command line in this process. line[0] may be the name of a link to the program, such as crtmqm.
+func call(t *testing.T, data string, line ...string) cmdResult {
 	t.Helper()
-	var out, talk bytes.Buffer
-	env := &cmdutil.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &talk, UID: os.Getuid(), Environ: []string{"SITUATIOND_DATA=" + data}}
+	var out, stderr bytes.Buffer
+	env := &cmdutil.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &stderr, UID: os.Getuid(), Environ: []string{"SITUATIOND_DATA=" + data}}
 	if _, link := Links[line[0]]; !link {
 		line = append([]string{"situationd"}, line...)
 	}
-	return said{Run(t.Context(), line, env), out.String(), talk.String()}
+	return cmdResult{Run(t.Context(), line, env), out.String(), stderr.String()}
 }
 
-// wantOneLine holds the promise of every verb: what is wrong is told in one
-// line that a person can read on any terminal.
-func wantOneLine(t *testing.T, got said, code int) {
+// wantOneLine checks the error format that all commands share: one line that is safe to print on any terminal.
+func wantOneLine(t *testing.T, got cmdResult, code int) {
 	t.Helper()
 	if got.code != code {
 		t.Errorf("exit %d, want %d: %s", got.code, code, got.stderr)
@@ -45,19 +44,19 @@ func wantOneLine(t *testing.T, got said, code int) {
 		t.Errorf("not one line: %q", got.stderr)
 	}
 	if !utf8.ValidString(line) || strings.ContainsFunc(line, func(r rune) bool { return unicode.IsControl(r) || r == '\u202e' }) {
-		t.Errorf("a terminal would obey this: %q", line)
+		t.Errorf("control characters or invalid UTF-8: %q", line)
 	}
 	if n := utf8.RuneCountInString(line); n > cmdutil.LineMax+100 {
 		t.Errorf("%d characters", n)
 	}
-	for _, foreign := range []string{"goroutine", ".go:", "%!", "context canceled"} {
-		if strings.Contains(line, foreign) {
-			t.Errorf("it speaks of the program, not of the fault: %q", line)
+	for _, internal := range []string{"goroutine", ".go:", "%!", "context canceled"} {
+		if strings.Contains(line, internal) {
+			t.Errorf("the message exposes internals: %q", line)
 		}
 	}
-	who, text, ok := strings.Cut(line, ": ")
-	if verb, link := Links[who]; !ok || !link && who != "situationd" || link && strings.HasPrefix(text, verb+": ") {
-		t.Errorf("it does not say once who speaks: %q", line)
+	program, text, ok := strings.Cut(line, ": ")
+	if verb, link := Links[program]; !ok || !link && program != "situationd" || link && strings.HasPrefix(text, verb+": ") {
+		t.Errorf("the message must begin with the program's name, exactly once: %q", line)
 	}
 }
 
@@ -107,10 +106,10 @@ func TestBadInput_OneLine(t *testing.T) {
 			t.Fatalf("situationd %.200q", test.line)
 		}
 		if got.stdout != "" && !strings.Contains(test.line[0], "mqsc") { // runmqsc answers on stdout, too
-			t.Errorf("%.200q says %q on stdout", test.line, got.stdout)
+			t.Errorf("%.200q prints %q on stdout", test.line, got.stdout)
 		}
 	}
-	// A command without end is refused as any other, and the creation goes on.
+	// An overlong command is rejected like any other bad command, and the queue manager is still created.
 	if got := call(t, data, "crtmqm", "A", "--mqsc", endless); got.code != cmdutil.ExitFailed || strings.Count(got.stderr, "\n") != 3 || len(got.stderr) > 2*cmdutil.LineMax {
 		t.Errorf("exit %d: %.3000q", got.code, got.stderr)
 	}
@@ -126,18 +125,18 @@ func TestBadInput_OneLine(t *testing.T) {
 		wantOneLine(t, call(t, data, "run", "--config", write("daemon.yaml", text)), cmdutil.ExitUsage)
 	}
 	if left, err := os.ReadDir(filepath.Join(data, "qmgrs")); err == nil && len(left) > 0 {
-		t.Errorf("half done things are left: %v", left)
+		t.Errorf("incomplete queue managers are left: %v", left)
 	}
 }
 
-// A folder that is not ours is refused, with MQ's reason where MQ has one.
+// A folder without permission is refused, with MQ's reason code where MQ has one.
 func TestBadInput_NotAllowed_Refused(t *testing.T) {
 	t.Parallel()
 	if err := cmdutil.EngineExit(&os.PathError{Op: "open", Path: "x", Err: os.ErrPermission}); exitOf(err) != cmdutil.ExitRefused {
 		t.Errorf("exit %d", exitOf(err))
 	}
 	if os.Getuid() == 0 {
-		return // everything is allowed
+		return // root bypasses permissions
 	}
 	data := t.TempDir()
 	if err := os.Mkdir(filepath.Join(data, "qmgrs"), 0); err != nil {
@@ -158,8 +157,8 @@ func exitOf(err error) int {
 	return code
 }
 
-// A signal before the queue manager is there ends the start, and is what is told.
-func TestStrmqm_SignalWhileItStarts_Told(t *testing.T) {
+// A signal during startup ends the start, and the error names the signal.
+func TestStrmqm_SignalDuringStart_IsReported(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(cmdutil.Interrupted{Signal: os.Interrupt})
@@ -169,7 +168,7 @@ func TestStrmqm_SignalWhileItStarts_Told(t *testing.T) {
 		}
 	}
 	if err := cmdutil.Signalled(ctx, io.EOF); !errors.Is(err, io.EOF) {
-		t.Errorf("another fault became %v", err)
+		t.Errorf("another error became %v", err)
 	}
 	if err := cmdutil.Signalled(t.Context(), context.Canceled); !errors.Is(err, context.Canceled) {
 		t.Errorf("without a signal: %v", err)

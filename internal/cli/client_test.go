@@ -9,9 +9,9 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 )
 
-// A server that is no daemon is refused, whatever it answers: what it says must not be
-// shown as a daemon without queues, or as a change that was made.
-func TestURL_OfSomebodyElse_IsRefused(t *testing.T) {
+// The client refuses a server that is not a daemon. Its answer must not be shown as a daemon without queues,
+// or as a successful change.
+func TestURL_OfAnotherServer_IsRefused(t *testing.T) {
 	t.Parallel()
 	page := func(kind, text string) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) {
@@ -33,14 +33,14 @@ func TestURL_OfSomebodyElse_IsRefused(t *testing.T) {
 			got := call(t, t.TempDir(), append(strings.Fields(verb), "--url", server.URL)...)
 			wantOneLine(t, got, cmdutil.ExitUnreachable)
 			if got.stdout != "" || !strings.Contains(got.stderr, "is not the address of a daemon") {
-				t.Fatalf("%s from %s: %+v", verb, name, got) // a verb that follows a run would follow it for ever
+				t.Fatalf("%s from %s: %+v", verb, name, got) // stop here, because redistribute would poll forever
 			}
 		}
 	}
 }
 
-// A change is not sent on as a question, which would look as if it were made.
-func TestURL_SentOn_AsksAndNeverChanges(t *testing.T) {
+// A redirect must not turn a POST into a GET, whose answer would look like a successful change.
+func TestURL_Redirect_IsFollowedOnlyForGET(t *testing.T) {
 	t.Parallel()
 	var methods []string
 	daemon := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -10,8 +10,8 @@ import (
 	"github.com/situationd/situationd/mqengine/workload"
 )
 
-// explained is what a queue manager would answer for these instances.
-func explained(t *testing.T, cands []workload.Candidate) string {
+// routingOutput returns the printed explanation of a put to these instances.
+func routingOutput(t *testing.T, cands []workload.Candidate) string {
 	t.Helper()
 	var tr workload.Trace
 	winner, _ := workload.Choose(&workload.Request{}, cands, &tr)
@@ -35,7 +35,7 @@ func instance(n int, channel string) workload.Candidate {
 	return workload.Candidate{QMgr: name, QMID: name, Cluster: "C1", Channel: channel, Put: true, Status: mqi.MQCHS_RUNNING, ChlWght: 50}
 }
 
-// Two channels to one queue manager are two columns, told apart by the channel.
+// Two channels to one queue manager get two columns, labelled with the channel names.
 func TestPrintRouting_SeveralChannels(t *testing.T) {
 	t.Parallel()
 	slow, fast, other := instance(2, "SLOW"), instance(2, "FAST"), instance(3, "TO.QM3")
@@ -56,12 +56,12 @@ step                 QM2/SLOW      QM2/FAST      QM3
 => QM2 50 %, QM3 50 %; the next message goes to QM2
 a note?[2J of two lines
 `, "\n")
-	if got := explained(t, []workload.Candidate{slow, fast, other}); got != want {
+	if got := routingOutput(t, []workload.Candidate{slow, fast, other}); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
 
-// Of many instances those are named that fall out.
+// With many instances, the output names only those that a step eliminates.
 func TestPrintRouting_ManyInstances(t *testing.T) {
 	t.Parallel()
 	var cands []workload.Candidate
@@ -70,7 +70,7 @@ func TestPrintRouting_ManyInstances(t *testing.T) {
 		c.Put = i%2 == 0
 		cands = append(cands, c)
 	}
-	got := explained(t, cands)
+	got := routingOutput(t, cands)
 	for _, want := range []string{
 		"\n 4 queue CLWLRANK    20 of 20 stay\n",
 		"\n 5 PUT               10 of 20 stay; out: QM1 DISABLED, QM3 DISABLED, QM5 DISABLED, QM7 DISABLED, QM9 DISABLED, QM11 DISABLED, QM13 DISABLED, QM15 DISABLED, and 2 more\n",

@@ -27,8 +27,8 @@ type mockSite struct {
 	posts []string
 }
 
-// mockHost is one daemon. It answers every GET with one document, in which the keys of get override those of a
-// normal daemon, and every POST with code and post.
+// mockHost is one daemon. It answers every GET with the document of a normal daemon, overridden by the keys in get.
+// It answers every POST with the status code and the body post.
 type mockHost struct {
 	name, get, post string
 	code            int
@@ -188,7 +188,7 @@ func TestMembers_ActionsMergesTheJournalsOfAllHosts(t *testing.T) {
 	s.want("actions --qmgr QM1 --last 2 -o jsonl", 0, `\A.*line3.*\n.*line4.*\n\z`)
 }
 
-func TestMembers_TextOfAMemberStaysText(t *testing.T) {
+func TestMembers_ControlCharactersAreReplaced(t *testing.T) {
 	t.Parallel()
 	const evil = `"a\u001b[2J\nb\u009b\u202e"`
 	s := newMockSite(t, []mockHost{{

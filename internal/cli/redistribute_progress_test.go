@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-// Where no terminal is a line comes every few seconds, and none for a short run.
+// Without a terminal, a progress line is printed every few seconds, and none at the start.
 func TestMoveProgress_Lines(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
@@ -26,16 +26,16 @@ func TestMoveProgress_Lines(t *testing.T) {
 	}
 }
 
-// On a terminal there is a bar, of what may still move, and it is taken away before the report.
+// On a terminal, a progress bar counts the movable messages. It is erased before the report.
 func TestMoveProgress_Bar(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
 	p := newMoveProgress(&out, true, time.Now())
 	p.step(&httpapi.Redistribution{Queue: "DCQ1", State: "waiting to begin", Reason: "a sample"}, time.Now())
-	for !strings.Contains(out.String(), "50/190") { // it draws now and then only
+	for !strings.Contains(out.String(), "50/190") { // the bar is redrawn only at intervals
 		p.step(&httpapi.Redistribution{Queue: "DCQ1", State: "moving", Moved: 50, Remaining: 150, Skipped: httpapi.SkipCounts{Addressed: 10}}, time.Now())
 		if out.Len() > 1<<20 {
-			t.Fatal("no such bar comes")
+			t.Fatal("the bar never shows 50/190")
 		}
 	}
 	p.end()
@@ -44,7 +44,7 @@ func TestMoveProgress_Bar(t *testing.T) {
 	}
 }
 
-// The table adds up, and a forecast names every reason.
+// The report's numbers add up, and it names each reason why messages stay.
 func TestPrintRun(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
@@ -74,8 +74,8 @@ ended: a reader is back
 	}
 }
 
-// A run that nobody could begin says nothing of a queue that nobody looked at; one
-// that found it empty does.
+// The report omits the queue's totals if the run ended before it read the queue. It shows them if the run
+// found the queue empty.
 func TestPrintRun_NothingSeen(t *testing.T) {
 	t.Parallel()
 	for state, sum := range map[string]bool{"cancelled": false, "failed": false, "empty": true, "refused": true} {

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/redistribute"
 )
 
-// A new reason why messages stay must reach every output.
+// Each reason why messages stay must appear in every output. This catches a new reason that one output omits.
 func TestSkipped_EveryReason_IsInTablesAndJSON(t *testing.T) {
 	t.Parallel()
 	line, seen := regexp.MustCompile(`(?m)^ +7  stay: (.+)$`), map[string]bool{}

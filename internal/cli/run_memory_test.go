@@ -2,15 +2,15 @@ package cli
 
 import "testing"
 
-func TestWorthTrimming_OnlyWhenCalmAfterGrowth(t *testing.T) {
+func TestWorthTrimming_OnlyWhenIdleAfterGrowth(t *testing.T) {
 	t.Parallel()
 	const mib = 1 << 20
 	for name, c := range map[string]struct {
 		held, allocated, trimmed uint64
 		want                     bool
 	}{
-		"calm after the start": {150, 1, 0, true},
-		"calm after a burst":   {150, 1, 50, true},
+		"idle after the start": {150, 1, 0, true},
+		"idle after a burst":   {150, 1, 50, true},
 		"busy":                 {150, 100, 50, false},
 		"little growth":        {60, 1, 50, false},
 		"small heap":           {3, 0, 2, false},

@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-func TestWriteAttention_NamesWhoDidNothing(t *testing.T) {
+func TestWriteAttention_NamesSituationdWhenItDidNothing(t *testing.T) {
 	t.Parallel()
 	concern := httpapi.Concern{Item: "Q", Problem: "2 messages wait.", Did: "Nothing: the rule only observes.", Helps: "Start the reader."}
 	var last string

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// What people look at most fits the usual terminal.
+// The most used tables fit an 80-column terminal.
 func TestTables_Fit80Columns(t *testing.T) {
 	t.Parallel()
 	put, n, at := "DISABLED", 5000, time.Now()

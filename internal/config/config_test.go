@@ -19,7 +19,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// folder makes a folder with the files that the daemon files of the tests name.
+// folder creates a temporary folder with the files that the tests' daemon files refer to.
 func folder(t testing.TB) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -55,9 +55,8 @@ startup_grace: 0s
 log: {level: debug, format: json}
 `
 
-// prefixes lets cmp compare networks, which have no exported fields, and the clients of
-// Prometheus.
-var prefixes = cmp.Options{cmpopts.EquateComparable(netip.Prefix{}), cmpopts.IgnoreUnexported(promconfig.ProxyConfig{})}
+// cmpOptions makes cmp handle the unexported fields of netip.Prefix and of Prometheus's ProxyConfig.
+var cmpOptions = cmp.Options{cmpopts.EquateComparable(netip.Prefix{}), cmpopts.IgnoreUnexported(promconfig.ProxyConfig{})}
 
 func TestParse_EveryKey_IsRead(t *testing.T) {
 	t.Parallel()
@@ -94,7 +93,7 @@ func TestParse_EveryKey_IsRead(t *testing.T) {
 		GraceSet: true,
 		Log:      Log{Level: "debug", Format: "json"},
 	}
-	if diff := cmp.Diff(want, got, prefixes); diff != "" {
+	if diff := cmp.Diff(want, got, cmpOptions); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }
@@ -111,7 +110,7 @@ func TestParse_OnlyWhatIsRequired_TakesDefaults(t *testing.T) {
 	}
 }
 
-// What --print shows can be read again and means the same.
+// The output of --print parses to the same configuration.
 func TestPrint_ReadAgain_IsTheSame(t *testing.T) {
 	t.Parallel()
 	dir := folderWithSecrets(t)
@@ -128,14 +127,14 @@ func TestPrint_ReadAgain_IsTheSame(t *testing.T) {
 		if len(problems) > 0 {
 			t.Fatalf("%v in\n%s", problems, printed.String())
 		}
-		if diff := cmp.Diff(first, second, prefixes); diff != "" {
+		if diff := cmp.Diff(first, second, cmpOptions); diff != "" {
 			t.Errorf("-first +second:\n%s", diff)
 		}
 	}
 }
 
 // Every mistake has one message with its position.
-func TestParse_Mistakes_AreToldWithPositionAndFix(t *testing.T) {
+func TestParse_Mistakes_AreReportedWithPositionAndFix(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
 	const good = "queue_manager: {name: QM2}\nrules: [rules.yaml]\n"
@@ -196,7 +195,7 @@ func TestParse_OpenPort_Warns(t *testing.T) {
 	}
 }
 
-// What would let somebody in, or nobody, is said with its place.
+// Access settings that are unsafe or have no effect are reported.
 func TestParse_Access_IsChecked(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
@@ -266,7 +265,7 @@ func TestRuleFiles_GlobGrows_IsSeen(t *testing.T) {
 	}
 }
 
-// A duration is written alike in every file.
+// Durations accept days, as they do in rule files.
 func TestParse_Duration_TakesDays(t *testing.T) {
 	t.Parallel()
 	cfg, problems := Parse(filepath.Join(folder(t), "d.yaml"), []byte("queue_manager: {name: Q}\nrules: [rules.yaml]\nlimits: {ledger_ttl: 1d}\n"))
@@ -275,8 +274,8 @@ func TestParse_Duration_TakesDays(t *testing.T) {
 	}
 }
 
-// A key in the table that no code reads would be accepted and ignored: everyKey and
-// the texts of ibmKeys have them all, and the tests of both compare what they do.
+// A key that is in the table but that no code reads would be accepted and ignored. So every key must appear in
+// everyKey, endpointKeys or ibmKeys, whose tests compare the parsed values.
 func TestKeys_EachIsInTheExample(t *testing.T) {
 	t.Parallel()
 	all := everyKey + endpointKeys
@@ -285,7 +284,7 @@ func TestKeys_EachIsInTheExample(t *testing.T) {
 	}
 	for _, k := range Keys() {
 		if !k.Later && !strings.Contains(all, k.Name+":") {
-			t.Errorf("%s has a key %s that the text with every key leaves out", k.Place, k.Name)
+			t.Errorf("%s has a key %s that everyKey, endpointKeys and ibmKeys omit", k.Place, k.Name)
 		}
 	}
 }
@@ -300,7 +299,7 @@ func FuzzParse(f *testing.F) {
 		for _, p := range problems {
 			failed = failed || p.Severity == situations.SeverityError
 			if p.Line < 1 || p.Column < 1 || p.Message == "" {
-				t.Errorf("problem without place or text: %+v", p)
+				t.Errorf("problem without position or text: %+v", p)
 			}
 		}
 		if failed == (cfg != nil) {

@@ -16,7 +16,7 @@ var update = flag.Bool("update", false, "write docs/daemon-file.md from the tabl
 
 const document = "../../docs/daemon-file.md"
 
-// introductions stand before the tables of some places.
+// introductions holds the text before the table of some sections.
 var introductions = map[string]string{
 	placeAlertmanager: `The keys beside ` + "`url`" + ` have the names and meaning that Prometheus gives them. Passwords and tokens come from files, which
 are read again when they change. A proxy is used only if a key names it, or with ` + "`proxy_from_environment`" + `.
@@ -31,7 +31,7 @@ address that matches no item. If the file has no key ` + "`webhooks`" + `, a web
 `,
 }
 
-// keysDocument is the page of all keys, made of the table that drives the reader.
+// keysDocument generates docs/daemon-file.md from the table of keys that the parser uses.
 func keysDocument() []byte {
 	var b bytes.Buffer
 	b.WriteString(`# The daemon file
@@ -59,7 +59,7 @@ and ` + "`rules`" + ` are required. Relative paths are relative to the file. Sta
 		if alike := k; k.Place == placePeer || k.Place == placeWebhook {
 			alike.Place = placeAlertmanager
 			if slices.Contains(Keys(), alike) {
-				continue // the introduction says so
+				continue // the introduction covers the shared keys
 			}
 		}
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", k.Name, k.Type, strings.ReplaceAll(k.Default, "|", `\|`), k.Doc)
@@ -80,6 +80,6 @@ func TestKeys_AreDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("docs/daemon-file.md is not what the table of keys says; run: go test ./internal/config -run Documented -update\n%s", diff)
+		t.Errorf("docs/daemon-file.md does not match the table of keys; run: go test ./internal/config -run Documented -update\n%s", diff)
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
 )
 
-// endpointKeys has every key of the servers that the daemon talks to.
+// endpointKeys uses every key for the servers that the daemon connects to.
 const endpointKeys = `queue_manager: {name: QM2}
 rules: [rules.yaml]
 http: {listen: "127.0.0.1:9420"}
@@ -66,8 +66,8 @@ func folderWithSecrets(t testing.TB) string {
 	return dir
 }
 
-// The keys of Prometheus's clients are read as Prometheus does it, and files are found
-// beside the daemon file.
+// The keys of Prometheus's HTTP client have the same meaning as in Prometheus. Paths are relative to the
+// daemon file.
 func TestParse_Endpoints_TakeTheKeysOfPrometheus(t *testing.T) {
 	t.Parallel()
 	dir := folderWithSecrets(t)
@@ -107,12 +107,12 @@ func TestParse_Endpoints_TakeTheKeysOfPrometheus(t *testing.T) {
 		}}},
 	}
 	have := map[string][]Endpoint{"alertmanagers": got.Alertmanagers, "peers": got.Peers, "webhooks": got.Webhooks}
-	if diff := cmp.Diff(want, have, prefixes); diff != "" {
+	if diff := cmp.Diff(want, have, cmpOptions); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }
 
-func TestParse_EndpointMistakes_AreTold(t *testing.T) {
+func TestParse_EndpointMistakes_AreReported(t *testing.T) {
 	t.Parallel()
 	dir := folderWithSecrets(t)
 	for _, test := range []struct{ keys, want string }{

@@ -14,7 +14,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// A queue manager of IBM MQ is only observed until the file says otherwise.
+// On IBM MQ the daemon only observes, unless the file sets "observe: false".
 func TestParse_IBMMQ_ObservesByDefault(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
@@ -31,7 +31,7 @@ func TestParse_IBMMQ_ObservesByDefault(t *testing.T) {
 	}
 }
 
-// ibmKeys has a block with every key for each way to IBM MQ.
+// ibmKeys uses every key of each kind of connection to IBM MQ.
 var ibmKeys = []string{
 	`{name: QM2, connect: runmqsc, repository: QM1, runmqsc: {command: [docker, exec, -i, mq, runmqsc], timeout: 5s}}
 observe: true
@@ -46,7 +46,7 @@ automation: [mqdeploy]`,
 	`{name: QM2, connect: mqi, time_zone: Asia/Tokyo, mqi: {ccdt: c.json, key_repository: ssl/key, model_queue: SITD.MODEL}}`,
 }
 
-func TestParse_EveryWayToIBMMQ_IsRead(t *testing.T) {
+func TestParse_EveryKindOfIBMMQConnection_IsRead(t *testing.T) {
 	t.Parallel()
 	dir := folderWithSecrets(t)
 	in := func(name string) string { return filepath.Join(dir, name) }
@@ -71,7 +71,7 @@ func TestParse_EveryWayToIBMMQ_IsRead(t *testing.T) {
 			t.Fatal(text, problems)
 		}
 		want[i].Name, want[i].Hosted.Workload = "QM2", "modern"
-		if diff := cmp.Diff(want[i], cfg.QueueManager, prefixes); diff != "" {
+		if diff := cmp.Diff(want[i], cfg.QueueManager, cmpOptions); diff != "" {
 			t.Errorf("%s: -want +got:\n%s", text, diff)
 		}
 		var printed bytes.Buffer
@@ -79,14 +79,14 @@ func TestParse_EveryWayToIBMMQ_IsRead(t *testing.T) {
 			t.Fatal(err)
 		}
 		again, problems := Parse(in("d.yaml"), printed.Bytes())
-		if diff := cmp.Diff(cfg, again, prefixes); diff != "" {
+		if diff := cmp.Diff(cfg, again, cmpOptions); diff != "" {
 			t.Errorf("printed and read again: %v %s", problems, diff)
 		}
 	}
 }
 
-// On IBM MQ the limits that a file leaves out are calmer.
-func TestParse_IBMMQ_IsCalm(t *testing.T) {
+// On IBM MQ the defaults are more cautious.
+func TestParse_IBMMQ_HasCautiousDefaults(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
 	const head = "queue_manager: {name: QM2, connect: runmqsc}\nrules: [rules.yaml]\n"
@@ -106,7 +106,7 @@ func TestParse_IBMMQ_IsCalm(t *testing.T) {
 	}
 }
 
-func TestParse_IBMMQMistakes_AreToldWithTheFix(t *testing.T) {
+func TestParse_IBMMQMistakes_AreReportedWithTheFix(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
 	for _, c := range []struct{ text, want string }{
@@ -122,7 +122,7 @@ func TestParse_IBMMQMistakes_AreToldWithTheFix(t *testing.T) {
 	} {
 		_, problems := Parse(filepath.Join(dir, "d.yaml"), []byte("queue_manager: "+c.text+"\nrules: [rules.yaml]\n"))
 		if !yamlfile.HasErrors(problems) {
-			t.Errorf("%s is taken", c.text)
+			t.Errorf("%s was accepted", c.text)
 			continue
 		}
 		if got := problems[0].String()[len(filepath.Join(dir, "d.yaml"))+1:]; got != c.want {

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Whatever somebody writes into the address, the answer is a page or one sentence.
+// No URL may cause a server error.
 func FuzzAddress(f *testing.F) {
 	for _, seed := range [][2]string{
 		{"/", "sort=-depth&page=2"}, {"/queue/A%2FB", ""}, {"/item/QM2/CHANNEL(X", "range=7d"}, {"/situation/%00", "q=%ff"}, {"/actions", "from=2026-13-01&format=csv"},
@@ -18,7 +18,7 @@ func FuzzAddress(f *testing.F) {
 	} {
 		f.Add(seed[0], seed[1])
 	}
-	w := newWorld(f, testRules)
+	w := newFakeDaemon(f, testRules)
 	w.queue("DCQ1", func(a *situations.Attributes) { a.IPPROCS = 0 }, "QM3")
 	w.judge()
 	f.Fuzz(func(t *testing.T, path, query string) {

@@ -14,10 +14,10 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// outage returns a world in which PAY has lost its reader ten seconds ago and is lowered. keys are added to its rule.
-func outage(t *testing.T, keys string, depth int) *world {
+// outage returns a daemon on which PAY lost its reader ten seconds ago and is lowered. keys are added to its rule.
+func outage(t *testing.T, keys string, depth int) *fakeDaemon {
 	t.Helper()
-	w := newWorld(t, "version: 2\nsituations:\n  - availability: {queue: PAY, by: priority, max_wait: 1m"+keys+"}\n")
+	w := newFakeDaemon(t, "version: 2\nsituations:\n  - availability: {queue: PAY, by: priority, max_wait: 1m"+keys+"}\n")
 	w.queue("PAY", func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH, a.CLWLUSEQ = 0, depth, "ANY" }, "QM3")
 	other := &w.facts.Sample.Rows[0].Instances[1]
 	other.ClwlPrty, other.Peer = 5, situations.PeerReport{Known: true, ServiceReport: situations.ServiceReport{Service: situations.ServiceServed}}
@@ -32,8 +32,8 @@ func outage(t *testing.T, keys string, depth int) *world {
 	return w
 }
 
-// ran adds a run that ended after the last sample.
-func ran(job actions.Job) func(*judgement.Facts) {
+// withRun adds a run that ended after the last sample.
+func withRun(job actions.Job) func(*judgement.Facts) {
 	return func(f *judgement.Facts) {
 		job.Target, job.At = actions.Target{QMgr: "QM2", Queue: "PAY"}, f.At
 		f.Actions.Jobs = []actions.Job{job}
@@ -48,8 +48,8 @@ var (
 	catchingUp  = situations.ServiceStatus{State: situations.StateBusy, CatchingUp: true}
 )
 
-// service gives the item of an outage a status. A spared instance is not lowered.
-func service(status situations.ServiceStatus) func(*judgement.Facts) {
+// withService sets the service status of the outage's item. If the instance is spared, it is not lowered.
+func withService(status situations.ServiceStatus) func(*judgement.Facts) {
 	return func(f *judgement.Facts) {
 		it := &f.Runner.Items[0]
 		if it.Service, it.Reason = status, "the rule's reason"; status.CatchingUp {
@@ -62,17 +62,17 @@ func service(status situations.ServiceStatus) func(*judgement.Facts) {
 	}
 }
 
-// connected is service for an instance whose reader has the queue open.
-func connected(status situations.ServiceStatus) func(*judgement.Facts) {
+// withReader is like withService, for an instance whose reader has the queue open.
+func withReader(status situations.ServiceStatus) func(*judgement.Facts) {
 	return func(f *judgement.Facts) {
-		service(status)(f)
+		withService(status)(f)
 		env, _ := judgement.EnvOf(&f.Sample.Rows[0])
 		env.IPPROCS = 1
 		f.Sample.Rows[0].Env, f.Runner.Items[0].Values = env, map[string]any{"IPPROCS": 1}
 	}
 }
 
-// late makes a change, and lets the oldest message wait longer than max_wait.
+// late applies change, and makes the oldest message older than max_wait.
 func late(change func(*judgement.Facts)) func(*judgement.Facts) {
 	return func(f *judgement.Facts) {
 		change(f)
@@ -93,7 +93,7 @@ func TestQueue_ShowsTheStatesOfItsInstances(t *testing.T) {
 		"busy, polls every 45s, 2 leftovers": {State: situations.StateBusy, Polls: true, Period: 45 * time.Second, Leftovers: 2},
 	} {
 		w := outage(t, ", redistribute: true", 0)
-		connected(status)(&w.facts)
+		withReader(status)(&w.facts)
 		w.facts.Queues = []httpapi.Queue{
 			{Queue: "PAY", QMgr: "QM2", Source: "own", ServiceStatus: httpapi.ServiceStatusOf(&status)},
 			{Queue: "PAY", QMgr: "QM3", Source: "peer", ServiceStatus: httpapi.ServiceStatus{ServiceState: "keeps_up"}},
@@ -136,13 +136,13 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			it := &f.Runner.Items[0]
 			it.Phase, it.Verdict, it.Doubtful = situations.Inactive, situations.False, true
 		}, waiting, ""},
-		{"moving", moves, 5, ran(actions.Job{State: actions.RunMoving, Remaining: 5}), waiting, ""},
-		{"moved since the sample", moves, 5, ran(actions.Job{State: "empty", Moved: 5}), good, ""},
-		{"more arrived during the run", moves, 5, ran(actions.Job{State: "left", Moved: 9, Progressed: true}), waiting, ""},
-		{"refused", moves, 5, ran(actions.Job{State: "refused", Reason: "DEFBIND(OPEN) binds them"}), needsYou, "The messages stay: DEFBIND(OPEN) binds them."},
-		{"unmovable", moves, 5, ran(actions.Job{State: "left", Progressed: true, Left: journal.Left{Poison: 5}}), needsYou, "BOTHRESH"},
-		{"cancelled", moves, 5, ran(actions.Job{State: "cancelled"}), needsYou, "their move was stopped"},
-		{"dead letters", moves, 0, ran(actions.Job{State: "empty", Left: journal.Left{DeadLetter: 2}}), needsYou, "2 moved messages did not arrive"},
+		{"moving", moves, 5, withRun(actions.Job{State: actions.RunMoving, Remaining: 5}), waiting, ""},
+		{"moved since the sample", moves, 5, withRun(actions.Job{State: "empty", Moved: 5}), good, ""},
+		{"more arrived during the run", moves, 5, withRun(actions.Job{State: "left", Moved: 9, Progressed: true}), waiting, ""},
+		{"refused", moves, 5, withRun(actions.Job{State: "refused", Reason: "DEFBIND(OPEN) binds them"}), needsYou, "The messages stay: DEFBIND(OPEN) binds them."},
+		{"unmovable", moves, 5, withRun(actions.Job{State: "left", Progressed: true, Left: journal.Left{Poison: 5}}), needsYou, "BOTHRESH"},
+		{"cancelled", moves, 5, withRun(actions.Job{State: "cancelled"}), needsYou, "their move was stopped"},
+		{"dead letters", moves, 0, withRun(actions.Job{State: "empty", Left: journal.Left{DeadLetter: 2}}), needsYou, "2 moved messages did not arrive"},
 		{"the move never began", moves, 5, func(f *judgement.Facts) { f.Runner.Items[0].Opened = f.At.Add(-time.Minute) }, needsYou, "has not begun"},
 		{"no move in the rule", "", 5, nil, needsYou, "Lowered the priority to 0: new messages go to QM3. The messages stay: no rule moves them."},
 		{"redistribute: never", ", redistribute: never", 1, nil, needsYou, "The message stays: a rule sets redistribute: never."},
@@ -153,7 +153,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"the rule observes", ", observe: true", 5, nil, needsYou, "the rule only observes"},
 		{"the rule observes an empty queue", ", observe: true", 0, nil, good, "One problem is only observed"},
 		{"an action is on hold", moves, 0, act(guard(actions.HoldPerson)), needsYou, "Release the hold"},
-		{"an action waits for the grace", moves, 0, act(guard(actions.HoldGrace)), good, "One change is pending"},
+		{"an action waits for the grace period", moves, 0, act(guard(actions.HoldGrace)), good, "One change is pending"},
 		{"restoring fails", moves, 0, func(f *judgement.Facts) {
 			f.Runner.Items[0].Phase, f.Runner.Items[0].Verdict = situations.Inactive, situations.False
 			act(actions.ItemState{Intent: "revert", Failure: "not authorized"})(f)
@@ -166,26 +166,26 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"another instance", moves, 0, func(f *judgement.Facts) {
 			f.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "Its messages are stranded."}}
 		}, needsYou, "It is on QM3."},
-		{"no other is served", moves, 0, service(noneServed), needsYou, "Start the reader on QM2, or repair the reader of another instance."},
-		{"no other is served, and messages wait", moves, 5, service(noneServed), needsYou, "no other instance would take them sooner"},
-		{"no other keeps up", backlog, 5, late(connected(noneKeepsUp)), needsYou, "is slow, or add readers"},
-		{"on trial", moves, 0, service(onTrial), good, "One change is pending"},
-		{"messages wait in a trial", backlog, 5, connected(onTrial), waiting, ""},
-		{"a reader hangs", moves, 5, connected(hangs), needsYou, "redistribute: {backlog: true}"},
-		{"a reader hangs, with backlog", backlog, 5, connected(hangs), waiting, ""},
+		{"no other is served", moves, 0, withService(noneServed), needsYou, "Start the reader on QM2, or repair the reader of another instance."},
+		{"no other is served, and messages wait", moves, 5, withService(noneServed), needsYou, "no other instance would take them sooner"},
+		{"no other keeps up", backlog, 5, late(withReader(noneKeepsUp)), needsYou, "is slow, or add readers"},
+		{"on trial", moves, 0, withService(onTrial), good, "One change is pending"},
+		{"messages wait in a trial", backlog, 5, withReader(onTrial), waiting, ""},
+		{"a reader hangs", moves, 5, withReader(hangs), needsYou, "redistribute: {backlog: true}"},
+		{"a reader hangs, with backlog", backlog, 5, withReader(hangs), waiting, ""},
 		{"the move is too slow", moves, 5, func(f *judgement.Facts) {
-			late(service(hangs))(f)
-			ran(actions.Job{State: actions.RunMoving})(f)
+			late(withService(hangs))(f)
+			withRun(actions.Job{State: actions.RunMoving})(f)
 		}, needsYou, "they have waited longer than max_wait"},
-		{"the reader may hold the late message", backlog, 5, late(connected(hangs)), needsYou, "the oldest, which the reader may hold"},
+		{"the reader may hold the late message", backlog, 5, late(withReader(hangs)), needsYou, "the oldest, which the reader may hold"},
 		{"the backlog cannot be got", backlog, 5, func(f *judgement.Facts) {
-			connected(hangs)(f)
-			ran(actions.Job{State: "reader", Reason: "exclusive input"})(f)
+			withReader(hangs)(f)
+			withRun(actions.Job{State: "reader", Reason: "exclusive input"})(f)
 		}, needsYou, "The messages stay: exclusive input."},
-		{"behind", moves, 5, connected(situations.ServiceStatus{State: situations.StateBehind}), waiting, ""},
-		{"behind and late", moves, 5, late(connected(situations.ServiceStatus{State: situations.StateBehind})), needsYou, "is slow"},
-		{"the late message is in hand", moves, 0, late(connected(situations.ServiceStatus{State: situations.StateBehind})), needsYou, "is slow"},
-		{"catching up", moves, 5, connected(catchingUp), good, "One problem is handled"},
+		{"behind", moves, 5, withReader(situations.ServiceStatus{State: situations.StateBehind}), waiting, ""},
+		{"behind and late", moves, 5, late(withReader(situations.ServiceStatus{State: situations.StateBehind})), needsYou, "is slow"},
+		{"the reader has got the late message", moves, 0, late(withReader(situations.ServiceStatus{State: situations.StateBehind})), needsYou, "is slow"},
+		{"catching up", moves, 5, withReader(catchingUp), good, "One problem is handled"},
 		{"a silent peer", moves, 0, peer(judgement.PeerSilent), "The daemon of QM3 does not answer", "on QM3 is unknown here"},
 		{"a peer without its queue manager", moves, 0, peer(judgement.PeerBlind), "QM3 does not answer its daemon", ""},
 		{"a peer observes", moves, 0, peer(judgement.PeerObserves), "The daemon of QM3 only observes", ""},
@@ -210,11 +210,11 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			t.Errorf("%s: want %q with %q, got %s", c.name, c.headline, c.text, text)
 		}
 		a := New(w, w, "", hclog.NewNullLogger()).Attention()
-		said := a.More
+		statusText := a.More
 		for _, p := range a.Problems {
-			said += p.Problem + p.Did + p.Helps
+			statusText += p.Problem + p.Did + p.Helps
 		}
-		if a.Headline != c.headline || a.NeedYou+a.Elsewhere != o.Headline.NeedYou || len(a.Problems) != o.Headline.NeedYou || !strings.Contains(said, c.text) {
+		if a.Headline != c.headline || a.NeedYou+a.Elsewhere != o.Headline.NeedYou || len(a.Problems) != o.Headline.NeedYou || !strings.Contains(statusText, c.text) {
 			t.Errorf("%s: the status differs from the overview: %+v", c.name, a)
 		}
 	}
@@ -248,7 +248,7 @@ func TestQueue_NamesTheInstanceWithoutReader(t *testing.T) {
 
 func TestQueue_IsNotNormalWhileAnotherInstanceNeedsAPerson(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	w.queue("PAY", nil, "QM3")
 	w.judge()
 	w.facts.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "QM3 has stranded messages."}}
@@ -278,7 +278,7 @@ func TestOverview_WarnsOfBoundSenders(t *testing.T) {
 
 func TestOverview_BesideASilentPeer(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	w.queue("LOCAL", nil)
 	w.queue("PAY", nil, "QM3")
 	w.judge()

@@ -25,14 +25,15 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// browserTime ends a browser that hangs. The test takes half a minute on an idle machine, and over two on a busy one.
+// browserTime limits a browser that hangs. The test takes half a minute on an idle machine, and over two minutes
+// on a busy one.
 var browserTime = flag.Duration("browser.time", 8*time.Minute, "how long the browser test may take")
 
-// incident is a bad night: one item with a problem of its own, many with the same,
-// one that is handled, a channel that retries, and names as people choose them.
-func incident(t testing.TB) *world {
+// incident returns a daemon during a large incident. One item has a unique problem, many share another, one is
+// being handled, and a channel is retrying. Some names are long or contain markup or right-to-left text.
+func incident(t testing.TB) *fakeDaemon {
 	t.Helper()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	idle := func(depth int) func(*situations.Attributes) {
 		return func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH, a.DESCR = 0, depth, "<b>bold</b> =1+1" }
 	}
@@ -43,7 +44,7 @@ func incident(t testing.TB) *world {
 	w.queue("DCQ1", func(a *situations.Attributes) {
 		a.IPPROCS, a.CURDEPTH, a.MAXDEPTH, a.MSGAGE, a.PUT = 0, 6210, 100000, 1265, "DISABLED"
 	}, "QM3", "QM4")
-	w.facts.Sample.Rows[len(w.facts.Sample.Rows)-1].Instances[2].Reachable = false // over the channel below
+	w.facts.Sample.Rows[len(w.facts.Sample.Rows)-1].Instances[2].Reachable = false // it depends on the retrying channel below
 	for i := range 300 {
 		w.queue(fmt.Sprintf("QUIET.%03d", i), func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH = 1+i%5, i%7 }, "QM3")
 	}
@@ -51,9 +52,9 @@ func incident(t testing.TB) *world {
 		CHANNEL: "TO.QM4", QMGR: "QM2", STATUS: "RETRYING", CONNAME: "10.4.0.14(1414)", RQMNAME: "QM4", QMTYPE: "REPOS", XQMSGSA: 27,
 	}}}
 	w.judge()
-	w.held("NoReader", "PAYMENTS.INSTANT.CREDIT.TRANSFER.REQUEST.IN.V02", "put DISABLED", actions.HoldLastInstance, "no other instance could be chosen")
+	w.blockAction("NoReader", "PAYMENTS.INSTANT.CREDIT.TRANSFER.REQUEST.IN.V02", "put DISABLED", actions.HoldLastInstance, "no other instance could be chosen")
 	for i := range 38 {
-		w.held("NoReader", fmt.Sprintf("SHOP.ORDERS.%02d", i), "put DISABLED", actions.HoldRepository, "no full repository can be reached")
+		w.blockAction("NoReader", fmt.Sprintf("SHOP.ORDERS.%02d", i), "put DISABLED", actions.HoldRepository, "no full repository can be reached")
 	}
 	target := actions.Target{QMgr: "QM2", Queue: "DCQ1"}
 	w.facts.Lowered = []actions.Standing{{Claimed: true, Rules: []string{"NoReader"}, Out: actions.Out{
@@ -76,37 +77,37 @@ func incident(t testing.TB) *world {
 	return w
 }
 
-// changing is a world that a test changes while pages are open.
-type changing struct {
-	*world
+// changingDaemon is a fakeDaemon that a test can change while pages are open.
+type changingDaemon struct {
+	*fakeDaemon
 	mu    sync.Mutex
 	lines uint64
 }
 
-func (c *changing) Facts() judgement.Facts {
+func (c *changingDaemon) Facts() judgement.Facts {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	f := c.world.Facts()
+	f := c.fakeDaemon.Facts()
 	f.At, f.Lines = time.Now(), c.lines
 	f.Runner.SampledAt, f.Next = f.At, f.At.Add(time.Minute)
 	return f
 }
 
-func (c *changing) Pulse() Pulse {
+func (c *changingDaemon) Pulse() Pulse {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return Pulse{Lines: c.lines}
 }
 
-func (c *changing) more(http.ResponseWriter, *http.Request) {
+func (c *changingDaemon) more(http.ResponseWriter, *http.Request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.lines++
 	c.facts.Runner.Items = nil // every problem ends
 }
 
-// inBrowser serves a world on a port and runs a script of testdata/browser with it.
-func inBrowser(t *testing.T, w *changing, script string, spec map[string]any) {
+// inBrowser serves the console on a port and runs a script from testdata/browser against it.
+func inBrowser(t *testing.T, w *changingDaemon, script string, spec map[string]any) {
 	t.Helper()
 	dir := filepath.Join("testdata", "browser")
 	if _, err := os.Stat(filepath.Join(dir, "node_modules")); err != nil {
@@ -137,10 +138,10 @@ func inBrowser(t *testing.T, w *changing, script string, spec map[string]any) {
 	t.Logf("%s", out)
 }
 
-// A real browser finds nothing to complain of: every view in light and dark, wide
-// and narrow, without a script, by keyboard, every sort, and live.
+// A real browser checks every view in light and dark mode, wide and narrow, and without JavaScript. It also checks
+// keyboard use, every sort order and live updates.
 func TestBrowser_EveryView(t *testing.T) {
-	inBrowser(t, &changing{world: incident(t)}, "check.mjs", map[string]any{
+	inBrowser(t, &changingDaemon{fakeDaemon: incident(t)}, "check.mjs", map[string]any{
 		"views": []string{
 			"/", "/?state=normal", "/?all=queues", "/queue/DCQ1", "/item/QM2/DCQ1", "/item/QM2/CHANNEL(TO.QM4)", "/situation/NoReader", "/actions",
 			"/routing?queue=DCQ1", "/cluster", "/change/revert?queue=DCQ1", "/change/hold?queue=DCQ1",

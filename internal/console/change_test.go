@@ -15,10 +15,10 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// lowered is a world in which situationd disabled DCQ1 and moves its messages.
-func lowered(t *testing.T) *world {
+// lowered returns a daemon that has disabled DCQ1 and is moving its messages.
+func lowered(t *testing.T) *fakeDaemon {
 	t.Helper()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	w.queue("DCQ1", func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH, a.PUT = 0, 12, "DISABLED" }, "QM3")
 	w.judge()
 	target := actions.Target{QMgr: "QM2", Queue: "DCQ1"}
@@ -30,7 +30,7 @@ func lowered(t *testing.T) *world {
 	return w
 }
 
-func (w *world) browse(t *testing.T, user, method, path string, form url.Values) (int, string) {
+func (w *fakeDaemon) browse(t *testing.T, user, method, path string, form url.Values) (int, string) {
 	t.Helper()
 	r := httptest.NewRequest(method, path, strings.NewReader(form.Encode()))
 	r.Header.Set("Accept", "text/html")
@@ -40,9 +40,9 @@ func (w *world) browse(t *testing.T, user, method, path string, form url.Values)
 	return w.do(t, r, user)
 }
 
-// Every change asks first with the command that it will run, and is then carried
-// out in the name of whoever is logged in.
-func TestChange_AsksThenActs(t *testing.T) {
+// Every change first shows a confirmation page with the command that it will run. It then runs in the name of
+// the logged-in user.
+func TestChange_ConfirmsThenActs(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		path string
@@ -64,7 +64,7 @@ func TestChange_AsksThenActs(t *testing.T) {
 			}
 		}
 		if len(w.done) > 0 {
-			t.Errorf("%s: only asking did %q", c.path, w.done)
+			t.Errorf("%s: the confirmation page made the changes %q", c.path, w.done)
 		}
 		path, _, _ := strings.Cut(c.path, "?")
 		if code, text := w.browse(t, "alice", http.MethodPost, path, c.form); code != http.StatusSeeOther || !slices.Equal(w.done, []string{c.done}) {
@@ -73,7 +73,7 @@ func TestChange_AsksThenActs(t *testing.T) {
 	}
 }
 
-// Who may only look sees no buttons, and is refused with a reason when he asks all the same.
+// A viewer sees no buttons, and a direct request for a change is refused.
 func TestChange_ViewerIsRefused(t *testing.T) {
 	t.Parallel()
 	w := lowered(t)
@@ -96,8 +96,8 @@ func TestChange_ViewerIsRefused(t *testing.T) {
 	}
 }
 
-// A change that fails says why on the same page, with what was typed.
-func TestChange_FailureIsTold(t *testing.T) {
+// A failed change shows the reason on the same page, and the form keeps its input.
+func TestChange_FailureIsShown(t *testing.T) {
 	t.Parallel()
 	w := lowered(t)
 	w.refuse = fmt.Errorf("%w: a hold lasts as long as 30m or 2h say", httpapi.ErrBadRequest)

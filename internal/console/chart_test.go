@@ -12,11 +12,11 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// nineMinutes is a world in which the reader of DCQ1 died nine minutes ago, and the priority was lowered two
-// minutes later. The daemon of QM3 answered until five minutes ago. QM4 has no daemon.
-func nineMinutes(t *testing.T) *world {
+// nineMinuteOutage returns a daemon on which the reader of DCQ1 died nine minutes ago. The priority was lowered two
+// minutes later. QM3's daemon answered until five minutes ago, and QM4 has no daemon.
+func nineMinuteOutage(t *testing.T) *fakeDaemon {
 	t.Helper()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	w.history = newHistory()
 	now := w.facts.At
 	for ago := time.Hour; ago >= 0; ago -= 10 * time.Second {
@@ -43,7 +43,7 @@ func nineMinutes(t *testing.T) *world {
 
 func TestQueue_ChartOpensAtTheIncident(t *testing.T) {
 	t.Parallel()
-	w := nineMinutes(t)
+	w := nineMinuteOutage(t)
 	var v QueueView
 	w.view(t, "/api/v1/queues/DCQ1", &v)
 	if length := v.Past.To.Sub(v.Past.From); v.Past.Range != "incident" || length <= 9*time.Minute || length > 12*time.Minute {
@@ -71,7 +71,7 @@ func TestQueue_ChartOpensAtTheIncident(t *testing.T) {
 // The page opens at the incident. Its JSON keeps the released default, and the page's link to it names the span.
 func TestItem_TimelineOpensAtTheIncident(t *testing.T) {
 	t.Parallel()
-	w := nineMinutes(t)
+	w := nineMinuteOutage(t)
 	_, page := w.get(t, "/item/QM2/DCQ1")
 	for _, want := range []string{`aria-current="true">Incident`, ">Readers<", ">Priority<", ">Rank<", ">Put<", ">lowered to 0<", "items/QM2/DCQ1?range=incident"} {
 		if !strings.Contains(page, want) {
@@ -89,7 +89,7 @@ func TestItem_TimelineOpensAtTheIncident(t *testing.T) {
 
 func TestQueue_ChartMarksLoweringsOfPeers(t *testing.T) {
 	t.Parallel()
-	here, there := nineMinutes(t), nineMinutes(t)
+	here, there := nineMinuteOutage(t), nineMinuteOutage(t)
 	there.facts.QMgr = "QM3"
 	here.peer = func(path string) json.RawMessage {
 		_, text := there.get(t, path)
@@ -116,7 +116,7 @@ func TestInferLowerings_SkipsAReserve(t *testing.T) {
 func TestChooseSpan(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 12, 24, 12, 0, 0, 0, time.UTC)
-	ago := func(from, to int) Period { // in minutes; 0 has not ended
+	ago := func(from, to int) Period { // in minutes; to is 0 if the period has not ended
 		p := Period{From: now.Add(-time.Duration(from) * time.Minute)}
 		if to > 0 {
 			p.To = now.Add(-time.Duration(to) * time.Minute)
@@ -128,8 +128,8 @@ func TestChooseSpan(t *testing.T) {
 		from, to            float64
 	}{
 		"nothing happened":             {from: 60},
-		"over since two days":          {troubles: []Period{ago(3000, 2990)}, from: 60},
-		"goes on":                      {troubles: []Period{ago(10, 0)}, from: 12},
+		"ended two days ago":           {troubles: []Period{ago(3000, 2990)}, from: 60},
+		"ongoing":                      {troubles: []Period{ago(10, 0)}, from: 12},
 		"ended in the night":           {troubles: []Period{ago(600, 590)}, from: 602, to: 588},
 		"a crash loop is one incident": {troubles: []Period{ago(600, 590), ago(20, 16), ago(12, 8), ago(4, 0)}, from: 24},
 		"open for days, lowered now":   {troubles: []Period{ago(5000, 0)}, lowerings: []Period{ago(5, 0)}, from: 6},

@@ -17,16 +17,16 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// ticking is a daemon that samples all the time.
-type ticking struct {
-	*world
+// tickingDaemon is a fakeDaemon that reports a change on every call of Pulse.
+type tickingDaemon struct {
+	*fakeDaemon
 	samples atomic.Int64
 }
 
-func (s *ticking) Pulse() Pulse { return Pulse{Lines: uint64(s.samples.Add(1))} }
+func (s *tickingDaemon) Pulse() Pulse { return Pulse{Lines: uint64(s.samples.Add(1))} }
 
 // serve runs a console on a port until the test ends.
-func serve(t *testing.T, source Source, w *world) (string, *Console) {
+func serve(t *testing.T, source Source, w *fakeDaemon) (string, *Console) {
 	t.Helper()
 	c := New(source, w, "", hclog.NewNullLogger())
 	server := httptest.NewServer(c.Layer(http.NewServeMux(), func(*http.Request) (string, bool) { return "", false }))
@@ -41,22 +41,22 @@ func serve(t *testing.T, source Source, w *world) (string, *Console) {
 	return server.URL, c
 }
 
-// An open page hears of every change; one too many is told to ask by the clock.
-func TestEvents_TellOpenPages(t *testing.T) {
+// An open page receives an event for every change. A page beyond maxStreams gets status 204, and has to poll.
+func TestEvents_NotifyOpenPages(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	w.queue("DCQ1", func(a *situations.Attributes) { a.IPPROCS = 0 })
 	w.judge()
-	address, c := serve(t, &ticking{world: w}, w)
+	address, c := serve(t, &tickingDaemon{fakeDaemon: w}, w)
 	answer, err := http.Get(address + "/api/v1/events")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer answer.Body.Close()
 	lines := bufio.NewScanner(answer.Body)
-	for heard := 0; heard < 2 && lines.Scan(); {
+	for received := 0; received < 2 && lines.Scan(); {
 		if strings.HasPrefix(lines.Text(), "data: {") && strings.Contains(lines.Text(), `"revision":"`+c.snapshots.current().revision+`"`) {
-			heard++
+			received++
 		}
 	}
 	if lines.Err() != nil {
@@ -77,7 +77,7 @@ func TestEvents_TellOpenPages(t *testing.T) {
 	}
 }
 
-// A page that reads nothing costs one event, and sees the newest when it reads.
+// A page that does not read has only one event buffered, the newest.
 func TestHub_SlowPageSeesTheNewest(t *testing.T) {
 	t.Parallel()
 	var h hub
@@ -87,33 +87,33 @@ func TestHub_SlowPageSeesTheNewest(t *testing.T) {
 		h.send(event{Now: now.Add(time.Duration(i))})
 	}
 	if e := <-slow; !e.Now.Equal(now.Add(999)) || len(slow) != 0 {
-		t.Errorf("it sees %v and %d more", e.Now, len(slow))
+		t.Errorf("the page received %v and %d more", e.Now, len(slow))
 	}
 	h.closeAll()
 	if _, open := <-slow; open {
-		t.Error("the stream goes on after the end")
+		t.Error("the stream is still open after closeAll")
 	}
 	if _, ok := h.subscribe(); ok {
-		t.Error("a page joins after the end")
+		t.Error("subscribe succeeded after closeAll")
 	}
 }
 
-// stuck is a browser that stopped reading: writing to it fails at the deadline.
-type stuck struct {
+// stuckWriter simulates a browser that has stopped reading: every flush fails.
+type stuckWriter struct {
 	http.ResponseWriter
 	deadlines atomic.Int64
 }
 
-func (s *stuck) SetWriteDeadline(time.Time) error { s.deadlines.Add(1); return nil }
-func (s *stuck) SetReadDeadline(time.Time) error  { return nil }
-func (s *stuck) FlushError() error                { return io.ErrShortWrite }
+func (s *stuckWriter) SetWriteDeadline(time.Time) error { s.deadlines.Add(1); return nil }
+func (s *stuckWriter) SetReadDeadline(time.Time) error  { return nil }
+func (s *stuckWriter) FlushError() error                { return io.ErrShortWrite }
 
 func TestEvents_StuckPageIsDropped(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	c := New(w, w, "", hclog.NewNullLogger())
 	s := &site{Console: c, caller: func(*http.Request) (string, bool) { return "", false }}
-	page := &stuck{ResponseWriter: httptest.NewRecorder()}
+	page := &stuckWriter{ResponseWriter: httptest.NewRecorder()}
 	s.events(page, httptest.NewRequest(http.MethodGet, "/api/v1/events", http.NoBody))
 	if page.deadlines.Load() == 0 || c.hub.listeners() != 0 {
 		t.Errorf("%d deadlines, %d pages left", page.deadlines.Load(), c.hub.listeners())

@@ -22,27 +22,27 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// world is a daemon in a known state: the rules are real, and verdicts are those
-// of the real formulas on its rows.
-type world struct {
+// fakeDaemon is a daemon in a known state. Its rules are real, and its verdicts come from evaluating their formulas
+// on its rows.
+type fakeDaemon struct {
 	facts judgement.Facts
 	lines []json.RawMessage
-	// displays are the answers of the queue manager by noun, with HANDLE for open handles.
+	// displays holds the queue manager's answers by noun. The noun is followed by " HANDLE" for open handles.
 	displays map[string][]map[string]string
-	peer     func(path string) json.RawMessage // what another daemon answers
+	peer     func(path string) json.RawMessage // returns another daemon's answer
 	members  func() *estate.Table              // nil for a daemon without members
 	done     []string                          // changes that were carried out
 	refuse   error
 	history  *History // nil for an empty one
 }
 
-var _ Source = (*world)(nil)
+var _ Source = (*fakeDaemon)(nil)
 
-func (w *world) Facts() judgement.Facts { return w.facts }
+func (w *fakeDaemon) Facts() judgement.Facts { return w.facts }
 
-func (w *world) BriefFacts() judgement.Facts { return w.facts }
+func (w *fakeDaemon) BriefFacts() judgement.Facts { return w.facts }
 
-func (w *world) ReadJournalBackwards(until time.Time, yield func([]byte) bool) error {
+func (w *fakeDaemon) ReadJournalBackwards(until time.Time, yield func([]byte) bool) error {
 	for i := len(w.lines) - 1; i >= 0; i-- {
 		var e journal.Entry
 		if err := json.Unmarshal(w.lines[i], &e); err != nil {
@@ -58,7 +58,7 @@ func (w *world) ReadJournalBackwards(until time.Time, yield func([]byte) bool) e
 	return nil
 }
 
-func (w *world) Explain(situation, item string) []situations.Explained {
+func (w *fakeDaemon) Explain(situation, item string) []situations.Explained {
 	var out []situations.Explained
 	for i := range w.facts.Runner.Items {
 		it := &w.facts.Runner.Items[i]
@@ -79,14 +79,14 @@ func (w *world) Explain(situation, item string) []situations.Explained {
 	return out
 }
 
-func (w *world) Display(_ context.Context, noun, name string, handles bool) ([]map[string]string, error) {
+func (w *fakeDaemon) Display(_ context.Context, noun, name string, handles bool) ([]map[string]string, error) {
 	if handles {
 		noun += " HANDLE"
 	}
 	return w.displays[noun], nil
 }
 
-func (w *world) Route(_ context.Context, q RouteQuery) (*Route, error) {
+func (w *fakeDaemon) Route(_ context.Context, q RouteQuery) (*Route, error) {
 	from, queue, bind := q.From, q.Queue, q.Bind
 	if from != "QM2" {
 		return nil, ErrElsewhere
@@ -103,69 +103,69 @@ func (w *world) Route(_ context.Context, q RouteQuery) (*Route, error) {
 	}, nil
 }
 
-func (w *world) Members(context.Context) *estate.Table {
+func (w *fakeDaemon) Members(context.Context) *estate.Table {
 	if w.members == nil {
 		return nil
 	}
 	return w.members()
 }
 
-func (*world) Neighbours() []string { return nil }
+func (*fakeDaemon) Neighbours() []string { return nil }
 
-func (*world) Tests(string) []TestFile { return []TestFile{{"rules_test.yaml", 3}} }
+func (*fakeDaemon) Tests(string) []TestFile { return []TestFile{{"rules_test.yaml", 3}} }
 
-func (w *world) Peers(_ context.Context, path string) []PeerAnswer {
+func (w *fakeDaemon) Peers(_ context.Context, path string) []PeerAnswer {
 	if w.peer == nil {
 		return nil
 	}
 	return []PeerAnswer{{Address: "http://peer", Body: w.peer(path)}}
 }
 
-func (w *world) Pulse() Pulse { return Pulse{Sampled: w.facts.Sample.At} }
+func (w *fakeDaemon) Pulse() Pulse { return Pulse{Sampled: w.facts.Sample.At} }
 
-func (w *world) Lowered() []actions.Standing { return w.facts.Lowered }
+func (w *fakeDaemon) Lowered() []actions.Standing { return w.facts.Lowered }
 
-func (w *world) Sample() *situations.Observation { return w.facts.Sample }
+func (w *fakeDaemon) Sample() *situations.Observation { return w.facts.Sample }
 
-func (w *world) Active(after time.Time, wanted func(*situations.Situation) bool) []situations.ItemStatus {
+func (w *fakeDaemon) Active(after time.Time, wanted func(*situations.Situation) bool) []situations.ItemStatus {
 	return slices.DeleteFunc(slices.Clone(w.facts.Runner.Items), func(i situations.ItemStatus) bool {
 		return i.Phase == situations.Inactive && !i.Since.After(after) || !wanted(w.rule(i.Key.Situation))
 	})
 }
 
-func (w *world) rule(name string) *situations.Situation {
+func (w *fakeDaemon) rule(name string) *situations.Situation {
 	found, _ := w.facts.Rules.Known(name)
 	return found[0]
 }
 
-func (w *world) note(format string, args ...any) error {
+func (w *fakeDaemon) note(format string, args ...any) error {
 	if w.refuse == nil {
 		w.done = append(w.done, fmt.Sprintf(format, args...))
 	}
 	return w.refuse
 }
 
-func (w *world) Hold(by string, r httpapi.HoldRequest) (httpapi.Held, error) {
+func (w *fakeDaemon) Hold(by string, r httpapi.HoldRequest) (httpapi.Held, error) {
 	return httpapi.Held{}, w.note("%s holds %s for %s: %s", by, r.Queue, r.For, r.Reason)
 }
 
-func (w *world) Release(by string, r httpapi.ReleaseRequest) (httpapi.Released, error) {
+func (w *fakeDaemon) Release(by string, r httpapi.ReleaseRequest) (httpapi.Released, error) {
 	return httpapi.Released{}, w.note("%s releases %s%s", by, r.Queue, r.Situation)
 }
 
-func (w *world) Revert(_ context.Context, by string, r httpapi.RevertRequest) (httpapi.Reverted, error) {
+func (w *fakeDaemon) Revert(_ context.Context, by string, r httpapi.RevertRequest) (httpapi.Reverted, error) {
 	return httpapi.Reverted{}, w.note("%s reverts %s (all: %v): %s", by, r.Queue, r.All, r.Reason)
 }
 
-func (w *world) Foresee(_ context.Context, queue string, _ bool) (httpapi.Forecast, error) {
+func (w *fakeDaemon) Foresee(_ context.Context, queue string, _ bool) (httpapi.Forecast, error) {
 	return httpapi.Forecast{Queue: queue, Depth: 12, Move: 10, To: map[string]int{"QM3": 10}, Skipped: httpapi.SkipCounts{Bound: 2}}, nil
 }
 
-func (w *world) Redistribute(_ context.Context, by string, r httpapi.RedistributeRequest) (httpapi.Redistribution, error) {
+func (w *fakeDaemon) Redistribute(_ context.Context, by string, r httpapi.RedistributeRequest) (httpapi.Redistribution, error) {
 	return httpapi.Redistribution{}, w.note("%s moves %s (bound: %v)", by, r.Queue, r.EvenIfBound)
 }
 
-func (w *world) CancelRedistribute(by string, r httpapi.CancelRequest) (httpapi.Cancelled, error) {
+func (w *fakeDaemon) CancelRedistribute(by string, r httpapi.CancelRequest) (httpapi.Cancelled, error) {
 	return httpapi.Cancelled{}, w.note("%s cancels %s", by, r.Queue)
 }
 
@@ -190,15 +190,15 @@ situations:
     alert: {severity: warning, summary: "${CHANNEL} is ${STATUS}"}
 `
 
-// newWorld makes a world without queues.
-func newWorld(t testing.TB, rules string) *world {
+// newFakeDaemon returns a daemon without queues.
+func newFakeDaemon(t testing.TB, rules string) *fakeDaemon {
 	t.Helper()
 	set, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(rules)})
 	if set == nil {
 		t.Fatalf("the rules are wrong: %v", problems)
 	}
 	now := time.Now().Truncate(time.Second)
-	return &world{facts: judgement.Facts{
+	return &fakeDaemon{facts: judgement.Facts{
 		At: now, Started: now.Add(-time.Hour), QMgr: "QM2", Version: "1.2.3", Rules: set, Journal: true, Alertmanagers: 1,
 		Runner:  situations.Status{QMgr: "QM2", Revision: set.Revision, LoadedAt: now.Add(-time.Hour), SampledAt: now.Add(-4 * time.Second)},
 		Next:    now.Add(26 * time.Second),
@@ -207,8 +207,8 @@ func newWorld(t testing.TB, rules string) *world {
 	}}
 }
 
-// queue adds an own queue with an instance on each of the other queue managers.
-func (w *world) queue(name string, change func(*situations.Attributes), elsewhere ...string) {
+// queue adds a local queue, with an instance on each queue manager in elsewhere.
+func (w *fakeDaemon) queue(name string, change func(*situations.Attributes), elsewhere ...string) {
 	env := situations.Attributes{
 		QUEUE: name, QMGR: "QM2", CLUSTER: "C1", TYPE: "QLOCAL", IPPROCS: 1, MAXDEPTH: 5000, PUT: "ENABLED", GET: "ENABLED", DEFBIND: "NOTFIXED",
 	}
@@ -236,8 +236,8 @@ func (w *world) queue(name string, change func(*situations.Attributes), elsewher
 	}
 }
 
-// judge evaluates the rules on all rows: what is true has been open for a while.
-func (w *world) judge() {
+// judge evaluates the rules on all rows. Items that are true have been open for 20 minutes.
+func (w *fakeDaemon) judge() {
 	f := &w.facts
 	f.Runner.Items = nil
 	rows := slices.Concat(f.Sample.Rows, f.Sample.Others)
@@ -258,8 +258,8 @@ func (w *world) judge() {
 	}
 }
 
-// held has a guard hold an item's action, long enough for an alert.
-func (w *world) held(situation, item, action string, code actions.Code, text string) {
+// blockAction marks an item's action as blocked by a guard, for long enough to raise an alert.
+func (w *fakeDaemon) blockAction(situation, item, action string, code actions.Code, text string) {
 	key := situations.Key{Situation: situation, QMgr: "QM2", Queue: item}
 	w.facts.Actions.Items[key] = actions.ItemState{
 		Intent: action, Held: []string{string(code)}, Holds: []actions.Hold{{Code: code, Text: text}},
@@ -267,8 +267,8 @@ func (w *world) held(situation, item, action string, code actions.Code, text str
 	w.facts.Blocked = append(w.facts.Blocked, actions.Blocked{Key: key, Action: action, Reason: text})
 }
 
-// get asks the console as a browser does, or with json as a program.
-func (w *world) get(t testing.TB, path string) (int, string) {
+// get requests a path as a browser does, or as JSON if the path begins with /api/.
+func (w *fakeDaemon) get(t testing.TB, path string) (int, string) {
 	t.Helper()
 	accept := "text/html,application/xhtml+xml"
 	if strings.HasPrefix(path, "/api/") {
@@ -280,7 +280,7 @@ func (w *world) get(t testing.TB, path string) (int, string) {
 }
 
 // handler serves the console to a user, who is an operator unless the name is empty.
-func (w *world) handler(user string) http.Handler {
+func (w *fakeDaemon) handler(user string) http.Handler {
 	next := http.NewServeMux()
 	next.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "the list of routes") })
 	next.HandleFunc("GET /api/v1/lowered", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") })
@@ -291,7 +291,7 @@ func (w *world) handler(user string) http.Handler {
 	return c.Layer(next, func(*http.Request) (string, bool) { return user, user != "" })
 }
 
-func (w *world) do(t testing.TB, r *http.Request, user string) (int, string) {
+func (w *fakeDaemon) do(t testing.TB, r *http.Request, user string) (int, string) {
 	t.Helper()
 	rec := httptest.NewRecorder()
 	w.handler(user).ServeHTTP(rec, r)

@@ -12,9 +12,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// The history knows when an item was open and with which values, also after the
-// daemon was started again.
-func TestHistory_RemembersWhatWasOpen(t *testing.T) {
+// The history records when an item was open and with which values, and survives a restart of the daemon.
+func TestHistory_RecordsOpenPeriods(t *testing.T) {
 	t.Parallel()
 	begin := time.Date(2026, 12, 24, 3, 0, 0, 0, time.UTC)
 	h := newHistory()
@@ -60,8 +59,8 @@ func TestHistory_RemembersWhatWasOpen(t *testing.T) {
 	}
 }
 
-// What cleared and opened again between two looks was open twice.
-func TestHistory_SeesWhatWasShort(t *testing.T) {
+// An item that cleared and reopened between two samples has two open periods.
+func TestHistory_ReopenedItemHasSeparatePeriods(t *testing.T) {
 	t.Parallel()
 	begin := time.Date(2026, 12, 24, 3, 0, 0, 0, time.UTC)
 	h := newHistory()
@@ -82,8 +81,8 @@ func depths(h *History, queue string, from time.Time, length time.Duration, n in
 	return newPlotter(span, span.To, resample(h.pointsOf(queue, ""), h.gaps(false), span, n), nil).column(depthOf)
 }
 
-// A failed sample, a missing value and a deleted queue each leave a hole.
-func TestHistory_UnknownIsAHole(t *testing.T) {
+// A failed sample, a missing value and a deleted queue each leave a gap.
+func TestHistory_UnknownValuesLeaveGaps(t *testing.T) {
 	t.Parallel()
 	begin := time.Date(2026, 12, 24, 3, 0, 0, 0, time.UTC)
 	h := newHistory()
@@ -172,7 +171,7 @@ func FuzzDecodeHistory(f *testing.F) {
 
 // BenchmarkHistory_5000Queues records a sample in which every depth has changed, with three instances of each queue.
 func BenchmarkHistory_5000Queues(b *testing.B) {
-	w := newWorld(b, testRules)
+	w := newFakeDaemon(b, testRules)
 	for i := range 5000 {
 		w.queue(wording.Number(i), nil, "QM3", "QM4")
 	}

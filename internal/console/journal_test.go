@@ -29,15 +29,15 @@ func TestCommandOf_IsWhatTheDaemonRan(t *testing.T) {
 		}
 		e.Result = "blocked"
 		if got := commandOf(&e, func(string) string { return "" }); got != "" {
-			t.Errorf("%s was held, and shows %q", e.Action, got)
+			t.Errorf("%s was blocked, but shows %q", e.Action, got)
 		}
 	}
 }
 
-// Pages of the journal meet: every attempt is on one of them, once.
-func TestActions_PagesMeet(t *testing.T) {
+// Paging through the journal shows every attempt exactly once.
+func TestActions_PagesHaveNoGapOrOverlap(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	for i := range 1000 {
 		at := w.facts.At.Add(time.Duration(i-1000) * time.Second)
 		w.journal(t, &journal.Entry{ID: fmt.Sprint(i), Attempt: 1, QMgr: "QM2", Queue: "Q", Action: "put DISABLED", By: "rule", Result: "started", Time: at})
@@ -46,7 +46,7 @@ func TestActions_PagesMeet(t *testing.T) {
 	seen, path := map[string]int{}, "/api/v1/actions?order=newest"
 	for pages := 0; path != ""; pages++ {
 		if pages > 10 {
-			t.Fatal("the pages have no end")
+			t.Fatal("more than 10 pages")
 		}
 		var v ActionsView
 		w.view(t, path, &v)

@@ -17,11 +17,11 @@ import (
 // The journal also names items and rules that have no page, and only operators get the pages of changes.
 func TestPages_HaveNoDeadLink(t *testing.T) {
 	t.Parallel()
-	w := nineMinutes(t)
+	w := nineMinuteOutage(t)
 	w.queue("A/B%", func(a *situations.Attributes) { a.IPPROCS = 0 })
 	w.judge()
 	w.facts.Holds = []actions.PersonHold{{Queue: "A/*", By: "bob", Since: w.facts.At}}
-	w.held("NoReader", "A/B%", "put DISABLED", actions.HoldPerson, "held by bob")
+	w.blockAction("NoReader", "A/B%", "put DISABLED", actions.HoldPerson, "held by bob")
 	for i, e := range []journal.Entry{
 		{Queue: "DELETED", Situation: "Removed", Action: "put DISABLED"}, {Queue: "DCQ1", Situation: "Removed", Action: "priority 0"},
 		{Queue: "A/*", Action: "hold", By: "bob"}, {Action: "load rules"}, {Channel: "TO.QM9", Action: "start_channel"},
@@ -63,7 +63,7 @@ func TestAction_ChangeNamesEachAttribute(t *testing.T) {
 func TestPages_LeaveOutIdleAttempts(t *testing.T) {
 	t.Parallel()
 	const idle, foreign = "nothing of ours to give back", "somebody else set CLWLPRTY(3), which stays"
-	w := nineMinutes(t)
+	w := nineMinuteOutage(t)
 	for _, reason := range []string{foreign, idle} {
 		w.journal(t, &journal.Entry{ID: reason, QMgr: "QM2", Queue: "DCQ1", Action: "revert", By: "rule", Result: journal.NoChange, Reason: reason})
 	}
@@ -82,7 +82,7 @@ func TestPages_LeaveOutIdleAttempts(t *testing.T) {
 
 func TestQueue_UnsampledValuesAreNull(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	w.queue("DCQ1", nil)
 	w.facts.Sample.Rows[0].Missing = []string{"MAXDEPTH", "GET", "IPPROCS"}
 	var v QueueView
@@ -94,7 +94,7 @@ func TestQueue_UnsampledValuesAreNull(t *testing.T) {
 
 func TestSituation_LastResultsHaveTheCurrentValues(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	w.queue("DCQ1", func(a *situations.Attributes) { a.IPPROCS = 4 })
 	w.judge()
 	w.history = newHistory()

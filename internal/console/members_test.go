@@ -13,7 +13,7 @@ import (
 
 func TestMembers_AreAskedOnlyForTheClusterPage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w, asked, two := newWorld(t, "version: 1\nsituations: []"), 0, 2
+		w, asked, two := newFakeDaemon(t, "version: 1\nsituations: []"), 0, 2
 		w.judge()
 		w.members = func() *estate.Table {
 			asked++

@@ -59,8 +59,8 @@ func TestOpenAPI_HasEveryRoute(t *testing.T) {
 	}
 }
 
-// The manual's page is made of the same table. The comments of the fields are taken
-// over with -update: one that is missing leaves a field without a description.
+// docs/http-api.md is generated from the same table. With -update, the test also copies the comments of the
+// fields to apidoc.json. A field without a comment gets no description.
 func TestOpenAPI_ManualIsUpToDate(t *testing.T) {
 	t.Parallel()
 	if *update {
@@ -79,14 +79,14 @@ func TestOpenAPI_ManualIsUpToDate(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(httpDocument()), string(got)); diff != "" {
-		t.Errorf("docs/http-api.md is not what the table says; run: go test ./internal/console -run OpenAPI -update\n%s", diff)
+		t.Errorf("docs/http-api.md does not match the table; run: go test ./internal/console -run OpenAPI -update\n%s", diff)
 	}
 	if _, err := openapi(); err != nil {
 		t.Error(err)
 	}
 }
 
-// comments are those of the types and fields that answers are made of.
+// comments returns the doc comments of the types and fields that requests and responses use.
 func comments(t *testing.T) map[string]string {
 	t.Helper()
 	docs := map[string]string{}
@@ -141,7 +141,7 @@ func describe(docs map[string]string, doc *ast.CommentGroup, typ *ast.TypeSpec) 
 
 func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
 
-// httpDocument is the manual's page of the API.
+// httpDocument generates docs/http-api.md.
 func httpDocument() []byte {
 	var b bytes.Buffer
 	b.WriteString(apiIntroduction)

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// document is an answer as a program reads it.
+// document is the overview's JSON, as a client would decode it.
 type document struct {
 	Headline struct{ Text, More string }
 	Counts   []struct {
@@ -35,7 +35,7 @@ type document struct {
 	}
 }
 
-func (w *world) overview(t *testing.T, address string) (doc document) {
+func (w *fakeDaemon) overview(t *testing.T, address string) (doc document) {
 	t.Helper()
 	code, text := w.get(t, address)
 	if code != http.StatusOK {
@@ -47,10 +47,10 @@ func (w *world) overview(t *testing.T, address string) (doc document) {
 	return doc
 }
 
-// The front page says what needs a person, and what frees most of the rest.
-func TestOverview_SaysWhatHelps(t *testing.T) {
+// The overview lists the problems that need an operator, and suggests first the step that unblocks most actions.
+func TestOverview_SuggestsNextSteps(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	idle := func(depth int) func(*situations.Attributes) {
 		return func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH = 0, depth }
 	}
@@ -60,9 +60,9 @@ func TestOverview_SaysWhatHelps(t *testing.T) {
 	}
 	w.queue("SERVED", nil, "QM3")
 	w.judge()
-	w.held("NoReader", "ALONE", "put DISABLED", actions.HoldLastInstance, "no other instance of ALONE could be chosen")
+	w.blockAction("NoReader", "ALONE", "put DISABLED", actions.HoldLastInstance, "no other instance of ALONE could be chosen")
 	for i := range 7 {
-		w.held("NoReader", fmt.Sprintf("MANY%d", i), "put DISABLED", actions.HoldRepository, "no full repository can be reached")
+		w.blockAction("NoReader", fmt.Sprintf("MANY%d", i), "put DISABLED", actions.HoldRepository, "no full repository can be reached")
 	}
 	doc := w.overview(t, "/api/v1/overview")
 	if doc.Headline.Text != "8 problems need you" {
@@ -92,7 +92,7 @@ func TestOverview_SaysWhatHelps(t *testing.T) {
 
 func TestOverview_NamesWhyAnOpenQueueIsNotServed(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, "version: 2\nsituations:\n  - availability: {queue: PAY, by: priority, for: 1 sample}\n")
+	w := newFakeDaemon(t, "version: 2\nsituations:\n  - availability: {queue: PAY, by: priority, for: 1 sample}\n")
 	w.queue("PAY", func(a *situations.Attributes) { a.GET, a.CURDEPTH = "DISABLED", 12 }, "QM3")
 	w.judge()
 	it := &w.facts.Runner.Items[0]
@@ -102,10 +102,10 @@ func TestOverview_NamesWhyAnOpenQueueIsNotServed(t *testing.T) {
 	}
 }
 
-// A program that asks for / gets the list of routes, as before there was a console.
+// A client that requests / without accepting HTML gets the list of routes.
 func TestFront_ListsRoutesForPrograms(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	if code, text := w.do(t, httptest.NewRequest(http.MethodGet, "/", http.NoBody), ""); code != http.StatusOK || text != "the list of routes" {
 		t.Errorf("%d %q", code, text)
 	}
@@ -113,7 +113,7 @@ func TestFront_ListsRoutesForPrograms(t *testing.T) {
 
 func TestBadAddresses_NameTheFault(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	for _, c := range []struct {
 		path string
 		code int
@@ -130,7 +130,7 @@ func TestBadAddresses_NameTheFault(t *testing.T) {
 			t.Errorf("%s: %d, want %d with %q:\n%s", c.path, code, c.code, c.text, text)
 		}
 		if !strings.HasPrefix(c.path, "/api/") && !strings.Contains(text, "Back to the overview") {
-			t.Errorf("%s: no way back", c.path)
+			t.Errorf("%s: the page has no link to the overview", c.path)
 		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-func (w *world) view(t *testing.T, path string, dst any) {
+func (w *fakeDaemon) view(t *testing.T, path string, dst any) {
 	t.Helper()
 	code, text := w.get(t, path)
 	if code != http.StatusOK {
@@ -23,11 +23,11 @@ func (w *world) view(t *testing.T, path string, dst any) {
 	}
 }
 
-// What the repository does not know of another instance is null until the daemon
-// beside it tells; then it has that source, and its applications are listed.
-func TestQueue_KnowsOthersThroughTheirDaemons(t *testing.T) {
+// Values of a remote instance that the repository lacks are null until that instance's daemon reports them. The
+// instance then has the source "peer", and its applications are listed.
+func TestQueue_ShowsRemoteInstancesAsTheirDaemonsReportThem(t *testing.T) {
 	t.Parallel()
-	here := newWorld(t, testRules)
+	here := newFakeDaemon(t, testRules)
 	here.queue("DCQ1", func(a *situations.Attributes) { a.CURDEPTH = 7 }, "QM3")
 	here.judge()
 	var v QueueView
@@ -39,17 +39,17 @@ func TestQueue_KnowsOthersThroughTheirDaemons(t *testing.T) {
 		t.Errorf("the other instance without its daemon: %+v", other)
 	}
 	if _, page := here.get(t, "/queue/DCQ1"); !strings.Contains(page, `data-l="Readers">–</td>`) {
-		t.Error("what is not known is not shown as –")
+		t.Error("an unknown value is not shown as –")
 	}
 
-	there := newWorld(t, testRules)
+	there := newFakeDaemon(t, testRules)
 	there.facts.QMgr = "QM3"
 	there.queue("DCQ1", func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH = 2, 31 })
 	there.judge()
 	there.displays = map[string][]map[string]string{"QSTATUS HANDLE": {{"APPLTAG": "billing", "INPUT": "SHARED"}}}
 	here.peer = func(path string) json.RawMessage {
 		if !strings.Contains(path, "first_hand=yes") {
-			t.Errorf("%s: a peer that asks others in turn could be asked for ever", path)
+			t.Errorf("%s: first_hand=yes is missing, so peers could ask each other in a loop", path)
 		}
 		_, text := there.get(t, path)
 		return json.RawMessage(text)
@@ -65,11 +65,11 @@ func TestQueue_KnowsOthersThroughTheirDaemons(t *testing.T) {
 	}
 }
 
-// A peer that answers nonsense costs its own values and nothing else.
-func TestQueue_PeerTalksNonsense(t *testing.T) {
+// An invalid answer from a peer does not make a page fail.
+func TestQueue_InvalidPeerAnswer(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{"", "<html>", `{"instances":7}`, `{"qmgr":"QM3"}`, `{"qmgr":"QM3","instances":[{}]}`, "null"} {
-		w := newWorld(t, testRules)
+		w := newFakeDaemon(t, testRules)
 		w.queue("DCQ1", nil, "QM3")
 		w.judge()
 		w.peer = func(string) json.RawMessage { return json.RawMessage(text) }
@@ -81,7 +81,7 @@ func TestQueue_PeerTalksNonsense(t *testing.T) {
 	}
 }
 
-// A new reason why messages stay must reach the queue's page.
+// Each reason why messages stay must appear on the queue's page. This catches a new reason that the page omits.
 func TestQueue_EveryReasonToStay_IsShown(t *testing.T) {
 	t.Parallel()
 	w := lowered(t)

@@ -14,8 +14,9 @@ import (
 	"github.com/situationd/situationd/internal/tools/report"
 )
 
-// Report has one gap for DCQ1, and a queue whose name is markup. A report of two days never finishes.
-func (w *world) Report(_ context.Context, r report.Request) (*report.Part, error) {
+// Report returns one gap for DCQ1, and a queue whose name contains markup. A report over two days never finishes,
+// and one over three days fails as busy.
+func (w *fakeDaemon) Report(_ context.Context, r report.Request) (*report.Part, error) {
 	part := &report.Part{Version: report.Version, QMgr: w.facts.QMgr, Period: r.Period}
 	switch r.To.Sub(r.From) {
 	case 48 * time.Hour:
@@ -73,7 +74,7 @@ func TestReport(t *testing.T) {
 
 // slowReport takes longer than the server allows for a response.
 type slowReport struct {
-	*world
+	*fakeDaemon
 	takes time.Duration
 }
 
@@ -81,7 +82,7 @@ func (s slowReport) Report(ctx context.Context, r report.Request) (*report.Part,
 	work, cancel := context.WithTimeout(ctx, s.takes)
 	defer cancel()
 	<-work.Done()
-	return s.world.Report(ctx, r)
+	return s.fakeDaemon.Report(ctx, r)
 }
 
 func TestReport_OutlastsTheServersTimeLimit(t *testing.T) {

@@ -14,19 +14,18 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// mostBytes is what a page may have, so that it comes over a phone's line at once.
-const mostBytes = 150 << 10
+// maxPageBytes limits the size of a page, so that it loads quickly on a mobile connection.
+const maxPageBytes = 150 << 10
 
-// large is a queue manager with 1,000 queues and 6,000 items. open says how many
-// queues have no reader.
-func large(t testing.TB, open int) *world {
+// largeDaemon returns a daemon with 1,000 queues and 6,000 items. open is the number of queues without a reader.
+func largeDaemon(t testing.TB, open int) *fakeDaemon {
 	t.Helper()
 	var rules strings.Builder
 	rules.WriteString("version: 1\ndefaults: {sample: 30s}\nsituations:\n")
 	for i := range 6 {
 		fmt.Fprintf(&rules, "  - name: Situation%d\n    watch: {queue: \"*\"}\n    formula: IPPROCS == 0\n    alert: {severity: warning, summary: x}\n", i)
 	}
-	w := newWorld(t, rules.String())
+	w := newFakeDaemon(t, rules.String())
 	for i := range 1000 {
 		w.queue(fmt.Sprintf("DEPARTMENT.APPLICATION.QUEUE.NUMBER.%04d", i), func(a *situations.Attributes) {
 			a.CURDEPTH = i
@@ -39,33 +38,32 @@ func large(t testing.TB, open int) *world {
 	return w
 }
 
-// However many items there are and however many need somebody, a page stays small.
+// Pages stay small, however many items there are and however many need an operator.
 func TestPages_StaySmall(t *testing.T) {
 	t.Parallel()
 	most := 0
 	for _, open := range []int{0, 5, 1000} {
-		w := large(t, open)
-		if open == 1000 { // each waits for something else, so that nothing is joined
+		w := largeDaemon(t, open)
+		if open == 1000 { // each item has its own guard, so no rows are merged
 			for i := range w.facts.Runner.Items {
 				it := &w.facts.Runner.Items[i]
-				w.held(it.Key.Situation, it.Key.Queue, "put DISABLED", actions.Code(fmt.Sprint("guard ", i)), "no other instance of this queue could be chosen")
+				w.blockAction(it.Key.Situation, it.Key.Queue, "put DISABLED", actions.Code(fmt.Sprint("guard ", i)), "no other instance of this queue could be chosen")
 			}
 		}
 		for _, path := range []string{"/", "/?state=normal", "/?state=need-you", "/?all=queues", "/?all=queues&page=4", "/?q=number", "/?all=situations", "/situation/Situation0", "/situation/Situation0?page=2"} {
 			code, text := w.get(t, path)
 			most = max(most, len(text))
-			if code != http.StatusOK || len(text) > mostBytes {
-				t.Errorf("%s with %d open queues: %d, %d bytes, want at most %d", path, open, code, len(text), mostBytes)
+			if code != http.StatusOK || len(text) > maxPageBytes {
+				t.Errorf("%s with %d open queues: %d, %d bytes, want at most %d", path, open, code, len(text), maxPageBytes)
 			}
 		}
 	}
 	t.Logf("the longest page has %d bytes", most)
 }
 
-// BenchmarkOverview_6000Items is the first page after each sample: facts are judged
-// anew every time.
+// BenchmarkOverview_6000Items measures the first request after a sample, which has to judge all facts again.
 func BenchmarkOverview_6000Items(b *testing.B) {
-	w := large(b, 40)
+	w := largeDaemon(b, 40)
 	for b.Loop() {
 		if code, _ := w.get(b, "/"); code != http.StatusOK {
 			b.Fatal(code)
@@ -73,10 +71,10 @@ func BenchmarkOverview_6000Items(b *testing.B) {
 	}
 }
 
-// Many open pages work two at a time.
-func TestPages_TakeTurns(t *testing.T) {
+// At most maxRenders pages are rendered at a time.
+func TestPages_ConcurrentRendersAreLimited(t *testing.T) {
 	t.Parallel()
-	w := large(t, 5)
+	w := largeDaemon(t, 5)
 	c := New(w, w, "", hclog.NewNullLogger())
 	handler := c.Layer(http.NewServeMux(), func(*http.Request) (string, bool) { return "", false })
 	var pages sync.WaitGroup
@@ -87,12 +85,12 @@ func TestPages_TakeTurns(t *testing.T) {
 			rec := httptest.NewRecorder()
 			handler.ServeHTTP(rec, r)
 			if rec.Code != http.StatusOK || len(c.renderSlots) > maxRenders {
-				t.Errorf("%d, with %d at work", rec.Code, len(c.renderSlots))
+				t.Errorf("%d, with %d renders running", rec.Code, len(c.renderSlots))
 			}
 		})
 	}
 	pages.Wait()
 	if len(c.renderSlots) != 0 {
-		t.Errorf("%d turns are still taken", len(c.renderSlots))
+		t.Errorf("%d render slots are still taken", len(c.renderSlots))
 	}
 }

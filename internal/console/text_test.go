@@ -17,25 +17,25 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// hostile are texts that a queue manager may hold and that mean something else to a
-// browser, a spreadsheet, or the direction of a line.
+// hostile lists strings that a queue manager may hold, and that have a special meaning in HTML, in a spreadsheet
+// or for the direction of text.
 var hostile = []string{
 	`<script>alert(1)</script>`, `"><img src=x onerror=alert(1)>`, `=1+1`, `+cmd|' /C calc'!A0`, "\u202egnihtemos\u202c", "قارئ الفواتير", "𝕢𝕦𝕖𝕦𝕖 🐘",
 	`{{.Now}}`, `javascript:alert(1)`, "line\r\nX-Injected: yes", "\x00\xff",
 }
 
-// Texts from the queue manager stay texts in every view and export.
-func TestViews_TextStaysText(t *testing.T) {
+// Text from the queue manager is escaped in every view and export.
+func TestViews_TextIsEscaped(t *testing.T) {
 	t.Parallel()
 	for _, text := range hostile {
-		w := newWorld(t, testRules)
+		w := newFakeDaemon(t, testRules)
 		w.queue("DCQ1", func(a *situations.Attributes) { a.IPPROCS, a.DESCR = 0, text }, "QM3")
 		w.judge()
 		w.displays = map[string][]map[string]string{
 			"QSTATUS HANDLE": {{"APPLTAG": text, "USERID": text, "CONNAME": text, "CHANNEL": text, "INPUT": "SHARED"}},
 			"CLUSQMGR":       {{"CLUSQMGR": text, "CLUSTER": "C1", "STATUS": "RETRYING", "CONNAME": text, "CHANNEL": text}},
 		}
-		w.held("NoReader", "DCQ1", "put DISABLED", actions.HoldLastInstance, text)
+		w.blockAction("NoReader", "DCQ1", "put DISABLED", actions.HoldLastInstance, text)
 		w.facts.Holds = []actions.PersonHold{{Queue: "DCQ1", By: text, Reason: text, Since: w.facts.At}}
 		w.journal(t, &journal.Entry{ID: "1", Attempt: 1, QMgr: "QM2", Queue: "DCQ1", Action: "exec /bin/" + text, By: text, Result: "failed", Reason: text, Situation: text})
 		for _, path := range []string{
@@ -54,14 +54,14 @@ func TestViews_TextStaysText(t *testing.T) {
 
 func TestActions_CSVKeepsANumericQueueName(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	w.journal(t, &journal.Entry{ID: "1", Attempt: 1, QMgr: "QM2", Queue: "007", Action: "hold", Result: "done"})
 	if _, table := w.get(t, "/actions?format=csv"); !strings.Contains(table, ",QM2,'007,hold,") {
 		t.Error(table)
 	}
 }
 
-// checkMarkup fails on anything that only a text could have brought into a page.
+// checkMarkup fails if the page has an element or attribute that only unescaped text could have added.
 func checkMarkup(t *testing.T, path, page string) {
 	t.Helper()
 	doc, err := html.Parse(strings.NewReader(page))
@@ -82,12 +82,12 @@ func checkMarkup(t *testing.T, path, page string) {
 			}
 		}
 		if n.Data == "img" || n.Data == "style" || n.Data == "script" && !strings.HasSuffix(source, "assets/live.js") {
-			t.Errorf("%s: a text made a <%s>", path, n.Data)
+			t.Errorf("%s: unescaped text added a <%s>", path, n.Data)
 		}
 	}
 }
 
-func checkExports(t *testing.T, w *world, text string) {
+func checkExports(t *testing.T, w *fakeDaemon, text string) {
 	t.Helper()
 	code, table := w.get(t, "/actions?format=csv")
 	rows, err := csv.NewReader(strings.NewReader(table)).ReadAll()
@@ -96,7 +96,7 @@ func checkExports(t *testing.T, w *world, text string) {
 	}
 	for _, cell := range rows[1] {
 		if cell != "" && strings.ContainsAny(cell[:1], "=+-@\t\r") {
-			t.Errorf("a spreadsheet takes %q for a formula", cell)
+			t.Errorf("a spreadsheet would read %q as a formula", cell)
 		}
 	}
 	if got := rows[1][7]; strings.TrimPrefix(got, "'") != strings.ReplaceAll(valid(text), "\r\n", "\n") {
@@ -108,11 +108,11 @@ func checkExports(t *testing.T, w *world, text string) {
 	}
 }
 
-// valid is a text after it went through JSON, as all of the journal does.
+// valid returns s as it is after a round trip through JSON, which all journal entries make.
 func valid(s string) string { return strings.ToValidUTF8(s, "\uFFFD") }
 
-// journal adds a line.
-func (w *world) journal(t testing.TB, e *journal.Entry) {
+// journal appends an entry to the journal.
+func (w *fakeDaemon) journal(t testing.TB, e *journal.Entry) {
 	t.Helper()
 	if e.Time.IsZero() {
 		e.Time = w.facts.At.Add(-time.Minute)
@@ -124,10 +124,10 @@ func (w *world) journal(t testing.TB, e *journal.Entry) {
 	w.lines = append(w.lines, line)
 }
 
-// A header that a browser acts on is never made of a text.
-func TestExport_HeadersAreOurs(t *testing.T) {
+// Text from the queue manager cannot inject a response header.
+func TestExport_NoHeaderInjection(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, testRules)
+	w := newFakeDaemon(t, testRules)
 	w.facts.QMgr = "A/B%\r\nX-Injected: yes"
 	if name := fileName(w.facts.QMgr); name != "A_B___X_Injected__yes" {
 		t.Errorf("the file is called %q", name)

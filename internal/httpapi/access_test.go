@@ -35,9 +35,9 @@ func webFileWith(t *testing.T, text string) *webconfig.File {
 	return openWeb(t, path)
 }
 
-// Everybody may look; who may change something depends on what the port knows of
-// him and on the daemon file's list.
-func TestAccess_LookingAndActingAreTwoRights(t *testing.T) {
+// Everybody may read. The right to make changes depends on the authenticated user and on the list of operators
+// in the daemon file.
+func TestAccess_ReadingAndChangingAreSeparateRights(t *testing.T) {
 	t.Parallel()
 	users := webFileWith(t, "basic_auth_users: {alice: &h $2y$04$JTx0axTPPh.n5fvzEPG6ceAuf8MzkA4q8aw.APnTNleS0DJHTXv.e, bob: *h}\n")
 	external, err := url.Parse("https://mq.example.com/situationd/")
@@ -55,25 +55,25 @@ func TestAccess_LookingAndActingAreTwoRights(t *testing.T) {
 		name    string
 		access  Access
 		from    string
-		user    string // of basic authentication
+		user    string // the user name for basic authentication
 		cert    string
 		headers headers
 		by      string
 		ok      bool
 	}{
-		{name: "nobody is known without a login", access: Access{}, user: "alice"},
+		{name: "a user name is ignored if the port has no login", access: Access{}, user: "alice"},
 		{name: "every user may operate without a list", access: Access{Web: users}, user: "bob", by: "bob", ok: true},
 		{name: "an operator", access: Access{Web: users, Operators: []string{"alice"}}, user: "alice", by: "alice", ok: true},
 		{name: "a viewer", access: Access{Web: users, Operators: []string{"alice"}}, user: "bob", by: "bob"},
-		{name: "an empty list is nobody", access: Access{Web: users, Operators: []string{}}, user: "alice", by: "alice"},
+		{name: "an empty list allows nobody", access: Access{Web: users, Operators: []string{}}, user: "alice", by: "alice"},
 		{name: "a client certificate", access: Access{Operators: []string{"carol"}}, cert: "carol", by: "carol", ok: true},
 		{name: "the proxy's user", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice"}}, by: "alice", ok: true},
 		{name: "the proxy's group", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"dora"}, "X-Groups": {"staff, mqops"}}, by: "dora", ok: true},
 		{name: "another group", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"dora"}, "X-Groups": {"staff"}}, by: "dora"},
 		{name: "a user called like a group", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"group:mqops"}}, by: "group:mqops"},
-		{name: "headers from elsewhere are not believed", access: proxy, from: "10.0.0.6:1", headers: headers{"X-User": {"alice"}}},
+		{name: "headers from elsewhere are not trusted", access: proxy, from: "10.0.0.6:1", headers: headers{"X-User": {"alice"}}},
 		{name: "a visitor who sends the header too", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice", "mallory"}}},
-		{name: "the proxy's own login is not its visitors'", access: loggedIn, from: "10.0.0.5:1", user: "alice"},
+		{name: "the proxy's own login does not count for its visitors", access: loggedIn, from: "10.0.0.5:1", user: "alice"},
 		{name: "a browser at the console's address", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice"}, "Origin": {"https://mq.example.com"}}, by: "alice", ok: true},
 		{name: "a page that reached the port by another name", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice"}, "Origin": {"http://evil.example:9420"}}},
 	} {
@@ -98,8 +98,8 @@ func TestAccess_LookingAndActingAreTwoRights(t *testing.T) {
 	}
 }
 
-// What a page of another site makes a browser send is refused, with or without the
-// headers of newer browsers. Programs and the console behind its proxy go on.
+// Cross-site requests from a browser are refused, with or without Sec-Fetch-Site. Requests from programs and from
+// the console behind its proxy are accepted.
 func TestProtection_RefusesOtherSites(t *testing.T) {
 	t.Parallel()
 	external, err := url.Parse("https://mq.example.com/")

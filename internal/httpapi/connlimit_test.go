@@ -14,9 +14,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// However many connect and say nothing, or little by little: whoever asks is
-// answered, at the port and at the socket, and the others are let go.
-func TestServe_Flood_KeepsNobodyOut(t *testing.T) {
+// Many idle or slow connections do not block a real request, on the port or on the socket.
+func TestServe_Flood_DoesNotBlockRequests(t *testing.T) {
 	t.Parallel()
 	serve := map[string]func(context.Context, net.Listener) error{
 		"tcp": func(ctx context.Context, l net.Listener) error {
@@ -41,7 +40,7 @@ func TestServe_Flood_KeepsNobodyOut(t *testing.T) {
 				}
 				defer c.Close()
 				if i%2 == 0 {
-					// It may be closed already.
+					// The server may have closed the connection already.
 					_, _ = io.WriteString(c, "GET /-/healthy HTTP/1.1\r\nHost:")
 				}
 			}
@@ -53,7 +52,7 @@ func TestServe_Flood_KeepsNobodyOut(t *testing.T) {
 			defer client.CloseIdleConnections()
 			answer, err := client.Get("http://daemon/-/healthy")
 			if err != nil {
-				t.Fatal("a flood keeps others out:", err)
+				t.Fatal("the flood blocked a request:", err)
 			}
 			answer.Body.Close()
 			if answer.StatusCode != http.StatusOK {
@@ -63,13 +62,13 @@ func TestServe_Flood_KeepsNobodyOut(t *testing.T) {
 	}
 }
 
-// A request in work is not cut off, whoever comes.
+// A flood of new connections does not interrupt a request in progress.
 func TestServe_Flood_LeavesRequestsAlone(t *testing.T) {
 	t.Parallel()
-	inWork, goOn := make(chan struct{}), make(chan struct{})
+	started, finish := make(chan struct{}), make(chan struct{})
 	handler := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		close(inWork)
-		<-goOn
+		close(started)
+		<-finish
 		fmt.Fprint(w, "done")
 	})
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -90,7 +89,7 @@ func TestServe_Flood_LeavesRequestsAlone(t *testing.T) {
 		body, err := io.ReadAll(answer.Body)
 		answers <- fmt.Sprint(string(body), err)
 	}()
-	<-inWork
+	<-started
 	for range 2 * maxConns {
 		c, err := net.Dial("tcp", l.Addr().String())
 		if err != nil {
@@ -98,7 +97,7 @@ func TestServe_Flood_LeavesRequestsAlone(t *testing.T) {
 		}
 		defer c.Close()
 	}
-	close(goOn)
+	close(finish)
 	if got := <-answers; got != "done<nil>" {
 		t.Errorf("the answer is %q", got)
 	}
@@ -108,8 +107,8 @@ func TestServe_Flood_LeavesRequestsAlone(t *testing.T) {
 	<-served
 }
 
-// The oldest without a request goes first; with several requests on one
-// connection (HTTP/2) it waits again when the last is done.
+// The limiter evicts the oldest idle connection first. A connection with several requests (HTTP/2) becomes idle
+// again when the last one ends.
 func TestConnLimiter_Order(t *testing.T) {
 	t.Parallel()
 	c := newConnLimiter(nil)
@@ -117,7 +116,7 @@ func TestConnLimiter_Order(t *testing.T) {
 	for range maxConns {
 		tc := &trackedConn{limiter: c}
 		if c.enter(tc) != nil {
-			t.Fatal("too many too soon")
+			t.Fatal("a connection was evicted below the limit")
 		}
 		conns = append(conns, tc)
 	}
@@ -125,22 +124,22 @@ func TestConnLimiter_Order(t *testing.T) {
 		t.Fatal("requests are refused")
 	}
 	if old := c.enter(&trackedConn{limiter: c}); old != conns[1] || conns[1].begin() {
-		t.Error("the oldest without a request has to go")
+		t.Error("the oldest idle connection was not evicted")
 	}
 	conns[0].end()
 	if old := c.enter(&trackedConn{limiter: c}); old != conns[2] {
-		t.Error("a request is still in work on the first")
+		t.Error("want the third connection evicted, because the first still has a request")
 	}
 	conns[0].end()
 	if got := c.waiting[len(c.waiting)-1]; got != conns[0] || c.serving != 0 || len(c.waiting) != maxConns {
 		t.Errorf("%d wait, %d are served", len(c.waiting), c.serving)
 	}
-	// One that is closed under its request does not wait for another.
+	// A connection that is closed during its request does not return to the idle list.
 	gone := &trackedConn{Conn: noConn{}, limiter: c}
 	c.enter(gone)
 	before := len(c.waiting)
 	if !gone.begin() || gone.Close() != nil {
-		t.Fatal("it cannot be closed")
+		t.Fatal("cannot begin a request and close the connection")
 	}
 	gone.end()
 	if len(c.waiting) != before-1 || c.serving != 0 {
@@ -152,7 +151,7 @@ type noConn struct{ net.Conn }
 
 func (noConn) Close() error { return nil }
 
-// noDescriptors is a listener that a process without descriptors has, at first.
+// noDescriptors is a listener whose first Accept fails with EMFILE.
 type noDescriptors struct {
 	net.Listener
 	refused bool
@@ -166,8 +165,8 @@ func (l *noDescriptors) Accept() (net.Conn, error) {
 	return l.Listener.Accept()
 }
 
-// A fault of accept that passes does not end the server, and the daemon with it.
-func TestServe_NoDescriptors_GoesOn(t *testing.T) {
+// A temporary error from Accept must not stop the server, which would stop the daemon too.
+func TestServe_NoDescriptors_KeepsServing(t *testing.T) {
 	t.Parallel()
 	address := start(t, "tcp", "127.0.0.1:0", func(ctx context.Context, l net.Listener) error {
 		return ServePort(ctx, &noDescriptors{Listener: l}, Access{}, &fakeDaemon{}, http.NotFoundHandler(), hclog.NewNullLogger())

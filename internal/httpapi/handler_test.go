@@ -19,13 +19,13 @@ import (
 	"golang.org/x/crypto/bcrypt"
 )
 
-// fakeDaemon answers what its fields say.
+// fakeDaemon answers with the values in its fields.
 type fakeDaemon struct {
 	status   Status
 	notReady error
 	reload   func(by string) (string, error)
 	lines    []json.RawMessage
-	asked    []string // of the Operator
+	asked    []string // the calls that it has received
 	refuse   error
 }
 
@@ -59,8 +59,7 @@ func (d *fakeDaemon) Explain(situation, queue string) ([]Explanation, error) {
 	return []Explanation{{Situation: situation, Queue: queue}}, d.refuse
 }
 
-// TestHandler_Operator: who may change something, what is no request, and what
-// an answer's code says.
+// The operator routes check permissions, reject malformed requests, and map each error to its status code.
 func TestHandler_Operator(t *testing.T) {
 	t.Parallel()
 	anna := func(*http.Request) (string, bool) { return "anna", true }
@@ -131,7 +130,7 @@ func TestHandler_Operator(t *testing.T) {
 			t.Errorf("%s %s %s: %d %s", c.method, c.path, c.body[:min(len(c.body), 40)], answer.Code, answer.Body.String())
 		}
 		if c.code == 403 && c.refuse == nil && len(daemon.asked) > 0 {
-			t.Errorf("%s was done for nobody", c.path)
+			t.Errorf("%s was executed without permission", c.path)
 		}
 	}
 }
@@ -311,7 +310,7 @@ func TestServePort_WebConfig_DecidesWhoMayReload(t *testing.T) {
 		code                          int
 	}{
 		{open, "", "", "", 403},
-		{open, "anna", "open", "", 403}, // nobody has checked the password there
+		{open, "anna", "open", "", 403}, // this port has no users, so the password is not checked
 		{guarded, "", "", "", 401},
 		{guarded, "anna", "wrong", "", 401},
 		{guarded, "anna", "open", "", 200},

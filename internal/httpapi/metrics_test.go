@@ -98,9 +98,8 @@ func TestMetrics_Items_UnknownHasNoSample(t *testing.T) {
 	}
 }
 
-// From command level 932 IBM's exporter has a label for the host, also while the queue
-// manager is down.
-func TestMetrics_Hostname_IsInAllOfTheQueueManager(t *testing.T) {
+// From command level 932, IBM's exporter adds the label hostname, even while the queue manager is down.
+func TestMetrics_Hostname_IsOnAllQueueManagerMetrics(t *testing.T) {
 	t.Parallel()
 	m := sampleQMgr()
 	m.Labels = QMgrLabels{Description: "the second", Platform: "WINDOWS_NT", HasHost: true, Host: "mq-2"}
@@ -116,7 +115,7 @@ func TestMetrics_Hostname_IsInAllOfTheQueueManager(t *testing.T) {
 	contains(t, scrape(t, m.Families()), `ibmmq_qmgr_status{description="the second",hostname="mq.2",platform="WINDOWS_NT",qmgr="QM2"} 0`)
 }
 
-// What promtool check metrics would say of the page.
+// The page passes the linter of "promtool check metrics".
 func TestMetrics_Page_PassesTheLinter(t *testing.T) {
 	t.Parallel()
 	families := append(sampleQMgr().Families(), OwnFamilies(Status{Jobs: []Job{{}}}, Counts{LastSample: time.Unix(1, 0)})...)

@@ -16,7 +16,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// Whatever stands in labels, help texts and values, Prometheus reads what was meant.
+// Prometheus parses any label, help text and value back to the original.
 func TestFamily_ReadBackByPrometheus(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -25,7 +25,7 @@ func TestFamily_ReadBackByPrometheus(t *testing.T) {
 		for i := range rapid.IntRange(1, 5).Draw(t, "points") {
 			f.Add(rapid.Float64().Draw(t, "value"), text.Draw(t, "label"), fmt.Sprint(i))
 		}
-		page := ask(t, NewMetrics(func() []Family { return []Family{f, {Name: "situationd_none"}} }), "")
+		page := fetchMetrics(t, NewMetrics(func() []Family { return []Family{f, {Name: "situationd_none"}} }), "")
 		parser := expfmt.NewTextParser(model.LegacyValidation)
 		families, err := parser.TextToMetricFamilies(strings.NewReader(page))
 		if err != nil {
@@ -45,7 +45,7 @@ func TestFamily_ReadBackByPrometheus(t *testing.T) {
 	})
 }
 
-func ask(t interface{ Fatal(...any) }, handler http.Handler, encoding string) string {
+func fetchMetrics(t interface{ Fatal(...any) }, handler http.Handler, encoding string) string {
 	answer := httptest.NewRecorder()
 	req := httptest.NewRequest(http.MethodGet, "/metrics", http.NoBody)
 	req.Header.Set("Accept-Encoding", encoding)
@@ -65,12 +65,12 @@ func ask(t interface{ Fatal(...any) }, handler http.Handler, encoding string) st
 	return string(page)
 }
 
-// A scraper that takes gzip gets it, and the page ends with the process's own metrics.
+// The page is complete, with the process's own metrics, whichever encoding the scraper accepts.
 func TestMetrics_Compressed(t *testing.T) {
 	t.Parallel()
 	handler := NewMetrics(func() []Family { return nil })
 	for _, encoding := range []string{"", "gzip", "deflate, gzip;q=0.5", "gzip;q=0"} {
-		if page := ask(t, handler, encoding); !strings.Contains(page, "\ngo_goroutines ") || !strings.HasSuffix(page, "\n") {
+		if page := fetchMetrics(t, handler, encoding); !strings.Contains(page, "\ngo_goroutines ") || !strings.HasSuffix(page, "\n") {
 			t.Errorf("%q: %.200s", encoding, page)
 		}
 	}
@@ -88,6 +88,6 @@ func BenchmarkMetrics_Queues(b *testing.B) {
 	}
 	handler := NewMetrics(func() []Family { return append(m.Families(), OwnFamilies(s, Counts{})...) })
 	for b.Loop() {
-		ask(b, handler, "")
+		fetchMetrics(b, handler, "")
 	}
 }

@@ -15,15 +15,15 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// Many who ask together for the whole status wait for two that are made at most, one
-// after the other, and nobody gets one that was begun before he asked.
+// Concurrent requests for the whole status share the work. Only one status is built at a time, and each request
+// waits for at most two. No request gets a status whose build began before the request.
 func TestShared_OneAtATime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var made, running atomic.Int32
 		s := newShared(func() any {
 			if running.Add(1) > 1 {
-				t.Error("two are made at one time")
+				t.Error("two builds run at the same time")
 			}
 			began := time.Now()
 			time.Sleep(time.Second)
@@ -48,7 +48,7 @@ func TestShared_OneAtATime(t *testing.T) {
 		}
 		wait.Wait()
 		if n := made.Load(); n != 2 {
-			t.Errorf("%d were made", n)
+			t.Errorf("%d builds, want 2", n)
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
@@ -57,13 +57,13 @@ func TestShared_OneAtATime(t *testing.T) {
 		go func() { _, _ = s.get(t.Context()) }()
 		synctest.Wait()
 		if _, err := s.get(ctx); err == nil {
-			t.Error("somebody who is gone got an answer")
+			t.Error("a cancelled request got an answer")
 		}
 		time.Sleep(3 * time.Second)
 	})
 }
 
-// A part of the status is made for itself, and a wrong state is named.
+// A filtered status is built separately from the shared one. An invalid state is named in the error.
 func TestHandler_StatusFilter(t *testing.T) {
 	t.Parallel()
 	handler := NewHandler(&fakeDaemon{}, http.NotFoundHandler(), nobody, hclog.NewNullLogger())

@@ -19,7 +19,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 )
 
-// writePEM writes the certificate and the key of the library's test server.
+// writePEM writes the certificate and the key of httptest's TLS server.
 func writePEM(t *testing.T, dir string) *x509.Certificate {
 	t.Helper()
 	server := httptest.NewTLSServer(http.NotFoundHandler())
@@ -39,8 +39,7 @@ func writePEM(t *testing.T, dir string) *x509.Certificate {
 	return server.Certificate()
 }
 
-// TLS and passwords together: who has no password sees nothing, not even by GET,
-// and nobody changes anything without one.
+// With TLS and users configured, every request needs a password, even a GET.
 func TestServePort_TLSWithUsers(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -73,7 +72,7 @@ func TestServePort_TLSWithUsers(t *testing.T) {
 		{"GET", "https://anna:open@" + address + "/api/v1/status", "", 200},
 		{"POST", "https://" + address + "/-/reload", "", 401},
 		{"GET", "https://anna:open@" + address + "/-/reload", "", 405},
-		{"POST", "https://anna:open@" + address + "/-/reload", strings.Repeat("x", 1<<20), 200}, // nobody reads what it says
+		{"POST", "https://anna:open@" + address + "/-/reload", strings.Repeat("x", 1<<20), 200}, // the body is ignored
 		{"GET", "http://" + address + "/-/healthy", "", 400},                                    // not TLS
 	} {
 		req, err := http.NewRequest(c.method, c.url, strings.NewReader(c.body))
@@ -84,10 +83,10 @@ func TestServePort_TLSWithUsers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		said, err := io.ReadAll(answer.Body)
+		body, err := io.ReadAll(answer.Body)
 		answer.Body.Close()
 		if answer.StatusCode != c.code {
-			t.Errorf("%s %s: %d %s %v", c.method, c.url, answer.StatusCode, said, err)
+			t.Errorf("%s %s: %d %s %v", c.method, c.url, answer.StatusCode, body, err)
 		}
 	}
 	if reloads != 1 {

@@ -12,7 +12,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// scene is PAY on QM2 without a reader, whose oldest message has waited 70 s.
+// scene holds the facts for PAY on QM2, which has no reader and whose oldest message has waited 70 s.
 type scene struct {
 	Facts
 	more AlertFacts
@@ -49,7 +49,7 @@ func silentFor(d time.Duration) func(*scene) {
 	}
 }
 
-// looksHung connects a reader, whose handles have shown askedAt.
+// looksHung adds a reader that gets no messages. askedAt becomes Facts.ReadersAskedAt.
 func looksHung(askedAt map[string]time.Time) func(*scene) {
 	return func(s *scene) {
 		s.Sample.Rows[0].Env, s.item.Service.State, s.ReadersAskedAt = situations.Attributes{IPPROCS: 1, CURDEPTH: 5}, situations.StateUnserved, askedAt
@@ -81,8 +81,8 @@ func TestAlerts(t *testing.T) {
 		{"on standby", "", func(s *scene) { s.Standby = true }, "", ""},
 		{"moved between the samples", "", emptiedWithoutMonitoring, "", ""},
 		{"a reader hangs", "", looksHung(map[string]time.Time{"PAY": {}}), "MessagesLate:critical", "situationd stop-connection PAY"},
-		{"its handles have not been read", "", looksHung(nil), "", ""},
-		{"it waits for other messages", "", func(s *scene) { looksHung(map[string]time.Time{"PAY": s.At.Add(-time.Minute)})(s) }, "", ""},
+		{"the reader's handles have not been read", "", looksHung(nil), "", ""},
+		{"the reader waits for other messages", "", func(s *scene) { looksHung(map[string]time.Time{"PAY": s.At.Add(-time.Minute)})(s) }, "", ""},
 		{"a full disk", "", func(s *scene) { s.Storage.Text = "no space left" }, "MessagesLate:critical CannotAct:critical", "done:situationd cannot act: no space left."},
 		{"a peer restarts", "", silentFor(119 * time.Second), "", ""},
 		{"a silent peer", "", silentFor(2 * time.Minute), "PeerSilent:warning", "peer_qmgr:QM3"},

@@ -21,7 +21,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-// peerServer is the daemon of QM3. It records the requests. With old it has no route for peers.
+// peerServer fakes the daemon of QM3 and records the requests. If old is set, it has no route for peers.
 type peerServer struct {
 	old  bool
 	mu   sync.Mutex
@@ -91,8 +91,7 @@ func peersAt(t *testing.T, at config.Endpoint, shared ...string) *Client {
 	return p
 }
 
-// A peer is asked about the queues that are shared with it, never for its whole
-// status, which may take long.
+// A peer is asked only about the shared queues. It is never asked for its whole status, which can be slow.
 func TestPeers_AskByQueue(t *testing.T) {
 	t.Parallel()
 	s := &peerServer{}
@@ -160,7 +159,7 @@ func TestPeers_WithPassword(t *testing.T) {
 	}
 	at.HTTP.BasicAuth = &promconfig.BasicAuth{Username: "qm2", PasswordFile: write("pw", []byte("secret\n"))}
 	if look, err := peersAt(t, at).Look(t.Context(), "A"); err != nil || len(look.Instances) != 1 {
-		t.Errorf("with one: %+v, %v", look, err)
+		t.Errorf("with a password: %+v, %v", look, err)
 	}
 }
 
@@ -180,7 +179,7 @@ func TestPeers_EarlierVersion(t *testing.T) {
 	}
 }
 
-// The names of very many queues do not fit into an address.
+// The names of thousands of queues do not fit in a URL, so the client asks for all queues.
 func TestPeers_ManyQueues(t *testing.T) {
 	t.Parallel()
 	s := &peerServer{}

@@ -23,9 +23,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// The model of a cluster for the tests of witnesses. The engines, clients and reporters are the
-// real ones. Queue managers, the network and the runner of situations are replaced. It runs in a
-// synctest bubble.
+// This file models a cluster for the tests of witnesses. It uses the real action engines, clients and reporters,
+// and fakes the queue managers, the network and the situation runner. It runs in a synctest bubble.
 
 const (
 	queue    = "PAY"
@@ -35,27 +34,27 @@ const (
 // cluster has one instance of the queue on each queue manager.
 type cluster struct {
 	need    int // min_available
-	version int // of the rules
+	version int // the version of the rules
 	latency time.Duration
-	lag     time.Duration // of the repositories
+	lag     time.Duration // how late the repositories learn of a change
 	members []*member
 	hosts   []*host
 	tasks   sync.WaitGroup
 
-	mu        sync.Mutex // guards all that changes, in members and hosts too; never held in a call of an engine
+	mu        sync.Mutex // guards all mutable state, also in members and hosts; never held while calling an engine
 	rng       *rand.Rand
-	faults    bool             // replies to ALTER get lost
-	cut       map[[2]*host]cut // by the direction of the request
-	fewest    int              // available instances at any time
+	faults    bool                      // replies to ALTER get lost
+	cut       map[[2]*host]networkFault // network faults, keyed by the sender and the receiver of a request
+	fewest    int                       // the lowest number of available instances so far
 	lowerings int
 }
 
-// cut is a fault of the network in one direction.
-type cut int
+// networkFault is a fault of the network in one direction.
+type networkFault int
 
 const (
-	refused cut = iota + 1
-	dropped     // the request or its reply, which are the same to the daemon that asks
+	refused networkFault = iota + 1
+	dropped              // the request or its reply is lost; the sender cannot tell which
 )
 
 // member is a queue manager.
@@ -65,7 +64,7 @@ type member struct {
 	read     bool
 	changes  []state // newest last
 	active   *host
-	since    time.Time // of the active host
+	since    time.Time // when the active host took over
 }
 
 type state struct {
@@ -73,7 +72,7 @@ type state struct {
 	out bool
 }
 
-// outAt reports whether the instance was out of the balancing at a time.
+// outAt reports whether the instance was lowered at time t.
 func (m *member) outAt(t time.Time) (out bool) {
 	for _, s := range m.changes {
 		if !s.at.After(t) {
@@ -85,26 +84,26 @@ func (m *member) outAt(t time.Time) (out bool) {
 
 // host runs a daemon of a queue manager.
 type host struct {
-	c       *cluster
-	name    string
-	m       *member
-	phase   time.Duration // of its samples
-	store   store
-	life    *life     // nil while the daemon is down
-	blind   time.Time // samples fail until then
-	opened  bool      // the situation, as the daemon has stored it
-	intents int
+	c          *cluster
+	name       string
+	m          *member
+	phase      time.Duration // the offset of its samples within the interval
+	store      store
+	daemon     *daemonRun // nil while the daemon is down
+	failsUntil time.Time  // samples fail until then
+	opened     bool       // whether the daemon has stored the situation as open
+	intents    int
 }
 
-// life is one run of a daemon.
-type life struct {
+// daemonRun is one run of a daemon, from its start until it is killed.
+type daemonRun struct {
 	h        *host
 	engine   *actions.Engine
 	client   *Client
 	reporter *Reporter
 	stop     context.CancelFunc
 	latest   *backend.Latest
-	acted    bool // at the last sample
+	acted    bool // whether the daemon was acting at the last sample
 }
 
 func (c *cluster) locked(do func()) {
@@ -115,9 +114,9 @@ func (c *cluster) locked(do func()) {
 
 // start starts the daemon if it is down.
 func (h *host) start() error {
-	c, l := h.c, &life{h: h}
+	c, l := h.c, &daemonRun{h: h}
 	var running bool
-	if c.locked(func() { running = h.life != nil }); running {
+	if c.locked(func() { running = h.daemon != nil }); running {
 		return nil
 	}
 	var others []config.Endpoint
@@ -145,28 +144,29 @@ func (h *host) start() error {
 		Service: func(string) situations.ServiceReport { return situations.ServiceReport{} },
 	}
 	ctx, stop := context.WithCancel(context.Background())
-	c.locked(func() { l.stop, h.life = stop, l })
+	c.locked(func() { l.stop, h.daemon = stop, l })
 	c.tasks.Go(func() { _ = l.engine.Run(ctx) }) // it fails only if it has run before
 	c.tasks.Go(func() { l.client.Run(ctx) })
 	c.tasks.Go(func() { l.sampleUntil(ctx) })
 	return nil
 }
 
-// kill ends the daemon at once. A command that it has sent may still be carried out. The lock is held.
+// kill ends the daemon at once. A command that it has sent may still be executed. The caller holds c.mu.
 func (h *host) kill() {
-	if h.life != nil {
-		h.life.stop()
-		h.life = nil
+	if h.daemon != nil {
+		h.daemon.stop()
+		h.daemon = nil
 	}
 }
 
-// acts is the lease: a daemon acts once it has a sample that began after its turn. The lock is held.
-func (l *life) acts() bool {
+// acts models the lease: a daemon acts once it has a sample that began after its host became active.
+// The caller holds c.mu.
+func (l *daemonRun) acts() bool {
 	m := l.h.m
-	return l.h.life == l && m.active == l.h && l.latest != nil && !l.latest.Observation.At.Before(m.since)
+	return l.h.daemon == l && m.active == l.h && l.latest != nil && !l.latest.Observation.At.Before(m.since)
 }
 
-func (l *life) inactive() (why string) {
+func (l *daemonRun) inactive() (why string) {
 	l.h.c.locked(func() {
 		if !l.acts() {
 			why = "another daemon acts"
@@ -175,15 +175,15 @@ func (l *life) inactive() (why string) {
 	return why
 }
 
-func (l *life) role() httpapi.PeerRole {
+func (l *daemonRun) role() httpapi.PeerRole {
 	if l.inactive() != "" {
 		return httpapi.PeerWaits
 	}
 	return httpapi.PeerActs
 }
 
-// sampleUntil takes a sample in each interval. The answer is a little late, and so may be outdated.
-func (l *life) sampleUntil(ctx context.Context) {
+// sampleUntil takes a sample in each interval until ctx ends. Each sample arrives with a delay, so it may be stale.
+func (l *daemonRun) sampleUntil(ctx context.Context) {
 	for {
 		next := time.Now().Add(-l.h.phase).Truncate(interval).Add(interval + l.h.phase)
 		select {
@@ -200,17 +200,17 @@ func (l *life) sampleUntil(ctx context.Context) {
 				l.client.Describe(queue, &obs.Rows[0].Instances[i], obs.At)
 			}
 		}
-		l.h.c.locked(func() { intents = l.take(obs) })
+		l.h.c.locked(func() { intents = l.storeSample(obs) })
 		l.engine.Dispatch(ctx, intents)
 		l.engine.Observe(obs)
 	}
 }
 
-// observe samples the queue manager. The other instances are those of an earlier time. The lock is held.
+// observe samples the queue manager. It sees the other instances as they were c.lag ago. The caller holds c.mu.
 func (h *host) observe() *situations.Observation {
 	now, m := time.Now(), h.m
 	obs := &situations.Observation{QMgr: m.name, QMID: m.name, At: now, Complete: true, Repository: true}
-	if now.Before(h.blind) {
+	if now.Before(h.failsUntil) {
 		obs.Err = actions.ErrUnavailable
 		return obs
 	}
@@ -236,8 +236,9 @@ func (h *host) observe() *situations.Observation {
 	return obs
 }
 
-// take stores a sample, and returns the intent of an edge or of a new turn. The lock is held.
-func (l *life) take(obs *situations.Observation) []situations.Intent {
+// storeSample stores a sample. It returns an intent if the situation has opened or cleared, or if the daemon has
+// just begun to act. The caller holds c.mu.
+func (l *daemonRun) storeSample(obs *situations.Observation) []situations.Intent {
 	h := l.h
 	if obs.Err != nil {
 		if l.latest != nil {
@@ -271,9 +272,9 @@ func (l *life) take(obs *situations.Observation) []situations.Intent {
 	return []situations.Intent{in}
 }
 
-// Set sends a command. Its reply may get lost, and it may then be carried out afterwards. A
-// failover discards the commands of the old host.
-func (l *life) Set(_ context.Context, _, _ string, values []actions.Value) error {
+// Set sends a command. If its reply is lost, the command may still be executed later. A failover discards the
+// commands of the old host.
+func (l *daemonRun) Set(_ context.Context, _, _ string, values []actions.Value) error {
 	c, m := l.h.c, l.h.m
 	var sent, lost, done bool
 	var turn time.Time
@@ -290,7 +291,7 @@ func (l *life) Set(_ context.Context, _, _ string, values []actions.Value) error
 		c.tasks.Go(func() {
 			c.wait(interval)
 			c.locked(carryOut)
-			c.locked(func() { l.h.blind = time.Now().Add(time.Duration(c.rng.IntN(4)) * interval) })
+			c.locked(func() { l.h.failsUntil = time.Now().Add(time.Duration(c.rng.IntN(4)) * interval) })
 		})
 		return actions.ErrUnavailable
 	}
@@ -301,7 +302,7 @@ func (l *life) Set(_ context.Context, _, _ string, values []actions.Value) error
 	return nil
 }
 
-// change takes an instance out or puts it back. The lock is held.
+// change lowers or restores an instance. The caller holds c.mu.
 func (c *cluster) change(m *member, out bool) {
 	now := time.Now()
 	if out && !m.outAt(now) {
@@ -317,7 +318,7 @@ func (c *cluster) change(m *member, out bool) {
 	c.fewest = min(c.fewest, available)
 }
 
-func (l *life) ReadBack(_ context.Context, _, _ string, attrs []string) ([]actions.Value, error) {
+func (l *daemonRun) ReadBack(_ context.Context, _, _ string, attrs []string) ([]actions.Value, error) {
 	m := l.h.m
 	values := map[bool]string{false: situations.Enabled, true: situations.Disabled}
 	if m.suspends {
@@ -328,14 +329,14 @@ func (l *life) ReadBack(_ context.Context, _, _ string, attrs []string) ([]actio
 	return []actions.Value{{Attr: attrs[0], Value: values[out]}}, nil
 }
 
-// RoundTrip carries a request to another daemon, and its answer back.
-func (l *life) RoundTrip(req *http.Request) (*http.Response, error) {
+// RoundTrip delivers a request to another daemon and returns its answer.
+func (l *daemonRun) RoundTrip(req *http.Request) (*http.Response, error) {
 	c := l.h.c
 	to := c.hosts[slices.IndexFunc(c.hosts, func(h *host) bool { return h.name == req.URL.Host })]
 	c.wait(c.latency)
-	var other *life
-	var fault cut
-	c.locked(func() { other, fault = to.life, c.cut[[2]*host{l.h, to}] })
+	var other *daemonRun
+	var fault networkFault
+	c.locked(func() { other, fault = to.daemon, c.cut[[2]*host{l.h, to}] })
 	if other == nil || fault == refused {
 		return nil, errors.New("connection refused")
 	}
@@ -354,15 +355,15 @@ func (l *life) RoundTrip(req *http.Request) (*http.Response, error) {
 // store is the outbox on a host's disk. The rules of this model make no claims.
 type store []actions.StoredIntent
 
-func (l *life) LoadActions() (stored actions.Stored, _ error) {
+func (l *daemonRun) LoadActions() (stored actions.Stored, _ error) {
 	l.h.c.locked(func() { stored.Intents = slices.Clone(l.h.store) })
 	return stored, nil
 }
 
-func (l *life) SaveActions(u actions.Update) (err error) {
+func (l *daemonRun) SaveActions(u actions.Update) (err error) {
 	h := l.h
 	h.c.locked(func() {
-		if h.life != l {
+		if h.daemon != l {
 			err = errors.New("the daemon was killed")
 			return
 		}

@@ -29,7 +29,7 @@ func TestLooks_ConvertReports(t *testing.T) {
 	} {
 		tt.report.Queue, tt.report.MaxDepth, tt.report.CurDepth, tt.report.IPProcs = "Q", 100, 3, 2
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if r.URL.RawQuery != "queue=Q&now=true&look=true" { // an earlier release needs now
+			if r.URL.RawQuery != "queue=Q&now=true&look=true" { // an earlier release needs now=true
 				t.Errorf("the request is %s", r.URL)
 			}
 			if err := json.NewEncoder(w).Encode(httpapi.PeerStatus{QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{tt.report}}); err != nil {

@@ -23,7 +23,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// site is a network in which the daemon of QMn listens at qmn:1, and a cluster as QM1 sees it.
+// site fakes a network in which the daemon of QMn listens at qmn:1. It also holds QM1's view of the cluster.
 type site struct {
 	t    *testing.T
 	path string
@@ -101,7 +101,7 @@ func listing(qmgrs ...string) string {
 	return b.String()
 }
 
-// onSite runs a test beside the running Client of QM1, on virtual time.
+// onSite runs a test on virtual time, while the Client of QM1 is running.
 func onSite(t *testing.T, file string, test func(*testing.T, *site, *Client)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -157,7 +157,7 @@ func TestMembers_OnlyThoseWithASharedQueueAreAsked(t *testing.T) {
 	})
 }
 
-func TestMembers_TheLastGoodFileIsInForce(t *testing.T) {
+func TestMembers_TheLastGoodFileStaysInUse(t *testing.T) {
 	t.Parallel()
 	onSite(t, listing("QM1", "QM2"), func(t *testing.T, s *site, c *Client) {
 		s.setRows(rowOn("PAY", "QM2", "QM3"))
@@ -242,7 +242,7 @@ func TestMembers_AnotherNameIsNoWitness(t *testing.T) {
 	})
 }
 
-func TestMembers_HangingOnesAreBoundedAndDelayNoOther(t *testing.T) {
+func TestMembers_RequestsToHangingMembersAreLimitedAndDelayNoOthers(t *testing.T) {
 	t.Parallel()
 	all := firstQMgrs(200)
 	onSite(t, listing(all...), func(t *testing.T, s *site, c *Client) {

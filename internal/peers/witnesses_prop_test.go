@@ -13,9 +13,9 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// TestWitnesses plays clusters of 2 to 6 daemons through faults. Their daemons never leave fewer
-// than min_available instances. Afterwards one of them loses its reader, and lowers within three
-// samples, although only the way to its witnesses is repaired.
+// TestWitnesses injects random faults into clusters of 2 to 6 daemons. The daemons must never leave fewer than
+// min_available instances. Then one instance loses its reader. Its daemon must lower it within three samples,
+// although only the connections to its witnesses are repaired.
 func TestWitnesses(t *testing.T) {
 	if proctest.RaceEnabled {
 		t.Skip("with this many timers in one bubble, the race detector of Go 1.26 can crash in its own runtime")
@@ -23,7 +23,7 @@ func TestWitnesses(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		cases, lowerings := 0, 0
-		// Without the type: rapid would ask a *testing.T for its deadline, which a bubble forbids.
+		// Hide the type: rapid would ask a *testing.T for its deadline, which a synctest bubble forbids.
 		testseed.Check(struct{ testing.TB }{t}, func(t *rapid.T) {
 			c := drawCluster(t)
 			defer c.end()
@@ -46,7 +46,7 @@ func TestWitnesses(t *testing.T) {
 			}
 		})
 		if lowerings < cases {
-			t.Errorf("only %d lowerings during the faults of %d cases: they show too little", lowerings, cases)
+			t.Errorf("only %d lowerings during the faults of %d cases: too few to prove anything", lowerings, cases)
 		}
 		t.Logf("%d cases, %d lowerings during faults", cases, lowerings)
 	})
@@ -61,7 +61,7 @@ func drawCluster(t *rapid.T) *cluster {
 		latency: rapid.SampledFrom([]time.Duration{interval / 10, interval / 200}).Draw(t, "latency"),
 		lag:     rapid.SampledFrom([]time.Duration{4 * interval, interval / 10}).Draw(t, "lag"),
 		rng:     rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 1)),
-		faults:  true, cut: map[[2]*host]cut{}, fewest: members,
+		faults:  true, cut: map[[2]*host]networkFault{}, fewest: members,
 	}
 	spread := rapid.SampledFrom([]time.Duration{c.latency, interval}).Draw(t, "spread of the samples")
 	for i := range daemons {
@@ -96,7 +96,7 @@ func (c *cluster) disturb(t *rapid.T) {
 		}
 		switch c.rng.IntN(8) {
 		case 0, 1:
-			c.cut[[2]*host{h, other}] = cut(1 + c.rng.IntN(2))
+			c.cut[[2]*host{h, other}] = networkFault(1 + c.rng.IntN(2))
 		case 2:
 			clear(c.cut)
 		case 3:
@@ -116,8 +116,8 @@ func (c *cluster) disturb(t *rapid.T) {
 	}
 }
 
-// lowersBesideQuietWitnesses repairs just enough for one daemon to have its witnesses, ends its
-// reader, and reports whether the instance is out after three samples.
+// lowersBesideQuietWitnesses repairs just enough for one daemon to reach its witnesses, and stops that instance's
+// reader. It reports whether the instance is lowered after three samples.
 func (c *cluster) lowersBesideQuietWitnesses(t *rapid.T) (lowered bool) {
 	var chosen []*host // the daemon, then its witnesses
 	c.locked(func() {
@@ -131,11 +131,11 @@ func (c *cluster) lowersBesideQuietWitnesses(t *rapid.T) (lowered bool) {
 	for _, h := range chosen {
 		mustStart(t, h)
 	}
-	time.Sleep(c.lag + 12*interval) // for blind times, retries, raisings and their dwell
+	time.Sleep(c.lag + 12*interval) // enough for failing samples, retries, restores and their dwell time to end
 	m := chosen[0].m
 	c.locked(func() {
 		if m.read = false; m.outAt(time.Now()) {
-			t.Errorf("%s is read, and still out", m.name)
+			t.Errorf("%s has a reader, but is still lowered", m.name)
 		}
 	})
 	time.Sleep(3 * interval)
@@ -152,7 +152,7 @@ func (c *cluster) end() {
 	c.tasks.Wait()
 }
 
-// wait sleeps for a random time below most.
+// wait sleeps for a random time shorter than most.
 func (c *cluster) wait(most time.Duration) {
 	c.locked(func() { most = time.Duration(c.rng.Int64N(int64(most))) })
 	time.Sleep(most)

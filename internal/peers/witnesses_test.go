@@ -23,7 +23,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// answers are peers with fixed answers, by host name. A blank one refuses the connection.
+// answers fakes peers with fixed answers, by host name. An empty answer refuses the connection.
 type answers map[string]string
 
 const hangs = "never answers"
@@ -40,7 +40,7 @@ func (a answers) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 }
 
-// client has the peers a and b.
+// client returns a Client with the peers a and b.
 func (a answers) client(t *testing.T, observing bool) *Client {
 	t.Helper()
 	c, err := New(Options{
@@ -53,7 +53,7 @@ func (a answers) client(t *testing.T, observing bool) *Client {
 	return c
 }
 
-// recorded is an answer that a daemon of c6d1481 gave for QM3.
+// recorded returns an answer for QM3 that was recorded from a daemon of release c6d1481.
 func recorded(t *testing.T, name string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", "c6d1481", name+".json"))
@@ -65,13 +65,13 @@ func recorded(t *testing.T, name string) string {
 
 const recordedQMID = "QM3_2026-12-26_07.29.06"
 
-// current is an answer of this version for QM3.
+// current returns an answer of this version for QM3.
 func current(role httpapi.PeerRole, service string, age, fresh int) string {
 	return fmt.Sprintf(`{"qmgr":"QM3","qmid":%q,"role":%q,"fresh_s":%d,"queues":[{"queue":"PAY","PUT":"ENABLED","MAXDEPTH":9,"service":%q,"age_s":%d}]}`,
 		recordedQMID, role, fresh, service, age)
 }
 
-func inShort(look actions.PeerLook) string {
+func summarize(look actions.PeerLook) string {
 	var parts []string
 	for _, in := range look.Instances {
 		parts = append(parts, fmt.Sprintf("%s put=%v %s", in.QMgr, in.Put, in.Service))
@@ -89,7 +89,7 @@ func TestLook_OnlyActingDaemonsWithFreshSamplesCount(t *testing.T) {
 	for _, c := range []struct {
 		name      string
 		a, b      string
-		bBefore   string // its answer to the last poll
+		bBefore   string // b's answer to the previous poll
 		observing bool
 		want      string
 		absent    string
@@ -116,7 +116,7 @@ func TestLook_OnlyActingDaemonsWithFreshSamplesCount(t *testing.T) {
 		client.Refresh(t.Context())
 		peers["b"] = c.b
 		look, err := client.Look(t.Context(), "PAY")
-		if got := inShort(look); err != nil || got != c.want || !strings.Contains(strings.Join(look.Absent, "\n"), c.absent) {
+		if got := summarize(look); err != nil || got != c.want || !strings.Contains(strings.Join(look.Absent, "\n"), c.absent) {
 			t.Errorf("%s: %q, absent %q, %v; want %q, absent %q", c.name, got, look.Absent, err, c.want, c.absent)
 		}
 	}
@@ -150,7 +150,7 @@ func TestDescribe_UsesTheBestFreshReport(t *testing.T) {
 	}{
 		{"the acting daemon", answers{"a": current(httpapi.PeerWaits, "served", 0, 5), "b": current(httpapi.PeerActs, "behind", 2, 5)}, 0, report(situations.ServiceBehind, 9)},
 		{"c6d1481 with a reader", answers{"a": recorded(t, "stale"), "b": recorded(t, "read")}, 0, report(situations.ServiceServed, 5000)},
-		{"c6d1481 without one", answers{"a": recorded(t, "lowered")}, 0, report(situations.ServiceUnserved, 5000)},
+		{"c6d1481 without a reader", answers{"a": recorded(t, "lowered")}, 0, report(situations.ServiceUnserved, 5000)},
 		{"a queue manager that is down", answers{"a": recorded(t, "stale")}, 0, situations.PeerReport{}},
 		{"an old answer", answers{"a": recorded(t, "read")}, time.Minute, situations.PeerReport{}},
 	} {
@@ -163,7 +163,7 @@ func TestDescribe_UsesTheBestFreshReport(t *testing.T) {
 	}
 }
 
-// reporterOf reports on a sample of QM3 with the queue PAY, on which no rule has a verdict.
+// reporterOf returns a Reporter for a sample of QM3 with the queue PAY. No rule has a verdict on the queue.
 func reporterOf(env situations.Attributes, others []situations.Row, intents ...actions.PeerIntent) *Reporter {
 	env.CLUSTER, env.MAXDEPTH, env.MAXMSGL, env.CLWLPRTY = "C1", 5000, 4194304, 5
 	row := situations.Row{Queue: "PAY", Base: "PAY", Clusters: []string{"C1"}, Env: env}
@@ -176,7 +176,7 @@ func reporterOf(env situations.Attributes, others []situations.Row, intents ...a
 	}
 }
 
-// A daemon of c6d1481 finds in an answer of this version all that one of its own kind would send.
+// This version's answer contains everything that a daemon of release c6d1481 would send.
 func TestReporter_AnswersAsC6d1481Did(t *testing.T) {
 	t.Parallel()
 	reporter := reporterOf(situations.Attributes{PUT: "ENABLED"}, nil, actions.PeerIntent{QMgr: "QM3", QMID: recordedQMID, Queue: "PAY"})

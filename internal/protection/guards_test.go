@@ -17,13 +17,13 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Whenever the judgement says protected, a real runner and engine lower the instance and move its messages once its
-// reader has died.
+// If Judge calls a queue protected, a real runner and engine must lower the instance and move its messages after
+// its reader dies.
 func TestProtected_TheGuardsAllowTheLoweringAndTheMove(t *testing.T) {
 	t.Parallel()
 	random, protected := testseed.Rand(t), 0
 	for range 1500 {
-		w, rule := randomWorld(t, random)
+		w, rule := randomFixture(t, random)
 		judged := Judge(&w.Facts)
 		if len(judged) == 0 { // a pattern leaves out dynamic queues
 			continue
@@ -49,15 +49,15 @@ func TestProtected_TheGuardsAllowTheLoweringAndTheMove(t *testing.T) {
 	}
 }
 
-// randomWorld returns a queue with up to three other instances in one or two clusters. Each fault is rare, so that many
-// queues have none or only one.
-func randomWorld(t *testing.T, random *rand.Rand) (w *world, rule string) {
+// randomFixture returns a queue with up to three other instances in one or two clusters. Each fault is rare, so that
+// many queues have none or only one.
+func randomFixture(t *testing.T, random *rand.Rand) (w *fixture, rule string) {
 	t.Helper()
 	rarely := func() bool { return random.IntN(20) == 0 }
 	pick := func(words ...string) string { return words[random.IntN(len(words))] }
 	rule = fmt.Sprintf("availability: {queue: %s, by: %s, redistribute: %s%s}", pick("Q", "'Q*', name: all"), pick("priority", "priority", "put", "rank"),
 		pick("true", "{address: true}", "{confirm: peer}"), pick("", "", ", guard: {min_available: 2}", ", guard: {min_available: 50%}"))
-	w = newWorld(t, 2, rule)
+	w = newFixture(t, 2, rule)
 	w.Sample.Repository, w.row.Dynamic, w.row.InstancesKnown = !rarely(), rarely(), !rarely()
 	w.env.IPPROCS, w.env.MAXDEPTH = 1, 100
 	if rarely() {
@@ -107,10 +107,10 @@ func addRandomReport(in *situations.Instance, random *rand.Rand, rarely func() b
 	}
 }
 
-// stage plays the queue manager, the peers and the files for a runner and an engine.
-type stage struct {
+// fakeSystem fakes the queue manager, the peers and the storage for a runner and an engine.
+type fakeSystem struct {
 	*situations.Runner
-	w     *world
+	w     *fixture
 	start time.Time
 
 	mu             sync.Mutex
@@ -120,9 +120,9 @@ type stage struct {
 }
 
 // loseReader runs the rule for max_wait, with messages on the queue and no reader.
-func loseReader(t *testing.T, w *world) *stage {
+func loseReader(t *testing.T, w *fixture) *fakeSystem {
 	t.Helper()
-	s := &stage{w: w, start: time.Now()}
+	s := &fakeSystem{w: w, start: time.Now()}
 	opt := actions.Options{QMgr: "QM2", Manager: s, Mover: s, Journal: s, Store: s, Items: s, Careful: true}
 	if w.Config.Peers != nil {
 		opt.Peers = s
@@ -149,7 +149,7 @@ func loseReader(t *testing.T, w *world) *stage {
 	return s
 }
 
-func (s *stage) Sample(context.Context) (*situations.Observation, error) {
+func (s *fakeSystem) Sample(context.Context) (*situations.Observation, error) {
 	time.Sleep(time.Millisecond) // a sample must begin after the change that it confirms
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -178,20 +178,20 @@ func (s *stage) Sample(context.Context) (*situations.Observation, error) {
 	return &situations.Observation{QMgr: "QM2", QMID: "ID2", At: time.Now(), Complete: true, Repository: s.w.Sample.Repository, Rows: []situations.Row{row}}, nil
 }
 
-func (s *stage) Set(_ context.Context, _, _ string, values []actions.Value) error {
+func (s *fakeSystem) Set(_ context.Context, _, _ string, values []actions.Value) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.values, s.lowered = values, true
 	return nil
 }
 
-func (s *stage) ReadBack(context.Context, string, string, []string) ([]actions.Value, error) {
+func (s *fakeSystem) ReadBack(context.Context, string, string, []string) ([]actions.Value, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.values, nil
 }
 
-func (s *stage) Move(_ context.Context, _ actions.Order, started func() error, _ func(actions.Moved)) actions.Moved {
+func (s *fakeSystem) Move(_ context.Context, _ actions.Order, started func() error, _ func(actions.Moved)) actions.Moved {
 	err := started()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -199,7 +199,7 @@ func (s *stage) Move(_ context.Context, _ actions.Order, started func() error, _
 	return actions.Moved{Outcome: actions.MoveEmpty, Start: 5, Moved: 5}
 }
 
-func (s *stage) Look(context.Context, string) (look actions.PeerLook, err error) {
+func (s *fakeSystem) Look(context.Context, string) (look actions.PeerLook, err error) {
 	for in := range s.w.row.OtherInstances() {
 		if p := &in.Peer; p.Known && !p.NoWitness {
 			look.Instances = append(look.Instances, actions.PeerInstance{
@@ -210,16 +210,18 @@ func (s *stage) Look(context.Context, string) (look actions.PeerLook, err error)
 	return look, nil
 }
 
-func (s *stage) Append(e journal.Entry, _ bool) error {
+func (s *fakeSystem) Append(e journal.Entry, _ bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.lastReason = e.Reason
 	return nil
 }
 
-func (*stage) Ready() bool                                                                { return true }
-func (*stage) NeverRedistribute(string, *situations.Row) bool                             { return false }
-func (*stage) LoadActions() (actions.Stored, error)                                       { return actions.Stored{}, nil }
-func (*stage) SaveActions(actions.Update) error                                           { return nil }
-func (*stage) Load() ([]situations.ItemRecord, error)                                     { return nil, nil }
-func (*stage) Commit(context.Context, []situations.ItemChange, []situations.Intent) error { return nil }
+func (*fakeSystem) Ready() bool                                    { return true }
+func (*fakeSystem) NeverRedistribute(string, *situations.Row) bool { return false }
+func (*fakeSystem) LoadActions() (actions.Stored, error)           { return actions.Stored{}, nil }
+func (*fakeSystem) SaveActions(actions.Update) error               { return nil }
+func (*fakeSystem) Load() ([]situations.ItemRecord, error)         { return nil, nil }
+func (*fakeSystem) Commit(context.Context, []situations.ItemChange, []situations.Intent) error {
+	return nil
+}

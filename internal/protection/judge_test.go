@@ -16,15 +16,15 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// world is a queue Q on QM2 and QM3 that nothing is wrong with.
-type world struct {
+// fixture holds the facts for a healthy queue Q on QM2 and QM3.
+type fixture struct {
 	Facts
 	row   *situations.Row
 	env   situations.Attributes
 	other *situations.Instance
 }
 
-func newWorld(t *testing.T, version int, rule string) *world {
+func newFixture(t *testing.T, version int, rule string) *fixture {
 	t.Helper()
 	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: fmt.Appendf(nil, "version: %d\nsituations:\n  - %s\n", version, rule)})
 	if rules == nil {
@@ -32,7 +32,7 @@ func newWorld(t *testing.T, version int, rule string) *world {
 	}
 	other := situations.Instance{QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5, ClwlRank: 5}
 	other.Peer.Known, other.Peer.Service = true, situations.ServiceServed
-	w := &world{env: situations.Attributes{CLWLPRTY: 5, CLWLRANK: 5, CLWLUSEQ: "QMGR", DEFBIND: "NOTFIXED", MONQ: "MEDIUM", PUT: "ENABLED", GET: "ENABLED"}}
+	w := &fixture{env: situations.Attributes{CLWLPRTY: 5, CLWLRANK: 5, CLWLUSEQ: "QMGR", DEFBIND: "NOTFIXED", MONQ: "MEDIUM", PUT: "ENABLED", GET: "ENABLED"}}
 	w.Facts = Facts{
 		Config: &config.Config{QueueManager: config.QueueManager{Name: "QM2", Connect: config.MQI}, Peers: make([]config.Endpoint, 1)},
 		Rules:  rules, QMgr: map[string]string{"CLWLUSEQ": "LOCAL"},
@@ -47,20 +47,20 @@ func newWorld(t *testing.T, version int, rule string) *world {
 }
 
 // otherIs makes the other instance report a state, with a connected reader.
-func otherIs(state situations.ServiceState) func(*world) {
-	return func(w *world) { w.other.Peer.State, w.other.Readers, w.other.ReadersKnown = state, 1, true }
+func otherIs(state situations.ServiceState) func(*fixture) {
+	return func(w *fixture) { w.other.Peer.State, w.other.Readers, w.other.ReadersKnown = state, 1, true }
 }
 
-func local(status situations.ServiceStatus) func(*world) {
-	return func(w *world) { w.Service = func(string) situations.ServiceStatus { return status } }
+func local(status situations.ServiceStatus) func(*fixture) {
+	return func(w *fixture) { w.Service = func(string) situations.ServiceStatus { return status } }
 }
 
-func overruled(w *world) { w.Overruled = map[string]bool{"Q": true} }
+func overruled(w *fixture) { w.Overruled = map[string]bool{"Q": true} }
 
-func (w *world) silence()  { w.other.Peer = situations.PeerReport{} }
-func (w *world) noPeers()  { w.Config.Peers = nil; w.silence() }
-func (w *world) commands() { w.Config.QueueManager.Connect = config.RunMQSC }
-func (w *world) zero()     { w.env.CLWLPRTY, w.other.ClwlPrty = 0, 0 }
+func (w *fixture) dropPeerReport() { w.other.Peer = situations.PeerReport{} }
+func (w *fixture) noPeers()        { w.Config.Peers = nil; w.dropPeerReport() }
+func (w *fixture) useRunMQSC()     { w.Config.QueueManager.Connect = config.RunMQSC }
+func (w *fixture) zeroPriorities() { w.env.CLWLPRTY, w.other.ClwlPrty = 0, 0 }
 
 func TestJudge(t *testing.T) {
 	t.Parallel()
@@ -73,18 +73,18 @@ func TestJudge(t *testing.T) {
 		pattern  = "availability: {name: all, queue: 'Q*', by: priority, redistribute: true}"
 		idle     = "{name: S, watch: {queue: Q}, formula: IPPROCS == 0, "
 	)
-	alias := func(w *world) { w.row.Type, w.row.Base, w.QMgr["CLWLUSEQ"] = "QALIAS", "BASE", "ANY" }
-	nonpersistent := func(w *world) { w.Nonpersistent = map[string]bool{"Q": true} }
-	opens := func(exclusive map[string]bool) func(*world) { return func(w *world) { w.Exclusive = exclusive } }
-	halfFull := func(w *world) { w.other.Peer.CurDepth, w.other.Peer.MaxDepth = 5, 10 }
-	settled := func(w *world) {
+	alias := func(w *fixture) { w.row.Type, w.row.Base, w.QMgr["CLWLUSEQ"] = "QALIAS", "BASE", "ANY" }
+	nonpersistent := func(w *fixture) { w.Nonpersistent = map[string]bool{"Q": true} }
+	opens := func(exclusive map[string]bool) func(*fixture) { return func(w *fixture) { w.Exclusive = exclusive } }
+	halfFull := func(w *fixture) { w.other.Peer.CurDepth, w.other.Peer.MaxDepth = 5, 10 }
+	settled := func(w *fixture) {
 		w.Settled = map[situations.Key]bool{{Situation: "Q.idle", QMgr: "QM2", Queue: "Q"}: true}
 	}
 	for _, tt := range []struct {
 		name    string
 		version int
 		rule    string
-		change  func(*world)
+		change  func(*fixture)
 		want    string // the state, then code:level of each gap
 		fix     string // of the first gap
 	}{
@@ -93,108 +93,108 @@ func TestJudge(t *testing.T) {
 		{"rank needs no CLWLUSEQ", 2, rank, nil, "protected", ""},
 		{"version 1", 1, stays, nil, "protected", ""},
 		{"a pattern", 2, pattern, nil, "protected", ""},
-		{"this instance is the reserve", 2, priority, func(w *world) { w.env.CLWLPRTY = 0 }, "protected", ""},
-		{"all at 0", 2, priority, (*world).zero, "unprotected lever_at_0:missing", "on all instances at the same time: ALTER QLOCAL('Q') CLWLPRTY(5)"},
-		{"a reserve at 0", 2, priority, func(w *world) { w.other.ClwlPrty = 0 }, "unprotected reserve_too_low:missing", "on QM3: ALTER QLOCAL('Q') CLWLPRTY(1)"},
-		{"a reserve at 0 below 1", 2, priority, func(w *world) { w.env.CLWLPRTY, w.other.ClwlPrty = 1, 0 }, "unprotected reserve_too_low:missing",
+		{"this instance is the reserve", 2, priority, func(w *fixture) { w.env.CLWLPRTY = 0 }, "protected", ""},
+		{"all at 0", 2, priority, (*fixture).zeroPriorities, "unprotected lever_at_0:missing", "on all instances at the same time: ALTER QLOCAL('Q') CLWLPRTY(5)"},
+		{"a reserve at 0", 2, priority, func(w *fixture) { w.other.ClwlPrty = 0 }, "unprotected reserve_too_low:missing", "on QM3: ALTER QLOCAL('Q') CLWLPRTY(1)"},
+		{"a reserve at 0 below 1", 2, priority, func(w *fixture) { w.env.CLWLPRTY, w.other.ClwlPrty = 1, 0 }, "unprotected reserve_too_low:missing",
 			"on QM3: ALTER QLOCAL('Q') CLWLPRTY(1), and to keep it a reserve, here: ALTER QLOCAL('Q') CLWLPRTY(2)"},
-		{"a reserve at rank 0", 2, rank, func(w *world) { w.other.ClwlRank = 0 }, "unprotected reserve_too_low:missing", "on QM3: ALTER QLOCAL('Q') CLWLRANK(1)"},
-		{"all are lowered", 2, priority, func(w *world) {
-			w.zero()
+		{"a reserve at rank 0", 2, rank, func(w *fixture) { w.other.ClwlRank = 0 }, "unprotected reserve_too_low:missing", "on QM3: ALTER QLOCAL('Q') CLWLRANK(1)"},
+		{"all are lowered", 2, priority, func(w *fixture) {
+			w.zeroPriorities()
 			w.Lowered, w.other.Peer.Service = map[string]bool{"Q": true}, situations.ServiceUnserved
 		}, "unprotected none_served:missing", ""},
 		{"the only other is on trial", 2, priority, otherIs(situations.StateUnserved), "unprotected none_served:missing", "start a reader there"},
 		{"the only other is slow", 2, priority, otherIs(situations.StateBehind), "partly none_served:limit", "add readers there"},
-		{"a slow one is no witness", 2, put, otherIs(situations.StateBehind), "unprotected none_served:missing", "add readers there"},
+		{"a slow instance is no witness", 2, put, otherIs(situations.StateBehind), "unprotected none_served:missing", "add readers there"},
 		{"the only other is busy", 2, priority, otherIs(situations.StateBusy), "protected", ""},
 		{"polls in time", 2, priority, local(situations.ServiceStatus{Polls: true, Period: 30 * time.Second}), "protected", ""},
 		{"polls too seldom", 2, priority, local(situations.ServiceStatus{Polls: true, Period: 90 * time.Second, PollsTooSeldom: true}),
 			"partly polls_too_seldom:limit", "have the reader poll more often or wait in its MQGET, or write max_wait: 180s"},
-		{"spared is not overridden", 2, priority, func(w *world) { settled(w); local(situations.ServiceStatus{Spared: "on trial"})(w) }, "protected", ""},
-		{"the other is behind", 2, put, func(w *world) { w.other.Peer.Service = situations.ServiceBehind }, "unprotected none_served:missing", ""},
-		{"the other is disabled", 2, priority, func(w *world) { w.other.Put = false }, "unprotected none_available:missing", ""},
+		{"spared is not overridden", 2, priority, func(w *fixture) { settled(w); local(situations.ServiceStatus{Spared: "on trial"})(w) }, "protected", ""},
+		{"the other is behind", 2, put, func(w *fixture) { w.other.Peer.Service = situations.ServiceBehind }, "unprotected none_served:missing", ""},
+		{"the other is disabled", 2, priority, func(w *fixture) { w.other.Put = false }, "unprotected none_available:missing", ""},
 		{"too few", 1, idle + "actions: [{put: DISABLED}], guard: {min_available: 2}}", nil, "unprotected none_available:missing", ""},
-		{"no other instance", 2, priority, func(w *world) { w.row.Instances = w.row.Instances[:1] }, "unprotected no_other_instance:missing", ""},
-		{"the last may go", 1, idle + "actions: [{put: DISABLED, allow_last: true}]}", func(w *world) { w.row.Clusters = nil }, "partly no_other_instance:limit", ""},
-		{"no repository", 2, priority, func(w *world) { w.Sample.Repository = false }, "unprotected no_repository:missing", ""},
-		{"a new queue", 2, priority, func(w *world) { w.row.InstancesKnown = false }, "unknown instances_unknown:unknown", ""},
-		{"no repository is named", 2, stays, func(w *world) { w.commands(); w.row.InstancesKnown = false }, "unprotected instances_unknown:missing no_move:limit", ""},
-		{"no witness", 2, put, (*world).silence, "unprotected no_witness:missing no_daemon:missing", ""},
-		{"put without peers", 2, "availability: {queue: Q, by: put}", (*world).noPeers, "unprotected no_peer:missing no_move:limit", ""},
-		{"priority without peers", 2, priority, (*world).noPeers, "partly unknown_target:advice no_peer:limit", ""},
-		{"an instance without a daemon", 2, priority, (*world).silence, "partly unknown_target:advice no_daemon:limit", ""},
-		{"confirm without peers", 2, "availability: {queue: Q, by: priority, redistribute: {confirm: peer}}", (*world).noPeers, "unprotected no_peer:missing", ""},
-		{"a plain situation moves without peers", 2, idle + "actions: [{put: DISABLED, allow_last: true}, {redistribute: true}]}", (*world).noPeers, "protected unknown_target:advice", ""},
-		{"version 1 moves only with peers", 1, stays, (*world).noPeers, "unprotected no_peer:missing", ""},
+		{"no other instance", 2, priority, func(w *fixture) { w.row.Instances = w.row.Instances[:1] }, "unprotected no_other_instance:missing", ""},
+		{"the last instance may be lowered", 1, idle + "actions: [{put: DISABLED, allow_last: true}]}", func(w *fixture) { w.row.Clusters = nil }, "partly no_other_instance:limit", ""},
+		{"no repository", 2, priority, func(w *fixture) { w.Sample.Repository = false }, "unprotected no_repository:missing", ""},
+		{"a new queue", 2, priority, func(w *fixture) { w.row.InstancesKnown = false }, "unknown instances_unknown:unknown", ""},
+		{"no repository is named", 2, stays, func(w *fixture) { w.useRunMQSC(); w.row.InstancesKnown = false }, "unprotected instances_unknown:missing no_move:limit", ""},
+		{"no witness", 2, put, (*fixture).dropPeerReport, "unprotected no_witness:missing no_daemon:missing", ""},
+		{"put without peers", 2, "availability: {queue: Q, by: put}", (*fixture).noPeers, "unprotected no_peer:missing no_move:limit", ""},
+		{"priority without peers", 2, priority, (*fixture).noPeers, "partly unknown_target:advice no_peer:limit", ""},
+		{"an instance without a daemon", 2, priority, (*fixture).dropPeerReport, "partly unknown_target:advice no_daemon:limit", ""},
+		{"confirm without peers", 2, "availability: {queue: Q, by: priority, redistribute: {confirm: peer}}", (*fixture).noPeers, "unprotected no_peer:missing", ""},
+		{"a plain situation moves without peers", 2, idle + "actions: [{put: DISABLED, allow_last: true}, {redistribute: true}]}", (*fixture).noPeers, "protected unknown_target:advice", ""},
+		{"version 1 moves only with peers", 1, stays, (*fixture).noPeers, "unprotected no_peer:missing", ""},
 		{"a pattern in version 1", 1, pattern, nil, "unprotected pattern:missing", ""},
-		{"no MONQ", 2, priority, func(w *world) { w.row.Missing = []string{"MSGAGE"} }, "partly no_monq:limit", "ALTER QLOCAL('Q') MONQ(MEDIUM)"},
-		{"no MONQ anywhere", 2, priority, func(w *world) { w.row.Missing, w.QMgr["MONQ"] = []string{"MSGAGE"}, "NONE" }, "partly no_monq:limit", "ALTER QMGR MONQ(MEDIUM)"},
+		{"no MONQ", 2, priority, func(w *fixture) { w.row.Missing = []string{"MSGAGE"} }, "partly no_monq:limit", "ALTER QLOCAL('Q') MONQ(MEDIUM)"},
+		{"no MONQ anywhere", 2, priority, func(w *fixture) { w.row.Missing, w.QMgr["MONQ"] = []string{"MSGAGE"}, "NONE" }, "partly no_monq:limit", "ALTER QMGR MONQ(MEDIUM)"},
 		{"moving is not asked for", 2, stays, nil, "partly no_move:limit", "write redistribute: true in the rule"},
-		{"the connection cannot move", 2, priority, (*world).commands, "unprotected cannot_move:missing", ""},
-		{"version 1 did not ask to move", 1, stays, (*world).commands, "partly cannot_move:limit", ""},
-		{"DEFBIND and moving", 2, priority, func(w *world) { w.env.DEFBIND = "OPEN" }, "unprotected defbind:missing", ""},
-		{"DEFBIND alone", 2, stays, func(w *world) { w.env.DEFBIND, w.other.DefBind = "", "OPEN" }, "partly defbind:limit no_move:limit", ""},
-		{"NOSHARE", 2, priority, func(w *world) { w.Immovable = map[string]string{"Q": "NOSHARE"} }, "unprotected immovable:missing", ""},
+		{"the connection cannot move", 2, priority, (*fixture).useRunMQSC, "unprotected cannot_move:missing", ""},
+		{"version 1 did not ask to move", 1, stays, (*fixture).useRunMQSC, "partly cannot_move:limit", ""},
+		{"DEFBIND and moving", 2, priority, func(w *fixture) { w.env.DEFBIND = "OPEN" }, "unprotected defbind:missing", ""},
+		{"DEFBIND alone", 2, stays, func(w *fixture) { w.env.DEFBIND, w.other.DefBind = "", "OPEN" }, "partly defbind:limit no_move:limit", ""},
+		{"NOSHARE", 2, priority, func(w *fixture) { w.Immovable = map[string]string{"Q": "NOSHARE"} }, "unprotected immovable:missing", ""},
 		{"an alias", 2, priority, alias, "unprotected alias:missing", "write redistribute: {address: true}"},
-		{"local programs and an alias", 2, stays, func(w *world) { w.row.Type = "QALIAS" }, "partly clwluseq:advice no_move:limit", ""},
+		{"local programs and an alias", 2, stays, func(w *fixture) { w.row.Type = "QALIAS" }, "partly clwluseq:advice no_move:limit", ""},
 		{"DEFPSIST(NO)", 2, priority, nonpersistent, "partly nonpersistent:limit", ""},
 		{"DEFPSIST(NO), and they move", 2, "availability: {queue: Q, by: priority, redistribute: {nonpersistent: true}}", nonpersistent, "protected", ""},
 		{"backlog", 2, backlog, opens(map[string]bool{"Q": false}), "protected", ""},
-		{"backlog without peers", 2, backlog, (*world).noPeers, "partly backlog:limit unknown_target:advice no_peer:limit", addPeersFix},
-		{"backlog without a report", 2, backlog, (*world).silence, "partly backlog:limit unknown_target:advice no_daemon:limit", addPeersFix},
-		{"backlog without MONQ", 2, backlog, func(w *world) { w.row.Missing = []string{"MSGAGE"} }, "partly backlog:limit no_monq:limit", ""},
-		{"backlog without a status", 2, backlog, func(w *world) { w.row.Missing = []string{"MSGAGE", "UNCOM"} }, "protected", ""},
+		{"backlog without peers", 2, backlog, (*fixture).noPeers, "partly backlog:limit unknown_target:advice no_peer:limit", addPeersFix},
+		{"backlog without a report", 2, backlog, (*fixture).dropPeerReport, "partly backlog:limit unknown_target:advice no_daemon:limit", addPeersFix},
+		{"backlog without MONQ", 2, backlog, func(w *fixture) { w.row.Missing = []string{"MSGAGE"} }, "partly backlog:limit no_monq:limit", ""},
+		{"backlog without a status", 2, backlog, func(w *fixture) { w.row.Missing = []string{"MSGAGE", "UNCOM"} }, "protected", ""},
 		{"backlog, and behind is ignored", 2, strings.Replace(backlog, "by:", "behind: ignore, by:", 1), nil, "partly backlog:limit", "leave out behind: ignore"},
 		{"backlog behind an exclusive reader", 2, backlog, opens(map[string]bool{"Q": true}), "partly backlog:limit exclusive:advice", sharedInputFix},
 		{"an exclusive reader", 2, priority, opens(map[string]bool{"Q": true}), "protected exclusive:advice", ""},
 		{"a reader that may be exclusive", 2, priority, opens(map[string]bool{}), "protected exclusive:advice", ""},
-		{"the engine opens nothing", 2, priority, func(w *world) { w.Exclusive, w.Config.QueueManager.Connect = map[string]bool{}, config.Local }, "protected", ""},
-		{"NOSHARE locks out no reader", 2, priority, func(w *world) { w.Exclusive, w.Immovable = map[string]bool{}, map[string]string{"Q": "NOSHARE"} }, "unprotected immovable:missing", ""},
+		{"the engine opens nothing", 2, priority, func(w *fixture) { w.Exclusive, w.Config.QueueManager.Connect = map[string]bool{}, config.Local }, "protected", ""},
+		{"NOSHARE locks out no reader", 2, priority, func(w *fixture) { w.Exclusive, w.Immovable = map[string]bool{}, map[string]string{"Q": "NOSHARE"} }, "unprotected immovable:missing", ""},
 		{"the other is half full", 2, priority, halfFull, "unprotected no_room:missing", ""},
-		{"half full holds a priority", 1, stays, halfFull, "unprotected no_room:missing", ""},
-		{"half full holds no put", 1, put, halfFull, "protected", ""},
-		{"the other has room", 2, priority, func(w *world) { w.other.Peer.CurDepth, w.other.Peer.MaxDepth = 4, 10 }, "protected", ""},
+		{"a half full target blocks lowering by priority", 1, stays, halfFull, "unprotected no_room:missing", ""},
+		{"a half full target does not block lowering by put", 1, put, halfFull, "protected", ""},
+		{"the other has room", 2, priority, func(w *fixture) { w.other.Peer.CurDepth, w.other.Peer.MaxDepth = 4, 10 }, "protected", ""},
 		{"reverted in an outage", 2, priority, settled, "off overridden:off", ""},
 		{"a part of the lowering changed", 2, priority, overruled, "off overridden:off", ""},
 		{"a raised value changed in version 1", 1, put, overruled, "protected", ""},
-		{"lowered since the sample", 2, put, func(w *world) { settled(w); w.Lowered = map[string]bool{"Q": true} }, "protected", ""},
-		{"a reserve in an outage", 2, priority, func(w *world) { settled(w); w.env.CLWLPRTY = 0 }, "protected", ""},
+		{"lowered since the sample", 2, put, func(w *fixture) { settled(w); w.Lowered = map[string]bool{"Q": true} }, "protected", ""},
+		{"a reserve in an outage", 2, priority, func(w *fixture) { settled(w); w.env.CLWLPRTY = 0 }, "protected", ""},
 		{"an addressed alias", 2, "availability: {queue: Q, by: priority, redistribute: {address: true}}", alias, "protected alias:advice",
 			"set ClusterQueueAccessControl=RQMName in the Security stanza of qm.ini"},
 		{"CLWLUSEQ", 1, idle + "actions: [{priority: 1}]}", nil, "unprotected clwluseq:missing", ""},
 		{"only an alert", 1, idle + "severity: minor}", nil, "off no_lever:off", ""},
 		{"only a raise", 1, idle + "actions: [{priority: 9}]}", nil, "off no_lever:off", ""},
-		{"triggered", 2, priority, func(w *world) { w.env.TRIGGER = "YES" }, "partly triggered:limit", ""},
-		{"triggered, and a lever at 0", 2, priority, func(w *world) { w.env.TRIGGER = "YES"; w.zero() }, "unprotected triggered:limit lever_at_0:missing", ""},
-		{"a trigger that cannot fire", 2, priority, func(w *world) { w.env.TRIGGER, w.row.TriggerFault = "YES", "it has no INITQ" }, "protected trigger_fault:advice", ""},
-		{"triggered under a formula", 2, idle + "actions: [{priority: 0}]}", func(w *world) { w.env.TRIGGER, w.row.TriggerFault = "YES", "it has no INITQ" }, "off triggered:off", ""},
-		{"triggered in version 1", 1, priority, func(w *world) { w.env.TRIGGER = "YES" }, "unprotected triggered:missing", ""},
-		{"dynamic", 2, priority, func(w *world) { w.row.Dynamic = true }, "unprotected dynamic:missing", ""},
-		{"observe", 2, priority, func(w *world) { w.Observe = true }, "off observe:off", ""},
-		{"held", 2, priority, func(w *world) { w.Holds = []actions.PersonHold{{Queue: "OTHER"}, {Queue: "Q*"}} }, "off held:off", "situationd release 'Q*'"},
-		{"breaker", 2, priority, func(w *world) { w.Tripped = []string{"Q.idle"} }, "unprotected breaker:missing", ""},
-		{"z/OS", 2, priority, func(w *world) { w.Unproven = "z/OS" }, "unprotected platform:missing", ""},
-		{"no sample", 2, priority, func(w *world) { w.Stale = true }, "unknown no_sample:unknown", ""},
-		{"the disk is full", 2, priority, func(w *world) { w.Storage = "no space left" }, "unprotected cannot_write:missing", ""},
-		{"another daemon acts", 2, priority, func(w *world) { w.Inactive = "the daemon on b acts" }, "partly inactive:limit", ""},
+		{"triggered", 2, priority, func(w *fixture) { w.env.TRIGGER = "YES" }, "partly triggered:limit", ""},
+		{"triggered, and a lever at 0", 2, priority, func(w *fixture) { w.env.TRIGGER = "YES"; w.zeroPriorities() }, "unprotected triggered:limit lever_at_0:missing", ""},
+		{"a trigger that cannot fire", 2, priority, func(w *fixture) { w.env.TRIGGER, w.row.TriggerFault = "YES", "it has no INITQ" }, "protected trigger_fault:advice", ""},
+		{"triggered under a formula", 2, idle + "actions: [{priority: 0}]}", func(w *fixture) { w.env.TRIGGER, w.row.TriggerFault = "YES", "it has no INITQ" }, "off triggered:off", ""},
+		{"triggered in version 1", 1, priority, func(w *fixture) { w.env.TRIGGER = "YES" }, "unprotected triggered:missing", ""},
+		{"dynamic", 2, priority, func(w *fixture) { w.row.Dynamic = true }, "unprotected dynamic:missing", ""},
+		{"observe", 2, priority, func(w *fixture) { w.Observe = true }, "off observe:off", ""},
+		{"held", 2, priority, func(w *fixture) { w.Holds = []actions.PersonHold{{Queue: "OTHER"}, {Queue: "Q*"}} }, "off held:off", "situationd release 'Q*'"},
+		{"breaker", 2, priority, func(w *fixture) { w.Tripped = []string{"Q.idle"} }, "unprotected breaker:missing", ""},
+		{"z/OS", 2, priority, func(w *fixture) { w.Unproven = "z/OS" }, "unprotected platform:missing", ""},
+		{"no sample", 2, priority, func(w *fixture) { w.Stale = true }, "unknown no_sample:unknown", ""},
+		{"the disk is full", 2, priority, func(w *fixture) { w.Storage = "no space left" }, "unprotected cannot_write:missing", ""},
+		{"another daemon acts", 2, priority, func(w *fixture) { w.Inactive = "the daemon on b acts" }, "partly inactive:limit", ""},
 		{"a maintenance window", 2, idle + "actions: [{put: DISABLED}], maintenance: [{cron: '0 2 * * *', for: 1h}]}",
-			func(w *world) { w.Maintained = func(situations.Key) bool { return true } }, "off maintenance:off", ""},
-		{"the other is on hold", 2, put, func(w *world) { w.other.Peer.Inaction = "on hold" }, "partly peer_inactive:limit", ""},
-		{"the witness observes", 2, put, func(w *world) { w.other.Peer.Inaction, w.other.Peer.NoWitness = "observes", true }, "unprotected no_witness:missing peer_inactive:limit", ""},
-		{"the other is withdrawn", 2, put, func(w *world) { w.other.Peer.Withdrawn = true }, "unprotected none_available:missing", ""},
-		{"the other waits to be restored", 2, priority, func(w *world) { w.other.ClwlPrty, w.other.Peer.Lowered = 0, true }, "unprotected lowered:missing", ""},
-		{"the other's put waits to be restored", 2, put, func(w *world) { w.other.Put, w.other.Peer.Lowered = false, true }, "unprotected lowered:missing", ""},
-		{"a reserve beside a lowered one", 2, priority, func(w *world) { w.zero(); w.other.Peer.Lowered = true }, "unprotected lowered:missing", ""},
-		{"an older daemon may have lowered it", 2, priority, func(w *world) { w.other.ClwlPrty, w.other.Peer.MayBeLowered = 0, true }, "unprotected reserve_too_low:missing",
+			func(w *fixture) { w.Maintained = func(situations.Key) bool { return true } }, "off maintenance:off", ""},
+		{"the other is on hold", 2, put, func(w *fixture) { w.other.Peer.Inaction = "on hold" }, "partly peer_inactive:limit", ""},
+		{"the witness observes", 2, put, func(w *fixture) { w.other.Peer.Inaction, w.other.Peer.NoWitness = "observes", true }, "unprotected no_witness:missing peer_inactive:limit", ""},
+		{"the other is withdrawn", 2, put, func(w *fixture) { w.other.Peer.Withdrawn = true }, "unprotected none_available:missing", ""},
+		{"the other waits to be restored", 2, priority, func(w *fixture) { w.other.ClwlPrty, w.other.Peer.Lowered = 0, true }, "unprotected lowered:missing", ""},
+		{"the other's put waits to be restored", 2, put, func(w *fixture) { w.other.Put, w.other.Peer.Lowered = false, true }, "unprotected lowered:missing", ""},
+		{"a reserve beside a lowered instance", 2, priority, func(w *fixture) { w.zeroPriorities(); w.other.Peer.Lowered = true }, "unprotected lowered:missing", ""},
+		{"an older daemon may have lowered it", 2, priority, func(w *fixture) { w.other.ClwlPrty, w.other.Peer.MayBeLowered = 0, true }, "unprotected reserve_too_low:missing",
 			"run situationd lowered on QM3; only if it does not list the queue: ALTER QLOCAL('Q') CLWLPRTY(1)"},
-		{"advice uses the found value", 2, priority, func(w *world) {
-			w.zero()
+		{"advice uses the found value", 2, priority, func(w *fixture) {
+			w.zeroPriorities()
 			w.Lowered, w.Standing = map[string]bool{"Q": true}, []actions.Standing{{Out: actions.Out{Target: actions.Target{Queue: "Q"}, Attr: "CLWLPRTY", Before: "1"}}}
 		}, "unprotected reserve_too_low:missing",
 			"on QM3: ALTER QLOCAL('Q') CLWLPRTY(1), and to keep it a reserve, here once this instance is restored: ALTER QLOCAL('Q') CLWLPRTY(2)"},
 		{"a rule elsewhere", 2, "availability: {queue: Q, by: put, distribution: [QM3]}", nil, "", ""},
 	} {
-		w := newWorld(t, tt.version, tt.rule)
+		w := newFixture(t, tt.version, tt.rule)
 		if tt.change != nil {
 			tt.change(w)
 		}
@@ -243,7 +243,7 @@ func TestCodes_AreInTheManual(t *testing.T) {
 func TestJudge_OverlappingClusters_CountEachInstanceOnce(t *testing.T) {
 	t.Parallel()
 	for guard, want := range map[string]State{"1": Protected, "50%": Protected, "2": Unprotected} {
-		w := newWorld(t, 2, "availability: {queue: Q, by: put, redistribute: true, guard: {min_available: "+guard+"}}")
+		w := newFixture(t, 2, "availability: {queue: Q, by: put, redistribute: true, guard: {min_available: "+guard+"}}")
 		w.row.Env, w.row.Instances = w.env, slices.Repeat(w.row.Instances, 2)
 		if q := Judge(&w.Facts)[0]; q.State() != want {
 			t.Errorf("min_available: %s: %+v", guard, q.Gaps)

@@ -15,24 +15,24 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// library is a Runner that answers every command with the name of its queue manager.
-type library struct {
+// fakeLibrary is a Runner that answers every command with the name of its queue manager.
+type fakeLibrary struct {
 	name    string
 	options mqi.Options
 	closed  int
 }
 
-func (l *library) Run(_ context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
+func (l *fakeLibrary) Run(_ context.Context, cmds []*mqsc.Command) ([]mqsc.Result, error) {
 	answer := mqsc.Result{Responses: mqsc.ParseResponses("AMQ8408I: Details.\n   QMNAME(" + l.name + ")")}
 	return slices.Repeat([]mqsc.Result{answer}, len(cmds)), nil
 }
 
-func (l *library) Close(context.Context) error {
+func (l *fakeLibrary) Close(context.Context) error {
 	l.closed++
 	return nil
 }
 
-func (l *library) dialer() *Dialer {
+func (l *fakeLibrary) dialer() *Dialer {
 	return NewDialer(&config.QueueManager{Name: "QM1", Connect: config.MQI}, Options{
 		Owner: "0123456789abcdef",
 		OpenLibrary: func(_ context.Context, o mqi.Options) (ibmmq.Runner, error) {
@@ -43,7 +43,7 @@ func (l *library) dialer() *Dialer {
 }
 
 func TestDial_MarksTheLibraryConnectionWithTheOwner(t *testing.T) {
-	l := &library{name: "QM1"}
+	l := &fakeLibrary{name: "QM1"}
 	if _, err := l.dialer().Dial(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -53,14 +53,14 @@ func TestDial_MarksTheLibraryConnectionWithTheOwner(t *testing.T) {
 }
 
 func TestDial_ClosesAConnectionToTheWrongQueueManager(t *testing.T) {
-	l := &library{name: "QM9"}
+	l := &fakeLibrary{name: "QM9"}
 	if conn, err := l.dialer().Dial(t.Context()); conn != nil || err == nil || l.closed != 1 {
 		t.Errorf("connection %v, error %v, closed %d times", conn, err, l.closed)
 	}
 }
 
 func TestMembers_TheLibraryReachesOnlyItsOwnQueueManager(t *testing.T) {
-	l := &library{name: "QM1"}
+	l := &fakeLibrary{name: "QM1"}
 	ask, display := l.dialer().Members(0), &mqsc.Command{Verb: "DISPLAY", Noun: "QMGR"}
 	if results, err := ask(t.Context(), "QM1", display); err != nil || len(results) != 1 || l.closed != 1 {
 		t.Errorf("QM1: %v, %v, closed %d times", results, err, l.closed)
@@ -82,7 +82,7 @@ func TestDialApplication_NeedsAConnectionThatCarriesMessages(t *testing.T) {
 func TestDial_CreatesTheDataFolderOfIBMsClient(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "volume", "mqm")
 	t.Setenv("MQ_OVERRIDE_DATA_PATH", dir)
-	if _, err := (&library{name: "QM1"}).dialer().Dial(t.Context()); err != nil {
+	if _, err := (&fakeLibrary{name: "QM1"}).dialer().Dial(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(dir); err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// The test is not parallel: a script that another goroutine's fork holds open cannot be run.
+// The test is not parallel: a fork in another goroutine could hold the script open, and exec would fail.
 func TestDetectStandby(t *testing.T) {
 	const (
 		noListener, notRunning, standby = mqi.MQRC_HOST_NOT_AVAILABLE, mqi.MQRC_Q_MGR_NOT_AVAILABLE, mqi.MQRC_STANDBY_Q_MGR
@@ -20,19 +20,19 @@ func TestDetectStandby(t *testing.T) {
 		host, dspmq, activeAt string
 		got, want             mqi.Reason
 	}{
-		"an idle RDQM node":                  {"", "RUNNING ELSEWHERE", "", notRunning, standby},
-		"a client of a standby":              {here, "RUNNING AS STANDBY", "", noListener, standby},
-		"a client of a replica":              {"localhost", "Replica", "", noListener, standby},
-		"a container without dspmq":          {here, "", "http://a", noListener, standby},
-		"a shared disk is on the other host": {"", "ENDED NORMALLY", "http://a", notRunning, standby},
-		"a client of another host's standby": {remote, "RUNNING", "http://a", noListener, standby},
-		"it is down everywhere":              {"", "ENDED UNEXPECTEDLY", "", notRunning, notRunning},
-		"nobody knows":                       {here, "", "", noListener, noListener},
-		"only the listener is down":          {here, "RUNNING", "http://a", noListener, noListener},
-		"dspmq describes another instance":   {remote, "RUNNING AS STANDBY", "", noListener, noListener},
-		"no host of the list answers":        {here + "," + remote, "REPLICA", "http://a", noListener, noListener},
-		"a refusal is no sign of a standby":  {here, "REPLICA", "http://a", mqi.MQRC_NOT_AUTHORIZED, mqi.MQRC_NOT_AUTHORIZED},
-		"a misspelt name is no sign of it":   {"", "REPLICA", "http://a", mqi.MQRC_Q_MGR_NAME_ERROR, mqi.MQRC_Q_MGR_NAME_ERROR},
+		"an idle RDQM node":                       {"", "RUNNING ELSEWHERE", "", notRunning, standby},
+		"a client of a standby":                   {here, "RUNNING AS STANDBY", "", noListener, standby},
+		"a client of a replica":                   {"localhost", "Replica", "", noListener, standby},
+		"a container without dspmq":               {here, "", "http://a", noListener, standby},
+		"a shared disk is on the other host":      {"", "ENDED NORMALLY", "http://a", notRunning, standby},
+		"a client of another host's standby":      {remote, "RUNNING", "http://a", noListener, standby},
+		"down on all hosts":                       {"", "ENDED UNEXPECTEDLY", "", notRunning, notRunning},
+		"no information":                          {here, "", "", noListener, noListener},
+		"only the listener is down":               {here, "RUNNING", "http://a", noListener, noListener},
+		"dspmq describes another instance":        {remote, "RUNNING AS STANDBY", "", noListener, noListener},
+		"no host of the list answers":             {here + "," + remote, "REPLICA", "http://a", noListener, noListener},
+		"a refusal is no sign of a standby":       {here, "REPLICA", "http://a", mqi.MQRC_NOT_AUTHORIZED, mqi.MQRC_NOT_AUTHORIZED},
+		"a misspelt name is no sign of a standby": {"", "REPLICA", "http://a", mqi.MQRC_Q_MGR_NAME_ERROR, mqi.MQRC_Q_MGR_NAME_ERROR},
 	} {
 		t.Run(name, func(t *testing.T) {
 			root := t.TempDir()

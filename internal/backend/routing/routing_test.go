@@ -55,7 +55,7 @@ func TestFlowOf_FollowsEveryLever(t *testing.T) {
 	}
 }
 
-// objects are the answers of QM2, by noun and name. The attributes are written as KEY=VALUE.
+// objects holds QM2's answers to DISPLAY, by noun and name. The attributes are written as KEY=VALUE.
 var objects = map[string][]string{
 	"QMGR ": {"QMNAME=QM2 QMID=2 CLWLUSEQ=LOCAL CLWLMRUC=999999999"},
 	"CLUSQMGR *": {
@@ -138,7 +138,7 @@ func TestExplain_FollowsDefinitionsAndLevers(t *testing.T) {
 	}
 }
 
-// With the key repository, a sample knows instances that the queue manager has never asked for.
+// With the configuration key "repository", a sample includes instances that the queue manager has never asked for.
 func TestExplain_FallsBackOnTheSample(t *testing.T) {
 	t.Parallel()
 	q := queueManager()

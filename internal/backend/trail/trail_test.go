@@ -23,7 +23,7 @@ func find(t *testing.T, path string, id ID) Found {
 	return found
 }
 
-// summary has one phrase for each move.
+// summary formats each move as one phrase.
 func summary(found Found) string {
 	var parts []string
 	for _, m := range found.Moves {
@@ -68,7 +68,7 @@ func move(t *testing.T, w *Writer, messages ...Message) {
 	u.End(Moved, messages, "")
 }
 
-// The answers are the same wherever a rotation divides the file, and with Windows' line ends.
+// Find returns the same moves wherever a rotation splits the file, and with Windows line endings.
 func TestFind_Version1(t *testing.T) {
 	t.Parallel()
 	lines := slices.Collect(bytes.Lines(readFixture(t)))

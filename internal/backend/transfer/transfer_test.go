@@ -15,12 +15,12 @@ type fakeMessage struct {
 	taken, moved   bool
 }
 
-// fakeConn has one queue with BOTHRESH(1), and a way to QM2.
+// fakeConn has one queue with BOTHRESH(1), and a route to QM2.
 type fakeConn struct {
 	messages []*fakeMessage
 	cursor   int
 	opened   []mqi.OD
-	// cluster are the queue managers that opens resolve to, in turn; bound is the last of these.
+	// cluster lists the queue managers that successive opens resolve to. bound is the result of the latest open.
 	cluster []string
 	bound   string
 
@@ -94,8 +94,8 @@ func (c *fakeConn) Back() error {
 func warning(r mqi.Reason) error { return &mqi.Error{CompCode: mqi.MQCC_WARNING, Reason: r} }
 func failure(r mqi.Reason) error { return &mqi.Error{CompCode: mqi.MQCC_FAILED, Reason: r} }
 
-// The messages before and behind an odd one move, and later units do not touch it again.
-func TestTransfer_OddMessage_BlocksNoOther(t *testing.T) {
+// The messages before and after a problematic one move, and later units do not get it again.
+func TestTransfer_ProblematicMessage_DoesNotBlockOthers(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		odd                         fakeMessage
@@ -127,8 +127,8 @@ func TestTransfer_OddMessage_BlocksNoOther(t *testing.T) {
 	}
 }
 
-// Units of one run may use different connections. Each message that stays is counted once,
-// also if every put is rejected.
+// Units of one run may use different connections. Each message that stays is counted once, even if every put
+// is rejected.
 func TestTransfer_ContinuesAfterTheLastUnit(t *testing.T) {
 	t.Parallel()
 	c := newFakeConn(2*maxRejections + 1)
@@ -200,7 +200,7 @@ func TestTransfer_BackedOutAtCommit_ListsItsMessages(t *testing.T) {
 	}
 }
 
-// A commit without messages could only fail, and the run would then report a unit in doubt.
+// An empty commit achieves nothing. If it failed, the run would report a unit in doubt.
 func TestTransfer_NothingTaken_CommitsNothing(t *testing.T) {
 	t.Parallel()
 	for messages, dryRun := range []bool{false, true} {
@@ -212,7 +212,7 @@ func TestTransfer_NothingTaken_CommitsNothing(t *testing.T) {
 	}
 }
 
-// A search for ids may read the whole queue, and it finds the first of several messages with the same ids.
+// Seeks are avoided: a search by ids may read the whole queue, and finds only the first message with those ids.
 func TestTransfer_SeeksOnlyToContinueAfterAMessage(t *testing.T) {
 	t.Parallel()
 	c := newFakeConn(4)

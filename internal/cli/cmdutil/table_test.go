@@ -71,7 +71,7 @@ true since 12:00
 	}
 }
 
-// A name cannot turn the text behind it round, as U+202E does.
+// A name cannot reverse the text after it with U+202E (right-to-left override).
 func TestOneLine_Direction(t *testing.T) {
 	t.Parallel()
 	if got := OneLine("evil\u202etxt.exe\nשלום"); got != "evil?txt.exe שלום" {

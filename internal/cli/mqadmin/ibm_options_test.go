@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// MQ's options become ours, and a word that belongs to another option is left alone.
+// IBM's options are translated to situationd's. The value of another option is left alone.
 func TestTranslate(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ line, want, remark string }{

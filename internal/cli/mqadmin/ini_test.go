@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// MQ's configuration file names the automatic cluster in a stanza of its own.
+// In qm.ini, the AutoCluster stanza names the automatic cluster.
 func TestAutoCluster(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{

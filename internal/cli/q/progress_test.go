@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// A long run tells how far it is, at most every two seconds, and once at its
-// end; a short one and one whose talk nobody reads says nothing.
+// A long run prints its progress at most every two seconds, and once at the end. A short run prints nothing.
+// Without a terminal, progress is printed only on request.
 func TestQProgress(t *testing.T) {
 	t.Parallel()
 	start := time.Unix(1000, 0)
@@ -26,7 +26,7 @@ func TestQProgress(t *testing.T) {
 		"q: 6144 messages in 6s, 1000 a second", "q: 6400 messages in 6s, 1000 a second", "",
 	}
 	if got := strings.Split(out.String(), "\n"); strings.Join(got, "|") != strings.Join(want, "|") {
-		t.Errorf("said %q, want %q", got, want)
+		t.Errorf("got %q, want %q", got, want)
 	}
 	out.Reset()
 	for _, p := range []qProgress{newQProgress(&out, false, start), newQProgress(&out, true, now)} {
@@ -34,6 +34,6 @@ func TestQProgress(t *testing.T) {
 		p.end(64, now)
 	}
 	if out.Len() > 0 {
-		t.Errorf("a short run, or one that nobody asked, said %q", out.String())
+		t.Errorf("a short run, or a run that did not request progress, printed %q", out.String())
 	}
 }

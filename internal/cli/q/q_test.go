@@ -72,7 +72,7 @@ func TestParseQ(t *testing.T) {
 	}
 }
 
-func TestParseQ_Wrong_OneLine(t *testing.T) {
+func TestParseQ_BadOptions_OneLineError(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
 		"-IQ \u2013p1":      "long dash (U+2013); type a plain minus sign",

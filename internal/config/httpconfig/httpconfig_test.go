@@ -21,7 +21,7 @@ func write(t *testing.T, text string) string {
 	return path
 }
 
-func TestNewClient_FilesAsTheyAreSaved(t *testing.T) {
+func TestNewClient_AcceptsEncodingsAndLineEndingsOfEditors(t *testing.T) {
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Seen", r.Header.Get("Authorization")+" "+r.Header.Get("Tenant"))
 	}))

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 )
 
-// What a rule may do depends on the queue manager that the daemon file names.
+// The actions that a rule may use depend on the connection and the permissions in the daemon file.
 func TestLoad_IBMMQ(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, rule, daemon, want string }{

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	hash    = "$2y$04$JTx0axTPPh.n5fvzEPG6ceAuf8MzkA4q8aw.APnTNleS0DJHTXv.e" // of example
+	hash    = "$2y$04$JTx0axTPPh.n5fvzEPG6ceAuf8MzkA4q8aw.APnTNleS0DJHTXv.e" // the bcrypt hash of "example"
 	users   = "basic_auth_users:\n  peer: " + hash + "\n"
 	withTLS = "tls_server_config:\n  cert_file: cert.pem\n  key_file: key.pem\n"
 	clients = withTLS + "  client_auth_type: RequireAndVerifyClientCert\n  client_ca_file: ca.pem\n  client_allowed_sans: [a]\n"
@@ -70,7 +70,7 @@ func get(f *File, user, password string) *httptest.ResponseRecorder {
 	return w
 }
 
-// protection describes what a client needs.
+// protection describes the credentials and TLS settings that a client needs.
 func protection(f *File) string {
 	text := fmt.Sprint(get(f, "", "").Code, get(f, "peer", "example").Code, f.UsesTLS())
 	if c, err := f.TLSConfig().GetConfigForClient(nil); err == nil {
@@ -79,14 +79,14 @@ func protection(f *File) string {
 	return text
 }
 
-func TestNoCutWeakensThePort(t *testing.T) {
+func TestTruncatedFileDoesNotWeakenThePort(t *testing.T) {
 	t.Parallel()
 	for _, good := range []string{"# comment\n" + users, users + clients, clients + users} {
 		s := newSite(t, good)
 		f := s.start()
 		want := protection(f)
 		for n := range len(good) - 1 {
-			if n%9 != 0 && !strings.ContainsAny(good[n-1:n+1], "\n:") { // the other cuts are alike
+			if n%9 != 0 && !strings.ContainsAny(good[n-1:n+1], "\n:") { // the other truncations behave the same
 				continue
 			}
 			s.write("web.yaml", good[:n])
@@ -101,7 +101,7 @@ func TestNoCutWeakensThePort(t *testing.T) {
 	}
 }
 
-func TestMistakesHavePlaceAndFix(t *testing.T) {
+func TestMistakesHavePositionAndFix(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, users)
 	f := s.start()
@@ -154,7 +154,7 @@ func TestAcceptsWhatPrometheusAccepts(t *testing.T) {
 	}
 }
 
-func TestChangesCountAtOnce(t *testing.T) {
+func TestChangesApplyImmediately(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, users)
 	f := s.start()
@@ -175,7 +175,7 @@ func TestChangesCountAtOnce(t *testing.T) {
 	}
 }
 
-func TestTheLastGoodCertificateIsInForce(t *testing.T) {
+func TestTheLastGoodCertificateStaysInUse(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, withTLS)
 	f := s.start()

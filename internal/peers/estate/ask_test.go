@@ -109,7 +109,7 @@ func TestAsk_OnlyTheRightDaemonGetsTheRequest(t *testing.T) {
 	}
 }
 
-func TestAsk_AnAnswerThatDripsEndsAtTheLimit(t *testing.T) {
+func TestAsk_AnAnswerThatStallsTimesOut(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if _, err := io.WriteString(w, `{"qmgr":`); err == nil && http.NewResponseController(w).Flush() == nil {

@@ -75,7 +75,7 @@ func TestEachGroupHasItsOwnSchemeAndLabels(t *testing.T) {
 	}
 }
 
-func TestMistakesHavePlaceAndFix(t *testing.T) {
+func TestMistakesHavePositionAndFix(t *testing.T) {
 	one := func(target, labels string) string {
 		return fmt.Sprintf("- {targets: [%q], labels: {%s}}\n", target, labels)
 	}

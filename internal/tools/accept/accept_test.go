@@ -24,31 +24,31 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// world is two queue managers and a daemon in memory. broken names what goes wrong.
-type world struct {
-	Daemon // the steps that need more of it run on the engine, see engine_test.go
+// fakeSystem fakes two queue managers and a daemon in memory. broken names the planted fault.
+type fakeSystem struct {
+	Daemon // nil; the steps that need its other methods are tested in engine_test.go
 	broken string
 
-	mu       sync.Mutex
-	queues   map[string]map[string]map[string]string // attributes, by queue manager and queue
-	messages map[string]map[string][]*mqengine.Message
-	readers  int
-	next     byte
-	knows    bool // the daemon remembers, or finds a record, that it lowered
-	runs     int
-	since    time.Time // when the oldest message came to its queue
+	mu            sync.Mutex
+	queues        map[string]map[string]map[string]string // attributes, by queue manager and queue
+	messages      map[string]map[string][]*mqengine.Message
+	readers       int
+	next          byte
+	knowsLowering bool // the daemon knows that it lowered the queue, from its state or from a record
+	runs          int
+	since         time.Time // when the oldest message arrived on its queue
 }
 
 var attribute = regexp.MustCompile(`([A-Z]+)\('?([^')]*)'?\)`)
 
-func (w *world) site(name string) *Site {
+func (w *fakeSystem) site(name string) *Site {
 	return &Site{
 		Name: name, Command: func(_ context.Context, text string) ([]map[string]string, error) { return w.command(name, text) },
 		Connect: func(context.Context) (mqengine.Conn, error) { return &conn{w: w, site: name}, nil },
 	}
 }
 
-func (w *world) command(site, text string) ([]map[string]string, error) {
+func (w *fakeSystem) command(site, text string) ([]map[string]string, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	verb, _, _ := strings.Cut(text, " ")
@@ -94,19 +94,19 @@ func (w *world) command(site, text string) ([]map[string]string, error) {
 		q[f[1]] = f[2]
 	}
 	if name == lowerQueue && strings.Contains(text, "MAXDEPTH") {
-		w.follow(q)
+		w.applyRule(q)
 	}
 	return nil, nil
 }
 
-// follow does what the daemon would.
-func (w *world) follow(q map[string]string) {
+// applyRule lowers or restores the queue, as the daemon would.
+func (w *fakeSystem) applyRule(q map[string]string) {
 	values := up
 	switch {
 	case q["MAXDEPTH"] == "1001" && w.broken != "lowering":
-		values, w.knows = down, true
-	case q["MAXDEPTH"] == "1000" && w.knows && w.broken != "restoring":
-		w.knows = false
+		values, w.knowsLowering = down, true
+	case q["MAXDEPTH"] == "1000" && w.knowsLowering && w.broken != "restoring":
+		w.knowsLowering = false
 	default:
 		return
 	}
@@ -116,15 +116,15 @@ func (w *world) follow(q map[string]string) {
 	}
 }
 
-func (w *world) Start(_ context.Context, _ string, fresh bool) error {
-	w.knows = w.knows && (!fresh || w.broken != "elsewhere")
+func (w *fakeSystem) Start(_ context.Context, _ string, fresh bool) error {
+	w.knowsLowering = w.knowsLowering && (!fresh || w.broken != "elsewhere")
 	return nil
 }
-func (w *world) Stop() error           { return nil }
-func (w *world) Trouble(string) string { return "" }
-func (w *world) KillHelpers() int      { return 1 }
+func (w *fakeSystem) Stop() error           { return nil }
+func (w *fakeSystem) Trouble(string) string { return "" }
+func (w *fakeSystem) KillHelpers() int      { return 1 }
 
-func (w *world) Queue(name string) (Queue, bool) {
+func (w *fakeSystem) Queue(name string) (Queue, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	q := Queue{Depth: len(w.messages["QM2"][name]), Readers: w.readers, Instances: 1, GetKnown: true}
@@ -140,26 +140,26 @@ func (w *world) Queue(name string) (Queue, bool) {
 	return q, true
 }
 
-func (w *world) Disconnected() error       { return nil }
-func (w *world) SampleTime() time.Duration { return time.Second }
+func (w *fakeSystem) Disconnected() error       { return nil }
+func (w *fakeSystem) SampleTime() time.Duration { return time.Second }
 
-func (w *world) Authorities(context.Context) Authorities {
+func (w *fakeSystem) Authorities(context.Context) Authorities {
 	if w.broken == "authority" {
 		return Authorities{Lacking: []string{"sitd lacks CHG"}}
 	}
 	return Authorities{}
 }
 
-func (w *world) MoveAlias(context.Context, string) (Moved, error) {
+func (w *fakeSystem) MoveAlias(context.Context, string) (Moved, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.broken != "alias" { // else the puts resolve here
+	if w.broken != "alias" { // with the fault, the puts resolve locally
 		w.messages["QM3"][baseQueue], w.messages["QM2"][baseQueue] = w.messages["QM2"][baseQueue], nil
 	}
 	return Moved{}, nil
 }
 
-func (w *world) Move(_ context.Context, queue string) (Moved, error) {
+func (w *fakeSystem) Move(_ context.Context, queue string) (Moved, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	here, there := w.messages["QM2"], w.messages["QM3"]
@@ -186,10 +186,10 @@ func (w *world) Move(_ context.Context, queue string) (Moved, error) {
 	return Moved{Remaining: len(stay)}, nil
 }
 
-// conn is as much of a connection as the steps use.
+// conn implements the part of mqengine.Conn that the steps use.
 type conn struct {
 	mqengine.Conn
-	w      *world
+	w      *fakeSystem
 	site   string
 	queue  string
 	browse bool
@@ -244,7 +244,7 @@ func (c *conn) Close(context.Context, mqengine.Handle, int32) error {
 
 func (c *conn) Disconnect(context.Context) error { return nil }
 
-// Each step finds a fault that it is there for, and only that step fails.
+// Each planted fault fails the step that checks for it, and no independent step.
 func TestRun_PlantedFault_FailsItsStep(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ broken, step, text string }{
@@ -270,7 +270,7 @@ func TestRun_PlantedFault_FailsItsStep(t *testing.T) {
 		t.Run(c.broken, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				w := &world{broken: c.broken, queues: map[string]map[string]map[string]string{}, messages: map[string]map[string][]*mqengine.Message{}}
+				w := &fakeSystem{broken: c.broken, queues: map[string]map[string]map[string]string{}, messages: map[string]map[string][]*mqengine.Message{}}
 				for _, name := range []string{"QM2", "QM3"} {
 					w.queues[name], w.messages[name] = map[string]map[string]string{}, map[string][]*mqengine.Message{}
 				}
@@ -284,7 +284,7 @@ func TestRun_PlantedFault_FailsItsStep(t *testing.T) {
 					},
 				}, slices.DeleteFunc(slices.Clone(checks), func(c check) bool { return slices.Contains(engineSteps, c.name) }))
 				for _, s := range steps {
-					if s.Name == c.step && (s.Result != Failed || !strings.Contains(s.Text, c.text) || !strings.Contains(s.Text, ". This affects ")) || s.Name != c.step && s.Result == Failed && !follows(c.step, s.Name) {
+					if s.Name == c.step && (s.Result != Failed || !strings.Contains(s.Text, c.text) || !strings.Contains(s.Text, ". This affects ")) || s.Name != c.step && s.Result == Failed && !dependsOn(s.Name, c.step) {
 						t.Error(s)
 					}
 				}
@@ -296,9 +296,9 @@ func TestRun_PlantedFault_FailsItsStep(t *testing.T) {
 	}
 }
 
-// follows reports whether a step can't pass if another one failed: what never lowers
-// can't restore from a lowered state.
-func follows(failed, step string) bool {
+// dependsOn reports whether step cannot pass once the step named failed has failed. For example, an instance
+// that was never lowered cannot be restored.
+func dependsOn(step, failed string) bool {
 	later := map[string][]string{
 		"lowering":                    {"a daemon elsewhere restores", "a restarted queue manager"},
 		"restoring":                   {"a daemon elsewhere restores", "a restarted queue manager"},
@@ -312,12 +312,12 @@ func follows(failed, step string) bool {
 	return false
 }
 
-func TestLast_IsTheNewestOfTheSameWay(t *testing.T) {
+func TestLast_IsTheNewestForTheSameKindOfConnection(t *testing.T) {
 	t.Parallel()
 	data, library := t.TempDir(), &config.QueueManager{Name: "QM2", Connect: config.MQI}
 	dir, err := datadir.AcceptDir(data, "QM2")
 	if r, _ := Last(data, library); r != nil || err != nil || Unproven(data, library, "MVS") != "z/OS" {
-		t.Errorf("%v %v without any", r, err)
+		t.Errorf("without reports: %v %v", r, err)
 	}
 	var reports []*Report
 	for i, connect := range []string{"mqi", "mqi", "runmqsc"} {
@@ -334,7 +334,7 @@ func TestLast_IsTheNewestOfTheSameWay(t *testing.T) {
 	}
 	web := &config.QueueManager{Name: "QM2", Connect: config.MQWeb}
 	if r, _ := Last(data, web); r != nil || Unproven(data, web, "MVS") == "" {
-		t.Errorf("a report of another way counts: %v", r)
+		t.Errorf("a report for another kind of connection was used: %v", r)
 	}
 	text, err := os.ReadFile(strings.TrimSuffix(path, ".json") + ".txt")
 	if err != nil || !strings.HasPrefix(string(text), "passed: reading: all\nQM2 on 2027-01-15: 1 passed, 0 failed") {

@@ -20,8 +20,8 @@ var engineSteps = []string{
 	"senders avoid priority 0", "an open handle follows the lowering", "bound opens take turns", "moving beside a reader",
 }
 
-// standIn is a cluster of two embedded queue managers, with a daemon for QM2. quirk names the one
-// way in which it differs from the daemon's assumptions.
+// standIn is a cluster of two embedded queue managers, with a daemon for QM2. quirk names the one behaviour in which
+// it differs from the daemon's assumptions.
 type standIn struct {
 	Daemon
 	t       *testing.T
@@ -48,7 +48,7 @@ func onStandIn(t *testing.T, quirk string, test func(*testing.T, *standIn)) {
 }
 
 func (s *standIn) run(ctx context.Context, names ...string) []Step {
-	o := Options{Site: s.site("QM2"), Other: s.site("QM3"), Daemon: s, Second: rival{s}, Moves: true, Records: true}
+	o := Options{Site: s.site("QM2"), Other: s.site("QM3"), Daemon: s, Second: secondDaemon{s}, Moves: true, Records: true}
 	return runChecks(ctx, o, slices.DeleteFunc(slices.Clone(checks), func(c check) bool { return !slices.Contains(names, c.name) }))
 }
 
@@ -86,7 +86,7 @@ func (s *standIn) site(name string) *Site {
 
 func (s *standIn) command(qmgr, text string) (rows []map[string]string, err error) {
 	route := "ALTER QLOCAL('" + routeQueue + "') "
-	switch { // the first two play the daemon
+	switch { // the first two cases simulate the daemon
 	case text == route+openRules:
 		text += " " + strings.Join(routeDown, " ")
 	case text == route+clearRules:
@@ -146,10 +146,10 @@ func (s *standIn) MoveBeside(ctx context.Context, queue string) (Moved, error) {
 	return Moved{Messages: len(list)}, errors.Join(err, conn.Disconnect(ctx))
 }
 
-// rival is the second daemon.
-type rival struct{ *standIn }
+// secondDaemon is another daemon for the same queue manager.
+type secondDaemon struct{ *standIn }
 
-func (r rival) Inactive() string {
+func (r secondDaemon) Inactive() string {
 	if r.quirk == "both act" {
 		return ""
 	}
@@ -178,7 +178,7 @@ func (c *quirkyConn) Back(ctx context.Context) error {
 	return c.Conn.Back(ctx)
 }
 
-func TestRun_QueueManagerBehavesTheOtherWay_StepFails(t *testing.T) {
+func TestRun_QueueManagerBreaksAnAssumption_StepFails(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ step, quirk, text string }{
 		{"uncommitted puts", "CURDEPTH=0", "CURDEPTH(0) UNCOM(2)"},
@@ -235,7 +235,7 @@ func TestRun_WithoutMessagesOrOther_SkipsWithTheReason(t *testing.T) {
 	})
 }
 
-// A killed test has left changed objects with messages, and all of them are open.
+// An acceptance test that was killed has left modified objects with messages. All of them are open.
 func TestRun_OpenLeftovers_AreReusedAndLeaveTheCluster(t *testing.T) {
 	t.Parallel()
 	for _, quirk := range []string{"", "alias needs FORCE", "open namelist"} {

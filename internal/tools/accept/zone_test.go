@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// The newest report is found by its name, so names must not depend on the zone.
+// The newest report is found by its file name, so names must not depend on the time zone.
 func TestReport_AnyZone_IsDatedInUTC(t *testing.T) {
 	t.Parallel()
 	r := Report{Time: time.Date(2026, 3, 15, 8, 0, 0, 0, time.FixedZone("east", 9*3600))}

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-const three = `version: 1
+const threeMembers = `version: 1
 cluster: C1
 mqsc: [common.mqsc]
 members:
@@ -30,7 +30,7 @@ func parsed(t *testing.T, text string) *File {
 
 func TestParse(t *testing.T) {
 	t.Parallel()
-	f := parsed(t, three)
+	f := parsed(t, threeMembers)
 	if f.MQSC[0] != "/etc/c/common.mqsc" || f.Member("QM1").MQSC[0] != "/etc/c/qm1.mqsc" || f.Member("QM3").Full {
 		t.Errorf("%+v", f)
 	}
@@ -61,17 +61,17 @@ func TestParse_NamesTheMistake(t *testing.T) {
 		{"version: 1", "version: 2", "this program reads version 1"},
 		{"name: QM3", `name: "QM 3"`, "is no name of a queue manager"},
 	} {
-		f, problems := Parse("c1.yaml", []byte(strings.Replace(three, c.from, c.to, 1)))
+		f, problems := Parse("c1.yaml", []byte(strings.Replace(threeMembers, c.from, c.to, 1)))
 		if text := string(yamlfile.FormatText(problems)); f != nil || !strings.Contains(text, c.want) {
 			t.Errorf("%s: %s\nwant %s", c.to, text, c.want)
 		}
 	}
-	if _, problems := Parse("c1.yaml", []byte(strings.ReplaceAll(three, ", repository: full", ""))); !strings.Contains(string(yamlfile.FormatText(problems)), "no member keeps a full repository") {
+	if _, problems := Parse("c1.yaml", []byte(strings.ReplaceAll(threeMembers, ", repository: full", ""))); !strings.Contains(string(yamlfile.FormatText(problems)), "no member keeps a full repository") {
 		t.Errorf("%s", yamlfile.FormatText(problems))
 	}
 }
 
-// answers are those of a member with these definitions and nothing else.
+// answers returns the results of the plan's inquiries on a member that has only the given definitions.
 func answers(t *testing.T, p *Plan, repos string, has ...string) []mqsc.Result {
 	t.Helper()
 	objects := map[string]*object.Object{}
@@ -116,7 +116,7 @@ func answers(t *testing.T, p *Plan, repos string, has ...string) []mqsc.Result {
 
 func TestPlan_Changes(t *testing.T) {
 	t.Parallel()
-	f := parsed(t, three)
+	f := parsed(t, threeMembers)
 	m := f.Member("QM3")
 	script := Script{"app.mqsc", []byte("DEFINE QLOCAL(A) CLUSTER(C1) DEFBIND(NOTFIXED) +\n  MAXDEPTH(9)\nALTER QLOCAL(A) MAXDEPTH(20)\nDEFINE QLOCAL(B) PUT(ENABLED) NOTRIGGER DESCR('a, b')\nSTART CHANNEL(X)\n")}
 	plan, err := f.NewPlan(m, []Script{script})
@@ -128,14 +128,14 @@ func TestPlan_Changes(t *testing.T) {
 	for name, c := range map[string]struct {
 		repos string
 		has   []string
-		want  []string // commands; a text that begins with ( is a difference that stays
+		want  []string // commands; an entry that begins with ( is a difference that is reported but not changed
 	}{
-		"in line":       {"", same, nil},
-		"missing":       {"", same[1:], []string{"DEFINE QLOCAL(A) CLUSTER(C1) DEFBIND(NOTFIXED) MAXDEPTH(20)"}},
-		"differs":       {"", append([]string{"DEFINE QLOCAL(A) CLUSTER(C1) DEFBIND(OPEN) MAXDEPTH(7)"}, same[1:]...), []string{"ALTER QLOCAL(A) DEFBIND(NOTFIXED) MAXDEPTH(20)"}},
-		"lowered":       {"", append([]string{"DEFINE QLOCAL(B) DESCR('a, b') PUT(DISABLED)", same[0]}, own...), []string{"(it has PUT(DISABLED), the file says PUT(ENABLED); left"}},
-		"was full once": {"C1", same, []string{"ALTER QMGR REPOS(' ')"}},
-		"moved":         {"", append(append([]string(nil), same...), "ALTER CHANNEL(TO.QM1) CHLTYPE(CLUSSDR) CONNAME('old(1414)')"), []string{"ALTER CHANNEL(TO.QM1) CHLTYPE(CLUSSDR) CONNAME('10.0.0.1(1414)')"}},
+		"up to date":                  {"", same, nil},
+		"missing":                     {"", same[1:], []string{"DEFINE QLOCAL(A) CLUSTER(C1) DEFBIND(NOTFIXED) MAXDEPTH(20)"}},
+		"differs":                     {"", append([]string{"DEFINE QLOCAL(A) CLUSTER(C1) DEFBIND(OPEN) MAXDEPTH(7)"}, same[1:]...), []string{"ALTER QLOCAL(A) DEFBIND(NOTFIXED) MAXDEPTH(20)"}},
+		"lowered":                     {"", append([]string{"DEFINE QLOCAL(B) DESCR('a, b') PUT(DISABLED)", same[0]}, own...), []string{"(it has PUT(DISABLED), the file says PUT(ENABLED); left"}},
+		"no longer a full repository": {"C1", same, []string{"ALTER QMGR REPOS(' ')"}},
+		"moved":                       {"", append(append([]string(nil), same...), "ALTER CHANNEL(TO.QM1) CHLTYPE(CLUSSDR) CONNAME('old(1414)')"), []string{"ALTER CHANNEL(TO.QM1) CHLTYPE(CLUSSDR) CONNAME('10.0.0.1(1414)')"}},
 	} {
 		changes, err := plan.Changes(answers(t, plan, c.repos, c.has...))
 		if err != nil || len(changes) != len(c.want) {
@@ -171,7 +171,7 @@ func TestReadLog(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	f.Add(three)
+	f.Add(threeMembers)
 	f.Add("version: 1\ncluster: C1\nmembers: [{name: A}]\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		file, problems := Parse("c.yaml", []byte(text))
@@ -188,7 +188,7 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-// The example in the manual is a cluster file.
+// The example in the manual is a valid cluster file.
 func TestManualShowsAClusterFile(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../../../docs/cluster.md")

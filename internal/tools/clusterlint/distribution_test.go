@@ -2,10 +2,10 @@ package clusterlint
 
 import "testing"
 
-// All members may have the same rule file, and a rule counts only where it runs.
+// All members may have the same rule file. A rule is checked only for the members in its distribution.
 func TestJudge_Rule_CountsWhereItRuns(t *testing.T) {
 	t.Parallel()
-	views := sound()
+	views := healthyCluster()
 	for _, v := range views {
 		v.Rules = rules(t, "  - {name: Idle, distribution: [QM4], watch: {queue: PAY}, formula: IPPROCS == 0, actions: [{priority: 0}]}\n")
 	}

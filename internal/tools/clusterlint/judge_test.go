@@ -9,9 +9,9 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// sound is a cluster without findings: two full repositories without queues, on hosts
-// of their own, and two members with the same queue. Each view is that of one member.
-func sound() []*View {
+// healthyCluster returns each member's view of a cluster without findings. It has two full repositories without
+// queues, on separate hosts, and two members with the same queue.
+func healthyCluster() []*View {
 	members := func() []Row {
 		var out []Row
 		for _, name := range []string{"QM1", "QM2", "QM3", "QM4"} {
@@ -51,7 +51,7 @@ func sound() []*View {
 	return views
 }
 
-// set changes an attribute in everybody's row of a member.
+// set changes an attribute of a member in all views.
 func set(views []*View, member, attr, value string) {
 	for _, v := range views {
 		for _, m := range v.Members {
@@ -67,7 +67,7 @@ func backOutThroughAlias(v *View, target string) {
 	v.Aliases = []Row{{"QUEUE": "APP.BO", "TARGET": target, "TARGTYPE": "QUEUE"}}
 }
 
-func addUnmet(v *View, channel, address string) {
+func addUnansweredSender(v *View, channel, address string) {
 	v.Members = append(v.Members, Row{"CLUSQMGR": "SYSTEM.TEMPUUID." + address, "CLUSTER": "C1", "CHANNEL": channel, "CONNAME": address, "DEFTYPE": "CLUSSDR", "QMTYPE": "REPOS"})
 }
 
@@ -85,8 +85,8 @@ func TestJudge(t *testing.T) {
 	for name, c := range map[string]struct {
 		plant func(*testing.T, []*View)
 		check string // the only finding, blank for none
-		text  string // in it
-		fix   string // its last command
+		text  string // a part of the finding's text
+		fix   string // one of the finding's commands
 	}{
 		"nothing wrong": {func(*testing.T, []*View) {}, "", "", ""},
 		"no full repository": {func(_ *testing.T, v []*View) { set(v, "QM1", "QMTYPE", "NORMAL"); set(v, "QM2", "QMTYPE", "NORMAL") },
@@ -130,13 +130,13 @@ func TestJudge(t *testing.T) {
 			v[0].Queues = append(v[0].Queues, Row{"QUEUE": "XQ", "USAGE": "NORMAL", "CURDEPTH": "0", "IPPROCS": "0", "OPPROCS": "0"})
 			v[0].Channels = []Row{{"CHANNEL": "TO.FAR", "CHLTYPE": "SDR", "XMITQ": "XQ"}}
 		}, "transmission-queue-usage", "XQ is the transmission queue of CHANNEL(TO.FAR), but has USAGE(NORMAL)", "ALTER QLOCAL('XQ') USAGE(XMITQ)"},
-		"one in use": {func(_ *testing.T, v []*View) {
+		"a transmission queue with USAGE(NORMAL) and messages": {func(_ *testing.T, v []*View) {
 			v[0].Queues = append(v[0].Queues, Row{"QUEUE": "XQ", "USAGE": "NORMAL", "CURDEPTH": "7", "IPPROCS": "0", "OPPROCS": "0"})
 			v[0].Self["DEFXMITQ"] = "XQ"
 		}, "transmission-queue-usage", "empty it before USAGE(XMITQ)", ""},
 		"duplicate channel names": {func(_ *testing.T, v []*View) { set(v, "QM4", "CHANNEL", "C1.QM3") },
 			"duplicate-channel", "QM3 and QM4 have a CLUSRCVR of the same name, C1.QM3", ""},
-		"a queue manager made again": {func(_ *testing.T, v []*View) {
+		"a recreated queue manager": {func(_ *testing.T, v []*View) {
 			v[0].Members = append(v[0].Members, Row{"CLUSQMGR": "QM4", "QMID": "QM4_0", "CLUSTER": "C1", "QMTYPE": "NORMAL", "CHANNEL": "C1.QM4", "CONNAME": "host4(1414)"})
 		}, "two-qmids", "the cluster knows QM4 by two QMIDs, QM4_0 and QM4_1", ""},
 		"a backout threshold without a queue": {func(_ *testing.T, v []*View) {
@@ -171,15 +171,15 @@ func TestJudge(t *testing.T) {
 			"no-cluster-sender", "QM3: warning", ""},
 		"a sender to a partial repository": {func(_ *testing.T, v []*View) { v[2].Members[3]["DEFTYPE"] = "CLUSSDRB" },
 			"sender-to-partial", "QM3: error: the CLUSSDR C1.QM4 leads to QM4", ""},
-		"the same, never answered": {func(_ *testing.T, v []*View) { addUnmet(v[2], "C1.QM4", "host4") }, "sender-to-partial", "leads to QM4", ""},
-		"a sender with another name": {func(_ *testing.T, v []*View) { addUnmet(v[2], "TO.QM2", "HOST2") },
+		"an unanswered sender to a partial repository": {func(_ *testing.T, v []*View) { addUnansweredSender(v[2], "C1.QM4", "host4") }, "sender-to-partial", "leads to QM4", ""},
+		"a sender with another name": {func(_ *testing.T, v []*View) { addUnansweredSender(v[2], "TO.QM2", "HOST2") },
 			"sender-unanswered", "the CLUSRCVR of QM2 at that address is named C1.QM2", ""},
-		"a sender with another address": {func(_ *testing.T, v []*View) { addUnmet(v[2], "C1.QM2", "host2(1515)") },
+		"a sender with another address": {func(_ *testing.T, v []*View) { addUnansweredSender(v[2], "C1.QM2", "host2(1515)") },
 			"sender-unanswered", "QM2 has that CLUSRCVR at host2(1414)", ""},
 		"one address twice": {func(_ *testing.T, v []*View) { set(v, "QM4", "CONNAME", "Host3") }, "duplicate-address", "QM3 and QM4 have the same CONNAME", ""},
 		"a queue in another cluster": {func(_ *testing.T, v []*View) { v[2].Queues[0]["CLUSTER"] = "c1" },
 			"not-a-member", "the cluster c1, which is named by QUEUE(DLQ)", ""},
-		"the same through a namelist": {func(_ *testing.T, v []*View) {
+		"another cluster in a namelist": {func(_ *testing.T, v []*View) {
 			v[0].Self["REPOSNL"], v[0].Namelists = "ALL", []Row{{"NAMELIST": "ALL", "NAMES": "C1,C2"}}
 		}, "not-a-member", "the cluster C2", ""},
 		"a missing namelist": {func(_ *testing.T, v []*View) { v[2].Queues[0]["CLUSNL"] = "ALL" }, "no-cluster", "the namelist ALL", ""},
@@ -196,13 +196,13 @@ func TestJudge(t *testing.T) {
 		"a channel for shorter messages": {func(_ *testing.T, v []*View) {
 			v[2].Channels = []Row{{"CHANNEL": "C1.QM3", "CHLTYPE": "CLUSRCVR", "CLUSTER": "C1", "MAXMSGL": "32768"}}
 		}, "message-length", "MAXMSGL(32768), less than PAY", ""},
-		"the same with useq": {func(t *testing.T, v []*View) {
+		"CLWLUSEQ(LOCAL) under an availability rule": {func(t *testing.T, v []*View) {
 			v[2].Rules = rules(t, "  - availability: {queue: PAY, cluster: C1, by: priority}\n")
 		}, "", "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			views := sound()
+			views := healthyCluster()
 			c.plant(t, views)
 			report := Judge(views)
 			if c.check == "" {
@@ -230,10 +230,10 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-// A member that was never in contact cannot tell that there is no repository.
+// A member that has never reached a repository reports that, and not that the cluster has none.
 func TestJudge_NeverReachedARepository(t *testing.T) {
 	t.Parallel()
-	v := sound()[2]
+	v := healthyCluster()[2]
 	v.Instances, v.Members = nil, []Row{v.Members[2], {"CLUSQMGR": "SYSTEM.TEMPQMGR.host1(1414)", "CLUSTER": "C1", "QMTYPE": "REPOS"}}
 	report := Judge([]*View{v})
 	if len(report.Findings) != 1 || report.Findings[0].Reason != "no full repository was ever reached at host1(1414)" {
@@ -241,10 +241,10 @@ func TestJudge_NeverReachedARepository(t *testing.T) {
 	}
 }
 
-// A partial repository alone does not see the whole cluster, and the report says so.
-func TestJudge_SaysWhatItCannotSee(t *testing.T) {
+// A partial repository does not see the whole cluster, and the report's notes say so.
+func TestJudge_NotesUncheckedMembers(t *testing.T) {
 	t.Parallel()
-	report := Judge(sound()[2:])
+	report := Judge(healthyCluster()[2:])
 	if len(report.Findings) != 0 || len(report.Notes) != 2 || !strings.Contains(report.Notes[0], "no full repository was asked") ||
 		!strings.HasSuffix(report.Notes[1], "unchecked: QM1, QM2") {
 		t.Errorf("%+v", report)
@@ -253,7 +253,7 @@ func TestJudge_SaysWhatItCannotSee(t *testing.T) {
 
 func TestJudge_MemberAskedTwice_CountsOnce(t *testing.T) {
 	t.Parallel()
-	views := sound()
+	views := healthyCluster()
 	views[0].Self["DEADQ"] = ""
 	if r := Judge(append(views, views[0])); len(r.Findings) != 1 || r.Asked != 4 {
 		t.Errorf("%+v", r)
@@ -262,7 +262,7 @@ func TestJudge_MemberAskedTwice_CountsOnce(t *testing.T) {
 
 func TestJudge_QueuesRefused_AreNotMissing(t *testing.T) {
 	t.Parallel()
-	views := sound()
+	views := healthyCluster()
 	views[0].Self["DEADQ"], views[0].Refused, views[0].QueuesHidden = "HIDDEN", []string{"cannot read queues"}, true
 	if r := Judge(views); len(r.Findings) > 0 || len(r.Notes) != 1 {
 		t.Errorf("%+v", r)

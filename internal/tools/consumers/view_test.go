@@ -13,9 +13,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// world is a cluster in which every queue manager has the queue, and knows its own
-// handles only.
-type world struct {
+// fakeCluster is a cluster in which every queue manager has the queue, and knows only its own handles.
+type fakeCluster struct {
 	handles map[string][]string // applications with the queue open for input
 	down    map[string]bool
 }
@@ -30,7 +29,7 @@ func record(fields ...string) mqsc.Response {
 	return r
 }
 
-func (w *world) ask(_ context.Context, qmgr string, cmds ...*mqsc.Command) ([]mqsc.Result, error) {
+func (w *fakeCluster) ask(_ context.Context, qmgr string, cmds ...*mqsc.Command) ([]mqsc.Result, error) {
 	if w.down[qmgr] {
 		return nil, errDown
 	}
@@ -58,11 +57,11 @@ func (w *world) ask(_ context.Context, qmgr string, cmds ...*mqsc.Command) ([]mq
 	return out, nil
 }
 
-// Whatever comes, goes and crashes: the readers are the handles that are open.
+// After any sequence of opens, closes and crashes, the reported readers are the open handles.
 func TestProperty_ReadersAreOpenHandles(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
-		w := &world{handles: map[string][]string{"QM1": nil, "QM2": nil, "QM3": nil}, down: map[string]bool{}}
+		w := &fakeCluster{handles: map[string][]string{"QM1": nil, "QM2": nil, "QM3": nil}, down: map[string]bool{}}
 		for range rapid.IntRange(1, 30).Draw(t, "steps") {
 			name := rapid.SampledFrom([]string{"QM1", "QM2", "QM3"}).Draw(t, "qmgr")
 			switch list := w.handles[name]; rapid.SampledFrom([]string{"open", "close", "crash", "down", "up"}).Draw(t, "what") {
@@ -73,9 +72,9 @@ func TestProperty_ReadersAreOpenHandles(t *testing.T) {
 					at := rapid.IntRange(0, len(list)-1).Draw(t, "which")
 					w.handles[name] = append(append([]string(nil), list[:at]...), list[at+1:]...)
 				}
-			case "crash": // the process of all its readers
+			case "crash": // all its readers die
 				w.handles[name] = nil
-			case "down": // QM1 is the one that is asked
+			case "down": // QM1 stays up, because Look asks it first
 				w.down[name] = name != "QM1"
 			case "up":
 				w.down[name] = false
@@ -115,7 +114,7 @@ func TestLook_NamesWhatIsMissing(t *testing.T) {
 	if _, err := Look(t.Context(), nothing, "QM1", "Q"); !errors.Is(err, ErrUnknown) {
 		t.Error(err)
 	}
-	w := &world{handles: map[string][]string{"QM1": nil}, down: map[string]bool{"QM1": true}}
+	w := &fakeCluster{handles: map[string][]string{"QM1": nil}, down: map[string]bool{"QM1": true}}
 	if _, err := Look(t.Context(), w.ask, "QM1", "Q"); !errors.Is(err, errDown) {
 		t.Error(fmt.Errorf("%w instead of no answer", err))
 	}
@@ -123,7 +122,7 @@ func TestLook_NamesWhatIsMissing(t *testing.T) {
 
 func TestLook_HandlesRefused_ReadersAreUnknown(t *testing.T) {
 	t.Parallel()
-	w := &world{handles: map[string][]string{"QM1": {"billing"}}}
+	w := &fakeCluster{handles: map[string][]string{"QM1": {"billing"}}}
 	view, err := Look(t.Context(), func(ctx context.Context, qmgr string, cmds ...*mqsc.Command) ([]mqsc.Result, error) {
 		results, err := w.ask(ctx, qmgr, cmds...)
 		if last := len(cmds) - 1; cmds[last].Noun == "QSTATUS" {

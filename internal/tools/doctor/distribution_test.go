@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// A situation that runs elsewhere changes no finding, although it would change some here.
+// A situation that runs on another queue manager changes no finding, although it would if it ran here.
 func TestJudge_SituationElsewhere_ChangesNothing(t *testing.T) {
 	t.Parallel()
 	const here = "{name: Here, watch: {queue: 'OTHER.*'}, formula: CURDEPTH > 5, severity: minor}"

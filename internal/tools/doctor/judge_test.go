@@ -12,8 +12,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// facts describes a queue Q on QM2 that nothing is wrong with. Its user has all rights that the
-// rules need.
+// facts describes a healthy queue Q on QM2. The daemon's user has all rights that the rules need.
 func facts(t *testing.T, rule string, change func(*situations.Row, *situations.Attributes)) *Facts {
 	t.Helper()
 	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte("version: 1\nsituations:\n  - " + rule + "\n")})
@@ -139,7 +138,7 @@ func TestJudge_FindsWhatIsMissing(t *testing.T) {
 	}
 }
 
-// Queues with the same fault share a line, unless each needs a command of its own.
+// Queues with the same fault share one finding, unless each needs its own command.
 func TestJudge_ManyQueues(t *testing.T) {
 	t.Parallel()
 	f := facts(t, `{name: S, watch: {queue: "Q*"}, formula: IPPROCS == 0, actions: [{priority: 0}, {redistribute: true}]}`, func(r *situations.Row, a *situations.Attributes) {

@@ -13,8 +13,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// BenchmarkWeek records 1,000 queues of which a tenth changes with every sample, and replays
-// one availability rule on them. A week has 604,800 samples of one second.
+// BenchmarkWeek records 1,000 queues, a tenth of which change with every sample, and replays one availability rule
+// on them. It scales the results to a week with one sample per second.
 func BenchmarkWeek(b *testing.B) {
 	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(
 		"version: 1\ndefaults: {sample: 1s}\nsituations:\n  - availability: {queue: \"Q*\", by: put}\n")})
@@ -66,7 +66,7 @@ func BenchmarkWeek(b *testing.B) {
 	b.ReportMetric((processorTime(b)-used).Seconds()/float64(read)*week, "cpu-s/week")
 }
 
-// processorTime depends less on what else the machine does.
+// processorTime returns the CPU time of the process, which depends less on the machine's load than elapsed time.
 func processorTime(b *testing.B) time.Duration {
 	b.Helper()
 	var u unix.Rusage

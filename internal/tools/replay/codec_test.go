@@ -23,7 +23,7 @@ func queueRow(name string, depth, age int) situations.Row {
 	}}
 }
 
-// drawRecord makes any sample: queues come, go and change, and so does what is beside them.
+// drawRecord generates a random sample. Queues appear, disappear and change, and so do channels, hosts and processes.
 func drawRecord(t *rapid.T, at time.Time) *Record {
 	obs := &situations.Observation{QMgr: "QM1", QMID: "QM1_1", At: at, Complete: true, Started: time.Unix(5, 0)}
 	if rapid.IntRange(0, 9).Draw(t, "fails") == 0 {
@@ -79,10 +79,10 @@ func drawRecord(t *rapid.T, at time.Time) *Record {
 	}}
 }
 
-// plain is a Row that is not transformed again.
+// plain is a Row under another type, so that cmp does not apply the transformer again.
 type plain situations.Row
 
-// plainRow replaces the pointer that a decoded row has as its Env by the value.
+// plainRow dereferences Env, which is a pointer in a decoded row.
 func plainRow(row situations.Row) plain {
 	if a, ok := row.Env.(*situations.Attributes); ok {
 		row.Env = *a
@@ -90,12 +90,12 @@ func plainRow(row situations.Row) plain {
 	return plain(row)
 }
 
-// comparable makes rows of hosts comparable: their tables hold functions.
-var comparable = cmp.Options{
+// cmpOptions lets cmp compare records. Rows of hosts need a comparer, because their tables hold functions.
+var cmpOptions = cmp.Options{
 	cmpopts.EquateEmpty(),
 	cmp.Comparer(func(a, b error) bool { return (a == nil) == (b == nil) && (a == nil || a.Error() == b.Error()) }),
 	cmp.Transformer("Env", plainRow),
-	// cmp takes long for a row's many fields, and identical rows do not need it.
+	// cmp is slow on a row's many fields, so identical rows are skipped.
 	cmp.FilterValues(func(a, b situations.Row) bool { return reflect.DeepEqual(plainRow(a), plainRow(b)) }, cmp.Ignore()),
 	cmp.Comparer(func(a, b situations.Values) bool {
 		none := situations.Row{}
@@ -103,7 +103,7 @@ var comparable = cmp.Options{
 	}),
 }
 
-// What is read is what was written, whatever changed between two samples.
+// Decoding returns the encoded record, whatever changed between two samples.
 func TestCodec_RoundTrip(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -128,29 +128,29 @@ func TestCodec_RoundTrip(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if want.Observation.Err == nil { // the next good one is compared with the last good one
+			if want.Observation.Err == nil { // each successful sample is compared with the previous successful one
 				checkFresh(t, last, got)
 				got.Fresh, got.Changed, last = nil, nil, slices.Clone(got.Observation.Rows)
 				for i := range last {
-					last[i].Env = *last[i].Env.(*situations.Attributes) // the next sample changes it
+					last[i].Env = *last[i].Env.(*situations.Attributes) // copied, because decoding the next sample modifies it
 					last[i].Instances = slices.Clone(last[i].Instances)
 				}
 			}
-			if diff := cmp.Diff(want, got, comparable); diff != "" {
+			if diff := cmp.Diff(want, got, cmpOptions); diff != "" {
 				t.Fatal(diff)
 			}
 		}
 	})
 }
 
-// checkFresh looks for rows that changed and are said to be as they were.
+// checkFresh fails if a row has changed but is not marked in Fresh or Changed.
 func checkFresh(t *rapid.T, last []situations.Row, r *Record) {
 	for i, row := range r.Observation.Rows {
 		old := slices.IndexFunc(last, func(o situations.Row) bool { return o.Queue == row.Queue })
-		if !r.Fresh[i] && (old < 0 || !cmp.Equal(last[old], row, comparable)) {
+		if !r.Fresh[i] && (old < 0 || !cmp.Equal(last[old], row, cmpOptions)) {
 			t.Fatalf("%s changed", row.Queue)
 		}
-		if !r.Changed[i] && (old < 0 || !cmp.Equal(last[old], row, comparable, cmpopts.IgnoreFields(situations.Attributes{}, "LGETAGE"))) {
+		if !r.Changed[i] && (old < 0 || !cmp.Equal(last[old], row, cmpOptions, cmpopts.IgnoreFields(situations.Attributes{}, "LGETAGE"))) {
 			t.Fatalf("more than the age of %s changed", row.Queue)
 		}
 	}
@@ -204,7 +204,7 @@ func TestCodec_OnlyChangesAreWritten(t *testing.T) {
 	}
 }
 
-// A file of another release may lack columns and have others.
+// A file from another release may lack some columns and have unknown ones.
 func TestCodec_OtherColumns(t *testing.T) {
 	t.Parallel()
 	line, err := headOf("QM1", situations.Standards{})
@@ -234,7 +234,7 @@ func TestCodec_OtherColumns(t *testing.T) {
 	}
 }
 
-// Whatever a record says, reading it ends with a sample or an error.
+// Decode returns a sample or an error for any input, and the sample can be encoded again.
 func FuzzDecode(f *testing.F) {
 	e := NewEncoder()
 	for i := range 3 {
@@ -253,7 +253,7 @@ func FuzzDecode(f *testing.F) {
 				return
 			}
 			if _, err := NewEncoder().Append(nil, r); err != nil {
-				t.Errorf("what was read can't be written: %v", err)
+				t.Errorf("a decoded record cannot be encoded: %v", err)
 			}
 		}
 	})

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// decide makes decisions of words such as A+ (opens) and A- (clears).
+// decide builds decisions from words such as A+ (A opens) and A- (A clears).
 func decide(words string) []situations.Decision {
 	var out []situations.Decision
 	for _, w := range strings.Fields(words) {
@@ -32,7 +32,7 @@ func TestComparison(t *testing.T) {
 		{"A+", "", "removed A open"},
 		{"", "A+", "added A open"},
 		{"C+x", "C+y", "removed C open, added C open"},
-		{"D-", "", "removed D clear"}, // only live it was open
+		{"D-", "", "removed D clear"}, // it was open only in the live run
 		{"", "D+", "added D open"},
 	} {
 		r := &Record{Sampled: situations.Sampled{Observation: &situations.Observation{At: time.Unix(int64(i), 0)}, Decisions: decide(step.live)}}

@@ -14,7 +14,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// day is a queue manager whose readers and messages follow the clock, and a daemon's store.
+// day fakes a queue manager whose readers and messages depend on the time. It is also the runner's store and sink.
 type day struct {
 	begun time.Time
 	state map[situations.Key][]byte
@@ -28,7 +28,7 @@ func (d *day) Sample(context.Context) (*situations.Observation, error) {
 	obs := &situations.Observation{QMgr: "QM1", At: time.Now(), Complete: true}
 	for i, name := range []string{"A", "B", "C"} {
 		if name == "C" && minute/90%2 == 1 {
-			continue // it comes and goes
+			continue // C is deleted and recreated periodically
 		}
 		row := queueRow(name, (minute+20*i)%50, minute%9)
 		env := row.Env.(situations.Attributes)
@@ -82,7 +82,7 @@ func rulesOf(t *testing.T, text string) *situations.RuleSet {
 	return rules
 }
 
-// events replays rules on a log.
+// events replays the rules in text on a sample log, and returns the events from since onwards.
 func events(t *testing.T, dir, text string, since time.Time) (out []Event) {
 	t.Helper()
 	stepper, comparison := situations.NewReplay("QM1", rulesOf(t, text)), Comparison{}
@@ -109,8 +109,8 @@ func count(list []Event) map[Found]int {
 	return out
 }
 
-// Two days on disk, with a restart between them, replay to what the daemon decided. A changed
-// rule differs, and only that rule.
+// Replaying two recorded days, with a restart between them, gives the decisions that the daemon made. If one rule
+// is changed, only that rule's decisions differ.
 func TestReplay_RecordedDays(t *testing.T) {
 	t.Parallel()
 	version2 := strings.NewReplacer("version: 1", "version: 2", "name: Reader", "name: Reader, max_wait: 4m, redistribute: true")
@@ -155,7 +155,7 @@ func replayDays(t *testing.T, dayRules string) {
 	}
 	half := events(t, dir, dayRules, begun.Add(31*time.Hour+20*time.Minute))
 	if diff := cmp.Diff(whole[len(whole)-len(half):], half); diff != "" || len(half) < 50 {
-		t.Errorf("the end of the time alone: %d edges\n%s", len(half), diff)
+		t.Errorf("replaying only the last part: %d edges\n%s", len(half), diff)
 	}
 	changed := events(t, dir, strings.Replace(dayRules, "CURDEPTH > 30", "CURDEPTH > 20", 1), begun)
 	if n := count(changed); n[Added] == 0 || n[Removed] == 0 {
@@ -163,7 +163,7 @@ func replayDays(t *testing.T, dayRules string) {
 	}
 	for i := range changed {
 		if e := &changed[i]; e.Change != Same && e.Situation != "Deep" {
-			t.Fatalf("a rule that stayed differs: %+v", e)
+			t.Fatalf("an unchanged rule differs: %+v", e)
 		}
 	}
 }

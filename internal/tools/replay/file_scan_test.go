@@ -10,8 +10,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// A file that ends within a record is damaged, unless the daemon is still writing it. The file of a daemon
-// that was killed between two records is not.
+// A file that ends within a record is damaged, unless the daemon is still writing it. A file is not damaged if its
+// daemon was killed between two records.
 func TestScan_CutOff(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

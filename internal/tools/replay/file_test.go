@@ -27,7 +27,7 @@ func record(t *testing.T, l *Log, from, to int) {
 	go func() { defer close(done); l.Run(ended) }()
 	for i := from; i < to; i++ {
 		obs := &situations.Observation{QMgr: "QM1", At: time.Unix(1_700_000_000+int64(i), 0), Rows: []situations.Row{queueRow("Q", i, 0)}}
-		l.queue <- &situations.Sampled{Observation: obs, Now: obs.At, Anchor: obs.At} // waits, unlike Add
+		l.queue <- &situations.Sampled{Observation: obs, Now: obs.At, Anchor: obs.At} // blocks, unlike Add
 	}
 	close(ended)
 	<-done
@@ -72,7 +72,7 @@ func TestLog_RecordsTheDefaultsOfVersion1(t *testing.T) {
 	}
 }
 
-// All files together stay within the size; the newest samples are kept.
+// The files stay within the size limit in total, and the newest samples are kept.
 func TestLog_Bounds(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -91,7 +91,7 @@ func TestLog_Bounds(t *testing.T) {
 		}
 		total += info.Size()
 	}
-	if total > size+100 || total < size/2 || len(files) < 4 { // the end of the last file comes after the last look
+	if total > size+100 || total < size/2 || len(files) < 4 { // the last file's trailer is written after the last size check
 		t.Errorf("%d files have %d bytes, want nearly %d", len(files), total, size)
 	}
 	got, err := depths(t, dir)
@@ -115,11 +115,11 @@ func TestLog_Bounds(t *testing.T) {
 	}
 	record(t, newTestLog(dir, size), 1, 2)
 	if left, err := list(dir); err != nil || len(left) != 1 {
-		t.Errorf("%d files after their time, %v", len(left), err)
+		t.Errorf("%d files after the retention period, %v", len(left), err)
 	}
 }
 
-// Nobody writes, as with a disk that hangs: Add returns, and counts.
+// If the writer is stuck, as on a hanging disk, Add drops samples and counts them instead of blocking.
 func TestLog_DropsWithoutBlocking(t *testing.T) {
 	t.Parallel()
 	l := newTestLog(t.TempDir(), 1e6)
@@ -133,7 +133,7 @@ func TestLog_DropsWithoutBlocking(t *testing.T) {
 	none.Add(nil)
 }
 
-// A folder that can't be written costs samples, not the daemon.
+// If the folder cannot be written, samples are dropped and the log keeps running.
 func TestLog_CannotWrite(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "file")
@@ -147,7 +147,7 @@ func TestLog_CannotWrite(t *testing.T) {
 	}
 }
 
-// Wherever a file is cut off, the samples before are read.
+// If a file is truncated at any point, the samples before that point are still read.
 func TestRead_CutOff(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -207,7 +207,7 @@ func TestRead_RefusesOtherFiles(t *testing.T) {
 	}
 }
 
-// Whatever a file says, reading it ends with samples or an error.
+// Reading any file ends with samples or with an error that reports damage.
 func FuzzRead(f *testing.F) {
 	dir := f.TempDir()
 	l := newTestLog(dir, 1e6)
@@ -228,17 +228,17 @@ func FuzzRead(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		_, err := readFrom(bytes.NewReader(text), "QM1", time.Now(), func(r *Record) error {
 			if len(r.Fresh) != len(r.Observation.Rows) && r.Observation.Err == nil {
-				t.Error("nobody knows which rows changed")
+				t.Error("Fresh does not have one entry per row")
 			}
 			return nil
 		})
 		if bad := (*damage)(nil); err != nil && !errors.As(err, &bad) {
-			t.Errorf("%v is no error of the file", err)
+			t.Errorf("%v is not a damage error", err)
 		}
 	})
 }
 
-// A reader that begins late reads the file before, too: rules need a while to settle.
+// Read also reads the file before the start time, because rules need earlier samples to reach their state.
 func TestRead_BeginsBefore(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

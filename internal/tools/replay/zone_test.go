@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testzone"
 )
 
-// The name of a file is its begin in UTC, and Read uses it to skip earlier files.
+// A file is named after its start time in UTC, and Read uses the name to skip earlier files.
 func TestLog_AnyZone_NamesAreUTC(t *testing.T) {
 	t.Parallel()
 	if !testzone.Entered(t) {

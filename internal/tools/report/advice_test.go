@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// The priority is no lever for an instance that the cluster prefers before it compares priorities.
+// Lowering the priority has no effect on an instance that the cluster prefers before it compares queue priorities.
 func TestAdvice_PreferredInstance(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(here, there *situations.Instance){
@@ -32,7 +32,7 @@ func TestAdvice_PreferredInstance(t *testing.T) {
 
 func TestAdvice_NoShare(t *testing.T) {
 	t.Parallel()
-	// If no queue has SHARE, the samples may be those of a release that did not ask for it.
+	// If no queue has SHARE, the samples may come from a release that did not read the attribute.
 	for other, want := range map[string]string{"YES": "prepare: NOSHARE is set on QM1", "NO": "protect"} {
 		r := merge(collect(t, hours(1), maxSpans, func(m int) []situations.Row {
 			row := func(name, share string) situations.Row {
@@ -46,7 +46,7 @@ func TestAdvice_NoShare(t *testing.T) {
 	}
 }
 
-// A priority that a rule lowered before the period is not MQ's default, and must not be overwritten.
+// A priority of 0 that a rule set before the period is not MQ's default, and must not be overwritten.
 func TestWriteMQSC_LoweredBeforeThePeriod(t *testing.T) {
 	t.Parallel()
 	p := hours(1)

@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// The operations on spans agree with those on single moments.
+// Union, intersection and difference of spans agree with the Boolean operations at each point in time.
 func TestSpans(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -50,7 +50,7 @@ func collect(t *testing.T, p Period, limit int, rows func(minute int) []situatio
 	return c.part(p, newTally(p))
 }
 
-// At the limit, a queue that flaps becomes unknown, and the others keep their gaps.
+// When the limit of spans is reached, a flapping queue becomes unknown, and the others keep their gaps.
 func TestCollector_Limit(t *testing.T) {
 	t.Parallel()
 	flapping := testQueue{qmgrs: "QM1 QM2", down: only("QM1", func(m int) int { return m % 2 })}
@@ -131,7 +131,7 @@ func TestCollector_Rows(t *testing.T) {
 	}
 }
 
-// A stretched survey has values for a queue in only some samples.
+// A survey that is spread over many samples has values for a queue in only some of them.
 func TestCollector_QueueThatIsSeldomRead_HasANote(t *testing.T) {
 	t.Parallel()
 	q := testQueue{qmgrs: "QM1 QM2", down: only("QM1", func(int) int { return 0 })}

@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// A job outlasts short requests, runs once for all of them, and has a limited number of waiters.
+// A job continues after a short request has timed out. It runs once for all requests with the same key, and the
+// number of waiting requests is limited.
 func TestService(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -129,7 +129,7 @@ func recordLargeHour(t *testing.T, from time.Time) []byte {
 
 var sampleTime = regexp.MustCompile(`"at":(\d{19})`)
 
-// writeShifted writes a file of the sample log with later times. To record every hour would take far longer.
+// writeShifted writes a copy of a sample log file with its times shifted. Recording every hour would take far longer.
 func writeShifted(path string, file []byte, shift time.Duration) error {
 	head := bytes.IndexByte(file, '\n') + 1
 	in, out := bufio.NewReader(flate.NewReader(bytes.NewReader(file[head:]))), bytes.NewBuffer(slices.Clone(file[:head]))
@@ -144,7 +144,7 @@ func writeShifted(path string, file []byte, shift time.Duration) error {
 			break
 		}
 		digits := sampleTime.FindSubmatch(frame)[1]
-		at, _ := strconv.ParseInt(string(digits), 10, 64) // the pattern has digits there
+		at, _ := strconv.ParseInt(string(digits), 10, 64) // the pattern matches only digits
 		copy(digits, strconv.FormatInt(at+int64(shift), 10))
 		binary.LittleEndian.PutUint32(frame, crc32.ChecksumIEEE(frame[4:]))
 		_, err = packed.Write(append(binary.AppendUvarint(nil, size), frame...))

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// pause returns the time without a reader between two hours of the period.
+// pause returns a span without a reader. from and to are hours since the start of the period.
 func pause(from, to float64, depth int) Span {
 	start := hours(1).span().From
 	return Span{From: start + int64(from*3600e3), To: start + int64(to*3600e3), Depth: depth}
@@ -57,7 +57,7 @@ func TestAdvice_LeavesOnlyPausesThatRecur(t *testing.T) {
 	}
 }
 
-// Restarts of the daemons do not turn one outage into several that recur.
+// Restarts of the daemons do not split one outage into several recurring ones.
 func TestReport_OutageWithHolesInTheSamples(t *testing.T) {
 	t.Parallel()
 	p, pieces := hours(10), []Span{pause(1, 3, 7), pause(3.1, 5, 7), pause(5.1, 7, 7)}

@@ -39,7 +39,7 @@ func TestReport_Waits(t *testing.T) {
 	}
 }
 
-// The part of an earlier release has no waits. They count as unknown, not as 0.
+// The part from an earlier release has no waits. They count as unknown, not as 0.
 func TestReport_EarlierRelease(t *testing.T) {
 	t.Parallel()
 	p := hours(10)

@@ -41,7 +41,7 @@ func rulesOf(t testing.TB, text string) *situations.RuleSet {
 	return rules
 }
 
-// testQueue is a queue whose readers follow the clock.
+// testQueue is a queue whose readers depend on the time.
 type testQueue struct {
 	qmgrs string
 	// down returns for how many minutes an instance has had no reader, counting this one, or 0.
@@ -100,12 +100,12 @@ type host struct {
 	qmgr   string
 	queues map[string]*testQueue
 	peers  bool
-	// clock returns the minute that the host's clock shows, or false if the daemon is down.
+	// clock returns the minute that the host's clock shows, and whether the daemon is running.
 	clock func(minute int) (int, bool)
 	lines []journal.Entry
 }
 
-// record writes the host's files with the daemon's own log, in virtual time.
+// record writes the host's sample log and journal. It uses the real replay.Log, on virtual time.
 func (h *host) record(t *testing.T, p Period) *Sources {
 	t.Helper()
 	dir := t.TempDir()
@@ -149,7 +149,7 @@ func (h *host) record(t *testing.T, p Period) *Sources {
 	return s
 }
 
-// partOf returns a part as the command receives it.
+// partOf gathers a part and passes it through JSON, as the report command receives it.
 func partOf(t *testing.T, s *Sources, p Period) *Part {
 	t.Helper()
 	part, err := Gather(t.Context(), s, p, func(int) {})
@@ -206,7 +206,7 @@ func line(p Period, minute int, queue, action string, result journal.Result) jou
 
 func weekQueues() map[string]*testQueue {
 	return map[string]*testQueue{
-		// A rolling restart, and an outage that the hole on QM2 hides.
+		// A rolling restart, and an outage while QM2's daemon is down.
 		"PAY.IN": {qmgrs: "QM1 QM2", down: func(qmgr string, m int) int {
 			if qmgr == "QM1" {
 				return during(m, day, 41)
@@ -219,7 +219,7 @@ func weekQueues() map[string]*testQueue {
 			down: only("QM2", func(m int) int { return min(during(m, 2*day, 45), 1) * during(m%5, 0, 1) }),
 		},
 		"FX.IN": {qmgrs: "QM1 QM2", down: only("QM1", func(m int) int { return during(m, 4*day, 6) })},
-		// A nightly batch of two hours. QM2 reads five minutes longer, when QM1 has 50 of its 13,200 messages.
+		// A nightly batch of two hours. QM2 reads five minutes longer. By then, QM1 has 50 of its 13,200 daily messages.
 		"EOD.BATCH": {qmgrs: "QM1 QM2", down: func(qmgr string, m int) int {
 			if qmgr == "QM1" {
 				return during(m%day, 2*hour, 22*hour)
@@ -231,7 +231,7 @@ func weekQueues() map[string]*testQueue {
 	}
 }
 
-// A week in which daylight saving ends, one daemon is down for six hours, and the other's clock is set back.
+// In this week daylight saving time ends, one daemon is down for six hours, and the other's clock is set back.
 func TestReport_Week(t *testing.T) {
 	t.Parallel()
 	zurich, err := time.LoadLocation("Europe/Zurich")
@@ -291,7 +291,7 @@ func TestReport_OneDaemon(t *testing.T) {
 		"it is unknown whether the instances on QM2 were served, so gaps may be missing; run a daemon there, and ask all daemons with --members")
 }
 
-// Each host of a highly available queue manager has a half of the outage.
+// Each host of a highly available queue manager has recorded half of the outage.
 func TestReport_BothHosts(t *testing.T) {
 	t.Parallel()
 	p, queues := hours(2), oneOutage("QM1", 55, 10)
@@ -304,7 +304,7 @@ func TestReport_BothHosts(t *testing.T) {
 		"QM1: the samples begin later than the report; wait until the daemon has recorded more, or use --since 2026-12-01T01:00:00Z")
 }
 
-// An outage counts in either pass through a repeated hour, and the hour counts once.
+// When the clock is set back, an outage in either pass through the repeated hour counts. The hour counts once.
 func TestReport_ClockSetBack(t *testing.T) {
 	t.Parallel()
 	p := hours(3)

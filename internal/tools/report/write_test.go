@@ -77,7 +77,7 @@ func TestWriteRules_NamesUnpreparedQueues(t *testing.T) {
 	rulesOf(t, written(t, merge(servedPart(bound, bound, invalidNames...)).WriteRules))
 }
 
-// commandsOf returns the lines that are no comments.
+// commandsOf returns the lines of the report's MQSC that are not comments.
 func commandsOf(t *testing.T, r *Report) (commands []string) {
 	t.Helper()
 	for line := range strings.Lines(written(t, r.WriteMQSC)) {
@@ -92,7 +92,7 @@ func commandsOf(t *testing.T, r *Report) (commands []string) {
 	return commands
 }
 
-func TestWriteMQSC_NamesStayText(t *testing.T) {
+func TestWriteMQSC_NamesCannotInjectCommands(t *testing.T) {
 	t.Parallel()
 	var got []string
 	for _, text := range commandsOf(t, merge(servedPart(Definition{}, Definition{}, slices.Concat(oddNames, invalidNames)...))) {
@@ -127,7 +127,7 @@ func TestWriteMQSC_OnlyIfAllInstancesHave0(t *testing.T) {
 	}
 }
 
-// Queues of one name in unrelated clusters share a rule, because names of rules are unique.
+// Queues with the same name in unrelated clusters share a rule, because rule names are unique.
 func TestWriteRules_OneNameInTwoClusters(t *testing.T) {
 	t.Parallel()
 	ready := Definition{Priority: 5}
@@ -140,7 +140,7 @@ func TestWriteRules_OneNameInTwoClusters(t *testing.T) {
 	}
 }
 
-// MONQ belongs to the base of an alias.
+// For an alias, MONQ is set on the base queue.
 func TestWriteMQSC_MonQ(t *testing.T) {
 	t.Parallel()
 	r := merge(servedPart(Definition{Priority: 5, NoMonQ: "BASE"}, Definition{Priority: 5, NoMonQ: invalidNames[5]}, "ALIAS"))
@@ -166,7 +166,7 @@ func TestWriteCSV(t *testing.T) {
 	}
 }
 
-// Queues of one name in clusters that have nothing to do with each other are different queues.
+// Queues with the same name in unrelated clusters are different queues.
 func TestMerger_SeparateClusters(t *testing.T) {
 	t.Parallel()
 	ready := Definition{Priority: 5}

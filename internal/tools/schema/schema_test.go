@@ -22,9 +22,9 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// beyond are the codes of mistakes that the form of a file does not show: those of
-// names, of other files, and of rules against one another.
-var beyond = []string{
+// semanticCodes are the codes of mistakes that a schema cannot detect: wrong names, problems with other files, and
+// conflicts between rules.
+var semanticCodes = []string{
 	"max-wait", "timezone", "cron", "file", "unreadable", "client", "tls", "pattern", "secret", "not-watched", "nothing-to-revert",
 	"wrong-group", "contradiction", "label", "series", "time", "program", "unknown-attribute", "mqsc", "open", "put-and-rank", "loop",
 }
@@ -55,47 +55,47 @@ situations:
   - {name: S, watch: {queue: Q}, formula: CURDEPTH > 0}
 `
 
-// nobody acts in a rule test: what comes of one does not matter here.
-type nobody struct{}
+// noActor is an Actor that does nothing. The results of rule tests do not matter here.
+type noActor struct{}
 
-func (nobody) Simulate(time.Time, *situations.Observation, []situations.Intent, situations.ActorItems) []situations.ActionOutcome {
+func (noActor) Simulate(time.Time, *situations.Observation, []situations.Intent, situations.ActorItems) []situations.ActionOutcome {
 	return nil
 }
 
-// load gives the errors that a kind's loader finds.
+// load returns the errors that the loader for this kind of file reports.
 func load(kind, name string, text []byte, read func(string) ([]byte, error)) []yamlfile.Problem {
 	var problems []yamlfile.Problem
 	switch f := (situations.File{Name: name, Data: text}); kind {
 	case "rules":
 		_, problems = situations.Load(f)
 	case "tests":
-		_, problems = situations.RunTests(f, situations.TestOptions{Read: read, Actor: func(string, time.Duration) situations.Actor { return nobody{} }})
+		_, problems = situations.RunTests(f, situations.TestOptions{Read: read, Actor: func(string, time.Duration) situations.Actor { return noActor{} }})
 	case "config":
 		_, problems = config.Parse(name, text)
 	}
 	return slices.DeleteFunc(problems, func(p yamlfile.Problem) bool { return p.Severity != yamlfile.SeverityError })
 }
 
-// elsewhere are sentences about a name that another part of the files does not have.
-var elsewhere = regexp.MustCompile("^no (situation|probe) is called |is not one of the test's items$|^there is still a situation called ")
+// unresolvedName matches messages about a name that another part of the files does not define.
+var unresolvedName = regexp.MustCompile("^no (situation|probe) is called |is not one of the test's items$|^there is still a situation called ")
 
-// agree compares a schema with its loader: what the loader takes the schema takes, and
-// what the loader refuses for its form the schema refuses.
+// agree compares a schema with its loader. The schema must accept every file that the loader accepts, and reject
+// every file that the loader rejects for its structure.
 func agree(s *jsonschema.Schema, value any, problems []yamlfile.Problem) error {
 	bad := s.Validate(value)
 	formal := slices.IndexFunc(problems, func(p yamlfile.Problem) bool {
-		return !slices.Contains(beyond, p.Code) && !elsewhere.MatchString(p.Message)
+		return !slices.Contains(semanticCodes, p.Code) && !unresolvedName.MatchString(p.Message)
 	})
 	switch {
 	case bad != nil && len(problems) == 0:
-		return fmt.Errorf("the loader takes it, the schema says: %w", bad)
+		return fmt.Errorf("the loader accepts the file, but the schema reports: %w", bad)
 	case bad == nil && formal >= 0:
-		return fmt.Errorf("the schema takes it, the loader says: %s [%s]", problems[formal].Message, problems[formal].Code)
+		return fmt.Errorf("the schema accepts the file, but the loader reports: %s [%s]", problems[formal].Message, problems[formal].Code)
 	}
 	return nil
 }
 
-// plain is a YAML value as JSON has it.
+// plain converts a YAML value to its JSON equivalent.
 func plain(v any) any {
 	switch v := v.(type) {
 	case map[string]any:
@@ -112,14 +112,14 @@ func plain(v any) any {
 		for i := range v {
 			v[i] = plain(v[i])
 		}
-	case time.Time: // only YAML 1.1 has those
+	case time.Time: // only YAML 1.1 has timestamps
 		return v.Format(time.DateOnly)
 	}
 	return v
 }
 
-// probes are values for any key: some are right for it, most are not.
-func probes() []any {
+// trialValues returns the values that are tried with every key. Most are invalid for a given key.
+func trialValues() []any {
 	return []any{
 		nil, true, false, 0, 1, 5, 50, 1000, -1, 1.5,
 		"", "true", "never", "text", "a b", "x:y", "5m", "1h30m", "2d", "0s", "-5m", "5 m", "2 samples", "0 samples", "1 sample", "30%", "101%", "7",
@@ -133,16 +133,16 @@ func probes() []any {
 	}
 }
 
-// spot is a place of keys in a file that is right, so that one key can be tried there.
-type spot struct {
+// scaffold is a valid file with a placeholder for one map, in which a key can be tried.
+type scaffold struct {
 	kind string
-	file string // YAML with @ where the map of the place stands
+	file string // YAML with @ in place of the map
 	base string // the other keys of that map, as YAML
 }
 
 const ruleFile = "version: 2\nsituations: [{name: S, watch: {queue: Q}, formula: CURDEPTH > 0, "
 
-var spots = map[string]spot{
+var scaffolds = map[string]scaffold{
 	"a rule file":     {"rules", "@", "{version: 1, situations: [{name: S, watch: {queue: Q}, formula: CURDEPTH > 0}]}"},
 	"defaults":        {"rules", "version: 2\ndefaults: @\nsituations: []", "{}"},
 	"a situation":     {"rules", "version: 1\nsituations: [@]", "{name: S, watch: {queue: Q}, formula: CURDEPTH > 0}"},
@@ -189,8 +189,8 @@ var spots = map[string]spot{
 	"log":             {"config", "{queue_manager: {name: QM1}, rules: [r.yaml], log: @}", "{}"},
 }
 
-// besides are the spots of keys that need other company than those of their place.
-var besides = map[string]spot{
+// keyScaffolds are for keys that need other surrounding keys than the scaffold of their place has.
+var keyScaffolds = map[string]scaffold{
 	"watch.channel":            {"rules", "version: 1\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
 	"watch.qmgr":               {"rules", "version: 1\nsituations: [{name: S, formula: QMGR != \"\", watch: @}]", "{}"},
 	"an action.allow_last":     {"rules", ruleFile + "actions: [@]}]", "{put: DISABLED}"},
@@ -220,20 +220,20 @@ const (
 	managerFile = "version: 1\nsituations: [{name: S, watch: {qmgr: Q}, formula: QMGR != \"\", actions: [@]}]"
 )
 
-// spotOf is where a key is tried. A verb stands alone.
-func spotOf(key yamlfile.Key) spot {
-	if s, ok := besides[key.Place+"."+key.Name]; ok && s.file != "" {
+// scaffoldOf returns the scaffold in which a key is tried. An action's verb is tried without other keys.
+func scaffoldOf(key yamlfile.Key) scaffold {
+	if s, ok := keyScaffolds[key.Place+"."+key.Name]; ok && s.file != "" {
 		return s
 	}
-	s := spots[key.Place]
+	s := scaffolds[key.Place]
 	if key.Place == "an action" && slices.Contains(situations.ActionVerbs(), key.Name) {
 		s.base = "{}"
 	}
 	return s
 }
 
-// file is the spot's file with other keys.
-func (s spot) with(t *testing.T, change func(map[string]any)) any {
+// with returns the scaffold's file, after change has edited the map.
+func (s scaffold) with(t *testing.T, change func(map[string]any)) any {
 	t.Helper()
 	var base map[string]any
 	if err := yaml.Unmarshal([]byte(s.base), &base); err != nil {
@@ -250,7 +250,7 @@ func (s spot) with(t *testing.T, change func(map[string]any)) any {
 	return put(file, base)
 }
 
-// put replaces the text HERE.
+// put replaces the string HERE with what, at any depth of in.
 func put(in, what any) any {
 	switch in := in.(type) {
 	case string:
@@ -271,8 +271,8 @@ func put(in, what any) any {
 
 var update = flag.Bool("update", false, "write the files of packaging/schema")
 
-// The examples name the files of packaging/schema for editors, and packages install them.
-func TestSchema_FilesAreWhatTheVerbPrints(t *testing.T) {
+// The files in packaging/schema must be up to date: the examples refer to them for editors, and packages install them.
+func TestSchema_FilesAreUpToDate(t *testing.T) {
 	t.Parallel()
 	for _, kind := range Kinds() {
 		name := filepath.Join("..", "..", "..", "packaging", "schema", kind+".schema.json")
@@ -295,8 +295,8 @@ func TestSchema_FilesAreWhatTheVerbPrints(t *testing.T) {
 	}
 }
 
-// Every example names the schema that fits it, by a path that leads there.
-func TestSchema_ExamplesNameTheirs(t *testing.T) {
+// Every example names the right schema, with a valid path.
+func TestSchema_ExamplesNameTheirSchema(t *testing.T) {
 	t.Parallel()
 	examples := filepath.Join("..", "..", "..", "examples")
 	named := regexp.MustCompile(`(?m)\A# yaml-language-server: \$schema=(\S+/(\w+)\.schema\.json)$`)
@@ -323,7 +323,7 @@ func TestSchema_ExamplesNameTheirs(t *testing.T) {
 				t.Error(file, err)
 			}
 			if !strings.Contains(string(text), first[string(m[2])]) {
-				t.Errorf("%s is no file of the schema %s", file, m[2])
+				t.Errorf("%s is not a file for the schema %s", file, m[2])
 			}
 		}
 	}
@@ -331,8 +331,7 @@ func TestSchema_ExamplesNameTheirs(t *testing.T) {
 
 var allValues = flag.Bool("schema.all", false, "try every value with every key, not one in eight")
 
-// Every key of every place is tried with many values, left out, and misspelt: schema
-// and loader have to agree each time.
+// Every key is tried with many values, omitted, and misspelt. The schema and the loader must agree each time.
 func TestSchema_AgreesWithTheLoaders(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -345,7 +344,7 @@ func TestSchema_AgreesWithTheLoaders(t *testing.T) {
 		schemas[kind] = compile(t, kind)
 	}
 	tried := 0
-	try := func(s spot, what string, change func(map[string]any)) {
+	try := func(s scaffold, what string, change func(map[string]any)) {
 		value := s.with(t, change)
 		text, err := yaml.Marshal(value)
 		if err != nil {
@@ -359,28 +358,28 @@ func TestSchema_AgreesWithTheLoaders(t *testing.T) {
 	for k, key := range slices.Concat(situations.Keys(), config.Keys()) {
 		if alike := key; key.Place == "a peer" || key.Place == "a webhook" {
 			if alike.Place = "an alertmanager"; slices.Contains(config.Keys(), alike) {
-				continue // one function reads all three
+				continue // one function reads the shared keys of peers, webhooks and alertmanagers
 			}
 		}
-		s := spotOf(key)
+		s := scaffoldOf(key)
 		if s.file == "" {
-			t.Fatalf("%s is a place without a spot", key.Place)
+			t.Fatalf("%s has no scaffold", key.Place)
 		}
-		for v, value := range probes() {
+		for v, value := range trialValues() {
 			if !*allValues && (k+v)%8 != 0 {
 				continue
 			}
 			if _, text := value.(string); text && (key.Type == "formula" || key.Type == "MQSC command") {
-				continue // they have a language of their own
+				continue // formulas and MQSC have their own syntax, which the schema does not check
 			}
 			try(s, fmt.Sprintf("%s: %s: %.60v", key.Place, key.Name, value), func(m map[string]any) { m[key.Name] = value })
 		}
 		try(s, key.Place+" without "+key.Name, func(m map[string]any) { delete(m, key.Name) })
 		try(s, key.Place+" with "+key.Name+"s", func(m map[string]any) { m[key.Name+"s"] = "x" })
 	}
-	for _, key := range []string{"backlog", "backed_out"} { // their place is shared, but only one of its users takes them
+	for _, key := range []string{"backlog", "backed_out"} { // actions and availability rules share the keys of redistribute, but only one of them accepts these two
 		for _, place := range []string{"an action", "availability"} {
-			try(spotOf(yamlfile.Key{Place: place, Name: "redistribute"}), place+": redistribute: "+key, func(m map[string]any) {
+			try(scaffoldOf(yamlfile.Key{Place: place, Name: "redistribute"}), place+": redistribute: "+key, func(m map[string]any) {
 				delete(m, "priority")
 				m["redistribute"] = map[string]any{key: true}
 			})
@@ -389,9 +388,8 @@ func TestSchema_AgreesWithTheLoaders(t *testing.T) {
 	t.Logf("%d files", tried)
 }
 
-// The files of the examples and of the scripts that tests type are taken by the
-// schema if the loader takes them.
-func TestSchema_TakesFilesThatLoad(t *testing.T) {
+// The schema agrees with the loader on all YAML files in the repository, including those in test scripts.
+func TestSchema_AcceptsFilesThatLoad(t *testing.T) {
 	t.Parallel()
 	schemas := map[string]*jsonschema.Schema{}
 	for _, kind := range Kinds() {
@@ -454,6 +452,6 @@ func TestSchema_TakesFilesThatLoad(t *testing.T) {
 		t.Fatal(err)
 	}
 	if count["rules"] < 50 || count["tests"] < 5 || count["config"] < 30 {
-		t.Errorf("only few files were found: %v", count)
+		t.Errorf("too few files were found: %v", count)
 	}
 }

@@ -51,7 +51,7 @@ func TestRules_DoWhatTheCommandLineDoes(t *testing.T) {
 	}
 }
 
-// amqsclm -t moves every message. The notes name each kind that the rule leaves, and only with -t.
+// amqsclm -t moves every message. With -t, the notes name each kind of message that the rule does not move.
 func TestRules_NoteWhatDoesNotMove(t *testing.T) {
 	t.Parallel()
 	for args, moves := range map[string]bool{"-m QM2 -c C1 -q A -t": true, "-m QM2 -c C1 -q A": false} {

@@ -30,7 +30,7 @@ func TestValue_QuotesOnlyWhatYAMLMisreads(t *testing.T) {
 	}
 }
 
-// Whatever is written reads back as the same text.
+// Any text that Value or List writes parses back unchanged.
 func TestProperty_TextsReadBack(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {

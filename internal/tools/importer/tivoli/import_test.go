@@ -33,7 +33,7 @@ func imported(t *testing.T, text string, opt Options) (rules string, notes []str
 	return string(r.Rules), r.Notes
 }
 
-// line finds a line of a rule file by its key.
+// line returns the value of the first line of a rule file that has the key.
 func line(rules, key string) string {
 	for l := range strings.Lines(rules) {
 		if value, ok := strings.CutPrefix(strings.TrimSpace(l), key+": "); ok {
@@ -123,7 +123,7 @@ func TestImport_Alerts(t *testing.T) {
 
 const noReader = "*IF *VALUE Queue_Data.Queue_Name *EQ 'PAY.IN' *AND *VALUE Queue_Data.Input_Opens *EQ 0"
 
-// No value is guessed without a note, and no command changes its meaning by losing its shell.
+// No value is guessed without a note, and a command that needs a shell is not imported without one.
 func TestImport_NothingIsGuessed(t *testing.T) {
 	t.Parallel()
 	private := `<PRIVATECONFIGURATION><PRIVATESIT><SITUATION NAME="S" INTERVAL="000500"/><CRITERIA>` + noReader +
@@ -186,7 +186,7 @@ func TestImport_Scripts(t *testing.T) {
 		"[ \"$1\" = PAY.IN ] && exit 0\n" + disable:            "exec: ", // a condition that a rule would lose
 		"if [ \"$1\" = PAY.IN ]; then\nexit 0\nfi\n" + disable: "exec: ",
 		disable + "mail -s gone ops@example.com\n":             "exec: ",
-		"q -I$1 -m$2 -o$1\n":                                   "exec: ", // moving without lowering goes round in circles
+		"q -I$1 -m$2 -o$1\n":                                   "exec: ", // without lowering, the moved messages would come back
 		"":                                                     "exec: ",
 		"echo \"ALTER QLOCAL($3) PUT(DISABLED)\" | runmqsc $2\n": "exec: ",
 	} {
@@ -244,7 +244,7 @@ func TestImport_CountsRulesThatDoLess(t *testing.T) {
 	}
 }
 
-// One export gives the same rules however it was saved.
+// An export gives the same rules in every encoding.
 func TestImport_Encodings(t *testing.T) {
 	t.Parallel()
 	text := export("S", noReader, "TEXT", "Größe: 5 €")
@@ -261,16 +261,16 @@ func TestImport_Encodings(t *testing.T) {
 	windows := strings.NewReplacer("ö", "\xf6", "ß", "\xdf", "€", "\x80").Replace(text)
 	latin9 := strings.NewReplacer("ö", "\xf6", "ß", "\xdf", "€", "\xa4").Replace(text)
 	for name, data := range map[string]string{
-		"UTF-8 with its mark":      "\ufeff" + text,
-		"UTF-16, little end first": string(little),
-		"UTF-16, big end first":    string(big),
-		"UTF-16 without a mark":    string(little[2:]),
+		"UTF-8 with a BOM":         "\ufeff" + text,
+		"UTF-16, little-endian":    string(little),
+		"UTF-16, big-endian":       string(big),
+		"UTF-16 without a BOM":     string(little[2:]),
 		"Windows line ends":        strings.ReplaceAll(text, "><", ">\r\n<"),
 		"a declared code page":     `<?xml version="1.0" encoding="ISO-8859-15"?>` + latin9,
 		"an undeclared code page":  windows,
 		"a wrongly declared UTF-8": `<?xml version="1.0" encoding="UTF-8"?>` + windows,
-		"UTF-16 that says so":      string(little[:2]) + string(wide(`<?xml version="1.0" encoding="UTF-16"?>`)) + string(little[2:]),
-		"the end of a file in DOS": text + "\x1a",
+		"declared UTF-16":          string(little[:2]) + string(wide(`<?xml version="1.0" encoding="UTF-16"?>`)) + string(little[2:]),
+		"a DOS end-of-file byte":   text + "\x1a",
 		"tags in lower case":       strings.NewReplacer("TABLE", "table", "SITNAME", "SitName", "PDT", "pdt").Replace(text),
 	} {
 		if got, notes := imported(t, data, Options{}); got != want {
@@ -287,7 +287,7 @@ func wide(s string) []byte {
 	return out
 }
 
-// Whatever is imported is valid, and every situation is either imported or refused.
+// Import returns rules exactly if it imported a situation, and those rules are always valid.
 func FuzzImport(f *testing.F) {
 	f.Add(export("S", noReader, "CMD", `echo "ALTER QL(PAY.IN) PUT(DISABLED)" | runmqsc QM1`))
 	f.Add(export("S", "*IF ( *VALUE Queue_Data.Input_Opens *EQ 0 *OR *STR Queue_Data.Queue_Name *NE 2,'X' ) *UNTIL ( *SIT S *OR *TTL 0:01:00:00 )"))
