@@ -28,7 +28,7 @@ func svrConnRemark(o *object.Object, verb string) []mqsc.Response {
 	return []mqsc.Response{mqsc.Reply(mqi.AcceptedWithoutEffect, verb+" CHANNEL("+o.Name+")", "applications connect without a channel")}
 }
 
-// inertChannelReply returns the reply to START or STOP for a channel whose type is stored but not implemented.
+// inertChannelReply returns the reply to START or STOP for a channel whose type is stored but never run.
 // It returns false if there is no such channel.
 func (cc *clusterCommands) inertChannelReply(verb, id, name string) (mqsc.Result, bool) {
 	d := cc.catalog.inertNamed("CHANNEL", name, "")

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// START and STOP CHANNEL accept every channel type but CLNTCONN. For a type that is not implemented,
+// START and STOP CHANNEL accept every channel type but CLNTCONN. For a type that the engine does not run,
 // the reply has a remark. A stopped SVRCONN is displayed as STOPPED.
 func TestStartAndStop_EveryTypeOfChannel(t *testing.T) {
 	t.Parallel()

@@ -205,7 +205,7 @@ func whereInert(cmd *mqsc.Command, fields []mqsc.Field) bool {
 	return slices.ContainsFunc(fields, func(f mqsc.Field) bool { return f.Key == w.Keyword && w.Match(f) })
 }
 
-// otherChannels returns the DISPLAY CHANNEL records for channel types that are stored but not implemented.
+// otherChannels returns the DISPLAY CHANNEL records for channel types that are stored but never run.
 func (k *catalog) otherChannels(cmd *mqsc.Command, chlType string) []mqsc.Response {
 	var out []mqsc.Response
 	for _, d := range k.inertsWhere("CHANNEL", func(d *object.Inert) bool { return mqsc.Generic(cmd.Name, d.Name) }) {

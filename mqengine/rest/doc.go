@@ -7,6 +7,6 @@
 // message identifiers and adds priority and user properties, and only v1 has the queue, channel and
 // subscription resources.
 //
-// Roles, topics, file transfer and the console are not implemented. All users of the web configuration have
+// The package has no roles, topics, file transfer or console. All users of the web configuration have
 // the same rights. Server.Serve owns the goroutines of its requests.
 package rest
