@@ -11,6 +11,7 @@ import (
 
 	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
 )
@@ -244,7 +245,7 @@ func (e *executor) scheduleRun(s *step, m Moved, started bool) {
 	// The wait doubles after each run that found only unmovable messages. A run that ended early may
 	// have missed movable messages. Version 2 rules retry such a run without a longer wait, to meet
 	// max_wait.
-	if started && m.Moved == 0 && m.Outcome == MoveLeft && (!m.Early || s.entry.intent.Version < 2) {
+	if started && m.Moved == 0 && m.Outcome == MoveLeft && (!m.Early || !ruleversion.Of(s.entry.intent.Version).MovesPromptly) {
 		history.idleRuns++
 	} else {
 		history.idleRuns = 0
@@ -336,7 +337,7 @@ func (st *state) moveObstacle(in *situations.Intent, a *situations.Action, row *
 	m = Moved{Outcome: MoveRefused, Start: depth, Remaining: depth}
 	switch {
 	case in.By != "":
-	case in.Version >= 2 && depth == 0 && !slices.Contains(row.Missing, "CURDEPTH"):
+	case ruleversion.Of(in.Version).SkipsEmptyQueue && depth == 0 && !slices.Contains(row.Missing, "CURDEPTH"):
 		return Moved{Outcome: MoveEmpty}, true // if messages arrive later, another sample starts a run
 	default:
 		if m.Reason = decide.MoveRefusal(in, a, row, st.opt.Careful); m.Reason == "" {

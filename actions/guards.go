@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -152,7 +153,7 @@ type budget struct {
 // budget, redistribute is free. That default is meant to limit lowerings, and must not delay stranded
 // messages.
 func (b *budget) appliesTo(in *situations.Intent, a *situations.Action) bool {
-	return b.configured > 0 || in.Version < 2 || a.Verb != situations.VerbRedistribute
+	return b.configured > 0 || !ruleversion.Of(in.Version).LargeBudget || a.Verb != situations.VerbRedistribute
 }
 
 // allows reports whether the budget has room for an action now.
@@ -164,7 +165,7 @@ func (b *budget) allows(in *situations.Intent, a *situations.Action, now time.Ti
 	switch {
 	case b.configured > 0:
 		limit = b.configured
-	case in.Version >= 2:
+	case ruleversion.Of(in.Version).LargeBudget:
 		limit = defaultBudgetV2
 	}
 	return len(b.chargedAt) < limit || !b.appliesTo(in, a)

@@ -8,6 +8,7 @@ import (
 	"github.com/situationd/situationd/actions/internal/decide"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/program"
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -119,7 +120,7 @@ func (s *Simulator) useVirtualTime(tg *target, en *entry) {
 	clamp(&en.freshAfter)
 	// Tests of version 1 rules may leave moved messages in their rows. An end in the future keeps
 	// those messages from moving twice. A run that a reader prevented has moved none.
-	if en.intent.Version >= 2 || en.move.last.Outcome == MoveReader {
+	if ruleversion.Of(en.intent.Version).TestRowsFollowMoves || en.move.last.Outcome == MoveReader {
 		clamp(&en.move.endedAt)
 	}
 	if raisedAt := s.engine.engineFor(&en.intent).own.raisedAt; raisedAt[tg.Target].After(s.now) {

@@ -24,8 +24,7 @@ import (
 const modulePath = "github.com/situationd/situationd"
 
 // mayImport lists, for each package, the packages of this module that it may import. Every package must be
-// listed. Test files may import anything, and every package may import internal/util/wording and
-// internal/util/redact.
+// listed. Test files may import anything, and every package may import those in anyMayImport.
 var mayImport = map[string][]string{
 	"internal/util/textfile":     {},
 	"internal/e2e/testseed":      {},
@@ -86,19 +85,19 @@ var mayImport = map[string][]string{
 	"redistribute":               {},
 	"internal/config":            {"internal/config/httpconfig", "internal/util/lastgood", "internal/config/webconfig", "situations/yamlfile", "mqengine/object"},
 	"internal/httpapi":           {"internal/config/webconfig", "internal/backend/trail", "situations", "actions", "actions/journal", "redistribute"},
-	"internal/tools/doctor":      {"internal/datadir", "internal/util/lastgood", "internal/config/webconfig", "situations", "ibmmq", "ibmmq/mqi", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/backend/connect", "internal/httpapi", "internal/config/httpconfig", "internal/peers", "internal/protection", "internal/config/rulecheck", "internal/tools/accept", "internal/util/wording"},
+	"internal/tools/doctor":      {"internal/datadir", "internal/util/lastgood", "internal/config/webconfig", "situations", "ibmmq", "ibmmq/mqi", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/backend/connect", "internal/httpapi", "internal/config/httpconfig", "internal/peers", "internal/protection", "internal/config/rulecheck", "internal/tools/accept"},
 	"internal/tools/replay":      {"situations"},
-	"internal/tools/report":      {"situations", "situations/yamlfile", "actions/journal", "internal/tools/replay", "internal/backend/trail", "internal/tools/importer/ruletext", "internal/util/wording"},
+	"internal/tools/report":      {"situations", "situations/yamlfile", "actions/journal", "internal/tools/replay", "internal/backend/trail", "internal/tools/importer/ruletext"},
 	"internal/tools/schema":      {"situations", "situations/yamlfile", "internal/config"},
 	"internal/tools/accept":      {"mqengine", "mqengine/mqi", "ibmmq", "internal/config", "internal/datadir"},
 	"internal/judgement":         {"situations", "situations/yamlfile", "actions", "actions/notify", "internal/httpapi", "internal/backend/routing"},
 	"internal/console":           {"internal/peers/estate", "internal/judgement", "internal/tools/report", "internal/util/atomicfile", "situations", "actions", "actions/journal", "internal/httpapi", "internal/backend/routing"},
-	"internal/peers/members":     {"internal/util/lastgood", "internal/util/textfile", "internal/util/wording", "mqengine/object", "situations/yamlfile"},
+	"internal/peers/members":     {"internal/util/lastgood", "internal/util/textfile", "mqengine/object", "situations/yamlfile"},
 	"internal/backend/routing":   {"situations", "mqengine/api", "mqengine/mqi", "mqengine/workload"},
 	"internal/daemon/lastreader": {"internal/util/atomicfile", "situations"},
 	"internal/daemon/lease":      {"actions", "ibmmq"},
 	"internal/daemon/probe":      {"situations", "actions/program", "internal/config/httpconfig"},
-	"internal/peers":             {"internal/util/lastgood", "internal/peers/members", "internal/util/wording", "mqengine/object", "situations", "actions", "internal/backend", "internal/config", "internal/httpapi", "internal/config/httpconfig"},
+	"internal/peers":             {"internal/util/lastgood", "internal/peers/members", "mqengine/object", "situations", "actions", "internal/backend", "internal/config", "internal/httpapi", "internal/config/httpconfig"},
 	"internal/backend": {
 		"situations", "actions", "actions/journal", "actions/program", "internal/backend/routing", "internal/backend/trail", "redistribute", "ibmmq", "mqengine", "mqengine/api", "mqengine/deadletter", "mqengine/mqi", "mqengine/object", "mqengine/mqsc", "mqengine/qmgr", "mqengine/workload",
 	},
@@ -123,9 +122,9 @@ var mayImport = map[string][]string{
 	"internal/daemon":           {"*"},
 	"internal/tools/demo":       {"*"},
 	"internal/cli":              {"*"},
-	"internal/cli/cmdutil":      {"internal/datadir", "internal/util/wording", "mqengine", "mqengine/mqi", "mqengine/qmgr", "mqengine/workload"},
+	"internal/cli/cmdutil":      {"internal/datadir", "mqengine", "mqengine/mqi", "mqengine/qmgr", "mqengine/workload"},
 	"internal/cli/q":            {"internal/cli/cmdutil", "internal/util/textfile", "mqengine", "mqengine/deadletter", "mqengine/mqi", "mqengine/mqsc", "mqengine/pcf", "mqengine/qmgr"},
-	"internal/cli/mqadmin":      {"internal/cli/cmdutil", "internal/util/wording", "mqengine", "mqengine/deadletter", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/qmgr", "mqengine/rest"},
+	"internal/cli/mqadmin":      {"internal/cli/cmdutil", "mqengine", "mqengine/deadletter", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/qmgr", "mqengine/rest"},
 	"cmd/situationd":            {"internal/cli", "internal/cli/cmdutil"},
 
 	"situations/internal/formula":  {"situations/yamlfile"},
@@ -137,15 +136,18 @@ var mayImport = map[string][]string{
 	"internal/tools/importer/tivoli":   {"internal/util/textfile", "situations", "mqengine/mqsc", "internal/tools/importer/ruletext"},
 	"internal/tools/importer/amqsclm":  {"internal/tools/importer/ruletext"},
 
-	"internal/tools/clusterlint": {"situations", "ibmmq", "internal/util/wording", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/backend/connect", "internal/config/rulecheck"},
-	"internal/protection":        {"situations", "actions", "internal/config", "internal/util/wording"},
-	"internal/config/rulecheck":  {"situations", "situations/yamlfile", "actions/program", "mqengine/mqsc", "internal/backend", "internal/config", "internal/datadir", "internal/util/wording"},
-	"internal/util/wording":      {},
-	"internal/util/redact":       {},
-	"internal/peers/estate":      {"internal/httpapi", "internal/util/wording"},
-	"internal/tools/consumers":   {"ibmmq", "mqengine/mqsc"},
-	"internal/tools/clusterfile": {"ibmmq", "situations/yamlfile", "mqengine", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/transport", "internal/util/atomicfile", "internal/backend/connect"},
+	"internal/tools/clusterlint":  {"situations", "ibmmq", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/backend/connect", "internal/config/rulecheck"},
+	"internal/protection":         {"situations", "actions", "internal/config"},
+	"internal/config/rulecheck":   {"situations", "situations/yamlfile", "actions/program", "mqengine/mqsc", "internal/backend", "internal/config", "internal/datadir"},
+	"internal/util/wording":       {},
+	"internal/util/redact":        {},
+	"internal/config/ruleversion": {},
+	"internal/peers/estate":       {"internal/httpapi"},
+	"internal/tools/consumers":    {"ibmmq", "mqengine/mqsc"},
+	"internal/tools/clusterfile":  {"ibmmq", "situations/yamlfile", "mqengine", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/transport", "internal/util/atomicfile", "internal/backend/connect"},
 }
+
+var anyMayImport = []string{"internal/util/wording", "internal/util/redact", "internal/config/ruleversion"}
 
 // testOnly are packages that no shipped code may import.
 var testOnly = []string{"internal/e2e/testseed", "internal/e2e/testzone", "mqengine/enginetest", "mqengine/local/conntest", "ibmmq/mqi/mqitest", "mqengine/store/storetest", "mqengine/transport/tlstest", "internal/e2e/proctest", "internal/e2e/ibmtest", "internal/e2e/killtest", "internal/e2e/simtest"}
@@ -180,14 +182,15 @@ var pure = map[string][]string{
 	"internal/tools/importer/tivoli":   nil,
 	"internal/tools/importer/amqsclm":  nil,
 
-	"internal/tools/clusterlint": {"gather"},
-	"internal/tools/clusterfile": {"gather"},
-	"internal/tools/doctor":      {"gather"},
-	"internal/util/wording":      nil,
-	"internal/util/redact":       nil,
-	"internal/protection":        nil,
-	"internal/judgement":         nil,
-	"internal/peers/members":     {"load"},
+	"internal/tools/clusterlint":  {"gather"},
+	"internal/tools/clusterfile":  {"gather"},
+	"internal/tools/doctor":       {"gather"},
+	"internal/util/wording":       nil,
+	"internal/util/redact":        nil,
+	"internal/config/ruleversion": nil,
+	"internal/protection":         nil,
+	"internal/judgement":          nil,
+	"internal/peers/members":      {"load"},
 }
 
 // The imports that a pure file may not have, and the functions of package time that read the clock or wait.
@@ -307,7 +310,7 @@ func TestArch_ImportsPointDownwards(t *testing.T) {
 			if slices.Contains(testOnly, ours) && !slices.Contains(testOnly, file.pkg) {
 				t.Errorf("%s imports %s, which is for tests only", file.path, ours)
 			}
-			if !slices.Contains(allowed, ours) && !slices.Contains(allowed, "*") && ours != "internal/util/wording" && ours != "internal/util/redact" {
+			if !slices.Contains(allowed, ours) && !slices.Contains(allowed, "*") && !slices.Contains(anyMayImport, ours) {
 				t.Errorf("%s may not import %s", file.path, ours)
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
@@ -99,7 +100,7 @@ func (m *Mover) newCapacity(o *actions.Order) *capacity {
 			look, _ := m.looker.Look(ctx, base, nil) // after a failure the age is unknown
 			return look
 		},
-		askPeers: askPeers, queue: o.Queue, confirm: o.Confirm, limitToHalf: o.Version >= 2,
+		askPeers: askPeers, queue: o.Queue, confirm: o.Confirm, limitToHalf: ruleversion.Of(o.Version).WaitsForRoom,
 		reports: map[string]Room{}, unreported: map[string]int{}, reserved: map[string]int{},
 		sent: map[string]int{}, returned: map[string]int{}, refusing: map[string]bool{}, qmids: map[string]string{},
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/redistribute"
 )
@@ -74,7 +75,7 @@ func (q *ibmSource) isAddressed() bool { return q.order.Address && q.order.Type 
 func (q *ibmSource) rules() redistribute.Rules {
 	r := moveRules(q.order)
 	r.Addressed = q.isAddressed()
-	if q.order.Version < 2 {
+	if !ruleversion.Of(q.order.Version).MovesPromptly {
 		r.Rate, r.Limit = cmp.Or(r.Rate, ibmDefaultRate), cmp.Or(r.Limit, ibmDefaultLimit)
 	}
 	return r
@@ -83,7 +84,7 @@ func (q *ibmSource) rules() redistribute.Rules {
 // waitToStart serializes manual runs and those of version 1 rules. Runs of version 2 rules start at once,
 // because they must meet their max_wait.
 func (q *ibmSource) waitToStart(ctx context.Context) bool {
-	if q.order.Version >= 2 {
+	if ruleversion.Of(q.order.Version).MovesPromptly {
 		return true
 	}
 	select {
@@ -136,7 +137,7 @@ func (q *ibmSource) targets(ctx context.Context, count int) (targets []target, m
 	for i := range all {
 		all[i].excluded = cmp.Or(all[i].excluded, q.pathObstacle(&all[i]))
 	}
-	if len(all) == 0 || !q.isAddressed() && (q.order.Version < 2 || len(usableTargets(all)) == len(all)) {
+	if len(all) == 0 || !q.isAddressed() && (!ruleversion.Of(q.order.Version).ChecksTargets || len(usableTargets(all)) == len(all)) {
 		return all, false
 	}
 	best := slices.Clone(all)
@@ -181,18 +182,18 @@ func (q *ibmSource) assessTargets(ctx context.Context, s *redistribute.State) {
 	case len(q.survey.targets) == 0:
 		s.Wait = "no instance would get a message: " + q.survey.routes.Reason
 	}
-	keepsMaxWait := q.order.Version >= 2
+	waitsForRoom := ruleversion.Of(q.order.Version).WaitsForRoom
 	targets, mustBind := q.targets(ctx, 1)
-	s.RoomKnown, s.Stepwise = keepsMaxWait, mustBind || q.isAddressed()
+	s.RoomKnown, s.Stepwise = waitsForRoom, mustBind || q.isAddressed()
 	q.capacity.setPause(s, targets)
 	for _, t := range targets {
 		s.Wait = cmp.Or(s.Wait, t.excluded)
-		if keepsMaxWait && s.Fate == nil { // only before the first message; after it, MoveUnit reports a lack of space
+		if waitsForRoom && s.Fate == nil { // only before the first message; after it, MoveUnit reports a lack of space
 			s.Wait = cmp.Or(s.Wait, t.obstacle(true))
 		}
 		p := q.paths[t.qmgr]
 		s.RoomKnown = s.RoomKnown && t.reported && p.running
-		s.Stepwise = s.Stepwise || keepsMaxWait && !t.reported || !p.queueKnown
+		s.Stepwise = s.Stepwise || waitsForRoom && !t.reported || !p.queueKnown
 	}
 }
 
@@ -206,7 +207,7 @@ func (q *ibmSource) pathObstacle(t *target) string {
 		return "the transmission queue " + p.halfFull + " is half full"
 	case p.queueProblem != nil && p.channelProblem != nil:
 		return "the arrival of messages could not be confirmed: " + p.queueProblem.Error()
-	case !t.reported && q.order.Version >= 2 && q.earlierTransit != nil && slices.Contains(q.earlierTransit.pending(), t.qmgr):
+	case !t.reported && ruleversion.Of(q.order.Version).ChecksTargets && q.earlierTransit != nil && slices.Contains(q.earlierTransit.pending(), t.qmgr):
 		return "messages of the last run have not arrived at " + t.qmgr
 	}
 	return ""

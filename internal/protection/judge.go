@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -118,6 +119,8 @@ func (r *rule) lever() situations.Lever {
 // isAvailabilityRule reports whether the rule is an availability rule, whose purpose is to keep messages
 // from waiting.
 func (r *rule) isAvailabilityRule() bool { return r.Availability != "" }
+
+func (r *rule) traits() ruleversion.Traits { return ruleversion.Of(r.Version) }
 
 // actingRules returns the rules that act on the queue or would, and whether any situation watches it.
 func (c *checker) actingRules() (rules []rule, watched bool) {
@@ -232,7 +235,7 @@ func (c *checker) checkOverridden(r *rule) {
 	case c.service().Spared != "": // the rule itself leaves the instance in the balancing
 	case raised && !c.Lowered[c.Name] && c.Settled[situations.Key{Situation: r.Name, QMgr: c.Sample.QMgr, Queue: c.Name}]:
 		c.addGap(Overridden, Off, "start a reader", "the instance is not served and not lowered; after a revert or an ALTER by a person, the rule waits for its next edge")
-	case r.Version >= 2 && c.Overruled[c.Name]:
+	case r.traits().ReportsOverruling && c.Overruled[c.Name]:
 		c.addGap(Overridden, Off, "start a reader", "a person has changed a value of the lowered instance; that value stays, and the rule waits for its next edge")
 	}
 }
@@ -242,7 +245,7 @@ func (c *checker) checkOverridden(r *rule) {
 func (c *checker) checkRemainingDelays(r *rule, moves bool) {
 	if unreported := c.otherQMgrs(lacksReport); len(unreported) > 0 && !c.hasGap(NoPeer, NoWitness, NoDaemon) {
 		slow := ""
-		if r.Version >= 2 && !r.IgnoreBehind && len(c.otherQMgrs(hasReport)) == 0 {
+		if r.traits().JudgesService && !r.IgnoreBehind && len(c.otherQMgrs(hasReport)) == 0 {
 			slow = "; none is known to keep up, so an instance with a slow reader is never lowered"
 		}
 		if len(c.Config.Peers) == 0 {
@@ -252,7 +255,7 @@ func (c *checker) checkRemainingDelays(r *rule, moves bool) {
 		}
 	}
 	c.checkPolling(r)
-	if r.Version >= 2 && slices.Contains(c.row.Missing, "MSGAGE") && !slices.Contains(c.row.Missing, "UNCOM") { // if UNCOM is missing too, DISPLAY QSTATUS was refused
+	if r.traits().JudgesService && slices.Contains(c.row.Missing, "MSGAGE") && !slices.Contains(c.row.Missing, "UNCOM") { // if UNCOM is missing too, DISPLAY QSTATUS was refused
 		c.addGap(NoMonQ, Limit, MonitoringFix(c.row, c.QMgr), "without MONQ the daemon cannot recognize readers that hang, poll or fall behind")
 	}
 	if bind := c.defBind(); bind != "" && bind != "NOTFIXED" && !c.hasGap(DefBind) {

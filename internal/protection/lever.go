@@ -76,9 +76,9 @@ func (c *checker) checkInstances(r *rule) bool {
 	case c.countReady(lever, anyInstance) < required:
 		c.addGap(NoneAvailable, level, availableFix, "%s could get messages now, and the rule needs %d; the others are put-disabled, suspended, unreachable or of a lower rank",
 			wording.Count(c.countReady(lever, anyInstance), "other instance"), required)
-	case r.Version >= 2 && c.countReady(lever, func(in *situations.Instance) bool { return !isUnserved(in) }) < required:
+	case r.traits().NeedsServedInstance && c.countReady(lever, func(in *situations.Instance) bool { return !isUnserved(in) }) < required:
 		c.addGap(NoneServed, level, "start a reader there", "the instance on %s is not served", joinNames(c.otherQMgrs(isUnserved)))
-	case r.Version >= 2 && c.countReady(lever, func(in *situations.Instance) bool { return !isUnserved(in) && !isBehind(in) }) < required:
+	case r.traits().NeedsServedInstance && c.countReady(lever, func(in *situations.Instance) bool { return !isUnserved(in) && !isBehind(in) }) < required:
 		if lever.Verb == situations.VerbPriority { // the guards of put and rank need a served instance
 			level = Limit
 		}
@@ -180,8 +180,8 @@ func (c *checker) alterCommand(verb situations.Verb, value int) string {
 // Otherwise the daemon does not lower a priority, and rules of version 2 move no messages.
 func (c *checker) checkFreeSpace(r *rule) {
 	halfFull := func(in *situations.Instance) bool { return in.Peer.HalfFull() }
-	lever, eligible := r.lever(), func(in *situations.Instance) bool { return r.Version < 2 || !isUnserved(in) }
-	needsRoom := lever.Verb == situations.VerbPriority && !r.lower.AllowLast || r.Version >= 2 && r.move != nil
+	lever, eligible := r.lever(), func(in *situations.Instance) bool { return !r.traits().NeedsServedInstance || !isUnserved(in) }
+	needsRoom := lever.Verb == situations.VerbPriority && !r.lower.AllowLast || r.traits().WaitsForRoom && r.move != nil
 	if needsRoom && c.countReady(lever, eligible) > 0 && c.countReady(lever, func(in *situations.Instance) bool { return eligible(in) && !halfFull(in) }) == 0 {
 		c.addGap(NoRoom, Missing, "add readers there, or raise MAXDEPTH", "the instance on %s is half full or more, so it gets no messages from here", joinNames(c.otherQMgrs(halfFull)))
 	}

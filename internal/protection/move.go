@@ -60,7 +60,7 @@ func (c *checker) checkTargets(r *rule) {
 	lever := r.lever()
 	switch {
 	case !r.guards.MoveLacksTarget():
-		if !r.guards.MoveNeedsReport() && r.Version >= 2 && c.countReady(lever, lacksReport) > 0 {
+		if !r.guards.MoveNeedsReport() && r.traits().ChecksTargets && c.countReady(lever, lacksReport) > 0 {
 			c.addGap(UnknownTarget, Advice, "write redistribute: {confirm: peer} to forbid that",
 				"messages may move to %s without its daemon's confirmation; the first reader back then gets the whole backlog, "+
 					"and if that instance is full, its channel pauses and makes dead letters", joinNames(c.otherQMgrs(lacksReport)))

@@ -18,7 +18,7 @@ func (c *checker) service() situations.ServiceStatus {
 // checkPolling records a gap if the reader stays away so long that the rule cannot keep max_wait.
 func (c *checker) checkPolling(r *rule) {
 	status := c.service()
-	if !status.PollsTooSeldom || r.Version < 2 {
+	if !status.PollsTooSeldom || !r.traits().JudgesService {
 		return
 	}
 	period := math.Ceil(status.Period.Seconds())

@@ -7,7 +7,7 @@ import "slices"
 func (c *checker) checkTrigger(rules []rule) []rule {
 	acting := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.guards.LeavesTriggerAlone() })
 	switch {
-	case slices.ContainsFunc(rules, func(r rule) bool { return r.Version < 2 && r.Watch.Queue.Names(c.Name) }):
+	case slices.ContainsFunc(rules, func(r rule) bool { return !r.traits().ActsOnTriggered && r.Watch.Queue.Names(c.Name) }):
 		// The rule names this queue explicitly, but a guard always blocks it.
 		c.addGap(Triggered, Missing, versionFix, leftAlone)
 	case len(acting) == 0:

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -124,7 +125,7 @@ func Grace(configured, interval time.Duration) time.Duration {
 // time was set explicitly.
 func GraceFor(version int, configured time.Duration, explicit bool, interval time.Duration) time.Duration {
 	switch {
-	case version < 2:
+	case !ruleversion.Of(version).ShortGrace:
 		return Grace(configured, interval)
 	case explicit:
 		return configured

@@ -3,6 +3,7 @@ package decide
 import (
 	"slices"
 
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -38,11 +39,11 @@ func RequiredConfirmation(in *situations.Intent, a *situations.Action, ibmAlias 
 	switch {
 	case a.Confirm:
 		return ConfirmServed
-	case in.Version >= 2 && LeverOf(in.Actions, false).Verb == situations.VerbPriority:
+	case ruleversion.Of(in.Version).ChecksTargets && LeverOf(in.Actions, false).Verb == situations.VerbPriority:
 		return ConfirmUnlessUnserved // no report is needed: if a target were unserved, its own daemon would have lowered its priority
-	case in.Version >= 2 && in.MaxWait == 0:
+	case ruleversion.Of(in.Version).ChecksTargets && in.MaxWait == 0:
 		return ConfirmUnlessUnserved // a situation without max_wait states its own conditions in only_if
-	case in.Version >= 2, ibmAlias && a.Address:
+	case ruleversion.Of(in.Version).ChecksTargets, ibmAlias && a.Address:
 		return ConfirmServed
 	default:
 		return ConfirmNone
@@ -52,9 +53,9 @@ func RequiredConfirmation(in *situations.Intent, a *situations.Action, ibmAlias 
 // MoveRefusal returns the reason why a rule never moves the messages of a queue, or "".
 func MoveRefusal(in *situations.Intent, a *situations.Action, row *situations.Row, careful bool) string {
 	switch {
-	case in.Version < 2 && careful && !in.Named:
+	case !ruleversion.Of(in.Version).MovesOffPatterns && careful && !in.Named:
 		return PatternNeedsNames
-	case in.Version >= 2 && row.Type == "QALIAS" && !a.Address:
+	case ruleversion.Of(in.Version).AliasNeedsAddress && row.Type == "QALIAS" && !a.Address:
 		return AliasNeedsAddress
 	}
 	return ""

@@ -1,6 +1,9 @@
 package decide
 
-import "github.com/situationd/situationd/situations"
+import (
+	"github.com/situationd/situationd/internal/config/ruleversion"
+	"github.com/situationd/situationd/situations"
+)
 
 // Prospect asks the guards what they would decide if the readers of an instance failed now. Its methods call the
 // functions that decide real actions, and are pure. They leave out the guards that end by themselves, and those that
@@ -51,7 +54,7 @@ func (p *Prospect) LoweringHolds() []Hold {
 	in, lever := p.intent(), leverOf(p.Lower, p.V6)
 	holds := loweringHolds(p.facts(), p.Lower, lever, in)
 	if need := p.RequiredInstances(); len(holds) == 0 && need > 0 && p.Peers && !IsQueuePriority(lever) {
-		q := &WitnessQuery{Row: p.Row, Lever: lever, Need: need, ServedOnly: in.Version >= 2}
+		q := &WitnessQuery{Row: p.Row, Lever: lever, Need: need, ServedOnly: ruleversion.Of(in.Version).NeedsServedInstance}
 		if result, why := ByWitnesses(q, lookFromReports(p.Row)); result != PeersAllow {
 			holds = append(holds, Hold{Code: HoldPeers, Text: why})
 		}

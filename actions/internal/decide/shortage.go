@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -28,7 +29,7 @@ func ShortageAfter(in *situations.Intent, index int, changes []Change, row *situ
 			return Shortage{Reason: NoOtherInstance, Turn: putBackTurn(r, obs.QMID)}
 		case IsQueuePriority(lever) && onlyLocalHasRoom(r, obs.Rows):
 			return Shortage{Reason: othersHalfFullReason(r.Queue), Urgent: true}
-		case !IsQueuePriority(lever) && in.Version >= 2 && noneServed(r):
+		case !IsQueuePriority(lever) && ruleversion.Of(in.Version).NeedsServedInstance && noneServed(r):
 			return Shortage{Reason: "no other instance of the queue is served"}
 		}
 	}

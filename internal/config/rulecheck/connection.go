@@ -6,6 +6,7 @@ import (
 
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
 )
@@ -74,7 +75,7 @@ func checkConnection(rules *situations.RuleSet, cfg *config.Config) []situations
 				out = append(out, p)
 			}
 		}
-		if verbs[situations.VerbRedistribute] && q.Connect == config.MQI && s.Version < 2 && s.Watch.Queue.Patterns() {
+		if verbs[situations.VerbRedistribute] && q.Connect == config.MQI && !ruleversion.Of(s.Version).MovesOffPatterns && s.Watch.Queue.Patterns() {
 			out = append(out, warning(s, "connection", "use version: 2, name the queues in watch, or write redistribute: never",
 				"on IBM MQ messages move only off queues that the rule names, not off those of a pattern"))
 		}

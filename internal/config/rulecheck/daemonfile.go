@@ -10,6 +10,7 @@ import (
 
 	"github.com/situationd/situationd/actions/program"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
@@ -45,7 +46,7 @@ func SilentAvailability(rules *situations.RuleSet, qmgr string) []yamlfile.Probl
 	var first *situations.Situation
 	var names []string
 	for _, s := range rules.Situations {
-		if s.Runs(qmgr) && s.Version < 2 && s.Alert == nil && s.Name == s.Availability+".idle" {
+		if s.Runs(qmgr) && !ruleversion.Of(s.Version).AlertsByDefault && s.Alert == nil && s.Name == s.Availability+".idle" {
 			first, names = cmp.Or(first, s), append(names, s.Availability)
 		}
 	}

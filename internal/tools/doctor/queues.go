@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/ibmmq"
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -177,7 +178,7 @@ const recentGet = 60
 func (j *judge) pollingReaders() {
 	var polled grouped
 	for _, s := range j.running() {
-		if s.Version >= 2 || s.Name != s.Availability+".idle" {
+		if ruleversion.Of(s.Version).JudgesService || s.Name != s.Availability+".idle" {
 			continue
 		}
 		for _, row := range j.rowsOf(s) {

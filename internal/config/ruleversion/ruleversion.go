@@ -1,0 +1,52 @@
+// Package ruleversion lists how the version of a rule file changes what the daemon does with its rules.
+// Code that acts on rules, or judges them, asks for a property here and never compares versions.
+// The keys and defaults of each version belong to package situations.
+package ruleversion
+
+// Traits are the behaviours that depend on the version. Version 1 has none of them.
+type Traits struct {
+	// JudgesService is set if an availability rule recognizes readers that hang, poll or fall behind.
+	// Otherwise it looks only at IPPROCS.
+	JudgesService bool
+	// NeedsServedInstance is set if only a served instance justifies lowering another.
+	NeedsServedInstance bool
+	// ActsOnTriggered is set if an availability rule may act on a triggered queue.
+	ActsOnTriggered bool
+	// AlertsByDefault is set if an availability rule alerts without the key alert.
+	AlertsByDefault bool
+	// ReportsOverruling is set if a person's change to a lowered instance counts as a gap in its protection.
+	ReportsOverruling bool
+	// ShortGrace is set if the default start-up grace is two sample intervals.
+	ShortGrace bool
+	// LargeBudget is set if the default budget of changes is the larger one, and moves are not charged to it.
+	LargeBudget bool
+
+	// MovesPromptly is set if runs start at once, side by side and without default limits, and if a run that
+	// ended early does not delay the next.
+	MovesPromptly bool
+	// ChecksTargets is set if messages move only to instances that the peers' reports do not rule out.
+	ChecksTargets bool
+	// WaitsForRoom is set if a run fills a target only to half of its MAXDEPTH, and then waits.
+	WaitsForRoom bool
+	// MovesOffPatterns is set if messages move off IBM MQ queues that the rule matches only by a pattern.
+	MovesOffPatterns bool
+	// AliasNeedsAddress is set if messages move off a clustered alias only with the key address.
+	AliasNeedsAddress bool
+	// SkipsEmptyQueue is set if no run starts while the sample shows no messages.
+	SkipsEmptyQueue bool
+	// TestRowsFollowMoves is set if the rows of a rule test must omit the messages that have moved.
+	TestRowsFollowMoves bool
+}
+
+// Of returns the traits of a version. Version 0 stands for version 1, and for a person's request.
+func Of(version int) Traits {
+	if version < 2 {
+		return Traits{}
+	}
+	return Traits{
+		JudgesService: true, NeedsServedInstance: true, ActsOnTriggered: true, AlertsByDefault: true,
+		ReportsOverruling: true, ShortGrace: true, LargeBudget: true,
+		MovesPromptly: true, ChecksTargets: true, WaitsForRoom: true, MovesOffPatterns: true,
+		AliasNeedsAddress: true, SkipsEmptyQueue: true, TestRowsFollowMoves: true,
+	}
+}
