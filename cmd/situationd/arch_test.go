@@ -87,7 +87,7 @@ var mayImport = map[string][]string{
 	"internal/httpapi":           {"internal/config/webconfig", "internal/backend/trail", "situations", "actions", "actions/journal", "redistribute"},
 	"internal/tools/doctor":      {"internal/datadir", "internal/util/lastgood", "internal/config/webconfig", "situations", "ibmmq", "ibmmq/mqi", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/backend/connect", "internal/httpapi", "internal/config/httpconfig", "internal/peers", "internal/protection", "internal/config/rulecheck", "internal/tools/accept"},
 	"internal/tools/replay":      {"situations"},
-	"internal/tools/report":      {"situations", "situations/yamlfile", "actions/journal", "internal/tools/replay", "internal/backend/trail", "internal/tools/importer/ruletext"},
+	"internal/tools/report":      {"situations", "situations/yamlfile", "actions/journal", "internal/tools/replay", "internal/backend/routing", "internal/backend/trail", "internal/tools/importer/ruletext", "mqengine/workload"},
 	"internal/tools/schema":      {"situations", "situations/yamlfile", "internal/config"},
 	"internal/tools/accept":      {"mqengine", "mqengine/mqi", "ibmmq", "internal/config", "internal/datadir"},
 	"internal/judgement":         {"situations", "situations/yamlfile", "actions", "actions/notify", "internal/httpapi", "internal/backend/routing"},

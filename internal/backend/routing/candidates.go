@@ -83,6 +83,21 @@ func Shares(cands []workload.Candidate, useAny, v6 bool) (shares map[string]floa
 	return sumShares(cands, &trace), ""
 }
 
+// Decisive returns the first step of the algorithm that leaves a single candidate, and that candidate's
+// queue manager. Both are blank if a put would fail.
+func Decisive(cands []workload.Candidate) (qmgr string, step workload.StepName) {
+	var trace workload.Trace
+	if winner, _ := workload.Choose(&workload.Request{}, cands, &trace); winner < 0 {
+		return "", ""
+	}
+	for _, s := range trace.Steps {
+		if kept := slices.DeleteFunc(s.Candidates, func(v workload.Verdict) bool { return !v.Kept }); len(kept) == 1 {
+			return kept[0].QMgr, s.Step
+		}
+	}
+	return "", ""
+}
+
 // sumShares adds up the shares of the channels to each queue manager.
 func sumShares(cands []workload.Candidate, trace *workload.Trace) map[string]float64 {
 	shares := map[string]float64{}

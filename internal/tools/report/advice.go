@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/backend/routing"
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/mqengine/workload"
 )
 
 // Advice is the next step for a queue.
@@ -112,22 +114,21 @@ func (q *Queue) findings() (out []string) {
 	return out
 }
 
-// preferred returns a finding if one instance gets all messages whatever its priority, because it alone has
-// the highest of the values that the workload algorithm compares first.
+// stepNames are the steps of the workload algorithm that compare a sampled value before the queue's priority.
+var stepNames = map[workload.StepName]string{
+	workload.StepChannelRank: "the channel's CLWLRANK", workload.StepQueueRank: "CLWLRANK", workload.StepChannelPriority: "the channel's CLWLPRTY",
+}
+
+// preferred returns a finding if one instance gets all messages whatever its priority.
 func (q *Queue) preferred() []string {
-	rest := slices.Clone(q.Details)
-	for _, step := range []struct {
-		name  string
-		value func(Instance) int
-	}{
-		{"the channel's CLWLRANK", func(in Instance) int { return in.ChannelRank }},
-		{"CLWLRANK", func(in Instance) int { return in.Rank }},
-		{"the channel's CLWLPRTY", func(in Instance) int { return in.ChannelPriority }},
-	} {
-		top := step.value(slices.MaxFunc(rest, func(a, b Instance) int { return step.value(a) - step.value(b) }))
-		if rest = slices.DeleteFunc(rest, func(in Instance) bool { return step.value(in) < top }); len(rest) == 1 {
-			return []string{step.name + " is highest on " + rest[0].QMgr}
-		}
+	var cands []workload.Candidate
+	for _, in := range q.Details {
+		cands = append(cands, workload.Candidate{
+			QMgr: in.QMgr, Put: true, ChlWght: 1, ChlRank: in.ChannelRank, QRank: in.Rank, ChlPrty: in.ChannelPriority,
+		})
+	}
+	if qmgr, step := routing.Decisive(cands); stepNames[step] != "" {
+		return []string{stepNames[step] + " is highest on " + qmgr}
 	}
 	return nil
 }
