@@ -6,8 +6,7 @@ import (
 	"time"
 )
 
-// tenRules are conditions as people write them: comparisons, texts, arithmetic,
-// counts of readers and of other instances.
+// tenRules are typical formulas: comparisons, strings, arithmetic, and counts of readers and other instances.
 var tenRules = []string{
 	"IPPROCS == 0 and CURDEPTH > 0",
 	"IPPROCS > 100",
@@ -46,17 +45,17 @@ func benchRows(n int) []Row {
 
 // benchTick evaluates all rules on all rows, as one tick of the runner does.
 func benchTick(b *testing.B, queues int, rules []string) {
-	bk := newEvaluator("QM1", mustLoad(b, ruleText(rules)), time.Unix(0, 0))
+	ev := newEvaluator("QM1", mustLoad(b, ruleText(rules)), time.Unix(0, 0))
 	at := time.Unix(1000, 0)
 	obs := &Observation{QMgr: "QM1", At: at, Complete: true, Repository: true, Rows: benchRows(queues)}
-	for _, s := range bk.live {
+	for _, s := range ev.live {
 		s.due = true
 	}
-	out := bk.tick(obs, at)
-	bk.apply(&out)
+	out := ev.tick(obs, at)
+	ev.apply(&out)
 	b.ReportAllocs()
 	for b.Loop() {
-		out = bk.tick(obs, at)
+		out = ev.tick(obs, at)
 		if len(out.changes) > 0 {
 			b.Fatal("a quiet tick changed something")
 		}
@@ -76,23 +75,22 @@ func BenchmarkTick_50000Queues50Rules(b *testing.B) {
 	benchTick(b, 50_000, rules)
 }
 
-// TestTick_Quiet_AllocatesNothingPerEvaluation pins the goal of no allocation per
-// evaluation: a whole tick may allocate a few times, whatever it evaluates.
+// A tick may allocate a few times, but the count must not grow with the number of evaluations.
 func TestTick_Quiet_AllocatesNothingPerEvaluation(t *testing.T) {
-	bk := newEvaluator("QM1", mustLoad(t, ruleText(tenRules)), time.Unix(0, 0))
+	ev := newEvaluator("QM1", mustLoad(t, ruleText(tenRules)), time.Unix(0, 0))
 	at := time.Unix(1000, 0)
 	obs := &Observation{QMgr: "QM1", At: at, Complete: true, Repository: true, Rows: benchRows(200)}
-	for _, s := range bk.live {
+	for _, s := range ev.live {
 		s.due = true
 	}
-	out := bk.tick(obs, at)
-	bk.apply(&out)
-	if n := testing.AllocsPerRun(20, func() { bk.tick(obs, at) }); n > 5 {
+	out := ev.tick(obs, at)
+	ev.apply(&out)
+	if n := testing.AllocsPerRun(20, func() { ev.tick(obs, at) }); n > 5 {
 		t.Errorf("a tick of 2000 evaluations allocates %v times", n)
 	}
 }
 
-// BenchmarkReload_OneSituationForEachQueue must not cost situations times queues.
+// The cost of a reload must not grow with the number of situations times the number of queues.
 func BenchmarkReload_OneSituationForEachQueue(b *testing.B) {
 	const n = 5000
 	rules := [2]*RuleSet{{}, {}}

@@ -61,8 +61,8 @@ func TestDocs_NameEveryAttribute(t *testing.T) {
 
 var yamlBlock = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 
-// TestDocs_ExamplesHold: what the document shows must load, and its test pass.
-func TestDocs_ExamplesHold(t *testing.T) {
+// The example rules in docs/rules.md must load, and the example rule test must pass.
+func TestDocs_ExamplesLoadAndPass(t *testing.T) {
 	t.Parallel()
 	blocks := yamlBlock.FindAllStringSubmatch(rulesDoc(t), -1)
 	if len(blocks) != 2 {
@@ -107,7 +107,7 @@ func TestExamples_Load(t *testing.T) {
 	}
 }
 
-// attributes and the manual know every function of formulas.
+// FunctionTable feeds the attributes command and the manual, so it must list every formula function.
 func TestFunctionTable_HasEveryFunction(t *testing.T) {
 	t.Parallel()
 	for _, name := range formula.FunctionNames {

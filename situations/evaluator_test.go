@@ -15,7 +15,7 @@ import (
 	"github.com/situationd/situationd/situations/internal/rule"
 )
 
-// bench is an evaluator with a store, for tests that look at what is recorded.
+// evaluatorBench is an evaluator with an in-memory store, for tests that check the stored state and the intents.
 type evaluatorBench struct {
 	t         testing.TB
 	group     Group
@@ -49,7 +49,7 @@ func (b *evaluatorBench) restart() {
 	}
 }
 
-// queueRow is a queue with so many readers; -1 leaves the count unknown.
+// queueRow returns the row of a queue with the given number of readers; -1 leaves the count unknown.
 func queueRow(name string, readers int) Row {
 	r := Row{
 		Queue: name, Base: name, Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true,
@@ -65,7 +65,8 @@ func completeSample(at time.Time, rows ...Row) *Observation {
 	return &Observation{QMgr: "QM2", QMID: "QM2", At: at, Complete: true, Repository: true, Rows: rows}
 }
 
-// observation turns a letter into a sample: T no reader, F a reader, U no answer, G no queue.
+// observation returns the sample for a letter: T (no reader, so the formula is true), F (one reader),
+// U (the sample failed) or G (the queue is gone).
 func (b *evaluatorBench) observation(letter rune) *Observation {
 	other := queueRow("OTHER.A", 1)
 	third := queueRow("OTHER.B", 1)
@@ -87,9 +88,8 @@ func (b *evaluatorBench) observation(letter rune) *Observation {
 	return completeSample(b.at, queueRow("DCQ1", 1), other, third)
 }
 
-// otherRows are the channels, or the queue manager, of a sample: T trouble, F
-// none, G not there; a queue manager that is not there cannot be sampled at all,
-// so that its group is missing.
+// otherRows returns the channel or queue manager rows for a letter: T (the formula is true), F (it is false)
+// or G (the item is gone). A queue manager that is gone cannot be sampled, so G returns no rows for that group.
 func otherRows(g Group, letter rune) []Row {
 	if g == GroupQMgr {
 		if letter == 'G' {
@@ -112,13 +112,13 @@ func otherRows(g Group, letter rune) []Row {
 	return rows
 }
 
-// inGroup draws what a rule over DCQ1 watches instead, and gives the rule and
-// the item's name.
+// inGroup calls groupRule with a random group.
 func inGroup(rt *rapid.T, rules string) (string, string) {
 	return groupRule(rapid.SampledFrom(Groups()).Draw(rt, "group"), rules)
 }
 
-// groupRule is a rule over DCQ1 as one of a group, and the item's name.
+// groupRule rewrites rules about the queue DCQ1 to watch an item of group g. It returns the rules and the
+// item's name.
 func groupRule(g Group, rules string) (string, string) {
 	name, watch := "DCQ1", ""
 	var pairs []string
@@ -137,7 +137,7 @@ func groupRule(g Group, rules string) (string, string) {
 	return strings.NewReplacer(append(pairs, "queue: DCQ1", watch)...).Replace(rules), Item{Group: g, Name: name}.String()
 }
 
-// evaluate runs a due tick a minute later and gives what it wants recorded.
+// evaluate runs a tick in which every situation is due, and returns the batch without storing or applying it.
 func (b *evaluatorBench) evaluate(obs *Observation) batch {
 	for _, s := range b.evaluator.live {
 		s.due = true
@@ -156,6 +156,7 @@ func (b *evaluatorBench) commit(out *batch) {
 	b.sent = append(b.sent, slices.Concat(b.evaluator.unstored.intents, out.intents)...)
 }
 
+// tick advances five minutes, evaluates the sample for a letter (see observation) and commits the result.
 func (b *evaluatorBench) tick(letter rune) {
 	b.n++
 	b.at = benchStart.Add(time.Duration(b.n) * 5 * time.Minute)
@@ -183,38 +184,37 @@ situations:
     on_clear: revert
 `
 
-// Property 4: a crash at any point, before or after a tick is recorded, changes
-// neither the edges nor their order, and no id comes twice.
-func TestProperty_CrashLosesAndDoublesNothing(t *testing.T) {
+// A crash before or after a tick is stored changes neither the edges nor their order, and no intent id repeats.
+func TestProperty_CrashLosesAndRepeatsNoIntent(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
 		rules, _ := inGroup(rt, fmt.Sprintf(idleRule, rapid.IntRange(1, 3).Draw(rt, "for"), rapid.IntRange(1, 3).Draw(rt, "clear")))
-		walk := walkGen(rt, "TFUG")
-		calm, stormy := newEvaluatorBench(t, rules), newEvaluatorBench(t, rules)
+		walk := drawWalk(rt, "TFUG")
+		steady, crashing := newEvaluatorBench(t, rules), newEvaluatorBench(t, rules)
 		for _, letter := range walk {
-			calm.tick(letter)
+			steady.tick(letter)
 			switch rapid.IntRange(0, 3).Draw(rt, "crash") {
-			case 0: // evaluated, never recorded; the new process samples again
-				stormy.n++
-				stormy.at = benchStart.Add(time.Duration(stormy.n) * 5 * time.Minute)
-				stormy.evaluate(stormy.observation(letter))
-				stormy.restart()
-				stormy.n--
-				stormy.tick(letter)
-			case 1: // recorded, then crashed before anything else
-				stormy.n++
-				stormy.at = benchStart.Add(time.Duration(stormy.n) * 5 * time.Minute)
-				out := stormy.evaluate(stormy.observation(letter))
-				stormy.commit(&out)
-				stormy.restart()
+			case 0: // crash before the commit; the new process samples again
+				crashing.n++
+				crashing.at = benchStart.Add(time.Duration(crashing.n) * 5 * time.Minute)
+				crashing.evaluate(crashing.observation(letter))
+				crashing.restart()
+				crashing.n--
+				crashing.tick(letter)
+			case 1: // crash right after the commit
+				crashing.n++
+				crashing.at = benchStart.Add(time.Duration(crashing.n) * 5 * time.Minute)
+				out := crashing.evaluate(crashing.observation(letter))
+				crashing.commit(&out)
+				crashing.restart()
 			default:
-				stormy.tick(letter)
+				crashing.tick(letter)
 			}
 		}
-		if calm.edges() != stormy.edges() {
-			rt.Fatalf("walk %s\ncalm:   %s\nstormy: %s", string(walk), calm.edges(), stormy.edges())
+		if steady.edges() != crashing.edges() {
+			rt.Fatalf("walk %s\nwithout crashes:   %s\nwith crashes: %s", string(walk), steady.edges(), crashing.edges())
 		}
-		for _, b := range []*evaluatorBench{calm, stormy} {
+		for _, b := range []*evaluatorBench{steady, crashing} {
 			ids := map[string]bool{}
 			for _, in := range b.sent {
 				if ids[in.ID] {
@@ -226,21 +226,20 @@ func TestProperty_CrashLosesAndDoublesNothing(t *testing.T) {
 	})
 }
 
-// Property 11: a reload without a change leaves every stored byte as it was, and
-// gives no edge.
+// Reloading unchanged rules leaves the store unchanged and produces no edge.
 func TestProperty_SameRulesReloaded_ChangeNothing(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
 		rules, _ := inGroup(rt, fmt.Sprintf(idleRule, 2, 2))
 		b, plain := newEvaluatorBench(t, rules), newEvaluatorBench(t, rules)
-		for _, letter := range walkGen(rt, "TFUG") {
+		for _, letter := range drawWalk(rt, "TFUG") {
 			b.tick(letter)
 			plain.tick(letter)
 			if rapid.Bool().Draw(rt, "reload") {
 				before := maps.Clone(b.store)
 				b.evaluator.reload(mustLoad(t, rules), b.at)
 				if len(b.evaluator.unstored.changes) > 0 || len(b.evaluator.unstored.intents) > 0 {
-					rt.Fatalf("the reload wants %v recorded", b.evaluator.unstored)
+					rt.Fatalf("the reload left changes to store: %v", b.evaluator.unstored)
 				}
 				if !maps.EqualFunc(before, b.store, func(a, b []byte) bool { return string(a) == string(b) }) {
 					rt.Fatal("the reload changed the store")
@@ -253,7 +252,7 @@ func TestProperty_SameRulesReloaded_ChangeNothing(t *testing.T) {
 	})
 }
 
-// Property 20: other numbers, texts and severities never act by themselves.
+// Editing for, clear_for or severity does not by itself trigger an action.
 func TestProperty_EditedNumbers_DoNotAct(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
@@ -261,7 +260,7 @@ func TestProperty_EditedNumbers_DoNotAct(t *testing.T) {
 		first, _ := groupRule(g, fmt.Sprintf(idleRule, 1, 1))
 		b := newEvaluatorBench(t, first)
 		last := 'F'
-		for _, letter := range walkGen(rt, "TFU") {
+		for _, letter := range drawWalk(rt, "TFU") {
 			b.tick(letter)
 			if letter != 'U' {
 				last = letter
@@ -281,7 +280,7 @@ func TestProperty_EditedNumbers_DoNotAct(t *testing.T) {
 	})
 }
 
-func TestEvaluator_RemovedRule_GivesBackOnce(t *testing.T) {
+func TestEvaluator_RemovedRule_RevertsOnce(t *testing.T) {
 	t.Parallel()
 	b := newEvaluatorBench(t, fmt.Sprintf(idleRule, 1, 1))
 	b.tick('F')
@@ -302,15 +301,14 @@ func TestEvaluator_RemovedRule_GivesBackOnce(t *testing.T) {
 	}
 }
 
-// What a rule without claims still waits for, retries or watches over must not
-// go on without the rule.
-func TestEvaluator_RemovedPlainRule_EndsWhatItBegan(t *testing.T) {
+// Removing a rule without claims must still clear its open items, so that waiting and retried actions stop.
+func TestEvaluator_RemovedPlainRule_ClearsOpenItems(t *testing.T) {
 	t.Parallel()
 	plain := strings.Replace(fmt.Sprintf(idleRule, 1, 1), "    on_clear: revert\n", "", 1)
 	none := mustLoad(t, "version: 1\nsituations: []\n")
 	for _, tt := range []struct{ name, walk, want string }{
 		{"open", "FT", "idle open, idle clear"},
-		{"over already", "FTF", "idle open, idle clear"},
+		{"already cleared", "FTF", "idle open, idle clear"},
 		{"never open", "FF", ""},
 	} {
 		for _, down := range []bool{false, true} {
@@ -336,7 +334,7 @@ func TestEvaluator_RemovedPlainRule_EndsWhatItBegan(t *testing.T) {
 	}
 }
 
-func TestEvaluator_RuleRemovedWhileDown_GivesBack(t *testing.T) {
+func TestEvaluator_RuleRemovedWhileDown_Reverts(t *testing.T) {
 	t.Parallel()
 	b := newEvaluatorBench(t, fmt.Sprintf(idleRule, 1, 1))
 	b.tick('T')
@@ -370,7 +368,7 @@ func TestEvaluator_DisabledRule_KeepsItsState(t *testing.T) {
 	}
 }
 
-func TestEvaluator_EditedFormula_KeepsTheLatch(t *testing.T) {
+func TestEvaluator_EditedFormula_DoesNotActAgain(t *testing.T) {
 	t.Parallel()
 	b := newEvaluatorBench(t, fmt.Sprintf(idleRule, 1, 1))
 	b.tick('T')
@@ -386,8 +384,8 @@ func TestEvaluator_EditedFormula_KeepsTheLatch(t *testing.T) {
 	}
 }
 
-// A count that was begun with one formula is not finished with another.
-func TestEvaluator_EditedFormula_CountsAnew(t *testing.T) {
+// Samples counted under the old formula do not count for the edited one.
+func TestEvaluator_EditedFormula_RestartsTheCount(t *testing.T) {
 	t.Parallel()
 	edited := strings.Replace(fmt.Sprintf(idleRule, 2, 2), "IPPROCS == 0", "IPPROCS < 1", 1)
 	for _, restart := range []bool{false, true} {
@@ -410,7 +408,7 @@ func TestEvaluator_EditedFormula_CountsAnew(t *testing.T) {
 	}
 }
 
-func TestEvaluator_AvailabilityRemoved_GivesBackOnce(t *testing.T) {
+func TestEvaluator_AvailabilityRemoved_RevertsOnce(t *testing.T) {
 	t.Parallel()
 	b := newEvaluatorBench(t, "version: 1\nsituations:\n  - availability: {queue: DCQ1, cluster: C1, by: rank}\n")
 	for _, v := range "FTFT" {
@@ -425,8 +423,7 @@ func TestEvaluator_AvailabilityRemoved_GivesBackOnce(t *testing.T) {
 	}
 }
 
-// A queue that comes back is looked at by every situation again, whichever of
-// them had given it up.
+// A queue that reappears is evaluated again by every situation, including those that had dropped its item.
 func TestEvaluator_QueueComesBack_ForAllSituations(t *testing.T) {
 	t.Parallel()
 	for _, openFast := range []bool{false, true} {
@@ -457,7 +454,7 @@ situations:
 	}
 }
 
-func TestEvaluator_ManyMissing_AreDoubtedOnce(t *testing.T) {
+func TestEvaluator_ManyMissing_AreUnknownUntilConfirmed(t *testing.T) {
 	t.Parallel()
 	b := newEvaluatorBench(t, "version: 1\nsituations:\n  - name: idle\n    watch: {queue: 'Q*'}\n    formula: IPPROCS == 0\n    actions: [{put: DISABLED}]\n    on_clear: revert\n")
 	all := func() *Observation {
@@ -581,7 +578,7 @@ func TestEvaluator_FirstItem_OneEventAtATime(t *testing.T) {
 	if got, want := queues(), "Q2 open"; got != want {
 		t.Fatalf("%s, want %s", got, want)
 	}
-	feed(0, 1, 0) // Q2 is over; the next in order takes over in the same sample
+	feed(0, 1, 0) // Q2 clears, and the next queue in order opens in the same sample
 	feed(0, 1, 0)
 	if got, want := queues(), "Q2 open, Q2 clear, Q3 open"; got != want {
 		t.Fatalf("%s, want %s", got, want)
@@ -611,9 +608,8 @@ situations:
 	}
 }
 
-// An item that was open when its state was lost ends if it is over, and opens anew if
-// it is not.
-func TestEvaluator_AssumedItem_EndsOrOpensAnew(t *testing.T) {
+// An item that was open when its state was lost clears if its formula is false, and opens again if it is true.
+func TestEvaluator_AssumedOpenItem_ClearsOrReopens(t *testing.T) {
 	t.Parallel()
 	for walk, want := range map[string]string{
 		"F": "idle clear", "FF": "idle clear", "UF": "idle clear", "T": "idle open", "TF": "idle open, idle clear", "G": "",
@@ -629,8 +625,7 @@ func TestEvaluator_AssumedItem_EndsOrOpensAnew(t *testing.T) {
 	}
 }
 
-// An open item whose value was undone acts once more, as soon as its formula is known to
-// be true.
+// After Reapply, an open item acts once more at the next sample in which its formula is true.
 func TestRunner_Reapply_ActsOnceMoreWhileOpen(t *testing.T) {
 	t.Parallel()
 	b := newEvaluatorBench(t, fmt.Sprintf(idleRule, 1, 1))
@@ -674,8 +669,8 @@ func TestRunner_Redo_OnlyForAvailabilityOfVersion2(t *testing.T) {
 	}
 }
 
-// A channel that two complete samples do not have is gone; the queue manager
-// never is; and a group that was not sampled at all tells nothing.
+// A channel is gone once two complete samples lack it. The queue manager is never gone. The items of a group
+// that was not sampled at all are unknown.
 func TestEvaluator_GoneByGroup(t *testing.T) {
 	t.Parallel()
 	for _, g := range Groups() {

@@ -7,17 +7,17 @@ import (
 	"time"
 )
 
-// depths runs a formula over samples of one queue's CURDEPTH, "_" for one that failed, and
-// gives T, F or U for each.
-func depths(t *testing.T, source string, interval time.Duration, series string) string {
+// depthVerdicts evaluates a formula over a series of CURDEPTH values, and returns T, F or U (unknown) for each.
+// In the series, "_" is a failed sample, and a trailing "!" marks an extra sample between the scheduled ones.
+func depthVerdicts(t *testing.T, source string, interval time.Duration, series string) string {
 	t.Helper()
-	bk := newEvaluator("QM1", mustLoad(t, fmt.Sprintf(
+	ev := newEvaluator("QM1", mustLoad(t, fmt.Sprintf(
 		"version: 1\ndefaults: {sample: %s}\nsituations:\n  - {name: S, watch: {queue: Q}, formula: '%s', severity: minor}\n", interval, source)), time.Unix(0, 0))
 	at := time.Unix(1000, 0)
 	var out []string
 	for _, value := range strings.Fields(series) {
 		extra := strings.TrimSuffix(value, "!") // a sample that was not due
-		bk.live[0].due, bk.live[0].extra = extra == value, extra != value
+		ev.live[0].due, ev.live[0].extra = extra == value, extra != value
 		obs := &Observation{QMgr: "QM1", At: at, Complete: true, Repository: true}
 		env := Attributes{QUEUE: "Q"}
 		if _, err := fmt.Sscan(extra, &env.CURDEPTH); err == nil {
@@ -26,11 +26,11 @@ func depths(t *testing.T, source string, interval time.Duration, series string) 
 		} else {
 			obs.Err = fmt.Errorf("no answer")
 		}
-		tick := bk.tick(obs, at)
-		bk.apply(&tick)
+		tick := ev.tick(obs, at)
+		ev.apply(&tick)
 		verdict := Unknown
-		if len(bk.slots) > 0 {
-			verdict = bk.slots[0].items[0].verdict
+		if len(ev.slots) > 0 {
+			verdict = ev.slots[0].items[0].verdict
 		}
 		out = append(out, strings.ToUpper(verdict.String()[:1]))
 		if extra == value {
@@ -40,42 +40,42 @@ func depths(t *testing.T, source string, interval time.Duration, series string) 
 	return strings.Join(out, " ")
 }
 
-func TestRecall(t *testing.T) {
+func TestHistoryFunctions(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ formula, series, want string }{
 		{"CHANGE(CURDEPTH) > 10", "5 16 26 37 30 500", "U T F T F T"},
 		{"CHANGE(CURDEPTH) < 0", "5 5 4", "U F T"},
 		{"CURDEPTH > 100 and CHANGE(CURDEPTH) > 0", "50 60 150 150", "F F T F"},
-		// Samples in between are compared with the last that was due, and leave it alone.
+		// An extra sample is compared with the last scheduled one, and does not replace it.
 		{"CHANGE(CURDEPTH) > 10", "5 9! 17! 17 17! 28!", "U F T T F T"},
-		// One missed sample compares over it; after too long a gap it begins anew.
+		// The comparison spans a short gap of failed samples. After a long gap the history starts again.
 		{"CHANGE(CURDEPTH) > 10", "5 _ 16 _ _ 30 _ _ _ 50 70", "U U T U U T U U U U T"},
 		{"PCTCHANGE(CURDEPTH) >= 50", "10 15 22 0 0 5 8", "U T F F F U T"},
 		{`MAX(CURDEPTH, "3m") > 9`, "1 10 1 1 1 1", "U U T T F F"},
 		{`MIN(CURDEPTH, "3m") > 9`, "10 11 12 13 1 10 10 10", "U U T T F F F T"},
 		{`AVG(CURDEPTH, "2m") > 10`, "10 11 9 12 12!", "U T F T T"},
-		// A counter that falls began anew.
+		// A counter that falls has been reset.
 		{"GETRATE >= 1", "600 660 661 10 130 _ 250", "U T F U T U T"},
 		{`AVG(CURDEPTH, "1m") > 10 or CURDEPTH == 7`, "11 7", "T T"},
 	} {
-		if got := depths(t, c.formula, time.Minute, c.series); got != c.want {
+		if got := depthVerdicts(t, c.formula, time.Minute, c.series); got != c.want {
 			t.Errorf("%s\n over %s\n  got %s\n want %s", c.formula, c.series, got, c.want)
 		}
 	}
 }
 
-// What explain and status show is what the last sample was judged by.
-func TestRecall_Explained(t *testing.T) {
+// Explain and status show the values that the last sample was evaluated with.
+func TestHistoryFunctions_Explained(t *testing.T) {
 	t.Parallel()
-	bk := newEvaluator("QM1", mustLoad(t, "version: 1\ndefaults: {sample: 1m}\nsituations:\n  - {name: S, watch: {queue: Q}, formula: 'CURDEPTH > 5 and CHANGE(CURDEPTH) > 2', severity: minor}\n"), time.Unix(0, 0))
+	ev := newEvaluator("QM1", mustLoad(t, "version: 1\ndefaults: {sample: 1m}\nsituations:\n  - {name: S, watch: {queue: Q}, formula: 'CURDEPTH > 5 and CHANGE(CURDEPTH) > 2', severity: minor}\n"), time.Unix(0, 0))
 	at := time.Unix(1000, 0)
 	for _, depth := range []int{4, 9} {
-		bk.live[0].due = true
-		out := bk.tick(&Observation{QMgr: "QM1", At: at, Complete: true, Rows: []Row{{Queue: "Q", Env: Attributes{QUEUE: "Q", CURDEPTH: depth}}}}, at)
-		bk.apply(&out)
+		ev.live[0].due = true
+		out := ev.tick(&Observation{QMgr: "QM1", At: at, Complete: true, Rows: []Row{{Queue: "Q", Env: Attributes{QUEUE: "Q", CURDEPTH: depth}}}}, at)
+		ev.apply(&out)
 		at = at.Add(time.Minute)
 	}
-	x := bk.explain(bk.slots[0].items[0], at)
+	x := ev.explain(ev.slots[0].items[0], at)
 	if x.Result != True || len(x.Parts) != 2 || x.Parts[1].String() != "CHANGE(CURDEPTH) > 2 (5 > 2) -> true" {
 		t.Errorf("%v %v", x.Result, x.Parts)
 	}
@@ -84,19 +84,19 @@ func TestRecall_Explained(t *testing.T) {
 	}
 }
 
-// Looking at earlier samples allocates nothing once a window is full.
-func TestTick_Recall_AllocatesNothing(t *testing.T) {
-	bk := newEvaluator("QM1", mustLoad(t, ruleText([]string{"CHANGE(CURDEPTH) > 10", `MAX(CURDEPTH, "1h") > 1000 or PCTCHANGE(CURDEPTH) > 90`})), time.Unix(0, 0))
+// History functions allocate nothing once their window is full.
+func TestTick_HistoryFunctions_AllocateNothing(t *testing.T) {
+	ev := newEvaluator("QM1", mustLoad(t, ruleText([]string{"CHANGE(CURDEPTH) > 10", `MAX(CURDEPTH, "1h") > 1000 or PCTCHANGE(CURDEPTH) > 90`})), time.Unix(0, 0))
 	at := time.Unix(1000, 0)
 	obs := &Observation{QMgr: "QM1", Complete: true, Repository: true, Rows: benchRows(200)}
 	tick := func() {
 		at = at.Add(5 * time.Minute)
-		for _, s := range bk.live {
+		for _, s := range ev.live {
 			s.due = true
 		}
 		obs.At = at
-		out := bk.tick(obs, at)
-		bk.apply(&out)
+		out := ev.tick(obs, at)
+		ev.apply(&out)
 	}
 	for range 20 {
 		tick()

@@ -12,8 +12,8 @@ import (
 	"github.com/situationd/situationd/situations/internal/formula"
 )
 
-// limitsGen draws what a situation may ask of its items.
-func limitsGen(t *rapid.T) machineSettings {
+// drawSettings draws random settings for a state machine.
+func drawSettings(t *rapid.T) machineSettings {
 	l := machineSettings{
 		openAfter:  Persistence{Samples: rapid.IntRange(1, 4).Draw(t, "open")},
 		clearAfter: Persistence{Samples: rapid.IntRange(1, 4).Draw(t, "clear")},
@@ -27,8 +27,8 @@ func limitsGen(t *rapid.T) machineSettings {
 	return l
 }
 
-// walkGen draws verdicts in runs, as queues live.
-func walkGen(t *rapid.T, letters string) []rune {
+// drawWalk draws a sequence of verdict letters (see verdictLetters). Each repeats a few times, as on real queues.
+func drawWalk(t *rapid.T, letters string) []rune {
 	var out []rune
 	for range rapid.IntRange(1, 25).Draw(t, "runs") {
 		v := rune(letters[rapid.IntRange(0, len(letters)-1).Draw(t, "verdict")])
@@ -39,33 +39,33 @@ func walkGen(t *rapid.T, letters string) []rune {
 	return out
 }
 
-type fired struct {
+type firedEdge struct {
 	index int
 	edge  Edge
 	id    string
 }
 
-// run gives every edge of a walk, with the id that the intent would have.
-func run(l machineSettings, walk []rune) []fired {
+// run returns every edge of a walk, with the id that its intent would have.
+func run(l machineSettings, walk []rune) []firedEdge {
 	w := newWalk(l)
-	var out []fired
+	var out []firedEdge
 	for i, v := range walk {
 		if o := w.sample(v); o.edge != "" {
-			out = append(out, fired{i, o.edge, intentID(Key{}, w.state.Epoch, w.state.Sequence)})
+			out = append(out, firedEdge{i, o.edge, intentID(Key{}, w.state.Epoch, w.state.Sequence)})
 		}
 	}
 	return out
 }
 
-// Property 1: per epoch, open and clear alternate, open first; ids never repeat.
+// Within an epoch, open and clear alternate, starting with open. Intent ids never repeat.
 func TestProperty_OpenAndClearAlternate(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
-		l := limitsGen(t)
+		l := drawSettings(t)
 		w := newWalk(l)
 		open := false
 		seen := map[string]bool{}
-		for _, v := range walkGen(t, "TFHUGtf") {
+		for _, v := range drawWalk(t, "TFHUGtf") {
 			o := w.sample(v)
 			if o.edge != "" {
 				id := intentID(Key{}, w.state.Epoch, w.state.Sequence)
@@ -85,21 +85,20 @@ func TestProperty_OpenAndClearAlternate(t *testing.T) {
 				open = false
 			}
 			if w.state.Acted != open {
-				t.Fatalf("the latch says %v, the edges say %v", w.state.Acted, open)
+				t.Fatalf("Acted is %v, but by the edges open is %v", w.state.Acted, open)
 			}
 		}
 	})
 }
 
-// Property 2: taking all unknown samples out, where no gap is longer than allowed,
-// changes no edge.
+// Unknown samples change no edge, as long as no gap exceeds the allowed length.
 func TestProperty_UnknownChangesNothing(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
-		l := limitsGen(t)
-		l.actAgain.After = 0 // counted in time, which unknown samples take
+		l := drawSettings(t)
+		l.actAgain.After = 0 // After is measured in time, and unknown samples add time
 		var with, without []rune
-		for _, v := range walkGen(t, "TFH") {
+		for _, v := range drawWalk(t, "TFH") {
 			for range rapid.IntRange(0, formula.MaxGapIntervals-1).Draw(t, "unknown") {
 				with = append(with, 'U')
 			}
@@ -117,16 +116,15 @@ func TestProperty_UnknownChangesNothing(t *testing.T) {
 	})
 }
 
-// Properties 3 and 3b: an edge comes with exactly the N-th of N consecutive good
-// samples of its kind, neither before nor after.
+// With a persistence of N samples, the edge comes exactly at the Nth consecutive true (or false) sample.
 func TestProperty_EdgeAtTheNthSample(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
-		l := limitsGen(t)
+		l := drawSettings(t)
 		l.actAgain = ActAgain{}
-		walk := walkGen(t, "TFH")
+		walk := drawWalk(t, "TFH")
 		got := run(l, walk)
-		var want []fired
+		var want []firedEdge
 		open := false
 		streak := 0
 		for i, v := range walk {
@@ -138,24 +136,23 @@ func TestProperty_EdgeAtTheNthSample(t *testing.T) {
 			streak++
 			switch {
 			case !open && streak == l.openAfter.Samples:
-				want, open, streak = append(want, fired{i, EdgeOpen, ""}), true, 0
+				want, open, streak = append(want, firedEdge{i, EdgeOpen, ""}), true, 0
 			case open && streak == l.clearAfter.Samples:
-				want, open, streak = append(want, fired{i, EdgeClear, ""}), false, 0
+				want, open, streak = append(want, firedEdge{i, EdgeClear, ""}), false, 0
 			}
 		}
-		same := slices.EqualFunc(got, want, func(a, b fired) bool { return a.index == b.index && a.edge == b.edge })
+		same := slices.EqualFunc(got, want, func(a, b firedEdge) bool { return a.index == b.index && a.edge == b.edge })
 		if !same {
 			t.Fatalf("walk %s: got %v, want %v", string(walk), got, want)
 		}
 	})
 }
 
-// Property 5: a hold sample gives no edge, and neither does an unknown one.
 func TestProperty_HoldAndUnknownGiveNoEdge(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
-		w := newWalk(limitsGen(t))
-		for _, v := range walkGen(t, "TFHU") {
+		w := newWalk(drawSettings(t))
+		for _, v := range drawWalk(t, "TFHU") {
 			if o := w.sample(v); o.edge != "" && (v == 'H' || v == 'U') {
 				t.Fatalf("edge %s at a sample %c", o.edge, v)
 			}
@@ -163,12 +160,11 @@ func TestProperty_HoldAndUnknownGiveNoEdge(t *testing.T) {
 	})
 }
 
-// Property 6: whatever came before, a constant condition settles: latch and last
-// edge agree with it, and flapping ends.
+// After any history, a condition that stays constant wins: Acted and the last edge match it, and flapping ends.
 func TestProperty_ConstantConditionSettles(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
-		l := limitsGen(t)
+		l := drawSettings(t)
 		l.actAgain = ActAgain{}
 		w := newWalk(l)
 		last := Edge("")
@@ -177,7 +173,7 @@ func TestProperty_ConstantConditionSettles(t *testing.T) {
 				last = o.edge
 			}
 		}
-		for _, v := range walkGen(t, "TFHU") {
+		for _, v := range drawWalk(t, "TFHU") {
 			feed(v)
 		}
 		final := rapid.SampledFrom([]rune{'T', 'F'}).Draw(t, "final")
@@ -185,23 +181,23 @@ func TestProperty_ConstantConditionSettles(t *testing.T) {
 			feed(final)
 		}
 		if w.state.Acted != (final == 'T') || w.state.isOpen() != (final == 'T') || w.state.Flapping {
-			t.Fatalf("after %c for long: %+v", final, w.state)
+			t.Fatalf("after a long run of %c: %+v", final, w.state)
 		}
 		if final == 'T' && last != EdgeOpen || final == 'F' && last == EdgeOpen {
-			t.Fatalf("after %c for long the last edge is %q", final, last)
+			t.Fatalf("after a long run of %c the last edge is %q", final, last)
 		}
 	})
 }
 
-// Property 10: a missing queue never acts; one missing sample changes nothing;
-// after a removal the first edge is open.
+// A missing queue never causes an edge, and one sample without it changes nothing. After the item is removed,
+// its first edge is open.
 func TestProperty_GoneNeverActs(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
-		l := limitsGen(t)
+		l := drawSettings(t)
 		w := newWalk(l)
 		first := false
-		for _, v := range walkGen(t, "TFHUG") {
+		for _, v := range drawWalk(t, "TFHUG") {
 			before := w.state
 			o := w.sample(v)
 			if v == 'G' {
@@ -222,32 +218,32 @@ func TestProperty_GoneNeverActs(t *testing.T) {
 	})
 }
 
-// Property 7: no action inside a window, and with property 6 one that is right after it.
+// No edge fires inside a maintenance window.
 func TestProperty_NoActionInsideAWindow(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
-		l := limitsGen(t)
-		word := string(walkGen(t, "TFHUG"))
+		l := drawSettings(t)
+		word := string(drawWalk(t, "TFHUG"))
 		from := rapid.IntRange(0, len(word)).Draw(t, "from")
 		to := rapid.IntRange(from, len(word)).Draw(t, "to")
-		got := conditions(l, word, nil, between(from, to))
+		got := walkEdges(l, word, nil, between(from, to))
 		if i := strings.IndexAny(got[from:to], "OCR"); i >= 0 {
 			t.Fatalf("%s: %s acts in the window %d to %d", word, got, from, to)
 		}
 	})
 }
 
-// TestProperty_UntilAlternates: with until, too, open and clear alternate, and a
-// situation that was ended does not open before it was false.
+// Open and clear also alternate with until. A situation that until has ended does not reopen before its
+// formula has been false.
 func TestProperty_UntilAlternates(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
-		l := limitsGen(t)
+		l := drawSettings(t)
 		l.actAgain = ActAgain{}
 		l.maxOpenTime = time.Duration(rapid.IntRange(0, 5).Draw(t, "until")) * minute
-		word := string(walkGen(t, "TFHU"))
+		word := string(drawWalk(t, "TFHU"))
 		from := rapid.IntRange(0, len(word)).Draw(t, "from")
-		got := conditions(l, word, between(from, from+rapid.IntRange(0, 6).Draw(t, "stopped")), nil)
+		got := walkEdges(l, word, between(from, from+rapid.IntRange(0, 6).Draw(t, "stopped")), nil)
 		open, ended := false, false
 		for i, c := range got {
 			ended = ended && word[i] != 'F'

@@ -12,7 +12,7 @@ import (
 // minute is the interval of the machines under test.
 const minute = time.Minute
 
-// walker drives one machine with a word of verdicts, one a minute.
+// machineWalk drives one state machine with a sequence of verdicts, one a minute.
 type machineWalk struct {
 	l     machineSettings
 	state State
@@ -28,7 +28,7 @@ func newWalk(l machineSettings) *machineWalk {
 
 var verdictLetters = map[rune]Verdict{'T': True, 'F': False, 'H': Hold, 'U': Unknown, 'G': Gone}
 
-// sample steps once; lower case is an extra sample half a minute later.
+// sample feeds one verdict to the machine. A lowercase letter is an extra sample, half a minute later.
 func (w *machineWalk) sample(letter rune) stepResult {
 	v, scheduled := verdictLetters[letter], true
 	if letter >= 'a' {
@@ -64,8 +64,10 @@ func edgeLetter(o stepResult) byte {
 
 func phaseLetter(p Phase) byte { return "ipor"[p] }
 
-// TestMachine_Walks shows for every sample the phase it leads to and the edge it
-// gives: O open, C clear, R repeat, x removed.
+// Each case has one letter per sample in three strings:
+//   - verdicts: see verdictLetters; lowercase is an extra sample;
+//   - phases: i inactive, p pending, o open, r recovering;
+//   - edges: O open, C clear, R repeat, x removed, "." none.
 func TestMachine_Walks(t *testing.T) {
 	t.Parallel()
 	two := Persistence{Samples: 2}
@@ -80,32 +82,32 @@ func TestMachine_Walks(t *testing.T) {
 		{"an initial false is no edge", machineSettings{}, "FFF", "iii", "..."},
 		{"one sample opens and clears", machineSettings{}, "TTFFT", "ooiio", "O.C.O"},
 		{"two samples open", machineSettings{openAfter: two}, "TTF", "poi", ".OC"},
-		{"consecutive means consecutive", machineSettings{openAfter: two}, "TFTFTT", "pipipo", ".....O"},
-		{"hold breaks a count", machineSettings{openAfter: two}, "THTT", "pipo", "...O"},
-		{"hold keeps an open one", machineSettings{}, "THHF", "oooi", "O..C"},
+		{"false resets the count", machineSettings{openAfter: two}, "TFTFTT", "pipipo", ".....O"},
+		{"hold resets the count", machineSettings{openAfter: two}, "THTT", "pipo", "...O"},
+		{"hold keeps the item open", machineSettings{}, "THHF", "oooi", "O..C"},
 		{"two samples clear", machineSettings{clearAfter: two}, "TFF", "ori", "O.C"},
 		{"true while recovering is no second open", machineSettings{clearAfter: two}, "TFTFF", "ororI", "O...C"},
 		{"hold while recovering", machineSettings{clearAfter: two}, "TFHFF", "orori", "O...C"},
-		{"unknown decides nothing", machineSettings{}, "TUUUUF", "oooooi", "O....C"},
-		{"unknown before anything", machineSettings{}, "UUT", "iio", "..O"},
+		{"unknown changes nothing", machineSettings{}, "TUUUUF", "oooooi", "O....C"},
+		{"unknown as the first verdict", machineSettings{}, "UUT", "iio", "..O"},
 		{"unknown keeps a count", machineSettings{openAfter: three}, "TUTT", "pppo", "...O"},
-		{"two unknown keep it too", machineSettings{openAfter: two}, "TUUT", "pppo", "...O"},
-		{"a long gap begins anew", machineSettings{openAfter: two}, "TUUUTT", "pppppo", ".....O"},
+		{"two unknown samples keep a count", machineSettings{openAfter: two}, "TUUT", "pppo", "...O"},
+		{"a long gap resets the count", machineSettings{openAfter: two}, "TUUUTT", "pppppo", ".....O"},
 		{"a long gap while recovering", machineSettings{clearAfter: two}, "TFUUUFF", "orrrrri", "O.....C"},
-		{"one sample without the queue is nothing", machineSettings{}, "TGTF", "oooi", "O..C"},
-		{"two are the end, without a clear edge", machineSettings{}, "TGGT", "ooio", "O.xO"},
-		{"the count of missing samples is not kept", machineSettings{}, "TGTGTGG", "oooooOi", "O.....x"},
-		{"gone of what is not open", machineSettings{openAfter: two}, "TGGF", "ppii", "..x."},
-		{"every sample", machineSettings{actAgain: ActAgain{EverySample: true}}, "TTUTHTF", "ooooooi", "OR.R.RC"},
-		{"after two minutes", machineSettings{actAgain: ActAgain{After: 2 * minute}}, "TTTTTF", "oooooi", "O.R.RC"},
+		{"one sample without the queue changes nothing", machineSettings{}, "TGTF", "oooi", "O..C"},
+		{"two samples without the queue remove the item without a clear edge", machineSettings{}, "TGGT", "ooio", "O.xO"},
+		{"missing samples must be consecutive", machineSettings{}, "TGTGTGG", "oooooOi", "O.....x"},
+		{"a pending item is removed", machineSettings{openAfter: two}, "TGGF", "ppii", "..x."},
+		{"act again at every sample", machineSettings{actAgain: ActAgain{EverySample: true}}, "TTUTHTF", "ooooooi", "OR.R.RC"},
+		{"act again after two minutes", machineSettings{actAgain: ActAgain{After: 2 * minute}}, "TTTTTF", "oooooi", "O.R.RC"},
 		{"extra samples do not count", machineSettings{openAfter: two}, "TtttT", "ppppo", "....O"},
-		{"an extra sample opens where none is asked for", machineSettings{}, "Ftt", "ioo", ".O."},
-		{"an extra sample breaks a count", machineSettings{openAfter: two}, "TfTT", "pipo", "...O"},
+		{"an extra sample opens if one sample is enough", machineSettings{}, "Ftt", "ioo", ".O."},
+		{"an extra sample resets the count", machineSettings{openAfter: two}, "TfTT", "pipo", "...O"},
 		{"an extra sample clears", machineSettings{}, "Tff", "oii", "OC."},
 		{"an extra sample does not repeat", machineSettings{actAgain: ActAgain{EverySample: true}}, "TttT", "oooo", "O..R"},
 		{"an extra sample does not make a queue gone", machineSettings{}, "TgggT", "ooooo", "O...."},
 		{"for ninety seconds", machineSettings{openAfter: Persistence{Duration: 90 * time.Second}}, "TTTF", "ppoi", "..OC"},
-		{"time that nobody saw does not count in full", machineSettings{openAfter: Persistence{Duration: 3 * minute}}, "TUUTTTT", "pppppoo", ".....O."},
+		{"time in a gap does not count in full", machineSettings{openAfter: Persistence{Duration: 3 * minute}}, "TUUTTTT", "pppppoo", ".....O."},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -130,11 +132,11 @@ func TestMachine_Flapping_IsKeptOverSamplesAndEnds(t *testing.T) {
 		w.sample(v)
 	}
 	if w.state.Flapping {
-		t.Fatal("five changes are not flapping")
+		t.Fatal("flapping after five changes, want not flapping")
 	}
 	w.sample('F')
 	if !w.state.Flapping {
-		t.Fatal("six changes in six samples are flapping")
+		t.Fatal("not flapping after six changes in six samples")
 	}
 	n := 0
 	for ; w.state.Flapping && n < 2*flapWindow; n++ {
@@ -151,9 +153,10 @@ func TestMachine_Flapping_IsKeptOverSamplesAndEnds(t *testing.T) {
 	}
 }
 
-// conditions runs a word of samples and gives its edges: O, C, R, x for removed,
-// E for a clear by until, s for a suppressed edge.
-func conditions(l machineSettings, word string, stopped, held func(i int) bool) string {
+// walkEdges feeds one verdict per letter and returns one letter per sample: O open, C clear, R repeat,
+// x removed, E cleared by until, s suppressed, "." no edge. For sample i, stopped reports whether the situation
+// named by until is open, and held whether a maintenance window is open.
+func walkEdges(l machineSettings, word string, stopped, held func(i int) bool) string {
 	w := newWalk(l)
 	var out strings.Builder
 	for i, v := range word {
@@ -181,7 +184,7 @@ func conditions(l machineSettings, word string, stopped, held func(i int) bool) 
 
 func between(from, to int) func(int) bool { return func(i int) bool { return i >= from && i < to } }
 
-// TestMachine_Until: what until ended opens again only after it was false.
+// A situation that until has ended reopens only after its formula has been false. See walkEdges for the letters.
 func TestMachine_Until(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
@@ -190,40 +193,40 @@ func TestMachine_Until(t *testing.T) {
 		stopped          func(int) bool
 	}{
 		{"after", "TTTTTFT", "O..E..O", 3 * minute, nil},
-		{"after, counted over unknown samples, decided by a good one", "TUUUUTT", "O....E.", 3 * minute, nil},
+		{"after counts unknown samples but waits for a known one", "TUUUUTT", "O....E.", 3 * minute, nil},
 		{"after, in the hysteresis band", "THHHHHF", "O..E...", 3 * minute, nil},
-		{"another opens", "TTTTTFT", "O.E...O", 0, between(2, 4)},
-		{"another is open before", "TTTTT", "..O..", 0, between(0, 2)},
-		{"another opens with the false sample", "TTFTT", "O.CO.", 0, between(2, 3)},
-		{"gone ends it for good", "TTTTGGT", "O..E.xO", 3 * minute, nil},
+		{"the other situation opens", "TTTTTFT", "O.E...O", 0, between(2, 4)},
+		{"the other situation is already open", "TTTTT", "..O..", 0, between(0, 2)},
+		{"the other situation opens at the false sample", "TTFTT", "O.CO.", 0, between(2, 3)},
+		{"a removed item can open again", "TTTTGGT", "O..E.xO", 3 * minute, nil},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			if got := conditions(machineSettings{maxOpenTime: tc.after}, tc.word, tc.stopped, nil); got != tc.want {
+			if got := walkEdges(machineSettings{maxOpenTime: tc.after}, tc.word, tc.stopped, nil); got != tc.want {
 				t.Errorf("%s: got %s, want %s", tc.word, got, tc.want)
 			}
 		})
 	}
 }
 
-// TestMachine_Maintenance: in a window nothing fires, and after it at most one
-// edge, which is the difference.
+// No edge fires inside a maintenance window. After the window at most one fires, for the net change.
+// See walkEdges for the letters.
 func TestMachine_Maintenance(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ word, want string }{
-		{"FTTTTTT", ".sssO.."}, // opens in it and stays
+		{"FTTTTTT", ".sssO.."}, // becomes true in the window and stays true
 		{"FTTFTTT", ".ss.O.."},
-		{"FTTFFFF", ".ss...."}, // over before it ends
-		{"FTTTUUT", ".sss..O"}, // the first good sample after it
+		{"FTTFFFF", ".ss...."}, // false again before the window ends
+		{"FTTTUUT", ".sss..O"}, // the edge waits for the first known sample after the window
 	} {
-		if got := conditions(machineSettings{}, tc.word, nil, between(1, 4)); got != tc.want {
+		if got := walkEdges(machineSettings{}, tc.word, nil, between(1, 4)); got != tc.want {
 			t.Errorf("%s: got %s, want %s", tc.word, got, tc.want)
 		}
 	}
-	if got := conditions(machineSettings{}, "TFFFTF", nil, between(1, 3)); got != "OssCOC" {
+	if got := walkEdges(machineSettings{}, "TFFFTF", nil, between(1, 3)); got != "OssCOC" {
 		t.Errorf("a clear in the window: %s", got)
 	}
-	if got := conditions(machineSettings{actAgain: ActAgain{EverySample: true}}, "TTTTT", nil, between(1, 3)); got != "OssRR" {
+	if got := walkEdges(machineSettings{actAgain: ActAgain{EverySample: true}}, "TTTTT", nil, between(1, 3)); got != "OssRR" {
 		t.Errorf("repeats in the window: %s", got)
 	}
 }

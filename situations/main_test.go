@@ -6,7 +6,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	debug.SetGCPercent(400) // with little live memory, collecting takes a quarter of these tests' time
+	debug.SetGCPercent(400) // the heap is small, so at the default setting GC takes a quarter of the run time
 	m.Run()
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/situations/internal/rule"
 )
 
-const aroundRules = `version: 1
+const hostAndProbeRules = `version: 1
 defaults: {sample: 1m}
 probes:
   - {name: health, http: "http://127.0.0.1:8080/health", every: 10s, timeout: 2s}
@@ -22,7 +22,7 @@ situations:
   - {name: Sick, watch: {queue: Q}, formula: 'not PROBE("health") and CURDEPTH > 5', severity: critical}
 `
 
-func TestSurroundings_InRuleTests(t *testing.T) {
+func TestHostAndProbeValues_InRuleTests(t *testing.T) {
 	t.Parallel()
 	report, problems := RunTests(File{Name: "t.yaml", Data: []byte(`rule_files: [r.yaml]
 sample: 1m
@@ -37,7 +37,7 @@ tests:
       - {at: 1m, item: QM1/Q, active: [Sick]}
       - {at: 2m, item: QM1, active: [Dead]}
       - {at: 3m, item: QM1/Q, active: []}
-`)}, TestOptions{Read: func(string) ([]byte, error) { return []byte(aroundRules), nil }, Actor: newPlainActor})
+`)}, TestOptions{Read: func(string) ([]byte, error) { return []byte(hostAndProbeRules), nil }, Actor: newPlainActor})
 	if len(problems) > 0 {
 		t.Fatalf("%s", FormatText(problems))
 	}
@@ -48,7 +48,7 @@ tests:
 	}
 }
 
-const outsideRules = `version: 1
+const otherGroupRules = `version: 1
 defaults: {sample: 1m}
 probes:
   - {name: broker, command: [/opt/broker.sh], items: once, attributes: [IPPROCS, DEPTH, "OWNER:text"]}
@@ -63,7 +63,7 @@ situations:
 
 var origin = regexp.MustCompile("# from .*")
 
-func TestOutside_InRuleTests(t *testing.T) {
+func TestOtherGroups_InRuleTests(t *testing.T) {
 	t.Parallel()
 	report, problems := RunTests(File{Name: "t.yaml", Data: []byte(`rule_files: [r.yaml]
 sample: 1m
@@ -88,7 +88,7 @@ tests:
       - {at: 1m, item: QM1/PROBE(health), active: [Sick], alerts: [{alertname: Sick, probe: health}]}
       - {at: 1m, item: QM1/HOST(node1), active: [Full]}
       - {at: 2m, item: QM1/HOST(node1), active: []}
-`)}, TestOptions{Read: func(string) ([]byte, error) { return []byte(outsideRules), nil }, Actor: newPlainActor})
+`)}, TestOptions{Read: func(string) ([]byte, error) { return []byte(otherGroupRules), nil }, Actor: newPlainActor})
 	if report == nil {
 		t.Fatalf("%s", FormatText(problems))
 	}
@@ -97,16 +97,16 @@ tests:
 			t.Error(f.String())
 		}
 	}
-	rs := mustLoad(t, outsideRules)
+	rs := mustLoad(t, otherGroupRules)
 	if again, problems := Load(File{Name: "p.yaml", Data: Print(rs)}); again == nil || origin.ReplaceAllString(string(Print(again)), "") != origin.ReplaceAllString(string(Print(rs)), "") {
 		t.Errorf("printed rules do not load the same:\n%s\n%s", Print(rs), FormatText(problems))
 	}
 }
 
-// Rows survive in the outbox, those of a probe with the attributes that its file named.
-func TestOutside_RowsAreStored(t *testing.T) {
+// Rows are stored in the outbox as JSON. A probe's row must keep the attributes that the rule file declares.
+func TestOtherGroups_RowsSurviveJSON(t *testing.T) {
 	t.Parallel()
-	probe := rule.FindProbe(mustLoad(t, outsideRules), "broker")
+	probe := rule.FindProbe(mustLoad(t, otherGroupRules), "broker")
 	for _, row := range []Row{
 		probe.Row("orders.in", map[string]any{"ITEM": "orders.in", "DEPTH": 5, "OWNER": "app"}),
 		NewRow(GroupListener, "TCP", map[string]any{"LISTENER": "TCP", "STATUS": "RUNNING", "PORT": "1414"}),
@@ -139,24 +139,24 @@ func TestOutside_RowsAreStored(t *testing.T) {
 	}
 }
 
-// Items of a probe are gone when a good sample of that probe lacks them, and unknown while
-// it fails or has not answered yet.
+// A probe's item is gone when a successful run of the probe does not list it. It is unknown while the probe
+// fails or has no result yet.
 func TestProbeItems_GoneOnlyAfterAnAnswer(t *testing.T) {
 	t.Parallel()
-	rs := mustLoad(t, outsideRules)
-	bk := newEvaluator("QM1", rs, time.Unix(0, 0))
+	rs := mustLoad(t, otherGroupRules)
+	ev := newEvaluator("QM1", rs, time.Unix(0, 0))
 	at := time.Unix(1000, 0)
 	broker, health := rule.FindProbe(rs, "broker"), rule.FindProbe(rs, "health")
 	stuck := map[string]any{"ITEM": "orders.in", "DEPTH": 5, "IPPROCS": 0, "OWNER": "app"}
 	tick := func(ok bool, rows ...Row) string {
-		for _, s := range bk.live {
+		for _, s := range ev.live {
 			s.due = true
 		}
 		rows = append(rows, health.Row("", map[string]any{"RESULT": "OK", "TIME": 1}))
-		out := bk.tick(&Observation{QMgr: "QM1", At: at, Others: rows, Around: &Surroundings{Probes: map[string]ProbeResult{"broker": {OK: ok}}}}, at)
-		bk.apply(&out)
+		out := ev.tick(&Observation{QMgr: "QM1", At: at, Others: rows, Around: &Surroundings{Probes: map[string]ProbeResult{"broker": {OK: ok}}}}, at)
+		ev.apply(&out)
 		at = at.Add(time.Minute)
-		for _, sl := range bk.slots {
+		for _, sl := range ev.slots {
 			if sl.queue == "PROBE(broker/orders.in)" && len(sl.items) > 0 {
 				return sl.items[0].verdict.String()
 			}
@@ -174,24 +174,24 @@ func TestProbeItems_GoneOnlyAfterAnAnswer(t *testing.T) {
 	}
 }
 
-// A program may list only what is in trouble. Its last item is gone like any other.
+// A probe program may list only the items that have a problem, so an empty list must remove the last item too.
 func TestProbeItems_TheLastOneIsGoneToo(t *testing.T) {
 	t.Parallel()
-	rs := mustLoad(t, outsideRules)
+	rs := mustLoad(t, otherGroupRules)
 	for _, answers := range []bool{true, false} {
-		bk := newEvaluator("QM1", rs, time.Unix(0, 0))
+		ev := newEvaluator("QM1", rs, time.Unix(0, 0))
 		rows := []Row{rule.FindProbe(rs, "broker").Row("orders.in", map[string]any{"ITEM": "orders.in", "DEPTH": 5, "IPPROCS": 0, "OWNER": "app"})}
 		for i := range 6 {
-			for _, s := range bk.live {
+			for _, s := range ev.live {
 				s.due = true
 			}
 			at, around := time.Unix(int64(1000+60*i), 0), &Surroundings{Probes: map[string]ProbeResult{"broker": {OK: answers || i == 0}}}
-			out := bk.tick(&Observation{QMgr: "QM1", At: at, Others: rows, Around: around}, at)
-			bk.apply(&out)
+			out := ev.tick(&Observation{QMgr: "QM1", At: at, Others: rows, Around: around}, at)
+			ev.apply(&out)
 			rows = nil
 		}
 		kept := false
-		for _, sl := range bk.slots {
+		for _, sl := range ev.slots {
 			kept = kept || sl.queue == "PROBE(broker/orders.in)"
 		}
 		if kept == answers {

@@ -12,9 +12,9 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// someRules draws a rule file with up to two situations over the queues A, B and C.
+// drawRules draws a rule file with up to two situations over the queues A, B and C.
 // Any of its keys may differ from one file to the next.
-func someRules(rt *rapid.T) string {
+func drawRules(rt *rapid.T) string {
 	pick := func(what string, from ...string) string { return rapid.SampledFrom(from).Draw(rt, what) }
 	var b strings.Builder
 	b.WriteString("version: 1\n")
@@ -38,8 +38,8 @@ func someRules(rt *rapid.T) string {
 	return b.String()
 }
 
-// look is one due tick, in which the queues with a letter in idle have no reader.
-func (b *evaluatorBench) look(idle string) {
+// tickIdle runs one scheduled tick over the queues A, B and C. The queues named in idle have no reader.
+func (b *evaluatorBench) tickIdle(idle string) {
 	b.n++
 	b.at = benchStart.Add(time.Duration(b.n) * 5 * time.Minute)
 	var rows []Row
@@ -55,9 +55,9 @@ func (b *evaluatorBench) look(idle string) {
 	b.evaluator.apply(&out)
 }
 
-// done lists the intents, without their ids and the order within a tick: a restart
-// may change both.
-func (b *evaluatorBench) done() string {
+// intentLog lists the intents, sorted and without ids, because a restart may change the ids and the order
+// within a tick.
+func (b *evaluatorBench) intentLog() string {
 	var out []string
 	for _, in := range b.sent {
 		line := fmt.Sprintf("%6s %s %s %s", in.At.Sub(benchStart), in.Key.Situation, in.Key.Queue, in.Edge)
@@ -70,25 +70,24 @@ func (b *evaluatorBench) done() string {
 	return strings.Join(out, "\n")
 }
 
-// Other rules do the same whether a running daemon loads them, or a daemon starts
-// with them after it was down: in both cases the old rules are gone, and the state
-// of the items is not.
-func TestProperty_OtherRules_ReloadAndRestartAgree(t *testing.T) {
+// Changed rules have the same effect whether a running daemon reloads them or a daemon starts with them.
+// In both cases the old rules are gone, but the state of their items remains.
+func TestProperty_ChangedRules_ReloadAndRestartAgree(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
-		rules := someRules(rt)
+		rules := drawRules(rt)
 		up, down := newEvaluatorBench(t, rules), newEvaluatorBench(t, rules)
 		for range rapid.IntRange(1, 12).Draw(rt, "steps") {
 			if rapid.IntRange(0, 2).Draw(rt, "edit") == 0 {
-				rules = someRules(rt)
+				rules = drawRules(rt)
 				up.change(rules, false)
 				down.change(rules, true)
 			}
 			idle := rapid.SampledFrom([]string{"", "A", "B", "AB", "ABC"}).Draw(rt, "idle")
-			up.look(idle)
-			down.look(idle)
-			if up.done() != down.done() {
-				rt.Fatalf("after these rules\n%s\na reload does\n%s\na restart does\n%s", rules, up.done(), down.done())
+			up.tickIdle(idle)
+			down.tickIdle(idle)
+			if up.intentLog() != down.intentLog() {
+				rt.Fatalf("after these rules\n%s\na reload does\n%s\na restart does\n%s", rules, up.intentLog(), down.intentLog())
 			}
 		}
 	})
@@ -105,13 +104,13 @@ situations:
     on_clear: revert
 `
 
-func TestEvaluator_DistributionChanged_GivesBack(t *testing.T) {
+func TestEvaluator_DistributionChanged_Reverts(t *testing.T) {
 	t.Parallel()
 	for _, down := range []bool{false, true} {
 		b := newEvaluatorBench(t, fmt.Sprintf(firstItemRule, "QM2"))
-		b.look("A")
+		b.tickIdle("A")
 		b.change(fmt.Sprintf(firstItemRule, "QM3"), down)
-		b.look("A")
+		b.tickIdle("A")
 		if got, want := b.edges(), "idle open, idle clear"; got != want {
 			t.Errorf("down %v: edges %q, want %q", down, got, want)
 		}
@@ -122,22 +121,22 @@ func TestEvaluator_FirstItem_StaysTheOnlyOneAfterAChange(t *testing.T) {
 	t.Parallel()
 	for _, down := range []bool{false, true} {
 		b := newEvaluatorBench(t, fmt.Sprintf(firstItemRule, "QM2"))
-		b.look("B")
+		b.tickIdle("B")
 		b.change(fmt.Sprintf(firstItemRule, "QM2, QM3"), down)
-		b.look("ABC")
-		b.look("ABC")
+		b.tickIdle("ABC")
+		b.tickIdle("ABC")
 		if got, want := b.edges(), "idle open"; got != want {
 			t.Errorf("down %v: edges %q, want %q", down, got, want)
 		}
-		b.look("AC") // B has a reader again: the next one may act
-		b.look("AC")
+		b.tickIdle("AC") // B has a reader again: the next one may act
+		b.tickIdle("AC")
 		if got, want := b.edges(), "idle open, idle clear, idle open"; got != want {
 			t.Errorf("down %v: edges %q, want %q", down, got, want)
 		}
 	}
 }
 
-// change puts other rules in force: with a reload, or while the daemon is down.
+// change replaces the rules, by a restart if down is set and otherwise by a reload.
 func (b *evaluatorBench) change(rules string, down bool) {
 	b.rules = mustLoad(b.t, rules)
 	if down {
@@ -147,22 +146,22 @@ func (b *evaluatorBench) change(rules string, down bool) {
 	b.evaluator.reload(b.rules, b.at)
 }
 
-// An edit starts the count again, also if the edit is taken back before a restart.
-func TestEvaluator_EditTakenBack_OldCountIsGone(t *testing.T) {
+// An edit resets the count of samples, even if the edit is undone before a restart.
+func TestEvaluator_EditUndone_OldCountIsGone(t *testing.T) {
 	t.Parallel()
 	const text = `{version: 1, situations: [{name: idle, watch: {queue: A}, formula: %s, for: 2 samples, actions: [{put: DISABLED}]}]}`
 	first, edited := fmt.Sprintf(text, "IPPROCS == 0"), fmt.Sprintf(text, "IPPROCS < 1")
 	for _, restart := range []bool{false, true} {
 		b := newEvaluatorBench(t, first)
-		b.look("A")
+		b.tickIdle("A")
 		b.change(edited, restart)
-		b.look("")
+		b.tickIdle("")
 		b.change(first, true)
-		if b.look("A"); len(b.sent) != 0 {
-			t.Errorf("edit with restart %v: it acts after one sample: %s", restart, b.done())
+		if b.tickIdle("A"); len(b.sent) != 0 {
+			t.Errorf("edit with restart %v: it acts after one sample: %s", restart, b.intentLog())
 		}
-		if b.look("A"); len(b.sent) != 1 {
-			t.Errorf("edit with restart %v: after two samples it did %q", restart, b.done())
+		if b.tickIdle("A"); len(b.sent) != 1 {
+			t.Errorf("edit with restart %v: after two samples it did %q", restart, b.intentLog())
 		}
 	}
 }
@@ -176,10 +175,10 @@ situations:
     on_clear: revert
 %s`
 
-// TestRename_CarriesEverything: by reload and by restart, also while disabled.
-func TestRename_CarriesEverything(t *testing.T) {
+// renamed_from transfers a situation's state on reload and on restart, even if the old rule was disabled.
+func TestRename_TransfersState(t *testing.T) {
 	t.Parallel()
-	for _, how := range []string{"reload", "restart", "disabled", "no name"} {
+	for _, how := range []string{"reload", "restart", "disabled", "no renamed_from"} {
 		t.Run(how, func(t *testing.T) {
 			t.Parallel()
 			b := newEvaluatorBench(t, fmt.Sprintf(oldRule, "Old", ""))
@@ -190,7 +189,7 @@ func TestRename_CarriesEverything(t *testing.T) {
 				b.rules = mustLoad(t, fmt.Sprintf(oldRule, "Old", "    enabled: false\n"))
 				b.evaluator.reload(b.rules, b.at)
 				b.tick('T')
-			case "no name":
+			case "no renamed_from":
 				extra = ""
 			}
 			b.rules = mustLoad(t, fmt.Sprintf(oldRule, "New", extra))
@@ -206,7 +205,7 @@ func TestRename_CarriesEverything(t *testing.T) {
 				}
 			}
 			b.tick('T')
-			if how == "no name" {
+			if how == "no renamed_from" {
 				if got := b.edges(); got != "Old open, Old clear, New open" {
 					t.Errorf("edges %s", got)
 				}
@@ -224,7 +223,7 @@ func TestRename_CarriesEverything(t *testing.T) {
 					t.Errorf("a record of %v is left", k)
 				}
 			}
-			b.restart() // renamed_from still stands there
+			b.restart() // renamed_from is still in the file
 			b.tick('T')
 			if got := b.edges(); got != "Old open, New clear, New open" {
 				t.Errorf("edges %s", got)

@@ -18,7 +18,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// scriptedDay is a source whose queue has readers and messages by the time of the day.
+// scriptedDay is a source whose readers and queue depth depend on the time since begun.
 type scriptedDay struct {
 	*fakeQM
 	begun time.Time
@@ -27,12 +27,12 @@ type scriptedDay struct {
 func (d *scriptedDay) Sample(context.Context) (*Observation, error) {
 	since := time.Since(d.begun)
 	minute := int(since / time.Minute)
-	time.Sleep(time.Duration(minute%7) * 30 * time.Millisecond) // an answer takes its time, and never the same
+	time.Sleep(time.Duration(minute%7) * 30 * time.Millisecond) // vary the response time
 	if minute%97 == 50 {
 		return nil, errors.New("no answer")
 	}
 	readers := 1
-	if minute%120 >= 100 || minute%17 == 3 { // long enough, and a moment
+	if minute%120 >= 100 || minute%17 == 3 { // a 20-minute outage, and one-minute gaps that are too short for NoReader
 		readers = 0
 	}
 	row := queueRow("DCQ1", readers)
@@ -72,8 +72,8 @@ situations:
     actions: [{put: DISABLED}]
 `
 
-// live runs a daemon's runner for a time and gives what it recorded.
-func live(t *testing.T, day *scriptedDay, rules *RuleSet, lasting time.Duration, during func(*Runner)) []Sampled {
+// recordLive runs a Runner for the given time and returns the samples that it recorded.
+func recordLive(t *testing.T, day *scriptedDay, rules *RuleSet, lasting time.Duration, during func(*Runner)) []Sampled {
 	t.Helper()
 	var (
 		mu  sync.Mutex
@@ -116,20 +116,20 @@ func replayed(t *testing.T, rules *RuleSet, samples []Sampled) (differing int, d
 	return differing, decisions
 }
 
-// A day with lost answers, moments without a reader, extra samples and a restart replays to
-// the decisions of that day, and a changed rule to others.
-func TestReplay_DecidesAsLive(t *testing.T) {
+// The recorded day has failed samples, short gaps without a reader, extra samples and a restart. Replaying it
+// yields the live decisions. With one rule changed, only the decisions of that rule differ.
+func TestReplay_MatchesLiveDecisions(t *testing.T) {
 	t.Parallel()
 	rules := mustLoad(t, dayRules)
 	var samples []Sampled
 	synctest.Test(t, func(t *testing.T) {
 		day := &scriptedDay{fakeQM: newFakeQM(), begun: time.Now()}
-		samples = live(t, day, rules, 13*time.Hour+40*time.Minute+20*time.Second, func(r *Runner) {
+		samples = recordLive(t, day, rules, 13*time.Hour+40*time.Minute+20*time.Second, func(r *Runner) {
 			time.Sleep(100*time.Minute + 10*time.Second)
 			r.SampleSoon()
 		})
 		time.Sleep(10 * time.Minute)
-		samples = append(samples, live(t, day, rules, 10*time.Hour, nil)...)
+		samples = append(samples, recordLive(t, day, rules, 10*time.Hour, nil)...)
 	})
 	counts := map[string]int{}
 	for i := range samples {
@@ -146,7 +146,7 @@ func TestReplay_DecidesAsLive(t *testing.T) {
 		}
 	}
 	if differing, _ := replayed(t, rules, samples); differing > 0 {
-		t.Errorf("%d of %d samples are decided otherwise than live", differing, len(samples))
+		t.Errorf("the replay differs from the live run in %d of %d samples", differing, len(samples))
 	}
 
 	changed := mustLoad(t, strings.Replace(dayRules, "for: 3 samples", "for: 15 samples", 1))
@@ -155,9 +155,9 @@ func TestReplay_DecidesAsLive(t *testing.T) {
 		t.Error("a changed rule makes no difference")
 	}
 	for i, list := range decisions {
-		others := func(d Decision) bool { return d.Key.Situation == "NoReader" }
-		if diff := cmp.Diff(slices.DeleteFunc(slices.Clone(samples[i].Decisions), others), slices.DeleteFunc(list, others), cmpopts.EquateEmpty()); diff != "" {
-			t.Fatalf("%s: a rule that is as it was decides otherwise:\n%s", samples[i].Now, diff)
+		isChangedRule := func(d Decision) bool { return d.Key.Situation == "NoReader" }
+		if diff := cmp.Diff(slices.DeleteFunc(slices.Clone(samples[i].Decisions), isChangedRule), slices.DeleteFunc(list, isChangedRule), cmpopts.EquateEmpty()); diff != "" {
+			t.Fatalf("%s: the decisions of an unchanged rule differ:\n%s", samples[i].Now, diff)
 		}
 	}
 }
@@ -172,15 +172,15 @@ situations:
   - {name: Also, watch: {queue: Q3}, formula: 'SITUATION("Deep")', actions: [{event: also}]}
 `
 
-// A replay that is told which rows changed leaves the others out, and decides the same.
-func TestReplay_LeavesOutWhatRests(t *testing.T) {
+// With Sampled.Fresh set, a replay skips the unchanged rows and still makes the same decisions.
+func TestReplay_SkipsUnchangedRows(t *testing.T) {
 	t.Parallel()
 	rules := mustLoad(t, steadyRules)
 	decided := 0
 	testseed.Check(t, func(t *rapid.T) {
 		all, some := NewReplay("QM2", rules), NewReplay("QM2", rules)
 		begun := time.Unix(1_700_000_000, 0)
-		var rows []Row // of the last good sample; changed in place while the names stay
+		var rows []Row // rows of the last successful sample; updated in place until the set of queues changes
 		for n := range rapid.IntRange(20, 60).Draw(t, "samples") {
 			at := begun.Add(time.Duration(n) * time.Minute)
 			s := Sampled{Now: at, Due: at, Anchor: begun, Every: time.Minute, Observation: &Observation{QMgr: "QM2", At: at, Complete: true}}
@@ -233,13 +233,13 @@ func TestReplay_LeavesOutWhatRests(t *testing.T) {
 	}
 }
 
-// Rules that want more samples than there are still open.
+// A rule still opens if its sample interval is shorter than that of the recording.
 func TestReplay_CoarseSamples(t *testing.T) {
 	t.Parallel()
 	var samples []Sampled
 	synctest.Test(t, func(t *testing.T) {
 		day := &scriptedDay{fakeQM: newFakeQM(), begun: time.Now()}
-		samples = live(t, day, mustLoad(t, dayRules), 3*time.Hour, nil)
+		samples = recordLive(t, day, mustLoad(t, dayRules), 3*time.Hour, nil)
 	})
 	quick := mustLoad(t, `version: 1
 situations:
@@ -247,6 +247,6 @@ situations:
 `)
 	_, decisions := replayed(t, quick, samples)
 	if n := len(slices.Concat(decisions...)); n < 2 || n > 4 {
-		t.Errorf("%d decisions, want an opening and its end or two of each: %v", n, slices.Concat(decisions...))
+		t.Errorf("%d decisions, want one or two pairs of open and clear: %v", n, slices.Concat(decisions...))
 	}
 }

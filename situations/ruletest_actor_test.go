@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// plainActor does what the contract says of plain actions, and no more: enough
-// to test the tests with. The command wires in the real decisions.
+// plainActor is a minimal Actor for testing the rule-test runner. The real command uses the decision logic of
+// package actions instead.
 type plainActor struct {
 	waiting []Intent
-	base    map[Key]string // found values of claims
+	base    map[Key]string // the original value of each claimed attribute
 }
 
 func newPlainActor(string, time.Duration) Actor { return &plainActor{base: map[Key]string{}} }

@@ -108,8 +108,8 @@ tests:
 	}
 }
 
-// Every name of a group that is not counted from other items can be set by a test.
-func TestRuleTests_EveryName_IsSet(t *testing.T) {
+// A rule test can set every attribute, except those that are computed from other items.
+func TestRuleTests_EveryAttribute_CanBeSet(t *testing.T) {
 	t.Parallel()
 	for _, g := range Groups() {
 		for _, a := range AttributeTable(g) {
@@ -223,7 +223,7 @@ tests:
 	}
 }
 
-// FuzzRuleTest: a rule-test file runs or is refused with a place.
+// FuzzRuleTest checks that a rule-test file either runs or is rejected with errors.
 func FuzzRuleTest(f *testing.F) {
 	if b, err := os.ReadFile("testdata/base_test.yaml"); err == nil {
 		f.Add(string(b))

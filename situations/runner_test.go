@@ -17,7 +17,7 @@ type fakeQM struct {
 	readers  int
 	err      error
 	slow     time.Duration
-	late     []time.Duration // how long after they are due samples come, one after the other
+	late     []time.Duration // delay of each successive sample; the list repeats
 	samples  []time.Time
 	changes  chan struct{}
 	records  map[Key][]byte
@@ -168,8 +168,8 @@ func startRules(t *testing.T, f *fakeQM, rules string) *Runner {
 	return r
 }
 
-// pass lets virtual time go by.
-func pass(d time.Duration) {
+// advance moves virtual time forward and waits until all goroutines are blocked.
+func advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 }
@@ -180,7 +180,7 @@ func TestRunner_SamplesAtStartAndAtIntervals(t *testing.T) {
 		f := newFakeQM()
 		begin := time.Now()
 		r := startRunner(t, f, "10s")
-		pass(35 * time.Second)
+		advance(35 * time.Second)
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		var at []time.Duration
@@ -200,15 +200,14 @@ func TestRunner_SamplesAtStartAndAtIntervals(t *testing.T) {
 	})
 }
 
-// TestRunner_Durations_CountFromWhenSamplesAreDue: samples come a moment after
-// they are due, and no two as late as each other. What is to last for some
-// intervals lasts for so many all the same, not for one more.
+// Samples arrive slightly after they are due, each with a different delay. A duration of N intervals must
+// still end after N samples, not N+1.
 func TestRunner_Durations_CountFromWhenSamplesAreDue(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, key string
 		late      []time.Duration
-		want      []time.Duration // of the intents, in whole seconds after the reader has gone
+		want      []time.Duration // times of the intents, in whole seconds since the start
 	}{
 		{"for", "for: 20s", []time.Duration{9, 8, 7, 6, 5, 4, 3, 2}, []time.Duration{30}},
 		{"for, later and later", "for: 20s", []time.Duration{1, 2, 3, 4, 5, 6, 7, 8}, []time.Duration{30}},
@@ -229,9 +228,9 @@ func TestRunner_Durations_CountFromWhenSamplesAreDue(t *testing.T) {
 				}
 				begin := time.Now()
 				startRules(t, f, strings.Replace(rules, "SAMPLE", "10s", 1))
-				pass(time.Second)
+				advance(time.Second)
 				f.set(func(f *fakeQM) { f.readers = 0 })
-				pass(c.want[len(c.want)-1]*time.Second + 5*time.Second)
+				advance(c.want[len(c.want)-1]*time.Second + 5*time.Second)
 				f.mu.Lock()
 				defer f.mu.Unlock()
 				var at []time.Duration
@@ -252,31 +251,31 @@ func TestRunner_EdgeIsRecordedBeforeItIsDispatched(t *testing.T) {
 		f := newFakeQM()
 		startRunner(t, f, "10s")
 		f.set(func(f *fakeQM) { f.readers, f.order = 0, nil })
-		pass(10 * time.Second)
+		advance(10 * time.Second)
 		f.set(func(f *fakeQM) {
 			if want := []string{"commit", "dispatch", "observe"}; !slices.Equal(f.order, want) {
 				t.Errorf("order %v, want %v", f.order, want)
 			}
 		})
-		pass(30 * time.Second)
+		advance(30 * time.Second)
 		if got := f.edges(); got != "open" {
 			t.Errorf("edges %q: an open situation acts once", got)
 		}
 		f.set(func(f *fakeQM) { f.readers = 2 })
-		pass(10 * time.Second)
+		advance(10 * time.Second)
 		if got := f.edges(); got != "open clear" {
 			t.Errorf("edges %q", got)
 		}
 	})
 }
 
-func TestRunner_StoreFails_NothingHoldsUntilItWorks(t *testing.T) {
+func TestRunner_StoreFails_NoEdgeUntilItRecovers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		f := newFakeQM()
 		r := startRunner(t, f, "10s")
 		f.set(func(f *fakeQM) { f.readers, f.storeErr = 0, errors.New("disk full") })
-		pass(25 * time.Second)
+		advance(25 * time.Second)
 		if got := f.edges(); got != "" {
 			t.Errorf("edges %q though nothing could be recorded", got)
 		}
@@ -284,23 +283,23 @@ func TestRunner_StoreFails_NothingHoldsUntilItWorks(t *testing.T) {
 			t.Errorf("status %+v", st)
 		}
 		f.set(func(f *fakeQM) { f.storeErr = nil })
-		pass(10 * time.Second)
+		advance(10 * time.Second)
 		if got := f.edges(); got != "open" || r.Snapshot().CommitErr != "" {
 			t.Errorf("edges %q, status %+v", got, r.Snapshot())
 		}
 	})
 }
 
-func TestRunner_OnChange_SamplesAtOnceAndNotWithoutEnd(t *testing.T) {
+func TestRunner_OnChange_SamplesAtOnceButRateLimited(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		f := newFakeQM()
 		startRunner(t, f, "{every: 5m, on_change: true}")
-		pass(time.Second)
+		advance(time.Second)
 		begin := time.Now()
 		f.set(func(f *fakeQM) { f.readers = 0 })
 		f.changes <- struct{}{}
-		pass(time.Millisecond)
+		advance(time.Millisecond)
 		f.set(func(f *fakeQM) {
 			if len(f.sentAt) != 1 || f.sentAt[0] != begin {
 				t.Errorf("intents at %v, the change was at %v", f.sentAt, begin)
@@ -313,7 +312,7 @@ func TestRunner_OnChange_SamplesAtOnceAndNotWithoutEnd(t *testing.T) {
 			case f.changes <- struct{}{}:
 			default:
 			}
-			pass(time.Millisecond)
+			advance(time.Millisecond)
 		}
 		f.set(func(f *fakeQM) {
 			if n := len(f.samples); n < 10 || n > 25 {
@@ -329,7 +328,7 @@ func TestRunner_WithoutOnChange_IgnoresChanges(t *testing.T) {
 		f := newFakeQM()
 		startRunner(t, f, "5m")
 		f.changes <- struct{}{}
-		pass(time.Minute)
+		advance(time.Minute)
 		f.set(func(f *fakeQM) {
 			if len(f.samples) != 1 {
 				t.Errorf("%d samples", len(f.samples))
@@ -338,22 +337,22 @@ func TestRunner_WithoutOnChange_IgnoresChanges(t *testing.T) {
 	})
 }
 
-func TestRunner_SlowSample_IsUnknownAndNotMadeUpFor(t *testing.T) {
+func TestRunner_SlowSample_IsUnknownAndMissedOnesAreSkipped(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		f := newFakeQM()
 		r := startRunner(t, f, "10s")
 		f.set(func(f *fakeQM) { f.slow, f.readers = time.Hour, 0 })
-		pass(25 * time.Second) // due at 10s, given up at 20s
+		advance(25 * time.Second) // due at 10s, times out at 20s
 		st := r.Snapshot()
 		if st.SampleErr == "" || st.Items[0].Verdict != Unknown || f.edges() != "" {
 			t.Errorf("status %+v, edges %q", st, f.edges())
 		}
 		f.set(func(f *fakeQM) { f.slow, f.samples = 0, nil })
-		pass(20 * time.Second)
+		advance(20 * time.Second)
 		f.set(func(f *fakeQM) {
 			if n := len(f.samples); n > 2 {
-				t.Errorf("%d samples in 20s: missed ones were made up for", n)
+				t.Errorf("%d samples in 20s, want the missed ones to be skipped", n)
 			}
 		})
 		if got := f.edges(); got != "open" {
@@ -368,10 +367,10 @@ func TestRunner_Restart_DoesNotActAgain(t *testing.T) {
 		f := newFakeQM()
 		f.readers = 0
 		startRunner(t, f, "10s")
-		pass(15 * time.Second)
+		advance(15 * time.Second)
 		opened := f.sentAt[0]
 		r := startRunner(t, f, "10s")
-		pass(25 * time.Second)
+		advance(25 * time.Second)
 		if got := f.edges(); got != "open" {
 			t.Fatalf("edges %q after a restart", got)
 		}
@@ -380,7 +379,7 @@ func TestRunner_Restart_DoesNotActAgain(t *testing.T) {
 			t.Errorf("the alert began at %v, want %v", alerts, opened)
 		}
 		f.set(func(f *fakeQM) { f.readers = 1 })
-		pass(10 * time.Second)
+		advance(10 * time.Second)
 		if got := f.edges(); got != "open clear clear" { // two runners share this queue manager
 			t.Errorf("edges %q", got)
 		}
@@ -407,7 +406,7 @@ func TestRunner_Alerts_KeepTheirIdentity(t *testing.T) {
 			}
 		}
 		f.set(func(f *fakeQM) { f.err = errors.New("gone away") })
-		pass(40 * time.Second)
+		advance(40 * time.Second)
 		b := r.Alerts()
 		if len(b) != 1 || !b[0].Blind || b[0].Annotations["summary"] != "DCQ1 has 7 messages" || len(b[0].Labels) != len(want) {
 			t.Errorf("while unknown: %+v", b)
@@ -416,7 +415,7 @@ func TestRunner_Alerts_KeepTheirIdentity(t *testing.T) {
 			t.Errorf("blind %+v", blind)
 		}
 		f.set(func(f *fakeQM) { f.err, f.readers = nil, 1 })
-		pass(10 * time.Second)
+		advance(10 * time.Second)
 		if got := r.Alerts(); len(got) != 0 || len(r.Blind()) != 0 {
 			t.Errorf("after it cleared: %+v, %+v", got, r.Blind())
 		}
@@ -438,7 +437,7 @@ func TestRunner_Reload_BetweenTicks(t *testing.T) {
 		r.Reload(mustLoad(t, strings.Replace(runRule, "SAMPLE", "2m", 1)))
 		synctest.Wait()
 		f.set(func(f *fakeQM) { f.samples = nil })
-		pass(time.Minute)
+		advance(time.Minute)
 		f.set(func(f *fakeQM) {
 			if len(f.samples) != 0 {
 				t.Errorf("%d samples in the minute after the interval became two", len(f.samples))
@@ -466,14 +465,14 @@ func TestRunner_SampleSoon_IsExtra(t *testing.T) {
 		done := make(chan error, 1)
 		go func() { done <- r.Run(ctx) }()
 		for range 5 {
-			pass(time.Second)
+			advance(time.Second)
 			r.SampleSoon()
 		}
 		synctest.Wait()
 		if got := f.edges(); got != "" || r.Snapshot().Items[0].Phase != Pending {
 			t.Errorf("edges %q, %+v: extra samples counted", got, r.Snapshot().Items)
 		}
-		pass(15 * time.Second)
+		advance(15 * time.Second)
 		if got := f.edges(); got != "open" {
 			t.Errorf("edges %q after two due samples", got)
 		}
@@ -493,11 +492,11 @@ func TestNew_RefusesAStateItCannotRead(t *testing.T) {
 		t.Errorf("error %v", err)
 	}
 	if _, err := New(Options{}); err == nil {
-		t.Error("options without anything are taken")
+		t.Error("New accepted empty options")
 	}
 }
 
-// A sign of life comes from the loop itself: not while it is stuck.
+// The run loop itself answers Pulse, so Pulse blocks while the loop is stuck.
 func TestRunner_Pulse_StopsWithTheLoop(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -515,7 +514,7 @@ func TestRunner_Pulse_StopsWithTheLoop(t *testing.T) {
 		short, end := context.WithTimeout(ctx, 5*time.Second)
 		defer end()
 		if err := r.Pulse(short); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("a loop that waits for a sample gave a sign of life: %v", err)
+			t.Errorf("Pulse while the loop waits for a sample: %v, want a timeout", err)
 		}
 		if err := r.Pulse(ctx); err != nil {
 			t.Error(err)
@@ -529,7 +528,7 @@ func TestRunner_Changes_HaveValuesOnlyForNewVerdicts(t *testing.T) {
 		f, begin := newFakeQM(), time.Now()
 		r := startRunner(t, f, "10s")
 		f.set(func(f *fakeQM) { f.readers = 0 })
-		pass(35 * time.Second)
+		advance(35 * time.Second)
 		all := func(*Situation) bool { return true }
 		for name, c := range map[string]struct {
 			items  []ItemStatus

@@ -19,7 +19,11 @@ func assessAll(t *testing.T, samples string) (all []assessment) {
 	return all
 }
 
-// An unserved instance has its reason in capitals.
+// TestAssess checks the assessment after each sample. Samples are ten seconds apart and are written
+// READERS/DEPTH/MSGAGE/QTIME plus flags; see parseReading. A suffix xN repeats a word N times. In want, a
+// lowercase word is the state of a served instance, and an uppercase word is the reason why it is unserved.
+//
+// Leftovers are old messages that a working reader skips, for example because it uses a selector.
 func TestAssess(t *testing.T) {
 	t.Parallel()
 	unserved := map[serviceReason]string{
@@ -27,17 +31,17 @@ func TestAssess(t *testing.T) {
 		reasonMissedPoll: "MISSED", reasonTriggerIdle: "IDLE",
 	}
 	served := map[ServiceState]string{StateKeepsUp: "ok", StateBusy: "busy", StateBehind: "behind"}
-	const polled45 = "0/0/0g 0/1/9 0/2/19 0/3/29 0/0/0g " // away for 40 s
+	const polled45 = "0/0/0g 0/1/9 0/2/19 0/3/29 0/0/0g " // a polling reader that was away for 40 s
 	for _, tc := range []struct{ name, samples, want string }{
 		{"a reader ends", "1/0 0/0 0/5", "ok NONE NONE"},
-		{"its last get counts once", "1/0/0gx7 0/1/2g 0/5/12", "okx7 busy NONE"},
-		{"a reader that has just come is busy", "0/0 1/0 1/0 1/0", "NONE busy busy ok"},
+		{"the last get of a reader that ended counts once", "1/0/0gx7 0/1/2g 0/5/12", "okx7 busy NONE"},
+		{"a newly connected reader is busy", "0/0 1/0 1/0 1/0", "NONE busy busy ok"},
 		{"GET is disabled", "1/0d 1/3d", "DISABLEDx2"},
-		{"a reader is not to blame for GET(DISABLED)", "1/3/40d 1/3/50d 1/3/60", "DISABLEDx2 behind"},
+		{"time under GET(DISABLED) does not count as a hung reader", "1/3/40d 1/3/50d 1/3/60", "DISABLEDx2 behind"},
 		{"a falling depth shows a get without MONQ", "0/9 0/4 0/4", "NONE busy NONE"},
 		{"with MONQ a falling depth is expiry", "0/9/1 0/4/1", "NONEx2"},
-		{"the mover is no reader", "0/9 0/0m 0/0", "NONEx3"},
-		{"the mover is no polling reader", "0/9/5 0/0/0m 0/0/0", "NONEx3"},
+		{"the mover does not count as a reader", "0/9 0/0m 0/0", "NONEx3"},
+		{"the mover does not count as a polling reader", "0/9/5 0/0/0m 0/0/0", "NONEx3"},
 		{"old messages and no reader", "0/3/20 0/6/30 0/0/0m", "NONE ABANDONED NONE"},
 		{"without MONQ a queue with messages is busy", "1/0 1/1 1/200x4", "ok busyx5"},
 
@@ -48,13 +52,13 @@ func TestAssess(t *testing.T) {
 		{"a reader returns to a backlog", "0/10/40 1/35/50 1/20/50g", "ABANDONED behind behind"},
 		{"a full queue's reader hangs", "1/0/0g 1/99/9 1/99/19 1/99/29 1/99/39", "ok ok busy busy HUNG"},
 		{"a reader has never got a message", "1/3/40n", "HUNG"},
-		{"a new reader has its time", "0/3/40x4 1/3/50x4", "ABANDONEDx4 behindx3 HUNG"},
+		{"a new reader gets a grace period", "0/3/40x4 1/3/50x4", "ABANDONEDx4 behindx3 HUNG"},
 		{"MONQ is turned off", "1/3/40n 1/3", "HUNG busy"},
 		{"a get ends a stall", "1/2/10 1/4/20 1/6/30 1/5/35g", "ok busy HUNG behind"},
-		{"so does a new connection", "1/2/20 1/6/30 1/6/40 0/0/0m 1/0/0", "busy behind HUNG NONE busy"},
-		{"so does expiry", "1/2/20 1/6/30 1/6/40 1/0/0", "busy behind HUNG ok"},
-		{"a move does not", "1/2/20 1/6/30 1/6/40 1/0/0m 1/0/0", "busy behind HUNGx3"},
-		{"a move does not make a slow reader hang", "1/9/30g 1/8/31mx5", "behindx6"},
+		{"a new connection ends a stall", "1/2/20 1/6/30 1/6/40 0/0/0m 1/0/0", "busy behind HUNG NONE busy"},
+		{"expiry ends a stall", "1/2/20 1/6/30 1/6/40 1/0/0", "busy behind HUNG ok"},
+		{"a move does not end a stall", "1/2/20 1/6/30 1/6/40 1/0/0m 1/0/0", "busy behind HUNGx3"},
+		{"a move does not make a slow reader count as hung", "1/9/30g 1/8/31mx5", "behindx6"},
 
 		{"leftovers", "1/2/900/0g 1/3/910/0g 1/2/920/0g 1/2/930/0x9", "okx12"},
 		{"leftovers that come and expire", "1/30/300/0g 1/31/299/0g 1/33/300/0g 1/34/298/0g 1/36/300/0g", "okx5"},
@@ -63,50 +67,50 @@ func TestAssess(t *testing.T) {
 		{"a reader slows down beside leftovers", "1/2/900/0g 1/9/910/5g 1/14/920/15g 1/20/930/20g 1/25/940/25g", "ok ok ok busy behind"},
 		{"without QTIME an old message is a backlog", "1/2/900g 1/2/910g", "behindx2"},
 		{"without a get an old message is no leftover", "1/2/10/0 1/2/20/0 1/2/30/0", "ok busy HUNG"},
-		{"the mover makes no leftovers", "1/3/30/20g 1/1/40/0m 1/1/50/0", "behindx3"},
-		{"nor after a restart of the daemon", "1/1/900/0m", "HUNG"},
-		{"the mover's QTIME does not end them", "1/3/900/0g 1/2/910/40m 1/2/920/40x4", "okx6"},
-		{"a reader's does", "1/9/900/0g 1/8/910/20g 1/7/920/99g 1/6/930/99g", "ok ok busy behind"},
+		{"the mover's gets do not turn old messages into leftovers", "1/3/30/20g 1/1/40/0m 1/1/50/0", "behindx3"},
+		{"the mover's gets create no leftovers after a daemon restart", "1/1/900/0m", "HUNG"},
+		{"leftovers stay leftovers despite the mover's QTIME", "1/3/900/0g 1/2/910/40m 1/2/920/40x4", "okx6"},
+		{"a reader's long QTIME turns leftovers into a backlog", "1/9/900/0g 1/8/910/20g 1/7/920/99g 1/6/930/99g", "ok ok busy behind"},
 		{"leftovers expire while new messages wait", "1/2/900/0g 1/2/5/0 1/2/15/0 1/2/25/0 1/2/35/0", "ok ok busy busy HUNG"},
-		{"a message that a reader works on does not wait", "1/0/1gu 1/0/11u 1/0/21u 1/0/31u", "okx4"},
-		{"one that it gets again and again does", "1/0/29gu 1/0/39gu 1/0/0g", "ok behind ok"},
+		{"a message that a reader is processing is not waiting", "1/0/1gu 1/0/11u 1/0/21u 1/0/31u", "okx4"},
+		{"a message that is backed out repeatedly is waiting", "1/0/29gu 1/0/39gu 1/0/0g", "ok behind ok"},
 		{"a put on a queue that was never read", "1/1/40Un", "ok"},
 		{"uncommitted puts", "1/0/0 1/1/5U 1/5/15U 1/9/25U 1/14/35U 1/14/45U 1/0/0", "okx7"},
-		{"they wait from their commit", "1/0/0 1/9/5U 1/9/15U 1/9/25U 1/9/35", "okx5"},
-		{"nor is the mover's unit of work", "0/2/30 0/1/40mu 0/1/50", "ABANDONEDx3"},
-		{"a batch in hand is no put", "1/0/1guuu 1/1/11uuu 1/2/21uuu 1/3/31uuu", "ok ok busy HUNG"},
-		{"a message in hand is no put", "1/0/1gu 1/1/11u 1/1/21u 1/1/31u", "ok ok busy HUNG"},
+		{"uncommitted puts start waiting at their commit", "1/0/0 1/9/5U 1/9/15U 1/9/25U 1/9/35", "okx5"},
+		{"the mover's unit of work is not an uncommitted put", "0/2/30 0/1/40mu 0/1/50", "ABANDONEDx3"},
+		{"a batch of uncommitted gets is not mistaken for puts", "1/0/1guuu 1/1/11uuu 1/2/21uuu 1/3/31uuu", "ok ok busy HUNG"},
+		{"an uncommitted get is not mistaken for a put", "1/0/1gu 1/1/11u 1/1/21u 1/1/31u", "ok ok busy HUNG"},
 
-		{"a polling reader in a quiet time", "0/0/0 0/0/0g 0/0/0x9 0/1/12", "NONE busyx11"},
+		{"a polling reader on an idle queue", "0/0/0 0/0/0g 0/0/0x9 0/1/12", "NONE busyx11"},
 		{"a polling reader dies", "0/0/0 0/0/0g 0/2/15 0/4/25 0/6/35 0/0/0m", "NONE busyx3 MISSEDx2"},
-		{"it returns", "0/0/0 0/0/0g 0/2/15 0/4/25 0/6/35 0/0/0g", "NONE busyx3 MISSED busy"},
-		{"a slow one has its period", polled45 + "0/1/9 0/2/19 0/3/29 0/4/39 0/5/49", "NONEx4 busyx5 MISSED"},
-		{"a quiet time does not lengthen it", polled45 + "0/0/0x9 0/0/0g 0/1/9 0/1/19 0/1/29 0/1/39 0/1/49", "NONEx4 busyx15 MISSED"},
-		{"one short pause hardly shortens it", polled45 + "0/0/0g 0/1/9 0/2/19 0/3/29 0/4/39", "NONEx4 busyx6"},
-		{"until it is known, it is max_wait", "0/0/0x9 0/0/0g 0/1/9 0/2/19 0/3/29 0/4/39 0/5/49 0/6/59 0/7/69", "NONEx9 busyx7 MISSED"},
+		{"a polling reader returns after a missed poll", "0/0/0 0/0/0g 0/2/15 0/4/25 0/6/35 0/0/0g", "NONE busyx3 MISSED busy"},
+		{"a slow polling reader is allowed its period", polled45 + "0/1/9 0/2/19 0/3/29 0/4/39 0/5/49", "NONEx4 busyx5 MISSED"},
+		{"idle time does not lengthen the period", polled45 + "0/0/0x9 0/0/0g 0/1/9 0/1/19 0/1/29 0/1/39 0/1/49", "NONEx4 busyx15 MISSED"},
+		{"one short pause hardly shortens the period", polled45 + "0/0/0g 0/1/9 0/2/19 0/3/29 0/4/39", "NONEx4 busyx6"},
+		{"an unknown period defaults to max_wait", "0/0/0x9 0/0/0g 0/1/9 0/2/19 0/3/29 0/4/39 0/5/49 0/6/59 0/7/69", "NONEx9 busyx7 MISSED"},
 		{"a reader polls too seldom", "0/1/10 0/2/20 0/3/30x5 0/0/0g 0/1/20 0/2/30", "NONEx2 ABANDONEDx5 busyx2 behind"},
-		{"samples meet each visit", "0/0/0g 0/2/10 1/2/9g 1/1/2g 0/0/0g 0/1/9 0/2/19", "NONEx2 busyx5"},
+		{"samples catch the reader during each poll", "0/0/0g 0/2/10 1/2/9g 1/1/2g 0/0/0g 0/1/9 0/2/19", "NONEx2 busyx5"},
 		{"a reader that stays away long and crashes does not poll", "0/0/0x9 1/0/0g 0/0/0 0/0/0", "NONEx9 busy NONEx2"},
-		{"a restart is no poll", "1/0/0g 0/1/5 1/1/0gx7 0/0/0", "ok NONE busyx2 okx5 NONE"},
-		{"nor is a visit without work", "1/0/0 0/0/0x2 1/0/0 0/0/0", "ok NONEx2 busy NONE"},
-		{"one poll lasts long", "0/0/0 0/0/0g 1/1/0gx8 0/0/0", "NONE busyx7 okx2 busy"},
+		{"a reader's restart is not a poll", "1/0/0g 0/1/5 1/1/0gx7 0/0/0", "ok NONE busyx2 okx5 NONE"},
+		{"a connection without gets is not a poll", "1/0/0 0/0/0x2 1/0/0 0/0/0", "ok NONEx2 busy NONE"},
+		{"one poll takes a long time", "0/0/0 0/0/0g 1/1/0gx8 0/0/0", "NONE busyx7 okx2 busy"},
 		{"a polling reader stays on the empty queue", "0/0/0 0/0/0g 1/0/0x3 0/0/0", "NONE busyx3 ok NONE"},
-		{"two samples meet a poll of the empty queue", "0/0/0 0/0/0g 1/0/0x2 0/0/0", "NONE busyx4"},
-		{"its messages expire", "0/0/0 0/0/0g 0/2/15 0/4/25 0/6/35 0/0/0", "NONE busyx3 MISSEDx2"},
-		{"it leaves old messages", "0/0/0 0/0/0g 0/5/25g 0/6/35", "NONE busyx2 behind"},
+		{"two samples catch a reader polling the empty queue", "0/0/0 0/0/0g 1/0/0x2 0/0/0", "NONE busyx4"},
+		{"a dead polling reader's messages expire", "0/0/0 0/0/0g 0/2/15 0/4/25 0/6/35 0/0/0", "NONE busyx3 MISSEDx2"},
+		{"a polling reader leaves old messages", "0/0/0 0/0/0g 0/5/25g 0/6/35", "NONE busyx2 behind"},
 		{"the period counts from the get", "0/0/0g 0/1/9 0/2/19 0/3/29 0/0/0G 0/1/9 0/2/19 0/3/29 0/4/39", "NONEx4 busyx4 MISSED"},
-		{"so does the wait for the next", polled45 + "0/1/9 0/2/19 0/3/29 0/1/8G 0/2/18 0/3/28 0/4/38 0/5/48", "NONEx4 busyx8 MISSED"},
+		{"the wait for the next poll counts from the get", polled45 + "0/1/9 0/2/19 0/3/29 0/1/8G 0/2/18 0/3/28 0/4/38 0/5/48", "NONEx4 busyx8 MISSED"},
 		{"waiting messages lengthen the period", "0/0/0 0/0/0gx2 0/1/9 0/2/19 0/0/0g 0/1/9 0/2/19 0/3/29 0/3/32", "NONE busyx9"},
-		{"an outage does not for long", "0/1/30x9 0/0/0gx2 0/1/15 0/2/25 0/3/35", "ABANDONEDx9 busyx4 MISSED"},
-		{"a visit after an outage is no poll", "0/1/30x9 1/1/99g 0/0/0g 0/0/0", "ABANDONEDx9 behind busy NONE"},
+		{"an outage lengthens the period only briefly", "0/1/30x9 0/0/0gx2 0/1/15 0/2/25 0/3/35", "ABANDONEDx9 busyx4 MISSED"},
+		{"a short connection after an outage is not a poll", "0/1/30x9 1/1/99g 0/0/0g 0/0/0", "ABANDONEDx9 behind busy NONE"},
 		{"no polling without LGETTIME", "0/9/1n 0/4/1n 0/4/1n", "NONE busy NONE"},
 		{"MONQ is turned off for a polling reader", "0/0/0 0/0/0g 0/0", "NONE busy NONE"},
 		{"GET is disabled for a polling reader", "0/0/0 0/0/0g 0/0/0d", "NONE busy DISABLED"},
 		{"no polling without MONQ", "0/5 0/0 0/0", "NONE busy NONE"},
 
-		{"a trigger has max_wait", "0/0/0t 0/5/15t 0/5/25t 0/5/35t 0/5/45t 0/9/60t 0/0/0mt", "ok busyx4 IDLE ok"},
+		{"a triggered reader has max_wait to start", "0/0/0t 0/5/15t 0/5/25t 0/5/35t 0/5/45t 0/9/60t 0/0/0mt", "ok busyx4 IDLE ok"},
 		{"a triggered reader does not poll", "0/0/0t 0/0/0gt 0/0/0t", "okx3"},
-		{"it leaves old messages", "0/5/55gt 0/6/65t", "busy behind"},
+		{"a triggered reader leaves old messages", "0/5/55gt 0/6/65t", "busy behind"},
 		{"a depth trigger", "0/4/900tbx8 0/5/980t", "okx9"},
 	} {
 		var got []string
@@ -119,7 +123,7 @@ func TestAssess(t *testing.T) {
 	}
 }
 
-func TestAssess_ALastingReaderLeavesNothingToStore(t *testing.T) {
+func TestAssess_LongLivedReaderLeavesNothingToStore(t *testing.T) {
 	t.Parallel()
 	all := assessAll(t, "1/3/5g 0/0/0 1/1/0gx8")
 	if first, last := all[2].storedFindings, all[len(all)-1].storedFindings; !first.Brief || last != (storedFindings{}) {
@@ -144,7 +148,7 @@ func TestAssess_OnlyAReaderThatEmptiesTheQueueIsReportedAsPolling(t *testing.T) 
 	}
 }
 
-// A reader that has been there from the start is steady. After a gap it needs three samples.
+// A reader that is connected at the first sample is steady. After a gap it needs three samples.
 func TestAssess_ReaderBecomesSteady(t *testing.T) {
 	t.Parallel()
 	var a assessment

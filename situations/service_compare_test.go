@@ -11,7 +11,8 @@ func reporting(state ServiceState) PeerReport {
 	return PeerReport{ServiceReport: ServiceReport{Service: a.service(), State: state}, Known: true, CurDepth: 1}
 }
 
-// An instance is lowered only while another one is clearly better.
+// An instance is lowered only while another one is clearly better. See parseReading for the notation of the
+// samples, and outageBench.play for that of the results.
 func TestAvailability_ComparesInstances(t *testing.T) {
 	t.Parallel()
 	const dead, slow, late = "1/0 0/1x3", "1/5/20g 1/9/30g", "1/5/50g 1/9/60g"
@@ -31,7 +32,7 @@ func TestAvailability_ComparesInstances(t *testing.T) {
 		{StateBusy, "", stalls + " 1/5/55m", ". . . Ls! s! ! !"},
 		{StateBusy, "", "1/0/0gx7 0/1/5x2", ".x8 L"},
 		{StateKeepsUp, "", "0/0/0 0/0/0g 0/9/30g 0/5/20g 0/5/20g", ". . L! ! R"},          // a polling reader never keeps up
-		{StateKeepsUp, "", "0/0x2 1/0x3 0/0x2 1/9/30g 1/0/0gx4", ". L . R . . L ! !x3 R"}, // a backlog does not end the relapses
+		{StateKeepsUp, "", "0/0x2 1/0x3 0/0x2 1/9/30g 1/0/0gx4", ". L . R . . L ! !x3 R"}, // a backlog does not reset the relapse count
 		{StateKeepsUp, "", slow, ". L!"},
 		{StateBusy, "", slow, ". ."},
 		{StateBusy, "allow_last: true", slow, ". ."},
@@ -53,7 +54,7 @@ func TestAvailability_ComparesInstances(t *testing.T) {
 	}
 }
 
-func TestAvailability_BehindReturnsWhenNoOtherKeepsUp(t *testing.T) {
+func TestAvailability_BehindIsRestoredWhenNoOtherKeepsUp(t *testing.T) {
 	t.Parallel()
 	for _, sample := range []string{"1/9/40g", "1/5/20g"} {
 		b := newOutageBench(t, 2, "")
@@ -64,7 +65,8 @@ func TestAvailability_BehindReturnsWhenNoOtherKeepsUp(t *testing.T) {
 	}
 }
 
-// A backlog that is more than half as old as the outage would outlast it.
+// An unserved instance is spared while the other instance's backlog is more than half as old as the outage,
+// because that backlog would outlast the outage.
 func TestAvailability_UnservedBesideABacklog(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, 2, "alert: never")
@@ -79,7 +81,7 @@ func TestAvailability_UnservedBesideABacklog(t *testing.T) {
 	}
 }
 
-func TestAvailability_AnEmptyInstanceSharesNoStall(t *testing.T) {
+func TestAvailability_StallIsLoweredIfTheOtherIsEmpty(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, 2, "")
 	b.other.Peer = reporting(StateBusy)
@@ -87,7 +89,7 @@ func TestAvailability_AnEmptyInstanceSharesNoStall(t *testing.T) {
 	b.want("1/0/0g 1/2/10 1/4/20 1/6/30", ". . . L!")
 }
 
-func TestAvailability_ALoweredInstanceTakesNoLoad(t *testing.T) {
+func TestAvailability_LoweredInstanceIsNotBetter(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, 2, "")
 	b.other.Peer, b.other.ClwlPrty = reporting(StateKeepsUp), 0
@@ -140,16 +142,16 @@ func TestHasBetterInstance_IgnoresInstancesThatGetNoMessages(t *testing.T) {
 		row := Row{Instances: []Instance{{Put: true, Reachable: true, Peer: reporting(StateUnserved)}, {Put: true, Peer: reporting(StateKeepsUp)}}}
 		hasBetter := func(state ServiceState) bool { return standing{state: state}.hasBetterInstance(&row, Lever{}) }
 		if !hasBetter(StateUnserved) {
-			t.Fatal("an instance whose daemon reports counts, also if the channel from here is down")
+			t.Fatal("an instance whose daemon reports must count, even if the channel to it is down")
 		}
 		if row.Instances[1].Reachable, row.Instances[1].Peer = true, (PeerReport{}); !hasBetter(StateUnserved) {
-			t.Fatal("an instance without a report counts while it can be reached")
+			t.Fatal("a reachable instance without a report must count")
 		}
 		if edit(&row.Instances[1]); hasBetter(StateUnserved) {
 			t.Errorf("%s: the instance counts as better", name)
 		}
 		if row.Instances = row.Instances[1:]; !hasBetter(StateUnserved) || hasBetter(StateBehind) {
-			t.Errorf("%s: the last instance is lowered only if it is unserved", name)
+			t.Errorf("%s: the last instance must be lowered only if it is unserved", name)
 		}
 	}
 }
@@ -175,14 +177,14 @@ func TestAvailability_CatchingUp(t *testing.T) {
 	b.want("1/5/20g", "R") // it was never lowered
 }
 
-func TestAvailability_SparesOnlyWhatItJudges(t *testing.T) {
+func TestAvailability_ByPut_SparesOnlyASharedStall(t *testing.T) {
 	t.Parallel()
 	b := newEvaluatorBench(t, "version: 2\nsituations:\n  - availability: {queue: Q, by: put}\n")
 	if why := b.evaluator.live[0].whySpared(standing{state: StateUnserved}, false, false); why != "" {
-		t.Errorf("the guards of put decide, not the rule: %s", why)
+		t.Errorf("the rule spares the instance (%s), want that left to the guards of put", why)
 	}
 	if b.evaluator.live[0].whySpared(standing{state: StateUnserved, newStall: true}, false, false) == "" {
-		t.Error("the guards of put cannot know that a stall is shared")
+		t.Error("the rule does not spare a shared stall, which the guards of put cannot detect")
 	}
 	if why := b.evaluator.spared(Key{Situation: "gone", Queue: "Q"}); why != "" {
 		t.Errorf("an unknown item is spared: %s", why)
@@ -197,7 +199,7 @@ func TestAvailability_IgnoredAgesDoNotMakeBusy(t *testing.T) {
 	}
 }
 
-func TestAvailability_ReportsAnAgeThatIsNoWait(t *testing.T) {
+func TestAvailability_ReportsAMisleadingAge(t *testing.T) {
 	t.Parallel()
 	for sample, want := range map[string]bool{"1/9/15Un": true, "1/9/14Un": false, "1/9/20g": false} {
 		b := newOutageBench(t, 2, "")

@@ -9,7 +9,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// A history has the result of a rule in force at every sample, also where it skips a row that only aged.
+// A ServiceHistory yields the same result as the running rule at every sample, even when it skips a row in
+// which only the ages have changed.
 func TestServiceHistory_AgreesWithTheRule(t *testing.T) {
 	t.Parallel()
 	rules, problems := Load(File{Name: "r.yaml", Data: []byte("version: 2\nsituations:\n  - availability: {queue: Q, by: priority}\n")})
@@ -45,7 +46,7 @@ func TestServiceHistory_AgreesWithTheRule(t *testing.T) {
 				got, _ = assessor.Assess(history, &obs.Rows[0])
 			}
 			if want := replay.evaluator.service("Q").Service; got != want {
-				t.Fatalf("sample %d is %q, and for the rule %q", n, got, want)
+				t.Fatalf("sample %d: the history has %q, the rule has %q", n, got, want)
 			}
 		}
 	})

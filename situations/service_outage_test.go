@@ -11,9 +11,21 @@ import (
 
 const sampleGap = 10 * time.Second
 
-// parseReading reads "READERS/DEPTH/MSGAGE/QTIME" and flags: g for a get a second ago and G for one nine seconds
-// ago, n for no known get, m for a run of the mover, d for GET(DISABLED), t for a trigger, b for a depth below
-// TRIGDPTH, u for one uncommitted message and U for all. A reading without MSGAGE has no MONQ.
+// parseReading parses one sample, written READERS/DEPTH/MSGAGE/QTIME and followed by flags. MSGAGE and QTIME
+// are in seconds and optional; a sample without MSGAGE has MONQ off. The flags are:
+//
+//	g  a get one second ago
+//	G  a get nine seconds ago
+//	n  no known get
+//	m  the mover ran
+//	d  GET(DISABLED)
+//	t  the queue is triggered
+//	b  the depth is below TRIGDPTH
+//	u  one uncommitted message (may repeat)
+//	U  all messages are uncommitted
+//
+// For example, "1/2/10g" is one reader, two messages, the oldest 10 s old, and a recent get. In a series, the
+// suffix xN repeats a sample N times.
 func parseReading(t *testing.T, text string, before *queueReading) queueReading {
 	t.Helper()
 	numbers := strings.Split(strings.TrimRight(text, "gGnmdtbuU"), "/")
@@ -103,8 +115,16 @@ func (b *outageBench) row(r *queueReading) Row {
 	return row
 }
 
-// play returns one word for each sample: L lowers, M moves, R restores, ! is an open alert, and . is nothing.
-// The instance is spared on trial (t), because no other is served (s), or because none keeps up (k).
+// play evaluates a series of samples (see parseReading) and returns one word per sample, made of these letters:
+//
+//	L  lower the instance
+//	M  move its messages
+//	R  restore the instance
+//	t  not lowered, because it is on trial
+//	s  not lowered, because no other instance is served
+//	k  not lowered, because no other instance keeps up
+//	!  an alert is open
+//	.  none of these
 func (b *outageBench) play(samples string) string {
 	b.t.Helper()
 	var words []string
@@ -142,6 +162,7 @@ func (b *outageBench) play(samples string) string {
 	return strings.Join(words, " ")
 }
 
+// want plays the samples and checks the resulting words. The suffix xN repeats a word in either series.
 func (b *outageBench) want(samples, want string) {
 	b.t.Helper()
 	if got, want := b.play(samples), strings.Join(expandSeries(want), " "); got != want {
@@ -153,9 +174,9 @@ func TestAvailability_Stages(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ name, keys, samples, want string }{
 		{"a reader dies", "redistribute: true", "1/0 0/1 0/2 0/3 0/0m 1/0 1/0", ". . L LM! ! ! R"},
-		{"nothing moves unasked", "", "1/0 0/1 0/2 0/3 1/0 1/0", ". . L ! ! R"},
-		{"never", "redistribute: never, alert: never", "1/0 0/1x4", ". . L . ."},
-		{"a restart moves nothing and alerts nobody", "redistribute: true", "1/0 0/1 0/2 1/0 1/0", ". . L . R"},
+		{"nothing moves without redistribute", "", "1/0 0/1 0/2 0/3 1/0 1/0", ". . L ! ! R"},
+		{"redistribute and alert are never", "redistribute: never, alert: never", "1/0 0/1x4", ". . L . ."},
+		{"a reader's restart causes no move and no alert", "redistribute: true", "1/0 0/1 0/2 1/0 1/0", ". . L . R"},
 		{"one sample without a reader", "redistribute: true", "1/0 0/1 1/0 0/1 1/0", ".x5"},
 		{"behind at once", "redistribute: true", "1/9/25g 0/12/35", ". LM!"},
 		{"behind while lowered", "redistribute: true, for: 1 sample", "1/9/15g 0/12/25 0/14/35", ". L LM!"},
@@ -198,7 +219,7 @@ func TestAvailability_IntentsAndService(t *testing.T) {
 	}
 }
 
-// The zero in place of a value that could not be read is no evidence, for an outage or for its end.
+// An attribute that could not be read is zero in the row. That zero must neither start nor end an outage.
 func TestAvailability_UnknownValuesDecideNothing(t *testing.T) {
 	t.Parallel()
 	for _, attribute := range []string{"IPPROCS", "CURDEPTH"} {
@@ -274,22 +295,22 @@ func TestAvailability_Version1(t *testing.T) {
 	b.want("0/0 1/0x4", "LM .x3 R")
 	b.want("0/0 1/0x7", "LM .x7")
 	if k := b.evaluator.key(b.evaluator.live[0], "Q"); b.evaluator.isFlapping(k) || !b.evaluator.findItem(k).state.Flapping {
-		t.Error("flapping must alert, and must not hold the lowering")
+		t.Error("want the item marked as flapping, but its lowering not blocked")
 	}
 	newOutageBench(t, 1, "sample: 10s").want("0/5t 1/5t 0/0t", ".x3")
 }
 
-func TestAvailability_TheWaitEndsEarly(t *testing.T) {
+func TestAvailability_RelapseWaitEndsEarly(t *testing.T) {
 	t.Parallel()
 	report := func(r ServiceReport) func(*outageBench) {
 		return func(b *outageBench) { b.other.Peer = PeerReport{ServiceReport: r, Known: true} }
 	}
 	for name, event := range map[string]func(*outageBench){
-		"revert":                  func(b *outageBench) { b.evaluator.markReverted("Q") },
-		"the other is unserved":   report(ServiceReport{Service: ServiceUnserved}),
-		"the other has a backlog": report(ServiceReport{Service: ServiceServed, Growing: true}),
-		"the other is lowered":    func(b *outageBench) { b.other.ClwlPrty = 0 },
-		"the other is away":       func(b *outageBench) { b.other.Reachable = false },
+		"revert":                   func(b *outageBench) { b.evaluator.markReverted("Q") },
+		"the other is unserved":    report(ServiceReport{Service: ServiceUnserved}),
+		"the other has a backlog":  report(ServiceReport{Service: ServiceServed, Growing: true}),
+		"the other is lowered":     func(b *outageBench) { b.other.ClwlPrty = 0 },
+		"the other is unreachable": func(b *outageBench) { b.other.Reachable = false },
 	} {
 		for version := 1; version <= 2; version++ {
 			b := newOutageBench(t, version, "sample: 10s, for: 1 sample")
@@ -307,10 +328,10 @@ func TestAvailability_UpgradeDuringAnOutage(t *testing.T) {
 	b := newOutageBench(t, 1, "sample: 10s")
 	b.want("1/0 0/0", "R LM")
 	b.evaluator.reload(newOutageBench(t, 2, "").rules, b.at)
-	b.want("0/0 1/0x2", "RL . R") // the end of Q.read restores, and Q.idle lowers again
+	b.want("0/0 1/0x2", "RL . R") // removing Q.read restores the instance, and Q.idle lowers it again
 }
 
-func TestAvailability_ChangedRuleCountsDuringAnOutage(t *testing.T) {
+func TestAvailability_ChangedRuleAppliesDuringAnOutage(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, 2, "")
 	b.want("1/0 0/1x4", ". . L ! !")
@@ -337,7 +358,7 @@ func TestAvailability_NewLeverRestoresTheOldOne(t *testing.T) {
 	if len(b.sent) != 1 || b.sent[0].Actions[0].Verb != VerbPut {
 		t.Errorf("intents: %+v", b.sent)
 	}
-	b.want("1/0x2", "! R") // it was no relapse
+	b.want("1/0x2", "! R") // the change of lever does not count as a relapse
 }
 
 func TestAvailability_QuietTickAllocatesNothingPerQueue(t *testing.T) {
@@ -356,19 +377,19 @@ func TestAvailability_Wait(t *testing.T) {
 		name, keys, samples string
 		want                int // seconds
 	}{
-		{"the age of the oldest", "", "1/0/0g 0/3/8 0/5/18", 18},
+		{"the age of the oldest message", "", "1/0/0g 0/3/8 0/5/18", 18},
 		{"behind a slow reader", "", "1/9/60g 1/9/70g", 70},
 		{"an empty queue", "", "1/9/60g 1/0/0g", 0},
 		{"leftovers", "", "1/2/500/0g 1/2/510/0g", 0},
-		{"the mover passed over the oldest before a restart", "", "0/5/70/0G", 70},
+		{"the mover skipped the oldest message before a restart", "", "0/5/70/0G", 70},
 		{"uncommitted puts", "", "1/0/0g 1/2/5U 1/2/15U", 0},
-		{"a message in hand is older than those behind it", "", "1/0/0g 1/0/10u 1/0/20u 1/0/70u 1/3/80u", 10},
+		{"an uncommitted get is older than the waiting messages", "", "1/0/0g 1/0/10u 1/0/20u 1/0/70u 1/3/80u", 10},
 		{"no MONQ: the reader died", "", "1/4 0/4x8", 70},
 		{"no MONQ: a message arrives in a long outage", "", "1/0 0/0x20 0/1x2", 10},
 		{"no MONQ: a connected reader", "", "1/4x9", 0},
-		{"ignored behind a reader", "behind: ignore", "1/9/600 1/9/610", 0},
-		{"ignored, and the reader died", "behind: ignore", "1/9/600 0/9/610 0/9/620 0/9/630", 20},
-		{"ignored, and the old ones were moved", "behind: ignore", "1/9/600 0/9/610 0/9/620 0/2/5", 5},
+		{"behind: ignore, with a reader", "behind: ignore", "1/9/600 1/9/610", 0},
+		{"behind: ignore, and the reader died", "behind: ignore", "1/9/600 0/9/610 0/9/620 0/9/630", 20},
+		{"behind: ignore, and the old messages were moved", "behind: ignore", "1/9/600 0/9/610 0/9/620 0/2/5", 5},
 		{"outside the served hours", `served: ["Sat 08:00-12:00"]`, "0/9/600 0/9/610", 0},
 	} {
 		b := newOutageBench(t, 2, tc.keys)
@@ -386,6 +407,6 @@ func TestWaitClock_StartsWithTheServedHours(t *testing.T) {
 	c.advance(&a, true, false)
 	a.latest.at = benchStart.Add(sampleGap)
 	if c.advance(&a, true, true); c.wait != sampleGap {
-		t.Errorf("the night's messages have waited %s", c.wait)
+		t.Errorf("messages from before the served hours have waited %s", c.wait)
 	}
 }

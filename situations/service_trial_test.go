@@ -5,39 +5,44 @@ import (
 	"time"
 )
 
-// Every lowering that samples cannot end has a trial.
+// A lowered instance gets no messages, so samples cannot always show that its reader works again. The rule then
+// restores the instance for a trial.
+//
+// Samples are ten seconds apart and are written READERS/DEPTH/MSGAGE/QTIME plus flags, such as g for a recent get
+// and m for a move; see parseReading. The result has one word per sample: L lower, M move, R restore, t on trial,
+// ! alert open, "." nothing; see outageBench.play. A suffix xN repeats a word N times.
 func TestAvailability_Trials(t *testing.T) {
 	t.Parallel()
 	const hangs, lowered = "1/0/0g 1/2/10 1/4/20 1/6/30 ", ". . . L! "
 	const moves = "redistribute: true"
 	for _, tc := range []struct{ name, keys, samples, want string }{
-		{"a hanging reader, at growing intervals", "", hangs + "1/6/99x7 1/8/99x3 1/8/99x12", lowered + "!x6 t!x3 !x12 t!"},
-		{"not while the backlog moves", "", hangs + "1/6/99x6 1/4/99m 1/2/99m 1/0/0m", lowered + "!x8 t!"},
+		{"a hung reader gets trials at growing intervals", "", hangs + "1/6/99x7 1/8/99x3 1/8/99x12", lowered + "!x6 t!x3 !x12 t!"},
+		{"no trial while the backlog is being moved", "", hangs + "1/6/99x6 1/4/99m 1/2/99m 1/0/0m", lowered + "!x8 t!"},
 		{"the reader ends its unit of work during a move", "", "1/0/0g 1/2/10u 1/4/20u 1/6/30u 1/0/0m", lowered + "t!"},
-		{"it keeps its unit of work", "", "1/0/0g 1/2/10u 1/4/20u 1/6/30u 1/0/40um 1/0/50u 1/0/60u 1/0/70u", lowered + "!x4"},
-		{"old messages stay on trial", "", hangs + "1/6/99x40", lowered + "!x6 t!x34"},
-		{"they were leftovers", "", hangs + "1/6/99x7 1/6/999/0g", lowered + "!x6 t! R"},
-		{"the reader takes them", "", hangs + "1/6/99x7 1/0/0g", lowered + "!x6 t! R"},
-		{"they expire one by one", "", hangs + "1/6/99x7 1/5/99", lowered + "!x6 t! !"},
-		{"the reader ends", "", hangs + "1/6/99x7 0/6/99", lowered + "!x6 t! !"},
+		{"the reader keeps its unit of work open", "", "1/0/0g 1/2/10u 1/4/20u 1/6/30u 1/0/40um 1/0/50u 1/0/60u 1/0/70u", lowered + "!x4"},
+		{"the trial continues while only old messages wait", "", hangs + "1/6/99x40", lowered + "!x6 t!x34"},
+		{"the old messages turn out to be leftovers", "", hangs + "1/6/99x7 1/6/999/0g", lowered + "!x6 t! R"},
+		{"the reader gets the old messages", "", hangs + "1/6/99x7 1/0/0g", lowered + "!x6 t! R"},
+		{"the old messages expire one by one", "", hangs + "1/6/99x7 1/5/99", lowered + "!x6 t! !"},
+		{"the reader ends during the trial", "", hangs + "1/6/99x7 0/6/99", lowered + "!x6 t! !"},
 		{"no message comes after a move", "", hangs + "1/0/0m 1/0/0x13", lowered + "!x6 t!x7 R"},
 		{"a dead polling reader", moves, "0/0/0 0/0/0g 0/0/0x9 0/3/35 0/0/0m 0/0/0x6 0/3/30", ".x11 LM! !x6 t! !"},
 		{"no reader was ever seen", moves, "0/0/0x33 0/3/35 0/0/0m 0/0/0x59", ". L . LM! !x27 t!x2 !x60 t!"},
 		{"the trial finds a polling reader", moves, "0/0/0x33 0/0/0g 0/0/0x70", ". L . LM! !x27 t!x2 R .x70"},
-		{"the only visit was brief", moves, "1/3/5g 0/0/0g 0/0/0x32", ". . . L LM! !x28 t!"},
-		{"a sample met a poll of the empty queue", moves, "0/0/0 1/0/0 0/0/0x32", ". . . L LM! !x28 t!"},
-		{"a lasting reader has died", moves, "1/0/0gx7 0/0/0x70", ".x8 L LM! !x67"},
+		{"the only reader was connected briefly", moves, "1/3/5g 0/0/0g 0/0/0x32", ". . . L LM! !x28 t!"},
+		{"one sample caught a reader polling the empty queue", moves, "0/0/0 1/0/0 0/0/0x32", ". . . L LM! !x28 t!"},
+		{"a long-lived reader has died", moves, "1/0/0gx7 0/0/0x70", ".x8 L LM! !x67"},
 		{"an idle reader has died", moves, "1/0/0 0/0/0x70", ". . L LM! !x67"},
-		{"GET is disabled on trial", "", hangs + "1/6/99x7 1/6/99d", lowered + "!x6 t! !"},
+		{"GET is disabled during the trial", "", hangs + "1/6/99x7 1/6/99d", lowered + "!x6 t! !"},
 		{"a message comes late in the trial", "", hangs + "1/0/0m 1/0/0x10 1/1/5 1/1/15 1/1/25 1/1/35", lowered + "!x6 t!x8 !"},
-		{"MONQ is turned off on trial", moves, "0/0/0x33 0/0", ". L . LM! !x27 t!x2 !"},
-		{"a polling reader stays on trial until it gets", "", "0/0/0 0/0/0g 0/0/0x3 0/3/35 0/0/0x20", ".x5 L! !x6 t!x14"},
-		{"it has its period", "", "0/0/0g 0/0/0x3 0/0/0g 0/0/0x4 0/3/45 0/0/0x7 0/1/9 0/1/19 0/1/29 0/1/39 0/1/49", ". L . ! ! R .x3 L! !x6 t!x5 !"},
-		{"no trial while its messages wait", "", "0/0/0 0/0/0g 0/0/0x3 0/3/35x20", ".x5 L! !x19"},
+		{"MONQ is turned off during the trial", moves, "0/0/0x33 0/0", ". L . LM! !x27 t!x2 !"},
+		{"the trial of a polling reader lasts until it gets a message", "", "0/0/0 0/0/0g 0/0/0x3 0/3/35 0/0/0x20", ".x5 L! !x6 t!x14"},
+		{"the trial waits for the reader's polling period", "", "0/0/0g 0/0/0x3 0/0/0g 0/0/0x4 0/3/45 0/0/0x7 0/1/9 0/1/19 0/1/29 0/1/39 0/1/49", ". L . ! ! R .x3 L! !x6 t!x5 !"},
+		{"no trial while a polling reader's messages wait", "", "0/0/0 0/0/0g 0/0/0x3 0/3/35x20", ".x5 L! !x19"},
 		{"no trial while unmovable messages wait", moves, "0/1/99x40", "LM! !x39"},
 		{"no trial while GET is disabled", moves, "0/0/0dx40", ". L . LM! !x36"},
-		{"no trial without moving", "", "0/0/0x70", ". L . !x67"},
-		{"no trial without ages", moves + ", behind: ignore", "0/0/0x70", ". L . LM! !x66"},
+		{"no trial without redistribute", "", "0/0/0x70", ". L . !x67"},
+		{"no trial with behind: ignore", moves + ", behind: ignore", "0/0/0x70", ". L . LM! !x66"},
 		{"no trial without MONQ", moves, "0/0x70", ". L . LM! !x66"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -63,7 +68,8 @@ func TestAvailability_TrialSurvivesARestart(t *testing.T) {
 	}
 }
 
-// Beside a polling reader, an instance without a known reader has max_wait to show one.
+// If another instance has a polling reader, an instance with no known reader gets a trial of max_wait, because
+// its reader may poll too.
 func TestAvailability_BesideAPollingReader(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, 2, "redistribute: true")
@@ -76,7 +82,7 @@ func TestAvailability_BesideAPollingReader(t *testing.T) {
 	visited := newOutageBench(t, 2, "redistribute: true")
 	visited.other = b.other
 	visited.play("0/1/30x9 1/1/9g 0/0/0g")
-	visited.want("0/1/9 0/2/19 0/3/29 0/4/39 0/5/49", ". Lt LMt! t! t!") // the long absence before the visit is no period
+	visited.want("0/1/9 0/2/19 0/3/29 0/4/39 0/5/49", ". Lt LMt! t! t!") // the long absence before the first get is not a polling period
 
 	mixed := newOutageBench(t, 2, "redistribute: true")
 	mixed.other = b.other

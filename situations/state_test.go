@@ -29,16 +29,16 @@ func TestState_Codec_KeepsEverything(t *testing.T) {
 	}
 }
 
-func TestState_Decode_RefusesWhatNoMachineWrote(t *testing.T) {
+func TestState_Decode_RejectsInvalidRecords(t *testing.T) {
 	t.Parallel()
 	for _, bad := range []string{"", "{", "[]", "{}", `{"v":2}`, `{"v":1,"phase":9}`, `{"v":1,"count":-1}`, `{"v":1,"phase":"open"}`} {
 		if _, err := decodeState([]byte(bad)); err == nil {
-			t.Errorf("%q is read", bad)
+			t.Errorf("%q was accepted", bad)
 		}
 	}
 }
 
-// FuzzState: stored bytes give a state that encodes to itself, or an error.
+// FuzzState checks that any bytes either fail to decode or give a state that survives a round trip.
 func FuzzState(f *testing.F) {
 	f.Add([]byte(`{"v":1,"phase":2,"acted":true,"epoch":5,"seq":1}`))
 	f.Add([]byte(`{"v":1,"held":9223372036854775807,"good":-1}`))

@@ -14,6 +14,8 @@ import (
 	"github.com/situationd/situationd/situations/internal/formula"
 )
 
+// The letters T, F, U and G in this file stand for samples; see evaluatorBench.observation.
+
 const pairRule = `version: 1
 situations:
   - name: idle
@@ -28,14 +30,14 @@ situations:
     severity: minor
 `
 
-// Property 19: two situations of one tick with complementary formulas are never
-// both true, and never both without a verdict while the other has one.
+// Two situations with complementary formulas are never both true in one tick. Either both are unknown or
+// neither is.
 func TestProperty_ComplementaryNeverBoth(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
 		rules, name := inGroup(rt, pairRule)
 		b := newEvaluatorBench(t, rules)
-		for _, letter := range walkGen(rt, "TFUG") {
+		for _, letter := range drawWalk(rt, "TFUG") {
 			b.tick(letter)
 			idle, read := b.evaluator.findItem(Key{Situation: "idle", QMgr: "QM2", Queue: name}), b.evaluator.findItem(Key{Situation: "read", QMgr: "QM2", Queue: name})
 			if idle == nil || read == nil {
@@ -52,8 +54,8 @@ func TestProperty_ComplementaryNeverBoth(t *testing.T) {
 	})
 }
 
-// Property 14, the runner's part: a situation that is removed, at whatever point,
-// leaves no record and no alert, and one intent ends what its actions hold.
+// Removing a situation at any point leaves no record and no alert. If it had acted, one intent reverts its
+// actions.
 func TestProperty_RemovalEndsEverything(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
@@ -67,7 +69,7 @@ situations:
     severity: minor
 `)
 		b := newEvaluatorBench(t, rules)
-		for _, letter := range walkGen(rt, "TFUG") {
+		for _, letter := range drawWalk(rt, "TFUG") {
 			b.tick(letter)
 		}
 		it := b.evaluator.findItem(Key{Situation: "idle", QMgr: "QM2", Queue: name})
@@ -91,8 +93,7 @@ situations:
 	})
 }
 
-// TestExpect_MissingIsTrue: a queue that must exist is an item before any sample
-// has it; one that a doubtful sample lacks is not missed.
+// An expected queue has an item even if no sample contains it. A failed sample does not make it missing.
 func TestExpect_MissingIsTrue(t *testing.T) {
 	t.Parallel()
 	b := newEvaluatorBench(t, `version: 1
@@ -145,9 +146,8 @@ situations:
 	}
 }
 
-// TestRecovery_IsABand: between formula and recovery nothing changes, and a
-// value that either of them lacks leaves the verdict open.
-func TestRecovery_IsABand(t *testing.T) {
+// While neither formula nor recovery is true, the verdict is Hold. If either lacks a value, it is Unknown.
+func TestRecovery_AddsHysteresis(t *testing.T) {
 	t.Parallel()
 	b := newEvaluatorBench(t, `version: 1
 situations:
@@ -187,7 +187,7 @@ situations:
 	}
 }
 
-// Outside its hours a situation doesn't open, and an open one stays.
+// Outside its served hours a situation does not open, and an open one stays open.
 func TestServed_DecidesWhatOpens(t *testing.T) {
 	t.Parallel()
 	rules, problems := Load(File{Name: "r.yaml", Data: []byte(`version: 1
@@ -217,11 +217,11 @@ situations:
 	}
 }
 
-// open names the situations that are open for a queue after samples of several queues'
-// CURDEPTH, written as "A=5 B=7".
+// openAfter evaluates samples written as "A=5 B=7" (queue=CURDEPTH), and returns the open items as
+// "situation:queue".
 func openAfter(t *testing.T, rules string, samples ...string) string {
 	t.Helper()
-	bk := newEvaluator("QM1", mustLoad(t, "version: 1\ndefaults: {sample: 1m}\nsituations:\n"+rules), time.Unix(0, 0))
+	ev := newEvaluator("QM1", mustLoad(t, "version: 1\ndefaults: {sample: 1m}\nsituations:\n"+rules), time.Unix(0, 0))
 	at := time.Unix(1000, 0)
 	for _, sample := range samples {
 		obs := &Observation{QMgr: "QM1", At: at, Complete: true, Repository: true}
@@ -230,15 +230,15 @@ func openAfter(t *testing.T, rules string, samples ...string) string {
 			fmt.Sscan(queue[2:], &env.CURDEPTH)
 			obs.Rows = append(obs.Rows, Row{Queue: env.QUEUE, Base: env.QUEUE, Env: env})
 		}
-		for _, s := range bk.live {
+		for _, s := range ev.live {
 			s.due = true
 		}
-		out := bk.tick(obs, at)
-		bk.apply(&out)
+		out := ev.tick(obs, at)
+		ev.apply(&out)
 		at = at.Add(time.Minute)
 	}
 	var open []string
-	for _, sl := range bk.slots {
+	for _, sl := range ev.slots {
 		for _, it := range sl.items {
 			if it.state != nil && it.state.isOpen() {
 				open = append(open, it.situation.Name+":"+sl.queue)
@@ -249,7 +249,7 @@ func openAfter(t *testing.T, rules string, samples ...string) string {
 	return strings.Join(open, " ")
 }
 
-func TestSituation_OneSampleDecidesAll(t *testing.T) {
+func TestSituation_ReferencesResolveInOneTick(t *testing.T) {
 	t.Parallel()
 	const rules = `  - {name: Both, watch: {queue: "*"}, formula: 'SITUATION("Deep") and SITUATION("Full")', severity: minor}
   - {name: Full, watch: {queue: Z}, formula: 'CURDEPTH > 100', severity: minor}
@@ -257,7 +257,7 @@ func TestSituation_OneSampleDecidesAll(t *testing.T) {
   - {name: Third, watch: {queue: A}, formula: 'not SITUATION("Both")', severity: minor}
 `
 	for _, c := range []struct{ samples, want string }{
-		{"A=9 B=1 Z=200", "Both:A Both:Z Deep:A Full:Z"}, // Z has no item of Deep, so any counts
+		{"A=9 B=1 Z=200", "Both:A Both:Z Deep:A Full:Z"}, // Deep does not watch Z, so any open item of Deep counts for Z
 		{"A=9 B=1 Z=20", "Deep:A Third:A"},
 		{"A=1 B=9 Z=200", "Both:B Both:Z Deep:B Full:Z Third:A"},
 		{"A=9 B=1 Z=200,A=1 B=1 Z=200", "Full:Z Third:A"},
@@ -273,8 +273,8 @@ func drawNames(t *rapid.T, label string) []string {
 	return rapid.SliceOfN(rapid.SampledFrom([]string{"A", "B", "C", "SYSTEM.X", "A*", "*", "!B", "all"}), 1, 3).Draw(t, label)
 }
 
-// However situations name their queues, a queue meets exactly those that watch it, and
-// the selector says whether there is one.
+// For any mix of names and patterns, a queue gets an item for exactly the situations that watch it. The
+// selector reports whether any situation does.
 func TestWatchers_FindAllThatMatch(t *testing.T) {
 	t.Parallel()
 	deep, err := NewFormula("CURDEPTH > 5", Lever{})
@@ -312,7 +312,7 @@ func TestWatchers_FindAllThatMatch(t *testing.T) {
 	})
 }
 
-// distributions are the ways to say whether a situation runs on QM1.
+// distributions maps a line of a rule to whether the situation then runs on QM1.
 var distributions = map[string]bool{
 	"distribution: all": true, "distribution: [QM1]": true, `distribution: ["QM*"]`: true,
 	"distribution: [QM2]": false, `distribution: ["QM*", "!QM1"]`: false, "enabled: false": false,

@@ -9,9 +9,8 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// However long a line or a message is: what is shown of it is short, and the
-// carets stand under the place.
-func TestFormatText_LongLine_ShowsThePlace(t *testing.T) {
+// FormatText shortens long lines and messages, and keeps the carets under the reported column.
+func TestFormatText_LongLine_ShowsTheColumn(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		n := rapid.SampledFrom([]int{1, maxShown, maxShown + 1, 5000, 1_000_000}).Draw(t, "length")

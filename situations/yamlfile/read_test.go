@@ -11,7 +11,7 @@ import (
 
 var testKind = &Kind{Begin: "write: a: 1", Keys: []Key{{Place: "top", Name: "list"}, {Place: "top", Name: "text"}}}
 
-// read gives the content of a file as YAML's own decoder has it, or the first error.
+// read returns the content of a file as decoded by the YAML library, or the first error.
 func read(t *testing.T, data string) (any, string) {
 	t.Helper()
 	d := Read(File{Name: "f", Data: []byte(data)}, testKind)
@@ -40,8 +40,8 @@ func utf16File(text string, order func(uint16) []byte, mark bool) string {
 	return b.String()
 }
 
-// A file means the same however an editor, a shell or another system saved it.
-func TestRead_SavedAgain_IsTheSame(t *testing.T) {
+// Encoding, line endings and similar differences between editors do not change a file's content.
+func TestRead_EncodingsAndLineEndings(t *testing.T) {
 	t.Parallel()
 	const plain = "list:\n  - a\n  - b: 5m\ntext: für\n"
 	want, failed := read(t, plain)
@@ -51,26 +51,26 @@ func TestRead_SavedAgain_IsTheSame(t *testing.T) {
 	little := func(u uint16) []byte { return []byte{byte(u), byte(u >> 8)} }
 	big := func(u uint16) []byte { return []byte{byte(u >> 8), byte(u)} }
 	for name, text := range map[string]string{
-		"byte order mark":       "\ufeff" + plain,
-		"Windows":               strings.ReplaceAll(plain, "\n", "\r\n"),
-		"old Macintosh":         strings.ReplaceAll(plain, "\n", "\r"),
-		"UTF-16 LE":             utf16File(plain, little, true),
-		"UTF-16 BE":             utf16File(plain, big, true),
-		"UTF-16 LE, no mark":    utf16File(plain, little, false),
-		"UTF-16 BE, no mark":    utf16File(plain, big, false),
-		"Windows-1252":          strings.ReplaceAll(plain, "ü", "\xfc"),
-		"DOS end of file":       plain + "\x1a",
-		"no last line end":      strings.TrimSuffix(plain, "\n"),
-		"blanks at the end":     strings.ReplaceAll(plain, "\n", "  \n"),
-		"no-break spaces":       strings.NewReplacer("  - ", "\u00a0 -\u00a0", ": 5m", ":\u00a05m\u00a0", "text: ", "text:\u202f").Replace(plain),
-		"ideographic space":     strings.ReplaceAll(plain, "text: ", "text:\u3000"),
-		"document marks":        "---\n" + plain + "...\n",
-		"an empty one behind":   plain + "---\n",
-		"directive":             "# x\n%YAML 1.2\n---\n" + plain,
-		"indented as a whole":   "  " + strings.TrimSuffix(strings.ReplaceAll(plain, "\n", "\n  "), "  "),
-		"comments everywhere":   "# x\n" + strings.ReplaceAll(plain, "\n", " # x\n"),
-		"JSON":                  `{"list": ["a", {"b": "5m"}], "text": "für"}`,
-		"keys and texts quoted": "\"list\":\n- 'a'\n- \"b\": '5m'\n'text': \"für\"\n",
+		"byte order mark":         "\ufeff" + plain,
+		"Windows":                 strings.ReplaceAll(plain, "\n", "\r\n"),
+		"old Macintosh":           strings.ReplaceAll(plain, "\n", "\r"),
+		"UTF-16 LE":               utf16File(plain, little, true),
+		"UTF-16 BE":               utf16File(plain, big, true),
+		"UTF-16 LE, no mark":      utf16File(plain, little, false),
+		"UTF-16 BE, no mark":      utf16File(plain, big, false),
+		"Windows-1252":            strings.ReplaceAll(plain, "ü", "\xfc"),
+		"DOS end of file":         plain + "\x1a",
+		"no last line end":        strings.TrimSuffix(plain, "\n"),
+		"blanks at the end":       strings.ReplaceAll(plain, "\n", "  \n"),
+		"no-break spaces":         strings.NewReplacer("  - ", "\u00a0 -\u00a0", ": 5m", ":\u00a05m\u00a0", "text: ", "text:\u202f").Replace(plain),
+		"ideographic space":       strings.ReplaceAll(plain, "text: ", "text:\u3000"),
+		"document marks":          "---\n" + plain + "...\n",
+		"trailing empty document": plain + "---\n",
+		"directive":               "# x\n%YAML 1.2\n---\n" + plain,
+		"indented as a whole":     "  " + strings.TrimSuffix(strings.ReplaceAll(plain, "\n", "\n  "), "  "),
+		"comments everywhere":     "# x\n" + strings.ReplaceAll(plain, "\n", " # x\n"),
+		"JSON":                    `{"list": ["a", {"b": "5m"}], "text": "für"}`,
+		"keys and texts quoted":   "\"list\":\n- 'a'\n- \"b\": '5m'\n'text': \"für\"\n",
 	} {
 		got, failed := read(t, text)
 		if diff := cmp.Diff(want, got); diff != "" || failed != "" {
@@ -79,7 +79,7 @@ func TestRead_SavedAgain_IsTheSame(t *testing.T) {
 	}
 }
 
-func TestRead_WrongIndentation_SaysWhere(t *testing.T) {
+func TestRead_WrongIndentation_ReportsThePosition(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"a: 1\n b: 2\n":                         "2:2: error: b begins in column 2, but a on line 1, beside which it belongs, in column 1 [yaml]",
@@ -107,7 +107,7 @@ func TestDocument_Boolean_TakesTheSpellingsOfYAML(t *testing.T) {
 	}
 }
 
-// Whatever the bytes, there is a root or an error, each with a place in the file.
+// FuzzRead checks that any input yields either a root node or an error, and that each problem has a position.
 func FuzzRead(f *testing.F) {
 	for _, s := range []string{"a: 1\n b: 2\n", "- a\n -\n", "\xff\xfea\x00:\x00", "a:\u00a0>\n x\n y: z", "'a': [b, {c: d}]\n- e", "a: &x 1\nb: *x\n", "%YAML 1.2\n---\n"} {
 		f.Add([]byte(s))
@@ -120,7 +120,7 @@ func FuzzRead(f *testing.F) {
 		}
 		for _, p := range problems {
 			if p.Line < 1 || p.Column < 1 || p.Length < 1 || p.Message == "" {
-				t.Errorf("a problem without a place: %+v", p)
+				t.Errorf("problem without a valid position: %+v", p)
 			}
 		}
 		if d.Root != nil && d.Root.Kind == yaml.AliasNode {

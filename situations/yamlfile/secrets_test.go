@@ -7,8 +7,9 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// complain reports each key and value of a file by quoting it, as the least careful reader would.
-func complain(text string, hasSecrets bool) string {
+// reportEveryValue reports each key and value of a file as an error that quotes it, which is the worst case for
+// leaking secrets. It returns the problems as text and as JSON.
+func reportEveryValue(text string, hasSecrets bool) string {
 	kind := &Kind{HasSecrets: hasSecrets}
 	for _, name := range []string{"basic_auth", "username", "password_file", "url", "values"} {
 		kind.Keys = append(kind.Keys, Key{Name: name})
@@ -46,22 +47,22 @@ func TestProblemsRepeatNoSecret(t *testing.T) {
 				continue
 			}
 			text := strings.NewReplacer("@", secret, "\x00", "@").Replace(form)
-			if got := complain(text, false); strings.Contains(got, "Xy47") || !strings.HasPrefix(got, "f:") {
+			if got := reportEveryValue(text, false); strings.Contains(got, "Xy47") || !strings.HasPrefix(got, "f:") {
 				t.Errorf("%q:\n%s", text, got[:strings.Index(got, "[\n")])
 			}
 		}
 	}
-	if got := complain("alice: Xy4711\n", true); strings.Contains(got, "Xy47") || !strings.Contains(got, "alice is wrong") {
+	if got := reportEveryValue("alice: Xy4711\n", true); strings.Contains(got, "Xy47") || !strings.Contains(got, "alice is wrong") {
 		t.Errorf("a file of logins:\n%s", got)
 	}
 }
 
 func TestProblemsShowLinesWithoutSecrets(t *testing.T) {
 	for _, line := range []string{"- {basic_auth: {username: u, password_file: f}, colour: red}", "  password_file: f", "colour: red"} {
-		if got := complain("basic_auth:\n"+line, false); !strings.Contains(got, "2 | "+line) && !strings.HasPrefix(line, "-") {
+		if got := reportEveryValue("basic_auth:\n"+line, false); !strings.Contains(got, "2 | "+line) && !strings.HasPrefix(line, "-") {
 			t.Errorf("%q:\n%s", line, got)
 		}
-		if got := complain(line, false); !strings.Contains(got, "1 | "+line) {
+		if got := reportEveryValue(line, false); !strings.Contains(got, "1 | "+line) {
 			t.Errorf("%q:\n%s", line, got)
 		}
 	}

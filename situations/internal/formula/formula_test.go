@@ -42,7 +42,7 @@ func TestFormula_Eval(t *testing.T) {
 		{"percent(CURDEPTH, OPPROCS) > 0", Unknown}, // a division by zero
 		{"CURDEPTH / OPPROCS > 1", Unknown},
 		{"CURDEPTH % OPPROCS == 1", Unknown},
-		{"OPPROCS > 0 and CURDEPTH / OPPROCS > 1", False}, // the guard keeps it from being computed
+		{"OPPROCS > 0 and CURDEPTH / OPPROCS > 1", False}, // short-circuit evaluation skips the division
 		{"CURDEPTH % 3 == 2", True},
 		{"CURDEPTH - 4000 == 100 and -CURDEPTH < 0 and +CURDEPTH > 0", True},
 		{"CURDEPTH / 1000 == 4.1", True},
@@ -53,12 +53,12 @@ func TestFormula_Eval(t *testing.T) {
 		{`QUEUE < "E"`, True},
 		{`READERS("ORDERS") == 1 and READERS("ORDERS*") == 2 and READERS("*") == 2 and READERS("X*") == 0`, True},
 		{"MSGAGE > 60", Unknown},
-		{"IPPROCS == 2 or MSGAGE > 60", Unknown}, // what is named must be known
+		{"IPPROCS == 2 or MSGAGE > 60", Unknown}, // every attribute in the formula must be known
 		{"known(MSGAGE) and MSGAGE > 60", False},
 		{"not known(MSGAGE) or MSGAGE > 60", True},
 		{"known(MSGAGE) or MSGAGE > 60", Unknown},
 		{"known(IPPROCS)", True},
-		{`TRIGGER == "NO"`, Unknown}, // blank is no value
+		{`TRIGGER == "NO"`, Unknown}, // a blank counts as no value
 		{"READY_ELSEWHERE == 1 and READERS_ELSEWHERE == 3", True},
 		{"(IPPROCS > 0) == true", True},
 		{"1 < IPPROCS < 3", True},
@@ -174,7 +174,7 @@ func TestFormula_Mistakes(t *testing.T) {
 			}
 			for _, word := range []string{"*ast", "expr.", "interface", "float64", "situations.", "reflect", "panic"} {
 				if strings.Contains(got, word) {
-					t.Errorf("the message speaks of Go: %s", got)
+					t.Errorf("the message contains a Go term: %s", got)
 				}
 			}
 		})
@@ -207,7 +207,7 @@ func TestFormula_Explain(t *testing.T) {
 	}
 }
 
-// conditionGen draws formulas that compile, of the kinds that expr evaluates too.
+// conditionGen draws valid formulas from the subset that the expr library can evaluate too.
 func conditionGen(depth int) *rapid.Generator[string] {
 	return rapid.Custom(func(t *rapid.T) string {
 		number := func() string {
@@ -235,8 +235,8 @@ func conditionGen(depth int) *rapid.Generator[string] {
 	})
 }
 
-// Our evaluation and expr's machine must agree wherever expr gives an answer:
-// expr's language is what the documents promise.
+// Our evaluator must agree with the expr library wherever expr has a result, because the documentation promises
+// expr's language.
 func TestProperty_EvaluatesAsExprDoes(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -251,7 +251,7 @@ func TestProperty_EvaluatesAsExprDoes(t *testing.T) {
 		row.Env = a
 		program, err := expr.Compile(src, expr.Env(Attributes{}), expr.AsBool())
 		if err != nil {
-			t.Fatalf("%s compiles here and not there: %v", src, err)
+			t.Fatalf("%s compiles here, but not with expr: %v", src, err)
 		}
 		theirs, err := expr.Run(program, a)
 		if err != nil {
@@ -262,12 +262,12 @@ func TestProperty_EvaluatesAsExprDoes(t *testing.T) {
 			want = True
 		}
 		if got := f.Eval(&row); got != want {
-			t.Fatalf("%s: %s here, %s there", src, got, want)
+			t.Fatalf("%s: got %s, expr has %s", src, got, want)
 		}
 	})
 }
 
-// Property 17: whatever value a formula names is taken away, the verdict is unknown.
+// The verdict is unknown if any attribute in the formula is missing.
 func TestProperty_MissingValue_Unknown(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -289,8 +289,7 @@ func TestProperty_MissingValue_Unknown(t *testing.T) {
 	})
 }
 
-// tenRules are conditions as people write them: comparisons, texts, arithmetic,
-// counts of readers and of other instances.
+// tenRules are typical formulas: comparisons, strings, arithmetic, and counts of readers and other instances.
 var tenRules = []string{
 	"IPPROCS == 0 and CURDEPTH > 0",
 	"IPPROCS > 100",
@@ -337,8 +336,8 @@ func BenchmarkFormula(b *testing.B) {
 	}
 }
 
-// FuzzFormula: a formula compiles or has mistakes within it; what compiles gives
-// a verdict for any row, and the same one twice.
+// FuzzFormula checks that a formula either compiles or has errors positioned inside its text. A compiled
+// formula must give a repeatable verdict for any row.
 func FuzzFormula(f *testing.F) {
 	for _, s := range tenRules {
 		f.Add(s, 1, 2)
@@ -354,7 +353,7 @@ func FuzzFormula(f *testing.F) {
 		n := utf8.RuneCountInString(src)
 		for _, e := range bad {
 			if e.From < 0 || e.To < e.From || e.From > n || e.Message == "" || e.Code == "" {
-				t.Errorf("a mistake without a place in %d characters: %+v", n, e)
+				t.Errorf("error without a valid position in %d characters: %+v", n, e)
 			}
 		}
 		if got == nil {
@@ -376,7 +375,7 @@ func FuzzFormula(f *testing.F) {
 	})
 }
 
-// A formula sees rows of its own group only.
+// A formula is unknown for a row of another group.
 func TestFormula_OfAnotherGroup_Unknown(t *testing.T) {
 	t.Parallel()
 	f, err := NewOf(GroupChannel, `QMGR == "QM2"`, Lever{})
@@ -402,6 +401,6 @@ func TestFormula_OfAnotherGroup_Unknown(t *testing.T) {
 	}
 	var back Formula
 	if err := back.UnmarshalJSON(data); err != nil || back.info.Table != ChannelTable {
-		t.Errorf("stored and read: %v", err)
+		t.Errorf("JSON round trip: %v", err)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// A window of more samples than are kept apart is right to a sixtieth of its length.
-func TestRecall_LongWindow_IsBounded(t *testing.T) {
+// A window with more samples than maxBuckets merges them, and is accurate to a sixtieth of its length.
+func TestHistoryCall_LongWindow_IsBounded(t *testing.T) {
 	t.Parallel()
 	r := &HistoryCall{Name: "MAX", attr: QueueTable.Lookup("CURDEPTH"), window: time.Hour}
 	var s Series
@@ -15,12 +15,12 @@ func TestRecall_LongWindow_IsBounded(t *testing.T) {
 	for i := range 10_000 {
 		s.update(r, i%7200, at, time.Second, true) // grows for two hours
 		if i == 7000 && (s.result != 7000 || s.unknown) {
-			t.Errorf("at its highest: %v", s.result)
+			t.Errorf("MAX while the depth grows is %v, want 7000", s.result)
 		}
 		at = at.Add(time.Second)
 	}
 	if s.result < 7199 || len(s.buckets) > maxBuckets+2 {
-		t.Errorf("it was 7199 47 minutes ago: %v, in %d parts", s.result, len(s.buckets))
+		t.Errorf("MAX is %v in %d buckets, want the peak of 7199 from 47 minutes ago", s.result, len(s.buckets))
 	}
 	for range 3700 {
 		s.update(r, 5, at, time.Second, true)
@@ -31,7 +31,7 @@ func TestRecall_LongWindow_IsBounded(t *testing.T) {
 	}
 }
 
-func TestRecall_Wrong_OneError(t *testing.T) {
+func TestHistoryCall_Errors(t *testing.T) {
 	t.Parallel()
 	for source, want := range map[string]string{
 		"CHANGE() > 0":                       "CHANGE needs one attribute",

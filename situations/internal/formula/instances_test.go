@@ -21,16 +21,16 @@ func TestReadyElsewhere(t *testing.T) {
 		other Instance
 		want  int
 	}{
-		{"served alike", put, other, 1},
+		{"same settings as ours", put, other, 1},
 		{"put disabled", put, with(func(i *Instance) { i.Put = false }), 0},
 		{"suspended", put, with(func(i *Instance) { i.Suspended = true }), 0},
 		{"channel retrying", put, with(func(i *Instance) { i.Reachable = false }), 0},
-		{"of lower rank: every put would be 2268", put, with(func(i *Instance) { i.ClwlRank = 5 }), 0},
-		{"of higher rank", put, with(func(i *Instance) { i.ClwlRank = 10 }), 1},
-		{"of lower priority may be chosen all the same", put, with(func(i *Instance) { i.ClwlPrty = 0 }), 1},
-		{"rank leaves it above ours", rank, other, 1},
+		{"lower rank: every put would fail with 2268", put, with(func(i *Instance) { i.ClwlRank = 5 }), 0},
+		{"higher rank", put, with(func(i *Instance) { i.ClwlRank = 10 }), 1},
+		{"lower priority can still be chosen", put, with(func(i *Instance) { i.ClwlPrty = 0 }), 1},
+		{"rank: above ours after lowering", rank, other, 1},
 		{"rank: as low as ours will be", rank, with(func(i *Instance) { i.ClwlRank = 0 }), 0},
-		{"priority leaves it above ours", priority, other, 1},
+		{"priority: above ours after lowering", priority, other, 1},
 		{"priority: as low as ours will be", priority, with(func(i *Instance) { i.ClwlPrty = 0 }), 0},
 		{"the channel's rank counts first", put, with(func(i *Instance) { i.ChannelRank = 1; i.ClwlRank = 0 }), 1},
 		{"the channel's priority counts first", priority, with(func(i *Instance) { i.ChannelPrty = 1; i.ClwlPrty = 0 }), 1},
@@ -45,7 +45,7 @@ func TestReadyElsewhere(t *testing.T) {
 			row.V6 = true
 			want := c.want
 			if c.lever.Verb == VerbPut && c.other.ClwlRank < ours.ClwlRank && c.other.Put {
-				want = 1 // ours is out before ranks are compared
+				want = 1 // MQ 6 drops our put-disabled instance before it compares ranks
 			}
 			if got := ReadyElsewhere(&row, c.lever); got != want {
 				t.Errorf("in the order of MQ 6: %d, want %d", got, want)

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// TestItem: names of items go there and back, and the three never meet.
+// Item names survive String and ParseItem, and items of different groups never compare equal.
 func TestItem(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(rt *rapid.T) {
@@ -27,7 +27,7 @@ func TestItem(t *testing.T) {
 			}
 		}
 		if ChannelItem(name).Queue() != "" || QueueItem(name).Channel() != "" || ChannelItem(name).Channel() != name {
-			rt.Fatal("a queue's name for a channel, or the other way round")
+			rt.Fatal("a channel item has a queue name, or a queue item has a channel name")
 		}
 	})
 }
@@ -36,7 +36,7 @@ func patternGen() *rapid.Generator[string] {
 	return rapid.StringMatching(`[ab*?]{0,6}`)
 }
 
-func TestProperty_GlobIsItsRegexp(t *testing.T) {
+func TestProperty_GlobMatchesLikeRegexp(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
 		p, name := patternGen().Draw(t, "pattern"), rapid.StringMatching(`[ab]{0,8}`).Draw(t, "name")

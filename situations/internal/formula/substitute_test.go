@@ -27,7 +27,7 @@ func TestExpand(t *testing.T) {
 		t.Errorf("arguments %q, %v", args, err)
 	}
 	if _, err := ExpandArgs([]string{"/opt/x", "${MSGAGE}"}, &row); err == nil {
-		t.Error("an argument without a value is no error")
+		t.Error("no error for an argument with a missing value")
 	}
 }
 
@@ -51,7 +51,7 @@ func TestExpand_NamesThatOnlyTextsHave(t *testing.T) {
 	}
 }
 
-// TestExpandMQSC: no value can become a piece of a command.
+// Substituted values are quoted, so that they cannot inject MQSC syntax.
 func TestExpandMQSC(t *testing.T) {
 	t.Parallel()
 	row := Row{Queue: "a.b", Env: Attributes{QUEUE: "a.b", DESCR: "x') PUT(DISABLED) DESCR('", CURDEPTH: 7}}
@@ -67,7 +67,7 @@ func TestExpandMQSC(t *testing.T) {
 	}
 	row.Missing = []string{"CURDEPTH"}
 	if _, err := ExpandMQSC("ALTER QLOCAL(Q) DESCR('${CURDEPTH}')", &row); err == nil {
-		t.Error("a command with half its text is given")
+		t.Error("no error for a command with a missing value")
 	}
 	address := "https://h/${QUEUE}?d=${DESCR}"
 	if got, err := ExpandAddress(address, &Row{Env: Attributes{QUEUE: "a/b", DESCR: "x&y=1"}}); err != nil || got != "https://h/a%2Fb?d=x%26y%3D1" {
@@ -75,7 +75,7 @@ func TestExpandMQSC(t *testing.T) {
 	}
 }
 
-func TestLintPlaceholders_OtherSyntax_GetsOurs(t *testing.T) {
+func TestLintPlaceholders_ForeignSyntax_SuggestsOurs(t *testing.T) {
 	t.Parallel()
 	for _, found := range []string{
 		"$QUEUE", "$queue", "$(QUEUE)", "$[QUEUE]", "%QUEUE%", "&QUEUE", "&Queue_Data.Queue_Name", "{QUEUE}", "{$QUEUE}", "$ {QUEUE}", "${QUEUE",

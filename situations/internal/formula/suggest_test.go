@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// proposal is the formula that check proposes for a wrong one, empty if none.
+// proposal returns the correction that check suggests for an invalid formula, or "" if there is none.
 func proposal(g Group, src string) string {
 	_, bad := Compile(TableOf(g), src, Lever{})
 	for _, e := range bad {
@@ -23,8 +23,8 @@ func proposal(g Group, src string) string {
 	return ""
 }
 
-// A proposal is the whole formula, and means what its writer meant. Where that is
-// not known there is none.
+// A proposal is a complete formula with the meaning that the author intended. If the intent is ambiguous,
+// there is no proposal.
 func TestFormula_Proposals(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -56,7 +56,7 @@ func TestFormula_Proposals(t *testing.T) {
 		{GroupQueue, `MSGAGE > 500ms`, ``},
 		{GroupQueue, `CURDEPTH > 5m`, ``},
 		{GroupChannel, `XQTIME > 5ms`, `XQTIME > 5000`},
-		{GroupQueue, `ENABLED`, ``}, // of PUT or of GET
+		{GroupQueue, `ENABLED`, ``}, // could be a value of PUT or of GET
 		{GroupQueue, `Queue_Data.Input_Opens = 0 and CURDEPTH > 5`, `IPPROCS == 0 and CURDEPTH > 5`},
 		{GroupQueue, `*IF *VALUE Queue_Data.Input_Opens *EQ 0`, `IPPROCS == 0`},
 		{GroupQueue, `*IF ( *VALUE MQSERIES.Queue_Data.Current_Depth *GT 10 *AND *VALUE Queue_Data.Queue_Name *EQ 'DCQ1' )`, `(CURDEPTH > 10 and QUEUE == "DCQ1")`},
@@ -99,8 +99,7 @@ func TestFormula_Proposals(t *testing.T) {
 	}
 }
 
-// Property: a formula that is spelled as people do from habit gets a proposal
-// that judges every sample as the formula itself.
+// A formula written with operators from other languages gets a proposal that evaluates like the original.
 func TestProperty_Proposal_KeepsTheMeaning(t *testing.T) {
 	t.Parallel()
 	habits := []struct{ from, to string }{
@@ -123,7 +122,7 @@ func TestProperty_Proposal_KeepsTheMeaning(t *testing.T) {
 		}
 		fixed := proposal(GroupQueue, written)
 		if fixed == "" {
-			return // longer than what is proposed
+			return // too long for a proposal
 		}
 		got, err := New(fixed, Lever{})
 		if err != nil {
@@ -134,12 +133,12 @@ func TestProperty_Proposal_KeepsTheMeaning(t *testing.T) {
 		a.IPPROCS, a.CURDEPTH = rapid.IntRange(0, 5).Draw(t, "IPPROCS"), rapid.IntRange(0, 5000).Draw(t, "CURDEPTH")
 		row.Env = a
 		if want.Eval(&row) != got.Eval(&row) {
-			t.Fatalf("%s leads to %s, which judges otherwise than %s", written, fixed, src)
+			t.Fatalf("%s is corrected to %s, which evaluates differently from %s", written, fixed, src)
 		}
 	})
 }
 
-// meantCondition is a condition as somebody might write it, with its meaning in Go.
+// meantCondition is a condition as a user might write it, with its intended meaning as a Go function.
 type meantCondition struct {
 	text    string
 	meaning func(a *Attributes) bool
@@ -206,7 +205,7 @@ func drawCondition(t *rapid.T) meantCondition {
 	return meantCondition{"NOT (" + x.text + pickOne(t, " or ", " OR ", "|") + y.text + ")", func(a *Attributes) bool { return !x.meaning(a) && !y.meaning(a) }}
 }
 
-// sweep calls visit for queues of every whole percentage of depth, so that each threshold is met exactly.
+// sweep calls visit with a queue at every whole percentage of MAXDEPTH, so that each threshold is hit exactly.
 func sweep(visit func(a *Attributes, row *Row)) {
 	for i := range 2 * 101 {
 		size := []int{100, 5000}[i%2]
@@ -218,7 +217,7 @@ func sweep(visit func(a *Attributes, row *Row)) {
 	}
 }
 
-// Property: a formula that check proposes is valid, and means what its writer meant.
+// A formula that check proposes is valid and has the meaning that the author intended.
 func TestProperty_Proposal_MeansWhatWasWritten(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {
@@ -248,7 +247,7 @@ func drawNumber(t *rapid.T, depth int) string {
 	return "(" + drawNumber(t, depth-1) + pickOne(t, " + ", " - ", " * ", " / ", " % ") + drawNumber(t, depth-1) + ")"
 }
 
-// Property: a condition that check calls never or always true has no other result.
+// If check warns that a condition is never (or always) true, no row contradicts the warning.
 func TestProperty_ConstantWarning_IsTrue(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {

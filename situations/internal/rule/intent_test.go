@@ -25,7 +25,7 @@ func sampleRow() formula.Row {
 	}
 }
 
-func TestIntent_SurvivesAnOutbox(t *testing.T) {
+func TestIntent_SurvivesJSON(t *testing.T) {
 	t.Parallel()
 	f, err := formula.New("READY_ELSEWHERE > 0", formula.Lever{Verb: formula.VerbRank, Value: 3})
 	if err != nil {
@@ -50,6 +50,6 @@ func TestIntent_SurvivesAnOutbox(t *testing.T) {
 		t.Errorf("(-want +got)\n%s", d)
 	}
 	if got.Actions[1].OnlyIf.Eval(&got.Row) != in.Actions[1].OnlyIf.Eval(&in.Row) {
-		t.Error("the stored formula judges otherwise")
+		t.Error("the decoded formula gives a different verdict")
 	}
 }

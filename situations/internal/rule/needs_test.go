@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-func TestNeeds_NamesOnlyWhatTheRulesLookAt(t *testing.T) {
+func TestNeeds_ListsOnlyUsedQueuesAndAttributes(t *testing.T) {
 	t.Parallel()
 	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(`version: 1
 situations:
@@ -40,7 +40,7 @@ situations:
 	}
 }
 
-func TestNeeds_SuspendingTakesEveryQueueAlong(t *testing.T) {
+func TestNeeds_SuspendNeedsEveryQueue(t *testing.T) {
 	t.Parallel()
 	rules, problems := rulefile.Load(yamlfile.File{Name: "r.yaml", Data: []byte(`version: 1
 situations:

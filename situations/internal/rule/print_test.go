@@ -22,7 +22,7 @@ func TestPrint_KeepsTheTimeZone(t *testing.T) {
 	}
 }
 
-// TestPrint_ReadsBack: what print writes says the same again.
+// Printed rules load again and print the same.
 func TestPrint_ReadsBack(t *testing.T) {
 	t.Parallel()
 	base, err := os.ReadFile("../../testdata/base.yaml")
@@ -64,7 +64,7 @@ func TestPrint_ReadsBack(t *testing.T) {
 `
 	first := string(rule.Print(mustLoad(t, text)))
 	second := string(rule.Print(mustLoad(t, first)))
-	place := func(s string) string { // comments name other lines
+	stripOrigins := func(s string) string { // the "# from" comments have different line numbers
 		var out []string
 		for _, line := range strings.Split(s, "\n") {
 			if !strings.HasPrefix(line, "  # from") {
@@ -73,12 +73,12 @@ func TestPrint_ReadsBack(t *testing.T) {
 		}
 		return strings.Join(out, "\n")
 	}
-	if d := cmp.Diff(place(first), place(second)); d != "" {
+	if d := cmp.Diff(stripOrigins(first), stripOrigins(second)); d != "" {
 		t.Errorf("(-first +second)\n%s", d)
 	}
 }
 
-// TestPrint_KeepsConditions: what is printed loads again and prints the same.
+// The keys that control when a situation opens and clears also survive printing and loading.
 func TestPrint_KeepsConditions(t *testing.T) {
 	t.Parallel()
 	text := `version: 1

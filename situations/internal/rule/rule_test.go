@@ -30,8 +30,7 @@ func loadConditions(t *testing.T, line string) *rule.Situation {
 	return mustLoad(t, ruleHead+"    "+line+"\n"+ruleTail).Situations[0]
 }
 
-// TestWindow_Edges: a window is open from its start to before its end, over
-// midnight and over a change of the clocks.
+// A maintenance window includes its start and excludes its end, also across midnight and a daylight saving change.
 func TestWindow_Edges(t *testing.T) {
 	t.Parallel()
 	rs := mustLoad(t, "timezone: Europe/Zurich\n"+ruleHead+
@@ -46,7 +45,7 @@ func TestWindow_Edges(t *testing.T) {
 		want bool
 	}{
 		{"2026-03-28 23:29:59", false}, {"2026-03-28 23:30:00", true}, {"2026-03-29 01:59:59", true},
-		{"2026-03-29 04:29:59", true}, {"2026-03-29 04:30:00", false}, // an hour was skipped: four hours are four hours
+		{"2026-03-29 04:29:59", true}, {"2026-03-29 04:30:00", false}, // the clocks skip an hour, and the window still lasts four
 		{"2026-04-04 23:30:00", true}, {"2026-04-05 03:29:59", true}, {"2026-04-05 03:30:00", false},
 		{"2026-04-03 23:45:00", false},
 	} {
@@ -84,7 +83,7 @@ func TestGuardLimits(t *testing.T) {
 	}
 }
 
-// A pattern of one kind reaches no item of another, and no system object.
+// A pattern matches only items of its own group, and no system object. In want, x marks a row that matches.
 func TestWatch_ByGroup(t *testing.T) {
 	t.Parallel()
 	load := func(watch string) *rule.Watch {

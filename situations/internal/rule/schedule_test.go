@@ -19,7 +19,7 @@ func TestSchedule_Intervals_CountFromTheAnchor(t *testing.T) {
 		{time.Nanosecond, 5 * time.Minute},
 		{5*time.Minute - 1, 5 * time.Minute},
 		{5 * time.Minute, 10 * time.Minute},
-		{17 * time.Minute, 20 * time.Minute}, // what was missed is not made up for
+		{17 * time.Minute, 20 * time.Minute}, // missed samples are skipped
 		{-time.Hour, -time.Hour + 5*time.Minute},
 	}
 	for _, c := range cases {
@@ -53,7 +53,7 @@ func TestSchedule_Cron(t *testing.T) {
 		{"0 8 * * 1-5", "2026-01-02 09:00", "2026-01-05 08:00"}, // Friday to Monday
 		{"0 0 29 2 *", "2026-03-01 00:00", "2028-02-29 00:00"},
 		{"@daily", "2026-01-01 10:02", "2026-01-02 00:00"},
-		// On the 29th there is no time from 02:00 to 03:00; on 25 October there are two.
+		// On 29 March the hour from 02:00 to 03:00 is skipped; on 25 October it occurs twice.
 		{"30 2 * * *", "2026-03-28 03:00", "2026-03-29 03:00"},
 		{"30 2 * * *", "2026-03-29 03:00", "2026-03-30 02:30"},
 		{"0,30 2 * * *", "2026-03-29 01:59", "2026-03-29 03:00"},
@@ -79,9 +79,8 @@ func TestSchedule_Cron(t *testing.T) {
 	}
 }
 
-// Property: a daily time comes once each day, whatever the clocks do, and a line
-// for every hour leaves no hour out.
-func TestProperty_Cron_ChangesOfTheClocks(t *testing.T) {
+// Across daylight saving changes, a daily schedule fires once a day, and a half-hourly one skips nothing.
+func TestProperty_Cron_DaylightSaving(t *testing.T) {
 	t.Parallel()
 	zones := []string{"Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "America/Sao_Paulo", "Asia/Kolkata", "Pacific/Apia", "UTC"}
 	testseed.Check(t, func(t *rapid.T) {
@@ -100,10 +99,10 @@ func TestProperty_Cron_ChangesOfTheClocks(t *testing.T) {
 		}
 		for day := at; day.Before(at.AddDate(0, 0, 4)); {
 			next := daily.Next(day, time.Time{})
-			if gap := next.Sub(day); day.Minute() == minute && day.Hour() == hour && (gap < 22*time.Hour || gap > 26*time.Hour) && zone.String() != "Pacific/Apia" { // which left a whole day out
+			if gap := next.Sub(day); day.Minute() == minute && day.Hour() == hour && (gap < 22*time.Hour || gap > 26*time.Hour) && zone.String() != "Pacific/Apia" { // Apia skipped a whole day
 				t.Fatalf("%s after %s", next, day)
 			}
-			change, _ := next.ZoneBounds() // Apia left a whole day out, whose times all come at its end
+			change, _ := next.ZoneBounds() // the times of Apia's skipped day all fire when that day ends
 			if late := next.Hour()*60 + next.Minute() - hour*60 - minute; (late < 0 || late > 60) && !next.Equal(change) {
 				t.Fatalf("%02d:%02d comes at %s", hour, minute, next)
 			}
@@ -124,7 +123,7 @@ func TestProperty_Cron_ChangesOfTheClocks(t *testing.T) {
 	})
 }
 
-// Go's rule for the years that a zone's table leaves out ends a leap year a day early.
+// For years beyond a zone's transition table, Go's ZoneBounds ends a leap year one day early.
 func TestSchedule_Cron_LastDayOfALeapYear(t *testing.T) {
 	t.Parallel()
 	zone, err := time.LoadLocation("Europe/Berlin")
@@ -150,7 +149,7 @@ func TestSchedule_Cron_Refused(t *testing.T) {
 		"@every", "@every 1ms", "@every -5s", "@every 0s", "@reboot", "@", "*/0 * * * *", "5-1 * * * *", "* * * * 9",
 	} {
 		if s, err := ParseCron(line, time.UTC); err == nil {
-			t.Errorf("%q is taken as %+v", line, s)
+			t.Errorf("%q was accepted as %+v", line, s)
 		}
 	}
 	s, err := ParseCron("@every 90s", time.UTC)
@@ -159,7 +158,7 @@ func TestSchedule_Cron_Refused(t *testing.T) {
 	}
 }
 
-// FuzzCron: a line is refused, or there is always a next time after any time.
+// FuzzCron checks that an accepted line has a positive interval, and that Next never returns a past time.
 func FuzzCron(f *testing.F) {
 	for _, s := range []string{
 		"*/5 * * * *", "0 0 31 2 *", "TZ=0", "CRON_TZ=UTC", "TZ=", "@every 1ms", "@every -5s", "@every 5m", "@hourly", "@reboot",

@@ -56,7 +56,7 @@ func TestServed_Mistakes(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{"", "always", "Mon-Fri", "Mon-Fri 25:00-26:00", "Moon 06:00-20:00", "06:00-06:00", "24:00-06:00", "Mon- 06:00-07:00"} {
 		if _, bad := ParseTimeRange(text); bad == nil {
-			t.Errorf("%q is taken", text)
+			t.Errorf("%q was accepted", text)
 		}
 	}
 }

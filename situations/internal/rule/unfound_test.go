@@ -20,7 +20,7 @@ func unfoundObs() *formula.Observation {
 	return obs
 }
 
-// A rule that watches nothing is named, with what was probably meant.
+// Unfound reports a rule that matches no item, and suggests the name that was probably meant.
 func TestUnfound(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ watch, want string }{
@@ -36,7 +36,7 @@ func TestUnfound(t *testing.T) {
 		{"{channel: TO.QM2}", "SHOP has no channel TO.QM2; did you mean TO.QM1?"},
 		{"{qmgr: QM2}", "the daemon's queue manager is SHOP"},
 		{"{queue: [ORDERS.IN, ORDRES.OUT]}", "partly: SHOP has no queue ORDRES.OUT; did you mean ORDERS.OUT?"},
-		{"{queue: [ORDERS.IN, ORDERS.ON]}", ""}, // like ORDERS.IN, which the rule watches itself
+		{"{queue: [ORDERS.IN, ORDERS.ON]}", ""}, // the only similar name is ORDERS.IN, which the rule already watches
 		{"{queue: [ORDERS.IN, PAYMENTS]}", ""},  // perhaps on another queue manager
 	} {
 		source := "IPPROCS == 0"
@@ -59,19 +59,19 @@ func TestUnfound(t *testing.T) {
 	}
 }
 
-// Half a sample, and a situation that another queue manager has, say nothing.
-func TestUnfound_OnlyWhatCanBeTold(t *testing.T) {
+// Unfound reports nothing for an incomplete sample, or for a situation that does not run on this queue manager.
+func TestUnfound_IgnoresIncompleteSamplesAndInactiveRules(t *testing.T) {
 	t.Parallel()
 	rules := mustLoad(t, "version: 1\nsituations:\n  - {name: S, watch: {queue: NONE}, distribution: QM9, severity: minor, formula: IPPROCS == 0}\n"+
 		"  - {name: T, watch: {queue: NONE}, enabled: false, severity: minor, formula: IPPROCS == 0}\n")
 	if got := rules.Unfound(unfoundObs()); got != nil {
-		t.Errorf("not run here, and said: %v", got)
+		t.Errorf("situations that do not run here are reported: %v", got)
 	}
 	rules = mustLoad(t, "version: 1\nsituations:\n  - {name: S, watch: {queue: NONE}, severity: minor, formula: IPPROCS == 0}\n")
 	half := unfoundObs()
 	half.Complete = false
 	if got := rules.Unfound(half); got != nil {
-		t.Errorf("half a sample says %v", got)
+		t.Errorf("an incomplete sample is reported: %v", got)
 	}
 }
 

@@ -13,8 +13,8 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// check says that a formula is never or always true only if it is.
-func TestCheck_Constant_OnlyWhereItIsSo(t *testing.T) {
+// Check warns that a formula is never or always true only if it really is.
+func TestCheck_ConstantFormulas(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		formula string
@@ -68,7 +68,7 @@ func TestCheck_Constant_OnlyWhereItIsSo(t *testing.T) {
 	}
 }
 
-// TestGroups_Warnings: what is hardly meant, of channels and queue managers.
+// Check warns about likely mistakes in rules for channels and queue managers.
 func TestGroups_Warnings(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]string{
@@ -118,7 +118,7 @@ func TestSituation_Mistakes(t *testing.T) {
 	}
 }
 
-// distributions are the ways to say whether a situation runs on QM1.
+// distributions maps a line of a rule to whether the situation then runs on QM1.
 var distributions = map[string]bool{
 	"distribution: all": true, "distribution: [QM1]": true, `distribution: ["QM*"]`: true,
 	"distribution: [QM2]": false, `distribution: ["QM*", "!QM1"]`: false, "enabled: false": false,
@@ -154,9 +154,9 @@ func TestDistribution_TwoLevers_ConflictOnlyOnOneQueueManager(t *testing.T) {
 	}
 }
 
-// Two patterns meet exactly if some name matches both; names of two letters up to
-// the patterns' length are enough to find one.
-func TestProperty_PatternsMeet(t *testing.T) {
+// Two patterns overlap exactly if some name matches both. It is enough to try all names made of a and b, up to
+// the combined length of the patterns.
+func TestProperty_GlobsOverlap(t *testing.T) {
 	t.Parallel()
 	var names []string
 	for n := 0; n <= 8; n++ {

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// goWords must never reach a person who writes rules.
+// goWords are Go internals that must never appear in a message about a rule file.
 var goWords = []string{"yaml.Node", "interface {}", "map[string]", "situations.", "*ast.", "reflect.", "strconv.", "runtime error", "invalid memory", "goroutine"}
 
 func seedRules(f *testing.F) {
@@ -28,8 +28,8 @@ func seedRules(f *testing.F) {
 	}
 }
 
-// FuzzLoad: whatever the bytes, there are rules or errors, each with a place
-// inside the file and in words for people.
+// FuzzLoad checks that any input yields either rules or errors. Each problem must have a position inside the
+// file and a message without Go internals.
 func FuzzLoad(f *testing.F) {
 	seedRules(f)
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -40,11 +40,11 @@ func FuzzLoad(f *testing.F) {
 		lines := strings.Count(string(data), "\n") + strings.Count(string(data), "\r") + 1
 		for _, p := range ps {
 			if p.Line < 1 || p.Line > lines || p.Column < 1 || p.Length < 1 || p.Message == "" || p.Code == "" {
-				t.Errorf("a problem without a place: %+v", p)
+				t.Errorf("problem without a valid position: %+v", p)
 			}
 			for _, w := range goWords {
 				if strings.Contains(p.Message, w) && !strings.Contains(string(data), w) {
-					t.Errorf("the message speaks of Go: %s", p.Message)
+					t.Errorf("the message contains a Go term: %s", p.Message)
 				}
 			}
 		}
@@ -56,7 +56,7 @@ func FuzzLoad(f *testing.F) {
 		}
 		printed := rule.Print(rs)
 		if back, ps := Load(yamlfile.File{Name: "print.yaml", Data: printed}); back == nil {
-			t.Errorf("what print writes does not load:\n%s\n%s", printed, yamlfile.FormatText(ps))
+			t.Errorf("the printed rules do not load:\n%s\n%s", printed, yamlfile.FormatText(ps))
 		}
 	})
 }

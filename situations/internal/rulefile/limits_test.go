@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// many writes a rule file of n situations.
-func many(n int, format string) string {
+// manySituations returns a rule file with n situations.
+func manySituations(n int, format string) string {
 	var b strings.Builder
 	b.WriteString("version: 1\ndefaults: {sample: 5s}\nsituations:\n")
 	for i := range n {
@@ -28,11 +28,11 @@ func numbered(n int, format string) string {
 }
 
 // A file that would take too much time or memory is refused with the reason.
-func TestLoad_TooMuchTogether_Refused(t *testing.T) {
+func TestLoad_OverBudget_Refused(t *testing.T) {
 	t.Parallel()
 	const tooManyPairs = "too many situations watch the same queues"
 	matches := func(n int, pattern string) string {
-		return many(n, "  - {name: S%d, watch: {queue: Q}, severity: minor, formula: 'DESCR matches `"+pattern+"`'}\n")
+		return manySituations(n, "  - {name: S%d, watch: {queue: Q}, severity: minor, formula: 'DESCR matches `"+pattern+"`'}\n")
 	}
 	bomb := "lists:\n  a0: &a0 [x, x, x, x, x, x, x, x]\n"
 	for i := range 20 {
@@ -40,12 +40,12 @@ func TestLoad_TooMuchTogether_Refused(t *testing.T) {
 	}
 	for name, test := range map[string]struct{ text, want string }{
 		"formulas that are never true together": {
-			many(80, "  - {name: S%[1]d, watch: {queue: Q}, formula: CURDEPTH == %[1]d and IPPROCS == %[1]d and OPPROCS == %[1]d, actions: [rank: 1]}\n"+
+			manySituations(80, "  - {name: S%[1]d, watch: {queue: Q}, formula: CURDEPTH == %[1]d and IPPROCS == %[1]d and OPPROCS == %[1]d, actions: [rank: 1]}\n"+
 				"  - {name: T%[1]d, watch: {queue: Q}, formula: CURDEPTH == 1%[1]d and IPPROCS == 1%[1]d and OPPROCS == 1%[1]d, actions: [rank: 2]}\n"),
 			tooManyPairs,
 		},
 		"patterns behind until": {
-			many(1, "  - {name: S%d, watch: {queue: ["+numbered(300, "'*A%d*x?'")+"]}, formula: IPPROCS == 0, until: {situation: T}}\n") +
+			manySituations(1, "  - {name: S%d, watch: {queue: ["+numbered(300, "'*A%d*x?'")+"]}, formula: IPPROCS == 0, until: {situation: T}}\n") +
 				"  - {name: T, watch: {queue: [" + numbered(300, "'*B%d*y?'") + "]}, formula: IPPROCS == 0}\n",
 			tooManyPairs,
 		},
@@ -54,9 +54,9 @@ func TestLoad_TooMuchTogether_Refused(t *testing.T) {
 		"large classes":             {matches(1, `^\pL{900}$`), "regular expressions of this formula are too large"},
 		"wide ranges without case":  {matches(1, "(?i)"+strings.Repeat(`[\x{100}-\x{1e900}]`, 150)), "regular expressions of this formula are too large"},
 		"repeats in many patterns":  {matches(60, strings.Repeat("z{1000}", 19)), "regular expressions of the formulas are too large together"},
-		"aliases of aliases":        {many(0, "") + bomb, "with its aliases written out"},
-		"an error in every line":    {many(4000, "  - {name: S%d}\n"), "at least"},
-		"a long loop of references": {many(300, "  - {name: S%[1]d, watch: {queue: Q}, formula: 'SITUATION(\"S1\") or SITUATION(\"S%[1]d\")'}\n"), "leads back"},
+		"aliases of aliases":        {manySituations(0, "") + bomb, "with its aliases written out"},
+		"an error in every line":    {manySituations(4000, "  - {name: S%d}\n"), "at least"},
+		"a long loop of references": {manySituations(300, "  - {name: S%[1]d, watch: {queue: Q}, formula: 'SITUATION(\"S1\") or SITUATION(\"S%[1]d\")'}\n"), "leads back"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -87,19 +87,19 @@ func TestLoad_Totals_AbortTheFile(t *testing.T) {
 	}
 }
 
-// What many rule files are like stays far from the bound.
+// Large but realistic rule files stay within the limits.
 func TestLoad_ManyIndependentSituations_Accepted(t *testing.T) {
 	t.Parallel()
 	for name, text := range map[string]string{
-		"a queue each":      many(1000, "  - {name: S%[1]d, watch: {queue: Q%[1]d}, formula: IPPROCS == 0, actions: [put: DISABLED], on_clear: revert}\n"),
-		"availability each": many(500, "  - availability: {queue: Q%d, cluster: C, by: put}\n"),
-		"long lists":        many(60, "  - {name: S%[1]d, watch: {queue: ["+numbered(200, "N%d")+"]}, formula: CURDEPTH > %[1]d, severity: minor}\n"),
-		"one list, one lever": many(120, "  - {name: S%[1]d, watch: {queue: $q}, formula: CURDEPTH > %[1]d, actions: [put: DISABLED], on_clear: revert}\n") +
+		"a queue each":      manySituations(1000, "  - {name: S%[1]d, watch: {queue: Q%[1]d}, formula: IPPROCS == 0, actions: [put: DISABLED], on_clear: revert}\n"),
+		"availability each": manySituations(500, "  - availability: {queue: Q%d, cluster: C, by: put}\n"),
+		"long lists":        manySituations(60, "  - {name: S%[1]d, watch: {queue: ["+numbered(200, "N%d")+"]}, formula: CURDEPTH > %[1]d, severity: minor}\n"),
+		"one list, one lever": manySituations(120, "  - {name: S%[1]d, watch: {queue: $q}, formula: CURDEPTH > %[1]d, actions: [put: DISABLED], on_clear: revert}\n") +
 			"lists: {q: [" + numbered(1000, "N%d") + "]}\n",
-		"one list, a rule for each queue manager": many(100, "  - availability: {name: a%[1]d, queue: $q, by: priority, distribution: QM%[1]d}\n") +
+		"one list, a rule for each queue manager": manySituations(100, "  - availability: {name: a%[1]d, queue: $q, by: priority, distribution: QM%[1]d}\n") +
 			"lists: {q: [" + numbered(200, "N%d") + "]}\n",
-		"regular expressions": many(200, "  - {name: S%d, watch: {queue: Q}, severity: minor, formula: 'DESCR matches `(?i)^[a-z]{1,48}-(prod|test)$`'}\n"),
-		"patterns":            many(300, "  - {name: S%[1]d, watch: {queue: 'A%[1]d.*'}, formula: IPPROCS == 0, actions: [put: DISABLED], on_clear: revert}\n"),
+		"regular expressions": manySituations(200, "  - {name: S%d, watch: {queue: Q}, severity: minor, formula: 'DESCR matches `(?i)^[a-z]{1,48}-(prod|test)$`'}\n"),
+		"patterns":            manySituations(300, "  - {name: S%[1]d, watch: {queue: 'A%[1]d.*'}, formula: IPPROCS == 0, actions: [put: DISABLED], on_clear: revert}\n"),
 	} {
 		if rules, problems := Load(yamlfile.File{Name: "rules.yaml", Data: []byte(text)}); rules == nil {
 			t.Errorf("%s:\n%.1000s", name, yamlfile.FormatText(problems))

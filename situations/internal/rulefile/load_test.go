@@ -44,26 +44,26 @@ func TestLoad_Mistakes(t *testing.T) {
 		{"unknown zone", "version: 1\ntimezone: Europe/Zürich\nsituations: []\n", "2:11: error: Europe/Zürich is not a time zone [timezone]"},
 		{"formula at the top", "version: 1\nformula: IPPROCS == 0\nsituations: []\n", "2:1: error: a rule file has no key formula [unknown-key]"},
 		{"macros", "version: 1\nmacros: [a]\nsituations: []\n", "2:9: error: macros is a map of names; this is a list [type]"},
-		{"until nothing", one("until: {}"), "5:12: error: until has no condition [missing]"},
-		{"until nobody", one("until: {situation: Nobody}"), "5:24: error: no situation is called Nobody [name]"},
+		{"empty until", one("until: {}"), "5:12: error: until has no condition [missing]"},
+		{"until with an unknown situation", one("until: {situation: Nobody}"), "5:24: error: no situation is called Nobody [name]"},
 		{"until itself", one("until: {situation: idle}"), "5:24: error: until leads back to idle: idle until idle [loop]"},
-		{"until for nothing", one("until: {after: 0s}"), "5:20: error: 0s is no time at all [duration]"},
-		{"recovery a name", one("recovery: IPPROC > 0"), "5:15: error: IPPROC is not an attribute of a queue; did you mean IPPROCS? [unknown-attribute]"},
-		{"recovery that never is", one("recovery: IPPROCS == 0"), "5:15: warning: this is never true while the formula is false, so the situation would never end [constant]"},
-		{"maintenance a map", one("maintenance: {cron: \"0 3 * * *\", for: 1h}"), "5:18: error: maintenance is a list of windows; this is a map [type]"},
+		{"until after zero", one("until: {after: 0s}"), "5:20: error: 0s is no time at all [duration]"},
+		{"recovery with an unknown attribute", one("recovery: IPPROC > 0"), "5:15: error: IPPROC is not an attribute of a queue; did you mean IPPROCS? [unknown-attribute]"},
+		{"recovery that is never true", one("recovery: IPPROCS == 0"), "5:15: warning: this is never true while the formula is false, so the situation would never end [constant]"},
+		{"maintenance is a map", one("maintenance: {cron: \"0 3 * * *\", for: 1h}"), "5:18: error: maintenance is a list of windows; this is a map [type]"},
 		{"window without start", one("maintenance: [{for: 1h}]"), "5:19: error: a window has no cron, the time when it begins [missing]"},
 		{"window without end", one("maintenance: [{cron: \"0 3 * * *\"}]"), "5:19: error: a window has no for, its length [missing]"},
-		{"window of a bad line", one("maintenance: [{cron: \"61 3 * * *\", for: 1h}]"), "5:26: error: 61 3 * * *: end of range (61) above maximum (59): 61 [cron]"},
-		{"window every so often", one("maintenance: [{cron: \"@every 5m\", for: 1h}]"), "5:26: error: a window begins at a time of day, not at intervals [cron]"},
+		{"window with a bad cron line", one("maintenance: [{cron: \"61 3 * * *\", for: 1h}]"), "5:26: error: 61 3 * * *: end of range (61) above maximum (59): 61 [cron]"},
+		{"window with an interval", one("maintenance: [{cron: \"@every 5m\", for: 1h}]"), "5:26: error: a window begins at a time of day, not at intervals [cron]"},
 		{"window too long", one("maintenance: [{cron: \"0 3 * * *\", for: 8d}]"), "5:44: error: a window lasts at most 168h [duration]"},
-		{"window without end in sight", one("maintenance: [{cron: \"0 3 * * *\", for: 24h}]"), "5:19: warning: this window never closes: it begins again before it ends [constant]"},
-		{"window suppresses", one("maintenance: [{cron: \"0 3 * * *\", for: 1h, suppress: all}]"), "5:58: error: suppress is never all; it is act or notify [unknown-value]"},
-		{"guard of less than none", one("guard: {min_available: -1}"), "5:28: error: min_available is a number of instances, or a share of them in percent, not -1 [value]"},
-		{"guard of too much", one("guard: {min_available: 101%}"), "5:28: error: min_available is a number of instances, or a share of them in percent, not 101% [value]"},
+		{"window that never closes", one("maintenance: [{cron: \"0 3 * * *\", for: 24h}]"), "5:19: warning: this window never closes: it begins again before it ends [constant]"},
+		{"window with a bad suppress", one("maintenance: [{cron: \"0 3 * * *\", for: 1h, suppress: all}]"), "5:58: error: suppress is never all; it is act or notify [unknown-value]"},
+		{"negative min_available", one("guard: {min_available: -1}"), "5:28: error: min_available is a number of instances, or a share of them in percent, not -1 [value]"},
+		{"min_available over 100%", one("guard: {min_available: 101%}"), "5:28: error: min_available is a number of instances, or a share of them in percent, not 101% [value]"},
 		{"guard dwell", one("guard: {dwell: 2}"), "5:20: error: 2 has no unit [duration]"},
 		{"guard key", one("guard: {max: 2}"), "5:13: error: guard has no key max [unknown-key]"},
 		{"expect a pattern", one("expect: [DCQ*]"), "5:14: error: \"DCQ*\" is not the name of one queue [name]"},
-		{"expect what is not watched", one("expect: OTHER"), "5:13: error: OTHER is expected, but it is not among the watched queues [not-watched]"},
+		{"expect an unwatched queue", one("expect: OTHER"), "5:13: error: OTHER is expected, but it is not among the watched queues [not-watched]"},
 		{"expect nothing", one("expect: []"), "5:13: error: the list of expect is empty [missing]"},
 		{"max_wait shorter than sample", one("max_wait: 1m"), "5:15: warning: it can take 5m to notice this, but max_wait is 1m [max-wait]"},
 		{"renamed from itself", one("renamed_from: idle"), "5:19: error: idle is the present name [name]"},
@@ -86,7 +86,7 @@ func TestLoad_Mistakes(t *testing.T) {
 		{"cron never", one(`sample: "0 0 31 2 *"`), "5:13: error: 0 0 31 2 *: no day in the calendar fits this cron line [cron]"},
 		{"cron with a zone", one(`sample: "TZ=UTC 0 0 * * *"`), "5:13: error: TZ=UTC 0 0 * * *: a cron line has no time zone here; the file's timezone key sets it [cron]"},
 		{"cron without quotes", one(`sample: */5 * * * *`), "5:13: error: a bare * means something else to YAML; put the pattern in quotes [yaml]"},
-		{"two samples", one("sample: {on_change: true}"), "5:13: error: sample has no every [missing]"},
+		{"sample without every", one("sample: {on_change: true}"), "5:13: error: sample has no every [missing]"},
 		{"name with a blank", strings.Replace(one("for: 1 sample"), "name: idle", "name: my rule", 1), "3:13: error: a situation's name has no blanks, quotes, colons or backslashes [name]"},
 		{"queue with a blank", strings.Replace(one("for: 1 sample"), "DCQ1", "DC Q1", 1), `4:22: error: "DC Q1" is not a valid MQ name [name]`},
 		{"queue too long", strings.Replace(one("for: 1 sample"), "DCQ1", strings.Repeat("Q", 49), 1), "4:20: error: " + strings.Repeat("Q", 49) + " has 49 characters; an MQ name has at most 48 [name]"},
@@ -100,29 +100,29 @@ func TestLoad_Mistakes(t *testing.T) {
 		{"unknown verb", one("actions: [{puts: DISABLED}]"), "5:16: error: an action has no key puts; did you mean put? [unknown-key]"},
 		{"two kinds of item", strings.Replace(one("for: 1 sample"), "queue: DCQ1", "queue: DCQ1, channel: C", 1), "4:26: error: a situation watches one kind of item; this one watches queue and channel [two-groups]"},
 		{"name of another group", strings.Replace(one("for: 1 sample"), "queue: DCQ1", "qmgr: QM1", 1), "6:14: error: IPPROCS is not an attribute of a queue manager; it is one of a queue [unknown-attribute]"},
-		{"start alone", strings.Replace(one("actions: [start_channel]"), "queue: DCQ1", "channel: C", 1), "5:15: error: an action is a verb, a colon and a value [type]"},
-		{"weight of nothing", strings.Replace(one("actions: [{weight: 0}]"), "queue: DCQ1", "channel: C", 1), "5:24: error: weight is a whole number from 1 to 99, not 0 [value]"},
-		{"stop how", strings.Replace(one("actions: [{stop_channel: now}]"), "queue: DCQ1", "channel: C", 1), "5:30: error: stop_channel is never now; it is true, QUIESCE, FORCE or TERMINATE [unknown-value]"},
+		{"start_channel without a value", strings.Replace(one("actions: [start_channel]"), "queue: DCQ1", "channel: C", 1), "5:15: error: an action is a verb, a colon and a value [type]"},
+		{"weight of zero", strings.Replace(one("actions: [{weight: 0}]"), "queue: DCQ1", "channel: C", 1), "5:24: error: weight is a whole number from 1 to 99, not 0 [value]"},
+		{"unknown mode of stop_channel", strings.Replace(one("actions: [{stop_channel: now}]"), "queue: DCQ1", "channel: C", 1), "5:30: error: stop_channel is never now; it is true, QUIESCE, FORCE or TERMINATE [unknown-value]"},
 		{"suspend nothing", strings.Replace(one("actions: [{suspend: }]"), "queue: DCQ1", "qmgr: QM1", 1), "5:25: error: suspend has no value [missing]"},
-		{"suspend what is no cluster", strings.Replace(one("actions: [{suspend: [C1, 'C 2']}]"), "queue: DCQ1", "qmgr: QM1", 1), "5:32: error: \"C 2\" is not the name of a cluster [name]"},
+		{"suspend with a bad cluster name", strings.Replace(one("actions: [{suspend: [C1, 'C 2']}]"), "queue: DCQ1", "qmgr: QM1", 1), "5:32: error: \"C 2\" is not the name of a cluster [name]"},
 		{"expect a queue manager", strings.Replace(one("expect: [QM1]"), "queue: DCQ1", "qmgr: QM1", 1), "5:13: error: expect is about queues and channels, not about a queue manager [value]"},
 		{"useq of a channel", strings.Replace(one("actions: [{rank: 0, useq: any}]"), "queue: DCQ1", "channel: C", 1), "5:25: error: useq has no effect beside rank [unknown-key]"},
 		{"verb of another group", one("actions: [{suspend: C1}]"), "5:16: error: suspend acts on a queue manager; this situation watches a queue [wrong-group]"},
-		{"mqsc a word", one("actions: [{mqsc: x}]"), "5:22: error: a command begins with a verb and an object type [value]"},
+		{"mqsc is one word", one("actions: [{mqsc: x}]"), "5:22: error: a command begins with a verb and an object type [value]"},
 		{"mqsc continued", one("actions: [{mqsc: \"ALTER QLOCAL(Q) +\"}]"), "5:22: error: a command must not end with a continuation character or a semicolon [value]"},
 		{"mqsc with a quote open", one("actions: [{mqsc: \"ALTER QLOCAL(Q) DESCR('x)\"}]"), "5:22: error: a quote is not closed [value]"},
-		{"webhook a path", one("actions: [{webhook: /x}]"), "5:25: error: webhook is an http or https address [url]"},
+		{"webhook is a path", one("actions: [{webhook: /x}]"), "5:25: error: webhook is an http or https address [url]"},
 		{"webhook with a password", one("actions: [{webhook: \"http://a:b@h/\"}]"), "5:25: error: the address has a password in it; passwords do not belong in this file [secret]"},
 		{"webhook to a variable host", one("actions: [{webhook: \"http://${QMGR}/\"}]"), "5:25: error: the host must be a fixed name; names are replaced only after it [url]"},
 		{"put misspelt", one("actions: [{put: disabeld}]"), "5:21: error: put is never disabeld; it is ENABLED or DISABLED; did you mean DISABLED? [unknown-value]"},
 		{"rank too high", one("actions: [{rank: 10}]"), "5:22: error: rank is a whole number from 0 to 9, not 10 [value]"},
-		{"redistribute a word", one("actions: [{put: DISABLED}, {redistribute: always}]"), "5:47: error: redistribute cannot be always; write true or never [unknown-value]"},
-		{"a rate of nothing", one("actions: [{put: DISABLED}, {redistribute: {rate: 0}}]"), "5:54: error: rate is a whole number of messages a second, from 1 to 1000000, not 0 [value]"},
+		{"redistribute with an unknown value", one("actions: [{put: DISABLED}, {redistribute: always}]"), "5:47: error: redistribute cannot be always; write true or never [unknown-value]"},
+		{"a rate of zero", one("actions: [{put: DISABLED}, {redistribute: {rate: 0}}]"), "5:54: error: rate is a whole number of messages a second, from 1 to 1000000, not 0 [value]"},
 		{"a rate with a unit", one("actions: [{put: DISABLED}, {redistribute: {rate: 5/s}}]"), "5:54: error: rate is a whole number of messages a second, from 1 to 1000000, not 5/s [value]"},
-		{"a rate beyond measure", one("actions: [{put: DISABLED}, {redistribute: {rate: 1000001}}]"), "5:54: error: rate is a whole number of messages a second, from 1 to 1000000, not 1000001 [value]"},
+		{"a rate over the maximum", one("actions: [{put: DISABLED}, {redistribute: {rate: 1000001}}]"), "5:54: error: rate is a whole number of messages a second, from 1 to 1000000, not 1000001 [value]"},
 		{"modifier beside redistribute", one("actions: [{put: DISABLED}, {redistribute: true, retry: 1m}]"), "5:53: error: retry cannot be used beside redistribute [unknown-key]"},
 		{"useq beside put", one("actions: [{put: DISABLED, useq: any}]"), "5:31: error: useq has no effect beside put [unknown-key]"},
-		{"exec a text", one("actions: [{exec: /opt/x -v}]"), "5:22: error: exec is a list of a program and its arguments; this is a single value [type]"},
+		{"exec is a string", one("actions: [{exec: /opt/x -v}]"), "5:22: error: exec is a list of a program and its arguments; this is a single value [type]"},
 		{"exec with nothing", one("actions: [{exec: []}]"), "5:22: error: exec names no program [missing]"},
 		{"exec with a name as program", one(`actions: [{exec: ["${QUEUE}"]}]`), "5:23: error: the program must be a fixed name; names are replaced only in its arguments [program]"},
 		{"unknown name in an argument", one(`actions: [{exec: [/x, "-q${QEUE}"]}]`), "5:30: error: ${QEUE} is not an attribute of a queue; did you mean ${QUEUE}? [unknown-attribute]"},
@@ -130,7 +130,7 @@ func TestLoad_Mistakes(t *testing.T) {
 		{"only_if with a mistake", one("actions: [{put: DISABLED, only_if: CURDEPHT > 0}]"), "5:40: error: CURDEPHT is not an attribute of a queue; did you mean CURDEPTH? [unknown-attribute]"},
 		{"nothing to revert", one("on_clear: revert"), "5:15: error: the actions of this situation change nothing that can be restored [nothing-to-revert]"},
 		{"severity", one("alert: {severity: fatall}"), "5:23: error: severity is never fatall; it is fatal, critical, major, minor, warning, harmless, informational or info; did you mean fatal? [unknown-value]"},
-		{"alert a word", strings.Replace(one("alert: critical"), "    severity: minor\n", "", 1), "5:12: error: alert is a map of keys and values; this is a single value [type]"},
+		{"alert is a word", strings.Replace(one("alert: critical"), "    severity: minor\n", "", 1), "5:12: error: alert is a map of keys and values; this is a single value [type]"},
 		{"severity twice", one("alert: {severity: major}"), "7:5: error: the severity is set here and in alert [twice]"},
 		{"label name", one("alert: {labels: {my-label: x}}"), `5:22: error: "my-label" is not a label's name [label]`},
 		{"own label", one("alert: {labels: {queue: x}}"), "5:22: error: the label queue is set for every alert [label]"},
@@ -138,9 +138,9 @@ func TestLoad_Mistakes(t *testing.T) {
 		{"runbook", one("alert: {runbook: wiki}"), "5:22: error: runbook is a URL [value]"},
 		{"put and rank", one("actions: [{put: DISABLED}, {rank: 0}]"), "5:33: error: this situation sets put of the same queue, this sets rank [put-and-rank]"},
 		{"availability without by", "version: 1\nsituations:\n  - availability: {queue: DCQ1}\n", "3:19: error: availability has no by [missing]"},
-		{"availability by what", "version: 1\nsituations:\n  - availability: {queue: DCQ1, by: pt}\n", "3:37: error: by is never pt; it is put, rank or priority; did you mean put? [unknown-value]"},
-		{"availability of what", "version: 1\nsituations:\n  - availability: {by: put}\n", "3:19: error: availability has no queue [missing]"},
-		{"availability of several", "version: 1\nsituations:\n  - availability: {queue: [A, B], by: put}\n", "3:27: error: availability of several queues needs a name [missing]"},
+		{"availability with an unknown by", "version: 1\nsituations:\n  - availability: {queue: DCQ1, by: pt}\n", "3:37: error: by is never pt; it is put, rank or priority; did you mean put? [unknown-value]"},
+		{"availability without queue", "version: 1\nsituations:\n  - availability: {by: put}\n", "3:19: error: availability has no queue [missing]"},
+		{"availability of several queues without a name", "version: 1\nsituations:\n  - availability: {queue: [A, B], by: put}\n", "3:27: error: availability of several queues needs a name [missing]"},
 		{"availability with a name beside", "version: 1\nsituations:\n  - name: x\n    availability: {queue: A, by: put}\n", "3:5: error: name cannot be used beside availability [unknown-key]"},
 	}
 	for _, c := range cases {
@@ -157,8 +157,8 @@ func TestLoad_Mistakes(t *testing.T) {
 	}
 }
 
-// Words are taken in capitals or not, as MQSC takes them, and kept as they are listed.
-func TestLoad_Words_InAnyCapitals(t *testing.T) {
+// Keywords are case-insensitive, as in MQSC, and are stored in their canonical spelling.
+func TestLoad_KeywordsAreCaseInsensitive(t *testing.T) {
 	t.Parallel()
 	rules, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte(
 		"version: 1\nsituations:\n  - {name: X, watch: {queue: Q}, formula: IPPROCS == 0, actions: [{put: disabled}], on_clear: Revert, alert: {severity: Critical, summary: x}}\n")})
@@ -170,8 +170,7 @@ func TestLoad_Words_InAnyCapitals(t *testing.T) {
 	}
 }
 
-// TestLoad_YAMLTraps shows what YAML would take for something else, in every
-// place where it can stand.
+// TestLoad_YAMLTraps covers unquoted text that YAML would misread, in each position where it can occur.
 func TestLoad_YAMLTraps(t *testing.T) {
 	t.Parallel()
 	action := func(s string) string { return ruleHead + ruleTail + "    actions:\n      - exec: " + s + "\n" }
@@ -207,7 +206,7 @@ func TestLoad_YAMLTraps(t *testing.T) {
 		{"two documents", ruleHead + ruleTail + "---\nversion: 1\n", "7:1: error: a file holds one document; --- begins another [yaml]"},
 		{"nesting", ruleHead + "    distribution: " + strings.Repeat("[", 100) + "\n", "5:51: error: this is nested too deeply [too-deep]"},
 		{"nesting in blocks", "version: 1\nsituations:\n" + nested(60), "18:33: error: this is nested too deeply [too-deep]"},
-		{"half UTF-8", ruleHead + "    description: caf\xe9 \u2019\n", "5:21: error: this is not UTF-8 [encoding]"},
+		{"invalid UTF-8", ruleHead + "    description: caf\xe9 \u2019\n", "5:21: error: this is not UTF-8 [encoding]"},
 		{"a control character", ruleHead + "    description: a\x00b\n", "5:19: error: there is a control character here [encoding]"},
 		{"an invisible line break", ruleHead + "    description: a\u2028b\n", "5:19: error: an invisible character breaks the line here [encoding]"},
 		{"huge", "version: 1\n#" + strings.Repeat("x", 1<<20), "1:1: error: the file has 1048588 bytes; the maximum is 1048576 [too-long]"},
@@ -240,8 +239,8 @@ func nested(n int) string {
 	return b.String()
 }
 
-// TestLoad_WhatYAMLTakesRightly shows texts that look alike and are fine.
-func TestLoad_WhatYAMLTakesRightly(t *testing.T) {
+// These texts resemble the traps of TestLoad_YAMLTraps, but are valid.
+func TestLoad_ValidYAMLThatResemblesTraps(t *testing.T) {
 	t.Parallel()
 	cases := []struct{ name, line string }{
 		{"a name in a block text", "alert: \n      severity: minor\n      summary: ${QUEUE} on ${QMGR}"},
@@ -279,7 +278,7 @@ func TestLoad_AnchorsAndAliases(t *testing.T) {
 	}
 }
 
-func TestLoad_FormulaPlaces_InEveryStyle(t *testing.T) {
+func TestLoad_FormulaErrorPosition_InEveryYAMLStyle(t *testing.T) {
 	t.Parallel()
 	cases := []struct{ name, formula, want string }{
 		{"plain", "IPPROCS == 0 and CURDEPHT > 1", "5:31"},
@@ -373,7 +372,7 @@ r.yaml:7:47: warning: this is a template of Prometheus, which has no effect here
 	}
 }
 
-func TestLoad_ManyMistakes_TwentyAndACount(t *testing.T) {
+func TestLoad_ManyMistakes_ShowsTwentyAndCountsTheRest(t *testing.T) {
 	t.Parallel()
 	text := "version: 1\nsituations:\n"
 	for i := range 40 {
@@ -464,7 +463,7 @@ func TestLoad_WrongIndentation_AtItsLine(t *testing.T) {
 				changed := strings.Join(lines[:i], "\n") + "\n" + other + "\n" + strings.Join(lines[i+1:], "\n")
 				rules, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte(changed)})
 				if rules != nil {
-					continue // a list may begin at any column, and so may a text that goes on
+					continue // a list or a continuation line may begin in any column
 				}
 				// The first key or dash of a new level sets its column, so the next line may look wrong instead.
 				if at := problems[0].Line; at < i || at > i+2 {
@@ -507,7 +506,7 @@ func TestSuspend_TrueInCapitals_IsNoCluster(t *testing.T) {
 	}
 }
 
-// A source where every mistake is dear has calmer values for what a file leaves out.
+// LoadWith applies the caller's defaults, for example slower ones for a source on which a wrong action is costly.
 func TestLoadWith_OtherStandards(t *testing.T) {
 	t.Parallel()
 	std := Standards{Sample: 30 * time.Second, For: 2 * time.Minute, Short: 10 * time.Second, Restore: true}
@@ -524,6 +523,6 @@ situations:
 		t.Errorf("idle %+v, read %+v, quick %+v", idle.For, read.For, quick.For)
 	}
 	if read.Actions[0].Verb != formula.VerbRevert {
-		t.Errorf("availability gives back by %s", read.Actions[0].Verb)
+		t.Errorf("availability restores with %s, want revert", read.Actions[0].Verb)
 	}
 }

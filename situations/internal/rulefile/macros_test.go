@@ -50,7 +50,7 @@ func TestMacros(t *testing.T) {
 func TestMacros_Mistakes(t *testing.T) {
 	t.Parallel()
 	text := strings.Replace(macroRules, "!$critical ", `"!$critical"`, 1)
-	for _, c := range []struct{ old, fresh, want string }{
+	for _, c := range []struct{ old, replacement, want string }{
 		{"formula: $idle", "formula: $idel", "16:14: error: no list or macro above is called idel; did you mean $idle?"},
 		{"not $shut", "not $later", "12:18: error: no list or macro above is called later"},
 		{"  idle: IPP", "  shut2: $shut\n  idle: IPP", "no list or macro above is called shut"},
@@ -63,9 +63,9 @@ func TestMacros_Mistakes(t *testing.T) {
 		{"formula: $idle", "formula: CURDEPTH > 5 and $idle and CURDEPT > 6", "16:41: error: CURDEPT is not an attribute"},
 		{`["*", "!$critical"]`, `[$closed, $depths, $bad]`, "no list or macro above is called bad"},
 	} {
-		rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte(strings.Replace(text, c.old, c.fresh, 1))})
+		rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte(strings.Replace(text, c.old, c.replacement, 1))})
 		if rs != nil || !strings.Contains(string(yamlfile.FormatText(problems)), c.want) {
-			t.Errorf("%s:\n%s\nwant %s", c.fresh, yamlfile.FormatText(problems), c.want)
+			t.Errorf("%s:\n%s\nwant %s", c.replacement, yamlfile.FormatText(problems), c.want)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// base is a good rule file; every case breaks one thing in it.
+// base returns a valid rule file. Every case breaks one thing in it.
 func base(t *testing.T) string {
 	t.Helper()
 	b, err := os.ReadFile("../../testdata/base.yaml")
@@ -39,8 +39,8 @@ func TestBaseFile_IsClean(t *testing.T) {
 	}
 }
 
-// TestCheck_Messages pins the words of check: people search for them, and
-// editors parse the first line.
+// TestCheck_Messages pins the exact messages of check, because users search for them and editors parse the
+// first line.
 func TestCheck_Messages(t *testing.T) {
 	t.Parallel()
 	withFormula := func(f string) func(string) string {
@@ -103,7 +103,7 @@ rules.yaml:15:38: error: ENABLED is a value of PUT, so it needs quotes [quote-va
       |                                      ^^^^^^^
       = write: IPPROCS == 0 and PUT == "ENABLED"
 `},
-		{"value that never is", withFormula(`IPPROCS == 0 and PUT == "ENABLE"`), `
+		{"unknown value", withFormula(`IPPROCS == 0 and PUT == "ENABLE"`), `
 rules.yaml:15:38: error: PUT is never "ENABLE"; it is ENABLED or DISABLED; did you mean ENABLED? [unknown-value]
    15 |     formula: IPPROCS == 0 and PUT == "ENABLE"
       |                                      ^^^^^^^^

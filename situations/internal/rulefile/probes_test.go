@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-const aroundRules = `version: 1
+const hostAndProbeRules = `version: 1
 defaults: {sample: 1m}
 probes:
   - {name: health, http: "http://127.0.0.1:8080/health", every: 10s, timeout: 2s}
@@ -22,7 +22,7 @@ situations:
 
 func TestProbes_Mistakes(t *testing.T) {
 	t.Parallel()
-	for old, fresh := range map[string][2]string{
+	for old, replacement := range map[string][2]string{
 		`PROBE("health")`:                     {`PROBE("helth")`, "no probe is called helth; did you mean health?"},
 		`HOST.CPU`:                            {`HOST.cpu`, "write: HOST.CPU > 90"},
 		`HOST.DISK`:                           {`HOST.SWAP`, "the host has HOST.CPU, HOST.MEMORY, HOST.DISK"},
@@ -34,17 +34,17 @@ func TestProbes_Mistakes(t *testing.T) {
 		`{name: port, tcp: "127.0.0.1:8080"}`: {`{name: port}`, "a probe needs one of http, tcp and command; this one has 0 of them"},
 		`http://127.0.0.1:8080/health`:        {`http://u:p@127.0.0.1/`, "passwords do not belong in this file"},
 	} {
-		rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte(strings.Replace(aroundRules, old, fresh[0], 1))})
-		if rs != nil || !strings.Contains(string(yamlfile.FormatText(problems)), fresh[1]) {
-			t.Errorf("%s:\n%s\nwant %s", fresh[0], yamlfile.FormatText(problems), fresh[1])
+		rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte(strings.Replace(hostAndProbeRules, old, replacement[0], 1))})
+		if rs != nil || !strings.Contains(string(yamlfile.FormatText(problems)), replacement[1]) {
+			t.Errorf("%s:\n%s\nwant %s", replacement[0], yamlfile.FormatText(problems), replacement[1])
 		}
 	}
-	if rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte(aroundRules)}); rs == nil || len(problems) > 0 {
+	if rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte(hostAndProbeRules)}); rs == nil || len(problems) > 0 {
 		t.Errorf("%s", yamlfile.FormatText(problems))
 	}
 }
 
-const outsideRules = `version: 1
+const otherGroupRules = `version: 1
 defaults: {sample: 1m}
 probes:
   - {name: broker, command: [/opt/broker.sh], items: once, attributes: [IPPROCS, DEPTH, "OWNER:text"]}
@@ -57,9 +57,9 @@ situations:
   - {name: Full, watch: {host: "*"}, formula: DISK > 90 and CHANGE(DISK) >= 0, severity: major}
 `
 
-func TestOutside_Mistakes(t *testing.T) {
+func TestOtherGroups_Mistakes(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ old, fresh, want string }{
+	for _, c := range []struct{ old, replacement, want string }{
 		{"probe: health}", "probe: helth}", "no probe is called helth; did you mean health?"},
 		{"probe: health}", "probe: health, item: x}", "the probe health prints no items"},
 		{"{host: \"*\"}", "{host: \"*\", item: x}", "item has no effect beside host"},
@@ -72,12 +72,12 @@ func TestOutside_Mistakes(t *testing.T) {
 		{"actions: [{event: \"${PROCESS} is dead\"}]", "actions: [{put: DISABLED}]", "put acts on a queue; this situation watches a process"},
 		{"${OWNER}", "${OWNR}", "${OWNR} is not an attribute of a probe; did you mean ${OWNER}?"},
 	} {
-		if !strings.Contains(outsideRules, c.old) {
+		if !strings.Contains(otherGroupRules, c.old) {
 			t.Fatal(c.old)
 		}
-		rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte(strings.Replace(outsideRules, c.old, c.fresh, 1))})
+		rs, problems := Load(yamlfile.File{Name: "r.yaml", Data: []byte(strings.Replace(otherGroupRules, c.old, c.replacement, 1))})
 		if rs != nil || !strings.Contains(string(yamlfile.FormatText(problems)), c.want) {
-			t.Errorf("%s:\n%s\nwant %s", c.fresh, yamlfile.FormatText(problems), c.want)
+			t.Errorf("%s:\n%s\nwant %s", c.replacement, yamlfile.FormatText(problems), c.want)
 		}
 	}
 }

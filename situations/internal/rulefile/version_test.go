@@ -49,7 +49,7 @@ func TestVersion2_OtherSituations(t *testing.T) {
 	}
 }
 
-func TestVersion2_OneFindingWithPlaceAndFix(t *testing.T) {
+func TestVersion2_OneFindingWithPositionAndFix(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ head, keys, at, message, fix string }{
 		{"version: 2", "max_wait: 5s", "5s", "max_wait 5s is too short", "write: max_wait: 6s"},
@@ -98,7 +98,7 @@ func TestVersion2_PrintedRulesLoadAlike(t *testing.T) {
 	}
 }
 
-func TestVersion2_NeedsWhatItAssesses(t *testing.T) {
+func TestVersion2_SamplesTheAssessedAttributes(t *testing.T) {
 	t.Parallel()
 	rs, _ := Load(availabilityFile("version: 2", ""))
 	needs := rs.Needs("QM1")
