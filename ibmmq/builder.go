@@ -22,7 +22,7 @@ type sampleBuilder struct {
 	started      int64
 	locals       map[string]*queueRecord
 	aliases      map[string]*queueRecord
-	otherAliases map[string]*queueRecord // those that only Need.Aliases covers
+	otherAliases map[string]*queueRecord // aliases that only Need.Aliases covers
 	namelists    map[string][]string     // the content of each namelist
 	cluster      clusterView             // the view of this queue manager
 	repository   *clusterView            // the view of a full repository, nil if none answered

@@ -87,8 +87,8 @@ func (c *Conn) QueueNames(ctx context.Context, patterns []string) ([]string, err
 	return slices.Compact(all), nil
 }
 
-// SplitListing divides a call of ListClusterQueues. It returns one name for each call, which covers at most limit of
-// the sorted names of all queues.
+// SplitListing splits a call of ListClusterQueues into smaller ones, and returns one name for each. all has the
+// sorted names of all queues; each returned name matches at most limit of them.
 func SplitListing(patterns, all []string, limit int) []string {
 	var parts []string
 	for _, generic := range Generic(patterns, MaxNames) {
@@ -105,7 +105,8 @@ func SplitListing(patterns, all []string, limit int) []string {
 	return parts
 }
 
-// appendPrefixes covers sorted names, which all begin with stem, by the shortest prefixes that stay within limit.
+// appendPrefixes appends the shortest prefixes that cover names and each match at most limit of them. The names
+// are sorted, and all begin with stem.
 func appendPrefixes(parts []string, stem string, names []string, limit int) []string {
 	if len(names) <= limit {
 		return append(parts, stem+"*")

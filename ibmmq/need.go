@@ -123,7 +123,7 @@ func displayCommand(noun, name string, show ...string) *mqsc.Command {
 }
 
 // handlesCommand builds the DISPLAY command for the programs that have queues open. It also requests their
-// process ids if processes is set.
+// process ids if withPIDs is set.
 func handlesCommand(name string, withPIDs bool) *mqsc.Command {
 	show := handleAttributes
 	if withPIDs {

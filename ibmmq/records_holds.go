@@ -18,7 +18,7 @@ import (
 //   - An earlier daemon overwrites it to set a hold. That hold adds to the others, and RepairHolds writes the summary again.
 //   - An earlier daemon deletes it to release the pattern. The other records then do not count, and RepairHolds deletes them.
 
-// summaryBy marks a summary, which is no hold of its own.
+// summaryBy marks a main record that summarizes other holds and is not a hold itself.
 const summaryBy = "several holds"
 
 // patternRecords are the namelists of one pattern.
@@ -162,8 +162,8 @@ func (c *Conn) RepairHolds(ctx context.Context, pattern string) error {
 	return c.changeHolds(ctx, pattern, func(list []Hold) []Hold { return list })
 }
 
-// changeHolds reads the holds with a pattern, and writes the result of change. After each command, the records have all
-// holds that stay.
+// changeHolds reads the holds with a pattern, and writes the result of change. The commands are ordered so that no
+// remaining hold is missing from the records at any point.
 func (c *Conn) changeHolds(ctx context.Context, pattern string, change func([]Hold) []Hold) error {
 	r, err := c.readHolds(ctx, pattern)
 	if err != nil {
@@ -181,8 +181,8 @@ func (c *Conn) changeHolds(ctx context.Context, pattern string, change func([]Ho
 	}
 	main, differs := r.mainFor(list)
 	if !r.hasMain {
-		// The records of released holds would count again beside a main record. The main record comes before the new
-		// one, or another daemon would take that for released.
+		// Delete the records of released holds first, because a main record would make them count again. Then write
+		// the main record before the new hold's own, or another daemon would treat that hold as released.
 		if err := c.deleteEachExcept(ctx, r, nil); err != nil {
 			return err
 		}

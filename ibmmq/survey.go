@@ -32,7 +32,7 @@ func (c *Conn) Survey(ctx context.Context, need Need) (*Sample, error) {
 func (c *Conn) useSurveyBackoff() (restore func()) {
 	last := &c.last
 	ofSamples, used := last.repositoryBackoff, last.surveyBackoff
-	if ofSamples.err != nil { // the samples find out when the repository is back
+	if ofSamples.err != nil { // the regular samples detect when the repository is back
 		used = backoff{until: time.Now().Add(repositoryPause), err: ofSamples.err}
 	}
 	last.repositoryBackoff = used

@@ -181,8 +181,8 @@ func (sb *sampleBuilder) readStatus(result mqsc.Result, refusal *Refusal) {
 			continue
 		}
 		q.hasStatus = true
-		// The definition was read a moment earlier. Beside its depth and readers, a message that a reader
-		// has got since then would look like an uncommitted put.
+		// Use the depth and readers from the same answer as UNCOM. The definition was read a moment earlier, and with
+		// its values a message that a reader has got since then would look like an uncommitted put.
 		replaceCount(&q.CurDepth, row["CURDEPTH"])
 		replaceCount(&q.ipprocs, row["IPPROCS"])
 		switch uncommitted := strings.TrimSpace(row["UNCOM"]); uncommitted {

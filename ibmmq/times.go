@@ -48,7 +48,7 @@ func (sb *sampleBuilder) readTimes(q *queueRecord, row map[string]string, age ti
 		q.QTime, q.QTimeKnown = n, true
 	}
 	var earliest time.Time
-	if q.CurDepth > 0 || age > 0 { // the depth lacks a message that a reader has in hand
+	if q.CurDepth > 0 || age > 0 { // the depth omits uncommitted gets
 		earliest = sb.at.Add(-age) // the last put is not older than the oldest message
 		q.Oldest = earliest.UnixMilli()
 	}

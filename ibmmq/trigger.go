@@ -12,7 +12,7 @@ import (
 )
 
 // TriggerObject is the state of the initiation queue or the process of a triggered queue. The zero value means
-// that nothing is known against it.
+// that no fault is known.
 type TriggerObject struct {
 	Absent bool
 	// Forbidden is set if the user may not display the object.

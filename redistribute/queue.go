@@ -132,8 +132,8 @@ type State struct {
 	// RoomKnown is set if all targets have reported their free space, so the run needs no slow start.
 	// Stepwise makes each unit wait until the previous unit has arrived.
 	RoomKnown, Stepwise bool
-	// PausedUntil is set if no target may get more messages before the next Look at it, which is due at that
-	// time. PauseReason is blank if the targets are only working on their portions.
+	// PausedUntil is set while no target may get more messages. It is the time of the next Look at the targets.
+	// PauseReason is blank if the targets are merely still processing the messages that they were sent.
 	PausedUntil time.Time
 	PauseReason string
 }

@@ -100,14 +100,15 @@ type Window = rule.Window
 // source can restrict its sample to them.
 type Needs = rule.Needs
 
-// ObservedNeeds let a source serve observing rules without an effect on the others.
+// ObservedNeeds are the needs of observing rules alone. A source uses them to sample for these rules without
+// affecting the acting rules.
 type ObservedNeeds = rule.ObservedNeeds
 
 // Unfound describes a situation that finds nothing to watch, or a name in its list that is probably misspelt.
 // Such a rule looks healthy and never does anything.
 type Unfound = rule.Unfound
 
-// AbsentQueues returns the sorted names and patterns of the queues that the situations lack here.
+// AbsentQueues returns the sorted names and patterns of watched queues that do not exist on this queue manager.
 func AbsentQueues(unfound []Unfound) []string { return rule.AbsentQueues(unfound) }
 
 // Unmeasured is an attribute in a formula that is never measured, so that the situation cannot

@@ -321,7 +321,7 @@ const (
 
 var repeatPattern = regexp.MustCompile(`^(.+)x([0-9]{1,5})$`)
 
-// expandSeries reads "1x3 0" as 1 1 1 0.
+// expandSeries splits a series into words and expands the suffix xN: "1x3 0" becomes 1 1 1 0.
 func expandSeries(s string) []string {
 	var out []string
 	for _, word := range strings.Fields(s) {

@@ -21,8 +21,9 @@ func (r *Runner) SnapshotOf(keep func(Key, Phase) bool) Status {
 	return r.snapshot(func(k Key, phase Phase, _ *item) bool { return keep(k, phase) }, true)
 }
 
-// Unsettled is Snapshot for the items that are not inactive, have no verdict, are doubtful or have late messages.
-// also is called for each other item, with the runner's lock held, and may select it too.
+// Unsettled is Snapshot for the items that need attention: those that are not inactive, have no verdict, are
+// doubtful or have late messages. The function also can select further items. It is called for each remaining
+// item, with the runner's lock held.
 func (r *Runner) Unsettled(also func(Key) bool) Status {
 	return r.snapshot(func(k Key, phase Phase, it *item) bool {
 		return phase != Inactive || it.verdict == Unknown || it.isDoubtful() || it.longestWait() > it.situation.MaxWait || also(k)

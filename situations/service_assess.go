@@ -14,17 +14,17 @@ import (
 // storedFindings are findings that later samples cannot reproduce, because a lowered instance gets no
 // messages. They are stored with the item's state.
 type storedFindings struct {
-	// Polling is set for a reader that comes and goes. Brief is set if a reader left soon after it was first seen,
-	// so that it may be one.
+	// Polling is set for a reader that opens the queue only from time to time. Brief is set if a reader
+	// disconnected soon after it was first seen, which suggests that it polls.
 	Polling bool `json:"polling,omitempty"`
 	Brief   bool `json:"brief,omitempty"`
-	// Period is how long the reader stays away between two visits; 0 if unknown.
+	// Period is how long a polling reader stays away between two polls; 0 if unknown.
 	Period time.Duration `json:"period,omitempty"`
-	// Stalled is set from the time that messages waited too long without a get, until the reader shows life.
+	// Stalled is set once messages have waited too long without a get. detectStall has the cases that reset it.
 	Stalled bool `json:"stalled,omitempty"`
-	// Held is set while a stall lasts at whose beginning a unit of work was open.
+	// Held is set during a stall that began while a unit of work was open.
 	Held bool `json:"held,omitempty"`
-	// Leftovers counts the old messages that stayed while newer ones were got.
+	// Leftovers counts the old messages that a reader skipped while it took newer ones.
 	Leftovers int `json:"leftovers,omitempty"`
 }
 
@@ -39,24 +39,27 @@ type assessment struct {
 	waiting int
 	wait    time.Duration
 	old     bool // wait has reached half of max_wait
-	// clearAt is the last time at which the queue had only messages that do not count. MSGAGE may be
-	// the age of one of those, so no wait began earlier.
+	// clearAt is the last time at which the queue held only messages that do not count as waiting. MSGAGE may be
+	// the age of such a message, so a wait is measured from clearAt at the earliest.
 	clearAt time.Time
-	// seenAt is the last sign of a reader, and cameAt the first sample of its present or last visit.
+	// seenAt is the last time at which a reader was connected or got a message. cameAt is the first sample of the
+	// reader's current or last connection.
 	seenAt, cameAt time.Time
-	sawArrival     bool // cameAt is not just the first sample
+	sawArrival     bool // cameAt is an observed connect, and not merely the first sample
 	polls          bool // Polling is set, and the reader has not stayed connected since
-	// activeAt is the last get, or the last time at which none could be expected or seen.
+	// activeAt is the time of the last get. It also advances when a reader connects, and while gets are disabled
+	// or hidden by the mover.
 	activeAt   time.Time
 	depthRises int // consecutive samples with a higher depth
 	// samplesUntilSteady is the number of further samples with a reader that the instance needs to count as
 	// steady.
 	samplesUntilSteady int
-	// loops is set while an instance is behind because its reader gets the oldest message and ends, again and again.
+	// loops is set while an instance is behind because its reader repeatedly gets the oldest message and then ends
+	// without committing.
 	loops bool
 }
 
-// backlogRises is the number of rises that make a backlog. A single one may be chance.
+// backlogRises is the number of consecutive rises in depth that count as a backlog. One rise may be chance.
 const backlogRises = 2
 
 // steadySamples is the number of samples in a row with a reader that make an instance steady.
@@ -100,7 +103,7 @@ func (a *assessment) measureWait(before *queueReading, sawGet bool, maxWait time
 		a.Leftovers, a.clearAt = before.committed(), current.lastGetAt()
 	case first && a.Leftovers > 0:
 		a.clearAt = current.at
-	case first && current.readers > 0 && current.showsOvertaking(maxWait/4): // else the get may be the mover's, before a restart
+	case first && current.readers > 0 && current.showsOvertaking(maxWait/4): // without a connected reader, the get may be the mover's from before a restart
 		a.Leftovers, a.clearAt = committed, current.at
 	}
 	a.Leftovers = min(a.Leftovers, committed)
@@ -130,7 +133,7 @@ func (a *assessment) patience(maxWait time.Duration) time.Duration {
 	return maxWait / 2
 }
 
-// detectStall detects when messages wait and nothing is got, and when that is over.
+// detectStall updates Stalled and Held. A stall is a time in which messages wait and no application gets any.
 func (a *assessment) detectStall(previous *assessment, sawGet bool, maxWait time.Duration) {
 	current, before := &a.latest, &previous.latest
 	connects := !before.at.IsZero() && before.readers == 0 && current.readers > 0
@@ -142,7 +145,8 @@ func (a *assessment) detectStall(previous *assessment, sawGet bool, maxWait time
 	case connects, before.getDisabled, previous.state == StateBehind && current.movedSince(before):
 		a.activeAt = current.at
 	}
-	// If the daemon took the messages, or the reader still holds the oldest, their absence proves nothing.
+	// An emptied queue ends the stall, unless the daemon moved the messages or the reader has the oldest one in an
+	// open unit of work.
 	vanished := current.readers > 0 && previous.waiting > 0 && a.waiting == 0 && !current.movedSince(before) && !current.hasSameOldest(before)
 	patience := a.patience(maxWait)
 	abandoned := current.readers == 0 && !a.Polling && !current.triggered
@@ -186,8 +190,8 @@ func (a *assessment) findReason(sawGet bool, maxWait time.Duration) serviceReaso
 	return reasonNoReader
 }
 
-// isBusy reports whether a served instance has too little to spare to take the load of another one. A reader that
-// has just come or gone may be one that polls.
+// isBusy reports whether a served instance lacks the capacity to take over the load of another one. A reader that
+// has just connected or disconnected counts as busy, because it may be polling.
 func (a *assessment) isBusy(maxWait time.Duration) bool {
 	if !a.latest.monitored || maxWait == 0 {
 		return a.waiting > 0 || a.samplesUntilSteady > 0
@@ -195,12 +199,12 @@ func (a *assessment) isBusy(maxWait time.Duration) bool {
 	return a.wait >= maxWait/4 || a.polls || a.samplesUntilSteady > 0
 }
 
-// hasJustStalled implements standing.newStall.
+// hasJustStalled computes standing.newStall.
 func (a *assessment) hasJustStalled(maxWait time.Duration) bool {
 	return a.reason == reasonHungReader && a.latest.at.Sub(a.activeAt) < maxWait-maxWait/4
 }
 
-// service returns the state in the words of earlier releases.
+// service converts the state to the coarser Service value that earlier releases use.
 func (a *assessment) service() Service {
 	switch {
 	case formula.IsServed(a.state):
@@ -218,14 +222,14 @@ func (a *assessment) needsFasterSampling(maxWait time.Duration) bool {
 	return a.old && a.samplesUntilSteady > 0 && a.wait < maxWait
 }
 
-// periodSteps is the number of steps in max_wait to which a period is rounded up. That leaves the reader some
-// slack, and keeps the stored state from changing at each visit.
+// periodSteps sets the granularity of a polling period, which is rounded up to a multiple of max_wait/periodSteps.
+// That gives the reader some slack, and keeps the stored state from changing at each poll.
 const periodSteps = 12
 
-// followVisits detects a reader that comes and goes, and measures how long it stays away.
+// followVisits detects a polling reader, and measures how long it stays away between polls.
 func (a *assessment) followVisits(previous *assessment, sawGet bool, maxWait time.Duration) {
 	current, before := &a.latest, &previous.latest
-	first, sign := before.at.IsZero(), current.at // sign is the first sign of a reader in this reading
+	first, sign := before.at.IsZero(), current.at // sign is the earliest time at which this reading shows a reader
 	gotSince := (sawGet || first) && current.sinceGet >= 0
 	if gotSince {
 		sign = current.lastGetAt()
@@ -244,7 +248,7 @@ func (a *assessment) followVisits(previous *assessment, sawGet bool, maxWait tim
 		worked := current.lastGetAt().After(a.cameAt.Add(-maxWait / rule.SamplesPerWait))
 		a.Polling = a.Polling || worked && a.Period > 0 && a.Period <= maxWait
 		a.Brief = worked || a.sawArrival
-	case stay >= maxWait && !a.Polling, a.samplesUntilSteady == 0 && before.depth+current.depth == 0: // a poll lasts only while there is work
+	case stay >= maxWait && !a.Polling, a.samplesUntilSteady == 0 && before.depth+current.depth == 0: // a polling reader would not stay connected to an empty queue
 		a.Polling, a.Brief, a.Period = false, false, 0
 	}
 	a.polls = a.Polling && (current.readers == 0 || current.at.Sub(a.cameAt) < maxWait)
@@ -255,9 +259,9 @@ func (a *assessment) followVisits(previous *assessment, sawGet bool, maxWait tim
 	}
 }
 
-// learnPeriod takes the time between two signs of the reader, and how long messages have waited meanwhile. Visits to
-// an empty queue leave no sign, so a longer time counts only if messages have waited. A shorter one may follow a
-// long visit, so the period shrinks slowly.
+// learnPeriod updates Period. away is the time since the reader was last seen, and waited is how long messages have
+// waited meanwhile. A poll of an empty queue leaves no trace, so a longer absence counts only if messages have
+// waited. A shorter absence may just follow a long poll, so Period shrinks by only one step at a time.
 func (a *assessment) learnPeriod(away, waited, maxWait time.Duration) {
 	step, known := maxWait/periodSteps, cmp.Or(a.Period, maxWait)
 	away = min(away, 2*max(known, maxWait))
@@ -275,8 +279,8 @@ func (a *assessment) pollsTooSeldom(maxWait time.Duration) bool {
 	return a.polls && maxWait > 0 && a.Period > maxWait-maxWait/rule.SamplesPerWait
 }
 
-// emptiesByPolling reports whether the reader polls, and its last visit left no message behind. One that crashes in
-// a loop also comes and goes, and must not get a whole backlog at once.
+// emptiesByPolling reports whether the reader polls, and its last poll emptied the queue. A reader in a crash loop
+// also connects and disconnects, but it must not be sent a whole backlog at once.
 func (a *assessment) emptiesByPolling() bool {
 	return a.polls && (a.latest.readers > 0 || a.wait <= a.latest.sinceGet+ageRounding)
 }

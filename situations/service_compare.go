@@ -2,7 +2,7 @@ package situations
 
 import "time"
 
-// standing is the local side of a comparison of instances.
+// standing describes the local instance for a comparison with the other instances.
 type standing struct {
 	state ServiceState
 	// wait is the age of the oldest message, or the length of the outage if that is longer.
@@ -12,11 +12,11 @@ type standing struct {
 	loops    bool // see assessment
 }
 
-// isOutdoneBy reports whether another instance is clearly better. Its messages must wait at most half as long, or
-// its backlog would outlast the local one.
+// isOutdoneBy reports whether another instance is clearly better than the local one. If x does not keep up, its
+// messages must have waited at most half as long. Otherwise its backlog would outlast the local one.
 func (local standing) isOutdoneBy(x *Instance) bool {
 	switch other := x.ServiceState(); {
-	case other == StateKeepsUp, other == StateBusy && local.loops && !x.Peer.Known: // a reader that loops takes nothing
+	case other == StateKeepsUp, other == StateBusy && local.loops && !x.Peer.Known: // a reader in a crash loop consumes nothing
 		return true
 	case other == StateUnserved, local.state != StateUnserved, local.newStall && x.Peer.CurDepth > 0:
 		return false
@@ -30,7 +30,7 @@ func (local standing) hasBetterInstance(row *Row, lever Lever) bool {
 		return ReadyAmong(row, lever, local.isOutdoneBy) > 0
 	}
 	alone := true
-	for i := range row.Instances { // a lowered one counts too: it returns as soon as this one is reported
+	for i := range row.Instances { // a lowered instance counts too: its daemon restores it once it sees this outage
 		x := &row.Instances[i]
 		if x.Local || !x.Put || x.Suspended || x.Peer.Withdrawn || !x.Reachable && !x.Peer.Known {
 			continue
@@ -60,7 +60,7 @@ func (s *liveSituation) whySpared(local standing, onTrial, hasBetter bool) strin
 		return ""
 	case local.state != StateUnserved:
 		return sparedNoneKeepsUp
-	case lower.Verb != VerbPriority && !local.newStall, s.Guard.AllowsLast(lower): // put and rank need a served witness anyway
+	case lower.Verb != VerbPriority && !local.newStall, s.Guard.AllowsLast(lower): // the guards of put and rank already require a served instance
 		return ""
 	}
 	return sparedNoneServed

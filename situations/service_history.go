@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/situations/internal/rule"
 )
 
-// ServiceHistory decides for each recorded sample of one instance whether it was served. It uses the
-// assessment of availability rules of version 2, but needs no rule in force and no state.
+// ServiceHistory decides for each recorded sample of one instance whether it was served. It assesses samples as
+// a version 2 availability rule does, but needs no active rule and no stored state.
 type ServiceHistory struct {
 	maxWait, interval time.Duration
 	scheduled         assessment // as in serviceTracker
@@ -19,7 +19,7 @@ type ServiceHistory struct {
 	// aged is a second history that measures the waits if the rule ignores ages.
 	aged   *ServiceHistory
 	served Served
-	// The last assessed sample had this time, wait, MONQ and reader.
+	// These fields have the time, wait, MONQ setting and reader of the last assessed sample.
 	at                   time.Time
 	wait                 time.Duration
 	monitored, hasReader bool
@@ -114,7 +114,8 @@ func (a *Assessor) advance(h *ServiceHistory, current *queueReading) Service {
 	return newest.service()
 }
 
-// Waiting describes the oldest message that waits for a reader. Leftovers and uncommitted puts do not wait.
+// Waiting describes the oldest message that waits for a reader. Old messages that readers skip (leftovers) and
+// uncommitted puts do not count.
 type Waiting struct {
 	Measured bool // false without MONQ
 	Age      time.Duration
@@ -134,7 +135,7 @@ func (a *Assessor) Waiting(h *ServiceHistory) Waiting {
 	return w
 }
 
-// Interrupt forgets the last sample, because too much may have happened since.
+// Interrupt discards the last sample. Call it after a gap, when the next sample cannot be compared with it.
 func (h *ServiceHistory) Interrupt() {
 	h.scheduled.latest, h.settled, h.monitored = queueReading{}, false, false
 	if h.aged != nil {

@@ -91,7 +91,7 @@ func (t *tickRun) updateTracker(it *item) bool {
 		return false
 	}
 	if gap := current.at.Sub(tracker.scheduled.latest.at); gap < 0 || gap > (formula.MaxGapIntervals+1)*s.tickInterval {
-		tracker.scheduled.latest = queueReading{} // too much may have happened in between
+		tracker.scheduled.latest = queueReading{} // the gap is too long to compare the samples
 	}
 	tracker.newest = assess(&tracker.scheduled, &current, agedAfter(s.Situation))
 	if s.checksService() {
@@ -133,7 +133,7 @@ func (t *tickRun) serviceVerdict(it *item, known bool) Verdict {
 	local := standing{state: a.state, wait: max(a.wait, t.at.Sub(tracker.lastServedAt)), newStall: a.hasJustStalled(s.MaxWait), loops: a.loops}
 	hasBetter := local.hasBetterInstance(t.eval.Row, rule.LeverOf(s.Situation))
 	switch {
-	case a.state != StateUnserved && !hasBetter && a.wait < s.MaxWait: // late messages get their alert, even if nothing helps
+	case a.state != StateUnserved && !hasBetter && a.wait < s.MaxWait: // beyond max_wait the rule alerts, even if lowering would not help
 		tracker.spared = sparedNoneKeepsUp
 		return False
 	case catchesUp && tracker.spared != "":
@@ -150,8 +150,8 @@ func (t *tickRun) serviceVerdict(it *item, known bool) Verdict {
 	return True
 }
 
-// recheckWhenBehind asks for a sample at the time when a backlog may begin to move. The next scheduled sample
-// would leave the move a third less time.
+// recheckWhenBehind requests an extra sample for the moment at which the instance will count as behind, so that
+// its backlog can start to move. Waiting for the next scheduled sample could cost a third of the time for the move.
 func (t *tickRun) recheckWhenBehind(s *liveSituation, a *assessment) {
 	left := a.patience(s.MaxWait) - a.wait
 	canMove := s.movesMessages() && (s.Actions[1].Backlog || a.samplesUntilSteady > 0)
@@ -334,7 +334,7 @@ type waitClock struct {
 	wait time.Duration
 	// emptyAt is the last sample without a waiting message, and closedAt the last one outside the served hours.
 	emptyAt, closedAt time.Time
-	// strandedAt is the first of the samples in a row that had messages and no working reader.
+	// strandedAt is the start of the current run of samples with waiting messages and no working reader.
 	strandedAt time.Time
 }
 
@@ -353,7 +353,7 @@ func (c *waitClock) advance(a *assessment, agesCount, readersExpected bool) {
 		c.strandedAt = r.at
 	}
 	switch {
-	case r.monitored && agesCount && r.readers > 0 && r.uncommitted > 0: // MSGAGE may be that of a message in hand
+	case r.monitored && agesCount && r.readers > 0 && r.uncommitted > 0: // MSGAGE may be the age of an uncommitted get
 		c.wait = min(a.wait, r.at.Sub(c.emptyAt))
 	case r.monitored && agesCount:
 		c.wait = a.wait

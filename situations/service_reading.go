@@ -92,29 +92,31 @@ func (r *queueReading) lastGetAt() time.Time {
 	return time.Time{}
 }
 
-// committed returns the depth without uncommitted puts. UNCOM also counts gets, which the depth lacks.
+// committed returns the depth without uncommitted puts. UNCOM also counts uncommitted gets, which are not part of
+// the depth.
 func (r *queueReading) committed() int {
 	switch {
-	case r.uncommitted > r.depth, r.at.Sub(r.movedAt) < 2*ageRounding: // a reader or the mover has a batch in hand
+	case r.uncommitted > r.depth, r.at.Sub(r.movedAt) < 2*ageRounding: // UNCOM is a batch of gets by a reader or the mover
 		return r.depth
-	case r.sinceGet >= 0 && r.oldestAge+ageRounding >= r.sinceGet: // each reader may have one message in hand
+	case r.sinceGet >= 0 && r.oldestAge+ageRounding >= r.sinceGet: // each reader may have one uncommitted get
 		return r.depth - max(r.uncommitted-r.readers, 0)
 	}
 	return r.depth - r.uncommitted
 }
 
-// leastWeight is the divisor of the least share that one message is assumed to have in QTIME's average.
+// leastWeight bounds the smoothing of QTIME: the latest message is assumed to weigh at least 1/leastWeight in
+// that average.
 const leastWeight = 8
 
-// showsOvertaking reports whether the last get passed over the oldest message, while QTIME is below limit. A reader
-// that takes messages in order got one that had waited longer still, and QTIME would show that.
+// showsOvertaking reports whether the last get skipped the oldest message, and QTIME is below limit. A reader
+// that takes messages in order would have got an even older message, and QTIME would be higher.
 func (r *queueReading) showsOvertaking(limit time.Duration) bool {
 	ageAtGet := r.oldestAge - r.sinceGet
 	return r.queueTime >= 0 && !r.lastGetAt().IsZero() && r.queueTime < min(limit, (ageAtGet-ageRounding)/leastWeight)
 }
 
-// hasOldMessageInHand reports whether a reader has just got the only message, and that is old. In a loop of backouts
-// the message comes back, so the empty queue proves nothing.
+// hasOldMessageInHand reports whether the queue is empty only because a reader has an uncommitted get of an old
+// message. If the reader keeps backing out, the message returns, so the empty queue does not show progress.
 func (r *queueReading) hasOldMessageInHand(maxWait time.Duration) bool {
 	return r.depth == 0 && r.oldestAge >= maxWait/2 && r.sinceGet < maxWait/4
 }

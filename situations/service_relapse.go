@@ -10,7 +10,7 @@ const maxDoublings = 16
 // stays out of the balancing.
 type relapses struct {
 	count      int
-	restoredAt time.Time // zero while the instance is lowered, and after a quiet time
+	restoredAt time.Time // zero while the instance is lowered, and once FlapMemory has passed
 }
 
 // afterEdge returns the updated count, given the edge and phase that the latest sample produced.

@@ -65,13 +65,14 @@ type ServiceStatus struct {
 	Leftovers int
 	// CatchingUp is set while an instance that was behind stays lowered, because it does not keep up yet.
 	CatchingUp bool
-	// OnTrial is set while the instance has its value back, so that a reader can show that it works.
+	// OnTrial is set while the instance is restored temporarily, so that a reader can show that it works.
 	OnTrial bool
 	// Spared is the reason why the instance is not lowered although its item is open, or "".
 	Spared string
 }
 
-// ServiceStatus returns the status of the local instance of a queue. A rule that acts counts before one that observes.
+// ServiceStatus returns the status of the local instance of a queue. An acting rule takes precedence over an
+// observing one.
 func (r *Runner) ServiceStatus(queue string) ServiceStatus {
 	r.mu.Lock()
 	defer r.mu.Unlock()

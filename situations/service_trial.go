@@ -7,18 +7,20 @@ import (
 	"github.com/situationd/situationd/situations/internal/rule"
 )
 
-// firstReaderDelay is the time until the first trial of an instance that never showed a lasting reader, as a
+// firstReaderDelay is the time until the first trial of an instance that never had a long-lived reader, as a
 // multiple of max_wait.
 const firstReaderDelay = 5
 
-// trial ends a lowering that no sample could end. A lowered instance gets no messages, so its reader cannot
-// show that it works. On trial the instance has its value back, and stays unserved until a message is got.
+// trial is the state of a temporary restore. A lowered instance gets no messages, so samples cannot always show
+// that its reader works again. During a trial the instance is back in the balancing, but it counts as unserved
+// until a reader gets a message.
 type trial struct {
-	// Since is when the trial began if On is set, and else when the wait for it began. It is in Unix nanoseconds.
+	// Since is the start of the trial if On is set, and otherwise the start of the wait for it, in Unix nanoseconds.
 	Since    int64 `json:"since,omitempty"`
 	On       bool  `json:"on,omitempty"`
 	Failures int   `json:"failures,omitempty"`
-	// Waiting counts the old messages, and Connected is set if a reader had the queue open when the trial began.
+	// Waiting is the number of waiting messages at the start of the trial. Connected is set if a reader had the
+	// queue open then.
 	Waiting   int  `json:"waiting,omitempty"`
 	Connected bool `json:"connected,omitempty"`
 }
@@ -39,11 +41,11 @@ func (it *item) advanceTrial(row *Row) {
 		tracker.judgeTrial(s.MaxWait, likelyPolls)
 		return
 	case a.reason == reasonHungReader && a.Held && a.latest.uncommitted+a.waiting == 0 && tr.Failures == 0:
-		delay = 0 // the reader has ended its unit of work, but the mover's gets hide its own
+		delay = 0 // the reader has ended its unit of work, but the mover's gets hide the reader's
 	case a.reason == reasonHungReader, a.reason == reasonMissedPoll && a.waiting == 0:
 	case likelyPolls && noLastingReader && tr.Failures == 0:
 		delay = 0
-	case likelyPolls && a.waiting == 0: // under load, one poll can look like a lasting reader
+	case likelyPolls && a.waiting == 0: // under load, one poll can look like a long-lived reader
 	case mayPoll && noLastingReader && a.waiting == 0:
 		delay *= firstReaderDelay
 	default: // samples can show the end of this outage
@@ -67,14 +69,15 @@ func doubled(delay time.Duration, n int) time.Duration {
 	return min(delay<<n, rule.DefaultFlapMemory)
 }
 
-// mayPollUnseen reports whether an instance without a reader may have one that polls, and may be tried. Only
-// messages can show such a reader. The trial is safe if the rule finds and moves those that no reader takes.
+// mayPollUnseen reports whether an instance without a visible reader may have a polling one, and a trial is safe.
+// A polling reader only shows up when there are messages to get. A trial is safe if the rule detects and moves
+// the messages that no reader takes.
 func (it *item) mayPollUnseen() bool {
 	s, a := it.situation, &it.existingTracker().newest
 	return (a.reason == reasonNoReader || a.reason == reasonAbandoned) && a.latest.monitored && agedAfter(s.Situation) > 0 && s.movesMessages()
 }
 
-// judgeTrial ends a trial that has failed, or that later samples have made needless.
+// judgeTrial ends a trial that has failed, or that is no longer needed.
 func (t *serviceTracker) judgeTrial(maxWait time.Duration, likelyPolls bool) {
 	tr, a := &t.trial, &t.newest
 	current := &a.latest
@@ -93,6 +96,6 @@ func (t *serviceTracker) judgeTrial(maxWait time.Duration, likelyPolls bool) {
 	case a.waiting < tr.Waiting, current.getDisabled, !current.monitored, tr.Connected && current.readers == 0:
 		*tr = trial{Failures: tr.Failures}
 	case tr.Connected && a.waiting == 0 && current.at.Sub(fromUnixNanos(tr.Since)) >= maxWait:
-		a.Stalled = false // no message came; a reserve would otherwise stay unserved for ever
+		a.Stalled = false // no message arrived; a standby instance would otherwise stay unserved forever
 	}
 }

@@ -223,7 +223,7 @@ func (d *Document) Mapping(n *yaml.Node, section, help string) Entries {
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		k, v := n.Content[i], n.Content[i+1]
 		if d.GaveUp() && len(n.Content) > 2*maxErrors {
-			break // no kind of map has so many keys
+			break // no valid map has this many keys
 		}
 		if k.Kind != yaml.ScalarNode {
 			d.Fail(d.At(k), "yaml", "", "a key is a plain word")
@@ -347,7 +347,7 @@ func (d *Document) OneOf(n *yaml.Node, name string, words []string) string {
 		hint = "; did you mean " + similar + "?"
 	}
 	form := "%s is never %s; it is %s%s"
-	if Listed("never", words) != "" { // the usual form would have that word in two meanings
+	if Listed("never", words) != "" { // the usual message "X is never Y" would be confusing here
 		form = "%s cannot be %s; write %s%s"
 	}
 	d.Fail(d.At(n), "unknown-value", "", form, name, s, OrList(words), hint)

@@ -14,9 +14,9 @@ import (
 
 // Limits of the problems of one file.
 const (
-	maxProblems = 20     // that are reported
-	maxErrors   = 200    // after which a reader gives up
-	maxStored   = 10_000 // of each severity
+	maxProblems = 20     // problems that are reported
+	maxErrors   = 200    // errors after which reading stops
+	maxStored   = 10_000 // stored problems of each severity
 )
 
 // File is a file to read: its name, for messages, and its text.
@@ -77,7 +77,7 @@ type Document struct {
 	errors, warnings int // found so far, stored or not
 	countAtLastError int
 	aborted          bool
-	// decoded is the line that runesOf has returned last. A file in JSON may be one long line.
+	// decoded caches the last line that runesOf returned, because a JSON file may be one long line.
 	decoded     []rune
 	decodedLine int
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/situationd/situationd/internal/util/redact"
 )
 
-// Problems reach logs and HTTP answers, so they never repeat a line that may hold a secret. The search
-// works on the text, because most problems concern a file that YAML cannot read. A false match only
-// costs the problem its source line.
+// Problems appear in logs and HTTP responses, so they never quote a line that may contain a secret. The search
+// works on the raw text, because most problems concern a file that YAML cannot parse. A false match only omits
+// the source line from the problem.
 var (
 	// secretName matches the names of keys, variables and options with a secret, also when they are misspelt.
 	secretName = regexp.MustCompile(`(?i)pas+w|pas+ord|passphrase|kennwort|secret|token|credential|api.?key|private.?key|` +
@@ -38,10 +38,10 @@ func isSecretName(name string) bool {
 	return secretName.MatchString(name) && !harmlessName.MatchString(name)
 }
 
-// mayHoldSecret judges a line without its file. It leaves the keys inside braces to hideSecrets.
+// mayHoldSecret checks a single line without the context of its file. Keys inside braces are left to hideSecrets.
 func mayHoldSecret(line string) bool { return namedSecretStart(line, func(int) int { return -1 }) >= 0 }
 
-// MarkSecret keeps the line of a value out of all problems, if only its reader can tell that it may be a secret.
+// MarkSecret keeps the line of a value out of all problems. Use it for secrets that only the caller can recognize.
 func (d *Document) MarkSecret(n *yaml.Node) { d.secretLines = append(d.secretLines, Follow(n).Line) }
 
 // hideSecrets removes the source lines that may hold a secret, and the secret's words from the texts.
@@ -73,7 +73,8 @@ func (d *Document) hideSecrets(problems []Problem) {
 	}
 }
 
-// withoutWords hides the words in a text. It spares keys and short plain words, which messages consist of.
+// withoutWords hides the given words in a text. It keeps keys and short plain words, because the message itself
+// may contain those.
 func (d *Document) withoutWords(text string, words []string) string {
 	return word.ReplaceAllStringFunc(text, func(w string) string {
 		isPlain := len(w) <= 4 && strings.Trim(w, "abcdefghijklmnopqrstuvwxyz") == ""
@@ -84,8 +85,8 @@ func (d *Document) withoutWords(text string, words []string) string {
 	})
 }
 
-// isInSecret reports whether a line belongs to the value of a key with secrets, such as basic_auth. So does
-// each line of a file without any entry, which may be a password file that was named by mistake.
+// isInSecret reports whether a line is part of the value of a key with secrets, such as basic_auth. It is also true
+// for every line of a file without keys or list items, which may be a password file that was named by mistake.
 func (d *Document) isInSecret(line int) bool {
 	if d.kind.HasSecrets || !slices.ContainsFunc(d.lines, anyEntry.MatchString) {
 		return true

@@ -31,8 +31,8 @@ type ServiceReport struct {
 	AgeMisleads bool `json:"-"`
 	// Polls is set if the reader opens the queue only from time to time.
 	Polls bool `json:",omitempty"`
-	// Leftovers counts the old messages that no reader asks for. While there are any, MSGAGE shows no wait;
-	// only the depth above them does.
+	// Leftovers counts the old messages that readers skip. While there are any, MSGAGE does not measure a wait, and
+	// only a depth above Leftovers shows waiting messages.
 	Leftovers int `json:",omitempty"`
 }
 
@@ -44,13 +44,14 @@ type PeerReport struct {
 	CurDepth, MaxDepth int // MaxDepth is 0 if unknown
 	// Withdrawn is set if the queue manager is suspended, or its cluster receivers are stopped.
 	Withdrawn bool `json:",omitempty"`
-	// No rule decides by the other fields, so they are not stored.
+	// The remaining fields affect no rule's decision, so they are not stored.
 	//
 	// Inaction is the reason why that daemon would not act if the instance lost its readers, or "". NoWitness is set if
-	// the daemon cannot be a witness either.
+	// that daemon cannot be a witness either, that is, confirm that its instance stays while another is lowered.
 	Inaction  string `json:"-"`
 	NoWitness bool   `json:"-"`
-	// Lowered is set if the daemon has lowered the instance. MayBeLowered is set if it is too old to report that.
+	// Lowered is set if the daemon has lowered the instance. MayBeLowered is set if the daemon's version is too old
+	// to report that.
 	Lowered      bool `json:"-"`
 	MayBeLowered bool `json:"-"`
 }

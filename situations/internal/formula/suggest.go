@@ -98,8 +98,8 @@ func (c *compiler) suggestNonZero(t term) term {
 	return c.suggestCondition(t.node, c.source(t.node)+" > 0")
 }
 
-// mayShareComparison reports whether an attribute stands beside a comparison of its own kind of quantity.
-// `IPPROCS or OPPROCS == 0` has one meaning in English and another in C.
+// mayShareComparison reports whether a bare attribute is next to a comparison of an attribute with the same kind
+// of quantity. That is ambiguous: `IPPROCS or OPPROCS == 0` has one meaning in English and another in C.
 func (c *compiler) mayShareComparison(bare term, beside ast.Node) bool {
 	uses := c.attributesIn(beside)
 	return bare.attr != nil && !isValue(beside) && slices.ContainsFunc(c.table.List, func(a Attribute) bool {

@@ -42,7 +42,8 @@ type Needs struct {
 	Observed ObservedNeeds
 }
 
-// ObservedNeeds let a source serve observing rules without an effect on the others.
+// ObservedNeeds are the needs of observing rules alone. A source uses them to sample for these rules without
+// affecting the acting rules.
 type ObservedNeeds struct {
 	// Queues are the names and patterns in Needs.Queues that only observing rules have.
 	Queues []string

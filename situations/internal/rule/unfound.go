@@ -25,8 +25,8 @@ type Unfound struct {
 	finder *itemFinder
 }
 
-// WatchesElsewhere reports whether a queue of another queue manager is one that the situation lacks here and watches there.
-// cluster is blank if it is unknown.
+// WatchesElsewhere reports whether the situation watches a queue on another queue manager, while that queue does
+// not exist here. cluster is blank if it is unknown.
 func (u *Unfound) WatchesElsewhere(qmgr, queue, cluster string) bool {
 	if u.absent == nil || !u.absent.Match(queue) || u.finder.findRow(queue) != nil {
 		return false
@@ -35,7 +35,7 @@ func (u *Unfound) WatchesElsewhere(qmgr, queue, cluster string) bool {
 	return s.Runs(qmgr) && (cluster == "" || s.Watch.Cluster.Empty() || s.Watch.Cluster.Match(cluster))
 }
 
-// AbsentQueues returns the sorted names and patterns of the queues that the situations lack here.
+// AbsentQueues returns the sorted names and patterns of watched queues that do not exist on this queue manager.
 func AbsentQueues(unfound []Unfound) []string {
 	var names []string
 	for i := range unfound {
@@ -163,7 +163,8 @@ func (f *itemFinder) findUnmatched() (Unfound, bool) {
 	return out, similar != "" && !names.Match(similar)
 }
 
-// absentQueues returns the names that u is about, unless the rule fails to watch a local queue of such a name.
+// absentQueues returns the queue names that u reports. It returns nil if one of them exists locally and is
+// unwatched for another reason.
 func (f *itemFinder) absentQueues(u *Unfound) *Names {
 	names := WatchedNames(&f.s.Watch)
 	if WatchedGroup(&f.s.Watch) != formula.GroupQueue {
