@@ -12,8 +12,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Messages, readers, GET and CLWLUSEQ belong to the base queue. DEFBIND and the instances
-// belong to the alias.
+// A move of an alias reads the depth, the readers, GET and CLWLUSEQ from the base queue. It reads DEFBIND and
+// the cluster instances from the alias.
 func TestTransferQueue_Alias_ReadsEachAttributeFromTheRightQueue(t *testing.T) {
 	t.Parallel()
 	f, link := newFakeIBM(t)
@@ -31,7 +31,7 @@ func TestTransferQueue_Alias_ReadsEachAttributeFromTheRightQueue(t *testing.T) {
 		t.Errorf("units %+v, %v", f.units, err)
 	}
 	if !m.OpenedSince("BASE", begin) || m.OpenedSince("PAY", begin) {
-		t.Error("the run's handle must count for the base queue and not for the alias")
+		t.Error("the move's handle must count as open on the base queue, not on the alias")
 	}
 }
 
@@ -56,8 +56,8 @@ func TestTransferQueue_Alias_EitherQueueForbidsTheMove(t *testing.T) {
 	}
 }
 
-// A run opens the base queue. Its handle does not count as a reader of the alias either.
-func TestSurvey_Alias_OwnHandleIsNoReader(t *testing.T) {
+// A move opens the base queue for input. That handle does not count as a reader of the alias either.
+func TestSource_Alias_MoverHandleIsNotAReader(t *testing.T) {
 	t.Parallel()
 	for reading, readers := range map[string]int{"BASE": 0, "PAY": 1} {
 		_, link := newFakeIBM(t)
@@ -71,7 +71,7 @@ func TestSurvey_Alias_OwnHandleIsNoReader(t *testing.T) {
 			t.Fatalf("%+v, %v", obs, err)
 		}
 		if row := obs.Rows[1]; row.Queue != "PAY" || row.Base != "BASE" || row.Type != "QALIAS" || len(row.Readers) != readers {
-			t.Errorf("while a run reads %s: %+v", reading, row)
+			t.Errorf("while a move reads %s: %+v", reading, row)
 		}
 	}
 }
@@ -83,7 +83,7 @@ func TestMove_Alias_FromItsBaseToTheOtherInstance(t *testing.T) {
 	mqscRun(t, p.c2, "DEFINE QLOCAL(BASE) DEFBIND(OPEN)")
 	mqscRun(t, p.c2, "DELETE QLOCAL(DCQ1)")
 	mqscRun(t, p.c2, "DEFINE QALIAS(DCQ1) TARGET(BASE) CLUSTER(C1) DEFBIND(NOTFIXED) GET(DISABLED)")
-	strand(t, p, 3, nil)
+	putMessages(t, p, 3, nil)
 	mqscRun(t, p.c2, "ALTER QALIAS(DCQ1) PUT(DISABLED)")
 	p.waitForRemote(t, "another instance", func(in *qmgr.Instance) bool { return in.Usable })
 	<-p.link.Tried()
@@ -97,13 +97,14 @@ func TestMove_Alias_FromItsBaseToTheOtherInstance(t *testing.T) {
 		t.Fatal(err)
 	}
 	if m := p.move(t, alias); m.Err != nil || m.Start != 3 || depth(t, p.c2, "BASE") != 0 {
-		t.Fatalf("the run gives %+v", m)
+		t.Fatalf("result of the move: %+v", m)
 	}
 	eventually(t, "three messages on QM3", func() bool { return depth(t, p.c3, "DCQ1") == 3 })
 }
 
-// An alias has no CLWLUSEQ, so a put to a lowered alias still resolves locally. Its messages can move anyway:
-// with the engine's MOVE, and over the library if the order allows addressing the target.
+// An alias has no CLWLUSEQ, so a put to an alias with a lowered priority still resolves locally. Its messages
+// can move anyway: with the engine's MOVE, and through IBM's library if Order.Address allows the mover to name
+// the target queue manager.
 func TestMove_AliasLoweredByPriority(t *testing.T) {
 	t.Parallel()
 	for name, connect := range map[string]func(*testing.T, string) *pair{"embedded": newPair, "library": overLibrary} {
@@ -113,7 +114,7 @@ func TestMove_AliasLoweredByPriority(t *testing.T) {
 			mqscRun(t, p.c2, "DEFINE QLOCAL(BASE)")
 			mqscRun(t, p.c2, "DELETE QLOCAL(DCQ1)")
 			mqscRun(t, p.c2, "DEFINE QALIAS(DCQ1) TARGET(BASE) CLUSTER(C1) DEFBIND(NOTFIXED) CLWLPRTY(0)")
-			strand(t, p, 3, nil)
+			putMessages(t, p, 3, nil)
 			p.waitForRemote(t, "another instance", func(in *qmgr.Instance) bool { return in.Usable })
 			<-p.link.Tried()
 			order := func(address bool) func(*actions.Order) {

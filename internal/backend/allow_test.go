@@ -35,7 +35,7 @@ func TestAllows_ByVerbTypeAndName(t *testing.T) {
 }
 
 // The text that is sent to IBM MQ must be exactly one command.
-func TestParseRule_AsWritten_IsOneCommand(t *testing.T) {
+func TestParseRuleCommand_AcceptsExactlyOneCommand(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{
 		"ALTER QLOCAL(A) PUT(DISABLED); DELETE QLOCAL(B)", "ALTER QLOCAL(A)\nDELETE QLOCAL(B)", "ALTER", "", "ALTER QLOCAL(A,B)", "ALTER QLOCAL(A",
@@ -49,6 +49,6 @@ func TestParseRule_AsWritten_IsOneCommand(t *testing.T) {
 		t.Errorf("%+v %v", cmd, err)
 	}
 	if _, err := CheckCommand(situations.GroupQueue, "ALTER QLOCAL(${QUEUE}) NEWATTR(1)", false); err == nil || !strings.Contains(err.Error(), "NEWATTR") {
-		t.Errorf("the embedded engine: %v", err)
+		t.Errorf("the embedded engine must reject the unknown attribute: %v", err)
 	}
 }

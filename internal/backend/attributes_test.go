@@ -15,7 +15,7 @@ import (
 
 // Formulas see the values that DISPLAY shows. The attributes have distinct values, before and after ALTER,
 // so the test notices if two are mixed up.
-func TestSource_Attributes_AreThoseOfDisplay(t *testing.T) {
+func TestSource_Attributes_MatchDisplay(t *testing.T) {
 	t.Parallel()
 	qm := startQMgr(t, `DEFINE QLOCAL(Q) DESCR('first') CLUSTER(C1) CLWLRANK(1) CLWLPRTY(2) DEFPRTY(3) MAXDEPTH(4000) MAXMSGL(5000) +
   BOTHRESH(6) QDEPTHHI(70) QDEPTHLO(8) PUT(ENABLED) GET(DISABLED) DEFBIND(OPEN) CLWLUSEQ(LOCAL) DEFPSIST(YES) MONQ(LOW)
@@ -78,7 +78,7 @@ func compareWithDisplay(t *testing.T, source *Source, link *Link) (compared int)
 			continue
 		}
 		if compared++; fmt.Sprint(field) != want {
-			t.Errorf("%s is %v to a formula, DISPLAY shows %s", a.Name, field, want)
+			t.Errorf("%s: formulas see %v, DISPLAY shows %s", a.Name, field, want)
 		}
 	}
 	return compared

@@ -18,7 +18,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// onEngineAndLibrary runs a test on the engine's MOVE and over the library.
+// onEngineAndLibrary runs a test twice: with the embedded engine's MOVE, and through IBM's MQI library.
 func onEngineAndLibrary(t *testing.T, attributes string, test func(*testing.T, *pair)) {
 	t.Helper()
 	for name, newPair := range map[string]func(*testing.T, string) *pair{"engine": newPair, "library": overLibrary} {
@@ -31,7 +31,7 @@ func onEngineAndLibrary(t *testing.T, attributes string, test func(*testing.T, *
 	}
 }
 
-// ruleMover returns a Mover whose peer reports that QM3 is served.
+// ruleMover returns a Mover whose peer reports that QM3's instance has a reader and free space.
 func (p *pair) ruleMover() *Mover {
 	m := NewMover(p.link, p.ledger)
 	_, qmid := p.c3.QMgr()
@@ -65,17 +65,17 @@ func (p *pair) backOut(t *testing.T, n int) {
 func TestMove_BackedOutMessages_Stay(t *testing.T) {
 	t.Parallel()
 	onEngineAndLibrary(t, "BOTHRESH(3)", func(t *testing.T, p *pair) {
-		strand(t, p, 6, nil)
+		putMessages(t, p, 6, nil)
 		p.backOut(t, 3)
 		p.backOut(t, 1)
 		p.backOut(t, 1)
 		p.lower(t)
 		if m := moveByRule(t, p.ruleMover(), actions.Order{}); m.Moved != 3 || m.Left.BackedOut != 2 || m.Left.Poison != 1 || !strings.Contains(m.Reason, "2 backed out by a reader") {
-			t.Errorf("the rule: %+v", m)
+			t.Errorf("move by a rule: %+v", m)
 		}
 		idle := p.ruleMover()
 		if m := moveByRule(t, idle, actions.Order{}); m.Left.BackedOut != 2 || idle.OpenedSince("DCQ1", time.Time{}) || len(idle.LastMoveTimes()) > 0 {
-			t.Errorf("a run without a message to move has opened the queue for input, or counts as a get: %+v", m)
+			t.Errorf("a move with no movable message opened the queue for input, or recorded a get: %+v", m)
 		}
 		busy := p.ruleMover()
 		if m := moveByRule(t, busy, actions.Order{BackedOut: true, Limit: 1}); m.Moved != 1 || len(busy.LastMoveTimes()) != 1 {
@@ -87,10 +87,10 @@ func TestMove_BackedOutMessages_Stay(t *testing.T) {
 	})
 }
 
-func TestMove_Backlog_MovesBesideAReader(t *testing.T) {
+func TestMove_Backlog_MovesWhileAReaderIsActive(t *testing.T) {
 	t.Parallel()
 	onEngineAndLibrary(t, "", func(t *testing.T, p *pair) {
-		strand(t, p, 60, nil)
+		putMessages(t, p, 60, nil)
 		p.lower(t)
 		reader, backlog := connectApp(t, p.qm2, ""), actions.Order{Backlog: true}
 		row := []*situations.Row{{Queue: "PAY", Base: "DCQ1"}}
@@ -99,7 +99,7 @@ func TestMove_Backlog_MovesBesideAReader(t *testing.T) {
 		}
 		h := open(t, reader, "DCQ1", mqi.MQOO_INPUT_EXCLUSIVE)
 		if m := moveByRule(t, p.ruleMover(), backlog); m.Moved != 0 || !strings.Contains(m.Reason, "OBJECT_IN_USE") {
-			t.Errorf("beside an exclusive reader: %+v", m)
+			t.Errorf("with an exclusive reader: %+v", m)
 		}
 		if modes, err := ReadExclusive(t.Context(), p.link, row); err != nil || !modes["PAY"] {
 			t.Errorf("with an exclusive reader: %v, %v", modes, err)
@@ -115,7 +115,7 @@ func TestMove_Backlog_MovesBesideAReader(t *testing.T) {
 			t.Errorf("without backlog: %+v", m)
 		}
 		if m := moveByRule(t, NewMover(p.link, p.ledger), backlog); m.Moved != 0 || !strings.Contains(m.Reason, "no daemon among the peers") {
-			t.Errorf("without a report: %+v", m)
+			t.Errorf("without a report from the target's daemon: %+v", m)
 		}
 		if m := moveByRule(t, p.ruleMover(), backlog); m.Moved != 59 || m.Remaining != 0 {
 			t.Errorf("with backlog: %+v", m)
@@ -124,17 +124,18 @@ func TestMove_Backlog_MovesBesideAReader(t *testing.T) {
 			t.Errorf("the reader has lost its connection: %v", err)
 		}
 		if m := moveByRule(t, NewMover(p.link, p.ledger), actions.Order{Backlog: true, BackedOut: true}); m.Moved != 1 {
-			t.Errorf("without a reader, backlog needs no report: %+v", m)
+			t.Errorf("without a reader, a backlog move must not need a report from the target: %+v", m)
 		}
 	})
 }
 
-// A group must move whole, even if it is larger than the portion that pacing allows.
+// Pacing limits how many messages a target gets at a time (a portion). A message group must move whole, even
+// if it is larger than the portion.
 func TestMove_Embedded_PortionsAndGroups(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, "")
 	number := int32(0)
-	strand(t, p, 9, func(m *mqengine.Message) {
+	putMessages(t, p, 9, func(m *mqengine.Message) {
 		if number++; number <= 3 {
 			m.MD.GroupId[0], m.MD.MsgSeqNumber, m.MD.MsgFlags = 1, number, mqi.MQMF_MSG_IN_GROUP
 		}
@@ -142,7 +143,7 @@ func TestMove_Embedded_PortionsAndGroups(t *testing.T) {
 			m.MD.MsgFlags |= mqi.MQMF_LAST_MSG_IN_GROUP
 		}
 	})
-	strand(t, p, 200, nil)
+	putMessages(t, p, 200, nil)
 	p.lower(t)
 	<-p.link.Tried()
 	mover := NewMover(p.link, p.ledger)
@@ -160,7 +161,7 @@ func TestMove_Embedded_PortionsAndGroups(t *testing.T) {
 		}
 	})
 	if remaining[0] != 206 || remaining[len(remaining)-1] != 200 || len(slices.Compact(slices.Clone(remaining))) != len(remaining) {
-		t.Errorf("want the group, a pause without units, and twice as many; the depths after the units are %v", remaining)
+		t.Errorf("depths after each unit: %v; want the group of 3 to move first, then 6 messages, and no empty unit", remaining)
 	}
 }
 
@@ -168,7 +169,7 @@ func TestMove_Embedded_PortionsAndGroups(t *testing.T) {
 func TestMove_OverLibrary_OwnBackouts_DoNotCountAfterARestart(t *testing.T) {
 	t.Parallel()
 	p, dir := overLibrary(t, "BOTHRESH(1)"), t.TempDir()
-	strand(t, p, 9, nil)
+	putMessages(t, p, 9, nil)
 	p.lower(t)
 	p.waitForDelivery(t)
 	restarted := func() *Mover {
@@ -201,7 +202,7 @@ func TestOwnBackouts_UnitWithoutAnAnswer_CountsAsBackedOut(t *testing.T) {
 	planned := []api.Moved{{Key: one}, {Key: two}}
 	for _, tt := range []struct {
 		name string
-		res  *api.TransferResult // nil for a helper that dies
+		res  *api.TransferResult // nil if the MQI helper process dies
 		want []api.MoveKey
 	}{
 		{"a reader returned", &api.TransferResult{}, nil},
@@ -211,7 +212,7 @@ func TestOwnBackouts_UnitWithoutAnAnswer_CountsAsBackedOut(t *testing.T) {
 	} {
 		_, _ = restarted().during("A/B", planned, func() (*api.TransferResult, error) { // the result is tt.res
 			if got := restarted().of("A/B"); !slices.Equal(got[max(len(got)-2, 0):], []api.MoveKey{one, two}) {
-				t.Errorf("%s: a daemon that dies during the unit finds %v", tt.name, got)
+				t.Errorf("%s: a restart during the unit would load the backouts %v", tt.name, got)
 			}
 			if tt.res == nil {
 				return nil, mqi.MQRC_CONNECTION_BROKEN

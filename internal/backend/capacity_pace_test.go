@@ -15,8 +15,12 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// pacedCapacity returns the capacity of a paced run after its first request to the peers. qm2 and qm3 are
-// the looks that the two peers report.
+// pacedCapacity returns the capacity of a paced move after its first request to the daemons of the targets QM2
+// and QM3. Each daemon answers with a Room, the free space of its instance of the queue. A Room may include a
+// Look, a snapshot of the queue's depth, readers and oldest message; the arguments qm2 and qm3 supply these.
+//
+// A paced move sends each target a limited number of messages (a portion), and sends more only when a later
+// snapshot shows that the target's reader has consumed them.
 func pacedCapacity(t *testing.T, qm2, qm3 *Look) *capacity {
 	mover := &Mover{roomsWithLooks: func(context.Context, string, []string) []Room {
 		return []Room{{QMgr: "QM2", QMID: "2", Free: 100, MaxDepth: 100, Look: qm2}, {QMgr: "QM3", QMID: "3", Free: 100, MaxDepth: 100, Look: qm3}}
@@ -30,31 +34,31 @@ func pacedCapacity(t *testing.T, qm2, qm3 *Look) *capacity {
 	return c
 }
 
-func TestCapacity_NextLook(t *testing.T) {
+func TestCapacity_WhenToPollTargetsAgain(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		now := time.Now()
 		after := func(ms time.Duration) time.Time { return now.Add(ms * time.Millisecond) }
 		c := pacedCapacity(t, &Look{At: after(-300)}, &Look{At: after(-800)})
 		if c.lookIsDue(after(699)) || !c.lookIsDue(after(700)) {
-			t.Errorf("both daemons have a new look after 700 ms, not at %v", c.nextLook.Sub(now))
+			t.Errorf("the next request is due after %v, want 700ms, when both daemons have a new snapshot", c.nextLook.Sub(now))
 		}
 		if c.recordSent([]api.Moved{{QMgr: "QM2"}}); c.lookIsDue(after(1699)) || !c.lookIsDue(after(1700)) {
-			t.Error("a message in transit must delay the next look by one interval")
+			t.Error("a message in transit must delay the next request by one interval")
 		}
 		if c.recordOutcomes(nil); !c.lookIsDue(after(700)) {
-			t.Error("a queue manager that reports no arrivals must have nothing in transit")
+			t.Error("if the queue manager cannot report arrivals, no message may count as in transit")
 		}
 		if c.recordLooks(nil, now); c.lookIsDue(after(999)) {
-			t.Error("daemons that do not answer are asked again at once")
+			t.Error("the next request is due too early after the daemons did not answer")
 		}
 		if c.setReaders(1); c.isBesideReader() {
-			t.Error("a run without backlog would move beside a reader")
+			t.Error("isBesideReader is true although the order does not have Backlog set")
 		}
 	})
 }
 
-// Only a target that can receive the unit limits its size.
+// The size of a unit of work is limited only by the targets that can receive messages now.
 func TestCapacity_Reserve_SizeIsTheSmallestPortion(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
@@ -79,13 +83,13 @@ func TestIBMQueue_Paced_AliasAndWaitingTargets(t *testing.T) {
 	q.capacity = pacedCapacity(t, &Look{At: time.Now(), Oldest: time.Minute, AgeKnown: true}, &Look{At: time.Now()})
 	q.survey.targets, q.survey.routes.Share = q.capacity.ready, map[string]float64{"QM2": 0.5, "QM3": 0.5}
 	if req := q.buildRequest(t.Context(), &redistribute.Unit{Max: 9}); req.Max != 1 || req.ToQMgr != "QM3" {
-		t.Errorf("an addressed unit: %+v", req)
+		t.Errorf("want a unit of one message addressed to QM3, got %+v", req)
 	}
 	q.capacity.recordSent([]api.Moved{{QMgr: "QM3"}})
 	var s redistribute.State
 	q.paths = map[string]*pathState{"QM2": {}, "QM3": {}}
 	if q.assessTargets(t.Context(), &s); s.Wait != "" || s.PausedUntil.IsZero() {
-		t.Errorf("QM2 is behind, but QM3 is only working on its portion: %+v", s)
+		t.Errorf("want a pause but no wait reason, because only QM2 is behind and QM3 is still reading its portion: %+v", s)
 	}
 }
 
@@ -108,7 +112,7 @@ func TestIBMQueue_EstimatesTheDepthOnlyBetweenPacedUnits(t *testing.T) {
 	}
 }
 
-func TestIBMQueue_Backlog_NeedsNoSurveyForAReader(t *testing.T) {
+func TestIBMQueue_Backlog_ReaderForcesNoFullRefresh(t *testing.T) {
 	t.Parallel()
 	f, link := newFakeIBM(t)
 	f.objects["DISPLAY QSTATUS(BASE)"] = "QUEUE(BASE) CURDEPTH(17) UNCOM(NO) IPPROCS(1)"
@@ -121,7 +125,8 @@ func TestIBMQueue_Backlog_NeedsNoSurveyForAReader(t *testing.T) {
 	}
 }
 
-// scriptedCarrier answers each real unit with the next result. A dry run finds one message.
+// scriptedCarrier is a fake Carrier that returns the next of its results for each unit of work. A dry run
+// finds one message.
 type scriptedCarrier struct {
 	results []api.TransferResult
 	own     []int // the length of OwnBackouts in each real unit
@@ -149,11 +154,11 @@ func TestIBMQueue_Backouts_AreKeptAcrossTries_UntilTheQueueIsEmpty(t *testing.T)
 		q := &ibmSource{order: actions.Order{Base: "Q", MaxWait: time.Minute}, runs: mover.ibm, times: &mover.times, transit: new(transit)}
 		_, err := q.planAndTransfer(t.Context(), api.TransferReq{From: "Q"})
 		if kept := q.runs.backouts.of("Q"); err != nil || len(kept) != 2 || !slices.Equal(carrier.own, []int{0, 1}) || len(mover.LastMoveTimes()) != 1 {
-			t.Errorf("backouts %v, sent with the tries %v; gets %v; %v", kept, carrier.own, mover.LastMoveTimes(), err)
+			t.Errorf("stored backouts %v, backouts sent with each attempt %v, get times %v, error %v", kept, carrier.own, mover.LastMoveTimes(), err)
 		}
 		for i, outcome := range []actions.Outcome{actions.MoveLeft, actions.MoveEmpty} {
 			if q.completeReport(&actions.Moved{Outcome: outcome}); len(q.runs.backouts.of("Q")) != 2-2*i {
-				t.Errorf("after a run that ends as %s: %v", outcome, q.runs.backouts.of("Q"))
+				t.Errorf("stored backouts after outcome %s: %v", outcome, q.runs.backouts.of("Q"))
 			}
 		}
 	})

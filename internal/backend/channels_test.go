@@ -64,10 +64,10 @@ func TestChannelRows(t *testing.T) {
 
 	row, env := channelOf(t, rows, "TO.QM1")
 	if env.STATUS != "RUNNING" || env.DEFTYPE != "CLUSSDRB" || env.QMTYPE != "REPOS" || env.CLWLWGHT != 70 || env.DESCR != "ours" || env.CHLTYPE != "CLUSSDR" {
-		t.Errorf("defined and known: %+v", env)
+		t.Errorf("defined channel with a cluster record: %+v", env)
 	}
 	if env.LSTMSGAGE != 30 || env.CHSTAAGE != 120 || env.RETRIES != 2 || env.XQMSGSA != 3 || env.XQTIME != 17 || !missing(row, "NETTIME") {
-		t.Errorf("its status: %+v, missing %v", env, row.Missing)
+		t.Errorf("status of TO.QM1: %+v, missing %v", env, row.Missing)
 	}
 	// A channel without a status is INACTIVE. The attributes that only active channels have are missing.
 	row, env = channelOf(t, rows, "S1")
@@ -75,7 +75,7 @@ func TestChannelRows(t *testing.T) {
 		t.Errorf("inactive: %+v", env)
 	}
 	if !missing(row, "LSTMSGAGE", "CHSTAAGE", "SHORTRTS", "LONGRTS", "RETRIES", "CLWLWGHT") || missing(row, "XQMSGSA") || env.DEFTYPE != "" {
-		t.Errorf("missing of an inactive sender: %v", row.Missing)
+		t.Errorf("missing attributes of an inactive sender: %v", row.Missing)
 	}
 	// The shared transmission queue holds messages, but without a status their channel is unknown.
 	row, env = channelOf(t, rows, "TO.QM3")
@@ -97,7 +97,7 @@ func TestChannelRows(t *testing.T) {
 
 // One channel name may lead to two queue managers. An attribute is missing if their records differ, in whatever
 // order they come, unless the channel status supplies the value.
-func TestChannelRows_WhereTheEndsDiffer(t *testing.T) {
+func TestChannelRows_SameNameForTwoQueueManagers(t *testing.T) {
 	t.Parallel()
 	one := fields{
 		"CHANNEL": "SHARED", "CLUSQMGR": "QM1", "CLUSTER": "C1", "DEFTYPE": "CLUSSDRA", "QMTYPE": "REPOS", "SUSPEND": "NO", "CONNAME": "a(1)", "XMITQ": "X1", "MONCHL": "QMGR",
@@ -112,10 +112,10 @@ func TestChannelRows_WhereTheEndsDiffer(t *testing.T) {
 		d := &displayResults{cluster: cluster}
 		row, env := channelOf(t, d.channelRows("QM2", depths(nil), time.Now()), "SHARED")
 		if !missing(row, "CONNAME", "XMITQ", "RQMNAME", "CLWLWGHT", "CLWLPRTY", "SHORTRTY") || env.QMTYPE != "" || env.MONCHL != "" {
-			t.Errorf("where they differ: %+v, missing %v", env, row.Missing)
+			t.Errorf("attributes that differ: %+v, missing %v", env, row.Missing)
 		}
 		if env.SUSPEND != "NO" || env.DEFTYPE != "CLUSSDRA" || env.BATCHSZ != 50 || env.LONGRTY != 9 || missing(row, "CLWLRANK") || missing(row, "BATCHSZ") || missing(row, "CLUSTER") {
-			t.Errorf("where they agree: %+v, missing %v", env, row.Missing)
+			t.Errorf("attributes that agree: %+v, missing %v", env, row.Missing)
 		}
 		d.status = []fields{running}
 		row, env = channelOf(t, d.channelRows("QM2", depths(nil), time.Now()), "SHARED")

@@ -24,7 +24,7 @@ func (silentConn) Command(ctx context.Context, _ *mqsc.Command) (mqsc.Result, er
 func (silentConn) QMgr() (name, qmid string)        { return "QM2", "QM2_1" }
 func (silentConn) Disconnect(context.Context) error { return nil }
 
-func TestReadDefinition_BehindAnotherLook_EndsWithItsContext(t *testing.T) {
+func TestReadDefinition_WaitingForAnotherCall_EndsWithItsContext(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		link := NewLink(LinkOptions{Logger: hclog.NewNullLogger(), Dial: func(context.Context) (Conn, error) { return silentConn{}, nil }})

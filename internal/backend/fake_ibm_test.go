@@ -13,8 +13,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// fakeIBM fakes IBM MQ behind its library. It has the clustered alias PAY over the local queue BASE.
-// It implements Runner and Carrier, and is not safe for concurrent use.
+// fakeIBM fakes IBM MQ as seen through its MQI library. It has the clustered alias PAY for the local queue
+// BASE. It implements Runner and Carrier, and is not safe for concurrent use.
 type fakeIBM struct {
 	// objects maps the prefix of a command, without quotes, to the fields of its answer.
 	objects map[string]string

@@ -15,8 +15,8 @@ import (
 	"github.com/situationd/situationd/redistribute"
 )
 
-// foresee returns the forecast for the order that p.move would use.
-func (p *pair) foresee(t *testing.T, change func(*actions.Order)) redistribute.Forecast {
+// forecast returns the forecast for the order that p.move would use.
+func (p *pair) forecast(t *testing.T, change func(*actions.Order)) redistribute.Forecast {
 	t.Helper()
 	o := actions.Order{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL"}
 	if change != nil {
@@ -78,7 +78,7 @@ func TestForesee_AgreesWithTheRun(t *testing.T) {
 func (p *pair) compareForecastWithRun(t *testing.T, change func(*actions.Order)) {
 	t.Helper()
 	before := depth(t, p.c2, "DCQ1")
-	f := p.foresee(t, change)
+	f := p.forecast(t, change)
 	if f.Prevents != nil || before != f.Depth || depth(t, p.c2, "DCQ1") != before {
 		t.Fatalf("%+v of %d messages", f, before)
 	}
@@ -136,10 +136,10 @@ func TestForesee_ReportsWhyARunIsPrevented(t *testing.T) {
 		}
 		mqscRun(t, at, c.commands)
 		eventually(t, c.name, func() bool {
-			f := p.foresee(t, nil)
+			f := p.forecast(t, nil)
 			return f.Prevents != nil && f.Prevents.Outcome == c.outcome && f.Prevents.Reason == c.reason
 		})
-		if f := p.foresee(t, nil); f.Movable != 7 || len(f.To) != 0 {
+		if f := p.forecast(t, nil); f.Movable != 7 || len(f.To) != 0 {
 			t.Errorf("%s: %+v", c.name, f)
 		}
 		o := actions.Order{Queue: "DCQ1", Base: "DCQ1", Type: "QLOCAL"}

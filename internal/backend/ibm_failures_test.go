@@ -16,8 +16,8 @@ import (
 // errorOf drops the result of a call.
 func errorOf[T any](_ T, err error) error { return err }
 
-// Every caller returns the error of IBM MQ. A lost connection and a timeout can both be retried, but only
-// a lost connection makes the link disconnect.
+// Every caller returns the error of IBM MQ. A lost connection and a timeout can both be retried, but only a
+// lost connection makes the link disconnect.
 func TestIBM_CallFails_ErrorIsClassified(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
@@ -32,25 +32,25 @@ func TestIBM_CallFails_ErrorIsClassified(t *testing.T) {
 	for name, tt := range map[string]struct {
 		failing      string
 		do           func(*Link) error
-		refusalFails bool // a refusal is an error
+		refusalFails bool // a rejected command must also return an error
 	}{
-		"keep": {"DEFINE NAMELIST", func(l *Link) error {
+		"record a lowering": {"DEFINE NAMELIST", func(l *Link) error {
 			return NewKeeper(l).Keep(ctx, actions.Target{Queue: "PAY"}, []actions.Out{{Attr: "PUT", Before: "ENABLED", After: "DISABLED"}})
 		}, true},
-		"take the turn":    {"DEFINE NAMELIST", func(l *Link) error { return NewKeeper(l).TakeTurn(ctx, ibmmq.Turn{Owner: "A"}) }, true},
+		"take the lease":   {"DEFINE NAMELIST", func(l *Link) error { return NewKeeper(l).TakeTurn(ctx, ibmmq.Turn{Owner: "A"}) }, true},
 		"a rule's command": {"CLEAR", func(l *Link) error { return NewCommander(l, []string{"CLEAR"}).Command(ctx, "CLEAR QLOCAL(BASE)") }, true},
 		"set": {"ALTER", func(l *Link) error {
 			return NewManager(l).Set(ctx, "PAY", "QALIAS", []actions.Value{{Attr: "PUT", Value: "DISABLED"}})
 		}, true},
-		"read back":         {"DISPLAY", func(l *Link) error { return errorOf(NewManager(l).ReadBack(ctx, "PAY", "QALIAS", []string{"PUT"})) }, true},
-		"stop a connection": {"STOP CONN", stop, true},
-		"list handles":      {"DISPLAY CONN(*)", stop, false},
-		"describe a reader": {"DISPLAY CONN(" + fakeConnID, stop, false},
-		"find":              {"DISPLAY", func(l *Link) error { _, _, err := l.Find(ctx, "QM2", "PAY"); return err }, false},
-		"ask":               {"DISPLAY", func(l *Link) error { return l.Ask(ctx, "PAY") }, false},
-		"look":              {"DISPLAY", look, false},
-		"security policy":   {"Protected", look, false},
-		"routes":            {"DISPLAY", func(l *Link) error { return errorOf(aliasQueue(t, NewMover(l, nil)).Routes(ctx)) }, false},
+		"read back":                    {"DISPLAY", func(l *Link) error { return errorOf(NewManager(l).ReadBack(ctx, "PAY", "QALIAS", []string{"PUT"})) }, true},
+		"stop a connection":            {"STOP CONN", stop, true},
+		"list handles":                 {"DISPLAY CONN(*)", stop, false},
+		"describe a reader":            {"DISPLAY CONN(" + fakeConnID, stop, false},
+		"find":                         {"DISPLAY", func(l *Link) error { _, _, err := l.Find(ctx, "QM2", "PAY"); return err }, false},
+		"subscribe to a cluster queue": {"DISPLAY", func(l *Link) error { return l.Ask(ctx, "PAY") }, false},
+		"read the queue's state":       {"DISPLAY", look, false},
+		"security policy":              {"Protected", look, false},
+		"routes":                       {"DISPLAY", func(l *Link) error { return errorOf(aliasQueue(t, NewMover(l, nil)).Routes(ctx)) }, false},
 	} {
 		for _, cause := range []error{mqi.MQRC_CONNECTION_BROKEN, context.DeadlineExceeded} {
 			f, link := newFakeIBM(t)
@@ -58,7 +58,7 @@ func TestIBM_CallFails_ErrorIsClassified(t *testing.T) {
 			err := tt.do(link)
 			_, _, lost := link.Conn()
 			if !errors.Is(err, cause) || !errors.Is(err, actions.ErrUnavailable) || (lost != nil) != isConnectionLost(cause) {
-				t.Errorf("%s after %v: %v; the link has %v", name, cause, err, lost)
+				t.Errorf("%s after %v: %v; link error: %v", name, cause, err, lost)
 			}
 		}
 		if !tt.refusalFails {
@@ -82,7 +82,7 @@ func TestIBM_SampleFails_ConnectionIsDropped(t *testing.T) {
 	f.failing, f.err = "DISPLAY", mqi.MQRC_CONNECTION_BROKEN
 	obs, err := s.Sample(t.Context())
 	if _, _, lost := link.Conn(); obs != nil || !errors.Is(err, f.err) || lost == nil || !s.Latest().Stale {
-		t.Errorf("%+v, %v; the link has %v", obs, err, lost)
+		t.Errorf("%+v, %v; link error: %v", obs, err, lost)
 	}
 }
 
@@ -99,14 +99,14 @@ func TestKeeper_LockFails_IsNotHeld(t *testing.T) {
 	}
 }
 
-// A queue whose security policy cannot be read may be protected.
+// A move is refused if the queue's security policy cannot be read, because its messages may be protected.
 func TestLook_PolicyUnreadable_MoveIsRefused(t *testing.T) {
 	t.Parallel()
 	f, link := newFakeIBM(t)
 	q := aliasQueue(t, NewMover(link, nil))
 	f.failing, f.err = "Protected", context.DeadlineExceeded
 	if _, err := q.Look(t.Context()); err == nil {
-		t.Error("the look succeeds without an answer")
+		t.Error("Look succeeded although the inquiry of the policy timed out")
 	}
 	f.err = mqi.MQRC_NOT_AUTHORIZED
 	if state, err := q.Look(t.Context()); err != nil || !strings.Contains(state.Refuse, "MQRC_NOT_AUTHORIZED") {
@@ -137,7 +137,7 @@ func TestSample_RecordsRefused_TheLeaseEntryIsUnknown(t *testing.T) {
 	}
 }
 
-// After a unit in doubt the mover disconnects, and the next unit connects again.
+// If a unit of work fails with an unknown outcome, the mover disconnects. The next unit connects again.
 func TestMoveUnit_CallFails_NothingCountsAsMoved(t *testing.T) {
 	t.Parallel()
 	for failing, disconnects := range map[string]int{"Carrier": 0, "Transfer": 1} {
@@ -155,7 +155,7 @@ func TestMoveUnit_CallFails_NothingCountsAsMoved(t *testing.T) {
 }
 
 // A failed inquiry does not mean that the transmission queue is empty.
-func TestLanded_LookFails_MessagesStayInTransit(t *testing.T) {
+func TestLanded_InquiryFails_MessagesStayInTransit(t *testing.T) {
 	t.Parallel()
 	f, link := newFakeIBM(t)
 	m := NewMover(link, nil)

@@ -23,7 +23,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// standIn is the stand-in for IBM's library, and the helper that loads it.
+// standIn builds a fake of IBM's MQI library, and the helper process that loads it.
 var standIn mqitest.Build
 
 func TestMain(m *testing.M) {
@@ -53,7 +53,8 @@ func overLibrary(t *testing.T, attributes string) *pair {
 	return p
 }
 
-func strand(t *testing.T, p *pair, n int, change func(*mqengine.Message)) {
+// putMessages puts n persistent messages on DCQ1 of QM2. change, if not nil, edits each message first.
+func putMessages(t *testing.T, p *pair, n int, change func(*mqengine.Message)) {
 	t.Helper()
 	h := open(t, p.c2, "DCQ1", mqi.MQOO_OUTPUT)
 	for range n {
@@ -76,13 +77,13 @@ func strand(t *testing.T, p *pair, n int, change func(*mqengine.Message)) {
 func TestMove_OverLibrary(t *testing.T) {
 	t.Parallel()
 	p := overLibrary(t, "")
-	strand(t, p, 120, nil)
-	strand(t, p, 3, func(m *mqengine.Message) { m.MD.MsgType = mqi.MQMT_REPLY })
-	strand(t, p, 4, func(m *mqengine.Message) { m.MD.Persistence = mqi.MQPER_NOT_PERSISTENT })
+	putMessages(t, p, 120, nil)
+	putMessages(t, p, 3, func(m *mqengine.Message) { m.MD.MsgType = mqi.MQMT_REPLY })
+	putMessages(t, p, 4, func(m *mqengine.Message) { m.MD.Persistence = mqi.MQPER_NOT_PERSISTENT })
 	p.lower(t)
 	m := p.move(t, func(o *actions.Order) { o.Rate = 100_000 })
 	if m.Outcome != actions.MoveLeft || m.Moved != 120 || m.Remaining != 7 || m.Left.Addressed != 3 || m.Left.Nonpersistent != 4 || m.Left.InTransit != 0 {
-		t.Errorf("the run gives %+v", m)
+		t.Errorf("result of the move: %+v", m)
 	}
 	if !strings.Contains(m.Reason, "3 addressed to this queue manager, 4 not persistent") {
 		t.Errorf("the reason is %q", m.Reason)
@@ -101,7 +102,7 @@ func TestMove_OverLibrary(t *testing.T) {
 func TestMove_OverLibrary_Refused(t *testing.T) {
 	t.Parallel()
 	p := overLibrary(t, "")
-	strand(t, p, 2, nil)
+	putMessages(t, p, 2, nil)
 	p.lower(t)
 	for _, tt := range []struct{ set, back, reason string }{
 		{"NOSHARE", "SHARE", "NOSHARE: only one program"},
@@ -128,7 +129,7 @@ func TestMove_OverLibrary_Refused(t *testing.T) {
 	}
 }
 
-func TestReadDefinitions_PersistenceOfAnAliasIsItsOwn(t *testing.T) {
+func TestReadDefinitions_AliasUsesItsOwnPersistence(t *testing.T) {
 	t.Parallel()
 	p := overLibrary(t, "CLWLPRTY(5)")
 	mqscRun(t, p.c2, "ALTER QLOCAL(DCQ1) DEFPSIST(YES)")
@@ -139,7 +140,8 @@ func TestReadDefinitions_PersistenceOfAnAliasIsItsOwn(t *testing.T) {
 	}
 }
 
-// A preview has the outcome that a run on the lowered instance would have. ReadDefinitions reports the same causes.
+// Preview returns the outcome that a move would have once the instance is lowered. ReadDefinitions reports the
+// same obstacles.
 func TestPreview_OverLibrary(t *testing.T) {
 	t.Parallel()
 	p := overLibrary(t, "CLWLPRTY(5)")
@@ -151,7 +153,7 @@ func TestPreview_OverLibrary(t *testing.T) {
 		return m.Outcome == actions.MoveEmpty
 	})
 	mqscRun(t, p.c2, "ALTER QLOCAL(DCQ1) CLWLUSEQ(LOCAL)")
-	strand(t, p, 2, nil)
+	putMessages(t, p, 2, nil)
 	for _, tt := range []struct {
 		set, back, reason string
 		useQAny, always   bool
@@ -203,7 +205,7 @@ func TestQueueHistory_Backout_PausesGrow(t *testing.T) {
 }
 
 // The mover's own handle does not count as a reader. Otherwise the move would clear the situation that started it.
-func TestMover_OwnHandle_IsNoReader(t *testing.T) {
+func TestMover_OwnHandle_IsNotAReader(t *testing.T) {
 	t.Parallel()
 	m := NewMover(nil, nil)
 	begin := time.Now()
@@ -228,7 +230,9 @@ func TestMover_OwnHandle_IsNoReader(t *testing.T) {
 	}
 }
 
-// The cluster could choose QM2 or QM3. A unit is bound only if one of them is unsuitable.
+// The cluster could choose QM2 or QM3. A unit of work is bound to a target only if the other one is
+// unsuitable. A Room is the report of a target's daemon on its free space. Its Look is a snapshot of the
+// queue.
 func TestIBMQueue_Targets_AvoidUnsuitableInstances(t *testing.T) {
 	t.Parallel()
 	healthy := Room{Free: 100, MaxDepth: 100}
@@ -240,7 +244,7 @@ func TestIBMQueue_Targets_AvoidUnsuitableInstances(t *testing.T) {
 	polling := paced
 	polling.Polls = true
 	for name, tt := range map[string]struct {
-		qm2, qm3 *Room // nil for a silent daemon
+		qm2, qm3 *Room // nil if that daemon does not answer
 		confirm  actions.Confirmation
 		bindTo   []string
 		most     int
@@ -282,11 +286,12 @@ func TestIBMQueue_Targets_AvoidUnsuitableInstances(t *testing.T) {
 	}
 }
 
-// The engine's MOVE has the same limits: it fills a target to half of MAXDEPTH, and skips an unserved instance.
+// The engine's MOVE has the same limits: it fills a target to half of MAXDEPTH, and skips an instance that no
+// application reads.
 func TestMove_Embedded_Version2_FillsAServedTargetToHalf(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, "")
-	strand(t, p, 30, nil)
+	putMessages(t, p, 30, nil)
 	p.lower(t)
 	<-p.link.Tried()
 	_, qmid := p.c3.QMgr()

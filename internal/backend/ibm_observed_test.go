@@ -17,13 +17,15 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// partialRepository is a queue manager that knows no other instance of its queues.
+// partialRepository fakes a queue manager that knows no other instance of its queues. An acting rule watches
+// the queue ACTS. Only an observing rule watches OTHER; these tests call the inquiry of such queues the
+// survey.
 type partialRepository struct {
 	subscribed []string
 	asked      []string // noun and name of each command
 	surveys    int
-	hangs      bool          // it never answers the survey's inquiry
-	takes      time.Duration // the duration of that inquiry
+	hangs      bool          // the survey never gets a reply
+	takes      time.Duration // the duration of the survey
 }
 
 func (*partialRepository) Close(context.Context) error { return nil }
@@ -60,12 +62,12 @@ func (p *partialRepository) Run(ctx context.Context, cmds []*mqsc.Command) ([]mq
 	return results, nil
 }
 
-func surveyBesideActingRule(t *testing.T, qm ibmmq.Runner) *Source {
+func sourceObservingAll(t *testing.T, qm ibmmq.Runner) *Source {
 	t.Helper()
-	return observeBesideActingRule(t, qm, `queue: "*", cluster: "*"`)
+	return sourceObserving(t, qm, `queue: "*", cluster: "*"`)
 }
 
-func observeBesideActingRule(t *testing.T, qm ibmmq.Runner, selection string) *Source {
+func sourceObserving(t *testing.T, qm ibmmq.Runner, selection string) *Source {
 	t.Helper()
 	rules, problems := situations.Load(situations.File{Name: "rules.yaml", Data: []byte(`version: 2
 situations:
@@ -90,7 +92,7 @@ func TestSurvey_OpensNoQueueAndCannotFailTheSample(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		qm := &partialRepository{}
-		source := surveyBesideActingRule(t, qm)
+		source := sourceObservingAll(t, qm)
 		sample := func(after time.Duration, otherKnown bool, surveys int) {
 			t.Helper()
 			time.Sleep(after)
@@ -107,7 +109,7 @@ func TestSurvey_OpensNoQueueAndCannotFailTheSample(t *testing.T) {
 		sample(time.Second, true, 1) // the sample of a faster rule reuses the survey
 		qm.hangs = true
 		sample(10*time.Second, false, 2)
-		sample(10*time.Second, false, 2) // the survey pauses
+		sample(10*time.Second, false, 2) // no new survey soon after a timeout
 		qm.hangs = false
 		sample(timeShare*observedTimeout, true, 3)
 		if !slices.Equal(qm.subscribed, []string{"ACTS"}) {
@@ -116,11 +118,11 @@ func TestSurvey_OpensNoQueueAndCannotFailTheSample(t *testing.T) {
 	})
 }
 
-func TestSurvey_SlowInquiryLeavesTheTimeToActingRules(t *testing.T) {
+func TestSurvey_SlowInquiryRarelyDelaysActingRules(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		qm := &partialRepository{takes: 12 * time.Second}
-		source := surveyBesideActingRule(t, qm)
+		source := sourceObservingAll(t, qm)
 		var (
 			waited time.Duration
 			readAt time.Time
@@ -137,7 +139,7 @@ func TestSurvey_SlowInquiryLeavesTheTimeToActingRules(t *testing.T) {
 			}
 			known, age := !slices.Contains(obs.Rows[1].Missing, "IPPROCS"), time.Since(readAt)
 			if known != (age <= maxStretch) || known && !source.Latest().ReadAt["OTHER"].Equal(readAt) {
-				t.Fatalf("%v after its reading the observed queue is known: %v, with the time %v", age, known, source.Latest().ReadAt)
+				t.Fatalf("%v after the last survey: queue known: %v, read at %v", age, known, source.Latest().ReadAt)
 			}
 		}
 		if problems := source.Latest().Problems; waited > 36*time.Second || len(problems) != 1 {
@@ -155,7 +157,7 @@ func TestSurvey_ListsRarelyAndAsksOnlyForClusterQueues(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		qm := &partialRepository{}
-		source := surveyBesideActingRule(t, qm)
+		source := sourceObservingAll(t, qm)
 		for range 60 {
 			if _, err := source.Sample(t.Context()); err != nil {
 				t.Fatal(err)
@@ -250,7 +252,7 @@ func TestSurvey_ManyQueuesOnASlowServer_AreReadInSlices(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				qm := newSlowServer(1200, c.clustered)
-				source, begin := observeBesideActingRule(t, qm, c.selection), time.Now()
+				source, begin := sourceObserving(t, qm, c.selection), time.Now()
 				for ; time.Since(begin) < 8*time.Minute; time.Sleep(10 * time.Second) {
 					asked := time.Now()
 					if obs, err := source.Sample(t.Context()); err != nil || len(obs.Rows) < 2 || time.Since(asked) > 1500*time.Millisecond {
@@ -269,12 +271,12 @@ func TestSurvey_ManyQueuesOnASlowServer_AreReadInSlices(t *testing.T) {
 	}
 }
 
-func TestSurvey_NamesThatFitNoReply_AreListedInOneGo(t *testing.T) {
+func TestSurvey_NameListTooLong_FallsBackToOneInquiry(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		qm := newSlowServer(3, func(string) bool { return true })
 		qm.namesErr = errors.New("too long")
-		source := surveyBesideActingRule(t, qm)
+		source := sourceObservingAll(t, qm)
 		for _, rows := range []int{1, 4} {
 			if obs, err := source.Sample(t.Context()); err != nil || len(obs.Rows) != rows {
 				t.Fatalf("sample %+v, %v", obs, err)
@@ -284,8 +286,8 @@ func TestSurvey_NamesThatFitNoReply_AreListedInOneGo(t *testing.T) {
 	})
 }
 
-// A rule that changes to observing restores its queue. The survey's earlier reading of the lowered queue is then
-// out of date.
+// A rule that changes to observing restores its queue. The survey's earlier result for the lowered queue is
+// then out of date.
 func TestSurvey_ReadingOlderThanAnActingSample_IsUnknown(t *testing.T) {
 	t.Parallel()
 	now := time.Now()

@@ -32,7 +32,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// forbidden is an object name that every kind of connection answers with its own form of "not authorized".
+// forbidden is an object name for which every kind of connection returns its own form of "not authorized".
 const forbidden = "FORBIDDEN"
 
 // refuser is a Runner that makes one inquiry fail, by replacing it with an inquiry for the forbidden name.
@@ -236,7 +236,7 @@ func TestSample_EachInquiryRefused_ChangesNoSituation(t *testing.T) {
 				opened[d.Key.Situation] = true
 			}
 			if names := slices.Sorted(maps.Keys(opened)); len(names) != len(trueFormulas) || !strings.HasPrefix(names[0], "true") {
-				t.Fatalf("at first these are open: %v", names)
+				t.Fatalf("open situations after the first sample: %v", names)
 			}
 			run.asked = nil
 			w.sample(t)
@@ -244,7 +244,7 @@ func TestSample_EachInquiryRefused_ChangesNoSituation(t *testing.T) {
 			for _, inquiry := range slices.Compact(slices.Sorted(slices.Values(run.asked))) {
 				for _, restarted := range []bool{false, true} {
 					if restarted && way != "runmqsc" {
-						continue // a new connection differs only above the Runner
+						continue // reconnecting runs the same code for every Runner, so one is enough
 					}
 					if run.refused = ""; restarted {
 						w.connect(t, run, rules)
@@ -264,7 +264,8 @@ func TestSample_EachInquiryRefused_ChangesNoSituation(t *testing.T) {
 	}
 }
 
-// checkWarning checks that there is a warning about the inquiry, unless its answer made no difference.
+// checkWarning checks that there is a warning about the refused inquiry, unless the sample did not need its
+// result.
 func checkWarning(t *testing.T, inquiry string, complete, got *Latest) {
 	t.Helper()
 	command, _, _ := strings.Cut(strings.TrimPrefix(inquiry, "DISPLAY "), " ")
@@ -320,6 +321,6 @@ func TestSample_LoginRefused_ConnectionIsDropped(t *testing.T) {
 	f.failing, f.err = "DISPLAY", mqi.MQRC_NOT_AUTHORIZED
 	_, err := NewSource(link, SourceOptions{QMgr: "QM2"}).Sample(t.Context())
 	if _, _, lost := link.Conn(); err == nil || lost == nil {
-		t.Errorf("%v; the link has %v", err, lost)
+		t.Errorf("%v; link error: %v", err, lost)
 	}
 }

@@ -40,7 +40,7 @@ type modelMQ struct {
 	there     map[string]int
 	maxDepth  int  // on QM2
 	deepest   int  // the greatest depth that a queue on QM2 has reached
-	unserved  bool // as QM2's daemon reports it
+	unserved  bool // QM2's daemon reports that no application reads the queue
 	batches   []modelBatch
 	delivered int
 	stalled   bool   // QM2 confirms nothing
@@ -129,7 +129,8 @@ func (m *modelMQ) answer(cmd *mqsc.Command) mqsc.Result {
 	return mqsc.Result{Responses: mqsc.ParseResponses("AMQ8409I: Details.\n   " + strings.ReplaceAll(fields, " ", "\n   "))}
 }
 
-// fields answers a DISPLAY. The channel has the first batch in doubt, and CURDEPTH omits it.
+// fields returns the reply to a DISPLAY. The channel has the first batch in doubt, and CURDEPTH omits that
+// batch.
 func (m *modelMQ) fields(cmd *mqsc.Command) string {
 	inDoubt, waiting, uncom, substate := 0, m.foreign, "NO", "MQGET"
 	for i, b := range m.batches {
@@ -271,16 +272,16 @@ func TestMove_SmallTarget_IsFilledToHalf(t *testing.T) {
 		}()
 		time.Sleep(time.Second / 10)
 		if m, _ := moveByPriority(t, mover, "Q", actions.ConfirmServed); m.Moved != 260 {
-			t.Fatalf("while it takes 50 messages a second: %+v", m)
+			t.Fatalf("while the target's reader takes 50 messages a second: %+v", m)
 		}
 		<-done
 		if mq.deepest != 50 {
-			t.Errorf("the target was %d deep", mq.deepest)
+			t.Errorf("the target's greatest depth was %d, want 50", mq.deepest)
 		}
 	})
 }
 
-func TestMove_SilentTarget_GoesOnOnlyWhileMessagesArrive(t *testing.T) {
+func TestMove_TargetWithoutDaemon_ContinuesOnlyWhileMessagesArrive(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		mq, mover := newModelMQ(t, false)

@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/mqengine/api"
 )
 
-// On a channel that is never idle, a message counts as delivered once the channel has confirmed as many messages
-// as the transmission queue held with it.
+// On a channel that is never idle, a moved message counts as delivered once the channel has confirmed as many
+// messages as the transmission queue held just after the move.
 func TestTransit_BusyChannel(t *testing.T) {
 	t.Parallel()
 	var tr transit
@@ -33,7 +33,7 @@ func TestTransit_BusyChannel(t *testing.T) {
 	}
 }
 
-func TestTransit_ProvesNothing(t *testing.T) {
+func TestTransit_InconclusiveStatus_StaysInTransit(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	for name, p := range map[string]pathState{

@@ -67,7 +67,7 @@ func TestLedger_SurvivesARestart(t *testing.T) {
 		withLedger(0, func() {
 			m := p.move(t, nil)
 			if m.Outcome != actions.MoveLeft || m.Left.Returned != n || m.Remaining != n {
-				t.Errorf("they came back: %+v", m)
+				t.Errorf("after the messages came back: %+v", m)
 			}
 		})
 	}

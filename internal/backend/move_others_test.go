@@ -34,7 +34,7 @@ func TestMove_ConcurrentGetsAndPuts(t *testing.T) {
 	p := newPair(t, "BOTHRESH(9)")
 	h := open(t, p.c2, "DCQ1", mqi.MQOO_OUTPUT|mqi.MQOO_BIND_NOT_FIXED)
 	in := open(t, p.c2, "DCQ1", mqi.MQOO_INPUT_SHARED)
-	held := connectApp(t, p.qm2, token) // has messages in a unit of work
+	held := connectApp(t, p.qm2, token) // holds uncommitted gets
 	in2 := open(t, held, "DCQ1", mqi.MQOO_INPUT_SHARED)
 	ctx := t.Context()
 	put := func(qmgr string) {
@@ -104,10 +104,10 @@ func TestMove_ConcurrentGetsAndPuts(t *testing.T) {
 			t.Errorf("round %d: %+v", round, m)
 		}
 		if m.Taken != took || m.Arrived != added || m.Start+m.Arrived != m.Moved+m.Expired+m.Taken+m.Remaining {
-			t.Errorf("round %d: applications got %d and put %d, and the report says %+v", round, took, added, m)
+			t.Errorf("round %d: applications got %d and put %d, but the report is %+v", round, took, added, m)
 		}
 		if now := depth(t, p.c2, "DCQ1"); m.Remaining != now {
-			t.Errorf("round %d: %d remain, the report says %d", round, now, m.Remaining)
+			t.Errorf("round %d: the depth is %d, but the report has %d", round, now, m.Remaining)
 		}
 		if err := held.Back(ctx); err != nil {
 			t.Fatal(err)
@@ -190,6 +190,6 @@ func TestMove_ConditionsThatPreventIt(t *testing.T) {
 	mqscRun(t, p.c3, "ALTER QLOCAL(DCQ1) CLWLPRTY(1)")
 	p.waitForRemote(t, "QM3's priority", func(in *qmgr.Instance) bool { return in.Prty == 1 })
 	if m := p.move(t, byPriority); m.Outcome != actions.MoveEmpty || m.Moved != 30 || m.To["QM3"] != 30 {
-		t.Errorf("when nothing forbids it: %+v", m)
+		t.Errorf("with no obstacle left: %+v", m)
 	}
 }

@@ -77,7 +77,7 @@ func TestMove_EveryKind(t *testing.T) {
 	if want := x.with(expiring); late+expired != want {
 		t.Errorf("%d expiring messages moved and %d expired here, want %d together", late, expired, want)
 	}
-	t.Logf("%d moved, of them %d to expire elsewhere; %d expired here", moved, late, expired)
+	t.Logf("%d moved, %d of them with a short expiry; %d expired on QM2", moved, late, expired)
 }
 
 // run repeats the move until a run moves nothing. It checks the report of that last run against the messages
@@ -178,11 +178,11 @@ func (x *population) checkUnchanged(t *testing.T, n int, s *testMessage, before,
 		t.Errorf("message %d (%s) has changed: %s", n, s.fate, cmp.Diff(wasMD, isMD))
 	}
 	if !bytes.Equal(was.Body, now.Body) {
-		t.Errorf("message %d (%s) has another body", n, s.fate)
+		t.Errorf("message %d (%s) has a different body", n, s.fate)
 	}
 	if !slices.EqualFunc(was.Props, now.Props, func(a, b mqi.Property) bool {
 		return a.Name == b.Name && a.Type == b.Type && bytes.Equal(a.Value, b.Value)
 	}) {
-		t.Errorf("message %d (%s) has other properties: %v, was %v", n, s.fate, now.Props, was.Props)
+		t.Errorf("message %d (%s) has different properties: %v, was %v", n, s.fate, now.Props, was.Props)
 	}
 }

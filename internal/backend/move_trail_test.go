@@ -17,7 +17,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Each recorded unit costs a sync, so units grow to 200 messages unless the run has a rate.
+// Each unit of work in the trail file costs an fsync, so units grow to 200 messages unless the move has a rate
+// limit.
 func TestMove_SizesOfRecordedUnits(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, "")

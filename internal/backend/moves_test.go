@@ -14,7 +14,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-func TestSource_Embedded_HasWhatAvailabilityAssesses(t *testing.T) {
+func TestSource_Embedded_RowsHaveTriggerAndReaderDetails(t *testing.T) {
 	t.Parallel()
 	qm := startQMgr(t, `DEFINE QLOCAL(PLAIN) TRIGTYPE(DEPTH)
 DEFINE QLOCAL(FIRED) NOTRIGGER TRIGTYPE(DEPTH) INITQ(INITQ)
@@ -43,7 +43,7 @@ DEFINE QALIAS(PAY) TARGET(BASE) CLUSTER(C1)
 	}
 }
 
-func TestSource_IBM_HasWhatAvailabilityAssesses(t *testing.T) {
+func TestSource_IBM_RowsHaveTriggerAndReaderDetails(t *testing.T) {
 	t.Parallel()
 	f, link := newFakeIBM(t)
 	f.objects["DISPLAY QLOCAL(BASE)"] += " NOTRIGGER TRIGTYPE(DEPTH) INITQ(INITQ)"
@@ -87,12 +87,13 @@ func TestSource_WaitingDaemon_SeesNoGetsOnLoweredQueues(t *testing.T) {
 	for acting, want := range map[string]bool{"ours": false, "theirs": true} {
 		source.records.Turn.Owner = acting
 		if rows := source.withMoveTimes(source.table.rows); rows[0].Moved != 0 || (rows[1].Moved != 0) != want {
-			t.Errorf("while %s acts: %d and %d", acting, rows[0].Moved, rows[1].Moved)
+			t.Errorf("acting daemon %s: last move times %d and %d", acting, rows[0].Moved, rows[1].Moved)
 		}
 	}
 }
 
-// IPPROCS counts the acting daemon's mover, which has closed the queue when the handles are read.
+// This daemon waits while another one acts. IPPROCS counts the other daemon's mover, but the mover has closed
+// the queue by the time the handles are listed. It must not count as a reader.
 func TestSource_WaitingDaemon_IgnoresAHandleThatHasClosed(t *testing.T) {
 	t.Parallel()
 	f, link := newFakeIBM(t)

@@ -17,7 +17,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// modelTarget simulates QM2 of a modelMQ. It has one reader per queue, and a daemon that reports looks.
+// modelTarget simulates QM2 of a modelMQ. It has one reader per queue, and a daemon that reports each queue's
+// free space (a Room) with a snapshot of its depth and oldest message (a Look).
 type modelTarget struct {
 	*modelMQ
 	mover  *Mover
@@ -45,7 +46,7 @@ func newModelTarget(t *testing.T, work time.Duration) *modelTarget {
 		t.Fatal(err)
 	}
 	m.looker = NewLooker(link)
-	mover.SetLooks(m.looks)
+	mover.SetLooks(m.report)
 	return m
 }
 
@@ -99,8 +100,8 @@ func (m *modelTarget) status(name string) string {
 	return text.String()
 }
 
-// looks returns the report of QM2's daemon.
-func (m *modelTarget) looks(ctx context.Context, queue string, _ []string) []Room {
+// report returns the report of QM2's daemon.
+func (m *modelTarget) report(ctx context.Context, queue string, _ []string) []Room {
 	var all []string
 	m.with(func() { all, m.requests = slices.Collect(maps.Keys(m.here)), m.requests+1 })
 	look, _ := m.looker.Look(ctx, queue, func() []string { return all })
@@ -109,8 +110,8 @@ func (m *modelTarget) looks(ctx context.Context, queue string, _ []string) []Roo
 	return []Room{room}
 }
 
-// strand puts messages on a queue of QM1, and runs an availability rule's move.
-func (m *modelTarget) strand(t *testing.T, queue string, n int, maxWait time.Duration) actions.Moved {
+// putAndMove puts n messages on a queue of QM1, and runs an availability rule's move.
+func (m *modelTarget) putAndMove(t *testing.T, queue string, n int, maxWait time.Duration) actions.Moved {
 	m.with(func() { m.here[queue] += n })
 	o := actions.Order{Queue: queue, Base: queue, Type: "QLOCAL", Version: 2, MaxWait: maxWait, Confirm: actions.ConfirmUnlessUnserved}
 	o.Lever.Verb = situations.VerbPriority

@@ -13,8 +13,10 @@ import (
 	"github.com/situationd/situationd/actions"
 )
 
-// The reader alone needs 6 s. A rule begins to move after half of max_wait at the latest.
-func TestPacedMove_3000Messages_ReachAReaderOf500ASecond(t *testing.T) {
+// A paced move sends a target a limited number of messages at a time (a portion), depending on how fast its
+// reader is. This reader takes 500 messages a second, so it needs 6 s for all of them. Pacing must add little,
+// because a rule may wait for half of max_wait before it starts the move.
+func TestPacedMove_3000Messages_KeepUpWithAFastReader(t *testing.T) {
 	t.Parallel()
 	for maxWait, limits := range map[time.Duration][2]time.Duration{
 		time.Minute:      {12 * time.Second, 7 * time.Second},
@@ -22,9 +24,9 @@ func TestPacedMove_3000Messages_ReachAReaderOf500ASecond(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			m := newModelTarget(t, 2*time.Millisecond)
-			for run, limit := range limits { // the second run knows the target's pace
+			for run, limit := range limits { // the second run reuses the measured reading rate
 				begin, before, requests := time.Now(), len(m.inquiries), m.requests
-				moved := m.strand(t, "Q", 3000, maxWait)
+				moved := m.putAndMove(t, "Q", 3000, maxWait)
 				took, inquiries := time.Since(begin), len(m.inquiries)-before
 				longest, last := m.longestStay("Q")
 				t.Logf("max_wait %v, run %d: the last message is read after %v, none waits more than %v at the target; %d inquiries in %v",
@@ -52,7 +54,7 @@ func TestPacedMove_300Queues_ShareOneInquiryASecond(t *testing.T) {
 			runs <- struct{}{}
 			wait.Go(func() {
 				defer func() { <-runs }()
-				if moved := m.strand(t, fmt.Sprint("PAY.", i), 0, time.Minute); moved.Moved != depth {
+				if moved := m.putAndMove(t, fmt.Sprint("PAY.", i), 0, time.Minute); moved.Moved != depth {
 					t.Errorf("queue %d: %+v", i, moved)
 				}
 			})
@@ -87,7 +89,7 @@ func TestPacedMove_SlowReader_GetsNoBacklog(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newModelTarget(t, 2*time.Second)
-		moved := m.strand(t, "Q", 100, time.Minute)
+		moved := m.putAndMove(t, "Q", 100, time.Minute)
 		longest, last := m.longestStay("Q")
 		if busy := last.Sub(m.messages["Q"][0].from); moved.Moved != 100 || longest > 15*time.Second || busy > 220*time.Second {
 			t.Errorf("messages waited up to %v at the target, whose reader needed %v; %+v", longest, busy, moved)
@@ -100,13 +102,13 @@ func TestPacedMove_HangingReader_GetsOnePortion(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m, begin := newModelTarget(t, time.Hour), time.Now()
-		first := m.strand(t, "Q", 100, time.Minute)
+		first := m.putAndMove(t, "Q", 100, time.Minute)
 		if took := time.Since(begin); first.Moved != 3 || first.Outcome != actions.MoveWaiting || took < 20*time.Second || took > 25*time.Second {
 			t.Errorf("after %v: %+v", took, first)
 		}
-		m.change = func(r *Room) { r.Look = nil } // a request that failed is answered from the last poll
+		m.change = func(r *Room) { r.Look = nil } // after a failed request, the last poll's report is used, which has no snapshot
 		begin = time.Now()
-		if next := m.strand(t, "Q", 0, time.Minute); next.Moved != 0 || !strings.Contains(next.Reason, "QM2 has not taken the last messages") || time.Since(begin) > time.Second {
+		if next := m.putAndMove(t, "Q", 0, time.Minute); next.Moved != 0 || !strings.Contains(next.Reason, "QM2 has not taken the last messages") || time.Since(begin) > time.Second {
 			t.Errorf("the next run: %+v", next)
 		}
 	})
@@ -121,36 +123,37 @@ func TestPacedMove_Targets(t *testing.T) {
 		units  []int
 		reason string
 	}{
-		"keeps up":        {30, func(*Room) {}, []int{1, 2, 4, 14, 39}, ""},
-		"half as old":     {32, func(r *Room) { waited(r); r.Polls = true }, []int{50, 10}, ""},
-		"older than that": {31, waited, nil, "have waited too long"},
-		"earlier release": {30, func(r *Room) { r.Look = nil }, []int{50, 10}, ""},
-		"unserved":        {30, func(r *Room) { r.Unserved = true }, nil, "not served"},
+		"keeps up":                                {30, func(*Room) {}, []int{1, 2, 4, 14, 39}, ""},
+		"target's messages half as old":           {32, func(r *Room) { waited(r); r.Polls = true }, []int{50, 10}, ""},
+		"target's messages more than half as old": {31, waited, nil, "have waited too long"},
+		"peer of an earlier release":              {30, func(r *Room) { r.Look = nil }, []int{50, 10}, ""},
+		"unserved":                                {30, func(r *Room) { r.Unserved = true }, nil, "not served"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			m := newModelTarget(t, time.Millisecond)
 			m.age, m.change = tt.age, tt.change
-			if moved := m.strand(t, "Q", 60, time.Minute); !slices.Equal(m.units, tt.units) || !strings.Contains(moved.Reason, tt.reason) {
+			if moved := m.putAndMove(t, "Q", 60, time.Minute); !slices.Equal(m.units, tt.units) || !strings.Contains(moved.Reason, tt.reason) {
 				t.Errorf("%s: units %v, %+v", name, m.units, moved)
 			}
 		})
 	}
 }
 
-// A cached look does not include the messages that the previous run moved.
+// A cached snapshot of the target (a Look) does not include the messages that the previous run moved. They
+// must still count against the target's free space.
 func TestPacedMove_PollingTarget_IsFilledToHalf(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newModelTarget(t, time.Hour)
 		m.maxDepth, m.change = 100, func(r *Room) { r.Polls = true }
-		first, next := m.strand(t, "Q", 40, time.Minute), m.strand(t, "Q", 40, time.Minute)
+		first, next := m.putAndMove(t, "Q", 40, time.Minute), m.putAndMove(t, "Q", 40, time.Minute)
 		if first.Moved != 40 || next.Moved != 11 || !strings.Contains(next.Reason, "half full") { // the reader has taken one
 			t.Errorf("%+v\n%+v", first, next)
 		}
 	})
 }
 
-func TestPacedMove_BesideAReader_MakesNoMessageLate(t *testing.T) {
+func TestPacedMove_WithLocalReader_SkipsTargetThatWouldBeLate(t *testing.T) {
 	t.Parallel()
 	for readers, want := range []int{1, 0} {
 		mover := &Mover{roomsWithLooks: func(context.Context, string, []string) []Room {
@@ -165,7 +168,7 @@ func TestPacedMove_BesideAReader_MakesNoMessageLate(t *testing.T) {
 	}
 }
 
-func TestPacedMove_LearnedPace_Ends(t *testing.T) {
+func TestPacedMove_WhenTheMeasuredRateIsForgotten(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		between func(*testing.T, *modelTarget)
@@ -173,26 +176,26 @@ func TestPacedMove_LearnedPace_Ends(t *testing.T) {
 	}{
 		"soon":             {func(*testing.T, *modelTarget) { time.Sleep(4 * time.Minute) }, true},
 		"much later":       {func(*testing.T, *modelTarget) { time.Sleep(6 * time.Minute) }, false},
-		"another max_wait": {func(t *testing.T, m *modelTarget) { m.strand(t, "Q", 0, time.Hour) }, false},
-		"a manual run":     {func(t *testing.T, m *modelTarget) { m.strand(t, "Q", 0, 0) }, true},
+		"another max_wait": {func(t *testing.T, m *modelTarget) { m.putAndMove(t, "Q", 0, time.Hour) }, false},
+		"a manual run":     {func(t *testing.T, m *modelTarget) { m.putAndMove(t, "Q", 0, 0) }, true},
 		"the reader was away": {func(t *testing.T, m *modelTarget) {
 			m.change = func(r *Room) { r.Unserved = true }
-			m.strand(t, "Q", 1, time.Minute)
+			m.putAndMove(t, "Q", 1, time.Minute)
 			m.change = func(*Room) {}
 		}, false},
 		"messages did not arrive": {func(t *testing.T, m *modelTarget) {
 			m.stalled = true
-			m.strand(t, "Q", 1, time.Minute)
+			m.putAndMove(t, "Q", 1, time.Minute)
 			m.stalled = false
 		}, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			m := newModelTarget(t, time.Millisecond)
-			m.strand(t, "Q", 30, time.Minute)
+			m.putAndMove(t, "Q", 30, time.Minute)
 			time.Sleep(time.Second)
 			tt.between(t, m)
 			m.units = nil
-			if m.strand(t, "Q", 30, time.Minute); (m.units[0] > 1) != tt.kept {
+			if m.putAndMove(t, "Q", 30, time.Minute); (m.units[0] > 1) != tt.kept {
 				t.Errorf("%s: units %v", name, m.units)
 			}
 		})

@@ -78,7 +78,7 @@ func startListeningQMgr(t *testing.T, data, name string) *mqengine.QueueManager 
 		}
 		if t.Failed() {
 			if log, err := os.ReadFile(filepath.Join(folder, "errors", "AMQERR01.LOG")); err == nil {
-				t.Logf("%s says:\n%s", name, log[max(0, len(log)-4000):])
+				t.Logf("error log of %s:\n%s", name, log[max(0, len(log)-4000):])
 			}
 		}
 	})

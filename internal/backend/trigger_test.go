@@ -85,7 +85,7 @@ func sourceOf(link *Link, needs *situations.Needs) *Source {
 	return NewSource(link, SourceOptions{QMgr: "QM1", Wants: Wants{Needs: func() situations.Needs { return *needs }}})
 }
 
-func TestSource_NamesWhatKeepsATriggerFromFiring(t *testing.T) {
+func TestSource_ReportsWhyATriggerCannotFire(t *testing.T) {
 	t.Parallel()
 	onBothBackends(t, triggerDefinitions, func(t *testing.T, link *Link, app mqengine.Conn, isIBM bool) {
 		const idle = "no trigger monitor has INITQ(IDLE) open"
@@ -146,7 +146,7 @@ func TestSource_RowsHaveTheTimeOfCreation(t *testing.T) {
 	})
 }
 
-func TestTrigger_UnknownFactsAreNoFault(t *testing.T) {
+func TestTrigger_UnknownAttributesAreNotAFault(t *testing.T) {
 	t.Parallel()
 	forbidden := ibmmq.TriggerObject{Forbidden: true}
 	for name, tr := range map[string]trigger{

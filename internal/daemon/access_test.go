@@ -11,11 +11,11 @@ import (
 	"golang.org/x/crypto/bcrypt"
 )
 
-// On a real port a viewer is refused by every route that changes something, and so
-// is a form of another site that has an operator's browser send it.
+// Over a real port, every route that changes something rejects a viewer. It also rejects a cross-site form
+// that an operator's browser submits.
 func TestAccess_ChangingRoutesAreForOperators(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, strings.Replace(hostedFile, `http: {listen: "127.0.0.1:0"}`, `http: {listen: "127.0.0.1:0", web_config: web.yml, operators: [alice]}`, 1), idleRules)
+	w := newFixture(t, strings.Replace(hostedFile, `http: {listen: "127.0.0.1:0"}`, `http: {listen: "127.0.0.1:0", web_config: web.yml, operators: [alice]}`, 1), idleRules)
 	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
 	if err != nil {
 		t.Fatal(err)
@@ -34,7 +34,7 @@ func TestAccess_ChangingRoutesAreForOperators(t *testing.T) {
 		if origin != "" {
 			req.Header.Set("Origin", origin)
 		}
-		answer, err := http.DefaultTransport.RoundTrip(req) // which follows no redirect
+		answer, err := http.DefaultTransport.RoundTrip(req) // RoundTrip does not follow redirects
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -68,10 +68,10 @@ func TestAccess_ChangingRoutesAreForOperators(t *testing.T) {
 		}
 	}
 	if refused < 7 {
-		t.Errorf("only %d routes change something", refused)
+		t.Errorf("found only %d POST routes", refused)
 	}
 	if got := w.put(d.hosted); got != "DISABLED" {
-		t.Errorf("PUT(%s) after requests that were refused", got)
+		t.Errorf("PUT(%s) after the rejected requests, want DISABLED", got)
 	}
 	if code, text := do("alice", "POST", "/change/revert", form, url.Values{"queue": {"Q"}, "reason": {"reader is back"}}.Encode(), root); code != http.StatusSeeOther {
 		t.Errorf("the operator: %d %s", code, text)

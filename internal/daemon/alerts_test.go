@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// An alert reaches an Alertmanager behind a password, and its link opens a page of the
-// daemon: where browsers find it.
+// An alert reaches an Alertmanager that requires a password. The alert's link opens a page of the daemon, and
+// starts with external_url if that is set.
 func TestAlerts_LinkOpens(t *testing.T) {
 	t.Parallel()
 	links := make(chan string, 100)
@@ -26,7 +26,7 @@ func TestAlerts_LinkOpens(t *testing.T) {
 		}
 		select {
 		case links <- alerts[0].GeneratorURL:
-		default: // enough is known
+		default: // the test needs only the first link
 		}
 	}))
 	t.Cleanup(manager.Close)
@@ -36,7 +36,7 @@ func TestAlerts_LinkOpens(t *testing.T) {
 		if external != "" {
 			file = strings.Replace(file, `0"}`, `0", external_url: "`+external+`"}`, 1)
 		}
-		w := newWorld(t, file, rules)
+		w := newFixture(t, file, rules)
 		w.write("qm2.mqsc", "DEFINE QLOCAL(A/B)\n")
 		w.write("pw", "secret\n")
 		d := w.start(Options{})
@@ -46,7 +46,7 @@ func TestAlerts_LinkOpens(t *testing.T) {
 			t.Errorf("the link is %s, want %s", link, want)
 		}
 		if external != "" {
-			link = "http://" + d.Addr() + "/" + path // the proxy's work
+			link = "http://" + d.Addr() + "/" + path // rewrite the URL as a reverse proxy would
 		}
 		answer, err := http.Get(link)
 		if err != nil {

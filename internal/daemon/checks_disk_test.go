@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// The daemon finds a file that it cannot write although it has nothing to write, and the fault ends by itself.
+// The daemon detects an unwritable journal even while it has nothing to write. The fault clears once the file
+// is back.
 func TestStorageFault_FoundWhileIdleAndEndsByItself(t *testing.T) {
 	t.Parallel()
 	logs := filepath.Join(t.TempDir(), "logs")
@@ -15,7 +16,7 @@ func TestStorageFault_FoundWhileIdleAndEndsByItself(t *testing.T) {
 		t.Fatal(err)
 	}
 	path := filepath.Join(logs, "actions.jsonl")
-	w := newWorld(t, hostedFile+"journal: {path: "+path+"}\n", strings.Replace(idleRules, "== 0", "== 9", 1))
+	w := newFixture(t, hostedFile+"journal: {path: "+path+"}\n", strings.Replace(idleRules, "== 0", "== 9", 1))
 	d := w.start(Options{})
 	if err := os.Rename(logs, logs+".away"); err != nil {
 		t.Fatal(err)

@@ -13,8 +13,8 @@ import (
 
 var releasedWrite = flag.String("released.write", "", "write today's metrics to the record of this new version")
 
-// Dashboards and alerts written for a released version find each metric with its
-// kind and labels.
+// Every metric of a released version still exists with the same type and labels, so dashboards and alerts keep
+// working.
 func TestReleased_MetricsAreThere(t *testing.T) {
 	t.Parallel()
 	today, records := metricLines(t), releasedRecords(t)
@@ -38,7 +38,7 @@ func TestReleased_MetricsAreThere(t *testing.T) {
 		}
 		for _, line := range lines {
 			if !slices.Contains(today, line) {
-				t.Errorf("metric %s of %s: this is gone or changed", line, filepath.Base(filepath.Dir(name)))
+				t.Errorf("metric %s of release %s was removed or changed", line, filepath.Base(filepath.Dir(name)))
 			}
 		}
 	}
@@ -47,11 +47,11 @@ func TestReleased_MetricsAreThere(t *testing.T) {
 	}
 }
 
-// metricLines lists the metrics of a daemon beside an embedded queue manager, and beside
-// a release of IBM MQ that reports its host.
+// metricLines lists the metrics that a daemon exports for an embedded queue manager, and for a release of IBM
+// MQ that reports its host name.
 func metricLines(t *testing.T) []string {
 	t.Helper()
-	w := newWorld(t, hostedFile+"alertmanagers: [{url: \"http://127.0.0.1:9\"}]\n", idleRules)
+	w := newFixture(t, hostedFile+"alertmanagers: [{url: \"http://127.0.0.1:9\"}]\n", idleRules)
 	d := w.start(Options{})
 	w.eventually("ready", func() bool { return d.Ready() == nil })
 	answers := map[string][]map[string]string{

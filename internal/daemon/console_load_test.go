@@ -15,23 +15,23 @@ import (
 	"time"
 )
 
-// The long form measures what docs/performance.md says of the console.
+// With larger values for these flags, the test measures the console figures in docs/performance.md.
 var (
 	consolePages  = flag.Int("console.pages", 10, "open pages")
 	consoleQueues = flag.Int("console.queues", 100, "queues, each watched by six situations")
 	consoleTime   = flag.Duration("console.time", time.Second, "how long to measure, without pages and with them")
 )
 
-// visits are the times and sizes of pages that were loaded.
-type visits struct {
-	mu     sync.Mutex
-	first  []time.Duration // until the first byte
-	most   int             // bytes
-	events int
-	faults []string
+// pageStats collects the response times and sizes of page loads.
+type pageStats struct {
+	mu       sync.Mutex
+	first    []time.Duration // until the first byte
+	maxBytes int             // size of the largest page, in bytes
+	events   int
+	faults   []string
 }
 
-func (v *visits) fault(format string, args ...any) {
+func (v *pageStats) fault(format string, args ...any) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if len(v.faults) < 5 {
@@ -40,7 +40,7 @@ func (v *visits) fault(format string, args ...any) {
 }
 
 // load gets a page as a browser does.
-func (v *visits) load(ctx context.Context, client *http.Client, address string) {
+func (v *pageStats) load(ctx context.Context, client *http.Client, address string) {
 	var first time.Time
 	trace := httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotFirstResponseByte: func() { first = time.Now() }})
 	req, err := http.NewRequestWithContext(trace, http.MethodGet, address, http.NoBody)
@@ -64,11 +64,11 @@ func (v *visits) load(ctx context.Context, client *http.Client, address string) 
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.first, v.most = append(v.first, first.Sub(begin)), max(v.most, int(n))
+	v.first, v.maxBytes = append(v.first, first.Sub(begin)), max(v.maxBytes, int(n))
 }
 
 // listen follows the events of one page until ctx ends.
-func (v *visits) listen(ctx context.Context, client *http.Client, address string) {
+func (v *pageStats) listen(ctx context.Context, client *http.Client, address string) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address+"api/v1/events", http.NoBody)
 	if err != nil {
 		v.fault("%v", err)
@@ -76,7 +76,7 @@ func (v *visits) listen(ctx context.Context, client *http.Client, address string
 	}
 	answer, err := client.Do(req)
 	if err != nil {
-		return // too many, or the end
+		return // the daemon has too many event streams, or ctx has ended
 	}
 	defer answer.Body.Close()
 	for lines := bufio.NewScanner(answer.Body); lines.Scan(); {
@@ -88,7 +88,7 @@ func (v *visits) listen(ctx context.Context, client *http.Client, address string
 	}
 }
 
-// sampledAt are the times at which samples began, until ctx ends.
+// sampledAt records the start time of each sample until ctx ends.
 func sampledAt(ctx context.Context, d *Daemon, every time.Duration) (seen []time.Time) {
 	tick := time.NewTicker(every / 20)
 	defer tick.Stop()
@@ -105,7 +105,8 @@ func sampledAt(ctx context.Context, d *Daemon, every time.Duration) (seen []time
 	return seen
 }
 
-// phase is when samples are due within an interval, told by those of a quiet time.
+// phase returns the offset within the interval at which samples are due: the median offset of the samples in
+// seen, which were taken without load.
 func phase(seen []time.Time, every time.Duration) time.Duration {
 	var parts []time.Duration
 	for _, at := range seen {
@@ -115,7 +116,7 @@ func phase(seen []time.Time, every time.Duration) time.Duration {
 	return parts[len(parts)/2]
 }
 
-// lateness says how much later than due samples began.
+// lateness returns how late each sample started, in ascending order.
 func lateness(seen []time.Time, due, every time.Duration) (late []time.Duration) {
 	for _, at := range seen {
 		late = append(late, max(0, (time.Duration(at.UnixNano())%every-due+every+every/2)%every-every/2))
@@ -124,7 +125,7 @@ func lateness(seen []time.Time, due, every time.Duration) (late []time.Duration)
 	return late
 }
 
-// Pages that are open do not keep samples waiting, and stay fast and small.
+// Open console pages do not delay samples, and the pages stay fast and small.
 func TestConsole_OpenPagesDelayNoSample(t *testing.T) {
 	t.Parallel()
 	const every = 200 * time.Millisecond
@@ -136,14 +137,14 @@ func TestConsole_OpenPagesDelayNoSample(t *testing.T) {
 	for i := range *consoleQueues {
 		fmt.Fprintf(&queues, "DEFINE QLOCAL(APP.QUEUE.%d)\n", i)
 	}
-	w := newWorld(t, hostedFile, rules.String())
+	w := newFixture(t, hostedFile, rules.String())
 	w.write("qm2.mqsc", queues.String())
 	d := w.start(Options{})
 	w.eventually("a sample", func() bool { return len(d.runner.Snapshot().Items) == 6**consoleQueues })
-	measure := func(pages int) ([]time.Time, *visits) {
+	measure := func(pages int) ([]time.Time, *pageStats) {
 		ctx, cancel := context.WithTimeout(context.Background(), *consoleTime)
 		defer cancel()
-		v := &visits{}
+		v := &pageStats{}
 		client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: pages}}
 		defer client.CloseIdleConnections()
 		var open sync.WaitGroup
@@ -174,11 +175,11 @@ func TestConsole_OpenPagesDelayNoSample(t *testing.T) {
 	if len(late) == 0 || len(v.first) == 0 || v.events == 0 || len(v.faults) > 0 {
 		t.Fatalf("%d samples, %d pages, %d events, %q", len(late), len(v.first), v.events, v.faults)
 	}
-	if v.most > 150<<10 {
-		t.Errorf("a page has %d bytes", v.most)
+	if v.maxBytes > 150<<10 {
+		t.Errorf("a page has %d bytes", v.maxBytes)
 	}
 	slices.Sort(v.first)
-	t.Logf("%d items, %d pages: first byte %v median, %v at most of %d loads; %d bytes", 6**consoleQueues, *consolePages, v.first[len(v.first)/2], v.first[len(v.first)-1], len(v.first), v.most)
-	t.Logf("samples late without pages %v median, %v at most of %d; with them %v median, %v at most of %d",
+	t.Logf("%d items, %d pages: time to first byte: median %v, max %v (%d loads); %d bytes", 6**consoleQueues, *consolePages, v.first[len(v.first)/2], v.first[len(v.first)-1], len(v.first), v.maxBytes)
+	t.Logf("sample delay without pages: median %v, max %v (%d samples); with pages: median %v, max %v (%d samples)",
 		alone[len(alone)/2], alone[len(alone)-1], len(alone), late[len(late)/2], late[len(late)-1], len(late))
 }

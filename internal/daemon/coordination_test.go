@@ -28,10 +28,11 @@ import (
 	"github.com/situationd/situationd/mqengine/transport"
 )
 
-const siteSample = 10 * time.Second
+const sampleInterval = 10 * time.Second
 
-// sharedQMgr is one queue manager on virtual time, which several daemons reach as one of IBM MQ.
-// It has the queue Q with CLWLPRTY(5).
+// sharedQMgr is one queue manager on virtual time. Several daemons connect to it as if it were IBM MQ. It has
+// the queue Q with CLWLPRTY(5). To "lower" Q is to change its attributes so that the cluster avoids it. The
+// acting daemon records each lowering in a namelist, so that another daemon can restore the values.
 type sharedQMgr struct {
 	t     *testing.T
 	qm    *mqengine.QueueManager
@@ -40,9 +41,9 @@ type sharedQMgr struct {
 	locks bool
 
 	mu      sync.Mutex
-	changes []string                        // commands of daemons other than DISPLAY, as "host: command"
-	before  func(host, command string) bool // runs before each of them; false refuses it
-	cut     map[string]bool                 // hosts that reach nothing
+	changes []string                        // the daemons' commands other than DISPLAY, as "host: command"
+	before  func(host, command string) bool // runs before each such command; false rejects it
+	cut     map[string]bool                 // hosts that cannot reach the queue manager
 }
 
 // severalDaemons runs a test with and without locks.
@@ -109,8 +110,8 @@ func (s *sharedQMgr) read(tag string) (stop func()) {
 	return func() { s.must(conn.Disconnect(s.t.Context())) }
 }
 
-func (s *sharedQMgr) pass(samples int) {
-	time.Sleep(time.Duration(samples) * siteSample)
+func (s *sharedQMgr) waitSamples(samples int) {
+	time.Sleep(time.Duration(samples) * sampleInterval)
 	synctest.Wait()
 }
 
@@ -122,10 +123,10 @@ func (s *sharedQMgr) takeover() int {
 	return 15
 }
 
-// wantAfter lets samples pass, and checks the values of Q and the number of records of lowerings.
+// wantAfter waits for that many samples, then checks the attributes of Q and the number of lowering records.
 func (s *sharedQMgr) wantAfter(samples int, values string, records int) {
 	s.t.Helper()
-	s.pass(samples)
+	s.waitSamples(samples)
 	row := s.mqsc("DISPLAY QLOCAL(Q) ALL")[0]
 	for value := range strings.FieldsSeq(values) {
 		if attr, _, _ := strings.Cut(value, "("); attr+"("+row[attr]+")" != value {
@@ -146,9 +147,9 @@ func (s *sharedQMgr) changed(containing string) (list []string) {
 
 // commandRunner is a daemon's connection without locks, like runmqsc.
 type commandRunner struct {
-	site *sharedQMgr
-	host string
-	conn mqengine.Conn
+	shared *sharedQMgr
+	host   string
+	conn   mqengine.Conn
 }
 
 func (r *commandRunner) Close(ctx context.Context) error { return r.conn.Disconnect(ctx) }
@@ -163,7 +164,7 @@ func (r *commandRunner) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.R
 		}
 		var before func(host, command string) bool
 		conn, cut := r.conn, false
-		r.site.with(func() { before, cut = r.site.before, r.site.cut[r.host] })
+		r.shared.with(func() { before, cut = r.shared.before, r.shared.cut[r.host] })
 		if cut {
 			return nil, mqi.MQRC_CONNECTION_BROKEN
 		}
@@ -172,8 +173,8 @@ func (r *commandRunner) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.R
 				results[i] = mqsc.Result{Failed: true, Responses: mqsc.ParseResponses("AMQ8135E: Not authorized.")}
 				continue
 			}
-			r.site.with(func() { r.site.changes = append(r.site.changes, r.host+": "+text) })
-			conn, ctx = r.site.admin, context.WithoutCancel(ctx) // once sent, it outlives its connection
+			r.shared.with(func() { r.shared.changes = append(r.shared.changes, r.host+": "+text) })
+			conn, ctx = r.shared.admin, context.WithoutCancel(ctx) // a command that was sent completes even if its connection closes
 		}
 		var err error
 		if results[i], err = conn.Command(ctx, cmd); err != nil {
@@ -183,7 +184,7 @@ func (r *commandRunner) Run(ctx context.Context, cmds []*mqsc.Command) ([]mqsc.R
 	return results, nil
 }
 
-// lockingRunner is a connection with locks, like that of the library.
+// lockingRunner is a connection that supports locks, like one through IBM's MQI library.
 type lockingRunner struct {
 	*commandRunner
 	lock mqengine.Handle
@@ -209,15 +210,15 @@ func (r *lockingRunner) Unlock(ctx context.Context) error {
 	return r.conn.Close(ctx, r.lock, 0)
 }
 
-// siteDaemon is a running daemon. Its folder belongs to its host, so it outlives the daemon.
-type siteDaemon struct {
+// runningDaemon is a daemon that a test has started. Its folder belongs to its host, so it outlives the daemon.
+type runningDaemon struct {
 	*API
-	stop func() // in order
+	stop func() // shuts down cleanly
 	kill func() // as if its host were lost
 }
 
 // start runs a daemon that acts, unless observe is set.
-func (s *sharedQMgr) start(host, rules string, observe bool) *siteDaemon {
+func (s *sharedQMgr) start(host, rules string, observe bool) *runningDaemon {
 	s.t.Helper()
 	dir := filepath.Join(s.dir, host)
 	file := fmt.Sprintf("queue_manager: {name: QM1, connect: mqi}\nobserve: %v\nrules: [rules.yaml]\nstartup_grace: 1ms\nmqsc: {allow: [ALTER QLOCAL Q]}\n", observe)
@@ -230,7 +231,7 @@ func (s *sharedQMgr) start(host, rules string, observe bool) *siteDaemon {
 	s.with(func() { s.cut[host] = false })
 	open := func(ctx context.Context, o ibmmqi.Options) (ibmmq.Runner, error) {
 		conn, err := s.qm.Connect(ctx, api.Appl{Tag: o.Appl.Tag})
-		r := &commandRunner{site: s, host: host, conn: conn}
+		r := &commandRunner{shared: s, host: host, conn: conn}
 		if s.locks {
 			return &lockingRunner{commandRunner: r}, err
 		}
@@ -241,13 +242,13 @@ func (s *sharedQMgr) start(host, rules string, observe bool) *siteDaemon {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- errors.Join(daemon.Run(ctx), daemon.Close()) }()
-	d := &siteDaemon{API: daemon.API(), stop: sync.OnceFunc(func() { cancel(); s.must(<-done) })}
+	d := &runningDaemon{API: daemon.API(), stop: sync.OnceFunc(func() { cancel(); s.must(<-done) })}
 	d.kill = func() {
 		s.with(func() { s.cut[host] = true })
 		d.stop()
 	}
 	s.t.Cleanup(d.stop)
-	time.Sleep(siteSample / 3) // so that the daemons sample at different times
+	time.Sleep(sampleInterval / 3) // so that the daemons sample at different times
 	return d
 }
 
@@ -257,7 +258,8 @@ const (
 	restored   = "CLWLPRTY(5) CLWLUSEQ(QMGR)"
 )
 
-// plainRules are situations of version 1 on Q, each given as the rest of its keys.
+// plainRules returns a version 1 rule file that watches Q. Each argument holds the other keys of one
+// situation.
 func plainRules(situations ...string) string {
 	text := "version: 1\ndefaults: {sample: 10s}\nsituations:\n"
 	for _, s := range situations {
@@ -269,14 +271,14 @@ func plainRules(situations ...string) string {
 const disables = "formula: IPPROCS == 0, actions: [{put: DISABLED, allow_last: true}]"
 
 // loweredBy starts a daemon and waits until it has lowered Q.
-func (s *sharedQMgr) loweredBy(host string) *siteDaemon {
+func (s *sharedQMgr) loweredBy(host string) *runningDaemon {
 	s.t.Helper()
 	d := s.start(host, byPriority, false)
 	s.wantAfter(2, lowered, 1)
 	return d
 }
 
-func (d *siteDaemon) asksForAPerson() bool {
+func (d *runningDaemon) reportsBadRecord() bool {
 	open, _ := d.checks.alerts.OpenAlerts(time.Now())
 	alerted := slices.ContainsFunc(open, func(a notify.Alert) bool { return a.Labels["alertname"] == notify.AlertRecord })
 	return alerted && slices.ContainsFunc(d.Status().Warnings, func(w httpapi.Warning) bool { return w.Code == warnBadRecord })
@@ -286,10 +288,10 @@ func TestSeveral_OneOutage_WritesOneRecordAndDeletesIt(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
 		s.loweredBy("a")
 		s.start("b", byPriority, false)
-		s.pass(30)
+		s.waitSamples(30)
 		s.read("app")
 		s.wantAfter(3, restored, 0)
-		s.pass(30)
+		s.waitSamples(30)
 		if got := s.changed("SITD.LOWERED"); len(got) != 2 || len(s.changed("b: ")) > 0 {
 			s.t.Errorf("changes: %q", s.changed(""))
 		}
@@ -329,14 +331,14 @@ func TestSeveral_ReaderDiesWhileNoDaemonActs_IsLoweredAfterTheTakeover(t *testin
 		stop := s.read("app")
 		a := s.start("a", byPriority, false)
 		s.start("b", byPriority, false)
-		s.pass(3)
+		s.waitSamples(3)
 		a.kill()
 		stop()
 		s.wantAfter(s.takeover()+1, lowered, 1)
 	})
 }
 
-func TestSeveral_OtherRules_RestoreOnlyWhenTheCauseIsGone(t *testing.T) {
+func TestSeveral_ChangedRules_RestoreOnlyWhenTheCauseIsGone(t *testing.T) {
 	long := strings.Repeat("Payments_", 9)
 	for name, rules := range map[string]struct{ before, after string }{
 		"renamed":          {"name: Old, on_clear: revert", "name: New, renamed_from: Old, on_clear: revert"},
@@ -404,7 +406,7 @@ func TestSeveral_Takeover_RepeatsNothingAndOverridesNoPerson(t *testing.T) {
 		s.read("app")
 		s.wantAfter(1, "PUT(ENABLED) DESCR(read)", 0)
 		s.mqsc("ALTER QLOCAL(Q) PUT(DISABLED) DESCR('by hand')")
-		s.pass(12)
+		s.waitSamples(12)
 		a.kill()
 		s.wantAfter(s.takeover()+5, "PUT(DISABLED)", 0)
 		if len(s.changed("b: ALTER")) > 0 || len(s.changed("b: DEFINE NAMELIST(SITD.DAEMON)")) == 0 {
@@ -433,11 +435,11 @@ func TestSeveral_PersonRaisesInAnOutage_StatusShowsIt(t *testing.T) {
 			s.t.Error("overridden while it is lowered")
 		}
 		s.mqsc("ALTER QLOCAL(Q) CLWLPRTY(2)")
-		if s.pass(3); !overridden() {
+		if s.waitSamples(3); !overridden() {
 			s.t.Errorf("protection: %+v", a.Status().Protection)
 		}
 		s.read("app")
-		if s.pass(3); overridden() {
+		if s.waitSamples(3); overridden() {
 			s.t.Error("overridden after the outage")
 		}
 	})
@@ -454,17 +456,17 @@ func TestSeveral_StaleStateReturns_PersonsValueStays(t *testing.T) {
 		s.mqsc("ALTER QLOCAL(Q) CLWLPRTY(0)")
 		a := s.start("a", byPriority, false)
 		s.wantAfter(6, "CLWLPRTY(0)", 0)
-		if !a.asksForAPerson() {
+		if !a.reportsBadRecord() {
 			s.t.Error("no alert and warning")
 		}
 		if shown := a.Lowered().Lowered; shown[0].Back != "nobody" {
-			s.t.Errorf("lowered promises a restore: %+v", shown)
+			s.t.Errorf("the list of lowerings wrongly announces an automatic restore: %+v", shown)
 		}
 		_, err := a.Revert(s.t.Context(), "anna", httpapi.RevertRequest{Queue: "Q"})
 		s.must(err)
 		s.wantAfter(2, restored, 0)
-		if a.asksForAPerson() {
-			s.t.Error("the alert stays")
+		if a.reportsBadRecord() {
+			s.t.Error("the alert is still open after the revert")
 		}
 	})
 }
@@ -472,11 +474,11 @@ func TestSeveral_StaleStateReturns_PersonsValueStays(t *testing.T) {
 // The daemon stalls after its last check, and its ALTER arrives after the takeover.
 func TestSeveral_LateLowering_IsRestoredByTheActingDaemon(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
-		thaw := make(chan struct{})
+		resume := make(chan struct{})
 		s.before = func(host, command string) bool {
 			if host == "a" && strings.HasPrefix(command, "ALTER") {
 				s.with(func() { s.cut["a"] = true })
-				<-thaw
+				<-resume
 			}
 			return true
 		}
@@ -486,8 +488,8 @@ func TestSeveral_LateLowering_IsRestoredByTheActingDaemon(t *testing.T) {
 		s.start("b", byPriority, false)
 		s.wantAfter(20, restored, 0)
 		s.with(func() { s.cut["a"] = false })
-		s.pass(1)
-		close(thaw)
+		s.waitSamples(1)
+		close(resume)
 		s.wantAfter(5, restored, 0)
 		if len(s.changed("a: ALTER")) != 1 || len(s.changed("b: ALTER")) != 1 {
 			s.t.Errorf("changes: %q", s.changed(""))
@@ -495,7 +497,7 @@ func TestSeveral_LateLowering_IsRestoredByTheActingDaemon(t *testing.T) {
 	})
 }
 
-func TestSeveral_EditedRecord_StateWinsOrAPersonIsAsked(t *testing.T) {
+func TestSeveral_EditedRecord_IsRepairedFromStateOrAlerted(t *testing.T) {
 	edit := func(s *sharedQMgr, from, to string) {
 		names := s.mqsc("DISPLAY NAMELIST(SITD.LOWERED.Q) NAMES")[0]["NAMES"]
 		s.mqsc("ALTER NAMELIST(SITD.LOWERED.Q) NAMES(" + strings.Replace(names, from, to, 1) + ")")
@@ -508,7 +510,7 @@ func TestSeveral_EditedRecord_StateWinsOrAPersonIsAsked(t *testing.T) {
 			a.stop()
 			edit(s, "CLWLPRTY.5.0", value)
 			a = s.start("a", byPriority, false)
-			if names := s.mqsc("DISPLAY NAMELIST(SITD.LOWERED.Q) NAMES")[0]["NAMES"]; !strings.Contains(names, "CLWLPRTY.5.0") || a.asksForAPerson() {
+			if names := s.mqsc("DISPLAY NAMELIST(SITD.LOWERED.Q) NAMES")[0]["NAMES"]; !strings.Contains(names, "CLWLPRTY.5.0") || a.reportsBadRecord() {
 				s.t.Fatalf("%s was not repaired from the state: %s", value, names)
 			}
 		}
@@ -517,7 +519,7 @@ func TestSeveral_EditedRecord_StateWinsOrAPersonIsAsked(t *testing.T) {
 		s.read("app")
 		b := s.start("b", byPriority, false)
 		s.wantAfter(6, lowered, 1)
-		if !b.asksForAPerson() {
+		if !b.reportsBadRecord() {
 			s.t.Error("no alert and warning")
 		}
 	})
@@ -546,12 +548,12 @@ func TestSeveral_Hold_CountsForAllDaemons(t *testing.T) {
 			s.t.Fatal(held, err)
 		}
 		s.with(func() { s.before = nil })
-		s.pass(2)
+		s.waitSamples(2)
 		s.read("app")
 		s.wantAfter(6, lowered, 1)
 		s.wantAfter(6, restored, 0)
 		if left := s.mqsc("DISPLAY NAMELIST(SITD.HOLD*)"); len(left) > 0 {
-			s.t.Errorf("the record of an expired hold stays: %v", left)
+			s.t.Errorf("the record of an expired hold was not deleted: %v", left)
 		}
 	})
 }
@@ -625,7 +627,8 @@ func TestSeveral_RecordsRefused_TheOnlyDaemonLowersAndRestores(t *testing.T) {
 	})
 }
 
-// A person sets another value on the queues whose changes still wait for a slot.
+// Only eight changes run at once. A person sets a different value on the queues whose changes still wait for a
+// slot.
 func TestSeveral_ManyQueues_FewChangeAtATimeAndNoPersonIsOverridden(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
 		const queues, slots = 20, 8
@@ -641,7 +644,7 @@ func TestSeveral_ManyQueues_FewChangeAtATimeAndNoPersonIsOverridden(t *testing.T
 			return true
 		}
 		s.start("a", strings.Replace(byPriority, "queue: Q", `queue: "APP.*"`, 1), false)
-		s.pass(2)
+		s.waitSamples(2)
 		s.with(func() {
 			if len(begun) != slots {
 				s.t.Errorf("%d changes run at once", len(begun))
@@ -652,7 +655,7 @@ func TestSeveral_ManyQueues_FewChangeAtATimeAndNoPersonIsOverridden(t *testing.T
 				}
 			}
 		})
-		s.pass(1)
+		s.waitSamples(1)
 		close(proceed)
 		s.wantAfter(3, restored, slots)
 		if got := s.changed("ALTER"); len(got) != slots {

@@ -45,34 +45,34 @@ startup_grace: 0s
 http: {listen: "127.0.0.1:0"}
 `
 
-// world is a folder with the files of one daemon.
-type world struct {
+// fixture is a temporary folder with the configuration and data of one daemon.
+type fixture struct {
 	t   *testing.T
 	dir string
 }
 
-func newWorld(t *testing.T, daemonFile, rules string) *world {
+func newFixture(t *testing.T, daemonFile, rules string) *fixture {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "app") // short, for the sockets in it
+	dir, err := os.MkdirTemp("", "app") // a short path, because socket addresses are limited in length
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { os.RemoveAll(dir) })
-	w := &world{t: t, dir: dir}
+	w := &fixture{t: t, dir: dir}
 	w.write("situationd.yaml", daemonFile)
 	w.write("rules.yaml", rules)
 	w.write("qm2.mqsc", "DEFINE QLOCAL(Q)\n")
 	return w
 }
 
-func (w *world) write(name, text string) {
+func (w *fixture) write(name, text string) {
 	w.t.Helper()
 	if err := os.WriteFile(filepath.Join(w.dir, name), []byte(text), 0o600); err != nil {
 		w.t.Fatal(err)
 	}
 }
 
-func (w *world) config() *config.Config {
+func (w *fixture) config() *config.Config {
 	w.t.Helper()
 	cfg, problems, err := config.Load(filepath.Join(w.dir, "situationd.yaml"))
 	if err != nil || cfg == nil {
@@ -81,14 +81,14 @@ func (w *world) config() *config.Config {
 	return cfg
 }
 
-// daemon is one that runs until its stop is called, or the test ends.
+// daemon is a Daemon that runs until stop is called or the test ends.
 type daemon struct {
 	*Daemon
-	end  func() // begins the end
+	end  func() // starts the shutdown without waiting for it
 	stop func() error
 }
 
-func (w *world) start(o Options) *daemon {
+func (w *fixture) start(o Options) *daemon {
 	w.t.Helper()
 	o.Config, o.Data = w.config(), w.dir
 	a, err := New(context.Background(), o)
@@ -112,7 +112,7 @@ func (w *world) start(o Options) *daemon {
 			w.t.Error(err)
 		}
 	})
-	w.eventually("the first load is recorded, as it is before the API answers", func() bool {
+	w.eventually("the first load of the rules is in the journal", func() bool {
 		a.folder.rulesJournal.mu.Lock()
 		defer a.folder.rulesJournal.mu.Unlock()
 		return a.folder.rulesJournal.last.Revision == a.rules.Load().Revision
@@ -120,20 +120,20 @@ func (w *world) start(o Options) *daemon {
 	return d
 }
 
-func (w *world) eventually(what string, ok func() bool) {
+func (w *fixture) eventually(what string, ok func() bool) {
 	w.t.Helper()
 	deadline := time.Now().Add(15 * time.Second)
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 	for !ok() {
 		if time.Now().After(deadline) {
-			w.t.Fatalf("not in 15s: %s", what)
+			w.t.Fatalf("timed out after 15s waiting for: %s", what)
 		}
 		<-tick.C
 	}
 }
 
-func (w *world) results(d *Daemon) []string {
+func (w *fixture) results(d *Daemon) []string {
 	w.t.Helper()
 	page, err := d.Actions(context.Background(), httpapi.ActionsQuery{Limit: 1000})
 	if err != nil {
@@ -161,8 +161,8 @@ func contains(list []string, text string) bool {
 	return false
 }
 
-// put reads PUT of the queue, as a person would.
-func (w *world) put(qm *mqengine.QueueManager) string {
+// put returns the PUT attribute of Q, read over a separate connection.
+func (w *fixture) put(qm *mqengine.QueueManager) string {
 	w.t.Helper()
 	ctx := context.Background()
 	conn, err := qm.Connect(ctx, qmgr.Appl{Tag: "person"})
@@ -200,9 +200,9 @@ func get(t *testing.T, url string) (int, string) {
 	return answer.StatusCode, string(body)
 }
 
-func TestApp_Hosted_ActsAndShows(t *testing.T) {
+func TestApp_Hosted_ActsAndServesStatusAndMetrics(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, idleRules)
+	w := newFixture(t, hostedFile, idleRules)
 	d := w.start(Options{})
 	w.eventually("put DISABLED done", func() bool { return contains(w.results(d.Daemon), "put DISABLED done") })
 	if got := w.put(d.hosted); got != "DISABLED" {
@@ -245,7 +245,7 @@ func TestApp_Hosted_ActsAndShows(t *testing.T) {
 
 func TestApp_Observe_ChangesNothing(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, idleRules)
+	w := newFixture(t, hostedFile, idleRules)
 	d := w.start(Options{Observe: true})
 	w.eventually("put DISABLED would", func() bool { return contains(w.results(d.Daemon), "put DISABLED would") })
 	if got := w.put(d.hosted); got != "ENABLED" || !d.Status().Observe {
@@ -254,14 +254,14 @@ func TestApp_Observe_ChangesNothing(t *testing.T) {
 	if err := d.stop(); err != nil {
 		t.Fatal(err)
 	}
-	// A real run afterwards knows nothing of what would have been done.
+	// A later run without Observe ignores the simulated actions and acts itself.
 	d = w.start(Options{})
 	w.eventually("put DISABLED done", func() bool { return contains(w.results(d.Daemon), "put DISABLED done") })
 }
 
 func TestApp_Restart_DoesNotActTwice(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, idleRules)
+	w := newFixture(t, hostedFile, idleRules)
 	d := w.start(Options{})
 	w.eventually("put DISABLED done", func() bool { return contains(w.results(d.Daemon), "put DISABLED done") })
 	if err := d.stop(); err != nil {
@@ -278,17 +278,17 @@ func TestApp_Restart_DoesNotActTwice(t *testing.T) {
 		return !first.IsZero() && at.Sub(first) >= 300*time.Millisecond
 	})
 	if after := w.results(d.Daemon); len(after) != before {
-		t.Errorf("a restart did %v", after[before:])
+		t.Errorf("actions after the restart: %v, want none", after[before:])
 	}
 }
 
 const localFile = "queue_manager: {name: QM2}\nrules: [rules.yaml]\nstartup_grace: 0s\n"
 
-// A queue manager that does not run makes the daemon wait, not fail; nothing is
-// decided meanwhile.
+// If the queue manager is not running, the daemon waits for it instead of failing, and takes no action
+// meanwhile.
 func TestApp_Local_WaitsForTheQueueManager(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, localFile, idleRules)
+	w := newFixture(t, localFile, idleRules)
 	d := w.start(Options{})
 	w.eventually("the reason why it is not ready", func() bool {
 		err := d.Ready()
@@ -310,7 +310,7 @@ func TestApp_Local_WaitsForTheQueueManager(t *testing.T) {
 	if got := w.put(qm); got != "DISABLED" {
 		t.Errorf("PUT(%s)", got)
 	}
-	// It ends, and everything is unknown.
+	// After the queue manager stops, the item's verdict is unknown.
 	if err := qm.Stop(ctx); err != nil {
 		t.Fatal(err)
 	}
@@ -320,28 +320,28 @@ func TestApp_Local_WaitsForTheQueueManager(t *testing.T) {
 	})
 }
 
-func TestApp_Reload_BadFileLeavesTheGoodOne(t *testing.T) {
+func TestApp_Reload_InvalidFileKeepsActiveRules(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, idleRules)
+	w := newFixture(t, hostedFile, idleRules)
 	d := w.start(Options{})
 	good := d.Status().Rules.Revision
 	w.write("rules.yaml", strings.Replace(idleRules, "IPPROCS", "IPROCS", 1))
 	text, err := d.Reload(context.Background(), "test")
 	if !errors.Is(err, ErrBadFiles) || !strings.Contains(text, "did you mean IPPROCS?") {
-		t.Errorf("reload of a wrong file: %v\n%s", err, text)
+		t.Errorf("reload of an invalid file: %v\n%s", err, text)
 	}
 	if s := d.Status().Rules; s.Revision != good || s.Error == "" {
-		t.Errorf("rules in force: %+v", s)
+		t.Errorf("active rules: %+v", s)
 	}
 	w.write("rules.yaml", strings.Replace(idleRules, "name: Idle", "name: Other", 1))
 	text, err = d.Reload(context.Background(), "test")
 	if err != nil || !strings.Contains(text, "added Other, removed Idle, kept none") {
-		t.Errorf("reload of a right file: %v\n%s", err, text)
+		t.Errorf("reload of a valid file: %v\n%s", err, text)
 	}
 	if s := d.Status().Rules; s.Revision == good || s.Error != "" {
-		t.Errorf("rules in force: %+v", s)
+		t.Errorf("active rules: %+v", s)
 	}
-	// The second wrong file, after one that was loaded: the time stays that of the good one.
+	// A failed reload does not change the time of the last successful one.
 	loaded := d.Status().Rules.LoadedAt
 	_, at := d.reloads.last()
 	w.write("rules.yaml", "version: 1\n")
@@ -353,14 +353,14 @@ func TestApp_Reload_BadFileLeavesTheGoodOne(t *testing.T) {
 	}
 }
 
-func TestNew_WhatIsWrong_IsSaidAndGivenBack(t *testing.T) {
+func TestNew_Failure_ReturnsErrorAndReleasesResources(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, idleRules)
+	w := newFixture(t, hostedFile, idleRules)
 	d := w.start(Options{})
 	open := func() error {
 		a, err := New(context.Background(), Options{Config: w.config(), Data: w.dir})
 		if err == nil {
-			err = errors.Join(errors.New("it started"), a.Close())
+			err = errors.Join(errors.New("New succeeded unexpectedly"), a.Close())
 		}
 		return err
 	}
@@ -383,17 +383,17 @@ func TestNew_WhatIsWrong_IsSaidAndGivenBack(t *testing.T) {
 	w.write("rules.yaml", "version: 1\nsituations: 5\n")
 	var rules *RulesError
 	if err := open(); !errors.As(err, &rules) || len(rules.Problems) == 0 {
-		t.Errorf("wrong rules: %v", err)
+		t.Errorf("invalid rules: %v", err)
 	}
 	w.write("rules.yaml", idleRules)
-	d = w.start(Options{}) // nothing of the failed starts is left
+	d = w.start(Options{}) // the failed starts have released the lock and the port
 	w.eventually("ready", func() bool { return d.Ready() == nil })
 }
 
-// A data folder whose path is longer than a socket's address works all the same.
+// The control socket works even if the data folder's path is too long for a socket address.
 func TestApp_LongPath_SocketAnswers(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, idleRules)
+	w := newFixture(t, hostedFile, idleRules)
 	w.dir = filepath.Join(w.dir, strings.Repeat("long/", 20), strings.Repeat("x", 40))
 	if err := os.MkdirAll(w.dir, 0o700); err != nil {
 		t.Fatal(err)
@@ -408,17 +408,17 @@ func TestApp_LongPath_SocketAnswers(t *testing.T) {
 	}
 	conn.Close()
 	if running, err := datadir.FindDaemons(w.dir); err != nil || len(running) != 1 || running[0] != "QM2" {
-		t.Errorf("daemons that run: %v, %v", running, err)
+		t.Errorf("running daemons: %v, %v", running, err)
 	}
 	if err := d.stop(); err != nil {
 		t.Fatal(err)
 	}
 	if running, err := datadir.FindDaemons(w.dir); err != nil || len(running) != 0 {
-		t.Errorf("daemons that run after the end: %v, %v", running, err)
+		t.Errorf("running daemons after the stop: %v, %v", running, err)
 	}
 }
 
-// A journal that cannot be written holds actions, or with on_failure: warn does not.
+// An unwritable journal blocks actions, unless on_failure is warn.
 func TestApp_JournalFails_RefusesOrWarns(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -427,21 +427,21 @@ func TestApp_JournalFails_RefusesOrWarns(t *testing.T) {
 		t.Run(c.mode, func(t *testing.T) {
 			t.Parallel()
 			if _, err := os.Stat("/dev/full"); err != nil {
-				t.Skip("no /dev/full here: no file that is always full")
+				t.Skip("this system has no /dev/full")
 			}
-			w := newWorld(t, hostedFile+"journal: {path: /dev/full, on_failure: "+c.mode+"}\n", idleRules)
+			w := newFixture(t, hostedFile+"journal: {path: /dev/full, on_failure: "+c.mode+"}\n", idleRules)
 			d := w.start(Options{})
-			// The device cannot be synced either, which the end complains of.
+			// /dev/full cannot be synced either, so stop returns an error.
 			t.Cleanup(func() { _ = d.stop() })
 			if c.mode == "warn" {
 				w.eventually("PUT(DISABLED)", func() bool { return w.put(d.hosted) == c.put })
 				_, page := get(t, "http://"+d.Addr()+"/metrics")
 				if !strings.Contains(page, "\nsituationd_journal_writable 0\n") || strings.Contains(page, "\nsituationd_journal_lost_lines_total 0\n") {
-					t.Error("the metrics do not say that the journal cannot be written, and lost lines")
+					t.Error("the metrics do not report an unwritable journal and lost lines")
 				}
 				return
 			}
-			w.eventually("the journal holds it", func() bool {
+			w.eventually("the journal guard blocks the action", func() bool {
 				items := d.Status().Items
 				return len(items) == 1 && contains(items[0].Held, "journal")
 			})

@@ -24,21 +24,21 @@ func TestDistribution_DecidesEveryEffect(t *testing.T) {
 		return slices.ContainsFunc(problems, func(p situations.Problem) bool { return p.Code == code })
 	}
 	row := situations.Row{Queue: "Q", Base: "Q"}
-	paceOf := func(rs *situations.RuleSet) *intervals {
+	intervalsOf := func(rs *situations.RuleSet) *intervals {
 		return &intervals{qmgr: "QM1", rules: func() *situations.RuleSet { return rs }}
 	}
 	for name, tt := range map[string]struct {
 		rule   string
 		effect func(*situations.RuleSet) bool
 	}{
-		"check of a program": {runs, func(rs *situations.RuleSet) bool { return hasCode(rulecheck.Daemon(cfg, rs), "program") }},
-		"check of a probe":   {`watch: {queue: Q}, formula: 'PROBE("p")'`, func(rs *situations.RuleSet) bool { return hasCode(rulecheck.Daemon(cfg, rs), "program") }},
-		"watched queue":      {idle, func(rs *situations.RuleSet) bool { return isWatched(rs, "QM1", &row) }},
-		"alerts":             {idle, func(rs *situations.RuleSet) bool { return len(rulecheck.Alerting(rs, "QM1")) > 0 }},
-		"reconnects":         {idle + ", sample: 1s", func(rs *situations.RuleSet) bool { return paceOf(rs).reconnect() != backend.MaxReconnect }},
-		"answers of peers":   {idle + ", sample: 1m", func(rs *situations.RuleSet) bool { return paceOf(rs).peerValidity() != minPeerValidity }},
-		"renewal of a turn":  {idle + ", sample: 1m", func(rs *situations.RuleSet) bool { return paceOf(rs).leaseRenewal() != minLeaseRenewal }},
-		"end of the grace": {idle, func(rs *situations.RuleSet) bool {
+		"check of a program":       {runs, func(rs *situations.RuleSet) bool { return hasCode(rulecheck.Daemon(cfg, rs), "program") }},
+		"check of a probe":         {`watch: {queue: Q}, formula: 'PROBE("p")'`, func(rs *situations.RuleSet) bool { return hasCode(rulecheck.Daemon(cfg, rs), "program") }},
+		"watched queue":            {idle, func(rs *situations.RuleSet) bool { return isWatched(rs, "QM1", &row) }},
+		"alerts":                   {idle, func(rs *situations.RuleSet) bool { return len(rulecheck.Alerting(rs, "QM1")) > 0 }},
+		"reconnects":               {idle + ", sample: 1s", func(rs *situations.RuleSet) bool { return intervalsOf(rs).reconnect() != backend.MaxReconnect }},
+		"validity of peer answers": {idle + ", sample: 1m", func(rs *situations.RuleSet) bool { return intervalsOf(rs).peerValidity() != minPeerValidity }},
+		"lease renewal":            {idle + ", sample: 1m", func(rs *situations.RuleSet) bool { return intervalsOf(rs).leaseRenewal() != minLeaseRenewal }},
+		"end of the startup grace": {idle, func(rs *situations.RuleSet) bool {
 			g := &graceSampler{qmgr: "QM1", length: cfg.StartupGrace, rules: func() *situations.RuleSet { return rs }}
 			return len(g.endTimes(time.Now())) > 0
 		}},
@@ -61,7 +61,7 @@ func TestDistribution_DecidesEveryEffect(t *testing.T) {
 
 func TestExplain_SituationElsewhere_NamesTheReason(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, "version: 1\nsituations: [{name: S, distribution: [QM3], watch: {queue: Q}, formula: IPPROCS == 0, severity: minor}]\n")
+	w := newFixture(t, hostedFile, "version: 1\nsituations: [{name: S, distribution: [QM3], watch: {queue: Q}, formula: IPPROCS == 0, severity: minor}]\n")
 	d := w.start(Options{Observe: true})
 	w.eventually("a sample", func() bool { return d.Ready() == nil })
 	if _, err := d.server.api.Explain("S", ""); err == nil || !strings.Contains(err.Error(), "S is not distributed to QM2") {

@@ -9,10 +9,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// The table of docs/metrics.md has the daemon's own metrics, all and only those.
+// The table in docs/metrics.md lists exactly the daemon's own metrics.
 func TestApp_OwnMetrics_AreDocumented(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile+"alertmanagers: [{url: \"http://127.0.0.1:9\"}]\n", idleRules)
+	w := newFixture(t, hostedFile+"alertmanagers: [{url: \"http://127.0.0.1:9\"}]\n", idleRules)
 	d := w.start(Options{})
 	w.eventually("ready", func() bool { return d.Ready() == nil })
 	own := regexp.MustCompile(`^situationd_`)

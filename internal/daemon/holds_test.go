@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-func (s *sharedQMgr) hold(d *siteDaemon, r httpapi.HoldRequest) httpapi.Held {
+func (s *sharedQMgr) hold(d *runningDaemon, r httpapi.HoldRequest) httpapi.Held {
 	s.t.Helper()
 	held, err := d.Hold("anna", r)
 	s.must(err)
@@ -38,12 +38,12 @@ func TestHolds_SameName_AddUpForAllDaemons(t *testing.T) {
 		s.must(err)
 		s.wantAfter(2, lowered, 1)
 		if left := s.mqsc("DISPLAY NAMELIST(SITD.EACH*)"); len(left) > 0 {
-			s.t.Errorf("records of ended holds stay: %v", left)
+			s.t.Errorf("the records of released holds were not deleted: %v", left)
 		}
 	})
 }
 
-// No rule watches the alias, and the hold comes in the last moment.
+// No rule watches the alias, and the hold is set just before Q would be lowered.
 func TestHolds_OnAnAlias_ProtectTheBaseQueue(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
 		s.mqsc("DEFINE QALIAS(PAY) TARGET(Q)")
@@ -92,7 +92,7 @@ func TestOpenState_KeepsHolds(t *testing.T) {
 		}
 		return &list
 	}
-	// Earlier versions know only their database.
+	// earlierVersion stores holds as earlier versions did: only in their database.
 	earlierVersion := func(file, names string) {
 		db, err := actions.OpenDB(filepath.Join(dir, file))
 		must(err)

@@ -24,8 +24,8 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// These tests run Debian's prometheus and prometheus-alertmanager on loopback.
-// .ci/run installs them; without them the suite fails, since it was asked for.
+// These tests run Debian's prometheus and prometheus-alertmanager on loopback. .ci/run installs them. The
+// tests fail rather than skip if the programs are missing, because the build tag requests them explicitly.
 
 const alertRules = `version: 1
 defaults: {sample: 100ms}
@@ -36,7 +36,7 @@ situations:
     alert: {severity: critical, summary: "${QUEUE} on ${QMGR} has no consumer, ${CURDEPTH} messages waiting"}
 `
 
-// freeAddress is a loopback address that nobody listens on.
+// freeAddress returns an unused loopback address.
 func freeAddress(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -47,8 +47,8 @@ func freeAddress(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// program runs a program until the test ends, and waits until ready answers 200.
-func (w *world) program(ready, name string, args ...string) *exec.Cmd {
+// program starts a program that runs until the test ends, and waits until the URL ready returns 200.
+func (w *fixture) program(ready, name string, args ...string) *exec.Cmd {
 	w.t.Helper()
 	path, err := exec.LookPath(name)
 	if err != nil {
@@ -79,7 +79,7 @@ func (w *world) program(ready, name string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// receiver is where an Alertmanager sends its notifications.
+// receiver is a webhook that records the notifications of an Alertmanager.
 type receiver struct {
 	mu   sync.Mutex
 	seen []notification
@@ -102,7 +102,7 @@ func (r *receiver) ServeHTTP(_ http.ResponseWriter, req *http.Request) {
 	}
 }
 
-// count counts the alerts of a name that were told with a status.
+// count returns the number of NobodyReads alerts received with the given status, and the last one's summary.
 func (r *receiver) count(status string) (n int, summary string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -117,8 +117,8 @@ func (r *receiver) count(status string) (n int, summary string) {
 	return n, summary
 }
 
-// alertmanager starts one and gives its address.
-func (w *world) alertmanager(name, hook string) (address string, cmd *exec.Cmd) {
+// alertmanager starts an Alertmanager that notifies the URL hook, and returns its base URL.
+func (w *fixture) alertmanager(name, hook string) (address string, cmd *exec.Cmd) {
 	w.t.Helper()
 	address = freeAddress(w.t)
 	w.write(name+".yml", fmt.Sprintf(`route: {receiver: test, group_wait: 100ms, group_interval: 1s}
@@ -132,27 +132,27 @@ receivers:
 	return "http://" + address, cmd
 }
 
-// gettable is an alert as /api/v2/alerts shows it.
-type gettable struct {
+// apiAlert is an alert as /api/v2/alerts returns it.
+type apiAlert struct {
 	Labels, Annotations map[string]string
 	StartsAt, EndsAt    time.Time
 }
 
-func alertsOf(t *testing.T, base string) []gettable {
+func alertsOf(t *testing.T, base string) []apiAlert {
 	t.Helper()
 	answer, err := http.Get(base + "/api/v2/alerts")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer answer.Body.Close()
-	var list []gettable
+	var list []apiAlert
 	if err := json.NewDecoder(answer.Body).Decode(&list); err != nil {
 		t.Fatal(err)
 	}
 	return list
 }
 
-func (w *world) openReader(qm *mqengine.QueueManager) mqengine.Conn {
+func (w *fixture) openReader(qm *mqengine.QueueManager) mqengine.Conn {
 	w.t.Helper()
 	ctx := context.Background()
 	conn, err := qm.Connect(ctx, qmgr.Appl{Tag: "reader"})
@@ -167,7 +167,7 @@ func (w *world) openReader(qm *mqengine.QueueManager) mqengine.Conn {
 
 func TestIntegration_Alertmanager_AlertAppearsStaysAndResolves(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, alertRules)
+	w := newFixture(t, hostedFile, alertRules)
 	var notes receiver
 	hook := httptest.NewServer(&notes)
 	t.Cleanup(hook.Close)
@@ -176,7 +176,7 @@ func TestIntegration_Alertmanager_AlertAppearsStaysAndResolves(t *testing.T) {
 	w.write("situationd.yaml", hostedFile+fmt.Sprintf("alertmanagers: [{url: %q}, {url: %q}]\n", first, second))
 	d := w.start(Options{})
 
-	for _, base := range []string{first, second} { // every one of them gets it
+	for _, base := range []string{first, second} { // both Alertmanagers receive the alert
 		w.eventually("the alert at "+base, func() bool { return len(alertsOf(t, base)) == 1 })
 	}
 	alert := alertsOf(t, first)[0]
@@ -187,11 +187,11 @@ func TestIntegration_Alertmanager_AlertAppearsStaysAndResolves(t *testing.T) {
 		t.Errorf("summary: %s", got)
 	}
 	if left := time.Until(alert.EndsAt); left < 2*time.Minute {
-		t.Errorf("without a word it would end in %v, before it is sent again twice", left)
+		t.Errorf("the alert expires in %v, which is too soon for two resends", left)
 	}
 	w.eventually("a notification", func() bool { n, _ := notes.count("firing"); return n >= 2 })
 
-	// One of them dies; a restart of the daemon keeps the alert and its start.
+	// Kill one Alertmanager and restart the daemon. The alert stays open and keeps its start time.
 	if err := dying.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
@@ -217,10 +217,10 @@ func TestIntegration_Alertmanager_AlertAppearsStaysAndResolves(t *testing.T) {
 	if err := conn.Disconnect(context.Background()); err != nil {
 		t.Error(err)
 	}
-	w.eventually("it is told anew", func() bool { return len(alertsOf(t, first)) == 1 })
+	w.eventually("the alert fires again", func() bool { return len(alertsOf(t, first)) == 1 })
 }
 
-// query gives the first value of an instant query, "" for none.
+// query returns the first value of an instant query, or "" if there is none.
 func query(t *testing.T, base, expr string) string {
 	t.Helper()
 	_, body := get(t, base+"/api/v1/query?query="+url.QueryEscape(expr))
@@ -238,9 +238,9 @@ func query(t *testing.T, base, expr string) string {
 	return fmt.Sprint(answer.Data.Result[0].Value[1])
 }
 
-func TestIntegration_Prometheus_ScrapesAndPromtoolIsContent(t *testing.T) {
+func TestIntegration_Prometheus_ScrapesAndPromtoolAcceptsMetrics(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, alertRules)
+	w := newFixture(t, hostedFile, alertRules)
 	d := w.start(Options{})
 	w.eventually("ready", func() bool { return d.Ready() == nil })
 	address := freeAddress(t)
@@ -268,7 +268,7 @@ scrape_configs:
 	}
 }
 
-func TestIntegration_PromtoolTestsTheRulesOnTheDaemon(t *testing.T) {
+func TestIntegration_ExampleAlertRulesPassPromtool(t *testing.T) {
 	t.Parallel()
 	for _, args := range [][]string{
 		{"check", "rules", prometheusRules},

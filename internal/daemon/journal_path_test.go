@@ -13,7 +13,7 @@ import (
 // Offline commands use the files of the folder that they were given, even while the original still exists.
 func TestOffline_CopiedFolder(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, idleRules)
+	w := newFixture(t, hostedFile, idleRules)
 	if err := w.start(Options{}).stop(); err != nil {
 		t.Fatal(err)
 	}

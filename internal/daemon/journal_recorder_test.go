@@ -12,7 +12,8 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 )
 
-// The results of actions reach the journal in order once it can be written. The start of an action that did not run does not.
+// Once the journal is writable again, the results of actions are written in order. The start line of an action
+// that was refused is dropped.
 func TestRecorder_WritesFailedLinesLater(t *testing.T) {
 	t.Parallel()
 	must := func(err error) {

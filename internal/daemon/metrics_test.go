@@ -13,8 +13,8 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// Every value is another one, so that none can stand in the place of another.
-func TestQueueMetrics_EachValueInItsPlace(t *testing.T) {
+// All input values differ, so the test detects swapped fields.
+func TestQueueMetrics_MapsEveryField(t *testing.T) {
 	t.Parallel()
 	now := time.UnixMilli(2_000_000_000_000)
 	ago := func(seconds int) int64 { return now.Add(-time.Duration(seconds) * time.Second).UnixMilli() }
@@ -36,11 +36,11 @@ func TestQueueMetrics_EachValueInItsPlace(t *testing.T) {
 	}
 }
 
-// A queue manager that ended between two samples is not shown as running until
-// the next, which is minutes away.
+// If the queue manager stops between two samples, the metrics show it as down at once. The next sample may be
+// minutes away.
 func TestApp_Metrics_QueueManagerEnded_IsDownBeforeTheNextSample(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, "queue_manager: {name: QM2}\nrules: [rules.yaml]\n", `version: 1
+	w := newFixture(t, "queue_manager: {name: QM2}\nrules: [rules.yaml]\n", `version: 1
 situations:
   - name: Deep
     watch: {queue: Q}
@@ -63,16 +63,16 @@ situations:
 	d := w.start(Options{})
 	w.eventually("ready", func() bool { return d.Ready() == nil })
 	if !d.server.exporter.qmgrMetrics(ctx).Connected {
-		t.Error("it runs and is shown as down")
+		t.Error("the running queue manager is shown as down")
 	}
 	if err := qm.Stop(ctx); err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("it is shown as down", func() bool {
+	w.eventually("the queue manager is shown as down", func() bool {
 		m := d.server.exporter.qmgrMetrics(ctx)
 		return !m.Connected && len(m.Queues) == 0
 	})
 	if _, failed, _, _ := d.sampling.counter.stats(); failed != 0 {
-		t.Errorf("%d samples were taken of it after its end: the test shows nothing", failed)
+		t.Errorf("%d samples ran after the queue manager stopped, so the test proves nothing", failed)
 	}
 }

@@ -7,19 +7,20 @@ import (
 	"time"
 )
 
-// The end waits for those who are expected, and for nobody longer than that.
+// A follower is a client that polls the status of a move. At shutdown, wait blocks until every follower has
+// received the final status or has missed its pollDeadline.
 func TestFollowers_Wait(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		before, meanwhile func(*followers)
 		want              time.Duration
 	}{
-		"nobody":           {func(*followers) {}, func(*followers) {}, 0},
-		"all were told":    {func(f *followers) { f.recordPoll("a", false); f.recordPoll("a", true) }, func(*followers) {}, 0},
-		"long gone":        {func(f *followers) { f.recordPoll("a", false); time.Sleep(pollDeadline) }, func(*followers) {}, 0},
-		"one is told":      {func(f *followers) { f.recordPoll("a", false) }, func(f *followers) { f.recordPoll("a", true) }, pollDeadline / 4},
-		"one does not ask": {func(f *followers) { f.recordPoll("a", false) }, func(f *followers) { f.recordPoll("b", true) }, pollDeadline},
-		"one of two":       {func(f *followers) { f.recordPoll("a", false); f.recordPoll("b", false) }, func(f *followers) { f.recordPoll("b", true) }, pollDeadline},
+		"no followers":                   {func(*followers) {}, func(*followers) {}, 0},
+		"all have the final status":      {func(f *followers) { f.recordPoll("a", false); f.recordPoll("a", true) }, func(*followers) {}, 0},
+		"deadline already passed":        {func(f *followers) { f.recordPoll("a", false); time.Sleep(pollDeadline) }, func(*followers) {}, 0},
+		"follower polls during the wait": {func(f *followers) { f.recordPoll("a", false) }, func(f *followers) { f.recordPoll("a", true) }, pollDeadline / 4},
+		"follower never polls again":     {func(f *followers) { f.recordPoll("a", false) }, func(f *followers) { f.recordPoll("b", true) }, pollDeadline},
+		"only one of two polls again":    {func(f *followers) { f.recordPoll("a", false); f.recordPoll("b", false) }, func(f *followers) { f.recordPoll("b", true) }, pollDeadline},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -16,12 +16,12 @@ import (
 )
 
 const (
-	surveyOfAll = "  - availability: {name: survey, queue: \"*\", by: priority, observe: true}\n"
-	trialRule   = "version: 2\nsituations:\n  - availability: {queue: Q, by: priority, max_wait: 1m, observe: true}\n"
+	observeAllRule = "  - availability: {name: survey, queue: \"*\", by: priority, observe: true}\n"
+	observeQRules  = "version: 2\nsituations:\n  - availability: {queue: Q, by: priority, max_wait: 1m, observe: true}\n"
 )
 
 // journalLines returns the daemon's journal.
-func (s *sharedQMgr) journalLines(d *siteDaemon) []journal.Entry {
+func (s *sharedQMgr) journalLines(d *runningDaemon) []journal.Entry {
 	s.t.Helper()
 	page, err := d.Actions(s.t.Context(), httpapi.ActionsQuery{Limit: 1000})
 	s.must(err)
@@ -33,7 +33,7 @@ func (s *sharedQMgr) journalLines(d *siteDaemon) []journal.Entry {
 }
 
 // wantLines checks the actions and results of one situation. It ignores the waits of an acting rule.
-func (s *sharedQMgr) wantLines(d *siteDaemon, situation, want string) {
+func (s *sharedQMgr) wantLines(d *runningDaemon, situation, want string) {
 	s.t.Helper()
 	var got []string
 	for _, line := range s.journalLines(d) {
@@ -46,8 +46,8 @@ func (s *sharedQMgr) wantLines(d *siteDaemon, situation, want string) {
 	}
 }
 
-// edit writes the rules of host a, and has them loaded.
-func (s *sharedQMgr) edit(d *siteDaemon, rules string) string {
+// edit replaces the rule file of host a and reloads it.
+func (s *sharedQMgr) edit(d *runningDaemon, rules string) string {
 	s.t.Helper()
 	s.must(os.WriteFile(filepath.Join(s.dir, "a", "rules.yaml"), []byte(rules), 0o600))
 	text, err := d.Reload(s.t.Context(), "anna")
@@ -57,7 +57,7 @@ func (s *sharedQMgr) edit(d *siteDaemon, rules string) string {
 
 func TestObserving_EachRuleJournalsWhatItAloneWouldDo(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
-		d := s.start("a", trialRule+surveyOfAll, false)
+		d := s.start("a", observeQRules+observeAllRule, false)
 		s.wantAfter(10, restored, 0)
 		status := d.Status()
 		if len(d.Lowered().Lowered)+len(status.Warnings)+len(status.Intents) > 0 || status.Rules.Observing != 2 || status.Protection[0].State != "off" {
@@ -67,7 +67,7 @@ func TestObserving_EachRuleJournalsWhatItAloneWouldDo(t *testing.T) {
 			s.t.Errorf("alerts: %v", alerts)
 		}
 		d.stop()
-		d = s.start("a", trialRule+surveyOfAll, false) // the simulated values survive a restart
+		d = s.start("a", observeQRules+observeAllRule, false) // the simulated values survive a restart
 		s.read("app")
 		s.wantAfter(4, restored, 0)
 		s.wantLines(d, "Q.idle", "priority 0 would, revert would")
@@ -78,32 +78,32 @@ func TestObserving_EachRuleJournalsWhatItAloneWouldDo(t *testing.T) {
 	})
 }
 
-func TestObserving_WouldOnlyWhereActingWould(t *testing.T) {
+func TestObserving_JournalsWouldOnlyIfAnActingRuleWouldAct(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
 		stop := s.read("app")
-		d := s.start("a", trialRule, false)
+		d := s.start("a", observeQRules, false)
 		_, err := d.Hold("anna", httpapi.HoldRequest{Queue: "Q"})
 		s.must(err)
 		stop()
-		s.pass(4)
+		s.waitSamples(4)
 		if len(d.Daemon.engine.Blocked(time.Now())) > 0 || len(d.Daemon.engine.Stats().Held) > 0 {
 			s.t.Error("the observing rule counts as blocked")
 		}
 		_, err = d.Release("anna", httpapi.ReleaseRequest{Queue: "Q"})
 		s.must(err)
-		s.pass(1)
+		s.waitSamples(1)
 		stop = s.read("app")
-		s.pass(4)
+		s.waitSamples(4)
 		s.mqsc("ALTER QLOCAL(Q) CLWLPRTY(0) CLWLUSEQ(ANY)") // the simulated restore must not hide this
 		stop()
-		s.pass(4)
+		s.waitSamples(4)
 		s.wantLines(d, "Q.idle", "priority 0 blocked, priority 0 would, revert would, priority 0 no_change")
 	})
 }
 
-func TestObserving_ActingRuleDoesTheSameBesideTheSurvey(t *testing.T) {
+func TestObserving_DoesNotAffectActingRules(t *testing.T) {
 	t.Parallel()
-	play := func(rules string) (changes []string) {
+	changesWith := func(rules string) (changes []string) {
 		t.Run("", func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newSharedQMgr(t, true)
@@ -116,28 +116,28 @@ func TestObserving_ActingRuleDoesTheSameBesideTheSurvey(t *testing.T) {
 				}
 				s.start("a", rules, false)
 				for _, samples := range []int{5, 2, 7} {
-					s.pass(samples)
+					s.waitSamples(samples)
 					stop := s.read("app")
-					s.pass(9)
+					s.waitSamples(9)
 					stop()
 				}
 			})
 		})
 		return changes
 	}
-	alone := play(byPriority)
-	first := strings.Replace(byPriority, "situations:\n", "situations:\n"+strings.Replace(surveyOfAll, "priority", "rank", 1), 1)
-	if beside := play(first + strings.Replace(surveyOfAll, "survey", "other", 1)); len(alone) != 6 || !slices.Equal(alone, beside) {
-		t.Errorf("alone: %q\nbeside the survey: %q", alone, beside)
+	alone := changesWith(byPriority)
+	first := strings.Replace(byPriority, "situations:\n", "situations:\n"+strings.Replace(observeAllRule, "priority", "rank", 1), 1)
+	if beside := changesWith(first + strings.Replace(observeAllRule, "survey", "other", 1)); len(alone) != 6 || !slices.Equal(alone, beside) {
+		t.Errorf("alone: %q\nwith observing rules: %q", alone, beside)
 	}
 }
 
-func TestObserving_ChangeOfTheKey(t *testing.T) {
+func TestObserving_SwitchedOnAndOff(t *testing.T) {
 	observing := func(keys string) string { return keys + ", observe: true" }
 	const claimed, listed, opens = "name: S, on_clear: revert, " + disables, "name: S, on_clear: [{put: ENABLED}], " + disables, "name: S, " + disables
 	const enables = "name: T, formula: IPPROCS > 0, actions: [{put: ENABLED}]"
 	for name, c := range map[string]struct{ acts, observes, lowered, restored, situation, lines string }{
-		"availability": {byPriority, trialRule, lowered, restored, "Q.idle", "priority 0 done, revert done, priority 0 would"},
+		"availability": {byPriority, observeQRules, lowered, restored, "Q.idle", "priority 0 done, revert done, priority 0 would"},
 		"revert":       {plainRules(claimed), plainRules(observing(claimed)), "PUT(DISABLED)", "PUT(ENABLED)", "S", "put DISABLED done, revert done, put DISABLED would"},
 		"on_clear":     {plainRules(listed), plainRules(observing(listed)), "PUT(DISABLED)", "PUT(ENABLED)", "S", "put DISABLED done, put ENABLED done, put DISABLED would"},
 		"pair": {
@@ -173,7 +173,7 @@ func TestObserving_ChangeOfTheKey(t *testing.T) {
 
 func TestObserving_DaemonFileOverrules(t *testing.T) {
 	severalDaemons(t, func(s *sharedQMgr) {
-		d := s.start("a", strings.Replace(trialRule, "observe: true", "observe: false", 1)+surveyOfAll, true)
+		d := s.start("a", strings.Replace(observeQRules, "observe: true", "observe: false", 1)+observeAllRule, true)
 		s.wantAfter(4, restored, 0)
 		s.wantLines(d, "Q.idle", "priority 0 would")
 		s.wantLines(d, "survey.idle", "priority 0 would")
@@ -220,7 +220,7 @@ func TestDryRun_SamplesWhatTheDraftNeedsAndChangesNothing(t *testing.T) {
 		s.mqsc("DEFINE QLOCAL(NEW) CLWLPRTY(3)")
 		d := s.loweredBy("a")
 		before, revision := len(s.journalLines(d)), d.Status().Rules.Revision
-		draft := trialRule + "  - availability: {queue: NEW, by: priority}\n  - availability: {queue: NEWS, by: priority}\n"
+		draft := observeQRules + "  - availability: {queue: NEW, by: priority}\n  - availability: {queue: NEWS, by: priority}\n"
 		text, err := d.DryRun(s.t.Context(), []httpapi.Draft{{Name: "rules.yaml", Data: []byte(draft)}})
 		s.must(err)
 		for _, want := range []string{

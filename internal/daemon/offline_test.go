@@ -15,7 +15,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-// slowConn takes its time over an ALTER.
+// slowConn blocks each ALTER until release is closed.
 type slowConn struct {
 	mqengine.Conn
 	altering, release, gone chan struct{}
@@ -34,11 +34,10 @@ func (c *slowConn) Disconnect(ctx context.Context) error {
 	return c.Conn.Disconnect(ctx)
 }
 
-// A command that is interrupted while it changes something keeps its connection
-// until that is done.
-func TestOffline_Interrupted_FinishesWhatItBegan(t *testing.T) {
+// An offline command that is interrupted during a change keeps its connection until the change is complete.
+func TestOffline_Interrupted_FinishesRunningChange(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, idleRules)
+	w := newFixture(t, hostedFile, idleRules)
 	d := w.start(Options{})
 	w.eventually("put DISABLED done", func() bool { return slices.Contains(w.results(d.Daemon), "put DISABLED done") })
 	if err := d.stop(); err != nil {
@@ -75,16 +74,16 @@ func TestOffline_Interrupted_FinishesWhatItBegan(t *testing.T) {
 	interrupt()
 	select {
 	case <-slow.gone:
-		t.Error("the connection ended before what uses it")
-	case <-time.After(200 * time.Millisecond): // it would have come at once
+		t.Error("the connection was closed while the ALTER was still running")
+	case <-time.After(200 * time.Millisecond): // a premature disconnect would have happened by now
 	}
 	close(slow.release)
 	if err := <-ended; !errors.Is(err, context.Canceled) {
-		t.Errorf("it ended with %v", err)
+		t.Errorf("runRevert returned %v, want context.Canceled", err)
 	}
 	<-slow.gone
 	if left, err := o.Lowered(); err != nil || len(left.Lowered) != 0 {
-		t.Errorf("left %+v, %v", left, err)
+		t.Errorf("still lowered: %+v, %v", left, err)
 	}
 	if err := errors.Join(journal.Close(), stop(), o.Close()); err != nil {
 		t.Error(err)

@@ -15,7 +15,7 @@ import (
 	"github.com/situationd/situationd/internal/datadir"
 )
 
-// apiDoc is what the test reads of the OpenAPI document.
+// apiDoc holds the parts of the OpenAPI document that the test reads.
 type apiDoc struct {
 	Paths map[string]map[string]struct {
 		Parameters []struct {
@@ -28,10 +28,10 @@ type apiDoc struct {
 	}
 }
 
-// Every answer of a running daemon has the form that its OpenAPI document says.
+// The responses of a running daemon match the schemas in its OpenAPI document.
 func TestOpenAPI_DescribesRealAnswers(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, idleRules)
+	w := newFixture(t, hostedFile, idleRules)
 	w.write("qm2.mqsc", "DEFINE QLOCAL(Q) DESCR('text')\nDEFINE QLOCAL(C) CLUSTER(C1)\nALTER QMGR REPOS(C1)\nDEFINE CHANNEL(TO.QM2) CHLTYPE(CLUSRCVR) CONNAME('127.0.0.1(1)') CLUSTER(C1)\n")
 	d := w.start(Options{})
 	w.eventually("put DISABLED done", func() bool { return contains(w.results(d.Daemon), "put DISABLED done") })
@@ -68,8 +68,8 @@ func TestOpenAPI_DescribesRealAnswers(t *testing.T) {
 	if err := compiler.AddResource("http://daemon/openapi.json", whole); err != nil {
 		t.Fatal(err)
 	}
-	check := func(method, path, place string, code int, answer []byte) {
-		pointer := "http://daemon/openapi.json#/paths/" + strings.ReplaceAll(place, "/", "~1") + "/" + strings.ToLower(method) + "/responses/200/content/application~1json/schema"
+	check := func(method, path, route string, code int, answer []byte) {
+		pointer := "http://daemon/openapi.json#/paths/" + strings.ReplaceAll(route, "/", "~1") + "/" + strings.ToLower(method) + "/responses/200/content/application~1json/schema"
 		schema, err := compiler.Compile(pointer)
 		if err != nil {
 			t.Fatalf("%s %s: %v", method, path, err)
@@ -82,20 +82,20 @@ func TestOpenAPI_DescribesRealAnswers(t *testing.T) {
 			t.Errorf("%s %s: %d, %v\n%.300s", method, path, code, err, answer)
 		}
 	}
-	for _, c := range []struct{ place, path, body string }{
+	for _, c := range []struct{ route, path, body string }{
 		{"/api/v1/hold", "", `{"queue":"C","for":"1h"}`}, {"/api/v1/release", "", `{"queue":"C"}`}, {"/api/v1/revert", "", `{"queue":"Q","reason":"test"}`},
 	} {
-		code, answer := do("POST", c.place, c.body)
-		check("POST", c.place, c.place, code, answer)
+		code, answer := do("POST", c.route, c.body)
+		check("POST", c.route, c.route, code, answer)
 	}
 	values := strings.NewReplacer("{queue}", "Q", "{name}", w.situation(d.Daemon), "{qmgr}", "QM2", "{item}", "Q", "{id}", "0a")
 	checked := 0
-	for place, methods := range doc.Paths {
+	for route, methods := range doc.Paths {
 		get, ok := methods["get"]
-		if !ok || get.Responses["200"].Content["application/json"].Schema == nil || place == "/api/v1/redistribute/run" || place == "/api/v1/openapi.json" {
-			continue // a run needs a cluster; the document is no answer of its own kind
+		if !ok || get.Responses["200"].Content["application/json"].Schema == nil || route == "/api/v1/redistribute/run" || route == "/api/v1/openapi.json" {
+			continue // a move needs a cluster, and the document has no schema for itself
 		}
-		path, query := values.Replace(place), []string{}
+		path, query := values.Replace(route), []string{}
 		for _, p := range get.Parameters {
 			if p.In == "query" && (p.Required || p.Name == "queue") {
 				query = append(query, p.Name+"="+values.Replace("{"+p.Name+"}"))
@@ -103,16 +103,16 @@ func TestOpenAPI_DescribesRealAnswers(t *testing.T) {
 		}
 		path += "?" + strings.Join(query, "&")
 		code, answer := do("GET", path, "")
-		check("GET", path, place, code, answer)
+		check("GET", path, route, code, answer)
 		checked++
 	}
 	if checked < 12 {
-		t.Errorf("only %d routes were asked", checked)
+		t.Errorf("only %d routes were checked", checked)
 	}
 }
 
-// situation is the name of one that runs.
-func (w *world) situation(d *Daemon) string {
+// situation returns the name of a situation that has an item.
+func (w *fixture) situation(d *Daemon) string {
 	w.t.Helper()
 	for _, it := range d.runner.Snapshot().Items {
 		return it.Key.Situation

@@ -9,11 +9,10 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// What a daemon tells its peers is about the queues that they ask for, with readers,
-// levers and room.
+// A daemon's status for its peers covers only the requested queues, with their attributes and capacity.
 func TestApp_Peer(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, idleRules)
+	w := newFixture(t, hostedFile, idleRules)
 	w.write("qm2.mqsc", "DEFINE QLOCAL(Q) MAXDEPTH(70) MAXMSGL(90)\nDEFINE QLOCAL(R) MAXDEPTH(20)\nDEFINE QALIAS(A) TARGET(R) CLUSTER(C1)\n")
 	d := w.start(Options{Observe: true})
 	w.eventually("a sample", func() bool { return d.Ready() == nil })
@@ -25,18 +24,18 @@ func TestApp_Peer(t *testing.T) {
 		t.Errorf("%+v", got.Queues)
 	}
 	if got := d.server.api.Peer(t.Context(), []string{httpapi.AllQueues}, false); len(got.Queues) != 1 {
-		t.Errorf("not the queue that is in a cluster: %+v", got.Queues)
+		t.Errorf("want only the cluster queue, got %+v", got.Queues)
 	}
 	if got := d.server.api.Peer(t.Context(), nil, false); len(got.Queues)+len(got.Intents) != 0 {
-		t.Errorf("nothing was asked for: %+v", got)
+		t.Errorf("want an empty status for an empty request, got %+v", got)
 	}
 }
 
-// A daemon says how its queue manager sees the instance at another one, so that the
-// other learns whether a change has arrived.
+// A daemon reports how its queue manager sees a cluster queue instance on a given queue manager. The daemon
+// there uses this to check that its change has reached the cluster.
 func TestApp_PeerView(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, idleRules)
+	w := newFixture(t, hostedFile, idleRules)
 	w.write("qm2.mqsc", "ALTER QMGR REPOS(C1)\nDEFINE CHANNEL(TO.QM2) CHLTYPE(CLUSRCVR) CLUSTER(C1) CONNAME('127.0.0.1(1)')\nDEFINE QLOCAL(Q) CLUSTER(C1) PUT(DISABLED) CLWLRANK(3)\n")
 	d := w.start(Options{Observe: true})
 	w.eventually("a sample", func() bool { return d.Ready() == nil })
@@ -50,10 +49,11 @@ func TestApp_PeerView(t *testing.T) {
 	}
 }
 
-// The sample shows a reader and nine messages. Only a look shows that both have gone.
+// PeerLook reads the queue's current status (a "look") instead of using the last sample. Here the sample shows
+// a reader and nine messages, which have since gone.
 func TestApp_PeerLook(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile, idleRules)
+	w := newFixture(t, hostedFile, idleRules)
 	w.write("qm2.mqsc", "DEFINE QLOCAL(Q) MAXDEPTH(70) MONQ(OFF)\nDEFINE QLOCAL(R) MONQ(LOW)\nDEFINE QALIAS(A) TARGET(R) CLUSTER(C1)\n")
 	d := w.start(Options{Observe: true})
 	w.eventually("a sample", func() bool { return d.Ready() == nil })
@@ -80,7 +80,7 @@ func TestApp_PeerLook(t *testing.T) {
 		t.Errorf("an alias whose reader polls: %+v", q)
 	}
 	if q := p.PeerLook(t.Context(), "R").Queues[0]; q.Look == nil || q.Look.MsgAge != nil {
-		t.Errorf("the age of an uncommitted put would keep every move away: %+v", q)
+		t.Errorf("MsgAge is reported, although the age of an uncommitted put would block every move: %+v", q)
 	}
 	if q := p.PeerLook(t.Context(), "ZAPPED").Queues[0]; q.Look != nil || q.MaxDepth != 0 {
 		t.Errorf("a queue that cannot be read: %+v", q)

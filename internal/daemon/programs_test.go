@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/backend/connect"
 )
 
-// duringRun is called while a program runs.
+// duringRun is a fake program runner that calls do in place of the program.
 type duringRun struct {
 	actions.Programs
 	do func()
@@ -44,6 +44,6 @@ func TestOwnPrograms_Started(t *testing.T) {
 		}
 	}}
 	if p.Run(t.Context(), program.Program{}, nil); p.ownsProcess(ours) {
-		t.Error("no program runs any more")
+		t.Error("the process still counts as ours although no program is running")
 	}
 }

@@ -19,7 +19,7 @@ const (
 
 // alertingRule is a rule as Prometheus reads it.
 type alertingRule struct {
-	Alert, Record, Expr string // it has Alert or Record
+	Alert, Record, Expr string // either Alert or Record is set
 }
 
 func readYAML(t *testing.T, name string, into any) {
@@ -49,7 +49,7 @@ func alertingRules(t *testing.T) []alertingRule {
 	return rules
 }
 
-// Parts of PromQL that are no names of metrics, as far as the rules go.
+// These match the parts of PromQL that are not metric names. They cover only the syntax that the rules use.
 var (
 	promString    = regexp.MustCompile(`"[^"]*"`)
 	promMatchers  = regexp.MustCompile(`([a-z_]+)\{([^}]*)\}`)
@@ -63,7 +63,7 @@ var (
 	scrapeMetrics = []string{"up"} // Prometheus's own
 )
 
-// metricsOf gives the metrics of an expression, each with the labels it is asked by.
+// metricsOf returns the metrics in an expression, each with the labels that its selectors use.
 func metricsOf(expr string) map[string][]string {
 	found := map[string][]string{}
 	expr = promString.ReplaceAllString(expr, "")
@@ -83,19 +83,19 @@ func metricsOf(expr string) map[string][]string {
 	return found
 }
 
-// The rules on the daemon ask for metrics and labels that it has, and for guards
-// that there are: a name that nobody exposes makes an alert that never comes.
-func TestApp_PrometheusRules_AskForWhatTheDaemonExposes(t *testing.T) {
+// The example Prometheus rules use only metrics, labels and guards that the daemon has. An alert on a
+// misspelled name would never fire.
+func TestApp_PrometheusRules_UseOnlyExportedMetrics(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile+"alertmanagers: [{url: \"http://127.0.0.1:9\"}]\n", idleRules)
+	w := newFixture(t, hostedFile+"alertmanagers: [{url: \"http://127.0.0.1:9\"}]\n", idleRules)
 	d := w.start(Options{})
 	w.eventually("ready", func() bool { return d.Ready() == nil })
 	exposed := map[string][]string{}
-	_, page := get(t, "http://"+d.Addr()+"/metrics") // of the process, too
+	_, page := get(t, "http://"+d.Addr()+"/metrics") // includes the process metrics
 	for _, m := range regexp.MustCompile(`(?m)^# TYPE (\S+) `).FindAllStringSubmatch(page, -1) {
 		exposed[m[1]] = nil
 	}
-	for _, f := range d.metricFamilies() { // those without a value at the moment, too
+	for _, f := range d.metricFamilies() { // includes metrics that currently have no value
 		exposed[f.Name] = f.Labels
 	}
 	for _, name := range scrapeMetrics {
@@ -106,12 +106,12 @@ func TestApp_PrometheusRules_AskForWhatTheDaemonExposes(t *testing.T) {
 		for name, labels := range metricsOf(rule.Expr) {
 			have, ok := exposed[name]
 			if !ok {
-				t.Errorf("%s asks for %s, which is no metric of the daemon", rule.Alert, name)
+				t.Errorf("%s uses the metric %s, which the daemon does not export", rule.Alert, name)
 				continue
 			}
 			for _, label := range labels {
 				if !slices.Contains(have, label) && !slices.Contains(scrapeLabels, label) {
-					t.Errorf("%s asks for the label %s, which %s has not", rule.Alert, label, name)
+					t.Errorf("%s uses the label %s, which %s does not have", rule.Alert, label, name)
 				}
 			}
 		}
@@ -122,14 +122,14 @@ func TestApp_PrometheusRules_AskForWhatTheDaemonExposes(t *testing.T) {
 		for _, m := range promGuards.FindAllStringSubmatch(rule.Expr, -1) {
 			for _, guard := range strings.Split(m[1], "|") {
 				if !slices.Contains(guards, guard) {
-					t.Errorf("%s asks for the guard %q, which is none", rule.Alert, guard)
+					t.Errorf("%s uses the unknown guard %q", rule.Alert, guard)
 				}
 			}
 		}
 	}
 }
 
-// Every alert is seen to fire in the rule tests, and is in docs/metrics.md.
+// Every alert fires in at least one rule test, and is listed in docs/metrics.md.
 func TestApp_PrometheusRules_AreTestedAndDocumented(t *testing.T) {
 	t.Parallel()
 	var file struct {
@@ -158,7 +158,7 @@ func TestApp_PrometheusRules_AreTestedAndDocumented(t *testing.T) {
 		}
 		have = append(have, rule.Alert)
 		if !fires[rule.Alert] {
-			t.Errorf("no test of %s sees %s fire", prometheusTests, rule.Alert)
+			t.Errorf("no test in %s expects %s to fire", prometheusTests, rule.Alert)
 		}
 	}
 	for _, m := range regexp.MustCompile("(?m)^\\| `(Situationd[A-Za-z]+)` \\|").FindAllStringSubmatch(string(text), -1) {
@@ -167,7 +167,7 @@ func TestApp_PrometheusRules_AreTestedAndDocumented(t *testing.T) {
 	slices.Sort(have)
 	slices.Sort(documented)
 	if !slices.Equal(have, documented) {
-		t.Errorf("docs/metrics.md has the alerts\n%v, the rules\n%v", documented, have)
+		t.Errorf("alerts in docs/metrics.md:\n%v\nalerts in the rules:\n%v", documented, have)
 	}
 }
 

@@ -15,12 +15,11 @@ import (
 	"github.com/situationd/situationd/internal/datadir"
 )
 
-// While a program is waited for that the daemon has begun, it answers over both its
-// socket and its port. It takes on nothing that it would not do, says so at once, and
-// keeps what a person wants kept.
-func TestApp_Ending_AnswersAndTakesOnNothing(t *testing.T) {
+// During shutdown the daemon waits for a running exec action, and still serves its socket and its port. It
+// rejects new work immediately, but accepts and stores a hold.
+func TestApp_Shutdown_ServesRequestsButRejectsNewWork(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, hostedFile+"exec: {allow: [.]}\n", "")
+	w := newFixture(t, hostedFile+"exec: {allow: [.]}\n", "")
 	script, release := filepath.Join(w.dir, "wait.sh"), filepath.Join(w.dir, "go")
 	rules := idleRules + "      - exec: [" + script + "]\n"
 	w.write("rules.yaml", rules)
@@ -56,7 +55,7 @@ func TestApp_Ending_AnswersAndTakesOnNothing(t *testing.T) {
 	revision := d.Status().Rules.Revision
 	d.end()
 	<-d.runnerDone
-	w.eventually("a run is refused", func() bool {
+	w.eventually("a move is refused", func() bool {
 		code, text := ask("POST", "/api/v1/redistribute", `{"queue":"Q"}`)
 		return code == http.StatusServiceUnavailable && strings.Contains(text, `"the daemon ends; repeat the request after its next start"`)
 	})
@@ -82,11 +81,11 @@ func TestApp_Ending_AnswersAndTakesOnNothing(t *testing.T) {
 	}
 	for path, want := range map[string]string{"/-/healthy": "healthy", "/metrics": "situationd_config_last_reload_successful 1", "/api/v1/status": revision} {
 		if code, text := get(t, "http://"+d.Addr()+path); code != http.StatusOK || !strings.Contains(text, want) {
-			t.Errorf("%s: %d, no %s in it", path, code, want)
+			t.Errorf("%s: status %d, want a body with %s", path, code, want)
 		}
 	}
 	if slices.Contains(w.results(d.Daemon), "exec "+script+" done") {
-		t.Error("the program was not waited for: it is over")
+		t.Error("the program ended before the test released it")
 	}
 
 	w.write("go", "")
@@ -94,10 +93,10 @@ func TestApp_Ending_AnswersAndTakesOnNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !slices.Contains(w.results(d.Daemon), "exec "+script+" done") {
-		t.Errorf("the program came to its end: %v", w.results(d.Daemon))
+		t.Errorf("the journal does not show that the program finished: %v", w.results(d.Daemon))
 	}
 	d = w.start(Options{})
 	if s := d.Status(); len(s.Holds) != 1 || s.Holds[0].Reason != "patching" || s.Rules.Revision == revision {
-		t.Errorf("after the start: held %v, revision %s", s.Holds, s.Rules.Revision)
+		t.Errorf("after the restart: holds %v, revision %s", s.Holds, s.Rules.Revision)
 	}
 }

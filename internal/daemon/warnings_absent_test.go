@@ -17,9 +17,9 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// memberWith returns a world whose members file lists the daemon of QM1, which reports the queues that has returns.
-// With nil it does not answer.
-func memberWith(t *testing.T, rules string, has func() []string) *world {
+// memberWith returns a fixture whose members file lists a fake daemon for QM1. The fake reports the queues
+// that has returns, or responds with 503 if has returns nil.
+func memberWith(t *testing.T, rules string, has func() []string) *fixture {
 	t.Helper()
 	member := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		asked, queues := r.URL.Query()["queue"], has()
@@ -35,7 +35,7 @@ func memberWith(t *testing.T, rules string, has func() []string) *world {
 		_ = json.NewEncoder(w).Encode(status) // the daemon may have ended
 	}))
 	t.Cleanup(member.Close)
-	w := newWorld(t, hostedFile+"peers: [{file: members.yaml}]\n", "version: 2\nsituations:\n"+rules)
+	w := newFixture(t, hostedFile+"peers: [{file: members.yaml}]\n", "version: 2\nsituations:\n"+rules)
 	w.write("members.yaml", "- {targets: ['"+member.Listener.Addr().String()+"'], labels: {__qmgr: QM1}}\n")
 	return w
 }
@@ -92,9 +92,9 @@ func TestAbsentQueues_FollowTheMembers(t *testing.T) {
 		want  int
 	}{
 		{"the member has no rule for it yet", []string{}, 0, 1},
-		{"it gets the rule", []string{"PAY.IN"}, minCensusPause, 0},
-		{"it is down", nil, maxCensusPause, 0},
-		{"no census is due", []string{}, time.Minute, 0},
+		{"the member gets the rule", []string{"PAY.IN"}, minCensusPause, 0},
+		{"the member is down", nil, maxCensusPause, 0},
+		{"the next poll of the members is not due yet", []string{}, time.Minute, 0},
 		{"the queue is deleted", []string{}, maxCensusPause, 1},
 	} {
 		has.Store(step.has)

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// DISPLAY CHSTATUS shows the host's time, whose zone is that of now.
+// DISPLAY CHSTATUS shows local times of the host. channelMetrics reads them in the time zone of its argument
+// now.
 func TestChannelMetrics_AnyZone_AgeIsTheSame(t *testing.T) {
 	t.Parallel()
 	rows := []map[string]string{{"CHANNEL": "TO.QM2", "LSTMSGDA": "2026-03-14", "LSTMSGTI": "20.00.00"}}

@@ -31,8 +31,8 @@ func TestDetectStandby(t *testing.T) {
 		"only the listener is down":               {here, "RUNNING", "http://a", noListener, noListener},
 		"dspmq describes another instance":        {remote, "RUNNING AS STANDBY", "", noListener, noListener},
 		"no host of the list answers":             {here + "," + remote, "REPLICA", "http://a", noListener, noListener},
-		"a refusal is no sign of a standby":       {here, "REPLICA", "http://a", mqi.MQRC_NOT_AUTHORIZED, mqi.MQRC_NOT_AUTHORIZED},
-		"a misspelt name is no sign of a standby": {"", "REPLICA", "http://a", mqi.MQRC_Q_MGR_NAME_ERROR, mqi.MQRC_Q_MGR_NAME_ERROR},
+		"not authorized does not mean standby":    {here, "REPLICA", "http://a", mqi.MQRC_NOT_AUTHORIZED, mqi.MQRC_NOT_AUTHORIZED},
+		"a misspelled name does not mean standby": {"", "REPLICA", "http://a", mqi.MQRC_Q_MGR_NAME_ERROR, mqi.MQRC_Q_MGR_NAME_ERROR},
 	} {
 		t.Run(name, func(t *testing.T) {
 			root := t.TempDir()

@@ -120,7 +120,7 @@ func TestFind_CountsUnreadableLines(t *testing.T) {
 		t.Errorf("%+v", found)
 	}
 	if found := find(t, path+".none", ID{4}); found.From != nil {
-		t.Errorf("a missing file covers the time since %v", found.From)
+		t.Errorf("a missing file has the start time %v, want none", found.From)
 	}
 }
 

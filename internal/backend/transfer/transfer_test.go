@@ -98,21 +98,21 @@ func failure(r mqi.Reason) error { return &mqi.Error{CompCode: mqi.MQCC_FAILED, 
 func TestTransfer_ProblematicMessage_DoesNotBlockOthers(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
-		odd                         fakeMessage
+		faulty                      fakeMessage
 		tooLong, rejected, backouts int
 	}{
-		"priority above the maximum":  {odd: fakeMessage{putErr: warning(mqi.MQRC_PRIORITY_EXCEEDS_MAXIMUM)}},
-		"unknown report option":       {odd: fakeMessage{putErr: warning(mqi.MQRC_UNKNOWN_REPORT_OPTION)}},
-		"warning of the get":          {odd: fakeMessage{getErr: warning(mqi.MQRC_RFH_FORMAT_ERROR)}},
-		"longer than the client's":    {odd: fakeMessage{getErr: failure(mqi.MQRC_DATA_LENGTH_ERROR)}, tooLong: 1},
-		"longer than the buffer":      {odd: fakeMessage{getErr: warning(mqi.MQRC_TRUNCATED_MSG_FAILED)}, tooLong: 1},
-		"longer than the target's":    {odd: fakeMessage{Descriptor: Descriptor{Length: 101}}, tooLong: 1},
-		"longer than the put permits": {odd: fakeMessage{putErr: failure(mqi.MQRC_MSG_TOO_BIG_FOR_Q)}, tooLong: 1, backouts: 1},
-		"damaged header":              {odd: fakeMessage{putErr: failure(mqi.MQRC_RFH_FORMAT_ERROR)}, rejected: 1, backouts: 1},
+		"priority above the maximum":      {faulty: fakeMessage{putErr: warning(mqi.MQRC_PRIORITY_EXCEEDS_MAXIMUM)}},
+		"unknown report option":           {faulty: fakeMessage{putErr: warning(mqi.MQRC_UNKNOWN_REPORT_OPTION)}},
+		"warning of the get":              {faulty: fakeMessage{getErr: warning(mqi.MQRC_RFH_FORMAT_ERROR)}},
+		"too long for the client channel": {faulty: fakeMessage{getErr: failure(mqi.MQRC_DATA_LENGTH_ERROR)}, tooLong: 1},
+		"longer than the buffer":          {faulty: fakeMessage{getErr: warning(mqi.MQRC_TRUNCATED_MSG_FAILED)}, tooLong: 1},
+		"too long for the target":         {faulty: fakeMessage{Descriptor: Descriptor{Length: 101}}, tooLong: 1},
+		"too long for the put":            {faulty: fakeMessage{putErr: failure(mqi.MQRC_MSG_TOO_BIG_FOR_Q)}, tooLong: 1, backouts: 1},
+		"damaged header":                  {faulty: fakeMessage{putErr: failure(mqi.MQRC_RFH_FORMAT_ERROR)}, rejected: 1, backouts: 1},
 	} {
 		c := newFakeConn(5)
-		odd := c.messages[2]
-		odd.getErr, odd.putErr, odd.Length = tt.odd.getErr, tt.odd.putErr, tt.odd.Length
+		faulty := c.messages[2]
+		faulty.getErr, faulty.putErr, faulty.Length = tt.faulty.getErr, tt.faulty.putErr, tt.faulty.Length
 		req := api.TransferReq{From: "Q", To: "Q", Max: 50, Start: true, MaxLength: 100}
 		for _, want := range []int{5 - tt.tooLong - tt.rejected, 0} {
 			res, err := NewMover(c, "QM1").Transfer(&req)
@@ -121,8 +121,8 @@ func TestTransfer_ProblematicMessage_DoesNotBlockOthers(t *testing.T) {
 			}
 			req.Rejections = append(req.Rejections, res.Rejections...)
 		}
-		if int(odd.BackoutCount) != tt.backouts {
-			t.Errorf("%s: the message was backed out %d times", name, odd.BackoutCount)
+		if int(faulty.BackoutCount) != tt.backouts {
+			t.Errorf("%s: the message was backed out %d times", name, faulty.BackoutCount)
 		}
 	}
 }
@@ -165,7 +165,8 @@ func TestTransfer_BindTo_ReachesOnlyAllowedQueueManagers(t *testing.T) {
 	}
 }
 
-// Only a reader's backout keeps a message on its queue.
+// With KeepBackedOut, a message stays on its queue only if a reader backed it out. The mover's own backouts do
+// not count.
 func TestTransfer_OwnBackouts_DoNotCount(t *testing.T) {
 	t.Parallel()
 	for _, list := range []bool{false, true} {
@@ -200,7 +201,8 @@ func TestTransfer_BackedOutAtCommit_ListsItsMessages(t *testing.T) {
 	}
 }
 
-// An empty commit achieves nothing. If it failed, the run would report a unit in doubt.
+// A unit of work without messages is not committed. If such a commit failed, the move would report a unit in
+// doubt.
 func TestTransfer_NothingTaken_CommitsNothing(t *testing.T) {
 	t.Parallel()
 	for messages, dryRun := range []bool{false, true} {

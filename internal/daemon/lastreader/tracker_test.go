@@ -33,7 +33,7 @@ func TestTracker_FollowsSamples(t *testing.T) {
 		open   bool
 	}{
 		{readBy(billing), billing, 0, true},
-		{readBy(unnamed), billing, 1, true}, // most samples of IBM MQ have no names
+		{readBy(unnamed), billing, 1, true}, // most samples of IBM MQ do not name the readers
 		{situations.Row{Queue: "PAY", Missing: []string{"IPPROCS"}}, billing, 1, true},
 		{readBy(), billing, 1, false},
 		{readBy(), billing, 1, false},

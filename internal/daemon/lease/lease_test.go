@@ -22,7 +22,8 @@ const (
 	renewal  = 3 * interval
 )
 
-// qmgr is a queue manager with its daemons, as far as the lease is concerned.
+// qmgr is a fake queue manager with its daemons. It has only the parts that the lease uses: a lock, and the
+// lease entry (an ibmmq.Turn), which names the daemon that may act.
 type qmgr struct {
 	t       *testing.T
 	daemons []*daemon
@@ -34,8 +35,8 @@ type qmgr struct {
 	locker   *daemon
 	writes   int
 	refuses  bool          // the entry cannot be written
-	latency  time.Duration // each call takes between half and all of it
-	sampling time.Duration // a sample takes so much longer
+	latency  time.Duration // each call takes between latency/2 and latency
+	sampling time.Duration // extra time that each sample takes
 }
 
 // daemon samples on schedule and runs its Lease.
@@ -52,8 +53,8 @@ type daemon struct {
 	overdue time.Time
 }
 
-// play runs a test on virtual time.
-func play(t *testing.T, seed uint64, test func(q *qmgr)) {
+// simulate runs a test on virtual time.
+func simulate(t *testing.T, seed uint64, test func(q *qmgr)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		q := &qmgr{t: t, random: rand.New(rand.NewPCG(seed, 1)), latency: 100 * time.Millisecond}
@@ -69,12 +70,12 @@ func play(t *testing.T, seed uint64, test func(q *qmgr)) {
 	})
 }
 
-// eachWay runs a test with and without locks, at several seeds.
-func eachWay(t *testing.T, test func(q *qmgr, locks bool)) {
+// inBothLockModes runs a test with and without locks, with several seeds.
+func inBothLockModes(t *testing.T, test func(q *qmgr, locks bool)) {
 	t.Helper()
 	t.Parallel()
 	for seed := range uint64(12) {
-		play(t, seed, func(q *qmgr) { test(q, seed%2 == 0) })
+		simulate(t, seed, func(q *qmgr) { test(q, seed%2 == 0) })
 	}
 }
 
@@ -227,7 +228,7 @@ func (d *daemon) kill() {
 	d.q.with(d.freeLock)
 }
 
-// restart restarts the queue manager. Only connections with locks notice.
+// restart restarts the queue manager. Only connections with locks detect the restart.
 func (q *qmgr) restart() {
 	q.with(func() { q.starts, q.locker = q.starts+1, nil })
 	for _, d := range q.daemons {
@@ -252,12 +253,12 @@ func (q *qmgr) acting() (acting *daemon) {
 	return acting
 }
 
-const glance = 250 * time.Millisecond
+const pollInterval = 250 * time.Millisecond
 
 // await waits until a daemon acts, and fails if that takes longer than the limit.
 func (q *qmgr) await(limit time.Duration) *daemon {
 	q.t.Helper()
-	for begin := time.Now(); time.Since(begin) <= limit; time.Sleep(glance) {
+	for begin := time.Now(); time.Since(begin) <= limit; time.Sleep(pollInterval) {
 		if d := q.acting(); d != nil {
 			return d
 		}
@@ -266,8 +267,9 @@ func (q *qmgr) await(limit time.Duration) *daemon {
 	return nil
 }
 
-// keeps fails unless the daemon acts all the time. It returns the number of writes.
-func (q *qmgr) keeps(d *daemon, length time.Duration) (writes int) {
+// wantActing fails unless d acts for the whole duration. It returns the number of writes to the entry
+// meanwhile.
+func (q *qmgr) wantActing(d *daemon, length time.Duration) (writes int) {
 	q.t.Helper()
 	q.with(func() { writes = -q.writes })
 	for begin := time.Now(); time.Since(begin) < length; time.Sleep(time.Second) {
@@ -285,7 +287,7 @@ func (q *qmgr) pair(locks bool) (first, second *daemon) {
 	q.await(time.Second)
 	q.pause(interval)
 	second = q.start("b", locks)
-	q.keeps(first, renewal)
+	q.wantActing(first, renewal)
 	q.pause(renewal)
 	return first, second
 }
@@ -293,18 +295,18 @@ func (q *qmgr) pair(locks bool) (first, second *daemon) {
 func TestLease_StartedTogether_OneActsAtOnceAndStays(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(24) {
-		play(t, seed, func(q *qmgr) {
+		simulate(t, seed, func(q *qmgr) {
 			q.start("a", seed%3 > 0)
 			q.start("b", seed%3 > 1)
-			q.keeps(q.await(2*time.Second), 30*renewal)
+			q.wantActing(q.await(2*time.Second), 30*renewal)
 		})
 	}
 }
 
 func TestLease_Idle_WritesOnlyWithoutTheLock(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		a, b := q.pair(locks)
-		if writes := q.keeps(a, 10*renewal); locks && writes != 0 || !locks && (writes < 9 || writes > 10) {
+		if writes := q.wantActing(a, 10*renewal); locks && writes != 0 || !locks && (writes < 9 || writes > 10) {
 			q.t.Errorf("%d writes in 10 renewals; locks: %v", writes, locks)
 		}
 		if why := b.Inactive(); why != "the daemon on a acts for this queue manager" {
@@ -314,26 +316,26 @@ func TestLease_Idle_WritesOnlyWithoutTheLock(t *testing.T) {
 }
 
 func TestLease_Released_AnotherActsAtItsNextSample(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		a, b := q.pair(locks)
 		a.stop()
 		a.Release(context.Background())
 		q.await(interval + time.Second)
-		q.keeps(b, 5*renewal)
+		q.wantActing(b, 5*renewal)
 	})
 }
 
 func TestLease_HolderKilled_AnotherActs(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		a, b := q.pair(locks)
 		a.kill()
 		q.await(map[bool]time.Duration{true: interval + time.Second, false: 5 * renewal}[locks])
-		q.keeps(b, 5*renewal)
+		q.wantActing(b, 5*renewal)
 	})
 }
 
 func TestLease_KilledAndStartedAgain_ActsAtOnce(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		a := q.start("a", locks)
 		q.await(time.Second)
 		a.kill()
@@ -344,32 +346,32 @@ func TestLease_KilledAndStartedAgain_ActsAtOnce(t *testing.T) {
 
 // The daemon on the standby host has never seen the entry.
 func TestLease_Failover_ActsWithinOneSample(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		a := q.start("a", locks)
 		q.await(time.Second)
 		a.kill()
 		q.restart()
 		b := q.start("b", locks)
 		q.await(interval)
-		q.keeps(b, 5*renewal)
+		q.wantActing(b, 5*renewal)
 	})
 }
 
 func TestLease_Restart_OneOfTwoActsWithinTwoSamples(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		q.pair(locks)
 		q.restart()
-		time.Sleep(interval + glance) // until both have seen the restart
-		q.keeps(q.await(interval), 5*renewal)
+		time.Sleep(interval + pollInterval) // until both have seen the restart
+		q.wantActing(q.await(interval), 5*renewal)
 	})
 }
 
 func TestLease_HolderHangsWithTheLock_AnotherActsOnceThereIsWork(t *testing.T) {
 	t.Parallel()
-	play(t, 1, func(q *qmgr) {
+	simulate(t, 1, func(q *qmgr) {
 		a, b := q.pair(true)
 		q.with(func() { b.overdue = time.Now() })
-		q.keeps(a, 10*renewal) // a holder that is well defends its entry
+		q.wantActing(a, 10*renewal) // a healthy holder keeps the lease
 		a.hang()
 		q.await(6 * renewal)
 		q.with(func() { a.cut = false })
@@ -377,7 +379,7 @@ func TestLease_HolderHangsWithTheLock_AnotherActsOnceThereIsWork(t *testing.T) {
 			q.t.Error("the daemon that hung still acts")
 		}
 		time.Sleep(2 * renewal)
-		if writes := q.keeps(b, 5*renewal); writes > 0 {
+		if writes := q.wantActing(b, 5*renewal); writes > 0 {
 			q.t.Errorf("%d writes, although the lock has become free", writes)
 		}
 	})
@@ -385,7 +387,7 @@ func TestLease_HolderHangsWithTheLock_AnotherActsOnceThereIsWork(t *testing.T) {
 
 func TestLease_OwnDeadConnectionHasTheLock_Acts(t *testing.T) {
 	t.Parallel()
-	play(t, 1, func(q *qmgr) {
+	simulate(t, 1, func(q *qmgr) {
 		a := q.start("a", true)
 		q.await(time.Second)
 		a.hang()
@@ -395,12 +397,12 @@ func TestLease_OwnDeadConnectionHasTheLock_Acts(t *testing.T) {
 }
 
 func TestLease_SlowQueueManager_TheOnlyDaemonActsThroughout(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		a := q.start("a", locks)
 		q.await(time.Second)
-		for _, slow := range []struct{ latency, sampling time.Duration }{{glance, 2 * interval}, {glance, 10 * renewal}, {45 * time.Second, 0}} {
+		for _, slow := range []struct{ latency, sampling time.Duration }{{pollInterval, 2 * interval}, {pollInterval, 10 * renewal}, {45 * time.Second, 0}} {
 			q.with(func() { q.latency, q.sampling = slow.latency, slow.sampling })
-			q.keeps(a, 20*renewal)
+			q.wantActing(a, 20*renewal)
 			if why := a.Confirm(context.Background()); why != "" {
 				q.t.Errorf("%+v: %s", slow, why)
 			}
@@ -411,20 +413,20 @@ func TestLease_SlowQueueManager_TheOnlyDaemonActsThroughout(t *testing.T) {
 func TestLease_SlowQueueManager_OneOfTwoActs(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(36) {
-		play(t, seed, func(q *qmgr) {
+		simulate(t, seed, func(q *qmgr) {
 			q.latency, q.sampling = time.Second<<(seed/3%4), interval*time.Duration(seed/12)*2
 			q.start("a", seed%3 > 0)
 			q.start("b", seed%3 > 1)
 			first := q.await(10 * renewal)
-			q.keeps(first, 10*renewal)
+			q.wantActing(first, 10*renewal)
 			first.kill()
-			q.keeps(q.await(12*renewal), 5*renewal)
+			q.wantActing(q.await(12*renewal), 5*renewal)
 		})
 	}
 }
 
 func TestLease_FailingSamples_AnotherActs(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		a, b := q.pair(locks)
 		q.with(func() { a.failing = true })
 		time.Sleep(6 * renewal)
@@ -434,37 +436,38 @@ func TestLease_FailingSamples_AnotherActs(t *testing.T) {
 	})
 }
 
-// An earlier sample may lack the last records of the previous holder.
+// A new holder acts only on a sample that began after it took the lease. An earlier sample may lack the last
+// records of the previous holder.
 func TestLease_ActsOnlyAfterASampleOfItsTerm(t *testing.T) {
 	t.Parallel()
-	play(t, 1, func(q *qmgr) {
+	simulate(t, 1, func(q *qmgr) {
 		q.sampling = 10 * renewal
 		a := q.start("a", false)
 		time.Sleep(2 * q.sampling)
 		if a.Inactive() == "" {
-			q.t.Error("it acts before its second sample")
+			q.t.Error("the daemon acts before its second sample")
 		}
 		q.await(q.sampling + renewal)
 	})
 }
 
 func TestLease_EntryRefused_TheOnlyDaemonActs(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		q.refuses = true
 		a := q.start("a", locks)
 		q.await(2 * time.Second)
 		if locks {
 			q.start("b", true)
 		}
-		q.keeps(a, 10*renewal)
+		q.wantActing(a, 10*renewal)
 	})
 }
 
-func TestLease_SamplesLackTheEntry_TheHolderGoesOn(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+func TestLease_SamplesLackTheEntry_HolderKeepsActing(t *testing.T) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		a, b := q.pair(locks)
 		q.with(func() { a.unread, b.unread = true, true })
-		q.keeps(a, 10*renewal)
+		q.wantActing(a, 10*renewal)
 		a.kill()
 		q.await(6 * renewal)
 	})
@@ -472,7 +475,7 @@ func TestLease_SamplesLackTheEntry_TheHolderGoesOn(t *testing.T) {
 
 func TestLease_UnprovenPlatform_WritesNothing(t *testing.T) {
 	t.Parallel()
-	play(t, 1, func(q *qmgr) {
+	simulate(t, 1, func(q *qmgr) {
 		a := q.start("a", true)
 		a.Reconnected("ZOS")
 		time.Sleep(10 * renewal)
@@ -485,7 +488,7 @@ func TestLease_UnprovenPlatform_WritesNothing(t *testing.T) {
 }
 
 func TestLease_Holder_NamesOnlyADaemonThatActs(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		a := q.start("a", locks)
 		q.await(time.Second)
 		observer := &daemon{q: q, locks: locks}
@@ -521,40 +524,40 @@ func TestLease_OwnDeadConnectionHasTheLock_WaitsFromTheFirstAttempt(t *testing.T
 }
 
 func TestLease_CopiedFolder_OneActs(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		a := q.start("a", locks)
 		q.await(time.Second)
 		q.pause(renewal)
 		q.startCopy("a", "b", locks)
-		for range 3 * renewal / glance {
+		for range 3 * renewal / pollInterval {
 			if d := q.acting(); locks && d != a {
 				q.t.Fatalf("the holder of the lock does not act: %s", a.Inactive())
 			}
-			time.Sleep(glance)
+			time.Sleep(pollInterval)
 		}
 		first := q.await(time.Second)
-		q.keeps(first, 10*renewal)
+		q.wantActing(first, 10*renewal)
 		first.kill()
-		q.keeps(q.await(5*renewal), 5*renewal)
+		q.wantActing(q.await(5*renewal), 5*renewal)
 	})
 }
 
-// A snapshot of a running virtual machine has the same place too.
+// A snapshot of a running virtual machine has the same Place as the original, as well as the same token.
 func TestLease_CopiedMachine_TheLockDecides(t *testing.T) {
 	t.Parallel()
-	play(t, 1, func(q *qmgr) {
+	simulate(t, 1, func(q *qmgr) {
 		a := q.start("a", true)
 		q.await(time.Second)
 		q.start("a", true)
-		q.keeps(a, 30*renewal)
-		if writes := q.keeps(a, 10*renewal); writes > 0 {
+		q.wantActing(a, 30*renewal)
+		if writes := q.wantActing(a, 10*renewal); writes > 0 {
 			q.t.Errorf("%d writes, although the copy has seen the holder", writes)
 		}
 	})
 }
 
 func TestLease_EntryOfAnEarlierVersionOnThisFolder_ActsAtOnce(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		q.entry = ibmmq.Turn{Owner: "a", Host: "a", Beat: 7, Locked: locks}
 		q.start("a", locks)
 		q.await(time.Second)
@@ -562,7 +565,7 @@ func TestLease_EntryOfAnEarlierVersionOnThisFolder_ActsAtOnce(t *testing.T) {
 }
 
 func TestLease_Holder_NamesADaemonOnACopy(t *testing.T) {
-	eachWay(t, func(q *qmgr, locks bool) {
+	inBothLockModes(t, func(q *qmgr, locks bool) {
 		q.start("a", locks)
 		q.await(time.Second)
 		command := &daemon{q: q, locks: locks}

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// An item that is dropped silently would count as gone.
+// The reader accepts other systems' line ends and byte order marks, or reports an error. It must not drop an
+// item silently, because the item would then count as deleted.
 func TestItemReader_OutputOfOtherSystems(t *testing.T) {
 	t.Parallel()
 	const a, b = `{"item":"a"}`, `{"item":"b"}`

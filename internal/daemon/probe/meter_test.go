@@ -22,7 +22,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// programs end as their first argument says.
+// programs is a fake program runner. The first argument of a program determines its output or exit status.
 type programs struct{}
 
 func (programs) Allowed(name string) (string, error) {
@@ -43,7 +43,7 @@ func (programs) Run(_ context.Context, p program.Program, _ func(program.Process
 	return program.Ended{}
 }
 
-// measured waits until a condition holds for what a sample would get.
+// measured polls Measure until its result satisfies ok, and returns that result.
 func measured(t *testing.T, m *Meter, ok func(*situations.Surroundings) bool) *situations.Surroundings {
 	t.Helper()
 	deadline := time.After(20 * time.Second)
@@ -56,7 +56,7 @@ func measured(t *testing.T, m *Meter, ok func(*situations.Surroundings) bool) *s
 		}
 		select {
 		case <-deadline:
-			t.Fatalf("it never came: %+v", s)
+			t.Fatalf("timed out; last measurement: %+v", s)
 		case <-tick.C:
 		}
 	}
@@ -76,7 +76,7 @@ func TestMeter_Probes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_ = closed.Close() // so that nobody listens there
+	_ = closed.Close() // leaves a port without a listener
 	defer port.Close()
 
 	m := New(Options{Folder: t.TempDir(), Programs: programs{}, Logger: hclog.NewNullLogger()})
@@ -108,14 +108,14 @@ func TestMeter_Probes(t *testing.T) {
 	if reason := s.Probes["http"].Reason; !strings.Contains(reason, "302") {
 		t.Errorf("a redirection: %q", reason)
 	}
-	// Other rules: what nobody asks for any more is not known any more.
+	// After the rules change, the results of probes that are no longer needed are dropped.
 	m.Want(situations.Needs{}, all[1:2])
 	measured(t, m, func(s *situations.Surroundings) bool { return len(s.Probes) == 1 })
 	m.Want(situations.Needs{}, nil)
 	stop()
 	<-over
 	if s, rows := m.Measure(time.Now()); s != nil || rows != nil {
-		t.Error("nobody asks, and it measures")
+		t.Error("Measure returned data although no rule needs any")
 	}
 }
 
@@ -154,7 +154,7 @@ func TestMeter_Host(t *testing.T) {
 	if err := app.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	measured(t, m, func(s *situations.Surroundings) bool { return count(s) == 0 }) // although nobody has waited for it
+	measured(t, m, func(s *situations.Surroundings) bool { return count(s) == 0 }) // a zombie process does not count
 	_ = app.Wait()
 }
 

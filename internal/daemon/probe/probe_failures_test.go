@@ -17,15 +17,15 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// ending is a program that prints one good sample and then ends as it is told.
-type ending struct {
+// fakeProgram prints one valid sample and then returns Ended. If hangs is set, it first waits for ctx to end.
+type fakeProgram struct {
 	program.Ended
 	hangs bool
 }
 
-func (ending) Allowed(name string) (string, error) { return name, nil }
+func (fakeProgram) Allowed(name string) (string, error) { return name, nil }
 
-func (e ending) Run(ctx context.Context, p program.Program, _ func(program.Process)) program.Ended {
+func (e fakeProgram) Run(ctx context.Context, p program.Program, _ func(program.Process)) program.Ended {
 	if p.Stdout != nil {
 		if _, err := io.WriteString(p.Stdout, `{"item":"a"}`+"\n"+`{"end":true}`+"\n"); err != nil {
 			return program.Ended{Err: err}
@@ -37,7 +37,7 @@ func (e ending) Run(ctx context.Context, p program.Program, _ func(program.Proce
 	return e.Ended
 }
 
-// The output of a program that fails afterwards is no good sample.
+// If a program fails after it has printed a sample, the probe fails and the sample is discarded.
 func TestProbe_ProgramFails_IsFailed(t *testing.T) {
 	t.Parallel()
 	for want, ended := range map[string]program.Ended{
@@ -48,7 +48,7 @@ func TestProbe_ProgramFails_IsFailed(t *testing.T) {
 		"check ended with -1":      {Exit: -1},
 	} {
 		for _, items := range []string{"", "once", "stream"} {
-			m := New(Options{Programs: ending{Ended: ended}, Logger: hclog.NewNullLogger()})
+			m := New(Options{Programs: fakeProgram{Ended: ended}, Logger: hclog.NewNullLogger()})
 			r := m.make(t.Context(), &situations.Probe{Name: "p", Command: []string{"check"}, Items: items, Timeout: time.Hour})
 			if r == nil || r.ok || len(r.items) > 0 || !strings.Contains(r.reason, want) {
 				t.Errorf("items %q: %+v, want %q", items, r, want)
@@ -57,7 +57,7 @@ func TestProbe_ProgramFails_IsFailed(t *testing.T) {
 	}
 }
 
-// The items of a stream that has stopped are unknown, and not gone.
+// When a stream stops, its items become unknown. They are not treated as deleted.
 func TestProbe_StreamStops_ItemsAreUnknown(t *testing.T) {
 	t.Parallel()
 	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(`version: 1
@@ -68,7 +68,7 @@ situations: [{name: S, watch: {probe: p}, formula: RESULT == "FAILED", severity:
 		t.Fatal(problems)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		for want, e := range map[string]ending{"the program ended": {}, "no sample within 10s": {Ended: program.Ended{Killed: true}, hangs: true}} {
+		for want, e := range map[string]fakeProgram{"the program ended": {}, "no sample within 10s": {Ended: program.Ended{Killed: true}, hangs: true}} {
 			m, p := New(Options{Programs: e, Logger: hclog.NewNullLogger()}), &rules.Probes[0]
 			m.Want(situations.Needs{}, rules.Probes)
 			m.note(p, m.make(t.Context(), p))
