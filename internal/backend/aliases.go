@@ -34,7 +34,7 @@ func withOtherNames(rows []situations.Row, aliases []ibmmq.Alias) []situations.R
 		}
 	}
 	for base, names := range namesOf {
-		slices.Reverse(names) // a row wins over an alias with its name
+		slices.Reverse(names) // if a row and an alias have the same name, keep the row
 		slices.SortStableFunc(names, func(a, b situations.OtherName) int { return strings.Compare(a.Name, b.Name) })
 		namesOf[base] = slices.CompactFunc(names, func(a, b situations.OtherName) bool { return a.Name == b.Name })
 	}
@@ -47,8 +47,8 @@ func withOtherNames(rows []situations.Row, aliases []ibmmq.Alias) []situations.R
 	return rows
 }
 
-// WithOtherNames asks for the aliases that match some names or patterns, and returns the rows with these other names.
-// After an error it returns the rows unchanged.
+// WithOtherNames inquires about the aliases that match the given names or patterns, and returns the rows with
+// Row.OtherNames set. After an error it returns the rows unchanged.
 func (s *Source) WithOtherNames(ctx context.Context, rows []situations.Row, names []string) ([]situations.Row, error) {
 	if len(names) == 0 {
 		return rows, nil

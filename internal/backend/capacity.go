@@ -17,14 +17,15 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Room is another daemon's report on its instance of a queue.
+// Room is another daemon's report on its instance of a queue: its free space, and whether it has a reader.
 type Room struct {
 	QMgr, QMID string
 	Free       int // messages until MAXDEPTH
 	MaxDepth   int
 	MaxMsgL    int
 	Unserved   bool
-	// Look is nil unless it was asked for, and the daemon is of a release that gives one.
+	// Look is a snapshot of the queue's depth, readers and oldest message. It is nil unless it was requested and
+	// the other daemon's release supports it.
 	Look  *Look
 	Polls bool // the reader opens the queue only from time to time
 }
@@ -52,7 +53,7 @@ type capacity struct {
 	queue       string
 	confirm     actions.Confirmation
 	limitToHalf bool // fill a target to half of MAXDEPTH at most
-	// maxWait is 0 unless the targets' looks pace the run; see capacity_pace.go.
+	// maxWait is nonzero only in a paced run; see capacity_pace.go.
 	maxWait      time.Duration
 	backlog      bool
 	lookAtSource func(context.Context) redistribute.Look
@@ -71,9 +72,9 @@ type capacity struct {
 	// the peers were last asked.
 	settled, settledAtLastAsk int
 
-	paces        map[string]*redistribute.Pace // of the targets whose daemons give looks
+	paces        map[string]*redistribute.Pace // for the targets whose reports include a Look
 	nextLook     time.Time
-	source       redistribute.Look // of the queue that the run empties
+	source       redistribute.Look // the latest snapshot of the source queue
 	besideReader bool
 }
 
@@ -85,7 +86,7 @@ type target struct {
 	maxMsgL  int // 0 if unknown
 	reported bool
 	paced    bool
-	behind   string // why a paced instance gets no message at present, unless it is just working on its portion
+	behind   string // why a paced instance gets no message now; "" if it is only still reading its portion
 	excluded string // why the instance must get no message, even if it has space
 }
 
@@ -195,8 +196,8 @@ func usableTargets(all []target) []target {
 	return slices.DeleteFunc(slices.Clone(all), func(t target) bool { return t.excluded != "" || t.free == 0 })
 }
 
-// obstacle returns the reason why the target can take no message now, or "". A portion that the target is
-// working on is no obstacle.
+// obstacle returns the reason why the target can take no message now, or "". It returns "" for a paced target
+// that is only still reading its last portion.
 func (t *target) obstacle(limitToHalf bool) string {
 	switch {
 	case t.excluded != "" || t.room > 0:
@@ -208,8 +209,8 @@ func (t *target) obstacle(limitToHalf bool) string {
 	}
 }
 
-// refresh asks the peers again if their reports are old, or show space for fewer than count messages.
-// The daemons of paced targets have no news before their next look.
+// refresh asks the peers again if their reports are old, or show space for fewer than count messages. Paced
+// targets are not asked before nextLook, because their daemons would return a cached snapshot.
 func (c *capacity) refresh(ctx context.Context, count int) {
 	if c.askPeers == nil {
 		return
@@ -235,7 +236,7 @@ func (c *capacity) refresh(ctx context.Context, count int) {
 	c.readSource(ctx)
 }
 
-// recordReports stores the answers to a request that began at asked, when settled messages had ended their transit.
+// recordReports stores the answers to a request that began at asked. settled is c.settled at that time.
 func (c *capacity) recordReports(reports []Room, asked time.Time, settled int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -251,8 +252,8 @@ func (c *capacity) recordReports(reports []Room, asked time.Time, settled int) {
 }
 
 // reserve returns the limits for a MOVE of up to count messages, and reserves that space until release is
-// called. The MOVE may have only size messages, because the portions of paced targets are no limits of their room:
-// a group that is longer than a portion must still move.
+// called. Pacing limits size, the number of messages in the MOVE. It does not lower the per-target limits,
+// because a message group that is larger than a portion must still move.
 func (c *capacity) reserve(ctx context.Context, count int) (limits []api.MoveRoom, size int, release func()) {
 	c.refresh(ctx, count)
 	c.mu.Lock()

@@ -10,8 +10,12 @@ import (
 	"github.com/situationd/situationd/redistribute"
 )
 
-// paceRetention is how long the paces of a queue outlive its last run, as a multiple of max_wait. Later, the
-// targets may have other readers.
+// A paced run sends each target a limited number of messages (a portion). It sends the next portion only when
+// a later snapshot of the target's queue (a Look) shows that the reader has consumed the last one. A
+// redistribute.Pace tracks this for one target.
+
+// paceRetention is how long the paces of a queue are kept after its last run, as a multiple of max_wait. After
+// that, the targets may have different readers.
 const paceRetention = 5
 
 // paceMemory keeps the paces of each queue from one run to the next. A new run therefore waits for the last
@@ -40,7 +44,8 @@ func (m *paceMemory) lend(c *capacity) (giveBack func()) {
 	}
 	delete(m.queues, c.queue)
 	return func() {
-		// The next run cannot see when these messages arrive, so its looks would prove nothing.
+		// The next run cannot see when these messages arrive, so it could not tell from a snapshot whether they were
+		// read.
 		maps.DeleteFunc(c.paces, func(_ string, p *redistribute.Pace) bool { return p.InTransit() })
 		m.mu.Lock()
 		defer m.mu.Unlock()
@@ -48,7 +53,7 @@ func (m *paceMemory) lend(c *capacity) (giveBack func()) {
 	}
 }
 
-// applyPace limits a target to its portion. A target that has never given a look is not limited. The caller
+// applyPace limits a target to its portion. A target whose reports never had a Look is not limited. The caller
 // holds c.mu.
 func (c *capacity) applyPace(t *target, report *Room) {
 	pace := c.paces[t.qmgr]
@@ -60,7 +65,7 @@ func (c *capacity) applyPace(t *target, report *Room) {
 		t.free, t.behind = 0, "the messages on "+t.qmgr+" have waited too long, compared with those here"
 	case c.besideReader && pace.MakesLate(c.source):
 		t.free, t.behind = 0, "the next message would be late on "+t.qmgr+", and the reader here may still get it in time"
-	case report.Polls: // it takes nothing until its next poll, and then everything
+	case report.Polls: // a polling reader gets nothing until its next poll, and then everything
 	case pace.Slow():
 		t.free, t.behind = 0, "the instance on "+t.qmgr+" has not taken the last messages yet"
 	default:
@@ -68,8 +73,8 @@ func (c *capacity) applyPace(t *target, report *Room) {
 	}
 }
 
-// lookIsDue reports whether the peers should be asked again. While messages are in transit, a look could not show
-// that they were taken, so it is put off once. The caller holds c.mu.
+// lookIsDue reports whether the peers should be asked again. While messages are in transit, a snapshot cannot
+// show that they were read, so the request is delayed by one interval. The caller holds c.mu.
 func (c *capacity) lookIsDue(now time.Time) bool {
 	if slices.ContainsFunc(slices.Collect(maps.Values(c.paces)), (*redistribute.Pace).InTransit) {
 		return !now.Before(c.nextLook.Add(redistribute.LookInterval))
@@ -77,8 +82,8 @@ func (c *capacity) lookIsDue(now time.Time) bool {
 	return !now.Before(c.nextLook)
 }
 
-// recordLooks passes the looks of new reports to the paces, and sets the time of the next look. The request for
-// the reports began at asked. The caller holds c.mu.
+// recordLooks passes the snapshots in new reports to the paces, and sets the time of the next request. The
+// request for these reports began at asked. The caller holds c.mu.
 func (c *capacity) recordLooks(reports []Room, asked time.Time) {
 	var newest time.Time
 	for i := range reports {
@@ -102,11 +107,12 @@ func (c *capacity) recordLooks(reports []Room, asked time.Time) {
 	if newest.IsZero() {
 		newest = asked
 	}
-	// A look may have begun as late as its answer came. Until an interval after that, its daemon repeats it.
+	// The peer may have taken its snapshot as late as just before it answered, and caches it for one interval.
 	c.nextLook = newest.Add(time.Since(asked) + redistribute.LookInterval)
 }
 
-// readSource reads the age of the oldest message that waits here, if a target has one to compare it with.
+// readSource reads the age of the oldest message on the source queue, if a target has reported an age to
+// compare it with.
 func (c *capacity) readSource(ctx context.Context) {
 	c.mu.Lock()
 	needed := slices.ContainsFunc(slices.Collect(maps.Values(c.paces)), func(p *redistribute.Pace) bool { return p.Oldest() > 0 })
@@ -120,7 +126,8 @@ func (c *capacity) readSource(ctx context.Context) {
 	c.source = source
 }
 
-// setPause pauses the run until the next look, if only a look can allow one of its targets more messages.
+// setPause pauses the run until the next request to the peers, if a target is paced and no target can take a
+// message now.
 func (c *capacity) setPause(s *redistribute.State, targets []target) {
 	i := slices.IndexFunc(targets, func(t target) bool { return t.paced })
 	if i < 0 || len(usableTargets(targets)) > 0 {
@@ -131,8 +138,8 @@ func (c *capacity) setPause(s *redistribute.State, targets []target) {
 	s.PausedUntil, s.PauseReason = c.nextLook, targets[i].obstacle(true)
 }
 
-// setReaders records whether the run moves messages from behind a reader. That needs a report from the target:
-// without one, the target's reader may be no better.
+// setReaders records whether the run moves a backlog while an application reads the source queue. Such a run
+// needs a report from the target, whose reader may otherwise be no faster.
 func (c *capacity) setReaders(readers int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -20,8 +20,7 @@ import (
 // and definitions seldom change.
 const definitionTTL = time.Second
 
-// endOfQueue is a position behind every message. A dry run from there returns only the queue's
-// counts.
+// endOfQueue is a position after the last message. A dry run from there returns only the queue's counts.
 var endOfQueue = qmgr.MoveCursor{Seq: math.MaxUint64 - 1, Valid: true}
 
 // embeddedSource is the source queue of one run on the embedded engine. The engine's MOVE call moves the
@@ -65,8 +64,8 @@ func (q *embeddedSource) rules() redistribute.Rules {
 	r := moveRules(q.order)
 	r.Addressed = q.order.Type == "QALIAS"
 	if r.Rate == 0 {
-		// A unit costs two disk syncs whatever its size, so fewer units in flight are larger ones. The
-		// number of messages in progress, and so the delay of a cancel, stays the same.
+		// A unit costs two disk syncs whatever its size, so units are larger if fewer may be in flight. The number of
+		// messages in progress, and so the delay of a cancel, stays the same.
 		r.UnitSize = redistribute.UnitSize * redistribute.MaxInFlight / q.InFlight()
 	}
 	return r
@@ -83,8 +82,9 @@ func (q *embeddedSource) completeReport(m *actions.Moved) {
 	}
 }
 
-// InFlight allows several units, which can share a disk sync. Recorded units run one at a time, because
-// their plans would all list the same messages. So do paced units, because each uses up a part of a portion.
+// InFlight allows several concurrent units, which can share a disk sync. Units that are recorded in the trail
+// run one at a time, because their plans would all list the same messages. So do paced units, because each one
+// reduces the number of messages that the next may send.
 func (q *embeddedSource) InFlight() int {
 	if q.trail.writer != nil || q.order.MaxWait > 0 {
 		return 1

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/redistribute"
 )
 
-// Foresee returns the forecast of an order.
+// Foresee predicts the result of an order without moving any message.
 func (m *Mover) Foresee(ctx context.Context, o actions.Order) (redistribute.Forecast, error) {
 	q, err := m.openSource(o)
 	if err != nil {

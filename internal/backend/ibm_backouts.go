@@ -15,14 +15,15 @@ import (
 	"github.com/situationd/situationd/mqengine/api"
 )
 
-// maxOwnBackouts limits the backouts that are remembered for a queue. Beyond it the oldest count as a reader's.
+// maxOwnBackouts limits the backouts that are remembered for a queue. Older ones are treated as a reader's
+// backouts.
 const maxOwnBackouts = 1000
 
 // ownBackouts remembers the messages whose backout count the mover has raised, once for each backout. IBM MQ does
 // not show who backed a message out, and a rule moves no message that a reader has backed out.
 //
-// Each queue with such messages has a file, so that the knowledge outlives a killed daemon. The files are not synced:
-// if a power failure loses one, its messages stay on their queue and the status names them.
+// Each queue with such messages has a file, so that the list survives a crash of the daemon. The files are not
+// synced: if a power failure loses one, its messages stay on their queue and the status reports them.
 type ownBackouts struct {
 	dir    string // blank to keep the lists in memory only
 	logger hclog.Logger
@@ -90,7 +91,8 @@ func (b *ownBackouts) write(path string, keys []api.MoveKey) error {
 }
 
 // during runs a unit of work that is expected to get the planned messages, and records its backouts. If the
-// helper or the daemon dies, no answer lists them. So the planned messages count as backed out until it comes.
+// helper or the daemon dies, there is no result that lists the backouts. The planned messages therefore count
+// as backed out until the result arrives.
 func (b *ownBackouts) during(queue string, planned []api.Moved, unit func() (*api.TransferResult, error)) (*api.TransferResult, error) {
 	before := b.of(queue)
 	presumed := slices.Clone(before)

@@ -115,7 +115,8 @@ func (q *ibmSource) readDepth(ctx context.Context) (upToDate bool, err error) {
 	return true, nil
 }
 
-// estimateDepth saves a paced run the inquiry after a unit of work that has left messages for the next.
+// estimateDepth subtracts the moved messages from the cached depth. This saves a paced run one inquiry after
+// each unit of work but the last.
 func (q *ibmSource) estimateDepth(res *api.TransferResult) {
 	if s := &q.survey.state; q.order.MaxWait > 0 && res.More && len(res.Moved) < s.Depth {
 		s.Depth, q.depthDue = s.Depth-len(res.Moved), q.depthReadAt.Add(estimateTTL)

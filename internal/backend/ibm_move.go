@@ -232,8 +232,9 @@ func (q *ibmSource) MoveUnit(ctx context.Context, u redistribute.Unit) (redistri
 	return q.toResult(res), nil
 }
 
-// planAndTransfer runs a unit. A paced run first browses the messages that the unit would get. It does not open the
-// queue for input if there are none, and it knows them if the unit is backed out without an answer.
+// planAndTransfer runs a unit. A paced run first browses the messages that the unit would get. If there are
+// none, it does not open the queue for input. Otherwise it records them, in case the unit is backed out
+// without returning a result.
 func (q *ibmSource) planAndTransfer(ctx context.Context, req api.TransferReq) (*api.TransferResult, error) {
 	if req.DryRun {
 		return q.transfer(ctx, req)
@@ -313,8 +314,8 @@ func (q *ibmSource) buildRequest(ctx context.Context, u *redistribute.Unit) api.
 	return req
 }
 
-// unitFor returns the size of a unit of work of which a target gets as many messages as it may. The cluster spreads
-// a unit over all targets, unless the unit is bound or addressed.
+// unitFor returns the size of a unit of work that gives a target as many messages as it may take. The cluster
+// spreads a unit over all targets, unless the unit is bound or addressed.
 func (q *ibmSource) unitFor(t *target, bound bool) int {
 	if share := q.survey.routes.Share[t.qmgr]; t.paced && !bound && !q.isAddressed() {
 		return int(float64(t.free) / share)

@@ -15,9 +15,11 @@ import (
 )
 
 const (
-	// maxObservedAge limits how long a reading counts as part of a later sample. An older one has its own time.
+	// maxObservedAge is how long a queue's reading counts as part of a later sample. An older reading is reported
+	// with its own timestamp.
 	maxObservedAge = 5 * time.Second
-	// maxStretch is how long a reading stands in for those that the time budget prevents. Then the queue is unknown.
+	// maxStretch is how long a reading is reused if the time budget prevents a new one. After that the queue is
+	// unknown.
 	maxStretch = time.Minute
 	// observedTimeout leaves time for the inquiry of the acting rules.
 	observedTimeout = 15 * time.Second
@@ -26,7 +28,7 @@ const (
 	// first failure by itself, such as a reply queue that was too small.
 	observedPause     = time.Minute
 	maxPauseDoublings = 4
-	// timeShare is the inverse of the share of the command server's time that observing rules may use.
+	// Observing rules may use at most 1/timeShare of the command server's time.
 	timeShare = 20
 	// shortTurn is how long one sample may wait for the observed queues. longTurn applies if no acting rule waits.
 	shortTurn, longTurn = time.Second, 10 * time.Second
@@ -36,31 +38,32 @@ const (
 	slowQueueTime = 25 * time.Millisecond
 )
 
-// StretchedProblem is in Latest.Problems while the time budget keeps observing rules from their interval.
+// StretchedProblem is in Latest.Problems while the time budget makes observing rules sample less often than
+// configured.
 const StretchedProblem = "the samples of observing rules are stretched, to use at most a twentieth of the command server's time; " +
 	"a queue is unknown if it was not read for a minute; observe fewer queues"
 
-// observedQueues reads the queues that only observing rules watch. They have inquiries of their own, so that their
-// size, refusals and failures do not affect the sample of the acting rules. A round reads each queue once. It goes
-// in slices, and spreads over several samples if it does not fit the time budget of one.
+// observedQueues reads the queues that only observing rules watch. It uses separate inquiries, so that their
+// size, refusals and failures do not affect the sample of the acting rules. A round reads each queue once, a
+// slice of names at a time. A round spreads over several samples if it exceeds the time budget of one.
 type observedQueues struct {
 	list     observedList
 	readings map[string]*observedReading
-	problems map[string]int // with the last round that had each
+	problems map[string]int // the last round in which each problem occurred
 
 	names     []string // the names that only observing rules have
 	round     int
 	beganAt   time.Time
 	unread    []string      // the names that this round still has to read
-	queueTime time.Duration // for one name of the last slice
-	hasAll    bool          // a round has ended
+	queueTime time.Duration // the time per name in the last slice
+	hasAll    bool          // at least one round is complete
 
-	paidAt    time.Time // the time of all inquiries is within the share from then on
+	paidAt    time.Time // from this time on, the past inquiries are within the time budget
 	failure   string    // of the last inquiry
 	failures  int       // in a row
 	retryAt   time.Time
 	stretched bool
-	refusedIn int // the last round in which a generic name met a queue that the user may not display
+	refusedIn int // the last round in which a generic name matched a queue that the user may not display
 }
 
 // observedReading is the last answer about one queue.
@@ -74,7 +77,7 @@ type observedReading struct {
 	outdated bool
 }
 
-// observedTurn is the work for the observed queues before one sample.
+// observedTurn holds the parameters of a turn: the reading of observed queues that precedes one sample.
 type observedTurn struct {
 	conn    *ibmmq.Conn
 	rules   *situations.ObservedNeeds
@@ -113,7 +116,7 @@ func (o *observedQueues) refresh(ctx context.Context, t *observedTurn) {
 	due := o.inRound() || now.Sub(o.beganAt) >= min(t.rules.Every/2, maxObservedAge)
 	if due && !now.Before(o.retryAt) && !now.Before(o.paidAt) {
 		limit := t.limit()
-		if earliest := now.Add(-timeShare * limit); o.paidAt.Before(earliest) { // an unused share adds up to one turn
+		if earliest := now.Add(-timeShare * limit); o.paidAt.Before(earliest) { // unused budget accumulates, up to one turn
 			o.paidAt = earliest
 		}
 		o.noteResult(o.work(ctx, t, now.Add(max(now.Sub(o.paidAt)/timeShare, limit/2))))
@@ -141,7 +144,7 @@ func (o *observedQueues) work(ctx context.Context, t *observedTurn, end time.Tim
 		if len(o.list.parts) > 0 && len(o.unread) < o.sliceSize(end) {
 			names, err := o.list.next(ctx, t.conn, t.rules.Every)
 			if err != nil {
-				o.unread = nil // the list begins anew
+				o.unread = nil // the listing starts again
 				return err
 			}
 			if o.unread = append(o.unread, names...); len(o.list.parts) > 0 && len(o.unread) < minSlice && time.Now().Before(end) {
@@ -186,7 +189,7 @@ func (o *observedQueues) readSlice(ctx context.Context, t *observedTurn, n int) 
 	return nil
 }
 
-// store takes the readings and the problems of a slice.
+// store saves the readings and the problems of a slice.
 func (o *observedQueues) store(sample *ibmmq.Sample, at time.Time) {
 	if o.readings == nil {
 		o.readings, o.problems = map[string]*observedReading{}, map[string]int{}
@@ -213,7 +216,7 @@ func (o *observedQueues) store(sample *ibmmq.Sample, at time.Time) {
 	}
 }
 
-// endRound forgets all that the round has not met again.
+// endRound deletes the readings and problems that did not occur in this round.
 func (o *observedQueues) endRound() {
 	maps.DeleteFunc(o.readings, func(_ string, r *observedReading) bool { return r.round != o.round })
 	maps.DeleteFunc(o.problems, func(_ string, round int) bool { return round != o.round })

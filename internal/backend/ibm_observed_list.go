@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// listEvery is the number of intervals between two listings. restrictedListEvery applies if the user may not
-	// display all queues, because IBM MQ logs each of these at each listing.
+	// listEvery is the number of sample intervals between two listings. restrictedListEvery applies if the user
+	// may not display all queues, because IBM MQ logs every refused queue in every listing.
 	listEvery, restrictedListEvery = 30, 360
 	// maxListed limits the queues that one generic name may find, because the samples wait for all its replies.
 	maxListed = 200
@@ -21,19 +21,21 @@ const (
 	maxByName = 1000
 )
 
-// observedList finds the names behind the patterns of observing rules, so that they can be read in slices. If the
-// rules watch only cluster queues, it finds only these: the status and the handles of queues have no such filter.
+// observedList expands the patterns of observing rules to queue names, so that the queues can be read in
+// slices. If the rules watch only cluster queues, it lists only those, because DISPLAY QSTATUS cannot filter
+// by cluster.
 type observedList struct {
 	exact, patterns []string
 	inClusters      bool
 
-	names      []string // nil outside of clusters if the patterns cover few queues, and so are read as they are
+	names      []string // nil if inClusters is false and the patterns match few queues; the patterns are then used directly
 	parts      []string // the generic names that the running listing still has to ask for
-	found      int      // queues of the last listing, with those that narrow has dropped
+	found      int      // the number of queues in the last listing, including those that narrow has dropped
 	dueAt      time.Time
 	restricted bool // the user may not display all queues
-	refused    bool // the same, as far as the running listing shows
-	// namesFailed makes the next listing do without the names of all queues. Their reply may be too long for a channel.
+	refused    bool // like restricted, but only for the running listing
+	// namesFailed makes the next listing skip the inquiry of all queue names, whose reply may be too long for a
+	// channel.
 	namesFailed bool
 }
 
@@ -73,7 +75,8 @@ func (l *observedList) begin(ctx context.Context, conn *ibmmq.Conn, every time.D
 	return slices.Concat(l.exact, l.names), nil
 }
 
-// next returns the cluster queues of the next part. After an error, the next round begins the listing anew.
+// next lists the cluster queues that match the next generic name. After an error, the next round restarts the
+// listing.
 func (l *observedList) next(ctx context.Context, conn *ibmmq.Conn, every time.Duration) ([]string, error) {
 	listing, err := conn.ListClusterQueues(ctx, l.parts[:1])
 	if err != nil {

@@ -147,7 +147,7 @@ func (s *Source) othersMayMove() bool {
 	return s.records == nil || len(s.records.Lowered) > 0 || s.anotherActs()
 }
 
-// anotherActs reports whether the last records name another daemon as the one that acts for the queue manager.
+// anotherActs reports whether the last sampled lease entry names another daemon.
 func (s *Source) anotherActs() bool {
 	return s.records != nil && s.isForeign != nil && s.isForeign(&s.records.Turn)
 }

@@ -27,7 +27,7 @@ const (
 	// rejectionTTL is the time after which rejected messages are tried again, because a limit may have
 	// been raised.
 	rejectionTTL = time.Hour
-	// historyTTL is how long the history of a queue outlives its last unit.
+	// historyTTL is how long the history of a queue is kept after its last unit of work.
 	historyTTL = 2 * maxBackoff
 )
 

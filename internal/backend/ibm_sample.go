@@ -116,7 +116,7 @@ func (s *Source) sampleIBM(ctx context.Context, conn *ibmmq.Conn, at time.Time) 
 		if s.openedSince != nil && len(q.Readers) > 0 && s.openedSince(cmp.Or(q.Base, q.Name), at) {
 			q.Readers = withoutMoverHandle(q.Readers)
 		}
-		t.rows = append(t.rows, s.ibmQueueRow(q, cmp.Or(s.readAt[q.Name], at))) // the ages of an old reading must not grow
+		t.rows = append(t.rows, s.ibmQueueRow(q, cmp.Or(s.readAt[q.Name], at))) // compute ages as of the time of the reading
 	}
 	t.instancesByQueue = instancesByQueue(sample)
 	for i := range t.rows {

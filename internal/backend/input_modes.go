@@ -24,7 +24,7 @@ func ReadExclusive(ctx context.Context, link *Link, queues []*situations.Row) (m
 	return exclusive, nil
 }
 
-// ReadAsking reports for each of the queues whether it has readers, and all of them wait in an MQGET.
+// ReadAsking reports for each queue whether it has readers that are all waiting in an MQGET.
 func ReadAsking(ctx context.Context, link *Link, queues []*situations.Row) (map[string]bool, error) {
 	handles, err := inputHandles(ctx, link, queues)
 	asking := map[string]bool{}

@@ -13,18 +13,18 @@ import (
 )
 
 const (
-	// maxSingleLooks is the number of queues that get an inquiry of their own. If more are in demand, they share
-	// one inquiry with a generic name.
+	// maxSingleLooks is the number of queues that get a separate inquiry. If more queues were requested recently,
+	// they share one inquiry with a generic name.
 	maxSingleLooks = 4
-	// demandTTL is how long a queue stays in demand after a request for it.
+	// demandTTL is how long a queue counts as recently requested.
 	demandTTL = 10 * time.Second
 )
 
-// Look is the state of a queue at one moment.
+// Look is a snapshot of a queue: its depth, its readers and the age of its oldest message.
 type Look = redistribute.Look
 
-// Looker reads the depth, the readers and the age of the oldest message of local queues, for the runs that move
-// messages to or from them. It repeats an inquiry once in redistribute.LookInterval at most, however many runs ask.
+// Looker takes snapshots of local queues, for the runs that move messages to or from them. It caches each
+// inquiry for redistribute.LookInterval, however many runs ask.
 type Looker struct {
 	link *Link
 
@@ -58,7 +58,7 @@ func (l *Looker) Look(ctx context.Context, queue string, likely func() []string)
 	maps.DeleteFunc(l.inquiries, func(_ string, in inquiry) bool { return asked.Sub(in.at) >= redistribute.LookInterval })
 	for name, in := range l.inquiries {
 		if look, ok := in.looks[queue]; ibmmq.Covers(name, queue) {
-			return look, ok // a failure is not repeated any sooner
+			return look, ok // failures are cached too
 		}
 	}
 	name := l.nameFor(queue, likely)

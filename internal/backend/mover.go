@@ -21,7 +21,7 @@ type Mover struct {
 	link   *Link
 	ledger *redistribute.Ledger
 	rooms  Rooms
-	// roomsWithLooks is rooms for the runs that their targets pace.
+	// roomsWithLooks replaces rooms in paced runs. Its reports include a snapshot of the target queue.
 	roomsWithLooks Rooms
 	looker         *Looker
 	paces          paceMemory
@@ -113,7 +113,7 @@ func (m *Mover) job(name string, q moveSource) redistribute.Job {
 	return redistribute.Job{Name: name, Queue: q, Ledger: m.ledger, Rules: q.rules()}
 }
 
-// Landed updates the counts of a run that ended with messages in transit.
+// Landed updates the arrival counts of a run that ended with messages in transit.
 func (m *Mover) Landed(ctx context.Context, queue string, l *actions.Landing) (actions.Landing, bool) {
 	c, err := m.link.current()
 	if err != nil {

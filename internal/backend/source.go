@@ -39,7 +39,8 @@ type SourceOptions struct {
 	IsForeign func(*ibmmq.Turn) bool
 	// Automation lists the users whose changes come from scripts, not from a person.
 	Automation []string
-	// Once is set for a single look. It waits longer for the queues of observing rules, because no later sample adds them.
+	// Once is set if the Source takes only one sample. That sample waits longer for the queues of observing rules,
+	// because no later sample can add them.
 	Once bool
 }
 
@@ -122,8 +123,8 @@ type instances struct {
 type Latest struct {
 	Observation *situations.Observation
 	Queues      []mqengine.QueueStatus // with the daemon's own handles, sorted by name
-	// ReadAt has the time of each row that is older than the observation, because the samples of observing rules are
-	// stretched.
+	// ReadAt has the time of each row that is older than the observation, because the time budget of observing
+	// rules delayed its inquiry.
 	ReadAt map[string]time.Time
 	// Stale is set if a later sample has failed.
 	Stale bool

@@ -52,8 +52,8 @@ func (t *trigger) fault() string {
 	return ""
 }
 
-// withTriggers returns the rows with the state of their triggers. An alias gets that of its base. complete adds
-// the initiation queue and the process to the trigger of the local queue with the given index.
+// withTriggers returns the rows with the state of their triggers. An alias gets the state of its base queue.
+// The function complete must fill in the initiation queue and the process for the local queue with index i.
 func (t *table) withTriggers(complete func(i int, tr *trigger)) []situations.Row {
 	rows, copied := t.rows, false
 	for i := range t.queues {
@@ -124,7 +124,7 @@ func (s *Source) absenceTest(ctx context.Context, noun, key string) func(name st
 	}
 }
 
-// TriggerFault returns situations.Row.TriggerFault for one queue, from a sample of its own.
+// TriggerFault takes a separate sample of one queue, and returns its situations.Row.TriggerFault.
 func (l *Link) TriggerFault(ctx context.Context, qmgrName, queue string) (string, error) {
 	needs := situations.Needs{Queues: []string{queue}, Attributes: []string{"GET"}, Triggers: true}
 	obs, err := NewSource(l, SourceOptions{QMgr: qmgrName}).Peek(ctx, Wants{Needs: func() situations.Needs { return needs }})

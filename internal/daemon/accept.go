@@ -85,7 +85,7 @@ func Accept(ctx context.Context, o *Acceptance) (*accept.Report, string, error) 
 		Platform: attributes[0]["PLATFORM"], Version: attributes[0]["VERSION"],
 	}
 	report.Steps = accept.Run(ctx, options)
-	if err := ctx.Err(); err != nil { // half a test must not overrule the last report
+	if err := ctx.Err(); err != nil { // an interrupted test must not replace the last report
 		return nil, "", err
 	}
 	report.Redact(secrets)

@@ -129,13 +129,13 @@ func (d *testDaemon) Move(ctx context.Context, queue string) (accept.Moved, erro
 	return accept.Moved{Messages: run.Moved, Remaining: run.Remaining, Reason: strings.TrimSpace(run.State + " " + run.Reason)}, nil
 }
 
-// MoveAlias moves the messages behind an alias.
+// MoveAlias moves the messages on the base queue of an alias.
 func (d *testDaemon) MoveAlias(ctx context.Context, alias string) (accept.Moved, error) {
 	lever := actions.LeverOf([]situations.Action{{Verb: situations.VerbPriority, Value: "0"}}, false)
 	return d.moveDirectly(ctx, actions.Order{Queue: alias, Lever: lever, Address: true})
 }
 
-// MoveBeside moves the messages behind a connected reader.
+// MoveBeside moves the messages of a queue while a reader has it open.
 func (d *testDaemon) MoveBeside(ctx context.Context, queue string) (accept.Moved, error) {
 	lever := actions.LeverOf([]situations.Action{{Verb: situations.VerbPut, Value: "DISABLED"}}, false)
 	return d.moveDirectly(ctx, actions.Order{Queue: queue, Lever: lever, Backlog: true, MaxWait: time.Minute, Confirm: actions.ConfirmNone})

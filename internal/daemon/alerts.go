@@ -44,14 +44,14 @@ func (d *Daemon) wireAlerts(state State) error {
 	return err
 }
 
-// alerts gathers the facts from which the judgement makes the alerts.
+// alerts collects the facts from which package judgement derives the alerts.
 type alerts struct {
 	runner   *situations.Runner
 	engine   *actions.Engine
 	hung     *hungReaders
 	judge    func() *judgement.Judgement
 	itemLink func(situations.Key) string
-	// kick makes the notifier look at the alerts now, if there is one.
+	// kick makes the notifier check the alerts now. It does nothing without a notifier.
 	kick func()
 }
 
@@ -78,7 +78,7 @@ func (d *Daemon) itemLink(k situations.Key) string {
 	return console.Address(d.ConsoleURL(), k)
 }
 
-// families returns the metrics that render the judgement.
+// families returns the metrics that are derived from the judgement.
 func (a *alerts) families() []httpapi.Family {
 	j := a.judge()
 	own := httpapi.Family{Name: "situationd_own_alerts", Help: "Firing alerts that the daemon adds to those of the rules, by name.", Labels: []string{"alertname"}}
@@ -98,8 +98,8 @@ func (a *alerts) families() []httpapi.Family {
 	return []httpapi.Family{own, person, waitFamily(j, a.runner.Outline().Items)}
 }
 
-// waitFamily returns the longest wait of each instance that an availability rule measures. A rule that acts counts
-// before one that observes.
+// waitFamily returns the longest wait of each instance that an availability rule measures. An acting rule
+// takes precedence over an observing one.
 func waitFamily(j *judgement.Judgement, items []situations.ItemStatus) httpapi.Family {
 	f := httpapi.Family{Name: "situationd_queue_wait_seconds", Help: "How long the oldest message of the instance has waited for a reader.", Labels: []string{"qmgr", "queue"}}
 	seen := map[string]bool{}

@@ -16,7 +16,8 @@ import (
 // handlesTimeout limits the inquiry of hungReaders. The alerts of such queues wait for it.
 const handlesTimeout = 5 * time.Second
 
-// hungReaders reads the handles of the queues that look hung, so that leftovers wake no one.
+// hungReaders checks whether the readers of a seemingly hung queue are waiting in an MQGET. If so, its old
+// messages are ones that no reader asks for, and they must not raise an alert.
 type hungReaders struct {
 	link    *backend.Link
 	source  *backend.Source

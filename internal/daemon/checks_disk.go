@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// The files are checked after a sample, but within these limits.
+	// The files are checked after each sample, but the time between two checks stays within these limits.
 	minStorageGap = time.Second
 	maxStorageGap = 10 * time.Second
 	// roomNeeded covers one transaction of the state, and the journal lines of one action.
@@ -35,7 +35,7 @@ type diskWatch struct {
 	journal Recorder
 	sampled chan struct{}
 
-	noRoomForState   atomic.Uint64 // the number of such checks
+	noRoomForState   atomic.Uint64 // the number of checks that found no room for the state
 	noRoomForJournal atomic.Bool
 	stateFailed      bool // at the last check; only run uses it
 
@@ -153,8 +153,8 @@ func cannotWrite(what, path string, err error) error {
 }
 
 // checkRoom returns an error if the file at path could not grow. It writes to a scratch file in the same
-// folder, because other programs follow the journal. The write starts at the file's size, so that a limit
-// on the size of files shows too.
+// folder, because other programs tail the journal. The write starts at an offset of the file's size, so that
+// it also detects a file size limit.
 func (w *diskWatch) checkRoom(path string) error {
 	if w.daemon.outside != nil {
 		return nil // a simulated disk fails through Outside.Disk
@@ -185,7 +185,7 @@ func (w *diskWatch) stateErrors() uint64 {
 	return w.daemon.folder.state.WriteErrors() + w.noRoomForState.Load()
 }
 
-// journalWritable reports whether the journal takes lines, whatever journal.on_failure says.
+// journalWritable reports whether the journal can be written, regardless of journal.on_failure.
 func (w *diskWatch) journalWritable() bool {
 	return !w.noRoomForJournal.Load() && w.daemon.folder.journal.Ready()
 }

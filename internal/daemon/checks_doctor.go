@@ -14,12 +14,13 @@ import (
 )
 
 // doctorChecks runs the checks of `situationd doctor` while the daemon has no connection, and keeps their
-// results for the status. It also runs them for doctor, whose own user may have other authorities.
+// results for the status. It also runs them at the request of that command, whose user may have different
+// authorities than the daemon's.
 type doctorChecks struct {
 	link    *backend.Link
 	config  *config.Config
 	examine func(context.Context) *doctor.Report
-	watches bool // without it, the checks run only on request
+	watches bool // if false, the checks run only on request
 	last    atomic.Pointer[[]httpapi.Check]
 }
 

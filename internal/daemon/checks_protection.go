@@ -101,7 +101,8 @@ func (p *protector) daemonFacts(latest *backend.Latest) protection.Facts {
 	return f
 }
 
-// addInaction tells a peer which of the instances are lowered, and for which ones this daemon would not act.
+// addInaction adds two facts to each queue of a report for a peer: whether it is lowered, and why this daemon
+// would not act on it.
 func (p *protector) addInaction(queues []httpapi.PeerQueue) {
 	latest := p.source.Latest()
 	if latest == nil {

@@ -28,7 +28,8 @@ func (s consoleSource) Facts() judgement.Facts {
 	return f
 }
 
-// BriefFacts leaves out the items that are certainly normal, because their values are most of the cost of Facts.
+// BriefFacts is Facts without the items that are certainly normal. Copying their values is most of the cost of
+// Facts.
 func (s consoleSource) BriefFacts() judgement.Facts {
 	d, omitted := s.daemon, 0
 	engine := d.engine.Snapshot()

@@ -61,7 +61,7 @@ func absentPeers(unreported []string, states []peers.State) (out []judgement.Pee
 			continue
 		}
 		if len(daemons) == 0 {
-			daemons = byName[""] // a url that has never answered has no name
+			daemons = byName[""] // the queue manager of a URL that has never answered is unknown
 		}
 		if len(daemons) == 0 {
 			continue

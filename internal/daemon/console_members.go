@@ -10,7 +10,8 @@ import (
 	"github.com/situationd/situationd/internal/peers/estate"
 )
 
-// Bounds of the requests for the console's table. They are tighter than a command's, because a page waits.
+// Limits on the requests for the console's table of members. They are lower than those of the command line,
+// because a page is waiting for the result.
 const (
 	memberTimeout   = 2 * time.Second
 	parallelMembers = 128
@@ -26,7 +27,7 @@ func (s consoleSource) Members(ctx context.Context) *estate.Table {
 	}
 	answers := estate.Ask(ctx, members, estate.Options{Timeout: memberTimeout, Parallel: parallelMembers, MaxBytes: maxMemberBytes}, estate.ReadFacts)
 	for i := range answers {
-		if a := &answers[i]; a.QMgr == "" { // a url that no poll has reached
+		if a := &answers[i]; a.QMgr == "" { // a peer URL that has never answered a poll
 			if a.QMgr = a.Replies[0].Address(); a.BestInformed() != nil {
 				a.QMgr = a.BestInformed().Status.QMgr
 			}

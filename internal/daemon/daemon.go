@@ -24,7 +24,7 @@ import (
 type Daemon struct {
 	settings
 
-	// The way of a sample.
+	// A sample passes through these parts, in this order.
 	link   *backend.Link
 	source *backend.Source
 	runner *situations.Runner

@@ -7,7 +7,7 @@
 //
 //	folder, journal     the files that the daemon stores
 //	rules               loading, reloading and dry runs
-//	sampling            what is added to a sample, and when one is taken
+//	sampling            extra data in samples, and their timing
 //	coordination, peer  the lease among the daemons of one queue manager, and the daemons of the others
 //	checks, warnings    problems for the status; alerts sends those that need a person
 //	server, api         the socket and the port; console, metrics and status answer their queries

@@ -40,7 +40,7 @@ type itemLookup struct{ daemon *Daemon }
 // Flapping reports whether an item changed too often recently.
 func (i itemLookup) Flapping(key situations.Key) bool { return i.daemon.runner.Flapping(key) }
 
-// Spared returns the reason why an availability rule leaves its instance in the balancing, or "".
+// Spared returns the reason why an availability rule does not lower its instance despite a problem, or "".
 func (i itemLookup) Spared(key situations.Key) string { return i.daemon.runner.Spared(key) }
 
 // Maintained reports whether a maintenance window of the item's situation is open.

@@ -20,14 +20,14 @@ import (
 const (
 	holdsFileName   = "holds.json"
 	observeFileName = "observe.db"
-	// settingHolds is the database's list of holds as this version last wrote it. A difference shows the changes of an
-	// earlier version.
+	// settingHolds is the list of holds that this version last wrote to the database. If the database's holds
+	// differ from it, an earlier version has changed them since.
 	settingHolds = "holds"
 )
 
-// stateFiles is the daemon's database, with the holds in a file of their own. A hold is a person's order, so it must
-// outlive a switch between observe.db and state.db, and a database that is moved away. The database has a copy, which
-// earlier versions read.
+// stateFiles is the daemon's database, with the holds in a separate file. A hold is an operator's order, so it
+// must survive a switch between observe.db and state.db, and the removal of a database. The database has a
+// copy of the holds, which earlier versions read.
 type stateFiles struct {
 	*actions.DB
 	holdsPath string
@@ -73,7 +73,8 @@ func openState(dir string, observe bool, logger hclog.Logger) (*stateFiles, erro
 	return s, nil
 }
 
-// isNewer reports whether a file exists, and was changed no earlier than another one, if that exists.
+// isNewer reports whether the file at path exists and is at least as recent as the file than, which may be
+// missing.
 func isNewer(path, than string) bool {
 	info, err := os.Stat(path)
 	other, otherErr := os.Stat(than)
@@ -110,13 +111,13 @@ func (s *stateFiles) importFrom(path string) error {
 		err = s.writeHoldsFile(s.holds)
 	}
 	if err == nil {
-		err = noteHolds(db, inDB) // or a hold that is released meanwhile would come back with that database
+		err = noteHolds(db, inDB) // otherwise a hold that is released later would return when that database is used again
 	}
 	return errors.Join(err, db.Close())
 }
 
-// applyChangesIn applies the changes that an earlier version has made to the holds of a database. Without onlyChanges
-// it adds all of its holds.
+// applyChangesIn applies to s.holds the changes that an earlier version has made to the holds of a database.
+// If onlyChanges is false, it adds all holds of the database.
 func (s *stateFiles) applyChangesIn(db *actions.DB, onlyChanges bool) (inDB []actions.PersonHold, changed bool, err error) {
 	stored, err := db.LoadActions()
 	if err != nil {
@@ -170,7 +171,8 @@ func (s *stateFiles) LoadActions() (actions.Stored, error) {
 	return stored, err
 }
 
-// SaveActions stores an update. The file comes first, so the next start finds the new holds after a crash at any point.
+// SaveActions stores an update. It writes the holds file first, so that the next start finds the new holds
+// after a crash at any point.
 func (s *stateFiles) SaveActions(u actions.Update) error {
 	if u.Holds == nil {
 		return s.DB.SaveActions(u)

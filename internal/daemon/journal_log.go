@@ -25,8 +25,8 @@ func logJournal(r Recorder, logger hclog.Logger) Recorder {
 	return loggedJournal{r, logger}
 }
 
-// Append writes one line and logs it. It also logs a line that the journal lost, unless that line was the start
-// of an attempt, which then does not happen.
+// Append writes one line and logs it. It logs the line even if the write fails, except for the start of an
+// attempt, because that attempt then does not run.
 func (j loggedJournal) Append(e journal.Entry, sync bool) error {
 	err := j.Recorder.Append(e, sync)
 	if err == nil || e.Result != journal.Started {
@@ -57,7 +57,7 @@ func logFieldsOf(e *journal.Entry) []any {
 	return fields
 }
 
-// jsonValue is a value other than a string. It has the same spelling in both formats of the log.
+// jsonValue is a value other than a string. The text log and the JSON log both print it as JSON.
 type jsonValue string
 
 // MarshalJSON returns the value as it is.

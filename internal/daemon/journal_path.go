@@ -20,8 +20,9 @@ func journalIn(dir, configured string) string {
 
 func (d *Daemon) journalPath() string { return journalIn(d.dir, d.config.Journal.Path) }
 
-// storedJournal returns the journal of a stopped daemon, whose folder may have been moved or copied to dir since.
-// configured is the saved journal.path. Earlier releases saved only resolved, the path at that time.
+// storedJournal returns the journal path of a stopped daemon, whose folder may since have been moved or copied
+// to dir. configured is the saved journal.path. resolved is the full path at that time; earlier releases saved
+// only that.
 func storedJournal(dir, configured, resolved string) string {
 	if configured != "" || resolved == "" {
 		return journalIn(dir, cmp.Or(configured, defaultJournal))

@@ -8,12 +8,12 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 )
 
-// maxUnwritten limits the lines that wait for room. Later lines are dropped, because the first ones have the
-// results of the actions that ran when the disk filled.
+// maxUnwritten limits the lines that are buffered while the journal cannot be written. Later lines are
+// dropped, because the first ones have the results of the actions that ran when the disk filled.
 const maxUnwritten = 1000
 
-// recorder applies the setting journal.on_failure. With refuse, an action does not run if the journal
-// cannot be written. With warn, it runs anyway. Lines about what has happened are written when there is room.
+// recorder applies the setting journal.on_failure. With refuse, an action does not run if the journal cannot
+// be written. With warn, it runs anyway. Lines that could not be written are buffered and written later.
 type recorder struct {
 	*journal.Journal
 	warnOnly bool
@@ -25,7 +25,8 @@ type recorder struct {
 
 var _ Recorder = (*recorder)(nil)
 
-// Append writes one line, after those that wait. If a line with sync fails, its action does not run, so the line is not kept.
+// Append writes the buffered lines and then e. A failed line with sync is not buffered unless on_failure is
+// warn, because its action does not run.
 func (r *recorder) Append(e journal.Entry, sync bool) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -44,7 +45,7 @@ func (r *recorder) Append(e journal.Entry, sync bool) error {
 	return err
 }
 
-// catchUp writes the lines that wait, if the journal can be written.
+// catchUp writes the buffered lines, if the journal can be written.
 func (r *recorder) catchUp() {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -34,8 +34,8 @@ type loadedRules struct {
 	Digests  situations.Digests `json:"digests"`
 }
 
-// rulesJournal writes a journal line for each load of rules. It remembers the last rules in a file, so that the
-// line of a start shows what was edited while the daemon was down.
+// rulesJournal writes a journal line for each load of rules. It remembers the last rules in a file, so that
+// the line written at startup shows what was edited while the daemon was down.
 type rulesJournal struct {
 	qmgr    string
 	path    string

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// connectionFamilies returns the metrics by which Prometheus tells a planned stop of the queue manager from a failure.
+// connectionFamilies returns the metrics that distinguish a planned stop of the queue manager from a failure.
 func (d *Daemon) connectionFamilies() []httpapi.Family {
 	planned := httpapi.Family{
 		Name: "situationd_qmgr_planned_stop", Help: "1 if the queue manager was ended in order, and its watched cluster queues were empty.",
@@ -17,7 +17,7 @@ func (d *Daemon) connectionFamilies() []httpapi.Family {
 	failed := httpapi.Family{
 		Name: "situationd_qmgr_connection_error", Help: "1 while the daemon cannot connect; the label has MQ's reason code.", Labels: []string{"reason"},
 	}
-	// A daemon that starts before its queue manager has no value, so the one from before a reboot stays the last.
+	// Export no value before the first sample. Prometheus then keeps the value from before a reboot as the latest.
 	if latest := d.source.Latest(); latest != nil {
 		planned.Add(httpapi.Truth(d.link.Ended() && !hasClusterMessages(latest.Observation, d.rules.Load())))
 	}

@@ -37,9 +37,9 @@ type peerReporter struct {
 func (p *peerReporter) Peer(ctx context.Context, queues []string, live bool) httpapi.PeerStatus {
 	out := p.reporter.Status(queues)
 	if _, _, err := p.link.Conn(); err != nil && len(queues) == 0 && out.QMID != "" {
-		out.Stale = true // a standby must not wait for the next sample to learn that the queue manager is down
+		out.Stale = true // a standby daemon must learn at once that the queue manager is down, not at the next sample
 	}
-	if !live && len(out.Queues) > 0 { // a move waits for a live answer, and has no use for the notes
+	if !live && len(out.Queues) > 0 { // live requests come from moves, which do not need the notes
 		notes := p.notes()
 		for i := range out.Queues {
 			note := notes[out.Queues[i].Queue]
@@ -53,8 +53,8 @@ func (p *peerReporter) Peer(ctx context.Context, queues []string, live bool) htt
 	return out
 }
 
-// PeerLook returns the status of one queue for a daemon that moves messages to it. If the queue's status cannot be
-// read, the answer is that of Peer.
+// PeerLook returns the status of one queue with a fresh snapshot of its depth, readers and oldest message, for
+// a daemon that moves messages to it. If the snapshot cannot be read, PeerLook falls back to Peer.
 func (p *peerReporter) PeerLook(ctx context.Context, queue string) httpapi.PeerStatus {
 	asked, out := time.Now(), p.reporter.Status([]string{queue})
 	if len(out.Queues) != 1 {

@@ -11,7 +11,8 @@ const (
 	warnWrongPeer = "wrong-peer"     // a member's target is the daemon of another queue manager
 )
 
-// maxWrongPeers bounds the warnings about wrong names: a shifted list makes every member wrong.
+// maxWrongPeers limits the warnings about wrong names. If the names in a members file are off by one line,
+// every member is wrong.
 const maxWrongPeers = 20
 
 // memberWarnings calls add for each member that answers under another name.

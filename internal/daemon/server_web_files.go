@@ -12,11 +12,12 @@ import (
 // webFiles are the web configurations of a daemon. Each is nil if the daemon file does not name it.
 type webFiles struct {
 	port, rest *webconfig.File
-	// restOff is set if the file of the REST API was wrong at the start. That API reads its users only then.
+	// restOff is set if the REST API's file was invalid at startup. That API reads its users only at startup.
 	restOff bool
 }
 
-// openWebFiles reads the web configurations. A wrong one prevents the start only if dir has no good version of it.
+// openWebFiles reads the web configurations. An invalid file prevents the start only if dir has no valid
+// earlier copy of it.
 func openWebFiles(cfg *config.Config, dir string) (w webFiles, err error) {
 	if o := cfg.PortWeb(dir); o.Path != "" {
 		if w.port, err = webconfig.Open(o); err != nil {
@@ -40,7 +41,7 @@ func forgetUnusedWebFiles(cfg *config.Config, dir string) (err error) {
 	return err
 }
 
-// errors returns an error for each wrong file, with its consequence.
+// errors returns an error for each invalid file, with its consequence.
 func (w *webFiles) errors() (errs []error) {
 	switch err := w.port.Err(); {
 	case err == nil:
@@ -59,7 +60,7 @@ func (w *webFiles) errors() (errs []error) {
 	return errs
 }
 
-// addWarnings calls add for each wrong file, and for each change that needs a restart.
+// addWarnings calls add for each invalid file, and for each change that needs a restart.
 func (w *webFiles) addWarnings(add addWarning) {
 	errs := w.errors()
 	for _, err := range errs {

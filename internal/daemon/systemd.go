@@ -40,8 +40,8 @@ func FromSystemd() *Systemd {
 	}}
 }
 
-// dropInHint returns an addition to the error of a failed connection if the unit may be its cause. doctor
-// cannot find this cause, because it runs outside the unit.
+// dropInHint returns a hint to append to a connection error if the systemd unit may be its cause. `situationd
+// doctor` cannot find this cause, because it runs outside the unit.
 func (s *Systemd) dropInHint(connect config.Connect) string {
 	if s == nil || !s.Restricted || connect != config.MQI && connect != config.RunMQSC {
 		return ""

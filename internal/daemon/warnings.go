@@ -61,7 +61,7 @@ type warnings struct {
 	wake chan struct{} // signals a new sample or new rules
 
 	mu   sync.Mutex
-	list []httpapi.Warning // without those of files
+	list []httpapi.Warning // the active warnings, except those of w.files
 
 	// Only the goroutine of run uses these:
 	logged        []httpapi.Warning
@@ -176,7 +176,8 @@ func (w *warnings) update(ctx context.Context, now time.Time) {
 	w.logged = all
 }
 
-// appendingTo returns a function that appends to list. A warning that is also in before keeps its start.
+// appendingTo returns a function that appends a warning to list. A warning that is also in before keeps its
+// start time.
 func appendingTo(list *[]httpapi.Warning, before []httpapi.Warning, now time.Time) addWarning {
 	return func(code, situation, format string, args ...any) {
 		next := httpapi.Warning{Code: code, Situation: situation, Text: fmt.Sprintf(format, args...), Since: now.UTC()}

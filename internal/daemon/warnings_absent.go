@@ -9,18 +9,18 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// A census asks every member, so it is rare. While a queue is found nowhere, the pause starts short and
-// doubles: the other hosts may get the same rule a moment later.
+// A census asks every member which queues it has, so it runs rarely. While no member has a queue, the pause
+// starts short and doubles, because the other hosts may get the same rule a moment later.
 const (
 	minCensusPause = 2 * time.Second
 	maxCensusPause = 10 * time.Minute
 	censusTimeout  = 10 * time.Second
 )
 
-// absentQueues tells the rules for the queues of other hosts from typing errors.
+// absentQueues distinguishes a rule for a queue on another host from a rule with a misspelled queue name.
 type absentQueues struct {
 	census peers.Census
-	names  []string // the subject of the last census
+	names  []string // the queues that the last census asked for
 	next   time.Time
 	pause  time.Duration
 }

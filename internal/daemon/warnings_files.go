@@ -12,8 +12,8 @@ import (
 // addWarning adds a warning to a list.
 type addWarning = func(code, situation, format string, args ...any)
 
-// fileWarnings finds the mistakes in the files that the daemon reads while it runs. A status reads the files
-// itself, so it shows a mistake or its correction at once.
+// fileWarnings finds errors in the files that the daemon rereads while it runs. Each status request reads the
+// files again, so that it shows an error or its correction at once.
 type fileWarnings struct {
 	web   *webFiles
 	peers *peers.Client // nil without peers

@@ -5,7 +5,7 @@
 // a name resolves through, and returns each step of the choice.
 //
 // One queue manager does not see the channel states of other members, handles that are bound to an instance,
-// the effect of a workload exit, or the position of the round robin. The results name these gaps.
+// the effect of a workload exit, or the position of the round robin. The results list these unknowns.
 //
 // The package starts no goroutines. Only Explain does I/O, through the function that it is given.
 package routing

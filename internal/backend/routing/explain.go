@@ -23,9 +23,9 @@ type QueueManager struct {
 	V6      bool
 }
 
-// Explain works out where a message would go if it were put on the member from. For a member other than q,
-// it assumes that the name has no definition there except a cluster instance. A name that leads nowhere is
-// an *mqi.Error.
+// Explain works out where a message would go if it were put on the member from. For a member other than q, it
+// assumes that the name has no definition there except a cluster instance. It returns an *mqi.Error if the
+// name does not resolve.
 func (q QueueManager) Explain(ctx context.Context, from string, req api.ExplainReq) (*api.Explanation, error) {
 	v, err := q.gather(ctx, from, req)
 	if err != nil {
@@ -57,7 +57,7 @@ func (v *view) choose(x *api.Explanation, v6 bool) {
 		c := &cands[i]
 		c.Local = c.QMgr == x.From
 		if x.From != v.name() && slices.Contains(startingStates, c.Status) {
-			c.Status = mqi.MQCHS_INACTIVE // a channel that starts here does not show the state of the channel of another member
+			c.Status = mqi.MQCHS_INACTIVE // a channel that is starting here may be idle on the other member
 		}
 	}
 	req := workload.Request{UseAny: v.useQ() == "ANY", FromCluster: x.Arriving}

@@ -19,8 +19,9 @@ type view struct {
 	manager map[string]string   // DISPLAY QMGR
 	members []map[string]string // DISPLAY CLUSQMGR
 	path    []string            // the aliases and remote definitions that the name resolves through
-	defBind string              // of the first definition on the way
-	// The name ends in one of three ways: put is disabled, one queue manager gets the message, or instances share it.
+	defBind string              // DEFBIND of the first definition in the path
+	// The name resolves in one of three ways: puts are disabled, one queue manager gets the message, or the
+	// workload algorithm chooses among instances.
 	inhibited bool
 	target    string
 	instances []api.Instance
@@ -35,7 +36,7 @@ func (v *view) isMember(qmgr string) bool {
 	return slices.ContainsFunc(v.members, func(m map[string]string) bool { return m["CLUSQMGR"] == qmgr })
 }
 
-// display returns the objects without the blanks that stand for empty values.
+// display calls q.Display and trims the values, because MQ shows an empty value as a blank.
 func (q QueueManager) display(ctx context.Context, noun, name string) ([]map[string]string, error) {
 	rows, err := q.Display(ctx, noun, name)
 	if err != nil {

@@ -20,8 +20,8 @@ type UnitCount struct {
 	Moved, InDoubt int
 }
 
-// Count passes each unit of work in the file and its rotated predecessors to yield. It returns the time after which
-// the files lack no move, or the zero time if there is no file.
+// Count passes each unit of work in the file and its rotated predecessors to yield. It returns the time since
+// which the files record every move, or the zero time if there is no file.
 func Count(ctx context.Context, path string, yield func(*UnitCount)) (completeSince time.Time, err error) {
 	c := counter{open: map[string]UnitCount{}, yield: yield}
 	err = eachLine(ctx, path, c.read)
@@ -81,7 +81,7 @@ func (c *counter) read(text []byte) {
 	c.yield(&unit)
 }
 
-// closeAll passes on the open units as in doubt.
+// closeAll yields the open units as in doubt.
 func (c *counter) closeAll() {
 	for unit := range maps.Values(c.open) {
 		c.yield(&unit)

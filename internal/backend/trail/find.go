@@ -95,7 +95,7 @@ func (s *search) read(text []byte) bool {
 	return true
 }
 
-// apply adds the matching messages of a line, and gives a unit's messages their outcome.
+// apply adds the matching messages of a line. If the line has a unit's outcome, it updates that unit's moves.
 func (s *search) apply(l *line) {
 	listed := s.matches(l)
 	if l.Result == started && len(listed) > 0 {
@@ -108,8 +108,8 @@ func (s *search) apply(l *line) {
 	s.found.dropOldest()
 }
 
-// settle applies the line with an outcome to the moves of its unit. It returns those of the line's
-// moves that the unit's first line did not have.
+// settle applies an outcome line to the moves of its unit. It returns the moves that the outcome line lists
+// but the unit's first line did not.
 func (s *search) settle(l *line, listed []MoveRecord) []MoveRecord {
 	for i := range s.found.Moves {
 		m := &s.found.Moves[i]

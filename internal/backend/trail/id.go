@@ -20,7 +20,7 @@ func (id ID) String() string { return fmt.Sprintf("%X", id[:]) }
 // MarshalText implements encoding.TextMarshaler.
 func (id ID) MarshalText() ([]byte, error) { return []byte(id.String()), nil }
 
-// UnmarshalText reads the spelling of String.
+// UnmarshalText parses the format of String.
 func (id *ID) UnmarshalText(text []byte) error {
 	if len(text) != IDDigits {
 		return fmt.Errorf("an id has %d hex digits, not %d", IDDigits, len(text))
@@ -58,7 +58,7 @@ func ParseID(text string) (id ID, digits int, err error) {
 	return id, len(s), nil
 }
 
-// withoutSpace drops spaces, and the invisible characters that come along from web pages.
+// withoutSpace drops spaces, and the invisible characters that text copied from a web page may contain.
 func withoutSpace(r rune) rune {
 	if unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) {
 		return -1

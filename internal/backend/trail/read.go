@@ -17,7 +17,7 @@ const maxLine = 4 << 20
 
 var linePrefix = []byte(`{"version":` + strconv.Itoa(formatVersion) + ",")
 
-// isReadable reports whether a line looks whole, and is of this version.
+// isReadable reports whether a line looks complete and has the current format version.
 func isReadable(text []byte) bool {
 	return bytes.HasPrefix(text, linePrefix) && bytes.HasSuffix(text, []byte("}"))
 }
@@ -47,7 +47,7 @@ func readLines(ctx context.Context, r *bufio.Reader, read func(text []byte)) err
 			_, err = r.ReadSlice('\n')
 		}
 		if errors.Is(err, io.EOF) {
-			return nil // a line without its end was never synced, so its unit was not committed
+			return nil // a line without a newline was never synced, so its unit was not committed
 		}
 		if err != nil {
 			return err

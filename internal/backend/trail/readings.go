@@ -8,15 +8,15 @@ import (
 	"unicode"
 )
 
-// Reading is one way to turn a text into an ID.
+// Reading is one interpretation of a text as an ID.
 type Reading struct {
 	ID ID `json:"id"`
-	// As describes the way, such as "hex digits".
+	// As describes the interpretation, such as "hex digits".
 	As string `json:"as"`
 }
 
-// Readings returns the ids that a text can stand for: its hex digits, and the bytes of the text itself. hexErr is
-// the reason why there is no reading as hex digits. A blank text and an id of zeros have no reading at all.
+// Readings returns the ids that a text may mean: the text decoded as hex digits, and the bytes of the text
+// itself. hexErr is the reason why the text is not valid hex. A blank text and an id of zeros give no ids.
 func Readings(text string) (readings []Reading, hexErr error) {
 	add := func(id ID, as string) {
 		if !slices.ContainsFunc(readings, func(r Reading) bool { return r.ID == id }) {
@@ -52,7 +52,7 @@ func padded(text string, pad byte) ID {
 	return id
 }
 
-// Add joins the result of a search for another id in the same files.
+// Add merges the result of a search for another id in the same files.
 func (f *Found) Add(other *Found) {
 	// A message whose MsgId and CorrelId both match is in both results.
 	known := slices.Clone(f.Moves)

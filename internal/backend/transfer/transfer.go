@@ -32,10 +32,11 @@ type transfer struct {
 	res      *api.TransferResult
 	skip     map[api.MoveKey]bool
 	rejected map[api.MoveKey]mqi.Reason
-	// ownBackouts counts the backouts of each message by this and earlier units. They are no sign of poison.
+	// ownBackouts counts the backouts of each message by this and earlier units. They do not count towards
+	// BOTHRESH.
 	ownBackouts   map[api.MoveKey]int32
 	taken         map[api.MoveKey]bool // messages that this unit has read destructively
-	inHand        []api.MoveKey        // those since its last backout
+	inHand        []api.MoveKey        // the messages read since the unit's last backout
 	undone        []api.MoveKey        // see api.TransferResult.Undone
 	in, out       uint32
 	threshold     int32       // BOTHRESH, 0 for none
@@ -352,7 +353,7 @@ func (t *transfer) rollBack() error {
 	return t.conn.Back()
 }
 
-// countBackout records that a backout has raised the backout count of the messages in hand.
+// countBackout records that a backout has raised the backout count of the messages in t.inHand.
 func (t *transfer) countBackout() {
 	for _, key := range t.inHand {
 		t.ownBackouts[key]++

@@ -65,7 +65,7 @@ func (s *Seen) update(row *situations.Row, at time.Time) bool {
 		s.Open = s.Open && slices.Contains(row.Missing, "IPPROCS")
 		return s.Open != before.Open
 	}
-	// A sample of IBM MQ has the names only after a change, so a name lasts as long as the queue has readers.
+	// Samples of IBM MQ name the readers only after a change, so keep the last name while the queue has readers.
 	if i := slices.IndexFunc(row.Readers, func(r situations.Reader) bool { return r.ApplTag != "" }); i >= 0 {
 		s.Reader = row.Readers[i]
 	} else if !s.Open {

@@ -36,8 +36,9 @@ func (id *identity) hasSameToken(t *ibmmq.Turn) bool {
 	return t.Owner != "" && (t.Owner == id.token || strings.HasPrefix(t.Home, id.token+"."))
 }
 
-// hasSamePlace reports whether an entry with the same token was written from this very folder. Its writer has then
-// ended, because only one process can lock the folder. Earlier versions record only the host.
+// hasSamePlace reports whether an entry with the same token was written from this folder rather than a copy.
+// Its writer has then ended, because only one process can lock the folder. Earlier versions record only the
+// host.
 func (id *identity) hasSamePlace(t *ibmmq.Turn) bool {
 	return t.Home == id.home() || t.Home == "" && t.Host == id.host
 }

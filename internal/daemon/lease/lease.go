@@ -165,7 +165,7 @@ func (l *Lease) Holder(ctx context.Context) (host string, err error) {
 		l.mu.Lock()
 		s := l.state
 		l.mu.Unlock()
-		// A daemon on a copy of the folder shows itself by its lock, or else by its host.
+		// A daemon on a copy of the folder is recognized by its lock, or else by its host.
 		onCopy := s.mayBeLeftOver(&s.entry) && !s.hasSamePlace(&s.entry) && (s.entry.Locked || s.entry.Host != s.host)
 		if !s.entryIsForeign() && !onCopy || s.predatesStart() || !s.entry.Locked && s.isAbandoned() {
 			return nil

@@ -14,7 +14,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// maxBody is how much of an answer is read, to notice one that breaks off.
+// maxBody limits how much of a response body is read. The body is read only to detect a truncated response.
 const maxBody = 64 << 10
 
 // result is the latest outcome of a probe.

@@ -34,7 +34,7 @@ func processNames(comm string, args []string) situations.Process {
 // interpreter describes the options that stand between an interpreter and its script.
 type interpreter struct {
 	withValue []string // the next argument belongs to the option
-	inline    string   // letters of the options after which the command line has the code itself
+	inline    string   // the letters of options such as -c, whose argument is code instead of a file name
 }
 
 func interpreterOf(program string) (interpreter, bool) {
