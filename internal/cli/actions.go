@@ -167,8 +167,8 @@ func (f *actionsFlags) readLastByScan(ctx context.Context, client journalSource)
 	return last, err
 }
 
-// read pages through the journal, and passes the matching lines to each in batches. For an empty
-// journal it calls each once, with no lines.
+// read pages through the journal, and calls each with batches of matching lines. For an empty journal it calls
+// each once, with no lines.
 func (f *actionsFlags) read(ctx context.Context, client journalSource, each func([]json.RawMessage) error) error {
 	query, path := f.query(), "/api/v1/journal?"
 	query.Set("limit", strconv.Itoa(actionsPageSize))

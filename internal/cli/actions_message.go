@@ -32,7 +32,7 @@ type messageSearch struct {
 	Error   string         `json:"error,omitempty"`   // the daemon did not answer, so its moves are unknown
 }
 
-// triedReading is a reading of the id, with the number of moves that it found.
+// triedReading is one interpretation of the --message value as an id, with the number of moves found for it.
 type triedReading struct {
 	trail.Reading
 	Moves int `json:"moves"`
@@ -72,7 +72,8 @@ func (f *actionsFlags) findMessage(cmd *cobra.Command, env *cmdutil.Env) error {
 
 func messagePath(id trail.ID) string { return "/api/v1/messages?id=" + id.String() }
 
-// searchEach searches one daemon's files for each reading. A request has one id, as earlier releases expect.
+// searchEach searches one daemon's files for each interpretation of the id. It sends one request per id, because
+// earlier releases accept no more.
 func searchEach(ctx context.Context, readings []trail.Reading, find func(context.Context, trail.ID) (httpapi.MessageMoves, error)) (s messageSearch, _ error) {
 	for i, r := range readings {
 		moves, err := find(ctx, r.ID)
@@ -158,7 +159,7 @@ func (f *actionsFlags) findMessageOnMembers(ctx context.Context, env *cmdutil.En
 	return answered, reportSilent(env, answers, (*estate.Answer[messageSearch]).Failures)
 }
 
-// printTried lists the readings on standard error, so that the table stays the only output of a search that succeeds.
+// printTried lists the ids that were searched for. It writes to stderr, so that stdout has only the result.
 func printTried(env *cmdutil.Env, searches []messageSearch) {
 	for i, r := range searches[0].Tried {
 		found := 0

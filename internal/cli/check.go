@@ -172,7 +172,7 @@ func checkFile(env *cmdutil.Env, name string, std situations.Standards) (checked
 	case clientFile:
 		return checkClientFile(name)
 	case testFile:
-		_, problems, err := runRuleTests(name, text, std) // only the command test reports whether the tests pass
+		_, problems, err := runRuleTests(name, text, std) // check reports only errors in the file; situationd test reports failed tests
 		return checked{problems: problems, effective: []byte(redact.Text(string(text))), files: 1}, err
 	default:
 		rules, problems := situations.LoadWith(std, situations.File{Name: name, Data: text})

@@ -19,8 +19,8 @@ import (
 // membersKey matches the keys of a members file. Such a file is a list, so it has no top-level keys.
 var membersKey = regexp.MustCompile(`(?i)\b(targets|__qmgr)["']?\s*:`)
 
-// siteKindOf recognizes a members file, a web configuration and a client file. The name decides only if the
-// file is empty, cut or without a known key.
+// siteKindOf recognizes members files, web configurations and client files by their keys. It falls back on the
+// file name if the file is empty, truncated or has no known key.
 func siteKindOf(name string, text []byte, topKeys []string) fileKind {
 	switch base := strings.ToLower(filepath.Base(name)); {
 	case slices.ContainsFunc(topKeys, webconfig.IsTopKey):
@@ -51,7 +51,7 @@ func notPrinted(name string) []byte {
 }
 
 func checkWebFile(name string) checked {
-	f, _ := webconfig.Open(webconfig.Options{Path: name, NeedsLogin: true}) // the problems include the error
+	f, _ := webconfig.Open(webconfig.Options{Path: name, NeedsLogin: true}) // f.Problems includes any error
 	return checked{problems: f.Problems(), effective: notPrinted(name), files: 1}
 }
 
@@ -70,7 +70,7 @@ func (c *checked) addSiteFiles(cfg *config.Config, dir string) {
 		}
 	}
 	if o := cfg.PortWeb(dir); o.Path != "" {
-		f, _ := webconfig.Open(o) // the problems include the error
+		f, _ := webconfig.Open(o) // f.Problems includes any error
 		add(f.Problems()...)
 		if open := f.OpenTo(cfg.HTTP.Listen); open != "" && f.Err() == nil {
 			add(yamlfile.Problem{

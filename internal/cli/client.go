@@ -50,7 +50,7 @@ func (f *daemonFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.data, "data", "", "data folder (default SITUATIOND_DATA, else the system's folder)")
 }
 
-// registerPort adds the flags that reach a daemon at its port.
+// registerPort adds the flags for calling a daemon on its HTTP port.
 func (f *daemonFlags) registerPort(cmd *cobra.Command) {
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error { return f.check(cmd) }
 	cmd.Flags().StringVar(&f.url, "url", "", "address of the daemon, such as http://127.0.0.1:9420")
@@ -63,7 +63,7 @@ type daemonClient struct {
 	base string
 	name string
 	dir  string // the daemon's folder; "" with --url
-	// unverified is set for a server at --url until it has proved to be a daemon.
+	// unverified is set for a server at --url until recognize has confirmed that it is a daemon.
 	unverified bool
 }
 
@@ -209,7 +209,7 @@ func (c *daemonClient) ask(ctx context.Context, method, path string, request io.
 	return nil
 }
 
-// unknownFlag returns the flag whose key a daemon has rejected as unknown, or "".
+// unknownFlag returns the name of the flag whose JSON field the daemon has rejected as unknown, or "".
 func unknownFlag(err error) string {
 	_, key, _ := strings.Cut(err.Error(), `json: unknown field "`)
 	return strings.ReplaceAll(strings.TrimSuffix(key, `"`), "_", "-")

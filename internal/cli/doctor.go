@@ -68,14 +68,14 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 	return cmd
 }
 
-// examineWithDaemon runs the checks, and includes what only the running daemon knows.
+// examineWithDaemon runs the checks, and adds the findings of the running daemon if there is one.
 func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config, data string) *doctor.Report {
 	var status httpapi.Status
 	client, err := (&daemonFlags{qmgr: cfg.QueueManager.Name, data: data}).find(env)
 	if err == nil {
 		err = client.get(ctx, "/api/v1/status", &status)
 	}
-	// IBM MQ decides by the user, so the daemon must run the checks itself. An earlier release cannot.
+	// IBM MQ's authorities depend on the user, so let the daemon run the checks. Earlier releases cannot.
 	if err == nil && cfg.QueueManager.Connect.IBM() {
 		var found httpapi.Examination
 		if client.within(httpapi.DoctorTimeout+clientTimeout).get(ctx, "/api/v1/doctor?digest="+cfg.Digest(), &found) == nil {
@@ -95,10 +95,10 @@ func examineWithDaemon(ctx context.Context, env *cmdutil.Env, cfg *config.Config
 	return report
 }
 
-// shouldRun reports whether a daemon that does not answer is a fault. It is none before the first start, and if this
-// user may not ask.
+// shouldRun reports whether a daemon that does not answer ought to be running. That is the case if it may act
+// and has run on this host before, unless the request failed for another reason, such as missing permissions.
 func shouldRun(cfg *config.Config, data string, askErr error) bool {
-	states, _ := datadir.FindStates(data) // an unreadable folder shows no earlier start
+	states, _ := datadir.FindStates(data) // an unreadable folder counts as no earlier run
 	code, _ := cmdutil.ExitCode(askErr)
 	return code == cmdutil.ExitUnreachable && !cfg.Observe && slices.Contains(states, cfg.QueueManager.Name)
 }

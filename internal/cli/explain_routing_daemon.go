@@ -20,7 +20,7 @@ type routingQuestion struct {
 	daemon     daemonFlags
 }
 
-// ask returns the explanation of the embedded queue manager, if it runs here, and else that of a daemon.
+// ask gets the explanation from the embedded queue manager if it runs on this host, and otherwise from a daemon.
 func (q *routingQuestion) ask(ctx context.Context, env *cmdutil.Env) (*qmgr.Explanation, error) {
 	if q.daemon.url != "" {
 		return q.askDaemon(ctx, env)
@@ -47,8 +47,8 @@ func (q *routingQuestion) ask(ctx context.Context, env *cmdutil.Env) (*qmgr.Expl
 	return res, err
 }
 
-// daemonForRouting returns the name of the daemon under a data folder that can answer for a member: the member's own
-// daemon, or else any other. It returns "" if none runs, or if there are several and the member is not named.
+// daemonForRouting picks a running daemon under dir that can explain routing from the queue manager from. It
+// prefers that queue manager's own daemon. It returns "" if no daemon runs, or if several run and from is "".
 func daemonForRouting(dir, from string) string {
 	running, err := datadir.FindDaemons(dir)
 	switch {

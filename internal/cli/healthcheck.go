@@ -77,7 +77,7 @@ func (c *daemonClient) text(ctx context.Context, method, path string, limit int6
 	return c.send(ctx, method, path, http.NoBody, limit)
 }
 
-// send is text for a request with a body.
+// send is like text, for a request with a body.
 func (c *daemonClient) send(ctx context.Context, method, path string, request io.Reader, limit int64) (text string, code int, err error) {
 	req, err := http.NewRequestWithContext(ctx, method, c.base+path, request)
 	if err != nil {

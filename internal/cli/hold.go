@@ -156,8 +156,8 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 	return cmd
 }
 
-// printReleased lists the holds that ended, and those that remain. The JSON output is a list of the ended holds, so the
-// others are then notes.
+// printReleased lists the holds that ended, and those that remain. JSON output has only the ended holds, so the
+// remaining ones are then printed as notes on stderr.
 func printReleased(env *cmdutil.Env, format string, r *httpapi.Released) error {
 	if err := printHolds(env, format, "released", r.Holds); err != nil {
 		return err

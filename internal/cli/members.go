@@ -62,7 +62,7 @@ func (f *daemonFlags) many() bool { return f.members.file != "" }
 func (f *daemonFlags) check(cmd *cobra.Command) error {
 	verb, m := cmdutil.VerbOf(cmd), &f.members
 	switch {
-	case cmd.Flags().Changed("members") && !f.many(): // an unset variable must not turn a command for all into one for this host
+	case cmd.Flags().Changed("members") && !f.many(): // an empty shell variable must not silently redirect the command to this host
 		return cmdutil.Usagef("%s: --members needs the name of a file", verb)
 	case f.httpConfig != "" && f.url == "" && !f.many():
 		return cmdutil.Usagef("%s: --http-config is for a daemon's port; name the daemon with --url, or leave it out to use daemon.sock", verb)
@@ -155,8 +155,8 @@ func askEstate[T any](ctx context.Context, env *cmdutil.Env, f *daemonFlags, o e
 	return estate.Ask(ctx, chosen, o, request), nil
 }
 
-// beginAsking adds the time limit to o, and a progress line on a terminal. An interrupt ends the returned
-// context, so the command prints the answers so far and counts the other members as silent.
+// beginAsking adds the timeout to o, and a progress line if stderr is a terminal. An interrupt cancels the returned
+// context, so the command prints the answers so far and reports the other members as not answering.
 func (f *daemonFlags) beginAsking(ctx context.Context, env *cmdutil.Env, chosen []estate.Member, o estate.Options) (_ context.Context, _ estate.Options, end func()) {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM)
 	o.Timeout = f.members.timeout
@@ -179,8 +179,8 @@ func showMemberProgress(w io.Writer, done, total int) {
 	fmt.Fprint(w, line)
 }
 
-// reportSilent prints a line for each member for which reason returns a text, and then returns the error for exit code 4.
-// reason is Answer.Silence, or Answer.Failures if every host must answer.
+// reportSilent prints a line for each member that did not answer, and returns an error with exit code 4 if there
+// is one. reason explains a missing answer: pass Answer.Silence, or Answer.Failures if every host must answer.
 func reportSilent[T any](env *cmdutil.Env, answers []estate.Answer[T], reason func(*estate.Answer[T]) string) error {
 	var silent []string
 	for i := range answers {
@@ -192,7 +192,7 @@ func reportSilent[T any](env *cmdutil.Env, answers []estate.Answer[T], reason fu
 	return silentError(silent, len(answers))
 }
 
-// maxNamed limits the queue managers that the last line of a command names. Earlier lines name all of them.
+// maxNamed limits the queue managers listed in a command's final error. The lines before it list all of them.
 const maxNamed = 20
 
 func silentError(silent []string, total int) error {

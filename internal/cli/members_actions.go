@@ -81,7 +81,7 @@ func (f *actionsFlags) printOfMembers(ctx context.Context, env *cmdutil.Env) err
 	return reportSilent(env, answers, (*estate.Answer[[]timedLine]).Failures)
 }
 
-// readTimed reads the last lines of one daemon. A line that cannot be printed fails that daemon alone.
+// readTimed reads the last journal lines of one daemon. An unreadable line is an error for that daemon only.
 func (f *actionsFlags) readTimed(ctx context.Context, d *estate.Daemon) ([]timedLine, error) {
 	lines, err := f.readLast(ctx, memberSource{d})
 	if err != nil {

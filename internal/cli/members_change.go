@@ -38,7 +38,7 @@ type outcome struct {
 	code    int    // the exit code for Error
 }
 
-// fail records why the change is incomplete. The first reason stays, and others follow it with their address.
+// fail records why the change is incomplete. Later reasons are appended to the first, each with its daemon's address.
 func (o *outcome) fail(d *estate.Daemon, code int, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	if o.Error == "" {
@@ -65,7 +65,7 @@ func (o *outcome) failRequest(d *estate.Daemon, err error) {
 	}
 }
 
-// failSilent records the daemons that have not identified themselves.
+// failSilent records a failure for each daemon that did not identify itself.
 func (o *outcome) failSilent(m *estate.Daemons) {
 	for i := range m.Replies {
 		if r := &m.Replies[i]; r.Err != nil {
@@ -115,7 +115,7 @@ type changeReport struct {
 // memberChange is one kind of change.
 type memberChange struct {
 	verb, done string // the verb and its past participle
-	// unlisted is set if the changes are the same everywhere, so that only the forecast lists them.
+	// unlisted is set if the change is the same on every member. Only a dry run then lists it.
 	unlisted bool
 	// apply changes one queue manager. Without --yes, it only records what it would do.
 	apply func(ctx context.Context, m *estate.Daemons, o *outcome)

@@ -67,7 +67,8 @@ func (h memberHold) forecast(ctx context.Context, m *estate.Daemons, o *outcome)
 	}
 }
 
-// failIfItReplaces fails for a daemon of an earlier release that would replace a hold with the new one.
+// failIfItReplaces records a failure and returns true if the new hold would replace an existing one. Only daemons
+// of earlier releases replace holds.
 func (h memberHold) failIfItReplaces(d *estate.Daemon, o *outcome) bool {
 	i := slices.IndexFunc(d.Status.Holds, func(old httpapi.Held) bool { return old.Queue == h.Queue && !old.AddsUp && !h.prolongs(&old) })
 	if i >= 0 {
@@ -76,7 +77,7 @@ func (h memberHold) failIfItReplaces(d *estate.Daemon, o *outcome) bool {
 	return i >= 0
 }
 
-// prolongs reports whether the hold repeats an older one, and takes nothing away from it.
+// prolongs reports whether h only renews old: it lasts at least as long, keeps the reason and is at least as strict.
 func (h memberHold) prolongs(old *httpapi.Held) bool {
 	length, _ := situations.ParseDuration(h.For) // CheckHold has checked it
 	outlasts := h.For == "" || old.Until != nil && !time.Now().Add(length).Before(*old.Until)
@@ -98,8 +99,8 @@ func (h memberHold) describe(d *estate.Daemon, o *outcome) {
 	o.add(text)
 }
 
-// apply sets the hold on every daemon that could act without it. A daemon that will read the hold's record gets
-// no copy of its own, because that copy would outlive a release on the acting daemon.
+// apply sets the hold on every daemon that could otherwise act. It skips daemons that will read the hold from its
+// record in the queue manager, because a separate copy would outlive a release on the acting daemon.
 func (h memberHold) apply(ctx context.Context, m *estate.Daemons, o *outcome) {
 	shared := false
 	for _, d := range m.Answering() {
@@ -120,7 +121,7 @@ func (h memberHold) apply(ctx context.Context, m *estate.Daemons, o *outcome) {
 		}
 		shared = shared || held.Shared
 		h.describe(d, o)
-		if strings.HasPrefix(held.Note, "no rule") { // the other notes ask to repeat the command on the other hosts
+		if strings.HasPrefix(held.Note, "no rule") { // drop the other notes, which only advise repeating the command on the other hosts
 			o.note(strings.Replace(held.Note, " of "+m.QMgr+" ", " ", 1))
 		}
 	}

@@ -63,6 +63,6 @@ func (p *moveProgress) note(format string, args ...any) {
 // end clears the bar before the report.
 func (p *moveProgress) end() {
 	if p.bar != nil {
-		_ = p.bar.Clear() // see step
+		_ = p.bar.Clear() // a failure to clear the bar must not fail the run
 	}
 }

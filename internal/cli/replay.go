@@ -149,7 +149,7 @@ func (o *replayOptions) prepare(env *cmdutil.Env, files []string) (rules *situat
 	if len(files) == 0 {
 		return nil, cmdutil.Usagef("replay needs a rule file, or --config FILE to use the daemon's rules")
 	}
-	missing := o.find(env) // a mistake in the rules is reported first
+	missing := o.find(env) // returned last, so that errors in the rules are reported first
 	std := standards{Standards: situations.DefaultStandards(), assumed: cfg == nil}
 	if cfg == nil && missing == nil {
 		if recorded, ok := replay.Standards(daemon.SamplesDir(o.folder)); ok {
@@ -247,7 +247,7 @@ func (o *replayOptions) read(ctx context.Context, env *cmdutil.Env, rules *situa
 		o.coverage.add(&r.Sampled, o.samples == 0)
 		o.samples, o.last = o.samples+1, at
 		for i := range events {
-			if events[i].Observe && !replayed[events[i].Situation] { // such as the survey, which changed nothing
+			if events[i].Observe && !replayed[events[i].Situation] { // skip observing rules that are not being replayed; they changed nothing
 				o.observed++
 				continue
 			}

@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// replayCoverage finds the rules that watch no item of any recorded sample. Their replay has no edges, which could
-// be mistaken for a period without problems.
+// replayCoverage finds the rules that match no item in any recorded sample. Replaying such a rule shows no events,
+// which could be mistaken for a period without problems.
 type replayCoverage struct {
 	unseen []*situations.Situation
 }
@@ -38,7 +38,7 @@ func (c *replayCoverage) add(s *situations.Sampled, first bool) {
 	}
 }
 
-// warn prints one line for each rule that saw nothing.
+// warn prints one line for each rule that matched no item.
 func (c *replayCoverage) warn(w io.Writer) {
 	last := ""
 	for _, s := range c.unseen {

@@ -36,7 +36,7 @@ const (
 
 var errNoReportRoute = errors.New("the daemon is of an earlier release and has no report; upgrade it, or run report --config FILE on its host")
 
-// pollPart asks a daemon until its part is finished.
+// pollPart polls a daemon until its share of the report is finished.
 func pollPart(ctx context.Context, p report.Period, get func(ctx context.Context, path string, value any) error, progress func(percent int)) (*report.Part, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, reportLimit, fmt.Errorf("the report was not finished within %v; choose a shorter time", reportLimit))
 	defer cancel()
@@ -60,7 +60,7 @@ func pollPart(ctx context.Context, p report.Period, get func(ctx context.Context
 	}
 }
 
-// askMembers adds the parts of all chosen daemons to merger, each as soon as it arrives.
+// askMembers fetches the share of the report from each chosen daemon, and adds it to merger as soon as it arrives.
 func (f *reportFlags) askMembers(ctx context.Context, env *cmdutil.Env, merger *report.Merger) (report.Scope, error) {
 	var mu sync.Mutex
 	progress, reading := newReadProgress(env), map[*estate.Daemon]int{}
@@ -101,7 +101,7 @@ func (f *reportFlags) askMembers(ctx context.Context, env *cmdutil.Env, merger *
 	return scope, err
 }
 
-// onePart returns the part of a running daemon, or else reads the daemon's files.
+// onePart returns one daemon's share of the report. It asks the daemon if it runs, and otherwise reads its files.
 func (f *reportFlags) onePart(ctx context.Context, env *cmdutil.Env) (*report.Part, error) {
 	progress := newReadProgress(env)
 	defer progress.end()
@@ -151,7 +151,7 @@ func (f *reportFlags) storedSources(env *cmdutil.Env) (_ *report.Sources, err er
 		return nil, cmdutil.Usagef("report: %w", err)
 	}
 	if cfg == nil {
-		// If the search fails, find reports the cause.
+		// If the search fails, daemonFlags.find reports the cause later.
 		if running, err := datadir.FindDaemons(data); err != nil || slices.Contains(running, qmgr) || qmgr == "" && len(running) > 0 {
 			return nil, nil //nolint:nilerr,nilnil // see above
 		}
@@ -170,7 +170,8 @@ func (f *reportFlags) storedSources(env *cmdutil.Env) (_ *report.Sources, err er
 	return sources, nil
 }
 
-// stoppedDaemon returns the queue manager of the only daemon that has left files, or checks the named one.
+// stoppedDaemon checks that the daemon of qmgr has left files under data. If qmgr is "", it returns the only
+// queue manager whose daemon has.
 func stoppedDaemon(data, qmgr string) (string, error) {
 	recorded, errRecorded := datadir.FindRecorded(data)
 	states, errStates := datadir.FindStates(data)

@@ -73,7 +73,7 @@ func NewRoot(env *cmdutil.Env) *cobra.Command {
 	root.SetErr(env.Stderr)
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		if words := cmd.Flags().Args(); len(words) > 0 && cmd.HasSubCommands() {
-			return unknownVerb(cmd, words[0]) // the flag belongs to the verb that was meant
+			return unknownVerb(cmd, words[0]) // the flag probably belongs to the mistyped verb
 		}
 		if cmd == root {
 			return cmdutil.Usagef("%w; see situationd --help", cmdutil.FlagError(err))

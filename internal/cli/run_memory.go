@@ -12,7 +12,7 @@ const (
 	// A trim costs a garbage collection, so it runs only if the heap has grown by a quarter and by at
 	// least trimLeast bytes.
 	trimLeast = 2 << 20
-	// The daemon is calm if it has allocated less than 1/calmParts of its heap since the last check.
+	// The daemon counts as idle if it has allocated less than 1/calmParts of its heap since the last check.
 	calmParts = 8
 )
 
@@ -46,7 +46,7 @@ func readHeapUse() heapUse {
 	return heapUse{held: m.HeapSys - m.HeapReleased, allocated: m.TotalAlloc}
 }
 
-// worthTrimming reports whether the heap has grown since the last trim and the daemon is calm. A busy
+// worthTrimming reports whether the heap has grown since the last trim and the daemon is idle. A busy
 // daemon would take the memory back at once.
 func (u heapUse) worthTrimming(before, trimmed heapUse) bool {
 	calm := u.allocated-before.allocated < u.held/calmParts

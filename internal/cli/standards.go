@@ -21,8 +21,8 @@ type standards struct {
 	assumed bool // the daemon is not known
 }
 
-// readStandards returns the defaults of a daemon file, or assumes those of the embedded engine
-// if the name is blank.
+// readStandards returns the defaults that a daemon file selects. If daemonFile is "", it assumes those of the
+// embedded engine.
 func readStandards(env *cmdutil.Env, daemonFile string) (standards, error) {
 	if daemonFile == "" {
 		return standards{Standards: situations.DefaultStandards(), assumed: true}, nil
@@ -34,7 +34,7 @@ func readStandards(env *cmdutil.Env, daemonFile string) (standards, error) {
 	return standards{Standards: rulecheck.Standards(cfg)}, nil
 }
 
-// note names the assumed defaults if some rule has used them.
+// note prints a note about the assumed defaults, if a rule has used them.
 func (s standards) note(env *cmdutil.Env, used bool) {
 	if s.assumed && used {
 		fmt.Fprintln(env.Stderr, "note: rules of version 1 got the defaults of an embedded queue manager (sample: 5m, for: 1 sample); "+

@@ -251,7 +251,7 @@ func writeStatusTable(w io.Writer, s *httpapi.Status, width int) error {
 	return err
 }
 
-// writeQueues prints the instances. The table has the column SERVICE only if a rule has found the state of one.
+// writeQueues prints the queue instances. The column SERVICE appears only if some instance has a service state.
 func writeQueues(b *bytes.Buffer, queues []httpapi.Queue, width int) {
 	columns := []cmdutil.Column{
 		{Head: "QUEUE", Least: 12}, {Head: "CLUSTER", Least: 8, Spare: true}, {Head: "QMGR", Least: 8}, {Head: "SOURCE"},
@@ -357,7 +357,7 @@ func findNothing(s *httpapi.Status) []string {
 	return out
 }
 
-// leftText names the reasons for which messages did not arrive, with their numbers.
+// leftText lists how many messages did not reach another instance, by reason.
 func leftText(l *journal.Left) string {
 	var parts []string
 	for _, r := range l.Reasons("") {

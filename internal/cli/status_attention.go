@@ -9,11 +9,11 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-// maxPrintedConcerns limits the problems above the tables of the status.
+// maxPrintedConcerns limits the problems that status prints above its tables.
 const maxPrintedConcerns = 10
 
-// writeAttention prints the console's headline and the problems that need a person. A daemon of an earlier
-// release has neither.
+// writeAttention prints the console's headline and the problems that need a person. a is nil for a daemon of an
+// earlier release.
 func writeAttention(a *httpapi.Attention, line func(format string, args ...any)) {
 	if a == nil {
 		return
@@ -42,7 +42,7 @@ func withVerb(did string) string {
 	return did
 }
 
-// writeLastReaders prints the applications that last read the queues of active items, and have gone.
+// writeLastReaders prints the last known reader of each queue that has an active item and no reader now.
 func writeLastReaders(b *bytes.Buffer, items []httpapi.Item, width int) {
 	table := cmdutil.NewTable(cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "LAST READER", Least: 12}, cmdutil.Column{Head: "USER"},
 		cmdutil.Column{Head: "HOST"}, cmdutil.Column{Head: "LAST SEEN", Times: true})

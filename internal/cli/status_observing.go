@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// maxObservedRows is the number of items of observing rules that the table lists in full.
+// maxObservedRows is the largest number of inactive items of observing rules that the table still lists.
 const maxObservedRows = 20
 
 // shortenObserved returns the items for the table. If there are many items of observing rules, it leaves out

@@ -6,7 +6,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-// maxSilentPeers bounds the lines about peers in a status: a site that is cut off silences all of its members.
+// maxSilentPeers limits the lines about unreachable peers, because a network outage can affect a whole site at once.
 const maxSilentPeers = 5
 
 func silentPeerLines(peers []httpapi.SilentPeer) []string {

@@ -8,12 +8,12 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// protectionRow is one gap, with all queues that have it and the same state.
+// protectionRow is one protection gap, with all queues that share this gap and the same protection state.
 type protectionRow struct {
 	state  string
 	gap    httpapi.Gap
 	queues []string
-	varies bool // the fix names its queue, so it differs between them
+	varies bool // the fix differs between the queues, because it contains the queue's name
 }
 
 // writeProtection prints whether the watched queues are protected. Queues with the same verdict
@@ -51,5 +51,5 @@ func writeProtection(b *bytes.Buffer, list []httpapi.Protection, width int) {
 		table.Add(row.state, wording.List(row.queues, 2), orDash(text))
 	}
 	b.WriteByte('\n')
-	_ = table.Write(b, width) // into memory
+	_ = table.Write(b, width) // writing to a buffer cannot fail
 }

@@ -42,7 +42,8 @@ func unknownVerb(parent *cobra.Command, typed string) error {
 	return cmdutil.Usagef("there is no verb %s; see %s --help", typed, parent.CommandPath())
 }
 
-// suggestVerbs returns the verbs that the word is a synonym or a part of, or else one with a similar spelling.
+// suggestVerbs returns the verbs for which word is a synonym or a subcommand. If there are none, it returns a verb
+// with a similar spelling.
 func suggestVerbs(parent *cobra.Command, word string) []string {
 	var meant, nested []string
 	for _, verb := range parent.Commands() {

@@ -10,10 +10,10 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// placeClientFile is the top of a file for --http-config.
+// placeClientFile is the name that error messages use for the top level of a file for --http-config.
 const placeClientFile = "the client file"
 
-// Client has the settings with which a command calls daemons.
+// Client holds the HTTP settings that a command uses to call daemons.
 type Client struct {
 	// Scheme is http or https. Unless the file states it, a tls_config selects https.
 	Scheme string
@@ -53,7 +53,7 @@ func LoadClient(name string) (*Client, []yamlfile.Problem, error) {
 	return c, problems, nil
 }
 
-// IsClientKey reports whether a client file can have a key at its top.
+// IsClientKey reports whether name is a valid top-level key of a client file.
 func IsClientKey(name string) bool {
 	return slices.ContainsFunc(clientKind().Keys, func(k yamlfile.Key) bool { return k.Place == placeClientFile && k.Name == name })
 }

@@ -31,7 +31,7 @@ type Config struct {
 	Alertmanagers []Endpoint // each one receives every alert
 	Peers         []Endpoint // the other daemons of the cluster
 	// Webhooks holds HTTP settings for webhook actions, matched by URL prefix. It is nil if the file
-	// lacks the key. Webhooks then fall back to the environment's proxy, which the first release used.
+	// lacks the key. Webhooks then fall back to the environment's proxy, for compatibility with the first release.
 	Webhooks  []Endpoint
 	Journal   Journal
 	Samples   Samples
@@ -56,7 +56,7 @@ type QueueManager struct {
 	// Repository is the full repository to ask for remote instances. If it is "", the daemon uses the
 	// queue manager's own data.
 	Repository string
-	// TimeZone names the zone of the times that IBM MQ displays; "" if it has to be learned.
+	// TimeZone names the zone of the times that IBM MQ displays. If it is "", the daemon detects the zone.
 	TimeZone string
 }
 
@@ -106,7 +106,8 @@ type Samples struct {
 type Limits struct {
 	Budget    int // lowerings per minute; 0 selects the default of each rule's version
 	LedgerTTL time.Duration
-	// Breaker is the percentage of a situation's items that may open within one interval. 0 turns it off.
+	// Breaker is the percentage of a situation's items that may open within one interval. If more open, the
+	// situation's actions are blocked. 0 turns the check off.
 	Breaker int
 }
 

@@ -5,8 +5,8 @@ import "time"
 // Features are the differences between the kinds of connection. Code asks for the feature that
 // it depends on, so only this file maps kinds to features.
 type Features struct {
-	// Careful means that the queue manager carries production. The daemon observes unless its
-	// file allows actions, its default times are longer, and it needs more evidence to act.
+	// Careful means that the queue manager is assumed to run in production. The daemon only observes unless
+	// its file allows actions, its default times are longer, and it needs more evidence to act.
 	Careful bool
 	// Acceptance means that situationd accept should test the installation before the daemon acts.
 	Acceptance bool

@@ -19,8 +19,8 @@ type MQIOptions struct {
 	Channel, Host, CCDT             string
 	User, PasswordFile              string
 	KeyRepository, CertificateLabel string
-	ModelQueue                      string // of the reply queue; "" for the default model
-	Helper                          string // situationd-mqi; "" to look for it
+	ModelQueue                      string // the model for the reply queue; "" for the default model
+	Helper                          string // the path of situationd-mqi; "" to search for it
 }
 
 // RunMQSCOptions configure connect: runmqsc, with the command line and its time limit.
@@ -136,7 +136,7 @@ func (l *loader) tls(n *yaml.Node, t *TLS) {
 	}
 }
 
-// carefulGrace sets the longer grace of IBM MQ for rules of version 1, unless the file sets one.
+// carefulGrace sets IBM MQ's longer startup grace period for rules of version 1, unless the file sets startup_grace.
 func (l *loader) carefulGrace() {
 	if !l.cfg.GraceSet {
 		l.cfg.StartupGrace = 5 * time.Minute
@@ -171,7 +171,7 @@ func (l *loader) location(what string, into *string) func(*yaml.Node) {
 	}
 }
 
-// timeZone reads the zone of a queue manager of IBM MQ.
+// timeZone reads the key time_zone, which is valid only for IBM MQ.
 func (l *loader) timeZone(v *yaml.Node) {
 	qm := &l.cfg.QueueManager
 	name, ok := l.text(v, "time_zone")

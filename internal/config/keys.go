@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// The places of keys, as error messages name them.
+// The sections of the daemon file in which keys can appear. Error messages use these names.
 const (
 	placeTop           = "the daemon file"
 	placeQueueManager  = "queue_manager"

@@ -299,12 +299,13 @@ func (l *loader) existing(n *yaml.Node, what string) (string, bool) {
 	return "", false
 }
 
-// secretFiles returns the keys that name a file with a secret. People also write the secret itself there.
+// secretFiles returns the keys whose value is the path of a file with a secret. Users sometimes paste the
+// secret itself there, so errors must not quote the value.
 func secretFiles() []string {
 	return []string{"password_file", "credentials_file", "bearer_token_file", "client_secret_file", "key_file"}
 }
 
-// fileName matches a text that is clearly a path, and so can be shown.
+// fileName matches a value that is clearly a path, and so is safe to quote in an error.
 var fileName = regexp.MustCompile(`^(\.{0,2}/[\w./-]+|[a-z][a-z0-9_/-]*\.[a-z]+)$`)
 
 // watchedFile reads the path of a file that the daemon reads while it runs. Such a file may be missing: the

@@ -168,7 +168,7 @@ func (h *HTTP) effective() *effectiveHTTP {
 	return out
 }
 
-// Changed returns the sorted top-level keys whose values differ in now.
+// Changed returns the sorted top-level keys whose values differ between c and now.
 func (c *Config) Changed(now *Config) []string {
 	before, after := c.byKey(), now.byKey()
 	var out []string
@@ -186,7 +186,8 @@ func (c *Config) Changed(now *Config) []string {
 	return out
 }
 
-// Digest identifies the settings, so that a command can tell whether a daemon runs with them. It covers no secret.
+// Digest returns a hash of the settings, so that a command can check whether a daemon runs with the same ones.
+// The hash includes no secrets.
 func (c *Config) Digest() string {
 	sum := sha256.New()
 	_ = c.Print(sum) // a hash accepts every write

@@ -93,8 +93,8 @@ func splitValues(first, text string) (out []actions.Value) {
 	return out
 }
 
-// isIdle reports whether the attempt had nothing to do. An attempt that left somebody else's value in place is not
-// idle: it explains why an instance was not restored.
+// isIdle reports whether the attempt had nothing to do. An attempt that skipped a value because someone else had
+// changed it is not idle, since it explains why an instance was not restored.
 func (a *Action) isIdle() bool {
 	switch a.Result {
 	case journal.NoChange, journal.Superseded:

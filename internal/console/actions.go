@@ -19,7 +19,7 @@ import (
 type ActionsView struct {
 	Head
 	Actions []Action `json:"actions"`
-	// Older is the value of before for the next page, or null on the last page.
+	// Older is the value of the parameter "before" that selects the next page, or null on the last page.
 	Older   *time.Time `json:"older"`
 	Buttons []Button   `json:"-"`
 }
@@ -29,9 +29,10 @@ type actionFilter struct {
 	item, action, result, by string
 	from, to, before         time.Time
 	format                   string
-	idle                     string // no leaves out the attempts that had nothing to do
+	idle                     string // "no" hides the attempts that had nothing to do
 	limit                    int
-	// latest leaves out the loads of rules, and the lines of observing rules except the `would` of one item.
+	// latest is set for lists of recent actions. It hides rule reloads and the lines of observing rules.
+	// If item is set, their lines with the result "would" are still shown.
 	latest bool
 }
 
@@ -93,7 +94,7 @@ var actionParams = map[string]param{
 		return parseChoice("action", v, &q.actions.action, slices.Sorted(maps.Keys(actionChoices))...)
 	},
 	"result": func(q *query, v string) error {
-		if v == "held" { // the released name
+		if v == "held" { // the name in earlier releases
 			v = "blocked"
 		}
 		return parseChoice("result", v, &q.actions.result, resultChoices()...)

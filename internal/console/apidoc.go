@@ -144,11 +144,11 @@ var endpoints = []endpoint{
 // includes its command, and the field older points to the next page.
 type actionsAnswer struct {
 	Actions []journalLine `json:"actions"`
-	// Next is the value of after for the next page, or "" at the end. It is present only without a filter.
+	// Next is the "after" parameter for the next page, or "" at the end. It is present only without a filter.
 	Next string `json:"next,omitempty"`
-	// Prev is the value of before for the next page. It is present only if the journal is read from its end.
+	// Prev is the "before" parameter for the next page. It is present only if the journal is read from its end.
 	Prev *string `json:"prev,omitempty"`
-	// Older is the value of before for the next page, or null at the end. It is present only with a filter.
+	// Older is the "before" parameter for the next page, or null at the end. It is present only with a filter.
 	Older *string `json:"older,omitempty"`
 }
 

@@ -5,12 +5,12 @@ import (
 	"github.com/situationd/situationd/internal/judgement"
 )
 
-// Attention returns the overview's conclusion, for the status.
+// Attention returns the overview's summary of the problems that need a person, for use in the daemon's status.
 func (c *Console) Attention() *httpapi.Attention { return c.Judgement().Attention() }
 
-// Judgement judges the daemon's present state. It leaves out the items that are certainly normal.
+// Judgement evaluates the daemon's current state. It skips the items that are known to be normal.
 func (c *Console) Judgement() *judgement.Judgement { return c.snapshots.judge(c.source.BriefFacts()) }
 
-// QueueNotes returns the notes for the peers. They poll often, so they share a result for a moment. The map must not
-// be modified.
+// QueueNotes returns the summary of each queue that the daemon reports to its peers. Peers poll often, so the
+// result is cached for notesTTL. The caller must not modify the map.
 func (c *Console) QueueNotes() map[string]judgement.QueueNote { return c.snapshots.notesByQueue() }

@@ -128,7 +128,7 @@ func (p *plotter) readersLane() lane {
 	return barLane("Readers", bars)
 }
 
-// lever is an attribute by which an instance is lowered.
+// lever is a queue attribute that a rule can use to lower an instance.
 type lever struct {
 	attribute, title string
 	level            func(levels) int
@@ -217,7 +217,7 @@ func (p *plotter) describePeak() string {
 	}
 }
 
-// depthLane draws the depth on a scale from 0 to top, over the lowerings.
+// depthLane draws the queue depth on a scale from 0 to top, with the lowerings as bars behind it.
 func (p *plotter) depthLane(top int) lane {
 	const height = 76.0 // the rest of the box is for the lowerings' labels
 	out := lane{Title: "Messages", Alt: p.describePeak()}

@@ -21,7 +21,7 @@ type ClusterView struct {
 	Omitted  int              `json:"left_out"` // the number of members that do not fit on the page
 	// Daemons is the state of the daemons of all members and peers. It is left out if there are none.
 	Daemons *Daemons `json:"daemons,omitempty"`
-	// Unavailable is the reason why the lists of the queue manager are empty.
+	// Unavailable is the reason why the queue manager could not be queried. The lists above are then empty.
 	Unavailable string `json:"unavailable,omitempty"`
 }
 
@@ -37,7 +37,7 @@ type Member struct {
 	Status    string `json:"status"`  // the status of that channel; "" for the local queue manager
 	// Waiting is the number of messages that wait for the channel, or null if unknown.
 	Waiting *int `json:"waiting"`
-	// Daemon is own for this daemon, answers if a peer answers for the member, or else "".
+	// Daemon is "own" for this daemon's queue manager, "answers" if the member's daemon answers as a peer, or "".
 	Daemon string `json:"situationd"`
 }
 

@@ -220,7 +220,7 @@ func (c *Console) loadHistory() {
 		c.logger.Warn("cannot read the console's history; starting an empty one", "file", c.file, "error", err)
 		return
 	}
-	h.interrupt() // the daemon did not run
+	h.interrupt() // the time in which the daemon was down is a gap
 	c.historyPtr.Store(h)
 }
 

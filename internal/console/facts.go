@@ -33,7 +33,7 @@ type Source interface {
 	Active(after time.Time, wanted func(*situations.Situation) bool) []situations.ItemStatus
 	// Lowered lists the values that are lowered on the queue manager. It leaves out simulated ones.
 	Lowered() []actions.Standing
-	// Report returns the daemon's part of a report, or its progress if ctx ends first.
+	// Report returns this daemon's share of a report. If ctx ends first, the result has only the progress so far.
 	Report(ctx context.Context, r report.Request) (*report.Part, error)
 	// Explain returns the reasons for the state of an item in a situation.
 	Explain(situation, item string) []situations.Explained
@@ -45,7 +45,7 @@ type TestFile struct {
 	Tests int    `json:"tests"` // the number of tests that name the situation
 }
 
-// snapshot is the judgement of one moment, which all views of that moment share.
+// snapshot is the evaluated state of the daemon at one moment. Concurrent requests share it.
 type snapshot struct {
 	*judgement.Judgement
 	// revision is equal for snapshots with the same content.
@@ -122,7 +122,7 @@ func (cache *snapshotCache) judge(f judgement.Facts) *judgement.Judgement {
 // notesTTL is how long peers share one result of notesByQueue.
 const notesTTL = time.Second
 
-// notesByQueue caches the notes for the peers.
+// notesByQueue returns the summary of each queue for the peers. It caches the result for notesTTL.
 func (cache *snapshotCache) notesByQueue() map[string]judgement.QueueNote {
 	cache.notesMu.Lock()
 	defer cache.notesMu.Unlock()

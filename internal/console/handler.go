@@ -91,7 +91,7 @@ type view struct {
 	nav      string
 	params   map[string]param
 	defaults query
-	// pageDefaults are parameters that only the page assumes. The JSON keeps its released defaults.
+	// pageDefaults are default parameters for the HTML page only. The JSON route keeps the defaults of earlier releases.
 	pageDefaults map[string]string
 	queriesLive  bool // the view queries the queue manager or peers, which may be slow
 	document     func(s *site, r *http.Request, snap *snapshot, q *query) (doc any, title string, err error)

@@ -34,7 +34,8 @@ type History struct {
 	Lowerings map[string][]Lowering   `json:"lowerings"` // by item, oldest first
 	Gaps      []Period                `json:"gaps"`      // the periods without samples
 	Sampled   time.Time               `json:"sampled"`   // the time of the last sample
-	// OldDepths is written empty, because a daemon that knows only version 1 ignores a file without it.
+	// OldDepths holds the depths from a file of version 1. It is always written as an empty map, because daemons
+	// that know only version 1 ignore a file without this key.
 	OldDepths map[string]oldDepths `json:"depths"`
 
 	recordedAt  time.Time

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Limits of the instances' history. All series share one budget, so each gets more detail if there are few queues.
+// Limits of the instances' history. All series share maxPoints, so each keeps more detail if there are few queues.
 const (
 	maxSeries          = 20000
 	localReserve       = 5000 // the series reserved for the daemon's own instances
@@ -116,7 +116,8 @@ func (h *History) recordLowerings(standing []actions.Standing, now time.Time) {
 	}
 }
 
-// attrUseQ is set together with a lowered priority or rank. It does not count as a separate lowering.
+// attrUseQ is the attribute that the daemon sets together with a lowered priority or rank. It does not count as
+// a separate lowering.
 const attrUseQ = "CLWLUSEQ"
 
 // expireInstances drops the levels, gaps and lowerings that ended before oldest, and counts the series.

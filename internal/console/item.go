@@ -30,7 +30,7 @@ type ItemView struct {
 	Lowered []LoweredRow `json:"lowered"`
 	Hold    *HoldRow     `json:"hold"` // null if there is no manual hold
 	Moving  bool         `json:"moving"`
-	// Then is when the newest open situation opened, or null. The earlier values are from that time.
+	// Then is when the most recently opened situation opened, or null. The "then" column of Values refers to it.
 	Then    *time.Time `json:"opened"`
 	Past    *Past      `json:"history"`
 	Buttons []Button   `json:"-"`

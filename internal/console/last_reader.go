@@ -5,7 +5,7 @@ import (
 	"github.com/situationd/situationd/internal/judgement"
 )
 
-// FormerReaders returns a sentence for each instance that has lost its readers.
+// FormerReaders returns a sentence for each instance that has lost its readers, naming the last one.
 func (v *QueueView) FormerReaders() []judgement.Text {
 	var out []judgement.Text
 	for i := range v.LastReaders {

@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// anchor links markup to an address. The journal and the history also name queues that were deleted and
-// rules that were removed, so it returns the markup alone if the user would get no page there.
+// anchor wraps markup in a link to an address. It returns the markup without a link if the user would get no
+// page there, which happens when the journal or the history names a deleted queue or a removed rule.
 func (p *page) anchor(to string, markup template.HTML) template.HTML {
 	if !hasPage(p.snap, p.User, to) {
 		return markup

@@ -61,7 +61,8 @@ type Route struct {
 	Notes    []string           `json:"notes,omitempty"`
 	QMgr     string             `json:"qmgr,omitempty"`     // the queue manager that the application names
 	Arriving bool               `json:"arriving,omitempty"` // the message arrives over a cluster channel
-	// Unknown lists the influences that the daemon cannot see. If it has any, chosen is any queue manager in share.
+	// Unknown lists the routing factors that the daemon cannot see. If there are any, chosen is an arbitrary
+	// queue manager from share.
 	Unknown []string `json:"unknown,omitempty"`
 }
 
@@ -108,7 +109,7 @@ func cached[T any](m *answerCache, key string, fetch func(context.Context) (T, e
 	return cachedWithin(m, key, liveTimeout, fetch)
 }
 
-// cachedWithin is cached with another time limit.
+// cachedWithin is like cached, with a given timeout.
 func cachedWithin[T any](m *answerCache, key string, timeout time.Duration, fetch func(context.Context) (T, error)) (T, error) {
 	m.mu.Lock()
 	if m.answers == nil {
@@ -161,8 +162,8 @@ func peerDocuments[T any](c *Console, path string) []T {
 	return out
 }
 
-// route finds out where a message would go. It asks a queue manager on this machine. Unless localOnly is set, it
-// then asks the peers, and at last estimates the route from the local queue manager's data.
+// route finds out where a message would go. It first asks a queue manager on this machine. Unless localOnly is
+// set, it then asks the peers, and finally estimates the route from the local queue manager's data.
 func (c *Console) route(q RouteQuery, localOnly bool) (*Route, error) {
 	ask := func() (*Route, error) {
 		return cachedWithin(&c.answers, fmt.Sprintf("%#v", q), routeTimeout, func(ctx context.Context) (*Route, error) { return c.source.Route(ctx, q) })
@@ -183,7 +184,7 @@ func (c *Console) route(q RouteQuery, localOnly bool) (*Route, error) {
 // senders lists the queue managers whose routing this daemon can show or estimate.
 func (c *Console) senders(snap *snapshot, chosen string) []string {
 	names := append([]string{snap.QMgr, chosen}, c.source.Neighbours()...)
-	members, _ := c.display("CLUSQMGR", "*", false) // without an answer the list is shorter
+	members, _ := c.display("CLUSQMGR", "*", false) // on error, omit the cluster's members
 	for _, m := range members {
 		if name := m["CLUSQMGR"]; name != "" && !strings.HasPrefix(name, "SYSTEM.") {
 			names = append(names, name)

@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// membersTTL is how long pages share the table of members. One open page asks every member that often.
+	// membersTTL is how long the table of members is cached. While a page is open, every member is queried this often.
 	membersTTL = 10 * time.Second
-	// membersTimeout is less than the time after which an open page abandons an update.
+	// membersTimeout limits the queries. It must be shorter than the timeout of the page's own refresh request.
 	membersTimeout = 4 * time.Second
 )
 
@@ -34,8 +34,8 @@ type membersCache struct {
 	daemons *Daemons
 }
 
-// current returns a recent table, or nil if the daemon has no members and no peers. The requests have a context
-// of their own, because other pages may wait for the same table.
+// current returns a recent table, or nil if the daemon has no members and no peers. The queries do not use the
+// caller's context, because other requests may be waiting for the same table.
 func (c *membersCache) current(source Inquirer) *Daemons {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -52,7 +52,7 @@ func (c *membersCache) current(source Inquirer) *Daemons {
 }
 
 // clusterDocument builds the cluster page. The table of members does not depend on the local queue manager, so
-// the page has it on a standby host, too.
+// it is also shown on a standby host.
 func clusterDocument(s *site, _ *http.Request, snap *snapshot, q *query) (any, string, error) {
 	var (
 		daemons *Daemons
@@ -89,7 +89,7 @@ func (d *Daemons) firstNormal() int {
 	return len(d.Members)
 }
 
-// maxOpenRows is the number of normal rows up to which the page does not fold them away.
+// maxOpenRows is the largest number of normal rows that the page shows without collapsing them.
 const maxOpenRows = 12
 
 // Folded reports whether the normal rows are too many to show at once.

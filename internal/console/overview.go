@@ -17,7 +17,7 @@ type Overview struct {
 	Show     judgement.Group    `json:"show"` // the group that problems lists
 	Start    []Step             `json:"start_here"`
 	Problems []Problem          `json:"problems"`
-	// Elsewhere lists the first other instances of the queues that need a person.
+	// Elsewhere lists up to 50 problems that need a person on other instances of the local queues.
 	Elsewhere []httpapi.Concern `json:"elsewhere"`
 	Handled   []Problem         `json:"handled"`
 	Actions   []Action          `json:"actions"`
@@ -87,14 +87,14 @@ func (snap *snapshot) overview(q *query, recent []Action) *Overview {
 	if q.state != "" {
 		o.Show = q.state
 	} else if snap.Counts[judgement.GroupNeedsYou] == 0 && slices.ContainsFunc(snap.Items, func(it *judgement.Item) bool { return it.Group == judgement.GroupPending && it.Waiting > 0 }) {
-		o.Show = judgement.GroupPending // the headline counts their messages
+		o.Show = judgement.GroupPending // the headline counts their waiting messages, so list them
 	}
 	for _, g := range judgement.Groups {
 		if g != judgement.GroupObserved || snap.Counts[g] > 0 {
 			o.Counts = append(o.Counts, GroupCount{g, snap.Counts[g]})
 		}
 	}
-	o.Counts[0].Items += len(snap.Elsewhere)              // the first group needs a person, and so do these
+	o.Counts[0].Items += len(snap.Elsewhere)              // problems on other queue managers also count as "need you"
 	if q.all == "" && q.search == "" && q.watched == "" { // otherwise the user is searching for a queue or a situation
 		o.Problems, o.Omitted = snap.problems(o.Show)
 		if q.state == "" {
@@ -107,7 +107,7 @@ func (snap *snapshot) overview(q *query, recent []Action) *Overview {
 	o.Queues = snap.queues(q)
 	o.Rules = snap.situations(q)
 	o.NothingHappened = len(recent) == 0 && o.Headline.NeedYou+snap.Counts[judgement.GroupHandled] == 0 && !snap.Runner.SampledAt.IsZero() &&
-		!slices.ContainsFunc(snap.Peers, func(p judgement.Peer) bool { return p.State != judgement.PeerObserves }) // no time to try stopping a reader
+		!slices.ContainsFunc(snap.Peers, func(p judgement.Peer) bool { return p.State != judgement.PeerObserves }) // the page then suggests stopping a reader as a test, which is unsafe if a peer may act
 	o.Unwatched = snap.unwatched()
 	o.Warnings = append([]httpapi.Warning{}, snap.Warnings...)
 	o.Missing = slices.DeleteFunc(append([]httpapi.Check{}, snap.Checks...), func(c httpapi.Check) bool { return c.State != "missing" })

@@ -34,12 +34,12 @@ type QueueView struct {
 	// Destinations lists the destination of a new message, for each queue manager that reports it.
 	Destinations []Way         `json:"new_messages"`
 	Applications []Application `json:"applications"`
-	// LastReaders has the application that last had each instance open for input, as far as its daemon saw one.
+	// LastReaders lists, for each instance, the application that last had it open for input, if one is known.
 	LastReaders []InstanceReader `json:"last_readers"`
 	// AppsKnown is set if the local queue manager has reported its open handles.
 	AppsKnown bool     `json:"applications_known"`
 	Hold      *HoldRow `json:"hold"`
-	// Past is the history of the instances, or null with first_hand.
+	// Past is the history of the instances. It is null if the request has first_hand=yes.
 	Past    *QueuePast `json:"history"`
 	Buttons []Button   `json:"-"`
 }
@@ -66,7 +66,7 @@ type Instance struct {
 	AgeS    float64 `json:"age_s"`
 	// PutBy is the party that disabled put, or "" if unknown.
 	PutBy string `json:"put_by"`
-	// Lowerings lists the periods in which its own daemon had lowered the instance, or is null if unknown.
+	// Lowerings lists the periods in which the instance's own daemon had lowered it. It is null if unknown.
 	Lowerings []Lowering `json:"lowerings"`
 	httpapi.ServiceStatus
 }
@@ -326,7 +326,7 @@ func (s *site) addPeerData(snap *snapshot, v *QueueView) {
 			if in := &v.Instances[i]; in.QMgr == p.QMgr {
 				local.Channel, local.Suspended, local.Source = in.Channel, in.Suspended, "peer"
 				local.AgeS += max(0, snap.At.Sub(p.Now).Seconds())
-				local.ServiceStatus = cmp.Or(local.ServiceStatus, in.ServiceStatus) // earlier releases have none
+				local.ServiceStatus = cmp.Or(local.ServiceStatus, in.ServiceStatus) // earlier releases do not report it
 				*in = local
 			}
 		}

@@ -90,8 +90,8 @@ func (h *History) troublesOf(snap *snapshot, item string) (out []Period) {
 	return out
 }
 
-// inferLowerings finds the lowerings of an instance whose daemon does not report them: the periods after a
-// lever fell to its lowest value.
+// inferLowerings guesses the lowerings of an instance whose daemon does not report them. It counts each period
+// in which the priority or rank had dropped to 0, or put had been disabled.
 func inferLowerings(points []point) (out []Lowering) {
 	for _, v := range levers {
 		previous, open := unknown, false
@@ -120,7 +120,7 @@ func (p *plotter) summary() string {
 	for _, s := range p.stretches(readersOf) {
 		if s.value < 0 {
 			holes = true
-			continue // a hole does not end an outage
+			continue // missing data does not end an outage
 		}
 		if s.value == 0 {
 			unread, outages = s.Period, outages+oneIf(previous != 0)

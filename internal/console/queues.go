@@ -106,7 +106,7 @@ func (snap *snapshot) queues(q *query) QueueList {
 		size = maxRows
 	}
 	out.Rows, out.Page, out.Pages = paginate(rows, q.page, size, size == maxRows)
-	for i := range out.Rows { // only for one page, because the algorithm runs for each queue
+	for i := range out.Rows { // only for this page, because FlowOf runs the workload algorithm for each queue
 		out.Rows[i].Flow = snap.FlowOf(snap.Rows[out.Rows[i].Queue])
 	}
 	return out

@@ -18,9 +18,9 @@ import (
 const (
 	// reportPageWait is how long a page waits for the report before it shows the progress.
 	reportPageWait = 2 * time.Second
-	// maxReportWait limits the wait of a request that wants the whole report.
+	// maxReportWait limits how long a request may wait for the finished report.
 	maxReportWait = time.Hour
-	// reportWriteTime is the time for sending a report.
+	// reportWriteTime is the time allowed for sending a report.
 	reportWriteTime = 2 * time.Minute
 	maxReports      = 4   // reports that are sent at a time
 	reportRows      = 100 // on one page
@@ -35,7 +35,7 @@ type reportQuery struct {
 func sinceParam(q *query, v string) error { q.report.since = v; return nil }
 func untilParam(q *query, v string) error { q.report.until = v; return nil }
 
-// partView has the parameters of /api/v1/report.
+// partView defines the parameters of /api/v1/report.
 var partView = &view{params: map[string]param{
 	"since": sinceParam, "until": untilParam,
 	"wait": func(q *query, v string) (err error) {
@@ -84,7 +84,8 @@ type AdviceCount struct {
 // HasPage reports whether a queue still exists, so that a link to its page works.
 func (v *ReportView) HasPage(queue string) bool { return v.sampled[queue] }
 
-// part waits for the daemon's part. After the wait, it returns an empty part with the progress.
+// part computes this daemon's share of the report. If that takes longer than wait, it returns an empty part
+// that shows the progress.
 func (c *Console) part(ctx context.Context, q *reportQuery, wait time.Duration) (*report.Part, error) {
 	q.since = cmp.Or(q.since, "7d")
 	period, err := report.ParsePeriod(q.since, q.until, time.Now(), httpapi.Moment)
@@ -100,8 +101,8 @@ func (c *Console) part(ctx context.Context, q *reportQuery, wait time.Duration) 
 	return part, err
 }
 
-// partForProgram waits as long as the request asks, or else for the finished part. The server's own time limit
-// for a response would end that wait, so it is extended.
+// partForProgram is like part, for the API and for downloads. It waits as long as the parameter wait specifies,
+// or else until the part is finished. It extends the server's write deadline, which would cut the wait short.
 func (c *Console) partForProgram(w http.ResponseWriter, r *http.Request, v *view) (*report.Part, *reportQuery, error) {
 	q := &query{}
 	if err := readQuery(r.URL.Query(), v.params, q); err != nil {

@@ -104,8 +104,8 @@ func (s *series) add(at int64, l levels, limit int) {
 	}
 }
 
-// thin merges neighbouring points until at most limit remain. The older a point is, the longer it may
-// become, so a recent incident keeps its detail. Changes of readers and levers are merged last.
+// thin merges neighbouring points until at most limit remain. Older points may cover longer periods, so a
+// recent incident keeps its detail. Points that differ in more than the depth are merged last.
 func (s *series) thin(now int64, limit int) {
 	const finest, keepChangesUpTo, coarsest = 1.0 / 256, 0.25, 1 << 40
 	for share := finest; len(s.Points) > limit && share <= coarsest; share *= 2 {

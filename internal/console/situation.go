@@ -46,7 +46,7 @@ type SituationView struct {
 // ResultRow is a series of equal results. Its values are those of the first sample.
 type ResultRow struct {
 	Run
-	// Now has the values of the last sample, or is null if the item has another result by now, or is gone.
+	// Now holds the values of the last sample. It is null if the item's result has since changed or the item is gone.
 	Now map[string]any `json:"values_now"`
 }
 

@@ -32,7 +32,7 @@ func rangeParam(q *query, v string) error {
 
 // Limits of an incident's span.
 const (
-	incidentMemory = 24 * time.Hour   // a page does not open at an incident that ended earlier
+	incidentMemory = 24 * time.Hour   // an incident that ended longer ago is not shown by default
 	incidentPause  = 10 * time.Minute // periods that are closer together belong to one incident
 	incidentLead   = time.Hour        // a period that began this much earlier belongs to another incident
 	minMargin      = 10 * time.Second
@@ -71,8 +71,8 @@ func chooseSpan(name string, now time.Time, troubles, lowerings []Period) TimeSp
 	return span
 }
 
-// latestIncident starts from the oldest lowering in force, or else from the period that began last, and
-// adds the periods that led up to it.
+// latestIncident returns the period of the most recent incident. It starts from the oldest active lowering, or
+// else from the period that began last, and extends that by the periods that led up to it.
 func latestIncident(now time.Time, troubles, lowerings []Period) (incident Period, found bool) {
 	periods := slices.DeleteFunc(slices.Concat(troubles, lowerings), func(p Period) bool { return p.From.After(now) })
 	slices.SortFunc(periods, func(x, y Period) int { return y.From.Compare(x.From) })
@@ -100,7 +100,7 @@ func latestIncident(now time.Time, troubles, lowerings []Period) (incident Perio
 	return incident, true
 }
 
-// withCauses adds, for each period, the time before it in which the instance already had no reader.
+// withCauses returns the periods, plus the time before each one during which the instance already had no reader.
 func withCauses(periods []Period, points []point) []Period {
 	out := slices.Clone(periods)
 	for _, p := range periods {

@@ -1,6 +1,6 @@
 package httpapi
 
-// Attention is the daemon's conclusion on whether a person is needed. The console's headline shows the same.
+// Attention summarizes whether a person needs to intervene. The console's headline shows the same summary.
 type Attention struct {
 	// Good is set only if no problem needs a person, no message waits on an unserved instance, and nothing is unknown.
 	Good     bool   `json:"good"`
@@ -10,7 +10,7 @@ type Attention struct {
 	NeedYou int `json:"need_you"`
 	// Elsewhere counts the other instances of this queue manager's queues that need a person.
 	Elsewhere int `json:"elsewhere"`
-	// Problems lists the first 50 of both kinds, those of this queue manager first.
+	// Problems lists up to 50 of these problems, local ones first.
 	Problems []Concern `json:"problems"`
 }
 

@@ -7,12 +7,13 @@ import (
 	"time"
 )
 
-// DoctorTimeout limits one examination. It waits for the connection, and then for the repositories.
+// DoctorTimeout limits one run of the checks, which wait for the connection and then for the repositories.
 const DoctorTimeout = 2 * time.Minute
 
-// Examiner is a Daemon that runs the checks of situationd doctor, with its own user, environment and restrictions.
+// Examiner is a Daemon that can run the checks of situationd doctor in its own process, and so with its own user,
+// environment and restrictions.
 type Examiner interface {
-	// Examine returns the findings. If digest is not "", it must be that of the daemon's settings.
+	// Examine returns the findings. If digest is not "", it must match the digest of the daemon's settings.
 	Examine(ctx context.Context, digest string) (Examination, error)
 }
 
@@ -23,7 +24,7 @@ type Examination struct {
 	Findings []Check `json:"findings"`
 }
 
-// examine adds the route of doctor. Only operators may call it, because it opens a connection to the queue manager.
+// examine adds the route /api/v1/doctor. Only operators may call it, because it connects to the queue manager.
 func (a *api) examine(mux *http.ServeMux) {
 	examiner, ok := a.daemon.(Examiner)
 	if !ok {
@@ -37,7 +38,7 @@ func (a *api) examine(mux *http.ServeMux) {
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), DoctorTimeout)
 		defer cancel()
-		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(DoctorTimeout + writeTimeout)) // else the usual limit stays
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(DoctorTimeout + writeTimeout)) // on error the default deadline applies
 		select {
 		case examining <- struct{}{}:
 			defer func() { <-examining }()

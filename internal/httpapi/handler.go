@@ -22,7 +22,7 @@ type Daemon interface {
 	// Peer returns the state of the given queues, or of AllQueues, for another daemon. If now is set,
 	// it reads their depths from the queue manager instead of the last sample.
 	Peer(ctx context.Context, queues []string, now bool) PeerStatus
-	// PeerLook is Peer for one queue, with a PeerQueue.Look.
+	// PeerLook is like Peer for one queue, but also takes a fresh reading and sets PeerQueue.Look.
 	PeerLook(ctx context.Context, queue string) PeerStatus
 	// PeerView returns the local queue manager's view of the instance of a queue on qmgr.
 	PeerView(ctx context.Context, queue, qmgr string) (PeerView, error)

@@ -15,7 +15,7 @@ type LastReader struct {
 	Open        bool      `json:"open"`        // the newest sample still shows a reader
 }
 
-// Who names the application with its user and host.
+// Who returns the application's name, user and host as display text.
 func (r *LastReader) Who() string {
 	if r.Application == "" {
 		return "an unknown application"

@@ -43,7 +43,7 @@ type HoldRequest struct {
 	AllowRestore bool `json:"allow_restore,omitempty"`
 }
 
-// ReleaseRequest ends the holds with a name, or closes the breaker of a situation.
+// ReleaseRequest ends the holds on a queue name or pattern, or resets the breaker of a situation.
 type ReleaseRequest struct {
 	Queue     string `json:"queue"`
 	Situation string `json:"situation"`
@@ -71,7 +71,8 @@ type Held struct {
 	Shared bool `json:"shared,omitempty"`
 	// Note is a remark for the person who set the hold, or empty.
 	Note string `json:"note,omitempty"`
-	// AddsUp is set by a daemon that keeps this hold when it gets another with the same name. Earlier releases replace it.
+	// AddsUp is set if the daemon keeps this hold when another is set on the same name. Earlier releases
+	// replace the hold.
 	AddsUp bool `json:"adds_up,omitempty"`
 }
 
@@ -96,13 +97,15 @@ type LoweredItem struct {
 	Since     *time.Time `json:"since"`
 	// By is rule, program (run by a rule) or other.
 	By string `json:"by"`
-	// Back is how the value will be restored: clear (by its rule), edge (by another rule's edge, or by
-	// revert), nobody (not automatically), or would (the daemon only observes and has changed
-	// nothing).
+	// Back says how the value will be restored:
+	//   - "clear": by its rule, when the situation clears
+	//   - "edge": by an action of another rule, or by revert
+	//   - "nobody": not automatically
+	//   - "would": there is nothing to restore, because the daemon only observes
 	Back string `json:"back"`
 }
 
-// BackWould is the value of Back for a change that was not made.
+// BackWould is the value of Back for a lowering that an observing daemon would have made, but did not.
 const BackWould = "would"
 
 // Lowered is the answer of /api/v1/lowered.

@@ -22,7 +22,7 @@ type PeerStatus struct {
 	Stale bool `json:"stale,omitempty"`
 	// Role is acts, waits or observes. Only a daemon that acts is a witness. Earlier versions leave it out.
 	Role PeerRole `json:"role,omitempty"`
-	// FreshS is the age in seconds up to which a sample of this daemon counts.
+	// FreshS is the age in seconds up to which this daemon's samples are valid.
 	FreshS float64 `json:"fresh_s,omitempty"`
 }
 
@@ -36,8 +36,8 @@ const (
 	PeerObserves PeerRole = "observes"
 )
 
-// PeerQueue is an instance of a queue as its own daemon sees it: its readers, its
-// levers and its room.
+// PeerQueue is an instance of a queue as its own daemon sees it: its readers, its workload attributes and its
+// free space.
 type PeerQueue struct {
 	Queue    string  `json:"queue"`
 	Cluster  string  `json:"cluster"`
@@ -78,19 +78,20 @@ type PeerQueue struct {
 	Lowered *bool `json:"lowered,omitempty"`
 	// Receiver is left out unless a rule of this daemon watches channels.
 	Receiver *PeerReceiver `json:"receiver,omitempty"`
-	// Look is left out unless the request has look=true. CURDEPTH and IPPROCS are then those of the look.
+	// Look is omitted unless the request has look=true. CURDEPTH and IPPROCS then come from the fresh reading.
 	Look *PeerLook `json:"look,omitempty"`
 }
 
-// PeerLook is a fresh look at one queue, by which another daemon paces the messages that it moves there.
+// PeerLook is a fresh reading of one queue, taken between samples. Another daemon uses it to pace the messages
+// that it moves to that queue.
 type PeerLook struct {
-	// AgeS is the age of the look when the request came. A daemon looks at a queue once a second at most.
+	// AgeS is the reading's age in seconds when the request arrived. A reading is reused for up to a second.
 	AgeS float64 `json:"age_s"`
 	// MsgAge is the age of the oldest message in seconds. It is left out without MONQ.
 	MsgAge *int `json:"MSGAGE,omitempty"`
 }
 
-// PeerReceiver has the levers of the best cluster receiver by which an instance is reached.
+// PeerReceiver holds the rank and priority of the best cluster-receiver channel that leads to an instance.
 type PeerReceiver struct {
 	ClwlRank int `json:"CLWLRANK"`
 	ClwlPrty int `json:"CLWLPRTY"`
@@ -117,8 +118,8 @@ func (a *api) peerInstance(w http.ResponseWriter, r *http.Request) {
 	a.answer(w, view, err)
 }
 
-// peer answers another daemon. It costs as much as the queues that are asked for,
-// however many this daemon watches, because a lowering waits for the answer.
+// peer serves /api/v1/peer. A lowering on the calling daemon waits for the answer, so the cost must grow only
+// with the number of requested queues, not with the number of watched queues.
 func (a *api) peer(w http.ResponseWriter, r *http.Request) {
 	names := r.URL.Query()["queue"]
 	slices.Sort(names)

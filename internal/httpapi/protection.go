@@ -18,7 +18,7 @@ type Gap struct {
 	Fix    string `json:"fix"` // the command or line that closes the gap, or empty
 }
 
-// protectionFamilies have one series for each queue, and one for each of its gaps.
+// protectionFamilies returns the protection metrics: one series for each queue, and one for each of its gaps.
 func protectionFamilies(s Status) []Family {
 	protected := Family{Name: "situationd_queue_protected", Help: "1 if the watched queue is fully protected.", Labels: []string{"qmgr", "queue"}}
 	gaps := Family{Name: "situationd_queue_protection_gap", Help: "1 for each reason why a watched queue is not fully protected.", Labels: []string{"qmgr", "queue", "reason", "level"}}

@@ -91,12 +91,12 @@ type SkipCounts struct {
 	Returned  int `json:"returned"`  // moved before, and came back
 }
 
-// SkipCountsOf returns the counts of a Left that clients of the first release know.
+// SkipCountsOf returns the subset of l that clients of the first release understand.
 func SkipCountsOf(l *journal.Left) SkipCounts {
 	return SkipCounts{Addressed: l.Addressed, Bound: l.Bound, Grouped: l.Grouped, Poison: l.Poison, Returned: l.Returned}
 }
 
-// Complete returns l with the counts of s, which are the only ones that an older daemon sends.
+// Complete returns l with the counts from s filled in. An older daemon sends only those counts.
 func (s SkipCounts) Complete(l journal.Left) journal.Left {
 	l.Addressed, l.Bound, l.Grouped, l.Poison, l.Returned = s.Addressed, s.Bound, s.Grouped, s.Poison, s.Returned
 	return l
@@ -117,7 +117,7 @@ type Forecast struct {
 	Expired   int                `json:"expired"`
 	NoRoom    int                `json:"no_room"`  // would move if another instance had room
 	TooLong   int                `json:"too_long"` // longer than any other instance accepts
-	// Left has all messages that would stay, by reason. Its refused are no_room and too_long.
+	// Left counts all messages that would stay, by reason. Its field refused is the sum of no_room and too_long.
 	Left journal.Left `json:"left"`
 }
 
@@ -137,7 +137,8 @@ func NewForecast(queue, qmgr string, f *redistribute.Forecast) Forecast {
 	return out
 }
 
-// Staying lists the reasons why messages would stay. A forecast knows why they would be refused.
+// Staying lists the reasons why messages would stay. It splits the refused messages into those for which no
+// instance has room and those that are too long.
 func (f *Forecast) Staying() []journal.LeftReason {
 	left := f.Skipped.Complete(f.Left)
 	left.Refused = 0

@@ -16,7 +16,7 @@ type ServiceStatus struct {
 	ServiceState string `json:"service_state,omitempty"`
 	// Polls is set if the reader opens the queue only from time to time.
 	Polls bool `json:"polls,omitempty"`
-	// PollPeriodS is how many seconds the polling reader stays away. It is left out if that is unknown.
+	// PollPeriodS is how many seconds a polling reader leaves the queue closed. It is left out if it is unknown.
 	PollPeriodS float64 `json:"poll_period_s,omitempty"`
 	// PollsTooSeldom is set if that period is too long for max_wait.
 	PollsTooSeldom bool `json:"polls_too_seldom,omitempty"`
@@ -24,7 +24,7 @@ type ServiceStatus struct {
 	Leftovers int `json:"leftovers,omitempty"`
 	// CatchingUp is set while an instance that was behind stays lowered, because it does not keep up yet.
 	CatchingUp bool `json:"catching_up,omitempty"`
-	// OnTrial is set while the instance has its value back, so that a reader can show that it works.
+	// OnTrial is set while the lowering is temporarily undone, to test whether a reader takes messages again.
 	OnTrial bool `json:"on_trial,omitempty"`
 	// Spared is the reason why the instance is not lowered although its situation is open.
 	Spared string `json:"spared,omitempty"`

@@ -16,11 +16,11 @@ type Status struct {
 	NotReady string `json:"not_ready"`
 	// Standby is set if the queue manager is active on another host, and this daemon waits to take over.
 	Standby bool `json:"standby"`
-	// Waits is the reason why the daemon does not act although it may, such as the lease of another daemon.
+	// Waits is the reason why a daemon that is allowed to act does not, for example that another daemon holds the lease.
 	Waits string `json:"waits,omitempty"`
 	// SampleError is the reason why the last sample failed, or empty.
 	SampleError string `json:"sample_error,omitempty"`
-	// Refusal is the reason why the caller may change nothing, or empty. Only a filtered status has it.
+	// Refusal is the reason why the caller may not make changes, or empty. It is set only in a filtered status.
 	Refusal string `json:"refusal,omitempty"`
 	// Accepted is a one-line summary of the newest report of situationd accept, or "".
 	Accepted string `json:"accepted"`
@@ -36,9 +36,9 @@ type Status struct {
 	Warnings []Warning `json:"warnings"`
 	// SilentPeers lists the peers whose last poll failed.
 	SilentPeers []SilentPeer `json:"silent_peers,omitempty"`
-	// Attention covers all items, whatever the filter. Daemons of earlier releases leave it out.
+	// Attention summarizes the problems that need a person, regardless of the filter. Earlier releases leave it out.
 	Attention *Attention `json:"attention,omitempty"`
-	// Checks are the findings of situationd doctor. The list is empty while the daemon works.
+	// Checks are the findings of situationd doctor. The list is empty while the daemon works normally.
 	Checks []Check `json:"checks"`
 	// DeadLetters are the causes of messages on the dead-letter queue, the most frequent
 	// first.
@@ -213,7 +213,7 @@ func (s Status) withLists() Status {
 
 // SilentPeer is a peer that gives no valid answer.
 type SilentPeer struct {
-	QMgr    string `json:"qmgr,omitempty"` // unknown for a url that has never answered
+	QMgr    string `json:"qmgr,omitempty"` // "" for a peer that is listed by URL and has never answered
 	Address string `json:"address"`
 	Error   string `json:"error"` // the address and the cause
 }

@@ -13,7 +13,7 @@ import (
 
 // StatusFilter selects items of the status. An empty field matches all items.
 type StatusFilter struct {
-	Queue     string // or CHANNEL(NAME), or QMGR(NAME)
+	Queue     string // a queue's name, CHANNEL(NAME) or QMGR(NAME)
 	Situation string
 	State     string // one of ItemStates, or StateActive
 }

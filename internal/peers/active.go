@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// ActiveAt returns the address of a daemon of this queue manager that has a connection to it, or "". It asks the
-// member's targets in the members file, and the urls that have answered for this queue manager. The targets include
-// this daemon, so call it only without a connection.
+// ActiveAt returns the address of a daemon that is connected to this daemon's queue manager, or "". It queries
+// the queue manager's targets in the members file, and the peer URLs that have answered under its name. The
+// targets include this daemon, so call ActiveAt only while this daemon is disconnected.
 func (c *Client) ActiveAt(ctx context.Context) string {
 	if c == nil {
 		return ""
@@ -24,7 +24,7 @@ func (c *Client) ActiveAt(ctx context.Context) string {
 	}
 	connected := askEach(daemons, func(p *peer) bool {
 		status, err := p.requestReports(ctx, nil, fromSample)
-		// A release that reports no role does not report a lost connection either.
+		// Earlier releases report neither a role nor a lost connection, so their answers prove nothing.
 		return err == nil && status.QMgr == own && status.QMID != "" && !status.Stale && status.Role != ""
 	})
 	if i := slices.Index(connected, true); i >= 0 {

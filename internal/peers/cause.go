@@ -26,14 +26,14 @@ type wrongNameError struct{ address, listed, answered string }
 
 func (e *wrongNameError) Error() string {
 	answered := e.answered
-	if object.CheckName(object.QMgr, answered) != nil { // the name reaches terminals and logs
+	if object.CheckName(object.QMgr, answered) != nil { // quote an invalid name, because it is written to terminals and logs
 		answered = fmt.Sprintf("%.48q", answered)
 	}
 	return fmt.Sprintf("%s answers as the daemon of %s, but the members file lists it for %s", e.address, answered, e.listed)
 }
 
 // transportCause shortens the error of a request to its cause. The text must not depend on the path or on
-// the local port, so that one outage has one text.
+// the local port, so that all failures during one outage produce the same message.
 func transportCause(err error) error {
 	var request *url.Error
 	if errors.As(err, &request) {

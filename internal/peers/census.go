@@ -8,9 +8,9 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Census finds the members that have queues which this queue manager lacks. All hosts usually have the same rules,
-// so only a name that no member has is a mistake. The cluster cannot tell: a partial repository knows only the
-// queues that it has used. A Census is not safe for concurrent use.
+// Census finds the members that have queues which this queue manager lacks. All hosts usually share the same
+// rules, so a queue name in a rule is a mistake only if no member has that queue. The cluster's data cannot settle
+// this, because a partial repository knows only the queues that it has used. A Census is not safe for concurrent use.
 type Census struct {
 	Client  *Client // nil without peers
 	answers map[string]censusAnswer
@@ -24,8 +24,8 @@ type censusAnswer struct {
 
 type censusQueue struct{ name, cluster string }
 
-// Take asks every peer about these names and patterns. A peer without an answer or a sample keeps its
-// previous answer, so that the outage of a host does not turn its queues into typing errors.
+// Take asks every peer about these queue names and patterns. If a peer does not answer or has no sample, its
+// previous answer is kept. Otherwise an outage would make the names of its queues look like typos.
 func (c *Census) Take(ctx context.Context, names []string) {
 	if c.Client == nil || len(names) == 0 {
 		return

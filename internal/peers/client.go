@@ -21,7 +21,7 @@ import (
 // maxQueries bounds the peers that one query asks at the same time.
 const maxQueries = 64
 
-// Options of a Client.
+// Options configure a Client.
 type Options struct {
 	QMgr  string // this daemon's queue manager
 	Peers []config.Endpoint
@@ -46,7 +46,7 @@ type Options struct {
 // Client asks the other daemons of the cluster.
 type Client struct {
 	opt    Options
-	peers  []*peer // the urls of the daemon file, in its order
+	peers  []*peer // the peers that the daemon file lists by URL, in file order
 	roster *roster
 	// polls and retries limit the concurrent polls; see maxPolls.
 	polls, retries chan struct{}
@@ -55,8 +55,8 @@ type Client struct {
 // peer is one other daemon.
 type peer struct {
 	url     string
-	address string // url without its secrets, for messages
-	qmgr    string // the name in the members file; "" for a url
+	address string // url with secrets redacted, for messages
+	qmgr    string // the name in the members file; "" for a peer listed by URL
 	http    *http.Client
 	slots   chan struct{} // limits concurrent requests
 
@@ -95,7 +95,7 @@ func New(o Options) (*Client, error) {
 		} else {
 			p := newPeer(e.URL, "", client)
 			if slices.ContainsFunc(c.peers, func(o *peer) bool { return o.address == p.address }) {
-				p.address = fmt.Sprintf("%s (%d)", p.address, len(c.peers)+1) // it is a metric's label
+				p.address = fmt.Sprintf("%s (%d)", p.address, len(c.peers)+1) // the address is a metric label, so it must be unique
 			}
 			c.peers, c.roster.listed[e.URL] = append(c.peers, p), true
 		}
@@ -115,7 +115,7 @@ func (c *Client) CloseIdle() {
 	}
 }
 
-// all returns the urls and all members, whether or not they may be asked.
+// all returns every peer, including the members that share no queue with this daemon.
 func (c *Client) all() []*peer { return slices.Concat(c.peers, c.roster.list.Load().peers) }
 
 // membersOf returns the daemons that the members files list for some queue managers.
@@ -128,13 +128,14 @@ func (c *Client) membersOf(qmgrs []string) []*peer {
 	return out
 }
 
-// candidates returns the peers that may be daemons of some queue managers: the urls and those members.
+// candidates returns the peers that may be daemons of the given queue managers: their entries in the members
+// files, and all peers that are listed by URL.
 func (c *Client) candidates(qmgrs ...string) []*peer {
 	return append(slices.Clip(c.peers), c.membersOf(qmgrs)...)
 }
 
-// sharing returns the peers to ask about a queue, or about any queue if queue is "". more names queue
-// managers with an instance that the samples may lack.
+// sharing returns the peers to ask about a queue, or about any queue if queue is "". more adds queue managers
+// whose instances may be missing from the samples.
 func (c *Client) sharing(queue string, more ...string) []*peer {
 	if len(c.roster.files) == 0 {
 		return c.peers
@@ -176,7 +177,8 @@ type Answer struct {
 	Err     error
 }
 
-// Refresh polls the urls once, about all their queues. It is for one-off commands that never call Run.
+// Refresh polls each peer that is listed by URL once, about all its queues. It is for one-off commands that
+// never call Run.
 func (c *Client) Refresh(ctx context.Context) []Answer { return c.refresh(ctx, c.peers) }
 
 // RefreshMembers is like Refresh, for the members of the given queue managers.

@@ -26,16 +26,18 @@ const (
 	routeRetryInterval = time.Minute
 )
 
-// freshness is the part of a request that selects the source of the peer's values.
+// freshness is the query suffix that selects where a peer gets its values: from its last sample, with current
+// depths, or from a fresh reading of the queue (see httpapi.PeerLook).
 type freshness string
 
 const (
 	fromSample freshness = ""
 	withDepths freshness = "&now=true"
-	withLook   freshness = withDepths + "&look=true" // a daemon of an earlier release ignores look
+	withLook   freshness = withDepths + "&look=true" // earlier releases ignore the parameter look
 )
 
-// requestReports requests a peer's reports on some queues. The answer of a member under another name is an error.
+// requestReports requests a peer's reports on the given queues. It returns an error if a member answers under
+// the name of another queue manager.
 func (p *peer) requestReports(ctx context.Context, queues []string, live freshness) (httpapi.PeerStatus, error) {
 	status, err := p.fetchReports(ctx, queues, live)
 	switch {
@@ -64,7 +66,8 @@ func (p *peer) fetchReports(ctx context.Context, queues []string, live freshness
 	if !errors.Is(err, errNotFound) {
 		return status, err
 	}
-	// A proxy also answers 404 while its daemon restarts, so only a status proves an earlier release.
+	// A proxy also returns 404 while its daemon restarts. The peer counts as an earlier release only if
+	// /api/v1/status works.
 	if status, err = p.reportsFromStatus(ctx, queues); err == nil {
 		p.mu.Lock()
 		p.noRouteUntil = time.Now().Add(routeRetryInterval)
@@ -110,7 +113,7 @@ func (p *peer) reportsFromStatus(ctx context.Context, queues []string) (httpapi.
 func fetch[T any](ctx context.Context, p *peer, path string) (value T, err error) {
 	err = p.get(ctx, path, func(body io.Reader) error {
 		buffered := bufio.NewReader(io.LimitReader(body, maxResponseBytes))
-		start, _ := buffered.Peek(16) // the decoder meets the same error
+		start, _ := buffered.Peek(16) // the decoder reports any read error
 		start = bytes.Clone(start)
 		if err := json.NewDecoder(buffered).Decode(&value); err != nil {
 			return bodyCause(start, err)
@@ -120,7 +123,7 @@ func fetch[T any](ctx context.Context, p *peer, path string) (value T, err error
 	return value, err
 }
 
-// get requests a path, and passes the body of a good answer to read. An error has the address and the cause.
+// get requests a path, and passes the body of a 200 response to read. Errors include the address and the cause.
 func (p *peer) get(ctx context.Context, path string, read func(io.Reader) error) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()

@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Neighbours finds the queue managers that have an instance of a local queue. The samples supply only
-// their names: an address from the cluster could send the daemon's login to any host.
+// Neighbours finds the queue managers that have an instance of a local queue. It takes only their names from the
+// samples. Trusting an address from the cluster could send the daemon's credentials to any host.
 type Neighbours struct {
 	// Rows returns the sorted rows of the latest sample.
 	Rows func() []situations.Row

@@ -18,7 +18,7 @@ const (
 	// maxPolls bounds the concurrent polls. Peers whose last poll failed have a separate limit of the same size, so
 	// that hosts that are down cannot delay the others.
 	maxPolls = 32
-	// neighbourInterval is the longest time until a change of the members or of the cluster starts or ends polls.
+	// neighbourInterval is how often the set of polled members is updated from the members files and the cluster.
 	neighbourInterval = 500 * time.Millisecond
 	// maxLoggedCauses bounds the log lines about one outage of a peer.
 	maxLoggedCauses = 3
@@ -27,7 +27,7 @@ const (
 // pollResult is the result of the last poll of a peer. After an error it keeps the last answer.
 type pollResult struct {
 	err       string
-	errSince  time.Time     // the first of the failed polls in a row
+	errSince  time.Time     // when the current series of failures began
 	wrongName bool          // err is a wrongNameError
 	causes    []string      // the errors of this outage that were logged
 	pause     time.Duration // until the next poll
@@ -158,7 +158,7 @@ func (c *Client) recordPoll(p *peer, status *httpapi.PeerStatus, err error, paus
 			last.errSince = time.Now()
 		}
 		last.err = err.Error()
-		if last.wrongName { // the warning wrong-peer logs this cause
+		if last.wrongName { // already logged as the warning wrong-peer
 			last.queues = nil
 		} else if len(last.causes) < maxLoggedCauses && !slices.Contains(last.causes, last.err) {
 			last.causes = append(last.causes, last.err)
@@ -185,13 +185,13 @@ type State struct {
 	Address string
 	// QMgr is the name in the members file, or else the name in the peer's last answer, if there was one.
 	QMgr string
-	// Err has the address and the cause if the poll failed, and else "".
+	// Err gives the address and the cause if the poll failed. Otherwise it is "".
 	Err string
 	// WrongName is set if the daemon of another queue manager has answered.
 	WrongName bool
-	// Since is the time of the first of the failed polls.
+	// Since is when the current series of failed polls began.
 	Since time.Time
-	// Stale is set if, in its last answer, the peer did not reach its queue manager.
+	// Stale is set if the peer's last answer showed that it could not reach its queue manager.
 	Stale bool
 }
 

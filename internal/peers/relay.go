@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-// maxPage bounds the bytes of a page of a peer's console.
+// maxPage limits the size in bytes of a page from a peer's console.
 const maxPage = 1 << 20
 
 // Page is a page of a peer's console, or the error of reading it.

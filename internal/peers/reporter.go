@@ -22,8 +22,8 @@ type Reporter struct {
 	Service      func(queue string) situations.ServiceReport
 }
 
-// Status answers another daemon. Its cost depends on the queues that are asked for, not on those
-// that this daemon watches.
+// Status builds the answer for another daemon. Its cost grows with the number of requested queues, not with
+// the number of watched queues.
 //
 // The intents are read before the sample, so that the sample shows the effect of any intent that has
 // already ended.

@@ -120,7 +120,7 @@ func (c *Client) liveReports(ctx context.Context, queue string, qmgrs []string, 
 				return reports
 			}
 		}
-		// Without a report the instance would count as served, with unlimited room.
+		// Fall back to the last poll. Without a report, the instance would count as served and never full.
 		if r, ok := c.Latest(queue, last.qmgr, last.qmid, time.Now()); ok {
 			return []Report{r}
 		}
@@ -144,7 +144,7 @@ func (c *Client) Rooms(ctx context.Context, queue string, qmgrs []string) []back
 	return c.rooms(ctx, queue, qmgrs, withDepths)
 }
 
-// Looks is Rooms with a fresh look at each instance, if its daemon gives one.
+// Looks is like Rooms, but also asks each daemon for a fresh reading of its instance (see httpapi.PeerLook).
 func (c *Client) Looks(ctx context.Context, queue string, qmgrs []string) []backend.Room {
 	return c.rooms(ctx, queue, qmgrs, withLook)
 }
@@ -154,7 +154,8 @@ func (c *Client) rooms(ctx context.Context, queue string, qmgrs []string, live f
 	asked := time.Now()
 	for _, r := range c.liveReports(ctx, queue, qmgrs, live) {
 		served := r.Served() || r.Service == string(situations.ServiceUnknown) && r.IPProcs > 0
-		// With a look, the mover can compare the wait there with the wait here.
+		// An instance that is behind remains a target if there is a fresh reading, because the mover can then
+		// compare its waiting time with the local one.
 		served = served || r.Look != nil && r.State == string(situations.StateBehind)
 		if r.MaxDepth > 0 || !served {
 			out = append(out, backend.Room{
@@ -166,13 +167,13 @@ func (c *Client) rooms(ctx context.Context, queue string, qmgrs []string, live f
 	return out
 }
 
-// look returns the look of a report that was requested at the given time, or nil.
+// look converts the report's fresh reading, which was requested at the given time. It returns nil if there is none.
 func (r *Report) look(asked time.Time) *backend.Look {
 	if r.Look == nil {
 		return nil
 	}
 	look := &backend.Look{At: asked.Add(-seconds(r.Look.AgeS)), Depth: r.CurDepth, Readers: r.IPProcs}
-	if r.Look.MsgAge != nil && r.Leftovers == 0 { // the age of a leftover is no wait
+	if r.Look.MsgAge != nil && r.Leftovers == 0 { // with leftovers, MSGAGE does not measure the waiting time
 		look.Oldest, look.AgeKnown = time.Duration(*r.Look.MsgAge)*time.Second, true
 	}
 	return look

@@ -26,14 +26,14 @@ const filePollInterval = 2 * time.Second
 type Member struct {
 	members.Member
 	Scheme string
-	// Client has the login and the certificates of the daemon file. It has no timeout.
+	// Client uses the credentials and certificates from the daemon file. It has no timeout.
 	Client *http.Client
 }
 
 // roster holds the members of the last good version of each members file.
 type roster struct {
 	own    string          // this daemon's queue manager, whose daemons are not peers
-	listed map[string]bool // the addresses that the daemon file has as urls
+	listed map[string]bool // the peer URLs that the daemon file lists directly
 	logger hclog.Logger
 	list   atomic.Pointer[memberList]
 
@@ -52,17 +52,17 @@ type memberFile struct {
 	path, scheme string
 	client       *http.Client
 	stored       lastgood.Copy
-	good         *members.Version  // the version in force
-	newest       *members.Version  // at the last read
+	good         *members.Version  // the version in use
+	newest       *members.Version  // the result of the last read, which may be invalid
 	polled       [sha256.Size]byte // the checksum at the last poll
-	unsaved      bool              // stored may lack the version in force
+	unsaved      bool              // good may not have been written to stored yet
 }
 
 func newMemberFile(e *config.Endpoint, dir string, client *http.Client) *memberFile {
 	return &memberFile{path: e.File, scheme: e.Scheme, client: client, stored: lastgood.Of(dir, e.File)}
 }
 
-// open reads the file for the first time. If it is wrong, the stored version is in force.
+// open reads the file for the first time. If the file is invalid, the stored copy is used.
 func (f *memberFile) open() error {
 	f.good = members.ReadVersion(string(f.stored), nil, nil)
 	err := f.read().Err()
@@ -100,7 +100,7 @@ func (r *roster) load(settled bool) (string, error) {
 	return r.activate(), errors.Join(errs...)
 }
 
-// activate puts the good versions in force, and describes the change.
+// activate publishes the members of the last good versions, and describes the change.
 func (r *roster) activate() string {
 	before := r.list.Load()
 	after := r.build(r.files, before)
@@ -221,7 +221,8 @@ func (c *Client) PreviewReload() (string, error) {
 	return describeChange(before.members, c.roster.build(files, before).members), nil
 }
 
-// FileErrors reads the members files, and returns the error of each wrong one. Its last good version is in force.
+// FileErrors reads the members files, and returns an error for each invalid one. Such a file's last good
+// version stays in use.
 func (c *Client) FileErrors() (errs []error) {
 	if c == nil {
 		return nil
@@ -236,7 +237,7 @@ func (c *Client) FileErrors() (errs []error) {
 	return errs
 }
 
-// SaveFiles stores the members in force in the daemon's folder, for a start with a wrong file.
+// SaveFiles stores the current members in the daemon's folder, so that the daemon can start with an invalid file.
 func (c *Client) SaveFiles() error {
 	if c == nil {
 		return nil

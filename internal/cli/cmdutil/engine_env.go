@@ -43,7 +43,7 @@ func (e *Env) DataDir(asked string) (string, error) {
 	return dir, nil
 }
 
-// OwnDataDir is DataDir for commands that write there. If root runs the command in another user's
+// OwnDataDir is like DataDir, for commands that write to the folder. If root runs the command in another user's
 // folder, the process switches to that user, because a service could not open root's files.
 func (e *Env) OwnDataDir(asked string) (string, error) {
 	dir, err := e.DataDir(asked)
@@ -163,7 +163,7 @@ func Signalled(ctx context.Context, err error) error {
 	return err
 }
 
-// SignalExit returns the exit of a program that a signal has ended, or nil if no signal has ended ctx.
+// SignalExit returns an error with exit code 128 plus the signal's number if a signal cancelled ctx, or else nil.
 func SignalExit(ctx context.Context) error {
 	var interrupted Interrupted
 	if errors.As(context.Cause(ctx), &interrupted) {

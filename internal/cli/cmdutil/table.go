@@ -12,8 +12,8 @@ import (
 	"golang.org/x/term"
 )
 
-// Column is one column of a table. If the terminal is too narrow, the table saves space in the order
-// of the fields below.
+// Column is one column of a table. If the terminal is too narrow, the table applies the options below in order
+// until it fits.
 type Column struct {
 	Head string
 	// Times marks a column of timestamps. They are shortened, for example by omitting today's date.
@@ -22,7 +22,7 @@ type Column struct {
 	Wrap bool
 	// Least is the minimum width to which long cells may be cut. 0 means that they are never cut.
 	Least int
-	// Spare marks a column that may be omitted. The last such column goes first.
+	// Spare marks a column that may be omitted. The rightmost such column is omitted first.
 	Spare bool
 }
 

@@ -72,7 +72,7 @@ func NewCrtmqmCommand(env *cmdutil.Env) *cobra.Command {
 	return cmd
 }
 
-// quietFlag adds the flag behind IBM's option -z.
+// quietFlag adds --quiet, the equivalent of IBM's option -z.
 func quietFlag(cmd *cobra.Command) *bool {
 	return cmd.Flags().Bool("quiet", false, "print no messages")
 }
@@ -113,7 +113,7 @@ func (r *crtmqmRun) commands(cmd *cobra.Command) []string {
 	return out
 }
 
-// values returns the inserts from -iv and from the ini files.
+// values returns the values for the +NAME+ placeholders in MQSC files, from -iv and from the ini files.
 func (r *crtmqmRun) values() (map[string]string, error) {
 	out := map[string]string{}
 	for _, name := range r.ini {

@@ -181,7 +181,7 @@ func (r *dmpmqcfgRun) dump(ctx context.Context, conn mqengine.Conn, p dumpPart, 
 	case res.Responses[0].ID != "AMQ8404E": // no object matches
 		return nil
 	}
-	// There are too many for one answer, so split the pattern by its next letter.
+	// Too many objects match for one response, so split the pattern by its next letter.
 	prefix, generic := strings.CutSuffix(pattern, "*")
 	if !generic || mqsc.Kept(p.noun) && p.noun != "CHANNEL" {
 		return fmt.Errorf("%s: %s", text, res.Responses[0].Text)

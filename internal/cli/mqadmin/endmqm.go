@@ -17,7 +17,7 @@ import (
 const (
 	// endmqmWithin is how many seconds a controlled end waits for applications, unless -w or -t is given.
 	endmqmWithin = 10
-	// endmqmPatience is how long endmqm waits for the end once the applications no longer delay it.
+	// endmqmPatience is how long endmqm waits for the queue manager to stop, on top of the wait for applications.
 	endmqmPatience = time.Minute
 	// endmqmSecondsMax is the largest value of -t.
 	endmqmSecondsMax = 365 * 24 * 60 * 60
@@ -73,7 +73,7 @@ func NewEndmqmCommand(env *cmdutil.Env) *cobra.Command {
 	return cmd
 }
 
-// mode returns the kind of end, and the time limit for it.
+// mode returns the kind of shutdown, and how long endmqm waits for it. 0 means no limit.
 func (r *endmqmRun) mode(cmd *cobra.Command) (mqengine.EndMode, time.Duration, error) {
 	asked := cmd.Flags().Changed("target")
 	modes := 0

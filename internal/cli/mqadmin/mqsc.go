@@ -68,7 +68,7 @@ func NewMqscCommand(env *cmdutil.Env) *cobra.Command {
 		if r.data, err = env.DataDir(*data); err != nil {
 			return notRun("%w", err)
 		}
-		// A signal ends the process as it ends any filter: there is no unit of work to back out.
+		// Signals are not caught, because there is no unit of work to back out.
 		return r.run(cmd.Context())
 	}
 	return cmd

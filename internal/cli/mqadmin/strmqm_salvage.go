@@ -9,8 +9,8 @@ import (
 	"github.com/situationd/situationd/mqengine"
 )
 
-// startWhole starts the queue manager. It reports a damaged store, and with --salvage replaces it by
-// its intact part.
+// startWhole starts the queue manager. If the store is damaged, it reports the damage, or with --salvage replaces
+// the store with its intact part.
 func (r *strmqmRun) startWhole(ctx context.Context) (*mqengine.QueueManager, error) {
 	var whole bool
 	if r.salvage {
@@ -26,7 +26,7 @@ func (r *strmqmRun) startWhole(ctx context.Context) (*mqengine.QueueManager, err
 	}
 	qm, err := r.start(ctx)
 	switch {
-	case err == nil && whole: // checked only after the start, because damage outside the data shows only when the database opens
+	case err == nil && whole: // only now is it certain: damage outside the data shows only when the database opens
 		if _, err := fmt.Fprintf(r.env.Stderr, "strmqm: nothing of queue manager %s is damaged, --salvage has no effect\n", r.name); err != nil {
 			return nil, errors.Join(err, qm.Stop(context.WithoutCancel(ctx)))
 		}

@@ -100,7 +100,7 @@ func (r *qRun) search(ctx context.Context) (*mqengine.Message, error) {
 		}
 		msg, err = r.get1(ctx, r.getSyncpoint()|mqi.MQGMO_MSG_UNDER_CURSOR, 0, r.maxLength)
 		if errors.Is(err, mqi.MQRC_NO_MSG_UNDER_CURSOR) {
-			continue // another program was faster
+			continue // another program got the message first
 		}
 		r.scan.last = false
 		return msg, err

@@ -132,7 +132,7 @@ func (r *qRun) putLines(ctx context.Context, in io.Reader, terminal bool) error 
 		case errors.Is(err, errInputEnds):
 			return nil
 		case terminal && errors.As(err, &wrong) && wrong.Code == cmdutil.ExitUsage:
-			fmt.Fprintln(r.env.Stderr, wrong.Err) // a person types it again
+			fmt.Fprintln(r.env.Stderr, wrong.Err) // on a terminal, the user can retype the line
 		case err != nil:
 			return err
 		}

@@ -172,8 +172,8 @@ func (r *qRun) connect(ctx context.Context) error {
 	return nil
 }
 
-// conns returns the connections with that of the output first. It commits first, so a crash between
-// the two commits duplicates a message instead of losing it.
+// conns returns the connections, output first. The output commits first, so a crash between the two commits
+// duplicates a message instead of losing it.
 func (r *qRun) conns() []mqengine.Conn {
 	if r.to != r.conn {
 		return []mqengine.Conn{r.to, r.conn}

@@ -101,7 +101,7 @@ func (o *qOptions) attributes(letters string) error {
 		case 'P':
 			o.close = mqi.MQCO_DELETE_PURGE
 		case 'f', 'F', 'a', 'A', 'C': // asynchronous put and read ahead change nothing here
-		case 'i', 'o': // several queues are put to one by one anyway
+		case 'i', 'o': // no effect: q always puts to several queues one by one
 		default:
 			return fmt.Errorf("-a%c is not an attribute of this version; see q -?", a)
 		}

@@ -13,10 +13,11 @@ import (
 	"github.com/situationd/situationd/internal/util/textfile"
 )
 
-// maxFile bounds a password or a bundle of certificates.
+// maxFile limits the size in bytes of a password file or a certificate bundle.
 const maxFile = 16 << 20
 
-// NewClient is config.NewClientFromConfig with decoded files. Each request reads the files again.
+// NewClient is like config.NewClientFromConfig, but converts the files that cfg names to UTF-8 without a
+// byte order mark. Each request reads the files again.
 func NewClient(cfg config.HTTPClientConfig, name string, options ...config.HTTPClientOption) (*http.Client, error) {
 	referTLS(&cfg.TLSConfig)
 	if cfg.BasicAuth != nil {
@@ -54,7 +55,8 @@ func CheckTLS(t config.TLSConfig) error {
 	return err
 }
 
-// refer turns a file into a reference, which the library passes to files.Fetch.
+// refer moves a path from a file field to the matching reference field. The library then calls files.Fetch
+// instead of reading the file itself.
 func refer(file, ref *string) {
 	if *file != "" {
 		*file, *ref = "", *file
@@ -91,7 +93,7 @@ func readFile(path string) ([]byte, error) {
 	return data, err
 }
 
-// headerTransport adds http_headers, for which the library has no references.
+// headerTransport adds the http_headers to each request. The library cannot read their files through files.Fetch.
 type headerTransport struct {
 	headers *config.Headers
 	next    http.RoundTripper

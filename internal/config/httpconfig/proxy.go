@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// directDialTimeout limits the direct attempt if a proxy is the alternative. A firewall often drops the packets.
+// directDialTimeout limits the direct connection attempt if there is a proxy to fall back on. A firewall often
+// drops the packets, so the attempt would hang.
 const directDialTimeout = 3 * time.Second
 
 // DirectOrProxy returns a transport that connects directly. Only if that fails does it use the proxy

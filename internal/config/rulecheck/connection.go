@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// ibmStandards are the defaults of version 1 on IBM MQ.
+// ibmStandards are the defaults for rule files of version 1 on IBM MQ.
 var ibmStandards = situations.Standards{Sample: 30 * time.Second, For: 2 * time.Minute, Short: 10 * time.Second, Restore: true}
 
 // Standards returns the defaults that a daemon gives rule files of version 1.
@@ -33,7 +33,7 @@ func Load(cfg *config.Config, files []string) (*situations.RuleSet, []situations
 	return rules, problems, nil
 }
 
-// LoadFiles is Load for files that are read already.
+// LoadFiles is like Load, for files that have already been read.
 func LoadFiles(cfg *config.Config, files []situations.File) (*situations.RuleSet, []situations.Problem) {
 	rules, problems := compileRules(files, cfg.MQSCAllow, cfg.QueueManager.Features().Careful)
 	if rules == nil {
@@ -46,8 +46,8 @@ func LoadFiles(cfg *config.Config, files []situations.File) (*situations.RuleSet
 	return rules, problems
 }
 
-// checkConnection warns of actions that the connection cannot carry out. On IBM MQ it rejects those
-// that the daemon file must allow and does not.
+// checkConnection warns of formulas and actions that the connection to IBM MQ does not support. It rejects
+// suspend and resume unless the daemon file allows them.
 func checkConnection(rules *situations.RuleSet, cfg *config.Config) []situations.Problem {
 	q := &cfg.QueueManager
 	if !q.Features().Careful {

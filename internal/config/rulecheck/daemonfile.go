@@ -40,8 +40,8 @@ func Daemon(cfg *config.Config, rules *situations.RuleSet) []yamlfile.Problem {
 	return append(out, checkPrograms(cfg, rules)...)
 }
 
-// SilentAvailability returns one warning about the availability rules of version 1 that have no alert, if
-// there are any. Those of version 2 have one by default.
+// SilentAvailability returns one warning that lists the availability rules of version 1 without an alert, or nil
+// if there are none. Rules of version 2 alert by default.
 func SilentAvailability(rules *situations.RuleSet, qmgr string) []yamlfile.Problem {
 	var first *situations.Situation
 	var names []string
@@ -117,7 +117,7 @@ const (
 	CodeAlertsNobody = "alerts-nobody"
 )
 
-// Alerting names the situations on a queue manager that have an alert.
+// Alerting returns the names of the situations that run on qmgr and have an alert.
 func Alerting(rules *situations.RuleSet, qmgr string) []string {
 	var names []string
 	for _, s := range rules.Situations {
@@ -147,7 +147,7 @@ func RunsNowhere(rules *situations.RuleSet, qmgr string) string {
 		}
 	}
 	if len(elsewhere) == 0 {
-		return "" // a file without enabled rules is intended
+		return "" // all rules are disabled, which is assumed to be deliberate
 	}
 	return fmt.Sprintf("no situation runs on %s: the rules are distributed to %s", qmgr, wording.List(elsewhere, 3))
 }

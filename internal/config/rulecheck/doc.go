@@ -1,4 +1,4 @@
-// Package rulecheck reads rule files as the daemon of one daemon file does. The daemon file
-// selects the defaults, allows commands and programs, and names a connection that may be unable
-// to carry out an action. Package situations checks everything that does not depend on it.
+// Package rulecheck checks rule files against a daemon file, as the daemon does when it loads them. The daemon
+// file selects the defaults and lists the allowed commands and programs. It also sets the kind of connection,
+// which may not support every action. Package situations runs the checks that need no daemon file.
 package rulecheck

@@ -11,12 +11,12 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// maxRuleFile bounds one rule file.
+// maxRuleFile limits the size of a rule file, in bytes.
 const maxRuleFile = 4 << 20
 
-// LoadAlone reads and checks rule files without a daemon file. If they are wrong, the rules are nil
-// and the problems have the reasons. The error is about an unreadable file. allow lists the
-// permitted MQSC verbs, in capitals.
+// LoadAlone reads and checks rule files without a daemon file. If they are invalid, it returns nil rules and
+// the problems. It returns an error only if a file cannot be read. allow lists the permitted MQSC verbs, in
+// upper case.
 func LoadAlone(files, allow []string) (*situations.RuleSet, []situations.Problem, error) {
 	list, err := ReadFiles(files)
 	if err != nil {
@@ -98,7 +98,7 @@ func checkCommands(rules *situations.RuleSet, allow *[]string, ibm bool) []situa
 // DisplayName returns a file's name relative to the working folder, if the file lies below it.
 func DisplayName(name string) string {
 	here, err := os.Getwd()
-	if err != nil || here == "/" { // systemd starts a daemon there, and etc/rules.yaml would look like a mistake
+	if err != nil || here == "/" { // systemd starts daemons in /, where the relative name etc/rules.yaml would look like a mistake
 		return name
 	}
 	if rel, err := filepath.Rel(here, name); err == nil && !strings.HasPrefix(rel, "..") {

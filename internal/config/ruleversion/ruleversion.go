@@ -14,15 +14,15 @@ type Traits struct {
 	ActsOnTriggered bool
 	// AlertsByDefault is set if an availability rule alerts without the key alert.
 	AlertsByDefault bool
-	// ReportsOverruling is set if a person's change to a lowered instance counts as a gap in its protection.
+	// ReportsOverruling is set if a manual change to a lowered instance is reported as a gap in the queue's protection.
 	ReportsOverruling bool
 	// ShortGrace is set if the default start-up grace is two sample intervals.
 	ShortGrace bool
-	// LargeBudget is set if the default budget of changes is the larger one, and moves are not charged to it.
+	// LargeBudget is set if limits.budget has the larger default, and moves do not count against it.
 	LargeBudget bool
 
-	// MovesPromptly is set if runs start at once, side by side and without default limits, and if a run that
-	// ended early does not delay the next.
+	// MovesPromptly is set if redistribution runs start at once, concurrently and without default limits. A run
+	// that ended early then does not delay the next one.
 	MovesPromptly bool
 	// ChecksTargets is set if messages move only to instances that the peers' reports do not rule out.
 	ChecksTargets bool
@@ -38,7 +38,7 @@ type Traits struct {
 	TestRowsFollowMoves bool
 }
 
-// Of returns the traits of a version. Version 0 stands for version 1, and for a person's request.
+// Of returns the traits of a version. Version 0, which manual requests also use, is treated as version 1.
 func Of(version int) Traits {
 	if version < 2 {
 		return Traits{}

@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/util/textfile"
 )
 
-// sources has the checksum of each file that was read, so that a change of any of them is noticed.
+// sources maps the path of each file that was read to its checksum, so that changes can be detected.
 type sources map[string][sha256.Size]byte
 
 func (s sources) read(path string) ([]byte, error) {
@@ -27,15 +27,15 @@ func (s sources) read(path string) ([]byte, error) {
 func (s sources) changed() bool {
 	now := sources{}
 	for path, sum := range s {
-		if _, _ = now.read(path); now[path] != sum { // the checksum covers the error
+		if _, _ = now.read(path); now[path] != sum { // a read error changes the checksum too
 			return true
 		}
 	}
 	return false
 }
 
-// loadCertificates sets the server's TLS configuration. It holds the certificates themselves, so it
-// outlasts a file that is replaced or emptied.
+// loadCertificates builds the server's TLS configuration. The result holds the certificates in memory, so it
+// stays valid if their files are later replaced or emptied.
 func (r *reader) loadCertificates(files sources) {
 	if r.failed() || !r.tls.IsEnabled() {
 		return
@@ -58,7 +58,8 @@ func (r *reader) loadCertificates(files sources) {
 	}
 }
 
-// readPEM returns the content of the file that the key name_file names, or else the text of the key name.
+// readPEM returns a certificate or private key in PEM format. It reads the file at path if path is set, and
+// otherwise uses the inline text. name is the YAML key, such as cert, at which errors are reported.
 func (r *reader) readPEM(files sources, name, text, path string) string {
 	data, what := []byte(text), name
 	switch {
@@ -82,5 +83,6 @@ func (r *reader) readPEM(files sources, name, text, path string) string {
 	return string(data)
 }
 
-// isPath rejects a key that was pasted in place of the name of its file.
+// isPath reports whether text may be a path. It is false for PEM data that was pasted in place of a file name,
+// which must not appear in an error.
 func isPath(text string) bool { return !strings.Contains(text, "-----BEGIN") }

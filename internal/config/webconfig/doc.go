@@ -1,8 +1,9 @@
 // Package webconfig reads and applies a web configuration: the users, certificates and headers of a port,
 // in the format of Prometheus' exporter toolkit.
 //
-// The toolkit's own server follows the file blindly, so an emptied file opens the port and a wrong one
-// closes it. Here the last good version stays in force instead. A version that drops a login or TLS is not good.
+// The toolkit's own server applies the file unchecked: an emptied file opens the port to everyone, and an invalid
+// file locks everyone out. This package keeps using the last good version instead. It also rejects a version
+// that drops a login or TLS.
 //
 // The package has no goroutines.
 package webconfig

@@ -10,16 +10,17 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// Options of a File.
+// Options configure a File.
 type Options struct {
 	Path string
-	// Copy has the last good version of an earlier run. It may be empty.
+	// Copy stores the last good version across restarts. It may be empty.
 	Copy lastgood.Copy
 	// NeedsLogin makes an empty file an error, even without a previous version.
 	NeedsLogin bool
 }
 
-// File is a web configuration whose last good version is in force. A nil File stands for a port without one.
+// File is a web configuration file. While the file on disk is invalid, its last good version applies.
+// A nil File represents a port without a web configuration.
 type File struct {
 	opt     Options
 	usesTLS bool // decided by Open, because a listener cannot change its protocol
@@ -27,20 +28,20 @@ type File struct {
 
 	mu       sync.Mutex
 	current  *settings // nil if there has never been a good version
-	text     []byte    // of current
-	unsaved  bool      // the copy may lack text
+	text     []byte    // the file content from which current was parsed
+	unsaved  bool      // text may not have been written to the copy yet
 	saves    bool      // Save has been called
 	problems []yamlfile.Problem
 	sources  sources
 }
 
-// Open reads a file and its certificates, and writes nothing. If the file is wrong, the copy is in force.
-// Without a usable copy Open returns an error, and the File is good only for Problems.
+// Open reads a file and its certificates, and writes nothing. If the file is invalid, Open uses the saved copy.
+// If that is unusable too, Open returns an error, and only Problems may be called on the File.
 func Open(o Options) (*File, error) {
 	f := &File{opt: o, usesTLS: true}
 	if text := o.Copy.Load(); text != nil {
 		if r := read(o.Path, text); r.failed() {
-			f.opt.NeedsLogin = true // a damaged copy may have had one
+			f.opt.NeedsLogin = true // the damaged copy may have required a login
 		} else {
 			f.current, f.text = r.settings, text
 		}
@@ -52,7 +53,7 @@ func Open(o Options) (*File, error) {
 	return f, nil
 }
 
-// load reads the file, and puts it in force if it is good.
+// load reads the file, and makes it the current version if it is valid.
 func (f *File) load() {
 	f.sources = sources{}
 	if data, err := f.sources.read(f.opt.Path); err != nil {
@@ -61,7 +62,7 @@ func (f *File) load() {
 		f.current, f.text, f.unsaved = r.settings, data, true
 		return
 	}
-	if f.current != nil && f.current.tls.IsEnabled() { // certificates are renewed while the file is wrong
+	if f.current != nil && f.current.tls.IsEnabled() { // pick up renewed certificates even while the file is invalid
 		r := read(f.opt.Path, f.text)
 		if r.loadCertificates(f.sources); !r.failed() {
 			f.current = r.settings
@@ -69,7 +70,7 @@ func (f *File) load() {
 	}
 }
 
-// judge reads a new version, and sets its problems.
+// judge parses and validates a new version of the file, and sets f.problems.
 func (f *File) judge(data []byte) *reader {
 	r := read(f.opt.Path, data)
 	if f.current != nil {
@@ -83,7 +84,8 @@ func (f *File) judge(data []byte) *reader {
 	return r
 }
 
-// inForce reads the files again if they have changed, so a new user or certificate counts at once.
+// inForce returns the current settings. It first reloads the files if they have changed, so that a new user or
+// certificate takes effect at once.
 func (f *File) inForce() *settings {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -95,7 +97,7 @@ func (f *File) inForce() *settings {
 	return f.current
 }
 
-// Save stores the version in force in the copy. After the first call, each new version is stored at once.
+// Save writes the current version to the copy. After the first call, each new version is saved as soon as it is loaded.
 func (f *File) Save() error {
 	if f == nil {
 		return nil
@@ -137,7 +139,7 @@ func (f *File) AwaitsRestart() bool { return f != nil && !f.usesTLS && f.inForce
 // LacksCertificate reports whether the port refuses all clients, because it has never had a usable certificate.
 func (f *File) LacksCertificate() bool { return f.UsesTLS() && f.inForce().server == nil }
 
-// OpenTo returns a warning if other hosts can read from the listen address without a login, or else "".
+// OpenTo returns a warning if other hosts can read from the listen address without a login. Otherwise it returns "".
 func (f *File) OpenTo(listen string) string {
 	host, _, err := net.SplitHostPort(listen)
 	if err != nil || host == "localhost" {

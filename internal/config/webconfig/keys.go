@@ -6,7 +6,7 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// The maps of the file.
+// The sections of the file in which keys can appear.
 const (
 	placeTop   = "a web configuration"
 	placeUsers = "basic_auth_users"
@@ -15,7 +15,7 @@ const (
 	placeRate  = "rate_limit"
 )
 
-// IsTopKey reports whether a web configuration can have a key at its top.
+// IsTopKey reports whether name is a valid top-level key of a web configuration.
 func IsTopKey(name string) bool {
 	return slices.Contains([]string{placeUsers, placeTLS, placeHTTP, placeRate}, name)
 }
@@ -38,7 +38,7 @@ func kind() *yamlfile.Kind {
 	return k
 }
 
-// headerValues returns the values that Prometheus allows for each header. nil allows all.
+// headerValues returns the values that Prometheus allows for each header. A nil list allows any value.
 func headerValues() map[string][]string {
 	return map[string][]string{
 		"Content-Security-Policy": nil, "Strict-Transport-Security": nil, "X-XSS-Protection": nil,

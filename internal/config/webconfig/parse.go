@@ -15,15 +15,15 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// settings are one version of the file. They never change.
+// settings holds one parsed version of the file. It is immutable once loaded.
 type settings struct {
 	empty   bool              // no key has a value
-	users   map[string]string // with the hashes of their passwords
+	users   map[string]string // password hashes by user name
 	headers map[string]string
 	http2   bool
 	limiter *rate.Limiter // nil without a limit
-	tls     web.TLSConfig // as the file has it
-	// server has the certificates. It is nil without TLS, and if they cannot be loaded.
+	tls     web.TLSConfig // as written in the file
+	// server holds the loaded certificates. It is nil if TLS is off or they cannot be loaded.
 	server *tls.Config
 }
 
@@ -65,7 +65,8 @@ func withValues(entries yamlfile.Entries) yamlfile.Entries {
 	return slices.DeleteFunc(slices.Clone(entries), func(e yamlfile.Entry) bool { return yamlfile.Follow(e.Value).Tag == "!!null" })
 }
 
-// decode reads a value as the toolkit does. The library's error would quote the value, so want describes the right one.
+// decode decodes a value as the exporter toolkit does. The YAML library's error would quote the value, which may
+// be a secret, so decode reports want, a description of the expected value, instead.
 func (r *reader) decode(e yamlfile.Entry, into any, want string) bool {
 	if e.Value.Decode(into) != nil {
 		r.Fail(r.At(e.Key), "value", "write "+want, "%s has a wrong value", e.Name)
@@ -77,7 +78,7 @@ func (r *reader) decode(e yamlfile.Entry, into any, want string) bool {
 const (
 	helpUsers = "write basic_auth_users:, and below it an indented line NAME: HASH for each user"
 	helpHash  = "write NAME: HASH, with the hash that htpasswd -nBC 10 NAME prints"
-	// hashLength is that of a bcrypt hash. The library accepts a shorter one, which no password matches.
+	// hashLength is the length of a bcrypt hash. The library accepts a shorter hash, which no password matches.
 	hashLength = 60
 )
 
@@ -86,7 +87,7 @@ func (r *reader) readUsers(n *yaml.Node) {
 	for _, e := range r.Pairs(n, placeUsers, helpHash) {
 		hash := yamlfile.Follow(e.Value).Value
 		if _, err := bcrypt.Cost([]byte(hash)); err != nil || len(hash) < hashLength && !strings.HasPrefix(hash, "$2$") {
-			r.Fail(r.At(e.Key), "value", helpHash, "this user has no complete bcrypt hash") // the key may be NAME:PASSWORD
+			r.Fail(r.At(e.Key), "value", helpHash, "this user has no complete bcrypt hash") // the key is not quoted: it may be NAME:PASSWORD
 		}
 		r.users[e.Name] = hash
 	}

@@ -6,13 +6,13 @@ import (
 	"github.com/situationd/situationd/internal/util/lastgood"
 )
 
-// verifiedCert is the client_auth_type with which a certificate is a login.
+// verifiedCert is the client_auth_type under which a client certificate counts as a login.
 const verifiedCert = "RequireAndVerifyClientCert"
 
 func (s *settings) hasClientCA() bool { return s.tls.ClientCAs+s.tls.ClientCAsText != "" }
 
-// lostProtection returns the first protection of before that s lacks, and the key under which it belongs.
-// TLS counts only if the port uses it.
+// lostProtection describes the first security setting that before has and s lacks, and returns its top-level
+// key. TLS settings are compared only if the port uses TLS.
 func (s *settings) lostProtection(before *settings, usesTLS bool) (what, key string) {
 	requiresCert := func(s *settings) bool { return strings.HasPrefix(s.tls.ClientAuth, "Require") }
 	switch {
@@ -31,7 +31,7 @@ func (s *settings) lostProtection(before *settings, usesTLS bool) (what, key str
 	return "", ""
 }
 
-// compare rejects a version that protects the port less than the previous one. A cut file looks like that.
+// compare rejects a version that protects the port less than the previous one, because the file may be truncated.
 func (r *reader) compare(before *settings, usesTLS bool, stored lastgood.Copy) {
 	if r.failed() {
 		return

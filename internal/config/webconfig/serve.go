@@ -12,7 +12,8 @@ import (
 	"golang.org/x/crypto/bcrypt"
 )
 
-// TLSConfig returns the configuration for a listener that UsesTLS. Each connection gets the certificates in force.
+// TLSConfig returns the listener's TLS configuration, for use if UsesTLS is true. Each new connection gets the
+// current certificates.
 func (f *File) TLSConfig() *tls.Config {
 	return &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		if server := f.inForce().server; server != nil {
@@ -22,7 +23,7 @@ func (f *File) TLSConfig() *tls.Config {
 	}}
 }
 
-// Users returns the users in force, with the hashes of their passwords.
+// Users returns the current users, mapped to their password hashes.
 func (f *File) Users() map[string]string { return maps.Clone(f.inForce().users) }
 
 // VerifiesClients reports whether a client can log in with a certificate.
@@ -65,10 +66,10 @@ func (f *File) Guard(next http.Handler) http.Handler {
 	})
 }
 
-// absentHash takes the time of a comparison for an unknown user, so that the time does not reveal the names.
+// absentHash is compared with the password of an unknown user, so that response times do not reveal which users exist.
 const absentHash = "$2a$10$FaNKIAm6jqyoVwiv9WRdOumie1JpYguRL4qE0IKBXZh5ntvcTCe/e"
 
-// IsPassword reports whether a password is that of a user. It takes as long as bcrypt does.
+// IsPassword reports whether password is correct for the named user. It runs bcrypt, so it is slow.
 func IsPassword(users map[string]string, name, password string) bool {
 	hash, known := users[name]
 	if !known {
@@ -77,10 +78,10 @@ func IsPassword(users map[string]string, name, password string) bool {
 	return bcrypt.CompareHashAndPassword([]byte(hash), []byte(password)) == nil && known
 }
 
-// maxLogins limits the remembered results. At the limit, a new one replaces any other.
+// maxLogins limits the cached results. At the limit, a new result evicts an arbitrary one.
 const maxLogins = 1000
 
-// logins remembers the results of IsPassword, which is too slow for each request.
+// logins caches the results of IsPassword, which is too slow to call for each request.
 type logins struct {
 	comparing sync.Mutex // wrong passwords must not occupy more than one core
 	mu        sync.Mutex

@@ -22,7 +22,8 @@ type Answer[T any] struct {
 // Daemons holds a member's daemons after they have identified themselves, before any other request.
 type Daemons = Answer[struct{}]
 
-// byRole lists the replies of the daemons that have identified themselves, the best informed one first.
+// byRole lists the replies of the daemons that have identified themselves. They are sorted by role, from an
+// acting daemon down to a standby.
 func (a *Answer[T]) byRole() []*Reply[T] {
 	var out []*Reply[T]
 	for _, role := range []Role{Acts, Observes, Waits, NotReady, StandsBy} {
@@ -35,8 +36,8 @@ func (a *Answer[T]) byRole() []*Reply[T] {
 	return out
 }
 
-// BestInformed returns the reply of the daemon that knows most about the queue manager, or nil if no daemon has
-// identified itself. Its request may have failed.
+// BestInformed returns the reply of the daemon that knows most about the queue manager, judged by its role. The
+// reply may hold an error. The result is nil if no daemon has identified itself.
 func (a *Answer[T]) BestInformed() *Reply[T] {
 	if replies := a.byRole(); len(replies) > 0 {
 		return replies[0]
@@ -53,13 +54,13 @@ func (a *Answer[T]) Answering() []*Daemon {
 	return out
 }
 
-// ActiveMissing reports whether the daemon that acts for the queue manager may be one that has not answered.
+// ActiveMissing reports whether the queue manager's acting daemon may be among those that did not answer.
 func (a *Answer[T]) ActiveMissing() bool {
 	r := a.BestInformed()
 	return r == nil || r.Role() == StandsBy || r.Role() != Acts && r.Role() != Observes && a.Failures() != ""
 }
 
-// hostOf returns the shortest name that distinguishes a daemon from the member's others.
+// hostOf returns the shortest name that distinguishes a daemon from the member's other daemons.
 func (a *Answer[T]) hostOf(r *Reply[T]) string {
 	if slices.ContainsFunc(a.Replies, func(other Reply[T]) bool { return other.URL != r.URL && other.host() == r.host() }) {
 		return r.Address()
@@ -79,9 +80,9 @@ func (a *Answer[T]) Failures() string {
 	return strings.Join(parts, "; ")
 }
 
-// Silence returns the reason why the present state of the queue manager is unknown, or "" if the best informed
-// daemon has reported it. A standby that is down does not make a member silent, and one that is up does not replace
-// the daemon of the active host.
+// Silence returns the reason why the current state of the queue manager is unknown, or "" if the best informed
+// daemon has reported the state. A standby daemon does not matter: its failure is ignored, and its answer cannot
+// replace one from the active host.
 func (a *Answer[T]) Silence() string {
 	r, failures := a.BestInformed(), a.Failures()
 	if r == nil || r.Err != nil {

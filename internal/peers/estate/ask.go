@@ -22,11 +22,11 @@ type Member struct {
 	Endpoints []Endpoint
 }
 
-// Options are the bounds of Ask. A zero field selects the default.
+// Options set the limits of Ask and Each. A zero field selects the default.
 type Options struct {
 	// Timeout limits the time in which a daemon must identify itself.
 	Timeout time.Duration
-	// Work limits the time of the request that follows. It is never less than Timeout.
+	// Work limits the time of the actual request, after identification. It is never less than Timeout.
 	Work time.Duration
 	// Parallel is the number of members that are asked at a time.
 	Parallel int

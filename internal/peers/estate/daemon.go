@@ -18,12 +18,12 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-// maxText limits a text from a member in an error or a note, in characters.
+// maxText limits the length, in characters, of a member's text that is quoted in an error or a note.
 const maxText = 300
 
-// Endpoint is the HTTP port of one daemon, with the client that may log in there.
+// Endpoint is the HTTP port of one daemon, with a client that has the credentials for it.
 type Endpoint struct {
-	URL  string // without a trailing slash; "" for the daemon that asks
+	URL  string // without a trailing slash; "" for the local daemon
 	HTTP *http.Client
 }
 
@@ -85,8 +85,9 @@ func (d *Daemon) Role() Role {
 	return Acts
 }
 
-// IsCurrentRelease reports whether the daemon has Attention in its status. Earlier releases lack it, and neither
-// support a hold's allow_restore nor record holds in the queue manager. Status must not be nil.
+// IsCurrentRelease reports whether the daemon runs the current release, which shows in the field Attention of its
+// status. Earlier releases neither support a hold's allow_restore nor record holds in the queue manager. Status
+// must not be nil.
 func (d *Daemon) IsCurrentRelease() bool { return d.Status.Attention != nil }
 
 // StatusError is an error response of a server.
@@ -123,7 +124,7 @@ func (d *Daemon) call(ctx context.Context, method, path string, request io.Reade
 		return err
 	}
 	client := *d.HTTP
-	client.Timeout = 0 // ctx has the limit
+	client.Timeout = 0 // ctx sets the deadline
 	if method != http.MethodGet {
 		// The client would repeat a redirected POST as a GET.
 		client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
@@ -212,7 +213,7 @@ func transportError(ctx context.Context, err error) error {
 	return errors.New(clip(err.Error()))
 }
 
-// clip shortens a text from a member.
+// clip truncates text to maxText characters.
 func clip(text string) string {
 	n := 0
 	for i := range text {

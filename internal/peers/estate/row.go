@@ -11,28 +11,28 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// revisionLength is the number of characters with which tables show a revision of rules.
+// revisionLength is the number of characters of a rule revision that tables show.
 const revisionLength = 12
 
-// Row is the state of one queue manager. Unknown numbers are null.
+// Row is the state of one queue manager in a Table. A count is nil if it is unknown.
 type Row struct {
 	QMgr   string            `json:"qmgr"`
 	Labels map[string]string `json:"labels,omitempty"`
-	// Answers is false if the present state of the queue manager is unknown. Note has the reason.
+	// Answers is false if the current state of the queue manager is unknown. Note then gives the reason.
 	Answers bool `json:"answers"`
 	// Normal is set if the queue manager answers, and has nothing that a person should look at.
 	Normal bool `json:"normal"`
 	Role   Role `json:"role"`
-	// Daemon is the role, with the host if the queue manager has several daemons.
+	// Daemon is Role as display text, followed by the host if the queue manager has several daemons.
 	Daemon string `json:"daemon"`
-	// Console is the address of that daemon's console, or "" for the console that shows the row.
+	// Console is the URL of that daemon's console. It is "" in the row of the daemon that serves the table.
 	Console string `json:"console"`
-	Rules   string `json:"rules"` // the revision; "" if unknown
-	// NeedYou is the number that the daemon's console shows. Elsewhere is the part of it that concerns the
-	// instances of other queue managers.
+	Rules   string `json:"rules"` // the revision of the loaded rules; "" if unknown
+	// NeedYou counts the problems that need a person, as the daemon's console does. Elsewhere counts those
+	// among them that concern instances on other queue managers.
 	NeedYou   *int `json:"need_you"`
 	Elsewhere int  `json:"elsewhere"`
-	// Lowered counts instances, not their attributes.
+	// Lowered counts the lowered instances. An instance with several lowered attributes counts once.
 	Lowered *int           `json:"lowered"`
 	Holds   []httpapi.Held `json:"holds"`
 	Note    string         `json:"note"`
@@ -108,7 +108,7 @@ func (r *Row) addFacts(f *Facts) {
 	if f.Lowered != nil {
 		var names []string
 		for i := range f.Lowered {
-			if l := &f.Lowered[i]; l.Back != httpapi.BackWould {
+			if l := &f.Lowered[i]; l.Back != httpapi.BackWould { // skip lowerings that an observing daemon only recorded
 				names = append(names, l.Name())
 			}
 		}
@@ -139,7 +139,8 @@ func andMore(n int) string {
 	return fmt.Sprintf(" (and %d more)", n)
 }
 
-// noteDaemons notes the states that would surprise a person at the next outage or failover.
+// noteDaemons adds notes for conditions that could cause trouble at the next outage or failover, such as an
+// unreachable standby, two acting daemons, or daemons with different rules.
 func (r *Row) noteDaemons(a *Answer[Facts], best *Reply[Facts]) {
 	if r.Role == Waits {
 		r.note("%s", best.Status.Waits)
@@ -172,5 +173,5 @@ func (r *Row) noteHolds() {
 	}
 }
 
-// ConsoleIsHidden reports whether Console lacks a part that may be secret, and so cannot be used as a link.
+// ConsoleIsHidden reports whether a possible secret was redacted from Console, which then does not work as a link.
 func (r *Row) ConsoleIsHidden() bool { return strings.Contains(r.Console, redact.Hidden) }

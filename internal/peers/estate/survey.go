@@ -9,14 +9,14 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-// Facts is a daemon's data for the table, beyond its status. A nil value is unknown.
+// Facts holds the data that the table needs from a daemon in addition to its status. A nil field is unknown.
 type Facts struct {
-	// Attention is the conclusion of the daemon's console.
+	// Attention lists the problems that need a person.
 	Attention *httpapi.Attention
 	Lowered   []httpapi.LoweredItem
 }
 
-// ReadFacts is the Request for NewTable.
+// ReadFacts is a Request that fetches a daemon's Facts, for NewTable.
 func ReadFacts(ctx context.Context, d *Daemon) (f Facts, err error) {
 	if d.Role() == StandsBy {
 		return f, nil
@@ -33,7 +33,7 @@ func ReadFacts(ctx context.Context, d *Daemon) (f Facts, err error) {
 
 var errNoList = errors.New("the answer is not that of a daemon: it has no list of lowered instances")
 
-// ReadLowered is the Request for the lowered values. A standby has none to report.
+// ReadLowered is a Request that fetches the values that a daemon has lowered. It returns nil for a standby.
 func ReadLowered(ctx context.Context, d *Daemon) ([]httpapi.LoweredItem, error) {
 	if d.Role() == StandsBy {
 		return nil, nil
@@ -48,8 +48,8 @@ func ReadLowered(ctx context.Context, d *Daemon) ([]httpapi.LoweredItem, error) 
 	return answer.Lowered, nil
 }
 
-// attentionFromOverview reads the console of an earlier release, whose status has no Attention. It returns
-// nil for a daemon without a console.
+// attentionFromOverview builds an Attention from /api/v1/overview, for earlier releases, whose status lacks one.
+// It returns nil for a daemon without a console.
 func attentionFromOverview(ctx context.Context, d *Daemon) (*httpapi.Attention, error) {
 	type count struct {
 		Group string `json:"group"`

@@ -10,18 +10,18 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// Table is the state of many queue managers. Its sums cover only those that answer.
+// Table is the state of many queue managers. Its sums cover only the queue managers that answer.
 type Table struct {
 	Summary   string `json:"summary"`
 	Total     int    `json:"total"`
 	Answering int    `json:"answering"`
-	// NeedYou counts each problem once, although the consoles of a queue's other instances show it too.
+	// NeedYou counts the problems that need a person. Each counts once, although several consoles may show it.
 	NeedYou   int `json:"need_you"`
 	Lowered   int `json:"lowered"`
 	Observing int `json:"observing"`
 	OnHold    int `json:"on_hold"`
 	Revisions int `json:"revisions"`
-	// Members has the silent queue managers first, and the normal ones last.
+	// Members is sorted worst first: unreachable queue managers at the top, normal ones at the end.
 	Members []Row `json:"members"`
 }
 
@@ -57,8 +57,8 @@ func NewTable(answers []Answer[Facts]) *Table {
 	return t
 }
 
-// noteRemote notes the problems of other queue managers, unless their own rows show them. One problem must
-// not make all queue managers with an instance of its queue stand out.
+// noteRemote adds a note about problems on other queue managers, unless their own rows already show them.
+// Otherwise one problem would flag every queue manager that has an instance of the affected queue.
 func (r *Row) noteRemote(troubled map[string]bool) {
 	if i := slices.IndexFunc(r.remote, func(c httpapi.Concern) bool { return !troubled[c.QMgr] }); i >= 0 {
 		r.note("%s%s", describe(&r.remote[i], r.QMgr), andMore(r.Elsewhere-1))

@@ -10,7 +10,7 @@ import (
 
 // Version is the content of a members file at one time.
 type Version struct {
-	// Members is nil if the version is wrong.
+	// Members is nil if the version is invalid.
 	Members  []Member
 	Problems []yamlfile.Problem
 	Text     []byte
@@ -21,8 +21,8 @@ type Version struct {
 // Err returns the errors of the version as a *yamlfile.Error, or nil.
 func (v *Version) Err() error { return yamlfile.AsError(v.Problems) }
 
-// ReadVersion reads a file. good is the text of its last good version, by which a cut file is recognized. If
-// the file still has the content of last, that is the result. Both may be nil.
+// ReadVersion reads a members file. good is the text of its last good version, which is used to detect a
+// truncated file. If the content has not changed since last, ReadVersion returns last. good and last may be nil.
 func ReadVersion(path string, good []byte, last *Version) *Version {
 	data, err := lastgood.Read(path)
 	v := &Version{Text: data, Sum: sha256.Sum256(data)}

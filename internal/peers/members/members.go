@@ -40,7 +40,7 @@ func (m *Member) URLs(scheme string) []string {
 // item of only is LABEL=VALUE. Values of the same label are alternatives; different labels must all
 // match. An empty list does not restrict.
 //
-// A name or value that no member has is an error, because a typing mistake must not look like success.
+// A name or value that no member has is an error, because a typo must not look like success.
 func Select(all []Member, only, qmgrs []string) ([]Member, error) {
 	wanted := map[string][]string{}
 	for _, condition := range only {

@@ -64,7 +64,7 @@ type reader struct {
 	targets map[string]int // the first line of each target
 }
 
-// listed is the first group of a queue manager: its line, and its index among the members.
+// listed records where a queue manager first appears: its line in the file, and its index among the members.
 type listed struct{ line, index int }
 
 func (r *reader) members(root *yaml.Node) {
@@ -133,8 +133,9 @@ func (r *reader) group(item *yaml.Node) {
 	}
 }
 
-// memberFor returns the member that gets the targets of a group. The hosts of a queue manager are in several
-// groups if their labels differ. It returns nil for a group that was pasted twice, which is one mistake.
+// memberFor returns the member to which a group's targets are added, and creates it if needed. A queue manager
+// has several groups if its hosts have different labels. For a group that was pasted twice, memberFor reports a
+// single error and returns nil.
 func (r *reader) memberFor(labels map[string]string, name, target *yaml.Node) *Member {
 	qmgr := labels[QMgrLabel]
 	first, known := r.qmgrs[qmgr]
