@@ -129,7 +129,7 @@ func TestBadInput_OneLine(t *testing.T) {
 	}
 }
 
-// A folder without permission is refused, with MQ's reason code where MQ has one.
+// A data folder that the user may not access gives exit code 5. q exits with MQRC_NOT_AUTHORIZED modulo 256 instead.
 func TestBadInput_NotAllowed_Refused(t *testing.T) {
 	t.Parallel()
 	if err := cmdutil.EngineExit(&os.PathError{Op: "open", Path: "x", Err: os.ErrPermission}); exitOf(err) != cmdutil.ExitRefused {

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 )
 
-// The client refuses a server that is not a daemon. Its answer must not be shown as a daemon without queues,
+// The client rejects a server that is not a daemon. Otherwise its answer could be shown as a daemon without queues,
 // or as a successful change.
 func TestURL_OfAnotherServer_IsRefused(t *testing.T) {
 	t.Parallel()

@@ -27,8 +27,8 @@ type mockSite struct {
 	posts []string
 }
 
-// mockHost is one daemon. It answers every GET with the document of a normal daemon, overridden by the keys in get.
-// It answers every POST with the status code and the body post.
+// mockHost is one daemon. It answers every GET with the JSON of a healthy daemon, overridden by the keys in get.
+// It answers every POST with the status in code (200 if 0) and the body in post.
 type mockHost struct {
 	name, get, post string
 	code            int
@@ -113,18 +113,18 @@ func TestMembers_HoldReachesEveryDaemonThatCouldAct(t *testing.T) {
 		posts, output string
 		code          int
 	}{
-		"a standby reads the record": {[]mockHost{{"b", isStandby, heldHere, 0}, {"a", "", heldForAll, 0}}, "a", `\Aheld on 1 of 1 queue manager\n\z`, 0},
-		"there is no record":         {[]mockHost{{"b", isStandby, heldHere, 0}, {"a", "", heldHere, 0}}, "a b", `^held on 1 of 1`, 0},
-		"an old standby":             {[]mockHost{{"b", isStandby + isOld, heldHere, 0}, {"a", "", heldForAll, 0}}, "a b", `^held on 1 of 1`, 0},
-		"two act":                    {[]mockHost{{"a", "", heldForAll, 0}, {"b", "", heldForAll, 0}}, "a b", `^held on 1 of 1`, 0},
-		"silent, with a record":      {[]mockHost{{"a", "", heldForAll, 0}, {"b", anotherName, "", 0}}, "a", `^note: QM1: .*answers as OTHER`, 0},
-		"silent, without a record":   {[]mockHost{{"a", "", heldHere, 0}, {"b", anotherName, "", 0}}, "a", `^not held: QM1 \(.*only the other daemon has the hold$`, 4},
-		"only a standby":             {[]mockHost{{"b", isStandby, heldHere, 0}}, "b", `^not held: QM1 \(.*stands by`, 4},
-		"another name":               {[]mockHost{{"a", anotherName, heldHere, 0}}, "", `^held on 0 of 1`, 4},
-		"no operator":                {[]mockHost{{"a", "", `{"error":"peer may not"}`, 403}}, "a", `\): peer may not$`, 5},
-		"no confirmation":            {[]mockHost{{"a", "", `{}`, 0}}, "a", `does not confirm`, 1},
-		"a page":                     {[]mockHost{{"a", "", `<html>`, 0}}, "a", `web page.*unknown whether`, 4},
-		"release c6d1481":            {[]mockHost{{"a", isOld, `{"error":"json: unknown field \"allow_restore\""}`, 400}}, "a", `^not held: .*does not know --allow-restore`, 1},
+		"a standby reads the record":         {[]mockHost{{"b", isStandby, heldHere, 0}, {"a", "", heldForAll, 0}}, "a", `\Aheld on 1 of 1 queue manager\n\z`, 0},
+		"there is no record":                 {[]mockHost{{"b", isStandby, heldHere, 0}, {"a", "", heldHere, 0}}, "a b", `^held on 1 of 1`, 0},
+		"an old standby":                     {[]mockHost{{"b", isStandby + isOld, heldHere, 0}, {"a", "", heldForAll, 0}}, "a b", `^held on 1 of 1`, 0},
+		"two daemons act":                    {[]mockHost{{"a", "", heldForAll, 0}, {"b", "", heldForAll, 0}}, "a b", `^held on 1 of 1`, 0},
+		"one daemon fails, with a record":    {[]mockHost{{"a", "", heldForAll, 0}, {"b", anotherName, "", 0}}, "a", `^note: QM1: .*answers as OTHER`, 0},
+		"one daemon fails, without a record": {[]mockHost{{"a", "", heldHere, 0}, {"b", anotherName, "", 0}}, "a", `^not held: QM1 \(.*only the other daemon has the hold$`, 4},
+		"only a standby":                     {[]mockHost{{"b", isStandby, heldHere, 0}}, "b", `^not held: QM1 \(.*stands by`, 4},
+		"the daemon has the wrong name":      {[]mockHost{{"a", anotherName, heldHere, 0}}, "", `^held on 0 of 1`, 4},
+		"the user is not an operator":        {[]mockHost{{"a", "", `{"error":"peer may not"}`, 403}}, "a", `\): peer may not$`, 5},
+		"no confirmation":                    {[]mockHost{{"a", "", `{}`, 0}}, "a", `does not confirm`, 1},
+		"the answer is a web page":           {[]mockHost{{"a", "", `<html>`, 0}}, "a", `web page.*unknown whether`, 4},
+		"release c6d1481":                    {[]mockHost{{"a", isOld, `{"error":"json: unknown field \"allow_restore\""}`, 400}}, "a", `^not held: .*does not know --allow-restore`, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newMockSite(t, c.hosts)
@@ -152,13 +152,13 @@ func TestMembers_NothingChangesWithoutYes(t *testing.T) {
 	s.wantPosts("")
 }
 
-func TestMembers_ReportOfSilentMembersClaimsNothing(t *testing.T) {
+func TestMembers_ReportMarksUnreachableMembersAsUnknown(t *testing.T) {
 	t.Parallel()
 	s := newMockSite(t, []mockHost{{get: anotherName}})
 	s.want("report", 4, `^The queues of the queue managers that did not answer are unknown\.$`)
 }
 
-func TestMembers_ReleaseAndRevertReportWhatStays(t *testing.T) {
+func TestMembers_ReleaseAndRevertReportIncompleteChanges(t *testing.T) {
 	t.Parallel()
 	const hold, shared = `,"holds":[{"queue":"Q"}]`, `,"holds":[{"queue":"Q","shared":true}]`
 	const item = `[{"queue":"Q","attribute":"PUT","value":"DISABLED","before":"ENABLED"}]`

@@ -76,7 +76,7 @@ ended: a reader is back
 
 // The report omits the queue's totals if the run ended before it read the queue. It shows them if the run
 // found the queue empty.
-func TestPrintRun_NothingSeen(t *testing.T) {
+func TestPrintRun_OmitsTotalsIfQueueWasNotRead(t *testing.T) {
 	t.Parallel()
 	for state, sum := range map[string]bool{"cancelled": false, "failed": false, "empty": true, "refused": true} {
 		var out bytes.Buffer

@@ -98,7 +98,7 @@ func TestParse_EveryKey_IsRead(t *testing.T) {
 	}
 }
 
-func TestParse_OnlyWhatIsRequired_TakesDefaults(t *testing.T) {
+func TestParse_MinimalFile_GetsDefaults(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
 	got, problems := Parse(filepath.Join(dir, "d.yaml"), []byte("queue_manager: {name: QM2}\nrules: [rules.yaml]\n"))
@@ -111,7 +111,7 @@ func TestParse_OnlyWhatIsRequired_TakesDefaults(t *testing.T) {
 }
 
 // The output of --print parses to the same configuration.
-func TestPrint_ReadAgain_IsTheSame(t *testing.T) {
+func TestPrint_RoundTrips(t *testing.T) {
 	t.Parallel()
 	dir := folderWithSecrets(t)
 	for _, text := range []string{everyKey, endpointKeys, "queue_manager: {name: QM2}\nrules: [rules.yaml]\n"} {
@@ -133,7 +133,7 @@ func TestPrint_ReadAgain_IsTheSame(t *testing.T) {
 	}
 }
 
-// Every mistake has one message with its position.
+// Each mistake produces exactly one problem, with its position.
 func TestParse_Mistakes_AreReportedWithPositionAndFix(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
@@ -241,14 +241,14 @@ func TestLoad_TooLarge_IsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, _, err := Load(file); err == nil {
-		t.Error("a file of 2 MiB was read")
+		t.Error("Load accepted a file of 2 MiB")
 	}
 	if _, _, err := Load(file + "x"); !os.IsNotExist(err) {
 		t.Errorf("a missing file: %v", err)
 	}
 }
 
-func TestRuleFiles_GlobGrows_IsSeen(t *testing.T) {
+func TestRuleFiles_FindsFilesAddedAfterLoading(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
 	cfg, problems := Parse(filepath.Join(dir, "d.yaml"), []byte("queue_manager: {name: Q}\nrules: [\"more-*.yaml\", more-b.yaml]\n"))
@@ -266,7 +266,7 @@ func TestRuleFiles_GlobGrows_IsSeen(t *testing.T) {
 }
 
 // Durations accept days, as they do in rule files.
-func TestParse_Duration_TakesDays(t *testing.T) {
+func TestParse_Duration_AcceptsDays(t *testing.T) {
 	t.Parallel()
 	cfg, problems := Parse(filepath.Join(folder(t), "d.yaml"), []byte("queue_manager: {name: Q}\nrules: [rules.yaml]\nlimits: {ledger_ttl: 1d}\n"))
 	if cfg == nil || cfg.Limits.LedgerTTL != 24*time.Hour {
@@ -308,7 +308,7 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-func TestParse_WordsInCapitals(t *testing.T) {
+func TestParse_BooleansAndOff_IgnoreCase(t *testing.T) {
 	t.Parallel()
 	name := filepath.Join(folder(t), "situationd.yaml")
 	want, _ := Parse(name, []byte(everyKey))

@@ -85,7 +85,7 @@ func TestParse_EveryKindOfIBMMQConnection_IsRead(t *testing.T) {
 	}
 }
 
-// On IBM MQ the defaults are more cautious.
+// On IBM MQ the default startup grace period is longer. Explicit settings override the defaults.
 func TestParse_IBMMQ_HasCautiousDefaults(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)

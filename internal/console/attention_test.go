@@ -14,7 +14,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// outage returns a daemon on which PAY lost its reader ten seconds ago and is lowered. keys are added to its rule.
+// outage returns a daemon on which PAY lost its reader ten seconds ago and is lowered. keys is YAML to append to
+// the availability rule, and depth is the number of messages on PAY.
 func outage(t *testing.T, keys string, depth int) *fakeDaemon {
 	t.Helper()
 	w := newFakeDaemon(t, "version: 2\nsituations:\n  - availability: {queue: PAY, by: priority, max_wait: 1m"+keys+"}\n")
@@ -32,7 +33,7 @@ func outage(t *testing.T, keys string, depth int) *fakeDaemon {
 	return w
 }
 
-// withRun adds a run that ended after the last sample.
+// withRun adds a redistribution run on PAY whose state is newer than the last sample.
 func withRun(job actions.Job) func(*judgement.Facts) {
 	return func(f *judgement.Facts) {
 		job.Target, job.At = actions.Target{QMgr: "QM2", Queue: "PAY"}, f.At
@@ -127,7 +128,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		depth      int
 		change     func(*judgement.Facts)
 		headline   string
-		text       string // in the overview and in the status
+		text       string // must appear in both the overview and the status
 	}{
 		{"lowered and empty", moves, 0, nil, good, "One problem is handled"},
 		{"before the move", moves, 5, nil, waiting, ""},
@@ -166,9 +167,9 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"another instance", moves, 0, func(f *judgement.Facts) {
 			f.Elsewhere = []httpapi.Concern{{QMgr: "QM3", Item: "PAY", Problem: "Its messages are stranded."}}
 		}, needsYou, "It is on QM3."},
-		{"no other is served", moves, 0, withService(noneServed), needsYou, "Start the reader on QM2, or repair the reader of another instance."},
-		{"no other is served, and messages wait", moves, 5, withService(noneServed), needsYou, "no other instance would take them sooner"},
-		{"no other keeps up", backlog, 5, late(withReader(noneKeepsUp)), needsYou, "is slow, or add readers"},
+		{"no other instance is served", moves, 0, withService(noneServed), needsYou, "Start the reader on QM2, or repair the reader of another instance."},
+		{"no other instance is served, and messages wait", moves, 5, withService(noneServed), needsYou, "no other instance would take them sooner"},
+		{"no other instance keeps up", backlog, 5, late(withReader(noneKeepsUp)), needsYou, "is slow, or add readers"},
 		{"on trial", moves, 0, withService(onTrial), good, "One change is pending"},
 		{"messages wait in a trial", backlog, 5, withReader(onTrial), waiting, ""},
 		{"a reader hangs", moves, 5, withReader(hangs), needsYou, "redistribute: {backlog: true}"},
@@ -178,7 +179,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 			withRun(actions.Job{State: actions.RunMoving})(f)
 		}, needsYou, "they have waited longer than max_wait"},
 		{"the reader may hold the late message", backlog, 5, late(withReader(hangs)), needsYou, "the oldest, which the reader may hold"},
-		{"the backlog cannot be got", backlog, 5, func(f *judgement.Facts) {
+		{"exclusive input prevents moving the backlog", backlog, 5, func(f *judgement.Facts) {
 			withReader(hangs)(f)
 			withRun(actions.Job{State: "reader", Reason: "exclusive input"})(f)
 		}, needsYou, "The messages stay: exclusive input."},
@@ -187,7 +188,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"the reader has got the late message", moves, 0, late(withReader(situations.ServiceStatus{State: situations.StateBehind})), needsYou, "is slow"},
 		{"catching up", moves, 5, withReader(catchingUp), good, "One problem is handled"},
 		{"a silent peer", moves, 0, peer(judgement.PeerSilent), "The daemon of QM3 does not answer", "on QM3 is unknown here"},
-		{"a peer without its queue manager", moves, 0, peer(judgement.PeerBlind), "QM3 does not answer its daemon", ""},
+		{"a peer cannot reach its queue manager", moves, 0, peer(judgement.PeerBlind), "QM3 does not answer its daemon", ""},
 		{"a peer observes", moves, 0, peer(judgement.PeerObserves), "The daemon of QM3 only observes", ""},
 		{"messages wait elsewhere", moves, 0, func(f *judgement.Facts) { f.WaitingOn = []string{"QM3"} }, "Messages wait for a reader on QM3", ""},
 		{"the daemon observes a healthy queue", moves, 0, func(f *judgement.Facts) { inactive(f); f.Observe = true }, "situationd only observes", ""},
@@ -220,8 +221,8 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 	}
 }
 
-// The survey watches every queue, and must not count a queue again that an acting rule handles.
-func TestHeadline_SurveyBesideActingRule(t *testing.T) {
+// If both an observing rule for all queues and an acting rule watch a queue, the headline counts it only once.
+func TestHeadline_CountsQueueOnceWithObservingAndActingRule(t *testing.T) {
 	t.Parallel()
 	w := outage(t, ", redistribute: true}\n  - availability: {name: survey, queue: \"*\", by: priority, observe: true", 5)
 	items := w.facts.Runner.Items
@@ -276,7 +277,7 @@ func TestOverview_WarnsOfBoundSenders(t *testing.T) {
 	}
 }
 
-func TestOverview_BesideASilentPeer(t *testing.T) {
+func TestOverview_UnreachablePeerMakesSharedQueuesUnknown(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, testRules)
 	w.queue("LOCAL", nil)
@@ -286,6 +287,6 @@ func TestOverview_BesideASilentPeer(t *testing.T) {
 	var o Overview
 	w.view(t, "/api/v1/overview", &o)
 	if rows := o.Queues.Rows; o.NothingHappened || rows[1].Queue != "PAY" || rows[1].State != judgement.StateUnknown || rows[0].State != judgement.StateNormal {
-		t.Errorf("nothing happened: %v, queues: %+v", o.NothingHappened, rows)
+		t.Errorf("NothingHappened = %v, queues: %+v", o.NothingHappened, rows)
 	}
 }

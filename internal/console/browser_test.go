@@ -25,7 +25,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// browserTime limits a browser that hangs. The test takes half a minute on an idle machine, and over two minutes
+// browserTime is the timeout for the browser. The test takes half a minute on an idle machine, and over two minutes
 // on a busy one.
 var browserTime = flag.Duration("browser.time", 8*time.Minute, "how long the browser test may take")
 
@@ -44,7 +44,7 @@ func incident(t testing.TB) *fakeDaemon {
 	w.queue("DCQ1", func(a *situations.Attributes) {
 		a.IPPROCS, a.CURDEPTH, a.MAXDEPTH, a.MSGAGE, a.PUT = 0, 6210, 100000, 1265, "DISABLED"
 	}, "QM3", "QM4")
-	w.facts.Sample.Rows[len(w.facts.Sample.Rows)-1].Instances[2].Reachable = false // it depends on the retrying channel below
+	w.facts.Sample.Rows[len(w.facts.Sample.Rows)-1].Instances[2].Reachable = false // QM4 is behind the retrying channel below
 	for i := range 300 {
 		w.queue(fmt.Sprintf("QUIET.%03d", i), func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH = 1+i%5, i%7 }, "QM3")
 	}

@@ -41,7 +41,7 @@ func nineMinuteOutage(t *testing.T) *fakeDaemon {
 	return w
 }
 
-func TestQueue_ChartOpensAtTheIncident(t *testing.T) {
+func TestQueue_ChartShowsIncidentByDefault(t *testing.T) {
 	t.Parallel()
 	w := nineMinuteOutage(t)
 	var v QueueView
@@ -68,8 +68,9 @@ func TestQueue_ChartOpensAtTheIncident(t *testing.T) {
 	}
 }
 
-// The page opens at the incident. Its JSON keeps the released default, and the page's link to it names the span.
-func TestItem_TimelineOpensAtTheIncident(t *testing.T) {
+// The page shows the latest incident by default, and its JSON link requests the same range. Without a range, the
+// JSON route keeps the default of earlier releases, 24h.
+func TestItem_TimelineShowsIncidentByDefault(t *testing.T) {
 	t.Parallel()
 	w := nineMinuteOutage(t)
 	_, page := w.get(t, "/item/QM2/DCQ1")
@@ -101,7 +102,7 @@ func TestQueue_ChartMarksLoweringsOfPeers(t *testing.T) {
 	}
 }
 
-func TestInferLowerings_SkipsAReserve(t *testing.T) {
+func TestInferLowerings_IgnoresPriorityThatStartsAtZero(t *testing.T) {
 	t.Parallel()
 	var points []point
 	for i, priority := range []int8{0, 0, 5, 0, unknown, 0, 5} {

@@ -7,7 +7,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-func TestSituationRows_OnlyThoseThatRunHere(t *testing.T) {
+func TestSituationRows_ListsOnlyLocalEnabledSituations(t *testing.T) {
 	t.Parallel()
 	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte(`version: 1
 situations:

@@ -35,7 +35,7 @@ func serve(t *testing.T, source Source, w *fakeDaemon) (string, *Console) {
 	running.Go(func() { c.Run(ctx) })
 	t.Cleanup(func() {
 		stop()
-		running.Wait() // it ends the streams, which the server waits for
+		running.Wait() // Run closes the event streams, which server.Close would wait for
 		server.Close()
 	})
 	return server.URL, c
@@ -64,7 +64,7 @@ func TestEvents_NotifyOpenPages(t *testing.T) {
 	}
 	for range maxStreams - 1 {
 		if _, ok := c.hub.subscribe(); !ok {
-			t.Fatal("a page has no stream although there is room")
+			t.Fatal("subscribe failed below maxStreams")
 		}
 	}
 	late, err := http.Get(address + "/api/v1/events")
@@ -73,7 +73,7 @@ func TestEvents_NotifyOpenPages(t *testing.T) {
 	}
 	late.Body.Close()
 	if late.StatusCode != http.StatusNoContent {
-		t.Errorf("one page too many gets %d", late.StatusCode)
+		t.Errorf("a request beyond maxStreams got status %d, want 204", late.StatusCode)
 	}
 }
 

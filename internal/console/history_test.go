@@ -103,7 +103,7 @@ func TestHistory_UnknownValuesLeaveGaps(t *testing.T) {
 	}
 }
 
-func TestHistory_OpensEveryVersion(t *testing.T) {
+func TestHistory_ReadsEveryFileVersion(t *testing.T) {
 	t.Parallel()
 	begin := time.Date(2026, 12, 24, 3, 0, 0, 0, time.UTC)
 	for _, name := range []string{"v1.json", "v2.json"} {
@@ -121,11 +121,12 @@ func TestHistory_OpensEveryVersion(t *testing.T) {
 		}
 	}
 	if _, err := decodeHistory([]byte(`{"version":3}`)); err == nil {
-		t.Error("a file of a later version was read")
+		t.Error("decodeHistory accepted a file of a later version")
 	}
 }
 
-// A busy queue's series stays short. It keeps an old peak and an old outage, and the last minutes in detail.
+// A busy queue's series stays within its limit. Thinning preserves an old peak and an old outage, and keeps the
+// last minutes at full resolution.
 func TestSeries_IsBounded(t *testing.T) {
 	t.Parallel()
 	const step, samples, limit = 10_000, 3 * 24 * 360, 400

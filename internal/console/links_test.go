@@ -14,7 +14,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// The journal also names items and rules that have no page, and only operators get the pages of changes.
+// No page links to a page that the user cannot open. The journal can name deleted items and removed rules, and
+// only operators can open the pages under /change.
 func TestPages_HaveNoDeadLink(t *testing.T) {
 	t.Parallel()
 	w := nineMinuteOutage(t)
@@ -76,7 +77,7 @@ func TestPages_LeaveOutIdleAttempts(t *testing.T) {
 		}
 	}
 	if code, _ := w.get(t, "/actions?result=held"); code != http.StatusOK {
-		t.Errorf("the released filter result=held gets %d", code)
+		t.Errorf("result=held, the name in earlier releases, got status %d", code)
 	}
 }
 

@@ -27,7 +27,7 @@ const (
 	apiDocument  = "../../docs/http-api.md"
 )
 
-// The document describes exactly the routes that the handlers register.
+// The table of endpoints lists exactly the routes that the handlers register.
 func TestOpenAPI_HasEveryRoute(t *testing.T) {
 	t.Parallel()
 	var served, described []string
@@ -55,12 +55,12 @@ func TestOpenAPI_HasEveryRoute(t *testing.T) {
 	slices.Sort(served)
 	slices.Sort(described)
 	if diff := cmp.Diff(slices.Compact(served), described); diff != "" {
-		t.Errorf("routes, -served +described in apidoc_test.go:\n%s", diff)
+		t.Errorf("routes, -served +described in apidoc.go:\n%s", diff)
 	}
 }
 
-// docs/http-api.md is generated from the same table. With -update, the test also copies the comments of the
-// fields to apidoc.json. A field without a comment gets no description.
+// docs/http-api.md must match the table of endpoints. With -update, the test regenerates it, and also copies the
+// comments of the API's types and fields to apidoc.json. A field without a comment gets no description.
 func TestOpenAPI_ManualIsUpToDate(t *testing.T) {
 	t.Parallel()
 	if *update {

@@ -77,10 +77,10 @@ func TestOverview_SuggestsNextSteps(t *testing.T) {
 		t.Errorf("the single item: %+v", alone)
 	}
 	if len(many.Alike) != 7 || many.Alike[0].Item != "MANY6" || many.Messages == nil || *many.Messages != 210 {
-		t.Errorf("the seven: %+v", many)
+		t.Errorf("the merged row: %+v", many)
 	}
 	if len(doc.Start) == 0 || !strings.Contains(doc.Start[0].Do, "full repository") || !strings.Contains(doc.Start[0].Why, "7 actions wait") {
-		t.Errorf("start here: %+v", doc.Start)
+		t.Errorf("the suggested first steps: %+v", doc.Start)
 	}
 	code, html := w.get(t, "/")
 	for _, want := range []string{"8 problems need you", "The 7 queues of NoReader", "Start here", `<th scope="row">`} {
@@ -90,7 +90,7 @@ func TestOverview_SuggestsNextSteps(t *testing.T) {
 	}
 }
 
-func TestOverview_NamesWhyAnOpenQueueIsNotServed(t *testing.T) {
+func TestOverview_ExplainsWhyAQueueIsUnserved(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, "version: 2\nsituations:\n  - availability: {queue: PAY, by: priority, for: 1 sample}\n")
 	w.queue("PAY", func(a *situations.Attributes) { a.GET, a.CURDEPTH = "DISABLED", 12 }, "QM3")
@@ -103,7 +103,7 @@ func TestOverview_NamesWhyAnOpenQueueIsNotServed(t *testing.T) {
 }
 
 // A client that requests / without accepting HTML gets the list of routes.
-func TestFront_ListsRoutesForPrograms(t *testing.T) {
+func TestRoot_ListsRoutesForNonBrowsers(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, testRules)
 	if code, text := w.do(t, httptest.NewRequest(http.MethodGet, "/", http.NoBody), ""); code != http.StatusOK || text != "the list of routes" {
@@ -111,7 +111,7 @@ func TestFront_ListsRoutesForPrograms(t *testing.T) {
 	}
 }
 
-func TestBadAddresses_NameTheFault(t *testing.T) {
+func TestBadURLs_GetSpecificErrors(t *testing.T) {
 	t.Parallel()
 	w := newFakeDaemon(t, testRules)
 	for _, c := range []struct {

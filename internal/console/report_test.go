@@ -14,8 +14,8 @@ import (
 	"github.com/situationd/situationd/internal/tools/report"
 )
 
-// Report returns one gap for DCQ1, and a queue whose name contains markup. A report over two days never finishes,
-// and one over three days fails as busy.
+// Report returns a report with one gap each for DCQ1 and for a queue whose name contains markup. If the period is
+// two days, the report stays unfinished. If it is three days, Report returns ErrBusy.
 func (w *fakeDaemon) Report(_ context.Context, r report.Request) (*report.Part, error) {
 	part := &report.Part{Version: report.Version, QMgr: w.facts.QMgr, Period: r.Period}
 	switch r.To.Sub(r.From) {
@@ -85,7 +85,7 @@ func (s slowReport) Report(ctx context.Context, r report.Request) (*report.Part,
 	return s.fakeDaemon.Report(ctx, r)
 }
 
-func TestReport_OutlastsTheServersTimeLimit(t *testing.T) {
+func TestReport_ExtendsTheServersWriteTimeout(t *testing.T) {
 	t.Parallel()
 	w := lowered(t)
 	c := New(slowReport{w, 400 * time.Millisecond}, w, "", hclog.NewNullLogger())

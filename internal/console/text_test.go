@@ -108,7 +108,7 @@ func checkExports(t *testing.T, w *fakeDaemon, text string) {
 	}
 }
 
-// valid returns s as it is after a round trip through JSON, which all journal entries make.
+// valid returns s as it comes back from the journal, whose JSON encoding replaces invalid UTF-8.
 func valid(s string) string { return strings.ToValidUTF8(s, "\uFFFD") }
 
 // journal appends an entry to the journal.

@@ -70,10 +70,10 @@ func TestAccess_ReadingAndChangingAreSeparateRights(t *testing.T) {
 		{name: "the proxy's user", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice"}}, by: "alice", ok: true},
 		{name: "the proxy's group", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"dora"}, "X-Groups": {"staff, mqops"}}, by: "dora", ok: true},
 		{name: "another group", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"dora"}, "X-Groups": {"staff"}}, by: "dora"},
-		{name: "a user called like a group", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"group:mqops"}}, by: "group:mqops"},
+		{name: "a user whose name looks like a group", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"group:mqops"}}, by: "group:mqops"},
 		{name: "headers from elsewhere are not trusted", access: proxy, from: "10.0.0.6:1", headers: headers{"X-User": {"alice"}}},
-		{name: "a visitor who sends the header too", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice", "mallory"}}},
-		{name: "the proxy's own login does not count for its visitors", access: loggedIn, from: "10.0.0.5:1", user: "alice"},
+		{name: "the client adds a second user header", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice", "mallory"}}},
+		{name: "the proxy's own login does not count for its clients", access: loggedIn, from: "10.0.0.5:1", user: "alice"},
 		{name: "a browser at the console's address", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice"}, "Origin": {"https://mq.example.com"}}, by: "alice", ok: true},
 		{name: "a page that reached the port by another name", access: proxy, from: "10.0.0.5:1", headers: headers{"X-User": {"alice"}, "Origin": {"http://evil.example:9420"}}},
 	} {
@@ -118,7 +118,7 @@ func TestProtection_RefusesOtherSites(t *testing.T) {
 		{"the console behind a proxy", "", "https://mq.example.com", http.StatusOK},
 		{"another site", "cross-site", "https://evil.example", http.StatusForbidden},
 		{"another site in an older browser", "", "https://evil.example", http.StatusForbidden},
-		{"a neighbour of the same domain", "same-site", "https://other.example.com", http.StatusForbidden},
+		{"another host in the same domain", "same-site", "https://other.example.com", http.StatusForbidden},
 	} {
 		r := httptest.NewRequest(http.MethodPost, "http://example.com/-/reload", http.NoBody)
 		if c.site != "" {

@@ -63,7 +63,7 @@ func TestServe_Flood_DoesNotBlockRequests(t *testing.T) {
 }
 
 // A flood of new connections does not interrupt a request in progress.
-func TestServe_Flood_LeavesRequestsAlone(t *testing.T) {
+func TestServe_Flood_DoesNotInterruptRequests(t *testing.T) {
 	t.Parallel()
 	started, finish := make(chan struct{}), make(chan struct{})
 	handler := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -132,7 +132,7 @@ func TestConnLimiter_Order(t *testing.T) {
 	}
 	conns[0].end()
 	if got := c.waiting[len(c.waiting)-1]; got != conns[0] || c.serving != 0 || len(c.waiting) != maxConns {
-		t.Errorf("%d wait, %d are served", len(c.waiting), c.serving)
+		t.Errorf("%d idle connections, %d busy", len(c.waiting), c.serving)
 	}
 	// A connection that is closed during its request does not return to the idle list.
 	gone := &trackedConn{Conn: noConn{}, limiter: c}
@@ -143,7 +143,7 @@ func TestConnLimiter_Order(t *testing.T) {
 	}
 	gone.end()
 	if len(c.waiting) != before-1 || c.serving != 0 {
-		t.Errorf("%d wait after one of %d was closed, %d are served", len(c.waiting), before, c.serving)
+		t.Errorf("%d idle connections after one of %d was closed, %d busy", len(c.waiting), before, c.serving)
 	}
 }
 

@@ -239,7 +239,7 @@ func TestHandler_Routes(t *testing.T) {
 	}
 }
 
-// start serves with fn in the background and stops it when the test ends.
+// start listens on address, runs the server fn in the background until the test ends, and returns the actual address.
 func start(t *testing.T, network, address string, fn func(ctx context.Context, l net.Listener) error) string {
 	t.Helper()
 	l, err := net.Listen(network, address)

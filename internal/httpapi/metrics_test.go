@@ -68,7 +68,7 @@ func TestMetrics_NotConnected_OnlyTheStatusIsKnown(t *testing.T) {
 	page := scrape(t, m.Families())
 	contains(t, page, `ibmmq_qmgr_status{description="the second",platform="UNIX",qmgr="QM2"} 0`)
 	if strings.Contains(page, "ibmmq_qmgr_connection_count") || strings.Contains(page, "ibmmq_queue") || strings.Contains(page, "ibmmq_channel") {
-		t.Error("metrics of a queue manager that is not connected")
+		t.Error("a disconnected queue manager has metrics other than its status")
 	}
 }
 

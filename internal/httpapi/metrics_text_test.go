@@ -16,7 +16,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-// Prometheus parses any label, help text and value back to the original.
+// Prometheus's parser reads back every label, help text and value exactly as it was written.
 func TestFamily_ReadBackByPrometheus(t *testing.T) {
 	t.Parallel()
 	testseed.Check(t, func(t *rapid.T) {

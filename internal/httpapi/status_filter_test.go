@@ -16,8 +16,8 @@ import (
 )
 
 // Concurrent requests for the whole status share the work. Only one status is built at a time, and each request
-// waits for at most two. No request gets a status whose build began before the request.
-func TestShared_OneAtATime(t *testing.T) {
+// waits for at most two builds. No request gets a status whose build began before the request.
+func TestShared_BuildsOneDocumentAtATime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var made, running atomic.Int32

@@ -21,7 +21,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-// peerServer fakes the daemon of QM3 and records the requests. If old is set, it has no route for peers.
+// peerServer fakes the daemon of QM3 and records the requests. If old is set, it lacks /api/v1/peer.
 type peerServer struct {
 	old  bool
 	mu   sync.Mutex
@@ -92,7 +92,7 @@ func peersAt(t *testing.T, at config.Endpoint, shared ...string) *Client {
 }
 
 // A peer is asked only about the shared queues. It is never asked for its whole status, which can be slow.
-func TestPeers_AskByQueue(t *testing.T) {
+func TestPeers_AreAskedOnlyAboutSharedQueues(t *testing.T) {
 	t.Parallel()
 	s := &peerServer{}
 	p := peersOf(t, s, "A", "B")
@@ -102,7 +102,7 @@ func TestPeers_AskByQueue(t *testing.T) {
 		return ok && r.IPProcs == 2 && r.Served()
 	})
 	if _, ok := p.Latest("C", "QM3", "QM3_1", time.Now()); ok {
-		t.Error("readers of a queue that was not asked about")
+		t.Error("got a report on a queue that was not polled")
 	}
 	look, err := p.Look(t.Context(), "C")
 	if err != nil || len(look.Instances) != 1 || look.Instances[0].Queue != "C" || !look.Instances[0].Put {
@@ -115,7 +115,7 @@ func TestPeers_AskByQueue(t *testing.T) {
 	}
 }
 
-// One failed request must not turn a known instance into an unknown one, which has no limits.
+// If a live request fails, the last poll is used. Otherwise the instance would count as having unlimited room.
 func TestPeers_LiveReportFallsBackToThePoll(t *testing.T) {
 	t.Parallel()
 	s := &peerServer{}
@@ -132,7 +132,7 @@ func TestPeers_LiveReportFallsBackToThePoll(t *testing.T) {
 	eventually(t, "a report on A", func() bool { return len(p.LiveReports(t.Context(), "A", nil)) == 1 })
 }
 
-// The client logs in at a peer's port that has users and a private certificate.
+// The client can log in to a peer whose port requires a password and has a certificate from a private CA.
 func TestPeers_WithPassword(t *testing.T) {
 	t.Parallel()
 	s := &peerServer{}
@@ -163,7 +163,7 @@ func TestPeers_WithPassword(t *testing.T) {
 	}
 }
 
-// A daemon of an earlier version has no route for peers and is asked for its status.
+// A daemon of an earlier release lacks /api/v1/peer, so the client reads /api/v1/status instead.
 func TestPeers_EarlierVersion(t *testing.T) {
 	t.Parallel()
 	s := &peerServer{old: true}

@@ -36,14 +36,14 @@ type cluster struct {
 	need    int // min_available
 	version int // the version of the rules
 	latency time.Duration
-	lag     time.Duration // how late the repositories learn of a change
+	lag     time.Duration // the delay until the repositories see a change
 	members []*member
 	hosts   []*host
 	tasks   sync.WaitGroup
 
 	mu        sync.Mutex // guards all mutable state, also in members and hosts; never held while calling an engine
 	rng       *rand.Rand
-	faults    bool                      // replies to ALTER get lost
+	faults    bool                      // whether replies to ALTER can get lost
 	cut       map[[2]*host]networkFault // network faults, keyed by the sender and the receiver of a request
 	fewest    int                       // the lowest number of available instances so far
 	lowerings int
@@ -145,7 +145,7 @@ func (h *host) start() error {
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	c.locked(func() { l.stop, h.daemon = stop, l })
-	c.tasks.Go(func() { _ = l.engine.Run(ctx) }) // it fails only if it has run before
+	c.tasks.Go(func() { _ = l.engine.Run(ctx) }) // Run fails only if it is called twice
 	c.tasks.Go(func() { l.client.Run(ctx) })
 	c.tasks.Go(func() { l.sampleUntil(ctx) })
 	return nil
@@ -249,7 +249,7 @@ func (l *daemonRun) storeSample(obs *situations.Observation) []situations.Intent
 	l.latest = &backend.Latest{Observation: obs}
 	env, _ := obs.Rows[0].Env.(situations.Attributes)
 	acted, open := l.acted, env.IPPROCS == 0
-	late := !open && h.m.outAt(obs.At) && len(h.store) == 0 // a command was carried out after the reader had returned
+	late := !open && h.m.outAt(obs.At) && len(h.store) == 0 // a delayed command lowered the instance after its reader had returned
 	if l.acted = l.acts(); !l.acted || acted && open == h.opened && !late {
 		return nil
 	}
@@ -352,7 +352,8 @@ func (l *daemonRun) RoundTrip(req *http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(bytes.NewReader(body))}, nil
 }
 
-// store is the outbox on a host's disk. The rules of this model make no claims.
+// store models the pending intents on a host's disk. It needs no claims, because this model's rules restore
+// values with explicit actions.
 type store []actions.StoredIntent
 
 func (l *daemonRun) LoadActions() (stored actions.Stored, _ error) {

@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-func TestLooks_ConvertReports(t *testing.T) {
+func TestLooks_ConvertsPeerReportsToRooms(t *testing.T) {
 	t.Parallel()
 	age := 7
 	look := &httpapi.PeerLook{AgeS: 0.5, MsgAge: &age}

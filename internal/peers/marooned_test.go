@@ -13,7 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
-func TestPeers_Marooned(t *testing.T) {
+func TestMarooned_WarnsOfMessagesOnUnreachablePeer(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const address = "http://qm3"
@@ -27,7 +27,7 @@ func TestPeers_Marooned(t *testing.T) {
 		gone := errors.New("connection refused")
 		p.recordPoll(p.peers[0], &httpapi.PeerStatus{}, gone, 0)
 		if got := p.Marooned(time.Now()); got != nil {
-			t.Errorf("at once: %q", got)
+			t.Errorf("warning right after the first failed poll: %q", got)
 		}
 		time.Sleep(minOutage)
 		got := p.Marooned(time.Now())
@@ -36,7 +36,7 @@ func TestPeers_Marooned(t *testing.T) {
 		}
 		p.recordPoll(p.peers[0], status, nil, 0)
 		if got := p.Marooned(time.Now()); got != nil {
-			t.Errorf("back again: %q", got)
+			t.Errorf("warning after the peer answered again: %q", got)
 		}
 		status.Stale = true
 		time.Sleep(minOutage)

@@ -146,11 +146,11 @@ func TestMembers_OnlyThoseWithASharedQueueAreAsked(t *testing.T) {
 		step("polls", "QM7 QM900", wait)
 		step("a lowering", "QM900", func() { _, _ = c.Look(t.Context(), "PAY") })
 		step("a lowering of all queues", "QM7 QM900", func() { _, _ = c.Look(t.Context(), "") })
-		step("a move to an instance that no sample has yet", "QM5 QM900", func() { c.Rooms(t.Context(), "PAY", []string{"QM5"}) })
+		step("a move to an instance that is not in a sample yet", "QM5 QM900", func() { c.Rooms(t.Context(), "PAY", []string{"QM5"}) })
 		step("pages and views", "QM7 QM900", func() { c.Pages(t.Context(), "/"); c.Views(t.Context(), "PAY", "QM1") })
 		s.setRows(rowOn("ORDERS"), situations.Row{Queue: "PAY"})
 		wait()
-		step("one instance is deleted, and the repository is silent about the other", "QM900", wait)
+		step("one instance is deleted, and the other is unknown in the sample", "QM900", wait)
 		if got := c.States(); len(got) != 1 || got[0] != (State{Address: "http://qm900:1", QMgr: "QM900"}) {
 			t.Errorf("states: %+v", got)
 		}
@@ -189,7 +189,7 @@ func TestMembers_TheLastGoodFileStaysInUse(t *testing.T) {
 	})
 }
 
-func TestMembers_TheLastGoodFileOutlastsARestart(t *testing.T) {
+func TestMembers_TheLastGoodFileSurvivesARestart(t *testing.T) {
 	t.Parallel()
 	const good = "- targets: [a:1]\n  labels:\n    __qmgr: QM12\n- targets:\n  - b:1\n  labels: {__qmgr: QM3}\n"
 	path := filepath.Join(t.TempDir(), "members.yaml")
@@ -224,7 +224,7 @@ func TestMembers_TheLastGoodFileOutlastsARestart(t *testing.T) {
 	}
 }
 
-func TestMembers_AnotherNameIsNoWitness(t *testing.T) {
+func TestMembers_DaemonWithWrongNameIsNotAWitness(t *testing.T) {
 	t.Parallel()
 	onSite(t, `[{targets: ["qm3:1"], labels: {__qmgr: QM2}}]`, func(t *testing.T, s *site, c *Client) {
 		s.setRows(rowOn("PAY", "QM2", "QM3"))
@@ -259,7 +259,7 @@ func TestMembers_RequestsToHangingMembersAreLimitedAndDelayNoOthers(t *testing.T
 		}
 		begin := time.Now()
 		if look, _ := c.Look(t.Context(), "PAY"); len(look.Instances) != 1 || time.Since(begin) > requestTimeout {
-			t.Errorf("the look took %s and found %+v", time.Since(begin), look.Instances)
+			t.Errorf("Look took %s and found %+v", time.Since(begin), look.Instances)
 		}
 		synctest.Wait()
 		if s.mostOpen > 2*maxPolls+maxQueries {

@@ -14,8 +14,8 @@ import (
 )
 
 // TestWitnesses injects random faults into clusters of 2 to 6 daemons. The daemons must never leave fewer than
-// min_available instances. Then one instance loses its reader. Its daemon must lower it within three samples,
-// although only the connections to its witnesses are repaired.
+// min_available instances available. After the faults, one instance loses its reader, and only the connections
+// from its daemon to enough witnesses are repaired. The daemon must then lower the instance within three samples.
 func TestWitnesses(t *testing.T) {
 	if proctest.RaceEnabled {
 		t.Skip("with this many timers in one bubble, the race detector of Go 1.26 can crash in its own runtime")
@@ -35,14 +35,14 @@ func TestWitnesses(t *testing.T) {
 				c.disturb(t)
 			}
 			c.locked(func() { cases, lowerings = cases+1, lowerings+c.lowerings })
-			lowered := c.lowersBesideQuietWitnesses(t)
+			lowered := c.lowersWithHealthyWitnesses(t)
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			if c.fewest < c.need {
 				t.Fatalf("%d instances were left, and min_available is %d", c.fewest, c.need)
 			}
 			if !lowered {
-				t.Fatal("a daemon with quiet witnesses has not lowered within three samples")
+				t.Fatal("a daemon with healthy witnesses did not lower its instance within three samples")
 			}
 		})
 		if lowerings < cases {
@@ -116,9 +116,9 @@ func (c *cluster) disturb(t *rapid.T) {
 	}
 }
 
-// lowersBesideQuietWitnesses repairs just enough for one daemon to reach its witnesses, and stops that instance's
-// reader. It reports whether the instance is lowered after three samples.
-func (c *cluster) lowersBesideQuietWitnesses(t *rapid.T) (lowered bool) {
+// lowersWithHealthyWitnesses repairs just enough faults for one daemon to reach its witnesses, and stops that
+// instance's reader. It reports whether the instance is lowered after three samples.
+func (c *cluster) lowersWithHealthyWitnesses(t *rapid.T) (lowered bool) {
 	var chosen []*host // the daemon, then its witnesses
 	c.locked(func() {
 		c.faults = false

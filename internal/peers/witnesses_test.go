@@ -65,7 +65,7 @@ func recorded(t *testing.T, name string) string {
 
 const recordedQMID = "QM3_2026-12-26_07.29.06"
 
-// current returns an answer of this version for QM3.
+// current returns the answer that a daemon of the current release would give for QM3.
 func current(role httpapi.PeerRole, service string, age, fresh int) string {
 	return fmt.Sprintf(`{"qmgr":"QM3","qmid":%q,"role":%q,"fresh_s":%d,"queues":[{"queue":"PAY","PUT":"ENABLED","MAXDEPTH":9,"service":%q,"age_s":%d}]}`,
 		recordedQMID, role, fresh, service, age)
@@ -94,22 +94,22 @@ func TestLook_OnlyActingDaemonsWithFreshSamplesCount(t *testing.T) {
 		want      string
 		absent    string
 	}{
-		{name: "beside a silent peer", a: acts, want: served, absent: "connection refused"},
-		{name: "beside its standby", a: current(httpapi.PeerWaits, "unserved", 0, 5), b: acts, want: served, absent: "http://a stands by"},
+		{name: "the other peer is unreachable", a: acts, want: served, absent: "connection refused"},
+		{name: "the other peer is its standby", a: current(httpapi.PeerWaits, "unserved", 0, 5), b: acts, want: served, absent: "http://a stands by"},
 		{name: "an old sample", a: current(httpapi.PeerActs, "served", 6, 5)},
-		{name: "slower rules", a: current(httpapi.PeerActs, "served", 50, 60), want: served},
+		{name: "the peer samples less often", a: current(httpapi.PeerActs, "served", 50, 60), want: served},
 		{name: "an observer", a: current(httpapi.PeerObserves, "served", 1, 5), absent: "only observes"},
-		{name: "an observer for an observer", a: current(httpapi.PeerObserves, "served", 1, 5), observing: true, want: served},
+		{name: "both daemons only observe", a: current(httpapi.PeerObserves, "served", 1, 5), observing: true, want: served},
 
 		{name: "c6d1481 with a reader", a: read, want: served},
 		{name: "c6d1481 lowers", a: recorded(t, "lowering"), want: "QM3 put=true unserved; QM3 intends PAY"},
 		{name: "c6d1481 has lowered", a: recorded(t, "lowered"), want: "QM3 put=false unserved"},
 		{name: "c6d1481 without a sample", a: recorded(t, "no-sample"), absent: "no fresh sample"},
 		{name: "c6d1481 has lost its queue manager", a: recorded(t, "stale"), absent: "no fresh sample"},
-		{name: "c6d1481 beside its standby", a: read, b: recorded(t, "no-sample"), want: served},
-		{name: "c6d1481 beside its stopped standby", a: read, bBefore: recorded(t, "no-sample"), want: served},
-		{name: "c6d1481 waits beside an acting daemon", a: recorded(t, "lowered"), b: acts, want: served},
-		{name: "c6d1481 beside a daemon that fell silent", a: read, bBefore: read, absent: "may act in its place"},
+		{name: "c6d1481 with a standby", a: read, b: recorded(t, "no-sample"), want: served},
+		{name: "c6d1481 with a stopped standby", a: read, bBefore: recorded(t, "no-sample"), want: served},
+		{name: "c6d1481 waits while another daemon acts", a: recorded(t, "lowered"), b: acts, want: served},
+		{name: "c6d1481 while another daemon has stopped answering", a: read, bBefore: read, absent: "may act in its place"},
 	} {
 		peers := answers{"a": c.a, "b": c.bBefore}
 		client := peers.client(t, c.observing)
@@ -122,14 +122,14 @@ func TestLook_OnlyActingDaemonsWithFreshSamplesCount(t *testing.T) {
 	}
 }
 
-func TestLostHost_DelaysLittle(t *testing.T) {
+func TestUnreachablePeer_DoesNotDelayQueries(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		client := answers{"a": hangs, "b": current(httpapi.PeerActs, "served", 0, 5)}.client(t, false)
 		client.Refresh(t.Context())
 		begin := time.Now()
 		if now := client.LiveReports(t.Context(), "PAY", nil); len(now) != 1 || !now[0].Served() || time.Since(begin) > 0 {
-			t.Errorf("Now took %s: %+v", time.Since(begin), now)
+			t.Errorf("LiveReports took %s: %+v", time.Since(begin), now)
 		}
 		if look, _ := client.Look(t.Context(), "PAY"); len(look.Instances) != 1 || time.Since(begin) > failedPeerTimeout {
 			t.Errorf("Look took %s: %+v", time.Since(begin), look)
@@ -177,7 +177,7 @@ func reporterOf(env situations.Attributes, others []situations.Row, intents ...a
 }
 
 // This version's answer contains everything that a daemon of release c6d1481 would send.
-func TestReporter_AnswersAsC6d1481Did(t *testing.T) {
+func TestReporter_IsCompatibleWithReleaseC6d1481(t *testing.T) {
 	t.Parallel()
 	reporter := reporterOf(situations.Attributes{PUT: "ENABLED"}, nil, actions.PeerIntent{QMgr: "QM3", QMID: recordedQMID, Queue: "PAY"})
 	text, err := json.Marshal(reporter.Status([]string{"PAY"}))
@@ -195,8 +195,9 @@ func TestReporter_AnswersAsC6d1481Did(t *testing.T) {
 	}
 }
 
-// A sample shows GET(DISABLED) if the answer lacked the attribute.
-func TestReporter_GetUnread_ReadersDecide(t *testing.T) {
+// If the queue manager did not report GET, the sample has GET(DISABLED) as a placeholder. The reporter must
+// ignore it and decide from the readers.
+func TestReporter_MissingGET_ServiceFollowsReaders(t *testing.T) {
 	t.Parallel()
 	reporter := reporterOf(situations.Attributes{PUT: "ENABLED", GET: "DISABLED", IPPROCS: 1}, nil)
 	reporter.Latest().Observation.Rows[0].Missing = []string{"GET"}

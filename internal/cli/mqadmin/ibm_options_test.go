@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// IBM's options are translated to situationd's. The value of another option is left alone.
+// IBM's options are translated to situationd's flags. A word that is the value of another option is left alone.
 func TestTranslate(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ line, want, remark string }{

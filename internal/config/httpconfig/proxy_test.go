@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestDirectOrProxy_UsesTheProxyOnlyWithoutAConnection(t *testing.T) {
+func TestDirectOrProxy_UsesProxyOnlyIfDialFails(t *testing.T) {
 	t.Parallel()
 	serve := func(name string) *httptest.Server {
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -40,12 +40,12 @@ func TestDirectOrProxy_UsesTheProxyOnlyWithoutAConnection(t *testing.T) {
 		t.Errorf("while the server listens: %s", got)
 	}
 	if got := post("/abort"); got != "error" {
-		t.Errorf("a request that reached the server is sent again: %s", got)
+		t.Errorf("a request that reached the server was repeated through the proxy: %s", got)
 	}
 	if err := server.Listener.Close(); err != nil {
 		t.Fatal(err)
 	}
 	if got := post("/"); got != "proxy got a notice" {
-		t.Errorf("without a connection: %s", got)
+		t.Errorf("after the server stopped listening: %s", got)
 	}
 }

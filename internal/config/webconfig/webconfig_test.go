@@ -86,7 +86,7 @@ func TestTruncatedFileDoesNotWeakenThePort(t *testing.T) {
 		f := s.start()
 		want := protection(f)
 		for n := range len(good) - 1 {
-			if n%9 != 0 && !strings.ContainsAny(good[n-1:n+1], "\n:") { // the other truncations behave the same
+			if n%9 != 0 && !strings.ContainsAny(good[n-1:n+1], "\n:") { // to save time, test only every ninth length, and cuts next to a colon or newline
 				continue
 			}
 			s.write("web.yaml", good[:n])
@@ -192,7 +192,7 @@ func TestTheLastGoodCertificateStaysInUse(t *testing.T) {
 	s.write("key.pem", "")
 	want("first", true)
 	if f = s.start(); !f.UsesTLS() || !f.LacksCertificate() {
-		t.Error("the port is not closed after a start without a key")
+		t.Error("after a start without a key, the port does not refuse clients")
 	}
 	s.issue("second")
 	want("second", false)
@@ -225,7 +225,7 @@ func FuzzRead(f *testing.F) {
 	f.Add([]byte("tls_server_config: &a {<<: *a, client_allowed_sans: *a}"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if r := read("web.yaml", data); r.failed() && len(r.Problems()) == 0 {
-			t.Error("a failure without a problem")
+			t.Error("the read failed, but reported no problem")
 		}
 	})
 }

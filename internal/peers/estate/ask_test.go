@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// network serves requests from memory, by host.
+// network is an in-memory http.RoundTripper, with a handler for each host name.
 type network map[string]http.HandlerFunc
 
 func (n network) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -41,7 +41,8 @@ func serve(code int, body string) http.HandlerFunc {
 	}
 }
 
-// daemon answers every route with one document. The keys in more override those of a normal daemon.
+// daemon returns a handler that answers every route with the same JSON: that of a healthy daemon, overridden by
+// the keys in more.
 func daemon(qmgr, more string) http.HandlerFunc {
 	return serve(http.StatusOK, fmt.Sprintf(`{"qmgr":%q,"ready":true,"rules":{"revision":"aaaaaaaaaaaaaaaa"},"attention":{},"lowered":[]%s}`, qmgr, more))
 }

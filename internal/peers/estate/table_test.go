@@ -27,7 +27,7 @@ func rowsOf(t *Table) []string {
 	return rows
 }
 
-func TestTable_TheDaemonsOfOneQueueManager(t *testing.T) {
+func TestTable_CombinesDaemonsOfOneQueueManager(t *testing.T) {
 	t.Parallel()
 	const standby, waits = `,"standby":true`, `,"waits":"the daemon on mq2b acts"`
 	down := serve(http.StatusBadGateway, "")

@@ -26,7 +26,7 @@ func inUTF16(text string) string {
 	return string(out)
 }
 
-func TestSpellingsGiveTheSameMembers(t *testing.T) {
+func TestDecode_AcceptsAllEncodingsAndSyntaxes(t *testing.T) {
 	want := []Member{
 		{QMgr: "QM2", Targets: []string{"mq2a.example.com:9420", "[::1]:9420"}, Labels: map[string]string{"__qmgr": "QM2", "site": "zurich"}},
 		{QMgr: "QM3", Targets: []string{"mq3.example.com:9420"}, Labels: map[string]string{"__qmgr": "QM3", "site": "zurich"}},
