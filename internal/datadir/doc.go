@@ -1,4 +1,4 @@
-// Package datadir knows the folder of a daemon, DATA/daemon/QMGR, and the files in it:
+// Package datadir manages the folder of a daemon, DATA/daemon/QMGR, and the files in it:
 //
 //	lock         held by the daemon, or by a command that works while the daemon is down
 //	daemon.sock  the API for commands on this host

@@ -8,8 +8,9 @@ import (
 	"syscall"
 )
 
-// Place identifies a folder on this host until the host restarts. A copy of the folder or of the whole disk has
-// another place, because nothing of it is stored. Place leaves out the facts that the system does not offer.
+// Place returns an id for a folder on this host, valid until the host restarts. The id is computed from the
+// host name, boot id, device and inode and is not stored, so a copy of the folder or of the whole disk gets a
+// different id. Inputs that the system does not provide are left out.
 func Place(dir string) string {
 	host, _ := os.Hostname()
 	boot, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")

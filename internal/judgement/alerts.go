@@ -11,7 +11,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// AlertFacts are the further facts that only alerts need.
+// AlertFacts holds the additional facts that only alerts need.
 type AlertFacts struct {
 	Open     []situations.OpenAlert
 	Failing  []actions.Failure
@@ -109,7 +109,7 @@ func (j *Judgement) daemonAlerts() (out []notify.Alert) {
 	return out
 }
 
-// silenceLimit returns how long a peer may be silent without an alert: time enough for a restart.
+// silenceLimit returns how long a peer may be silent before an alert fires. The limit allows for a restart.
 func (j *Judgement) silenceLimit() time.Duration {
 	limit := 2 * time.Minute
 	for _, s := range j.RuleNamed {
@@ -129,7 +129,8 @@ func (j *Judgement) blindAlert(b situations.BlindItem) notify.Alert {
 	return withSteps(alert, "It keeps trying to connect.", j.connectionRemedy())
 }
 
-// addSteps adds what was done about an item, and the next step. it is nil if the item has just become normal.
+// addSteps annotates an alert with the daemon's actions and the next step. The item is nil if it has just
+// become normal.
 func (j *Judgement) addSteps(alert *notify.Alert, it *Item) {
 	done, next := "Nothing.", "Look at situationd status on "+j.QMgr+"."
 	if it != nil {
@@ -138,7 +139,8 @@ func (j *Judgement) addSteps(alert *notify.Alert, it *Item) {
 	*alert = withSteps(*alert, done, next)
 }
 
-// withSteps names situationd in done, because an annotation lacks the heading that the console has above it.
+// withSteps sets both annotations. It replaces "It" in done with "situationd", because an alert lacks the
+// console's heading that names the subject.
 func withSteps(alert notify.Alert, done, next string) notify.Alert {
 	if rest, ok := strings.CutPrefix(done, "It "); ok {
 		done = "situationd " + rest

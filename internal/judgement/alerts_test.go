@@ -12,14 +12,14 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// scene holds the facts for PAY on QM2, which has no reader and whose oldest message has waited 70 s.
-type scene struct {
+// fixture holds the facts for PAY on QM2, which has no reader and whose oldest message has waited 70 s.
+type fixture struct {
 	Facts
 	more AlertFacts
 	item *situations.ItemStatus
 }
 
-func newScene(t *testing.T, keys string) *scene {
+func newFixture(t *testing.T, keys string) *fixture {
 	t.Helper()
 	rules, problems := situations.Load(situations.File{Name: "r.yaml", Data: []byte("version: 2\nsituations:\n  - availability: {queue: PAY, by: priority, " + keys + "}\n")})
 	if rules == nil {
@@ -27,7 +27,7 @@ func newScene(t *testing.T, keys string) *scene {
 	}
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 	row := situations.Row{Queue: "PAY", Clusters: []string{"C1"}, Env: situations.Attributes{QUEUE: "PAY", CLUSTER: "C1", CURDEPTH: 5}}
-	s := &scene{Facts: Facts{
+	s := &fixture{Facts: Facts{
 		At: now, QMgr: "QM2", Rules: rules, Journal: true, Sample: &situations.Observation{At: now, Repository: true, Rows: []situations.Row{row}},
 		Runner: situations.Status{SampledAt: now, Items: []situations.ItemStatus{{
 			Key: situations.Key{Situation: "PAY.idle", QMgr: "QM2", Queue: "PAY"}, Phase: situations.Open, Verdict: situations.True,
@@ -38,25 +38,25 @@ func newScene(t *testing.T, keys string) *scene {
 	return s
 }
 
-func (s *scene) alerts() []notify.Alert {
+func (s *fixture) alerts() []notify.Alert {
 	j, link := Judge(&s.Facts, nil), ItemPath
 	return append(j.RuleAlerts(&s.more, link), j.OwnAlerts(&s.more, link)...)
 }
 
-func silentFor(d time.Duration) func(*scene) {
-	return func(s *scene) {
+func silentFor(d time.Duration) func(*fixture) {
+	return func(s *fixture) {
 		s.item.Wait, s.Peers = 0, []Peer{{QMgr: "QM3", Fault: Fault{Text: "connection refused", Since: s.At.Add(-d)}}}
 	}
 }
 
 // looksHung adds a reader that gets no messages. askedAt becomes Facts.ReadersAskedAt.
-func looksHung(askedAt map[string]time.Time) func(*scene) {
-	return func(s *scene) {
+func looksHung(askedAt map[string]time.Time) func(*fixture) {
+	return func(s *fixture) {
 		s.Sample.Rows[0].Env, s.item.Service.State, s.ReadersAskedAt = situations.Attributes{IPPROCS: 1, CURDEPTH: 5}, situations.StateUnserved, askedAt
 	}
 }
 
-func emptiedWithoutMonitoring(s *scene) {
+func emptiedWithoutMonitoring(s *fixture) {
 	s.Sample.Rows[0].Missing = []string{"MSGAGE"}
 	s.Actions.Jobs = []actions.Job{{Target: actions.Target{Queue: "PAY"}, EmptiedAt: s.At.Add(-9 * time.Second)}}
 }
@@ -65,43 +65,43 @@ func TestAlerts(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, keys string
-		change     func(*scene)
+		change     func(*fixture)
 		want       string // name:severity of each alert
 		text       string // in their annotations or labels
 	}{
 		{"late", "", nil, "MessagesLate:critical", "The oldest has waited 1m10s, and max_wait is 1m"},
-		{"just in time", "", func(s *scene) { s.item.Wait = time.Minute }, "", ""},
-		{"late, and the edge was not stored", "", func(s *scene) { s.item.Phase, s.item.Reason = situations.Inactive, "" }, "MessagesLate:critical", "Start the reader on QM2."},
-		{"late, and a sample failed", "", func(s *scene) { s.item.Verdict, s.Runner.SampleErr = situations.Unknown, "2059" }, "MessagesLate:critical", ""},
-		{"late on hold", "", func(s *scene) { s.Holds = []actions.PersonHold{{Queue: "*"}} }, "MessagesLate:critical", "release the hold"},
+		{"just in time", "", func(s *fixture) { s.item.Wait = time.Minute }, "", ""},
+		{"late, and the edge was not stored", "", func(s *fixture) { s.item.Phase, s.item.Reason = situations.Inactive, "" }, "MessagesLate:critical", "Start the reader on QM2."},
+		{"late, and a sample failed", "", func(s *fixture) { s.item.Verdict, s.Runner.SampleErr = situations.Unknown, "2059" }, "MessagesLate:critical", ""},
+		{"late on hold", "", func(s *fixture) { s.Holds = []actions.PersonHold{{Queue: "*"}} }, "MessagesLate:critical", "release the hold"},
 		{"the rule's labels", "alert: {labels: {team: 'of-${QUEUE}'}, runbook: 'https://example.com/${QUEUE}'}", nil, "MessagesLate:critical", "team:of-PAY"},
 		{"alert: never", "alert: never", nil, "", ""},
 		{"the rule observes", "observe: true", nil, "", ""},
-		{"the daemon observes", "", func(s *scene) { s.Observe = true }, "", ""},
-		{"on standby", "", func(s *scene) { s.Standby = true }, "", ""},
+		{"the daemon observes", "", func(s *fixture) { s.Observe = true }, "", ""},
+		{"on standby", "", func(s *fixture) { s.Standby = true }, "", ""},
 		{"moved between the samples", "", emptiedWithoutMonitoring, "", ""},
 		{"a reader hangs", "", looksHung(map[string]time.Time{"PAY": {}}), "MessagesLate:critical", "situationd stop-connection PAY"},
 		{"the reader's handles have not been read", "", looksHung(nil), "", ""},
-		{"the reader waits for other messages", "", func(s *scene) { looksHung(map[string]time.Time{"PAY": s.At.Add(-time.Minute)})(s) }, "", ""},
-		{"a full disk", "", func(s *scene) { s.Storage.Text = "no space left" }, "MessagesLate:critical CannotAct:critical", "done:situationd cannot act: no space left."},
+		{"the reader waits for other messages", "", func(s *fixture) { looksHung(map[string]time.Time{"PAY": s.At.Add(-time.Minute)})(s) }, "", ""},
+		{"a full disk", "", func(s *fixture) { s.Storage.Text = "no space left" }, "MessagesLate:critical CannotAct:critical", "done:situationd cannot act: no space left."},
 		{"a peer restarts", "", silentFor(119 * time.Second), "", ""},
 		{"a silent peer", "", silentFor(2 * time.Minute), "PeerSilent:warning", "peer_qmgr:QM3"},
 		{"a silent peer, and a short max_wait", "max_wait: 6s", silentFor(12 * time.Second), "PeerSilent:warning", "connection refused"},
 		{"a silent peer, and a long max_wait", "max_wait: 1h", silentFor(2 * time.Minute), "PeerSilent:warning", ""},
-		{"the queue manager is down", "", func(s *scene) {
+		{"the queue manager is down", "", func(s *fixture) {
 			s.item.Wait, s.Runner.SampleErr, s.more.Blind = 0, "reason 2059", []situations.BlindItem{{Key: situations.Key{QMgr: "QM2"}}}
 		}, "Blind:warning", "reason 2059"},
-		{"a handled outage", "", func(s *scene) {
+		{"a handled outage", "", func(s *fixture) {
 			s.item.Wait, s.more.Open = 0, []situations.OpenAlert{{Key: s.item.Key, Labels: map[string]string{"alertname": "PAY.idle", "severity": "warning"}}}
 			s.Lowered = []actions.Standing{{Out: actions.Out{Target: actions.Target{Queue: "PAY"}, Action: "priority 0"}}}
 			s.Actions.Items = map[situations.Key]actions.ItemState{s.item.Key: {Intent: "priority 0"}}
 		}, "PAY.idle:warning", "done:Lowered the priority to 0. The messages stay: no rule moves them."},
-		{"an action fails", "", func(s *scene) {
+		{"an action fails", "", func(s *fixture) {
 			s.item.Wait, s.more.Failing = 0, []actions.Failure{{Key: s.item.Key, Tries: 3}}
 			s.Actions.Items = map[situations.Key]actions.ItemState{s.item.Key: {Intent: "priority 0", Failure: "not authorized"}}
 		}, "ActionFailed:critical", "done:Tried to lower the priority to 0: not authorized."},
 	} {
-		s := newScene(t, c.keys)
+		s := newFixture(t, c.keys)
 		if c.change != nil {
 			c.change(s)
 		}
@@ -110,34 +110,34 @@ func TestAlerts(t *testing.T) {
 		for _, a := range alerts {
 			names = append(names, a.Name()+":"+a.Labels["severity"])
 			if a.Annotations[notify.AnnotationDone] == "" || a.Annotations[notify.AnnotationNextStep] == "" {
-				t.Errorf("%s: %s lacks a step: %v", c.name, a.Name(), a.Annotations)
+				t.Errorf("%s: %s lacks the done or next step annotation: %v", c.name, a.Name(), a.Annotations)
 			}
 		}
 		if strings.Join(names, " ") != c.want || !strings.Contains(fmt.Sprint(alerts), c.text) {
 			t.Errorf("%s: want %q with %q, got %v", c.name, c.want, c.text, alerts)
 		}
 		if len(alerts) > 0 && Judge(&s.Facts, nil).Headline().Good {
-			t.Errorf("%s: the headline is green", c.name)
+			t.Errorf("%s: the headline is good although there are alerts", c.name)
 		}
 	}
 }
 
-func TestAlerts_NameBackedOutMessages(t *testing.T) {
+func TestAlerts_MentionBackedOutMessages(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	alert := func(queue string, startsAt time.Time) situations.OpenAlert {
 		return situations.OpenAlert{Key: situations.Key{Queue: queue}, StartsAt: startsAt, Annotations: map[string]string{"summary": "not served"}}
 	}
 	before := now.Add(-time.Minute)
-	s := scene{more: AlertFacts{Open: []situations.OpenAlert{alert("Q", before), alert("Q", now.Add(time.Minute)), alert("R", before)}}}
+	s := fixture{more: AlertFacts{Open: []situations.OpenAlert{alert("Q", before), alert("Q", now.Add(time.Minute)), alert("R", before)}}}
 	s.Actions.Jobs = []actions.Job{
 		{Target: actions.Target{Queue: "Q"}, At: now, Left: journal.Left{BackedOut: 2}}, {Target: actions.Target{Queue: "R"}, At: now},
 	}
 	open := s.alerts()
 	if note := open[0].Annotations["backed_out"]; !strings.HasPrefix(note, "2 messages stay on Q") || !strings.HasSuffix(note, "situationd redistribute Q") || open[0].Annotations["summary"] == "" {
-		t.Errorf("the alert has %v", open[0].Annotations)
+		t.Errorf("annotations %v, want the summary and a backed_out note", open[0].Annotations)
 	}
 	if open[1].Annotations["backed_out"]+open[2].Annotations["backed_out"] != "" {
-		t.Errorf("a later outage, or another queue: %+v", open[1:])
+		t.Errorf("the alert of a later outage or another queue has the note: %+v", open[1:])
 	}
 }

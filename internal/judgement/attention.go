@@ -60,7 +60,7 @@ func (it *Item) Note() string {
 	return it.Key.Situation + " is open"
 }
 
-// QueueNote is what the daemon tells its peers about the outcome on one instance.
+// QueueNote is the daemon's report to its peers on the state of one instance.
 type QueueNote struct {
 	Need    string // the reason why the instance needs a person, or ""
 	Waiting int    // see Item
@@ -81,8 +81,8 @@ func (j *Judgement) QueueNotes() map[string]QueueNote {
 	return notes
 }
 
-// QueueState returns the state of a whole queue, given that of its local instance. It is not normal while another
-// instance needs a person, or is out of sight.
+// QueueState returns the state of a whole queue, given the state of its local instance. The queue is not
+// normal while another instance needs a person, or while the state of another instance is unknown.
 func (j *Judgement) QueueState(queue string, local State) State {
 	switch {
 	case local == "" || StateRank(local) <= StateRank(StateOpen):

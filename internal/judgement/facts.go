@@ -17,7 +17,7 @@ type Facts struct {
 	Observe bool
 	Standby bool // the queue manager is active on another host
 	V6      bool // the queue manager uses the workload algorithm of MQ 6 and 7
-	// CannotMove is the way to connect if it cannot move messages, or "".
+	// CannotMove is the configured connect mode if that mode cannot move messages, or "".
 	CannotMove string
 
 	Runner situations.Status
@@ -48,12 +48,13 @@ type Facts struct {
 	Queues []httpapi.Queue // every known instance, with its source and age
 	// Elsewhere lists the other instances that need a person, according to their daemons.
 	Elsewhere []httpapi.Concern
-	// LastReader returns the application that last had a queue open for input, or nil. It may be nil.
+	// LastReader returns the application that last had a queue open for input, or nil. The field may be nil.
 	LastReader func(queue string) *httpapi.LastReader
 	// Unreported lists the queue managers with an instance on which no daemon reports, sorted.
 	Unreported []string
-	// ReadersAskedAt has the queues whose handles were read because they look hung. The value is the last time at which
-	// all readers waited in an MQGET, so that none of them wanted the messages; zero for never.
+	// ReadersAskedAt has an entry for each queue whose handles were read because its readers look hung. The
+	// value is the last time at which all readers were waiting in an MQGET, which shows that none of them
+	// selects the waiting messages. It is zero if that was never seen.
 	ReadersAskedAt map[string]time.Time
 	// Peers lists the other queue managers with an instance whose daemons do not answer or do not act.
 	Peers []Peer
@@ -67,20 +68,20 @@ type Fault struct {
 	Since time.Time
 }
 
-// Peer is another queue manager that no daemon looks after. Only a silent one has a Fault.
+// Peer is another queue manager for which no daemon acts. Fault is set only in the state PeerSilent.
 type Peer struct {
 	QMgr  string
 	State PeerState
 	Fault
 }
 
-// PeerState is the reason why no daemon looks after another queue manager.
+// PeerState is the reason why no daemon acts for another queue manager.
 type PeerState int
 
 // The states of a Peer.
 const (
 	PeerSilent   PeerState = iota // its daemon does not answer
-	PeerBlind                     // its daemon answers, but does not reach it
+	PeerBlind                     // its daemon answers, but cannot reach the queue manager
 	PeerObserves                  // its daemon only observes
 )
 

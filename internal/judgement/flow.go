@@ -10,7 +10,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Flow is the destination of new messages from a member that has no instance of the queue.
+// Flow describes where new messages go when they are put on a cluster member without an instance of the
+// queue.
 type Flow struct {
 	// Determined is set if a fresh sample has the instances of the queue.
 	Determined bool `json:"destinations_known"`
@@ -20,7 +21,7 @@ type Flow struct {
 	Unsure []string `json:"unsure,omitempty"`
 	// LocalStays is set if the local instance is not in To, but may get the messages of local applications.
 	LocalStays bool `json:"local_puts_may_stay,omitempty"`
-	// Bound is set if an instance is left out, but DEFBIND binds senders to the instance that they have open.
+	// Bound is set if an instance is not in To, but DEFBIND(OPEN) may keep existing senders bound to it.
 	Bound bool `json:"senders_may_be_bound,omitempty"`
 }
 
@@ -75,8 +76,8 @@ func (j *Judgement) afterChange(row *situations.Row, env situations.Attributes) 
 	return &out
 }
 
-// receiversStopped reports whether all cluster receivers that lead to a queue are stopped. A sample has them
-// only if a rule watches channels.
+// receiversStopped reports whether all cluster-receiver channels that lead to a queue are stopped. A sample
+// includes channels only if a rule watches them.
 func receiversStopped(sample *situations.Observation, queue *situations.Row) bool {
 	stopped := false
 	for i := range sample.Others {

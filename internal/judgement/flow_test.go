@@ -16,7 +16,7 @@ func TestFlow_IncludesAChangeSinceTheSample(t *testing.T) {
 		after   time.Duration
 		want    string
 	}{{5, "0", time.Second, "QM3"}, {0, "5", time.Second, "QM2 and QM3"}, {0, "5", -time.Second, "QM3"}} {
-		s := newScene(t, "")
+		s := newFixture(t, "")
 		row := &s.Sample.Rows[0]
 		row.InstancesKnown, row.Instances = true, []situations.Instance{
 			{QMgr: "QM2", Local: true, Put: true, Reachable: true, ClwlPrty: c.sampled}, {QMgr: "QM3", Put: true, Reachable: true, ClwlPrty: 5},

@@ -79,7 +79,7 @@ func (j *Judgement) Headline() Headline {
 	return h
 }
 
-// doubt returns the reason why the daemon cannot tell that all is well, or "".
+// doubt returns the reason why the daemon cannot be sure that there is no problem, or "".
 func (j *Judgement) doubt() string {
 	silent, blind, observing := j.peersIn(PeerSilent), j.peersIn(PeerBlind), j.peersIn(PeerObserves)
 	switch {

@@ -59,7 +59,7 @@ type Item struct {
 	Late bool
 
 	rank     int        // sort key, by group and state
-	stranded *stranding // set if the waiting messages stay
+	stranded *stranding // set if the waiting messages will not be moved
 	// readerTakes is set if the messages do not move, but a slow reader may still take them in time.
 	readerTakes bool
 	stray       int // see strayMessages
@@ -81,7 +81,7 @@ type Judgement struct {
 	needsPersonElsewhere map[string]bool // by queue
 }
 
-// Judge finds the state of each item. benign has the result of IsBenign for each situation.
+// Judge determines the state of each item. benign holds the result of IsBenign for each situation.
 func Judge(f *Facts, benign map[*situations.Situation]bool) *Judgement {
 	j := &Judgement{
 		Facts: *f, Benign: benign, Counts: map[Group]int{}, RuleNamed: map[string]*situations.Situation{}, Rows: map[string]*situations.Row{},
@@ -131,7 +131,7 @@ func (j *Judgement) judgeItems() {
 	}
 	for i := range all {
 		it := &all[i]
-		covered := it.observes() && hasActingRule(j, it, active[it.Key.Queue]) // the acting rule's item has the conclusion
+		covered := it.observes() && hasActingRule(j, it, active[it.Key.Queue]) // the acting rule's item reports the problem
 		if !it.Benign && !covered && !j.Standby {
 			j.judgeMessages(it, active[it.Key.Queue])
 		}
@@ -148,14 +148,15 @@ func (j *Judgement) judgeItems() {
 	slices.SortFunc(j.Items, worstFirst)
 }
 
-// judgeMessages finds out whether messages wait on an unserved instance, and whether they stay there.
+// judgeMessages determines whether messages wait on an unserved instance, and whether they are stranded
+// there.
 func (j *Judgement) judgeMessages(it *Item, active []*Item) {
 	it.stray, it.Late = j.strayMessages(it), it.Rule != nil && j.LongestWait(it.ItemStatus) > it.Rule.MaxWait
 	if !it.Late && !it.isUnserved() && (!it.Doubtful || it.observes()) || !it.MessagesKnown {
 		return
 	}
 	if it.Waiting = it.Messages; it.Late {
-		it.Waiting = max(it.Waiting, 1) // the depth lacks a message that a reader gets again and again
+		it.Waiting = max(it.Waiting, 1) // CURDEPTH omits a message that a reader keeps getting and backing out
 	} else if job := j.lastRun(it); job != nil && job.At.After(j.Sample.At) && actions.Outcome(job.State) == actions.MoveEmpty {
 		it.Waiting, it.Messages = 0, 0 // the run is newer than the sample
 	}
@@ -170,7 +171,7 @@ func (j *Judgement) judgeMessages(it *Item, active []*Item) {
 // observes reports whether the item's own rule only observes, whatever the mode of the daemon.
 func (it *Item) observes() bool { return it.Rule != nil && it.Rule.Observe }
 
-// hasActingRule reports whether a rule that does not observe looks after the readers of an item's queue.
+// hasActingRule reports whether a non-observing rule watches the readers of the item's queue.
 func hasActingRule(j *Judgement, it *Item, active []*Item) bool {
 	if it.Row == nil || it.Phase == situations.Inactive {
 		return false

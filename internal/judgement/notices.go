@@ -95,8 +95,8 @@ func warningNotices(warnings []httpapi.Warning) []Notice {
 	return out
 }
 
-// SampleIsLate reports whether a sample hangs. The runner schedules the next sample before it takes one, so
-// that time passes only if a sample lasts longer than an interval.
+// SampleIsLate reports whether a sample hangs. The runner schedules the next sample before it takes the
+// current one, so Next is in the past only if a sample lasts longer than an interval.
 func (j *Judgement) SampleIsLate() bool {
 	return j.Runner.SampleErr == "" && !j.Runner.SampledAt.IsZero() && !j.Next.IsZero() && j.At.Sub(j.Next) > minPatience
 }

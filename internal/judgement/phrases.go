@@ -62,7 +62,7 @@ func PhraseOf(action string) Phrase {
 	return Phrase{action, action}
 }
 
-// settingPhrase avoids the verb set, whose past tense would read as an order to the operator.
+// settingPhrase avoids the verb "set", whose past tense would read as an order to the operator.
 func settingPhrase(noun, value string) Phrase {
 	if value == "0" {
 		return Phrase{"lower the " + noun + " to 0", "Lowered the " + noun + " to 0"}
@@ -70,7 +70,8 @@ func settingPhrase(noun, value string) Phrase {
 	return Phrase{"change the " + noun + " to " + value, "Changed the " + noun + " to " + value}
 }
 
-// Word returns a state as the pages show it. In JSON a blocked item has its released value, held.
+// Word returns a state as the pages show it. StateHeld is shown as "blocked"; JSON keeps "held" for
+// compatibility.
 func (s State) Word() string {
 	if s == StateHeld {
 		return "blocked"

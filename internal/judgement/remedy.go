@@ -173,7 +173,7 @@ func (j *Judgement) guardAdvice(it *Item, guard actions.Code) Text {
 	case actions.HoldPerson:
 		return Text{releaseLink("Release the hold", j.holdPatternFor(it.Key.Queue)), Plain(" when the work is done.")}
 	case actions.HoldMaintenance, actions.HoldGrace, actions.HoldBudget, actions.HoldDwell, actions.HoldUnknown:
-		if !it.Late && !it.isUnserved() { // else its reader needs help all the same
+		if !it.Late && !it.isUnserved() { // otherwise the reader needs attention anyway
 			return Text{Plain("Nothing to do: the action is blocked only for a while.")}
 		}
 	case actions.HoldChannelType:

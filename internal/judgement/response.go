@@ -73,7 +73,8 @@ func (j *Judgement) describeActions(it *Item) Text {
 	return Text{Plain("Ran the rule's actions: " + strings.Join(ActionPhrases(it.Rule), ", ") + ".")}
 }
 
-// hasLowered reports whether an action's value is in place. The second stage of an outage begins with that action again.
+// hasLowered reports whether an action's value is already set. The second stage of an outage repeats that
+// action.
 func (j *Judgement) hasLowered(it *Item, action string) bool {
 	return slices.ContainsFunc(j.LoweredOn[it.Key.Queue], func(s *actions.Standing) bool { return s.Action == action })
 }

@@ -8,7 +8,8 @@ func (it *Item) IsBehind() bool { return it.Service.State == situations.StateBeh
 // isSpared reports whether the item is open, and its rule leaves the instance in the balancing.
 func (it *Item) isSpared() bool { return it.Service.Spared != "" && !it.observes() }
 
-// hasNoBetterInstance reports whether the instance is spared because lowering would not help. Only a person can.
+// hasNoBetterInstance reports whether the instance is spared because lowering it would not help. Such an item
+// needs a person.
 func (it *Item) hasNoBetterInstance() bool { return it.isSpared() && !it.Service.OnTrial }
 
 // describeSparing explains why the daemon does not lower the instance of an open item.

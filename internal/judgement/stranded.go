@@ -123,7 +123,8 @@ func (o moveOutlook) mover() (*Item, *situations.Action) {
 	return nil, nil
 }
 
-// minPatience is the time that the actions of a rule with a very short interval get before their move is overdue.
+// minPatience is the minimum time before a move counts as overdue. It matters for rules with a very short
+// interval.
 const minPatience = 5 * time.Second
 
 // overdue reports whether the first run should have begun. An availability rule moves after half of max_wait.

@@ -8,13 +8,15 @@ import (
 )
 
 // LongestWait returns how long the oldest message of an item has waited for a reader. It corrects the rule's
-// measure by two facts that no sample has.
+// measurement with two facts that are not in a sample: when a move last emptied the queue, and the state of
+// the readers' handles.
 func (j *Judgement) LongestWait(it *situations.ItemStatus) time.Duration {
 	wait, row := it.Wait, j.Rows[it.Key.Queue]
 	if row == nil {
 		return wait
 	}
-	// Without MONQ the rule counts the time for which the queue had messages, but these may have been moved in between.
+	// Without MONQ the rule measures how long the queue has been non-empty, but a move may have emptied it
+	// between samples.
 	if job := j.Jobs[it.Key.Queue]; job != nil && slices.Contains(row.Missing, "MSGAGE") {
 		wait = min(wait, j.Sample.At.Sub(job.EmptiedAt))
 	}
@@ -26,8 +28,9 @@ func (j *Judgement) LongestWait(it *situations.ItemStatus) time.Duration {
 	return max(wait, 0)
 }
 
-// LooksHung reports whether messages wait beside connected readers that get nothing. On a quiet queue, a sample looks
-// the same if the readers select other messages. Only their handles show the difference; see Facts.ReadersAskedAt.
+// LooksHung reports whether messages wait while connected readers get none. On a quiet queue, a sample looks
+// the same if the readers select other messages. Only their handles show the difference; see
+// Facts.ReadersAskedAt.
 func LooksHung(it *situations.ItemStatus, row *situations.Row) bool {
 	env, _ := EnvOf(row)
 	return !it.Observe && it.Wait > 0 && it.Service.State == situations.StateUnserved && env.IPPROCS > 0

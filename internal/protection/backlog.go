@@ -2,7 +2,7 @@ package protection
 
 import "slices"
 
-// checkBacklog checks that a rule with backlog: true can keep max_wait behind a reader that hangs or is too slow.
+// checkBacklog checks that a rule with backlog: true can meet max_wait when a reader hangs or is too slow.
 func (c *checker) checkBacklog(r *rule) {
 	if !r.move.Backlog {
 		return

@@ -7,7 +7,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Inaction returns the reason why the daemon would not act for a queue at all, or "". It is for the daemon's peers.
+// Inaction returns the reason why the daemon would not act for a queue at all, or "". The daemon sends it to
+// its peers.
 func Inaction(f *Facts, row *situations.Row) string {
 	c, ok := newChecker(f, row)
 	if !ok {
@@ -51,8 +52,8 @@ func (c *checker) checkDaemon(rules []rule) {
 	}
 }
 
-// checkOtherDaemons records the other instances whose daemons would not act. The local instance is safe then, but the
-// queue is not.
+// checkOtherDaemons records the other instances whose daemons would not act. In that case the local instance
+// is protected, but the queue as a whole is not.
 func (c *checker) checkOtherDaemons() {
 	if silent := c.otherQMgrs(lacksReport); len(silent) > 0 && len(c.Config.Peers) > 0 && !c.hasGap(NoWitness, NoDaemon) {
 		c.addGap(NoDaemon, Limit, addPeersFix, "no daemon reports on the instance on %s", joinNames(silent))

@@ -21,8 +21,8 @@ type Facts struct {
 	// Stale is set if the queue manager has not answered since Sample.
 	Stale   bool
 	Observe bool
-	// Unproven names the platform if situationd accept has yet to pass there, so that the daemon changes
-	// nothing.
+	// Unproven is the name of the platform if "situationd accept" has not yet passed on it. The daemon
+	// changes nothing on such a platform.
 	Unproven string
 	// QMgr holds the attributes of the queue manager, or nil if they were not read.
 	QMgr map[string]string
@@ -31,24 +31,25 @@ type Facts struct {
 	// Nonpersistent marks the queues with DEFPSIST(NO), on a backend whose mover skips nonpersistent
 	// messages by default.
 	Nonpersistent map[string]bool
-	// Exclusive reports for each queue with a reader whether it is open for exclusive input. It is nil if the
-	// handles were not read.
+	// Exclusive records, for each queue with a reader, whether the queue is open for exclusive input. It is
+	// nil if the handles were not read.
 	Exclusive map[string]bool
 	// Settled marks the open items whose actions are all finished.
 	Settled map[situations.Key]bool
-	// Service returns the status of a local instance, which only a running daemon knows. It may be nil.
+	// Service returns the status of a local instance. It may be nil, since only a running daemon has that
+	// status.
 	Service func(queue string) situations.ServiceStatus
 	// Lowered marks the queues that a daemon has lowered and not yet restored.
 	Lowered map[string]bool
 	// Overruled marks the queues on which a person has changed a value that a rule has set.
 	Overruled map[string]bool
 	Holds     []actions.PersonHold
-	// Tripped are the situations whose breaker is open.
+	// Tripped lists the situations whose breaker is open.
 	Tripped []string
-	// Standing has the values that the daemon has lowered, with those that it found.
+	// Standing lists the attributes that the daemon has lowered, each with its original value.
 	Standing []actions.Standing
-	// Storage is the reason why the daemon cannot write its files, and Inactive the reason why it does not act for the
-	// queue manager. Both are "" if it does.
+	// Storage is the reason why the daemon cannot write its files. Inactive is the reason why it does not act
+	// for the queue manager. Each is "" if there is no such problem.
 	Storage, Inactive string
 	// Maintained reports whether a maintenance window suppresses an item's actions. It may be nil.
 	Maintained func(situations.Key) bool
@@ -93,7 +94,7 @@ type checker struct {
 	env *situations.Attributes
 }
 
-// newChecker returns false for a row that is no queue.
+// newChecker returns a checker for a row, and false if the row is not a queue.
 func newChecker(f *Facts, row *situations.Row) (*checker, bool) {
 	env, ok := row.Env.(situations.Attributes)
 	return &checker{Facts: f, row: row, env: &env, Queue: Queue{Name: row.Queue}}, ok
@@ -122,7 +123,8 @@ func (r *rule) isAvailabilityRule() bool { return r.Availability != "" }
 
 func (r *rule) traits() ruleversion.Traits { return ruleversion.Of(r.Version) }
 
-// actingRules returns the rules that act on the queue or would, and whether any situation watches it.
+// actingRules returns the rules that lower the queue or move its messages, including observing rules. watched
+// reports whether any situation watches the queue.
 func (c *checker) actingRules() (rules []rule, watched bool) {
 	for _, s := range c.Rules.Situations {
 		if !s.Runs(c.Sample.QMgr) || !s.Watch.Match(c.row) {
@@ -174,8 +176,8 @@ func (c *checker) currentValue(verb situations.Verb) int {
 	return c.env.CLWLPRTY
 }
 
-// foundValue returns the rank or priority that the queue had before the daemon lowered it.
-func (c *checker) foundValue(verb situations.Verb) int {
+// originalValue returns the rank or priority that the queue had before the daemon lowered it.
+func (c *checker) originalValue(verb situations.Verb) int {
 	for i := range c.Standing {
 		if s := &c.Standing[i]; s.Target.Queue == c.Name && s.Attr == verb.Attr() {
 			if value, err := strconv.Atoi(s.Before); err == nil {
@@ -224,7 +226,7 @@ func (c *checker) checkAll(rules []rule) {
 }
 
 // checkOverridden records a gap if an operator has raised the instance again during an outage, or has changed
-// a part of its lowering.
+// one of its lowered attributes.
 func (c *checker) checkOverridden(r *rule) {
 	if !r.isAvailabilityRule() || r.lower == nil || c.Observe {
 		return
@@ -280,7 +282,7 @@ func MonitoringFix(row *situations.Row, qmgr map[string]string) string {
 	const forAll = "ALTER QMGR MONQ(MEDIUM)"
 	forQueue := "ALTER QLOCAL('" + cmp.Or(row.Base, row.Queue) + "') MONQ(MEDIUM)"
 	switch {
-	case qmgr["MONQ"] == "NONE" && env.MONQ == "OFF": // each of the two turns it off
+	case qmgr["MONQ"] == "NONE" && env.MONQ == "OFF": // either setting turns monitoring off
 		return forAll + " and " + forQueue
 	case qmgr["MONQ"] == "NONE", qmgr["MONQ"] == "OFF" && env.MONQ == "QMGR":
 		return forAll

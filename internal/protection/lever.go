@@ -28,7 +28,7 @@ func isUnserved(in *situations.Instance) bool { return in.ServiceState() == situ
 
 func isBehind(in *situations.Instance) bool { return in.ServiceState() == situations.StateBehind }
 
-// isRecovering reports whether an instance has its reader back, and is still lowered.
+// isRecovering reports whether an instance has a reader again but is still lowered.
 func isRecovering(in *situations.Instance) bool { return in.Peer.Lowered && !isUnserved(in) }
 
 func anyInstance(*situations.Instance) bool { return true }
@@ -163,7 +163,7 @@ func (c *checker) reserveFix(lever situations.Lever, low []string) string {
 		fix = fmt.Sprintf("run situationd lowered on %s; only if it does not list the queue: %s", strings.Join(low, ", "), c.alterCommand(lever.Verb, lever.Value+1))
 	}
 	switch {
-	case c.foundValue(lever.Verb) != lever.Value+1:
+	case c.originalValue(lever.Verb) != lever.Value+1:
 	case c.Lowered[c.Name]:
 		fix += ", and to keep it a reserve, here once this instance is restored: " + c.alterCommand(lever.Verb, lever.Value+2)
 	default:
@@ -187,7 +187,7 @@ func (c *checker) checkFreeSpace(r *rule) {
 	}
 }
 
-// checkGuards records the holds that the guards would put on the lowering, although other instances could take over.
+// checkGuards records the guards that would block the lowering even though other instances could take over.
 func (c *checker) checkGuards(r *rule) {
 	holds := r.guards.LoweringHolds()
 	absent := c.otherQMgrs(func(in *situations.Instance) bool { return !hasReport(in) || in.Peer.NoWitness })

@@ -15,7 +15,7 @@ func (c *checker) service() situations.ServiceStatus {
 	return c.Service(c.Name)
 }
 
-// checkPolling records a gap if the reader stays away so long that the rule cannot keep max_wait.
+// checkPolling records a gap if the reader polls so seldom that the rule cannot meet max_wait.
 func (c *checker) checkPolling(r *rule) {
 	status := c.service()
 	if !status.PollsTooSeldom || !r.traits().JudgesService {

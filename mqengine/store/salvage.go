@@ -12,8 +12,9 @@ import (
 // salvageUnit is how many bytes go into one unit of a salvage.
 const salvageUnit = 1 << 20
 
-// Salvage copies the readable part of the damaged store in from to a new store in into, which must not
-// exist. The caller can add missing data to the last unit in more. The damaged store is not changed.
+// Salvage copies the readable part of a damaged store to a new store. The parameter from is the folder of the
+// damaged store, which is not changed, and into is the folder of the new one, which must not exist. Salvage
+// calls the function more with the last unit before writing it, so that the caller can add missing data.
 func Salvage(from, into string, opt Options, to Rescuer, more func(*Unit)) (*Findings, error) {
 	if opt.FS == nil {
 		opt.FS = vfs.Default

@@ -24,7 +24,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// fakeSystem fakes two queue managers and a daemon in memory. broken names the planted fault.
+// fakeSystem fakes two queue managers and a daemon in memory. broken names the injected fault.
 type fakeSystem struct {
 	Daemon // nil; the steps that need its other methods are tested in engine_test.go
 	broken string
@@ -359,9 +359,9 @@ func TestRedact_LeavesNoHostOrSecret(t *testing.T) {
 	r := Report{Steps: []Step{{Text: kept}, {Text: "at " + strings.Join(private, " or ")}}}
 	r.Redact(Private(q))
 	if r.Steps[0].Text != kept {
-		t.Errorf("changed: %s", r.Steps[0].Text)
+		t.Errorf("a text without secrets was changed: %s", r.Steps[0].Text)
 	}
 	if rest := strings.NewReplacer(hidden, "", " or ", "").Replace(r.Steps[1].Text); rest != "at " {
-		t.Errorf("left: %s", r.Steps[1].Text)
+		t.Errorf("private words remain: %s", r.Steps[1].Text)
 	}
 }

@@ -10,10 +10,10 @@ import (
 	"time"
 )
 
-// The steps of this file check how the way to connect delivers answers.
+// The steps in this file check that the configured connect mode returns command responses correctly.
 
-// failingCommands checks that a failed command is neither a success nor a lost connection, and
-// that a missing object is no failure.
+// failingCommands checks that a failed command is reported neither as a success nor as a lost connection, and
+// that displaying a missing object is not an error.
 func (r *run) failingCommands(ctx context.Context) (string, error) {
 	if rows, err := r.Site.Command(ctx, "DISPLAY QLOCAL('SITD.TEST.NONE') DESCR"); err != nil || len(rows) > 0 {
 		return "", fmt.Errorf("the DISPLAY of a missing queue gives %d objects and the error: %w", len(rows), err)
@@ -98,8 +98,8 @@ func (r *run) manyQueues(ctx context.Context) (string, error) {
 	return fmt.Sprintf("a sample of %d queues takes %s", r.Queues, r.Daemon.SampleTime().Round(time.Millisecond)), err
 }
 
-// authorities reports whether the steps ran with the rights of an ordinary user, and whether
-// doctor can check those.
+// authorities checks that the steps ran with the authorities of an ordinary user, and that doctor finds all
+// of them.
 func (r *run) authorities(ctx context.Context) (string, error) {
 	switch found := r.Daemon.Authorities(ctx); {
 	case len(found.Lacking) > 0:

@@ -20,9 +20,9 @@ var engineSteps = []string{
 	"senders avoid priority 0", "an open handle follows the lowering", "bound opens take turns", "moving beside a reader",
 }
 
-// standIn is a cluster of two embedded queue managers, with a daemon for QM2. quirk names the one behaviour in which
-// it differs from the daemon's assumptions.
-type standIn struct {
+// testCluster is a cluster of two embedded queue managers, with a fake daemon for QM2. quirk names the one
+// behaviour in which it differs from the daemon's assumptions.
+type testCluster struct {
 	Daemon
 	t       *testing.T
 	cluster *mqengine.Cluster
@@ -30,7 +30,7 @@ type standIn struct {
 	reads   int // browses and backouts so far
 }
 
-func onStandIn(t *testing.T, quirk string, test func(*testing.T, *standIn)) {
+func withTestCluster(t *testing.T, quirk string, test func(*testing.T, *testCluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		cluster, err := mqengine.NewCluster(t.Context(), "C1", "QM2", "QM3")
@@ -38,7 +38,7 @@ func onStandIn(t *testing.T, quirk string, test func(*testing.T, *standIn)) {
 			t.Fatal(err)
 		}
 		defer cluster.Close()
-		s := &standIn{t: t, cluster: cluster, quirk: quirk}
+		s := &testCluster{t: t, cluster: cluster, quirk: quirk}
 		s.must("QM2", "DEFINE QLOCAL("+lockQueue+")")
 		if quirk != "no lock" {
 			defer s.hold("QM2", lockQueue, mqi.MQOO_INPUT_EXCLUSIVE)()
@@ -47,12 +47,12 @@ func onStandIn(t *testing.T, quirk string, test func(*testing.T, *standIn)) {
 	})
 }
 
-func (s *standIn) run(ctx context.Context, names ...string) []Step {
+func (s *testCluster) run(ctx context.Context, names ...string) []Step {
 	o := Options{Site: s.site("QM2"), Other: s.site("QM3"), Daemon: s, Second: secondDaemon{s}, Moves: true, Records: true}
 	return runChecks(ctx, o, slices.DeleteFunc(slices.Clone(checks), func(c check) bool { return !slices.Contains(names, c.name) }))
 }
 
-func (s *standIn) connect(qmgr string) mqengine.Conn {
+func (s *testCluster) connect(qmgr string) mqengine.Conn {
 	conn, err := s.cluster.QMgr(qmgr).Connect(s.t.Context(), mqengine.Appl{Tag: "test"})
 	if err != nil {
 		s.t.Fatal(err)
@@ -61,7 +61,7 @@ func (s *standIn) connect(qmgr string) mqengine.Conn {
 }
 
 // hold keeps a queue open, as a channel or a daemon does.
-func (s *standIn) hold(qmgr, queue string, options int32) (release func()) {
+func (s *testCluster) hold(qmgr, queue string, options int32) (release func()) {
 	conn := s.connect(qmgr)
 	if _, _, err := conn.Open(s.t.Context(), mqi.OD{ObjectName: queue, ObjectQMgrName: qmgr}, options); err != nil {
 		s.t.Fatal(err)
@@ -69,7 +69,7 @@ func (s *standIn) hold(qmgr, queue string, options int32) (release func()) {
 	return func() { _ = conn.Disconnect(s.t.Context()) }
 }
 
-func (s *standIn) must(qmgr, text string) []map[string]string {
+func (s *testCluster) must(qmgr, text string) []map[string]string {
 	rows, err := s.command(qmgr, text)
 	if err != nil {
 		s.t.Fatal(err)
@@ -77,14 +77,14 @@ func (s *standIn) must(qmgr, text string) []map[string]string {
 	return rows
 }
 
-func (s *standIn) site(name string) *Site {
+func (s *testCluster) site(name string) *Site {
 	return &Site{
 		Name: name, Command: func(_ context.Context, text string) ([]map[string]string, error) { return s.command(name, text) },
 		Connect: func(context.Context) (mqengine.Conn, error) { return &quirkyConn{Conn: s.connect(name), s: s}, nil },
 	}
 }
 
-func (s *standIn) command(qmgr, text string) (rows []map[string]string, err error) {
+func (s *testCluster) command(qmgr, text string) (rows []map[string]string, err error) {
 	route := "ALTER QLOCAL('" + routeQueue + "') "
 	switch { // the first two cases simulate the daemon
 	case text == route+openRules:
@@ -114,7 +114,7 @@ func (s *standIn) command(qmgr, text string) (rows []map[string]string, err erro
 	return rows, err
 }
 
-func (s *standIn) distort(status map[string]string) {
+func (s *testCluster) distort(status map[string]string) {
 	switch key, value, _ := strings.Cut(s.quirk, "="); {
 	case s.quirk == "LGETTIME counts it":
 		status["LGETTIME"] = fmt.Sprint(s.reads)
@@ -123,18 +123,20 @@ func (s *standIn) distort(status map[string]string) {
 	}
 }
 
-func (s *standIn) Start(ctx context.Context, _ string, _ bool) error { return s.cluster.Settle(ctx) }
-func (s *standIn) Stop() error                                       { return nil }
-func (s *standIn) Trouble(string) string                             { return "" }
-func (s *standIn) Inactive() string                                  { return "" }
-func (s *standIn) Queue(string) (Queue, bool)                        { return Queue{Instances: 1}, true }
+func (s *testCluster) Start(ctx context.Context, _ string, _ bool) error {
+	return s.cluster.Settle(ctx)
+}
+func (s *testCluster) Stop() error                { return nil }
+func (s *testCluster) Trouble(string) string      { return "" }
+func (s *testCluster) Inactive() string           { return "" }
+func (s *testCluster) Queue(string) (Queue, bool) { return Queue{Instances: 1}, true }
 
-func (s *standIn) Asking(_ context.Context, queue string) (bool, error) {
+func (s *testCluster) Asking(_ context.Context, queue string) (bool, error) {
 	rows, err := s.command("QM2", "DISPLAY QSTATUS("+queue+") TYPE(HANDLE) HSTATE")
 	return slices.ContainsFunc(rows, func(h map[string]string) bool { return h["HSTATE"] == "ACTIVE" }), err
 }
 
-func (s *standIn) MoveBeside(ctx context.Context, queue string) (Moved, error) {
+func (s *testCluster) MoveBeside(ctx context.Context, queue string) (Moved, error) {
 	if s.quirk == "no second reader" {
 		return Moved{Reason: "MQRC_OBJECT_IN_USE"}, nil
 	}
@@ -147,7 +149,7 @@ func (s *standIn) MoveBeside(ctx context.Context, queue string) (Moved, error) {
 }
 
 // secondDaemon is another daemon for the same queue manager.
-type secondDaemon struct{ *standIn }
+type secondDaemon struct{ *testCluster }
 
 func (r secondDaemon) Inactive() string {
 	if r.quirk == "both act" {
@@ -158,7 +160,7 @@ func (r secondDaemon) Inactive() string {
 
 type quirkyConn struct {
 	mqengine.Conn
-	s *standIn
+	s *testCluster
 }
 
 func (c *quirkyConn) Open(ctx context.Context, od mqi.OD, options int32) (mqengine.Handle, api.OpenResult, error) {
@@ -200,7 +202,7 @@ func TestRun_QueueManagerBreaksAnAssumption_StepFails(t *testing.T) {
 	} {
 		t.Run(c.step+"/"+c.quirk, func(t *testing.T) {
 			t.Parallel()
-			onStandIn(t, c.quirk, func(t *testing.T, s *standIn) {
+			withTestCluster(t, c.quirk, func(t *testing.T, s *testCluster) {
 				steps := s.run(t.Context(), c.step)
 				if len(steps) != 3 || steps[1].Result != Failed || steps[2].Result != Passed ||
 					!strings.Contains(steps[1].Text, c.text) || !strings.Contains(steps[1].Text, ". This affects ") {
@@ -220,9 +222,9 @@ func allPassed(t *testing.T, steps []Step) {
 	}
 }
 
-func TestRun_WithoutMessagesOrOther_SkipsWithTheReason(t *testing.T) {
+func TestRun_NoMessagingOrSecondQMgr_SkipsWithTheReason(t *testing.T) {
 	t.Parallel()
-	onStandIn(t, "", func(t *testing.T, s *standIn) {
+	withTestCluster(t, "", func(t *testing.T, s *testCluster) {
 		site := s.site("QM2")
 		site.Connect = nil
 		list := slices.DeleteFunc(slices.Clone(checks), func(c check) bool { return !slices.Contains(engineSteps, c.name) })
@@ -239,7 +241,7 @@ func TestRun_WithoutMessagesOrOther_SkipsWithTheReason(t *testing.T) {
 func TestRun_OpenLeftovers_AreReusedAndLeaveTheCluster(t *testing.T) {
 	t.Parallel()
 	for _, quirk := range []string{"", "alias needs FORCE", "open namelist"} {
-		onStandIn(t, quirk, func(t *testing.T, s *standIn) {
+		withTestCluster(t, quirk, func(t *testing.T, s *testCluster) {
 			const marked = " DESCR('" + mark + "') "
 			var releases []func()
 			for _, qmgr := range []string{"QM2", "QM3"} {
@@ -285,7 +287,7 @@ func TestRun_OpenLeftovers_AreReusedAndLeaveTheCluster(t *testing.T) {
 
 func TestRun_QueueOfAUser_IsLeftAlone(t *testing.T) {
 	t.Parallel()
-	onStandIn(t, "", func(t *testing.T, s *standIn) {
+	withTestCluster(t, "", func(t *testing.T, s *testCluster) {
 		s.must("QM3", "DEFINE QLOCAL("+routeQueue+") DESCR('mine')")
 		steps := s.run(t.Context())
 		if left := s.must("QM3", "DISPLAY QUEUE(SITD.TEST.*) DESCR"); steps[0].Result != Failed || len(left) != 1 || left[0]["DESCR"] != "mine" {
@@ -296,7 +298,7 @@ func TestRun_QueueOfAUser_IsLeftAlone(t *testing.T) {
 
 func TestRun_Interrupted_FailsAndCleansUp(t *testing.T) {
 	t.Parallel()
-	onStandIn(t, "", func(t *testing.T, s *standIn) {
+	withTestCluster(t, "", func(t *testing.T, s *testCluster) {
 		ctx, cancel := context.WithTimeout(t.Context(), visibleAge/2)
 		defer cancel()
 		steps := s.run(ctx, engineSteps...)

@@ -14,10 +14,10 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// kind is a sort of message, with the conditions under which it must not move.
+// kind is a kind of test message, with the conditions under which it must not move.
 type kind struct {
 	name   string
-	stays  bool // on every queue manager
+	stays  bool // stays on every kind of queue manager
 	strict bool // stays if Options.Strict is set
 	set    func(*mqengine.Message)
 }
@@ -46,7 +46,7 @@ func (r *run) canMove() error {
 	return nil
 }
 
-// pair has a connection to each queue manager.
+// pair holds a connection to each of the two queue managers.
 type pair struct{ here, there mqengine.Conn }
 
 func (r *run) connect(ctx context.Context) (p pair, end func(), err error) {
@@ -117,7 +117,7 @@ func (r *run) moving(ctx context.Context) (string, error) {
 	return text, nil
 }
 
-// compare lists the kinds of messages that were lost, doubled, changed or wrongly moved.
+// compare lists the kinds of messages that were lost, duplicated, changed or wrongly moved.
 func (r *run) compare(sent map[mqi.MsgId]*mqengine.Message, here, there []*mqengine.Message) []string {
 	var wrong []string
 	for i := range kinds {
@@ -151,7 +151,7 @@ func (r *run) compare(sent map[mqi.MsgId]*mqengine.Message, here, there []*mqeng
 	return wrong
 }
 
-// staying names the kinds that may not move here.
+// staying returns the names of the kinds that must not move on this queue manager.
 func (r *run) staying() []string {
 	var names []string
 	for i := range kinds {
@@ -162,7 +162,7 @@ func (r *run) staying() []string {
 	return names
 }
 
-// changed returns the name of the first field that the move changed and must not, or "".
+// changed returns the name of the first field that the move should have preserved but changed, or "".
 func changed(was, is *mqengine.Message) string {
 	switch {
 	case !bytes.Equal(was.Body, is.Body):
@@ -190,8 +190,8 @@ func changed(was, is *mqengine.Message) string {
 	return ""
 }
 
-// persistent returns a message that never becomes a dead letter, even if an interrupted test deletes its queue
-// while the message is under way.
+// persistent returns a persistent message that never becomes a dead letter, even if an interrupted test
+// deletes its queue while the message is in transit.
 func persistent(body string) *mqengine.Message {
 	msg := &mqengine.Message{MD: mqi.NewMD(), Body: []byte(body)}
 	msg.MD.Persistence, msg.MD.Report = mqi.MQPER_PERSISTENT, mqi.MQRO_DISCARD_MSG
@@ -224,8 +224,8 @@ func (r *run) setPut(ctx context.Context, value string) error {
 	return err
 }
 
-// empty repeats runs until only the given number of messages is left. The first runs may not know
-// the other instance yet.
+// empty repeats the move until at most stay messages are left. The first attempts may not know the other
+// instance yet.
 func (r *run) empty(ctx context.Context, stay int) error {
 	return r.until(ctx, "moved", func() (bool, string) {
 		moved, err := r.Daemon.Move(ctx, moveQueue)
@@ -321,7 +321,7 @@ func (r *run) movingAlias(ctx context.Context) (string, error) {
 
 const many = 500
 
-// killed kills the daemon's helper during a move, and checks that no message is lost or doubled.
+// killed kills the daemon's helper during a move, and checks that no message is lost or duplicated.
 func (r *run) killed(ctx context.Context) (string, error) {
 	if !r.Helper {
 		return "", skip("this way to connect has no helper")
@@ -351,7 +351,7 @@ func (r *run) killed(ctx context.Context) (string, error) {
 		if err != nil {
 			return false, err.Error()
 		}
-		depth, _ := strconv.Atoi(row["CURDEPTH"]) // a queue always has one
+		depth, _ := strconv.Atoi(row["CURDEPTH"]) // a local queue always has a CURDEPTH
 		return depth < many, "nothing has moved"
 	})
 	helpers := 0

@@ -42,18 +42,18 @@ func (o object) command(ctx context.Context, verb, attributes string) error {
 
 var inUseID = regexp.MustCompile(`\b(AMQ8148|CSQM101)[IE]?\b`)
 
-// isInUse reports whether a command failed because its object is open. That is normal: a receiving
-// channel keeps the queues open to which it has delivered, also while it is idle.
+// isInUse reports whether a command failed because its object is open. That is normal: a receiving channel
+// keeps a queue open after delivering to it, even while the channel is idle.
 func isInUse(err error) bool { return err != nil && inUseID.MatchString(err.Error()) }
 
-// track notes an object for removal.
+// track registers an object for removal.
 func (r *run) track(o object) {
 	if !r.tracked[o] {
 		r.tracked[o], r.made = true, append(r.made, o)
 	}
 }
 
-// adoptLeftovers notes the objects of earlier tests for removal, also those that this test does not need.
+// adoptLeftovers registers the objects of earlier tests for removal, even if this test does not need them.
 func (r *run) adoptLeftovers(ctx context.Context, site *Site) error {
 	for _, kind := range [][2]string{{"QLOCAL", "QUEUE"}, {"QALIAS", "QUEUE"}, {"NAMELIST", "NAMELIST"}} {
 		noun, key := kind[0], kind[1]
@@ -70,8 +70,8 @@ func (r *run) adoptLeftovers(ctx context.Context, site *Site) error {
 	return deleteRecords(ctx, site)
 }
 
-// create defines an object, and notes it for removal. It replaces the object of an earlier test, and
-// leaves any other of that name alone.
+// create defines an object and registers it for removal. It replaces an object left by an earlier test, and
+// fails if a user's object has that name.
 func (r *run) create(ctx context.Context, o object, attributes string) error {
 	err := o.delete(ctx)
 	if err != nil && !isInUse(err) {
@@ -86,7 +86,8 @@ func (r *run) create(ctx context.Context, o object, attributes string) error {
 	return o.reuse(ctx, attributes)
 }
 
-// reuse gives an open object the attributes of a new one, and removes its messages.
+// reuse resets an object that cannot be deleted because it is open: it sets the attributes and removes the
+// messages.
 func (o object) reuse(ctx context.Context, attributes string) error {
 	err := o.command(ctx, "DEFINE", attributes+" REPLACE")
 	if isInUse(err) && o.noun == "QALIAS" { // IBM MQ accepts the TARGET of an open alias only with FORCE
@@ -134,7 +135,8 @@ func (o object) delete(ctx context.Context) error {
 	return o.command(ctx, "DELETE", "")
 }
 
-// retire deletes an object. An open one leaves the cluster instead, and note describes it.
+// retire deletes an object. If the object is open, retire removes it from the cluster instead and returns a
+// note.
 func (o object) retire(ctx context.Context) (note string, err error) {
 	if err := o.delete(ctx); !isInUse(err) {
 		return "", err
@@ -152,8 +154,8 @@ func (o object) retire(ctx context.Context) (note string, err error) {
 	return note, nil
 }
 
-// deleteRecords deletes the daemon's records of lowered test queues. They are left if a test ends
-// while a queue is lowered, and would make the next daemon restore a queue that is new.
+// deleteRecords deletes the daemon's records of lowered test queues. Records remain if a test ends while a
+// queue is lowered, and would make the next daemon restore a newly defined queue.
 func deleteRecords(ctx context.Context, site *Site) error {
 	rows, err := site.Command(ctx, "DISPLAY NAMELIST('"+recordPrefix+"*') DESCR")
 	errs := []error{err}
@@ -165,8 +167,8 @@ func deleteRecords(ctx context.Context, site *Site) error {
 	return errors.Join(errs...)
 }
 
-// remove stops the daemon and deletes all objects. Each has its own time
-// limit, since there may be thousands; a queue manager that does not answer is given up.
+// remove stops the daemon and deletes all test objects. Each deletion has its own time limit, since there may
+// be thousands. Once a queue manager fails to answer, its remaining objects are skipped.
 func (r *run) remove(ctx context.Context) (string, error) {
 	errs, silent := []error{r.Daemon.Stop()}, map[*Site]bool{}
 	var open []string

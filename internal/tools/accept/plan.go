@@ -4,10 +4,10 @@ import "context"
 
 // check is a step of the test.
 type check struct {
-	name string
-	show func(*run, context.Context) (string, error)
-	// depends names the parts of the product that do not work if the step fails.
-	depends string
+	name    string
+	perform func(*run, context.Context) (string, error)
+	// affects names the parts of the product that do not work if the step fails.
+	affects string
 }
 
 // movingStep is the name of the step that moves messages of every kind.
@@ -18,7 +18,7 @@ var (
 	lastCheck  = check{"removing what was made", (*run).remove, "nothing in the daemon; run the test again, or delete the objects " + testPrefix + "* by hand"}
 )
 
-// checks are the steps between those two, in their order.
+// checks lists the steps between firstCheck and lastCheck, in order.
 var checks = []check{
 	{"reading", (*run).reading, "every rule about readers or depth, and so every availability rule"},
 	{"the time of a get", (*run).timeOfGet, "LGETAGE and LPUTAGE in rules and metrics, and finding readers that hang or poll"},

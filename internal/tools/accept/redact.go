@@ -13,8 +13,8 @@ import (
 // hidden replaces names and addresses in a report.
 const hidden = "[hidden]"
 
-// addresses matches the forms in which errors name hosts and files. Objects of the queue manager
-// are in capitals, and so stay.
+// addresses matches the forms in which errors name hosts and files. MQ object names are in upper case, so
+// they do not match.
 var addresses = regexp.MustCompile(strings.Join([]string{
 	`[a-z][a-z0-9+.-]*://[^\s"']+`,                                // a URL, perhaps with a password
 	`\b\d{1,3}(\.\d{1,3}){3}\b`,                                   // IPv4
@@ -28,7 +28,7 @@ var addresses = regexp.MustCompile(strings.Join([]string{
 // can send the report to others.
 func (r *Report) Redact(words []string) {
 	words = slices.DeleteFunc(slices.Clone(words), func(w string) bool { return w == "" })
-	slices.SortFunc(words, func(a, b string) int { return len(b) - len(a) }) // one may contain another
+	slices.SortFunc(words, func(a, b string) int { return len(b) - len(a) }) // longest first, since one word may contain another
 	for i := range r.Steps {
 		text := addresses.ReplaceAllString(r.Steps[i].Text, hidden)
 		for _, word := range words {
@@ -43,7 +43,7 @@ func (r *Report) Redact(words []string) {
 // Private returns the words that a report about these queue managers must not contain: their
 // hosts, users and passwords, the arguments of their commands, and the name of this host.
 func Private(qmgrs ...*config.QueueManager) []string {
-	host, _ := os.Hostname() // an unknown name is in no text
+	host, _ := os.Hostname() // an unknown host name cannot appear in the report
 	words := []string{host}
 	for _, q := range qmgrs {
 		words = append(words, q.MQI.User, q.MQWeb.User)

@@ -22,7 +22,7 @@ type Result string
 const (
 	Passed  Result = "passed"
 	Failed  Result = "failed"
-	Skipped Result = "skipped" // the way to connect, or the command line, does not allow the step
+	Skipped Result = "skipped" // the connect mode or the command line does not allow the step
 )
 
 // Step is one check of the test.
@@ -43,7 +43,7 @@ type Report struct {
 	Release string `json:"release"` // of situationd
 	QMgr    string `json:"qmgr"`
 	Connect string `json:"connect"`
-	// Details describe the connection without names: binding, TLS, processor.
+	// Details describes the connection without revealing names: binding, TLS, processor architecture.
 	Details  []string  `json:"details,omitempty"`
 	Platform string    `json:"platform"`
 	Version  string    `json:"version"` // of the queue manager
@@ -70,7 +70,7 @@ func (r *Report) Moved() bool {
 	return slices.ContainsFunc(r.Steps, func(s Step) bool { return s.Name == movingStep && s.Result == Passed })
 }
 
-// Details returns the properties of a connection that a test can depend on.
+// Details returns the properties of a connection that can affect the test's result.
 func Details(q *config.QueueManager) []string {
 	var list []string
 	for _, d := range []struct {
@@ -128,22 +128,22 @@ func (r *Report) Write(folder string) (string, error) {
 	return name + ".json", nil
 }
 
-// Last returns the newest report about a queue manager over the same way to connect, and its
-// path. It returns nil if there is none that can be read.
+// Last returns the newest report for the same queue manager and connect mode, and its path. It returns nil if
+// there is none, or if a newer report cannot be read.
 func Last(data string, q *config.QueueManager) (*Report, string) {
 	folder, err := datadir.AcceptDir(data, q.Name)
 	if err != nil {
 		return nil, ""
 	}
 	entries, _ := os.ReadDir(folder)             // without the folder there is no report
-	for _, e := range slices.Backward(entries) { // their names are times
+	for _, e := range slices.Backward(entries) { // the file names are timestamps
 		if filepath.Ext(e.Name()) != ".json" {
 			continue
 		}
 		path := filepath.Join(folder, e.Name())
 		var r Report
 		if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &r) != nil {
-			return nil, "" // it may have overruled an older one
+			return nil, "" // do not fall back to an older report, which this one may contradict
 		}
 		if r.Connect == string(q.Connect) {
 			return &r, path
@@ -152,8 +152,8 @@ func Last(data string, q *config.QueueManager) (*Report, string) {
 	return nil, ""
 }
 
-// Unproven names the platform if a daemon may only watch there, because the test has not passed
-// on it over this way to connect. Otherwise it returns "".
+// Unproven returns the platform's name if the test has not passed on it with this connect mode, so that the
+// daemon must not change anything there. Otherwise it returns "".
 func Unproven(data string, q *config.QueueManager, platform string) string {
 	name := ibmmq.Unproven(platform)
 	if name == "" {

@@ -9,10 +9,10 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// The steps of this file check where the cluster sends new messages.
+// The steps in this file check where the cluster sends new messages.
 
 const (
-	// routePuts is the number of puts that show a choice by priority.
+	// routePuts is the number of puts used to check that the cluster chooses by priority.
 	routePuts = 10
 	// balancedTries covers two rounds of the balancing with CLWLWGHT 1 against 99.
 	balancedTries = 200
@@ -48,7 +48,8 @@ func (s sender) destinations(ctx context.Context, count int) (map[string]int, er
 	return chosen, s.conn.Back(context.WithoutCancel(ctx))
 }
 
-// reaches returns the condition that at least some of routePuts messages go to a queue manager.
+// reaches returns a condition that is met if a queue manager gets at least the given number of routePuts
+// messages.
 func (s sender) reaches(ctx context.Context, site *Site, least int) func() (bool, string) {
 	return func() (bool, string) {
 		chosen, err := s.destinations(ctx, routePuts)
@@ -59,7 +60,8 @@ func (s sender) reaches(ctx context.Context, site *Site, least int) func() (bool
 	}
 }
 
-// whileLowered has the daemon lower the priority of the route queue, runs a check, and has it restore the queue.
+// whileLowered makes the daemon lower the priority of the route queue, runs check, and makes the daemon
+// restore the queue.
 func (r *run) whileLowered(ctx context.Context, check func() error) error {
 	err := r.switchRules(ctx, routeQueue, openRules, routeDown)
 	if err == nil {
@@ -94,8 +96,8 @@ func (r *run) remoteSender(ctx context.Context) (string, error) {
 		r.until(ctx, "in use again", s.reaches(ctx, r.Site, 1))
 }
 
-// localSender checks that a handle which was opened under CLWLUSEQ(LOCAL) follows the lowering.
-// IBM's documents do not settle that.
+// localSender checks that a handle opened under CLWLUSEQ(LOCAL) stops using the local instance once it is
+// lowered. IBM's documentation does not specify this.
 func (r *run) localSender(ctx context.Context) (string, error) {
 	p, end, err := r.connect(ctx)
 	if err != nil {

@@ -16,7 +16,7 @@ type Site struct {
 	// Command runs one MQSC command and returns the attributes of each displayed object. A missing
 	// object is no error.
 	Command func(ctx context.Context, text string) ([]map[string]string, error)
-	// Connect opens a connection for puts and gets. It is nil if the way to connect has none.
+	// Connect opens a connection for puts and gets. It is nil if the connect mode cannot put and get.
 	Connect func(ctx context.Context) (mqengine.Conn, error)
 }
 
@@ -33,9 +33,9 @@ type Daemon interface {
 	Disconnected() error
 	// Move moves the messages of a queue once, and waits for the end of the run.
 	Move(ctx context.Context, queue string) (Moved, error)
-	// MoveAlias is Move for a clustered alias, as a rule with address: true does it.
+	// MoveAlias is Move for a clustered alias, as under a rule with address: true.
 	MoveAlias(ctx context.Context, alias string) (Moved, error)
-	// MoveBeside is Move while an application has the queue open, as a rule with backlog: true does it.
+	// MoveBeside is Move while an application has the queue open, as under a rule with backlog: true.
 	MoveBeside(ctx context.Context, queue string) (Moved, error)
 	// Asking reports whether a queue has readers, and all of them wait in an MQGET.
 	Asking(ctx context.Context, queue string) (bool, error)
@@ -61,7 +61,7 @@ type Queue struct {
 // Authorities is the result of the check of a user's rights.
 type Authorities struct {
 	Lacking []string
-	// Untested is the reason why the test proves nothing about rights, blank if it does.
+	// Untested is the reason why the test proves nothing about authorities, or "" if it is conclusive.
 	Untested string
 }
 
@@ -79,7 +79,7 @@ type Options struct {
 	Second Daemon
 	// Other is another queue manager of the same cluster, nil for none.
 	Other *Site
-	// Moves is set if the way to connect can move messages.
+	// Moves is set if the connect mode can move messages.
 	Moves bool
 	// Helper is set if the daemon's calls go through a helper process.
 	Helper bool
@@ -117,7 +117,7 @@ type run struct {
 	interrupted bool
 }
 
-// Run carries out the steps. It removes its objects afterwards, also if ctx ends.
+// Run runs the steps. It removes its objects afterwards, even if ctx is cancelled.
 func Run(ctx context.Context, o Options) []Step { return runChecks(ctx, o, checks) }
 
 func runChecks(ctx context.Context, o Options, list []check) []Step {
@@ -142,7 +142,7 @@ func runChecks(ctx context.Context, o Options, list []check) []Step {
 // step runs a check. The check fails if ctx ends, since it may not have finished.
 func (r *run) step(ctx context.Context, c check) bool {
 	begin := time.Now()
-	text, err := c.show(r, ctx)
+	text, err := c.perform(r, ctx)
 	s := Step{Name: c.name, Result: Passed, Text: text}
 	r.interrupted = ctx.Err() != nil
 	var skipped skip
@@ -152,7 +152,7 @@ func (r *run) step(ctx context.Context, c check) bool {
 	case errors.As(err, &skipped):
 		s.Result, s.Text = Skipped, err.Error()
 	case err != nil:
-		s.Result, s.Text = Failed, err.Error()+". This affects "+c.depends
+		s.Result, s.Text = Failed, err.Error()+". This affects "+c.affects
 	}
 	s.Seconds = time.Since(begin).Seconds()
 	r.steps = append(r.steps, s)
@@ -162,12 +162,12 @@ func (r *run) step(ctx context.Context, c check) bool {
 	return s.Result == Passed
 }
 
-// until waits for a condition. Its error has the last observation.
+// until waits for a condition. On a timeout, the error includes the last observation.
 func (r *run) until(ctx context.Context, what string, met func() (bool, string)) error {
 	return r.within(ctx, r.Patience, what, met)
 }
 
-// soon is like until, for a condition that needs neither a sample nor a channel.
+// soon is until with a shorter timeout, for a condition that depends on neither a sample nor a channel.
 func (r *run) soon(ctx context.Context, what string, met func() (bool, string)) error {
 	return r.within(ctx, r.Patience/6, what, met)
 }
@@ -226,7 +226,7 @@ func attributes(ctx context.Context, site *Site, queue string, show ...string) (
 	return rows[0], nil
 }
 
-// shows waits until a queue has these values, written as in PUT(DISABLED).
+// shows waits until a queue has the wanted attribute values, each written like PUT(DISABLED).
 func (r *run) shows(ctx context.Context, queue string, want ...string) error {
 	names := make([]string, len(want))
 	for i, w := range want {

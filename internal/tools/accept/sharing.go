@@ -11,13 +11,13 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// The steps of this file put a second party beside the daemon: another daemon, or a reader.
+// The steps in this file run the daemon alongside a second daemon or a reader.
 
 // lockQueue is the queue that the acting daemon keeps open for exclusive input.
 const lockQueue = "SITD.DAEMON"
 
-// rivalSamples is the number of samples for which the second daemon must keep waiting.
-const rivalSamples = 3
+// lockedOutSamples is the number of samples for which the second daemon must keep waiting.
+const lockedOutSamples = 3
 
 // secondDaemon checks that a daemon with a state of its own waits while the first one acts.
 func (r *run) secondDaemon(ctx context.Context) (text string, err error) {
@@ -37,7 +37,7 @@ func (r *run) secondDaemon(ctx context.Context) (text string, err error) {
 	if err := r.awaitSample(ctx, r.Second); err != nil {
 		return "", err
 	}
-	for end := time.Now().Add(rivalSamples * r.Sample); time.Now().Before(end); {
+	for end := time.Now().Add(lockedOutSamples * r.Sample); time.Now().Before(end); {
 		if err := pause(ctx, minPoll); err != nil {
 			return "", err
 		}
@@ -45,7 +45,7 @@ func (r *run) secondDaemon(ctx context.Context) (text string, err error) {
 			return "", errors.New("the second daemon acts, although the first one runs")
 		}
 	}
-	return fmt.Sprintf("it waited for %d samples; %s", rivalSamples, text), nil
+	return fmt.Sprintf("it waited for %d samples; %s", lockedOutSamples, text), nil
 }
 
 // lockIsHeld checks that the queue manager refuses a second exclusive open of the daemon's lock.
@@ -71,7 +71,7 @@ func (r *run) lockIsHeld(ctx context.Context) (text string, err error) {
 	return text, err
 }
 
-// movingBeside moves the messages behind a reader that hangs with one message in hand. The reader must keep that
+// movingBeside moves messages while a reader hangs with one uncommitted get. The reader must keep that
 // message and its handle.
 func (r *run) movingBeside(ctx context.Context) (string, error) {
 	const behind = 3
@@ -88,7 +88,7 @@ func (r *run) movingBeside(ctx context.Context) (string, error) {
 		return "", err
 	}
 	err = withConn(ctx, r.Site, func(reader mqengine.Conn) error { return r.moveBehind(ctx, reader, p.there, behind) })
-	_, stale := takeAll(ctx, p.here, moveQueue) // after a failure, they would confuse the next steps
+	_, stale := takeAll(ctx, p.here, moveQueue) // messages left by a failure would confuse the next steps
 	return fmt.Sprintf("%d messages moved, and the reader kept the one in hand", behind), errors.Join(err, stale)
 }
 
@@ -97,7 +97,7 @@ func (r *run) moveBehind(ctx context.Context, reader, there mqengine.Conn, behin
 	if err != nil {
 		return err
 	}
-	inHand, err := reader.Get(ctx, h, mqi.MD{}, mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MaxLength: -1})
+	uncommitted, err := reader.Get(ctx, h, mqi.MD{}, mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MaxLength: -1})
 	if err != nil {
 		return err
 	}
@@ -125,7 +125,7 @@ func (r *run) moveBehind(ctx context.Context, reader, there mqengine.Conn, behin
 	switch {
 	case err != nil:
 		return fmt.Errorf("the reader cannot get its message again after a backout: %w", err)
-	case again.MD.MsgId != inHand.MD.MsgId || arrived > behind:
+	case again.MD.MsgId != uncommitted.MD.MsgId || arrived > behind:
 		return fmt.Errorf("the reader's own message did not stay with it: %d messages arrived instead of %d", arrived, behind)
 	}
 	return nil

@@ -12,10 +12,11 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// The steps of this file check what DISPLAY QSTATUS counts. A step fails only if the daemon relies on
-// the other answer. Where the daemon works with both, the step reports the one that it found.
+// The steps in this file check what DISPLAY QSTATUS counts. A step fails only if the queue manager behaves
+// differently from what the daemon relies on. If the daemon works with either behaviour, the step reports
+// which it found.
 
-// visibleAge is the time after which MSGAGE and LGETTIME, which have whole seconds, must show a difference.
+// visibleAge is a wait long enough to change MSGAGE and LGETTIME, whose resolution is one second.
 const visibleAge = 2 * time.Second
 
 // queueStatus is the status of the status queue.
@@ -39,11 +40,12 @@ func (r *run) status(ctx context.Context) (queueStatus, error) {
 	}, nil
 }
 
-// statusChange has the status before a step's puts, when they have aged, and after the step's action.
+// statusChange holds the status at three points: before a step's puts, after the messages have aged, and
+// after the step's action.
 type statusChange struct{ before, aged, after queueStatus }
 
-// observeStatus puts messages to the status queue, waits until their age shows, and runs an action. It
-// leaves the queue empty.
+// observeStatus puts messages to the status queue, waits for visibleAge, and runs action. It leaves the queue
+// empty.
 func (r *run) observeStatus(ctx context.Context, messages []*mqengine.Message, options int32, action func(mqengine.Conn) error) (c statusChange, err error) {
 	if r.Site.Connect == nil {
 		return c, errNoMessages
@@ -88,7 +90,8 @@ func (c *statusChange) ageText() string {
 	return "MSGAGE does not count"
 }
 
-// uncommittedPuts checks that CURDEPTH and UNCOM both count uncommitted puts, and that their backout is no get.
+// uncommittedPuts checks that CURDEPTH and UNCOM both count uncommitted puts, and that their backout does not
+// count as a get.
 func (r *run) uncommittedPuts(ctx context.Context) (string, error) {
 	c, err := r.observeStatus(ctx, []*mqengine.Message{persistent("1"), persistent("2")}, mqi.MQPMO_SYNCPOINT,
 		func(conn mqengine.Conn) error { return conn.Back(ctx) })
@@ -109,7 +112,7 @@ func (r *run) uncommittedPuts(ctx context.Context) (string, error) {
 	return text, nil
 }
 
-// browsing checks that a browse is no get, and leaves the age of the message.
+// browsing checks that a browse does not count as a get, and does not reset MSGAGE.
 func (r *run) browsing(ctx context.Context) (string, error) {
 	c, err := r.observeStatus(ctx, []*mqengine.Message{persistent("browsed")}, mqi.MQPMO_NO_SYNCPOINT, func(conn mqengine.Conn) error {
 		_, err := browse(ctx, conn, statusQueue)
@@ -126,8 +129,8 @@ func (r *run) browsing(ctx context.Context) (string, error) {
 	return "it changes neither LGETTIME nor MSGAGE", nil
 }
 
-// expiry checks that the removal of an expired message is no get, and ends its age. A browse makes the
-// queue manager remove the message.
+// expiry checks that removing an expired message does not count as a get, and resets MSGAGE. A browse makes
+// the queue manager remove the message.
 func (r *run) expiry(ctx context.Context) (string, error) {
 	msg := persistent("expired")
 	msg.MD.Expiry = 5 // tenths of a second
@@ -146,7 +149,8 @@ func (r *run) expiry(ctx context.Context) (string, error) {
 	return "its removal does not change LGETTIME, and ends its age; " + c.ageText() + " it until then", nil
 }
 
-// waitingReader checks that HSTATE tells a reader that waits in an MQGET from one that only has the queue open.
+// waitingReader checks that HSTATE distinguishes a reader that waits in an MQGET from one that only has the
+// queue open.
 func (r *run) waitingReader(ctx context.Context) (string, error) {
 	if r.Site.Connect == nil {
 		return "", errNoMessages

@@ -14,8 +14,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// The rules of the test. MAXDEPTH opens and clears them, because every way to connect can change
-// it.
+// The rules of the test. MAXDEPTH opens and clears them, because every connect mode can change it.
 const (
 	clearRules = "MAXDEPTH(1000)"
 	openRules  = "MAXDEPTH(1001)"
@@ -121,8 +120,8 @@ func (r *run) sharedClusters(ctx context.Context) ([]string, error) {
 	return both, nil
 }
 
-// defineClustered defines the instances of one queue manager. The one under test has the lower
-// priority on the alias, as after a lowering. On the route queue it has the higher one, until it is lowered.
+// defineClustered defines the cluster queues on one queue manager. The queue manager under test gets the
+// lower priority on the alias, as after a lowering, and the higher priority on the route queue.
 func (r *run) defineClustered(ctx context.Context, site *Site) error {
 	clustered, priority := "CLUSTER('"+r.cluster+"') DEFBIND(NOTFIXED) DEFPSIST(YES)", " CLWLPRTY(5)"
 	route := " CLWLPRTY(3) CLWLUSEQ(ANY)"
@@ -243,7 +242,8 @@ func (r *run) restarted(ctx context.Context) (string, error) {
 	return "the lowered values stayed, and were restored; " + seen, r.restore(ctx)
 }
 
-// watchRestart runs the restart, and returns how the stopped queue manager looked to the daemon.
+// watchRestart runs the restart command, and returns the error that the daemon saw while the queue manager
+// was down.
 func (r *run) watchRestart(ctx context.Context) (seen string, err error) {
 	done := make(chan error, 1)
 	go func() { done <- r.Restart(ctx) }()

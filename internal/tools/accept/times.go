@@ -11,9 +11,9 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// The steps of this file check the times that rules of version 2 rely on.
+// The steps in this file check the time values that rules of version 2 rely on.
 
-// monitored skips a step if the queue manager measures no times.
+// monitored returns a skip error if one of the queue managers has MONQ(NONE).
 func (r *run) monitored(ctx context.Context, sites ...*Site) error {
 	for _, site := range sites {
 		rows, err := site.Command(ctx, "DISPLAY QMGR MONQ")
@@ -57,8 +57,8 @@ func (r *run) timeOfGet(ctx context.Context) (string, error) {
 	})
 }
 
-// oldEnough is the age from which a moved message shows whether MSGAGE starts again. MSGAGE has
-// whole seconds.
+// oldEnough is how old a message must be before the move to show whether MSGAGE restarts. The resolution of
+// MSGAGE is one second.
 const oldEnough = 3 * time.Second
 
 // movedAge checks that MSGAGE is the time on the current queue. If it went on counting, the target
@@ -97,7 +97,7 @@ func (r *run) movedAge(ctx context.Context) (string, error) {
 	return fmt.Sprintf("MSGAGE starts again: %s before the move, %s after it", before, after), nil
 }
 
-// age waits until the move queue of a site has a message of some age, and returns MSGAGE.
+// age waits until the move queue of a site has a message of at least the given age, and returns MSGAGE.
 func (r *run) age(ctx context.Context, site *Site, least time.Duration) (age time.Duration, err error) {
 	err = r.until(ctx, "a message of that age on "+site.Name, func() (bool, string) {
 		rows, err := site.Command(ctx, "DISPLAY QSTATUS('"+moveQueue+"') CURDEPTH MSGAGE")

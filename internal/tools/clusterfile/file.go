@@ -24,7 +24,7 @@ type File struct {
 // Member is one queue manager of the cluster.
 type Member struct {
 	Name   string
-	Listen string // host:port by which the others reach it
+	Listen string // host:port at which the other members reach it
 	Full   bool   // it is a full repository
 	MQSC   []string
 }
@@ -50,8 +50,8 @@ var kind = &yamlfile.Kind{
 
 const maxMembers = 1000
 
-// Parse reads a cluster file, whose paths are relative to its folder. It returns nil if a problem
-// is an error.
+// Parse reads a cluster file. Paths in the file are relative to its folder. The File is nil if any problem is
+// an error.
 func Parse(name string, text []byte) (*File, []yamlfile.Problem) {
 	l := &loader{Document: yamlfile.Read(yamlfile.File{Name: name, Data: text}, kind), dir: filepath.Dir(name), file: &File{}}
 	if l.Root != nil {
@@ -201,12 +201,13 @@ func (m *Member) Channel() string {
 }
 
 func (m *Member) conname() string {
-	host, port, _ := net.SplitHostPort(m.Listen) // it was checked
+	host, port, _ := net.SplitHostPort(m.Listen) // Parse has validated it
 	return host + "(" + port + ")"
 }
 
-// Definitions returns the commands that make a queue manager a member: its role, its receiver, and
-// its senders. A full repository has a sender to every other one; other members have one.
+// Definitions returns the commands that make a queue manager a member: its role, its receiver, and its
+// senders. A full repository gets a sender to every other full repository; other members get one to the
+// first.
 func (f *File) Definitions(m *Member) []string {
 	var out []string
 	if m.Full {

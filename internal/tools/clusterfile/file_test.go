@@ -47,7 +47,7 @@ func TestParse(t *testing.T) {
 	}
 }
 
-func TestParse_NamesTheMistake(t *testing.T) {
+func TestParse_InvalidFile_ReportsTheError(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ from, to, want string }{
 		{"name: QM3", "name: QM2", "c1.yaml:7:12: error: the member QM2 is in line 6 already"},
@@ -71,7 +71,7 @@ func TestParse_NamesTheMistake(t *testing.T) {
 	}
 }
 
-// answers returns the results of the plan's inquiries on a member that has only the given definitions.
+// answers returns the results of the plan's DISPLAY commands on a member that has only the given definitions.
 func answers(t *testing.T, p *Plan, repos string, has ...string) []mqsc.Result {
 	t.Helper()
 	objects := map[string]*object.Object{}
@@ -189,7 +189,7 @@ func FuzzParse(f *testing.F) {
 }
 
 // The example in the manual is a valid cluster file.
-func TestManualShowsAClusterFile(t *testing.T) {
+func TestParse_ExampleInTheManual(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../../../docs/cluster.md")
 	if err != nil {

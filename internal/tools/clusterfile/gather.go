@@ -111,7 +111,7 @@ func (c *Cluster) logPath() (string, error) {
 	return filepath.Join(c.Data, "clusters", name+".jsonl"), err
 }
 
-// Log reads the change log; one that does not exist is empty.
+// Log reads the change log. A missing file counts as an empty log.
 func (c *Cluster) Log() ([]Entry, error) {
 	path, err := c.logPath()
 	if err != nil {
@@ -131,7 +131,7 @@ func (c *Cluster) Log() ([]Entry, error) {
 	return entries, nil
 }
 
-// maxLog is the size from which the log is cut to its newer half.
+// maxLog is the size above which the older half of the log is dropped.
 const maxLog = 8 << 20
 
 // write numbers entries and appends them. A lock prevents two commands from using the same number.
@@ -209,7 +209,7 @@ func (c *Cluster) Start(ctx context.Context, m *Member, logger hclog.Logger, rep
 }
 
 func (c *Cluster) create(ctx context.Context, m *Member, logger hclog.Logger, report func(string)) error {
-	if _, err := c.Plan(m); err != nil { // a mistake in a file creates nothing
+	if _, err := c.Plan(m); err != nil { // an error in a file must not leave a half-created member
 		return err
 	}
 	err := mqengine.Create(ctx, mqengine.CreateOptions{
@@ -249,8 +249,8 @@ func (c *Cluster) catchUp(ctx context.Context, m *Member, o mqengine.Options, re
 	return err
 }
 
-// noNetwork is the network of a member that does not match the file yet. A dial blocks until the
-// end, because after a failed dial the member would route by its old view of the cluster.
+// noNetwork is the network of a member that does not match the file yet. A dial blocks until ctx is
+// cancelled, because after a failed dial the member would route by its old view of the cluster.
 type noNetwork struct{}
 
 var _ transport.Network = noNetwork{}

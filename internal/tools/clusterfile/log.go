@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Entry is a line of the change log: a command that brought a member in line with the file.
+// Entry is a line of the change log: a command that was run to make a member match the file.
 type Entry struct {
 	Seq     uint64    `json:"seq"`
 	Time    time.Time `json:"time"`

@@ -31,8 +31,7 @@ type Plan struct {
 	member *Member
 	file   *File
 	want   []*wanted
-	// Once are commands that only run when a member is created: everything but DEFINE
-	// and ALTER.
+	// Once counts the commands that run only when a member is created: everything but DEFINE and ALTER.
 	Once int
 }
 
@@ -123,7 +122,7 @@ func (p *Plan) Questions() []*mqsc.Command {
 	return out
 }
 
-// display asks for some attributes, or for all.
+// display returns a DISPLAY command for the given attributes, or for all if none is given.
 func display(noun, name string, show ...string) *mqsc.Command {
 	c := &mqsc.Command{Verb: "DISPLAY", Noun: noun, Name: name, Show: show, All: len(show) == 0}
 	c.Text = c.String()
@@ -134,7 +133,7 @@ func display(noun, name string, show ...string) *mqsc.Command {
 type Change struct {
 	QMgr   string `json:"qmgr"`
 	Object string `json:"object"` // QLOCAL(DCQ1)
-	// Command brings the member in line; blank where the difference is left alone.
+	// Command makes the member match the file. It is blank if the difference is only reported.
 	Command string `json:"command"`
 	// Text describes the difference, or the reason for leaving it.
 	Text string `json:"text"`
@@ -150,7 +149,7 @@ func (p *Plan) Changes(results []mqsc.Result) ([]Change, error) {
 		return nil, fmt.Errorf("%s gave %d answers to %d questions", p.member.Name, len(results), len(p.want)+before)
 	}
 	for i, cmd := range p.Questions()[before:] {
-		// An object that cannot be displayed must not be defined anew.
+		// A refused DISPLAY does not mean that the object is missing, so it must not lead to a DEFINE.
 		if r := ibmmq.RefusalOf(p.member.Name, cmd, results[before+i]); r != nil && r.Reason != mqi.MQRCCF_COMMAND_FAILED {
 			return nil, r
 		}
@@ -166,7 +165,7 @@ func (p *Plan) Changes(results []mqsc.Result) ([]Change, error) {
 	for i, w := range p.want {
 		out = append(out, p.compare(w, records(results[i+before]))...)
 	}
-	return append(out, p.strangers(records(results[1]), records(results[2]))...), nil
+	return append(out, p.unlisted(records(results[1]), records(results[2]))...), nil
 }
 
 func (p *Plan) change(object, command, text string) Change {
@@ -208,8 +207,8 @@ func (p *Plan) compare(w *wanted, is [][]mqsc.Field) []Change {
 	return out
 }
 
-// strangers lists cluster objects that the file lacks. They may have a purpose, so none is deleted.
-func (p *Plan) strangers(members, queues [][]mqsc.Field) []Change {
+// unlisted reports cluster objects that are not in the file. They may have a purpose, so none is deleted.
+func (p *Plan) unlisted(members, queues [][]mqsc.Field) []Change {
 	var out []Change
 	for _, m := range members {
 		name := valueOf(m, "CLUSQMGR")
@@ -254,7 +253,7 @@ func valueOf(fields []mqsc.Field, key string) string {
 	return ""
 }
 
-// same compares two fields without the blanks that a reply pads with.
+// same compares two fields, ignoring the blanks with which a reply pads values.
 func same(a, b mqsc.Field) bool {
 	text := func(f mqsc.Field) string { return f.Key + "(" + strings.TrimSpace(strings.Join(f.Values, ",")) + ")" }
 	return text(a) == text(b)

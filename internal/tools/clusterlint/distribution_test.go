@@ -3,7 +3,7 @@ package clusterlint
 import "testing"
 
 // All members may have the same rule file. A rule is checked only for the members in its distribution.
-func TestJudge_Rule_CountsWhereItRuns(t *testing.T) {
+func TestJudge_Rule_IsCheckedOnlyInItsDistribution(t *testing.T) {
 	t.Parallel()
 	views := healthyCluster()
 	for _, v := range views {

@@ -15,7 +15,7 @@ const (
 	Warning Severity = "warning"
 )
 
-// Finding is one definition, or one difference between several.
+// Finding describes a faulty definition, or a mismatch between several definitions.
 type Finding struct {
 	Severity Severity `json:"severity"`
 	Check    string   `json:"check"`   // a stable name, such as full-repositories
@@ -47,7 +47,7 @@ func (f *Finding) String() string {
 // Report has all findings.
 type Report struct {
 	Findings []Finding `json:"findings"`
-	// Notes name the data that could not be read.
+	// Notes lists the data that could not be read.
 	Notes []string `json:"notes"`
 	// Asked is the number of queue managers that were asked.
 	Asked int `json:"asked"`
@@ -65,7 +65,7 @@ func (r *Report) add(f Finding) {
 	r.Findings = append(r.Findings, f)
 }
 
-// named lists names for a sentence, and counts those beyond the fifth.
+// named joins names for use in a sentence. It lists the first five and counts the rest.
 func named(names []string) string {
 	const most = 5
 	names = slices.Compact(slices.Sorted(slices.Values(names)))

@@ -63,7 +63,7 @@ func dialAndAsk(ctx context.Context, dial func(context.Context) (backend.Conn, e
 	return askView(ctx, conn)
 }
 
-// askView asks for the attributes that findings are about, and disconnects.
+// askView queries the attributes that the checks need, and disconnects.
 func askView(ctx context.Context, conn backend.Conn) (view *View, err error) {
 	defer func() { err = errors.Join(err, conn.Disconnect(context.WithoutCancel(ctx))) }()
 	view = &View{}
@@ -101,7 +101,7 @@ func askView(ctx context.Context, conn backend.Conn) (view *View, err error) {
 	return view, nil
 }
 
-// displayed runs one DISPLAY. No object of a kind is no error.
+// displayed runs one DISPLAY and returns its rows. An empty result is not an error.
 func displayed(ctx context.Context, conn backend.Conn, noun, name string, show []string) ([]Row, error) {
 	cmd := &mqsc.Command{Verb: "DISPLAY", Noun: noun, Name: name, Show: show, All: len(show) == 0}
 	cmd.Text = cmd.String()

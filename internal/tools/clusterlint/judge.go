@@ -29,7 +29,7 @@ func Judge(views []*View) *Report {
 		r.sharedAddresses(c)
 		r.shadows(c)
 		r.channelNames(c)
-		r.twins(c)
+		r.duplicateQMIDs(c)
 		r.differing(c, views)
 		r.binding(c)
 	}
@@ -109,7 +109,7 @@ func first(members []member) *member {
 	return &members[0]
 }
 
-// addresses finds members that other hosts cannot reach.
+// addresses finds members that advertise a loopback address, which other hosts cannot reach.
 func (r *Report) addresses(c *cluster) {
 	elsewhere := slices.ContainsFunc(c.members, func(m member) bool { return len(m.hosts) > 0 && hostOf(&m) != "localhost" })
 	if !elsewhere {
@@ -127,7 +127,7 @@ func (r *Report) addresses(c *cluster) {
 	}
 }
 
-// sharedAddresses finds members that advertise one address, as after a copied script.
+// sharedAddresses finds members that advertise the same address, for example after a script was copied.
 func (r *Report) sharedAddresses(c *cluster) {
 	byAddress := map[string][]member{}
 	for _, m := range c.members {
@@ -161,7 +161,7 @@ func (r *Report) shadows(c *cluster) {
 	}
 }
 
-// channelNames finds members whose CLUSRCVRs have one name.
+// channelNames finds members whose CLUSRCVRs have the same name.
 func (r *Report) channelNames(c *cluster) {
 	byChannel := map[string][]member{}
 	for _, m := range c.members {
@@ -181,8 +181,8 @@ func (r *Report) channelNames(c *cluster) {
 	}
 }
 
-// twins finds a queue manager that was recreated and is still known by its former QMID.
-func (r *Report) twins(c *cluster) {
+// duplicateQMIDs finds a queue manager that was recreated and is still known by its former QMID.
+func (r *Report) duplicateQMIDs(c *cluster) {
 	for i := 1; i < len(c.members); i++ {
 		if a, b := c.members[i-1], c.members[i]; a.name == b.name {
 			r.add(Finding{
@@ -194,8 +194,8 @@ func (r *Report) twins(c *cluster) {
 	}
 }
 
-// shared are attributes that the instances of a queue should have in common. PUT,
-// CLWLRANK and CLWLPRTY are levers, and differ whenever one instance is lowered.
+// shared lists the attributes that should be equal on all instances of a queue. PUT, CLWLRANK and CLWLPRTY
+// are not among them, since they differ whenever one instance is lowered.
 var shared = []string{"DEFBIND", "DEFPRTY", "DEFPSIST", "DEFPRESP"}
 
 // differing compares the instances of each queue.
@@ -259,7 +259,8 @@ func extremes(rows []Row, attr string) (least, most Row) {
 	return slices.MinFunc(rows, less), slices.MaxFunc(rows, less)
 }
 
-// spread describes the values of an attribute, blank if all rows that have one agree.
+// spread lists the different values of an attribute, each with the rows that have it, named by their
+// attribute who. It returns "" if all rows that have a value agree.
 func spread(rows []Row, attr, who string) string {
 	values := map[string][]string{}
 	for _, row := range rows {

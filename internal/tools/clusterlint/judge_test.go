@@ -102,7 +102,7 @@ func TestJudge(t *testing.T) {
 			}
 			v[0].Members[4]["DEFTYPE"], v[1].Members[4]["DEFTYPE"] = "CLUSSDRB", "CLUSSDRB"
 		}, "full-repositories", "3 queue managers are full repositories: QM1, QM2 and QM5", ""},
-		"both on one host": {func(_ *testing.T, v []*View) { set(v, "QM2", "CONNAME", "HOST1(1415)") },
+		"both repositories on one host": {func(_ *testing.T, v []*View) { set(v, "QM2", "CONNAME", "HOST1(1415)") },
 			"repositories-one-host", "QM1 and QM2, are on the host host1", ""},
 		"a repository that hosts queues": {func(_ *testing.T, v []*View) {
 			for _, view := range v {
@@ -116,7 +116,7 @@ func TestJudge(t *testing.T) {
 				}
 			}
 		}, "bind-on-open", "DEFBIND(OPEN) on PAY", ""},
-		"instances that differ in what is advertised": {func(_ *testing.T, v []*View) { v[2].Instances[0]["DEFPSIST"] = "NO" },
+		"instances that differ in an advertised attribute": {func(_ *testing.T, v []*View) { v[2].Instances[0]["DEFPSIST"] = "NO" },
 			"differing-instances", "the instances of PAY differ in DEFPSIST: NO on QM3, YES on QM4", ""},
 		"instances that differ in a limit": {func(_ *testing.T, v []*View) { v[3].Queues[1]["MAXDEPTH"] = "999" },
 			"differing-instances", "QM4: warning: the instances of PAY differ in MAXDEPTH: 5000 on QM3, 999 on QM4", "ALTER QLOCAL('PAY') MAXDEPTH(5000)"},
@@ -188,7 +188,7 @@ func TestJudge(t *testing.T) {
 		}, "no-cluster", "TO.X has neither", ""},
 		"an instance outside the cluster": {func(_ *testing.T, v []*View) { v[0].Queues = append(v[0].Queues, Row{"QUEUE": "PAY"}) },
 			"unshared-instance", "QM1: warning: PAY is a cluster queue elsewhere", ""},
-		"a disabled queue of the cluster itself": {func(_ *testing.T, v []*View) {
+		"a disabled system queue of the cluster": {func(_ *testing.T, v []*View) {
 			v[2].Queues = append(v[2].Queues, Row{"QUEUE": "SYSTEM.CLUSTER.COMMAND.QUEUE", "PUT": "ENABLED", "GET": "DISABLED"})
 		}, "cluster-queue-disabled", "GET(DISABLED)", ""},
 		"the cluster's transmission queue as the default": {func(_ *testing.T, v []*View) { v[2].Self["DEFXMITQ"] = "SYSTEM.CLUSTER.TRANSMIT.QUEUE" },
@@ -241,7 +241,7 @@ func TestJudge_NeverReachedARepository(t *testing.T) {
 	}
 }
 
-// A partial repository does not see the whole cluster, and the report's notes say so.
+// A partial repository does not see the whole cluster, and the report has a note about that.
 func TestJudge_NotesUncheckedMembers(t *testing.T) {
 	t.Parallel()
 	report := Judge(healthyCluster()[2:])

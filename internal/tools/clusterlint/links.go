@@ -8,11 +8,11 @@ import (
 	"github.com/situationd/situationd/ibmmq"
 )
 
-// links checks the CLUSSDR channels that people define. Each full repository needs one to every other,
-// each other member needs one to a full repository, and none may lead anywhere else.
+// links checks the manually defined CLUSSDR channels. Each full repository needs one to every other full
+// repository, and each other member needs one to any full repository. None may lead to a partial repository.
 func (r *Report) links(c *cluster) {
 	if len(c.where(isFull)) == 0 {
-		return // repositories has reported the cause
+		return // Report.repositories has already reported this
 	}
 	split := r.split(c)
 	for _, m := range c.where(wasAsked) {
@@ -30,7 +30,8 @@ func (r *Report) links(c *cluster) {
 	}
 }
 
-// split finds asked members that know no full repository in common.
+// split reports whether the queried members form groups that have no full repository in common, and adds a
+// finding if so.
 func (r *Report) split(c *cluster) bool {
 	type part struct{ repositories, members []string }
 	var parts []part
@@ -61,7 +62,8 @@ func (r *Report) split(c *cluster) bool {
 		texts[i] = named(parts[i].members)
 	}
 	slices.Sort(texts)
-	// No command: two clusters that only share their name cannot be separated once they are joined.
+	// The finding offers no command: two clusters that only share a name cannot be separated once they are
+	// joined.
 	r.add(Finding{
 		Severity: Error, Check: "split-cluster", Cluster: c.name, Object: named(namesOf(c.where(isFull))),
 		Reason:      "the full repositories do not know each other, and the cluster is split: one part has " + strings.Join(texts, "; another has "),

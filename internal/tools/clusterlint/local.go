@@ -34,7 +34,7 @@ func (r *Report) deadLetters(v *View) {
 	r.add(f)
 }
 
-// transmission finds queues that are used as transmission queues and are none.
+// transmission finds queues that are used as transmission queues but have USAGE(NORMAL).
 func (r *Report) transmission(v *View) {
 	users := map[string][]string{}
 	use := func(queue, user string) {
@@ -110,7 +110,8 @@ func (r *Report) backout(v *View, known []*cluster) {
 	}
 }
 
-// addBackoutQueue returns the commands that give q a backout queue, or nil if the usual name does not fit.
+// addBackoutQueue returns the commands that give q a backout queue, or nil if the usual name would be too
+// long.
 func (v *View) addBackoutQueue(q Row) (commands []string) {
 	target := q["QUEUE"] + backoutEnd
 	if len(target) > nameLength {
@@ -135,7 +136,7 @@ func (v *View) isMissing(name string, known []*cluster) bool {
 	return v.lacks(name) && !v.defines(name) && !slices.ContainsFunc(known, func(c *cluster) bool { return len(c.instances[name]) > 0 })
 }
 
-// aliasTargets finds clustered aliases that lead nowhere.
+// aliasTargets finds clustered aliases whose target does not exist.
 func (r *Report) aliasTargets(v *View, known []*cluster) {
 	if slices.ContainsFunc(known, func(c *cluster) bool { return !c.seenWhole }) {
 		return // the target may be a cluster queue that no asked member has used
@@ -175,8 +176,8 @@ func (r *Report) messageLength(v *View) {
 	}
 }
 
-// defineLike defines a queue that takes the same messages. LIKE would advertise it in
-// the cluster as well.
+// defineLike returns a DEFINE command for a queue with the same MAXDEPTH and MAXMSGL as q. It avoids LIKE,
+// which would also advertise the new queue in the cluster.
 func defineLike(name string, q Row) string {
 	text := "DEFINE QLOCAL('" + name + "')"
 	for _, attr := range []string{"MAXDEPTH", "MAXMSGL"} {
@@ -187,8 +188,8 @@ func defineLike(name string, q Row) string {
 	return text
 }
 
-// levers finds queues on which a priority, or a rank, has no effect for programs of the
-// queue manager itself.
+// levers finds queues on which a lowered priority has no effect for local programs, because of
+// CLWLUSEQ(LOCAL).
 func (r *Report) levers(v *View) {
 	if v.Rules == nil {
 		return

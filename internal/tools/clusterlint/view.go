@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Row is one object of a DISPLAY, by MQSC's keywords.
+// Row holds the attributes of one displayed object, keyed by MQSC keyword.
 type Row = map[string]string
 
 // View has the answers of one queue manager about itself and its clusters.
@@ -24,14 +24,15 @@ type View struct {
 	Channels  []Row // DISPLAY CHANNEL
 	Instances []Row // DISPLAY QCLUSTER
 	Members   []Row // DISPLAY CLUSQMGR
-	// Refused has a line for each inquiry that failed. A hidden object may exist without a row.
+	// Refused has a line for each inquiry that failed. The Hidden flags are set if objects may be missing
+	// from the rows for that reason.
 	Refused                       []string
 	QueuesHidden, NamelistsHidden bool
-	// Rules of the daemon beside it, nil if there is none.
+	// Rules holds the rules of the queue manager's daemon, or nil if there is none.
 	Rules *situations.RuleSet
 }
 
-// lacks reports whether the queue manager certainly has no local queue of a name.
+// lacks reports whether the queue manager is known to have no local queue with this name.
 func (v *View) lacks(name string) bool {
 	return len(v.Queues) > 0 && !v.QueuesHidden && v.queue(name) == nil
 }
@@ -39,7 +40,7 @@ func (v *View) lacks(name string) bool {
 // queue finds a local queue, nil if there is none.
 func (v *View) queue(name string) Row { return find(v.Queues, "QUEUE", name) }
 
-// defines reports whether a queue of any type has a name, so that DEFINE QLOCAL would fail.
+// defines reports whether a queue of any type has this name, so that DEFINE QLOCAL would fail.
 func (v *View) defines(name string) bool {
 	return slices.ContainsFunc([][]Row{v.Queues, v.Aliases, v.Remotes, v.Models}, func(rows []Row) bool { return find(rows, "QUEUE", name) != nil })
 }
@@ -177,7 +178,7 @@ func hosts(conname string) []string {
 	return out
 }
 
-// firstAddress returns the first address of a CONNAME in one spelling: host(port). It is blank without a host.
+// firstAddress returns the first address of a CONNAME, normalized to host(port), or "" if it has no host.
 func firstAddress(conname string) string {
 	first, _, _ := strings.Cut(strings.ToLower(strings.ReplaceAll(conname, " ", "")), ",")
 	host, port, _ := strings.Cut(strings.TrimSuffix(first, ")"), "(")

@@ -22,7 +22,7 @@ type View struct {
 	Queue     string     `json:"queue"`
 	From      string     `json:"from"` // the queue manager that named the instances
 	Instances []Instance `json:"instances"`
-	// Free is the room in the instances that take messages, null if one did not answer.
+	// Free is the remaining capacity of the put-enabled instances. It is null if any instance did not answer.
 	Free *int `json:"free"`
 }
 
@@ -37,7 +37,7 @@ type Instance struct {
 	Depth    *int    `json:"CURDEPTH"`
 	MaxDepth *int    `json:"MAXDEPTH"`
 	Put      *string `json:"PUT"`
-	// Error says why the queue manager did not answer, blank if it did.
+	// Error is the reason why the queue manager did not answer, or "".
 	Error string `json:"error"`
 }
 
@@ -48,13 +48,13 @@ type Application struct {
 	Handles int    `json:"handles"`
 }
 
-// ErrUnknown is a queue that neither the queue manager nor its clusters have.
+// ErrUnknown means that neither the queue manager nor its clusters have the queue.
 var ErrUnknown = errors.New("there is no such queue, here or in a cluster of this queue manager")
 
 // maxAsked is how many queue managers are asked at a time.
 const maxAsked = 16
 
-// Look asks from one queue manager for the instances, and then each of them.
+// Look gets the instances of a queue from the queue manager named by from, and then queries each instance.
 func Look(ctx context.Context, ask Ask, from, queue string) (*View, error) {
 	ask = strictly(ask)
 	results, err := ask(ctx, from, display("QCLUSTER", queue), display("QUEUE", queue))
@@ -74,7 +74,7 @@ func Look(ctx context.Context, ask Ask, from, queue string) (*View, error) {
 		if c := row["CLUSTER"]; c != "" && !slices.Contains(in.Clusters, c) {
 			in.Clusters = append(in.Clusters, c)
 		}
-		in.Put = text(row["PUT"]) // until its own queue manager says otherwise
+		in.Put = text(row["PUT"]) // replaced later by the value from the instance's own queue manager
 	}
 	for _, row := range rows(results, 1) {
 		if t := row["TYPE"]; t == "QLOCAL" || t == "QALIAS" || t == "" {
@@ -118,8 +118,8 @@ func strictly(ask Ask) Ask {
 	}
 }
 
-// Best is the queue manager that knows the most instances of a queue: a partial
-// repository may know only its own.
+// Best returns the queue manager that knows the most instances of a queue. A partial repository may know only
+// its own.
 func Best(ctx context.Context, ask Ask, names []string, queue string) string {
 	best, most := names[0], -1
 	for _, name := range names {
@@ -131,7 +131,7 @@ func Best(ctx context.Context, ask Ask, names []string, queue string) string {
 	return best
 }
 
-// free adds up the room of the instances that take messages.
+// free adds up the remaining capacity of the put-enabled instances.
 func free(list []Instance) *int {
 	sum := 0
 	for i := range list {
@@ -146,8 +146,8 @@ func free(list []Instance) *int {
 	return &sum
 }
 
-// look asks the queue manager of an instance. Behind a clustered alias the handles and
-// the depth are those of its local queue.
+// look queries the queue manager of an instance. For a clustered alias, it reads the handles and the depth of
+// the base queue.
 func (in *Instance) look(ctx context.Context, ask Ask, queue string) error {
 	results, err := ask(ctx, in.QMgr, display("QUEUE", queue))
 	if err != nil {
@@ -216,7 +216,7 @@ func display(noun, name string, params ...mqsc.Param) *mqsc.Command {
 	return c
 }
 
-// rows are the objects of the i-th result.
+// rows returns the objects of the i-th result.
 func rows(results []mqsc.Result, i int) []map[string]string {
 	if i >= len(results) {
 		return nil

@@ -88,7 +88,7 @@ func TestProperty_ReadersAreOpenHandles(t *testing.T) {
 		for _, in := range view.Instances {
 			if w.down[in.QMgr] {
 				if silent++; in.Readers != nil || in.Error == "" {
-					t.Fatalf("%+v is down", in)
+					t.Fatalf("%+v: want an error and no readers, since the queue manager is down", in)
 				}
 				continue
 			}
@@ -97,16 +97,16 @@ func TestProperty_ReadersAreOpenHandles(t *testing.T) {
 				sum += a.Handles
 			}
 			if want := len(w.handles[in.QMgr]); in.Readers == nil || *in.Readers != want || sum != want {
-				t.Fatalf("%+v has %d handles", in, want)
+				t.Fatalf("%+v: want %d handles", in, want)
 			}
 		}
 		if known := view.Free != nil; known != (silent == 0) || known && *view.Free != 12 {
-			t.Fatalf("room %v with %d silent", view.Free, silent)
+			t.Fatalf("Free is %v with %d queue managers down", view.Free, silent)
 		}
 	})
 }
 
-func TestLook_NamesWhatIsMissing(t *testing.T) {
+func TestLook_UnknownQueueOrNoAnswer_ReturnsTheError(t *testing.T) {
 	t.Parallel()
 	nothing := func(_ context.Context, _ string, cmds ...*mqsc.Command) ([]mqsc.Result, error) {
 		return make([]mqsc.Result, len(cmds)), nil
@@ -116,7 +116,7 @@ func TestLook_NamesWhatIsMissing(t *testing.T) {
 	}
 	w := &fakeCluster{handles: map[string][]string{"QM1": nil}, down: map[string]bool{"QM1": true}}
 	if _, err := Look(t.Context(), w.ask, "QM1", "Q"); !errors.Is(err, errDown) {
-		t.Error(fmt.Errorf("%w instead of no answer", err))
+		t.Error(fmt.Errorf("got %w, want errDown", err))
 	}
 }
 

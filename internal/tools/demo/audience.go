@@ -7,29 +7,28 @@ import (
 
 // A person who opens the console needs time to find the window and to read.
 const (
-	curtain = 10 * time.Second // until the story begins without an audience
-	reading = 4 * time.Second  // for each scene, if there is one
+	viewerWait  = 10 * time.Second // how long the demo waits for someone to open the console
+	viewerPause = 4 * time.Second  // the pause after a stage while someone is watching
 )
 
-// seat gives a person time to open the console. The story goes on as soon as a page
-// is open.
-func (s *show) seat(ctx context.Context) (bool, error) {
+// awaitViewer gives the user time to open the console. It returns as soon as a page is open.
+func (s *scenario) awaitViewer(ctx context.Context) (bool, error) {
 	if !s.audience {
 		return true, nil
 	}
-	s.say("console", "", "open the console to watch: the story begins when you have, or in %.0f seconds", curtain.Seconds())
+	s.printEvent("console", "", "open the console to watch: the story begins when you have, or in %.0f seconds", viewerWait.Seconds())
 	var err error
-	if s.watched, err = s.cluster.until(ctx, curtain, func() (bool, error) { return s.cluster.daemons[deadQM].Watched(), nil }); err != nil {
+	if s.watched, err = s.cluster.until(ctx, viewerWait, func() (bool, error) { return s.cluster.daemons[deadQM].Watched(), nil }); err != nil {
 		return false, err
 	}
-	return true, s.scene(ctx)
+	return true, s.pauseForViewer(ctx)
 }
 
-// scene leaves the console as it is for a moment, if somebody watches.
-func (s *show) scene(ctx context.Context) error {
+// pauseForViewer pauses if someone is watching, so that they can read the console.
+func (s *scenario) pauseForViewer(ctx context.Context) error {
 	if !s.watched {
 		return nil
 	}
-	_, err := s.cluster.until(ctx, reading, func() (bool, error) { return false, nil })
+	_, err := s.cluster.until(ctx, viewerPause, func() (bool, error) { return false, nil })
 	return err
 }

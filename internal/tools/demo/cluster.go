@@ -23,8 +23,7 @@ import (
 	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
-// cluster is the demo's machines: a queue manager that only puts, and two
-// daemons that host one each.
+// cluster holds the demo's queue managers: one that only puts, and two that are each hosted by a daemon.
 type cluster struct {
 	dir     string // the data folder
 	qm1     *mqengine.QueueManager
@@ -57,8 +56,7 @@ func freePorts(n int) ([]int, error) {
 	return ports, nil
 }
 
-// channels are the commands of a member: its own receiver, and a sender to a
-// full repository.
+// channels returns the MQSC that defines a member's receiver and its sender to a full repository.
 func channels(name string, port int, repository string, repositoryPort int) string {
 	return fmt.Sprintf("DEFINE CHANNEL(TO.%s) CHLTYPE(CLUSRCVR) TRPTYPE(TCP) CONNAME('127.0.0.1(%d)') CLUSTER(%s)\n", name, port, clusterName) +
 		fmt.Sprintf("DEFINE CHANNEL(TO.%s) CHLTYPE(CLUSSDR) TRPTYPE(TCP) CONNAME('127.0.0.1(%d)') CLUSTER(%s)\n", repository, repositoryPort, clusterName)
@@ -66,7 +64,8 @@ func channels(name string, port int, repository string, repositoryPort int) stri
 
 const fullRepository = "ALTER QMGR REPOS(" + clusterName + ")\n"
 
-// startCluster starts again with other ports if a connection took a free one before its listener did.
+// startCluster starts the cluster. It retries with other ports if a port was taken before its listener could
+// bind it.
 func startCluster(ctx context.Context, o *Options) (*cluster, error) {
 	const attempts = 5
 	for attempt := 1; ; attempt++ {
@@ -77,8 +76,7 @@ func startCluster(ctx context.Context, o *Options) (*cluster, error) {
 	}
 }
 
-// startOnFreePorts makes the files, starts everything, and leaves nothing running
-// when it fails.
+// startOnFreePorts writes the files and starts everything. It leaves nothing running if it fails.
 func startOnFreePorts(ctx context.Context, o *Options) (_ *cluster, err error) {
 	dir, err := makeFolder(o.Data)
 	if err != nil {
@@ -124,7 +122,7 @@ func startOnFreePorts(ctx context.Context, o *Options) (_ *cluster, err error) {
 	return c, nil
 }
 
-// makeFolder makes the cluster's folder, which the demo may remove again.
+// makeFolder creates the cluster's folder. It must be new, because the demo removes it at the end.
 func makeFolder(dir string) (string, error) {
 	if dir == "" {
 		return os.MkdirTemp("", "situationd-demo-")
@@ -142,7 +140,7 @@ func makeFolder(dir string) (string, error) {
 	return dir, nil
 }
 
-// rules gives the path of the rule file.
+// rules returns the path of the rule file. It writes the example rules if o names no file.
 func (c *cluster) rules(o *Options) (string, error) {
 	if o.Rules != "" {
 		return filepath.Abs(o.Rules)
@@ -169,7 +167,7 @@ func (c *cluster) startQM1(ctx context.Context, port int) error {
 // daemonPorts are the two ports of a daemon, and the HTTP port of the other one.
 type daemonPorts struct{ channels, http, peer int }
 
-// daemonFile is what a person would write for one of the two daemons.
+// daemonFile returns the configuration file for one of the two daemons.
 func daemonFile(name string, ports daemonPorts, rules string) string {
 	return fmt.Sprintf(`queue_manager:
   name: %s
@@ -223,7 +221,7 @@ func (c *cluster) startDaemon(ctx context.Context, name string, ports daemonPort
 	return nil
 }
 
-// failure is why a daemon ended by itself, nil while all is well.
+// failure returns the error of a daemon that ended unexpectedly, or nil.
 func (c *cluster) failure() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -233,7 +231,7 @@ func (c *cluster) failure() error {
 	return nil
 }
 
-// connect is how an application meets a queue manager: through its socket.
+// connect connects to a queue manager through its socket, as an application would.
 func (c *cluster) connect(ctx context.Context, name, tag string) (mqengine.Conn, error) {
 	folder, err := mqengine.Folder(c.dir, name)
 	if err != nil {
@@ -268,7 +266,7 @@ func byMember(ctx context.Context, conn mqengine.Conn, display, attribute string
 	return states, nil
 }
 
-// depth is CURDEPTH of the queue at one of the daemons' queue managers.
+// depth returns CURDEPTH of the queue on one of the hosted queue managers.
 func (c *cluster) depth(ctx context.Context, name string) (_ int, err error) {
 	conn, err := c.connect(ctx, name, "demo")
 	if err != nil {
@@ -301,8 +299,7 @@ func (c *cluster) close() error {
 	return errors.Join(errs...)
 }
 
-// until waits for a condition and looks at the daemons meanwhile. It gives false
-// when the time is over.
+// until polls a condition, and returns false on a timeout. It returns an error if a daemon ends meanwhile.
 func (c *cluster) until(ctx context.Context, limit time.Duration, ok func() (bool, error)) (bool, error) {
 	deadline := time.Now().Add(limit)
 	tick := time.NewTicker(10 * time.Millisecond)

@@ -15,11 +15,11 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// ErrFailed says that a check did not hold; which one has been printed.
+// ErrFailed means that a check failed. The failed checks have been printed.
 var ErrFailed = errors.New("the demo's checks did not hold")
 
-// show is one performance.
-type show struct {
+// scenario is the state of one run of the demo.
+type scenario struct {
 	*timeline
 	cluster  *cluster
 	lever    lever
@@ -31,19 +31,19 @@ type show struct {
 	readers  map[string]*reader
 	journals map[string]*follower
 	failed   []string
-	audience bool // wait for somebody who opens the console
-	watched  bool // somebody has
+	audience bool // wait for someone to open the console
+	watched  bool // someone has opened it
 }
 
-// Run performs the demo. ErrFailed is wrapped when everything ran and a check
-// did not hold; any other error says what could not be done.
+// Run runs the demo. The error wraps ErrFailed if a check failed; any other error means that the demo could
+// not run.
 func Run(ctx context.Context, o Options) (err error) {
 	if o.Speed <= 0 {
 		o.Speed = 1
 	}
-	s := &show{timeline: newTimeline(o.Out, o.JSONL), notes: newLedger(), readers: map[string]*reader{}, journals: map[string]*follower{}}
-	s.say("start", "", "three queue managers in a temporary folder: %s puts, %s and %s host %s in cluster %s", putterQM, deadQM, servedQM, queueName, clusterName)
-	if s.interval, err = s.pace(&o); err != nil {
+	s := &scenario{timeline: newTimeline(o.Out, o.JSONL), notes: newLedger(), readers: map[string]*reader{}, journals: map[string]*follower{}}
+	s.printEvent("start", "", "three queue managers in a temporary folder: %s puts, %s and %s host %s in cluster %s", putterQM, deadQM, servedQM, queueName, clusterName)
+	if s.interval, err = s.chooseSpeed(&o); err != nil {
 		return err
 	}
 	if len(s.failed) > 0 {
@@ -66,11 +66,11 @@ func Run(ctx context.Context, o Options) (err error) {
 		}}
 		s.journals[name] = f
 		followers.Go(func() { f.follow(following, s.timeline) })
-		s.say("daemon", name, "hosted on %s, API at http://%s/api/v1/status", daemon.HostedAddr(), daemon.Addr())
+		s.printEvent("daemon", name, "hosted on %s, API at http://%s/api/v1/status", daemon.HostedAddr(), daemon.Addr())
 	}
-	s.say("console", deadQM, "console at %s", s.cluster.daemons[deadQM].ConsoleURL())
+	s.printEvent("console", deadQM, "console at %s", s.cluster.daemons[deadQM].ConsoleURL())
 	s.audience = o.Audience
-	if err := s.perform(ctx); err != nil {
+	if err := s.runStages(ctx); err != nil {
 		return err
 	}
 	if o.Keep && len(s.failed) == 0 {
@@ -91,24 +91,25 @@ func Run(ctx context.Context, o Options) (err error) {
 	return s.err
 }
 
-// pace reads the rules for how long a stage may take, and hurries rules that
-// nobody would wait for if o allows it: rules often sample every five minutes.
-func (s *show) pace(o *Options) (time.Duration, error) {
+// chooseSpeed reads the rules and returns their longest sample interval, scaled by the speed. If o.Hurry is
+// set, it raises the speed for slow rules, which often sample only every five minutes.
+func (s *scenario) chooseSpeed(o *Options) (time.Duration, error) {
 	longest, err := s.readRules(o)
 	if err != nil {
 		return 0, err
 	}
 	if o.Hurry && longest > longWait {
 		o.Speed = min(longest.Seconds(), MaxSpeed)
-		s.say("speed", "", "the rules sample every %v: everything runs %.0f times as fast (--speed 1 does not hurry)", longest, o.Speed)
+		s.printEvent("speed", "", "the rules sample every %v: everything runs %.0f times as fast (--speed 1 does not hurry)", longest, o.Speed)
 	}
 	s.maxWait = time.Duration(float64(s.maxWait) / o.Speed)
 	return time.Duration(float64(longest) / o.Speed), nil
 }
 
-// readRules finds the lever of the rules, and returns their longest sample interval, at least the
-// second of examples/rules.yaml. Rules that watch nothing of the demo would only be waited for.
-func (s *show) readRules(o *Options) (time.Duration, error) {
+// readRules finds the lever of the rules and returns their longest sample interval. The minimum is one
+// second, the interval of examples/rules.yaml. Rules that do not watch the demo's queue fail a check at once,
+// instead of by a timeout.
+func (s *scenario) readRules(o *Options) (time.Duration, error) {
 	longest := time.Second
 	if o.Rules == "" {
 		s.lever = priorityLever("0")
@@ -134,28 +135,28 @@ func (s *show) readRules(o *Options) (time.Duration, error) {
 	}
 	s.lever = leverOf(actions)
 	if !watched {
-		s.missed("a situation of %s watches %s in cluster %s on %s, the only queue of the demo", o.Rules, queueName, clusterName, deadQM)
+		s.failCheck("a situation of %s watches %s in cluster %s on %s, the only queue of the demo", o.Rules, queueName, clusterName, deadQM)
 	}
 	return longest, nil
 }
 
-// limit ends a stage that waits for the rules and hangs.
-func (s *show) limit() time.Duration { return patience + idleSamples*s.interval + s.maxWait }
+// limit returns the timeout of a stage that waits for the rules.
+func (s *scenario) limit() time.Duration { return patience + idleSamples*s.interval + s.maxWait }
 
-func (s *show) missed(format string, args ...any) {
+func (s *scenario) failCheck(format string, args ...any) {
 	s.failed = append(s.failed, fmt.Sprintf(format, args...))
 }
 
-// perform plays the stages in order. A stage that did not come about ends the
-// play, since those after it build on it.
-func (s *show) perform(ctx context.Context) error {
+// runStages runs the stages in order. It stops at the first stage that fails, since later stages depend on
+// it.
+func (s *scenario) runStages(ctx context.Context) error {
 	var err error
 	if s.putter, err = s.cluster.connect(ctx, putterQM, "putter"); err != nil {
 		return err
 	}
-	defer func() { _ = s.putter.Disconnect(context.WithoutCancel(ctx)) }() // nothing of it is open by then
+	defer func() { _ = s.putter.Disconnect(context.WithoutCancel(ctx)) }() // the putter has no open handles by then
 	for _, stage := range []func(context.Context) (bool, error){
-		s.openReaders, s.runDaemons, s.waitChannels, s.waitNormal, s.seat, s.firstBatch, s.secondBatch, s.stopReader,
+		s.openReaders, s.runDaemons, s.waitChannels, s.waitNormal, s.awaitViewer, s.firstBatch, s.secondBatch, s.stopReader,
 		s.waitLowered, s.waitRead, s.returnReader, s.waitNormal, s.finalChecks,
 	} {
 		ok, err := stage(ctx)
@@ -169,7 +170,7 @@ func (s *show) perform(ctx context.Context) error {
 	return nil
 }
 
-func (s *show) endReaders(ctx context.Context) error {
+func (s *scenario) endReaders(ctx context.Context) error {
 	var errs []error
 	for name, r := range s.readers {
 		if err := r.end(ctx); err != nil {
@@ -179,8 +180,8 @@ func (s *show) endReaders(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// keep prints what can be tried and waits.
-func (s *show) keep(ctx context.Context, o *Options) {
+// keep prints commands that the user can try, and waits until ctx is cancelled.
+func (s *scenario) keep(ctx context.Context, o *Options) {
 	program := o.Program
 	if program == "" {
 		program = "situationd"

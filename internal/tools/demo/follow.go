@@ -41,13 +41,13 @@ func (f *follower) look(ctx context.Context, t *timeline) {
 	for _, raw := range lines[f.seen:] {
 		var e journal.Entry
 		if json.Unmarshal(raw, &e) == nil {
-			f.tell(t, &e)
+			f.printEntry(t, &e)
 		}
 	}
 	f.seen = len(lines)
 }
 
-// moved counts the messages that redistributions moved, by the journal.
+// moved returns the number of moved messages according to the journal.
 func (f *follower) moved(ctx context.Context) (int, error) {
 	lines, _, err := f.read(ctx, "", journalPage)
 	if err != nil {
@@ -66,16 +66,16 @@ func (f *follower) moved(ctx context.Context) (int, error) {
 	return total, nil
 }
 
-func (f *follower) tell(t *timeline, e *journal.Entry) {
+func (f *follower) printEntry(t *timeline, e *journal.Entry) {
 	switch {
 	case e.Result == journal.Started, e.Result == journal.NoChange, e.Result == journal.Superseded && e.Moved == 0:
-		return // another line reports the end of a start, and the other attempts had nothing to do
+		return // a later line reports the result of a started action; the other two had nothing to do
 	case e.Result == journal.Loaded: // not an action
 	case e.Moved > 0:
-		t.say("action", f.qmgr, "%s: %s %s, %s moved", e.Situation, e.Action, e.Result, wording.Count(e.Moved, "message"))
+		t.printEvent("action", f.qmgr, "%s: %s %s, %s moved", e.Situation, e.Action, e.Result, wording.Count(e.Moved, "message"))
 	case e.Reason != "":
-		t.say("action", f.qmgr, "%s: %s %s (%s)", e.Situation, e.Action, e.Result, e.Reason)
+		t.printEvent("action", f.qmgr, "%s: %s %s (%s)", e.Situation, e.Action, e.Result, e.Reason)
 	default:
-		t.say("action", f.qmgr, "%s: %s %s", e.Situation, e.Action, e.Result)
+		t.printEvent("action", f.qmgr, "%s: %s %s", e.Situation, e.Action, e.Result)
 	}
 }

@@ -13,21 +13,21 @@ type Options struct {
 	Rules string
 	// Speed divides every duration; 0 is 1.
 	Speed float64
-	// Hurry lets the demo choose a higher speed for rules whose interval nobody would wait for.
+	// Hurry allows the demo to raise the speed for rules with a long sample interval.
 	Hurry bool
 	// Keep leaves the cluster running until ctx ends.
 	Keep bool
 	// Data is the folder for the cluster, which must not exist; "" for a temporary
 	// one. It is removed at the end.
 	Data string
-	// Audience waits for somebody who opens the console, and then gives him time to
-	// read what it shows.
+	// Audience makes the demo wait for someone to open the console, and pause between stages so that they can
+	// read it.
 	Audience bool
 	// JSONL prints the timeline as JSON lines.
 	JSONL   bool
 	Out     io.Writer
 	Version daemon.Version
-	// Program is how the commands to try are called.
+	// Program is the program name used in the suggested commands.
 	Program string
 }
 
@@ -44,10 +44,10 @@ const (
 // MaxSpeed is the highest Speed.
 const MaxSpeed = 1000
 
-// longWait is the longest sample interval that the demo plays at its own pace.
+// longWait is the longest sample interval that the demo runs without speeding up.
 const longWait = 5 * time.Second
 
-// patience ends a stage that hangs. It is no claim of speed.
+// patience is the timeout of a stage. It catches hangs and is not a performance requirement.
 const patience = time.Minute
 
 // idleSamples is how many samples the rules get to decide something: two of grace, two of

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// ledger notes every message body that any reader got, and where.
+// ledger records the body of every message that a reader got, and the queue manager on which it was read.
 type ledger struct {
 	mu   sync.Mutex
 	read map[string][]string // body -> the queue managers on which it was read
@@ -23,8 +23,7 @@ func (l *ledger) note(body, qmgr string) {
 	l.read[body] = append(l.read[body], qmgr)
 }
 
-// count gives how many distinct bodies were read, how many reads there were,
-// and how many were on one queue manager.
+// count returns the number of distinct bodies, of all reads, and of the reads on the given queue manager.
 func (l *ledger) count(qmgr string) (distinct, reads, there int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -45,7 +44,7 @@ type reader struct {
 	conn   mqengine.Conn
 	cancel context.CancelFunc
 	done   chan struct{} // closed after its last get
-	err    error         // that ended its gets early
+	err    error         // set if a get failed before the reader was stopped
 }
 
 // startReader connects, opens the queue for input and reads until it is stopped.
@@ -69,8 +68,7 @@ func startReader(ctx context.Context, c *cluster, qmgr string, notes *ledger) (*
 	return r, nil
 }
 
-// read gets one message after the other, each in a unit of work of its own, and
-// notes a body only when it is committed.
+// read gets messages one at a time, each in its own unit of work. It records a body only after the commit.
 func read(ctx context.Context, conn mqengine.Conn, handle mqengine.Handle, qmgr string, notes *ledger) error {
 	gmo := mqi.GMO{
 		Options:      mqi.MQGMO_WAIT | mqi.MQGMO_SYNCPOINT | mqi.MQGMO_FAIL_IF_QUIESCING,

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// timeline prints what happens as it happens. It is safe for concurrent use.
+// timeline prints the demo's events as they happen. It is safe for concurrent use.
 type timeline struct {
 	mu    sync.Mutex
 	out   io.Writer
@@ -32,8 +32,8 @@ func newTimeline(out io.Writer, jsonl bool) *timeline {
 	return &timeline{out: out, jsonl: jsonl, begin: time.Now()}
 }
 
-// say prints one event: a word for programs, a sentence for people.
-func (t *timeline) say(event, qmgr, format string, args ...any) {
+// printEvent prints one event. The event name is for programs, and the formatted text is for people.
+func (t *timeline) printEvent(event, qmgr, format string, args ...any) {
 	t.write(line{Event: event, QMgr: qmgr, Text: fmt.Sprintf(format, args...)})
 }
 
@@ -53,7 +53,7 @@ func (t *timeline) write(l line) {
 	}
 }
 
-// plain prints text for people only.
+// plain prints text, except in JSON mode.
 func (t *timeline) plain(format string, args ...any) {
 	if t.jsonl {
 		return

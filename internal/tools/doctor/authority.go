@@ -24,7 +24,8 @@ const lockQueue = "SITD.DAEMON"
 
 // grant is a set of rights that the daemon needs, as in examples/ibm-mq-authorities.mqsc.
 type grant struct {
-	// object is the object that is checked. For a generic profile it stands for all objects of it.
+	// object is the object to check. For a generic profile, it represents all objects that the profile
+	// matches.
 	object  Object
 	profile string
 	rights  []string
@@ -78,7 +79,7 @@ func (f *Facts) grants() []grant {
 	l := &grantList{}
 	f.watchGrants(l)
 	if l.state = Missing; f.Observe {
-		l.state = Warning // needed only from the day on which it acts
+		l.state = Warning // needed only once the daemon acts
 	}
 	f.actGrants(l)
 	if f.Config.QueueManager.Connect == config.MQI {
@@ -113,7 +114,8 @@ func (f *Facts) watchGrants(l *grantList) {
 	if q.Connect == config.RunMQSC {
 		l.exact("QMGR", "", "INQ", "start runmqsc")
 	}
-	// Rules that need more than the user may display have failed in the sample. Metrics need all.
+	// These are only warnings: a rule that needs one of them has already made the sample fail. Metrics need
+	// them all.
 	if l.state = Warning; f.Config.HTTP != nil || len(f.Unreadable) > 0 {
 		l.generic("CHANNEL", "**", "SYSTEM.DEF.SENDER", "DSP", "show all channels")
 		l.generic("CLNTCONN", "**", "SYSTEM.DEF.CLNTCONN", "DSP", "show all channels")
@@ -240,8 +242,8 @@ func (j *judge) lockQueue() {
 	j.Add(state, "authority", command("QUEUE", lockQueue, j.User, "GET"), "%s needs GET on the new queue", j.User)
 }
 
-// lacking adds one finding for each profile with a lacking right. It returns the number of
-// profiles whose rights are unknown.
+// lacking adds one finding for each profile on which a right is missing. It returns the number of profiles
+// whose rights are unknown.
 func (j *judge) lacking() (unasked int) {
 	var order []Object
 	byProfile := map[Object][]grant{}
@@ -262,8 +264,8 @@ func (j *judge) lacking() (unasked int) {
 	return unasked
 }
 
-// compare checks the grants of one profile. Only the most specific record of an object counts, so
-// the command for an exact name repeats the rights that a generic record gives today.
+// compare checks the grants of one profile. IBM MQ uses only the most specific authority record of an object,
+// so the command for an exact name must repeat the rights that a generic record currently grants.
 func (j *judge) compare(grants []grant, held []string) {
 	var wanted, lacking, purposes []string
 	state, first := Warning, &grants[0]

@@ -15,8 +15,8 @@ func replyModel(q *config.QueueManager) string {
 	return cmp.Or(q.MQI.ModelQueue, library.DefaultModelQueue)
 }
 
-// remedy returns the line of the daemon file, or the command, that corrects a failed connection.
-// It is blank if the error names the remedy, or has an unknown reason.
+// remedy returns the line of the daemon file, or the command, that corrects a failed connection. It returns
+// "" if the error already names the remedy, or if its reason code is unknown.
 func remedy(q *config.QueueManager, user string, err error) string {
 	start := "start it: strmqm " + q.Name
 	if q.Features().BuiltinCommands {

@@ -19,7 +19,7 @@ func FromDaemon(cfg *config.Config, found *httpapi.Examination, status *httpapi.
 	return r
 }
 
-// AddDaemon adds whether the running daemon is ready, and runs with its current file.
+// AddDaemon adds findings on whether the running daemon is ready, and whether it uses its current files.
 func (r *Report) AddDaemon(status *httpapi.Status) {
 	before := len(r.Findings)
 	switch {
@@ -44,8 +44,9 @@ func (r *Report) AddDaemon(status *httpapi.Status) {
 	}
 }
 
-// addFileWarning adds the daemon's warning about a file, unless the check of that file has found a fault too. Only
-// the daemon's user can compare a file with its last good version, and the daemon may be unable to read a file.
+// addFileWarning adds the daemon's warning about a file, unless doctor's own check of that file has already
+// found the fault. The two can differ: only the daemon's user can compare a file with its last good version,
+// and the daemon may be unable to read a file that doctor can.
 func (r *Report) addFileWarning(check, text string) {
 	if !slices.ContainsFunc(r.Findings, func(f Finding) bool {
 		return f.Check == check && (f.State == Missing || strings.Contains(text, f.Text))

@@ -18,7 +18,7 @@ const (
 	Missing State = "missing" // the daemon cannot do all that its files ask for
 	Warning State = "warning" // it can, but a person should know of a limit or a risk
 	Unknown State = "unknown" // the check was not possible
-	Note    State = "note"    // it does not matter yet, or not on this queue manager
+	Note    State = "note"    // irrelevant for now, or on this queue manager
 )
 
 // Finding is the result of one check.
@@ -62,7 +62,7 @@ func (r *Report) Add(state State, check, fix, format string, args ...any) {
 // maxNamed is the number of queues that one line names.
 const maxNamed = 5
 
-// queuesMark stands for the names of the queues in the text of a grouped finding.
+// queuesMark is the placeholder for the queue names in the text of a grouped finding.
 const queuesMark = "\x00"
 
 // grouped merges the findings of queues that have the same text and fix, so that a pattern with

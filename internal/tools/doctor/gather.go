@@ -16,7 +16,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// askTimeout bounds the questions to other servers, and the wait for the repositories.
+// askTimeout limits requests to other servers, and the wait for the repositories.
 const askTimeout = 5 * time.Second
 
 // examination gathers the facts for one report.
@@ -27,7 +27,7 @@ type examination struct {
 	rules  *situations.RuleSet
 	report *Report
 	peers  *peers.Client // nil without peers
-	moves  bool          // a rule moves messages, and the connection can
+	moves  bool          // a rule moves messages, and the connect mode supports moves
 	// running is the protection that the running daemon reports; nil if none answers.
 	running []httpapi.Protection
 }
@@ -37,8 +37,8 @@ func Examine(ctx context.Context, cfg *config.Config, data string) *Report {
 	return ExamineWith(ctx, cfg, data, nil)
 }
 
-// ExamineWith is Examine with the protection that the running daemon reports. Without that, a queue at best would be
-// protected.
+// ExamineWith is like Examine, but also uses the protection that the running daemon reports. Without it, the
+// best finding for a queue is "would be protected".
 func ExamineWith(ctx context.Context, cfg *config.Config, data string, running []httpapi.Protection) *Report {
 	x := &examination{running: running, cfg: cfg, data: data, tag: connect.Tag + "-doctor", rules: &situations.RuleSet{}, report: newReport(cfg)}
 	x.readRules()
@@ -74,10 +74,11 @@ func (x *examination) readRules() {
 	}
 }
 
-// ineffective are the codes of check's warnings about formulas and texts that cannot work as intended.
+// ineffective lists the codes of the rule checker's warnings about formulas and texts that cannot work as
+// intended.
 var ineffective = []string{"constant", "remainder", "template"}
 
-// ruleEffects reports rules that cannot work with this daemon file, whatever the queue manager has.
+// ruleEffects reports rules that cannot work with this daemon file, regardless of the queue manager's state.
 func (x *examination) ruleEffects(warnings []situations.Problem) {
 	for _, p := range warnings {
 		if slices.Contains(ineffective, p.Code) {
@@ -85,7 +86,7 @@ func (x *examination) ruleEffects(warnings []situations.Problem) {
 		}
 	}
 	problems := rulecheck.Daemon(x.cfg, x.rules)
-	if len(x.cfg.Alertmanagers) == 0 { // check takes this as intended
+	if len(x.cfg.Alertmanagers) == 0 { // "situationd check" assumes that this is intended
 		problems = append(problems, rulecheck.SilentAvailability(x.rules, x.report.QMgr)...)
 	}
 	for _, p := range problems {
@@ -100,7 +101,7 @@ func (x *examination) ruleEffects(warnings []situations.Problem) {
 	}
 }
 
-// accepted names the newest report of situationd accept for this way to connect.
+// accepted reports on the newest result of "situationd accept" for this connect mode.
 func (x *examination) accepted() {
 	q := &x.cfg.QueueManager
 	if !q.Features().Acceptance {

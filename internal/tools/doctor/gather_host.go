@@ -53,7 +53,7 @@ func (x *examination) host() {
 	}
 }
 
-// others asks the Alertmanagers and the peers, all at once.
+// others queries the Alertmanagers and the peers concurrently.
 func (x *examination) others(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()

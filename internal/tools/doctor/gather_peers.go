@@ -12,8 +12,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// askPeers reads the members files, and asks each url once. The members are asked after the sample,
-// which shows the ones that share a queue.
+// askPeers reads the members files, and queries each peer URL once. askMembers queries the members later,
+// because only the sample shows which of them share a queue.
 func (x *examination) askPeers(ctx context.Context) {
 	if len(x.cfg.Peers) == 0 {
 		return
@@ -74,7 +74,7 @@ func (x *examination) findElsewhere(ctx context.Context, f *Facts) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	census, absent, unfound := peers.Census{Client: x.peers}, f.absent(), f.Rules.Unfound(f.Sample)
-	census.Take(ctx, slices.Concat(absent, situations.AbsentQueues(unfound))) // a silent member leaves its queues missing
+	census.Take(ctx, slices.Concat(absent, situations.AbsentQueues(unfound))) // the queues of a member that does not answer count as missing
 	f.Elsewhere, f.RulesElsewhere = map[string]bool{}, map[string]bool{}
 	for _, name := range absent {
 		f.Elsewhere[name] = census.Has(func(_, queue, _ string) bool { return queue == name })

@@ -23,11 +23,11 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// queueManager connects, takes one sample, and has it judged.
+// queueManager connects to the queue manager and inspects it.
 func (x *examination) queueManager(ctx context.Context) {
 	q := &x.cfg.QueueManager
 	dialer := connect.NewDialer(q, connect.Options{Data: x.data, Tag: x.tag, ActiveAt: x.peers.ActiveAt})
-	limit := dialer.Timeout() + askTimeout // the connection's own limit comes first, and has the better message
+	limit := dialer.Timeout() + askTimeout // the dialer's own timeout fires first, since its error is clearer
 	dialing, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	if x.peers != nil {
@@ -68,7 +68,7 @@ func (x *examination) queueManager(ctx context.Context) {
 	}
 }
 
-// inspect gathers the facts of a connected queue manager, and has them judged.
+// inspect gathers the facts of a connected queue manager and passes them to Judge.
 func (x *examination) inspect(ctx context.Context, link *backend.Link, ask connect.AskMember) error {
 	q := &x.cfg.QueueManager
 	f := &Facts{Facts: protection.Facts{Config: x.cfg, Rules: x.rules, Observe: x.cfg.Observe}}
@@ -110,15 +110,15 @@ func (x *examination) inspect(ctx context.Context, link *backend.Link, ask conne
 	return nil
 }
 
-// ibmPatience is longer than package ibmmq waits before it takes the silence of the repositories
-// to mean that a queue has no other instance.
+// ibmPatience is how long doctor waits for the repositories on IBM MQ. It exceeds the time after which
+// package ibmmq concludes from their silence that a queue has no other instance.
 const ibmPatience = 25 * time.Second
 
-// judged are the attributes that findings are about, whether or not the rules use them.
+// judged lists the attributes that the checks need, whether or not the rules use them.
 var judged = []string{"MONQ", "DEFBIND", "CLWLUSEQ", "MSGAGE"}
 
-// sample takes samples until the instances of the watched queues are known, or the repositories
-// have had their time to answer.
+// sample takes samples until the instances of the watched queues are known, or the wait for the repositories
+// times out.
 func (x *examination) sample(ctx context.Context, link *backend.Link, f *Facts) error {
 	qmgr, features := x.report.QMgr, x.cfg.QueueManager.Features()
 	needs, watched := x.rules.Needs(qmgr), x.rules.Acting().Selector(qmgr)
@@ -167,8 +167,8 @@ func ownTransmissionQueues(ctx context.Context, link *backend.Link) []string {
 	return distinct(names)
 }
 
-// loweredQueues reads the records of the daemons. If that is refused, the findings about
-// authorities report it.
+// loweredQueues returns the lowered queues according to the daemons' records. It ignores a refusal, which the
+// authority check reports.
 func loweredQueues(ctx context.Context, link *backend.Link) map[string]bool {
 	rows, _ := backend.Display(ctx, link, ibmmq.Records.Noun, ibmmq.Records.Name)
 	lowered := map[string]bool{}
@@ -201,7 +201,7 @@ func connectedUser(ctx context.Context, link *backend.Link, q *config.QueueManag
 	case q.Connect != config.MQI:
 		return ""
 	}
-	rows, _ := backend.Display(ctx, link, "CONN", "*") // after a refusal the configured user counts
+	rows, _ := backend.Display(ctx, link, "CONN", "*") // after a refusal, the caller uses the configured user
 	var users []string
 	for _, row := range rows {
 		if row["APPLTAG"] == tag {
@@ -214,11 +214,11 @@ func connectedUser(ctx context.Context, link *backend.Link, q *config.QueueManag
 	return users[0]
 }
 
-// maxRights bounds the objects whose authorities are asked for, with one command each.
+// maxRights limits the number of objects whose authorities are queried. Each takes one command.
 const maxRights = 2000
 
-// askRights fills Facts.Rights. It asks about the queue manager first, since an administrator
-// needs no more questions.
+// askRights fills Facts.Rights. It queries the rights on the queue manager first, and stops there for an
+// administrator.
 func askRights(ctx context.Context, ask connect.AskMember, f *Facts) {
 	f.Rights = map[Object][]string{}
 	if f.User == "" {
@@ -249,7 +249,7 @@ func askAbout(ctx context.Context, ask connect.AskMember, f *Facts, objects []Ob
 		}
 		var err error
 		if cmds[i], err = mqsc.ParseCommand(text + " AUTHLIST"); err != nil {
-			return // no command can name this user
+			return // the user name is not valid in MQSC
 		}
 	}
 	results, _ := ask(ctx, f.Sample.QMgr, cmds...) // an error leaves the remaining objects unknown

@@ -23,21 +23,21 @@ type Facts struct {
 	ReplyDepth int
 	// Unreadable has one line for each part of the sample that could not be read.
 	Unreadable []string
-	// Refused are the inquiries among these that IBM MQ refused.
+	// Refused lists the inquiries behind Unreadable that IBM MQ refused.
 	Refused []ibmmq.Refusal
-	// Elsewhere has the queues that rules name and the sample lacks, if another member reports an instance.
+	// Elsewhere marks the queues that a rule names and that exist only on other members.
 	Elsewhere map[string]bool
-	// RulesElsewhere has the rules that find no queue here, if they watch one on another member.
+	// RulesElsewhere marks the rules that match no queue here, but match one on another member.
 	RulesElsewhere map[string]bool
 	// PartlySurveyed is set if a rule observes all queues, and the user may not display some of them.
 	PartlySurveyed bool
 	// NoLockQueue is set if the queue that the acting daemon keeps open does not exist.
 	NoLockQueue bool
-	// OwnTransmissionQueues are the cluster transmission queues that the site has named.
+	// OwnTransmissionQueues lists the user-defined cluster transmission queues.
 	OwnTransmissionQueues []string
-	// User runs the daemon's commands at the queue manager, blank if unknown.
+	// User is the user id under which the queue manager runs the daemon's commands, or "" if unknown.
 	User string
-	// Rights are the authorities of User. An object without an entry could not be asked for.
+	// Rights holds the authorities of User. An object has no entry if its authorities could not be queried.
 	Rights map[Object][]string
 }
 
@@ -92,8 +92,8 @@ func (j *judge) platform() {
 	}
 }
 
-// commandServer checks the program that answers commands in messages. runmqsc on the queue
-// manager's own host does not need it.
+// commandServer checks that the command server runs. runmqsc on the queue manager's own host does not need
+// it.
 func (j *judge) commandServer() {
 	connect, state := j.Config.QueueManager.Connect, j.Status["CMDSERV"]
 	switch {

@@ -42,8 +42,8 @@ func facts(t *testing.T, rule string, change func(*situations.Row, *situations.A
 	return f
 }
 
-// complaints returns the findings that are not ok.
-func complaints(f *Facts) (lines []string, complete bool) {
+// problemsOf returns the findings that are not ok.
+func problemsOf(f *Facts) (lines []string, complete bool) {
 	r := &Report{QMgr: "QM2"}
 	Judge(r, f)
 	for _, finding := range r.Findings {
@@ -61,7 +61,7 @@ const (
 	hangs           = "\n  - {name: Hangs, watch: {queue: Q}, formula: LGETAGE > 600, severity: minor}"
 )
 
-func TestJudge_FindsWhatIsMissing(t *testing.T) {
+func TestJudge_Findings(t *testing.T) {
 	t.Parallel()
 	queue := Object{"QUEUE", "Q"}
 	unmonitored := func(r *situations.Row, a *situations.Attributes) { r.Missing, a.MONQ = []string{"MSGAGE"}, "OFF" }
@@ -81,7 +81,7 @@ func TestJudge_FindsWhatIsMissing(t *testing.T) {
 		{name: "security policies", rule: moveAway, facts: func(f *Facts) {
 			f.QMgr["SPLCAP"], f.Rights[Object{"QUEUE", "SYSTEM.PROTECTION.POLICY.QUEUE"}] = "ENABLED", []string{"NONE"}
 		}, want: "missing: authority: sitd lacks BROWSE on QUEUE SYSTEM.PROTECTION.POLICY.QUEUE"},
-		{name: "a transmission queue of the site", rule: moveAway, facts: func(f *Facts) {
+		{name: "a user-defined transmission queue", rule: moveAway, facts: func(f *Facts) {
 			f.OwnTransmissionQueues, f.Rights[Object{"QUEUE", "TO.QM3"}] = []string{"TO.QM3"}, []string{"DSP"}
 		}, want: "missing: authority: sitd lacks INQ on QUEUE TO.QM3"},
 		{name: "an administrator", rule: moveAway, facts: func(f *Facts) { f.Rights = map[Object][]string{self: {"ALL"}} }},
@@ -91,11 +91,11 @@ func TestJudge_FindsWhatIsMissing(t *testing.T) {
 		{name: "observing", rule: lowerByPut, facts: func(f *Facts) { f.Observe = true }, want: "warning: protection: Q: the daemon only observes"},
 		{name: "MONQ that no rule needs", rule: lowerByPut, row: unmonitored},
 		{name: "MONQ", rule: lowerByPut + hangs, row: unmonitored, want: "missing: monitoring: the rules use LGETAGE, which Q lacks: its monitoring is off: ALTER QLOCAL('Q') MONQ(MEDIUM)"},
-		{name: "MONQ for a text", rule: lowerByPut + "\n  - {name: Deep, watch: {queue: Q}, formula: CURDEPTH > 9, alert: {summary: '${MSGAGE}'}}", row: unmonitored,
+		{name: "MONQ for an alert text", rule: lowerByPut + "\n  - {name: Deep, watch: {queue: Q}, formula: CURDEPTH > 9, alert: {summary: '${MSGAGE}'}}", row: unmonitored,
 			want: "warning: monitoring: the text of an alert uses MSGAGE"},
-		{name: "MONQ off twice", rule: lowerByPut + hangs, row: unmonitored, facts: func(f *Facts) { f.QMgr["MONQ"] = "NONE" },
+		{name: "MONQ off on the queue and the queue manager", rule: lowerByPut + hangs, row: unmonitored, facts: func(f *Facts) { f.QMgr["MONQ"] = "NONE" },
 			want: "missing: monitoring: the rules use LGETAGE, which Q lacks: its monitoring is off: ALTER QMGR MONQ(MEDIUM) and ALTER QLOCAL('Q') MONQ(MEDIUM)"},
-		{name: "the second name in another case", rule: strings.Replace(hangs[5:], "Q}", "[A, q]}", 1), row: func(r *situations.Row, _ *situations.Attributes) { r.Clusters = nil },
+		{name: "a queue name in the wrong case", rule: strings.Replace(hangs[5:], "Q}", "[A, q]}", 1), row: func(r *situations.Row, _ *situations.Attributes) { r.Clusters = nil },
 			facts: func(f *Facts) { f.Rights[self] = []string{"ALL"} }, want: "missing: queues: there is no such queue, or the user may not display it: A, q; Q exists"},
 		{name: "a queue of another member", rule: lowerByPut + strings.Replace(hangs, "Q}", "FAR}", 1),
 			facts: func(f *Facts) {
@@ -130,7 +130,7 @@ func TestJudge_FindsWhatIsMissing(t *testing.T) {
 		if c.facts != nil {
 			c.facts(f)
 		}
-		lines, complete := complaints(f)
+		lines, complete := problemsOf(f)
 		got := strings.Join(lines, "\n")
 		if (c.want == "") != (got == "") || !strings.HasPrefix(got, c.want) || len(lines) > 1 || complete == strings.HasPrefix(got, "missing") {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
@@ -156,13 +156,13 @@ func TestJudge_ManyQueues(t *testing.T) {
 		found[finding.Check] = append(found[finding.Check], finding)
 	}
 	if got := found["CLWLUSEQ"]; len(got) != 1 || !strings.HasPrefix(got[0].Text, "Q, Q1, Q2, Q3, Q4 and 2 more: ") || len(got[0].Queues) != 7 {
-		t.Errorf("one fix for all: %v", got)
+		t.Errorf("want one finding for all queues, got %v", got)
 	}
 	if got := found["lever"]; len(got) != 7 || got[6].Fix != "on QM3: ALTER QLOCAL('Q6') CLWLPRTY(1)" {
-		t.Errorf("a command for each: %v", got)
+		t.Errorf("want a command for each queue, got %v", got)
 	}
 	if got := found["pattern"]; len(got) != 1 || !strings.HasSuffix(got[0].Text, "7 queues: Q, Q1, Q2, Q3, Q4, Q5, Q6") {
-		t.Errorf("the queues of the pattern: %v", got)
+		t.Errorf("want one finding that lists the pattern's queues, got %v", got)
 	}
 }
 
@@ -172,7 +172,7 @@ func TestJudge_Version1_WarnsOfPollingReaders(t *testing.T) {
 		readers, sinceGet int
 		want              bool
 	}{{0, 2, true}, {1, 2, false}, {0, 600, false}} {
-		lines, _ := complaints(facts(t, "availability: {queue: Q, by: priority}", func(_ *situations.Row, a *situations.Attributes) {
+		lines, _ := problemsOf(facts(t, "availability: {queue: Q, by: priority}", func(_ *situations.Row, a *situations.Attributes) {
 			a.IPPROCS, a.LGETAGE = tc.readers, tc.sinceGet
 		}))
 		if got := strings.Contains(strings.Join(lines, "\n"), "reader polls"); got != tc.want {

@@ -6,9 +6,9 @@ import (
 	"github.com/situationd/situationd/internal/protection"
 )
 
-// observed reports the queues that only observing rules cover, with the obstacles that these rules would meet if
-// they acted. Nothing is at fault while the rules only observe, so these findings are notes. It returns the names of
-// the queues.
+// observed reports the queues that only observing rules cover, with the obstacles that these rules would meet
+// if they acted. These findings are only notes, since the rules do not act yet. It returns the names of the
+// queues.
 func (j *judge) observed() map[string]bool {
 	if j.PartlySurveyed {
 		j.Add(Warning, "queues", "grant DSP on all queues, as in examples/ibm-mq-authorities.mqsc",

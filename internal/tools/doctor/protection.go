@@ -8,7 +8,7 @@ import (
 	"github.com/situationd/situationd/internal/protection"
 )
 
-// checks are the names of the findings for the codes of gaps. Other codes are found as "protection".
+// checks maps the code of a gap to the Check of its finding. All other codes map to "protection".
 var checks = map[protection.Code]string{
 	protection.NoRepository: "repository", protection.UseQ: "CLWLUSEQ", protection.DefBind: "DEFBIND", protection.NoMonQ: "monitoring",
 	protection.InstancesUnknown: "other instances", protection.NoOtherInstance: "other instances",
@@ -23,8 +23,8 @@ var checks = map[protection.Code]string{
 
 var states = map[protection.Level]State{protection.Missing: Missing, protection.Unsure: Unknown}
 
-// protection reports for each queue that it is protected, or its gaps. Only the running daemon can tell that a queue
-// is protected now.
+// protection reports each queue as protected, or lists its gaps. Without a running daemon, a queue is only
+// reported as "would be protected".
 func (j *judge) protection() {
 	var all grouped
 	observed, running := j.observed(), map[string]*httpapi.Protection{}
@@ -55,8 +55,8 @@ func (j *judge) protection() {
 	all.addTo(j.Report)
 }
 
-// addDaemonGaps adds the gaps that the daemon reports. Those that doctor could have found itself may have been closed
-// since the daemon's last sample, so they count only as limits.
+// addDaemonGaps adds the gaps that the daemon reports. A gap that doctor could have found itself, but did
+// not, may have been closed since the daemon's last sample, so it counts only as a limit.
 func addDaemonGaps(q *protection.Queue, gaps []httpapi.Gap) {
 	own, complete := q.Gaps, q.State() == protection.Protected
 	for _, g := range gaps {

@@ -114,7 +114,7 @@ func (j *judge) otherCase(absent []string) string {
 	return "; " + wording.List(found, maxNamed) + wording.Agree(len(found), " exists", " exist") + ", and names are case-sensitive"
 }
 
-// patterns lists every queue that a pattern has the daemon move messages off.
+// patterns lists the queues that match a rule's pattern and whose messages the rule would move.
 func (j *judge) patterns() {
 	for _, s := range j.running() {
 		if !s.Watch.Queue.Patterns() {
@@ -149,7 +149,7 @@ func (j *judge) monitoring() {
 		needed = true
 		state, user, withoutTexts := Missing, "the rules use ", *s
 		if withoutTexts.Alert, withoutTexts.Description = nil, ""; len(j.monitoredAttributes(&withoutTexts)) == 0 {
-			state, user = Warning, "the text of an alert uses " // it shows the word unknown, and the rule works
+			state, user = Warning, "the text of an alert uses " // the alert then shows "unknown", but the rule works
 		}
 		for _, row := range j.rowsOf(s) {
 			if slices.Contains(row.Missing, "MSGAGE") && !slices.Contains(row.Missing, "UNCOM") { // else its status was refused
@@ -174,7 +174,7 @@ func (j *judge) monitoredAttributes(s *situations.Situation) []string {
 // recentGet is the age in seconds up to which a get without an open handle suggests a polling reader.
 const recentGet = 60
 
-// pollingReaders warns of readers that an availability of version 1 would take for dead.
+// pollingReaders warns of polling readers that an availability rule of version 1 would treat as dead.
 func (j *judge) pollingReaders() {
 	var polled grouped
 	for _, s := range j.running() {

@@ -18,16 +18,16 @@ const Version = 1
 
 const (
 	magic   = "situationd samples "
-	maxHead = 64 << 10 // of the first line
+	maxHead = 64 << 10 // maximum length of the first line
 )
 
-// Errors of a first line.
+// Errors in the first line of a file.
 var (
 	errForeign = errors.New("not a sample log of situationd")
 	errVersion = errors.New("another version of the format")
 )
 
-// head is the first line of a file, behind magic and version.
+// head is the JSON in the first line of a file, after magic and version.
 type head struct {
 	QMgr    string             `json:"qmgr"`
 	Columns map[string]columns `json:"columns"`
@@ -69,7 +69,7 @@ func parseHead(line []byte) (*head, error) {
 	return h, nil
 }
 
-// meta is what a record says beside its rows. Times are in nanoseconds, 0 for none.
+// meta holds everything in a record except its rows. Times are in nanoseconds, 0 for none.
 type meta struct {
 	At         int64                             `json:"at"`
 	Now        int64                             `json:"now"`
@@ -86,14 +86,14 @@ type meta struct {
 	Around     bool                              `json:"around,omitempty"`
 	Host       *situations.Host                  `json:"host,omitempty"`
 	Probes     map[string]situations.ProbeResult `json:"probes,omitempty"`
-	// Processes are there if they changed.
+	// Processes is set only if the list has changed.
 	Processes *processes              `json:"processes,omitempty"`
 	Decisions []situations.Decision   `json:"decisions,omitempty"`
 	Open      []situations.Key        `json:"open,omitempty"`
 	Memory    []situations.ItemRecord `json:"memory,omitempty"`
 }
 
-// process is what formulas ask of one.
+// process holds the fields of a process that formulas use.
 type process struct {
 	Name    string `json:"n"`
 	Command string `json:"c"`
@@ -101,30 +101,30 @@ type process struct {
 	Title   string `json:"t,omitempty"`
 }
 
-// processes are those of a host; Known is false if nobody listed them.
+// processes lists the processes of a host. Known is false if they were not sampled.
 type processes struct {
 	Known bool      `json:"known"`
 	List  []process `json:"list,omitempty"`
 }
 
-// Record is a sample and, at the head of a file, the items that were open before it.
+// Record is a sample. The first record of a file also lists the items that were open before it.
 type Record struct {
 	situations.Sampled
 	Open []situations.Key
-	// Changed reports for each row of a record that was read whether more than its ages differs from the last
-	// good sample.
+	// Changed is set by the Decoder. It reports for each row whether anything but its ages differs from the
+	// last good sample.
 	Changed []bool
 }
 
-// memory is what records are a difference to. Writer and reader keep the same.
+// memory is the state against which records are delta-encoded. Encoder and Decoder update it identically.
 type memory struct {
 	begun     time.Time
 	aged      int // seconds since begun, at the last good sample
 	processes processes
 }
 
-// age gives the seconds between the last sample and this one. Half a second keeps samples that
-// come on the second from falling to either side of it.
+// age returns the whole seconds since the last good sample. It rounds to the nearest second, so that jitter
+// does not change the result for samples that are whole seconds apart.
 func (m *memory) age(at time.Time) int {
 	if m.begun.IsZero() {
 		m.begun = at
@@ -134,16 +134,16 @@ func (m *memory) age(at time.Time) int {
 	return m.aged - before
 }
 
-// Encoder makes the records of one file.
+// Encoder encodes the records of one file.
 type Encoder struct {
 	memory
 	lists     [2][]situations.Row // of the last good sample
-	aging     [2]bool             // a row of the list may have an age that grows
+	aging     [2]bool             // a row of the list may have a growing age
 	was, next *editor
 	loads     loadChanges
 }
 
-// NewEncoder begins a file.
+// NewEncoder returns an Encoder for a new file.
 func NewEncoder() *Encoder { return &Encoder{was: newEditor(), next: newEditor()} }
 
 // Append adds a record to dst.
@@ -167,9 +167,9 @@ func (e *Encoder) Append(dst []byte, r *Record) ([]byte, error) {
 	}
 	dst = append(binary.AppendUvarint(dst, uint64(len(text))), text...)
 	if obs.Err != nil {
-		return dst, nil // it has no rows, and the next one is compared with those before
+		return dst, nil // a failed sample has no rows; the next one is compared with the last good one
 	}
-	seconds := e.age(instant(m.At)) // as the reader will know it
+	seconds := e.age(instant(m.At)) // use the time as the Decoder will see it
 	for i, now := range [][]situations.Row{obs.Rows, obs.Others} {
 		if dst, err = e.rows(dst, i, now, seconds); err != nil {
 			return nil, err
@@ -225,7 +225,7 @@ func newDecoder(h *head) *Decoder {
 	return d
 }
 
-// Decode reads one record. Its rows are valid until the next call, which changes them.
+// Decode decodes one record. Its rows are valid only until the next call, which changes them in place.
 func (d *Decoder) Decode(data []byte) (*Record, error) {
 	r := &reader{data: data}
 	m := meta{}
@@ -282,7 +282,7 @@ func (d *Decoder) around(m *meta) *situations.Surroundings {
 	return out
 }
 
-// reader takes a record apart. After an error it gives nothing more.
+// reader reads the fields of a record. After an error it returns zero values.
 type reader struct {
 	data []byte
 	err  error

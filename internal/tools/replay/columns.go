@@ -9,13 +9,14 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// columns are the attributes of one kind of row, by name: a later release may have others.
+// columns lists the attribute names of one kind of row. Each file stores them, since a later release may have
+// other attributes.
 type columns struct {
 	Numbers []string `json:"numbers"`
 	Texts   []string `json:"texts"`
 }
 
-// The kinds of rows whose numbers are recorded one by one. Others are written whole.
+// The kinds of rows whose numbers are delta-encoded. Rows of other kinds are always written in full.
 const (
 	kindQueue = iota
 	kindChannel
@@ -26,15 +27,15 @@ const (
 
 var kindNames = [kindCount]string{"queue", "channel", "qmgr"}
 
-// editor holds the attributes of one row at a time, so that its numbers can be reached by
-// their place. It is reused: a week has millions of changed rows.
+// editor holds the attributes of one row at a time, so that its numbers can be accessed by index. It is
+// reused, because a week of samples has millions of changed rows.
 type editor struct {
 	queue   situations.Attributes
 	channel situations.ChannelAttributes
 	qmgr    situations.QMgrAttributes
 	names   [kindCount]columns
 	numbers [kindCount][]*int // in the order of names
-	fields  []int             // of the numbers of a queue, in the struct
+	fields  []int             // the struct field index of each number of a queue
 }
 
 func newEditor() *editor {
@@ -57,7 +58,7 @@ func newEditor() *editor {
 	return e
 }
 
-// load takes the attributes of a row.
+// load copies the attributes of a row into the editor, and returns the row's kind.
 func (e *editor) load(env any) (kind int) {
 	switch a := env.(type) {
 	case situations.Attributes:
@@ -76,7 +77,7 @@ func (e *editor) load(env any) (kind int) {
 	return kindOther
 }
 
-// value gives the attributes back.
+// value returns a copy of the loaded attributes.
 func (e *editor) value(kind int) any {
 	switch kind {
 	case kindQueue:
@@ -87,7 +88,7 @@ func (e *editor) value(kind int) any {
 	return e.qmgr
 }
 
-// holds compares without making a new value.
+// holds reports whether the loaded attributes equal env. It does not allocate.
 func (e *editor) holds(kind int, env any) bool {
 	switch a := env.(type) {
 	case situations.Attributes:
@@ -100,8 +101,8 @@ func (e *editor) holds(kind int, env any) bool {
 	return false
 }
 
-// grow makes the attributes some seconds older if nothing else happened: ages grow by
-// themselves, and are no change. It reports whether there is an age.
+// grow adds seconds to each positive age attribute. Ages increase by themselves, so that increase is not
+// recorded as a change. It reports whether there is such an age.
 func (e *editor) grow(kind, seconds int) (aging bool) {
 	var ages []*int
 	switch kind {
@@ -128,9 +129,9 @@ func growAll(seconds int, ages ...*int) (aging bool) {
 	return aging
 }
 
-// layout is how a file's columns fit the attributes of this release.
+// layout maps the columns of a file to the attributes of this release.
 type layout struct {
-	places  []int    // of each number in the editor, -1 for one that is no attribute any more
+	places  []int    // the editor's index for each number, or -1 if this release lacks the attribute
 	peers   int      // the column of the first instance's load, -1 in a file without such columns
 	states  int      // the column of the peers' states, -1 in a file without it
 	missing []string // attributes that the file does not have
@@ -150,8 +151,8 @@ func layoutOf(now, file columns) layout {
 	return l
 }
 
-// difference compares a row with what the editor holds, its predecessor. It gives a set of
-// columns and a value for each; it fails if anything but numbers differs.
+// difference appends the delta from the row in e to the row in after: a bit set of the changed columns, and a
+// value for each. It returns false if anything but numbers differs.
 func (e *editor) difference(dst []byte, kind int, after *editor, loads *loadChanges) ([]byte, bool) {
 	set := loads.set << len(e.numbers[kind])
 	var room [64]byte
@@ -164,12 +165,13 @@ func (e *editor) difference(dst []byte, kind int, after *editor, loads *loadChan
 		}
 	}
 	if !e.holds(kind, after.value(kind)) {
-		return dst, false // a text
+		return dst, false // a text attribute differs
 	}
 	return append(append(binary.AppendUvarint(dst, set), values...), loads.values...), true
 }
 
-// apply is the way back. Almost all changes are of queues, so those go to the row at once.
+// apply is the inverse of difference. Almost all changes concern queues, so it applies those directly to the
+// row, without loading it into the editor.
 func (e *editor) apply(r *reader, kind int, queue *situations.Attributes, instances []situations.Instance, layouts []layout) {
 	set := r.uvarint()
 	if kind == kindOther || set>>len(layouts[kind].places) != 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Found says whether an edge came live, in a replay, or both.
+// Found records whether an edge occurred live, in the replay, or in both.
 type Found string
 
 // Where an edge was found.
@@ -33,13 +33,13 @@ type Event struct {
 	Observe bool `json:"observe,omitempty"`
 }
 
-// Comparison sets decisions of a replay against the live ones, sample by sample.
+// Comparison compares the decisions of a replay with the live ones, sample by sample.
 type Comparison struct {
 	begun  bool
-	before map[situations.Key]bool // open live since before the first sample
+	before map[situations.Key]bool // items that have been open in the live run since before the first sample
 }
 
-// Step gives the edges of one sample: first those that were live too.
+// Step returns the edges of one sample, in the order Same, Removed, Added.
 func (c *Comparison) Step(r *Record, replayed []situations.Decision) []Event {
 	if !c.begun {
 		c.begun, c.before = true, map[situations.Key]bool{}
@@ -60,7 +60,7 @@ func (c *Comparison) Step(r *Record, replayed []situations.Decision) []Event {
 			live = slices.Delete(live, at, at+1)
 			out = append(out, event(r, Same, &d))
 		case c.before[d.Key] && d.Edge == situations.EdgeOpen:
-			// The replay only now finds what was open already.
+			// The item was already open in the live run, so this edge is not a difference.
 		default:
 			added = append(added, d)
 		}
@@ -76,7 +76,8 @@ func (c *Comparison) Step(r *Record, replayed []situations.Decision) []Event {
 	return out
 }
 
-// withoutSecrets spells the actions that an earlier release recorded as this one does.
+// withoutSecrets redacts the actions that an earlier release recorded, so that they compare equal to this
+// release's.
 func withoutSecrets(actions []string) []string {
 	actions = slices.Clone(actions)
 	for i, a := range actions {

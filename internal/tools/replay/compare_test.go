@@ -26,7 +26,7 @@ func TestComparison(t *testing.T) {
 	t.Parallel()
 	c := Comparison{}
 	for i, step := range []struct{ live, replayed, want string }{
-		{"", "A+", ""}, // open since before the record
+		{"", "A+", ""}, // open since before the recording began
 		{"B+", "B+", "same B open"},
 		{"A-", "A-", "same A clear"},
 		{"A+", "", "removed A open"},

@@ -14,13 +14,14 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// day fakes a queue manager whose readers and messages depend on the time. It is also the runner's store and sink.
-type day struct {
+// fakeQMgr is a queue manager whose readers and messages depend on the time. It is also the runner's store
+// and sink.
+type fakeQMgr struct {
 	begun time.Time
 	state map[situations.Key][]byte
 }
 
-func (d *day) Sample(context.Context) (*situations.Observation, error) {
+func (d *fakeQMgr) Sample(context.Context) (*situations.Observation, error) {
 	minute := int(time.Since(d.begun) / time.Minute)
 	if minute%211 == 60 {
 		return nil, errors.New("no answer")
@@ -44,14 +45,14 @@ func (d *day) Sample(context.Context) (*situations.Observation, error) {
 	return obs, nil
 }
 
-func (d *day) Load() (out []situations.ItemRecord, err error) {
+func (d *fakeQMgr) Load() (out []situations.ItemRecord, err error) {
 	for k, data := range d.state {
 		out = append(out, situations.ItemRecord{Key: k, Data: data})
 	}
 	return out, nil
 }
 
-func (d *day) Commit(_ context.Context, changes []situations.ItemChange, _ []situations.Intent) error {
+func (d *fakeQMgr) Commit(_ context.Context, changes []situations.ItemChange, _ []situations.Intent) error {
 	for _, c := range changes {
 		if d.state[c.Key] = c.Data; c.Data == nil {
 			delete(d.state, c.Key)
@@ -60,10 +61,10 @@ func (d *day) Commit(_ context.Context, changes []situations.ItemChange, _ []sit
 	return nil
 }
 
-func (*day) Dispatch(context.Context, []situations.Intent) {}
-func (*day) Rename(_, _ situations.Key)                    {}
-func (*day) Suppress([]situations.Intent)                  {}
-func (*day) Observe(*situations.Observation)               {}
+func (*fakeQMgr) Dispatch(context.Context, []situations.Intent) {}
+func (*fakeQMgr) Rename(_, _ situations.Key)                    {}
+func (*fakeQMgr) Suppress([]situations.Intent)                  {}
+func (*fakeQMgr) Observe(*situations.Observation)               {}
 
 const dayRules = `version: 1
 defaults: {sample: 1m}
@@ -124,7 +125,7 @@ func replayDays(t *testing.T, dayRules string) {
 	dir := t.TempDir()
 	var begun time.Time
 	synctest.Test(t, func(t *testing.T) {
-		d := &day{begun: time.Now(), state: map[situations.Key][]byte{}}
+		d := &fakeQMgr{begun: time.Now(), state: map[situations.Key][]byte{}}
 		begun = d.begun
 		for range 2 {
 			l := NewLog(Options{Dir: dir, QMgr: "QM1", Keep: 7 * 24 * time.Hour, Size: 1e9, Logger: hclog.NewNullLogger()})

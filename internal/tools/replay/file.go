@@ -25,13 +25,13 @@ import (
 )
 
 const (
-	suffix    = ".samples"
-	nameForm  = "20060102T150405.000000000Z" // of a file: when it begins, in UTC
-	maxRecord = 256 << 20
-	maxKept   = 1 << 20          // of a buffer between two records
-	waiting   = 16               // samples in the queue
-	longest   = time.Hour        // of one file
-	pause     = 30 * time.Second // after a failed write
+	suffix      = ".samples"
+	nameLayout  = "20060102T150405.000000000Z" // a file is named after its start time in UTC
+	maxRecord   = 256 << 20
+	maxKept     = 1 << 20          // the largest buffer that is reused for the next record
+	queueSize   = 16               // capacity of the queue of samples
+	maxFileTime = time.Hour        // the longest time that one file covers
+	retryPause  = 30 * time.Second // the wait after a failed write
 )
 
 // Options of a Log.
@@ -45,8 +45,8 @@ type Options struct {
 	Standards situations.Standards
 }
 
-// Log writes the samples of one daemon. A slow disk delays nobody: what does not fit into
-// the queue is dropped and counted. A nil Log takes everything and writes nothing.
+// Log writes the samples of one daemon. A slow disk never blocks the caller: samples that do not fit into the
+// queue are dropped and counted. A nil Log discards all samples.
 type Log struct {
 	opt     Options
 	queue   chan *situations.Sampled
@@ -55,11 +55,11 @@ type Log struct {
 	bytes   atomic.Int64
 	open    map[situations.Key]bool
 
-	// For the goroutine of Run alone:
+	// Only the goroutine of Run uses these fields:
 	file    *file
 	closed  []closedFile // oldest first
-	failing time.Time    // since when it can't write
-	lost    uint64       // dropped samples that the log has told of
+	failing time.Time    // time of the last failed write; zero once a write succeeds
+	lost    uint64       // dropped samples that have already been logged
 	limit   int64        // bytes of all files together
 	free    func(dir string) int64
 }
@@ -72,19 +72,19 @@ type closedFile struct {
 
 // NewLog prepares a log. Nothing is written before Run.
 func NewLog(o Options) *Log {
-	return &Log{opt: o, queue: make(chan *situations.Sampled, waiting), open: map[situations.Key]bool{}, limit: o.Size, free: freeSpace}
+	return &Log{opt: o, queue: make(chan *situations.Sampled, queueSize), open: map[situations.Key]bool{}, limit: o.Size, free: freeSpace}
 }
 
-// freeSpace is what the disk of a folder has left, in bytes.
+// freeSpace returns the free bytes on the disk of a folder.
 func freeSpace(dir string) int64 {
 	var disk unix.Statfs_t
 	if err := unix.Statfs(dir, &disk); err != nil {
-		return math.MaxInt64 / 2 // the next write says what is wrong
+		return math.MaxInt64 / 2 // the next write reports the error
 	}
 	return int64(disk.Bavail) * int64(disk.Bsize) //nolint:unconvert // the types differ by platform
 }
 
-// Opened names the items that are open before the first sample. It is called before Run.
+// Opened records the items that are open before the first sample. Call it before Run.
 func (l *Log) Opened(keys []situations.Key) {
 	if l == nil {
 		return
@@ -106,7 +106,7 @@ func (l *Log) Add(s *situations.Sampled) {
 	}
 }
 
-// Stats are the samples that were written and dropped since the start, and the size of all files.
+// Stats returns the numbers of samples written and dropped since the start, and the size of all files.
 func (l *Log) Stats() (written, dropped uint64, bytes int64) {
 	if l == nil {
 		return 0, 0, 0
@@ -114,7 +114,7 @@ func (l *Log) Stats() (written, dropped uint64, bytes int64) {
 	return l.written.Load(), l.dropped.Load(), l.bytes.Load()
 }
 
-// Run writes until ended is closed, and then what is still in the queue.
+// Run writes samples until ended is closed, and then drains the queue.
 func (l *Log) Run(ended <-chan struct{}) {
 	if l == nil {
 		return
@@ -134,11 +134,11 @@ func (l *Log) Run(ended <-chan struct{}) {
 	}
 }
 
-// find lists what earlier runs left.
+// find lists the files of earlier runs.
 func (l *Log) find() []closedFile {
 	names, err := list(l.opt.Dir)
 	if err != nil {
-		return nil // there is no folder yet, or the first write says what is wrong
+		return nil // the folder does not exist yet, or the first write reports the error
 	}
 	var out []closedFile
 	for _, path := range names {
@@ -154,7 +154,7 @@ func (l *Log) take(s *situations.Sampled) {
 		l.opt.Logger.Warn("samples are missing in the sample log: the disk is too slow", "dropped", dropped)
 		l.lost = dropped
 	}
-	if !l.failing.IsZero() && time.Since(l.failing) < pause {
+	if !l.failing.IsZero() && time.Since(l.failing) < retryPause {
 		l.dropped.Add(1)
 		l.note(s.Decisions)
 		return
@@ -177,7 +177,7 @@ func (l *Log) take(s *situations.Sampled) {
 	l.finish()
 }
 
-// note follows which items are open, for the head of the next file.
+// note tracks the open items, for the first record of the next file.
 func (l *Log) note(decisions []situations.Decision) {
 	for i := range decisions {
 		if d := &decisions[i]; d.Edge == situations.EdgeOpen {
@@ -191,7 +191,7 @@ func (l *Log) note(decisions []situations.Decision) {
 func (l *Log) write(s *situations.Sampled) (err error) {
 	r := &Record{Sampled: *s}
 	r.Memory = nil // only the first record of a file has it
-	if l.file != nil && (time.Since(l.file.begun) >= min(longest, l.opt.Keep/4) || l.file.size.n >= l.limit/8) {
+	if l.file != nil && (time.Since(l.file.begun) >= min(maxFileTime, l.opt.Keep/4) || l.file.size.n >= l.limit/8) {
 		l.finish()
 	}
 	if l.file == nil {
@@ -210,8 +210,8 @@ func (l *Log) write(s *situations.Sampled) (err error) {
 	return nil
 }
 
-// trim removes the oldest files beyond the bounds. The daemon's state is on the same disk, so the
-// log takes no more than a quarter of what the others leave.
+// trim removes the oldest files that exceed the size or age limit. The daemon's state is on the same disk, so
+// the log takes at most a quarter of the space that other files leave free.
 func (l *Log) trim() {
 	total := l.file.size.n
 	for _, f := range l.closed {
@@ -228,7 +228,7 @@ func (l *Log) trim() {
 	l.bytes.Store(total)
 }
 
-// finish ends the file under way.
+// finish closes the current file.
 func (l *Log) finish() {
 	if l.file == nil {
 		return
@@ -240,7 +240,7 @@ func (l *Log) finish() {
 	l.file = nil
 }
 
-// file is one that is being written.
+// file is the file that is being written.
 type file struct {
 	path    string
 	begun   time.Time
@@ -251,13 +251,13 @@ type file struct {
 	buffer  []byte
 }
 
-// counter counts what goes to the disk.
+// counter counts the bytes written to the disk.
 type counter struct {
 	io.Writer
 	n int64
 }
 
-// Write passes data on.
+// Write writes p and counts the bytes.
 func (c *counter) Write(p []byte) (int, error) {
 	n, err := c.Writer.Write(p)
 	c.n += int64(n)
@@ -273,7 +273,7 @@ func create(o *Options) (*file, error) {
 		return nil, err
 	}
 	f := &file{begun: time.Now(), encoder: NewEncoder()}
-	f.path = filepath.Join(o.Dir, f.begun.UTC().Format(nameForm)+suffix)
+	f.path = filepath.Join(o.Dir, f.begun.UTC().Format(nameLayout)+suffix)
 	if f.disk, err = os.OpenFile(f.path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o640); err != nil {
 		return nil, err
 	}
@@ -288,7 +288,7 @@ func create(o *Options) (*file, error) {
 	return f, nil
 }
 
-// add writes one record, so that a reader of the file has all of it.
+// add writes one record and flushes it, so that readers of the file see the whole record.
 func (f *file) add(r *Record) error {
 	data, err := f.encoder.Append(f.buffer[:0], r)
 	if err != nil {
@@ -313,7 +313,7 @@ func (f *file) add(r *Record) error {
 
 func (f *file) close() error { return errors.Join(f.packed.Close(), f.disk.Close()) }
 
-// list gives the files of a log, oldest first.
+// list returns the files of a log, oldest first.
 func list(dir string) ([]string, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -335,9 +335,9 @@ var (
 	ErrFile = errors.New("cannot replay")       // a file is damaged, or is no sample log
 )
 
-// Read hands every record up to until to yield, beginning before since: rules need a while to
-// come to the state that they would have had then. A file that is cut off ends with its last
-// whole record.
+// Read calls yield for every record up to until. It starts before since, because rules need some samples to
+// reach the state that they would have had at that time. A truncated file is read up to its last complete
+// record.
 func Read(dir, qmgr string, since, until time.Time, yield func(*Record) error) error {
 	files, err := filesSince(dir, since)
 	if err != nil {
@@ -355,7 +355,7 @@ func Read(dir, qmgr string, since, until time.Time, yield func(*Record) error) e
 	return nil
 }
 
-// filesSince lists the files from the one before that which covers since.
+// filesSince lists the files from since onwards, plus one earlier file.
 func filesSince(dir string, since time.Time) ([]string, error) {
 	files, err := list(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -375,7 +375,7 @@ func filesSince(dir string, since time.Time) ([]string, error) {
 
 // beginningOf returns the time in the name of a file.
 func beginningOf(path string) (time.Time, bool) {
-	begun, err := time.Parse(nameForm+suffix, filepath.Base(path))
+	begun, err := time.Parse(nameLayout+suffix, filepath.Base(path))
 	return begun, err == nil
 }
 
@@ -419,11 +419,11 @@ func readFile(path, qmgr string, until time.Time, yield func(*Record) error) (mo
 	return more, err
 }
 
-// errCutOff is the reason of a damage that a full disk or a loss of power leaves. A daemon that is killed
-// leaves none, because it writes each record whole.
+// errCutOff is the damage left by a full disk or a power failure. Killing the daemon does not cause it,
+// because each record is written whole.
 var errCutOff = errors.New("the file is cut off")
 
-// damage is an error of the file, not of who reads it.
+// damage is an error in the file's contents, as opposed to an error from the caller's yield function.
 type damage struct{ reason error }
 
 func (d *damage) Error() string { return d.reason.Error() }
@@ -472,7 +472,7 @@ func readFrom(in io.Reader, qmgr string, until time.Time, yield func(*Record) er
 	}
 }
 
-// nextRecord gives a record that is valid until the next call with the same buffer.
+// nextRecord returns a record that is valid until the next call with the same buffer.
 func nextRecord(in *bufio.Reader, buffer *bytes.Buffer) ([]byte, error) {
 	size, err := binary.ReadUvarint(in)
 	if err != nil {
@@ -484,7 +484,7 @@ func nextRecord(in *bufio.Reader, buffer *bytes.Buffer) ([]byte, error) {
 	var sum [4]byte
 	buffer.Reset()
 	if _, err = io.ReadFull(in, sum[:]); err == nil {
-		_, err = io.CopyN(buffer, in, int64(size)) // it grows with what is there
+		_, err = io.CopyN(buffer, in, int64(size)) // the buffer grows with the actual data, not with the claimed size
 	}
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return nil, errCutOff

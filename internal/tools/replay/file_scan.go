@@ -74,7 +74,8 @@ func (s *Scan) file(path string, newest bool, read *progressReader) error {
 	return err
 }
 
-// grows reports whether a daemon is still writing the record at the end of a file.
+// grows reports whether a file grows beyond size within two seconds, which means that a daemon is still
+// writing it.
 func grows(file *os.File, size int64) bool {
 	const patience, step = 2 * time.Second, 50 * time.Millisecond
 	tick := time.NewTicker(step)

@@ -123,7 +123,7 @@ func TestLog_Bounds(t *testing.T) {
 func TestLog_DropsWithoutBlocking(t *testing.T) {
 	t.Parallel()
 	l := newTestLog(t.TempDir(), 1e6)
-	for range waiting + 5 {
+	for range queueSize + 5 {
 		l.Add(&situations.Sampled{Observation: &situations.Observation{}})
 	}
 	if _, dropped, _ := l.Stats(); dropped != 5 {
@@ -172,7 +172,7 @@ func TestRead_CutOff(t *testing.T) {
 		most = len(got)
 	}
 	if most < 18 {
-		t.Errorf("only %d samples at the end", most)
+		t.Errorf("the longest prefix has only %d samples", most)
 	}
 }
 
@@ -239,7 +239,7 @@ func FuzzRead(f *testing.F) {
 }
 
 // Read also reads the file before the start time, because rules need earlier samples to reach their state.
-func TestRead_BeginsBefore(t *testing.T) {
+func TestRead_StartsOneFileEarly(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	for i := range 4 {

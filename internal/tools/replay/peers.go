@@ -8,15 +8,16 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// peerColumns is the number of instances of a queue whose load has a column of its own. Peers report a new
-// depth with almost every sample of a busy queue, and a whole row for each would fill the log within a day.
-// Earlier releases skip these columns, and no formula reads them.
+// peerColumns is the number of instances of a queue whose load has its own column. Peers report a new depth
+// with almost every sample of a busy queue, and writing the whole row each time would fill the log within a
+// day. Earlier releases skip these columns, and no formula reads them.
 const peerColumns = 24
 
 const peerColumnPrefix = "PeerLoad"
 
-// peerStatesColumn follows the loads. A busy peer's state changes as often as its depth. The column has stateBits
-// for each of the first stateInstances: the old code of the state, exclusive or the new one.
+// peerStatesColumn follows the load columns, because a busy peer's state changes as often as its depth. It
+// has stateBits bits for each of the first stateInstances instances, which hold the XOR of the old and the
+// new state code.
 const (
 	peerStatesColumn = "PeerStates"
 	stateBits        = 4

@@ -10,7 +10,7 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// The changes of rows. Each follows a number of rows that are as they were.
+// The operations on rows. Each is encoded with the number of unchanged rows that precede it.
 const (
 	opReplace = iota // another row of the same name
 	opNumbers        // differences of numbers
@@ -19,8 +19,8 @@ const (
 	opBits    = 2
 )
 
-// rows adds the difference to the last sample in one list: the number of changes, with a bit that says
-// whether rows came or went, and the changes.
+// rows appends the delta of one list against the last sample: the number of changes, a bit that is set if
+// rows were inserted or dropped, and then the changes.
 func (e *Encoder) rows(dst []byte, list int, now []situations.Row, seconds int) ([]byte, error) {
 	before := e.lists[list]
 	if len(now) > 0 && len(now) == len(before) && &now[0] == &before[0] && !e.aging[list] {
@@ -58,7 +58,7 @@ func (e *Encoder) rows(dst []byte, list int, now []situations.Row, seconds int) 
 	return append(binary.AppendUvarint(dst, w.count<<1|w.moved), w.ops...), nil
 }
 
-// row adds the difference between two rows of one name, if there is any.
+// row encodes the difference between two versions of a row, if there is any.
 func (e *Encoder) row(w *rowWriter, before, now *situations.Row, seconds int) error {
 	kind := e.was.load(before.Env)
 	if !alike(before, now) || !e.loads.compare(before.Instances, now.Instances) || e.loads.set != 0 && kind != kindQueue {
@@ -89,7 +89,7 @@ func (e *Encoder) row(w *rowWriter, before, now *situations.Row, seconds int) er
 type rowWriter struct {
 	ops   []byte
 	count uint64
-	moved uint64 // 1 if rows came or went
+	moved uint64 // 1 if rows were inserted or dropped
 	same  uint64 // rows since the last change
 	aging bool
 }
@@ -122,7 +122,7 @@ func placesOf(rows []situations.Row) map[string]int {
 	return out
 }
 
-// alike compares all of two rows but their attributes and instances.
+// alike reports whether two rows are equal apart from their attributes and instances.
 func alike(a, b *situations.Row) bool {
 	return a.Base == b.Base && a.Type == b.Type && a.InstancesKnown == b.InstancesKnown && a.V6 == b.V6 && a.Absent == b.Absent &&
 		a.System == b.System && a.Dynamic == b.Dynamic && a.Transmission == b.Transmission &&
@@ -133,12 +133,12 @@ func alike(a, b *situations.Row) bool {
 		slices.EqualFunc(a.OtherNames, b.OtherNames, situations.OtherName.Equal)
 }
 
-// rowList are the rows of the last sample that was read. Most samples change a few of them,
-// so they are changed in place.
+// rowList holds the rows of the last decoded sample. Most samples change only a few rows, so they are updated
+// in place.
 type rowList struct {
 	rows  []situations.Row
-	aging []bool // it has an age that grows
-	fresh []bool // it differs from the sample before
+	aging []bool // the row has a growing age
+	fresh []bool // the row differs from the previous sample
 	// changed is like fresh, but ignores ages that grew.
 	changed []bool
 }
@@ -147,7 +147,7 @@ func (l *rowList) add(row situations.Row, aging bool) { //nolint:gocritic // it 
 	l.rows, l.aging, l.fresh, l.changed = append(l.rows, row), append(l.aging, aging), append(l.fresh, true), append(l.changed, true)
 }
 
-// numbers takes differences of a row's numbers. Those of a queue are changed in place.
+// numbers applies an opNumbers change to row i. The attributes of a queue are changed in place.
 func (l *rowList) numbers(r *reader, d *Decoder, i int) {
 	l.fresh[i] = true
 	if queue, ok := l.rows[i].Env.(*situations.Attributes); ok {
@@ -161,7 +161,7 @@ func (l *rowList) numbers(r *reader, d *Decoder, i int) {
 	}
 }
 
-// grow makes a row older.
+// grow adds seconds to the ages of row i.
 func (l *rowList) grow(d *Decoder, i, seconds int) {
 	l.fresh[i] = true
 	if queue, ok := l.rows[i].Env.(*situations.Attributes); ok {
@@ -173,7 +173,7 @@ func (l *rowList) grow(d *Decoder, i, seconds int) {
 	l.rows[i].Env = d.editor.value(kind)
 }
 
-// read brings the rows up to the next sample.
+// read updates the rows to the next sample.
 func (l *rowList) read(r *reader, d *Decoder, seconds int) {
 	clear(l.fresh)
 	clear(l.changed)
@@ -200,7 +200,7 @@ func (l *rowList) read(r *reader, d *Decoder, seconds int) {
 	}
 }
 
-// change takes a new row, or new numbers.
+// change applies an opReplace or opNumbers change to row i.
 func (l *rowList) change(r *reader, d *Decoder, i int, op uint64) {
 	l.changed[i] = true
 	switch op {
@@ -217,7 +217,7 @@ func (l *rowList) change(r *reader, d *Decoder, i int, op uint64) {
 	}
 }
 
-// rebuild makes a new list, since rows came or went.
+// rebuild builds a new list, for a sample in which rows were inserted or dropped.
 func (l *rowList) rebuild(r *reader, d *Decoder, count uint64) {
 	before, i := *l, uint64(0)
 	*l = rowList{rows: make([]situations.Row, 0, len(before.rows)+1)}
@@ -257,7 +257,7 @@ func (l *rowList) rebuild(r *reader, d *Decoder, count uint64) {
 	}
 }
 
-// row reads a whole row, and whether it has an age.
+// row reads a whole row, and reports whether it has a growing age.
 func (r *reader) row(d *Decoder) (row situations.Row, aging bool) {
 	text := r.bytes()
 	if r.err != nil {

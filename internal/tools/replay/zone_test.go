@@ -22,7 +22,7 @@ func TestLog_AnyZone_NamesAreUTC(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if begun, err := time.Parse(nameForm+suffix, filepath.Base(files[0])); err != nil || time.Since(begun).Abs() > time.Hour {
+	if begun, err := time.Parse(nameLayout+suffix, filepath.Base(files[0])); err != nil || time.Since(begun).Abs() > time.Hour {
 		t.Errorf("the file %s was begun at %v: %v", files[0], time.Now().UTC(), err)
 	}
 	read := 0

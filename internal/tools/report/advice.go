@@ -22,13 +22,13 @@ const (
 	Protect Advice = "protect"
 )
 
-// Advices returns all kinds of advice in the order of a report. Those that require action come first.
+// Advices returns all kinds of advice in the order of a report. The kinds that require action come first.
 func Advices() []Advice { return []Advice{Protect, Prepare, Acts, Leave, Unknown} }
 
 func (a Advice) order() int { return slices.Index(Advices(), a) }
 
-// advise returns the first advice that fits. An instance without samples of its own counts only as far as
-// it is known, because some queue managers never get a daemon.
+// advise returns the first advice that fits. An instance without a daemon of its own does not need enough
+// samples, because some queue managers never get a daemon.
 func (q *Queue) advise() (Advice, string) {
 	sampled, read := 100.0, 100.0
 	for _, in := range q.Details {
@@ -53,7 +53,7 @@ func (q *Queue) advise() (Advice, string) {
 		return Leave, "one instance"
 	case q.triggered():
 		return Leave, "triggered"
-	case q.has(func(in *Instance) bool { return in.accident }), q.lacksMonQ(): // the pauses decide nothing
+	case q.has(func(in *Instance) bool { return in.accident }), q.lacksMonQ(): // the reader's pauses do not affect the advice
 	case q.has(func(in *Instance) bool { return pauses(in) && in.FirstHand && !in.unmeasured }):
 		return Leave, readText
 	case q.has(func(in *Instance) bool { return pauses(in) && in.FirstHand }):

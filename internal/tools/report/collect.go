@@ -16,7 +16,8 @@ import (
 // maxQueues limits the queues of a part.
 const maxQueues = 50_000
 
-// collector reduces the samples of one daemon to timelines. Its memory does not grow with their number.
+// collector reduces the samples of one daemon to timelines. Its memory does not grow with the number of
+// samples.
 type collector struct {
 	rules     ruleIndex
 	assessor  situations.Assessor
@@ -26,13 +27,13 @@ type collector struct {
 	names []string
 	byRow []*localQueue
 
-	sampled     []Span // the last one is open
+	sampled     []Span // the last span has no end yet
 	last, every int64  // the time of the last good sample, and its interval
 	lastFailure error  // of a sample in the period
 	repository  bool   // the last sample reached a full repository, so an instance that it lacks is deleted
 	tooMany     bool
-	// hasShare is set once a row has SHARE. Earlier releases recorded NOSHARE for all queues if no rule made
-	// them ask IBM MQ for it.
+	// hasShare is set once a row has SHARE. Earlier releases recorded NOSHARE for all queues unless a rule
+	// needed that attribute from IBM MQ.
 	hasShare bool
 }
 
@@ -42,7 +43,7 @@ type localQueue struct {
 	history   *situations.ServiceHistory
 	instances []*timeline // the local one first
 	present   bool        // the last sample had a row
-	// waits is unserved while a message is late, and unknown without MONQ.
+	// waits is a timeline whose state is unserved while a message is late, and unknown without MONQ.
 	waits       *timeline
 	longestWait time.Duration
 	waiting     bool // a message waited at the last sample
@@ -52,13 +53,13 @@ func newCollector(p Period, rules ruleIndex) *collector {
 	return &collector{rules: rules, queues: map[string]*localQueue{}, timelines: timelines{period: p.span(), limit: maxSpans, most: maxSpans}}
 }
 
-// add takes the next record.
+// add processes the next record.
 func (c *collector) add(r *replay.Record) {
 	obs, period := r.Observation, c.timelines.period
 	at := obs.At.UnixMilli()
 	switch {
 	case at > period.To:
-		c.assessor = situations.Assessor{} // so that the next sample within the period is a break
+		c.assessor = situations.Assessor{} // the next sample within the period must not continue the last one
 		return
 	case obs.Err != nil:
 		if at >= period.From {
@@ -90,7 +91,7 @@ func (c *collector) add(r *replay.Record) {
 // end returns the time until which the last sample applies.
 func (c *collector) end() int64 { return c.last + c.every }
 
-// interrupt begins a new stretch of samples.
+// interrupt ends the current span of continuous samples and begins a new one.
 func (c *collector) interrupt(at int64) {
 	if n := len(c.sampled); n > 0 {
 		c.sampled[n-1].To = c.end()
@@ -182,8 +183,8 @@ func (c *collector) takeWait(q *localQueue) {
 	}
 }
 
-// withKnownGet corrects a row of an earlier release, which recorded GET(DISABLED) if no rule made it ask
-// IBM MQ for GET. Such a row lacks DEFBIND and MAXDEPTH too.
+// withKnownGet corrects a row from an earlier release, which recorded GET(DISABLED) unless a rule needed GET
+// from IBM MQ. Such a row also lacks DEFBIND and MAXDEPTH.
 func withKnownGet(row *situations.Row) *situations.Row {
 	if env, ok := row.Env.(*situations.Attributes); !ok || env.GET != situations.Disabled || env.DEFBIND != "" || env.MAXDEPTH != 0 {
 		return row
@@ -193,7 +194,7 @@ func withKnownGet(row *situations.Row) *situations.Row {
 	return &corrected
 }
 
-// takeDefinitions reads everything in a row except the service of the local instance.
+// takeDefinitions reads everything in a row except the service state of the local instance.
 func (c *collector) takeDefinitions(q *localQueue, row *situations.Row) {
 	env, ok := row.Env.(*situations.Attributes)
 	readable := ok && !slices.Contains(row.Missing, "CLWLPRTY")
@@ -238,7 +239,7 @@ func (c *collector) takeRemote(q *localQueue, row *situations.Row) {
 		if n == 0 {
 			n, q.instances = len(q.instances), append(q.instances, c.timelines.add(in.QMgr))
 		}
-		listed++ // the listed instances gather at the front
+		listed++ // move the instances that the row lists to the front
 		q.instances[listed], q.instances[n] = q.instances[n], q.instances[listed]
 		q.instances[listed].Definition = Definition{
 			Seen: c.last, Priority: in.ClwlPrty, Rank: in.ClwlRank, ChannelRank: in.ChannelRank, ChannelPriority: in.ChannelPrty, DefBind: in.DefBind,
@@ -277,7 +278,7 @@ func (c *collector) maybeLowered() map[string]bool {
 	return names
 }
 
-// part ends the collection.
+// part ends the collection and returns its result.
 func (c *collector) part(p Period, done *tally) *Part {
 	if n := len(c.sampled); n > 0 {
 		c.sampled[n-1].To = c.end()

@@ -8,8 +8,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// enoughPercent is a share of the time, in percent. Advice needs samples for that share, and a queue must be read for that
-// share to be worth protecting.
+// enoughPercent is the threshold for two shares of the time. Advice needs samples for that share of the
+// period, and a queue is worth protecting only if it is read for that share.
 const enoughPercent = 90
 
 // shortage returns the reason and the remedy if a part has too few samples. It returns "" if the reason is unknown.

@@ -6,6 +6,6 @@
 // parts into a Report, which can be written as CSV, as a rule file and as MQSC. Time without samples is unknown, and
 // never a gap.
 //
-// The files that begin with gather read the disk and the clock; the others are pure. The package starts no
-// goroutine: a Service builds its parts in the goroutine that calls Run.
+// The files gather*.go read the disk and the clock; the others are pure. The package starts no goroutine: a
+// Service builds its parts in the goroutine that calls Run.
 package report

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// shortLowering is the time in milliseconds within which the reader of a short lowering is back.
+// A lowering counts as short if the reader is back within shortLowering milliseconds.
 const shortLowering = 60_000
 
 // states are the times in which an instance was served and unserved.
@@ -82,7 +82,7 @@ func (q *Queue) countGaps(all []states, gaps []spans) {
 	q.Gaps, q.Stranded, q.Longest = &count, &stranded, seconds(longest)
 }
 
-// countActions sums the journals' lines.
+// countActions adds up the lowerings and moves of all instances.
 func (q *Queue) countActions(group []*instance, all []states) {
 	short, wouldShort, moved := 0, 0, 0
 	for i, in := range group {

@@ -88,8 +88,8 @@ func Gather(ctx context.Context, s *Sources, p Period, progress func(percent int
 	return part, nil
 }
 
-// readJournal reads from the newest line back to a day before the period, because the clock may have been
-// set back, and further while the tally seeks a queue.
+// readJournal reads the journal backwards until one day before the period, in case the clock was set back. It
+// continues further while done.sought is not empty.
 func readJournal(ctx context.Context, path string, p Period, done *tally) error {
 	err := journal.ReadBack(path, time.Time{}, func(line []byte) bool {
 		var e journal.Entry

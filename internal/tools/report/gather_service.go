@@ -12,10 +12,11 @@ import (
 const (
 	maxWaiting = 32 // requests
 	maxKept    = 2  // finished parts
-	// abandonAfter is the time without a waiting request after which a job ends, so that the job does not delay the next
-	// one.
+	// abandonAfter is the time after which a job with no waiting request is cancelled, so that it does not
+	// delay the next job.
 	abandonAfter = 30 * time.Second
-	// A part is reused for reuseFactor times as long as it took, so that an open page costs little.
+	// A part is cached for reuseFactor times as long as it took to build, so that a page that stays open
+	// costs little.
 	reuseFactor  = 20
 	longestReuse = 30 * time.Minute
 )
@@ -26,8 +27,8 @@ var (
 	ErrEnded = errors.New("the daemon ends")
 )
 
-// Request asks for a part. Requests with the same Key share one result, although the Period of a
-// relative time such as 7d moves.
+// Request asks for a part. Requests with the same Key share one result, even though a relative time such as
+// 7d gives each a slightly different Period.
 type Request struct {
 	Key string
 	Period

@@ -48,7 +48,7 @@ func NewMerger(p Period) *Merger {
 	return &Merger{period: p, sampled: map[string]spans{}, shortages: map[string]string{}, queues: map[string]map[string]*instance{}}
 }
 
-// Add takes a finished part. Both hosts of a highly available queue manager have one.
+// Add merges a finished part. A highly available queue manager has one part from each host.
 func (m *Merger) Add(p *Part) {
 	sampled := union(p.Sampled).and(spans{m.period.span()})
 	m.sampled[p.QMgr] = union(m.sampled[p.QMgr], sampled)

@@ -14,8 +14,8 @@ type Period struct {
 	To   time.Time `json:"to"`
 }
 
-// ParsePeriod reads the beginning and the end of a period with moment. A blank end means now. An error begins
-// with the name of the wrong value.
+// ParsePeriod parses the beginning and the end of a period, using the function moment. A blank end means now.
+// An error begins with the name of the invalid value.
 func ParsePeriod(since, until string, now time.Time, moment func(text string, now time.Time) (time.Time, error)) (p Period, err error) {
 	now = now.UTC().Truncate(time.Millisecond)
 	if p.From, err = moment(since, now); err != nil {
@@ -48,7 +48,7 @@ type Part struct {
 	Queues  []PartQueue `json:"queues"`
 	// Notes are the reasons why the part is incomplete, each with its remedy.
 	Notes []string `json:"notes"`
-	// Shortage explains why there are too few samples. It does not matter if another host has the others.
+	// Shortage explains why there are too few samples. It is ignored if another host has the missing samples.
 	Shortage string `json:"shortage,omitempty"`
 }
 
@@ -65,7 +65,8 @@ type PartQueue struct {
 	Name     string   `json:"queue"`
 	Type     string   `json:"type"`
 	Clusters []string `json:"clusters,omitempty"`
-	// Rule lowers the queue or moves its messages. Acts is not set if the rule or the daemon only observes.
+	// Rule names the rule that lowers the queue or moves its messages. Acts is false if the rule or the
+	// daemon only observes.
 	Rule string `json:"rule,omitempty"`
 	Acts bool   `json:"acts,omitempty"`
 	// Instances has the local instance first. The timelines of the others come from the peers' reports.
@@ -78,7 +79,7 @@ type PartQueue struct {
 	Moved   int     `json:"moved,omitempty"`
 	// InDoubt counts the messages whose move has no recorded outcome.
 	InDoubt int `json:"in_doubt,omitempty"`
-	// Waits belong to the local instance. Earlier releases leave them out.
+	// Waits describes the local instance. Earlier releases omit it.
 	Waits *PartWaits `json:"waits,omitempty"`
 	// LoweredBefore is set if the priority is 0 and the daemon had lowered the instance when the period began.
 	LoweredBefore bool `json:"lowered_before,omitempty"`
@@ -107,7 +108,7 @@ type Definition struct {
 	Priority  int    `json:"clwlprty"` // unknownPriority if no sample showed it
 	DefBind   string `json:"defbind,omitempty"`
 	Triggered bool   `json:"triggered,omitempty"`
-	// Rank, ChannelRank and ChannelPriority count before Priority in the workload algorithm.
+	// Rank, ChannelRank and ChannelPriority take precedence over Priority in the workload algorithm.
 	Rank            int `json:"clwlrank,omitempty"`
 	ChannelRank     int `json:"channel_clwlrank,omitempty"`
 	ChannelPriority int `json:"channel_clwlprty,omitempty"`

@@ -68,7 +68,7 @@ type Queue struct {
 
 	acts          bool // an instance has an acting rule
 	complete      bool // Details has all instances
-	confirmed     bool // by a repository, not only by the members file
+	confirmed     bool // a repository, not just the members file, confirms that Details is complete
 	loweredBefore bool // an instance was lowered when the period began
 }
 
@@ -140,7 +140,8 @@ func valueOf[T any](p *T) (value T) {
 // maxNamed limits the names in one note.
 const maxNamed = 5
 
-// hostNotes joins equal notes of several queue managers. sparse are those with too few samples.
+// hostNotes merges equal notes of several queue managers. sparse lists the queue managers with too few
+// samples.
 func (m *Merger) hostNotes(sparse []string) (out []string) {
 	notes, shortages := map[string][]string{}, map[string][]string{}
 	for _, n := range m.notes {

@@ -7,16 +7,17 @@ import (
 
 const (
 	dayLength = int64(24 * time.Hour / time.Millisecond)
-	// sameTimeOfDay has room for the change to daylight saving time, and for a job that starts late.
+	// sameTimeOfDay is the tolerance for comparing times of day. It allows for daylight saving time and for a
+	// job that starts late.
 	sameTimeOfDay = int64(75 * time.Minute / time.Millisecond)
-	// shortestAccident is above the time of a restart.
+	// shortestAccident is the shortest gap that counts as an accident. It is longer than a restart takes.
 	shortestAccident = int64(time.Minute / time.Millisecond)
 )
 
-// pattern tells the planned pauses of an instance's reader from its outages.
+// pattern distinguishes the planned pauses of an instance's reader from its outages.
 type pattern struct {
-	// routine is set if the instance is unserved too often for a rule, even without its rare pauses. It is also set
-	// for an instance that was never used.
+	// routine is set if the instance's recurring pauses alone leave it unserved too often for a rule to help.
+	// It is also set for an instance that was never used.
 	routine bool
 	// accident is set if the longest gap that stranded messages does not recur.
 	accident bool
@@ -24,7 +25,7 @@ type pattern struct {
 	unmeasured bool
 }
 
-// patternOf judges one instance. A pause is a time between two in which the instance was served.
+// patternOf classifies the pauses of one instance. A pause is an unserved time between two served times.
 func patternOf(in *instance, s states, gaps spans, period Span) (p pattern) {
 	if len(s.unserved) == 0 {
 		return p
@@ -46,11 +47,12 @@ func patternOf(in *instance, s states, gaps spans, period Span) (p pattern) {
 	return p
 }
 
-// usualPauses drops the longest pause until that one recurs: twice more, or on another day at the same time. It
-// returns nothing if the rest lies within half of the remaining time, as the restarts during one outage do.
+// usualPauses returns the recurring pauses. It drops the longest pause until the longest one recurs, either
+// twice more or at the same time on another day. It returns nil if the remaining pauses all lie within half
+// of the remaining time, as the restarts during a single outage do.
 func usualPauses(pauses spans, period Span) spans {
 	remaining := period.length()
-	for len(pauses) > 0 { // each second round halves the longest pause, so there are few
+	for len(pauses) > 0 { // the longest pause halves at least every second round, so there are few rounds
 		longest := pauses.longest()
 		if others := similar(longest, pauses); len(others) >= 2 || isDaily(longest, others) {
 			break

@@ -20,7 +20,7 @@ func pausedPart(qmgr string, p Period, unserved []Span) *Part {
 	}}}
 }
 
-func TestAdvice_LeavesOnlyPausesThatRecur(t *testing.T) {
+func TestAdvice_IsLeaveOnlyForRecurringPauses(t *testing.T) {
 	t.Parallel()
 	nights := func(depth int) (out []Span) {
 		for day := range 7 {

@@ -11,7 +11,7 @@ import (
 type ruleIndex struct {
 	qmgr    string
 	observe bool                    // the whole daemon only observes
-	list    []*situations.Situation // those that lower or move
+	list    []*situations.Situation // the rules that lower instances or move messages
 }
 
 // newRuleIndex accepts nil rules.

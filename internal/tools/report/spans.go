@@ -6,7 +6,7 @@ import (
 	"sort"
 )
 
-// Span is the time from one Unix millisecond to just before another.
+// Span is the half-open interval [From, To), in Unix milliseconds.
 type Span struct {
 	From int64 `json:"from"`
 	To   int64 `json:"to"`
@@ -44,8 +44,8 @@ func join(a, b spans) spans {
 	return union(a, b)
 }
 
-// bridged joins neighbours unless breaks has a moment between them. A hole in the samples then does not
-// make two outages out of one.
+// bridged joins consecutive spans unless a span of breaks lies between them. This keeps a hole in the samples
+// from splitting one outage into two.
 func (a spans) bridged(breaks spans) (out spans) {
 	for _, s := range a {
 		if last := len(out) - 1; last >= 0 && len(breaks.overlapping(Span{From: out[last].To, To: s.From})) == 0 {

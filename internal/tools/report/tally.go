@@ -21,11 +21,11 @@ type tally struct {
 	period         Span
 	lowered, would map[string][]int64
 	moved, inDoubt map[string]int
-	attempts       map[string]int          // the journal's messages that are counted so far
-	runs           map[trail.Run]*runCount // those with messages in the journal; without Situation
+	attempts       map[string]int          // by attempt: the moved messages counted so far
+	runs           map[trail.Run]*runCount // the runs for which the journal counts messages; the keys have no Situation
 	events         int
-	// sought are the queues whose last lowering or restoring before the period is not found yet. before has
-	// those for which it is a lowering.
+	// sought marks the queues for which the last lowering or restore before the period has not been found
+	// yet. before marks the queues for which it was a lowering.
 	sought, before map[string]bool
 }
 
@@ -44,7 +44,7 @@ func newTally(p Period) *tally {
 
 func (t *tally) full() bool { return t.events >= maxEvents }
 
-// add takes a line. Lines come newest first.
+// add processes a journal line. Lines must come newest first.
 func (t *tally) add(e *journal.Entry) {
 	at := e.Time.UnixMilli()
 	if at < t.period.From && t.sought[e.Queue] && e.Result == journal.Done && e.Attribute != "CLWLUSEQ" &&
@@ -73,7 +73,8 @@ func (t *tally) add(e *journal.Entry) {
 	t.events++
 }
 
-// addUnit takes a unit of work from the file of moved messages. Call it after the last line of the journal.
+// addUnit processes a unit of work from the file of moved messages. Call it after the last line of the
+// journal.
 func (t *tally) addUnit(u *trail.UnitCount) {
 	run := t.runs[trail.Run{ID: u.ID, Queue: u.Queue}]
 	if run != nil {
@@ -89,8 +90,9 @@ func (t *tally) addUnit(u *trail.UnitCount) {
 	}
 }
 
-// settleRuns decides between the two counts of each run. The file of moved messages wins, because a run that a crash
-// ended has no count in the journal. The journal has the moves that the file lacks, which all precede completeSince.
+// settleRuns chooses between the two counts of each run. It prefers the file of moved messages, because a run
+// that ended in a crash has no count in the journal. The file may lack moves before completeSince; the larger
+// count is used if that can affect the run.
 func (t *tally) settleRuns(completeSince time.Time) {
 	for key, run := range t.runs {
 		if run.recorded && completeSince.UnixMilli() <= t.period.From {

@@ -26,7 +26,7 @@ type timelines struct {
 	all    []*timeline
 	count  int   // spans of all timelines
 	grain  int64 // a change of the depth starts a new span only after this time
-	most   int   // spans of one timeline
+	most   int   // the maximum number of spans in one timeline
 }
 
 // add starts a timeline that is unknown from the beginning of the period.
@@ -73,8 +73,8 @@ func (ts *timelines) close(t *timeline, at int64) {
 	ts.cut(t)
 }
 
-// interrupt ends the open spans where the samples end, and continues where they begin again. That is
-// earlier if the clock was set back.
+// interrupt closes the open spans at end, where the samples stop, and opens new ones at resume. resume is
+// before end if the clock was set back.
 func (ts *timelines) interrupt(end, resume int64) {
 	for _, t := range ts.all {
 		if t.state != situations.ServiceUnknown || resume < end {
@@ -84,7 +84,7 @@ func (ts *timelines) interrupt(end, resume int64) {
 	}
 }
 
-// compact restores the limit, with room for further samples.
+// compact reduces the spans to three quarters of the limit if they exceed the limit.
 func (ts *timelines) compact() {
 	if ts.count <= ts.limit {
 		return

@@ -1,7 +1,8 @@
 package report
 
-// countWaits finds the longest wait and the time in which a message was late. It leaves both unknown if an instance
-// whose waits were not measured may have had a longer one, because a low figure would then be false comfort.
+// countWaits finds the longest wait and the time in which a message was late. It leaves both unknown if an
+// instance whose waits were not measured may have had a longer wait, because a low figure would then be
+// misleading.
 func (q *Queue) countWaits(group []*instance, period Span) {
 	var (
 		late                spans

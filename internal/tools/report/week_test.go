@@ -44,7 +44,7 @@ func rulesOf(t testing.TB, text string) *situations.RuleSet {
 // testQueue is a queue whose readers depend on the time.
 type testQueue struct {
 	qmgrs string
-	// down returns for how many minutes an instance has had no reader, counting this one, or 0.
+	// down returns how many minutes an instance has been without a reader, including the current one, or 0.
 	down   func(qmgr string, minute int) int
 	define func(*situations.Attributes)
 }

@@ -104,7 +104,8 @@ func plain(n *int) string {
 	return strconv.Itoa(*n)
 }
 
-// SpreadsheetText marks a text that a spreadsheet would mistake for a formula or, like the queue 007, for a number.
+// SpreadsheetText prefixes an apostrophe to a text that a spreadsheet would mistake for a formula or a
+// number, such as the queue name 007.
 func SpreadsheetText(s string) string {
 	trimmed := strings.TrimLeft(s, " \t\r\n")
 	if s != "" && (trimmed != s || strings.ContainsRune("=+-@", rune(s[0])) || strings.Trim(s, "0123456789./%Ee") == "" && strings.ContainsAny(s, "0123456789")) {

@@ -16,7 +16,7 @@ const commentWidth = 72
 // script is MQSC text.
 type script struct{ strings.Builder }
 
-// comment wraps a text. No line ends with a continuation character.
+// comment writes text as wrapped comment lines. No line ends with a continuation character.
 func (s *script) comment(text string) {
 	line := "*"
 	for _, word := range strings.Fields(printable(text)) {
@@ -36,7 +36,7 @@ func (s *script) endComment(line string) {
 	s.WriteString(strings.ReplaceAll(line, ";", ",") + "\n") // a semicolon ends a command
 }
 
-// WriteMQSC writes the commands that give queues a priority that can be lowered and MONQ, grouped by queue.
+// WriteMQSC writes, grouped by queue, the commands that set a priority above 0 and turn on MONQ.
 func (r *Report) WriteMQSC(w io.Writer) error {
 	var s script
 	r.writePreface(s.comment)
@@ -63,7 +63,7 @@ func (q *Queue) needsCommands() bool {
 	return q.Advice != Leave && !q.triggered() && (len(q.Details) > 1 || !q.complete)
 }
 
-// queue writes the group of one queue, if it needs a command or a comment.
+// queue writes the commands and comments for one queue, if it needs any.
 func (s *script) queue(q *Queue) {
 	var remarks, priorities, kinds []string
 	same := true

@@ -23,8 +23,8 @@ const (
 	namesPerRule = 1000
 )
 
-// WriteRules writes a rule file that observes the queues to protect. Each rule has the name of its queue, so the names of
-// its alert and its records do not depend on the other queues.
+// WriteRules writes a rule file that observes the queues with the advice Protect. Each rule is named after
+// its queue, so the names of its alert and its records do not depend on the other queues.
 func (r *Report) WriteRules(w io.Writer) error {
 	var b strings.Builder
 	comment := func(text string) { b.WriteString(strings.TrimSpace(ruletext.Comment(printable(text))) + "\n") }

@@ -13,16 +13,16 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// Kinds are the kinds of files that have a schema.
+// Kinds returns the kinds of files that have a schema.
 func Kinds() []string { return []string{"rules", "tests", "config"} }
 
 // node is a JSON Schema, or a part of one.
 type node = map[string]any
 
-// file says how one kind of file is described.
+// file holds the input for the schema of one kind of file.
 type file struct {
 	title string
-	top   string // the place of the keys at the top
+	top   string // the place of the top-level keys
 	keys  []yamlfile.Key
 }
 
@@ -38,7 +38,7 @@ func fileOf(kind string) (file, bool) {
 	return file{}, false
 }
 
-// Document is the schema of one kind of file as indented JSON.
+// Document returns the schema of one kind of file as indented JSON.
 func Document(kind string) ([]byte, error) {
 	f, ok := fileOf(kind)
 	if !ok {
@@ -70,14 +70,14 @@ type builder struct {
 	unknown     []string // keys whose type has no fragment
 }
 
-// place defines the map of keys at a place, and every place below it.
+// place adds the definition of a place's mapping, and of every place nested in it.
 func (b *builder) place(name string) {
 	id := idOf(name)
 	if _, done := b.definitions[id]; done {
 		return
 	}
 	def := node{"type": "object", "additionalProperties": false}
-	b.definitions[id] = def // before the keys: places may contain each other
+	b.definitions[id] = def // register it first, because places may contain each other
 	properties := node{}
 	for _, key := range b.keys {
 		if key.Place != name || key.Later {
@@ -89,7 +89,7 @@ func (b *builder) place(name string) {
 			continue
 		}
 		b.reach(form)
-		// Beside a $ref every other keyword is ignored.
+		// Draft-07 ignores all other keywords next to a $ref.
 		if _, ref := form["$ref"]; ref {
 			form = node{"allOf": []any{form}}
 		} else {
@@ -104,8 +104,8 @@ func (b *builder) place(name string) {
 	maps.Copy(def, shape)
 }
 
-// form is the fragment for the value of a key: its own, that of the place which is
-// called like it, or that of its type.
+// form returns the schema fragment for a key's value. It uses the first that exists: the key's entry in
+// ownValues, the place with the key's name, or the fragment for the key's type.
 func (b *builder) form(key yamlfile.Key) node {
 	if form, ok := ownValues[key.Place+"."+key.Name]; ok {
 		return form
@@ -116,7 +116,7 @@ func (b *builder) form(key yamlfile.Key) node {
 	return values[key.Type]
 }
 
-// reach defines everything that a fragment refers to.
+// reach adds the definitions that a fragment refers to.
 func (b *builder) reach(part any) {
 	switch part := part.(type) {
 	case node:
@@ -151,8 +151,8 @@ func (b *builder) define(id string) {
 	b.unknown = append(b.unknown, id)
 }
 
-// describe is the text that an editor shows. The table refers to other places where a
-// key means the same.
+// describe returns the description that an editor shows for a key. If the table says "as in PLACE", it uses
+// the description of the same key in that place.
 func (b *builder) describe(key yamlfile.Key) string {
 	text := key.Doc
 	if place, ok := strings.CutPrefix(text, "as in "); ok {
@@ -168,7 +168,7 @@ func (b *builder) describe(key yamlfile.Key) string {
 	return text + " (default: " + key.Default + ")"
 }
 
-// idOf is the name of a place's definition: "a situation" is situation.
+// idOf returns the name of a place's definition, such as "situation" for "a situation".
 func idOf(place string) string {
 	for _, article := range []string{"a ", "an ", "the "} {
 		place = strings.TrimPrefix(place, article)

@@ -10,7 +10,7 @@ func required(names ...string) node {
 	return node{"required": list}
 }
 
-// exactlyOne of the keys has to be there.
+// exactlyOne requires exactly one of the keys.
 func exactlyOne(names ...string) node {
 	choices := make([]any, len(names))
 	for i, name := range names {
@@ -21,10 +21,10 @@ func exactlyOne(names ...string) node {
 
 func anyRequired(names ...string) node { return node{"anyOf": exactlyOne(names...)["oneOf"]} }
 
-// when joins a condition with what holds then.
+// when returns an if/then schema: a value that matches condition must also match then.
 func when(condition, then node) node { return node{"if": condition, "then": then} }
 
-func both(parts ...any) node { return node{"allOf": parts} }
+func allOf(parts ...any) node { return node{"allOf": parts} }
 
 func with(key string, value node) node { return node{"properties": node{key: value}} }
 
@@ -34,33 +34,34 @@ func noVersion2Keys(place string) node {
 
 var (
 	versionIs1          = with("version", node{"enum": []any{1, "1"}})
-	withoutVersion2Keys = both(
+	withoutVersion2Keys = allOf(
 		with("defaults", noVersion2Keys("defaults")),
-		with("situations", node{"items": with("availability", both(
+		with("situations", node{"items": with("availability", allOf(
 			noVersion2Keys("availability"), with("alert", node{"type": "object"}),
 		))}),
 	)
 )
 
-// shapes say for a place which of its keys are needed, and which exclude each other.
+// shapes holds the constraints between the keys of each place: which keys are required, and which exclude
+// each other.
 var shapes = map[string]node{
-	"a rule file": both(required("version", "situations"), when(versionIs1, withoutVersion2Keys)),
+	"a rule file": allOf(required("version", "situations"), when(versionIs1, withoutVersion2Keys)),
 	"a situation": {
 		"if":   required("availability"),
 		"then": node{"maxProperties": 1},
-		"else": both(required("name", "watch"), anyRequired("formula", "expect")),
+		"else": allOf(required("name", "watch"), anyRequired("formula", "expect")),
 	},
-	"watch": both(exactlyOne("queue", "channel", "qmgr", "listener", "process", "probe", "host"), when(required("item"), required("probe")),
+	"watch": allOf(exactlyOne("queue", "channel", "qmgr", "listener", "process", "probe", "host"), when(required("item"), required("probe")),
 		when(required("cluster"), anyRequired("queue", "channel", "qmgr"))),
 	"sample":      required("every"),
 	"act_again":   required("after"),
 	"until":       {"minProperties": 1},
 	"maintenance": required("cron", "for"),
-	"availability": both(
+	"availability": allOf(
 		required("queue", "by"),
 		when(node{"properties": node{"queue": node{"type": "array"}}}, required("name")),
 	),
-	"an action": both(
+	"an action": allOf(
 		exactlyOne(situations.ActionVerbs()...),
 		when(required("redistribute"), node{"maxProperties": 1}),
 		with("redistribute", node{"not": node{"type": "object", "anyOf": anyRequired("backlog", "backed_out")["anyOf"]}}), // only in an availability rule
@@ -69,54 +70,54 @@ var shapes = map[string]node{
 	),
 
 	"stop_connection": required("idle"),
-	"a probe":         both(required("name"), exactlyOne("http", "tcp", "command"), when(required("items"), required("command")), when(required("attributes"), required("items"))),
+	"a probe":         allOf(required("name"), exactlyOne("http", "tcp", "command"), when(required("items"), required("command")), when(required("attributes"), required("items"))),
 
 	"a rule-test file": required("rule_files", "tests"),
 	"a test":           required("items", "expect"),
-	"an expectation": both(
+	"an expectation": allOf(
 		required("at"),
 		when(anyRequired("active", "stale", "state", "on_trial"), required("item")),
 	),
 
 	"the daemon file": required("queue_manager", "rules"),
-	"queue_manager": both(
+	"queue_manager": allOf(
 		required("name"),
 		when(required("hosted"), connectIs("hosted")),
 		when(required("mqi"), connectIs("mqi")),
 		when(required("runmqsc"), connectIs("runmqsc")),
 		when(required("mqweb"), connectIs("mqweb")),
-		when(both(required("connect"), connectIs("mqweb")), required("mqweb")),
-		when(required("time_zone"), both(required("connect"), node{"properties": node{"connect": words("mqi", "runmqsc", "mqweb")}})),
-		when(required("repository"), both(required("connect"), node{"properties": node{"connect": words("runmqsc", "mqweb")}})),
+		when(allOf(required("connect"), connectIs("mqweb")), required("mqweb")),
+		when(required("time_zone"), allOf(required("connect"), node{"properties": node{"connect": words("mqi", "runmqsc", "mqweb")}})),
+		when(required("repository"), allOf(required("connect"), node{"properties": node{"connect": words("runmqsc", "mqweb")}})),
 	),
-	"mqi": both(
+	"mqi": allOf(
 		when(required("channel"), required("host")),
 		when(required("host"), required("channel")),
 		when(required("password_file"), required("user")),
 		when(required("key_repository"), required("ccdt")),
 		node{"not": required("channel", "ccdt")},
-		when(both(required("binding"), node{"properties": node{"binding": words("client")}}), anyRequired("channel", "ccdt")),
+		when(allOf(required("binding"), node{"properties": node{"binding": words("client")}}), anyRequired("channel", "ccdt")),
 	),
-	"mqweb": both(
+	"mqweb": allOf(
 		required("url"),
 		when(required("user"), required("password_file")),
 		when(required("password_file"), required("user")),
 	),
-	"tls_config": both(
+	"tls_config": allOf(
 		when(required("cert_file"), required("key_file")),
 		when(required("key_file"), required("cert_file")),
 	),
-	"http":            both(required("listen"), when(required("proxy"), required("external_url"))),
+	"http":            allOf(required("listen"), when(required("proxy"), required("external_url"))),
 	"proxy":           required("from"),
 	"hosted":          when(required("web_config"), required("rest")),
 	"an alertmanager": required("url"),
-	"a peer":          both(exactlyOne("url", "file"), when(required("scheme"), required("file"))),
+	"a peer":          allOf(exactlyOne("url", "file"), when(required("scheme"), required("file"))),
 	"a webhook":       required("url"),
 	"basic_auth":      anyRequired("username", "username_file"),
 	"authorization":   required("credentials_file"),
 }
 
-// connectIs says that the file chose this way to its queue manager.
+// connectIs requires the key connect to have the given value.
 func connectIs(way string) node {
-	return both(required("connect"), node{"properties": node{"connect": words(way)}})
+	return allOf(required("connect"), node{"properties": node{"connect": words(way)}})
 }

@@ -8,26 +8,26 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// anyOf is a value that has one of several forms.
+// anyOf matches a value that has at least one of the forms.
 func anyOf(forms ...any) node { return node{"anyOf": forms} }
 
 func listOf(item node) node { return node{"type": "array", "items": item} }
 
-// someOf is a list that is not empty.
-func someOf(item node) node { return node{"type": "array", "items": item, "minItems": 1} }
+// nonEmptyList matches a list with at least one item.
+func nonEmptyList(item node) node { return node{"type": "array", "items": item, "minItems": 1} }
 
-// oneOrMore is a value, or a list of such values.
-func oneOrMore(item node) node { return anyOf(item, someOf(item)) }
+// oneOrMore matches a single item, or a non-empty list of items.
+func oneOrMore(item node) node { return anyOf(item, nonEmptyList(item)) }
 
-// words are those that the loaders take in capitals or not. The list is what an
-// editor offers.
+// words matches one of the given words in any case, as the loaders do. The enum gives editors the spellings
+// to suggest.
 func words(list ...string) node {
 	offered := make([]any, len(list))
 	patterns := make([]string, len(list))
 	for i, word := range list {
 		offered[i] = word
 		patterns[i] = anyCase(word)
-		if word == "true" { // without quotes it is no text
+		if word == "true" { // YAML reads an unquoted true as a boolean
 			offered[i] = true
 		}
 	}
@@ -46,13 +46,13 @@ func anyCase(word string) string {
 	return b.String()
 }
 
-// whole is a whole number, in quotes or not.
-func whole(least, most int) node {
+// integer matches an integer in a range. It also matches a quoted integer, whose range it does not check.
+func integer(least, most int) node {
 	return anyOf(node{"type": "integer", "minimum": least, "maximum": most}, node{"type": "string", "pattern": "^(0|[1-9][0-9]*)$"})
 }
 
-// named is a map whose keys the file chooses.
-func named(value node) node {
+// namedMap matches a map whose keys are identifiers that the user chooses.
+func namedMap(value node) node {
 	return node{"type": "object", "propertyNames": matching("^[A-Za-z_][A-Za-z0-9_]*$"), "additionalProperties": value}
 }
 
@@ -65,9 +65,9 @@ const (
 	someDuration = "^" + spaces + anyDuration + spaces + "$"
 )
 
-// shared are the fragments that several keys use.
+// shared holds the fragments that several keys use.
 var shared = node{
-	// A text needs no quotes, so YAML may take it for a number or a truth value.
+	// YAML may read an unquoted text as a number or a boolean.
 	"text":                node{"type": []any{"string", "number", "boolean"}},
 	"some-text":           node{"type": []any{"string", "number", "boolean"}, "pattern": `[^\s]`},
 	"bool":                anyOf(node{"type": "boolean"}, matching("^(true|True|TRUE|false|False|FALSE)$")),
@@ -97,7 +97,7 @@ var shared = node{
 	"loose-words":    anyOf(refTo("text"), listOf(refTo("text"))),
 }
 
-// values are the forms of the types that the tables of keys name.
+// values maps each type in the key tables to its fragment.
 var values = map[string]node{
 	"text":                               refTo("text"),
 	"name":                               refTo("some-text"),
@@ -119,8 +119,8 @@ var values = map[string]node{
 	"name, pattern or list":              refTo("names"),
 	"times of the week":                  oneOrMore(matching(`^\s*([A-Za-z,\- ]+ )?[0-2]?[0-9]:[0-5][0-9] ?- ?[0-2]?[0-9]:[0-5][0-9]\s*$`)),
 	"number or percent":                  anyOf(node{"type": "integer", "minimum": 0, "maximum": 1000}, matching(`^\s*(0|[1-9][0-9]{0,2}|1000|([1-9]?[0-9]|100)%)\s*$`)),
-	"0 to 9":                             whole(0, 9),
-	"1 to 99":                            whole(1, 99),
+	"0 to 9":                             integer(0, 9),
+	"1 to 99":                            integer(1, 99),
 	"URL":                                refTo("http-url"),
 	"host:port":                          refTo("host-port"),
 	"host:port or none":                  anyOf(node{"const": "none"}, refTo("host-port")),
@@ -158,14 +158,14 @@ var values = map[string]node{
 
 var proxyURL = matching(`^([Hh][Tt][Tt][Pp][Ss]?|[Ss][Oo][Cc][Kk][Ss]5[Hh]?)://[^/@]+(/.*)?$`)
 
-// ownValues are the forms of single keys, by place and name.
+// ownValues holds the fragments of individual keys, by "place.name". They take precedence over values.
 var ownValues = map[string]node{
 	"a rule file.version":    {"enum": []any{2, 1, "2", "1"}},
 	"a rule file.timezone":   matching("^[A-Za-z]"),
 	"a rule file.situations": listOf(refTo("a situation")),
 
-	"a rule file.lists":  named(oneOrMore(refTo("text"))),
-	"a rule file.macros": named(refTo("some-text")),
+	"a rule file.lists":  namedMap(oneOrMore(refTo("text"))),
+	"a rule file.macros": namedMap(refTo("some-text")),
 	"a rule file.probes": listOf(refTo("a probe")),
 	"a probe.name":       {"allOf": []any{refTo("situation-name"), node{"pattern": "^[^/()]+$"}}},
 	"a probe.attributes": oneOrMore(matching("^[A-Z][A-Z0-9_]{0,47}(:text)?$")),
@@ -173,7 +173,7 @@ var ownValues = map[string]node{
 	"watch.item":         refTo("outside-names"),
 	"watch.host":         refTo("outside-names"),
 	"watch.process":      oneOrMore(node{"allOf": []any{refTo("outside-name"), node{"pattern": "^[^!]"}}}),
-	"a probe.command":    someOf(refTo("text")),
+	"a probe.command":    nonEmptyList(refTo("text")),
 
 	"a situation.name":         refTo("situation-name"),
 	"a situation.renamed_from": refTo("situation-name"),
@@ -185,10 +185,10 @@ var ownValues = map[string]node{
 	"until.situation":          refTo("situation-name"),
 	"availability.name":        refTo("situation-name"),
 
-	"an action.exec":     someOf(refTo("text")),
+	"an action.exec":     nonEmptyList(refTo("text")),
 	"an action.webhook":  matching(`^[Hh][Tt][Tt][Pp][Ss]?://[^/@$&]+(/.*)?$`),
-	"redistribute.rate":  whole(1, situations.MaxRate),
-	"redistribute.limit": whole(1, situations.MaxLimit),
+	"redistribute.rate":  integer(1, situations.MaxRate),
+	"redistribute.limit": integer(1, situations.MaxLimit),
 	"alert.runbook":      matching(`^([A-Za-z][A-Za-z0-9+.-]*:.*)?$`),
 	"alert.labels":       refTo("labels"),
 
@@ -200,14 +200,14 @@ var ownValues = map[string]node{
 	"a test.expect":          oneOrMore(refTo("an expectation")),
 	"an expectation.at":      anyOf(node{"const": 0}, node{"const": "0"}, refTo("duration")),
 	"an expectation.item":    anyOf(node{"const": ""}, refTo("item")),
-	"an expectation.note":    {}, // nobody reads it
+	"an expectation.note":    {}, // any value, since the loader ignores it
 	"an expectation.active":  refTo("loose-words"),
 	"an expectation.actions": refTo("loose-words"),
 	"an expectation.would":   refTo("loose-words"),
 	"an expectation.skipped": refTo("loose-words"),
 	"an expectation.alerts":  listOf(node{"type": "object", "additionalProperties": refTo("text")}),
 
-	"the daemon file.rules":         someOf(refTo("some-text")),
+	"the daemon file.rules":         nonEmptyList(refTo("some-text")),
 	"the daemon file.automation":    listOf(refTo("some-text")),
 	"the daemon file.alertmanagers": listOf(refTo("an alertmanager")),
 	"the daemon file.peers":         listOf(refTo("a peer")),
@@ -216,14 +216,14 @@ var ownValues = map[string]node{
 	"queue_manager.name":            refTo("mq-name"),
 	"queue_manager.repository":      refTo("mq-name"),
 	"hosted.mqsc":                   listOf(refTo("some-text")),
-	"runmqsc.command":               someOf(refTo("some-text")),
+	"runmqsc.command":               nonEmptyList(refTo("some-text")),
 	"mqweb.gateway":                 refTo("text"),
 	"http.web_config":               refTo("text"),
 	"http.operators":                listOf(refTo("some-text")),
-	"proxy.from":                    someOf(matching(`^[0-9A-Fa-f:.]+(/[0-9]{1,3})?$`)),
+	"proxy.from":                    nonEmptyList(matching(`^[0-9A-Fa-f:.]+(/[0-9]{1,3})?$`)),
 	"exec.allow":                    listOf(refTo("some-text")),
 	"mqsc.allow":                    listOf(refTo("some-text")),
-	"limits.budget":                 whole(1, 100000),
+	"limits.budget":                 integer(1, 100000),
 	"a header.values":               listOf(refTo("some-text")),
 	"a header.files":                listOf(refTo("some-text")),
 	"oauth2.scopes":                 listOf(refTo("some-text")),

@@ -17,10 +17,10 @@ import (
 // maxBytes is the size in UTF-16 of the longest text that package yamlfile accepts.
 const maxBytes = 2<<20 + 2
 
-// Copy is the path of a copy. The empty Copy stores nothing.
+// Copy is the path at which a file's last good version is stored. The empty Copy stores nothing.
 type Copy string
 
-// In returns the copy of that name in a daemon's folder. dir may be empty.
+// In returns the Copy with this name in a daemon's folder. It is the empty Copy if dir is empty.
 func In(dir, name string) Copy {
 	if dir == "" {
 		return ""
@@ -28,7 +28,8 @@ func In(dir, name string) Copy {
 	return Copy(filepath.Join(dir, "last-good", name))
 }
 
-// Of returns the copy of a file, of whose kind a daemon may have several.
+// Of returns the Copy for path. Its name includes a hash of the path, since a daemon may have several such
+// files.
 func Of(dir, path string) Copy {
 	sum := sha256.Sum256([]byte(path))
 	return In(dir, fmt.Sprintf("%x-%s", sum[:4], filepath.Base(path)))
@@ -36,7 +37,7 @@ func Of(dir, path string) Copy {
 
 // Load returns the stored text. It is nil if there is no readable copy.
 func (c Copy) Load() []byte {
-	data, _ := Read(string(c)) // the caller then judges the file without a previous version
+	data, _ := Read(string(c)) // the caller then checks the file without a previous version
 	return data
 }
 
@@ -63,7 +64,7 @@ func (c Copy) Remove() error {
 	return nil
 }
 
-// Read returns the bytes of a file, and refuses a huge one.
+// Read returns the contents of a file. It fails if the file is larger than maxBytes.
 func Read(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -79,7 +80,7 @@ func Read(path string) ([]byte, error) {
 	return data, nil
 }
 
-// Unreadable turns an error of Read into a problem of that file.
+// Unreadable converts an error from Read into a Problem for that file.
 func Unreadable(name string, err error) yamlfile.Problem {
 	help := "restore the file"
 	if errors.Is(err, fs.ErrPermission) {
@@ -91,8 +92,9 @@ func Unreadable(name string, err error) yamlfile.Problem {
 	return problemAt(name, 1, "file", "cannot read the file: "+err.Error(), help)
 }
 
-// CheckCut returns an error if a text is the good one up to the middle of a line, or up to a key without its
-// value. Such a file can be valid, with a shorter name or without a setting. Other cuts look like a person's edit.
+// CheckCut reports a problem if data is a truncated copy of good that ends in the middle of a line, or at a
+// key without its value. Such a file can still be valid, with a shortened name or a missing setting.
+// Truncation at other points cannot be distinguished from a deliberate edit.
 func CheckCut(name string, data, good []byte) []yamlfile.Problem {
 	rest, isPrefix := bytes.CutPrefix(good, data)
 	if !isPrefix || len(bytes.TrimSpace(rest)) == 0 {

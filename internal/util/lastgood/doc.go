@@ -1,5 +1,6 @@
-// Package lastgood stores the last good version of a file that the daemon reads while it runs. The daemon
-// starts with that copy if the file has become wrong, so a mistake that it tolerated cannot stop its next start.
+// Package lastgood stores the last good version of a file that the daemon rereads while it runs. If the file
+// has become invalid, the daemon starts with that copy. An error that the running daemon tolerated therefore
+// cannot prevent its next start.
 //
 // The package has no goroutines.
 package lastgood

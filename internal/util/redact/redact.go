@@ -17,13 +17,13 @@ func Address(address string, names ...string) string {
 	return replace(address, secretsOf(address, 0, names), func(string) string { return Hidden })
 }
 
-// Text does the same for each address in a text.
+// Text applies Address to each address in a text.
 func Text(text string, names ...string) string {
 	return replace(text, secretsIn(text, names), func(string) string { return Hidden })
 }
 
-// Line is Text for a line of a YAML file. It keeps the columns, and also finds an address that lacks its
-// scheme.
+// Line is like Text, for a line of a YAML file. It preserves column positions, and also finds addresses
+// without a scheme.
 func Line(line string) string {
 	mask := func(secret string) string { return strings.Repeat("*", utf8.RuneCountInString(secret)) }
 	line = replace(line, secretsIn(line, nil), mask)
@@ -43,11 +43,11 @@ func Line(line string) string {
 	return line
 }
 
-// shortestSecret is the length from which a part of an address is also hidden where it appears alone.
+// shortestSecret is the minimum length of a secret that is also hidden where it appears outside its address.
 const shortestSecret = 5
 
-// Echo is Text for the answer to a request or the output of a program, which may repeat parts of the
-// addresses in source: "Cannot POST /services/TOKEN".
+// Echo is like Text, for a response or a program's output. It also hides the secret parts of the addresses in
+// source where the text repeats them, as in "Cannot POST /services/TOKEN".
 func Echo(text, source string, names ...string) string {
 	var parts []string
 	for _, s := range secretsIn(source, names) {

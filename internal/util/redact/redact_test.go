@@ -65,7 +65,7 @@ func FuzzText(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		Echo(Address(text), text)
 		if got := Line(text); utf8.RuneCountInString(got) != utf8.RuneCountInString(text) {
-			t.Errorf("%q becomes %q, which has other columns", text, got)
+			t.Errorf("%q becomes %q, which has a different length", text, got)
 		}
 	})
 }

@@ -10,8 +10,8 @@ import (
 
 const byteOrderMark = "\ufeff"
 
-// Unicode converts UTF-16, as PowerShell writes it, to UTF-8 and removes a byte order mark.
-// Other bytes stay as they are, which a password needs.
+// Unicode converts UTF-16, as PowerShell writes it, to UTF-8 and removes a byte order mark. It leaves other
+// bytes unchanged, so that a password is not altered.
 func Unicode(data []byte) []byte {
 	if littleEndian, ok := DetectUTF16(data); ok && len(data)%2 == 0 {
 		var order binary.ByteOrder = binary.BigEndian
@@ -27,10 +27,10 @@ func Unicode(data []byte) []byte {
 	return bytes.TrimPrefix(data, []byte(byteOrderMark))
 }
 
-// Decode returns the text of a file in UTF-8, UTF-16 or Windows-1252, which older editors use.
-// legacy is true for the last, because those bytes carry no sign of their encoding.
+// Decode returns the text of a file in UTF-8, UTF-16 or Windows-1252, which older editors use. legacy is true
+// for Windows-1252, which is only a guess because that encoding has no marker.
 func Decode(data []byte) (text string, legacy bool) {
-	data = bytes.TrimSuffix(Unicode(data), []byte("\x1a")) // the end of a file in DOS
+	data = bytes.TrimSuffix(Unicode(data), []byte("\x1a")) // the DOS end-of-file marker
 	if utf8.Valid(data) || !isLegacy(data) {
 		return string(data), false
 	}
@@ -58,8 +58,8 @@ func DetectUTF16(b []byte) (littleEndian, ok bool) {
 	return false, false
 }
 
-// isLegacy reports whether bytes that are not UTF-8 can be Windows-1252. Text in
-// which some characters are well-formed UTF-8 is a damaged UTF-8 file instead.
+// isLegacy reports whether bytes that are not valid UTF-8 can be Windows-1252. Text that contains any
+// well-formed multi-byte character counts as damaged UTF-8 instead.
 func isLegacy(data []byte) bool {
 	for len(data) > 0 {
 		r, size := utf8.DecodeRune(data)
@@ -75,7 +75,7 @@ func isLegacy(data []byte) bool {
 	return true
 }
 
-// windows1252 are the characters of the bytes 0x80 to 0x9f, 0 where there is none.
+// windows1252 maps the bytes 0x80 to 0x9f to characters. Undefined bytes map to 0.
 var windows1252 = [32]rune{
 	'€', 0, '‚', 'ƒ', '„', '…', '†', '‡', 'ˆ', '‰', 'Š', '‹', 'Œ', 0, 'Ž', 0,
 	0, '‘', '’', '“', '”', '•', '–', '—', '˜', '™', 'š', '›', 'œ', 0, 'ž', 'Ÿ',

@@ -2,9 +2,9 @@ package textfile
 
 import "bytes"
 
-// PEM returns certificates or keys in the form that encoding/pem reads. That package silently
-// skips a block that does not begin a line: after a byte order mark, after indentation, or in
-// a bundle of files without a last line end.
+// PEM normalizes certificates or keys for encoding/pem. That package silently skips a block that does not
+// start at the beginning of a line, as happens after a byte order mark, after indentation, or when files
+// without a final newline are concatenated.
 func PEM(data []byte) []byte {
 	data = bytes.ReplaceAll(Unicode(data), []byte(byteOrderMark), nil)
 	data = bytes.ReplaceAll(data, []byte("----------BEGIN "), []byte("-----\n-----BEGIN "))

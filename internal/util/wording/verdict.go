@@ -1,7 +1,8 @@
 package wording
 
-// Verdict returns a verdict as people read it. The verdict hold, for which neither the formula nor its
-// recovery is true, keeps that name only in JSON, because a hold is something that a person sets.
+// Verdict returns the display name of a verdict. The verdict "hold" means that neither the formula nor its
+// recovery condition is true. It keeps that name only in JSON, to avoid confusion with the holds that
+// operators set.
 func Verdict(name string) string {
 	if name == "hold" {
 		return "not recovered"

@@ -12,22 +12,22 @@ import (
 
 // Command is one command line, checked as AMQSCLM checks it.
 type Command struct {
-	QMgrs    []string // -m; several where command lines differ only in it
-	Cluster  string   // -c
-	Mask     string   // -q
-	File     string   // -f
-	Queues   []string // names and masks: the mask, or the lines of the file
-	Interval time.Duration
-	given    bool   // the interval
-	Move     bool   // -t
-	UseQ     string // -u: LOCAL, QMGR or blank
-	missing  []string
+	QMgrs       []string // -m; several if command lines differ only in this option
+	Cluster     string   // -c
+	Mask        string   // -q
+	File        string   // -f
+	Queues      []string // names and masks: the mask, or the lines of the file
+	Interval    time.Duration
+	hasInterval bool   // -i was given
+	Move        bool   // -t
+	UseQ        string // -u: LOCAL, QMGR or blank
+	missing     []string
 }
 
-// options with a value, and those without.
+// The option letters that take a value, and those that do not.
 const (
-	withValue = "mcqfrliu"
-	alone     = "tdsv"
+	withValue    = "mcqfrliu"
+	withoutValue = "tdsv"
 )
 
 const (
@@ -37,14 +37,14 @@ const (
 	maxQueues        = 10_000
 )
 
-// isProgram recognizes the program's own name in front of its arguments.
+// isProgram reports whether a word is the name or path of the AMQSCLM program.
 func isProgram(word string) bool {
 	base := strings.ToLower(path.Base(strings.ReplaceAll(word, `\`, "/")))
 	return base == "amqsclm" || base == "amqsclmc" || base == "amqsclm.exe"
 }
 
-// Parse reads command lines. The program's name may stand before each, and divides
-// them. read gives the text of the file that -f names.
+// Parse reads one or more command lines. Each may start with the program's name, which also separates them.
+// read returns the text of the file that -f names.
 func Parse(args []string, read func(name string) (string, error)) ([]*Command, error) {
 	lines := splitLines(args)
 	if len(lines) == 0 {
@@ -70,8 +70,8 @@ func Parse(args []string, read func(name string) (string, error)) ([]*Command, e
 	return out, nil
 }
 
-// splitLines cuts arguments at the program's name. The value of an option is never that name, even if a
-// folder or queue is called after the program.
+// splitLines splits the arguments at each occurrence of the program's name. The value of an option never
+// counts as that name, even if a folder or queue is named after the program.
 func splitLines(args []string) (lines [][]string) {
 	isValue := false
 	for i, a := range args {
@@ -99,11 +99,11 @@ func parseOne(line []string) (*Command, error) {
 		switch {
 		case len(word) < 2 || word[0] != '-':
 			return nil, fmt.Errorf("%s belongs to no option; each option and each value is a word of its own", word)
-		case len(word) > 2 && strings.IndexByte(withValue+alone, word[1]) >= 0 && word[1] != '-':
+		case len(word) > 2 && strings.IndexByte(withValue+withoutValue, word[1]) >= 0 && word[1] != '-':
 			return nil, fmt.Errorf("AMQSCLM takes an option and its value as two words: %s %s", word[:2], word[2:])
-		case len(word) > 2 || strings.IndexByte(withValue+alone, word[1]) < 0:
+		case len(word) > 2 || strings.IndexByte(withValue+withoutValue, word[1]) < 0:
 			return nil, fmt.Errorf("AMQSCLM has no option %s; it has -m -c -q -f -r -l -i -t -u -d -s -v", word)
-		case strings.IndexByte(alone, word[1]) >= 0:
+		case strings.IndexByte(withoutValue, word[1]) >= 0:
 			values[word[1]] = "yes"
 			continue
 		case i+1 == len(line):
@@ -118,7 +118,7 @@ func parseOne(line []string) (*Command, error) {
 	return c, c.take(values)
 }
 
-// take checks the values as AMQSCLM does.
+// take validates the option values as AMQSCLM does, and stores them in c.
 func (c *Command) take(values map[byte]string) error {
 	for _, o := range []struct {
 		letter byte
@@ -148,7 +148,7 @@ func (c *Command) take(values map[byte]string) error {
 		if err != nil || seconds < 1 || seconds > longestInterval {
 			return fmt.Errorf("-i %s is not a number of seconds from 1 to %d", text, longestInterval)
 		}
-		c.Interval, c.given = time.Duration(seconds)*time.Second, true
+		c.Interval, c.hasInterval = time.Duration(seconds)*time.Second, true
 	}
 	c.UseQ = values['u']
 	if _, ok := values['u']; ok && c.UseQ != "LOCAL" && c.UseQ != "QMGR" {

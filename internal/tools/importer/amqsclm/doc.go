@@ -1,4 +1,4 @@
-// Package amqsclm turns command lines of AMQSCLM, IBM's sample program for monitoring
-// cluster queues, into rules that do the same. It refuses a command line that AMQSCLM
-// refuses. Pure: the file of -f comes in through a function.
+// Package amqsclm turns command lines of AMQSCLM, IBM's sample program for monitoring cluster queues, into
+// equivalent rules. It rejects the command lines that AMQSCLM rejects. The package does no I/O: the caller
+// supplies a function that reads the file named by -f.
 package amqsclm

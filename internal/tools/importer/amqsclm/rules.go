@@ -11,8 +11,8 @@ import (
 	"github.com/situationd/situationd/internal/tools/importer/ruletext"
 )
 
-// Rules writes the rules that do the same as the command lines, and notes about what
-// is different: NAME: note: TEXT.
+// Rules returns the rules that are equivalent to the command lines, and notes on the differences in the form
+// "NAME: note: TEXT".
 func Rules(commands []*Command) (rules []byte, notes []string) {
 	var b bytes.Buffer
 	for _, c := range commands {
@@ -32,7 +32,7 @@ func Rules(commands []*Command) (rules []byte, notes []string) {
 	return b.Bytes(), notes
 }
 
-// String is the command line without what has no meaning here.
+// String returns the command line without the options that do not affect the rules.
 func (c *Command) String() string {
 	out := "amqsclm -m " + strings.Join(c.QMgrs, ",") + " -c " + c.Cluster
 	if c.File != "" {
@@ -40,7 +40,7 @@ func (c *Command) String() string {
 	} else {
 		out += " -q " + c.Mask
 	}
-	if c.given {
+	if c.hasInterval {
 		out += fmt.Sprintf(" -i %d", int(c.Interval.Seconds()))
 	}
 	if c.Move {
@@ -54,7 +54,7 @@ func (c *Command) String() string {
 
 var notInNames = regexp.MustCompile(`[^A-Za-z0-9_./%-]+`)
 
-// name is that of the rule: the queue, the beginning of a mask, the file, or the cluster.
+// name returns the rule's name, taken from the queue, the prefix of the mask, the file, or else the cluster.
 func (c *Command) name() string {
 	name := strings.TrimRight(strings.TrimSuffix(c.Mask, "*"), "._/")
 	if c.File != "" {
@@ -71,8 +71,8 @@ func (c *Command) masked() bool {
 	return slices.ContainsFunc(c.Queues, func(q string) bool { return strings.HasSuffix(q, "*") })
 }
 
-// availability writes a rule with the times of amqsclm, which acts at the first look without a
-// reader. Messages move after half of max_wait, so max_wait is two intervals.
+// availability writes a rule with the timing of amqsclm, which acts the first time that it finds no reader.
+// Messages move after half of max_wait, so max_wait is two intervals.
 func (c *Command) availability(b *bytes.Buffer, name string) {
 	b.WriteString("  - availability:\n")
 	key := func(k, v string) { fmt.Fprintf(b, "      %s: %s\n", k, v) }
@@ -93,7 +93,7 @@ func (c *Command) availability(b *bytes.Buffer, name string) {
 	}
 }
 
-// moveNotes describe the risks of moving what amqsclm -t moves, and the messages that no rule moves.
+// moveNotes describe the risks of moving messages as amqsclm -t does, and the messages that no rule moves.
 var moveNotes = []string{
 	"like amqsclm, the rule moves nonpersistent, bound and backed-out messages; remove even_if_bound if senders rely on their binding, " +
 		"and backed_out if a bad message can crash its reader",

@@ -16,7 +16,7 @@ func read(name string) (string, error) {
 	return "PAY.IN\r\n\nPAY.A.*\nPAY.IN\n", nil
 }
 
-func TestRules_DoWhatTheCommandLineDoes(t *testing.T) {
+func TestRules_MatchTheCommandLine(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string][]string{
 		"-m QM2 -c C1 -q PAY.IN -r R -l /tmp -t": {"# Imported from amqsclm -m QM2 -c C1 -q PAY.IN -t\n", "      queue: PAY.IN\n      cluster: C1\n      by: priority\n      sample: 5m\n",
@@ -52,7 +52,7 @@ func TestRules_DoWhatTheCommandLineDoes(t *testing.T) {
 }
 
 // amqsclm -t moves every message. With -t, the notes name each kind of message that the rule does not move.
-func TestRules_NoteWhatDoesNotMove(t *testing.T) {
+func TestRules_NotesListMessagesThatStay(t *testing.T) {
 	t.Parallel()
 	for args, moves := range map[string]bool{"-m QM2 -c C1 -q A -t": true, "-m QM2 -c C1 -q A": false} {
 		commands, err := Parse(strings.Fields(args), read)
@@ -71,7 +71,7 @@ func TestRules_NoteWhatDoesNotMove(t *testing.T) {
 	}
 }
 
-func TestParse_RefusesWhatAmqsclmRefuses(t *testing.T) {
+func TestParse_InvalidCommandLines(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string]string{
 		"":                             "there are no arguments",

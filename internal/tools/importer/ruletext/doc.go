@@ -1,4 +1,3 @@
-// Package ruletext writes texts into rule files the way a person would: without
-// quotes where YAML reads the text as it stands, in quotes everywhere else. The
-// importers print their rules with it. Pure.
+// Package ruletext formats values for rule files as a person would write them: in quotes only if YAML would
+// otherwise change them. The importers print their rules with it. The package is pure.
 package ruletext

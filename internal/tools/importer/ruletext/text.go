@@ -11,10 +11,10 @@ import (
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
-// plainItem is a text that needs no quotes inside [ ] and { }.
+// plainItem matches the strings that need no quotes inside [ ] and { }.
 var plainItem = regexp.MustCompile(`^[A-Za-z0-9_/.][A-Za-z0-9_./%-]*$`)
 
-// Value writes a text behind "key: ".
+// Value formats s as the value after "key: ".
 func Value(s string) string {
 	if strings.ContainsAny(s, "\n\r\t{}*") || strings.Contains(s, " #") || !readsAs("a: "+s, s) {
 		return quoted(s)
@@ -22,7 +22,7 @@ func Value(s string) string {
 	return s
 }
 
-// Item writes a text as an element of a list or map in brackets.
+// Item formats s as an element of a flow-style list or map.
 func Item(s string) string {
 	if !plainItem.MatchString(s) || !readsAs("a: "+s, s) {
 		return quoted(s)
@@ -30,7 +30,7 @@ func Item(s string) string {
 	return s
 }
 
-// List writes texts in brackets.
+// List formats items as a flow-style list.
 func List(items []string) string {
 	out := make([]string, len(items))
 	for i, s := range items {
@@ -39,7 +39,7 @@ func List(items []string) string {
 	return "[" + strings.Join(out, ", ") + "]"
 }
 
-// Names writes one name as it is and several in brackets.
+// Names formats a single name as a scalar, and several as a list.
 func Names(names []string) string {
 	if len(names) == 1 {
 		return Item(names[0])
@@ -47,7 +47,7 @@ func Names(names []string) string {
 	return List(names)
 }
 
-// Duration writes 24h as 1d, and everything else as rule files print it.
+// Duration formats whole days as 1d, 2d and so on, and other durations as yamlfile.FormatDuration does.
 func Duration(d time.Duration) string {
 	const day = 24 * time.Hour
 	if d >= day && d%day == 0 {
@@ -56,7 +56,7 @@ func Duration(d time.Duration) string {
 	return yamlfile.FormatDuration(d)
 }
 
-// Comment writes a text as a comment. It stays on one line, whatever it holds.
+// Comment formats s as a one-line comment. Line breaks and control characters become blanks.
 func Comment(s string) string {
 	return "# " + strings.Map(func(r rune) rune {
 		if r < ' ' || r == 0x7f || r == 0x85 || r == 0x2028 || r == 0x2029 {
@@ -66,7 +66,7 @@ func Comment(s string) string {
 	}, s)
 }
 
-// readsAs reports whether YAML takes the value of a line for the text itself.
+// readsAs reports whether YAML parses the value in line as the plain string want.
 func readsAs(line, want string) bool {
 	var doc struct {
 		A yaml.Node `yaml:"a"`

@@ -9,7 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
-func TestValue_QuotesOnlyWhatYAMLMisreads(t *testing.T) {
+func TestValue_QuotesOnlyWhenNeeded(t *testing.T) {
 	t.Parallel()
 	for in, want := range map[string]string{
 		"Messages wait":          "Messages wait",

@@ -20,8 +20,8 @@ type action struct {
 	useq  bool
 }
 
-// lowers reports whether the action takes something out of the balancing. A rank or
-// priority of 0 does so for certain; of the others only the queue itself could tell.
+// lowers reports whether the action is certain to take an item out of the balancing. A rank or priority
+// counts only if it is 0, because the queue's current value is unknown.
 func (a *action) lowers() bool {
 	switch a.verb {
 	case situations.VerbPut:
@@ -35,8 +35,8 @@ func (a *action) lowers() bool {
 	}
 }
 
-// Names of the row stand between these marks until the rule is printed, so that neither
-// a shell's variable nor a bracket is taken for one.
+// These marks enclose an attribute name until the rule is printed as ${NAME}, so that it cannot be confused
+// with a shell variable or a brace.
 const (
 	markBegin = "\x01"
 	markEnd   = "\x02"
@@ -52,8 +52,9 @@ var (
 	marked    = regexp.MustCompile(markBegin + `([^` + markEnd + `]*)` + markEnd)
 )
 
-// substitute replaces Tivoli's names in a text by marked names of ours. The error names
-// the first without a counterpart; the text shows what stands around it all the same.
+// substitute replaces Tivoli's attribute references in a text with our marked names. The error names the
+// first reference without a counterpart. The text is returned even then, so that the caller can check the
+// rest of it.
 func (r *rule) substitute(text string, names *regexp.Regexp) (string, error) {
 	var missing string
 	text = strings.NewReplacer(markBegin, "", markEnd, "").Replace(text)
@@ -64,7 +65,7 @@ func (r *rule) substitute(text string, names *regexp.Regexp) (string, error) {
 		}
 		_, name, _ := strings.Cut(inner, ".")
 		switch {
-		case name == "Origin_Node" && names == eventName: // a person wants the queue manager
+		case name == "Origin_Node" && names == eventName: // in an event text, the queue manager's name is more useful
 			return mark("QMGR")
 		case name == "Origin_Node", inner == "_SITNODE":
 			r.notef("%s became ${QMGR}::MQ; add the agent's name between the colons if it has one", found)
@@ -90,8 +91,8 @@ func (r *rule) substitute(text string, names *regexp.Regexp) (string, error) {
 	return out, nil
 }
 
-// command translates the CMD of a situation into actions, with its notes. An error says
-// why the action is lost.
+// command translates the CMD of a situation into actions, and adds notes. The error is the reason why the
+// command cannot be imported.
 func (r *rule) command(text string, opt *Options) error {
 	text, missing := r.substitute(text, theirName)
 	if command, qmgr, ok := piped(text); ok && missing == nil {
@@ -134,7 +135,8 @@ func (r *rule) command(text string, opt *Options) error {
 
 var windowsPath = regexp.MustCompile(`^([A-Za-z]:|%[A-Za-z]+%|\\\\)|\.(bat|cmd|exe|ps1|vbs)$`)
 
-// exec runs the program of the command, or does what its script does.
+// exec sets the rule's actions for a program. A script is translated into actions if possible; anything else
+// becomes an exec action.
 func (r *rule) exec(args []string, opt *Options) {
 	program := args[0]
 	base := path.Base(program)
@@ -170,7 +172,8 @@ func (r *rule) exec(args []string, opt *Options) {
 
 var echoes = regexp.MustCompile(`^(?:/\S*/)?(?:echo|printf)\s+(?:-e\s+)?(?:"([^"]*)"|'([^']*)'|([^|"']+?))\s*\|\s*(?:\S*/)?runmqsc(?:\s+-e)?(?:\s+["']?([^\s"'|;&<>]+)["']?)?(?:\s*>\s*/dev/null(?:\s+2>&1)?)?\s*$`)
 
-// piped recognizes a command that a shell pipes into runmqsc, with the queue manager.
+// piped recognizes an MQSC command that a shell pipes into runmqsc. It returns the command and the queue
+// manager.
 func piped(text string) (command, qmgr string, ok bool) {
 	m := echoes.FindStringSubmatch(text)
 	if m == nil {
@@ -179,8 +182,8 @@ func piped(text string) (command, qmgr string, ok bool) {
 	return strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(m[1]+m[2]+m[3]), `\n`)), m[4], true
 }
 
-// own reports whether a name is that of the row: by its mark, or because the rule
-// watches nothing else.
+// own reports whether a name refers to the rule's current item: either it is the mark or placeholder of the
+// attribute, or the rule watches only that name.
 func (r *rule) own(name, attribute string) bool {
 	if name == placeholder(attribute) || name == mark(attribute) {
 		return true
@@ -191,10 +194,10 @@ func (r *rule) own(name, attribute string) bool {
 	return ownName[r.group] == attribute && len(r.watch) == 1 && r.watch[0] == name
 }
 
-// placeholder is a name that MQSC can read in place of a marked one.
+// placeholder returns a valid MQSC name that replaces a marked name during parsing.
 func placeholder(attribute string) string { return "ROW." + attribute }
 
-// mqsc translates one command, and names what it was.
+// mqsc translates one MQSC command. It also returns a short form of the command for use in notes.
 func (r *rule) mqsc(text, qmgr string) (action, string, error) {
 	if qmgr != "" && !r.own(qmgr, "QMGR") {
 		return action{}, "", fmt.Errorf("it goes to the queue manager %s, and a daemon acts only on its own", printMarks.Replace(qmgr))
@@ -226,7 +229,7 @@ func (r *rule) mqsc(text, qmgr string) (action, string, error) {
 	return action{verb: situations.VerbMQSC, value: text}, head, nil
 }
 
-// lever translates the attributes of an ALTER if they are one lever of a rule.
+// lever translates the attributes of an ALTER if a single put, rank or priority action can set them.
 func lever(params []mqsc.Param) (action, string, bool) {
 	var a action
 	name := ""
@@ -250,8 +253,8 @@ func lever(params []mqsc.Param) (action, string, bool) {
 	return a, name, a.verb != ""
 }
 
-// mover recognizes q, which takes the messages of the row's queue and puts them to the
-// cluster again.
+// mover reports whether a command runs the program q to get the messages of the item's queue and put them to
+// the cluster again.
 func (r *rule) mover(list []string) bool {
 	if path.Base(list[0]) != "q" {
 		return false
@@ -283,8 +286,8 @@ func (r *rule) mover(list []string) bool {
 	return from && to
 }
 
-// shellWords cuts a command as a shell does. What only a shell can carry out is
-// returned as meta.
+// shellWords splits a command into words as a shell does. If the command uses syntax that needs a shell, that
+// syntax is returned as meta.
 func shellWords(text string) (list []string, meta string, err error) {
 	var b strings.Builder
 	begun := false

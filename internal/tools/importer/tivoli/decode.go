@@ -18,16 +18,16 @@ import (
 
 var declared = regexp.MustCompile(`^\s*<\?xml[^>]*\bencoding\s*=\s*["']([^"']+)["']`)
 
-// decode gives the text of a file: UTF-8, UTF-16 with or without its mark, or the code
-// page that the XML declaration names. A file that is none of these and names nothing
-// is read as Windows-1252; the remark reports it.
+// decode returns the text of a file in UTF-8, in UTF-16 with or without a byte order mark, or in the code
+// page that the XML declaration names. Any other file that names no code page is read as Windows-1252, and
+// remark reports that.
 func decode(data []byte) (text, remark string, err error) {
 	if littleEndian, ok := textfile.DetectUTF16(data); ok {
 		out, err := unicode.UTF16(unicode.Endianness(littleEndian), unicode.UseBOM).NewDecoder().Bytes(data)
 		return string(out), "", err
 	}
 	data = bytes.TrimPrefix(data, []byte("\ufeff"))
-	data = bytes.TrimRight(data, "\x00\x1a") // the end of a file in DOS
+	data = bytes.TrimRight(data, "\x00\x1a") // DOS end-of-file markers
 	name := ""
 	if m := declared.FindSubmatch(data); m != nil {
 		name = string(m[1])
@@ -46,10 +46,11 @@ func decode(data []byte) (text, remark string, err error) {
 	return string(out), "it is not UTF-8, and was read as Windows-1252", err
 }
 
-// codePage finds an encoding of single or double bytes by name, nil for those of Unicode.
+// codePage returns the single-byte or double-byte encoding with this name, or nil if it is unknown or a
+// Unicode encoding.
 func codePage(name string) encoding.Encoding {
 	if name == "" || strings.HasPrefix(strings.ToUpper(name), "UTF") {
-		return nil // the bytes have told already
+		return nil // decode detects Unicode from the bytes
 	}
 	if page, err := htmlindex.Get(name); err == nil {
 		return page

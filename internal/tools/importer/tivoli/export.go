@@ -9,17 +9,17 @@ import (
 	"strings"
 )
 
-// element is an XML element. Names are lower case: Tivoli does not tell cases apart.
+// element is an XML element. Names are converted to lower case, because Tivoli ignores case.
 type element struct {
-	name  string
-	attrs map[string]string
-	text  string
-	kids  []*element
+	name     string
+	attrs    map[string]string
+	text     string
+	children []*element
 }
 
-// kid is the first child of a name, an empty element if there is none.
-func (e *element) kid(name string) *element {
-	for _, k := range e.kids {
+// child returns the first child with this name, or an empty element if there is none.
+func (e *element) child(name string) *element {
+	for _, k := range e.children {
 		if k.name == name {
 			return k
 		}
@@ -27,14 +27,14 @@ func (e *element) kid(name string) *element {
 	return &element{}
 }
 
-// value is the trimmed text of a child.
-func (e *element) value(name string) string { return strings.TrimSpace(e.kid(name).text) }
+// value returns the trimmed text of a child.
+func (e *element) value(name string) string { return strings.TrimSpace(e.child(name).text) }
 
-// maxDepth of nested elements; an export has four.
+// maxDepth limits the nesting of elements. An export has four levels.
 const maxDepth = 50
 
-// parseXML reads the elements of a text. It accepts & in texts, which exports have
-// outside CDATA too, and several roots, because people join files.
+// parseXML parses XML leniently. It accepts a bare &, which exports contain even outside CDATA, and several
+// root elements, because users concatenate files.
 func parseXML(text string) ([]*element, error) {
 	d := xml.NewDecoder(strings.NewReader(text))
 	d.Strict = false
@@ -44,7 +44,7 @@ func parseXML(text string) ([]*element, error) {
 	for {
 		token, err := d.Token()
 		if errors.Is(err, io.EOF) {
-			return top.kids, nil
+			return top.children, nil
 		}
 		if err != nil {
 			var bad *xml.SyntaxError
@@ -66,7 +66,7 @@ func parseXML(text string) ([]*element, error) {
 			for _, a := range token.Attr {
 				e.attrs[strings.ToLower(a.Name.Local)] = strings.TrimSpace(a.Value)
 			}
-			last.kids = append(last.kids, e)
+			last.children = append(last.children, e)
 			open = append(open, e)
 		case xml.EndElement:
 			open = open[:max(len(open)-1, 1)]
@@ -76,16 +76,16 @@ func parseXML(text string) ([]*element, error) {
 	}
 }
 
-// source is one situation as it stands in a file.
+// source is one untranslated situation from a file.
 type source struct {
 	file    string
-	name    string // SITNAME: what other situations call it
+	name    string // SITNAME, by which other situations refer to it
 	private bool
-	fields  map[string]string // by element, lower case
+	fields  map[string]string // by element name, in lower case
 	event   *element          // its mapping to an event, if the export has one
 }
 
-// field is the value of an element; *NONE is blank.
+// field returns the value of an element, or "" for *NONE.
 func (s *source) field(name string) string {
 	if v := s.fields[name]; !strings.EqualFold(v, "*NONE") {
 		return v
@@ -112,7 +112,7 @@ func sources(f File) (found []*source, notes []string, err error) {
 		case "table":
 			found = append(found, exported(f.Name, root)...)
 		case "privateconfiguration":
-			for _, e := range root.kids {
+			for _, e := range root.children {
 				switch e.name {
 				case "privatesit":
 					found = append(found, private(f.Name, e))
@@ -141,24 +141,24 @@ func sources(f File) (found []*source, notes []string, err error) {
 func exported(file string, table *element) []*source {
 	var out []*source
 	byName := map[string]*source{}
-	for _, row := range table.kids {
+	for _, row := range table.children {
 		if row.name != "row" || row.value("sitname") == "" {
 			continue
 		}
 		s := &source{file: file, name: row.value("sitname"), fields: map[string]string{}}
-		for _, k := range row.kids {
+		for _, k := range row.children {
 			s.fields[k.name] = strings.TrimSpace(k.text)
 		}
 		out = append(out, s)
 		byName[s.name] = s
 	}
-	for _, row := range table.kids {
+	for _, row := range table.children {
 		s := byName[row.value("id")]
 		if s == nil || row.value("map") == "" {
 			continue
 		}
 		if roots, err := parseXML(row.value("map")); err == nil {
-			s.event = &element{kids: roots}
+			s.event = &element{children: roots}
 		}
 	}
 	return out
@@ -167,7 +167,7 @@ func exported(file string, table *element) []*source {
 // private reads a PRIVATESIT of either form into the fields of an export.
 func private(file string, e *element) *source {
 	s := &source{file: file, private: true, fields: map[string]string{}}
-	situation := e.kid("situation")
+	situation := e.child("situation")
 	s.name = strings.TrimSpace(situation.text)
 	if s.name == "" {
 		s.name = situation.attrs["name"]
@@ -177,7 +177,7 @@ func private(file string, e *element) *source {
 		s.fields["reev_time"] = situation.attrs["interval"]
 	}
 	s.fields["pdt"], s.fields["cmd"], s.fields["sitinfo"] = e.value("criteria"), e.value("cmd"), e.value("sitinfo")
-	opts := e.kid("autosopt")
+	opts := e.child("autosopt")
 	s.fields["autosopt"] = strings.TrimSpace(opts.text)
 	if when, frequency := opts.attrs["when"], opts.attrs["frequency"]; when+frequency != "" {
 		s.fields["autosopt"] = cmp.Or(when, "N") + frequency

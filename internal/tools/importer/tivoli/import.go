@@ -22,16 +22,16 @@ type File struct {
 	Data []byte
 }
 
-// Options say what the files cannot.
+// Options supplies the information that the files lack.
 type Options struct {
-	// Distribution are the queue managers for all situations; "all" alone means each.
-	// Without it the files decide.
+	// Distribution lists the queue managers on which all situations run. The single entry "all" means every
+	// queue manager. If it is empty, the files' own distribution applies.
 	Distribution []string
-	// Script gives the text of a script by its base name; nil keeps every script.
+	// Script returns the text of a script by its base name. If it is nil, no script is translated.
 	Script func(name string) (text string, found bool)
 }
 
-// Result is a rule file and what there is to know about it.
+// Result is the imported rule file, with notes and counts.
 type Result struct {
 	Rules []byte // nil if nothing was imported
 	// Notes are lines for a person: NAME: note: TEXT, or NAME: not imported: REASON.
@@ -41,7 +41,7 @@ type Result struct {
 	Incomplete int
 }
 
-// NotAnExportError is a file that holds no situations.
+// NotAnExportError reports a file that contains no situations.
 type NotAnExportError struct {
 	File string
 	Err  error
@@ -53,7 +53,7 @@ func (e *NotAnExportError) Error() string {
 
 func (e *NotAnExportError) Unwrap() error { return e.Err }
 
-// rule is one situation on its way into the rule file.
+// rule is the translation of one situation.
 type rule struct {
 	source       *source
 	name         string
@@ -79,7 +79,7 @@ type rule struct {
 	refused      string
 }
 
-// losef notes a part of the situation that the rule lacks.
+// losef records a part of the situation that could not be imported, and marks the rule as incomplete.
 func (r *rule) losef(format string, args ...any) {
 	r.incomplete = true
 	r.notes = appendNew(r.notes, "not imported: "+fmt.Sprintf(format, args...))
@@ -106,7 +106,7 @@ func Import(files []File, opt Options) (*Result, error) {
 			rules = append(rules, newRule(s, &opt))
 		}
 	}
-	refuseTwins(rules)
+	refuseDuplicates(rules)
 	rename(rules)
 	out.Rules = settle(rules)
 	for _, r := range rules {
@@ -126,7 +126,7 @@ func Import(files []File, opt Options) (*Result, error) {
 	return out, nil
 }
 
-// rename has formulas name other situations as the rule file does.
+// rename updates the formulas' references to situations that have a different name in the rule file.
 func rename(rules []*rule) {
 	for _, other := range rules {
 		if other.name == other.source.name || other.refused != "" {
@@ -140,9 +140,9 @@ func rename(rules []*rule) {
 
 func reference(name string) string { return "SITUATION(" + strconv.Quote(name) + ")" }
 
-// refuseTwins refuses a situation that is there already: an export was named twice, or
+// refuseDuplicates refuses each situation whose name is already taken, as happens if an export is given twice or
 // saved under two names.
-func refuseTwins(rules []*rule) {
+func refuseDuplicates(rules []*rule) {
 	first := map[string]*rule{}
 	for _, r := range rules {
 		if twin := first[r.name]; twin != nil {
@@ -155,7 +155,7 @@ func refuseTwins(rules []*rule) {
 
 var plainName = regexp.MustCompile(`^[^\s"':]+$`)
 
-// newRule translates one situation by itself.
+// newRule translates one situation, without regard to the others.
 func newRule(s *source, opt *Options) *rule {
 	r := &rule{source: s, name: s.name, enabled: true, count: 1}
 	r.describe()
@@ -167,8 +167,8 @@ func newRule(s *source, opt *Options) *rule {
 
 var messageID = regexp.MustCompile(`^[A-Za-z0-9]+:[A-Z]+[0-9]+$`)
 
-// describe takes name and description. A long name that rules cannot have as a name
-// becomes part of the description.
+// describe sets the name and the description. A full name that is not a valid rule name becomes part of the
+// description.
 func (r *rule) describe() {
 	text, full := r.source.field("text"), r.source.field("fullname")
 	if messageID.MatchString(text) {
@@ -244,7 +244,7 @@ func orNone(s string) string {
 	return s
 }
 
-// runs finds out whether and where the situation runs.
+// runs sets whether the rule is enabled, and on which queue managers it runs.
 func (r *rule) runs(opt *Options) {
 	switch start := strings.ToUpper(r.source.field("autostart")); start {
 	case "", "*YES":
@@ -306,7 +306,7 @@ func (r *rule) info() (map[string]string, error) {
 	return out, nil
 }
 
-// act translates the command, and when Tivoli runs it.
+// act translates the command, and the options that control when Tivoli runs it.
 func (r *rule) act(opt *Options) {
 	command := r.source.field("cmd")
 	if command == "" {
@@ -336,8 +336,8 @@ func (r *rule) act(opt *Options) {
 
 var severities = []string{"fatal", "critical", "minor", "warning", "harmless", "informational"}
 
-// alert decides whether the situation alerts. One that only acts does not: it would
-// alert for as long as all is well.
+// alert sets the rule's alert. A situation that only runs an action gets none, since it may be true in normal
+// operation and would then alert constantly.
 func (r *rule) alert(info map[string]string) {
 	if len(r.actions) > 0 && !strings.HasPrefix(strings.ToUpper(info["TFWD"]), "Y") {
 		return
@@ -370,9 +370,9 @@ func (r *rule) alert(info map[string]string) {
 
 // slotMessage finds the text of the event slot msg.
 func slotMessage(e *element) string {
-	for _, k := range e.kids {
+	for _, k := range e.children {
 		if k.name == "slot" && strings.EqualFold(k.attrs["slotname"], "msg") {
-			return k.kid("literalstring").attrs["value"]
+			return k.child("literalstring").attrs["value"]
 		}
 		if text := slotMessage(k); text != "" {
 			return text
@@ -383,7 +383,7 @@ func slotMessage(e *element) string {
 
 var asksForTransmission = regexp.MustCompile(`USAGE (== "XMITQ"|!= "NORMAL"|in \[[^]]*"XMITQ")`)
 
-// patterns names the items that a pattern of ours does not cover.
+// patterns adds notes on the items that a pattern matches in Tivoli but not in a rule.
 func (r *rule) patterns() {
 	for _, p := range r.watch {
 		if !strings.ContainsAny(p, "*?") {

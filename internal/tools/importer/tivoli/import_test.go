@@ -71,7 +71,7 @@ func TestImport_Formulas(t *testing.T) {
 	}
 }
 
-func TestImport_RefusesByName(t *testing.T) {
+func TestImport_UnsupportedFormula_IsRefusedWithAReason(t *testing.T) {
 	t.Parallel()
 	for formula, reason := range map[string]string{
 		"*IF *VALUE NT_Process.CPU *GT 5":                                                           "NT_Process is not an attribute group of the MQ agent",
@@ -123,7 +123,7 @@ func TestImport_Alerts(t *testing.T) {
 
 const noReader = "*IF *VALUE Queue_Data.Queue_Name *EQ 'PAY.IN' *AND *VALUE Queue_Data.Input_Opens *EQ 0"
 
-// No value is guessed without a note, and a command that needs a shell is not imported without one.
+// Import never guesses a value without a note, and never imports a command that needs a shell.
 func TestImport_NothingIsGuessed(t *testing.T) {
 	t.Parallel()
 	private := `<PRIVATECONFIGURATION><PRIVATESIT><SITUATION NAME="S" INTERVAL="000500"/><CRITERIA>` + noReader +
@@ -217,7 +217,7 @@ func TestImport_Distribution(t *testing.T) {
 	}
 }
 
-func TestImport_CountsRulesThatDoLess(t *testing.T) {
+func TestImport_CountsIncompleteRules(t *testing.T) {
 	t.Parallel()
 	here := func(formula string, fields ...string) string {
 		return export("S", formula, append(fields, "DISTRIBUTION", "QM2::MQ")...)

@@ -6,8 +6,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// beyond are the functions that rules cannot express, with the reason.
-var beyond = map[string]string{
+// unsupported maps the functions that rules cannot express to the reason.
+var unsupported = map[string]string{
 	"COUNT":    "*COUNT compares a whole sample, and rules judge each item by itself",
 	"AVG":      "*AVG compares a whole sample, and rules judge each item by itself",
 	"SUM":      "*SUM compares a whole sample, and rules judge each item by itself",
@@ -18,10 +18,10 @@ var beyond = map[string]string{
 	"HISTRULE": "*HISTRULE reads Tivoli's history, and situationd keeps none",
 }
 
-// attribute is the counterpart of one of Tivoli's.
+// attribute is our counterpart of a Tivoli attribute.
 type attribute struct {
-	ours  string            // a name of formulas, or an expression of several
-	words map[string]string // values that are spelled otherwise, in upper case
+	ours  string            // an attribute of our formulas, or an expression of several
+	words map[string]string // our spelling of Tivoli's values where it differs, in upper case
 }
 
 // groups are the attribute groups with one row for each queue, channel or queue manager.
@@ -39,8 +39,8 @@ var otherGroups = []string{
 	"Page_Set*", "Process_*", "Queue_*", "Service*", "Storage_*", "Subscription*", "Topic*", "Cluster_*",
 }
 
-// eventGroups report single events. The values are those of the attribute Event that
-// a rule has something like, with the hint.
+// eventGroups are the groups that report single events. eventHints suggests a replacement for some values of
+// their attribute Event.
 var eventGroups = []string{"MQSeries_Events", "Current_Events"}
 
 var eventHints = map[string]string{
@@ -65,7 +65,7 @@ var (
 	}
 )
 
-// attributes are Tivoli's names by the kind of item.
+// attributes maps Tivoli's attribute names to ours, by kind of item.
 var attributes = map[situations.Group]map[string]attribute{
 	situations.GroupQueue: {
 		"Queue_Name": {ours: "QUEUE"}, "MQ_Manager_Name": {ours: "QMGR"}, "Cluster": {ours: "CLUSTER"},
@@ -97,7 +97,7 @@ var ownName = map[situations.Group]string{
 	situations.GroupQueue: "QUEUE", situations.GroupChannel: "CHANNEL", situations.GroupQMgr: "QMGR",
 }
 
-// ourAttributes describes the names of formulas, by kind of item.
+// ourAttributes describes the attributes of our formulas, by kind of item.
 var ourAttributes = func() map[situations.Group]map[string]situations.Attribute {
 	out := map[situations.Group]map[string]situations.Attribute{}
 	for _, g := range situations.Groups() {
@@ -109,7 +109,7 @@ var ourAttributes = func() map[situations.Group]map[string]situations.Attribute 
 	return out
 }()
 
-// inOtherGroup reports whether the MQ agent has a group that rules have nothing like.
+// inOtherGroup reports whether name matches one of otherGroups.
 func inOtherGroup(name string) bool {
 	for _, pattern := range otherGroups {
 		head, open := strings.CutSuffix(pattern, "*")

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// criteria is a parsed formula: the condition and what else ends the situation.
+// criteria is a parsed formula: the condition and its *UNTIL clause.
 type criteria struct {
 	condition *node
 	until     string        // name of another situation
@@ -17,9 +17,9 @@ type criteria struct {
 
 // node is a comparison, or several joined by "and" or "or".
 type node struct {
-	join string
-	kids []*node
-	test *test
+	join     string
+	children []*node
+	test     *test
 }
 
 // test is one comparison: *VALUE Group.Attribute *GT 5.
@@ -41,7 +41,7 @@ const (
 	maxNesting  = 50
 )
 
-// word is a piece of a formula. A quoted word is never a keyword.
+// word is a token of a formula. A quoted word is never a keyword.
 type word struct {
 	text   string
 	quoted bool
@@ -49,8 +49,8 @@ type word struct {
 
 func (w word) is(keyword string) bool { return !w.quoted && strings.EqualFold(w.text, keyword) }
 
-// words cuts a formula: brackets and commas stand alone, a bare word ends at a blank,
-// comma, quote or bracket.
+// words splits a formula into tokens. Parentheses and commas are tokens of their own. An unquoted word ends
+// at a blank, comma, quote or parenthesis.
 func words(text string) ([]word, error) {
 	var out []word
 	for i := 0; i < len(text); {
@@ -69,7 +69,7 @@ func words(text string) ([]word, error) {
 				}
 				value += text[end : end+n]
 				end += n + 1
-				if end >= len(text) || text[end] != c { // a doubled quote is one
+				if end >= len(text) || text[end] != c { // a doubled quote is an escaped quote
 					break
 				}
 				value += string(c)
@@ -94,8 +94,8 @@ type parser struct {
 	depth int
 }
 
-// parseCriteria reads the formula of a situation. The error says what of it rules
-// cannot express, or where it cannot be read.
+// parseCriteria parses the formula of a situation. The error names a syntax error, or a part that rules
+// cannot express.
 func parseCriteria(text string) (*criteria, error) {
 	if len(text) > maxCriteria {
 		return nil, fmt.Errorf("the formula has more than %d bytes", maxCriteria)
@@ -149,7 +149,7 @@ func (p *parser) unread() error {
 	return fmt.Errorf("the formula cannot be read from %s on", p.next().text)
 }
 
-// join reads terms joined by *OR, each of terms joined by *AND.
+// join parses operands joined by operator, which is "or" or "and". *AND binds more tightly than *OR.
 func (p *parser) join(operator string) (*node, error) {
 	read := p.term
 	if operator == "or" {
@@ -159,31 +159,31 @@ func (p *parser) join(operator string) (*node, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &node{join: operator, kids: []*node{first}}
+	out := &node{join: operator, children: []*node{first}}
 	for p.take("*" + operator) {
-		kid, err := read()
+		child, err := read()
 		if err != nil {
 			return nil, err
 		}
-		out.kids = append(out.kids, kid)
+		out.children = append(out.children, child)
 	}
 	return flat(out), nil
 }
 
-// flat leaves out what brackets added: (a and b) and c has three terms.
+// flat removes redundant nesting: (a and b) and c becomes one node with three terms.
 func flat(n *node) *node {
-	if len(n.kids) == 1 {
-		return n.kids[0]
+	if len(n.children) == 1 {
+		return n.children[0]
 	}
-	var kids []*node
-	for _, k := range n.kids {
+	var children []*node
+	for _, k := range n.children {
 		if k.join == n.join {
-			kids = append(kids, k.kids...)
+			children = append(children, k.children...)
 		} else {
-			kids = append(kids, k)
+			children = append(children, k)
 		}
 	}
-	return &node{join: n.join, kids: kids}
+	return &node{join: n.join, children: children}
 }
 
 func (p *parser) term() (*node, error) {
@@ -217,7 +217,7 @@ func (p *parser) comparison() (*test, error) {
 		p.words = append([]word{w}, p.words...)
 		return nil, p.unread()
 	}
-	if reason := beyond[function]; reason != "" {
+	if reason := unsupported[function]; reason != "" {
 		return nil, fmt.Errorf("%s", reason)
 	}
 	t := &test{function: function}
@@ -246,7 +246,7 @@ func (p *parser) comparison() (*test, error) {
 	return t, nil
 }
 
-// place takes the position out of the values of *STR.
+// place moves the first value of *STR to t.position.
 func (t *test) place() error {
 	if len(t.values) == 2 {
 		if n, err := strconv.Atoi(t.values[0]); err == nil && n > 0 && n < 1000 {
@@ -257,7 +257,7 @@ func (t *test) place() error {
 	return fmt.Errorf("the formula cannot be read: *STR needs a position and a text, as in 1,'ORDERS.'")
 }
 
-// values reads one value or several with commas, in brackets or without.
+// values parses a comma-separated list of one or more values, with or without parentheses.
 func (p *parser) values() ([]string, error) {
 	bracket := p.take("(")
 	var out []string

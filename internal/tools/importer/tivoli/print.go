@@ -21,7 +21,7 @@ func newPrinter(rules []*rule) *printer { return &printer{rules: rules} }
 
 func (p *printer) line(format string, args ...any) { fmt.Fprintf(&p.out, format+"\n", args...) }
 
-// at is the rule that a line belongs to, nil for those of the file.
+// at returns the rule that a line belongs to, or nil for a line of the file's header.
 func (p *printer) at(line int) *rule {
 	for i := len(p.starts) - 1; i >= 0; i-- {
 		if line >= p.starts[i] {
@@ -88,7 +88,7 @@ func (p *printer) rule(r *rule) {
 	p.alert(r)
 }
 
-// until leaves out a situation that does not run: a rule may not name it.
+// until prints the rule's until key. It omits a disabled or missing situation, which a rule must not name.
 func (p *printer) until(r *rule) {
 	var parts []string
 	if other := byName(p.rules, r.until); r.until != "" && other != nil && other.enabled {
@@ -124,7 +124,7 @@ func (p *printer) action(a *action) {
 	}
 }
 
-// value writes the value of a verb; true and numbers are meant as such.
+// value formats the value of an action. Numbers and true stay unquoted.
 func value(a *action) string {
 	switch a.verb {
 	case situations.VerbRank, situations.VerbPriority, situations.VerbStartChannel, situations.VerbStopChannel:

@@ -11,11 +11,11 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// maxScript bounds the lines that are looked at; a script that a rule replaces has few.
+// maxScript is the maximum number of lines in a script. A script that a rule can replace is short.
 const maxScript = 500
 
-// Conditions that only ask whether there are arguments. A condition about their values
-// is part of what the script does.
+// These patterns match shell conditions that only test whether arguments are present. A test of their values
+// is part of the script's logic and cannot be skipped.
 const (
 	argTest  = `(?:"?\$#"?\s+(?:-[a-z]{2}|!?==?)\s+"?\d+"?|-[zn]\s+"?\$\{?\w+\}?"?)`
 	argGroup = `\[\s+` + argTest + `(?:\s+-[ao]\s+` + argTest + `)*\s+\]`
@@ -33,8 +33,8 @@ var (
 	message    = regexp.MustCompile(`^(?:echo|printf)\s[^|` + "`" + `]*$`)
 )
 
-// script translates the lines of a script into actions. The error names the first line
-// that is not understood; the script then stays as it is.
+// script translates the lines of a script into actions. The error names the first line that is not
+// understood; the rule then runs the script instead.
 func (r *rule) script(text string, args []string) ([]action, error) {
 	text, _, err := decode([]byte(text))
 	if err != nil {
@@ -101,7 +101,7 @@ func (r *rule) script(text string, args []string) ([]action, error) {
 
 var errNotUnderstood = errors.New("not understood")
 
-// scriptLine translates a command that stands on a line of its own.
+// scriptLine translates a one-line command.
 func (r *rule) scriptLine(out []action, line string) ([]action, error) {
 	if text, qmgr, ok := piped(line); ok {
 		return r.scriptCommand(out, text, qmgr, nil)
@@ -132,8 +132,8 @@ func (r *rule) scriptCommand(out []action, text, qmgr string, values map[string]
 	return append(out, a), nil
 }
 
-// argumentCheck finds the end of an if that only prints a message and exits; -1 if it
-// does more.
+// argumentCheck returns the index of the line that ends an if block, if the block only prints a message and
+// exits. Otherwise it returns -1.
 func argumentCheck(lines []string, from int) int {
 	for i := from + 1; i < len(lines); i++ {
 		switch line := strings.TrimSpace(lines[i]); {
@@ -147,7 +147,7 @@ func argumentCheck(lines []string, from int) int {
 	return -1
 }
 
-// expand replaces a shell's variables by the values that are known.
+// expand replaces shell variables with their values. It fails if a variable is unknown.
 func expand(text string, values map[string]string) (string, error) {
 	missing := false
 	out := variable.ReplaceAllStringFunc(text, func(found string) string {

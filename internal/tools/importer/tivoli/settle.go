@@ -8,9 +8,9 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// settle prints the rules and has them read as the daemon will. A rule with an error is
-// refused with that error, and the rest is printed again: nothing invalid is written.
-// The order of notes and refusals does not depend on the number of rounds.
+// settle prints the rules and loads the text as the daemon would. It refuses each rule with an error and
+// prints the rest again, until the file is valid. The order of notes and refusals does not depend on the
+// number of rounds.
 func settle(rules []*rule) []byte {
 	for {
 		left := slices.DeleteFunc(slices.Clone(rules), func(r *rule) bool { return r.refused != "" })
@@ -40,7 +40,7 @@ func settle(rules []*rule) []byte {
 			r.refused = "its rule would not be valid: " + sentence(problem)
 			refused = true
 		}
-		if !refused { // an error of the file as a whole: it is too long
+		if !refused { // the error concerns the whole file, which is too long
 			for _, r := range left {
 				r.refused = "the rule file would not be valid: " + sentence(problems[0]) + "; import fewer files at a time"
 			}
@@ -78,7 +78,7 @@ func (r *rule) raises(verb situations.Verb) bool {
 	return slices.ContainsFunc(r.actions, func(a action) bool { return a.verb == verb && !a.lowers() })
 }
 
-// overlap reports whether two lists can mean the same item; patterns can mean any.
+// overlap reports whether two watch lists may match the same item. A pattern is assumed to match anything.
 func overlap(a, b []string) bool {
 	for _, name := range a {
 		if strings.ContainsAny(name, "*?") || slices.Contains(b, name) {
@@ -97,7 +97,7 @@ func byName(rules []*rule, sitname string) *rule {
 	return nil
 }
 
-// Totals is the last line of the report.
+// Totals returns the last line of the report.
 func (r *Result) Totals() string {
 	noun := "situations"
 	if r.Imported == 1 {

@@ -14,19 +14,19 @@ import (
 
 // term is a translated condition: one comparison, or several that are joined.
 type term struct {
-	join  string // and, or
-	kids  []*term
-	text  string
-	names []string // names and patterns, if the term only compares the item's name
+	join     string // and, or
+	children []*term
+	text     string
+	names    []string // names and patterns, if the term only compares the item's name
 }
 
-// String writes the condition with as few brackets as it needs.
+// String formats the condition with as few parentheses as possible.
 func (t *term) String() string {
 	if t.join == "" {
 		return t.text
 	}
-	out := make([]string, len(t.kids))
-	for i, k := range t.kids {
+	out := make([]string, len(t.children))
+	for i, k := range t.children {
 		out[i] = k.String()
 		if t.join == "and" && k.join == "or" {
 			out[i] = "(" + out[i] + ")"
@@ -35,13 +35,13 @@ func (t *term) String() string {
 	return strings.Join(out, " "+t.join+" ")
 }
 
-// only gives the names if the whole term does nothing but compare the item's name.
+// only returns the names if the term does nothing but compare the item's name. Otherwise it returns nil.
 func (t *term) only() []string {
 	if t.join != "or" {
 		return t.names
 	}
 	var out []string
-	for _, k := range t.kids {
+	for _, k := range t.children {
 		names := k.only()
 		if names == nil {
 			return nil
@@ -75,8 +75,7 @@ func (x *translator) notef(format string, args ...any) {
 	x.notes = appendNew(x.notes, fmt.Sprintf(format, args...))
 }
 
-// condition translates a whole condition. The error is the first part that rules
-// cannot express.
+// condition translates a whole condition. The error names the first part that rules cannot express.
 func (x *translator) condition(n *node) error {
 	if err := x.kind(n); err != nil {
 		return err
@@ -84,7 +83,7 @@ func (x *translator) condition(n *node) error {
 	if n.test != nil && n.test.function == "MISSING" {
 		return x.missing(n.test)
 	}
-	if x.group == "" { // it only asks for other situations, whatever they watch
+	if x.group == "" { // the formula only refers to other situations
 		x.group = situations.GroupQMgr
 	}
 	t, err := x.term(n, true)
@@ -106,11 +105,10 @@ func (x *translator) condition(n *node) error {
 	return nil
 }
 
-// kind finds out what the formula is about: the group of its attributes. The state
-// of the queue manager may stand beside any.
+// kind sets x.group from the formula's attributes. MQ_Manager_Status may be combined with any group.
 func (x *translator) kind(n *node) error {
 	if n.test == nil {
-		for _, k := range n.kids {
+		for _, k := range n.children {
 			if err := x.kind(k); err != nil {
 				return err
 			}
@@ -147,27 +145,27 @@ func (x *translator) kind(n *node) error {
 	return nil
 }
 
-// term translates a condition. Nil is one that always holds here; only a term that
-// must hold (all) may be left out.
+// term translates a condition. It returns nil for a term that is always true in a rule. Such a term may be
+// dropped only if all is set, which means that only "and" joins it to the rest of the formula.
 func (x *translator) term(n *node, all bool) (*term, error) {
 	if n.test != nil {
 		return x.comparison(n.test, all)
 	}
 	out := &term{join: n.join}
-	for _, k := range n.kids {
+	for _, k := range n.children {
 		t, err := x.term(k, all && n.join == "and")
 		if err != nil {
 			return nil, err
 		}
 		if t != nil {
-			out.kids = append(out.kids, t)
+			out.children = append(out.children, t)
 		}
 	}
-	switch len(out.kids) {
+	switch len(out.children) {
 	case 0:
 		return nil, nil
 	case 1:
-		return out.kids[0], nil
+		return out.children[0], nil
 	}
 	return out, nil
 }
@@ -229,7 +227,8 @@ func (x *translator) number(t *test, a attribute) (*term, error) {
 	return &term{text: left + " " + operatorSigns[t.operator] + " " + values[0]}, nil
 }
 
-// messagesRead translates the one question about an interval that a sample answers.
+// messagesRead translates Messages_Read *EQ 0, the only comparison of that attribute that a single sample can
+// evaluate.
 func (x *translator) messagesRead(t *test) (*term, error) {
 	zero := strings.Trim(t.values[0], "0.") == ""
 	if t.function != "VALUE" || !zero || t.operator != "EQ" && t.operator != "LE" {
@@ -255,7 +254,7 @@ func (x *translator) text(t *test, a attribute, ours situations.Attribute) (*ter
 	if t.operator != "EQ" && t.operator != "NE" && t.operator != "IN" {
 		return nil, fmt.Errorf("formulas do not compare texts by *%s (%s)", t.operator, t.attribute)
 	}
-	var kids []*term
+	var children []*term
 	for _, v := range t.values {
 		if len(ours.Values) > 0 {
 			word, ok := a.word(v, ours.Values)
@@ -272,21 +271,21 @@ func (x *translator) text(t *test, a attribute, ours situations.Attribute) (*ter
 		if a.ours == ownName[x.group] && pattern != "" {
 			k.names = []string{pattern}
 		}
-		kids = append(kids, k)
+		children = append(children, k)
 	}
 	if t.operator == "NE" {
-		text := kids[0].text
+		text := children[0].text
 		if left, ok := strings.CutPrefix(text, a.ours+" == "); ok {
 			return &term{text: a.ours + " != " + left}, nil
 		}
 		return &term{text: "not (" + text + ")"}, nil
 	}
-	if len(kids) == 1 {
-		return kids[0], nil
+	if len(children) == 1 {
+		return children[0], nil
 	}
-	out := &term{join: "or", kids: kids}
-	plain := make([]string, len(kids))
-	for i, k := range kids {
+	out := &term{join: "or", children: children}
+	plain := make([]string, len(children))
+	for i, k := range children {
 		value, ok := strings.CutPrefix(k.text, a.ours+" == ")
 		if !ok {
 			return out, nil
@@ -296,7 +295,7 @@ func (x *translator) text(t *test, a attribute, ours situations.Attribute) (*ter
 	return &term{text: a.ours + " in [" + strings.Join(plain, ", ") + "]", names: out.only()}, nil
 }
 
-// word finds the value of an enumeration that one of Tivoli's words stands for.
+// word translates one of Tivoli's enumeration values, and reports whether the result is valid.
 func (a attribute) word(theirs string, values []string) (string, bool) {
 	w := strings.ToUpper(strings.ReplaceAll(theirs, "_", "-"))
 	if ours, ok := a.words[w]; ok {
@@ -305,8 +304,8 @@ func (a attribute) word(theirs string, values []string) (string, bool) {
 	return w, slices.Contains(values, w)
 }
 
-// match writes one comparison for equality, and gives the pattern that does the same
-// in watch, if there is one.
+// match formats one comparison for equality. It also returns the equivalent pattern for watch, if there is
+// one.
 func (x *translator) match(t *test, name, value string) (text, pattern string, err error) {
 	function, position := t.function, t.position
 	if function == "VALUE" {
@@ -342,7 +341,7 @@ func (x *translator) match(t *test, name, value string) (text, pattern string, e
 	return "", "", fmt.Errorf("formulas do not support *%s", function)
 }
 
-// missing translates *MISSING, which has to stand for itself.
+// missing translates *MISSING, which must be the formula's only condition.
 func (x *translator) missing(t *test) error {
 	if a := attributes[x.group][t.attribute]; a.ours != ownName[x.group] || x.group == situations.GroupQMgr || t.operator != "EQ" {
 		return fmt.Errorf("rules can only expect queues and channels by name, and *MISSING asks for %s", t.attribute)
@@ -356,19 +355,20 @@ func (x *translator) missing(t *test) error {
 	return nil
 }
 
-// split takes the names that a condition asks for out of it: they become watch. Where
-// its branches ask for different ones, watch has all of them and the formula keeps them.
+// split moves the comparisons of the item's name out of a condition and returns the names as watch. If the
+// branches of the condition compare different names, watch gets all of them and the formula keeps the
+// comparisons.
 func split(t *term) (watch []string, rest *term) {
 	branches := []*term{t}
 	if t.join == "or" && t.only() == nil {
-		branches = t.kids
+		branches = t.children
 	}
 	left := make([]*term, len(branches))
 	same := true
 	for i, b := range branches {
 		terms := []*term{b}
 		if b.join == "and" {
-			terms = b.kids
+			terms = b.children
 		}
 		at := slices.IndexFunc(terms, func(k *term) bool { return k.only() != nil })
 		if at < 0 {
@@ -385,9 +385,9 @@ func split(t *term) (watch []string, rest *term) {
 	return watch, joined("or", left)
 }
 
-func joined(join string, kids []*term) *term {
-	if len(kids) == 1 {
-		return kids[0]
+func joined(join string, children []*term) *term {
+	if len(children) == 1 {
+		return children[0]
 	}
-	return &term{join: join, kids: kids}
+	return &term{join: join, children: children}
 }
