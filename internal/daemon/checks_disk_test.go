@@ -21,7 +21,11 @@ func TestStorageFault_FoundWhileIdleAndEndsByItself(t *testing.T) {
 	if err := os.Rename(logs, logs+".away"); err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("a fault", func() bool { _, err := d.checks.disk.current(); return err != nil })
+	// A check that ran during the rename may have passed the journal, and blames the next file.
+	w.eventually("a fault of the journal", func() bool {
+		_, err := d.checks.disk.current()
+		return err != nil && strings.HasPrefix(err.Error(), "cannot write the journal")
+	})
 	if since, err := d.checks.disk.current(); since.IsZero() || err.Error() != "cannot write the journal "+path+": no such file or directory" {
 		t.Errorf("since %v: %v", since, err)
 	}
