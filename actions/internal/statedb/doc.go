@@ -6,7 +6,7 @@
 //   - The engine of package actions stores progress, claims, lowerings and holds with [DB.SaveActions]
 //     (actions.go). stored.go has the types of that data.
 //
-// The file is a bbolt database. file_checks.go and page_checks.go detect a file that was damaged, removed or
+// The file is a bbolt database. file_write.go and page_checks.go detect a file that was damaged, removed or
 // replaced. After the file was lost, rebuild.go recovers the lowerings from the journal.
 //
 // Package actions has aliases of [DB] and of the stored types, so their exported methods are public API.
