@@ -125,7 +125,8 @@ const (
 // AliasNeedsAddress is the reason why the messages behind a clustered alias stay.
 const AliasNeedsAddress = decide.AliasNeedsAddress
 
-// PatternNeedsNames is the reason why a rule of version 1 leaves the messages of a pattern's queues.
+// PatternNeedsNames is the reason why a version 1 rule does not move messages off queues that it selects by
+// pattern.
 const PatternNeedsNames = decide.PatternNeedsNames
 
 // PersonHold is a person's order to leave some queues alone. The actions of all situations on these
@@ -144,14 +145,14 @@ func StrictestHold(list []PersonHold, item string, row *situations.Row, now time
 	return decide.StrictestHold(list, item, row, now)
 }
 
-// HoldOf returns the strictest hold on a name. It knows no aliases; use StrictestHold if there is a sample.
+// HoldOf returns the strictest hold on a name. It ignores aliases; use StrictestHold if there is a sample.
 func HoldOf(list []PersonHold, queue string, now time.Time) *PersonHold {
 	return decide.HoldOf(list, queue, now)
 }
 
-// Prospect asks the guards what they would decide if the readers of an instance failed now. Its methods call the
-// functions that decide real actions, and are pure. They leave out the guards that end by themselves, and those that
-// depend on the daemon instead of the cluster.
+// Prospect predicts what the guards would decide if the readers of an instance failed now. Its methods are pure,
+// and call the functions that decide real actions. They skip the guards that expire with time, and those that
+// depend on the daemon's state instead of the cluster.
 type Prospect = decide.Prospect
 
 // Value is an attribute and its value in MQSC's spelling, such as PUT DISABLED or CLWLRANK 0. A
@@ -203,8 +204,8 @@ type Update = statedb.Update
 // Progress records how far an intent has been carried out. It is stored with the intent.
 type Progress = statedb.Progress
 
-// Flight is an attempt in progress: it has started, and its result is not stored yet. A Flight that is
-// found at startup is in doubt, because the daemon ended during the attempt.
+// Flight is an attempt in progress: it has started, and its result is not stored yet. Such an attempt is in
+// doubt if it is found at startup, because the daemon ended in the middle of it.
 type Flight = statedb.Flight
 
 // Lowered is a lowering of an intent that is still in force. The last-instance guard undoes the

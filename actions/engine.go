@@ -41,7 +41,8 @@ type Options struct {
 	// Budget is the number of actions a minute that may lower or run something. 0 selects the default:
 	// 60 for version 1 rules, and 1,000 for version 2 rules.
 	Budget int
-	// Grace is the start-up grace; 0 means none. GraceFor adapts it to a rule.
+	// Grace is the time after a start or reconnect during which the engine lowers and runs nothing; 0 means
+	// none. GraceFor adapts it to a rule.
 	Grace time.Duration
 	// GraceIsDefault is set if no configuration file sets Grace. The grace of version 2 rules is then
 	// two sample intervals.
@@ -117,7 +118,7 @@ func newEngine(opt *Options, stored *Stored) *Engine {
 		e.outbox.admit(&entry{intent: stored.Intents[i].Intent, progress: stored.Intents[i].Progress})
 	}
 	for i := range stored.Out {
-		e.outbox.targetOf(stored.Out[i].Target) // samples must detect changes made while the daemon was down
+		e.outbox.targetOf(stored.Out[i].Target) // track the lowered value's target, so that samples detect changes made while the daemon was down
 		e.own.cache.stale[stored.Out[i].Target] = true
 	}
 	for i := range stored.Claims {

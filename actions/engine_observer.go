@@ -80,8 +80,8 @@ func (st *state) forgetSimulated(tg *target, row *situations.Row) {
 	})
 }
 
-// Simulated lists the values that the observing rule with this name would have changed on an item. For an
-// availability, the name is that of the rule, not of its situation.
+// Simulated lists the changed values that an item would have if the observing rule with this name acted. For an
+// availability rule, pass the name of the rule, not of its situation.
 func (e *Engine) Simulated(rule, item string) []Standing {
 	o := e.observer
 	o.mu.Lock()
@@ -170,8 +170,8 @@ func (e *executor) wouldMove(s *step) bool {
 }
 
 // Preview decides the actions of intents on a sample, with the engine's present claims and holds. The result of
-// each is would, blocked or no_change. Preview changes nothing, ignores the grace period, and does not ask the peers or
-// look at messages.
+// each is "would", "blocked" or "no_change". Preview changes nothing, ignores the grace period, and neither
+// queries the peers nor reads messages.
 func (e *Engine) Preview(obs *situations.Observation, intents []situations.Intent) []situations.ActionOutcome {
 	var out []situations.ActionOutcome
 	holds := e.Holds()

@@ -75,9 +75,9 @@ func provesAbsence(obs *situations.Observation, item string) bool {
 	}
 }
 
-// detectForeignChanges compares the claimed values with the sample. A difference that none of the
-// daemon's actions or programs explains is a foreign change. If the queue was deleted, its claims and
-// intents end.
+// detectForeignChanges detects claimed values that a person or another program has changed. Such a change is a
+// difference from the sample that none of the daemon's actions or programs explains. If the queue was deleted,
+// its claims and intents end.
 func (e *Engine) detectForeignChanges(tg *target, obs *situations.Observation) {
 	row, ok := decide.RowOf(obs, tg.Queue)
 	if !ok {
@@ -126,7 +126,7 @@ func (e *Engine) dropDeletedTarget(tg *target) {
 			e.outbox.supersede(en, "the "+itemKind(tg.Queue)+" is gone")
 		}
 		if !en.running() {
-			en.progress.Flight = nil // no sample can show the result any more
+			en.progress.Flight = nil // drop the attempt in progress: no sample can show its result any more
 		}
 	}
 	e.own.dropTarget(tg.Target)

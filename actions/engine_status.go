@@ -186,8 +186,8 @@ func (e *Engine) Lowered() []Standing {
 	return decide.SortChangedValues(append(decide.MergeChangedValues(e.own.claims.All(), e.own.lowerings), e.recordedByOthers()...))
 }
 
-// Touched returns when the daemon's last action or program on a queue ended, or zero if a sample was
-// taken since.
+// Touched returns when the daemon's last action or program on a queue ended. It may return zero once a later
+// sample was taken.
 func (e *Engine) Touched(queue string) time.Time {
 	e.mu.Lock()
 	defer e.mu.Unlock()

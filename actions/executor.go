@@ -111,7 +111,7 @@ func (e *executor) skipAction(s *step) {
 	}})
 }
 
-// writeEvent writes a universal message. The line in the journal is the whole action.
+// writeEvent carries out the action "event" (a universal message), which only writes a line to the journal.
 func (e *executor) writeEvent(s *step) {
 	text := situations.Expand(s.action().Value, &s.row)
 	line := s.journalEntry(journal.Done, "")
@@ -127,9 +127,9 @@ func (e *executor) writeEvent(s *step) {
 	e.save(s.entry)
 }
 
-// beginAttempt stores the start of an attempt and writes its "started" line. Both are on disk before the
-// attempt acts. updateClaims, if set, runs under the lock. If either write fails, a lowering, a
-// program or a move does not start, but a raising does.
+// beginAttempt stores flight as the attempt in progress and writes its "started" line. Both are on disk before
+// the attempt acts. updateClaims, if set, runs under the lock. If either write fails, a lowering, a program or
+// a move does not start, but a raising does.
 func (e *executor) beginAttempt(s *step, flight *Flight, updateClaims func()) error {
 	recordRequired := s.kind != stepPutBack && s.decision.Kind != decide.KindRaising
 	e.mu.Lock()

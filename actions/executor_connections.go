@@ -176,7 +176,7 @@ func describeReaders(list []ReaderConn) string {
 
 // continuesAfterClear reports whether an intent continues although its situation has cleared. A
 // formula about hung readers turns false as soon as the reader is gone, but the reader's waiting
-// messages must still move. A sample may show the reader gone before the attempt has returned.
+// messages must still move. A sample may show that the reader is gone before the attempt has returned.
 func (en *entry) continuesAfterClear(in *situations.Intent) bool {
 	ending := en.progress.Attempt > 0 && en.action() != nil && en.action().Verb == situations.VerbStopConnection
 	return (en.progress.Ended > 0 || ending) && in.Edge == situations.EdgeClear && len(in.Actions) == 0 &&

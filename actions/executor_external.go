@@ -90,8 +90,8 @@ func (e *executor) runExternal(s *step, refusal string, act func(args []string) 
 	e.finishAttempt(s, out)
 }
 
-// recordExternalRun records that a program or command may have changed the queue. Only the next sample
-// can show the change. The lock is held.
+// recordExternalRun records that a program or command may have changed the queue. If the next sample shows a
+// newly lowered value, it is attributed to this action. The lock is held.
 func (s *step) recordExternalRun() {
 	now := time.Now()
 	s.target.programEndedAt = now

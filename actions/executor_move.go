@@ -240,7 +240,7 @@ func (e *executor) scheduleRun(s *step, m Moved, started bool) {
 		wait = 0 // a reader that crashes in a loop leaves only short gaps
 	}
 	if m.Outcome == MoveLeft && m.Moved > 0 && !m.Early && !m.Limited && s.entry.intent.MaxWait > 0 && s.action().Retry == 0 {
-		wait = min(wait, redistribute.LookInterval) // messages came during the run, and their target takes them
+		wait = min(wait, redistribute.LookInterval) // new messages arrived during the run, and the target instances accept them
 	}
 	// The wait doubles after each run that found only unmovable messages. A run that ended early may
 	// have missed movable messages. Version 2 rules retry such a run without a longer wait, to meet
@@ -322,8 +322,8 @@ func (e *workers) nextRepeatRun(tg *target, en *entry, now time.Time) *step {
 	return e.nextAction(tg, en, index, now)
 }
 
-// leftNothingToMove reports whether the last run emptied the queue but for messages that must stay, and a sample
-// shows no others. When hundreds of queues move, another run would only delay those that still wait for their first.
+// leftNothingToMove reports whether the last run left only unmovable messages, and the sample shows no new ones.
+// When hundreds of queues are drained, another run would only delay the queues that still wait for their first run.
 func (h *moveHistory) leftNothingToMove(row *situations.Row, sampledAt time.Time, maxWait time.Duration) bool {
 	last := &h.last
 	return maxWait > 0 && last.Moved > 0 && last.Remaining == last.Left.Unmovable() && decide.ReaderCount(row) == 0 &&
@@ -360,8 +360,8 @@ func (st *state) haltWithoutTarget(tg *target, en *entry, obs *situations.Observ
 	}
 }
 
-// moveLine orders the runs that wait for a slot by the age of their oldest message. When hundreds of queues
-// move at once, the last run begins long after the first, and must not be the one with the oldest messages.
+// moveLine orders the runs that wait for a slot by the age of their oldest message. When hundreds of queues are
+// drained at once, the last run begins long after the first, so the oldest messages must go first.
 type moveLine struct {
 	mu      sync.Mutex
 	waiting []*waitingRun // oldest first
@@ -369,7 +369,7 @@ type moveLine struct {
 
 type waitingRun struct {
 	oldest  time.Time     // when its oldest message was put
-	changed chan struct{} // signals that it has become, or is no longer, the first in line
+	changed chan struct{} // signals that the run has become, or is no longer, the first in line
 }
 
 // acquire waits for a free slot, and returns false if ctx ends first. Only the first in line may take one.

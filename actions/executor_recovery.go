@@ -10,7 +10,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// flightOf returns the part of a step that is stored, so that the step can be finished after a restart.
+// flightOf returns the stored form of a step's attempt in progress, so that the step can be finished after a
+// restart.
 func flightOf(s *step) *Flight {
 	return &Flight{
 		At: time.Now().UTC(), Kind: s.decision.Kind, Owner: s.decision.Owner, Changes: s.decision.Changes,
@@ -19,7 +20,7 @@ func flightOf(s *step) *Flight {
 	}
 }
 
-// decisionOf rebuilds the decision that started a flight.
+// decisionOf rebuilds the decision that started an attempt in progress.
 func decisionOf(f *Flight) decide.Decision {
 	return decide.Decision{Result: decide.Act, Kind: f.Kind, Owner: f.Owner, Changes: f.Changes, Drop: f.Drop, Release: f.Release}
 }
@@ -80,7 +81,7 @@ func (e *executor) applyJournaledResult(s *step) bool {
 	return true
 }
 
-// stepOfFlight rebuilds the step of a stored flight. The lock is held.
+// stepOfFlight rebuilds the step of an entry's stored attempt in progress. The lock is held.
 func (e *executor) stepOfFlight(en *entry) *step {
 	f := en.progress.Flight
 	s := &step{target: e.outbox.targets[en.target], entry: en, index: f.Index, at: f.At, decision: decisionOf(f), isRepeatRun: f.Index < en.progress.Next}
@@ -102,7 +103,8 @@ func (e *executor) recordInDoubt(s *step, reason string) {
 	e.save(s.entry)
 }
 
-// nextFlightCheck uses the sample to find out whether a change that began before a restart was made.
+// nextFlightCheck returns the step that resolves an attempt that was in progress at a restart. The sample shows
+// whether its change was made.
 func (e *workers) nextFlightCheck(tg *target, en *entry, now time.Time) *step {
 	f := e.factsFor(tg, en, &en.intent.Actions[en.progress.Flight.Index], now)
 	if !f.Sampled || !f.Present {
@@ -116,7 +118,7 @@ func (e *workers) nextFlightCheck(tg *target, en *entry, now time.Time) *step {
 	switch e.executor.journaledResult(s) {
 	case journal.Done:
 		s.kind, s.journaled = stepAdopt, true
-		if !applied { // a foreign change has replaced the value since
+		if !applied { // a person or another program has replaced the value since
 			s.decision.Changes, s.kind = nil, stepApplyJournaled
 		}
 	case journal.InDoubt, journal.Superseded: // the change was not made, so the daemon does not own this value

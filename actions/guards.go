@@ -20,7 +20,7 @@ type guards struct {
 	published publications
 	// changedByAutomation maps each recently changed queue to whether automation made its last change.
 	changedByAutomation map[string]bool
-	// restoring is set only in the observer. It has the items that the acting engine is still restoring.
+	// restoring is set only in the observer. It contains the items that the acting engine is still restoring.
 	restoring map[situations.Key]bool
 }
 
@@ -49,7 +49,7 @@ func (g *guards) refund(s *step) {
 	}
 }
 
-// decide.AffectedInstances lists the instances that a lowering takes out of the balancing. The lock is held.
+// affectedInstances lists the instances that a lowering takes out of the balancing. The lock is held.
 func (g *guards) affectedInstances(s *step) []*situations.Row {
 	var queues []situations.Row
 	if g.view.lastGood != nil {
@@ -206,7 +206,7 @@ func (b *budget) flush() []time.Time {
 type breaker struct {
 	percent  int // see Options.Breaker; 0 turns the breaker off
 	openings map[string][]opening
-	tripped  []Trip
+	tripped  []Trip // the breakers that have tripped
 	dirty    bool
 }
 

@@ -32,7 +32,7 @@ type personHolds struct {
 	expired   []PersonHold  // holds whose records must be deleted
 	toRepair  []string      // see Records.HoldsToRepair
 
-	// namedAt is when a hold last brought a new name. Earlier samples may not show that the name is an alias.
+	// namedAt is when a hold was last set on a new name. Earlier samples may not show that the name is an alias.
 	namedAt time.Time
 }
 
@@ -52,7 +52,8 @@ func (g *guards) holdOn(item string, now time.Time) *PersonHold {
 	return decide.StrictestHold(g.holds.list, item, &row, now)
 }
 
-// noteNewName must be called before a hold is added to the list. The lock is held.
+// noteNewName updates namedAt if the name has no hold yet and may be an alias. Call it before the hold is added
+// to the list. The lock is held.
 func (h *personHolds) noteNewName(name string, now time.Time) {
 	if mayNameAnAlias(name) && !slices.ContainsFunc(h.list, func(p PersonHold) bool { return p.Queue == name }) {
 		h.namedAt = now
@@ -75,8 +76,8 @@ func HeldNames(list []PersonHold) (names []string) {
 	return names
 }
 
-// HasNewHold reports whether a hold has brought a new name after a sample began. All actions then wait for the next
-// sample, which shows whether the name is an alias.
+// HasNewHold reports whether a hold was set on a new name after a sample began. All actions then wait for the
+// next sample, which shows whether the name is an alias.
 func (e *Engine) HasNewHold(sampleBegan time.Time) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -104,8 +105,8 @@ func (e *Engine) Hold(by, queue, reason string, until time.Time) error {
 	return err
 }
 
-// SetHold is like Hold, but takes all fields that a person can set. It returns the hold as it is stored. A request that
-// repeats a hold without an end returns that hold.
+// SetHold is like Hold, but takes all fields that a person can set. It returns the hold as it is stored. If an
+// identical hold without an end time exists, SetHold returns that hold.
 func (e *Engine) SetHold(h PersonHold) (PersonHold, error) {
 	h.Since, h.Shared = time.Now().UTC(), false
 	e.mu.Lock()
@@ -126,7 +127,8 @@ func (e *Engine) SetHold(h PersonHold) (PersonHold, error) {
 	return stored, nil
 }
 
-// add adds a hold, unless it repeats one without an end. It returns the hold in the list. The lock is held.
+// add adds a hold, unless an identical hold without an end time exists. It returns the hold in the list. The
+// lock is held.
 func (h *personHolds) add(hold PersonHold) (PersonHold, error) {
 	for _, old := range h.list {
 		repeated := hold
@@ -224,7 +226,7 @@ func (st *state) expireHolds(now time.Time) {
 // HoldKeeper is a Keeper that also records holds, so that they apply to every daemon of the queue
 // manager.
 type HoldKeeper interface {
-	// KeepHold writes the record of a hold. Only a HoldsKeeper keeps the other records with the same pattern.
+	// KeepHold writes the record of a hold. It replaces other records with the same pattern, except in a HoldsKeeper.
 	KeepHold(ctx context.Context, h PersonHold) error
 	// DropHold deletes the records with this pattern, if there are any.
 	DropHold(ctx context.Context, queue string) error
@@ -233,7 +235,8 @@ type HoldKeeper interface {
 // HoldsKeeper is a HoldKeeper that records several holds with the same pattern.
 type HoldsKeeper interface {
 	HoldKeeper
-	// HoldKey returns a text that is the same for a hold and for its record, which may be less exact. It does no I/O.
+	// HoldKey returns a key that is the same for a hold and for its record, although the record may be less
+	// precise. It does no I/O.
 	HoldKey(h *PersonHold) string
 	// DropOneHold deletes the record of one hold, if there is one.
 	DropOneHold(ctx context.Context, h *PersonHold) error
@@ -244,7 +247,7 @@ type HoldsKeeper interface {
 // oneHoldKeeper adapts a HoldKeeper that has one record for each pattern.
 type oneHoldKeeper struct{ HoldKeeper }
 
-// HoldKey uses only the fields that every record has in full.
+// HoldKey uses only the fields that a record never shortens.
 func (oneHoldKeeper) HoldKey(h *PersonHold) string {
 	return fmt.Sprint(h.Queue, " ", h.Since.Unix(), h.AllowRestore)
 }
@@ -254,10 +257,10 @@ func (k oneHoldKeeper) DropOneHold(ctx context.Context, h *PersonHold) error {
 	return k.DropHold(ctx, h.Queue)
 }
 
-// RepairHolds does nothing, because one record cannot disagree.
+// RepairHolds does nothing, because a single record cannot be inconsistent.
 func (oneHoldKeeper) RepairHolds(context.Context, string) error { return nil }
 
-// holdsKeeperOf returns the methods of a Keeper for holds, or nil.
+// holdsKeeperOf returns a Keeper as a HoldsKeeper, or nil if it does not record holds.
 func holdsKeeperOf(keeper Keeper) HoldsKeeper {
 	switch k := keeper.(type) {
 	case HoldsKeeper:

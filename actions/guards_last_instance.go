@@ -94,7 +94,7 @@ func (en *entry) pruneLowered(row *situations.Row, at time.Time) (changed bool) 
 			if l.Back.IsZero() || !at.After(l.Back) {
 				continue
 			}
-			en.loweringOf(l.Action).Back = time.Time{} // the attempt to put it back had no effect
+			en.loweringOf(l.Action).Back = time.Time{} // the attempt to undo the lowering had no effect
 		case !l.Back.IsZero() && value == leverChange(l.Changes).Before:
 			en.rewindTo(l.Action) // the attempt worked, and only its reply was lost
 		default: // a person or another program changed the value

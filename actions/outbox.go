@@ -160,7 +160,7 @@ type target struct {
 	changedAt, programEndedAt time.Time
 	comparedAt                time.Time         // time of the last sample that the claims were compared with
 	readBack                  []Value           // the values read back after the last change
-	lastExternal              *Out              // the last program or command; a lowering that appears next is attributed to it
+	lastExternal              *Out              // the last program or command; a newly lowered value is attributed to it
 	sampledValues             map[string]string // attribute values in the sample at comparedAt
 	missingSamples            int               // consecutive complete samples that lack the queue
 	simulated                 []Value           // in observe mode, the values that would have been set

@@ -46,6 +46,7 @@ func (en *entry) nextAttempt(index int) int {
 // notStarted reports whether no attempt has started.
 func (en *entry) notStarted() bool { return en.progress.Next == 0 && en.progress.Attempt == 0 }
 
+// cloneProgress copies p, including its attempt in progress and its runs with messages in transit.
 func cloneProgress(p Progress) Progress {
 	p.Lowered = append([]Lowered(nil), p.Lowered...)
 	p.Begun, p.Landings = slices.Clone(p.Begun), slices.Clone(p.Landings)

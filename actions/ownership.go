@@ -174,7 +174,7 @@ func (o *ownership) dirty() bool {
 // flush adds the unsaved changes to a transaction.
 func (o *ownership) flush(u *Update) {
 	u.Claims, u.Unclaimed = o.claims.Flush()
-	u.Out, u.In = o.lowerings.Flush() // Out: lowerings to store; In: lowerings to delete
+	u.Out, u.In = o.lowerings.Flush() // Out: lowered values to store; In: lowered values to delete
 	if len(o.unsavedRaisedAt) > 0 {
 		u.Raised = make(map[Target]time.Time, len(o.unsavedRaisedAt))
 		for t := range o.unsavedRaisedAt {

@@ -24,7 +24,7 @@ const (
 
 // record is the engine's copy of one target's record in the queue manager.
 type record struct {
-	lowered []Out // sorted by attribute; empty if there is no record
+	lowered []Out // the lowered values, sorted by attribute; empty if there is no record
 	// unknown is set if the record is damaged, or if the last write failed.
 	unknown        bool
 	writing        chan struct{} // closed when the current write ends; nil if no write is running
@@ -107,7 +107,7 @@ func (st *state) wantedRecord(t Target) []Out {
 		}
 	}
 	for i := range claims {
-		if cl := &claims[i]; cl.Doubt && cl.Set == cl.Baseline { // the restore may still fail
+		if cl := &claims[i]; cl.Doubt && cl.Set == cl.Baseline { // the restore is unconfirmed, and may still fail
 			cl.Set = cl.Prev
 		}
 	}

@@ -53,8 +53,8 @@ type Order struct {
 	Address bool
 	// ID is the id of the run's lines in the journal. Situation is the name of its rule.
 	ID, Situation string
-	// MaxWait is the max_wait of an availability rule of version 2, and 0 for all other runs. Only a run with
-	// MaxWait is paced by its targets, and leaves messages that a reader has backed out.
+	// MaxWait is the max_wait of a version 2 availability rule, and 0 for all other runs. Only a run with MaxWait
+	// adapts its rate to the target instances, and skips messages that a reader has backed out.
 	MaxWait time.Duration
 	// Backlog also moves messages while a reader has the queue open. BackedOut also moves those that a reader
 	// has backed out.
@@ -194,7 +194,8 @@ type Witness interface {
 
 // Follower is a Mover that can report whether messages have arrived, after their run has ended.
 type Follower interface {
-	// Landed returns the current counts of a run. ok is false if the run is no longer known.
+	// Landed returns the current counts of the finished run l, whose messages were in transit. ok is false if
+	// the run is no longer known.
 	Landed(ctx context.Context, queue string, l *Landing) (now Landing, ok bool)
 }
 

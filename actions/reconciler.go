@@ -13,7 +13,7 @@ import (
 
 // Records are the daemons' records in one sample of the queue manager.
 type Records struct {
-	Lowered []Out
+	Lowered []Out // the lowered values
 	Holds   []PersonHold
 	// HoldsToRepair lists the patterns for HoldsKeeper.RepairHolds.
 	HoldsToRepair []string

@@ -13,7 +13,8 @@ import (
 // reasonCauseGone is the Reason in the intents that restoreIfCauseGone makes.
 const reasonCauseGone = "the cause of the recorded lowering is gone"
 
-// causeOf returns whether the given rule's reason for a lowering still exists. The lock is held.
+// causeOf looks up whether the given rule still wants a lowered value. The result is the zero Cause if
+// Options.Items does not implement Causes. The lock is held.
 func (st *state) causeOf(out *Out, rule string) situations.Cause {
 	if c, ok := st.opt.Items.(Causes); ok {
 		return c.Cause(rule, out.Target.Queue, out.Attr, out.After)
@@ -21,10 +22,12 @@ func (st *state) causeOf(out *Out, rule string) situations.Cause {
 	return situations.Cause{}
 }
 
-// restoreIfCauseGone restores the recorded values of a target whose cause is gone. Usually a rule's
-// clear edge does that first. But that edge never comes after a takeover, a loss of the state, or a
-// change of the rules, so this check runs on every sample. Without records it restores only the values of rules
-// that have begun to observe. The lock is held.
+// restoreIfCauseGone restores the lowered values of a target that no rule wants any more. Usually the rule's
+// clear edge does that first. But that edge never comes after a takeover, a loss of the state, or a change of
+// the rules, so this check runs on every sample.
+//
+// A daemon that keeps no records in the queue manager restores only the values of rules that were switched
+// to `observe: true`. The lock is held.
 func (e *reconciler) restoreIfCauseGone(tg *target, obs *situations.Observation) {
 	k := &e.own.cache
 	if !e.ownsRecords() || e.opt.Observe || e.opt.Manual || !tg.comparedAt.Equal(obs.At) || !e.own.owns(tg.Target) {
@@ -68,9 +71,11 @@ func (e *reconciler) restoreIfCauseGone(tg *target, obs *situations.Observation)
 	e.outbox.add(&entry{intent: in, afterSample: e.guards.view.sampleCount - 1})
 }
 
-// causeIsGone reports whether a value is no longer wanted by the rule that lowered it, nor by any
-// holder of its claim. Open rules that want an adopted value become its holders, because a record
-// names only one rule.
+// causeIsGone reports whether the changed value s is no longer wanted, either by the rule that lowered it or by
+// any rule that shares its claim.
+//
+// If the value was adopted from a record or the journal, only one rule is known for it. So causeIsGone also
+// adds every rule that currently wants the value to the claim.
 func (e *reconciler) causeIsGone(s *Standing) bool {
 	cause := e.causeOf(&s.Out, s.Situation)
 	if s.Restored {
@@ -81,7 +86,8 @@ func (e *reconciler) causeIsGone(s *Standing) bool {
 	return cause.Gone && !slices.ContainsFunc(s.Rules, func(rule string) bool { return !e.causeOf(&s.Out, rule).Gone })
 }
 
-// willChange reports whether the intent still has to set or restore an attribute.
+// willChange reports whether the intent still has to set or restore an attribute, either in its attempt in
+// progress or in a remaining action.
 func (en *entry) willChange() bool {
 	if en.progress.Flight != nil && len(en.progress.Flight.Changes) > 0 {
 		return true
@@ -90,9 +96,9 @@ func (en *entry) willChange() bool {
 	return en.live() && slices.ContainsFunc(rest, func(a situations.Action) bool { return decide.AltersAttributes(&a) })
 }
 
-// redoAfterDeployment makes the rules lower a queue again after a deployment has undone their lowering. The values
-// of the deployment become the ones to restore. byAutomation is set if the change is known not to be a person's.
-// The lock is held.
+// redoAfterDeployment makes the rules lower a queue again after a deployment has undone their lowering. The
+// deployment's values become the ones to restore. A change counts as a deployment if the queue was recreated,
+// if byAutomation reports that no person made the change, or if bothAreBack is true. The lock is held.
 func (e *reconciler) redoAfterDeployment(tg *target, row *situations.Row, byAutomation func(*Claim) bool) {
 	if e.opt.Redo == nil {
 		return
@@ -126,8 +132,9 @@ func (e *reconciler) redoAfterDeployment(tg *target, row *situations.Row, byAuto
 	}
 }
 
-// bothAreBack reports whether CLWLPRTY and CLWLUSEQ have both lost the daemon's values, as after DEFINE REPLACE. A
-// person who restores an instance sets only the priority. A higher priority than the original one is back, too.
+// bothAreBack reports whether both CLWLPRTY and CLWLUSEQ have their original values again. A priority above
+// the original one counts too. DEFINE REPLACE resets both attributes, whereas a person who restores an instance
+// sets only the priority.
 func (e *reconciler) bothAreBack(t Target, values map[string]string) bool {
 	priority, useQ := e.own.claims.Get(t, situations.AttrPriority), e.own.claims.Get(t, decide.AttrUseQ)
 	return priority != nil && useQ != nil && values[decide.AttrUseQ] == useQ.Baseline &&
@@ -154,8 +161,8 @@ func (e *reconciler) isAutomated(tg *target, cl *Claim, obs *situations.Observat
 	return restarted || e.guards.changedByAutomation[tg.Queue]
 }
 
-// reapply runs a rule again if automation has undone its value. Unlike redoAfterDeployment it serves all rules,
-// and keeps the original value.
+// reapply runs a rule again if automation has undone its value. Unlike redoAfterDeployment, it applies to all
+// rules, and keeps the original value as the one to restore.
 func (e *Engine) reapply(tg *target, attr, value string, obs *situations.Observation) {
 	cl := e.own.claims.Get(tg.Target, attr)
 	if e.opt.Reapply == nil || cl == nil || cl.Foreign || cl.Doubt || value == cl.Set || !e.reconciler.isAutomated(tg, cl, obs) {

@@ -18,7 +18,8 @@ type runs struct {
 
 func newRuns() runs { return runs{jobs: map[Target]*Job{}} }
 
-// updateTransit corrects the counts of a finished run after a check of its messages in transit.
+// updateTransit corrects the counts of a target's job. inTransit lists the finished runs that still have
+// messages in transit.
 func (r *runs) updateTransit(t Target, inTransit []Landing, moved int) {
 	job := r.jobs[t]
 	if job == nil || job.State == RunMoving {
@@ -106,8 +107,8 @@ func (e *workers) nextTransitCheck(en *entry) *step {
 	return &step{kind: stepCheckTransit, index: en.progress.Landings[0].Index}
 }
 
-// checkTransit checks the tracked runs. If a run's counts have changed, it writes another journal line
-// with the ID and attempt of that run.
+// checkTransit checks the finished runs that have messages in transit. If a run's counts have changed, it writes
+// another journal line with the ID and attempt of that run.
 func (e *executor) checkTransit(s *step) {
 	follower, ok := e.opt.Mover.(Follower)
 	e.mu.Lock()

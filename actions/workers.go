@@ -170,7 +170,8 @@ func (e *workers) nextStepOf(tg *target, en *entry, now time.Time) *step {
 	case e.opt.Manual && en.intent.By == "" && en.live():
 		return nil
 	case en.progress.Flight != nil:
-		// Even for a superseded intent: the next intent needs to know whether the change was made.
+		// Resolve the attempt in progress even for a superseded intent: the next intent needs to know whether
+		// the change was made.
 		if e.stopping {
 			return nil // the daemon resolves the attempt at its next start
 		}
@@ -229,7 +230,7 @@ func (e *workers) nextAction(tg *target, en *entry, index int, now time.Time) *s
 		s.kind = stepReportHold
 	case decide.NoChange:
 		if isRepeatRun {
-			return nil // not now; its condition may become true while the situation is open
+			return nil // skip this run; its condition may still become true while the situation is open
 		}
 		s.kind = stepSkip
 	case decide.Act:

@@ -136,7 +136,7 @@ func (j *Journal) AppendValue(value any, sync bool) error {
 	return nil
 }
 
-// reopenIfMoved makes sure that the open file is still the one at j.path, and that j.at is its end.
+// reopenIfMoved makes sure that the open file is still the one at j.path, and that j.end is its end.
 // Another program may have moved or truncated the file, and lines in a moved file would never be
 // found.
 func (j *Journal) reopenIfMoved() error {

@@ -25,8 +25,8 @@ type Left struct {
 	Receipt int `json:"receipt,omitempty"`
 	// Rejected messages have a descriptor or header that the queue manager refuses.
 	Rejected int `json:"rejected,omitempty"`
-	// BackedOut messages were backed out by a reader, fewer than BOTHRESH times. An availability rule leaves
-	// them, because one of them may have ended that reader.
+	// BackedOut messages were backed out by a reader, fewer than BOTHRESH times. An availability rule does not
+	// move them, because one of them may have crashed that reader.
 	BackedOut int `json:"backed_out,omitempty"`
 }
 

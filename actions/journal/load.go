@@ -5,7 +5,7 @@ import "github.com/situationd/situationd/situations"
 // EdgeLoad is the edge of the line that records a load of rules.
 const EdgeLoad situations.Edge = "load"
 
-// ActionLoad is the action of that line.
+// ActionLoad is the action of the line that records a load of rules.
 const ActionLoad = "load rules"
 
 // RulesLoad describes one load of rules. The line's Before and After are the old and the new revision. Before is

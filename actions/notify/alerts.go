@@ -23,7 +23,7 @@ type Alert struct {
 // Name returns the label alertname.
 func (a *Alert) Name() string { return a.Labels[nameLabel] }
 
-// Critical reports whether the alert has the severity that wakes a person.
+// Critical reports whether the alert's severity is critical, which pages a person.
 func (a *Alert) Critical() bool { return a.Labels[severityLabel] == "critical" }
 
 // Source lists the open alerts, including those whose item is currently unknown. known is false while
@@ -156,7 +156,7 @@ func (t *alertTable) update(now time.Time, open []Alert, known bool) (send []api
 			changed = true
 		}
 		if next, before := open[i].Annotations, s.Annotations; next[AnnotationDone] != before[AnnotationDone] || next[AnnotationNextStep] != before[AnnotationNextStep] {
-			s.sentAt = time.Time{} // a person must not act on an outdated step
+			s.sentAt = time.Time{} // send at once, so that nobody follows outdated advice
 		}
 		s.Annotations, s.StartsAt = open[i].Annotations, open[i].StartsAt
 		s.GeneratorURL = open[i].GeneratorURL

@@ -26,7 +26,7 @@ func inspectProcess(pid int) (p Process, leader bool) {
 	return p, s != nil && s.number(fieldGroup) == uint64(pid) && s.number(fieldSession) != uint64(pid)
 }
 
-// status is the line /proc/PID/stat from the state on.
+// status contains the fields of /proc/PID/stat, starting with the process state.
 type status [][]byte
 
 // Positions in a status.
@@ -35,7 +35,7 @@ const (
 	fieldCodeStart, fieldEnvStart, fieldEnvEnd = 23, 47, 48
 )
 
-// statusOf returns nil for a process that has ended.
+// statusOf reads the status of a process. It returns nil if the process has ended.
 func statusOf(pid int) status {
 	stat, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
 	if err != nil {
@@ -49,7 +49,7 @@ func statusOf(pid int) status {
 	return fields
 }
 
-// number returns 0 for a field that this system does not tell.
+// number returns a numeric field, or 0 if this system does not provide it.
 func (s status) number(field int) uint64 {
 	if field >= len(s) {
 		return 0
@@ -70,15 +70,16 @@ func hasVariable(pid int, entry string, deadline time.Time) bool {
 	for {
 		env, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/environ")
 		if err != nil {
-			return false // it has ended, or belongs to another user and so is not the daemon's
+			return false // the process has ended, or belongs to another user and so is not the daemon's
 		}
 		if bytes.Contains(append([]byte{0}, env...), []byte("\x00"+entry+"\x00")) {
 			return true
 		}
-		// An exec sets the start of the code after the bounds of the environment.
+		// An exec sets the code's start address after the environment's bounds, so a nonzero address shows that
+		// the bounds are final.
 		s := statusOf(pid)
 		whole := s.number(fieldCodeStart) != 0 && s.number(fieldEnvEnd)-s.number(fieldEnvStart) == uint64(len(env))
-		// Some sandboxes tell these bounds of no process.
+		// Some sandboxes do not report these bounds for any process.
 		untold := len(env) > 0 && statusOf(os.Getpid()).number(fieldEnvEnd) == 0
 		if s == nil || whole || untold || time.Now().After(deadline) {
 			return false

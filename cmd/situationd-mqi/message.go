@@ -66,6 +66,7 @@ func (c *connection) put(q *api.PutReq, body []byte) (res api.PutResult, err err
 		}()
 		c.pmo.newMsgHandle = c.set
 	}
+	// The garbage collector ignores a uintptr, so KeepAlive below protects the body during the call.
 	data, length := uintptr(unsafe.Pointer(unsafe.SliceData(body))), long(int32(len(body)))
 	if q.Handle != 0 {
 		err = c.lib.call(mqput, long(c.h), long(int32(q.Handle)), pointer(&c.md), pointer(&c.pmo), length, data)
@@ -84,9 +85,9 @@ func (c *connection) put(q *api.PutReq, body []byte) (res api.PutResult, err err
 	}, err
 }
 
-// failed reports whether a call had no effect; a warning comes with a result.
+// failed reports whether a call failed. A warning is not a failure, because the call still returns a result.
 func failed(err error) bool {
-	e, ok := err.(*mqi.Error) //nolint:errorlint // every error of a call is one, unwrapped
+	e, ok := err.(*mqi.Error) //nolint:errorlint // library.call returns an *mqi.Error and never wraps it
 	return err != nil && (!ok || e.CompCode == mqi.MQCC_FAILED)
 }
 
@@ -107,12 +108,13 @@ func (c *connection) get(q *api.GetReq, wait time.Duration) (*api.GetResult, []b
 	return res, body, err
 }
 
-// receive is like get, but leaves the descriptor in c.md. It finds a buffer size that suits the
-// message and the channel.
+// receive is like get, but leaves the descriptor in c.md. If the request has no maximum length, receive starts
+// with the reused buffer. It retries with a larger size if the message does not fit, and with a smaller size if
+// the channel rejects the buffer.
 func (c *connection) receive(q *api.GetReq, wait time.Duration) ([]byte, error) {
 	for needed := 0; ; {
 		size := int(q.GMO.MaxLength)
-		if size < 0 {
+		if size < 0 { // use the reused buffer, within the channel's limit, but at least the message's length
 			size = max(min(max(len(c.keep), keepMin), c.maxBuffer), needed)
 		}
 		if len(c.keep) < size || len(c.keep) > keepMax && size <= keepMin {
@@ -123,10 +125,10 @@ func (c *connection) receive(q *api.GetReq, wait time.Duration) ([]byte, error) 
 		switch reason := mqi.ReasonOf(err); {
 		case q.GMO.MaxLength >= 0:
 		case reason == mqi.MQRC_TRUNCATED_MSG_FAILED && length > size:
-			needed = length // the message is still there
+			needed = length // the message is still on the queue
 			continue
 		case reason == mqi.MQRC_DATA_LENGTH_ERROR && needed == 0 && size > minBuffer:
-			c.maxBuffer = size / 2 // a client's channel limits the buffer, also for a short message
+			c.maxBuffer = size / 2 // a client channel limits the buffer size, even for a short message
 			continue
 		}
 		if failed(err) {

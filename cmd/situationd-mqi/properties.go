@@ -47,7 +47,7 @@ func (c *connection) deleteHandle(h *int64) error {
 
 func newPD() mqpd { return mqpd{strucID: id("PD  "), version: 1, support: 1, copyOpts: 22} } // MQPD_DEFAULT
 
-// setProperties makes the message handle c.set with the properties.
+// setProperties creates the message handle c.set and sets the properties on it.
 func (c *connection) setProperties(props []mqi.Property) error {
 	if err := c.createHandle(&c.set); err != nil {
 		return err

@@ -38,7 +38,7 @@ type waitingGet struct {
 	tag   uint64
 	req   api.GetReq
 	until time.Time // zero for an unlimited wait
-	// replies has the messages so far, if the get collects the replies to a command.
+	// replies contains the messages received so far, if the get collects the replies to a command.
 	replies *collection
 }
 
@@ -46,7 +46,7 @@ func newServer(link transport.Link) *server {
 	return &server{link: link, frames: make(chan local.Frame, local.MaxOutstanding), cancelled: map[uint64]bool{}}
 }
 
-// read takes frames off the socket until it ends.
+// read receives frames until the socket closes or a frame is invalid.
 func (s *server) read() error {
 	defer close(s.frames)
 	for {

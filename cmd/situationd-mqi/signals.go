@@ -8,7 +8,7 @@ import (
 	"unsafe"
 )
 
-// saOnStack lets a handler run on the signal stack of its thread (SA_ONSTACK).
+// saOnStack is SA_ONSTACK, which makes a handler run on the signal stack of its thread.
 const saOnStack = 0x08000000
 
 // sigaction is the kernel's structure on amd64, arm64 and ppc64le.

@@ -13,17 +13,19 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 )
 
-// bySignal is what a shell adds to the number of the signal that ended a process.
+// bySignal plus the signal's number is the exit code that a shell reports for a process killed by a signal.
 const bySignal = 128
 
-// passedOn are the signals that people and containers send to a daemon.
+// passedOn lists the signals that are forwarded to the child: those that people and container runtimes send
+// to a daemon.
 var passedOn = []os.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGUSR1, syscall.SIGUSR2}
 
-// runAsFirst runs this command again as a child of process 1 and collects every
-// process that ends below it; it gives the child's exit code. In a container the
-// daemon is process 1, which inherits what the programs of its rules leave behind.
-// Collected by the daemon itself, those would be mixed up with its own children,
-// whose exit codes others wait for.
+// runAsFirst acts as init. It runs this command again as a child, reaps every process that exits, and returns
+// the child's exit code.
+//
+// In a container the daemon would be process 1, and would inherit the orphans of the programs that rules run.
+// It cannot reap those itself, because it might take the exit code of one of its own children, for which
+// another goroutine is waiting.
 func runAsFirst(stderr io.Writer) int {
 	signals := make(chan os.Signal, 16)
 	signal.Notify(signals, append([]os.Signal{syscall.SIGCHLD}, passedOn...)...)
@@ -34,7 +36,7 @@ func runAsFirst(stderr io.Writer) int {
 	}
 	for s := range signals {
 		if s != syscall.SIGCHLD {
-			_ = syscall.Kill(child, s.(syscall.Signal)) // gone: then its end comes next
+			_ = syscall.Kill(child, s.(syscall.Signal)) // if the child has already exited, its SIGCHLD comes next
 			continue
 		}
 		if code, over := collect(child); over {
@@ -44,22 +46,22 @@ func runAsFirst(stderr io.Writer) int {
 	return cmdutil.ExitFailed
 }
 
-// startAgain starts this program with the same arguments, files and environment, in
-// a process group of its own: a terminal that is interrupted signals one of the two.
+// startAgain starts this program with the same arguments, files and environment. The child gets its own process
+// group, so that Ctrl-C in a terminal signals only one of the two processes.
 func startAgain() (int, error) {
 	program, err := os.Executable()
 	if err != nil {
 		return 0, err
 	}
 	attr := &syscall.ProcAttr{Env: os.Environ(), Files: []uintptr{0, 1, 2}, Sys: &syscall.SysProcAttr{Setpgid: true}}
-	// Only the group in the foreground may read a terminal and is signalled by it.
+	// Only the foreground group may read from the terminal and receives its signals.
 	_, err = unix.IoctlGetTermios(0, unix.TCGETS)
 	attr.Sys.Foreground = err == nil
 	return syscall.ForkExec(program, os.Args, attr)
 }
 
-// collect takes the ends of all processes that ended; over says that the child is
-// among them.
+// collect reaps all processes that have exited. over reports whether the child is among them, and code is then
+// its exit code.
 func collect(child int) (code int, over bool) {
 	for {
 		var status syscall.WaitStatus

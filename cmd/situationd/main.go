@@ -20,7 +20,7 @@ func main() {
 		if os.Getpid() == 1 {
 			os.Exit(runAsFirst(env.Stderr))
 		}
-		// From the first moment to the last: SIGHUP ends a process that does not take it.
+		// Catch SIGHUP for the whole life of the process, because an uncaught SIGHUP would terminate it.
 		hangup := make(chan os.Signal, 1)
 		signal.Notify(hangup, syscall.SIGHUP)
 		env.Hangup = hangup
@@ -28,7 +28,7 @@ func main() {
 	os.Exit(cli.Run(context.Background(), os.Args, env))
 }
 
-// processEnv is the environment of the real process.
+// processEnv returns the environment of the real process.
 func processEnv() *cmdutil.Env {
 	return &cmdutil.Env{
 		Stdin:   os.Stdin,

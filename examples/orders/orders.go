@@ -6,14 +6,14 @@ import (
 	"fmt"
 )
 
-// Queues is what the application needs of IBM MQ. In production IBM's client for Go
-// stands behind it.
+// Queues is the part of IBM MQ that the application needs. In production it is implemented with IBM's
+// Go client.
 type Queues interface {
 	Get(ctx context.Context, queue string) ([]byte, error)
 	Put(ctx context.Context, queue string, body []byte) error
 }
 
-// Order is a message of the queue ORDERS.
+// Order is a message on the queue ORDERS.
 type Order struct {
 	Item     string
 	Quantity int

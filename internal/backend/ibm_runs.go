@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// maxCarriers bounds the connections that move messages. Each is a helper process.
+	// maxCarriers limits the carriers: the extra connections that move messages. Each is a helper process.
 	maxCarriers = 4
 	// firstBackoff and maxBackoff bound how long moves off a queue pause after a backout. They
 	// pause because every backout raises the messages' backout count.
@@ -31,18 +31,18 @@ const (
 	historyTTL = 2 * maxBackoff
 )
 
-// ibmRuns is the state that all runs on IBM MQ share.
+// ibmRuns is the state that all runs on IBM MQ share. A run moves the messages of one queue to other instances.
 type ibmRuns struct {
-	serial chan struct{} // a semaphore that serializes manual runs and those of version 1 rules
-	slots  chan struct{} // one token for each carrier in use
+	serial chan struct{} // a semaphore: manual runs and the runs of version 1 rules go one at a time
+	slots  chan struct{} // a semaphore with one token for each connection in use
 	paths  *pathReader
 
 	backouts ownBackouts
 
 	mu           sync.Mutex
-	active       int             // runs and forecasts; the last one closes the carriers
-	idle         []ibmmq.Carrier // connected, and without a unit of work
-	tracked      map[uint64]*transit
+	active       int                      // number of runs and forecasts; the last one closes the connections
+	idle         []ibmmq.Carrier          // open connections without a unit of work
+	tracked      map[uint64]*transit      // by run: how many messages were sent, and how many have arrived
 	trackedOrder []uint64                 // keys of tracked, oldest first
 	queues       map[string]*queueHistory // by local queue
 }
@@ -58,7 +58,7 @@ type queueHistory struct {
 
 	rejections []api.Rejection
 	rejectedAt time.Time // of the latest rejection
-	transit    *transit  // of the last run that ended with messages in transit
+	transit    *transit  // the counts of the last run that ended before all its messages had arrived
 }
 
 func newIBMRuns() *ibmRuns {
@@ -69,7 +69,7 @@ func newIBMRuns() *ibmRuns {
 	}
 }
 
-// join registers a run or forecast that may use carriers. The caller must call leave afterwards.
+// join registers a run or forecast that may use the connections. The caller must call leave afterwards.
 func (s *ibmRuns) join() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -95,7 +95,7 @@ func disconnect(carriers []ibmmq.Carrier) {
 	}
 }
 
-// transfer runs one unit of work on a free carrier, and connects one if there is none.
+// transfer runs one unit of work on an idle connection, or on a new one if none is idle.
 func (s *ibmRuns) transfer(ctx context.Context, lib ibmmq.Library, record runTrail, req api.TransferReq) (*api.TransferResult, error) {
 	select {
 	case s.slots <- struct{}{}:
@@ -114,7 +114,7 @@ func (s *ibmRuns) transfer(ctx context.Context, lib ibmmq.Library, record runTra
 	s.mu.Lock()
 	s.idle = append(s.idle, carrier)
 	var suspect []ibmmq.Carrier
-	if err != nil { // disconnecting ends the unit of work; the idle carriers are probably broken too
+	if err != nil { // disconnecting ends the unit of work; the idle connections are probably broken too
 		suspect, s.idle = s.idle, nil
 	}
 	s.mu.Unlock()
@@ -225,8 +225,9 @@ func (s *ibmRuns) trackRun(run uint64, queue string, t *transit) {
 	}
 }
 
-// updateArrivals updates the counts of a finished run. known is false if an earlier daemon process started
-// the run.
+// updateArrivals checks the channels for a run that ended with messages in transit. It returns a copy of l with
+// the current numbers of arrived and in-transit messages. known is false if the run is not tracked, for example
+// because an earlier daemon process started it.
 func (s *ibmRuns) updateArrivals(ctx context.Context, conn Conn, l *actions.Landing) (updated actions.Landing, known bool) {
 	s.mu.Lock()
 	t := s.tracked[l.Run]
@@ -236,10 +237,12 @@ func (s *ibmRuns) updateArrivals(ctx context.Context, conn Conn, l *actions.Land
 	}
 	after := s.paths.reads.Load()
 	for _, qmgr := range t.pending() {
-		if p, err := s.paths.read(ctx, conn, qmgr, after); err == nil { // else the next sample asks again
+		if p, err := s.paths.read(ctx, conn, qmgr, after); err == nil { // after an error, the next sample tries again
 			t.observe(qmgr, p)
 		}
 	}
+	// Unknown counts the messages that have reached the other queue manager. They may be on the target queue
+	// or on its dead-letter queue.
 	fate := t.fate()
 	updated.Moved, updated.Left.InTransit = fate.Unknown, fate.Transit
 	return updated, true

@@ -13,11 +13,12 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// handlesTimeout limits the inquiry of hungReaders. The alerts of such queues wait for it.
+// handlesTimeout limits the time to read the handles of the queues whose readers look hung. The alerts of
+// these queues wait for the result.
 const handlesTimeout = 5 * time.Second
 
-// hungReaders checks whether the readers of a seemingly hung queue are waiting in an MQGET. If so, its old
-// messages are ones that no reader asks for, and they must not raise an alert.
+// hungReaders checks whether the readers of a seemingly hung queue are waiting in an MQGET. If so, they are
+// not hung: their gets just do not match the old messages, which must then not raise an alert.
 type hungReaders struct {
 	link    *backend.Link
 	source  *backend.Source
@@ -25,7 +26,8 @@ type hungReaders struct {
 	changed func()
 	logger  hclog.Logger
 
-	sampled chan struct{}
+	sampled chan struct{} // signals a new sample
+	// askedAt maps a queue to the last time at which all its readers were waiting in an MQGET.
 	askedAt atomic.Pointer[map[string]time.Time] // nil until a sample has been checked
 }
 
@@ -73,6 +75,7 @@ func (h *hungReaders) check(ctx context.Context, sample *situations.Observation)
 	}
 	ctx, cancel := context.WithTimeout(ctx, handlesTimeout)
 	defer cancel()
+	// asking is true for a queue whose readers are all waiting in an MQGET.
 	asking, err := backend.ReadAsking(ctx, h.link, hung)
 	if err != nil {
 		h.logger.Debug("cannot read the handles of queues whose readers get nothing", "error", err)

@@ -22,7 +22,8 @@ type Daemon interface {
 	// Peer returns the state of the given queues, or of AllQueues, for another daemon. If now is set,
 	// it reads their depths from the queue manager instead of the last sample.
 	Peer(ctx context.Context, queues []string, now bool) PeerStatus
-	// PeerLook is like Peer for one queue, but also takes a fresh reading and sets PeerQueue.Look.
+	// PeerLook is like Peer for one queue, but also reads the age of its oldest message between samples, and
+	// returns it in PeerQueue.Look.
 	PeerLook(ctx context.Context, queue string) PeerStatus
 	// PeerView returns the local queue manager's view of the instance of a queue on qmgr.
 	PeerView(ctx context.Context, queue, qmgr string) (PeerView, error)
@@ -36,7 +37,7 @@ type Daemon interface {
 	Reload(ctx context.Context, by string) (text string, err error)
 }
 
-// ErrBadPlace is returned by Actions for an invalid cursor.
+// ErrBadPlace is returned by Actions if the query's cursor is not a valid position in the journal.
 var ErrBadPlace = errors.New("no such position in the journal")
 
 // Page sizes of /api/v1/actions.
@@ -59,7 +60,7 @@ type api struct {
 	logger  hclog.Logger
 	// forecasting is a semaphore that limits concurrent forecasts.
 	forecasting chan struct{}
-	whole       *shared // the unfiltered status
+	whole       *shared // builds the unfiltered status once for all concurrent requests
 }
 
 // NewHandler builds the routes. who authorizes changes. front, if given, wraps the routes.
@@ -85,7 +86,7 @@ func newHandler(daemon Daemon, metrics http.Handler, who Caller, external *url.U
 	a.operate(mux)
 	a.redistribute(mux)
 	a.findMessages(mux)
-	a.examine(mux)
+	a.examine(mux) // adds /api/v1/doctor
 	mux.HandleFunc("GET /{$}", a.index)
 	var handler http.Handler = mux
 	for _, layer := range front {

@@ -30,9 +30,9 @@ type Facts struct {
 	Actions actions.Snapshot
 	Blocked []actions.Blocked
 	Holds   []actions.PersonHold
-	Tripped []actions.Trip
-	Lowered []actions.Standing
-	Journal bool // the journal is writable
+	Tripped []actions.Trip     // the tripped breakers: situations whose actions wait because too many items opened at once
+	Lowered []actions.Standing // the values that the daemon has changed and not restored yet
+	Journal bool               // the journal is writable
 	// Storage is the reason why the daemon cannot write a file that it needs in order to act.
 	Storage       Fault
 	Lines         uint64 // lines written to the journal
@@ -46,15 +46,15 @@ type Facts struct {
 	// Sample is the last successful sample, or nil.
 	Sample *situations.Observation
 	Queues []httpapi.Queue // every known instance, with its source and age
-	// Elsewhere lists the other instances that need a person, according to their daemons.
+	// Elsewhere lists the instances on other queue managers whose daemons report a problem that a person must fix.
 	Elsewhere []httpapi.Concern
 	// LastReader returns the application that last had a queue open for input, or nil. The field may be nil.
 	LastReader func(queue string) *httpapi.LastReader
 	// Unreported lists the queue managers with an instance on which no daemon reports, sorted.
 	Unreported []string
-	// ReadersAskedAt has an entry for each queue whose handles were read because its readers look hung. The
-	// value is the last time at which all readers were waiting in an MQGET, which shows that none of them
-	// selects the waiting messages. It is zero if that was never seen.
+	// ReadersAskedAt maps a queue to the last time at which all its readers were waiting in an MQGET. Such
+	// readers are not hung: their gets just do not match the messages on the queue. The map contains only the
+	// queues whose readers look hung. The time is zero if the readers were never all seen waiting.
 	ReadersAskedAt map[string]time.Time
 	// Peers lists the other queue managers with an instance whose daemons do not answer or do not act.
 	Peers []Peer
@@ -81,7 +81,7 @@ type PeerState int
 // The states of a Peer.
 const (
 	PeerSilent   PeerState = iota // its daemon does not answer
-	PeerBlind                     // its daemon answers, but cannot reach the queue manager
+	PeerBlind                     // its daemon answers, but has no connection to its queue manager
 	PeerObserves                  // its daemon only observes
 )
 

@@ -10,14 +10,14 @@ import (
 	"golang.org/x/crypto/x509roots/fallback/bundle"
 )
 
-// user of the containers, the same as that of IBM's images. Its group is root's, which
-// has no rights there: OpenShift gives a container any user, but always this group.
+// The containers run as user 1001, as IBM's images do. The user's group is root, which has no special rights in
+// the image. OpenShift runs a container under an arbitrary user, but always with this group.
 const (
 	passwd = "root:x:0:0::/:/sbin/nologin\nsituationd:x:1001:0::/var/lib/situationd:/sbin/nologin\n"
 	group  = "root:x:0:\n"
 )
 
-// image makes the folder IMAGE-ARCH that packaging/container/*.Containerfile copy from.
+// image creates the folder image-ARCH, from which packaging/container/*.Containerfile copy their files.
 func (s *stage) image(arch string) error {
 	root := filepath.Join(s.out, "image-"+arch)
 	if err := os.RemoveAll(root); err != nil {
@@ -43,7 +43,7 @@ func (s *stage) image(arch string) error {
 			return err
 		}
 	}
-	// A mount hides /etc/situationd, so the survey lies where a mounted daemon file can name it.
+	// A mount hides /etc/situationd, so survey.yaml goes to /usr/share, where a mounted daemon file can refer to it.
 	survey, err := os.ReadFile("packaging/etc/survey.yaml")
 	if err != nil {
 		return err
@@ -51,18 +51,18 @@ func (s *stage) image(arch string) error {
 	if err := write("usr/share/situationd/survey.yaml", survey, 0o644); err != nil {
 		return err
 	}
-	// The data folder belongs to the group, whoever the user is.
+	// The data folder is writable by the group, so that any user can use it.
 	return errors.Join(write("etc/passwd", []byte(passwd), 0o644), write("etc/group", []byte(group), 0o644),
 		write("etc/ssl/certs/ca-certificates.crt", authorities(), 0o644), write("data/.keep", nil, 0o664))
 }
 
-// authorities are Mozilla's, but for those that it trusts with limits, which a file of
-// certificates cannot express.
+// authorities returns Mozilla's root certificates as PEM. It omits those that Mozilla trusts only with
+// constraints, because a PEM file cannot express constraints.
 func authorities() []byte {
 	var out bytes.Buffer
 	for root := range bundle.Roots() {
 		if root.Constraint == nil {
-			_ = pem.Encode(&out, &pem.Block{Type: "CERTIFICATE", Bytes: root.Certificate}) // into memory
+			_ = pem.Encode(&out, &pem.Block{Type: "CERTIFICATE", Bytes: root.Certificate}) // writing to a buffer cannot fail
 		}
 	}
 	return out.Bytes()

@@ -1,9 +1,9 @@
-// Command build makes the packages of situationd: deb, rpm and tar.gz for each
-// architecture, with everything that belongs on a host. It runs in the checkout:
+// Command build creates the packages of situationd: deb, rpm and tar.gz for each architecture, with all files
+// that a host needs. Run it in the checkout:
 //
 //	make packages
 //
-// It is a module of its own, so that the program does not depend on nfpm.
+// It is a separate module, so that situationd does not depend on nfpm.
 package main
 
 import (
@@ -18,16 +18,16 @@ import (
 	"time"
 )
 
-// targets are the architectures of Linux that IBM MQ runs on.
+// targets lists the Linux architectures that IBM MQ runs on.
 const targets = "amd64,arm64,ppc64le,s390x"
 
-// release is what all packages of one run have in common.
+// release contains the settings that all packages of one run share.
 type release struct {
-	root    string // of the checkout
+	root    string // the root of the checkout
 	out     string
 	version string
-	time    time.Time // of the commit: the same sources give the same packages
-	native  string    // situationd for this machine, which writes manuals and completions
+	time    time.Time // the commit time, so that the same sources give the same packages
+	native  string    // situationd built for this machine, to generate man pages and completions
 	work    string
 }
 
@@ -49,7 +49,7 @@ func build(root, out, version string, archs, formats []string) (err error) {
 	if r.root, err = filepath.Abs(root); err != nil {
 		return err
 	}
-	if err = os.Chdir(r.root); err != nil { // paths in nfpm.yaml begin there
+	if err = os.Chdir(r.root); err != nil { // paths in nfpm.yaml are relative to the root
 		return err
 	}
 	if r.out, err = filepath.Abs(out); err != nil {
@@ -77,7 +77,7 @@ func build(root, out, version string, archs, formats []string) (err error) {
 	return r.sums()
 }
 
-// date finds version and time of the sources.
+// date sets the time of the release from the last commit, and the version too unless one was given.
 func (r *release) date() error {
 	text, err := output("git", "log", "-1", "--format=%ct %h")
 	if err != nil {
@@ -97,7 +97,7 @@ func (r *release) date() error {
 			r.version = tag
 		}
 	}
-	if r.version == "" { // before every release, and each later than the one before
+	if r.version == "" { // this version sorts before every release, and after those of earlier commits
 		r.version = "0.0.0~git" + r.time.Format("20060102150405") + "." + commit
 	}
 	r.version = strings.Replace(strings.TrimPrefix(r.version, "v"), "-", "~", 1)
@@ -120,7 +120,7 @@ func run(cmd *exec.Cmd) error {
 	return nil
 }
 
-// compile builds a program, for this machine if arch is blank.
+// compile builds a Go program, for this machine if arch is empty.
 func (r *release) compile(arch, to, what string) error {
 	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=true", "-ldflags", "-s -w -X main.buildVersion="+r.version, "-o", to, what)
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off")

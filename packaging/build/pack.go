@@ -19,7 +19,7 @@ import (
 	_ "github.com/goreleaser/nfpm/v2/rpm"
 )
 
-// pack makes the packages of one architecture.
+// pack builds the packages of one architecture.
 func (r *release) pack(arch string, formats []string) error {
 	s, err := r.stage(arch)
 	if err != nil {
@@ -47,7 +47,7 @@ func (r *release) pack(arch string, formats []string) error {
 	return nil
 }
 
-// distribution makes a deb or an rpm as packaging/nfpm.yaml says.
+// distribution builds a deb or an rpm from packaging/nfpm.yaml, and returns its file name.
 func (s *stage) distribution(arch, format string) (string, error) {
 	config, err := nfpm.ParseFileWithEnvMapping("packaging/nfpm.yaml", func(name string) string {
 		return map[string]string{"ARCH": arch, "VERSION": s.version, "STAGE": s.dir}[name]
@@ -73,7 +73,7 @@ func (s *stage) distribution(arch, format string) (string, error) {
 	return name, create(info.Target, func(w io.Writer) error { return packager.Package(info, w) })
 }
 
-// create writes a file as a whole or not at all.
+// create writes a file atomically.
 func create(name string, write func(io.Writer) error) error {
 	file, err := os.Create(name + ".part")
 	if err != nil {
@@ -85,8 +85,8 @@ func create(name string, write func(io.Writer) error) error {
 	return os.Rename(file.Name(), name)
 }
 
-// places say where the files of a package stand in a tar file, which has no fixed
-// place on a host. The first that fits counts.
+// places maps the path prefixes of a deb or rpm to those of the tar file, which can be unpacked anywhere. The
+// first matching prefix applies. The destination "-" omits the file.
 var places = []struct{ from, to string }{
 	{"usr/bin/", ""},
 	{libexec + "/", ""},
@@ -118,7 +118,8 @@ func placeOf(name string) string {
 	return name
 }
 
-// tarball has the same files in one folder, for hosts without a package manager.
+// tarball builds a tar.gz for hosts without a package manager, and returns its file name. It contains the files
+// of the deb and rpm under one top-level folder.
 func (s *stage) tarball(arch string) (string, error) {
 	top := fmt.Sprintf("situationd-%s-linux-%s", s.version, arch)
 	name := top + ".tar.gz"
@@ -169,7 +170,7 @@ func (s *stage) tarball(arch string) (string, error) {
 	})
 }
 
-// sums writes the checksums of all packages of this version, also those of other runs.
+// sums writes SHA256SUMS for all packages of this version, including those that earlier runs built.
 func (r *release) sums() error {
 	files, err := filepath.Glob(filepath.Join(r.out, "situationd?"+r.version+"*"))
 	if err != nil {

@@ -15,7 +15,8 @@ import (
 	"time"
 )
 
-// withHelper are the architectures that can call IBM's library without a C compiler.
+// withHelper lists the architectures that get situationd-mqi. On these, Go can call IBM's library without a
+// C compiler.
 var withHelper = []string{"amd64", "arm64", "ppc64le"}
 
 const (
@@ -27,10 +28,10 @@ const (
 	libexec  = "usr/libexec/situationd"
 )
 
-// stage is the tree of files of one architecture.
+// stage is the staging directory with the files to package for one architecture.
 type stage struct {
 	*release
-	dir string // has root/ and changelog.Debian.gz
+	dir string // contains root/ and changelog.Debian.gz
 }
 
 func (r *release) stage(arch string) (*stage, error) {
@@ -68,7 +69,7 @@ func (s *stage) write(name string, mode fs.FileMode, text []byte) error {
 	return os.Chtimes(file, s.time, s.time)
 }
 
-// zipped writes a text as manuals and long documents are installed.
+// zipped writes a gzipped file, as is usual for man pages and long documents.
 func (s *stage) zipped(name string, text []byte) error {
 	var b bytes.Buffer
 	w, err := gzip.NewWriterLevel(&b, gzip.BestCompression)
@@ -126,8 +127,8 @@ func (s *stage) completions() error {
 	return nil
 }
 
-// copies are the files that are installed as they stand in the checkout: a folder, what
-// of it, and where to.
+// copies lists the files that are copied from the checkout: the source folder, a pattern within it, and the
+// destination folder.
 var copies = []struct{ from, pattern, to string }{
 	{"packaging/schema", "*.json", schemas},
 	{"packaging/systemd", "*.service", "usr/lib/systemd/system"},
@@ -179,8 +180,8 @@ func (s *stage) copies() error {
 	return nil
 }
 
-// template is the unit for hosts with several queue managers: situationd@QM2 reads
-// QM2.yaml. It is made of the other one, so that both have the same restrictions.
+// template writes the systemd template unit for hosts with several queue managers: situationd@QM2 reads
+// QM2.yaml. It is derived from situationd.service, so that both units have the same restrictions.
 func (s *stage) template() error {
 	unit, err := os.ReadFile("packaging/systemd/situationd.service")
 	if err != nil {
@@ -200,7 +201,7 @@ func (s *stage) template() error {
 	return s.write("usr/lib/systemd/system/situationd@.service", 0o644, []byte(text))
 }
 
-// notices has the licences of the libraries that are linked into the programs.
+// notices writes the licences of the libraries that are linked into the programs.
 func (s *stage) notices(arch string) error {
 	cmd := exec.Command("go", "list", "-deps", "-f", "{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}} {{.Dir}}{{end}}{{end}}", "./cmd/situationd", "./cmd/situationd-mqi")
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
@@ -261,8 +262,8 @@ func licences(w io.Writer, dir string) error {
 	return nil
 }
 
-// news has the licence and the changelogs: that of the project, and the one that Debian
-// wants for each version of a package.
+// news writes the licence, the project's changelog, and the changelog that Debian requires for each version of
+// a package.
 func (s *stage) news() error {
 	licence, err := os.ReadFile("LICENSE")
 	if err != nil {

@@ -1,3 +1,3 @@
-// Package kubernetes tests the manifests beside it. It is a module of its own, so that
-// the program does not depend on Kubernetes.
+// Package kubernetes tests the manifests in this folder. It is a separate module, so that situationd does not
+// depend on Kubernetes.
 package kubernetes

@@ -37,7 +37,7 @@ type Decision struct {
 	// after the action, or at once if there is nothing to change.
 	Claim   []string // attributes to claim for Owner; for other changes see ClaimTable.BeginUnclaimedChange
 	Join    []string // attributes that another rule has claimed; Owner becomes a holder, too
-	Drop    []string // claims to delete: the value is foreign, or restored
+	Drop    []string // claims to delete, because the value was restored, or changed by others
 	Release []string // attributes that Owner restores, or leaves to the other holders
 	Owner   string
 }
@@ -108,8 +108,8 @@ func Action(in *situations.Intent, index int, f *Facts) Decision {
 	}
 }
 
-// restoreOnHold returns the decision on an action that a hold with AllowRestore lets through. Only the
-// decision itself shows whether a change raises or lowers.
+// restoreOnHold decides an action under a hold with AllowRestore, and reports whether that hold permits it. The
+// action must be decided first, because only the decision shows whether it raises or lowers.
 func restoreOnHold(in *situations.Intent, index int, f *Facts) (Decision, bool) {
 	if f.Person == nil || !f.Person.AllowRestore || !AltersAttributes(&in.Actions[index]) {
 		return Decision{}, false
@@ -120,8 +120,8 @@ func restoreOnHold(in *situations.Intent, index int, f *Facts) (Decision, bool) 
 	return d, d.Result == NoChange || d.Result == Act && d.Kind == KindRaising && endsLowering(in, &in.Actions[index], &d, f)
 }
 
-// endsLowering reports whether a raising ends a lowering. Others are new changes, such as promoting a reserve or
-// starting a channel that a person has stopped.
+// endsLowering reports whether a raising ends a lowering. Other raisings are new changes, such as promoting a
+// reserve instance or starting a channel that a person has stopped.
 func endsLowering(in *situations.Intent, a *situations.Action, d *Decision, f *Facts) bool {
 	isQueue := f.Target.Item().Group == situations.GroupQueue
 	return a.Verb == situations.VerbRevert || in.Edge == situations.EdgeClear || slices.ContainsFunc(d.Changes, func(c Change) bool {

@@ -22,15 +22,15 @@ type Claim struct {
 	Baseline string   `json:"baseline"` // the value before the daemon's first change
 	Set      string   `json:"set"`      // the value that the daemon set last
 	Holders  []Holder `json:"holders"`  // in the order of their edges
-	// Doubt is set while the change from Prev to Set has begun and has not been read back.
+	// Doubt is set while the change from Prev to Set is unconfirmed: it has begun, but was not read back.
 	Doubt bool   `json:"doubt,omitempty"`
 	Prev  string `json:"prev,omitempty"`
 	// Foreign is set if a person or another program has changed the value since. The daemon then
 	// leaves it alone until the next edge.
 	Foreign bool `json:"foreign,omitempty"`
-	// Created is the queue's situations.Row.Created. Another value shows that the queue was defined anew.
+	// Created is the queue's situations.Row.Created. A different value shows that the queue was recreated.
 	Created string `json:"created,omitempty"`
-	// Undone is set from a deployment that has replaced the value until the daemon sets it again.
+	// Undone is set when a deployment has replaced the value, until the daemon sets it again.
 	Undone bool `json:"undone,omitempty"`
 }
 
@@ -163,7 +163,7 @@ func (c *ClaimTable) Dirty() bool { return len(c.dirty) > 0 }
 func (c *ClaimTable) markDirty(cl *Claim) { c.dirty[claimKey{cl.Target, cl.Attr}] = struct{}{} }
 
 // BeginClaimedChange records that owner changes an attribute from prev to value. It creates the claim
-// if necessary. The value is in doubt until ResolveDoubt is called.
+// if necessary. The change is unconfirmed until ResolveDoubt is called.
 func (c *ClaimTable) BeginClaimedChange(t Target, attr, owner, prev, value string, now time.Time) {
 	k := claimKey{t, attr}
 	cl := c.byKey[k]
@@ -190,7 +190,7 @@ func (c *ClaimTable) AddHolder(t Target, attr, owner string, now time.Time) {
 }
 
 // BeginUnclaimedChange records a change by a rule that makes no claim, so that another rule's claim
-// does not treat the new value as foreign.
+// does not mistake the new value for a person's change.
 func (c *ClaimTable) BeginUnclaimedChange(t Target, attr, prev, value string) {
 	if cl := c.get(t, attr); cl != nil && !cl.Foreign {
 		cl.beginChange(prev, value)
@@ -202,7 +202,7 @@ func (cl *Claim) beginChange(prev, value string) {
 	cl.Prev, cl.Set, cl.Doubt, cl.Foreign, cl.Undone = prev, value, true, false, false
 }
 
-// Restart makes a deployment's value the baseline of a claim. The holders stay, and set their value again.
+// Restart makes a deployment's value the baseline of a claim. The holders remain, and will set their value again.
 func (c *ClaimTable) Restart(cl *Claim, value string) {
 	*cl = Claim{Target: cl.Target, Attr: cl.Attr, Holders: cl.Holders, Baseline: value, Set: value, Undone: true}
 	c.markDirty(cl)
@@ -216,8 +216,8 @@ func (c *ClaimTable) SetCreated(t Target, attr, created string) {
 	}
 }
 
-// ResolveDoubt ends the doubt about a claim. value is the attribute's present value, whether or not the
-// change was made.
+// ResolveDoubt settles the unconfirmed change of a claim. value is the attribute's present value, whether or
+// not the change was made.
 func (c *ClaimTable) ResolveDoubt(t Target, attr, value string) {
 	if cl := c.get(t, attr); cl != nil && cl.Doubt {
 		c.acceptValue(cl, value)
@@ -249,7 +249,7 @@ func (c *ClaimTable) Release(t Target, attr, owner string) {
 	}
 }
 
-// Drop deletes a claim, because the value is foreign or the queue is gone.
+// Drop deletes a claim, because a person or another program has changed the value, or the queue is gone.
 func (c *ClaimTable) Drop(t Target, attr string) {
 	if cl := c.get(t, attr); cl != nil {
 		c.markDirty(cl)
@@ -258,8 +258,8 @@ func (c *ClaimTable) Drop(t Target, attr string) {
 }
 
 // CompareWithSample compares a claim with a sample that began while the daemon was not changing the
-// target. If programRan is set, a rule's program has run since the last sample, and a new value is not
-// foreign.
+// target. If programRan is set, a rule's program has run since the last sample, and a new value counts as the
+// daemon's own change.
 func (c *ClaimTable) CompareWithSample(t Target, attr, value string, programRan bool) {
 	cl := c.get(t, attr)
 	if cl == nil || cl.Foreign {

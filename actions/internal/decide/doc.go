@@ -18,6 +18,6 @@
 // instances the workload algorithm could choose. It does not contain that algorithm.
 //
 // Package actions has aliases of some types, so their exported methods are public API. Operations that only
-// the engine needs are therefore functions, such as [HoldBlocks]. The JSON form of [Claim], [Out], [Change],
-// [PersonHold] and [Target] is stored in state.db.
+// the engine needs are therefore functions, such as [HoldBlocks]. The JSON form of [Claim], [Out] (a lowered
+// value), [Change], [PersonHold] and [Target] is stored in state.db.
 package decide

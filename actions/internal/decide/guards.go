@@ -107,7 +107,7 @@ type Facts struct {
 	Peers      bool   // the daemon has peers
 	Inactive   string // why this daemon does not act at all, blank if it does
 	Claims     *Claims
-	Outs       *Lowerings
+	Outs       *Lowerings // the lowered values
 }
 
 // Grace returns the length of the start-up grace for a situation: the configured time, or two samples
@@ -175,8 +175,9 @@ func guardHolds(f *Facts, k Kind, a *situations.Action, lever Lever, in *situati
 	return holds
 }
 
-// leavesTriggerAlone reports whether a trigger keeps an intent from lowering a queue or moving its messages. It is
-// normal for a triggered queue to have no reader, and only an availability rule of version 2 can tell when it is not.
+// leavesTriggerAlone reports whether a queue's trigger prevents an intent from lowering the queue or moving its
+// messages. A triggered queue normally has no reader, and only a version 2 availability rule can detect when
+// the missing reader is a fault.
 func leavesTriggerAlone(in *situations.Intent, row *situations.Row) bool {
 	switch {
 	case in.By != "":

@@ -6,7 +6,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// setOnQueue decides a change of PUT, CLWLRANK or CLWLPRTY.
+// setOnQueue decides a change of PUT, CLWLRANK or CLWLPRTY. It leaves a claimed value alone if a person or
+// another program has changed it (Claim.Foreign).
 func setOnQueue(in *situations.Intent, a *situations.Action, f *Facts) Decision {
 	if f.Target.Item().Group != situations.GroupQueue {
 		return setOnChannelOrQMgr(in, a, f)

@@ -30,7 +30,8 @@ const (
 const AliasNeedsAddress = "a put to a clustered alias resolves to the local queue behind it; " +
 	"its messages move only if the rule has redistribute: {address: true}"
 
-// PatternNeedsNames is the reason why a rule of version 1 leaves the messages of a pattern's queues.
+// PatternNeedsNames is the reason why a version 1 rule does not move messages off queues that it selects by
+// pattern.
 const PatternNeedsNames = "on IBM MQ a rule of version 1 moves messages only off queues that it names, not off those of a pattern"
 
 // RequiredConfirmation returns which peer reports a move requires about its target instances. ibmAlias

@@ -15,7 +15,7 @@ type PersonHold struct {
 	Reason string    `json:"reason,omitempty"`
 	Since  time.Time `json:"since"`
 	Until  time.Time `json:"until,omitzero"` // zero: until it is released
-	// AllowRestore lets instances come back: changes that end a lowering still run.
+	// AllowRestore permits the changes that end a lowering, so that instances can return to the balancing.
 	AllowRestore bool `json:"allow_restore,omitempty"`
 	// Shared is set once the hold has a record in the queue manager, where every daemon sees it.
 	Shared bool `json:"shared,omitempty"`
@@ -56,7 +56,7 @@ func (h *PersonHold) Covers(item string, row *situations.Row) bool {
 	return names.Match(item) || row != nil && row.AnyName(names.Match)
 }
 
-// Same reports whether both are the same order, with or without a record.
+// Same reports whether two holds are equal, apart from Shared.
 func (h *PersonHold) Same(o *PersonHold) bool {
 	return h.Queue == o.Queue && h.By == o.By && h.Reason == o.Reason && h.Since.Equal(o.Since) && h.Until.Equal(o.Until) && h.AllowRestore == o.AllowRestore
 }
@@ -88,7 +88,7 @@ func StrictestHold(list []PersonHold, item string, row *situations.Row, now time
 	return nil
 }
 
-// HoldOf returns the strictest hold on a name. It knows no aliases; use StrictestHold if there is a sample.
+// HoldOf returns the strictest hold on a name. It ignores aliases; use StrictestHold if there is a sample.
 func HoldOf(list []PersonHold, queue string, now time.Time) *PersonHold {
 	return StrictestHold(list, queue, nil, now)
 }

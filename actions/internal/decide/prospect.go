@@ -5,12 +5,12 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Prospect asks the guards what they would decide if the readers of an instance failed now. Its methods call the
-// functions that decide real actions, and are pure. They leave out the guards that end by themselves, and those that
-// depend on the daemon instead of the cluster.
+// Prospect predicts what the guards would decide if the readers of an instance failed now. Its methods are pure,
+// and call the functions that decide real actions. They skip the guards that expire with time, and those that
+// depend on the daemon's state instead of the cluster.
 type Prospect struct {
 	Rule *situations.Situation
-	// Lower and Move are the rule's actions that take the instance out and move its messages. One may be nil.
+	// Lower and Move are the rule's actions that lower the instance and move its messages. Either may be nil.
 	Lower, Move *situations.Action
 	Sample      *situations.Observation
 	Row         *situations.Row
@@ -46,7 +46,7 @@ func (p *Prospect) RequiredInstances() int {
 	return RequiredInstances(p.Lower, &p.Rule.Guard, p.Row, leverOf(p.Lower, p.V6))
 }
 
-// LoweringHolds returns the holds on the lowering. The peers' last reports stand in for their answers as witnesses.
+// LoweringHolds returns the holds on the lowering. It uses the peers' last reports instead of querying them.
 func (p *Prospect) LoweringHolds() []Hold {
 	if p.Lower == nil {
 		return nil
@@ -82,7 +82,7 @@ func (p *Prospect) MoveRefusal() string {
 	return MoveRefusal(p.intent(), p.Move, p.Row, p.Careful)
 }
 
-// MoveLacksTarget reports whether the peers' reports leave the move no instance to go to.
+// MoveLacksTarget reports whether, according to the peers' reports, no instance may get the messages.
 func (p *Prospect) MoveLacksTarget() bool {
 	return NoTargetReason(p.intent(), p.Move, p.Row, p.V6, p.Careful) != ""
 }

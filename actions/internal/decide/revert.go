@@ -6,7 +6,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// revertClaims decides how to restore the values that one rule has claimed.
+// revertClaims decides how to restore the values that one rule has claimed. It leaves a value alone if a
+// person or another program has changed it (Claim.Foreign).
 func revertClaims(in *situations.Intent, a *situations.Action, f *Facts) Decision {
 	owner := a.ClaimKey(in.Key).Situation
 	d := Decision{Owner: owner, Kind: KindRaising}

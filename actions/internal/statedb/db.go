@@ -51,7 +51,7 @@ var (
 	bucketOutbox    = []byte("outbox")
 	bucketProgress  = []byte("progress")
 	bucketClaims    = []byte("claims")
-	bucketSimulated = []byte("simulated") // the claims of observing rules, which earlier releases must not take for real
+	bucketSimulated = []byte("simulated") // the claims of observing rules; separate, so that earlier releases ignore them
 	bucketRaised    = []byte("raised")
 	bucketLedger    = []byte("ledger")
 	bucketAlerts    = []byte("alerts")

@@ -17,8 +17,8 @@ type Stored struct {
 	Raised  map[decide.Target]time.Time
 	Budget  []time.Time // times of the last minute's actions, oldest first
 	Holds   []decide.PersonHold
-	Tripped []Trip
-	Out     []decide.Out
+	Tripped []Trip       // the tripped breakers
+	Out     []decide.Out // the lowered values
 }
 
 // StoredIntent is an intent of the outbox with its progress.
@@ -39,7 +39,7 @@ type Update struct {
 	Intents []situations.Intent
 	Holds   *[]decide.PersonHold // nil: unchanged
 	Tripped *[]Trip              // nil: unchanged
-	Out     []decide.Out
+	Out     []decide.Out         // the lowered values to store
 	// In lists the lowerings to delete, because their instances are back in the balancing. Only Target
 	// and Attr are set.
 	In []decide.Out
@@ -53,8 +53,8 @@ type Progress struct {
 	// lowering that the guard undid, can start again, and each attempt needs its own number in the
 	// journal.
 	Begun   []int     `json:"begun,omitempty"`
-	Tries   int       `json:"tries"` // failures in a row, for the backoff
-	Flight  *Flight   `json:"flight,omitempty"`
+	Tries   int       `json:"tries"`            // failures in a row, for the backoff
+	Flight  *Flight   `json:"flight,omitempty"` // the attempt in progress, or nil
 	Lowered []Lowered `json:"lowered,omitempty"`
 	Moved   int       `json:"moved,omitempty"` // messages moved by all runs of this intent
 	// Landings are the runs that ended with messages in transit.
@@ -67,8 +67,8 @@ type Progress struct {
 	Cancelled string `json:"cancelled,omitempty"`
 }
 
-// Flight is an attempt in progress: it has started, and its result is not stored yet. A Flight that is
-// found at startup is in doubt, because the daemon ended during the attempt.
+// Flight is an attempt in progress: it has started, and its result is not stored yet. Such an attempt is in
+// doubt if it is found at startup, because the daemon ended in the middle of it.
 type Flight struct {
 	At      time.Time        `json:"at"`
 	Index   int              `json:"index"`
@@ -151,7 +151,7 @@ func (s *Stored) Lowered() []decide.Standing {
 	return decide.MergeChangedValues(acting.Claims, lowerings)
 }
 
-// AddInFlight adds the lowerings of an unfinished attempt to o. f may be nil.
+// AddInFlight adds the lowerings of the attempt in progress f to o. f may be nil.
 func AddInFlight(o *decide.Lowerings, t decide.Target, in *situations.Intent, f *Flight) {
 	if f == nil || f.Index >= len(in.Actions) {
 		return

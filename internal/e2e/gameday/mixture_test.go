@@ -8,12 +8,16 @@ import (
 	"time"
 )
 
-// fault is one way in which an instance fails in a mixture.
+// A mixture is a random outage that combines several faults. A play is one run of an outage against a cluster.
+
+// fault is one way in which an instance can fail. Its function play inflicts the fault on the instance for the
+// duration d.
 type fault struct {
 	name string
 	play func(p *play, in *instance, d time.Duration)
 }
 
+// behaves returns a fault function that gives the readers of an instance the behavior b for the duration.
 func behaves(b *behavior) func(*play, *instance, time.Duration) {
 	return func(p *play, in *instance, d time.Duration) { p.fail(in, b, d) }
 }
