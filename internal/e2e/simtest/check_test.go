@@ -19,6 +19,7 @@ const (
 	untilLowered     = 50 * time.Second
 	untilRevert      = 90 * time.Second
 	untilQuiet       = 6 * time.Minute
+	longestRelapse   = 30 * time.Minute // the longest wait of a rule after relapses
 	quietFor         = 15 * time.Second
 	maxPausedPeriods = 30
 	untilRead        = 15 * time.Minute
@@ -221,6 +222,24 @@ func (w *world) whyUnsettled(impatient bool) string {
 	return ""
 }
 
+// waitsWithoutLowering reports whether an availability rule is open for an instance that only a person has
+// lowered. A revert has nothing to restore there, so the rule waits out its delay after relapses.
+func (w *world) waitsWithoutLowering() bool {
+	for _, h := range w.hosts {
+		if h.daemon == nil {
+			continue
+		}
+		items := h.daemon.app.Status().Items
+		for i := range items {
+			it := &items[i]
+			if in := h.queues[it.Queue]; in != nil && strings.HasSuffix(it.Situation, ".idle") && it.State != "inactive" && in.by[leverOf(it.Queue)] == byPerson {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // raisedByRead reports whether l is the high rank that availability by rank sets while there is a reader.
 func (h *host) raisedByRead(l *httpapi.LoweredItem) bool {
 	return l.Queue == queueRank && l.Value == "9"
@@ -235,13 +254,17 @@ func opensWithReader(situation string) bool {
 func (w *world) checkFinalState() {
 	w.runFor(untilLoaded, nil)
 	why, begin := "", time.Now()
-	w.runFor(untilQuiet, func() bool {
+	settled := func() bool {
 		if w.tooSoon(500 * time.Millisecond) {
 			return false
 		}
 		why = w.whyUnsettled(time.Since(begin) > untilRevert)
 		return why == ""
-	})
+	}
+	w.runFor(untilQuiet, settled)
+	if why != "" && w.waitsWithoutLowering() {
+		w.runFor(longestRelapse, settled)
+	}
 	if w.failed() {
 		return
 	}
