@@ -17,8 +17,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// memberWith returns a fixture whose members file lists a fake daemon for QM1. The fake reports the queues
-// that has returns, or responds with 503 if has returns nil.
+// memberWith returns a fixture whose members file lists a fake daemon for QM1. The function argument returns
+// the queues that the fake reports. For nil, the fake responds with 503.
 func memberWith(t *testing.T, rules string, has func() []string) *fixture {
 	t.Helper()
 	member := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

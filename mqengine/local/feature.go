@@ -14,9 +14,10 @@ import (
 type Feature uint64
 
 const (
-	// FeatureFate is MoveReq.Run and Room, MoveResult.Fate and Instance.MaxMsgL.
+	// FeatureFate tracks the arrival of moved messages, and limits a move to the targets' free space:
+	// MoveReq.Run and Room, MoveResult.Fate and Instance.MaxMsgL.
 	FeatureFate Feature = 1 << iota
-	// FeatureHeard is support for InstancesReq.Heard and its answer.
+	// FeatureHeard lists the queue managers that know the local instance of a queue: InstancesReq.Heard.
 	FeatureHeard
 	// FeatureReaders is ReadersReq.
 	FeatureReaders
@@ -31,8 +32,9 @@ const (
 	FeatureSteps
 	// FeatureTriggers is QueueAttributes.TrigType, InitQ, Process, TrigDepth and Created in samples.
 	FeatureTriggers
-	// FeatureBacklog is BesideReaders and KeepBackedOut of both requests, TransferReq.ListUndone and
-	// OwnBackouts, and the fields of the results that answer them.
+	// FeatureBacklog moves messages off a queue that has readers, and leaves backed-out messages there:
+	// BesideReaders and KeepBackedOut in MoveReq and TransferReq, TransferReq.ListUndone and OwnBackouts,
+	// and the matching fields of the results.
 	FeatureBacklog
 	// FeatureQTime is QueueCounts.QTime in samples.
 	FeatureQTime
