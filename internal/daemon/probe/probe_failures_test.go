@@ -111,8 +111,9 @@ func TestProbe_HTTPFails_IsFailed(t *testing.T) {
 	}
 }
 
+// This test is not parallel. A process that another test starts has a copy of the listener until its exec, and
+// the connection would then be reset instead of refused.
 func TestProbe_ServerAcceptsNoMoreClients_IsFailed(t *testing.T) {
-	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer server.Close()
 	m, p := New(Options{Logger: hclog.NewNullLogger()}), &situations.Probe{Name: "p", HTTP: server.URL + "/health?key=SECRET", Timeout: time.Minute}
