@@ -38,6 +38,17 @@ func surveyPlays(t *testing.T) ([]*outage, []*contender) {
 	return slices.DeleteFunc(named, func(o *outage) bool { return o.cost > cheap }), []*contender{byPriority, byPut}
 }
 
+// surveyRounds limits how often a play is repeated. The scheduler orders the daemons that act at the same virtual
+// instant, so some plays have several possible results.
+const surveyRounds = 8
+
+// shareResult reports whether a result is in both lists.
+func shareResult(a, b []result) bool {
+	return slices.ContainsFunc(a, func(x result) bool {
+		return slices.ContainsFunc(b, func(y result) bool { return reflect.DeepEqual(x, y) })
+	})
+}
+
 // TestSurveyChangesNothing requires the same result with and without the survey, down to the longest wait at each second.
 // Commands take no time here. Otherwise the survey's inquiry would delay each sample a little, and under load any
 // delay can tip a decision.
@@ -50,14 +61,18 @@ func TestSurveyChangesNothing(t *testing.T) {
 				t.Parallel()
 				instant := *c
 				instant.instantCommands = true
-				var alone, beside result
-				playOnce(t, o, &instant, phases[1], seed, func(r result) { alone = r })
-				playOnce(t, o, withSurvey(&instant), phases[1], seed, func(r result) { beside = r })
-				if !reflect.DeepEqual(alone, beside) {
-					sameWaits := slices.Equal(alone.waits, beside.waits)
-					alone.waits, beside.waits = nil, nil
-					t.Errorf("alone: %+v\nbeside the survey: %+v\nthe same waits: %t", alone, beside, sameWaits)
+				var alone, beside []result
+				for range surveyRounds {
+					playOnce(t, o, &instant, phases[1], seed, func(r result) { alone = append(alone, r) })
+					playOnce(t, o, withSurvey(&instant), phases[1], seed, func(r result) { beside = append(beside, r) })
+					if t.Failed() || shareResult(alone, beside) {
+						return
+					}
 				}
+				a, b := alone[0], beside[0]
+				sameWaits := slices.Equal(a.waits, b.waits)
+				a.waits, b.waits = nil, nil
+				t.Errorf("alone: %+v\nbeside the survey: %+v\nthe same waits: %t", a, b, sameWaits)
 			})
 		}
 	}
