@@ -20,7 +20,7 @@
 // The intents of rules with `observe: true` go to a second engine inside the first one; see
 // engine_observer.go.
 //
-// Files are named after the parts of the engine, which docs/architecture.md describes: engine, workers,
+// Files are named after the parts of the engine, which docs/contributing/architecture.md describes: engine, workers,
 // reconciler, executor, state, outbox, ownership, guards and runs.
 //
 // The other subpackages contain the journal (journal), alerts and webhooks (notify), and the programs

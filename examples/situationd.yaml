@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../packaging/schema/config.schema.json
 # A daemon beside the queue manager QM2, with the usual keys and their defaults.
-# docs/daemon-file.md has all keys.
+# docs/reference/daemon-file.md has all keys.
 queue_manager:
   name: QM2
   connect: local                # local: an embedded queue manager in another process, `situationd strmqm QM2`

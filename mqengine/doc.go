@@ -1,7 +1,7 @@
 // Package mqengine is an embedded queue manager that models IBM MQ: queues, units of
 // work, MQSC commands, channels and clusters. [NewMemory] starts one for a test,
 // [NewCluster] starts several that form a cluster, and [Create] and [Start] make one that
-// keeps its messages in a folder. docs/library.md shows how to test an application.
+// keeps its messages in a folder. docs/engine/library.md shows how to test an application.
 //
 // # Inside
 //

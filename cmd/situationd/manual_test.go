@@ -289,7 +289,7 @@ func TestManual_Operations(t *testing.T) {
 	script := m.script("../../docs/operations.md")
 	for _, insert := range []struct{ after, what string }{
 		{"# ## Observing\n", m.ports.Replace(operationsCluster)}, {"# ## See what happens\n", operationsActs},
-		{"# ## Stopping\n", m.script("../../docs/moving.md", "../../docs/cluster-checks.md", "../../docs/cluster.md", "../../docs/metrics.md")},
+		{"# ## Stopping\n", m.script("../../docs/moving.md", "../../docs/cluster-checks.md", "../../docs/engine/cluster.md", "../../docs/reference/metrics.md")},
 	} {
 		if !strings.Contains(script, insert.after) {
 			t.Fatalf("the manual has no %q any more", insert.after)
@@ -304,10 +304,10 @@ func TestManual_Operations(t *testing.T) {
 	m.run(script + uninstall)
 }
 
-// docs/library.md shows the same code that examples/orders compiles and tests.
+// docs/engine/library.md shows the same code that examples/orders compiles and tests.
 func TestManual_Library(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../docs/library.md")
+	page, err := os.ReadFile("../../docs/engine/library.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -317,7 +317,7 @@ func TestManual_Library(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, shown, _ := strings.Cut(string(text), from); shown == "" || !strings.Contains(string(page), from+shown) {
-			t.Errorf("docs/library.md does not show %s as it is", name)
+			t.Errorf("docs/engine/library.md does not show %s as it is", name)
 		}
 	}
 }

@@ -1,3 +1,3 @@
-// Package orders is a small application that uses queues. docs/library.md shows how to test it with an
+// Package orders is a small application that uses queues. docs/engine/library.md shows how to test it with an
 // embedded queue manager.
 package orders

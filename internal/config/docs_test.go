@@ -12,9 +12,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var update = flag.Bool("update", false, "write docs/daemon-file.md from the table of keys")
+var update = flag.Bool("update", false, "write docs/reference/daemon-file.md from the table of keys")
 
-const document = "../../docs/daemon-file.md"
+const document = "../../docs/reference/daemon-file.md"
 
 // introductions holds the text before the table of some sections.
 var introductions = map[string]string{
@@ -31,7 +31,7 @@ address that matches no item. If the file has no key ` + "`webhooks`" + `, a web
 `,
 }
 
-// keysDocument generates docs/daemon-file.md from the table of keys that the parser uses.
+// keysDocument generates docs/reference/daemon-file.md from the table of keys that the parser uses.
 func keysDocument() []byte {
 	var b bytes.Buffer
 	b.WriteString(`# The daemon file
@@ -80,6 +80,6 @@ func TestKeys_AreDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(want), string(got)); diff != "" {
-		t.Errorf("docs/daemon-file.md does not match the table of keys; run: go test ./internal/config -run Documented -update\n%s", diff)
+		t.Errorf("docs/reference/daemon-file.md does not match the table of keys; run: go test ./internal/config -run Documented -update\n%s", diff)
 	}
 }

@@ -20,11 +20,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var update = flag.Bool("update", false, "write apidoc.json and docs/http-api.md")
+var update = flag.Bool("update", false, "write apidoc.json and docs/reference/http-api.md")
 
 const (
 	commentsFile = "apidoc.json"
-	apiDocument  = "../../docs/http-api.md"
+	apiDocument  = "../../docs/reference/http-api.md"
 )
 
 // The table of endpoints lists exactly the routes that the handlers register.
@@ -59,7 +59,7 @@ func TestOpenAPI_HasEveryRoute(t *testing.T) {
 	}
 }
 
-// docs/http-api.md must match the table of endpoints. With -update, the test regenerates it, and also copies the
+// docs/reference/http-api.md must match the table of endpoints. With -update, the test regenerates it, and also copies the
 // comments of the API's types and fields to apidoc.json. A field without a comment gets no description.
 func TestOpenAPI_ManualIsUpToDate(t *testing.T) {
 	t.Parallel()
@@ -79,7 +79,7 @@ func TestOpenAPI_ManualIsUpToDate(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(httpDocument()), string(got)); diff != "" {
-		t.Errorf("docs/http-api.md does not match the table; run: go test ./internal/console -run OpenAPI -update\n%s", diff)
+		t.Errorf("docs/reference/http-api.md does not match the table; run: go test ./internal/console -run OpenAPI -update\n%s", diff)
 	}
 	if _, err := openapi(); err != nil {
 		t.Error(err)
@@ -141,7 +141,7 @@ func describe(docs map[string]string, doc *ast.CommentGroup, typ *ast.TypeSpec) 
 
 func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
 
-// httpDocument generates docs/http-api.md.
+// httpDocument generates docs/reference/http-api.md.
 func httpDocument() []byte {
 	var b bytes.Buffer
 	b.WriteString(apiIntroduction)

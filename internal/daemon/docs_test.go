@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// The table in docs/metrics.md lists exactly the daemon's own metrics.
+// The table in docs/reference/metrics.md lists exactly the daemon's own metrics.
 func TestApp_OwnMetrics_AreDocumented(t *testing.T) {
 	t.Parallel()
 	w := newFixture(t, hostedFile+"alertmanagers: [{url: \"http://127.0.0.1:9\"}]\n", idleRules)
@@ -22,7 +22,7 @@ func TestApp_OwnMetrics_AreDocumented(t *testing.T) {
 			have = append(have, f.Name)
 		}
 	}
-	text, err := os.ReadFile("../../docs/metrics.md")
+	text, err := os.ReadFile("../../docs/reference/metrics.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,6 +33,6 @@ func TestApp_OwnMetrics_AreDocumented(t *testing.T) {
 	slices.Sort(have)
 	slices.Sort(documented)
 	if diff := cmp.Diff(have, documented); diff != "" {
-		t.Errorf("metrics (-) and docs/metrics.md (+):\n%s", diff)
+		t.Errorf("metrics (-) and docs/reference/metrics.md (+):\n%s", diff)
 	}
 }

@@ -129,7 +129,7 @@ func TestApp_PrometheusRules_UseOnlyExportedMetrics(t *testing.T) {
 	}
 }
 
-// Every alert fires in at least one rule test, and is listed in docs/metrics.md.
+// Every alert fires in at least one rule test, and is listed in docs/reference/metrics.md.
 func TestApp_PrometheusRules_AreTestedAndDocumented(t *testing.T) {
 	t.Parallel()
 	var file struct {
@@ -147,7 +147,7 @@ func TestApp_PrometheusRules_AreTestedAndDocumented(t *testing.T) {
 			fires[c.Alert] = fires[c.Alert] || len(c.Expect) > 0
 		}
 	}
-	text, err := os.ReadFile("../../docs/metrics.md")
+	text, err := os.ReadFile("../../docs/reference/metrics.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -167,7 +167,7 @@ func TestApp_PrometheusRules_AreTestedAndDocumented(t *testing.T) {
 	slices.Sort(have)
 	slices.Sort(documented)
 	if !slices.Equal(have, documented) {
-		t.Errorf("alerts in docs/metrics.md:\n%v\nalerts in the rules:\n%v", documented, have)
+		t.Errorf("alerts in docs/reference/metrics.md:\n%v\nalerts in the rules:\n%v", documented, have)
 	}
 }
 

@@ -13,9 +13,9 @@ import (
 	"github.com/situationd/situationd/mqengine/object"
 )
 
-// TestDocs checks that docs/mqsc.md matches the tables. Run it with -update to regenerate the file.
+// TestDocs checks that docs/engine/mqsc.md matches the tables. Run it with -update to regenerate the file.
 func TestDocs(t *testing.T) {
-	path := filepath.Join("..", "..", "docs", "mqsc.md")
+	path := filepath.Join("..", "..", "docs", "engine", "mqsc.md")
 	got := renderDocs()
 	if *update {
 		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
@@ -28,7 +28,7 @@ func TestDocs(t *testing.T) {
 		t.Fatal(err)
 	}
 	if d := cmp.Diff(string(want), got); d != "" {
-		t.Errorf("docs/mqsc.md is stale; run go test ./mqengine/mqsc -run TestDocs -update (-file +tables):\n%s", d)
+		t.Errorf("docs/engine/mqsc.md is stale; run go test ./mqengine/mqsc -run TestDocs -update (-file +tables):\n%s", d)
 	}
 }
 

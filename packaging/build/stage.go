@@ -144,6 +144,8 @@ var copies = []struct{ from, pattern, to string }{
 	{"examples", "ibm-mq/*", examples},
 	{"examples", "openmq/*", examples},
 	{"docs", "*.md", docs},
+	{"docs", "reference/*.md", docs},
+	{"docs", "engine/*.md", docs},
 }
 
 // schemaLine is the comment that names a file's schema for editors.

@@ -11,7 +11,7 @@
 #   situationd doctor --config situationd.yaml
 #
 # The other hosts get a copy of this folder, with their own name below, and the last four commands.
-# All keys: /usr/share/doc/situationd/daemon-file.md
+# All keys: /usr/share/doc/situationd/reference/daemon-file.md
 queue_manager:
   name: QM1
   connect: mqi                  # local for an embedded queue manager: systemctl enable --now situationd-qmgr@QM1

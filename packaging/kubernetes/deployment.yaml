@@ -7,7 +7,7 @@
 #
 # The user needs a password that the queue manager can check, normally in LDAP, and the authorities of
 # examples/ibm-mq-authorities.mqsc. IBM's image also needs that file's grant for the policy queue.
-# For a certificate instead, see `mqi` in docs/daemon-file.md.
+# For a certificate instead, see `mqi` in docs/reference/daemon-file.md.
 #
 # With Native HA, or a multi-instance queue manager, the service leads to the active instance, and the
 # daemon follows it. What it has lowered is recorded in the queue manager, too.

@@ -191,7 +191,7 @@ func FuzzParse(f *testing.F) {
 // The example in the manual is a valid cluster file.
 func TestParse_ExampleInTheManual(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../../../docs/cluster.md")
+	text, err := os.ReadFile("../../../docs/engine/cluster.md")
 	if err != nil {
 		t.Fatal(err)
 	}
