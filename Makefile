@@ -88,7 +88,7 @@ kill: ## ROUNDS kills per test of real processes under load
 moves: ## MESSAGES messages of every kind are moved over a real channel
 	$(GO) test ./internal/backend -count=1 -v -run TestMove_EveryKind -move.messages=$(MESSAGES) -timeout 0
 
-bench: ## everything measured beside the peers (NATS=path of nats-server; see docs/performance.md)
+bench: ## everything measured beside the peers (NATS=path of nats-server; see bench/README.md)
 	bench/run.sh
 
 microbench: ## the benchmarks of single packages

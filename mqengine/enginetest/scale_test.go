@@ -200,7 +200,7 @@ func (c *largeCluster) memory(n *node) (heap uint64, start time.Duration) {
 
 // A change of PUT reaches every subscriber through the full repositories. The number of messages depends only
 // on the number of subscribers: the owner sends two, and each member receives at most two. With the -scale
-// flags, this test produces the figures in docs/performance.md.
+// flags, this test produces the figures in bench/README.md.
 func TestScale_OneChange_ReachesEverySubscriber(t *testing.T) {
 	members, queues := *scaleMembers, *scaleQueues
 	c := newLargeCluster(t, members, queues)
