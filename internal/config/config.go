@@ -39,10 +39,12 @@ type Config struct {
 	MQSCAllow []string // entries with verb and type in upper case
 	// StopConnections allows rules to end the connections of hung readers.
 	StopConnections bool
-	Limits          Limits
-	StartupGrace    time.Duration
-	GraceSet        bool // the file sets startup_grace, so it applies to rules of every version
-	Log             Log
+	// AllowProtect allows operators to prepare queues and store rules with situationd protect.
+	AllowProtect bool
+	Limits       Limits
+	StartupGrace time.Duration
+	GraceSet     bool // the file sets startup_grace, so it applies to rules of every version
+	Log          Log
 }
 
 // QueueManager is the queue manager that the daemon acts on.

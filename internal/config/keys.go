@@ -30,6 +30,7 @@ const (
 	placeExec          = "exec"
 	placeMQSC          = "mqsc"
 	placeConnections   = "connections"
+	placeProtect       = "protect"
 	placeLimits        = "limits"
 	placeLog           = "log"
 )
@@ -54,6 +55,7 @@ var kind = &yamlfile.Kind{
 		entry(placeTop, "exec", "map", "", "programs that rules may run"),
 		entry(placeTop, "mqsc", "map", "", "MQSC commands that rules may run"),
 		entry(placeTop, "connections", "map", "", "what rules may do to the connections of applications"),
+		entry(placeTop, "protect", "map", "", "what situationd protect may do"),
 		entry(placeTop, "limits", "map", "", "limits of what the daemon does"),
 		entry(placeTop, "startup_grace", "duration", "two samples", "time after a start during which nothing is lowered. For rules of version 1 the default is 5m on IBM MQ, else 10s"),
 		entry(placeTop, "log", "map", "", "the log on stderr"),
@@ -120,6 +122,8 @@ var kind = &yamlfile.Kind{
 		entry(placeMQSC, "allow", "list", "", "verbs such as ALTER; on IBM MQ verb, type and pattern, such as ALTER QLOCAL APP.*"),
 
 		entry(placeConnections, "stop", "true or false", "false", "allow stop_connection in rules; not on IBM MQ"),
+
+		entry(placeProtect, "allow", "true or false", "false", "operators may prepare queues and store rules; needs TLS and http.operators"),
 
 		entry(placeLimits, "budget", "number", "1000", "lowerings a minute. For rules of version 1 the default is 60, and counts all actions"),
 		entry(placeLimits, "breaker", "off or percent", "off", "block the actions of a situation that lowers, if a larger share of its items, and at least two, open within one interval"),

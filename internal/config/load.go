@@ -115,6 +115,7 @@ func (l *loader) top(n *yaml.Node) {
 		key{"exec", l.exec},
 		key{"mqsc", l.mqsc},
 		key{"connections", l.connections},
+		key{"protect", l.protect},
 		key{"limits", l.limits},
 		key{"startup_grace", func(v *yaml.Node) {
 			l.cfg.GraceSet = l.duration(v, "startup_grace", 0, &l.cfg.StartupGrace)

@@ -32,6 +32,7 @@ type effective struct {
 	Exec          effectiveAllow     `yaml:"exec"`
 	MQSC          effectiveAllow     `yaml:"mqsc"`
 	Connections   effectiveStop      `yaml:"connections"`
+	Protect       *effectiveProtect  `yaml:"protect,omitempty"` // omitted unless allowed, so that Digest matches that of an earlier release
 	Limits        effectiveLimits    `yaml:"limits"`
 	StartupGrace  string             `yaml:"startup_grace,omitempty"`
 	Log           effectiveLog       `yaml:"log"`
@@ -88,6 +89,9 @@ type (
 	effectiveStop struct {
 		Stop bool `yaml:"stop"`
 	}
+	effectiveProtect struct {
+		Allow bool `yaml:"allow"`
+	}
 	effectiveLimits struct {
 		Budget    int    `yaml:"budget,omitempty"`
 		Breaker   string `yaml:"breaker"`
@@ -114,6 +118,9 @@ func (c *Config) Print(w io.Writer) error {
 		Connections:  effectiveStop{c.StopConnections},
 		Limits:       effectiveLimits{c.Limits.Budget, breakerText(c.Limits.Breaker), c.Limits.LedgerTTL.String()},
 		Log:          effectiveLog(c.Log),
+	}
+	if c.AllowProtect {
+		out.Protect = &effectiveProtect{Allow: true}
 	}
 	if c.GraceSet { // the default depends on the rules, so printing it would change the meaning
 		out.StartupGrace = c.StartupGrace.String()

@@ -168,6 +168,10 @@ func (l *loader) checkConnections() {
 	}
 }
 
+func (l *loader) protect(n *yaml.Node) {
+	l.mapping(n, placeProtect, key{"allow", l.boolean("allow", &l.cfg.AllowProtect)})
+}
+
 func (l *loader) limits(n *yaml.Node) {
 	l.mapping(n, placeLimits,
 		key{"budget", func(v *yaml.Node) { l.number(v, "budget", 1, 100000, &l.cfg.Limits.Budget) }},
