@@ -8,7 +8,10 @@ import (
 	"github.com/situationd/situationd/internal/cli/q"
 )
 
-// addVerbs adds all verbs to root, in the groups that --help prints.
+// Help lists commands in the order in which they are added. cobra has only this global switch for it.
+func init() { cobra.EnableCommandSorting = false }
+
+// addVerbs adds all commands to root, in the groups and the order that --help prints: the order of use.
 func addVerbs(root *cobra.Command, env *cmdutil.Env) {
 	group := func(id, title string, verbs ...func(*cmdutil.Env) *cobra.Command) {
 		root.AddGroup(&cobra.Group{ID: id, Title: title})
@@ -18,17 +21,27 @@ func addVerbs(root *cobra.Command, env *cmdutil.Env) {
 			root.AddCommand(cmd)
 		}
 	}
-	group("daemon", "Run the daemon:",
-		newDemoCommand, newRunCommand, newDoctorCommand, newAcceptCommand, newHealthcheckCommand, newReloadCommand)
-	group("operate", "Operate it:",
-		newStatusCommand, newActionsCommand, newLoweredCommand, newReportCommand, newExplainCommand, newHoldCommand, newReleaseCommand,
-		newRevertCommand, newRedistributeCommand, newStopConnectionCommand)
+	group("daily", "Daily use:",
+		newDemoCommand,
+		// init
+		// protect
+		newStatusCommand,
+		newActionsCommand,
+		newReportCommand,
+		// drain
+		newHoldCommand,
+		newReleaseCommand,
+		newDoctorCommand)
+	group("operate", "Investigate and repair:",
+		newLoweredCommand, newConsumersCommand, newExplainCommand, newRevertCommand, newRedistributeCommand, newStopConnectionCommand,
+		// unprotect
+		newClusterCommand)
+	group("daemon", "Run the daemon:", newRunCommand, newReloadCommand, newHealthcheckCommand, newAcceptCommand)
 	group("rules", "Write rules:",
 		newCheckCommand, newTestCommand, newReplayCommand, newAttributesCommand, newSchemaCommand, newImportCommand)
-	group("cluster", "Look at a cluster:", newClusterCommand, newConsumersCommand)
+	group("embedded", "Embedded queue managers:",
+		mqadmin.NewCrtmqmCommand, mqadmin.NewStrmqmCommand, mqadmin.NewEndmqmCommand, mqadmin.NewDltmqmCommand, mqadmin.NewDspmqCommand,
+		mqadmin.NewMqscCommand, q.NewCommand, mqadmin.NewDmpmqcfgCommand, mqadmin.NewRunmqdlqCommand)
 	group("program", "About this program:", newVersionCommand, newCompletionCommand, newManCommand)
 	root.SetHelpCommandGroupID("program")
-	group("embedded", "Embedded queue managers:",
-		mqadmin.NewCrtmqmCommand, mqadmin.NewStrmqmCommand, mqadmin.NewEndmqmCommand, mqadmin.NewDspmqCommand,
-		mqadmin.NewDltmqmCommand, mqadmin.NewDmpmqcfgCommand, mqadmin.NewRunmqdlqCommand, mqadmin.NewMqscCommand, q.NewCommand)
 }
