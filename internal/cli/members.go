@@ -49,6 +49,7 @@ func (q qmgrFlag) Set(value string) error {
 func (f *daemonFlags) registerMembers(cmd *cobra.Command) {
 	m, flags := &f.members, cmd.Flags()
 	flags.StringVar(&m.file, "members", "", "members `file`: ask the daemons of all its queue managers")
+	flags.Bool("site", false, "like --members, with the members file and the login that init has installed")
 	flags.StringArrayVar(&m.only, "only", nil, "with --members, only those with this `LABEL=VALUE`; can be repeated")
 	flags.StringVar(&m.scheme, "scheme", "", "with --members, http or https for targets without __scheme__ (default: https if --http-config has a tls_config)")
 	flags.DurationVar(&m.timeout, "timeout", estate.DefaultTimeout, "with --members, how long to wait for each answer of a daemon")
@@ -86,7 +87,11 @@ func (f *daemonFlags) check(cmd *cobra.Command) error {
 func (f *daemonFlags) notWithMembers(cmd *cobra.Command, names ...string) error {
 	for _, name := range names {
 		if f.many() && cmd.Flags().Changed(name) {
-			return cmdutil.Usagef("%s: --%s is for one daemon; leave out --%s or --members", cmdutil.VerbOf(cmd), name, name)
+			many := "--members"
+			if cmd.Flags().Changed("site") {
+				many = "--site"
+			}
+			return cmdutil.Usagef("%s: --%s is for one daemon; leave out --%s or %s", cmdutil.VerbOf(cmd), name, name, many)
 		}
 	}
 	return nil

@@ -1,0 +1,74 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/sys/unix"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+)
+
+// configDir returns the folder with the files that init installs.
+func configDir(env *cmdutil.Env) string {
+	return cmp.Or(env.Getenv("SITUATIOND_CONFIG_DIR"), "/etc/situationd")
+}
+
+// impliesSite is the annotation of a command that uses --site unless it gets --members.
+const impliesSite = "implies-site"
+
+// implySite makes --site the default of a command. Call it after registerMembers.
+func implySite(cmd *cobra.Command) {
+	if cmd.Annotations == nil {
+		cmd.Annotations = map[string]string{}
+	}
+	cmd.Annotations[impliesSite] = "true"
+}
+
+// expandSite replaces --site with the --members and --http-config that it stands for. A stated --http-config stays.
+func expandSite(cmd *cobra.Command, env *cmdutil.Env) error {
+	flags, verb := cmd.Flags(), cmdutil.VerbOf(cmd)
+	site, err := flags.GetBool("site")
+	switch {
+	case err != nil: // the command has no such flag
+		return nil //nolint:nilerr // see above
+	case site && flags.Changed("members"):
+		return cmdutil.Usagef("%s: --site and --members both name the members; use one of them", verb)
+	case flags.Changed("members"), !site && cmd.Annotations[impliesSite] == "":
+		return nil
+	}
+	dir := configDir(env)
+	members := filepath.Join(dir, "members.yaml")
+	if _, err := os.Stat(members); errors.Is(err, fs.ErrNotExist) {
+		return cmdutil.Usagef("%s: there is no %s; run situationd init, or name the members with --members FILE", verb, members)
+	}
+	if !flags.Changed("http-config") {
+		login, err := siteLogin(dir)
+		if err != nil {
+			return cmdutil.Usagef("%s: %w", verb, err)
+		}
+		if err := flags.Set("http-config", login); err != nil {
+			return err
+		}
+	}
+	return flags.Set("members", members)
+}
+
+// siteLogin returns the client file of the operator if this user can read it, and otherwise that of the peers.
+func siteLogin(dir string) (string, error) {
+	if admin := filepath.Join(dir, "admin.yaml"); unix.Access(admin, unix.R_OK) == nil {
+		return admin, nil
+	}
+	client := filepath.Join(dir, "client.yaml")
+	switch err := unix.Access(client, unix.R_OK); {
+	case errors.Is(err, fs.ErrNotExist):
+		return "", errors.New("there is no login in " + client + "; run situationd init, or name one with --http-config FILE")
+	case err != nil:
+		return "", errors.New("cannot read the login in " + client + ": " + err.Error() + cmp.Or(groupHint(client), "; use sudo"))
+	}
+	return client, nil
+}
