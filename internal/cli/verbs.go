@@ -24,7 +24,7 @@ func addVerbs(root *cobra.Command, env *cmdutil.Env) {
 	group("daily", "Daily use:",
 		newDemoCommand,
 		// init
-		// protect
+		newProtectCommand,
 		newStatusCommand,
 		newActionsCommand,
 		newReportCommand,

@@ -23,6 +23,7 @@ type API struct {
 	*peerReporter
 	*dryRunner
 	*doctorChecks
+	*inspector
 }
 
 // API returns the operations that clients can call.
@@ -54,6 +55,7 @@ func (d *Daemon) wireAPI(v6 bool) {
 			},
 		},
 	}
+	d.server.api.inspector = &inspector{facts: d.checks.protector, trial: d.server.api.dryRunner}
 	d.server.exporter = &exporter{qmgr: d.qmgr, config: d.config, link: d.link, source: d.source, runner: d.runner}
 	d.server.metrics = httpapi.NewMetrics(d.metricFamilies)
 	d.server.consoleURL = consoleAddress(d.config, d.Addr(), d.server.web.port.UsesTLS())

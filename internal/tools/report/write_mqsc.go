@@ -5,10 +5,9 @@ import (
 	"io"
 	"slices"
 	"strings"
-)
 
-// proposedPriority leaves room for a reserve below it and a primary above it. doctor proposes the same.
-const proposedPriority = 5
+	"github.com/situationd/situationd/internal/protection/setup"
+)
 
 // commentWidth is the longest line of a comment. Some platforms read only 72 characters of a line.
 const commentWidth = 72
@@ -83,7 +82,7 @@ func (s *script) queue(q *Queue) {
 		remarks = append(remarks, "CLWLPRTY is 0, but nothing is proposed, because the cluster may have further instances.")
 	case q.Lowered > 0 || q.loweredBefore:
 		remarks = append(remarks, "CLWLPRTY is 0, but nothing is proposed, because a rule may have lowered it. See situationd lowered.")
-	case !mqName.MatchString(q.Name):
+	case !setup.IsName(q.Name):
 		remarks = append(remarks, "CLWLPRTY is 0, but nothing is proposed, because this is not a name of IBM MQ.")
 	default:
 		if propose = true; !q.confirmed {
@@ -112,7 +111,7 @@ func (s *script) queue(q *Queue) {
 func (s *script) monitor(q *Queue) {
 	var bases []string
 	for _, in := range q.Details {
-		if mqName.MatchString(in.NoMonQ) {
+		if setup.IsName(in.NoMonQ) {
 			bases = append(bases, in.NoMonQ)
 		}
 	}
@@ -120,7 +119,7 @@ func (s *script) monitor(q *Queue) {
 		if qmgrs := q.where(func(in *Instance) bool { return in.NoMonQ == base }); len(qmgrs) < len(q.Details) {
 			s.comment("Only on " + strings.Join(qmgrs, ", ") + ":")
 		}
-		fmt.Fprintf(s, "ALTER QLOCAL('%s') MONQ(MEDIUM)\n", base)
+		fmt.Fprintln(s, setup.Alter("QLOCAL", base, "MONQ", "MEDIUM"))
 	}
 }
 
@@ -130,6 +129,6 @@ func (s *script) alter(q *Queue, kinds []string) {
 		if len(kinds) > 1 {
 			s.comment("Only on " + strings.Join(q.where(func(in *Instance) bool { return in.Type == kind }), ", ") + ":")
 		}
-		fmt.Fprintf(s, "ALTER %s('%s') CLWLPRTY(%d)\n", kind, q.Name, proposedPriority)
+		fmt.Fprintln(s, setup.Alter(kind, q.Name, "CLWLPRTY", setup.Priority))
 	}
 }

@@ -5,16 +5,13 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/tools/importer/ruletext"
 	"github.com/situationd/situationd/internal/util/wording"
 )
-
-// mqName matches the names of IBM MQ. Other texts could be patterns or commands, so they are never written as names.
-var mqName = regexp.MustCompile(`^[A-Za-z0-9./_%]{1,48}$`)
 
 const (
 	// maxOwnRules keeps the file within the limits of rule files, with room for the site's other rules.
@@ -38,7 +35,7 @@ func (r *Report) WriteRules(w io.Writer) error {
 		case q.Advice == Prepare:
 			unprepared = append(unprepared, q.Name+" ("+q.Reason+")")
 		case q.Advice != Protect:
-		case !isLiteral(q.Name) || slices.ContainsFunc(q.Clusters, func(c string) bool { return !mqName.MatchString(c) }):
+		case !setup.IsLiteral(q.Name) || slices.ContainsFunc(q.Clusters, func(c string) bool { return !setup.IsName(c) }):
 			comment(fmt.Sprintf("The queue %q is left out, because a rule cannot name it or its cluster.", q.Name))
 		default:
 			protected = append(protected, q)
@@ -90,9 +87,6 @@ func writeRulesOf(b *strings.Builder, queues []*Queue) {
 		}
 	}
 }
-
-// isLiteral reports whether a name in a rule selects only the queue of that name. The word all selects every queue.
-func isLiteral(name string) bool { return mqName.MatchString(name) && name != "all" }
 
 // writePreface writes the report's headline and notes as comments, because the file's reader may never see the report.
 func (r *Report) writePreface(comment func(string)) {

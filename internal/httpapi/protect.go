@@ -1,0 +1,30 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/situationd/situationd/internal/protection/setup"
+)
+
+// Inspector is a Daemon that can describe its instances for situationd protect.
+type Inspector interface {
+	// Inspect describes the local queues that match some names or patterns. It changes nothing.
+	Inspect(ctx context.Context, queues []string) (Inspection, error)
+}
+
+// Inspection is the answer of /api/v1/protect.
+type Inspection struct {
+	Instances []setup.Instance `json:"instances"`
+}
+
+func (a *api) protect(mux *http.ServeMux) {
+	inspector, ok := a.daemon.(Inspector)
+	if !ok {
+		return
+	}
+	mux.HandleFunc("GET /api/v1/protect", func(w http.ResponseWriter, r *http.Request) {
+		answer, err := inspector.Inspect(r.Context(), r.URL.Query()["queue"])
+		a.answer(w, answer, err)
+	})
+}

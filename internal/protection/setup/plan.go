@@ -1,0 +1,164 @@
+package setup
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Priority leaves room for a reserve below it and a primary above it.
+const Priority = 5
+
+const maxPriority = 9
+
+// Instance describes one instance of a queue, as its own daemon sees it.
+type Instance struct {
+	QMgr     string   `json:"qmgr"`
+	Queue    string   `json:"queue"`
+	Type     string   `json:"type"`
+	Base     string   `json:"base"`
+	Clusters []string `json:"clusters"`
+	Readers  int      `json:"readers"`
+	// Priority is the CLWLPRTY before any lowering, and ChannelPriority that of the cluster receiver.
+	Priority        int `json:"priority"`
+	ChannelPriority int `json:"channel_priority"`
+	// Others lists the queue managers on which the repository knows an instance.
+	Others []string `json:"others"`
+	// Obstacle is the reason why protect cannot take the queue, with the next step, or "".
+	Obstacle      string `json:"obstacle,omitempty"`
+	Lowered       bool   `json:"lowered"`
+	Bound         bool   `json:"bound"`
+	NoMonQ        bool   `json:"no_monq"`
+	Nonpersistent bool   `json:"nonpersistent"`
+	// Immovable is the reason why no message would move, or "".
+	Immovable string `json:"immovable,omitempty"`
+}
+
+// Options are the person's choices.
+type Options struct {
+	By, MaxWait              string // By is "" if Make chooses it
+	Move, BackedOut, Observe bool
+}
+
+// Plan is the rule of one queue, and the commands that prepare its instances.
+type Plan struct {
+	Rule      Rule                `json:"rule"`
+	Instances []Instance          `json:"instances"`
+	Commands  map[string][]string `json:"commands"` // by queue manager
+	Notes     []string            `json:"notes"`
+}
+
+// Alter returns an ALTER command. The caller has checked the name with IsName.
+func Alter(kind, queue, attr string, value any) string {
+	return fmt.Sprintf("ALTER %s('%s') %s(%v)", kind, queue, attr, value)
+}
+
+// Make plans the protection of a queue from its instances, of which there is at least one.
+func Make(all []Instance, o Options) (*Plan, error) {
+	name := all[0].Queue
+	list := slices.DeleteFunc(slices.Clone(all), func(in Instance) bool { return len(in.Clusters) == 0 })
+	if err := check(name, list); err != nil {
+		return nil, err
+	}
+	has := func(match func(Instance) bool) bool { return slices.ContainsFunc(list, match) }
+	p := &Plan{Rule: Rule{Queue: name, By: o.By, MaxWait: o.MaxWait, Observe: o.Observe}, Instances: list, Commands: map[string][]string{}, Notes: []string{}}
+	if o.By == "" {
+		if p.Rule.By = "priority"; has(func(in Instance) bool { return in.ChannelPriority != list[0].ChannelPriority }) {
+			p.Rule.By = "put"
+			p.Notes = append(p.Notes, "The cluster receivers differ in CLWLPRTY, which counts before that of the queue, so the lever is put.")
+		}
+	}
+	if o.Move {
+		p.Rule.Move = &Move{
+			Backlog: true, BackedOut: o.BackedOut,
+			Address: has(func(in Instance) bool { return in.Type == "QALIAS" }), Nonpersistent: has(func(in Instance) bool { return in.Nonpersistent }),
+		}
+	}
+	if err := p.Rule.Check(); err != nil {
+		return nil, err
+	}
+	for i := range list {
+		if err := p.prepare(&list[i]); err != nil {
+			return nil, err
+		}
+	}
+	p.addNotes()
+	return p, nil
+}
+
+func check(name string, list []Instance) error {
+	if len(list) == 0 {
+		return fmt.Errorf("%s is in no cluster; put it into a cluster with another instance", name)
+	}
+	for i := range list {
+		in := &list[i]
+		if in.Obstacle != "" {
+			return fmt.Errorf("%s on %s: %s", name, in.QMgr, in.Obstacle)
+		}
+		if !IsName(in.Base) || in.Type != "QLOCAL" && in.Type != "QALIAS" {
+			return fmt.Errorf("%s on %s is neither a local queue nor an alias of one; write its rule by hand", name, in.QMgr)
+		}
+		for _, qmgr := range in.Others {
+			if !slices.ContainsFunc(list, func(x Instance) bool { return x.QMgr == qmgr }) {
+				return fmt.Errorf("%s also has an instance on %s, which no member reports; add %[2]s to the members", name, qmgr)
+			}
+		}
+	}
+	if len(list) == 1 {
+		return fmt.Errorf("%s has one instance, on %s; define it on another queue manager of the cluster", name, list[0].QMgr)
+	}
+	return nil
+}
+
+// prepare adds the commands of one instance.
+func (p *Plan) prepare(in *Instance) error {
+	add := func(command string) { p.Commands[in.QMgr] = append(p.Commands[in.QMgr], command) }
+	if want := priorityOf(in.Priority, p.Instances); p.Rule.By == "priority" && want != in.Priority {
+		switch {
+		case want > maxPriority:
+			return fmt.Errorf("%s uses every priority from 0 to 9; use --by put", in.Queue)
+		case in.Lowered:
+			return fmt.Errorf("%s is lowered on %s, so its priority cannot change; try again when it is restored", in.Queue, in.QMgr)
+		}
+		add(Alter(in.Type, in.Queue, "CLWLPRTY", want))
+	}
+	if in.NoMonQ {
+		add(Alter("QLOCAL", in.Base, "MONQ", "MEDIUM"))
+	}
+	if in.Bound && p.Rule.Move != nil {
+		add(Alter(in.Type, in.Queue, "DEFBIND", "NOTFIXED"))
+	}
+	return nil
+}
+
+// priorityOf returns the priority that replaces current. A reserve at 0 rises to 1, above a lowered instance,
+// and the others rise only as far as their order requires.
+func priorityOf(current int, list []Instance) int {
+	if !slices.ContainsFunc(list, func(in Instance) bool { return in.Priority > 0 }) {
+		return Priority
+	}
+	for below := range current {
+		if !slices.ContainsFunc(list, func(in Instance) bool { return in.Priority == below }) {
+			return current
+		}
+	}
+	return current + 1
+}
+
+func (p *Plan) addNotes() {
+	note := func(applies bool, text string) {
+		if applies && !slices.Contains(p.Notes, text) {
+			p.Notes = append(p.Notes, text)
+		}
+	}
+	m := p.Rule.Move
+	note(m == nil, "Waiting messages stay until a reader comes back; --move moves them, which changes their order.")
+	note(m != nil && !m.BackedOut, "Messages that a reader has backed out stay; --backed-out moves them too.")
+	note(m != nil && m.Nonpersistent, "Messages that are not persistent move too, and a failing channel may lose them.")
+	for i := range p.Instances {
+		in := &p.Instances[i]
+		note(p.Rule.By == "priority" && in.Priority != p.Instances[0].Priority, "The priorities differ, and their order is kept.")
+		note(in.Bound && m == nil, "DEFBIND is not NOTFIXED, so a sender that has the queue open goes on sending to a lowered instance.")
+		note(in.Bound && m != nil, "Senders that have the queue open stay bound until they reopen it.")
+		note(in.Immovable != "" && m != nil, "On "+in.QMgr+": "+in.Immovable+".")
+	}
+}
