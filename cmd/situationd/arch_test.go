@@ -138,7 +138,7 @@ var mayImport = map[string][]string{
 
 	"internal/tools/clusterlint":  {"situations", "ibmmq", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/backend/connect", "internal/config/rulecheck"},
 	"internal/protection":         {"internal/protection/setup", "situations", "actions", "internal/config"},
-	"internal/config/rulecheck":   {"situations", "situations/yamlfile", "actions/program", "mqengine/mqsc", "internal/backend", "internal/config", "internal/datadir"},
+	"internal/config/rulecheck":   {"internal/protection/setup", "situations", "situations/yamlfile", "actions/program", "mqengine/mqsc", "internal/backend", "internal/config", "internal/datadir"},
 	"internal/protection/setup":   {"internal/tools/importer/ruletext", "situations/yamlfile"},
 	"internal/util/wording":       {},
 	"internal/util/redact":        {},

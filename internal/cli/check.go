@@ -209,7 +209,8 @@ func checkDaemonFile(env *cmdutil.Env, name string) (checked, error) {
 	if err != nil || cfg == nil {
 		return out, err
 	}
-	files, err := cfg.RuleFiles()
+	folder, _ := mqengine.DataDir(cfg.Data, env.Getenv, env.UID) // without one there are no stored rules
+	files, err := rulecheck.FilesUnder(cfg, folder)
 	if err != nil {
 		return out, err
 	}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -16,6 +17,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -29,17 +31,17 @@ type protectFlags struct {
 func newProtectCommand(env *cmdutil.Env) *cobra.Command {
 	f := &protectFlags{}
 	cmd := &cobra.Command{
-		Use:   "protect QUEUE... --print --members FILE",
-		Short: "Print the MQSC commands and the rule that protect a queue",
+		Use:   "protect QUEUE... --members FILE [--move] [--yes | --print]",
+		Short: "Prepare a cluster queue, and install its rule on all members",
 		Long: "protect asks all members about the instances of each queue, and chooses the lever and the options of its\n" +
-			"rule. It prints a rule file, with the MQSC commands for each queue manager as comments, and changes\n" +
-			"nothing. QUEUE can be a pattern in quotes; its queues that cannot be protected are left out.",
-		Example: "  situationd protect ORDERS --move --print --members members.yaml > orders.yaml",
+			"rule. It shows the MQSC commands and the rule. With --yes all members apply them, or none does.\n" +
+			"QUEUE can be a pattern in quotes; its queues that cannot be protected are left out.",
+		Example: "  situationd protect ORDERS --move --members members.yaml --yes\n  situationd protect ORDERS --move --print --members members.yaml > orders.yaml",
 		Args:    cmdutil.AtLeast(1),
 		RunE:    func(cmd *cobra.Command, queues []string) error { return f.run(cmd.Context(), env, queues) },
 	}
 	f.which.register(cmd)
-	f.which.registerMembers(cmd)
+	f.which.registerChange(cmd)
 	flags, o := cmd.Flags(), &f.options
 	flags.BoolVar(&f.print, "print", false, "print the MQSC commands and the rule file")
 	flags.BoolVar(&o.Move, "move", false, "move waiting messages to another instance, which changes their order")
@@ -53,8 +55,10 @@ func newProtectCommand(env *cmdutil.Env) *cobra.Command {
 
 func (f *protectFlags) check(queues []string) error {
 	switch {
-	case !f.print || !f.which.many():
-		return cmdutil.Usagef("protect needs --print and --members FILE")
+	case !f.which.many():
+		return cmdutil.Usagef("protect needs --members FILE")
+	case f.print && f.which.members.yes:
+		return cmdutil.Usagef("protect: --print changes nothing; leave out --print or --yes")
 	case f.format != "yaml" && f.format != "json":
 		return cmdutil.Usagef("protect: -o is yaml or json, not %q", f.format)
 	case f.options.BackedOut && !f.options.Move:
@@ -81,8 +85,12 @@ func (f *protectFlags) run(ctx context.Context, env *cmdutil.Env, queues []strin
 	if err != nil {
 		return err
 	}
+	refused := f.reportRefusals(env, answers)
 	if err := reportSilent(env, answers, (*estate.Answer[httpapi.Inspection]).Silence); err != nil {
 		return err // a silent member may have an instance, so any plan could be wrong
+	}
+	if len(refused) > 0 {
+		return cmdutil.Refusedf("protect is refused on %s; nothing was changed", wording.List(refused, maxNamed))
 	}
 	byQueue := map[string][]setup.Instance{}
 	for i := range answers {
@@ -95,7 +103,29 @@ func (f *protectFlags) run(ctx context.Context, env *cmdutil.Env, queues []strin
 	if err != nil {
 		return err
 	}
-	return f.write(env, plans)
+	if err := f.write(env, plans); err != nil || f.print {
+		return err
+	}
+	if !f.which.members.yes {
+		fmt.Fprintln(env.Stderr, "nothing was changed; add --yes to make the change")
+		return nil
+	}
+	return f.apply(ctx, env, plans, answers)
+}
+
+// reportRefusals prints a line for each member that would refuse the change, and returns their names.
+func (f *protectFlags) reportRefusals(env *cmdutil.Env, answers []estate.Answer[httpapi.Inspection]) (refused []string) {
+	for i := range answers {
+		r := answers[i].BestInformed()
+		if f.print || r == nil {
+			continue
+		}
+		if reason := cmp.Or(r.Value.Refusal, r.Status.Refusal); reason != "" {
+			refused = append(refused, answers[i].QMgr)
+			fmt.Fprintln(env.Stderr, cmdutil.OneLine("refused: "+answers[i].QMgr+": "+reason))
+		}
+	}
+	return refused
 }
 
 // plans fails for a named queue that cannot be protected, and leaves out such a queue of a pattern.

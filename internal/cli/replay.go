@@ -141,7 +141,8 @@ func (o *replayOptions) prepare(env *cmdutil.Env, files []string) (rules *situat
 		}
 		o.qmgr, o.data = cfg.QueueManager.Name, firstOf(o.data, cfg.Data)
 		if len(files) == 0 {
-			if files, err = cfg.RuleFiles(); err != nil {
+			data, _ := mqengine.DataDir(o.data, env.Getenv, env.UID) // find reports the error
+			if files, err = rulecheck.FilesUnder(cfg, data); err != nil {
 				return nil, cmdutil.Usagef("replay: %w", err)
 			}
 		}

@@ -34,7 +34,7 @@ func addVerbs(root *cobra.Command, env *cmdutil.Env) {
 		newDoctorCommand)
 	group("operate", "Investigate and repair:",
 		newLoweredCommand, newConsumersCommand, newExplainCommand, newRevertCommand, newRedistributeCommand, newStopConnectionCommand,
-		// unprotect
+		newUnprotectCommand,
 		newClusterCommand)
 	group("daemon", "Run the daemon:", newRunCommand, newReloadCommand, newHealthcheckCommand, newAcceptCommand)
 	group("rules", "Write rules:",

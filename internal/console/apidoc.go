@@ -117,6 +117,11 @@ var endpoints = []endpoint{
 	{method: "POST", path: "/api/v1/hold", section: sectionChange, summary: "Stop all actions on a queue, or on the queues of a pattern", operator: true, body: httpapi.HoldRequest{}, answer: httpapi.Held{}, codes: changeCodes},
 	{method: "POST", path: "/api/v1/release", section: sectionChange, summary: "End the holds with a name, or continue the actions of a situation that the breaker blocks", operator: true, body: httpapi.ReleaseRequest{}, answer: httpapi.Released{}, codes: changeCodes},
 	{method: "POST", path: "/api/v1/readers/stop", section: sectionChange, summary: "End the connections of readers, which backs out their units of work", operator: true, body: httpapi.StopRequest{}, answer: httpapi.Readers{}, codes: changeCodes},
+	{method: "POST", path: "/api/v1/protect", section: sectionChange, summary: "One step of `situationd protect`; needs protect.allow, TLS and http.operators", operator: true, body: httpapi.ProtectRequest{}, answer: httpapi.ProtectOutcome{},
+		codes: map[int]string{400: badRequest, 403: forbidden, 409: "another protect is unfinished", 503: unreachable}},
+	{method: "GET", path: "/api/v1/protect/outcome", section: sectionRead, summary: "Whether a protect was confirmed, for the other daemons", answer: httpapi.ProtectOutcome{},
+		params: []parameter{{name: "id", kind: "string", doc: "the id of the change", required: true}}},
+	{method: "POST", path: "/api/v1/unprotect", section: sectionChange, summary: "Remove rules that protect stored", operator: true, body: httpapi.UnprotectRequest{}, answer: httpapi.Unprotected{}, codes: changeCodes},
 	{method: "POST", path: "/api/v1/revert", section: sectionChange, summary: "Restore the lowered values of one queue or of all", operator: true, body: httpapi.RevertRequest{}, answer: httpapi.Reverted{}, codes: changeCodes},
 
 	{method: "GET", path: "/api/v1/redistribute", section: sectionMoving, summary: "Forecast: which messages would move and where, which would stay and why", answer: httpapi.Forecast{}, codes: map[int]string{400: badRequest, 404: notFoundText, 409: "busy with other queues; try again", 503: unreachable},

@@ -24,6 +24,7 @@ type API struct {
 	*dryRunner
 	*doctorChecks
 	*inspector
+	*preparer
 }
 
 // API returns the operations that clients can call.
@@ -39,7 +40,7 @@ func (d *Daemon) wireAPI(v6 bool) {
 			servicesElsewhere: d.servicesElsewhere,
 		},
 		dryRunner: &dryRunner{
-			config: d.config, observe: d.observe, speed: d.speed, rules: d.rules.Load, source: d.source, runner: d.runner, engine: d.engine,
+			config: d.config, dir: d.dir, observe: d.observe, speed: d.speed, rules: d.rules.Load, source: d.source, runner: d.runner, engine: d.engine,
 			peers: d.peers, web: &d.server.web, turn: make(chan struct{}, 1),
 		},
 		manualMoves: &manualMoves{
@@ -55,7 +56,8 @@ func (d *Daemon) wireAPI(v6 bool) {
 			},
 		},
 	}
-	d.server.api.inspector = &inspector{facts: d.checks.protector, trial: d.server.api.dryRunner}
+	d.server.api.inspector = &inspector{facts: d.checks.protector, trial: d.server.api.dryRunner, refusal: d.protectRefusal}
+	d.server.api.preparer = newPreparer(d, d.server.api.inspector)
 	d.server.exporter = &exporter{qmgr: d.qmgr, config: d.config, link: d.link, source: d.source, runner: d.runner}
 	d.server.metrics = httpapi.NewMetrics(d.metricFamilies)
 	d.server.consoleURL = consoleAddress(d.config, d.Addr(), d.server.web.port.UsesTLS())

@@ -52,7 +52,7 @@ func StoredSources(dir, qmgr string, cfg *config.Config) (*report.Sources, error
 		}
 	}
 	s.Observe, s.Keep, s.Size = cfg.Observe || notes[settingObserve] == "true", cfg.Samples.Keep, cfg.Samples.Size
-	files, err := cfg.RuleFiles()
+	files, err := rulecheck.Files(cfg, dir)
 	if err != nil {
 		return s, err
 	}

@@ -91,7 +91,7 @@ func (o *Offline) loadRules(override *config.Config) (*situations.RuleSet, *conf
 			return nil, nil, fmt.Errorf("%w: %s", ErrRules, rulecheck.FirstError(problems))
 		}
 	}
-	files, err := cfg.RuleFiles()
+	files, err := rulecheck.Files(cfg, o.dir)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%w: %w", ErrRules, err)
 	}

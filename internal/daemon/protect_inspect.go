@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 
@@ -16,8 +17,9 @@ import (
 
 // inspector describes local instances for situationd protect.
 type inspector struct {
-	facts *protector
-	trial *dryRunner
+	facts   *protector
+	trial   *dryRunner
+	refusal func() string
 }
 
 // Inspect judges a new sample under a trial rule for the queues.
@@ -41,6 +43,7 @@ func (x *inspector) Inspect(ctx context.Context, queues []string) (out httpapi.I
 	if out, err = x.inspect(ctx, rules); err != nil {
 		return out, fmt.Errorf("%w: cannot read the queues: %w", httpapi.ErrUnavailable, err)
 	}
+	out.Refusal = x.refusal()
 	return out, nil
 }
 
@@ -63,7 +66,9 @@ func (x *inspector) inspect(ctx context.Context, rules *situations.RuleSet) (out
 	}
 	f := x.facts.daemonFacts(&backend.Latest{Observation: obs})
 	f.Rules, f.QMgr, f.Immovable, f.Nonpersistent = rules, defined.QMgr, defined.Immovable, defined.Nonpersistent
-	out.Instances = protection.Instances(&f, x.facts.rules())
+	byHand := *x.facts.rules()
+	byHand.Situations = slices.DeleteFunc(slices.Clone(byHand.Situations), func(s *situations.Situation) bool { return filepath.Base(s.File) == rulecheck.StoredFile })
+	out.Instances = protection.Instances(&f, &byHand)
 	for i := range out.Instances {
 		in := &out.Instances[i]
 		for _, r := range receivers {

@@ -15,8 +15,8 @@ import (
 
 // loadInitialRules reads the rules. It runs before anything is opened, so invalid files have no side effects.
 func (d *Daemon) loadInitialRules() (*situations.RuleSet, error) {
-	d.reloads.begin(rulesDigest(d.config))
-	files, err := d.config.RuleFiles()
+	d.reloads.begin(rulesDigest(d.config, d.dir))
+	files, err := rulecheck.Files(d.config, d.dir)
 	if err != nil {
 		return nil, err
 	}

@@ -24,6 +24,7 @@ const dryRunTimeout = 30 * time.Second
 // dryRunner reports the effects of a reload without making them.
 type dryRunner struct {
 	config  *config.Config
+	dir     string
 	observe bool
 	speed   float64
 	rules   func() *situations.RuleSet
@@ -75,7 +76,7 @@ func (r *dryRunner) DryRun(ctx context.Context, drafts []httpapi.Draft) (string,
 
 // readFiles reads the daemon's rule files. A draft replaces the file with the same base name, or else is added.
 func (r *dryRunner) readFiles(drafts []httpapi.Draft) ([]situations.File, error) {
-	names, err := r.config.RuleFiles()
+	names, err := rulecheck.Files(r.config, r.dir)
 	if err != nil {
 		return nil, err
 	}

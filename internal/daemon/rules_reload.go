@@ -80,7 +80,7 @@ func (d *Daemon) reloadRules(ctx context.Context, by string) (string, error) {
 	d.reloads.reloadMu.Lock()
 	defer d.reloads.reloadMu.Unlock()
 	defer d.systemd.reportReload()()
-	d.reloads.begin(rulesDigest(d.config))
+	d.reloads.begin(rulesDigest(d.config, d.dir))
 	text, err := d.reload(ctx, by)
 	if errors.Is(err, httpapi.ErrUnavailable) { // this error is not about the files
 		d.logger.Info("the files were not loaded", "by", by, "error", err)
@@ -100,7 +100,7 @@ func (d *Daemon) reloadRules(ctx context.Context, by string) (string, error) {
 }
 
 func (d *Daemon) reload(ctx context.Context, by string) (string, error) {
-	files, err := d.config.RuleFiles()
+	files, err := rulecheck.Files(d.config, d.dir)
 	if err != nil {
 		return "", err
 	}
@@ -128,7 +128,7 @@ func (d *Daemon) watchRuleFiles(ctx context.Context) {
 			return
 		case <-ticker.C:
 		}
-		current := rulesDigest(d.config)
+		current := rulesDigest(d.config, d.dir)
 		stable := current == previous
 		previous = current
 		if current == d.reloads.lastDigest() || !stable {
@@ -139,9 +139,9 @@ func (d *Daemon) watchRuleFiles(ctx context.Context) {
 }
 
 // rulesDigest returns a checksum of the rule files.
-func rulesDigest(cfg *config.Config) [sha256.Size]byte {
+func rulesDigest(cfg *config.Config, dir string) [sha256.Size]byte {
 	sum := sha256.New()
-	files, err := cfg.RuleFiles()
+	files, err := rulecheck.Files(cfg, dir)
 	if err != nil {
 		fmt.Fprintln(sum, err)
 	}

@@ -16,6 +16,8 @@ type Inspector interface {
 // Inspection is the answer of /api/v1/protect.
 type Inspection struct {
 	Instances []setup.Instance `json:"instances"`
+	// Refusal is the reason why the daemon would accept no rule, or empty.
+	Refusal string `json:"refusal,omitempty"`
 }
 
 func (a *api) protect(mux *http.ServeMux) {

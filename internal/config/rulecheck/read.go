@@ -31,6 +31,9 @@ func ReadFiles(files []string) ([]situations.File, error) {
 	var list []situations.File
 	for _, name := range files {
 		text, err := ReadFile(name)
+		if err == nil && filepath.Base(name) == StoredFile {
+			text, err = checkStored(name, text)
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -57,7 +57,7 @@ func Each[T any](ctx context.Context, members []Member, o Options, work func(con
 }
 
 // forEach fills in the defaults of o, and calls do for a bounded number of members at a time.
-func forEach[T any](members []Member, o *Options, do func(*Member) T) []T {
+func forEach[M, T any](members []M, o *Options, do func(*M) T) []T {
 	o.Timeout = cmp.Or(o.Timeout, DefaultTimeout)
 	o.Work, o.MaxBytes = max(o.Work, o.Timeout), cmp.Or(o.MaxBytes, defaultMaxBytes)
 	var (
@@ -106,4 +106,13 @@ func askMember[T any](ctx context.Context, m *Member, o *Options, request Reques
 
 func within(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("no answer within %v", limit))
+}
+
+// Again sends a further request to daemons that have identified themselves, and returns their errors in order.
+func Again(ctx context.Context, daemons []*Daemon, o Options, request func(context.Context, *Daemon) error) []error {
+	return forEach(daemons, &o, func(d **Daemon) error {
+		ctx, cancel := within(ctx, o.Work)
+		defer cancel()
+		return request(ctx, *d)
+	})
 }

@@ -41,10 +41,11 @@ type Options struct {
 
 // Plan is the rule of one queue, and the commands that prepare its instances.
 type Plan struct {
-	Rule      Rule                `json:"rule"`
-	Instances []Instance          `json:"instances"`
-	Commands  map[string][]string `json:"commands"` // by queue manager
-	Notes     []string            `json:"notes"`
+	Rule       Rule                `json:"rule"`
+	Instances  []Instance          `json:"instances"`
+	Commands   map[string][]string `json:"commands"`   // by queue manager
+	Priorities map[string]int      `json:"priorities"` // the new ones, by queue manager
+	Notes      []string            `json:"notes"`
 }
 
 // Alter returns an ALTER command. The caller has checked the name with IsName.
@@ -60,7 +61,7 @@ func Make(all []Instance, o Options) (*Plan, error) {
 		return nil, err
 	}
 	has := func(match func(Instance) bool) bool { return slices.ContainsFunc(list, match) }
-	p := &Plan{Rule: Rule{Queue: name, By: o.By, MaxWait: o.MaxWait, Observe: o.Observe}, Instances: list, Commands: map[string][]string{}, Notes: []string{}}
+	p := &Plan{Rule: Rule{Queue: name, By: o.By, MaxWait: o.MaxWait, Observe: o.Observe}, Instances: list, Commands: map[string][]string{}, Priorities: map[string]int{}, Notes: []string{}}
 	if o.By == "" {
 		if p.Rule.By = "priority"; has(func(in Instance) bool { return in.ChannelPriority != list[0].ChannelPriority }) {
 			p.Rule.By = "put"
@@ -111,7 +112,6 @@ func check(name string, list []Instance) error {
 
 // prepare adds the commands of one instance.
 func (p *Plan) prepare(in *Instance) error {
-	add := func(command string) { p.Commands[in.QMgr] = append(p.Commands[in.QMgr], command) }
 	if want := priorityOf(in.Priority, p.Instances); p.Rule.By == "priority" && want != in.Priority {
 		switch {
 		case want > maxPriority:
@@ -119,13 +119,10 @@ func (p *Plan) prepare(in *Instance) error {
 		case in.Lowered:
 			return fmt.Errorf("%s is lowered on %s, so its priority cannot change; try again when it is restored", in.Queue, in.QMgr)
 		}
-		add(Alter(in.Type, in.Queue, "CLWLPRTY", want))
+		p.Priorities[in.QMgr] = want
 	}
-	if in.NoMonQ {
-		add(Alter("QLOCAL", in.Base, "MONQ", "MEDIUM"))
-	}
-	if in.Bound && p.Rule.Move != nil {
-		add(Alter(in.Type, in.Queue, "DEFBIND", "NOTFIXED"))
+	for _, c := range Changes(in, &p.Rule, p.Priorities[in.QMgr]) {
+		p.Commands[in.QMgr] = append(p.Commands[in.QMgr], c.String())
 	}
 	return nil
 }

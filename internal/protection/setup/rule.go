@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"gopkg.in/yaml.v3"
+
 	"github.com/situationd/situationd/internal/tools/importer/ruletext"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -21,19 +23,19 @@ func IsLiteral(s string) bool { return IsName(s) && s != "all" }
 
 // Rule is an availability rule with only the keys that protect writes.
 type Rule struct {
-	Queue   string `json:"queue"`
-	By      string `json:"by"` // priority or put
-	MaxWait string `json:"max_wait"`
-	Observe bool   `json:"observe,omitempty"`
-	Move    *Move  `json:"redistribute,omitempty"`
+	Queue   string `json:"queue" yaml:"queue"`
+	By      string `json:"by" yaml:"by"` // priority or put
+	MaxWait string `json:"max_wait" yaml:"max_wait"`
+	Observe bool   `json:"observe,omitempty" yaml:"observe"`
+	Move    *Move  `json:"redistribute,omitempty" yaml:"redistribute"`
 }
 
 // Move has the options of a rule that moves waiting messages.
 type Move struct {
-	Backlog       bool `json:"backlog,omitempty"`
-	Address       bool `json:"address,omitempty"`
-	Nonpersistent bool `json:"nonpersistent,omitempty"`
-	BackedOut     bool `json:"backed_out,omitempty"`
+	Backlog       bool `json:"backlog,omitempty" yaml:"backlog"`
+	Address       bool `json:"address,omitempty" yaml:"address"`
+	Nonpersistent bool `json:"nonpersistent,omitempty" yaml:"nonpersistent"`
+	BackedOut     bool `json:"backed_out,omitempty" yaml:"backed_out"`
 }
 
 // Check rejects values that protect never writes.
@@ -76,4 +78,24 @@ func Render(rules []Rule) []byte {
 		fmt.Fprintf(&b, "  - %s\n", r)
 	}
 	return b.Bytes()
+}
+
+// Parse reads a file that Render wrote, and rejects all other keys.
+func Parse(data []byte) (rules []Rule, err error) {
+	var file struct {
+		Version    int
+		Situations []struct{ Availability Rule }
+	}
+	dec := yaml.NewDecoder(bytes.NewReader(data))
+	dec.KnownFields(true)
+	if err := dec.Decode(&file); err != nil {
+		return nil, err
+	}
+	for _, s := range file.Situations {
+		if err := s.Availability.Check(); err != nil {
+			return nil, err
+		}
+		rules = append(rules, s.Availability)
+	}
+	return rules, nil
 }

@@ -20,7 +20,7 @@ import (
 // file names, for the objects that Judge needs. Nothing is changed.
 func Gather(ctx context.Context, cfg *config.Config, data string) ([]*View, error) {
 	q := &cfg.QueueManager
-	files, err := cfg.RuleFiles()
+	files, err := rulecheck.FilesUnder(cfg, data)
 	if err != nil {
 		return nil, err
 	}

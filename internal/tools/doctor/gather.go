@@ -56,7 +56,7 @@ func newReport(cfg *config.Config) *Report {
 }
 
 func (x *examination) readRules() {
-	files, err := x.cfg.RuleFiles()
+	files, err := rulecheck.FilesUnder(x.cfg, x.data)
 	if err != nil {
 		x.report.Add(Missing, "rules", "", "%v", err)
 		return
