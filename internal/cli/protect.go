@@ -31,17 +31,18 @@ type protectFlags struct {
 func newProtectCommand(env *cmdutil.Env) *cobra.Command {
 	f := &protectFlags{}
 	cmd := &cobra.Command{
-		Use:   "protect QUEUE... --members FILE [--move] [--yes | --print]",
+		Use:   "protect QUEUE... [--move] [--yes | --print]",
 		Short: "Prepare a cluster queue, and install its rule on all members",
 		Long: "protect asks all members about the instances of each queue, and chooses the lever and the options of its\n" +
 			"rule. It shows the MQSC commands and the rule. With --yes all members apply them, or none does.\n" +
 			"QUEUE can be a pattern in quotes; its queues that cannot be protected are left out.",
-		Example: "  situationd protect ORDERS --move --members members.yaml --yes\n  situationd protect ORDERS --move --print --members members.yaml > orders.yaml",
+		Example: "  situationd protect ORDERS --move --yes\n  situationd protect ORDERS --move --print > orders.yaml",
 		Args:    cmdutil.AtLeast(1),
 		RunE:    func(cmd *cobra.Command, queues []string) error { return f.run(cmd.Context(), env, queues) },
 	}
 	f.which.register(cmd)
 	f.which.registerChange(cmd)
+	implySite(cmd)
 	flags, o := cmd.Flags(), &f.options
 	flags.BoolVar(&f.print, "print", false, "print the MQSC commands and the rule file")
 	flags.BoolVar(&o.Move, "move", false, "move waiting messages to another instance, which changes their order")

@@ -15,11 +15,11 @@ func newUnprotectCommand(env *cmdutil.Env) *cobra.Command {
 	var which daemonFlags
 	var format string
 	cmd := &cobra.Command{
-		Use:   "unprotect QUEUE... --members FILE [--yes]",
+		Use:   "unprotect QUEUE... [--yes]",
 		Short: "Remove the rule that protect installed",
 		Long: "unprotect removes the stored rule from all members, and restores the instances that it lowered. CLWLPRTY,\n" +
 			"MONQ and DEFBIND stay as protect set them. QUEUE can be a pattern in quotes.",
-		Example: "  situationd unprotect ORDERS --members members.yaml --yes",
+		Example: "  situationd unprotect ORDERS --yes",
 		Args:    cmdutil.AtLeast(1),
 		RunE: func(cmd *cobra.Command, queues []string) error {
 			if err := checkFormat("unprotect", format); err != nil {
@@ -41,6 +41,7 @@ func newUnprotectCommand(env *cmdutil.Env) *cobra.Command {
 	}
 	which.register(cmd)
 	which.registerChange(cmd)
+	implySite(cmd)
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	return cmd
 }
