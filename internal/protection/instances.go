@@ -31,11 +31,12 @@ func Instances(f *Facts, inForce *situations.RuleSet) []setup.Instance {
 			Lowered: f.Lowered[c.Name], Bound: c.hasGap(DefBind), NoMonQ: c.hasGap(NoMonQ), Nonpersistent: c.hasGap(Nonpersistent),
 		}
 		for _, gap := range c.Gaps {
-			switch {
-			case gap.Code == NoSample, gap.Code == Dynamic:
+			switch gap.Code {
+			case NoSample, Dynamic:
 				in.Obstacle = gap.Text + "; " + gap.Fix
-			case gap.Code == Immovable, gap.Code == CannotMove:
+			case Immovable, CannotMove:
 				in.Immovable = gap.Text
+			default:
 			}
 		}
 		if c.row.Triggered() {

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"gopkg.in/yaml.v3"
-
 	"github.com/situationd/situationd/internal/tools/importer/ruletext"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
@@ -23,19 +21,19 @@ func IsLiteral(s string) bool { return IsName(s) && s != "all" }
 
 // Rule is an availability rule with only the keys that protect writes.
 type Rule struct {
-	Queue   string `json:"queue" yaml:"queue"`
-	By      string `json:"by" yaml:"by"` // priority or put
-	MaxWait string `json:"max_wait" yaml:"max_wait"`
-	Observe bool   `json:"observe,omitempty" yaml:"observe"`
-	Move    *Move  `json:"redistribute,omitempty" yaml:"redistribute"`
+	Queue   string `json:"queue"`
+	By      string `json:"by"` // priority or put
+	MaxWait string `json:"max_wait"`
+	Observe bool   `json:"observe,omitempty"`
+	Move    *Move  `json:"redistribute,omitempty"`
 }
 
 // Move has the options of a rule that moves waiting messages.
 type Move struct {
-	Backlog       bool `json:"backlog,omitempty" yaml:"backlog"`
-	Address       bool `json:"address,omitempty" yaml:"address"`
-	Nonpersistent bool `json:"nonpersistent,omitempty" yaml:"nonpersistent"`
-	BackedOut     bool `json:"backed_out,omitempty" yaml:"backed_out"`
+	Backlog       bool `json:"backlog,omitempty"`
+	Address       bool `json:"address,omitempty"`
+	Nonpersistent bool `json:"nonpersistent,omitempty"`
+	BackedOut     bool `json:"backed_out,omitempty"`
 }
 
 // Check rejects values that protect never writes.
@@ -80,22 +78,26 @@ func Render(rules []Rule) []byte {
 	return b.Bytes()
 }
 
-// Parse reads a file that Render wrote, and rejects all other keys.
+var ruleLine = regexp.MustCompile(`^- availability: \{queue: "?([^",]+)"?, by: (\w+), max_wait: "?([\w.]+)`)
+
+// Parse reads a file that Render wrote. It accepts a rule only in the form of Rule.String, and so no other key.
 func Parse(data []byte) (rules []Rule, err error) {
-	var file struct {
-		Version    int
-		Situations []struct{ Availability Rule }
-	}
-	dec := yaml.NewDecoder(bytes.NewReader(data))
-	dec.KnownFields(true)
-	if err := dec.Decode(&file); err != nil {
-		return nil, err
-	}
-	for _, s := range file.Situations {
-		if err := s.Availability.Check(); err != nil {
-			return nil, err
+	for i, line := range strings.Split(strings.TrimPrefix(string(data), "\ufeff"), "\n") {
+		if line = strings.TrimSpace(line); line == "" || line[0] == '#' || line == "version: 2" || line == "situations:" {
+			continue
 		}
-		rules = append(rules, s.Availability)
+		has := func(key string) bool { return strings.Contains(line, key+": true") }
+		r := Rule{Observe: has("observe")}
+		if m := ruleLine.FindStringSubmatch(line); m != nil {
+			r.Queue, r.By, r.MaxWait = m[1], m[2], m[3]
+		}
+		if strings.Contains(line, "redistribute: ") {
+			r.Move = &Move{Backlog: has("backlog"), Address: has("address"), Nonpersistent: has("nonpersistent"), BackedOut: has("backed_out")}
+		}
+		if r.Check() != nil || line != "- "+r.String() {
+			return nil, fmt.Errorf("line %d has another form", i+1)
+		}
+		rules = append(rules, r)
 	}
 	return rules, nil
 }
