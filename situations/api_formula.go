@@ -48,7 +48,7 @@ type Process = formula.Process
 type ProbeResult = formula.ProbeResult
 
 // Attribute is one name that a formula may use. The table of attributes drives
-// check, evaluation, `situationd attributes` and docs/rules.md.
+// check, evaluation, `situationd attributes` and docs/reference/rule-file.md.
 type Attribute = formula.Attribute
 
 // AttributeTable lists every name that a formula over a group may use, in the

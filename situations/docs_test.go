@@ -2,6 +2,7 @@ package situations
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,9 +11,14 @@ import (
 	"github.com/situationd/situationd/situations/internal/formula"
 )
 
-func rulesDoc(t *testing.T) string {
+const (
+	rulesGuide     = "docs/rules.md"
+	rulesReference = "docs/reference/rule-file.md"
+)
+
+func readDoc(t *testing.T, name string) string {
 	t.Helper()
-	b, err := os.ReadFile("../docs/rules.md")
+	b, err := os.ReadFile("../" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -21,10 +27,10 @@ func rulesDoc(t *testing.T) string {
 
 func TestDocs_NameEveryKey(t *testing.T) {
 	t.Parallel()
-	doc := rulesDoc(t)
+	doc := readDoc(t, rulesReference)
 	for _, k := range Keys() {
 		if !strings.Contains(doc, "`"+k.Name+"`") && !strings.Contains(doc, "`"+k.Name+":") {
-			t.Errorf("docs/rules.md does not name the key %s of %s", k.Name, k.Place)
+			t.Errorf("%s does not name the key %s of %s", rulesReference, k.Name, k.Place)
 		}
 		if k.Doc == "" {
 			t.Errorf("the key %s of %s is not described", k.Name, k.Place)
@@ -34,18 +40,18 @@ func TestDocs_NameEveryKey(t *testing.T) {
 
 func TestDocs_NameEveryAttribute(t *testing.T) {
 	t.Parallel()
-	doc := rulesDoc(t)
+	doc := readDoc(t, rulesReference)
 	var all []Attribute
 	for _, g := range AllGroups() {
 		all = append(all, AttributeTable(g)...)
 	}
 	for _, a := range all {
 		if !strings.Contains(doc, "`"+a.Name+"`") {
-			t.Errorf("docs/rules.md does not name the attribute %s", a.Name)
+			t.Errorf("%s does not name the attribute %s", rulesReference, a.Name)
 		}
 		for _, v := range a.Values {
 			if !strings.Contains(doc, v) {
-				t.Errorf("docs/rules.md does not name the value %s of %s", v, a.Name)
+				t.Errorf("%s does not name the value %s of %s", rulesReference, v, a.Name)
 			}
 		}
 		if a.Doc == "" || a.Command == "" {
@@ -54,26 +60,55 @@ func TestDocs_NameEveryAttribute(t *testing.T) {
 	}
 	for _, name := range formula.FunctionNames {
 		if !strings.Contains(doc, name) {
-			t.Errorf("docs/rules.md does not name %s", name)
+			t.Errorf("%s does not name %s", rulesReference, name)
 		}
 	}
 }
 
-var yamlBlock = regexp.MustCompile("(?s)```yaml\n(.*?)```")
+var warningCode = regexp.MustCompile(`\.Warn\(.*?, "([a-z-]+)",`)
 
-// The example rules in docs/rules.md must load, and the example rule test must pass.
+func TestDocs_NameEveryWarning(t *testing.T) {
+	t.Parallel()
+	doc, found := readDoc(t, rulesReference), 0
+	for _, pattern := range []string{"ruletest_*.go", "internal/rulefile/*.go", "yamlfile/*.go"} {
+		files, err := filepath.Glob(pattern)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range files {
+			for _, m := range warningCode.FindAllStringSubmatch(readDoc(t, "situations/"+name), -1) {
+				found++
+				if !strings.Contains(doc, "`"+m[1]+"`") {
+					t.Errorf("%s does not name the warning %s of %s", rulesReference, m[1], name)
+				}
+			}
+		}
+	}
+	if found == 0 {
+		t.Error("found no warning in the code")
+	}
+}
+
+// yamlBlock matches an example of the guide, and the file name in its first line.
+var yamlBlock = regexp.MustCompile("(?s)```yaml\n((?:# (\\S+)\n)?.*?)```")
+
+// The example rules in docs/rules.md must load without findings, and the example rule test must pass.
 func TestDocs_ExamplesLoadAndPass(t *testing.T) {
 	t.Parallel()
-	blocks := yamlBlock.FindAllStringSubmatch(rulesDoc(t), -1)
-	if len(blocks) != 2 {
-		t.Fatalf("%d examples", len(blocks))
+	const testFile = "rules_test.yaml"
+	files := map[string][]byte{}
+	for _, m := range yamlBlock.FindAllStringSubmatch(readDoc(t, rulesGuide), -1) {
+		name, data := m[2], []byte(m[1])
+		files[name] = data
+		if name == testFile {
+			continue
+		}
+		if rs, ps := Load(File{Name: name, Data: data}); rs == nil || len(ps) > 0 {
+			t.Errorf("the example %s has findings:\n%s", name, FormatText(ps))
+		}
 	}
-	rules, test := blocks[0][1], blocks[1][1]
-	if rs, ps := Load(File{Name: "rules.yaml", Data: []byte(rules)}); rs == nil || len(ps) > 0 {
-		t.Errorf("the example has findings:\n%s", FormatText(ps))
-	}
-	report, ps := RunTests(File{Name: "rules_test.yaml", Data: []byte(test)}, TestOptions{
-		Read: func(string) ([]byte, error) { return []byte(rules), nil }, Actor: newPlainActor,
+	report, ps := RunTests(File{Name: testFile, Data: files[testFile]}, TestOptions{
+		Read: func(name string) ([]byte, error) { return files[name], nil }, Actor: newPlainActor,
 	})
 	if len(ps) > 0 || report == nil {
 		t.Fatalf("the test has findings:\n%s", FormatText(ps))

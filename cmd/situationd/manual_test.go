@@ -199,7 +199,7 @@ func TestManual_Cluster(t *testing.T) {
 	m.run("ln -s \"$(readlink -f \"$(command -v situationd)\")\" situationd\n" + m.script("../../examples/cluster/README.md"))
 }
 
-// docs/rules.md shows a rule file and its test. The commands on that page must work with both.
+// docs/rules.md shows rule files and a test. The commands on that page must work with them.
 func TestManual_Rules(t *testing.T) {
 	t.Parallel()
 	m := newManual(t)
@@ -207,12 +207,12 @@ func TestManual_Rules(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllSubmatch(page, -1)
-	if len(files) != 2 {
-		t.Fatalf("docs/rules.md shows %d files", len(files))
+	files := regexp.MustCompile("(?s)```yaml\n# (\\S+)\n(.*?)```").FindAllStringSubmatch(string(page), -1)
+	if blocks := strings.Count(string(page), "```yaml"); len(files) != blocks {
+		t.Fatalf("only %d of the %d examples in docs/rules.md begin with a file name", len(files), blocks)
 	}
-	for i, name := range []string{"rules.yaml", "rules_test.yaml"} {
-		if err := os.WriteFile(filepath.Join(m.root, name), files[i][1], 0o600); err != nil {
+	for _, file := range files {
+		if err := os.WriteFile(filepath.Join(m.root, file[1]), []byte(file[2]), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}

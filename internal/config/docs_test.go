@@ -16,12 +16,16 @@ var update = flag.Bool("update", false, "write docs/reference/daemon-file.md fro
 
 const document = "../../docs/reference/daemon-file.md"
 
+const likeAlertmanager = "Also `tls_config` and the three proxy keys of [an Alertmanager](#an-item-of-alertmanagers).\n\n"
+
 // introductions holds the text before the table of some sections.
 var introductions = map[string]string{
 	placeAlertmanager: `The keys beside ` + "`url`" + ` have the names and meaning that Prometheus gives them. Passwords and tokens come from files, which
 are read again when they change. A proxy is used only if a key names it, or with ` + "`proxy_from_environment`" + `.
 
 `,
+	placeMQWeb:  likeAlertmanager,
+	placeOAuth2: likeAlertmanager,
 	placePeer: `All keys of an item of alertmanagers. These differ:
 
 `,
@@ -34,9 +38,9 @@ address that matches no item. If the file has no key ` + "`webhooks`" + `, a web
 // keysDocument generates docs/reference/daemon-file.md from the table of keys that the parser uses.
 func keysDocument() []byte {
 	var b bytes.Buffer
-	b.WriteString(`# The daemon file
+	b.WriteString(`# The configuration file
 
-A daemon file names the queue manager that a daemon watches, and the rule files. Only ` + "`queue_manager: {name}`" + `
+This file, which messages call the daemon file, names the queue manager that a daemon watches, and the rule files. Only ` + "`queue_manager: {name}`" + `
 and ` + "`rules`" + ` are required. Relative paths are relative to the file. Start with ` + "`examples/situationd.yaml`" + `;
 ` + "`situationd check --print FILE`" + ` prints a file with all defaults.
 `)
@@ -54,15 +58,19 @@ and ` + "`rules`" + ` are required. Relative paths are relative to the file. Sta
 			if title == "" {
 				title = "`" + place + "`"
 			}
-			fmt.Fprintf(&b, "\n## %s\n\n%s| key | value | default | |\n|---|---|---|---|\n", title, introductions[place])
+			fmt.Fprintf(&b, "\n## %s\n\n%s| key | value | meaning (default) |\n|---|---|---|\n", title, introductions[place])
 		}
-		if alike := k; k.Place == placePeer || k.Place == placeWebhook {
+		if alike := k; k.Place != placeAlertmanager && introductions[k.Place] != "" {
 			alike.Place = placeAlertmanager
 			if slices.Contains(Keys(), alike) {
 				continue // the introduction covers the shared keys
 			}
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", k.Name, k.Type, strings.ReplaceAll(k.Default, "|", `\|`), k.Doc)
+		meaning := k.Doc
+		if k.Default != "" {
+			meaning += " (" + strings.ReplaceAll(k.Default, "|", `\|`) + ")"
+		}
+		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", k.Name, strings.ReplaceAll(k.Type, "true or false", "boolean"), meaning)
 	}
 	return b.Bytes()
 }

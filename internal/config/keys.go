@@ -57,7 +57,7 @@ var kind = &yamlfile.Kind{
 		entry(placeTop, "connections", "map", "", "what rules may do to the connections of applications"),
 		entry(placeTop, "protect", "map", "", "what situationd protect may do"),
 		entry(placeTop, "limits", "map", "", "limits of what the daemon does"),
-		entry(placeTop, "startup_grace", "duration", "two samples", "time after a start during which nothing is lowered. For rules of version 1 the default is 5m on IBM MQ, else 10s"),
+		entry(placeTop, "startup_grace", "duration", "two samples", "time after a start during which nothing is lowered"),
 		entry(placeTop, "log", "map", "", "the log on stderr"),
 
 		entry(placeQueueManager, "name", "name", "", "name of the queue manager"),
@@ -125,7 +125,7 @@ var kind = &yamlfile.Kind{
 
 		entry(placeProtect, "allow", "true or false", "false", "operators may prepare queues and store rules; needs TLS and http.operators"),
 
-		entry(placeLimits, "budget", "number", "1000", "lowerings a minute. For rules of version 1 the default is 60, and counts all actions"),
+		entry(placeLimits, "budget", "number", "1000", "lowerings a minute"),
 		entry(placeLimits, "breaker", "off or percent", "off", "block the actions of a situation that lowers, if a larger share of its items, and at least two, open within one interval"),
 		entry(placeLimits, "ledger_ttl", "duration", "10m", "time during which a moved message is not moved again"),
 

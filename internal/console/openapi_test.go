@@ -168,18 +168,6 @@ func httpDocument() []byte {
 			fmt.Fprintf(&b, "| `%s %s`%s | %s | %s |\n", e.method, e.path, who, strings.ReplaceAll(e.summary, "|", `\|`), strings.Join(params, " "))
 		}
 	}
-	b.WriteString("\n## Parameters\n\n| parameter | |\n|---|---|\n")
-	docs := maps.Clone(paramDocs)
-	for i := range endpoints {
-		for _, p := range endpoints[i].params {
-			if docs[p.name] == "" {
-				docs[p.name] = p.doc
-			}
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(docs)) {
-		fmt.Fprintf(&b, "| `%s` | %s |\n", name, docs[name])
-	}
 	return b.Bytes()
 }
 
@@ -194,8 +182,8 @@ func keysOf(t reflect.Type) string {
 
 const apiIntroduction = `# The HTTP API
 
-A daemon serves this API on the port of ` + "`http`" + ` in its file, and on ` + "`daemon.sock`" + ` in its folder.
-` + "`GET /api/v1/openapi.json`" + ` describes every status code and field, as an OpenAPI 3.1 document.
+A daemon serves this API on the port of ` + "`http`" + ` in its file, and on ` + "`daemon.sock`" + ` in its data directory.
+` + "`GET /api/v1/openapi.json`" + ` describes every parameter, status code and field, as an OpenAPI 3.1 document.
 
     curl -s http://127.0.0.1:9420/api/v1/overview
     curl -s --unix-socket /var/lib/situationd/daemon/QM2/daemon.sock http://daemon/api/v1/status

@@ -7,7 +7,7 @@ import (
 )
 
 // Attribute is one name that a formula may use. The table of attributes drives
-// check, evaluation, `situationd attributes` and docs/rules.md.
+// check, evaluation, `situationd attributes` and docs/reference/rule-file.md.
 type Attribute struct {
 	Name string `json:"name"`
 	// Type is "number" or "text".
