@@ -117,6 +117,8 @@ func newHelpCommand(env *cmdutil.Env) *cobra.Command {
 			switch {
 			case err != nil || found == cmd.Root() && len(rest) > 0:
 				return unknownVerb(cmd.Root(), args[0])
+			case len(rest) > 0 && found.Name() == "mqsc":
+				return mqadmin.PrintMqscHelp(env.Stdout, rest)
 			case len(rest) > 0:
 				return unknownVerb(found, rest[0])
 			}

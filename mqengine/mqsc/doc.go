@@ -1,6 +1,7 @@
 // Package mqsc implements the command language of queue managers: a reader for command files, the lexer,
 // parser and printer, WHERE filters, and code to write and parse the reply layout of runmqsc. It needs no
-// running queue manager: it turns text into a Command, and a Result into text.
+// running queue manager: it turns text into a Command, and a Result into text. Help describes
+// the commands and attributes for people.
 //
 // Grammar, synonyms and layout are those of distributed MQ. The parser accepts more where
 // that is harmless: CLUSTER() means CLUSTER(' '), characters such as - and : need no

@@ -41,7 +41,7 @@ func NewMqscCommand(env *cmdutil.Env) *cobra.Command {
 			"commands succeeded, 10 if one failed or had a syntax error, and 20 if none could run.\n" +
 			"\n" +
 			"With -w the commands go to the command server of another queue manager: as messages, through the\n" +
-			"cluster or over channels of the local queue manager.",
+			"cluster or over channels of the local queue manager." + mqscTopicsHelp,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 1 {
 				return notRun("mqsc takes one queue manager; usage: %s", cmd.UseLine())
