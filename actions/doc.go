@@ -20,8 +20,19 @@
 // The intents of rules with `observe: true` go to a second engine inside the first one; see
 // engine_observer.go.
 //
-// Files are named after the parts of the engine, which docs/contributing/architecture.md describes: engine, workers,
-// reconciler, executor, state, outbox, ownership, guards and runs.
+// A file's name begins with its part. A part never calls one above it:
+//
+//	engine      accepts intents, samples and requests
+//	workers     choose the next step of each target
+//	reconciler  compares the records in the queue manager with the state, the rules and each sample
+//	executor    records that an attempt begins, acts without the lock, and settles the result
+//	state       the data of the four parts below
+//	outbox      unfinished intents; outbox_entry_state.go has their states and invariants
+//	ownership   changed values, their previous values, and the rules that hold them
+//	guards      the newest sample, budget, holds, breakers, and the lowerings that peers see
+//	runs        runs that move messages
+//
+// The last four share one lock, because most decisions read several of them and one transaction stores them all.
 //
 // The other subpackages contain the journal (journal), alerts and webhooks (notify), and the programs
 // that rules run (program).

@@ -22,6 +22,21 @@
 // of a body (reports with data, segments), it requests a BodyCopy. Reports, trigger messages and events
 // are put at the end of the step that causes them, so that they become durable with it.
 //
+// Machine consists of parts, which share this package because all use the fields of queues and messages. A part
+// points only to parts above it. Reports in the other direction use the interfaces in events.go.
+//
+//	catalog          objects and their attributes (catalog.go)
+//	queues           messages, units of work, waiting gets (queue.go, unit.go)
+//	member           the view of the clusters, and publications (member.go)
+//	resolver         from a name to a queue, an instance and a channel (resolve.go, route.go)
+//	notices          reports, trigger messages, events, dead letters (generated.go)
+//	listeners        their commands and status (listener.go)
+//	channels         senders and receivers (channels.go)
+//	definitions      changes of objects, by commands or by opening a model queue (objects.go)
+//	sessions         connections, handles and MQI calls (sessions.go)
+//	clusterCommands  MQSC of channels and clusters (clustercmd.go, chancmd.go)
+//	commands         all other MQSC (command.go)
+//
 // Applications can observe three differences from IBM MQ:
 //   - A report waits in memory for up to ten seconds until the full repositories locate its reply-to queue.
 //   - A waiting get does not block later calls on its connection.
