@@ -91,6 +91,7 @@ func (f *form) synopsis() string {
 		s += "(name)"
 	case genericName:
 		s += "(name or name*)"
+	case noName, allName: // no name is needed
 	}
 	if f.verb != "DISPLAY" && len(f.kinds) > 1 {
 		s += " CHLTYPE(...)"
