@@ -18,8 +18,9 @@ situations:
     # Without this line the instance would be enabled again as soon as the hanging reader is gone.
     recovery: IPPROCS > 0 and not ($waiting and LGETAGE > 120)
     for: 2 samples
-    # The daemon file must allow it: connections: {stop: true}. On IBM MQ leave out stop_connection.
-    actions: [{put: DISABLED}, {stop_connection: {idle: 60s}}, {redistribute: true}]
+    # The messages move once a person has ended the reader. On the embedded engine, the rule can end it: put
+    # {stop_connection: {idle: 60s}} before redistribute, and allow that with connections: {stop: true}.
+    actions: [{put: DISABLED}, {redistribute: true}]
     on_clear: [{put: ENABLED}]
     alert: {severity: critical, summary: "${QUEUE} is open for input, but nobody reads it"}
 

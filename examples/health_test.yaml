@@ -9,7 +9,7 @@ tests:
       QM3/ORDERS: {CLUSTER: C1, IPPROCS: 1}
     expect:
       - {at: 2m, item: QM2/ORDERS, active: []}
-      - {at: 3m, item: QM2/ORDERS, active: [ReaderHangs], actions: [put DISABLED, stop_connection 1m]}
+      - {at: 3m, item: QM2/ORDERS, active: [ReaderHangs], actions: [put DISABLED]}
       - {at: 4m, item: QM2/ORDERS, active: [ReaderHangs], actions: [redistribute 5]}
       - {at: 5m, item: QM2/ORDERS, active: [], actions: [put ENABLED]}
 
