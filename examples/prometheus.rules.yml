@@ -7,7 +7,7 @@
 #       file_sd_configs: [{files: [members.yaml]}]
 #
 # An alert is critical only if messages are late, or if a daemon cannot act or alert.
-# ibm-mq/alertmanager.yml has the routes, and docs/reference/metrics.md lists the alerts.
+# ibm-mq/alertmanager.yml has the routes, and docs/alerts.md explains the alerts.
 # prometheus.rules_test.yml has the tests: promtool test rules FILE.
 #
 # ibmmq_qmgr_status is 2 for a running queue manager, 4 for a standby, and 0 without a connection.

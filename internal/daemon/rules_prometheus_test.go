@@ -129,7 +129,7 @@ func TestApp_PrometheusRules_UseOnlyExportedMetrics(t *testing.T) {
 	}
 }
 
-// Every alert fires in at least one rule test, and is listed in docs/reference/metrics.md.
+// Every alert fires in at least one rule test, and has a heading in docs/alerts.md.
 func TestApp_PrometheusRules_AreTestedAndDocumented(t *testing.T) {
 	t.Parallel()
 	var file struct {
@@ -147,7 +147,7 @@ func TestApp_PrometheusRules_AreTestedAndDocumented(t *testing.T) {
 			fires[c.Alert] = fires[c.Alert] || len(c.Expect) > 0
 		}
 	}
-	text, err := os.ReadFile("../../docs/reference/metrics.md")
+	text, err := os.ReadFile("../../docs/alerts.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -161,13 +161,13 @@ func TestApp_PrometheusRules_AreTestedAndDocumented(t *testing.T) {
 			t.Errorf("no test in %s expects %s to fire", prometheusTests, rule.Alert)
 		}
 	}
-	for _, m := range regexp.MustCompile("(?m)^\\| `(Situationd[A-Za-z]+)` \\|").FindAllStringSubmatch(string(text), -1) {
+	for _, m := range regexp.MustCompile(`(?m)^### (Situationd[A-Za-z]+)$`).FindAllStringSubmatch(string(text), -1) {
 		documented = append(documented, m[1])
 	}
 	slices.Sort(have)
 	slices.Sort(documented)
 	if !slices.Equal(have, documented) {
-		t.Errorf("alerts in docs/reference/metrics.md:\n%v\nalerts in the rules:\n%v", documented, have)
+		t.Errorf("alerts in docs/alerts.md:\n%v\nalerts in the rules:\n%v", documented, have)
 	}
 }
 

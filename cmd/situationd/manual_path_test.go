@@ -1,0 +1,137 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// fenced returns the code blocks of a page that are marked with the language.
+func fenced(t *testing.T, page, language string) []string {
+	t.Helper()
+	var blocks []string
+	for _, m := range regexp.MustCompile("(?s)```"+language+"\n(.*?)```").FindAllStringSubmatch(readText(t, page), -1) {
+		blocks = append(blocks, m[1])
+	}
+	if len(blocks) == 0 {
+		t.Fatalf("%s has no block of %s", page, language)
+	}
+	return blocks
+}
+
+func readText(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// timesAndPorts matches the parts of an output that differ from run to run.
+var timesAndPorts = regexp.MustCompile(` *\d+\.\ds|:\d+/`)
+
+// The commands of docs/get-started.md print the lines that it shows, in that order, and its rule is the demo's.
+func TestManual_PathGetStarted(t *testing.T) {
+	t.Parallel()
+	if !slowScripts() {
+		t.Skip("needs -script.slow")
+	}
+	const page = "../../docs/get-started.md"
+	if rule := fenced(t, page, "yaml")[0]; !strings.Contains(readText(t, "../../examples/rules.yaml"), rule) {
+		t.Errorf("examples/rules.yaml lacks the rule that the page shows:\n%s", rule)
+	}
+	m := newManual(t)
+	m.run(m.script(page))
+	out := readText(t, filepath.Join(m.root, "out"))
+	lines, next := strings.Split(timesAndPorts.ReplaceAllString(out, "#"), "\n"), 0
+	for line := range strings.Lines(strings.Join(fenced(t, page, "text"), "")) {
+		shown := timesAndPorts.ReplaceAllString(strings.TrimSuffix(line, "\n"), "#")
+		// The demo prints the journal beside its own steps, so a journal line has no fixed place.
+		if strings.Contains(shown, "DCQ1.idle:") && slices.Contains(lines, shown) {
+			continue
+		}
+		i := slices.Index(lines[next:], shown)
+		if i < 0 {
+			t.Fatalf("the page shows %q, which the output lacks at that place:\n%s", line, out)
+		}
+		next += i + 1
+	}
+}
+
+// protectCluster starts examples/cluster with the page's MQSC, the installed rule file and both readers. QM2 is
+// the host on which the page's commands run, so the others have a data folder of their own.
+const protectCluster = `
+etc=$MANUAL_ROOT/host/etc/situationd
+others="env SITUATIOND_DATA=$MANUAL_ROOT/others"
+cp examples/cluster/* $etc
+echo "$prepare" | tee -a $etc/qm2.mqsc >>$etc/qm3.mqsc
+sed -i 's|\.\./rules.yaml|rules.yaml|' $etc/qm?.yaml
+mv $etc/qm2.yaml $etc/situationd.yaml
+$others situationd strmqm QM1 --create --mqsc $etc/qm1.mqsc --listen 127.0.0.1:1414 >qm1.log 2>&1 &
+$others situationd run --config $etc/qm3.yaml >qm3.log 2>&1 &
+situationd run --config $etc/situationd.yaml >qm2.log 2>&1 &
+$others situationd status --qmgr QM3 --wait 1m
+situationd status --wait 1m
+$others situationd q -IDCQ1 -mQM3 -w600000 >read3 &
+situationd q -IDCQ1 -mQM2 -w600000 &
+reader=$!
+until situationd doctor --config $etc/situationd.yaml | grep 'DCQ1: protected' >/dev/null; do sleep 0.2; done
+`
+
+// protectOutage stops the reader on QM2, and waits until a message that was sent there has moved.
+const protectOutage = `
+kill $reader; wait $reader || true
+situationd q -oDCQ1 -mQM2 -Mstranded
+until grep -q stranded read3 && situationd actions | grep 'redistribute.*done' >/dev/null; do sleep 0.2; done
+`
+
+// The rule of docs/protect.md protects a queue, and the page's commands show that. Only max_wait is shorter.
+func TestManual_PathProtect(t *testing.T) {
+	t.Parallel()
+	if !slowScripts() {
+		t.Skip("needs -script.slow")
+	}
+	const page, look = "../../docs/protect.md", "situationd lowered\n"
+	m := newManual(t)
+	m.limit = time.Minute
+	etc := filepath.Join(m.root, "host/etc/situationd")
+	if err := os.MkdirAll(etc, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	rules := strings.Replace(fenced(t, page, "yaml")[0], "max_wait: 1m", "max_wait: 6s", 1)
+	if err := os.WriteFile(filepath.Join(etc, "rules.yaml"), []byte(rules), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	before, after, found := strings.Cut(m.script(page), look)
+	if !found {
+		t.Fatalf("the page has no command %q", look)
+	}
+	prepare := regexp.MustCompile(`(?m)^    ALTER QLOCAL.*`).FindString(readText(t, page))
+	m.run("prepare='" + strings.TrimSpace(prepare) + "'" + m.ports.Replace(protectCluster) + before + protectOutage + look + after)
+	out := readText(t, filepath.Join(m.root, "out"))
+	for _, want := range []string{`DCQ1: protected`, `DCQ1 .*CLWLPRTY`, `priority 0 +done`, `redistribute +done`} {
+		if !regexp.MustCompile(want).MatchString(out) {
+			t.Errorf("the output lacks %q:\n%s", want, out)
+		}
+	}
+}
+
+func TestManual_First(t *testing.T) {
+	t.Parallel()
+	m := newManual(t)
+	m.run(m.script("../../examples/first/README.md"))
+}
+
+// The rule files that the manual recommends are accepted on IBM MQ too.
+func TestManual_ExampleRulesSuitIBMMQ(t *testing.T) {
+	t.Parallel()
+	newManual(t).run(`for file in rules health; do
+	printf 'queue_manager: {name: QM2, connect: mqi}\nrules: [examples/%s.yaml]\n' $file >ibm.yaml
+	situationd check ibm.yaml
+done`)
+}
