@@ -289,7 +289,7 @@ func TestManual_Operations(t *testing.T) {
 	script := m.script("../../docs/operations.md")
 	for _, insert := range []struct{ after, what string }{
 		{"# ## Observing\n", m.ports.Replace(operationsCluster)}, {"# ## See what happens\n", operationsActs},
-		{"# ## Stopping\n", m.script("../../docs/moving.md", "../../docs/cluster-checks.md", "../../docs/engine/cluster.md", "../../docs/reference/metrics.md")},
+		{"# ## Stopping\n", m.script("../../docs/cluster-checks.md", "../../docs/engine/cluster.md", "../../docs/reference/metrics.md")},
 	} {
 		if !strings.Contains(script, insert.after) {
 			t.Fatalf("the manual has no %q any more", insert.after)
