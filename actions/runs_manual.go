@@ -19,6 +19,32 @@ type MoveRequest struct {
 	Rate        int           // messages a second, 0 for no limit
 	Limit       int           // messages, 0 for all
 	Timeout     time.Duration // limit for the run, 0 for none
+	// Rule and Action, if set, make the run obey the options and limits of a rule's redistribute instead.
+	Rule   *situations.Situation
+	Action *situations.Action
+}
+
+// intent returns the part of a run's intent that the options of the request determine.
+func (r *MoveRequest) intent(k situations.Key) situations.Intent {
+	if r.Rule == nil {
+		return situations.Intent{Key: k, Actions: []situations.Action{
+			{Verb: situations.VerbRedistribute, EvenIfBound: r.EvenIfBound, Rate: r.Rate, Limit: r.Limit, Timeout: r.Timeout},
+		}}
+	}
+	in := r.Rule.IntentFor(k)
+	in.Actions = []situations.Action{*r.Action}
+	return in
+}
+
+// Order returns the order with which an engine would move the messages of a row, and the reason why its rule
+// forbids that, or "".
+func (r *MoveRequest) Order(e *Engine, row *situations.Row) (o Order, refusal string) {
+	t := Target{QMgr: e.opt.QMgr, Queue: r.Queue}
+	en := &entry{intent: r.intent(situations.Key{QMgr: t.QMgr, Queue: t.Queue})}
+	if r.Rule != nil {
+		refusal = decide.MoveRefusal(&en.intent, r.Action, row, e.opt.Careful)
+	}
+	return e.executor.orderOf(&step{target: &target{Target: t}, entry: en, row: *row}), refusal
 }
 
 // MoveRun is the status of a manual run.
@@ -135,12 +161,9 @@ func (e *Engine) Redistribute(r MoveRequest) (MoveRun, error) {
 	}
 	now := time.Now()
 	t := Target{QMgr: e.opt.QMgr, Queue: r.Queue}
-	in := situations.Intent{
-		ID:  fmt.Sprintf("%s:%s:redistribute:%d", t.QMgr, t.Queue, now.UnixNano()),
-		Key: situations.Key{QMgr: t.QMgr, Queue: t.Queue}, Edge: situations.EdgeManual, At: now.UTC(), By: r.By, Reason: r.Reason,
-		Actions: []situations.Action{{Verb: situations.VerbRedistribute, EvenIfBound: r.EvenIfBound, Rate: r.Rate, Limit: r.Limit, Timeout: r.Timeout}},
-		Row:     situations.Row{Queue: t.Queue},
-	}
+	in := r.intent(situations.Key{QMgr: t.QMgr, Queue: t.Queue})
+	in.ID, in.Row = fmt.Sprintf("%s:%s:redistribute:%d", t.QMgr, t.Queue, now.UnixNano()), situations.Row{Queue: t.Queue}
+	in.Edge, in.At, in.By, in.Reason = situations.EdgeManual, now.UTC(), r.By, r.Reason
 	en := &entry{intent: in}
 	run := &manualRun{MoveRun: MoveRun{ID: in.ID, By: r.By, Queue: r.Queue, State: RunWaiting, Why: "a sample"}, changed: make(chan struct{})}
 	e.mu.Lock()

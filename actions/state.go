@@ -103,9 +103,10 @@ func (st *state) wakeLoop() {
 	}
 }
 
-// spared returns the reason why an intent must not lower its instance, or "".
+// spared returns the reason why an intent must not lower its instance, or "". A drain spares none: a trial would
+// attract new messages to a queue manager that is about to stop.
 func (st *state) spared(in *situations.Intent) string {
-	if items, ok := st.opt.Items.(SparingItems); ok && in.MaxWait > 0 {
+	if items, ok := st.opt.Items.(SparingItems); ok && in.MaxWait > 0 && st.drainHold() == nil {
 		return items.Spared(in.Key)
 	}
 	return ""
@@ -169,6 +170,9 @@ func (st *state) stillWanted(s *step) bool {
 // targetsToSample yields the targets that have an unfinished action or a changed value. A target may
 // appear more than once. The lock is held.
 func (st *state) targetsToSample(yield func(Target) bool) {
+	if st.drainHold() != nil && !yield(st.qmgrTarget()) { // to notice a RESUME QMGR
+		return
+	}
 	for _, en := range st.outbox.entries {
 		if !yield(en.target) {
 			return

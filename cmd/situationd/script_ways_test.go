@@ -27,7 +27,7 @@ var everyWay = []string{"breaker", "hands", "own_alerts", "person", "restart"}
 
 // oneWay lists the scripts that work over only one way to connect. They move messages, or need a transmission
 // queue without pending requests to the repository.
-var oneWay = map[string][]string{"mqi": {"channels", "drain", "peers"}}
+var oneWay = map[string][]string{"mqi": {"channels", "own_reader", "peers"}}
 
 var (
 	localQueueManager = regexp.MustCompile(`(?m)^queue_manager: \{name: (\w+)\}$`)

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/cobra"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/daemon"
 	"github.com/situationd/situationd/internal/datadir"
@@ -149,6 +150,9 @@ func loweredBy(l *httpapi.LoweredItem) string {
 const notDone = "not done: the daemon only observes"
 
 func restoredBy(l *httpapi.LoweredItem) string {
+	if l.Situation == actions.DrainName {
+		return "by drain --undo"
+	}
 	switch l.Back {
 	case "clear":
 		return "when the situation is over, or by revert"

@@ -288,6 +288,9 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 		fmt.Fprintln(b, text)
 	}
 	writeAttention(s.Attention, line)
+	if s.Drained != nil {
+		line("%s; situationd drain --undo ends the drain", s.Drained.Summary())
+	}
 	if s.NotReady != "" {
 		line("not ready: %s", s.NotReady)
 	}

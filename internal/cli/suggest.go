@@ -24,7 +24,7 @@ var synonyms = map[string][]string{
 	"import":          {"convert", "migrate"},
 	"mqsc":            {"runmqsc"},
 	"q":               {"put", "get", "browse", "amqsput", "amqsget"},
-	"redistribute":    {"move", "mv", "drain", "transfer", "rebalance", "evacuate"},
+	"redistribute":    {"move", "mv", "transfer", "rebalance", "evacuate"},
 	"release":         {"resume", "unhold", "unpause", "unfreeze", "continue"},
 	"reload":          {"refresh", "apply"},
 	"replay":          {"simulate", "backtest"},

@@ -28,7 +28,7 @@ func addVerbs(root *cobra.Command, env *cmdutil.Env) {
 		newStatusCommand,
 		newActionsCommand,
 		newReportCommand,
-		// drain
+		newDrainCommand,
 		newHoldCommand,
 		newReleaseCommand,
 		newDoctorCommand)

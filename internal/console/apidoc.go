@@ -59,6 +59,7 @@ var (
 	queryCodes  = map[int]string{400: badRequest, 404: notFoundText, 503: unreachable}
 	reportCodes = map[int]string{400: badRequest, 503: "too many requests wait for a report, or the daemon ends"}
 	changeCodes = map[int]string{400: badRequest, 403: forbidden, 404: notFoundText, 503: unreachable}
+	drainCodes  = map[int]string{400: badRequest, 403: forbidden, 503: unreachable}
 	moveCodes   = map[int]string{400: badRequest, 403: forbidden, 404: notFoundText, 409: conflict, 503: unreachable}
 )
 
@@ -122,6 +123,10 @@ var endpoints = []endpoint{
 	{method: "GET", path: "/api/v1/protect/outcome", section: sectionRead, summary: "Whether a protect was confirmed, for the other daemons", answer: httpapi.ProtectOutcome{},
 		params: []parameter{{name: "id", kind: "string", doc: "the id of the change", required: true}}},
 	{method: "POST", path: "/api/v1/unprotect", section: sectionChange, summary: "Remove rules that protect stored", operator: true, body: httpapi.UnprotectRequest{}, answer: httpapi.Unprotected{}, codes: changeCodes},
+	{method: "GET", path: "/api/v1/drain", section: sectionChange, summary: "What stands between the queue manager and a safe stop", operator: true, answer: httpapi.DrainState{}, codes: drainCodes},
+	{method: "POST", path: "/api/v1/drain", section: sectionChange, summary: "Begin a drain: suspend the queue manager in its clusters", operator: true, body: httpapi.DrainRequest{}, answer: httpapi.DrainState{}, codes: drainCodes},
+	{method: "POST", path: "/api/v1/drain/move", section: sectionChange, summary: "Start the moves that rules allow on a drained queue manager", operator: true, body: httpapi.DrainRequest{}, answer: httpapi.DrainState{}, codes: drainCodes},
+	{method: "POST", path: "/api/v1/drain/undo", section: sectionChange, summary: "End a drain: resume what it suspended", operator: true, body: httpapi.DrainRequest{}, answer: httpapi.DrainUndone{}, codes: drainCodes},
 	{method: "POST", path: "/api/v1/revert", section: sectionChange, summary: "Restore the lowered values of one queue or of all", operator: true, body: httpapi.RevertRequest{}, answer: httpapi.Reverted{}, codes: changeCodes},
 
 	{method: "GET", path: "/api/v1/redistribute", section: sectionMoving, summary: "Forecast: which messages would move and where, which would stay and why", answer: httpapi.Forecast{}, codes: map[int]string{400: badRequest, 404: notFoundText, 409: "busy with other queues; try again", 503: unreachable},

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/internal/httpapi"
@@ -23,6 +24,7 @@ type API struct {
 	*peerReporter
 	*dryRunner
 	*doctorChecks
+	*drainer
 	*inspector
 	*preparer
 }
@@ -49,7 +51,7 @@ func (d *Daemon) wireAPI(v6 bool) {
 		},
 		messageFinder: &messageFinder{qmgr: d.qmgr, trail: d.folder.trail},
 		peerReporter: &peerReporter{
-			qmgr: d.qmgr, link: d.link, looker: d.acting.mover.Looker(), witness: d.acting.witness,
+			qmgr: d.qmgr, link: d.link, looker: d.acting.mover.Looker(), witness: d.acting.witness, drained: actions.DrainsOf(d.engine).Current,
 			notes: func() map[string]judgement.QueueNote { return d.server.console.QueueNotes() }, protector: d.checks.protector,
 			reporter: &peers.Reporter{
 				QMgr: d.qmgr, Role: d.peerRole, MaxSampleAge: d.intervals.peerValidity, Intents: d.engine.Publishing, Latest: d.source.Latest, Service: d.runner.Service,
@@ -58,6 +60,10 @@ func (d *Daemon) wireAPI(v6 bool) {
 	}
 	d.server.api.inspector = &inspector{facts: d.checks.protector, trial: d.server.api.dryRunner, refusal: d.protectRefusal}
 	d.server.api.preparer = newPreparer(d, d.server.api.inspector)
+	d.server.api.drainer = &drainer{
+		qmgr: d.qmgr, v6: v6, link: d.link, source: d.source, engine: d.engine, drains: actions.DrainsOf(d.engine), peers: d.peers,
+		moves: d.server.api.manualMoves, keepSampling: d.server.api.operator.keepSampling, turn: make(chan struct{}, 1),
+	}
 	d.server.exporter = &exporter{qmgr: d.qmgr, config: d.config, link: d.link, source: d.source, runner: d.runner}
 	d.server.metrics = httpapi.NewMetrics(d.metricFamilies)
 	d.server.consoleURL = consoleAddress(d.config, d.Addr(), d.server.web.port.UsesTLS())

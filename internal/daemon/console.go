@@ -55,6 +55,7 @@ func (s consoleSource) factsWith(runner situations.Status, engine actions.Snapsh
 		Lowered: d.engine.Lowered(), Journal: d.folder.journal.Ready(), Lines: d.folder.journal.Lines(), Alertmanagers: len(d.config.Alertmanagers),
 	}
 	f.Warnings, f.Checks, f.LastReader = d.checks.warnings.current(), d.checks.doctor.current(), d.sampling.lastReaders.of
+	f.Drain = actions.DrainsOf(d.engine).Current()
 	if !d.features.Messages {
 		f.CannotMove = string(d.config.QueueManager.Connect)
 	}

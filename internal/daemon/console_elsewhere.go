@@ -71,6 +71,9 @@ func absentPeers(unreported []string, states []peers.State) (out []judgement.Pee
 		if last.Err == "" {
 			peer.State = judgement.PeerBlind
 		}
+		if slices.ContainsFunc(daemons, func(s peers.State) bool { return s.Drained }) {
+			peer = judgement.Peer{QMgr: qmgr, State: judgement.PeerDrained}
+		}
 		out = append(out, peer)
 	}
 	return out

@@ -226,6 +226,12 @@ func startRun(ctx context.Context, p *movePlanner, engine *actions.Engine, reque
 	if err != nil {
 		return httpapi.Redistribution{}, err
 	}
+	if request.Rule != nil {
+		var refusal string
+		if order, refusal = request.Order(engine, row); refusal != "" {
+			return httpapi.Redistribution{}, fmt.Errorf("%w: %s", httpapi.ErrRefused, refusal)
+		}
+	}
 	if err := engine.MayMove(request.Queue); err != nil {
 		return httpapi.Redistribution{}, wrapEngineError(request.Queue, err)
 	}

@@ -30,12 +30,14 @@ type peerReporter struct {
 	witness   actions.Witness
 	notes     func() map[string]judgement.QueueNote
 	protector *protector
+	drained   func() *actions.Drain
 }
 
 // Peer returns the status of the given queues for another daemon. If live is set and there are only a few
 // queues, it reads their current depths.
 func (p *peerReporter) Peer(ctx context.Context, queues []string, live bool) httpapi.PeerStatus {
 	out := p.reporter.Status(queues)
+	out.Drain = peerDrain(p.drained())
 	if _, _, err := p.link.Conn(); err != nil && len(queues) == 0 && out.QMID != "" {
 		out.Stale = true // a standby daemon must learn at once that the queue manager is down, not at the next sample
 	}

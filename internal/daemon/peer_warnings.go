@@ -31,11 +31,11 @@ func memberWarnings(client *peers.Client, add addWarning) {
 	}
 }
 
-// silentPeers lists the peers whose last poll failed, except those that a warning names.
+// silentPeers lists the peers whose last poll failed, except drained ones and those that a warning names.
 func silentPeers(client *peers.Client) []httpapi.SilentPeer {
 	var out []httpapi.SilentPeer
 	for _, s := range client.States() {
-		if s.Err != "" && !s.WrongName {
+		if s.Err != "" && !s.WrongName && !s.Drained {
 			out = append(out, httpapi.SilentPeer{QMgr: s.QMgr, Address: s.Address, Error: s.Err})
 		}
 	}

@@ -61,6 +61,7 @@ func (d *Daemon) baseStatus(runner *situations.Status, include func(queue string
 		},
 	}
 	out.Waits, out.SampleError = coordination{d}.inactiveReason(), runner.SampleErr
+	out.Drained = httpapi.DrainedOf(actions.DrainsOf(d.engine).Current())
 	if err := d.Ready(); err != nil {
 		out.Ready, out.NotReady = false, err.Error()
 	}

@@ -24,6 +24,8 @@ type PeerStatus struct {
 	Role PeerRole `json:"role,omitempty"`
 	// FreshS is the age in seconds up to which this daemon's samples are valid.
 	FreshS float64 `json:"fresh_s,omitempty"`
+	// Drain is left out unless a person has begun to drain the queue manager.
+	Drain PeerDrain `json:"drain,omitempty"`
 }
 
 // PeerRole is the part that a daemon plays for its queue manager.

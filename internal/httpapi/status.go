@@ -18,6 +18,8 @@ type Status struct {
 	Standby bool `json:"standby"`
 	// Waits is the reason why a daemon that is allowed to act does not, for example that another daemon holds the lease.
 	Waits string `json:"waits,omitempty"`
+	// Drained is left out unless a person has drained the queue manager.
+	Drained *Drained `json:"drained,omitempty"`
 	// SampleError is the reason why the last sample failed, or empty.
 	SampleError string `json:"sample_error,omitempty"`
 	// Refusal is the reason why the caller may not make changes, or empty. It is set only in a filtered status.

@@ -32,7 +32,7 @@ func (j *Judgement) RuleAlerts(f *AlertFacts, link func(situations.Key) string) 
 		}
 		j.addSteps(&out[i], items[open.Key])
 	}
-	return out
+	return j.withoutExcused(out, func(i int) situations.Key { return f.Open[i].Key })
 }
 
 // OwnAlerts returns the alerts that the daemon adds to those of the rules. On standby there are none.
@@ -60,7 +60,7 @@ func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) [
 			j.addSteps(&out[i], items[key])
 		}
 	}
-	return out
+	return j.withoutExcused(out, func(i int) situations.Key { return itemOfAlert(&out[i]) })
 }
 
 // lateAlerts returns MessagesLate for each instance with late messages under a rule that acts and alerts. The

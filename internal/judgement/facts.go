@@ -30,6 +30,7 @@ type Facts struct {
 	Actions actions.Snapshot
 	Blocked []actions.Blocked
 	Holds   []actions.PersonHold
+	Drain   *actions.Drain     // nil unless a person has drained the queue manager
 	Tripped []actions.Trip     // the tripped breakers: situations whose actions wait because too many items opened at once
 	Lowered []actions.Standing // the values that the daemon has changed and not restored yet
 	Journal bool               // the journal is writable
@@ -83,6 +84,7 @@ const (
 	PeerSilent   PeerState = iota // its daemon does not answer
 	PeerBlind                     // its daemon answers, but has no connection to its queue manager
 	PeerObserves                  // its daemon only observes
+	PeerDrained                   // it was drained before it or its daemon stopped
 )
 
 // LastReaderOf returns the application that last had a queue open for input, or nil.

@@ -49,6 +49,9 @@ func (j *Judgement) Headline() Headline {
 	case j.Standby:
 		h.Text, h.More = j.QMgr+" is active on another host", "This daemon stands by. Only the daemon on that host knows the state of the queues."
 		return h
+	case j.stoppedAfterDrain():
+		h.Text, h.More = j.QMgr+" is drained, and does not answer", "After its start, situationd drain --undo resumes it."
+		return h
 	case j.Runner.SampledAt.IsZero():
 		h.Text, h.More = "Not sampled yet", "situationd has not reached "+j.QMgr+" since it started."
 		return h
@@ -64,6 +67,8 @@ func (j *Judgement) Headline() Headline {
 	case len(j.WaitingOn) > 0:
 		h.Text, h.More = "Messages wait for a reader on "+wording.Series(j.WaitingOn), "situationd is still checking or moving them."
 		return h
+	case j.Drain.InEffect():
+		h.Text = j.QMgr + " is drained"
 	case len(j.Runner.Items)+j.OmittedItems == 0:
 		h.Text, h.More = "Nothing is watched", "No rule matches anything on "+j.QMgr+"."
 		return h

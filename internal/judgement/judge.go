@@ -62,7 +62,8 @@ type Item struct {
 	stranded *stranding // set if the waiting messages will not be moved
 	// readerTakes is set if the messages do not move, but a slow reader may still take them in time.
 	readerTakes bool
-	stray       int // see strayMessages
+	stray       int  // see strayMessages
+	excused     bool // see drainExcuses
 }
 
 // Judgement holds the facts of one moment, with the state of each item and with indexes. It must not be modified.
@@ -136,6 +137,9 @@ func (j *Judgement) judgeItems() {
 			j.judgeMessages(it, active[it.Key.Queue])
 		}
 		it.State, it.Group = j.classify(it)
+		if it.excused = j.drainExcuses(it); it.excused && it.Group != GroupUnknown {
+			it.State, it.Group = StateNormal, GroupNormal
+		}
 		it.rank = slices.Index(Groups, it.Group)*len(States) + slices.Index(States, it.State)
 		// A benign situation is a problem too if its action cannot restore an instance.
 		if it.Benign = it.Benign && (it.Group != GroupNeedsYou || it.State != StateFailed && it.State != StateHeld); it.Benign || covered && it.Group == GroupObserved {

@@ -36,6 +36,7 @@ type pollResult struct {
 	aliveAt    time.Time // when the peer last reported a running queue manager; if it never did, its first answer
 	qmgr, qmid string
 	role       httpapi.PeerRole
+	drained    bool
 	stale      bool                         // the queue manager does not answer its daemon
 	queues     map[string]httpapi.PeerQueue // never changed, only replaced
 }
@@ -171,6 +172,7 @@ func (c *Client) recordPoll(p *peer, status *httpapi.PeerStatus, err error, paus
 	}
 	last.err, last.causes, last.at = "", nil, time.Now()
 	last.qmgr, last.qmid, last.role, last.stale = status.QMgr, status.QMID, status.Role, status.Stale
+	last.drained = status.Drain == httpapi.DrainInEffect
 	if !last.stale || last.aliveAt.IsZero() {
 		last.aliveAt = last.at
 	}
@@ -193,6 +195,8 @@ type State struct {
 	Since time.Time
 	// Stale is set if the peer's last answer showed that it could not reach its queue manager.
 	Stale bool
+	// Drained is set if the peer's last answer showed that its queue manager was drained.
+	Drained bool
 }
 
 // States describes the peers that are polled and have had their first poll.
@@ -206,7 +210,7 @@ func (c *Client) States() []State {
 		if last.err == "" && last.at.IsZero() {
 			continue
 		}
-		state := State{Address: p.address, QMgr: cmp.Or(p.qmgr, last.qmgr), Err: last.err, WrongName: last.wrongName}
+		state := State{Address: p.address, QMgr: cmp.Or(p.qmgr, last.qmgr), Err: last.err, WrongName: last.wrongName, Drained: last.drained}
 		if state.Stale = !last.at.IsZero() && (last.stale || last.qmid == ""); last.err != "" {
 			state.Since = last.errSince
 		}

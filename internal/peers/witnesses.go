@@ -28,16 +28,7 @@ type reply struct {
 // Look asks the peers about a queue, or about all queues if queue is "". It implements actions.Peers. A
 // peer that cannot be a witness is listed in Absent, and does not cause an error.
 func (c *Client) Look(ctx context.Context, queue string) (actions.PeerLook, error) {
-	replies := askEach(c.sharing(queue), func(p *peer) reply {
-		r, timeout := reply{address: p.address, last: p.lastPoll()}, requestTimeout
-		if r.last.err != "" {
-			timeout = failedPeerTimeout
-		}
-		reqCtx, cancel := context.WithTimeout(ctx, timeout)
-		defer cancel()
-		r.status, r.err = p.requestReports(reqCtx, []string{cmp.Or(queue, httpapi.AllQueues)}, fromSample)
-		return r
-	})
+	replies := askEach(c.sharing(queue), func(p *peer) reply { return p.look(ctx, cmp.Or(queue, httpapi.AllQueues)) })
 	var look actions.PeerLook
 	for i := range replies {
 		r := &replies[i]
@@ -55,6 +46,18 @@ func (c *Client) Look(ctx context.Context, queue string) (actions.PeerLook, erro
 		}
 	}
 	return look, nil
+}
+
+// look asks the peer about a queue.
+func (p *peer) look(ctx context.Context, queue string) reply {
+	r, timeout := reply{address: p.address, last: p.lastPoll()}, requestTimeout
+	if r.last.err != "" {
+		timeout = failedPeerTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	r.status, r.err = p.requestReports(ctx, []string{queue}, fromSample)
+	return r
 }
 
 // whyNotWitness returns the reason why a peer cannot be a witness for any queue, or "".

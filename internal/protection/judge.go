@@ -77,13 +77,22 @@ func MoveSources(rules *situations.RuleSet, sample *situations.Observation) []*s
 	var out []*situations.Row
 	for i := range sample.Rows {
 		row := &sample.Rows[i]
-		if slices.ContainsFunc(rules.Situations, func(s *situations.Situation) bool {
-			return moveAction(s) != nil && !s.Observe && s.Runs(sample.QMgr) && s.Watch.Match(row)
-		}) && !rules.NeverRedistribute(sample.QMgr, row) {
+		if rule, _ := MoveRule(rules, sample.QMgr, row); rule != nil {
 			out = append(out, row)
 		}
 	}
 	return out
+}
+
+// MoveRule returns the first rule that may move the messages of a queue, with its action, or nil.
+func MoveRule(rules *situations.RuleSet, qmgr string, row *situations.Row) (*situations.Situation, *situations.Action) {
+	i := slices.IndexFunc(rules.Situations, func(s *situations.Situation) bool {
+		return moveAction(s) != nil && !s.Observe && s.Runs(qmgr) && s.Watch.Match(row)
+	})
+	if i < 0 || rules.NeverRedistribute(qmgr, row) {
+		return nil, nil
+	}
+	return rules.Situations[i], moveAction(rules.Situations[i])
 }
 
 // checker collects the gaps of one queue.

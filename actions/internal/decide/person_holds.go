@@ -61,9 +61,10 @@ func (h *PersonHold) Same(o *PersonHold) bool {
 	return h.Queue == o.Queue && h.By == o.By && h.Reason == o.Reason && h.Since.Equal(o.Since) && h.Until.Equal(o.Until) && h.AllowRestore == o.AllowRestore
 }
 
-// EndedBy reports whether a release ends the hold. A blank reason selects all holds with the name.
+// EndedBy reports whether a release ends the hold. A blank reason selects all holds with the name. The name *
+// omits the hold of a drain, which must outlast the end of a freeze.
 func (h *PersonHold) EndedBy(queue, reason string) bool {
-	return (h.Queue == queue || queue == "*") && (reason == "" || h.Reason == reason)
+	return (h.Queue == queue || queue == "*" && !IsDrainHold(h)) && (reason == "" || h.Reason == reason)
 }
 
 // HoldsOn returns the holds in force on an item, the strictest first. A hold protects the local queue, so it

@@ -87,8 +87,13 @@ func newRow(a *Answer[Facts]) Row {
 		r.Daemon += " (" + a.hostOf(best) + ")"
 	}
 	if r.Answers = silence == ""; !r.Answers {
-		r.notes = []string{silence}
+		if r.notes = []string{silence}; best != nil && best.Err == nil && best.Status.Drained != nil {
+			r.note("%s", best.Status.Drained.Summary())
+		}
 		return r
+	}
+	if d := best.Status.Drained; d != nil {
+		r.note("%s", d.Summary())
 	}
 	r.addFacts(&best.Value)
 	r.noteDaemons(a, best)

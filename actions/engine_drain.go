@@ -1,0 +1,230 @@
+package actions
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/situations"
+)
+
+// DrainName is the reason of a drain's hold, and the owner of its suspensions.
+const DrainName = decide.DrainName
+
+// Drain describes a queue manager that a person has taken out of its clusters, in order to stop it.
+//
+// A drain has no stored form of its own. It consists of a hold on the queue manager, which keeps rules from
+// resuming it, and of claims on the suspensions that the drain made. Both survive a restart and a failover, and
+// earlier releases obey the hold.
+type Drain struct {
+	By    string // "" if the hold was released or lost
+	Since time.Time
+	// Clusters lists the clusters in which the drain made the suspension. End resumes only these.
+	Clusters []string
+	// Active lists the clusters in which the newest sample shows no suspension.
+	Active []string
+}
+
+// InEffect reports whether there is a drain, and the clusters avoid the queue manager. d may be nil.
+func (d *Drain) InEffect() bool { return d != nil && len(d.Active) == 0 }
+
+// Drains begins and ends the drain of an engine's queue manager.
+type Drains struct{ engine *Engine }
+
+// DrainsOf returns the Drains of an engine.
+func DrainsOf(e *Engine) Drains { return Drains{e} }
+
+// Current returns the drain of the queue manager, or nil.
+func (dr Drains) Current() *Drain {
+	e := dr.engine
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.currentDrain()
+}
+
+func (st *state) qmgrTarget() Target {
+	return Target{QMgr: st.opt.QMgr, Queue: situations.QMgrItem(st.opt.QMgr).String()}
+}
+
+// drainHold returns the hold of the drain, or nil. The lock is held.
+func (st *state) drainHold() *PersonHold {
+	for i := range st.guards.holds.list {
+		if h := &st.guards.holds.list[i]; decide.IsDrainHold(h) {
+			return h
+		}
+	}
+	return nil
+}
+
+// currentDrain implements Current. The lock is held.
+func (st *state) currentDrain() *Drain {
+	var d Drain
+	t, hold := st.qmgrTarget(), st.drainHold()
+	if hold == nil && st.outbox.targets[t] == nil {
+		return nil
+	}
+	for _, s := range decide.MergeChangedValues(st.own.copyOf(t)) {
+		if slices.Contains(s.Rules, DrainName) {
+			d.Clusters, d.Since = append(d.Clusters, decide.ClusterIn(s.Attr)), s.At
+		}
+	}
+	if hold != nil {
+		d.By, d.Since = hold.By, hold.Since
+	} else if len(d.Clusters) == 0 {
+		return nil
+	}
+	if good := st.guards.view.lastGood; good != nil {
+		row, ok := decide.RowOf(good, t.Queue)
+		if tg := st.outbox.targets[t]; ok && tg != nil && !good.At.After(tg.changedAt) {
+			decide.OverlayValues(&row, tg.readBack)
+		}
+		d.Active = ActiveClusters(&row)
+	}
+	return &d
+}
+
+// ActiveClusters returns the clusters in which the queue manager of a row is not suspended.
+func ActiveClusters(row *situations.Row) []string {
+	return slices.DeleteFunc(slices.Clone(row.Clusters), func(c string) bool { return slices.Contains(row.Suspended, c) })
+}
+
+// MayBegin returns an error if this daemon must not begin a drain now.
+func (dr Drains) MayBegin() error {
+	e := dr.engine
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if err := e.mayChangeMembership(); err != nil {
+		return err
+	}
+	item := e.qmgrTarget().Queue
+	for _, h := range decide.HoldsOn(e.guards.holds.list, item, nil, time.Now()) {
+		if !decide.IsDrainHold(&h) {
+			return fmt.Errorf("%w: %s", ErrHeld, h.SentenceFor(item))
+		}
+	}
+	return nil
+}
+
+// mayChangeMembership returns an error if this daemon can neither suspend nor resume. The lock is held.
+func (st *state) mayChangeMembership() error {
+	switch {
+	case st.opt.Observe:
+		return ErrObserves
+	case st.stopping:
+		return ErrEnding
+	}
+	return st.refuseIfOtherActs()
+}
+
+// Announce marks the queue manager as drained, unless it is marked already. It suspends nothing, so that the
+// caller can first check that no peer has begun a drain at the same time.
+func (dr Drains) Announce(by string) error {
+	e := dr.engine
+	e.mu.Lock()
+	marked := e.drainHold() != nil
+	e.mu.Unlock()
+	if marked {
+		return nil
+	}
+	_, err := e.SetHold(PersonHold{Queue: e.qmgrTarget().Queue, By: by, Reason: DrainName})
+	return err
+}
+
+// Suspend suspends the queue manager in some clusters, after the next sample. A suspension that exists
+// already does not become the drain's. The caller has checked that other instances remain.
+func (dr Drains) Suspend(ctx context.Context, by, reason string, clusters []string) error {
+	return dr.run(ctx, by, reason, situations.Action{Verb: situations.VerbSuspend, Clusters: clusters, Claim: true, AllowLast: true})
+}
+
+// End resumes the queue manager where the drain suspended it, and then releases the drain's hold.
+func (dr Drains) End(ctx context.Context, by, reason string) error {
+	e := dr.engine
+	e.mu.Lock()
+	t := e.qmgrTarget()
+	err, d, claimed := e.mayChangeMembership(), e.currentDrain(), len(e.own.claims.ClaimedBy(t, DrainName)) > 0
+	e.mu.Unlock()
+	if err != nil || d == nil {
+		return err
+	}
+	if claimed || len(d.Clusters) > 0 {
+		if err := dr.run(ctx, by, reason, situations.Action{Verb: situations.VerbRevert}); err != nil {
+			return err
+		}
+	}
+	if _, err := e.ReleaseOnly(by, t.Queue, DrainName); !errors.Is(err, ErrNothingHeld) {
+		return err
+	}
+	return nil
+}
+
+const (
+	// drainTries limits the attempts of a drain's change. IBM MQ carries out SUSPEND after it has answered, so the
+	// first read-back may fail.
+	drainTries = 2
+	// drainPoll is how often a drain's change is checked for failure.
+	drainPoll = 50 * time.Millisecond
+)
+
+// run carries out one action on the queue manager, and waits for it. An action that keeps failing, or that
+// outlasts ctx, is withdrawn: it must not happen after the person was told of a failure.
+func (dr Drains) run(ctx context.Context, by, reason string, a situations.Action) error {
+	e := dr.engine
+	now, t := time.Now(), e.qmgrTarget()
+	en := &entry{removed: make(chan struct{}), intent: situations.Intent{
+		ID:  fmt.Sprintf("%s:%s:drain:%d.1", t.QMgr, t.Queue, now.UnixNano()),
+		Key: situations.Key{Situation: DrainName, QMgr: t.QMgr, Queue: t.Queue}, Edge: situations.EdgeManual, At: now.UTC(), By: by, Reason: reason,
+		Actions: []situations.Action{a}, Row: situations.Row{Queue: t.Queue},
+	}}
+	e.mu.Lock()
+	en.afterSample = e.guards.view.sampleCount
+	e.outbox.unsavedIntents = append(e.outbox.unsavedIntents, en.intent)
+	e.outbox.admit(en)
+	e.mu.Unlock()
+	err := e.trySave()
+	if err == nil {
+		err = dr.awaitEntry(ctx, en)
+	}
+	if err != nil {
+		e.mu.Lock()
+		e.outbox.supersede(en, "the request of "+by+" has failed")
+		e.workers.startWorker(e.outbox.targetOf(t), time.Now())
+		e.mu.Unlock()
+		e.wakeLoop()
+	}
+	return err
+}
+
+// awaitEntry waits until an entry has finished, or has failed drainTries times.
+func (dr Drains) awaitEntry(ctx context.Context, en *entry) error {
+	e := dr.engine
+	tick := time.NewTicker(drainPoll)
+	defer tick.Stop()
+	for {
+		removed := false
+		select {
+		case <-en.removed:
+			removed = true
+		case <-e.done:
+			return ErrEnding
+		case <-ctx.Done():
+		case <-tick.C:
+		}
+		e.mu.Lock()
+		finished, endReason, failure, tries, holds := en.finished(), en.endReason, en.failure, en.progress.Tries, decide.DescribeHolds(en.holds)
+		e.mu.Unlock()
+		switch {
+		case finished:
+			return nil
+		case removed:
+			return fmt.Errorf("the change was withdrawn: %s", endReason)
+		case tries >= drainTries:
+			return errors.New(failure)
+		case ctx.Err() != nil:
+			return fmt.Errorf("%w: %s", ErrUnavailable, cmp.Or(failure, holds, "no answer in time"))
+		}
+	}
+}

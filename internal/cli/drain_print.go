@@ -1,0 +1,118 @@
+package cli
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/wording"
+)
+
+// maxDrainNotes limits each list of notes about queues. -o json has all.
+const maxDrainNotes = 20
+
+// drainReport is the output of drain.
+type drainReport struct {
+	httpapi.DrainState
+	DryRun bool `json:"dry_run"`
+	Safe   bool `json:"safe"` // the queue manager is safe to stop
+}
+
+// print prints the state. With plan, it adds what a drain would do.
+func (r *drainReport) print(w io.Writer, format string, plan bool) error {
+	if format == "json" {
+		return writeJSON(w, r)
+	}
+	var b bytes.Buffer
+	if len(r.Remaining) > 0 {
+		t := cmdutil.NewTable(cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "CURDEPTH"}, cmdutil.Column{Head: "WHY", Wrap: true})
+		for _, q := range r.Remaining {
+			t.Add(q.Queue, count(q.Depth), q.Why)
+		}
+		width, _ := cmdutil.TerminalSize(w)
+		_ = t.Write(&b, width) // writing to a buffer cannot fail
+	}
+	writeDrainNotes(&b, "at risk", r.Risks)
+	writeDrainNotes(&b, "note", r.Senders)
+	switch {
+	case r.Safe:
+		fmt.Fprintf(&b, "%s is drained, and safe to stop. Afterwards: situationd drain --undo\n", r.QMgr)
+	case plan && len(r.Active) > 0:
+		fmt.Fprintf(&b, "drain will suspend %s in %s, and wait until its cluster queues and transmission queues are empty.\n", r.QMgr, wording.Series(r.Active))
+	case plan:
+		fmt.Fprintf(&b, "%s is suspended already. drain will wait until its cluster queues and transmission queues are empty.\n", r.QMgr)
+	}
+	_, err := b.WriteTo(w)
+	return err
+}
+
+func writeDrainNotes(b *bytes.Buffer, label string, notes []httpapi.DrainNote) {
+	for _, n := range notes[:min(len(notes), maxDrainNotes)] {
+		fmt.Fprintf(b, "%s: %s\n", label, cmdutil.OneLine(n.String()))
+	}
+	if more := len(notes) - maxDrainNotes; more > 0 {
+		fmt.Fprintf(b, "%s: %d more; -o json has all\n", label, more)
+	}
+}
+
+// drainPending returns the reason why a suspended queue manager is not safe to stop, or "".
+func drainPending(s *httpapi.DrainState, force bool) string {
+	if len(s.Remaining) == 0 && (force || len(s.Risks) == 0) {
+		return ""
+	}
+	if len(s.Remaining) == 0 {
+		return s.Risks[0].String()
+	}
+	queues := make([]string, len(s.Remaining))
+	for i, q := range s.Remaining {
+		switch {
+		case q.Depth == nil:
+			queues[i] = q.Queue + " cannot be read"
+		case *q.Depth == 0:
+			queues[i] = q.Queue + " has uncommitted messages"
+		default:
+			queues[i] = q.Queue + " has " + wording.Count(*q.Depth, "message")
+		}
+	}
+	return wording.List(queues, 3)
+}
+
+// undoPlan is the output of drain --undo --dry-run.
+type undoPlan struct {
+	QMgr    string           `json:"qmgr"`
+	DryRun  bool             `json:"dry_run"`
+	Drained *httpapi.Drained `json:"drained"`
+}
+
+func (p *undoPlan) print(w io.Writer, format string) error {
+	if format == "json" {
+		return writeJSON(w, p)
+	}
+	text := "is not drained."
+	if d := p.Drained; d != nil && len(d.Clusters) > 0 {
+		text = "is " + d.Summary() + ". --undo will resume it in " + wording.Series(d.Clusters) + "."
+	} else if d != nil {
+		text = "is " + d.Summary() + ". --undo will end the drain, which has suspended nothing."
+	}
+	_, err := fmt.Fprintln(w, p.QMgr, cmdutil.OneLine(text))
+	return err
+}
+
+func printUndone(w io.Writer, format string, u *httpapi.DrainUndone) error {
+	if format == "json" {
+		return writeJSON(w, u)
+	}
+	text := u.QMgr + " is not drained; nothing was changed\n"
+	if len(u.Resumed) > 0 {
+		text = u.QMgr + " is resumed in " + wording.Series(u.Resumed) + "\n"
+	} else if u.WasDrained {
+		text = "the drain of " + u.QMgr + " has ended\n"
+	}
+	if len(u.Suspended) > 0 {
+		text += fmt.Sprintf("%s stays suspended in %s, where a person or a rule has suspended it\n", u.QMgr, wording.Series(u.Suspended))
+	}
+	_, err := io.WriteString(w, text)
+	return err
+}

@@ -1,0 +1,76 @@
+package judgement
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// drainExcuses reports whether an item only shows that readers are missing on a drained queue manager. Late or
+// stranded messages, and actions that fail, still need a person.
+func (j *Judgement) drainExcuses(it *Item) bool {
+	switch {
+	case !j.Drain.InEffect(), it.Key.Item().Group != situations.GroupQueue, it.Phase == situations.Inactive:
+		return false
+	case it.Late, it.stranded != nil, it.stray > 0, it.Action.Failure != "":
+		return false
+	}
+	return it.isUnserved() || it.Phase == situations.Recovering || j.Sample == nil
+}
+
+// stoppedAfterDrain reports whether a drained queue manager does not answer, and left no messages on its cluster
+// queues and transmission queues. Such a stop is the purpose of a drain.
+func (j *Judgement) stoppedAfterDrain() bool {
+	if !j.Drain.InEffect() || j.Runner.SampleErr == "" {
+		return false
+	}
+	return j.Sample == nil || !slices.ContainsFunc(j.Sample.Rows, func(row situations.Row) bool {
+		n, _ := WaitingMessages(&row)
+		return n > 0 && MustDrain(&row)
+	})
+}
+
+// withoutExcused removes the alerts that a drain explains.
+func (j *Judgement) withoutExcused(alerts []notify.Alert, keyOf func(int) situations.Key) []notify.Alert {
+	if !j.Drain.InEffect() {
+		return alerts
+	}
+	var out []notify.Alert
+	items, stopped := j.itemsByKey(), j.stoppedAfterDrain()
+	for i := range alerts {
+		it := items[keyOf(i)]
+		if it != nil && it.excused || stopped && alerts[i].Name() == notify.AlertBlind {
+			continue
+		}
+		out = append(out, alerts[i])
+	}
+	return out
+}
+
+// drainNotices returns the notices about a drain of this queue manager, and of stopped peers.
+func (j *Judgement) drainNotices() (out []Notice) {
+	undo := Code("situationd drain --undo")
+	switch d := j.Drain; {
+	case d == nil:
+	case !d.InEffect():
+		out = append(out, Notice{Severity: "warn", Title: "Drain incomplete", Text: Text{
+			Plain(j.QMgr + " is not suspended in " + wording.Series(d.Active) + ". Repeat "), Code("situationd drain"), Plain(", or end the drain with "), undo, Plain("."),
+		}})
+	default:
+		by := ""
+		if d.By != "" {
+			by = " by " + d.By
+		}
+		out = append(out, Notice{Severity: "warn", Title: "Drained", Text: Text{
+			Plain(j.QMgr + " was drained" + by + ". Missing readers raise no alert; late or stranded messages do. "), undo, Plain(" ends the drain."),
+		}})
+	}
+	if names := j.peersIn(PeerDrained); len(names) > 0 {
+		out = append(out, Notice{Severity: "warn", Title: "Drained peer", Text: Text{
+			Plain(wording.Series(names) + wording.Agree(len(names), " was drained, and does", " were drained, and do") + " not answer."),
+		}})
+	}
+	return out
+}

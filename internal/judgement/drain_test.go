@@ -1,0 +1,45 @@
+package judgement
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/situations"
+)
+
+func TestDrain_ExcusesOnlyMissingReaders(t *testing.T) {
+	t.Parallel()
+	empty := func(s *fixture) { s.item.Wait, s.Sample.Rows[0].Env = 0, situations.Attributes{QUEUE: "PAY"} }
+	stop := func(s *fixture) {
+		s.item.Wait, s.Runner.SampleErr, s.more.Blind = 0, "reason 2059", []situations.BlindItem{{Key: situations.Key{QMgr: "QM2"}}}
+	}
+	for _, c := range []struct {
+		name, keys string
+		change     func(*fixture)
+		want       string // the names of the alerts
+	}{
+		{"no reader", "", empty, ""},
+		{"late", "redistribute: true", func(*fixture) {}, "PAY.idle MessagesLate"},
+		{"late, and a reader is back", "redistribute: true", func(s *fixture) { s.item.Phase = situations.Recovering }, "PAY.idle MessagesLate"},
+		{"stranded", "redistribute: never", func(s *fixture) { s.item.Wait = 0 }, "PAY.idle"},
+		{"resumed by hand", "", func(s *fixture) { empty(s); s.Drain.Active = []string{"C1"} }, "PAY.idle"},
+		{"stopped", "", func(s *fixture) { empty(s); stop(s) }, ""},
+		{"stopped with messages", "redistribute: never", stop, "PAY.idle Blind"},
+	} {
+		s := newFixture(t, c.keys)
+		s.Drain = &actions.Drain{By: "alice"}
+		s.more.Open = []situations.OpenAlert{{Key: s.item.Key, Labels: map[string]string{"alertname": "PAY.idle"}}}
+		c.change(s)
+		var names []string
+		for _, a := range s.alerts() {
+			names = append(names, a.Name())
+		}
+		if got := strings.Join(names, " "); got != c.want {
+			t.Errorf("%s: the alerts are %q, want %q", c.name, got, c.want)
+		}
+		if j := Judge(&s.Facts, nil); c.want == "" && (j.NeedYou() > 0 || !strings.HasPrefix(j.Headline().Text, "QM2 is drained")) {
+			t.Errorf("%s: the headline is %+v", c.name, j.Headline())
+		}
+	}
+}
