@@ -19,18 +19,19 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 	var o daemon.Acceptance
 	cmd := &cobra.Command{
 		Use:   "accept --config FILE [--other FILE] [--restart COMMAND] [--queues N]",
-		Short: "Test on your own system what the daemon does",
-		Long: "accept tests on your own system what a daemon does. It creates queues SITD.TEST.* on the queue\n" +
-			"manager of the daemon file, and runs a daemon with its own rules and state. It checks that this\n" +
-			"daemon reads, lowers and restores, also after a failover to another host. With --other it also\n" +
-			"checks that senders avoid a lowered instance, moves messages of every kind, and checks that none\n" +
-			"is lost when the helper program is killed. A step that fails names the features that it affects.\n" +
-			"Then it deletes the queues and writes a report to the data folder; doctor and status name it.\n" +
-			"A queue that a channel keeps open leaves the cluster instead, and the next run reuses it.\n" +
-			"The report names the way to connect, and has no host names or secrets.\n" +
-			"No other daemon may act for the queue manager meanwhile. The exit code is 1 if a step failed.",
-		Example: "situationd accept --config qm2.yaml --other qm3.yaml --restart 'endmqm -i QM2; strmqm QM2'",
-		Args:    cmdutil.Exactly(0),
+		Short: "Run an acceptance test of the daemon on your own queue managers",
+		Long: "accept creates queues SITD.TEST.* on the queue manager of the configuration file, and runs a daemon\n" +
+			"with its own rules and state. It checks that this daemon samples, lowers and restores, also after a\n" +
+			"failover to another host. With --other it also checks that senders avoid a lowered instance, moves\n" +
+			"messages of every kind, and checks that none is lost when the helper program is killed. No other\n" +
+			"daemon may act for the queue manager during the test.\n\n" +
+			"Afterwards it deletes the queues. A queue that a channel keeps open leaves the cluster instead, and\n" +
+			"the next run reuses it. The report goes to the data directory, and doctor and status refer to it. It\n" +
+			"names the type of connection, and contains no host names or secrets.\n\n" +
+			"A failed step lists the features that it affects, and sets the exit code to 1.",
+		Example: "  situationd accept --config /etc/situationd/situationd.yaml\n" +
+			"  situationd accept --config qm2.yaml --other qm3.yaml --restart 'endmqm -i QM2; strmqm QM2'",
+		Args: cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if file == "" {
 				return cmdutil.Usagef("accept needs --config FILE")
@@ -78,12 +79,12 @@ func newAcceptCommand(env *cmdutil.Env) *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&file, "config", "", "daemon file")
-	cmd.Flags().StringVar(&other, "other", "", "daemon file of another queue manager in the cluster, to test moving")
+	cmd.Flags().StringVar(&file, "config", "", "configuration file")
+	cmd.Flags().StringVar(&other, "other", "", "configuration file of another queue manager in the cluster, to test moving")
 	cmd.Flags().StringVar(&restart, "restart", "", "shell command that ends the queue manager and starts it again")
 	cmd.Flags().IntVar(&o.Queues, "queues", 0, "also measure a sample of this many queues, such as 5000")
 	cmd.Flags().DurationVar(&o.Sample, "sample", 2*time.Second, "sampling interval of the tested daemon")
-	cmd.Flags().StringVar(&data, "data", "", "data folder (default: data in the file, SITUATIOND_DATA, the system's folder)")
+	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	return cmd
 }

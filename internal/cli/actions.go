@@ -39,6 +39,10 @@ func newActionsCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "actions [--last N] [--since TIME] [--message ID] [-o table|json|jsonl]",
 		Short: "Print the journal: what the daemon did, or would have done",
+		Long: "actions prints the daemon's journal: each change to a queue, each move of messages and each\n" +
+			"operator's command, with its reason and result. The result would marks an action that an observing\n" +
+			"rule proposes, and blocked an action that waits for a safety check or a hold. --message finds out\n" +
+			"where a message was moved.",
 		Example: "  situationd actions --last 20\n  situationd actions --since 2h --queue DCQ1\n" +
 			"  situationd actions --since 2026-01-31T08:00:00Z --result failed -o jsonl\n" +
 			"  situationd actions --message 414D5120514D3220202020202020202065F1C2A31F0B4021 --members members.yaml",
@@ -65,7 +69,7 @@ func newActionsCommand(env *cmdutil.Env) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVarP(&f.format, "output", "o", "table", "table, json or jsonl")
 	flags.IntVar(&f.last, "last", 0, "only the newest N lines")
-	flags.StringVar(&f.since, "since", "", "only lines since then: 2h, or 2026-01-31T08:00:00Z")
+	flags.StringVar(&f.since, "since", "", "only lines since this time, such as 2h or 2026-01-31T08:00:00Z")
 	flags.StringVar(&f.filter.Queue, "queue", "", "only lines of this queue, CHANNEL(NAME) or QMGR(NAME)")
 	flags.StringVar(&f.filter.Situation, "situation", "", "only lines of this situation")
 	flags.StringVar(&f.filter.Result, "result", "", "only lines with this result: done, failed, blocked ...")

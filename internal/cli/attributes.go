@@ -17,8 +17,11 @@ func newAttributesCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "attributes [queue|channel|qmgr|listener|process|probe|host] [-o table|json|jsonl]",
 		Short: "List the attributes and functions that formulas can use",
-		Long: "Lists the attributes and functions that formulas can use. The last columns show which kinds of\n" +
-			"connection (connect in the daemon file) provide each one. With another kind, its value is unknown.",
+		Long: "attributes lists the attributes and functions that formulas can use. The last columns show which\n" +
+			"types of connection (connect in the configuration file) provide each one. With another type, the\n" +
+			"value is unknown.",
+		Example: "  situationd attributes queue\n" +
+			"  situationd attributes -o json",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := checkFormat("attributes", format); err != nil {
 				return err

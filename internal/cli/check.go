@@ -59,10 +59,11 @@ func newCheckCommand(env *cmdutil.Env) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "check [--print] [--config FILE] [-o text|json|jsonl|github] FILE...",
-		Short: "Check rule, rule-test, daemon, members, web, client and cluster files",
-		Long: "check reports errors, which a daemon refuses, and warnings about rules that probably do not work as\n" +
-			"intended. A daemon file is checked together with the files it names, as the daemon reads them. A rule\n" +
-			"file is checked alone. The exit code is 1 if there is an error, and 2 if a file cannot be read.\n\n" + standardsHelp,
+		Short: "Check rule files, rule tests and configuration files",
+		Long: "check reads rule, rule-test, configuration, members, web, client and cluster files. It reports\n" +
+			"errors, which a daemon refuses, and warnings about rules that probably do not work as intended. A\n" +
+			"daemon's configuration file is checked together with the files it names. A rule file is checked\n" +
+			"alone. The exit code is 1 if there is an error, and 2 if a file cannot be read.\n\n" + standardsHelp,
 		Example: "  situationd check /etc/situationd/situationd.yaml\n  situationd check --print --config situationd.yaml rules.yaml",
 		Args:    cmdutil.AtLeast(1),
 		RunE: func(_ *cobra.Command, args []string) error {

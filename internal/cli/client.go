@@ -47,7 +47,7 @@ type daemonFlags struct {
 func (f *daemonFlags) register(cmd *cobra.Command) {
 	cmd.Flags().Var(qmgrFlag{f}, "qmgr", "queue manager of the daemon (optional if only one daemon runs)")
 	f.registerPort(cmd)
-	cmd.Flags().StringVar(&f.data, "data", "", "data folder (default SITUATIOND_DATA, else the system's folder)")
+	cmd.Flags().StringVar(&f.data, "data", "", "data directory (default SITUATIOND_DATA, else the system's directory)")
 }
 
 // registerPort adds the flags for calling a daemon on its HTTP port.

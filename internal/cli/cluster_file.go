@@ -79,11 +79,10 @@ func newClusterStartCommand(env *cmdutil.Env) *cobra.Command {
 	var file, logLevel string
 	cmd := &cobra.Command{
 		Use:   "start --file FILE [QM]...",
-		Short: "Start members of the cluster from its file",
-		Long: "Start members of the cluster from its file, in the foreground: those that are named, or all whose address\n" +
-			"belongs to this host. A member that does not exist is created. One that exists first gets what changed in\n" +
-			"the file while it was away; until then it reaches no other queue manager. It prints `ready QM HOST:PORT`\n" +
-			"for each.",
+		Short: "Start embedded queue managers from a cluster file",
+		Long: "cluster start runs the named members in the foreground, or all members with an address of this host.\n" +
+			"It creates a member that does not exist. An existing member applies the file's changes before it\n" +
+			"connects to other queue managers. The command prints `ready QM HOST:PORT` for each member.",
 		Example: "  situationd cluster start --file c1.yaml QM1",
 	}
 	data := cmdutil.DataFlag(cmd)
@@ -180,12 +179,15 @@ func newClusterReloadCommand(env *cmdutil.Env) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "reload --file FILE [--dry-run] [QM]...",
-		Short: "Bring the members of a cluster in line with its file",
-		Long: "Bring the members of a cluster in line with its file. Members on other hosts are reached through their\n" +
-			"command servers. With --dry-run the differences are printed and nothing is changed. Values that the\n" +
-			"watchdog or a person lowers (PUT, GET, CLWLRANK, CLWLPRTY, CLWLUSEQ) are left alone, and nothing is\n" +
-			"deleted. A member that does not answer catches up at its next start.\n" +
-			"The exit code is 1 if a command was refused, a member did not answer or, with --dry-run, if one differs.",
+		Short: "Apply a cluster file to the running members",
+		Long: "cluster reload changes the members' definitions to match the cluster file. It reaches members on\n" +
+			"other hosts through their command servers. It deletes nothing, and skips the attributes that the\n" +
+			"daemon or an operator may lower (PUT, GET, CLWLRANK, CLWLPRTY, CLWLUSEQ). A member that does not\n" +
+			"answer applies the changes at its next start.\n\n" +
+			"The exit code is 1 if a command was refused, a member did not answer, or --dry-run found a\n" +
+			"difference.",
+		Example: "  situationd cluster reload --file c1.yaml --dry-run\n" +
+			"  situationd cluster reload --file c1.yaml QM2",
 	}
 	data := cmdutil.DataFlag(cmd)
 	cmd.Flags().StringVar(&file, "file", "", "cluster file")

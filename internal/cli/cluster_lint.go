@@ -22,16 +22,16 @@ func newClusterLintCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lint [--config FILE]... [-o text|json] [QM]...",
 		Short: "Find definitions of a cluster that lose, delay or misroute messages",
-		Long: "Find definitions of a cluster that lose, delay or misroute messages. Each finding has its reason and its\n" +
-			"consequence, and the MQSC that fixes it if that is safe to run. lint changes nothing.\n" +
-			"\n" +
-			"--config asks the queue manager of a daemon file, IBM MQ or embedded, and looks at its rules as well. QM is\n" +
-			"an embedded queue manager; without either, all that run on this host are asked. Full repositories know\n" +
-			"the whole cluster, so ask one of them. The exit code is 1 if a finding is an error.",
-		Example: "situationd cluster lint --config /etc/situationd/situationd.yaml",
+		Long: "cluster lint finds definitions that lose, delay or misroute messages. Each finding has its cause,\n" +
+			"its consequence, and the MQSC that fixes it if that is safe to run. The command changes nothing.\n\n" +
+			"--config checks the queue manager of a configuration file, IBM MQ or embedded, and its rules. QM is\n" +
+			"an embedded queue manager. Without either, all embedded queue managers that run on this host are\n" +
+			"checked. Include a full repository, because it knows the whole cluster. The exit code is 1 if a\n" +
+			"finding is an error.",
+		Example: "  situationd cluster lint --config /etc/situationd/situationd.yaml",
 	}
 	data := cmdutil.DataFlag(cmd)
-	cmd.Flags().StringArrayVar(&files, "config", nil, "daemon file; may be given several times")
+	cmd.Flags().StringArrayVar(&files, "config", nil, "configuration file; may be repeated")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if format != "text" && format != "json" {

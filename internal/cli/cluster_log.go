@@ -33,9 +33,11 @@ func newClusterLogCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "log --file FILE [--since NUMBER]",
 		Short: "List the numbered changes of a cluster, and the members that have them",
-		Long: "List the numbered changes of a cluster's queues and members, and the members that have them. The first full\n" +
-			"repository of the file that answers is read. Each repository has its own numbers: with --since, name it\n" +
-			"with --qmgr.",
+		Long: "cluster log lists the numbered changes of a cluster's queues and members, and the members that have\n" +
+			"received them. It reads the first full repository in the file that answers. Each repository has its\n" +
+			"own numbers, so use --since together with --qmgr.",
+		Example: "  situationd cluster log --file c1.yaml\n" +
+			"  situationd cluster log --file c1.yaml --qmgr QM1 --since 40",
 		Args: cmdutil.Exactly(0),
 	}
 	data := cmdutil.DataFlag(cmd)

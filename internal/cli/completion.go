@@ -28,12 +28,14 @@ func newCompletionCommand(env *cmdutil.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "completion bash|zsh|fish|powershell",
 		Short: "Print the completion script of a shell",
-		Long: "The first line loads completion in this shell, the second in every new one:\n\n" +
-			"  bash        source <(situationd completion bash)\n" +
-			"              situationd completion bash > /etc/bash_completion.d/situationd\n" +
-			"  zsh         situationd completion zsh > \"${fpath[1]}/_situationd\"\n" +
-			"  fish        situationd completion fish > ~/.config/fish/completions/situationd.fish\n" +
-			"  powershell  situationd completion powershell | Out-String | Invoke-Expression",
+		Long: "completion prints a script with which a shell completes commands, flags and queue names. The first\n" +
+			"example loads it into the current shell. The others install it for new shells, except in PowerShell,\n" +
+			"where the line belongs in your profile.",
+		Example: "  source <(situationd completion bash)\n" +
+			"  situationd completion bash > /etc/bash_completion.d/situationd\n" +
+			"  situationd completion zsh > \"${fpath[1]}/_situationd\"\n" +
+			"  situationd completion fish > ~/.config/fish/completions/situationd.fish\n" +
+			"  situationd completion powershell | Out-String | Invoke-Expression",
 		Args:      cmdutil.Exactly(1),
 		ValidArgs: []string{"bash", "zsh", "fish", "powershell"},
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -30,15 +30,16 @@ func newConsumersCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "consumers QUEUE [--from QM | --config FILE...] [--wait DURATION] [-o table|json|jsonl]",
 		Short: "Show the readers of a queue on each queue manager of the cluster",
-		Long: "consumers asks every queue manager that has an instance of the queue for its readers, their last get\n" +
-			"and the depth. It needs no daemon: queue managers on other hosts answer through their command servers.\n" +
-			"With --config it connects as the daemon file describes, also to IBM MQ.",
-		Example: "  situationd consumers DCQ1\n  situationd consumers DCQ1 --config /etc/situationd/qm2.yaml -o json",
-		Args:    cmdutil.Exactly(1),
+		Long: "consumers shows the readers, their last MQGET and the depth of every instance of a queue. It needs\n" +
+			"no daemon: queue managers on other hosts answer through their command servers. On IBM MQ, use\n" +
+			"--config; the command then connects as that file describes.",
+		Example: "  situationd consumers ORDERS\n" +
+			"  situationd consumers ORDERS --config /etc/situationd/situationd.yaml -o json",
+		Args: cmdutil.Exactly(1),
 	}
 	data := cmdutil.DataFlag(cmd)
 	cmd.Flags().StringVar(&from, "from", "", "embedded queue manager that knows the cluster (default: the one here that knows most)")
-	cmd.Flags().StringArrayVar(&files, "config", nil, "daemon file whose queue manager knows the cluster; more for queue managers that it cannot reach")
+	cmd.Flags().StringArrayVar(&files, "config", nil, "configuration file whose queue manager knows the cluster; repeat it for queue managers that it cannot reach")
 	cmd.Flags().DurationVar(&wait, "wait", 5*time.Second, "how long a queue manager may take to answer")
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -19,11 +19,13 @@ func newDemoCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "demo [--rules FILE] [--speed N] [--keep [--data DIR]] [-o text|jsonl]",
 		Short: "Show what situationd does, on three embedded queue managers",
-		Long: "demo starts a cluster of three queue managers on loopback TCP, in a temporary folder. Two of them\n" +
-			"have daemons. It puts and reads messages, stops a reader, and checks that new messages avoid that\n" +
+		Long: "demo starts a cluster of three queue managers on loopback TCP, in a temporary directory. It needs no\n" +
+			"IBM MQ. It puts and reads messages, stops a reader, and checks that new messages avoid that\n" +
 			"instance, that its waiting messages are read elsewhere, and that everything is restored when the\n" +
 			"reader returns. It prints the address of the web console, which shows all this live. On a terminal\n" +
 			"it waits ten seconds for you to open it.",
+		Example: "  situationd demo\n" +
+			"  situationd demo --keep",
 		Args: cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch format {
@@ -64,7 +66,7 @@ func newDemoCommand(env *cmdutil.Env) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&options.Rules, "rules", "", "rule file to use instead of examples/rules.yaml")
 	cmd.Flags().Float64Var(&options.Speed, "speed", 1, "divide every duration by this number; by default, rules with long intervals run faster")
-	cmd.Flags().StringVar(&options.Data, "data", "", "new folder for the cluster, removed at the end (default a temporary one)")
+	cmd.Flags().StringVar(&options.Data, "data", "", "new directory for the cluster, removed at the end (default a temporary one)")
 	cmd.Flags().BoolVar(&options.Keep, "keep", false, "leave the cluster running, and print commands to try")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or jsonl")
 	return cmd

@@ -20,13 +20,14 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 	var file, data, format string
 	cmd := &cobra.Command{
 		Use:   "doctor --config FILE [-o text|json]",
-		Short: "Check everything that the daemon needs from its queue manager and host",
-		Long: "Each line begins with ok, missing, warning, note or unknown, and ends with the command that helps, if there\n" +
-			"is one. For each watched queue doctor reports whether it is protected, and if not, why. It changes\n" +
-			"nothing. The exit code is 1 if something is missing: a rule cannot do all that it asks, or a daemon\n" +
-			"that should run is not ready. Warnings and unknown results leave the exit code at 0.\n\n" +
+		Short: "Check the set-up, and whether each queue is protected",
+		Long: "doctor checks everything that the daemon needs from its queue manager and host, and changes nothing.\n" +
+			"For each watched queue it reports whether the queue is protected, and if not, why. Each line begins\n" +
+			"with ok, missing, warning, note or unknown, and ends with the fix, if there is one.\n\n" +
+			"The exit code is 1 if something is missing: a rule cannot perform all its actions, or a daemon that\n" +
+			"should run is not ready. Warnings and unknown results leave the exit code at 0.\n\n" +
 			"On IBM MQ a running daemon makes the checks, so they show its connection and authorities, not yours.",
-		Example: "situationd doctor --config /etc/situationd/situationd.yaml",
+		Example: "  situationd doctor --config /etc/situationd/situationd.yaml",
 		Args:    cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if file == "" {
@@ -62,8 +63,8 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&file, "config", "", "daemon file")
-	cmd.Flags().StringVar(&data, "data", "", "data folder (default: data in the file, SITUATIOND_DATA, the system's folder)")
+	cmd.Flags().StringVar(&file, "config", "", "configuration file")
+	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	return cmd
 }

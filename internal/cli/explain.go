@@ -12,7 +12,11 @@ import (
 func newExplainCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "explain",
-		Short: "Explain a decision: of a rule, or of message routing",
+		Short: "Explain why a rule acted, or where a message would go",
+		Long: "explain shows the reasons for a decision: a rule's, or that of the cluster workload algorithm. It\n" +
+			"changes nothing.",
+		Example: "  situationd explain situation orders ORDERS\n" +
+			"  situationd explain routing ORDERS --from QM1",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
 				return cmdutil.Usagef("explain: %s is unknown; see situationd explain --help", args[0])

@@ -24,10 +24,12 @@ func newHealthcheckCommand(env *cmdutil.Env) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "healthcheck [--ready] [--qmgr QM | --url URL]",
-		Short: "Ask whether the daemon is alive, for probes of containers",
-		Long: "Asks the daemon for /-/healthy and exits with 0 if it answers. The daemon beside a standby\n" +
-			"queue manager answers, too: it waits there to take over. With --ready the daemon must also have\n" +
-			"loaded its rules and sampled its queue manager once, or found that the queue manager is a standby.",
+		Short: "Check that the daemon is alive, for container probes",
+		Long: "healthcheck requests /-/healthy and exits with 0 if the daemon answers. The daemon beside a standby\n" +
+			"queue manager answers too. With --ready the daemon must also have loaded its rules, and either\n" +
+			"sampled its queue manager once or found that it is a standby.",
+		Example: "  situationd healthcheck\n" +
+			"  situationd healthcheck --ready --url http://127.0.0.1:9420",
 		Args: cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if timeout <= 0 {
@@ -50,8 +52,8 @@ func newHealthcheckCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	which.register(cmd)
-	cmd.Flags().BoolVar(&ready, "ready", false, "ask for /-/ready instead")
-	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Second, "time limit of the answer")
+	cmd.Flags().BoolVar(&ready, "ready", false, "request /-/ready instead")
+	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Second, "how long to wait for the answer")
 	return cmd
 }
 

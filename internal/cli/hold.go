@@ -20,13 +20,14 @@ func newHoldCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hold QUEUE [--allow-restore] [--for DURATION] [--reason TEXT]",
 		Short: "Stop all actions on a queue until it is released",
-		Long: "hold stops all actions on a queue: lowering, restoring, programs and moving of messages. Rules go on,\n" +
-			"and status shows their waiting actions with the guard hold. QUEUE can be a pattern in quotes,\n" +
-			"'CHANNEL(NAME)' or 'QMGR(NAME)'; '*' puts everything on hold. A hold survives restarts of the daemon.\n" +
-			"With --allow-restore, lowered instances still come back. This is the change freeze.\n" +
-			"Holds add up, so a new hold never shortens another. A hold protects the queue under every alias.",
-		Example: "situationd hold DCQ1 --for 2h --reason 'patching the servers'\n" +
-			"situationd hold '*' --members members.yaml --only site=zurich --allow-restore --for 4h --reason CHG0012345 --yes",
+		Long: "hold stops all actions on a queue: lowering, restoring, programs and moving of messages. Rules are\n" +
+			"still evaluated, and status shows their actions as blocked by hold. With --allow-restore, lowered\n" +
+			"instances are still restored; use this for a change freeze.\n\n" +
+			"QUEUE can be a pattern in quotes, 'CHANNEL(NAME)' or 'QMGR(NAME)'; '*' puts everything on hold. A\n" +
+			"hold covers the queue under every alias, and survives restarts of the daemon. A new hold never\n" +
+			"shortens an existing one. release ends a hold.",
+		Example: "  situationd hold ORDERS --for 2h --reason 'patching the servers'\n" +
+			"  situationd hold '*' --members members.yaml --only site=zurich --allow-restore --for 4h --reason CHG0012345 --yes",
 		Args: cmdutil.Exactly(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := checkFormat("hold", format); err != nil {
@@ -117,10 +118,14 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "release QUEUE [--reason TEXT] | --all | --situation NAME",
-		Short: "End a hold; waiting actions are decided on the next sample",
-		Long: "Write QUEUE as in the hold. release ends all holds with that name, or with --reason only those with that reason.\n" +
-			"It lists the holds that it ended, and those that remain. --all ends every hold. --situation continues the\n" +
-			"actions of a situation that the guard breaker blocks.",
+		Short: "End a hold, so that the rules act again",
+		Long: "release ends all holds on QUEUE, or with --reason only those with that reason. Write QUEUE as you\n" +
+			"wrote it for hold. The command lists the ended and the remaining holds. The daemon reconsiders\n" +
+			"blocked actions at its next sample.\n\n" +
+			"--situation resumes the actions of a rule that the circuit breaker stopped, because the rule fired\n" +
+			"for too many objects at once.",
+		Example: "  situationd release ORDERS\n" +
+			"  situationd release '*' --members members.yaml --reason CHG0012345 --yes",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := checkFormat("release", format); err != nil {
 				return err
@@ -151,7 +156,7 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 	which.registerHold(cmd)
 	cmd.Flags().StringVar(&ask.Reason, "reason", "", "end only the holds with this reason, as status shows it")
 	cmd.Flags().BoolVar(&all, "all", false, "end every hold")
-	cmd.Flags().StringVar(&ask.Situation, "situation", "", "continue the actions of a situation that the breaker blocks")
+	cmd.Flags().StringVar(&ask.Situation, "situation", "", "resume the actions of a situation that the circuit breaker stopped")
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	return cmd
 }

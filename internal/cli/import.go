@@ -8,10 +8,12 @@ import (
 
 func newImportCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "import VERB",
-		Short: "Turn Tivoli situations or an AMQSCLM command line into a rule file",
-		Long: "Turn Tivoli situations or an AMQSCLM command line into a rule file. The rules go to standard output,\n" +
-			"and everything that could not be taken over goes to standard error, with its reason.",
+		Use:   "import COMMAND",
+		Short: "Convert Tivoli situations or an AMQSCLM command line to a rule file",
+		Long: "import prints a rule file on standard output. It lists everything that it could not convert on\n" +
+			"standard error, with the reason.",
+		Example: "  situationd import amqsclm -m QM2 -c C1 -q 'ORDERS*' -t > rules.yaml\n" +
+			"  situationd import tivoli export.xml > rules.yaml",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return cmdutil.Usagef("import: name the source: import tivoli FILE.xml... or import amqsclm ARGUMENTS")

@@ -17,9 +17,11 @@ import (
 func newImportAmqsclmCommand(env *cmdutil.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "amqsclm -m QM -c CLUSTER (-q MASK | -f FILE) [-i SEC] [-t] [-u LOCAL|QMGR] ...",
-		Short: "Print the rules that do the same as a running AMQSCLM",
-		Long: "Print the rules that do the same as a running AMQSCLM. Write its arguments as they are, with or without the\n" +
-			"program's name. Several command lines, each with the program's name in front, give one file.",
+		Short: "Convert an AMQSCLM command line to a rule file",
+		Long: "import amqsclm prints the rules that replace a running AMQSCLM, and notes on the differences. Pass\n" +
+			"its arguments unchanged, with or without the program's name. Several command lines, each with the\n" +
+			"program's name in front, give one file.",
+		Example:            "  situationd import amqsclm -m QM2 -c C1 -q 'ORDERS*' -i 60 -t > rules.yaml",
 		DisableFlagParsing: true, // the flags belong to AMQSCLM
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if slices.Contains(args, "--help") || len(args) == 1 && args[0] == "-h" {

@@ -20,9 +20,12 @@ func newImportTivoliCommand(env *cmdutil.Env) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "tivoli [--distribution QM,...|all] [--scripts DIR] FILE.xml...",
-		Short: "Print the rules for exported Tivoli situations",
-		Long: "Print the rules for situations that tacmd bulkExportSit or viewSit wrote, and for private situation files.\n" +
-			"Exit 1 if a situation, or a part such as its action, could not be imported; 2 if a file is no export.",
+		Short: "Convert exported Tivoli situations to a rule file",
+		Long: "import tivoli converts the output of tacmd bulkExportSit or viewSit, and private situation files.\n" +
+			"The exit code is 1 if a situation, or a part such as its action, could not be converted, and 2 if a\n" +
+			"file is not an export.",
+		Example: "  situationd import tivoli export.xml > rules.yaml\n" +
+			"  situationd import tivoli --distribution QM2,QM3 --scripts scripts export.xml",
 		Args: cmdutil.AtLeast(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			opt := tivoli.Options{}
@@ -52,7 +55,7 @@ func newImportTivoliCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringSliceVar(&distribution, "distribution", nil, "queue managers on which all situations run, or all; without it the files decide")
-	cmd.Flags().StringVar(&scripts, "scripts", "", "folder with copies of the scripts that situations run; those that a rule can replace become actions")
+	cmd.Flags().StringVar(&scripts, "scripts", "", "directory with copies of the scripts that situations run; those that a rule can replace become actions")
 	return cmd
 }
 

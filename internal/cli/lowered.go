@@ -27,8 +27,11 @@ func newLoweredCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lowered [--members FILE] [-o table|json|jsonl]",
 		Short: "List lowered queues: since when, by whom, and how to restore them",
-		Long: "lowered lists every attribute that the daemon lowered and has not restored, and the watched queues\n" +
-			"that others have disabled. Without a running daemon it reads the daemon's state.",
+		Long: "lowered lists every attribute that the daemon lowered and has not restored, with its saved value,\n" +
+			"and the watched queues that others have disabled. Without a running daemon it reads the daemon's\n" +
+			"stored state.",
+		Example: "  situationd lowered\n" +
+			"  situationd lowered --members members.yaml",
 		Args: cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := checkFormat("lowered", format); err != nil {

@@ -17,12 +17,16 @@ import (
 func newManCommand(env *cmdutil.Env) *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
-		Use:   "man [VERB] | man --to DIR",
-		Short: "Print the manual page of situationd or of one verb",
+		Use:   "man [COMMAND] | man --to DIR",
+		Short: "Print the manual page of situationd or of one command",
+		Long: "man prints a manual page in troff format, with the same text as --help. --to writes all pages into\n" +
+			"an existing directory.",
+		Example: "  situationd man hold | man -l -\n" +
+			"  situationd man --to .",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			page := cmd.Root()
 			if len(args) > 1 || len(args) == 1 && dir != "" {
-				return cmdutil.Usagef("man takes one verb, or --to DIR; usage: %s", cmd.UseLine())
+				return cmdutil.Usagef("man takes one command, or --to DIR; usage: %s", cmd.UseLine())
 			}
 			if dir != "" {
 				return writeManPages(dir, page, readBuildInfo(env).Version)
@@ -36,7 +40,7 @@ func newManCommand(env *cmdutil.Env) *cobra.Command {
 			return writeManPage(env.Stdout, page, readBuildInfo(env).Version)
 		},
 	}
-	cmd.Flags().StringVar(&dir, "to", "", "write all pages into this folder, for packages")
+	cmd.Flags().StringVar(&dir, "to", "", "write all pages into this directory, for packages")
 	return cmd
 }
 
@@ -88,7 +92,7 @@ func writeManPage(w io.Writer, cmd *cobra.Command, version string) error {
 	}
 	fmt.Fprintf(&b, ".SH DESCRIPTION\n.nf\n%s\n.fi\n", troff(text))
 	if cmd.HasAvailableSubCommands() {
-		b.WriteString(".SH VERBS\n")
+		b.WriteString(".SH COMMANDS\n")
 		for _, verb := range cmd.Commands() {
 			if verb.IsAvailableCommand() {
 				fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", troff(verb.Name()), troff(verb.Short))

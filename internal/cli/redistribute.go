@@ -33,15 +33,13 @@ func newRedistributeCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "redistribute QUEUE [--dry-run | --cancel] [--rate N] [--limit N] [--timeout D] [-o table|json|jsonl]",
 		Short: "Move waiting messages of a queue to its other instances",
-		Long: "redistribute moves the waiting messages of this instance to other instances of the cluster queue,\n" +
-			"in units of work, and reports which messages stayed and why. It moves the messages that are there\n" +
-			"at the start, once. It refuses if an application reads the queue, no other instance can take\n" +
-			"messages, moved messages would return here, the queue is on hold, or a rule sets\n" +
-			"redistribute: never.\n" +
-			"\n" +
-			"The daemon does the work; a queue has one run at a time. Without a running daemon, the command does\n" +
-			"it with the daemon's state and journal. Ctrl-C ends the run after its unit of work. If the command\n" +
-			"is killed, the daemon continues, and --cancel ends the run.",
+		Long: "redistribute moves the waiting messages of this instance to other instances of the cluster queue, in\n" +
+			"units of work, and reports which messages stayed and why. It moves only the messages that are there\n" +
+			"at the start. It refuses if an application reads the queue, no other instance can take messages,\n" +
+			"moved messages would return here, the queue is on hold, or a rule sets redistribute: never.\n\n" +
+			"The daemon does the work, one move per queue at a time. Without a running daemon, the command does\n" +
+			"it with the daemon's state and journal. Ctrl-C ends the move after the current unit of work. If the\n" +
+			"command is killed, the daemon continues until you use --cancel.",
 		Example: "  situationd redistribute DCQ1 --dry-run\n  situationd redistribute DCQ1 --rate 500 --timeout 10m\n  situationd redistribute DCQ1 --cancel",
 		Args:    cmdutil.Exactly(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -54,13 +52,13 @@ func newRedistributeCommand(env *cmdutil.Env) *cobra.Command {
 	}
 	f.which.register(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&f.config, "config", "", "daemon file with the queue manager and data folder; without a running daemon also its rules")
+	flags.StringVar(&f.config, "config", "", "configuration file that names the queue manager and data directory, and without a running daemon the rules")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show which messages would move and where, and which would stay and why")
-	flags.BoolVar(&f.cancel, "cancel", false, "end the run of this queue; a rule's run starts again at the next edge")
+	flags.BoolVar(&f.cancel, "cancel", false, "end this queue's move; a rule starts it again at its next state change")
 	flags.IntVar(&f.ask.Rate, "rate", 0, "maximum messages per second, 0 for no limit")
 	flags.IntVar(&f.ask.Limit, "limit", 0, "maximum number of messages to move, 0 for all; a group moves whole or stays")
 	flags.BoolVar(&f.ask.EvenIfBound, "even-if-bound", false, "also move messages that are bound to this instance (MQOO_BIND_ON_OPEN)")
-	flags.StringVar(&f.ask.Timeout, "timeout", "", "end the run after this time, such as 30s or 10m")
+	flags.StringVar(&f.ask.Timeout, "timeout", "", "end the move after this time, such as 30s or 10m")
 	flags.StringVar(&f.ask.Reason, "reason", "", "reason, for the journal")
 	flags.StringVarP(&f.format, "output", "o", "table", "table, json or jsonl")
 	return cmd

@@ -31,10 +31,11 @@ func newReloadCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reload [--qmgr QM | --url URL] [--dry-run [FILE...]]",
 		Short: "Reload the daemon's rule files, and print the changes",
-		Long: "reload makes the daemon read its rule files again, waits for the result and prints the changes. If a file\n" +
-			"has errors, the old rules stay in force, and the exit code is 1. A daemon also reads changed files by itself.\n\n" +
-			"--dry-run loads nothing. It prints the changes, and the actions that a new sample would cause. Name drafts\n" +
-			"as FILE to try them before you install them: each replaces the rule file of the same name, or is added.",
+		Long: "reload makes the daemon read its rule files again, and prints the changes. If a file has errors, the\n" +
+			"old rules stay in force, and the exit code is 1. The daemon also reloads changed files by itself.\n\n" +
+			"--dry-run loads nothing. It prints the changes, and the actions that the next sample would cause.\n" +
+			"Pass drafts as FILE to try them before you install them: each replaces the rule file of the same\n" +
+			"name, or is added.",
 		Example: "  situationd reload\n  situationd reload --dry-run ~/drafts/rules.yaml",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if dryRun {
@@ -75,7 +76,7 @@ func newReloadCommand(env *cmdutil.Env) *cobra.Command {
 		},
 	}
 	which.register(cmd)
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only print the changes, and what would act")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "print the changes and the resulting actions, but load nothing")
 	return cmd
 }
 

@@ -45,22 +45,22 @@ func newReplayCommand(env *cmdutil.Env) *cobra.Command {
 	o := &replayOptions{}
 	cmd := &cobra.Command{
 		Use:   "replay [--since TIME] [--until TIME] [--config FILE] [-o table|json|jsonl|junit] [FILE...]",
-		Short: "Try rules on recorded samples: what would have opened and cleared",
-		Long: "replay evaluates rule files on the samples that a daemon recorded, with the daemon's own code. It\n" +
-			"prints every edge with its actions, and how it differs from what the daemon decided then: an edge is\n" +
-			"added if only the new rules have it, and removed if they don't. Nothing is changed.\n\n" +
-			"The samples show the queues as they were. They don't show what other actions would have led to.\n" +
-			"Without rule files, replay uses those of the daemon file.",
+		Short: "Try rules on recorded samples, to see when they would have fired",
+		Long: "replay evaluates rule files on the samples that a daemon recorded, and changes nothing. It prints\n" +
+			"every state change with its actions, and compares it with the daemon's decisions at the time: added\n" +
+			"means that only the new rules cause it, removed that they no longer do. Without FILE, it uses the\n" +
+			"rules of the configuration file.\n\n" +
+			"The samples show the queues as they were, so the effects of different actions are not simulated.",
 		Example: "  situationd replay --since 24h new-rules.yaml\n" +
 			"  situationd replay --config situationd.yaml --since 7d --until 2026-01-31T08:00:00Z -o junit new-rules.yaml",
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&o.since, "since", "24h", "begin then: 24h, or 2026-01-31T08:00:00Z")
-	flags.StringVar(&o.until, "until", "", "end then (default now)")
-	flags.StringVar(&o.config, "config", "", "daemon file of the daemon that recorded the samples")
+	flags.StringVar(&o.since, "since", "24h", "start of the period, such as 24h or 2026-01-31T08:00:00Z")
+	flags.StringVar(&o.until, "until", "", "end of the period (default now)")
+	flags.StringVar(&o.config, "config", "", "configuration file of the daemon that recorded the samples")
 	flags.StringVar(&o.qmgr, "qmgr", "", "queue manager (optional if there is only one daemon)")
-	flags.StringVar(&o.data, "data", "", "data folder (default: data in the daemon file, SITUATIOND_DATA, the system's folder)")
+	flags.StringVar(&o.data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
 	flags.StringVarP(&o.format, "output", "o", "table", "table, json, jsonl or junit")
 	return cmd
 }

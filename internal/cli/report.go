@@ -26,19 +26,22 @@ func newReportCommand(env *cmdutil.Env) *cobra.Command {
 	f := &reportFlags{}
 	cmd := &cobra.Command{
 		Use:   "report [--since 7d] [--members FILE] [-o table|csv|json|rules|mqsc]",
-		Short: "List each queue's gaps and waits, what was or would have been done, and the next step",
-		Long: "report reads the recorded samples and the journal, and changes nothing. It needs no running daemon.\n\n" +
-			"A gap is a time in which one instance was unserved while another was served. STRANDED adds up the\n" +
-			"greatest depth of each gap. WAIT is the longest wait of a message, and LATE the time in which a message\n" +
-			"had waited longer than max_wait; both need MONQ. OUTAGES counts the times in which no instance was served.\n" +
-			"SHORT counts lowerings whose reader was back within a minute. Time without samples is unknown, never a\n" +
-			"gap. Without --members, the other instances are known only from the peers, who report no waits.\n\n" +
-			"ADVICE is the first that fits:\n" +
-			"  unknown   there are samples for less than 90 % of the time\n" +
-			"  acts      the queue has an acting rule\n" +
-			"  leave     it has one instance, is triggered, or pauses that recur, such as nights, take over 10 % of the time\n" +
-			"  prepare   its definition is in the way of lowering or moving, or MONQ is off; -o mqsc prints commands\n" +
-			"  protect   it is ready for a rule; -o rules prints a rule file that observes",
+		Short: "Summarize each queue's gaps and waits, and advise which to protect",
+		Long: "report reads the recorded samples and the journal, and changes nothing. It needs no running daemon.\n" +
+			"Without --members, it knows the other instances only from the peers, which report no waits.\n\n" +
+			"A gap is a period in which one instance was unserved while another was served. A period without\n" +
+			"samples counts as unknown, never as a gap.\n" +
+			"  STRANDED  the sum of the greatest depth in each gap\n" +
+			"  WAIT      the longest wait of a message; needs MONQ\n" +
+			"  LATE      the time during which a message had waited longer than max_wait; needs MONQ\n" +
+			"  OUTAGES   the number of periods in which no instance was served\n" +
+			"  SHORT     the number of lowerings whose reader was back within a minute\n\n" +
+			"ADVICE is the first of these that applies:\n" +
+			"  unknown   samples cover less than 90 % of the time\n" +
+			"  acts      a rule already acts on the queue\n" +
+			"  leave     the queue has one instance, is triggered, or pauses regularly for over 10 % of the time\n" +
+			"  prepare   its definition prevents lowering or moving, or MONQ is off; -o mqsc prints the fix\n" +
+			"  protect   the queue is ready for a rule; -o rules prints a rule file that observes",
 		Example: "  situationd report\n  situationd report --members members.yaml --since 7d -o csv > report.csv\n" +
 			"  situationd report --members members.yaml -o rules > protect.yaml",
 		Args: cmdutil.Exactly(0),
@@ -55,9 +58,9 @@ func newReportCommand(env *cmdutil.Env) *cobra.Command {
 	f.which.register(cmd)
 	f.which.registerMembers(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&f.since, "since", "7d", "begin then: 7d, or 2026-01-31T08:00:00Z")
-	flags.StringVar(&f.until, "until", "", "end then (default now)")
-	flags.StringVar(&f.config, "config", "", "daemon `file`: read its rules, samples and journal instead of asking the daemon")
+	flags.StringVar(&f.since, "since", "7d", "start of the period, such as 7d or 2026-01-31T08:00:00Z")
+	flags.StringVar(&f.until, "until", "", "end of the period (default now)")
+	flags.StringVar(&f.config, "config", "", "configuration `file`: read its rules, samples and journal instead of asking the daemon")
 	flags.StringVarP(&f.format, "output", "o", "table", "table, csv, json, rules or mqsc")
 	return cmd
 }

@@ -26,13 +26,16 @@ func newRevertCommand(env *cmdutil.Env) *cobra.Command {
 		wait   time.Duration
 	)
 	cmd := &cobra.Command{
-		Use:     "revert QUEUE | --all [--reason TEXT] [--wait-propagated DURATION]",
-		Example: "situationd revert DCQ1\nsituationd revert 'ORDERS.*'",
-		Short:   "Restore what the daemon lowered",
-		Long: "revert restores the values that the daemon found. It changes only values that are still as the\n" +
-			"daemon set them, and cancels the unfinished actions of the rules. The rules act again at their next\n" +
-			"edge. QUEUE can be a pattern in quotes. Without a running daemon, revert uses the daemon's state, and\n" +
-			"starts a hosted queue manager for that moment.",
+		Use:   "revert QUEUE | --all [--reason TEXT] [--wait-propagated DURATION]",
+		Short: "Restore the attributes that the daemon lowered",
+		Long: "revert restores the saved values, and cancels the rules' pending actions. It skips an attribute that\n" +
+			"someone else has changed since. The rules act again at their next state change. QUEUE can be a\n" +
+			"pattern in quotes.\n\n" +
+			"Without a running daemon, revert uses the daemon's stored state, and briefly starts a hosted queue\n" +
+			"manager.",
+		Example: "  situationd revert ORDERS\n" +
+			"  situationd revert 'ORDERS.*'\n" +
+			"  situationd revert --all --members members.yaml --yes",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := checkFormat("revert", format); err != nil {
 				return err

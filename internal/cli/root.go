@@ -59,11 +59,13 @@ func Run(ctx context.Context, args []string, env *cmdutil.Env) int {
 
 func NewRoot(env *cmdutil.Env) *cobra.Command {
 	root := &cobra.Command{
-		Use:   "situationd VERB",
+		Use:   "situationd COMMAND",
 		Short: "Keeps messages of an IBM MQ cluster away from queues without a reader",
-		Long: "situationd is a daemon beside a queue manager of an IBM MQ cluster. When a queue has no reader, it\n" +
-			"stops new messages to that instance, moves the waiting messages and sends an alert. See how it works:\n" +
-			"situationd demo",
+		Long: "situationd is a daemon beside each queue manager of an IBM MQ cluster. When an instance of a queue\n" +
+			"has no reader, it sends new messages to the other instances, moves the waiting messages and alerts\n" +
+			"you.",
+		Example: "  situationd demo\n" +
+			"  situationd status",
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
@@ -83,8 +85,8 @@ func NewRoot(env *cmdutil.Env) *cobra.Command {
 	})
 	// cobra's template would print two usage lines for a command with subcommands.
 	root.SetUsageTemplate(strings.NewReplacer(
-		"{{if .HasAvailableSubCommands}}\n  {{.CommandPath}} [command]{{end}}", "{{if and .HasAvailableSubCommands (not .Runnable)}}\n  {{.CommandPath}} VERB [flags]{{end}}",
-		"Available Commands:", "Verbs:", "[command] --help\" for more information about a command", "VERB --help\" for more about a verb",
+		"{{if .HasAvailableSubCommands}}\n  {{.CommandPath}} [command]{{end}}", "{{if and .HasAvailableSubCommands (not .Runnable)}}\n  {{.CommandPath}} COMMAND [flags]{{end}}",
+		"Available Commands:", "Commands:", "[command] --help\" for more information about a command", "COMMAND --help\" for its description and examples",
 	).Replace(root.UsageTemplate()))
 	version := root.Flags().BoolP("version", "v", false, "print the version")
 	root.Args = func(_ *cobra.Command, args []string) error {
@@ -110,8 +112,11 @@ func NewRoot(env *cmdutil.Env) *cobra.Command {
 // newHelpCommand returns the command that prints the help of a command or subcommand.
 func newHelpCommand(env *cmdutil.Env) *cobra.Command {
 	return &cobra.Command{
-		Use:   "help [VERB]",
-		Short: "Print the help of a verb",
+		Use:   "help [COMMAND]",
+		Short: "Print the help of a command",
+		Long:  "help prints the description, examples and flags of a command, as --help does.",
+		Example: "  situationd help hold\n" +
+			"  situationd help explain routing",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			found, rest, err := cmd.Root().Find(args)
 			switch {

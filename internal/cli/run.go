@@ -30,10 +30,10 @@ func newRunCommand(env *cmdutil.Env) *cobra.Command {
 		Use:   "run --config FILE [--observe]",
 		Short: "Run the daemon beside one queue manager",
 		Long: "run keeps the daemon in the foreground until SIGINT or SIGTERM, or until the queue manager that it\n" +
-			"hosts ends. SIGHUP reads the rule files again. The log goes to stderr.\n" +
-			"Beside IBM MQ the daemon only observes until its file has observe: false. Beside an embedded queue\n" +
-			"manager it acts by default.",
-		Example: "situationd run --config examples/situationd.yaml --observe",
+			"hosts ends. SIGHUP reloads the rule files. The log goes to stderr.\n\n" +
+			"Beside IBM MQ the daemon only observes until its configuration file has observe: false. Beside an\n" +
+			"embedded queue manager it acts by default.",
+		Example: "  situationd run --config /etc/situationd/situationd.yaml --observe",
 		Args:    cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if file == "" {
@@ -53,8 +53,8 @@ func newRunCommand(env *cmdutil.Env) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&file, "config", "", "daemon file")
-	cmd.Flags().StringVar(&data, "data", "", "data folder (default: data in the file, SITUATIOND_DATA, the system's folder)")
+	cmd.Flags().StringVar(&file, "config", "", "configuration file")
+	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
 	cmd.Flags().BoolVar(&observe, "observe", false, "write actions to the journal, but change nothing")
 	return cmd
 }

@@ -13,12 +13,13 @@ func newSchemaCommand(env *cmdutil.Env) *cobra.Command {
 	kinds := strings.Join(schema.Kinds(), "|")
 	return &cobra.Command{
 		Use:   "schema " + kinds,
-		Short: "Print the JSON Schema of rule, rule-test or daemon files",
-		Long: "Prints a JSON Schema (draft-07). Editors use it to complete and check keys and values while\n" +
-			"you write. Most take it from a comment in the YAML file:\n\n" +
+		Short: "Print the JSON Schema of rule, rule-test or configuration files",
+		Long: "schema prints a JSON Schema (draft-07), with which editors complete and check keys and values. Most\n" +
+			"editors find it through a comment in the YAML file:\n\n" +
 			"  # yaml-language-server: $schema=rules.schema.json\n\n" +
-			"A schema describes only the form of a file. Use situationd check for formulas, names and other files.",
-		Example:   "situationd schema rules > rules.schema.json",
+			"A schema describes only the form of a file. Use situationd check for formulas, names and other\n" +
+			"files.",
+		Example:   "  situationd schema rules > rules.schema.json",
 		Args:      cmdutil.Exactly(1),
 		ValidArgs: schema.Kinds(),
 		RunE: func(_ *cobra.Command, args []string) error {

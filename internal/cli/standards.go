@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	standardsFlagUsage = "daemon file whose kind of queue manager sets the defaults of rule files of version 1"
+	standardsFlagUsage = "configuration file, which selects the defaults for rule files of version 1"
 	standardsHelp      = "Rule files of version 1 have other defaults on IBM MQ (sample: 30s, for: 2m) than on an embedded queue\n" +
-		"manager (sample: 5m, for: 1 sample). Without a daemon file, those of the embedded one apply."
+		"manager (sample: 5m, for: 1 sample). Without --config, the embedded defaults apply."
 )
 
 // standards are the defaults for rule files of version 1, which depend on the daemon.

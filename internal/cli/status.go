@@ -36,8 +36,14 @@ func newStatusCommand(env *cmdutil.Env) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "status [--queue Q] [--situation S] [--state S] [--watch] [--wait DURATION] [--members FILE] [-o table|json|jsonl]",
-		Short: "Print situations, queues and moving messages",
-		Args:  cmdutil.Exactly(0),
+		Short: "Show which queues need attention, and what the daemon is doing",
+		Long: "status shows the daemon's current view: the problems that need an operator, the state of each rule\n" +
+			"and queue, blocked actions, holds, moves in progress and warnings. With --members it summarizes the\n" +
+			"daemons of all members. It changes nothing.",
+		Example: "  situationd status\n" +
+			"  situationd status --queue ORDERS --watch\n" +
+			"  situationd status --members members.yaml",
+		Args: cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := checkFormat("status", format); err != nil {
 				return err
@@ -67,10 +73,10 @@ func newStatusCommand(env *cmdutil.Env) *cobra.Command {
 	which.registerMembers(cmd)
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	cmd.Flags().StringVar(&filter.Queue, "queue", "", "only this queue, CHANNEL(NAME) or QMGR(NAME)")
-	cmd.Flags().StringVar(&filter.Situation, "situation", "", "only items of this situation")
-	cmd.Flags().StringVar(&filter.State, "state", "", "only items in this state: inactive, pending, open, recovering; active for all but inactive")
-	cmd.Flags().DurationVar(&wait, "wait", 0, "wait until the daemon is ready, at most 30s or 2m")
-	cmd.Flags().BoolVar(&watch, "watch", false, "print every change until interrupted; on a terminal in place")
+	cmd.Flags().StringVar(&filter.Situation, "situation", "", "only objects that this situation watches")
+	cmd.Flags().StringVar(&filter.State, "state", "", "only objects in this state: inactive, pending, open, recovering; active for all but inactive")
+	cmd.Flags().DurationVar(&wait, "wait", 0, "wait up to `DURATION` for the daemon to be ready")
+	cmd.Flags().BoolVar(&watch, "watch", false, "print every change until interrupted; a terminal is updated in place")
 	return cmd
 }
 

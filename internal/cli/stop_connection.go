@@ -28,13 +28,13 @@ func newStopConnectionCommand(env *cmdutil.Env) *cobra.Command {
 	f := &stopFlags{}
 	cmd := &cobra.Command{
 		Use:   "stop-connection QUEUE [--idle DURATION | --connection ID...] [--yes]",
-		Short: "List the readers of a queue, and end connections of readers that hang",
-		Long: "Lists the applications that have the queue open for input, with their last MQGET and their open\n" +
-			"unit of work. --idle and --connection choose the connections to end; they are ended only with --yes.\n" +
-			"The open unit of work is backed out, so its messages can be read or moved again. A reader that waits\n" +
-			"for a message is at work, so --idle never chooses it.\n\n" +
-			"On IBM MQ the application may have committed the same work elsewhere: check that first. IBM MQ does not\n" +
-			"show when a connection last got a message, so --idle does not work there; use --connection.",
+		Short: "List the readers of a queue, and end hung readers' connections",
+		Long: "stop-connection lists the applications that have the queue open for input, with their last MQGET and\n" +
+			"their open unit of work. --idle and --connection select connections, and --yes ends them. Their open\n" +
+			"unit of work is backed out, so its messages can be read or moved again. --idle never selects a\n" +
+			"reader that is waiting for a message.\n\n" +
+			"On IBM MQ the application may have committed the same work elsewhere: check that first. IBM MQ does\n" +
+			"not show when a connection last got a message, so --idle does not work there; use --connection.",
 		Example: "  situationd stop-connection DCQ1\n  situationd stop-connection DCQ1 --idle 60s --yes --reason 'the reader hangs'",
 		Args:    cmdutil.Exactly(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -44,10 +44,10 @@ func newStopConnectionCommand(env *cmdutil.Env) *cobra.Command {
 	}
 	f.which.register(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&f.ask.Idle, "idle", "", "the readers that have made no MQGET for so long, 60s or 5m")
-	flags.StringArrayVar(&f.ask.Connections, "connection", nil, "the reader with this connection identifier; may be given several times")
+	flags.StringVar(&f.ask.Idle, "idle", "", "select readers without an MQGET for this long, such as 60s")
+	flags.StringArrayVar(&f.ask.Connections, "connection", nil, "select the reader with this connection identifier; may be repeated")
 	flags.BoolVar(&f.yes, "yes", false, "end the connections")
-	flags.StringVar(&f.ask.Reason, "reason", "", "why, for the journal")
+	flags.StringVar(&f.ask.Reason, "reason", "", "reason, for the journal")
 	flags.StringVarP(&f.format, "output", "o", "table", "table, json or jsonl")
 	return cmd
 }

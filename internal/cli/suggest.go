@@ -37,9 +37,9 @@ var synonyms = map[string][]string{
 // unknownVerb returns the error for a word that is not a verb of parent, with the verb that was probably meant.
 func unknownVerb(parent *cobra.Command, typed string) error {
 	if meant := suggestVerbs(parent, strings.ToLower(typed)); len(meant) > 0 {
-		return cmdutil.Usagef("there is no verb %s; did you mean %s?", typed, yamlfile.OrList(meant))
+		return cmdutil.Usagef("there is no command %s; did you mean %s?", typed, yamlfile.OrList(meant))
 	}
-	return cmdutil.Usagef("there is no verb %s; see %s --help", typed, parent.CommandPath())
+	return cmdutil.Usagef("there is no command %s; see %s --help", typed, parent.CommandPath())
 }
 
 // suggestVerbs returns the verbs for which word is a synonym or a subcommand. If there are none, it returns a verb

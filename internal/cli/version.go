@@ -45,8 +45,11 @@ func newVersionCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "version [-o table|json]",
 		Short: "Print the version",
-		Args:  cmdutil.Exactly(0),
-		RunE:  func(*cobra.Command, []string) error { return printVersion(env, format) },
+		Long:  "version prints the version of this program and how it was built.",
+		Example: "  situationd version\n" +
+			"  situationd version -o json",
+		Args: cmdutil.Exactly(0),
+		RunE: func(*cobra.Command, []string) error { return printVersion(env, format) },
 	}
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table or json")
 	return cmd

@@ -31,7 +31,7 @@ const applTagMax = 28
 
 // DataFlag adds the flag --data to a command.
 func DataFlag(cmd *cobra.Command) *string {
-	return cmd.Flags().String("data", "", "data folder (default SITUATIOND_DATA, else the system's folder)")
+	return cmd.Flags().String("data", "", "data directory (default SITUATIOND_DATA, else the system's directory)")
 }
 
 // DataDir returns the data folder: the given one, or else the default.

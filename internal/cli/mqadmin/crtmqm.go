@@ -45,6 +45,8 @@ func NewCrtmqmCommand(env *cmdutil.Env) *cobra.Command {
 			"during creation. If a command is refused, crtmqm reports its line, runs the others, and exits\n" +
 			"with 1. These options of IBM MQ's crtmqm work too: -u DLQ, -c TEXT, -d XMITQ, -h HANDLES,\n" +
 			"-t INTERVAL, -x MESSAGES, -p PORT, -ic FILE, -iv NAME=VALUE. The others are ignored with a remark.",
+		Example: "  situationd crtmqm QM1\n" +
+			"  situationd crtmqm QM2 --mqsc qm2.mqsc -u SYSTEM.DEAD.LETTER.QUEUE",
 		Args: cmdutil.Exactly(1),
 	}
 	data := cmdutil.DataFlag(cmd)
@@ -173,7 +175,10 @@ func NewDltmqmCommand(env *cmdutil.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "dltmqm QM [--data DIR]",
 		Short: "Delete an embedded queue manager and its messages",
-		Args:  cmdutil.Exactly(1),
+		Long: "dltmqm deletes an embedded queue manager with all its definitions and messages. End it with endmqm\n" +
+			"first.",
+		Example: "  situationd dltmqm QM1",
+		Args:    cmdutil.Exactly(1),
 	}
 	data := cmdutil.DataFlag(cmd)
 	quiet := quietFlag(cmd)

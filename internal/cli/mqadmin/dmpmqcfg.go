@@ -65,6 +65,8 @@ func NewDmpmqcfgCommand(env *cmdutil.Env) *cobra.Command {
 		Long: "dmpmqcfg writes MQSC commands that recreate the definitions of an embedded queue manager, with\n" +
 			"crtmqm --mqsc or runmqsc, here or on IBM MQ. This includes definitions that have no effect here.\n" +
 			"Without -a it leaves out attributes that have their default value.",
+		Example: "  situationd dmpmqcfg -m QM1 > qm1.mqsc\n" +
+			"  situationd dmpmqcfg -m QM1 -n 'APP.*' -o 1line",
 		Args: cmdutil.Exactly(0),
 	}
 	data := cmdutil.DataFlag(cmd)

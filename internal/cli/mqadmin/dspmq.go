@@ -54,6 +54,8 @@ func NewDspmqCommand(env *cmdutil.Env) *cobra.Command {
 		Short: "List the embedded queue managers and their status",
 		Long: "dspmq lists the queue managers of this host. Use -o json or -o jsonl in programs. As in IBM MQ,\n" +
 			"-o status, -o default, -o standby and -o all select the columns.",
+		Example: "  situationd dspmq\n" +
+			"  situationd dspmq -m QM1 -o json",
 		Args: cmdutil.Exactly(0),
 	}
 	data := cmdutil.DataFlag(cmd)

@@ -36,12 +36,14 @@ func NewMqscCommand(env *cmdutil.Env) *cobra.Command {
 	r := &mqscRun{env: env}
 	cmd := &cobra.Command{
 		Use:   "mqsc [-e] [-v] [-f FILE] [-w SECONDS [-m LOCALQM]] [QM]",
-		Short: "Run MQSC commands from standard input or a file, as runmqsc",
+		Short: "Run MQSC commands, as runmqsc does",
 		Long: "mqsc reads MQSC commands and prints the replies in the layout of runmqsc. The exit code is 0 if all\n" +
 			"commands succeeded, 10 if one failed or had a syntax error, and 20 if none could run.\n" +
 			"\n" +
 			"With -w the commands go to the command server of another queue manager: as messages, through the\n" +
 			"cluster or over channels of the local queue manager." + mqscTopicsHelp,
+		Example: "  echo 'DISPLAY QLOCAL(*) CURDEPTH' | situationd mqsc QM1\n" +
+			"  situationd mqsc -f qm1.mqsc QM1",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 1 {
 				return notRun("mqsc takes one queue manager; usage: %s", cmd.UseLine())

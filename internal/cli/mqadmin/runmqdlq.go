@@ -20,7 +20,7 @@ func NewRunmqdlqCommand(env *cmdutil.Env) *cobra.Command {
 	var file string
 	cmd := &cobra.Command{
 		Use:   "runmqdlq [QUEUE [QM]] [-f FILE] [--data DIR]",
-		Short: "Send dead letters back, forward or discard them",
+		Short: "Retry, forward or discard dead letters",
 		Long: "runmqdlq handles the messages of a dead-letter queue by a rules table of IBM MQ, which it reads from\n" +
 			"standard input or a file. Without QUEUE it uses INPUTQ of the table, or the dead-letter queue of the\n" +
 			"queue manager. This table sends back messages that a full queue refused, tries that twice, and ends:\n" +
@@ -29,6 +29,7 @@ func NewRunmqdlqCommand(env *cmdutil.Env) *cobra.Command {
 			"  REASON(MQRC_Q_FULL) ACTION(RETRY) RETRY(2)\n" +
 			"\n" +
 			"Messages return without their dead-letter header. Messages that match no rule stay.",
+		Example: "  situationd runmqdlq SYSTEM.DEAD.LETTER.QUEUE QM1 -f dlq.rules",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 2 {
 				return cmdutil.Usagef("runmqdlq takes a queue and a queue manager; usage: %s", cmd.UseLine())

@@ -48,6 +48,8 @@ func NewStrmqmCommand(env *cmdutil.Env) *cobra.Command {
 			"`ready QM HOST:PORT` once the MQSC files have run, the listener is open and applications can connect.\n" +
 			"If it is called through a link named strmqm, it returns then, and the queue manager keeps running in\n" +
 			"the background.",
+		Example: "  situationd strmqm QM1\n" +
+			"  situationd strmqm QM2 --create --mqsc qm2.mqsc --listen 127.0.0.1:1415",
 		Args: cmdutil.Exactly(1),
 	}
 	data := cmdutil.DataFlag(cmd)

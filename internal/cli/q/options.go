@@ -126,7 +126,7 @@ Printed output
   -v1 to -v5  more messages about the run; -v2 prints each MsgId              -t  print the time taken
   -V z        exit 0, -V c exit 0 4 8      --progress  show the progress of a long run
   -x LETTERS  q continue while the queue manager ends, N no MQDISC; f s i b n as in MA01
-  --data DIR  data folder
+  --data DIR  data directory
 -I with -o moves messages, -i with -o copies them. If both name the same queue, a move ends at the
 depth seen at the start, or when a message comes back. Moves, echoes and puts to several queues are
 under syncpoint; -p sets the size of a unit of work (default 1).
@@ -134,6 +134,10 @@ Lines: #100 puts 100 messages "#100"; #100/1024 of that size, #100/-1024 of up t
 2 seconds; #100/0/0/10 commits every 10; #!100 TEXT puts TEXT; #c100/1024 has random content and a
 checksum; #p NAME=VALUE sets a property of the following messages, #p alone edits them; #end ends; ? shows help.
 `
+
+const qExample = `  situationd q -m QM1 -o ORDERS -M 'first order'
+  situationd q -m QM1 -i ORDERS
+  situationd q -m QM1 -I ORDERS -o ORDERS.SAVED`
 
 func (o *qOptions) check() error {
 	if o.help {

@@ -55,6 +55,7 @@ func NewCommand(env *cmdutil.Env) *cobra.Command {
 		Use:                "q [-I Q | -i Q] [-o Q] [-m QM] [options]",
 		Short:              "Put, get, browse and move messages",
 		Long:               qUsage,
+		Example:            qExample,
 		DisableFlagParsing: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o, err := Parse(args)
@@ -62,7 +63,7 @@ func NewCommand(env *cmdutil.Env) *cobra.Command {
 				return cmdutil.Usagef("q: %w", err)
 			}
 			if o.help {
-				_, err := io.WriteString(env.Stdout, qUsage)
+				_, err := io.WriteString(env.Stdout, qUsage+"Examples\n"+qExample+"\n")
 				return err
 			}
 			r := &qRun{qOptions: o, env: env}
