@@ -3,7 +3,6 @@ package rest
 import (
 	"encoding/json"
 	"net/http"
-	"slices"
 	"strings"
 
 	"github.com/situationd/situationd/mqengine/mqi"
@@ -103,8 +102,17 @@ func (s *Server) queueManagers(c *call) *fault {
 	return nil
 }
 
-// queueTypes pairs the types of the API with those of MQSC.
-var queueTypes = []string{"local", "QLOCAL", "alias", "QALIAS", "remote", "QREMOTE", "model", "QMODEL", "cluster", "QCLUSTER"}
+// queueTypes maps the types of the API to those of MQSC.
+var queueTypes = map[string]string{"local": "QLOCAL", "alias": "QALIAS", "remote": "QREMOTE", "model": "QMODEL", "cluster": "QCLUSTER"}
+
+// queueNoun returns the MQSC name of a queue type of the API.
+func queueNoun(apiType string) (string, *fault) {
+	noun, ok := queueTypes[apiType]
+	if !ok {
+		return "", badRequest("MQWB0007E", "There is no queue type "+apiType+".", "Use local, alias, remote, model or cluster.")
+	}
+	return noun, nil
+}
 
 // queues handles the queue resource of version 1.
 func (s *Server) queues(c *call) *fault {
@@ -134,11 +142,11 @@ func (s *Server) showQueues(c *call, name string) *fault {
 	}
 	text := "DISPLAY QUEUE(" + mqsc.Quote(name) + ") ALL"
 	if t := query.Get("type"); t != "" && t != "all" {
-		i := slices.Index(queueTypes, t)
-		if i < 0 {
-			return badRequest("MQWB0007E", "There is no queue type "+t+".", "Use local, alias, remote, model or cluster.")
+		noun, f := queueNoun(t)
+		if f != nil {
+			return f
 		}
-		text += " TYPE(" + queueTypes[i+1] + ")"
+		text += " TYPE(" + noun + ")"
 	}
 	found, f := s.display(c, c.path[2], text)
 	if f != nil {
@@ -168,8 +176,10 @@ func (s *Server) showQueues(c *call, name string) *fault {
 // queueObject builds the JSON object for one queue, with the attributes and status that the query selects.
 func queueObject(fields, status []mqsc.Field, attributes, wanted string) map[string]any {
 	one := map[string]any{"name": value(fields, "QUEUE")}
-	if i := slices.Index(queueTypes, value(fields, "TYPE")); i > 0 {
-		one["type"] = queueTypes[i-1]
+	for apiType, noun := range queueTypes {
+		if noun == value(fields, "TYPE") {
+			one["type"] = apiType
+		}
 	}
 	for i := range queueMembers {
 		m := &queueMembers[i]
@@ -228,9 +238,11 @@ func (s *Server) changeQueue(c *call, verb, name string) *fault {
 	}
 	cmd := &mqsc.Command{Verb: verb, Noun: "QLOCAL", Name: name}
 	if t, ok := body["type"].(string); ok {
-		if i := slices.Index(queueTypes, t); i >= 0 {
-			cmd.Noun = queueTypes[i+1]
+		noun, f := queueNoun(t)
+		if f != nil {
+			return f
 		}
+		cmd.Noun = noun
 	} else if verb == "ALTER" {
 		found, f := s.display(c, c.path[2], "DISPLAY QUEUE("+mqsc.Quote(name)+")")
 		if f != nil {

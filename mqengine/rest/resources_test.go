@@ -56,6 +56,18 @@ func TestQueueResource(t *testing.T) {
 	c.wantError(c.do("GET", "v2/admin/qmgr/QM1/queue", ""), http.StatusNotFound, "MQWB0007E")
 }
 
+func TestQueueResource_RejectsUnknownTypes(t *testing.T) {
+	t.Parallel()
+	c := newClient(t, nil)
+	const path = "v1/admin/qmgr/QM1/queue"
+	for _, name := range []string{"QLOCAL", "QALIAS", "QCLUSTER", "topic"} {
+		c.wantError(c.do("GET", path+"?type="+name, ""), http.StatusBadRequest, "MQWB0007E")
+		c.wantError(c.do("POST", path, `{"name":"R.1","type":"`+name+`"}`), http.StatusBadRequest, "MQWB0007E")
+		c.wantError(c.do("PATCH", path+"/APP.IN", `{"type":"`+name+`"}`), http.StatusBadRequest, "MQWB0007E")
+	}
+	c.wantError(c.do("GET", path+"/R.1", ""), http.StatusNotFound, "MQWB0102E")
+}
+
 func TestChannelResource(t *testing.T) {
 	t.Parallel()
 	c := newClient(t, nil)
