@@ -60,6 +60,22 @@ func (l *logins) find(token string, now time.Time) (string, bool) {
 	return entry.user, ok && now.Before(entry.expires)
 }
 
+func (l *logins) remove(token string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.tokens, token)
+}
+
+// loginTokens returns the tokens in a request's login cookies.
+func loginTokens(r *http.Request) (tokens []string) {
+	for _, k := range r.Cookies() {
+		if strings.HasPrefix(k.Name, cookiePrefix) {
+			tokens = append(tokens, strings.Trim(k.Value, `"`))
+		}
+	}
+	return tokens
+}
+
 // verify checks a password and caches a successful result.
 func (l *logins) verify(w *Web, user, password string) bool {
 	key := sha256.Sum256([]byte(user + "\x00" + w.users[user] + "\x00" + password))
@@ -84,11 +100,8 @@ func (l *logins) verify(w *Web, user, password string) bool {
 // authenticate identifies the user of a request by cookie, password or certificate.
 func (s *Server) authenticate(c *call) *fault {
 	name, password, basic := c.r.BasicAuth()
-	for _, k := range c.r.Cookies() {
-		if !strings.HasPrefix(k.Name, cookiePrefix) || basic {
-			continue
-		}
-		user, ok := s.logins.find(strings.Trim(k.Value, `"`), time.Now())
+	if tokens := loginTokens(c.r); len(tokens) > 0 && !basic {
+		user, ok := s.logins.find(tokens[0], time.Now())
 		if !ok {
 			return errCookie
 		}
@@ -151,12 +164,15 @@ func (s *Server) setCookie(c *call, value string, maxAge int) {
 	http.SetCookie(c.w, &http.Cookie{Name: s.logins.cookie, Value: value, Path: "/", MaxAge: maxAge, Secure: s.opt.Web.TLS(), HttpOnly: true, SameSite: http.SameSiteStrictMode})
 }
 
-// session handles GET /login, which returns the user, and DELETE /login, which clears the cookie.
+// session handles GET /login, which returns the user, and DELETE /login, which ends the login.
 func (s *Server) session(c *call) *fault {
 	switch c.r.Method {
 	case http.MethodGet:
 		writeJSON(c.w, http.StatusOK, map[string]any{"user": []any{map[string]any{"name": c.user, "role": []string{"MQWebAdmin", "MQWebUser"}}}})
 	case http.MethodDelete:
+		for _, token := range loginTokens(c.r) {
+			s.logins.remove(token)
+		}
 		s.setCookie(c, "", -1)
 		c.w.WriteHeader(http.StatusNoContent)
 	default:

@@ -37,6 +37,23 @@ func TestLogin(t *testing.T) {
 	c.wantError(c.do("GET", "v2/admin/qmgr", "", "Cookie", "LtpaToken2_1=made-up"), http.StatusUnauthorized, "MQWB0112E")
 }
 
+func TestLogoutEndsOnlyItsOwnLogin(t *testing.T) {
+	t.Parallel()
+	c := newClient(t, users(t))
+	logIn := func() string {
+		token, _, _ := strings.Cut(c.do("POST", "v2/login", `{"username":"admin","password":"secret"}`).Header.Get("Set-Cookie"), ";")
+		return token
+	}
+	plain, withPassword, kept := logIn(), logIn(), logIn()
+	c.do("DELETE", "v2/login", "", "Cookie", plain)
+	c.do("DELETE", "v2/login", "", "Cookie", withPassword, "Authorization", "Basic YWRtaW46c2VjcmV0")
+	for token, want := range map[string]int{plain: http.StatusUnauthorized, withPassword: http.StatusUnauthorized, kept: http.StatusOK} {
+		if a := c.do("GET", "v2/login", "", "Cookie", token); a.StatusCode != want {
+			t.Errorf("%s, want %d", a.Status, want)
+		}
+	}
+}
+
 func TestLoginsAreBounded(t *testing.T) {
 	t.Parallel()
 	l, now := newLogins(), time.Now()
