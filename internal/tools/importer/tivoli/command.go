@@ -249,7 +249,10 @@ func lever(params []mqsc.Param) (action, string, bool) {
 			return a, "", false
 		}
 	}
-	a.useq = a.verb != situations.VerbPut && a.useq || a.verb == situations.VerbPriority && a.value == "0"
+	if a.useq && a.verb == situations.VerbPut { // put has no useq, so the command stays MQSC
+		return a, "", false
+	}
+	a.useq = a.useq || a.verb == situations.VerbPriority && a.value == "0"
 	return a, name, a.verb != ""
 }
 

@@ -152,6 +152,7 @@ func TestImport_Commands(t *testing.T) {
 	t.Parallel()
 	for command, want := range map[string]string{
 		`echo "ALTER QL('&{Queue_Data.Queue_Name}') PUT(DISABLED)" | runmqsc &{Queue_Data.MQ_Manager_Name}`:     "- put: DISABLED",
+		`echo "alter qlocal(PAY.IN) put(disabled) clwluseq(any)" | runmqsc`:                                     "- mqsc: alter qlocal(PAY.IN) put(disabled) clwluseq(any)",
 		`echo alter qlocal(PAY.IN) clwlprty(0) | /opt/mqm/bin/runmqsc &Queue_Data.MQ_Manager_Name`:              "- priority: 0\n        useq: any",
 		`printf 'ALTER QLOCAL(&{Queue_Data.Queue_Name}) CLWLRANK(9)\n' | runmqsc &{Queue_Data.MQ_Manager_Name}`: "- rank: 9",
 		`echo "CLEAR QLOCAL(&{Queue_Data.Queue_Name})" | runmqsc &{Queue_Data.MQ_Manager_Name}`:                 `- mqsc: "CLEAR QLOCAL(${QUEUE})"`,
