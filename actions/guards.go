@@ -224,7 +224,7 @@ func newBreaker(percent int, tripped []Trip) breaker {
 func (b *breaker) tripReason(situation string) string {
 	for _, t := range b.tripped {
 		if t.Situation == situation {
-			return fmt.Sprintf("%d of %d items opened within one interval at %s; they wait until they clear, or until release --situation %s",
+			return fmt.Sprintf("%d of %d objects opened within one interval at %s; they wait until they clear, or until release --situation %s",
 				t.Opened, t.Items, t.At.UTC().Format(time.RFC3339), situation)
 		}
 	}
@@ -270,7 +270,7 @@ func (e *Engine) updateBreakers(intents []situations.Intent, now time.Time) {
 		t := Trip{Situation: in.Key.Situation, At: now.UTC(), Opened: len(e.guards.breaker.openings[in.Key.Situation]), Items: items}
 		e.guards.breaker.tripped = append(e.guards.breaker.tripped, t)
 		e.guards.breaker.dirty = true
-		e.log.Warn("the breaker opened: too many items at once", "situation", t.Situation, "opened", t.Opened, "items", t.Items)
+		e.log.Warn("the breaker opened: too many objects at once", "situation", t.Situation, "opened", t.Opened, "items", t.Items)
 	}
 }
 

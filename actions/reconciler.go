@@ -214,7 +214,7 @@ func (e *reconciler) collectProblems(now time.Time, damaged []DamagedRecord) {
 	}
 	for out := range e.own.lowerings.All {
 		if tg := e.outbox.targets[out.Target]; out.Record == RecordMissing && out.Attr != decide.AttrUseQ && tg != nil && tg.sampledValues[out.Attr] == out.After {
-			add(out.Target, "%s has %s(%s) as this daemon once set it, but the record in the queue manager is gone, so a person may want it; "+
+			add(out.Target, "%s has %s(%s) as this daemon once set it, but its namelist in the queue manager is gone, so a person may want it; "+
 				"situationd revert %[1]s restores %[2]s(%[4]s)", out.Target.Queue, out.Attr, out.After, out.Before)
 		}
 	}

@@ -117,9 +117,9 @@ groups:
         for: 20m
         labels: {severity: warning}
         annotations:
-          summary: "situationd at {{ $labels.instance }} cannot judge {{ $value }} items"
+          summary: "situationd at {{ $labels.instance }} cannot evaluate its rules for {{ $value }} objects"
           description: "A value that their rules need is missing."
-          next_step: "situationd status lists the items, and situationd explain situation NAME shows the value."
+          next_step: "situationd status lists the objects, and situationd explain situation NAME shows the value."
 
       - alert: SituationdWarning
         expr: situationd_warnings > 0
@@ -137,7 +137,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the daemon at {{ $labels.peer }} does not answer {{ $value }} of its peers"
-          description: "It is no witness for them, and its instances count as served."
+          description: "It cannot confirm their actions, and its instances count as served."
           next_step: "Start that daemon. If it runs, situationd doctor on a peer shows the cause."
 
       # A queue that is only observed or on hold is a person's choice, and so is a limit of its rule.
@@ -171,7 +171,7 @@ groups:
         annotations:
           summary: "situationd at {{ $labels.instance }} has only observed for a day"
           description: "It has rules that should act, but it changes nothing."
-          next_step: "Remove --observe, or write observe: false in the daemon file, and restart the daemon."
+          next_step: "Remove --observe, or write observe: false in the configuration file, and restart the daemon."
 
       # A counter begins with its first failure, which increase does not see.
       - alert: SituationdActionsFailing
@@ -192,7 +192,7 @@ groups:
         annotations:
           summary: "situationd at {{ $labels.instance }} cannot write its journal"
           description: "The daemon lowers and moves nothing, unless its file has on_failure: warn."
-          next_step: "Free disk space on that host, or check the journal's folder and its owner. The daemon then goes on by itself."
+          next_step: "Free disk space on that host, or check the journal's directory and its owner. The daemon then continues by itself."
 
       # increase outlasts a daemon that ends, and the metric itself does not.
       - alert: SituationdStateNotWritable
@@ -204,7 +204,7 @@ groups:
         annotations:
           summary: "situationd at {{ $labels.instance }} cannot write its state"
           description: "The daemon lowers, restores and moves nothing."
-          next_step: "Free disk space on that host, or check the data folder and its owner. The daemon then goes on by itself."
+          next_step: "Free disk space on that host, or check the data directory and its owner. The daemon then continues by itself."
 
       - alert: SituationdDiskFault
         expr: |
@@ -214,8 +214,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "situationd at {{ $labels.instance }} cannot write its state or journal"
-          description: "The daemon is on standby and could not take over, or it acts without a record (on_failure: warn)."
-          next_step: "Free disk space on that host, or check the folders and their owner."
+          description: "The daemon is on standby and could not take over, or it acts without a journal (on_failure: warn)."
+          next_step: "Free disk space on that host, or check the directories and their owner."
 
       - alert: SituationdJournalLinesLost
         expr: increase(situationd_journal_lost_lines_total[15m]) > 0
@@ -234,8 +234,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} actions at {{ $labels.instance }} wait: {{ $labels.guard }}"
-          description: "A guard blocks them."
-          next_step: "Run situationd status on that host. docs/operations.md lists what each guard waits for."
+          description: "A safety check blocks them."
+          next_step: "Run situationd status on that host. It shows what each action waits for."
 
       - alert: SituationdLastInstance
         expr: situationd_actions_held{guard="last_instance"} > 0

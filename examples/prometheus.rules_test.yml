@@ -149,9 +149,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: situationd, instance: a}
             exp_annotations:
-              summary: situationd at a cannot judge 3 items
+              summary: situationd at a cannot evaluate its rules for 3 objects
               description: "A value that their rules need is missing."
-              next_step: "situationd status lists the items, and situationd explain situation NAME shows the value."
+              next_step: "situationd status lists the objects, and situationd explain situation NAME shows the value."
       - {alertname: SituationdReloadFailed, eval_time: 14m}
       - alertname: SituationdReloadFailed
         eval_time: 15m
@@ -169,7 +169,7 @@ tests:
             exp_annotations:
               summary: situationd at a has only observed for a day
               description: "It has rules that should act, but it changes nothing."
-              next_step: "Remove --observe, or write observe: false in the daemon file, and restart the daemon."
+              next_step: "Remove --observe, or write observe: false in the configuration file, and restart the daemon."
 
   - name: actions fail, the first time and again; long ago is over
     interval: 1m
@@ -214,7 +214,7 @@ tests:
             exp_annotations:
               summary: situationd at a cannot write its journal
               description: "The daemon lowers and moves nothing, unless its file has on_failure: warn."
-              next_step: "Free disk space on that host, or check the journal's folder and its owner. The daemon then goes on by itself."
+              next_step: "Free disk space on that host, or check the journal's directory and its owner. The daemon then continues by itself."
       - {alertname: SituationdJournalNotWritable, eval_time: 30m}
       - {alertname: SituationdJournalLinesLost, eval_time: 5m}
       - alertname: SituationdJournalLinesLost
@@ -233,7 +233,7 @@ tests:
             exp_annotations:
               summary: situationd at a cannot write its state
               description: "The daemon lowers, restores and moves nothing."
-              next_step: "Free disk space on that host, or check the data folder and its owner. The daemon then goes on by itself."
+              next_step: "Free disk space on that host, or check the data directory and its owner. The daemon then continues by itself."
       - {alertname: SituationdStateNotWritable, eval_time: 30m}
 
   - name: guards that wait for a person, and the last instance
@@ -251,13 +251,13 @@ tests:
           - exp_labels: {severity: warning, job: situationd, instance: a, guard: repository stale}
             exp_annotations:
               summary: "1 actions at a wait: repository stale"
-              description: "A guard blocks them."
-              next_step: "Run situationd status on that host. docs/operations.md lists what each guard waits for."
+              description: "A safety check blocks them."
+              next_step: "Run situationd status on that host. It shows what each action waits for."
           - exp_labels: {severity: warning, job: situationd, instance: a, guard: breaker}
             exp_annotations:
               summary: "4 actions at a wait: breaker"
-              description: "A guard blocks them."
-              next_step: "Run situationd status on that host. docs/operations.md lists what each guard waits for."
+              description: "A safety check blocks them."
+              next_step: "Run situationd status on that host. It shows what each action waits for."
       - alertname: SituationdLastInstance
         eval_time: 15m
         exp_alerts:
@@ -347,7 +347,7 @@ tests:
           - exp_labels: {severity: warning, job: situationd, peer: "http://c:9420", peer_qmgr: QM3}
             exp_annotations:
               summary: the daemon at http://c:9420 does not answer 2 of its peers
-              description: "It is no witness for them, and its instances count as served."
+              description: "It cannot confirm their actions, and its instances count as served."
               next_step: "Start that daemon. If it runs, situationd doctor on a peer shows the cause."
 
   - name: an unprotected queue, beside one that is only observed and one with a limit
@@ -421,7 +421,7 @@ tests:
             exp_annotations:
               summary: situationd at a cannot write its state
               description: "The daemon lowers, restores and moves nothing."
-              next_step: "Free disk space on that host, or check the data folder and its owner. The daemon then goes on by itself."
+              next_step: "Free disk space on that host, or check the data directory and its owner. The daemon then continues by itself."
       - alertname: SituationdJournalNotWritable
         eval_time: 8m
         exp_alerts:
@@ -429,7 +429,7 @@ tests:
             exp_annotations:
               summary: situationd at a cannot write its journal
               description: "The daemon lowers and moves nothing, unless its file has on_failure: warn."
-              next_step: "Free disk space on that host, or check the journal's folder and its owner. The daemon then goes on by itself."
+              next_step: "Free disk space on that host, or check the journal's directory and its owner. The daemon then continues by itself."
       - {alertname: SituationdStateNotWritable, eval_time: 27m}
       - {alertname: SituationdJournalNotWritable, eval_time: 27m}
       - alertname: SituationdDiskFault
@@ -438,8 +438,8 @@ tests:
           - exp_labels: {severity: warning, job: situationd, instance: b}
             exp_annotations:
               summary: situationd at b cannot write its state or journal
-              description: "The daemon is on standby and could not take over, or it acts without a record (on_failure: warn)."
-              next_step: "Free disk space on that host, or check the folders and their owner."
+              description: "The daemon is on standby and could not take over, or it acts without a journal (on_failure: warn)."
+              next_step: "Free disk space on that host, or check the directories and their owner."
 
   - name: a failover raises no alert, although the old host keeps its last sample
     interval: 1m

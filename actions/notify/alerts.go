@@ -74,7 +74,7 @@ func SituationAlerts(open []situations.OpenAlert, link func(situations.Key) stri
 			a.Annotations["blind"] = "no successful sample for three intervals or more; this is the last known state"
 		}
 		if o.Flapping {
-			a.Annotations["flapping"] = "this item changes too often"
+			a.Annotations["flapping"] = "the state keeps changing"
 		}
 		if link != nil {
 			a.GeneratorURL = link(o.Key)

@@ -334,7 +334,7 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 		line("on hold: %s", holdText(&s.Holds[i]))
 	}
 	for _, name := range s.Breaker {
-		line("the breaker of %s is open: too many items at once; situationd release --situation %s continues its actions", name, name)
+		line("the breaker of %s is open: too many objects at once; situationd release --situation %s continues its actions", name, name)
 	}
 }
 

@@ -192,7 +192,7 @@ func TestHeadline_IsGoodOnlyIfNothingWaits(t *testing.T) {
 		{"a peer observes", moves, 0, peer(judgement.PeerObserves), "The daemon of QM3 only observes", ""},
 		{"messages wait elsewhere", moves, 0, func(f *judgement.Facts) { f.WaitingOn = []string{"QM3"} }, "Messages wait for a reader on QM3", ""},
 		{"the daemon observes a healthy queue", moves, 0, func(f *judgement.Facts) { inactive(f); f.Observe = true }, "situationd only observes", ""},
-		{"no verdict", moves, 0, func(f *judgement.Facts) { inactive(f); f.Runner.Items[0].Verdict = situations.Unknown }, "Not everything is known", "1 item is unknown"},
+		{"no verdict", moves, 0, func(f *judgement.Facts) { inactive(f); f.Runner.Items[0].Verdict = situations.Unknown }, "Not everything is known", "1 object is unknown"},
 		{"late without an open item", moves, 5, late(inactive), needsYou, "Messages are late. The oldest has waited 1m10s, and max_wait is 1m."},
 		{"the disk is full", moves, 0, func(f *judgement.Facts) { f.Storage.Text = "no space left" }, needsYou, "No space left. Make room"},
 		{"an instance without a peer", moves, 0, func(f *judgement.Facts) { f.Unreported = []string{"QM3"} }, good, "on QM3 is unknown here"},

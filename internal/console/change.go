@@ -163,7 +163,7 @@ func doHold(s *site, r *http.Request, by, item string) error {
 func confirmRelease(_ *site, r *http.Request, snap *snapshot, item string) (*Question, error) {
 	if name := r.Form.Get("situation"); name != "" {
 		q := &Question{Title: "Continue the actions of " + name, Button: "Continue"}
-		q.Facts = []Fact{{"Starts", judgement.Text{judgement.Plain("the actions that wait because too many items opened at once")}}}
+		q.Facts = []Fact{{"Starts", judgement.Text{judgement.Plain("the actions that wait because too many objects opened at once")}}}
 		if !slices.ContainsFunc(snap.Tripped, func(t actions.Trip) bool { return t.Situation == name }) {
 			q.Refused = judgement.Text{judgement.Plain("The breaker does not block the actions of this situation.")}
 		}

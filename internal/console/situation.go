@@ -275,21 +275,21 @@ func (snap *snapshot) limits(s *situations.Situation) []string {
 // guardWaitTexts holds a short description of the event that each guard waits for.
 var guardWaitTexts = map[actions.Code]string{
 	actions.HoldUnknown:      "a fresh sample",
-	actions.HoldGrace:        "the end of the grace after a start",
+	actions.HoldGrace:        "the end of the grace period after a start",
 	actions.HoldJournal:      "a journal that can be written",
 	actions.HoldPerson:       "the end of a hold",
 	actions.HoldMaintenance:  "the end of a maintenance window",
 	actions.HoldBudget:       "the next minute: the budget of actions is used up",
-	actions.HoldBreaker:      "its items to clear, or a person: too many opened at once",
+	actions.HoldBreaker:      "its objects to clear, or a person: too many opened at once",
 	actions.HoldConflict:     "another rule that wants a different value",
 	actions.HoldTrigger:      "a person: a trigger queue is left alone",
 	actions.HoldDynamic:      "nothing: a dynamic queue is left alone",
 	actions.HoldChannelType:  "a change of the rule: the channel has no such value",
 	actions.HoldFlapping:     "fewer changes of the condition",
-	actions.HoldDwell:        "minimum time between opposite changes",
+	actions.HoldDwell:        "the minimum interval between opposite changes",
 	actions.HoldRepository:   "a full repository",
 	actions.HoldLastInstance: "another instance that could be chosen",
-	actions.HoldPeers:        "witnesses among the other daemons of the cluster",
+	actions.HoldPeers:        "confirmation from other daemons of the cluster",
 	actions.HoldReader:       "a reader that is idle for long enough",
 	actions.HoldInactive:     "the lease: this daemon does not act for the queue manager",
 }
@@ -297,7 +297,7 @@ var guardWaitTexts = map[actions.Code]string{
 // Summary counts the items by state in a sentence.
 func (v *SituationView) Summary() string {
 	if len(v.Counts) == 0 {
-		return "It matches no item on " + v.QMgr + "."
+		return "It matches no object on " + v.QMgr + "."
 	}
 	if v.Benign {
 		return "It is true in normal operation, so it never counts as a problem."

@@ -23,7 +23,7 @@ func memberWarnings(client *peers.Client, add addWarning) {
 			continue
 		}
 		if wrong++; wrong <= maxWrongPeers {
-			add(warnWrongPeer, "", "%s, so it is no witness; correct the members file", s.Err)
+			add(warnWrongPeer, "", "%s, so it cannot confirm actions; correct the members file", s.Err)
 		}
 	}
 	if wrong > maxWrongPeers {

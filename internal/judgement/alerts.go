@@ -43,15 +43,15 @@ func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) [
 	out := slices.Concat(j.lateAlerts(), j.daemonAlerts(), actions.ActionAlerts(f.Failing), actions.BlockedAlerts(j.Blocked))
 	for _, p := range f.Records {
 		key := situations.Key{QMgr: j.QMgr, Queue: p.Target.Queue}
-		alert := notify.OwnAlert(notify.AlertRecord, key, p.Since, "a record of "+notify.Place(key)+" needs a person", p.Text)
-		out = append(out, withSteps(alert, "It has left the value as it is.", "Decide on the value; situationd lowered shows the records of "+j.QMgr+"."))
+		alert := notify.OwnAlert(notify.AlertRecord, key, p.Since, "the daemon's namelist for "+notify.Place(key)+" was edited or deleted", p.Text)
+		out = append(out, withSteps(alert, "It has left the value as it is.", "Decide on the value; situationd lowered shows the saved values of "+j.QMgr+"."))
 	}
 	for _, b := range f.Blind {
 		out = append(out, j.blindAlert(b))
 	}
 	for _, item := range f.Flapping {
 		alert := notify.OwnAlert(notify.AlertFlapping, item.Key, item.Since, item.Key.Situation+" of "+notify.Place(item.Key)+" changes too often", "")
-		out = append(out, withSteps(alert, "Only an availability rule lowers it meanwhile.", "Find out why it comes and goes."))
+		out = append(out, withSteps(alert, "Custom rules stop lowering it; availability rules still act.", "Find out why the state keeps changing."))
 	}
 	items := j.itemsByKey()
 	for i := range out {
@@ -123,7 +123,7 @@ func (j *Judgement) silenceLimit() time.Duration {
 // blindAlert returns the alert about an item that cannot be judged, or about the whole queue manager.
 func (j *Judgement) blindAlert(b situations.BlindItem) notify.Alert {
 	if b.Key.Situation != "" {
-		return notify.OwnAlert(notify.AlertBlind, b.Key, b.Since, b.Key.Situation+" of "+notify.Place(b.Key)+" cannot be judged", "")
+		return notify.OwnAlert(notify.AlertBlind, b.Key, b.Since, b.Key.Situation+" of "+notify.Place(b.Key)+" cannot be evaluated", "")
 	}
 	alert := notify.OwnAlert(notify.AlertBlind, b.Key, b.Since, j.QMgr+" cannot be sampled; nothing is decided", j.Runner.SampleErr)
 	return withSteps(alert, "It keeps trying to connect.", j.connectionRemedy())

@@ -145,7 +145,7 @@ func otherCounts(j *Judgement, needYou int) []string {
 		out = append(out, wording.Agree(n, "One problem is", wording.Number(n)+" problems are")+" only observed.")
 	}
 	if n := j.Counts[GroupUnknown]; n > 0 {
-		out = append(out, "The state of "+wording.NumberOf(n, "item")+" is unknown.")
+		out = append(out, "The state of "+wording.NumberOf(n, "object")+" is unknown.")
 	}
 	if len(j.Unreported) > 0 {
 		out = append(out, "The state of the instances on "+wording.Series(j.Unreported)+" is unknown here: no daemon reports it.")

@@ -41,7 +41,7 @@ func (j *Judgement) Notices() []Notice {
 		}
 	}
 	for _, t := range j.Tripped {
-		add(true, "bad", "Too many at once", Link(t.Situation, SituationPath(t.Situation)), Plain(" opened for "+wording.Number(t.Opened)+" of "+wording.Number(t.Items)+" items within one interval. Its actions wait for a person."))
+		add(true, "bad", "Too many at once", Link(t.Situation, SituationPath(t.Situation)), Plain(" opened for "+wording.Number(t.Opened)+" of "+wording.Number(t.Items)+" objects within one interval. Its actions wait for a person."))
 	}
 	out = slices.Concat(out, warningNotices(j.Warnings), j.drainNotices())
 	if silent := j.peersIn(PeerSilent); len(silent) > 0 {
@@ -51,7 +51,7 @@ func (j *Judgement) Notices() []Notice {
 }
 
 const (
-	storageRemedy = "Make room on the daemon's disk, or check the folder and its owner. situationd then goes on by itself."
+	storageRemedy = "Make room on the daemon's disk, or check the directory and its owner. situationd then continues by itself."
 	silenceEffect = "Messages may wait there unseen."
 )
 
@@ -81,7 +81,7 @@ func silenceRemedy(qmgrs []string) string {
 // warningNotices returns one notice for each kind of warning that needs a person.
 func warningNotices(warnings []httpapi.Warning) []Notice {
 	var out []Notice
-	for _, kind := range [][2]string{{httpapi.Marooned, "Messages may be out of reach"}, {httpapi.BadRecord, "Bad record"}, {httpapi.LoweredWhileObserving, "Still lowered"}} {
+	for _, kind := range [][2]string{{httpapi.Marooned, "Messages may be out of reach"}, {httpapi.BadRecord, "Namelist changed"}, {httpapi.LoweredWhileObserving, "Still lowered"}} {
 		found := slices.DeleteFunc(slices.Clone(warnings), func(w httpapi.Warning) bool { return w.Code != kind[0] })
 		if len(found) == 0 {
 			continue

@@ -10,7 +10,7 @@ func (c *checker) checkBacklog(r *rule) {
 	const broken = "max_wait does not hold behind a reader that hangs or is too slow: "
 	switch {
 	case len(c.Config.Peers) == 0:
-		c.addGap(Backlog, Limit, addPeersFix, broken+"backlog moves messages only to an instance that its daemon reports on, and the daemon file has no peers")
+		c.addGap(Backlog, Limit, addPeersFix, broken+"backlog moves messages only to an instance that its daemon reports on, and the configuration file has no peers")
 	case len(c.otherQMgrs(hasReport)) == 0:
 		c.addGap(Backlog, Limit, addPeersFix, broken+"backlog moves messages only to an instance that its daemon reports on, and no peer does")
 	}

@@ -28,7 +28,7 @@ func Inaction(f *Facts, row *situations.Row) string {
 func (c *checker) checkDaemon(rules []rule) {
 	switch {
 	case c.Observe:
-		c.addGap(Observe, Off, "write observe: false in the daemon file, and start without --observe", "the daemon only observes")
+		c.addGap(Observe, Off, "write observe: false in the configuration file, and start without --observe", "the daemon only observes")
 	case c.Inactive != "" && c.Unproven == "":
 		c.addGap(Inactive, Limit, "ask the daemon that acts", "%s", c.Inactive)
 	}
@@ -36,7 +36,7 @@ func (c *checker) checkDaemon(rules []rule) {
 		c.addGap(Platform, Missing, "run situationd accept there", "changes on %s were never tested, so the daemon only watches there", c.Unproven)
 	}
 	if c.Storage != "" {
-		c.addGap(CannotWrite, Missing, "make room on the daemon's disk, or check the folder and its owner", "%s", c.Storage)
+		c.addGap(CannotWrite, Missing, "make room on the daemon's disk, or check the directory and its owner", "%s", c.Storage)
 	}
 	for _, h := range actions.HoldsOn(c.Holds, c.Name, c.row, c.Sample.At) {
 		c.addGap(Held, Off, "situationd release '"+h.Queue+"'", "%s", h.SentenceFor(c.Name))

@@ -245,9 +245,9 @@ func (c *checker) checkOverridden(r *rule) {
 	switch {
 	case c.service().Spared != "": // the rule itself leaves the instance in the balancing
 	case raised && !c.Lowered[c.Name] && c.Settled[situations.Key{Situation: r.Name, QMgr: c.Sample.QMgr, Queue: c.Name}]:
-		c.addGap(Overridden, Off, "start a reader", "the instance is not served and not lowered; after a revert or an ALTER by a person, the rule waits for its next edge")
+		c.addGap(Overridden, Off, "start a reader", "the instance is not served and not lowered; after a revert or an ALTER by a person, the rule waits for its next state change")
 	case r.traits().ReportsOverruling && c.Overruled[c.Name]:
-		c.addGap(Overridden, Off, "start a reader", "a person has changed a value of the lowered instance; that value stays, and the rule waits for its next edge")
+		c.addGap(Overridden, Off, "start a reader", "a person has changed a value of the lowered instance; that value stays, and the rule waits for its next state change")
 	}
 }
 

@@ -194,9 +194,9 @@ func (c *checker) checkGuards(r *rule) {
 	switch {
 	case len(holds) == 0, c.hasGap(NoRoom) && actions.HasHold(holds, actions.HoldLastInstance):
 	case actions.HasHold(holds, actions.HoldPeers) && len(c.Config.Peers) == 0:
-		c.addGap(NoPeer, Missing, addPeersFix+", or use priority", "put needs the daemon of another instance as a witness, and the daemon file has no peers")
+		c.addGap(NoPeer, Missing, addPeersFix+", or use priority", "put needs confirmation from the daemon of another instance, and the configuration file has no peers")
 	case actions.HasHold(holds, actions.HoldPeers) && len(absent) > 0:
-		c.addGap(NoWitness, Missing, addPeersFix+", or use priority", "%s needs the daemon of %s as a witness, but none reports on %s",
+		c.addGap(NoWitness, Missing, addPeersFix+", or use priority", "%s needs confirmation from the daemon of %s, but none reports on %s",
 			r.lower.Verb, wording.Count(r.guards.RequiredInstances(), "other instance"), joinNames(absent))
 	default:
 		c.addGap(Guard, Missing, availableFix, "%s", holds[0].Text)

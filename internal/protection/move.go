@@ -66,7 +66,7 @@ func (c *checker) checkTargets(r *rule) {
 					"and if that instance is full, its channel pauses and makes dead letters", joinNames(c.otherQMgrs(lacksReport)))
 		}
 	case len(c.Config.Peers) == 0:
-		c.addGap(NoPeer, Missing, addPeersFix, "messages move only to an instance that its daemon confirms as read, and the daemon file has no peers")
+		c.addGap(NoPeer, Missing, addPeersFix, "messages move only to an instance that its daemon confirms as read, and the configuration file has no peers")
 	case c.countReady(lever, lacksReport) > 0:
 		c.addGap(NoDaemon, Missing, addPeersFix, "messages move only to an instance that its daemon confirms as read, and no peer reports on %s", joinNames(c.otherQMgrs(lacksReport)))
 	default:

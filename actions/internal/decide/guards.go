@@ -22,7 +22,7 @@ const (
 	HoldPerson       Code = "hold"             // a person has set a hold
 	HoldMaintenance  Code = "maintenance"      // a maintenance window is in effect
 	HoldBudget       Code = "budget"           // the budget for this minute is used up
-	HoldBreaker      Code = "breaker"          // too many items of the situation opened at once
+	HoldBreaker      Code = "breaker"          // too many objects of the situation opened at once
 	HoldConflict     Code = "conflict"         // two rules claim different values for the attribute
 	HoldTrigger      Code = "trigger"          // a trigger queue is left alone
 	HoldDynamic      Code = "dynamic"          // a dynamic queue belongs to the application that opened it
@@ -211,7 +211,7 @@ func loweringHolds(f *Facts, a *situations.Action, lever Lever, in *situations.I
 	}
 	if f.Careful && !f.Peers && a.Verb == situations.VerbPut {
 		if qmgr := instanceWithoutPeer(f, a, lever, in); qmgr != "" {
-			add(HoldPeers, "the daemon of %s is not among the peers; put needs the daemon of another instance as a witness, or allow_last; priority needs neither", qmgr)
+			add(HoldPeers, "the daemon of %s is not among the peers; put needs confirmation from the daemon of another instance, or allow_last; priority needs neither", qmgr)
 		}
 	}
 	if IsQueuePriority(lever) && !in.Guard.AllowsLast(a) && onlyLocalHasRoom(&f.Row, f.Queues) {

@@ -110,7 +110,7 @@ func describeMissingWitnesses(row *situations.Row, reply *PeerLook, found, need 
 			names = append(names, in.QMgr)
 		}
 	}
-	text := fmt.Sprintf("too few witnesses for %s, %d of %d", row.Queue, found, need)
+	text := fmt.Sprintf("too few confirming daemons for %s, %d of %d", row.Queue, found, need)
 	if len(names) > 0 {
 		text += ": no acting daemon among the peers reports on " + strings.Join(names, ", ")
 	}

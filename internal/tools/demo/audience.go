@@ -16,7 +16,7 @@ func (s *scenario) awaitViewer(ctx context.Context) (bool, error) {
 	if !s.audience {
 		return true, nil
 	}
-	s.printEvent("console", "", "open the console to watch: the story begins when you have, or in %.0f seconds", viewerWait.Seconds())
+	s.printEvent("console", "", "open the console to watch: the demo starts when you do, or in %.0f seconds", viewerWait.Seconds())
 	var err error
 	if s.watched, err = s.cluster.until(ctx, viewerWait, func() (bool, error) { return s.cluster.daemons[deadQM].Watched(), nil }); err != nil {
 		return false, err

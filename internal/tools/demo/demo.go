@@ -42,7 +42,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		o.Speed = 1
 	}
 	s := &scenario{timeline: newTimeline(o.Out, o.JSONL), notes: newLedger(), readers: map[string]*reader{}, journals: map[string]*follower{}}
-	s.printEvent("start", "", "three queue managers in a temporary folder: %s puts, %s and %s host %s in cluster %s", putterQM, deadQM, servedQM, queueName, clusterName)
+	s.printEvent("start", "", "three queue managers in a temporary directory: %s puts, %s and %s host %s in cluster %s", putterQM, deadQM, servedQM, queueName, clusterName)
 	if s.interval, err = s.chooseSpeed(&o); err != nil {
 		return err
 	}
@@ -100,7 +100,7 @@ func (s *scenario) chooseSpeed(o *Options) (time.Duration, error) {
 	}
 	if o.Hurry && longest > longWait {
 		o.Speed = min(longest.Seconds(), MaxSpeed)
-		s.printEvent("speed", "", "the rules sample every %v: everything runs %.0f times as fast (--speed 1 does not hurry)", longest, o.Speed)
+		s.printEvent("speed", "", "the rules sample every %v: everything runs %.0f times as fast (--speed 1 runs in real time)", longest, o.Speed)
 	}
 	s.maxWait = time.Duration(float64(s.maxWait) / o.Speed)
 	return time.Duration(float64(longest) / o.Speed), nil

@@ -122,7 +122,7 @@ func (s *scenario) secondBatch(ctx context.Context) (bool, error) {
 	if err := s.put(ctx, batch); err != nil {
 		return false, err
 	}
-	s.printEvent("put", putterQM, "puts %d messages more", batch)
+	s.printEvent("put", putterQM, "puts %d more messages", batch)
 	var waiting int
 	ok, err := s.cluster.until(ctx, patience, func() (_ bool, err error) {
 		distinct, _, _ := s.notes.count(deadQM)
