@@ -45,6 +45,7 @@ groups:
           summary: "messages are late on {{ $labels.qmgr }}, or its daemon cannot act"
           description: "The daemon at {{ $labels.instance }} has a critical alert, but reaches no Alertmanager."
           next_step: "Run situationd status on that host. It shows the cause and the remedy."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdneedsperson"
 
       - alert: SituationdDown
         expr: |
@@ -59,6 +60,7 @@ groups:
             does not answer
           description: "If a reader fails on that host, its messages stay there and no alert reports them."
           next_step: "Run systemctl status situationd on that host, and start the daemon. If it runs, check its port and Prometheus' login."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationddown"
 
       - alert: SituationdStandbyDown
         expr: instance:situationd_spare_host unless on (job, instance) ibmmq_qmgr_status == 4
@@ -68,6 +70,7 @@ groups:
           summary: "the standby of {{ $labels.qmgr }} at {{ $labels.instance }} is down"
           description: "The queue manager runs on another host. Here its standby instance or the daemon does not answer."
           next_step: "Start both before the next failover."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdstandbydown"
 
       - alert: SituationdNotScraped
         expr: absent(up{job="situationd"})
@@ -77,6 +80,7 @@ groups:
           summary: "Prometheus scrapes no situationd"
           description: "The job situationd has no target, so a dead daemon would raise no alert."
           next_step: "Check the name of the scrape job, and that Prometheus can read the members file."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdnotscraped"
 
       - alert: SituationdRestarts
         expr: changes(process_start_time_seconds{job="situationd"}[30m]) > 2
@@ -85,6 +89,7 @@ groups:
           summary: "situationd at {{ $labels.instance }} was started {{ $value }} times in 30 minutes"
           description: "The daemon does not act for a while after each start."
           next_step: "Read the reason in its log: journalctl -u situationd."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdrestarts"
 
       # IBM's exporter has this metric, too; only that of a daemon is meant.
       - alert: SituationdBlind
@@ -99,6 +104,7 @@ groups:
             {{- with printf "situationd_qmgr_connection_error{instance=%q}" $labels.instance | query }}: {{ . | first | label "reason" }}{{ end }}
           description: "The daemon cannot act. If the queue manager is down, its messages wait until it is back."
           next_step: "Start the queue manager. If it runs, situationd doctor on that host shows the cause."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdblind"
 
       # 15 minutes are three default intervals. The limit must be above the longest sample of your rules.
       - alert: SituationdNotSampling
@@ -111,6 +117,7 @@ groups:
           summary: "situationd at {{ $labels.instance }} takes no samples"
           description: "The queue manager runs, but the daemon has had no sample for 15 minutes, or since its start. It cannot act."
           next_step: "Run situationd status on that host. If it shows no cause, save the log and restart the daemon."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdnotsampling"
 
       - alert: SituationdItemsUnknown
         expr: situationd_items_unknown > 0 unless on (job, instance) ibmmq_qmgr_status != 2
@@ -120,6 +127,7 @@ groups:
           summary: "situationd at {{ $labels.instance }} cannot evaluate its rules for {{ $value }} objects"
           description: "A value that their rules need is missing."
           next_step: "situationd status lists the objects, and situationd explain situation NAME shows the value."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationditemsunknown"
 
       - alert: SituationdWarning
         expr: situationd_warnings > 0
@@ -129,6 +137,7 @@ groups:
           summary: "situationd at {{ $labels.instance }} has the warning {{ $labels.code }}{{ with $labels.situation }} for {{ . }}{{ end }}"
           description: "The daemon has reported this fault for a while, and cannot repair it."
           next_step: "Run situationd status on that host. It has the full text."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdwarning"
 
       # One alert for the peer, however many daemons ask it.
       - alert: SituationdPeerDown
@@ -139,6 +148,7 @@ groups:
           summary: "the daemon at {{ $labels.peer }} does not answer {{ $value }} of its peers"
           description: "It cannot confirm their actions, and its instances count as served."
           next_step: "Start that daemon. If it runs, situationd doctor on a peer shows the cause."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdpeerdown"
 
       # A queue that is only observed or on hold is a person's choice, and so is a limit of its rule.
       - alert: SituationdQueueUnprotected
@@ -153,6 +163,7 @@ groups:
           summary: "{{ $labels.queue }} on {{ $labels.qmgr }} is not protected"
           description: "If its reader fails, the rule cannot do all that it asks."
           next_step: "Run situationd doctor on that host. It shows the reason and the fix."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdqueueunprotected"
 
       - alert: SituationdReloadFailed
         expr: situationd_config_last_reload_successful == 0
@@ -162,6 +173,7 @@ groups:
           summary: "a file of situationd at {{ $labels.instance }} has errors"
           description: "The previous version stays in force."
           next_step: "Run situationd check on that host. It shows the errors."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdreloadfailed"
 
       # During the survey all rules observe, so they have no items that count here.
       - alert: SituationdObserveOnly
@@ -172,6 +184,7 @@ groups:
           summary: "situationd at {{ $labels.instance }} has only observed for a day"
           description: "It has rules that should act, but it changes nothing."
           next_step: "Remove --observe, or write observe: false in the configuration file, and restart the daemon."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdobserveonly"
 
       # A counter begins with its first failure, which increase does not see.
       - alert: SituationdActionsFailing
@@ -184,6 +197,7 @@ groups:
           summary: "{{ $labels.action }} fails at {{ $labels.instance }}"
           description: "The daemon tries again."
           next_step: "Run situationd actions on that host. It shows the queue and the reason."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdactionsfailing"
 
       - alert: SituationdJournalNotWritable
         expr: situationd_journal_writable == 0 unless on (job, instance) instance:situationd_disk_covered
@@ -193,6 +207,7 @@ groups:
           summary: "situationd at {{ $labels.instance }} cannot write its journal"
           description: "The daemon lowers and moves nothing, unless its file has on_failure: warn."
           next_step: "Free disk space on that host, or check the journal's directory and its owner. The daemon then continues by itself."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdjournalnotwritable"
 
       # increase outlasts a daemon that ends, and the metric itself does not.
       - alert: SituationdStateNotWritable
@@ -205,6 +220,7 @@ groups:
           summary: "situationd at {{ $labels.instance }} cannot write its state"
           description: "The daemon lowers, restores and moves nothing."
           next_step: "Free disk space on that host, or check the data directory and its owner. The daemon then continues by itself."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdstatenotwritable"
 
       - alert: SituationdDiskFault
         expr: |
@@ -216,6 +232,7 @@ groups:
           summary: "situationd at {{ $labels.instance }} cannot write its state or journal"
           description: "The daemon is on standby and could not take over, or it acts without a journal (on_failure: warn)."
           next_step: "Free disk space on that host, or check the directories and their owner."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationddiskfault"
 
       - alert: SituationdJournalLinesLost
         expr: increase(situationd_journal_lost_lines_total[15m]) > 0
@@ -224,6 +241,7 @@ groups:
           summary: "situationd at {{ $labels.instance }} could not write lines of its journal"
           description: "The daemon adds up to 1,000 of them when there is room, unless it ends before."
           next_step: "Free disk space on that host. The daemon's log has all lines: journalctl -u situationd."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdjournallineslost"
 
       # A guard that ends by itself needs no alert, and neither does a person's hold.
       - alert: SituationdActionsHeld
@@ -236,6 +254,7 @@ groups:
           summary: "{{ $value }} actions at {{ $labels.instance }} wait: {{ $labels.guard }}"
           description: "A safety check blocks them."
           next_step: "Run situationd status on that host. It shows what each action waits for."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdactionsheld"
 
       - alert: SituationdLastInstance
         expr: situationd_actions_held{guard="last_instance"} > 0
@@ -245,6 +264,7 @@ groups:
           summary: "{{ $value }} queues at {{ $labels.instance }} would be lowered, and are the last instance"
           description: "No other instance is available, so messages keep arriving where no reader takes them."
           next_step: "Start a reader on any instance."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdlastinstance"
 
       - alert: SituationdMoveStuck
         expr: |
@@ -256,6 +276,7 @@ groups:
           summary: "{{ $value }} messages of {{ $labels.queue }} on {{ $labels.qmgr }} do not move"
           description: "A move needs a served instance with room, and a running channel to it."
           next_step: "Run situationd status on that host. It shows what the move waits for."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdmovestuck"
 
       - alert: SituationdAlertsNotSent
         expr: |
@@ -267,6 +288,7 @@ groups:
           summary: "situationd at {{ $labels.instance }} cannot send its alerts to {{ $labels.alertmanager }}"
           description: "The daemon has alerts, and no Alertmanager accepts them."
           next_step: "Run situationd status on that host to see what is open. The daemon's log has the Alertmanager's answer."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdalertsnotsent"
 
       - alert: SituationdAlertmanagerDown
         expr: |
@@ -278,6 +300,7 @@ groups:
           summary: "situationd at {{ $labels.instance }} cannot send its alerts to {{ $labels.alertmanager }}"
           description: "Another Alertmanager accepts them."
           next_step: "Read the Alertmanager's answer in the daemon's log."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdalertmanagerdown"
 
       - alert: SituationdAlertsLost
         expr: |
@@ -288,3 +311,4 @@ groups:
           summary: "alerts of situationd at {{ $labels.instance }} are lost on the way to {{ $labels.alertmanager }}"
           description: "More alerts are open than the daemon can queue, or the Alertmanager rejects them."
           next_step: "Read the reason in the daemon's log."
+          runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdalertslost"

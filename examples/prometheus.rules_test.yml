@@ -53,6 +53,7 @@ tests:
               summary: situationd at a does not answer
               description: "If a reader fails on that host, its messages stay there and no alert reports them."
               next_step: "Run systemctl status situationd on that host, and start the daemon. If it runs, check its port and Prometheus' login."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationddown"
 
   - name: no target of the job at all
     interval: 1m
@@ -68,6 +69,7 @@ tests:
               summary: Prometheus scrapes no situationd
               description: "The job situationd has no target, so a dead daemon would raise no alert."
               next_step: "Check the name of the scrape job, and that Prometheus can read the members file."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdnotscraped"
 
   - name: it starts again and again
     interval: 1m
@@ -83,6 +85,7 @@ tests:
               summary: situationd at a was started 3 times in 30 minutes
               description: "The daemon does not act for a while after each start."
               next_step: "Read the reason in its log: journalctl -u situationd."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdrestarts"
 
   - name: blind, since the queue manager is down; that its samples are old and items unknown follows, and is not told
     interval: 1m
@@ -105,6 +108,7 @@ tests:
               summary: "situationd at a does not reach QM2: MQRC_Q_MGR_NOT_AVAILABLE (2059)"
               description: "The daemon cannot act. If the queue manager is down, its messages wait until it is back."
               next_step: "Start the queue manager. If it runs, situationd doctor on that host shows the cause."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdblind"
       - {alertname: SituationdNotSampling, eval_time: 60m}
       - {alertname: SituationdItemsUnknown, eval_time: 60m}
 
@@ -124,6 +128,7 @@ tests:
               summary: situationd at b takes no samples
               description: "The queue manager runs, but the daemon has had no sample for 15 minutes, or since its start. It cannot act."
               next_step: "Run situationd status on that host. If it shows no cause, save the log and restart the daemon."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdnotsampling"
       - alertname: SituationdNotSampling
         eval_time: 31m
         exp_alerts:
@@ -134,6 +139,7 @@ tests:
               summary: situationd at a takes no samples
               description: "The queue manager runs, but the daemon has had no sample for 15 minutes, or since its start. It cannot act."
               next_step: "Run situationd status on that host. If it shows no cause, save the log and restart the daemon."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdnotsampling"
 
   - name: items that cannot be judged, wrong rules, and a daemon that was left observing
     interval: 1m
@@ -152,6 +158,7 @@ tests:
               summary: situationd at a cannot evaluate its rules for 3 objects
               description: "A value that their rules need is missing."
               next_step: "situationd status lists the objects, and situationd explain situation NAME shows the value."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationditemsunknown"
       - {alertname: SituationdReloadFailed, eval_time: 14m}
       - alertname: SituationdReloadFailed
         eval_time: 15m
@@ -161,6 +168,7 @@ tests:
               summary: a file of situationd at a has errors
               description: "The previous version stays in force."
               next_step: "Run situationd check on that host. It shows the errors."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdreloadfailed"
       - {alertname: SituationdObserveOnly, eval_time: 23h}
       - alertname: SituationdObserveOnly
         eval_time: 24h
@@ -170,6 +178,7 @@ tests:
               summary: situationd at a has only observed for a day
               description: "It has rules that should act, but it changes nothing."
               next_step: "Remove --observe, or write observe: false in the configuration file, and restart the daemon."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdobserveonly"
 
   - name: actions fail, the first time and again; long ago is over
     interval: 1m
@@ -186,11 +195,13 @@ tests:
               summary: put fails at a
               description: "The daemon tries again."
               next_step: "Run situationd actions on that host. It shows the queue and the reason."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdactionsfailing"
           - exp_labels: {severity: warning, job: situationd, instance: a, action: exec, result: failed}
             exp_annotations:
               summary: exec fails at a
               description: "The daemon tries again."
               next_step: "Run situationd actions on that host. It shows the queue and the reason."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdactionsfailing"
       - alertname: SituationdActionsFailing
         eval_time: 35m
         exp_alerts:
@@ -199,6 +210,7 @@ tests:
               summary: exec fails at a
               description: "The daemon tries again."
               next_step: "Run situationd actions on that host. It shows the queue and the reason."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdactionsfailing"
 
   - name: a daemon of an earlier release can write neither the journal nor the state
     interval: 1m
@@ -215,6 +227,7 @@ tests:
               summary: situationd at a cannot write its journal
               description: "The daemon lowers and moves nothing, unless its file has on_failure: warn."
               next_step: "Free disk space on that host, or check the journal's directory and its owner. The daemon then continues by itself."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdjournalnotwritable"
       - {alertname: SituationdJournalNotWritable, eval_time: 30m}
       - {alertname: SituationdJournalLinesLost, eval_time: 5m}
       - alertname: SituationdJournalLinesLost
@@ -225,6 +238,7 @@ tests:
               summary: situationd at a could not write lines of its journal
               description: "The daemon adds up to 1,000 of them when there is room, unless it ends before."
               next_step: "Free disk space on that host. The daemon's log has all lines: journalctl -u situationd."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdjournallineslost"
       - {alertname: SituationdJournalLinesLost, eval_time: 30m}
       - alertname: SituationdStateNotWritable
         eval_time: 8m
@@ -234,6 +248,7 @@ tests:
               summary: situationd at a cannot write its state
               description: "The daemon lowers, restores and moves nothing."
               next_step: "Free disk space on that host, or check the data directory and its owner. The daemon then continues by itself."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdstatenotwritable"
       - {alertname: SituationdStateNotWritable, eval_time: 30m}
 
   - name: guards that wait for a person, and the last instance
@@ -253,11 +268,13 @@ tests:
               summary: "1 actions at a wait: repository stale"
               description: "A safety check blocks them."
               next_step: "Run situationd status on that host. It shows what each action waits for."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdactionsheld"
           - exp_labels: {severity: warning, job: situationd, instance: a, guard: breaker}
             exp_annotations:
               summary: "4 actions at a wait: breaker"
               description: "A safety check blocks them."
               next_step: "Run situationd status on that host. It shows what each action waits for."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdactionsheld"
       - alertname: SituationdLastInstance
         eval_time: 15m
         exp_alerts:
@@ -266,6 +283,7 @@ tests:
               summary: 1 queues at a would be lowered, and are the last instance
               description: "No other instance is available, so messages keep arriving where no reader takes them."
               next_step: "Start a reader on any instance."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdlastinstance"
 
   - name: a move that stands still
     interval: 1m
@@ -282,6 +300,7 @@ tests:
               summary: 200 messages of Q on QM2 do not move
               description: "A move needs a served instance with room, and a running channel to it."
               next_step: "Run situationd status on that host. It shows what the move waits for."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdmovestuck"
 
   - name: of two Alertmanagers one takes nothing, the other loses something
     interval: 1m
@@ -302,6 +321,7 @@ tests:
               summary: situationd at a cannot send its alerts to dead
               description: "Another Alertmanager accepts them."
               next_step: "Read the Alertmanager's answer in the daemon's log."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdalertmanagerdown"
       - alertname: SituationdAlertsLost
         eval_time: 10m
         exp_alerts:
@@ -310,11 +330,13 @@ tests:
               summary: alerts of situationd at a are lost on the way to dead
               description: "More alerts are open than the daemon can queue, or the Alertmanager rejects them."
               next_step: "Read the reason in the daemon's log."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdalertslost"
           - exp_labels: {severity: warning, job: situationd, instance: a, alertmanager: m}
             exp_annotations:
               summary: alerts of situationd at a are lost on the way to m
               description: "More alerts are open than the daemon can queue, or the Alertmanager rejects them."
               next_step: "Read the reason in the daemon's log."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdalertslost"
       - {alertname: SituationdAlertsLost, eval_time: 30m}
 
   - name: a rule that finds nothing for longer than a change of the rules takes
@@ -331,6 +353,7 @@ tests:
               summary: situationd at a has the warning watches-nothing for Deep
               description: "The daemon has reported this fault for a while, and cannot repair it."
               next_step: "Run situationd status on that host. It has the full text."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdwarning"
       - {alertname: SituationdWarning, eval_time: 50m}
 
   - name: a peer that is down gives one alert, and a restart gives none
@@ -349,6 +372,7 @@ tests:
               summary: the daemon at http://c:9420 does not answer 2 of its peers
               description: "It cannot confirm their actions, and its instances count as served."
               next_step: "Start that daemon. If it runs, situationd doctor on a peer shows the cause."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdpeerdown"
 
   - name: an unprotected queue, beside one that is only observed and one with a limit
     interval: 1m
@@ -370,6 +394,7 @@ tests:
               summary: PAY on QM2 is not protected
               description: "If its reader fails, the rule cannot do all that it asks."
               next_step: "Run situationd doctor on that host. It shows the reason and the fix."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdqueueunprotected"
 
   - name: a needed person is paged here only if the daemon reaches no Alertmanager
     interval: 1m
@@ -388,6 +413,7 @@ tests:
               summary: messages are late on QM2, or its daemon cannot act
               description: "The daemon at a has a critical alert, but reaches no Alertmanager."
               next_step: "Run situationd status on that host. It shows the cause and the remedy."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdneedsperson"
       - {alertname: SituationdNeedsPerson, eval_time: 17m}
       - alertname: SituationdAlertsNotSent
         eval_time: 10m
@@ -397,6 +423,7 @@ tests:
               summary: situationd at a cannot send its alerts to m
               description: "The daemon has alerts, and no Alertmanager accepts them."
               next_step: "Run situationd status on that host to see what is open. The daemon's log has the Alertmanager's answer."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdalertsnotsent"
       - {alertname: SituationdAlertmanagerDown, eval_time: 10m}
 
   - name: a full disk pages (a), unless the host is a standby (b), or the daemon sends CannotAct and later ends (c)
@@ -422,6 +449,7 @@ tests:
               summary: situationd at a cannot write its state
               description: "The daemon lowers, restores and moves nothing."
               next_step: "Free disk space on that host, or check the data directory and its owner. The daemon then continues by itself."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdstatenotwritable"
       - alertname: SituationdJournalNotWritable
         eval_time: 8m
         exp_alerts:
@@ -430,6 +458,7 @@ tests:
               summary: situationd at a cannot write its journal
               description: "The daemon lowers and moves nothing, unless its file has on_failure: warn."
               next_step: "Free disk space on that host, or check the journal's directory and its owner. The daemon then continues by itself."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdjournalnotwritable"
       - {alertname: SituationdStateNotWritable, eval_time: 27m}
       - {alertname: SituationdJournalNotWritable, eval_time: 27m}
       - alertname: SituationdDiskFault
@@ -440,6 +469,7 @@ tests:
               summary: situationd at b cannot write its state or journal
               description: "The daemon is on standby and could not take over, or it acts without a journal (on_failure: warn)."
               next_step: "Free disk space on that host, or check the directories and their owner."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationddiskfault"
 
   - name: a failover raises no alert, although the old host keeps its last sample
     interval: 1m
@@ -475,6 +505,7 @@ tests:
               summary: the standby of QM2 at b is down
               description: "The queue manager runs on another host. Here its standby instance or the daemon does not answer."
               next_step: "Start both before the next failover."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdstandbydown"
       - alertname: SituationdDown
         eval_time: 44m
         exp_alerts:
@@ -483,6 +514,7 @@ tests:
               summary: situationd at b (QM2) does not answer
               description: "If a reader fails on that host, its messages stay there and no alert reports them."
               next_step: "Run systemctl status situationd on that host, and start the daemon. If it runs, check its port and Prometheus' login."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationddown"
 
   - name: another queue manager of the same name is no standby
     interval: 1m
@@ -499,6 +531,7 @@ tests:
               summary: situationd at b (QM2) does not answer
               description: "If a reader fails on that host, its messages stay there and no alert reports them."
               next_step: "Run systemctl status situationd on that host, and start the daemon. If it runs, check its port and Prometheus' login."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationddown"
 
   - name: patching raises no alert (endmqm, reboot, daemon, strmqm), and a later crash does
     interval: 1m
@@ -518,6 +551,7 @@ tests:
               summary: situationd at a does not reach QM2
               description: "The daemon cannot act. If the queue manager is down, its messages wait until it is back."
               next_step: "Start the queue manager. If it runs, situationd doctor on that host shows the cause."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdblind"
 
   - name: a planned stop that is forgotten pages after an hour
     interval: 1m
@@ -535,6 +569,7 @@ tests:
               summary: situationd at a does not reach QM2
               description: "The daemon cannot act. If the queue manager is down, its messages wait until it is back."
               next_step: "Start the queue manager. If it runs, situationd doctor on that host shows the cause."
+              runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdblind"
 
   - name: the survey is meant to observe
     interval: 1m

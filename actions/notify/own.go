@@ -25,7 +25,15 @@ const (
 const (
 	AnnotationDone     = "done"
 	AnnotationNextStep = "next_step"
+	AnnotationRunbook  = "runbook_url"
 )
+
+// OwnAlertNames lists the names of all alerts about the daemon itself.
+func OwnAlertNames() []string {
+	return []string{
+		AlertBlocked, AlertFailed, AlertBlind, AlertConflict, AlertFlapping, AlertRecord, AlertLate, AlertCannotAct, AlertPeerSilent,
+	}
+}
 
 // OwnAlert returns an alert about an item. A Key without an item stands for a queue manager that
 // cannot be sampled.

@@ -87,10 +87,7 @@ func (a *alerts) families() []httpapi.Family {
 		count[alert.Name()]++
 		critical = critical || alert.Critical()
 	}
-	for _, name := range []string{
-		notify.AlertBlocked, notify.AlertFailed, notify.AlertBlind, notify.AlertConflict, notify.AlertFlapping, notify.AlertRecord,
-		notify.AlertLate, notify.AlertCannotAct, notify.AlertPeerSilent,
-	} {
+	for _, name := range notify.OwnAlertNames() {
 		own.Add(float64(count[name]), name)
 	}
 	person := httpapi.Family{Name: "situationd_needs_person", Help: "1 while messages are late or the daemon cannot act.", Labels: []string{"qmgr"}}

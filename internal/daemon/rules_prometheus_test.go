@@ -10,6 +10,8 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/judgement"
 )
 
 const (
@@ -20,6 +22,7 @@ const (
 // alertingRule is a rule as Prometheus reads it.
 type alertingRule struct {
 	Alert, Record, Expr string // either Alert or Record is set
+	Annotations         map[string]string
 }
 
 func readYAML(t *testing.T, name string, into any) {
@@ -168,6 +171,36 @@ func TestApp_PrometheusRules_AreTestedAndDocumented(t *testing.T) {
 	slices.Sort(documented)
 	if !slices.Equal(have, documented) {
 		t.Errorf("alerts in docs/alerts.md:\n%v\nalerts in the rules:\n%v", documented, have)
+	}
+}
+
+func TestAlerts_EveryLinkHasItsHeading(t *testing.T) {
+	t.Parallel()
+	headings := append(notify.OwnAlertNames(), judgement.UnservedHeading)
+	for _, rule := range alertingRules(t) {
+		if rule.Record != "" {
+			continue
+		}
+		headings = append(headings, rule.Alert)
+		if got, want := rule.Annotations[notify.AnnotationRunbook], judgement.AlertSectionURL(rule.Alert); got != want {
+			t.Errorf("%s links to %q, want %q", rule.Alert, got, want)
+		}
+	}
+	var pkg struct{ Homepage string }
+	readYAML(t, "../../packaging/nfpm.yaml", &pkg)
+	page, err := os.ReadFile("../../docs/alerts.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var sections []string
+	for _, m := range regexp.MustCompile("(?m)^#+ `?(.+?)`?$").FindAllStringSubmatch(string(page), -1) {
+		sections = append(sections, judgement.AlertSectionURL(m[1]))
+	}
+	for _, heading := range headings {
+		link := judgement.AlertSectionURL(heading)
+		if !strings.HasPrefix(link, pkg.Homepage+"/blob/main/docs/alerts.md#") || !slices.Contains(sections, link) {
+			t.Errorf("%s is not a section of docs/alerts.md at the package's homepage", link)
+		}
 	}
 }
 

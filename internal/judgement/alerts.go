@@ -31,6 +31,9 @@ func (j *Judgement) RuleAlerts(f *AlertFacts, link func(situations.Key) string) 
 			}
 		}
 		j.addSteps(&out[i], items[open.Key])
+		if rule := j.RuleNamed[open.Key.Situation]; rule != nil && rule.Availability != "" {
+			linkManual(&out[i], UnservedHeading)
+		}
 	}
 	return j.withoutExcused(out, func(i int) situations.Key { return f.Open[i].Key })
 }
@@ -59,8 +62,16 @@ func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) [
 		if out[i].GeneratorURL = link(key); out[i].Annotations[notify.AnnotationNextStep] == "" {
 			j.addSteps(&out[i], items[key])
 		}
+		linkManual(&out[i], out[i].Name())
 	}
 	return j.withoutExcused(out, func(i int) situations.Key { return itemOfAlert(&out[i]) })
+}
+
+// linkManual points an alert to a section of the manual, unless its rule has a runbook.
+func linkManual(alert *notify.Alert, heading string) {
+	if alert.Annotations[notify.AnnotationRunbook] == "" {
+		alert.Annotations[notify.AnnotationRunbook] = AlertSectionURL(heading)
+	}
 }
 
 // lateAlerts returns MessagesLate for each instance with late messages under a rule that acts and alerts. The
@@ -82,7 +93,7 @@ func (j *Judgement) lateAlerts() (out []notify.Alert) {
 			}
 		}
 		if address := RunbookURL(it); address != "" {
-			alert.Annotations["runbook_url"] = address
+			alert.Annotations[notify.AnnotationRunbook] = address
 		}
 		out = append(out, alert)
 	}

@@ -122,6 +122,43 @@ func TestAlerts(t *testing.T) {
 	}
 }
 
+func TestAlerts_LinkToTheManual(t *testing.T) {
+	t.Parallel()
+	open := func(situation string, annotations map[string]string) func(*fixture) {
+		return func(s *fixture) {
+			key := situations.Key{Situation: situation, QMgr: "QM2", Queue: "PAY"}
+			s.item.Wait, s.more.Open = 0, []situations.OpenAlert{{Key: key, Annotations: annotations}}
+		}
+	}
+	const own = "https://example.com/PAY"
+	for _, c := range []struct {
+		name, keys string
+		change     func(*fixture)
+		want       string
+	}{
+		{"late", "", func(*fixture) {}, alertsPage + "#messageslate"},
+		{"late, with a runbook", "alert: {runbook: '" + own + "'}", func(*fixture) {}, own},
+		{"a silent peer", "", silentFor(time.Hour), alertsPage + "#peersilent"},
+		{"an availability rule", "", open("PAY.idle", nil), alertsPage + "#a-queue-is-not-served"},
+		{"an availability rule with a runbook", "", open("PAY.idle", map[string]string{"runbook_url": own}), own},
+		{"a custom rule", "", func(s *fixture) {
+			rules, _ := situations.Load(situations.File{Name: "r.yaml", Data: []byte(
+				"version: 2\nsituations:\n  - {name: Deep, watch: {queue: PAY}, formula: CURDEPTH > 1, alert: {severity: warning}}\n")})
+			if rules == nil {
+				t.Fatal("the custom rule does not load")
+			}
+			s.Rules, s.item.Key.Situation = rules, "Deep"
+			open("Deep", nil)(s)
+		}, ""},
+	} {
+		s := newFixture(t, c.keys)
+		c.change(s)
+		if alerts := s.alerts(); len(alerts) != 1 || alerts[0].Annotations[notify.AnnotationRunbook] != c.want {
+			t.Errorf("%s: want one alert with the link %q, got %v", c.name, c.want, alerts)
+		}
+	}
+}
+
 func TestAlerts_MentionBackedOutMessages(t *testing.T) {
 	t.Parallel()
 	now := time.Now()

@@ -2,9 +2,22 @@ package judgement
 
 import (
 	"net/url"
+	"strings"
 
 	"github.com/situationd/situationd/situations"
 )
+
+// alertsPage is the page of the manual that explains the alerts.
+const alertsPage = "https://github.com/situationd/situationd/blob/main/docs/alerts.md"
+
+// UnservedHeading is the section for the alerts of availability rules, whose names the user chooses.
+// The section of any other alert has the alert's name.
+const UnservedHeading = "A queue is not served"
+
+// AlertSectionURL returns the address of the manual's section with this heading.
+func AlertSectionURL(heading string) string {
+	return alertsPage + "#" + strings.ReplaceAll(strings.ToLower(heading), " ", "-")
+}
 
 // ItemPath returns the address of an item's page, relative to the console's root.
 func ItemPath(k situations.Key) string {
