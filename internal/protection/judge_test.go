@@ -55,6 +55,14 @@ func local(status situations.ServiceStatus) func(*fixture) {
 	return func(w *fixture) { w.Service = func(string) situations.ServiceStatus { return status } }
 }
 
+// backup prefers QM2 by the priority of its cluster-receiver channel, and sets the priorities of the two queues.
+func backup(here, there int) func(*fixture) {
+	return func(w *fixture) {
+		w.row.Instances[0].ChannelPrty, w.row.Instances[0].ClwlPrty = 1, here
+		w.env.CLWLPRTY, w.other.ClwlPrty = here, there
+	}
+}
+
 func overruled(w *fixture) { w.Overruled = map[string]bool{"Q": true} }
 
 func (w *fixture) dropPeerReport() { w.other.Peer = situations.PeerReport{} }
@@ -72,6 +80,7 @@ func TestJudge(t *testing.T) {
 		backlog  = "availability: {queue: Q, by: priority, redistribute: {backlog: true}}"
 		pattern  = "availability: {name: all, queue: 'Q*', by: priority, redistribute: true}"
 		idle     = "{name: S, watch: {queue: Q}, formula: IPPROCS == 0, "
+		byPut    = "use by: put, or give all cluster-receiver channels the same CLWLPRTY"
 	)
 	alias := func(w *fixture) { w.row.Type, w.row.Base, w.QMgr["CLWLUSEQ"] = "QALIAS", "BASE", "ANY" }
 	nonpersistent := func(w *fixture) { w.Nonpersistent = map[string]bool{"Q": true} }
@@ -98,6 +107,10 @@ func TestJudge(t *testing.T) {
 		{"a reserve at 0", 2, priority, func(w *fixture) { w.other.ClwlPrty = 0 }, "unprotected reserve_too_low:missing", "on QM3: ALTER QLOCAL('Q') CLWLPRTY(1)"},
 		{"a reserve at 0, and this instance at 1", 2, priority, func(w *fixture) { w.env.CLWLPRTY, w.other.ClwlPrty = 1, 0 }, "unprotected reserve_too_low:missing",
 			"on QM3: ALTER QLOCAL('Q') CLWLPRTY(1), and to keep it a reserve, here: ALTER QLOCAL('Q') CLWLPRTY(2)"},
+		{"a backup by channel priority", 2, priority, backup(5, 5), "unprotected reserve_too_low:missing", byPut},
+		{"a backup by channel priority, with its queue at 0", 2, priority, backup(5, 0), "unprotected reserve_too_low:missing", byPut},
+		{"a backup by channel priority, with all queues at 0", 2, priority, backup(0, 0), "unprotected reserve_too_low:missing", byPut},
+		{"put reaches a backup by channel priority", 2, put, backup(0, 0), "protected", ""},
 		{"a reserve at rank 0", 2, rank, func(w *fixture) { w.other.ClwlRank = 0 }, "unprotected reserve_too_low:missing", "on QM3: ALTER QLOCAL('Q') CLWLRANK(1)"},
 		{"all instances are lowered", 2, priority, func(w *fixture) {
 			w.zeroPriorities()

@@ -108,6 +108,9 @@ func (c *checker) checkAllZero(r *rule) bool {
 	if verb != situations.VerbRank && verb != situations.VerbPriority || c.currentValue(verb) > 0 || c.Lowered[c.Name] {
 		return false
 	}
+	if verb == situations.VerbPriority && len(c.otherQMgrs(c.isBackup)) > 0 && len(c.otherQMgrs(c.isBackup)) == len(c.otherQMgrs(anyInstance)) {
+		return false // raising the queues' priorities would not help
+	}
 	// An observing rule may never learn of the other instances.
 	if len(c.row.Clusters) > 0 && !c.row.InstancesKnown && !r.Observe || len(c.otherQMgrs(func(in *situations.Instance) bool { return valueOf(in, verb) > 0 || in.Peer.Lowered })) > 0 {
 		return false // this instance may be a deliberate standby for the others
@@ -121,6 +124,12 @@ func valueOf(in *situations.Instance, verb situations.Verb) int {
 		return in.ClwlRank
 	}
 	return in.ClwlPrty
+}
+
+// isBackup reports whether the instance's cluster receiver has a lower priority than the local one. The cluster
+// compares that first, so no priority of a queue sends messages there.
+func (c *checker) isBackup(in *situations.Instance) bool {
+	return slices.ContainsFunc(c.row.Instances, func(here situations.Instance) bool { return here.Local && in.ChannelPrty < here.ChannelPrty })
 }
 
 // tooLowQMgrs names the working instances whose rank or priority is not above the lowered value.
@@ -138,7 +147,8 @@ func (c *checker) tooLowQMgrs(lever situations.Lever) []string {
 func (c *checker) addReserveGap(r *rule) {
 	lever := r.lever()
 	lowered := c.otherQMgrs(func(in *situations.Instance) bool { return in.Peer.Lowered })
-	low := slices.DeleteFunc(c.tooLowQMgrs(lever), func(qmgr string) bool { return slices.Contains(lowered, qmgr) })
+	backups := c.otherQMgrs(func(in *situations.Instance) bool { return lever.Verb == situations.VerbPriority && c.isBackup(in) })
+	low := slices.DeleteFunc(c.tooLowQMgrs(lever), func(qmgr string) bool { return slices.Contains(lowered, qmgr) || slices.Contains(backups, qmgr) })
 	switch unservedQMgrs := c.otherQMgrs(isUnserved); {
 	case len(low) > 0:
 		c.addGap(ReserveTooLow, Missing, c.reserveFix(lever, low),
