@@ -17,6 +17,7 @@ on() {
 	export MANUAL_ROOT=$top/mq$1 SITUATIOND_DATA=$top/mq$1/data MQSTANDIN_QMGRS=$top/mq/qmgrs
 	QMGR=QM$1
 	cd $MANUAL_ROOT/host/etc/situationd
+	export SITUATIOND_CONFIG_DIR=$PWD
 }
 systemctl() {
 	[ $1 = enable ] || mv $top/host/run/$QMGR.pid $top/host/run/situationd.pid
@@ -44,8 +45,8 @@ func productionBlocks(t *testing.T) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if lines := strings.Count(string(page), "\n"); lines > 120 {
-		t.Errorf("the page has %d lines, and may have 120", lines)
+	if words := len(strings.Fields(string(page))); words > 1700 {
+		t.Errorf("the page has %d words, and may have 1,700", words)
 	}
 	adapt := strings.NewReplacer(
 		" /etc/", " $MANUAL_ROOT/host/etc/", " /usr/share/doc/situationd/examples/systemd/", " $PACKAGING/systemd/", " /opt/mqm/bin/", " $STANDINS/",

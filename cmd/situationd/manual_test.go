@@ -278,7 +278,7 @@ echo '#60' | situationd q -oDCQ1 -mQM2
 `
 
 // The commands of the operator's manual work, from observing to uninstalling. The commands of the pages on
-// moving, clusters and metrics run before the daemon is stopped.
+// alerts, clusters and metrics run before the daemon is stopped.
 func TestManual_Operations(t *testing.T) {
 	t.Parallel()
 	if !slowScripts() {
@@ -289,7 +289,7 @@ func TestManual_Operations(t *testing.T) {
 	script := m.script("../../docs/operations.md")
 	for _, insert := range []struct{ after, what string }{
 		{"# ## Observing\n", m.ports.Replace(operationsCluster)}, {"# ## See what happens\n", operationsActs},
-		{"# ## Stopping\n", m.script("../../docs/cluster-checks.md", "../../docs/engine/cluster.md", "../../docs/reference/metrics.md")},
+		{"# ## Stopping\n", m.script("../../docs/alerts.md", "../../docs/engine/cluster.md", "../../docs/reference/metrics.md")},
 	} {
 		if !strings.Contains(script, insert.after) {
 			t.Fatalf("the manual has no %q any more", insert.after)
@@ -297,8 +297,8 @@ func TestManual_Operations(t *testing.T) {
 		script = strings.Replace(script, insert.after, insert.after+insert.what, 1)
 	}
 	_, uninstall, _ := strings.Cut(m.script("../../docs/install.md"), "# ## Uninstalling\n")
-	uninstall, _, found := strings.Cut(uninstall, "# ## ")
-	if !found {
+	uninstall, _, _ = strings.Cut(uninstall, "# ## ")
+	if !strings.Contains(uninstall, "situationd revert --all") {
 		t.Fatal("the manual does not say how to uninstall")
 	}
 	m.run(script + uninstall)

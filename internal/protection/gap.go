@@ -32,7 +32,7 @@ const (
 // Code names the cause of a gap. Codes are labels of a metric, so they never change.
 type Code string
 
-// The codes. docs/operations.md explains each.
+// The codes. docs/reference/findings.md explains each.
 const (
 	Observe          Code = "observe"
 	Held             Code = "held"

@@ -230,7 +230,7 @@ func TestJudge(t *testing.T) {
 
 func TestCodes_AreInTheManual(t *testing.T) {
 	t.Parallel()
-	manual, err := os.ReadFile("../../docs/operations.md")
+	manual, err := os.ReadFile("../../docs/reference/findings.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -243,7 +243,7 @@ func TestCodes_AreInTheManual(t *testing.T) {
 		if spec, ok := n.(*ast.ValueSpec); ok && fmt.Sprint(spec.Type) == "Code" {
 			codes++
 			if code := strings.Trim(spec.Values[0].(*ast.BasicLit).Value, `"`); !strings.Contains(string(manual), "`"+code+"`") {
-				t.Errorf("docs/operations.md lacks %s", code)
+				t.Errorf("docs/reference/findings.md lacks %s", code)
 			}
 		}
 		return true
