@@ -42,7 +42,7 @@ BROWSER := $(CONSOLE)/testdata/browser
 browser: $(BROWSER)/node_modules ## the web console in Debian's chromium (needs node, npm and a C compiler)
 	$(GO) test -tags browser -count=1 -v -p 1 -run Browser ./$(CONSOLE) ./cmd/situationd
 
-screenshots: $(BROWSER)/node_modules ## the pictures of docs/console.md
+screenshots: $(BROWSER)/node_modules ## the pictures of docs/operations.md
 	mkdir -p docs/images
 	$(GO) test -tags browser -count=1 -run Screenshots ./cmd/situationd -shots $(CURDIR)/docs/images
 

@@ -1,5 +1,5 @@
 # A queue manager in IBM's container with situationd in the same pod. Prefer deployment.yaml:
-# docs/install.md explains the risks of a sidecar.
+# docs/reference/containers.md explains the risks of a sidecar.
 #
 #   kubectl apply -f sidecar.yaml
 #
