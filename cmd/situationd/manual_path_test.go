@@ -45,6 +45,11 @@ func TestManual_PathGetStarted(t *testing.T) {
 	if rule := fenced(t, page, "yaml")[0]; !strings.Contains(readText(t, "../../examples/rules.yaml"), rule) {
 		t.Errorf("examples/rules.yaml lacks the rule that the page shows:\n%s", rule)
 	}
+	for line := range strings.Lines(fenced(t, "../../README.md", "text")[0]) {
+		if !strings.Contains(fenced(t, page, "text")[0], line) {
+			t.Errorf("the README shows %q, which is not among the page's checked lines", line)
+		}
+	}
 	m := newManual(t)
 	m.run(m.script(page))
 	out := readText(t, filepath.Join(m.root, "out"))
