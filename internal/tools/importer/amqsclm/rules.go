@@ -99,8 +99,9 @@ var moveNotes = []string{
 		"and backed_out if a bad message can crash its reader",
 	"unlike amqsclm, the rule leaves replies, reports, messages in groups, segments, messages that ask for a COD report, " +
 		"messages that were backed out BOTHRESH times, and messages that came back within limits.ledger_ttl",
-	"unlike amqsclm, the rule moves nothing off a queue with triggering, STREAMQ, NOSHARE, DEFSOPT(EXCL), QSGDISP(SHARED) " +
+	"unlike amqsclm, the rule moves nothing off a queue with STREAMQ, NOSHARE, DEFSOPT(EXCL), QSGDISP(SHARED) " +
 		"or a policy of Advanced Message Security",
+	"on a triggered queue, a trigger that can fire counts as a reader until messages have waited max_wait",
 	"the daemon moves messages on IBM MQ only with connect: mqi",
 }
 

@@ -62,7 +62,7 @@ func TestRules_NotesListMessagesThatStay(t *testing.T) {
 		_, notes := Rules(commands)
 		for _, kind := range []string{
 			"replies", "reports", "groups", "segments", "COD", "BOTHRESH", "came back",
-			"triggering", "STREAMQ", "NOSHARE", "DEFSOPT(EXCL)", "QSGDISP(SHARED)", "Advanced Message Security", "connect: mqi",
+			"triggered queue", "STREAMQ", "NOSHARE", "DEFSOPT(EXCL)", "QSGDISP(SHARED)", "Advanced Message Security", "connect: mqi",
 		} {
 			if noted := strings.Contains(strings.Join(notes, "\n"), kind); noted != moves {
 				t.Errorf("%s: a note names %s: %v, want %v", args, kind, noted, moves)
