@@ -3,6 +3,7 @@ package daemon
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/webconfig"
@@ -60,8 +61,8 @@ func (w *webFiles) errors() (errs []error) {
 	return errs
 }
 
-// addWarnings calls add for each invalid file, and for each change that needs a restart.
-func (w *webFiles) addWarnings(add addWarning) {
+// addWarnings calls add for each invalid file, each certificate that expires soon, and each change that needs a restart.
+func (w *webFiles) addWarnings(add addWarning, now time.Time) {
 	errs := w.errors()
 	for _, err := range errs {
 		add(httpapi.BadWebConfig, "", "%v", err)
@@ -75,6 +76,9 @@ func (w *webFiles) addWarnings(add addWarning) {
 		if err := f.Save(); err != nil {
 			add(httpapi.BadWebConfig, "", "%v", err)
 		}
+	}
+	for _, text := range w.port.Expiring(now) {
+		add(httpapi.CertificateExpires, "", "%s", text)
 	}
 	for _, text := range w.restartNotes() {
 		add(warnRestart, "", "%s", text)

@@ -28,7 +28,7 @@ func (f *fileWarnings) check(now time.Time) []httpapi.Warning {
 	defer f.mu.Unlock()
 	var list []httpapi.Warning
 	add := appendingTo(&list, f.list, now)
-	f.web.addWarnings(add)
+	f.web.addWarnings(add, now)
 	for _, err := range f.peers.FileErrors() {
 		add(httpapi.BadMembers, "", "the previous members stay in force: %v", err)
 	}

@@ -14,6 +14,9 @@ const (
 	BadWebConfig = "bad-web-config"
 )
 
+// CertificateExpires is the code of the warning that a certificate of the daemon's port expires soon, or has expired.
+const CertificateExpires = "certificate-expires"
+
 // UnseenChange is the code of warnings about a change that a member of the cluster has not confirmed.
 // In these warnings, Since is the time of the change.
 const UnseenChange = "unseen-change"

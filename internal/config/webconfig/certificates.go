@@ -53,6 +53,7 @@ func (r *reader) loadCertificates(files sources) {
 		r.Fail(r.At(r.top.Key(placeTLS)), "tls", "install a certificate and the key that belongs to it", "%v", err)
 		return
 	}
+	r.chain = chainOf(parseCertificates(t.TLSCert + "\n" + t.ClientCAsText))
 	if r.server.NextProtos = []string{"h2", "http/1.1"}; !r.http2 {
 		r.server.NextProtos = []string{"http/1.1"}
 	}

@@ -2,6 +2,7 @@ package webconfig
 
 import (
 	"crypto/tls"
+	"crypto/x509"
 	"maps"
 	"slices"
 	"strings"
@@ -25,6 +26,7 @@ type settings struct {
 	tls     web.TLSConfig // as written in the file
 	// server holds the loaded certificates. It is nil if TLS is off or they cannot be loaded.
 	server *tls.Config
+	chain  []*x509.Certificate // the port's certificate, then the authorities behind it that the files contain
 }
 
 // reader reads one version of the file.

@@ -35,6 +35,8 @@ func (r *Report) AddDaemon(status *httpapi.Status) {
 			r.Add(Warning, "daemon", "", "%s", w.Text)
 		case httpapi.BadWebConfig:
 			r.addFileWarning("web_config", w.Text)
+		case httpapi.CertificateExpires:
+			r.addFileWarning("certificate", w.Text)
 		case httpapi.BadMembers:
 			r.addFileWarning("members", w.Text)
 		}

@@ -18,3 +18,15 @@ func TestAddDaemon_ReportsEachWrongFileOnce(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestAddDaemon_ReportsEachExpiringCertificateOnce(t *testing.T) {
+	t.Parallel()
+	var r Report
+	r.Add(Warning, "certificate", "", "the port's expires")
+	r.AddDaemon(&httpapi.Status{Ready: true, Warnings: []httpapi.Warning{
+		{Code: httpapi.CertificateExpires, Text: "the port's expires"}, {Code: httpapi.CertificateExpires, Text: "the CA's expires"},
+	}})
+	if got, want := fmt.Sprint(r.Findings), "[warning: certificate: the port's expires warning: certificate: the CA's expires]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -3,6 +3,7 @@ package doctor
 import (
 	"errors"
 	"io/fs"
+	"time"
 
 	"github.com/situationd/situationd/internal/config/webconfig"
 	"github.com/situationd/situationd/internal/datadir"
@@ -15,9 +16,12 @@ func (x *examination) daemonDir() string {
 	return dir
 }
 
-// web checks the web configurations, and whether the port has a login.
+// web checks the web configurations, the port's certificates, and whether the port has a login.
 func (x *examination) web() {
 	port := x.readWeb(x.cfg.PortWeb(x.daemonDir()))
+	for _, text := range port.Expiring(time.Now()) {
+		x.report.Add(Warning, "certificate", "", "%s", text)
+	}
 	if rest := x.cfg.RESTWeb(x.daemonDir()); rest.Path != x.cfg.PortWeb("").Path {
 		x.readWeb(rest)
 	}

@@ -1,0 +1,71 @@
+package webconfig
+
+import (
+	"bytes"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// expiryNotice is how long before its expiry a certificate causes a warning.
+const expiryNotice = 30 * 24 * time.Hour
+
+// Expiring returns a warning for the port's certificate, and for each authority behind it, that expires within a
+// month of now or has expired. A text names the date, not the time left, so that it is logged only once.
+func (f *File) Expiring(now time.Time) (warnings []string) {
+	if !f.UsesTLS() {
+		return nil
+	}
+	s := f.inForce()
+	if s == nil {
+		return nil
+	}
+	for i, cert := range s.chain {
+		if cert.NotAfter.Sub(now) > expiryNotice {
+			continue
+		}
+		what, verb := "the port's certificate", "expires"
+		if i > 0 {
+			what = fmt.Sprintf("the certificate of the port's CA %q", cert.Subject)
+		}
+		if now.After(cert.NotAfter) {
+			verb = "expired"
+		}
+		warnings = append(warnings, fmt.Sprintf("%s %s on %s; renew it, with situationd init --renew if init made it",
+			what, verb, cert.NotAfter.UTC().Format("2006-01-02 at 15:04 UTC")))
+	}
+	return warnings
+}
+
+// parseCertificates returns the certificates in PEM text. It skips keys, and blocks that it cannot parse.
+func parseCertificates(text string) (certs []*x509.Certificate) {
+	for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {
+		if cert, err := x509.ParseCertificate(block.Bytes); err == nil {
+			certs = append(certs, cert)
+		}
+	}
+	return certs
+}
+
+// chainOf returns the first certificate, followed by those that signed it, directly or through others. A bundle may
+// hold an authority twice after its renewal; the certificate that expires last counts.
+func chainOf(certs []*x509.Certificate) []*x509.Certificate {
+	if len(certs) == 0 {
+		return nil
+	}
+	chain, others := []*x509.Certificate{certs[0]}, certs[1:]
+	slices.SortStableFunc(others, func(a, b *x509.Certificate) int { return b.NotAfter.Compare(a.NotAfter) })
+	for last := certs[0]; !bytes.Equal(last.RawIssuer, last.RawSubject); {
+		i := slices.IndexFunc(others, func(ca *x509.Certificate) bool {
+			return bytes.Equal(last.RawIssuer, ca.RawSubject) && last.CheckSignatureFrom(ca) == nil
+		})
+		if i < 0 {
+			break
+		}
+		last = others[i]
+		chain, others = append(chain, last), slices.Delete(others, i, i+1)
+	}
+	return chain
+}
