@@ -365,6 +365,13 @@ type fakeItems struct {
 	never    bool
 	window   bool
 	count    int
+	spared   string
+}
+
+func (f *fakeItems) Spared(situations.Key) string {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.spared
 }
 
 func (f *fakeItems) Maintained(situations.Key) bool {
