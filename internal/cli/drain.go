@@ -169,6 +169,9 @@ func (f *drainFlags) runUndo(ctx context.Context, env *cmdutil.Env, client *daem
 		if f.dryRun {
 			return plan.print(env.Stdout, f.format)
 		}
+		if status.Drained == nil && status.Ready { // the records of a drain come with the first sample
+			return printUndone(env.Stdout, f.format, &httpapi.DrainUndone{QMgr: status.QMgr, Resumed: []string{}, Suspended: []string{}})
+		}
 		if err := errors.Join(plan.print(env.Stderr, "table"), cmdutil.Confirm(env, "drain")); err != nil {
 			return err
 		}
