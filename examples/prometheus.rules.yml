@@ -22,11 +22,11 @@ groups:
             and on (job, qmgr) max_over_time(ibmmq_qmgr_status{job="situationd"}[1d]) == 4
             unless on (job, instance) ibmmq_qmgr_status == 2
 
-      # The hosts whose queue manager was ended in order less than an hour ago, with empty queues.
-      # The last value outlasts a reboot. Raise both ranges if patching a host takes longer.
+      # The hosts whose queue manager was drained or ended in order, and ran less than an hour ago, with empty queues.
+      # The last value outlasts a reboot. Raise all ranges of 1h if patching a host takes longer.
       - record: instance:situationd_planned_stop
         expr: |
-          last_over_time(situationd_qmgr_planned_stop[1h]) == 1
+          (last_over_time(situationd_qmgr_planned_stop[1h]) == 1 or on (job, instance) last_over_time(situationd_qmgr_drained[1h]) == 1)
             and on (job, instance) max_over_time(ibmmq_qmgr_status{job="situationd"}[1h]) > 0
 
       # The daemons that can act, or that send CannotAct themselves. An inhibition would not do: CannotAct
@@ -139,9 +139,11 @@ groups:
           next_step: "Run situationd status on that host. It has the full text."
           runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdwarning"
 
-      # One alert for the peer, however many daemons ask it.
+      # One alert for the peer, however many daemons ask it. A drained peer may be away for an hour.
       - alert: SituationdPeerDown
-        expr: count by (job, peer, peer_qmgr) (situationd_peer_up == 0)
+        expr: |
+          count by (job, peer, peer_qmgr) (situationd_peer_up == 0)
+            unless on (job, peer_qmgr) label_replace(last_over_time(situationd_qmgr_drained[1h]) == 1, "peer_qmgr", "$1", "qmgr", "(.+)")
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -257,7 +259,7 @@ groups:
           runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdactionsheld"
 
       - alert: SituationdLastInstance
-        expr: situationd_actions_held{guard="last_instance"} > 0
+        expr: situationd_actions_held{guard="last_instance"} > 0 unless on (job, instance) situationd_qmgr_drained == 1
         for: 15m
         labels: {severity: warning}
         annotations:

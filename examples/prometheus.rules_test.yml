@@ -553,6 +553,21 @@ tests:
               next_step: "Start the queue manager. If it runs, situationd doctor on that host shows the cause."
               runbook_url: "https://github.com/situationd/situationd/blob/main/docs/alerts.md#situationdblind"
 
+  - name: a drained host raises no alert for missing readers or a reboot, until it has been away for an hour
+    interval: 1m
+    input_series:
+      - {series: 'up{job="situationd", instance="a"}', values: '1x20 0x79'}
+      - {series: 'ibmmq_qmgr_status{job="situationd", instance="a", qmgr="QM2"}', values: '2x20 stale'}
+      - {series: 'situationd_qmgr_planned_stop{job="situationd", instance="a"}', values: '0x20 stale'}
+      - {series: 'situationd_qmgr_drained{job="situationd", instance="a", qmgr="QM2"}', values: '1x20 stale'}
+      - {series: 'situationd_actions_held{job="situationd", instance="a", guard="last_instance"}', values: '1x20 stale'}
+      - {series: 'situationd_peer_up{job="situationd", instance="b", peer="a", peer_qmgr="QM2"}', values: '1x20 0x79'}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[75m])', eval_time: 75m}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 90m
+        exp_samples: [{labels: '{alertname="SituationdDown"}', value: 1}, {labels: '{alertname="SituationdPeerDown"}', value: 1}]
+
   - name: a planned stop that is forgotten pages after an hour
     interval: 1m
     input_series:

@@ -92,7 +92,11 @@ func (a *alerts) families() []httpapi.Family {
 	}
 	person := httpapi.Family{Name: "situationd_needs_person", Help: "1 while messages are late or the daemon cannot act.", Labels: []string{"qmgr"}}
 	person.Add(httpapi.Truth(critical), j.QMgr)
-	return []httpapi.Family{own, person, waitFamily(j, a.runner.Outline().Items)}
+	drained := httpapi.Family{Name: "situationd_qmgr_drained", Help: "1 if the queue manager is drained, and its sampled cluster queues are empty.", Labels: []string{"qmgr"}}
+	if j.Sample != nil { // without a value, Prometheus keeps the one from before a reboot as the latest
+		drained.Add(httpapi.Truth(!j.Standby && j.IsDrainedAndEmpty()), j.QMgr)
+	}
+	return []httpapi.Family{own, person, drained, waitFamily(j, a.runner.Outline().Items)}
 }
 
 // waitFamily returns the longest wait of each instance that an availability rule measures. An acting rule

@@ -23,7 +23,13 @@ func (j *Judgement) drainExcuses(it *Item) bool {
 // stoppedAfterDrain reports whether a drained queue manager does not answer, and left no messages on its cluster
 // queues and transmission queues. Such a stop is the purpose of a drain.
 func (j *Judgement) stoppedAfterDrain() bool {
-	if !j.Drain.InEffect() || j.Runner.SampleErr == "" {
+	return j.Runner.SampleErr != "" && j.IsDrainedAndEmpty()
+}
+
+// IsDrainedAndEmpty reports whether the queue manager is drained, and the last sample shows no messages on its cluster
+// queues and transmission queues.
+func (j *Judgement) IsDrainedAndEmpty() bool {
+	if !j.Drain.InEffect() {
 		return false
 	}
 	return j.Sample == nil || !slices.ContainsFunc(j.Sample.Rows, func(row situations.Row) bool {

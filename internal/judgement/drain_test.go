@@ -43,3 +43,27 @@ func TestDrain_ExcusesOnlyMissingReaders(t *testing.T) {
 		}
 	}
 }
+
+func TestDrain_Notices(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		drain       *actions.Drain
+		title, text string
+	}{
+		{nil, "", ""},
+		{&actions.Drain{By: "alice"}, "Drained", "QM2 was drained by alice. Missing readers raise no alert; late or stranded messages do. situationd drain --undo ends the drain."},
+		{&actions.Drain{Active: []string{"C1"}}, "Drain incomplete", "QM2 is not suspended in C1. Repeat situationd drain, or end the drain with situationd drain --undo."},
+	} {
+		s := newFixture(t, "")
+		s.Drain = c.drain
+		var got Notice
+		for _, n := range Judge(&s.Facts, nil).Notices() {
+			if strings.HasPrefix(n.Title, "Drain") {
+				got = n
+			}
+		}
+		if got.Title != c.title || got.Text.String() != c.text || got.NeedsYou {
+			t.Errorf("the notice is %+v, want %s: %s", got, c.title, c.text)
+		}
+	}
+}
