@@ -105,6 +105,18 @@ func newSender(m Alertmanager, log hclog.Logger) (*sender, error) {
 	return s, nil
 }
 
+// SendOnce posts one alert to an Alertmanager, and does not try again. The alert expires after some minutes.
+func SendOnce(ctx context.Context, m Alertmanager, a Alert) error {
+	s, err := newSender(m, hclog.NewNullLogger())
+	if err != nil {
+		return redact.Error(err, m.URL)
+	}
+	defer s.client.CloseIdleConnections()
+	batch, _ := newAlertTable(nil).update(time.Now(), []Alert{a}, true)
+	_, err = s.post(ctx, batch)
+	return err
+}
+
 // Kick makes the Notifier check the open alerts now. Otherwise it checks them every minute.
 func (n *Notifier) Kick() {
 	select {

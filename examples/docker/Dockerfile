@@ -12,6 +12,7 @@ COPY examples/*.go examples/rules.yaml examples/
 COPY ibmmq/ ibmmq/
 COPY internal/ internal/
 COPY mqengine/ mqengine/
+COPY packaging/ packaging/
 COPY redistribute/ redistribute/
 COPY situations/ situations/
 # The helper loads IBM's library when it runs, so the build needs neither cgo nor IBM's headers.

@@ -24,6 +24,9 @@ const DefaultLibrary = "/opt/mqm/lib64/libmqm_r.so"
 // DefaultModelQueue is the model of the reply queue, unless Options names another one.
 const DefaultModelQueue = "SYSTEM.DEFAULT.MODEL.QUEUE"
 
+// PackagedHelper is where the packages install the helper program.
+const PackagedHelper = libexec + "/" + helperName
+
 const (
 	helperName = "situationd-mqi"
 	libexec    = "/usr/libexec/situationd"
@@ -172,4 +175,10 @@ func findHelper(configured string) (string, error) {
 		}
 	}
 	return "", fmt.Errorf("the helper program %s is neither in %s; install it from the release of situationd, or set mqi.helper", helperName, strings.Join(dirs, " nor in "))
+}
+
+// HasHelper reports whether the helper program is in one of its usual places.
+func HasHelper() bool {
+	_, err := findHelper("")
+	return err == nil
 }

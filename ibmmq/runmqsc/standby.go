@@ -43,6 +43,40 @@ func ReadState(ctx context.Context, dspmq []string, qmgr string) State {
 	return State(strings.ToUpper(status[1]))
 }
 
+// Listed is one line of dspmq.
+type Listed struct {
+	QMgr  string
+	State State
+	// Installation is the folder of the queue manager's installation of IBM MQ, or "" if dspmq shows none.
+	Installation string
+}
+
+var (
+	nameField         = regexp.MustCompile(`\bQMNAME\(([^)]*)\)`)
+	installationField = regexp.MustCompile(`\bINSTPATH\(([^)]*)\)`)
+)
+
+// List asks dspmq, which is the given command line, for the queue managers of its host.
+func List(ctx context.Context, dspmq []string) ([]Listed, error) {
+	output, err := New(Options{Timeout: dspmqTimeout}).execute(ctx, slices.Concat(dspmq, []string{"-n", "-o", "all"}), "")
+	if err != nil {
+		return nil, err
+	}
+	var list []Listed
+	for line := range strings.Lines(output.stdout) {
+		value := func(field *regexp.Regexp) string {
+			if m := field.FindStringSubmatch(line); m != nil {
+				return m[1]
+			}
+			return ""
+		}
+		if name := value(nameField); name != "" {
+			list = append(list, Listed{name, State(strings.ToUpper(value(statusField))), value(installationField)})
+		}
+	}
+	return list, nil
+}
+
 // detectStandby changes a "not available" error to MQRC_STANDBY_Q_MGR if dspmq shows that the queue
 // manager is active on another host. runmqsc recognizes only some kinds of standby.
 func (r *Runner) detectStandby(ctx context.Context, err error) error {

@@ -23,7 +23,7 @@ func addVerbs(root *cobra.Command, env *cmdutil.Env) {
 	}
 	group("daily", "Daily use:",
 		newDemoCommand,
-		// init
+		newInitCommand,
 		newProtectCommand,
 		newStatusCommand,
 		newActionsCommand,

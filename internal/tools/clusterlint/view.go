@@ -135,7 +135,7 @@ func (c *cluster) addMember(m Row, own *View) {
 	}
 	c.members = append(c.members, member{
 		name: m["CLUSQMGR"], qmid: m["QMID"], channel: m["CHANNEL"], conname: m["CONNAME"],
-		full: full, hosts: hosts(m["CONNAME"]), view: own,
+		full: full, hosts: Hosts(m["CONNAME"]), view: own,
 	})
 }
 
@@ -166,8 +166,8 @@ func (c *cluster) queues() []string {
 	return out
 }
 
-// hosts reads the addresses of a CONNAME: host(1414),other(1414).
-func hosts(conname string) []string {
+// Hosts reads the addresses of a CONNAME: host(1414),other(1414).
+func Hosts(conname string) []string {
 	var out []string
 	for _, part := range strings.Split(conname, ",") {
 		host, _, _ := strings.Cut(strings.TrimSpace(part), "(")
@@ -188,8 +188,8 @@ func firstAddress(conname string) string {
 	return host + "(" + cmp.Or(port, "1414") + ")"
 }
 
-// isLoopback reports whether an address leads to the host that uses it.
-func isLoopback(host string) bool {
+// IsLoopback reports whether an address leads to the host that uses it.
+func IsLoopback(host string) bool {
 	return host == "localhost" || strings.HasPrefix(host, "localhost.") || strings.HasPrefix(host, "127.") || host == "::1"
 }
 
@@ -198,7 +198,7 @@ func hostOf(m *member) string {
 	switch {
 	case len(m.hosts) == 0:
 		return ""
-	case isLoopback(m.hosts[0]):
+	case IsLoopback(m.hosts[0]):
 		return "localhost"
 	}
 	return m.hosts[0]

@@ -16,11 +16,31 @@ func Write(path string, data []byte, perm fs.FileMode) error {
 		return err
 	}
 	_, err = file.Write(data)
+	return finish(file, path, err)
+}
+
+// Install is like Write, but the file has exactly the given mode and owner before it has any content, whatever the
+// umask or a leftover says. An id of -1 keeps that of the process.
+func Install(path string, data []byte, perm fs.FileMode, uid, gid int) error {
+	temporary := path + ".new"
+	_ = os.Remove(temporary) // O_EXCL reports a leftover that stays
+	file, err := os.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	if err = errors.Join(file.Chown(uid, gid), file.Chmod(perm)); err == nil {
+		_, err = file.Write(data)
+	}
+	return finish(file, path, err)
+}
+
+// finish closes a temporary file, and renames it to path unless writing it has failed.
+func finish(file *os.File, path string, err error) error {
 	if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
-		err = Rename(temporary, path)
+		err = Rename(file.Name(), path)
 	}
 	if err != nil {
-		_ = os.Remove(temporary) // the next Write truncates a leftover
+		_ = os.Remove(file.Name()) // the next write replaces a leftover
 	}
 	return err
 }

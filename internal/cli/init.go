@@ -1,0 +1,183 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/tools/siteinit"
+	"github.com/situationd/situationd/mqengine"
+)
+
+type initFlags struct {
+	request                  siteinit.Request
+	from, root, data, format string
+	members                  []string
+	yes, dryRun              bool
+}
+
+func newInitCommand(env *cmdutil.Env) *cobra.Command {
+	var f initFlags
+	cmd := &cobra.Command{
+		Use:   "init [--from BUNDLE] [--yes | --dry-run]",
+		Short: "Set up this host: files, TLS, logins and the service",
+		Long: "Run init as root on one host of the cluster. It finds the queue managers of this host and the members of\n" +
+			"their clusters, makes certificates and logins, writes /etc/situationd, starts a daemon for each queue\n" +
+			"manager, and runs doctor. It shows all that and asks first. The daemons change no queue until you add a rule.\n\n" +
+			"It also writes the bundle site.tar. Copy it to each other host, run init --from there, and delete it: it\n" +
+			"holds keys. init writes it again when you need it.\n\n" +
+			"To add a member, renew the certificates or change a password, run init with that flag on the first host,\n" +
+			"and init --from on the others. No daemon restarts for that. A repeated init changes nothing, and an\n" +
+			"interrupted one continues.",
+		Example: "  situationd init --alertmanager http://alerts:9093\n  situationd init --from site.tar\n" +
+			"  situationd init --member QM4=mq4\n  situationd init --renew\n  situationd init --new-password admin",
+		Args: cmdutil.Exactly(0),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := f.check(cmd); err != nil {
+				return err
+			}
+			return f.run(cmd.Context(), env)
+		},
+	}
+	r, flags := &f.request, cmd.Flags()
+	flags.StringVar(&f.from, "from", "", "join the site of this `bundle`, or install its changes")
+	flags.StringArrayVar(&f.members, "member", nil, "add a member or set its daemon's address: `QMGR[=HOST[:PORT]]`; HOST,HOST with a standby; can be repeated")
+	flags.StringSliceVar(&r.Without, "without", nil, "leave out or remove the members with these `names`")
+	flags.StringArrayVar(&r.Alertmanagers, "alertmanager", nil, "send alerts to this `URL`, and a test alert now; can be repeated")
+	flags.BoolVar(&r.Renew, "renew", false, "give all members new certificates, for two years")
+	flags.StringSliceVar(&r.Passwords, "new-password", nil, "give this `user` a new random password: admin, peer or prometheus")
+	flags.StringSliceVar(&r.QMgrs, "qmgr", nil, "set up only the queue managers of this host with these `names`")
+	flags.StringVar(&r.Bundle, "bundle", "", "write the bundle to this `file` (default site.tar, here or in --root)")
+	flags.StringVar(&f.root, "root", "", "write below this `folder`, and only print the steps that need root or systemd")
+	flags.StringVar(&f.data, "data", "", "data `folder` (default SITUATIOND_DATA, else the system's folder)")
+	flags.BoolVar(&r.Force, "force", false, "replace edited files, and keep a copy of each as .bak")
+	flags.BoolVar(&f.yes, "yes", false, "do not ask")
+	flags.BoolVar(&f.dryRun, "dry-run", false, "show what would change, and change nothing")
+	flags.StringVarP(&f.format, "output", "o", "text", "text or json")
+	return cmd
+}
+
+// check validates the flags, and completes the request.
+func (f *initFlags) check(cmd *cobra.Command) error {
+	r := &f.request
+	for _, name := range []string{"from", "root", "bundle", "data"} { // an empty shell variable must not set up the real host
+		if flag := cmd.Flags().Lookup(name); flag.Changed && flag.Value.String() == "" {
+			return cmdutil.Usagef("init: --%s needs a path", name)
+		}
+	}
+	for _, text := range f.members {
+		m, err := siteinit.ParseMember(text)
+		if err != nil {
+			return cmdutil.Usagef("init: --member: %w; write QMGR=HOST or QMGR=HOST:PORT", err)
+		}
+		r.Members = append(r.Members, m)
+	}
+	for _, address := range r.Alertmanagers {
+		if err := siteinit.CheckAlertmanager(address); err != nil {
+			return cmdutil.Usagef("init: --alertmanager: %w", err)
+		}
+	}
+	switch {
+	case f.format != "text" && f.format != "json":
+		return cmdutil.Usagef("init: -o is text or json, not %q", f.format)
+	case f.yes && f.dryRun:
+		return cmdutil.Usagef("init: --yes makes the change and --dry-run does not; use one of them")
+	case slices.ContainsFunc(r.Passwords, func(user string) bool { return !slices.Contains(siteinit.Users(), user) }):
+		return cmdutil.Usagef("init: --new-password takes a user, not a password: admin, peer or prometheus")
+	case f.from == "":
+		return nil
+	case r.ChangesSite() || r.Bundle != "":
+		return cmdutil.Usagef("init: --from installs the bundle as it is; change members, certificates, passwords and Alertmanagers on the first host")
+	}
+	var err error
+	if r.From, err = siteinit.ReadBundle(f.from); err != nil {
+		return cmdutil.Usagef("init: --from: %w; nothing was changed; copy the bundle from the first host again", err)
+	}
+	return nil
+}
+
+// place returns where init writes, and makes the bundle's path absolute.
+func (f *initFlags) place(env *cmdutil.Env) (p siteinit.Place, err error) {
+	dir, uid := configDir(env), env.UID
+	if f.root != "" {
+		if p.Root, err = filepath.Abs(f.root); err != nil {
+			return p, err
+		}
+		dir, uid = filepath.Join(p.Root, siteinit.SystemDir), 0
+	} else if dir == siteinit.SystemDir && uid != 0 {
+		return p, fmt.Errorf("only root can set up %s; use sudo, or try it with --root DIR", dir)
+	}
+	if p.Data, err = mqengine.DataDir(f.data, env.Getenv, uid); err != nil {
+		return p, err
+	}
+	if f.data+env.Getenv("SITUATIOND_DATA") == "" {
+		p.Data = filepath.Join(p.Root, p.Data)
+	}
+	if p.Dir, err = filepath.Abs(dir); err != nil {
+		return p, err
+	}
+	f.request.Bundle, err = filepath.Abs(cmp.Or(f.request.Bundle, filepath.Join(p.Root, "site.tar")))
+	return p, err
+}
+
+func (f *initFlags) run(ctx context.Context, env *cmdutil.Env) error {
+	place, err := f.place(env)
+	if err != nil {
+		return cmdutil.Usagef("init: %w", err)
+	}
+	host, err := siteinit.Gather(ctx, place, env.Getenv("MQ_INSTALLATION_PATH"))
+	if err != nil {
+		return cmdutil.Failedf("init: %w", err)
+	}
+	f.request.Now = time.Now()
+	plan, err := siteinit.NewPlan(host, &f.request)
+	if refused := (*siteinit.RefusedError)(nil); errors.As(err, &refused) {
+		return cmdutil.Refusedf("init: %w", err)
+	} else if err != nil {
+		return cmdutil.Failedf("init: %w", err)
+	}
+	out := &initOutput{env: env, text: env.Stdout, host: host, plan: plan}
+	if f.format == "json" {
+		out.text = env.Stderr
+	}
+	out.printPlan()
+	change := !f.dryRun && !plan.Empty()
+	if change {
+		if err := f.apply(ctx, env, plan); err != nil {
+			return err
+		}
+	}
+	if !f.dryRun {
+		err = out.finish(ctx, f.request.Alertmanagers)
+	}
+	if f.format == "json" {
+		err = cmp.Or(writeJSON(env.Stdout, struct {
+			*siteinit.Plan
+			Changed bool `json:"changed"`
+		}{plan, change}), err)
+	}
+	return err
+}
+
+func (f *initFlags) apply(ctx context.Context, env *cmdutil.Env, plan *siteinit.Plan) error {
+	if !f.yes {
+		if err := cmdutil.Confirm(env, "init"); err != nil {
+			return err
+		}
+	}
+	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM)
+	defer stop()
+	if err := plan.Apply(ctx, siteinit.Run); err != nil {
+		return cmdutil.Failedf("init: %w; run init again to continue", err)
+	}
+	return nil
+}

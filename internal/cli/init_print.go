@@ -1,0 +1,135 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/tools/doctor"
+	"github.com/situationd/situationd/internal/tools/siteinit"
+	"github.com/situationd/situationd/internal/util/redact"
+)
+
+// initReadyWait is how long init waits for a daemon that it has started, before it runs doctor.
+const initReadyWait = 30 * time.Second
+
+// initOutput prints the plan of init, and checks the result.
+type initOutput struct {
+	env  *cmdutil.Env
+	text io.Writer
+	host *siteinit.Host
+	plan *siteinit.Plan
+}
+
+func (o *initOutput) printf(format string, args ...any) { fmt.Fprintf(o.text, format+"\n", args...) }
+
+func (o *initOutput) printPlan() {
+	p := o.plan
+	for _, line := range slices.Concat(p.Changes, p.Notes) {
+		o.printf("%s", line)
+	}
+	if p.Empty() {
+		o.printf("%s is up to date; nothing to change.", o.host.Dir)
+		return
+	}
+	var names, others []string
+	for _, w := range p.Writes {
+		switch {
+		case w.Remove:
+			others = append(others, "remove "+w.Path)
+		case w.Backup != "":
+			others = append(others, "replace "+w.Path+", and keep the old one as "+filepath.Base(w.Backup))
+		case filepath.Dir(w.Path) == o.host.Dir:
+			names = append(names, filepath.Base(w.Path))
+		default:
+			others = append(others, "write "+w.Path)
+		}
+	}
+	o.printf("init will:\n  write in %s: %s", o.host.Dir, strings.Join(append(names, "init.json"), " "))
+	for _, line := range others {
+		o.printf("  %s", line)
+	}
+	o.printSteps(false, "", "  run ")
+	o.printSteps(true, "It leaves these steps to you, as root:\n", "  ")
+}
+
+func (o *initOutput) printSteps(manual bool, title, prefix string) {
+	for _, s := range o.plan.Steps {
+		if s.Manual == manual {
+			o.printf("%s%s%s", title, prefix, s)
+			title = ""
+		}
+	}
+}
+
+// finish runs doctor, sends the test alerts and prints the next steps. It returns the first failure.
+func (o *initOutput) finish(ctx context.Context, alertmanagers []string) (err error) {
+	p, dir := o.plan, o.host.Dir
+	for _, address := range alertmanagers {
+		err = cmp.Or(err, o.sendTestAlert(ctx, address))
+	}
+	if p.Bundle != "" && (p.First() || len(p.Changes) == 0) {
+		o.printf("\nFor Prometheus, copy members.yaml, ca.pem and prometheus.password from %s, and add to scrape_configs:\n%s", dir, siteinit.ScrapeJob)
+	}
+	for i := range p.Daemons {
+		d := &p.Daemons[i]
+		err = cmp.Or(err, o.examine(ctx, d))
+		o.printf("%s: %sConsole: %s", d.QMgr, p.Summary(d), p.Console(d))
+	}
+	if p.Bundle != "" && p.First() {
+		o.printf("Log in as %s, with the password in %s.", siteinit.Admin, filepath.Join(dir, siteinit.Admin+".password"))
+	}
+	if p.SiteChanged() && len(p.Members) > len(p.Daemons) {
+		o.printf("Copy %s to each other host, and run there: %s\nIt holds keys; delete it afterwards.",
+			p.Bundle, siteinit.ShellLine("situationd", "init", "--from", filepath.Base(p.Bundle)))
+	}
+	return err
+}
+
+func (o *initOutput) sendTestAlert(ctx context.Context, address string) error {
+	err := notify.SendOnce(ctx, notify.Alertmanager{URL: address}, notify.Alert{
+		Labels:      map[string]string{"alertname": "SituationdTest", "severity": "warning", "qmgr": o.plan.Daemons[0].QMgr},
+		Annotations: map[string]string{"summary": "A test by situationd init on " + o.host.Name + ". It ends by itself."},
+		StartsAt:    time.Now(),
+	})
+	if address = redact.Address(address); err != nil {
+		return cmdutil.Failedf("init: the host is set up, but the test alert to %s failed: %w; check the address, and run init --alertmanager again", address, err)
+	}
+	o.printf("%s has accepted the test alert SituationdTest.", address)
+	return nil
+}
+
+// examine runs doctor, and prints the findings that need attention. They fail the command only if init is in charge
+// of the service; otherwise steps are left to do.
+func (o *initOutput) examine(ctx context.Context, d *siteinit.Daemon) error {
+	file := filepath.Join(o.host.Dir, d.File())
+	cfg, err := readDaemonFile(o.env, file, config.LoadWithoutRules)
+	if err != nil {
+		return err
+	}
+	data := cmp.Or(cfg.Data, o.host.Data)
+	if o.host.Systemd {
+		_, _ = waitReady(ctx, o.env, &daemonFlags{qmgr: d.QMgr, data: data}, initReadyWait) // doctor reports a daemon that is not ready
+	}
+	report, passed := examineWithDaemon(ctx, o.env, cfg, data), 0
+	for _, f := range report.Findings {
+		if f.State == doctor.OK {
+			passed++
+		} else {
+			o.printf("%s", f)
+		}
+	}
+	o.printf("doctor: %d of %d findings for %s are ok.", passed, len(report.Findings), d.QMgr)
+	if o.host.Systemd && !report.Complete() {
+		return cmdutil.Failedf("init: the host is set up, but doctor misses something; mend it, and run %s", siteinit.ShellLine("situationd", "doctor", "--config", file))
+	}
+	return nil
+}

@@ -1,0 +1,174 @@
+package siteinit
+
+import (
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/situationd/situationd/internal/peers/members"
+	"github.com/situationd/situationd/packaging"
+)
+
+// access says who may read a file.
+type access int
+
+const (
+	everyone access = iota
+	serviceGroup
+	serviceOnly
+	rootOnly
+)
+
+func (a access) mode() fs.FileMode { return [...]fs.FileMode{0o644, 0o640, 0o600, 0o600}[a] }
+
+// file is a file that a host should have.
+type file struct {
+	name   string // relative to the folder of the configuration
+	text   string
+	access access
+	// seed marks a file that belongs to the administrator once it exists.
+	seed bool
+}
+
+// ownUsers ends init's part of a web configuration. What follows it is kept.
+const ownUsers = "  # init keeps the users that you add below this line.\n"
+
+// authorityFiles are the files that only the first host has.
+func authorityFiles() []string {
+	return []string{"admin.yaml", Admin + ".password", Prometheus + ".password"}
+}
+
+// packaged returns the text of a file of the package, and whether there is one.
+func packaged(name string) (string, bool) {
+	text, err := packaging.Files.ReadFile(name)
+	return string(text), err == nil
+}
+
+// files returns the host's files. Each comes after those that it names, because a running daemon reads them at once.
+func (s *State) files(p *Place) []file {
+	site := &s.Site
+	out := []file{
+		{name: "ca.pem", text: site.CA},
+		{name: "members.yaml", text: site.membersFile()},
+		{name: Peer + ".password", text: site.PeerPassword + "\n", access: serviceGroup},
+		{name: "client.yaml", text: clientFile(Peer, "The login of the daemons. It can only read.")},
+	}
+	for _, name := range []string{"rules.yaml", "survey.yaml"} {
+		text, _ := packaged("etc/" + name)
+		out = append(out, file{name: name, text: text, seed: true})
+	}
+	if a := s.Authority; a != nil {
+		out = append(out,
+			file{name: Admin + ".password", text: a.Passwords[Admin] + "\n", access: rootOnly},
+			file{name: Prometheus + ".password", text: a.Passwords[Prometheus] + "\n", access: rootOnly},
+			file{name: "admin.yaml", text: clientFile(Admin, "The operator's login, for protect and --site."), access: rootOnly})
+	}
+	dropIns := map[string]bool{}
+	for i := range s.Daemons {
+		d := &s.Daemons[i]
+		key, web := d.named("member.pem", "member-%s.pem"), d.named("web.yaml", "web-%s.yaml")
+		out = append(out,
+			file{name: key, text: site.Keys[d.QMgr], access: serviceOnly},
+			file{name: web, text: site.webFile(key), access: serviceGroup},
+			file{name: d.File(), text: site.daemonFile(d, web)})
+		if name := d.dropIn(); d.ibm() && !dropIns[name] && p.Dir == filepath.Join(p.Root, SystemDir) {
+			text, _ := packaged("systemd/ibm-mq.conf")
+			out, dropIns[name] = append(out, file{name: name, text: text, seed: true}), true
+		}
+	}
+	return out
+}
+
+func (d *Daemon) dropIn() string {
+	unit := "situationd"
+	if d.Instance != "" {
+		unit += "@"
+	}
+	return "../systemd/system/" + unit + ".service.d/ibm-mq.conf"
+}
+
+// quoted returns texts as the items of a YAML list.
+func quoted(texts []string) string {
+	var items []string
+	for _, text := range texts {
+		items = append(items, strconv.Quote(text))
+	}
+	return strings.Join(items, ", ")
+}
+
+func (s *Site) membersFile() string {
+	var b strings.Builder
+	b.WriteString("# The daemon of each queue manager; also a file for Prometheus' file_sd_configs.\n" +
+		"# To add one, run situationd init --member QMGR=HOST on the first host.\n")
+	for _, m := range s.Members {
+		fmt.Fprintf(&b, "- {targets: [%s], labels: {%s: %q}}\n", quoted(m.Targets()), members.QMgrLabel, m.QMgr)
+	}
+	return b.String()
+}
+
+func clientFile(user, comment string) string {
+	return fmt.Sprintf("# %s\nbasic_auth: {username: %s, password_file: %[2]s.password}\ntls_config: {ca_file: ca.pem}\n", comment, user)
+}
+
+func (s *Site) webFile(key string) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "# The certificate and the users of the daemon's port. The daemon reads changes at once.\n"+
+		"tls_server_config: {cert_file: %q, key_file: %[1]q}\nbasic_auth_users:\n", key)
+	for _, user := range Users() {
+		fmt.Fprintf(&b, "  %s: %q\n", user, s.Hashes[user])
+	}
+	return b.String() + ownUsers
+}
+
+func (s *Site) daemonFile(d *Daemon, web string) string {
+	var b strings.Builder
+	optional := func(format, value string) {
+		if value != "" {
+			fmt.Fprintf(&b, format, value)
+		}
+	}
+	fmt.Fprintf(&b, `# yaml-language-server: $schema=/usr/share/situationd/schema/config.schema.json
+#
+# Written by situationd init. You may edit it, and then restart the daemon.
+# All keys: /usr/share/doc/situationd/reference/daemon-file.md
+queue_manager:
+  name: %q
+  connect: %s
+`, d.QMgr, d.Connect)
+	if d.Library+d.Helper != "" {
+		b.WriteString("  mqi:\n")
+	}
+	optional("    library: %q\n", d.Library)
+	optional("    helper: %q\n", d.Helper)
+	optional("  runmqsc: {command: [%q, -e]}\n", d.RunMQSC)
+	optional("data: %q\n", d.Data)
+	fmt.Fprintf(&b, `
+# The survey only observes. No queue changes until situationd protect or rules.yaml adds a rule.
+rules: [rules.yaml, survey.yaml]
+observe: false
+protect: {allow: true}
+
+http: {listen: %q, web_config: %q, operators: [%s]}
+peers:
+  - file: members.yaml
+    basic_auth: {username: %s, password_file: %[4]s.password}
+    tls_config: {ca_file: ca.pem}
+`, s.Member(d.QMgr).listen(), web, Admin, Peer)
+	if len(s.Alertmanagers) > 0 {
+		b.WriteString("alertmanagers:\n")
+	}
+	for _, address := range s.Alertmanagers {
+		fmt.Fprintf(&b, "  - url: %q\n", address)
+	}
+	return b.String()
+}
+
+// ScrapeJob is the job for Prometheus. The shipped alert rules expect its name.
+const ScrapeJob = `  - job_name: situationd
+    scheme: https
+    file_sd_configs: [{files: [members.yaml]}]
+    basic_auth: {username: prometheus, password_file: prometheus.password}
+    tls_config: {ca_file: ca.pem}
+`

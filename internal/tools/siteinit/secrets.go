@@ -1,0 +1,106 @@
+package siteinit
+
+import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"fmt"
+	"net"
+	"time"
+
+	"golang.org/x/crypto/bcrypt"
+)
+
+const (
+	authorityYears = 20
+	// memberYears stays below the 825 days that some browsers allow a server's certificate.
+	memberYears = 2
+	// clockSlack dates a certificate back, for hosts whose clock is behind.
+	clockSlack = 24 * time.Hour
+)
+
+// newSite returns a site without members and logins.
+func newSite(firstHost string, now time.Time) (*State, error) {
+	id := rand.Text()
+	cert, key, err := certify(&x509.Certificate{
+		Subject: pkix.Name{CommonName: "situationd site " + id[:8]}, NotBefore: now.Add(-clockSlack), NotAfter: now.AddDate(authorityYears, 0, 0),
+		IsCA: true, BasicConstraintsValid: true, MaxPathLenZero: true, KeyUsage: x509.KeyUsageCertSign,
+	}, nil)
+	return &State{
+		Site:      Site{Format: format, ID: id, FirstHost: firstHost, CA: cert, Hashes: map[string]string{}, Keys: map[string]string{}},
+		Authority: &Authority{Key: key, Passwords: map[string]string{}},
+	}, err
+}
+
+// issue gives a member a new key and certificate. They share one file, so that a renewal is one rename.
+func (s *State) issue(m *Member, now time.Time) error {
+	ca, err := tls.X509KeyPair([]byte(s.Site.CA), []byte(s.Authority.Key))
+	if err != nil {
+		return fmt.Errorf("read the certificate authority in %s: %w; restore that file", stateFile, err)
+	}
+	template := &x509.Certificate{
+		Subject: pkix.Name{CommonName: m.QMgr}, NotBefore: now.Add(-clockSlack), NotAfter: now.AddDate(memberYears, 0, 0),
+		BasicConstraintsValid: true, KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
+	}
+	for _, host := range m.Hosts {
+		if ip := net.ParseIP(host); ip != nil {
+			template.IPAddresses = append(template.IPAddresses, ip)
+		} else {
+			template.DNSNames = append(template.DNSNames, host)
+		}
+	}
+	cert, key, err := certify(template, &ca)
+	s.Site.Keys[m.QMgr] = cert + key
+	return err
+}
+
+// certify makes a key and its certificate, in PEM. Without a signer the key signs its own certificate.
+func certify(template *x509.Certificate, signer *tls.Certificate) (cert, key string, err error) {
+	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		return "", "", err
+	}
+	if signer == nil {
+		signer = &tls.Certificate{Leaf: template, PrivateKey: private}
+	}
+	signed, err := x509.CreateCertificate(rand.Reader, template, signer.Leaf, &private.PublicKey, signer.PrivateKey)
+	if err != nil {
+		return "", "", fmt.Errorf("make the certificate of %s: %w", template.Subject.CommonName, err)
+	}
+	encoded, err := x509.MarshalPKCS8PrivateKey(private)
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: signed})),
+		string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: encoded})), err
+}
+
+// checkKey reports whether the peers would accept a member's certificate now.
+func (s *Site) checkKey(m *Member, now time.Time) error {
+	text := []byte(s.Keys[m.QMgr])
+	pair, err := tls.X509KeyPair(text, text)
+	if err != nil {
+		return err
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(s.CA)) // Verify reports a missing authority
+	for _, host := range m.Hosts {
+		if _, err := pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: host, CurrentTime: now}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// newPassword gives a user a random password.
+func (s *State) newPassword(user string) error {
+	password := rand.Text()
+	hash, err := bcrypt.GenerateFromPassword([]byte(password), bcrypt.DefaultCost)
+	if s.Site.Hashes[user] = string(hash); user == Peer {
+		s.Site.PeerPassword = password
+	} else {
+		s.Authority.Passwords[user] = password
+	}
+	return err
+}

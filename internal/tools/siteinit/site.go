@@ -1,0 +1,223 @@
+package siteinit
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"net/netip"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/situationd/situationd/internal/tools/clusterlint"
+	"github.com/situationd/situationd/internal/util/redact"
+	"github.com/situationd/situationd/mqengine/object"
+)
+
+// The users of the daemons' ports.
+const (
+	Admin      = "admin"
+	Peer       = "peer"
+	Prometheus = "prometheus"
+)
+
+// Users lists the logins that init makes.
+func Users() []string { return []string{Admin, Peer, Prometheus} }
+
+const (
+	// format is the version of the bundle and of the state.
+	format    = 1
+	firstPort = 9420
+)
+
+// Site is what all hosts share. It is the content of the bundle.
+type Site struct {
+	Format int    `json:"format"`
+	ID     string `json:"id"`
+	// Serial grows with each change, so that an old bundle cannot bring back an old password.
+	Serial        int               `json:"serial"`
+	FirstHost     string            `json:"first_host"`
+	CA            string            `json:"ca"`
+	Members       []Member          `json:"members"`
+	Hashes        map[string]string `json:"hashes"`
+	PeerPassword  string            `json:"peer_password"`
+	Alertmanagers []string          `json:"alertmanagers,omitempty"`
+	// Keys has the certificate and key of each member, in PEM. A host that has joined keeps only its own.
+	Keys map[string]string `json:"keys"`
+}
+
+// Member is a queue manager and the address of its daemon. A highly available one has several hosts.
+type Member struct {
+	QMgr  string   `json:"qmgr"`
+	Hosts []string `json:"hosts"`
+	Port  int      `json:"port"`
+}
+
+// Authority is what only the first host knows.
+type Authority struct {
+	Key       string            `json:"key"`
+	Passwords map[string]string `json:"passwords"`
+}
+
+// State is what a host remembers between runs.
+type State struct {
+	Site      Site       `json:"site"`
+	Authority *Authority `json:"authority,omitempty"`
+	Daemons   []Daemon   `json:"daemons"`
+	// Written has the checksum of each file as init wrote it. During a run it has both the old and the new one.
+	Written map[string][]string `json:"written"`
+}
+
+// Daemon is a daemon of this host.
+type Daemon struct {
+	QMgr string `json:"qmgr"`
+	// Instance is the instance of the unit situationd@, or "" for the unit situationd.
+	Instance string `json:"instance,omitempty"`
+	// Connect, Data and the programs are values of its file. Those that are "" are left out.
+	Connect string `json:"connect"`
+	Data    string `json:"data,omitempty"`
+	Library string `json:"library,omitempty"`
+	Helper  string `json:"helper,omitempty"`
+	RunMQSC string `json:"runmqsc,omitempty"`
+}
+
+func (d *Daemon) ibm() bool { return d.Connect != "local" }
+
+// File returns the name of the daemon file.
+func (d *Daemon) File() string { return d.named("situationd.yaml", "%s.yaml") }
+
+// Unit returns the name of the systemd unit.
+func (d *Daemon) Unit() string { return d.named("situationd", "situationd@%s") }
+
+func (d *Daemon) named(single, pattern string) string {
+	if d.Instance == "" {
+		return single
+	}
+	return fmt.Sprintf(pattern, d.Instance)
+}
+
+// Targets returns HOST:PORT for each host.
+func (m *Member) Targets() []string {
+	var out []string
+	for _, host := range m.Hosts {
+		out = append(out, net.JoinHostPort(host, strconv.Itoa(m.Port)))
+	}
+	return out
+}
+
+// listen returns the address on which the member's daemon listens. If its peers use loopback, no other host needs it.
+func (m *Member) listen() string {
+	if len(m.Hosts) == 1 && clusterlint.IsLoopback(m.Hosts[0]) {
+		return m.Targets()[0]
+	}
+	return ":" + strconv.Itoa(m.Port)
+}
+
+// Member returns the member with this queue manager, or nil.
+func (s *Site) Member(qmgr string) *Member {
+	if i := slices.IndexFunc(s.Members, func(m Member) bool { return m.QMgr == qmgr }); i >= 0 {
+		return &s.Members[i]
+	}
+	return nil
+}
+
+func (s *Site) clone() Site {
+	c := *s
+	c.Members, c.Hashes, c.Keys = slices.Clone(s.Members), maps.Clone(s.Hashes), maps.Clone(s.Keys)
+	return c
+}
+
+// ParseMember reads QM, QM=HOST, QM=HOST:PORT, or several hosts separated by commas. What is left out stays zero.
+func ParseMember(text string) (Member, error) {
+	name, addresses, stated := strings.Cut(text, "=")
+	m := Member{QMgr: name}
+	if err := object.CheckName(object.QMgr, name); err != nil || !stated {
+		return m, err
+	}
+	for address := range strings.SplitSeq(addresses, ",") {
+		host, digits, err := net.SplitHostPort(address)
+		if err != nil {
+			host = strings.Trim(address, "[]")
+		} else if port, err := strconv.Atoi(digits); err != nil || !validPort(port) {
+			return m, fmt.Errorf("%q is not a port", digits)
+		} else if m.Port != 0 && m.Port != port {
+			return m, errors.New("all hosts of a member use the same port")
+		} else {
+			m.Port = port
+		}
+		if err := checkHost(host); err != nil {
+			return m, err
+		}
+		m.Hosts = append(m.Hosts, strings.ToLower(host))
+	}
+	return m, nil
+}
+
+func validPort(port int) bool { return port > 0 && port < 1<<16 }
+
+var hostName = regexp.MustCompile(`^\w[\w-]{0,62}(\.\w[\w-]{0,62}){0,15}$`)
+
+func checkHost(host string) error {
+	if ip, err := netip.ParseAddr(host); err == nil && ip.Zone() == "" && !ip.IsUnspecified() || err != nil && hostName.MatchString(host) {
+		return nil
+	}
+	return fmt.Errorf("%.80q is not the name or address of a host", host)
+}
+
+// CheckAlertmanager reports whether a daemon file can have this address.
+func CheckAlertmanager(address string) error {
+	u, err := url.Parse(address)
+	switch {
+	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "":
+		return errors.New("write http://HOST:PORT or https://HOST:PORT")
+	case u.User != nil || u.RawQuery != "" || u.Fragment != "":
+		return fmt.Errorf("%s may hold a secret; leave it out, and add basic_auth or authorization to the daemon file afterwards", redact.Address(address))
+	}
+	return nil
+}
+
+// checkMembers reports the first member that no daemon could reach.
+func (s *Site) checkMembers() error {
+	used, seen := map[string]string{}, map[string]bool{}
+	for _, m := range s.Members {
+		if err := object.CheckName(object.QMgr, m.QMgr); err != nil {
+			return err
+		}
+		if len(m.Hosts) == 0 || !validPort(m.Port) || seen[m.QMgr] {
+			return fmt.Errorf("%s has no address; add --member %[1]s=HOST, or --without %[1]s", m.QMgr)
+		}
+		seen[m.QMgr] = true
+		for i, target := range m.Targets() {
+			if err := checkHost(m.Hosts[i]); err != nil {
+				return fmt.Errorf("%s: %w; add --member %[1]s=HOST", m.QMgr, err)
+			}
+			if other := used[target]; other != "" {
+				return fmt.Errorf("%s and %s both have the address %s; choose another port with --member %[2]s=HOST:PORT", other, m.QMgr, target)
+			}
+			used[target] = m.QMgr
+		}
+	}
+	return nil
+}
+
+// assignPorts gives each member without a port the first one that is free on all its hosts.
+func (s *Site) assignPorts() {
+	for i := range s.Members {
+		m := &s.Members[i]
+		for port := firstPort; m.Port == 0; port++ {
+			taken := slices.ContainsFunc(s.Members, func(o Member) bool {
+				return o.Port == port && slices.ContainsFunc(o.Hosts, func(h string) bool {
+					return slices.ContainsFunc(m.Hosts, func(own string) bool {
+						return own == h || clusterlint.IsLoopback(own) && clusterlint.IsLoopback(h)
+					})
+				})
+			})
+			if !taken {
+				m.Port = port
+			}
+		}
+	}
+}
