@@ -40,8 +40,8 @@ func newReportCommand(env *cmdutil.Env) *cobra.Command {
 			"  unknown   samples cover less than 90 % of the time\n" +
 			"  acts      a rule already acts on the queue\n" +
 			"  leave     the queue has one instance, is triggered, or pauses regularly for over 10 % of the time\n" +
-			"  prepare   its definition prevents lowering or moving, or MONQ is off; -o mqsc prints the fix\n" +
-			"  protect   the queue is ready for a rule; -o rules prints a rule file that observes",
+			"  prepare   its definition prevents lowering or moving, or MONQ is off; situationd protect or -o mqsc fixes that\n" +
+			"  protect   the queue is ready for a rule; run situationd protect, or use -o rules for one that observes",
 		Example: "  situationd report\n  situationd report --members members.yaml --since 7d -o csv > report.csv\n" +
 			"  situationd report --members members.yaml -o rules > protect.yaml",
 		Args: cmdutil.Exactly(0),

@@ -202,7 +202,7 @@ func (c *checker) isV6() bool { return c.Config.QueueManager.Hosted.Workload == 
 func (c *checker) checkAll(rules []rule) {
 	switch {
 	case len(rules) == 0:
-		c.addGap(NoLever, Off, "add an availability rule", noLever)
+		c.addGap(NoLever, Off, "run situationd protect, or add an availability rule", noLever)
 		return
 	case c.Stale, slices.Contains(c.row.Missing, "PUT"), slices.Contains(c.row.Missing, "IPPROCS"):
 		c.addGap(NoSample, Unsure, "check that the queue manager runs, and that the daemon's user may display the queue", "the last sample could not read the queue")
