@@ -139,7 +139,7 @@ var mayImport = map[string][]string{
 	"internal/tools/clusterlint":  {"situations", "ibmmq", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/backend/connect", "internal/config/rulecheck"},
 	"internal/protection":         {"internal/protection/setup", "situations", "actions", "internal/config"},
 	"internal/config/rulecheck":   {"internal/protection/setup", "situations", "situations/yamlfile", "actions/program", "mqengine/mqsc", "internal/backend", "internal/config", "internal/datadir"},
-	"internal/protection/setup":   {"internal/tools/importer/ruletext", "situations/yamlfile"},
+	"internal/protection/setup":   {"internal/tools/importer/ruletext", "situations", "situations/yamlfile"},
 	"internal/tools/siteinit":     {"packaging", "ibmmq/mqi", "ibmmq/runmqsc", "mqengine", "mqengine/mqsc", "mqengine/object", "internal/backend/connect", "internal/peers/members", "internal/tools/clusterlint", "internal/util/atomicfile"},
 	"packaging":                   {},
 	"internal/util/wording":       {},

@@ -117,6 +117,8 @@ type memberChange struct {
 	verb, done string // the verb and its past participle
 	// unlisted is set if the change is the same on every member. Only a dry run then lists it.
 	unlisted bool
+	// asks is set if the command asks after its forecast, which then must not advise --yes.
+	asks bool
 	// apply changes one queue manager. Without --yes, it only records what it would do.
 	apply func(ctx context.Context, m *estate.Daemons, o *outcome)
 }
@@ -188,7 +190,7 @@ func (c *memberChange) print(env *cmdutil.Env, report *changeReport) error {
 		}
 	}
 	writeNotes(&b, report.Members)
-	if report.DryRun {
+	if report.DryRun && !c.asks {
 		b.WriteString("nothing was changed; add --yes to make the change\n")
 	}
 	_, err := b.WriteTo(env.Stdout)

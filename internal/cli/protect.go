@@ -1,181 +1,141 @@
 package cli
 
 import (
-	"bytes"
-	"cmp"
 	"context"
-	"fmt"
-	"maps"
-	"net/url"
+	"io"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/config/rulecheck"
-	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection/setup"
-	"github.com/situationd/situationd/internal/util/wording"
-	"github.com/situationd/situationd/situations"
 )
 
 type protectFlags struct {
-	which   daemonFlags
-	options setup.Options
-	print   bool
-	format  string
+	which         daemonFlags
+	options       setup.Options
+	print, dryRun bool
+	format        string
 }
 
 func newProtectCommand(env *cmdutil.Env) *cobra.Command {
 	f := &protectFlags{}
+	var move, backedOut, observe bool
 	cmd := &cobra.Command{
-		Use:   "protect QUEUE... [--move] [--yes | --print]",
+		Use:   "protect QUEUE... [--move] [--yes | --dry-run | --print]",
 		Short: "Prepare a cluster queue, and install its rule on all members",
 		Long: "protect asks all members about the instances of each queue, and chooses the lever and the options of its\n" +
-			"rule. It shows the MQSC commands and the rule. With --yes all members apply them, or none does.\n" +
-			"QUEUE can be a pattern in quotes; its queues that cannot be protected are left out.",
-		Example: "  situationd protect ORDERS --move --yes\n  situationd protect ORDERS --move --print > orders.yaml",
+			"rule. It shows the MQSC commands and the rule, and asks. All instances are changed, or none is.\n" +
+			"QUEUE can be a pattern in quotes; its queues that cannot be protected are left out.\n\n" +
+			"A later run keeps the options of the stored rule. --move=false and --observe=false turn them off.\n" +
+			"A member that does not answer (exit code 4) or refuses (5) stops the change if it may have an instance.\n" +
+			"Otherwise it only lacks the rule, until protect runs again.",
+		Example: "  situationd protect ORDERS\n  situationd protect 'PAY.*' --move --yes\n  situationd protect ORDERS --move --print -o rules > orders.yaml",
 		Args:    cmdutil.AtLeast(1),
-		RunE:    func(cmd *cobra.Command, queues []string) error { return f.run(cmd.Context(), env, queues) },
+		RunE: func(cmd *cobra.Command, queues []string) error {
+			stated := func(name string, value *bool) *bool {
+				if cmd.Flags().Changed(name) {
+					return value
+				}
+				return nil
+			}
+			f.options.Move, f.options.BackedOut, f.options.Observe = stated("move", &move), stated("backed-out", &backedOut), stated("observe", &observe)
+			if backedOut && !move {
+				return cmdutil.Usagef("protect: --backed-out needs --move")
+			}
+			if err := f.check(env, queues); err != nil {
+				return err
+			}
+			return f.run(cmd.Context(), env, queues)
+		},
 	}
 	f.which.register(cmd)
-	f.which.registerChange(cmd)
-	implySite(cmd)
-	flags, o := cmd.Flags(), &f.options
-	flags.BoolVar(&f.print, "print", false, "print the MQSC commands and the rule file")
-	flags.BoolVar(&o.Move, "move", false, "move waiting messages to another instance, which changes their order")
-	flags.BoolVar(&o.BackedOut, "backed-out", false, "with --move, also move messages that a reader has backed out")
-	flags.BoolVar(&o.Observe, "observe", false, "the rule only records what it would do")
-	flags.StringVar(&o.By, "by", "", "the lever: priority or put (default: chosen for each queue)")
-	flags.StringVar(&o.MaxWait, "max-wait", "1m", "the longest time that a message should wait")
-	flags.StringVarP(&f.format, "output", "o", "yaml", "yaml or json")
+	f.which.registerAsking(cmd, &f.dryRun)
+	flags := cmd.Flags()
+	flags.BoolVar(&f.print, "print", false, "print the MQSC commands and the rule file, and change nothing")
+	flags.BoolVar(&move, "move", false, "move waiting messages to another instance, which changes their order")
+	flags.BoolVar(&backedOut, "backed-out", false, "with --move, also move messages that a reader has backed out")
+	flags.BoolVar(&observe, "observe", false, "prepare the queue, but the rule only records what it would do")
+	flags.StringVar(&f.options.By, "by", "", "the lever: priority or put (default: chosen for each queue)")
+	flags.StringVar(&f.options.MaxWait, "max-wait", "", "the longest time that a message should wait (default 1m)")
+	flags.StringVarP(&f.format, "output", "o", "table", "table or json; with --print also mqsc or rules, for one of its parts")
 	return cmd
 }
 
-func (f *protectFlags) check(queues []string) error {
-	switch {
-	case !f.which.many():
-		return cmdutil.Usagef("protect needs --members FILE")
-	case f.print && f.which.members.yes:
-		return cmdutil.Usagef("protect: --print changes nothing; leave out --print or --yes")
-	case f.format != "yaml" && f.format != "json":
-		return cmdutil.Usagef("protect: -o is yaml or json, not %q", f.format)
-	case f.options.BackedOut && !f.options.Move:
-		return cmdutil.Usagef("protect: --backed-out needs --move")
-	}
+// registerAsking adds the flags of a command that changes all members of the site, and asks first.
+func (f *daemonFlags) registerAsking(cmd *cobra.Command, dryRun *bool) {
+	f.registerMembers(cmd)
+	implySite(cmd)
+	cmd.Flags().BoolVar(&f.members.yes, "yes", false, "make the change without asking")
+	cmd.Flags().BoolVar(dryRun, "dry-run", false, "show what would change, and change nothing")
+}
+
+// checkProtectArgs checks the arguments that protect and unprotect share.
+func checkProtectArgs(env *cmdutil.Env, verb string, queues []string, yes, dryRun bool) error {
 	for _, q := range queues {
 		if !setup.IsLiteral(strings.NewReplacer("*", "A", "?", "A").Replace(q)) {
-			return cmdutil.Usagef("protect: %.60q is not a queue's name or a pattern", q)
+			return cmdutil.Usagef("%s: %.60q is not a queue's name or a pattern", verb, q)
 		}
 	}
-	return nil
+	switch {
+	case yes && dryRun:
+		return cmdutil.Usagef("%s: use either --yes or --dry-run", verb)
+	case yes || dryRun:
+		return nil
+	}
+	return cmdutil.NeedTerminal(env, verb)
+}
+
+func (f *protectFlags) check(env *cmdutil.Env, queues []string) error {
+	switch {
+	case f.print && f.which.members.yes:
+		return cmdutil.Usagef("protect: --print changes nothing; leave out --print or --yes")
+	case !slices.Contains([]string{"table", "json"}, f.format) && (!f.print || f.format != "mqsc" && f.format != "rules"):
+		return cmdutil.Usagef("protect: -o is table or json, and with --print also mqsc or rules; not %q", f.format)
+	}
+	if err := f.options.Check(); err != nil {
+		return cmdutil.Usagef("protect: %w", err)
+	}
+	return checkProtectArgs(env, "protect", queues, f.which.members.yes, f.dryRun || f.print)
 }
 
 func (f *protectFlags) run(ctx context.Context, env *cmdutil.Env, queues []string) error {
-	if err := f.check(queues); err != nil {
-		return err
-	}
-	answers, err := askEstate(ctx, env, &f.which, estate.Options{Work: changeTimeout}, func(ctx context.Context, d *estate.Daemon) (v httpapi.Inspection, err error) {
-		if d.Role() != estate.StandsBy {
-			err = d.Get(ctx, "/api/v1/protect?"+url.Values{"queue": queues}.Encode(), &v)
-		}
-		return v, err
-	})
+	site, err := f.inspect(ctx, env, queues)
 	if err != nil {
 		return err
 	}
-	refused := f.reportRefusals(env, answers)
-	if err := reportSilent(env, answers, (*estate.Answer[httpapi.Inspection]).Silence); err != nil {
-		return err // a silent member may have an instance, so any plan could be wrong
-	}
-	if len(refused) > 0 {
-		return cmdutil.Refusedf("protect is refused on %s; nothing was changed", wording.List(refused, maxNamed))
-	}
-	byQueue := map[string][]setup.Instance{}
-	for i := range answers {
-		for _, in := range answers[i].BestInformed().Value.Instances {
-			in.QMgr = answers[i].QMgr
-			byQueue[in.Queue] = append(byQueue[in.Queue], in)
-		}
-	}
-	plans, err := f.plans(env, queues, byQueue)
+	plans, err := site.plans(env.Stderr, queues, &f.options)
 	if err != nil {
 		return err
 	}
-	if err := f.write(env, plans); err != nil || f.print {
-		return err
+	if f.print && f.format != "json" {
+		return site.end(writeTicket(env.Stdout, plans, f.format))
 	}
-	if !f.which.members.yes {
-		fmt.Fprintln(env.Stderr, "nothing was changed; add --yes to make the change")
-		return nil
-	}
-	return f.apply(ctx, env, plans, answers)
-}
-
-// reportRefusals prints a line for each member that would refuse the change, and returns their names.
-func (f *protectFlags) reportRefusals(env *cmdutil.Env, answers []estate.Answer[httpapi.Inspection]) (refused []string) {
-	for i := range answers {
-		r := answers[i].BestInformed()
-		if f.print || r == nil {
-			continue
-		}
-		if reason := cmp.Or(r.Value.Refusal, r.Status.Refusal); reason != "" {
-			refused = append(refused, answers[i].QMgr)
-			fmt.Fprintln(env.Stderr, cmdutil.OneLine("refused: "+answers[i].QMgr+": "+reason))
+	asks := !f.which.members.yes && !f.dryRun && !f.print
+	out := &protectPrinter{env: env, json: f.format == "json", asks: asks}
+	out.instances(plans, f.history(ctx, env, plans))
+	isNew := func(p *setup.Plan) bool { return site.storedRule(p.Instances) == nil }
+	if asks && f.options.Move == nil && slices.ContainsFunc(plans, isNew) {
+		f.options.MoveIfNew = cmdutil.Ask(env, "May waiting messages move to another instance? That changes their order.")
+		if plans, err = site.plans(io.Discard, queues, &f.options); err != nil {
+			return err
 		}
 	}
-	return refused
-}
-
-// plans fails for a named queue that cannot be protected, and leaves out such a queue of a pattern.
-func (f *protectFlags) plans(env *cmdutil.Env, queues []string, byQueue map[string][]setup.Instance) (plans []*setup.Plan, err error) {
-	found := slices.Sorted(maps.Keys(byQueue))
-	for _, q := range queues {
-		if names := situations.NewNames(q); !slices.ContainsFunc(found, names.Match) {
-			return nil, cmdutil.Failedf("protect: no member has a queue %s; check the spelling and the case", q)
+	open := slices.DeleteFunc(slices.Clone(plans), site.isApplied)
+	out.changes(plans)
+	if f.dryRun || f.print {
+		return site.end(out.result(plans, open, true))
+	}
+	if asks && len(open) > 0 {
+		if err := cmdutil.ConfirmWith(env, "protect", "Apply?"); err != nil {
+			return err
 		}
 	}
-	for _, name := range found {
-		switch plan, err := setup.Make(byQueue[name], f.options); {
-		case err == nil:
-			plans = append(plans, plan)
-		case slices.Contains(queues, name):
-			return nil, cmdutil.Failedf("protect: %w", err)
-		default:
-			fmt.Fprintln(env.Stderr, cmdutil.OneLine("left out: "+err.Error()))
+	for batch := range slices.Chunk(open, maxBatch) {
+		if err := site.apply(ctx, batch); err != nil {
+			return err
 		}
 	}
-	if len(plans) == 0 {
-		return nil, cmdutil.Failedf("protect: none of these queues can be protected")
-	}
-	return plans, nil
-}
-
-func (f *protectFlags) write(env *cmdutil.Env, plans []*setup.Plan) error {
-	var b bytes.Buffer
-	var rules []setup.Rule
-	comment := func(text string) { fmt.Fprintln(&b, "# "+cmdutil.OneLine(text)) }
-	comment("Run the commands of a queue on all its queue managers at the same time.")
-	for _, p := range plans {
-		rules = append(rules, p.Rule)
-		for _, qmgr := range slices.Sorted(maps.Keys(p.Commands)) {
-			for _, command := range p.Commands[qmgr] {
-				comment("On " + qmgr + ": " + command)
-			}
-		}
-		for _, note := range p.Notes {
-			comment(p.Rule.Queue + ": " + note)
-		}
-	}
-	file := setup.Render(rules)
-	if loaded, problems := situations.Load(situations.File{Name: "rule", Data: file}); loaded == nil {
-		return cmdutil.Usagef("protect: %s", rulecheck.FirstError(problems))
-	}
-	if f.format == "json" {
-		return writeJSON(env.Stdout, plans)
-	}
-	_, err := env.Stdout.Write(append(b.Bytes(), file...))
-	return err
+	return site.end(out.result(plans, open, false))
 }

@@ -3,85 +3,104 @@ package cli
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// rollout sends the steps of one protect to the members.
+// maxBatch limits the queues of one change, so that a step fits into a request.
+const maxBatch = 100
+
+// rollout sends the steps of one change to the members.
 type rollout struct {
-	env         *cmdutil.Env
+	site        *protectSite
 	plans       []*setup.Plan
 	id, decider string
 	limit       time.Duration // of one step
 	failed      []string
 }
 
-// step sends a step to some daemons at the same time, and reports whether all have answered with the outcome want.
-func (r *rollout) step(ctx context.Context, daemons []*estate.Daemon, step, want string) bool {
-	before := len(r.failed)
-	for i, err := range estate.Again(ctx, daemons, estate.Options{Timeout: r.limit}, func(ctx context.Context, d *estate.Daemon) error {
+// send sends a step to some daemons at the same time, and returns their errors. It is an error if a daemon answers
+// with another outcome than want, unless that is "".
+func (r *rollout) send(ctx context.Context, to []*inspected, step, want string) []error {
+	daemons := make([]*estate.Daemon, len(to))
+	for i := range to {
+		daemons[i] = &to[i].Daemon
+	}
+	return estate.Again(ctx, daemons, estate.Options{Timeout: r.limit}, func(ctx context.Context, d *estate.Daemon) error {
 		request := httpapi.ProtectRequest{ID: r.id, Step: step, Decider: r.decider, WithinS: int(4 * r.limit.Seconds())}
 		for _, p := range r.plans {
-			request.Queues = append(request.Queues, httpapi.ProtectQueue{Rule: p.Rule, Priority: p.Priorities[d.Status.QMgr]})
+			q := httpapi.ProtectQueue{Rule: p.Rule, Priority: p.Priorities[d.Status.QMgr]}
+			if in := instanceOn(p.Instances, d); in != nil {
+				q.Seen = &in.Priority
+			}
+			request.Queues = append(request.Queues, q)
 		}
 		var answer httpapi.ProtectOutcome
 		if err := d.Post(ctx, "/api/v1/protect", request, &answer); err != nil || want == "" || answer.Outcome == want {
 			return err
 		}
 		return fmt.Errorf("the change is %q, not %s", answer.Outcome, want)
-	}) {
-		if qmgr := daemons[i].Status.QMgr; err != nil {
-			fmt.Fprintln(r.env.Stderr, cmdutil.OneLine(fmt.Sprintf("%s: %s: %v", qmgr, step, err)))
-			r.failed = append(r.failed, qmgr)
+	})
+}
+
+// step is like send, but prints the failures, and reports whether there was none.
+func (r *rollout) step(ctx context.Context, to []*inspected, step, want string) (ok bool) {
+	ok = true
+	for i, err := range r.send(ctx, to, step, want) {
+		if qmgr := to[i].Status.QMgr; err != nil {
+			var o outcome
+			o.failRequest(&to[i].Daemon, err)
+			r.site.fail(qmgr, o.code, fmt.Sprintf("%s: %s: %v", qmgr, step, err))
+			r.failed, ok = append(r.failed, qmgr), false
 		}
 	}
-	return len(r.failed) == before
+	return ok
 }
 
 func (r *rollout) failure(consequence string) error {
-	return cmdutil.Failedf("protect failed on %s; %s", wording.List(slices.Compact(slices.Sorted(slices.Values(r.failed))), maxNamed), consequence)
+	return r.site.errorf("protect failed on %s; %s", wording.List(slices.Compact(slices.Sorted(slices.Values(r.failed))), maxNamed), consequence)
 }
 
-// apply has all members make the changes, or none.
-func (f *protectFlags) apply(ctx context.Context, env *cmdutil.Env, plans []*setup.Plan, answers []estate.Answer[httpapi.Inspection]) error {
-	var active, standbys []*estate.Daemon
-	for i := range answers {
-		daemons := answers[i].Answering()
-		active = append(active, daemons[0])
-		standbys = append(standbys, slices.DeleteFunc(daemons[1:], func(d *estate.Daemon) bool { return d.Role() != estate.StandsBy })...)
+// apply has all members with an instance make the changes, or none. The other daemons then store the rules.
+func (s *protectSite) apply(ctx context.Context, plans []*setup.Plan) error {
+	var hosts []*inspected
+	others := slices.Clone(s.spare)
+	for _, d := range s.active {
+		if slices.ContainsFunc(plans, func(p *setup.Plan) bool { return instanceOn(p.Instances, &d.Daemon) != nil }) {
+			hosts = append(hosts, d)
+		} else {
+			others = append(others, d)
+		}
 	}
-	r := &rollout{env: env, plans: plans, id: rand.Text(), decider: answers[0].QMgr, limit: f.which.members.timeout + time.Duration(len(plans))*250*time.Millisecond}
-	if !r.step(ctx, active[:1], "begin", httpapi.Pending) || !r.step(ctx, active[1:], "begin", httpapi.Pending) || !r.step(ctx, active, "alter", httpapi.Pending) {
+	r := &rollout{site: s, plans: plans, id: rand.Text(), decider: hosts[0].Status.QMgr, limit: s.timeout + time.Duration(len(plans))*250*time.Millisecond}
+	if !r.step(ctx, hosts[:1], "begin", httpapi.Pending) || !r.step(ctx, hosts[1:], "begin", httpapi.Pending) || !r.step(ctx, hosts, "alter", httpapi.Pending) {
 		err := r.failure("the members put their values back; run protect again when that is mended")
-		r.step(ctx, active, "cancel", "")
+		r.step(ctx, hosts, "cancel", "")
 		return err
 	}
-	if !r.step(ctx, active[:1], "confirm", httpapi.Confirmed) {
-		return r.failure("all members keep the change or all put it back, as that member decides; run protect again in a minute")
+	if !r.step(ctx, hosts[:1], "confirm", httpapi.Confirmed) {
+		return r.failure("all members keep the change or all put it back, as that member decides; run protect again")
 	}
-	r.step(ctx, active[1:], "confirm", httpapi.Confirmed)
-	if r.step(ctx, standbys, "store", ""); len(r.failed) > 0 {
-		return r.failure("the queues are prepared, but the rule may be missing there; run protect again")
+	r.step(ctx, hosts[1:], "confirm", httpapi.Confirmed)
+	r.step(ctx, others, "store", "")
+	return nil
+}
+
+// takeOver ends a change of another command, and reports whether it has. The decider cancels the change unless it is
+// confirmed. If the decider has no record, as after a failover, the daemons must settle the change themselves.
+func (s *protectSite) takeOver(ctx context.Context, id string, decider *inspected, holders []*inspected) bool {
+	r := &rollout{id: id, limit: s.timeout}
+	for _, end := range []struct{ outcome, step string }{{httpapi.Abandoned, "cancel"}, {httpapi.Confirmed, "confirm"}} {
+		if r.send(ctx, []*inspected{decider}, "cancel", end.outcome)[0] == nil {
+			return errors.Join(r.send(ctx, holders, end.step, end.outcome)...) == nil
+		}
 	}
-	state := "protected"
-	if f.options.Observe {
-		state = "observed"
-	}
-	var b strings.Builder
-	for _, p := range plans {
-		fmt.Fprintf(&b, "%s is %s.\n", p.Rule.Queue, state)
-	}
-	if f.format == "json" {
-		return nil
-	}
-	_, err := fmt.Fprint(env.Stdout, b.String())
-	return err
+	return false
 }

@@ -14,8 +14,9 @@ import (
 func newUnprotectCommand(env *cmdutil.Env) *cobra.Command {
 	var which daemonFlags
 	var format string
+	var dryRun bool
 	cmd := &cobra.Command{
-		Use:   "unprotect QUEUE... [--yes]",
+		Use:   "unprotect QUEUE... [--yes | --dry-run]",
 		Short: "Remove the rule that protect installed",
 		Long: "unprotect removes the stored rule from all members, and restores the instances that it lowered. CLWLPRTY,\n" +
 			"MONQ and DEFBIND stay as protect set them. QUEUE can be a pattern in quotes.",
@@ -25,25 +26,38 @@ func newUnprotectCommand(env *cmdutil.Env) *cobra.Command {
 			if err := checkFormat("unprotect", format); err != nil {
 				return err
 			}
-			if !which.many() {
-				return cmdutil.Usagef("unprotect needs --members FILE")
+			if err := checkProtectArgs(env, "unprotect", queues, which.members.yes, dryRun); err != nil {
+				return err
 			}
-			request := httpapi.UnprotectRequest{Queues: queues, DryRun: !which.members.yes}
-			c := memberChange{verb: "unprotect", done: "unprotected", apply: func(ctx context.Context, m *estate.Daemons, o *outcome) {
-				o.failSilent(m) // each host has its own stored rules
-				for _, d := range m.Answering() {
-					unprotectOn(ctx, d, request, o)
-				}
-			}}
-			_, err := c.run(cmd.Context(), env, &which, format)
-			return err
+			return unprotect(cmd.Context(), env, &which, queues, format, !dryRun && !which.members.yes)
 		},
 	}
 	which.register(cmd)
-	which.registerChange(cmd)
-	implySite(cmd)
+	which.registerAsking(cmd, &dryRun)
 	cmd.Flags().StringVarP(&format, "output", "o", "table", "table, json or jsonl")
 	return cmd
+}
+
+func unprotect(ctx context.Context, env *cmdutil.Env, which *daemonFlags, queues []string, format string, ask bool) error {
+	c := memberChange{verb: "unprotect", done: "unprotected", asks: ask, apply: func(ctx context.Context, m *estate.Daemons, o *outcome) {
+		o.failSilent(m) // each host has its own stored rules
+		for _, d := range m.Answering() {
+			unprotectOn(ctx, d, httpapi.UnprotectRequest{Queues: queues, DryRun: !which.members.yes}, o)
+		}
+	}}
+	if ask {
+		terminal := *env
+		terminal.Stdout = env.Stderr
+		if forecast, err := c.run(ctx, &terminal, which, "table"); forecast == nil || forecast.isEmpty() {
+			return err
+		}
+		if err := cmdutil.ConfirmWith(env, "unprotect", "Apply?"); err != nil {
+			return err
+		}
+		which.members.yes, c.unlisted = true, true
+	}
+	_, err := c.run(ctx, env, which, format)
+	return err
 }
 
 func unprotectOn(ctx context.Context, d *estate.Daemon, request httpapi.UnprotectRequest, o *outcome) {

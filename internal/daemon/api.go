@@ -58,7 +58,7 @@ func (d *Daemon) wireAPI(v6 bool) {
 			},
 		},
 	}
-	d.server.api.inspector = &inspector{facts: d.checks.protector, trial: d.server.api.dryRunner, refusal: d.protectRefusal}
+	d.server.api.inspector = &inspector{facts: d.checks.protector, trial: d.server.api.dryRunner}
 	d.server.api.preparer = newPreparer(d, d.server.api.inspector)
 	d.server.api.drainer = &drainer{
 		qmgr: d.qmgr, v6: v6, link: d.link, source: d.source, engine: d.engine, drains: actions.DrainsOf(d.engine), peers: d.peers,

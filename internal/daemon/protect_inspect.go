@@ -11,15 +11,17 @@ import (
 	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/tools/importer/ruletext"
 	"github.com/situationd/situationd/situations"
 )
 
 // inspector describes local instances for situationd protect.
 type inspector struct {
-	facts   *protector
-	trial   *dryRunner
-	refusal func() string
+	facts *protector
+	trial *dryRunner
+	// describe adds what the daemon holds from earlier runs of protect.
+	describe func(out *httpapi.Inspection, queues []string)
 }
 
 // Inspect judges a new sample under a trial rule for the queues.
@@ -32,6 +34,11 @@ func (x *inspector) Inspect(ctx context.Context, queues []string) (out httpapi.I
 	if rules == nil {
 		return out, badRequest("%s", rulecheck.FirstError(problems))
 	}
+	if x.facts.link.Standby() {
+		out.Instances = []setup.Instance{}
+		x.describe(&out, queues)
+		return out, nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, dryRunTimeout)
 	defer cancel()
 	select {
@@ -43,7 +50,7 @@ func (x *inspector) Inspect(ctx context.Context, queues []string) (out httpapi.I
 	if out, err = x.inspect(ctx, rules); err != nil {
 		return out, fmt.Errorf("%w: cannot read the queues: %w", httpapi.ErrUnavailable, err)
 	}
-	out.Refusal = x.refusal()
+	x.describe(&out, queues)
 	return out, nil
 }
 
@@ -71,6 +78,15 @@ func (x *inspector) inspect(ctx context.Context, rules *situations.RuleSet) (out
 	out.Instances = protection.Instances(&f, &byHand)
 	for i := range out.Instances {
 		in := &out.Instances[i]
+		if in.NoMonQ {
+			queue, err := backend.Display(ctx, x.facts.link, "QLOCAL", in.Base)
+			if err != nil {
+				return out, err
+			}
+			if len(queue) == 1 && slices.Contains([]string{"LOW", "MEDIUM", "HIGH"}, queue[0]["MONQ"]) { // an ALTER would not help
+				in.NoMonQ, in.Unmonitored = false, true
+			}
+		}
 		for _, r := range receivers {
 			if priority, err := strconv.Atoi(r["CLWLPRTY"]); err == nil && slices.Contains(in.Clusters, r["CLUSTER"]) {
 				in.ChannelPriority = max(in.ChannelPriority, priority)

@@ -41,7 +41,8 @@ type preparer struct {
 	inspect *inspector
 	wake    chan struct{}
 	// outcomes maps ids to outcomes. Peers read it without waiting for work.
-	outcomes atomic.Pointer[map[string]string]
+	outcomes   atomic.Pointer[map[string]string]
+	unfinished atomic.Pointer[httpapi.UnfinishedProtect]
 
 	work     sync.Mutex // guards state and deadline, and serializes the steps
 	state    protectState
@@ -63,6 +64,7 @@ type openChange struct {
 
 func newPreparer(d *Daemon, x *inspector) *preparer {
 	t := &preparer{d: d, inspect: x, wake: make(chan struct{}, 1)}
+	x.describe = t.describe
 	data, err := os.ReadFile(filepath.Join(d.dir, protectStateFile))
 	if err == nil {
 		err = json.Unmarshal(data, &t.state)
@@ -79,9 +81,11 @@ func (t *preparer) publish() {
 	for _, e := range t.state.Ended {
 		m[e[0]] = e[1]
 	}
+	var unfinished *httpapi.UnfinishedProtect
 	if o := t.state.Open; o != nil {
-		m[o.ID] = o.Outcome
+		m[o.ID], unfinished = o.Outcome, &httpapi.UnfinishedProtect{ID: o.ID, By: o.By, Decider: o.Decider}
 	}
+	t.unfinished.Store(unfinished)
 	t.outcomes.Store(&m)
 }
 
@@ -122,10 +126,12 @@ func (t *preparer) Protect(ctx context.Context, by string, r httpapi.ProtectRequ
 	switch open := t.state.Open; {
 	case r.Step == "begin" && len(rules) > 0:
 		err = t.begin(ctx, by, &r, rules)
-	case r.Step == "store" && len(rules) > 0 && t.d.link.Standby():
-		err = t.store(ctx, by, rules)
+	case r.Step == "store" && len(rules) > 0:
+		if _, err = t.instances(ctx, rules); err == nil {
+			err = t.store(ctx, by, rules)
+		}
 	case !slices.Contains([]string{"alter", "confirm", "cancel"}, r.Step):
-		err = badRequest("step is begin with queues, alter, confirm or cancel; a standby takes store")
+		err = badRequest("step is begin or store with queues, or alter, confirm or cancel")
 	case open == nil || open.ID != r.ID: // the answer has the outcome
 	case r.Step == "alter" && open.Outcome == httpapi.Pending:
 		err = t.alter(ctx, *open)
@@ -152,23 +158,19 @@ func (t *preparer) begin(ctx context.Context, by string, r *httpapi.ProtectReque
 		return err
 	}
 	open := &openChange{ID: r.ID, By: by, Decider: r.Decider, Outcome: httpapi.Pending, Rules: rules}
-	var names []string
-	for i := range rules {
-		names = append(names, rules[i].Queue)
-	}
-	found, err := t.inspect.Inspect(ctx, names)
+	instances, err := t.instances(ctx, rules)
 	if err != nil {
 		return err
 	}
-	for i := range found.Instances {
-		in := &found.Instances[i]
-		q := r.Queues[slices.Index(names, in.Queue)]
-		switch {
-		case len(in.Clusters) == 0:
-			continue
-		case in.Obstacle != "":
-			return fmt.Errorf("%w: %s: %s", httpapi.ErrRefused, in.Queue, in.Obstacle)
+	for _, q := range r.Queues {
+		i := slices.IndexFunc(instances, func(in setup.Instance) bool { return in.Queue == q.Rule.Queue })
+		if q.Seen != nil && (i < 0 || instances[i].Priority != *q.Seen) {
+			return fmt.Errorf("%w: %s was changed after the plan was made", httpapi.ErrBusy, q.Rule.Queue)
 		}
+		if i < 0 {
+			continue
+		}
+		in := &instances[i]
 		for _, c := range setup.Changes(in, &q.Rule, q.Priority) {
 			if c.From, err = t.read(ctx, &c); err != nil {
 				return err
@@ -182,6 +184,20 @@ func (t *preparer) begin(ctx context.Context, by string, r *httpapi.ProtectReque
 	default: // a signal is pending already
 	}
 	return t.save(protectState{open, t.state.Ended})
+}
+
+// instances returns the clustered instances of the rules' queues, unless one of them cannot be protected.
+func (t *preparer) instances(ctx context.Context, rules []setup.Rule) ([]setup.Instance, error) {
+	var names []string
+	for i := range rules {
+		names = append(names, rules[i].Queue)
+	}
+	found, err := t.inspect.Inspect(ctx, names)
+	list := slices.DeleteFunc(found.Instances, func(in setup.Instance) bool { return len(in.Clusters) == 0 })
+	if i := slices.IndexFunc(list, func(in setup.Instance) bool { return in.Obstacle != "" }); i >= 0 {
+		return nil, fmt.Errorf("%w: %s: %s", httpapi.ErrRefused, list[i].Queue, list[i].Obstacle)
+	}
+	return list, err
 }
 
 // read returns the present value. It fails for the priority of a lowered instance, which belongs to its rule.
@@ -244,7 +260,9 @@ func (t *preparer) finish(ctx context.Context, outcome string) (err error) {
 	} else {
 		for _, c := range open.Changes {
 			c.From, c.To = c.To, c.From
-			err = errors.Join(err, t.set(ctx, &open, c, "protect was not confirmed"))
+			if failure := t.set(ctx, &open, c, "protect was not confirmed"); failure != nil && !t.isDeleted(ctx, &c) {
+				err = errors.Join(err, failure)
+			}
 		}
 	}
 	if err != nil {
@@ -252,6 +270,12 @@ func (t *preparer) finish(ctx context.Context, outcome string) (err error) {
 	}
 	ended := t.state.Ended[max(len(t.state.Ended)-maxEndedChanges+1, 0):]
 	return t.save(protectState{Ended: slices.Concat(ended, [][2]string{{open.ID, open.Outcome}})})
+}
+
+// isDeleted reports whether the object of a change is gone, so that nothing remains to put back.
+func (t *preparer) isDeleted(ctx context.Context, c *setup.Change) bool {
+	found, err := backend.Display(ctx, t.d.link, c.Type, c.Name)
+	return err == nil && len(found) == 0
 }
 
 // askDecider returns the outcome that the decider reports, or "" if it does not answer.

@@ -45,6 +45,17 @@ func (t *preparer) stored() ([]setup.Rule, error) {
 	return setup.Parse(data)
 }
 
+// describe adds the stored rules of some queues, the open change, and the reason for a refusal.
+func (t *preparer) describe(out *httpapi.Inspection, queues []string) {
+	out.Refusal, out.Unfinished = t.d.protectRefusal(), t.unfinished.Load()
+	rules, err := t.stored()
+	if err != nil {
+		out.Refusal = fmt.Sprintf("cannot read %s; correct or delete it: %v", t.storedPath(), err)
+	}
+	names := situations.NewNames(queues...)
+	out.Stored = slices.DeleteFunc(rules, func(r setup.Rule) bool { return !names.Match(r.Queue) })
+}
+
 // merged returns the stored rules with the new ones, if they load together with the rules written by hand.
 func (t *preparer) merged(added []setup.Rule) ([]setup.Rule, error) {
 	rules, err := t.stored()

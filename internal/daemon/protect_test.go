@@ -2,23 +2,115 @@ package daemon
 
 import (
 	"context"
-	"errors"
+	"crypto/tls"
+	"crypto/x509/pkix"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
-	"github.com/situationd/situationd/internal/httpapi"
+	"golang.org/x/crypto/bcrypt"
+
+	"github.com/situationd/situationd/internal/config/rulecheck"
+	"github.com/situationd/situationd/mqengine/transport/tlstest"
 )
+
+const storeStep = `{"id":"a","step":"store","queues":[{"rule":{"queue":"A","by":"priority","max_wait":"1m"}}]}`
+
+// startForProtect starts a daemon that allows protect, but leaves the text without out of its files.
+func startForProtect(t *testing.T, without string) (*fixture, *daemon) {
+	t.Helper()
+	file := strings.Replace(hostedFile, `:0"}`, `:0", web_config: web.yml, operators: [alice]}`, 1) + "protect: {allow: true}\n"
+	w := newFixture(t, strings.Replace(file, without, "", 1), idleRules)
+	authority, err := tlstest.NewAuthority("test")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := authority.Issue(w.dir, pkix.Name{CommonName: "localhost"}, time.Now().Add(time.Hour)); err != nil {
+		t.Fatal(err)
+	}
+	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.write("web.yml", strings.Replace(tlsLine+"basic_auth_users: {alice: "+string(hash)+", peer: "+string(hash)+"}\n", without, "", 1))
+	return w, w.start(Options{})
+}
+
+const tlsLine = "tls_server_config: {cert_file: cert.pem, key_file: key.pem}\n"
+
+// wantPost posts a request to a route, and checks the status and a part of the answer.
+func wantPost(t *testing.T, d *daemon, user, route, body string, code int, want string) {
+	t.Helper()
+	request, err := http.NewRequest(http.MethodPost, d.ConsoleURL()+"api/v1/"+route, strings.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if user != "" {
+		request.SetBasicAuth(user, "secret")
+	}
+	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}} //nolint:gosec // the test's certificate names no host
+	answer, err := transport.RoundTrip(request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer answer.Body.Close()
+	if text, err := io.ReadAll(answer.Body); err != nil || answer.StatusCode != code || !strings.Contains(string(text), want) {
+		t.Errorf("%s as %q with %s: got %d %s, %v; want %d %s", route, user, body, answer.StatusCode, text, err, code, want)
+	}
+	if _, err := os.Stat(filepath.Join(d.dir, rulecheck.StoredFile)); (err == nil) != (code == http.StatusOK) {
+		t.Errorf("the stored rules after %s: %v", body, err)
+	}
+}
 
 func TestProtect_RefusedWithoutKeyOrTLS(t *testing.T) {
 	t.Parallel()
-	for extra, want := range map[string]string{"": "does not allow protect", "protect: {allow: true}\n": "needs TLS"} {
-		d := newFixture(t, hostedFile+extra, idleRules).start(Options{})
-		_, errProtect := d.API().Protect(context.Background(), "ops", httpapi.ProtectRequest{ID: "a", Step: "cancel"})
-		_, errUnprotect := d.API().Unprotect(context.Background(), "ops", httpapi.UnprotectRequest{Queues: []string{"Q"}})
-		for _, err := range []error{errProtect, errUnprotect} {
-			if !errors.Is(err, httpapi.ErrRefused) || !strings.Contains(err.Error(), want) {
-				t.Errorf("with %q: got %v, want a refusal with %q", extra, err, want)
-			}
+	for without, want := range map[string]string{"protect: {allow: true}\n": "does not allow protect", tlsLine: "needs TLS", ", operators: [alice]": "needs http.operators"} {
+		_, d := startForProtect(t, without)
+		wantPost(t, d, "alice", "protect", storeStep, http.StatusForbidden, want)
+		wantPost(t, d, "alice", "unprotect", `{"queues":["A"]}`, http.StatusForbidden, want)
+	}
+}
+
+func TestProtect_TakesOnlyItsOwnRulesFromOperators(t *testing.T) {
+	t.Parallel()
+	w, d := startForProtect(t, "")
+	for route, body := range map[string]string{"protect": storeStep, "unprotect": `{"queues":["A"]}`} {
+		wantPost(t, d, "peer", route, body, http.StatusForbidden, "peer may not change")
+		wantPost(t, d, "", route, body, http.StatusUnauthorized, "")
+	}
+	for _, key := range []string{`"allow_last":true`, `"exec":["true"]`, `"webhook":"x"`, `"mqsc":"CLEAR QLOCAL(Q)"`, `"redistribute":{"even_if_bound":true}`} {
+		wantPost(t, d, "alice", "protect", strings.Replace(storeStep, `"by"`, key+`,"by"`, 1), http.StatusBadRequest, "unknown field")
+	}
+	for _, change := range [][2]string{
+		{`"A"`, `"A, allow_last: true"`}, {`"A"`, `"A') PUT(DISABLED"`}, {`"A"`, `"*"`}, {`"A"`, `"all"`}, {`"A"`, `"SYSTEM.X"`},
+		{`"priority"`, `"put, allow_last: true"`}, {`"1m"`, `"1m}\n  - name: x"`}, {`"by"`, `"cluster":["C1], allow_last: [true"],"by"`},
+	} {
+		wantPost(t, d, "alice", "protect", strings.Replace(storeStep, change[0], change[1], 1), http.StatusBadRequest, " not ")
+	}
+	wantPost(t, d, "alice", "protect", storeStep, http.StatusOK, "")
+
+	// An edited file is rejected at a reload and at a start.
+	stored, revision := filepath.Join(d.dir, rulecheck.StoredFile), d.runner.Revision()
+	const start, want = "version: 2\nsituations:\n  - ", "only rules that situationd protect writes"
+	for _, rule := range []string{
+		"availability: {queue: A, by: priority, max_wait: 1m, allow_last: true}",
+		"{name: X, watch: {queue: Q}, formula: IPPROCS == 0, actions: [{put: DISABLED}]}",
+	} {
+		if err := os.WriteFile(stored, []byte(start+rule+"\n"), 0o600); err != nil {
+			t.Fatal(err)
 		}
+		if _, err := d.Reload(context.Background(), "alice"); err == nil || !strings.Contains(err.Error(), want) || d.runner.Revision() != revision {
+			t.Errorf("reload with %s: %v", rule, err)
+		}
+	}
+	if err := d.stop(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := New(context.Background(), Options{Config: w.config(), Data: w.dir}); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("start with an edited file: %v", err)
 	}
 }

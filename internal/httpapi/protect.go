@@ -18,6 +18,17 @@ type Inspection struct {
 	Instances []setup.Instance `json:"instances"`
 	// Refusal is the reason why the daemon would accept no rule, or empty.
 	Refusal string `json:"refusal,omitempty"`
+	// Stored lists the stored rules of the queues. A standby reports these, but no instances.
+	Stored []setup.Rule `json:"stored,omitempty"`
+	// Unfinished is set while a change is open. The instances may then show values that will be put back.
+	Unfinished *UnfinishedProtect `json:"unfinished,omitempty"`
+}
+
+// UnfinishedProtect is a change that is neither stored nor put back yet.
+type UnfinishedProtect struct {
+	ID      string `json:"id"`
+	By      string `json:"by"`
+	Decider string `json:"decider"`
 }
 
 func (a *api) protect(mux *http.ServeMux) {

@@ -24,7 +24,7 @@ const (
 // ProtectRequest is one step of a change on all members.
 type ProtectRequest struct {
 	ID   string `json:"id"`
-	Step string `json:"step"` // begin, alter, and then confirm or cancel; store for a standby
+	Step string `json:"step"` // begin, alter, and then confirm or cancel; store for a daemon that alters nothing
 	// Decider is the queue manager whose daemon holds the outcome. It cancels the change after WithinS seconds.
 	Decider string         `json:"decider,omitempty"`
 	WithinS int            `json:"within_s,omitempty"`
@@ -35,6 +35,8 @@ type ProtectRequest struct {
 type ProtectQueue struct {
 	Rule     setup.Rule `json:"rule"`
 	Priority int        `json:"priority,omitempty"`
+	// Seen is the priority on which the plan relies. The daemon refuses if the instance has another.
+	Seen *int `json:"seen,omitempty"`
 }
 
 // ProtectOutcome is the state of a change.

@@ -12,14 +12,31 @@ const maxReply = 256
 
 // Confirm asks whether a command may make the change that it has described, and returns an error unless the answer is
 // yes. Without a terminal it asks nothing.
-func Confirm(env *Env, verb string) error {
-	if !IsTerminal(env.Stdin) {
-		return Usagef("%s: there is no terminal to ask on, and nothing was changed; add --yes to make the change", verb)
+func Confirm(env *Env, verb string) error { return ConfirmWith(env, verb, "Go on?") }
+
+// ConfirmWith is like Confirm, with another question.
+func ConfirmWith(env *Env, verb, question string) error {
+	if err := NeedTerminal(env, verb); err != nil {
+		return err
 	}
-	fmt.Fprint(env.Stderr, "Go on? [y/N] ")
-	reply, _ := bufio.NewReader(io.LimitReader(env.Stdin, maxReply)).ReadString('\n') // the end of input means no
-	if reply = strings.ToLower(strings.TrimSpace(reply)); reply != "y" && reply != "yes" {
+	if !Ask(env, question) {
 		return Failedf("%s: nothing was changed", verb)
 	}
 	return nil
+}
+
+// NeedTerminal returns the error of Confirm if there is no terminal, so that a command can fail before it begins.
+func NeedTerminal(env *Env, verb string) error {
+	if !IsTerminal(env.Stdin) {
+		return Usagef("%s: there is no terminal to ask on, and nothing was changed; add --yes to make the change", verb)
+	}
+	return nil
+}
+
+// Ask asks a question on the terminal, and reports whether the answer is yes.
+func Ask(env *Env, question string) bool {
+	fmt.Fprint(env.Stderr, question+" [y/N] ")
+	reply, _ := bufio.NewReader(io.LimitReader(env.Stdin, maxReply)).ReadString('\n') // the end of input means no
+	reply = strings.ToLower(strings.TrimSpace(reply))
+	return reply == "y" || reply == "yes"
 }

@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -29,14 +30,20 @@ type Instance struct {
 	Bound         bool   `json:"bound"`
 	NoMonQ        bool   `json:"no_monq"`
 	Nonpersistent bool   `json:"nonpersistent"`
+	// Unmonitored is set if MONQ is on for the queue, but has no effect.
+	Unmonitored bool `json:"unmonitored,omitempty"`
 	// Immovable is the reason why no message would move, or "".
 	Immovable string `json:"immovable,omitempty"`
 }
 
-// Options are the person's choices.
+// Options are the person's choices. An option that is nil or "" keeps the value of the stored rule.
 type Options struct {
-	By, MaxWait              string // By is "" if Make chooses it
-	Move, BackedOut, Observe bool
+	By, MaxWait              string
+	Move, BackedOut, Observe *bool
+	// MoveIfNew applies instead of a nil Move to a queue without a stored rule.
+	MoveIfNew bool
+	// Silent lists the members that have not answered.
+	Silent []string
 }
 
 // Plan is the rule of one queue, and the commands that prepare its instances.
@@ -53,27 +60,15 @@ func Alter(kind, queue, attr string, value any) string {
 	return fmt.Sprintf("ALTER %s('%s') %s(%v)", kind, queue, attr, value)
 }
 
-// Make plans the protection of a queue from its instances, of which there is at least one.
-func Make(all []Instance, o Options) (*Plan, error) {
-	name := all[0].Queue
+// Make plans the protection of a queue from its instances, of which there is at least one. stored is the rule
+// of an earlier protect, or nil.
+func Make(all []Instance, stored *Rule, o *Options) (*Plan, error) {
 	list := slices.DeleteFunc(slices.Clone(all), func(in Instance) bool { return len(in.Clusters) == 0 })
-	if err := check(name, list); err != nil {
+	if err := check(all[0].Queue, list, o.Silent); err != nil {
 		return nil, err
 	}
-	has := func(match func(Instance) bool) bool { return slices.ContainsFunc(list, match) }
-	p := &Plan{Rule: Rule{Queue: name, By: o.By, MaxWait: o.MaxWait, Observe: o.Observe}, Instances: list, Commands: map[string][]string{}, Priorities: map[string]int{}, Notes: []string{}}
-	if o.By == "" {
-		if p.Rule.By = "priority"; has(func(in Instance) bool { return in.ChannelPriority != list[0].ChannelPriority }) {
-			p.Rule.By = "put"
-			p.Notes = append(p.Notes, "The cluster receivers differ in CLWLPRTY, which counts before that of the queue, so the lever is put.")
-		}
-	}
-	if o.Move {
-		p.Rule.Move = &Move{
-			Backlog: true, BackedOut: o.BackedOut,
-			Address: has(func(in Instance) bool { return in.Type == "QALIAS" }), Nonpersistent: has(func(in Instance) bool { return in.Nonpersistent }),
-		}
-	}
+	p := &Plan{Instances: list, Commands: map[string][]string{}, Priorities: map[string]int{}, Notes: []string{}}
+	p.chooseRule(stored, o)
 	if err := p.Rule.Check(); err != nil {
 		return nil, err
 	}
@@ -86,7 +81,32 @@ func Make(all []Instance, o Options) (*Plan, error) {
 	return p, nil
 }
 
-func check(name string, list []Instance) error {
+func (p *Plan) has(match func(Instance) bool) bool { return slices.ContainsFunc(p.Instances, match) }
+
+func (p *Plan) chooseRule(stored *Rule, o *Options) {
+	old, first := cmp.Or(stored, &Rule{}), &p.Instances[0]
+	r := Rule{Queue: first.Queue, By: cmp.Or(o.By, old.By), MaxWait: cmp.Or(o.MaxWait, old.MaxWait, "1m"), Observe: *cmp.Or(o.Observe, &old.Observe)}
+	for i := range p.Instances {
+		r.Clusters = append(r.Clusters, p.Instances[i].Clusters...)
+	}
+	r.Clusters = slices.Compact(slices.Sorted(slices.Values(r.Clusters)))
+	if r.By == "" {
+		if r.By = "priority"; p.has(func(in Instance) bool { return in.ChannelPriority != first.ChannelPriority }) {
+			r.By = "put"
+			p.Notes = append(p.Notes, "The cluster receivers differ in CLWLPRTY, which counts before that of the queue, so the lever is put.")
+		}
+	}
+	if moves := old.Move != nil || stored == nil && o.MoveIfNew; *cmp.Or(o.Move, &moves) {
+		m := *cmp.Or(old.Move, &Move{Backlog: true})
+		m.BackedOut = *cmp.Or(o.BackedOut, &m.BackedOut)
+		m.Address = m.Address || p.has(func(in Instance) bool { return in.Type == "QALIAS" })
+		m.Nonpersistent = m.Nonpersistent || p.has(func(in Instance) bool { return in.Nonpersistent })
+		r.Move = &m
+	}
+	p.Rule = r
+}
+
+func check(name string, list []Instance, silent []string) error {
 	if len(list) == 0 {
 		return fmt.Errorf("%s is in no cluster; put it into a cluster with another instance", name)
 	}
@@ -99,10 +119,17 @@ func check(name string, list []Instance) error {
 			return fmt.Errorf("%s on %s is neither a local queue nor an alias of one; write its rule by hand", name, in.QMgr)
 		}
 		for _, qmgr := range in.Others {
+			if slices.Contains(silent, qmgr) {
+				return fmt.Errorf("%s has an instance on %s, which does not answer; try again when it does", name, qmgr)
+			}
 			if !slices.ContainsFunc(list, func(x Instance) bool { return x.QMgr == qmgr }) {
 				return fmt.Errorf("%s also has an instance on %s, which no member reports; add %[2]s to the members", name, qmgr)
 			}
 		}
+	}
+	// A repository that knows some instances of a queue knows them all. Without one, a silent member may have one too.
+	if len(silent) > 0 && !slices.ContainsFunc(list, func(in Instance) bool { return len(in.Others) >= max(len(list)-1, 1) }) {
+		return fmt.Errorf("%s may have an instance on a member that does not answer; try again when all do", name)
 	}
 	if len(list) == 1 {
 		return fmt.Errorf("%s has one instance, on %s; define it on another queue manager of the cluster", name, list[0].QMgr)
@@ -121,8 +148,8 @@ func (p *Plan) prepare(in *Instance) error {
 		}
 		p.Priorities[in.QMgr] = want
 	}
-	for _, c := range Changes(in, &p.Rule, p.Priorities[in.QMgr]) {
-		p.Commands[in.QMgr] = append(p.Commands[in.QMgr], c.String())
+	if list := commands(Changes(in, &p.Rule, p.Priorities[in.QMgr])); len(list) > 0 {
+		p.Commands[in.QMgr] = list
 	}
 	return nil
 }
@@ -141,6 +168,11 @@ func priorityOf(current int, list []Instance) int {
 	return current + 1
 }
 
+// Rebinds reports whether the plan changes DEFBIND, which senders get only at their next MQOPEN.
+func (p *Plan) Rebinds() bool {
+	return p.Rule.Move != nil && p.has(func(in Instance) bool { return in.Bound })
+}
+
 func (p *Plan) addNotes() {
 	note := func(applies bool, text string) {
 		if applies && !slices.Contains(p.Notes, text) {
@@ -151,11 +183,12 @@ func (p *Plan) addNotes() {
 	note(m == nil, "Waiting messages stay until a reader comes back; --move moves them, which changes their order.")
 	note(m != nil && !m.BackedOut, "Messages that a reader has backed out stay; --backed-out moves them too.")
 	note(m != nil && m.Nonpersistent, "Messages that are not persistent move too, and a failing channel may lose them.")
+	note(!p.has(func(in Instance) bool { return in.Readers > 0 }), "No instance has a reader now, so messages have nowhere to go.")
 	for i := range p.Instances {
 		in := &p.Instances[i]
 		note(p.Rule.By == "priority" && in.Priority != p.Instances[0].Priority, "The priorities differ, and their order is kept.")
 		note(in.Bound && m == nil, "DEFBIND is not NOTFIXED, so a sender that has the queue open goes on sending to a lowered instance.")
-		note(in.Bound && m != nil, "Senders that have the queue open stay bound until they reopen it.")
+		note(in.Unmonitored, "On "+in.QMgr+": MONQ has no effect, so readers that hang go unnoticed; situationd doctor has the reason.")
 		note(in.Immovable != "" && m != nil, "On "+in.QMgr+": "+in.Immovable+".")
 	}
 }

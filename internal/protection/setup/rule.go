@@ -2,12 +2,15 @@ package setup
 
 import (
 	"bytes"
+	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/situationd/situationd/internal/tools/importer/ruletext"
+	"github.com/situationd/situationd/situations"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
 
@@ -21,11 +24,12 @@ func IsLiteral(s string) bool { return IsName(s) && s != "all" }
 
 // Rule is an availability rule with only the keys that protect writes.
 type Rule struct {
-	Queue   string `json:"queue"`
-	By      string `json:"by"` // priority or put
-	MaxWait string `json:"max_wait"`
-	Observe bool   `json:"observe,omitempty"`
-	Move    *Move  `json:"redistribute,omitempty"`
+	Queue    string   `json:"queue"`
+	Clusters []string `json:"cluster,omitempty"`
+	By       string   `json:"by"` // priority or put
+	MaxWait  string   `json:"max_wait"`
+	Observe  bool     `json:"observe,omitempty"`
+	Move     *Move    `json:"redistribute,omitempty"`
 }
 
 // Move has the options of a rule that moves waiting messages.
@@ -41,9 +45,11 @@ func (r *Rule) Check() error {
 	switch _, mistake := yamlfile.ParseDuration(r.MaxWait); {
 	case !IsLiteral(r.Queue) || strings.HasPrefix(r.Queue, "SYSTEM."):
 		return fmt.Errorf("%.60q is not the name of an application's queue", r.Queue)
+	case slices.ContainsFunc(r.Clusters, func(name string) bool { return !IsLiteral(name) }):
+		return fmt.Errorf("%.60q is not the name of a cluster", strings.Join(r.Clusters, ", "))
 	case r.By != "priority" && r.By != "put":
 		return fmt.Errorf("by is priority or put, not %.60q", r.By)
-	case mistake != nil:
+	case mistake != nil || !IsName(r.MaxWait): // Parse reads no blanks
 		return fmt.Errorf("max_wait is a duration such as 1m, not %.60q", r.MaxWait)
 	}
 	return nil
@@ -51,7 +57,11 @@ func (r *Rule) Check() error {
 
 // String returns the rule as one line of YAML.
 func (r Rule) String() string {
-	text := "availability: {queue: " + ruletext.Item(r.Queue) + ", by: " + ruletext.Item(r.By) + ", max_wait: " + ruletext.Item(r.MaxWait)
+	text := "availability: {queue: " + ruletext.Item(r.Queue)
+	if len(r.Clusters) > 0 {
+		text += ", cluster: " + ruletext.Names(r.Clusters)
+	}
+	text += ", by: " + ruletext.Item(r.By) + ", max_wait: " + ruletext.Item(r.MaxWait)
 	if r.Observe {
 		text += ", observe: true"
 	}
@@ -78,7 +88,7 @@ func Render(rules []Rule) []byte {
 	return b.Bytes()
 }
 
-var ruleLine = regexp.MustCompile(`^- availability: \{queue: "?([^",]+)"?, by: (\w+), max_wait: "?([\w.]+)`)
+var ruleLine = regexp.MustCompile(`^- availability: \{queue: "?([^",]+)"?(?:, cluster: \[?([^:\]]+)\]?)?, by: (\w+), max_wait: "?([\w.]+)`)
 
 // Parse reads a file that Render wrote. It accepts a rule only in the form of Rule.String, and so no other key.
 func Parse(data []byte) (rules []Rule, err error) {
@@ -89,7 +99,8 @@ func Parse(data []byte) (rules []Rule, err error) {
 		has := func(key string) bool { return strings.Contains(line, key+": true") }
 		r := Rule{Observe: has("observe")}
 		if m := ruleLine.FindStringSubmatch(line); m != nil {
-			r.Queue, r.By, r.MaxWait = m[1], m[2], m[3]
+			r.Queue, r.By, r.MaxWait = m[1], m[3], m[4]
+			r.Clusters = strings.FieldsFunc(m[2], func(c rune) bool { return strings.ContainsRune(`", `, c) })
 		}
 		if strings.Contains(line, "redistribute: ") {
 			r.Move = &Move{Backlog: has("backlog"), Address: has("address"), Nonpersistent: has("nonpersistent"), BackedOut: has("backed_out")}
@@ -100,4 +111,16 @@ func Parse(data []byte) (rules []Rule, err error) {
 		rules = append(rules, r)
 	}
 	return rules, nil
+}
+
+// Check rejects options that no rule can have.
+func (o *Options) Check() error {
+	r := Rule{Queue: "Q", By: cmp.Or(o.By, "priority"), MaxWait: cmp.Or(o.MaxWait, "1m")}
+	if err := r.Check(); err != nil {
+		return err
+	}
+	if loaded, problems := situations.Load(situations.File{Name: "rule", Data: Render([]Rule{r})}); loaded == nil {
+		return errors.New("max_wait: " + problems[slices.IndexFunc(problems, func(p situations.Problem) bool { return p.Severity == situations.SeverityError })].Message)
+	}
+	return nil
 }

@@ -1,0 +1,153 @@
+package cli
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/internal/tools/importer/ruletext"
+	"github.com/situationd/situationd/internal/tools/report"
+	"github.com/situationd/situationd/internal/util/wording"
+)
+
+// protectPrinter writes the output of protect.
+type protectPrinter struct {
+	env        *cmdutil.Env
+	json, asks bool
+	err        error // of the first write that failed
+}
+
+// protectResult is the output of protect -o json.
+type protectResult struct {
+	DryRun bool          `json:"dry_run"`
+	Queues []*setup.Plan `json:"queues"`
+	// Changed lists the queues that were changed, or would be.
+	Changed []string `json:"changed"`
+}
+
+// line writes a line of text. With -o json, only a person who is asked needs it.
+func (w *protectPrinter) line(text string) {
+	switch {
+	case w.json && w.asks:
+		fmt.Fprintln(w.env.Stderr, cmdutil.OneLine(text))
+	case !w.json && w.err == nil:
+		_, w.err = fmt.Fprintln(w.env.Stdout, cmdutil.OneLine(text))
+	}
+}
+
+func (w *protectPrinter) instances(plans []*setup.Plan, history map[string]string) {
+	for _, p := range plans {
+		var list []string
+		for i := range p.Instances {
+			list = append(list, p.Instances[i].QMgr+" ("+wording.Count(p.Instances[i].Readers, "reader")+")")
+		}
+		w.line(fmt.Sprintf("%s in %s: %s.%s", p.Rule.Queue, wording.Series(p.Rule.Clusters), strings.Join(list, ", "), history[p.Rule.Queue]))
+	}
+}
+
+// historyText returns a sentence after a blank, or "" if the samples show too little.
+func historyText(q *report.Queue) string {
+	switch {
+	case q.Gaps == nil, *q.Gaps == 0 && q.Advice == report.Unknown:
+		return ""
+	case *q.Gaps == 0:
+		return " Last 7 days: no gaps."
+	}
+	c := q.Cells()
+	return fmt.Sprintf(" Last 7 days: %s, the longest %s, %s %s stranded.", wording.Count(*q.Gaps, "gap"), c.Longest, c.Stranded, wording.Agree(*q.Stranded, "message", "messages"))
+}
+
+func (w *protectPrinter) changes(plans []*setup.Plan) {
+	for _, p := range plans {
+		for _, g := range groupCommands(p.Commands) {
+			for _, command := range g.commands {
+				w.line("On " + wording.Series(g.qmgrs) + ": " + command)
+			}
+		}
+		w.line("Rule: " + p.Rule.String())
+		for _, note := range p.Notes {
+			w.line(note)
+		}
+	}
+}
+
+// result writes the state of each queue. changed are the plans that were not applied before.
+func (w *protectPrinter) result(plans, changed []*setup.Plan, dryRun bool) error {
+	out := protectResult{DryRun: dryRun, Queues: plans, Changed: []string{}}
+	for _, p := range plans {
+		verb, state := " is already ", "protected."
+		if slices.Contains(changed, p) {
+			out.Changed, verb = append(out.Changed, p.Rule.Queue), " is "
+			if dryRun {
+				verb = " would be "
+			}
+		}
+		if p.Rule.Observe {
+			state = "observed. With --observe=false the rule acts."
+		}
+		if p.Rebinds() {
+			state += " " + boundSenders
+		}
+		w.line(p.Rule.Queue + verb + state)
+	}
+	if w.json {
+		return writeJSON(w.env.Stdout, out)
+	}
+	if dryRun || len(changed) == 0 {
+		w.line("Nothing was changed.")
+	}
+	return w.err
+}
+
+const boundSenders = "Senders that have it open stay bound until they reopen it."
+
+// commandGroup lists the queue managers that need the same commands.
+type commandGroup struct{ qmgrs, commands []string }
+
+func groupCommands(byQMgr map[string][]string) (groups []commandGroup) {
+	for _, qmgr := range slices.Sorted(maps.Keys(byQMgr)) {
+		i := slices.IndexFunc(groups, func(g commandGroup) bool { return slices.Equal(g.commands, byQMgr[qmgr]) })
+		if i < 0 {
+			i, groups = len(groups), append(groups, commandGroup{commands: byQMgr[qmgr]})
+		}
+		groups[i].qmgrs = append(groups[i].qmgrs, qmgr)
+	}
+	return groups
+}
+
+// writeTicket writes the MQSC commands and the rule file, or only one of them if format is mqsc or rules.
+func writeTicket(w io.Writer, plans []*setup.Plan, format string) error {
+	var mqsc, file bytes.Buffer
+	var rules []setup.Rule
+	byQMgr := map[string][]string{}
+	for _, p := range plans {
+		rules = append(rules, p.Rule)
+		for qmgr, commands := range p.Commands {
+			byQMgr[qmgr] = append(byQMgr[qmgr], commands...)
+		}
+		notes := p.Notes
+		if p.Rebinds() {
+			notes = slices.Concat(notes, []string{boundSenders})
+		}
+		for _, note := range notes {
+			fmt.Fprintln(&file, ruletext.Comment(p.Rule.Queue+": "+note))
+		}
+	}
+	file.Write(setup.Render(rules))
+	if len(byQMgr) == 0 {
+		mqsc.WriteString("* The queues need no change.\n")
+	} else {
+		mqsc.WriteString("* Run each section only on its queue managers, and all sections at the same time.\n")
+	}
+	for _, g := range groupCommands(byQMgr) {
+		fmt.Fprintf(&mqsc, "%s\n%s\n", cmdutil.OneLine("* On "+wording.Series(g.qmgrs)+":"), strings.Join(g.commands, "\n"))
+	}
+	text := map[string]string{"mqsc": mqsc.String(), "rules": file.String(), "table": mqsc.String() + "\n" + file.String()}
+	_, err := io.WriteString(w, text[format])
+	return err
+}

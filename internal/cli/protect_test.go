@@ -1,0 +1,283 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/protection/setup"
+)
+
+const orders = "DEFINE QLOCAL(ORDERS) CLUSTER(C1) DEFBIND(OPEN) DEFPSIST(YES)\n"
+
+// terminal returns a terminal on which a person has typed the text.
+func terminal(t *testing.T, typed string) *os.File {
+	t.Helper()
+	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
+	if err != nil {
+		t.Skip(err)
+	}
+	if err := unix.IoctlSetPointerInt(int(keyboard.Fd()), unix.TIOCSPTLCK, 0); err != nil {
+		t.Fatal(err)
+	}
+	tty := must(os.OpenFile(fmt.Sprint("/dev/pts/", must(unix.IoctlGetInt(int(keyboard.Fd()), unix.TIOCGPTN))), os.O_RDWR|unix.O_NOCTTY, 0))
+	t.Cleanup(func() { tty.Close(); keyboard.Close() })
+	must(keyboard.WriteString(typed + "\x04\x04")) // a further question gets the end of input
+	return tty
+}
+
+func TestProtect_AsksAndKeepsTheOptions(t *testing.T) {
+	t.Parallel()
+	s := newRealSite(t, orders, orders)
+	ask := func(command, typed string, code int, want string) {
+		t.Helper()
+		got, output := s.run(terminal(t, typed), strings.Fields("situationd "+command+s.login()+" --members "+s.file)...)
+		if got != code || !regexp.MustCompile("(?s)"+want).MatchString(output) {
+			t.Errorf("%s with %q: exit code %d, want %d and %s in\n%s", command, typed, got, code, want, output)
+		}
+	}
+	s.as("protect ORDERS --dry-run", 0, `^ORDERS would be protected`)
+	ask("protect ORDERS", "n\nn\n", 1, `max_wait: 1m}\n.*Apply\? .*nothing was changed`)
+	s.wantPriorities("ORDERS", "0 0")
+	ask("protect ORDERS --max-wait 2m", "y\ny\n", 0, `^ORDERS in C1: QM1 \(0 readers\), QM2 \(0 readers\)\..*May waiting messages move.*`+
+		`On QM1 and QM2: ALTER QLOCAL\('ORDERS'\) CLWLPRTY\(5\) MONQ\(MEDIUM\) DEFBIND\(NOTFIXED\)\n`+
+		`Rule: availability: {queue: ORDERS, cluster: C1, by: priority, max_wait: 2m, redistribute: {backlog: true}}\n`+
+		`.*backed out stay.*Apply\? \[y/N\] ORDERS is protected\. Senders that have it open stay bound`)
+	s.wantPriorities("ORDERS", "5 5")
+	journal := s.as("actions -o jsonl", 0, `"action":"ALTER QLOCAL\('ORDERS'\) CLWLPRTY\(5\)".*"by":"alice"|"by":"alice".*"action":"ALTER QLOCAL\('ORDERS'\) CLWLPRTY\(5\)"`)
+	if n := strings.Count(journal, `"ALTER `); n < 6 {
+		t.Errorf("the journal has %d lines with ALTER, want those of 3 on each member", n)
+	}
+
+	s.onStep(func(_ string, r *httpapi.ProtectRequest) bool {
+		t.Errorf("a second run sends the step %s", r.Step)
+		return false
+	})
+	ask("protect ORDERS", "", 0, `^[^?]*max_wait: 2m, redistribute[^?]*ORDERS is already protected\.\nNothing was changed`)
+	s.as("protect ORDERS --yes -o json", 0, `"changed": \[\]`)
+	s.hook.Store(nil)
+	s.as("protect ORDERS --yes --observe", 0, `max_wait: 2m, observe: true, redistribute`, `^ORDERS is observed`)
+	s.as("protect ORDERS --yes --move=false", 0, `max_wait: 2m, observe: true}$`)
+
+	s.as("unprotect ORDERS --dry-run", 0, `^would unprotect on 2 of 2`)
+	ask("unprotect ORDERS", "n\n", 1, `remove the rule of ORDERS.*Apply\?`)
+	ask("unprotect ORDERS", "y\n", 0, `Apply\? \[y/N\] unprotected on 2 of 2.*stay as protect set them`)
+	s.as("unprotect ORDERS --yes", 0, `no stored rule matches`)
+}
+
+func TestProtect_OddQueuesAndBadInput(t *testing.T) {
+	t.Parallel()
+	const both = orders + "DEFINE QLOCAL('pay/in%') CLUSTER(C1)\nDEFINE QLOCAL('007') CLUSTER('true')\nDEFINE QLOCAL(BASE)\n" +
+		"DEFINE QALIAS(FRONT) TARGET(BASE) CLUSTER(C1)\nDEFINE QLOCAL(STARTS) CLUSTER(C1) TRIGGER\nDEFINE QLOCAL(RULED) CLUSTER(C1)\n"
+	s := newRealSite(t, both+"DEFINE QLOCAL(ALONE) CLUSTER(C1)", both)
+	for command, want := range map[string]string{
+		"BASE --yes": "1 is in no cluster", "ALONE --yes": "1 has one instance", "STARTS --yes": "1 is triggered", "ORDERS ORDRES --yes": "1 check the spelling",
+		"RULED --yes": "1 rules.yaml:3 covers it", "A')PUT(DISABLED --yes": "2 not a queue's name", "ORDERS": "2 no terminal", "ORDERS --yes --dry-run": "2 either",
+		"ORDERS --yes --max-wait soon": "2 max_wait", "ORDERS --yes --max-wait 0s": "2 max_wait", "ORDERS --yes --by rank": "2 priority or put", "ORDERS --yes -o mqsc": "2 -o is",
+	} {
+		if output := s.as("protect "+command, int(want[0]-'0'), want[2:]); strings.Count(output, "\n") != 1 {
+			t.Errorf("%s: want one line, got\n%s", command, output)
+		}
+	}
+	s.as("unprotect ORDERS", 2, "no terminal")
+	s.wantPriorities("ORDERS", "0 0")
+
+	// The printed commands and rules are valid, and leave only the rule to store.
+	mqsc, rules, _ := strings.Cut(s.as("protect pay/in% 007 --move --print", 0, `queue: "007", cluster: "true"`), "\n\n")
+	s.mqsc("QM1", mqsc)
+	s.mqsc("QM2", mqsc)
+	s.wantPriorities("pay/in%", "5 5")
+	if got := call(t, s.dir, "check", s.write("printed.yaml", rules)); got.code != 0 {
+		t.Errorf("check: %s%s", got.stdout, got.stderr)
+	}
+	s.as("protect pay/in% 007 --move --print -o mqsc", 0, `\A\* The queues need no change.\n\z`)
+	s.as("protect * --move --yes", 0, `^left out: STARTS`, `ALTER QALIAS\('FRONT'\) CLWLPRTY\(5\)`, `ALTER QLOCAL\('BASE'\) MONQ`, `queue: FRONT.*address: true`, `^007 is protected`)
+	s.wantPriorities("FRONT", "5 5")
+	s.as("protect * --yes", 0, `^007 is already`, `^FRONT is already`, `^Nothing was changed`)
+}
+
+// With two instances, protect has six steps: begin, alter and confirm on each.
+func TestProtect_KilledBetweenSteps(t *testing.T) {
+	t.Parallel()
+	var cases sync.WaitGroup // they mostly wait, so all run at once
+	defer cases.Wait()
+	for steps := 1; steps < 6; steps++ {
+		cases.Go(func() {
+			t.Run(fmt.Sprint("a second run after ", steps), func(t *testing.T) {
+				s := newRealSite(t, orders, orders)
+				s.dropAfter(steps, 600)
+				s.as("protect ORDERS --move --yes", 4)
+				s.hook.Store(nil)
+				s.as("protect ORDERS --move --yes", 0, `^waiting for the end of an unfinished protect by alice`)
+				s.wantPriorities("ORDERS", "5 5")
+				s.as("protect ORDERS --dry-run", 0, `already protected`)
+			})
+		})
+	}
+	for steps, want := range map[int]string{3: "0 0", 4: "0 0", 5: "5 5"} {
+		cases.Go(func() {
+			t.Run(fmt.Sprint("the daemons alone after ", steps), func(t *testing.T) {
+				s := newRealSite(t, orders, orders)
+				s.dropAfter(steps, 1)
+				confirmed := strings.Contains(s.as("protect ORDERS --yes", 4), "is protected")
+				if !confirmed { // on a slow machine, the second has ended before the decider's confirm
+					want = "0 0"
+				}
+				s.as("protect ORDERS --dry-run", 0, map[bool]string{true: "already protected", false: "would be protected"}[confirmed])
+				s.wantPriorities("ORDERS", want)
+			})
+		})
+	}
+}
+
+func TestProtect_FailureOnOneMemberPutsTheOthersBack(t *testing.T) {
+	t.Parallel()
+	s := newRealSite(t, orders, orders)
+	before := func(step, script string) {
+		s.onStep(func(qmgr string, r *httpapi.ProtectRequest) bool {
+			if qmgr == "QM2" && r.Step == step {
+				s.mqsc(qmgr, script)
+			}
+			return true
+		})
+	}
+	before("alter", "DELETE QLOCAL(ORDERS)")
+	s.as("protect ORDERS --move --yes", 1, `^QM2: alter: `, `failed on QM2; the members put their values back`)
+	s.mqsc("QM2", orders)
+	s.wantPriorities("ORDERS", "0 0")
+	s.as("protect ORDERS --move --dry-run", 0, `\AORDERS in C1`, `^On QM1 and QM2: .*CLWLPRTY\(5\) MONQ\(MEDIUM\) DEFBIND`)
+
+	before("begin", "ALTER QLOCAL(ORDERS) CLWLPRTY(3)")
+	s.as("protect ORDERS --yes", 5, `^QM2: begin: ORDERS was changed after the plan`)
+	s.wantPriorities("ORDERS", "0 3")
+	s.hook.Store(nil)
+	s.as("protect ORDERS --yes", 0)
+	s.wantPriorities("ORDERS", "1 3")
+}
+
+// mockEstate has 40 members, of which the first 38 have an instance of ORDERS. It applies each step as it arrives.
+type mockEstate struct {
+	*mockSite
+	silent, refusing string
+	priority         map[string]int
+	stored           map[string][]setup.Rule
+}
+
+func newMockEstate(t *testing.T) *mockEstate {
+	t.Helper()
+	e := &mockEstate{mockSite: &mockSite{t: t, file: filepath.Join(t.TempDir(), "members.yaml")}, priority: map[string]int{}, stored: map[string][]setup.Rule{}}
+	text := ""
+	for i := 1; i <= 40; i++ {
+		qmgr := fmt.Sprint("QM", i)
+		if i <= 38 {
+			e.priority[qmgr] = 0
+		}
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if answer := e.answer(qmgr, r); answer != nil {
+				_ = json.NewEncoder(w).Encode(answer) // the client reports a short answer
+				return
+			}
+			<-r.Context().Done()
+		}))
+		t.Cleanup(server.Close)
+		text += fmt.Sprintf("- {targets: [%q], labels: {__qmgr: %s}}\n", server.Listener.Addr(), qmgr)
+	}
+	e.write("members.yaml", text)
+	return e
+}
+
+func (e *mockEstate) answer(qmgr string, r *http.Request) any {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	var step httpapi.ProtectRequest
+	switch {
+	case qmgr == e.silent:
+		return nil
+	case r.URL.Path != "/api/v1/protect":
+		return map[string]any{"qmgr": qmgr, "ready": true, "attention": struct{}{}, "rules": httpapi.Rules{Revision: fmt.Sprint("revision", len(e.stored[qmgr]))}}
+	case json.NewDecoder(r.Body).Decode(&step) != nil:
+		return e.inspection(qmgr)
+	case step.Step == "alter" && step.Queues[0].Priority > 0:
+		e.priority[qmgr] = step.Queues[0].Priority
+	case step.Step == "confirm", step.Step == "store":
+		e.stored[qmgr] = []setup.Rule{step.Queues[0].Rule}
+		return httpapi.ProtectOutcome{Outcome: httpapi.Confirmed}
+	}
+	return httpapi.ProtectOutcome{Outcome: httpapi.Pending}
+}
+
+func (e *mockEstate) inspection(qmgr string) httpapi.Inspection {
+	out := httpapi.Inspection{Stored: e.stored[qmgr]}
+	if qmgr == e.refusing {
+		out.Refusal = "the daemon file does not allow protect"
+	}
+	if priority, ok := e.priority[qmgr]; ok {
+		in := setup.Instance{Queue: "ORDERS", Base: "ORDERS", Type: "QLOCAL", Clusters: []string{"C1"}, Priority: priority, Readers: 1}
+		for other := range e.priority {
+			if other != qmgr {
+				in.Others = append(in.Others, other)
+			}
+		}
+		out.Instances = []setup.Instance{in}
+	}
+	return out
+}
+
+func (e *mockEstate) fail(silent, refusing string) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.silent, e.refusing = silent, refusing
+}
+
+func (e *mockEstate) wantState(priority, rules int) {
+	e.t.Helper()
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for qmgr, got := range e.priority {
+		if got != priority {
+			e.t.Errorf("%s has the priority %d, want %d", qmgr, got, priority)
+		}
+	}
+	if len(e.stored) != rules {
+		e.t.Errorf("%d members have the rule, want %d", len(e.stored), rules)
+	}
+}
+
+// The silent member never answers, so the command ends only through its timeout.
+func TestProtect_FortyMembers(t *testing.T) {
+	t.Parallel()
+	const protect = "protect ORDERS --move --yes --timeout 2s"
+	var cases sync.WaitGroup
+	defer cases.Wait()
+	cases.Go(func() {
+		e := newMockEstate(t)
+		e.fail("QM7", "QM23")
+		e.want(protect, 4, `^no answer: QM7: .*within 2s`, `^refused: QM23: `, `instance on QM7, which does not answer.*nothing was changed`)
+		e.fail("", "QM23")
+		e.want(protect, 5, `^refused: QM23: `, `nothing was changed`)
+		e.wantState(0, 0)
+		e.fail("", "")
+		e.want(protect, 0, `^ORDERS is protected`)
+		e.wantState(5, 40)
+	})
+	cases.Go(func() { // members without an instance do not stop the others
+		e := newMockEstate(t)
+		e.fail("QM39", "QM40")
+		e.want(protect, 4, `^no answer: QM39: `, `^refused: QM40: `, `^ORDERS is protected`, `has left out QM39, QM40`)
+		e.wantState(5, 38)
+		e.fail("", "")
+		e.want("status", 0, `^QM39 .*the rules differ`, `^QM40 .*the rules differ`)
+		e.want("protect ORDERS --yes", 0, `redistribute`, `^ORDERS is protected`)
+		e.wantState(5, 40)
+	})
+}
