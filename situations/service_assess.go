@@ -127,6 +127,9 @@ func (a *assessment) patience(maxWait time.Duration) time.Duration {
 	switch {
 	case a.latest.triggered:
 		return maxWait
+	case a.Period > 0 && a.emptiesByPolling():
+		// A long poll can overrun a reader's fixed schedule, and the reader then stays away longer than before.
+		return max(a.Period, maxWait/2, min(a.Period+a.seenAt.Sub(a.cameAt), maxWait-maxWait/4))
 	case a.polls:
 		return max(cmp.Or(a.Period, maxWait), maxWait/2)
 	}
