@@ -57,32 +57,32 @@ func (p *Plan) addSteps() {
 			p.Steps = append(p.Steps, s)
 		}
 	}
-	for _, w := range p.Writes {
-		if owner := map[access]string{serviceGroup: ":" + serviceUser, serviceOnly: serviceUser + ":"}[w.access]; owner != "" && !system {
-			add(Step{Command: []string{"chown", owner, w.Path}})
+	owners := map[access]string{serviceGroup: ":" + serviceUser, serviceOnly: serviceUser + ":"}
+	for _, f := range p.next.files(&h.Place) {
+		if owner := owners[f.access]; owner != "" && !system && p.isNew(f.name) {
+			add(Step{Command: []string{"chown", owner, filepath.Join(h.Dir, f.name)}})
 		}
 	}
 	var units []string
 	for i := range p.Daemons {
 		d := &p.Daemons[i]
-		isNew := p.isNew(d.File()) || d.ibm() && p.isNew(d.dropIn())
 		if d.ibm() && !h.InMQM && p.isFirst(d.File()) { // later, a site may have replaced the group by fewer authorities
 			add(Step{Command: []string{"usermod", "-aG", "mqm", serviceUser}})
 		}
 		switch q := h.qmgr(d.QMgr); {
 		case !d.ibm() || q == nil || q.Standby:
 		case q.Silent != "":
-			if isNew {
+			if p.isFirst(d.File()) {
 				p.notef("%s %s. Run init again when it answers, to define %s.", q.Name, q.Silent, lockQueue)
 			}
-		case isNew || system && !q.HasLock:
+		case p.isFirst(d.File()) || system && !q.HasLock:
 			step := Step{Command: append(slices.Clone(q.RunMQSC), q.Name), MQSC: []string{"REFRESH SECURITY TYPE(AUTHSERV)"}}
 			if !q.HasLock {
 				step.MQSC = append(step.MQSC, "DEFINE QLOCAL("+lockQueue+")")
 			}
 			add(step)
 		}
-		if isNew || h.Systemd && !h.Running[d.Unit()] {
+		if p.isNew(d.File()) || d.ibm() && p.isNew(d.dropIn()) || h.Systemd && !h.Running[d.Unit()] {
 			units = append(units, d.Unit())
 		}
 	}
