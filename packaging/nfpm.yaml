@@ -40,11 +40,10 @@ scripts:
 overrides:
   deb:
     depends: [passwd, libc6]
-    recommends: [apache2-utils, openssl]
-    suggests: [prometheus, prometheus-alertmanager]
+    suggests: [apache2-utils, openssl, prometheus, prometheus-alertmanager]
   rpm:
     depends: [shadow-utils]
-    recommends: [httpd-tools, openssl]
+    suggests: [httpd-tools, openssl]
 
 deb:
   compression: gzip

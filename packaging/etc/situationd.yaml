@@ -1,16 +1,9 @@
 # yaml-language-server: $schema=/usr/share/situationd/schema/config.schema.json
 #
-# The daemon file for IBM MQ on this host. Write the name of the queue manager here, all queue
-# managers into members.yaml, and the queues into rules.yaml. Then, as root:
+# Run `situationd init` as root. It replaces this file if you have not edited it, and starts the daemon.
 #
-#   cd /etc/situationd
-#   openssl rand -hex 16 | tee peer.password | htpasswd -niBC 10 peer | sed 's/\(.*\):/  \1: /' >> web.yaml
-#   usermod -aG mqm situationd
-#   install -Dm644 /usr/share/doc/situationd/examples/systemd/ibm-mq.conf /etc/systemd/system/situationd.service.d/ibm-mq.conf
-#   systemctl enable --now situationd
-#   situationd doctor --config situationd.yaml
-#
-# The other hosts get a copy of this folder, with their own name below, and the last four commands.
+# To set up a host by hand instead, write the name of the queue manager here, all queue managers into
+# members.yaml, and the queues into rules.yaml. The steps: /usr/share/doc/situationd/production.md
 # All keys: /usr/share/doc/situationd/reference/daemon-file.md
 queue_manager:
   name: QM1

@@ -19,6 +19,8 @@ for file in /etc/situationd/web.yaml /etc/situationd/peer.password; do
 done
 [ -d /var/lib/situationd ] || install -d -m 0750 -o situationd -g situationd /var/lib/situationd
 
+[ "$first" = no ] || [ -e /etc/situationd/init.json ] || echo "situationd: to set up this host, run: situationd init"
+
 # Where systemd runs. A new installation is not started: its files are examples.
 if [ -d /run/systemd/system ]; then
 	systemctl daemon-reload

@@ -84,6 +84,39 @@ edited
 inside dpkg -P situationd
 [ ! -e "$root/etc/situationd" ] && [ ! -e "$root/var/lib/situationd" ] || fail "a purge leaves files"
 
+step "deb: init beside IBM MQ, for which an embedded queue manager stands in; then purge"
+inside dpkg -i /root/new.deb
+mkdir -p "$root/opt/mqm/bin" "$root/opt/mqm/lib64"
+touch "$root/opt/mqm/lib64/libmqm_r.so"
+printf '#!/bin/sh\necho "QMNAME(QM1) STATUS(RUNNING) INSTPATH(/opt/mqm)"\n' >"$root/opt/mqm/bin/dspmq"
+printf '#!/bin/sh\n[ "$(id -un)" = mqm ] || exit 20\nSITUATIOND_DATA=/var/mqm exec situationd mqsc "$@"\n' >"$root/opt/mqm/bin/runmqsc"
+chmod -R a+rx "$root/opt/mqm"
+inside sh -ec '
+	useradd --system --user-group mqm
+	install -d -o mqm /var/mqm
+	ln -s /usr/bin/situationd /opt/mqm/bin/strmqm # through this link it runs in the background
+	runuser -u mqm -- /opt/mqm/bin/strmqm QM1 --create --listen none --data /var/mqm
+	echo "DEFINE CHANNEL(TO.QM1) CHLTYPE(CLUSRCVR) CONNAME(LOCALHOST) CLUSTER(C1)" | runuser -u mqm -- /opt/mqm/bin/runmqsc QM1
+	cd /root
+	umask 077
+	situationd init --yes
+	situationd init | grep "nothing to change"
+	echo "DISPLAY QLOCAL(SITD.DAEMON)" | runuser -u mqm -- /opt/mqm/bin/runmqsc QM1
+	runuser -u mqm -- situationd endmqm -w QM1 --data /var/mqm
+' || fail "init"
+inside id -nG situationd | grep -w mqm || fail "the daemon's user is not in mqm"
+[ "$(inside stat -c '%a %U' /etc/situationd/member.pem /etc/situationd/init.json /etc/situationd/admin.password /root/site.tar | xargs)" = \
+	"600 situationd 600 root 600 root 600 root" ] || fail "the keys"
+[ "$(inside stat -c '%a %U %G' /etc/situationd/web.yaml)" = "640 root situationd" ] || fail "web.yaml after init"
+[ -e "$root/etc/systemd/system/situationd.service.d/ibm-mq.conf" ] || fail "the drop-in"
+as_user situationd check /etc/situationd/situationd.yaml
+as_user situationd check /etc/situationd/client.yaml
+inside dpkg -P situationd
+[ ! -e "$root/etc/situationd" ] && [ ! -e "$root/etc/systemd/system/situationd.service.d" ] || fail "a purge leaves files of init"
+inside userdel mqm
+inside groupdel mqm || true # userdel keeps a group that has other members
+rm -rf "$root/opt/mqm" "$root/var/mqm" "$root/root/site.tar"
+
 step "deb: a purge keeps queue managers"
 inside dpkg -i /root/new.deb
 as_user env SITUATIOND_DATA=/var/lib/situationd situationd crtmqm KEPT
