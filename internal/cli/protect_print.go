@@ -66,7 +66,7 @@ func (w *protectPrinter) changes(plans []*setup.Plan) {
 	for _, p := range plans {
 		for _, g := range groupCommands(p.Commands) {
 			for _, command := range g.commands {
-				w.line("On " + wording.Series(g.qmgrs) + ": " + command)
+				w.line(g.heading() + " " + command)
 			}
 		}
 		w.line("Rule: " + p.Rule.String())
@@ -106,12 +106,24 @@ func (w *protectPrinter) result(plans, changed []*setup.Plan, dryRun bool) error
 
 const boundSenders = "Senders that have it open stay bound until they reopen it."
 
+// maxGroup limits the queue managers of a group, so that no name is cut from its line.
+const maxGroup = 32
+
 // commandGroup lists the queue managers that need the same commands.
 type commandGroup struct{ qmgrs, commands []string }
 
+// heading names every queue manager of the group.
+func (g *commandGroup) heading() string {
+	last := len(g.qmgrs) - 1
+	if last == 0 {
+		return "On " + g.qmgrs[0] + ":"
+	}
+	return "On " + strings.Join(g.qmgrs[:last], ", ") + " and " + g.qmgrs[last] + ":"
+}
+
 func groupCommands(byQMgr map[string][]string) (groups []commandGroup) {
 	for _, qmgr := range slices.Sorted(maps.Keys(byQMgr)) {
-		i := slices.IndexFunc(groups, func(g commandGroup) bool { return slices.Equal(g.commands, byQMgr[qmgr]) })
+		i := slices.IndexFunc(groups, func(g commandGroup) bool { return len(g.qmgrs) < maxGroup && slices.Equal(g.commands, byQMgr[qmgr]) })
 		if i < 0 {
 			i, groups = len(groups), append(groups, commandGroup{commands: byQMgr[qmgr]})
 		}
@@ -145,7 +157,7 @@ func writeTicket(w io.Writer, plans []*setup.Plan, format string) error {
 		mqsc.WriteString("* Run each section only on its queue managers, and all sections at the same time.\n")
 	}
 	for _, g := range groupCommands(byQMgr) {
-		fmt.Fprintf(&mqsc, "%s\n%s\n", cmdutil.OneLine("* On "+wording.Series(g.qmgrs)+":"), strings.Join(g.commands, "\n"))
+		fmt.Fprintf(&mqsc, "%s\n%s\n", cmdutil.OneLine("* "+g.heading()), strings.Join(g.commands, "\n"))
 	}
 	text := map[string]string{"mqsc": mqsc.String(), "rules": file.String(), "table": mqsc.String() + "\n" + file.String()}
 	_, err := io.WriteString(w, text[format])

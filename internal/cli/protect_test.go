@@ -129,8 +129,12 @@ func TestProtect_KilledBetweenSteps(t *testing.T) {
 			t.Run(fmt.Sprint("the daemons alone after ", steps), func(t *testing.T) {
 				s := newRealSite(t, orders, orders)
 				s.dropAfter(steps, 1)
-				confirmed := strings.Contains(s.as("protect ORDERS --yes", 4), "is protected")
-				if !confirmed { // on a slow machine, the second has ended before the decider's confirm
+				code, output := s.run(strings.NewReader(""), strings.Fields("situationd protect ORDERS --yes --members "+s.file+s.login())...)
+				if code == 0 {
+					t.Errorf("exit code 0, although steps were dropped\n%s", output)
+				}
+				confirmed := steps == 5 && strings.Contains(output, "is protected")
+				if !confirmed { // on a slow machine, the decider gives up before the fifth step
 					want = "0 0"
 				}
 				s.as("protect ORDERS --dry-run", 0, map[bool]string{true: "already protected", false: "would be protected"}[confirmed])
@@ -267,6 +271,9 @@ func TestProtect_FortyMembers(t *testing.T) {
 		e.want(protect, 5, `^refused: QM23: `, `nothing was changed`)
 		e.wantState(0, 0)
 		e.fail("", "")
+		if ticket := e.want("protect ORDERS --print -o mqsc", 0); strings.Count(ticket, "QM") != 38 || strings.Count(ticket, "ALTER") != 2 {
+			t.Errorf("want 38 queue managers in 2 sections, got\n%s", ticket)
+		}
 		e.want(protect, 0, `^ORDERS is protected`)
 		e.wantState(5, 40)
 	})
