@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/tools/clusterlint"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -230,6 +231,10 @@ func (p *Plan) describe(r *Request) {
 		if _, known := h.known(names)[name]; !known && (h.State == nil || h.State.Site.Member(name) == nil) {
 			p.notef("--without %s: there is no such member.", name)
 		}
+	}
+	local := func(m Member) bool { return slices.ContainsFunc(m.Hosts, clusterlint.IsLoopback) }
+	if i := slices.IndexFunc(site.Members, local); i >= 0 && slices.ContainsFunc(site.Members, func(m Member) bool { return !local(m) }) {
+		p.notef("Other hosts cannot reach %s at a loopback address. On %s, run init --member %[1]s=HOST.", site.Members[i].QMgr, site.FirstHost)
 	}
 	if len(site.Alertmanagers) == 0 && h.State == nil && r.From == nil {
 		p.notef("Without --alertmanager URL nobody receives the alerts.")

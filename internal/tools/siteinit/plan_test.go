@@ -130,6 +130,11 @@ func TestPlan_SecretsStayWhereTheyBelong(t *testing.T) {
 		t.Errorf("members.yaml lacks %s:\n%s", want, texts["members.yaml"])
 	}
 
+	mixed, err := first.plan(Request{Members: []Member{{QMgr: "QM3", Hosts: []string{"localhost"}}}})
+	if err != nil || !strings.Contains(strings.Join(mixed.Notes, ""), "cannot reach QM3") {
+		t.Errorf("no note on a loopback address: %v", err)
+	}
+
 	old := first.bundle()
 	first.init(Request{Renew: true, Without: []string{"QM3"}})
 	second.init(Request{From: first.bundle()})
