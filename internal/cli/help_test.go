@@ -53,7 +53,7 @@ func parseExample(line string) error {
 	}
 	var args []string
 	for _, word := range words[start+1:] {
-		if strings.Contains("|<>()#;", word) {
+		if strings.Contains("|<>()#;", word) || word == "&&" {
 			break
 		}
 		args = append(args, strings.Trim(word, `'"`))
