@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// With larger values for these flags, the test measures the console figures in docs/performance.md.
+// With larger values for these flags, the test measures the cost of open pages.
 var (
 	consolePages  = flag.Int("console.pages", 10, "open pages")
 	consoleQueues = flag.Int("console.queues", 100, "queues, each watched by six situations")

@@ -182,6 +182,7 @@ func (p *Plan) addNotes() {
 	m := p.Rule.Move
 	note(m == nil, "Waiting messages stay until a reader comes back; --move moves them, which changes their order.")
 	note(m != nil && !m.BackedOut, "Messages that a reader has backed out stay; --backed-out moves them too.")
+	note(m != nil && m.Backlog, "Messages also move from behind a slow reader. If readers use selectors or get by id, write the rule by hand.")
 	note(m != nil && m.Nonpersistent, "Messages that are not persistent move too, and a failing channel may lose them.")
 	note(!p.has(func(in Instance) bool { return in.Readers > 0 }), "No instance has a reader now, so messages have nowhere to go.")
 	for i := range p.Instances {
