@@ -63,6 +63,8 @@ type daemonClient struct {
 	base string
 	name string
 	dir  string // the daemon's folder; "" with --url
+	// named is set if --qmgr has chosen the daemon, which may then be one of another host.
+	named bool
 	// unverified is set for a server at --url until recognize has confirmed that it is a daemon.
 	unverified bool
 }
@@ -116,7 +118,7 @@ func (f *daemonFlags) find(env *cmdutil.Env) (*daemonClient, error) {
 	}}
 	return &daemonClient{
 		http: &http.Client{Timeout: clientTimeout, Transport: transport},
-		base: "http://daemon", name: "of " + qmgr, dir: dir,
+		base: "http://daemon", name: "of " + qmgr, dir: dir, named: len(f.members.qmgrs) > 0,
 	}, nil
 }
 
@@ -256,6 +258,9 @@ func (c *daemonClient) unreachable(err error) error {
 	}
 	if errors.Is(err, fs.ErrPermission) {
 		return cmdutil.Refusedf("the daemon %s: %w%s", c.name, err, groupHint(c.dir))
+	}
+	if _, missing := os.Stat(c.dir); c.named && errors.Is(missing, fs.ErrNotExist) {
+		err = fmt.Errorf("%w; it has no directory here, so run the command on its host, or use --url instead of --qmgr", err)
 	}
 	return cmdutil.Unreachablef("the daemon %s does not answer: %w", c.name, err)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/tools/consumers"
+	"github.com/situationd/situationd/internal/tools/siteinit"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -32,7 +33,7 @@ func newConsumersCommand(env *cmdutil.Env) *cobra.Command {
 		Short: "Show the readers of a queue on each queue manager of the cluster",
 		Long: "consumers shows the readers, their last MQGET and the depth of every instance of a queue. It needs\n" +
 			"no daemon: queue managers on other hosts answer through their command servers. On IBM MQ, use\n" +
-			"--config; the command then connects as that file describes.",
+			"--config; the command then connects as that file describes. After init, its file is the default.",
 		Example: "  situationd consumers ORDERS\n" +
 			"  situationd consumers ORDERS --config /etc/situationd/situationd.yaml -o json",
 		Args: cmdutil.Exactly(1),
@@ -55,6 +56,10 @@ func newConsumersCommand(env *cmdutil.Env) *cobra.Command {
 			return err
 		}
 		ask, names, err := askMembers(env, *data, from, files, wait)
+		if file := siteinit.DaemonFile(configDir(env)); err != nil && from == "" && len(files) == 0 && file != "" {
+			files = []string{file}
+			ask, names, err = askByFiles(env, *data, files, wait)
+		}
 		if err != nil {
 			return err
 		}

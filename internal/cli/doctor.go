@@ -13,13 +13,14 @@ import (
 	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/tools/doctor"
+	"github.com/situationd/situationd/internal/tools/siteinit"
 	"github.com/situationd/situationd/mqengine"
 )
 
 func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 	var file, data, format string
 	cmd := &cobra.Command{
-		Use:   "doctor --config FILE [-o text|json]",
+		Use:   "doctor [--config FILE] [-o text|json]",
 		Short: "Check the set-up, and whether each queue is protected",
 		Long: "doctor checks everything that the daemon needs from its queue manager and host, and changes nothing.\n" +
 			"For each watched queue it reports whether the queue is protected, and if not, why. Each line begins\n" +
@@ -30,6 +31,9 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 		Example: "  situationd doctor --config /etc/situationd/situationd.yaml",
 		Args:    cmdutil.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if file == "" {
+				file = siteinit.DaemonFile(configDir(env))
+			}
 			if file == "" {
 				return cmdutil.Usagef("doctor needs --config FILE")
 			}
@@ -63,7 +67,7 @@ func newDoctorCommand(env *cmdutil.Env) *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&file, "config", "", "configuration file")
+	cmd.Flags().StringVar(&file, "config", "", "configuration file (default: the situationd.yaml that init has written)")
 	cmd.Flags().StringVar(&data, "data", "", "data directory (default: data in the file, SITUATIOND_DATA, the system's directory)")
 	cmd.Flags().StringVarP(&format, "output", "o", "text", "text or json")
 	return cmd

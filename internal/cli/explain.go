@@ -18,12 +18,12 @@ func newExplainCommand(env *cmdutil.Env) *cobra.Command {
 		Example: "  situationd explain situation orders ORDERS\n" +
 			"  situationd explain routing ORDERS --from QM1",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 0 {
-				return cmdutil.Usagef("explain: %s is unknown; see situationd explain --help", args[0])
-			}
 			var topics []string
 			for _, topic := range cmd.Commands() {
 				topics = append(topics, topic.UseLine())
+			}
+			if len(args) > 0 {
+				return cmdutil.Usagef("explain: %s is not a subcommand; use %s", args[0], strings.Join(topics, ", or "))
 			}
 			return cmdutil.Usagef("explain needs a topic: %s", strings.Join(topics, ", or "))
 		},

@@ -127,6 +127,9 @@ func (o *initOutput) examine(ctx context.Context, d *siteinit.Daemon) error {
 			o.printf("%s", f)
 		}
 	}
+	if slices.ContainsFunc(report.Findings, func(f doctor.Finding) bool { return strings.Contains(f.String(), "ALTER QLOCAL") }) {
+		o.printf("situationd protect QUEUE sets CLWLPRTY, MONQ and DEFBIND on all members for you.")
+	}
 	o.printf("doctor: %d of %d findings for %s are ok.", passed, len(report.Findings), d.QMgr)
 	if o.host.Systemd && !report.Complete() {
 		return cmdutil.Failedf("init: the host is set up, but doctor misses something; mend it, and run %s", siteinit.ShellLine("situationd", "doctor", "--config", file))

@@ -22,7 +22,7 @@ const changeTimeout = 12 * time.Second
 // registerChange adds the flags of a command that can change many queue managers. Call it after register.
 func (f *daemonFlags) registerChange(cmd *cobra.Command) {
 	f.registerMembers(cmd)
-	cmd.Flags().BoolVar(&f.members.yes, "yes", false, "with --members, make the change; without it, the command only lists what it would do")
+	cmd.Flags().BoolVar(&f.members.yes, "yes", false, "with --members, make the change; without it, the command lists what it would do, and asks on a terminal")
 }
 
 // outcome is the result of a change on one queue manager, or its forecast.
@@ -119,8 +119,25 @@ type memberChange struct {
 	unlisted bool
 	// asks is set if the command asks after its forecast, which then must not advise --yes.
 	asks bool
+	// nothing, if set, replaces the table when no member fails or has anything to change.
+	nothing string
 	// apply changes one queue manager. Without --yes, it only records what it would do.
 	apply func(ctx context.Context, m *estate.Daemons, o *outcome)
+}
+
+// runOrAsk is like run. Without --yes, it asks a person who sees the forecast on a terminal, and then makes the change.
+func (c *memberChange) runOrAsk(ctx context.Context, env *cmdutil.Env, which *daemonFlags, format string) (*changeReport, error) {
+	c.asks = !which.members.yes && format == "table" && cmdutil.IsTerminal(env.Stdin) && cmdutil.IsTerminalWriter(env.Stdout)
+	report, err := c.run(ctx, env, which, format)
+	if !c.asks || report == nil || report.isEmpty() {
+		return report, err
+	}
+	if declined := cmdutil.Confirm(env, c.verb); declined != nil {
+		fmt.Fprintln(env.Stderr, declined)
+		return report, err // scripts rely on the exit code of the forecast
+	}
+	which.members.yes, c.unlisted = true, true
+	return c.run(ctx, env, which, format)
 }
 
 // run applies the change to the chosen members, and prints the outcomes.
@@ -134,8 +151,13 @@ func (c *memberChange) run(ctx context.Context, env *cmdutil.Env, which *daemonF
 	report.Members = estate.Each(ctx, chosen, options, func(ctx context.Context, m *estate.Daemons) outcome {
 		o := outcome{QMgr: m.QMgr, Changes: []string{}}
 		c.apply(ctx, m, &o)
-		if s := m.BestInformed(); report.DryRun && s != nil && s.Status.Refusal != "" {
-			o.Notes = append(o.Notes, "--yes would be refused: "+s.Status.Refusal)
+		if s := m.BestInformed(); s != nil && s.Status.Refusal != "" {
+			if report.DryRun {
+				o.note("--yes would be refused: " + s.Status.Refusal)
+			}
+			if which.httpConfig == peerLogin(configDir(env)) {
+				o.note("client.yaml only reads; the operator's login admin.yaml is on the first host, so run the command there as root")
+			}
 		}
 		o.OK = o.Error == ""
 		return o
@@ -167,6 +189,10 @@ func (c *memberChange) run(ctx context.Context, env *cmdutil.Env, which *daemonF
 }
 
 func (c *memberChange) print(env *cmdutil.Env, report *changeReport) error {
+	if c.nothing != "" && report.OK == report.Total && report.isEmpty() {
+		_, err := fmt.Fprintln(env.Stdout, c.nothing)
+		return err
+	}
 	var b bytes.Buffer
 	t, rows := cmdutil.NewTable(cmdutil.Column{Head: "QMGR"}, cmdutil.Column{Head: "CHANGE", Wrap: true}), 0
 	for i := range report.Members {

@@ -21,11 +21,14 @@ func holdMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, form
 	if err := daemon.CheckHold(ask); err != nil {
 		return cmdutil.Usagef("%s", httpapi.Text(err))
 	}
-	c := memberChange{verb: "hold", done: "held", unlisted: true, apply: memberHold(ask).forecast}
-	if which.members.yes {
-		c.apply = memberHold(ask).apply
-	}
-	_, err := c.run(ctx, env, which, format)
+	c := memberChange{verb: "hold", done: "held", unlisted: true, apply: func(ctx context.Context, m *estate.Daemons, o *outcome) {
+		if which.members.yes {
+			memberHold(ask).apply(ctx, m, o)
+		} else {
+			memberHold(ask).forecast(ctx, m, o)
+		}
+	}}
+	_, err := c.runOrAsk(ctx, env, which, format)
 	return err
 }
 
@@ -138,8 +141,10 @@ func (h memberHold) apply(ctx context.Context, m *estate.Daemons, o *outcome) {
 
 // releaseMembers ends a hold, or closes a breaker, on all chosen queue managers.
 func releaseMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, format string, ask httpapi.ReleaseRequest) error {
-	c := memberChange{verb: "release", done: "released", apply: memberRelease{ask, which.members.yes}.apply}
-	report, err := c.run(ctx, env, which, format)
+	c := memberChange{verb: "release", done: "released", apply: func(ctx context.Context, m *estate.Daemons, o *outcome) {
+		memberRelease{ask, which.members.yes}.apply(ctx, m, o)
+	}}
+	report, err := c.runOrAsk(ctx, env, which, format)
 	switch {
 	case err != nil || !report.isEmpty() || ask.Queue == "*" && ask.Reason == "":
 		return err

@@ -15,8 +15,10 @@ import (
 
 // revertMembers restores lowered values on all chosen queue managers.
 func revertMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, format string, ask httpapi.RevertRequest) error {
-	c := memberChange{verb: "revert", done: "reverted", apply: memberRevert{ask, which.members.yes}.apply}
-	report, err := c.run(ctx, env, which, format)
+	c := memberChange{verb: "revert", done: "reverted", apply: func(ctx context.Context, m *estate.Daemons, o *outcome) {
+		memberRevert{ask, which.members.yes}.apply(ctx, m, o)
+	}}
+	report, err := c.runOrAsk(ctx, env, which, format)
 	if err == nil && report.isEmpty() && slices.ContainsFunc(report.Members, func(o outcome) bool { return len(o.Notes) > 0 }) && !ask.All {
 		return cmdutil.Failedf("revert: no daemon has lowered %s; situationd lowered --members lists the names", ask.Queue)
 	}

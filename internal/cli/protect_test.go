@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection/setup"
 )
@@ -73,6 +74,27 @@ func TestProtect_AsksAndKeepsTheOptions(t *testing.T) {
 	ask("unprotect ORDERS", "n\n", 1, `remove the rule of ORDERS.*Apply\?`)
 	ask("unprotect ORDERS", "y\n", 0, `Apply\? \[y/N\] unprotected on 2 of 2.*stay as protect set them`)
 	s.as("unprotect ORDERS --yes", 0, `no stored rule matches`)
+	s.as("unprotect ORDRES --dry-run", 0, `\Ano stored rule matches ORDRES on any member that was asked; nothing changes\n\z`)
+
+	// hold and release ask only if their table goes to the terminal too.
+	ask("hold ORDERS", "y\n", 0, `add --yes`)
+	for _, step := range []struct {
+		command, typed string
+		asks, held     bool
+	}{
+		{"hold ORDERS", "n\n", true, false},
+		{"hold ORDERS -o json", "y\n", false, false},
+		{"hold ORDERS", "y\n", true, true},
+		{"release ORDERS", "y\n", true, false},
+	} {
+		var messages strings.Builder
+		tty := terminal(t, step.typed)
+		code := Run(t.Context(), strings.Fields("situationd "+step.command+s.login()+" --members "+s.file), &cmdutil.Env{Stdin: tty, Stdout: tty, Stderr: &messages})
+		held := strings.Contains(s.as("release *", 0), "release ORDERS")
+		if code != 0 || strings.Contains(messages.String(), "Go on?") != step.asks || held != step.held {
+			t.Errorf("%+v: exit code %d, held %t, messages %q", step, code, held, &messages)
+		}
+	}
 }
 
 func TestProtect_OddQueuesAndBadInput(t *testing.T) {

@@ -58,12 +58,15 @@ func expandSite(cmd *cobra.Command, env *cmdutil.Env) error {
 	return flags.Set("members", members)
 }
 
+// peerLogin returns the client file of the peers, who may only read.
+func peerLogin(dir string) string { return filepath.Join(dir, "client.yaml") }
+
 // siteLogin returns the client file of the operator if this user can read it, and otherwise that of the peers.
 func siteLogin(dir string) (string, error) {
 	if admin := filepath.Join(dir, "admin.yaml"); unix.Access(admin, unix.R_OK) == nil {
 		return admin, nil
 	}
-	client := filepath.Join(dir, "client.yaml")
+	client := peerLogin(dir)
 	switch err := unix.Access(client, unix.R_OK); {
 	case errors.Is(err, fs.ErrNotExist):
 		return "", errors.New("there is no login in " + client + "; run situationd init, or name one with --http-config FILE")

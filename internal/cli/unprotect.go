@@ -9,6 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 func newUnprotectCommand(env *cmdutil.Env) *cobra.Command {
@@ -45,6 +46,7 @@ func unprotect(ctx context.Context, env *cmdutil.Env, which *daemonFlags, queues
 			unprotectOn(ctx, d, httpapi.UnprotectRequest{Queues: queues, DryRun: !which.members.yes}, o)
 		}
 	}}
+	c.nothing = "no stored rule matches " + wording.List(queues, maxNamed) + " on any member that was asked; nothing changes"
 	if ask {
 		terminal := *env
 		terminal.Stdout = env.Stderr

@@ -14,6 +14,7 @@ import (
 
 // addOtherInstances adds the peers' latest reports on the other instances of the sampled queues.
 func addOtherInstances(f *judgement.Facts, client *peers.Client) {
+	f.HasPeers = client != nil
 	unreported, waiting, observing := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for i := range f.Sample.Rows {
 		row := &f.Sample.Rows[i]

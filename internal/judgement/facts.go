@@ -57,6 +57,8 @@ type Facts struct {
 	// readers are not hung: their gets just do not match the messages on the queue. The map contains only the
 	// queues whose readers look hung. The time is zero if the readers were never all seen waiting.
 	ReadersAskedAt map[string]time.Time
+	// HasPeers is set if the daemon's file names other daemons.
+	HasPeers bool
 	// Peers lists the other queue managers with an instance whose daemons do not answer or do not act.
 	Peers []Peer
 	// WaitingOn lists the other queue managers on which messages wait for a reader, sorted.

@@ -71,6 +71,9 @@ func (j *Judgement) Headline() Headline {
 		h.Text = j.QMgr + " is drained"
 	case len(j.Runner.Items)+j.OmittedItems == 0:
 		h.Text, h.More = "Nothing is watched", "No rule matches anything on "+j.QMgr+"."
+		if j.HasPeers {
+			h.More += " situationd status --site shows the other members."
+		}
 		return h
 	case doubt != "":
 		h.Text = doubt

@@ -65,6 +65,21 @@ func readIfExists(path string) ([]byte, error) {
 	return readFile(path)
 }
 
+// DaemonFile returns the path of the situationd.yaml that init has written in dir, or "". A host with several daemons
+// has none, or only that of the package.
+func DaemonFile(dir string) string {
+	const name = "situationd.yaml"
+	if _, err := os.Stat(filepath.Join(dir, stateFile)); err != nil {
+		return ""
+	}
+	path := filepath.Join(dir, name)
+	text, err := readIfExists(path) // the caller reports a file that it cannot read
+	if original, _ := packaged("etc/" + name); err == nil && (text == nil || string(text) == original) {
+		return ""
+	}
+	return path
+}
+
 // Gather reads the host. installation is the folder of IBM MQ, or "" to look for it.
 func Gather(ctx context.Context, place Place, installation string) (*Host, error) {
 	h := &Host{Place: place, Read: readIfExists, UID: -1, GID: -1}

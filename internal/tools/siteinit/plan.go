@@ -42,9 +42,17 @@ type Write struct {
 }
 
 // RefusedError means that a run would replace what a person has written.
-type RefusedError struct{ Paths []string }
+type RefusedError struct {
+	Paths []string
+	// Foreign is the path of another site's bundle, if a host without a site would replace one.
+	Foreign string
+}
 
 func (e *RefusedError) Error() string {
+	if e.Foreign != "" {
+		return fmt.Sprintf("%s is the bundle of an existing site, and nothing was changed; to join that site, run %s; --force starts a new site instead",
+			e.Foreign, ShellLine("situationd", "init", "--from", e.Foreign))
+	}
 	n := len(e.Paths)
 	return fmt.Sprintf("%s %s edited, or not written by init, and nothing was changed; --force replaces %s and keeps a copy as .bak",
 		wording.List(e.Paths, maxNamed), wording.Agree(n, "was", "were"), wording.Agree(n, "it", "them"))
@@ -160,6 +168,9 @@ func (p *Plan) addFirstHost(r *Request, refused *RefusedError) error {
 	if site, err := parseBundle(old); old != nil && (err != nil || site.ID != p.next.Site.ID) {
 		if w.Backup = r.Bundle + ".bak"; !r.Force {
 			refused.Paths = append(refused.Paths, r.Bundle)
+			if err == nil && h.State == nil {
+				refused.Foreign = r.Bundle
+			}
 		}
 	}
 	p.Writes = append(p.Writes, w)
