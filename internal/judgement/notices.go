@@ -31,7 +31,7 @@ func (j *Judgement) Notices() []Notice {
 	add(j.Storage.Text != "", "bad", "Cannot act", Name(Sentence(j.Storage.Text)), Plain(" "+storageRemedy))
 	add(j.Runner.CommitErr != "" && j.Storage.Text == "", "bad", "State not written", Plain("The daemon cannot write its state, so nothing is decided: "), Name(j.Runner.CommitErr))
 	add(!j.Journal && j.Storage.Text == "", "bad", "Journal not written", Plain("The journal cannot be written. Make room on its disk."))
-	add(stale, "bad", "Repository stale", Plain(j.QMgr+" reaches no full repository. It still routes messages by its last known data. situationd lowers nothing until a repository is back."))
+	add(stale, "bad", "Repository stale", Plain(j.QMgr+" reaches no full repository. It still routes messages by its last known data. Until a repository is back, situationd lowers only priorities of queues."))
 	add(j.Reload != "", "bad", "Rules not loaded", Plain("The last reload failed, and the rules before it stay in force: "), Name(j.Reload))
 	add(j.Observe, "warn", "Observing only", Plain("situationd changes nothing on "+j.QMgr+". It records what it would do."))
 	for i := range j.Holds {
@@ -43,7 +43,7 @@ func (j *Judgement) Notices() []Notice {
 	for _, t := range j.Tripped {
 		add(true, "bad", "Too many at once", Link(t.Situation, SituationPath(t.Situation)), Plain(" opened for "+wording.Number(t.Opened)+" of "+wording.Number(t.Items)+" objects within one interval. Its actions wait for a person."))
 	}
-	out = slices.Concat(out, warningNotices(j.Warnings), j.drainNotices())
+	out = append(append(out, warningNotices(j.Warnings)...), j.drainNotices()...)
 	if silent := j.peersIn(PeerSilent); len(silent) > 0 {
 		add(true, "warn", "Silent peer", Name(describeSilence(silent)+". "+silenceEffect+" "+silenceRemedy(silent)))
 	}
