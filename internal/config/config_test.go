@@ -50,6 +50,7 @@ samples: {keep: 2d, size: 500MB}
 exec: {allow: [more-a.yaml]}
 mqsc: {allow: [alter]}
 connections: {stop: true}
+protect: {allow: true}
 limits: {budget: 7, breaker: off, ledger_ttl: 2m}
 startup_grace: 0s
 log: {level: debug, format: json}
@@ -88,6 +89,7 @@ func TestParse_EveryKey_IsRead(t *testing.T) {
 		MQSCAllow:     []string{"ALTER"},
 
 		StopConnections: true,
+		AllowProtect:    true,
 
 		Limits:   Limits{Budget: 7, LedgerTTL: 2 * time.Minute},
 		GraceSet: true,

@@ -184,6 +184,7 @@ var scaffolds = map[string]scaffold{
 	"journal":         {"config", "{queue_manager: {name: QM1}, rules: [r.yaml], journal: @}", "{}"},
 	"exec":            {"config", "{queue_manager: {name: QM1}, rules: [r.yaml], exec: @}", "{}"},
 	"mqsc":            {"config", "{queue_manager: {name: QM1}, rules: [r.yaml], mqsc: @}", "{}"},
+	"protect":         {"config", "{queue_manager: {name: QM1}, rules: [r.yaml], protect: @}", "{}"},
 	"connections":     {"config", "{queue_manager: {name: QM1}, rules: [r.yaml], connections: @}", "{}"},
 	"limits":          {"config", "{queue_manager: {name: QM1}, rules: [r.yaml], limits: @}", "{}"},
 	"log":             {"config", "{queue_manager: {name: QM1}, rules: [r.yaml], log: @}", "{}"},
