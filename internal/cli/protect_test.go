@@ -67,6 +67,9 @@ func TestProtect_AsksAndKeepsTheOptions(t *testing.T) {
 	ask("protect ORDERS", "", 0, `^[^?]*max_wait: 2m, redistribute[^?]*ORDERS is already protected\.\nNothing was changed`)
 	s.as("protect ORDERS --yes -o json", 0, `"changed": \[\]`)
 	s.hook.Store(nil)
+	s.as("hold * --yes --reason CHG1", 0)
+	s.as("protect ORDERS --yes --observe", 5, `ORDERS is held by .*CHG1; release it first`)
+	s.as("release * --yes", 0)
 	s.as("protect ORDERS --yes --observe", 0, `max_wait: 2m, observe: true, redistribute`, `^ORDERS is observed`)
 	s.as("protect ORDERS --yes --move=false", 0, `max_wait: 2m, observe: true}$`)
 
@@ -105,7 +108,7 @@ func TestProtect_OddQueuesAndBadInput(t *testing.T) {
 	for command, want := range map[string]string{
 		"BASE --yes": "1 is in no cluster", "ALONE --yes": "1 has one instance", "STARTS --yes": "1 is triggered", "ORDERS ORDRES --yes": "1 check the spelling",
 		"RULED --yes": "1 rules.yaml:3 covers it", "A')PUT(DISABLED --yes": "2 not a queue's name", "ORDERS": "2 no terminal", "ORDERS --yes --dry-run": "2 either",
-		"ORDERS --yes --max-wait soon": "2 max_wait", "ORDERS --yes --max-wait 0s": "2 max_wait", "ORDERS --yes --by rank": "2 priority or put", "ORDERS --yes -o mqsc": "2 -o is",
+		"ORDERS --yes --max-wait soon": "2 max_wait", "ORDERS --yes --max-wait 0s": "2 --max-wait: ", "ORDERS --yes --by rank": "2 priority or put", "ORDERS --yes -o mqsc": "2 -o is",
 	} {
 		if output := s.as("protect "+command, int(want[0]-'0'), want[2:]); strings.Count(output, "\n") != 1 {
 			t.Errorf("%s: want one line, got\n%s", command, output)

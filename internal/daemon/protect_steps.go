@@ -186,11 +186,15 @@ func (t *preparer) begin(ctx context.Context, by string, r *httpapi.ProtectReque
 	return t.save(protectState{open, t.state.Ended})
 }
 
-// instances returns the clustered instances of the rules' queues, unless one of them cannot be protected.
+// instances returns the clustered instances of the rules' queues, unless one is on hold or cannot be protected.
 func (t *preparer) instances(ctx context.Context, rules []setup.Rule) ([]setup.Instance, error) {
 	var names []string
 	for i := range rules {
-		names = append(names, rules[i].Queue)
+		queue := rules[i].Queue
+		if holds := actions.HoldsOn(t.inspect.facts.engine.Holds(), queue, nil, time.Now()); len(holds) > 0 {
+			return nil, fmt.Errorf("%w: %s is %s; release it first", httpapi.ErrRefused, queue, holds[0].Sentence())
+		}
+		names = append(names, queue)
 	}
 	found, err := t.inspect.Inspect(ctx, names)
 	list := slices.DeleteFunc(found.Instances, func(in setup.Instance) bool { return len(in.Clusters) == 0 })

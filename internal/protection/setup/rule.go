@@ -120,7 +120,7 @@ func (o *Options) Check() error {
 		return err
 	}
 	if loaded, problems := situations.Load(situations.File{Name: "rule", Data: Render([]Rule{r})}); loaded == nil {
-		return errors.New("max_wait: " + problems[slices.IndexFunc(problems, func(p situations.Problem) bool { return p.Severity == situations.SeverityError })].Message)
+		return errors.New("--max-wait: " + problems[slices.IndexFunc(problems, func(p situations.Problem) bool { return p.Severity == situations.SeverityError })].Message)
 	}
 	return nil
 }
