@@ -147,7 +147,9 @@ func (s *stage) tarball(arch string) (string, error) {
 			if err != nil {
 				return err
 			}
-			text = bytes.ReplaceAll(text, []byte("$schema=/"+schemas+"/"), []byte("$schema=../schema/"))
+			if ext := filepath.Ext(name); ext == ".yaml" || ext == ".yml" { // the program embeds such lines too
+				text = bytes.ReplaceAll(text, []byte("$schema=/"+schemas+"/"), []byte("$schema=../schema/"))
+			}
 			return add(to, info.Mode().Perm(), text)
 		})
 		if err != nil {
