@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,7 +18,6 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/situations"
@@ -31,11 +29,10 @@ const (
 	maxWithinSeconds = 3600
 )
 
-var errProtectBusy = fmt.Errorf("%w: another protect is unfinished; the daemons settle it within a minute, then try again", httpapi.ErrBusy)
-
 // preparer carries out this daemon's part of situationd protect, a two-phase commit. One member, the decider,
 // holds the outcome: it cancels a change that nobody confirms in time, and the other members ask it. So all
-// members keep a change or all put it back, even if the command or a daemon dies between two steps.
+// members keep a change or all put it back, even if the command or a daemon dies between two steps. Only a
+// decider that is silent for httpapi.DeciderWait can end up with another outcome than the rest.
 type preparer struct {
 	d       *Daemon
 	inspect *inspector
@@ -43,10 +40,13 @@ type preparer struct {
 	// outcomes maps ids to outcomes. Peers read it without waiting for work.
 	outcomes   atomic.Pointer[map[string]string]
 	unfinished atomic.Pointer[httpapi.UnfinishedProtect]
+	// waiting is set while the open change is overdue and its outcome is unknown.
+	waiting atomic.Bool
 
-	work     sync.Mutex // guards state and deadline, and serializes the steps
-	state    protectState
-	deadline time.Time // zero after a restart
+	work       sync.Mutex // guards the fields below, and serializes the steps
+	state      protectState
+	deadline   time.Time // zero after a restart
+	firstAsked time.Time // when the waiting began. It is not stored, so that a site that was down waits anew.
 }
 
 // protectState is the content of protectStateFile.
@@ -84,6 +84,9 @@ func (t *preparer) publish() {
 	var unfinished *httpapi.UnfinishedProtect
 	if o := t.state.Open; o != nil {
 		m[o.ID], unfinished = o.Outcome, &httpapi.UnfinishedProtect{ID: o.ID, By: o.By, Decider: o.Decider}
+	}
+	if unfinished == nil || m[unfinished.ID] != httpapi.Pending {
+		t.waiting.Store(false)
 	}
 	t.unfinished.Store(unfinished)
 	t.outcomes.Store(&m)
@@ -146,7 +149,7 @@ func (t *preparer) Protect(ctx context.Context, by string, r httpapi.ProtectRequ
 // begin derives the changes and records them. It changes no queue.
 func (t *preparer) begin(ctx context.Context, by string, r *httpapi.ProtectRequest, rules []setup.Rule) error {
 	if t.state.Open != nil || t.ProtectOutcome(r.ID) != "" {
-		return errProtectBusy
+		return t.busyError()
 	}
 	if reason := (coordination{t.d}).confirmLease(ctx); reason != "" {
 		return fmt.Errorf("%w: %s", httpapi.ErrRefused, reason)
@@ -280,63 +283,4 @@ func (t *preparer) finish(ctx context.Context, outcome string) (err error) {
 func (t *preparer) isDeleted(ctx context.Context, c *setup.Change) bool {
 	found, err := backend.Display(ctx, t.d.link, c.Type, c.Name)
 	return err == nil && len(found) == 0
-}
-
-// askDecider returns the outcome that the decider reports, or "" if it does not answer.
-func (t *preparer) askDecider(ctx context.Context, qmgr, id string) string {
-	members := slices.DeleteFunc(estateOf(t.d.peers.Members(), t.d.peers.URLs()), func(m estate.Member) bool { return m.QMgr != qmgr })
-	for _, a := range estate.Ask(ctx, members, estate.Options{}, func(ctx context.Context, d *estate.Daemon) (v httpapi.ProtectOutcome, err error) {
-		err = d.Get(ctx, "/api/v1/protect/outcome?id="+url.QueryEscape(id), &v)
-		return v, err
-	}) {
-		for i := range a.Replies {
-			if outcome := a.Replies[i].Value.Outcome; outcome != "" {
-				return outcome
-			}
-		}
-		if a.Failures() == "" {
-			return httpapi.Abandoned // the decider has lost its record
-		}
-	}
-	return ""
-}
-
-// run settles changes that the command has left open.
-func (t *preparer) run(ctx context.Context) {
-	for {
-		var again <-chan time.Time
-		if t.settle(ctx) {
-			again = time.After(time.Second)
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-t.wake:
-		case <-again:
-		}
-	}
-}
-
-// settle ends an overdue change, and reports whether one is still open.
-func (t *preparer) settle(ctx context.Context) bool {
-	t.work.Lock()
-	defer t.work.Unlock()
-	open := t.state.Open
-	if open == nil || time.Now().Before(t.deadline) {
-		return open != nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	outcome := httpapi.Abandoned // the decider confirms only after all members have altered
-	if open.Outcome == httpapi.Pending && open.Altered && open.Decider != t.d.qmgr {
-		outcome = t.askDecider(ctx, open.Decider, open.ID)
-	}
-	if outcome != httpapi.Confirmed && outcome != httpapi.Abandoned {
-		return true
-	}
-	if err := t.finish(ctx, outcome); err != nil {
-		t.d.logger.Warn("cannot settle an unfinished protect; retrying", "error", err)
-		t.deadline = time.Now().Add(2 * time.Second)
-	}
-	return t.state.Open != nil
 }

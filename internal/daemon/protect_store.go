@@ -113,7 +113,7 @@ func (t *preparer) Unprotect(ctx context.Context, by string, r httpapi.Unprotect
 	t.work.Lock()
 	defer t.work.Unlock()
 	if t.state.Open != nil && !r.DryRun {
-		return out, errProtectBusy
+		return out, t.busyError()
 	}
 	rules, err := t.stored()
 	names := situations.NewNames(r.Queues...)

@@ -33,6 +33,7 @@ const (
 	warnBadRecord       = httpapi.BadRecord
 	warnLowered         = httpapi.LoweredWhileObserving
 	warnStateNotWritten = "state-not-written"
+	warnProtectWaits    = "protect-waits"
 	maxUnreadable       = 20 // lines for one sample; missing authority may affect thousands of queues
 	maxLoggedWarnings   = 20 // new warnings that get a line each; the rest are counted
 	minUpdateInterval   = time.Second
@@ -40,14 +41,15 @@ const (
 
 // warningSources are the parts of a daemon that warnings inspects.
 type warningSources struct {
-	config    *config.Config
-	rules     func() *situations.RuleSet
-	runner    *situations.Runner
-	source    *backend.Source
-	engine    *actions.Engine
-	files     *fileWarnings
-	leftovers *leftovers    // nil unless the daemon only observes
-	peers     *peers.Client // nil without peers
+	config      *config.Config
+	rules       func() *situations.RuleSet
+	runner      *situations.Runner
+	source      *backend.Source
+	engine      *actions.Engine
+	files       *fileWarnings
+	leftovers   *leftovers    // nil unless the daemon only observes
+	peers       *peers.Client // nil without peers
+	protectWait func() string // describes the wait of an unfinished protect, or returns ""
 	// channels and changeLog are nil if their DISPLAY commands are missing or expensive.
 	channels, changeLog *backend.Link
 }
@@ -162,6 +164,9 @@ func (w *warnings) update(ctx context.Context, now time.Time) {
 	}
 	for _, channel := range w.unencrypted.find(ctx, w.channels, now) {
 		add(warnNoTLS, "", "%s", unencryptedWarning(channel))
+	}
+	if text := w.protectWait(); text != "" {
+		add(warnProtectWaits, "", "%s", text)
 	}
 	memberWarnings(w.peers, add)
 	for _, text := range w.peers.Marooned(now) {

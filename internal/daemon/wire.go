@@ -159,6 +159,7 @@ func (d *Daemon) wireChecks() {
 	}
 	sources.engine, sources.leftovers = d.engine, d.acting.leftovers
 	sources.files = &fileWarnings{web: &d.server.web, peers: d.peers}
+	sources.protectWait = func() string { return d.server.api.preparer.waitWarning() }
 	d.checks.warnings = newWarnings(sources, d.logger.Named("warnings"))
 	d.checks.protector = &protector{
 		maintained: d.runner.Maintained, inactive: coordination{d}.inactiveReason, storage: func() (time.Time, error) { return d.checks.disk.current() },

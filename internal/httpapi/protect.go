@@ -2,7 +2,9 @@ package httpapi
 
 import (
 	"context"
+	"fmt"
 	"net/http"
+	"time"
 
 	"github.com/situationd/situationd/internal/protection/setup"
 )
@@ -29,6 +31,15 @@ type UnfinishedProtect struct {
 	ID      string `json:"id"`
 	By      string `json:"by"`
 	Decider string `json:"decider"`
+}
+
+// DeciderWait is how long a member waits for the outcome of a change before it puts its values back.
+const DeciderWait = time.Hour
+
+// DescribeWait explains the wait for a decider that does not answer, and how it ends.
+func (u *UnfinishedProtect) DescribeWait() string {
+	return fmt.Sprintf("an unfinished protect by %.48s waits for the daemon of %.48s, which holds its outcome; start that daemon, "+
+		"or else the members put their values back after %.0f minutes of waiting", u.By, u.Decider, DeciderWait.Minutes())
 }
 
 func (a *api) protect(mux *http.ServeMux) {
