@@ -4,7 +4,9 @@ import (
 	"context"
 	"os"
 	"os/exec"
+	"runtime"
 	"testing"
+	"time"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/program"
@@ -45,5 +47,29 @@ func TestOwnPrograms_Started(t *testing.T) {
 	}}
 	if p.Run(t.Context(), program.Program{}, nil); p.ownsProcess(ours) {
 		t.Error("the process still counts as ours although no program is running")
+	}
+}
+
+// A program can end between the listing of its handles and the check of its process.
+func TestOwnPrograms_JustEnded(t *testing.T) {
+	t.Parallel()
+	cmd := exec.Command("sleep", "600")
+	cmd.Env = []string{connect.OwnerVariable + "0a1b2c3d"}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	pid, p := cmd.Process.Pid, &ownPrograms{owner: "0a1b2c3d"}
+	p.Programs = duringRun{do: func() {
+		for deadline := time.Now().Add(10 * time.Second); !p.ownsProcess(pid) && time.Now().Before(deadline); { // until exec has set the environment
+			runtime.Gosched()
+		}
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait() // it was killed
+	}}
+	if p.Run(t.Context(), program.Program{}, nil); !p.ownsProcess(pid) {
+		t.Fatal("a process that has just ended counts as an application")
+	}
+	if p.seen[pid] = time.Now().Add(-ownProcessMemory); p.ownsProcess(pid) {
+		t.Error("a process that ended long ago still counts as ours")
 	}
 }
