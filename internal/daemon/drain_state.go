@@ -102,6 +102,7 @@ func (d *drainer) readState(ctx context.Context, move *actions.MoveRequest) (htt
 			out.Senders = append(out.Senders, httpapi.DrainNote{Queue: row.Queue, Text: senders})
 		}
 	}
+	out.Risks = append(out.Risks, d.gatewayRisks(ctx, rows)...)
 	unread := slices.ContainsFunc(obs.Rows, func(row situations.Row) bool { return !row.System && slices.Contains(row.Missing, "CURDEPTH") })
 	if !obs.Complete || unread {
 		out.Risks = append(out.Risks, httpapi.DrainNote{Text: "the daemon cannot read all queues; its user needs the authority DSP on them"})

@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -118,7 +119,8 @@ func TestDrain_QueuesWithoutADepth_DoNotRemain(t *testing.T) {
 	d := w.start(Options{})
 	w.eventually("a sample", func() bool { return d.Ready() == nil })
 	state, err := d.server.api.DrainState(t.Context())
-	if err != nil || len(state.Remaining) > 0 || fmt.Sprint(state.Risks) != "[TO.LOCAL: it has no other instance]" {
+	const sole = ": QM2 is its gateway, and knows no other instance that is put-enabled and not suspended"
+	if err != nil || len(state.Remaining) > 0 || fmt.Sprint(state.Risks) != "[TO.LOCAL: it has no other instance REMOTE"+sole+" TO.OTHER"+sole+"]" {
 		t.Errorf("%+v, %v", state, err)
 	}
 }
@@ -137,5 +139,33 @@ func TestDrain_WaitsForTheClusterTransmissionQueue(t *testing.T) {
 	state, err := d.server.api.DrainState(t.Context())
 	if err != nil || len(state.Remaining) != 1 || state.Remaining[0].Queue != "SYSTEM.CLUSTER.TRANSMIT.QUEUE" {
 		t.Errorf("%+v, %v", state, err)
+	}
+}
+
+func TestDrain_SoleGateway_IsARisk(t *testing.T) {
+	t.Parallel()
+	w, pair := startServingPair(t)
+	const remote, alias = "DEFINE QREMOTE(OUT) RNAME(X) RQMNAME(FAR) CLUSTER(C1)", "DEFINE QALIAS(FRONT) TARGET(OUT) CLUSTER(C1)"
+	for _, step := range []struct {
+		on       int
+		commands []string
+		want     string
+	}{
+		{0, []string{remote, alias, "DEFINE QREMOTE(PRIVATE) RNAME(X) RQMNAME(FAR)"}, "FRONT OUT"},
+		{1, []string{remote, alias}, ""},
+		{1, []string{"ALTER QREMOTE(OUT) PUT(DISABLED)"}, "OUT"},
+		{1, []string{"SUSPEND QMGR CLUSTER(C1)"}, "Q FRONT OUT"},
+	} {
+		if _, err := pair[step.on].hosted.Command(t.Context(), step.commands...); err != nil {
+			t.Fatal(err)
+		}
+		w.eventually("the risks ["+step.want+"]", func() bool {
+			state, err := pair[0].server.api.DrainState(t.Context())
+			var queues []string
+			for _, risk := range state.Risks {
+				queues = append(queues, cmp.Or(risk.Queue, risk.Text))
+			}
+			return err == nil && strings.Join(queues, " ") == step.want
+		})
 	}
 }
