@@ -106,7 +106,8 @@ func printUndone(w io.Writer, format string, u *httpapi.DrainUndone) error {
 	}
 	text := u.QMgr + " is not drained; nothing was changed\n"
 	if len(u.Resumed) > 0 {
-		text = u.QMgr + " is resumed in " + wording.Series(u.Resumed) + "\n"
+		text = u.QMgr + " is resumed in " + wording.Series(u.Resumed) + "\n" +
+			"Until their next sample, the other members may still report its queues as unprotected.\n"
 	} else if u.WasDrained {
 		text = "the drain of " + u.QMgr + " has ended\n"
 	}

@@ -87,6 +87,13 @@ func TestDrain_AsksOnATerminal(t *testing.T) {
 	}
 }
 
+func TestDrain_Undo_ExplainsTheDelayOfOtherMembers(t *testing.T) {
+	t.Parallel()
+	if got, _ := callDrain(t, strings.NewReader(""), true, "--undo", "--yes"); !strings.Contains(got.stdout, "resumed in C1\nUntil their next sample") {
+		t.Errorf("%+v", got)
+	}
+}
+
 func TestDrain_UndoWithoutADrain_AsksNothing(t *testing.T) {
 	t.Parallel()
 	got, changes := callDrain(t, strings.NewReader(""), false, "--undo")

@@ -23,7 +23,8 @@ func newExplainCommand(env *cmdutil.Env) *cobra.Command {
 				topics = append(topics, topic.UseLine())
 			}
 			if len(args) > 0 {
-				return cmdutil.Usagef("explain: %s is not a subcommand; use %s", args[0], strings.Join(topics, ", or "))
+				return cmdutil.Usagef("explain: %s is not a subcommand; use %s. If it is a queue, situationd status --queue %[1]s lists its rules; "+
+					"protect names a rule after its queue, as in situationd explain situation %[1]s", args[0], strings.Join(topics, ", or "))
 			}
 			return cmdutil.Usagef("explain needs a topic: %s", strings.Join(topics, ", or "))
 		},

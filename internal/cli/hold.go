@@ -146,6 +146,9 @@ func newReleaseCommand(env *cmdutil.Env) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if which.url == "" && hasSite(env) && ask.Situation == "" {
+				fmt.Fprintln(env.Stderr, "note: this released only one queue manager; if other members have the hold too, repeat the command with --site")
+			}
 			if ask.Situation != "" && format == "table" {
 				_, err := fmt.Fprintf(env.Stdout, "the breaker of %s is closed\n", ask.Situation)
 				return err

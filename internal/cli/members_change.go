@@ -121,6 +121,8 @@ type memberChange struct {
 	asks bool
 	// nothing, if set, replaces the table when no member fails or has anything to change.
 	nothing string
+	// notesMatter is set if the notes follow that text.
+	notesMatter bool
 	// apply changes one queue manager. Without --yes, it only records what it would do.
 	apply func(ctx context.Context, m *estate.Daemons, o *outcome)
 }
@@ -155,8 +157,8 @@ func (c *memberChange) run(ctx context.Context, env *cmdutil.Env, which *daemonF
 			if report.DryRun {
 				o.note("--yes would be refused: " + s.Status.Refusal)
 			}
-			if which.httpConfig == peerLogin(configDir(env)) {
-				o.note("client.yaml only reads; the operator's login admin.yaml is on the first host, so run the command there as root")
+			if hint := which.loginHint(env); hint != "" {
+				o.note(hint)
 			}
 		}
 		o.OK = o.Error == ""
@@ -189,11 +191,15 @@ func (c *memberChange) run(ctx context.Context, env *cmdutil.Env, which *daemonF
 }
 
 func (c *memberChange) print(env *cmdutil.Env, report *changeReport) error {
+	var b bytes.Buffer
 	if c.nothing != "" && report.OK == report.Total && report.isEmpty() {
-		_, err := fmt.Fprintln(env.Stdout, c.nothing)
+		fmt.Fprintln(&b, c.nothing)
+		if c.notesMatter {
+			writeNotes(&b, report.Members)
+		}
+		_, err := b.WriteTo(env.Stdout)
 		return err
 	}
-	var b bytes.Buffer
 	t, rows := cmdutil.NewTable(cmdutil.Column{Head: "QMGR"}, cmdutil.Column{Head: "CHANGE", Wrap: true}), 0
 	for i := range report.Members {
 		for _, change := range report.Members[i].Changes {

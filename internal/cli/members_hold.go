@@ -141,9 +141,12 @@ func (h memberHold) apply(ctx context.Context, m *estate.Daemons, o *outcome) {
 
 // releaseMembers ends a hold, or closes a breaker, on all chosen queue managers.
 func releaseMembers(ctx context.Context, env *cmdutil.Env, which *daemonFlags, format string, ask httpapi.ReleaseRequest) error {
-	c := memberChange{verb: "release", done: "released", apply: func(ctx context.Context, m *estate.Daemons, o *outcome) {
+	c := memberChange{verb: "release", done: "released", notesMatter: true, apply: func(ctx context.Context, m *estate.Daemons, o *outcome) {
 		memberRelease{ask, which.members.yes}.apply(ctx, m, o)
 	}}
+	if !which.members.yes {
+		c.nothing = "no member that was asked has anything to release; nothing changes"
+	}
 	report, err := c.runOrAsk(ctx, env, which, format)
 	switch {
 	case err != nil || !report.isEmpty() || ask.Queue == "*" && ask.Reason == "":

@@ -41,6 +41,7 @@ type protectSite struct {
 	silent        []string // the members whose instances are unknown
 	failed        []string
 	code          int
+	loginRefused  bool // a daemon does not let this login make changes
 }
 
 // inspect asks all members. It waits for the end of an unfinished protect, whose values would falsify the plan.
@@ -64,9 +65,12 @@ func (f *protectFlags) inspect(ctx context.Context, env *cmdutil.Env, queues []s
 			for i := range answers {
 				s.add(&answers[i], f.print)
 			}
+			if hint := f.which.loginHint(env); hint != "" && s.loginRefused {
+				fmt.Fprintln(env.Stderr, "note:", hint)
+			}
 			return s, nil
 		case decider == nil:
-			return nil, cmdutil.Unreachablef("protect: only %.48s knows the outcome of an unfinished protect, and it does not answer; try again when it does", open.Decider)
+			return nil, cmdutil.Unreachablef("protect: %s; then try again", open.DescribeWait())
 		case round == maxInspections:
 			return nil, cmdutil.Failedf("protect: an earlier protect is still unfinished on %s; its daemon's log has the reason", holders[0].Status.QMgr)
 		case open.ID != previous:
@@ -120,6 +124,7 @@ func (s *protectSite) add(a *estate.Answer[httpapi.Inspection], anyway bool) {
 		switch {
 		case refusal != "" && !anyway:
 			s.fail(a.QMgr, cmdutil.ExitRefused, "refused: "+a.QMgr+": "+refusal)
+			s.loginRefused = s.loginRefused || r.Status.Refusal != ""
 		case r == best:
 			s.active = append(s.active, r)
 		default:

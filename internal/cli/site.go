@@ -61,6 +61,20 @@ func expandSite(cmd *cobra.Command, env *cmdutil.Env) error {
 // peerLogin returns the client file of the peers, who may only read.
 func peerLogin(dir string) string { return filepath.Join(dir, "client.yaml") }
 
+// loginHint returns the next step after a refusal if the command has used the peers' login, or else "".
+func (f *daemonFlags) loginHint(env *cmdutil.Env) string {
+	if f.httpConfig != peerLogin(configDir(env)) {
+		return ""
+	}
+	return "client.yaml only reads; the operator's login admin.yaml is on the first host, so run the command there as root"
+}
+
+// hasSite reports whether the files are installed that --site needs.
+func hasSite(env *cmdutil.Env) bool {
+	dir := configDir(env)
+	return unix.Access(filepath.Join(dir, "members.yaml"), unix.F_OK) == nil && unix.Access(peerLogin(dir), unix.F_OK) == nil
+}
+
 // siteLogin returns the client file of the operator if this user can read it, and otherwise that of the peers.
 func siteLogin(dir string) (string, error) {
 	if admin := filepath.Join(dir, "admin.yaml"); unix.Access(admin, unix.R_OK) == nil {

@@ -132,7 +132,10 @@ func (op *operator) noteIfLocalOnly(h *actions.PersonHold) string {
 // mistypes the name would believe that the queue is held.
 func (op *operator) noteIfUnwatched(h *actions.PersonHold) string {
 	items, names := op.runner.Snapshot().Items, situations.NewNames(h.Queue)
-	if len(items) == 0 || slices.ContainsFunc(items, func(i situations.ItemStatus) bool { return names.Match(i.Key.Queue) }) {
+	if len(items) == 0 && (h.Queue == "*" || op.ready() != nil) { // before the first sample, nothing is known
+		return ""
+	}
+	if slices.ContainsFunc(items, func(i situations.ItemStatus) bool { return names.Match(i.Key.Queue) }) {
 		return ""
 	}
 	var watched []situations.Row

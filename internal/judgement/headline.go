@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
 )
 
 // Headline states whether anything needs a person.
@@ -72,6 +73,9 @@ func (j *Judgement) Headline() Headline {
 	case len(j.Runner.Items)+j.OmittedItems == 0:
 		h.Text, h.More = "Nothing is watched", "No rule matches anything on "+j.QMgr+"."
 		if j.HasPeers {
+			if absent := j.absentQueues(); len(absent) > 0 {
+				h.More += " It has rules for " + wording.List(absent, 5) + ", but no instance."
+			}
 			h.More += " situationd status --site shows the other members."
 		}
 		return h
@@ -85,6 +89,14 @@ func (j *Judgement) Headline() Headline {
 		h.More = "situationd has watched " + j.QMgr + " for " + wording.Duration(j.At.Sub(j.Started)) + "."
 	}
 	return h
+}
+
+// absentQueues returns the queues that rules name and this queue manager lacks.
+func (j *Judgement) absentQueues() []string {
+	if j.Rules == nil {
+		return nil
+	}
+	return situations.AbsentQueues(j.Rules.Unfound(j.Sample))
 }
 
 // doubt returns the reason why the daemon cannot be sure that there is no problem, or "".
