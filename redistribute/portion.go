@@ -14,6 +14,13 @@ type Look struct {
 	AgeKnown bool
 }
 
+// advancedSince reports whether the oldest message of an earlier Look is gone. Ages are rounded, so the oldest
+// message must have arrived more than a second later.
+func (l Look) advancedSince(earlier Look) bool {
+	arrival := func(l Look) time.Time { return l.At.Add(-l.Oldest) }
+	return l.AgeKnown && earlier.AgeKnown && earlier.Depth > 0 && arrival(l).Sub(arrival(earlier)) > time.Second
+}
+
 // Pace sends messages to one target as fast as its readers take them. The target gets one portion, and the
 // next when a Look shows that it has taken the last. A portion may span several units of work, and several
 // runs. Pace has no clock and no I/O.
@@ -70,14 +77,14 @@ func (p *Pace) Observe(l Look) {
 	if l.At.Sub(p.look.At) < LookInterval/2 {
 		return // the target's daemon has repeated its last look
 	}
-	wasSlow := p.Slow()
+	wasSlow, advanced := p.Slow(), l.advancedSince(p.look)
 	p.look = l
 	switch {
 	case p.sent == 0:
 		p.base = l.Depth
 	case p.Unseen() > 0: // a queue that the portion has not reached looks as if it had been taken
 	case l.AgeKnown && l.Oldest+time.Second <= l.At.Sub(p.arrived):
-		p.resize(p.sent, wasSlow)
+		p.resize(p.base+p.sent, wasSlow) // the messages ahead of the portion are gone too
 		p.base = l.Depth
 	case l.Depth-p.base <= p.sent/4: // the last quarter keeps the reader busy until the next portion arrives
 		p.resize(p.sent-max(l.Depth-p.base, 0), wasSlow)
@@ -85,6 +92,9 @@ func (p *Pace) Observe(l Look) {
 	case p.size > 2 && p.ahead > 0 && l.AgeKnown && l.Oldest < p.maxWait/4 && l.At.Sub(p.arrived) >= p.maxWait/12:
 		// The portion waits behind the target's own messages, but the target has taken two and keeps up. To wait
 		// would let new messages overtake the old ones here.
+		p.sent, p.misses, p.base = 0, 0, l.Depth
+	case p.size <= 2 && advanced && l.Oldest < p.maxWait/4:
+		// A small portion need not wait its turn either: the target has just taken one of its own messages.
 		p.sent, p.misses, p.base = 0, 0, l.Depth
 	default:
 		p.misses++
@@ -94,13 +104,15 @@ func (p *Pace) Observe(l Look) {
 // resize ends the current portion, of which the target has taken the given number, and sets the size of the next.
 func (p *Pace) resize(taken int, slow bool) {
 	aim, took := p.maxWait/12, p.took()
-	switch {
+	// Each idle reader takes one message at once, however slow it is. The others show the rate.
+	rate := float64(taken-p.look.Readers) / max(p.look.At.Sub(p.firstSent), LookInterval).Seconds()
+	switch measured := int(rate * aim.Seconds()); {
 	case slow:
 		p.size = max(p.sent/2, 1)
 	case took <= aim || p.misses == 0 && took <= 2*LookInterval:
-		// Each idle reader takes one message at once, however slow it is. The others show the rate.
-		rate := float64(taken-p.look.Readers) / max(p.look.At.Sub(p.firstSent), LookInterval).Seconds()
-		p.size = max(p.size, 2*p.sent, int(rate*aim.Seconds()))
+		p.size = max(p.size, 2*p.sent, measured)
+	default:
+		p.size = max(p.size, measured)
 	}
 	p.sent, p.misses = 0, 0
 }

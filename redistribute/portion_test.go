@@ -240,12 +240,45 @@ func TestPace_TargetThatKeepsUp_GetsAPortionEachTwelfth(t *testing.T) {
 	}
 }
 
+// The same message is still the oldest, so the target may hang.
 func TestPace_FirstPortions_MustBeTaken(t *testing.T) {
 	t.Parallel()
 	b := newPaceBench(time.Minute, 2, 0)
 	b.observe(1, 10, 8)
 	b.deliver(2)
-	if b.observe(5, 12, 10); b.Allowance() != 0 {
+	if b.observe(5, 12, 13); b.Allowance() != 0 {
 		t.Errorf("the next portion has %d messages", b.Allowance())
+	}
+}
+
+// A busy target's own messages keep a small portion waiting. Their progress shows that its reader works.
+func TestPace_SmallPortion_FollowsTheTargetsProgress(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct{ size, ageBefore, age, want int }{
+		"its oldest message is gone":        {2, 8, 7, 2},
+		"within the rounding of ages":       {2, 8, 8, 0},
+		"its oldest message is still there": {2, 8, 9, 0},
+		"it is busy":                        {2, 16, 15, 0},
+		"its age was unknown":               {2, -1, 1, 0},
+		"a larger portion":                  {3, 8, 7, 0},
+	} {
+		b := newPaceBench(time.Minute, tt.size, 0)
+		b.observe(1, 10, tt.ageBefore)
+		b.deliver(tt.size)
+		if b.observe(1, 12, tt.age); b.Allowance() != tt.want {
+			t.Errorf("%s: the next portion has %d messages, want %d", name, b.Allowance(), tt.want)
+		}
+	}
+}
+
+// The target has also taken the 40 messages that were ahead of the portion, so they count for its rate.
+func TestPace_RateIncludesTheTargetsOwnMessages(t *testing.T) {
+	t.Parallel()
+	for after, want := range map[float64]int{2: 100, 8: 25} {
+		b := newPaceBench(time.Minute, 1, 40)
+		b.deliver(1)
+		if b.observe(after, 50, 0); b.Allowance() != want {
+			t.Errorf("taken in %v s: the next portion has %d messages, want %d", after, b.Allowance(), want)
+		}
 	}
 }
