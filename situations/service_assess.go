@@ -47,6 +47,8 @@ type assessment struct {
 	seenAt, cameAt time.Time
 	sawArrival     bool // cameAt is an observed connect, and not merely the first sample
 	polls          bool // Polling is set, and the reader has not stayed connected since
+	// stayBefore is the length of the reader's connection before the current or last one.
+	stayBefore time.Duration
 	// activeAt is the time of the last get. It also advances when a reader connects, and while gets are disabled
 	// or hidden by the mover.
 	activeAt   time.Time
@@ -129,7 +131,9 @@ func (a *assessment) patience(maxWait time.Duration) time.Duration {
 		return maxWait
 	case a.Period > 0 && a.emptiesByPolling():
 		// A long poll can overrun a reader's fixed schedule, and the reader then stays away longer than before.
-		return max(a.Period, maxWait/2, min(a.Period+a.seenAt.Sub(a.cameAt), maxWait-maxWait/4))
+		// If the long poll came first, Period is too short by its length.
+		stay := max(a.seenAt.Sub(a.cameAt), a.stayBefore)
+		return max(a.Period, maxWait/2, min(a.Period+stay, maxWait-maxWait/4))
 	case a.polls:
 		return max(cmp.Or(a.Period, maxWait), maxWait/2)
 	}
@@ -245,6 +249,7 @@ func (a *assessment) followVisits(previous *assessment, sawGet bool, maxWait tim
 		a.cameAt = current.at
 	case before.readers == 0 && (current.readers > 0 || gotSince):
 		a.learnPeriod(sign.Sub(a.seenAt), previous.wait, maxWait)
+		a.stayBefore = a.seenAt.Sub(a.cameAt)
 		a.Polling, a.cameAt, a.sawArrival = a.Polling || current.readers == 0, current.at, true
 	case before.readers == 0:
 	case current.readers == 0 && stay < maxWait:
@@ -289,14 +294,15 @@ func (a *assessment) emptiesByPolling() bool {
 }
 
 // othersPoll reports whether the reader of another instance polls, and none stays connected and keeps up. The local
-// reader then probably polls too.
+// reader then probably polls too. A reader that has just connected counts, because it may be in its first poll.
 func othersPoll(row *Row) (polls bool) {
 	for i := range row.Instances {
 		report := &row.Instances[i].Peer
 		if report.State == StateKeepsUp {
 			return false
 		}
-		polls = polls || report.Polls
+		justConnected := report.State == StateBusy && report.Unsteady && !report.Growing
+		polls = polls || report.Polls || justConnected
 	}
 	return polls
 }

@@ -87,6 +87,7 @@ func TestAssess(t *testing.T) {
 		{"a slow polling reader is allowed its period", polled45 + "0/1/9 0/2/19 0/3/29 0/4/39 0/5/49", "NONEx4 busyx5 MISSED"},
 		{"idle time does not lengthen the period", polled45 + "0/0/0x9 0/0/0g 0/1/9 0/1/19 0/1/29 0/1/39 0/1/49", "NONEx4 busyx15 MISSED"},
 		{"a long poll may delay the next one", "0/0/0g 0/1/9 0/2/19 1/3/19g 1/2/9g 0/0/0g 0/1/9 0/2/19 0/3/29 0/4/39 0/5/49", "NONEx3 busyx7 MISSED"},
+		{"the pause after a long poll is not the period", "0/0/0g 0/1/9 0/2/19 1/3/19g 1/2/9g 0/0/0g 0/0/0g 0/1/9 0/2/19 0/3/29 0/4/39 0/5/49", "NONEx3 busyx8 MISSED"},
 		{"one short pause hardly shortens the period", polled45 + "0/0/0g 0/1/9 0/2/19 0/3/29 0/4/39", "NONEx4 busyx6"},
 		{"an unknown period defaults to max_wait", "0/0/0x9 0/0/0g 0/1/9 0/2/19 0/3/29 0/4/39 0/5/49 0/6/59 0/7/69", "NONEx9 busyx7 MISSED"},
 		{"a reader polls too seldom", "0/1/10 0/2/20 0/3/30x5 0/0/0g 0/1/20 0/2/30", "NONEx2 ABANDONEDx5 busyx2 behind"},

@@ -94,6 +94,18 @@ func TestAvailability_BesideAPollingReader(t *testing.T) {
 	died.want("1/0/0gx7 0/0/0x9", ".x8 L LM! !x4 t!x2")
 }
 
+// Daemons that have just started know no reader's habits. A move to a reader in its first poll could wait there
+// for a whole period.
+func TestAvailability_BesideAReaderThatHasJustConnected(t *testing.T) {
+	t.Parallel()
+	for growing, want := range map[bool]string{false: ". Lt t LMt!", true: ". L . LM!"} {
+		b := newOutageBench(t, 2, "redistribute: true")
+		b.other.Peer = reporting(StateBusy)
+		b.other.Peer.Unsteady, b.other.Peer.Growing = true, growing // a growing backlog alone also sets Unsteady
+		b.want("0/1/5 0/2/15 0/3/25 0/4/35", want)
+	}
+}
+
 func TestAvailability_TrialsComeAtLeastTwiceAnHour(t *testing.T) {
 	t.Parallel()
 	if short, long := doubled(time.Minute, maxDoublings), doubled(time.Hour, 3); short != 30*time.Minute || long != time.Hour {

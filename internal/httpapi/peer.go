@@ -64,8 +64,7 @@ type PeerQueue struct {
 	Leftovers int `json:"leftovers,omitempty"`
 	// Growing is set if the depth has risen at the last two samples.
 	Growing bool `json:"growing,omitempty"`
-	// Unsteady is set if the backlog is growing, or the queue has lately had no reader. Only the moves of
-	// release 43831b95 use it.
+	// Unsteady is set if the backlog is growing, or the queue has lately had no reader.
 	Unsteady bool `json:"unsteady,omitempty"`
 	// Withdrawn is set if the queue manager is suspended from a cluster of the queue, or its
 	// cluster receivers are stopped.
