@@ -129,6 +129,9 @@ func (t *preparer) Unprotect(ctx context.Context, by string, r httpapi.Unprotect
 	if err := t.replace(ctx, by, rules); err != nil {
 		return out, err
 	}
+	if t.d.link.Standby() { // its state may predate a failover; the active host restores
+		return out, nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, revertTimeout)
 	defer cancel()
 	tick := time.NewTicker(100 * time.Millisecond)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509/pkix"
+	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -15,6 +17,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/situationd/situationd/internal/config/rulecheck"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
 )
 
@@ -112,5 +115,26 @@ func TestProtect_TakesOnlyItsOwnRulesFromOperators(t *testing.T) {
 	}
 	if _, err := New(context.Background(), Options{Config: w.config(), Data: w.dir}); err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("start with an edited file: %v", err)
+	}
+}
+
+// After a failover, the state of the former host still has what was lowered there. Only the active host can restore it.
+func TestUnprotect_StandbyWaitsForNoRestore(t *testing.T) {
+	t.Parallel()
+	w, d := startForProtect(t, "")
+	w.eventually("Q is lowered", func() bool { return d.server.api.isLowered("Q") })
+	file, err := os.ReadFile(filepath.Join(w.dir, "situationd.yaml"))
+	if err := errors.Join(err, d.stop()); err != nil {
+		t.Fatal(err)
+	}
+	w.write("standby.sh", "cat >/dev/null; echo 'AMQ8478E: Standby queue manager.'; exit 20\n")
+	w.write("situationd.yaml", strings.Replace(string(file), "hosted\n  hosted: {listen: none, mqsc: [qm2.mqsc]}",
+		fmt.Sprintf("runmqsc\n  runmqsc: {command: [sh, %q]}\nobserve: false", filepath.Join(w.dir, "standby.sh")), 1))
+	d = w.start(Options{})
+	w.eventually("the standby", d.link.Standby)
+	wantPost(t, d, "alice", "protect", strings.Replace(storeStep, `"A"`, `"Q"`, 1), http.StatusOK, "")
+	out, err := d.server.api.Unprotect(t.Context(), "alice", httpapi.UnprotectRequest{Queues: []string{"Q"}})
+	if err != nil || len(out.Removed) != 1 || len(out.Lowered) > 0 {
+		t.Errorf("%+v, %v", out, err)
 	}
 }
