@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -108,5 +109,47 @@ func TestDrain_Interrupted_StaysDrainedAndIsNotSafe(t *testing.T) {
 	if got.code != cmdutil.ExitFailed || changes != 1 || !strings.Contains(got.stderr, "interrupted; QM2 stays drained") ||
 		!strings.Contains(got.stdout, `"safe": false`) || !strings.Contains(got.stdout, "no application reads it") {
 		t.Errorf("%d changes, %+v", changes, got)
+	}
+}
+
+// Exit code 0 makes a script stop the queue manager.
+func TestDrain_IsSafeOnlyAfterTwoEmptyReadings(t *testing.T) {
+	t.Parallel()
+	const (
+		empty   = `"drained":{}`
+		full    = empty + `,"remaining":[{"queue":"Q","depth":3}]`
+		atRisk  = empty + `,"risks":[{"queue":"Q","text":"it has no other instance"}]`
+		resumed = empty + `,"active":["C1"]`
+	)
+	var cases sync.WaitGroup // they only wait, so all run at once
+	defer cases.Wait()
+	for _, c := range []struct {
+		flag     string
+		readings []string // the first answers the request that begins the drain, and the last is repeated
+		code     int
+		want     string
+	}{
+		{"", []string{empty}, cmdutil.ExitOK, "drained, and safe to stop"},
+		{"", []string{full, empty, full}, cmdutil.ExitFailed, "Q has 3 messages; it stays drained"},
+		{"", []string{empty, resumed}, cmdutil.ExitFailed, "was resumed meanwhile"},
+		{"", []string{empty, atRisk}, cmdutil.ExitFailed, "no other instance; it stays drained"},
+		{"--force", []string{atRisk}, cmdutil.ExitOK, "drained, and safe to stop"},
+	} {
+		cases.Go(func() {
+			var posts atomic.Int32
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				state := `"active":["C1"]`
+				if r.Method == http.MethodPost {
+					state = c.readings[min(int(posts.Add(1)), len(c.readings))-1]
+				}
+				fmt.Fprintf(w, `{"qmgr":"QM2",%s}`, state)
+			}))
+			defer server.Close()
+			var out bytes.Buffer
+			code := Run(t.Context(), strings.Fields("situationd drain --yes --timeout 1s --url "+server.URL+" "+c.flag), &cmdutil.Env{Stdout: &out, Stderr: &out})
+			if code != c.code || !strings.Contains(out.String(), c.want) {
+				t.Errorf("%s %s: exit code %d, want %d and %q in\n%s", c.flag, c.readings, code, c.code, c.want, &out)
+			}
+		})
 	}
 }
