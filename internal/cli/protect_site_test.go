@@ -82,11 +82,28 @@ func newRealSite(t *testing.T, scripts ...string) *realSite {
 
 func (s *realSite) start(qmgr, script string) (url string) {
 	s.write(qmgr+".mqsc", script+"\n")
-	cfg, problems, err := config.Load(s.write(qmgr+".yaml", fmt.Sprintf(protectDaemonFile, qmgr)))
+	return s.startDaemon(s.write(qmgr+".yaml", fmt.Sprintf(protectDaemonFile, qmgr)), s.dir)
+}
+
+// addStandby gives QM2 a second daemon, on a host where runmqsc finds a standby instance. It returns its data folder.
+func (s *realSite) addStandby() string {
+	s.write("standby.sh", "cat >/dev/null; echo 'AMQ8478E: Standby queue manager.'; exit 20\n")
+	_, rest, _ := strings.Cut(protectDaemonFile, "\n")
+	file := fmt.Sprintf("queue_manager: {name: QM2, connect: runmqsc, runmqsc: {command: [sh, %q]}}\nobserve: false\n", filepath.Join(s.dir, "standby.sh")) + rest
+	var url atomic.Value
+	relay, data := httptest.NewServer(s.relay("standby", &url)), filepath.Join(s.dir, "b")
+	s.t.Cleanup(relay.Close)
+	s.write("members.yaml", fmt.Sprintf("- {targets: [%q], labels: {__qmgr: QM2}}\n%s", relay.Listener.Addr(), must(os.ReadFile(s.file))))
+	url.Store(s.startDaemon(s.write("standby.yaml", file), data))
+	return filepath.Join(data, "daemon", "QM2")
+}
+
+func (s *realSite) startDaemon(file, data string) (url string) {
+	cfg, problems, err := config.Load(file)
 	if cfg == nil {
 		s.t.Fatal(err, problems)
 	}
-	d := must(daemon.New(context.Background(), daemon.Options{Config: cfg, Data: s.dir}))
+	d := must(daemon.New(context.Background(), daemon.Options{Config: cfg, Data: data}))
 	done := make(chan error, 1)
 	go func() { done <- d.Run(s.t.Context()) }()
 	s.t.Cleanup(func() {
@@ -94,7 +111,7 @@ func (s *realSite) start(qmgr, script string) (url string) {
 			s.t.Error(err)
 		}
 	})
-	s.eventually(qmgr+" is ready", func() bool { return d.API().Ready() == nil })
+	s.eventually(file+" is ready", func() bool { return d.API().Ready() == nil })
 	return strings.TrimSuffix(d.ConsoleURL(), "/")
 }
 

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection/setup"
 )
@@ -192,6 +193,23 @@ func TestProtect_FailureOnOneMemberPutsTheOthersBack(t *testing.T) {
 	s.hook.Store(nil)
 	s.as("protect ORDERS --yes", 0)
 	s.wantPriorities("ORDERS", "1 3")
+}
+
+// The standby needs the rule after a failover, although it has no instance to prepare.
+func TestProtect_StandbyStoresTheRule(t *testing.T) {
+	t.Parallel()
+	s := newRealSite(t, orders, orders)
+	stored := filepath.Join(s.addStandby(), rulecheck.StoredFile)
+	s.as("protect ORDERS --move --yes", 0, `^ORDERS is protected`)
+	s.wantPriorities("ORDERS", "5 5")
+	if text, err := os.ReadFile(stored); !strings.Contains(string(text), "queue: ORDERS") {
+		t.Errorf("the standby has stored %q, %v", text, err)
+	}
+	s.as("protect ORDERS --yes", 0, `^ORDERS is already protected`)
+	s.as("unprotect ORDERS --yes", 0, `^unprotected on 2 of 2`)
+	if _, err := os.Stat(stored); !os.IsNotExist(err) {
+		t.Errorf("the standby's rules after unprotect: %v", err)
+	}
 }
 
 // mockEstate has 40 members, of which the first 38 have an instance of ORDERS. It applies each step as it arrives.
