@@ -134,7 +134,24 @@ func check(name string, list []Instance, silent []string) error {
 	if len(list) == 1 {
 		return fmt.Errorf("%s has one instance, on %s; define it on another queue manager of the cluster", name, list[0].QMgr)
 	}
+	if !shareACluster(list) {
+		return fmt.Errorf("%s has one instance in each of its clusters; define it on another queue manager of the same cluster", name)
+	}
 	return nil
+}
+
+// shareACluster reports whether some cluster has two of the instances.
+func shareACluster(list []Instance) bool {
+	hosts := map[string]string{}
+	for i := range list {
+		for _, cluster := range list[i].Clusters {
+			if other := hosts[cluster]; other != "" && other != list[i].QMgr {
+				return true
+			}
+			hosts[cluster] = list[i].QMgr
+		}
+	}
+	return false
 }
 
 // prepare adds the commands of one instance.

@@ -36,6 +36,16 @@ func TestMake_SilentMemberMayHaveAnInstance(t *testing.T) {
 	}
 }
 
+func TestMake_NeedsTwoInstancesInOneCluster(t *testing.T) {
+	for second, refused := range map[string]bool{"C2": true, "C2 C2": true, "C2 C1": false} {
+		list := instances(0, 0)
+		list[1].Clusters = strings.Fields(second)
+		if _, err := Make(list, nil, &Options{}); (err != nil) != refused {
+			t.Errorf("instances in C1 and in %s: got %v", second, err)
+		}
+	}
+}
+
 func TestMake_KeepsTheStoredOptions(t *testing.T) {
 	for _, stored := range []Rule{
 		{Queue: "Q", Clusters: []string{"C1"}, By: "put", MaxWait: "5m", Observe: true, Move: &Move{Backlog: true, Address: true, Nonpersistent: true, BackedOut: true}},
