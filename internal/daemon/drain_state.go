@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -157,7 +158,7 @@ func (d *drainer) moveOff(ctx context.Context, row *situations.Row, jobs []actio
 	if _, err := startRun(ctx, d.moves.planner(), d.engine, request); err != nil {
 		why := httpapi.Text(err)
 		if strings.Contains(why, "return here") && env.CLWLUSEQ != "ANY" && row.Type == "QLOCAL" { // gentler than the mover's advice, PUT(DISABLED)
-			why = "they would return here; ALTER QLOCAL(" + row.Queue + ") CLWLUSEQ(ANY) prevents that"
+			why = "they would return here; " + setup.Alter("QLOCAL", row.Queue, "CLWLUSEQ", "ANY") + " prevents that"
 		}
 		return "they cannot move now: " + why
 	}
