@@ -109,8 +109,6 @@ func scriptParams(dir string) testscript.Params {
 				return *longScripts, nil
 			case "previous":
 				return *previousRelease != "", nil
-			case "race":
-				return scriptPace > 1, nil
 			case "slow":
 				return slowScripts(), nil
 			}
