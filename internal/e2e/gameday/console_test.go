@@ -20,6 +20,10 @@ import (
 // maxSamplesWrong is the number of consecutive samples in which a console may differ from the cluster.
 const maxSamplesWrong = 2
 
+// doubtfulWait is the wait from which a console may report messages behind a reader that has just returned, since
+// it may crash again. See situations.ItemStatus.Doubtful.
+const doubtfulWait = sampleInterval * 4 / 5
+
 // auditor compares each console and pager with the cluster, once for each sample.
 type auditor struct {
 	*play
@@ -160,7 +164,7 @@ func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*i
 		return fmt.Sprintf("a message has waited %v for a failed reader", own.oldest)
 	case o.Headline.NeedYou == 0 && own.unreadFor > maxWait:
 		return fmt.Sprintf("a message has waited %v without a reader", own.unreadFor)
-	case !good && a.allHealthy && waited < sampleInterval && !admitsDoubt(o) && !a.hasAbsentPeer(h, o, states):
+	case !good && a.allHealthy && waited < doubtfulWait && !admitsDoubt(o) && !a.hasAbsentPeer(h, o, states):
 		return "all readers work"
 	}
 	for other, r := range states {
