@@ -39,6 +39,8 @@ type pollResult struct {
 	drained    bool
 	stale      bool                         // the queue manager does not answer its daemon
 	queues     map[string]httpapi.PeerQueue // never changed, only replaced
+	// aliveQueues is the value of queues at aliveAt.
+	aliveQueues map[string]httpapi.PeerQueue
 }
 
 // Run polls the peers and watches the members files until ctx ends.
@@ -160,7 +162,7 @@ func (c *Client) recordPoll(p *peer, status *httpapi.PeerStatus, err error, paus
 		}
 		last.err = err.Error()
 		if last.wrongName { // already logged as the warning wrong-peer
-			last.queues = nil
+			last.queues, last.aliveQueues = nil, nil
 		} else if len(last.causes) < maxLoggedCauses && !slices.Contains(last.causes, last.err) {
 			last.causes = append(last.causes, last.err)
 			c.opt.Logger.Warn("a peer does not answer, and is no witness meanwhile", "peer", p.address, "error", err)
@@ -179,6 +181,9 @@ func (c *Client) recordPoll(p *peer, status *httpapi.PeerStatus, err error, paus
 	last.queues = make(map[string]httpapi.PeerQueue, len(status.Queues))
 	for _, q := range status.Queues {
 		last.queues[q.Queue] = q
+	}
+	if !last.stale {
+		last.aliveQueues = last.queues
 	}
 }
 

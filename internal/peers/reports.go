@@ -73,6 +73,28 @@ func (c *Client) Latest(queue, qmgr, qmid string, now time.Time) (best Report, f
 func (c *Client) Describe(queue string, in *situations.Instance, at time.Time) {
 	r, ok := c.Latest(queue, in.QMgr, in.QMID, at)
 	r.describe(in, ok)
+	if !ok && c.wasUnserved(queue, in, at) {
+		in.Peer.State = situations.StateUnserved
+	}
+}
+
+// unservedMemory is how long an unserved instance still counts as such without a report. It outlasts a failover
+// or a daemon's upgrade, neither of which brings the reader back.
+const unservedMemory = 2 * time.Minute
+
+// wasUnserved reports whether the last report on an instance is recent, and called it unserved.
+func (c *Client) wasUnserved(queue string, in *situations.Instance, now time.Time) (unserved bool) {
+	if c == nil {
+		return false
+	}
+	newest := now.Add(-unservedMemory)
+	for _, p := range c.candidates(in.QMgr) {
+		last := p.lastPoll()
+		if q, ok := last.aliveQueues[queue]; ok && last.aliveAt.After(newest) && SameQMgr(last.qmgr, last.qmid, in.QMgr, in.QMID) {
+			newest, unserved = last.aliveAt, q.State == string(situations.StateUnserved)
+		}
+	}
+	return unserved
 }
 
 func (r *Report) describe(in *situations.Instance, known bool) {

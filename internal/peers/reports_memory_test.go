@@ -1,0 +1,54 @@
+package peers
+
+import (
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/situations"
+)
+
+// An instance without a report counts as busy, and would get all the messages of an unserved one.
+func TestDescribe_UnservedInstanceWithoutAReport_StaysUnserved(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		every := func() time.Duration { return time.Second }
+		hosts := []config.Endpoint{{URL: "http://qm3a.example:9420"}, {URL: "http://qm3b.example:9420"}}
+		c, err := New(Options{Peers: hosts, PollInterval: every, MaxSampleAge: every, Logger: hclog.NewNullLogger()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		answer := func(host int, state situations.ServiceState, stale bool) {
+			status := httpapi.PeerStatus{QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs, Stale: stale}
+			status.Queues = []httpapi.PeerQueue{{Queue: "PAY", State: string(state)}}
+			c.recordPoll(c.peers[host], &status, nil, 0)
+		}
+		want := func(when, qmid string, want situations.ServiceState) {
+			t.Helper()
+			in := situations.Instance{QMgr: "QM3", QMID: qmid}
+			if c.Describe("PAY", &in, time.Now()); in.ServiceState() != want || in.Peer.Known {
+				t.Errorf("%s: the instance is %s, want %s; %+v", when, in.ServiceState(), want, in.Peer)
+			}
+		}
+		answer(1, situations.StateUnserved, false)
+		answer(1, "", true)
+		want("its queue manager is down", "QM3_1", situations.StateUnserved)
+		want("its queue manager was created anew", "QM3_2", situations.StateBusy)
+		c.recordPoll(c.peers[1], &httpapi.PeerStatus{}, errors.New("connection refused"), 0)
+		time.Sleep(unservedMemory - time.Second)
+		want("its daemon is silent", "QM3_1", situations.StateUnserved)
+		time.Sleep(time.Second)
+		want("the report is too old", "QM3_1", situations.StateBusy)
+
+		answer(1, situations.StateUnserved, false)
+		time.Sleep(time.Second)
+		answer(0, situations.StateKeepsUp, false)
+		time.Sleep(time.Minute)
+		want("the other host has reported a reader since", "QM3_1", situations.StateBusy)
+	})
+}
