@@ -85,6 +85,8 @@ func (a *auditor) compareAll(ctx context.Context) {
 				statement := conclusion(&o.Headline)
 				if !states[in].up { // count separately, so that a restart of the queue manager gets its own allowance
 					statement += ", without a queue manager"
+				} else if o.Headline.NeedYou > 0 && a.namesAbsentPeer(h, o.Headline.More, states) { // its last report counts for a while
+					statement += ", on a silent peer"
 				}
 				a.record(h, statement, fact)
 			}
@@ -164,7 +166,8 @@ func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*i
 		return fmt.Sprintf("a message has waited %v for a failed reader", own.oldest)
 	case o.Headline.NeedYou == 0 && own.unreadFor > maxWait:
 		return fmt.Sprintf("a message has waited %v without a reader", own.unreadFor)
-	case !good && a.allHealthy && waited < doubtfulWait && !admitsDoubt(o) && !a.hasAbsentPeer(h, o, states):
+	case !good && a.allHealthy && waited < doubtfulWait && !admitsDoubt(o) &&
+		(o.Headline.NeedYou > 0 || !a.namesAbsentPeer(h, o.Headline.Text, states)):
 		return "all readers work"
 	}
 	for other, r := range states {
@@ -175,13 +178,13 @@ func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*i
 	return ""
 }
 
-// hasAbsentPeer reports whether the headline correctly names another queue manager whose daemon does not report.
-func (a *auditor) hasAbsentPeer(h *host, o *console.Overview, states map[*instance]trueState) bool {
-	return o.Headline.NeedYou == 0 && slices.ContainsFunc(a.instances, func(in *instance) bool {
+// namesAbsentPeer reports whether a text of h's console names another queue manager whose daemon does not report.
+func (a *auditor) namesAbsentPeer(h *host, text string, states map[*instance]trueState) bool {
+	return slices.ContainsFunc(a.instances, func(in *instance) bool {
 		reports := states[in].up && slices.ContainsFunc(in.hosts, func(other *host) bool {
 			return in.runsOn(other.number) && other.handler.Load() != nil && a.lan.passes(h, other)
 		})
-		return !reports && strings.Contains(o.Headline.Text, in.name)
+		return !reports && strings.Contains(text, in.name)
 	})
 }
 
