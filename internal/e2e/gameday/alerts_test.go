@@ -82,9 +82,9 @@ func (a *auditor) comparePager(h *host, o *console.Overview, own trueState) {
 	case fires && o.Headline.Good:
 		a.t.Errorf("at %s the headline of %s is green while MessagesLate fires", time.Now().Format(time.TimeOnly), h.name())
 	case fires && own.held <= maxWait:
-		a.record(h, "MessagesLate", "no message is that old")
+		a.record(h, "MessagesLate", "no message is that old", maxSamplesWrong)
 	case !fires && own.age >= maxWait+time.Second && a.ledger.hasLateRequest(): // MSGAGE has whole seconds
-		a.record(h, "no MessagesLate", fmt.Sprintf("a message has lain for %v", own.age))
+		a.record(h, "no MessagesLate", fmt.Sprintf("a message has lain for %v", own.age), maxSamplesWrong)
 	}
 }
 

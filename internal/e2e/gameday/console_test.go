@@ -88,7 +88,7 @@ func (a *auditor) compareAll(ctx context.Context) {
 				} else if o.Headline.NeedYou > 0 && a.namesAbsentPeer(h, o.Headline.More, states) { // its last report counts for a while
 					statement += ", on a silent peer"
 				}
-				a.record(h, statement, fact)
+				a.record(h, statement, fact, a.allowance(h, &o.Headline))
 			}
 			a.comparePager(h, o, states[in])
 			for i := range o.Queues.Rows {
@@ -100,20 +100,30 @@ func (a *auditor) compareAll(ctx context.Context) {
 					routes[row.Queue] = a.realRoute(ctx, row.Queue)
 				}
 				for _, statement := range wrongDestinations(&row.Flow, routes[row.Queue], states[in].up && in.runsOn(h.number)) {
-					a.record(h, row.Queue+": "+statement, fmt.Sprint("new messages go to ", routes[row.Queue]))
+					a.record(h, row.Queue+": "+statement, fmt.Sprint("new messages go to ", routes[row.Queue]), maxSamplesWrong)
 				}
 			}
 		}
 	}
 }
 
-// record counts a wrong statement. fact describes the cluster.
-func (a *auditor) record(h *host, statement, fact string) {
+// allowance returns the number of samples for which a headline may be wrong. The end of a problem on another queue
+// manager reaches h one poll later than the console there.
+func (a *auditor) allowance(h *host, headline *judgement.Headline) int {
+	elsewhere := func(in *instance) bool { return in != h.at && strings.Contains(headline.Text+headline.More, in.name) }
+	if !headline.Good && slices.ContainsFunc(a.instances, elsewhere) {
+		return maxSamplesWrong + 1
+	}
+	return maxSamplesWrong
+}
+
+// record counts a wrong statement, which is allowed for some samples. fact describes the cluster.
+func (a *auditor) record(h *host, statement, fact string, allowed int) {
 	d := difference{h.name(), statement}
 	a.logger.Info("the console differs", "host", d.host, "shows", statement, "but", fact)
-	if a.now[d] = a.before[d] + 1; a.now[d] == maxSamplesWrong+1 {
+	if a.now[d] = a.before[d] + 1; a.now[d] > allowed && a.before[d] <= maxSamplesWrong+1 {
 		a.t.Errorf("at %s the daemon of %s has shown %q for more than %d samples, but %s",
-			time.Now().Format(time.TimeOnly), d.host, statement, maxSamplesWrong, fact)
+			time.Now().Format(time.TimeOnly), d.host, statement, allowed, fact)
 	}
 }
 
