@@ -28,6 +28,10 @@ type Pace struct {
 	maxWait time.Duration
 	look    Look // the latest
 	size    int  // messages in a portion
+	// head is the first Look that showed the present oldest message, and advancedAt the time of the last Look that
+	// showed a message gone.
+	head       Look
+	advancedAt time.Time
 
 	// The current portion:
 	sent      int
@@ -78,7 +82,11 @@ func (p *Pace) Observe(l Look) {
 		return // the target's daemon has repeated its last look
 	}
 	wasSlow, advanced := p.Slow(), l.advancedSince(p.look)
-	p.look = l
+	if p.look = l; l.advancedSince(p.head) {
+		p.head, p.advancedAt = l, l.At
+	} else if p.head.Depth == 0 || !p.head.AgeKnown {
+		p.head = l
+	}
 	switch {
 	case p.sent == 0:
 		p.base = l.Depth
@@ -123,6 +131,12 @@ func (p *Pace) took() time.Duration { return p.look.At.Sub(p.arrived) - p.ahead 
 // Slow reports whether the current portion takes longer than two looks, and longer than a sixth of max_wait.
 func (p *Pace) Slow() bool {
 	return p.misses >= 2 && p.took()+LookInterval > p.maxWait/6
+}
+
+// Stuck reports whether the target's oldest message has waited a twelfth of max_wait, and no Look in that time has
+// shown a message gone. Its reader may have just failed.
+func (p *Pace) Stuck() bool {
+	return min(p.Oldest(), p.look.At.Sub(p.advancedAt)) >= p.maxWait/12
 }
 
 // Oldest returns how long the target's oldest message had waited at the latest Look; 0 if that is unknown.

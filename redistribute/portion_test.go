@@ -282,3 +282,29 @@ func TestPace_RateIncludesTheTargetsOwnMessages(t *testing.T) {
 		}
 	}
 }
+
+func TestPace_Stuck(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		ages []int // at looks that are a second apart
+		want bool
+	}{
+		"a young message":                   {[]int{4}, false},
+		"an old message at the first look":  {[]int{5}, true},
+		"the age is unknown":                {[]int{-1}, false},
+		"the old message stays":             {[]int{8, 9, 10}, true},
+		"the old message is gone":           {[]int{8, 7}, false},
+		"progress in steps of a second":     {[]int{8, 8, 8}, false},
+		"four seconds without progress":     {[]int{8, 7, 8, 9, 10, 11}, false},
+		"five seconds without progress":     {[]int{8, 7, 8, 9, 10, 11, 12}, true},
+		"progress after the age was hidden": {[]int{-1, 8, 7}, false},
+	} {
+		b := newPaceBench(time.Minute, 1, 0)
+		for _, age := range tt.ages {
+			b.observe(1, 3, age)
+		}
+		if b.Stuck() != tt.want {
+			t.Errorf("%s: Stuck is %t", name, b.Stuck())
+		}
+	}
+}

@@ -65,12 +65,24 @@ func (c *capacity) applyPace(t *target, report *Room) {
 		t.free, t.behind = 0, "the messages on "+t.qmgr+" have waited too long, compared with those here"
 	case c.besideReader && pace.MakesLate(c.source):
 		t.free, t.behind = 0, "the next message would be late on "+t.qmgr+", and the reader here may still get it in time"
+	case pace.Stuck() && c.hasWorkingTarget():
+		t.free, t.behind = 0, "the reader on "+t.qmgr+" has not taken its own oldest message yet"
 	case report.Polls: // a polling reader gets nothing until its next poll, and then everything
 	case pace.Slow():
 		t.free, t.behind = 0, "the instance on "+t.qmgr+" has not taken the last messages yet"
 	default:
 		t.free = min(t.free, pace.Allowance())
 	}
+}
+
+// hasWorkingTarget reports whether a target with room has a connected reader that is seen to work. The caller holds
+// c.mu.
+func (c *capacity) hasWorkingTarget() bool {
+	return slices.ContainsFunc(c.ready, func(qmgr string) bool {
+		pace, report := c.paces[qmgr], c.reports[qmgr]
+		reads := pace != nil && report.Look != nil && report.Look.Readers > 0 && !pace.Stuck()
+		return reads && pace.Helps(c.source) && !c.refusing[qmgr] && c.runShare(&report) > 0
+	})
 }
 
 // lookIsDue reports whether the peers should be asked again. While messages are in transit, a snapshot cannot

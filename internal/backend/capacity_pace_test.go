@@ -77,6 +77,38 @@ func TestCapacity_Reserve_SizeIsTheSmallestPortion(t *testing.T) {
 	}
 }
 
+// A moved message has used half of its time. It would be late behind a reader that has just failed.
+func TestCapacity_StuckTarget_WaitsWhileAnotherWorks(t *testing.T) {
+	t.Parallel()
+	aged := func(seconds time.Duration, readers int) *Look {
+		return &Look{At: time.Now(), Depth: 1, Readers: readers, Oldest: seconds * time.Second, AgeKnown: true}
+	}
+	for name, tt := range map[string]struct {
+		other  *Look
+		change func(*capacity)
+		want   int
+	}{
+		"the other works":        {aged(0, 1), func(*capacity) {}, 0},
+		"it is stuck too":        {aged(6, 1), func(*capacity) {}, 1},
+		"its reader is away":     {aged(0, 0), func(*capacity) {}, 1},
+		"its daemon has no look": {nil, func(*capacity) {}, 1},
+		"it is down":             {aged(0, 1), func(c *capacity) { c.ready = []string{"QM2"} }, 1},
+		"it refuses messages":    {aged(0, 1), func(c *capacity) { c.refusing["QM3"] = true }, 1},
+		"it is full":             {aged(0, 1), func(c *capacity) { c.reports["QM3"] = Room{Look: aged(0, 1), MaxDepth: 10} }, 1},
+		"it works, but is too far behind": {aged(25, 1), func(c *capacity) {
+			next := *aged(20, 1)
+			next.At = next.At.Add(time.Second)
+			c.paces["QM3"].Observe(next)
+		}, 1},
+	} {
+		c := pacedCapacity(t, aged(6, 1), tt.other)
+		c.source = *aged(30, 0)
+		if tt.change(c); c.assess("QM2").free != tt.want {
+			t.Errorf("%s: %+v", name, c.assess("QM2"))
+		}
+	}
+}
+
 func TestIBMQueue_Paced_AliasAndWaitingTargets(t *testing.T) {
 	t.Parallel()
 	q := &ibmSource{order: actions.Order{Version: 2, MaxWait: time.Minute, Type: "QALIAS", Address: true}, runs: newIBMRuns()}
