@@ -73,6 +73,16 @@ func (l *ledger) hasLateRequest() bool {
 	return slices.ContainsFunc(l.requests, func(r request) bool { return l.waits(&r) && !r.excused && time.Since(r.put) > maxWait })
 }
 
+// endedLate reports whether a request that was older than max_wait has left a queue manager since the last audit.
+// Waits that hover around max_wait can exceed it at every sample of the daemon, and at no audit.
+func (l *ledger) endedLate(qmgr string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.ContainsFunc(l.requests, func(r request) bool {
+		return r.readAt == qmgr && r.committed.Sub(r.put) > maxWait && time.Since(r.committed) < sampleInterval
+	})
+}
+
 // comparePager compares the alerts of a running daemon with the messages on its queue manager.
 func (a *auditor) comparePager(h *host, o *console.Overview, own trueState) {
 	if !own.up || !h.at.runsOn(h.number) {
@@ -81,7 +91,7 @@ func (a *auditor) comparePager(h *host, o *console.Overview, own trueState) {
 	switch fires := h.pager.fires(); {
 	case fires && o.Headline.Good:
 		a.t.Errorf("at %s the headline of %s is green while MessagesLate fires", time.Now().Format(time.TimeOnly), h.name())
-	case fires && own.held <= maxWait:
+	case fires && own.held <= maxWait && !a.ledger.endedLate(h.at.name):
 		a.record(h, "MessagesLate", "no message is that old", maxSamplesWrong)
 	case !fires && own.age >= maxWait+time.Second && a.ledger.hasLateRequest(): // MSGAGE has whole seconds
 		a.record(h, "no MessagesLate", fmt.Sprintf("a message has lain for %v", own.age), maxSamplesWrong)

@@ -121,7 +121,7 @@ func (a *auditor) allowance(h *host, headline *judgement.Headline) int {
 func (a *auditor) record(h *host, statement, fact string, allowed int) {
 	d := difference{h.name(), statement}
 	a.logger.Info("the console differs", "host", d.host, "shows", statement, "but", fact)
-	if a.now[d] = a.before[d] + 1; a.now[d] > allowed && a.before[d] <= maxSamplesWrong+1 {
+	if a.now[d] = a.before[d] + 1; a.now[d] > allowed {
 		a.t.Errorf("at %s the daemon of %s has shown %q for more than %d samples, but %s",
 			time.Now().Format(time.TimeOnly), d.host, statement, allowed, fact)
 	}

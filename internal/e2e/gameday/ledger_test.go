@@ -15,6 +15,7 @@ type request struct {
 	put       time.Time
 	read      time.Time // time of the get that was committed
 	committed time.Time
+	readAt    string // the queue manager of that get
 	to        string // the queue manager that the sender's put chose; empty if the put failed
 	reads     int
 	excused   bool // a reader backed it out, or hung while processing it
@@ -80,7 +81,7 @@ func (l *ledger) excuse(msg *mqengine.Message) { l.mark(msg, func(r *request) { 
 
 func (l *ledger) read(msg *mqengine.Message, got time.Time, qmgr string) {
 	l.mark(msg, func(r *request) {
-		r.read, r.committed, r.reads = got, time.Now(), r.reads+1
+		r.read, r.committed, r.readAt, r.reads = got, time.Now(), qmgr, r.reads+1
 		if wait := got.Sub(r.put); wait > maxWait && !r.excused {
 			l.logger.Info("a request is late", "put", r.put.Format(time.TimeOnly), "wait", wait.Round(time.Second), "sent_to", r.to, "read_at", qmgr)
 		}
