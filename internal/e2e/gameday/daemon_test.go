@@ -123,6 +123,15 @@ func (l *lan) passes(from, to *host) bool {
 	return !l.cut[from.at] && !l.cut[to.at]
 }
 
+// latency returns the time of a request from the host. With instant commands, two movers that wait for the same
+// target would wake at the same instant, and the scheduler would choose between them. So each host gets its own.
+func (h *host) latency() time.Duration {
+	if !h.instantCommands {
+		return time.Millisecond
+	}
+	return time.Millisecond + time.Duration(h.at.index)*7*time.Microsecond
+}
+
 // hostTransport is the simulated HTTP transport of one host.
 type hostTransport struct {
 	lan  *lan
@@ -137,7 +146,7 @@ func (r hostTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	if !r.lan.passes(r.from, to) { // the packets are dropped, so the request times out
 		<-ctx.Done()
 	}
-	if !pause(ctx, time.Millisecond) {
+	if !pause(ctx, r.from.latency()) {
 		return nil, ctx.Err()
 	}
 	handler := to.handler.Load()
