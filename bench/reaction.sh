@@ -23,11 +23,18 @@ queue="DEFINE QLOCAL(BENCH.Q) CLUSTER(C1) DEFBIND(NOTFIXED)"
 mq QM1 21414 "ALTER QMGR REPOS(C1)" "$(rcvr QM1 21414)" "$(sdr QM2 21415)"
 mq QM2 21415 "ALTER QMGR REPOS(C1)" "$(rcvr QM2 21415)" "$(sdr QM1 21414)" "$queue"
 mq QM3 21416 "$(rcvr QM3 21416)" "$(sdr QM1 21414)" "$queue"
+# Not an availability rule, which would double its wait before the restore in every round.
 cat >"$work/rules.yaml" <<R
-version: 1
+version: 2
 defaults: {sample: {every: ${EVERY:-100ms}, on_change: ${ON_CHANGE:-true}}}
 situations:
-  - availability: {queue: BENCH.Q, cluster: C1, by: put}
+  - name: NoReader
+    watch: {queue: BENCH.Q, cluster: C1}
+    formula: IPPROCS == 0
+    for: 1 sample
+    clear_for: 1 sample
+    actions: [{put: DISABLED}]
+    on_clear: revert
 R
 cat >"$work/situationd.yaml" <<R
 queue_manager: {name: QM2}
@@ -37,4 +44,4 @@ startup_grace: 1s
 limits: {budget: 100000}
 R
 "$work/situationd" run --config "$work/situationd.yaml" >"$work/run.out" 2>&1 &
-"$work/bench" -socket "$data/qmgrs/QM2" -remote "$data/qmgrs/QM1" -count "${1:-60}" -pace "${PACE:-1500ms}" reaction || { tail -5 "$work"/*.out; exit 1; }
+"$work/bench" -socket "$data/qmgrs/QM2" -remote "$data/qmgrs/QM1" -count "${1:-60}" -pace "${PACE:-1500ms}" reaction || { tail -n 5 "$work"/*.out; exit 1; }
