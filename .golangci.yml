@@ -55,6 +55,7 @@ linters:
         - fmt.Fprintln
         - (io.Closer).Close
         - (*os.File).Close
+        - github.com/situationd/situationd/internal/util/filelock.Release
         - (net.Conn).Close
         - (net.Listener).Close
         - os.Remove

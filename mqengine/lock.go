@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/situationd/situationd/internal/util/filelock"
 )
 
 // inspectLock in another command holds the lock briefly, which can be long on a busy host, so lockFolder
@@ -62,10 +64,10 @@ func lockFolder(folder, name string) (*folderLock, error) {
 	}
 	l := &folderLock{f: f, before: firstLine(f)}
 	if err := l.checkNotReplaced(folder); err != nil {
-		return nil, errors.Join(fmt.Errorf("lock queue manager %s: %w", name, err), f.Close())
+		return nil, errors.Join(fmt.Errorf("lock queue manager %s: %w", name, err), filelock.Release(f))
 	}
 	if err := l.writeState(fmt.Sprintf("starting %d", os.Getpid())); err != nil {
-		return nil, errors.Join(fmt.Errorf("lock queue manager %s: %w", name, err), f.Close())
+		return nil, errors.Join(fmt.Errorf("lock queue manager %s: %w", name, err), filelock.Release(f))
 	}
 	return l, nil
 }
@@ -105,7 +107,7 @@ func (l *folderLock) writeState(line string) error {
 // rollBack releases the lock after a failed start, and restores the previous state. An empty file means that
 // the queue manager never started, which is recorded as "ended".
 func (l *folderLock) rollBack() error {
-	return errors.Join(l.writeState(cmp.Or(l.before, "ended")), l.f.Close())
+	return errors.Join(l.writeState(cmp.Or(l.before, "ended")), filelock.Release(l.f))
 }
 
 // release releases the lock. If normally is set, it records an orderly end first.
@@ -114,7 +116,7 @@ func (l *folderLock) release(normally bool) error {
 	if normally {
 		err = l.writeState("ended")
 	}
-	return errors.Join(err, l.f.Close())
+	return errors.Join(err, filelock.Release(l.f))
 }
 
 // holder is the parsed lock file. It describes the current holder of the lock, or the last one.
@@ -163,7 +165,7 @@ func inspectLock(folder string) (running bool, h holder, err error) {
 	if err != nil {
 		return false, holder{}, err
 	}
-	defer f.Close()
+	defer filelock.Release(f)
 	deadline := time.Now().Add(lockTimeout)
 	for {
 		err := unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB)

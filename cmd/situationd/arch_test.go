@@ -60,7 +60,7 @@ var mayImport = map[string][]string{
 	},
 	"mqengine/local/conntest": {"mqengine/api", "mqengine/local", "mqengine/mqi", "mqengine/mqsc"},
 	"mqengine": {
-		"internal/util/atomicfile", "internal/util/textfile",
+		"internal/util/atomicfile", "internal/util/filelock", "internal/util/textfile",
 		"mqengine/api", "mqengine/local", "mqengine/mqi", "mqengine/object", "mqengine/mqsc", "mqengine/pcf", "mqengine/workload", "mqengine/store",
 		"mqengine/transport", "mqengine/repository", "mqengine/channel", "mqengine/qmgr", "mqengine/internal/wire",
 		"mqengine/internal/samples",
@@ -102,8 +102,9 @@ var mayImport = map[string][]string{
 		"situations", "actions", "actions/journal", "actions/program", "internal/backend/routing", "internal/backend/trail", "redistribute", "ibmmq", "mqengine", "mqengine/api", "mqengine/deadletter", "mqengine/mqi", "mqengine/object", "mqengine/mqsc", "mqengine/qmgr", "mqengine/workload",
 	},
 	"internal/util/atomicfile": {},
+	"internal/util/filelock":   {},
 	"internal/backend/trail":   {"actions/journal"},
-	"internal/datadir":         {"internal/util/atomicfile", "mqengine"},
+	"internal/datadir":         {"internal/util/atomicfile", "internal/util/filelock", "mqengine"},
 	"internal/backend/connect": {
 		"internal/backend", "internal/config", "ibmmq", "ibmmq/mqi", "ibmmq/mqweb", "ibmmq/runmqsc", "mqengine", "mqengine/api", "mqengine/mqi", "mqengine/mqsc",
 	},
@@ -140,14 +141,14 @@ var mayImport = map[string][]string{
 	"internal/protection":         {"internal/protection/setup", "situations", "actions", "internal/config"},
 	"internal/config/rulecheck":   {"internal/protection/setup", "situations", "situations/yamlfile", "actions/program", "mqengine/mqsc", "internal/backend", "internal/config", "internal/datadir"},
 	"internal/protection/setup":   {"internal/tools/importer/ruletext", "situations", "situations/yamlfile"},
-	"internal/tools/siteinit":     {"packaging", "ibmmq/mqi", "ibmmq/runmqsc", "mqengine", "mqengine/mqsc", "mqengine/object", "internal/backend/connect", "internal/peers/members", "internal/tools/clusterlint", "internal/util/atomicfile"},
+	"internal/tools/siteinit":     {"packaging", "internal/util/filelock", "ibmmq/mqi", "ibmmq/runmqsc", "mqengine", "mqengine/mqsc", "mqengine/object", "internal/backend/connect", "internal/peers/members", "internal/tools/clusterlint", "internal/util/atomicfile"},
 	"packaging":                   {},
 	"internal/util/wording":       {},
 	"internal/util/redact":        {},
 	"internal/config/ruleversion": {},
 	"internal/peers/estate":       {"internal/httpapi"},
 	"internal/tools/consumers":    {"ibmmq", "mqengine/mqsc"},
-	"internal/tools/clusterfile":  {"ibmmq", "situations/yamlfile", "mqengine", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/transport", "internal/util/atomicfile", "internal/backend/connect"},
+	"internal/tools/clusterfile":  {"ibmmq", "situations/yamlfile", "mqengine", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/transport", "internal/util/atomicfile", "internal/util/filelock", "internal/backend/connect"},
 }
 
 var anyMayImport = []string{"internal/util/wording", "internal/util/redact", "internal/config/ruleversion"}

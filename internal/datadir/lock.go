@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/situationd/situationd/internal/util/filelock"
 )
 
 // ErrInUse is wrapped when another process holds the lock of a daemon's folder.
@@ -37,10 +39,14 @@ func Lock(dir, qmgr string) (io.Closer, error) {
 		_, err = file.WriteAt([]byte(strconv.Itoa(os.Getpid())+"\n"), 0)
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("lock the daemon's folder: %w", err), file.Close())
+		return nil, errors.Join(fmt.Errorf("lock the daemon's folder: %w", err), filelock.Release(file))
 	}
-	return file, nil
+	return heldLock{file}, nil
 }
+
+type heldLock struct{ file *os.File }
+
+func (l heldLock) Close() error { return filelock.Release(l.file) }
 
 // inUse returns ErrInUse with the process id of the lock's holder.
 func inUse(dir, qmgr string) error {
@@ -69,6 +75,6 @@ func isLocked(dir string) bool {
 	if err != nil {
 		return false
 	}
-	defer file.Close()
+	defer filelock.Release(file)
 	return errors.Is(unix.Flock(int(file.Fd()), unix.LOCK_SH|unix.LOCK_NB), unix.EWOULDBLOCK)
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/util/atomicfile"
+	"github.com/situationd/situationd/internal/util/filelock"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
@@ -147,7 +148,7 @@ func (c *Cluster) write(entries []Entry) error {
 	if err != nil {
 		return fmt.Errorf("change log: %w", err)
 	}
-	defer lock.Close() // this releases the lock
+	defer filelock.Release(lock)
 	if err := unix.Flock(int(lock.Fd()), unix.LOCK_EX); err != nil {
 		return fmt.Errorf("change log: %w", err)
 	}

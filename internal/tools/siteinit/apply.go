@@ -15,6 +15,7 @@ import (
 
 	"github.com/situationd/situationd/ibmmq/runmqsc"
 	"github.com/situationd/situationd/internal/util/atomicfile"
+	"github.com/situationd/situationd/internal/util/filelock"
 )
 
 // stepTimeout limits one command. It exceeds the time that the unit allows a daemon to stop and start.
@@ -33,7 +34,7 @@ func (p *Plan) Apply(ctx context.Context, run func(context.Context, Step) error)
 	if err != nil {
 		return err
 	}
-	defer dir.Close() // ends the lock
+	defer filelock.Release(dir)
 	path := filepath.Join(h.Dir, stateFile)
 	locked := unix.Flock(int(dir.Fd()), unix.LOCK_EX|unix.LOCK_NB)
 	if text, _ := readIfExists(path); errors.Is(locked, unix.EWOULDBLOCK) || !bytes.Equal(text, h.stateText) {
