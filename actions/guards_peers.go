@@ -121,17 +121,14 @@ type publication struct {
 // publications maps each target to its publication. The engine's lock guards it.
 type publications map[Target]*publication
 
-// newPublications publishes the lowerings that were under way when the daemon ended.
+// newPublications publishes the lowerings that were under way or had failed when the daemon ended.
 // The queue manager may still carry them out.
 func newPublications(stored []StoredIntent, now time.Time) publications {
 	ps := publications{}
 	for i := range stored {
-		in, flight := &stored[i].Intent, stored[i].Progress.Flight
+		in := &stored[i].Intent
 		t := decide.TargetOf(in)
-		if flight == nil || flight.Kind != decide.KindLowering || flight.Index >= len(in.Actions) {
-			continue
-		}
-		if !decide.IsQueuePriority(decide.LeverOn(t, &in.Actions[flight.Index], flight.Changes, false)) {
+		if a, changes := possibleLowering(&stored[i]); a != nil && !decide.IsQueuePriority(decide.LeverOn(t, a, changes, false)) {
 			until := now.Add(in.Interval)
 			ps[t] = &publication{queues: map[string]bool{}, all: t.Item().Group != situations.GroupQueue, until: until, sampleAfter: until}
 			if !ps[t].all {
@@ -140,6 +137,19 @@ func newPublications(stored []StoredIntent, now time.Time) publications {
 		}
 	}
 	return ps
+}
+
+// possibleLowering returns the action of a stored intent whose last attempt may yet lower an instance, or nil.
+// The direction of an attempt is not stored once it has ended, so every unfinished change counts.
+func possibleLowering(stored *StoredIntent) (*situations.Action, []decide.Change) {
+	p, actions := &stored.Progress, stored.Intent.Actions
+	switch f := p.Flight; {
+	case f != nil && f.Kind == decide.KindLowering && f.Index < len(actions):
+		return &actions[f.Index], f.Changes
+	case f == nil && p.Attempt > 0 && p.Next < len(actions) && decide.AltersAttributes(&actions[p.Next]):
+		return &actions[p.Next], nil
+	}
+	return nil, nil
 }
 
 func (ps publications) isPlanned(t Target) bool { return ps[t] != nil && ps[t].planned }

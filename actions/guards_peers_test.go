@@ -3,7 +3,6 @@ package actions
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"testing"
 
@@ -194,13 +193,13 @@ func (p *recordingPeers) Look(_ context.Context, queue string) (PeerLook, error)
 
 func TestPublication_LostReply_StaysUntilAGoodSample(t *testing.T) {
 	t.Parallel()
-	for _, restart := range []bool{false, true} {
-		t.Run(fmt.Sprint("restart=", restart), func(t *testing.T) {
+	for _, restart := range []string{"never", "during the attempt", "after the attempt"} {
+		t.Run("restart "+restart, func(t *testing.T) {
 			withEngine(t, func(w *world) { w.opt.Peers = &fakePeers{rows: witnessOnQM3()} }, func(t *testing.T, w *world) {
-				w.lostSets, w.dieAfterSet = 1, restart
+				w.lostSets, w.dieAfterSet = 1, restart == "during the attempt"
 				w.tick(w.intent("D", open, put(disabled)))
 				w.sampleOK = false
-				if restart {
+				if restart != "never" {
 					w.end()
 					w.run()
 				}
