@@ -109,6 +109,8 @@ func scriptParams(dir string) testscript.Params {
 				return *longScripts, nil
 			case "previous":
 				return *previousRelease != "", nil
+			case "race":
+				return proctest.RaceEnabled, nil
 			case "slow":
 				return slowScripts(), nil
 			}

@@ -90,15 +90,27 @@ type logins struct {
 
 func (l *logins) check(users map[string]string, name, password string) bool {
 	key := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", name, users[name], password))
+	return l.compareOnce(key, func() bool { return IsPassword(users, name, password) })
+}
+
+func (l *logins) cached(key [sha256.Size]byte) (right, known bool) {
 	l.mu.Lock()
-	right, known := l.results[key]
-	l.mu.Unlock()
-	if known {
+	defer l.mu.Unlock()
+	right, known = l.results[key]
+	return right, known
+}
+
+func (l *logins) compareOnce(key [sha256.Size]byte, compare func() bool) bool {
+	if right, known := l.cached(key); known {
 		return right
 	}
 	l.comparing.Lock()
-	right = IsPassword(users, name, password)
-	l.comparing.Unlock()
+	defer l.comparing.Unlock()
+	// All peers log in with the same password, and after a restart they do so together.
+	if right, known := l.cached(key); known {
+		return right
+	}
+	right := compare()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.results == nil {

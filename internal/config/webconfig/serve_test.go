@@ -1,0 +1,34 @@
+package webconfig
+
+import (
+	"crypto/sha256"
+	"sync"
+	"sync/atomic"
+	"testing"
+)
+
+func TestLogins_SimultaneousRequestsShareOneComparison(t *testing.T) {
+	t.Parallel()
+	const peers = 50
+	var l logins
+	var comparisons atomic.Int32
+	var started, requests sync.WaitGroup
+	started.Add(peers)
+	compare := func() bool {
+		started.Wait()
+		comparisons.Add(1)
+		return true
+	}
+	for range peers {
+		requests.Go(func() {
+			started.Done()
+			if !l.compareOnce([sha256.Size]byte{}, compare) {
+				t.Error("the right password was refused")
+			}
+		})
+	}
+	requests.Wait()
+	if n := comparisons.Load(); n != 1 {
+		t.Errorf("%d comparisons, want 1", n)
+	}
+}
