@@ -13,6 +13,12 @@ func TestSimulation_ReturnedMessagesMayExceedMaxDepth(t *testing.T) {
 	report(t, Run(773544653, nil))
 }
 
+// With this seed, a group is moved to a queue manager that refuses it, and has removed the source from the cluster.
+func TestSimulation_MovedGroupWithoutAWayBack(t *testing.T) {
+	t.Parallel()
+	report(t, Run(527819571, nil))
+}
+
 func TestLedger_OnlyUnreadMessagesOfTheSameQueueMayHaveReturned(t *testing.T) {
 	t.Parallel()
 	var l ledger
