@@ -265,6 +265,9 @@ func (h *host) checkOthers(d *simDaemon, queue, attr, after string) {
 		return
 	}
 	for _, o := range w.hosts {
+		if o != h {
+			o.recordChanges(queue, byNobody, nil) // a crash may have undone its lowering
+		}
 		in := o.queues[queue]
 		if in == nil || in.values[attr] == "" && !in.deletedWithin(10*time.Second) {
 			continue

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"os"
@@ -32,7 +33,9 @@ func TestDaemons(t *testing.T) {
 		for i := range seeds.Count {
 			seed := seeds.First + uint64(i)
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
-				c := run(t, seed, nil)
+				var text bytes.Buffer
+				t.Cleanup(func() { saveIfFailed(t, text.Bytes()) })
+				c := run(t, seed, &lockedWriter{w: &text})
 				enginetest.AddCounts(&total, &c)
 			})
 		}
@@ -43,6 +46,23 @@ func TestDaemons(t *testing.T) {
 			t.Errorf("%s never happened in %d seeds: the runs do not reach it", name, seeds.Count)
 		}
 	}
+}
+
+// saveIfFailed keeps the log of a failed run, because the scheduler may never repeat that run.
+func saveIfFailed(t *testing.T, text []byte) {
+	t.Helper()
+	if !t.Failed() {
+		return
+	}
+	f, err := os.CreateTemp("", "daemons-*.log") //nolint:usetesting // the file must outlive the test
+	if err == nil {
+		defer f.Close()
+		_, err = f.Write(text)
+	}
+	if err != nil {
+		t.Fatalf("save the log of the run: %v", err)
+	}
+	t.Logf("the log of the run is in %s", f.Name())
 }
 
 func runOne(t *testing.T, seed uint64) {
