@@ -73,10 +73,15 @@ func peersOf(t *testing.T, s *peerServer, shared ...string) *Client {
 
 func peersAt(t *testing.T, at config.Endpoint, shared ...string) *Client {
 	t.Helper()
+	return peersAtAll(t, []config.Endpoint{at}, shared...)
+}
+
+func peersAtAll(t *testing.T, at []config.Endpoint, shared ...string) *Client {
+	t.Helper()
 	every := func() time.Duration { return time.Millisecond }
 	fresh := func() time.Duration { return time.Minute }
 	p, err := New(Options{
-		Peers: []config.Endpoint{at}, PollInterval: every, MaxSampleAge: fresh,
+		Peers: at, PollInterval: every, MaxSampleAge: fresh,
 		SharedQueues: func(qmgr, _ string) []string {
 			if qmgr != "QM3" {
 				return nil

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 	"time"
 
@@ -44,6 +45,39 @@ func TestLooks_ConvertsPeerReportsToRooms(t *testing.T) {
 		l := rooms[0].Look
 		if l != nil && (l.Depth != 3 || l.Readers != 2 || time.Since(l.At) < time.Second/2 || l.AgeKnown != tt.ageKnown || (l.Oldest == 7*time.Second) != tt.ageKnown) {
 			t.Errorf("%s: %+v", name, l)
+		}
+	}
+}
+
+// A standby host has nothing to report, so the last poll stands in for its answer. That poll must not replace the
+// active host's fresh reading, without which a move is not paced.
+func TestLooks_PrefersTheFreshReadingBesideAStandby(t *testing.T) {
+	t.Parallel()
+	host := func(answer func(*http.Request) httpapi.PeerStatus) config.Endpoint {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _ = json.NewEncoder(w).Encode(answer(r)) }))
+		t.Cleanup(server.Close)
+		return config.NewEndpoint(server.URL)
+	}
+	standby := host(func(*http.Request) httpapi.PeerStatus {
+		return httpapi.PeerStatus{QMgr: "QM3", Role: httpapi.PeerWaits}
+	})
+	active := host(func(r *http.Request) httpapi.PeerStatus {
+		q := httpapi.PeerQueue{Queue: "Q", Service: "served", MaxDepth: 100}
+		if r.URL.Query().Has("now") {
+			q.AgeS, q.CurDepth, q.Look = 50, 30, &httpapi.PeerLook{} // its sample seems older than the polled one
+		}
+		return httpapi.PeerStatus{QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{q}}
+	})
+	for _, hosts := range [][]config.Endpoint{{standby, active}, {active, standby}} {
+		c := peersAtAll(t, hosts, "Q")
+		go c.Run(t.Context())
+		eventually(t, "a poll of both hosts", func() bool {
+			_, ok := c.Latest("Q", "QM3", "QM3_1", time.Now())
+			known := c.candidates("QM3")
+			return ok && len(known) == 2 && !slices.ContainsFunc(known, func(p *peer) bool { return p.lastPoll().qmgr == "" })
+		})
+		if rooms := c.Looks(t.Context(), "Q", []string{"QM3"}); len(rooms) != 1 || rooms[0].Look == nil || rooms[0].Free != 70 {
+			t.Errorf("rooms %+v, want one with a look and 70 free", rooms)
 		}
 	}
 }

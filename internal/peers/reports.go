@@ -18,6 +18,8 @@ type Report struct {
 	// Silent is set if a later poll has failed. The report still counts for a while, so that one lost poll changes nothing.
 	Silent bool
 	httpapi.PeerQueue
+
+	fallback bool // the last poll stands in for a live report
 }
 
 // newReport builds a Report. A daemon of an earlier release does not report whether the instance is
@@ -37,10 +39,13 @@ func newReport(qmgr, qmid string, role httpapi.PeerRole, q httpapi.PeerQueue) Re
 func (r *Report) Served() bool { return r.Service == string(situations.ServiceServed) }
 
 // isBetterThan reports whether r is preferable to another report on the same instance. A report of the
-// acting daemon wins, and otherwise the newer sample.
+// acting daemon wins, then a live one, and otherwise the newer sample.
 func (r *Report) isBetterThan(other *Report) bool {
 	if acts := r.Role == httpapi.PeerActs; acts != (other.Role == httpapi.PeerActs) {
 		return acts
+	}
+	if r.fallback != other.fallback {
+		return other.fallback
 	}
 	return r.AgeS < other.AgeS
 }
@@ -144,6 +149,7 @@ func (c *Client) liveReports(ctx context.Context, queue string, qmgrs []string, 
 		}
 		// Fall back to the last poll. Without a report, the instance would count as served and never full.
 		if r, ok := c.Latest(queue, last.qmgr, last.qmid, time.Now()); ok {
+			r.fallback = true
 			return []Report{r}
 		}
 		return nil
