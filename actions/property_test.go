@@ -87,7 +87,9 @@ type driver struct {
 	// everBad is set if the journal was ever unwritable, or if a daemon ended with an unwritable state. A raising
 	// proceeds in both cases, so its attempt may have no result in the journal.
 	everBad bool
-	peers   *lossyPeers // nil for a daemon without peers
+	// lostPutBack is set from the end of a daemon that could not store the undoing of a lowering, until the next edge.
+	lostPutBack bool
+	peers       *lossyPeers // nil for a daemon without peers
 }
 
 func (d *driver) lowering() situations.Action {
@@ -125,7 +127,7 @@ func (d *driver) step() {
 			intents = d.edge(now)
 			d.state = now
 			d.edges++
-			d.edgeSince = true
+			d.edgeSince, d.lostPutBack = true, false
 		}
 	}
 	if len(intents) > 0 {
@@ -312,9 +314,18 @@ func (d *driver) restart() {
 	d.everBad = d.everBad || d.store.isFailing()
 	d.everPerson = d.everPerson || d.store.isFailing()
 	d.end()
+	d.lostPutBack = d.lostPutBack || d.store.isFailing() && d.storesUndoneLowering()
 	d.checkStored()
 	d.run()
 	d.seen = nil
+}
+
+// storesUndoneLowering reports whether the store lists a lowering that is no longer in force.
+func (d *driver) storesUndoneLowering() bool {
+	stored, err := d.store.LoadActions()
+	must(d.t, err)
+	attr, idle, _ := d.kind.values()
+	return d.get(attr) != idle && slices.ContainsFunc(stored.Intents, func(in StoredIntent) bool { return len(in.Progress.Lowered) > 0 })
 }
 
 // checkStored checks that the store has the whole state of an engine that has ended.
@@ -419,6 +430,7 @@ func (d *driver) checkFinalState() {
 	}
 	// A person's change after the last edge stays. Rules that restore values also keep a person's earlier change.
 	skip := d.person && !d.edgeSince || d.everPerson && d.kind != plainPair && d.kind != suspendResume
+	skip = skip || d.lostPutBack && d.readers == 0
 	if got := d.get(attr); got != want && !skip {
 		d.t.Errorf("in the end %s(%s), want %s", attr, got, want)
 	}
