@@ -233,19 +233,27 @@ func (ca *cache) withHosts(now time.Time, records []*Record) []*Record {
 		}
 	}
 	for _, rec := range records {
-		if rec.Kind != QueueRecord {
+		if rec.Kind != QueueRecord || rec.Deleted {
 			continue
 		}
-		for _, m := range ca.byHost[rec.host()] {
-			if !rec.Deleted && m.live(now) {
-				add(m)
-			}
+		for _, m := range ca.hostRecords(now, rec) {
+			add(m)
 		}
 	}
 	for _, rec := range records {
 		add(rec)
 	}
 	return out
+}
+
+// hostRecords returns the channel records of a queue's host, or their tombstones if the host has left. A subscriber
+// misses a tombstone that arrives here while the queue is unknown, as after REFRESH CLUSTER.
+func (ca *cache) hostRecords(now time.Time, queue *Record) []*Record {
+	if ca.knows(queue.Cluster, queue.QMID) {
+		return live(now, ca.byHost[queue.host()])
+	}
+	gone := slices.Clone(ca.gone[goneKey{QMgrRecord, askKey{queue.Cluster, queue.QMgr}}])
+	return slices.DeleteFunc(gone, func(rec *Record) bool { return rec.QMID != queue.QMID || !now.Before(rec.Expires) })
 }
 
 // about returns the records of a name, except those of the asker. It includes tombstones,

@@ -86,3 +86,29 @@ func TestPublication_GoesToTwoFullRepositories(t *testing.T) {
 		w.want(n, "Q", "QM4:ENABLED")
 	}
 }
+
+// REFRESH CLUSTER makes a full repository forget which queues a member hosts, so it cannot tell which subscribers
+// must learn that the member has left. They learn it with the next record of such a queue.
+func TestTombstones_OfAHostGoWithItsQueues(t *testing.T) {
+	t.Parallel()
+	w, qm1, _, qm3 := basicCluster(t)
+	qm4 := w.add("QM4")
+	qm4.join("QM1", false)
+	qm4.ask("DCQ1")
+	w.settle()
+	late := Command{Op: OpPublish, Cluster: "C1", FromQMID: "QM3_ID", FromQMgr: "QM3", Records: qm3.repo.Instances(w.now, "DCQ1")[1:]}
+	qm3.member.Channels = nil
+	qm3.update()
+	left := w.wires["QM3>TO.QM1"][0]
+	qm1.refresh("C1", false)
+	clear(w.wires) // the commands to the other members are still on their way
+	w.receive(left)
+	w.receive(Send{Channel: "TO.QM1", Payload: late.encode(w.now)[0]})
+	for _, s := range w.wires["QM1>TO.QM4"] {
+		w.receive(s)
+	}
+	if got := qm4.qmgrs(); got != "QM1* QM2* QM4" {
+		t.Errorf("QM4 knows %s", got)
+	}
+	w.want(qm4, "DCQ1", "QM2:ENABLED")
+}
