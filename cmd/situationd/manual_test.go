@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"io/fs"
 	"net"
@@ -11,6 +12,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -32,8 +34,9 @@ type manual struct {
 // the host or take minutes.
 func newManual(t *testing.T) *manual {
 	t.Helper()
-	root, err := os.MkdirTemp("", "manual-") // the path of t.TempDir is too long for a socket
-	if err != nil {
+	// The path of t.TempDir is too long for a socket, and that of MkdirTemp may contain a port that gets replaced.
+	root := filepath.Join(os.TempDir(), "manual-"+rand.Text()[:10])
+	if err := os.Mkdir(root, 0o700); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(root) })
@@ -73,14 +76,26 @@ func (m *manual) choosePorts(named ...string) {
 	m.t.Helper()
 	var pairs []string
 	for _, port := range named {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			m.t.Fatal(err)
-		}
-		defer l.Close()
-		pairs = append(pairs, port, strconv.Itoa(l.Addr().(*net.TCPAddr).Port))
+		pairs = append(pairs, port, unusedPort(m.t))
 	}
 	m.ports = strings.NewReplacer(pairs...)
+}
+
+var portsTried atomic.Int64
+
+// unusedPort returns a port that stays free until a script listens on it. It lies below the ports that the kernel
+// hands out, and no other test of this process gets it.
+func unusedPort(t *testing.T) string {
+	t.Helper()
+	const first, count = 22000, 7000 // none contains a port of the documents
+	for range count {
+		port := strconv.Itoa(first + (os.Getpid()*101+int(portsTried.Add(1)))%count)
+		if l, err := net.Listen("tcp", "127.0.0.1:"+port); err == nil && l.Close() == nil {
+			return port
+		}
+	}
+	t.Fatalf("no port from %d to %d is free", first, first+count-1)
+	return ""
 }
 
 func (m *manual) copyExamples() {
@@ -183,6 +198,11 @@ trap 'trap - ERR; for p in $(jobs -p) $(cat ` + m.root + `/host/run/*.pid 2>/dev
 	if err = cmd.Run(); err != nil {
 		output, _ := os.ReadFile(out.Name())
 		m.t.Errorf("%v\n%s", err, output)
+		logs, _ := filepath.Glob(filepath.Join(m.root, "host/run/*.log"))
+		for _, name := range logs {
+			text, _ := os.ReadFile(name)
+			m.t.Logf("%s:\n%s", filepath.Base(name), text)
+		}
 	}
 }
 
