@@ -5,14 +5,12 @@ import (
 	"crypto/rand"
 	"errors"
 	"io/fs"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -76,26 +74,13 @@ func (m *manual) choosePorts(named ...string) {
 	m.t.Helper()
 	var pairs []string
 	for _, port := range named {
-		pairs = append(pairs, port, unusedPort(m.t))
+		free, err := freePort()
+		if err != nil {
+			m.t.Fatal(err)
+		}
+		pairs = append(pairs, port, strconv.Itoa(free))
 	}
 	m.ports = strings.NewReplacer(pairs...)
-}
-
-var portsTried atomic.Int64
-
-// unusedPort returns a port that stays free until a script listens on it. It lies below the ports that the kernel
-// hands out, and no other test of this process gets it.
-func unusedPort(t *testing.T) string {
-	t.Helper()
-	const first, count = 22000, 7000 // none contains a port of the documents
-	for range count {
-		port := strconv.Itoa(first + (os.Getpid()*101+int(portsTried.Add(1)))%count)
-		if l, err := net.Listen("tcp", "127.0.0.1:"+port); err == nil && l.Close() == nil {
-			return port
-		}
-	}
-	t.Fatalf("no port from %d to %d is free", first, first+count-1)
-	return ""
 }
 
 func (m *manual) copyExamples() {
