@@ -3,6 +3,9 @@ logs=$(mktemp -d)
 trap 'rm -rf "$logs"' EXIT
 trap 'exit 130' INT
 
+# With the detector in blowfish, a password comparison takes ten times as long, and first logins time out.
+race_flags=(-race -vet=off -tags pebblegozstd -gcflags=golang.org/x/crypto/blowfish=-race=false)
+
 # section NAME COMMAND...: runs the command, and notes its verdict and time for the table.
 section() {
 	local name=$1 began=$SECONDS verdict=ok

@@ -49,7 +49,11 @@ func lightRuntimeEnv() []string {
 func TestMain(m *testing.M) {
 	// Scripts mostly wait, so run more of them in parallel than there are processors. A flag on the command line
 	// is parsed later and overrides this.
-	if err := flag.Set("test.parallel", "8"); err != nil {
+	parallel := "8"
+	if proctest.RaceEnabled {
+		parallel = "2" // with more, the programs starve and their own time limits expire
+	}
+	if err := flag.Set("test.parallel", parallel); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
@@ -109,8 +113,6 @@ func scriptParams(dir string) testscript.Params {
 				return *longScripts, nil
 			case "previous":
 				return *previousRelease != "", nil
-			case "race":
-				return proctest.RaceEnabled, nil
 			case "slow":
 				return slowScripts(), nil
 			}
