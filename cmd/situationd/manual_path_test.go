@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 )
 
 // fenced returns the code blocks of a page that are marked with the language.
@@ -121,7 +120,6 @@ func TestManual_PathProtect(t *testing.T) {
 	}
 	const page, look = "../../docs/protect.md", "situationd lowered\n"
 	m := newManual(t)
-	m.limit = time.Minute
 	etc := filepath.Join(m.root, "host/etc/situationd")
 	if err := os.MkdirAll(etc, 0o755); err != nil {
 		t.Fatal(err)

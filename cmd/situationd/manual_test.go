@@ -25,7 +25,7 @@ type manual struct {
 	bin  string
 	// ports replaces the ports in documents and examples with free ones.
 	ports *strings.Replacer
-	limit time.Duration // time limit for one script
+	limit time.Duration // ends a script that hangs; on a busy machine, promtool alone takes minutes
 }
 
 // newManual creates a folder that looks like a fresh clone. It installs stubs for the commands that would change
@@ -38,7 +38,7 @@ func newManual(t *testing.T) *manual {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(root) })
-	m := &manual{t: t, root: root, bin: filepath.Join(root, "host/usr/local/bin"), limit: 3 * time.Minute}
+	m := &manual{t: t, root: root, bin: filepath.Join(root, "host/usr/local/bin"), limit: 6 * time.Minute}
 	for _, dir := range []string{"host/usr/local/bin", "host/etc/systemd/system", "host/var/lib", "host/backup", "host/run"} {
 		if err := os.MkdirAll(filepath.Join(root, dir), 0o755); err != nil {
 			t.Fatal(err)

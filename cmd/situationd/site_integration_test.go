@@ -15,7 +15,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 )
 
 // siteAlertmanager starts Alertmanager with the shipped routes. Only the receivers and the times differ.
@@ -97,7 +96,6 @@ func TestIntegration_Site_PagesOnlyWhenNeeded(t *testing.T) {
 	blocks[5] = strings.Replace(blocks[5], "max_wait: 6s", "max_wait: 15s", 1) // on a busy machine, the move must still be in time
 	blocks[6] = `sed -i 's|^alertmanagers: \[\]|alertmanagers: [{url: "http://127.0.0.1:@alertmanager"}]|' situationd.yaml` + "\n" + blocks[6]
 	m := newManual(t)
-	m.limit = 6 * time.Minute
 	m.choosePorts("@1414", "@1415", "@1416", "@mq1", "@mq2", "@mq3", "@prometheus", "@alertmanager")
 	m.run(m.ports.Replace("HOOK=" + receivers(t, m.root) + siteAlertmanager + productionSetup(t, blocks) + sitePrometheus + sitePlays))
 }
