@@ -55,14 +55,14 @@ func (p *pager) fires() bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(p.endsAt)), time.Now().Before)
 }
 
-// paged records a MessagesLate alert, and marks it as false if no request was late. It makes no such check once
-// a message has killed a reader: that message stays on the queue and becomes late, but is not a request.
+// paged records a MessagesLate alert, and marks it as false if no message for the readers has been late.
 func (l *ledger) paged(qmgr string) {
 	l.logger.Info("MessagesLate fires", "qmgr", qmgr)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.falsePage == "" && l.killed == 0 && !slices.ContainsFunc(l.requests, func(r request) bool { return r.to != "" && cmp.Or(r.committed, time.Now()).Sub(r.put) > maxWait }) {
-		l.falsePage = fmt.Sprintf("at %s MessagesLate fires for %s, but no request has been late", time.Now().Format(time.TimeOnly), qmgr)
+	late := func(r request) bool { return r.to != "" && cmp.Or(r.committed, time.Now()).Sub(r.put) > maxWait }
+	if l.falsePage == "" && !slices.ContainsFunc(l.requests, late) && !slices.ContainsFunc(l.preloaded, late) {
+		l.falsePage = fmt.Sprintf("at %s MessagesLate fires for %s, but no message has been late", time.Now().Format(time.TimeOnly), qmgr)
 	}
 }
 

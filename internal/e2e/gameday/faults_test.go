@@ -155,10 +155,12 @@ func (p *play) batch(in *instance, n int) {
 	p.putLocally(in, n, func(conn mqengine.Conn, h mqengine.Handle) { p.request(p.ctx, conn, h) })
 }
 
-// preload puts n messages on the first queue of an instance. They are not requests, so their waits do not count.
+// preload puts n messages on the first queue of an instance. They are not requests, so no target counts their waits.
 func (p *play) preload(in *instance, n int, correlID mqi.MsgId, body string) {
 	p.putLocally(in, n, func(conn mqengine.Conn, h mqengine.Handle) {
-		_, err := conn.Put(p.ctx, h, newMessage(correlID, body), mqi.PMO{})
+		msg := newMessage(correlID, body)
+		p.ledger.preload(msg, in.name)
+		_, err := conn.Put(p.ctx, h, msg, mqi.PMO{})
 		p.check(err)
 	})
 }

@@ -30,12 +30,13 @@ type ledger struct {
 
 	mu        sync.Mutex
 	requests  []request // by number
+	preloaded []request // other messages that the readers ask for, oldest first; they count only for alerts
 	alters    int
 	moves     int
 	killed    int // readers that a message has killed
 	failed    map[*reader]bool
 	faults    faults
-	falsePage string // the first alert without a late request
+	falsePage string // the first alert without a late message
 }
 
 // faults describes the faults that a script has caused. Some targets depend on them.
@@ -64,6 +65,24 @@ func (l *ledger) add() int {
 	return len(l.requests) - 1
 }
 
+// preload records a message that is not a request, unless no reader asks for it.
+func (l *ledger) preload(msg *mqengine.Message, qmgr string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if msg.MD.CorrelId == requestID {
+		l.preloaded = append(l.preloaded, request{put: time.Now(), to: qmgr})
+	}
+}
+
+// readPreloaded records the commit of the oldest preloaded message that waits.
+func (l *ledger) readPreloaded() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if i := slices.IndexFunc(l.preloaded, func(r request) bool { return r.committed.IsZero() }); i >= 0 {
+		l.preloaded[i].committed = time.Now()
+	}
+}
+
 func (l *ledger) update(n int, change func(*request)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -80,6 +99,9 @@ func (l *ledger) mark(msg *mqengine.Message, change func(*request)) {
 func (l *ledger) excuse(msg *mqengine.Message) { l.mark(msg, func(r *request) { r.excused = true }) }
 
 func (l *ledger) read(msg *mqengine.Message, got time.Time, qmgr string) {
+	if _, isRequest := requestNumber(msg); !isRequest {
+		l.readPreloaded()
+	}
 	l.mark(msg, func(r *request) {
 		r.read, r.committed, r.readAt, r.reads = got, time.Now(), qmgr, r.reads+1
 		if wait := got.Sub(r.put); wait > maxWait && !r.excused {

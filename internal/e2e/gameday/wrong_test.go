@@ -6,8 +6,13 @@ import (
 	"os"
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 // These tests show that a bad watchdog misses the targets.
@@ -126,5 +131,32 @@ func TestTargets_Limits(t *testing.T) {
 		if got := c.outage.misses(c.targets, comparison{&c.own, &c.without, &c.shared}); !slices.Equal(targetsOf(got), c.want) {
 			t.Errorf("%s: missed %v, want %v", name, got, c.want)
 		}
+	}
+}
+
+func TestLedger_JudgesAPageForAPreloadedMessage(t *testing.T) {
+	for name, c := range map[string]struct {
+		correlID      mqi.MsgId
+		wait          time.Duration
+		read, isFalse bool
+	}{
+		"it is late":            {requestID, maxWait + time.Second, false, false},
+		"it was read late":      {requestID, maxWait + time.Second, true, false},
+		"it is not late yet":    {requestID, maxWait, false, true},
+		"it was read in time":   {requestID, maxWait, true, true},
+		"no reader asks for it": {unselected, 2 * maxWait, false, true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			l, msg := ledger{logger: hclog.NewNullLogger()}, newMessage(c.correlID, "old")
+			l.preload(msg, "QM2")
+			time.Sleep(c.wait)
+			if c.read {
+				l.read(msg, time.Now(), "QM2")
+				time.Sleep(sampleInterval)
+			}
+			if l.paged("QM2"); (l.falsePage != "") != c.isFalse {
+				t.Errorf("%s: the verdict on the page is %q, want a false page: %v", name, l.falsePage, c.isFalse)
+			}
+		})
 	}
 }
