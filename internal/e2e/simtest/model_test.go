@@ -319,6 +319,23 @@ func (h *host) beforeRequest(req qmgr.Request) {
 func (h *host) afterRequest(d *simDaemon, req qmgr.Request) {
 	if c, ok := req.(qmgr.CommandReq); ok && c.Command.Verb == "ALTER" {
 		h.recordChanges(c.Command.Name, byDaemon, d)
+		h.recordOverwrites(c.Command)
+	}
+}
+
+// recordOverwrites records a daemon's ALTER that changed nothing, because somebody had just set the same value.
+// If no sample has shown that value yet, the daemon cannot tell it from its own.
+func (h *host) recordOverwrites(alter *mqsc.Command) {
+	in := h.queues[alter.Name]
+	if in == nil {
+		return
+	}
+	for _, attr := range levers {
+		p, _ := alter.Param(attr)
+		if value := in.values[attr]; !in.seen[attr] && slices.Contains(p.Values, value) {
+			in.ours[attr] = value
+			delete(in.other, attr)
+		}
 	}
 }
 
