@@ -105,6 +105,23 @@ func (g *game) judge(t *testing.T) {
 	}
 }
 
+func (g *game) missesMeanWait() bool {
+	return slices.ContainsFunc(g.rows, func(r *row) bool { return missed(r.Misses, meanWait) })
+}
+
+// tolerateMeanWait tolerates a mean wait that is no longer than the ideal watchdog's. Any watchdog sends the load
+// to a healthy reader, and cannot know that this reader will fail next.
+func (g *game) tolerateMeanWait(ideal *result) {
+	for _, r := range g.rows {
+		for i, m := range r.Misses {
+			if m.Target == meanWait && ideal != nil && r.MeanWait <= ideal.MeanWait {
+				r.Misses[i].Tolerated = true
+				r.Misses[i].Figures += fmt.Sprintf("; the ideal watchdog has %.1f s", ideal.MeanWait)
+			}
+		}
+	}
+}
+
 // command returns the command that repeats the plays of one contender.
 func (g *game) command(c *contender) string {
 	args := fmt.Sprintf("-outages %s -contenders %s -trace", g.id, c.id)
@@ -128,5 +145,16 @@ func (g *game) reportMisses(printf func(string, ...any)) {
 			text += "\n  missed " + m.String()
 		}
 		printf("outage %s (%s), %s:%s\n  %s", g.id, g.name, r.Contender, text, g.command(r.contender))
+	}
+}
+
+func TestGame_ToleratesOnlyAMeanWaitThatTheIdealWatchdogHasToo(t *testing.T) {
+	for idealMean, counts := range map[float64]bool{75: true, 76: false, 91: false} {
+		r := &row{result: result{MeanWait: 76}, Misses: []miss{{Target: meanWait}, {Target: longestWait}}}
+		g := &game{rows: []*row{r}}
+		g.tolerateMeanWait(&result{MeanWait: idealMean})
+		if g.missesMeanWait() != counts || !missed(r.Misses, longestWait) {
+			t.Errorf("a mean of 76 s beside the ideal watchdog's %v s: misses %v", idealMean, r.Misses)
+		}
 	}
 }

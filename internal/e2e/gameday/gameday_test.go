@@ -160,6 +160,11 @@ func TestMixtures(t *testing.T) {
 		games = append(games, newGame(mixture(seed), seed, players...))
 	}
 	playAll(t, games...)
+	if i := slices.IndexFunc(games, (*game).missesMeanWait); i >= 0 && *mixtures > 0 { // one mixture at most
+		reference := newGame(games[i].outage, games[i].seed, ideal)
+		playAll(t, reference)
+		games[i].tolerateMeanWait(reference.resultOf(ideal))
+	}
 	for _, g := range games {
 		g.reportMisses(func(format string, args ...any) { fmt.Printf(format+"\n", args...) })
 	}
