@@ -128,6 +128,7 @@ func newEngine(opt *Options, stored *Stored) *Engine {
 		}
 	}
 	e.outbox.abandonManualRuns()
+	e.outbox.restoreSuperseded()
 	x.readJournaledResults()
 	x.applyJournaledChanges()
 	return e

@@ -474,3 +474,28 @@ func TestResume_ResultInTheJournal_IsNotRepeated(t *testing.T) {
 		})
 	}
 }
+
+// An attempt in doubt waits for a sample, so it can outlast the intent that superseded it.
+func TestResume_SupersededAttemptInDoubt_StaysSupersededAfterAnotherRestart(t *testing.T) {
+	for name, made := range map[string]bool{"change made": true, "change not made": false} {
+		t.Run(name, func(t *testing.T) {
+			withEngine(t, nil, func(t *testing.T, w *world) {
+				w.dieAfterSet, w.dieBeforeSet = made, !made
+				w.tick(w.intent("S", open, claimed(put(disabled)), script))
+				w.intent("S", closed) // stored just before the crash
+				w.end()
+				w.run()
+				w.end()
+				w.run()
+				w.runIntervals(10)
+				want := []string{"put DISABLED started", "put DISABLED in_doubt", "put DISABLED superseded"}
+				if made {
+					want = []string{"put DISABLED started", "put DISABLED done", "exec /opt/fix DCQ1 superseded"}
+				}
+				if diff := cmp.Diff(want, w.results()); diff != "" {
+					t.Error(diff)
+				}
+			})
+		})
+	}
+}

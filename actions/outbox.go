@@ -54,6 +54,16 @@ func (b *outbox) abandonManualRuns() {
 	}
 }
 
+// restoreSuperseded ends the intents that were superseded before the daemon stopped. Only New calls it, so no
+// lock is needed.
+func (b *outbox) restoreSuperseded() {
+	for _, en := range b.entries {
+		if why := en.progress.Superseded; why != "" {
+			en.supersede(why)
+		}
+	}
+}
+
 const edgeReversed = "the situation opened or cleared in the meantime"
 
 // admit adds an intent and supersedes those that it replaces. After a restart, all stored intents are
@@ -97,6 +107,9 @@ func (b *outbox) admit(en *entry) {
 // has not begun are notified at once. The lock is held.
 func (b *outbox) supersede(en *entry, why string) {
 	en.supersede(why)
+	if en.progress.Flight != nil {
+		en.progress.Superseded, b.unsavedProgress[en] = en.endReason, true
+	}
 	if !en.interrupt() && en.progress.Flight == nil {
 		b.runs.manual.cancelUnstarted(en)
 	}

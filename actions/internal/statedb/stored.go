@@ -65,6 +65,9 @@ type Progress struct {
 	Parting bool `json:"parting,omitempty"`
 	// Cancelled is the person who cancelled this intent's moves, or "".
 	Cancelled string `json:"cancelled,omitempty"`
+	// Superseded is why the intent was superseded during an attempt, or "". An attempt in doubt waits for a
+	// sample, and the intent that superseded it may be gone by the next start.
+	Superseded string `json:"superseded,omitempty"`
 }
 
 // Flight is an attempt in progress: it has started, and its result is not stored yet. Such an attempt is in
