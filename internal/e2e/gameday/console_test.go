@@ -61,6 +61,7 @@ type trueState struct {
 	age       time.Duration // age of the oldest waiting message, whatever the readers do
 	held      time.Duration // like age, but including messages that readers are processing
 	healthy   bool          // all its readers are healthy
+	repairs   int64         // earlier repairs of the readers that have failed now
 	// looksHung is set while an old message waits and there has been no get since its put. A daemon then
 	// cannot know that the reader is healthy and only selects other messages.
 	looksHung bool
@@ -82,12 +83,7 @@ func (a *auditor) compareAll(ctx context.Context) {
 			}
 			a.logger.Info("the console shows", "host", h.name(), "headline", o.Headline.Text, "more", o.Headline.More)
 			if fact := a.contradictHeadline(h, o, states); fact != "" {
-				statement := conclusion(&o.Headline)
-				if !states[in].up { // count separately, so that a restart of the queue manager gets its own allowance
-					statement += ", without a queue manager"
-				} else if o.Headline.NeedYou > 0 && a.namesAbsentPeer(h, o.Headline.More, states) { // its last report counts for a while
-					statement += ", on a silent peer"
-				}
+				statement := conclusion(&o.Headline) + a.circumstance(h, &o.Headline, states)
 				a.record(h, statement, fact, a.allowance(h, &o.Headline))
 			}
 			a.comparePager(h, o, states[in])
@@ -105,6 +101,19 @@ func (a *auditor) compareAll(ctx context.Context) {
 			}
 		}
 	}
+}
+
+// circumstance returns a suffix for a wrong headline that is counted separately, with its own allowance.
+func (a *auditor) circumstance(h *host, headline *judgement.Headline, states map[*instance]trueState) string {
+	switch own := states[h.at]; {
+	case !own.up:
+		return ", without a queue manager"
+	case headline.NeedYou > 0 && a.namesAbsentPeer(h, headline.More, states): // its last report counts for a while
+		return ", on a silent peer"
+	case headline.Good && own.repairs > 0: // one outage can end and the next begin between two audits
+		return fmt.Sprintf(", in the outage after repair %d", own.repairs)
+	}
+	return ""
 }
 
 // allowance returns the number of samples for which a headline may be wrong. The end of a problem on another queue
@@ -141,6 +150,7 @@ func (a *auditor) trueStateOf(ctx context.Context, in *instance) trueState {
 			continue
 		}
 		r.healthy = false
+		r.repairs += reader.repairs.Load()
 		r.oldest = max(r.oldest, age)
 		if !slices.ContainsFunc(q.Readers, func(r qmgr.Reader) bool { return r.Tag == "pay-server" }) {
 			r.unread, r.unreadFor = r.unread+q.CurDepth, max(r.unreadFor, age)

@@ -185,3 +185,9 @@ func TestMixtures(t *testing.T) {
 		}
 	}
 }
+
+// In this mixture a reader returns, empties its queue and fails again, all between two audits.
+func TestAudit_CountsEachOutageSeparately(t *testing.T) {
+	const seed = 162722645
+	playAll(t, newGame(mixture(seed), seed, byPriority))
+}

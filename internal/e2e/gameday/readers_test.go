@@ -22,7 +22,8 @@ type reader struct {
 
 	process  process
 	behavior atomic.Pointer[behavior]
-	busy     atomic.Bool // it is processing a message
+	busy     atomic.Bool  // it is processing a message
+	repairs  atomic.Int64 // changes from a failed behavior to a healthy one
 }
 
 // behavior describes how a reader reads, or how it fails.
@@ -77,7 +78,11 @@ func (r *reader) healthy() bool { return r.behavior.Load().healthy }
 
 // become changes the behavior. If that restarts the reader, its current message is backed out.
 func (r *reader) become(ctx context.Context, b *behavior) {
-	if was := r.behavior.Swap(b); was != nil && was.run == nil && (b.run == nil || b.orderly && r.busy.Load()) {
+	was := r.behavior.Swap(b)
+	if was != nil && !was.healthy && b.healthy {
+		r.repairs.Add(1)
+	}
+	if was != nil && was.run == nil && (b.run == nil || b.orderly && r.busy.Load()) {
 		return
 	}
 	r.process.start(ctx, func(ctx context.Context) {
