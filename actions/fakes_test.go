@@ -146,6 +146,7 @@ type memStore struct {
 	tripped  []Trip
 	out      map[attrKey]Out
 	failing  bool
+	behind   bool // the last update was refused
 }
 
 type attrKey struct {
@@ -213,6 +214,7 @@ func (s *memStore) LoadActions() (Stored, error) {
 func (s *memStore) SaveActions(u Update) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.behind = s.failing
 	if s.failing {
 		return errors.New("disk full")
 	}
@@ -276,6 +278,12 @@ func (s *memStore) isFailing() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.failing
+}
+
+func (s *memStore) isBehind() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.behind
 }
 
 // pending returns the number of intents in the outbox.

@@ -84,7 +84,7 @@ type driver struct {
 	// person and everPerson are set once a person has changed the value. everPerson is also set if a change of the
 	// daemon may look like a person's. edgeSince is set if an edge followed the person's last change.
 	edgeSince, person, everPerson bool
-	// everBad is set if the journal was ever unwritable, or if a daemon ended with an unwritable state. A raising
+	// everBad is set if the journal was ever unwritable, or if a daemon ended with unstored changes. A raising
 	// proceeds in both cases, so its attempt may have no result in the journal.
 	everBad bool
 	// lostPutBack is set from the end of a daemon that could not store the undoing of a lowering, until the next edge.
@@ -311,10 +311,11 @@ func runRandomScenario(t *testing.T, rt *rapid.T) {
 // restart stops the daemon and starts a new one. A raising that could not be stored looks like a person's change
 // to the new daemon.
 func (d *driver) restart() {
-	d.everBad = d.everBad || d.store.isFailing()
-	d.everPerson = d.everPerson || d.store.isFailing()
 	d.end()
-	d.lostPutBack = d.lostPutBack || d.store.isFailing() && d.storesUndoneLowering()
+	if d.store.isBehind() { // even if the store works again: the daemon may have crashed before it could catch up
+		d.everBad, d.everPerson = true, true
+		d.lostPutBack = d.lostPutBack || d.storesUndoneLowering()
+	}
 	d.checkStored()
 	d.run()
 	d.seen = nil
