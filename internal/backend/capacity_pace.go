@@ -85,6 +85,18 @@ func (c *capacity) hasWorkingTarget() bool {
 	})
 }
 
+// readsBacklogOutside reports whether an instance that is not among the targets has a reader and waiting messages.
+func (c *capacity) readsBacklogOutside(targets []string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for qmgr, r := range c.reports {
+		if r.Look != nil && r.Look.Readers > 0 && r.Look.Depth > 0 && !slices.Contains(targets, qmgr) {
+			return true
+		}
+	}
+	return false
+}
+
 // lookIsDue reports whether the peers should be asked again. While messages are in transit, a snapshot cannot
 // show that they were read, so the request is delayed by one interval. The caller holds c.mu.
 func (c *capacity) lookIsDue(now time.Time) bool {

@@ -195,3 +195,28 @@ func TestIBMQueue_Backouts_AreKeptAcrossTries_UntilTheQueueIsEmpty(t *testing.T)
 		}
 	})
 }
+
+func TestIBMQueue_SurveysOften_OnlyWhileAnInstanceMayReturnWithABacklog(t *testing.T) {
+	t.Parallel()
+	backlog, onlyQM2 := &Look{Readers: 1, Depth: 40}, []string{"QM2"}
+	for name, tt := range map[string]struct {
+		qm3     *Look
+		targets []string
+		age     time.Duration
+		want    bool
+	}{
+		"its reader is back": {backlog, onlyQM2, time.Second, true},
+		"just surveyed":      {backlog, onlyQM2, 100 * time.Millisecond, false},
+		"already a target":   {backlog, []string{"QM2", "QM3"}, time.Second, false},
+		"no reader":          {&Look{Depth: 40}, onlyQM2, time.Second, false},
+		"an idle reserve":    {&Look{Readers: 1}, onlyQM2, time.Second, false},
+		"an older daemon":    {nil, onlyQM2, time.Second, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			q := &ibmSource{capacity: pacedCapacity(t, backlog, tt.qm3), survey: queueSurvey{at: time.Now().Add(-tt.age), targets: tt.targets}}
+			if got := q.routesInDoubt(); got != tt.want {
+				t.Errorf("%s: got %v, want %v", name, got, tt.want)
+			}
+		})
+	}
+}

@@ -17,8 +17,8 @@ import (
 )
 
 // A run calls Look after every unit of work and while it waits for arrivals. These cache times keep most
-// calls to a few commands. Caching is safe because situationd-mqi checks the readers and the route in
-// every unit of work.
+// calls to a few commands. In every unit of work, situationd-mqi checks the readers, and that no message
+// returns here.
 const (
 	surveyTTL = 10 * time.Second // for the definition and the instances
 	depthTTL  = time.Second      // for the depth, if no unit of work has run since
@@ -40,6 +40,22 @@ type queueSurvey struct {
 
 // Look reads the queue, and the paths to the queue managers that get its messages.
 func (q *ibmSource) Look(ctx context.Context) (redistribute.State, error) {
+	state, err := q.readState(ctx)
+	unitMayFollow := err == nil && state.Depth > 0 && state.PausedUntil.IsZero()
+	if unitMayFollow && q.routesInDoubt() {
+		q.survey.at = time.Time{}
+		return q.readState(ctx)
+	}
+	return state, err
+}
+
+// routesInDoubt reports whether the cached routes are too old for a unit of work. A lowered instance with a reader
+// can be restored at any time, and the cluster would then put moved messages behind its backlog.
+func (q *ibmSource) routesInDoubt() bool {
+	return time.Since(q.survey.at) >= redistribute.LookInterval/2 && q.capacity.readsBacklogOutside(q.survey.targets)
+}
+
+func (q *ibmSource) readState(ctx context.Context) (redistribute.State, error) {
 	err := q.readQueue(ctx)
 	if err == nil {
 		err = q.readPaths(ctx)

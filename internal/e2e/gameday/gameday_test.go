@@ -191,3 +191,18 @@ func TestAudit_CountsEachOutageSeparately(t *testing.T) {
 	const seed = 162722645
 	playAll(t, newGame(mixture(seed), seed, byPriority))
 }
+
+// In these plays, one instance is restored with its backlog while another still moves messages. A request that
+// lands behind that backlog waits about 40 s longer than any does without a watchdog.
+func TestMove_AvoidsAnInstanceThatWasJustRestored(t *testing.T) {
+	t.Parallel()
+	o := outages[slices.IndexFunc(outages, func(o *outage) bool { return o.id == "4a" })]
+	for seed, phase := range map[uint64]float64{657312632: phases[1], 36704: phases[2]} {
+		var own, without float64
+		playOnce(t, o, noWatchdog, phase, seed, func(r result) { without = r.LongestWait })
+		playOnce(t, o, withBacklog, phase, seed, func(r result) { own = r.LongestWait })
+		if own > without+maxWait.Seconds()/2 {
+			t.Errorf("seed %d: the longest wait is %.1f s, and %.1f s without a watchdog", seed, own, without)
+		}
+	}
+}
