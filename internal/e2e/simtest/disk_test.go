@@ -219,6 +219,8 @@ func (k *disk) Append(e journal.Entry, sync bool) error {
 		if k.full {
 			if e.Result == journal.Started {
 				k.d.h.unwritten.Store(journal.AttemptKey(e.ID, e.Attempt), true)
+			} else {
+				k.d.moves.onJournalLine(&e) // the run is over, although its line is lost
 			}
 			return errFull
 		}
