@@ -419,7 +419,7 @@ func foundLater(ended journal.Entry, e *journal.Entry) bool {
 }
 
 // startedWithoutLine reports whether e may lack a start line. A daemon restores values even while it cannot write
-// the journal.
+// the journal. So if it dies before that line and an operator restores the value, its next life cannot tell who did.
 func (h *host) startedWithoutLine(e *journal.Entry) bool {
 	began := e.Time.Add(-time.Duration(e.DurationMS)*time.Millisecond - time.Second)
 	_, refused := h.unwritten.Load(journal.AttemptKey(e.ID, e.Attempt))

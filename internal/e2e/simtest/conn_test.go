@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/situationd/situationd/mqengine"
@@ -26,6 +27,9 @@ type simConn struct {
 	disconnectOnce sync.Once
 
 	arrive, answer time.Time // when the last request and reply arrive; owned by the driver
+
+	// sampling is when the queues were read for a sample that still lacks its instances, or nil.
+	sampling atomic.Pointer[time.Time]
 }
 
 var _ mqengine.Conn = (*simConn)(nil)
@@ -162,6 +166,7 @@ func (l *simConn) Move(ctx context.Context, req qmgr.MoveReq) (*qmgr.MoveResult,
 
 func (l *simConn) Instances(ctx context.Context, req qmgr.InstancesReq) (*qmgr.InstancesResult, error) {
 	res, err := l.request(ctx, "INSTANCES", "", req)
+	l.endSample(err)
 	if err != nil {
 		return nil, err
 	}
@@ -175,11 +180,24 @@ func (l *simConn) Instances(ctx context.Context, req qmgr.InstancesReq) (*qmgr.I
 func (l *simConn) Sample(ctx context.Context, since uint64) (*mqengine.Sample, error) {
 	res, err := l.call(ctx, "SAMPLE", func(then func(any, error)) {
 		s := l.sess.Sample(since)
+		now := time.Now()
+		l.sampling.Store(&now)
 		l.d.h.onSample(s)
 		then(s, nil)
 	})
+	if err != nil {
+		l.endSample(err)
+	}
 	sample, _ := res.(*mqengine.Sample)
 	return sample, err
+}
+
+// endSample ends the sample in progress, if there is one. A daemon learns nothing from a sample that fails.
+func (l *simConn) endSample(err error) {
+	if at := l.sampling.Swap(nil); at != nil && err != nil {
+		h := l.d.h
+		h.w.onDriver(h.number, "sample lost", func() { h.onSampleLost(*at) })
+	}
 }
 
 func (l *simConn) Watch(context.Context) (<-chan mqengine.Change, error) {

@@ -215,11 +215,9 @@ func (k *disk) unwritable() bool {
 }
 
 func (k *disk) Append(e journal.Entry, sync bool) error {
-	return k.write(fmt.Sprint(e.ID, e.Attempt, e.Result), func() error {
+	err := k.write(fmt.Sprint(e.ID, e.Attempt, e.Result), func() error {
 		if k.full {
-			if e.Result == journal.Started {
-				k.d.h.unwritten.Store(journal.AttemptKey(e.ID, e.Attempt), true)
-			} else {
+			if e.Result != journal.Started {
 				k.d.moves.onJournalLine(&e) // the run is over, although its line is lost
 			}
 			return errFull
@@ -243,6 +241,10 @@ func (k *disk) Append(e journal.Entry, sync bool) error {
 		k.d.h.w.note("journal %s %s %s %s %s %s.%d %s moved %d remaining %d", k.d.h.name, e.Queue, e.Action, e.Edge, e.Result, e.ID, e.Attempt, e.Reason, e.Moved, e.Remaining)
 		return nil
 	})
+	if err != nil && e.Result == journal.Started {
+		k.d.h.unwritten.Store(journal.AttemptKey(e.ID, e.Attempt), true)
+	}
+	return err
 }
 
 func (k *disk) Ready() bool {

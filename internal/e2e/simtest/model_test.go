@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -410,6 +411,13 @@ func (h *host) onSample(s *mqengine.Sample) {
 				in.other[attr] = time.Now()
 			}
 		}
+	}
+}
+
+// onSampleLost forgets the operators' values that only the sample of that time has shown.
+func (h *host) onSampleLost(at time.Time) {
+	for _, in := range h.queues {
+		maps.DeleteFunc(in.other, func(_ string, since time.Time) bool { return since.Equal(at) })
 	}
 }
 
