@@ -28,15 +28,22 @@ cd ../..
 
 // sitePrometheus starts Prometheus with the shipped files. Only addresses, the login and the times differ.
 // Every alert fires after five seconds, so a healthy site is tested harder than in production.
+// Prometheus needs about as long to find its targets, so it gets the rules after its first scrape.
 const sitePrometheus = `
 cd $top/examples/ibm-mq
 cp $top/mq1/host/etc/situationd/members.yaml members.yaml
 cp $top/mq1/host/etc/situationd/peer.password prometheus.password
 sed -i 's/monitor.example.com:9093/127.0.0.1:@alertmanager/; s/username: prometheus/username: peer/; $a global: {scrape_interval: 1s, evaluation_interval: 1s}' prometheus.yml
 sed -i 's/^\( *for:\) .*/\1 5s/' ../prometheus.rules.yml
+mv ../prometheus.rules.yml rules.later
+echo 'groups: []' >../prometheus.rules.yml
 prometheus --config.file=prometheus.yml --storage.tsdb.path=tsdb --web.listen-address=127.0.0.1:@prometheus 2>prometheus.log &
+prometheus=$!
 query() { curl -s --noproxy '*' 127.0.0.1:@prometheus/api/v1/query --data-urlencode "query=$1"; }
 holds() { await '"value"' query "$1"; }
+holds up
+mv rules.later ../prometheus.rules.yml
+kill -HUP $prometheus
 got() { await "^$2" cat $top/$1; }
 none() { if grep -E "$2" $top/$1; then return 1; fi; }
 read_on() { $STANDINS/dmpmqmsg -m QM$1 -I ORDERS -w 600 >$top/read$1 & reader[$1]=$!; }
