@@ -31,6 +31,7 @@ func (n *node) display(text string) []map[string]string {
 		}
 	}
 	n.fx.Replies = kept
+	n.stampReplies()
 	return rowsOf(res)
 }
 

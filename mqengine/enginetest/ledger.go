@@ -168,7 +168,7 @@ func (l *ledger) checkOrder(a *app, m *message) {
 // that were certainly there: put locally, impossible to move, and never read under syncpoint.
 func (l *ledger) checkPriority(a *app, m *message, made time.Time) {
 	for other := range l.waiting[place{a.n, m.queue}] {
-		if other.priority > m.priority && other.done.Before(made.Add(-l.s.cfg.turnDelay)) && other.held == 0 && other.maybe == 0 && other.state == putDone && other.life == a.n.life {
+		if other.priority > m.priority && other.done.Before(made) && other.held == 0 && other.maybe == 0 && other.state == putDone && other.life == a.n.life {
 			l.s.fail("%s at %s got %s of priority %d while %s of priority %d waited", a.name, a.n.name, m.text, m.priority, other.text, other.priority)
 			return
 		}
@@ -182,7 +182,7 @@ func (l *ledger) checkExpiry(a *app, m *message, made time.Time) {
 	if m.expires.IsZero() {
 		return
 	}
-	slack := l.s.cfg.turnDelay + 20*time.Millisecond
+	slack := 20 * time.Millisecond
 	if m.to != a.n.name || m.at != a.n || l.s.cfg.moveEvery > 0 {
 		// Retries of a receiving channel (MRRTY, MRTMR) do not count either, also for the messages behind.
 		slack += 10*(time.Second+l.s.net.longest) + 5*time.Minute

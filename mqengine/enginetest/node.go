@@ -37,6 +37,7 @@ type node struct {
 	lastBody store.BodyID
 
 	fx       qmgr.Effects // effects of the current turn
+	made     []time.Time  // when the machine produced each of fx.Replies
 	steps    int          // steps in the current turn
 	flushing bool         // a flush is scheduled
 	turns    []*turn      // in flight, oldest first
@@ -118,6 +119,7 @@ func (n *node) start() {
 	n.lastDone, n.ticking, n.held = n.s.now, time.Time{}, nil
 	n.bodies, n.conns = map[store.BodyID][]byte{}, map[qmgr.ConnID]client{}
 	n.fx.Reset()
+	n.made = n.made[:0]
 	if n.s.sampled {
 		n.sampleData = samples.NewTable(n.now())
 	}
@@ -151,6 +153,7 @@ func (n *node) step(ev qmgr.Event) {
 
 func (n *node) stepped() {
 	n.steps++
+	n.stampReplies()
 	n.planTick()
 	if !n.flushing && len(n.turns) < turnsMax {
 		n.flushing = true
@@ -221,8 +224,8 @@ func (n *node) flush() {
 			op.Value = n.body(qmgr.BodyRef{ID: op.Body})
 		}
 	}
-	for _, r := range n.fx.Replies {
-		a := answer{Reply: r, made: n.s.now}
+	for i, r := range n.fx.Replies {
+		a := answer{Reply: r, made: n.made[i]}
 		if got, ok := r.Result.(*qmgr.GetResult); ok && got != nil {
 			var err error
 			if a.body, err = got.Whole(func(ref qmgr.BodyRef) ([]byte, error) { return n.body(ref), nil }); err != nil {
@@ -242,6 +245,14 @@ func (n *node) flush() {
 	n.s.records.wrote(n, n.fx.Unit.Ops)
 	n.write(t)
 	n.fx.Reset()
+	n.made = n.made[:0]
+}
+
+// stampReplies records the time of the new replies. On a slow disk their turn may end much later.
+func (n *node) stampReplies() {
+	for len(n.made) < len(n.fx.Replies) {
+		n.made = append(n.made, n.s.now)
+	}
 }
 
 // write applies the turn's unit to the disk and schedules its completion. Turns complete in order.

@@ -4,9 +4,13 @@ import (
 	"io"
 	"iter"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
+
+	"github.com/situationd/situationd/mqengine/qmgr"
 )
 
 // simSeeds are the flags of TestSimulation.
@@ -95,5 +99,26 @@ func report(t *testing.T, r Result) {
 	}
 	if len(r.Failures) > 0 {
 		t.Logf("repeat it: go test ./mqengine/enginetest -run 'TestSimulation$' -v -sim.seed=%d", r.Seed)
+	}
+}
+
+// A slow disk delays the end of a turn. The expiry and priority checks need the time of the call itself.
+func TestAnswer_SlowDisk_HasTheTimeOfItsStep(t *testing.T) {
+	t.Parallel()
+	s := newSim(1, nil, sabotage{})
+	n := s.addNode("QM1", "qm1:1414")
+	var want []time.Time
+	for range 2 {
+		want = append(want, s.now)
+		n.step(qmgr.Call{Conn: 1, Request: qmgr.GetReq{}})
+		s.now = s.now.Add(time.Second)
+	}
+	n.flush()
+	var got []time.Time
+	for _, a := range n.turns[0].replies {
+		got = append(got, a.made)
+	}
+	if !slices.EqualFunc(got, want, time.Time.Equal) {
+		t.Errorf("the answers were made at %v, want %v", got, want)
 	}
 }
