@@ -11,6 +11,7 @@ import (
 
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/internal/util/filelock"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
@@ -175,11 +176,27 @@ func (w *watchedCluster) killMidway(t *testing.T, before, depth int) bool {
 		return left > 0 && left < before
 	}
 	qm2.Kill()
-	w.daemon.Signal(t, syscall.SIGSTOP) // the daemon must not resume before the remaining messages are counted
+	w.suspendDaemon(t) // the daemon must not resume before the remaining messages are counted
 	qm2.Start(t)
 	left := len(browseAll(t, qm2, w.queue))
 	w.daemon.Signal(t, syscall.SIGCONT)
 	return left > 0 && left < before
+}
+
+// suspendDaemon suspends the daemon while QM2 is down. The daemon briefly takes QM2's lock to see whether it runs.
+// Suspended at that moment, it would prevent QM2's start, so the test holds the lock meanwhile.
+func (w *watchedCluster) suspendDaemon(t *testing.T) {
+	t.Helper()
+	lock, err := os.Open(filepath.Join(w.qm[1].Folder(), "lock"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer filelock.Release(lock)
+	proctest.Catch(t, "QM2's lock", func() (bool, error) {
+		err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+		return err == nil, err
+	})
+	w.daemon.Suspend(t)
 }
 
 // waitEmpty waits until QM2's instance and its transmission queue are empty.

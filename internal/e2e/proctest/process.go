@@ -52,6 +52,17 @@ func (p *Process) Signal(tb testing.TB, s syscall.Signal) {
 	}
 }
 
+// Suspend sends SIGSTOP and waits until all threads of the process have stopped.
+func (p *Process) Suspend(tb testing.TB) {
+	tb.Helper()
+	p.Signal(tb, syscall.SIGSTOP)
+	Catch(tb, "the process suspended", func() (bool, error) {
+		var status syscall.WaitStatus
+		pid, err := syscall.Wait4(p.cmd.Process.Pid, &status, syscall.WUNTRACED|syscall.WNOHANG, nil)
+		return pid > 0 && !status.Exited() && !status.Signaled(), err
+	})
+}
+
 // Stop sends SIGTERM and waits until the process has exited. A nonzero exit status fails the test.
 func (p *Process) Stop(tb testing.TB) {
 	tb.Helper()
