@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"testing"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -179,7 +180,8 @@ func ports(ts *testscript.TestScript, neg bool, args []string) {
 // must be known before it is created, and must stay reserved while it is down.
 var portCursor = struct {
 	sync.Mutex
-	next int
+	next   int
+	claims []net.PacketConn // open until the process ends
 }{next: portLeast + rand.IntN(portMost-portLeast)}
 
 // This range is below the system's ephemeral ports.
@@ -192,11 +194,31 @@ func freePort() (int, error) {
 		if portCursor.next++; portCursor.next >= portMost {
 			portCursor.next = portLeast
 		}
-		if l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", portCursor.next)); err == nil {
+		// The UDP port of the same number tells other test processes that this one is taken.
+		address := fmt.Sprintf("127.0.0.1:%d", portCursor.next)
+		claim, err := net.ListenPacket("udp", address)
+		if err != nil {
+			continue
+		}
+		portCursor.claims = append(portCursor.claims, claim)
+		if l, err := net.Listen("tcp", address); err == nil {
 			return portCursor.next, l.Close()
 		}
 	}
 	return 0, fmt.Errorf("no port between %d and %d is free", portLeast, portMost)
+}
+
+func TestFreePort_SameCursor_AnotherPort(t *testing.T) {
+	first, err := freePort()
+	if err != nil {
+		t.Fatal(err)
+	}
+	portCursor.Lock()
+	portCursor.next = first - 1 // as in a second test process
+	portCursor.Unlock()
+	if second, err := freePort(); err != nil || second == first {
+		t.Errorf("after port %d came %d, %v", first, second, err)
+	}
 }
 
 // slowness returns the factor by which to stretch a script's durations. A script that starts processes between two
