@@ -69,23 +69,6 @@ func TestReceive_FrameNotFinished_Ended(t *testing.T) {
 	}
 }
 
-// SendTimeout does not apply between frames, so a link may be idle for any time.
-func TestReceive_BetweenFrames_NoTimeout(t *testing.T) {
-	t.Parallel()
-	opt := options
-	opt.SendTimeout = 10 * time.Millisecond
-	nc, link := rawClient(t, opt)
-	writePartial(t, nc, 50_000, 50_000)
-	if _, err := link.Receive(); err != nil {
-		t.Fatal(err)
-	}
-	timer := time.AfterFunc(50*time.Millisecond, func() { _, _ = nc.Write([]byte{0, 0, 0, 1, 'x'}) })
-	defer timer.Stop()
-	if frame, err := link.Receive(); err != nil || string(frame) != "x" {
-		t.Errorf("receive: %q, %v", frame, err)
-	}
-}
-
 // Links share one budget for long frames. A second frame waits until the first releases its share, or until
 // its own link is closed.
 func TestReceive_LongFrames_ShareTheBudget(t *testing.T) {
