@@ -194,14 +194,14 @@ func freePort() (int, error) {
 		if portCursor.next++; portCursor.next >= portMost {
 			portCursor.next = portLeast
 		}
-		// The UDP port of the same number tells other test processes that this one is taken.
-		address := fmt.Sprintf("127.0.0.1:%d", portCursor.next)
-		claim, err := net.ListenPacket("udp", address)
+		// A UDP port above the range tells other test processes that this one is taken. The one of the same
+		// number must stay free for Alertmanager's gossip.
+		claim, err := net.ListenPacket("udp", fmt.Sprintf("127.0.0.1:%d", portCursor.next+portMost-portLeast))
 		if err != nil {
 			continue
 		}
 		portCursor.claims = append(portCursor.claims, claim)
-		if l, err := net.Listen("tcp", address); err == nil {
+		if l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", portCursor.next)); err == nil {
 			return portCursor.next, l.Close()
 		}
 	}
