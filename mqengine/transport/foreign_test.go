@@ -17,10 +17,8 @@ import (
 
 // sendRaw sends raw bytes to a new listener. It returns the listener's answer and the error of its first
 // Receive.
-func sendRaw(t *testing.T, send string, closeAfter bool) (answer []byte, err error) {
+func sendRaw(t *testing.T, opt transport.Options, send string, closeAfter bool) (answer []byte, err error) {
 	t.Helper()
-	opt := options
-	opt.DialTimeout = 100 * time.Millisecond
 	opt.MaxFrame = 1 << 20
 	l := listen(t, transport.TCP(opt), "127.0.0.1:0")
 	received := make(chan error, 1)
@@ -71,7 +69,11 @@ func TestAccept_ForeignBytes_RefusedWithoutAnAnswer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			answer, err := sendRaw(t, test.send, test.end)
+			opt := options
+			if errors.Is(test.want, os.ErrDeadlineExceeded) {
+				opt.DialTimeout = 100 * time.Millisecond
+			}
+			answer, err := sendRaw(t, opt, test.send, test.end)
 			if !errors.Is(err, test.want) || strings.Contains(err.Error(), "\n") {
 				t.Errorf("receive: %v, want one line with %v", err, test.want)
 			}
@@ -96,7 +98,7 @@ func TestReceive_BrokenFrames_OneError(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if _, err := sendRaw(t, test.send, true); !errors.Is(err, test.want) {
+			if _, err := sendRaw(t, options, test.send, true); !errors.Is(err, test.want) {
 				t.Errorf("receive: %v, want %v", err, test.want)
 			}
 		})

@@ -288,7 +288,7 @@ func testFull(t *testing.T, n network) {
 
 func testSlow(t *testing.T, n network) {
 	opt := options
-	opt.SendTimeout, opt.SendQueue = 20*time.Millisecond, 10_000
+	opt.SendTimeout, opt.SendQueue = time.Second, 10_000 // the timeout also applies to the first frame, in pair
 	near, _ := n.pair(t, opt)
 	var err error
 	for err == nil {
@@ -409,14 +409,14 @@ func testCancel(t *testing.T, n network) {
 }
 
 func testSilent(t *testing.T, n network) {
-	opt := options
-	opt.DialTimeout = 50 * time.Millisecond
-	net := n.make(opt)
+	net := n.make(options)
 	l := listen(t, net, n.addr(t))
-	// Receive is never called on the accepted link, so it sends no preface and the dial times out.
+	// Receive is never called on the accepted link, so it sends no preface and the dial waits.
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
 	dialled := make(chan error, 1)
 	go func() {
-		_, err := net.Dial(t.Context(), l.Addr())
+		_, err := net.Dial(ctx, l.Addr())
 		dialled <- err
 	}()
 	silent, err := l.Accept()
@@ -425,8 +425,9 @@ func testSilent(t *testing.T, n network) {
 	}
 	defer silent.Close()
 	near, far := connect(t, net, l)
-	if err := <-dialled; err == nil {
-		t.Error("a dial without an answer worked")
+	cancel()
+	if err := <-dialled; !errors.Is(err, context.Canceled) {
+		t.Errorf("the dial without an answer: %v, want it to wait until it is cancelled", err)
 	}
 	if err := near.Send([]byte("x")); err != nil {
 		t.Error(err)
