@@ -18,6 +18,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"sort"
 	"strings"
 
@@ -53,9 +54,10 @@ func writeUses(folder, module string, pkgs []*types.Package) error {
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return err
 	}
+	aliases := publicAliases(pkgs)
 	for _, pkg := range pkgs {
 		name := strings.TrimPrefix(pkg.Path(), module+"/")
-		text, err := file(pkg, module)
+		text, err := file(pkg, module, aliases)
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
@@ -120,7 +122,7 @@ func read(name string) ([]*types.Package, string, error) {
 		if err != nil {
 			return nil, "", fmt.Errorf("%s: %w", path, err)
 		}
-		if pkg.Name() != "main" && !strings.Contains(path+"/", "/internal/") {
+		if pkg.Name() != "main" && !isInternal(pkg) {
 			pkgs = append(pkgs, pkg)
 		}
 	}
@@ -132,13 +134,14 @@ func read(name string) ([]*types.Package, string, error) {
 type writer struct {
 	pkg     *types.Package
 	module  string
-	imports map[string]string // local name by import path
+	imports map[string]string       // local name by import path
+	aliases map[string]types.Object // see publicAliases
 	consts  bytes.Buffer
 	body    bytes.Buffer
 }
 
-func file(pkg *types.Package, module string) ([]byte, error) {
-	w := &writer{pkg: pkg, module: module, imports: map[string]string{}}
+func file(pkg *types.Package, module string, aliases map[string]types.Object) ([]byte, error) {
+	w := &writer{pkg: pkg, module: module, aliases: aliases, imports: map[string]string{}}
 	w.qualify(pkg)
 	for _, name := range pkg.Scope().Names() {
 		if obj := pkg.Scope().Lookup(name); obj.Exported() {
@@ -191,7 +194,47 @@ func (w *writer) qualify(pkg *types.Package) string {
 	return name
 }
 
-func (w *writer) text(t types.Type) string { return types.TypeString(t, w.qualify) }
+func isInternal(pkg *types.Package) bool {
+	return pkg != nil && strings.Contains(pkg.Path()+"/", "/internal/")
+}
+
+// internalName matches the results of aliasKey.
+var internalName = regexp.MustCompile(`«[^»]+»\.\w+`)
+
+func marked(pkg *types.Package) string { return "«" + pkg.Path() + "»" }
+
+func aliasKey(obj types.Object) string { return marked(obj.Pkg()) + "." + obj.Name() }
+
+// publicAliases maps the types of internal packages to the aliases by which an outside program names them.
+func publicAliases(pkgs []*types.Package) map[string]types.Object {
+	aliases := map[string]types.Object{}
+	for _, pkg := range pkgs {
+		for _, name := range pkg.Scope().Names() {
+			obj, ok := pkg.Scope().Lookup(name).(*types.TypeName)
+			if !ok || !obj.Exported() {
+				continue
+			}
+			if target, ok := types.Unalias(obj.Type()).(*types.Named); ok && isInternal(target.Obj().Pkg()) {
+				aliases[aliasKey(target.Obj())] = obj
+			}
+		}
+	}
+	return aliases
+}
+
+// text returns a nameable type as an outside program writes it.
+func (w *writer) text(t types.Type) string {
+	text := types.TypeString(t, func(pkg *types.Package) string {
+		if isInternal(pkg) {
+			return marked(pkg)
+		}
+		return w.qualify(pkg)
+	})
+	return internalName.ReplaceAllStringFunc(text, func(key string) string {
+		alias := w.aliases[key]
+		return w.qualify(alias.Pkg()) + "." + alias.Name()
+	})
+}
 
 func (w *writer) use(obj types.Object) {
 	name := w.qualify(w.pkg) + "." + obj.Name()
@@ -240,8 +283,8 @@ func (w *writer) function(name string, sig *types.Signature) {
 
 func (w *writer) typeName(name string, obj *types.TypeName) {
 	named, ok := types.Unalias(obj.Type()).(*types.Named)
-	if obj.IsAlias() || !ok {
-		// The members of an alias's target are checked in the package that declares it.
+	if !ok || obj.IsAlias() && !isInternal(named.Obj().Pkg()) {
+		// The members of an alias's target are checked in the public package that declares it.
 		if w.nameable(types.Unalias(obj.Type())) {
 			fmt.Fprintf(&w.body, "var _ *%s = (*%s)(nil)\n\n", paren(w.text(types.Unalias(obj.Type()))), name)
 			return
@@ -369,6 +412,8 @@ func (w *writer) nameable(t types.Type) bool {
 }
 
 func (w *writer) reachable(obj *types.TypeName) bool {
-	pkg := obj.Pkg()
-	return pkg == nil || obj.Exported() && !strings.Contains(pkg.Path()+"/", "/internal/")
+	if isInternal(obj.Pkg()) {
+		return w.aliases[aliasKey(obj)] != nil
+	}
+	return obj.Pkg() == nil || obj.Exported()
 }
