@@ -75,19 +75,33 @@ func startReleasedDaemon(t *testing.T, record string) *releasedDaemon {
 		}
 	}))
 	t.Cleanup(receiver.Close)
-	addresses := strings.NewReplacer("@REST@", d.rest, "@RECEIVER@", receiver.URL)
-	for _, name := range []string{"situationd.yaml", "rules.yaml", "qm1.mqsc"} {
-		text := addresses.Replace(d.read(filepath.Join(record, "served", name)))
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
+	d.install(filepath.Join(record, "served"), dir, receiver.URL)
 	d.spawn(dir)
 	d.await("the daemon has lowered ORDERS", func() bool {
 		page, err := fetch(d.socket, "http://daemon/api/v1/actions")
 		return err == nil && strings.Contains(string(page), `"done"`)
 	})
 	return d
+}
+
+// install copies the daemon's files, and fills in the addresses.
+func (d *releasedDaemon) install(from, to, receiver string) {
+	port, err := freePort()
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	files, err := os.ReadDir(from)
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	addresses := strings.NewReplacer("@REST@", d.rest, "@RECEIVER@", receiver, "@HTTP@", fmt.Sprintf("127.0.0.1:%d", port))
+	for _, file := range files {
+		text := addresses.Replace(d.read(filepath.Join(from, file.Name())))
+		if err := os.WriteFile(filepath.Join(to, file.Name()), []byte(text), 0o600); err != nil {
+			d.t.Fatal(err)
+		}
+	}
+	issueCertificate(d.t, to) // the routes of protect need TLS
 }
 
 func (d *releasedDaemon) read(name string) string {

@@ -29,6 +29,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/q"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/protection/setup"
 	"github.com/situationd/situationd/internal/tools/accept"
 	"github.com/situationd/situationd/internal/tools/clusterfile"
 	"github.com/situationd/situationd/internal/tools/clusterlint"
@@ -36,6 +37,7 @@ import (
 	"github.com/situationd/situationd/internal/tools/doctor"
 	"github.com/situationd/situationd/internal/tools/replay"
 	"github.com/situationd/situationd/internal/tools/report"
+	"github.com/situationd/situationd/internal/tools/siteinit"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/mqengine/transport/tlstest"
 	"github.com/situationd/situationd/situations"
@@ -214,6 +216,10 @@ var releasedDocuments = map[string]any{
 	"peer":                 httpapi.PeerStatus{},
 	"readers":              httpapi.Readers{},
 	"dry-run-request":      httpapi.DryRunRequest{},
+	"drain":                httpapi.DrainState{},
+	"drain-undone":         httpapi.DrainUndone{},
+	"init":                 siteinit.Plan{},
+	"protect-queue":        setup.Plan{},
 }
 
 func jsonKeys() []string {
