@@ -35,6 +35,8 @@ type evaluator struct {
 	slotsAligned   bool   // the slots match the rows of the last replayed sample one to one
 	// assumedOpen lists the items that were open but whose state was lost.
 	assumedOpen map[Key]bool
+	// droppedAtLoad lists the learnt values that loadRecords dropped, for the log.
+	droppedAtLoad []droppedValue
 	// cachedStates is the result of availabilityStates; nil after a change.
 	cachedStates func() []ItemRecord
 	// lastStatesLen and lastActiveLen are the lengths of the last results of availabilityStates and activeItems.

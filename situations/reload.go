@@ -31,7 +31,7 @@ func (ev *evaluator) loadRecords(records []ItemRecord) error {
 		if r.Key.QMgr != ev.qmgr {
 			continue
 		}
-		st, err := decodeState(r.Data)
+		st, err := ev.loadState(r)
 		if err != nil {
 			return fmt.Errorf("queue %s of situation %s: %w", r.Key.Queue, r.Key.Situation, err)
 		}

@@ -136,6 +136,10 @@ func New(opts Options) (*Runner, error) {
 	if err := r.evaluator.loadRecords(records); err != nil {
 		return nil, fmt.Errorf("load the state of %s: %w (without the state file, the daemon starts anew and acts on everything that is true)", opts.QMgr, err)
 	}
+	for _, d := range r.evaluator.droppedAtLoad {
+		r.log.Warn("a learnt value in the stored state makes no sense and is dropped; values to restore are kept",
+			"situation", d.key.Situation, "queue", d.key.Queue, "value", d.text)
+	}
 	return r, nil
 }
 

@@ -148,7 +148,7 @@ func (a *assessment) detectStall(previous *assessment, sawGet bool, maxWait time
 	case before.at.IsZero():
 		a.activeAt = current.lastGetAt()
 	case sawGet:
-		a.activeAt = current.at.Add(-max(current.sinceGet, 0))
+		a.activeAt = current.getTimeSince(before)
 	case connects, before.getDisabled, previous.state == StateBehind && current.movedSince(before):
 		a.activeAt = current.at
 	}
@@ -238,7 +238,9 @@ func (a *assessment) followVisits(previous *assessment, sawGet bool, maxWait tim
 	current, before := &a.latest, &previous.latest
 	first, sign := before.at.IsZero(), current.at // sign is the earliest time at which this reading shows a reader
 	gotSince := (sawGet || first) && current.sinceGet >= 0
-	if gotSince {
+	if sawGet {
+		sign = current.getTimeSince(before)
+	} else if gotSince {
 		sign = current.lastGetAt()
 	}
 	stay := current.at.Sub(a.cameAt)
@@ -274,6 +276,7 @@ func (a *assessment) learnPeriod(away, waited, maxWait time.Duration) {
 	step, known := maxWait/periodSteps, cmp.Or(a.Period, maxWait)
 	away = min(away, 2*max(known, maxWait))
 	switch period := (away + ageRounding + step - 1).Truncate(step); {
+	case period < 0: // the clock was set back, so the absence is unknown
 	case period > known && waited < away/2 && !a.Stalled:
 	case a.Period > maxWait:
 		a.Period = period

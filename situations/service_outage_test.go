@@ -2,7 +2,6 @@ package situations
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -130,18 +129,7 @@ func (b *outageBench) play(samples string) string {
 	var words []string
 	for _, text := range expandSeries(samples) {
 		b.last = parseReading(b.t, text, &b.last)
-		b.at = b.last.at
-		for _, s := range b.evaluator.live {
-			s.due = true
-		}
-		out := b.evaluator.tick(completeSample(b.at, b.row(&b.last)), b.at)
-		for _, c := range slices.Concat(b.evaluator.unstored.changes, out.changes) {
-			if b.store[c.Key] = c.Data; c.Data == nil {
-				delete(b.store, c.Key)
-			}
-		}
-		b.sent = slices.Concat(b.evaluator.unstored.intents, out.intents)
-		b.evaluator.apply(&out)
+		b.storeSample(&b.last)
 		word := ""
 		for _, in := range b.sent {
 			for _, a := range in.Actions {

@@ -92,6 +92,16 @@ func (r *queueReading) lastGetAt() time.Time {
 	return time.Time{}
 }
 
+// getTimeSince returns the time of the get that showsGet has found. LGETAGE depends on the queue manager's clock.
+// If it dates the get before the earlier reading, that clock is behind, and the time of this reading counts instead.
+func (r *queueReading) getTimeSince(previous *queueReading) time.Time {
+	at := r.at.Add(-max(r.sinceGet, 0))
+	if at.Add(2 * ageRounding).Before(previous.at) {
+		return r.at
+	}
+	return at
+}
+
 // committed returns the depth without uncommitted puts. UNCOM also counts uncommitted gets, which are not part of
 // the depth.
 func (r *queueReading) committed() int {

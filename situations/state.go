@@ -120,7 +120,8 @@ func (s *State) encode() ([]byte, error) {
 // errUnreadableState marks a stored state that this release cannot use.
 var errUnreadableState = errors.New("the stored state of an item is not readable")
 
-// decodeState parses the stored form. It rejects values that the state machine cannot produce.
+// decodeState parses the stored form. It rejects values that the state machine cannot produce. It does not check
+// learnt values; loadState does.
 func decodeState(b []byte) (State, error) {
 	var s storedState
 	if err := json.Unmarshal(b, &s); err != nil {
@@ -129,8 +130,7 @@ func decodeState(b []byte) (State, error) {
 	switch {
 	case s.Version != stateVersion:
 		return State{}, fmt.Errorf("%w: it has version %d, this release reads %d", errUnreadableState, s.Version, stateVersion)
-	case s.Phase > Recovering || s.Count < 0 || s.Held < 0 || s.Gone < 0 || s.Sequence < 0,
-		s.Relapses < 0 || s.Relapses > maxDoublings || s.Trial.Failures < 0 || s.Trial.Failures > maxDoublings || s.Marks.Period < 0 || s.Marks.Leftovers < 0:
+	case s.Phase > Recovering || s.Count < 0 || s.Held < 0 || s.Gone < 0 || s.Sequence < 0:
 		return State{}, fmt.Errorf("%w: its numbers are out of range", errUnreadableState)
 	}
 	return State{

@@ -1,0 +1,55 @@
+package situations
+
+import (
+	"fmt"
+	"math"
+)
+
+// droppedValue is a stored, learnt value that made no sense.
+type droppedValue struct {
+	key  Key
+	text string // the name and the value
+}
+
+// dropSenselessValues resets the learnt values that are out of range, and describes them. Later samples teach them
+// again, so they must not prevent a start. The phase and the claim stay, because the restore depends on them.
+func (s *State) dropSenselessValues() (dropped []string) {
+	findings := &s.outage.findings
+	if findings.Period < 0 {
+		dropped = append(dropped, fmt.Sprintf("polling period %v", findings.Period))
+		findings.Period = 0
+	}
+	checkCount := func(name string, count *int, limit int) {
+		if *count < 0 || *count > limit {
+			dropped = append(dropped, fmt.Sprintf("%s %d", name, *count))
+			*count = 0
+		}
+	}
+	checkCount("leftovers", &findings.Leftovers, math.MaxInt)
+	checkCount("relapses", &s.relapses.count, maxDoublings)
+	checkCount("failed trials", &s.outage.trial.Failures, maxDoublings)
+	checkCount("messages at the start of the trial", &s.outage.trial.Waiting, math.MaxInt)
+	return dropped
+}
+
+// loadState decodes a record without its senseless values. The next tick stores a repaired state, so that only one
+// start reports them.
+func (ev *evaluator) loadState(r ItemRecord) (State, error) {
+	st, err := decodeState(r.Data)
+	if err != nil {
+		return State{}, err
+	}
+	dropped := st.dropSenselessValues()
+	if len(dropped) == 0 {
+		return st, nil
+	}
+	for _, text := range dropped {
+		ev.droppedAtLoad = append(ev.droppedAtLoad, droppedValue{key: r.Key, text: text})
+	}
+	data, err := st.encode()
+	if err != nil {
+		return State{}, err
+	}
+	ev.unstored.changes = append(ev.unstored.changes, ItemChange{Key: r.Key, Data: data})
+	return st, nil
+}
