@@ -20,7 +20,7 @@ func (db *DB) Load() ([]situations.ItemRecord, error) {
 	var out []situations.ItemRecord
 	err := db.view("read items", func(tx *bolt.Tx) error {
 		return tx.Bucket(bucketItems).ForEach(func(k, v []byte) error {
-			parts := strings.Split(string(k), "\x00")
+			parts := strings.SplitN(string(k), "\x00", 3) // the name of a process may contain the separator
 			if len(parts) != 3 {
 				return fmt.Errorf("item %q: %w", k, ErrDamaged)
 			}
