@@ -119,6 +119,7 @@ var mayImport = map[string][]string{
 	"internal/e2e/gameday":      {},
 	"internal/e2e/ibmtest":      {"*"},
 	"internal/e2e/simtest":      {"*"},
+	"internal/e2e/readback":     {"*"},
 	"internal/e2e/proctest":     {"*"},
 	"internal/daemon":           {"*"},
 	"internal/tools/demo":       {"*"},
@@ -154,7 +155,7 @@ var mayImport = map[string][]string{
 var anyMayImport = []string{"internal/util/wording", "internal/util/redact", "internal/config/ruleversion"}
 
 // testOnly are packages that no shipped code may import.
-var testOnly = []string{"internal/e2e/testseed", "internal/e2e/testzone", "mqengine/enginetest", "mqengine/local/conntest", "ibmmq/mqi/mqitest", "mqengine/store/storetest", "mqengine/transport/tlstest", "internal/e2e/proctest", "internal/e2e/ibmtest", "internal/e2e/killtest", "internal/e2e/simtest"}
+var testOnly = []string{"internal/e2e/testseed", "internal/e2e/testzone", "mqengine/enginetest", "mqengine/local/conntest", "ibmmq/mqi/mqitest", "mqengine/store/storetest", "mqengine/transport/tlstest", "internal/e2e/proctest", "internal/e2e/readback", "internal/e2e/ibmtest", "internal/e2e/killtest", "internal/e2e/simtest"}
 
 // pure lists the packages that use no I/O, clock, randomness or goroutines. Files whose names start with one of
 // the listed prefixes are exempt: they are the package's shell.

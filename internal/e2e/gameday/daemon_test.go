@@ -19,6 +19,7 @@ import (
 	ibmmqi "github.com/situationd/situationd/ibmmq/mqi"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon"
+	"github.com/situationd/situationd/internal/e2e/readback"
 	"github.com/situationd/situationd/internal/httpapi"
 )
 
@@ -82,8 +83,12 @@ func (h *host) runDaemon(ctx context.Context, dir string, logger hclog.Logger) e
 	if cfg == nil {
 		return fmt.Errorf("daemon file: %v: %w", problems, err)
 	}
+	var unreadable atomic.Pointer[error] // the first one
 	d, err := daemon.New(ctx, daemon.Options{Config: cfg, Data: dir, Logger: logger.Named(h.name()), Outside: &daemon.Outside{
 		HTTP: hostTransport{h.lan, h},
+		Disk: func(s daemon.State, r daemon.Recorder) (daemon.State, daemon.Recorder) {
+			return readback.Wrap(s, func(err error) { unreadable.CompareAndSwap(nil, &err) }), r
+		},
 		OpenLibrary: func(ctx context.Context, o ibmmqi.Options) (ibmmq.Runner, error) {
 			o.Connect = h.connectLibrary
 			runner, err := ibmmqi.Open(ctx, o)
@@ -100,6 +105,9 @@ func (h *host) runDaemon(ctx context.Context, dir string, logger hclog.Logger) e
 	h.handler.Store(&handler)
 	err = d.Run(ctx)
 	h.handler.Store(nil)
+	if first := unreadable.Load(); first != nil {
+		err = errors.Join(err, *first)
+	}
 	return errors.Join(err, d.Close())
 }
 

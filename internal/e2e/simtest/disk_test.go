@@ -18,6 +18,7 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/internal/daemon"
+	"github.com/situationd/situationd/internal/e2e/readback"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
 )
@@ -48,7 +49,9 @@ func newDisk(d *simDaemon) *disk {
 }
 
 func (k *disk) wrap(s daemon.State, r daemon.Recorder) (daemon.State, daemon.Recorder) {
-	k.state, k.recorder, k.synced = s, r, k.length()
+	k.state = readback.Wrap(s, func(err error) { k.d.h.w.fail("%s: %v", k.d.h.name, err) })
+	k.recorder = r
+	k.synced = k.length()
 	return k, k
 }
 
