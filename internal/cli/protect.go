@@ -2,14 +2,16 @@ package cli
 
 import (
 	"context"
-	"io"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/protect"
+	"github.com/situationd/situationd/internal/protect/setup"
 )
 
 type protectFlags struct {
@@ -47,7 +49,8 @@ func newProtectCommand(env *cmdutil.Env) *cobra.Command {
 			if err := f.check(env, queues); err != nil {
 				return err
 			}
-			return f.run(cmd.Context(), env, queues)
+			reporter := &protectReporter{env: env, which: &f.which}
+			return reporter.end(f.run(cmd.Context(), env, f.command(env, reporter), queues))
 		},
 	}
 	f.which.register(cmd)
@@ -100,42 +103,48 @@ func (f *protectFlags) check(env *cmdutil.Env, queues []string) error {
 	return checkProtectArgs(env, "protect", queues, f.which.members.yes, f.dryRun || f.print)
 }
 
-func (f *protectFlags) run(ctx context.Context, env *cmdutil.Env, queues []string) error {
-	site, err := f.inspect(ctx, env, queues)
+func (f *protectFlags) command(env *cmdutil.Env, reporter *protectReporter) *protect.Command {
+	return &protect.Command{
+		Reporter: reporter, Timeout: f.which.members.timeout, ReadOnly: f.print, TakesOver: f.which.members.yes,
+		Ask: func(ctx context.Context, request estate.Request[httpapi.Inspection]) ([]estate.Answer[httpapi.Inspection], error) {
+			return askEstate(ctx, env, &f.which, estate.Options{Work: changeTimeout}, request)
+		},
+	}
+}
+
+func (f *protectFlags) run(ctx context.Context, env *cmdutil.Env, c *protect.Command, queues []string) error {
+	site, err := c.Inspect(ctx, queues)
 	if err != nil {
 		return err
 	}
-	plans, err := site.plans(env.Stderr, queues, &f.options)
+	plans, err := site.Plans(queues, &f.options, c.Reporter.Note)
 	if err != nil {
 		return err
 	}
 	if f.print && f.format != "json" {
-		return site.end(writeTicket(env.Stdout, plans, f.format))
+		return writeTicket(env.Stdout, plans, f.format)
 	}
 	asks := !f.which.members.yes && !f.dryRun && !f.print
 	out := &protectPrinter{env: env, json: f.format == "json", asks: asks}
 	out.instances(plans, f.history(ctx, env, plans))
-	isNew := func(p *setup.Plan) bool { return site.storedRule(p.Instances) == nil }
-	if asks && f.options.Move == nil && slices.ContainsFunc(plans, isNew) {
+	if asks && f.options.Move == nil && slices.ContainsFunc(plans, site.IsNew) {
 		f.options.MoveIfNew = cmdutil.Ask(env, "May waiting messages move to another instance? That changes their order.")
-		if plans, err = site.plans(io.Discard, queues, &f.options); err != nil {
+		if plans, err = site.Plans(queues, &f.options, func(string) {}); err != nil {
 			return err
 		}
 	}
-	open := slices.DeleteFunc(slices.Clone(plans), site.isApplied)
+	open := slices.DeleteFunc(slices.Clone(plans), site.IsApplied)
 	out.changes(plans)
 	if f.dryRun || f.print {
-		return site.end(out.result(plans, open, true))
+		return out.result(plans, open, true)
 	}
 	if asks && len(open) > 0 {
 		if err := cmdutil.ConfirmWith(env, "protect", "Apply?"); err != nil {
 			return err
 		}
 	}
-	for batch := range slices.Chunk(open, maxBatch) {
-		if err := site.apply(ctx, batch); err != nil {
-			return err
-		}
+	if err := site.Apply(ctx, open); err != nil {
+		return err
 	}
-	return site.end(out.result(plans, open, false))
+	return out.result(plans, open, false)
 }

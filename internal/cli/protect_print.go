@@ -9,9 +9,8 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
-	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/internal/protect/setup"
 	"github.com/situationd/situationd/internal/tools/importer/ruletext"
-	"github.com/situationd/situationd/internal/tools/report"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -48,18 +47,6 @@ func (w *protectPrinter) instances(plans []*setup.Plan, history map[string]strin
 		}
 		w.line(fmt.Sprintf("%s in %s: %s.%s", p.Rule.Queue, wording.Series(p.Rule.Clusters), strings.Join(list, ", "), history[p.Rule.Queue]))
 	}
-}
-
-// historyText returns a sentence after a blank, or "" if the samples show too little.
-func historyText(q *report.Queue) string {
-	switch {
-	case q.Gaps == nil, *q.Gaps == 0 && q.Advice == report.Unknown:
-		return ""
-	case *q.Gaps == 0:
-		return " Last 7 days: no gaps."
-	}
-	c := q.Cells()
-	return fmt.Sprintf(" Last 7 days: %s, the longest %s, %s %s stranded.", wording.Count(*q.Gaps, "gap"), c.Longest, c.Stranded, wording.Agree(*q.Stranded, "message", "messages"))
 }
 
 func (w *protectPrinter) changes(plans []*setup.Plan) {

@@ -17,7 +17,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/internal/protect/setup"
 )
 
 const orders = "DEFINE QLOCAL(ORDERS) CLUSTER(C1) DEFBIND(OPEN) DEFPSIST(YES)\n"

@@ -25,8 +25,8 @@ type API struct {
 	*dryRunner
 	*doctorChecks
 	*drainer
-	*inspector
-	*preparer
+	httpapi.Inspector
+	httpapi.Preparer
 }
 
 // API returns the operations that clients can call.
@@ -35,7 +35,7 @@ func (d *Daemon) API() *API { return d.server.api }
 // wireAPI builds the parts that serve requests. The runner, the engine and the source must exist already.
 func (d *Daemon) wireAPI(v6 bool) {
 	d.server.api = &API{
-		Daemon: d, doctorChecks: d.checks.doctor,
+		Daemon: d, doctorChecks: d.checks.doctor, Inspector: d.checks.member, Preparer: d.checks.member,
 		operator: &operator{
 			qmgr: d.qmgr, observe: d.observe, config: d.config, source: d.source, conns: d.acting.conns, lastReaders: d.sampling.lastReaders,
 			runner: d.runner, engine: d.engine, rules: d.rules.Load, ready: d.Ready, leftovers: d.acting.leftovers, shared: d.lease != nil,
@@ -58,8 +58,6 @@ func (d *Daemon) wireAPI(v6 bool) {
 			},
 		},
 	}
-	d.server.api.inspector = &inspector{facts: d.checks.protector, trial: d.server.api.dryRunner}
-	d.server.api.preparer = newPreparer(d, d.server.api.inspector)
 	d.server.api.drainer = &drainer{
 		qmgr: d.qmgr, v6: v6, link: d.link, source: d.source, engine: d.engine, drains: actions.DrainsOf(d.engine), peers: d.peers,
 		moves: d.server.api.manualMoves, keepSampling: d.server.api.operator.keepSampling, turn: make(chan struct{}, 1),

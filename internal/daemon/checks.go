@@ -4,12 +4,14 @@ import (
 	"context"
 
 	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/protect"
 )
 
 // checks are the parts that find and report problems.
 type checks struct {
 	warnings    *warnings
 	protector   *protector
+	member      *protect.Member
 	doctor      *doctorChecks
 	disk        *diskWatch
 	deadLetters *deadLetters
@@ -24,6 +26,7 @@ func (c *checks) start(start startFunc, simulated bool) {
 		start("dead letters", func(ctx context.Context) error { c.deadLetters.run(ctx); return nil })
 		start("protection", func(ctx context.Context) error { c.protector.run(ctx); return nil })
 	}
+	start("protect", func(ctx context.Context) error { c.member.Run(ctx); return nil })
 	start("disk", func(ctx context.Context) error { c.disk.run(ctx); return nil })
 	start("doctor", func(ctx context.Context) error { c.doctor.run(ctx); return nil })
 	start("warnings", func(ctx context.Context) error { c.warnings.run(ctx); return nil })

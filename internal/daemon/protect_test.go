@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -122,7 +123,7 @@ func TestProtect_TakesOnlyItsOwnRulesFromOperators(t *testing.T) {
 func TestUnprotect_StandbyWaitsForNoRestore(t *testing.T) {
 	t.Parallel()
 	w, d := startForProtect(t, "")
-	w.eventually("Q is lowered", func() bool { return d.server.api.isLowered("Q") })
+	w.eventually("Q is lowered", func() bool { return len(d.engine.Lowered()) > 0 })
 	file, err := os.ReadFile(filepath.Join(w.dir, "situationd.yaml"))
 	if err := errors.Join(err, d.stop()); err != nil {
 		t.Fatal(err)
@@ -137,4 +138,19 @@ func TestUnprotect_StandbyWaitsForNoRestore(t *testing.T) {
 	if err != nil || len(out.Removed) != 1 || len(out.Lowered) > 0 {
 		t.Errorf("%+v, %v", out, err)
 	}
+}
+
+func TestProtect_WarnsWhileTheDeciderIsLost(t *testing.T) {
+	t.Parallel()
+	w, d := startForProtect(t, "")
+	const open = `{"Open":{"ID":"a","By":"alice","Decider":"QM1","Outcome":"pending","Altered":true}}`
+	if err := errors.Join(d.stop(), os.WriteFile(filepath.Join(d.dir, "protect.json"), []byte(open), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	d = w.start(Options{})
+	w.eventually("the warning", func() bool { return warns(d, "by alice waits for the daemon of QM1") })
+}
+
+func warns(d *daemon, text string) bool {
+	return slices.ContainsFunc(d.Status().Warnings, func(w httpapi.Warning) bool { return strings.Contains(w.Text, text) })
 }

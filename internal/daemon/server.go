@@ -62,7 +62,6 @@ func ignoreClosed(fn func() error) func() error {
 // start runs the console and the reports until the daemon stops, and serves requests until serving ends.
 func (s *server) start(serving context.Context, start startFunc, cfg *config.HTTP, logger hclog.Logger) {
 	start("console", func(ctx context.Context) error { s.console.Run(ctx); return nil })
-	start("protect", func(ctx context.Context) error { s.api.preparer.run(ctx); return nil })
 	start("reports", func(ctx context.Context) error { s.reports.Run(ctx); return nil })
 	if s.socket != nil {
 		start("socket", func(context.Context) error {

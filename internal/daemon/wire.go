@@ -68,6 +68,7 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 		return err
 	}
 	d.runner.Assume(itemsThatLowered(d.folder.recovered))
+	d.wireProtect()
 	d.applyRules(rules)
 	d.reloads.recordResult(nil)
 	d.wireChecks()
@@ -159,7 +160,7 @@ func (d *Daemon) wireChecks() {
 	}
 	sources.engine, sources.leftovers = d.engine, d.acting.leftovers
 	sources.files = &fileWarnings{web: &d.server.web, peers: d.peers}
-	sources.protectWait = func() string { return d.server.api.preparer.waitWarning() }
+	sources.protectWait = d.checks.member.WaitWarning
 	d.checks.warnings = newWarnings(sources, d.logger.Named("warnings"))
 	d.checks.protector = &protector{
 		maintained: d.runner.Maintained, inactive: coordination{d}.inactiveReason, storage: func() (time.Time, error) { return d.checks.disk.current() },

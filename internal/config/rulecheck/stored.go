@@ -9,7 +9,7 @@ import (
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/datadir"
-	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/internal/protect/setup"
 )
 
 // StoredFile is the rule file that situationd protect keeps in a daemon's folder.

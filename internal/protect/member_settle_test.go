@@ -1,17 +1,23 @@
-package daemon
+package protect
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
-	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/protect/setup"
 )
 
 // The decider QM1 never answers. QM3 answers with the outcome that it knows.
@@ -37,11 +43,9 @@ func TestProtect_DeciderIsLost(t *testing.T) {
 				fmt.Fprintf(w, `{"qmgr":"QM3","ready":true,"outcome":%q}`, known.Load())
 			}))
 			t.Cleanup(other.Close)
-			w := newFixture(t, hostedFile+"peers: [{file: members.yaml}]\n", "version: 1\nsituations: [{name: S, watch: {queue: Q}, formula: IPPROCS == 0, severity: minor}]\n")
-			w.write("members.yaml", fmt.Sprintf("- {targets: [%q], labels: {__qmgr: QM1}}\n- {targets: [%q], labels: {__qmgr: QM3}}\n", lost.Listener.Addr(), other.Listener.Addr()))
-			d := w.start(Options{})
-			w.eventually("a sample", func() bool { return d.Ready() == nil })
-			p, change := d.server.api.preparer, setup.Change{Name: "Q", Type: "QLOCAL", Attr: "CLWLPRTY", To: "5"}
+			host := newHost(t)
+			host.Members = func() []estate.Member { return []estate.Member{memberAt("QM1", lost), memberAt("QM3", other)} }
+			p, change := NewMember(host), setup.Change{Name: "Q", Type: "QLOCAL", Attr: "CLWLPRTY", To: "5"}
 			var err error
 			if change.From, err = p.read(t.Context(), &change); err != nil || change.From != "0" {
 				t.Fatal(change.From, err)
@@ -57,10 +61,9 @@ func TestProtect_DeciderIsLost(t *testing.T) {
 			if err := p.busyError(); !strings.Contains(err.Error(), wait) {
 				t.Errorf("the refusal is %v", err)
 			}
-			d.checks.warnings.requestUpdate()
-			w.eventually("the warning", func() bool {
-				return slices.ContainsFunc(d.Status().Warnings, func(w httpapi.Warning) bool { return strings.Contains(w.Text, wait) })
-			})
+			if got := p.WaitWarning(); !strings.Contains(got, wait) {
+				t.Errorf("the warning is %q", got)
+			}
 
 			p.work.Lock()
 			known.Store(c.known)
@@ -69,8 +72,8 @@ func TestProtect_DeciderIsLost(t *testing.T) {
 			before := time.Now()
 			open := p.settle(t.Context())
 			priority, err := p.read(t.Context(), &change)
-			if got := p.ProtectOutcome("a"); err != nil || got != c.want || priority != c.priority || open != (c.want == httpapi.Pending) || open != (p.waitWarning() != "") {
-				t.Errorf("%s, open %t, priority %s, warning %q, %v; want %s and %s", got, open, priority, p.waitWarning(), err, c.want, c.priority)
+			if got := p.ProtectOutcome("a"); err != nil || got != c.want || priority != c.priority || open != (c.want == httpapi.Pending) || open != (p.WaitWarning() != "") {
+				t.Errorf("%s, open %t, priority %s, warning %q, %v; want %s and %s", got, open, priority, p.WaitWarning(), err, c.want, c.priority)
 			}
 			p.work.Lock()
 			defer p.work.Unlock()
@@ -80,3 +83,41 @@ func TestProtect_DeciderIsLost(t *testing.T) {
 		})
 	}
 }
+
+func memberAt(qmgr string, server *httptest.Server) estate.Member {
+	return estate.Member{QMgr: qmgr, Endpoints: []estate.Endpoint{{URL: server.URL, HTTP: server.Client()}}}
+}
+
+// newHost returns the host of QM2, which has one queue and has lowered nothing.
+func newHost(t *testing.T) *Host {
+	t.Helper()
+	queue := fakeQueue{"CLWLPRTY": "0"}
+	return &Host{
+		QMgr: "QM2", Dir: t.TempDir(), Config: &config.Config{}, Logger: hclog.NewNullLogger(), Manager: queue, Engine: idleEngine{}, Journal: noJournal{},
+		Reload: func(context.Context, string) (string, error) { return "", nil },
+	}
+}
+
+type fakeQueue map[string]string
+
+func (q fakeQueue) Set(_ context.Context, _, _ string, values []actions.Value) error {
+	for _, v := range values {
+		q[v.Attr] = v.Value
+	}
+	return nil
+}
+
+func (q fakeQueue) ReadBack(_ context.Context, _, _ string, attrs []string) (values []actions.Value, _ error) {
+	for _, attr := range attrs {
+		values = append(values, actions.Value{Attr: attr, Value: q[attr]})
+	}
+	return values, nil
+}
+
+type idleEngine struct{ Engine }
+
+func (idleEngine) Lowered() []actions.Standing { return nil }
+
+type noJournal struct{ actions.Recorder }
+
+func (noJournal) Append(journal.Entry, bool) error { return nil }

@@ -1,4 +1,4 @@
-package cli
+package protect
 
 import (
 	"context"
@@ -10,16 +10,19 @@ import (
 
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
-	"github.com/situationd/situationd/internal/protection/setup"
+	"github.com/situationd/situationd/internal/protect/setup"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // maxBatch limits the queues of one change, so that a step fits into a request.
 const maxBatch = 100
 
+// maxNamed limits the names in one message.
+const maxNamed = 20
+
 // rollout sends the steps of one change to the members.
 type rollout struct {
-	site        *protectSite
+	site        *Site
 	plans       []*setup.Plan
 	id, decider string
 	limit       time.Duration // of one step
@@ -50,14 +53,12 @@ func (r *rollout) send(ctx context.Context, to []*inspected, step, want string) 
 	})
 }
 
-// step is like send, but prints the failures, and reports whether there was none.
+// step is like send, but passes on the failures, and reports whether there was none.
 func (r *rollout) step(ctx context.Context, to []*inspected, step, want string) (ok bool) {
 	ok = true
 	for i, err := range r.send(ctx, to, step, want) {
 		if qmgr := to[i].Status.QMgr; err != nil {
-			var o outcome
-			o.failRequest(&to[i].Daemon, err)
-			r.site.fail(qmgr, o.code, fmt.Sprintf("%s: %s: %v", qmgr, step, err))
+			r.site.cmd.Reporter.StepFailed(&to[i].Daemon, step, err)
 			r.failed, ok = append(r.failed, qmgr), false
 		}
 	}
@@ -65,11 +66,21 @@ func (r *rollout) step(ctx context.Context, to []*inspected, step, want string) 
 }
 
 func (r *rollout) failure(consequence string) error {
-	return r.site.errorf("protect failed on %s; %s", wording.List(slices.Compact(slices.Sorted(slices.Values(r.failed))), maxNamed), consequence)
+	return fmt.Errorf("protect failed on %s; %s", wording.List(slices.Compact(slices.Sorted(slices.Values(r.failed))), maxNamed), consequence)
+}
+
+// Apply carries out the plans, in batches.
+func (s *Site) Apply(ctx context.Context, plans []*setup.Plan) error {
+	for batch := range slices.Chunk(plans, maxBatch) {
+		if err := s.apply(ctx, batch); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // apply has all members with an instance make the changes, or none. The other daemons then store the rules.
-func (s *protectSite) apply(ctx context.Context, plans []*setup.Plan) error {
+func (s *Site) apply(ctx context.Context, plans []*setup.Plan) error {
 	var hosts []*inspected
 	others := slices.Clone(s.spare)
 	for _, d := range s.active {
@@ -79,7 +90,7 @@ func (s *protectSite) apply(ctx context.Context, plans []*setup.Plan) error {
 			others = append(others, d)
 		}
 	}
-	r := &rollout{site: s, plans: plans, id: rand.Text(), decider: hosts[0].Status.QMgr, limit: s.timeout + time.Duration(len(plans))*250*time.Millisecond}
+	r := &rollout{site: s, plans: plans, id: rand.Text(), decider: hosts[0].Status.QMgr, limit: s.cmd.Timeout + time.Duration(len(plans))*250*time.Millisecond}
 	if !r.step(ctx, hosts[:1], "begin", httpapi.Pending) || !r.step(ctx, hosts[1:], "begin", httpapi.Pending) || !r.step(ctx, hosts, "alter", httpapi.Pending) {
 		err := r.failure("the members put their values back; run protect again when that is mended")
 		r.step(ctx, hosts, "cancel", "")
@@ -95,8 +106,8 @@ func (s *protectSite) apply(ctx context.Context, plans []*setup.Plan) error {
 
 // takeOver ends a change of another command, and reports whether it has. The decider cancels the change unless it is
 // confirmed. If the decider has no record, as after a failover, the daemons must settle the change themselves.
-func (s *protectSite) takeOver(ctx context.Context, id string, decider *inspected, holders []*inspected) bool {
-	r := &rollout{id: id, limit: s.timeout}
+func (s *Site) takeOver(ctx context.Context, id string, decider *inspected, holders []*inspected) bool {
+	r := &rollout{id: id, limit: s.cmd.Timeout}
 	for _, end := range []struct{ outcome, step string }{{httpapi.Abandoned, "cancel"}, {httpapi.Confirmed, "confirm"}} {
 		if r.send(ctx, []*inspected{decider}, "cancel", end.outcome)[0] == nil {
 			return errors.Join(r.send(ctx, holders, end.step, end.outcome)...) == nil

@@ -1,4 +1,4 @@
-package daemon
+package protect
 
 import (
 	"context"
@@ -14,71 +14,71 @@ import (
 // maxAskPause limits the growing pause between two questions about an outcome.
 const maxAskPause = 20 * time.Second
 
-// run settles changes that the command has left open.
-func (t *preparer) run(ctx context.Context) {
+// Run settles changes that the command has left open.
+func (m *Member) Run(ctx context.Context) {
 	for {
 		var again <-chan time.Time
-		if t.settle(ctx) {
+		if m.settle(ctx) {
 			again = time.After(time.Second)
 		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-t.wake:
+		case <-m.wake:
 		case <-again:
 		}
 	}
 }
 
 // settle ends an overdue change, and reports whether one is still open.
-func (t *preparer) settle(ctx context.Context) bool {
-	t.work.Lock()
-	defer t.work.Unlock()
-	open := t.state.Open
-	if open == nil || time.Now().Before(t.deadline) {
+func (m *Member) settle(ctx context.Context) bool {
+	m.work.Lock()
+	defer m.work.Unlock()
+	open := m.state.Open
+	if open == nil || time.Now().Before(m.deadline) {
 		return open != nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	outcome := httpapi.Abandoned // the decider confirms only after all members have altered
-	if open.Outcome == httpapi.Pending && open.Altered && open.Decider != t.d.qmgr {
-		if outcome = t.learnOutcome(ctx, open); outcome == httpapi.Pending {
+	if open.Outcome == httpapi.Pending && open.Altered && open.Decider != m.host.QMgr {
+		if outcome = m.learnOutcome(ctx, open); outcome == httpapi.Pending {
 			return true
 		}
 	}
-	if err := t.finish(ctx, outcome); err != nil {
-		t.d.logger.Warn("cannot settle an unfinished protect; retrying", "error", err)
-		t.deadline = time.Now().Add(2 * time.Second)
+	if err := m.finish(ctx, outcome); err != nil {
+		m.host.Logger.Warn("cannot settle an unfinished protect; retrying", "error", err)
+		m.deadline = time.Now().Add(2 * time.Second)
 	}
-	return t.state.Open != nil
+	return m.state.Open != nil
 }
 
 // learnOutcome asks the decider, and if that is silent, the other members. While nobody knows the outcome, it
 // postpones the deadline and returns Pending. In the end it abandons the change, as the decider does with every
 // change that it has not confirmed.
-func (t *preparer) learnOutcome(ctx context.Context, open *openChange) string {
-	outcome := t.askDecider(ctx, open.Decider, open.ID)
+func (m *Member) learnOutcome(ctx context.Context, open *openChange) string {
+	outcome := m.askDecider(ctx, open.Decider, open.ID)
 	if outcome == "" {
-		outcome = t.askOthers(ctx, open)
+		outcome = m.askOthers(ctx, open)
 	}
 	if outcome == httpapi.Confirmed || outcome == httpapi.Abandoned {
 		return outcome
 	}
-	if !t.waiting.Swap(true) {
-		t.firstAsked = time.Now()
+	if !m.waiting.Swap(true) {
+		m.firstAsked = time.Now()
 	}
-	if waited := time.Since(t.firstAsked); waited < httpapi.DeciderWait {
-		t.deadline = time.Now().Add(min(waited/4, maxAskPause))
+	if waited := time.Since(m.firstAsked); waited < httpapi.DeciderWait {
+		m.deadline = time.Now().Add(min(waited/4, maxAskPause))
 		return httpapi.Pending
 	}
-	t.d.logger.Error("no member knows the outcome of an unfinished protect, so its values are put back; when the decider returns, "+
+	m.host.Logger.Error("no member knows the outcome of an unfinished protect, so its values are put back; when the decider returns, "+
 		"compare its priorities with those of the other instances, and run protect again", "decider", open.Decider, "by", open.By)
 	return httpapi.Abandoned
 }
 
 // askDecider returns the outcome that the decider reports, or "" if it does not answer.
-func (t *preparer) askDecider(ctx context.Context, qmgr, id string) string {
-	for _, a := range t.askOutcome(ctx, id, func(m estate.Member) bool { return m.QMgr != qmgr }) {
+func (m *Member) askDecider(ctx context.Context, qmgr, id string) string {
+	for _, a := range m.askOutcome(ctx, id, func(other estate.Member) bool { return other.QMgr != qmgr }) {
 		for i := range a.Replies {
 			if outcome := a.Replies[i].Value.Outcome; outcome != "" {
 				return outcome
@@ -93,8 +93,8 @@ func (t *preparer) askDecider(ctx context.Context, qmgr, id string) string {
 
 // askOthers returns the outcome that another member has learnt, or "". Confirmed takes precedence, because only the
 // decider can be its source.
-func (t *preparer) askOthers(ctx context.Context, open *openChange) (outcome string) {
-	for _, a := range t.askOutcome(ctx, open.ID, func(m estate.Member) bool { return m.QMgr == open.Decider }) {
+func (m *Member) askOthers(ctx context.Context, open *openChange) (outcome string) {
+	for _, a := range m.askOutcome(ctx, open.ID, func(other estate.Member) bool { return other.QMgr == open.Decider }) {
 		for i := range a.Replies {
 			switch a.Replies[i].Value.Outcome {
 			case httpapi.Confirmed:
@@ -107,25 +107,25 @@ func (t *preparer) askOthers(ctx context.Context, open *openChange) (outcome str
 	return outcome
 }
 
-func (t *preparer) askOutcome(ctx context.Context, id string, skip func(estate.Member) bool) []estate.Answer[httpapi.ProtectOutcome] {
-	members := slices.DeleteFunc(estateOf(t.d.peers.Members(), t.d.peers.URLs()), skip)
+func (m *Member) askOutcome(ctx context.Context, id string, skip func(estate.Member) bool) []estate.Answer[httpapi.ProtectOutcome] {
+	members := slices.DeleteFunc(m.host.Members(), skip)
 	return estate.Ask(ctx, members, estate.Options{}, func(ctx context.Context, d *estate.Daemon) (v httpapi.ProtectOutcome, err error) {
 		err = d.Get(ctx, "/api/v1/protect/outcome?id="+url.QueryEscape(id), &v)
 		return v, err
 	})
 }
 
-// waitWarning describes the wait for the decider, or returns "".
-func (t *preparer) waitWarning() string {
-	if open := t.unfinished.Load(); open != nil && t.waiting.Load() {
+// WaitWarning describes the wait for the decider, or returns "".
+func (m *Member) WaitWarning() string {
+	if open := m.unfinished.Load(); open != nil && m.waiting.Load() {
 		return open.DescribeWait()
 	}
 	return ""
 }
 
 // busyError refuses a change because another is open.
-func (t *preparer) busyError() error {
-	if text := t.waitWarning(); text != "" {
+func (m *Member) busyError() error {
+	if text := m.WaitWarning(); text != "" {
 		return fmt.Errorf("%w: %s", httpapi.ErrBusy, text)
 	}
 	return fmt.Errorf("%w: another protect is unfinished; try again when the daemons have settled it, usually within a minute", httpapi.ErrBusy)

@@ -1,0 +1,69 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/protect"
+	"github.com/situationd/situationd/internal/util/wording"
+)
+
+// protectReporter prints the events of protect, and derives its exit code from them.
+type protectReporter struct {
+	env    *cmdutil.Env
+	which  *daemonFlags
+	hinted bool // the hint on the login was printed
+	failed []string
+	code   int
+}
+
+// Note prints a line.
+func (r *protectReporter) Note(text string) { fmt.Fprintln(r.env.Stderr, cmdutil.OneLine(text)) }
+
+// Silent records a member that does not answer.
+func (r *protectReporter) Silent(qmgr, reason string) {
+	r.fail(qmgr, cmdutil.ExitUnreachable, "no answer: "+qmgr+": "+reason)
+}
+
+// Refused records a member that accepts no change.
+func (r *protectReporter) Refused(qmgr, reason string, byLogin bool) {
+	r.fail(qmgr, cmdutil.ExitRefused, "refused: "+qmgr+": "+reason)
+	if !byLogin || r.hinted {
+		return
+	}
+	r.hinted = true
+	if hint := r.which.loginHint(r.env); hint != "" {
+		r.Note("note: " + hint)
+	}
+}
+
+// StepFailed records a request that has failed.
+func (r *protectReporter) StepFailed(d *estate.Daemon, step string, err error) {
+	var o outcome
+	o.failRequest(d, err)
+	r.fail(d.Status.QMgr, o.code, fmt.Sprintf("%s: %s: %v", d.Status.QMgr, step, err))
+}
+
+func (r *protectReporter) fail(qmgr string, code int, line string) {
+	r.Note(line)
+	r.code = worseCode(r.code, code)
+	if !slices.Contains(r.failed, qmgr) {
+		r.failed = append(r.failed, qmgr)
+	}
+}
+
+// end adds the exit code to the result of the command. A member that was left out is an error too.
+func (r *protectReporter) end(err error) error {
+	switch {
+	case errors.As(err, new(*cmdutil.ExitError)), err == nil && len(r.failed) == 0:
+		return err
+	case errors.As(err, new(*protect.UndecidedError)):
+		return &cmdutil.ExitError{Code: cmdutil.ExitUnreachable, Err: err}
+	case err == nil:
+		err = fmt.Errorf("protect has left out %s, where the rule may be missing; run protect again when that is mended", wording.List(r.failed, maxNamed))
+	}
+	return &cmdutil.ExitError{Code: worseCode(r.code, cmdutil.ExitFailed), Err: err}
+}

@@ -1,0 +1,114 @@
+package protect
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/util/atomicfile"
+	"github.com/situationd/situationd/situations"
+)
+
+const (
+	// inspectTimeout ends an inspection before the client gives up.
+	inspectTimeout = 30 * time.Second
+	// restoreTimeout limits the wait of Unprotect for lowered instances.
+	restoreTimeout = 8 * time.Second
+)
+
+// Host has the parts of a daemon that its Member uses.
+type Host struct {
+	QMgr    string
+	Dir     string // the daemon's folder
+	Config  *config.Config
+	Logger  hclog.Logger
+	Link    *backend.Link
+	Manager actions.QueueManager
+	Engine  Engine
+	Runner  *situations.Runner
+	Journal actions.Recorder
+	Rules   func() *situations.RuleSet
+	Members func() []estate.Member
+	// Refusal returns the reason why the daemon accepts no rules, or "".
+	Refusal func() string
+	// ConfirmLease returns the reason why the daemon may not change its queue manager now, or "".
+	ConfirmLease func(context.Context) string
+	// Reload activates the rule files.
+	Reload func(ctx context.Context, by string) (string, error)
+	// Peek takes an extra sample for rules that are not in force.
+	Peek func(context.Context, *situations.RuleSet) (protection.Facts, error)
+}
+
+// Engine is the part of actions.Engine that a Member uses.
+type Engine interface {
+	Holds() []actions.PersonHold
+	Lowered() []actions.Standing
+}
+
+// Member carries out one daemon's part of situationd protect, a two-phase commit. One member, the decider,
+// holds the outcome: it cancels a change that nobody confirms in time, and the other members ask it. So all
+// members keep a change or all put it back, even if the command or a daemon dies between two steps. Only a
+// decider that is silent for httpapi.DeciderWait can end up with another outcome than the rest.
+type Member struct {
+	host *Host
+	wake chan struct{}
+	// outcomes maps ids to outcomes. Peers read it without waiting for work.
+	outcomes   atomic.Pointer[map[string]string]
+	unfinished atomic.Pointer[httpapi.UnfinishedProtect]
+	// waiting is set while the open change is overdue and its outcome is unknown.
+	waiting atomic.Bool
+
+	work       sync.Mutex // guards the fields below, and serializes the steps
+	state      protectState
+	deadline   time.Time // zero after a restart
+	firstAsked time.Time // when the waiting began. It is not stored, so that a site that was down waits anew.
+}
+
+// NewMember returns the Member of a daemon, with the change that its last run left open.
+func NewMember(host *Host) *Member {
+	m := &Member{host: host, wake: make(chan struct{}, 1)}
+	if err := readJSON(filepath.Join(host.Dir, protectStateFile), &m.state); err != nil {
+		host.Logger.Error("cannot read the state of protect; compare the priorities of the queues that it changed last", "error", err)
+	}
+	m.publish()
+	return m
+}
+
+// readJSON reads a file, if it exists.
+func readJSON(path string, into any) error {
+	data, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(data, into)
+}
+
+func writeJSON(path string, value any) error {
+	data, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	return atomicfile.Write(path, data, 0o640)
+}
+
+func badRequest(format string, args ...any) error {
+	return fmt.Errorf("%w: %s", httpapi.ErrBadRequest, fmt.Sprintf(format, args...))
+}

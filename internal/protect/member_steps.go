@@ -1,0 +1,242 @@
+package protect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/protect/setup"
+	"github.com/situationd/situationd/situations"
+)
+
+const (
+	protectStateFile = "protect.json"
+	maxEndedChanges  = 100
+	maxWithinSeconds = 3600
+)
+
+// protectState is the content of protectStateFile.
+type protectState struct {
+	Open  *openChange
+	Ended [][2]string // id and outcome, oldest first
+}
+
+type openChange struct {
+	ID, By, Decider, Outcome string
+	Rules                    []setup.Rule
+	Changes                  []setup.Change
+	Altered                  bool // all changes were made
+}
+
+func (m *Member) publish() {
+	outcomes := map[string]string{}
+	for _, e := range m.state.Ended {
+		outcomes[e[0]] = e[1]
+	}
+	var unfinished *httpapi.UnfinishedProtect
+	if o := m.state.Open; o != nil {
+		outcomes[o.ID], unfinished = o.Outcome, &httpapi.UnfinishedProtect{ID: o.ID, By: o.By, Decider: o.Decider}
+	}
+	if unfinished == nil || outcomes[unfinished.ID] != httpapi.Pending {
+		m.waiting.Store(false)
+	}
+	m.unfinished.Store(unfinished)
+	m.outcomes.Store(&outcomes)
+}
+
+// save makes a state durable before it takes effect.
+func (m *Member) save(next protectState) error {
+	if err := writeJSON(filepath.Join(m.host.Dir, protectStateFile), next); err != nil {
+		return fmt.Errorf("record the step of protect: %w", err)
+	}
+	m.state = next
+	m.publish()
+	return nil
+}
+
+// ProtectOutcome returns the outcome of a change, or "" for an unknown one.
+func (m *Member) ProtectOutcome(id string) string { return (*m.outcomes.Load())[id] }
+
+// Protect carries out one step.
+func (m *Member) Protect(ctx context.Context, by string, r httpapi.ProtectRequest) (out httpapi.ProtectOutcome, err error) {
+	if reason := m.host.Refusal(); reason != "" {
+		return out, fmt.Errorf("%w: %s", httpapi.ErrRefused, reason)
+	}
+	if !setup.IsName(r.ID) {
+		return out, badRequest("id has 1 to 48 letters and digits")
+	}
+	var rules []setup.Rule
+	for _, q := range r.Queues {
+		if err := q.Rule.Check(); err != nil || q.Priority < 0 || q.Priority > 9 {
+			return out, badRequest("%v", cmp.Or(err, errors.New("a priority is at most 9")))
+		}
+		rules = append(rules, q.Rule)
+	}
+	m.work.Lock()
+	defer m.work.Unlock()
+	switch open := m.state.Open; {
+	case r.Step == "begin" && len(rules) > 0:
+		err = m.begin(ctx, by, &r, rules)
+	case r.Step == "store" && len(rules) > 0:
+		if _, err = m.instances(ctx, rules); err == nil {
+			err = m.store(ctx, by, rules)
+		}
+	case !slices.Contains([]string{"alter", "confirm", "cancel"}, r.Step):
+		err = badRequest("step is begin or store with queues, or alter, confirm or cancel")
+	case open == nil || open.ID != r.ID: // the answer has the outcome
+	case r.Step == "alter" && open.Outcome == httpapi.Pending:
+		err = m.alter(ctx, *open)
+	case r.Step == "confirm" && open.Altered:
+		err = m.finish(ctx, httpapi.Confirmed)
+	case r.Step == "cancel":
+		err = m.finish(ctx, httpapi.Abandoned)
+	}
+	return httpapi.ProtectOutcome{Outcome: m.ProtectOutcome(r.ID)}, err
+}
+
+// begin derives the changes and records them. It changes no queue.
+func (m *Member) begin(ctx context.Context, by string, r *httpapi.ProtectRequest, rules []setup.Rule) error {
+	if m.state.Open != nil || m.ProtectOutcome(r.ID) != "" {
+		return m.busyError()
+	}
+	if reason := m.host.ConfirmLease(ctx); reason != "" {
+		return fmt.Errorf("%w: %s", httpapi.ErrRefused, reason)
+	}
+	if r.Decider != m.host.QMgr && m.askDecider(ctx, r.Decider, r.ID) != httpapi.Pending {
+		return fmt.Errorf("%w: the daemon cannot reach that of %.48s; name all members under peers", httpapi.ErrRefused, r.Decider)
+	}
+	if _, err := m.merged(rules); err != nil {
+		return err
+	}
+	open := &openChange{ID: r.ID, By: by, Decider: r.Decider, Outcome: httpapi.Pending, Rules: rules}
+	instances, err := m.instances(ctx, rules)
+	if err != nil {
+		return err
+	}
+	for _, q := range r.Queues {
+		i := slices.IndexFunc(instances, func(in setup.Instance) bool { return in.Queue == q.Rule.Queue })
+		if q.Seen != nil && (i < 0 || instances[i].Priority != *q.Seen) {
+			return fmt.Errorf("%w: %s was changed after the plan was made", httpapi.ErrBusy, q.Rule.Queue)
+		}
+		if i < 0 {
+			continue
+		}
+		in := &instances[i]
+		for _, c := range setup.Changes(in, &q.Rule, q.Priority) {
+			if c.From, err = m.read(ctx, &c); err != nil {
+				return err
+			}
+			open.Changes = append(open.Changes, c)
+		}
+	}
+	m.deadline = time.Now().Add(time.Duration(min(max(r.WithinS, 1), maxWithinSeconds)) * time.Second)
+	select {
+	case m.wake <- struct{}{}:
+	default: // a signal is pending already
+	}
+	return m.save(protectState{open, m.state.Ended})
+}
+
+// instances returns the clustered instances of the rules' queues, unless one is on hold or cannot be protected.
+func (m *Member) instances(ctx context.Context, rules []setup.Rule) ([]setup.Instance, error) {
+	var names []string
+	for i := range rules {
+		queue := rules[i].Queue
+		if holds := actions.HoldsOn(m.host.Engine.Holds(), queue, nil, time.Now()); len(holds) > 0 {
+			return nil, fmt.Errorf("%w: %s is %s; release it first", httpapi.ErrRefused, queue, holds[0].Sentence())
+		}
+		names = append(names, queue)
+	}
+	found, err := m.Inspect(ctx, names)
+	list := slices.DeleteFunc(found.Instances, func(in setup.Instance) bool { return len(in.Clusters) == 0 })
+	if i := slices.IndexFunc(list, func(in setup.Instance) bool { return in.Obstacle != "" }); i >= 0 {
+		return nil, fmt.Errorf("%w: %s: %s", httpapi.ErrRefused, list[i].Queue, list[i].Obstacle)
+	}
+	return list, err
+}
+
+// read returns the present value. It fails for the priority of a lowered instance, which belongs to its rule.
+func (m *Member) read(ctx context.Context, c *setup.Change) (string, error) {
+	if c.Attr == situations.AttrPriority && m.isLowered(c.Name) {
+		return "", fmt.Errorf("%w: %s is lowered; try again when it is restored", httpapi.ErrBusy, c.Name)
+	}
+	values, err := m.host.Manager.ReadBack(ctx, c.Name, c.Type, []string{c.Attr})
+	if err != nil {
+		return "", err
+	}
+	return values[0].Value, nil
+}
+
+func (m *Member) alter(ctx context.Context, open openChange) error {
+	for _, c := range open.Changes {
+		if err := m.set(ctx, &open, c, "protect"); err != nil {
+			return err
+		}
+		if now, err := m.read(ctx, &c); err != nil || now != c.To {
+			return cmp.Or(err, fmt.Errorf("%s of %s was changed meanwhile; try again", c.Attr, c.Name))
+		}
+	}
+	open.Altered = true
+	return m.save(protectState{&open, m.state.Ended})
+}
+
+// set makes a change, unless the attribute no longer has the value From.
+func (m *Member) set(ctx context.Context, open *openChange, c setup.Change, reason string) error {
+	if now, err := m.read(ctx, &c); err != nil || now != c.From || now == c.To {
+		return err
+	}
+	// The line has no Before and After, because a rebuilt state would take them for a lowering.
+	line := journal.Entry{
+		Time: time.Now().UTC(), ID: fmt.Sprintf("%s:%s:protect:%d", m.host.QMgr, c.Name, time.Now().UnixNano()), Attempt: 1, QMgr: m.host.QMgr, Queue: c.Name,
+		Edge: situations.EdgeManual, Action: c.String(), By: open.By, Result: journal.Started, Reason: reason + "; it was " + c.From,
+	}
+	if err := m.host.Journal.Append(line, true); err != nil {
+		return err
+	}
+	err := m.host.Manager.Set(ctx, c.Name, c.Type, []actions.Value{{Attr: c.Attr, Value: c.To}})
+	if line.Time, line.Result = time.Now().UTC(), journal.Done; err != nil {
+		line.Result, line.Reason = journal.Failed, err.Error()
+	}
+	_ = m.host.Journal.Append(line, false) // the recorder buffers a line that it cannot write
+	return err
+}
+
+// finish records the outcome unless there is one, and then stores the rules or puts the values back.
+func (m *Member) finish(ctx context.Context, outcome string) (err error) {
+	open := *m.state.Open
+	if open.Outcome == httpapi.Pending {
+		open.Outcome = outcome
+		if err := m.save(protectState{&open, m.state.Ended}); err != nil {
+			return err
+		}
+	}
+	if open.Outcome == httpapi.Confirmed {
+		err = m.store(ctx, open.By, open.Rules)
+	} else {
+		for _, c := range open.Changes {
+			c.From, c.To = c.To, c.From
+			if failure := m.set(ctx, &open, c, "protect was not confirmed"); failure != nil && !m.isDeleted(ctx, &c) {
+				err = errors.Join(err, failure)
+			}
+		}
+	}
+	if err != nil {
+		return err
+	}
+	ended := m.state.Ended[max(len(m.state.Ended)-maxEndedChanges+1, 0):]
+	return m.save(protectState{Ended: slices.Concat(ended, [][2]string{{open.ID, open.Outcome}})})
+}
+
+// isDeleted reports whether the object of a change is gone, so that nothing remains to put back.
+func (m *Member) isDeleted(ctx context.Context, c *setup.Change) bool {
+	found, err := backend.Display(ctx, m.host.Link, c.Type, c.Name)
+	return err == nil && len(found) == 0
+}
