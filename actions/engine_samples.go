@@ -44,6 +44,7 @@ func (e *Engine) acceptSample(obs *situations.Observation) {
 				e.haltWithoutTarget(tg, en, obs)
 			}
 			if sampled {
+				e.reconciler.watchAdoptedReset(en, obs.At)
 				e.putBackOnShortage(tg, en, obs)
 			}
 		}
