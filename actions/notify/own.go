@@ -19,6 +19,8 @@ const (
 	AlertLate       = "MessagesLate" // a message has waited longer than max_wait
 	AlertCannotAct  = "CannotAct"    // the state or the journal cannot be written
 	AlertPeerSilent = "PeerSilent"   // the daemon of another instance does not answer
+	AlertStarved    = "Starved"      // a served instance gets no messages because of its priority
+	AlertNoRule     = "RuleMissing"  // a daemon lacks a rule that situationd protect has stored
 )
 
 // The annotations that tell a person what situationd has done, and what to do.
@@ -31,7 +33,7 @@ const (
 // OwnAlertNames lists the names of all alerts about the daemon itself.
 func OwnAlertNames() []string {
 	return []string{
-		AlertBlocked, AlertFailed, AlertBlind, AlertConflict, AlertFlapping, AlertRecord, AlertLate, AlertCannotAct, AlertPeerSilent,
+		AlertBlocked, AlertFailed, AlertBlind, AlertConflict, AlertFlapping, AlertRecord, AlertLate, AlertCannotAct, AlertPeerSilent, AlertStarved, AlertNoRule,
 	}
 }
 

@@ -97,7 +97,7 @@ var mayImport = map[string][]string{
 	"internal/daemon/lastreader": {"internal/util/atomicfile", "situations"},
 	"internal/daemon/lease":      {"actions", "ibmmq"},
 	"internal/daemon/probe":      {"situations", "actions/program", "internal/config/httpconfig"},
-	"internal/peers":             {"internal/util/lastgood", "internal/peers/members", "mqengine/object", "situations", "actions", "internal/backend", "internal/config", "internal/httpapi", "internal/config/httpconfig"},
+	"internal/peers":             {"internal/protect/setup", "internal/util/lastgood", "internal/peers/members", "mqengine/object", "situations", "actions", "internal/backend", "internal/config", "internal/httpapi", "internal/config/httpconfig"},
 	"internal/backend": {
 		"situations", "actions", "actions/journal", "actions/program", "internal/backend/routing", "internal/backend/trail", "redistribute", "ibmmq", "mqengine", "mqengine/api", "mqengine/deadletter", "mqengine/mqi", "mqengine/object", "mqengine/mqsc", "mqengine/qmgr", "mqengine/workload",
 	},
@@ -141,7 +141,7 @@ var mayImport = map[string][]string{
 	"internal/tools/clusterlint":  {"situations", "ibmmq", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/backend/connect", "internal/config/rulecheck"},
 	"internal/protect":            {"internal/protect/setup", "internal/protection", "situations", "actions", "actions/journal", "internal/backend", "internal/config", "internal/config/rulecheck", "internal/httpapi", "internal/peers", "internal/peers/estate", "internal/tools/importer/ruletext", "internal/util/atomicfile"},
 	"internal/protection":         {"internal/protect/setup", "situations", "actions", "internal/config"},
-	"internal/config/rulecheck":   {"internal/protect/setup", "situations", "situations/yamlfile", "actions/program", "mqengine/mqsc", "internal/backend", "internal/config", "internal/datadir"},
+	"internal/config/rulecheck":   {"internal/util/atomicfile", "internal/util/lastgood", "internal/protect/setup", "situations", "situations/yamlfile", "actions/program", "mqengine/mqsc", "internal/backend", "internal/config", "internal/datadir"},
 	"internal/protect/setup":      {"internal/tools/importer/ruletext", "situations", "situations/yamlfile"},
 	"internal/tools/siteinit":     {"packaging", "internal/util/filelock", "ibmmq/mqi", "ibmmq/runmqsc", "mqengine", "mqengine/mqsc", "mqengine/object", "internal/backend/connect", "internal/peers/members", "internal/tools/clusterlint", "internal/util/atomicfile"},
 	"packaging":                   {},

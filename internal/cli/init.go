@@ -158,6 +158,9 @@ func (f *initFlags) run(ctx context.Context, env *cmdutil.Env) error {
 	}
 	if !f.dryRun {
 		err = out.finish(ctx, f.request.Alertmanagers)
+		if f.from != "" {
+			out.printf("If the site has protected queues, this host needs their rules. Once its daemon runs, run on the first host: situationd protect --sync")
+		}
 	}
 	if f.format == "json" {
 		err = cmp.Or(writeJSON(env.Stdout, struct {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,27 +15,36 @@ import (
 	"github.com/situationd/situationd/internal/protect/setup"
 )
 
+// inspectionTimeout limits the answer of one member, which may have thousands of queues.
+const inspectionTimeout = 30 * time.Second
+
+// queueFlags are the flags of protect that describe the rule of a queue.
+var queueFlags = []string{"print", "move", "backed-out", "observe", "by", "max-wait", "level", "raise-zero"}
+
 type protectFlags struct {
-	which         daemonFlags
-	options       setup.Options
-	print, dryRun bool
-	format        string
+	which               daemonFlags
+	options             setup.Options
+	print, dryRun, sync bool
+	format              string
 }
 
 func newProtectCommand(env *cmdutil.Env) *cobra.Command {
 	f := &protectFlags{}
-	var move, backedOut, observe bool
+	var move, backedOut, observe, raiseZero bool
 	cmd := &cobra.Command{
-		Use:   "protect QUEUE... [--move] [--yes | --dry-run | --print]",
+		Use:   "protect [QUEUE... [--move] | --sync] [--yes | --dry-run | --print]",
 		Short: "Prepare a cluster queue, and install its rule on all members",
 		Long: "protect asks all members about the instances of each queue, and chooses the lever and the options of its\n" +
 			"rule. It shows the MQSC commands and the rule, and asks. All instances are changed, or none is.\n" +
-			"QUEUE can be a pattern in quotes; its queues that cannot be protected are left out.\n\n" +
+			"QUEUE can be a pattern in quotes; its queues that cannot be protected are left out.\n" +
+			"The daemons prepare an instance again when it is new, or a deployment has reset it.\n\n" +
+			"Without a queue, protect lists the site's protected queues. --sync brings the stored rules to a new,\n" +
+			"rebuilt or standby host.\n\n" +
 			"A later run keeps the options of the stored rule. --move=false and --observe=false turn them off.\n" +
 			"A member that does not answer (exit code 4) or refuses (5) stops the change if it may have an instance.\n" +
 			"Otherwise it only lacks the rule, until protect runs again.",
 		Example: "  situationd protect ORDERS\n  situationd protect 'PAY.*' --move --yes\n  situationd protect ORDERS --move --print -o rules > orders.yaml",
-		Args:    cmdutil.AtLeast(1),
+		Args:    cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, queues []string) error {
 			stated := func(name string, value *bool) *bool {
 				if cmd.Flags().Changed(name) {
@@ -43,14 +53,25 @@ func newProtectCommand(env *cmdutil.Env) *cobra.Command {
 				return nil
 			}
 			f.options.Move, f.options.BackedOut, f.options.Observe = stated("move", &move), stated("backed-out", &backedOut), stated("observe", &observe)
+			f.options.RaiseZero = stated("raise-zero", &raiseZero)
 			if backedOut && !move {
 				return cmdutil.Usagef("protect: --backed-out needs --move")
+			}
+			if i := slices.IndexFunc(queueFlags, cmd.Flags().Changed); i >= 0 && len(queues) == 0 {
+				return cmdutil.Usagef("protect: --%s needs a queue", queueFlags[i])
 			}
 			if err := f.check(env, queues); err != nil {
 				return err
 			}
 			reporter := &protectReporter{env: env, which: &f.which}
-			return reporter.end(f.run(cmd.Context(), env, f.command(env, reporter), queues))
+			switch c := f.command(env, reporter); {
+			case f.sync:
+				return reporter.end(f.syncRules(cmd.Context(), env, c))
+			case len(queues) == 0:
+				return reporter.endList(listProtected(cmd.Context(), env, c, f.format))
+			default:
+				return reporter.end(f.run(cmd.Context(), env, c, queues))
+			}
 		},
 	}
 	f.which.register(cmd)
@@ -60,6 +81,9 @@ func newProtectCommand(env *cmdutil.Env) *cobra.Command {
 	flags.BoolVar(&move, "move", false, "move waiting messages to another instance, which changes their order")
 	flags.BoolVar(&backedOut, "backed-out", false, "with --move, also move messages that a reader has backed out")
 	flags.BoolVar(&observe, "observe", false, "prepare the queue, but the rule only records what it would do")
+	flags.BoolVar(&f.options.Level, "level", false, "give all instances the same priority, so that none is a reserve")
+	flags.BoolVar(&raiseZero, "raise-zero", false, "the daemons raise every priority of 0; take an instance out with hold or drain")
+	flags.BoolVar(&f.sync, "sync", false, "bring all stored rules to the daemons that lack them")
 	flags.StringVar(&f.options.By, "by", "", "the lever: priority or put (default: chosen for each queue)")
 	flags.StringVar(&f.options.MaxWait, "max-wait", "", "the longest time that a message should wait (default 1m)")
 	flags.StringVarP(&f.format, "output", "o", "table", "table or json; with --print also mqsc or rules, for one of its parts")
@@ -96,6 +120,13 @@ func (f *protectFlags) check(env *cmdutil.Env, queues []string) error {
 		return cmdutil.Usagef("protect: --print changes nothing; leave out --print or --yes")
 	case !slices.Contains([]string{"table", "json"}, f.format) && (!f.print || f.format != "mqsc" && f.format != "rules"):
 		return cmdutil.Usagef("protect: -o is table or json, and with --print also mqsc or rules; not %q", f.format)
+	case f.sync && len(queues) > 0:
+		return cmdutil.Usagef("protect: --sync covers all stored rules; leave out the queues or --sync")
+	case f.sync, len(queues) > 0:
+	case f.which.members.yes, f.dryRun:
+		return cmdutil.Usagef("protect: --yes and --dry-run need a queue or --sync")
+	default:
+		return nil // the list changes nothing
 	}
 	if err := f.options.Check(); err != nil {
 		return cmdutil.Usagef("protect: %w", err)
@@ -107,7 +138,7 @@ func (f *protectFlags) command(env *cmdutil.Env, reporter *protectReporter) *pro
 	return &protect.Command{
 		Reporter: reporter, Timeout: f.which.members.timeout, ReadOnly: f.print, TakesOver: f.which.members.yes,
 		Ask: func(ctx context.Context, request estate.Request[httpapi.Inspection]) ([]estate.Answer[httpapi.Inspection], error) {
-			return askEstate(ctx, env, &f.which, estate.Options{Work: changeTimeout}, request)
+			return askEstate(ctx, env, &f.which, estate.Options{Work: inspectionTimeout}, request)
 		},
 	}
 }
@@ -136,7 +167,8 @@ func (f *protectFlags) run(ctx context.Context, env *cmdutil.Env, c *protect.Com
 	open := slices.DeleteFunc(slices.Clone(plans), site.IsApplied)
 	out.changes(plans)
 	if f.dryRun || f.print {
-		return out.result(plans, open, true)
+		applied := slices.DeleteFunc(slices.Clone(plans), func(p *setup.Plan) bool { return !site.IsApplied(p) })
+		return out.result(plans, open, true, site.Verdicts(ctx, applied))
 	}
 	if asks && len(open) > 0 {
 		if err := cmdutil.ConfirmWith(env, "protect", "Apply?"); err != nil {
@@ -146,5 +178,5 @@ func (f *protectFlags) run(ctx context.Context, env *cmdutil.Env, c *protect.Com
 	if err := site.Apply(ctx, open); err != nil {
 		return err
 	}
-	return out.result(plans, open, false)
+	return out.result(plans, open, false, site.Verdicts(ctx, plans))
 }

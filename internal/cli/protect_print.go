@@ -9,7 +9,9 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/protect"
 	"github.com/situationd/situationd/internal/protect/setup"
+	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/tools/importer/ruletext"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -27,6 +29,8 @@ type protectResult struct {
 	Queues []*setup.Plan `json:"queues"`
 	// Changed lists the queues that were changed, or would be.
 	Changed []string `json:"changed"`
+	// Verdicts has the state of each queue whose rule is in force.
+	Verdicts map[string]protect.Verdict `json:"verdicts"`
 }
 
 // line writes a line of text. With -o json, only a person who is asked needs it.
@@ -57,30 +61,45 @@ func (w *protectPrinter) changes(plans []*setup.Plan) {
 			}
 		}
 		w.line("Rule: " + p.Rule.String())
-		for _, note := range p.Notes {
+		for _, note := range slices.Concat(p.Notes, scriptAdvice(p)) {
 			w.line(note)
 		}
 	}
+	leavesZero := func(p *setup.Plan) bool { return p.Rule.ByPriority() && p.Rule.Keeps() && !p.Rule.Prepared.RaiseZero }
+	if slices.ContainsFunc(plans, leavesZero) {
+		w.line("If only the priority goes back to 0, the daemons warn and leave it. With --raise-zero they raise it; then use hold or drain to take an instance out.")
+	}
+}
+
+// scriptAdvice returns the attributes that keep the site's own scripts from resetting the instances.
+func scriptAdvice(p *setup.Plan) (lines []string) {
+	for _, g := range groupCommands(p.Definitions) {
+		lines = append(lines, "Add to your scripts for "+g.names()+": "+strings.Join(g.commands, ", "))
+	}
+	return lines
 }
 
 // result writes the state of each queue. changed are the plans that were not applied before.
-func (w *protectPrinter) result(plans, changed []*setup.Plan, dryRun bool) error {
-	out := protectResult{DryRun: dryRun, Queues: plans, Changed: []string{}}
+func (w *protectPrinter) result(plans, changed []*setup.Plan, dryRun bool, verdicts map[string]protect.Verdict) error {
+	out := protectResult{DryRun: dryRun, Queues: plans, Changed: []string{}, Verdicts: verdicts}
 	for _, p := range plans {
-		verb, state := " is already ", "protected."
+		verb, state := " is already ", describeState(p, verdicts)
+		if v := verdicts[p.Rule.Queue]; !p.Rule.Observe && v.State != protection.Protected && v.State != protection.Partly {
+			verb = " already has its rule, but is "
+		}
 		if slices.Contains(changed, p) {
 			out.Changed, verb = append(out.Changed, p.Rule.Queue), " is "
 			if dryRun {
 				verb = " would be "
 			}
 		}
-		if p.Rule.Observe {
-			state = "observed. With --observe=false the rule acts."
-		}
 		if p.Rebinds() {
 			state += " " + boundSenders
 		}
 		w.line(p.Rule.Queue + verb + state)
+		if fix := verdicts[p.Rule.Queue].Fix; fix != "" && !p.Rule.Observe {
+			w.line("What helps: " + fix)
+		}
 	}
 	if w.json {
 		return writeJSON(w.env.Stdout, out)
@@ -91,6 +110,19 @@ func (w *protectPrinter) result(plans, changed []*setup.Plan, dryRun bool) error
 	return w.err
 }
 
+// describeState returns the daemons' verdict on a queue, or a forecast if its plan is not applied.
+func describeState(p *setup.Plan, verdicts map[string]protect.Verdict) string {
+	switch v, isApplied := verdicts[p.Rule.Queue]; {
+	case p.Rule.Observe:
+		return "observed. With --observe=false the rule acts."
+	case isApplied && v.State != protection.Protected:
+		return v.State.Phrase() + ": " + v.Text + "."
+	case !isApplied && p.LeavesGaps():
+		return protection.Partly.Phrase() + "."
+	}
+	return "protected."
+}
+
 const boundSenders = "Senders that have it open stay bound until they reopen it."
 
 // maxGroup limits the queue managers of a group, so that no name is cut from its line.
@@ -99,13 +131,15 @@ const maxGroup = 32
 // commandGroup lists the queue managers that need the same commands.
 type commandGroup struct{ qmgrs, commands []string }
 
-// heading names every queue manager of the group.
-func (g *commandGroup) heading() string {
+func (g *commandGroup) heading() string { return "On " + g.names() + ":" }
+
+// names lists every queue manager of the group.
+func (g *commandGroup) names() string {
 	last := len(g.qmgrs) - 1
 	if last == 0 {
-		return "On " + g.qmgrs[0] + ":"
+		return g.qmgrs[0]
 	}
-	return "On " + strings.Join(g.qmgrs[:last], ", ") + " and " + g.qmgrs[last] + ":"
+	return strings.Join(g.qmgrs[:last], ", ") + " and " + g.qmgrs[last]
 }
 
 func groupCommands(byQMgr map[string][]string) (groups []commandGroup) {
@@ -133,7 +167,7 @@ func writeTicket(w io.Writer, plans []*setup.Plan, format string) error {
 		if p.Rebinds() {
 			notes = slices.Concat(notes, []string{boundSenders})
 		}
-		for _, note := range notes {
+		for _, note := range slices.Concat(notes, scriptAdvice(p)) {
 			fmt.Fprintln(&file, ruletext.Comment(p.Rule.Queue+": "+note))
 		}
 	}

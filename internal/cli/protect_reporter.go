@@ -23,6 +23,11 @@ type protectReporter struct {
 // Note prints a line.
 func (r *protectReporter) Note(text string) { fmt.Fprintln(r.env.Stderr, cmdutil.OneLine(text)) }
 
+// Progress prints the number of finished queues.
+func (r *protectReporter) Progress(done, total int) {
+	r.Note(wording.Number(done) + " of " + wording.NumberOf(total, "queue") + " done")
+}
+
 // Silent records a member that does not answer.
 func (r *protectReporter) Silent(qmgr, reason string) {
 	r.fail(qmgr, cmdutil.ExitUnreachable, "no answer: "+qmgr+": "+reason)
@@ -66,4 +71,12 @@ func (r *protectReporter) end(err error) error {
 		err = fmt.Errorf("protect has left out %s, where the rule may be missing; run protect again when that is mended", wording.List(r.failed, maxNamed))
 	}
 	return &cmdutil.ExitError{Code: worseCode(r.code, cmdutil.ExitFailed), Err: err}
+}
+
+// endList is end for the list of protected queues.
+func (r *protectReporter) endList(err error) error {
+	if err == nil && len(r.failed) > 0 {
+		err = fmt.Errorf("protect: the list lacks the answers of %s", wording.List(r.failed, maxNamed))
+	}
+	return r.end(err)
 }

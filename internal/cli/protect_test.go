@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -21,6 +22,9 @@ import (
 )
 
 const orders = "DEFINE QLOCAL(ORDERS) CLUSTER(C1) DEFBIND(OPEN) DEFPSIST(YES)\n"
+
+// noCluster is the verdict on a realSite, whose queue managers have no channels.
+const noCluster = "unprotected: no full repository can be reached, so the cluster would not learn of a lowering"
 
 // terminal returns a terminal on which a person has typed the text.
 func terminal(t *testing.T, typed string) *os.File {
@@ -48,13 +52,13 @@ func TestProtect_AsksAndKeepsTheOptions(t *testing.T) {
 			t.Errorf("%s with %q: exit code %d, want %d and %s in\n%s", command, typed, got, code, want, output)
 		}
 	}
-	s.as("protect ORDERS --dry-run", 0, `^ORDERS would be protected`)
+	s.as("protect ORDERS --dry-run", 0, `^ORDERS would be partly protected`)
 	ask("protect ORDERS", "n\nn\n", 1, `max_wait: 1m}\n.*Apply\? .*nothing was changed`)
 	s.wantPriorities("ORDERS", "0 0")
 	ask("protect ORDERS --max-wait 2m", "y\ny\n", 0, `^ORDERS in C1: QM1 \(0 readers\), QM2 \(0 readers\)\..*May waiting messages move.*`+
 		`On QM1 and QM2: ALTER QLOCAL\('ORDERS'\) CLWLPRTY\(5\) MONQ\(MEDIUM\) DEFBIND\(NOTFIXED\)\n`+
 		`Rule: availability: {queue: ORDERS, cluster: C1, by: priority, max_wait: 2m, redistribute: {backlog: true}}\n`+
-		`.*backed out stay.*Apply\? \[y/N\] ORDERS is protected\. Senders that have it open stay bound`)
+		`.*backed out stay.*Apply\? \[y/N\] ORDERS is `+noCluster+`\. Senders that have it open stay bound`)
 	s.wantPriorities("ORDERS", "5 5")
 	journal := s.as("actions -o jsonl", 0, `"action":"ALTER QLOCAL\('ORDERS'\) CLWLPRTY\(5\)".*"by":"alice"|"by":"alice".*"action":"ALTER QLOCAL\('ORDERS'\) CLWLPRTY\(5\)"`)
 	if n := strings.Count(journal, `"ALTER `); n < 6 {
@@ -65,7 +69,7 @@ func TestProtect_AsksAndKeepsTheOptions(t *testing.T) {
 		t.Errorf("a second run sends the step %s", r.Step)
 		return false
 	})
-	ask("protect ORDERS", "", 0, `^[^?]*max_wait: 2m, redistribute[^?]*ORDERS is already protected\.\nNothing was changed`)
+	ask("protect ORDERS", "", 0, `^[^?]*max_wait: 2m, redistribute[^?]*ORDERS already has its rule, but is `+noCluster+`\.\nWhat helps: start a full repository.*\nNothing was changed`)
 	s.as("protect ORDERS --yes -o json", 0, `"changed": \[\]`)
 	s.hook.Store(nil)
 	s.as("hold * --yes --reason CHG1", 0)
@@ -108,6 +112,7 @@ func TestProtect_OddQueuesAndBadInput(t *testing.T) {
 	s := newRealSite(t, both+"DEFINE QLOCAL(ALONE) CLUSTER(C1)", both)
 	for command, want := range map[string]string{
 		"BASE --yes": "1 is in no cluster", "ALONE --yes": "1 has one instance", "STARTS --yes": "1 is triggered", "ORDERS ORDRES --yes": "1 check the spelling",
+		"--move": "2 needs a queue", "--yes": "2 need a queue or --sync", "ORDERS --sync": "2 covers all", "--sync": "2 no terminal",
 		"RULED --yes": "1 rules.yaml:3 covers it", "A')PUT(DISABLED --yes": "2 not a queue's name", "ORDERS": "2 no terminal", "ORDERS --yes --dry-run": "2 either",
 		"ORDERS --yes --max-wait soon": "2 max_wait", "ORDERS --yes --max-wait 0s": "2 --max-wait: ", "ORDERS --yes --by rank": "2 priority or put", "ORDERS --yes -o mqsc": "2 -o is",
 	} {
@@ -127,9 +132,9 @@ func TestProtect_OddQueuesAndBadInput(t *testing.T) {
 		t.Errorf("check: %s%s", got.stdout, got.stderr)
 	}
 	s.as("protect pay/in% 007 --move --print -o mqsc", 0, `\A\* The queues need no change.\n\z`)
-	s.as("protect * --move --yes", 0, `^left out: STARTS`, `ALTER QALIAS\('FRONT'\) CLWLPRTY\(5\)`, `ALTER QLOCAL\('BASE'\) MONQ`, `queue: FRONT.*address: true`, `^007 is protected`)
+	s.as("protect * --move --yes", 0, `^left out: STARTS`, `ALTER QALIAS\('FRONT'\) CLWLPRTY\(5\)`, `ALTER QLOCAL\('BASE'\) MONQ`, `queue: FRONT.*address: true`, `^007 is `+noCluster)
 	s.wantPriorities("FRONT", "5 5")
-	s.as("protect * --yes", 0, `^007 is already`, `^FRONT is already`, `^Nothing was changed`)
+	s.as("protect * --yes", 0, `^007 already has its rule`, `^FRONT already has its rule`, `^Nothing was changed`)
 }
 
 // With two instances, protect has six steps: begin, alter and confirm on each.
@@ -146,7 +151,7 @@ func TestProtect_KilledBetweenSteps(t *testing.T) {
 				s.hook.Store(nil)
 				s.as("protect ORDERS --move --yes", 0, `^waiting for the end of an unfinished protect by alice`)
 				s.wantPriorities("ORDERS", "5 5")
-				s.as("protect ORDERS --dry-run", 0, `already protected`)
+				s.as("protect ORDERS --dry-run", 0, `already has its rule`)
 			})
 		})
 	}
@@ -159,11 +164,11 @@ func TestProtect_KilledBetweenSteps(t *testing.T) {
 				if code == 0 {
 					t.Errorf("exit code 0, although steps were dropped\n%s", output)
 				}
-				confirmed := steps == 5 && strings.Contains(output, "is protected")
+				confirmed := steps == 5 && strings.Contains(output, "ORDERS is "+noCluster)
 				if !confirmed { // on a slow machine, the decider gives up before the fifth step
 					want = "0 0"
 				}
-				s.as("protect ORDERS --dry-run", 0, map[bool]string{true: "already protected", false: "would be protected"}[confirmed])
+				s.as("protect ORDERS --dry-run", 0, map[bool]string{true: "already has its rule", false: "would be partly protected"}[confirmed])
 				s.wantPriorities("ORDERS", want)
 			})
 		})
@@ -200,19 +205,33 @@ func TestProtect_StandbyStoresTheRule(t *testing.T) {
 	t.Parallel()
 	s := newRealSite(t, orders, orders)
 	stored := filepath.Join(s.addStandby(), rulecheck.StoredFile)
-	s.as("protect ORDERS --move --yes", 0, `^ORDERS is protected`)
+	s.as("protect ORDERS --move --yes", 0, `^ORDERS is `+noCluster)
 	s.wantPriorities("ORDERS", "5 5")
 	if text, err := os.ReadFile(stored); !strings.Contains(string(text), "queue: ORDERS") {
 		t.Errorf("the standby has stored %q, %v", text, err)
 	}
-	s.as("protect ORDERS --yes", 0, `^ORDERS is already protected`)
-	s.as("unprotect ORDERS --yes", 0, `^unprotected on 2 of 2`)
+	s.as("protect ORDERS --yes", 0, `^ORDERS already has its rule`)
+
+	// A rebuilt standby gets the same file again.
+	want := must(os.ReadFile(stored))
+	if err := rulecheck.WriteStored(filepath.Dir(stored), nil); err != nil {
+		t.Fatal(err)
+	}
+	s.as("protect", 0, `^ORDERS +unprotected +QM2 \(5\), QM1 \(5\) +--by priority --max-wait 1m --move$`, `missing or differ on QM2; run: situationd protect --sync`)
+	s.as("protect -o json", 0, `"state": "unprotected"`, `"reason": "no_repository"`, `"lacking": \[\s+"QM2"`)
+	s.as("protect --sync --dry-run", 0, `^On QM2 .*: store the rule of ORDERS\nNothing was changed`)
+	s.as("protect --sync --yes", 0, `stored on 1 daemon`)
+	if got, err := os.ReadFile(stored); !bytes.Equal(got, want) {
+		t.Errorf("after --sync the standby has %q, %v; want %q", got, err, want)
+	}
+	s.as("protect --sync --yes -o json", 0, `"stored": \[\]`)
+	s.as("unprotect ORDERS --yes", 0, `^unprotected on 2 of 2`, `later deployment can starve`, `: ALTER QLOCAL\('ORDERS'\) CLWLPRTY\(0\)$`)
 	if _, err := os.Stat(stored); !os.IsNotExist(err) {
 		t.Errorf("the standby's rules after unprotect: %v", err)
 	}
 }
 
-// mockEstate has 40 members, of which the first 38 have an instance of ORDERS. It applies each step as it arrives.
+// mockEstate has 40 members of release 0.4.0, of which the first 38 have an instance of ORDERS. It applies each step as it arrives.
 type mockEstate struct {
 	*mockSite
 	silent, refusing string
@@ -250,10 +269,14 @@ func (e *mockEstate) answer(qmgr string, r *http.Request) any {
 	switch {
 	case qmgr == e.silent:
 		return nil
+	case r.URL.Path == "/api/v1/protect/stored":
+		return httpapi.Inspection{Protection: []httpapi.Protection{{Queue: "ORDERS", State: "protected"}}}
 	case r.URL.Path != "/api/v1/protect":
 		return map[string]any{"qmgr": qmgr, "ready": true, "attention": struct{}{}, "rules": httpapi.Rules{Revision: fmt.Sprint("revision", len(e.stored[qmgr]))}}
 	case json.NewDecoder(r.Body).Decode(&step) != nil:
 		return e.inspection(qmgr)
+	case step.Queues[0].Rule.Prepared != nil:
+		e.t.Error("release 0.4.0 rejects a rule with prepared attributes")
 	case step.Step == "alter" && step.Queues[0].Priority > 0:
 		e.priority[qmgr] = step.Queues[0].Priority
 	case step.Step == "confirm", step.Step == "store":
@@ -317,7 +340,7 @@ func TestProtect_FortyMembers(t *testing.T) {
 		if ticket := e.want("protect ORDERS --print -o mqsc", 0); strings.Count(ticket, "QM") != 38 || strings.Count(ticket, "ALTER") != 2 {
 			t.Errorf("want 38 queue managers in 2 sections, got\n%s", ticket)
 		}
-		e.want(protect, 0, `^ORDERS is protected`)
+		e.want(protect, 0, `^ORDERS is protected`, `^Release 0.4.0 .* Upgrade QM1, `)
 		e.wantState(5, 40)
 	})
 	cases.Go(func() { // members without an instance do not stop the others

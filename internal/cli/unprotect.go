@@ -9,6 +9,7 @@ import (
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/protect"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -63,6 +64,7 @@ func unprotect(ctx context.Context, env *cmdutil.Env, which *daemonFlags, queues
 }
 
 func unprotectOn(ctx context.Context, d *estate.Daemon, request httpapi.UnprotectRequest, o *outcome) {
+	levelling, levelErr := protect.Levelling(ctx, d, request.Queues) // first, because it needs the rules
 	var answer httpapi.Unprotected
 	if err := d.Post(ctx, "/api/v1/unprotect", request, &answer); err != nil {
 		o.failRequest(d, err)
@@ -71,6 +73,15 @@ func unprotectOn(ctx context.Context, d *estate.Daemon, request httpapi.Unprotec
 	for _, queue := range answer.Removed {
 		o.add("remove the rule of " + queue)
 		o.note("CLWLPRTY, MONQ and DEFBIND stay as protect set them")
+	}
+	if len(levelling) > 0 {
+		o.note("a later deployment can starve an instance by resetting its priority; to prevent that, level all at the same time:")
+	}
+	for _, command := range levelling {
+		o.note(command)
+	}
+	if levelErr != nil {
+		o.note("cannot read the priorities; set them to 0 on all instances, or a later deployment can starve one: " + levelErr.Error())
 	}
 	if len(answer.Removed) == 0 {
 		o.note("no stored rule matches")

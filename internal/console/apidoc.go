@@ -100,6 +100,8 @@ var endpoints = []endpoint{
 	{method: "GET", path: "/api/v1/report", section: sectionRead, summary: "This daemon's part of `situationd report`: when each instance was unserved or unknown", view: partView, answer: report.Part{}, codes: reportCodes},
 	{method: "GET", path: "/api/v1/protect", section: sectionRead, summary: "The local instances of queues, for `situationd protect`", answer: httpapi.Inspection{}, codes: queryCodes,
 		params: []parameter{{name: "queue", kind: "string", doc: "a queue or a pattern", required: true, repeatable: true}}},
+	{method: "GET", path: "/api/v1/protect/stored", section: sectionRead, summary: "The rules that protect stored, and the verdicts on the protected queues", answer: httpapi.Inspection{}, codes: queryCodes,
+		params: []parameter{{name: "fresh", kind: "boolean", doc: "ask the peers and take a sample first"}}},
 	{method: "GET", path: "/api/v1/readers", section: sectionRead, summary: "The applications that read a queue here, with their last get and open unit of work", answer: httpapi.Readers{}, codes: queryCodes,
 		params: []parameter{{name: "queue", kind: "string", doc: "the queue", required: true}}},
 	{method: "GET", path: "/api/v1/explain/situation", section: sectionRead, summary: "Why a situation acted or not: formula, values, blocked actions", answer: explainAnswer{}, codes: lookupCodes,

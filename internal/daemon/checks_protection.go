@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/internal/protect/setup"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/tools/accept"
 	"github.com/situationd/situationd/situations"
@@ -26,6 +28,7 @@ type protector struct {
 	data    string
 	observe bool
 	rules   func() *situations.RuleSet
+	stored  func() map[string]*setup.Rule
 	service func(queue string) situations.ServiceStatus
 	link    *backend.Link
 	source  *backend.Source
@@ -38,6 +41,10 @@ type protector struct {
 
 	sampled     chan struct{}
 	definitions atomic.Pointer[backend.Definitions]
+
+	reading  sync.Mutex // guards the time and the rules' revision of the last read
+	readAt   time.Time
+	revision string
 }
 
 // notifySample signals the run loop that there is a new sample.
@@ -48,33 +55,43 @@ func (p *protector) notifySample() {
 	}
 }
 
-// run reads the definitions again after a reconnect, a reload, or definitionsInterval.
+// run keeps the definitions up to date.
 func (p *protector) run(ctx context.Context) {
-	var lastRead time.Time
-	var revision string
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-p.sampled:
 		}
-		latest, rules := p.source.Latest(), p.rules()
-		if latest == nil || latest.Stale || revision == rules.Revision && time.Since(lastRead) < definitionsInterval && !latest.Observation.Connected.After(lastRead) {
-			continue
-		}
-		lastRead, revision = time.Now(), rules.Revision
-		if !rules.Acting().Needs(p.config.QueueManager.Name).Clustered {
-			continue // no rule lowers or moves
-		}
-		readCtx, cancel := context.WithTimeout(ctx, time.Minute)
-		definitions, err := backend.ReadDefinitions(readCtx, p.link, protection.MoveSources(rules, latest.Observation))
-		cancel()
-		if err != nil {
-			p.logger.Debug("cannot read the definitions of the watched queues", "error", err)
-			continue
-		}
-		p.definitions.Store(&definitions)
+		p.updateDefinitions(ctx)
 	}
+}
+
+// updateDefinitions reads the definitions again after a reconnect, a reload, or definitionsInterval.
+func (p *protector) updateDefinitions(ctx context.Context) {
+	p.reading.Lock()
+	defer p.reading.Unlock()
+	latest, rules := p.source.Latest(), p.rules()
+	if latest == nil || latest.Stale {
+		return
+	}
+	isRecent := time.Since(p.readAt) < definitionsInterval && !latest.Observation.Connected.After(p.readAt)
+	if isRecent && p.revision == rules.Revision {
+		return
+	}
+	p.readAt = time.Now()
+	p.revision = rules.Revision
+	if !rules.Acting().Needs(p.config.QueueManager.Name).Clustered {
+		return // no rule lowers or moves
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	definitions, err := backend.ReadDefinitions(ctx, p.link, protection.MoveSources(rules, latest.Observation))
+	if err != nil {
+		p.logger.Debug("cannot read the definitions of the watched queues", "error", err)
+		return
+	}
+	p.definitions.Store(&definitions)
 }
 
 // daemonFacts returns the facts that protection.Inaction needs.
@@ -82,6 +99,8 @@ func (p *protector) daemonFacts(latest *backend.Latest) protection.Facts {
 	f := protection.Facts{
 		Config: p.config, Rules: p.rules(), Sample: latest.Observation, Stale: latest.Stale, Observe: p.observe, Holds: p.engine.Holds(),
 		Unproven: accept.Unproven(p.data, &p.config.QueueManager, p.link.Platform()), Inactive: p.inactive(), Maintained: p.maintained,
+		Service: p.service, Stored: p.stored(),
+		JustChanged: func(queue string) bool { return p.engine.Touched(queue).After(latest.Observation.At) },
 	}
 	if _, err := p.storage(); err != nil {
 		f.Storage = err.Error()
@@ -101,7 +120,7 @@ func (p *protector) daemonFacts(latest *backend.Latest) protection.Facts {
 	return f
 }
 
-// addInaction adds two facts to each queue of a report for a peer: whether it is lowered, and why this daemon
+// addInaction adds to each queue of a report for a peer whether it is lowered or held, and why this daemon
 // would not act on it.
 func (p *protector) addInaction(queues []httpapi.PeerQueue) {
 	latest := p.source.Latest()
@@ -110,9 +129,11 @@ func (p *protector) addInaction(queues []httpapi.PeerQueue) {
 	}
 	f := p.daemonFacts(latest)
 	for i := range queues {
-		q, lowered := &queues[i], f.Lowered[queues[i].Queue]
+		q := &queues[i]
+		lowered := f.Lowered[q.Queue] || q.ClwlPrty == 0 && f.IsLowered(q.Queue) // the sample may predate a restore
 		if row := peers.RowNamed(f.Sample.Rows, q.Queue); row != nil {
 			q.Inaction, q.Lowered = protection.Inaction(&f, row), &lowered
+			q.Held = f.IsHeld(row)
 		}
 	}
 }
@@ -124,7 +145,7 @@ func (p *protector) current(include func(queue string) bool, settled map[situati
 		return nil
 	}
 	f := p.daemonFacts(latest)
-	f.Include, f.Settled, f.Service = include, settled, p.service
+	f.Include, f.Settled = include, settled
 	if d := p.definitions.Load(); d != nil {
 		f.QMgr, f.Immovable, f.Nonpersistent = d.QMgr, d.Immovable, d.Nonpersistent
 	}

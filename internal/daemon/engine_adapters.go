@@ -30,6 +30,7 @@ func (s sink) Observe(obs *situations.Observation) {
 	for _, engine := range coordination(s).engines() {
 		engine.Observe(obs)
 	}
+	s.daemon.checks.member.Observe(obs)
 	s.daemon.checks.notifySample()
 }
 
@@ -55,9 +56,11 @@ func (i itemLookup) NeverRedistribute(qmgr string, row *situations.Row) bool {
 }
 
 // Cause finds the active rule that accounts for a recorded value. The daemon of situationd accept has only
-// test rules, so it must not treat other rules as removed.
+// test rules, so it must not treat other rules as removed. Neither may a daemon that has lost its stored rules.
 func (i itemLookup) Cause(rule, item, attr, value string) situations.Cause {
 	cause := i.daemon.runner.Cause(rule, item, attr, value)
-	cause.Gone = cause.Gone && (cause.Rule != "" || !i.daemon.trial)
+	if cause.Gone && cause.Rule == "" {
+		cause.Gone = !i.daemon.trial && !i.daemon.checks.member.AwaitsReader(rule, item)
+	}
 	return cause
 }

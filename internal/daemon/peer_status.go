@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/internal/protect/setup"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -30,13 +31,19 @@ type peerReporter struct {
 	witness   actions.Witness
 	notes     func() map[string]judgement.QueueNote
 	protector *protector
+	stored    func(queues []string) map[string]setup.Keeping
 	drained   func() *actions.Drain
 }
 
 // Peer returns the status of the given queues for another daemon. If live is set and there are only a few
 // queues, it reads their current depths.
 func (p *peerReporter) Peer(ctx context.Context, queues []string, live bool) httpapi.PeerStatus {
+	var stored map[string]setup.Keeping
+	if !live {
+		stored = p.stored(queues) // first, so that the sample shows the result of a raise that has ended
+	}
 	out := p.reporter.Status(queues)
+	out.Stored = stored
 	out.Drain = peerDrain(p.drained())
 	if _, _, err := p.link.Conn(); err != nil && len(queues) == 0 && out.QMID != "" {
 		out.Stale = true // a standby daemon must learn at once that the queue manager is down, not at the next sample

@@ -5,26 +5,38 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protect"
+	"github.com/situationd/situationd/internal/protect/setup"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/situations"
 )
 
+// preparedAttributes are the attributes that protect needs in a sample.
+var preparedAttributes = []string{setup.AttrDefBind, setup.AttrMonQ}
+
 // wireProtect builds this daemon's part of situationd protect.
 func (d *Daemon) wireProtect() {
+	h := protectHost{d}
 	d.checks.member = protect.NewMember(&protect.Host{
 		QMgr: d.qmgr, Dir: d.dir, Config: d.config, Logger: d.logger, Journal: d.folder.recorder,
 		Link: d.link, Manager: backend.NewManager(d.link), Engine: d.engine, Runner: d.runner,
-		Rules: d.rules.Load, Reload: d.reloadRules, Refusal: d.protectRefusal, ConfirmLease: coordination{d}.confirmLease, Peek: d.peekForProtect,
-		Members: func() []estate.Member { return estateOf(d.peers.Members(), d.peers.URLs()) },
+		Rules: d.rules.Load, Reload: d.reloadRules, Refusal: h.refusal, ConfirmLease: coordination{d}.confirmLease, Peek: h.peek,
+		Peers: d.peers, Facts: h.facts, Verdicts: h.verdicts, Patience: d.intervals.peerValidity,
+		AdoptReset: func(r actions.Reset) (string, bool) { return actions.AdoptReset(d.engine, r) },
+		Members:    func() []estate.Member { return estateOf(d.peers.Members(), d.peers.URLs()) },
 	})
 }
 
-// protectRefusal returns the reason why this daemon accepts no rules, or "".
-func (d *Daemon) protectRefusal() string {
-	switch {
+// protectHost supplies the functions of protect.Host that need parts which are wired later.
+type protectHost struct{ daemon *Daemon }
+
+// refusal returns the reason why this daemon accepts no rules, or "".
+func (h protectHost) refusal() string {
+	switch d := h.daemon; {
 	case !d.config.AllowProtect:
 		return "the daemon file does not allow protect; write protect: {allow: true}, or use --print"
 	case !d.server.web.port.UsesTLS():
@@ -37,8 +49,9 @@ func (d *Daemon) protectRefusal() string {
 	return ""
 }
 
-// peekForProtect takes an extra sample with the attributes that protect prepares.
-func (d *Daemon) peekForProtect(ctx context.Context, rules *situations.RuleSet) (protection.Facts, error) {
+// peek takes an extra sample with the attributes that protect prepares.
+func (h protectHost) peek(ctx context.Context, rules *situations.RuleSet) (protection.Facts, error) {
+	d := h.daemon
 	trial := d.server.api.dryRunner
 	select {
 	case trial.turn <- struct{}{}:
@@ -48,11 +61,23 @@ func (d *Daemon) peekForProtect(ctx context.Context, rules *situations.RuleSet) 
 	}
 	wants := trial.wants(rules)
 	needs := wants.Needs()
-	needs.Attributes = append(slices.Clone(needs.Attributes), "DEFBIND", "MONQ")
+	needs.Attributes = append(slices.Clone(needs.Attributes), preparedAttributes...)
 	wants.Needs = func() situations.Needs { return needs }
 	obs, err := d.source.Peek(ctx, wants)
 	if err != nil {
 		return protection.Facts{}, err
 	}
-	return d.checks.protector.daemonFacts(&backend.Latest{Observation: obs}), nil
+	return h.facts(obs), nil
+}
+
+func (h protectHost) facts(obs *situations.Observation) protection.Facts {
+	return h.daemon.checks.protector.daemonFacts(&backend.Latest{Observation: obs})
+}
+
+func (h protectHost) verdicts(ctx context.Context, include func(queue string) bool, fresh bool) []httpapi.Protection {
+	d := h.daemon
+	if fresh {
+		d.checks.protector.updateDefinitions(ctx)
+	}
+	return d.checks.protector.current(include, d.settledItems(d.engine.Snapshot().Items))
 }

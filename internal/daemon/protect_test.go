@@ -97,7 +97,7 @@ func TestProtect_TakesOnlyItsOwnRulesFromOperators(t *testing.T) {
 	}
 	wantPost(t, d, "alice", "protect", storeStep, http.StatusOK, "")
 
-	// An edited file is rejected at a reload and at a start.
+	// An edited file takes effect neither at a reload nor at a start.
 	stored, revision := filepath.Join(d.dir, rulecheck.StoredFile), d.runner.Revision()
 	const start, want = "version: 2\nsituations:\n  - ", "only rules that situationd protect writes"
 	for _, rule := range []string{
@@ -112,6 +112,19 @@ func TestProtect_TakesOnlyItsOwnRulesFromOperators(t *testing.T) {
 		}
 	}
 	if err := d.stop(); err != nil {
+		t.Fatal(err)
+	}
+	d = w.start(Options{})
+	w.eventually("the warning", func() bool { return warns(d, "line 3 has another form; the last good rules stay in force") })
+	if err := os.Remove(stored); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := d.Reload(t.Context(), "alice"); err == nil || d.runner.Revision() != revision {
+		t.Errorf("reload without the file: %v, revision %s; want an error and %s", err, d.runner.Revision(), revision)
+	}
+
+	// Without a good copy, a start would restore the values of the missing rules.
+	if err := errors.Join(d.stop(), os.RemoveAll(filepath.Join(d.dir, "last-good")), os.WriteFile(stored, []byte(start), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := New(context.Background(), Options{Config: w.config(), Data: w.dir}); err == nil || !strings.Contains(err.Error(), want) {

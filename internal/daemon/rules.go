@@ -53,6 +53,10 @@ func (e *RulesError) Unwrap() error { return ErrBadFiles }
 func (d *Daemon) applyRules(rules *situations.RuleSet) {
 	d.rules.Store(rules)
 	needs := rules.Needs(d.qmgr)
+	d.checks.member.LoadRules()
+	if len(d.checks.member.StoredRules()) > 0 {
+		needs.Attributes = slices.Concat(needs.Attributes, preparedAttributes)
+	}
 	d.sampling.meter.Want(needs, rules.ProbesOf(d.qmgr))
 	if d.peers != nil || d.config.HTTP != nil { // reports to peers include capacity and service
 		needs.Attributes = append(slices.Clone(needs.Attributes), "GET", "MAXDEPTH", "MAXMSGL")

@@ -162,6 +162,9 @@ func (d *Daemon) Reload(ctx context.Context, by string) (string, error) {
 	if membersErr != nil {
 		err = errors.Join(err, fmt.Errorf("%w: the previous members stay in force: %w", ErrBadFiles, membersErr))
 	}
+	if fault := d.checks.member.Fault(); fault != nil {
+		err = errors.Join(err, fmt.Errorf("%w: %w", ErrBadFiles, fault))
+	}
 	for _, webErr := range d.server.web.errors() {
 		err = errors.Join(err, fmt.Errorf("%w: %w", ErrBadFiles, webErr))
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/internal/protect"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -41,15 +42,15 @@ const (
 
 // warningSources are the parts of a daemon that warnings inspects.
 type warningSources struct {
-	config      *config.Config
-	rules       func() *situations.RuleSet
-	runner      *situations.Runner
-	source      *backend.Source
-	engine      *actions.Engine
-	files       *fileWarnings
-	leftovers   *leftovers    // nil unless the daemon only observes
-	peers       *peers.Client // nil without peers
-	protectWait func() string // describes the wait of an unfinished protect, or returns ""
+	config    *config.Config
+	rules     func() *situations.RuleSet
+	runner    *situations.Runner
+	source    *backend.Source
+	engine    *actions.Engine
+	files     *fileWarnings
+	leftovers *leftovers    // nil unless the daemon only observes
+	peers     *peers.Client // nil without peers
+	protect   *protect.Member
 	// channels and changeLog are nil if their DISPLAY commands are missing or expensive.
 	channels, changeLog *backend.Link
 }
@@ -165,8 +166,11 @@ func (w *warnings) update(ctx context.Context, now time.Time) {
 	for _, channel := range w.unencrypted.find(ctx, w.channels, now) {
 		add(warnNoTLS, "", "%s", unencryptedWarning(channel))
 	}
-	if text := w.protectWait(); text != "" {
+	if text := w.protect.WaitWarning(); text != "" {
 		add(warnProtectWaits, "", "%s", text)
+	}
+	for _, found := range w.protect.Warnings(now) {
+		add(found.Code, "", "%s", found.Text)
 	}
 	memberWarnings(w.peers, add)
 	for _, text := range w.peers.Marooned(now) {

@@ -160,12 +160,12 @@ func (d *Daemon) wireChecks() {
 	}
 	sources.engine, sources.leftovers = d.engine, d.acting.leftovers
 	sources.files = &fileWarnings{web: &d.server.web, peers: d.peers}
-	sources.protectWait = d.checks.member.WaitWarning
+	sources.protect = d.checks.member
 	d.checks.warnings = newWarnings(sources, d.logger.Named("warnings"))
 	d.checks.protector = &protector{
 		maintained: d.runner.Maintained, inactive: coordination{d}.inactiveReason, storage: func() (time.Time, error) { return d.checks.disk.current() },
 		config: d.config, data: d.data, observe: d.observe, rules: d.rules.Load, link: d.link, source: d.source, engine: d.engine,
-		logger: d.logger.Named("protection"), sampled: make(chan struct{}, 1), service: d.runner.ServiceStatus,
+		logger: d.logger.Named("protection"), sampled: make(chan struct{}, 1), service: d.runner.ServiceStatus, stored: d.checks.member.StoredRules,
 	}
 	d.checks.doctor = &doctorChecks{
 		link: d.link, config: d.config,

@@ -58,7 +58,7 @@ func (a *api) dryRun(w http.ResponseWriter, r *http.Request) {
 func limitBodies(next http.Handler) http.Handler {
 	usual, large := http.MaxBytesHandler(next, maxBody), http.MaxBytesHandler(next, maxDryRunBody)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == DryRunPath {
+		if r.URL.Path == DryRunPath || r.URL.Path == "/api/v1/protect" {
 			large.ServeHTTP(w, r)
 		} else {
 			usual.ServeHTTP(w, r)

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+
+	"github.com/situationd/situationd/internal/protect/setup"
 )
 
 // AllQueues selects all queues that a daemon's queue manager shares with the cluster.
@@ -26,6 +28,9 @@ type PeerStatus struct {
 	FreshS float64 `json:"fresh_s,omitempty"`
 	// Drain is left out unless a person has begun to drain the queue manager.
 	Drain PeerDrain `json:"drain,omitempty"`
+	// Stored has an entry for each requested queue whose rule situationd protect has stored here: stores, keeps or
+	// raises. Releases up to 0.4.0 leave it out.
+	Stored map[string]setup.Keeping `json:"stored,omitzero"`
 }
 
 // PeerRole is the part that a daemon plays for its queue manager.
@@ -77,6 +82,8 @@ type PeerQueue struct {
 	Inaction string `json:"inaction,omitempty"`
 	// Lowered is set if the daemon has lowered the instance. Daemons of earlier releases leave it out.
 	Lowered *bool `json:"lowered,omitempty"`
+	// Held is set if the queue is on hold.
+	Held bool `json:"held,omitempty"`
 	// Receiver is left out unless a rule of this daemon watches channels.
 	Receiver *PeerReceiver `json:"receiver,omitempty"`
 	// Look is omitted unless the request has look=true. CURDEPTH and IPPROCS then come from the fresh reading.

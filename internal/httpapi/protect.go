@@ -13,6 +13,9 @@ import (
 type Inspector interface {
 	// Inspect describes the local queues that match some names or patterns. It changes nothing.
 	Inspect(ctx context.Context, queues []string) (Inspection, error)
+	// InspectStored returns all stored rules, with the instances and verdicts of the last sample. With fresh, the
+	// daemon first asks its peers and takes a sample.
+	InspectStored(ctx context.Context, fresh bool) (Inspection, error)
 }
 
 // Inspection is the answer of /api/v1/protect.
@@ -24,6 +27,12 @@ type Inspection struct {
 	Stored []setup.Rule `json:"stored,omitempty"`
 	// Unfinished is set while a change is open. The instances may then show values that will be put back.
 	Unfinished *UnfinishedProtect `json:"unfinished,omitempty"`
+	// Keeps is set if the daemon keeps prepared attributes. Release 0.4.0 does not, and rejects a rule that has them.
+	Keeps bool `json:"keeps,omitempty"`
+	// Damaged is set if the stored rules come from the last good copy of their file.
+	Damaged bool `json:"damaged,omitempty"`
+	// Protection has the verdicts on the protected queues. Only /api/v1/protect/stored reports them.
+	Protection []Protection `json:"protection,omitempty"`
 }
 
 // UnfinishedProtect is a change that is neither stored nor put back yet.
@@ -49,6 +58,15 @@ func (a *api) protect(mux *http.ServeMux) {
 	}
 	mux.HandleFunc("GET /api/v1/protect", func(w http.ResponseWriter, r *http.Request) {
 		answer, err := inspector.Inspect(r.Context(), r.URL.Query()["queue"])
+		a.answer(w, answer, err)
+	})
+	mux.HandleFunc("GET /api/v1/protect/stored", func(w http.ResponseWriter, r *http.Request) {
+		fresh, err := boolean(r, "fresh")
+		if err != nil {
+			a.answer(w, nil, err)
+			return
+		}
+		answer, err := inspector.InspectStored(r.Context(), fresh)
 		a.answer(w, answer, err)
 	})
 }

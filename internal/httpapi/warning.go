@@ -28,6 +28,15 @@ const (
 	Marooned              = "marooned"                // messages wait on a queue manager that cannot be reached
 )
 
+// The codes of warnings about the protection of queues.
+const (
+	Starved        = "starved"          // a served instance gets no messages because of its priority
+	NotPrepared    = "not-prepared"     // the daemon cannot prepare its instance again
+	RuleMissing    = "rule-missing"     // a daemon lacks a stored rule
+	Unwatched      = "unwatched"        // messages wait on the instance of such a daemon
+	BadStoredRules = "bad-stored-rules" // the file of stored rules is damaged or gone
+)
+
 // Warning reports a setting that looks fine but has no effect, such as a rule that matches no queue.
 type Warning struct {
 	Code      string    `json:"code"`

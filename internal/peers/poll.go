@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/protect/setup"
 )
 
 const (
@@ -39,6 +40,7 @@ type pollResult struct {
 	drained    bool
 	stale      bool                         // the queue manager does not answer its daemon
 	queues     map[string]httpapi.PeerQueue // never changed, only replaced
+	stored     map[string]setup.Keeping     // see httpapi.PeerStatus
 	// aliveQueues is the value of queues at aliveAt.
 	aliveQueues map[string]httpapi.PeerQueue
 }
@@ -123,7 +125,9 @@ func (c *Client) poll(ctx context.Context, p *peer) time.Duration {
 		return pause
 	}
 	qmgr, begin := cmp.Or(p.qmgr, last.qmgr), time.Now()
-	status, err := p.requestReports(ctx, c.opt.SharedQueues(qmgr, last.qmid), fromSample)
+	shared := c.opt.SharedQueues(qmgr, last.qmid)
+	status, err := p.requestReports(ctx, shared, fromSample)
+	markLacking(status.Stored, shared)
 	if ctx.Err() != nil {
 		return pause
 	}
@@ -135,6 +139,15 @@ func (c *Client) poll(ctx context.Context, p *peer) time.Duration {
 		return 0 // the shared queues depend on the name that this answer supplied
 	}
 	return pause
+}
+
+// PollNow polls the answering peers that share a queue, and waits for the results.
+func (c *Client) PollNow(ctx context.Context) {
+	if c == nil {
+		return
+	}
+	answering := slices.DeleteFunc(slices.Clone(c.sharing("")), func(p *peer) bool { return p.lastPoll().err != "" })
+	askEach(answering, func(p *peer) time.Duration { return c.poll(ctx, p) })
 }
 
 func (p *peer) lastPoll() pollResult {
@@ -174,6 +187,7 @@ func (c *Client) recordPoll(p *peer, status *httpapi.PeerStatus, err error, paus
 	}
 	last.err, last.causes, last.at = "", nil, time.Now()
 	last.qmgr, last.qmid, last.role, last.stale = status.QMgr, status.QMID, status.Role, status.Stale
+	last.stored = status.Stored
 	last.drained = status.Drain == httpapi.DrainInEffect
 	if !last.stale || last.aliveAt.IsZero() {
 		last.aliveAt = last.at

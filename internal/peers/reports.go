@@ -112,6 +112,10 @@ func (r *Report) describe(in *situations.Instance, known bool) {
 		Known: known, CurDepth: r.CurDepth, MaxDepth: r.MaxDepth, Withdrawn: r.Withdrawn,
 		Inaction: r.Inaction, Lowered: r.Lowered != nil && *r.Lowered, MayBeLowered: known && r.Lowered == nil,
 	}
+	if r.Lowered != nil { // without that, the priority could be the daemon's own
+		in.Peer.Held = r.Held
+		in.Peer.Priority = r.ClwlPrty
+	}
 	switch r.Role {
 	case httpapi.PeerObserves:
 		in.Peer.Inaction, in.Peer.NoWitness = "the daemon only observes", true

@@ -1,13 +1,16 @@
 package protect
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -18,7 +21,9 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/protect/setup"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/situations"
@@ -42,6 +47,7 @@ type Host struct {
 	Engine  Engine
 	Runner  *situations.Runner
 	Journal actions.Recorder
+	Peers   *peers.Client // nil without peers
 	Rules   func() *situations.RuleSet
 	Members func() []estate.Member
 	// Refusal returns the reason why the daemon accepts no rules, or "".
@@ -52,12 +58,22 @@ type Host struct {
 	Reload func(ctx context.Context, by string) (string, error)
 	// Peek takes an extra sample for rules that are not in force.
 	Peek func(context.Context, *situations.RuleSet) (protection.Facts, error)
+	// Facts returns the daemon's state beside one of its samples.
+	Facts func(*situations.Observation) protection.Facts
+	// Verdicts judges the selected queues, as the status does. With fresh, it first reads their definitions again.
+	Verdicts func(ctx context.Context, include func(queue string) bool, fresh bool) []httpapi.Protection
+	// AdoptReset is actions.AdoptReset for the daemon's engine.
+	AdoptReset func(actions.Reset) (string, bool)
+	// Patience returns how long a finding must last before it is a warning.
+	Patience func() time.Duration
 }
 
 // Engine is the part of actions.Engine that a Member uses.
 type Engine interface {
 	Holds() []actions.PersonHold
 	Lowered() []actions.Standing
+	Claims() []actions.Claim
+	Touched(queue string) time.Time
 }
 
 // Member carries out one daemon's part of situationd protect, a two-phase commit. One member, the decider,
@@ -65,8 +81,13 @@ type Engine interface {
 // members keep a change or all put it back, even if the command or a daemon dies between two steps. Only a
 // decider that is silent for httpapi.DeciderWait can end up with another outcome than the rest.
 type Member struct {
-	host *Host
-	wake chan struct{}
+	host     *Host
+	wake     chan struct{}
+	rules    *ruleStore
+	keeper   *keeper
+	findings *findings
+	// sample is the last one that the rules have evaluated.
+	sample atomic.Pointer[situations.Observation]
 	// outcomes maps ids to outcomes. Peers read it without waiting for work.
 	outcomes   atomic.Pointer[map[string]string]
 	unfinished atomic.Pointer[httpapi.UnfinishedProtect]
@@ -81,12 +102,82 @@ type Member struct {
 
 // NewMember returns the Member of a daemon, with the change that its last run left open.
 func NewMember(host *Host) *Member {
-	m := &Member{host: host, wake: make(chan struct{}, 1)}
+	m := &Member{host: host, wake: make(chan struct{}, 1), rules: &ruleStore{dir: host.Dir}}
+	m.keeper = newKeeper(host)
+	m.findings = &findings{host: host, rules: m.rules}
 	if err := readJSON(filepath.Join(host.Dir, protectStateFile), &m.state); err != nil {
 		host.Logger.Error("cannot read the state of protect; compare the priorities of the queues that it changed last", "error", err)
 	}
 	m.publish()
 	return m
+}
+
+// Observe accepts a sample that the rules have evaluated. It does not block.
+func (m *Member) Observe(obs *situations.Observation) {
+	m.sample.Store(obs)
+	m.wakeUp()
+}
+
+func (m *Member) wakeUp() {
+	select {
+	case m.wake <- struct{}{}:
+	default: // a signal is pending already
+	}
+}
+
+// goodSample returns the last sample, or nil if it failed.
+func (m *Member) goodSample() *situations.Observation {
+	if obs := m.sample.Load(); obs != nil && obs.Err == nil {
+		return obs
+	}
+	return nil
+}
+
+// Run settles the changes that a command has left open, and keeps the instances prepared.
+func (m *Member) Run(ctx context.Context) {
+	for {
+		var again <-chan time.Time
+		if m.settle(ctx) || m.keep(ctx) {
+			again = time.After(time.Second)
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-m.wake:
+		case <-again:
+		}
+	}
+}
+
+// keep runs the keeper unless a change is open, and reports whether it should run again before the next sample.
+func (m *Member) keep(ctx context.Context) bool {
+	m.work.Lock()
+	defer m.work.Unlock()
+	obs := m.goodSample()
+	if obs == nil || m.state.Open != nil {
+		return false
+	}
+	return m.keeper.run(ctx, m.rules.current(), obs)
+}
+
+// Report returns httpapi.PeerStatus.Stored for some queues.
+func (m *Member) Report(queues []string) map[string]setup.Keeping {
+	rules, steps := m.StoredRules(), m.keeper.lastSteps()
+	if slices.Contains(queues, httpapi.AllQueues) {
+		queues = slices.Collect(maps.Keys(rules))
+	}
+	out := map[string]setup.Keeping{}
+	for _, queue := range queues {
+		if rules[queue] != nil {
+			out[queue] = cmp.Or(steps[queue].Report, setup.Stores)
+		}
+	}
+	return out
+}
+
+// Warnings returns the lasting problems with the protection of queues. Only one goroutine may call it.
+func (m *Member) Warnings(now time.Time) []httpapi.Warning {
+	return m.findings.warnings(m.goodSample(), m.keeper.lastSteps(), now)
 }
 
 // readJSON reads a file, if it exists.

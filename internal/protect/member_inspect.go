@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config/rulecheck"
@@ -59,15 +60,6 @@ func (m *Member) inspect(ctx context.Context, rules *situations.RuleSet) (out ht
 	out.Instances = protection.Instances(&f, &byHand)
 	for i := range out.Instances {
 		in := &out.Instances[i]
-		if in.NoMonQ {
-			queue, err := backend.Display(ctx, m.host.Link, "QLOCAL", in.Base)
-			if err != nil {
-				return out, err
-			}
-			if len(queue) == 1 && slices.Contains([]string{"LOW", "MEDIUM", "HIGH"}, queue[0]["MONQ"]) { // an ALTER would not help
-				in.NoMonQ, in.Unmonitored = false, true
-			}
-		}
 		for _, r := range receivers {
 			if priority, err := strconv.Atoi(r["CLWLPRTY"]); err == nil && slices.Contains(in.Clusters, r["CLUSTER"]) {
 				in.ChannelPriority = max(in.ChannelPriority, priority)
@@ -75,4 +67,48 @@ func (m *Member) inspect(ctx context.Context, rules *situations.RuleSet) (out ht
 		}
 	}
 	return out, nil
+}
+
+// InspectStored implements httpapi.Inspector.
+func (m *Member) InspectStored(ctx context.Context, fresh bool) (httpapi.Inspection, error) {
+	out := httpapi.Inspection{Instances: []setup.Instance{}}
+	m.describe(&out, []string{"*"})
+	if m.host.Link.Standby() {
+		return out, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
+	defer cancel()
+	if fresh {
+		m.host.Peers.PollNow(ctx)
+		if err := m.awaitSample(ctx); err != nil {
+			return out, fmt.Errorf("%w: wait for a sample: %w", httpapi.ErrUnavailable, err)
+		}
+	}
+	obs := m.goodSample()
+	if obs == nil {
+		return out, nil
+	}
+	f := m.host.Facts(obs)
+	var covered map[string]bool
+	out.Instances, covered = protection.Outline(&f)
+	out.Protection = m.host.Verdicts(ctx, func(queue string) bool { return covered[queue] }, fresh)
+	return out, nil
+}
+
+// awaitSample requests a sample, and waits until the rules have evaluated it.
+func (m *Member) awaitSample(ctx context.Context) error {
+	asked := time.Now()
+	m.host.Runner.SampleSoon()
+	tick := time.NewTicker(10 * time.Millisecond)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-tick.C:
+		}
+		if obs := m.sample.Load(); obs != nil && !obs.At.Before(asked) {
+			return nil
+		}
+	}
 }

@@ -14,22 +14,6 @@ import (
 // maxAskPause limits the growing pause between two questions about an outcome.
 const maxAskPause = 20 * time.Second
 
-// Run settles changes that the command has left open.
-func (m *Member) Run(ctx context.Context) {
-	for {
-		var again <-chan time.Time
-		if m.settle(ctx) {
-			again = time.After(time.Second)
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-m.wake:
-		case <-again:
-		}
-	}
-}
-
 // settle ends an overdue change, and reports whether one is still open.
 func (m *Member) settle(ctx context.Context) bool {
 	m.work.Lock()

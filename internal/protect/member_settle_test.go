@@ -45,14 +45,10 @@ func TestProtect_DeciderIsLost(t *testing.T) {
 			t.Cleanup(other.Close)
 			host := newHost(t)
 			host.Members = func() []estate.Member { return []estate.Member{memberAt("QM1", lost), memberAt("QM3", other)} }
-			p, change := NewMember(host), setup.Change{Name: "Q", Type: "QLOCAL", Attr: "CLWLPRTY", To: "5"}
-			var err error
-			if change.From, err = p.read(t.Context(), &change); err != nil || change.From != "0" {
-				t.Fatal(change.From, err)
-			}
+			p, change := NewMember(host), setup.Change{Name: "Q", Type: "QLOCAL", Attr: "CLWLPRTY", From: "0", To: "5"}
 			rules := []setup.Rule{{Queue: "A", By: "priority", MaxWait: "1m"}}
 			p.work.Lock()
-			err = p.alter(t.Context(), openChange{ID: "a", By: "alice", Decider: "QM1", Outcome: httpapi.Pending, Rules: rules, Changes: []setup.Change{change}})
+			err := p.alter(t.Context(), openChange{ID: "a", By: "alice", Decider: "QM1", Outcome: httpapi.Pending, Rules: rules, Changes: []setup.Change{change}})
 			p.work.Unlock()
 			if err != nil || !p.settle(t.Context()) {
 				t.Fatalf("the change is not open: %v", err)
@@ -71,7 +67,8 @@ func TestProtect_DeciderIsLost(t *testing.T) {
 			p.work.Unlock()
 			before := time.Now()
 			open := p.settle(t.Context())
-			priority, err := p.read(t.Context(), &change)
+			values, err := p.read(t.Context(), []setup.Change{change})
+			priority := values[0].Value
 			if got := p.ProtectOutcome("a"); err != nil || got != c.want || priority != c.priority || open != (c.want == httpapi.Pending) || open != (p.WaitWarning() != "") {
 				t.Errorf("%s, open %t, priority %s, warning %q, %v; want %s and %s", got, open, priority, p.WaitWarning(), err, c.want, c.priority)
 			}

@@ -10,11 +10,9 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
-	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protect/setup"
-	"github.com/situationd/situationd/situations"
 )
 
 const (
@@ -129,19 +127,19 @@ func (m *Member) begin(ctx context.Context, by string, r *httpapi.ProtectRequest
 		if i < 0 {
 			continue
 		}
-		in := &instances[i]
-		for _, c := range setup.Changes(in, &q.Rule, q.Priority) {
-			if c.From, err = m.read(ctx, &c); err != nil {
+		for _, changes := range setup.ByObject(setup.Changes(&instances[i], &q.Rule, q.Priority)) {
+			values, err := m.read(ctx, changes)
+			if err != nil {
 				return err
 			}
-			open.Changes = append(open.Changes, c)
+			for j, c := range changes {
+				c.From = values[j].Value
+				open.Changes = append(open.Changes, c)
+			}
 		}
 	}
 	m.deadline = time.Now().Add(time.Duration(min(max(r.WithinS, 1), maxWithinSeconds)) * time.Second)
-	select {
-	case m.wake <- struct{}{}:
-	default: // a signal is pending already
-	}
+	m.wakeUp()
 	return m.save(protectState{open, m.state.Ended})
 }
 
@@ -163,50 +161,37 @@ func (m *Member) instances(ctx context.Context, rules []setup.Rule) ([]setup.Ins
 	return list, err
 }
 
-// read returns the present value. It fails for the priority of a lowered instance, which belongs to its rule.
-func (m *Member) read(ctx context.Context, c *setup.Change) (string, error) {
-	if c.Attr == situations.AttrPriority && m.isLowered(c.Name) {
-		return "", fmt.Errorf("%w: %s is lowered; try again when it is restored", httpapi.ErrBusy, c.Name)
+// read returns the present values for the changes of one object. It fails for the priority of a lowered instance,
+// which belongs to its rule.
+func (m *Member) read(ctx context.Context, changes []setup.Change) ([]actions.Value, error) {
+	for _, c := range changes {
+		if c.Attr == setup.AttrPriority && m.loweredQueues()[c.Name] {
+			return nil, fmt.Errorf("%w: %s is lowered; try again when it is restored", httpapi.ErrBusy, c.Name)
+		}
 	}
-	values, err := m.host.Manager.ReadBack(ctx, c.Name, c.Type, []string{c.Attr})
-	if err != nil {
-		return "", err
-	}
-	return values[0].Value, nil
+	return m.host.read(ctx, changes)
 }
 
 func (m *Member) alter(ctx context.Context, open openChange) error {
-	for _, c := range open.Changes {
-		if err := m.set(ctx, &open, c, "protect"); err != nil {
+	for _, changes := range setup.ByObject(open.Changes) {
+		if err := m.set(ctx, &open, changes, "protect"); err != nil {
 			return err
 		}
-		if now, err := m.read(ctx, &c); err != nil || now != c.To {
-			return cmp.Or(err, fmt.Errorf("%s of %s was changed meanwhile; try again", c.Attr, c.Name))
+		if err := m.host.verify(ctx, changes); err != nil {
+			return fmt.Errorf("%w; try again", err)
 		}
 	}
 	open.Altered = true
 	return m.save(protectState{&open, m.state.Ended})
 }
 
-// set makes a change, unless the attribute no longer has the value From.
-func (m *Member) set(ctx context.Context, open *openChange, c setup.Change, reason string) error {
-	if now, err := m.read(ctx, &c); err != nil || now != c.From || now == c.To {
+// set makes those changes of one object whose attributes still have the value From.
+func (m *Member) set(ctx context.Context, open *openChange, changes []setup.Change, reason string) error {
+	values, err := m.read(ctx, changes)
+	if err != nil {
 		return err
 	}
-	// The line has no Before and After, because a rebuilt state would take them for a lowering.
-	line := journal.Entry{
-		Time: time.Now().UTC(), ID: fmt.Sprintf("%s:%s:protect:%d", m.host.QMgr, c.Name, time.Now().UnixNano()), Attempt: 1, QMgr: m.host.QMgr, Queue: c.Name,
-		Edge: situations.EdgeManual, Action: c.String(), By: open.By, Result: journal.Started, Reason: reason + "; it was " + c.From,
-	}
-	if err := m.host.Journal.Append(line, true); err != nil {
-		return err
-	}
-	err := m.host.Manager.Set(ctx, c.Name, c.Type, []actions.Value{{Attr: c.Attr, Value: c.To}})
-	if line.Time, line.Result = time.Now().UTC(), journal.Done; err != nil {
-		line.Result, line.Reason = journal.Failed, err.Error()
-	}
-	_ = m.host.Journal.Append(line, false) // the recorder buffers a line that it cannot write
-	return err
+	return m.host.alter(ctx, stillNeeded(changes, values), origin{by: open.By, reason: reason})
 }
 
 // finish records the outcome unless there is one, and then stores the rules or puts the values back.
@@ -223,10 +208,11 @@ func (m *Member) finish(ctx context.Context, outcome string) (err error) {
 	} else {
 		for _, c := range open.Changes {
 			c.From, c.To = c.To, c.From
-			if failure := m.set(ctx, &open, c, "protect was not confirmed"); failure != nil && !m.isDeleted(ctx, &c) {
+			if failure := m.set(ctx, &open, []setup.Change{c}, "protect was not confirmed"); failure != nil && !m.isDeleted(ctx, &c) {
 				err = errors.Join(err, failure)
 			}
 		}
+		m.keeper.notBefore = time.Now()
 	}
 	if err != nil {
 		return err

@@ -1,54 +1,66 @@
 package protect
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/situationd/situationd/internal/config/rulecheck"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protect/setup"
-	"github.com/situationd/situationd/internal/util/atomicfile"
 	"github.com/situationd/situationd/situations"
 )
 
-func (m *Member) storedPath() string { return filepath.Join(m.host.Dir, rulecheck.StoredFile) }
-
-// stored returns the stored rules.
-func (m *Member) stored() ([]setup.Rule, error) {
-	data, err := rulecheck.ReadFile(m.storedPath())
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
+// LoadRules reads the stored rules. The daemon calls it whenever it activates its rule files.
+func (m *Member) LoadRules() {
+	if err := m.rules.load(); err != nil {
+		m.host.Logger.Warn("cannot update the stored rules of protect", "error", err)
 	}
-	return setup.Parse(data)
+}
+
+// StoredRules returns the stored rules in force, by queue. The caller must not change them.
+func (m *Member) StoredRules() map[string]*setup.Rule { return m.rules.current().byQueue }
+
+// Fault returns the damage to the file of stored rules at the last load, or nil.
+func (m *Member) Fault() error { return m.rules.current().fault }
+
+// AwaitsReader reports whether an instance must stay lowered although the daemon lacks the situation that lowered it.
+func (m *Member) AwaitsReader(situation, queue string) bool {
+	if !m.rules.isLost(m.host, situation, queue) {
+		return false
+	}
+	// An observing rule, such as the survey, also recognizes a reader that hangs.
+	state := cmp.Or(m.host.Runner.ServiceStatus(queue).State, m.host.Runner.Service(queue).State)
+	return state != situations.StateKeepsUp && state != situations.StateBusy
 }
 
 // describe adds the stored rules of some queues, the open change, and the reason for a refusal.
 func (m *Member) describe(out *httpapi.Inspection, queues []string) {
 	out.Refusal, out.Unfinished = m.host.Refusal(), m.unfinished.Load()
-	rules, err := m.stored()
+	stored, err := m.rules.read()
 	if err != nil {
-		out.Refusal = fmt.Sprintf("cannot read %s; correct or delete it: %v", m.storedPath(), err)
+		out.Refusal = err.Error()
 	}
+	out.Keeps = true
+	out.Damaged = stored.Fault != nil
 	names := situations.NewNames(queues...)
-	out.Stored = slices.DeleteFunc(rules, func(r setup.Rule) bool { return !names.Match(r.Queue) })
+	out.Stored = slices.DeleteFunc(stored.Rules, func(r setup.Rule) bool { return !names.Match(r.Queue) })
 }
 
 // merged returns the stored rules with the new ones, if they load together with the rules written by hand.
 func (m *Member) merged(added []setup.Rule) ([]setup.Rule, error) {
-	rules, err := m.stored()
+	stored, err := m.rules.read()
 	if err != nil {
 		return nil, err
 	}
-	for _, r := range added {
-		rules = append(slices.DeleteFunc(rules, func(old setup.Rule) bool { return old.Queue == r.Queue }), r)
+	var rules []setup.Rule
+	for _, r := range byQueue(slices.Concat(stored.Rules, added)) {
+		rules = append(rules, *r)
+	}
+	if _, err := rulecheck.EncodeStored(rules); err != nil {
+		return nil, badRequest("%v", err)
 	}
 	names, err := m.host.Config.RuleFiles()
 	if err != nil {
@@ -74,12 +86,7 @@ func (m *Member) store(ctx context.Context, by string, added []setup.Rule) error
 
 // replace writes the stored rules and activates them.
 func (m *Member) replace(ctx context.Context, by string, rules []setup.Rule) (err error) {
-	if len(rules) == 0 {
-		err = os.Remove(m.storedPath())
-	} else {
-		err = atomicfile.Write(m.storedPath(), setup.Render(rules), 0o640)
-	}
-	if err != nil {
+	if err := m.rules.write(rules); err != nil {
 		return fmt.Errorf("store the rules: %w", err)
 	}
 	_, err = m.host.Reload(ctx, by)
@@ -100,19 +107,27 @@ func (m *Member) Unprotect(ctx context.Context, by string, r httpapi.UnprotectRe
 	if m.state.Open != nil && !r.DryRun {
 		return out, m.busyError()
 	}
-	rules, err := m.stored()
+	stored, err := m.rules.read()
 	names := situations.NewNames(r.Queues...)
-	rules = slices.DeleteFunc(rules, func(rule setup.Rule) bool {
+	rules := slices.DeleteFunc(stored.Rules, func(rule setup.Rule) bool {
 		if names.Match(rule.Queue) {
 			out.Removed = append(out.Removed, rule.Queue)
 		}
 		return names.Match(rule.Queue)
 	})
+	for _, queue := range m.rules.lostQueues(m.host) {
+		if names.Match(queue) {
+			out.Removed = append(out.Removed, queue)
+		}
+	}
 	if err != nil || r.DryRun || len(out.Removed) == 0 {
 		return out, err
 	}
 	if err := m.replace(ctx, by, rules); err != nil {
 		return out, err
+	}
+	for _, queue := range out.Removed {
+		m.rules.removed.Store(queue, true)
 	}
 	if m.host.Link.Standby() { // its state may predate a failover; the active host restores
 		return out, nil
@@ -122,7 +137,8 @@ func (m *Member) Unprotect(ctx context.Context, by string, r httpapi.UnprotectRe
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		out.Lowered = slices.DeleteFunc(slices.Clone(out.Removed), func(q string) bool { return !m.isLowered(q) })
+		lowered := m.loweredQueues()
+		out.Lowered = slices.DeleteFunc(slices.Clone(out.Removed), func(q string) bool { return !lowered[q] })
 		if len(out.Lowered) == 0 || ctx.Err() != nil {
 			return out, nil
 		}
@@ -131,12 +147,10 @@ func (m *Member) Unprotect(ctx context.Context, by string, r httpapi.UnprotectRe
 	}
 }
 
-func (m *Member) isLowered(queue string) bool {
-	lowered := m.host.Engine.Lowered()
-	for i := range lowered {
-		if lowered[i].Target.Queue == queue {
-			return true
-		}
+func (m *Member) loweredQueues() map[string]bool {
+	queues := map[string]bool{}
+	for _, value := range m.host.Engine.Lowered() {
+		queues[value.Target.Queue] = true
 	}
-	return false
+	return queues
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/protect/setup"
+	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -23,6 +24,8 @@ const maxInspections = 60
 // Reporter receives the events of a command as they happen.
 type Reporter interface {
 	Note(text string)
+	// Progress reports the finished queues of a change that has several batches.
+	Progress(done, total int)
 	Silent(qmgr, reason string)
 	// Refused reports a daemon that accepts no change. byLogin is set if the caller's login is a cause.
 	Refused(qmgr, reason string, byLogin bool)
@@ -57,37 +60,65 @@ type Site struct {
 	// active has the best informed daemon of each member that takes part, and spare the other daemons that do.
 	active, spare []*inspected
 	byQueue       map[string][]setup.Instance
-	silent        []string // the members whose instances are unknown
+	stored        map[*inspected]map[string]*setup.Rule // by queue
+	silent        []string                              // the members whose instances are unknown
 }
 
-// Inspect asks all members. It waits for the end of an unfinished protect, whose values would falsify the plan.
+// Inspect asks all members about some queues or patterns.
 func (c *Command) Inspect(ctx context.Context, queues []string) (*Site, error) {
+	return c.askSettled(ctx, func(ctx context.Context, d *estate.Daemon) (httpapi.Inspection, error) {
+		return inspect(ctx, d, queues)
+	})
+}
+
+// inspect asks one daemon. A long list of names takes several requests, because their headers are limited.
+func inspect(ctx context.Context, d *estate.Daemon, queues []string) (all httpapi.Inspection, _ error) {
+	for names := range slices.Chunk(queues, maxBatch) {
+		var part httpapi.Inspection
+		err := d.Get(ctx, "/api/v1/protect?"+url.Values{"queue": names}.Encode(), &part)
+		if estate.IsStatus(err, http.StatusNotFound) {
+			return all, errors.New("the daemon's release has no protect; upgrade it")
+		}
+		if err != nil {
+			return all, err
+		}
+		part.Instances = append(all.Instances, part.Instances...)
+		part.Stored = append(all.Stored, part.Stored...)
+		part.Unfinished = cmp.Or(part.Unfinished, all.Unfinished)
+		all = part
+	}
+	slices.SortFunc(all.Instances, func(x, y setup.Instance) int { return cmp.Compare(x.Queue, y.Queue) })
+	all.Instances = slices.CompactFunc(all.Instances, func(x, y setup.Instance) bool { return x.Queue == y.Queue })
+	return all, nil
+}
+
+func (c *Command) newSite(answers []estate.Answer[httpapi.Inspection]) *Site {
+	s := &Site{cmd: c, byQueue: map[string][]setup.Instance{}, stored: map[*inspected]map[string]*setup.Rule{}}
+	for i := range answers {
+		s.add(&answers[i])
+	}
+	return s
+}
+
+// askSettled asks all members. It waits for the end of an unfinished protect, whose values would falsify the plan.
+func (c *Command) askSettled(ctx context.Context, request estate.Request[httpapi.Inspection]) (*Site, error) {
 	previous := ""
 	for round := 1; ; round++ {
-		answers, err := c.Ask(ctx, func(ctx context.Context, d *estate.Daemon) (v httpapi.Inspection, err error) {
-			if err = d.Get(ctx, "/api/v1/protect?"+url.Values{"queue": queues}.Encode(), &v); estate.IsStatus(err, http.StatusNotFound) {
-				err = errors.New("the daemon's release has no protect; upgrade it")
-			}
-			return v, err
-		})
+		answers, err := c.Ask(ctx, request)
 		if err != nil {
 			return nil, err
 		}
-		s := &Site{cmd: c, byQueue: map[string][]setup.Instance{}}
 		open, holders, decider := findUnfinished(answers)
 		switch {
 		case open == nil:
-			for i := range answers {
-				s.add(&answers[i])
-			}
-			return s, nil
+			return c.newSite(answers), nil
 		case decider == nil:
 			return nil, &UndecidedError{open}
 		case round == maxInspections:
 			return nil, fmt.Errorf("protect: an earlier protect is still unfinished on %s; its daemon's log has the reason", holders[0].Status.QMgr)
 		case open.ID != previous:
 			c.Reporter.Note("waiting for the end of an unfinished protect by " + open.By)
-		case c.TakesOver && s.takeOver(ctx, open.ID, decider, holders):
+		case c.TakesOver && c.takeOver(ctx, open.ID, decider, holders):
 			previous = ""
 			continue
 		}
@@ -132,6 +163,7 @@ func (s *Site) add(a *estate.Answer[httpapi.Inspection]) {
 		if r.Err != nil {
 			continue
 		}
+		s.stored[r] = byQueue(r.Value.Stored)
 		refusal := cmp.Or(r.Value.Refusal, r.Status.Refusal)
 		switch {
 		case refusal != "" && !s.cmd.ReadOnly:
@@ -163,9 +195,12 @@ func (s *Site) Plans(queues []string, o *setup.Options, note func(string)) (plan
 		}
 	}
 	o.Silent = s.silent
+	o.Named = queues
+	o.Now = time.Now()
 	for _, name := range found {
-		switch plan, err := setup.Make(s.byQueue[name], s.storedRule(s.byQueue[name]), o); {
+		switch plan, err := setup.Make(s.byQueue[name], s.storedRule(name), o); {
 		case err == nil:
+			s.noteOldReleases(plan)
 			plans = append(plans, plan)
 		case slices.Contains(queues, name):
 			return nil, fmt.Errorf("protect: %w; nothing was changed", err)
@@ -179,16 +214,48 @@ func (s *Site) Plans(queues []string, o *setup.Options, note func(string)) (plan
 	return plans, nil
 }
 
-// storedRule returns the stored rule of a queue, or nil. Only members with an instance count: they change together,
-// whereas another member may have missed a protect or an unprotect.
-func (s *Site) storedRule(instances []setup.Instance) *setup.Rule {
-	for _, d := range s.active {
-		i := slices.IndexFunc(d.Value.Stored, func(r setup.Rule) bool { return r.Queue == instances[0].Queue })
-		if i >= 0 && instanceOn(instances, &d.Daemon) != nil {
-			return &d.Value.Stored[i]
+// noteOldReleases names the members with an instance whose daemons cannot keep the prepared attributes.
+func (s *Site) noteOldReleases(p *setup.Plan) {
+	var old []string
+	for _, d := range s.daemons() {
+		if !d.Value.Keeps && instanceOn(p.Instances, &d.Daemon) != nil {
+			old = append(old, d.Status.QMgr)
 		}
 	}
-	return nil
+	if len(old) > 0 && !s.cmd.ReadOnly {
+		slices.Sort(old)
+		p.Notes = append(p.Notes, "Release 0.4.0 does not prepare an instance again. Upgrade "+wording.List(slices.Compact(old), maxNamed)+", and run protect again.")
+	}
+}
+
+func (s *Site) daemons() []*inspected { return slices.Concat(s.active, s.spare) }
+
+// storedRule returns the newest stored rule of a queue, or nil. Only members with an instance count: they change
+// together, whereas another member may have missed a protect or an unprotect.
+func (s *Site) storedRule(queue string) (newest *setup.Rule) {
+	for _, d := range s.active {
+		r := s.stored[d][queue]
+		if r == nil || instanceOn(s.byQueue[queue], &d.Daemon) == nil {
+			continue
+		}
+		if newest == nil || r.IsNewerThan(newest) {
+			newest = r
+		}
+	}
+	return newest
+}
+
+// has reports whether a daemon has a rule, in the form that its release can store.
+func (s *Site) has(d *inspected, r setup.Rule) bool {
+	stored, want := s.stored[d][r.Queue], ruleFor(d, r)
+	return stored != nil && !d.Value.Damaged && stored.Equal(&want)
+}
+
+func ruleFor(d *inspected, r setup.Rule) setup.Rule {
+	if !d.Value.Keeps {
+		r.Prepared = nil
+	}
+	return r
 }
 
 // instanceOn returns the clustered instance on a daemon's queue manager, or nil.
@@ -201,11 +268,8 @@ func instanceOn(instances []setup.Instance, d *estate.Daemon) *setup.Instance {
 
 // IsApplied reports whether a plan would change nothing.
 func (s *Site) IsApplied(p *setup.Plan) bool {
-	want := p.Rule.String()
-	return len(p.Commands) == 0 && !slices.ContainsFunc(slices.Concat(s.active, s.spare), func(d *inspected) bool {
-		return !slices.ContainsFunc(d.Value.Stored, func(r setup.Rule) bool { return r.Queue == p.Rule.Queue && r.String() == want })
-	})
+	return len(p.Commands) == 0 && !slices.ContainsFunc(s.daemons(), func(d *inspected) bool { return !s.has(d, p.Rule) })
 }
 
 // IsNew reports whether the queue of a plan has no stored rule.
-func (s *Site) IsNew(p *setup.Plan) bool { return s.storedRule(p.Instances) == nil }
+func (s *Site) IsNew(p *setup.Plan) bool { return s.storedRule(p.Rule.Queue) == nil }

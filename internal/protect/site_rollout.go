@@ -29,17 +29,19 @@ type rollout struct {
 	failed      []string
 }
 
+func (s *Site) newRollout(plans []*setup.Plan) *rollout {
+	const timePerQueue = 250 * time.Millisecond
+	return &rollout{site: s, plans: plans, id: rand.Text(), limit: s.cmd.Timeout + time.Duration(len(plans))*timePerQueue}
+}
+
 // send sends a step to some daemons at the same time, and returns their errors. It is an error if a daemon answers
 // with another outcome than want, unless that is "".
 func (r *rollout) send(ctx context.Context, to []*inspected, step, want string) []error {
-	daemons := make([]*estate.Daemon, len(to))
-	for i := range to {
-		daemons[i] = &to[i].Daemon
-	}
+	daemons := daemonsOf(to)
 	return estate.Again(ctx, daemons, estate.Options{Timeout: r.limit}, func(ctx context.Context, d *estate.Daemon) error {
 		request := httpapi.ProtectRequest{ID: r.id, Step: step, Decider: r.decider, WithinS: int(4 * r.limit.Seconds())}
 		for _, p := range r.plans {
-			q := httpapi.ProtectQueue{Rule: p.Rule, Priority: p.Priorities[d.Status.QMgr]}
+			q := httpapi.ProtectQueue{Rule: ruleFor(to[slices.Index(daemons, d)], p.Rule), Priority: p.Priorities[d.Status.QMgr]}
 			if in := instanceOn(p.Instances, d); in != nil {
 				q.Seen = &in.Priority
 			}
@@ -71,9 +73,14 @@ func (r *rollout) failure(consequence string) error {
 
 // Apply carries out the plans, in batches.
 func (s *Site) Apply(ctx context.Context, plans []*setup.Plan) error {
+	done := 0
 	for batch := range slices.Chunk(plans, maxBatch) {
 		if err := s.apply(ctx, batch); err != nil {
 			return err
+		}
+		done += len(batch)
+		if len(plans) > maxBatch {
+			s.cmd.Reporter.Progress(done, len(plans))
 		}
 	}
 	return nil
@@ -81,16 +88,9 @@ func (s *Site) Apply(ctx context.Context, plans []*setup.Plan) error {
 
 // apply has all members with an instance make the changes, or none. The other daemons then store the rules.
 func (s *Site) apply(ctx context.Context, plans []*setup.Plan) error {
-	var hosts []*inspected
-	others := slices.Clone(s.spare)
-	for _, d := range s.active {
-		if slices.ContainsFunc(plans, func(p *setup.Plan) bool { return instanceOn(p.Instances, &d.Daemon) != nil }) {
-			hosts = append(hosts, d)
-		} else {
-			others = append(others, d)
-		}
-	}
-	r := &rollout{site: s, plans: plans, id: rand.Text(), decider: hosts[0].Status.QMgr, limit: s.cmd.Timeout + time.Duration(len(plans))*250*time.Millisecond}
+	hosts, others := s.hostsOf(plans)
+	r := s.newRollout(plans)
+	r.decider = hosts[0].Status.QMgr
 	if !r.step(ctx, hosts[:1], "begin", httpapi.Pending) || !r.step(ctx, hosts[1:], "begin", httpapi.Pending) || !r.step(ctx, hosts, "alter", httpapi.Pending) {
 		err := r.failure("the members put their values back; run protect again when that is mended")
 		r.step(ctx, hosts, "cancel", "")
@@ -106,12 +106,33 @@ func (s *Site) apply(ctx context.Context, plans []*setup.Plan) error {
 
 // takeOver ends a change of another command, and reports whether it has. The decider cancels the change unless it is
 // confirmed. If the decider has no record, as after a failover, the daemons must settle the change themselves.
-func (s *Site) takeOver(ctx context.Context, id string, decider *inspected, holders []*inspected) bool {
-	r := &rollout{id: id, limit: s.cmd.Timeout}
+func (c *Command) takeOver(ctx context.Context, id string, decider *inspected, holders []*inspected) bool {
+	r := &rollout{id: id, limit: c.Timeout}
 	for _, end := range []struct{ outcome, step string }{{httpapi.Abandoned, "cancel"}, {httpapi.Confirmed, "confirm"}} {
 		if r.send(ctx, []*inspected{decider}, "cancel", end.outcome)[0] == nil {
 			return errors.Join(r.send(ctx, holders, end.step, end.outcome)...) == nil
 		}
 	}
 	return false
+}
+
+// hostsOf returns the daemons that act for an instance of the plans, and all others.
+func (s *Site) hostsOf(plans []*setup.Plan) (hosts, others []*inspected) {
+	others = slices.Clone(s.spare)
+	for _, d := range s.active {
+		if slices.ContainsFunc(plans, func(p *setup.Plan) bool { return instanceOn(p.Instances, &d.Daemon) != nil }) {
+			hosts = append(hosts, d)
+		} else {
+			others = append(others, d)
+		}
+	}
+	return hosts, others
+}
+
+func daemonsOf(to []*inspected) []*estate.Daemon {
+	daemons := make([]*estate.Daemon, len(to))
+	for i := range to {
+		daemons[i] = &to[i].Daemon
+	}
+	return daemons
 }

@@ -74,11 +74,13 @@ const (
 	PeerInactive     Code = "peer_inactive"
 	Lowered          Code = "lowered"
 	Guard            Code = "guard"
+	Starved          Code = "starved"
+	NotKept          Code = "not_kept"
 )
 
 // NeedsDaemon reports whether only the running daemon can find a gap with this code.
 func (c Code) NeedsDaemon() bool {
-	return slices.Contains([]Code{Observe, Held, Overridden, Breaker, CannotWrite, Inactive, Maintenance, PollsTooSeldom}, c)
+	return slices.Contains([]Code{Observe, Held, Overridden, Breaker, CannotWrite, Inactive, Maintenance, PollsTooSeldom, Starved, NotKept}, c)
 }
 
 // Gap is one reason why a queue is not fully protected.
@@ -97,15 +99,12 @@ type Queue struct {
 	Gaps []Gap
 }
 
+var stateOf = map[Level]State{Missing: Unprotected, Off: TurnedOff, Unsure: Unknown, Limit: Partly}
+
 // State returns the state that the most serious gap leads to.
 func (q *Queue) State() State {
-	for _, result := range []struct {
-		level Level
-		state State
-	}{{Missing, Unprotected}, {Off, TurnedOff}, {Unsure, Unknown}, {Limit, Partly}} {
-		if slices.ContainsFunc(q.Gaps, func(g Gap) bool { return g.Level == result.level }) {
-			return result.state
-		}
+	if gap := q.MainGap(); gap != nil {
+		return stateOf[gap.Level]
 	}
 	return Protected
 }
@@ -119,4 +118,28 @@ func (q *Queue) addGap(code Code, level Level, fix, format string, args ...any) 
 
 func (q *Queue) hasGap(codes ...Code) bool {
 	return slices.ContainsFunc(q.Gaps, func(g Gap) bool { return slices.Contains(codes, g.Code) })
+}
+
+// Phrase returns the state in the words that follow "the queue is".
+func (s State) Phrase() string {
+	switch s {
+	case Partly:
+		return "partly protected"
+	case TurnedOff:
+		return "switched off"
+	case Unknown:
+		return "in an unknown state"
+	default:
+		return string(s)
+	}
+}
+
+// MainGap returns the first of the gaps that determine the state, or nil if the queue is protected.
+func (q *Queue) MainGap() *Gap {
+	for _, level := range []Level{Missing, Off, Unsure, Limit} {
+		if i := slices.IndexFunc(q.Gaps, func(g Gap) bool { return g.Level == level }); i >= 0 {
+			return &q.Gaps[i]
+		}
+	}
+	return nil
 }

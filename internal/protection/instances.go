@@ -25,11 +25,11 @@ func Instances(f *Facts, inForce *situations.RuleSet) []setup.Instance {
 			continue
 		}
 		c.checkAll(rules)
-		in := setup.Instance{
-			QMgr: f.Sample.QMgr, Queue: c.Name, Type: c.row.Type, Base: cmp.Or(c.row.Base, c.Name), Clusters: append([]string{}, c.row.Clusters...),
-			Readers: c.env.IPPROCS, Priority: c.originalValue(situations.VerbPriority), Others: append([]string{}, c.otherQMgrs(anyInstance)...),
-			Lowered: f.Lowered[c.Name], Bound: c.hasGap(DefBind), NoMonQ: c.hasGap(NoMonQ), Nonpersistent: c.hasGap(Nonpersistent),
-		}
+		in := c.instance()
+		in.Bound = c.hasGap(DefBind)
+		in.Nonpersistent = c.hasGap(Nonpersistent)
+		in.Unmonitored = c.hasGap(NoMonQ) && setup.IsMonitored(in.MonQ) // an ALTER would not help
+		in.NoMonQ = c.hasGap(NoMonQ) && !in.Unmonitored
 		for _, gap := range c.Gaps {
 			switch gap.Code {
 			case NoSample, Dynamic:
@@ -50,4 +50,37 @@ func Instances(f *Facts, inForce *situations.RuleSet) []setup.Instance {
 		out = append(out, in)
 	}
 	return out
+}
+
+// instance describes the queue as far as the sample shows it.
+func (c *checker) instance() setup.Instance {
+	in := setup.Instance{
+		QMgr: c.Sample.QMgr, Queue: c.Name, Type: c.row.Type, Base: cmp.Or(c.row.Base, c.Name), Clusters: append([]string{}, c.row.Clusters...),
+		Readers: c.env.IPPROCS, Priority: c.originalValue(situations.VerbPriority), Others: append([]string{}, c.otherQMgrs(anyInstance)...),
+		Lowered: c.Lowered[c.Name],
+	}
+	if i, found := slices.BinarySearchFunc(c.Sample.Rows, in.Base, func(r situations.Row, name string) int { return cmp.Compare(r.Queue, name) }); found {
+		base, _ := c.Sample.Rows[i].Env.(situations.Attributes)
+		in.MonQ = base.MONQ
+	}
+	return in
+}
+
+// Outline lists the cluster queues of the sample. covered marks those with a stored or an acting rule.
+func Outline(f *Facts) (instances []setup.Instance, covered map[string]bool) {
+	instances, covered = []setup.Instance{}, map[string]bool{}
+	for i := range f.Sample.Rows {
+		if c, ok := newChecker(f, &f.Sample.Rows[i]); ok && len(c.row.Clusters) > 0 {
+			instances = append(instances, c.instance())
+			covered[c.Name] = f.Stored[c.Name] != nil || IsCovered(f, c.row)
+		}
+	}
+	return instances, covered
+}
+
+// IsCovered reports whether an acting rule lowers a queue or moves its messages.
+func IsCovered(f *Facts, row *situations.Row) bool {
+	c, _ := newChecker(f, row)
+	rules, _ := c.actingRules()
+	return slices.ContainsFunc(rules, acts)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/ruleversion"
+	"github.com/situationd/situationd/internal/protect/setup"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -53,6 +54,10 @@ type Facts struct {
 	Storage, Inactive string
 	// Maintained reports whether a maintenance window suppresses an item's actions. It may be nil.
 	Maintained func(situations.Key) bool
+	// Stored has the rules of situationd protect, by queue. Only a running daemon supplies them.
+	Stored map[string]*setup.Rule
+	// JustChanged reports whether the daemon has changed a queue since Sample. It may be nil.
+	JustChanged func(queue string) bool
 }
 
 // Judge returns the gaps of each queue, in the order of the sample. It covers the queues that a rule
@@ -222,6 +227,7 @@ func (c *checker) checkAll(rules []rule) {
 		if c.checkFreeSpace(r); hasOthers {
 			c.checkGuards(r)
 		}
+		c.checkStarving(r)
 		c.checkOverridden(r)
 		c.checkLocalPuts(r)
 		if r.move != nil {
@@ -232,6 +238,7 @@ func (c *checker) checkAll(rules []rule) {
 		c.checkRemainingDelays(&rules[i], slices.ContainsFunc(rules, func(r rule) bool { return r.move != nil }))
 	}
 	c.checkOtherDaemons()
+	c.checkKept()
 }
 
 // checkOverridden records a gap if an operator has raised the instance again during an outage, or has changed

@@ -104,7 +104,7 @@ func TestJudge(t *testing.T) {
 		{"a pattern", 2, pattern, nil, "protected", ""},
 		{"this instance is the reserve", 2, priority, func(w *fixture) { w.env.CLWLPRTY = 0 }, "protected", ""},
 		{"all priorities are 0", 2, priority, (*fixture).zeroPriorities, "unprotected lever_at_0:missing", "on all instances at the same time: ALTER QLOCAL('Q') CLWLPRTY(5)"},
-		{"a reserve at 0", 2, priority, func(w *fixture) { w.other.ClwlPrty = 0 }, "unprotected reserve_too_low:missing", "on QM3: ALTER QLOCAL('Q') CLWLPRTY(1)"},
+		{"a reserve at 0", 2, priority, func(w *fixture) { w.other.ClwlPrty = 0 }, "unprotected reserve_too_low:missing", "on QM3: ALTER QLOCAL('Q') CLWLPRTY(5)"},
 		{"a reserve at 0, and this instance at 1", 2, priority, func(w *fixture) { w.env.CLWLPRTY, w.other.ClwlPrty = 1, 0 }, "unprotected reserve_too_low:missing",
 			"on QM3: ALTER QLOCAL('Q') CLWLPRTY(1), and to keep it a reserve, here: ALTER QLOCAL('Q') CLWLPRTY(2)"},
 		{"a backup by channel priority", 2, priority, backup(5, 5), "unprotected reserve_too_low:missing", byPut},
@@ -199,7 +199,7 @@ func TestJudge(t *testing.T) {
 		{"PUT of the other instance waits to be restored", 2, put, func(w *fixture) { w.other.Put, w.other.Peer.Lowered = false, true }, "unprotected lowered:missing", ""},
 		{"a reserve beside a lowered instance", 2, priority, func(w *fixture) { w.zeroPriorities(); w.other.Peer.Lowered = true }, "unprotected lowered:missing", ""},
 		{"an older daemon may have lowered it", 2, priority, func(w *fixture) { w.other.ClwlPrty, w.other.Peer.MayBeLowered = 0, true }, "unprotected reserve_too_low:missing",
-			"run situationd lowered on QM3; only if it does not list the queue: ALTER QLOCAL('Q') CLWLPRTY(1)"},
+			"run situationd lowered on QM3; only if it does not list the queue: ALTER QLOCAL('Q') CLWLPRTY(5)"},
 		{"the fix uses the original priority", 2, priority, func(w *fixture) {
 			w.zeroPriorities()
 			w.Lowered, w.Standing = map[string]bool{"Q": true}, []actions.Standing{{Out: actions.Out{Target: actions.Target{Queue: "Q"}, Attr: "CLWLPRTY", Before: "1"}}}

@@ -138,7 +138,7 @@ func (c *checker) tooLowQMgrs(lever situations.Lever) []string {
 		return nil
 	}
 	return c.otherQMgrs(func(in *situations.Instance) bool {
-		return in.Put && in.Reachable && !in.Suspended && !isUnserved(in) && valueOf(in, lever.Verb) <= lever.Value
+		return takesPuts(in) && !isUnserved(in) && valueOf(in, lever.Verb) <= lever.Value
 	})
 }
 
@@ -166,11 +166,19 @@ func (c *checker) addReserveGap(r *rule) {
 
 // reserveFix returns the commands that make the low instances take over.
 func (c *checker) reserveFix(lever situations.Lever, low []string) string {
-	fix := fmt.Sprintf("on %s: %s", strings.Join(low, ", "), c.alterCommand(lever.Verb, lever.Value+1))
+	value := lever.Value + 1
+	isReset := lever.Verb == situations.VerbPriority && lever.Value == 0
+	if isReset { // 0 is IBM's default, and a 1 would leave the instance without messages
+		value = max(value, c.originalValue(lever.Verb))
+		for in := range c.row.OtherInstances() {
+			value = max(value, in.ClwlPrty)
+		}
+	}
+	fix := fmt.Sprintf("on %s: %s", strings.Join(low, ", "), c.alterCommand(lever.Verb, value))
 	if len(c.Config.Peers) > 0 && len(c.otherQMgrs(func(in *situations.Instance) bool {
 		return slices.Contains(low, in.QMgr) && (!hasReport(in) || in.Peer.MayBeLowered)
 	})) > 0 {
-		fix = fmt.Sprintf("run situationd lowered on %s; only if it does not list the queue: %s", strings.Join(low, ", "), c.alterCommand(lever.Verb, lever.Value+1))
+		fix = fmt.Sprintf("run situationd lowered on %s; only if it does not list the queue: %s", strings.Join(low, ", "), c.alterCommand(lever.Verb, value))
 	}
 	switch {
 	case c.originalValue(lever.Verb) != lever.Value+1:

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/protect/setup"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -32,7 +33,9 @@ func ReadFiles(files []string) ([]situations.File, error) {
 	for _, name := range files {
 		text, err := ReadFile(name)
 		if err == nil && filepath.Base(name) == StoredFile {
-			text, err = checkStored(name, text)
+			var stored []setup.Rule
+			stored, err = checkStored(name, text)
+			text = setup.Render(stored) // so that no other key can take effect
 		}
 		if err != nil {
 			return nil, err

@@ -1,6 +1,7 @@
 package rulecheck
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,6 +11,8 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/protect/setup"
+	"github.com/situationd/situationd/internal/util/atomicfile"
+	"github.com/situationd/situationd/internal/util/lastgood"
 )
 
 // StoredFile is the rule file that situationd protect keeps in a daemon's folder.
@@ -22,11 +25,83 @@ func Files(cfg *config.Config, dir string) ([]string, error) {
 	if err != nil || dir == "" {
 		return files, err
 	}
-	stored := filepath.Join(dir, StoredFile)
-	if _, err := os.Stat(stored); errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
-		return files, nil
+	if stored, _ := findStored(dir); stored != "" {
+		files = append(files, stored)
 	}
-	return append(files, stored), nil
+	return files, nil
+}
+
+// findStored returns the path of the stored rules, or "". If the file is damaged or gone, it returns that of the last
+// good copy, and the fault. Only unprotect removes a rule, because that raises the instances that it has lowered.
+func findStored(dir string) (path string, fault error) {
+	path = filepath.Join(dir, StoredFile)
+	copyPath := string(lastgood.In(dir, StoredFile))
+	good, err := ReadFile(copyPath)
+	if err != nil {
+		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
+			return "", nil
+		}
+		return path, nil
+	}
+	text, err := ReadFile(path)
+	if err == nil && !bytes.Equal(text, good) {
+		_, err = parseStored(path, text)
+	}
+	if err != nil {
+		return copyPath, fmt.Errorf("%w; the last good rules stay in force; to write the file again: situationd protect --sync", err)
+	}
+	return path, nil
+}
+
+// Stored has the rules of situationd protect in a daemon's folder.
+type Stored struct {
+	Rules []setup.Rule
+	// Fault is set if the rules come from the last good copy.
+	Fault error
+}
+
+// ReadStored reads the stored rules in a daemon's folder.
+func ReadStored(dir string) (s Stored, err error) {
+	path, fault := findStored(dir)
+	if path == "" {
+		return s, nil
+	}
+	text, err := ReadFile(path)
+	if err != nil {
+		return s, err
+	}
+	rules, err := checkStored(path, text)
+	return Stored{Rules: rules, Fault: fault}, err
+}
+
+// WriteStored replaces the stored rules and their last good copy. A crash leaves the old rules or the new ones.
+func WriteStored(dir string, rules []setup.Rule) error {
+	path, good := filepath.Join(dir, StoredFile), lastgood.In(dir, StoredFile)
+	if len(rules) == 0 {
+		if err := good.Remove(); err != nil {
+			return err
+		}
+		return os.RemoveAll(path)
+	}
+	text, err := EncodeStored(rules)
+	if err != nil {
+		return err
+	}
+	if present, _ := ReadFile(path); !bytes.Equal(present, text) { // an unreadable file is replaced too
+		if err := atomicfile.Write(path, text, 0o640); err != nil {
+			return err
+		}
+	}
+	return good.Save(text)
+}
+
+// EncodeStored returns the file of stored rules, unless it would be too large to read again.
+func EncodeStored(rules []setup.Rule) ([]byte, error) {
+	text := setup.Encode(rules)
+	if len(text) > maxRuleFile {
+		return nil, fmt.Errorf("the stored rules would exceed %d MiB; write one rule with a pattern by hand", maxRuleFile>>20)
+	}
+	return text, nil
 }
 
 // FilesUnder is like Files, for the daemon's usual folder below a data folder.
@@ -41,11 +116,19 @@ func FilesUnder(cfg *config.Config, data string) ([]string, error) {
 	return Files(cfg, dir)
 }
 
-// checkStored returns stored rules as protect writes them, so that no other key can take effect.
-func checkStored(name string, text []byte) ([]byte, error) {
+func parseStored(name string, text []byte) ([]setup.Rule, error) {
 	rules, err := setup.Parse(text)
 	if err != nil {
-		return nil, fmt.Errorf("%s may have only rules that situationd protect writes; correct or delete it: %w", name, err)
+		return nil, fmt.Errorf("%s may have only rules that situationd protect writes: %w", name, err)
 	}
-	return setup.Render(rules), nil
+	return rules, nil
+}
+
+// checkStored is parseStored for a file that has no good copy.
+func checkStored(name string, text []byte) ([]setup.Rule, error) {
+	rules, err := parseStored(name, text)
+	if err != nil {
+		return nil, fmt.Errorf("%w; replace it with the file of another member", err)
+	}
+	return rules, nil
 }

@@ -1,5 +1,5 @@
-// Package setup plans the protection of queues for situationd protect: the rule of each queue, and the ALTER
-// commands that prepare its instances.
+// Package setup has the decisions of situationd protect: the rule of each queue and the ALTER commands that prepare
+// its instances (plan.go), the file of stored rules (file.go), and when a daemon prepares its instance again (keep.go).
 //
 // The package is pure.
 package setup

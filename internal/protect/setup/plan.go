@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 )
 
 // Priority leaves room for a reserve below it and a primary above it.
@@ -30,6 +31,8 @@ type Instance struct {
 	Bound         bool   `json:"bound"`
 	NoMonQ        bool   `json:"no_monq"`
 	Nonpersistent bool   `json:"nonpersistent"`
+	// MonQ is the MONQ of the local queue. Release 0.4.0 leaves it out.
+	MonQ string `json:"monq,omitempty"`
 	// Unmonitored is set if MONQ is on for the queue, but has no effect.
 	Unmonitored bool `json:"unmonitored,omitempty"`
 	// Immovable is the reason why no message would move, or "".
@@ -38,8 +41,13 @@ type Instance struct {
 
 // Options are the person's choices. An option that is nil or "" keeps the value of the stored rule.
 type Options struct {
-	By, MaxWait              string
-	Move, BackedOut, Observe *bool
+	By, MaxWait                         string
+	Move, BackedOut, Observe, RaiseZero *bool
+	// Level gives all instances the highest priority among them.
+	Level bool
+	// Named lists the arguments of the command. Any other queue was found by a pattern.
+	Named []string
+	Now   time.Time
 	// MoveIfNew applies instead of a nil Move to a queue without a stored rule.
 	MoveIfNew bool
 	// Silent lists the members that have not answered.
@@ -52,7 +60,9 @@ type Plan struct {
 	Instances  []Instance          `json:"instances"`
 	Commands   map[string][]string `json:"commands"`   // by queue manager
 	Priorities map[string]int      `json:"priorities"` // the new ones, by queue manager
-	Notes      []string            `json:"notes"`
+	// Definitions has the attributes that the site's own scripts should set, by queue manager.
+	Definitions map[string][]string `json:"definitions"`
+	Notes       []string            `json:"notes"`
 }
 
 // Alter returns an ALTER command. The caller has checked the name with IsName.
@@ -67,15 +77,13 @@ func Make(all []Instance, stored *Rule, o *Options) (*Plan, error) {
 	if err := check(all[0].Queue, list, o.Silent); err != nil {
 		return nil, err
 	}
-	p := &Plan{Instances: list, Commands: map[string][]string{}, Priorities: map[string]int{}, Notes: []string{}}
+	p := &Plan{Instances: list, Commands: map[string][]string{}, Priorities: map[string]int{}, Definitions: map[string][]string{}, Notes: []string{}}
 	p.chooseRule(stored, o)
 	if err := p.Rule.Check(); err != nil {
 		return nil, err
 	}
-	for i := range list {
-		if err := p.prepare(&list[i]); err != nil {
-			return nil, err
-		}
+	if err := p.prepare(stored, o); err != nil {
+		return nil, err
 	}
 	p.addNotes()
 	return p, nil
@@ -96,7 +104,7 @@ func (p *Plan) chooseRule(stored *Rule, o *Options) {
 			p.Notes = append(p.Notes, "The cluster receivers differ in CLWLPRTY, which counts before that of the queue, so the lever is put.")
 		}
 	}
-	if moves := old.Move != nil || stored == nil && o.MoveIfNew; *cmp.Or(o.Move, &moves) {
+	if p.chooseMoving(stored, o) {
 		m := *cmp.Or(old.Move, &Move{Backlog: true})
 		m.BackedOut = *cmp.Or(o.BackedOut, &m.BackedOut)
 		m.Address = m.Address || p.has(func(in Instance) bool { return in.Type == "QALIAS" })
@@ -104,6 +112,30 @@ func (p *Plan) chooseRule(stored *Rule, o *Options) {
 		r.Move = &m
 	}
 	p.Rule = r
+}
+
+// chooseMoving decides whether the rule moves messages. A pattern never turns that on for a queue of replies.
+func (p *Plan) chooseMoving(stored *Rule, o *Options) bool {
+	queue := p.Instances[0].Queue
+	moved := stored != nil && stored.Move != nil
+	moves := moved
+	switch {
+	case o.Move != nil:
+		moves = *o.Move
+	case stored == nil:
+		moves = o.MoveIfNew
+	}
+	if !moves || !suggestsReplies(queue) {
+		return moves
+	}
+	// Release 0.4.0 gave no warning, so its rule does not show that the person has accepted the risk.
+	keepsChoice := moved && (o.Move == nil || stored.Prepared != nil)
+	if keepsChoice || slices.Contains(o.Named, queue) {
+		p.Notes = append(p.Notes, "Warning: "+replyRisk+" --move=false turns moving off.")
+		return true
+	}
+	p.Notes = append(p.Notes, "No messages move from "+queue+": "+replyRisk+" To move them, name the queue.")
+	return false
 }
 
 func check(name string, list []Instance, silent []string) error {
@@ -154,37 +186,6 @@ func shareACluster(list []Instance) bool {
 	return false
 }
 
-// prepare adds the commands of one instance.
-func (p *Plan) prepare(in *Instance) error {
-	if want := priorityOf(in.Priority, p.Instances); p.Rule.By == "priority" && want != in.Priority {
-		switch {
-		case want > maxPriority:
-			return fmt.Errorf("%s uses every priority from 0 to 9; use --by put", in.Queue)
-		case in.Lowered:
-			return fmt.Errorf("%s is lowered on %s, so its priority cannot change; try again when it is restored", in.Queue, in.QMgr)
-		}
-		p.Priorities[in.QMgr] = want
-	}
-	if list := commands(Changes(in, &p.Rule, p.Priorities[in.QMgr])); len(list) > 0 {
-		p.Commands[in.QMgr] = list
-	}
-	return nil
-}
-
-// priorityOf returns the priority that replaces current. A reserve at 0 rises to 1, above a lowered instance,
-// and the others rise only as far as their order requires.
-func priorityOf(current int, list []Instance) int {
-	if !slices.ContainsFunc(list, func(in Instance) bool { return in.Priority > 0 }) {
-		return Priority
-	}
-	for below := range current {
-		if !slices.ContainsFunc(list, func(in Instance) bool { return in.Priority == below }) {
-			return current
-		}
-	}
-	return current + 1
-}
-
 // Rebinds reports whether the plan changes DEFBIND, which senders get only at their next MQOPEN.
 func (p *Plan) Rebinds() bool {
 	return p.Rule.Move != nil && p.has(func(in Instance) bool { return in.Bound })
@@ -197,16 +198,23 @@ func (p *Plan) addNotes() {
 		}
 	}
 	m := p.Rule.Move
-	note(m == nil, "Waiting messages stay until a reader comes back; --move moves them, which changes their order.")
+	note(m == nil && !suggestsReplies(p.Rule.Queue), "Waiting messages stay until a reader comes back; --move moves them, which changes their order.")
 	note(m != nil && !m.BackedOut, "Messages that a reader has backed out stay; --backed-out moves them too.")
 	note(m != nil && m.Backlog, "Messages also move from behind a slow reader. If readers use selectors or get by id, write the rule by hand.")
 	note(m != nil && m.Nonpersistent, "Messages that are not persistent move too, and a failing channel may lose them.")
 	note(!p.has(func(in Instance) bool { return in.Readers > 0 }), "No instance has a reader now, so messages have nowhere to go.")
 	for i := range p.Instances {
 		in := &p.Instances[i]
-		note(p.Rule.By == "priority" && in.Priority != p.Instances[0].Priority, "The priorities differ, and their order is kept.")
+		isReserve := p.Rule.Prepared.Instances[in.QMgr].Priority < p.Rule.Prepared.New.Priority
+		note(isReserve, "The priorities differ, and their order is kept; --level makes them equal.")
+		note(isReserve, in.QMgr+" gets no messages while the others are served.")
 		note(in.Bound && m == nil, "DEFBIND is not NOTFIXED, so a sender that has the queue open goes on sending to a lowered instance.")
 		note(in.Unmonitored, "On "+in.QMgr+": MONQ has no effect, so readers that hang go unnoticed; situationd doctor has the reason.")
 		note(in.Immovable != "" && m != nil, "On "+in.QMgr+": "+in.Immovable+".")
 	}
+}
+
+// LeavesGaps reports whether the plan itself shows that some outages will still delay messages.
+func (p *Plan) LeavesGaps() bool {
+	return p.Rule.Move == nil || p.has(func(in Instance) bool { return in.Unmonitored || in.Immovable != "" })
 }

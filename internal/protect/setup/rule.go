@@ -1,7 +1,6 @@
 package setup
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -30,6 +29,8 @@ type Rule struct {
 	MaxWait  string   `json:"max_wait"`
 	Observe  bool     `json:"observe,omitempty"`
 	Move     *Move    `json:"redistribute,omitempty"`
+	// Prepared has the attributes that the daemons keep. A rule of release 0.4.0 has none.
+	Prepared *Prepared `json:"prepared,omitempty"`
 }
 
 // Move has the options of a rule that moves waiting messages.
@@ -52,10 +53,29 @@ func (r *Rule) Check() error {
 	case mistake != nil || !IsName(r.MaxWait): // Parse reads no blanks
 		return fmt.Errorf("max_wait is a duration such as 1m, not %.60q", r.MaxWait)
 	}
-	return nil
+	return r.Prepared.check()
 }
 
-// String returns the rule as one line of YAML.
+// ByPriority reports whether the rule's lever is CLWLPRTY.
+func (r *Rule) ByPriority() bool { return r.By == "priority" }
+
+// Keeps reports whether the daemons prepare the rule's instances again.
+func (r *Rule) Keeps() bool { return r.Prepared != nil && !r.Observe }
+
+// Equal reports whether two rules have the same effect.
+func (r *Rule) Equal(other *Rule) bool {
+	return r.String() == other.String() && r.Prepared.equal(other.Prepared)
+}
+
+// IsNewerThan reports whether r is known to come from a later protect than other.
+func (r *Rule) IsNewerThan(other *Rule) bool {
+	return r.Prepared != nil && (other.Prepared == nil || r.Prepared.At.After(other.Prepared.At))
+}
+
+// SituationOf returns the name of the situation that the stored rule of a queue becomes.
+func SituationOf(queue string) string { return queue + ".idle" }
+
+// String returns the rule as one line of YAML, without the prepared attributes.
 func (r Rule) String() string {
 	text := "availability: {queue: " + ruletext.Item(r.Queue)
 	if len(r.Clusters) > 0 {
@@ -78,41 +98,6 @@ func (r Rule) String() string {
 	return text + "}"
 }
 
-// Render returns a rule file. It sorts the rules, so that members with equal rules have equal revisions.
-func Render(rules []Rule) []byte {
-	var b bytes.Buffer
-	b.WriteString("# Written by situationd protect.\nversion: 2\nsituations:\n")
-	for _, r := range slices.SortedFunc(slices.Values(rules), func(x, y Rule) int { return strings.Compare(x.Queue, y.Queue) }) {
-		fmt.Fprintf(&b, "  - %s\n", r)
-	}
-	return b.Bytes()
-}
-
-var ruleLine = regexp.MustCompile(`^- availability: \{queue: "?([^",]+)"?(?:, cluster: \[?([^:\]]+)\]?)?, by: (\w+), max_wait: "?([\w.]+)`)
-
-// Parse reads a file that Render wrote. It accepts a rule only in the form of Rule.String, and so no other key.
-func Parse(data []byte) (rules []Rule, err error) {
-	for i, line := range strings.Split(strings.TrimPrefix(string(data), "\ufeff"), "\n") {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' || line == "version: 2" || line == "situations:" {
-			continue
-		}
-		has := func(key string) bool { return strings.Contains(line, key+": true") }
-		r := Rule{Observe: has("observe")}
-		if m := ruleLine.FindStringSubmatch(line); m != nil {
-			r.Queue, r.By, r.MaxWait = m[1], m[3], m[4]
-			r.Clusters = strings.FieldsFunc(m[2], func(c rune) bool { return strings.ContainsRune(`", `, c) })
-		}
-		if strings.Contains(line, "redistribute: ") {
-			r.Move = &Move{Backlog: has("backlog"), Address: has("address"), Nonpersistent: has("nonpersistent"), BackedOut: has("backed_out")}
-		}
-		if r.Check() != nil || line != "- "+r.String() {
-			return nil, fmt.Errorf("line %d has another form", i+1)
-		}
-		rules = append(rules, r)
-	}
-	return rules, nil
-}
-
 // Check rejects options that no rule can have.
 func (o *Options) Check() error {
 	r := Rule{Queue: "Q", By: cmp.Or(o.By, "priority"), MaxWait: cmp.Or(o.MaxWait, "1m")}
@@ -123,4 +108,9 @@ func (o *Options) Check() error {
 		return errors.New("--max-wait: " + problems[slices.IndexFunc(problems, func(p situations.Problem) bool { return p.Severity == situations.SeverityError })].Message)
 	}
 	return nil
+}
+
+// CoversAny reports whether the rule applies to an instance in these clusters.
+func (r *Rule) CoversAny(clusters []string) bool {
+	return slices.ContainsFunc(clusters, func(name string) bool { return len(r.Clusters) == 0 || slices.Contains(r.Clusters, name) })
 }

@@ -2,9 +2,9 @@ package setup
 
 import (
 	"fmt"
-	"reflect"
 	"strings"
 	"testing"
+	"time"
 )
 
 func instances(priorities ...int) (list []Instance) {
@@ -51,7 +51,7 @@ func TestMake_KeepsTheStoredOptions(t *testing.T) {
 		{Queue: "Q", Clusters: []string{"C1"}, By: "put", MaxWait: "5m", Observe: true, Move: &Move{Backlog: true, Address: true, Nonpersistent: true, BackedOut: true}},
 		{Queue: "Q", Clusters: []string{"C1"}, By: "priority", MaxWait: "1m"},
 	} {
-		if p, err := Make(instances(5, 5), &stored, &Options{MoveIfNew: true}); err != nil || !reflect.DeepEqual(p.Rule, stored) {
+		if p, err := Make(instances(5, 5), &stored, &Options{MoveIfNew: true}); err != nil || p.Rule.String() != stored.String() {
 			t.Errorf("got %v, %v; want %v", p, err, stored)
 		}
 	}
@@ -63,6 +63,69 @@ func TestParse_ReadsOddNamesBack(t *testing.T) {
 			want := []Rule{{Queue: name, Clusters: clusters, By: "put", MaxWait: "1m30s", Move: &Move{Address: true}}}
 			if got, err := Parse(Render(want)); err != nil || fmt.Sprint(got) != fmt.Sprint(want) {
 				t.Errorf("got %v, %v; want %v", got, err, want)
+			}
+		}
+	}
+}
+
+// protected returns the rule that protect --move stores for instances with these priorities.
+func protected(t *testing.T, priorities ...int) *Rule {
+	t.Helper()
+	p, err := Make(instances(priorities...), nil, &Options{MoveIfNew: true, Now: time.Unix(1e9, 0)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &p.Rule
+}
+
+func TestMake_ProposesThePriorityOfTheOthers(t *testing.T) {
+	old := &Rule{Queue: "Q", By: "priority", MaxWait: "1m"}
+	for name, c := range map[string]struct {
+		stored   *Rule
+		present  []int
+		level    bool
+		want     string
+		reserves int
+	}{
+		"one was reset":              {protected(t, 0, 0), []int{5, 0}, false, "map[QM2:5]", 0},
+		"all were reset":             {protected(t, 7, 2), []int{0, 0}, false, "map[QM1:7 QM2:2]", 1},
+		"the reserve was reset":      {protected(t, 7, 2), []int{7, 0}, false, "map[QM2:2]", 1},
+		"the primary was reset":      {protected(t, 7, 2), []int{0, 2}, false, "map[QM1:7]", 1},
+		"a new instance":             {protected(t, 7, 2), []int{7, 2, 0}, false, "map[QM3:7]", 1},
+		"a person changed the level": {protected(t, 0, 0), []int{8, 0}, false, "map[QM2:8]", 0},
+		"the script has 1 and 0":     {protected(t, 1, 0), []int{1, 0}, false, "map[QM1:2 QM2:1]", 1},
+		"a rule of 0.4.0":            {old, []int{5, 0}, false, "map[QM2:5]", 0},
+		"a 1 of 0.4.0":               {old, []int{5, 1}, false, "map[]", 1},
+		"levelled":                   {old, []int{5, 1, 0}, true, "map[QM2:5 QM3:5]", 0},
+		"reserves before protect":    {nil, []int{5, 0, 3}, false, "map[QM2:1]", 2},
+	} {
+		p, err := Make(instances(c.present...), c.stored, &Options{Level: c.level})
+		if err != nil {
+			t.Fatal(name, err)
+		}
+		reserves := strings.Count(fmt.Sprint(p.Notes), "gets no messages while the others are served")
+		if got := fmt.Sprint(p.Priorities); got != c.want || reserves != c.reserves {
+			t.Errorf("%s: %s with %d reserves, want %s with %d", name, got, reserves, c.want, c.reserves)
+		}
+	}
+}
+
+func TestMake_PatternMovesNoReplies(t *testing.T) {
+	move := true
+	for queue, replies := range map[string]bool{
+		"PAY.REPLY": true, "payReplyQ": true, "PAY_RESP": true, "RSP.PAY": true, "PAY.RESPONSES": true, "PAY.RPLY01": true,
+		"PAY.IN": false, "CORRESPONDENCE": false, "REPLICA": false, "ORDERSPLIT": false,
+	} {
+		for argument, note := range map[string]string{"*": "No messages move", queue: "Warning: the name suggests replies"} {
+			list := instances(0, 0)
+			list[0].Queue, list[1].Queue = queue, queue
+			p, err := Make(list, nil, &Options{Move: &move, Named: []string{argument}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			stays, noted := p.Rule.Move == nil, strings.Contains(fmt.Sprint(p.Notes), note)
+			if stays != (replies && argument == "*") || noted != replies {
+				t.Errorf("%s as %s: %v, %q", queue, argument, p.Rule, p.Notes)
 			}
 		}
 	}

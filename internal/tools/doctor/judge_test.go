@@ -158,7 +158,7 @@ func TestJudge_ManyQueues(t *testing.T) {
 	if got := found["CLWLUSEQ"]; len(got) != 1 || !strings.HasPrefix(got[0].Text, "Q, Q1, Q2, Q3, Q4 and 2 more: ") || len(got[0].Queues) != 7 {
 		t.Errorf("want one finding for all queues, got %v", got)
 	}
-	if got := found["lever"]; len(got) != 7 || got[6].Fix != "on QM3: ALTER QLOCAL('Q6') CLWLPRTY(1)" {
+	if got := found["lever"]; len(got) != 7 || got[6].Fix != "on QM3: ALTER QLOCAL('Q6') CLWLPRTY(5)" {
 		t.Errorf("want a command for each queue, got %v", got)
 	}
 	if got := found["pattern"]; len(got) != 1 || !strings.HasSuffix(got[0].Text, "7 queues: Q, Q1, Q2, Q3, Q4, Q5, Q6") {

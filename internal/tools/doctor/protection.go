@@ -18,7 +18,7 @@ var checks = map[protection.Code]string{
 	protection.NoPeer: "peers", protection.NoWitness: "peers", protection.NoDaemon: "peers",
 	protection.NoMove: "moving", protection.CannotMove: "moving", protection.Immovable: "moving",
 	protection.Pattern: "moving", protection.Alias: "moving", protection.UnknownTarget: "moving", protection.Nonpersistent: "moving",
-	protection.Backlog: "moving", protection.Exclusive: "moving",
+	protection.Backlog: "moving", protection.Exclusive: "moving", protection.Starved: "lever",
 }
 
 var states = map[protection.Level]State{protection.Missing: Missing, protection.Unsure: Unknown}
@@ -40,6 +40,8 @@ func (j *judge) protection() {
 			addDaemonGaps(&q, now.Gaps)
 		}
 		switch {
+		case q.State() != protection.Protected && now != nil:
+			all.add(q.Name, Finding{State: Warning, Check: "protection", Text: queuesMark + ": " + q.State().Phrase()})
 		case q.State() != protection.Protected:
 		case now == nil:
 			all.add(q.Name, Finding{State: OK, Check: "protection", Text: queuesMark + ": would be protected by a daemon that runs these rules"})
@@ -58,6 +60,8 @@ func (j *judge) protection() {
 // addDaemonGaps adds the gaps that the daemon reports. A gap that doctor could have found itself, but did
 // not, may have been closed since the daemon's last sample, so it counts only as a limit.
 func addDaemonGaps(q *protection.Queue, gaps []httpapi.Gap) {
+	// Only the daemon knows whether a hold explains a priority of 0.
+	q.Gaps = slices.DeleteFunc(q.Gaps, func(g protection.Gap) bool { return g.Code == protection.Starved })
 	own, complete := q.Gaps, q.State() == protection.Protected
 	for _, g := range gaps {
 		gap := protection.Gap{Code: protection.Code(g.Reason), Level: protection.Level(g.Level), Text: g.Text, Fix: g.Fix}

@@ -54,6 +54,9 @@ type PeerReport struct {
 	// to report that.
 	Lowered      bool `json:"-"`
 	MayBeLowered bool `json:"-"`
+	// Held is set if the queue is on hold there. Priority is the CLWLPRTY in that daemon's sample.
+	Held     bool `json:"-"`
+	Priority int  `json:"-"`
 }
 
 // HalfFull reports whether the instance is known to be half full or more.

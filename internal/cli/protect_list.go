@@ -1,0 +1,85 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/situationd/situationd/internal/cli/cmdutil"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/protect"
+	"github.com/situationd/situationd/internal/protect/setup"
+	"github.com/situationd/situationd/internal/util/wording"
+)
+
+// protectList is the output of protect -o json without a queue.
+type protectList struct {
+	Queues []protect.Listed `json:"queues"`
+}
+
+func listProtected(ctx context.Context, env *cmdutil.Env, c *protect.Command, format string) error {
+	c.ReadOnly = true
+	list, err := c.List(ctx)
+	switch {
+	case err != nil:
+		return err
+	case format == "json":
+		return writeJSON(env.Stdout, protectList{list})
+	case len(list) == 0:
+		_, err = fmt.Fprintln(env.Stdout, "No member reports a protected queue.")
+		return err
+	}
+	table := cmdutil.NewTable(cmdutil.Column{Head: "QUEUE"}, cmdutil.Column{Head: "PROTECTION"}, cmdutil.Column{Head: "INSTANCES (CLWLPRTY)", Wrap: true}, cmdutil.Column{Head: "OPTIONS", Wrap: true})
+	var gaps []httpapi.Protection
+	var lacking []string
+	for _, q := range list {
+		table.Add(q.Queue, string(q.State), orDash(describeInstances(q.Instances)), describeOptions(q.Rule))
+		if q.Text != "" {
+			gaps = append(gaps, httpapi.Protection{Queue: q.Queue, State: string(q.State), Gaps: []httpapi.Gap{{Text: q.Text, Fix: q.Fix}}})
+		}
+		lacking = append(lacking, q.Lacking...)
+	}
+	var b bytes.Buffer
+	width, _ := cmdutil.TerminalSize(env.Stdout)
+	_ = table.Write(&b, width) // writing to a buffer cannot fail
+	writeProtection(&b, gaps, width)
+	if len(lacking) > 0 {
+		slices.Sort(lacking)
+		fmt.Fprintf(&b, "\nRules are missing or differ on %s; run: situationd protect --sync\n", wording.List(slices.Compact(lacking), maxNamed))
+	}
+	_, err = b.WriteTo(env.Stdout)
+	return err
+}
+
+func describeInstances(instances []protect.ListedInstance) string {
+	var list []string
+	for _, in := range instances {
+		state := strconv.Itoa(in.Priority)
+		if in.Lowered {
+			state += ", lowered"
+		}
+		list = append(list, in.QMgr+" ("+state+")")
+	}
+	return wording.List(list, maxNamed)
+}
+
+// describeOptions returns the flags with which protect would store a rule.
+func describeOptions(r *setup.Rule) string {
+	if r == nil {
+		return "written by hand"
+	}
+	text := "--by " + r.By + " --max-wait " + r.MaxWait
+	add := func(flag string, isSet bool) {
+		if isSet {
+			text += " " + flag
+		}
+	}
+	add("--move", r.Move != nil)
+	add("--backed-out", r.Move != nil && r.Move.BackedOut)
+	add("--observe", r.Observe)
+	add("--raise-zero", r.Prepared != nil && r.Prepared.RaiseZero)
+	add("(stored by 0.4.0)", r.Prepared == nil)
+	return text
+}

@@ -1,0 +1,36 @@
+package judgement
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/situations"
+)
+
+// protectionAlerts returns at most one Starved and one RuleMissing, however many queues are affected.
+func (j *Judgement) protectionAlerts() (out []notify.Alert) {
+	own := situations.Key{QMgr: j.QMgr}
+	if w := j.firstWarning(httpapi.Starved); w != nil {
+		alert := notify.OwnAlert(notify.AlertStarved, own, w.Since, "A served instance gets no messages", w.Text)
+		out = append(out, withSteps(alert, "It has left the priority as it is.", w.Text))
+	}
+	if w := j.firstWarning(httpapi.Unwatched, httpapi.RuleMissing, httpapi.BadStoredRules); w != nil {
+		alert := notify.OwnAlert(notify.AlertNoRule, own, w.Since, "The stored rules of a daemon are missing or damaged", w.Text)
+		if w.Code == httpapi.Unwatched { // the daemon without the rule cannot send MessagesLate
+			alert.Labels["severity"] = "critical"
+		}
+		out = append(out, withSteps(alert, "Nothing. Only an operator may install a rule.", "On the host with the operator's login, run: situationd protect --sync"))
+	}
+	return out
+}
+
+// firstWarning returns a warning with the earliest of the codes that has one, or nil.
+func (j *Judgement) firstWarning(codes ...string) *httpapi.Warning {
+	for _, code := range codes {
+		if i := slices.IndexFunc(j.Warnings, func(w httpapi.Warning) bool { return w.Code == code }); i >= 0 {
+			return &j.Warnings[i]
+		}
+	}
+	return nil
+}

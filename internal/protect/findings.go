@@ -1,0 +1,161 @@
+package protect
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/internal/protect/setup"
+	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+const (
+	// maxWarnings limits the warnings of one code. A deployment can reset thousands of queues.
+	maxWarnings = 20
+	// maxQueuesNamed limits the queues in one warning.
+	maxQueuesNamed = 3
+	syncCure       = "on the host with the operator's login, run: situationd protect --sync"
+)
+
+// finding is one problem with one queue. Its text does not name the queue, so that equal ones share a warning.
+type finding struct{ code, text, queue string }
+
+// findings finds the queues that have lost their protection. A finding becomes a warning once it has lasted, because
+// the members learn of a change one after the other.
+type findings struct {
+	host  *Host
+	rules *ruleStore
+	since map[finding]time.Time
+}
+
+// warnings updates the findings. obs is nil if the last sample failed.
+func (f *findings) warnings(obs *situations.Observation, steps map[string]keptStep, now time.Time) []httpapi.Warning {
+	var found, lasting []finding
+	if obs != nil {
+		found = slices.Concat(f.inSample(obs), unprepared(steps))
+	}
+	since, patience := make(map[finding]time.Time, len(found)), f.host.Patience()
+	for _, x := range found {
+		since[x] = cmp.Or(f.since[x], now)
+		if now.Sub(since[x]) >= max(patience, f.maxWaitOf(x)) {
+			lasting = append(lasting, x)
+		}
+	}
+	f.since = since
+	list := group(lasting)
+	if fault := f.rules.current().fault; fault != nil {
+		list = append(list, httpapi.Warning{Code: httpapi.BadStoredRules, Text: fault.Error()})
+	}
+	return list
+}
+
+// maxWaitOf returns the rule's max_wait for a finding that wakes a person, and otherwise 0.
+func (f *findings) maxWaitOf(x finding) time.Duration {
+	r := f.rules.current().byQueue[x.queue]
+	if x.code != httpapi.Unwatched || r == nil {
+		return 0
+	}
+	maxWait, _ := situations.ParseDuration(r.MaxWait) // the loader has checked it
+	return maxWait
+}
+
+func (f *findings) inSample(obs *situations.Observation) (found []finding) {
+	facts := f.host.Facts(obs)
+	for _, q := range protection.Starving(&facts) {
+		for _, gap := range q.Gaps {
+			found = append(found, finding{httpapi.Starved, gap.Text + "; " + gap.Fix, q.Name})
+		}
+	}
+	lost := f.rules.lostQueues(f.host)
+	for _, queue := range lost {
+		found = append(found, finding{httpapi.RuleMissing, "this daemon lacks the rule that lowered the instance, which stays lowered until a reader returns; " + syncCure, queue})
+	}
+	for i := range obs.Rows {
+		switch row := &obs.Rows[i]; {
+		case facts.Stored[row.Queue] != nil:
+			found = append(found, f.lackingPeers(facts.Stored[row.Queue], row)...)
+		case slices.Contains(lost, row.Queue), facts.Observe:
+		case f.isStoredElsewhere(row) && !protection.IsCovered(&facts, row):
+			found = append(found, finding{httpapi.RuleMissing, "this daemon lacks the rule that other members have stored; " + syncCure, row.Queue})
+		}
+	}
+	return found
+}
+
+// lackingPeers finds the daemons of other instances that lack a rule.
+func (f *findings) lackingPeers(r *setup.Rule, row *situations.Row) (found []finding) {
+	for in := range row.OtherInstances() {
+		for _, peer := range f.host.Peers.StoredRules(row.Queue, in.QMgr) {
+			hasOwnRule := peer.Instance.Queue != "" && peer.Instance.Inaction == ""
+			isStranded := peer.Instance.State == string(situations.StateUnserved) && peer.Instance.CurDepth > 0
+			if peer.Keeping != "" || peer.Acts && hasOwnRule {
+				continue
+			}
+			found = append(found, finding{httpapi.RuleMissing, "the daemon of " + in.QMgr + " at " + peer.Address + " lacks the stored rule; " + syncCure, row.Queue})
+			if peer.Acts && isStranded && !r.Observe {
+				found = append(found, finding{httpapi.Unwatched, "messages are late on " + in.QMgr + ", whose daemon lacks the rule; " + syncCure, row.Queue})
+			}
+		}
+	}
+	return found
+}
+
+func (f *findings) isStoredElsewhere(row *situations.Row) bool {
+	for in := range row.OtherInstances() {
+		if slices.ContainsFunc(f.host.Peers.StoredRules(row.Queue, in.QMgr), func(r peers.StoredRule) bool { return r.Acts && r.Keeping != "" }) {
+			return true
+		}
+	}
+	return false
+}
+
+// unprepared finds the instances that the keeper cannot prepare.
+func unprepared(steps map[string]keptStep) (found []finding) {
+	for _, queue := range slices.Sorted(maps.Keys(steps)) {
+		var text string
+		switch step := steps[queue]; {
+		case step.failure != nil:
+			text = "cannot prepare the instance again: " + step.failure.Error()
+		case step.TooOften:
+			text = fmt.Sprintf("the instance is reset again and again, so it is prepared only every %.0f minutes; add the prepared attributes to the script that defines it", setup.Pause.Minutes())
+		case step.WaitsFor != "":
+			text = "the priority stays 0, because no daemon would raise the instance on " + step.WaitsFor + " too; once that daemon acts, run: situationd protect " + queue
+		case step.Blind:
+			text = "the priority stays 0 while the other instances are unknown; to raise all, run: situationd protect " + queue
+		default:
+			continue
+		}
+		found = append(found, finding{httpapi.NotPrepared, text, queue})
+	}
+	return found
+}
+
+// group returns one warning for the findings that differ only in their queue.
+func group(found []finding) (list []httpapi.Warning) {
+	var order []finding
+	queues := map[finding][]string{}
+	for _, x := range found {
+		kind := finding{code: x.code, text: x.text}
+		if queues[kind] == nil {
+			order = append(order, kind)
+		}
+		queues[kind] = append(queues[kind], x.queue)
+	}
+	count := map[string]int{}
+	for _, kind := range order {
+		count[kind.code]++
+		switch {
+		case count[kind.code] <= maxWarnings:
+			list = append(list, httpapi.Warning{Code: kind.code, Text: wording.List(queues[kind], maxQueuesNamed) + ": " + kind.text})
+		case count[kind.code] == maxWarnings+1:
+			list = append(list, httpapi.Warning{Code: kind.code, Text: "more queues are affected; to list them, run: situationd protect"})
+		}
+	}
+	return list
+}

@@ -1,0 +1,182 @@
+package protect
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/protect/setup"
+	"github.com/situationd/situationd/situations"
+)
+
+const (
+	// memoryFile has a setup.Memory for each queue.
+	memoryFile = "prepared.json"
+	// roundTime limits the ALTERs for one sample, so that none relies on old facts and a protect gets its turn.
+	roundTime    = 5 * time.Second
+	alterTimeout = 30 * time.Second
+)
+
+// errOutdated means that the instance has changed since the sample. The next sample decides again.
+var errOutdated = errors.New("the sample is out of date")
+
+// keeper prepares the local instances again after a reset; setup.Decide has the rules. Member.work guards it.
+type keeper struct {
+	host          *Host
+	memory, saved map[string]setup.Memory
+	notBefore     time.Time // earlier samples may show the values of an unfinished protect
+	// changedAt has the queues that the keeper has changed, until a sample shows the change.
+	changedAt map[string]time.Time
+	steps     atomic.Pointer[map[string]keptStep]
+}
+
+// keptStep is the last decision about an instance.
+type keptStep struct {
+	setup.Step
+	failure error // of the last attempt, while its work remains
+}
+
+func newKeeper(host *Host) *keeper {
+	k := &keeper{host: host, memory: map[string]setup.Memory{}, changedAt: map[string]time.Time{}}
+	if err := readJSON(filepath.Join(host.Dir, memoryFile), &k.saved); err != nil {
+		host.Logger.Warn("cannot read the last attributes of the protected queues; comparing with the stored rules", "file", memoryFile, "error", err)
+		k.saved = nil
+	}
+	maps.Copy(k.memory, k.saved)
+	k.steps.Store(&map[string]keptStep{})
+	return k
+}
+
+// lastSteps returns the decisions by queue. Any goroutine may call it.
+func (k *keeper) lastSteps() map[string]keptStep { return *k.steps.Load() }
+
+// run decides about every instance, and acts. It reports whether an instance waits for the report of a peer.
+func (k *keeper) run(ctx context.Context, rules *loadedRules, obs *situations.Observation) (waits bool) {
+	isIdle := len(rules.byQueue) == 0 && len(k.memory) == 0
+	if isIdle || obs.At.Before(k.notBefore) || obs.At.Before(rules.at) {
+		return false
+	}
+	maps.DeleteFunc(k.memory, func(queue string, _ setup.Memory) bool { return rules.byQueue[queue] == nil })
+	v, steps := newView(k.host, obs), map[string]keptStep{}
+	var work []*setup.Local
+	for _, queue := range slices.Sorted(maps.Keys(rules.byQueue)) {
+		if r := rules.byQueue[queue]; r.Keeps() {
+			step, in := k.decide(r, v)
+			steps[queue] = step
+			waits = waits || step.WaitsFor != ""
+			if in != nil && !step.IsEmpty() {
+				work = append(work, in)
+			}
+		}
+	}
+	k.publish(steps) // first, because the peers wait for it
+	if len(work) > 0 {
+		if k.act(ctx, work, steps, v) {
+			k.host.Runner.SampleSoon()
+		}
+		k.publish(steps)
+	}
+	return waits
+}
+
+// decide returns the step for the instance of a rule. The instance is nil if the sample allows no new decision.
+func (k *keeper) decide(r *setup.Rule, v *view) (keptStep, *setup.Local) {
+	last := k.lastSteps()[r.Queue]
+	changedAt, wasChanged := k.changedAt[r.Queue]
+	if !v.Sample.At.After(changedAt) || v.isOutdated(r.Queue) {
+		return last, nil
+	}
+	delete(k.changedAt, r.Queue)
+	memory := setup.Remember(k.memory[r.Queue], r.Prepared, k.host.QMgr)
+	in, isAbsent := v.local(r)
+	if in == nil {
+		memory.Absent = memory.Absent || isAbsent
+		k.memory[r.Queue] = memory
+		return keptStep{}, nil
+	}
+	if wasChanged && last.Set.Priority > 0 {
+		// A rule that opened during the ALTER has seen the 0, and found nothing to lower.
+		k.host.Runner.Redo(r.Queue, r.Queue)
+	}
+	memory.Observe(r, in)
+	k.memory[r.Queue] = memory
+	var others []setup.Other
+	if memory.Due.Priority {
+		others = v.others(r.Queue)
+	}
+	step := keptStep{Step: setup.Decide(r, &memory, in, others, time.Now())}
+	if memory.Due != (setup.Due{}) {
+		step.failure = last.failure
+	}
+	return step, in
+}
+
+// act carries out the steps of some instances, and adds their failures to steps. It reports whether any succeeded.
+func (k *keeper) act(ctx context.Context, work []*setup.Local, steps map[string]keptStep, v *view) (changed bool) {
+	end := time.Now().Add(roundTime)
+	for _, in := range work {
+		if ctx.Err() != nil || time.Now().After(end) {
+			break
+		}
+		if v.isHeld(in.Queue, k.host.Engine.Holds()) || k.host.ConfirmLease(ctx) != "" {
+			continue
+		}
+		step, memory := steps[in.Queue], k.memory[in.Queue]
+		err := k.prepare(ctx, in, &step.Step, origin{reason: "prepared again: " + string(memory.Due.Cause)}, v.Sample.At)
+		k.changedAt[in.Queue] = time.Now()
+		if errors.Is(err, errOutdated) {
+			continue
+		}
+		memory.Attempted(&step.Step, err == nil, time.Now())
+		k.memory[in.Queue] = memory
+		step.failure = err
+		steps[in.Queue] = step
+		if err == nil {
+			k.host.Logger.Info("prepared the instance again", "queue", in.Queue, "reason", memory.Due.Cause)
+			changed = true
+		}
+	}
+	return changed
+}
+
+func (k *keeper) prepare(ctx context.Context, in *setup.Local, step *setup.Step, o origin, sampledAt time.Time) error {
+	ctx, cancel := context.WithTimeout(ctx, alterTimeout)
+	defer cancel()
+	if step.Restore > 0 {
+		key := situations.Key{Situation: setup.SituationOf(in.Queue), QMgr: in.QMgr, Queue: in.Queue}
+		priority, ok := k.host.AdoptReset(actions.Reset{Key: key, Claim: in.Queue, Priority: step.Restore, SampledAt: sampledAt})
+		if !ok {
+			return errOutdated
+		}
+		k.host.journalResult(k.host.journalLine(in.Queue, setup.AttrPriority, "save CLWLPRTY("+priority+") as the value to restore", o), nil)
+	}
+	for _, changes := range setup.ByObject(step.Changes(in)) {
+		values, err := k.host.read(ctx, changes)
+		if err != nil {
+			return err
+		}
+		if err := k.host.alter(ctx, stillNeeded(changes, values), o); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// publish makes the decisions visible to other goroutines, and stores the memory if it has changed.
+func (k *keeper) publish(steps map[string]keptStep) {
+	steps = maps.Clone(steps)
+	k.steps.Store(&steps)
+	if maps.Equal(k.memory, k.saved) {
+		return
+	}
+	if err := writeJSON(filepath.Join(k.host.Dir, memoryFile), k.memory); err != nil {
+		k.host.Logger.Debug("cannot store the attributes of the protected queues", "error", err) // the disk has its own alert
+		return
+	}
+	k.saved = maps.Clone(k.memory)
+}

@@ -1,0 +1,143 @@
+package setup
+
+import (
+	"cmp"
+	"time"
+)
+
+// A daemon prepares an instance up to Burst times in a row, and then once in each Pause.
+const (
+	Burst = 5
+	Pause = 2 * time.Minute
+)
+
+// Cause is the reason why an instance is prepared again.
+type Cause string
+
+// The causes, in the words of the journal.
+const (
+	IsNew      Cause = "the instance is new"
+	Recreated  Cause = "the queue was created anew"
+	Deployment Cause = "a deployment has reset the queue"
+	LoneZero   Cause = "the priority was 0, and the rule has --raise-zero"
+)
+
+// Memory is a daemon's record of its instance. Only a comparison with it distinguishes a deployment from changes that
+// a person has made one by one. The daemon stores it, because a deployment often restarts the daemon too.
+type Memory struct {
+	// Planned is Prepared.At of the rule, in Unix nanoseconds. A later protect outdates the record.
+	Planned int64 `json:"planned"`
+	// Seen, UseQ and Created are the attributes at the last sample. Usual is the last priority above 0.
+	Seen    Values `json:"seen"`
+	UseQ    string `json:"CLWLUSEQ,omitempty"`
+	Created string `json:"created,omitempty"`
+	Usual   int    `json:"usual,omitempty"`
+	// Absent is set if the queue did not exist at the last sample.
+	Absent bool `json:"absent,omitempty"`
+	Due    Due  `json:"due,omitzero"`
+	// CalmAt is the Unix time from which a whole Burst is allowed again.
+	CalmAt int64 `json:"calm_at,omitempty"`
+}
+
+// Due is the work that remains after a reset.
+type Due struct {
+	Cause    Cause `json:"cause"`
+	Priority bool  `json:"priority,omitempty"`
+	Others   bool  `json:"others,omitempty"` // MONQ and DEFBIND
+	// Counted is set once the work counts against the Burst.
+	Counted bool `json:"counted,omitempty"`
+}
+
+// Remember returns the record from which a daemon continues. old is the zero value if it has none.
+func Remember(old Memory, p *Prepared, qmgr string) Memory {
+	if old.Planned == p.At.UnixNano() {
+		return old
+	}
+	values, known := p.Instances[qmgr]
+	return Memory{Planned: p.At.UnixNano(), Seen: values, Usual: values.Priority, Absent: !known}
+}
+
+// Observe compares a sample with the record, and notes the work that it calls for.
+func (m *Memory) Observe(r *Rule, in *Local) {
+	if cause := m.findCause(r, in); cause != "" {
+		m.Due = Due{Cause: cause, Priority: r.ByPriority(), Others: cause != LoneZero || m.Due.Others}
+	}
+	if in.Priority > 0 {
+		m.Usual = in.Priority
+		m.Due.Priority = false
+	}
+	if missingValues(r, in) == (Values{}) {
+		m.Due.Others = false
+	}
+	if !m.Due.Priority && !m.Due.Others {
+		m.Due = Due{}
+	}
+	m.Seen = in.Values
+	m.UseQ = in.UseQ
+	m.Created = cmp.Or(in.Created, m.Created)
+	m.Absent = false
+}
+
+func (m *Memory) findCause(r *Rule, in *Local) Cause {
+	knowsCreation := m.Created != "" && in.Created != ""
+	switch {
+	case knowsCreation && m.Created != in.Created:
+		return Recreated
+	case m.Absent:
+		return IsNew
+	case in.Priority > 0:
+		return ""
+	case m.showsDeployment(r, in):
+		return Deployment
+	case m.Due.Priority, in.Lowered, !r.ByPriority(), !r.Prepared.RaiseZero:
+		return ""
+	}
+	return LoneZero
+}
+
+// showsDeployment reports whether the attributes of an instance at priority 0 were reset together.
+func (m *Memory) showsDeployment(r *Rule, in *Local) bool {
+	prepared := r.Prepared.valuesOn(in.QMgr)
+	monQReset := IsMonitored(m.Seen.MonQ) && !IsMonitored(in.MonQ)
+	defBindReset := m.Seen.DefBind == preparedDefBind && in.DefBind != preparedDefBind
+	useQReset := in.UseQ != useQAny && (in.ClaimsUseQ || m.UseQ == useQAny)
+	// The 0 proves nothing under a rule by put, or while the daemon's own CLWLUSEQ stands.
+	zeroIsUsual := !r.ByPriority() || in.ClaimsUseQ && in.UseQ == useQAny
+	switch {
+	case in.Lowered && useQReset:
+		return !m.Due.Priority || monQReset || defBindReset // the claim shows the same reset until it is handled
+	case zeroIsUsual && prepared.MonQ != "" && prepared.DefBind != "":
+		return monQReset && defBindReset
+	}
+	return monQReset || defBindReset
+}
+
+// isSpent reports whether the instance was prepared too often for another attempt.
+func (m *Memory) isSpent(now time.Time) bool { return m.debt(now) > (Burst-1)*Pause }
+
+// debt returns the time until CalmAt. More than a Burst can cause means that the clock was set back.
+func (m *Memory) debt(now time.Time) time.Duration {
+	debt := time.Unix(m.CalmAt, 0).Sub(now)
+	if debt < 0 || debt > Burst*Pause {
+		return 0
+	}
+	return debt
+}
+
+// Attempted records the attempt to carry out a step. A failed attempt counts against the Burst too.
+func (m *Memory) Attempted(s *Step, succeeded bool, now time.Time) {
+	if !m.Due.Counted {
+		m.CalmAt = now.Add(m.debt(now) + Pause).Unix()
+	}
+	m.Due.Counted = succeeded
+	if !succeeded {
+		return
+	}
+	m.Due.Others = false
+	if s.Set.Priority > 0 || s.Restore > 0 {
+		m.Due.Priority = false
+	}
+	// The next reset may come before the next sample.
+	m.Seen.MonQ = cmp.Or(s.Set.MonQ, m.Seen.MonQ)
+	m.Seen.DefBind = cmp.Or(s.Set.DefBind, m.Seen.DefBind)
+}

@@ -1,0 +1,154 @@
+package setup
+
+import (
+	"cmp"
+	"testing"
+	"time"
+)
+
+// kept is the instance on QM1 with its daemon. QM2 has another.
+type kept struct {
+	rule   *Rule
+	memory Memory
+	in     Local
+	others []Other
+	now    time.Time
+}
+
+var (
+	defaults = Values{0, "QMGR", "OPEN"}
+	ready    = Values{5, "MEDIUM", "NOTFIXED"}
+	atZero   = Values{0, "MEDIUM", "NOTFIXED"}
+)
+
+func newKept(t *testing.T) *kept {
+	t.Helper()
+	k := &kept{rule: protected(t, 0, 0), others: []Other{{QMgr: "QM2", Priority: 5, Keeping: Keeps}}, now: time.Unix(2e9, 0)}
+	k.in = Local{QMgr: "QM1", Values: ready, UseQ: "QMGR", Created: "Monday", Place: Inside}
+	k.sample()
+	return k
+}
+
+// sample decides, and applies the step.
+func (k *kept) sample() Step {
+	k.now = k.now.Add(10 * time.Second)
+	k.memory = Remember(k.memory, k.rule.Prepared, k.in.QMgr)
+	k.memory.Observe(k.rule, &k.in)
+	s := Decide(k.rule, &k.memory, &k.in, k.others, k.now)
+	if !s.IsEmpty() {
+		k.memory.Attempted(&s, true, k.now)
+		k.in.Values = Values{cmp.Or(s.Set.Priority, k.in.Priority), cmp.Or(s.Set.MonQ, k.in.MonQ), cmp.Or(s.Set.DefBind, k.in.DefBind)}
+	}
+	if s.Restore > 0 {
+		lower(k)
+	}
+	return s
+}
+
+type event func(*kept)
+
+func set(v Values) event           { return func(k *kept) { k.in.Values = v } }
+func beside(others ...Other) event { return func(k *kept) { k.others = others } }
+func place(p Place) event          { return func(k *kept) { k.in.Place = p } }
+func hold(on bool) event           { return func(k *kept) { k.in.Paused = on } }
+func sample(k *kept)               { k.sample() }
+func recreate(k *kept)             { k.in.Created = "Friday" }
+func resetUseQ(k *kept)            { k.in.UseQ = "QMGR" }
+func raiseZero(k *kept)            { k.rule.Prepared.RaiseZero = true }
+func forget(k *kept)               { k.memory = Memory{} }
+func unlisted(k *kept)             { k.in.QMgr = "QM9" }
+func byPut(k *kept)                { k.rule.By = "put" }
+
+func lower(k *kept) {
+	k.in.Priority = 0
+	k.in.UseQ = "ANY"
+	k.in.Lowered = true
+	k.in.ClaimsUseQ = true
+	k.in.Place = Outside
+}
+
+func TestDecide(t *testing.T) {
+	deploy, above := set(defaults), Other{QMgr: "QM3", Priority: 5, Keeping: Keeps}
+	zero := func(report Keeping) Other { return Other{QMgr: "QM2", Keeping: report} }
+	seven := Values{7, "MEDIUM", "NOTFIXED"}
+	for name, c := range map[string]struct {
+		events  []event
+		want    Values
+		restore int
+	}{
+		"a deployment":                  {[]event{deploy}, ready, 0},
+		"the script has DEFBIND":        {[]event{set(Values{0, "QMGR", "NOTFIXED"})}, ready, 0},
+		"the script has GROUP and OFF":  {[]event{set(Values{0, "OFF", "GROUP"})}, Values{5, "OFF", "GROUP"}, 0},
+		"two deployments in a row":      {[]event{deploy, sample, deploy}, ready, 0},
+		"a deployment and a new folder": {[]event{deploy, forget}, ready, 0},
+		"created anew":                  {[]event{set(atZero), recreate}, ready, 0},
+		"created with a priority":       {[]event{set(Values{3, "QMGR", "OPEN"}), recreate}, Values{3, "MEDIUM", "NOTFIXED"}, 0},
+		"a new member":                  {[]event{set(atZero), forget, unlisted}, ready, 0},
+		"a new member is new once":      {[]event{forget, unlisted, sample, set(atZero)}, atZero, 0},
+
+		"a lone 0":                       {[]event{set(atZero)}, atZero, 0},
+		"a lone 0 with the option":       {[]event{raiseZero, set(atZero)}, ready, 0},
+		"the option raises only the 0":   {[]event{raiseZero, set(Values{5, "QMGR", "OPEN"}), sample, deploy}, Values{5, "QMGR", "OPEN"}, 0},
+		"the option leaves a lowering":   {[]event{raiseZero, lower}, atZero, 0},
+		"a person's changes, one by one": {[]event{set(Values{5, "QMGR", "OPEN"}), sample, deploy}, defaults, 0},
+		"a person's level":               {[]event{set(seven), beside(Other{QMgr: "QM2", Priority: 7}), sample, deploy}, seven, 0},
+		"a person's reserve elsewhere":   {[]event{beside(Other{QMgr: "QM2", Priority: 2}), deploy}, ready, 0},
+		"a hold":                         {[]event{raiseZero, hold(true), deploy}, defaults, 0},
+		"after a hold":                   {[]event{hold(true), deploy, sample, hold(false)}, ready, 0},
+
+		"unserved":                            {[]event{place(Outside), deploy}, atZero, 5},
+		"no reader yet":                       {[]event{place(Undecided), deploy}, atZero, 0},
+		"the reader arrives":                  {[]event{place(Undecided), deploy, sample, place(Inside)}, ready, 0},
+		"lowered, then deployed":              {[]event{lower, sample, deploy, resetUseQ}, atZero, 5},
+		"lowered, and only CLWLUSEQ shows it": {[]event{lower, sample, resetUseQ}, atZero, 5},
+		"lowered, then a person's DEFBIND":    {[]event{lower, sample, set(Values{0, "MEDIUM", "OPEN"})}, Values{0, "MEDIUM", "OPEN"}, 0},
+
+		"all were reset":                       {[]event{beside(zero(Raises)), deploy}, ready, 0},
+		"the other has no daemon":              {[]event{beside(zero(""), above), deploy}, atZero, 0},
+		"the other is on hold":                 {[]event{beside(zero(Stores)), deploy}, atZero, 0},
+		"unserved beside one without a daemon": {[]event{beside(zero("")), place(Outside), deploy}, atZero, 0},
+		"the other's daemon returns":           {[]event{beside(zero("")), deploy, sample, beside(zero(Raises))}, ready, 0},
+		"the other shows a lone 0":             {[]event{beside(zero(Keeps)), deploy}, atZero, 0},
+		"a person took the other out":          {[]event{beside(zero(Keeps), above), deploy}, ready, 0},
+		"the other is lowered":                 {[]event{beside(Other{QMgr: "QM2", Avoided: true}), deploy}, ready, 0},
+		"the others are unknown":               {[]event{beside(), deploy}, atZero, 0},
+
+		"by put":                     {[]event{byPut, deploy}, atZero, 0},
+		"by put, a person's DEFBIND": {[]event{byPut, set(Values{0, "MEDIUM", "OPEN"})}, Values{0, "MEDIUM", "OPEN"}, 0},
+	} {
+		k := newKept(t)
+		for _, happen := range c.events {
+			happen(k)
+		}
+		if s := k.sample(); k.in.Values != c.want || s.Restore != c.restore {
+			t.Errorf("%s: %v with %d to restore, want %v with %d", name, k.in.Values, s.Restore, c.want, c.restore)
+		}
+		if s := k.sample(); !s.IsEmpty() {
+			t.Errorf("%s: the next sample acts again: %+v", name, s)
+		}
+	}
+}
+
+func TestDecide_BoundsTheAltersOfAScriptInALoop(t *testing.T) {
+	k := newKept(t)
+	alters, warnings := 0, 0
+	for end := k.now.Add(time.Hour); k.now.Before(end); {
+		k.in.Values = defaults
+		switch s := k.sample(); {
+		case !s.IsEmpty():
+			alters++
+		case s.TooOften:
+			warnings++
+		}
+	}
+	if most := Burst + int(time.Hour/Pause); alters > most || alters+warnings != 360 {
+		t.Errorf("%d ALTERs and %d warnings in 360 samples, want at most %d ALTERs", alters, warnings, most)
+	}
+	for _, jump := range []time.Duration{Pause, -time.Hour} {
+		k.in.Values = defaults
+		k.now = k.now.Add(jump)
+		if k.sample(); k.in.Values != ready {
+			t.Errorf("after %v: %v", jump, k.in.Values)
+		}
+	}
+}

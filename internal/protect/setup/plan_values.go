@@ -1,0 +1,119 @@
+package setup
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// prepare chooses the values of all instances, and adds them to the rule and the commands.
+func (p *Plan) prepare(stored *Rule, o *Options) error {
+	prepared := &Prepared{Instances: map[string]Values{}, New: Values{MonQ: preparedMonQ}, At: o.Now.UTC()}
+	if stored != nil && stored.Prepared != nil {
+		prepared.RaiseZero = stored.Prepared.RaiseZero
+	}
+	prepared.RaiseZero = *cmp.Or(o.RaiseZero, &prepared.RaiseZero)
+	if p.Rule.Move != nil {
+		prepared.New.DefBind = preparedDefBind
+	}
+	priorities := p.choosePriorities(stored, o.Level)
+	prepared.New.Priority = highest(priorities)
+	for i := range p.Instances {
+		in := &p.Instances[i]
+		v := Values{Priority: priorities[in.QMgr], MonQ: in.preparedMonQ(), DefBind: prepared.New.DefBind}
+		if err := p.addCommands(in, v); err != nil {
+			return err
+		}
+		prepared.Instances[in.QMgr] = v
+	}
+	p.Rule.Prepared = prepared
+	return nil
+}
+
+// preparedMonQ returns the instance's MONQ after protect, or "" if the queue manager's setting suffices.
+func (in *Instance) preparedMonQ() string {
+	switch {
+	case in.NoMonQ, in.MonQ == "":
+		return preparedMonQ
+	case IsMonitored(in.MonQ):
+		return in.MonQ
+	}
+	return ""
+}
+
+func (p *Plan) addCommands(in *Instance, v Values) error {
+	switch {
+	case !p.Rule.ByPriority(), v.Priority == in.Priority:
+	case v.Priority > maxPriority:
+		return fmt.Errorf("%s uses every priority from 0 to 9; use --by put", in.Queue)
+	case in.Lowered:
+		return fmt.Errorf("%s is lowered on %s, so its priority cannot change; try again when it is restored", in.Queue, in.QMgr)
+	default:
+		p.Priorities[in.QMgr] = v.Priority
+	}
+	if list := definitions("ALTER ", Changes(in, &p.Rule, p.Priorities[in.QMgr])); len(list) > 0 {
+		p.Commands[in.QMgr] = list
+	}
+	if list := definitions("", v.changes(in.Type, in.Queue, in.Base)); len(list) > 0 {
+		p.Definitions[in.QMgr] = list
+	}
+	return nil
+}
+
+// choosePriorities returns the priority of each instance, or nil for a rule by put.
+func (p *Plan) choosePriorities(stored *Rule, level bool) map[string]int {
+	if !p.Rule.ByPriority() {
+		return nil
+	}
+	present := map[string]int{}
+	for i := range p.Instances {
+		present[p.Instances[i].QMgr] = p.Instances[i].Priority
+	}
+	meant := withoutResets(present, stored)
+	top := highest(meant)
+	taken := slices.Collect(maps.Values(meant))
+	chosen := map[string]int{}
+	for qmgr, priority := range meant {
+		if level || top == 0 {
+			chosen[qmgr] = cmp.Or(top, Priority)
+		} else {
+			chosen[qmgr] = aboveZero(priority, taken)
+		}
+	}
+	return chosen
+}
+
+// withoutResets replaces each 0 of a queue that is protected by priority. protect leaves no instance at 0, so
+// such an instance is new or was reset, and is no reserve.
+func withoutResets(present map[string]int, stored *Rule) map[string]int {
+	if stored == nil || !stored.ByPriority() {
+		return present
+	}
+	prepared := cmp.Or(stored.Prepared, &Prepared{})
+	meant := maps.Clone(present)
+	for qmgr, priority := range present {
+		if priority == 0 {
+			meant[qmgr] = prepared.priorityFor(qmgr, 0, present)
+		}
+	}
+	return meant
+}
+
+// aboveZero returns the priority that replaces current. A reserve at 0 rises to 1, above a lowered instance,
+// and the others rise only as far as their order requires.
+func aboveZero(current int, taken []int) int {
+	for below := range current {
+		if !slices.Contains(taken, below) {
+			return current
+		}
+	}
+	return current + 1
+}
+
+func highest(priorities map[string]int) (top int) {
+	for _, priority := range priorities {
+		top = max(top, priority)
+	}
+	return top
+}

@@ -1,0 +1,101 @@
+package setup
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+)
+
+// The attributes that protect prepares, with IBM's defaults and the prepared values.
+const (
+	AttrPriority = "CLWLPRTY"
+	AttrMonQ     = "MONQ"
+	AttrDefBind  = "DEFBIND"
+
+	defaultMonQ     = "QMGR"
+	defaultDefBind  = "OPEN"
+	preparedMonQ    = "MEDIUM"
+	preparedDefBind = "NOTFIXED"
+)
+
+// Values are attributes of one instance. An attribute that protect does not prepare has the zero value.
+type Values struct {
+	Priority int    `json:"CLWLPRTY,omitempty"`
+	MonQ     string `json:"MONQ,omitempty"`
+	DefBind  string `json:"DEFBIND,omitempty"`
+}
+
+// Prepared has the attributes of a queue's instances, as protect left them.
+type Prepared struct {
+	Instances map[string]Values `json:"instances"` // by queue manager
+	New       Values            `json:"new"`       // for an instance that is defined later
+	// RaiseZero makes the daemons raise a priority of 0 even without a sign of a deployment.
+	RaiseZero bool      `json:"raise_zero,omitempty"`
+	At        time.Time `json:"at"` // when protect planned the rule
+}
+
+// IsMonitored reports whether a value of MONQ turns monitoring on by itself.
+func IsMonitored(monQ string) bool { return slices.Contains([]string{"LOW", "MEDIUM", "HIGH"}, monQ) }
+
+func (v Values) isValid() bool {
+	priority := 0 <= v.Priority && v.Priority <= maxPriority
+	monQ := v.MonQ == "" || IsMonitored(v.MonQ)
+	defBind := v.DefBind == "" || v.DefBind == preparedDefBind
+	return priority && monQ && defBind
+}
+
+func (p *Prepared) check() error {
+	if p == nil {
+		return nil
+	}
+	if !p.New.isValid() {
+		return errors.New("protect does not set the values for a new instance")
+	}
+	for _, qmgr := range slices.Sorted(maps.Keys(p.Instances)) {
+		if !IsName(qmgr) || !p.Instances[qmgr].isValid() {
+			return fmt.Errorf("protect does not set the values for %.60q", qmgr)
+		}
+	}
+	return nil
+}
+
+func (p *Prepared) equal(other *Prepared) bool {
+	if p == nil || other == nil {
+		return p == other
+	}
+	return p.New == other.New && p.RaiseZero == other.RaiseZero && maps.Equal(p.Instances, other.Instances)
+}
+
+// valuesOn returns the values for the instance on a queue manager.
+func (p *Prepared) valuesOn(qmgr string) Values {
+	if v, known := p.Instances[qmgr]; known {
+		return v
+	}
+	return p.New
+}
+
+// priorityFor returns the priority for an instance that is at 0. present has the priorities of the other instances.
+// last is the instance's own priority before, or 0 if that is unknown. The result is 0 for a reserve that has no
+// room below its primary.
+func (p *Prepared) priorityFor(qmgr string, last int, present map[string]int) int {
+	_, known := p.Instances[qmgr]
+	stored := p.valuesOn(qmgr).Priority
+	level, limit := 0, maxPriority
+	for other, priority := range present {
+		switch theirs := p.valuesOn(other).Priority; {
+		case priority == 0:
+		case theirs == stored:
+			level = max(level, priority)
+		case theirs > stored:
+			limit = min(limit, priority-1)
+		}
+	}
+	// A person may have given all equal instances another value. The stored one would then starve some of them.
+	followsEquals := !known || last == 0 || last == level
+	if level > 0 && followsEquals {
+		return level
+	}
+	return min(stored, limit)
+}

@@ -1,0 +1,10 @@
+package setup
+
+import "regexp"
+
+const replyRisk = "the name suggests replies. JMS sends them as datagrams, so they can move away from their requester."
+
+// replyName matches the usual words anywhere in a name, and their abbreviations as parts of their own.
+var replyName = regexp.MustCompile(`(?i)REPLY|REPLIES|RPLY|RESPONSE|ANSWER|(^|[^A-Z])(RESP|RSP|RPY)Q?($|[^A-Z])`)
+
+func suggestsReplies(queue string) bool { return replyName.MatchString(queue) }

@@ -1,0 +1,189 @@
+package protect
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/internal/protect/setup"
+	"github.com/situationd/situationd/internal/protection"
+)
+
+// A change takes a moment to reach the repositories and the peers. Verdicts asks again for settleTime, with growing pauses.
+const (
+	settleTime = 4 * time.Second
+	firstPause = 100 * time.Millisecond
+)
+
+// passingGaps are those that a change itself can cause for a moment.
+var passingGaps = []protection.Code{
+	protection.InstancesUnknown, protection.NoOtherInstance, protection.NoDaemon, protection.NoWitness, protection.PeerInactive,
+	protection.LeverAtZero, protection.ReserveTooLow, protection.Starved, protection.NoSample,
+}
+
+// Verdict is the state of a queue on the whole site: the worst that any of its daemons reports.
+type Verdict struct {
+	State protection.State `json:"state"`
+	// Reason, Text and Fix describe the finding that determines the state, as in the status.
+	Reason protection.Code `json:"reason,omitempty"`
+	Text   string          `json:"text,omitempty"`
+	Fix    string          `json:"fix,omitempty"`
+}
+
+// Listed is one protected queue of the site.
+type Listed struct {
+	Queue     string           `json:"queue"`
+	Rule      *setup.Rule      `json:"rule"` // nil if it is written by hand
+	Instances []ListedInstance `json:"instances"`
+	Verdict
+	// Lacking names the members with a daemon that lacks the stored rule.
+	Lacking []string `json:"lacking,omitempty"`
+}
+
+// ListedInstance is one instance of a protected queue.
+type ListedInstance struct {
+	QMgr     string `json:"qmgr"`
+	Readers  int    `json:"readers"`
+	Priority int    `json:"priority"` // before any lowering
+	Lowered  bool   `json:"lowered"`
+}
+
+func askStored(ctx context.Context, d *estate.Daemon) (httpapi.Inspection, error) {
+	return getStored(ctx, d, "")
+}
+
+func getStored(ctx context.Context, d *estate.Daemon, query string) (v httpapi.Inspection, err error) {
+	if err = d.Get(ctx, "/api/v1/protect/stored"+query, &v); !estate.IsStatus(err, http.StatusNotFound) {
+		return v, err
+	}
+	// Release 0.4.0 has the same facts under two other routes.
+	if v, err = inspect(ctx, d, []string{"*"}); err != nil {
+		return v, err
+	}
+	var status httpapi.Status
+	err = d.Get(ctx, "/api/v1/status", &status)
+	rules := byQueue(v.Stored)
+	v.Protection = slices.DeleteFunc(status.Protection, func(p httpapi.Protection) bool { return rules[p.Queue] == nil })
+	return v, err
+}
+
+// List returns the queues that have a stored rule, or an acting one that is written by hand.
+func (c *Command) List(ctx context.Context) ([]Listed, error) {
+	answers, err := c.Ask(ctx, askStored)
+	if err != nil {
+		return nil, err
+	}
+	s, found := c.newSite(answers), gapsByQueue{}
+	for _, d := range s.active {
+		found.add(d.Value.Protection)
+	}
+	queues := slices.AppendSeq(s.storedQueues(), maps.Keys(found))
+	slices.Sort(queues)
+	list := []Listed{}
+	for _, queue := range slices.Compact(queues) {
+		list = append(list, s.listed(queue, found.verdict(queue)))
+	}
+	return list, nil
+}
+
+func (s *Site) listed(queue string, verdict Verdict) Listed {
+	q := Listed{Queue: queue, Rule: s.storedRule(queue), Verdict: verdict, Instances: []ListedInstance{}}
+	for _, in := range s.byQueue[queue] {
+		if len(in.Clusters) > 0 {
+			q.Instances = append(q.Instances, ListedInstance{QMgr: in.QMgr, Readers: in.Readers, Priority: in.Priority, Lowered: in.Lowered})
+		}
+	}
+	for _, d := range s.daemons() {
+		q.Rule = cmp.Or(q.Rule, s.stored[d][queue])
+	}
+	for _, d := range s.daemons() {
+		if q.Rule != nil && !s.has(d, *q.Rule) {
+			q.Lacking = append(q.Lacking, d.Status.QMgr)
+		}
+	}
+	slices.Sort(q.Lacking)
+	q.Lacking = slices.Compact(q.Lacking)
+	return q
+}
+
+// Verdicts returns the daemons' verdicts on the queues of some plans. Each daemon takes a new sample for them, so its
+// status shows the same.
+func (s *Site) Verdicts(ctx context.Context, plans []*setup.Plan) map[string]Verdict {
+	end := time.Now().Add(settleTime)
+	for pause := firstPause; ; pause *= 2 {
+		found, verdicts, isSettled := s.askVerdicts(ctx, plans), map[string]Verdict{}, true
+		for _, p := range plans {
+			verdicts[p.Rule.Queue] = found.verdict(p.Rule.Queue)
+			isSettled = isSettled && !found.mayPass(p.Rule.Queue)
+		}
+		isLate := pause > firstPause && time.Now().Add(pause).After(end) // only the second round has the peers' new samples
+		if isSettled || isLate {
+			return verdicts
+		}
+		select {
+		case <-ctx.Done():
+			return verdicts
+		case <-time.After(pause):
+		}
+	}
+}
+
+// askVerdicts asks the members with an instance. Release 0.4.0 takes no sample on request, so its verdict may predate
+// the change. It counts only if no newer daemon reports on the queue.
+func (s *Site) askVerdicts(ctx context.Context, plans []*setup.Plan) gapsByQueue {
+	hosts, _ := s.hostsOf(plans)
+	var mu sync.Mutex
+	fresh, old := gapsByQueue{}, gapsByQueue{}
+	limit := estate.Options{Timeout: s.cmd.Timeout + inspectTimeout}
+	// A daemon that fails here shows as a gap in the verdicts of its peers.
+	estate.Again(ctx, daemonsOf(hosts), limit, func(ctx context.Context, d *estate.Daemon) error {
+		v, err := getStored(ctx, d, "?fresh=true")
+		mu.Lock()
+		defer mu.Unlock()
+		if v.Keeps {
+			fresh.add(v.Protection)
+		} else {
+			old.add(v.Protection)
+		}
+		return err
+	})
+	maps.Copy(old, fresh)
+	return old
+}
+
+// gapsByQueue joins the findings of several daemons.
+type gapsByQueue map[string][]protection.Gap
+
+func (found gapsByQueue) add(list []httpapi.Protection) {
+	for _, p := range list {
+		gaps := found[p.Queue]
+		for _, g := range p.Gaps {
+			gaps = append(gaps, protection.Gap{Code: protection.Code(g.Reason), Level: protection.Level(g.Level), Text: g.Text, Fix: g.Fix})
+		}
+		found[p.Queue] = gaps
+	}
+}
+
+func (found gapsByQueue) verdict(queue string) Verdict {
+	gaps, reported := found[queue]
+	if !reported {
+		return Verdict{State: protection.Unknown, Reason: protection.NoSample, Text: "no daemon with the rule reports on an instance"}
+	}
+	q := protection.Queue{Gaps: gaps}
+	gap := cmp.Or(q.MainGap(), &protection.Gap{})
+	if i := slices.IndexFunc(gaps, func(g protection.Gap) bool { return g.Code == protection.NoMove && g.Level == gap.Level }); i >= 0 {
+		gap = &gaps[i] // its remedy, --move, also mends DEFBIND
+	}
+	return Verdict{State: q.State(), Reason: gap.Code, Text: gap.Text, Fix: gap.Fix}
+}
+
+func (found gapsByQueue) mayPass(queue string) bool {
+	gaps, reported := found[queue]
+	return !reported || slices.ContainsFunc(gaps, func(g protection.Gap) bool { return slices.Contains(passingGaps, g.Code) })
+}

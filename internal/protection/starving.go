@@ -1,0 +1,117 @@
+package protection
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/situations"
+)
+
+// Starving returns the queues on which a served instance gets no messages because of its priority, each with only
+// that gap. It covers the acting rules, and an observing one for which protect has set the priorities.
+func Starving(f *Facts) (out []Queue) {
+	for i := range f.Sample.Rows {
+		row := &f.Sample.Rows[i]
+		if !slices.ContainsFunc(row.Instances, func(in situations.Instance) bool { return in.ClwlPrty != row.Instances[0].ClwlPrty }) {
+			continue
+		}
+		c, ok := newChecker(f, row)
+		if !ok {
+			continue
+		}
+		rules, _ := c.actingRules()
+		for j := range rules {
+			if acts(rules[j]) || f.Stored[c.Name] != nil && rules[j].Availability == c.Name {
+				c.checkStarving(&rules[j])
+			}
+		}
+		if len(c.Gaps) > 0 {
+			out = append(out, c.Queue)
+		}
+	}
+	return out
+}
+
+// checkStarving records the served instances that the cluster passes over, although no daemon has lowered them.
+func (c *checker) checkStarving(r *rule) {
+	if r.lever().Verb != situations.VerbPriority || c.hasGap(ReserveTooLow, LeverAtZero) { // those gaps have the same remedy
+		return
+	}
+	stored := c.Stored[c.Name]
+	isOldRule := stored != nil && stored.Prepared == nil
+	for i := range c.row.Instances {
+		in := &c.row.Instances[i]
+		if in.ClwlPrty > 1 {
+			continue
+		}
+		level := c.priorityAbove(in)
+		switch {
+		case level == 0:
+		case in.ClwlPrty == 0 && c.wantsMessages(in):
+			c.addGap(Starved, Missing, "on "+in.QMgr+": "+c.alterCommand(situations.VerbPriority, level),
+				"the instance on %s is served, but gets no messages: its priority is 0, and no daemon has set that", in.QMgr)
+		case in.ClwlPrty == 0 && stored != nil && isUnreported(in):
+			c.addGap(Starved, Limit, addPeersFix, "the instance on %s gets no messages: its priority is 0, and no daemon reports on it", in.QMgr)
+		case isOldRule && c.wantsMessages(in):
+			c.addGap(Starved, Limit, "for a real reserve, leave out the flag: situationd protect "+c.Name+" --level",
+				"the instance on %s is served, but gets no messages: its priority is 1, which release 0.4.0 may have set after a deployment", in.QMgr)
+		}
+	}
+}
+
+func isUnreported(in *situations.Instance) bool {
+	return !in.Local && lacksReport(in) && !isUnserved(in)
+}
+
+func takesPuts(in *situations.Instance) bool { return in.Put && in.Reachable && !in.Suspended }
+
+// priorityAbove returns the highest priority among the instances that the cluster prefers to in for that reason
+// alone, or 0.
+func (c *checker) priorityAbove(in *situations.Instance) (top int) {
+	if !takesPuts(in) {
+		return 0
+	}
+	weighedBefore := func(x *situations.Instance) [3]int { return [3]int{x.ChannelRank, x.ClwlRank, x.ChannelPrty} }
+	for i := range c.row.Instances {
+		other := &c.row.Instances[i]
+		competes := takesPuts(other) && other.Cluster == in.Cluster && weighedBefore(other) == weighedBefore(in)
+		if competes && other.ClwlPrty > in.ClwlPrty {
+			top = max(top, other.ClwlPrty)
+		}
+	}
+	return top
+}
+
+// wantsMessages reports whether an instance is known to be served, and is neither lowered nor on hold.
+func (c *checker) wantsMessages(in *situations.Instance) bool {
+	if !in.Local {
+		isCurrent := in.Peer.Known && in.Peer.Priority == in.ClwlPrty
+		isTakenOut := in.Peer.Lowered || in.Peer.MayBeLowered || in.Peer.Held
+		return isCurrent && !isTakenOut && !isUnserved(in)
+	}
+	knowsLowerings := c.Lowered != nil && !c.Observe
+	if !knowsLowerings || c.IsLowered(c.Name) || c.IsHeld(c.row) {
+		return false
+	}
+	if state := c.service().State; state != "" {
+		return state != situations.StateUnserved
+	}
+	return c.env.IPPROCS > 0
+}
+
+// IsLowered reports whether the sample may show a value that the daemon has lowered.
+func (f *Facts) IsLowered(queue string) bool {
+	return f.Lowered[queue] || f.JustChanged != nil && f.JustChanged(queue)
+}
+
+// IsHeld reports whether a queue is on hold.
+func (f *Facts) IsHeld(row *situations.Row) bool {
+	return len(actions.HoldsOn(f.Holds, row.Queue, row, f.Sample.At)) > 0
+}
+
+// checkKept advises to renew a rule of release 0.4.0.
+func (c *checker) checkKept() {
+	if stored := c.Stored[c.Name]; stored != nil && stored.Prepared == nil {
+		c.addGap(NotKept, Advice, "situationd protect "+c.Name, "release 0.4.0 stored the rule, so the daemon only warns if a deployment resets the instance")
+	}
+}

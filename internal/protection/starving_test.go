@@ -1,0 +1,60 @@
+package protection
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/protect/setup"
+)
+
+func TestStarving(t *testing.T) {
+	t.Parallel()
+	const priority = "availability: {queue: Q, by: priority, redistribute: true}"
+	const observing = "availability: {queue: Q, by: priority, observe: true}"
+	const raiseHere, raiseThere = "on QM2: ALTER QLOCAL('Q') CLWLPRTY(7)", "on QM3: ALTER QLOCAL('Q') CLWLPRTY(7)"
+	stored := func(p *setup.Prepared) func(*fixture) {
+		return func(w *fixture) { w.Stored = map[string]*setup.Rule{"Q": {Prepared: p}} }
+	}
+	for name, c := range map[string]struct {
+		rule        string
+		here, there int
+		change      func(*fixture)
+		fix         string
+	}{
+		"here":                      {priority, 0, 7, nil, raiseHere},
+		"there":                     {priority, 7, 0, nil, raiseThere},
+		"all at 0":                  {priority, 0, 0, nil, ""},
+		"by put":                    {"availability: {queue: Q, by: put}", 0, 7, nil, ""},
+		"the survey":                {observing, 0, 7, nil, ""},
+		"protect --observe":         {observing, 0, 7, stored(&setup.Prepared{}), raiseHere},
+		"no reader":                 {priority, 0, 7, func(w *fixture) { w.env.IPPROCS = 0 }, ""},
+		"lowered":                   {priority, 0, 7, func(w *fixture) { w.Lowered["Q"] = true }, ""},
+		"just restored":             {priority, 0, 7, func(w *fixture) { w.JustChanged = func(string) bool { return true } }, ""},
+		"on hold":                   {priority, 0, 7, func(w *fixture) { w.Holds = []actions.PersonHold{{Queue: "Q"}} }, ""},
+		"the other is suspended":    {priority, 0, 7, func(w *fixture) { w.other.Suspended = true }, ""},
+		"lowered there":             {priority, 7, 0, func(w *fixture) { w.other.Peer.Lowered = true }, ""},
+		"on hold there":             {priority, 7, 0, func(w *fixture) { w.other.Peer.Held = true }, ""},
+		"an older report":           {priority, 7, 0, func(w *fixture) { w.other.Peer.Priority = 7 }, ""},
+		"a real reserve":            {priority, 1, 7, stored(&setup.Prepared{}), ""},
+		"a 1 under a rule of 0.4.0": {priority, 1, 7, stored(nil), "situationd protect Q --level"},
+	} {
+		w := newFixture(t, 2, c.rule)
+		w.Lowered = map[string]bool{}
+		w.env.IPPROCS = 1
+		w.env.CLWLPRTY, w.row.Instances[0].ClwlPrty = c.here, c.here
+		w.other.ClwlPrty, w.other.Peer.Priority = c.there, c.there
+		if c.change != nil {
+			c.change(w)
+		}
+		w.row.Env = w.env
+		got := Starving(&w.Facts)
+		if (len(got) > 0) != (c.fix != "") || !strings.Contains(fmt.Sprint(got), c.fix) {
+			t.Errorf("%s: got %v, want the fix %q", name, got, c.fix)
+		}
+		if c.fix != "" && Judge(&w.Facts)[0].State() == Protected {
+			t.Errorf("%s: the queue is called protected", name)
+		}
+	}
+}
