@@ -18,12 +18,14 @@ import (
 
 // pager starts a fake Alertmanager and sets ALERTS to its URL: pager FILE. It writes one line to FILE for each
 // posted alert: firing or resolved, the sorted labels, and the summary. An alert that the daemon resends is
-// written again.
+// written again. FILE.steps has the same lines with the next step instead of the summary.
 func pager(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: pager file")
 	}
 	file, err := os.Create(ts.MkAbs(args[0]))
+	ts.Check(err)
+	steps, err := os.Create(file.Name() + ".steps")
 	ts.Check(err)
 	var mu sync.Mutex
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -50,11 +52,13 @@ func pager(ts *testscript.TestScript, neg bool, args []string) {
 				word = "resolved"
 			}
 			fmt.Fprintf(file, "%s %s: %s\n", word, sortedPairs(a.Labels), a.Annotations["summary"])
+			fmt.Fprintf(steps, "%s %s: %s\n", word, sortedPairs(a.Labels), a.Annotations["next_step"])
 		}
 	}))
 	ts.Defer(func() {
 		server.Close()
 		file.Close()
+		steps.Close()
 	})
 	ts.Setenv("ALERTS", server.URL)
 }

@@ -122,6 +122,7 @@ func scriptParams(dir string) testscript.Params {
 			"waitfor": waitFor,
 			"status":  exitStatus,
 			"hangup":  hangUp,
+			"remedy":  remedy,
 
 			"spawn":    spawn,
 			"feed":     feed,
@@ -153,20 +154,25 @@ func scriptParams(dir string) testscript.Params {
 // waitFor polls a command until its stdout matches: waitfor [-TIMEOUT] REGEXP COMMAND ARG...
 // With ! it waits until stdout does not match. The command's exit status is ignored.
 func waitFor(ts *testscript.TestScript, neg bool, args []string) {
-	begin := time.Now()
 	end, args := deadline(ts, args, waitLimit)
 	if len(args) < 2 {
 		ts.Fatalf("usage: waitfor [-timeout] regexp command args...")
 	}
 	want, err := regexp.Compile("(?m)" + args[0])
 	ts.Check(err)
+	pollOutput(ts, end, args[1:], func(out []byte) bool { return want.Match(out) != neg })
+}
+
+// pollOutput repeats a command until accept takes its stdout, and returns that output.
+func pollOutput(ts *testscript.TestScript, end time.Time, command []string, accept func([]byte) bool) []byte {
+	begin := time.Now()
 	for {
-		out := observe(ts, args[1:])
-		if want.Match(out) != neg {
-			return
+		out := observe(ts, command)
+		if accept(out) {
+			return out
 		}
 		if time.Now().After(end) {
-			ts.Fatalf("after %v the output of %v is\n%s", time.Since(begin), args[1:], out)
+			ts.Fatalf("after %v the output of %v is\n%s", time.Since(begin), command, out)
 		}
 		proctest.Backoff(begin)
 	}
@@ -223,7 +229,7 @@ func scriptCommand(ts *testscript.TestScript, args []string) *exec.Cmd {
 	ts.Check(err)
 	cmd := exec.Command(path, args[1:]...)
 	cmd.Dir, cmd.Env = ts.MkAbs("."), lightRuntimeEnv()
-	for _, name := range []string{"PATH", "HOME", "SITUATIOND_DATA", "TMPDIR", "GORACE", authoritiesVariable} {
+	for _, name := range []string{"PATH", "HOME", "SITUATIOND_DATA", "SITUATIOND_CONFIG_DIR", "TMPDIR", "GORACE", authoritiesVariable} {
 		cmd.Env = append(cmd.Env, name+"="+ts.Getenv(name))
 	}
 	return cmd
