@@ -22,14 +22,17 @@ type MoveRequest struct {
 	// Rule and Action, if set, make the run obey the options and limits of a rule's redistribute instead.
 	Rule   *situations.Situation
 	Action *situations.Action
+	// Nonpersistent and Address are the options of an Order with these names.
+	Nonpersistent, Address bool
 }
 
 // intent returns the part of a run's intent that the options of the request determine.
 func (r *MoveRequest) intent(k situations.Key) situations.Intent {
 	if r.Rule == nil {
-		return situations.Intent{Key: k, Actions: []situations.Action{
-			{Verb: situations.VerbRedistribute, EvenIfBound: r.EvenIfBound, Rate: r.Rate, Limit: r.Limit, Timeout: r.Timeout},
-		}}
+		return situations.Intent{Key: k, Actions: []situations.Action{{
+			Verb: situations.VerbRedistribute, EvenIfBound: r.EvenIfBound, Nonpersistent: r.Nonpersistent, Address: r.Address,
+			Rate: r.Rate, Limit: r.Limit, Timeout: r.Timeout,
+		}}}
 	}
 	in := r.Rule.IntentFor(k)
 	in.Actions = []situations.Action{*r.Action}

@@ -149,7 +149,8 @@ func permanentObstacle(rules Rules, s State) *End {
 	case needsUseQAny(rules) && s.UseQ != "ANY":
 		return refuse("with CLWLUSEQ(%s) messages put here return here; set useq: any, or ALTER the queue CLWLUSEQ(ANY)", s.UseQ)
 	case !rules.EvenIfBound && !s.BindShown && s.DefBind != "NOTFIXED":
-		return refuse("DEFBIND(%s): messages bound to this queue manager cannot be distinguished from others; ALTER the queue DEFBIND(NOTFIXED), or set even_if_bound: true", s.DefBind)
+		return refuse("DEFBIND(%s): messages bound to this queue manager cannot be distinguished from others; "+
+			"ALTER the queue DEFBIND(NOTFIXED), or set even_if_bound: true (by hand: --even-if-bound)", s.DefBind)
 	}
 	return nil
 }

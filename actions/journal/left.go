@@ -53,7 +53,7 @@ func (l *Left) Reasons(qmgr string) []LeftReason {
 		{Count: l.Poison, Name: "poison", Text: "backed out BOTHRESH times or more"},
 		{Count: l.BackedOut, Name: "backed out", Text: "backed out by a reader, and may end the next one", Advice: "situationd redistribute moves them"},
 		{Count: l.Returned, Name: "returned", Text: "moved recently and came back"},
-		{Count: l.Nonpersistent, Name: "nonpersistent", Text: "not persistent, so a failing channel could lose them", Advice: "a rule with nonpersistent: true moves them"},
+		{Count: l.Nonpersistent, Name: "nonpersistent", Text: "not persistent, so a failing channel could lose them", Advice: "--nonpersistent moves them"},
 		{Count: l.Receipt, Name: "with COD", Text: "ask for a delivery report (COD), which moving them would send"},
 		{Count: l.Rejected, Name: "rejected", Text: "have a descriptor or header that the queue manager rejects"},
 	}, func(r LeftReason) bool { return r.Count == 0 })

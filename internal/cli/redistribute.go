@@ -58,6 +58,8 @@ func newRedistributeCommand(env *cmdutil.Env) *cobra.Command {
 	flags.IntVar(&f.ask.Rate, "rate", 0, "maximum messages per second, 0 for no limit")
 	flags.IntVar(&f.ask.Limit, "limit", 0, "maximum number of messages to move, 0 for all; a group moves whole or stays")
 	flags.BoolVar(&f.ask.EvenIfBound, "even-if-bound", false, "also move messages that are bound to this instance (MQOO_BIND_ON_OPEN)")
+	flags.BoolVar(&f.ask.Nonpersistent, "nonpersistent", false, "on IBM MQ, also move messages that are not persistent; a failing channel may lose them")
+	flags.BoolVar(&f.ask.Address, "address", false, "on IBM MQ, name the target queue manager, which a clustered alias needs")
 	flags.StringVar(&f.ask.Timeout, "timeout", "", "end the move after this time, such as 30s or 10m")
 	flags.StringVar(&f.ask.Reason, "reason", "", "reason, for the journal")
 	flags.StringVarP(&f.format, "output", "o", "table", "table, json or jsonl")
@@ -77,8 +79,8 @@ func (f *redistributeFlags) check() error {
 		return cmdutil.Usagef("redistribute: --rate, --limit and --timeout have no effect with --dry-run and --cancel; leave them out")
 	case f.cancel && f.ask.Reason != "":
 		return cmdutil.Usagef("redistribute: --reason has no effect with --cancel; leave it out")
-	case f.cancel && f.ask.EvenIfBound:
-		return cmdutil.Usagef("redistribute: --even-if-bound has no effect with --cancel; leave it out")
+	case f.cancel && len(f.ask.Flags()) > 0:
+		return cmdutil.Usagef("redistribute: %s has no effect with --cancel; leave it out", f.ask.Flags()[0])
 	case f.config != "" && (f.which.qmgr != "" || f.which.url != ""):
 		return cmdutil.Usagef("redistribute: --config names the queue manager already; leave out --qmgr and --url")
 	}
@@ -105,14 +107,24 @@ func (f *redistributeFlags) run(ctx context.Context, env *cmdutil.Env) error {
 	case f.cancel:
 		return f.cancelRun(ctx, env, client)
 	case f.dryRun:
-		var forecast httpapi.Forecast
-		query := url.Values{"queue": {f.ask.Queue}, "even_if_bound": {fmt.Sprint(f.ask.EvenIfBound)}}
-		if err := client.within(forecastTimeout).get(ctx, "/api/v1/redistribute?"+query.Encode(), &forecast); err != nil {
-			return err
-		}
-		return printForecast(env.Stdout, f.format, &forecast)
+		return f.forecastByDaemon(ctx, env, client)
 	}
 	return f.runByDaemon(ctx, env, client)
+}
+
+func (f *redistributeFlags) forecastByDaemon(ctx context.Context, env *cmdutil.Env, client *daemonClient) error {
+	var forecast httpapi.Forecast
+	if err := client.within(forecastTimeout).get(ctx, "/api/v1/redistribute?"+f.ask.Query().Encode(), &forecast); err != nil {
+		return err
+	}
+	// An older daemon ignores unknown parameters, and forecasts another run.
+	switch {
+	case f.ask.Nonpersistent && !forecast.Nonpersistent:
+		return cmdutil.Failedf("the daemon %s has no forecast: %s", client.name, tooOldFor("nonpersistent"))
+	case f.ask.Address && !forecast.Address:
+		return cmdutil.Failedf("the daemon %s has no forecast: %s", client.name, tooOldFor("address"))
+	}
+	return printForecast(env.Stdout, f.format, &forecast)
 }
 
 func (f *redistributeFlags) cancelRun(ctx context.Context, env *cmdutil.Env, client *daemonClient) error {

@@ -142,7 +142,7 @@ func (f *redistributeFlags) runOffline(ctx context.Context, env *cmdutil.Env, of
 	ctx, stop := cmdutil.UntilSignal(ctx)
 	defer stop()
 	if f.dryRun {
-		forecast, err := offline.Forecast(ctx, f.file, f.ask.Queue, f.ask.EvenIfBound)
+		forecast, err := offline.Forecast(ctx, f.file, f.ask)
 		if err != nil {
 			return offlineExit(cmdutil.Signalled(ctx, err))
 		}

@@ -132,7 +132,12 @@ var endpoints = []endpoint{
 	{method: "POST", path: "/api/v1/revert", section: sectionChange, summary: "Restore the lowered values of one queue or of all", operator: true, body: httpapi.RevertRequest{}, answer: httpapi.Reverted{}, codes: changeCodes},
 
 	{method: "GET", path: "/api/v1/redistribute", section: sectionMoving, summary: "Forecast: which messages would move and where, which would stay and why", answer: httpapi.Forecast{}, codes: map[int]string{400: badRequest, 404: notFoundText, 409: "busy with other queues; try again", 503: unreachable},
-		params: []parameter{{name: "queue", kind: "string", doc: "the queue", required: true}, {name: "even_if_bound", kind: "boolean", doc: "also messages that are bound to this instance"}}},
+		params: []parameter{
+			{name: "queue", kind: "string", doc: "the queue", required: true},
+			{name: "even_if_bound", kind: "boolean", doc: "also messages that are bound to this instance"},
+			{name: "nonpersistent", kind: "boolean", doc: "on IBM MQ, also messages that are not persistent"},
+			{name: "address", kind: "boolean", doc: "on IBM MQ, name the target queue manager of a clustered alias"},
+		}},
 	{method: "POST", path: "/api/v1/redistribute", section: sectionMoving, summary: "Start a run that moves the messages of a queue; the answer has its id", operator: true, body: httpapi.RedistributeRequest{}, answer: httpapi.Redistribution{}, codes: moveCodes},
 	{method: "GET", path: "/api/v1/redistribute/run", section: sectionMoving, summary: "Progress of a run; the daemon remembers the last 64", answer: httpapi.Redistribution{}, codes: lookupCodes,
 		params: []parameter{{name: "id", kind: "string", doc: "the id of the run", required: true}, {name: "wait", kind: "string", doc: "time to wait for its end, at most 5s"}}},

@@ -22,7 +22,7 @@ type Operations interface {
 	Hold(by string, r httpapi.HoldRequest) (httpapi.Held, error)
 	Release(by string, r httpapi.ReleaseRequest) (httpapi.Released, error)
 	Revert(ctx context.Context, by string, r httpapi.RevertRequest) (httpapi.Reverted, error)
-	Foresee(ctx context.Context, queue string, evenIfBound bool) (httpapi.Forecast, error)
+	Foresee(ctx context.Context, r httpapi.RedistributeRequest) (httpapi.Forecast, error)
 	Redistribute(ctx context.Context, by string, r httpapi.RedistributeRequest) (httpapi.Redistribution, error)
 	CancelRedistribute(by string, r httpapi.CancelRequest) (httpapi.Cancelled, error)
 }
@@ -53,6 +53,8 @@ type Question struct {
 	// These fields select the inputs that the form shows.
 	Pattern, For, Reason bool
 	Bound                bool           // offers to move bound messages as well
+	Nonpersistent        bool           // offers to move nonpersistent messages as well
+	Address              bool           // offers to name the target queue manager
 	Refused              judgement.Text // the reason why the button is missing
 	Back                 string
 	Failed               string // the error of the last attempt
@@ -105,7 +107,7 @@ func (s *site) changePage(w http.ResponseWriter, r *http.Request) {
 
 const maxItemLength = 64
 
-var changeFields = []string{"queue", "situation", "for", "reason", "even_if_bound", "allow_restore"}
+var changeFields = []string{"queue", "situation", "for", "reason", "even_if_bound", "nonpersistent", "address", "allow_restore"}
 
 // pageAfterChange returns the page that shows the result of a change.
 func pageAfterChange(snap *snapshot, item string) string {
@@ -254,14 +256,21 @@ func doRevert(s *site, r *http.Request, by, item string) error {
 }
 
 func confirmMove(s *site, r *http.Request, snap *snapshot, item string) (*Question, error) {
-	f, err := s.operations.Foresee(r.Context(), item, r.Form.Get("even_if_bound") == "true")
+	request, err := httpapi.MoveOfQuery(r.Form)
+	if err != nil {
+		return nil, err
+	}
+	f, err := s.operations.Foresee(r.Context(), request)
 	if errors.Is(err, httpapi.ErrRefused) {
 		return &Question{Title: "Move the messages of", Refused: judgement.Text{judgement.Plain(judgement.Sentence(httpapi.Text(err)))}}, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	q := &Question{Title: "Move the messages of", Button: "Move", Reason: true, Bound: f.Skipped.Bound > 0 || r.Form.Get("even_if_bound") == "true"}
+	q := &Question{Title: "Move the messages of", Button: "Move", Reason: true}
+	q.Bound = request.EvenIfBound || f.Skipped.Bound > 0
+	q.Nonpersistent = request.Nonpersistent || f.Left.Nonpersistent > 0
+	q.Address = request.Address
 	var to []string
 	for _, qmgr := range slices.Sorted(maps.Keys(f.To)) {
 		to = append(to, wording.Number(f.To[qmgr])+" to "+qmgr)
@@ -281,7 +290,13 @@ func confirmMove(s *site, r *http.Request, snap *snapshot, item string) (*Questi
 }
 
 func doMove(s *site, r *http.Request, by, item string) error {
-	_, err := s.operations.Redistribute(r.Context(), by, httpapi.RedistributeRequest{Queue: item, Reason: r.PostForm.Get("reason"), EvenIfBound: r.PostForm.Get("even_if_bound") == "true"})
+	request, err := httpapi.MoveOfQuery(r.PostForm) // the address may still have an option that the user has cleared
+	if err != nil {
+		return err
+	}
+	request.Queue = item
+	request.Reason = r.PostForm.Get("reason")
+	_, err = s.operations.Redistribute(r.Context(), by, request)
 	return err
 }
 

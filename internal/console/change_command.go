@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"net/url"
 	"strings"
+
+	"github.com/situationd/situationd/internal/httpapi"
 )
 
 func holdCommand(_ url.Values, item string) []string { return []string{"hold", cmp.Or(item, "QUEUE")} }
@@ -22,11 +24,9 @@ func revertCommand(_ url.Values, item string) []string {
 	return []string{"revert", cmp.Or(item, "--all")}
 }
 
-func moveCommand(form url.Values, item string) []string {
-	if form.Get("even_if_bound") == "true" {
-		return []string{"redistribute", item, "--even-if-bound"}
-	}
-	return []string{"redistribute", item}
+func moveCommand(form url.Values, _ string) []string {
+	request, _ := httpapi.MoveOfQuery(form) // confirmMove has rejected a bad form
+	return request.Command()
 }
 
 func cancelCommand(_ url.Values, item string) []string {

@@ -157,8 +157,8 @@ func (w *fakeDaemon) Revert(_ context.Context, by string, r httpapi.RevertReques
 	return httpapi.Reverted{}, w.note("%s reverts %s (all: %v): %s", by, r.Queue, r.All, r.Reason)
 }
 
-func (w *fakeDaemon) Foresee(_ context.Context, queue string, _ bool) (httpapi.Forecast, error) {
-	return httpapi.Forecast{Queue: queue, Depth: 12, Move: 10, To: map[string]int{"QM3": 10}, Skipped: httpapi.SkipCounts{Bound: 2}}, nil
+func (w *fakeDaemon) Foresee(_ context.Context, r httpapi.RedistributeRequest) (httpapi.Forecast, error) {
+	return httpapi.Forecast{Queue: r.Queue, Depth: 12, Move: 10, To: map[string]int{"QM3": 10}, Skipped: httpapi.SkipCounts{Bound: 2}}, nil
 }
 
 func (w *fakeDaemon) Redistribute(_ context.Context, by string, r httpapi.RedistributeRequest) (httpapi.Redistribution, error) {

@@ -52,14 +52,15 @@ func (p *movePlanner) find(ctx context.Context, queue string) (*situations.Row, 
 }
 
 // buildOrder waits until the queue's other instances are known, and returns the order for a move.
-func (p *movePlanner) buildOrder(ctx context.Context, row *situations.Row, evenIfBound bool) (actions.Order, error) {
+func (p *movePlanner) buildOrder(ctx context.Context, row *situations.Row, r *actions.MoveRequest) (actions.Order, error) {
 	askCtx, cancel := context.WithTimeout(ctx, repositoryTimeout)
 	defer cancel()
 	if err := p.link.Ask(askCtx, row.Queue); err != nil {
 		return actions.Order{}, wrapQueryError(err)
 	}
 	return actions.Order{
-		Queue: row.Queue, Base: row.Base, Type: row.Type, Lever: actions.LeverOf(nil, p.v6), EvenIfBound: evenIfBound,
+		Queue: row.Queue, Base: row.Base, Type: row.Type, Lever: actions.LeverOf(nil, p.v6),
+		EvenIfBound: r.EvenIfBound, Nonpersistent: r.Nonpersistent, Address: r.Address,
 	}, nil
 }
 
@@ -125,7 +126,19 @@ func wrapConnectionError(err error) error {
 }
 
 // forecast returns the forecast of a run. If the run is forbidden, the forecast has the reason.
-func (p *movePlanner) forecast(ctx context.Context, queue string, evenIfBound bool) (httpapi.Forecast, error) {
+func (p *movePlanner) forecast(ctx context.Context, r httpapi.RedistributeRequest) (httpapi.Forecast, error) {
+	request, err := MoveRequest("", r)
+	if err != nil {
+		return httpapi.Forecast{}, err
+	}
+	out, err := p.forecastRun(ctx, &request)
+	out.Nonpersistent = r.Nonpersistent
+	out.Address = r.Address
+	return out, err
+}
+
+func (p *movePlanner) forecastRun(ctx context.Context, request *actions.MoveRequest) (httpapi.Forecast, error) {
+	queue := request.Queue
 	ctx, cancel := context.WithTimeout(ctx, forecastTimeout)
 	defer cancel()
 	row, err := p.find(ctx, queue)
@@ -137,7 +150,7 @@ func (p *movePlanner) forecast(ctx context.Context, queue string, evenIfBound bo
 		f := redistribute.Forecast{Depth: env.CURDEPTH, Prevents: &redistribute.End{Outcome: redistribute.Refused, Reason: reason}}
 		return httpapi.NewForecast(queue, p.qmgr, &f), nil
 	}
-	order, err := p.buildOrder(ctx, row, evenIfBound)
+	order, err := p.buildOrder(ctx, row, request)
 	if err != nil {
 		return httpapi.Forecast{}, err
 	}
@@ -154,7 +167,10 @@ func (p *movePlanner) forecast(ctx context.Context, queue string, evenIfBound bo
 
 // MoveRequest validates a manual request and converts it for the engine.
 func MoveRequest(by string, r httpapi.RedistributeRequest) (actions.MoveRequest, error) {
-	out := actions.MoveRequest{By: by, Queue: r.Queue, EvenIfBound: r.EvenIfBound, Rate: r.Rate, Limit: r.Limit, Reason: r.Reason}
+	out := actions.MoveRequest{
+		By: by, Queue: r.Queue, Rate: r.Rate, Limit: r.Limit, Reason: r.Reason,
+		EvenIfBound: r.EvenIfBound, Nonpersistent: r.Nonpersistent, Address: r.Address,
+	}
 	if err := checkReason(r.Reason); err != nil {
 		return out, err
 	}
@@ -192,8 +208,8 @@ func (m *manualMoves) planner() *movePlanner {
 }
 
 // Foresee returns the forecast of a run.
-func (m *manualMoves) Foresee(ctx context.Context, queue string, evenIfBound bool) (httpapi.Forecast, error) {
-	return m.planner().forecast(ctx, queue, evenIfBound)
+func (m *manualMoves) Foresee(ctx context.Context, r httpapi.RedistributeRequest) (httpapi.Forecast, error) {
+	return m.planner().forecast(ctx, r)
 }
 
 // Redistribute starts a run.
@@ -222,7 +238,7 @@ func startRun(ctx context.Context, p *movePlanner, engine *actions.Engine, reque
 	if reason := p.forbiddenReason(row); reason != "" {
 		return httpapi.Redistribution{}, fmt.Errorf("%w: %s", httpapi.ErrRefused, reason)
 	}
-	order, err := p.buildOrder(ctx, row, request.EvenIfBound)
+	order, err := p.buildOrder(ctx, row, &request)
 	if err != nil {
 		return httpapi.Redistribution{}, err
 	}

@@ -135,13 +135,13 @@ func (o *Offline) newMover(override *config.Config) (*offlineMover, error) {
 }
 
 // Forecast returns the forecast of a run that would start now.
-func (o *Offline) Forecast(ctx context.Context, override *config.Config, queue string, evenIfBound bool) (f httpapi.Forecast, err error) {
+func (o *Offline) Forecast(ctx context.Context, override *config.Config, r httpapi.RedistributeRequest) (f httpapi.Forecast, err error) {
 	m, err := o.newMover(override)
 	if err != nil {
 		return f, err
 	}
 	err = m.runWith(ctx, func(ctx context.Context) error {
-		f, err = m.planner.forecast(ctx, queue, evenIfBound)
+		f, err = m.planner.forecast(ctx, r)
 		return err
 	})
 	return f, err

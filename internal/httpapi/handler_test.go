@@ -135,9 +135,9 @@ func TestHandler_Operator(t *testing.T) {
 	}
 }
 
-func (d *fakeDaemon) Foresee(_ context.Context, queue string, evenIfBound bool) (Forecast, error) {
-	d.asked = append(d.asked, fmt.Sprintf("foresee %s %v", queue, evenIfBound))
-	return Forecast{Queue: queue}, d.refuse
+func (d *fakeDaemon) Foresee(_ context.Context, r RedistributeRequest) (Forecast, error) {
+	d.asked = append(d.asked, fmt.Sprintf("foresee %s %v", r.Queue, r.EvenIfBound))
+	return Forecast{Queue: r.Queue}, d.refuse
 }
 
 func (d *fakeDaemon) Redistribute(_ context.Context, by string, r RedistributeRequest) (Redistribution, error) {

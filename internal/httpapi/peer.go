@@ -131,12 +131,12 @@ func (a *api) peerInstance(w http.ResponseWriter, r *http.Request) {
 func (a *api) peer(w http.ResponseWriter, r *http.Request) {
 	names := r.URL.Query()["queue"]
 	slices.Sort(names)
-	now, err := boolean(r, "now")
+	now, err := boolean(r.URL.Query(), "now")
 	if err != nil {
 		a.answer(w, nil, err)
 		return
 	}
-	look, err := boolean(r, "look")
+	look, err := boolean(r.URL.Query(), "look")
 	if err != nil {
 		a.answer(w, nil, err)
 		return

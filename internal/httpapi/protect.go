@@ -61,7 +61,7 @@ func (a *api) protect(mux *http.ServeMux) {
 		a.answer(w, answer, err)
 	})
 	mux.HandleFunc("GET /api/v1/protect/stored", func(w http.ResponseWriter, r *http.Request) {
-		fresh, err := boolean(r, "fresh")
+		fresh, err := boolean(r.URL.Query(), "fresh")
 		if err != nil {
 			a.answer(w, nil, err)
 			return

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"time"
@@ -19,7 +20,7 @@ import (
 type Redistributor interface {
 	// Foresee returns the forecast of a run: which messages would move and where, and which
 	// would stay.
-	Foresee(ctx context.Context, queue string, evenIfBound bool) (Forecast, error)
+	Foresee(ctx context.Context, r RedistributeRequest) (Forecast, error)
 	// Redistribute starts a run. Redistribution returns its progress when the run ends or wait has passed.
 	Redistribute(ctx context.Context, by string, r RedistributeRequest) (Redistribution, error)
 	Redistribution(ctx context.Context, id string, wait time.Duration) (Redistribution, error)
@@ -41,6 +42,10 @@ type RedistributeRequest struct {
 	Limit       int    `json:"limit"`            // maximum number of messages; 0 for all
 	Timeout     string `json:"timeout"`          // a duration, "" for none
 	Reason      string `json:"reason,omitempty"` // for the journal
+	// Nonpersistent also moves messages that are not persistent, on IBM MQ. A failing channel may lose them.
+	Nonpersistent bool `json:"nonpersistent,omitempty"`
+	// Address names the target queue manager, which a clustered alias on IBM MQ needs.
+	Address bool `json:"address,omitempty"`
 }
 
 // CancelRequest names the queue whose run should stop.
@@ -119,6 +124,10 @@ type Forecast struct {
 	TooLong   int                `json:"too_long"` // longer than any other instance accepts
 	// Left counts all messages that would stay, by reason. Its field refused is the sum of no_room and too_long.
 	Left journal.Left `json:"left"`
+	// Nonpersistent repeats the parameter of the request. An older daemon ignores that parameter.
+	Nonpersistent bool `json:"nonpersistent,omitempty"`
+	// Address repeats the parameter of the request. An older daemon ignores that parameter.
+	Address bool `json:"address,omitempty"`
 }
 
 // NewForecast converts the forecast of a run.
@@ -175,7 +184,7 @@ func (a *api) redistribute(mux *http.ServeMux) {
 }
 
 func (a *api) foresee(w http.ResponseWriter, r *http.Request) {
-	even, err := boolean(r, "even_if_bound")
+	request, err := MoveOfQuery(r.URL.Query())
 	if err != nil {
 		a.answer(w, nil, err)
 		return
@@ -187,12 +196,12 @@ func (a *api) foresee(w http.ResponseWriter, r *http.Request) {
 		a.answer(w, nil, fmt.Errorf("%w: busy with the forecasts of other queues; try again", ErrBusy))
 		return
 	}
-	forecast, err := a.daemon.Foresee(r.Context(), r.URL.Query().Get("queue"), even)
+	forecast, err := a.daemon.Foresee(r.Context(), request)
 	a.answer(w, forecast, err)
 }
 
-func boolean(r *http.Request, name string) (bool, error) {
-	text := r.URL.Query().Get(name)
+func boolean(query url.Values, name string) (bool, error) {
+	text := query.Get(name)
 	if text == "" {
 		return false, nil
 	}
