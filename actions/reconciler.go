@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/internal/decide"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -215,7 +216,7 @@ func (e *reconciler) collectProblems(now time.Time, damaged []DamagedRecord) {
 	for out := range e.own.lowerings.All {
 		if tg := e.outbox.targets[out.Target]; out.Record == RecordMissing && out.Attr != decide.AttrUseQ && tg != nil && tg.sampledValues[out.Attr] == out.After {
 			add(out.Target, "%s has %s(%s) as this daemon once set it, but its namelist in the queue manager is gone, so a person may want it; "+
-				"situationd revert %[1]s restores %[2]s(%[4]s)", out.Target.Queue, out.Attr, out.After, out.Before)
+				"%[5]s restores %[2]s(%[4]s)", out.Target.Queue, out.Attr, out.After, out.Before, cmdline.For(out.Target.QMgr, "revert", out.Target.Queue))
 		}
 	}
 	slices.SortFunc(list, func(a, b RecordProblem) int { return strings.Compare(a.Text, b.Text) })

@@ -3,6 +3,7 @@ package journal
 import (
 	"slices"
 
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -62,12 +63,17 @@ func (l *Left) Reasons(qmgr string) []LeftReason {
 // BackedOutNote names the backed-out messages of a queue, and the command that moves them. It is blank if there
 // are none.
 func (l *Left) BackedOutNote(queue string) string {
+	return l.BackedOutAdvice(queue, cmdline.Own("redistribute", queue))
+}
+
+// BackedOutAdvice is like BackedOutNote, with a command that has the flags that the queue needs.
+func (l *Left) BackedOutAdvice(queue, command string) string {
 	if l.BackedOut == 0 {
 		return ""
 	}
 	return wording.CountAs(l.BackedOut, "message stays", "messages stay") + " on " + queue +
 		" after a backout by a reader, and may end the next reader too; to move " + wording.Agree(l.BackedOut, "it", "them") +
-		" anyway: situationd redistribute " + queue
+		" anyway: " + command
 }
 
 // Astray counts the movable messages that have not arrived: refused, dead letters, or in transit.

@@ -90,8 +90,8 @@ var mayImport = map[string][]string{
 	"internal/tools/report":      {"internal/protect/setup", "situations", "situations/yamlfile", "actions/journal", "internal/tools/replay", "internal/backend/routing", "internal/backend/trail", "internal/tools/importer/ruletext", "mqengine/workload"},
 	"internal/tools/schema":      {"situations", "situations/yamlfile", "internal/config"},
 	"internal/tools/accept":      {"mqengine", "mqengine/mqi", "ibmmq", "internal/config", "internal/datadir"},
-	"internal/judgement":         {"situations", "situations/yamlfile", "actions", "actions/notify", "internal/httpapi", "internal/backend/routing"},
-	"internal/console":           {"internal/peers/estate", "internal/judgement", "internal/tools/report", "internal/util/atomicfile", "situations", "actions", "actions/journal", "internal/httpapi", "internal/backend/routing"},
+	"internal/judgement":         {"mqengine/mqsc", "internal/config", "internal/protection", "situations", "situations/yamlfile", "actions", "actions/notify", "internal/httpapi", "internal/backend/routing"},
+	"internal/console":           {"mqengine/mqsc", "internal/peers/estate", "internal/judgement", "internal/tools/report", "internal/util/atomicfile", "situations", "actions", "actions/journal", "internal/httpapi", "internal/backend/routing"},
 	"internal/peers/members":     {"internal/util/lastgood", "internal/util/textfile", "mqengine/object", "situations/yamlfile"},
 	"internal/backend/routing":   {"situations", "mqengine/api", "mqengine/mqi", "mqengine/workload"},
 	"internal/daemon/lastreader": {"internal/util/atomicfile", "situations"},
@@ -103,6 +103,7 @@ var mayImport = map[string][]string{
 	},
 	"internal/util/atomicfile": {},
 	"internal/util/filelock":   {},
+	"internal/util/cmdline":    {},
 	"internal/backend/trail":   {"actions/journal"},
 	"internal/datadir":         {"internal/util/atomicfile", "internal/util/filelock", "mqengine"},
 	"internal/backend/connect": {
@@ -153,7 +154,7 @@ var mayImport = map[string][]string{
 	"internal/tools/clusterfile":  {"ibmmq", "situations/yamlfile", "mqengine", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/transport", "internal/util/atomicfile", "internal/util/filelock", "internal/backend/connect"},
 }
 
-var anyMayImport = []string{"internal/util/wording", "internal/util/redact", "internal/config/ruleversion"}
+var anyMayImport = []string{"internal/util/cmdline", "internal/util/wording", "internal/util/redact", "internal/config/ruleversion"}
 
 // testOnly are packages that no shipped code may import.
 var testOnly = []string{"internal/e2e/testseed", "internal/e2e/testzone", "mqengine/enginetest", "mqengine/local/conntest", "ibmmq/mqi/mqitest", "mqengine/store/storetest", "mqengine/transport/tlstest", "internal/e2e/proctest", "internal/e2e/readback", "internal/e2e/ibmtest", "internal/e2e/killtest", "internal/e2e/simtest"}
@@ -162,6 +163,7 @@ var testOnly = []string{"internal/e2e/testseed", "internal/e2e/testzone", "mqeng
 // the listed prefixes are exempt: they are the package's shell.
 var pure = map[string][]string{
 	"internal/util/textfile": nil,
+	"internal/util/cmdline":  nil,
 	"mqengine/mqi":           nil,
 	"mqengine/api":           nil,
 	"mqengine/object":        nil,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -173,7 +174,7 @@ func parseRecords(qmgr string, sample *ibmmq.Sample) *Records {
 		if d.Kind == "CHANNEL" && d.Name == qmgr { // both kinds have names of the same form
 			d.Kind = "QMGR"
 		}
-		r.Damaged = append(r.Damaged, actions.DamagedRecord{Name: "NAMELIST(" + d.Namelist + ")", Target: recordTarget(qmgr, d.Kind, d.Name), Hold: d.Hold})
+		r.Damaged = append(r.Damaged, actions.DamagedRecord{Name: "NAMELIST(" + mqsc.Quote(d.Namelist) + ")", Target: recordTarget(qmgr, d.Kind, d.Name), Hold: d.Hold})
 	}
 	return r
 }

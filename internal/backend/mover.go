@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend/trail"
+	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/mqengine/qmgr"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
@@ -143,7 +144,7 @@ func keepsBackedOut(o *actions.Order) bool { return o.MaxWait > 0 && !o.BackedOu
 
 // disableAdvice is the advice for a run whose messages would return to their queue.
 func disableAdvice(o *actions.Order) string {
-	return fmt.Sprintf("disable this instance first: ALTER %s(%s) PUT(DISABLED)", o.Type, o.Queue)
+	return fmt.Sprintf("disable this instance first: ALTER %s(%s) PUT(DISABLED)", o.Type, mqsc.Quote(o.Queue))
 }
 
 func toKey(k qmgr.MoveKey) redistribute.Key {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -38,7 +39,7 @@ func (r *drainReport) print(w io.Writer, format string, plan bool) error {
 	writeDrainNotes(&b, "note", r.Senders)
 	switch {
 	case r.Safe:
-		fmt.Fprintf(&b, "%s is drained, and safe to stop. Afterwards: situationd drain --undo\n", r.QMgr)
+		fmt.Fprintf(&b, "%s is drained, and safe to stop. Afterwards: %s\n", r.QMgr, cmdline.For(r.QMgr, "drain", "--undo"))
 	case plan && len(r.Active) > 0:
 		fmt.Fprintf(&b, "drain will suspend %s in %s, and wait until its cluster queues and transmission queues are empty.\n", r.QMgr, wording.Series(r.Active))
 	case plan:

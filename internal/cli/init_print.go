@@ -15,6 +15,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/tools/doctor"
 	"github.com/situationd/situationd/internal/tools/siteinit"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/redact"
 )
 
@@ -89,7 +90,7 @@ func (o *initOutput) finish(ctx context.Context, alertmanagers []string) (err er
 	}
 	if p.SiteChanged() && len(p.Members) > len(p.Daemons) {
 		o.printf("Copy %s to each other host, and run there: %s\nIt holds keys; delete it afterwards.",
-			p.Bundle, siteinit.ShellLine("situationd", "init", "--from", filepath.Base(p.Bundle)))
+			p.Bundle, cmdline.Own("init", "--from", filepath.Base(p.Bundle)))
 	}
 	return err
 }
@@ -132,7 +133,7 @@ func (o *initOutput) examine(ctx context.Context, d *siteinit.Daemon) error {
 	}
 	o.printf("doctor: %d of %d findings for %s are ok.", passed, len(report.Findings), d.QMgr)
 	if o.host.Systemd && !report.Complete() {
-		return cmdutil.Failedf("init: the host is set up, but doctor misses something; mend it, and run %s", siteinit.ShellLine("situationd", "doctor", "--config", file))
+		return cmdutil.Failedf("init: the host is set up, but doctor misses something; mend it, and run %s", cmdline.Own("doctor", "--config", file))
 	}
 	return nil
 }

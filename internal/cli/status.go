@@ -20,6 +20,7 @@ import (
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -248,7 +249,7 @@ func writeStatusTable(w io.Writer, s *httpapi.Status, width int) error {
 		b.WriteByte('\n')
 		_ = moving.Write(&b, width)
 		for _, j := range s.Jobs {
-			if note := j.Left.BackedOutNote(j.Queue); note != "" {
+			if note := j.Left.BackedOutAdvice(j.Queue, cmp.Or(j.ByHand, cmdline.For(s.QMgr, "redistribute", j.Queue))); note != "" {
 				b.WriteString(note + "\n")
 			}
 		}
@@ -295,7 +296,7 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 	}
 	writeAttention(s.Attention, line)
 	if s.Drained != nil {
-		line("%s; situationd drain --undo ends the drain", s.Drained.Summary())
+		line("%s; %s ends the drain", s.Drained.Summary(), cmdline.For(s.QMgr, "drain", "--undo"))
 	}
 	if s.NotReady != "" {
 		line("not ready: %s", s.NotReady)
@@ -334,7 +335,7 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 		line("on hold: %s", holdText(&s.Holds[i]))
 	}
 	for _, name := range s.Breaker {
-		line("the breaker of %s is open: too many objects at once; situationd release --situation %s continues its actions", name, name)
+		line("the breaker of %s is open: too many objects at once; %s continues its actions", name, cmdline.For(s.QMgr, "release", "--situation", name))
 	}
 }
 

@@ -46,7 +46,7 @@ func writeProtection(b *bytes.Buffer, list []httpapi.Protection, width int) {
 			text += ": " + row.gap.Fix
 		}
 		if row.varies {
-			text += " (doctor has the command for each queue)"
+			text += " (--queue shows the command for each queue)"
 		}
 		table.Add(row.state, wording.List(row.queues, 2), orDash(text))
 	}

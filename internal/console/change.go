@@ -13,7 +13,9 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -135,7 +137,7 @@ func (s *site) renderConfirmation(w http.ResponseWriter, r *http.Request, kind c
 		q.Back = ""
 	}
 	if q.Refused == nil {
-		q.Facts = append(q.Facts, Fact{"Same as", judgement.Text{judgement.Code(commandLine(kind.command(r.Form, item), snap.QMgr)), judgement.Plain(q.commandNote())}},
+		q.Facts = append(q.Facts, Fact{"Same as", judgement.Text{judgement.Code(cmdline.For(snap.QMgr, kind.command(r.Form, item)...)), judgement.Plain(q.commandNote())}},
 			Fact{"Recorded", judgement.Text{judgement.Plain("in the actions, with your name: "), judgement.Name(by)}})
 	}
 	s.render(w, r, status, "change", &page{
@@ -230,21 +232,21 @@ func (snap *snapshot) restoreCommand(s *actions.Standing) string {
 	switch {
 	case item.Group == situations.GroupQMgr:
 		_, cluster, _ := strings.Cut(s.Attr, "(")
-		return "RESUME QMGR CLUSTER(" + strings.TrimSuffix(cluster, ")") + ")"
+		return "RESUME QMGR CLUSTER(" + mqsc.Quote(strings.TrimSuffix(cluster, ")")) + ")"
 	case item.Group == situations.GroupChannel && s.Attr == situations.AttrStatus:
-		return "START CHANNEL(" + item.Name + ")"
+		return "START CHANNEL(" + mqsc.Quote(item.Name) + ")"
 	case item.Group == situations.GroupChannel:
 		kind := ""
 		if row := snap.Rows[s.Target.Queue]; row != nil && row.Type != "" {
 			kind = "CHLTYPE(" + row.Type + ") "
 		}
-		return "ALTER CHANNEL(" + item.Name + ") " + kind + s.Attr + "(" + s.Before + ")"
+		return "ALTER CHANNEL(" + mqsc.Quote(item.Name) + ") " + kind + s.Attr + "(" + s.Before + ")"
 	}
 	kind := "QLOCAL"
 	if row := snap.Rows[item.Name]; row != nil && row.Type != "" {
 		kind = row.Type
 	}
-	return "ALTER " + kind + "(" + item.Name + ") " + s.Attr + "(" + s.Before + ")"
+	return "ALTER " + kind + "(" + mqsc.Quote(item.Name) + ") " + s.Attr + "(" + s.Before + ")"
 }
 
 func doRevert(s *site, r *http.Request, by, item string) error {
@@ -285,6 +287,11 @@ func confirmMove(s *site, r *http.Request, snap *snapshot, item string) (*Questi
 	q.Facts = append(q.Facts, Fact{"Runs on " + snap.QMgr, judgement.Text{judgement.Plain("no MQSC: messages are got and put again in units of work. Their order is not kept.")}})
 	if f.Prevented != nil {
 		q.Refused = judgement.Text{judgement.Plain(judgement.Sentence(f.Prevented.Reason))}
+		// A refused form has no button, so only a link can add an option.
+		if needed := snap.MoveRequest(item); len(needed.Flags()) > len(request.Flags()) {
+			again := judgement.Link("Check again with "+strings.Join(needed.Flags(), " "), judgement.MovePath(&needed))
+			q.Refused = append(q.Refused, judgement.Plain(" "), again, judgement.Plain("."))
+		}
 	}
 	return q, nil
 }

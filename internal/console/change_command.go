@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"net/url"
-	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
 )
@@ -31,19 +30,6 @@ func moveCommand(form url.Values, _ string) []string {
 
 func cancelCommand(_ url.Values, item string) []string {
 	return []string{"redistribute", item, "--cancel"}
-}
-
-// commandLine returns a command that can be pasted into a shell.
-func commandLine(args []string, qmgr string) string {
-	const unquoted = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._/%-"
-	line := "situationd"
-	for _, arg := range append(args, "--qmgr", qmgr) {
-		if arg == "" || strings.Trim(arg, unquoted) != "" {
-			arg = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
-		}
-		line += " " + arg
-	}
-	return line
 }
 
 // commandNote names the flags that the fields of the form add to the command.

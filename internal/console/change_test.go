@@ -53,7 +53,7 @@ func TestChange_ConfirmsThenActs(t *testing.T) {
 		{"/change/revert?queue=DCQ1", []string{"ALTER QLOCAL(DCQ1) PUT(ENABLED)", "No application reads it", "12 stay on QM2", "situationd revert DCQ1 --qmgr QM2"}, url.Values{"queue": {"DCQ1"}, "reason": {"reader is back"}}, "alice reverts DCQ1 (all: false): reader is back"},
 		{"/change/hold?queue=DCQ1", []string{"takes no action", "situationd hold DCQ1 --qmgr QM2"}, url.Values{"queue": {"DCQ1"}, "for": {"2h"}, "reason": {"update"}}, "alice holds DCQ1 for 2h: update"},
 		{"/change/release?queue=ORDERS.*", []string{"bob", "situationd release &#39;ORDERS.*&#39; --qmgr QM2"}, url.Values{"queue": {"ORDERS.*"}}, "alice releases ORDERS.*"},
-		{"/change/redistribute?queue=DCQ1", []string{"10 to QM3", "2, bound to this instance", "situationd redistribute DCQ1 --qmgr QM2"}, url.Values{"queue": {"DCQ1"}}, "alice moves DCQ1 (bound: false)"},
+		{"/change/redistribute?queue=DCQ1", []string{"10 to QM3", "2, bound to this instance", "situationd redistribute DCQ1 --qmgr QM2"}, url.Values{"queue": {"DCQ1"}}, "alice moves DCQ1 []"},
 		{"/change/cancel?queue=DCQ1", []string{"30 messages", "situationd redistribute DCQ1 --cancel --qmgr QM2"}, url.Values{"queue": {"DCQ1"}}, "alice cancels DCQ1"},
 	} {
 		w := lowered(t)
@@ -104,5 +104,34 @@ func TestChange_FailureIsShown(t *testing.T) {
 	code, text := w.browse(t, "alice", http.MethodPost, "/change/hold", url.Values{"queue": {"DCQ1"}, "for": {"ages"}, "reason": {"<b>update</b>"}})
 	if code != http.StatusBadRequest || !strings.Contains(text, "A hold lasts as long as 30m or 2h say.") || !strings.Contains(text, "&lt;b&gt;update&lt;/b&gt;") {
 		t.Errorf("%d\n%s", code, text)
+	}
+}
+
+// ibmForecast forecasts as on IBM MQ, for a queue with DEFBIND(OPEN).
+func ibmForecast(r *httpapi.RedistributeRequest) httpapi.Forecast {
+	if r.EvenIfBound {
+		return httpapi.Forecast{}
+	}
+	return httpapi.Forecast{Prevented: &httpapi.Prevention{Reason: "DEFBIND(OPEN)"}}
+}
+
+func TestChange_ARefusedMoveLeadsToItsOptions(t *testing.T) {
+	t.Parallel()
+	w := newFakeDaemon(t, testRules)
+	w.queue("DCQ1", func(a *situations.Attributes) { a.DEFBIND, a.DEFPSIST = "OPEN", "NO" }, "QM3")
+	w.judge()
+	w.facts.OnIBM = true
+	const options = "even_if_bound=true&nonpersistent=true&queue=DCQ1"
+	for query, want := range map[string]string{
+		"queue=DCQ1": strings.ReplaceAll(options, "&", "&amp;"),
+		options:      `name="nonpersistent" value="true" checked`,
+	} {
+		if _, text := w.browse(t, "alice", http.MethodGet, "/change/redistribute?"+query, nil); !strings.Contains(text, want) {
+			t.Errorf("%s lacks %q in\n%s", query, want, text)
+		}
+	}
+	w.browse(t, "alice", http.MethodPost, "/change/redistribute?"+options, url.Values{"queue": {"DCQ1"}, "nonpersistent": {"true"}})
+	if want := []string{"alice moves DCQ1 [--nonpersistent]"}; !slices.Equal(w.done, want) {
+		t.Errorf("did %q, want %q", w.done, want)
 	}
 }

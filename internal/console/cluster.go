@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
 // ClusterView is the cluster as the daemon's queue manager sees it. Peers add the state of their own channels.
@@ -188,12 +189,12 @@ func (v *ClusterView) advice() []judgement.Text {
 			continue
 		}
 		if m.Status == "STOPPED" {
-			out = append(out, judgement.Text{judgement.Plain("Unless the channel to "), judgement.Name(m.QMgr), judgement.Plain(" was stopped on purpose, start it: "), judgement.Code("START CHANNEL(" + m.Channel + ")"), judgement.Plain(" on " + v.QMgr + ".")})
+			out = append(out, judgement.Text{judgement.Plain("Unless the channel to "), judgement.Name(m.QMgr), judgement.Plain(" was stopped on purpose, start it: "), judgement.Code("START CHANNEL(" + mqsc.Quote(m.Channel) + ")"), judgement.Plain(" on " + v.QMgr + ".")})
 			continue
 		}
 		out = append(out,
 			judgement.Text{judgement.Plain("Check that "), judgement.Name(m.QMgr), judgement.Plain(" and its listener run at "), judgement.Name(m.Address), judgement.Plain(".")},
-			judgement.Text{judgement.Plain("If it runs, read why the channel fails: "), judgement.Code("DISPLAY CHSTATUS(" + m.Channel + ") ALL"), judgement.Plain(" on " + v.QMgr + ", and the error log there.")})
+			judgement.Text{judgement.Plain("If it runs, read why the channel fails: "), judgement.Code("DISPLAY CHSTATUS(" + mqsc.Quote(m.Channel) + ") ALL"), judgement.Plain(" on " + v.QMgr + ", and the error log there.")})
 	}
 	if len(out) > 0 {
 		out = append(out, judgement.Text{judgement.Plain("A retrying channel resumes by itself, and then delivers the waiting messages.")})

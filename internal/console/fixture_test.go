@@ -158,11 +158,14 @@ func (w *fakeDaemon) Revert(_ context.Context, by string, r httpapi.RevertReques
 }
 
 func (w *fakeDaemon) Foresee(_ context.Context, r httpapi.RedistributeRequest) (httpapi.Forecast, error) {
+	if w.facts.OnIBM {
+		return ibmForecast(&r), nil
+	}
 	return httpapi.Forecast{Queue: r.Queue, Depth: 12, Move: 10, To: map[string]int{"QM3": 10}, Skipped: httpapi.SkipCounts{Bound: 2}}, nil
 }
 
 func (w *fakeDaemon) Redistribute(_ context.Context, by string, r httpapi.RedistributeRequest) (httpapi.Redistribution, error) {
-	return httpapi.Redistribution{}, w.note("%s moves %s (bound: %v)", by, r.Queue, r.EvenIfBound)
+	return httpapi.Redistribution{}, w.note("%s moves %s %v", by, r.Queue, r.Flags())
 }
 
 func (w *fakeDaemon) CancelRedistribute(by string, r httpapi.CancelRequest) (httpapi.Cancelled, error) {

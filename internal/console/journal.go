@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions/journal"
+	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -108,7 +109,7 @@ func commandOf(e *journal.Entry, objectType func(item string) string) string {
 	case situations.VerbMQSC:
 		return rest
 	case situations.VerbStartChannel, situations.VerbStopChannel:
-		return strings.ToUpper(strings.TrimSuffix(verb, "_channel")) + " CHANNEL(" + e.Channel + ")"
+		return strings.ToUpper(strings.TrimSuffix(verb, "_channel")) + " CHANNEL(" + mqsc.Quote(e.Channel) + ")"
 	case situations.VerbSuspend, situations.VerbResume:
 		_, clusters, _ := strings.Cut(attribute, "(")
 		return strings.TrimSpace(strings.ToUpper(verb) + " QMGR " + textIf(clusters != "", "CLUSTER("+clusters))
@@ -121,10 +122,10 @@ func commandOf(e *journal.Entry, objectType func(item string) string) string {
 	}
 	switch {
 	case e.Queue != "":
-		return "ALTER " + cmp.Or(objectType(e.Queue), "QLOCAL") + "(" + e.Queue + ") " + assignments(attribute, *e.After)
+		return "ALTER " + cmp.Or(objectType(e.Queue), "QLOCAL") + "(" + mqsc.Quote(e.Queue) + ") " + assignments(attribute, *e.After)
 	case e.Channel != "" && attribute != situations.AttrStatus:
 		item := situations.Item{Group: situations.GroupChannel, Name: e.Channel}.String()
-		return "ALTER CHANNEL(" + e.Channel + ") " + textIf(objectType(item) != "", "CHLTYPE("+objectType(item)+") ") + assignments(attribute, *e.After)
+		return "ALTER CHANNEL(" + mqsc.Quote(e.Channel) + ") " + textIf(objectType(item) != "", "CHLTYPE("+objectType(item)+") ") + assignments(attribute, *e.After)
 	}
 	return ""
 }

@@ -20,7 +20,7 @@ const (
 	membersTimeout = 4 * time.Second
 )
 
-var errNotInTime = errors.New("no answer in time for this page; situationd status --members waits longer")
+var errNotInTime = errors.New("no answer in time for this page; situationd status --members FILE waits longer")
 
 // Daemons is the table of status --members, with the time at which the daemons were asked.
 type Daemons struct {

@@ -31,7 +31,8 @@ type Overview struct {
 	// Warnings lists rules, alerts and files that have no effect.
 	Warnings []httpapi.Warning `json:"warnings"`
 	// Missing lists the unmet requirements, with their fixes, while the daemon cannot work.
-	Missing []httpapi.Check `json:"missing"`
+	Missing       []httpapi.Check `json:"missing"`
+	DoctorCommand string          `json:"-"`
 }
 
 // GroupCount is the number of items in a group.
@@ -108,6 +109,7 @@ func (snap *snapshot) overview(q *query, recent []Action) *Overview {
 	o.Rules = snap.situations(q)
 	o.NothingHappened = len(recent) == 0 && o.Headline.NeedYou+snap.Counts[judgement.GroupHandled] == 0 && !snap.Runner.SampledAt.IsZero() &&
 		!slices.ContainsFunc(snap.Peers, func(p judgement.Peer) bool { return p.State != judgement.PeerObserves }) // the page then suggests stopping a reader as a test, which is unsafe if a peer may act
+	o.DoctorCommand = snap.DoctorCommand()
 	o.Unwatched = snap.unwatched()
 	o.Warnings = append([]httpapi.Warning{}, snap.Warnings...)
 	o.Missing = slices.DeleteFunc(append([]httpapi.Check{}, snap.Checks...), func(c httpapi.Check) bool { return c.State != "missing" })
@@ -194,6 +196,9 @@ func (snap *snapshot) mergeProblems(similar []*judgement.Item, maxListed int) Pr
 	first.Item, first.noun, first.Messages, first.LastReader = "", wording.NumberOf(len(similar), string(group)), nil, nil
 	if judgement.RunbookURL(similar[0]) != judgement.RunbookURL(similar[1]) { // each item has its own runbook
 		first.Advice = snap.Remedy(similar[0])
+	}
+	if snap.Remedy(similar[0]).String() != snap.Remedy(similar[1]).String() { // a command names only the first item
+		first.Advice = append(first.Advice, judgement.Plain(" The page of each "+string(group)+" has its own advice."))
 	}
 	if similar[0].HasNoReader() {
 		first.Problem = judgement.Text{judgement.Plain("No application reads these queues on " + snap.QMgr + ".")}

@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -88,7 +89,7 @@ func (d *drainer) BeginDrain(ctx context.Context, by string, r httpapi.DrainRequ
 	state, err := d.suspend(ctx, by, r)
 	if err != nil && before.Drained == nil {
 		if undoErr := d.endDrain(context.WithoutCancel(ctx), by, "the drain could not begin"); undoErr != nil {
-			err = fmt.Errorf("%w; the drain is incomplete, and situationd drain --undo ends it", err)
+			err = fmt.Errorf("%w; the drain is incomplete, and %s ends it", err, cmdline.For(d.qmgr, "drain", "--undo"))
 		}
 	}
 	return state, err
@@ -134,7 +135,7 @@ func (d *drainer) UndoDrain(ctx context.Context, by string, r httpapi.DrainReque
 		return out, err
 	}
 	if d.source.Latest() == nil { // the records of a drain come with the first sample
-		return out, fmt.Errorf("%w: no sample of %s yet; situationd status --wait waits for it", httpapi.ErrUnavailable, d.qmgr)
+		return out, fmt.Errorf("%w: no sample of %s yet; %s waits for it", httpapi.ErrUnavailable, d.qmgr, cmdline.For(d.qmgr, "status", "--wait", "1m"))
 	}
 	if drain := d.drains.Current(); drain != nil {
 		out.WasDrained = true
@@ -173,7 +174,7 @@ func (d *drainer) explain(err error) error {
 	case errors.Is(err, actions.ErrUnavailable):
 		return fmt.Errorf("%w: %w", httpapi.ErrUnavailable, err)
 	}
-	return wrapEngineError(d.qmgr, err)
+	return wrapEngineError(d.qmgr, d.qmgr, err)
 }
 
 // explainChange is explain for a failed SUSPEND or RESUME. It does not advise to grant the authority, because a

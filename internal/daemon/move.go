@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/redistribute"
 	"github.com/situationd/situationd/situations"
 )
@@ -249,26 +250,27 @@ func startRun(ctx context.Context, p *movePlanner, engine *actions.Engine, reque
 		}
 	}
 	if err := engine.MayMove(request.Queue); err != nil {
-		return httpapi.Redistribution{}, wrapEngineError(request.Queue, err)
+		return httpapi.Redistribution{}, wrapEngineError(p.qmgr, request.Queue, err)
 	}
 	if h := actions.StrictestHold(p.holds, row.Queue, row, time.Now()); h != nil { // the engine may not know the aliases yet
-		return httpapi.Redistribution{}, wrapEngineError(row.Queue, fmt.Errorf("%w: %s", actions.ErrHeld, h.SentenceFor(row.Queue)))
+		return httpapi.Redistribution{}, wrapEngineError(p.qmgr, row.Queue, fmt.Errorf("%w: %s", actions.ErrHeld, h.SentenceFor(row.Queue)))
 	}
 	if err := p.checkCanStart(ctx, order); err != nil {
 		return httpapi.Redistribution{}, err
 	}
 	run, err := engine.Redistribute(request)
 	if err != nil {
-		return httpapi.Redistribution{}, wrapEngineError(request.Queue, err)
+		return httpapi.Redistribution{}, wrapEngineError(p.qmgr, request.Queue, err)
 	}
 	return p.toRedistribution(&run), nil
 }
 
 // wrapEngineError wraps an error of the engine with the matching error of package httpapi.
-func wrapEngineError(queue string, err error) error {
+func wrapEngineError(qmgr, queue string, err error) error {
 	switch {
 	case errors.Is(err, actions.ErrMoving):
-		return fmt.Errorf("%w: %s: %w; situationd status --watch shows it, situationd redistribute %s --cancel ends it", httpapi.ErrBusy, queue, err, queue)
+		return fmt.Errorf("%w: %s: %w; %s shows it, %s ends it", httpapi.ErrBusy, queue, err,
+			cmdline.For(qmgr, "status", "--watch"), cmdline.For(qmgr, "redistribute", queue, "--cancel"))
 	case errors.Is(err, actions.ErrHeld):
 		return fmt.Errorf("%w: %s: %w; situationd release ends a hold", httpapi.ErrRefused, queue, err)
 	case errors.Is(err, actions.ErrEnding):

@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/daemon/lease"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -154,11 +155,11 @@ func (l *leftovers) warnings() (texts []string) {
 	}
 	lowered := l.engine.Lowered()
 	for _, s := range lowered[:min(len(lowered), maxLeftoverWarnings)] {
-		texts = append(texts, fmt.Sprintf("%s is lowered to %s(%s), and this daemon only observes; situationd revert %[1]s restores %[2]s(%[4]s)",
-			s.Target.Queue, s.Attr, s.After, s.Before))
+		texts = append(texts, fmt.Sprintf("%s is lowered to %s(%s), and this daemon only observes; %[5]s restores %[2]s(%[4]s)",
+			s.Target.Queue, s.Attr, s.After, s.Before, cmdline.For(s.Target.QMgr, "revert", s.Target.Queue)))
 	}
 	if omitted := len(lowered) - maxLeftoverWarnings; omitted > 0 {
-		texts = append(texts, wording.CountAs(omitted, "more value is", "more values are")+" lowered; situationd lowered lists all")
+		texts = append(texts, wording.CountAs(omitted, "more value is", "more values are")+" lowered; "+cmdline.For(lowered[0].Target.QMgr, "lowered")+" lists all")
 	}
 	return texts
 }

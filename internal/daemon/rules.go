@@ -64,6 +64,9 @@ func (d *Daemon) applyRules(rules *situations.RuleSet) {
 	if d.folder.sampleLog != nil { // the report reads them from the recorded samples
 		needs.Attributes = append(slices.Clone(needs.Attributes), "GET", "DEFBIND", "SHARE")
 	}
+	if d.features.Careful && d.features.Messages { // they decide which flags a move by hand needs
+		needs.Attributes = append(slices.Clone(needs.Attributes), "DEFBIND", "DEFPSIST")
+	}
 	// Samples also cover items that no rule watches any more, until their values are restored.
 	d.source.SetWants(backend.Wants{
 		Watch: rules.Acting().Selector(d.qmgr), Observe: rules.Observing().Selector(d.qmgr),

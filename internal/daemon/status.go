@@ -7,8 +7,10 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/tools/accept"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -91,7 +93,9 @@ func (d *Daemon) baseStatus(runner *situations.Status, include func(queue string
 	}
 	for i := range engine.Jobs {
 		if include(engine.Jobs[i].Target.Queue) {
-			out.Jobs = append(out.Jobs, jobStatus(&engine.Jobs[i]))
+			job := jobStatus(&engine.Jobs[i])
+			job.ByHand = backedOutCommand(&engine.Jobs[i], d.source.Latest(), d.features.Careful)
+			out.Jobs = append(out.Jobs, job)
 		}
 	}
 	if latest := d.source.Latest(); latest != nil {
@@ -145,6 +149,16 @@ func jobStatus(j *actions.Job) httpapi.Job {
 		Queue: j.Target.Queue, QMgr: j.Target.QMgr, Moved: j.Moved, Remaining: j.Remaining, Rate: j.Rate, State: j.State, Left: j.Left,
 		Skipped: httpapi.SkipCountsOf(&j.Left),
 	}
+}
+
+// backedOutCommand returns the command that moves the backed-out messages that a run left, or "".
+func backedOutCommand(j *actions.Job, latest *backend.Latest, onIBM bool) string {
+	if j.Left.BackedOut == 0 || latest == nil {
+		return ""
+	}
+	row := peers.RowNamed(latest.Observation.Rows, j.Target.Queue)
+	request := judgement.ManualMove(j.Target.Queue, row, j, onIBM)
+	return cmdline.For(j.Target.QMgr, request.Command()...)
 }
 
 // queueStatus lists the local queues that include selects, and their other instances that the repository knows.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
 const (
@@ -59,5 +60,6 @@ func (p *unencryptedChannels) find(ctx context.Context, link *backend.Link, now 
 }
 
 func unencryptedWarning(channel string) string {
-	return fmt.Sprintf("the channel %s runs without TLS, because its definition required TLS only after the start; run STOP CHANNEL(%s) and START CHANNEL(%s) at the sending end", channel, channel, channel)
+	return fmt.Sprintf("the channel %s runs without TLS, because its definition required TLS only after the start; run STOP CHANNEL(%s) and START CHANNEL(%[2]s) at the sending end",
+		channel, mqsc.Quote(channel))
 }

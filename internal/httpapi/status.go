@@ -168,6 +168,8 @@ type Job struct {
 	By        string     `json:"by"` // rule, or the person who requested the run
 	// Left counts all messages that did not reach another instance, by reason.
 	Left journal.Left `json:"left"`
+	// ByHand is the command that moves the backed-out messages, if the run left any.
+	ByHand string `json:"by_hand,omitempty"`
 }
 
 // withLists replaces nil lists with empty ones, so that clients need not handle null.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -26,7 +27,7 @@ func (j *Judgement) RuleAlerts(f *AlertFacts, link func(situations.Key) string) 
 	for i := range out {
 		open := &f.Open[i]
 		if job := j.Jobs[open.Key.Queue]; job != nil && job.At.After(open.StartsAt) {
-			if note := job.Left.BackedOutNote(open.Key.Queue); note != "" {
+			if note := job.Left.BackedOutAdvice(open.Key.Queue, j.MoveCommand(open.Key.Queue)); note != "" {
 				out[i].Annotations["backed_out"] = note
 			}
 		}
@@ -47,7 +48,7 @@ func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) [
 	for _, p := range f.Records {
 		key := situations.Key{QMgr: j.QMgr, Queue: p.Target.Queue}
 		alert := notify.OwnAlert(notify.AlertRecord, key, p.Since, "the daemon's namelist for "+notify.Place(key)+" was edited or deleted", p.Text)
-		out = append(out, withSteps(alert, "It has left the value as it is.", "Decide on the value; situationd lowered shows the saved values of "+j.QMgr+"."))
+		out = append(out, withSteps(alert, "It has left the value as it is.", "Decide on the value; "+cmdline.For(j.QMgr, "lowered")+" shows the saved values."))
 	}
 	for _, b := range f.Blind {
 		out = append(out, j.blindAlert(b))
@@ -115,7 +116,7 @@ func (j *Judgement) daemonAlerts() (out []notify.Alert) {
 		names := []string{p.QMgr}
 		alert := notify.OwnAlert(notify.AlertPeerSilent, own, p.Since, describeSilence(names), silenceEffect+" The last attempt: "+p.Text)
 		alert.Labels["peer_qmgr"] = p.QMgr
-		out = append(out, withSteps(alert, "Nothing. Only its own daemon can lower an instance or move its messages.", silenceRemedy(names)))
+		out = append(out, withSteps(alert, "Nothing. Only its own daemon can lower an instance or move its messages.", j.silenceRemedy(names)))
 	}
 	return out
 }
@@ -143,7 +144,7 @@ func (j *Judgement) blindAlert(b situations.BlindItem) notify.Alert {
 // addSteps annotates an alert with the daemon's actions and the next step. The item is nil if it has just
 // become normal.
 func (j *Judgement) addSteps(alert *notify.Alert, it *Item) {
-	done, next := "Nothing.", "Look at situationd status on "+j.QMgr+"."
+	done, next := "Nothing.", "Look at "+cmdline.For(j.QMgr, "status")+" on its host."
 	if it != nil {
 		done, next = strings.TrimSpace(j.Response(it).String()), cmp.Or(j.Remedy(it).String(), next)
 	}

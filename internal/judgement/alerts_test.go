@@ -166,12 +166,12 @@ func TestAlerts_MentionBackedOutMessages(t *testing.T) {
 		return situations.OpenAlert{Key: situations.Key{Queue: queue}, StartsAt: startsAt, Annotations: map[string]string{"summary": "not served"}}
 	}
 	before := now.Add(-time.Minute)
-	s := fixture{more: AlertFacts{Open: []situations.OpenAlert{alert("Q", before), alert("Q", now.Add(time.Minute)), alert("R", before)}}}
+	s := fixture{Facts: Facts{QMgr: "QM2"}, more: AlertFacts{Open: []situations.OpenAlert{alert("Q", before), alert("Q", now.Add(time.Minute)), alert("R", before)}}}
 	s.Actions.Jobs = []actions.Job{
 		{Target: actions.Target{Queue: "Q"}, At: now, Left: journal.Left{BackedOut: 2}}, {Target: actions.Target{Queue: "R"}, At: now},
 	}
 	open := s.alerts()
-	if note := open[0].Annotations["backed_out"]; !strings.HasPrefix(note, "2 messages stay on Q") || !strings.HasSuffix(note, "situationd redistribute Q") || open[0].Annotations["summary"] == "" {
+	if note := open[0].Annotations["backed_out"]; !strings.HasPrefix(note, "2 messages stay on Q") || !strings.HasSuffix(note, "situationd redistribute Q --qmgr QM2") || open[0].Annotations["summary"] == "" {
 		t.Errorf("annotations %v, want the summary and a backed_out note", open[0].Annotations)
 	}
 	if open[1].Annotations["backed_out"]+open[2].Annotations["backed_out"] != "" {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -57,12 +58,13 @@ func (j *Judgement) withoutExcused(alerts []notify.Alert, keyOf func(int) situat
 
 // drainNotices returns the notices about a drain of this queue manager, and of stopped peers.
 func (j *Judgement) drainNotices() (out []Notice) {
-	undo := Code("situationd drain --undo")
+	undo := Code(cmdline.For(j.QMgr, "drain", "--undo"))
 	switch d := j.Drain; {
 	case d == nil:
 	case !d.InEffect():
 		out = append(out, Notice{Severity: "warn", Title: "Drain incomplete", Text: Text{
-			Plain(j.QMgr + " is not suspended in " + wording.Series(d.Active) + ". Repeat "), Code("situationd drain"), Plain(", or end the drain with "), undo, Plain("."),
+			Plain(j.QMgr + " is not suspended in " + wording.Series(d.Active) + ". Repeat "), Code(cmdline.For(j.QMgr, "drain")),
+			Plain(" to complete the drain; "), undo, Plain(" ends it."),
 		}})
 	default:
 		by := ""

@@ -19,6 +19,10 @@ type Facts struct {
 	V6      bool // the queue manager uses the workload algorithm of MQ 6 and 7
 	// CannotMove is the configured connect mode if that mode cannot move messages, or "".
 	CannotMove string
+	// OnIBM is set for IBM MQ, where a move by hand needs flags for some queues.
+	OnIBM bool
+	// DaemonFile is the path of the daemon's file, or "".
+	DaemonFile string
 
 	Runner situations.Status
 	// OmittedItems is the number of items that BriefFacts left out.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -51,7 +52,8 @@ func (j *Judgement) Headline() Headline {
 		h.Text, h.More = j.QMgr+" is active on another host", "This daemon stands by. Only the daemon on that host knows the state of the queues."
 		return h
 	case j.stoppedAfterDrain():
-		h.Text, h.More = j.QMgr+" is drained, and does not answer", "After its start, situationd drain --undo resumes it."
+		h.Text = j.QMgr + " is drained, and does not answer"
+		h.More = "After its start, " + cmdline.For(j.QMgr, "drain", "--undo") + " resumes it."
 		return h
 	case j.Runner.SampledAt.IsZero():
 		h.Text, h.More = "Not sampled yet", "situationd has not reached "+j.QMgr+" since it started."
@@ -76,7 +78,7 @@ func (j *Judgement) Headline() Headline {
 			if absent := j.absentQueues(); len(absent) > 0 {
 				h.More += " It has rules for " + wording.List(absent, 5) + ", but no instance."
 			}
-			h.More += " situationd status --site shows the other members."
+			h.More += " " + cmdline.Own("status", "--site") + " shows the other members."
 		}
 		return h
 	case doubt != "":

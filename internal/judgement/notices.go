@@ -45,7 +45,7 @@ func (j *Judgement) Notices() []Notice {
 	}
 	out = append(append(out, warningNotices(j.Warnings)...), j.drainNotices()...)
 	if silent := j.peersIn(PeerSilent); len(silent) > 0 {
-		add(true, "warn", "Silent peer", Name(describeSilence(silent)+". "+silenceEffect+" "+silenceRemedy(silent)))
+		add(true, "warn", "Silent peer", Name(describeSilence(silent)+". "+silenceEffect+" "+j.silenceRemedy(silent)))
 	}
 	return out
 }
@@ -74,8 +74,8 @@ func describeSilence(qmgrs []string) string {
 	return daemonsOf(qmgrs) + wording.Agree(len(qmgrs), " does", " do") + " not answer"
 }
 
-func silenceRemedy(qmgrs []string) string {
-	return "Start situationd beside " + wording.Series(qmgrs) + ". If it runs, situationd doctor on this host shows why it cannot be reached."
+func (j *Judgement) silenceRemedy(qmgrs []string) string {
+	return "Start situationd beside " + wording.Series(qmgrs) + ". If it runs, " + j.DoctorCommand() + " beside " + j.QMgr + " shows why it cannot be reached."
 }
 
 // warningNotices returns one notice for each kind of warning that needs a person.

@@ -1,11 +1,15 @@
 package judgement
 
 import (
+	"cmp"
 	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -64,7 +68,7 @@ func (j *Judgement) Remedy(it *Item) Text {
 		}
 		start = append(start, Plain("."))
 		if LooksHung(it.ItemStatus, it.Row) {
-			start = append(start, Plain(" "), Code("situationd stop-connection "+it.Key.Queue), Plain(" lists the readers, and can end one that hangs."))
+			start = append(start, Plain(" "), Code(cmdline.For(j.QMgr, "stop-connection", it.Key.Queue)), Plain(" lists the readers, and can end one that hangs."))
 		}
 		if it.State == StateHandled && j.willRestore(it) {
 			start = append(start, Plain(" situationd then restores what it changed."))
@@ -105,11 +109,11 @@ func (j *Judgement) willRestore(it *Item) bool {
 func channelAdvice(env *situations.ChannelAttributes) Text {
 	switch {
 	case env.STATUS == "STOPPED":
-		return Text{Plain("Unless it was stopped on purpose: "), Code("START CHANNEL(" + env.CHANNEL + ")"), Plain(".")}
+		return Text{Plain("Unless it was stopped on purpose: "), Code("START CHANNEL(" + mqsc.Quote(env.CHANNEL) + ")"), Plain(".")}
 	case env.RQMNAME != "":
 		return Text{Plain("Check that "), Name(env.RQMNAME), Plain(" and its listener run. See the "), Link("cluster", "cluster"), Plain(".")}
 	}
-	return Text{Plain("Read why it fails: "), Code("DISPLAY CHSTATUS(" + env.CHANNEL + ") ALL"), Plain(".")}
+	return Text{Plain("Read why it fails: "), Code("DISPLAY CHSTATUS(" + mqsc.Quote(env.CHANNEL) + ") ALL"), Plain(".")}
 }
 
 // diagnosisAdvice suggests a command that shows the unknown values of an item.
@@ -119,24 +123,43 @@ func (j *Judgement) diagnosisAdvice(it *Item) Text {
 	}
 	switch item := it.Key.Item(); item.Group {
 	case situations.GroupChannel:
-		return Text{Code("DISPLAY CHSTATUS(" + item.Name + ")"), Plain(" on " + it.Key.QMgr + ".")}
+		return Text{Code("DISPLAY CHSTATUS(" + mqsc.Quote(item.Name) + ")"), Plain(" on " + it.Key.QMgr + ".")}
 	case situations.GroupQMgr:
 		return Text{Code("DISPLAY QMSTATUS ALL"), Plain(" on " + it.Key.QMgr + ".")}
 	case situations.GroupQueue:
 		if v, inFormula := it.Values["MSGAGE"]; inFormula && v == nil {
-			return Text{Plain(it.Key.QMgr + " does not measure ages: "), Code("ALTER QMGR MONQ(MEDIUM)"), Plain(".")}
+			return Text{Plain(it.Key.QMgr + " does not measure ages: "), Code(monitoringCommand(it.Row)), Plain(".")}
 		}
-		return Text{Code("DISPLAY QSTATUS(" + item.Name + ")"), Plain(" on " + it.Key.QMgr + ".")}
+		return Text{Code("DISPLAY QSTATUS(" + mqsc.Quote(item.Name) + ")"), Plain(" on " + it.Key.QMgr + ".")}
 	case situations.GroupListener:
-		return Text{Code("DISPLAY LSSTATUS(" + item.Name + ")"), Plain(" on " + it.Key.QMgr + ".")}
+		return Text{Code("DISPLAY LSSTATUS(" + mqsc.Quote(item.Name) + ")"), Plain(" on " + it.Key.QMgr + ".")}
 	case situations.GroupProcess, situations.GroupProbe, situations.GroupHost:
 		return Text{Plain("Read the log of the daemon of " + it.Key.QMgr + ".")}
 	}
 	return nil
 }
 
+// monitoringCommand returns the command that turns MONQ on. A queue with MONQ(OFF) ignores its queue manager's value.
+func monitoringCommand(row *situations.Row) string {
+	if env, _ := EnvOf(row); env.MONQ == "OFF" {
+		return protection.MonitoringFix(row, nil)
+	}
+	return "ALTER QMGR MONQ(MEDIUM)"
+}
+
 func (j *Judgement) connectionRemedy() string {
-	return "Check that " + j.QMgr + " runs. If it does, situationd doctor on its host shows the cause."
+	return "Check that " + j.QMgr + " runs. If it does, " + j.DoctorCommand() + " on its host shows the cause."
+}
+
+// DoctorCommand returns the command that checks this daemon. It names the daemon's file, because doctor has no default
+// on a host with several daemons, or without init.
+func (j *Judgement) DoctorCommand() string {
+	return cmdline.Own("doctor", "--config", cmp.Or(j.DaemonFile, "FILE"))
+}
+
+// releaseAdvice returns the link that ends a hold, with the same step as a command: status and alerts have no links.
+func (j *Judgement) releaseAdvice(text, pattern string) Text {
+	return Text{releaseLink(text, pattern), Plain(" ("), Code(cmdline.For(j.QMgr, "release", pattern)), Plain(")")}
 }
 
 // guardAdvice returns advice on how to unblock an action that the given guard blocks, or nil if there is
@@ -159,7 +182,10 @@ func (j *Judgement) guardAdvice(it *Item, guard actions.Code) Text {
 	case actions.HoldJournal:
 		return Text{Plain("Make room for the journal: it cannot be written.")}
 	case actions.HoldBreaker:
-		return Text{Plain("Find out whether one cause opened them all. Then "), Link("let the actions go on", "change/release?situation="+url.QueryEscape(it.Key.Situation)), Plain(".")}
+		return Text{
+			Plain("Find out whether one cause opened them all. Then "), Link("let the actions go on", "change/release?situation="+url.QueryEscape(it.Key.Situation)),
+			Plain(" ("), Code(cmdline.For(j.QMgr, "release", "--situation", it.Key.Situation)), Plain(")."),
+		}
 	case actions.HoldConflict:
 		return Text{Plain("Two rules want different values. Change one of them.")}
 	case actions.HoldTrigger:
@@ -171,7 +197,7 @@ func (j *Judgement) guardAdvice(it *Item, guard actions.Code) Text {
 	case actions.HoldFlapping:
 		return Text{Plain("Find out why it "), Link("comes and goes", ItemPath(it.Key)), Plain(".")}
 	case actions.HoldPerson:
-		return Text{releaseLink("Release the hold", j.holdPatternFor(it.Key.Queue)), Plain(" when the work is done.")}
+		return append(j.releaseAdvice("Release the hold", j.holdPatternFor(it.Key.Queue)), Plain(" when the work is done."))
 	case actions.HoldMaintenance, actions.HoldGrace, actions.HoldBudget, actions.HoldDwell, actions.HoldUnknown:
 		if !it.Late && !it.isUnserved() { // otherwise the reader needs attention anyway
 			return Text{Plain("Nothing to do: the action is blocked only for a while.")}

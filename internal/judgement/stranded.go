@@ -68,7 +68,7 @@ func (o moveOutlook) obstacleToMove() *stranding {
 		return &stranding{why: "the rule only observes"}
 	}
 	if hold := actions.StrictestHold(j.Holds, it.Key.Queue, j.Rows[it.Key.Queue], j.At); hold != nil {
-		return &stranding{why: "the queue is on hold", remedy: Text{releaseLink("release the hold", hold.Queue)}}
+		return &stranding{why: "the queue is on hold", remedy: j.releaseAdvice("release the hold", hold.Queue)}
 	}
 	mover, move := o.mover()
 	env, _ := EnvOf(it.Row)
@@ -78,7 +78,7 @@ func (o moveOutlook) obstacleToMove() *stranding {
 	case move == nil && j.Rules.NeverRedistribute(j.QMgr, it.Row):
 		return &stranding{why: "a rule sets redistribute: never"}
 	case move == nil:
-		return &stranding{why: "no rule moves them", remedy: Text{Link("move them by hand", QueuePath(it.Key.Queue))}}
+		return &stranding{why: "no rule moves them", remedy: j.adviceWithoutMover(it)}
 	case it.hasNoBetterInstance():
 		return &stranding{why: "no other instance would take them sooner"}
 	case env.IPPROCS > 0 && !move.Backlog:
@@ -90,7 +90,11 @@ func (o moveOutlook) obstacleToMove() *stranding {
 	case it.Row.InstancesKnown && actions.ReadyElsewhere(*it.Row, actions.LeverOf(mover.Rule.Actions, j.V6)) == 0:
 		return &stranding{why: "no other instance can take them"}
 	case job != nil:
-		return runObstacle(job)
+		out := runObstacle(job)
+		if out != nil && j.manualMoveGetsFurther(it, move, job) {
+			out.remedy = j.manualMoveAdvice(it)
+		}
+		return out
 	case mover.Phase != situations.Open || !o.overdue(mover):
 		return nil
 	case move.OnlyIf != nil && move.OnlyIf.Eval(it.Row) != situations.True:

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -33,18 +34,18 @@ func (c *checker) checkDaemon(rules []rule) {
 		c.addGap(Inactive, Limit, "ask the daemon that acts", "%s", c.Inactive)
 	}
 	if c.Unproven != "" {
-		c.addGap(Platform, Missing, "run situationd accept there", "changes on %s were never tested, so the daemon only watches there", c.Unproven)
+		c.addGap(Platform, Missing, cmdline.Own("accept", "--config", c.Config.Path), "changes on %s were never tested, so the daemon only watches there", c.Unproven)
 	}
 	if c.Storage != "" {
 		c.addGap(CannotWrite, Missing, "make room on the daemon's disk, or check the directory and its owner", "%s", c.Storage)
 	}
 	for _, h := range actions.HoldsOn(c.Holds, c.Name, c.row, c.Sample.At) {
-		c.addGap(Held, Off, "situationd release '"+h.Queue+"'", "%s", h.SentenceFor(c.Name))
+		c.addGap(Held, Off, cmdline.For(c.Sample.QMgr, "release", h.Queue), "%s", h.SentenceFor(c.Name))
 	}
 	for i := range rules {
 		name := rules[i].Name
 		if slices.Contains(c.Tripped, name) {
-			c.addGap(Breaker, Missing, "situationd release --situation "+name, "the breaker of %s is open", name)
+			c.addGap(Breaker, Missing, cmdline.For(c.Sample.QMgr, "release", "--situation", name), "the breaker of %s is open", name)
 		}
 		if c.Maintained != nil && len(rules[i].Maintenance) > 0 && c.Maintained(situations.Key{Situation: name, QMgr: c.Sample.QMgr, Queue: c.Name}) {
 			c.addGap(Maintenance, Off, "wait for its end, or take it out of the rule", "a maintenance window of %s is open", name)
@@ -65,7 +66,7 @@ func (c *checker) checkOtherDaemons() {
 		}
 	}
 	for _, reason := range reasons {
-		qmgrs := joinNames(c.otherQMgrs(func(in *situations.Instance) bool { return in.Peer.Inaction == reason }))
-		c.addGap(PeerInactive, Limit, "situationd status there shows the remedy", "on %s: %s", qmgrs, reason)
+		qmgrs := c.otherQMgrs(func(in *situations.Instance) bool { return in.Peer.Inaction == reason })
+		c.addGap(PeerInactive, Limit, cmdline.For(qmgrs[0], "status")+" on its host shows the remedy", "on %s: %s", joinNames(qmgrs), reason)
 	}
 }

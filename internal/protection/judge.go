@@ -207,7 +207,7 @@ func (c *checker) isV6() bool { return c.Config.QueueManager.Hosted.Workload == 
 func (c *checker) checkAll(rules []rule) {
 	switch {
 	case len(rules) == 0:
-		c.addGap(NoLever, Off, "run situationd protect, or add an availability rule", noLever)
+		c.addGap(NoLever, Off, c.protectFix("add an availability rule"), noLever)
 		return
 	case c.Stale, slices.Contains(c.row.Missing, "PUT"), slices.Contains(c.row.Missing, "IPPROCS"):
 		c.addGap(NoSample, Unsure, "check that the queue manager runs, and that the daemon's user may display the queue", "the last sample could not read the queue")
@@ -280,7 +280,7 @@ func (c *checker) checkRemainingDelays(r *rule, moves bool) {
 		c.addGap(DefBind, Limit, notFixedFix, "with DEFBIND(%s) a program that has the queue open goes on sending to a lowered instance; "+notFixedCaveat, bind)
 	}
 	if !moves && !c.hasGap(CannotMove) {
-		fix := "write redistribute: true in the rule"
+		fix := c.ruleFix(r, "write redistribute: true in the rule", "--move")
 		if c.Rules.NeverRedistribute(c.Sample.QMgr, c.row) {
 			fix = "if the messages may move, write redistribute: true, and take out every redistribute: never for this queue"
 		}

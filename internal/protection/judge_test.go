@@ -184,7 +184,7 @@ func TestJudge(t *testing.T) {
 		{"triggered in version 1", 1, priority, func(w *fixture) { w.env.TRIGGER = "YES" }, "unprotected triggered:missing", ""},
 		{"dynamic", 2, priority, func(w *fixture) { w.row.Dynamic = true }, "unprotected dynamic:missing", ""},
 		{"observe", 2, priority, func(w *fixture) { w.Observe = true }, "off observe:off", ""},
-		{"held", 2, priority, func(w *fixture) { w.Holds = []actions.PersonHold{{Queue: "OTHER"}, {Queue: "Q*"}} }, "off held:off", "situationd release 'Q*'"},
+		{"held", 2, priority, func(w *fixture) { w.Holds = []actions.PersonHold{{Queue: "OTHER"}, {Queue: "Q*"}} }, "off held:off", "situationd release 'Q*' --qmgr QM2"},
 		{"breaker", 2, priority, func(w *fixture) { w.Tripped = []string{"Q.idle"} }, "unprotected breaker:missing", ""},
 		{"z/OS", 2, priority, func(w *fixture) { w.Unproven = "z/OS" }, "unprotected platform:missing", ""},
 		{"no sample", 2, priority, func(w *fixture) { w.Stale = true }, "unknown no_sample:unknown", ""},

@@ -12,8 +12,7 @@ import (
 )
 
 const (
-	addPeersFix  = "run a daemon beside each instance, and name the others under peers"
-	availableFix = "make another instance available; situationd explain routing shows why each one is left out"
+	addPeersFix = "run a daemon beside each instance, and name the others under peers"
 )
 
 func joinNames(names []string) string { return wording.List(names, 5) }
@@ -74,7 +73,7 @@ func (c *checker) checkInstances(r *rule) bool {
 	case c.countReady(lever, anyInstance) < required && (len(c.tooLowQMgrs(lever)) > 0 || len(c.otherQMgrs(isRecovering)) > 0 || c.countReady(situations.Lever{}, anyInstance) >= required):
 		c.addReserveGap(r)
 	case c.countReady(lever, anyInstance) < required:
-		c.addGap(NoneAvailable, level, availableFix, "%s could get messages now, and the rule needs %d; the others are put-disabled, suspended, unreachable or of a lower rank",
+		c.addGap(NoneAvailable, level, c.availableFix(), "%s could get messages now, and the rule needs %d; the others are put-disabled, suspended, unreachable or of a lower rank",
 			wording.Count(c.countReady(lever, anyInstance), "other instance"), required)
 	case r.traits().NeedsServedInstance && c.countReady(lever, func(in *situations.Instance) bool { return !isUnserved(in) }) < required:
 		c.addGap(NoneServed, level, "start a reader there", "the instance on %s is not served", joinNames(c.otherQMgrs(isUnserved)))
@@ -217,7 +216,7 @@ func (c *checker) checkGuards(r *rule) {
 		c.addGap(NoWitness, Missing, addPeersFix+", or use priority", "%s needs confirmation from the daemon of %s, but none reports on %s",
 			r.lower.Verb, wording.Count(r.guards.RequiredInstances(), "other instance"), joinNames(absent))
 	default:
-		c.addGap(Guard, Missing, availableFix, "%s", holds[0].Text)
+		c.addGap(Guard, Missing, c.availableFix(), "%s", holds[0].Text)
 	}
 }
 

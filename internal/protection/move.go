@@ -14,14 +14,14 @@ func (c *checker) checkMove(r *rule) {
 		if r.move.Implied {
 			level = Limit
 		}
-		c.addGap(CannotMove, level, "use connect: mqi, or write redistribute: never", "connect: %s cannot move messages; they wait until a reader comes back", q.Connect)
+		c.addGap(CannotMove, level, "use connect: mqi, or "+c.stopMovingFix(r), "connect: %s cannot move messages; they wait until a reader comes back", q.Connect)
 		return
 	}
 	if r.guards.MoveRefusal() == actions.PatternNeedsNames {
 		c.addGap(Pattern, Missing, "use version: 2, name the queues, or write redistribute: never", "on IBM MQ a rule of version 1 does not move messages off the queues of a pattern")
 	}
 	if reason := c.Immovable[c.Name]; reason != "" {
-		c.addGap(Immovable, Missing, "change that in the queue's definition, or write redistribute: never", "messages never move: %s", reason)
+		c.addGap(Immovable, Missing, "change that in the queue's definition, or "+c.stopMovingFix(r), "messages never move: %s", reason)
 	}
 	if c.env.GET == situations.Disabled || c.row.BaseGetDisabled {
 		c.addGap(Immovable, Missing, "enable get on the queue", "no message can be moved while the queue has GET(DISABLED)")
@@ -30,7 +30,7 @@ func (c *checker) checkMove(r *rule) {
 		c.addGap(DefBind, Missing, notFixedFix, "DEFBIND(%s) binds messages to one instance, and IBM MQ does not show which are bound, so none is moved; "+notFixedCaveat, bind)
 	}
 	if c.Nonpersistent[c.Name] && !r.move.Nonpersistent {
-		c.addGap(Nonpersistent, Limit, "write redistribute: {nonpersistent: true} if a failing channel may lose them",
+		c.addGap(Nonpersistent, Limit, c.ruleFix(r, "write redistribute: {nonpersistent: true}", "--move")+" if a failing channel may lose them",
 			"with DEFPSIST(NO) messages are not persistent unless their sender asks for it, and such messages do not move")
 	}
 	c.checkAlias(r, onIBM)
@@ -48,7 +48,7 @@ func (c *checker) checkAlias(r *rule, onIBM bool) {
 	switch {
 	case c.row.Type != "QALIAS":
 	case r.guards.MoveRefusal() == actions.AliasNeedsAddress, onIBM && !r.move.Address:
-		c.addGap(Alias, Missing, "write redistribute: {address: true}", "a put to a clustered alias resolves to the local queue behind it, so a move must name the target queue manager")
+		c.addGap(Alias, Missing, c.ruleFix(r, "write redistribute: {address: true}", "--move"), "a put to a clustered alias resolves to the local queue behind it, so a move must name the target queue manager")
 	case onIBM:
 		c.addGap(Alias, Advice, "set ClusterQueueAccessControl=RQMName in the Security stanza of qm.ini",
 			"a move behind an alias names the target queue manager; grant that name, never PUT on a transmission queue, which reaches every queue of the cluster")
@@ -61,7 +61,11 @@ func (c *checker) checkTargets(r *rule) {
 	switch {
 	case !r.guards.MoveLacksTarget():
 		if !r.guards.MoveNeedsReport() && r.traits().ChecksTargets && c.countReady(lever, lacksReport) > 0 {
-			c.addGap(UnknownTarget, Advice, "write redistribute: {confirm: peer} to forbid that",
+			fix := "write redistribute: {confirm: peer} to forbid that"
+			if r.isStored() { // protect has no such option
+				fix = addPeersFix
+			}
+			c.addGap(UnknownTarget, Advice, fix,
 				"messages may move to %s without its daemon's confirmation; the first reader back then gets the whole backlog, "+
 					"and if that instance is full, its channel pauses and makes dead letters", joinNames(c.otherQMgrs(lacksReport)))
 		}

@@ -24,7 +24,7 @@ func acts(r rule) bool { return !r.Observe }
 // checkActing is checkAll for the rules that act. An observing rule protects nothing, and its limits are not gaps.
 func (c *checker) checkActing(rules []rule) {
 	if len(rules) > 0 && !slices.ContainsFunc(rules, acts) {
-		c.addGap(Observe, Off, "run situationd protect, or add a rule without observe: true", "its rules only observe")
+		c.addGap(Observe, Off, c.actFix(rules), "its rules only observe")
 		return
 	}
 	c.checkAll(slices.DeleteFunc(rules, func(r rule) bool { return r.Observe }))

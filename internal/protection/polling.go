@@ -22,7 +22,8 @@ func (c *checker) checkPolling(r *rule) {
 		return
 	}
 	period := math.Ceil(status.Period.Seconds())
-	c.addGap(PollsTooSeldom, Limit, fmt.Sprintf("have the reader poll more often or wait in its MQGET, or write max_wait: %.0fs", 2*period),
+	maxWait := fmt.Sprintf("%.0fs", 2*period)
+	c.addGap(PollsTooSeldom, Limit, "have the reader poll more often or wait in its MQGET, or "+c.ruleFix(r, "write max_wait: "+maxWait, "--max-wait", maxWait),
 		"max_wait (%gs) does not hold: the reader polls only about every %.0fs, so messages are late before the daemon can tell that it stays away",
 		r.MaxWait.Seconds(), period)
 }

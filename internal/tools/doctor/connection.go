@@ -7,7 +7,9 @@ import (
 	library "github.com/situationd/situationd/ibmmq/mqi"
 	"github.com/situationd/situationd/internal/backend/connect"
 	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/mqengine/mqi"
+	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
 // replyModel returns the model of the queue for the command server's replies.
@@ -20,7 +22,7 @@ func replyModel(q *config.QueueManager) string {
 func remedy(q *config.QueueManager, user string, err error) string {
 	start := "start it: strmqm " + q.Name
 	if q.Features().BuiltinCommands {
-		start = "start it: situationd strmqm " + q.Name
+		start = "start it: " + cmdline.Own("strmqm", q.Name)
 	}
 	client := q.Connect == config.MQI && q.MQI.Binding == "client"
 	switch mqi.ReasonOf(err) {
@@ -40,7 +42,7 @@ func remedy(q *config.QueueManager, user string, err error) string {
 		}
 		return "check queue_manager.mqi.host, and that the listener runs"
 	case mqi.MQRC_UNKNOWN_CHANNEL_NAME:
-		return "check queue_manager.mqi.channel, or define it: DEFINE CHANNEL(" + q.MQI.Channel + ") CHLTYPE(SVRCONN)"
+		return "check queue_manager.mqi.channel, or define it: DEFINE CHANNEL(" + mqsc.Quote(q.MQI.Channel) + ") CHLTYPE(SVRCONN)"
 	case mqi.MQRC_NOT_AUTHORIZED:
 		return authorityRemedy(q, user, err)
 	default:

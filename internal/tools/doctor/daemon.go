@@ -6,6 +6,7 @@ import (
 
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/cmdline"
 )
 
 // FromDaemon returns the report of the checks that the running daemon has made.
@@ -22,12 +23,13 @@ func FromDaemon(cfg *config.Config, found *httpapi.Examination, status *httpapi.
 // AddDaemon adds findings on whether the running daemon is ready, and whether it uses its current files.
 func (r *Report) AddDaemon(status *httpapi.Status) {
 	before := len(r.Findings)
+	fix := cmdline.For(r.QMgr, "status") + " shows what it lacks"
 	switch {
 	case status.Standby:
 	case !status.Ready:
-		r.Add(Missing, "daemon", "situationd status shows what it lacks", "runs, but is not ready: %s", status.NotReady)
+		r.Add(Missing, "daemon", fix, "runs, but is not ready: %s", status.NotReady)
 	case status.SampleError != "":
-		r.Add(Missing, "daemon", "situationd status shows what it lacks", "runs, but its last sample failed: %s", status.SampleError)
+		r.Add(Missing, "daemon", fix, "runs, but its last sample failed: %s", status.SampleError)
 	}
 	for _, w := range status.Warnings {
 		switch w.Code {

@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/tools/accept"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -66,7 +67,7 @@ func (x *examination) readRules() {
 	case err != nil:
 		x.report.Add(Missing, "rules", "", "%v", err)
 	case rules == nil:
-		x.report.Add(Missing, "rules", "situationd check "+x.cfg.Path, "%s", rulecheck.FirstError(problems))
+		x.report.Add(Missing, "rules", cmdline.Own("check", x.cfg.Path), "%s", rulecheck.FirstError(problems))
 	default:
 		x.rules = rules
 		x.report.Add(OK, "rules", "", "%s in %s", wording.Count(len(rules.Situations), "situation"), wording.Count(len(files), "file"))
@@ -82,7 +83,7 @@ var ineffective = []string{"constant", "remainder", "template"}
 func (x *examination) ruleEffects(warnings []situations.Problem) {
 	for _, p := range warnings {
 		if slices.Contains(ineffective, p.Code) {
-			x.report.Add(Warning, "rules", "situationd check "+x.cfg.Path, "%s:%d: %s", p.File, p.Line, p.Message)
+			x.report.Add(Warning, "rules", cmdline.Own("check", x.cfg.Path), "%s:%d: %s", p.File, p.Line, p.Message)
 		}
 	}
 	problems := rulecheck.Daemon(x.cfg, x.rules)
@@ -107,7 +108,7 @@ func (x *examination) accepted() {
 	if !q.Features().Acceptance {
 		return
 	}
-	test := "situationd accept --config " + x.cfg.Path
+	test := cmdline.Own("accept", "--config", x.cfg.Path)
 	switch report, path := accept.Last(x.data, q); {
 	case report == nil:
 		x.report.Add(Unknown, "acceptance", test, "the daemon was not tested on this system with connect: %s yet", q.Connect)

@@ -18,6 +18,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/tools/accept"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
@@ -36,7 +37,7 @@ func (x *examination) queueManager(ctx context.Context) {
 	conn, err := dialer.Dial(dialing)
 	if err != nil {
 		if q.Connect == config.Hosted {
-			x.report.Add(Unknown, "connection", "situationd run --config "+x.cfg.Path, "%s runs in its daemon's process, and that doesn't run", q.Name)
+			x.report.Add(Unknown, "connection", cmdline.Own("run", "--config", x.cfg.Path), "%s runs in its daemon's process, and that doesn't run", q.Name)
 			return
 		}
 		if mqi.ReasonOf(err) == mqi.MQRC_STANDBY_Q_MGR {

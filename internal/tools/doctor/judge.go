@@ -8,7 +8,9 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -88,7 +90,7 @@ func uses(s *situations.Situation, verbs ...situations.Verb) bool {
 
 func (j *judge) platform() {
 	if j.Unproven != "" {
-		j.Add(Missing, "platform", "situationd accept --config "+j.Config.Path, "changes on %s were never tested, so the daemon only watches there", j.Unproven)
+		j.Add(Missing, "platform", cmdline.Own("accept", "--config", j.Config.Path), "changes on %s were never tested, so the daemon only watches there", j.Unproven)
 	}
 }
 
@@ -113,7 +115,7 @@ func (j *judge) replies() {
 	switch queues := len(j.Sample.Rows); {
 	case j.ReplyDepth == 0:
 	case j.ReplyDepth <= queues:
-		j.Add(Missing, "reply queue", fmt.Sprintf("ALTER QMODEL(%s) MAXDEPTH(%d)", replyModel(&j.Config.QueueManager), 2*queues),
+		j.Add(Missing, "reply queue", fmt.Sprintf("ALTER QMODEL(%s) MAXDEPTH(%d)", mqsc.Quote(replyModel(&j.Config.QueueManager)), 2*queues),
 			"it has room for %s, and the answers about %s need more", wording.Count(j.ReplyDepth, "message"), wording.Count(queues, "queue"))
 	default:
 		j.Add(OK, "reply queue", "", "has room for %s", wording.Count(j.ReplyDepth, "message"))

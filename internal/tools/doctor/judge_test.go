@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -178,5 +179,19 @@ func TestJudge_Version1_WarnsOfPollingReaders(t *testing.T) {
 		if got := strings.Contains(strings.Join(lines, "\n"), "reader polls"); got != tc.want {
 			t.Errorf("%+v: %q", tc, lines)
 		}
+	}
+}
+
+func TestJudge_ManyUnprotectedQueuesShareOneCommand(t *testing.T) {
+	t.Parallel()
+	f := facts(t, "{name: S, watch: {queue: 'Q*'}, formula: CURDEPTH > 9, severity: minor}", nil)
+	for i := range maxNamed {
+		row := f.Sample.Rows[0]
+		row.Queue += strconv.Itoa(i)
+		f.Sample.Rows = append(f.Sample.Rows, row)
+	}
+	lines, _ := problemsOf(f)
+	if text := strings.Join(lines, "\n"); strings.Count(text, "situationd protect Q") != 1 {
+		t.Errorf("want one command in\n%s", text)
 	}
 }

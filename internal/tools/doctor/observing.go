@@ -25,14 +25,14 @@ func (j *judge) observed() map[string]bool {
 			}
 		}
 	}
-	all.findings = mergeBeyond(all.findings, maxNamed)
+	all.findings = mergeBeyond(all.findings, maxNamed, func(Finding) bool { return true })
 	all.addTo(j.Report)
 	return names
 }
 
 // mergeBeyond merges the findings that differ only in their fix, if there are more of them than limit. A survey
 // of thousands of queues would otherwise print a command for each.
-func mergeBeyond(findings []Finding, limit int) []Finding {
+func mergeBeyond(findings []Finding, limit int, mayMerge func(Finding) bool) []Finding {
 	count := map[string]int{}
 	for _, f := range findings {
 		count[f.Text]++
@@ -41,7 +41,7 @@ func mergeBeyond(findings []Finding, limit int) []Finding {
 	for _, f := range findings {
 		i := slices.IndexFunc(out, func(o Finding) bool { return o.Text == f.Text })
 		switch {
-		case count[f.Text] <= limit:
+		case count[f.Text] <= limit, !mayMerge(f):
 			out = append(out, f)
 		case i < 0:
 			f.Fix = "for example " + f.Fix

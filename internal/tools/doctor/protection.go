@@ -27,6 +27,7 @@ var states = map[protection.Level]State{protection.Missing: Missing, protection.
 // reported as "would be protected".
 func (j *judge) protection() {
 	var all grouped
+	common := map[string]bool{} // the texts of gaps that every queue of a site may have by choice
 	observed, running := j.observed(), map[string]*httpapi.Protection{}
 	for i := range j.Running {
 		running[j.Running[i].Queue] = &j.Running[i]
@@ -49,11 +50,14 @@ func (j *judge) protection() {
 			all.add(q.Name, Finding{State: OK, Check: "protection", Text: queuesMark + ": protected"})
 		}
 		for _, gap := range q.Gaps {
+			text := queuesMark + ": " + gap.Text
+			common[text] = gap.Code == protection.NoMove || gap.Code == protection.NoLever
 			if gap.Code != protection.Platform { // it has a finding of its own
-				all.add(q.Name, Finding{State: cmp.Or(states[gap.Level], Warning), Check: cmp.Or(checks[gap.Code], "protection"), Text: queuesMark + ": " + gap.Text, Fix: gap.Fix})
+				all.add(q.Name, Finding{State: cmp.Or(states[gap.Level], Warning), Check: cmp.Or(checks[gap.Code], "protection"), Text: text, Fix: gap.Fix})
 			}
 		}
 	}
+	all.findings = mergeBeyond(all.findings, maxNamed, func(f Finding) bool { return common[f.Text] })
 	all.addTo(j.Report)
 }
 

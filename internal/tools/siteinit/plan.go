@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/tools/clusterlint"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -51,7 +52,7 @@ type RefusedError struct {
 func (e *RefusedError) Error() string {
 	if e.Foreign != "" {
 		return fmt.Sprintf("%s is the bundle of an existing site, and nothing was changed; to join that site, run %s; --force starts a new site instead",
-			e.Foreign, ShellLine("situationd", "init", "--from", e.Foreign))
+			e.Foreign, cmdline.Own("init", "--from", e.Foreign))
 	}
 	n := len(e.Paths)
 	return fmt.Sprintf("%s %s edited, or not written by init, and nothing was changed; --force replaces %s and keeps a copy as .bak",

@@ -2,9 +2,9 @@ package siteinit
 
 import (
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strings"
+
+	"github.com/situationd/situationd/internal/util/cmdline"
 )
 
 // Step is a command that follows the writing of the files.
@@ -16,25 +16,12 @@ type Step struct {
 	Manual bool `json:"manual"`
 }
 
-var plainWord = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
-
-// ShellLine returns words as a command for a shell.
-func ShellLine(words ...string) string {
-	words = slices.Clone(words)
-	for i, word := range words {
-		if !plainWord.MatchString(word) {
-			words[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-		}
-	}
-	return strings.Join(words, " ")
-}
-
 // String returns the step as a command for a shell.
 func (s Step) String() string {
 	if len(s.MQSC) == 0 {
-		return ShellLine(s.Command...)
+		return cmdline.Shell(s.Command...)
 	}
-	return `printf '%s\n' ` + ShellLine(s.MQSC...) + " | " + ShellLine(s.Command...)
+	return `printf '%s\n' ` + cmdline.Shell(s.MQSC...) + " | " + cmdline.Shell(s.Command...)
 }
 
 // asMQM returns a command line that root runs as IBM MQ's administrator. Root itself is rarely in the group mqm.
