@@ -113,7 +113,7 @@ func chooseGames(seed uint64) ([]*game, error) {
 		if err != nil {
 			return nil, fmt.Errorf("-outages %s: a mixture is m and its seed, such as m7", *only)
 		}
-		return []*game{newGame(mixture(seed), seed, chooseContenders(usual...)...)}, nil
+		return []*game{newGame(deployedMixture(seed), seed, chooseContenders(usual...)...)}, nil
 	}
 	list, err := chooseOutages(most)
 	var games []*game
@@ -157,7 +157,7 @@ func TestMixtures(t *testing.T) {
 	players := chooseContenders(byPriority, withBacklog)
 	var games []*game
 	for seed := first; len(games) < n; seed++ {
-		games = append(games, newGame(mixture(seed), seed, players...))
+		games = append(games, newGame(deployedMixture(seed), seed, players...))
 	}
 	playAll(t, games...)
 	if i := slices.IndexFunc(games, (*game).missesMeanWait); i >= 0 && *mixtures > 0 { // one mixture at most

@@ -99,11 +99,16 @@ func mixture(seed uint64) *outage {
 			}
 		})
 	}
-	return &outage{id: fmt.Sprintf("m%d", seed), name: strings.Join(names, "; "), site: s, mixed: true, script: func(p *play) {
+	return &outage{id: fmt.Sprintf("m%d", seed), name: strings.Join(names, "; "), site: s, mixed: true, script: together(scripts)}
+}
+
+// together returns a script that runs several at the same time.
+func together(scripts []func(*play)) func(*play) {
+	return func(p *play) {
 		var all sync.WaitGroup
 		for _, script := range scripts {
 			all.Go(func() { script(p) })
 		}
 		all.Wait()
-	}}
+	}
 }

@@ -198,6 +198,9 @@ func (p *play) startWatchdogs(random *rand.Rand) {
 			p.check(err)
 			for _, h := range in.hosts {
 				p.check(h.install(p.dir, rules, hosts))
+				if p.usesProtect() {
+					p.protect(h)
+				}
 			}
 			p.startDaemons(in)
 		}

@@ -22,6 +22,7 @@ type site struct {
 	alias     bool // the cluster queue is an alias of a local queue
 	triggered bool
 	standby   bool // each instance has a second host
+	protected bool // situationd protect has stored the rule
 	reserve   bool // the last instance has a lower CLWLPRTY, and never a reader
 
 	every          time.Duration // between two requests to one queue

@@ -1,0 +1,160 @@
+package gameday
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/internal/config/rulecheck"
+	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/internal/protect/setup"
+)
+
+// usesProtect reports whether the daemons run a stored rule, for attributes that the site's script lacks.
+func (p *play) usesProtect() bool { return p.site.protected && p.contender.storedMove != nil }
+
+// protect replaces the rules of a host with those that situationd protect would store.
+func (p *play) protect(h *host) {
+	values := setup.Values{Priority: setup.Priority, MonQ: "HIGH", DefBind: "NOTFIXED"}
+	prepared := &setup.Prepared{Instances: map[string]setup.Values{}, New: values, At: p.begin}
+	for _, in := range p.instances {
+		prepared.Instances[in.name] = values
+	}
+	move := *p.contender.storedMove
+	move.Address = p.site.alias
+	rule := setup.Rule{Queue: p.site.queue(0), Clusters: []string{"C1"}, By: "priority", MaxWait: "1m", Move: &move, Prepared: prepared}
+	folder := filepath.Join(p.dir, h.name(), "daemon", h.at.name)
+	p.check(os.MkdirAll(folder, 0o700))
+	p.check(rulecheck.WriteStored(folder, []setup.Rule{rule}))
+	p.check(os.WriteFile(filepath.Join(p.dir, h.name(), "rules.yaml"), []byte("version: 2\nsituations: []\n"), 0o600))
+}
+
+var preparedAttributes = regexp.MustCompile(` (CLWLPRTY|MONQ|DEFBIND)\(\w+\)`)
+
+// deploy runs the site's own script. It resets the attributes that protect has set, and so changes nothing for the
+// other contenders. It skips a queue manager that is down.
+func (p *play) deploy(instances ...*instance) {
+	if !p.usesProtect() {
+		return
+	}
+	for _, in := range instances {
+		for _, definition := range p.site.definitions(in.priority) {
+			err := in.run(p.ctx, preparedAttributes.ReplaceAllString(definition, "")+" REPLACE")
+			p.logger.Info("the site's script runs", "qmgr", in.name, "error", err)
+		}
+	}
+}
+
+// deployedMixture returns the mixture of a seed. It adds one or two deployments to every third, on one instance or on all.
+func deployedMixture(seed uint64) *outage {
+	o := mixture(seed)
+	if seed%3 != 0 {
+		return o
+	}
+	d := mixtureRand{rand.New(rand.NewPCG(seed, 4))}
+	o.site.protected = true
+	scripts := []func(*play){o.script}
+	for range 1 + d.IntN(2) {
+		after := d.between(0, 3*time.Minute)
+		first, end, where := 0, o.site.instances, "all"
+		if d.IntN(2) == 0 {
+			first = d.IntN(o.site.instances)
+			end = first + 1
+			where = fmt.Sprint("QM", first+2)
+		}
+		o.name += fmt.Sprintf("; a deployment on %s after %.0f s", where, after.Seconds())
+		scripts = append(scripts, func(p *play) {
+			p.wait(after)
+			p.deploy(p.instances[first:end]...)
+		})
+	}
+	o.script = together(scripts)
+	return o
+}
+
+// expectPriorities checks the CLWLPRTY of each instance under a stored rule.
+func (p *play) expectPriorities(want ...int) {
+	p.t.Helper()
+	var got []int
+	for _, in := range p.instances {
+		queues, err := in.queues(p.ctx)
+		p.check(err)
+		got = append(got, queues[p.site.queue(0)].Attributes.ClwlPrty)
+	}
+	if p.usesProtect() && !slices.Equal(got, want) {
+		p.t.Errorf("the priorities are %v, want %v", got, want)
+	}
+}
+
+const twoSamples = 2 * sampleInterval
+
+func deployOneThenAll(p *play) {
+	p.deploy(p.instances[0])
+	p.expectPriorities(0, 5, 5)
+	p.wait(twoSamples)
+	p.expectPriorities(5, 5, 5)
+	p.deploy(p.instances...)
+	p.wait(twoSamples)
+	p.expectPriorities(5, 5, 5)
+}
+
+var deployments = []*outage{
+	{id: "one, then all", site: site{instances: 3}, script: deployOneThenAll},
+	{id: "aliases", site: site{instances: 3, alias: true}, script: deployOneThenAll},
+	{id: "polling readers", readers: quickPolls, script: func(p *play) {
+		p.wait(maxWait)
+		p.deploy(p.instances[0])
+		p.wait(twoSamples)
+		p.expectPriorities(5, 5)
+	}},
+	{id: "the reader ends with the deployment", script: func(p *play) {
+		p.setReaders(dead, p.instances[0])
+		p.wait(sampleInterval)
+		p.deploy(p.instances[0])
+		p.wait(maxWait)
+		p.expectPriorities(0, 5)
+		p.setReaders(dead, p.instances[1]) // the rule puts the instance back, as after a lowering of its own
+		p.wait(2 * twoSamples)
+		p.expectPriorities(5, 5)
+		p.setReaders(steady, p.instances...)
+	}},
+	{id: "while lowered", script: func(p *play) {
+		p.setReaders(dead, p.instances[0])
+		p.wait(maxWait)
+		p.deploy(p.instances...)
+		p.wait(twoSamples)
+		p.expectPriorities(0, 5)
+		p.setReaders(steady, p.instances[0])
+	}},
+	{id: "a daemon is down", script: func(p *play) {
+		p.stopDaemons(p.instances[1])
+		p.deploy(p.instances...)
+		p.wait(maxWait)
+		p.expectPriorities(0, 0)
+		p.startDaemons(p.instances[1])
+		p.wait(twoSamples)
+		p.expectPriorities(5, 5)
+	}},
+	{id: "a failover", site: site{standby: true}, script: func(p *play) {
+		p.failOver(p.instances[0])
+		p.deploy(p.instances[0])
+	}},
+}
+
+func TestDeployments(t *testing.T) {
+	var games []*game
+	for _, o := range deployments {
+		o.site.protected = true
+		o.noneLate = true
+		games = append(games, newGame(o, testseed.Seed(t), withBacklog))
+	}
+	playAll(t, games...)
+	for _, g := range games {
+		g.reportMisses(t.Errorf)
+	}
+}
