@@ -15,6 +15,7 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/tools/siteinit"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/mqengine"
 )
 
@@ -159,7 +160,7 @@ func (f *initFlags) run(ctx context.Context, env *cmdutil.Env) error {
 	if !f.dryRun {
 		err = out.finish(ctx, f.request.Alertmanagers)
 		if f.from != "" {
-			out.printf("If the site has protected queues, this host needs their rules. Once its daemon runs, run on the first host: situationd protect --sync")
+			out.printf("If the site has protected queues, this host needs their rules. Once its daemon runs, %s.", cmdline.RunSync())
 		}
 	}
 	if f.format == "json" {

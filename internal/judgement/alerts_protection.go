@@ -5,6 +5,7 @@ import (
 
 	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -20,7 +21,7 @@ func (j *Judgement) protectionAlerts() (out []notify.Alert) {
 		if w.Code == httpapi.Unwatched { // the daemon without the rule cannot send MessagesLate
 			alert.Labels["severity"] = "critical"
 		}
-		out = append(out, withSteps(alert, "Nothing. Only an operator may install a rule.", "On the host with the operator's login, run: situationd protect --sync"))
+		out = append(out, withSteps(alert, "Nothing. Only an operator may install a rule.", Sentence(cmdline.RunSync())))
 	}
 	return out
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/protect/setup"
 	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
@@ -20,7 +21,6 @@ const (
 	maxWarnings = 20
 	// maxQueuesNamed limits the queues in one warning.
 	maxQueuesNamed = 3
-	syncCure       = "on the host with the operator's login, run: situationd protect --sync"
 )
 
 // finding is one problem with one queue. Its text does not name the queue, so that equal ones share a warning.
@@ -74,7 +74,7 @@ func (f *findings) inSample(obs *situations.Observation) (found []finding) {
 	}
 	lost := f.rules.lostQueues(f.host)
 	for _, queue := range lost {
-		found = append(found, finding{httpapi.RuleMissing, "this daemon lacks the rule that lowered the instance, which stays lowered until a reader returns; " + syncCure, queue})
+		found = append(found, finding{httpapi.RuleMissing, "this daemon lacks the rule that lowered the instance, which stays lowered until a reader returns; " + cmdline.RunSync(), queue})
 	}
 	for i := range obs.Rows {
 		switch row := &obs.Rows[i]; {
@@ -82,7 +82,7 @@ func (f *findings) inSample(obs *situations.Observation) (found []finding) {
 			found = append(found, f.lackingPeers(facts.Stored[row.Queue], row)...)
 		case slices.Contains(lost, row.Queue), facts.Observe:
 		case f.isStoredElsewhere(row) && !protection.IsCovered(&facts, row):
-			found = append(found, finding{httpapi.RuleMissing, "this daemon lacks the rule that other members have stored; " + syncCure, row.Queue})
+			found = append(found, finding{httpapi.RuleMissing, "this daemon lacks the rule that other members have stored; " + cmdline.RunSync(), row.Queue})
 		}
 	}
 	return found
@@ -97,9 +97,9 @@ func (f *findings) lackingPeers(r *setup.Rule, row *situations.Row) (found []fin
 			if peer.Keeping != "" || peer.Acts && hasOwnRule {
 				continue
 			}
-			found = append(found, finding{httpapi.RuleMissing, "the daemon of " + in.QMgr + " at " + peer.Address + " lacks the stored rule; " + syncCure, row.Queue})
+			found = append(found, finding{httpapi.RuleMissing, "the daemon of " + in.QMgr + " at " + peer.Address + " lacks the stored rule; " + cmdline.RunSync(), row.Queue})
 			if peer.Acts && isStranded && !r.Observe {
-				found = append(found, finding{httpapi.Unwatched, "messages are late on " + in.QMgr + ", whose daemon lacks the rule; " + syncCure, row.Queue})
+				found = append(found, finding{httpapi.Unwatched, "messages are late on " + in.QMgr + ", whose daemon lacks the rule; " + cmdline.RunSync(), row.Queue})
 			}
 		}
 	}
@@ -125,9 +125,9 @@ func unprepared(steps map[string]keptStep) (found []finding) {
 		case step.TooOften:
 			text = fmt.Sprintf("the instance is reset again and again, so it is prepared only every %.0f minutes; add the prepared attributes to the script that defines it", setup.Pause.Minutes())
 		case step.WaitsFor != "":
-			text = "the priority stays 0, because no daemon would raise the instance on " + step.WaitsFor + " too; once that daemon acts, run: situationd protect " + queue
+			text = "the priority stays 0, because no daemon would raise the instance on " + step.WaitsFor + " too; once that daemon acts, " + cmdline.RunProtect(queue)
 		case step.Blind:
-			text = "the priority stays 0 while the other instances are unknown; to raise all, run: situationd protect " + queue
+			text = "the priority stays 0 while the other instances are unknown; to raise all, " + cmdline.RunProtect(queue)
 		default:
 			continue
 		}

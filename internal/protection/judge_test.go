@@ -199,7 +199,7 @@ func TestJudge(t *testing.T) {
 		{"PUT of the other instance waits to be restored", 2, put, func(w *fixture) { w.other.Put, w.other.Peer.Lowered = false, true }, "unprotected lowered:missing", ""},
 		{"a reserve beside a lowered instance", 2, priority, func(w *fixture) { w.zeroPriorities(); w.other.Peer.Lowered = true }, "unprotected lowered:missing", ""},
 		{"an older daemon may have lowered it", 2, priority, func(w *fixture) { w.other.ClwlPrty, w.other.Peer.MayBeLowered = 0, true }, "unprotected reserve_too_low:missing",
-			"run situationd lowered on QM3; only if it does not list the queue: ALTER QLOCAL('Q') CLWLPRTY(5)"},
+			"run situationd lowered --qmgr QM3 on its host; only if it does not list the queue: ALTER QLOCAL('Q') CLWLPRTY(5)"},
 		{"the fix uses the original priority", 2, priority, func(w *fixture) {
 			w.zeroPriorities()
 			w.Lowered, w.Standing = map[string]bool{"Q": true}, []actions.Standing{{Out: actions.Out{Target: actions.Target{Queue: "Q"}, Attr: "CLWLPRTY", Before: "1"}}}

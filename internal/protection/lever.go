@@ -7,13 +7,12 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
 )
 
-const (
-	addPeersFix = "run a daemon beside each instance, and name the others under peers"
-)
+const addPeersFix = "run a daemon beside each instance, and name the others under peers"
 
 func joinNames(names []string) string { return wording.List(names, 5) }
 
@@ -158,7 +157,7 @@ func (c *checker) addReserveGap(r *rule) {
 		c.addGap(Lowered, Missing, "change nothing; that daemon restores it once its reader has worked for a while",
 			"the instance on %s is lowered by its daemon", joinNames(lowered))
 	default:
-		c.addGap(ReserveTooLow, Missing, "use by: put, or give all cluster-receiver channels the same CLWLPRTY",
+		c.addGap(ReserveTooLow, Missing, c.ruleFix(r, "use by: put", "--by", "put")+", or give all cluster-receiver channels the same CLWLPRTY",
 			"the channels to the other instances have a lower CLWLPRTY, which counts before that of the queue")
 	}
 }
@@ -177,7 +176,7 @@ func (c *checker) reserveFix(lever situations.Lever, low []string) string {
 	if len(c.Config.Peers) > 0 && len(c.otherQMgrs(func(in *situations.Instance) bool {
 		return slices.Contains(low, in.QMgr) && (!hasReport(in) || in.Peer.MayBeLowered)
 	})) > 0 {
-		fix = fmt.Sprintf("run situationd lowered on %s; only if it does not list the queue: %s", strings.Join(low, ", "), c.alterCommand(lever.Verb, value))
+		fix = fmt.Sprintf("run %s on its host; only if it does not list the queue: %s", cmdline.For(low[0], "lowered"), c.alterCommand(lever.Verb, value))
 	}
 	switch {
 	case c.originalValue(lever.Verb) != lever.Value+1:
@@ -211,9 +210,9 @@ func (c *checker) checkGuards(r *rule) {
 	switch {
 	case len(holds) == 0, c.hasGap(NoRoom) && actions.HasHold(holds, actions.HoldLastInstance):
 	case actions.HasHold(holds, actions.HoldPeers) && len(c.Config.Peers) == 0:
-		c.addGap(NoPeer, Missing, addPeersFix+", or use priority", "put needs confirmation from the daemon of another instance, and the configuration file has no peers")
+		c.addGap(NoPeer, Missing, addPeersFix+", or "+c.ruleFix(r, "use priority", "--by", "priority"), "put needs confirmation from the daemon of another instance, and the configuration file has no peers")
 	case actions.HasHold(holds, actions.HoldPeers) && len(absent) > 0:
-		c.addGap(NoWitness, Missing, addPeersFix+", or use priority", "%s needs confirmation from the daemon of %s, but none reports on %s",
+		c.addGap(NoWitness, Missing, addPeersFix+", or "+c.ruleFix(r, "use priority", "--by", "priority"), "%s needs confirmation from the daemon of %s, but none reports on %s",
 			r.lower.Verb, wording.Count(r.guards.RequiredInstances(), "other instance"), joinNames(absent))
 	default:
 		c.addGap(Guard, Missing, c.availableFix(), "%s", holds[0].Text)

@@ -2,6 +2,7 @@ package protection
 
 import (
 	"fmt"
+
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/util/cmdline"
 )

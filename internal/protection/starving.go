@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -53,7 +54,7 @@ func (c *checker) checkStarving(r *rule) {
 		case in.ClwlPrty == 0 && stored != nil && isUnreported(in):
 			c.addGap(Starved, Limit, addPeersFix, "the instance on %s gets no messages: its priority is 0, and no daemon reports on it", in.QMgr)
 		case isOldRule && c.wantsMessages(in):
-			c.addGap(Starved, Limit, "for a real reserve, leave out the flag: situationd protect "+c.Name+" --level",
+			c.addGap(Starved, Limit, cmdline.RunProtect(c.Name, "--level")+"; for a real reserve, leave out the flag",
 				"the instance on %s is served, but gets no messages: its priority is 1, which release 0.4.0 may have set after a deployment", in.QMgr)
 		}
 	}
@@ -112,6 +113,6 @@ func (f *Facts) IsHeld(row *situations.Row) bool {
 // checkKept advises to renew a rule of release 0.4.0.
 func (c *checker) checkKept() {
 	if stored := c.Stored[c.Name]; stored != nil && stored.Prepared == nil {
-		c.addGap(NotKept, Advice, "situationd protect "+c.Name, "release 0.4.0 stored the rule, so the daemon only warns if a deployment resets the instance")
+		c.addGap(NotKept, Advice, cmdline.RunProtect(c.Name), "release 0.4.0 stored the rule, so the daemon only warns if a deployment resets the instance")
 	}
 }

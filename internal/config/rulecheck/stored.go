@@ -12,6 +12,7 @@ import (
 	"github.com/situationd/situationd/internal/datadir"
 	"github.com/situationd/situationd/internal/protect/setup"
 	"github.com/situationd/situationd/internal/util/atomicfile"
+	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/lastgood"
 )
 
@@ -48,7 +49,7 @@ func findStored(dir string) (path string, fault error) {
 		_, err = parseStored(path, text)
 	}
 	if err != nil {
-		return copyPath, fmt.Errorf("%w; the last good rules stay in force; to write the file again: situationd protect --sync", err)
+		return copyPath, fmt.Errorf("%w; the last good rules stay in force; to write the file again, %s", err, cmdline.RunSync())
 	}
 	return path, nil
 }

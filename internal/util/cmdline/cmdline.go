@@ -6,6 +6,8 @@ import (
 	"strings"
 )
 
+const onFirstHost = " on the site's first host"
+
 var plainWord = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
 
 // Shell returns words as a command for a shell.
@@ -28,5 +30,8 @@ func For(qmgr string, args ...string) string { return Own(args...) + " " + Shell
 
 // RunProtect returns the advice to run protect for a queue. Only the first host of a site has the operator's login.
 func RunProtect(queue string, flags ...string) string {
-	return "run " + Own(append([]string{"protect", queue}, flags...)...) + " on the site's first host"
+	return "run " + Own(append([]string{"protect", queue}, flags...)...) + onFirstHost
 }
+
+// RunSync returns the advice that brings the stored rules to all daemons.
+func RunSync() string { return "run " + Own("protect", "--sync") + onFirstHost }
