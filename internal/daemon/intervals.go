@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/situationd/situationd/internal/backend"
@@ -20,6 +21,41 @@ const (
 type intervals struct {
 	qmgr  string
 	rules func() *situations.RuleSet
+	// schedules is a cache, because every report on every queue needs the intervals.
+	schedules atomic.Pointer[timingSchedules]
+}
+
+// timingSchedules has the schedules of the timing rules. A fixed interval is listed only once.
+type timingSchedules struct {
+	rules *situations.RuleSet
+	list  []*situations.Schedule
+}
+
+func (iv *intervals) timing() []*situations.Schedule {
+	rules := iv.rules()
+	if cached := iv.schedules.Load(); cached != nil && cached.rules == rules {
+		return cached.list
+	}
+	var list []*situations.Schedule
+	listed := map[time.Duration]bool{}
+	for _, s := range timingRules(rules, iv.qmgr) {
+		if every := s.Schedule.Every; s.Runs(iv.qmgr) && !listed[every] {
+			listed[every] = every > 0
+			list = append(list, &s.Schedule)
+		}
+	}
+	iv.schedules.Store(&timingSchedules{rules, list})
+	return list
+}
+
+// shortest returns the shortest sample interval, or 0 without rules.
+func (iv *intervals) shortest() (shortest time.Duration) {
+	for _, schedule := range iv.timing() {
+		if interval := schedule.Interval(time.Now()); shortest == 0 || interval < shortest {
+			shortest = interval
+		}
+	}
+	return shortest
 }
 
 // timingRules returns the situations from which the daemon derives its own times. Observing rules count only if
@@ -36,9 +72,9 @@ func timingRules(rules *situations.RuleSet, qmgr string) []*situations.Situation
 // five seconds.
 func (iv *intervals) reconnect() time.Duration {
 	wait := backend.MaxReconnect
-	for _, s := range timingRules(iv.rules(), iv.qmgr) {
-		if s.Runs(iv.qmgr) && s.Schedule.Every > 0 {
-			wait = min(wait, s.Schedule.Every)
+	for _, schedule := range iv.timing() {
+		if schedule.Every > 0 {
+			wait = min(wait, schedule.Every)
 		}
 	}
 	return wait
@@ -52,24 +88,12 @@ func (iv *intervals) peerPoll() time.Duration {
 // peerValidity returns how long a peer's answer is valid. It assumes that the peer samples about as
 // often as this daemon.
 func (iv *intervals) peerValidity() time.Duration {
-	shortest := time.Duration(0)
-	for _, s := range timingRules(iv.rules(), iv.qmgr) {
-		if interval := s.Schedule.Interval(time.Now()); s.Runs(iv.qmgr) && (shortest == 0 || interval < shortest) {
-			shortest = interval
-		}
-	}
-	return max(peerValidSamples*shortest, minPeerValidity)
+	return max(peerValidSamples*iv.shortest(), minPeerValidity)
 }
 
 // leaseRenewal returns how often the acting daemon renews its lease: every third sample, within limits.
 func (iv *intervals) leaseRenewal() time.Duration {
-	shortest := time.Duration(0)
-	for _, s := range timingRules(iv.rules(), iv.qmgr) {
-		if interval := s.Schedule.Interval(time.Now()); s.Runs(iv.qmgr) && (shortest == 0 || interval < shortest) {
-			shortest = interval
-		}
-	}
-	return min(max(3*shortest, minLeaseRenewal), maxLeaseRenewal)
+	return min(max(3*iv.shortest(), minLeaseRenewal), maxLeaseRenewal)
 }
 
 const (

@@ -57,6 +57,7 @@ func (a *api) protect(mux *http.ServeMux) {
 		return
 	}
 	mux.HandleFunc("GET /api/v1/protect", func(w http.ResponseWriter, r *http.Request) {
+		allowSlowAnswer(w)
 		answer, err := inspector.Inspect(r.Context(), r.URL.Query()["queue"])
 		a.answer(w, answer, err)
 	})
@@ -66,7 +67,15 @@ func (a *api) protect(mux *http.ServeMux) {
 			a.answer(w, nil, err)
 			return
 		}
+		allowSlowAnswer(w)
 		answer, err := inspector.InspectStored(r.Context(), fresh)
 		a.answer(w, answer, err)
 	})
+}
+
+// allowSlowAnswer leaves the time limit of a request of protect to the daemon and the command. The server's own
+// deadline would cut the connection without a reason.
+func allowSlowAnswer(w http.ResponseWriter) {
+	const limit = 10 * time.Minute
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(limit)) // on error the default deadline applies
 }

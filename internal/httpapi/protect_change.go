@@ -62,6 +62,7 @@ func (a *api) prepare(mux *http.ServeMux) {
 		return
 	}
 	mux.HandleFunc("POST /api/v1/protect", func(w http.ResponseWriter, r *http.Request) {
+		allowSlowAnswer(w)
 		change(a, w, r, func(by string, q ProtectRequest) (ProtectOutcome, error) { return p.Protect(r.Context(), by, q) })
 	})
 	mux.HandleFunc("GET /api/v1/protect/outcome", func(w http.ResponseWriter, r *http.Request) {

@@ -58,6 +58,19 @@ type Facts struct {
 	Stored map[string]*setup.Rule
 	// JustChanged reports whether the daemon has changed a queue since Sample. It may be nil.
 	JustChanged func(queue string) bool
+
+	// watchers is the index of the rules in indexed.
+	watchers func(*situations.Row) []*situations.Situation
+	indexed  *situations.RuleSet
+}
+
+// watchersOf returns the situations that watch a queue. protect stores one for each queue, so a search would be slow.
+func (f *Facts) watchersOf(row *situations.Row) []*situations.Situation {
+	if f.indexed != f.Rules {
+		f.watchers = f.Rules.Watchers(f.Sample.QMgr)
+		f.indexed = f.Rules
+	}
+	return f.watchers(row)
 }
 
 // Judge returns the gaps of each queue, in the order of the sample. It covers the queues that a rule
@@ -140,10 +153,7 @@ func (r *rule) traits() ruleversion.Traits { return ruleversion.Of(r.Version) }
 // actingRules returns the rules that lower the queue or move its messages, including observing rules. watched
 // reports whether any situation watches the queue.
 func (c *checker) actingRules() (rules []rule, watched bool) {
-	for _, s := range c.Rules.Situations {
-		if !s.Runs(c.Sample.QMgr) || !s.Watch.Match(c.row) {
-			continue
-		}
+	for _, s := range c.watchersOf(c.row) {
 		watched = true
 		r := rule{Situation: s, move: moveAction(s)}
 		if r.move != nil && c.Rules.NeverRedistribute(c.Sample.QMgr, c.row) {

@@ -220,3 +220,24 @@ func (rs *Set) Selector(qmgr string) func(*formula.Row) bool {
 			slices.ContainsFunc(nonQueueSituations, func(s *Situation) bool { return s.TakesAway(row) })
 	}
 }
+
+// Watchers returns a function that lists the situations of a queue manager that watch an item, in their order. Like
+// Selector, it does not look at those that name other items.
+func (rs *Set) Watchers(qmgr string) func(*formula.Row) []*Situation {
+	var index Index[int]
+	for i, s := range rs.Situations {
+		if s.Runs(qmgr) {
+			index.Add(&s.Watch, i)
+		}
+	}
+	return func(row *formula.Row) (list []*Situation) {
+		candidates := slices.Concat(index.ByName[row.Item()], index.WithPatterns)
+		slices.Sort(candidates)
+		for _, i := range slices.Compact(candidates) {
+			if s := rs.Situations[i]; s.Watch.Match(row) {
+				list = append(list, s)
+			}
+		}
+		return list
+	}
+}

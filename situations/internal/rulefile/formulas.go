@@ -56,10 +56,20 @@ func (l *loader) readOnlyIf(n *yaml.Node, lever formula.Lever) *formula.Formula 
 	return f
 }
 
-// builtinFormula compiles a built-in formula, which is known to be valid.
+// builtinKey identifies a compiled built-in formula.
+type builtinKey struct {
+	table  *formula.Table
+	source string
+	lever  formula.Lever
+}
+
+// builtinFormula compiles a built-in formula, which is known to be valid. The rules of a file share it.
 func (l *loader) builtinFormula(source string, lever formula.Lever) *formula.Formula {
-	f, _ := formula.Compile(l.table, source, lever)
-	return f
+	key := builtinKey{l.table, source, lever}
+	if l.builtins[key] == nil {
+		l.builtins[key], _ = formula.Compile(l.table, source, lever)
+	}
+	return l.builtins[key]
 }
 
 // readText reads a human-readable text, which may contain ${NAME} substitutions.

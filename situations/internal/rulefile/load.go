@@ -101,11 +101,12 @@ type loader struct {
 	macroTable macroTable
 	situations []*parsedSituation        // those of this file
 	warned     map[*formula.Formula]bool // formulas that already have a warning
+	builtins   map[builtinKey]*formula.Formula
 }
 
 func newLoader(d *yamlfile.Document, rs *rule.Set, used *loadTotals, std Standards) *loader {
 	return &loader{
-		Document: d, rules: rs, used: used, standards: std, warned: map[*formula.Formula]bool{},
+		Document: d, rules: rs, used: used, standards: std, warned: map[*formula.Formula]bool{}, builtins: map[builtinKey]*formula.Formula{},
 		macroTable: macroTable{map[string][]string{}, map[string]string{}, map[string]string{}},
 	}
 }

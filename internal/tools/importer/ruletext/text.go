@@ -24,10 +24,21 @@ func Value(s string) string {
 
 // Item formats s as an element of a flow-style list or map.
 func Item(s string) string {
-	if !plainItem.MatchString(s) || !readsAs("a: "+s, s) {
+	if !plainItem.MatchString(s) || !readsAsItself(s) {
 		return quoted(s)
 	}
 	return s
+}
+
+// readsAsItself reports whether YAML reads s as that string. A usual name has no syntax, so only its type is in
+// question, and the parser would take most of the time of thousands of rules.
+func readsAsItself(s string) bool {
+	const nameCharacters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/"
+	if strings.TrimLeft(s, nameCharacters) != "" {
+		return readsAs("a: "+s, s)
+	}
+	scalar := yaml.Node{Kind: yaml.ScalarNode, Value: s}
+	return scalar.ShortTag() == "!!str"
 }
 
 // List formats items as a flow-style list.
