@@ -12,11 +12,11 @@ import (
 // protectionAlerts returns at most one Starved and one RuleMissing, however many queues are affected.
 func (j *Judgement) protectionAlerts() (out []notify.Alert) {
 	own := situations.Key{QMgr: j.QMgr}
-	if w := j.firstWarning(httpapi.Starved); w != nil {
+	if w := firstWarning(j.Warnings, httpapi.Starved); w != nil {
 		alert := notify.OwnAlert(notify.AlertStarved, own, w.Since, "A served instance gets no messages", w.Text)
 		out = append(out, withSteps(alert, "It has left the priority as it is.", w.Text))
 	}
-	if w := j.firstWarning(httpapi.Unwatched, httpapi.RuleMissing, httpapi.BadStoredRules); w != nil {
+	if w := firstWarning(j.Warnings, httpapi.Unwatched, httpapi.RuleMissing, httpapi.BadStoredRules); w != nil {
 		alert := notify.OwnAlert(notify.AlertNoRule, own, w.Since, "The stored rules of a daemon are missing or damaged", w.Text)
 		if w.Code == httpapi.Unwatched { // the daemon without the rule cannot send MessagesLate
 			alert.Labels["severity"] = "critical"
@@ -27,10 +27,10 @@ func (j *Judgement) protectionAlerts() (out []notify.Alert) {
 }
 
 // firstWarning returns a warning with the earliest of the codes that has one, or nil.
-func (j *Judgement) firstWarning(codes ...string) *httpapi.Warning {
+func firstWarning(warnings []httpapi.Warning, codes ...string) *httpapi.Warning {
 	for _, code := range codes {
-		if i := slices.IndexFunc(j.Warnings, func(w httpapi.Warning) bool { return w.Code == code }); i >= 0 {
-			return &j.Warnings[i]
+		if i := slices.IndexFunc(warnings, func(w httpapi.Warning) bool { return w.Code == code }); i >= 0 {
+			return &warnings[i]
 		}
 	}
 	return nil

@@ -74,7 +74,8 @@ func (f *findings) inSample(obs *situations.Observation) (found []finding) {
 	}
 	lost := f.rules.lostQueues(f.host)
 	for _, queue := range lost {
-		found = append(found, finding{httpapi.RuleMissing, "this daemon lacks the rule that lowered the instance, which stays lowered until a reader returns; " + cmdline.RunSync(), queue})
+		const text = "this daemon lacks the rule that lowered the instance, which stays lowered until a reader returns; "
+		found = append(found, finding{httpapi.RuleMissing, text + cmdline.RunSync() + "; if no member has the rule, protect or unprotect the queue", queue})
 	}
 	for i := range obs.Rows {
 		switch row := &obs.Rows[i]; {
