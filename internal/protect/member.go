@@ -32,6 +32,8 @@ import (
 const (
 	// inspectTimeout ends an inspection before the client gives up.
 	inspectTimeout = 30 * time.Second
+	// lostRuleInterval is the sample interval of a rule with the default max_wait.
+	lostRuleInterval = 10 * time.Second
 	// restoreTimeout limits the wait of Unprotect for lowered instances.
 	restoreTimeout = 8 * time.Second
 )
@@ -137,7 +139,10 @@ func (m *Member) goodSample() *situations.Observation {
 func (m *Member) Run(ctx context.Context) {
 	for {
 		var again <-chan time.Time
-		if m.settle(ctx) || m.keep(ctx) {
+		isOpen := m.settle(ctx)
+		waitsForPeer := m.keep(ctx)
+		waitsForReader := m.sampleLostQueues()
+		if isOpen || waitsForPeer || waitsForReader {
 			again = time.After(time.Second)
 		}
 		select {
@@ -158,6 +163,18 @@ func (m *Member) keep(ctx context.Context) bool {
 		return false
 	}
 	return m.keeper.run(ctx, m.rules.current(), obs)
+}
+
+// sampleLostQueues requests samples while an instance is lowered by a lost rule, and reports whether one is. The
+// daemon may have no other rule that schedules a sample.
+func (m *Member) sampleLostQueues() bool {
+	if len(m.rules.lostQueues(m.host)) == 0 {
+		return false
+	}
+	if obs := m.sample.Load(); obs != nil && time.Since(obs.At) > lostRuleInterval {
+		m.host.Runner.SampleSoon()
+	}
+	return true
 }
 
 // Report returns httpapi.PeerStatus.Stored for some queues.

@@ -62,9 +62,9 @@ type host struct {
 func (h *host) name() string { return fmt.Sprintf("%s%c", strings.ToLower(h.at.name), 'a'+h.number) }
 
 // install writes the daemon file and the rules. The file names the connection, the Alertmanager and
-// the peers, allows acting, and leaves everything else to the defaults.
+// the peers, allows acting and protect, and leaves everything else to the defaults.
 func (h *host) install(dir, rules string, all []*host) error {
-	text := fmt.Sprintf("queue_manager: {name: %s, connect: mqi}\nobserve: false\nrules: [rules.yaml]\nalertmanagers: [{url: 'http://%s'}]\npeers:\n", h.at.name, alertmanagerHost)
+	text := fmt.Sprintf("queue_manager: {name: %s, connect: mqi}\nobserve: false\nprotect: {allow: true}\nrules: [rules.yaml]\nalertmanagers: [{url: 'http://%s'}]\npeers:\n", h.at.name, alertmanagerHost)
 	for _, other := range all {
 		if other.at != h.at {
 			text += fmt.Sprintf("  - url: http://%s.example:9420\n", other.name())

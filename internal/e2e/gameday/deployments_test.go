@@ -158,3 +158,28 @@ func TestDeployments(t *testing.T) {
 		g.reportMisses(t.Errorf)
 	}
 }
+
+// Without the rule, nothing moves and the console knows no outage, so this play has no targets.
+func TestDeployments_LostFolder(t *testing.T) {
+	t.Parallel()
+	unjudged := *withBacklog
+	unjudged.targets = noTargets
+	o := &outage{site: site{protected: true}, script: func(p *play) {
+		in := p.instances[0]
+		p.setReaders(dead, in)
+		p.wait(maxWait)
+		p.stopDaemons(in)
+		in.inBackground(func() { p.check(os.RemoveAll(filepath.Join(p.dir, in.hosts[0].name(), "daemon"))) })
+		p.startDaemons(in)
+		p.wait(outageTime)
+		p.expectPriorities(0, 5)
+		p.setReaders(steady, in)
+		p.wait(twoSamples)
+		p.expectPriorities(5, 5)
+	}}
+	playOnce(t, o, &unjudged, phases[0], testseed.Seed(t), func(r result) {
+		if r.Late > 0 {
+			t.Errorf("%d requests were late", r.Late)
+		}
+	})
+}
