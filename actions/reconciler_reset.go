@@ -8,18 +8,18 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Reset describes an instance that is at priority 0 after a deployment, while its availability rule is open.
+// Reset describes an instance that a deployment has reset while its availability rule is open.
 type Reset struct {
 	Key   situations.Key // the open item
 	Claim string         // the name under which its rule restores values
-	// Priority is the value to restore, unless the engine has one already.
+	// Priority is the value to restore, unless the engine has one already. It is 0 for a rule with another lever.
 	Priority int
-	// SampledAt is the time of the sample that shows the 0.
+	// SampledAt is the time of the sample that shows the reset.
 	SampledAt time.Time
 }
 
-// AdoptReset makes the 0 a lowering of the rule, which then completes it and later restores the priority. It returns
-// that priority, or false if the item has closed or the queue was changed since the sample.
+// AdoptReset has the rule lower the instance again. A priority of 0 becomes part of that lowering. It returns
+// the priority to restore, or false if the item has closed or the queue was changed since the sample.
 func AdoptReset(e *Engine, r Reset) (priority string, ok bool) {
 	priority, ok = e.reconciler.adoptReset(&r)
 	if ok {
@@ -44,6 +44,9 @@ func (e *reconciler) adoptReset(r *Reset) (priority string, ok bool) {
 			e.own.claims.Drop(tg.Target, cl.Attr)
 			e.own.lowerings.Drop(tg.Target, cl.Attr)
 		}
+	}
+	if r.Priority == 0 {
+		return "", true
 	}
 	if cl := e.own.claims.Get(tg.Target, situations.AttrPriority); cl != nil {
 		return cl.Baseline, true

@@ -83,11 +83,11 @@ func (t *tickRun) availabilityVerdict(sl *slot, it *item) Verdict {
 }
 
 // updateTracker adds the loaded row to the item's serviceTracker. It returns false if the row lacks the
-// readers or the depth.
+// readers or the depth, or has just lost the ages.
 func (t *tickRun) updateTracker(it *item) bool {
 	s, tracker := it.situation, it.ensureTracker()
 	current, ok := readQueueValues(&t.eval, t.at)
-	if !ok {
+	if !ok || it.hasJustLostMonitoring(&current) {
 		return false
 	}
 	if gap := current.at.Sub(tracker.scheduled.latest.at); gap < 0 || gap > (formula.MaxGapIntervals+1)*s.tickInterval {
@@ -112,6 +112,16 @@ func (t *tickRun) updateTracker(it *item) bool {
 		}
 	}
 	return true
+}
+
+// hasJustLostMonitoring reports whether MONQ was turned off since the last sample of an outage, as a deployment does.
+// A reader that hangs or is behind would then look healthy. One sample's delay gives the daemon time to turn MONQ on again.
+func (it *item) hasJustLostMonitoring(current *queueReading) bool {
+	s, last := it.situation, &it.existingTracker().scheduled.latest
+	isOutage := s.checksService() && it.state != nil && it.state.isOpen()
+	isLost := last.monitored && !current.monitored
+	isNextSample := current.at.Sub(last.at).Abs() < s.tickInterval+s.tickInterval/2
+	return isOutage && isLost && isNextSample
 }
 
 // fastSamplesPerInterval is the highest number of samples in one interval.

@@ -35,7 +35,7 @@ func listProtected(ctx context.Context, env *cmdutil.Env, c *protect.Command, fo
 	var gaps []httpapi.Protection
 	var lacking []string
 	for _, q := range list {
-		table.Add(q.Queue, string(q.State), orDash(describeInstances(q.Instances)), describeOptions(q.Rule))
+		table.Add(q.Queue, string(q.State), orDash(describeInstances(&q)), describeOptions(q.Rule))
 		if q.Text != "" {
 			gaps = append(gaps, httpapi.Protection{Queue: q.Queue, State: string(q.State), Gaps: []httpapi.Gap{{Text: q.Text, Fix: q.Fix}}})
 		}
@@ -47,18 +47,21 @@ func listProtected(ctx context.Context, env *cmdutil.Env, c *protect.Command, fo
 	writeProtection(&b, gaps, width)
 	if len(lacking) > 0 {
 		slices.Sort(lacking)
-		fmt.Fprintf(&b, "\nRules are missing or differ on %s; run: situationd protect --sync\n", wording.List(slices.Compact(lacking), maxNamed))
+		fmt.Fprintf(&b, "\nRules are missing or differ on %s; run: situationd protect --sync\nIf a member has missed an unprotect, repeat that instead.\n", wording.List(slices.Compact(lacking), maxNamed))
 	}
 	_, err = b.WriteTo(env.Stdout)
 	return err
 }
 
-func describeInstances(instances []protect.ListedInstance) string {
+func describeInstances(q *protect.Listed) string {
 	var list []string
-	for _, in := range instances {
+	for _, in := range q.Instances {
 		state := strconv.Itoa(in.Priority)
 		if in.Lowered {
 			state += ", lowered"
+		}
+		if in.State != "" && in.State != q.State {
+			state += ", itself " + string(in.State)
 		}
 		list = append(list, in.QMgr+" ("+state+")")
 	}

@@ -81,3 +81,9 @@ func (h protectHost) verdicts(ctx context.Context, include func(queue string) bo
 	}
 	return d.checks.protector.current(include, d.settledItems(d.engine.Snapshot().Items))
 }
+
+// redo implements actions.Options.Redo.
+func (h protectHost) redo(claim, item string) bool {
+	h.daemon.checks.member.NoteUndone(item)
+	return h.daemon.runner.Redo(claim, item)
+}

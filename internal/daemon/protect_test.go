@@ -116,6 +116,12 @@ func TestProtect_TakesOnlyItsOwnRulesFromOperators(t *testing.T) {
 	}
 	d = w.start(Options{})
 	w.eventually("the warning", func() bool { return warns(d, "line 3 has another form; the last good rules stay in force") })
+	if err := os.WriteFile(stored, []byte(start+"availability: {queue: A, by: priority, max_wait: 2m}\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := d.Reload(t.Context(), "alice"); err == nil || !strings.Contains(err.Error(), "checksums are missing") {
+		t.Errorf("reload without the checksums: %v", err)
+	}
 	if err := os.Remove(stored); err != nil {
 		t.Fatal(err)
 	}

@@ -119,7 +119,7 @@ func (d *Daemon) wireEngine(owner string, v6 bool, keeper actions.Keeper, state 
 		Inactive:       coordination{d}.inactiveReason,
 		Confirm:        coordination{d}.confirmLease,
 		Reapply:        d.reapplyFunc(),
-		Redo:           func(claim, item string) bool { return d.runner.Redo(claim, item) },
+		Redo:           protectHost{d}.redo,
 	})
 	if err != nil || !d.observe {
 		return err

@@ -141,13 +141,12 @@ func (c *Client) poll(ctx context.Context, p *peer) time.Duration {
 	return pause
 }
 
-// PollNow polls the answering peers that share a queue, and waits for the results.
+// PollNow polls the peers that share a queue, and waits for the results.
 func (c *Client) PollNow(ctx context.Context) {
 	if c == nil {
 		return
 	}
-	answering := slices.DeleteFunc(slices.Clone(c.sharing("")), func(p *peer) bool { return p.lastPoll().err != "" })
-	askEach(answering, func(p *peer) time.Duration { return c.poll(ctx, p) })
+	askEach(c.sharing(""), func(p *peer) time.Duration { return c.poll(ctx, p) })
 }
 
 func (p *peer) lastPoll() pollResult {

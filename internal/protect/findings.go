@@ -29,16 +29,17 @@ type finding struct{ code, text, queue string }
 // findings finds the queues that have lost their protection. A finding becomes a warning once it has lasted, because
 // the members learn of a change one after the other.
 type findings struct {
-	host  *Host
-	rules *ruleStore
-	since map[finding]time.Time
+	host   *Host
+	rules  *ruleStore
+	undone undoneLowerings
+	since  map[finding]time.Time
 }
 
 // warnings updates the findings. obs is nil if the last sample failed.
 func (f *findings) warnings(obs *situations.Observation, steps map[string]keptStep, now time.Time) []httpapi.Warning {
 	var found, lasting []finding
 	if obs != nil {
-		found = slices.Concat(f.inSample(obs), unprepared(steps))
+		found = slices.Concat(f.inSample(obs), unprepared(steps), f.undone.tooOften(now))
 	}
 	since, patience := make(map[finding]time.Time, len(found)), f.host.Patience()
 	for _, x := range found {
@@ -126,7 +127,7 @@ func unprepared(steps map[string]keptStep) (found []finding) {
 		case step.TooOften:
 			text = fmt.Sprintf("the instance is reset again and again, so it is prepared only every %.0f minutes; add the prepared attributes to the script that defines it", setup.Pause.Minutes())
 		case step.WaitsFor != "":
-			text = "the priority stays 0, because no daemon would raise the instance on " + step.WaitsFor + " too; once that daemon acts, " + cmdline.RunProtect(queue)
+			text = "the priority stays 0, because no daemon would raise the instance on " + step.WaitsFor + " too; to raise all, " + cmdline.RunProtect(queue)
 		case step.Blind:
 			text = "the priority stays 0 while the other instances are unknown; to raise all, " + cmdline.RunProtect(queue)
 		default:

@@ -18,12 +18,17 @@ type view struct {
 	host *Host
 	// These sets have the queues with an open outage, a priority to restore, and a CLWLUSEQ that the daemon set.
 	open, lowered, claimsUseQ map[string]bool
+	// putUndone has the queues whose PUT(DISABLED) was replaced.
+	putUndone map[string]bool
 	// changing has the queues on which an ALTER of the rule is under way.
 	changing map[string]bool
 }
 
 func newView(host *Host, obs *situations.Observation) *view {
-	v := &view{Facts: host.Facts(obs), host: host, open: map[string]bool{}, lowered: map[string]bool{}, claimsUseQ: map[string]bool{}, changing: map[string]bool{}}
+	v := &view{
+		Facts: host.Facts(obs), host: host,
+		open: map[string]bool{}, lowered: map[string]bool{}, claimsUseQ: map[string]bool{}, changing: map[string]bool{}, putUndone: map[string]bool{},
+	}
 	isOutage := func(k situations.Key, phase situations.Phase) bool {
 		return (phase == situations.Open || phase == situations.Recovering) && k.Situation == setup.SituationOf(k.Queue)
 	}
@@ -36,6 +41,9 @@ func newView(host *Host, obs *situations.Observation) *view {
 		}
 	}
 	for _, claim := range host.Engine.Claims() {
+		if claim.Attr == situations.AttrPut && claim.Foreign {
+			v.putUndone[claim.Target.Queue] = true
+		}
 		if claim.Doubt {
 			v.changing[claim.Target.Queue] = true
 		}
@@ -81,7 +89,8 @@ func (v *view) local(r *setup.Rule) (in *setup.Local, isAbsent bool) {
 	return &setup.Local{
 		QMgr: v.host.QMgr, Queue: r.Queue, Type: row.Type, Base: base,
 		Values: setup.Values{Priority: env.CLWLPRTY, MonQ: baseEnv.MONQ, DefBind: env.DEFBIND}, UseQ: env.CLWLUSEQ, Created: row.Created,
-		Lowered: v.lowered[r.Queue], ClaimsUseQ: v.claimsUseQ[r.Queue], Place: v.place(r.Queue), Paused: !mayAct || v.isHeld(r.Queue, v.Holds),
+		Lowered: v.lowered[r.Queue], ClaimsUseQ: v.claimsUseQ[r.Queue], PutUndone: v.putUndone[r.Queue],
+		Place: v.place(r.Queue), Paused: !mayAct || v.isHeld(r.Queue, v.Holds),
 	}, false
 }
 

@@ -52,6 +52,8 @@ type ListedInstance struct {
 	Readers  int    `json:"readers"`
 	Priority int    `json:"priority"` // before any lowering
 	Lowered  bool   `json:"lowered"`
+	// State is the verdict of its own daemon, as status and doctor show it there. It is left out without a rule.
+	State protection.State `json:"state,omitempty"`
 }
 
 func askStored(ctx context.Context, d *estate.Daemon) (httpapi.Inspection, error) {
@@ -80,23 +82,30 @@ func (c *Command) List(ctx context.Context) ([]Listed, error) {
 		return nil, err
 	}
 	s, found := c.newSite(answers), gapsByQueue{}
+	states := map[string]map[string]protection.State{} // by queue and queue manager
 	for _, d := range s.active {
 		found.add(d.Value.Protection)
+		for _, p := range d.Value.Protection {
+			if states[p.Queue] == nil {
+				states[p.Queue] = map[string]protection.State{}
+			}
+			states[p.Queue][d.Status.QMgr] = protection.State(p.State)
+		}
 	}
 	queues := slices.AppendSeq(s.storedQueues(), maps.Keys(found))
 	slices.Sort(queues)
 	list := []Listed{}
 	for _, queue := range slices.Compact(queues) {
-		list = append(list, s.listed(queue, found.verdict(queue)))
+		list = append(list, s.listed(queue, found.verdict(queue), states[queue]))
 	}
 	return list, nil
 }
 
-func (s *Site) listed(queue string, verdict Verdict) Listed {
+func (s *Site) listed(queue string, verdict Verdict, states map[string]protection.State) Listed {
 	q := Listed{Queue: queue, Rule: s.storedRule(queue), Verdict: verdict, Instances: []ListedInstance{}}
 	for _, in := range s.byQueue[queue] {
 		if len(in.Clusters) > 0 {
-			q.Instances = append(q.Instances, ListedInstance{QMgr: in.QMgr, Readers: in.Readers, Priority: in.Priority, Lowered: in.Lowered})
+			q.Instances = append(q.Instances, ListedInstance{QMgr: in.QMgr, Readers: in.Readers, Priority: in.Priority, Lowered: in.Lowered, State: states[in.QMgr]})
 		}
 	}
 	for _, d := range s.daemons() {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/situationd/situationd/internal/peers/estate"
@@ -42,6 +43,9 @@ func (s *Site) Deliveries() []Delivery {
 		} else {
 			s.cmd.Reporter.Note(fmt.Sprintf("left out: no member with an instance has the rule of %s; run situationd protect %[1]s, or situationd unprotect %[1]s", queue))
 		}
+	}
+	if len(s.storedQueues()) == 0 {
+		s.cmd.Reporter.Note("no member has a stored rule; if all have lost them, protect the queues again")
 	}
 	list := []Delivery{}
 	for _, d := range s.daemons() {
@@ -83,8 +87,8 @@ func (s *Site) deliver(ctx context.Context, d *Delivery) bool {
 	return true
 }
 
-// Levelling returns the commands that give a daemon's instances of some queues IBM's default priority. A deployment
-// cannot starve one of them after that.
+// Levelling returns the commands that give all instances of some stored rules IBM's default priority. A deployment
+// cannot starve one of them after that. Each names its queue managers, because some may lack the rule or a daemon.
 func Levelling(ctx context.Context, d *estate.Daemon, queues []string) (commands []string, err error) {
 	const limit = 3 * time.Second // unprotect must work while the queue manager hangs
 	ctx, cancel := context.WithTimeout(ctx, limit)
@@ -93,7 +97,8 @@ func Levelling(ctx context.Context, d *estate.Daemon, queues []string) (commands
 	rules := byQueue(found.Stored)
 	for _, in := range found.Instances {
 		if r := rules[in.Queue]; r != nil && r.CoversAny(in.Clusters) && in.Priority > 0 {
-			commands = append(commands, setup.Alter(in.Type, in.Queue, setup.AttrPriority, 0))
+			qmgrs := slices.Sorted(slices.Values(append(in.Others, in.QMgr)))
+			commands = append(commands, "on "+strings.Join(qmgrs, ", ")+": "+setup.Alter(in.Type, in.Queue, setup.AttrPriority, 0))
 		}
 	}
 	return commands, err

@@ -297,6 +297,9 @@ func (c *checker) checkRemainingDelays(r *rule, moves bool) {
 		if !c.Config.QueueManager.Features().Messages {
 			fix = "use connect: mqi, and " + fix
 		}
+		if setup.SuggestsReplies(c.Name) {
+			fix = "only if the queue holds no replies, which could leave their requester, " + fix
+		}
 		c.addGap(NoMove, Limit, fix, "no rule moves the waiting messages; they stay until a reader comes back")
 	}
 }

@@ -46,12 +46,21 @@ func findStored(dir string) (path string, fault error) {
 	}
 	text, err := ReadFile(path)
 	if err == nil && !bytes.Equal(text, good) {
-		_, err = parseStored(path, text)
+		err = checkReplacement(path, text)
 	}
 	if err != nil {
 		return copyPath, fmt.Errorf("%w; the last good rules stay in force; to write the file again, %s", err, cmdline.RunSync())
 	}
 	return path, nil
+}
+
+// checkReplacement checks a file that differs from its last good copy. Another member or release may have written it.
+func checkReplacement(path string, text []byte) error {
+	rules, err := parseStored(path, text)
+	if err == nil && setup.LostChecksums(text, rules) {
+		return fmt.Errorf("%s was edited: line 1 and the checksums are missing", path)
+	}
+	return err
 }
 
 // Stored has the rules of situationd protect in a daemon's folder.

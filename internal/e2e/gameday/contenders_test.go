@@ -26,9 +26,9 @@ type contender struct {
 	// priority is the CLWLPRTY of healthy instances; 0 means 5.
 	priority int
 	rules    func(site) (string, error)
-	// storedMove has the options of its rule on a protected site; nil if it keeps its own rules there.
-	storedMove *setup.Move
-	model      func(context.Context, *play, *instance)
+	// stored has the options of its rule on a protected site; nil if it keeps its own rules there.
+	stored *setup.Rule
+	model  func(context.Context, *play, *instance)
 	// instantCommands is set if the commands of its daemons take no time.
 	instantCommands bool
 }
@@ -38,9 +38,9 @@ var (
 	clmDefault  = &contender{id: "clm300", name: "AMQSCLM model, 300 s", interval: 300 * time.Second, priority: clmActive, model: amqsclm(300 * time.Second)}
 	clmFast     = &contender{id: "clm10", name: "AMQSCLM model, 10 s", interval: sampleInterval, priority: clmActive, model: amqsclm(sampleInterval)}
 	article     = &contender{id: "article", name: "article.yaml, 10 s", interval: sampleInterval, warmUp: 5 * time.Minute, rules: articleRules}
-	byPriority  = &contender{id: "priority", name: "situationd by priority", targets: priorityTargets, interval: sampleInterval, rules: availability("priority"), storedMove: &setup.Move{}}
-	byPut       = &contender{id: "put", name: "situationd by put", targets: putTargets, interval: sampleInterval, rules: availability("put")}
-	withBacklog = &contender{id: "backlog", name: "situationd with backlog", targets: backlogTargets, interval: sampleInterval, rules: availability("priority", "backlog: true"), storedMove: &setup.Move{Backlog: true}}
+	byPriority  = &contender{id: "priority", name: "situationd by priority", targets: priorityTargets, interval: sampleInterval, rules: availability("priority"), stored: storedRule("priority", false)}
+	byPut       = &contender{id: "put", name: "situationd by put", targets: putTargets, interval: sampleInterval, rules: availability("put"), stored: storedRule("put", false)}
+	withBacklog = &contender{id: "backlog", name: "situationd with backlog", targets: backlogTargets, interval: sampleInterval, rules: availability("priority", "backlog: true"), stored: storedRule("priority", true)}
 	ideal       = &contender{id: "ideal", name: "ideal watchdog", model: watchIdeally}
 	// sharedQueue is the limit: all readers read one queue at the gateway, so no request waits while a reader is free.
 	sharedQueue = &contender{id: "shared", name: "one shared queue"}

@@ -15,8 +15,12 @@ import (
 	"github.com/situationd/situationd/internal/protect/setup"
 )
 
+func storedRule(by string, backlog bool) *setup.Rule {
+	return &setup.Rule{By: by, Move: &setup.Move{Backlog: backlog}}
+}
+
 // usesProtect reports whether the daemons run a stored rule, for attributes that the site's script lacks.
-func (p *play) usesProtect() bool { return p.site.protected && p.contender.storedMove != nil }
+func (p *play) usesProtect() bool { return p.site.protected && p.contender.stored != nil }
 
 // protect replaces the rules of a host with those that situationd protect would store.
 func (p *play) protect(h *host) {
@@ -25,16 +29,19 @@ func (p *play) protect(h *host) {
 	for _, in := range p.instances {
 		prepared.Instances[in.name] = values
 	}
-	move := *p.contender.storedMove
+	move := *p.contender.stored.Move
 	move.Address = p.site.alias
-	rule := setup.Rule{Queue: p.site.queue(0), Clusters: []string{"C1"}, By: "priority", MaxWait: "1m", Move: &move, Prepared: prepared}
+	rule := setup.Rule{Queue: p.site.queue(0), Clusters: []string{"C1"}, By: p.contender.stored.By, MaxWait: "1m", Move: &move, Prepared: prepared}
 	folder := filepath.Join(p.dir, h.name(), "daemon", h.at.name)
 	p.check(os.MkdirAll(folder, 0o700))
 	p.check(rulecheck.WriteStored(folder, []setup.Rule{rule}))
 	p.check(os.WriteFile(filepath.Join(p.dir, h.name(), "rules.yaml"), []byte("version: 2\nsituations: []\n"), 0o600))
 }
 
-var preparedAttributes = regexp.MustCompile(` (CLWLPRTY|MONQ|DEFBIND)\(\w+\)`)
+var preparedAttributes = map[string]*regexp.Regexp{
+	"priority": regexp.MustCompile(` (CLWLPRTY|MONQ|DEFBIND)\(\w+\)`),
+	"put":      regexp.MustCompile(` (MONQ|DEFBIND)\(\w+\)`),
+}
 
 // deploy runs the site's own script. It resets the attributes that protect has set, and so changes nothing for the
 // other contenders. It skips a queue manager that is down.
@@ -44,7 +51,8 @@ func (p *play) deploy(instances ...*instance) {
 	}
 	for _, in := range instances {
 		for _, definition := range p.site.definitions(in.priority) {
-			err := in.run(p.ctx, preparedAttributes.ReplaceAllString(definition, "")+" REPLACE")
+			script := preparedAttributes[p.contender.stored.By].ReplaceAllString(definition, "")
+			err := in.run(p.ctx, script+" REPLACE")
 			p.logger.Info("the site's script runs", "qmgr", in.name, "error", err)
 		}
 	}
@@ -129,6 +137,17 @@ var deployments = []*outage{
 		p.deploy(p.instances...)
 		p.wait(twoSamples)
 		p.expectPriorities(0, 5)
+		p.setReaders(dead, p.instances[1])
+		p.wait(2 * twoSamples)
+		p.expectPriorities(5, 5)
+		p.setReaders(steady, p.instances...)
+	}},
+	{id: "while a reader hangs", script: func(p *play) {
+		p.setReaders(stalled, p.instances[0])
+		p.wait(maxWait)
+		p.deploy(p.instances[0])
+		p.wait(3 * sampleInterval)
+		p.expectPriorities(0, 5)
 		p.setReaders(steady, p.instances[0])
 	}},
 	{id: "a daemon is down", script: func(p *play) {
@@ -153,6 +172,10 @@ func TestDeployments(t *testing.T) {
 		o.noneLate = true
 		games = append(games, newGame(o, testseed.Seed(t), withBacklog))
 	}
+	lowered := &outage{id: "by put", site: site{protected: true}, noneLate: true, script: func(p *play) {
+		midway(func(p *play, in *instance) { p.deploy(in) })(p, p.instances[0], outageTime)
+	}}
+	games = append(games, newGame(lowered, testseed.Seed(t), byPut))
 	playAll(t, games...)
 	for _, g := range games {
 		g.reportMisses(t.Errorf)

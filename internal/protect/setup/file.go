@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -132,4 +133,9 @@ func parseRule(line string) Rule {
 		r.Move = &Move{Backlog: has("backlog"), Address: has("address"), Nonpersistent: has("nonpersistent"), BackedOut: has("backed_out")}
 	}
 	return r
+}
+
+// LostChecksums reports whether a file with these rules has no checksums, although release 0.4.0 did not write it.
+func LostChecksums(data []byte, rules []Rule) bool {
+	return !bytes.Contains(data, []byte(formatHeading)) && !bytes.Equal(data, Render(rules))
 }

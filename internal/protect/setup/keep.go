@@ -24,7 +24,9 @@ type Local struct {
 	UseQ, Created string
 	// Lowered is set if the daemon has a priority to restore, and ClaimsUseQ if it has set CLWLUSEQ(ANY).
 	Lowered, ClaimsUseQ bool
-	Place               Place
+	// PutUndone is set if the daemon has set PUT(DISABLED), and puts are enabled again.
+	PutUndone bool
+	Place     Place
 	// Paused is set during a hold, and while the daemon may not act.
 	Paused bool
 }
@@ -54,6 +56,8 @@ type Step struct {
 	Set Values
 	// Restore is the priority that the instance gets when the rule restores it, or 0.
 	Restore int
+	// LowerAgain is set if a rule by put must repeat its lowering.
+	LowerAgain bool
 	// WaitsFor names an instance that would starve if this one were raised.
 	WaitsFor string
 	// Blind is set if the priority waits until the other instances are known.
@@ -64,7 +68,7 @@ type Step struct {
 }
 
 // IsEmpty reports whether there is nothing to do now.
-func (s *Step) IsEmpty() bool { return s.Set == Values{} && s.Restore == 0 }
+func (s *Step) IsEmpty() bool { return s.Set == Values{} && s.Restore == 0 && !s.LowerAgain }
 
 // Changes returns the changes for s.Set. Each replaces IBM's default, and no other value.
 func (s *Step) Changes(in *Local) []Change {
@@ -87,7 +91,7 @@ func Decide(r *Rule, m *Memory, in *Local, others []Other, now time.Time) Step {
 	case !m.Due.Counted && m.isSpent(now):
 		return Step{Report: Keeps, TooOften: true}
 	}
-	s := Step{Report: Keeps}
+	s := Step{Report: Keeps, LowerAgain: m.Due.Put && in.Place == Outside}
 	if m.Due.Others {
 		s.Set = missingValues(r, in)
 	}

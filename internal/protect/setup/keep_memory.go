@@ -44,6 +44,7 @@ type Due struct {
 	Cause    Cause `json:"cause"`
 	Priority bool  `json:"priority,omitempty"`
 	Others   bool  `json:"others,omitempty"` // MONQ and DEFBIND
+	Put      bool  `json:"put,omitempty"`    // the rule's PUT(DISABLED)
 	// Counted is set once the work counts against the Burst.
 	Counted bool `json:"counted,omitempty"`
 }
@@ -60,7 +61,7 @@ func Remember(old Memory, p *Prepared, qmgr string) Memory {
 // Observe compares a sample with the record, and notes the work that it calls for.
 func (m *Memory) Observe(r *Rule, in *Local) {
 	if cause := m.findCause(r, in); cause != "" {
-		m.Due = Due{Cause: cause, Priority: r.ByPriority(), Others: cause != LoneZero || m.Due.Others}
+		m.Due = Due{Cause: cause, Priority: r.ByPriority(), Others: cause != LoneZero || m.Due.Others, Put: true}
 	}
 	if in.Priority > 0 {
 		m.Usual = in.Priority
@@ -69,7 +70,8 @@ func (m *Memory) Observe(r *Rule, in *Local) {
 	if missingValues(r, in) == (Values{}) {
 		m.Due.Others = false
 	}
-	if !m.Due.Priority && !m.Due.Others {
+	m.Due.Put = m.Due.Put && in.PutUndone
+	if !m.Due.Priority && !m.Due.Others && !m.Due.Put {
 		m.Due = Due{}
 	}
 	m.Seen = in.Values
@@ -85,17 +87,15 @@ func (m *Memory) findCause(r *Rule, in *Local) Cause {
 		return Recreated
 	case m.Absent:
 		return IsNew
-	case in.Priority > 0:
-		return ""
 	case m.showsDeployment(r, in):
 		return Deployment
-	case m.Due.Priority, in.Lowered, !r.ByPriority(), !r.Prepared.RaiseZero:
+	case in.Priority > 0, m.Due.Priority, in.Lowered, !r.ByPriority(), !r.Prepared.RaiseZero:
 		return ""
 	}
 	return LoneZero
 }
 
-// showsDeployment reports whether the attributes of an instance at priority 0 were reset together.
+// showsDeployment reports whether the attributes of an instance were reset together.
 func (m *Memory) showsDeployment(r *Rule, in *Local) bool {
 	prepared := r.Prepared.valuesOn(in.QMgr)
 	monQReset := IsMonitored(m.Seen.MonQ) && !IsMonitored(in.MonQ)
@@ -104,6 +104,11 @@ func (m *Memory) showsDeployment(r *Rule, in *Local) bool {
 	// The 0 proves nothing under a rule by put, or while the daemon's own CLWLUSEQ stands.
 	zeroIsUsual := !r.ByPriority() || in.ClaimsUseQ && in.UseQ == useQAny
 	switch {
+	case in.PutUndone:
+		return monQReset || defBindReset
+	case in.Priority > 0:
+		mayBeRestored := r.ByPriority() && m.Seen.Priority == 0 // the rule's restore would hide the deployment's 0
+		return mayBeRestored && (monQReset || defBindReset)
 	case in.Lowered && useQReset:
 		return !m.Due.Priority || monQReset || defBindReset // the claim shows the same reset until it is handled
 	case zeroIsUsual && prepared.MonQ != "" && prepared.DefBind != "":
@@ -134,10 +139,12 @@ func (m *Memory) Attempted(s *Step, succeeded bool, now time.Time) {
 		return
 	}
 	m.Due.Others = false
+	m.Due.Put = m.Due.Put && !s.LowerAgain
 	if s.Set.Priority > 0 || s.Restore > 0 {
 		m.Due.Priority = false
 	}
 	// The next reset may come before the next sample.
+	m.Seen.Priority = cmp.Or(s.Set.Priority, m.Seen.Priority)
 	m.Seen.MonQ = cmp.Or(s.Set.MonQ, m.Seen.MonQ)
 	m.Seen.DefBind = cmp.Or(s.Set.DefBind, m.Seen.DefBind)
 }

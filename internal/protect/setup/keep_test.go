@@ -59,6 +59,10 @@ func forget(k *kept)               { k.memory = Memory{} }
 func unlisted(k *kept)             { k.in.QMgr = "QM9" }
 func byPut(k *kept)                { k.rule.By = "put" }
 
+func restore(k *kept) {
+	k.in = Local{QMgr: "QM1", Values: Values{5, k.in.MonQ, k.in.DefBind}, UseQ: "QMGR", Place: Inside}
+}
+
 func lower(k *kept) {
 	k.in.Priority = 0
 	k.in.UseQ = "ANY"
@@ -99,6 +103,7 @@ func TestDecide(t *testing.T) {
 		"unserved":                            {[]event{place(Outside), deploy}, atZero, 5},
 		"no reader yet":                       {[]event{place(Undecided), deploy}, atZero, 0},
 		"the reader arrives":                  {[]event{place(Undecided), deploy, sample, place(Inside)}, ready, 0},
+		"deployed just before the restore":    {[]event{lower, sample, deploy, restore}, ready, 0},
 		"lowered, then deployed":              {[]event{lower, sample, deploy, resetUseQ}, atZero, 5},
 		"lowered, and only CLWLUSEQ shows it": {[]event{lower, sample, resetUseQ}, atZero, 5},
 		"lowered, then a person's DEFBIND":    {[]event{lower, sample, set(Values{0, "MEDIUM", "OPEN"})}, Values{0, "MEDIUM", "OPEN"}, 0},

@@ -125,7 +125,7 @@ func (p *Plan) chooseMoving(stored *Rule, o *Options) bool {
 	case stored == nil:
 		moves = o.MoveIfNew
 	}
-	if !moves || !suggestsReplies(queue) {
+	if !moves || !SuggestsReplies(queue) {
 		return moves
 	}
 	// Release 0.4.0 gave no warning, so its rule does not show that the person has accepted the risk.
@@ -198,7 +198,7 @@ func (p *Plan) addNotes() {
 		}
 	}
 	m := p.Rule.Move
-	note(m == nil && !suggestsReplies(p.Rule.Queue), "Waiting messages stay until a reader comes back; --move moves them, which changes their order.")
+	note(m == nil && !SuggestsReplies(p.Rule.Queue), "Waiting messages stay until a reader comes back; --move moves them, which changes their order.")
 	note(m != nil && !m.BackedOut, "Messages that a reader has backed out stay; --backed-out moves them too.")
 	note(m != nil && m.Backlog, "Messages also move from behind a slow reader. If readers use selectors or get by id, write the rule by hand.")
 	note(m != nil && m.Nonpersistent, "Messages that are not persistent move too, and a failing channel may lose them.")

@@ -70,7 +70,7 @@ func (p *Plan) choosePriorities(stored *Rule, level bool) map[string]int {
 	for i := range p.Instances {
 		present[p.Instances[i].QMgr] = p.Instances[i].Priority
 	}
-	meant := withoutResets(present, stored)
+	meant := p.withoutResets(present, stored)
 	top := highest(meant)
 	taken := slices.Collect(maps.Values(meant))
 	chosen := map[string]int{}
@@ -84,20 +84,27 @@ func (p *Plan) choosePriorities(stored *Rule, level bool) map[string]int {
 	return chosen
 }
 
-// withoutResets replaces each 0 of a queue that is protected by priority. protect leaves no instance at 0, so
-// such an instance is new or was reset, and is no reserve.
-func withoutResets(present map[string]int, stored *Rule) map[string]int {
-	if stored == nil || !stored.ByPriority() {
-		return present
-	}
-	prepared := cmp.Or(stored.Prepared, &Prepared{})
+// withoutResets replaces each 0 that belongs to a new or reset instance, and not to a reserve. Under a stored rule by
+// priority that is every 0, because protect leaves none.
+func (p *Plan) withoutResets(present map[string]int, stored *Rule) map[string]int {
 	meant := maps.Clone(present)
-	for qmgr, priority := range present {
-		if priority == 0 {
-			meant[qmgr] = prepared.priorityFor(qmgr, 0, present)
+	for _, in := range p.Instances {
+		switch {
+		case in.Priority > 0:
+		case stored != nil && stored.ByPriority():
+			meant[in.QMgr] = cmp.Or(stored.Prepared, &Prepared{}).priorityFor(in.QMgr, 0, present)
+		case p.has(in.looksResetBeside):
+			meant[in.QMgr] = highest(present)
 		}
 	}
 	return meant
+}
+
+// looksResetBeside reports whether the instance lacks a prepared attribute that one with a priority has.
+func (in *Instance) looksResetBeside(other Instance) bool {
+	lacksMonQ := in.MonQ == defaultMonQ && IsMonitored(other.MonQ)
+	lacksDefBind := in.Bound && !other.Bound
+	return other.Priority > 0 && (lacksMonQ || lacksDefBind)
 }
 
 // aboveZero returns the priority that replaces current. A reserve at 0 rises to 1, above a lowered instance,

@@ -130,3 +130,11 @@ func TestMake_PatternMovesNoReplies(t *testing.T) {
 		}
 	}
 }
+
+func TestMake_RecognizesAResetWithoutAStoredRule(t *testing.T) {
+	list := instances(5, 0)
+	list[0].MonQ, list[1].MonQ = "MEDIUM", "QMGR"
+	if p, err := Make(list, nil, &Options{}); err != nil || p.Priorities["QM2"] != 5 {
+		t.Errorf("got %v, %v; want QM2 at 5", p, err)
+	}
+}
