@@ -117,7 +117,7 @@ func (t *tickRun) updateTracker(it *item) bool {
 // hasJustLostMonitoring reports whether MONQ was turned off since the last sample of an outage, as a deployment does.
 // A reader that hangs or is behind would then look healthy. One sample's delay gives the daemon time to turn MONQ on again.
 func (it *item) hasJustLostMonitoring(current *queueReading) bool {
-	s, last := it.situation, &it.existingTracker().scheduled.latest
+	s, last := it.situation, &it.existingTracker().newest.latest
 	isOutage := s.checksService() && it.state != nil && it.state.isOpen()
 	isLost := last.monitored && !current.monitored
 	isNextSample := current.at.Sub(last.at).Abs() < s.tickInterval+s.tickInterval/2

@@ -86,6 +86,21 @@ func (k *Keeper) DropHold(ctx context.Context, queue string) error {
 	return k.withConn(func(c *ibmmq.Conn) error { return c.DropHold(ctx, queue) })
 }
 
+// ReadReset returns the queues that are recorded as waiting for their prepared priority.
+func (k *Keeper) ReadReset(ctx context.Context) ([]string, error) {
+	rows, err := Display(ctx, k.link, ibmmq.ResetRecords.Noun, ibmmq.ResetRecords.Name)
+	return ibmmq.ResetIn(rows), err
+}
+
+// KeepReset replaces the queues that ReadReset returns.
+func (k *Keeper) KeepReset(ctx context.Context, queues []string) error {
+	rows, err := Display(ctx, k.link, ibmmq.ResetRecords.Noun, ibmmq.ResetRecords.Name)
+	if err != nil {
+		return err
+	}
+	return k.withConn(func(c *ibmmq.Conn) error { return c.KeepReset(ctx, rows, queues) })
+}
+
 // ReadTurn reads the entry of the lease.
 func (k *Keeper) ReadTurn(ctx context.Context) (t ibmmq.Turn, err error) {
 	err = k.withConn(func(c *ibmmq.Conn) error {

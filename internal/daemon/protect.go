@@ -21,11 +21,15 @@ var preparedAttributes = []string{setup.AttrDefBind, setup.AttrMonQ}
 // wireProtect builds this daemon's part of situationd protect.
 func (d *Daemon) wireProtect() {
 	h := protectHost{d}
+	var resets protect.ResetRecord
+	if d.lease != nil {
+		resets = backend.NewKeeper(d.link)
+	}
 	d.checks.member = protect.NewMember(&protect.Host{
 		QMgr: d.qmgr, Dir: d.dir, Config: d.config, Logger: d.logger, Journal: d.folder.recorder,
 		Link: d.link, Manager: backend.NewManager(d.link), Engine: d.engine, Runner: d.runner,
 		Rules: d.rules.Load, Reload: d.reloadRules, Refusal: h.refusal, ConfirmLease: coordination{d}.confirmLease, Peek: h.peek,
-		Peers: d.peers, Facts: h.facts, Verdicts: h.verdicts, Patience: d.intervals.peerValidity,
+		Peers: d.peers, Resets: resets, Facts: h.facts, Verdicts: h.verdicts, Patience: d.intervals.peerValidity,
 		AdoptReset: func(r actions.Reset) (string, bool) { return actions.AdoptReset(d.engine, r) },
 		Members:    func() []estate.Member { return estateOf(d.peers.Members(), d.peers.URLs()) },
 	})

@@ -1,6 +1,7 @@
 package protect
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -28,6 +29,7 @@ var errOutdated = errors.New("the sample is out of date")
 // keeper prepares the local instances again after a reset; setup.Decide has the rules. Member.work guards it.
 type keeper struct {
 	host          *Host
+	handover      handover
 	memory, saved map[string]setup.Memory
 	notBefore     time.Time // earlier samples may show the values of an unfinished protect
 	// changedAt has the queues that the keeper has changed, until a sample shows the change.
@@ -42,7 +44,7 @@ type keptStep struct {
 }
 
 func newKeeper(host *Host) *keeper {
-	k := &keeper{host: host, memory: map[string]setup.Memory{}, changedAt: map[string]time.Time{}}
+	k := &keeper{host: host, handover: handover{host: host}, memory: map[string]setup.Memory{}, changedAt: map[string]time.Time{}}
 	if err := readJSON(filepath.Join(host.Dir, memoryFile), &k.saved); err != nil {
 		host.Logger.Warn("cannot read the last attributes of the protected queues; comparing with the stored rules", "file", memoryFile, "error", err)
 		k.saved = nil
@@ -63,6 +65,7 @@ func (k *keeper) run(ctx context.Context, rules *loadedRules, obs *situations.Ob
 	}
 	maps.DeleteFunc(k.memory, func(queue string, _ setup.Memory) bool { return rules.byQueue[queue] == nil })
 	v, steps := newView(k.host, obs), map[string]keptStep{}
+	k.inherit(k.handover.take(ctx, v), rules)
 	var work []*setup.Local
 	for _, queue := range slices.Sorted(maps.Keys(rules.byQueue)) {
 		if r := rules.byQueue[queue]; r.Keeps() {
@@ -75,6 +78,7 @@ func (k *keeper) run(ctx context.Context, rules *loadedRules, obs *situations.Ob
 		}
 	}
 	k.publish(steps) // first, because the peers wait for it
+	k.handover.record(ctx, k.waiting(steps))
 	if len(work) > 0 {
 		if k.act(ctx, work, steps, v) {
 			k.host.Runner.SampleSoon()
@@ -84,15 +88,43 @@ func (k *keeper) run(ctx context.Context, rules *loadedRules, obs *situations.Ob
 	return waits
 }
 
+// inherit continues the work that another daemon has recorded.
+func (k *keeper) inherit(queues []string, rules *loadedRules) {
+	for _, queue := range queues {
+		if r := rules.byQueue[queue]; r != nil && r.Keeps() && r.ByPriority() {
+			memory := setup.Remember(k.memory[queue], r.Prepared, k.host.QMgr)
+			memory.Due.Cause = cmp.Or(memory.Due.Cause, setup.Deployment)
+			memory.Due.Priority = true
+			k.memory[queue] = memory
+		}
+	}
+}
+
+// waiting returns the sorted queues whose priority is due, and is not part of their step.
+func (k *keeper) waiting(steps map[string]keptStep) (queues []string) {
+	for queue, step := range steps {
+		if k.memory[queue].Due.Priority && step.Set.Priority == 0 && step.Restore == 0 {
+			queues = append(queues, queue)
+		}
+	}
+	slices.Sort(queues)
+	return queues
+}
+
 // decide returns the step for the instance of a rule. The instance is nil if the sample allows no new decision.
 func (k *keeper) decide(r *setup.Rule, v *view) (keptStep, *setup.Local) {
 	last := k.lastSteps()[r.Queue]
 	changedAt, wasChanged := k.changedAt[r.Queue]
-	if !v.Sample.At.After(changedAt) || v.isOutdated(r.Queue) {
+	if !v.Sample.At.After(changedAt) {
+		return last, nil
+	}
+	memory := setup.Remember(k.memory[r.Queue], r.Prepared, k.host.QMgr)
+	if v.isOutdated(r.Queue) {
+		memory.Seen.Priority = 0 // the rule lowers or restores it, which may hide the 0 of a deployment
+		k.memory[r.Queue] = memory
 		return last, nil
 	}
 	delete(k.changedAt, r.Queue)
-	memory := setup.Remember(k.memory[r.Queue], r.Prepared, k.host.QMgr)
 	in, isAbsent := v.local(r)
 	if in == nil {
 		memory.Absent = memory.Absent || isAbsent

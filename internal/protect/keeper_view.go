@@ -85,14 +85,15 @@ func (v *view) local(r *setup.Rule) (in *setup.Local, isAbsent bool) {
 	if env.DEFBIND == "" || baseEnv.MONQ == "" { // the sample began under other rules
 		return nil, false
 	}
-	mayAct := !v.Observe && cmp.Or(v.Inactive, v.Unproven, v.Storage) == ""
 	return &setup.Local{
 		QMgr: v.host.QMgr, Queue: r.Queue, Type: row.Type, Base: base,
 		Values: setup.Values{Priority: env.CLWLPRTY, MonQ: baseEnv.MONQ, DefBind: env.DEFBIND}, UseQ: env.CLWLUSEQ, Created: row.Created,
 		Lowered: v.lowered[r.Queue], ClaimsUseQ: v.claimsUseQ[r.Queue], PutUndone: v.putUndone[r.Queue],
-		Place: v.place(r.Queue), Paused: !mayAct || v.isHeld(r.Queue, v.Holds),
+		Place: v.place(r.Queue), Paused: !v.mayAct() || v.isHeld(r.Queue, v.Holds),
 	}, false
 }
+
+func (v *view) mayAct() bool { return !v.Observe && cmp.Or(v.Inactive, v.Unproven, v.Storage) == "" }
 
 func (v *view) isHeld(queue string, holds []actions.PersonHold) bool {
 	return len(actions.HoldsOn(holds, queue, v.row(queue), time.Now())) > 0

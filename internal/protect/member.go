@@ -50,6 +50,7 @@ type Host struct {
 	Runner  *situations.Runner
 	Journal actions.Recorder
 	Peers   *peers.Client // nil without peers
+	Resets  ResetRecord   // nil if no other daemon can act for the queue manager
 	Rules   func() *situations.RuleSet
 	Members func() []estate.Member
 	// Refusal returns the reason why the daemon accepts no rules, or "".

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/protect/setup"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/situations"
 )
@@ -51,7 +52,7 @@ func (c *checker) checkStarving(r *rule) {
 		case in.ClwlPrty == 0 && c.wantsMessages(in):
 			c.addGap(Starved, Missing, "on "+in.QMgr+": "+c.alterCommand(situations.VerbPriority, level),
 				"the instance on %s is served, but gets no messages: its priority is 0, and no daemon has set that", in.QMgr)
-		case in.ClwlPrty == 0 && stored != nil && isUnreported(in):
+		case in.ClwlPrty == 0 && isNewWithoutDaemon(in, stored):
 			c.addGap(Starved, Limit, addPeersFix, "the instance on %s gets no messages: its priority is 0, and no daemon reports on it", in.QMgr)
 		case isOldRule && c.wantsMessages(in):
 			c.addGap(Starved, Limit, cmdline.RunProtect(c.Name, "--level")+"; for a real reserve, leave out the flag",
@@ -60,8 +61,14 @@ func (c *checker) checkStarving(r *rule) {
 	}
 }
 
-func isUnreported(in *situations.Instance) bool {
-	return !in.Local && lacksReport(in) && !isUnserved(in)
+// isNewWithoutDaemon reports whether an instance came after protect, and has no report. The silent daemon of an older
+// instance may have lowered it.
+func isNewWithoutDaemon(in *situations.Instance, stored *setup.Rule) bool {
+	if in.Local || stored == nil || stored.Prepared == nil {
+		return false
+	}
+	_, isKnown := stored.Prepared.Instances[in.QMgr]
+	return !isKnown && lacksReport(in) && !isUnserved(in)
 }
 
 func takesPuts(in *situations.Instance) bool { return in.Put && in.Reachable && !in.Suspended }

@@ -96,6 +96,9 @@ func (a *auditor) compareAll(ctx context.Context) {
 					routes[row.Queue] = a.realRoute(ctx, row.Queue)
 				}
 				for _, statement := range wrongDestinations(&row.Flow, routes[row.Queue], states[in].up && in.runsOn(h.number)) {
+					if n := a.deployed.Load(); n > 0 { // each deployment changes the routes anew
+						statement += fmt.Sprintf(", after deployment %d", n)
+					}
 					a.record(h, row.Queue+": "+statement, fmt.Sprint("new messages go to ", routes[row.Queue]), maxSamplesWrong)
 				}
 			}

@@ -39,7 +39,7 @@ var (
 	clmFast     = &contender{id: "clm10", name: "AMQSCLM model, 10 s", interval: sampleInterval, priority: clmActive, model: amqsclm(sampleInterval)}
 	article     = &contender{id: "article", name: "article.yaml, 10 s", interval: sampleInterval, warmUp: 5 * time.Minute, rules: articleRules}
 	byPriority  = &contender{id: "priority", name: "situationd by priority", targets: priorityTargets, interval: sampleInterval, rules: availability("priority"), stored: storedRule("priority", false)}
-	byPut       = &contender{id: "put", name: "situationd by put", targets: putTargets, interval: sampleInterval, rules: availability("put"), stored: storedRule("put", false)}
+	byPut       = &contender{id: "put", name: "situationd by put", targets: putTargets, interval: sampleInterval, rules: availability("put")}
 	withBacklog = &contender{id: "backlog", name: "situationd with backlog", targets: backlogTargets, interval: sampleInterval, rules: availability("priority", "backlog: true"), stored: storedRule("priority", true)}
 	ideal       = &contender{id: "ideal", name: "ideal watchdog", model: watchIdeally}
 	// sharedQueue is the limit: all readers read one queue at the gateway, so no request waits while a reader is free.

@@ -49,6 +49,7 @@ func (p *play) deploy(instances ...*instance) {
 	if !p.usesProtect() {
 		return
 	}
+	p.deployed.Add(1)
 	for _, in := range instances {
 		for _, definition := range p.site.definitions(in.priority) {
 			script := preparedAttributes[p.contender.stored.By].ReplaceAllString(definition, "")
@@ -159,6 +160,13 @@ var deployments = []*outage{
 		p.wait(twoSamples)
 		p.expectPriorities(5, 5)
 	}},
+	{id: "a failover while the priority waits", site: site{standby: true}, script: func(p *play) {
+		p.stopDaemons(p.instances[1])
+		p.deploy(p.instances...)
+		p.wait(twoSamples)
+		p.failOver(p.instances[0])
+		p.startDaemons(p.instances[1])
+	}},
 	{id: "a failover", site: site{standby: true}, script: func(p *play) {
 		p.failOver(p.instances[0])
 		p.deploy(p.instances[0])
@@ -175,7 +183,9 @@ func TestDeployments(t *testing.T) {
 	lowered := &outage{id: "by put", site: site{protected: true}, noneLate: true, script: func(p *play) {
 		midway(func(p *play, in *instance) { p.deploy(in) })(p, p.instances[0], outageTime)
 	}}
-	games = append(games, newGame(lowered, testseed.Seed(t), byPut))
+	storedPut := *byPut
+	storedPut.stored = storedRule("put", false)
+	games = append(games, newGame(lowered, testseed.Seed(t), &storedPut))
 	playAll(t, games...)
 	for _, g := range games {
 		g.reportMisses(t.Errorf)

@@ -51,9 +51,10 @@ type play struct {
 	tracer       process
 	ledger       ledger
 
-	begin     time.Time   // when the outage begins
-	premature int         // see expectNoChange
-	poisonous atomic.Bool // the poison message kills its reader
+	begin     time.Time    // when the outage begins
+	premature int          // see expectNoChange
+	deployed  atomic.Int64 // the runs of the site's script
+	poisonous atomic.Bool  // the poison message kills its reader
 }
 
 func newPlay(ctx context.Context, t *testing.T, s site, c *contender, dir string) *play {
