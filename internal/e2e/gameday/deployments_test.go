@@ -91,13 +91,29 @@ func (p *play) expectPriorities(want ...int) {
 	p.t.Helper()
 	var got []int
 	for _, in := range p.instances {
-		queues, err := in.queues(p.ctx)
-		p.check(err)
-		got = append(got, queues[p.site.queue(0)].Attributes.ClwlPrty)
+		got = append(got, p.priorityOf(in))
 	}
 	if p.usesProtect() && !slices.Equal(got, want) {
 		p.t.Errorf("the priorities are %v, want %v", got, want)
 	}
+}
+
+// expectNoRaise checks that an instance stays at 0 for some time, under a stored rule.
+func (p *play) expectNoRaise(in *instance, d time.Duration) {
+	p.t.Helper()
+	raised := false
+	for end := time.Now().Add(d); time.Now().Before(end); p.wait(20 * time.Millisecond) {
+		raised = raised || p.usesProtect() && p.priorityOf(in) > 0
+	}
+	if raised {
+		p.t.Errorf("%s was raised", in.name)
+	}
+}
+
+func (p *play) priorityOf(in *instance) int {
+	queues, err := in.queues(p.ctx)
+	p.check(err)
+	return queues[p.site.queue(0)].Attributes.ClwlPrty
 }
 
 const twoSamples = 2 * sampleInterval
@@ -146,8 +162,8 @@ var deployments = []*outage{
 	{id: "while a reader hangs", script: func(p *play) {
 		p.setReaders(stalled, p.instances[0])
 		p.wait(maxWait)
-		p.deploy(p.instances[0])
-		p.wait(3 * sampleInterval)
+		p.deploy(p.instances...)
+		p.expectNoRaise(p.instances[0], twoSamples)
 		p.expectPriorities(0, 5)
 		p.setReaders(steady, p.instances[0])
 	}},
@@ -215,4 +231,24 @@ func TestDeployments_LostFolder(t *testing.T) {
 			t.Errorf("%d requests were late", r.Late)
 		}
 	})
+}
+
+// The daemon starts beside old messages, so its rule has only one edge, and the startup grace holds that.
+func TestDeployments_AdoptedPriorityIsPutBack(t *testing.T) {
+	t.Parallel()
+	o := &outage{site: site{protected: true}, script: func(p *play) {
+		in := p.instances[0]
+		p.stopDaemons(in)
+		p.setReaders(dead, in)
+		p.wait(maxWait)
+		p.deploy(in)
+		p.startDaemons(in)
+		p.wait(maxWait)
+		p.expectPriorities(0, 5)
+		p.setReaders(dead, p.instances[1])
+		p.wait(2 * twoSamples)
+		p.expectPriorities(5, 5)
+		p.setReaders(steady, p.instances...)
+	}}
+	playOnce(t, o, withBacklog, phases[0], testseed.Seed(t), func(result) {})
 }
