@@ -114,14 +114,15 @@ func (t *tickRun) updateTracker(it *item) bool {
 	return true
 }
 
-// hasJustLostMonitoring reports whether MONQ was turned off since the last sample of an outage, as a deployment does.
-// A reader that hangs or is behind would then look healthy. One sample's delay gives the daemon time to turn MONQ on again.
+// hasJustLostMonitoring reports whether MONQ was turned off since the last sample, as a deployment does, and the verdict
+// depends on it. A reader that hangs would look healthy, and one that polls would look dead. One sample's delay gives
+// the daemon time to turn MONQ on again.
 func (it *item) hasJustLostMonitoring(current *queueReading) bool {
-	s, last := it.situation, &it.existingTracker().newest.latest
-	isOutage := s.checksService() && it.state != nil && it.state.isOpen()
-	isLost := last.monitored && !current.monitored
-	isNextSample := current.at.Sub(last.at).Abs() < s.tickInterval+s.tickInterval/2
-	return isOutage && isLost && isNextSample
+	s, last := it.situation, &it.existingTracker().newest
+	isLost := s.checksService() && last.latest.monitored && !current.monitored
+	isNeeded := last.polls || it.state != nil && it.state.isOpen()
+	isNextSample := current.at.Sub(last.latest.at).Abs() < s.tickInterval+s.tickInterval/2
+	return isLost && isNeeded && isNextSample
 }
 
 // fastSamplesPerInterval is the highest number of samples in one interval.

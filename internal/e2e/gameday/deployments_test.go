@@ -143,10 +143,7 @@ var deployments = []*outage{
 		p.deploy(p.instances[0])
 		p.wait(maxWait)
 		p.expectPriorities(0, 5)
-		p.setReaders(dead, p.instances[1]) // the rule puts the instance back, as after a lowering of its own
-		p.wait(2 * twoSamples)
-		p.expectPriorities(5, 5)
-		p.setReaders(steady, p.instances...)
+		p.setReaders(steady, p.instances[0])
 	}},
 	{id: "while lowered", script: func(p *play) {
 		p.setReaders(dead, p.instances[0])
@@ -154,10 +151,7 @@ var deployments = []*outage{
 		p.deploy(p.instances...)
 		p.wait(twoSamples)
 		p.expectPriorities(0, 5)
-		p.setReaders(dead, p.instances[1])
-		p.wait(2 * twoSamples)
-		p.expectPriorities(5, 5)
-		p.setReaders(steady, p.instances...)
+		p.fail(p.instances[0], dead, maxWait)
 	}},
 	{id: "while a reader hangs", script: func(p *play) {
 		p.setReaders(stalled, p.instances[0])
@@ -190,18 +184,19 @@ var deployments = []*outage{
 }
 
 func TestDeployments(t *testing.T) {
+	seed := testseed.Seed(t)
 	var games []*game
 	for _, o := range deployments {
 		o.site.protected = true
 		o.noneLate = true
-		games = append(games, newGame(o, testseed.Seed(t), withBacklog))
+		games = append(games, newGame(o, seed, withBacklog))
 	}
 	lowered := &outage{id: "by put", site: site{protected: true}, noneLate: true, script: func(p *play) {
 		midway(func(p *play, in *instance) { p.deploy(in) })(p, p.instances[0], outageTime)
 	}}
 	storedPut := *byPut
 	storedPut.stored = storedRule("put", false)
-	games = append(games, newGame(lowered, testseed.Seed(t), &storedPut))
+	games = append(games, newGame(lowered, seed, &storedPut))
 	playAll(t, games...)
 	for _, g := range games {
 		g.reportMisses(t.Errorf)
