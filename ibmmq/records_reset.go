@@ -13,7 +13,7 @@ var ResetRecords = Display{Noun: "NAMELIST", Name: resetPrefix + "*"}
 
 const (
 	resetPrefix      = "SITD.RESET."
-	maxNamelistNames = 256 // MQ_MAX_NAMELIST_NAME_COUNT
+	maxNamelistNames = 256 // MQNC_MAX_NAMELIST_NAME_COUNT
 )
 
 // ResetIn returns the sorted queues in the answer to ResetRecords.

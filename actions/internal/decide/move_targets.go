@@ -28,7 +28,7 @@ const (
 
 // AliasNeedsAddress is the reason why the messages behind a clustered alias stay.
 const AliasNeedsAddress = "a put to a clustered alias resolves to the local queue behind it; " +
-	"its messages move only if the rule has redistribute: {address: true}, or by hand with --address"
+	"its messages move only if the rule has redistribute: {address: true}"
 
 // PatternNeedsNames is the reason why a version 1 rule does not move messages off queues that it selects by
 // pattern.
