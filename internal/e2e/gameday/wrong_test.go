@@ -33,13 +33,12 @@ func failEveryPut(ctx context.Context, p *play, at *instance) {
 	p.check(at.run(context.WithoutCancel(ctx), "ALTER QLOCAL(PAY.Q0) PUT(ENABLED)"))
 }
 
-// neverRestore works like AMQSCLM while its reader is dead, and does nothing otherwise.
+// neverRestore works like AMQSCLM until the middle of the outage, so it never sees the reader return.
 func neverRestore(ctx context.Context, p *play, at *instance) {
-	for pause(ctx, sampleInterval) {
-		if !at.readers[0].healthy() {
-			calls := context.WithoutCancel(ctx)
-			p.check(at.session(calls, "wrong", func(conn mqengine.Conn) error { return clmPoll(calls, p, at, conn) }))
-		}
+	calls := context.WithoutCancel(ctx)
+	lastPoll := p.begin.Add(outageTime / 2)
+	for pause(ctx, sampleInterval) && time.Now().Before(lastPoll) {
+		p.check(at.session(calls, "wrong", func(conn mqengine.Conn) error { return clmPoll(calls, p, at, conn) }))
 	}
 }
 
