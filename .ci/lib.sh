@@ -4,7 +4,8 @@ trap 'rm -rf "$logs"' EXIT
 trap 'exit 130' INT
 
 # With the detector in blowfish, a password comparison takes ten times as long, and first logins time out.
-race_flags=(-race -vet=off -tags pebblegozstd -gcflags=golang.org/x/crypto/blowfish=-race=false)
+# The detector of Go 1.26 can crash if two processors fire timers on virtual time: go.dev/issue/78156.
+race_flags=(-race -cpu=1 -vet=off -tags pebblegozstd -gcflags=golang.org/x/crypto/blowfish=-race=false)
 
 # section NAME COMMAND...: runs the command, and notes its verdict and time for the table.
 section() {

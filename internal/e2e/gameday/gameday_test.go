@@ -7,14 +7,12 @@ import (
 	"io"
 	"os"
 	"regexp"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
-	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 )
 
@@ -42,10 +40,6 @@ func TestMain(m *testing.M) {
 		os.Stdout = os.Stderr
 	}
 	debug.SetGCPercent(800) // a play has little live memory and much garbage
-	if proctest.RaceEnabled {
-		// The detector of Go 1.26 can crash if two processors fire timers of one bubble: go.dev/issue/78156.
-		runtime.GOMAXPROCS(1)
-	}
 	m.Run()
 }
 
