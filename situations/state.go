@@ -127,10 +127,12 @@ func decodeState(b []byte) (State, error) {
 	if err := json.Unmarshal(b, &s); err != nil {
 		return State{}, fmt.Errorf("%w: %w", errUnreadableState, err)
 	}
+	hasNegativeCount := min(s.Count, s.Gone, s.Sequence) < 0
+	isOutOfRange := s.Phase > Recovering || s.Held < 0 || hasNegativeCount
 	switch {
 	case s.Version != stateVersion:
 		return State{}, fmt.Errorf("%w: it has version %d, this release reads %d", errUnreadableState, s.Version, stateVersion)
-	case s.Phase > Recovering || s.Count < 0 || s.Held < 0 || s.Gone < 0 || s.Sequence < 0:
+	case isOutOfRange:
 		return State{}, fmt.Errorf("%w: its numbers are out of range", errUnreadableState)
 	}
 	return State{

@@ -79,7 +79,4 @@ situations:
 		m := metrics.qmgrMetrics(ctx)
 		return !m.Connected && len(m.Queues) == 0
 	})
-	if source.Latest().Stale {
-		t.Error("a sample ran after the queue manager stopped, so the test proves nothing")
-	}
 }

@@ -174,8 +174,10 @@ func (s *Site) add(a *estate.Answer[httpapi.Inspection]) {
 			s.spare = append(s.spare, r)
 		}
 	}
+	refuses := !slices.Contains(s.active, best)
 	for _, in := range best.Value.Instances {
-		if in.QMgr = a.QMgr; !slices.Contains(s.active, best) {
+		in.QMgr = a.QMgr
+		if refuses {
 			in.Obstacle = "the daemon refuses the change"
 		}
 		s.byQueue[in.Queue] = append(s.byQueue[in.Queue], in)
