@@ -113,6 +113,12 @@ func ReadyAmong(row *Row, lever Lever, include func(*Instance) bool) int {
 	return formula.ReadyAmong(row, lever, include)
 }
 
+// PulseMarks are the findings of the pulses, which look for queues without a reader between samples.
+type PulseMarks = formula.PulseMarks
+
+// Evidence is the result of a closer look at a queue whose status can be read in several ways.
+type Evidence = formula.Evidence
+
 // Service states whether applications take the messages of a queue instance.
 type Service = formula.Service
 

@@ -133,7 +133,8 @@ var mayImport = map[string][]string{
 	"situations/internal/formula":  {"situations/yamlfile"},
 	"situations/internal/rule":     {"situations/yamlfile", "situations/internal/formula"},
 	"situations/internal/rulefile": {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule"},
-	"situations":                   {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule", "situations/internal/rulefile"},
+	"situations/internal/service":  {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule"},
+	"situations":                   {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule", "situations/internal/rulefile", "situations/internal/service"},
 
 	"internal/tools/importer/ruletext": {"situations/yamlfile"},
 	"internal/tools/importer/tivoli":   {"internal/util/textfile", "situations", "mqengine/mqsc", "internal/tools/importer/ruletext"},
@@ -162,19 +163,20 @@ var testOnly = []string{"internal/e2e/testseed", "internal/e2e/testzone", "mqeng
 // pure lists the packages that use no I/O, clock, randomness or goroutines. Files whose names start with one of
 // the listed prefixes are exempt: they are the package's shell.
 var pure = map[string][]string{
-	"internal/util/textfile": nil,
-	"internal/util/cmdline":  nil,
-	"mqengine/mqi":           nil,
-	"mqengine/api":           nil,
-	"mqengine/object":        nil,
-	"mqengine/mqsc":          nil,
-	"mqengine/pcf":           nil,
-	"mqengine/selector":      nil,
-	"mqengine/workload":      nil,
-	"mqengine/repository":    nil,
-	"mqengine/channel":       nil,
-	"mqengine/qmgr":          nil,
-	"redistribute":           {"run"},
+	"situations/internal/service": nil,
+	"internal/util/textfile":      nil,
+	"internal/util/cmdline":       nil,
+	"mqengine/mqi":                nil,
+	"mqengine/api":                nil,
+	"mqengine/object":             nil,
+	"mqengine/mqsc":               nil,
+	"mqengine/pcf":                nil,
+	"mqengine/selector":           nil,
+	"mqengine/workload":           nil,
+	"mqengine/repository":         nil,
+	"mqengine/channel":            nil,
+	"mqengine/qmgr":               nil,
+	"redistribute":                {"run"},
 
 	"actions/internal/decide": nil,
 

@@ -77,6 +77,9 @@ type Row struct {
 	// Moved is the last time, in Unix milliseconds, at which the daemon moved messages off the base
 	// queue. It is 0 if that was long ago.
 	Moved int64 `json:",omitempty"`
+	// Pulse has the findings of the pulses between samples, and Evidence those of a closer look at a queue in doubt.
+	Pulse    PulseMarks `json:",omitzero"`
+	Evidence Evidence   `json:",omitzero"`
 	// Created is CRDATE and CRTIME of a local queue. It is blank if unknown, and in recorded samples.
 	Created string `json:"-"`
 	// Host is the name of the daemon's host, for ${HOST}. Recorded samples and rule tests have none.

@@ -47,6 +47,10 @@ type Action struct {
 	// BackedOut also moves messages that a reader has backed out fewer than BOTHRESH times. Only an availability
 	// rule of version 2 leaves them on the queue otherwise.
 	BackedOut bool `json:",omitempty"`
+	// BackedOutOnce moves such a message one hop, ever. An intent has it only once the outage has lasted half of max_wait.
+	BackedOutOnce bool `json:",omitempty"`
+	// Early moves messages as soon as a steady reader has left, instead of after half of max_wait.
+	Early bool `json:",omitempty"`
 	// Clusters are the clusters for suspend and resume; empty means all clusters of the queue manager.
 	Clusters []string
 	// Idle is the time without an MQGET after which stop_connection ends the connection of a

@@ -59,6 +59,9 @@ type Situation struct {
 	// IgnoreBehind is set by `behind: ignore`: an instance whose messages wait too long still counts as
 	// served.
 	IgnoreBehind bool
+	// Quick is set for an availability rule of version 2 that states none of sample, for and clear_for. It acts on
+	// Row.Pulse.
+	Quick bool
 	// FlapMemory is set only for the situation NAME.idle of an availability rule. If the instance is lowered
 	// again within FlapMemory of being restored, ClearFor doubles. It grows to at most FlapMemory.
 	FlapMemory   time.Duration

@@ -187,6 +187,7 @@ func (l availabilityLoader) buildServiceSituation(s *parsedSituation, keys yamlf
 // stated ones against it.
 func (l availabilityLoader) deriveAvailabilityTimes(s *parsedSituation, settings *sharedSettings) {
 	s.For, s.ClearFor, s.MaxWait = settings.openAfter, settings.clearAfter, settings.maxWait
+	s.Quick = settings.sampleNode == nil && settings.forNode == nil && settings.clearForNode == nil
 	if settings.clearForNode == nil {
 		s.ClearFor = rule.Persistence{Samples: defaultForSamples}
 	}

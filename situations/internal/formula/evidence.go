@@ -1,0 +1,26 @@
+package formula
+
+import "time"
+
+// PulseMarks are the findings of the pulses, which look for queues without a reader between samples. A reader is
+// steady if every pulse for half of max_wait saw it.
+type PulseMarks struct {
+	// Deserted is set from the second pulse that misses a steady reader, until a reader is back.
+	Deserted bool `json:",omitempty"`
+	// Exclusive is set with Deserted unless that reader is known to have opened the queue for shared input.
+	Exclusive bool `json:",omitempty"`
+	// Returned is set while the reader that came back to a deserted queue stays.
+	Returned bool `json:",omitempty"`
+}
+
+// Evidence is the result of a closer look at a queue whose status can be read in several ways.
+type Evidence struct {
+	// HandlesRead is set if the states of the input handles (HSTATE) were read since the last sample.
+	HandlesRead bool `json:",omitempty"`
+	// ReaderWaited is set if a reader then waited in MQGET, although the queue held old messages.
+	ReaderWaited bool `json:",omitempty"`
+	// Browsed is set if a browse has found the oldest message that a reader could get. A browse does not see the
+	// messages in the readers' hands. OldestAvailable is the age of that message, and 0 if there is none.
+	Browsed         bool          `json:",omitempty"`
+	OldestAvailable time.Duration `json:",omitempty"`
+}

@@ -1,0 +1,2 @@
+// Package service decides whether the readers of one queue instance take its messages in time.
+package service
