@@ -122,7 +122,7 @@ func plain(v any) any {
 func trialValues() []any {
 	return []any{
 		nil, true, false, 0, 1, 5, 50, 1000, -1, 1.5,
-		"", "true", "never", "text", "a b", "x:y", "5m", "1h30m", "2d", "0s", "-5m", "5 m", "2 samples", "0 samples", "1 sample", "30%", "101%", "7",
+		"", "true", "never", "once", "text", "a b", "x:y", "5m", "1h30m", "2d", "0s", "-5m", "5 m", "2 samples", "0 samples", "1 sample", "30%", "101%", "7",
 		"0 3 * * *", "@hourly", "ENABLED", "disabled", "QUIESCE", "all", "any", "off", "revert", "each_item", "First_Item", "managed_system",
 		"after_false", "every_sample", "act", "notify", "critical", "put", "rank", "DCQ1", "DCQ*", "!DCQ*", "QM2/DCQ1", "QM2/CHANNEL(TO.QM1)",
 		strings.Repeat("Q", 49), strings.Repeat("x", 257),
@@ -378,7 +378,7 @@ func TestSchema_AgreesWithTheLoaders(t *testing.T) {
 		try(s, key.Place+" without "+key.Name, func(m map[string]any) { delete(m, key.Name) })
 		try(s, key.Place+" with "+key.Name+"s", func(m map[string]any) { m[key.Name+"s"] = "x" })
 	}
-	for _, key := range []string{"backlog", "backed_out"} { // actions and availability rules share the keys of redistribute, but only one of them accepts these two
+	for _, key := range []string{"backlog", "backed_out", "early"} { // actions and availability rules share the keys of redistribute, but only one of them accepts these
 		for _, place := range []string{"an action", "availability"} {
 			try(scaffoldOf(yamlfile.Key{Place: place, Name: "redistribute"}), place+": redistribute: "+key, func(m map[string]any) {
 				delete(m, "priority")

@@ -64,7 +64,7 @@ var shapes = map[string]node{
 	"an action": allOf(
 		exactlyOne(situations.ActionVerbs()...),
 		when(required("redistribute"), node{"maxProperties": 1}),
-		with("redistribute", node{"not": node{"type": "object", "anyOf": anyRequired("backlog", "backed_out")["anyOf"]}}), // only in an availability rule
+		with("redistribute", node{"not": node{"type": "object", "anyOf": anyRequired("backlog", "backed_out", "early")["anyOf"]}}), // only in an availability rule
 		when(required("allow_last"), anyRequired("put", "rank", "priority", "weight", "stop_channel", "suspend")),
 		when(required("useq"), anyRequired("rank", "priority")),
 	),

@@ -110,6 +110,7 @@ var values = map[string]node{
 	"file or URL":                        refTo("some-text"),
 	"host(port)":                         refTo("some-text"),
 	"true or false":                      refTo("bool"),
+	"true, false or once":                anyOf(refTo("bool"), words("once")),
 	"duration":                           refTo("lasting"),
 	"cron line":                          refTo("cron"),
 	"duration or cron line":              anyOf(refTo("lasting"), refTo("cron")),

@@ -158,10 +158,7 @@ func (p *printer) printAvailability() {
 	if s.Observe {
 		p.printLine("observe: true")
 	}
-	p.printLine("max_wait: %s   # alerts and moves %s after the instance was last served", yamlfile.FormatDuration(s.MaxWait), yamlfile.FormatDuration(OverdueAfter(s)))
-	p.printLine("sample: %s", yamlSchedule(&s.Schedule))
-	p.printLine("for: %s", FormatPersistence(&s.For))
-	p.printLine("clear_for: %s", FormatPersistence(&s.ClearFor))
+	p.printAvailabilityTimes()
 	p.printLine("behind: %s", map[bool]string{false: "lower", true: "ignore"}[s.IgnoreBehind])
 	if len(s.Served.ranges) > 0 {
 		p.printLine("served: %s", s.Served.toYAML())
@@ -177,6 +174,23 @@ func (p *printer) printAvailability() {
 		p.printLine("alert: never")
 	}
 	p.printAlert()
+}
+
+// printAvailabilityTimes prints the times of an availability rule. The derived times of a quick rule are comments,
+// because a rule that states them is not quick.
+func (p *printer) printAvailabilityTimes() {
+	s := p.s
+	steps, prefix := "alerts and moves", ""
+	if s.Quick {
+		prefix = "# "
+	}
+	if s.Quick && len(s.Actions) > 1 && s.Actions[1].Early {
+		steps = "alerts"
+	}
+	p.printLine("max_wait: %s   # %s %s after the instance was last served", yamlfile.FormatDuration(s.MaxWait), steps, yamlfile.FormatDuration(OverdueAfter(s)))
+	p.printLine("%ssample: %s", prefix, yamlSchedule(&s.Schedule))
+	p.printLine("%sfor: %s", prefix, FormatPersistence(&s.For))
+	p.printLine("%sclear_for: %s", prefix, FormatPersistence(&s.ClearFor))
 }
 
 // printConditions prints the conditions of a situation, omitting those that are not set.
@@ -323,6 +337,12 @@ func FormatRedistribute(a *Action) string {
 	}
 	if a.BackedOut {
 		parts = append(parts, "backed_out: true")
+	}
+	if a.BackedOutOnce {
+		parts = append(parts, "backed_out: once")
+	}
+	if a.Early {
+		parts = append(parts, "early: true")
 	}
 	if len(parts) == 0 {
 		return "true"

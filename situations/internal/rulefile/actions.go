@@ -356,16 +356,39 @@ func (l actionLoader) readIdle(n *yaml.Node) time.Duration {
 // readServiceMoveKeys reads the keys of redistribute that only an availability rule may have. They rest on
 // its max_wait, and on the states that it reports to peers.
 func (l actionLoader) readServiceMoveKeys(a *rule.Action, entries yamlfile.Entries, inAvailability bool) {
-	read := func(key string) bool {
+	valueOf := func(key string) *yaml.Node {
 		n := entries.Get(key)
 		if n != nil && !inAvailability {
 			l.Fail(l.At(entries.Key(key)), "unknown-key", "leave it out, or write: availability: {queue: Q, by: priority, redistribute: {"+key+": true}}",
 				"%s works only in an availability rule", key)
-			return false
+			return nil
 		}
-		return n != nil && l.Boolean(n, key)
+		return n
 	}
-	a.Backlog, a.BackedOut = read("backlog"), read("backed_out")
+	if n := valueOf("backlog"); n != nil {
+		a.Backlog = l.Boolean(n, "backlog")
+	}
+	if n := valueOf("backed_out"); n != nil {
+		l.readBackedOut(a, n)
+	}
+	if n := valueOf("early"); n != nil {
+		a.Early = l.Boolean(n, "early")
+	}
+}
+
+// readBackedOut reads the value of backed_out: a boolean, or once.
+func (l actionLoader) readBackedOut(a *rule.Action, n *yaml.Node) {
+	const help = "write: backed_out: once\nonce moves such a message one hop, true moves it every time, and false leaves it"
+	word, ok := l.Scalar(n, "backed_out", help)
+	switch {
+	case !ok:
+	case strings.EqualFold(word, "once"):
+		a.BackedOutOnce = true
+	case yamlfile.Listed(word, []string{"true", "false"}) != "":
+		a.BackedOut = l.Boolean(n, "backed_out")
+	default:
+		l.Fail(l.At(n), "value", help, "backed_out is true, false or once, not %s", word)
+	}
 }
 
 // rejectBacklogWithNever reports the key backlog in a map that also forbids all moves. The map is that of

@@ -1,6 +1,7 @@
 package rulefile
 
 import (
+	"slices"
 	"time"
 
 	"gopkg.in/yaml.v3"
@@ -162,6 +163,7 @@ func (l availabilityLoader) buildServiceSituation(s *parsedSituation, keys yamlf
 	s.Formula = formula.StandIn(l.builtinFormula("IPPROCS == 0", s.lever), "not served", rule.AssessedAttrs)
 	s.OnClear = []rule.Action{{Verb: formula.VerbRevert, ClaimName: s.Actions[0].ClaimName}}
 	l.deriveAvailabilityTimes(s, settings)
+	l.warnOfIneffectiveEarly(s, keys)
 	if n := keys.Get("behind"); n != nil {
 		s.IgnoreBehind = l.OneOf(n, "behind", []string{"lower", "ignore"}) == "ignore"
 	}
@@ -180,6 +182,15 @@ func (l availabilityLoader) buildServiceSituation(s *parsedSituation, keys yamlf
 		s.Alert = nil
 	default:
 		l.Fail(l.At(n), "unknown-value", "leave it out for a warning, or write a map such as {severity: critical}", "alert is a map or never")
+	}
+}
+
+// warnOfIneffectiveEarly warns of `early: true` in a rule that states its own times, and so ignores the pulse.
+func (l availabilityLoader) warnOfIneffectiveEarly(s *parsedSituation, keys yamlfile.Entries) {
+	isEarly := slices.ContainsFunc(s.Actions, func(a rule.Action) bool { return a.Early })
+	if isEarly && !s.Quick {
+		l.Warn(l.At(keys.Get("redistribute")), "early", "leave out sample, for and clear_for, also under defaults: they follow from max_wait\nor leave out early",
+			"early has no effect: a rule with sample, for or clear_for keeps those times")
 	}
 }
 

@@ -201,7 +201,7 @@ const (
 var version2Keys = map[string][]string{
 	placeDefaults:     {"for", "clear_for", "max_wait"},
 	placeAvailability: {"max_wait", "clear_for", "behind", "guard"},
-	placeRedistribute: {"confirm", "backlog", "backed_out"},
+	placeRedistribute: {"confirm", "backlog", "backed_out", "early"},
 }
 
 // Version2Keys lists the keys of a section that only version 2 rule files allow.

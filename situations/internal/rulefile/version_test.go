@@ -66,6 +66,11 @@ func TestVersion2_OneFindingWithPositionAndFix(t *testing.T) {
 		{"version: 1", "redistribute: {address: true, confirm: peer}", "confirm", "needs version 2", "version: 2"},
 		{"version: 1", "redistribute: {backlog: true}", "backlog", "backlog in redistribute needs version 2", "version: 2"},
 		{"version: 1", "redistribute: {backed_out: true}", "backed_out", "needs version 2", "version: 2"},
+		{"version: 1", "redistribute: {early: true}", "early", "needs version 2", "version: 2"},
+		{"version: 2", "redistribute: {backed_out: twice}", "twice", "backed_out is true, false or once, not twice", "write: backed_out: once"},
+		{"version: 2", "redistribute: {backed_out: [once]}", "[once]", "backed_out", "write: backed_out: once"},
+		{"version: 2", "sample: 5s, redistribute: {early: true}", "{early", "early has no effect", "leave out sample"},
+		{"version: 2\ndefaults: {clear_for: 1m}", "redistribute: {early: true}", "{early", "early has no effect", "also under defaults"},
 		{"version: 2", "redistribute: {never: true, backlog: true}", "backlog", "never forbids every move", "write either"},
 		{"version: 2", "redistribute: never, backlog: true", "backlog", "never forbids every move", "write either"},
 		{"version: 1\ndefaults: {for: 1m}", "", "for", "for in defaults needs version 2", "version: 2"},
@@ -88,6 +93,7 @@ func TestVersion2_PrintedRulesLoadAlike(t *testing.T) {
 	comments := regexp.MustCompile(`#.*`)
 	for _, keys := range []string{
 		"", "cluster: C1, max_wait: 20s, redistribute: {address: true, confirm: peer, rate: 5, backlog: true, backed_out: true}, alert: never",
+		"redistribute: {backed_out: once, early: true}",
 		`behind: ignore, served: "Mon 08:00-09:00", guard: {min_available: 2}, alert: {severity: critical, labels: {a: b}}`,
 	} {
 		rs, _ := Load(availabilityFile("version: 2", keys))
@@ -109,6 +115,21 @@ func TestVersion2_SamplesTheAssessedAttributes(t *testing.T) {
 	}
 	if !needs.ReaderNames || !needs.Clustered {
 		t.Errorf("needs: %+v", needs)
+	}
+}
+
+func TestVersion2_EarlyAndOnce(t *testing.T) {
+	t.Parallel()
+	rs, ps := Load(availabilityFile("version: 2", "redistribute: {backed_out: once, early: true}"))
+	if len(ps) > 0 {
+		t.Fatal(yamlfile.FormatText(ps))
+	}
+	if a := rs.Situations[0].Actions[1]; !a.Early || !a.BackedOutOnce || a.BackedOut {
+		t.Errorf("the move is %+v", a)
+	}
+	printed := mustLoad(t, string(rule.Print(rs))).Situations[0]
+	if a := printed.Actions[1]; !printed.Quick || !a.Early || !a.BackedOutOnce {
+		t.Errorf("the printed rule differs:\n%s", rule.Print(rs))
 	}
 }
 
