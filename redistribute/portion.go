@@ -12,6 +12,8 @@ type Look struct {
 	// Oldest is the age of the oldest message, rounded down to seconds. It is 0 without AgeKnown.
 	Oldest   time.Duration
 	AgeKnown bool
+	// GetDisabled is set for GET(DISABLED).
+	GetDisabled bool
 }
 
 // advancedSince reports whether the oldest message of an earlier Look is gone. Ages are rounded, so the oldest

@@ -154,6 +154,22 @@ const (
 	StateKeepsUp = formula.StateKeepsUp
 )
 
+// Health is the verdict on another instance: its state, and the evidence for it.
+type Health = formula.Health
+
+// Basis is the evidence for the state of another instance.
+type Basis = formula.Basis
+
+// The kinds of evidence, from the weakest to the strongest.
+const (
+	// BasisNone means that no daemon reports on the instance, or that its report is inconclusive.
+	BasisNone = formula.BasisNone
+	// BasisRemembered means that the daemon is silent, and its last report called the instance unserved.
+	BasisRemembered = formula.BasisRemembered
+	// BasisReported means that the daemon has reported the state recently.
+	BasisReported = formula.BasisReported
+)
+
 // Group is the kind of item that a situation watches, as in Tivoli; each has its own
 // attributes.
 type Group = formula.Group

@@ -24,6 +24,10 @@ type Room struct {
 	MaxDepth   int
 	MaxMsgL    int
 	Unserved   bool
+	// Remembered is set if the daemon is silent. The Room then has only the verdict Unserved, and no figures.
+	Remembered bool
+	// Expires is when the verdict Unserved ends, unless a later report repeats it. It is zero for other verdicts.
+	Expires time.Time
 	// Look is a snapshot of the queue's depth, readers and oldest message. It is nil unless it was requested and
 	// the other daemon's release supports it.
 	Look  *Look
@@ -128,22 +132,14 @@ func (c *capacity) otherQMgrs() []string {
 	return slices.Sorted(maps.Keys(c.qmids))
 }
 
-// readyInstances returns the queue managers that ReadyElsewhere counts. It tests one instance at a time,
-// and marks the others as suspended, which leaves the highest rank unchanged.
+// readyInstances returns the queue managers that ReadyElsewhere counts.
 func readyInstances(row *situations.Row, lever actions.Lever) []string {
-	isolated := situations.Row{Instances: slices.Clone(row.Instances), V6: row.V6}
-	for i := range isolated.Instances {
-		isolated.Instances[i].Suspended = true
-	}
 	var names []string
-	for i := range isolated.Instances {
-		in := &isolated.Instances[i]
-		in.Suspended = row.Instances[i].Suspended
-		if actions.ReadyElsewhere(isolated, lever) > 0 {
-			names = append(names, in.QMgr)
-		}
-		in.Suspended = true
-	}
+	ranked := situations.Row{Instances: row.Instances, V6: row.V6 || lever.V6}
+	situations.ReadyAmong(&ranked, lever.Lever, func(in *situations.Instance) bool {
+		names = append(names, in.QMgr)
+		return true
+	})
 	slices.Sort(names)
 	return slices.Compact(names)
 }
@@ -245,7 +241,12 @@ func (c *capacity) recordReports(reports []Room, asked time.Time, settled int) {
 		inTransit += n
 	}
 	c.askedAt, c.settledAtLastAsk = time.Now(), settled
-	for _, r := range reports { // a daemon that no longer answers keeps its last report
+	// A daemon that no longer answers keeps its last report, until that expires.
+	maps.DeleteFunc(c.reports, func(_ string, r Room) bool { return !r.Expires.IsZero() && !asked.Before(r.Expires) })
+	for _, r := range reports {
+		if r.Remembered && c.confirm == actions.ConfirmNone {
+			continue // such a run uses only the figures
+		}
 		c.reports[r.QMgr], c.unreported[r.QMgr] = r, min(inTransit, c.sent[r.QMgr])
 	}
 	c.recordLooks(reports, asked)
@@ -290,6 +291,9 @@ func (c *capacity) forecast(ctx context.Context) (limits []api.MoveRoom, free ma
 	}
 	free = map[string]int{}
 	for _, r := range c.askPeers(ctx, c.queue, c.otherQMgrs()) {
+		if r.Remembered {
+			continue
+		}
 		limits = append(limits, api.MoveRoom{QMID: r.QMID, Messages: unlimited, MaxMsgL: r.MaxMsgL})
 		free[r.QMgr] = max(r.Free, 0)
 	}

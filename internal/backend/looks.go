@@ -95,6 +95,7 @@ func (l *Looker) inquire(ctx context.Context, name string) inquiry {
 	if err != nil {
 		l.link.logger.Debug("cannot read the status of a queue for a move", "queue", name, "error", err)
 	}
+	disabled := getDisabledQueues(ctx, conn, name)
 	for _, row := range rows {
 		depth, err := strconv.Atoi(strings.TrimSpace(row["CURDEPTH"]))
 		if err != nil {
@@ -103,7 +104,20 @@ func (l *Looker) inquire(ctx context.Context, name string) inquiry {
 		age, err := strconv.Atoi(strings.TrimSpace(row["MSGAGE"])) // blank without MONQ
 		in.looks[row["QUEUE"]] = Look{
 			At: in.at, Depth: depth, Readers: numberOrZero(row["IPPROCS"]), Oldest: time.Duration(max(age, 0)) * time.Second, AgeKnown: err == nil && age >= 0,
+			GetDisabled: disabled[row["QUEUE"]],
 		}
 	}
 	return in
+}
+
+// getDisabledQueues returns the queues with GET(DISABLED), which their status does not show.
+func getDisabledQueues(ctx context.Context, conn Conn, name string) map[string]bool {
+	disabled := map[string]bool{}
+	rows, _ := query(ctx, conn, "QLOCAL", name, "GET") // after a failure, the verdict of the last sample stands
+	for _, row := range rows {
+		if row["GET"] == "DISABLED" {
+			disabled[row["QUEUE"]] = true
+		}
+	}
+	return disabled
 }

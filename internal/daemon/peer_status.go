@@ -71,7 +71,8 @@ func (p *peerReporter) PeerLook(ctx context.Context, queue string) httpapi.PeerS
 	}
 	q, rows := &out.Queues[0], p.reporter.Latest().Observation.Rows
 	base := q.Queue
-	if row := peers.RowNamed(rows, base); row != nil {
+	row := peers.RowNamed(rows, base)
+	if row != nil {
 		base = cmp.Or(row.Base, base)
 	}
 	lookCtx, cancel := context.WithTimeout(ctx, peerQueryTimeout)
@@ -80,10 +81,9 @@ func (p *peerReporter) PeerLook(ctx context.Context, queue string) httpapi.PeerS
 	if !ok {
 		return p.Peer(ctx, []string{queue}, true)
 	}
-	if q.IPProcs > 0 && look.Readers == 0 && !q.Polls { // the last reader left after the sample
-		q.Service, q.State = string(situations.ServiceUnserved), string(situations.StateUnserved)
-	}
-	q.CurDepth, q.IPProcs, q.Look = look.Depth, look.Readers, &httpapi.PeerLook{AgeS: max(asked.Sub(look.At), 0).Seconds()}
+	peers.ApplyReading(q, row, look.Readers, look.GetDisabled)
+	q.CurDepth = look.Depth
+	q.Look = &httpapi.PeerLook{AgeS: max(asked.Sub(look.At), 0).Seconds()}
 	if age := int(look.Oldest / time.Second); look.AgeKnown && !p.reporter.Service(queue).AgeMisleads {
 		q.Look.MsgAge = &age
 	}
@@ -108,7 +108,8 @@ func (p *peerReporter) readCurrentDepths(ctx context.Context, rows []situations.
 	for i := range queues {
 		q := &queues[i]
 		name := q.Queue
-		if row := peers.RowNamed(rows, name); row != nil && row.Base != "" {
+		row := peers.RowNamed(rows, name)
+		if row != nil && row.Base != "" {
 			name = row.Base
 		}
 		attributes, err := backend.Display(ctx, p.link, "QLOCAL", name)
@@ -116,9 +117,11 @@ func (p *peerReporter) readCurrentDepths(ctx context.Context, rows []situations.
 			q.MaxDepth = 0 // marks the free capacity as unknown, so that a mover does not rely on an old depth
 			continue
 		}
-		if attributes[0]["GET"] == "DISABLED" || q.IPProcs > 0 && attributes[0]["IPPROCS"] == "0" {
-			q.Service = string(situations.ServiceUnserved) // gets were disabled, or the last reader left, after the sample
+		readers, err := strconv.Atoi(attributes[0]["IPPROCS"])
+		if err != nil {
+			readers = q.IPProcs
 		}
+		peers.ApplyReading(q, row, readers, attributes[0]["GET"] == situations.Disabled)
 		for attribute, value := range map[string]*int{"CURDEPTH": &q.CurDepth, "MAXDEPTH": &q.MaxDepth, "MAXMSGL": &q.MaxMsgL} {
 			if n, err := strconv.Atoi(attributes[0][attribute]); err == nil {
 				*value = n

@@ -54,7 +54,7 @@ func TestApp_PeerView(t *testing.T) {
 func TestApp_PeerLook(t *testing.T) {
 	t.Parallel()
 	w := newFixture(t, hostedFile, idleRules)
-	w.write("qm2.mqsc", "DEFINE QLOCAL(Q) MAXDEPTH(70) MONQ(OFF)\nDEFINE QLOCAL(R) MONQ(LOW)\nDEFINE QALIAS(A) TARGET(R) CLUSTER(C1)\n")
+	w.write("qm2.mqsc", "DEFINE QLOCAL(Q) MAXDEPTH(70) MONQ(OFF)\nDEFINE QLOCAL(R) MONQ(LOW)\nDEFINE QLOCAL(S) GET(DISABLED)\nDEFINE QALIAS(A) TARGET(R) CLUSTER(C1)\n")
 	d := w.start(Options{Observe: true})
 	w.eventually("a sample", func() bool { return d.Ready() == nil })
 	latest := *d.source.Latest()
@@ -70,7 +70,7 @@ func TestApp_PeerLook(t *testing.T) {
 	reporter := *d.server.api.peerReporter.reporter
 	reporter.Latest = func() *backend.Latest { return &latest }
 	reporter.Service = func(queue string) situations.ServiceReport {
-		return situations.ServiceReport{Service: situations.ServiceServed, State: situations.StateBusy, Polls: queue == "A", AgeMisleads: queue == "R"}
+		return situations.ServiceReport{Service: situations.ServiceServed, State: situations.StateBusy, Polls: queue == "A" || queue == "S", AgeMisleads: queue == "R"}
 	}
 	p := &peerReporter{link: d.link, looker: d.acting.mover.Looker(), reporter: &reporter, drained: d.server.api.peerReporter.drained}
 	if q := p.PeerLook(t.Context(), "Q").Queues[0]; q.Look == nil || q.Look.MsgAge != nil || q.CurDepth+q.IPProcs != 0 || q.MaxDepth != 70 || q.State != "unserved" || q.Service != "unserved" {
@@ -78,6 +78,13 @@ func TestApp_PeerLook(t *testing.T) {
 	}
 	if q := p.PeerLook(t.Context(), "A").Queues[0]; q.Look == nil || q.Look.MsgAge == nil || q.State != "busy" {
 		t.Errorf("an alias whose reader polls: %+v", q)
+	}
+	if q := p.PeerLook(t.Context(), "S").Queues[0]; q.Look == nil || q.State != "unserved" {
+		t.Errorf("gets are disabled between two polls: %+v", q)
+	}
+	withDepths := p.Peer(t.Context(), []string{"A", "Q", "S"}, true).Queues
+	if got := []string{withDepths[0].State, withDepths[1].State, withDepths[2].State}; !slices.Equal(got, []string{"busy", "unserved", "unserved"}) {
+		t.Errorf("without a look, the states of A, Q and S are %v", got)
 	}
 	if q := p.PeerLook(t.Context(), "R").Queues[0]; q.Look == nil || q.Look.MsgAge != nil {
 		t.Errorf("MsgAge is reported, although the age of an uncommitted put would block every move: %+v", q)

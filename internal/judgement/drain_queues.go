@@ -48,7 +48,7 @@ func whyNotReady(in *situations.Instance) string {
 		return "is put-disabled"
 	case !in.Reachable:
 		return "cannot be reached"
-	case !in.Peer.Known:
+	case !in.HasReport():
 		return "has no daemon among the peers that reports on it"
 	case in.ServiceState() == situations.StateBehind:
 		return "is behind"

@@ -41,7 +41,7 @@ func sparingAdvice(it *Item) Text {
 
 func hasPeerReport(row *situations.Row) bool {
 	for in := range row.OtherInstances() {
-		if in.Peer.Known {
+		if in.HasReport() {
 			return true
 		}
 	}

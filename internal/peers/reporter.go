@@ -105,6 +105,18 @@ func serviceFromReaders(env *situations.Attributes, row *situations.Row) situati
 	return situations.ServiceUnserved
 }
 
+// ApplyReading corrects a report by a reading that is newer than its sample. row is the sampled queue, or nil. The
+// reader of a polling or triggered queue may leave without harm.
+func ApplyReading(q *httpapi.PeerQueue, row *situations.Row, readers int, getDisabled bool) {
+	readerLeft := q.IPProcs > 0 && readers == 0
+	readerReturns := q.Polls || row != nil && row.CanTrigger()
+	if getDisabled || readerLeft && !readerReturns {
+		q.Service = string(situations.ServiceUnserved)
+		q.State = string(situations.StateUnserved)
+	}
+	q.IPProcs = readers
+}
+
 // clusterMembership holds the settings that can take a whole queue manager out of the workload balancing:
 // suspensions and cluster-receiver channels. They are sampled whenever a rule watches them, so they
 // reflect every such change by this daemon.

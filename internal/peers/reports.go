@@ -22,21 +22,30 @@ type Report struct {
 	fallback bool // the last poll stands in for a live report
 }
 
-// newReport builds a Report. A daemon of an earlier release does not report whether the instance is
-// served, so newReport derives that from IPPROCS.
+// newReport builds a Report whose State is set, whichever release has sent it. State stays blank only if the report is
+// inconclusive.
 func newReport(qmgr, qmid string, role httpapi.PeerRole, q httpapi.PeerQueue) Report {
 	switch {
-	case role != "":
+	case role != "": // the releases that report no role report only IPPROCS
 	case q.IPProcs > 0:
 		q.Service = string(situations.ServiceServed)
 	default:
 		q.Service = string(situations.ServiceUnserved)
 	}
-	return Report{QMgr: qmgr, QMID: qmid, Role: role, PeerQueue: q}
+	r := Report{QMgr: qmgr, QMID: qmid, Role: role, PeerQueue: q}
+	r.State = string(r.instance().Peer.Grade(q.IPProcs))
+	return r
+}
+
+// instance returns an instance that the report describes, so that it can be judged like those of a sample.
+func (r *Report) instance() *situations.Instance {
+	in := &situations.Instance{QMgr: r.QMgr, QMID: r.QMID}
+	r.describe(in, true)
+	return in
 }
 
 // Served reports whether applications take the messages of the instance.
-func (r *Report) Served() bool { return r.Service == string(situations.ServiceServed) }
+func (r *Report) Served() bool { return r.instance().IsServed() }
 
 // isBetterThan reports whether r is preferable to another report on the same instance. A report of the
 // acting daemon wins, then a live one, and otherwise the newer sample.
@@ -78,7 +87,10 @@ func (c *Client) Latest(queue, qmgr, qmid string, now time.Time) (best Report, f
 func (c *Client) Describe(queue string, in *situations.Instance, at time.Time) {
 	r, ok := c.Latest(queue, in.QMgr, in.QMID, at)
 	r.describe(in, ok)
-	if !ok && c.wasUnserved(queue, in, at) {
+	if ok {
+		return
+	}
+	if _, isRemembered := c.rememberedUnserved(queue, in.QMgr, in.QMID, at); isRemembered {
 		in.Peer.State = situations.StateUnserved
 	}
 }
@@ -87,19 +99,32 @@ func (c *Client) Describe(queue string, in *situations.Instance, at time.Time) {
 // or a daemon's upgrade, neither of which brings the reader back.
 const unservedMemory = 2 * time.Minute
 
-// wasUnserved reports whether the last report on an instance is recent, and called it unserved.
-func (c *Client) wasUnserved(queue string, in *situations.Instance, now time.Time) (unserved bool) {
+// memory is a verdict "unserved" that outlasts its report.
+type memory struct {
+	qmid    string
+	expires time.Time
+}
+
+// rememberedUnserved reports whether the last report on an instance is recent, and called it unserved.
+func (c *Client) rememberedUnserved(queue, qmgr, qmid string, now time.Time) (m memory, unserved bool) {
 	if c == nil {
-		return false
+		return m, false
 	}
 	newest := now.Add(-unservedMemory)
-	for _, p := range c.candidates(in.QMgr) {
+	for _, p := range c.candidates(qmgr) {
 		last := p.lastPoll()
-		if q, ok := last.aliveQueues[queue]; ok && last.aliveAt.After(newest) && SameQMgr(last.qmgr, last.qmid, in.QMgr, in.QMID) {
-			newest, unserved = last.aliveAt, q.State == string(situations.StateUnserved)
+		q, ok := last.aliveQueues[queue]
+		if !ok || !SameQMgr(last.qmgr, last.qmid, qmgr, qmid) {
+			continue
+		}
+		if last.aliveAt.After(newest) {
+			newest = last.aliveAt
+			r := newReport(last.qmgr, last.qmid, last.role, q)
+			unserved = r.ServiceState() == situations.StateUnserved
+			m = memory{qmid: last.qmid, expires: newest.Add(unservedMemory)}
 		}
 	}
-	return unserved
+	return m, unserved
 }
 
 func (r *Report) describe(in *situations.Instance, known bool) {
@@ -125,12 +150,8 @@ func (r *Report) describe(in *situations.Instance, known bool) {
 	}
 }
 
-// ServiceState returns the state of the instance, also from the report of an earlier release.
-func (r *Report) ServiceState() situations.ServiceState {
-	var in situations.Instance
-	r.describe(&in, true)
-	return in.ServiceState()
-}
+// ServiceState returns the state of the instance.
+func (r *Report) ServiceState() situations.ServiceState { return r.instance().ServiceState() }
 
 // LiveReports asks the peers about their instances of a queue, with current depths. It returns one report
 // for each queue manager whose daemon has a fresh sample. A peer whose last poll failed is skipped,
@@ -171,7 +192,8 @@ func (c *Client) liveReports(ctx context.Context, queue string, qmgrs []string, 
 }
 
 // Rooms asks the peers whether the other instances of a queue are served, and how much free space they
-// have. A served instance without a known MAXDEPTH is left out, as if its daemon had not answered.
+// have. A served instance without a known MAXDEPTH is left out, as if its daemon had not answered. An instance whose
+// daemon is silent is listed only while it is remembered as unserved.
 func (c *Client) Rooms(ctx context.Context, queue string, qmgrs []string) []backend.Room {
 	return c.rooms(ctx, queue, qmgrs, withDepths)
 }
@@ -184,16 +206,26 @@ func (c *Client) Looks(ctx context.Context, queue string, qmgrs []string) []back
 func (c *Client) rooms(ctx context.Context, queue string, qmgrs []string, live freshness) []backend.Room {
 	var out []backend.Room
 	asked := time.Now()
-	for _, r := range c.liveReports(ctx, queue, qmgrs, live) {
-		served := r.Served() || r.Service == string(situations.ServiceUnknown) && r.IPProcs > 0
-		// An instance that is behind remains a target if there is a fresh reading, because the mover can then
-		// compare its waiting time with the local one.
-		served = served || r.Look != nil && r.State == string(situations.StateBehind)
-		if r.MaxDepth > 0 || !served {
-			out = append(out, backend.Room{
-				QMgr: r.QMgr, QMID: r.QMID, Free: r.MaxDepth - r.CurDepth, MaxDepth: r.MaxDepth, MaxMsgL: r.MaxMsgL,
-				Unserved: !served || r.State == string(situations.StateUnserved), Look: r.look(asked), Polls: r.Polls,
-			})
+	reports := c.liveReports(ctx, queue, qmgrs, live)
+	for _, r := range reports {
+		mayGet := r.instance().MayGetMoved(r.Look != nil) // only a look lets the mover compare the waits
+		room := backend.Room{
+			QMgr: r.QMgr, QMID: r.QMID, Free: r.MaxDepth - r.CurDepth, MaxDepth: r.MaxDepth, MaxMsgL: r.MaxMsgL,
+			Unserved: !mayGet, Look: r.look(asked), Polls: r.Polls,
+		}
+		if room.Unserved {
+			room.Expires = asked.Add(unservedMemory)
+		}
+		if room.Unserved || room.MaxDepth > 0 {
+			out = append(out, room)
+		}
+	}
+	for _, qmgr := range qmgrs {
+		if slices.ContainsFunc(reports, func(r Report) bool { return r.QMgr == qmgr }) {
+			continue
+		}
+		if m, ok := c.rememberedUnserved(queue, qmgr, "", asked); ok {
+			out = append(out, backend.Room{QMgr: qmgr, QMID: m.qmid, Unserved: true, Remembered: true, Expires: m.expires})
 		}
 	}
 	return out

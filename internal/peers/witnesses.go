@@ -97,7 +97,7 @@ func (r *reply) mayActFor(qmgr string) bool {
 func (r *Report) toPeerInstance() actions.PeerInstance {
 	in := actions.PeerInstance{
 		QMgr: r.QMgr, QMID: r.QMID, Queue: r.Queue, Put: r.Put == situations.Enabled, ClwlRank: r.ClwlRank, ClwlPrty: r.ClwlPrty,
-		Service: situations.Service(r.Service), Withdrawn: r.Withdrawn,
+		State: situations.ServiceState(r.State), Service: situations.Service(r.Service), Withdrawn: r.Withdrawn,
 	}
 	if r.Receiver != nil {
 		in.ChannelKnown, in.ChannelRank, in.ChannelPrty = true, r.Receiver.ClwlRank, r.Receiver.ClwlPrty

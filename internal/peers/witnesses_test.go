@@ -139,8 +139,8 @@ func TestUnreachablePeer_DoesNotDelayQueries(t *testing.T) {
 
 func TestDescribe_UsesTheBestFreshReport(t *testing.T) {
 	t.Parallel()
-	report := func(service situations.Service, maxDepth int) situations.PeerReport {
-		return situations.PeerReport{ServiceReport: situations.ServiceReport{Service: service}, Known: true, MaxDepth: maxDepth, MayBeLowered: true}
+	report := func(service situations.Service, state situations.ServiceState, maxDepth int) situations.PeerReport {
+		return situations.PeerReport{ServiceReport: situations.ServiceReport{Service: service, State: state}, Known: true, MaxDepth: maxDepth, MayBeLowered: true}
 	}
 	for _, c := range []struct {
 		name  string
@@ -148,9 +148,9 @@ func TestDescribe_UsesTheBestFreshReport(t *testing.T) {
 		after time.Duration
 		want  situations.PeerReport
 	}{
-		{"the acting daemon", answers{"a": current(httpapi.PeerWaits, "served", 0, 5), "b": current(httpapi.PeerActs, "behind", 2, 5)}, 0, report(situations.ServiceBehind, 9)},
-		{"c6d1481 with a reader", answers{"a": recorded(t, "stale"), "b": recorded(t, "read")}, 0, report(situations.ServiceServed, 5000)},
-		{"c6d1481 without a reader", answers{"a": recorded(t, "lowered")}, 0, report(situations.ServiceUnserved, 5000)},
+		{"the acting daemon", answers{"a": current(httpapi.PeerWaits, "served", 0, 5), "b": current(httpapi.PeerActs, "behind", 2, 5)}, 0, report(situations.ServiceBehind, situations.StateUnserved, 9)},
+		{"c6d1481 with a reader", answers{"a": recorded(t, "stale"), "b": recorded(t, "read")}, 0, report(situations.ServiceServed, situations.StateKeepsUp, 5000)},
+		{"c6d1481 without a reader", answers{"a": recorded(t, "lowered")}, 0, report(situations.ServiceUnserved, situations.StateUnserved, 5000)},
 		{"a queue manager that is down", answers{"a": recorded(t, "stale")}, 0, situations.PeerReport{}},
 		{"an old answer", answers{"a": recorded(t, "read")}, time.Minute, situations.PeerReport{}},
 	} {

@@ -16,8 +16,7 @@ const addPeersFix = "run a daemon beside each instance, and name the others unde
 
 func joinNames(names []string) string { return wording.List(names, 5) }
 
-// hasReport reports whether the instance's daemon has answered recently.
-func hasReport(in *situations.Instance) bool { return in.Peer.Known || in.ReadersKnown }
+func hasReport(in *situations.Instance) bool { return in.HasReport() }
 
 func lacksReport(in *situations.Instance) bool { return !hasReport(in) }
 

@@ -1,8 +1,6 @@
 package decide
 
 import (
-	"slices"
-
 	"github.com/situationd/situationd/internal/config/ruleversion"
 	"github.com/situationd/situationd/situations"
 )
@@ -65,59 +63,39 @@ func MoveRefusal(in *situations.Intent, a *situations.Action, row *situations.Ro
 // NoTargetReason returns the reason why no other instance may get a rule's messages, or "" if
 // one may. The mover itself reports instances that the cluster would not choose.
 func NoTargetReason(in *situations.Intent, a *situations.Action, row *situations.Row, v6, careful bool) string {
-	confirm, lever := RequiredConfirmation(in, a, false), LeverOf(in.Actions, v6)
-	switch {
-	case confirm == ConfirmNone:
+	confirm := RequiredConfirmation(in, a, false)
+	if confirm == ConfirmNone {
 		if careful && ReadersElsewhere(row) == 0 {
 			return noReaders
 		}
-	case !row.InstancesKnown, ReadyElsewhere(*row, lever) == 0, ReadyElsewhere(suspendUnconfirmed(*row, confirm, in.MaxWait > 0), lever) > 0:
+		return ""
+	}
+	lever := LeverOf(in.Actions, v6)
+	if !row.InstancesKnown || ReadyElsewhere(*row, lever) == 0 {
+		return ""
+	}
+	isTarget := func(x *situations.Instance) bool {
+		isConfirmed := confirm != ConfirmServed || x.HasReport()
+		return isConfirmed && x.MayGetMoved(in.MaxWait > 0)
+	}
+	ranked := *row
+	ranked.V6 = row.V6 || lever.V6
+	switch {
+	case situations.ReadyAmong(&ranked, lever.Lever, isTarget) > 0:
+		return ""
 	case confirm == ConfirmServed:
 		return noReaders
-	default:
-		return allUnserved
 	}
-	return ""
-}
-
-// suspendUnconfirmed returns a copy of the row in which the instances that must not get messages are
-// marked as suspended. ReadyElsewhere then ignores them. A paced run may use an instance that is behind, because
-// the mover compares the ages of their messages.
-func suspendUnconfirmed(row situations.Row, confirm Confirmation, paced bool) situations.Row {
-	row.Instances = slices.Clone(row.Instances)
-	for i := range row.Instances {
-		in := &row.Instances[i]
-		if paced && in.Peer.State == situations.StateBehind {
-			continue
-		}
-		if n, known := activeReaders(in); !in.Local && n == 0 && (known || confirm == ConfirmServed) {
-			in.Suspended = true
-		}
-	}
-	return row
-}
-
-// activeReaders counts the readers that serve another instance, according to that instance's daemon. A
-// polling reader counts as one. Daemons of earlier releases report only open handles.
-func activeReaders(in *situations.Instance) (n int, known bool) {
-	switch service := in.Peer.Service; {
-	case in.Peer.Known && service == situations.ServiceServed:
-		return max(in.Readers, 1), true
-	case in.Peer.Known && service != situations.ServiceUnknown:
-		return 0, true
-	case in.ReadersKnown:
-		return in.Readers, true
-	default:
-		return 0, false
-	}
+	return allUnserved
 }
 
 // ReadersElsewhere counts the readers that serve other instances, according to the peers.
 func ReadersElsewhere(row *situations.Row) int {
 	total := 0
 	for in := range row.OtherInstances() {
-		n, _ := activeReaders(in)
-		total += n
+		if in.IsServed() {
+			total += max(in.Readers, 1) // a polling reader counts as one
+		}
 	}
 	return total
 }

@@ -66,10 +66,10 @@ func (p *Prospect) LoweringHolds() []Hold {
 func lookFromReports(row *situations.Row) *PeerLook {
 	look := &PeerLook{}
 	for in := range row.OtherInstances() {
-		if (in.Peer.Known || in.ReadersKnown) && !in.Peer.NoWitness {
+		if in.HasReport() && !in.Peer.NoWitness {
 			look.Instances = append(look.Instances, PeerInstance{
 				QMgr: in.QMgr, QMID: in.QMID, Put: in.Put, ClwlRank: in.ClwlRank, ClwlPrty: in.ClwlPrty,
-				Service: in.Peer.Service, Withdrawn: in.Peer.Withdrawn,
+				State: in.Peer.Grade(in.Readers), Withdrawn: in.Peer.Withdrawn,
 			})
 		}
 	}

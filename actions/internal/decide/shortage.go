@@ -45,14 +45,12 @@ func tooFewInstances(row *situations.Row, lever Lever, need int) bool {
 	return len(row.Clusters) > 0 && row.InstancesKnown && ReadyElsewhere(*row, lever) < need
 }
 
-// allPeersReport reports whether at least one other instance takes puts, and the peer report of every
-// such instance matches. An instance without a report makes the result false, because its state is
-// unknown.
-func allPeersReport(row *situations.Row, matches func(*situations.PeerReport) bool) bool {
+// allOthers reports whether at least one other instance takes puts, and every such instance matches.
+func allOthers(row *situations.Row, matches func(*situations.Instance) bool) bool {
 	found := false
 	for i := range row.Instances {
 		if in := &row.Instances[i]; takesPuts(in) {
-			if !in.Peer.Known || !matches(&in.Peer) {
+			if !matches(in) {
 				return false
 			}
 			found = true
@@ -61,17 +59,17 @@ func allPeersReport(row *situations.Row, matches func(*situations.PeerReport) bo
 	return found
 }
 
-// noneServed reports whether the peers report every other instance as unserved.
+// noneServed reports whether there is evidence against every other instance.
 func noneServed(row *situations.Row) bool {
-	return allPeersReport(row, func(p *situations.PeerReport) bool {
-		return p.Service == situations.ServiceUnserved || p.Service == situations.ServiceBehind
+	return allOthers(row, func(in *situations.Instance) bool {
+		return in.Health().Basis != situations.BasisNone && !in.IsServed()
 	})
 }
 
 // onlyLocalHasRoom reports whether this instance is under half full while the peers report all others as
 // half full or more. A lower priority would then fill the other instances and cause dead letters.
 func onlyLocalHasRoom(row *situations.Row, queues []situations.Row) bool {
-	if !allPeersReport(row, (*situations.PeerReport).HalfFull) {
+	if !allOthers(row, func(in *situations.Instance) bool { return in.Peer.Known && in.Peer.HalfFull() }) {
 		return false
 	}
 	local := *row

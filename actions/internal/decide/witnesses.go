@@ -21,13 +21,22 @@ type PeerInstance struct {
 	Queue              string // may be empty in an answer about a single queue
 	Put                bool
 	ClwlRank, ClwlPrty int
-	Service            situations.Service
+	// State is blank if the report is inconclusive. Service counts only then, or if it is unserved.
+	State   situations.ServiceState
+	Service situations.Service
 	// Withdrawn is set if the queue manager is suspended, or its cluster receivers are stopped.
 	Withdrawn bool
 	// ChannelRank and ChannelPrty are the values of the queue manager's cluster receiver, if
 	// ChannelKnown is set.
 	ChannelKnown             bool
 	ChannelRank, ChannelPrty int
+}
+
+// isServed reports whether the instance's daemon confirms that its readers take the messages in time.
+func (p *PeerInstance) isServed() bool {
+	report := situations.ServiceReport{State: p.State, Service: p.Service}
+	in := situations.Instance{Peer: situations.PeerReport{ServiceReport: report, Known: true}}
+	return in.IsServed()
 }
 
 // PeerLook contains the answers of the other daemons about one queue, or about all.
@@ -133,7 +142,7 @@ func applyPeerReports(row *situations.Row, reports []PeerInstance, servedOnly bo
 				continue
 			}
 			in.Put = in.Put && p.Put
-			in.Suspended = in.Suspended || p.Withdrawn || servedOnly && p.Service != situations.ServiceServed
+			in.Suspended = in.Suspended || p.Withdrawn || servedOnly && !p.isServed()
 			in.ClwlRank, in.ClwlPrty = min(in.ClwlRank, p.ClwlRank), min(in.ClwlPrty, p.ClwlPrty)
 			if p.ChannelKnown {
 				in.ChannelRank, in.ChannelPrty = min(in.ChannelRank, p.ChannelRank), min(in.ChannelPrty, p.ChannelPrty)

@@ -254,12 +254,12 @@ func (c *collector) takeRemote(q *localQueue, row *situations.Row) {
 	}
 }
 
-// reportedService returns a peer's report. Samples of the first release have only the number of readers.
+// reportedService returns the timeline's state for another instance. A remembered verdict is no measurement.
 func reportedService(in *situations.Instance) situations.Service {
 	switch {
-	case in.Peer.Known || !in.ReadersKnown:
-		return in.Peer.Service
-	case in.Readers > 0:
+	case in.Health().Basis != situations.BasisReported:
+		return situations.ServiceUnknown
+	case in.IsServed():
 		return situations.ServiceServed
 	}
 	return situations.ServiceUnserved

@@ -2,7 +2,8 @@ package formula
 
 import "time"
 
-// Service states whether applications take the messages of a queue instance.
+// Service states whether applications take the messages of a queue instance. It is the vocabulary of earlier releases;
+// decisions use Instance.Health.
 type Service string
 
 // The values of Service. The zero value means that the samples are inconclusive.
@@ -78,28 +79,97 @@ const (
 	StateKeepsUp ServiceState = "keeps_up"
 )
 
-// ServiceState returns the state of another instance. An instance without a report counts as busy: better
-// than an unserved one, and no reason to lower a slow one.
-func (x *Instance) ServiceState() ServiceState {
-	switch report := &x.Peer; {
-	case report.State != "":
-		return report.State
-	case report.Service == ServiceServed && report.Growing: // earlier releases report no state
-		return StateBusy
-	case report.Service == ServiceServed:
-		return StateKeepsUp
-	case report.Service == ServiceBehind && x.Readers > 0:
-		return StateBehind
-	case report.Service != ServiceUnknown, x.ReadersKnown && x.Readers == 0 && !report.Known:
-		return StateUnserved
-	}
-	return StateBusy
-}
-
 // IsServed reports whether a state means that the readers take the messages in time.
 func IsServed(s ServiceState) bool { return s == StateBusy || s == StateKeepsUp }
 
+// Grade returns the state that a report shows for an instance with the given number of readers, or "" if the report
+// is inconclusive. It is the only code that interprets Service, which is all that earlier releases report and store.
+func (r *ServiceReport) Grade(readers int) ServiceState {
+	switch {
+	case r.Service == ServiceUnserved && IsServed(r.State): // release 0.4.0 corrects only Service after a live reading
+		return StateUnserved
+	case r.State != "":
+		return r.State
+	case r.Service == ServiceUnknown:
+		return ""
+	case r.Service == ServiceServed && r.Growing:
+		return StateBusy
+	case r.Service == ServiceServed:
+		return StateKeepsUp
+	case r.Service == ServiceBehind && readers > 0:
+		return StateBehind
+	}
+	return StateUnserved
+}
+
+// Basis is the evidence for the state of another instance.
+type Basis uint8
+
+// The kinds of evidence, from the weakest to the strongest.
+const (
+	// BasisNone means that no daemon reports on the instance, or that its report is inconclusive.
+	BasisNone Basis = iota
+	// BasisRemembered means that the daemon is silent, and its last report called the instance unserved.
+	BasisRemembered
+	// BasisReported means that the daemon has reported the state recently.
+	BasisReported
+)
+
+// Health is the verdict on another instance.
+type Health struct {
+	State ServiceState
+	Basis Basis
+}
+
+// Health returns the verdict on another instance. Without evidence the instance counts as busy: better than an
+// unserved one, and no reason to lower a slow one.
+func (x *Instance) Health() Health {
+	state := x.Peer.Grade(x.Readers)
+	hasOnlyReaders := x.ReadersKnown && !x.Peer.Known // as in the samples of the first release
+	switch {
+	case state == StateUnserved && !x.HasReport():
+		return Health{StateUnserved, BasisRemembered}
+	case state != "":
+		return Health{state, BasisReported}
+	case x.Readers > 0:
+		return Health{StateBusy, BasisReported}
+	case hasOnlyReaders:
+		return Health{StateUnserved, BasisReported}
+	}
+	return Health{StateBusy, BasisNone}
+}
+
+// ServiceState returns the state of Health.
+func (x *Instance) ServiceState() ServiceState { return x.Health().State }
+
+// HasReport reports whether the daemon of another instance has answered recently.
+func (x *Instance) HasReport() bool { return x.Peer.Known || x.ReadersKnown }
+
 // IsServed reports whether the daemon of another instance has confirmed that its readers take the messages in time.
 func (x *Instance) IsServed() bool {
-	return IsServed(x.ServiceState()) && (x.Peer.State != "" || x.Peer.Service != ServiceUnknown || x.Readers > 0)
+	health := x.Health()
+	return health.Basis == BasisReported && IsServed(health.State)
+}
+
+// KeepsUp reports whether the daemon of another instance has confirmed that it has no backlog.
+func (x *Instance) KeepsUp() bool { return x.ServiceState() == StateKeepsUp }
+
+// MayKeepUp is like KeepsUp, but is also true if no daemon has graded the instance and it may have a reader.
+func (x *Instance) MayKeepUp() bool {
+	isUngraded := x.Peer.Grade(x.Readers) == ""
+	return x.KeepsUp() || isUngraded && x.ServiceState() != StateUnserved
+}
+
+// MayGetMoved reports whether the verdict on another instance allows moving messages to it. An instance that is behind
+// may get them only from a paced run, which compares the waits on both sides. An instance without a daemon may get
+// them, so a caller that needs a confirmation also asks HasReport.
+func (x *Instance) MayGetMoved(paced bool) bool {
+	health := x.Health()
+	switch {
+	case health.Basis == BasisNone:
+		return !x.HasReport() // otherwise its daemon has answered, and sees no reader
+	case health.State == StateBehind:
+		return paced && x.Peer.State != "" // ServiceBehind alone may also mean that the reader hangs
+	}
+	return IsServed(health.State)
 }
