@@ -134,7 +134,7 @@ func (t *tickRun) recordSuppressed(it *item, st *State, edge Edge, row *Row) {
 
 // buildIntent builds the intent for an edge. It returns false if there is none.
 func (t *tickRun) buildIntent(k Key, s *liveSituation, st *State, edge Edge, row *Row) (Intent, bool) {
-	actions := s.actionsFor(st)
+	actions := s.actionsAt(st.outage.Stage)
 	switch edge {
 	case "":
 		return Intent{}, false

@@ -11,22 +11,23 @@
 // contacts a queue manager: it gets observations from a Source and passes intents to a Sink. A
 // Runner works in the goroutine that calls Run.
 //
-// Three internal packages lie below this one, and each imports only those after it:
+// Four internal packages lie below this one, and each imports only those after it:
 //
+//	internal/service   whether an instance is served, and when it is lowered, tried and restored
 //	internal/rulefile  reads and checks rule files
 //	internal/rule      the model of rules: situations, actions, intents and schedules
 //	internal/formula   rows and their attributes; compiles and evaluates formulas
 //
 // Files:
 //
-//	api_*.go                       the public names of those three packages
+//	api_*.go                       the public names of those packages
 //	runner*.go status.go           the runner and its reports
 //	evaluator.go slot.go item.go   the situations and items of one queue manager
 //	tick.go batch.go               the evaluation of one sample, and its changes and intents
 //	references.go                  situations that depend on other situations
 //	machine.go state.go            the state machine of one item, and its stored form
 //	reload.go observing.go         stored states under new rules; rules that only observe
-//	service_*.go                   whether an instance is served, and the stages of an outage
+//	service_*.go                   availability rules: from internal/service to edges, reports and alerts
 //	replay.go                      rules on recorded samples
 //	ruletest*.go                   tests of rules
 //

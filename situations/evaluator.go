@@ -7,6 +7,7 @@ import (
 
 	"github.com/situationd/situationd/situations/internal/formula"
 	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/internal/service"
 )
 
 // evaluator keeps the active situations of one queue manager and the state of every item that they watch. It
@@ -73,6 +74,7 @@ type liveSituation struct {
 	readersExpected bool // this tick is within the hours of Situation.Served
 	mutedSince      time.Time
 	endedBy         *liveSituation   // the situation that ends this one
+	serviceRule     service.Rule     // for NAME.idle
 	idlePartner     *liveSituation   // for NAME.read, its partner NAME.idle
 	refs            []*liveSituation // situations that its formulas refer to; nil for one that does not run here
 	isReferenced    bool             // other situations refer to this one
@@ -150,7 +152,7 @@ func (ev *evaluator) deriveFields() {
 		s.evalOrder = i
 	}
 	ev.maxRefLevel = linkRefs(ev.live)
-	linkIdlePartners(ev.live)
+	prepareAvailability(ev.live)
 	ev.minInterval = ev.shortestInterval()
 	for _, s := range ev.live {
 		ev.index.Add(&s.Watch, s)

@@ -175,7 +175,7 @@ func (s *liveSituation) dependsOnlyOnRow() bool {
 // dependsOnlyOnRow reports whether the item's verdict and state currently depend only on its row. After a recent
 // restore they also depend on the time, because relapses expire.
 func (it *item) dependsOnlyOnRow() bool {
-	return it.situation.rowOnly && (it.state == nil || it.state.relapses.restoredAt.IsZero())
+	return it.situation.rowOnly && (it.state == nil || it.state.relapses.RestoredAt.IsZero())
 }
 
 // isSettled reports whether the same row again would change nothing in the slot. Call it only after

@@ -130,7 +130,7 @@ func (e testExplainer) explainState(it *item, x *Explained) []string {
 	case Pending:
 		out = append(out, "pending: "+describeWait(it.state, "for", s.For))
 	case Recovering:
-		out = append(out, "still open: "+describeWait(it.state, "clear_for", it.state.relapses.extendClearFor(s.ClearFor, s.tickInterval, s.FlapMemory)))
+		out = append(out, "still open: "+describeWait(it.state, "clear_for", it.state.relapses.ExtendClearFor(s.ClearFor, s.tickInterval, s.FlapMemory)))
 	case Open:
 		if x.Opened.Before(e.now) {
 			line := "open since " + e.elapsed(x.Opened)

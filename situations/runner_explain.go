@@ -91,14 +91,14 @@ func (s *liveSituation) describeProgress(it *item) string {
 	case Pending:
 	case Recovering:
 		p, nextEvent = s.ClearFor, "clears"
-		if st.relapses.count > 0 {
-			p, nextEvent = st.relapses.extendClearFor(p, s.tickInterval, s.FlapMemory), "was lowered again soon after a restore, so it clears"
+		if st.relapses.Count > 0 {
+			p, nextEvent = st.relapses.ExtendClearFor(p, s.tickInterval, s.FlapMemory), "was lowered again soon after a restore, so it clears"
 		}
 	case Open:
 		if it.serviceStatus().CatchingUp {
 			return "the instance is catching up, and returns when it keeps up or no other instance does"
 		}
-		if s.checksService() && !st.outage.overdue {
+		if s.checksService() && !st.outage.Overdue {
 			return "the alert and any move follow " + yamlfile.FormatDuration(rule.OverdueAfter(s.Situation)) + " after the instance was last served"
 		}
 		return ""

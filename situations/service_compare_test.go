@@ -4,14 +4,16 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/service"
 )
 
 func reporting(state ServiceState) PeerReport {
-	a := assessment{state: state}
-	return PeerReport{ServiceReport: ServiceReport{Service: a.service(), State: state}, Known: true, CurDepth: 1}
+	a := service.Assessment{State: state}
+	return PeerReport{ServiceReport: ServiceReport{Service: a.Service(new(service.LimitsOf(0, true))), State: state}, Known: true, CurDepth: 1}
 }
 
-// An instance is lowered only while another one is clearly better. See parseReading for the notation of the
+// An instance is lowered only while another one is clearly better. See servicetest for the notation of the
 // samples, and outageBench.play for that of the results.
 func TestAvailability_ComparesInstances(t *testing.T) {
 	t.Parallel()
@@ -130,32 +132,6 @@ func TestAvailability_SamplesWhenABacklogIsDue(t *testing.T) {
 	}
 }
 
-func TestHasBetterInstance_IgnoresInstancesThatGetNoMessages(t *testing.T) {
-	t.Parallel()
-	for name, edit := range map[string]func(*Instance){
-		"put is disabled": func(x *Instance) { x.Put = false },
-		"suspended":       func(x *Instance) { x.Suspended = true },
-		"withdrawn":       func(x *Instance) { x.Peer.Withdrawn = true },
-		"lost":            func(x *Instance) { x.Reachable, x.Peer = false, PeerReport{} },
-		"local":           func(x *Instance) { x.Local = true },
-	} {
-		row := Row{Instances: []Instance{{Put: true, Reachable: true, Peer: reporting(StateUnserved)}, {Put: true, Peer: reporting(StateKeepsUp)}}}
-		hasBetter := func(state ServiceState) bool { return standing{state: state}.hasBetterInstance(&row, Lever{}) }
-		if !hasBetter(StateUnserved) {
-			t.Fatal("an instance whose daemon reports must count, even if the channel to it is down")
-		}
-		if row.Instances[1].Reachable, row.Instances[1].Peer = true, (PeerReport{}); !hasBetter(StateUnserved) {
-			t.Fatal("a reachable instance without a report must count")
-		}
-		if edit(&row.Instances[1]); hasBetter(StateUnserved) {
-			t.Errorf("%s: the instance counts as better", name)
-		}
-		if row.Instances = row.Instances[1:]; !hasBetter(StateUnserved) || hasBetter(StateBehind) {
-			t.Errorf("%s: the last instance must be lowered only if it is unserved", name)
-		}
-	}
-}
-
 func TestAvailability_CatchingUp(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, 2, "")
@@ -170,7 +146,7 @@ func TestAvailability_CatchingUp(t *testing.T) {
 	}
 	b.other.Peer = reporting(StateBusy)
 	b.want("1/9/60g", "Lk!")
-	if got := b.evaluator.explain(b.evaluator.slots[0].items[0], b.at).Parts[0].Values; !strings.HasSuffix(got, sparedNoneKeepsUp) {
+	if got := b.evaluator.explain(b.evaluator.slots[0].items[0], b.at).Parts[0].Values; !strings.HasSuffix(got, service.SparedNoneKeepsUp) {
 		t.Errorf("explanation: %s", got)
 	}
 	b.other.Peer = reporting(StateKeepsUp)
@@ -179,15 +155,17 @@ func TestAvailability_CatchingUp(t *testing.T) {
 
 func TestAvailability_ByPut_SparesOnlyASharedStall(t *testing.T) {
 	t.Parallel()
-	b := newEvaluatorBench(t, "version: 2\nsituations:\n  - availability: {queue: Q, by: put}\n")
-	if why := b.evaluator.live[0].whySpared(standing{state: StateUnserved}, false, false); why != "" {
-		t.Errorf("the rule spares the instance (%s), want that left to the guards of put", why)
-	}
-	if b.evaluator.live[0].whySpared(standing{state: StateUnserved, newStall: true}, false, false) == "" {
-		t.Error("the rule does not spare a shared stall, which the guards of put cannot detect")
-	}
-	if why := b.evaluator.spared(Key{Situation: "gone", Queue: "Q"}); why != "" {
-		t.Errorf("an unknown item is spared: %s", why)
+	for samples, want := range map[string]string{"1/0 0/1x2": "", "1/0/0g 1/2/10 1/4/20 1/6/30": service.SparedNoneServed} {
+		b := newOutageBench(t, 2, "")
+		b.evaluatorBench = newEvaluatorBench(t, "version: 2\nsituations:\n  - availability: {queue: Q, by: put}\n")
+		b.other.Peer = reporting(StateUnserved)
+		b.play(samples)
+		if why := b.evaluator.spared(b.evaluator.key(b.evaluator.live[0], "Q")); why != want {
+			t.Errorf("%s: spared with %q, want %q", samples, why, want)
+		}
+		if why := b.evaluator.spared(Key{Situation: "gone", Queue: "Q"}); why != "" {
+			t.Errorf("an unknown item is spared: %s", why)
+		}
 	}
 }
 
@@ -219,9 +197,9 @@ func TestAvailability_LeftoversSurviveARestart(t *testing.T) {
 
 func TestAvailability_TheEarliestRecheckCounts(t *testing.T) {
 	t.Parallel()
-	run, s := tickRun{evaluator: &evaluator{}}, &liveSituation{tickInterval: sampleGap}
-	for _, after := range []time.Duration{7, 3, 5} {
-		run.recheck(s, after*time.Second)
+	run := tickRun{evaluator: &evaluator{}}
+	for _, after := range []time.Duration{7, 3, 0, 5} {
+		run.recheck(after * time.Second)
 	}
 	if run.recheckAfter != 3*time.Second {
 		t.Errorf("the next sample comes after %v", run.recheckAfter)
@@ -239,11 +217,11 @@ func TestAvailability_StatusAndAlertNameTheState(t *testing.T) {
 		{StateKeepsUp, "1/9/30g", "is behind", ServiceStatus{State: StateBehind}},
 		{StateKeepsUp, "1/9/30g 1/5/20g", "is catching up", ServiceStatus{State: StateBusy, CatchingUp: true}},
 		{StateKeepsUp, "1/9/30g 1/0/0g", "is served again", ServiceStatus{State: StateKeepsUp}},
-		{StateBusy, "1/5/50g 1/9/60g", "is behind", ServiceStatus{State: StateBehind, Spared: sparedNoneKeepsUp}},
-		{StateUnserved, "1/0 0/1x3", "is not served", ServiceStatus{State: StateUnserved, Spared: sparedNoneServed}},
+		{StateBusy, "1/5/50g 1/9/60g", "is behind", ServiceStatus{State: StateBehind, Spared: service.SparedNoneKeepsUp}},
+		{StateUnserved, "1/0 0/1x3", "is not served", ServiceStatus{State: StateUnserved, Spared: service.SparedNoneServed}},
 		{
 			StateKeepsUp, "1/0/0g 1/1/10 1/1/20 1/1/30 1/1/40 1/1/50 1/1/60 1/1/70 1/1/80 1/1/90 1/1/100", "is not served",
-			ServiceStatus{State: StateUnserved, OnTrial: true, Spared: sparedOnTrial},
+			ServiceStatus{State: StateUnserved, OnTrial: true, Spared: service.SparedOnTrial},
 		},
 	} {
 		b := newOutageBench(t, 2, "")

@@ -6,34 +6,34 @@ import (
 
 	"github.com/situationd/situationd/situations/internal/formula"
 	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/internal/service"
 )
 
 // ServiceHistory decides for each recorded sample of one instance whether it was served. It assesses samples as
 // a version 2 availability rule does, but needs no active rule and no stored state.
 type ServiceHistory struct {
-	maxWait, interval time.Duration
-	scheduled         assessment // as in serviceTracker
+	limits   service.Limits
+	interval time.Duration
+	series   service.Series
 	// settled is set if a next sample that differs only in its ages would have the same result.
 	settled bool
 
 	// aged is a second history that measures the waits if the rule ignores ages.
 	aged   *ServiceHistory
 	served Served
-	// These fields have the time, wait, MONQ setting and reader of the last assessed sample.
-	at                   time.Time
-	wait                 time.Duration
-	monitored, hasReader bool
+	// monitored is set if the last assessed sample had ages, and no gap has followed it.
+	monitored bool
 }
 
 // NewServiceHistory takes its times from a rule. If the rule is nil or is not an availability rule of version 2, the
 // times are the defaults of such a rule.
 func NewServiceHistory(s *Situation) *ServiceHistory {
-	h := &ServiceHistory{maxWait: rule.DefaultMaxWait}
-	if s != nil && rule.ChecksService(s) {
-		h.maxWait, h.interval, h.served = agedAfter(s), s.Schedule.Every, s.Served
-		if s.IgnoreBehind {
-			h.aged = &ServiceHistory{maxWait: s.MaxWait, interval: h.interval}
-		}
+	if s == nil || !rule.ChecksService(s) {
+		return &ServiceHistory{limits: service.LimitsOf(rule.DefaultMaxWait, false)}
+	}
+	h := &ServiceHistory{limits: service.LimitsOf(s.MaxWait, s.IgnoreBehind), interval: s.Schedule.Every, served: s.Served}
+	if s.IgnoreBehind {
+		h.aged = &ServiceHistory{limits: service.LimitsOf(s.MaxWait, false), interval: h.interval}
 	}
 	return h
 }
@@ -67,7 +67,7 @@ func (a *Assessor) Begin(s *Sampled) (continues bool) {
 // the runner.
 func (a *Assessor) isDue(h *ServiceHistory) bool {
 	interval := h.interval - h.interval/10
-	return a.step > 0 && (a.step >= interval || a.at.Sub(h.scheduled.latest.at) >= interval)
+	return a.step > 0 && (a.step >= interval || a.at.Sub(h.series.ScheduledAt()) >= interval)
 }
 
 // Skip reports whether the last result still applies to a row in which only the ages have grown. That is so
@@ -77,41 +77,30 @@ func (a *Assessor) Skip(h *ServiceHistory) bool {
 		return false
 	}
 	if a.isDue(h) {
-		if h.scheduled.latest.at = a.at; h.scheduled.latest.readers > 0 {
-			h.scheduled.seenAt = a.at
-		}
+		h.series.Repeat(a.at)
 	}
 	return true
 }
 
 // Assess returns the service and the depth of a row.
-func (a *Assessor) Assess(h *ServiceHistory, row *Row) (service Service, depth int) {
+func (a *Assessor) Assess(h *ServiceHistory, row *Row) (result Service, depth int) {
 	a.eval.Load(row, 0)
-	current, ok := readQueueValues(&a.eval, a.at)
+	reading, ok := service.Read(&a.eval, a.at)
 	if !ok {
 		h.Interrupt()
 		return ServiceUnknown, 0
 	}
 	if h.aged != nil {
-		a.advance(h.aged, &current)
+		a.advance(h.aged, &reading)
 	}
-	return a.advance(h, &current), current.depth
+	a.advance(h, &reading)
+	return h.series.Newest.Service(&h.limits), reading.Depth
 }
 
 // advance adds a reading to a history.
-func (a *Assessor) advance(h *ServiceHistory, current *queueReading) Service {
-	previous := h.scheduled.latest
-	newest := assess(&h.scheduled, current, h.maxWait)
-	h.at, h.wait, h.monitored, h.hasReader = a.at, newest.wait, current.monitored, current.readers > 0
-	due := previous.at.IsZero() || a.isDue(h)
-	if due {
-		h.scheduled = newest
-	}
-	h.scheduled.storedFindings = newest.storedFindings
-	agesMatter := current.monitored && (current.depth > 0 || newest.wait > 0) && newest.reason != reasonAbandoned
-	h.settled = due && !previous.at.IsZero() && !agesMatter && (current.readers == 0 || newest.storedFindings == storedFindings{}) &&
-		current.readers == previous.readers && current.depth == previous.depth && current.sinceGet != 0 && !current.showsGet(&previous)
-	return newest.service()
+func (a *Assessor) advance(h *ServiceHistory, reading *service.Reading) {
+	h.settled = h.series.Add(reading, a.isDue(h), &h.limits)
+	h.monitored = reading.Monitored
 }
 
 // Waiting describes the oldest message that waits for a reader. Old messages that readers skip (leftovers) and
@@ -127,17 +116,23 @@ type Waiting struct {
 // Waiting returns the wait at the current sample. Call it after Assess or Skip.
 func (a *Assessor) Waiting(h *ServiceHistory) Waiting {
 	aged := cmp.Or(h.aged, h)
+	last := &aged.series.Newest
 	w := Waiting{Measured: h.monitored}
-	if w.Measured && aged.wait > 0 {
-		w.Age = aged.wait + a.at.Sub(aged.at)
-		w.Late = w.Age > aged.maxWait && (h.aged == nil || !h.hasReader) && h.served.Expects(a.at)
+	if !w.Measured || last.Backlog.Wait <= 0 {
+		return w
 	}
+	w.Age = last.Backlog.Wait + a.at.Sub(last.Latest.At)
+	isIgnored := !h.limits.AgesCount && last.Latest.Readers > 0
+	isExcused := isIgnored || !h.served.Expects(a.at)
+	w.Late = w.Age > h.limits.MaxWait && !isExcused
 	return w
 }
 
 // Interrupt discards the last sample. Call it after a gap, when the next sample cannot be compared with it.
 func (h *ServiceHistory) Interrupt() {
-	h.scheduled.latest, h.settled, h.monitored = queueReading{}, false, false
+	h.series.Interrupt()
+	h.settled = false
+	h.monitored = false
 	if h.aged != nil {
 		h.aged.Interrupt()
 	}

@@ -2,74 +2,21 @@ package situations
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/service"
+	"github.com/situationd/situationd/situations/internal/service/servicetest"
 )
 
-const sampleGap = 10 * time.Second
-
-// parseReading parses one sample, written READERS/DEPTH/MSGAGE/QTIME and followed by flags. MSGAGE and QTIME
-// are in seconds and optional; a sample without MSGAGE has MONQ off. The flags are:
-//
-//	g  a get one second ago
-//	G  a get nine seconds ago
-//	n  no known get
-//	m  the mover ran
-//	d  GET(DISABLED)
-//	t  the queue is triggered
-//	b  the depth is below TRIGDPTH
-//	u  one uncommitted message (may repeat)
-//	U  all messages are uncommitted
-//
-// For example, "1/2/10g" is one reader, two messages, the oldest 10 s old, and a recent get. In a series, the
-// suffix xN repeats a sample N times.
-func parseReading(t *testing.T, text string, before *queueReading) queueReading {
-	t.Helper()
-	numbers := strings.Split(strings.TrimRight(text, "gGnmdtbuU"), "/")
-	number := func(i int) int {
-		n, err := strconv.Atoi(numbers[i])
-		if err != nil {
-			t.Fatalf("reading %q: %v", text, err)
-		}
-		return n
-	}
-	has := func(flag string) bool { return strings.Contains(text, flag) }
-	r := queueReading{
-		at: benchStart, readers: number(0), depth: number(1), sinceGet: -1, queueTime: -1, movedAt: before.movedAt,
-		getDisabled: has("d"), triggered: has("t"), belowTriggerDepth: has("b"),
-		uncommitted: strings.Count(text, "u") + strings.Count(text, "U")*number(1),
-	}
-	if !before.at.IsZero() {
-		r.at = before.at.Add(sampleGap)
-	}
-	if has("m") {
-		r.movedAt = r.at.Add(-time.Second)
-	}
-	if r.monitored = len(numbers) > 2; r.monitored {
-		r.oldestAge = time.Duration(number(2)) * time.Second
-		r.sinceGet, r.lastGet = max(before.sinceGet, 0)+sampleGap, max(before.lastGet, 1)
-		switch {
-		case has("g"), has("m"):
-			r.sinceGet, r.lastGet = time.Second, r.lastGet+1
-		case has("G"):
-			r.sinceGet, r.lastGet = 9*time.Second, r.lastGet+1
-		case has("n"):
-			r.sinceGet = -1
-		}
-	}
-	if len(numbers) > 3 {
-		r.queueTime = time.Duration(number(3)) * time.Second
-	}
-	return r
-}
+const sampleGap = servicetest.Interval
 
 // outageBench plays samples of one queue, ten seconds apart, against an availability rule.
 type outageBench struct {
 	*evaluatorBench
 	t     *testing.T
-	last  queueReading
+	last  servicetest.Sample
 	other Instance
 	edit  func(*Row)
 }
@@ -82,39 +29,19 @@ func newOutageBench(t *testing.T, version int, keys string) *outageBench {
 	}
 }
 
-func (b *outageBench) row(r *queueReading) Row {
-	env := Attributes{QUEUE: "Q", QMGR: "QM2", IPPROCS: r.readers, CURDEPTH: r.depth, UNCOM: r.uncommitted, GET: Enabled, TRIGGER: No}
-	row := Row{
-		Queue: "Q", Base: "Q", Type: "QLOCAL", Clusters: []string{"C1"}, InstancesKnown: true, OnDemand: r.triggered, BelowTriggerDepth: r.belowTriggerDepth,
-		Instances: []Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true, ClwlPrty: 5}, b.other},
-	}
-	if r.getDisabled {
-		env.GET = Disabled
-	}
-	if r.monitored {
-		env.MSGAGE, env.LGETAGE, env.LastGet = int(r.oldestAge.Seconds()), int(r.sinceGet.Seconds()), r.lastGet
-	} else {
-		row.Missing = []string{"MSGAGE", "LGETAGE"}
-	}
-	if r.monitored && r.sinceGet < 0 {
-		row.Missing = append(row.Missing, "LGETAGE")
-	}
-	if env.QTIME = int(r.queueTime.Microseconds()); r.queueTime < 0 {
-		row.Missing = append(row.Missing, "QTIME")
-	}
-	if !r.movedAt.IsZero() {
-		row.Moved = r.movedAt.UnixMilli()
-	}
-	for range r.readers {
-		row.Readers = append(row.Readers, Reader{ApplTag: "pay", User: "app1", Host: "10.0.0.7"})
-	}
-	if row.Env = env; b.edit != nil {
+// row adds the cluster to a sample.
+func (b *outageBench) row(sample *servicetest.Sample) Row {
+	row := sample.Row
+	row.Clusters = []string{"C1"}
+	row.InstancesKnown = true
+	row.Instances = []Instance{{QMgr: "QM2", Local: true, Put: true, Reachable: true, ClwlPrty: 5}, b.other}
+	if b.edit != nil {
 		b.edit(&row)
 	}
 	return row
 }
 
-// play evaluates a series of samples (see parseReading) and returns one word per sample, made of these letters:
+// play evaluates a series of samples (see servicetest) and returns one word per sample, made of these letters:
 //
 //	L  lower the instance
 //	M  move its messages
@@ -128,7 +55,7 @@ func (b *outageBench) play(samples string) string {
 	b.t.Helper()
 	var words []string
 	for _, text := range expandSeries(samples) {
-		b.last = parseReading(b.t, text, &b.last)
+		b.last = b.last.Next(text)
 		b.storeSample(&b.last)
 		word := ""
 		for _, in := range b.sent {
@@ -137,7 +64,7 @@ func (b *outageBench) play(samples string) string {
 			}
 		}
 		if it := b.evaluator.slots[0].items[0]; it.verdict == True && it.state.isOpen() {
-			word += map[string]string{sparedOnTrial: "t", sparedNoneServed: "s", sparedNoneKeepsUp: "k"}[b.evaluator.spared(b.evaluator.key(it.situation, "Q"))]
+			word += map[string]string{service.SparedOnTrial: "t", service.SparedNoneServed: "s", service.SparedNoneKeepsUp: "k"}[b.evaluator.spared(b.evaluator.key(it.situation, "Q"))]
 		}
 		if len(b.evaluator.alerts()) > 0 {
 			word += "!"
@@ -385,16 +312,5 @@ func TestAvailability_Wait(t *testing.T) {
 		if got := b.evaluator.slots[0].items[0].longestWait(); got != time.Duration(tc.want)*time.Second {
 			t.Errorf("%s: the wait is %s, want %ds", tc.name, got, tc.want)
 		}
-	}
-}
-
-func TestWaitClock_StartsWithTheServedHours(t *testing.T) {
-	t.Parallel()
-	var c waitClock
-	a := assessment{waiting: 9, wait: 8 * time.Hour, latest: queueReading{at: benchStart, monitored: true}}
-	c.advance(&a, true, false)
-	a.latest.at = benchStart.Add(sampleGap)
-	if c.advance(&a, true, true); c.wait != sampleGap {
-		t.Errorf("messages from before the served hours have waited %s", c.wait)
 	}
 }

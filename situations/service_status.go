@@ -1,11 +1,11 @@
 package situations
 
 import (
-	"strings"
+	"cmp"
 	"time"
 
 	"github.com/situationd/situationd/situations/internal/formula"
-	"github.com/situationd/situationd/situations/internal/rule"
+	"github.com/situationd/situationd/situations/internal/service"
 )
 
 // Service reports whether the local instance of a queue was served at the last sample. Only availability
@@ -22,33 +22,48 @@ func (ev *evaluator) service(queue string) ServiceReport {
 	if !found || ev.samples.failures > 0 {
 		return ServiceReport{}
 	}
-	var report ServiceReport
+	growing := false
 	for _, it := range ev.slots[i].items {
-		if f := it.existingTracker(); f != nil && it.situation.isIdleSituation() && !it.situation.Observe {
-			report.Growing = f.newest.depthRises >= backlogRises
-			if it.situation.checksService() {
-				if it.verdict != Unknown && it.verdict != Gone {
-					a := &f.newest
-					report.Service, report.State, report.Polls, report.Leftovers = a.service(), a.state, a.emptiesByPolling(), a.Leftovers
-					report.Unsteady = report.Growing || a.samplesUntilSteady > 0
-					report.AgeMisleads = a.latest.oldestAge-a.wait >= it.situation.MaxWait/4
-					if a.state == StateBehind {
-						report.Wait = a.wait.Truncate(time.Second)
-					}
-				}
-				return report
-			}
+		s, tracker := it.situation, it.existingTracker()
+		if tracker == nil || !s.isIdleSituation() || s.Observe {
+			continue
+		}
+		growing = tracker.Newest.Backlog.IsGrowing()
+		switch {
+		case it.conclusiveTracker() != nil:
+			return tracker.Newest.Report(&s.serviceRule.Limits)
+		case s.checksService():
+			return ServiceReport{Growing: growing}
 		}
 	}
-	if row := ev.lastRow(ev.slots[i]); row != nil {
-		var e formula.Evaluation
-		e.Load(row, 0)
-		if current, ok := readQueueValues(&e, ev.samples.at); ok {
-			a := assess(&assessment{}, &current, 0)
-			report.Service, report.State = a.service(), a.state
-		}
-	}
+	report := reportFromRow(ev.lastRow(ev.slots[i]), ev.samples.at)
+	report.Growing = growing
 	return report
+}
+
+// reportFromRow judges an instance by one row, which may be nil.
+func reportFromRow(row *Row, at time.Time) ServiceReport {
+	if row == nil {
+		return ServiceReport{}
+	}
+	var e formula.Evaluation
+	e.Load(row, 0)
+	reading, ok := service.Read(&e, at)
+	if !ok {
+		return ServiceReport{}
+	}
+	limits := service.LimitsOf(0, true)
+	a := service.Assess(&service.Assessment{}, &reading, &limits)
+	return ServiceReport{Service: a.Service(&limits), State: a.State}
+}
+
+// conclusiveTracker returns the tracker of a version 2 rule if the last sample gave a verdict, and otherwise nil.
+func (it *item) conclusiveTracker() *serviceTracker {
+	isConclusive := it.verdict != Unknown && it.verdict != Gone
+	if !isConclusive || !it.situation.checksService() {
+		return nil
+	}
+	return it.existingTracker()
 }
 
 // ServiceStatus describes an instance as an availability rule of version 2 found it at the last sample. It is the
@@ -96,38 +111,72 @@ func (ev *evaluator) serviceStatus(queue string) (status ServiceStatus) {
 }
 
 func (it *item) serviceStatus() ServiceStatus {
-	s, tracker := it.situation, it.existingTracker()
-	if tracker == nil || !s.checksService() || it.verdict == Unknown || it.verdict == Gone {
+	tracker := it.conclusiveTracker()
+	if tracker == nil {
 		return ServiceStatus{}
 	}
-	a := &tracker.newest
-	status := ServiceStatus{State: a.state, Polls: a.polls, PollsTooSeldom: a.pollsTooSeldom(agedAfter(s.Situation)), Leftovers: a.Leftovers}
-	if a.polls {
-		status.Period = a.Period
+	a := &tracker.Newest
+	status := ServiceStatus{
+		State:          a.State,
+		Polls:          a.Habit.Polls(),
+		PollsTooSeldom: a.Habit.PollsTooSeldom(&it.situation.serviceRule.Limits),
+		Leftovers:      a.Backlog.Leftovers,
 	}
-	if it.state != nil && it.state.isOpen() && it.verdict != False {
-		status.CatchingUp, status.OnTrial, status.Spared = formula.IsServed(a.state), tracker.trial.On, tracker.spared
+	if status.Polls {
+		status.Period = a.Habit.Period
+	}
+	if it.isOpen() && it.verdict != False {
+		status.CatchingUp = a.IsServed()
+		status.OnTrial = tracker.Trial.On
+		status.Spared = tracker.Spared
 	}
 	return status
 }
 
-// correctAlertTexts adapts the default texts of an alert, which describe an unserved instance, to the other states.
-func (it *item) correctAlertTexts(annotations map[string]string) {
-	var summary, description string
-	switch status := it.serviceStatus(); {
-	case status.State == StateBehind:
-		summary, description = "is behind", "the instance is behind: its readers do not take the messages in time"
-	case status.CatchingUp:
-		summary, description = "is catching up", "the instance is catching up: it stays lowered until its readers keep up"
-	case formula.IsServed(status.State):
-		summary, description = "is served again", "the instance is served again: the alert ends when further samples confirm that"
-	default:
-		return
+// Spared returns the reason why an open availability rule must leave its instance in the balancing, or "".
+func (r *Runner) Spared(k Key) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.evaluator.spared(k)
+}
+
+func (ev *evaluator) spared(k Key) string {
+	if it := ev.findItem(k); it != nil && it.existingTracker() != nil {
+		return it.existingTracker().Spared
 	}
-	if it.situation.Alert.Summary == rule.OutageSummary {
-		annotations["summary"] = strings.Replace(annotations["summary"], "is not served", summary, 1)
+	return ""
+}
+
+// isDoubtful implements ItemStatus.Doubtful.
+func (it *item) isDoubtful() bool {
+	s, tracker := it.situation, it.conclusiveTracker()
+	if tracker == nil || it.verdict != False {
+		return false
 	}
-	if it.situation.Alert.Description == rule.OutageDescription {
-		annotations["description"] = description
+	return s.readersExpected && tracker.IsDoubtful(s.tickInterval)
+}
+
+// longestWait implements ItemStatus.Wait.
+func (it *item) longestWait() time.Duration {
+	if tracker := it.existingTracker(); tracker != nil && it.verdict != Gone {
+		return tracker.LongestWait()
 	}
+	return 0
+}
+
+// explainOutage returns the assessment of an item in the same form as a formula's comparisons.
+func (it *item) explainOutage() []Part {
+	var a service.Assessment
+	if tracker := it.existingTracker(); tracker != nil && it.verdict != Unknown {
+		a = tracker.Newest
+	}
+	result := it.verdict
+	if result == Hold {
+		result = True
+	}
+	values := string(cmp.Or(a.State, "unknown")) + ": " + a.String()
+	if spared := it.serviceStatus().Spared; spared != "" {
+		values += "; " + spared
+	}
+	return []Part{{Text: it.situation.Formula.String(), Values: values, Result: result}}
 }

@@ -2,14 +2,13 @@ package situations
 
 import (
 	"testing"
-	"time"
 )
 
 // A lowered instance gets no messages, so samples cannot always show that its reader works again. The rule then
 // restores the instance for a trial.
 //
 // Samples are ten seconds apart and are written READERS/DEPTH/MSGAGE/QTIME plus flags, such as g for a recent get
-// and m for a move; see parseReading. The result has one word per sample: L lower, M move, R restore, t on trial,
+// and m for a move; see servicetest. The result has one word per sample: L lower, M move, R restore, t on trial,
 // ! alert open, "." nothing; see outageBench.play. A suffix xN repeats a word N times.
 func TestAvailability_Trials(t *testing.T) {
 	t.Parallel()
@@ -103,12 +102,5 @@ func TestAvailability_BesideAReaderThatHasJustConnected(t *testing.T) {
 		b.other.Peer = reporting(StateBusy)
 		b.other.Peer.Unsteady, b.other.Peer.Growing = true, growing // a growing backlog alone also sets Unsteady
 		b.want("0/1/5 0/2/15 0/3/25 0/4/35", want)
-	}
-}
-
-func TestAvailability_TrialsComeAtLeastTwiceAnHour(t *testing.T) {
-	t.Parallel()
-	if short, long := doubled(time.Minute, maxDoublings), doubled(time.Hour, 3); short != 30*time.Minute || long != time.Hour {
-		t.Errorf("a minute grows to %v, and an hour to %v", short, long)
 	}
 }

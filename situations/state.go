@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"hash/fnv"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/service"
 )
 
 // State is the data about an item that persists between samples. The zero value is an item without
@@ -44,7 +46,7 @@ type State struct {
 	observer string
 
 	// Only the situation NAME.idle of an availability rule uses these two fields.
-	relapses relapses
+	relapses service.Relapses
 	outage   outage
 }
 
@@ -52,7 +54,7 @@ type State struct {
 // matter, because the next one is always greater.
 func (s *State) isDiscardable() bool {
 	return s.Phase == Inactive && !s.Acted && s.History == 0 && !s.Flapping && !s.Disarmed && s.Gone == 0 && s.Claim == "" &&
-		s.relapses == relapses{} && s.outage == outage{}
+		s.relapses == service.Relapses{} && s.outage == outage{}
 }
 
 // worthStoring reports whether a change must be stored at once. History changes with every sample,
@@ -69,35 +71,35 @@ const stateVersion = 1
 // storedState is the stored form of a State. Times are in nanoseconds, so that the same state
 // always encodes to the same bytes.
 type storedState struct {
-	Version     int            `json:"v"`
-	Phase       Phase          `json:"phase,omitempty"`
-	Count       int            `json:"count,omitempty"`
-	Held        int64          `json:"held,omitempty"`
-	LastGood    int64          `json:"good,omitempty"`
-	Opened      int64          `json:"opened,omitempty"`
-	Acted       bool           `json:"acted,omitempty"`
-	LastActed   int64          `json:"acted_at,omitempty"`
-	Epoch       int64          `json:"epoch,omitempty"`
-	Sequence    int            `json:"seq,omitempty"`
-	Gone        int            `json:"gone,omitempty"`
-	History     uint32         `json:"hist,omitempty"`
-	Flapping    bool           `json:"flap,omitempty"`
-	Disarmed    bool           `json:"disarmed,omitempty"`
-	Claim       string         `json:"claim,omitempty"`
-	Fingerprint uint64         `json:"fp,omitempty"`
-	Cluster     string         `json:"cluster,omitempty"`
-	Summary     string         `json:"summary,omitempty"`
-	Description string         `json:"descr,omitempty"`
-	Relapses    int            `json:"relapses,omitempty"`
-	Restored    int64          `json:"restored,omitempty"`
-	Marks       storedFindings `json:"marks,omitzero"`
-	Trial       trial          `json:"trial,omitzero"`
-	Served      int64          `json:"served,omitempty"`
-	Reader      Reader         `json:"reader,omitzero"`
-	Overdue     bool           `json:"overdue,omitempty"`
-	Lever       Verb           `json:"lever,omitempty"`
-	Move        string         `json:"move,omitempty"`
-	Observer    string         `json:"observer,omitempty"`
+	Version     int              `json:"v"`
+	Phase       Phase            `json:"phase,omitempty"`
+	Count       int              `json:"count,omitempty"`
+	Held        int64            `json:"held,omitempty"`
+	LastGood    int64            `json:"good,omitempty"`
+	Opened      int64            `json:"opened,omitempty"`
+	Acted       bool             `json:"acted,omitempty"`
+	LastActed   int64            `json:"acted_at,omitempty"`
+	Epoch       int64            `json:"epoch,omitempty"`
+	Sequence    int              `json:"seq,omitempty"`
+	Gone        int              `json:"gone,omitempty"`
+	History     uint32           `json:"hist,omitempty"`
+	Flapping    bool             `json:"flap,omitempty"`
+	Disarmed    bool             `json:"disarmed,omitempty"`
+	Claim       string           `json:"claim,omitempty"`
+	Fingerprint uint64           `json:"fp,omitempty"`
+	Cluster     string           `json:"cluster,omitempty"`
+	Summary     string           `json:"summary,omitempty"`
+	Description string           `json:"descr,omitempty"`
+	Relapses    int              `json:"relapses,omitempty"`
+	Restored    int64            `json:"restored,omitempty"`
+	Marks       service.Findings `json:"marks,omitzero"`
+	Trial       service.Trial    `json:"trial,omitzero"`
+	Served      int64            `json:"served,omitempty"`
+	Reader      Reader           `json:"reader,omitzero"`
+	Overdue     bool             `json:"overdue,omitempty"`
+	Lever       Verb             `json:"lever,omitempty"`
+	Move        string           `json:"move,omitempty"`
+	Observer    string           `json:"observer,omitempty"`
 }
 
 // encode returns the stored form.
@@ -107,8 +109,8 @@ func (s *State) encode() ([]byte, error) {
 		LastGood: toUnixNanos(s.LastGood), Opened: toUnixNanos(s.Opened), Acted: s.Acted, LastActed: toUnixNanos(s.LastActed),
 		Epoch: s.Epoch, Sequence: s.Sequence, Gone: s.Gone, History: s.History, Flapping: s.Flapping,
 		Disarmed: s.Disarmed, Claim: s.Claim, Fingerprint: s.Fingerprint, Cluster: s.Cluster, Summary: s.Summary, Description: s.Description,
-		Relapses: s.relapses.count, Restored: toUnixNanos(s.relapses.restoredAt),
-		Marks: s.outage.findings, Trial: s.outage.trial, Served: toUnixNanos(s.outage.lastServedAt), Reader: s.outage.lastReader, Overdue: s.outage.overdue,
+		Relapses: s.relapses.Count, Restored: toUnixNanos(s.relapses.RestoredAt),
+		Marks: s.outage.Findings, Trial: s.outage.Trial, Served: toUnixNanos(s.outage.LastServedAt), Reader: s.outage.LastReader, Overdue: s.outage.Overdue,
 		Lever: s.outage.lever, Move: s.outage.move, Observer: s.observer,
 	})
 	if err != nil {
@@ -140,8 +142,12 @@ func decodeState(b []byte) (State, error) {
 		Opened: fromUnixNanos(s.Opened), Acted: s.Acted, LastActed: fromUnixNanos(s.LastActed), Epoch: s.Epoch, Sequence: s.Sequence,
 		Gone: s.Gone, History: s.History & (1<<flapWindow - 1), Flapping: s.Flapping, Disarmed: s.Disarmed, Claim: s.Claim,
 		Fingerprint: s.Fingerprint, Cluster: s.Cluster, Summary: s.Summary, Description: s.Description, observer: s.Observer,
-		relapses: relapses{count: s.Relapses, restoredAt: fromUnixNanos(s.Restored)},
-		outage:   outage{findings: s.Marks, trial: s.Trial, lastServedAt: fromUnixNanos(s.Served), lastReader: s.Reader, overdue: s.Overdue, lever: s.Lever, move: s.Move},
+		relapses: service.Relapses{Count: s.Relapses, RestoredAt: fromUnixNanos(s.Restored)},
+		outage: outage{
+			Memory: service.Memory{Findings: s.Marks, Trial: s.Trial, LastServedAt: fromUnixNanos(s.Served), LastReader: s.Reader},
+			Stage:  service.Stage{Overdue: s.Overdue},
+			lever:  s.Lever, move: s.Move,
+		},
 	}, nil
 }
 
@@ -179,5 +185,5 @@ func (s *State) adaptToFormula(fingerprint uint64) {
 	}
 	s.Fingerprint = fingerprint
 	s.cancelConfirmation()
-	s.LastGood, s.relapses, s.outage = time.Time{}, relapses{}, outage{}
+	s.LastGood, s.relapses, s.outage = time.Time{}, service.Relapses{}, outage{}
 }

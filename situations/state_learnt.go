@@ -3,6 +3,8 @@ package situations
 import (
 	"fmt"
 	"math"
+
+	"github.com/situationd/situationd/situations/internal/service"
 )
 
 // droppedValue is a stored, learnt value that made no sense.
@@ -14,7 +16,7 @@ type droppedValue struct {
 // dropSenselessValues resets the learnt values that are out of range, and describes them. Later samples teach them
 // again, so they must not prevent a start. The phase and the claim stay, because the restore depends on them.
 func (s *State) dropSenselessValues() (dropped []string) {
-	findings := &s.outage.findings
+	findings := &s.outage.Findings
 	if findings.Period < 0 {
 		dropped = append(dropped, fmt.Sprintf("polling period %v", findings.Period))
 		findings.Period = 0
@@ -26,9 +28,9 @@ func (s *State) dropSenselessValues() (dropped []string) {
 		}
 	}
 	checkCount("leftovers", &findings.Leftovers, math.MaxInt)
-	checkCount("relapses", &s.relapses.count, maxDoublings)
-	checkCount("failed trials", &s.outage.trial.Failures, maxDoublings)
-	checkCount("messages at the start of the trial", &s.outage.trial.Waiting, math.MaxInt)
+	checkCount("relapses", &s.relapses.Count, service.MaxDoublings)
+	checkCount("failed trials", &s.outage.Trial.Failures, service.MaxDoublings)
+	checkCount("messages at the start of the trial", &s.outage.Trial.Waiting, math.MaxInt)
 	return dropped
 }
 

@@ -10,35 +10,14 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/situationd/situationd/internal/e2e/testseed"
+	"github.com/situationd/situationd/situations/internal/service/servicetest"
 )
-
-func TestAssess_LearnsThePeriodDespiteAnUnreliableGetTime(t *testing.T) {
-	t.Parallel()
-	for name, distort := range map[string]func(*queueReading){
-		"the get follows a move at once": func(r *queueReading) {
-			r.movedAt = r.at.Add(-sampleGap - time.Millisecond)
-			r.sinceGet = sampleGap - time.Second
-		},
-		"the queue manager's clock is ten minutes behind": func(r *queueReading) { r.sinceGet += 10 * time.Minute },
-	} {
-		previous := assessAll(t, "1/0/0g 0/1/5 0/1/15")[2]
-		current := parseReading(t, "0/0/0g", &previous.latest)
-		distort(&current)
-		a := assess(&previous, &current, time.Minute)
-		if a.Period < 20*time.Second || a.Period > 35*time.Second {
-			t.Errorf("%s: the reader was away for 20 to 30 s, but its period is %v", name, a.Period)
-		}
-		if a.seenAt.Before(previous.latest.at) || a.activeAt.Before(previous.latest.at) {
-			t.Errorf("%s: the get is dated before the previous sample: %v and %v", name, a.seenAt, a.activeAt)
-		}
-	}
-}
 
 func TestAvailability_StoresNoPeriodFromAClockThatWasSetBack(t *testing.T) {
 	t.Parallel()
 	b := newOutageBench(t, 2, "")
 	b.play("1/0/0n")
-	b.last.at = b.last.at.Add(-10 * time.Minute)
+	b.last.At = b.last.At.Add(-10 * time.Minute)
 	b.play("0/0/0n 1/0/0n")
 	if log, err := startFromRecords(b.rules, b.store); err != nil || log != "" {
 		t.Errorf("the start reports %v %s", err, log)
@@ -62,20 +41,21 @@ func TestAvailability_StartsFromEveryStateThatItStores(t *testing.T) {
 	}
 	testseed.Check(t, func(rt *rapid.T) {
 		b := newOutageBench(t, 2, "redistribute: true, max_wait: "+rapid.SampledFrom([]string{"6s", "1m"}).Draw(rt, "max_wait"))
-		r := queueReading{at: benchStart, monitored: true, lastGet: 1}
+		s, env := b.last.Next("0/0/0/0"), Attributes{QUEUE: "Q", GET: Enabled, LastGet: 1}
 		for range 60 {
-			r.at = r.at.Add(seconds(rt, "clock", 1, 1, 10, 10, 0, -1, -600, 600, -1e8, 1e8))
-			r.readers = rapid.IntRange(0, 1).Draw(rt, "readers")
-			r.depth = rapid.IntRange(0, 3).Draw(rt, "depth")
-			r.uncommitted = rapid.IntRange(0, 4).Draw(rt, "uncommitted")
-			r.lastGet += rapid.IntRange(0, 1).Draw(rt, "gets")
-			r.oldestAge = seconds(rt, "MSGAGE", 0, 5, 40, 900, -600)
-			r.sinceGet = seconds(rt, "LGETAGE", 0, 1, 3, 9, 600, -1)
-			r.queueTime = seconds(rt, "QTIME", 0, 40, -1)
+			s.At = s.At.Add(seconds(rt, "clock", 1, 1, 10, 10, 0, -1, -600, 600, -1e8, 1e8))
+			env.IPPROCS = rapid.IntRange(0, 1).Draw(rt, "readers")
+			env.CURDEPTH = rapid.IntRange(0, 3).Draw(rt, "depth")
+			env.UNCOM = rapid.IntRange(0, 4).Draw(rt, "uncommitted")
+			env.LastGet += rapid.IntRange(0, 1).Draw(rt, "gets")
+			env.MSGAGE = rapid.SampledFrom([]int{0, 5, 40, 900, -600}).Draw(rt, "MSGAGE")
+			env.LGETAGE = rapid.SampledFrom([]int{0, 1, 3, 9, 600, -1}).Draw(rt, "LGETAGE")
+			env.QTIME = int(seconds(rt, "QTIME", 0, 40, -1).Microseconds())
 			if rapid.Bool().Draw(rt, "move") {
-				r.movedAt = r.at.Add(-seconds(rt, "since the move", 0, 2, 11))
+				s.Row.Moved = s.At.Add(-seconds(rt, "since the move", 0, 2, 11)).UnixMilli()
 			}
-			b.storeSample(&r)
+			s.Row.Env = env
+			b.storeSample(&s)
 			if log, err := startFromRecords(b.rules, b.store); err != nil || log != "" {
 				rt.Fatalf("the start reports %v %s", err, log)
 			}
@@ -87,12 +67,12 @@ func TestAvailability_StartsFromEveryStateThatItStores(t *testing.T) {
 }
 
 // storeSample runs one scheduled sample, and stores its changes.
-func (b *outageBench) storeSample(r *queueReading) {
-	b.at = r.at
+func (b *outageBench) storeSample(sample *servicetest.Sample) {
+	b.at = sample.At
 	for _, s := range b.evaluator.live {
 		s.due = true
 	}
-	out := b.evaluator.tick(completeSample(b.at, b.row(r)), b.at)
+	out := b.evaluator.tick(completeSample(b.at, b.row(sample)), b.at)
 	for _, c := range slices.Concat(b.evaluator.unstored.changes, out.changes) {
 		b.store[c.Key] = c.Data
 		if c.Data == nil {

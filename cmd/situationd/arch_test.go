@@ -130,11 +130,12 @@ var mayImport = map[string][]string{
 	"internal/cli/mqadmin":      {"internal/cli/cmdutil", "mqengine", "mqengine/deadletter", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/qmgr", "mqengine/rest"},
 	"cmd/situationd":            {"internal/cli", "internal/cli/cmdutil"},
 
-	"situations/internal/formula":  {"situations/yamlfile"},
-	"situations/internal/rule":     {"situations/yamlfile", "situations/internal/formula"},
-	"situations/internal/rulefile": {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule"},
-	"situations/internal/service":  {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule"},
-	"situations":                   {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule", "situations/internal/rulefile", "situations/internal/service"},
+	"situations/internal/formula":             {"situations/yamlfile"},
+	"situations/internal/rule":                {"situations/yamlfile", "situations/internal/formula"},
+	"situations/internal/rulefile":            {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule"},
+	"situations/internal/service/servicetest": {"situations/internal/formula"},
+	"situations/internal/service":             {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule"},
+	"situations":                              {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule", "situations/internal/rulefile", "situations/internal/service"},
 
 	"internal/tools/importer/ruletext": {"situations/yamlfile"},
 	"internal/tools/importer/tivoli":   {"internal/util/textfile", "situations", "mqengine/mqsc", "internal/tools/importer/ruletext"},

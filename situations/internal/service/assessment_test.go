@@ -1,36 +1,48 @@
-package situations
+package service
 
 import (
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/service/servicetest"
 )
 
+var minute = LimitsOf(time.Minute, false)
+
+func read(s *servicetest.Sample) Reading {
+	var e formula.Evaluation
+	e.Load(&s.Row, 0)
+	reading, _ := Read(&e, s.At)
+	return reading
+}
+
 // assessAll returns the assessment after each sample, with a max_wait of one minute.
-func assessAll(t *testing.T, samples string) (all []assessment) {
-	t.Helper()
-	var a assessment
-	for _, text := range expandSeries(samples) {
-		now := parseReading(t, text, &a.latest)
-		a = assess(&a, &now, time.Minute)
+func assessAll(samples string) (all []Assessment) {
+	var a Assessment
+	var sample servicetest.Sample
+	for _, text := range servicetest.Words(samples) {
+		sample = sample.Next(text)
+		a = Assess(&a, new(read(&sample)), &minute)
 		all = append(all, a)
 	}
 	return all
 }
 
 // TestAssess checks the assessment after each sample. Samples are ten seconds apart and are written
-// READERS/DEPTH/MSGAGE/QTIME plus flags; see parseReading. A suffix xN repeats a word N times. In want, a
+// READERS/DEPTH/MSGAGE/QTIME plus flags; see servicetest. A suffix xN repeats a word N times. In want, a
 // lowercase word is the state of a served instance, and an uppercase word is the reason why it is unserved.
 //
 // Leftovers are old messages that a working reader skips, for example because it uses a selector.
 func TestAssess(t *testing.T) {
 	t.Parallel()
-	unserved := map[serviceReason]string{
-		reasonNoReader: "NONE", reasonGetDisabled: "DISABLED", reasonAbandoned: "ABANDONED", reasonHungReader: "HUNG",
-		reasonMissedPoll: "MISSED", reasonTriggerIdle: "IDLE",
+	reasons := map[Reason]string{
+		NoReader: "NONE", GetDisabled: "DISABLED", Abandoned: "ABANDONED", HungReader: "HUNG",
+		MissedPoll: "MISSED", TriggerIdle: "IDLE",
 	}
-	served := map[ServiceState]string{StateKeepsUp: "ok", StateBusy: "busy", StateBehind: "behind"}
+	served := map[formula.ServiceState]string{keepsUp: "ok", busy: "busy", behind: "behind"}
 	const polled45 = "0/0/0g 0/1/9 0/2/19 0/3/29 0/0/0g " // a polling reader that was away for 40 s
 	for _, tc := range []struct{ name, samples, want string }{
 		{"a reader ends", "1/0 0/0 0/5", "ok NONE NONE"},
@@ -116,10 +128,10 @@ func TestAssess(t *testing.T) {
 		{"a depth trigger", "0/4/900tbx8 0/5/980t", "okx9"},
 	} {
 		var got []string
-		for _, a := range assessAll(t, tc.samples) {
-			got = append(got, unserved[a.reason]+served[a.state])
+		for _, a := range assessAll(tc.samples) {
+			got = append(got, reasons[a.Reason]+served[a.State])
 		}
-		if got, want := strings.Join(got, " "), strings.Join(expandSeries(tc.want), " "); got != want {
+		if got, want := strings.Join(got, " "), strings.Join(servicetest.Words(tc.want), " "); got != want {
 			t.Errorf("%s: %s\n got %s\nwant %s", tc.name, tc.samples, got, want)
 		}
 	}
@@ -127,24 +139,24 @@ func TestAssess(t *testing.T) {
 
 func TestAssess_LongLivedReaderLeavesNothingToStore(t *testing.T) {
 	t.Parallel()
-	all := assessAll(t, "1/3/5g 0/0/0 1/1/0gx8")
-	if first, last := all[2].storedFindings, all[len(all)-1].storedFindings; !first.Brief || last != (storedFindings{}) {
+	all := assessAll("1/3/5g 0/0/0 1/1/0gx8")
+	if first, last := all[2].Findings(), all[len(all)-1].Findings(); !first.Brief || last != (Findings{}) {
 		t.Errorf("the findings are %+v, and in the end %+v", first, last)
 	}
 }
 
 func TestAssess_OnlyAPollingReaderPollsTooSeldom(t *testing.T) {
 	t.Parallel()
-	polls, returned := assessAll(t, "0/1/30x9 0/0/0g")[9], assessAll(t, "0/1/30x9 1/0/0g")[9]
-	if !polls.pollsTooSeldom(time.Minute) || polls.pollsTooSeldom(0) || returned.pollsTooSeldom(time.Minute) {
-		t.Errorf("%+v\n%+v", polls.storedFindings, returned.storedFindings)
+	polls, returned := assessAll("0/1/30x9 0/0/0g")[9], assessAll("0/1/30x9 1/0/0g")[9]
+	if !polls.Habit.PollsTooSeldom(&minute) || polls.Habit.PollsTooSeldom(new(LimitsOf(time.Minute, true))) || returned.Habit.PollsTooSeldom(&minute) {
+		t.Errorf("%+v\n%+v", polls.Findings(), returned.Findings())
 	}
 }
 
 func TestAssess_OnlyAReaderThatEmptiesTheQueueIsReportedAsPolling(t *testing.T) {
 	t.Parallel()
 	for samples, want := range map[string]bool{"0/0/0 0/1/2g": true, "0/1/2 0/2/12g": false, "0/0/0 0/0/0g 1/5/9g": true, "0/0/0 0/0/0": false} {
-		if all := assessAll(t, samples); all[len(all)-1].emptiesByPolling() != want {
+		if all := assessAll(samples); all[len(all)-1].emptiesByPolling() != want {
 			t.Errorf("%s: want %v", samples, want)
 		}
 	}
@@ -153,13 +165,47 @@ func TestAssess_OnlyAReaderThatEmptiesTheQueueIsReportedAsPolling(t *testing.T) 
 // A reader that is connected at the first sample is steady. After a gap it needs three samples.
 func TestAssess_ReaderBecomesSteady(t *testing.T) {
 	t.Parallel()
-	var a assessment
+	var a Assessment
 	var steady []bool
 	for i, readers := range []int{1, 0, 1, 1, 0, 1, 1, 1} {
-		a = assess(&a, &queueReading{at: time.Unix(int64(10*i+1), 0), readers: readers, sinceGet: -1}, 0)
-		steady = append(steady, a.samplesUntilSteady == 0)
+		a = Assess(&a, &Reading{At: time.Unix(int64(10*i+1), 0), Readers: readers, SinceGet: -1}, &minute)
+		steady = append(steady, !a.Habit.IsUnsettled())
 	}
 	if want := []bool{true, false, false, false, false, false, false, true}; !slices.Equal(steady, want) {
 		t.Errorf("steady: %v", steady)
+	}
+}
+
+func TestAssess_LearnsThePeriodDespiteAnUnreliableGetTime(t *testing.T) {
+	t.Parallel()
+	for name, distort := range map[string]func(*Reading){
+		"the get follows a move at once": func(r *Reading) {
+			r.MovedAt = r.At.Add(-servicetest.Interval - time.Millisecond)
+			r.SinceGet = servicetest.Interval - time.Second
+		},
+		"the queue manager's clock is ten minutes behind": func(r *Reading) { r.SinceGet += 10 * time.Minute },
+	} {
+		previous := assessAll("1/0/0g 0/1/5 0/1/15")[2]
+		current := assessAll("1/0/0g 0/1/5 0/1/15 0/0/0g")[3].Latest
+		distort(&current)
+		a := Assess(&previous, &current, &minute)
+		if a.Habit.Period < 20*time.Second || a.Habit.Period > 35*time.Second {
+			t.Errorf("%s: the reader was away for 20 to 30 s, but its period is %v", name, a.Habit.Period)
+		}
+		if a.Habit.visit.seenAt.Before(previous.Latest.At) || a.Stall.activeAt.Before(previous.Latest.At) {
+			t.Errorf("%s: the get is dated before the previous sample: %v and %v", name, a.Habit.visit.seenAt, a.Stall.activeAt)
+		}
+	}
+}
+
+func TestWaitClock_StartsWithTheServedHours(t *testing.T) {
+	t.Parallel()
+	var c waitClock
+	a := Assessment{Backlog: Backlog{Count: 9, Wait: 8 * time.Hour}, Latest: Reading{At: servicetest.Start, Monitored: true}}
+	c.advance(&a, true, false)
+	a.Latest.At = servicetest.Start.Add(servicetest.Interval)
+	c.advance(&a, true, true)
+	if c.wait != servicetest.Interval {
+		t.Errorf("messages from before the served hours have waited %s", c.wait)
 	}
 }

@@ -1,0 +1,154 @@
+package service
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+)
+
+// The states of an instance, from worst to best.
+const (
+	unserved = formula.StateUnserved
+	behind   = formula.StateBehind
+	busy     = formula.StateBusy
+	keepsUp  = formula.StateKeepsUp
+)
+
+// Assessment summarizes the samples of one instance so far. The zero value precedes the first sample.
+type Assessment struct {
+	Latest  Reading
+	Backlog Backlog
+	Habit   Habit
+	Stall   Stall
+
+	State  formula.ServiceState
+	Reason Reason
+	// crashLoop is set while an instance is behind because its reader repeatedly gets the oldest message, and then ends
+	// without committing.
+	crashLoop bool
+}
+
+// Assess adds a reading to the previous assessment, and finds the state of the instance.
+func Assess(previous *Assessment, reading *Reading, l *Limits) Assessment {
+	a := *previous
+	a.Latest = *reading
+	c := change{before: &previous.Latest, now: reading}
+	a.Backlog.update(c, l)
+	a.Habit.update(c, absence{waited: previous.Backlog.Wait, stalled: previous.Stall.On}, l)
+	a.updateStall(previous, c, l)
+	a.Reason = a.findReason(c, l)
+	a.State = a.findState(l)
+	a.crashLoop = a.findCrashLoop(c)
+	return a
+}
+
+// findReason returns the first reason that applies, from the worst to the best.
+func (a *Assessment) findReason(c change, l *Limits) Reason {
+	now, isOld := c.now, a.Backlog.isOld(l)
+	switch {
+	case now.GetDisabled:
+		return GetDisabled
+	case a.Stall.On && now.hasReader():
+		return HungReader
+	case a.Stall.On && now.Triggered:
+		return TriggerIdle
+	case a.Stall.On && a.Habit.Polling:
+		return MissedPoll
+	case a.Stall.On && isOld:
+		return Abandoned
+
+	case a.Backlog.Wait >= a.patience(l):
+		return SlowReader
+	case isOld && a.Habit.PollsTooSeldom(l):
+		return SeldomPoll
+
+	case now.Triggered:
+		return Triggered
+	case now.hasReader():
+		return ReaderOpen
+	case c.got():
+		return RecentGet
+	case a.Habit.Polling:
+		return PollingReader
+	}
+	return NoReader
+}
+
+func (a *Assessment) findState(l *Limits) formula.ServiceState {
+	best := a.Reason.bestState()
+	if best == keepsUp && a.isBusy(l) {
+		return busy
+	}
+	return best
+}
+
+// isBusy reports whether a served instance may lack the capacity to take over the load of another one.
+func (a *Assessment) isBusy(l *Limits) bool {
+	switch {
+	case a.Habit.IsUnsettled():
+		return true
+	case !a.Latest.Monitored, !l.AgesCount:
+		return a.Backlog.Count > 0
+	}
+	return a.Backlog.Wait >= l.Busy || a.Habit.Polls()
+}
+
+func (a *Assessment) findCrashLoop(c change) bool {
+	if a.State != behind || !a.Habit.IsUnsettled() {
+		return false
+	}
+	gotInVain := c.got() && c.keptOldest()
+	return a.crashLoop || gotInVain
+}
+
+// patience returns how long messages may wait before the instance counts as behind or unserved.
+func (a *Assessment) patience(l *Limits) time.Duration {
+	switch {
+	case a.Latest.Triggered:
+		return l.MaxWait
+	case a.Habit.Period > 0 && a.emptiesByPolling():
+		return max(a.Habit.longestAbsence(l), l.Behind)
+	case a.Habit.Polls():
+		return max(cmp.Or(a.Habit.Period, l.MaxWait), l.Behind)
+	}
+	return l.Behind
+}
+
+// emptiesByPolling reports whether the reader polls, and its last poll emptied the queue. A reader in a crash loop
+// also connects and disconnects, but it must not be sent a whole backlog at once.
+func (a *Assessment) emptiesByPolling() bool {
+	arrivedAfterPoll := a.Backlog.Wait <= a.Latest.SinceGet+ageRounding
+	return a.Habit.Polls() && (a.Latest.hasReader() || arrivedAfterPoll)
+}
+
+// IsServed reports whether the readers take the messages in time.
+func (a *Assessment) IsServed() bool { return formula.IsServed(a.State) }
+
+// Service converts the state to the coarser value that earlier releases use.
+func (a *Assessment) Service(l *Limits) formula.Service {
+	switch {
+	case a.IsServed():
+		return formula.ServiceServed
+	case a.Backlog.isOld(l):
+		return formula.ServiceBehind
+	}
+	return formula.ServiceUnserved
+}
+
+// Report describes the instance for the peers.
+func (a *Assessment) Report(l *Limits) formula.ServiceReport {
+	report := formula.ServiceReport{
+		Service:     a.Service(l),
+		State:       a.State,
+		Growing:     a.Backlog.IsGrowing(),
+		Unsteady:    a.Backlog.IsGrowing() || a.Habit.IsUnsettled(),
+		Polls:       a.emptiesByPolling(),
+		Leftovers:   a.Backlog.Leftovers,
+		AgeMisleads: a.Latest.OldestAge-a.Backlog.Wait >= l.MisleadingAge,
+	}
+	if a.State == behind {
+		report.Wait = a.Backlog.Wait.Truncate(time.Second)
+	}
+	return report
+}

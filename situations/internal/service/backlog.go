@@ -1,0 +1,80 @@
+package service
+
+import "time"
+
+// growingRises is the number of rises in a row from which a backlog grows. One rise may be chance.
+const growingRises = 2
+
+// Backlog describes the messages that wait for a reader. Uncommitted puts do not wait. Neither do leftovers: old
+// messages that a working reader skips, for example because it uses a selector.
+type Backlog struct {
+	Count     int
+	Leftovers int
+	// Wait is the age of the oldest waiting message. It is 0 if ages are unknown or ignored.
+	Wait time.Duration
+
+	// clearAt is the last time at which the queue held only messages that do not wait. MSGAGE may be the age of such
+	// a message, so Wait is measured from clearAt at the earliest.
+	clearAt time.Time
+	rises   int // samples in a row with a higher depth
+}
+
+// IsGrowing reports whether the depth has risen at the last samples.
+func (b *Backlog) IsGrowing() bool { return b.rises >= growingRises }
+
+// isOld reports whether a message has waited too long for an instance that keeps pace.
+func (b *Backlog) isOld(l *Limits) bool { return b.Wait >= l.Behind }
+
+func (b *Backlog) update(c change, l *Limits) {
+	if c.deepened() {
+		b.rises++
+	} else {
+		b.rises = 0
+	}
+	now := c.now
+	if !now.Monitored || !l.AgesCount {
+		b.Count = now.committed()
+		b.Leftovers = 0
+		b.Wait = 0
+		return
+	}
+	b.findLeftovers(c, l)
+	b.Count = b.countWaiting(now, l)
+	if b.Count > 0 {
+		b.Wait = min(now.OldestAge, now.At.Sub(b.clearAt))
+		return
+	}
+	b.Wait = 0
+	if now.Depth > 0 {
+		b.clearAt = now.At
+	}
+}
+
+func (b *Backlog) findLeftovers(c change, l *Limits) {
+	now := c.now
+	getsOldMessages := c.got() && now.QueueTime >= l.SlowQueueTime
+	switch {
+	case now.OldestAge < l.LeftoverAge, getsOldMessages:
+		b.Leftovers = 0
+	case c.got() && now.showsOvertaking(l):
+		b.Leftovers = c.before.committed()
+		b.clearAt = now.lastGetAt()
+	case !c.isFirst():
+	case b.Leftovers > 0: // known from before a restart
+		b.clearAt = now.At
+	case now.hasReader() && now.showsOvertaking(l): // without a reader, the get may be the mover's from before a restart
+		b.Leftovers = now.committed()
+		b.clearAt = now.At
+	}
+	b.Leftovers = min(b.Leftovers, now.committed())
+}
+
+func (b *Backlog) countWaiting(now *Reading, l *Limits) int {
+	switch {
+	case now.hasOldMessageInHand(l):
+		return 1
+	case now.BelowTriggerDepth:
+		return 0
+	}
+	return now.committed() - b.Leftovers
+}

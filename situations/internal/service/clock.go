@@ -1,0 +1,49 @@
+package service
+
+import "time"
+
+// waitClock measures how long the oldest message of an instance has waited for a reader, for alerts. Unlike
+// Backlog.Wait it works without MONQ, and leaves out the hours in which no reader is expected.
+type waitClock struct {
+	wait time.Duration
+	// emptyAt is the last sample without a waiting message, and closedAt the last one outside the served hours.
+	emptyAt, closedAt time.Time
+	// strandedAt is the start of the current run of samples with waiting messages and no working reader.
+	strandedAt time.Time
+}
+
+// advance adds the newest assessment.
+func (c *waitClock) advance(a *Assessment, agesCount, readersExpected bool) {
+	at := a.Latest.At
+	if a.Backlog.Count == 0 {
+		c.emptyAt = at
+	}
+	if !readersExpected {
+		c.closedAt = at
+	}
+	isStranded := a.Backlog.Count > 0 && a.State == unserved
+	if !isStranded {
+		c.strandedAt = time.Time{}
+	} else if c.strandedAt.IsZero() {
+		c.strandedAt = at
+	}
+	wait := min(c.measure(a, agesCount), at.Sub(c.closedAt))
+	c.wait = max(wait, 0)
+}
+
+func (c *waitClock) measure(a *Assessment, agesCount bool) time.Duration {
+	now := &a.Latest
+	hasAges := now.Monitored && agesCount
+	mayBeInHand := now.hasReader() && now.Uncommitted > 0
+	switch {
+	case hasAges && mayBeInHand: // MSGAGE may be the age of an uncommitted get
+		return min(a.Backlog.Wait, now.At.Sub(c.emptyAt))
+	case hasAges:
+		return a.Backlog.Wait
+	case c.strandedAt.IsZero():
+		return 0
+	case now.Monitored:
+		return min(now.At.Sub(c.strandedAt), now.OldestAge)
+	}
+	return now.At.Sub(c.strandedAt)
+}

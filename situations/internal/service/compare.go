@@ -1,0 +1,96 @@
+package service
+
+import (
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+)
+
+// standing describes the local instance for a comparison with the other instances.
+type standing struct {
+	state formula.ServiceState
+	// wait is the age of the oldest message, or the length of the outage if that is longer.
+	wait time.Duration
+	// newStall is set if a connected reader stopped so recently that the peers' reports may not show the same stall yet.
+	newStall  bool
+	crashLoop bool
+}
+
+// isOutdoneBy reports whether another instance is clearly better than the local one.
+func (local standing) isOutdoneBy(x *formula.Instance) bool {
+	other := x.ServiceState()
+	isSilent := other == busy && !x.Peer.Known
+	mayShareStall := local.newStall && x.Peer.CurDepth > 0
+	switch {
+	case other == keepsUp:
+		return true
+	case isSilent && local.crashLoop: // a reader in a crash loop consumes nothing
+		return true
+	case other == unserved, mayShareStall:
+		return false
+	case local.state != unserved: // equally loaded instances must not lower each other
+		return false
+	}
+	// The other instance is busy or behind. Its backlog must not outlast the local outage.
+	return x.Peer.Wait <= local.wait/2
+}
+
+// hasBetterInstance reports whether another instance that could get the messages is clearly better.
+func (local standing) hasBetterInstance(row *formula.Row, lever formula.Lever) bool {
+	if local.state != unserved {
+		return formula.ReadyAmong(row, lever, local.isOutdoneBy) > 0
+	}
+	isAlone := true
+	for i := range row.Instances {
+		x := &row.Instances[i]
+		if !couldTakeOver(x) {
+			continue
+		}
+		if local.isOutdoneBy(x) {
+			return true
+		}
+		isAlone = false
+	}
+	return isAlone // the guards decide about the last instance
+}
+
+// couldTakeOver reports whether another instance could get the messages of an unserved one. A lowered instance could:
+// its daemon restores it once it sees this outage.
+func couldTakeOver(x *formula.Instance) bool {
+	isClosed := !x.Put || x.Suspended || x.Peer.Withdrawn
+	isLost := !x.Reachable && !x.Peer.Known
+	return !x.Local && !isClosed && !isLost
+}
+
+// noOtherKeepsUp reports whether every other instance is out of the balancing, or is known not to keep up. An
+// unreliable local reader is then the best choice.
+func noOtherKeepsUp(row *formula.Row, lever formula.Lever) bool {
+	if row == nil || !row.InstancesKnown {
+		return false
+	}
+	return formula.ReadyAmong(row, lever, mayKeepUp) == 0
+}
+
+func mayKeepUp(x *formula.Instance) bool {
+	state := x.ServiceState()
+	isUnknown := state == busy && x.Peer.Service == formula.ServiceUnknown
+	return state == keepsUp || isUnknown
+}
+
+// othersPoll reports whether the reader of another instance polls, and none stays connected and keeps up. The local
+// reader then probably polls too. A reader that has just connected counts, because it may be in its first poll.
+func othersPoll(row *formula.Row) bool {
+	polls := false
+	for i := range row.Instances {
+		report := &row.Instances[i].Peer
+		if report.State == keepsUp {
+			return false
+		}
+		isUnsettled := report.Unsteady && !report.Growing // a growing backlog also sets Unsteady
+		justConnected := report.State == busy && isUnsettled
+		if report.Polls || justConnected {
+			polls = true
+		}
+	}
+	return polls
+}

@@ -1,0 +1,35 @@
+package service
+
+import "time"
+
+// Findings are the parts of an assessment that later samples cannot reproduce, because a lowered instance gets no
+// messages. They are stored with the item's state. Habit, Stall and Backlog describe the fields.
+type Findings struct {
+	Polling   bool          `json:"polling,omitempty"`
+	Brief     bool          `json:"brief,omitempty"`
+	Period    time.Duration `json:"period,omitempty"`
+	Stalled   bool          `json:"stalled,omitempty"`
+	Held      bool          `json:"held,omitempty"`
+	Leftovers int           `json:"leftovers,omitempty"`
+}
+
+// Findings returns the parts of the assessment that must be stored.
+func (a *Assessment) Findings() Findings {
+	return Findings{
+		Polling:   a.Habit.Polling,
+		Brief:     a.Habit.Brief,
+		Period:    a.Habit.Period,
+		Stalled:   a.Stall.On,
+		Held:      a.Stall.Held,
+		Leftovers: a.Backlog.Leftovers,
+	}
+}
+
+func (a *Assessment) adopt(f Findings) {
+	a.Habit.Polling = f.Polling
+	a.Habit.Brief = f.Brief
+	a.Habit.Period = f.Period
+	a.Stall.On = f.Stalled
+	a.Stall.Held = f.Held
+	a.Backlog.Leftovers = f.Leftovers
+}

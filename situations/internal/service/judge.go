@@ -1,0 +1,120 @@
+package service
+
+import (
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+)
+
+// The reasons why an instance stays in the balancing despite its problem.
+const (
+	SparedOnTrial     = "the instance is on trial: it gets messages again, to show whether a reader takes them"
+	SparedNoneServed  = "no other instance is served in time, so lowering this one would not help"
+	SparedNoneKeepsUp = "no other instance is known to keep up, so lowering this one would not help"
+)
+
+// Judgement is the result of one sample.
+type Judgement struct {
+	// Verdict is True if the instance has a problem, and False if it has none. Hold changes nothing. An instance with a
+	// confirmed problem is lowered, unless Tracker.Spared has a reason against it.
+	Verdict formula.Verdict
+	// Recheck, if not 0, requests an extra sample after this time.
+	Recheck time.Duration
+}
+
+// Judge decides on the sample that Observe has just added. It also sets Spared.
+func (t *Tracker) Judge(s *Sample, r *Rule) Judgement {
+	a := &t.Newest
+	isCatchingUp := s.Open && a.isCatchingUp(&r.Limits)
+	if a.IsServed() && !isCatchingUp {
+		return Judgement{Verdict: formula.False, Recheck: t.recheckWhenBehind(s, r)}
+	}
+	local := t.standing(r)
+	hasBetter := local.hasBetterInstance(s.Row, r.Lever)
+	// Beyond max_wait the rule alerts, even if lowering would not help.
+	isSlowButInTime := a.State != unserved && a.Backlog.Wait < r.MaxWait
+	if isSlowButInTime && !hasBetter {
+		t.Spared = SparedNoneKeepsUp
+		return Judgement{Verdict: formula.False}
+	}
+	if isCatchingUp {
+		return t.judgeCatchingUp()
+	}
+	t.Spared = t.whySpared(local, hasBetter, r)
+	if !s.ReadersExpected {
+		return Judgement{Verdict: formula.Hold}
+	}
+	return Judgement{Verdict: formula.True, Recheck: t.recheckInOutage(s, r)}
+}
+
+// isCatchingUp reports whether an instance that was behind is served again, but still has a backlog.
+func (a *Assessment) isCatchingUp(l *Limits) bool {
+	hasBacklog := a.State == busy && a.Backlog.Wait >= l.Busy
+	return hasBacklog && !a.Habit.Polls() // a polling reader always has one
+}
+
+// judgeCatchingUp keeps a lowered instance lowered. One that was spared has nothing to wait for.
+func (t *Tracker) judgeCatchingUp() Judgement {
+	if t.Spared != "" {
+		return Judgement{Verdict: formula.False}
+	}
+	return Judgement{Verdict: formula.Hold}
+}
+
+func (t *Tracker) standing(r *Rule) standing {
+	a := &t.Newest
+	return standing{
+		state:     a.State,
+		wait:      max(a.Backlog.Wait, a.Latest.At.Sub(t.LastServedAt)),
+		newStall:  a.Reason == HungReader && a.sinceActive() < r.StallReported,
+		crashLoop: a.crashLoop,
+	}
+}
+
+// whySpared returns the reason why an instance with a problem must not be lowered, or "".
+func (t *Tracker) whySpared(local standing, hasBetter bool, r *Rule) string {
+	// The guards of put and rank require a served instance themselves, but they cannot see a shared stall.
+	guardsDecide := !r.ByPriority && !local.newStall
+	switch {
+	case t.Trial.On:
+		return SparedOnTrial
+	case hasBetter:
+		return ""
+	case local.state != unserved:
+		return SparedNoneKeepsUp
+	case guardsDecide, r.AllowsLast:
+		return ""
+	}
+	return SparedNoneServed
+}
+
+// recheckWhenBehind returns the time until a served instance will count as behind, if its backlog could then move.
+// Waiting for the next scheduled sample could cost a third of the time for the move.
+func (t *Tracker) recheckWhenBehind(s *Sample, r *Rule) time.Duration {
+	a := &t.Newest
+	left := a.patience(&r.Limits) - a.Backlog.Wait
+	if a.Backlog.Wait == 0 || left >= s.Interval {
+		return 0
+	}
+	mayBeAway := r.Moves && a.Habit.IsUnsettled()
+	couldMove := r.MovesBacklog || mayBeAway
+	if !couldMove || r.Observes {
+		return 0
+	}
+	if !(standing{state: behind}).hasBetterInstance(s.Row, r.Lever) {
+		return 0
+	}
+	return max(left, s.shortestGap())
+}
+
+// recheckInOutage requests faster samples while old messages wait for a reader that comes and goes, and could still
+// be moved in time. They can only move while the reader is away, and scheduled samples may miss these gaps.
+func (t *Tracker) recheckInOutage(s *Sample, r *Rule) time.Duration {
+	a := &t.Newest
+	mayMove := r.Moves && !r.Observes && t.Spared == ""
+	isUrgent := a.Backlog.isOld(&r.Limits) && a.Backlog.Wait < r.MaxWait
+	if mayMove && isUrgent && a.Habit.IsUnsettled() {
+		return s.shortestGap()
+	}
+	return 0
+}

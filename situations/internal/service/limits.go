@@ -1,0 +1,78 @@
+package service
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/rule"
+)
+
+// ageRounding is the error of a difference between ages, which have whole seconds.
+const ageRounding = time.Second
+
+// Limits are the thresholds that follow from a rule's max_wait.
+type Limits struct {
+	MaxWait time.Duration
+	// AgesCount is false under `behind: ignore`, and for a rule without max_wait.
+	AgesCount bool
+
+	// Busy is the wait from which an instance has no capacity to spare.
+	Busy time.Duration
+	// Behind is the wait from which an instance is behind, or unserved if nothing was got in that time.
+	Behind time.Duration
+	// StallReported is the length of a stall after which the peers' reports would show that they share it.
+	StallReported time.Duration
+
+	// LeftoverAge is the least age of a leftover.
+	LeftoverAge time.Duration
+	// SlowQueueTime is the QTIME from which the readers are seen to get old messages, instead of skipping them.
+	SlowQueueTime time.Duration
+	// RecentGet is how long ago a reader in a loop of backouts can have got its message.
+	RecentGet time.Duration
+	// MisleadingAge is how much MSGAGE must exceed the wait before the peers are asked to ignore it.
+	MisleadingAge time.Duration
+
+	// LongStay is the length of a connection that is too long for one poll.
+	LongStay time.Duration
+	// UnseenStay is how long a reader can be connected before a sample shows it.
+	UnseenStay time.Duration
+	// PeriodStep is the unit of a polling period. Rounding up gives the reader some slack, and keeps the stored state
+	// from changing at each poll.
+	PeriodStep time.Duration
+	// LatePoll is the longest absence that one long poll excuses.
+	LatePoll time.Duration
+	// LongestPeriod is the longest polling period that leaves time to move the messages after a missed poll.
+	LongestPeriod time.Duration
+
+	// TrialDelay is the time until the first trial.
+	TrialDelay time.Duration
+	// UnknownReaderDelay replaces TrialDelay if the instance never had a long-lived reader.
+	UnknownReaderDelay time.Duration
+}
+
+// LimitsOf returns the limits of a rule. Without a max_wait, they have the default and ages do not count.
+func LimitsOf(maxWait time.Duration, ignoreAges bool) Limits {
+	t := cmp.Or(maxWait, rule.DefaultMaxWait)
+	return Limits{
+		MaxWait:   t,
+		AgesCount: maxWait > 0 && !ignoreAges,
+
+		Busy:          t / 4,
+		Behind:        t / 2,
+		StallReported: t - t/4,
+
+		LeftoverAge:   t / 4,
+		SlowQueueTime: t / 4,
+		RecentGet:     t / 4,
+		MisleadingAge: t / 4,
+
+		LongStay:      t,
+		UnseenStay:    t / rule.SamplesPerWait,
+		PeriodStep:    t / 12,
+		LatePoll:      t - t/4,
+		LongestPeriod: t - t/rule.SamplesPerWait,
+
+		TrialDelay:         t,
+		UnknownReaderDelay: 5 * t,
+	}
+}

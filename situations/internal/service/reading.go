@@ -1,0 +1,169 @@
+package service
+
+import (
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+)
+
+// Reading has the values of one row that show whether an instance is served.
+type Reading struct {
+	At                          time.Time
+	Readers, Depth, Uncommitted int
+	GetDisabled                 bool
+	// Triggered is set if the queue has a trigger that can fire.
+	Triggered, BelowTriggerDepth bool
+	// Monitored is set with MONQ. The next four values exist only then.
+	Monitored bool
+	OldestAge time.Duration // MSGAGE
+	SinceGet  time.Duration // LGETAGE; negative if unknown
+	QueueTime time.Duration // QTIME; negative if unknown
+	LastGet   int           // Attributes.LastGet
+	// MovedAt is the last time at which the daemon took messages off the queue.
+	MovedAt time.Time
+}
+
+var (
+	requiredBits = formula.QueueTable.Bits("IPPROCS", "CURDEPTH")
+	getBit       = formula.QueueTable.Bits("GET")
+	ageBit       = formula.QueueTable.Bits("MSGAGE")
+	getAgeBit    = formula.QueueTable.Bits("LGETAGE")
+	queueTimeBit = formula.QueueTable.Bits("QTIME")
+)
+
+// Read takes a reading from the loaded row. It fails if the readers or the depth are unknown.
+// Each attribute that it reads must be in rule.AssessedAttrs, or it may not be sampled.
+func Read(e *formula.Evaluation, at time.Time) (Reading, bool) {
+	if e.Lacks(requiredBits) {
+		return Reading{}, false
+	}
+	a, row := e.Attrs, e.Row
+	r := Reading{
+		At:                at,
+		Readers:           a.IPPROCS,
+		Depth:             a.CURDEPTH,
+		Uncommitted:       a.UNCOM,
+		GetDisabled:       !e.Lacks(getBit) && a.GET == formula.Disabled,
+		Triggered:         row.CanTrigger(),
+		BelowTriggerDepth: row.BelowTriggerDepth,
+		Monitored:         !e.Lacks(ageBit),
+		OldestAge:         time.Duration(a.MSGAGE) * time.Second,
+		SinceGet:          -1,
+		QueueTime:         -1,
+	}
+	if row.Type == "QALIAS" { // an alias for senders may forbid gets while readers open the base queue
+		r.GetDisabled = row.BaseGetDisabled
+	}
+	if r.Monitored && !e.Lacks(getAgeBit) {
+		r.SinceGet = time.Duration(a.LGETAGE) * time.Second
+		r.LastGet = a.LastGet
+	}
+	if !e.Lacks(queueTimeBit) {
+		r.QueueTime = time.Duration(a.QTIME) * time.Microsecond
+	}
+	if row.Moved != 0 {
+		r.MovedAt = time.UnixMilli(row.Moved + 1) // rounded up
+	}
+	return r, true
+}
+
+func (r *Reading) hasReader() bool { return r.Readers > 0 }
+
+func (r *Reading) knowsLastGet() bool { return r.SinceGet >= 0 }
+
+// lastGetAt returns the time of the last get by an application, or zero if that is unknown.
+func (r *Reading) lastGetAt() time.Time {
+	at := r.At.Add(-r.SinceGet)
+	mayBeTheMovers := !at.Add(-2 * ageRounding).After(r.MovedAt)
+	if !r.knowsLastGet() || mayBeTheMovers {
+		return time.Time{}
+	}
+	return at
+}
+
+// committed returns the depth without uncommitted puts. UNCOM also counts uncommitted gets, which are not part of
+// the depth.
+func (r *Reading) committed() int {
+	isMoving := r.At.Sub(r.MovedAt) < 2*ageRounding
+	isBatchOfGets := r.Uncommitted > r.Depth || isMoving
+	if isBatchOfGets {
+		return r.Depth
+	}
+	getFollowedOldest := r.knowsLastGet() && r.OldestAge+ageRounding >= r.SinceGet
+	if getFollowedOldest { // each reader may have one uncommitted get
+		return r.Depth - max(r.Uncommitted-r.Readers, 0)
+	}
+	return r.Depth - r.Uncommitted
+}
+
+// leastWeight bounds the smoothing of QTIME: the latest message is assumed to weigh at least 1/leastWeight in
+// that average.
+const leastWeight = 8
+
+// showsOvertaking reports whether the last get skipped the oldest message. A reader that takes messages in order
+// would have got an even older message, and QTIME would be higher.
+func (r *Reading) showsOvertaking(l *Limits) bool {
+	if r.QueueTime < 0 || r.lastGetAt().IsZero() {
+		return false
+	}
+	ageAtGet := r.OldestAge - r.SinceGet
+	leastInOrder := (ageAtGet - ageRounding) / leastWeight
+	return r.QueueTime < min(l.SlowQueueTime, leastInOrder)
+}
+
+// hasOldMessageInHand reports whether the queue is empty only because a reader has just got an old message. If the
+// reader keeps backing out, the message returns, so the empty queue does not show progress.
+func (r *Reading) hasOldMessageInHand(l *Limits) bool {
+	isOldInHand := r.Depth == 0 && r.OldestAge >= l.Behind
+	return isOldInHand && r.SinceGet < l.RecentGet
+}
+
+// change is a reading together with the one before it, which is zero if there is none to compare with.
+type change struct {
+	before, now *Reading
+}
+
+func (c change) isFirst() bool { return c.before.At.IsZero() }
+
+func (c change) elapsed() time.Duration { return c.now.At.Sub(c.before.At) }
+
+func (c change) deepened() bool { return !c.isFirst() && c.now.Depth > c.before.Depth }
+
+// connected reports whether a reader has opened a queue that had none.
+func (c change) connected() bool {
+	return !c.isFirst() && !c.before.hasReader() && c.now.hasReader()
+}
+
+// moved reports whether the daemon took messages off the queue. Its gets hide those of the readers.
+func (c change) moved() bool { return !c.now.MovedAt.Before(c.before.At) }
+
+// got reports whether an application got a message.
+func (c change) got() bool {
+	switch {
+	case c.isFirst(), c.moved():
+		return false
+	case !c.now.knowsLastGet():
+		return c.now.Depth < c.before.Depth
+	case c.now.LastGet != 0 && c.before.LastGet != 0:
+		return c.now.LastGet != c.before.LastGet // exact, whatever the clocks of the two hosts show
+	}
+	return c.now.SinceGet < c.elapsed().Round(time.Second)
+}
+
+// gotAt returns the time of the get that got has found. LGETAGE depends on the queue manager's clock. If it dates
+// the get before the earlier reading, that clock is behind, and the time of the later reading counts instead.
+func (c change) gotAt() time.Time {
+	at := c.now.At.Add(-max(c.now.SinceGet, 0))
+	if at.Add(2 * ageRounding).Before(c.before.At) {
+		return c.now.At
+	}
+	return at
+}
+
+// keptOldest reports whether the oldest message is still there, and the depth has not fallen.
+func (c change) keptOldest() bool {
+	if c.before.OldestAge == 0 || c.now.Depth < c.before.Depth {
+		return false
+	}
+	return c.now.OldestAge+ageRounding >= c.before.OldestAge+c.elapsed()
+}

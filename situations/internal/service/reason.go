@@ -1,0 +1,93 @@
+package service
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/yamlfile"
+)
+
+// Reason explains the state of an instance. Assessment.String has the text of each.
+type Reason uint8
+
+// The reasons why an instance is served, behind and unserved.
+const (
+	NotAssessed Reason = iota
+
+	ReaderOpen
+	RecentGet
+	PollingReader
+	Triggered
+
+	SlowReader
+	SeldomPoll
+
+	NoReader
+	GetDisabled
+	Abandoned
+	HungReader
+	MissedPoll
+	TriggerIdle
+)
+
+// bestState returns the best state that an instance can have for this reason.
+func (r Reason) bestState() formula.ServiceState {
+	switch r {
+	case ReaderOpen, RecentGet, PollingReader, Triggered:
+		return keepsUp
+	case SlowReader, SeldomPoll:
+		return behind
+	case NoReader, GetDisabled, Abandoned, HungReader, MissedPoll, TriggerIdle:
+		return unserved
+	case NotAssessed:
+	}
+	return ""
+}
+
+// String describes why the instance has its state.
+func (a *Assessment) String() string {
+	text := a.describeReason()
+	if a.State == busy && a.Backlog.Wait > 0 {
+		text += "; the oldest message has waited " + formatAge(a.Backlog.Wait)
+	}
+	if a.Backlog.Leftovers > 0 {
+		text += "; no reader asks for " + wording.Count(a.Backlog.Leftovers, "old message")
+	}
+	return text
+}
+
+func formatAge(d time.Duration) string { return yamlfile.FormatDuration(d.Truncate(ageRounding)) }
+
+func (a *Assessment) describeReason() string {
+	age := formatAge(a.Backlog.Wait)
+	switch a.Reason {
+	case ReaderOpen:
+		return "an application has the queue open for input"
+	case RecentGet:
+		return "an application got a message since the last sample"
+	case PollingReader:
+		return "a reader polls the queue between samples, and no message has waited too long"
+	case Triggered:
+		return "the queue is triggered, so it needs no reader"
+	case SlowReader:
+		return "the reader does not keep up: the oldest message has waited " + age
+	case SeldomPoll:
+		return fmt.Sprintf("the reader polls only about every %s: the oldest message has waited %s", yamlfile.FormatDuration(a.Habit.Period), age)
+	case NoReader:
+		return "no application has the queue open for input, and none got a message since the last sample"
+	case GetDisabled:
+		return "GET is disabled"
+	case Abandoned:
+		return fmt.Sprintf("the oldest message has waited %s, and no application reads", age)
+	case HungReader:
+		return "the reader hangs, or asks for none of the waiting messages: it has the queue open, and got none"
+	case MissedPoll:
+		return "the polling reader did not come in its usual time"
+	case TriggerIdle:
+		return fmt.Sprintf("the oldest message has waited %s, and the trigger has started no reader", age)
+	case NotAssessed:
+	}
+	return "no sample shows the readers and the depth"
+}

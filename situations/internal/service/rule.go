@@ -1,0 +1,75 @@
+package service
+
+import (
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
+)
+
+// Rule has the settings of an availability rule that its decisions depend on.
+type Rule struct {
+	Limits
+	// Overdue is the length of an outage from which the rule alerts and moves the messages.
+	Overdue time.Duration
+	Lever   formula.Lever
+	// ByPriority is set if the rule lowers CLWLPRTY. The other levers have guards that require a served instance.
+	ByPriority bool
+	AllowsLast bool
+	Observes   bool
+	// Moves is set if the rule moves messages, and MovesBacklog if it also does so beside a connected reader.
+	Moves, MovesBacklog bool
+}
+
+// RuleOf returns the settings of the situation NAME.idle of an availability rule.
+func RuleOf(s *rule.Situation) Rule {
+	lower := &s.Actions[0]
+	r := Rule{
+		Limits:     LimitsOf(s.MaxWait, s.IgnoreBehind),
+		Overdue:    rule.OverdueAfter(s),
+		Lever:      rule.LeverOf(s),
+		ByPriority: lower.Verb == formula.VerbPriority,
+		AllowsLast: s.Guard.AllowsLast(lower),
+		Observes:   s.Observe,
+	}
+	if i := slices.IndexFunc(s.Actions, movesMessages); i >= 0 {
+		r.Moves = true
+		r.MovesBacklog = s.Actions[i].Backlog
+	}
+	return r
+}
+
+func movesMessages(a rule.Action) bool { return a.Verb == formula.VerbRedistribute && !a.Never }
+
+// Sample is one sample of one instance, with the circumstances that the rule's decisions depend on.
+type Sample struct {
+	Reading
+	Row *formula.Row
+	// Scheduled is false for an extra sample. DueAt is the time for which the sample was scheduled, or else At.
+	Scheduled bool
+	DueAt     time.Time
+	// Interval is the time between two scheduled samples.
+	Interval time.Duration
+	// ReadersExpected is false outside the rule's served hours.
+	ReadersExpected bool
+	// Suspected is set from the first sample that finds a problem until the restore, and Open once it is confirmed.
+	Suspected, Open bool
+}
+
+// slack is added to a time that is measured in samples, because the interval may not divide it exactly.
+func (s *Sample) slack() time.Duration { return s.Interval / 10 }
+
+// shortestGap is the least time between two samples that the rule requests.
+func (s *Sample) shortestGap() time.Duration { return s.Interval / 5 }
+
+// isNextAfter reports whether no scheduled sample lies between an earlier reading and this one.
+func (s *Sample) isNextAfter(earlier *Reading) bool {
+	return s.At.Sub(earlier.At).Abs() < s.Interval+s.Interval/2
+}
+
+// isComparableWith reports whether an earlier reading is recent enough to show what has changed.
+func (s *Sample) isComparableWith(earlier *Reading) bool {
+	gap := s.At.Sub(earlier.At)
+	return gap >= 0 && gap <= (formula.MaxGapIntervals+1)*s.Interval
+}

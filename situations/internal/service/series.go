@@ -1,0 +1,61 @@
+package service
+
+import "time"
+
+// Series assesses the samples of one instance in order.
+type Series struct {
+	// Newest is the assessment at the last sample.
+	Newest Assessment
+	// scheduled is the assessment at the last scheduled sample. An extra sample is compared with it and does not
+	// replace it, so a burst of samples does not count as several rises.
+	scheduled Assessment
+}
+
+// assess finds the newest assessment. A call of keep must follow.
+func (s *Series) assess(reading *Reading, l *Limits) { s.Newest = Assess(&s.scheduled, reading, l) }
+
+// keep makes the newest assessment the base of the next one, as far as the kind of its sample allows.
+func (s *Series) keep(isScheduled bool) {
+	if isScheduled || s.ScheduledAt().IsZero() {
+		s.scheduled = s.Newest
+	} else {
+		s.scheduled.adopt(s.Newest.Findings())
+	}
+}
+
+// Add assesses a reading. It reports whether the instance is at rest: a next reading that differs only in its ages
+// would have the same result, so Repeat can stand for it.
+func (s *Series) Add(reading *Reading, isScheduled bool, l *Limits) (isAtRest bool) {
+	before := s.scheduled.Latest
+	s.assess(reading, l)
+	s.keep(isScheduled)
+	return isScheduled && s.Newest.isAtRest(change{before: &before, now: reading})
+}
+
+func (a *Assessment) isAtRest(c change) bool {
+	now := c.now
+	hasMessages := now.Depth > 0 || a.Backlog.Wait > 0
+	agesMatter := now.Monitored && hasMessages && a.Reason != Abandoned
+	mayForgetFindings := now.hasReader() && a.Findings() != Findings{}
+	isUnchanged := now.Readers == c.before.Readers && now.Depth == c.before.Depth
+	mayHaveGot := now.SinceGet == 0 || c.got()
+	switch {
+	case c.isFirst(), agesMatter, mayForgetFindings, mayHaveGot:
+		return false
+	}
+	return isUnchanged
+}
+
+// Repeat records a scheduled sample of an instance at rest.
+func (s *Series) Repeat(at time.Time) {
+	s.scheduled.Latest.At = at
+	if s.scheduled.Latest.hasReader() {
+		s.scheduled.Habit.visit.seenAt = at
+	}
+}
+
+// ScheduledAt returns the time of the last scheduled sample, or zero if the next sample has none to be compared with.
+func (s *Series) ScheduledAt() time.Time { return s.scheduled.Latest.At }
+
+// Interrupt discards the last reading. Call it after a gap, when the next reading cannot be compared with it.
+func (s *Series) Interrupt() { s.scheduled.Latest = Reading{} }

@@ -1,0 +1,64 @@
+package service
+
+import "time"
+
+// Stall describes a time in which messages wait and no application gets any.
+type Stall struct {
+	// On is set once messages have waited too long without a get. It outlasts a move of these messages.
+	On bool
+	// Held is set during a stall that began while a unit of work was open.
+	Held bool
+
+	// activeAt is the time of the last get. It also advances when a reader connects, and while gets are disabled
+	// or hidden by the mover.
+	activeAt time.Time
+}
+
+// updateStall needs the backlog and the habit of the same sample.
+func (a *Assessment) updateStall(previous *Assessment, c change, l *Limits) {
+	stall, now := &a.Stall, c.now
+	getsWereHidden := previous.State == behind && c.moved()
+	switch {
+	case c.isFirst():
+		stall.activeAt = now.lastGetAt()
+	case c.got():
+		stall.activeAt = c.gotAt()
+	case c.connected(), c.before.GetDisabled, getsWereHidden:
+		stall.activeAt = now.At
+	}
+	switch {
+	case !now.Monitored, !l.AgesCount:
+		stall.On = false
+	case c.got(), c.connected(), a.emptiedItself(previous, c):
+		stall.On = false
+	case a.hasWaitedInVain(l):
+		stall.On = true
+	case now.Triggered:
+		stall.On = false
+	}
+	if !stall.On {
+		stall.Held = false
+	} else if !previous.Stall.On && now.Uncommitted > 0 {
+		stall.Held = true
+	}
+}
+
+// emptiedItself reports whether the waiting messages of a connected reader are gone, as after their expiry. It does not
+// count if the daemon has moved them, or the reader has the oldest one in an open unit of work.
+func (a *Assessment) emptiedItself(previous *Assessment, c change) bool {
+	emptied := previous.Backlog.Count > 0 && a.Backlog.Count == 0
+	hasOtherCause := c.moved() || c.keptOldest()
+	return c.now.hasReader() && emptied && !hasOtherCause
+}
+
+// hasWaitedInVain reports whether messages have waited too long, and no reader has got one in that time.
+func (a *Assessment) hasWaitedInVain(l *Limits) bool {
+	patience := a.patience(l)
+	if a.Backlog.Wait < patience {
+		return false
+	}
+	readerMayCome := a.Latest.hasReader() || a.Habit.Polling || a.Latest.Triggered
+	return !readerMayCome || a.sinceActive() >= patience
+}
+
+func (a *Assessment) sinceActive() time.Duration { return a.Latest.At.Sub(a.Stall.activeAt) }

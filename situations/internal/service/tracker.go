@@ -1,0 +1,97 @@
+package service
+
+import (
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+)
+
+// Tracker follows one instance for one availability rule. For each sample, call Observe and then Judge.
+type Tracker struct {
+	Series
+	// LastServedAt is the last sample that did not find the instance unserved, or else the first sample.
+	LastServedAt time.Time
+	// LastReader is the last application that had the queue open.
+	LastReader formula.Reader
+	Trial      Trial
+	// Spared is the reason why the instance must stay in the balancing despite its problem, or "".
+	Spared string
+
+	clock waitClock
+	// onlyOldAt is the last sample of a trial at which no new message waited.
+	onlyOldAt time.Time
+}
+
+// Memory is the part of a Tracker that survives a restart.
+type Memory struct {
+	Findings     Findings
+	Trial        Trial
+	LastServedAt time.Time      // zero while the instance is served
+	LastReader   formula.Reader // zero while nothing is suspected
+}
+
+// NewTracker returns a Tracker that continues from a stored Memory, which may be zero.
+func NewTracker(m Memory) *Tracker {
+	t := &Tracker{LastServedAt: m.LastServedAt, LastReader: m.LastReader, Trial: m.Trial}
+	t.scheduled.adopt(m.Findings)
+	t.clock.strandedAt = m.LastServedAt
+	return t
+}
+
+// Observe adds a sample. It returns false if the sample must decide nothing.
+func (t *Tracker) Observe(s *Sample, r *Rule) bool {
+	if t.hasJustLostMonitoring(s) {
+		return false
+	}
+	t.interruptAfterGap(s)
+	t.assess(&s.Reading, &r.Limits)
+	t.advanceTrial(s, r)
+	t.clock.advance(&t.Newest, r.AgesCount, s.ReadersExpected)
+	t.keep(s.Scheduled)
+	isOutage := t.Newest.State == unserved && s.ReadersExpected
+	if !isOutage || t.LastServedAt.IsZero() {
+		t.LastServedAt = s.DueAt
+	}
+	t.rememberReader(s.Row)
+	return true
+}
+
+// ObserveDepth adds a sample for a rule of version 1, which needs only to report a growing backlog to the peers.
+func (t *Tracker) ObserveDepth(s *Sample, r *Rule) {
+	t.interruptAfterGap(s)
+	t.Add(&s.Reading, s.Scheduled, &r.Limits)
+}
+
+func (t *Tracker) interruptAfterGap(s *Sample) {
+	if !s.isComparableWith(&t.scheduled.Latest) {
+		t.Interrupt()
+	}
+}
+
+// hasJustLostMonitoring reports whether MONQ was turned off since the last sample, as a deployment does, and the verdict
+// depends on it. A reader that hangs would look healthy, and one that polls would look dead. One sample's delay gives
+// the daemon time to turn MONQ on again.
+func (t *Tracker) hasJustLostMonitoring(s *Sample) bool {
+	last := &t.Newest
+	isLost := last.Latest.Monitored && !s.Monitored
+	isNeeded := last.Habit.Polls() || s.Open
+	return isLost && isNeeded && s.isNextAfter(&last.Latest)
+}
+
+func (t *Tracker) rememberReader(row *formula.Row) {
+	for i := range row.Readers {
+		if row.Readers[i].ApplTag != "" {
+			t.LastReader = row.Readers[i]
+			return
+		}
+	}
+}
+
+// LongestWait returns how long the oldest message has waited for a reader. It also works without MONQ.
+func (t *Tracker) LongestWait() time.Duration { return t.clock.wait }
+
+// IsDoubtful reports whether messages have waited for about an interval behind a reader that comes and goes.
+func (t *Tracker) IsDoubtful(interval time.Duration) bool {
+	nearlyAnInterval := interval * 4 / 5 // MSGAGE is rounded down
+	return t.Newest.Habit.IsUnsettled() && t.Newest.Backlog.Wait >= nearlyAnInterval
+}

@@ -1,0 +1,139 @@
+package service
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/rule"
+)
+
+// Trial is the state of a temporary restore. A lowered instance gets no messages, so samples cannot always show
+// that its reader works again. During a trial the instance is back in the balancing, but it counts as unserved
+// until a reader gets a message.
+type Trial struct {
+	// Since is the start of the trial if On is set, and otherwise the start of the wait for it, in Unix nanoseconds.
+	Since    int64 `json:"since,omitempty"`
+	On       bool  `json:"on,omitempty"`
+	Failures int   `json:"failures,omitempty"`
+	// Waiting is the number of waiting messages at the start of the trial. Connected is set if a reader had the
+	// queue open then.
+	Waiting   int  `json:"waiting,omitempty"`
+	Connected bool `json:"connected,omitempty"`
+}
+
+func (tr *Trial) age(at time.Time) time.Duration { return at.Sub(time.Unix(0, tr.Since)) }
+
+// advanceTrial begins or ends a trial after a sample.
+func (t *Tracker) advanceTrial(s *Sample, r *Rule) {
+	switch {
+	case !s.Suspected:
+		t.Trial = Trial{}
+	case t.Trial.On:
+		t.judgeTrial(s, r)
+	default:
+		t.awaitTrial(s, r)
+	}
+}
+
+// awaitTrial begins a trial when it is due.
+func (t *Tracker) awaitTrial(s *Sample, r *Rule) {
+	trial, waiting := &t.Trial, t.Newest.Backlog.Count
+	delay, isNeeded := t.trialDelay(s, r)
+	if !isNeeded {
+		trial.Since = 0
+		return
+	}
+	trial.Since = cmp.Or(trial.Since, s.At.UnixNano())
+	isDue := trial.age(s.At) >= doubled(delay, trial.Failures)-s.slack()
+	isMoving := waiting > 0 && waiting < t.scheduled.Backlog.Count // a trial would stop the move
+	if isDue && !isMoving {
+		*trial = Trial{Since: s.At.UnixNano(), On: true, Failures: trial.Failures, Waiting: waiting, Connected: s.hasReader()}
+		t.onlyOldAt = s.At
+	}
+}
+
+// trialDelay returns the time until the first trial. No trial is needed if samples can show the end of the outage.
+func (t *Tracker) trialDelay(s *Sample, r *Rule) (delay time.Duration, isNeeded bool) {
+	a := &t.Newest
+	isFirst := t.Trial.Failures == 0
+	isEmpty := a.Backlog.Count == 0
+	if a.Reason == HungReader {
+		// The reader has ended the unit of work in which it hung, but the mover's gets hide the reader's.
+		hasRecovered := a.Stall.Held && s.Uncommitted == 0 && isEmpty
+		if hasRecovered && isFirst {
+			return 0, true
+		}
+		return r.TrialDelay, true
+	}
+	likelyPolls := t.likelyPolls(s, r)
+	isReaderUnknown := t.LastReader == formula.Reader{} || a.Habit.Brief
+	switch {
+	case likelyPolls && isReaderUnknown && isFirst:
+		return 0, true
+	case !isEmpty: // a polling reader would show up by getting these messages
+		return 0, false
+	case a.Reason == MissedPoll, likelyPolls: // under load, one poll can look like a long-lived reader
+		return r.TrialDelay, true
+	case t.mayPollUnseen(r) && isReaderUnknown:
+		return r.UnknownReaderDelay, true
+	}
+	return 0, false
+}
+
+// doubled doubles a delay n times, up to rule.DefaultFlapMemory.
+func doubled(delay time.Duration, n int) time.Duration {
+	if delay >= rule.DefaultFlapMemory {
+		return delay
+	}
+	return min(delay<<n, rule.DefaultFlapMemory)
+}
+
+// mayPollUnseen reports whether an instance without a visible reader may have a polling one, and a trial is safe.
+// A polling reader only shows up when there are messages to get. A trial is safe if the rule detects and moves
+// the messages that no reader takes.
+func (t *Tracker) mayPollUnseen(r *Rule) bool {
+	a := &t.Newest
+	hasNoReader := a.Reason == NoReader || a.Reason == Abandoned
+	seesWaits := a.Latest.Monitored && r.AgesCount
+	return hasNoReader && seesWaits && r.Moves
+}
+
+func (t *Tracker) likelyPolls(s *Sample, r *Rule) bool {
+	return t.mayPollUnseen(r) && othersPoll(s.Row)
+}
+
+// judgeTrial ends a trial that has failed, or that is no longer needed.
+func (t *Tracker) judgeTrial(s *Sample, r *Rule) {
+	trial, a := &t.Trial, &t.Newest
+	hasNewMessages := a.Backlog.Count > trial.Waiting
+	if !hasNewMessages || t.onlyOldAt.IsZero() {
+		t.onlyOldAt = s.At
+	}
+	readerLeft := trial.Connected && !s.hasReader()
+	oldMessagesLeft := a.Backlog.Count < trial.Waiting
+	gotNoMessage := a.Backlog.Count == 0 && trial.age(s.At) >= r.MaxWait
+	switch {
+	case t.hasTrialFailed(s, r):
+		*trial = Trial{Since: s.At.UnixNano(), Failures: min(trial.Failures+1, MaxDoublings)}
+	case oldMessagesLeft, readerLeft, s.GetDisabled, !s.Monitored:
+		*trial = Trial{Failures: trial.Failures}
+	case trial.Connected && gotNoMessage: // a standby instance would otherwise stay unserved forever
+		a.Stall.On = false
+	}
+}
+
+// hasTrialFailed reports whether the messages of a trial have waited too long.
+func (t *Tracker) hasTrialFailed(s *Sample, r *Rule) bool {
+	wait := t.Newest.Backlog.Wait
+	if t.Trial.Connected { // the old messages may be leftovers
+		wait = min(wait, s.At.Sub(t.onlyOldAt))
+	}
+	switch {
+	case t.likelyPolls(s, r):
+		return wait >= r.MaxWait
+	case t.Newest.Habit.Period > 0:
+		return wait >= t.Newest.patience(&r.Limits)
+	}
+	return wait >= r.Behind
+}
