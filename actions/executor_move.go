@@ -68,7 +68,7 @@ func (e *executor) orderOf(s *step) Order {
 		EvenIfBound: a.EvenIfBound, Nonpersistent: a.Nonpersistent, Rate: a.Rate, Limit: a.Limit, Timeout: a.Timeout, Interval: s.entry.intent.Interval,
 		Version: s.entry.intent.Version, Confirm: decide.RequiredConfirmation(&s.entry.intent, a, e.opt.Careful && s.row.Type == "QALIAS"), Address: a.Address,
 		ID: s.entry.id(s.index), Situation: s.entry.key().Situation,
-		MaxWait: s.entry.intent.MaxWait, Backlog: a.Backlog, BackedOut: a.BackedOut,
+		MaxWait: s.entry.intent.MaxWait, Backlog: a.Backlog, BackedOut: a.BackedOut, BackedOutOnce: decide.ReleasesBackedOut(a, &s.row),
 	}
 }
 
@@ -254,6 +254,7 @@ func (e *executor) scheduleRun(s *step, m Moved, started bool) {
 		wait = min(2*wait, max(maxIdleWait, wait))
 	}
 	history.hasRun, history.last, history.reportedOutcome = true, m, m.Outcome
+	history.released = decide.ReleasesBackedOut(s.action(), &s.row)
 	history.endedAt = time.Now()
 	history.due = history.endedAt.Add(wait)
 	if e.uncommittedTooLong(s.entry, &m) {
@@ -308,12 +309,14 @@ func (e *workers) nextRepeatRun(tg *target, en *entry, now time.Time) *step {
 	if last := en.move.last.Outcome; (last == MoveEmpty || last == MoveReader) && !good.At.After(en.move.endedAt) {
 		return nil // the sample is older than the result of the last run
 	}
-	if en.move.leftNothingToMove(&row, good.At, en.intent.MaxWait) {
+	mayRelease := en.move.last.Left.BackedOut > 0 && decide.ReleasesBackedOut(&en.intent.Actions[index], &row)
+	if !mayRelease && en.move.leftNothingToMove(&row, good.At, en.intent.MaxWait) {
 		return nil
 	}
 	previous, conditions := en.move.conditions, e.moveConditionsOf(en, &row)
 	en.move.conditions = conditions
-	if conditions.justifiesRun(previous, en.move.idleRuns > 0) {
+	isFirstRelease := mayRelease && !en.move.released
+	if isFirstRelease || conditions.justifiesRun(previous, en.move.idleRuns > 0) {
 		en.move.due, en.move.idleRuns, en.move.lockedSince = time.Time{}, 0, time.Time{}
 	}
 	if conditions.ready == 0 {

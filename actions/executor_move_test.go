@@ -420,6 +420,46 @@ func TestMoving_Backlog_RunsAgainBesideAReader(t *testing.T) {
 	}
 }
 
+// The first run leaves a backed-out message. Neither the pause after a run that moved all it could, nor the growing
+// pause after idle runs, may delay the run that releases it.
+func TestMoving_BackedOutOnce_RunsAsSoonAsEveryPeerIsServed(t *testing.T) {
+	for name, tt := range map[string]struct {
+		third situations.PeerReport
+		moved int
+	}{
+		"an unserved instance": {situations.PeerReport{Known: true, ServiceReport: situations.ServiceReport{State: situations.StateUnserved}}, 4},
+		"a silent daemon":      {situations.PeerReport{}, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withEngine(t, func(w *world) { w.depth = 1 }, func(t *testing.T, w *world) {
+				withPeerReport(situations.ServiceServed, 1)(w)
+				third := w.others[0]
+				third.QMgr, third.QMID, third.Readers, third.ReadersKnown, third.Peer = "QM9", "QM9_1", 0, false, tt.third
+				w.others = append(w.others[:1], third)
+				w.mover.stopsWith = &Moved{Outcome: MoveLeft, Moved: tt.moved, Remaining: 1, Left: Left{BackedOut: 1}}
+				in := w.intent("D", open, allowLast(put(disabled)), situations.Action{Verb: situations.VerbRedistribute, BackedOutOnce: true})
+				in.Version, in.MaxWait = 2, 100*w.interval
+				w.tick(in)
+				w.runIntervals(8)
+				releases := func() int {
+					return len(slices.DeleteFunc(slices.Clone(w.mover.orders), func(o Order) bool { return !o.BackedOutOnce }))
+				}
+				if w.mover.runs == 0 || releases() > 0 {
+					t.Fatalf("beside %s: %+v", name, w.mover.orders)
+				}
+				w.mover.stopsWith.Moved = 0 // the message has had its hop
+				w.others[1].Peer = situations.PeerReport{Known: true, ServiceReport: situations.ServiceReport{State: situations.StateBehind}}
+				if w.runIntervals(1); releases() != 1 {
+					t.Errorf("%d releasing runs at the next sample", releases())
+				}
+				if w.runIntervals(20); releases() > 4 {
+					t.Errorf("%d releasing runs for a message that stays", releases())
+				}
+			})
+		})
+	}
+}
+
 // Messages that arrived during a successful run are already waiting, and their target accepts messages. The next
 // run therefore follows within a second.
 func TestMoving_Availability_NextRunFollowsWithinASecond(t *testing.T) {

@@ -59,6 +59,8 @@ type Order struct {
 	// Backlog also moves messages while a reader has the queue open. BackedOut also moves those that a reader
 	// has backed out.
 	Backlog, BackedOut bool
+	// BackedOutOnce moves those backed-out messages that no daemon has moved before.
+	BackedOutOnce bool
 }
 
 // Outcome is the reason why a run that moves messages ended.

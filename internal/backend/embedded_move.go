@@ -31,6 +31,7 @@ type embeddedSource struct {
 	order    actions.Order
 	runID    uint64 // the queue manager tracks the moved messages under this id
 	capacity *capacity
+	hops     *firstHops
 	trail    runTrail
 	times    *moveTimes
 	lastFate atomic.Pointer[qmgr.MoveFate] // of the latest Look
@@ -43,8 +44,9 @@ type embeddedSource struct {
 }
 
 func (e *embedded) openMoveSource(m *Mover, o actions.Order) (moveSource, error) {
+	c := m.newCapacity(&o)
 	return &embeddedSource{
-		link: e.link, conn: e.conn, order: o, runID: newRunID(), capacity: m.newCapacity(&o), definitionLock: make(chan struct{}, 1),
+		link: e.link, conn: e.conn, order: o, runID: newRunID(), capacity: c, hops: m.firstHopsOf(&o, c), definitionLock: make(chan struct{}, 1),
 		trail: m.trailOf(&o), times: &m.times,
 	}, nil
 }
@@ -195,7 +197,7 @@ func (q *embeddedSource) MoveUnit(ctx context.Context, u redistribute.Unit) (red
 		defer release()
 		endUnit = q.times.beginUnit(q.order.Base)
 	}
-	moved, err := q.trail.move(ctx, q.conn, req)
+	moved, err := q.move(ctx, req)
 	endUnit(err != nil || len(moved.Moved) > 0)
 	if err != nil {
 		return redistribute.Result{}, fmt.Errorf("move from %s: %w", q.order.Base, wrapUnavailable(q.link, q.conn, err))
@@ -213,6 +215,25 @@ func (q *embeddedSource) MoveUnit(ctx context.Context, u redistribute.Unit) (red
 			Poison: moved.Poison, Returned: moved.Returned, TooLong: moved.TooLong, BackedOut: moved.KeptBackedOut,
 		},
 	}, nil
+}
+
+// move runs one MOVE. Under `backed_out: once`, a dry run first finds the backed-out messages on its way.
+func (q *embeddedSource) move(ctx context.Context, req qmgr.MoveReq) (*qmgr.MoveResult, error) {
+	if req.DryRun || !q.hops.enabled {
+		return q.trail.move(ctx, q.conn, req)
+	}
+	browse := req
+	browse.DryRun, browse.ListKept = true, true
+	plan, err := q.conn.Move(ctx, browse)
+	if err != nil {
+		return nil, err
+	}
+	req.Release = q.hops.release(ctx, plan.Kept)
+	res, err := q.trail.move(ctx, q.conn, req)
+	if err == nil {
+		q.hops.settle(req.Release, res.Moved)
+	}
+	return res, err
 }
 
 // Routes asks the queue manager where a message put here would go now.

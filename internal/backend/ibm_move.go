@@ -31,6 +31,7 @@ type ibmSource struct {
 	runID       uint64
 	runs        *ibmRuns
 	capacity    *capacity
+	hops        *firstHops
 	trail       runTrail
 	times       *moveTimes
 	holdsSerial bool
@@ -58,8 +59,9 @@ func (b *ibm) openMoveSource(m *Mover, o actions.Order) (moveSource, error) {
 		return nil, ErrCannotMove
 	}
 	m.ibm.join()
+	c := m.newCapacity(&o)
 	return &ibmSource{
-		link: b.link, conn: b.conn, lib: lib, order: o, runID: newRunID(), runs: m.ibm, capacity: m.newCapacity(&o), trail: m.trailOf(&o), times: &m.times,
+		link: b.link, conn: b.conn, lib: lib, order: o, runID: newRunID(), runs: m.ibm, capacity: c, hops: m.firstHopsOf(&o, c), trail: m.trailOf(&o), times: &m.times,
 		transit: new(transit), earlierTransit: m.ibm.history(o.Base).transit, paths: map[string]*pathState{}, minPathRead: m.ibm.paths.reads.Load(),
 	}, nil
 }
@@ -248,13 +250,32 @@ func (q *ibmSource) planAndTransfer(ctx context.Context, req api.TransferReq) (*
 	if q.order.MaxWait == 0 {
 		return unit()
 	}
-	browse := req
-	browse.DryRun = true
-	plan, err := q.transfer(ctx, browse)
+	plan, err := q.plan(ctx, &req)
 	if err != nil || len(plan.Moved) == 0 {
+		q.hops.settle(req.Release, nil)
 		return plan, err
 	}
-	return q.runs.backouts.during(q.order.Base, plan.Moved, unit)
+	res, err := q.runs.backouts.during(q.order.Base, plan.Moved, unit)
+	if err == nil {
+		q.hops.settle(req.Release, res.Moved)
+	}
+	return res, err
+}
+
+// plan browses the messages that a unit would get. It adds the backed-out messages that may move to req.
+func (q *ibmSource) plan(ctx context.Context, req *api.TransferReq) (*api.TransferResult, error) {
+	browse := *req
+	browse.DryRun, browse.ListKept = true, q.hops.enabled
+	plan, err := q.transfer(ctx, browse)
+	if err != nil {
+		return nil, err
+	}
+	req.Release = q.hops.release(ctx, plan.Kept)
+	if len(req.Release) == 0 {
+		return plan, nil
+	}
+	browse.Release = req.Release
+	return q.transfer(ctx, browse)
 }
 
 // transfer runs a unit. While a channel starts, the cluster briefly prefers the local instance,

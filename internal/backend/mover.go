@@ -28,6 +28,7 @@ type Mover struct {
 	paces          paceMemory
 	ibm            *ibmRuns
 	times          moveTimes
+	hops           hopSources
 	trail          *trail.Writer // nil if moved messages are not recorded
 }
 

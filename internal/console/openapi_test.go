@@ -90,7 +90,7 @@ func TestOpenAPI_ManualIsUpToDate(t *testing.T) {
 func comments(t *testing.T) map[string]string {
 	t.Helper()
 	docs := map[string]string{}
-	for _, dir := range []string{"../trail", "../../actions", "../../actions/journal", "../httpapi", "../judgement", "../peers/estate", "../protect/setup", "../tools/report", "."} {
+	for _, dir := range []string{"../trail", "../backend/hops", "../../actions", "../../actions/journal", "../httpapi", "../judgement", "../peers/estate", "../protect/setup", "../tools/report", "."} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil {
 			t.Fatal(err)

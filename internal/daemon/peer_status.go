@@ -3,12 +3,14 @@ package daemon
 import (
 	"cmp"
 	"context"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"time"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/backend"
+	"github.com/situationd/situationd/internal/backend/hops"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers"
@@ -27,6 +29,7 @@ type peerReporter struct {
 	qmgr      string
 	link      *backend.Link
 	looker    *backend.Looker
+	hops      hops.Store
 	reporter  *peers.Reporter
 	witness   actions.Witness
 	notes     func() map[string]judgement.QueueNote
@@ -89,6 +92,12 @@ func (p *peerReporter) PeerLook(ctx context.Context, queue string) httpapi.PeerS
 	}
 	return out
 }
+
+// PeerHops returns the backed-out messages of a queue that have moved once.
+func (p *peerReporter) PeerHops(queue string) (hops.List, error) { return p.hops.Read(queue) }
+
+// hopStore returns the folder in which the daemon lists the backed-out messages that have moved once.
+func (d *Daemon) hopStore() hops.Store { return hops.Store{Dir: filepath.Join(d.dir, "hops")} }
 
 // clusterBases returns the local queues to which other daemons may move messages.
 func clusterBases(rows []situations.Row) []string {

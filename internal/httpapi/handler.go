@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/situationd/situationd/internal/backend/hops"
 )
 
 // Daemon provides the data and operations behind the routes.
@@ -25,6 +27,8 @@ type Daemon interface {
 	// PeerLook is like Peer for one queue, but also reads the age of its oldest message between samples, and
 	// returns it in PeerQueue.Look.
 	PeerLook(ctx context.Context, queue string) PeerStatus
+	// PeerHops returns the backed-out messages of a queue that have moved once.
+	PeerHops(queue string) (hops.List, error)
 	// PeerView returns the local queue manager's view of the instance of a queue on qmgr.
 	PeerView(ctx context.Context, queue, qmgr string) (PeerView, error)
 	// Propagation lists the queue managers that know these values of the local instance.

@@ -17,6 +17,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/crypto/bcrypt"
+
+	"github.com/situationd/situationd/internal/backend/hops"
 )
 
 // fakeDaemon answers with the values in its fields.
@@ -112,6 +114,10 @@ func TestHandler_Operator(t *testing.T) {
 		{nobody, "GET", "/api/v1/journal?before=x", ``, nil, 400, `before with last`},
 		{nobody, "GET", "/api/v1/journal?last=5&after=x", ``, nil, 400, `after with limit`},
 		{nobody, "GET", "/api/v1/peer?queue=Q&now=perhaps", ``, nil, 400, `now is true or false`},
+		{nobody, "GET", "/api/v1/peer?queue=Q&hops_since=5", ``, nil, 200, `"hops":{"marks":[{"put":5,"digest":"Q"}]}`},
+		{nobody, "GET", "/api/v1/peer?queue=Q&hops_since=5", ``, errors.New("unreadable"), 500, `unreadable`},
+		{nobody, "GET", "/api/v1/peer?queue=Q&hops_since=noon", ``, nil, 400, `hops_since is a time in Unix seconds`},
+		{nobody, "GET", "/api/v1/peer?hops_since=5", ``, nil, 400, `needs exactly one queue`},
 		{nobody, "GET", "/api/v1/peer?queue=Q&look=perhaps", ``, nil, 400, `look is true or false`},
 		{nobody, "GET", "/api/v1/peer?queue=Q&now=true&look=true", ``, nil, 200, `"qmgr":"a look at Q"`},
 		{nobody, "GET", "/api/v1/peer?queue=Q&queue=R&look=true", ``, nil, 200, `"qmgr":"Q R"`},
@@ -164,6 +170,9 @@ func (d *fakeDaemon) Peer(_ context.Context, queues []string, _ bool) PeerStatus
 }
 func (d *fakeDaemon) PeerLook(_ context.Context, queue string) PeerStatus {
 	return PeerStatus{QMgr: "a look at " + queue}
+}
+func (d *fakeDaemon) PeerHops(queue string) (hops.List, error) {
+	return hops.List{Marks: []hops.Mark{{Put: 4, Digest: "early"}, {Put: 5, Digest: queue}}}, d.refuse
 }
 func (d *fakeDaemon) Propagation(_ context.Context, queue string, values map[string]string) (Propagation, error) {
 	return Propagation{Queue: queue + " " + values["PUT"]}, d.refuse

@@ -2,9 +2,12 @@ package httpapi
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 
+	"github.com/situationd/situationd/internal/backend/hops"
 	"github.com/situationd/situationd/internal/protect/setup"
 )
 
@@ -31,6 +34,9 @@ type PeerStatus struct {
 	// Stored has an entry for each requested queue whose rule situationd protect has stored here: stores, keeps or
 	// raises. Releases up to 0.4.0 leave it out.
 	Stored map[string]setup.Keeping `json:"stored,omitzero"`
+	// Hops lists the backed-out messages that have moved once. It is left out unless the request has hops_since.
+	// Releases up to 0.4.0 leave it out, and have no such messages.
+	Hops *hops.List `json:"hops,omitempty"`
 }
 
 // PeerRole is the part that a daemon plays for its queue manager.
@@ -147,6 +153,12 @@ func (a *api) peer(w http.ResponseWriter, r *http.Request) {
 	} else {
 		answer = a.daemon.Peer(r.Context(), names, now)
 	}
+	if since := r.URL.Query().Get("hops_since"); since != "" {
+		if answer.Hops, err = a.peerHops(names, since); err != nil {
+			a.answer(w, nil, err)
+			return
+		}
+	}
 	if answer.Intents == nil {
 		answer.Intents = []PlannedLowering{}
 	}
@@ -154,4 +166,14 @@ func (a *api) peer(w http.ResponseWriter, r *http.Request) {
 		answer.Queues = []PeerQueue{}
 	}
 	a.json(w, http.StatusOK, answer)
+}
+
+// peerHops answers the parameter hops_since.
+func (a *api) peerHops(queues []string, since string) (*hops.List, error) {
+	second, err := strconv.ParseInt(since, 10, 64)
+	if err != nil || len(queues) != 1 {
+		return nil, fmt.Errorf("%w: hops_since is a time in Unix seconds, and needs exactly one queue", ErrBadRequest)
+	}
+	list, err := a.daemon.PeerHops(queues[0])
+	return new(list.Since(second)), err
 }

@@ -96,6 +96,10 @@ type (
 		// BesideReaders states that applications may be reading the queue. The unit then stops if one of
 		// them has it open exclusively. An older queue manager ignores it.
 		BesideReaders bool
+		// ListKept asks for MoveResult.Kept, and Release lists messages that may move despite KeepBackedOut. An
+		// older queue manager ignores both.
+		ListKept bool
+		Release  []MoveKey
 	}
 	// InstancesReq asks for every instance of cluster queues as this queue manager sees them.
 	// With Subscribe it queries the full repositories for unknown queues and keeps their
@@ -244,7 +248,12 @@ type MoveResult struct {
 	Fate *MoveFate
 	// KeptBackedOut counts the messages that stay only because of MoveReq.KeepBackedOut.
 	KeptBackedOut int
+	// Kept lists the first MaxKept of those messages.
+	Kept []MoveKey
 }
+
+// MaxKept limits MoveResult.Kept and TransferResult.Kept.
+const MaxKept = 1000
 
 // Instance is one instance of a cluster queue, as this queue manager sees it.
 type Instance struct {

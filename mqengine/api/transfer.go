@@ -40,6 +40,10 @@ type TransferReq struct {
 	// OwnBackouts lists messages that earlier units have backed out, once for each backout. These backouts
 	// count neither for KeepBackedOut nor for BOTHRESH.
 	OwnBackouts []MoveKey
+	// ListKept asks for TransferResult.Kept.
+	ListKept bool
+	// Release lists messages that may move despite KeepBackedOut.
+	Release []MoveKey
 }
 
 // TransferStep is the part of a unit of work that a TransferReq asks for.
@@ -95,4 +99,6 @@ type TransferResult struct {
 	KeptBackedOut int
 	// Undone lists the messages that this unit has backed out, once for each backout.
 	Undone []MoveKey
+	// Kept lists the first MaxKept of the messages that KeptBackedOut counts.
+	Kept []MoveKey
 }

@@ -38,6 +38,9 @@ const (
 	FeatureBacklog
 	// FeatureQTime is QueueCounts.QTime in samples.
 	FeatureQTime
+	// FeatureRelease moves chosen backed-out messages: ListKept and Release in MoveReq and TransferReq, and Kept in
+	// the results.
+	FeatureRelease
 
 	// AllFeatures are the features that this build supports.
 	AllFeatures = 1<<iota - 1
@@ -69,6 +72,20 @@ func withoutBacklog(req api.Request) api.Request {
 		return q
 	case api.TransferReq:
 		q.KeepBackedOut, q.BesideReaders, q.ListUndone, q.OwnBackouts = false, false, false, nil
+		return q
+	}
+	return req
+}
+
+// withoutRelease returns a request without the fields of FeatureRelease. An older side then keeps all
+// backed-out messages.
+func withoutRelease(req api.Request) api.Request {
+	switch q := req.(type) {
+	case api.MoveReq:
+		q.ListKept, q.Release = false, nil
+		return q
+	case api.TransferReq:
+		q.ListKept, q.Release = false, nil
 		return q
 	}
 	return req
@@ -126,4 +143,25 @@ func readMoveFate(r *wire.Reader, res *api.MoveResult) {
 		}
 	}
 	res.Fate = f
+}
+
+// appendKept appends the fields on backed-out messages. They are set only for a client that requested them, and
+// so can decode them.
+func appendKept(b []byte, res *api.MoveResult) []byte {
+	if res.KeptBackedOut != 0 || len(res.Kept) > 0 {
+		b = wire.AppendInt(b, int64(res.KeptBackedOut))
+	}
+	if len(res.Kept) > 0 {
+		b = appendMoveKeys(b, res.Kept)
+	}
+	return b
+}
+
+func readKept(r *wire.Reader, res *api.MoveResult) {
+	if r.Err() == nil && r.Len() > 0 {
+		res.KeptBackedOut = int(r.Int32())
+	}
+	if r.Err() == nil && r.Len() > 0 {
+		res.Kept = readMoveKeys(r)
+	}
 }

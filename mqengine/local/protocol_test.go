@@ -84,6 +84,7 @@ func drawRequest(t *rapid.T) (req api.Request, body []byte) {
 			Skip:          []api.MoveKey{{MsgId: drawID(t, "id"), PutDateTime: 7}},
 			Step:          api.TransferStep(rapid.IntRange(0, 3).Draw(t, "step")),
 			KeepBackedOut: rapid.Bool().Draw(t, "keep"), BesideReaders: rapid.Bool().Draw(t, "beside"), ListUndone: rapid.Bool().Draw(t, "undone"),
+			ListKept: rapid.Bool().Draw(t, "list"), Release: rapid.SampledFrom([][]api.MoveKey{nil, {{PutDateTime: 4}}}).Draw(t, "release"),
 			OwnBackouts: rapid.SampledFrom([][]api.MoveKey{nil, {{PutDateTime: 3}}}).Draw(t, "own"),
 			ToQMgr:      name, BindTo: []string{name, "QM3"}, After: &api.MoveKey{PutDateTime: 8}, MaxLength: int(n), Rejections: []api.Rejection{{Key: api.MoveKey{PutDateTime: 9}, Reason: mqi.MQRC_MD_ERROR}},
 		}, nil
@@ -120,6 +121,7 @@ func drawRequest(t *rapid.T) (req api.Request, body []byte) {
 			From: name, To: name, Max: int(n), After: api.MoveCursor{Priority: n, Seq: uint64(h), Valid: true},
 			Plan: rapid.Bool().Draw(t, "plan"), Only: rapid.SampledFrom([][]api.Moved{nil, {{Key: api.MoveKey{PutDateTime: 3}, QMgr: name}}}).Draw(t, "only"),
 			KeepBackedOut: rapid.Bool().Draw(t, "keep"), BesideReaders: rapid.Bool().Draw(t, "beside"),
+			ListKept: rapid.Bool().Draw(t, "list"), Release: rapid.SampledFrom([][]api.MoveKey{nil, {{PutDateTime: 4}}}).Draw(t, "release"),
 			Until: 1 << 60, Group: int(n), EvenIfBound: true, DryRun: rapid.Bool().Draw(t, "dry"),
 			Skip: []api.MoveKey{{MsgId: drawID(t, "id"), CorrelId: drawID(t, "id"), PutDateTime: 12345}},
 			Run:  rapid.Uint64().Draw(t, "run"), Room: []api.MoveRoom{{QMID: name, Messages: int(n), MaxMsgL: 7}},
@@ -201,6 +203,8 @@ func replyCases() []Reply {
 		{Tag: 7, Features: FeatureFate, Result: &api.InstancesResult{Instances: []api.Instance{{Queue: "Q", MaxMsgL: 4}, {Queue: "R"}}}},
 		{Tag: 7, Features: FeatureFate, Result: &api.InstancesResult{Instances: []api.Instance{{Queue: "Q"}}, SeenBy: []string{"QM3"}, NotYet: []string{"QM1", "QM4"}}},
 		{Tag: 6, Features: FeatureFate, Result: &api.MoveResult{KeptBackedOut: 3}},
+		{Tag: 6, Features: FeatureFate, Result: &api.MoveResult{Kept: []api.MoveKey{{PutDateTime: 4}}}},
+		{Tag: 10, Result: &api.TransferResult{Kept: []api.MoveKey{{PutDateTime: 4}}}},
 		{Tag: 10, Result: &api.TransferResult{KeptBackedOut: 3}},
 		{Tag: 10, Result: &api.TransferResult{KeptBackedOut: -3}}, // every decodable value must also be encodable
 		{Tag: 10, Result: &api.TransferResult{Undone: []api.MoveKey{{PutDateTime: 4}}}},

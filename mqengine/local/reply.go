@@ -78,10 +78,7 @@ func AppendReply(b []byte, rep *Reply) ([]byte, error) {
 	case *api.MoveResult:
 		b = appendMoveResult(append(b, byte(resultMove)), res)
 		if rep.Features&FeatureFate != 0 {
-			b = appendMoveFate(b, res)
-			if res.KeptBackedOut != 0 { // only set for a client that requested it, and so can decode it
-				b = wire.AppendInt(b, int64(res.KeptBackedOut))
-			}
+			b = appendKept(appendMoveFate(b, res), res)
 		}
 		return b, nil
 	case *api.InstancesResult:
@@ -156,9 +153,7 @@ func decodeReply(r *wire.Reader, names Interner) (Reply, error) {
 			rep.Features |= FeatureFate
 			readMoveFate(r, res)
 		}
-		if r.Err() == nil && r.Len() > 0 {
-			res.KeptBackedOut = int(r.Int32())
-		}
+		readKept(r, res)
 		rep.Result = res
 	case resultInstances:
 		res := readInstancesResult(r)

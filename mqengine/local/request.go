@@ -218,7 +218,8 @@ func appendMove(b []byte, q *api.MoveReq) []byte {
 	for i := range q.Skip {
 		b = appendMoveKey(b, &q.Skip[i])
 	}
-	hasBacklog := q.KeepBackedOut || q.BesideReaders
+	hasRelease := q.ListKept || len(q.Release) > 0
+	hasBacklog := q.KeepBackedOut || q.BesideReaders || hasRelease
 	hasSteps := q.Plan || len(q.Only) > 0 || hasBacklog
 	if q.Run == 0 && len(q.Room) == 0 && !hasSteps {
 		return b
@@ -235,6 +236,9 @@ func appendMove(b []byte, q *api.MoveReq) []byte {
 	}
 	if hasBacklog {
 		b = wire.AppendBool(wire.AppendBool(b, q.KeepBackedOut), q.BesideReaders)
+	}
+	if hasRelease {
+		b = appendMoveKeys(wire.AppendBool(b, q.ListKept), q.Release)
 	}
 	return b
 }
@@ -266,6 +270,9 @@ func readMove(r *wire.Reader) api.MoveReq {
 	}
 	if r.Err() == nil && r.Len() > 0 {
 		q.KeepBackedOut, q.BesideReaders = r.Bool(), r.Bool()
+	}
+	if r.Err() == nil && r.Len() > 0 {
+		q.ListKept, q.Release = r.Bool(), readMoveKeys(r)
 	}
 	return q
 }

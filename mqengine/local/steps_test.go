@@ -42,3 +42,16 @@ func TestWithoutBacklog_EncodesAsBefore(t *testing.T) {
 		}
 	}
 }
+
+func TestWithoutRelease_KeepsBackedOutMessages(t *testing.T) {
+	t.Parallel()
+	release := make([]api.MoveKey, 1)
+	for _, pair := range [][2]api.Request{
+		{api.MoveReq{KeepBackedOut: true, ListKept: true, Release: release}, api.MoveReq{KeepBackedOut: true}},
+		{api.TransferReq{KeepBackedOut: true, ListKept: true, Release: release}, api.TransferReq{KeepBackedOut: true}},
+	} {
+		if got := withoutRelease(pair[0]); !reflect.DeepEqual(got, pair[1]) {
+			t.Errorf("%+v", got)
+		}
+	}
+}

@@ -37,7 +37,8 @@ func appendTransfer(b []byte, q *api.TransferReq) []byte {
 	for _, name := range q.BindTo {
 		b = wire.AppendString(b, name)
 	}
-	hasBacklog := q.KeepBackedOut || q.BesideReaders || q.ListUndone || len(q.OwnBackouts) > 0
+	hasRelease := q.ListKept || len(q.Release) > 0
+	hasBacklog := q.KeepBackedOut || q.BesideReaders || q.ListUndone || len(q.OwnBackouts) > 0 || hasRelease
 	if q.Step != api.TransferWhole || hasBacklog { // only to a helper with FeatureSteps
 		b = append(b, byte(q.Step))
 	}
@@ -46,6 +47,9 @@ func appendTransfer(b []byte, q *api.TransferReq) []byte {
 			b = wire.AppendBool(b, v)
 		}
 		b = appendMoveKeys(b, q.OwnBackouts)
+	}
+	if hasRelease {
+		b = appendMoveKeys(wire.AppendBool(b, q.ListKept), q.Release)
 	}
 	return b
 }
@@ -121,6 +125,9 @@ func readTransfer(r *wire.Reader) api.TransferReq {
 	if r.Err() == nil && r.Len() > 0 {
 		q.KeepBackedOut, q.BesideReaders, q.ListUndone, q.OwnBackouts = r.Bool(), r.Bool(), r.Bool(), readMoveKeys(r)
 	}
+	if r.Err() == nil && r.Len() > 0 {
+		q.ListKept, q.Release = r.Bool(), readMoveKeys(r)
+	}
 	return q
 }
 
@@ -161,8 +168,13 @@ func appendTransferResult(b []byte, res *api.TransferResult) []byte {
 	b = appendRejections(b, res.Rejections)
 	b = appendOptionalKey(b, res.Last)
 	b = wire.AppendBool(b, res.BackedOut)
-	if res.KeptBackedOut != 0 || len(res.Undone) > 0 { // only set for a client that requested it, and so can decode it
+	// The remaining fields are set only for a client that requested them, and so can decode them.
+	hasKept := len(res.Kept) > 0
+	if res.KeptBackedOut != 0 || len(res.Undone) > 0 || hasKept {
 		b = appendMoveKeys(wire.AppendInt(b, int64(res.KeptBackedOut)), res.Undone)
+	}
+	if hasKept {
+		b = appendMoveKeys(b, res.Kept)
 	}
 	return b
 }
@@ -176,6 +188,9 @@ func readTransferResult(r *wire.Reader) *api.TransferResult {
 	res.Rejections, res.Last, res.BackedOut = readRejections(r), readOptionalKey(r), r.Bool()
 	if r.Err() == nil && r.Len() > 0 {
 		res.KeptBackedOut, res.Undone = int(r.Int32()), readMoveKeys(r)
+	}
+	if r.Err() == nil && r.Len() > 0 {
+		res.Kept = readMoveKeys(r)
 	}
 	return res
 }

@@ -1,6 +1,11 @@
 package qmgr
 
-import "github.com/situationd/situationd/mqengine/mqi"
+import (
+	"slices"
+
+	"github.com/situationd/situationd/mqengine/api"
+	"github.com/situationd/situationd/mqengine/mqi"
+)
 
 // Limits of one MoveReq.
 const (
@@ -184,6 +189,7 @@ func (v *move) eligible(msg *message, ms int64) []*message {
 		v.stayed.returned++
 	case v.keptBackedOut(msg):
 		v.stayed.backedOut++
+		v.listKept(msg)
 	case msg.grouped() || msg.segment():
 		return v.movableGroup(msg, ms)
 	default:
@@ -200,7 +206,14 @@ func (v *move) poison(msg *message) bool {
 
 // keptBackedOut reports whether the message stays because it may have crashed the application that backed it out.
 func (v *move) keptBackedOut(msg *message) bool {
-	return v.req.KeepBackedOut && msg.md.BackoutCount > 0
+	isBackedOut := msg.md.BackoutCount > 0
+	return v.req.KeepBackedOut && isBackedOut && !slices.Contains(v.req.Release, keyOf(msg))
+}
+
+func (v *move) listKept(msg *message) {
+	if v.req.ListKept && len(v.res.Kept) < api.MaxKept {
+		v.res.Kept = append(v.res.Kept, keyOf(msg))
+	}
 }
 
 func (v *move) inSkipList(msg *message) bool {

@@ -244,6 +244,10 @@ func (t *transfer) browse() (bool, error) {
 // skipMessage leaves the message under the cursor on its queue and counts it.
 func (t *transfer) skipMessage(key api.MoveKey, count *int) {
 	*count++
+	isKept := count == &t.res.KeptBackedOut
+	if isKept && t.req.ListKept && len(t.res.Kept) < api.MaxKept {
+		t.res.Kept = append(t.res.Kept, key)
+	}
 	t.resume.key, t.resume.set = key, true
 }
 
@@ -271,7 +275,7 @@ func (t *transfer) skipCounterFor(key api.MoveKey) *int {
 		return &t.res.Nonpersistent
 	case t.req.MaxLength > 0 && t.desc.Length > t.req.MaxLength:
 		return &t.res.TooLong
-	case t.req.KeepBackedOut && backouts > 0:
+	case t.req.KeepBackedOut && backouts > 0 && !slices.Contains(t.req.Release, key):
 		return &t.res.KeptBackedOut
 	}
 	return nil

@@ -1,0 +1,47 @@
+package peers
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/situationd/situationd/internal/backend/hops"
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/httpapi"
+)
+
+func TestHops_NeedAnAnswerForEveryInstance(t *testing.T) {
+	t.Parallel()
+	acting := httpapi.PeerStatus{QMgr: "QM3", Role: httpapi.PeerActs, Hops: &hops.List{}}
+	standby := httpapi.PeerStatus{QMgr: "QM3", Role: httpapi.PeerWaits, Hops: &hops.List{}}
+	failing := httpapi.PeerStatus{}
+	for name, tt := range map[string]struct {
+		daemons []httpapi.PeerStatus
+		lists   int
+		fails   bool
+	}{
+		"acting and standby":     {[]httpapi.PeerStatus{acting, standby}, 2, false},
+		"the standby is down":    {[]httpapi.PeerStatus{acting, failing}, 1, false},
+		"only the standby is up": {[]httpapi.PeerStatus{failing, standby}, 0, true},
+		"release 0.4.0":          {[]httpapi.PeerStatus{{QMgr: "QM3", Role: httpapi.PeerActs}}, 0, false},
+		"another queue manager":  {[]httpapi.PeerStatus{{QMgr: "QM4", Hops: &hops.List{}}}, 0, true},
+	} {
+		var endpoints []config.Endpoint
+		for _, status := range tt.daemons {
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if status.QMgr == "" || r.URL.RawQuery != "hops_since=7&queue=Q" {
+					w.WriteHeader(http.StatusServiceUnavailable)
+				}
+				_ = json.NewEncoder(w).Encode(status)
+			}))
+			t.Cleanup(server.Close)
+			endpoints = append(endpoints, config.NewEndpoint(server.URL))
+		}
+		lists, err := peersAtAll(t, endpoints).Hops(t.Context(), "Q", []string{"QM3"}, 7)
+		if len(lists) != tt.lists || (err != nil) != tt.fails || tt.fails && !strings.Contains(err.Error(), "QM3") {
+			t.Errorf("%s: %d lists, %v", name, len(lists), err)
+		}
+	}
+}
