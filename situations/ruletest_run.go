@@ -117,11 +117,17 @@ func newTestCluster(l *testLoader, t *ruleTest) *testCluster {
 		if n := len(w.daemons); n > 0 && w.daemons[n-1].qmgr == it.qmgr {
 			continue
 		}
-		w.daemons = append(w.daemons, &testDaemon{
-			qmgr: it.qmgr, evaluator: newEvaluator(it.qmgr, w.rules, t.start), actor: l.opts.Actor(it.qmgr, l.grace),
-		})
+		w.daemons = append(w.daemons, &testDaemon{qmgr: it.qmgr, evaluator: w.newEvaluator(it.qmgr), actor: l.opts.Actor(it.qmgr, l.grace)})
 	}
 	return w
+}
+
+func (w *testCluster) newEvaluator(qmgr string) *evaluator {
+	ev := newEvaluator(qmgr, w.rules, w.test.start)
+	for _, s := range ev.live {
+		s.serviceRule = s.serviceRule.BySamplesOnly()
+	}
+	return ev
 }
 
 // clusterOf returns the cluster of a test item. The default is the cluster that the rules watch.

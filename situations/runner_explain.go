@@ -98,10 +98,7 @@ func (s *liveSituation) describeProgress(it *item) string {
 		if it.serviceStatus().CatchingUp {
 			return "the instance is catching up, and returns when it keeps up or no other instance does"
 		}
-		if s.checksService() && !st.outage.Overdue {
-			return "the alert and any move follow " + yamlfile.FormatDuration(rule.OverdueAfter(s.Situation)) + " after the instance was last served"
-		}
-		return ""
+		return s.describeNextStage(st)
 	case Inactive:
 		return ""
 	}

@@ -22,11 +22,11 @@ func (r *Runner) SnapshotOf(keep func(Key, Phase) bool) Status {
 }
 
 // Unsettled is Snapshot for the items that need attention: those that are not inactive, have no verdict, are
-// doubtful or have late messages. The function also can select further items. It is called for each remaining
+// doubtful, or have late messages or an uneven backlog. The function also can select further items. It is called for each remaining
 // item, with the runner's lock held.
 func (r *Runner) Unsettled(also func(Key) bool) Status {
 	return r.snapshot(func(k Key, phase Phase, it *item) bool {
-		return phase != Inactive || it.verdict == Unknown || it.isDoubtful() || it.longestWait() > it.situation.MaxWait || also(k)
+		return phase != Inactive || it.verdict == Unknown || it.hasWorryingBacklog() || also(k)
 	}, true)
 }
 

@@ -1,8 +1,11 @@
 package situations
 
 import (
+	"slices"
+
 	"github.com/situationd/situationd/situations/internal/rule"
 	"github.com/situationd/situationd/situations/internal/service"
+	"github.com/situationd/situationd/situations/yamlfile"
 )
 
 // outage is the stored state of an instance with a problem. Only situations that check service use it.
@@ -23,8 +26,12 @@ func (s *liveSituation) actionsAt(stage service.Stage) []Action {
 	switch {
 	case !s.checksService():
 		return s.Actions
-	case !stage.Overdue || !s.serviceRule.Moves:
+	case !stage.Moves() || !s.serviceRule.Moves:
 		return s.Actions[:1]
+	case s.Actions[1].BackedOutOnce && !stage.Overdue: // the reader may return, and then fail alone
+		actions := slices.Clone(s.Actions)
+		actions[1].BackedOutOnce = false
+		return actions
 	}
 	return s.Actions
 }
@@ -52,7 +59,8 @@ func (t *tickRun) nextIdleState(it *item, settings *machineSettings, before *Sta
 		settings.clearAfter = atOnce
 	}
 	settings.clearAfter = state.relapses.ExtendClearFor(settings.clearAfter, s.tickInterval, s.FlapMemory)
-	if state.isOpen() && tracker.RestoresAtOnce(&sample, &s.serviceRule) {
+	isRestart := tracker.IsRestart(state.outage.Stage, state.relapses, &s.serviceRule)
+	if state.isOpen() && (isRestart || tracker.IsNeededBack(&sample, &s.serviceRule)) {
 		settings.clearAfter = atOnce
 	}
 	if state.Phase == Recovering { // a person may have restored the instance during the wait, so a relapse lowers it again
@@ -63,9 +71,10 @@ func (t *tickRun) nextIdleState(it *item, settings *machineSettings, before *Sta
 		in.verdict = False
 		settings.clearAfter = atOnce
 	}
+	state.restarts = state.restarts.Forget(in.at, &s.serviceRule.Limits)
 	stage := state.outage.Stage
 	if s.checksService() && in.verdict == True {
-		if tracker.LowersAtOnce(&s.serviceRule) {
+		if tracker.LowersAtOnce(state.restarts, &s.serviceRule) {
 			settings.openAfter = atOnce
 		}
 		stage = tracker.NextStage(stage, &sample, &s.serviceRule)
@@ -74,7 +83,11 @@ func (t *tickRun) nextIdleState(it *item, settings *machineSettings, before *Sta
 		}
 	}
 	after, result := nextState(settings, state, in)
-	if !leverChanged {
+	switch {
+	case leverChanged:
+	case isRestart && result.edge == EdgeClear:
+		after.restarts = after.restarts.Add(in.at)
+	default:
 		after.relapses = it.nextRelapses(&after, result.edge, &sample)
 	}
 	after.outage = it.nextOutage(&after, result.edge, stage)
@@ -97,6 +110,8 @@ func (it *item) nextRelapses(after *State, edge Edge, sample *service.Sample) se
 	switch {
 	case edge == EdgeOpen && isBehind: // a reader that is only behind has not failed
 		return service.Relapses{}
+	case edge == EdgeOpen && after.restarts.IsCrashLoop(sample.DueAt, &s.serviceRule.Limits):
+		return relapses.Add()
 	case edge == EdgeOpen:
 		return relapses.AfterLowering(sample.DueAt, s.FlapMemory)
 	case edge == EdgeClear:
@@ -133,4 +148,16 @@ func (it *item) nextOutage(after *State, edge Edge, stage service.Stage) outage 
 		next.move = s.moveAt(next.Stage)
 	}
 	return next
+}
+
+// describeNextStage describes the steps of an outage that are still to come, or returns "".
+func (s *liveSituation) describeNextStage(st *State) string {
+	if !s.checksService() || st.outage.Alerts() {
+		return ""
+	}
+	when := yamlfile.FormatDuration(s.serviceRule.Overdue) + " after the instance was last served"
+	if st.outage.move != "" {
+		return "the messages move already, and the alert follows " + when
+	}
+	return "the alert and any move follow " + when
 }

@@ -84,7 +84,13 @@ type ServiceStatus struct {
 	OnTrial bool
 	// Spared is the reason why the instance is not lowered although its item is open, or "".
 	Spared string
+	// UnevenSince is the time since which the queue has stayed deep beside an empty instance. It is zero until that has
+	// lasted max_wait.
+	UnevenSince time.Time
 }
+
+// IsUneven reports whether the queue has stayed deep beside an empty instance for max_wait.
+func (s ServiceStatus) IsUneven() bool { return !s.UnevenSince.IsZero() }
 
 // ServiceStatus returns the status of the local instance of a queue. An acting rule takes precedence over an
 // observing one.
@@ -121,6 +127,7 @@ func (it *item) serviceStatus() ServiceStatus {
 		Polls:          a.Habit.Polls(),
 		PollsTooSeldom: a.Habit.PollsTooSeldom(&it.situation.serviceRule.Limits),
 		Leftovers:      a.Backlog.Leftovers,
+		UnevenSince:    tracker.UnevenSince(&it.situation.serviceRule.Limits),
 	}
 	if status.Polls {
 		status.Period = a.Habit.Period
@@ -154,6 +161,12 @@ func (it *item) isDoubtful() bool {
 		return false
 	}
 	return s.readersExpected && tracker.IsDoubtful(s.tickInterval)
+}
+
+// hasWorryingBacklog reports whether an item's messages need attention, even if its situation is not open.
+func (it *item) hasWorryingBacklog() bool {
+	isLate := it.longestWait() > it.situation.MaxWait
+	return isLate || it.isDoubtful() || it.serviceStatus().IsUneven()
 }
 
 // longestWait implements ItemStatus.Wait.

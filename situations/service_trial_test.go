@@ -13,9 +13,11 @@ import (
 func TestAvailability_Trials(t *testing.T) {
 	t.Parallel()
 	const hangs, lowered = "1/0/0g 1/2/10 1/4/20 1/6/30 ", ". . . L! "
-	const moves = "redistribute: true"
+	const moves, ownTimes = "redistribute: true", "sample: 10s"
 	for _, tc := range []struct{ name, keys, samples, want string }{
-		{"a hung reader gets trials at growing intervals", "", hangs + "1/6/99x7 1/8/99x3 1/8/99x12", lowered + "!x6 t!x3 !x12 t!"},
+		{"a trial ends at the first new message without a get", "", hangs + "1/6/99x7 1/8/99 1/8/99x12", lowered + "!x6 t! !x12 t!"},
+		{"a trial ends at half full", ownTimes, hangs + "1/6/99x7 1/49/99f 1/50/99f", lowered + "!x6 t!x2 !"},
+		{"a hung reader gets trials at growing intervals", ownTimes, hangs + "1/6/99x7 1/8/99x3 1/8/99x12", lowered + "!x6 t!x3 !x12 t!"},
 		{"no trial while the backlog is being moved", "", hangs + "1/6/99x6 1/4/99m 1/2/99m 1/0/0m", lowered + "!x8 t!"},
 		{"the reader ends its unit of work during a move", "", "1/0/0g 1/2/10u 1/4/20u 1/6/30u 1/0/0m", lowered + "t!"},
 		{"the reader keeps its unit of work open", "", "1/0/0g 1/2/10u 1/4/20u 1/6/30u 1/0/40um 1/0/50u 1/0/60u 1/0/70u", lowered + "!x4"},
@@ -33,7 +35,7 @@ func TestAvailability_Trials(t *testing.T) {
 		{"a long-lived reader has died", moves, "1/0/0gx7 0/0/0x70", ".x8 L LM! !x67"},
 		{"an idle reader has died", moves, "1/0/0 0/0/0x70", ". . L LM! !x67"},
 		{"GET is disabled during the trial", "", hangs + "1/6/99x7 1/6/99d", lowered + "!x6 t! !"},
-		{"a message comes late in the trial", "", hangs + "1/0/0m 1/0/0x10 1/1/5 1/1/15 1/1/25 1/1/35", lowered + "!x6 t!x8 !"},
+		{"a message comes late in the trial", ownTimes, hangs + "1/0/0m 1/0/0x10 1/1/5 1/1/15 1/1/25 1/1/35", lowered + "!x6 t!x8 !"},
 		{"MONQ is turned off during the trial", moves, "0/0/0x33 0/0", ". L . LM! !x27 t!x2 !"},
 		{"the trial of a polling reader lasts until it gets a message", "", "0/0/0 0/0/0g 0/0/0x3 0/3/35 0/0/0x20", ".x5 L! !x6 t!x14"},
 		{"the trial waits for the reader's polling period", "", "0/0/0g 0/0/0x3 0/0/0g 0/0/0x4 0/3/45 0/0/0x7 0/1/9 0/1/19 0/1/29 0/1/39 0/1/49", ". L . ! ! R .x3 L! !x6 t!x5 !"},
@@ -53,7 +55,7 @@ func TestAvailability_Trials(t *testing.T) {
 
 func TestAvailability_TrialSurvivesARestart(t *testing.T) {
 	t.Parallel()
-	b := newOutageBench(t, 2, "")
+	b := newOutageBench(t, 2, "sample: 10s")
 	b.want("1/0/0g 1/2/10 1/4/20 1/6/30 1/6/99x3", ". . . L! !x3")
 	b.restart()
 	if why := b.evaluator.spared(b.evaluator.key(b.evaluator.live[0], "Q")); why != "" {

@@ -45,8 +45,9 @@ type State struct {
 	// observer is Intent.Observer of the rule that built up this state.
 	observer string
 
-	// Only the situation NAME.idle of an availability rule uses these two fields.
+	// Only the situation NAME.idle of an availability rule uses these fields.
 	relapses service.Relapses
+	restarts service.Restarts
 	outage   outage
 }
 
@@ -54,7 +55,7 @@ type State struct {
 // matter, because the next one is always greater.
 func (s *State) isDiscardable() bool {
 	return s.Phase == Inactive && !s.Acted && s.History == 0 && !s.Flapping && !s.Disarmed && s.Gone == 0 && s.Claim == "" &&
-		s.relapses == service.Relapses{} && s.outage == outage{}
+		s.relapses == service.Relapses{} && s.restarts == service.Restarts{} && s.outage == outage{}
 }
 
 // worthStoring reports whether a change must be stored at once. History changes with every sample,
@@ -92,10 +93,14 @@ type storedState struct {
 	Description string           `json:"descr,omitempty"`
 	Relapses    int              `json:"relapses,omitempty"`
 	Restored    int64            `json:"restored,omitempty"`
+	Restarts    int              `json:"restarts,omitempty"`
+	Restarted   int64            `json:"restarted,omitempty"`
 	Marks       service.Findings `json:"marks,omitzero"`
 	Trial       service.Trial    `json:"trial,omitzero"`
 	Served      int64            `json:"served,omitempty"`
 	Reader      Reader           `json:"reader,omitzero"`
+	Early       bool             `json:"early,omitempty"`
+	HalfFull    bool             `json:"half_full,omitempty"`
 	Overdue     bool             `json:"overdue,omitempty"`
 	Lever       Verb             `json:"lever,omitempty"`
 	Move        string           `json:"move,omitempty"`
@@ -110,6 +115,7 @@ func (s *State) encode() ([]byte, error) {
 		Epoch: s.Epoch, Sequence: s.Sequence, Gone: s.Gone, History: s.History, Flapping: s.Flapping,
 		Disarmed: s.Disarmed, Claim: s.Claim, Fingerprint: s.Fingerprint, Cluster: s.Cluster, Summary: s.Summary, Description: s.Description,
 		Relapses: s.relapses.Count, Restored: toUnixNanos(s.relapses.RestoredAt),
+		Restarts: s.restarts.Count, Restarted: toUnixNanos(s.restarts.LastAt), Early: s.outage.Early, HalfFull: s.outage.HalfFull,
 		Marks: s.outage.Findings, Trial: s.outage.Trial, Served: toUnixNanos(s.outage.LastServedAt), Reader: s.outage.LastReader, Overdue: s.outage.Overdue,
 		Lever: s.outage.lever, Move: s.outage.move, Observer: s.observer,
 	})
@@ -143,9 +149,10 @@ func decodeState(b []byte) (State, error) {
 		Gone: s.Gone, History: s.History & (1<<flapWindow - 1), Flapping: s.Flapping, Disarmed: s.Disarmed, Claim: s.Claim,
 		Fingerprint: s.Fingerprint, Cluster: s.Cluster, Summary: s.Summary, Description: s.Description, observer: s.Observer,
 		relapses: service.Relapses{Count: s.Relapses, RestoredAt: fromUnixNanos(s.Restored)},
+		restarts: service.Restarts{Count: s.Restarts, LastAt: fromUnixNanos(s.Restarted)},
 		outage: outage{
 			Memory: service.Memory{Findings: s.Marks, Trial: s.Trial, LastServedAt: fromUnixNanos(s.Served), LastReader: s.Reader},
-			Stage:  service.Stage{Overdue: s.Overdue},
+			Stage:  service.Stage{Early: s.Early, HalfFull: s.HalfFull, Overdue: s.Overdue},
 			lever:  s.Lever, move: s.Move,
 		},
 	}, nil
@@ -185,5 +192,8 @@ func (s *State) adaptToFormula(fingerprint uint64) {
 	}
 	s.Fingerprint = fingerprint
 	s.cancelConfirmation()
-	s.LastGood, s.relapses, s.outage = time.Time{}, service.Relapses{}, outage{}
+	s.LastGood = time.Time{}
+	s.relapses = service.Relapses{}
+	s.restarts = service.Restarts{}
+	s.outage = outage{}
 }

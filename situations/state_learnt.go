@@ -29,6 +29,7 @@ func (s *State) dropSenselessValues() (dropped []string) {
 	}
 	checkCount("leftovers", &findings.Leftovers, math.MaxInt)
 	checkCount("relapses", &s.relapses.Count, service.MaxDoublings)
+	checkCount("restarts", &s.restarts.Count, service.MaxRestarts)
 	checkCount("failed trials", &s.outage.Trial.Failures, service.MaxDoublings)
 	checkCount("messages at the start of the trial", &s.outage.Trial.Waiting, math.MaxInt)
 	return dropped

@@ -89,6 +89,7 @@ func TestNew_DropsALearntValueThatMakesNoSense(t *testing.T) {
 		`"marks":{"period":-500000000}`: "polling period -500ms",
 		`"marks":{"leftovers":-1}`:      "leftovers -1",
 		`"relapses":-1`:                 "relapses -1",
+		`"restarts":-1`:                 "restarts -1",
 		`"relapses":99`:                 "relapses 99",
 		`"trial":{"failures":-1}`:       "failed trials -1",
 		`"trial":{"failures":99}`:       "failed trials 99",

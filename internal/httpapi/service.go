@@ -28,13 +28,15 @@ type ServiceStatus struct {
 	OnTrial bool `json:"on_trial,omitempty"`
 	// Spared is the reason why the instance is not lowered although its situation is open.
 	Spared string `json:"spared,omitempty"`
+	// Uneven is set if the queue has stayed deep beside an empty instance for max_wait.
+	Uneven bool `json:"uneven,omitempty"`
 }
 
 // ServiceStatusOf converts the status of a local instance.
 func ServiceStatusOf(s *situations.ServiceStatus) ServiceStatus {
 	return ServiceStatus{
 		ServiceState: string(s.State), Polls: s.Polls, PollPeriodS: s.Period.Seconds(), PollsTooSeldom: s.PollsTooSeldom,
-		Leftovers: s.Leftovers, CatchingUp: s.CatchingUp, OnTrial: s.OnTrial, Spared: s.Spared,
+		Leftovers: s.Leftovers, CatchingUp: s.CatchingUp, OnTrial: s.OnTrial, Spared: s.Spared, Uneven: s.IsUneven(),
 	}
 }
 
@@ -56,6 +58,8 @@ func (s *ServiceStatus) DescribeService() string {
 		words = append(words, "spared")
 	case s.CatchingUp:
 		words = append(words, "catching up")
+	case s.Uneven:
+		words = append(words, "deep beside an empty instance")
 	}
 	switch period := fmt.Sprintf("%.0fs", s.PollPeriodS); {
 	case s.PollsTooSeldom:

@@ -44,7 +44,7 @@ func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) [
 	if j.Standby {
 		return nil
 	}
-	out := slices.Concat(j.lateAlerts(), j.daemonAlerts(), j.protectionAlerts(), actions.ActionAlerts(f.Failing), actions.BlockedAlerts(j.Blocked))
+	out := slices.Concat(j.lateAlerts(), j.unevenAlerts(), j.daemonAlerts(), j.protectionAlerts(), actions.ActionAlerts(f.Failing), actions.BlockedAlerts(j.Blocked))
 	for _, p := range f.Records {
 		key := situations.Key{QMgr: j.QMgr, Queue: p.Target.Queue}
 		alert := notify.OwnAlert(notify.AlertRecord, key, p.Since, "the daemon's namelist for "+notify.Place(key)+" was edited or deleted", p.Text)
@@ -75,30 +75,59 @@ func linkManual(alert *notify.Alert, heading string) {
 	}
 }
 
-// lateAlerts returns MessagesLate for each instance with late messages under a rule that acts and alerts. The
-// alert has the rule's own labels, so that it reaches the same team.
+// lateAlerts returns MessagesLate for each instance with late messages.
 func (j *Judgement) lateAlerts() (out []notify.Alert) {
 	for _, it := range j.Items {
-		if !it.Late || j.Observe || it.observes() || it.Rule.Alert == nil || it.Row == nil {
+		if !it.Late || !j.mayAlert(it) {
 			continue
 		}
 		since := j.Sample.At.Add(it.Rule.MaxWait - j.LongestWait(it.ItemStatus))
 		summary := "Messages are late in " + notify.Place(it.Key) + ". " + j.describeWait(it)
-		alert := notify.OwnAlert(notify.AlertLate, it.Key, since, summary, j.Problem(it).String())
-		if env, _ := EnvOf(it.Row); env.CLUSTER != "" {
-			alert.Labels["cluster"] = env.CLUSTER
-		}
-		for _, label := range it.Rule.Alert.Labels {
-			if alert.Labels[label.Name] == "" {
-				alert.Labels[label.Name] = situations.Expand(label.Value, it.Row)
-			}
-		}
-		if address := RunbookURL(it); address != "" {
-			alert.Annotations[notify.AnnotationRunbook] = address
-		}
-		out = append(out, alert)
+		out = append(out, withRuleLabels(notify.OwnAlert(notify.AlertLate, it.Key, since, summary, j.Problem(it).String()), it))
 	}
 	return out
+}
+
+// unevenAlerts returns UnevenBacklog for each instance that stays deep beside an empty one, unless its rule's own alert
+// covers it.
+func (j *Judgement) unevenAlerts() (out []notify.Alert) {
+	for _, it := range j.Items {
+		isUneven := it.Service.IsUneven() && it.Phase == situations.Inactive
+		if !isUneven || !j.mayAlert(it) {
+			continue
+		}
+		summary := notify.Place(it.Key) + " stays deep beside an empty instance"
+		alert := notify.OwnAlert(notify.AlertUneven, it.Key, it.Service.UnevenSince, summary,
+			"Its readers are slower than those of the other instance. If the messages have a short expiry, they expire before they count as late.")
+		alert = withSteps(alert, "Nothing. No message has waited half of max_wait.", "Check the readers of this instance, and keep max_wait below the messages' expiry.")
+		out = append(out, withRuleLabels(alert, it))
+	}
+	return out
+}
+
+// mayAlert reports whether an item is under a rule that acts and alerts.
+func (j *Judgement) mayAlert(it *Item) bool {
+	if it.Rule == nil || it.Row == nil {
+		return false
+	}
+	acts := !j.Observe && !it.observes()
+	return acts && it.Rule.Alert != nil
+}
+
+// withRuleLabels adds the labels and the runbook of the item's rule, so that the alert reaches the same team.
+func withRuleLabels(alert notify.Alert, it *Item) notify.Alert {
+	if env, _ := EnvOf(it.Row); env.CLUSTER != "" {
+		alert.Labels["cluster"] = env.CLUSTER
+	}
+	for _, label := range it.Rule.Alert.Labels {
+		if alert.Labels[label.Name] == "" {
+			alert.Labels[label.Name] = situations.Expand(label.Value, it.Row)
+		}
+	}
+	if address := RunbookURL(it); address != "" {
+		alert.Annotations[notify.AnnotationRunbook] = address
+	}
+	return alert
 }
 
 // daemonAlerts returns CannotAct and PeerSilent.

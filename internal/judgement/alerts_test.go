@@ -56,6 +56,11 @@ func looksHung(askedAt map[string]time.Time) func(*fixture) {
 	}
 }
 
+func uneven(s *fixture) {
+	*s.item = situations.ItemStatus{Key: s.item.Key, Verdict: situations.False, Wait: 9 * time.Second}
+	s.item.Service.UnevenSince = s.At.Add(-time.Minute)
+}
+
 func emptiedWithoutMonitoring(s *fixture) {
 	s.Sample.Rows[0].Missing = []string{"MSGAGE"}
 	s.Actions.Jobs = []actions.Job{{Target: actions.Target{Queue: "PAY"}, EmptiedAt: s.At.Add(-9 * time.Second)}}
@@ -83,6 +88,8 @@ func TestAlerts(t *testing.T) {
 		{"a reader hangs", "", looksHung(map[string]time.Time{"PAY": {}}), "MessagesLate:critical", "situationd stop-connection PAY"},
 		{"the reader's handles have not been read", "", looksHung(nil), "", ""},
 		{"the reader waits for other messages", "", func(s *fixture) { looksHung(map[string]time.Time{"PAY": s.At.Add(-time.Minute)})(s) }, "", ""},
+		{"an uneven backlog", "alert: {labels: {team: pay}}", uneven, "UnevenBacklog:warning", "team:pay"},
+		{"an uneven backlog under alert: never", "alert: never", uneven, "", ""},
 		{"a full disk", "", func(s *fixture) { s.Storage.Text = "no space left" }, "MessagesLate:critical CannotAct:critical", "done:situationd cannot act: no space left."},
 		{"a peer restarts", "", silentFor(119 * time.Second), "", ""},
 		{"a silent peer", "", silentFor(2 * time.Minute), "PeerSilent:warning", "peer_qmgr:QM3"},

@@ -25,7 +25,7 @@ const (
 const DefaultFlapMemory = 30 * time.Minute
 
 // AssessedAttrs are the attributes by which the evaluator decides whether an instance is served.
-var AssessedAttrs = formula.QueueTable.Bits("IPPROCS", "CURDEPTH", "GET", "UNCOM", "MSGAGE", "LGETAGE", "QTIME")
+var AssessedAttrs = formula.QueueTable.Bits("IPPROCS", "CURDEPTH", "MAXDEPTH", "GET", "UNCOM", "MSGAGE", "LGETAGE", "QTIME")
 
 // IsIdle reports whether s is the situation NAME.idle of an availability rule.
 func IsIdle(s *Situation) bool { return s.FlapMemory > 0 }

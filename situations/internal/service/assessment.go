@@ -57,22 +57,31 @@ func (a *Assessment) findReason(c change, l *Limits) Reason {
 		return MissedPoll
 	case a.Stall.On && isOld:
 		return Abandoned
+	case now.Deserted && !a.expectsReader():
+		return Deserted
 
 	case a.Backlog.Wait >= a.patience(l):
 		return SlowReader
 	case isOld && a.Habit.PollsTooSeldom(l):
 		return SeldomPoll
+	case a.Backlog.Fills && a.expectsReader():
+		return HalfFull
 
 	case now.Triggered:
 		return Triggered
 	case now.hasReader():
 		return ReaderOpen
-	case c.got():
+	case c.got() && !a.Backlog.Fills:
 		return RecentGet
 	case a.Habit.Polling:
 		return PollingReader
 	}
 	return NoReader
+}
+
+// expectsReader reports whether a reader is connected, or comes without a person's help.
+func (a *Assessment) expectsReader() bool {
+	return a.Latest.hasReader() || a.Habit.Polling || a.Latest.Triggered
 }
 
 func (a *Assessment) findState(l *Limits) formula.ServiceState {
@@ -130,7 +139,7 @@ func (a *Assessment) Service(l *Limits) formula.Service {
 	switch {
 	case a.IsServed():
 		return formula.ServiceServed
-	case a.Backlog.isOld(l):
+	case a.State == behind, a.Backlog.isOld(l):
 		return formula.ServiceBehind
 	}
 	return formula.ServiceUnserved

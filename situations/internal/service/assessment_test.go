@@ -39,7 +39,7 @@ func assessAll(samples string) (all []Assessment) {
 func TestAssess(t *testing.T) {
 	t.Parallel()
 	reasons := map[Reason]string{
-		NoReader: "NONE", GetDisabled: "DISABLED", Abandoned: "ABANDONED", HungReader: "HUNG",
+		NoReader: "NONE", Deserted: "LEFT", GetDisabled: "DISABLED", Abandoned: "ABANDONED", HungReader: "HUNG",
 		MissedPoll: "MISSED", TriggerIdle: "IDLE",
 	}
 	served := map[formula.ServiceState]string{keepsUp: "ok", busy: "busy", behind: "behind"}
@@ -92,6 +92,25 @@ func TestAssess(t *testing.T) {
 		{"the mover's unit of work is not an uncommitted put", "0/2/30 0/1/40mu 0/1/50", "ABANDONEDx3"},
 		{"a batch of uncommitted gets is not mistaken for puts", "1/0/1guuu 1/1/11uuu 1/2/21uuu 1/3/31uuu", "ok ok busy HUNG"},
 		{"an uncommitted get is not mistaken for a put", "1/0/1gu 1/1/11u 1/1/21u 1/1/31u", "ok ok busy HUNG"},
+
+		{"a waiting reader proves leftovers", "1/2/900/0gw 1/2/910/0gh 1/2/920/0ghx9", "okx11"},
+		{"starved messages are no leftovers", "1/5/10/0g 1/9/20/0gh 1/14/30/0gh", "ok busy behind"},
+		{"nor if their pile stands still", "1/9/10/0g 1/9/20/0gh 1/9/30/0gh", "ok busy behind"},
+		{"at a start, skipped messages begin to wait", "1/2/900/0gh 1/2/910/0gh 1/2/920/0gh 1/2/930/0gh", "ok ok busy behind"},
+		{"a busy reader is seen waiting at last", "1/2/900/0gh 1/2/910/0gh 1/2/920/0gh 1/2/930/0gw 1/2/940/0gh", "ok ok busy ok ok"},
+		{"an idle selective reader does not excuse a slow one", "1/9/20/18gw 1/9/30/28gw", "busy behind"},
+		{"a waiting reader that gets nothing proves nothing", "1/2/10/0 1/2/20/0w 1/2/30/0w", "ok busy HUNG"},
+		{"a long job in a reader's hand", "1/9/20/20guh@20 1/9/50/20guh@20 1/9/90/20guh@8", "busy busy ok"},
+		{"a backlog beside a long job", "1/9/50/20guh@20 1/9/60/25guh@30", "busy behind"},
+		{"a hang counts from the first waiting message", "1/0/1gu 1/0/11u 1/1/21uh@2 1/2/31uh@12 1/3/41uh@22 1/4/51uh@32", "okx4 busy HUNG"},
+
+		{"a steady reader leaves", "1/0/0g 0/1/1gD 0/0/0mD 1/0/0R", "ok LEFTx2 busy"},
+		{"the pulses do not judge a polling reader", "0/0/0 0/0/0g 1/1/0gx4 0/1/1gD", "NONE busyx6"},
+		{"half full is behind", "1/49/1gf 1/50/1gf 1/100/2gf 1/49/1gf", "ok behind behind ok"},
+		{"half full without a reader", "1/0/0gf 0/50/2gf", "ok NONE"},
+		{"leftovers do not fill the queue", "1/60/900/0gfw 1/79/910/0fh 1/80/920/0fh", "ok ok behind"},
+		{"uncommitted puts do not fill it", "1/0/0f 1/90/5Uf", "ok ok"},
+		{"without MONQ it is only busy", "1/90f", "busy"},
 
 		{"a polling reader on an idle queue", "0/0/0 0/0/0g 0/0/0x9 0/1/12", "NONE busyx11"},
 		{"a polling reader dies", "0/0/0 0/0/0g 0/2/15 0/4/25 0/6/35 0/0/0m", "NONE busyx3 MISSEDx2"},

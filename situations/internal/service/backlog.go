@@ -12,6 +12,8 @@ type Backlog struct {
 	Leftovers int
 	// Wait is the age of the oldest waiting message. It is 0 if ages are unknown or ignored.
 	Wait time.Duration
+	// Fills is set if the waiting messages take half of the queue's room. Their age cannot grow once it is full.
+	Fills bool
 
 	// clearAt is the last time at which the queue held only messages that do not wait. MSGAGE may be the age of such
 	// a message, so Wait is measured from clearAt at the earliest.
@@ -36,12 +38,14 @@ func (b *Backlog) update(c change, l *Limits) {
 		b.Count = now.committed()
 		b.Leftovers = 0
 		b.Wait = 0
+		b.Fills = false
 		return
 	}
 	b.findLeftovers(c, l)
 	b.Count = b.countWaiting(now, l)
+	b.Fills = l.FillCounts && takesHalf(b.Count, now.MaxDepth-b.Leftovers)
 	if b.Count > 0 {
-		b.Wait = min(now.OldestAge, now.At.Sub(b.clearAt))
+		b.Wait = min(now.availableAge(), now.At.Sub(b.clearAt))
 		return
 	}
 	b.Wait = 0
@@ -50,23 +54,39 @@ func (b *Backlog) update(c change, l *Limits) {
 	}
 }
 
+// takesHalf reports whether messages take half of the room. One message is no backlog, however small the queue is.
+func takesHalf(messages, room int) bool {
+	return messages > 1 && room > 0 && 2*messages >= room
+}
+
 func (b *Backlog) findLeftovers(c change, l *Limits) {
 	now := c.now
 	getsOldMessages := c.got() && now.QueueTime >= l.SlowQueueTime
 	switch {
-	case now.OldestAge < l.LeftoverAge, getsOldMessages:
+	case now.availableAge() < l.LeftoverAge, getsOldMessages:
 		b.Leftovers = 0
+	case c.isFirst():
+		b.findFirstLeftovers(now, l)
+	case now.mayBeStarved():
 	case c.got() && now.showsOvertaking(l):
 		b.Leftovers = c.before.committed()
 		b.clearAt = now.lastGetAt()
-	case !c.isFirst():
+	}
+	b.Leftovers = min(b.Leftovers, now.committed())
+}
+
+// findFirstLeftovers handles old messages that are older than the daemon's samples.
+func (b *Backlog) findFirstLeftovers(now *Reading, l *Limits) {
+	isSkipped := now.hasReader() && now.showsOvertaking(l) // without a reader, the get may be the mover's
+	switch {
 	case b.Leftovers > 0: // known from before a restart
 		b.clearAt = now.At
-	case now.hasReader() && now.showsOvertaking(l): // without a reader, the get may be the mover's from before a restart
+	case isSkipped && now.mayBeStarved(): // one look at a busy reader proves nothing, so their wait starts now
+		b.clearAt = now.At
+	case isSkipped:
 		b.Leftovers = now.committed()
 		b.clearAt = now.At
 	}
-	b.Leftovers = min(b.Leftovers, now.committed())
 }
 
 func (b *Backlog) countWaiting(now *Reading, l *Limits) int {

@@ -14,15 +14,23 @@ type standing struct {
 	// newStall is set if a connected reader stopped so recently that the peers' reports may not show the same stall yet.
 	newStall  bool
 	crashLoop bool
+	// fillDepth is the number of waiting messages if the instance is behind only because it is half full, and else 0.
+	fillDepth int
 }
+
+// fillRatio is how many times deeper a half-full instance must be than the one that takes over.
+const fillRatio = 4
 
 // isOutdoneBy reports whether another instance is clearly better than the local one.
 func (local standing) isOutdoneBy(x *formula.Instance) bool {
 	other := x.ServiceState()
-	isSilent := other == busy && !x.Peer.Known
+	isSilent := other == busy && !x.HasReport()
 	mayShareStall := local.newStall && x.Peer.CurDepth > 0
+	isFillingToo := local.fillDepth > 0 && x.Peer.CurDepth > local.fillDepth/fillRatio
 	switch {
-	case other == keepsUp:
+	case isFillingToo:
+		return false
+	case x.KeepsUp():
 		return true
 	case isSilent && local.crashLoop: // a reader in a crash loop consumes nothing
 		return true
@@ -68,13 +76,7 @@ func noOtherKeepsUp(row *formula.Row, lever formula.Lever) bool {
 	if row == nil || !row.InstancesKnown {
 		return false
 	}
-	return formula.ReadyAmong(row, lever, mayKeepUp) == 0
-}
-
-func mayKeepUp(x *formula.Instance) bool {
-	state := x.ServiceState()
-	isUnknown := state == busy && x.Peer.Service == formula.ServiceUnknown
-	return state == keepsUp || isUnknown
+	return formula.ReadyAmong(row, lever, (*formula.Instance).MayKeepUp) == 0
 }
 
 // othersPoll reports whether the reader of another instance polls, and none stays connected and keeps up. The local

@@ -28,6 +28,7 @@ func TestStanding_IsOutdoneBy(t *testing.T) {
 	dead := standing{state: unserved, wait: time.Minute}
 	stalled := standing{state: unserved, wait: time.Minute, newStall: true}
 	slow := standing{state: behind, wait: time.Minute}
+	filling := standing{state: behind, fillDepth: 100}
 	looping := standing{state: behind, wait: time.Minute, crashLoop: true}
 	for _, tc := range []struct {
 		name  string
@@ -47,6 +48,9 @@ func TestStanding_IsOutdoneBy(t *testing.T) {
 		{"slow beside one that keeps up", slow, reporting(keepsUp), true},
 		{"slow beside a busy one", slow, reporting(busy), false},
 		{"slow beside a silent one", slow, silent, false},
+		{"half full beside a quarter of its depth", filling, holding(keepsUp, 25), true},
+		{"half full beside one that fills too", filling, holding(keepsUp, 26), false},
+		{"half full beside a busy one", filling, holding(busy, 0), false},
 		{"a crash loop beside a silent one", looping, silent, true},
 		{"a crash loop beside a busy one", looping, reporting(busy), false},
 	} {

@@ -22,20 +22,22 @@ func DoubtsOf(row *formula.Row, maxWait time.Duration) Doubts {
 	if !ok || a.CURDEPTH == 0 {
 		return Doubts{}
 	}
+	l := LimitsOf(maxWait, false)
 	age := time.Duration(a.MSGAGE) * time.Second
-	isOld := a.IPPROCS > 0 && age >= maxWait/4
+	isOldBesideReader := a.IPPROCS > 0 && age >= l.LeftoverAge
+	isHarmed := age >= l.Behind || takesHalf(a.CURDEPTH, a.MAXDEPTH)
 	return Doubts{
-		Handles: isOld,
-		Browse:  isOld && a.UNCOM > 0,
-		Peers:   row.Pulse.Deserted || age >= maxWait/2 || a.MAXDEPTH > 0 && 2*a.CURDEPTH >= a.MAXDEPTH,
+		Handles: isOldBesideReader,
+		Browse:  isOldBesideReader && a.UNCOM > 0,
+		Peers:   isHarmed || row.Pulse.Deserted,
 	}
 }
 
 // StateAfterLook returns the state of another instance, given its reported state and the age of its oldest message at
 // a later look. A look can only make the state worse.
 func StateAfterLook(reported formula.ServiceState, oldest, maxWait time.Duration) formula.ServiceState {
-	if reported == formula.StateKeepsUp && oldest >= maxWait/4 {
-		return formula.StateBusy
+	if reported == keepsUp && oldest >= LimitsOf(maxWait, false).Busy {
+		return busy
 	}
 	return reported
 }

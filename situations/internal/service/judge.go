@@ -63,12 +63,16 @@ func (t *Tracker) judgeCatchingUp() Judgement {
 
 func (t *Tracker) standing(r *Rule) standing {
 	a := &t.Newest
-	return standing{
+	local := standing{
 		state:     a.State,
 		wait:      max(a.Backlog.Wait, a.Latest.At.Sub(t.LastServedAt)),
 		newStall:  a.Reason == HungReader && a.sinceActive() < r.StallReported,
 		crashLoop: a.crashLoop,
 	}
+	if a.Reason == HalfFull {
+		local.fillDepth = a.Backlog.Count
+	}
+	return local
 }
 
 // whySpared returns the reason why an instance with a problem must not be lowered, or "".
@@ -109,11 +113,15 @@ func (t *Tracker) recheckWhenBehind(s *Sample, r *Rule) time.Duration {
 
 // recheckInOutage requests faster samples while old messages wait for a reader that comes and goes, and could still
 // be moved in time. They can only move while the reader is away, and scheduled samples may miss these gaps.
+// It also requests them at the start of a hanging reader's trial.
 func (t *Tracker) recheckInOutage(s *Sample, r *Rule) time.Duration {
 	a := &t.Newest
 	mayMove := r.Moves && !r.Observes && t.Spared == ""
 	isUrgent := a.Backlog.isOld(&r.Limits) && a.Backlog.Wait < r.MaxWait
 	if mayMove && isUrgent && a.Habit.IsUnsettled() {
+		return s.shortestGap()
+	}
+	if t.isTrialDecidedSoon(s, r) {
 		return s.shortestGap()
 	}
 	return 0

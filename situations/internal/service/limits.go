@@ -15,6 +15,8 @@ type Limits struct {
 	MaxWait time.Duration
 	// AgesCount is false under `behind: ignore`, and for a rule without max_wait.
 	AgesCount bool
+	// FillCounts is set if a half-full queue is behind.
+	FillCounts bool
 
 	// Busy is the wait from which an instance has no capacity to spare.
 	Busy time.Duration
@@ -44,6 +46,11 @@ type Limits struct {
 	// LongestPeriod is the longest polling period that leaves time to move the messages after a missed poll.
 	LongestPeriod time.Duration
 
+	// SteadyStay is how long a restarted reader must stay, or its next failure is a relapse.
+	SteadyStay time.Duration
+	// RestartMemory is how long restarts are counted after the last one.
+	RestartMemory time.Duration
+
 	// TrialDelay is the time until the first trial.
 	TrialDelay time.Duration
 	// UnknownReaderDelay replaces TrialDelay if the instance never had a long-lived reader.
@@ -54,8 +61,9 @@ type Limits struct {
 func LimitsOf(maxWait time.Duration, ignoreAges bool) Limits {
 	t := cmp.Or(maxWait, rule.DefaultMaxWait)
 	return Limits{
-		MaxWait:   t,
-		AgesCount: maxWait > 0 && !ignoreAges,
+		MaxWait:    t,
+		AgesCount:  maxWait > 0 && !ignoreAges,
+		FillCounts: true,
 
 		Busy:          t / 4,
 		Behind:        t / 2,
@@ -71,6 +79,9 @@ func LimitsOf(maxWait time.Duration, ignoreAges bool) Limits {
 		PeriodStep:    t / 12,
 		LatePoll:      t - t/4,
 		LongestPeriod: t - t/rule.SamplesPerWait,
+
+		SteadyStay:    t / 2,
+		RestartMemory: 10 * t,
 
 		TrialDelay:         t,
 		UnknownReaderDelay: 5 * t,

@@ -10,6 +10,7 @@ import (
 type Reading struct {
 	At                          time.Time
 	Readers, Depth, Uncommitted int
+	MaxDepth                    int // 0 if unknown
 	GetDisabled                 bool
 	// Triggered is set if the queue has a trigger that can fire.
 	Triggered, BelowTriggerDepth bool
@@ -21,10 +22,13 @@ type Reading struct {
 	LastGet   int           // Attributes.LastGet
 	// MovedAt is the last time at which the daemon took messages off the queue.
 	MovedAt time.Time
+	formula.PulseMarks
+	formula.Evidence
 }
 
 var (
 	requiredBits = formula.QueueTable.Bits("IPPROCS", "CURDEPTH")
+	maxDepthBit  = formula.QueueTable.Bits("MAXDEPTH")
 	getBit       = formula.QueueTable.Bits("GET")
 	ageBit       = formula.QueueTable.Bits("MSGAGE")
 	getAgeBit    = formula.QueueTable.Bits("LGETAGE")
@@ -50,6 +54,11 @@ func Read(e *formula.Evaluation, at time.Time) (Reading, bool) {
 		OldestAge:         time.Duration(a.MSGAGE) * time.Second,
 		SinceGet:          -1,
 		QueueTime:         -1,
+		PulseMarks:        row.Pulse,
+		Evidence:          row.Evidence,
+	}
+	if !e.Lacks(maxDepthBit) {
+		r.MaxDepth = a.MAXDEPTH
 	}
 	if row.Type == "QALIAS" { // an alias for senders may forbid gets while readers open the base queue
 		r.GetDisabled = row.BaseGetDisabled
@@ -70,6 +79,15 @@ func Read(e *formula.Evaluation, at time.Time) (Reading, bool) {
 func (r *Reading) hasReader() bool { return r.Readers > 0 }
 
 func (r *Reading) knowsLastGet() bool { return r.SinceGet >= 0 }
+
+// availableAge returns the age of the oldest message that a reader could get. MSGAGE may be that of a message in a
+// reader's hand, which only a browse leaves out.
+func (r *Reading) availableAge() time.Duration {
+	if r.Browsed {
+		return min(r.OldestAvailable, r.OldestAge)
+	}
+	return r.OldestAge
+}
 
 // lastGetAt returns the time of the last get by an application, or zero if that is unknown.
 func (r *Reading) lastGetAt() time.Time {
@@ -106,10 +124,14 @@ func (r *Reading) showsOvertaking(l *Limits) bool {
 	if r.QueueTime < 0 || r.lastGetAt().IsZero() {
 		return false
 	}
-	ageAtGet := r.OldestAge - r.SinceGet
+	ageAtGet := r.availableAge() - r.SinceGet
 	leastInOrder := (ageAtGet - ageRounding) / leastWeight
 	return r.QueueTime < min(l.SlowQueueTime, leastInOrder)
 }
+
+// mayBeStarved reports whether the skipped messages may be wanted, but have a low priority. A reader that skips them by
+// choice waits in MQGET from time to time. If the handles were not read, QTIME is all the evidence there is.
+func (r *Reading) mayBeStarved() bool { return r.HandlesRead && !r.ReaderWaited }
 
 // hasOldMessageInHand reports whether the queue is empty only because a reader has just got an old message. If the
 // reader keeps backing out, the message returns, so the empty queue does not show progress.

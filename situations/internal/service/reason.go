@@ -23,8 +23,10 @@ const (
 
 	SlowReader
 	SeldomPoll
+	HalfFull
 
 	NoReader
+	Deserted
 	GetDisabled
 	Abandoned
 	HungReader
@@ -37,9 +39,9 @@ func (r Reason) bestState() formula.ServiceState {
 	switch r {
 	case ReaderOpen, RecentGet, PollingReader, Triggered:
 		return keepsUp
-	case SlowReader, SeldomPoll:
+	case SlowReader, SeldomPoll, HalfFull:
 		return behind
-	case NoReader, GetDisabled, Abandoned, HungReader, MissedPoll, TriggerIdle:
+	case NoReader, Deserted, GetDisabled, Abandoned, HungReader, MissedPoll, TriggerIdle:
 		return unserved
 	case NotAssessed:
 	}
@@ -75,6 +77,10 @@ func (a *Assessment) describeReason() string {
 		return "the reader does not keep up: the oldest message has waited " + age
 	case SeldomPoll:
 		return fmt.Sprintf("the reader polls only about every %s: the oldest message has waited %s", yamlfile.FormatDuration(a.Habit.Period), age)
+	case HalfFull:
+		return fmt.Sprintf("the reader does not keep up: %d messages wait, and MAXDEPTH is %d", a.Backlog.Count, a.Latest.MaxDepth)
+	case Deserted:
+		return "the reader has left: no application has the queue open for input"
 	case NoReader:
 		return "no application has the queue open for input, and none got a message since the last sample"
 	case GetDisabled:

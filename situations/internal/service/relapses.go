@@ -24,10 +24,13 @@ func (r Relapses) isRecent(at time.Time, memory time.Duration) bool {
 // AfterLowering counts a lowering that follows a restore within the memory.
 func (r Relapses) AfterLowering(at time.Time, memory time.Duration) Relapses {
 	if r.isRecent(at, memory) {
-		return Relapses{Count: min(r.Count+1, MaxDoublings)}
+		return r.Add()
 	}
 	return Relapses{}
 }
+
+// Add counts a relapse.
+func (r Relapses) Add() Relapses { return Relapses{Count: min(r.Count+1, MaxDoublings)} }
 
 // AfterRestore starts the memory.
 func (r Relapses) AfterRestore(at time.Time) Relapses {

@@ -20,6 +20,8 @@ type Rule struct {
 	Observes   bool
 	// Moves is set if the rule moves messages, and MovesBacklog if it also does so beside a connected reader.
 	Moves, MovesBacklog bool
+	// Quick is set if the rule states no times of its own, and so acts on the pulse. MovesEarly is its key `early`.
+	Quick, MovesEarly bool
 }
 
 // RuleOf returns the settings of the situation NAME.idle of an availability rule.
@@ -32,11 +34,21 @@ func RuleOf(s *rule.Situation) Rule {
 		ByPriority: lower.Verb == formula.VerbPriority,
 		AllowsLast: s.Guard.AllowsLast(lower),
 		Observes:   s.Observe,
+		Quick:      s.Quick,
 	}
 	if i := slices.IndexFunc(s.Actions, movesMessages); i >= 0 {
 		r.Moves = true
 		r.MovesBacklog = s.Actions[i].Backlog
+		r.MovesEarly = s.Quick && s.Actions[i].Early
 	}
+	return r
+}
+
+// BySamplesOnly returns the rule without the decisions that release 0.4.0 lacked, for rule tests that do not ask for them.
+func (r Rule) BySamplesOnly() Rule {
+	r.Quick = false
+	r.MovesEarly = false
+	r.FillCounts = false
 	return r
 }
 

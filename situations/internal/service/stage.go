@@ -1,25 +1,79 @@
 package service
 
-// Stage lists the steps of an outage that are due, beyond the lowering. A step that has begun lasts until the restore.
+// Stage records which steps of an outage are due, beyond the lowering. A step lasts until the restore.
 type Stage struct {
+	// Early is set if the messages move before the alert.
+	Early bool
+	// HalfFull is set once the queue was half full behind a reader. The rule then alerts, and moves the messages.
+	HalfFull bool
 	// Overdue is set once the outage has lasted half of max_wait, or the messages have waited that long. The rule then
-	// alerts, and moves the messages.
+	// alerts, and moves all messages that it may, including those under `backed_out: once`.
 	Overdue bool
 }
 
-// LowersAtOnce reports whether the problem that Judge has found needs no second sample to confirm it.
-func (t *Tracker) LowersAtOnce(r *Rule) bool { return t.Newest.Backlog.isOld(&r.Limits) }
+// Alerts reports whether the rule's alert is due.
+func (st Stage) Alerts() bool { return st.Overdue || st.HalfFull }
+
+// Moves reports whether a rule that moves messages does so now.
+func (st Stage) Moves() bool { return st.Alerts() || st.Early }
+
+// LowersAtOnce reports whether the problem that Judge has found needs no second sample to confirm it. It does once
+// messages come to harm.
+func (t *Tracker) LowersAtOnce(restarts Restarts, r *Rule) bool {
+	a := &t.Newest
+	switch {
+	case a.Backlog.isOld(&r.Limits):
+		return true
+	case !r.Quick:
+		return false
+	case a.Backlog.Fills:
+		return true
+	}
+	return a.strandsMessages() && !restarts.areFrequent()
+}
+
+// strandsMessages reports whether a steady reader has left, and a message waits.
+func (a *Assessment) strandsMessages() bool { return a.Reason == Deserted && a.Backlog.Count > 0 }
 
 // NextStage returns the stage after a sample at which Judge has found a problem.
 func (t *Tracker) NextStage(stage Stage, s *Sample, r *Rule) Stage {
+	a := &t.Newest
 	hasLasted := s.DueAt.Sub(t.LastServedAt) >= r.Overdue-s.slack()
-	if hasLasted || t.Newest.Backlog.isOld(&r.Limits) {
+	if hasLasted || a.Backlog.isOld(&r.Limits) {
 		stage.Overdue = true
+	}
+	if a.Reason == HalfFull {
+		stage.HalfFull = true
+	}
+	if a.movesEarly(r) {
+		stage.Early = true
 	}
 	return stage
 }
 
-// RestoresAtOnce reports whether one served sample is enough to restore the instance, whatever its relapses.
-func (t *Tracker) RestoresAtOnce(s *Sample, r *Rule) bool {
+// movesEarly reports whether the messages of an instance without a reader move before the outage is overdue. A move
+// changes their order, although the reader may only be restarting.
+func (a *Assessment) movesEarly(r *Rule) bool {
+	isFull := a.Backlog.Fills && a.Latest.Depth >= a.Latest.MaxDepth
+	switch {
+	case !r.Quick, a.expectsReader():
+		return false
+	case a.Latest.Exclusive: // such a reader relies on the order, and the mover's handle would lock it out
+		return false
+	case isFull: // its channel pauses, and the messages on their way would become dead letters
+		return true
+	}
+	return r.MovesEarly && (a.strandsMessages() || a.Backlog.Fills)
+}
+
+// IsRestart reports whether the outage was a mere restart: the reader is back before the alert, and had not failed
+// shortly before. The instance is then restored at once, and its next outage is no relapse.
+func (t *Tracker) IsRestart(stage Stage, relapses Relapses, r *Rule) bool {
+	isBack := r.Quick && t.Newest.Latest.Returned
+	return isBack && !stage.Alerts() && relapses.Count == 0
+}
+
+// IsNeededBack reports whether one served sample is enough to restore the instance, whatever its relapses.
+func (t *Tracker) IsNeededBack(s *Sample, r *Rule) bool {
 	return t.Spared != "" || noOtherKeepsUp(s.Row, r.Lever)
 }

@@ -57,8 +57,7 @@ func (a *Assessment) hasWaitedInVain(l *Limits) bool {
 	if a.Backlog.Wait < patience {
 		return false
 	}
-	readerMayCome := a.Latest.hasReader() || a.Habit.Polling || a.Latest.Triggered
-	return !readerMayCome || a.sinceActive() >= patience
+	return !a.expectsReader() || a.sinceActive() >= patience
 }
 
 func (a *Assessment) sinceActive() time.Duration { return a.Latest.At.Sub(a.Stall.activeAt) }

@@ -17,7 +17,8 @@ type Tracker struct {
 	// Spared is the reason why the instance must stay in the balancing despite its problem, or "".
 	Spared string
 
-	clock waitClock
+	clock       waitClock
+	unevenSince time.Time
 	// onlyOldAt is the last sample of a trial at which no new message waited.
 	onlyOldAt time.Time
 }
@@ -47,6 +48,7 @@ func (t *Tracker) Observe(s *Sample, r *Rule) bool {
 	t.assess(&s.Reading, &r.Limits)
 	t.advanceTrial(s, r)
 	t.clock.advance(&t.Newest, r.AgesCount, s.ReadersExpected)
+	t.followUnevenBacklog(s, r)
 	t.keep(s.Scheduled)
 	isOutage := t.Newest.State == unserved && s.ReadersExpected
 	if !isOutage || t.LastServedAt.IsZero() {

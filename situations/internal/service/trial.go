@@ -94,7 +94,7 @@ func doubled(delay time.Duration, n int) time.Duration {
 // the messages that no reader takes.
 func (t *Tracker) mayPollUnseen(r *Rule) bool {
 	a := &t.Newest
-	hasNoReader := a.Reason == NoReader || a.Reason == Abandoned
+	hasNoReader := a.State == unserved && !a.expectsReader() && !a.Latest.GetDisabled
 	seesWaits := a.Latest.Monitored && r.AgesCount
 	return hasNoReader && seesWaits && r.Moves
 }
@@ -123,17 +123,30 @@ func (t *Tracker) judgeTrial(s *Sample, r *Rule) {
 	}
 }
 
+// isTrialDecidedSoon reports whether a hanging reader's trial has just begun. Under load, it fails within seconds.
+func (t *Tracker) isTrialDecidedSoon(s *Sample, r *Rule) bool {
+	isHangingReaders := t.Trial.On && t.Trial.Connected
+	isQuick := r.Quick && !r.Observes
+	return isHangingReaders && isQuick && t.Trial.age(s.At) < s.Interval
+}
+
 // hasTrialFailed reports whether the messages of a trial have waited too long.
 func (t *Tracker) hasTrialFailed(s *Sample, r *Rule) bool {
-	wait := t.Newest.Backlog.Wait
+	a := &t.Newest
+	hasNewMessages := a.Backlog.Count > t.Trial.Waiting
+	stillHangs := r.Quick && t.Trial.Connected && a.Reason == HungReader // a get would have ended the stall
+	if hasNewMessages && (stillHangs || a.Backlog.Fills) {
+		return true
+	}
+	wait := a.Backlog.Wait
 	if t.Trial.Connected { // the old messages may be leftovers
 		wait = min(wait, s.At.Sub(t.onlyOldAt))
 	}
 	switch {
 	case t.likelyPolls(s, r):
 		return wait >= r.MaxWait
-	case t.Newest.Habit.Period > 0:
-		return wait >= t.Newest.patience(&r.Limits)
+	case a.Habit.Period > 0:
+		return wait >= a.patience(&r.Limits)
 	}
 	return wait >= r.Behind
 }

@@ -48,10 +48,18 @@ func Words(series string) (words []string) {
 //	b  the depth is below TRIGDPTH
 //	u  one uncommitted message (may repeat)
 //	U  all messages are uncommitted
+//	f  MAXDEPTH(100)
+//	D  the pulses have seen a steady reader leave
+//	E  that reader had the queue open exclusively
+//	R  the pulses have seen it return
+//	h  the handles were read, and no reader waited in MQGET
+//	w  a reader waited in MQGET
 //
+// A last part @N is the age of the oldest message that a browse has found.
 // For example, "1/2/10g" is one reader, two messages, the oldest 10 s old, and a recent get. Next panics on other text.
 func (s *Sample) Next(text string) Sample {
-	figures := strings.TrimRight(text, "gGnmdtbuU")
+	text, browsedAge, isBrowsed := strings.Cut(text, "@")
+	figures := strings.TrimRight(text, "gGnmdtbuUfDERhw")
 	numbers, flags := parseNumbers(figures), flags(text[len(figures):])
 	next := Sample{At: Start}
 	if !s.At.IsZero() {
@@ -63,6 +71,14 @@ func (s *Sample) Next(text string) Sample {
 	env.UNCOM = flags.count("u") + flags.count("U")*env.CURDEPTH
 	if flags.has("d") {
 		env.GET = formula.Disabled
+	}
+	if flags.has("f") {
+		env.MAXDEPTH = 100
+	}
+	row.Pulse = formula.PulseMarks{Deserted: flags.has("D"), Exclusive: flags.has("E"), Returned: flags.has("R")}
+	row.Evidence = formula.Evidence{HandlesRead: flags.has("h") || flags.has("w"), ReaderWaited: flags.has("w"), Browsed: isBrowsed}
+	if isBrowsed {
+		row.Evidence.OldestAvailable = time.Duration(parseNumbers(browsedAge)[0]) * time.Second
 	}
 	if flags.has("m") {
 		row.Moved = next.At.Add(-time.Second).UnixMilli()

@@ -1,0 +1,43 @@
+package service
+
+import (
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+	"github.com/situationd/situationd/situations/internal/service/servicetest"
+)
+
+func TestDoubtsOf(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]Doubts{
+		"1/0/0g":     {},
+		"1/49/14guf": {},
+		"1/0/90u":    {},
+		"0/0/0D":     {},
+		"0/5/20":     {},
+		"1/5/15g":    {Handles: true},
+		"1/5/15gu":   {Handles: true, Browse: true},
+		"1/5/30g":    {Handles: true, Peers: true},
+		"1/50/1gf":   {Peers: true},
+		"0/1/1D":     {Peers: true},
+	} {
+		sample := new(servicetest.Sample).Next(text)
+		if got := DoubtsOf(&sample.Row, time.Minute); got != want {
+			t.Errorf("%s: %+v, want %+v", text, got, want)
+		}
+	}
+}
+
+func TestStateAfterLook(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		reported formula.ServiceState
+		age      time.Duration
+		want     formula.ServiceState
+	}{{keepsUp, 14, keepsUp}, {keepsUp, 15, busy}, {behind, 0, behind}, {unserved, 20, unserved}} {
+		if got := StateAfterLook(tc.reported, tc.age*time.Second, time.Minute); got != tc.want {
+			t.Errorf("%s with an age of %d s is %s, want %s", tc.reported, tc.age, got, tc.want)
+		}
+	}
+}
