@@ -88,23 +88,6 @@ func (j *Judgement) lateAlerts() (out []notify.Alert) {
 	return out
 }
 
-// unevenAlerts returns UnevenBacklog for each instance that stays deep beside an empty one, unless its rule's own alert
-// covers it.
-func (j *Judgement) unevenAlerts() (out []notify.Alert) {
-	for _, it := range j.Items {
-		isUneven := it.Service.IsUneven() && it.Phase == situations.Inactive
-		if !isUneven || !j.mayAlert(it) {
-			continue
-		}
-		summary := notify.Place(it.Key) + " stays deep beside an empty instance"
-		alert := notify.OwnAlert(notify.AlertUneven, it.Key, it.Service.UnevenSince, summary,
-			"Its readers are slower than those of the other instance. If the messages have a short expiry, they expire before they count as late.")
-		alert = withSteps(alert, "Nothing. No message has waited half of max_wait.", "Check the readers of this instance, and keep max_wait below the messages' expiry.")
-		out = append(out, withRuleLabels(alert, it))
-	}
-	return out
-}
-
 // mayAlert reports whether an item is under a rule that acts and alerts.
 func (j *Judgement) mayAlert(it *Item) bool {
 	if it.Rule == nil || it.Row == nil {

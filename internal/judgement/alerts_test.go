@@ -89,6 +89,7 @@ func TestAlerts(t *testing.T) {
 		{"the reader's handles have not been read", "", looksHung(nil), "", ""},
 		{"the reader waits for other messages", "", func(s *fixture) { looksHung(map[string]time.Time{"PAY": s.At.Add(-time.Minute)})(s) }, "", ""},
 		{"an uneven backlog", "alert: {labels: {team: pay}}", uneven, "UnevenBacklog:warning", "team:pay"},
+		{"the remedy of an uneven backlog", "", uneven, "UnevenBacklog:warning", "keep max_wait below the messages' expiry"},
 		{"an uneven backlog under alert: never", "alert: never", uneven, "", ""},
 		{"a full disk", "", func(s *fixture) { s.Storage.Text = "no space left" }, "MessagesLate:critical CannotAct:critical", "done:situationd cannot act: no space left."},
 		{"a peer restarts", "", silentFor(119 * time.Second), "", ""},

@@ -230,7 +230,7 @@ func (j *Judgement) classify(it *Item) (State, Group) {
 		return StateHeld, GroupNeedsYou
 	}
 	switch {
-	case it.Late:
+	case it.Late, it.isUneven():
 		return StateOpen, GroupNeedsYou
 	case it.Phase == situations.Pending, it.Phase == situations.Recovering, it.Doubtful && it.Waiting > 0:
 		return StatePending, GroupPending

@@ -45,6 +45,8 @@ func (j *Judgement) describeCondition(it *Item) Text {
 	switch {
 	case it.Blind, it.Verdict == situations.Unknown:
 		return j.describeUnknown(it)
+	case it.isUneven():
+		return Text{Plain(unevenProblem)}
 	case it.Doubtful && it.Waiting > 0:
 		return slices.Concat(Text{Plain("A recent sample showed no reader. Whether one polls or has ended is not known yet.")}, j.describeBacklog(it), reader)
 	case it.Phase == situations.Inactive, it.Rule != nil && j.Benign[it.Rule]:

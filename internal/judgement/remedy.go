@@ -49,6 +49,9 @@ func (j *Judgement) Remedy(it *Item) Text {
 	if it.State == StateFailed && !it.isUnserved() {
 		return Text{Plain("Remove the cause of the failure; see "), Link("the attempts", ItemPath(it.Key)), Plain(". situationd tries again.")}
 	}
+	if it.isUneven() {
+		return Text{Plain(unevenRemedy)}
+	}
 	if it.Doubtful && it.Waiting > 0 && !it.Late {
 		return Text{Plain("Check that the reader on " + it.Key.QMgr + " runs.")}
 	}

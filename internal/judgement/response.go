@@ -36,6 +36,8 @@ func (j *Judgement) describeActions(it *Item) Text {
 	switch {
 	case it.State == StateUnknown:
 		return Text{Plain("Nothing. It does not act on unknown values.")}
+	case it.isUneven():
+		return Text{Plain(unevenResponse)}
 	case it.observes() && it.Phase == situations.Open && hasRemedy(it.Rule):
 		return Text{Plain("Nothing: the rule only observes. It would " + strings.Join(ActionPhrases(it.Rule), ", ") + ".")}
 	case j.Storage.Text != "" && it.Late:

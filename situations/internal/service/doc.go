@@ -1,2 +1,15 @@
-// Package service decides whether the readers of one queue instance take its messages in time.
+// Package service has the decisions of an availability rule about the local instance of a queue: whether it is served,
+// and when it is lowered, emptied, tried and restored. It is pure. T is the rule's max_wait; Limits names each
+// threshold that follows from it.
+//
+// Each sample passes four steps:
+//
+//  1. Read takes the values from a row (reading.go). DoubtsOf asks the sampler for evidence where they are ambiguous.
+//  2. Assess updates the Backlog, the reader's Habit and the Stall, and finds a Reason and a state: unserved, behind, busy
+//     or keeps up (assessment.go).
+//  3. Tracker.Judge finds a problem if the instance is unserved, or is behind beside a better one (judge.go, compare.go).
+//     Tracker.Spared has the reason if lowering would not help, or a Trial runs.
+//  4. Package situations confirms the problem, by default with a second sample, and then lowers the instance unless it
+//     is spared. stage.go decides when one sample is enough, when messages move and the alert fires, and when the
+//     restore needs no second sample.
 package service
