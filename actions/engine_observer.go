@@ -38,6 +38,9 @@ func (e *Engine) engineFor(in *situations.Intent) *Engine {
 
 // passToObserver gives the observer a sample, together with the facts that only the acting engine has.
 func (st *state) passToObserver(o *Engine, obs *situations.Observation) {
+	if obs.Woken {
+		return // observing rules have no pulse
+	}
 	o.mu.Lock()
 	idle := len(o.outbox.entries) == 0
 	o.mu.Unlock()

@@ -8,7 +8,8 @@ import (
 	"github.com/situationd/situationd/situations"
 )
 
-// Observe accepts a sample and decides all waiting intents again. It does not block.
+// Observe accepts a sample and decides all waiting intents again. A woken sample affects only its own queues.
+// Observe does not block.
 func (e *Engine) Observe(obs *situations.Observation) {
 	e.acceptSample(obs)
 	e.passToObserver(e.observer, obs)
@@ -23,6 +24,9 @@ func (e *Engine) acceptSample(obs *situations.Observation) {
 	e.haltHeldMoves(now) // the sample may show a new alias of a queue
 	active := make(map[*target]bool, len(e.outbox.targets))
 	for _, tg := range e.outbox.targets {
+		if obs.Woken && e.guards.view.sampleOf(tg.Queue) != obs {
+			continue
+		}
 		sampled := obs.Err == nil && obs.QMgr == tg.QMgr
 		if sampled {
 			e.detectForeignChanges(tg, obs)

@@ -229,7 +229,7 @@ func (e *executor) checkStillValid(s *step) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	f := e.factsFor(s.target, s.entry, s.action(), time.Now())
-	if !f.Present || !e.guards.view.lastGood.At.After(s.at) {
+	if !f.Present || !e.guards.view.sampleOf(s.target.Queue).At.After(s.at) {
 		return nil
 	}
 	for _, c := range s.decision.Changes {

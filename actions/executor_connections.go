@@ -186,7 +186,7 @@ func (en *entry) continuesAfterClear(in *situations.Intent) bool {
 // doneAfterClear reports whether an intent whose situation cleared has nothing more to move, because the
 // queue is empty or has a reader again.
 func (e *workers) doneAfterClear(tg *target, en *entry) bool {
-	good := e.guards.view.lastGood
+	good := e.guards.view.sampleOf(tg.Queue)
 	if !en.progress.Parting || en.action() != nil || good == nil || e.guards.view.latest.Err != nil || !good.At.After(en.move.endedAt) {
 		return false
 	}

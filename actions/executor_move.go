@@ -298,7 +298,7 @@ func (e *workers) moveConditionsOf(en *entry, row *situations.Row) moveCondition
 // or new messages on a queue where nothing could move. The lock is held.
 func (e *workers) nextRepeatRun(tg *target, en *entry, now time.Time) *step {
 	index := en.watchingMoveIndex()
-	good := e.guards.view.lastGood
+	good := e.guards.view.sampleOf(tg.Queue)
 	if index < 0 || e.opt.Observe || good == nil || e.guards.view.latest.Err != nil {
 		return nil
 	}

@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -67,6 +68,9 @@ func (g *guards) guardedInstances(s *step, lever Lever) []*situations.Row {
 
 // graceOf returns the start-up grace of an intent.
 func (o *Options) graceOf(in *situations.Intent) time.Duration {
+	if o.GraceIsDefault && in.Row.Pulse.Deserted {
+		return 0 // the reader is not still connecting: this daemon has seen it leave
+	}
 	return decide.GraceFor(in.Version, o.Grace, !o.GraceIsDefault, in.Interval)
 }
 
@@ -86,21 +90,54 @@ func (g *guards) markUnsaved(u *Update) {
 
 // sampleView contains the newest sample, and the start of the current grace.
 type sampleView struct {
-	latest      *situations.Observation // the last sample, even if it failed
-	lastGood    *situations.Observation // the last successful sample
-	sampleCount uint64                  // number of samples so far
+	latest      *situations.Observation // the last sample of all items, even if it failed
+	lastGood    *situations.Observation // the last successful one
+	sampleCount uint64                  // number of samples so far, with the woken ones
+	latestCount uint64                  // sampleCount when latest arrived
+	woken       map[string]wokenSample  // by queue, for the rows that were read again since latest
 	graceFrom   time.Time
+}
+
+type wokenSample struct {
+	obs   *situations.Observation
+	count uint64 // sampleCount when it arrived
+}
+
+// sampleOf returns the last successful sample that has read an item, or nil.
+func (v *sampleView) sampleOf(item string) *situations.Observation {
+	return cmp.Or(v.woken[item].obs, v.lastGood)
+}
+
+// sampledAfter reports whether an item was sampled, with or without success, after sampleCount had this value.
+func (v *sampleView) sampledAfter(item string, count uint64) bool {
+	return max(v.latestCount, v.woken[item].count) > count
+}
+
+// addWoken stores a sample that has only a few queues.
+func (v *sampleView) addWoken(obs *situations.Observation) {
+	v.sampleCount++
+	if v.woken == nil {
+		v.woken = map[string]wokenSample{}
+	}
+	for i := range obs.Rows {
+		v.woken[obs.Rows[i].Queue] = wokenSample{obs, v.sampleCount}
+	}
 }
 
 // addSample stores a sample, and reports whether the queue manager has restarted since the previous one.
 func (v *sampleView) addSample(obs *situations.Observation) (restarted bool) {
+	if obs.Woken {
+		v.addWoken(obs)
+		return false
+	}
 	last := v.lastGood
 	v.latest = obs
 	v.sampleCount++
+	v.latestCount = v.sampleCount
 	if obs.Err != nil {
 		return false
 	}
-	v.lastGood = obs
+	v.lastGood, v.woken = obs, nil
 	startGrace := func(at time.Time, earliest time.Time) {
 		// The grace begins at the reported time, or at the sample's time if the reported one is
 		// impossible.

@@ -319,7 +319,7 @@ func (e *executor) failManualRun(s *step) {
 // nextManualStep returns the next step of a manual run, which waits only for a sample. The lock is held.
 func (e *workers) nextManualStep(tg *target, en *entry, now time.Time) *step {
 	s := &step{index: en.progress.Next}
-	if e.guards.view.latest != nil && e.guards.view.latest.Err != nil && e.guards.view.sampleCount > en.afterSample {
+	if e.guards.view.latest != nil && e.guards.view.latest.Err != nil && e.guards.view.sampledAfter(en.target.Queue, en.afterSample) {
 		s.kind = stepUnreachable
 		return s
 	}

@@ -178,7 +178,7 @@ func (e *workers) nextStepOf(tg *target, en *entry, now time.Time) *step {
 		return e.nextFlightCheck(tg, en, now)
 	case !en.live() || en.finished() || e.doneAfterClear(tg, en):
 		return &step{kind: stepRemove, index: en.progress.Next, endReason: en.unjournaledEndReason()}
-	case e.stopping || now.Before(en.retryAt) || en.peersRefusedSample > 0 && e.guards.view.sampleCount <= en.peersRefusedSample:
+	case e.stopping || now.Before(en.retryAt) || en.peersRefusedSample > 0 && !e.guards.view.sampledAfter(tg.Queue, en.peersRefusedSample):
 		return nil
 	case en.mustPutBack && len(en.progress.Lowered) > 0:
 		l := en.progress.Lowered[0]

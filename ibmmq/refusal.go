@@ -176,3 +176,8 @@ func Missing(result mqsc.Result) bool {
 
 // withoutSeverity is the id of a message without its severity.
 func withoutSeverity(id string) string { return strings.TrimRight(id, "IWEST") }
+
+// GrantDisplay returns the MQSC command that allows the connection's user to display the queues under a generic name.
+func (c *Conn) GrantDisplay(generic string) string {
+	return Refusal{Noun: "QUEUE", Name: generic, Reason: mqi.MQRC_NOT_AUTHORIZED}.Grant(GroupOf(c.opt.User))[0]
+}

@@ -248,7 +248,16 @@ func (ev *evaluator) markActive(kind SampleKind) {
 		if kind != DueSample {
 			s.due = false
 		}
-		s.extra = kind == ExtraSample || kind == ChangeSample && s.Schedule.OnChange
+		switch kind {
+		case DueSample:
+			s.extra = false
+		case ExtraSample:
+			s.extra = true
+		case ChangeSample:
+			s.extra = s.Schedule.OnChange
+		case WokenSample:
+			s.extra = s.Quick && !s.Observe
+		}
 	}
 }
 

@@ -16,6 +16,7 @@ const (
 	DueSample    SampleKind = iota // situations that are due
 	ExtraSample                    // all situations
 	ChangeSample                   // situations with on_change
+	WokenSample                    // acting availability rules with Quick, on the rows of an Observation with Woken
 )
 
 // Decision is an edge of an item, with the actions that it requested.
@@ -103,8 +104,11 @@ func NewReplay(qmgr string, rules *RuleSet) *Replay {
 // evaluated on each recorded sample.
 func (r *Replay) Step(s *Sampled) ([]Decision, error) {
 	kind := s.Kind
+	isNewRunner := r.evaluator == nil || !s.Anchor.Equal(r.anchor)
 	switch {
-	case r.evaluator == nil || !s.Anchor.Equal(r.anchor):
+	case isNewRunner && kind == WokenSample:
+		return nil, nil // the log lacks the samples before it
+	case isNewRunner:
 		if err := r.initEvaluator(s); err != nil {
 			return nil, err
 		}

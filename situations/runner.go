@@ -63,6 +63,7 @@ type Sink interface {
 	Rename(from, to Key)
 	// Suppress reports the actions that a maintenance window suppresses, once for each edge.
 	Suppress(intents []Intent)
+	// Observe receives every sample. Only a Source that is a Waker causes samples with Woken.
 	Observe(obs *Observation)
 }
 
@@ -189,6 +190,11 @@ func (r *Runner) Run(ctx context.Context) error {
 		changes = c.Changes()
 	}
 	var ignoreChangesUntil time.Time // changes trigger no sample before this time
+	var wakeUps <-chan struct{}
+	waker, canWake := r.opts.Source.(Waker)
+	if canWake {
+		wakeUps = waker.WakeUps()
+	}
 	for {
 		now := time.Now()
 		wait, enabledChanges := r.timeUntilDue(now), changes
@@ -210,6 +216,8 @@ func (r *Runner) Run(ctx context.Context) error {
 		case <-r.pulse:
 		case <-r.sampleRequests:
 			r.sample(ctx, ExtraSample)
+		case <-wakeUps:
+			r.sampleWoken(ctx, waker)
 		case _, ok := <-enabledChanges:
 			if !ok {
 				changes = nil
@@ -320,15 +328,15 @@ func (r *Runner) process(ctx context.Context, obs *Observation, kind SampleKind,
 	r.mu.Lock()
 	r.evaluator.markActive(kind)
 	out := r.evaluator.tick(obs, now)
-	if r.recheckTime = (time.Time{}); r.evaluator.recheckAfter > 0 {
-		r.recheckTime = now.Add(max(r.evaluator.recheckAfter, now.Sub(obs.At)*pauseFactor))
-	}
+	r.planRecheck(obs, now)
 	unstored := r.evaluator.unstored
 	record := Sampled{Observation: obs, Kind: kind, Now: now, Due: r.dueCheckedAt, Anchor: r.evaluator.anchor, Every: r.evaluator.minInterval}
 	if r.opts.Record != nil {
 		record.Memory = r.evaluator.availabilityStates()
 	}
-	r.recordSampleResult(obs)
+	if !obs.Woken {
+		r.recordSampleResult(obs)
+	}
 	r.warnIfSampleLate(now, now.Sub(obs.At))
 	r.mu.Unlock()
 
@@ -354,6 +362,21 @@ func (r *Runner) process(ctx context.Context, obs *Observation, kind SampleKind,
 		r.opts.Record(&record)
 	}
 	r.opts.Sink.Observe(obs)
+}
+
+// planRecheck sets the time of the extra sample that a tick asks for. A woken sample has not looked at the other
+// queues, so their request stays.
+func (r *Runner) planRecheck(obs *Observation, now time.Time) {
+	if !obs.Woken {
+		r.recheckTime = time.Time{}
+	}
+	if r.evaluator.recheckAfter == 0 {
+		return
+	}
+	at := now.Add(max(r.evaluator.recheckAfter, now.Sub(obs.At)*pauseFactor))
+	if r.recheckTime.IsZero() || at.Before(r.recheckTime) {
+		r.recheckTime = at
+	}
 }
 
 func (r *Runner) recordSampleResult(obs *Observation) {

@@ -19,6 +19,11 @@ func (ev *evaluator) tick(obs *Observation, now time.Time) batch {
 		at = now
 	}
 	out.at, ev.recheckAfter = at, 0
+	t := ev.beginTick(obs, &out, now)
+	if obs.Woken {
+		t.evaluateWoken(obs.Rows)
+		return out
+	}
 	rows, others := obs.Rows, rule.SortedRows(obs.Others)
 	sameRows := sameSlice(rows, ev.samples.rows)
 	ev.slotsAligned = ev.slotsAligned && ev.rowChanged != nil && len(others) == 0 && sameRows
@@ -28,16 +33,6 @@ func (ev *evaluator) tick(obs *Observation, now time.Time) batch {
 		}
 	}
 	ev.trackSample(obs, rows, others, at)
-	t := tickRun{evaluator: ev, out: &out, at: at, now: now, age: now.Sub(at), surroundings: obs.Around}
-	for _, s := range ev.order {
-		s.pendingOpenItem = s.openItem
-		s.inMaintenance, s.mutedSince = rule.MaintenanceAt(s.Situation, now)
-		s.readersExpected = s.Served.Expects(now)
-		if s.evaluatedNow() {
-			s.tickInterval = s.interval(at)
-			s.readHostValues(obs.Around)
-		}
-	}
 	if obs.Err != nil {
 		for _, sl := range ev.slots {
 			t.applyVerdictToAll(sl, Unknown)
@@ -53,6 +48,20 @@ func (ev *evaluator) tick(obs *Observation, now time.Time) batch {
 	}
 	t.evaluateDeferred()
 	return out
+}
+
+// beginTick prepares the situations for one sample.
+func (ev *evaluator) beginTick(obs *Observation, out *batch, now time.Time) tickRun {
+	for _, s := range ev.order {
+		s.pendingOpenItem = s.openItem
+		s.inMaintenance, s.mutedSince = rule.MaintenanceAt(s.Situation, now)
+		s.readersExpected = s.Served.Expects(now)
+		if s.evaluatedNow() {
+			s.tickInterval = s.interval(out.at)
+			s.readHostValues(obs.Around)
+		}
+	}
+	return tickRun{evaluator: ev, out: out, at: out.at, now: now, age: now.Sub(out.at), surroundings: obs.Around}
 }
 
 // verdictsForAbsent returns, for each group, the verdict for an item without a row. A group without any rows

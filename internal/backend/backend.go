@@ -22,6 +22,12 @@ type backend interface {
 	prepareSample(ctx context.Context, s *Source)
 	// sample reads the queue manager's state into the Source.
 	sample(ctx context.Context, s *Source, at time.Time) error
+	// sampleSome reads the queues with the given names again, and may read others too. It leaves the Source's rows
+	// in a state on which the next sample can build.
+	sampleSome(ctx context.Context, s *Source, names []string, at time.Time) (someQueues, error)
+	// pulseObstacle returns the reason why pulses with these exact and generic names would do harm, or nil. It also
+	// returns the number of commands that it has sent.
+	pulseObstacle(ctx context.Context, names []string, isVisible func(queue string) bool) (_ *PulseObstacle, commands int, _ error)
 	// queues samples all queues once. With an error, it returns those that it could read.
 	queues(ctx context.Context) ([]mqengine.QueueStatus, error)
 	// aliases returns the aliases that match some names or patterns.

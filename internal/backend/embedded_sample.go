@@ -21,7 +21,26 @@ func (e *embedded) prepareSample(context.Context, *Source) {}
 
 // sample reads the queues that changed since the last sample, the instances of the watched
 // cluster queues, and the other groups that rules watch.
-func (e *embedded) sample(ctx context.Context, s *Source, at time.Time) error {
+func (e *embedded) sample(ctx context.Context, s *Source, at time.Time) (err error) {
+	if err := e.sampleQueues(ctx, s, at); err != nil {
+		return err
+	}
+	if s.others, err = s.readOtherGroups(ctx, at); err != nil {
+		return fmt.Errorf("channels and queue manager: %w", err)
+	}
+	return nil
+}
+
+// sampleSome reads all queues that have changed, which costs the engine no more than a few would.
+func (e *embedded) sampleSome(ctx context.Context, s *Source, _ []string, at time.Time) (someQueues, error) {
+	if err := e.sampleQueues(ctx, s, at); err != nil {
+		return someQueues{}, err
+	}
+	return someQueues{rows: withOtherNames(s.rows, s.aliases), queues: s.table.queues, repository: s.reposReachable}, nil
+}
+
+// sampleQueues updates the rows of the queues, with their instances, triggers and aliases.
+func (e *embedded) sampleQueues(ctx context.Context, s *Source, at time.Time) error {
 	sample, err := e.conn.Sample(ctx, s.table.revision)
 	if err != nil {
 		return fmt.Errorf("sample: %w", err)
@@ -39,10 +58,6 @@ func (e *embedded) sample(ctx context.Context, s *Source, at time.Time) error {
 	}
 	if s.aliases, err = e.aliases(ctx, needs.Aliases); err != nil {
 		return fmt.Errorf("aliases: %w", err)
-	}
-	s.others, err = s.readOtherGroups(ctx, at)
-	if err != nil {
-		return fmt.Errorf("channels and queue manager: %w", err)
 	}
 	return nil
 }

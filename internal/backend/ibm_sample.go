@@ -108,20 +108,7 @@ func (s *Source) sampleIBM(ctx context.Context, conn *ibmmq.Conn, at time.Time) 
 		}
 	}
 	s.readAt = s.observedQueues.addTo(sample, need.Queues, at)
-	n := len(sample.Queues)
-	t := table{full: sample.Complete, started: sample.Started, queues: make([]mqengine.QueueStatus, 0, n), rows: make([]situations.Row, 0, n)}
-	for i := range sample.Queues {
-		q := &sample.Queues[i]
-		t.queues = append(t.queues, q.QueueStatus)
-		if s.openedSince != nil && len(q.Readers) > 0 && s.openedSince(cmp.Or(q.Base, q.Name), at) {
-			q.Readers = withoutMoverHandle(q.Readers)
-		}
-		t.rows = append(t.rows, s.ibmQueueRow(q, cmp.Or(s.readAt[q.Name], at))) // compute ages as of the time of the reading
-	}
-	t.instancesByQueue = instancesByQueue(sample)
-	for i := range t.rows {
-		t.setRow(i, t.rows[i])
-	}
+	t := s.ibmTable(sample, s.readAt, at)
 	s.table, s.reposReachable, s.aliases = t, sample.Repository, sample.Aliases
 	if s.rows = t.rows; need.Triggers {
 		s.rows = t.ibmTriggers(sample)
@@ -137,6 +124,41 @@ func (s *Source) sampleIBM(ctx context.Context, conn *ibmmq.Conn, at time.Time) 
 		}
 	}
 	return nil
+}
+
+// sampleSome reads a few queues as a sample does. They have no trigger, or they would have no pulse.
+func (b *ibm) sampleSome(ctx context.Context, s *Source, names []string, at time.Time) (someQueues, error) {
+	needs := s.wants.Load().needs()
+	all := toSampleNeed(&needs)
+	sample, err := b.conn.Look(ctx, ibmmq.Need{
+		Queues: names, Aliases: all.Aliases, Attributes: all.Attributes, Status: all.Status, Created: all.Created,
+		Cluster: all.Cluster, NoSubscription: true, Brief: true,
+		Handles: true, // they tell a reader that has returned from the mover
+	})
+	if err != nil {
+		return someQueues{}, err
+	}
+	t := s.ibmTable(sample, nil, at)
+	return someQueues{rows: withOtherNames(t.rows, slices.Concat(s.aliases, sample.Aliases)), queues: t.queues, repository: sample.Repository}, nil
+}
+
+// ibmTable converts a sample to rows. readAt has the times of the queues that were read before it.
+func (s *Source) ibmTable(sample *ibmmq.Sample, readAt map[string]time.Time, at time.Time) table {
+	n := len(sample.Queues)
+	t := table{full: sample.Complete, started: sample.Started, queues: make([]mqengine.QueueStatus, 0, n), rows: make([]situations.Row, 0, n)}
+	for i := range sample.Queues {
+		q := &sample.Queues[i]
+		t.queues = append(t.queues, q.QueueStatus)
+		if s.openedSince != nil && len(q.Readers) > 0 && s.openedSince(cmp.Or(q.Base, q.Name), at) {
+			q.Readers = withoutMoverHandle(q.Readers)
+		}
+		t.rows = append(t.rows, s.ibmQueueRow(q, cmp.Or(readAt[q.Name], at))) // compute ages as of the time of the reading
+	}
+	t.instancesByQueue = instancesByQueue(sample)
+	for i := range t.rows {
+		t.setRow(i, t.rows[i])
+	}
+	return t
 }
 
 // instancesByQueue groups the instances of a sample by queue.

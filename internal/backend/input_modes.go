@@ -60,3 +60,33 @@ func inputHandles(ctx context.Context, link *Link, queues []*situations.Row) (ma
 	}
 	return byQueue, nil
 }
+
+// inputHandle is a handle that is open for input.
+type inputHandle struct {
+	exclusive bool
+}
+
+// readInputHandles returns the input handles of the local queues under some exact and generic names. After a refusal
+// it returns the handles that it could read.
+func readInputHandles(ctx context.Context, conn Conn, names []string) (_ map[string][]inputHandle, refused error) {
+	qmgr, _ := conn.QMgr()
+	byQueue := map[string][]inputHandle{}
+	for _, name := range names {
+		cmd := &mqsc.Command{
+			Verb: "DISPLAY", Noun: "QSTATUS", Name: name, Show: []string{"INPUT"},
+			Params: []mqsc.Param{{Keyword: "TYPE", Values: []string{"HANDLE"}}},
+		}
+		result, err := conn.Command(ctx, cmd)
+		if err != nil {
+			return nil, err
+		}
+		rows, err := ibmmq.Read(qmgr, cmd, result)
+		refused = cmp.Or(refused, err)
+		for _, h := range rows {
+			if h["INPUT"] == "SHARED" || h["INPUT"] == "EXCL" {
+				byQueue[h["QUEUE"]] = append(byQueue[h["QUEUE"]], inputHandle{exclusive: h["INPUT"] == "EXCL"})
+			}
+		}
+	}
+	return byQueue, refused
+}

@@ -7,7 +7,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -37,6 +36,9 @@ type SourceOptions struct {
 	OnRecords func(*situations.Observation, *Records)
 	// IsForeign reports whether the entry of the lease names another daemon.
 	IsForeign func(*ibmmq.Turn) bool
+	// Acts reports whether the daemon acts on its queue manager. Only then does it send pulses. If Acts is nil, it
+	// never does.
+	Acts func() bool
 	// Automation lists the users whose changes come from scripts, not from a person.
 	Automation []string
 	// Once is set if the Source takes only one sample. That sample waits longer for the queues of observing rules,
@@ -51,6 +53,8 @@ type Wants struct {
 	// Observe selects the queues that observing rules watch. Samples have their instances as far as the queue manager
 	// knows them, and do not subscribe to them.
 	Observe func(*situations.Row) bool
+	// Watchers lists the acting situations that watch a queue.
+	Watchers func(*situations.Row) []*situations.Situation
 	// Groups selects the groups other than queues that the embedded engine is asked for.
 	Groups func(situations.Group) bool
 	// Needs returns the queues, attributes and groups that IBM MQ is asked for.
@@ -65,7 +69,7 @@ func (w *Wants) needs() situations.Needs {
 }
 
 // Source samples a queue manager and turns the samples into observations. Only the runner
-// calls Sample. The other methods are safe for concurrent use.
+// calls Sample and SampleWoken. The other methods are safe for concurrent use.
 type Source struct {
 	link *Link
 	// These fields are copies of SourceOptions.
@@ -78,6 +82,7 @@ type Source struct {
 	records       *Records // of the last sample, nil if there are none
 	onRecords     func(*situations.Observation, *Records)
 	isForeign     func(*ibmmq.Turn) bool
+	acts          func() bool
 	automation    []string
 	peeking       bool // see Peek
 	once          bool
@@ -87,7 +92,13 @@ type Source struct {
 	metricsUntil atomic.Int64 // samples include the data for metrics until this time, in Unix nanoseconds
 	latest       atomic.Pointer[Latest]
 
-	mu    sync.Mutex
+	wakeUps     chan struct{} // see WakeUps
+	pulseStatus atomic.Pointer[PulseStatus]
+
+	// turn guards the fields below, so samples and pulses take turns. It is not a mutex, because it is held across
+	// commands.
+	turn  chan struct{}
+	pulse pulseState
 	conn  Conn // the connection that the cached fields below belong to
 	table table
 	rows  []situations.Row // the rows of table, with the state of their triggers
@@ -123,8 +134,8 @@ type instances struct {
 type Latest struct {
 	Observation *situations.Observation
 	Queues      []mqengine.QueueStatus // with the daemon's own handles, sorted by name
-	// ReadAt has the time of each row that is older than the observation, because the time budget of observing
-	// rules delayed its inquiry.
+	// ReadAt has the time of each row that was not read with the observation. The time budget of observing rules has
+	// delayed its inquiry, or a woken sample has read it again.
 	ReadAt map[string]time.Time
 	// Stale is set if a later sample has failed.
 	Stale bool
@@ -147,7 +158,8 @@ func (l *Latest) RowTime(queue string) time.Time { return cmp.Or(l.ReadAt[queue]
 // NewSource returns a Source for the queue manager behind link.
 func NewSource(link *Link, o SourceOptions) *Source {
 	s := &Source{
-		link: link, qmgr: o.QMgr, owner: o.Owner, isForeign: o.IsForeign, once: o.Once,
+		link: link, qmgr: o.QMgr, owner: o.Owner, isForeign: o.IsForeign, once: o.Once, acts: o.Acts,
+		turn: make(chan struct{}, 1), wakeUps: make(chan struct{}, 1),
 		addPeerReport: o.AddPeerReport, measureHost: o.MeasureHost, openedSince: o.OpenedSince, lastMoveTimes: o.LastMoveTimes, onRecords: o.OnRecords, automation: o.Automation,
 	}
 	s.host, _ = os.Hostname() // texts fall back to localhost
@@ -159,11 +171,11 @@ func NewSource(link *Link, o SourceOptions) *Source {
 func (s *Source) SetWants(w Wants) { s.wants.Store(&w) }
 
 // withPeerReports returns copies of the rows with the peers' reports.
-func (s *Source) withPeerReports(at time.Time) []situations.Row {
+func (s *Source) withPeerReports(rows []situations.Row, at time.Time) []situations.Row {
 	if s.addPeerReport == nil {
-		return s.rows
+		return rows
 	}
-	rows := slices.Clone(s.rows)
+	rows = slices.Clone(rows)
 	for i := range rows {
 		if len(rows[i].Instances) < 2 {
 			continue
@@ -186,8 +198,11 @@ func (s *Source) Latest() *Latest { return s.latest.Load() }
 
 // Sample takes one sample of the queue manager.
 func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	if err := s.takeTurn(ctx); err != nil {
+		s.markStale()
+		return nil, fmt.Errorf("sample: a pulse has no answer yet: %w", err)
+	}
+	defer s.endTurn()
 	c, err := s.link.current()
 	if err != nil {
 		s.markStale()
@@ -209,10 +224,11 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 		return nil, s.link.markIfEnded(err)
 	}
 	s.rows = withOtherNames(s.rows, s.aliases)
+	s.selectPulsed()
 	_, qmid := conn.QMgr()
 	obs := &situations.Observation{
 		QMgr: s.qmgr, QMID: qmid, At: at, Connected: c.since,
-		Complete: s.table.full, Repository: s.reposReachable, Rows: s.withMoveTimes(s.withPeerReports(at)), Others: slices.Clone(s.others),
+		Complete: s.table.full, Repository: s.reposReachable, Rows: s.completeRows(s.rows, at), Others: slices.Clone(s.others),
 	}
 	if s.measureHost != nil {
 		var rows []situations.Row
@@ -237,6 +253,23 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 	return obs, nil
 }
 
+// takeTurn waits until no other sample or pulse is in progress.
+func (s *Source) takeTurn(ctx context.Context) error {
+	select {
+	case s.turn <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (s *Source) endTurn() { <-s.turn }
+
+// completeRows returns the rows with the facts that the queue manager's status lacks.
+func (s *Source) completeRows(rows []situations.Row, at time.Time) []situations.Row {
+	return s.pulse.withMarks(s.withMoveTimes(s.withPeerReports(rows, at)))
+}
+
 func (s *Source) markStale() {
 	if last := s.latest.Load(); last != nil && !last.Stale {
 		s.latest.Store(&Latest{Observation: last.Observation, Queues: last.Queues, Problems: last.Problems, Refused: last.Refused, ReadAt: last.ReadAt, Stale: true})
@@ -245,7 +278,7 @@ func (s *Source) markStale() {
 
 func (s *Source) resetCache(conn Conn) {
 	s.conn, s.table, s.problems, s.refused, s.records = conn, table{}, nil, nil, nil
-	s.observed = nil
+	s.observed, s.pulse = nil, pulseState{}
 	s.subscribed, s.instancesRev, s.instancesByQueue, s.reposReachable, s.subscribedWants = nil, 0, nil, false, nil
 }
 

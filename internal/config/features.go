@@ -20,6 +20,8 @@ type Features struct {
 	Reapply bool
 	// Messages means that the connection can get, put and move messages.
 	Messages bool
+	// Pulse means that a command is cheap enough to look for queues without a reader each second.
+	Pulse bool
 	// Helper means that the connection runs through the helper process situationd-mqi.
 	Helper bool
 	// Subscribes means that a sample makes the queue manager subscribe to cluster queues, so
@@ -50,14 +52,14 @@ type Features struct {
 func (q *QueueManager) Features() Features {
 	if !q.Connect.IBM() {
 		return Features{
-			Messages: true, Subscribes: true, AllQueues: true, OwnerTokens: true, IdleTimes: true,
+			Messages: true, Pulse: true, Subscribes: true, AllQueues: true, OwnerTokens: true, IdleTimes: true,
 			RulesStopConnections: true, ChangeLog: true, CheapDisplays: true, BuiltinCommands: true,
 		}
 	}
 	library := q.Connect == MQI
 	return Features{
 		Careful: true, Acceptance: true, Lease: true, Reapply: true, SampledMetrics: true,
-		Messages: library, Helper: library, Lock: library, Subscribes: library,
+		Messages: library, Pulse: library, Helper: library, Lock: library, Subscribes: library,
 		// A busy queue manager may need longer than one interval, and a late sample is better than none.
 		SampleTimeout: max(30*time.Second, q.RunMQSC.Timeout),
 	}

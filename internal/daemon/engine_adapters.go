@@ -24,6 +24,12 @@ func (s sink) Suppress(intents []situations.Intent) { s.daemon.engine.Suppress(i
 
 // Observe passes on a sample.
 func (s sink) Observe(obs *situations.Observation) {
+	if obs.Woken { // the other receivers expect every queue
+		s.daemon.engine.Observe(obs)
+		s.daemon.sampling.lastReaders.Observe(obs)
+		s.daemon.checks.alerts.kick()
+		return
+	}
 	if obs.Err != nil && s.daemon.lease != nil {
 		s.daemon.lease.SampleFailed()
 	}

@@ -19,12 +19,16 @@ type sampling struct {
 	meter       *probe.Meter
 	lastReaders *lastReaders
 	grace       *graceSampler
+	pulse       func(context.Context) // nil if the connection has no pulse
 }
 
 func (s *sampling) start(start startFunc) {
 	start("grace", func(ctx context.Context) error { s.grace.run(ctx); return nil })
 	start("probes", func(ctx context.Context) error { s.meter.Run(ctx); return nil })
 	start("last readers", s.lastReaders.run)
+	if s.pulse != nil {
+		start("pulse", func(ctx context.Context) error { s.pulse(ctx); return nil })
+	}
 }
 
 // SamplesDir returns the folder of recorded samples in a daemon's folder.
@@ -69,9 +73,10 @@ func sampleLogFamilies(l *replay.Log) []httpapi.Family {
 	}
 }
 
-// sampleCounter counts the samples that the runner takes, for the metrics.
+// sampleCounter counts the samples that the runner takes, for the metrics. Woken samples do not count.
 type sampleCounter struct {
 	situations.Source
+	situations.Waker
 	changes  func() <-chan struct{}
 	onSample func(*situations.Observation) // receives each successful sample
 

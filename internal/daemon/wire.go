@@ -13,6 +13,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/daemon/probe"
 	"github.com/situationd/situationd/internal/datadir"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/peers"
 	"github.com/situationd/situationd/internal/tools/doctor"
 	"github.com/situationd/situationd/redistribute"
@@ -55,7 +56,10 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 	keeper := d.wireLease(owner)
 	d.source = d.newSource(owner)
 	d.sampling.lastReaders = newLastReaders(d.dir, d.logger)
-	d.sampling.counter = &sampleCounter{Source: d.source, changes: d.source.Changes, onSample: d.sampling.lastReaders.Observe}
+	d.sampling.counter = &sampleCounter{Source: d.source, Waker: d.source, changes: d.source.Changes, onSample: d.sampling.lastReaders.Observe}
+	if d.features.Pulse {
+		d.sampling.pulse = d.source.RunPulse
+	}
 	if err := d.wireEngine(owner, v6, keeper, state, journal); err != nil {
 		return err
 	}
@@ -200,6 +204,7 @@ func (d *Daemon) newSource(owner string) *backend.Source {
 	opt := backend.SourceOptions{
 		QMgr: d.qmgr, Owner: owner, MeasureHost: d.sampling.meter.Measure,
 		OpenedSince: d.acting.mover.OpenedSince, LastMoveTimes: d.acting.mover.LastMoveTimes,
+		Acts: func() bool { return d.peerRole() == httpapi.PeerActs },
 	}
 	if d.peers != nil {
 		opt.AddPeerReport = d.peers.Describe

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"encoding/json"
@@ -20,6 +21,9 @@ const (
 	magic   = "situationd samples "
 	maxHead = 64 << 10 // maximum length of the first line
 )
+
+// noChanges ends the record of a woken sample. Earlier releases read it as two lists of unchanged rows.
+const noChanges = "\x00\x00"
 
 // Errors in the first line of a file.
 var (
@@ -91,6 +95,8 @@ type meta struct {
 	Decisions []situations.Decision   `json:"decisions,omitempty"`
 	Open      []situations.Key        `json:"open,omitempty"`
 	Memory    []situations.ItemRecord `json:"memory,omitempty"`
+	// Woken has the few rows of a woken sample. They are no part of the delta encoding.
+	Woken []situations.Row `json:"woken,omitempty"`
 }
 
 // process holds the fields of a process that formulas use.
@@ -160,6 +166,9 @@ func (e *Encoder) Append(dst []byte, r *Record) ([]byte, error) {
 	if r.Memory != nil {
 		m.Memory = r.Memory()
 	}
+	if obs.Woken {
+		m.Woken = obs.Rows
+	}
 	e.around(&m, obs.Around)
 	text, err := json.Marshal(&m)
 	if err != nil {
@@ -168,6 +177,9 @@ func (e *Encoder) Append(dst []byte, r *Record) ([]byte, error) {
 	dst = append(binary.AppendUvarint(dst, uint64(len(text))), text...)
 	if obs.Err != nil {
 		return dst, nil // a failed sample has no rows; the next one is compared with the last good one
+	}
+	if obs.Woken {
+		return append(dst, noChanges...), nil
 	}
 	seconds := e.age(instant(m.At)) // use the time as the Decoder will see it
 	for i, now := range [][]situations.Row{obs.Rows, obs.Others} {
@@ -246,9 +258,13 @@ func (d *Decoder) Decode(data []byte) (*Record, error) {
 	if records := m.Memory; len(records) > 0 {
 		out.Memory = func() []situations.ItemRecord { return records }
 	}
-	if m.Err != "" {
+	switch {
+	case m.Err != "":
 		obs.Err = errors.New(m.Err)
-	} else {
+	case m.Kind == situations.WokenSample:
+		obs.Woken, obs.Rows = true, m.Woken
+		r.data = bytes.TrimPrefix(r.data, []byte(noChanges))
+	default:
 		seconds := d.age(obs.At)
 		for i := range d.lists {
 			d.lists[i].read(r, d, seconds)

@@ -154,7 +154,8 @@ func (l *Log) take(s *situations.Sampled) {
 		l.opt.Logger.Warn("samples are missing in the sample log: the disk is too slow", "dropped", dropped)
 		l.lost = dropped
 	}
-	if !l.failing.IsZero() && time.Since(l.failing) < retryPause {
+	mayRetry := time.Since(l.failing) >= retryPause && s.Kind != situations.WokenSample
+	if !l.failing.IsZero() && !mayRetry {
 		l.dropped.Add(1)
 		l.note(s.Decisions)
 		return
@@ -191,7 +192,8 @@ func (l *Log) note(decisions []situations.Decision) {
 func (l *Log) write(s *situations.Sampled) (err error) {
 	r := &Record{Sampled: *s}
 	r.Memory = nil // only the first record of a file has it
-	if l.file != nil && (time.Since(l.file.begun) >= min(maxFileTime, l.opt.Keep/4) || l.file.size.n >= l.limit/8) {
+	// A replay cannot begin with a woken sample, so the next file does not either.
+	if l.file != nil && l.isFileFull() && s.Kind != situations.WokenSample {
 		l.finish()
 	}
 	if l.file == nil {
@@ -208,6 +210,10 @@ func (l *Log) write(s *situations.Sampled) (err error) {
 	}
 	l.trim()
 	return nil
+}
+
+func (l *Log) isFileFull() bool {
+	return time.Since(l.file.begun) >= min(maxFileTime, l.opt.Keep/4) || l.file.size.n >= l.limit/8
 }
 
 // trim removes the oldest files that exceed the size or age limit. The daemon's state is on the same disk, so

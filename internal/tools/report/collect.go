@@ -66,6 +66,9 @@ func (c *collector) add(r *replay.Record) {
 			c.lastFailure = obs.Err
 		}
 		return
+	case obs.Woken:
+		c.addWoken(r)
+		return
 	}
 	continues := c.assessor.Begin(&r.Sampled)
 	if !continues {
@@ -86,6 +89,20 @@ func (c *collector) add(r *replay.Record) {
 		}
 	}
 	c.timelines.compact()
+}
+
+// addWoken assesses the few rows of a woken sample. It never begins a span, because it lacks the other queues.
+func (c *collector) addWoken(r *replay.Record) {
+	obs, assessor := r.Observation, c.assessor
+	if !assessor.Begin(&r.Sampled) {
+		return
+	}
+	c.assessor, c.last = assessor, obs.At.UnixMilli()
+	for i := range obs.Rows {
+		if q := c.queues[obs.Rows[i].Queue]; q != nil && q.present {
+			c.assess(q, &obs.Rows[i])
+		}
+	}
 }
 
 // end returns the time until which the last sample applies.

@@ -21,6 +21,9 @@ type Observation struct {
 	Connected time.Time
 	// Complete is set if the sample lists every queue, so a queue without a row is gone.
 	Complete bool
+	// Woken is set if the sample has only the queues for which a pulse asked, with their aliases. It shows nothing
+	// about any other item.
+	Woken bool
 	// Repository is set if a full repository is reachable, or if the queue manager is one.
 	Repository bool
 	Rows       []Row // sorted by Queue; their counts exclude the handles of the daemon's own programs

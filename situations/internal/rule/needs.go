@@ -103,10 +103,10 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 		}
 		switch WatchedGroup(&s.Watch) {
 		case formula.GroupQueue:
-			n.Queues = append(n.Queues, s.Watch.Queue.included()...)
+			n.Queues = append(n.Queues, s.Watch.Queue.Included()...)
 			n.Queues = append(n.Queues, s.Expect...)
 			if s.forbidsMoves() {
-				n.Aliases = append(n.Aliases, s.Watch.Queue.included()...)
+				n.Aliases = append(n.Aliases, s.Watch.Queue.Included()...)
 			}
 			uses |= n.addFormulas(s) | attributesInTexts(s)
 			n.Triggers, n.Created = n.Triggers || ChecksService(s), n.Created || ChecksService(s) && !s.Observe
@@ -147,8 +147,8 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 	return n
 }
 
-// included returns the names and patterns that a list includes.
-func (n *Names) included() []string {
+// Included returns the names and patterns that a list includes.
+func (n *Names) Included() []string {
 	if n.all {
 		return []string{"*"}
 	}

@@ -40,7 +40,7 @@ func AbsentQueues(unfound []Unfound) []string {
 	var names []string
 	for i := range unfound {
 		if absent := unfound[i].absent; absent != nil {
-			names = append(names, absent.included()...)
+			names = append(names, absent.Included()...)
 		}
 	}
 	slices.Sort(names)

@@ -1,0 +1,198 @@
+package backend
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/backend/presence"
+	"github.com/situationd/situationd/mqengine/mqsc"
+)
+
+const (
+	pulseInterval = time.Second
+	// pauseFactor makes the pulses use at most a twentieth of the command server's time.
+	pauseFactor = 20
+	// pulseTimeout ends a pulse that gets no answer. It is as long as that of a sample, because a cancelled call may
+	// end the connection.
+	pulseTimeout = 30 * time.Second
+	// debtInstalment is added to the pauses until they have made up for the occasional extra commands. One long pause
+	// would delay the finding of a dead reader.
+	debtInstalment = pulseInterval / 10
+	// slowPulses is the number of long pauses in a row after which the pulse counts as slow.
+	slowPulses = 3
+	// failurePause is the time after a pulse that has failed or was refused.
+	failurePause = time.Minute
+)
+
+// RunPulse sends the pulses until ctx ends. A pulse asks for the queues without a reader, and decides nothing: it
+// marks their rows, and wakes the sampler.
+func (s *Source) RunPulse(ctx context.Context) {
+	for pause := pulseInterval; sleep(ctx, pause); {
+		if s.takeTurn(ctx) != nil {
+			return
+		}
+		pause = s.pulseOnce(ctx) // it has the turn, so the duration of a sample does not count as its own
+		s.endTurn()
+	}
+}
+
+// pulseOnce sends one pulse if it may, and returns the pause before the next.
+func (s *Source) pulseOnce(ctx context.Context) time.Duration {
+	p := &s.pulse
+	c, isSampled := s.sampledConnection()
+	if !isSampled || len(p.queues) == 0 || !s.isActing() {
+		p.forgetReaders()
+		s.pulseStatus.Store(nil)
+		return pulseInterval
+	}
+	ctx, cancel := context.WithTimeout(ctx, pulseTimeout)
+	defer cancel()
+	began := time.Now()
+	err := s.checkConditions(ctx, c, began)
+	if err == nil && p.obstacle == nil {
+		err = s.readPresence(ctx, c.conn)
+	}
+	pause := max(pulseInterval, pauseFactor*time.Since(began))
+	status := PulseStatus{Queues: len(p.queues), Names: p.names, Obstacle: p.obstacle}
+	switch {
+	case err != nil:
+		s.link.DropIfBroken(c.conn, err)
+		p.forgetReaders()
+		pause = failurePause
+		status.Obstacle = obstacleOf(err)
+	case p.obstacle != nil:
+		p.forgetReaders()
+	default:
+		status.Obstacle = p.judgePause(pause)
+		pause += p.payDebt()
+	}
+	s.pulseStatus.Store(&status)
+	return pause
+}
+
+func (s *Source) isActing() bool { return s.acts != nil && s.acts() }
+
+// judgePause returns an obstacle if the pauses have been too long for a while.
+func (p *pulseState) judgePause(pause time.Duration) *PulseObstacle {
+	if pause+pause/pauseFactor <= presence.MaxGap {
+		p.longPauses = 0
+		return nil
+	}
+	p.longPauses++
+	if p.longPauses < slowPulses {
+		return nil
+	}
+	return slowObstacle()
+}
+
+// owe records commands beyond those of the pulses.
+func (p *pulseState) owe(commands int) {
+	p.debt += time.Duration(commands) * pulseInterval / time.Duration(len(p.names))
+}
+
+// payDebt returns the time to add to the next pause.
+func (p *pulseState) payDebt() time.Duration {
+	instalment := min(p.debt, debtInstalment)
+	p.debt -= instalment
+	return instalment
+}
+
+// readPresence sends the inquiries of one pulse, and wakes the sampler if a queue needs it.
+func (s *Source) readPresence(ctx context.Context, conn Conn) error {
+	p, at := &s.pulse, time.Now()
+	unread, err := readUnread(ctx, conn, p.names)
+	if err != nil {
+		return err
+	}
+	var moved map[string]time.Time
+	if s.lastMoveTimes != nil {
+		moved = s.lastMoveTimes()
+	}
+	for name, q := range p.queues {
+		pulse := unread[name]
+		pulse.At = at
+		pulse.Moving = !moved[name].Before(p.lastAt) && !moved[name].IsZero()
+		if !pulse.Unread && s.openedSince != nil && s.openedSince(name, at) {
+			pulse.Moving = true
+		}
+		if q.reader.Add(pulse, q.maxWait) {
+			s.wake(name)
+		}
+	}
+	p.lastAt = at
+	return s.learnInputModes(ctx, conn, at)
+}
+
+// readUnread returns the status of the queues that no application has open for input.
+func readUnread(ctx context.Context, conn Conn, names []string) (map[string]presence.Pulse, error) {
+	qmgr, _ := conn.QMgr()
+	unread := map[string]presence.Pulse{}
+	for _, name := range names {
+		cmd := &mqsc.Command{
+			Verb: "DISPLAY", Noun: "QSTATUS", Name: name, Show: []string{"CURDEPTH", "LPUTTIME", "LGETTIME"},
+			Where: &mqsc.Where{Keyword: "IPPROCS", Op: "EQ", Value: "0"},
+		}
+		result, err := conn.Command(ctx, cmd)
+		if err != nil {
+			return nil, err
+		}
+		if refusal := ibmmq.RefusalOf(qmgr, cmd, result); refusal != nil {
+			return nil, refusal
+		}
+		for i := range result.Responses {
+			if r := &result.Responses[i]; len(r.Fields) > 0 {
+				unread[r.Value("QUEUE")] = presence.Pulse{
+					Unread: true, Depth: numberOrZero(r.Value("CURDEPTH")), LastPut: r.Value("LPUTTIME"), LastGet: r.Value("LGETTIME"),
+				}
+			}
+		}
+	}
+	return unread, nil
+}
+
+// wake asks for a sample of a local queue.
+func (s *Source) wake(queue string) {
+	if s.pulse.woken == nil {
+		s.pulse.woken = map[string]bool{}
+	}
+	s.pulse.woken[queue] = true
+	select {
+	case s.wakeUps <- struct{}{}:
+	default: // a signal is pending already
+	}
+}
+
+// inputModesPause is the least time between two inquiries for the handles of new readers.
+const inputModesPause = 5 * time.Second
+
+// learnInputModes finds out whether new readers have opened their queues for shared input. It asks once for each reader.
+func (s *Source) learnInputModes(ctx context.Context, conn Conn, now time.Time) error {
+	p := &s.pulse
+	var wanted []string
+	for name, q := range p.queues {
+		if q.reader.WantsInput(q.maxWait) && now.Sub(p.inputModesAt) >= min(inputModesPause, q.maxWait/8) {
+			wanted = append(wanted, name)
+		}
+	}
+	if len(wanted) == 0 {
+		return nil
+	}
+	names := p.namesFor(wanted)
+	p.inputModesAt = now
+	p.owe(len(names))
+	handles, err := readInputHandles(ctx, conn, names)
+	if err != nil && !errors.As(err, new(*ibmmq.Refusal)) {
+		return err
+	}
+	for _, name := range wanted {
+		input := presence.NotShared
+		if slices.ContainsFunc(handles[name], func(h inputHandle) bool { return !h.exclusive }) {
+			input = presence.Shared
+		}
+		p.queues[name].reader.SetInput(input)
+	}
+	return nil
+}
