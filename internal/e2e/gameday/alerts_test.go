@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"sync"
@@ -18,13 +17,22 @@ import (
 // alertmanagerHost is where the daemons of a play send their alerts. No fault cuts the link to it.
 const alertmanagerHost = "alerts.example"
 
-// pager is a fake Alertmanager that stores the MessagesLate alerts of one host.
+// pager is a fake Alertmanager that stores the alerts of one host.
 type pager struct {
 	mu     sync.Mutex
-	endsAt map[string]time.Time // by queue
+	endsAt map[alertKey]time.Time
 }
 
-// receive handles one post of alerts, and records each firing MessagesLate alert in the ledger.
+type alertKey struct{ name, queue string }
+
+// alertCounts counts the alerts about queues, each when it begins to fire.
+type alertCounts struct {
+	Pages      int `json:"pages"`       // MessagesLate
+	FalsePages int `json:"false_pages"` // pages without a late message
+	Warnings   int `json:"warnings"`    // all other alerts
+}
+
+// receive handles one post of alerts, and records each new alert about a queue in the ledger.
 func (p *pager) receive(req *http.Request, l *ledger) error {
 	var alerts []struct {
 		Labels map[string]string
@@ -35,42 +43,67 @@ func (p *pager) receive(req *http.Request, l *ledger) error {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.endsAt == nil {
+		p.endsAt = map[alertKey]time.Time{}
+	}
 	for _, a := range alerts {
-		if a.Labels["alertname"] != notify.AlertLate {
-			continue
-		}
-		if p.endsAt == nil {
-			p.endsAt = map[string]time.Time{}
-		}
-		if p.endsAt[a.Labels["queue"]] = a.EndsAt; a.EndsAt.After(time.Now()) {
-			l.paged(a.Labels["qmgr"])
+		key := alertKey{a.Labels["alertname"], a.Labels["queue"]}
+		begins := a.EndsAt.After(time.Now()) && !p.endsAt[key].After(time.Now())
+		p.endsAt[key] = a.EndsAt
+		if begins && key.queue != "" {
+			l.alerted(key.name, a.Labels["qmgr"])
 		}
 	}
 	return nil
 }
 
+// fires reports whether MessagesLate fires for any queue.
 func (p *pager) fires() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return slices.ContainsFunc(slices.Collect(maps.Values(p.endsAt)), time.Now().Before)
+	for key, end := range p.endsAt {
+		if key.name == notify.AlertLate && end.After(time.Now()) {
+			return true
+		}
+	}
+	return false
 }
 
-// paged records a MessagesLate alert, and marks it as false if no message for the readers has been late.
-func (l *ledger) paged(qmgr string) {
-	l.logger.Info("MessagesLate fires", "qmgr", qmgr)
+// alerted counts an alert that begins to fire.
+func (l *ledger) alerted(name, qmgr string) {
+	l.logger.Info("an alert fires", "name", name, "qmgr", qmgr)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	late := func(r request) bool { return r.to != "" && cmp.Or(r.committed, time.Now()).Sub(r.put) > maxWait }
-	if l.falsePage == "" && !slices.ContainsFunc(l.requests, late) && !slices.ContainsFunc(l.preloaded, late) {
-		l.falsePage = fmt.Sprintf("at %s MessagesLate fires for %s, but no message has been late", time.Now().Format(time.TimeOnly), qmgr)
+	if name != notify.AlertLate {
+		l.alerts.Warnings++
+		return
 	}
+	l.alerts.Pages++
+	if !slices.ContainsFunc(l.requests, l.deservesPage) && !slices.ContainsFunc(l.preloaded, l.deservesPage) {
+		l.logger.Info("the page is false", "qmgr", qmgr)
+		l.alerts.FalsePages++
+	}
+}
+
+// deservesPage reports whether a message has been late within the last max_wait. A healthy reader's work counts
+// for one sample at most, so a long job deserves no page.
+func (l *ledger) deservesPage(r request) bool {
+	until := cmp.Or(r.committed, time.Now())
+	if limit := r.taken.Add(l.maxWait / samplesPerMaxWait); !r.taken.IsZero() && limit.Before(until) {
+		until = limit
+	}
+	late := until.Sub(r.put) > l.maxWait || l.expired(&r)
+	return r.to != "" && late && time.Since(until) < l.maxWait
 }
 
 // hasLateRequest reports whether a request that no reader has touched has waited longer than max_wait.
 func (l *ledger) hasLateRequest() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.ContainsFunc(l.requests, func(r request) bool { return l.waits(&r) && !r.excused && time.Since(r.put) > maxWait })
+	return slices.ContainsFunc(l.requests, func(r request) bool {
+		touched := r.backedOut || r.held || !r.taken.IsZero()
+		return l.waits(&r) && !touched && time.Since(r.put) > l.maxWait
+	})
 }
 
 // endedLate reports whether a request that was older than max_wait has left a queue manager since the last audit.
@@ -79,7 +112,7 @@ func (l *ledger) endedLate(qmgr string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.ContainsFunc(l.requests, func(r request) bool {
-		return r.readAt == qmgr && r.committed.Sub(r.put) > maxWait && time.Since(r.committed) < sampleInterval
+		return r.readAt == qmgr && r.committed.Sub(r.put) > l.maxWait && time.Since(r.committed) < sampleInterval
 	})
 }
 
@@ -90,10 +123,10 @@ func (a *auditor) comparePager(h *host, o *console.Overview, own trueState) {
 	}
 	switch fires := h.pager.fires(); {
 	case fires && o.Headline.Good:
-		a.t.Errorf("at %s the headline of %s is green while MessagesLate fires", time.Now().Format(time.TimeOnly), h.name())
-	case fires && own.held <= maxWait && !a.ledger.endedLate(h.at.name):
+		a.reject("the headline of %s is green while MessagesLate fires", h.name())
+	case fires && own.held <= a.site.maxWait && !a.ledger.endedLate(h.at.name):
 		a.record(h, "MessagesLate", "no message is that old", maxSamplesWrong)
-	case !fires && own.age >= maxWait+time.Second && a.ledger.hasLateRequest(): // MSGAGE has whole seconds
+	case !fires && own.age >= a.site.maxWait+time.Second && a.ledger.hasLateRequest(): // MSGAGE has whole seconds
 		a.record(h, "no MessagesLate", fmt.Sprintf("a message has lain for %v", own.age), maxSamplesWrong)
 	}
 }
@@ -105,7 +138,7 @@ func (a *auditor) ageWithoutHeld(r *reader, q *mqengine.QueueStatus) time.Durati
 		a.emptyAt[r] = time.Now()
 	}
 	if q.Uncom > 0 {
-		return min(oldestAge(q)-r.workTime(), time.Since(a.emptyAt[r]))
+		return min(oldestAge(q)-r.workTime(1+a.site.spread), time.Since(a.emptyAt[r]))
 	}
 	return oldestAge(q)
 }

@@ -32,8 +32,18 @@ type member struct {
 	active int                    // the host that runs it
 }
 
+// defineChannel returns the MQSC for a cluster channel to a queue manager. A channel to a full
+// repository keeps each batch open for the site's publication delay.
+func (s site) defineChannel(kind, qmgr string) string {
+	text := fmt.Sprintf("DEFINE CHANNEL(TO.%s) CHLTYPE(%s) CLUSTER(C1) CONNAME('%[1]s') %[3]s", qmgr, kind, channelRetry)
+	if strings.HasPrefix(qmgr, "FR") {
+		text += fmt.Sprintf(" BATCHINT(%d)", s.publishDelay.Milliseconds())
+	}
+	return text
+}
+
 // newMember creates a queue manager, starts it and joins it to the cluster through a full repository.
-func newMember(ctx context.Context, network *transport.Memory, name, repository string, commands ...string) (*member, error) {
+func (s site) newMember(ctx context.Context, network *transport.Memory, name, repository string, commands ...string) (*member, error) {
 	m := &member{name: name, network: network, store: store.NewMemory()}
 	var fx qmgr.Effects
 	if err := qmgr.Create(time.Now(), name, object.QMID(name, time.Now()), &fx); err != nil {
@@ -48,8 +58,7 @@ func newMember(ctx context.Context, network *transport.Memory, name, repository 
 	}
 	return m, m.run(ctx, append(commands,
 		"DEFINE QLOCAL("+deadLetterQueue+")", "ALTER QMGR DEADQ("+deadLetterQueue+") MAXHANDS(10000)",
-		fmt.Sprintf("DEFINE CHANNEL(TO.%s) CHLTYPE(CLUSRCVR) CLUSTER(C1) CONNAME('%[1]s') %s", name, channelRetry),
-		fmt.Sprintf("DEFINE CHANNEL(TO.%s) CHLTYPE(CLUSSDR) CLUSTER(C1) CONNAME('%[1]s') %s", repository, channelRetry))...)
+		s.defineChannel("CLUSRCVR", name), s.defineChannel("CLUSSDR", repository))...)
 }
 
 func (m *member) start(ctx context.Context) error {
@@ -218,9 +227,14 @@ func (p *process) start(ctx context.Context, run func(context.Context)) {
 	p.done.Go(func() { run(ctx) })
 }
 
-func (p *process) stop() {
+// kill ends the process without waiting for it.
+func (p *process) kill() {
 	if p.cancel != nil {
 		p.cancel()
-		p.done.Wait()
 	}
+}
+
+func (p *process) stop() {
+	p.kill()
+	p.done.Wait()
 }

@@ -22,7 +22,7 @@ const maxSamplesWrong = 2
 
 // doubtfulWait is the wait from which a console may report messages behind a reader that has just returned, since
 // it may crash again. See situations.ItemStatus.Doubtful.
-const doubtfulWait = sampleInterval * 4 / 5
+func (s site) doubtfulWait() time.Duration { return s.maxWait / samplesPerMaxWait * 4 / 5 }
 
 // auditor compares each console and pager with the cluster, once for each sample.
 type auditor struct {
@@ -45,10 +45,14 @@ func (p *play) audit(ctx context.Context) {
 		a.before, a.now = a.now, map[difference]int{}
 		a.compareAll(context.WithoutCancel(ctx))
 	}
-	p.ledger.mu.Lock()
-	defer p.ledger.mu.Unlock()
-	if p.ledger.falsePage != "" {
-		p.t.Error(p.ledger.falsePage)
+}
+
+// reject records a wrong statement. The first one of a play is printed as a miss.
+func (a *auditor) reject(format string, args ...any) {
+	a.ledger.mu.Lock()
+	defer a.ledger.mu.Unlock()
+	if a.ledger.untruth == "" {
+		a.ledger.untruth = "at " + time.Now().Format(time.TimeOnly) + " " + fmt.Sprintf(format, args...)
 	}
 }
 
@@ -134,8 +138,7 @@ func (a *auditor) record(h *host, statement, fact string, allowed int) {
 	d := difference{h.name(), statement}
 	a.logger.Info("the console differs", "host", d.host, "shows", statement, "but", fact)
 	if a.now[d] = a.before[d] + 1; a.now[d] > allowed {
-		a.t.Errorf("at %s the daemon of %s has shown %q for more than %d samples, but %s",
-			time.Now().Format(time.TimeOnly), d.host, statement, allowed, fact)
+		a.reject("the daemon of %s has shown %q for more than %d samples, but %s", d.host, statement, allowed, fact)
 	}
 }
 
@@ -149,7 +152,7 @@ func (a *auditor) trueStateOf(ctx context.Context, in *instance) trueState {
 			r.held = max(r.held, time.Since(time.UnixMilli(q.Oldest)))
 		}
 		if reader.healthy() {
-			r.looksHung = r.looksHung || age >= maxWait/2 && q.LGet < q.Oldest
+			r.looksHung = r.looksHung || age >= a.site.maxWait/2 && q.LGet < q.Oldest
 			continue
 		}
 		r.healthy = false
@@ -185,16 +188,16 @@ func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*i
 		return ""
 	case good && own.unread > 0:
 		return fmt.Sprintf("%d messages wait without a reader", own.unread)
-	case good && own.oldest > maxWait:
+	case good && own.oldest > a.site.maxWait:
 		return fmt.Sprintf("a message has waited %v for a failed reader", own.oldest)
-	case o.Headline.NeedYou == 0 && own.unreadFor > maxWait:
+	case o.Headline.NeedYou == 0 && own.unreadFor > a.site.maxWait:
 		return fmt.Sprintf("a message has waited %v without a reader", own.unreadFor)
-	case !good && a.allHealthy && waited < doubtfulWait && !admitsDoubt(o) &&
+	case !good && a.allHealthy && waited < a.site.doubtfulWait() && !admitsDoubt(o) &&
 		(o.Headline.NeedYou > 0 || !a.namesAbsentPeer(h, o.Headline.Text, states)):
 		return "all readers work"
 	}
 	for other, r := range states {
-		if good && r.oldest > maxWait {
+		if good && r.oldest > a.site.maxWait {
 			return fmt.Sprintf("a message has waited %v on %s", r.oldest, other.name)
 		}
 	}

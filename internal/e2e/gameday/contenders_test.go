@@ -11,14 +11,17 @@ import (
 )
 
 const (
-	maxWait        = time.Minute
-	sampleInterval = maxWait / 6
+	maxWait           = time.Minute // unless the site has another
+	samplesPerMaxWait = 6
+	sampleInterval    = maxWait / samplesPerMaxWait
 )
 
 // contender is one way to watch the cluster: real daemons with rules, a model of another watchdog, or no watchdog.
 type contender struct {
 	id, name string // -contenders takes the id
 	targets  targetSet
+	// early and movesBackedOut are set if its rule has `early: true` and `backed_out: once`.
+	early, movesBackedOut bool
 	// interval is its sample or poll interval, or 0 if its result does not depend on one.
 	interval time.Duration
 	// warmUp is the time that it needs before the first request. It must exceed any startup grace.
@@ -37,16 +40,34 @@ var (
 	noWatchdog  = &contender{id: "none", name: "no watchdog"}
 	clmDefault  = &contender{id: "clm300", name: "AMQSCLM model, 300 s", interval: 300 * time.Second, priority: clmActive, model: amqsclm(300 * time.Second)}
 	clmFast     = &contender{id: "clm10", name: "AMQSCLM model, 10 s", interval: sampleInterval, priority: clmActive, model: amqsclm(sampleInterval)}
+	clmFastest  = &contender{id: "clm1", name: "AMQSCLM model, 1 s", interval: time.Second, priority: clmActive, model: amqsclm(time.Second)}
 	article     = &contender{id: "article", name: "article.yaml, 10 s", interval: sampleInterval, warmUp: 5 * time.Minute, rules: articleRules}
 	byPriority  = &contender{id: "priority", name: "situationd by priority", targets: priorityTargets, interval: sampleInterval, rules: availability("priority"), stored: storedRule("priority", false)}
 	byPut       = &contender{id: "put", name: "situationd by put", targets: putTargets, interval: sampleInterval, rules: availability("put")}
 	withBacklog = &contender{id: "backlog", name: "situationd with backlog", targets: backlogTargets, interval: sampleInterval, rules: availability("priority", "backlog: true"), stored: storedRule("priority", true)}
-	ideal       = &contender{id: "ideal", name: "ideal watchdog", model: watchIdeally}
+	// asProtect has the rule that `situationd protect --move` writes.
+	asProtect = &contender{
+		id: "protect", name: "situationd as protect writes it", targets: backlogTargets, early: true, interval: sampleInterval,
+		rules: availability("priority", "backlog: true", "early: true"),
+	}
+	backedOutOnce = &contender{
+		id: "once", name: "situationd with backed_out: once", targets: backlogTargets, early: true, movesBackedOut: true, interval: sampleInterval,
+		rules: availability("priority", "backlog: true", "early: true", "backed_out: once"),
+	}
+	ideal = &contender{id: "ideal", name: "ideal watchdog", model: watchIdeally}
 	// sharedQueue is the limit: all readers read one queue at the gateway, so no request waits while a reader is free.
 	sharedQueue = &contender{id: "shared", name: "one shared queue"}
 
-	contenders = []*contender{noWatchdog, clmDefault, clmFast, article, byPriority, withBacklog, byPut, ideal, sharedQueue}
+	contenders = []*contender{noWatchdog, clmDefault, clmFast, clmFastest, article, byPriority, withBacklog, asProtect, backedOutOnce, byPut, ideal, sharedQueue}
 )
+
+// intervalAt returns the contender's interval on a site. The samples of a rule follow its max_wait.
+func (c *contender) intervalAt(s site) time.Duration {
+	if c.targets != noTargets && c.interval > 0 {
+		return s.maxWait / samplesPerMaxWait
+	}
+	return c.interval
+}
 
 // availability returns the rule that the manual recommends, with the given options of `redistribute`.
 func availability(lever string, options ...string) func(site) (string, error) {
@@ -60,8 +81,8 @@ func availability(lever string, options ...string) func(site) (string, error) {
 		}
 		return fmt.Sprintf(`version: 2
 situations:
-  - availability: {queue: "PAY.*", cluster: C1, by: %s, max_wait: 1m, redistribute: %s}
-`, lever, move), nil
+  - availability: {queue: "PAY.*", cluster: C1, by: %s, max_wait: %.0fs, redistribute: %s}
+`, lever, s.maxWait.Seconds(), move), nil
 	}
 }
 

@@ -222,8 +222,8 @@ func TestDeployments_LostFolder(t *testing.T) {
 		p.expectPriorities(5, 5)
 	}}
 	playOnce(t, o, &unjudged, phases[0], testseed.Seed(t), func(r result) {
-		if r.Late > 0 {
-			t.Errorf("%d requests were late", r.Late)
+		if late := r.withoutBackedOut().Late; late > 0 {
+			t.Errorf("%d requests were late", late)
 		}
 	})
 }
@@ -245,5 +245,5 @@ func TestDeployments_AdoptedPriorityIsPutBack(t *testing.T) {
 		p.expectPriorities(5, 5)
 		p.setReaders(steady, p.instances...)
 	}}
-	playOnce(t, o, withBacklog, phases[0], testseed.Seed(t), func(result) {})
+	playAlone(t, o, withBacklog, phases[0], testseed.Seed(t))
 }

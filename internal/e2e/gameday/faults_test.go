@@ -11,10 +11,11 @@ import (
 
 // This file has the steps that the scripts of outages use.
 
-// setReaders sets the behavior of all readers of the instances.
+// setReaders sets the behavior of all readers of the instances, except those of a bystander queue.
 func (p *play) setReaders(b *behavior, instances ...*instance) {
 	for _, in := range instances {
-		p.setBehavior(b, in.readers)
+		p.setBehavior(b, in.readers[:p.site.mainQueues()])
+		p.ledger.setDead(in.name, b == dead)
 	}
 }
 

@@ -24,6 +24,7 @@ type row struct {
 	Outage    string `json:"outage"`
 	Name      string `json:"name,omitempty"`
 	Contender string `json:"contender"`
+	Seed      uint64 `json:"seed,omitempty"`
 	result
 	Misses []miss `json:"misses,omitempty"`
 
@@ -31,12 +32,16 @@ type row struct {
 	played    bool // false if -run skipped it
 }
 
-// newGame prepares a game for the given contenders, plus the two baselines that the targets refer to.
+// newGame prepares a game for the given contenders, plus the baselines that the targets refer to.
 func newGame(o *outage, seed uint64, entrants ...*contender) *game {
 	g := &game{outage: o, seed: seed}
 	entrants = slices.DeleteFunc(slices.Clone(entrants), func(c *contender) bool { return c == noWatchdog || c == sharedQueue })
+	movesEarly := slices.ContainsFunc(entrants, func(c *contender) bool { return c.early })
+	if o.simpleDeath && movesEarly && !slices.Contains(entrants, clmFast) {
+		entrants = slices.Insert(entrants, 0, clmFast)
+	}
 	for _, c := range slices.Concat([]*contender{noWatchdog}, entrants, []*contender{sharedQueue}) {
-		g.rows = append(g.rows, &row{Outage: o.id, Name: o.name, Contender: c.name, contender: c})
+		g.rows = append(g.rows, &row{Outage: o.id, Name: o.name, Contender: c.name, Seed: seed, contender: c})
 	}
 	return g
 }
@@ -101,7 +106,7 @@ func (g *game) judge(t *testing.T) {
 		if without != nil && r.Requests != without.Requests {
 			t.Errorf("outage %s: %s had %d requests, but the play without a watchdog had %d", g.id, r.Contender, r.Requests, without.Requests)
 		}
-		r.Misses = g.misses(r.contender.targets, comparison{&r.result, without, shared})
+		r.Misses = g.misses(r.contender, comparison{&r.result, without, shared, g.resultOf(clmFast)})
 	}
 }
 
@@ -114,12 +119,20 @@ func (g *game) missesMeanWait() bool {
 func (g *game) tolerateMeanWait(ideal *result) {
 	for _, r := range g.rows {
 		for i, m := range r.Misses {
-			if m.Target == meanWait && ideal != nil && r.MeanWait <= ideal.MeanWait {
+			if m.Target == meanWait && ideal != nil && r.judgedMeanWait(&r.result) <= r.judgedMeanWait(ideal) {
 				r.Misses[i].Tolerated = true
-				r.Misses[i].Figures += fmt.Sprintf("; the ideal watchdog has %.1f s", ideal.MeanWait)
+				r.Misses[i].Figures += fmt.Sprintf("; the ideal watchdog has %.1f s", r.judgedMeanWait(ideal))
 			}
 		}
 	}
+}
+
+// judgedMeanWait returns the mean wait of a result, for the requests that count in the row's targets.
+func (r *row) judgedMeanWait(of *result) float64 {
+	if r.contender.movesBackedOut {
+		return of.MeanWait
+	}
+	return of.withoutBackedOut().MeanWait
 }
 
 // command returns the command that repeats the plays of one contender.
@@ -134,11 +147,15 @@ func (g *game) command(c *contender) string {
 	return fmt.Sprintf("make gameday SEED=%d ARGS='%s'", g.seed, args)
 }
 
-// reportMisses prints each row that has misses, with the command that repeats it.
-func (g *game) reportMisses(printf func(string, ...any)) {
+// reportMisses prints each row that has misses, with the command that repeats it. It uses fail if a miss counts.
+func (g *game) reportMisses(fail func(string, ...any)) {
 	for _, r := range g.rows {
 		if len(r.Misses) == 0 {
 			continue
+		}
+		printf := printLine
+		if len(targetsOf(r.Misses)) > 0 {
+			printf = fail
 		}
 		text := ""
 		for _, m := range r.Misses {
@@ -148,9 +165,11 @@ func (g *game) reportMisses(printf func(string, ...any)) {
 	}
 }
 
+func printLine(format string, args ...any) { fmt.Printf(format+"\n", args...) }
+
 func TestGame_ToleratesOnlyAMeanWaitThatTheIdealWatchdogHasToo(t *testing.T) {
 	for idealMean, counts := range map[float64]bool{75: true, 76: false, 91: false} {
-		r := &row{result: result{MeanWait: 76}, Misses: []miss{{Target: meanWait}, {Target: longestWait}}}
+		r := &row{contender: withBacklog, result: result{MeanWait: 76}, Misses: []miss{{Target: meanWait}, {Target: longestWait}}}
 		g := &game{rows: []*row{r}}
 		g.tolerateMeanWait(&result{MeanWait: idealMean})
 		if g.missesMeanWait() != counts || !missed(r.Misses, longestWait) {

@@ -18,10 +18,11 @@ import (
 
 var (
 	format       = flag.String("o", "", "compare the contenders, and print the results as `table`, json or markdown")
-	only         = flag.String("outages", "", "play only the outages whose id or number matches this `regexp`; m7 is the mixture of seed 7")
+	only         = flag.String("outages", "", "play only the outages whose id or number matches this `regexp`; m7 and p7 are the mixtures of seed 7")
 	contenderIDs = flag.String("contenders", "", "play only the contenders with these `ids`, separated by commas, and those that they are compared with")
 	phaseCount   = flag.Int("phases", 1, "play each contender at so many phases of its clock, 1 to 3")
 	mixtures     = flag.Int("mixtures", 0, "play so many random mixtures, from the seed upwards")
+	kindName     = flag.String("kind", "plain", "the `kind` of the mixtures: plain or production")
 	picture      = flag.String("picture", "", "with -o, draw the first outage into this SVG `file`")
 	verbose      = flag.Bool("log", false, "print the logs of the daemons")
 	tracing      = flag.Bool("trace", false, "print the state of each instance at each sample time")
@@ -49,6 +50,9 @@ func checkFlags() error {
 	}
 	if *phaseCount < 1 || *phaseCount > len(phases) {
 		return fmt.Errorf("-phases is 1 to %d, not %d", len(phases), *phaseCount)
+	}
+	if mixtureKinds[*kindName] == nil {
+		return fmt.Errorf("-kind is plain or production, not %q", *kindName)
 	}
 	var ids []string
 	for _, c := range contenders {
@@ -91,28 +95,45 @@ func chooseOutages(most cost) ([]*outage, error) {
 	return list, nil
 }
 
+// usualContenders returns the contenders that play an outage if -contenders is not given.
+func usualContenders(o *outage) []*contender {
+	switch {
+	case *format == "" && o.entrants != nil: // only those with targets
+		return slices.DeleteFunc(slices.Clone(o.entrants), func(c *contender) bool { return c.targets == noTargets })
+	case o.entrants != nil:
+		return o.entrants
+	case *format == "" && *only == "":
+		return []*contender{byPriority}
+	case *format == "":
+		return []*contender{byPriority, withBacklog, asProtect, byPut}
+	case *format == "table": // as run by CI: article.yaml has no targets, and would take a quarter of the time
+		return []*contender{clmDefault, clmFast, clmFastest, byPriority, withBacklog, asProtect, byPut, ideal}
+	}
+	return []*contender{clmDefault, clmFast, clmFastest, article, byPriority, withBacklog, asProtect, byPut, ideal}
+}
+
 // chooseGames returns the games that the flags select.
 func chooseGames(seed uint64) ([]*game, error) {
-	most, usual := large, contenders
-	switch {
-	case *format == "table": // as run by CI: article.yaml has no targets, and would take a quarter of the time
-		usual = slices.DeleteFunc(slices.Clone(contenders), func(c *contender) bool { return c == article })
-	case *format == "" && *only != "":
-		usual = []*contender{byPriority, withBacklog, byPut}
-	case *format == "":
-		most, usual = cheap, []*contender{byPriority}
-	}
-	if digits, isMixture := strings.CutPrefix(*only, "m"); isMixture {
-		seed, err := strconv.ParseUint(digits, 10, 64)
-		if err != nil {
-			return nil, fmt.Errorf("-outages %s: a mixture is m and its seed, such as m7", *only)
+	for _, kind := range mixtureKinds {
+		if digits, isMixture := strings.CutPrefix(*only, kind.prefix); isMixture {
+			seed, err := strconv.ParseUint(digits, 10, 64)
+			if err != nil {
+				return nil, fmt.Errorf("-outages %s: a mixture is m or p and its seed, such as m7", *only)
+			}
+			o := kind.draw(seed)
+			return []*game{newGame(o, seed, chooseContenders(usualContenders(o)...)...)}, nil
 		}
-		return []*game{newGame(deployedMixture(seed), seed, chooseContenders(usual...)...)}, nil
+	}
+	most := large
+	if *format == "" {
+		most = cheap
 	}
 	list, err := chooseOutages(most)
 	var games []*game
 	for _, o := range list {
-		games = append(games, newGame(o, seed, chooseContenders(usual...)...))
+		for n := range uint64(max(o.seeds, 1)) {
+			games = append(games, newGame(o, seed+n, chooseContenders(usualContenders(o)...)...))
+		}
 	}
 	return games, err
 }
@@ -148,10 +169,11 @@ func TestMixtures(t *testing.T) {
 	if *mixtures > 0 {
 		first, n = testseed.Seed(t), *mixtures
 	}
-	players := chooseContenders(byPriority, withBacklog)
+	kind := mixtureKinds[*kindName]
+	players := chooseContenders(kind.entrants...)
 	var games []*game
 	for seed := first; len(games) < n; seed++ {
-		games = append(games, newGame(deployedMixture(seed), seed, players...))
+		games = append(games, newGame(kind.draw(seed), seed, players...))
 	}
 	playAll(t, games...)
 	if i := slices.IndexFunc(games, (*game).missesMeanWait); i >= 0 && *mixtures > 0 { // one mixture at most
@@ -160,18 +182,18 @@ func TestMixtures(t *testing.T) {
 		games[i].tolerateMeanWait(reference.resultOf(ideal))
 	}
 	for _, g := range games {
-		g.reportMisses(func(format string, args ...any) { fmt.Printf(format+"\n", args...) })
+		g.reportMisses(printLine)
 	}
 	for _, c := range players {
-		for _, target := range []target{noHarm, meanWait, longestWait, promise, noDamage, nothingLost, restored} {
+		for _, target := range []target{noHarm, meanWait, longestWait, promise, noDamage, nothingLost, restored, noFalsePage, truthful} {
 			var ids []string
 			for _, g := range games {
 				if slices.ContainsFunc(g.rows, func(r *row) bool { return r.contender == c && missed(r.Misses, target) }) {
 					ids = append(ids, g.id)
 				}
 			}
-			summary := fmt.Sprintf("%s, %s: %d of %d mixtures miss, allowed %d %v", c.name, target, len(ids), n, allowedMisses(target, n), ids)
-			if len(ids) > allowedMisses(target, n) {
+			summary := fmt.Sprintf("%s, %s: %d of %d mixtures miss, allowed %d %v", c.name, target, len(ids), n, kind.allowedMisses(target, n), ids)
+			if len(ids) > kind.allowedMisses(target, n) {
 				t.Error(summary)
 			} else if *mixtures > 0 {
 				fmt.Println(summary)
@@ -183,7 +205,7 @@ func TestMixtures(t *testing.T) {
 // In this mixture a reader returns, empties its queue and fails again, all between two audits.
 func TestAudit_CountsEachOutageSeparately(t *testing.T) {
 	const seed = 162722645
-	playAll(t, newGame(mixture(seed), seed, byPriority))
+	playAlone(t, mixture(seed), byPriority, phases[0], seed)
 }
 
 // In these plays, one instance is restored with its backlog while another still moves messages. A request that
@@ -192,9 +214,11 @@ func TestMove_AvoidsAnInstanceThatWasJustRestored(t *testing.T) {
 	t.Parallel()
 	o := outages[slices.IndexFunc(outages, func(o *outage) bool { return o.id == "4a" })]
 	for seed, phase := range map[uint64]float64{657312632: phases[1], 36704: phases[2]} {
-		var own, without float64
-		playOnce(t, o, noWatchdog, phase, seed, func(r result) { without = r.LongestWait })
-		playOnce(t, o, withBacklog, phase, seed, func(r result) { own = r.LongestWait })
+		longestWait := func(c *contender) float64 {
+			r := playAlone(t, o, c, phase, seed)
+			return r.withoutBackedOut().LongestWait
+		}
+		own, without := longestWait(withBacklog), longestWait(noWatchdog)
 		if own > without+maxWait.Seconds()/2 {
 			t.Errorf("seed %d: the longest wait is %.1f s, and %.1f s without a watchdog", seed, own, without)
 		}

@@ -13,30 +13,50 @@ import (
 // request is one message that the sender put, or tried to.
 type request struct {
 	put       time.Time
+	effort    float64   // its work time, as a multiple of the mean
+	taken     time.Time // time of the get by a healthy reader that has not backed it out
 	read      time.Time // time of the get that was committed
 	committed time.Time
 	readAt    string // the queue manager of that get
 	to        string // the queue manager that the sender's put chose; empty if the put failed
 	reads     int
-	excused   bool // a reader backed it out, or hung while processing it
+	backedOut bool
+	held      bool // a reader hung while processing it
 	gone      bool // it was on a host that was lost
 	dead      bool // it is on a dead-letter queue
 }
 
 // ledger records the requests of a play, its faults, and the work of its watchdog.
 type ledger struct {
-	logger hclog.Logger
-	expiry time.Duration
+	logger  hclog.Logger
+	expiry  time.Duration
+	maxWait time.Duration
 
 	mu        sync.Mutex
 	requests  []request // by number
 	preloaded []request // other messages that the readers ask for, oldest first; they count only for alerts
 	alters    int
 	moves     int
-	killed    int // readers that a message has killed
 	failed    map[*reader]bool
 	faults    faults
-	falsePage string // the first alert without a late message
+	alerts    alertCounts
+	untruth   string // the first statement of a console or pager that the auditor found wrong
+
+	isDead      map[string]bool // by queue manager: the script has ended its readers
+	movedToDead int
+
+	killed     map[*reader]bool // by a message
+	poisonAt   *instance        // where a reader last got the poison
+	poisonHops int
+}
+
+func (l *ledger) init(s site, logger hclog.Logger) {
+	l.logger = logger
+	l.expiry = s.expiry
+	l.maxWait = s.maxWait
+	l.failed = map[*reader]bool{}
+	l.isDead = map[string]bool{}
+	l.killed = map[*reader]bool{}
 }
 
 // faults describes the faults that a script has caused. Some targets depend on them.
@@ -58,10 +78,10 @@ func (l *ledger) waits(r *request) bool {
 }
 
 // add records a request before its put, since a reader may get it before the put returns.
-func (l *ledger) add() int {
+func (l *ledger) add(effort float64) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.requests = append(l.requests, request{put: time.Now()})
+	l.requests = append(l.requests, request{put: time.Now(), effort: effort})
 	return len(l.requests) - 1
 }
 
@@ -96,7 +116,32 @@ func (l *ledger) mark(msg *mqengine.Message, change func(*request)) {
 	}
 }
 
-func (l *ledger) excuse(msg *mqengine.Message) { l.mark(msg, func(r *request) { r.excused = true }) }
+// take records a get, and returns the effort of the message.
+func (l *ledger) take(msg *mqengine.Message, byHealthyReader bool) float64 {
+	effort := 1.0
+	l.mark(msg, func(r *request) {
+		effort = r.effort
+		if byHealthyReader {
+			r.taken = time.Now()
+		}
+	})
+	return effort
+}
+
+// hold records that a reader hangs with a message in its hand.
+func (l *ledger) hold(msg *mqengine.Message) {
+	l.mark(msg, func(r *request) {
+		r.held = true
+		r.taken = time.Time{}
+	})
+}
+
+func (l *ledger) backOut(msg *mqengine.Message) {
+	l.mark(msg, func(r *request) {
+		r.backedOut = true
+		r.taken = time.Time{}
+	})
+}
 
 func (l *ledger) read(msg *mqengine.Message, got time.Time, qmgr string) {
 	if _, isRequest := requestNumber(msg); !isRequest {
@@ -104,8 +149,8 @@ func (l *ledger) read(msg *mqengine.Message, got time.Time, qmgr string) {
 	}
 	l.mark(msg, func(r *request) {
 		r.read, r.committed, r.readAt, r.reads = got, time.Now(), qmgr, r.reads+1
-		if wait := got.Sub(r.put); wait > maxWait && !r.excused {
-			l.logger.Info("a request is late", "put", r.put.Format(time.TimeOnly), "wait", wait.Round(time.Second), "sent_to", r.to, "read_at", qmgr)
+		if wait := got.Sub(r.put); wait > l.maxWait && !r.held {
+			l.logger.Info("a request is late", "put", r.put.Format(time.TimeOnly), "wait", wait.Round(time.Second), "sent_to", r.to, "read_at", qmgr, "backed_out", r.backedOut)
 		}
 	})
 }
@@ -134,10 +179,34 @@ func (l *ledger) daemonDisturbed() {
 	l.faults.DaemonDisturbed = true
 }
 
-func (l *ledger) readerKilled() {
+// poisonFound records that a reader got the poison message.
+func (l *ledger) poisonFound(r *reader, kills bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.killed++
+	if l.poisonAt != nil && l.poisonAt != r.at {
+		l.poisonHops++
+	}
+	l.poisonAt = r.at
+	if kills {
+		l.killed[r] = true
+	}
+}
+
+func (l *ledger) setDead(qmgr string, isDead bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.isDead[qmgr] = isDead
+}
+
+// movedTo records the destination of each message in a daemon's unit of work.
+func (l *ledger) movedTo(qmgrs []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, qmgr := range qmgrs {
+		if l.isDead[qmgr] {
+			l.movedToDead++
+		}
+	}
 }
 
 func (l *ledger) moved(n int) {

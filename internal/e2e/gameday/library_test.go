@@ -49,7 +49,7 @@ func (h *host) connectLibrary(ctx context.Context, appl api.Appl) (local.Port, e
 	if err != nil {
 		return nil, err
 	}
-	return &library{conn: conn, host: h, mover: transfer.NewMover(&transferConn{ctx: context.WithoutCancel(ctx), conn: conn}, h.at.name)}, nil
+	return &library{conn: conn, host: h, mover: transfer.NewMover(&transferConn{ctx: context.WithoutCancel(ctx), conn: conn, ledger: h.ledger}, h.at.name)}, nil
 }
 
 func (l *library) Names() (qmgr, qmid string) { return l.conn.QMgr() }
@@ -134,10 +134,12 @@ func (l *library) collect(ctx context.Context, q api.CollectReq) (*api.CollectRe
 // transferConn adapts a connection to an embedded queue manager to transfer.Conn. Like the library's calls, its
 // calls cannot be cancelled.
 type transferConn struct {
-	ctx   context.Context
-	conn  mqengine.Conn
-	names map[uint32]string
-	msg   *mqengine.Message
+	ctx    context.Context
+	conn   mqengine.Conn
+	ledger *ledger
+	names  map[uint32]string
+	msg    *mqengine.Message
+	sentTo []string // the destination of each put in the unit of work
 }
 
 func (c *transferConn) Open(od *mqi.OD, options int32) (uint32, api.OpenResult, error) {
@@ -150,10 +152,16 @@ func (c *transferConn) Open(od *mqi.OD, options int32) (uint32, api.OpenResult, 
 }
 
 func (c *transferConn) Close(h uint32) error { return c.conn.Close(c.ctx, h, 0) }
-func (c *transferConn) Back() error          { return c.conn.Back(c.ctx) }
+
+func (c *transferConn) Back() error {
+	c.sentTo = nil
+	return c.conn.Back(c.ctx)
+}
 
 func (c *transferConn) Commit() error {
 	pause(c.ctx, commitTime)
+	c.ledger.movedTo(c.sentTo)
+	c.sentTo = nil
 	return c.conn.Commit(c.ctx)
 }
 
@@ -195,5 +203,6 @@ func (c *transferConn) Get(h uint32, _ int) (err error) {
 func (c *transferConn) Put(h, from uint32) (string, error) {
 	c.msg.MD.Report &^= transfer.DroppedReports
 	res, err := c.conn.Put(c.ctx, h, c.msg, mqi.PMO{Options: transfer.PutOptions, Context: from})
+	c.sentTo = append(c.sentTo, res.ResolvedQMgrName)
 	return res.ResolvedQMgrName, err
 }

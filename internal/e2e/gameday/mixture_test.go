@@ -3,12 +3,37 @@ package gameday
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 )
 
 // A mixture is a random outage that combines several faults. A play is one run of an outage against a cluster.
+
+// mixtureKind is a family of mixtures. Each kind has its own allowances.
+type mixtureKind struct {
+	prefix   string // of the ids
+	draw     func(seed uint64) *outage
+	entrants []*contender
+	in300    map[target]int // the mixtures in which a contender may miss each target
+}
+
+var mixtureKinds = map[string]*mixtureKind{
+	"plain": {
+		prefix: "m", draw: deployedMixture, entrants: []*contender{byPriority, withBacklog},
+		in300: map[target]int{noHarm: 3, longestWait: 15, promise: 3},
+	},
+	// Its allowances are the misses of the rule with `backlog: true` at commit 74fa06bc.
+	"production": {
+		prefix: "p", draw: productionMixture, entrants: []*contender{withBacklog, asProtect},
+		in300: map[target]int{},
+	},
+}
+
+// allowedMisses is the number of mixtures, out of n, in which a contender may miss a target.
+// It rounds up, because a short run may contain one of the rare misses.
+func (k *mixtureKind) allowedMisses(t target, n int) int { return (k.in300[t]*n + 299) / 300 }
 
 // fault is one way in which an instance can fail. Its function play inflicts the fault on the instance for the
 // duration d.
@@ -67,11 +92,49 @@ func (d mixtureRand) between(least, most time.Duration) time.Duration {
 	return (least + time.Duration(d.Int64N(int64(most-least)))).Round(time.Millisecond)
 }
 
-// mixture returns a random outage: two to four instances at a load of 10 to 85 %, with one to four
-// faults. The faults of one instance follow each other, and those of different instances overlap.
+// mixture returns a random outage: two to four instances at a load of 10 to 85 %, with one to four faults.
 func mixture(seed uint64) *outage {
 	d := mixtureRand{rand.New(rand.NewPCG(seed, 2))}
 	s := site{instances: 2 + d.IntN(3), load: float64(10+d.IntN(76)) / 100, every: d.between(time.Second/2, 2*time.Second)}
+	o := d.outageAt(s, mixtureFaults)
+	o.id = fmt.Sprintf("m%d", seed)
+	return o
+}
+
+// productionMixture returns a mixture whose readers have threads and varying work times. Half of these mixtures each
+// have unequal readers, small queues, urgent requests, and a publication delay.
+func productionMixture(seed uint64) *outage {
+	d := mixtureRand{rand.New(rand.NewPCG(seed, 7))}
+	s := site{instances: 2 + d.IntN(3), load: float64(10+d.IntN(76)) / 100, every: d.between(time.Second/8, time.Second/2), spread: usualSpread}
+	fewest := 2 + d.IntN(5)
+	s.threads = slices.Repeat([]int{fewest}, s.instances)
+	s.readers = s.allThreads() // all instances get the same share, so the load is that of the smallest reader
+	if d.IntN(2) == 0 {
+		s.threads[d.IntN(s.instances)] += 1 + d.IntN(fewest)
+	}
+	traits := fmt.Sprint("threads ", s.threads)
+	if d.IntN(2) == 0 {
+		fillTime := d.between(maxWait/4, 2*maxWait)
+		s.maxDepth = int(fillTime / s.every / time.Duration(s.instances))
+		traits += fmt.Sprintf(", MAXDEPTH(%d)", s.maxDepth)
+	}
+	if d.IntN(2) == 0 {
+		s.urgent = float64(10+d.IntN(41)) / 100
+		traits += fmt.Sprintf(", %.0f %% urgent", 100*s.urgent)
+	}
+	if d.IntN(2) == 0 {
+		s.publishDelay = d.between(0, longestPublishDelay)
+		traits += fmt.Sprint(", published after ", s.publishDelay)
+	}
+	o := d.outageAt(s, append(slices.Clone(mixtureFaults), fault{"loses all threads but one", behaves(threadsLeft(1))}))
+	o.id = fmt.Sprintf("p%d", seed)
+	o.name = traits + "; " + o.name
+	return o
+}
+
+// outageAt draws the arrivals and the faults for a site. The faults of one instance follow each other, and those of
+// different instances overlap.
+func (d mixtureRand) outageAt(s site, faults []fault) *outage {
 	arrivals := []string{"even", "random", "peaked"}[d.IntN(3)]
 	s.randomArrivals = arrivals == "random"
 	names := []string{fmt.Sprintf("%d instances at %.0f %%, %s arrivals every %v", s.instances, 100*s.load, arrivals, s.every)}
@@ -87,7 +150,7 @@ func mixture(seed uint64) *outage {
 	}
 	steps := make([][]step, s.instances)
 	for range 1 + d.IntN(4) {
-		i, f := d.IntN(s.instances), mixtureFaults[d.IntN(len(mixtureFaults))]
+		i, f := d.IntN(s.instances), faults[d.IntN(len(faults))]
 		steps[i] = append(steps[i], step{f, d.between(0, time.Minute), d.between(30*time.Second, 3*time.Minute)})
 		names, s.standby = append(names, fmt.Sprintf("QM%d %s", i+2, f.name)), s.standby || f.name == failsOver
 	}
@@ -99,7 +162,7 @@ func mixture(seed uint64) *outage {
 			}
 		})
 	}
-	return &outage{id: fmt.Sprintf("m%d", seed), name: strings.Join(names, "; "), site: s, mixed: true, script: together(scripts)}
+	return &outage{name: strings.Join(names, "; "), site: s, mixed: true, script: together(scripts)}
 }
 
 // together returns a script that runs several at the same time.

@@ -12,10 +12,11 @@ import (
 	"github.com/situationd/situationd/mqengine/api"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
+	"github.com/situationd/situationd/redistribute"
 )
 
-// This file has the watchdogs that situationd is compared with. Both are our own models, and their commands and
-// moves take no virtual time.
+// This file has the watchdogs that situationd is compared with. Both are our own models, and their commands take
+// no virtual time. A move costs the AMQSCLM model as much as a daemon, and the ideal watchdog nothing.
 
 // Values that IBM's sample AMQSCLM uses.
 const (
@@ -110,7 +111,7 @@ func clmMove(ctx context.Context, p *play, at *instance, conn mqengine.Conn, que
 	if !slices.ContainsFunc(instances, active) {
 		return err
 	}
-	return p.requeue(ctx, conn, queue, mqi.OD{ObjectName: queue}, depth)
+	return p.requeue(ctx, conn, queue, mqi.OD{ObjectName: queue}, depth, moveCost{moveTime, commitTime})
 }
 
 func number(r mqsc.Response, keyword string) int {
@@ -149,7 +150,7 @@ func watchIdeally(ctx context.Context, p *play, at *instance) {
 				}
 				if depth := queues[at][r.queue].CurDepth; lowered[i] && depth > 0 {
 					to := mqi.OD{ObjectName: p.site.queue(i), ObjectQMgrName: p.instances[target].name}
-					err = errors.Join(err, p.requeue(ctx, conn, r.queue, to, min(depth, p.site.maxDepth/2)))
+					err = errors.Join(err, p.requeue(ctx, conn, r.queue, to, min(depth, p.site.maxDepth/2), moveCost{}))
 				}
 			}
 			return err
@@ -171,16 +172,19 @@ func (p *play) setPriority(ctx context.Context, conn mqengine.Conn, queue, prior
 	return err
 }
 
+// moveCost is the virtual time for each moved message, and for the commit of each unit of work.
+type moveCost struct{ message, commit time.Duration }
+
 // requeue gets up to limit messages and puts them to the queue to. It stops at the first message that would be
 // routed back to this queue manager.
-func (p *play) requeue(ctx context.Context, conn mqengine.Conn, from string, to mqi.OD, limit int) error {
+func (p *play) requeue(ctx context.Context, conn mqengine.Conn, from string, to mqi.OD, limit int, cost moveCost) error {
 	in, _, err := conn.Open(ctx, mqi.OD{ObjectName: from}, mqi.MQOO_INPUT_SHARED)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = conn.Close(ctx, in, 0) }() // fails only if the connection is broken
 	own, _ := conn.QMgr()
-	for range limit {
+	for n := range limit {
 		msg, err := conn.Get(ctx, in, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MaxLength: -1})
 		if err != nil {
 			return nil //nolint:nilerr // the queue is empty, or GET is disabled
@@ -192,6 +196,13 @@ func (p *play) requeue(ctx context.Context, conn mqengine.Conn, from string, to 
 			return err
 		}
 		p.ledger.moved(1)
+		spent := cost.message
+		if n%redistribute.UnitSize == 0 {
+			spent += cost.commit
+		}
+		if spent > 0 && !pause(ctx, spent) {
+			return nil
+		}
 	}
 	return nil
 }

@@ -16,11 +16,27 @@ type outage struct {
 	// startsQuiet keeps the sender silent until the script's first silence ends.
 	startsQuiet bool
 
+	// entrants are the contenders that play it unless the flags name others; nil means the usual ones.
+	entrants []*contender
+	seeds    int // it is played with so many seeds; 0 means one
+	cost     cost
+	mixed    bool // it is a random mixture
+
+	// The other fields add targets, or limit them.
 	noneLate     bool // no request may be late, whatever the other plays show
-	nothingMoves bool
+	nothingMoves bool // unless the rule moves early
 	noWitness    bool // no peer answers, so `by: put` does not act
-	mixed        bool // it is a random mixture
-	cost         cost
+	overflows    bool // a queue is full from the start, so the promise does not cover dead letters
+	sparesDead   bool // no message may move to a dead reader
+	warns        bool // late requests need only an alert
+	maxAlters    int  // 0 means any number
+	// simpleDeath is set if one steady reader dies without a backlog, and capacity remains. A rule that moves early
+	// must then be as quick as the AMQSCLM model at 10 s.
+	simpleDeath bool
+	// within limits the waits under a rule that moves early, apart from the requests in the reader's hand.
+	within time.Duration
+	// aim is set if the targets on waits are only printed. It is the longest wait that we would like to see.
+	aim time.Duration
 }
 
 // cost determines which runs skip an outage, unless -outages names it.
@@ -32,7 +48,10 @@ const (
 	huge       // `make gameday` leaves it out too
 )
 
-const outageTime = 4 * time.Minute
+const (
+	outageTime = 4 * time.Minute
+	quickWait  = 3 * time.Second // the cost of a dead reader under a rule that moves early
+)
 
 func oneReaderDies(d time.Duration) func(*play) {
 	return func(p *play) { p.fail(p.instances[0], dead, d) }
@@ -55,6 +74,18 @@ func allReadersDie(p *play) {
 	p.setReaders(steady, p.instances...)
 }
 
+// restartInTurn stops the reader of each instance for the time down, with a gap before the next.
+func restartInTurn(stopped *behavior, rounds int, down, gap time.Duration) func(*play) {
+	return func(p *play) {
+		for range rounds {
+			for _, in := range p.instances {
+				p.fail(in, stopped, down)
+				p.wait(gap)
+			}
+		}
+	}
+}
+
 func firstReader(b *behavior, d time.Duration) func(*play) {
 	return func(p *play) { p.fail(p.instances[0], b, d) }
 }
@@ -65,18 +96,18 @@ var (
 	unselected = mqi.MsgId{'O', 'L', 'D'}
 )
 
-var outages = slices.Concat(failures, workloads)
+var outages = slices.Concat(failures, workloads, production, hazards)
 
 // failures are outages of readers, hosts and daemons at the usual load.
 var failures = []*outage{
-	{id: "1a", name: "one reader dies for ten minutes", noneLate: true, script: oneReaderDies(10 * time.Minute)},
-	{id: "1b", name: "the same without MONQ", noneLate: true, site: site{noMonQ: true}, script: oneReaderDies(10 * time.Minute)},
-	{id: "2a", name: "a server with 3 of 6 queues dies", noneLate: true, site: site{queues: 6, every: 4 * time.Second}, script: serverDies(outageTime)},
+	{id: "1a", name: "one reader dies for ten minutes", noneLate: true, simpleDeath: true, within: quickWait, script: oneReaderDies(10 * time.Minute)},
+	{id: "1b", name: "the same without MONQ", noneLate: true, simpleDeath: true, site: site{noMonQ: true}, script: oneReaderDies(10 * time.Minute)},
+	{id: "2a", name: "a server with 3 of 6 queues dies", noneLate: true, simpleDeath: true, site: site{queues: 6, every: 4 * time.Second}, script: serverDies(outageTime)},
 	{
 		id: "2b", name: "a server with 300 of 600 queues dies", noneLate: true, cost: large,
 		site: site{queues: 600, every: 10 * time.Second}, script: serverDies(2 * time.Minute),
 	},
-	{id: "3", name: "a host is lost; later a reader dies elsewhere", noneLate: true, site: site{instances: 3}, script: func(p *play) {
+	{id: "3", name: "a host is lost; later a reader dies elsewhere", noneLate: true, simpleDeath: true, site: site{instances: 3}, script: func(p *play) {
 		p.loseHost(p.instances[2])
 		p.wait(2 * time.Minute)
 		p.fail(p.instances[0], dead, outageTime)
@@ -87,12 +118,7 @@ var failures = []*outage{
 	{id: "5b", name: "the same, backing out what it got", noneLate: true, script: firstReader(backoutLoop, 6*time.Minute)},
 	{id: "6a", name: "a reader hangs with the queue open", script: func(p *play) { p.hang(p.instances[0], 6*time.Minute) }},
 	{id: "6b", name: "a reader is too slow", script: firstReader(slow(10), 6*time.Minute)},
-	{id: "7", name: "a rolling restart of all readers", noneLate: true, site: site{instances: 3}, nothingMoves: true, script: func(p *play) {
-		for _, in := range p.instances {
-			p.fail(in, dead, maxWait/4)
-			p.wait(5 * time.Second)
-		}
-	}},
+	{id: "7", name: "a rolling restart of all readers", noneLate: true, site: site{instances: 3}, nothingMoves: true, script: restartInTurn(dead, 1, maxWait/4, 5*time.Second)},
 	{id: "8a", name: "readers poll, also in a quiet minute; one dies", noneLate: true, readers: quickPolls, script: func(p *play) {
 		p.silence(time.Minute)
 		p.wait(time.Minute)
@@ -154,9 +180,9 @@ var failures = []*outage{
 		p.restart(p.instances[0].member, 10*time.Second)
 		p.fail(p.instances[0], dead, 3*time.Minute)
 	}},
-	{id: "13a", name: "one reader dies behind a clustered alias", noneLate: true, site: site{alias: true}, script: oneReaderDies(10 * time.Minute)},
+	{id: "13a", name: "one reader dies behind a clustered alias", noneLate: true, within: quickWait, site: site{alias: true}, script: oneReaderDies(10 * time.Minute)},
 	{id: "13b", name: "all readers die behind a clustered alias", cost: large, site: site{alias: true, instances: 3}, script: allReadersDie},
-	{id: "14a", name: "a reader dies while a full repository is down", noneLate: true, script: func(p *play) {
+	{id: "14a", name: "a reader dies while a full repository is down", noneLate: true, simpleDeath: true, script: func(p *play) {
 		p.check(p.repositories[0].stop())
 		p.fail(p.instances[0], dead, outageTime)
 		p.check(p.repositories[0].start(p.ctx))

@@ -62,14 +62,14 @@ func newPlay(ctx context.Context, t *testing.T, s site, c *contender, dir string
 	if *verbose && chosen(c) {
 		p.logger = hclog.New(&hclog.LoggerOptions{Level: hclog.Debug, Output: os.Stderr, TimeFormat: "15:04:05.000"})
 	}
-	p.ledger = ledger{logger: p.logger, expiry: s.expiry, failed: map[*reader]bool{}}
+	p.ledger.init(p.site, p.logger)
 	p.sender.gap.Store(int64(p.site.every))
 	return p
 }
 
 // playOnce plays an outage. It begins at 01:00:00 on the virtual clock for every contender. phase, from 0 to 1,
 // places that moment between two of the contender's samples.
-// The result is passed to record and not returned, because a failed check of the console ends the test.
+// The result is passed to record and not returned, because a failed check in the play ends the test.
 func playOnce(t *testing.T, o *outage, c *contender, phase float64, seed uint64, record func(result)) {
 	dir := scratch(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -79,11 +79,15 @@ func playOnce(t *testing.T, o *outage, c *contender, phase float64, seed uint64,
 		defer cancel()
 		readers := cmp.Or(o.readers, steady)
 		p.sender.random = rand.New(rand.NewPCG(seed, 3))
+		p.sender.traits = rand.New(rand.NewPCG(seed, 5))
 		p.sender.silent.Store(o.startsQuiet)
 		p.prepare(readers, phase, rand.New(rand.NewPCG(seed, 1)))
+		if p.site.spread > 0 { // a fault must not always hit the same moment of a second
+			p.wait(time.Duration(rand.New(rand.NewPCG(seed, 6)).Int64N(int64(time.Second))))
+		}
 		p.logger.Info("the outage begins")
 		o.script(p)
-		p.wait(leadTime)
+		p.wait(cmp.Or(p.site.lead, leadTime))
 		p.sender.stop()
 		var from time.Time
 		if readers.period > 0 { // a watchdog needs three polls to learn their period
@@ -93,26 +97,37 @@ func playOnce(t *testing.T, o *outage, c *contender, phase float64, seed uint64,
 	})
 }
 
+// playAlone plays an outage outside of a game. It checks only the targets on alerts and consoles.
+func playAlone(t *testing.T, o *outage, c *contender, phase float64, seed uint64) (res result) {
+	playOnce(t, o, c, phase, seed, func(r result) { res = r })
+	if c.targets != noTargets {
+		for _, m := range res.truthMisses() {
+			t.Errorf("%s missed %v", c.name, m)
+		}
+	}
+	return res
+}
+
 // prepare builds the cluster, starts readers, sender and watchdogs, and returns when the outage is due.
 func (p *play) prepare(readers *behavior, phase float64, random *rand.Rand) {
 	c := p.contender
 	lead := leadTime + time.Duration(p.site.instances)*sampleInterval
 	ahead := lead + c.warmUp
-	if c.interval > 0 {
+	if interval := c.intervalAt(p.site); interval > 0 {
 		// AMQSCLM's start delay equals the sample interval of the other contenders, so it does not change their phase.
-		sinceTick := clmStartDelay + time.Duration(phase*float64(c.interval))
-		ahead = sinceTick + (ahead-sinceTick+c.interval-1)/c.interval*c.interval
+		sinceTick := clmStartDelay + time.Duration(phase*float64(interval))
+		ahead = sinceTick + (ahead-sinceTick+interval-1)/interval*interval
 	}
-	p.wait(time.Until(p.begin.Add(-ahead - 20*time.Second)))
+	p.wait(time.Until(p.begin.Add(-ahead - p.site.formingTime() - 10*time.Second)))
 	p.build()
 	for _, in := range p.instances {
 		if p.site.reserve && in.index == p.site.instances-1 {
 			readers = dead
 		}
-		p.setReaders(readers, in)
+		p.setBehavior(readers, in.readers)
 	}
 	p.sender.start(p.ctx, func(ctx context.Context) {
-		if pause(ctx, time.Until(p.begin.Add(-lead))) {
+		if pause(ctx, time.Until(p.begin.Add(-cmp.Or(p.site.lead, lead)))) {
 			p.send(ctx)
 		}
 	})
@@ -150,7 +165,7 @@ func scratch(t *testing.T) string {
 func (p *play) build() {
 	network := transport.NewMemory(transport.Options{Protocol: transport.ProtocolChannel})
 	join := func(name, repository string, commands ...string) *member {
-		m, err := newMember(p.ctx, network, name, repository, commands...)
+		m, err := p.site.newMember(p.ctx, network, name, repository, commands...)
 		if err != nil {
 			p.t.Fatalf("create %s: %v", name, err)
 		}
@@ -172,7 +187,7 @@ func (p *play) build() {
 		}
 		in.member = join(fmt.Sprintf("QM%d", n+2), "FR1", append(p.site.definitions(in.priority), grants...)...)
 		for i := range p.site.queues {
-			in.readers = append(in.readers, &reader{play: p, at: in, queue: p.site.base(i)})
+			in.readers = append(in.readers, newReader(p, in, p.site.base(i)))
 		}
 		for len(in.hosts) == 0 || p.site.standby && len(in.hosts) < 2 {
 			h := &host{at: in, number: len(in.hosts), ledger: &p.ledger, lan: p.lan, instantCommands: p.contender.instantCommands}
@@ -180,7 +195,7 @@ func (p *play) build() {
 		}
 		p.instances = append(p.instances, in)
 	}
-	p.wait(10 * time.Second) // the cluster forms
+	p.wait(p.site.formingTime())
 }
 
 // startWatchdogs starts the contender on each instance. The first starts at once, so that the phase of the outage
@@ -219,7 +234,7 @@ func (p *play) close() {
 		p.stopDaemons(in)
 		<-in.lastJob
 		for _, r := range in.readers {
-			r.process.stop()
+			r.stop()
 		}
 	}
 	for _, m := range p.members() {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -25,19 +26,23 @@ func writeRows(w io.Writer, format string, seed uint64, games []*game) error {
 	}
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	for _, g := range games {
-		fmt.Fprintf(table, "\n%s: %s (%d requests)\n", g.id, g.name, g.rows[0].Requests)
-		fmt.Fprintln(table, "  CONTENDER\tLATE\tLONGEST\tMEAN\tEXCUSED\tFAILED PUTS\tDEAD LETTERS\tDEAD READERS\tMOVED\tALTERS\tPERSON")
+		fmt.Fprintf(table, "\n%s: %s (%d requests, seed %d)\n", g.id, g.name, g.rows[0].Requests, g.seed)
+		fmt.Fprintln(table, "  CONTENDER\tLATE\tLONGEST\tMEAN\tNOT BACKED OUT\tEXCUSED\tFAILED PUTS\tDEAD LETTERS\tDEAD READERS\tMOVED\tALTERS\tPERSON\tPAGES\tFALSE\tWARNINGS")
 		for _, r := range g.rows {
-			fmt.Fprintf(table, "  %s\t%d\t%.0fs\t%.1fs\t%d\t%d\t%d\t%d\t%d\t%d\t%d", r.Contender, r.Late, r.LongestWait, r.MeanWait,
-				r.Excused, r.FailedPuts, r.DeadLetters, r.DeadReaders, r.Moved, r.Alters, r.NeedPerson)
-			for _, m := range r.Misses {
-				fmt.Fprintf(table, "  MISSED %s", m.Target)
+			rest := r.withoutBackedOut()
+			fmt.Fprintf(table, "  %s\t%d\t%.1fs\t%.1fs\t%d, %.1fs", r.Contender, r.Late, r.LongestWait, r.MeanWait, rest.Late, rest.LongestWait)
+			for _, n := range []int{r.Excused, r.FailedPuts, r.DeadLetters, r.DeadReaders, r.Moved, r.Alters, r.NeedPerson, r.Pages, r.FalsePages, r.Warnings} {
+				fmt.Fprintf(table, "\t%d", n)
+			}
+			for _, name := range targetsOf(r.Misses) {
+				fmt.Fprintf(table, "  MISSED %s", name)
 			}
 			fmt.Fprintln(table)
 		}
 	}
-	fmt.Fprintf(table, "\nLATE: requests that waited longer than %v. EXCUSED: backed out, held by a hanging reader, or on a lost host.\n", maxWait)
-	fmt.Fprintf(table, "Phases played: %d; each figure is the worst. Seed %d.\n", *phaseCount, seed)
+	fmt.Fprintln(table, "\nLATE: waited longer than max_wait, expired, or became a dead letter. EXCUSED: held by a hanging reader, or on a lost host.")
+	fmt.Fprintln(table, "NOT BACKED OUT: late requests and the longest wait, without the requests that a reader backed out. FALSE: false pages.")
+	fmt.Fprintf(table, "Phases played: %d; each figure is the worst.\n", *phaseCount)
 	return table.Flush()
 }
 
@@ -46,34 +51,65 @@ func tableHead(columns ...string) string {
 	return "| " + strings.Join(columns, " | ") + " |\n|" + strings.Repeat("---|", len(columns))
 }
 
-// markdown returns the table of docs/performance.md: one line for each outage.
+// markdown returns the tables of docs/performance.md: one line for each outage, with the worst of its seeds. A new
+// table begins where the contenders change.
 func markdown(games []*game) string {
-	columns := []string{"", "outage"}
-	for _, r := range games[0].rows {
-		columns = append(columns, r.Contender)
-	}
 	var b strings.Builder
-	b.WriteString(tableHead(columns...))
-	for _, g := range games {
-		fmt.Fprintf(&b, "\n| %s | %s |", g.id, g.name)
+	var head string
+	for i, g := range games {
+		if i > 0 && games[i-1].outage == g.outage {
+			continue
+		}
+		columns := []string{"", "outage"}
+		line := fmt.Sprintf("| %s | %s |", g.id, g.name)
 		for _, r := range g.rows {
-			fmt.Fprintf(&b, " %d, %.0f s, %.0f s", r.Late, r.LongestWait, r.MeanWait)
-			for n, count := range []int{r.Excused, r.FailedPuts, r.DeadLetters, r.DeadReaders, r.NeedPerson} {
-				if count > 0 {
-					fmt.Fprintf(&b, ", %d %c", count, "EFDRP"[n])
-				}
-			}
-			b.WriteString(" |")
+			columns = append(columns, r.Contender)
+			line += " " + worstOf(games, g.outage, r.contender).cell() + " |"
+		}
+		if next := tableHead(columns...); next != head {
+			head = next
+			b.WriteString("\n" + head + "\n")
+		}
+		b.WriteString(line + "\n")
+	}
+	return strings.TrimPrefix(b.String(), "\n")
+}
+
+// worstOf merges the results of a contender in all games of one outage.
+func worstOf(games []*game, o *outage, c *contender) *result {
+	worst := new(result)
+	for _, g := range games {
+		if r := g.resultOf(c); r != nil && g.outage == o {
+			worst.mergeWorst(r)
 		}
 	}
-	return b.String() + "\n"
+	return worst
+}
+
+func (r *result) cell() string {
+	text := fmt.Sprintf("%d, %.0f s, %.0f s%s", r.Late, r.LongestWait, r.MeanWait, r.backedOutNote())
+	for n, count := range []int{r.Excused, r.FailedPuts, r.DeadLetters, r.DeadReaders, r.NeedPerson, r.Pages, r.FalsePages} {
+		if count > 0 {
+			text += fmt.Sprintf(", %d %c", count, "EFDRPAX"[n])
+		}
+	}
+	return text
+}
+
+// backedOutNote returns the late requests and the longest wait without the backed-out requests, if those waited longest.
+func (r *result) backedOutNote() string {
+	rest := r.withoutBackedOut()
+	if math.Round(rest.LongestWait) == math.Round(r.LongestWait) {
+		return ""
+	}
+	return fmt.Sprintf(" (%d, %.0f s)", rest.Late, rest.LongestWait)
 }
 
 // headline returns the small table of the README, or nothing if one of its plays is missing.
 func headline(games []*game) string {
-	entrants := []*contender{noWatchdog, clmFast, byPriority, withBacklog}
+	entrants := []*contender{noWatchdog, clmFast, clmFastest, asProtect}
 	var b strings.Builder
-	b.WriteString("\n" + tableHead("late requests, longest wait", "no watchdog", clmFast.name, "situationd, 10 s", "situationd with `backlog`, 10 s"))
+	b.WriteString("\n" + tableHead("late requests, longest wait", "no watchdog", clmFast.name, clmFastest.name, "situationd"))
 	for _, line := range []struct{ id, name string }{
 		{"1a", "a reader dies"}, {"6a", "a reader hangs"}, {"22", "a reader is five times slower"},
 		{"15a", "all is well, with peaks"}, {"16", "a message kills its reader"},
@@ -85,7 +121,7 @@ func headline(games []*game) string {
 				return ""
 			}
 			r := games[i].resultOf(c)
-			fmt.Fprintf(&b, " %d, %.0f s", r.Late, r.LongestWait)
+			fmt.Fprintf(&b, " %d, %.0f s%s", r.Late, r.LongestWait, r.backedOutNote())
 			if r.DeadReaders > 0 {
 				fmt.Fprintf(&b, "; %d of %d readers dead", r.DeadReaders, games[i].site.instances)
 			}
@@ -124,7 +160,7 @@ func draw(rows []*row) []byte {
 	text(plotLeft+plotWidth/2, y(0)+38, "middle", ink, "minutes since the reader died")
 	line(maxWait.Seconds(), `stroke="#6e7781" stroke-dasharray="4 4"`)
 	text(x(9.8*60), y(maxWait.Seconds())-5, "end", ink, "max_wait")
-	colors := map[string]string{noWatchdog.name: "#c2410c", clmDefault.name: "#8250df", byPriority.name: "#0969da"}
+	colors := map[string]string{noWatchdog.name: "#c2410c", clmDefault.name: "#8250df", asProtect.name: "#0969da"}
 	legend := plotTop + 20
 	for _, r := range rows {
 		color, shown := colors[r.Contender]

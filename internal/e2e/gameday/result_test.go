@@ -1,6 +1,7 @@
 package gameday
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"time"
@@ -13,90 +14,186 @@ import (
 // that is committed.
 type result struct {
 	Requests    int     `json:"requests"`
-	Late        int     `json:"late"`
+	Late        int     `json:"late"` // includes dead letters and expired requests
 	LongestWait float64 `json:"longest_wait_s"`
 	MeanWait    float64 `json:"mean_wait_s"`
-	// Excused counts the requests that a reader backed out or hung with, and those on a lost host.
-	// Their waits do not count.
+	// NotBackedOut has these three figures without the backed-out requests; nil if there are none.
+	NotBackedOut *waitFigures `json:"not_backed_out,omitempty"`
+	// Excused counts the requests that no watchdog can reach: those in the hand of a hanging reader, and those
+	// on a lost host. Their waits do not count.
 	Excused     int `json:"excused"`
 	FailedPuts  int `json:"failed_puts"`
 	DeadLetters int `json:"dead_letters"`
 	DeadReaders int `json:"dead_readers"` // killed by a message
+	PoisonHops  int `json:"poison_hops,omitempty"`
 	Moved       int `json:"moved"`
+	MovedToDead int `json:"moved_to_dead_readers,omitempty"` // by a daemon
 	Alters      int `json:"alters"`
 	// NeedPerson counts the instances that have a reader and are still lowered after quietTime.
-	NeedPerson  int `json:"person_needed"`
-	LostOrTwice int `json:"lost_or_read_twice,omitempty"`
-	Premature   int `json:"premature_changes,omitempty"` // see expectNoChange
+	NeedPerson  int    `json:"person_needed"`
+	LostOrTwice int    `json:"lost_or_read_twice,omitempty"`
+	Premature   int    `json:"premature_changes,omitempty"` // see expectNoChange
+	Untruth     string `json:"untruth,omitempty"`           // see auditor.reject
+	alertCounts
 	faults
 
 	waits []float64 // for each second of the outage, the wait of the oldest request in seconds
 }
 
+// waitFigures summarizes the waits of some requests.
+type waitFigures struct {
+	Late        int     `json:"late"`
+	LongestWait float64 `json:"longest_wait_s"`
+	MeanWait    float64 `json:"mean_wait_s"`
+}
+
+func (r *result) setFigures(f waitFigures) {
+	r.Late = f.Late
+	r.LongestWait = f.LongestWait
+	r.MeanWait = f.MeanWait
+}
+
+// withoutBackedOut returns the result for the requests that no reader backed out. It accepts nil.
+func (r *result) withoutBackedOut() *result {
+	if r == nil || r.NotBackedOut == nil {
+		return r
+	}
+	out := *r
+	out.setFigures(*r.NotBackedOut)
+	return &out
+}
+
+func worstFigures(a, b *result) waitFigures {
+	return waitFigures{max(a.Late, b.Late), max(a.LongestWait, b.LongestWait), max(a.MeanWait, b.MeanWait)}
+}
+
 // mergeWorst keeps the worse value of r and o in each column.
 func (r *result) mergeWorst(o *result) {
 	if o.LongestWait >= r.LongestWait {
-		r.LongestWait, r.waits = o.LongestWait, o.waits
+		r.waits = o.waits
 	}
-	r.Requests, r.faults = o.Requests, o.faults
-	r.Late, r.MeanWait, r.Excused = max(r.Late, o.Late), max(r.MeanWait, o.MeanWait), max(r.Excused, o.Excused)
-	r.FailedPuts, r.DeadLetters, r.DeadReaders = max(r.FailedPuts, o.FailedPuts), max(r.DeadLetters, o.DeadLetters), max(r.DeadReaders, o.DeadReaders)
-	r.Moved, r.Alters, r.NeedPerson = max(r.Moved, o.Moved), max(r.Alters, o.Alters), max(r.NeedPerson, o.NeedPerson)
-	r.LostOrTwice, r.Premature = max(r.LostOrTwice, o.LostOrTwice), max(r.Premature, o.Premature)
+	if r.NotBackedOut != nil || o.NotBackedOut != nil {
+		worst := worstFigures(r.withoutBackedOut(), o.withoutBackedOut())
+		r.NotBackedOut = &worst
+	}
+	r.setFigures(worstFigures(r, o))
+	r.Requests = o.Requests
+	r.faults = o.faults
+	r.Untruth = cmp.Or(r.Untruth, o.Untruth)
+	others := o.counters()
+	for i, n := range r.counters() {
+		*n = max(*n, *others[i])
+	}
+}
+
+func (r *result) counters() []*int {
+	return []*int{
+		&r.Excused, &r.FailedPuts, &r.DeadLetters, &r.DeadReaders, &r.PoisonHops, &r.Moved, &r.MovedToDead, &r.Alters,
+		&r.NeedPerson, &r.LostOrTwice, &r.Premature, &r.Pages, &r.FalsePages, &r.Warnings,
+	}
 }
 
 // finish waits up to quietTime for the cluster to be restored, and computes the result. It ignores the waits of
 // requests that were put before from.
-func (p *play) finish(from time.Time) (res result) {
-	end, queued := time.Now(), 0
-	for {
-		res.NeedPerson, res.DeadLetters, queued = p.inspect()
-		if _, waiting := p.ledger.oldestWait(); res.NeedPerson == 0 && !waiting || time.Since(end) > quietTime {
+func (p *play) finish(from time.Time) result {
+	end := time.Now()
+	lowered, deadLetters, queued := p.inspect()
+	for time.Since(end) <= quietTime {
+		if _, waiting := p.ledger.oldestWait(); lowered == 0 && !waiting {
 			break
 		}
 		p.wait(sampleInterval)
+		lowered, deadLetters, queued = p.inspect()
 	}
-	l := &p.ledger
+	res := p.ledger.summarize(p.begin, from, end, queued)
+	res.NeedPerson = lowered
+	res.DeadLetters = deadLetters
+	res.Premature = p.premature
+	return res
+}
+
+// summarize returns the ledger's part of a result. queued is the number of messages that are still on the queues.
+func (l *ledger) summarize(begin, from, end time.Time, queued int) result {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	res.Requests, res.Moved, res.Alters, res.DeadReaders = len(l.requests), l.moves, l.alters, l.killed
-	res.Premature, res.faults = p.premature, l.faults
-	res.waits = make([]float64, end.Sub(p.begin)/time.Second)
-	var unread, counted int
+	res := result{
+		Requests: len(l.requests), Moved: l.moves, MovedToDead: l.movedToDead, Alters: l.alters, DeadReaders: len(l.killed),
+		PoisonHops: l.poisonHops, Untruth: l.untruth, alertCounts: l.alerts, faults: l.faults,
+		waits: make([]float64, end.Sub(begin)/time.Second),
+	}
+	var all, notBackedOut tally
+	var unread int
 	for i := range l.requests {
 		r := &l.requests[i]
 		if r.reads > 1 || r.reads == 1 && r.dead {
 			res.LostOrTwice++
 		}
-		until := r.read
 		if l.waits(r) {
-			unread, until = unread+1, time.Now()
-		} else if l.expired(r) {
-			until = r.put.Add(l.expiry)
+			unread++
 		}
 		switch {
 		case r.to == "":
 			res.FailedPuts++
-		case r.excused, r.gone && r.reads == 0:
+		case r.held, r.gone && r.reads == 0:
 			res.Excused++
-		case !r.dead && !r.put.Before(from):
-			counted++
-			res.count(r.put.Sub(p.begin), until.Sub(r.put))
+		case !r.put.Before(from):
+			all.add(l, r)
+			if !r.backedOut {
+				notBackedOut.add(l, r)
+			}
+			res.plot(r.put.Sub(begin), l.waitOf(r))
 		}
 	}
 	res.LostOrTwice += max(unread-queued, 0)
-	res.LongestWait, res.MeanWait = tenths(res.LongestWait), tenths(res.MeanWait/float64(max(counted, 1)))
+	res.setFigures(all.figures())
+	if all != notBackedOut {
+		figures := notBackedOut.figures()
+		res.NotBackedOut = &figures
+	}
 	return res
+}
+
+// waitOf returns how long a request has waited. A dead letter has no wait.
+func (l *ledger) waitOf(r *request) time.Duration {
+	switch {
+	case r.dead:
+		return 0
+	case l.waits(r):
+		return time.Since(r.put)
+	case l.expired(r):
+		return l.expiry
+	}
+	return r.read.Sub(r.put)
+}
+
+// tally adds up waits.
+type tally struct {
+	count, late  int
+	sum, longest time.Duration
+}
+
+func (t *tally) add(l *ledger, r *request) {
+	if r.dead {
+		t.late++
+		return
+	}
+	wait := l.waitOf(r)
+	if wait > l.maxWait || l.expired(r) {
+		t.late++
+	}
+	t.count++
+	t.sum += wait
+	t.longest = max(t.longest, wait)
+}
+
+func (t *tally) figures() waitFigures {
+	return waitFigures{t.late, tenths(t.longest.Seconds()), tenths(t.sum.Seconds() / float64(max(t.count, 1)))}
 }
 
 func tenths(x float64) float64 { return math.Round(x*10) / 10 }
 
-// count adds the wait of a request. put is the time of its put, relative to the start of the outage.
-func (r *result) count(put, wait time.Duration) {
-	if wait > maxWait {
-		r.Late++
-	}
-	r.LongestWait, r.MeanWait = max(r.LongestWait, wait.Seconds()), r.MeanWait+wait.Seconds()
+// plot adds a request to waits. put is the time of its put, relative to the start of the outage.
+func (r *result) plot(put, wait time.Duration) {
 	for s := max(0, int(put/time.Second)); s < len(r.waits) && time.Duration(s)*time.Second <= put+wait; s++ {
 		r.waits[s] = max(r.waits[s], float64(s)-put.Seconds())
 	}

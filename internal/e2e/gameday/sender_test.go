@@ -5,11 +5,20 @@ import (
 	"context"
 	"math/rand/v2"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
+)
+
+const (
+	urgentPriority = 7
+	bystanderEvery = time.Second / 2
+	// burstTime is the shortest pause of a sender that puts more often. Its requests then share the batches of the
+	// channels, which saves real time.
+	burstTime = 10 * time.Millisecond
 )
 
 // requestID is the CorrelId of all requests. Readers select by it, so they never get any other message.
@@ -31,9 +40,20 @@ func requestNumber(msg *mqengine.Message) (n int, isRequest bool) {
 // only on the seed and the script, so every contender gets the same arrivals.
 type sender struct {
 	process
-	random *rand.Rand
+	random *rand.Rand // draws the times
 	silent atomic.Bool
 	gap    atomic.Int64 // the mean time between two requests to one queue
+
+	mu     sync.Mutex // a script can put requests too
+	traits *rand.Rand
+}
+
+// drawTraits returns the effort of the next request, and whether it has a higher priority.
+func (s *sender) drawTraits(at site) (effort float64, urgent bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	effort = 1 + at.spread*(2*s.traits.Float64()-1)
+	return effort, s.traits.Float64() < at.urgent
 }
 
 // send puts requests until ctx ends. Each round puts one request on each queue, in random order.
@@ -49,14 +69,20 @@ func (p *play) send(ctx context.Context) {
 				return err
 			}
 		}
-		for round := []int(nil); pause(ctx, time.Until(next)); round = round[1:] {
+		main := p.site.mainQueues()
+		bystanderDue := next
+		for round := []int(nil); p.awaitArrival(ctx, next); round = round[1:] {
 			if len(round) == 0 {
-				round = s.random.Perm(len(handles))
+				round = s.random.Perm(main)
+			}
+			if p.site.bystander && !next.Before(bystanderDue) {
+				p.request(calls, conn, handles[main])
+				bystanderDue = next.Add(bystanderEvery)
 			}
 			if !s.silent.Load() {
 				p.request(calls, conn, handles[round[0]])
 			}
-			gap := float64(s.gap.Load()) / float64(len(handles))
+			gap := float64(s.gap.Load()) / float64(main)
 			if p.site.randomArrivals {
 				gap *= s.random.ExpFloat64()
 			}
@@ -66,10 +92,23 @@ func (p *play) send(ctx context.Context) {
 	}))
 }
 
+// awaitArrival waits until a request is due. It returns false if ctx ends first.
+func (p *play) awaitArrival(ctx context.Context, due time.Time) bool {
+	wait := time.Until(due)
+	if p.site.every >= burstTime {
+		return pause(ctx, wait)
+	}
+	return wait <= 0 || pause(ctx, max(wait, burstTime))
+}
+
 // request puts one request and records it. A put that fails is not repeated.
 func (p *play) request(ctx context.Context, conn mqengine.Conn, queue mqengine.Handle) {
-	n := p.ledger.add()
+	effort, urgent := p.sender.drawTraits(p.site)
+	n := p.ledger.add(effort)
 	msg := newMessage(requestID, "#"+strconv.Itoa(n))
+	if urgent {
+		msg.MD.Priority = urgentPriority
+	}
 	if p.site.expiry > 0 {
 		msg.MD.Expiry = int32(p.site.expiry / (time.Second / 10))
 	}

@@ -24,21 +24,62 @@ type site struct {
 	standby   bool // each instance has a second host
 	protected bool // situationd protect has stored the rule
 	reserve   bool // the last instance has a lower CLWLPRTY, and never a reader
+	bystander bool // a second queue has little traffic on the same channels, and its readers never fail
+
+	maxWait      time.Duration // of the rule; 0 means a minute
+	publishDelay time.Duration // until a change reaches the full repositories
 
 	every          time.Duration // between two requests to one queue
 	randomArrivals bool          // every is the mean of an exponential distribution
 	expiry         time.Duration // of each request; 0 means none
-	load           float64       // the arrivals as a share of the readers' capacity
-	readers        int           // the readers of one queue that load refers to; 0 means one for each instance
+	lead           time.Duration // the traffic before and after the outage, if it is shorter than usual
+	urgent         float64       // the share of the requests that have a higher priority
+
+	threads []int   // of each reader, by instance; the last figure repeats, and none means one thread
+	spread  float64 // a work time differs from the mean by up to this share
+	load    float64 // the arrivals as a share of the readers' capacity
+	readers int     // the threads of one queue that load refers to; 0 means all
 }
 
 func (s site) withDefaults() site {
 	s.instances, s.queues, s.maxDepth = max(s.instances, 2), max(s.queues, 1), cmp.Or(s.maxDepth, 5000)
-	s.every, s.load, s.readers = cmp.Or(s.every, 2*time.Second), cmp.Or(s.load, 0.3), cmp.Or(s.readers, s.instances)
+	s.every = cmp.Or(s.every, 2*time.Second)
+	s.load = cmp.Or(s.load, 0.3)
+	s.readers = cmp.Or(s.readers, s.allThreads())
+	s.maxWait = cmp.Or(s.maxWait, maxWait)
+	if s.bystander {
+		s.queues++
+	}
 	return s
 }
 
-// workTime is the time that a healthy reader needs for one request.
+// mainQueues is the number of queues without the bystander, which is the last queue.
+func (s site) mainQueues() int {
+	if s.bystander {
+		return s.queues - 1
+	}
+	return s.queues
+}
+
+// threadsAt returns the number of threads of each reader of an instance.
+func (s site) threadsAt(instance int) int {
+	if len(s.threads) == 0 {
+		return 1
+	}
+	return s.threads[min(instance, len(s.threads)-1)]
+}
+
+func (s site) allThreads() (n int) {
+	for i := range s.instances {
+		n += s.threadsAt(i)
+	}
+	return n
+}
+
+// formingTime is the time after which all members know the cluster. A new member needs several publications.
+func (s site) formingTime() time.Duration { return 10*time.Second + 4*s.publishDelay }
+
+// workTime is the mean time that a healthy thread needs for one request.
 func (s site) workTime() time.Duration {
 	return time.Duration(s.load * float64(s.readers) * float64(s.every))
 }

@@ -63,8 +63,8 @@ func TestSurveyChangesNothing(t *testing.T) {
 				instant.instantCommands = true
 				var alone, beside []result
 				for range surveyRounds {
-					playOnce(t, o, &instant, phases[1], seed, func(r result) { alone = append(alone, r) })
-					playOnce(t, o, withSurvey(&instant), phases[1], seed, func(r result) { beside = append(beside, r) })
+					alone = append(alone, playAlone(t, o, &instant, phases[1], seed))
+					beside = append(beside, playAlone(t, o, withSurvey(&instant), phases[1], seed))
 					if t.Failed() || shareResult(alone, beside) {
 						return
 					}

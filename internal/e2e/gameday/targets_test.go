@@ -18,6 +18,13 @@ const (
 	noDamage    target = "no damage"
 	nothingLost target = "nothing lost"
 	restored    target = "restored"
+	quick       target = "quick"
+	noFalsePage target = "no false page"
+	noPage      target = "no page"
+	warned      target = "warned"
+	truthful    target = "true console"
+	oneHop      target = "one hop"
+	aim         target = "aim"
 )
 
 // targetSet selects the targets that apply to a contender.
@@ -45,10 +52,14 @@ func (m miss) String() string {
 	return fmt.Sprintf("%s: %s", m.Target, m.Figures)
 }
 
-// comparison holds the results of a contender and of the two baselines: no watchdog, and the shared queue.
-// A baseline is nil if -run skipped it.
+// comparison holds the results of a contender and of the baselines: no watchdog, the shared queue, and the AMQSCLM
+// model at 10 s. A baseline is nil if it has not played.
 type comparison struct {
-	own, without, shared *result
+	own, without, shared, model *result
+}
+
+func (c comparison) withoutBackedOut() comparison {
+	return comparison{c.own.withoutBackedOut(), c.without.withoutBackedOut(), c.shared.withoutBackedOut(), c.model.withoutBackedOut()}
 }
 
 type missList []miss
@@ -59,36 +70,61 @@ func (l *missList) addIf(missed bool, t target, format string, args ...any) {
 	}
 }
 
-// misses lists the targets of the set d that a contender has not met in an outage.
-func (o *outage) misses(d targetSet, c comparison) []miss {
+// misses lists the targets that a contender has not met in an outage.
+func (o *outage) misses(who *contender, c comparison) []miss {
+	d := who.targets
 	if d == noTargets {
 		return nil
+	}
+	if !who.movesBackedOut {
+		c = c.withoutBackedOut()
 	}
 	var out missList
 	r := c.own
 	if d != putTargets {
-		out = c.waitMisses(d)
-		if o.mixed && r.DaemonDisturbed && (r.FailedReaders > 1 || r.Lingering) {
-			for i := range out {
-				out[i].Tolerated = true
-			}
+		out = o.waitMisses(d, c)
+		out.addIf(o.aim > 0 && r.LongestWait > o.aim.Seconds(), aim, "%d late, %.1f s; the aim is %.0f s", r.Late, r.LongestWait, o.aim.Seconds())
+		for i := range out {
+			out[i].Tolerated = o.toleratesWaits(who, r)
 		}
-		out = append(out, c.damageMisses()...)
+		out = append(out, c.damageMisses(who)...)
 	}
 	if d != putTargets || !o.noWitness {
-		out.addIf(o.noneLate && r.Late+r.FailedPuts+r.DeadLetters > 0, noneLate,
-			"%d late, %d failed puts, %d dead letters", r.Late, r.FailedPuts, r.DeadLetters)
-		out.addIf(o.nothingMoves && r.Moved > 0, leftAlone, "%d messages moved", r.Moved)
+		out.addIf(o.noneLate && r.Late+r.FailedPuts > 0, noneLate, "%d late, %d failed puts, %d dead letters", r.Late, r.FailedPuts, r.DeadLetters)
+		out.addIf(o.nothingMoves && !who.early && r.Moved > 0, leftAlone, "%d messages moved", r.Moved)
+	}
+	if who.early {
+		out = append(out, o.speedMisses(c)...)
+	}
+	if who.movesBackedOut {
+		out.addIf(o.simpleDeath && r.Pages > 0, noPage, "%d pages", r.Pages)
+		out.addIf(r.PoisonHops > 1, oneHop, "the poison message moved %d times", r.PoisonHops)
 	}
 	out.addIf(r.Premature > 0, leftAlone, "%d changes while nothing was wrong", r.Premature)
+	out.addIf(o.maxAlters > 0 && r.Alters > o.maxAlters, leftAlone, "%d ALTERs, allowed %d", r.Alters, o.maxAlters)
+	out.addIf(o.sparesDead && r.MovedToDead > 0, noDamage, "%d of %d messages moved to a dead reader", r.MovedToDead, r.Moved)
+	out.addIf(o.warns && r.Late > 0 && r.Warnings+r.Pages == 0, warned, "%d late, and no alert", r.Late)
 	out.addIf(r.LostOrTwice > 0, nothingLost, "%d requests lost or read twice", r.LostOrTwice)
 	out.addIf(r.NeedPerson > 0, restored, "%d instances with a reader are still lowered after %v", r.NeedPerson, quietTime)
-	return out
+	return append(out, r.truthMisses()...)
+}
+
+// toleratesWaits reports whether the targets on waits are only printed. docs/performance.md gives the reasons.
+func (o *outage) toleratesWaits(who *contender, r *result) bool {
+	switch {
+	case o.aim > 0, o.warns:
+		return true
+	case who.movesBackedOut && r.PoisonHops > 0:
+		return true
+	case o.mixed && r.DaemonDisturbed:
+		return r.FailedReaders > 1 || r.Lingering
+	}
+	return false
 }
 
 // waitMisses compares the waits with those without a watchdog and those of the shared queue.
-func (c comparison) waitMisses(d targetSet) (out missList) {
-	r, limit := c.own, maxWait.Seconds()
+func (o *outage) waitMisses(d targetSet, c comparison) (out missList) {
+	r, limit := c.own, o.site.withDefaults().maxWait.Seconds()
 	if w := c.without; w != nil {
 		out.addIf(w.Late == 0 && r.Late > 0, noHarm, "%d late (up to %.1f s), none without a watchdog (up to %.1f s)", r.Late, r.LongestWait, w.LongestWait)
 		mean := 1.1*w.MeanWait + 5
@@ -96,27 +132,57 @@ func (c comparison) waitMisses(d targetSet) (out missList) {
 		longest := max(limit, w.LongestWait+limit/2, 1.1*w.LongestWait)
 		out.addIf(r.LongestWait > longest, longestWait, "%.1f s, allowed %.1f s (%.1f s without a watchdog)", r.LongestWait, longest, w.LongestWait)
 	}
-	if s := c.shared; s != nil && s.LongestWait <= limit/6 && (d == backlogTargets || !r.Lingering) {
-		out.addIf(r.Late > 0, promise, "%d late (up to %.1f s), while the shared queue's longest wait is %.1f s", r.Late, r.LongestWait, s.LongestWait)
+	if c.promiseApplies(d, limit) {
+		s, late := c.shared, r.Late
+		if o.overflows {
+			late -= r.DeadLetters
+		}
+		out.addIf(late > 0, promise, "%d late (up to %.1f s), while the shared queue's longest wait is %.1f s", r.Late, r.LongestWait, s.LongestWait)
 	}
 	return out
 }
 
-func (c comparison) damageMisses() (out missList) {
+// promiseApplies reports whether the readers had capacity to spare, and the rule is meant to use it.
+func (c comparison) promiseApplies(d targetSet, limit float64) bool {
+	if c.shared == nil || c.shared.Late > 0 || c.shared.LongestWait > limit/samplesPerMaxWait {
+		return false
+	}
+	return d == backlogTargets || !c.own.Lingering
+}
+
+// speedMisses checks the targets of a rule that moves early. They leave out the requests in a dead reader's hand.
+func (o *outage) speedMisses(c comparison) (out missList) {
+	c = c.withoutBackedOut()
+	longest := c.own.LongestWait
+	if o.within > 0 {
+		allowed := (o.within + o.site.publishDelay).Seconds()
+		out.addIf(longest > allowed, quick, "%.1f s, allowed %.1f s", longest, allowed)
+	}
+	if o.simpleDeath && c.model != nil {
+		out.addIf(longest > c.model.LongestWait, quick, "%.1f s, and %.1f s with the %s", longest, c.model.LongestWait, clmFast.name)
+	}
+	return out
+}
+
+// truthMisses checks the pages and the consoles.
+func (r *result) truthMisses() (out missList) {
+	out.addIf(r.FalsePages > 0, noFalsePage, "%d of %d pages came without a late message", r.FalsePages, r.Pages)
+	out.addIf(r.Untruth != "", truthful, "%s", r.Untruth)
+	return out
+}
+
+func (c comparison) damageMisses(who *contender) (out missList) {
 	r, w := c.own, c.without
 	out.addIf(r.FailedPuts > 0, noDamage, "%d failed puts", r.FailedPuts)
 	if w != nil {
 		out.addIf(r.DeadLetters > w.DeadLetters, noDamage, "%d dead letters, %d without a watchdog", r.DeadLetters, w.DeadLetters)
-		out.addIf(r.DeadReaders > w.DeadReaders, noDamage, "%d dead readers, %d without a watchdog", r.DeadReaders, w.DeadReaders)
+		allowed := w.DeadReaders
+		if who.movesBackedOut && allowed > 0 { // the poison kills one more reader after its hop
+			allowed++
+		}
+		out.addIf(r.DeadReaders > allowed, noDamage, "%d dead readers, %d without a watchdog", r.DeadReaders, w.DeadReaders)
 	}
 	return out
-}
-
-// allowedMisses is the number of mixtures, out of n, in which a contender may miss a target.
-// It rounds up, because a short run may contain one of the rare misses.
-func allowedMisses(t target, n int) int {
-	in300 := map[target]int{noHarm: 3, longestWait: 15, promise: 3}
-	return (in300[t]*n + 299) / 300
 }
 
 // missed reports whether the list has a miss of the target that is not tolerated.

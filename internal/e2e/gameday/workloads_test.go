@@ -19,13 +19,7 @@ var workloads = []*outage{
 		id: "15c", name: "all is well; three hours of random arrivals at 80 %", cost: huge,
 		site: site{instances: 3, every: time.Second, load: 0.8, randomArrivals: true}, script: func(p *play) { p.wait(3 * time.Hour) },
 	},
-	{id: "16", name: "a message kills its reader", site: site{instances: 3}, script: func(p *play) {
-		p.poisonous.Store(true)
-		p.preload(p.instances[0], 1, requestID, poisonBody)
-		p.wait(outageTime)
-		p.poisonous.Store(false)
-		p.setReaders(steady, p.instances...)
-	}},
+	{id: "16", name: "a message kills its reader", site: site{instances: 3}, script: poison(1, outageTime)},
 	{id: "17a", name: "all readers are down for ten minutes and return 30 s apart, at 50 %", site: site{instances: 3, load: 0.5}, script: func(p *play) {
 		p.setReaders(dead, p.instances...)
 		p.wait(10 * time.Minute)
@@ -49,19 +43,22 @@ var workloads = []*outage{
 		id: "20a", name: "a quiet queue's reader backs out for ever", site: site{every: 20 * time.Second, load: 0.03},
 		script: firstReader(rejecting, 6*time.Minute),
 	},
-	{id: "20b", name: "a full queue's reader hangs", site: site{maxDepth: 6}, script: func(p *play) {
+	{id: "20b", name: "a full queue's reader hangs", overflows: true, site: site{maxDepth: 6}, script: func(p *play) {
 		p.setReaders(stalled, p.instances[0])
 		p.wait(2 * p.site.every) // wait until it holds a message
 		p.batch(p.instances[0], p.site.maxDepth-1)
 		p.hang(p.instances[0], outageTime)
 	}},
-	{id: "21a", name: "one of two readers dies, at 40 %", noneLate: true, site: site{load: 0.4}, script: oneReaderDies(outageTime)},
+	{id: "21a", name: "one of two readers dies, at 40 %", noneLate: true, simpleDeath: true, site: site{load: 0.4}, script: oneReaderDies(outageTime)},
 	{id: "21b", name: "one of two readers dies, at 70 %", site: site{load: 0.7}, script: oneReaderDies(outageTime)},
 	{
-		id: "21c", name: "one of two readers dies, at 50 messages a second", cost: huge,
+		id: "21c", name: "one of two readers dies, at 50 messages a second", cost: huge, simpleDeath: true,
 		site: site{every: time.Second / 50}, script: oneReaderDies(2 * time.Minute),
 	},
-	{id: "21d", name: "one of three readers dies, at 60 %", cost: large, site: site{instances: 3, every: time.Second, load: 0.6}, script: oneReaderDies(outageTime)},
+	{
+		id: "21d", name: "one of three readers dies, at 60 %", cost: large, simpleDeath: true,
+		site: site{instances: 3, every: time.Second, load: 0.6}, script: oneReaderDies(outageTime),
+	},
 	{id: "22", name: "a reader is five times slower", script: firstReader(slow(5), 6*time.Minute)},
 	{id: "23", name: "two messages that no reader asks for, at night", script: func(p *play) {
 		p.sender.silent.Store(true)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 )
@@ -79,7 +80,7 @@ func TestTargets_CatchTheRulesOf43831b95(t *testing.T) {
 	}
 	for plays := range slices.Chunk(rows, 3) { // no watchdog, situationd by priority, the shared queue
 		id := plays[0].Outage
-		got := outageOf(t, id).misses(priorityTargets, comparison{&plays[1].result, &plays[0].result, &plays[2].result})
+		got := outageOf(t, id).misses(byPriority, comparison{own: &plays[1].result, without: &plays[0].result, shared: &plays[2].result})
 		if !slices.Equal(targetsOf(got), want[id]) {
 			t.Errorf("in outage %s they missed %v, want %v", id, got, want[id])
 		}
@@ -127,7 +128,7 @@ func TestTargets_Limits(t *testing.T) {
 		"needless changes":                    {outage{nothingMoves: true}, putTargets, result{Moved: 1, Premature: 1}, prompt, prompt, []target{leftAlone, leftAlone}},
 		"a lost request":                      {named, putTargets, result{LostOrTwice: 1}, prompt, prompt, []target{nothingLost}},
 	} {
-		if got := c.outage.misses(c.targets, comparison{&c.own, &c.without, &c.shared}); !slices.Equal(targetsOf(got), c.want) {
+		if got := c.outage.misses(&contender{targets: c.targets}, comparison{own: &c.own, without: &c.without, shared: &c.shared}); !slices.Equal(targetsOf(got), c.want) {
 			t.Errorf("%s: missed %v, want %v", name, got, c.want)
 		}
 	}
@@ -146,15 +147,16 @@ func TestLedger_JudgesAPageForAPreloadedMessage(t *testing.T) {
 		"no reader asks for it": {unselected, 2 * maxWait, false, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			l, msg := ledger{logger: hclog.NewNullLogger()}, newMessage(c.correlID, "old")
+			l, msg := ledger{logger: hclog.NewNullLogger(), maxWait: maxWait}, newMessage(c.correlID, "old")
 			l.preload(msg, "QM2")
 			time.Sleep(c.wait)
 			if c.read {
 				l.read(msg, time.Now(), "QM2")
 				time.Sleep(sampleInterval)
 			}
-			if l.paged("QM2"); (l.falsePage != "") != c.isFalse {
-				t.Errorf("%s: the verdict on the page is %q, want a false page: %v", name, l.falsePage, c.isFalse)
+			l.alerted(notify.AlertLate, "QM2")
+			if (l.alerts.FalsePages > 0) != c.isFalse {
+				t.Errorf("%s: the alerts are %+v, want a false page: %v", name, l.alerts, c.isFalse)
 			}
 		})
 	}
