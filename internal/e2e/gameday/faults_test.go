@@ -95,15 +95,21 @@ func (p *play) isolate(in *instance, do func()) {
 
 // restart stops a queue manager for some time.
 func (p *play) restart(m *member, down time.Duration) {
-	p.check(m.stop())
-	p.wait(down)
+	p.stopFor(m, down)
 	p.check(m.start(p.ctx))
+}
+
+// stopFor stops a queue manager and returns after the time d. That includes the stop, which waits for the open
+// batches of the channels and so depends on the contender.
+func (p *play) stopFor(m *member, d time.Duration) {
+	end := time.Now().Add(d)
+	p.check(m.stop())
+	p.wait(time.Until(end))
 }
 
 // failOver moves a queue manager to its standby host.
 func (p *play) failOver(in *instance) {
-	p.check(in.stop())
-	p.wait(10 * time.Second)
+	p.stopFor(in.member, 10*time.Second)
 	in.switchHosts()
 	p.check(in.start(p.ctx))
 }

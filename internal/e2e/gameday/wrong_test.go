@@ -134,6 +134,83 @@ func TestTargets_Limits(t *testing.T) {
 	}
 }
 
+func TestTargets_OfQuickRules(t *testing.T) {
+	prompt := result{LongestWait: 1}
+	inHand := result{Late: 1, LongestWait: 61, NotBackedOut: &waitFigures{LongestWait: 3}, alertCounts: alertCounts{Pages: 1}}
+	delayed := outage{within: quickWait, site: site{publishDelay: time.Second}}
+	for name, c := range map[string]struct {
+		outage       outage
+		who          *contender
+		own, without result
+		want         []target
+	}{
+		"a request in hand":          {outage{simpleDeath: true, within: quickWait}, asProtect, inHand, prompt, nil},
+		"a request in hand, once":    {outage{simpleDeath: true, within: quickWait}, backedOutOnce, inHand, prompt, []target{noHarm, longestWait, promise, noPage}},
+		"slower than the model":      {outage{simpleDeath: true}, asProtect, result{LongestWait: 9.1}, prompt, []target{quick}},
+		"slower without early":       {outage{simpleDeath: true, within: quickWait}, withBacklog, result{LongestWait: 29}, prompt, nil},
+		"within the delay":           {delayed, asProtect, result{LongestWait: 4}, prompt, nil},
+		"beyond the delay":           {delayed, asProtect, result{LongestWait: 4.1}, prompt, []target{quick}},
+		"a short max_wait":           {outage{site: site{maxWait: 6 * time.Second}}, asProtect, result{LongestWait: 6.1}, prompt, []target{longestWait}},
+		"an early move at a restart": {outage{nothingMoves: true}, asProtect, result{Moved: 1}, prompt, nil},
+		"too many ALTERs":            {outage{maxAlters: 2}, asProtect, result{Alters: 3}, prompt, []target{leftAlone}},
+		"one hop":                    {outage{}, backedOutOnce, result{Late: 9, PoisonHops: 1, DeadReaders: 2}, result{DeadReaders: 1}, nil},
+		"two hops":                   {outage{}, backedOutOnce, result{PoisonHops: 2, DeadReaders: 3}, result{DeadReaders: 1}, []target{noDamage, oneHop}},
+		"a hop without the key":      {outage{}, asProtect, result{PoisonHops: 1, DeadReaders: 2}, result{DeadReaders: 1}, []target{noDamage}},
+		"an aim":                     {outage{aim: maxWait}, asProtect, result{Late: 9, LongestWait: 99}, prompt, nil},
+		"an aim, and a false page":   {outage{aim: maxWait}, asProtect, result{alertCounts: alertCounts{FalsePages: 1}}, prompt, []target{noFalsePage}},
+		"late with a warning":        {outage{warns: true}, asProtect, result{Late: 9, alertCounts: alertCounts{Warnings: 1}}, prompt, nil},
+		"late without a warning":     {outage{warns: true}, asProtect, result{Late: 9}, prompt, []target{warned}},
+	} {
+		got := c.outage.misses(c.who, comparison{own: &c.own, without: &c.without, shared: &prompt, model: &result{LongestWait: 9}})
+		if !slices.Equal(targetsOf(got), c.want) {
+			t.Errorf("%s: missed %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestLedger_ExcusesOnlyUnreachableRequests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		begin := time.Now()
+		time.Sleep(2 * maxWait)
+		now := time.Now()
+		l := ledger{maxWait: maxWait, expiry: maxWait / 6, requests: []request{
+			{put: begin, to: "QM2", reads: 1, read: now, backedOut: true},
+			{put: begin, to: "QM2", dead: true},
+			{put: begin, to: "QM2"}, // expired
+			{put: begin, to: "QM2", reads: 1, read: now, backedOut: true, held: true},
+			{put: begin, to: "QM2", gone: true},
+		}}
+		got := l.summarize(begin, begin, now, 0)
+		if got.Late != 3 || got.Excused != 2 || got.LongestWait != 120 {
+			t.Errorf("%d late, %d excused, the longest wait is %v s; want 3, 2 and 120 s", got.Late, got.Excused, got.LongestWait)
+		}
+		if rest := got.withoutBackedOut(); rest.Late != 2 || rest.LongestWait != 10 {
+			t.Errorf("without the backed-out request: %d late, the longest wait is %v s; want 2 and 10 s", rest.Late, rest.LongestWait)
+		}
+	})
+}
+
+func TestLedger_JudgesAPageForALongJob(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, now := ledger{maxWait: maxWait}, time.Now()
+		put := now.Add(-3 * maxWait)
+		for name, c := range map[string]struct {
+			request  request
+			deserves bool
+		}{
+			"a healthy reader works on it": {request{put: put, taken: put}, false},
+			"a reader hangs with it":       {request{put: put, held: true}, true},
+			"it was taken late":            {request{put: put, taken: now}, true},
+			"it was late long ago":         {request{put: put, committed: now.Add(-maxWait)}, false},
+		} {
+			c.request.to = "QM2"
+			if got := l.deservesPage(c.request); got != c.deserves {
+				t.Errorf("%s: deserves a page: %v, want %v", name, got, c.deserves)
+			}
+		}
+	})
+}
+
 func TestLedger_JudgesAPageForAPreloadedMessage(t *testing.T) {
 	for name, c := range map[string]struct {
 		correlID      mqi.MsgId
