@@ -100,6 +100,8 @@ func usualContenders(o *outage) []*contender {
 	switch {
 	case *format == "" && o.entrants != nil: // only those with targets
 		return slices.DeleteFunc(slices.Clone(o.entrants), func(c *contender) bool { return c.targets == noTargets })
+	case *format == "table" && *only == "" && o.entrants != nil:
+		return append([]*contender{asProtect}, o.alsoInGate...)
 	case o.entrants != nil:
 		return o.entrants
 	case *format == "" && *only == "":

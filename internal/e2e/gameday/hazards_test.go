@@ -26,15 +26,15 @@ var hazards = playedBy(productionEntrants, []*outage{
 		p.expectNoChange()
 	}},
 	{
-		id: "41b", name: "a rolling restart of two readers, at 45 %", noneLate: true, nothingMoves: true,
+		id: "41b", name: "a rolling restart of two readers, at 45 %", noneLate: true, nothingMoves: true, alsoInGate: withoutEarly,
 		site: site{load: 0.45}, script: restartInTurn(ended, 1, 15*time.Second, 2*time.Second),
 	},
 	{
-		id: "41c", name: "a rolling restart of three readers, at 80 %", noneLate: true, nothingMoves: true,
+		id: "41c", name: "a rolling restart of three readers, at 80 %", noneLate: true, nothingMoves: true, alsoInGate: withoutEarly,
 		site: site{instances: 3, every: time.Second, load: 0.8}, script: restartInTurn(ended, 1, 15*time.Second, 5*time.Second),
 	},
 	{
-		id: "41d", name: "18 restarts of 5 s in six minutes, at 70 %", noneLate: true, nothingMoves: true, maxAlters: 18,
+		id: "41d", name: "18 restarts of 5 s in six minutes, at 70 %", noneLate: true, nothingMoves: true, maxAlters: 18, alsoInGate: withoutEarly,
 		site: site{instances: 3, every: time.Second, load: 0.7}, script: restartInTurn(ended, 6, 5*time.Second, 15*time.Second),
 	},
 	{
@@ -75,9 +75,9 @@ var hazards = playedBy(productionEntrants, []*outage{
 			p.setReaders(steady, p.instances...)
 		},
 	},
-	// The queues have BOTHRESH(0), so no threshold stops the poison.
-	{id: "44a", name: "a message kills its reader; two instances", script: poison(1, outageTime)},
+	// The queues have BOTHRESH(0), so no threshold stops the poison. The last two outlast limits.ledger_ttl.
+	{id: "44a", name: "a message kills its reader; two instances", alsoInGate: withOnce, script: poison(1, outageTime)},
 	{id: "44b", name: "the same with three instances", site: site{instances: 3}, script: poison(1, outageTime)},
 	{id: "44c", name: "two instances, whose readers restart every 100 s", script: poison(9, 100*time.Second)},
-	{id: "44d", name: "three instances, whose readers restart every 100 s", site: site{instances: 3}, script: poison(9, 100*time.Second)},
+	{id: "44d", name: "three instances, whose readers restart every 100 s", alsoInGate: withOnce, site: site{instances: 3}, script: poison(9, 100*time.Second)},
 })

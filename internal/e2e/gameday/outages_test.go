@@ -16,11 +16,12 @@ type outage struct {
 	// startsQuiet keeps the sender silent until the script's first silence ends.
 	startsQuiet bool
 
-	// entrants are the contenders that play it unless the flags name others; nil means the usual ones.
-	entrants []*contender
-	seeds    int // it is played with so many seeds; 0 means one
-	cost     cost
-	mixed    bool // it is a random mixture
+	// entrants are the contenders that play it unless the flags name others; nil means the usual ones. Of these,
+	// a plain `make gameday` plays only asProtect and alsoInGate.
+	entrants, alsoInGate []*contender
+	seeds                int // it is played with so many seeds; 0 means one
+	cost                 cost
+	mixed                bool // it is a random mixture
 
 	// The other fields add targets, or limit them.
 	noneLate     bool // no request may be late, whatever the other plays show

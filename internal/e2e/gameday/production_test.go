@@ -12,8 +12,13 @@ const (
 	strandedRequests    = 50_000
 )
 
-// productionEntrants play the outages of this file and of hazards_test.go.
-var productionEntrants = []*contender{clmFast, clmFastest, withBacklog, asProtect, backedOutOnce}
+var (
+	// productionEntrants play the outages of this file and of hazards_test.go.
+	productionEntrants = []*contender{clmFast, clmFastest, withBacklog, asProtect, backedOutOnce}
+
+	withoutEarly = []*contender{withBacklog}
+	withOnce     = []*contender{backedOutOnce}
+)
 
 // playedBy sets the entrants of some outages, and keeps them out of a plain `go test`.
 func playedBy(entrants []*contender, list []*outage) []*outage {
@@ -60,7 +65,7 @@ func allIsWell(d time.Duration) func(*play) {
 var production = playedBy(productionEntrants, []*outage{
 	{
 		id: "30a", name: "a busy reader dies with requests in hand", noneLate: true, simpleDeath: true, within: quickWait,
-		site: site{instances: 3}.busy(10), script: oneReaderDies(2 * time.Minute),
+		alsoInGate: withOnce, site: site{instances: 3}.busy(10), script: oneReaderDies(2 * time.Minute),
 	},
 	{
 		id: "30b", name: "the same with two instances, and a publication delay of 5 s", noneLate: true, simpleDeath: true, within: quickWait,
