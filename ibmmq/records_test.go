@@ -180,7 +180,7 @@ func TestIsDaemon(t *testing.T) {
 		"situationd-0123abcd": true, "situationd-ffff0000": true,
 		"situationd-accept": false, "situationd-consumer": false, "payservice-0123abcd": false, "": false,
 	} {
-		if got := conn.isDaemon(tag); got != want {
+		if got := conn.IsDaemon(tag); got != want {
 			t.Errorf("%q: %v", tag, got)
 		}
 	}

@@ -232,7 +232,7 @@ func (sb *sampleBuilder) readHandles(result mqsc.Result, refusal *Refusal) {
 		}
 		q.hasHandles = true
 		program := api.Reader{Tag: row["APPLTAG"], User: strings.TrimSpace(row["USERID"]), Host: strings.TrimSpace(row["CONNAME"])}
-		if sb.conn.isDaemon(program.Tag) || sb.conn.startedByDaemon(row["PID"]) {
+		if sb.conn.IsDaemon(program.Tag) || sb.conn.startedByDaemon(row["PID"]) {
 			program.Owner = sb.conn.opt.Owner
 		}
 		if input := row["INPUT"]; input != "" && input != "NO" {
@@ -281,9 +281,9 @@ func (sb *sampleBuilder) readNamelists(result mqsc.Result, refusal *Refusal) {
 	}
 }
 
-// isDaemon reports whether an application name belongs to this or another daemon. The names of daemons differ
+// IsDaemon reports whether an application name belongs to this or another daemon. The names of daemons differ
 // only in the last eight hex digits. A daemon that moves messages must not count as a reader.
-func (c *Conn) isDaemon(tag string) bool {
+func (c *Conn) IsDaemon(tag string) bool {
 	const tokenLength = 8
 	ownTag := c.opt.Tag
 	prefixLength := len(ownTag) - tokenLength

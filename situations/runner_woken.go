@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/situationd/situationd/situations/internal/rule"
 )
 
 // Waker is a Source that watches the readers of some queues between samples.
@@ -14,6 +16,23 @@ type Waker interface {
 	// SampleWoken reads these queues, and returns an Observation with Woken. It returns nil if none needs a sample
 	// any more.
 	SampleWoken(ctx context.Context) (*Observation, error)
+}
+
+// AvailabilityOf returns a function that finds the acting availability rule of version 2 for a queue, or nil. It
+// returns nil itself if the queue manager has no such rule.
+func AvailabilityOf(rules *RuleSet, qmgr string) func(*Row) *Situation {
+	selected := rules.Acting()
+	selected.Situations = slices.DeleteFunc(selected.Situations, func(s *Situation) bool { return !rule.ChecksService(s) || !s.Runs(qmgr) })
+	if len(selected.Situations) == 0 {
+		return nil
+	}
+	watchers := selected.Watchers(qmgr)
+	return func(row *Row) *Situation {
+		if list := watchers(row); len(list) > 0 {
+			return list[0]
+		}
+		return nil
+	}
 }
 
 // sampleWoken takes a sample of the queues that the source has asked for, and processes it. A failure makes no item

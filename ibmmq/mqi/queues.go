@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/mqengine/local"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/pcf"
 )
@@ -22,6 +23,15 @@ func (r *Runner) Subscribe(ctx context.Context, queue string) error {
 		return err
 	}
 	return r.conn.Close(ctx, h, 0)
+}
+
+// WithMQI runs fn with the connection, while no command uses it. fn must close the handles that it opens.
+func (r *Runner) WithMQI(ctx context.Context, fn func(local.Conn) error) error {
+	if err := r.acquire(ctx); err != nil {
+		return err
+	}
+	defer r.release()
+	return fn(r.conn)
 }
 
 // Carrier opens another connection for moving messages.

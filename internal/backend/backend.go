@@ -28,6 +28,10 @@ type backend interface {
 	// pulseObstacle returns the reason why pulses with these exact and generic names would do harm, or nil. It also
 	// returns the number of commands that it has sent.
 	pulseObstacle(ctx context.Context, names []string, isVisible func(queue string) bool) (_ *PulseObstacle, commands int, _ error)
+	// canLookCloser reports whether the connection can supply situations.Evidence.
+	canLookCloser() bool
+	// withBrowseConn runs fn on a connection that can browse a local queue.
+	withBrowseConn(ctx context.Context, queue string, fn func(mqengine.Conn) error) error
 	// queues samples all queues once. With an error, it returns those that it could read.
 	queues(ctx context.Context) ([]mqengine.QueueStatus, error)
 	// aliases returns the aliases that match some names or patterns.

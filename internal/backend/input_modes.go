@@ -19,7 +19,7 @@ func ReadExclusive(ctx context.Context, link *Link, queues []*situations.Row) (m
 	}
 	exclusive := map[string]bool{}
 	for queue, list := range handles {
-		exclusive[queue] = list[0]["INPUT"] == "EXCL"
+		exclusive[queue] = list[0].exclusive
 	}
 	return exclusive, nil
 }
@@ -29,30 +29,29 @@ func ReadAsking(ctx context.Context, link *Link, queues []*situations.Row) (map[
 	handles, err := inputHandles(ctx, link, queues)
 	asking := map[string]bool{}
 	for queue, list := range handles {
-		asking[queue] = !slices.ContainsFunc(list, func(h map[string]string) bool { return h["HSTATE"] != "ACTIVE" })
+		asking[queue] = !slices.ContainsFunc(list, func(h inputHandle) bool { return !h.inCall })
 	}
 	return asking, err
 }
 
 // inputHandles returns the handles that are open for input, by queue. An alias has those of its base queue.
-func inputHandles(ctx context.Context, link *Link, queues []*situations.Row) (map[string][]map[string]string, error) {
+func inputHandles(ctx context.Context, link *Link, queues []*situations.Row) (map[string][]inputHandle, error) {
+	if len(queues) == 0 {
+		return nil, nil
+	}
 	var bases []string
 	for _, row := range queues {
 		bases = append(bases, cmp.Or(row.Base, row.Queue))
 	}
-	byBase := map[string][]map[string]string{}
-	for _, name := range ibmmq.Generic(bases, ibmmq.MaxNames) {
-		handles, err := Display(ctx, link, "QSTATUS", name, mqsc.Param{Keyword: "TYPE", Values: []string{"HANDLE"}})
-		if err != nil && !isRefusal(err) {
-			return nil, err
-		}
-		for _, h := range handles {
-			if h["INPUT"] == "SHARED" || h["INPUT"] == "EXCL" {
-				byBase[h["QUEUE"]] = append(byBase[h["QUEUE"]], h)
-			}
-		}
+	conn, _, err := link.Conn()
+	if err != nil {
+		return nil, err
 	}
-	byQueue := map[string][]map[string]string{}
+	byBase, err := readInputHandles(ctx, conn, ibmmq.Generic(bases, ibmmq.MaxNames))
+	if err != nil && !isRefusal(err) {
+		return nil, wrapUnavailable(link, conn, err)
+	}
+	byQueue := map[string][]inputHandle{}
 	for i, row := range queues {
 		if list := byBase[bases[i]]; list != nil {
 			byQueue[row.Queue] = list
@@ -63,17 +62,21 @@ func inputHandles(ctx context.Context, link *Link, queues []*situations.Row) (ma
 
 // inputHandle is a handle that is open for input.
 type inputHandle struct {
-	exclusive bool
+	exclusive   bool
+	inCall      bool // HSTATE(ACTIVE)
+	hasCallback bool // ASTATE(ACTIVE): an asynchronous consumer is started
+	isDaemon    bool
 }
 
 // readInputHandles returns the input handles of the local queues under some exact and generic names. After a refusal
 // it returns the handles that it could read.
 func readInputHandles(ctx context.Context, conn Conn, names []string) (_ map[string][]inputHandle, refused error) {
 	qmgr, _ := conn.QMgr()
+	ibmConn, isIBM := conn.(*ibmmq.Conn) // the engine moves messages without a handle
 	byQueue := map[string][]inputHandle{}
 	for _, name := range names {
 		cmd := &mqsc.Command{
-			Verb: "DISPLAY", Noun: "QSTATUS", Name: name, Show: []string{"INPUT"},
+			Verb: "DISPLAY", Noun: "QSTATUS", Name: name, Show: []string{"INPUT", "HSTATE", "ASTATE", "APPLTAG"},
 			Params: []mqsc.Param{{Keyword: "TYPE", Values: []string{"HANDLE"}}},
 		}
 		result, err := conn.Command(ctx, cmd)
@@ -84,7 +87,10 @@ func readInputHandles(ctx context.Context, conn Conn, names []string) (_ map[str
 		refused = cmp.Or(refused, err)
 		for _, h := range rows {
 			if h["INPUT"] == "SHARED" || h["INPUT"] == "EXCL" {
-				byQueue[h["QUEUE"]] = append(byQueue[h["QUEUE"]], inputHandle{exclusive: h["INPUT"] == "EXCL"})
+				byQueue[h["QUEUE"]] = append(byQueue[h["QUEUE"]], inputHandle{
+					exclusive: h["INPUT"] == "EXCL", inCall: h["HSTATE"] == "ACTIVE", hasCallback: h["ASTATE"] == "ACTIVE",
+					isDaemon: isIBM && ibmConn.IsDaemon(h["APPLTAG"]),
+				})
 			}
 		}
 	}

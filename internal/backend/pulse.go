@@ -2,7 +2,7 @@ package backend
 
 import (
 	"context"
-	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -21,7 +21,12 @@ const (
 	// debtInstalment is added to the pauses until they have made up for the occasional extra commands. One long pause
 	// would delay the finding of a dead reader.
 	debtInstalment = pulseInterval / 10
-	// slowPulses is the number of long pauses in a row after which the pulse counts as slow.
+	// pulseLookTime is the time within a pulse until which another look at handles may begin. The pause then
+	// rarely grows.
+	pulseLookTime = pulseInterval / pauseFactor / 2
+	// slowPulse is the duration from which the pause is too long to show that a reader has left.
+	slowPulse = presence.MaxGap / (pauseFactor + 1)
+	// slowPulses is the number of slow pulses in a row that make a finding.
 	slowPulses = 3
 	// failurePause is the time after a pulse that has failed or was refused.
 	failurePause = time.Minute
@@ -43,7 +48,7 @@ func (s *Source) RunPulse(ctx context.Context) {
 func (s *Source) pulseOnce(ctx context.Context) time.Duration {
 	p := &s.pulse
 	c, isSampled := s.sampledConnection()
-	if !isSampled || len(p.queues) == 0 || !s.isActing() {
+	if !isSampled || !s.isActing() {
 		p.forgetReaders()
 		s.pulseStatus.Store(nil)
 		return pulseInterval
@@ -51,38 +56,44 @@ func (s *Source) pulseOnce(ctx context.Context) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, pulseTimeout)
 	defer cancel()
 	began := time.Now()
-	err := s.checkConditions(ctx, c, began)
+	status := s.sendPulse(ctx, c, began)
+	s.pulseStatus.Store(status)
+	s.lookAtHandles(ctx, c.conn, slices.Collect(maps.Values(s.doubts)), began.Add(pulseLookTime))
+	return max(pulseInterval, pauseFactor*time.Since(began)) + p.payDebt()
+}
+
+// sendPulse asks for the queues without a reader, unless an obstacle is known.
+func (s *Source) sendPulse(ctx context.Context, c connection, now time.Time) *PulseStatus {
+	p := &s.pulse
+	if len(p.queues) == 0 {
+		return nil
+	}
+	err := s.checkConditions(ctx, c, now)
 	if err == nil && p.obstacle == nil {
 		err = s.readPresence(ctx, c.conn)
 	}
-	pause := max(pulseInterval, pauseFactor*time.Since(began))
-	status := PulseStatus{Queues: len(p.queues), Names: p.names, Obstacle: p.obstacle}
-	switch {
-	case err != nil:
+	if err != nil {
 		s.link.DropIfBroken(c.conn, err)
-		p.forgetReaders()
-		pause = failurePause
-		status.Obstacle = obstacleOf(err)
-	case p.obstacle != nil:
-		p.forgetReaders()
-	default:
-		status.Obstacle = p.judgePause(pause)
-		pause += p.payDebt()
+		p.obstacle = obstacleOf(err)
+		p.checkAt = time.Now().Add(failurePause)
 	}
-	s.pulseStatus.Store(&status)
-	return pause
+	if p.obstacle != nil {
+		p.forgetReaders()
+		return &PulseStatus{Queues: len(p.queues), Names: p.names, Obstacle: p.obstacle}
+	}
+	return &PulseStatus{Queues: len(p.queues), Names: p.names, Obstacle: p.judgeDuration(time.Since(now))}
 }
 
 func (s *Source) isActing() bool { return s.acts != nil && s.acts() }
 
-// judgePause returns an obstacle if the pauses have been too long for a while.
-func (p *pulseState) judgePause(pause time.Duration) *PulseObstacle {
-	if pause+pause/pauseFactor <= presence.MaxGap {
-		p.longPauses = 0
+// judgeDuration returns an obstacle if the pulses have been too slow for a while.
+func (p *pulseState) judgeDuration(took time.Duration) *PulseObstacle {
+	if took <= slowPulse {
+		p.slowCount = 0
 		return nil
 	}
-	p.longPauses++
-	if p.longPauses < slowPulses {
+	p.slowCount++
+	if p.slowCount < slowPulses {
 		return nil
 	}
 	return slowObstacle()
@@ -184,7 +195,7 @@ func (s *Source) learnInputModes(ctx context.Context, conn Conn, now time.Time) 
 	p.inputModesAt = now
 	p.owe(len(names))
 	handles, err := readInputHandles(ctx, conn, names)
-	if err != nil && !errors.As(err, new(*ibmmq.Refusal)) {
+	if err != nil && !isRefusal(err) {
 		return err
 	}
 	for _, name := range wanted {

@@ -2,14 +2,12 @@ package backend
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
-	"github.com/situationd/situationd/internal/backend/presence"
 )
 
 // conditionsInterval is the time between two checks of the conditions of the pulse.
@@ -37,7 +35,7 @@ func obstacleOf(err error) *PulseObstacle { return &PulseObstacle{Reason: err.Er
 
 func slowObstacle() *PulseObstacle {
 	return &PulseObstacle{
-		Reason: fmt.Sprintf("a pulse takes over %s, so its pauses are too long", presence.MaxGap/pauseFactor),
+		Reason: fmt.Sprintf("a pulse takes over %s, so its pauses are too long", slowPulse.Round(10*time.Millisecond)),
 		Fix:    "run the daemon nearer to the queue manager, or protect fewer queues that have no reader",
 	}
 }
@@ -106,7 +104,7 @@ func (b *ibm) hiddenQueue(ctx context.Context, generic string, isVisible func(st
 		return "", 1, nil
 	}
 	rows, err := query(ctx, b.conn, "QUEUE", ibmmq.Generic(names, 1)[0], "DESCR")
-	if err != nil && !errors.As(err, new(*ibmmq.Refusal)) {
+	if err != nil && !isRefusal(err) {
 		return "", 2, err
 	}
 	shown := make(map[string]bool, len(rows))

@@ -17,13 +17,12 @@ const maxPulseNames = 4
 type pulseState struct {
 	queues map[string]*pulsedQueue // by local queue
 	names  []string                // the exact and generic names that cover them
-	wants  *Wants                  // the rules that names was computed for
 	woken  map[string]bool         // the local queues that need a sample
 
 	lastAt       time.Time // when the last pulse began
 	inputModesAt time.Time
 	debt         time.Duration // see debtInstalment
-	longPauses   int
+	slowCount    int           // see slowPulses
 
 	checkAt  time.Time // when the conditions are checked again
 	obstacle *PulseObstacle
@@ -34,71 +33,75 @@ type pulsedQueue struct {
 	reader  presence.Reader
 }
 
-// selectPulsed updates the queues of the pulses after a sample. It keeps what is known of their readers.
-func (s *Source) selectPulsed() {
-	wants, p := s.wants.Load(), &s.pulse
-	if wants.Watchers == nil {
+// ruledQueues has the acting availability rule of version 2 for each row that one watches.
+type ruledQueues struct {
+	byName map[string]*situations.Situation
+	// wants and rows are the inputs. An unchanged table of the engine has the same slice.
+	wants *Wants
+	rows  []situations.Row
+}
+
+// selectQueues finds the queues of the availability rules after a sample.
+func (s *Source) selectQueues() {
+	wants, last := s.wants.Load(), &s.ruled
+	isSameTable := len(s.rows) > 0 && len(s.rows) == len(last.rows) && &s.rows[0] == &last.rows[0]
+	if wants == last.wants && isSameTable {
 		return
 	}
-	maxWaits := pulsedQueues(s.rows, wants.Watchers)
-	changed := wants != p.wants || len(maxWaits) != len(p.queues)
-	queues := make(map[string]*pulsedQueue, len(maxWaits))
-	for name, maxWait := range maxWaits {
+	rulesChanged := wants != last.wants
+	s.ruled = ruledQueues{byName: make(map[string]*situations.Situation, len(last.byName)), wants: wants, rows: s.rows}
+	pulsed := make(map[string]*situations.Situation, len(s.pulse.queues)) // by local queue
+	for i := 0; wants.Availability != nil && i < len(s.rows); i++ {
+		row := &s.rows[i]
+		rule := wants.Availability(row)
+		if rule == nil {
+			continue
+		}
+		s.ruled.byName[row.Queue] = rule
+		if rule.Quick && !row.Triggered() && pulsed[row.Base] == nil { // a triggered queue has no reader while it is idle
+			pulsed[row.Base] = rule
+		}
+	}
+	s.pulse.setQueues(pulsed, rulesChanged)
+}
+
+// setQueues replaces the queues of the pulses. It keeps what is known of their readers.
+func (p *pulseState) setQueues(rules map[string]*situations.Situation, rulesChanged bool) {
+	changed := rulesChanged || len(rules) != len(p.queues)
+	queues := make(map[string]*pulsedQueue, len(rules))
+	for name, rule := range rules {
 		q := p.queues[name]
 		if q == nil {
-			q, changed = &pulsedQueue{}, true
+			q = &pulsedQueue{}
+			changed = true
 		}
-		q.maxWait = maxWait
+		q.maxWait = rule.MaxWait
 		queues[name] = q
 	}
-	p.queues, p.wants = queues, wants
+	p.queues = queues
 	if !changed {
 		return
 	}
-	if names := pulseNames(s.rows, wants.Watchers); !slices.Equal(names, p.names) {
-		p.names, p.checkAt = names, time.Time{}
+	if names := pulseNames(rules); !slices.Equal(names, p.names) {
+		p.names = names
+		p.checkAt = time.Time{}
 	}
 }
 
-// quickRule returns the rule that acts on the pulses of a queue, or nil. A triggered queue has no reader while it is idle.
-func quickRule(row *situations.Row, watchers func(*situations.Row) []*situations.Situation) *situations.Situation {
-	if row.Triggered() {
-		return nil
-	}
-	list := watchers(row)
-	if i := slices.IndexFunc(list, func(s *situations.Situation) bool { return s.Quick }); i >= 0 {
-		return list[i]
-	}
-	return nil
-}
-
-// pulsedQueues returns the local queues that need a pulse, each with the longest max_wait of its names.
-func pulsedQueues(rows []situations.Row, watchers func(*situations.Row) []*situations.Situation) map[string]time.Duration {
-	maxWaits := map[string]time.Duration{}
-	for i := range rows {
-		if rule := quickRule(&rows[i], watchers); rule != nil {
-			maxWaits[rows[i].Base] = max(maxWaits[rows[i].Base], rule.MaxWait)
-		}
-	}
-	return maxWaits
-}
-
-// pulseNames returns the narrowest names that cover the pulsed queues: at most one for each name or pattern of their
+// pulseNames returns the narrowest names that cover some local queues: at most one for each name or pattern of their
 // rules, and at most maxPulseNames.
-func pulseNames(rows []situations.Row, watchers func(*situations.Row) []*situations.Situation) []string {
-	bases, rules := map[string]bool{}, map[*situations.Situation]bool{}
-	for i := range rows {
-		if rule := quickRule(&rows[i], watchers); rule != nil {
-			bases[rows[i].Base] = true
-			rules[rule] = true
+func pulseNames(rules map[string]*situations.Situation) []string {
+	seen, patterns := map[*situations.Situation]bool{}, map[string]bool{}
+	for _, rule := range rules {
+		if seen[rule] {
+			continue
+		}
+		seen[rule] = true
+		for _, pattern := range rule.Watch.Queue.Included() {
+			patterns[pattern] = true
 		}
 	}
-	var patterns []string
-	for rule := range rules {
-		patterns = append(patterns, rule.Watch.Queue.Included()...)
-	}
-	slices.Sort(patterns)
-	return ibmmq.Generic(slices.Collect(maps.Keys(bases)), min(len(slices.Compact(patterns)), maxPulseNames))
+	return ibmmq.Generic(slices.Collect(maps.Keys(rules)), min(len(patterns), maxPulseNames))
 }
 
 // namesFor returns the names with which to inquire about some pulsed queues. They cover no more than the pulse does.

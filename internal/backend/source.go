@@ -25,6 +25,10 @@ type SourceOptions struct {
 	Wants Wants
 	// AddPeerReport adds a peer's report to a remote instance of a queue.
 	AddPeerReport func(queue string, in *situations.Instance, at time.Time)
+	// AddLiveReports replaces those reports with the result of a live look, as far as the peers answer before ctx
+	// ends. LoweredQueues returns the queues that need no such look, and must be set with it.
+	AddLiveReports func(ctx context.Context, queue string, instances []situations.Instance, maxWait time.Duration)
+	LoweredQueues  func() map[string]bool
 	// MeasureHost measures the host, its processes and the probes.
 	MeasureHost func(now time.Time) (*situations.Surroundings, []situations.Row)
 	// OpenedSince reports whether the daemon itself had a queue open for input at any time after since.
@@ -36,8 +40,8 @@ type SourceOptions struct {
 	OnRecords func(*situations.Observation, *Records)
 	// IsForeign reports whether the entry of the lease names another daemon.
 	IsForeign func(*ibmmq.Turn) bool
-	// Acts reports whether the daemon acts on its queue manager. Only then does it send pulses. If Acts is nil, it
-	// never does.
+	// Acts reports whether the daemon acts on its queue manager. Only then does it send pulses and take closer
+	// looks. If Acts is nil, it never does.
 	Acts func() bool
 	// Automation lists the users whose changes come from scripts, not from a person.
 	Automation []string
@@ -53,8 +57,8 @@ type Wants struct {
 	// Observe selects the queues that observing rules watch. Samples have their instances as far as the queue manager
 	// knows them, and do not subscribe to them.
 	Observe func(*situations.Row) bool
-	// Watchers lists the acting situations that watch a queue.
-	Watchers func(*situations.Row) []*situations.Situation
+	// Availability returns the acting availability rule of version 2 that watches a queue, or nil.
+	Availability func(*situations.Row) *situations.Situation
 	// Groups selects the groups other than queues that the embedded engine is asked for.
 	Groups func(situations.Group) bool
 	// Needs returns the queues, attributes and groups that IBM MQ is asked for.
@@ -73,20 +77,22 @@ func (w *Wants) needs() situations.Needs {
 type Source struct {
 	link *Link
 	// These fields are copies of SourceOptions.
-	qmgr          string
-	owner         string
-	addPeerReport func(queue string, in *situations.Instance, at time.Time)
-	measureHost   func(now time.Time) (*situations.Surroundings, []situations.Row)
-	openedSince   func(queue string, since time.Time) bool
-	lastMoveTimes func() map[string]time.Time
-	records       *Records // of the last sample, nil if there are none
-	onRecords     func(*situations.Observation, *Records)
-	isForeign     func(*ibmmq.Turn) bool
-	acts          func() bool
-	automation    []string
-	peeking       bool // see Peek
-	once          bool
-	host          string
+	qmgr           string
+	owner          string
+	addPeerReport  func(queue string, in *situations.Instance, at time.Time)
+	measureHost    func(now time.Time) (*situations.Surroundings, []situations.Row)
+	openedSince    func(queue string, since time.Time) bool
+	lastMoveTimes  func() map[string]time.Time
+	records        *Records // of the last sample, nil if there are none
+	onRecords      func(*situations.Observation, *Records)
+	isForeign      func(*ibmmq.Turn) bool
+	acts           func() bool
+	addLiveReports func(ctx context.Context, queue string, instances []situations.Instance, maxWait time.Duration)
+	loweredQueues  func() map[string]bool
+	automation     []string
+	peeking        bool // see Peek
+	once           bool
+	host           string
 
 	wants        atomic.Pointer[Wants]
 	metricsUntil atomic.Int64 // samples include the data for metrics until this time, in Unix nanoseconds
@@ -98,10 +104,14 @@ type Source struct {
 	// turn guards the fields below, so samples and pulses take turns. It is not a mutex, because it is held across
 	// commands.
 	turn  chan struct{}
-	pulse pulseState
 	conn  Conn // the connection that the cached fields below belong to
 	table table
 	rows  []situations.Row // the rows of table, with the state of their triggers
+
+	ruled         ruledQueues
+	pulse         pulseState
+	doubts        map[string]*doubt    // by local queue
+	noBrowseUntil map[string]time.Time // likewise
 
 	aliases []ibmmq.Alias // those that match Needs.Aliases
 
@@ -159,7 +169,8 @@ func (l *Latest) RowTime(queue string) time.Time { return cmp.Or(l.ReadAt[queue]
 func NewSource(link *Link, o SourceOptions) *Source {
 	s := &Source{
 		link: link, qmgr: o.QMgr, owner: o.Owner, isForeign: o.IsForeign, once: o.Once, acts: o.Acts,
-		turn: make(chan struct{}, 1), wakeUps: make(chan struct{}, 1),
+		turn: make(chan struct{}, 1), wakeUps: make(chan struct{}, 1), noBrowseUntil: map[string]time.Time{},
+		addLiveReports: o.AddLiveReports, loweredQueues: o.LoweredQueues,
 		addPeerReport: o.AddPeerReport, measureHost: o.MeasureHost, openedSince: o.OpenedSince, lastMoveTimes: o.LastMoveTimes, onRecords: o.OnRecords, automation: o.Automation,
 	}
 	s.host, _ = os.Hostname() // texts fall back to localhost
@@ -224,12 +235,13 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 		return nil, s.link.markIfEnded(err)
 	}
 	s.rows = withOtherNames(s.rows, s.aliases)
-	s.selectPulsed()
+	s.selectQueues()
 	_, qmid := conn.QMgr()
 	obs := &situations.Observation{
 		QMgr: s.qmgr, QMID: qmid, At: at, Connected: c.since,
 		Complete: s.table.full, Repository: s.reposReachable, Rows: s.completeRows(s.rows, at), Others: slices.Clone(s.others),
 	}
+	obs.Rows = s.withEvidence(ctx, c, obs.Rows, true)
 	if s.measureHost != nil {
 		var rows []situations.Row
 		if obs.Around, rows = s.measureHost(at); len(rows) > 0 {
@@ -278,7 +290,8 @@ func (s *Source) markStale() {
 
 func (s *Source) resetCache(conn Conn) {
 	s.conn, s.table, s.problems, s.refused, s.records = conn, table{}, nil, nil, nil
-	s.observed, s.pulse = nil, pulseState{}
+	s.observed = nil
+	s.ruled, s.pulse, s.doubts = ruledQueues{}, pulseState{}, nil
 	s.subscribed, s.instancesRev, s.instancesByQueue, s.reposReachable, s.subscribedWants = nil, 0, nil, false, nil
 }
 

@@ -57,6 +57,7 @@ func (s *Source) SampleWoken(ctx context.Context) (*situations.Observation, erro
 		QMgr: s.qmgr, QMID: last.QMID, At: at, Started: last.Started, Connected: last.Connected,
 		Woken: true, Repository: some.repository, Rows: s.completeRows(some.rows, at),
 	}
+	obs.Rows = s.withEvidence(ctx, c, obs.Rows, false)
 	s.latest.Store(s.Latest().withWoken(obs, some.queues))
 	return obs, nil
 }

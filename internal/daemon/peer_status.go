@@ -78,7 +78,7 @@ func (p *peerReporter) PeerLook(ctx context.Context, queue string) httpapi.PeerS
 	if row != nil {
 		base = cmp.Or(row.Base, base)
 	}
-	lookCtx, cancel := context.WithTimeout(ctx, peerQueryTimeout)
+	lookCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), peerQueryTimeout) // other requests share the answer
 	defer cancel()
 	look, ok := p.looker.Look(lookCtx, base, func() []string { return clusterBases(rows) })
 	if !ok {

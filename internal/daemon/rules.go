@@ -69,7 +69,7 @@ func (d *Daemon) applyRules(rules *situations.RuleSet) {
 	}
 	// Samples also cover items that no rule watches any more, until their values are restored.
 	d.source.SetWants(backend.Wants{
-		Watch: rules.Acting().Selector(d.qmgr), Observe: rules.Observing().Selector(d.qmgr), Watchers: rules.Acting().Watchers(d.qmgr),
+		Watch: rules.Acting().Selector(d.qmgr), Observe: rules.Observing().Selector(d.qmgr), Availability: situations.AvailabilityOf(rules, d.qmgr),
 		Groups: func(g situations.Group) bool {
 			return rules.Watches(d.qmgr, g) || slices.ContainsFunc(coordination{d}.engines(), func(e *actions.Engine) bool { return e.Concerns(g) })
 		},

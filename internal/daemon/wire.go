@@ -207,12 +207,21 @@ func (d *Daemon) newSource(owner string) *backend.Source {
 		Acts: func() bool { return d.peerRole() == httpapi.PeerActs },
 	}
 	if d.peers != nil {
-		opt.AddPeerReport = d.peers.Describe
+		opt.AddPeerReport, opt.AddLiveReports, opt.LoweredQueues = d.peers.Describe, d.peers.DescribeLive, d.loweredQueues
 	}
 	if d.lease != nil {
 		opt.Automation, opt.OnRecords, opt.IsForeign = d.config.Automation, coordination{d}.applyRecords, d.lease.IsForeign
 	}
 	return backend.NewSource(d.link, opt)
+}
+
+// loweredQueues returns the queues with a value that the daemon has lowered.
+func (d *Daemon) loweredQueues() map[string]bool {
+	queues := map[string]bool{}
+	for _, value := range d.engine.Lowered() {
+		queues[value.Target.Queue] = true
+	}
+	return queues
 }
 
 // storage returns the state and the journal as the parts use them.
