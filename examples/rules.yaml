@@ -10,4 +10,4 @@ situations:
       cluster: C1
       by: priority        # needs CLWLPRTY above 0 on all instances: ALTER QLOCAL(DCQ1) CLWLPRTY(5)
       max_wait: 6s        # short, for the demo; the default is 1m
-      redistribute: true
+      redistribute: {early: true}   # as soon as the reader has left; true waits for half of max_wait

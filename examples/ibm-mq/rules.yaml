@@ -3,4 +3,4 @@
 # and sends an alert. It restores the priority when a reader returns.
 version: 2
 situations:
-  - availability: {queue: APP.TRIAL, cluster: C1, by: priority, max_wait: 30s, redistribute: true}
+  - availability: {queue: APP.TRIAL, cluster: C1, by: priority, max_wait: 30s, redistribute: {early: true}}

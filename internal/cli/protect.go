@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -19,7 +20,7 @@ import (
 const inspectionTimeout = 30 * time.Second
 
 // queueFlags are the flags of protect that describe the rule of a queue.
-var queueFlags = []string{"print", "move", "backed-out", "observe", "by", "max-wait", "level", "raise-zero"}
+var queueFlags = []string{"print", "move", "early", "backed-out", "backed-out-once", "observe", "by", "max-wait", "level", "raise-zero"}
 
 type protectFlags struct {
 	which               daemonFlags
@@ -30,7 +31,6 @@ type protectFlags struct {
 
 func newProtectCommand(env *cmdutil.Env) *cobra.Command {
 	f := &protectFlags{}
-	var move, backedOut, observe, raiseZero bool
 	cmd := &cobra.Command{
 		Use:   "protect [QUEUE... [--move] | --sync] [--yes | --dry-run | --print]",
 		Short: "Prepare a cluster queue, and install its rule on all members",
@@ -46,16 +46,8 @@ func newProtectCommand(env *cmdutil.Env) *cobra.Command {
 		Example: "  situationd protect ORDERS\n  situationd protect 'PAY.*' --move --yes\n  situationd protect ORDERS --move --print -o rules > orders.yaml",
 		Args:    cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, queues []string) error {
-			stated := func(name string, value *bool) *bool {
-				if cmd.Flags().Changed(name) {
-					return value
-				}
-				return nil
-			}
-			f.options.Move, f.options.BackedOut, f.options.Observe = stated("move", &move), stated("backed-out", &backedOut), stated("observe", &observe)
-			f.options.RaiseZero = stated("raise-zero", &raiseZero)
-			if backedOut && !move {
-				return cmdutil.Usagef("protect: --backed-out needs --move")
+			if err := f.readSwitches(cmd); err != nil {
+				return err
 			}
 			if i := slices.IndexFunc(queueFlags, cmd.Flags().Changed); i >= 0 && len(queues) == 0 {
 				return cmdutil.Usagef("protect: --%s needs a queue", queueFlags[i])
@@ -78,16 +70,40 @@ func newProtectCommand(env *cmdutil.Env) *cobra.Command {
 	f.which.registerAsking(cmd, &f.dryRun)
 	flags := cmd.Flags()
 	flags.BoolVar(&f.print, "print", false, "print the MQSC commands and the rule file, and change nothing")
-	flags.BoolVar(&move, "move", false, "move waiting messages to another instance, which changes their order")
-	flags.BoolVar(&backedOut, "backed-out", false, "with --move, also move messages that a reader has backed out")
-	flags.BoolVar(&observe, "observe", false, "prepare the queue, but the rule only records what it would do")
+	flags.Bool("move", false, "move waiting messages to another instance, which changes their order")
+	flags.Bool("backed-out", false, "with --move, also move messages that a reader has backed out")
+	flags.Bool("backed-out-once", false, "with --move, move such a message one hop, ever")
+	flags.Bool("early", false, "with --move, move as soon as a steady reader has left (default for a new rule)")
+	flags.Bool("observe", false, "prepare the queue, but the rule only records what it would do")
 	flags.BoolVar(&f.options.Level, "level", false, "give all instances the same priority, so that none is a reserve")
-	flags.BoolVar(&raiseZero, "raise-zero", false, "the daemons raise every priority of 0; take an instance out with hold or drain")
+	flags.Bool("raise-zero", false, "the daemons raise every priority of 0; take an instance out with hold or drain")
 	flags.BoolVar(&f.sync, "sync", false, "bring all stored rules to the daemons that lack them")
 	flags.StringVar(&f.options.By, "by", "", "the lever: priority or put (default: chosen for each queue)")
 	flags.StringVar(&f.options.MaxWait, "max-wait", "", "the longest time that a message should wait (default 1m)")
 	flags.StringVarP(&f.format, "output", "o", "table", "table or json; with --print also mqsc or rules, for one of its parts")
 	return cmd
+}
+
+// readSwitches copies the boolean flags that the person has stated into the options. The others stay nil.
+func (f *protectFlags) readSwitches(cmd *cobra.Command) error {
+	isOn := func(name string) bool { return cmd.Flags().Lookup(name).Value.String() == "true" }
+	o := &f.options
+	for name, option := range map[string]**bool{
+		"move": &o.Move, "early": &o.Early, "backed-out": &o.BackedOut, "backed-out-once": &o.BackedOutOnce, "observe": &o.Observe, "raise-zero": &o.RaiseZero,
+	} {
+		if cmd.Flags().Changed(name) {
+			*option = new(isOn(name))
+		}
+	}
+	for _, name := range []string{"backed-out", "backed-out-once", "early"} {
+		if isOn(name) && !isOn("move") {
+			return cmdutil.Usagef("protect: --%s needs --move", name)
+		}
+	}
+	if isOn("backed-out") && isOn("backed-out-once") {
+		return cmdutil.Usagef("protect: use either --backed-out or --backed-out-once")
+	}
+	return nil
 }
 
 // registerAsking adds the flags of a command that changes all members of the site, and asks first.
@@ -171,12 +187,36 @@ func (f *protectFlags) run(ctx context.Context, env *cmdutil.Env, c *protect.Com
 		return out.result(plans, open, true, site.Verdicts(ctx, applied))
 	}
 	if asks && len(open) > 0 {
-		if err := cmdutil.ConfirmWith(env, "protect", "Apply?"); err != nil {
+		if plans, err = f.confirm(env, site, queues, plans, out); err != nil {
 			return err
 		}
+		open = slices.DeleteFunc(slices.Clone(plans), site.IsApplied)
 	}
 	if err := site.Apply(ctx, open); err != nil {
 		return err
 	}
 	return out.result(plans, open, false, site.Verdicts(ctx, plans))
+}
+
+// confirm asks whether to apply the plans, and returns those that the person has accepted. The choice of
+// `backed_out: once` is a third answer, because a question of its own would shift the answers that scripts type ahead.
+func (f *protectFlags) confirm(env *cmdutil.Env, site *protect.Site, queues []string, plans []*setup.Plan, out *protectPrinter) ([]*setup.Plan, error) {
+	isOpenChoice := f.options.BackedOut == nil && f.options.BackedOutOnce == nil
+	offersOnce := isOpenChoice && slices.ContainsFunc(plans, (*setup.Plan).OffersOnce)
+	if offersOnce {
+		fmt.Fprintln(env.Stderr, "Should backed-out messages move one hop? Then answer once.")
+	}
+	switch reply := cmdutil.Reply(env, "Apply?"); {
+	case cmdutil.IsYes(reply):
+		return plans, nil
+	case reply != "once" || !offersOnce:
+		return nil, cmdutil.Failedf("protect: nothing was changed")
+	}
+	f.options.OnceIfLeft = true
+	plans, err := site.Plans(queues, &f.options, func(string) {})
+	if err != nil {
+		return nil, err
+	}
+	out.changes(plans)
+	return plans, cmdutil.ConfirmWith(env, "protect", "Apply?")
 }

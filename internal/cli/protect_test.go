@@ -57,8 +57,8 @@ func TestProtect_AsksAndKeepsTheOptions(t *testing.T) {
 	s.wantPriorities("ORDERS", "0 0")
 	ask("protect ORDERS --max-wait 2m", "y\ny\n", 0, `^ORDERS in C1: QM1 \(0 readers\), QM2 \(0 readers\)\..*May waiting messages move.*`+
 		`On QM1 and QM2: ALTER QLOCAL\('ORDERS'\) CLWLPRTY\(5\) MONQ\(MEDIUM\) DEFBIND\(NOTFIXED\)\n`+
-		`Rule: availability: {queue: ORDERS, cluster: C1, by: priority, max_wait: 2m, redistribute: {backlog: true}}\n`+
-		`.*backed out stay.*Apply\? \[y/N\] ORDERS is `+noCluster+`\. Senders that have it open stay bound`)
+		`Rule: availability: {queue: ORDERS, cluster: C1, by: priority, max_wait: 2m, redistribute: {backlog: true, early: true}}\n`+
+		`With early: true.*backed out stay.*end both readers.*callers' timeout.*Apply\? \[y/N\] ORDERS is `+noCluster+`\. Senders that have it open stay bound`)
 	s.wantPriorities("ORDERS", "5 5")
 	journal := s.as("actions -o jsonl", 0, `"action":"ALTER QLOCAL\('ORDERS'\) CLWLPRTY\(5\)".*"by":"alice"|"by":"alice".*"action":"ALTER QLOCAL\('ORDERS'\) CLWLPRTY\(5\)"`)
 	if n := strings.Count(journal, `"ALTER `); n < 6 {
@@ -105,6 +105,22 @@ func TestProtect_AsksAndKeepsTheOptions(t *testing.T) {
 	}
 }
 
+func TestProtect_OffersBackedOutOnce(t *testing.T) {
+	t.Parallel()
+	s := newRealSite(t, orders, orders)
+	args := strings.Fields("situationd protect ORDERS --move" + s.login() + " --members " + s.file)
+	if code, output := s.run(terminal(t, "once\nn\n"), args...); code != 1 || !strings.Contains(output, "Then answer once.\nApply?") {
+		t.Errorf("once, and then no: exit code %d\n%s", code, output)
+	}
+	s.wantPriorities("ORDERS", "0 0")
+	if code, output := s.run(terminal(t, "once\ny\n"), args...); code != 0 {
+		t.Errorf("once, and then yes: exit code %d\n%s", code, output)
+	}
+	s.as("protect", 0, `--move --backed-out-once$`)
+	s.as("protect ORDERS --early=false --dry-run", 0, `{backed_out: once, backlog: true}}$`, `end both readers`)
+	s.as("protect ORDERS --move --backed-out --dry-run", 0, `{backed_out: true, backlog: true, early: true}}$`)
+}
+
 func TestProtect_OddQueuesAndBadInput(t *testing.T) {
 	t.Parallel()
 	const both = orders + "DEFINE QLOCAL('pay/in%') CLUSTER(C1)\nDEFINE QLOCAL('007') CLUSTER('true')\nDEFINE QLOCAL(BASE)\n" +
@@ -113,6 +129,7 @@ func TestProtect_OddQueuesAndBadInput(t *testing.T) {
 	for command, want := range map[string]string{
 		"BASE --yes": "1 is in no cluster", "ALONE --yes": "1 has one instance", "STARTS --yes": "1 is triggered", "ORDERS ORDRES --yes": "1 check the spelling",
 		"--move": "2 needs a queue", "--yes": "2 need a queue or --sync", "ORDERS --sync": "2 covers all", "--sync": "2 no terminal",
+		"ORDERS --yes --early": "2 --early needs --move", "ORDERS --yes --backed-out-once": "2 needs --move", "ORDERS --yes --move --backed-out --backed-out-once": "2 either",
 		"RULED --yes": "1 rules.yaml:3 covers it", "A')PUT(DISABLED --yes": "2 not a queue's name", "ORDERS": "2 no terminal", "ORDERS --yes --dry-run": "2 either",
 		"ORDERS --yes --max-wait soon": "2 max_wait", "ORDERS --yes --max-wait 0s": "2 --max-wait: ", "ORDERS --yes --by rank": "2 priority or put", "ORDERS --yes -o mqsc": "2 -o is",
 	} {
@@ -277,6 +294,8 @@ func (e *mockEstate) answer(qmgr string, r *http.Request) any {
 		return e.inspection(qmgr)
 	case step.Queues[0].Rule.Prepared != nil:
 		e.t.Error("release 0.4.0 rejects a rule with prepared attributes")
+	case strings.Contains(step.Queues[0].Rule.String(), "early"):
+		e.t.Error("release 0.4.0 rejects a rule with the key early")
 	case step.Step == "alter" && step.Queues[0].Priority > 0:
 		e.priority[qmgr] = step.Queues[0].Priority
 	case step.Step == "confirm", step.Step == "store":
@@ -340,7 +359,7 @@ func TestProtect_FortyMembers(t *testing.T) {
 		if ticket := e.want("protect ORDERS --print -o mqsc", 0); strings.Count(ticket, "QM") != 38 || strings.Count(ticket, "ALTER") != 2 {
 			t.Errorf("want 38 queue managers in 2 sections, got\n%s", ticket)
 		}
-		e.want(protect, 0, `^ORDERS is protected`, `^Release 0.4.0 .* Upgrade QM1, `)
+		e.want(protect, 0, `^ORDERS is protected`, `^Release 0.4.0 .* Upgrade QM1, `, `^The rule does not get early: true.* QM1, `)
 		e.wantState(5, 40)
 	})
 	cases.Go(func() { // members without an instance do not stop the others

@@ -257,7 +257,7 @@ func describeWatch(w *situations.Watch) string {
 	return text
 }
 
-// limits describes the guards that the rule sets.
+// limits describes the guards that the rule sets, and when it moves messages.
 func (snap *snapshot) limits(s *situations.Situation) []string {
 	out := []string{}
 	if len(s.Actions) == 0 {
@@ -268,6 +268,9 @@ func (snap *snapshot) limits(s *situations.Situation) []string {
 	}
 	if d := s.Guard.DwellTime(s.Schedule.Interval(snap.At)); d > 0 {
 		out = append(out, "At least "+wording.Duration(d)+" between opposite changes.")
+	}
+	for _, remark := range judgement.MoveRemarks(s) {
+		out = append(out, judgement.Sentence(remark))
 	}
 	return out
 }

@@ -182,6 +182,9 @@ func TestAlerts_MentionBackedOutMessages(t *testing.T) {
 	if note := open[0].Annotations["backed_out"]; !strings.HasPrefix(note, "2 messages stay on Q") || !strings.HasSuffix(note, "situationd redistribute Q --qmgr QM2") || open[0].Annotations["summary"] == "" {
 		t.Errorf("annotations %v, want the summary and a backed_out note", open[0].Annotations)
 	}
+	if note := open[0].Annotations["backed_out"]; !strings.Contains(note, "backed_out: once") {
+		t.Errorf("the note does not name the key: %s", note)
+	}
 	if open[1].Annotations["backed_out"]+open[2].Annotations["backed_out"] != "" {
 		t.Errorf("the alert of a later outage or another queue has the note: %+v", open[1:])
 	}

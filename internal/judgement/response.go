@@ -98,6 +98,20 @@ func ActionPhrases(s *situations.Situation) []string {
 	return PlanPhrases(&withoutAlert)
 }
 
+// MoveRemarks describes the keys `early` and `backed_out: once` of a rule.
+func MoveRemarks(s *situations.Situation) []string {
+	var out []string
+	for i := range s.Actions {
+		if s.Actions[i].Early && s.Quick {
+			out = append(out, "messages move as soon as a steady reader has left")
+		}
+		if s.Actions[i].BackedOutOnce {
+			out = append(out, "a backed-out message moves one hop, after half of max_wait, if the daemons of all other instances answer and none is unserved")
+		}
+	}
+	return out
+}
+
 func blockReason(it *Item) string {
 	if len(it.Action.Holds) == 0 {
 		return strings.Join(it.Action.Held, ", ")

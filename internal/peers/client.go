@@ -174,7 +174,9 @@ type Answer struct {
 	Address string
 	QMgr    string
 	Role    httpapi.PeerRole
-	Err     error
+	// IsCurrent is set if the peer runs a later release than 0.4.0.
+	IsCurrent bool
+	Err       error
 }
 
 // Refresh polls each peer that is listed by URL once, about all its queues. It is for one-off commands that
@@ -190,7 +192,7 @@ func (c *Client) refresh(ctx context.Context, peers []*peer) []Answer {
 	return askEach(peers, func(p *peer) Answer {
 		status, err := p.requestReports(ctx, []string{httpapi.AllQueues}, fromSample)
 		c.recordPoll(p, &status, err, 0)
-		return Answer{Address: p.address, QMgr: cmp.Or(p.qmgr, status.QMgr), Role: status.Role, Err: err}
+		return Answer{Address: p.address, QMgr: cmp.Or(p.qmgr, status.QMgr), Role: status.Role, IsCurrent: status.Stored != nil, Err: err}
 	})
 }
 

@@ -197,6 +197,7 @@ func (s *Site) Plans(queues []string, o *setup.Options, note func(string)) (plan
 		}
 	}
 	o.Silent = s.silent
+	o.OldRelease = s.oldReleases()
 	o.Named = queues
 	o.Now = time.Now()
 	for _, name := range found {
@@ -214,6 +215,18 @@ func (s *Site) Plans(queues []string, o *setup.Options, note func(string)) (plan
 		return nil, fmt.Errorf("protect: none of these queues can be protected; nothing was changed")
 	}
 	return plans, nil
+}
+
+// oldReleases lists the members with a daemon of release 0.4.0. Those without an instance count too, because every
+// daemon stores every rule.
+func (s *Site) oldReleases() (qmgrs []string) {
+	for d := range s.stored {
+		if !d.Value.Keeps {
+			qmgrs = append(qmgrs, d.Status.QMgr)
+		}
+	}
+	slices.Sort(qmgrs)
+	return slices.Compact(qmgrs)
 }
 
 // noteOldReleases names the members with an instance whose daemons cannot keep the prepared attributes.
@@ -255,7 +268,7 @@ func (s *Site) has(d *inspected, r setup.Rule) bool {
 
 func ruleFor(d *inspected, r setup.Rule) setup.Rule {
 	if !d.Value.Keeps {
-		r.Prepared = nil
+		return r.ForOldRelease()
 	}
 	return r
 }

@@ -3,7 +3,7 @@
 # Your rules. `situationd report -o rules` proposes them from the survey. Example:
 #
 #   situations:
-#     - availability: {queue: ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: true}
+#     - availability: {queue: ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: {early: true}}
 #
 # This rule lowers an instance of ORDERS that no application reads, moves its waiting messages to a
 # served instance, and restores it when a reader returns. With observe: true it only journals that.

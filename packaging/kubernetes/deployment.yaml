@@ -31,7 +31,7 @@ data:
   rules.yaml: |
     version: 2
     situations:
-      - availability: {queue: APP.ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: true}
+      - availability: {queue: APP.ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: {early: true}}
 ---
 # Journal and state: without them a restarted daemon begins anew.
 apiVersion: v1

@@ -25,7 +25,7 @@ data:
   rules.yaml: |
     version: 2
     situations:
-      - availability: {queue: APP.ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: true}
+      - availability: {queue: APP.ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: {early: true}}
 ---
 # What the daemon needs in the queue manager: a channel that only containers of this pod can use, as
 # the user sitd, and that user's authorities. Change APP.** to the queues of your rules. The user

@@ -2,4 +2,4 @@
 # IBM's sample amqsphac sends nonpersistent messages, which move only if the rule allows it.
 version: 2
 situations:
-  - availability: {queue: APP.TRIAL, cluster: C1, by: priority, max_wait: 30s, redistribute: {nonpersistent: true}}
+  - availability: {queue: APP.TRIAL, cluster: C1, by: priority, max_wait: 30s, redistribute: {early: true, nonpersistent: true}}

@@ -34,9 +34,14 @@ func NeedTerminal(env *Env, verb string) error {
 }
 
 // Ask asks a question on the terminal, and reports whether the answer is yes.
-func Ask(env *Env, question string) bool {
+func Ask(env *Env, question string) bool { return IsYes(Reply(env, question)) }
+
+// Reply asks a question on the terminal, and returns the answer in lower case.
+func Reply(env *Env, question string) string {
 	fmt.Fprint(env.Stderr, question+" [y/N] ")
 	reply, _ := bufio.NewReader(io.LimitReader(env.Stdin, maxReply)).ReadString('\n') // the end of input means no
-	reply = strings.ToLower(strings.TrimSpace(reply))
-	return reply == "y" || reply == "yes"
+	return strings.ToLower(strings.TrimSpace(reply))
 }
+
+// IsYes reports whether the result of Reply means yes.
+func IsYes(reply string) bool { return reply == "y" || reply == "yes" }

@@ -43,6 +43,7 @@ type Instance struct {
 type Options struct {
 	By, MaxWait                         string
 	Move, BackedOut, Observe, RaiseZero *bool
+	BackedOutOnce, Early                *bool
 	// Level gives all instances the highest priority among them.
 	Level bool
 	// Named lists the arguments of the command. Any other queue was found by a pattern.
@@ -50,8 +51,10 @@ type Options struct {
 	Now   time.Time
 	// MoveIfNew applies instead of a nil Move to a queue without a stored rule.
 	MoveIfNew bool
-	// Silent lists the members that have not answered.
-	Silent []string
+	// OnceIfLeft adds `backed_out: once` to the rules that would leave backed-out messages.
+	OnceIfLeft bool
+	// Silent lists the members that have not answered, and OldRelease those with a daemon of release 0.4.0.
+	Silent, OldRelease []string
 }
 
 // Plan is the rule of one queue, and the commands that prepare its instances.
@@ -63,6 +66,8 @@ type Plan struct {
 	// Definitions has the attributes that the site's own scripts should set, by queue manager.
 	Definitions map[string][]string `json:"definitions"`
 	Notes       []string            `json:"notes"`
+
+	canUseOnce bool // no member runs release 0.4.0
 }
 
 // Alter returns an ALTER command. The caller has checked the name with IsName.
@@ -78,6 +83,7 @@ func Make(all []Instance, stored *Rule, o *Options) (*Plan, error) {
 		return nil, err
 	}
 	p := &Plan{Instances: list, Commands: map[string][]string{}, Priorities: map[string]int{}, Definitions: map[string][]string{}, Notes: []string{}}
+	p.canUseOnce = len(o.OldRelease) == 0
 	p.chooseRule(stored, o)
 	if err := p.Rule.Check(); err != nil {
 		return nil, err
@@ -105,11 +111,7 @@ func (p *Plan) chooseRule(stored *Rule, o *Options) {
 		}
 	}
 	if p.chooseMoving(stored, o) {
-		m := *cmp.Or(old.Move, &Move{Backlog: true})
-		m.BackedOut = *cmp.Or(o.BackedOut, &m.BackedOut)
-		m.Address = m.Address || p.has(func(in Instance) bool { return in.Type == "QALIAS" })
-		m.Nonpersistent = m.Nonpersistent || p.has(func(in Instance) bool { return in.Nonpersistent })
-		r.Move = &m
+		r.Move = p.chooseMove(old.Move, o)
 	}
 	p.Rule = r
 }
@@ -199,9 +201,13 @@ func (p *Plan) addNotes() {
 	}
 	m := p.Rule.Move
 	note(m == nil && !SuggestsReplies(p.Rule.Queue), "Waiting messages stay until a reader comes back; --move moves them, which changes their order.")
-	note(m != nil && !m.BackedOut, "Messages that a reader has backed out stay; --backed-out moves them too.")
+	note(m != nil && m.Early, earlyNote)
+	note(p.Rule.LeavesBackedOut(), backedOutNote)
+	note(p.OffersOnce(), "--backed-out-once moves them one hop. "+p.adviceOnOnce())
+	note(m != nil && m.BackedOutOnce, "A message that a reader has backed out moves one hop. "+p.riskOfOnce())
 	note(m != nil && m.Backlog, "Messages also move from behind a slow reader. If readers use selectors or get by id, write the rule by hand.")
 	note(m != nil && m.Nonpersistent, "Messages that are not persistent move too, and a failing channel may lose them.")
+	note(true, "max_wait should be below the callers' timeout and the messages' expiry; --max-wait sets it.")
 	note(!p.has(func(in Instance) bool { return in.Readers > 0 }), "No instance has a reader now, so messages have nowhere to go.")
 	for i := range p.Instances {
 		in := &p.Instances[i]

@@ -39,6 +39,24 @@ type Move struct {
 	Address       bool `json:"address,omitempty"`
 	Nonpersistent bool `json:"nonpersistent,omitempty"`
 	BackedOut     bool `json:"backed_out,omitempty"`
+	// BackedOutOnce is `backed_out: once`. Release 0.4.0 rejects it, and Early too.
+	BackedOutOnce bool `json:"backed_out_once,omitempty"`
+	Early         bool `json:"early,omitempty"`
+}
+
+// LeavesBackedOut reports whether the rule moves messages, but none that a reader has backed out.
+func (r *Rule) LeavesBackedOut() bool {
+	return r.Move != nil && !r.Move.BackedOut && !r.Move.BackedOutOnce
+}
+
+// ForOldRelease returns the part of the rule that release 0.4.0 accepts.
+func (r Rule) ForOldRelease() Rule {
+	r.Prepared = nil
+	if r.Move != nil {
+		r.Move = new(*r.Move)
+		r.Move.BackedOutOnce, r.Move.Early = false, false
+	}
+	return r
 }
 
 // Check rejects values that protect never writes.
@@ -50,6 +68,8 @@ func (r *Rule) Check() error {
 		return fmt.Errorf("%.60q is not the name of a cluster", strings.Join(r.Clusters, ", "))
 	case r.By != "priority" && r.By != "put":
 		return fmt.Errorf("by is priority or put, not %.60q", r.By)
+	case r.Move != nil && r.Move.BackedOut && r.Move.BackedOutOnce:
+		return errors.New("a rule has either backed_out or backed_out_once")
 	case mistake != nil || !IsName(r.MaxWait): // Parse reads no blanks
 		return fmt.Errorf("max_wait is a duration such as 1m, not %.60q", r.MaxWait)
 	}
@@ -87,10 +107,13 @@ func (r Rule) String() string {
 	}
 	if m := r.Move; m != nil {
 		var keys []string
-		for key, set := range map[string]bool{"backlog": m.Backlog, "address": m.Address, "nonpersistent": m.Nonpersistent, "backed_out": m.BackedOut} {
+		for key, set := range map[string]bool{"backlog": m.Backlog, "address": m.Address, "nonpersistent": m.Nonpersistent, "backed_out": m.BackedOut, "early": m.Early} {
 			if set {
 				keys = append(keys, key+": true")
 			}
+		}
+		if m.BackedOutOnce {
+			keys = append(keys, "backed_out: once")
 		}
 		slices.Sort(keys)
 		text += ", redistribute: {" + strings.Join(keys, ", ") + "}"

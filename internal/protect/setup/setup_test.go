@@ -57,6 +57,49 @@ func TestMake_KeepsTheStoredOptions(t *testing.T) {
 	}
 }
 
+func TestMake_EarlyAndOnce(t *testing.T) {
+	yes, no, old := new(true), new(false), []string{"QM9"}
+	for name, tt := range map[string]struct {
+		stored    *Move
+		options   Options
+		instances int
+		want      Move
+		note      string
+	}{
+		"a new rule":              {nil, Options{}, 3, Move{Backlog: true, Early: true}, "recommended with three"},
+		"two instances":           {nil, Options{}, 2, Move{Backlog: true, Early: true}, "end both readers"},
+		"not early":               {nil, Options{Early: no}, 2, Move{Backlog: true}, "callers' timeout"},
+		"a stored rule":           {&Move{}, Options{}, 2, Move{}, "pages"},
+		"both flags":              {&Move{BackedOut: true}, Options{Early: yes, BackedOutOnce: yes}, 2, Move{Early: true, BackedOutOnce: true}, "short restart"},
+		"the released flag is on": {&Move{BackedOutOnce: true}, Options{BackedOut: yes}, 2, Move{BackedOut: true}, ""},
+		"and off":                 {&Move{BackedOutOnce: true}, Options{BackedOut: no}, 2, Move{}, ""},
+		"the answer once":         {&Move{}, Options{OnceIfLeft: true}, 3, Move{BackedOutOnce: true}, "two instances at most"},
+		"the answer keeps true":   {&Move{BackedOut: true}, Options{OnceIfLeft: true}, 3, Move{BackedOut: true}, ""},
+		"new beside 0.4.0":        {nil, Options{OldRelease: old}, 3, Move{Backlog: true}, "upgrading QM9"},
+		"flags beside 0.4.0":      {&Move{BackedOut: true}, Options{BackedOutOnce: yes, OldRelease: old}, 3, Move{BackedOut: true}, "does not get backed_out: once"},
+		"stored beside 0.4.0":     {&Move{Early: true}, Options{OldRelease: old}, 3, Move{Early: true}, ""},
+	} {
+		var stored *Rule
+		if tt.stored != nil {
+			stored = &Rule{Queue: "Q", By: "priority", MaxWait: "1m", Move: tt.stored}
+		}
+		tt.options.Move = yes
+		p, err := Make(instances(5, 5, 5)[:tt.instances], stored, &tt.options)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if notes := strings.Join(p.Notes, "\n"); *p.Rule.Move != tt.want || !strings.Contains(notes, tt.note) {
+			t.Errorf("%s: %v\n%s", name, p.Rule, notes)
+		}
+		if read, err := Parse(Encode([]Rule{p.Rule})); err != nil || *read[0].Move != tt.want {
+			t.Errorf("%s: stored as %v, %v", name, read, err)
+		}
+		if text := p.Rule.ForOldRelease().String(); strings.Contains(text, "early") || strings.Contains(text, "once") || *p.Rule.Move != tt.want {
+			t.Errorf("%s: release 0.4.0 gets %s, and the others %v", name, text, p.Rule)
+		}
+	}
+}
+
 func TestParse_ReadsOddNamesBack(t *testing.T) {
 	for _, name := range []string{"pay/in%", "%x", "007", "1e3", "null", "true", ".inf", "..", "by", "observe"} {
 		for _, clusters := range [][]string{{}, {name}, {"C1", name}} {

@@ -29,6 +29,8 @@ type examination struct {
 	report *Report
 	peers  *peers.Client // nil without peers
 	moves  bool          // a rule moves messages, and the connect mode supports moves
+	// peerMayBeOld is set if a peer is silent, or runs release 0.4.0 or earlier.
+	peerMayBeOld bool
 	// running is the protection that the running daemon reports; nil if none answers.
 	running []httpapi.Protection
 }

@@ -88,6 +88,7 @@ func (x *examination) findElsewhere(ctx context.Context, f *Facts) {
 // whether a rule needs it.
 func (x *examination) addAnswers(answers []peers.Answer) {
 	for _, answer := range answers {
+		x.peerMayBeOld = x.peerMayBeOld || !answer.IsCurrent
 		if answer.Err != nil {
 			x.report.Add(Warning, "peer", "", "%v", answer.Err)
 		} else {

@@ -78,6 +78,7 @@ func (x *examination) inspect(ctx context.Context, link *backend.Link, ask conne
 		return err
 	}
 	x.askMembers(ctx, f.Sample)
+	f.PeerMayBeOld = x.peerMayBeOld
 	x.findElsewhere(ctx, f)
 	drained := protection.MoveSources(x.rules, f.Sample)
 	definitions, err := backend.ReadDefinitions(ctx, link, drained)

@@ -33,6 +33,8 @@ type Facts struct {
 	RulesElsewhere map[string]bool
 	// PartlySurveyed is set if a rule observes all queues, and the user may not display some of them.
 	PartlySurveyed bool
+	// PeerMayBeOld is set if a peer is silent, or runs release 0.4.0 or earlier.
+	PeerMayBeOld bool
 	// NoLockQueue is set if the queue that the acting daemon keeps open does not exist.
 	NoLockQueue bool
 	// OwnTransmissionQueues lists the user-defined cluster transmission queues.
@@ -55,6 +57,7 @@ func Judge(r *Report, f *Facts) {
 	j.monitoring()
 	j.pollingReaders()
 	j.protection()
+	j.earlyMoves()
 	j.commandEvents()
 	j.configEvents()
 	j.automation()

@@ -195,3 +195,29 @@ func TestJudge_ManyUnprotectedQueuesShareOneCommand(t *testing.T) {
 		t.Errorf("want one command in\n%s", text)
 	}
 }
+
+func TestJudge_ProposesEarly(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		file, keys string
+		oldPeer    bool
+		fix        string
+	}{
+		{"r.yaml", "redistribute: true", false, "write redistribute: {early: true}"},
+		{"protect.stored.yaml", "redistribute: true", false, "situationd protect Q --move --early"},
+		{"r.yaml", "redistribute: true", true, ""},
+		{"r.yaml", "redistribute: {early: true}", false, ""},
+		{"r.yaml", "redistribute: true, sample: 5s", false, ""},
+		{"r.yaml", "redistribute: true, observe: true", false, ""},
+		{"r.yaml", "redistribute: never", false, ""},
+	} {
+		f, r := facts(t, moveAway, nil), &Report{QMgr: "QM2"}
+		f.Rules, _ = situations.Load(situations.File{Name: tt.file, Data: []byte("version: 2\nsituations: [{availability: {queue: Q, by: priority, " + tt.keys + "}}]")})
+		f.PeerMayBeOld = tt.oldPeer
+		(&judge{Report: r, Facts: f}).earlyMoves()
+		isProposed := len(r.Findings) == 1 && r.Findings[0].State == Note && strings.Contains(r.Findings[0].Fix, tt.fix)
+		if tt.fix == "" && len(r.Findings) > 0 || tt.fix != "" && !isProposed {
+			t.Errorf("%+v: %v", tt, r.Findings)
+		}
+	}
+}

@@ -1,3 +1,3 @@
 version: 2
 situations:
-  - availability: {queue: APP.ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: true}
+  - availability: {queue: APP.ORDERS, cluster: C1, by: priority, max_wait: 1m, redistribute: {early: true}}

@@ -1,0 +1,39 @@
+package doctor
+
+import (
+	"slices"
+
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/situations"
+)
+
+// earlyMoves proposes `early: true` for the rules on which it would have an effect. It is only a note, because
+// waiting keeps the order of messages during a short restart. Release 0.4.0 would reject the key.
+func (j *judge) earlyMoves() {
+	if j.PeerMayBeOld || !j.Config.QueueManager.Features().Messages {
+		return
+	}
+	var waiting grouped
+	for _, s := range j.running() {
+		if !s.Quick || s.Observe || !slices.ContainsFunc(s.Actions, movesLate) {
+			continue
+		}
+		for _, row := range j.rowsOf(s) {
+			fix := "write redistribute: {early: true}"
+			if config.IsStoredRules(s.File) {
+				fix = cmdline.RunProtect(row.Queue, "--move", "--early")
+			}
+			waiting.add(row.Queue, Finding{State: Note, Check: "moving", Text: lateMoveText, Fix: fix})
+		}
+	}
+	waiting.findings = mergeBeyond(waiting.findings, maxNamed, func(Finding) bool { return true })
+	waiting.addTo(j.Report)
+}
+
+const lateMoveText = queuesMark + ": a dead reader's messages wait for half of max_wait; with early: true they move within seconds, " +
+	"but a short restart can then change their order"
+
+func movesLate(a situations.Action) bool {
+	return a.Verb == situations.VerbRedistribute && !a.Never && !a.Early
+}
