@@ -69,7 +69,18 @@ func (e *executor) orderOf(s *step) Order {
 		Version: s.entry.intent.Version, Confirm: decide.RequiredConfirmation(&s.entry.intent, a, e.opt.Careful && s.row.Type == "QALIAS"), Address: a.Address,
 		ID: s.entry.id(s.index), Situation: s.entry.key().Situation,
 		MaxWait: s.entry.intent.MaxWait, Backlog: a.Backlog, BackedOut: a.BackedOut, BackedOutOnce: decide.ReleasesBackedOut(a, &s.row),
+		ReaderWorks: e.readerWorks(&s.entry.intent),
 	}
+}
+
+// readerWorks computes Order.ReaderWorks.
+func (e *executor) readerWorks(in *situations.Intent) bool {
+	items, ok := e.opt.Items.(ServiceItems)
+	if !ok || in.MaxWait == 0 {
+		return false
+	}
+	state := items.ServiceState(in.Key)
+	return state != "" && state != situations.StateUnserved
 }
 
 // makeInterruptible allows a reversed edge or a person to cancel the run. It returns false if that has
@@ -236,8 +247,8 @@ func (e *executor) scheduleRun(s *step, m Moved, started bool) {
 	if wait <= 0 || m.Outcome == MoveEmpty || m.Outcome == MoveReader || m.Outcome == MoveCancelled {
 		wait = s.entry.intent.Interval // nothing failed, so the next run is only for new messages
 	}
-	if m.Outcome == MoveReader && s.entry.intent.MaxWait > 0 {
-		wait = 0 // a reader that crashes in a loop leaves only short gaps
+	if (m.Outcome == MoveReader || m.Outcome == MoveEmpty) && s.entry.intent.MaxWait > 0 {
+		wait = 0 // the next sample that shows movable messages starts a run, however soon it comes
 	}
 	if m.Outcome == MoveLeft && m.Moved > 0 && !m.Early && !m.Limited && s.entry.intent.MaxWait > 0 && s.action().Retry == 0 {
 		wait = min(wait, redistribute.LookInterval) // new messages arrived during the run, and the target instances accept them

@@ -61,6 +61,9 @@ type Order struct {
 	Backlog, BackedOut bool
 	// BackedOutOnce moves those backed-out messages that no daemon has moved before.
 	BackedOutOnce bool
+	// ReaderWorks is set if the instance was not unserved at the last sample: its reader takes messages, however slowly.
+	// A run with Backlog then leaves that reader its share.
+	ReaderWorks bool
 }
 
 // Outcome is the reason why a run that moves messages ended.
@@ -170,6 +173,12 @@ type Items interface {
 type SparingItems interface {
 	// Spared returns the reason why the item's instance must stay in the balancing or return to it, or "".
 	Spared(situations.Key) string
+}
+
+// ServiceItems are Items that grade the local instance, as availability rules of version 2 do.
+type ServiceItems interface {
+	// ServiceState returns the state of the item's instance at the last sample, or "" if it is unknown.
+	ServiceState(situations.Key) situations.ServiceState
 }
 
 // Recorder is the part of the journal that the engine needs.

@@ -10,7 +10,7 @@
 // Moved messages keep their ids, priority, persistence, remaining expiry, properties and context. The
 // order among instances is not kept. A group, or a segmented message, moves whole or stays.
 //
-// Pace (portion.go) is pure too: it decides how many messages a target gets, from samples of the target's queue.
+// Pace (window.go) is pure too: it decides how many messages a target may hold, from looks at the target's queue.
 // pace.go limits the rate of a run; report.go adds up the numbers of its report.
 //
 // Job.Run starts one goroutine for each unit of work in progress, and waits for all of them.

@@ -34,7 +34,7 @@ type Rules struct {
 	WaitForRoom bool
 	// Backlog moves messages although applications have the queue open for input.
 	Backlog bool
-	// MaxPause limits how long a run waits for its targets to take their portions. Less than 5 s counts as 5 s.
+	// MaxPause limits how long a run waits for its targets to take messages. Less than 5 s counts as 5 s.
 	MaxPause time.Duration
 }
 

@@ -60,11 +60,13 @@ type capacity struct {
 	// maxWait is nonzero only in a paced run; see capacity_pace.go.
 	maxWait      time.Duration
 	backlog      bool
+	readerWorks  bool
 	lookAtSource func(context.Context) redistribute.Look
 
 	mu         sync.Mutex
 	reports    map[string]Room // all maps are by queue manager
-	askedAt    time.Time
+	askedAt    time.Time       // when the last request to the peers ended
+	askTook    time.Duration
 	unreported map[string]int // messages that the reports may not include
 	reserved   map[string]int // space set aside for units of work in progress
 	sent       map[string]int
@@ -77,8 +79,7 @@ type capacity struct {
 	settled, settledAtLastAsk int
 
 	paces        map[string]*redistribute.Pace // for the targets whose reports include a Look
-	nextLook     time.Time
-	source       redistribute.Look // the latest snapshot of the source queue
+	source       redistribute.Look             // the latest snapshot of the source queue
 	besideReader bool
 }
 
@@ -90,7 +91,7 @@ type target struct {
 	maxMsgL  int // 0 if unknown
 	reported bool
 	paced    bool
-	behind   string // why a paced instance gets no message now; "" if it is only still reading its portion
+	behind   string // why a paced instance gets no message now; "" if its window is merely full
 	excluded string // why the instance must get no message, even if it has space
 }
 
@@ -100,7 +101,7 @@ func (m *Mover) newCapacity(o *actions.Order) *capacity {
 		askPeers = m.roomsWithLooks
 	}
 	return &capacity{
-		maxWait: o.MaxWait, backlog: o.Backlog, paces: map[string]*redistribute.Pace{},
+		maxWait: o.MaxWait, backlog: o.Backlog, readerWorks: o.ReaderWorks, paces: map[string]*redistribute.Pace{},
 		lookAtSource: func(ctx context.Context) redistribute.Look {
 			look, _ := m.looker.Look(ctx, base, nil) // after a failure the age is unknown
 			return look
@@ -193,7 +194,7 @@ func usableTargets(all []target) []target {
 }
 
 // obstacle returns the reason why the target can take no message now, or "". It returns "" for a paced target
-// that is only still reading its last portion.
+// whose window is merely full.
 func (t *target) obstacle(limitToHalf bool) string {
 	switch {
 	case t.excluded != "" || t.room > 0:
@@ -206,7 +207,7 @@ func (t *target) obstacle(limitToHalf bool) string {
 }
 
 // refresh asks the peers again if their reports are old, or show space for fewer than count messages. Paced
-// targets are not asked before nextLook, because their daemons would return a cached snapshot.
+// targets are asked at nextLook.
 func (c *capacity) refresh(ctx context.Context, count int) {
 	if c.askPeers == nil {
 		return
@@ -220,7 +221,7 @@ func (c *capacity) refresh(ctx context.Context, count int) {
 	}
 	due := age >= reportTTL
 	if len(c.paces) > 0 {
-		due = c.lookIsDue(time.Now())
+		due = !time.Now().Before(c.nextLook())
 	}
 	due = due || lowOnRoom && (age >= minReportInterval || settled != c.settledAtLastAsk)
 	c.mu.Unlock()
@@ -240,7 +241,9 @@ func (c *capacity) recordReports(reports []Room, asked time.Time, settled int) {
 	for _, n := range c.sent {
 		inTransit += n
 	}
-	c.askedAt, c.settledAtLastAsk = time.Now(), settled
+	c.askedAt = time.Now()
+	c.askTook = c.askedAt.Sub(asked)
+	c.settledAtLastAsk = settled
 	// A daemon that no longer answers keeps its last report, until that expires.
 	maps.DeleteFunc(c.reports, func(_ string, r Room) bool { return !r.Expires.IsZero() && !asked.Before(r.Expires) })
 	for _, r := range reports {
@@ -249,12 +252,12 @@ func (c *capacity) recordReports(reports []Room, asked time.Time, settled int) {
 		}
 		c.reports[r.QMgr], c.unreported[r.QMgr] = r, min(inTransit, c.sent[r.QMgr])
 	}
-	c.recordLooks(reports, asked)
+	c.recordLooks(reports)
 }
 
 // reserve returns the limits for a MOVE of up to count messages, and reserves that space until release is
 // called. Pacing limits size, the number of messages in the MOVE. It does not lower the per-target limits,
-// because a message group that is larger than a portion must still move.
+// because a message group that is larger than a window must still move.
 func (c *capacity) reserve(ctx context.Context, count int) (limits []api.MoveRoom, size int, release func()) {
 	c.refresh(ctx, count)
 	c.mu.Lock()

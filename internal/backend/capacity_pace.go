@@ -10,16 +10,15 @@ import (
 	"github.com/situationd/situationd/redistribute"
 )
 
-// A paced run sends each target a limited number of messages (a portion). It sends the next portion only when
-// a later snapshot of the target's queue (a Look) shows that the reader has consumed the last one. A
-// redistribute.Pace tracks this for one target.
+// A paced run limits the messages that each target holds to a window, which follows the speed of its readers.
+// Snapshots of the target's queue (Looks) show that speed. A redistribute.Pace tracks it for one target.
 
 // paceRetention is how long the paces of a queue are kept after its last run, as a multiple of max_wait. After
 // that, the targets may have different readers.
 const paceRetention = 5
 
-// paceMemory keeps the paces of each queue from one run to the next. A new run therefore waits for the last
-// portion of the run before it, and need not begin with one message again.
+// paceMemory keeps the paces of each queue from one run to the next. A new run therefore knows which
+// targets are stuck or filling, and need not begin with one message again.
 type paceMemory struct {
 	mu     sync.Mutex
 	queues map[string]keptPaces
@@ -53,36 +52,42 @@ func (m *paceMemory) lend(c *capacity) (giveBack func()) {
 	}
 }
 
-// applyPace limits a target to its portion. A target whose reports never had a Look is not limited. The caller
+// applyPace limits a target to its window. A target whose reports never had a Look is not limited. The caller
 // holds c.mu.
 func (c *capacity) applyPace(t *target, report *Room) {
 	pace := c.paces[t.qmgr]
-	if t.paced = pace != nil; !t.paced {
+	if pace == nil {
 		return
 	}
+	t.paced = true
+	t.behind = c.whyNoMessage(t.qmgr, pace, report.Polls)
 	switch {
-	case !pace.Helps(c.source):
-		t.free, t.behind = 0, "the messages on "+t.qmgr+" have waited too long, compared with those here"
-	case c.besideReader && pace.MakesLate(c.source):
-		t.free, t.behind = 0, "the next message would be late on "+t.qmgr+", and the reader here may still get it in time"
-	case pace.Stuck() && c.hasWorkingTarget():
-		t.free, t.behind = 0, "the reader on "+t.qmgr+" has not taken its own oldest message yet"
-	case report.Polls: // a polling reader gets nothing until its next poll, and then everything
-	case pace.Slow():
-		t.free, t.behind = 0, "the instance on "+t.qmgr+" has not taken the last messages yet"
+	case t.behind != "":
+		t.free = 0
+	case report.Polls: // a polling reader takes nothing until its next poll, and then everything
+	case c.besideReader && c.readerWorks:
+		t.free = min(t.free, pace.Allowance(), pace.ToLevel(c.source))
 	default:
 		t.free = min(t.free, pace.Allowance())
 	}
 }
 
-// hasWorkingTarget reports whether a target with room has a connected reader that is seen to work. The caller holds
-// c.mu.
-func (c *capacity) hasWorkingTarget() bool {
-	return slices.ContainsFunc(c.ready, func(qmgr string) bool {
-		pace, report := c.paces[qmgr], c.reports[qmgr]
-		reads := pace != nil && report.Look != nil && report.Look.Readers > 0 && !pace.Stuck()
-		return reads && pace.Helps(c.source) && !c.refusing[qmgr] && c.runShare(&report) > 0
-	})
+// whyNoMessage returns the reason why a paced target gets no message now, whatever its window, or "". The caller
+// holds c.mu.
+func (c *capacity) whyNoMessage(qmgr string, pace *redistribute.Pace, polls bool) string {
+	switch {
+	case !pace.Helps(c.source):
+		return "the messages on " + qmgr + " have waited too long, compared with those here"
+	case c.besideReader && pace.MakesLate(c.source):
+		return "the next message would be late on " + qmgr + ", and the reader here may still get it in time"
+	case polls: // its depth rises until the next poll
+		return ""
+	case c.besideReader && pace.IsFilling(c.source):
+		return "the depth on " + qmgr + " is rising, and the reader here may still get the messages in time"
+	case pace.Stuck():
+		return "the instance on " + qmgr + " has not taken the last messages yet"
+	}
+	return ""
 }
 
 // readsBacklogOutside reports whether an instance that is not among the targets has a reader and waiting messages.
@@ -97,19 +102,24 @@ func (c *capacity) readsBacklogOutside(targets []string) bool {
 	return false
 }
 
-// lookIsDue reports whether the peers should be asked again. While messages are in transit, a snapshot cannot
-// show that they were read, so the request is delayed by one interval. The caller holds c.mu.
-func (c *capacity) lookIsDue(now time.Time) bool {
-	if slices.ContainsFunc(slices.Collect(maps.Values(c.paces)), (*redistribute.Pace).InTransit) {
-		return !now.Before(c.nextLook.Add(redistribute.LookInterval))
+// nextLook returns the time at which the peers should be asked again. The caller holds c.mu.
+func (c *capacity) nextLook() time.Time {
+	next := c.askedAt.Add(redistribute.LookInterval)
+	for _, pace := range c.paces {
+		due := pace.NextLook().Add(c.askTook) // the peer may have taken its Look just before it answered
+		wasMissed := !due.After(c.askedAt)    // the last request brought no Look
+		if pace.InTransit() || wasMissed {
+			continue
+		}
+		if due.Before(next) {
+			next = due
+		}
 	}
-	return !now.Before(c.nextLook)
+	return next
 }
 
-// recordLooks passes the snapshots in new reports to the paces, and sets the time of the next request. The
-// request for these reports began at asked. The caller holds c.mu.
-func (c *capacity) recordLooks(reports []Room, asked time.Time) {
-	var newest time.Time
+// recordLooks passes the snapshots in new reports to the paces. The caller holds c.mu.
+func (c *capacity) recordLooks(reports []Room) {
 	for i := range reports {
 		r := &reports[i]
 		switch {
@@ -120,34 +130,34 @@ func (c *capacity) recordLooks(reports []Room, asked time.Time) {
 				c.paces[r.QMgr] = redistribute.NewPace(c.maxWait)
 			}
 			c.paces[r.QMgr].Observe(*r.Look)
-			if r.Look.At.After(newest) {
-				newest = r.Look.At
-			}
 		}
 		if pace := c.paces[r.QMgr]; pace != nil {
 			c.unreported[r.QMgr] = max(c.unreported[r.QMgr], pace.Unseen())
 		}
 	}
-	if newest.IsZero() {
-		newest = asked
-	}
-	// The peer may have taken its snapshot as late as just before it answered, and caches it for one interval.
-	c.nextLook = newest.Add(time.Since(asked) + redistribute.LookInterval)
 }
 
-// readSource reads the age of the oldest message on the source queue, if a target has reported an age to
-// compare it with.
+// readSource takes a snapshot of the source queue, if a decision depends on it.
 func (c *capacity) readSource(ctx context.Context) {
-	c.mu.Lock()
-	needed := slices.ContainsFunc(slices.Collect(maps.Values(c.paces)), func(p *redistribute.Pace) bool { return p.Oldest() > 0 })
-	c.mu.Unlock()
-	if !needed {
+	if !c.needsSource() {
 		return
 	}
 	source := c.lookAtSource(ctx)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.source = source
+}
+
+// needsSource reports whether the run levels depths, or a target has reported an age to compare with the source's.
+func (c *capacity) needsSource() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, pace := range c.paces {
+		if c.backlog && c.readerWorks || pace.Oldest() > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // setPause pauses the run until the next request to the peers, if a target is paced and no target can take a
@@ -159,7 +169,7 @@ func (c *capacity) setPause(s *redistribute.State, targets []target) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	s.PausedUntil, s.PauseReason = c.nextLook, targets[i].obstacle(true)
+	s.PausedUntil, s.PauseReason = c.nextLook(), targets[i].obstacle(true)
 }
 
 // setReaders records whether the run moves a backlog while an application reads the source queue. Such a run

@@ -18,9 +18,6 @@ import (
 // pacedCapacity returns the capacity of a paced move after its first request to the daemons of the targets QM2
 // and QM3. Each daemon answers with a Room, the free space of its instance of the queue. A Room may include a
 // Look, a snapshot of the queue's depth, readers and oldest message; the arguments qm2 and qm3 supply these.
-//
-// A paced move sends each target a limited number of messages (a portion), and sends more only when a later
-// snapshot shows that the target's reader has consumed them.
 func pacedCapacity(t *testing.T, qm2, qm3 *Look) *capacity {
 	mover := &Mover{roomsWithLooks: func(context.Context, string, []string) []Room {
 		return []Room{{QMgr: "QM2", QMID: "2", Free: 100, MaxDepth: 100, Look: qm2}, {QMgr: "QM3", QMID: "3", Free: 100, MaxDepth: 100, Look: qm3}}
@@ -39,19 +36,21 @@ func TestCapacity_WhenToPollTargetsAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		now := time.Now()
 		after := func(ms time.Duration) time.Time { return now.Add(ms * time.Millisecond) }
-		c := pacedCapacity(t, &Look{At: after(-300)}, &Look{At: after(-800)})
-		if c.lookIsDue(after(699)) || !c.lookIsDue(after(700)) {
-			t.Errorf("the next request is due after %v, want 700ms, when both daemons have a new snapshot", c.nextLook.Sub(now))
+		c := pacedCapacity(t, &Look{At: after(-300)}, &Look{At: now, ReusedFor: redistribute.QuickLook})
+		want := func(when string, ms time.Duration) {
+			t.Helper()
+			if got := c.nextLook(); !got.Equal(after(ms)) {
+				t.Errorf("%s: the next request is due after %v, want %d ms", when, got.Sub(now), ms)
+			}
 		}
-		if c.recordSent([]api.Moved{{QMgr: "QM2"}}); c.lookIsDue(after(1699)) || !c.lookIsDue(after(1700)) {
-			t.Error("a message in transit must delay the next request by one interval")
-		}
-		if c.recordOutcomes(nil); !c.lookIsDue(after(700)) {
-			t.Error("if the queue manager cannot report arrivals, no message may count as in transit")
-		}
-		if c.recordLooks(nil, now); c.lookIsDue(after(999)) {
-			t.Error("the next request is due too early after the daemons did not answer")
-		}
+		want("QM3 has a new snapshot first", 100)
+		c.recordSent([]api.Moved{{QMgr: "QM3"}})
+		want("a message to QM3 is in transit", 700)
+		c.recordOutcomes(nil)
+		want("the queue manager cannot report arrivals", 100)
+		time.Sleep(time.Second)
+		c.recordReports(nil, time.Now(), 0)
+		want("the daemons did not answer", 2000)
 		if c.setReaders(1); c.isBesideReader() {
 			t.Error("isBesideReader is true although the order does not have Backlog set")
 		}
@@ -59,15 +58,15 @@ func TestCapacity_WhenToPollTargetsAgain(t *testing.T) {
 }
 
 // The size of a unit of work is limited only by the targets that can receive messages now.
-func TestCapacity_Reserve_SizeIsTheSmallestPortion(t *testing.T) {
+func TestCapacity_Reserve_SizeIsTheSmallestWindow(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		change func(*capacity)
 		want   int
 	}{
-		"a portion of one":       {func(*capacity) {}, 1},
-		"the portion is used up": {func(c *capacity) { c.recordSent([]api.Moved{{QMgr: "QM2"}}) }, 9},
-		"the target is down":     {func(c *capacity) { c.ready = []string{"QM3"} }, 9},
+		"a window of one":    {func(*capacity) {}, 1},
+		"the window is full": {func(c *capacity) { c.recordSent([]api.Moved{{QMgr: "QM2"}}) }, 9},
+		"the target is down": {func(c *capacity) { c.ready = []string{"QM3"} }, 9},
 	} {
 		c := pacedCapacity(t, &Look{At: time.Now()}, nil)
 		tt.change(c)
@@ -77,35 +76,44 @@ func TestCapacity_Reserve_SizeIsTheSmallestPortion(t *testing.T) {
 	}
 }
 
-// A moved message has used half of its time. It would be late behind a reader that has just failed.
-func TestCapacity_StuckTarget_WaitsWhileAnotherWorks(t *testing.T) {
+// The target has just taken 100 messages, and then got the given number from others.
+func TestCapacity_BesideAReader(t *testing.T) {
 	t.Parallel()
-	aged := func(seconds time.Duration, readers int) *Look {
-		return &Look{At: time.Now(), Depth: 1, Readers: readers, Oldest: seconds * time.Second, AgeKnown: true}
-	}
 	for name, tt := range map[string]struct {
-		other  *Look
-		change func(*capacity)
-		want   int
+		readers        int
+		works, polls   bool
+		new, sourceAge int
+		want           int
 	}{
-		"the other works":        {aged(0, 1), func(*capacity) {}, 0},
-		"it is stuck too":        {aged(6, 1), func(*capacity) {}, 1},
-		"its reader is away":     {aged(0, 0), func(*capacity) {}, 1},
-		"its daemon has no look": {nil, func(*capacity) {}, 1},
-		"it is down":             {aged(0, 1), func(c *capacity) { c.ready = []string{"QM2"} }, 1},
-		"it refuses messages":    {aged(0, 1), func(c *capacity) { c.refusing["QM3"] = true }, 1},
-		"it is full":             {aged(0, 1), func(c *capacity) { c.reports["QM3"] = Room{Look: aged(0, 1), MaxDepth: 10} }, 1},
-		"it works, but is too far behind": {aged(25, 1), func(c *capacity) {
-			next := *aged(20, 1)
-			next.At = next.At.Add(time.Second)
-			c.paces["QM3"].Observe(next)
-		}, 1},
+		"no reader here":                     {0, false, false, 0, 30, 83},
+		"a hanging reader":                   {1, false, false, 0, 30, 83},
+		"a working reader keeps half":        {1, true, false, 0, 30, 20},
+		"the reader has left since":          {0, true, false, 0, 30, 83},
+		"a rising target, no reader here":    {0, false, false, 10, 30, 73},
+		"a rising target":                    {1, false, false, 10, 30, 0},
+		"a rising target, and late messages": {1, false, false, 10, 60, 73},
+		"a polling target always rises":      {1, true, true, 10, 30, 490},
 	} {
-		c := pacedCapacity(t, aged(6, 1), tt.other)
-		c.source = *aged(30, 0)
-		if tt.change(c); c.assess("QM2").free != tt.want {
-			t.Errorf("%s: %+v", name, c.assess("QM2"))
-		}
+		synctest.Test(t, func(t *testing.T) {
+			room := Room{QMgr: "QM2", Free: 1000, MaxDepth: 1000, Polls: tt.polls}
+			mover := &Mover{roomsWithLooks: func(context.Context, string, []string) []Room { return []Room{room} }}
+			c := mover.newCapacity(&actions.Order{Version: 2, MaxWait: time.Minute, Backlog: true, ReaderWorks: tt.works})
+			c.lookAtSource = func(context.Context) Look {
+				return Look{Depth: 40, Oldest: time.Duration(tt.sourceAge) * time.Second, AgeKnown: true}
+			}
+			c.setReaders(tt.readers)
+			look := func(depth int) target {
+				time.Sleep(time.Second)
+				room.Free, room.Look = room.MaxDepth-depth, &Look{At: time.Now(), Depth: depth, Readers: 1, AgeKnown: true}
+				room.Look.Oldest = time.Duration(min(depth, 1)) * time.Second
+				return c.targets(t.Context(), []string{"QM2"}, 1)[0]
+			}
+			look(100)
+			look(0)
+			if got := look(tt.new); got.free != tt.want {
+				t.Errorf("%s: %+v", name, got)
+			}
+		})
 	}
 }
 
@@ -121,7 +129,7 @@ func TestIBMQueue_Paced_AliasAndWaitingTargets(t *testing.T) {
 	var s redistribute.State
 	q.paths = map[string]*pathState{"QM2": {}, "QM3": {}}
 	if q.assessTargets(t.Context(), &s); s.Wait != "" || s.PausedUntil.IsZero() {
-		t.Errorf("want a pause but no wait reason, because only QM2 is behind and QM3 is still reading its portion: %+v", s)
+		t.Errorf("want a pause but no wait reason, because only QM2 is behind and the window of QM3 is merely full: %+v", s)
 	}
 }
 
@@ -183,7 +191,7 @@ func TestIBMQueue_Backouts_AreKeptAcrossTries_UntilTheQueueIsEmpty(t *testing.T)
 		}}
 		mover := NewMover(nil, nil)
 		mover.ibm.idle = []ibmmq.Carrier{carrier}
-		q := &ibmSource{order: actions.Order{Base: "Q", MaxWait: time.Minute}, runs: mover.ibm, times: &mover.times, transit: new(transit)}
+		q := &ibmSource{order: actions.Order{Base: "Q", MaxWait: time.Minute}, runs: mover.ibm, times: &mover.times, transit: new(transit), hops: new(firstHops)}
 		_, err := q.planAndTransfer(t.Context(), api.TransferReq{From: "Q"})
 		if kept := q.runs.backouts.of("Q"); err != nil || len(kept) != 2 || !slices.Equal(carrier.own, []int{0, 1}) || len(mover.LastMoveTimes()) != 1 {
 			t.Errorf("stored backouts %v, backouts sent with each attempt %v, get times %v, error %v", kept, carrier.own, mover.LastMoveTimes(), err)

@@ -48,6 +48,7 @@ type modelMQ struct {
 	refused   string // DISPLAY commands with one of these words fail with 2035
 	units     []int  // the sizes of the units that were moved
 	carriers  int
+	commands  int // answered by QM1
 	serial    int64
 	age       int // MSGAGE on QM1
 	onArrival func(modelBatch)
@@ -111,7 +112,10 @@ func (m *modelMQ) Run(_ context.Context, cmds []*mqsc.Command) (results []mqsc.R
 	defer func() { <-m.server }()
 	for _, cmd := range cmds {
 		time.Sleep(modelCommand)
-		m.with(func() { results = append(results, m.answer(cmd)) })
+		m.with(func() {
+			m.commands++
+			results = append(results, m.answer(cmd))
+		})
 	}
 	return results, nil
 }

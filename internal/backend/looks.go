@@ -18,30 +18,42 @@ const (
 	maxSingleLooks = 4
 	// demandTTL is how long a queue counts as recently requested.
 	demandTTL = 10 * time.Second
+	// lookPauseFactor spares a slow command server: an answer is reused for this many times the duration of its
+	// inquiry, up to redistribute.LookInterval.
+	lookPauseFactor = 10
 )
 
 // Look is a snapshot of a queue: its depth, its readers and the age of its oldest message.
 type Look = redistribute.Look
 
-// Looker takes snapshots of local queues, for the runs that move messages to or from them. It caches each
-// inquiry for redistribute.LookInterval, however many runs ask.
+// Looker takes snapshots of local queues, for the runs that move messages to or from them. However many runs
+// ask, it inquires about the status at most once in each redistribute.QuickLook on average, and about GET once in each
+// redistribute.LookInterval for each name.
 type Looker struct {
 	link *Link
 
 	sem       chan struct{} // guards the fields below; not a mutex, because it is held across commands
 	demand    map[string]time.Time
-	inquiries map[string]inquiry // by exact or generic name
+	inquiries map[string]inquiry    // by exact or generic name
+	gets      map[string]getInquiry // likewise
 }
 
 // inquiry is the answer to one DISPLAY QSTATUS.
 type inquiry struct {
-	at    time.Time
-	looks map[string]Look // by queue
+	at        time.Time
+	reusedFor time.Duration
+	looks     map[string]Look // by queue
+}
+
+// getInquiry lists the queues with GET(DISABLED), which their status does not show.
+type getInquiry struct {
+	at       time.Time
+	disabled map[string]bool
 }
 
 // NewLooker returns a Looker for the queue manager behind link.
 func NewLooker(link *Link) *Looker {
-	return &Looker{link: link, sem: make(chan struct{}, 1), demand: map[string]time.Time{}, inquiries: map[string]inquiry{}}
+	return &Looker{link: link, sem: make(chan struct{}, 1), demand: map[string]time.Time{}, inquiries: map[string]inquiry{}, gets: map[string]getInquiry{}}
 }
 
 // Look returns the state of a local queue, or false if it cannot be read. likely, if not nil, lists the queues
@@ -55,7 +67,7 @@ func (l *Looker) Look(ctx context.Context, queue string, likely func() []string)
 		return Look{}, false
 	}
 	l.demand[queue] = asked
-	maps.DeleteFunc(l.inquiries, func(_ string, in inquiry) bool { return asked.Sub(in.at) >= redistribute.LookInterval })
+	maps.DeleteFunc(l.inquiries, func(_ string, in inquiry) bool { return asked.Sub(in.at) >= in.reusedFor })
 	for name, in := range l.inquiries {
 		if look, ok := in.looks[queue]; ibmmq.Covers(name, queue) {
 			return look, ok // failures are cached too
@@ -86,7 +98,7 @@ func (l *Looker) nameFor(queue string, likely func() []string) string {
 
 // inquire runs one DISPLAY QSTATUS. Queues that it cannot read are missing from the result.
 func (l *Looker) inquire(ctx context.Context, name string) inquiry {
-	in := inquiry{at: time.Now(), looks: map[string]Look{}}
+	in := inquiry{at: time.Now(), reusedFor: redistribute.LookInterval, looks: map[string]Look{}}
 	conn, _, err := l.link.Conn()
 	if err != nil {
 		return in
@@ -94,8 +106,11 @@ func (l *Looker) inquire(ctx context.Context, name string) inquiry {
 	rows, err := query(ctx, conn, "QSTATUS", name, "CURDEPTH", "IPPROCS", "MSGAGE")
 	if err != nil {
 		l.link.logger.Debug("cannot read the status of a queue for a move", "queue", name, "error", err)
+	} else if len(l.demand) <= maxSingleLooks { // the few queues take turns
+		turn := time.Duration(len(l.demand)) * redistribute.QuickLook
+		in.reusedFor = min(max(turn, lookPauseFactor*time.Since(in.at)), redistribute.LookInterval)
 	}
-	disabled := getDisabledQueues(ctx, conn, name)
+	disabled := l.getDisabled(ctx, conn, name)
 	for _, row := range rows {
 		depth, err := strconv.Atoi(strings.TrimSpace(row["CURDEPTH"]))
 		if err != nil {
@@ -104,20 +119,25 @@ func (l *Looker) inquire(ctx context.Context, name string) inquiry {
 		age, err := strconv.Atoi(strings.TrimSpace(row["MSGAGE"])) // blank without MONQ
 		in.looks[row["QUEUE"]] = Look{
 			At: in.at, Depth: depth, Readers: numberOrZero(row["IPPROCS"]), Oldest: time.Duration(max(age, 0)) * time.Second, AgeKnown: err == nil && age >= 0,
-			GetDisabled: disabled[row["QUEUE"]],
+			GetDisabled: disabled[row["QUEUE"]], ReusedFor: in.reusedFor,
 		}
 	}
 	return in
 }
 
-// getDisabledQueues returns the queues with GET(DISABLED), which their status does not show.
-func getDisabledQueues(ctx context.Context, conn Conn, name string) map[string]bool {
-	disabled := map[string]bool{}
+// getDisabled returns the queues of an exact or generic name that have GET(DISABLED).
+func (l *Looker) getDisabled(ctx context.Context, conn Conn, name string) map[string]bool {
+	maps.DeleteFunc(l.gets, func(_ string, in getInquiry) bool { return time.Since(in.at) >= redistribute.LookInterval })
+	if in, ok := l.gets[name]; ok {
+		return in.disabled
+	}
+	in := getInquiry{at: time.Now(), disabled: map[string]bool{}}
 	rows, _ := query(ctx, conn, "QLOCAL", name, "GET") // after a failure, the verdict of the last sample stands
 	for _, row := range rows {
 		if row["GET"] == "DISABLED" {
-			disabled[row["QUEUE"]] = true
+			in.disabled[row["QUEUE"]] = true
 		}
 	}
-	return disabled
+	l.gets[name] = in
+	return in.disabled
 }

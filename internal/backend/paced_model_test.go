@@ -24,11 +24,12 @@ type modelTarget struct {
 	mover  *Mover
 	looker *Looker
 
-	work      time.Duration // the time that a reader needs for one message
-	messages  map[string][]modelStay
-	inquiries []string
-	requests  int         // the number of requests from QM1's daemon
-	change    func(*Room) // edits each report
+	work           time.Duration // the time that a reader needs for one message
+	messages       map[string][]modelStay
+	inquiries      []string
+	requests       int // the number of requests from QM1's daemon
+	targetCommands int
+	change         func(*Room) // edits each report
 }
 
 // modelStay is the time that one message spends on a queue of QM2.
@@ -45,6 +46,7 @@ func newModelTarget(t *testing.T, work time.Duration) *modelTarget {
 	if _, _, err := link.acquire(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+	m.targetCommands = 0
 	m.looker = NewLooker(link)
 	mover.SetLooks(m.report)
 	return m
@@ -68,10 +70,18 @@ func (m *modelTarget) longestStay(queue string) (longest time.Duration, last tim
 	return longest, last
 }
 
+// cost describes the load of a move that took the given time.
+func (m *modelTarget) cost(took time.Duration) string {
+	rate := func(n int) float64 { return float64(n) / took.Seconds() }
+	return fmt.Sprintf("each second %.1f commands on the source, %.1f on the target, and %.1f requests to its daemon",
+		rate(m.commands), rate(m.targetCommands), rate(m.requests))
+}
+
 // Run is the command server of QM2.
 func (m *modelTarget) Run(_ context.Context, cmds []*mqsc.Command) (results []mqsc.Result, _ error) {
 	m.with(func() {
 		for _, cmd := range cmds {
+			m.targetCommands++
 			if cmd.Noun != "QSTATUS" {
 				results = append(results, m.answer(cmd))
 				continue

@@ -11,30 +11,45 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/redistribute"
 )
 
-// A paced move sends a target a limited number of messages at a time (a portion), depending on how fast its
-// reader is. This reader takes 500 messages a second, so it needs 6 s for all of them. Pacing must add little,
-// because a rule may wait for half of max_wait before it starts the move.
+// This reader takes 500 messages a second, so it needs 6 s for all of them. The window must add little.
 func TestPacedMove_3000Messages_KeepUpWithAFastReader(t *testing.T) {
 	t.Parallel()
-	for maxWait, limits := range map[time.Duration][2]time.Duration{
-		time.Minute:      {12 * time.Second, 7 * time.Second},
-		12 * time.Second: {15 * time.Second, 7 * time.Second},
-	} {
+	for _, maxWait := range []time.Duration{time.Minute, 12 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
-			m := newModelTarget(t, 2*time.Millisecond)
-			for run, limit := range limits { // the second run reuses the measured reading rate
-				begin, before, requests := time.Now(), len(m.inquiries), m.requests
-				moved := m.putAndMove(t, "Q", 3000, maxWait)
-				took, inquiries := time.Since(begin), len(m.inquiries)-before
-				longest, last := m.longestStay("Q")
-				t.Logf("max_wait %v, run %d: the last message is read after %v, none waits more than %v at the target; %d inquiries in %v",
-					maxWait, run+1, last.Sub(begin), longest, inquiries, took)
-				if moved.Moved != 3000 || last.Sub(begin) > limit || longest > maxWait/4 || inquiries > 1+int(took.Seconds()) || m.requests-requests > inquiries {
-					t.Errorf("want at most %v, and one request a second; got %d requests, %+v", limit, m.requests-requests, moved)
+			m, begin := newModelTarget(t, 2*time.Millisecond), time.Now()
+			moved := m.putAndMove(t, "Q", 3000, maxWait)
+			took := time.Since(begin)
+			longest, last := m.longestStay("Q")
+			t.Logf("max_wait %v: the last message is read after %v, none waits more than %v at the target; in %v, %s",
+				maxWait, last.Sub(begin), longest, took, m.cost(took))
+			if moved.Moved != 3000 || last.Sub(begin) > 8*time.Second || longest > maxWait/6 {
+				t.Errorf("too slow: %+v", moved)
+			}
+			if len(m.inquiries) > 1+int(took/redistribute.QuickLook) || m.requests > len(m.inquiries) {
+				t.Errorf("%d requests and %d inquiries", m.requests, len(m.inquiries))
+			}
+		})
+	}
+}
+
+// However often they are asked for, a few queues share ten inquiries about the status each second.
+func TestLooker_FewQueuesTakeTurns(t *testing.T) {
+	t.Parallel()
+	for queues := 1; queues <= maxSingleLooks; queues++ {
+		synctest.Test(t, func(t *testing.T) {
+			const seconds = 6
+			m := newModelTarget(t, 0)
+			for range seconds * 100 {
+				for i := range queues {
+					m.looker.Look(t.Context(), fmt.Sprint("PAY.", i), nil)
 				}
-				time.Sleep(time.Until(last) + time.Second)
+				time.Sleep(10 * time.Millisecond)
+			}
+			if status := len(m.inquiries); status < 10*seconds || status > 10*seconds+queues || m.targetCommands-status > queues*seconds {
+				t.Errorf("%d queues: %d commands, %d of them about the status", queues, m.targetCommands, status)
 			}
 		})
 	}
@@ -61,7 +76,7 @@ func TestPacedMove_300Queues_ShareOneInquiryASecond(t *testing.T) {
 		}
 		wait.Wait()
 		took, shared := time.Since(begin), slices.DeleteFunc(slices.Clone(m.inquiries), func(name string) bool { return name != "PAY.*" })
-		t.Logf("%d inquiries in %v, %d of them for all queues", len(m.inquiries), took, len(shared))
+		t.Logf("%d inquiries in %v, %d of them for all queues; %s", len(m.inquiries), took, len(shared), m.cost(took))
 		if took > 30*time.Second || len(shared) > 1+int(took.Seconds()) || len(m.inquiries)-len(shared) > maxSingleLooks {
 			t.Errorf("inquiries: %v", m.inquiries)
 		}
@@ -88,8 +103,9 @@ func TestLooker_AsksForFewQueuesByName_AndNeverForAllQueues(t *testing.T) {
 func TestPacedMove_SlowReader_GetsNoBacklog(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		m := newModelTarget(t, 2*time.Second)
+		m, begin := newModelTarget(t, 2*time.Second), time.Now()
 		moved := m.putAndMove(t, "Q", 100, time.Minute)
+		t.Log(m.cost(time.Since(begin)))
 		longest, last := m.longestStay("Q")
 		if busy := last.Sub(m.messages["Q"][0].from); moved.Moved != 100 || longest > 15*time.Second || busy > 220*time.Second {
 			t.Errorf("messages waited up to %v at the target, whose reader needed %v; %+v", longest, busy, moved)
@@ -97,8 +113,8 @@ func TestPacedMove_SlowReader_GetsNoBacklog(t *testing.T) {
 	})
 }
 
-// The reader takes one message and hangs. The next run must not send another portion.
-func TestPacedMove_HangingReader_GetsOnePortion(t *testing.T) {
+// The reader takes one message and hangs. The next run must not send it more.
+func TestPacedMove_HangingReader_GetsOneWindow(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m, begin := newModelTarget(t, time.Hour), time.Now()
@@ -123,7 +139,7 @@ func TestPacedMove_Targets(t *testing.T) {
 		units  []int
 		reason string
 	}{
-		"keeps up":                                {30, func(*Room) {}, []int{1, 2, 4, 14, 39}, ""},
+		"keeps up":                                {30, func(*Room) {}, []int{1, 2, 4, 8, 16, 29}, ""},
 		"target's messages half as old":           {32, func(r *Room) { waited(r); r.Polls = true }, []int{50, 10}, ""},
 		"target's messages more than half as old": {31, waited, nil, "have waited too long"},
 		"peer of an earlier release":              {30, func(r *Room) { r.Look = nil }, []int{50, 10}, ""},
@@ -174,7 +190,7 @@ func TestPacedMove_WhenTheMeasuredRateIsForgotten(t *testing.T) {
 		between func(*testing.T, *modelTarget)
 		kept    bool
 	}{
-		"soon":             {func(*testing.T, *modelTarget) { time.Sleep(4 * time.Minute) }, true},
+		"soon":             {func(*testing.T, *modelTarget) { time.Sleep(5 * time.Second) }, true},
 		"much later":       {func(*testing.T, *modelTarget) { time.Sleep(6 * time.Minute) }, false},
 		"another max_wait": {func(t *testing.T, m *modelTarget) { m.putAndMove(t, "Q", 0, time.Hour) }, false},
 		"a manual run":     {func(t *testing.T, m *modelTarget) { m.putAndMove(t, "Q", 0, 0) }, true},

@@ -50,6 +50,11 @@ func (i itemLookup) Flapping(key situations.Key) bool { return i.daemon.runner.F
 // Spared returns the reason why an availability rule does not lower its instance despite a problem, or "".
 func (i itemLookup) Spared(key situations.Key) string { return i.daemon.runner.Spared(key) }
 
+// ServiceState returns the state of an item's instance at the last sample.
+func (i itemLookup) ServiceState(key situations.Key) situations.ServiceState {
+	return i.daemon.runner.ServiceStatus(key.Queue).State
+}
+
 // Maintained reports whether a maintenance window of the item's situation is open.
 func (i itemLookup) Maintained(key situations.Key) bool { return i.daemon.runner.Maintained(key) }
 

@@ -86,7 +86,7 @@ func (p *peerReporter) PeerLook(ctx context.Context, queue string) httpapi.PeerS
 	}
 	peers.ApplyReading(q, row, look.Readers, look.GetDisabled)
 	q.CurDepth = look.Depth
-	q.Look = &httpapi.PeerLook{AgeS: max(asked.Sub(look.At), 0).Seconds()}
+	q.Look = &httpapi.PeerLook{AgeS: max(asked.Sub(look.At), 0).Seconds(), ReusedForS: look.ReusedFor.Seconds()}
 	if age := int(look.Oldest / time.Second); look.AgeKnown && !p.reporter.Service(queue).AgeMisleads {
 		q.Look.MsgAge = &age
 	}

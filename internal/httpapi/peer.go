@@ -99,8 +99,10 @@ type PeerQueue struct {
 // PeerLook is a fresh reading of one queue, taken between samples. Another daemon uses it to pace the messages
 // that it moves to that queue.
 type PeerLook struct {
-	// AgeS is the reading's age in seconds when the request arrived. A reading is reused for up to a second.
+	// AgeS is the reading's age in seconds when the request arrived.
 	AgeS float64 `json:"age_s"`
+	// ReusedForS is how long the daemon answers with the same reading. Release 0.4.0 leaves it out, and takes a second.
+	ReusedForS float64 `json:"reused_for_s,omitempty"`
 	// MsgAge is the age of the oldest message in seconds. It is left out without MONQ.
 	MsgAge *int `json:"MSGAGE,omitempty"`
 }

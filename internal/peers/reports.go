@@ -236,7 +236,7 @@ func (r *Report) look(asked time.Time) *backend.Look {
 	if r.Look == nil {
 		return nil
 	}
-	look := &backend.Look{At: asked.Add(-seconds(r.Look.AgeS)), Depth: r.CurDepth, Readers: r.IPProcs}
+	look := &backend.Look{At: asked.Add(-seconds(r.Look.AgeS)), Depth: r.CurDepth, Readers: r.IPProcs, ReusedFor: seconds(r.Look.ReusedForS)}
 	if r.Look.MsgAge != nil && r.Leftovers == 0 { // with leftovers, MSGAGE does not measure the waiting time
 		look.Oldest, look.AgeKnown = time.Duration(*r.Look.MsgAge)*time.Second, true
 	}
