@@ -62,11 +62,26 @@ func (s *commandServer) respond(ctx context.Context, msg *Message) []pcf.Message
 	if err != nil {
 		return refuse(mqi.ReasonOf(err))
 	}
-	res, reason := s.command(ctx, msg, cmd)
+	run := s.command
+	if m.InquiresQueueNames() {
+		run = s.listQueues
+	}
+	res, reason := run(ctx, msg, cmd)
 	if reason != mqi.MQRC_NONE && reason != mqi.MQRCCF_COMMAND_FAILED {
 		return refuse(reason)
 	}
 	return pcf.Responses(m, res)
+}
+
+// listQueues runs the DISPLAY behind Inquire Queue Names. As on IBM MQ, the user needs DSP on the queue manager, but
+// no authority on the queues.
+func (s *commandServer) listQueues(ctx context.Context, msg *Message, cmd *mqsc.Command) (mqsc.Result, mqi.Reason) {
+	res, reason := s.command(ctx, msg, &mqsc.Command{Verb: "DISPLAY", Noun: "QMGR"})
+	if reason != mqi.MQRC_NONE {
+		return res, reason
+	}
+	res, err := s.conn.Command(ctx, cmd)
+	return res, mqi.ReasonOf(err)
 }
 
 // escape executes the MQSC text of a PCF Escape command. As in MQ, the responses carry the ID of the

@@ -131,6 +131,8 @@ func (s *Source) lookAtPeers(ctx context.Context, doubtful []doubtfulRow) {
 		select {
 		case slots <- struct{}{}:
 		case <-ctx.Done():
+		}
+		if ctx.Err() != nil {
 			return
 		}
 		row.Instances = slices.Clone(row.Instances)

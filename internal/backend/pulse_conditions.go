@@ -2,12 +2,14 @@ package backend
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 // conditionsInterval is the time between two checks of the conditions of the pulse.
@@ -27,8 +29,27 @@ type PulseObstacle struct {
 	Fix    string // may be blank
 }
 
+// Finding returns the obstacle and its consequence, without the fix.
+func (o *PulseObstacle) Finding() string {
+	return "only the samples find a dead reader: " + o.Reason
+}
+
 // PulseStatus returns nil if the daemon has no queue to pulse, does not act, or cannot sample.
 func (s *Source) PulseStatus() *PulseStatus { return s.pulseStatus.Load() }
+
+// TryPulse checks the conditions of the pulse and sends one, for a Source that does not run them. Call it after Sample.
+// It returns nil if no queue needs a pulse.
+func (s *Source) TryPulse(ctx context.Context) *PulseStatus {
+	if s.takeTurn(ctx) != nil {
+		return nil
+	}
+	defer s.endTurn()
+	c, isSampled := s.sampledConnection()
+	if !isSampled {
+		return nil
+	}
+	return s.sendPulse(ctx, c, time.Now())
+}
 
 // obstacleOf describes a pulse that has failed.
 func obstacleOf(err error) *PulseObstacle { return &PulseObstacle{Reason: err.Error()} }
@@ -46,11 +67,11 @@ func (s *Source) checkConditions(ctx context.Context, c connection, now time.Tim
 	if now.Before(p.checkAt) {
 		return nil
 	}
-	isSampled := func(queue string) bool {
+	isVisible := func(queue string) bool {
 		i := s.table.find(queue)
 		return i >= 0 && !slices.Contains(s.table.rows[i].Missing, "CURDEPTH")
 	}
-	obstacle, commands, err := c.pulseObstacle(ctx, p.names, isSampled)
+	obstacle, commands, err := c.pulseObstacle(ctx, p.names, isVisible)
 	if err != nil {
 		return err
 	}
@@ -92,36 +113,42 @@ func (b *ibm) pulseObstacle(ctx context.Context, names []string, isVisible func(
 	return nil, commands, nil
 }
 
-// hiddenQueue returns a queue under a generic name that the user may not display, or "". The answer to a DISPLAY may
-// omit such a queue silently, but the list of names has it.
+// maxSuspects limits the queues that hiddenQueue asks for by name.
+const maxSuspects = 8
+
+// hiddenQueue returns a queue under a generic name that the user may not display, or "". A generic DISPLAY may omit
+// such a queue silently, but the list of names needs no authority.
 func (b *ibm) hiddenQueue(ctx context.Context, generic string, isVisible func(string) bool) (queue string, commands int, _ error) {
 	names, err := b.conn.QueueNames(ctx, []string{generic})
-	if err != nil {
-		return "", 1, err
+	commands++
+	suspects := slices.DeleteFunc(names, isVisible)
+	if err != nil || len(suspects) == 0 {
+		return "", commands, err
 	}
-	names = slices.DeleteFunc(names, isVisible)
-	if len(names) == 0 {
-		return "", 1, nil
-	}
-	rows, err := query(ctx, b.conn, "QUEUE", ibmmq.Generic(names, 1)[0], "DESCR")
-	if err != nil && !isRefusal(err) {
-		return "", 2, err
-	}
-	shown := make(map[string]bool, len(rows))
-	for _, row := range rows {
-		shown[row["QUEUE"]] = true
-	}
-	for _, name := range names {
-		if !shown[name] && !isTemporaryName(name) {
-			return name, 2, nil
+	shown := map[string]bool{}
+	for _, name := range ibmmq.Generic(suspects, maxPulseNames) {
+		rows, err := query(ctx, b.conn, "QUEUE", name, "DESCR")
+		commands++
+		if err != nil && !isRefusal(err) {
+			return "", commands, err
+		}
+		for _, row := range rows {
+			shown[row["QUEUE"]] = true
 		}
 	}
-	return "", 2, nil
+	suspects = slices.DeleteFunc(suspects, func(name string) bool { return shown[name] })
+	for _, name := range suspects[:min(len(suspects), maxSuspects)] { // it may just have been deleted
+		_, err := query(ctx, b.conn, "QUEUE", name, "DESCR")
+		commands++
+		if errors.Is(err, mqi.MQRC_NOT_AUTHORIZED) {
+			return name, commands, nil
+		}
+		if err != nil && !isRefusal(err) {
+			return "", commands, err
+		}
+	}
+	return "", commands, nil
 }
-
-// isTemporaryName reports whether a queue has the default name of a dynamic queue. It may have been deleted between
-// two inquiries.
-func isTemporaryName(name string) bool { return strings.HasPrefix(name, "AMQ.") }
 
 func (b *ibm) hiddenObstacle(generic, queue string) *PulseObstacle {
 	return &PulseObstacle{

@@ -34,11 +34,12 @@ const sampleInterval = 10 * time.Second
 // the queue Q with CLWLPRTY(5). To "lower" Q is to change its attributes so that the cluster avoids it. The
 // acting daemon records each lowering in a namelist, so that another daemon can restore the values.
 type sharedQMgr struct {
-	t     *testing.T
-	qm    *mqengine.QueueManager
-	admin mqengine.Conn
-	dir   string
-	locks bool
+	t       *testing.T
+	qm      *mqengine.QueueManager
+	admin   mqengine.Conn
+	dir     string
+	locks   bool
+	samples string // the folder of the sample log, if any
 
 	mu      sync.Mutex
 	changes []string                        // the daemons' commands other than DISPLAY, as "host: command"
@@ -237,7 +238,7 @@ func (s *sharedQMgr) start(host, rules string, observe bool) *runningDaemon {
 		}
 		return r, err
 	}
-	daemon, err := New(s.t.Context(), Options{Config: cfg, Data: dir, Outside: &Outside{OpenLibrary: open}})
+	daemon, err := New(s.t.Context(), Options{Config: cfg, Data: dir, Outside: &Outside{OpenLibrary: open, Samples: s.samples}})
 	s.must(err)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)

@@ -63,6 +63,9 @@ func (d *Daemon) baseStatus(runner *situations.Status, include func(queue string
 		},
 	}
 	out.Waits, out.SampleError = coordination{d}.inactiveReason(), runner.SampleErr
+	if pulse := d.source.PulseStatus(); pulse != nil {
+		out.Pulse = &httpapi.Pulse{Running: pulse.Obstacle == nil, Queues: pulse.Queues, Names: pulse.Names}
+	}
 	out.Drained = httpapi.DrainedOf(actions.DrainsOf(d.engine).Current())
 	if err := d.Ready(); err != nil {
 		out.Ready, out.NotReady = false, err.Error()

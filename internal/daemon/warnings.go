@@ -34,6 +34,7 @@ const (
 	warnBadRecord       = httpapi.BadRecord
 	warnLowered         = httpapi.LoweredWhileObserving
 	warnStateNotWritten = "state-not-written"
+	warnNoPulse         = httpapi.NoPulse
 	warnProtectWaits    = "protect-waits"
 	maxUnreadable       = 20 // lines for one sample; missing authority may affect thousands of queues
 	maxLoggedWarnings   = 20 // new warnings that get a line each; the rest are counted
@@ -157,6 +158,9 @@ func (w *warnings) update(ctx context.Context, now time.Time) {
 	for _, text := range failedInquiries(w.source.Latest()) {
 		add(warnUnreadable, "", "%s", text)
 	}
+	if text := pulseWarning(w.source.PulseStatus()); text != "" {
+		add(warnNoPulse, "", "%s", text)
+	}
 	for _, p := range w.engine.RecordProblems() {
 		add(warnBadRecord, "", "%s", p.Text)
 	}
@@ -195,6 +199,17 @@ func appendingTo(list *[]httpapi.Warning, before []httpapi.Warning, now time.Tim
 		}
 		*list = append(*list, next)
 	}
+}
+
+// pulseWarning returns the obstacle of the pulse with its fix, or "".
+func pulseWarning(pulse *backend.PulseStatus) string {
+	switch {
+	case pulse == nil || pulse.Obstacle == nil:
+		return ""
+	case pulse.Obstacle.Fix == "":
+		return pulse.Obstacle.Finding()
+	}
+	return pulse.Obstacle.Finding() + "; fix: " + pulse.Obstacle.Fix
 }
 
 // failedInquiries describes the inquiries that failed in the last sample of IBM MQ.

@@ -22,6 +22,8 @@ type Status struct {
 	Drained *Drained `json:"drained,omitempty"`
 	// SampleError is the reason why the last sample failed, or empty.
 	SampleError string `json:"sample_error,omitempty"`
+	// Pulse is left out if no queue needs a pulse, the connection has none, or the daemon does not act.
+	Pulse *Pulse `json:"pulse,omitempty"`
 	// Refusal is the reason why the caller may not make changes, or empty. It is set only in a filtered status.
 	Refusal string `json:"refusal,omitempty"`
 	// Accepted is a one-line summary of the newest report of situationd accept, or "".
@@ -147,6 +149,18 @@ type Queue struct {
 	LastReader *LastReader `json:"last_reader,omitempty"`
 	ServiceStatus
 }
+
+// Pulse describes the inquiry for queues without a reader that the daemon sends between its samples.
+type Pulse struct {
+	// Running is false while the warning NoPulse gives the reason.
+	Running bool `json:"running"`
+	Queues  int  `json:"queues"`
+	// Names has the exact or generic name of each command.
+	Names []string `json:"names"`
+}
+
+// NoPulse is the code of the warning that only the samples find a dead reader.
+const NoPulse = "no-pulse"
 
 // Sampled returns a pointer to an attribute's value, or nil if the row lacks that attribute.
 func Sampled[T any](row *situations.Row, attribute string, value T) *T {

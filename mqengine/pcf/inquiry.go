@@ -258,6 +258,9 @@ func InquireQueueNames(generic string) *Message {
 	return &Message{Type: TypeCommandXR, Command: q.namesCommand, Sequence: 1, Last: true, Params: []Param{{Type: TypeString, ID: q.name, Text: generic}}}
 }
 
+// InquiresQueueNames reports whether a command is the one that InquireQueueNames builds.
+func (m *Message) InquiresQueueNames() bool { return m.Command == inquiryOf("QUEUE").namesCommand }
+
 // QueueNames returns the names in a response to InquireQueueNames.
 func (m *Message) QueueNames() []string {
 	if p := m.Find(inquiryOf("QUEUE").names); p != nil {

@@ -60,6 +60,21 @@ func TestLayout(t *testing.T) {
 	}
 }
 
+// The pulse is an Inquire Queue Status (41) with an integer filter (13): MQIA_OPEN_INPUT_COUNT (17), MQCFOP_EQUAL (2), 0.
+func TestLayout_Pulse(t *testing.T) {
+	t.Parallel()
+	m, err := Inquiry(parse(t, "DISPLAY QSTATUS(APP.*) CURDEPTH LPUTTIME LGETTIME WHERE(IPPROCS EQ 0)"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := longs(nil, 16, 36, 3, 41, 1, 1, 0, 0, 3)
+	want = append(longs(want, 4, 28, 2016, 0, 5), "APP.*   "...)
+	want = longs(want, 13, 20, 17, 2, 0, 5, 28, 1026, 3, 3, 3129, 3131)
+	if d := cmp.Diff(want, m.Append(nil)); d != "" {
+		t.Errorf("(-want +got):\n%s", d)
+	}
+}
+
 // bigEndian swaps the byte order of every MQLONG. It works only for messages without text.
 func bigEndian(b []byte) []byte {
 	out := make([]byte, 0, len(b))

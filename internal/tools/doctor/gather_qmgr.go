@@ -126,7 +126,7 @@ func (x *examination) sample(ctx context.Context, link *backend.Link, f *Facts) 
 	needs, watched := x.rules.Needs(qmgr), x.rules.Acting().Selector(qmgr)
 	needs.Attributes = slices.Concat(needs.Attributes, judged)
 	opt := backend.SourceOptions{QMgr: qmgr, Wants: backend.Wants{
-		Watch: watched, Observe: x.rules.Observing().Selector(qmgr),
+		Watch: watched, Observe: x.rules.Observing().Selector(qmgr), Availability: situations.AvailabilityOf(x.rules, qmgr),
 		Needs: func() situations.Needs { return needs }, Groups: func(g situations.Group) bool { return x.rules.Watches(qmgr, g) },
 	}}
 	opt.Once = true
@@ -150,6 +150,9 @@ func (x *examination) sample(ctx context.Context, link *backend.Link, f *Facts) 
 		if !waiting || !features.Subscribes || !obs.Repository || len(f.Unreadable) > 0 || time.Now().After(until) {
 			break
 		}
+	}
+	if features.Pulse {
+		f.Pulse = source.TryPulse(ctx)
 	}
 	if features.Lease {
 		f.Lowered = loweredQueues(ctx, link)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/protection"
@@ -35,6 +36,8 @@ type Facts struct {
 	PartlySurveyed bool
 	// PeerMayBeOld is set if a peer is silent, or runs release 0.4.0 or earlier.
 	PeerMayBeOld bool
+	// Pulse is the result of one pulse; nil if the connection has none, or no queue needs one.
+	Pulse *backend.PulseStatus
 	// NoLockQueue is set if the queue that the acting daemon keeps open does not exist.
 	NoLockQueue bool
 	// OwnTransmissionQueues lists the user-defined cluster transmission queues.
@@ -58,6 +61,7 @@ func Judge(r *Report, f *Facts) {
 	j.pollingReaders()
 	j.protection()
 	j.earlyMoves()
+	j.pulse()
 	j.commandEvents()
 	j.configEvents()
 	j.automation()
@@ -122,6 +126,21 @@ func (j *judge) replies() {
 			"it has room for %s, and the answers about %s need more", wording.Count(j.ReplyDepth, "message"), wording.Count(queues, "queue"))
 	default:
 		j.Add(OK, "reply queue", "", "has room for %s", wording.Count(j.ReplyDepth, "message"))
+	}
+}
+
+// pulse reports whether a daemon that acts finds a dead reader between its samples.
+func (j *judge) pulse() {
+	isQuick := func(s *situations.Situation) bool { return s.Quick && !s.Observe }
+	q := &j.Config.QueueManager
+	switch {
+	case !q.Features().Pulse && slices.ContainsFunc(j.running(), isQuick):
+		j.Add(Note, "pulse", "", "only the samples find a dead reader: the pulse needs connect: mqi")
+	case j.Pulse == nil:
+	case j.Pulse.Obstacle != nil:
+		j.Add(Warning, "pulse", j.Pulse.Obstacle.Fix, "%s", j.Pulse.Obstacle.Finding())
+	default:
+		j.Add(OK, "pulse", "", "looks for the readers of %s with %s a second", wording.Count(j.Pulse.Queues, "queue"), wording.Count(len(j.Pulse.Names), "command"))
 	}
 }
 

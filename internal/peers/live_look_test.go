@@ -1,0 +1,45 @@
+package peers
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/internal/config"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/situations"
+)
+
+func TestDescribeLive_ReplacesThePolledState(t *testing.T) {
+	t.Parallel()
+	aged := func(seconds int) *httpapi.PeerLook { return &httpapi.PeerLook{MsgAge: &seconds} }
+	for name, tt := range map[string]struct {
+		report *httpapi.PeerQueue // nil: the request fails
+		want   situations.ServiceState
+	}{
+		"its reader has left too": {&httpapi.PeerQueue{Service: "unserved", State: "unserved", Look: aged(0)}, situations.StateUnserved},
+		"it stalls too":           {&httpapi.PeerQueue{Service: "served", State: "keeps_up", IPProcs: 1, Look: aged(25)}, situations.StateBusy},
+		"it has leftovers":        {&httpapi.PeerQueue{Service: "served", State: "keeps_up", IPProcs: 1, Leftovers: 1, Look: aged(25)}, situations.StateKeepsUp},
+		"it does not answer":      {nil, situations.StateKeepsUp},
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if tt.report == nil {
+				w.WriteHeader(http.StatusServiceUnavailable)
+				return
+			}
+			tt.report.Queue = "Q"
+			if err := json.NewEncoder(w).Encode(httpapi.PeerStatus{QMgr: "QM3", QMID: "QM3_1", Role: httpapi.PeerActs, Queues: []httpapi.PeerQueue{*tt.report}}); err != nil {
+				t.Error(err)
+			}
+		}))
+		polled := situations.PeerReport{Known: true, Lowered: true, ServiceReport: situations.ServiceReport{Service: situations.ServiceServed, State: situations.StateKeepsUp}}
+		instances := []situations.Instance{{QMgr: "QM2", Local: true}, {QMgr: "QM3", QMID: "QM3_1", Readers: 1, ReadersKnown: true, Peer: polled}}
+		peersAt(t, config.NewEndpoint(server.URL)).DescribeLive(t.Context(), "Q", instances, time.Minute)
+		server.Close()
+		if other := &instances[1]; other.ServiceState() != tt.want || !other.Peer.Lowered || instances[0].Peer.Known {
+			t.Errorf("%s: %+v, want %s", name, instances, tt.want)
+		}
+	}
+}
