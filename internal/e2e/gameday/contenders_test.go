@@ -48,11 +48,13 @@ var (
 	// asProtect has the rule that `situationd protect --move` writes.
 	asProtect = &contender{
 		id: "protect", name: "situationd as protect writes it", targets: backlogTargets, early: true, interval: sampleInterval,
-		rules: availability("priority", "backlog: true", "early: true"),
+		rules:  availability("priority", "backlog: true", "early: true"),
+		stored: &setup.Rule{By: "priority", Move: &setup.Move{Backlog: true, Early: true}},
 	}
 	backedOutOnce = &contender{
 		id: "once", name: "situationd with backed_out: once", targets: backlogTargets, early: true, movesBackedOut: true, interval: sampleInterval,
-		rules: availability("priority", "backlog: true", "early: true", "backed_out: once"),
+		rules:  availability("priority", "backlog: true", "early: true", "backed_out: once"),
+		stored: &setup.Rule{By: "priority", Move: &setup.Move{Backlog: true, Early: true, BackedOutOnce: true}},
 	}
 	ideal = &contender{id: "ideal", name: "ideal watchdog", model: watchIdeally}
 	// sharedQueue is the limit: all readers read one queue at the gateway, so no request waits while a reader is free.

@@ -108,8 +108,8 @@ func usualContenders(o *outage) []*contender {
 		return []*contender{byPriority}
 	case *format == "":
 		return []*contender{byPriority, withBacklog, asProtect, byPut}
-	case *format == "table": // as run by CI: article.yaml has no targets, and would take a quarter of the time
-		return []*contender{clmDefault, clmFast, clmFastest, byPriority, withBacklog, asProtect, byPut, ideal}
+	case *format == "table": // as run by CI: article.yaml and the fastest model have no targets, and take long
+		return []*contender{clmDefault, clmFast, byPriority, withBacklog, asProtect, byPut, ideal}
 	}
 	return []*contender{clmDefault, clmFast, clmFastest, article, byPriority, withBacklog, asProtect, byPut, ideal}
 }

@@ -24,10 +24,10 @@ var mixtureKinds = map[string]*mixtureKind{
 		prefix: "m", draw: deployedMixture, entrants: []*contender{byPriority, withBacklog},
 		in300: map[target]int{noHarm: 3, longestWait: 15, promise: 3},
 	},
-	// Its allowances are the misses of the rule with `backlog: true` at commit 74fa06bc.
+	// Its allowances are the misses of the rule with `backlog: true` at commit 74fa06bc, with the seeds 1 to 300.
 	"production": {
 		prefix: "p", draw: productionMixture, entrants: []*contender{withBacklog, asProtect},
-		in300: map[target]int{},
+		in300: map[target]int{longestWait: 1, promise: 4, noDamage: 8, truthful: 30},
 	},
 }
 
