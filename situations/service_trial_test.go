@@ -106,3 +106,30 @@ func TestAvailability_BesideAReaderThatHasJustConnected(t *testing.T) {
 		b.want("0/1/5 0/2/15 0/3/25 0/4/35", want)
 	}
 }
+
+// A poll under load lasts long, so the other reader soon looks like a steady one.
+func TestAvailability_TrialForAPoll_OutlastsTheOthersReport(t *testing.T) {
+	t.Parallel()
+	b := newOutageBench(t, 2, "redistribute: true")
+	b.other.Peer = reporting(StateBusy)
+	b.other.Peer.Unsteady = true
+	b.want("0/1/5 0/2/15", ". Lt")
+	b.other.Peer.Unsteady = false
+	b.want("0/3/25 0/4/35 0/5/45 0/6/55 0/7/65", "t LMt! t! t! !")
+}
+
+func TestAvailability_UnknownReader_IsTriedBesideAnOverloadedInstance(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		other         ServiceState
+		samples, want string
+	}{
+		{StateBehind, "0/0/0x2", ". Lt"},
+		{StateBusy, "0/0/0x2", ". L"},
+		{StateBehind, "1/0/0gx7 0/0/0x2", ".x8 L"},
+	} {
+		b := newOutageBench(t, 2, "redistribute: true")
+		b.other.Peer = reporting(tc.other)
+		b.want(tc.samples, tc.want)
+	}
+}

@@ -85,9 +85,13 @@ func (p *peerReporter) PeerLook(ctx context.Context, queue string) httpapi.PeerS
 		return p.Peer(ctx, []string{queue}, true)
 	}
 	peers.ApplyReading(q, row, look.Readers, look.GetDisabled)
+	report := p.reporter.Service(queue)
+	if report.ReaderJustLeft && look.Readers == 0 {
+		peers.MarkUnserved(q)
+	}
 	q.CurDepth = look.Depth
 	q.Look = &httpapi.PeerLook{AgeS: max(asked.Sub(look.At), 0).Seconds(), ReusedForS: look.ReusedFor.Seconds()}
-	if age := int(look.Oldest / time.Second); look.AgeKnown && !p.reporter.Service(queue).AgeMisleads {
+	if age := int(look.Oldest / time.Second); look.AgeKnown && !report.AgeMisleads {
 		q.Look.MsgAge = &age
 	}
 	return out

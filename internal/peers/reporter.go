@@ -111,10 +111,15 @@ func ApplyReading(q *httpapi.PeerQueue, row *situations.Row, readers int, getDis
 	readerLeft := q.IPProcs > 0 && readers == 0
 	readerReturns := q.Polls || row != nil && row.CanTrigger()
 	if getDisabled || readerLeft && !readerReturns {
-		q.Service = string(situations.ServiceUnserved)
-		q.State = string(situations.StateUnserved)
+		MarkUnserved(q)
 	}
 	q.IPProcs = readers
+}
+
+// MarkUnserved corrects a report, also for the daemons of earlier releases.
+func MarkUnserved(q *httpapi.PeerQueue) {
+	q.Service = string(situations.ServiceUnserved)
+	q.State = string(situations.StateUnserved)
 }
 
 // clusterMembership holds the settings that can take a whole queue manager out of the workload balancing:

@@ -30,6 +30,9 @@ type ServiceReport struct {
 	// AgeMisleads is set if MSGAGE is that of an old message that does not wait, such as an uncommitted put. Only
 	// the instance's own daemon knows it.
 	AgeMisleads bool `json:"-"`
+	// ReaderJustLeft is set if the last sample found no reader, and the instance counts as served only for that reader's
+	// last gets. Only the instance's own daemon knows it.
+	ReaderJustLeft bool `json:"-"`
 	// Polls is set if the reader opens the queue only from time to time.
 	Polls bool `json:",omitempty"`
 	// Leftovers counts the old messages that readers skip. While there are any, MSGAGE does not measure a wait, and

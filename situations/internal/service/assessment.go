@@ -35,7 +35,7 @@ func Assess(previous *Assessment, reading *Reading, l *Limits) Assessment {
 	a.Latest = *reading
 	c := change{before: &previous.Latest, now: reading}
 	a.Backlog.update(c, l)
-	a.Habit.update(c, absence{waited: previous.Backlog.Wait, stalled: previous.Stall.On}, l)
+	a.Habit.update(c, &a.Backlog, absence{waited: previous.Backlog.Wait, stalled: previous.Stall.On}, l)
 	a.updateStall(previous, c, l)
 	a.Reason = a.findReason(c, l)
 	a.State = a.findState(l)
@@ -64,7 +64,7 @@ func (a *Assessment) findReason(c change, l *Limits) Reason {
 		return SlowReader
 	case isOld && a.Habit.PollsTooSeldom(l):
 		return SeldomPoll
-	case a.Backlog.Fills && a.expectsReader():
+	case a.fillsBehindReader():
 		return HalfFull
 
 	case now.Triggered:
@@ -83,6 +83,8 @@ func (a *Assessment) findReason(c change, l *Limits) Reason {
 func (a *Assessment) expectsReader() bool {
 	return a.Latest.hasReader() || a.Habit.Polling || a.Latest.Triggered
 }
+
+func (a *Assessment) fillsBehindReader() bool { return a.Backlog.Fills && a.expectsReader() }
 
 func (a *Assessment) findState(l *Limits) formula.ServiceState {
 	best := a.Reason.bestState()
@@ -127,8 +129,8 @@ func (a *Assessment) patience(l *Limits) time.Duration {
 // emptiesByPolling reports whether the reader polls, and its last poll emptied the queue. A reader in a crash loop
 // also connects and disconnects, but it must not be sent a whole backlog at once.
 func (a *Assessment) emptiesByPolling() bool {
-	arrivedAfterPoll := a.Backlog.Wait <= a.Latest.SinceGet+ageRounding
-	return a.Habit.Polls() && (a.Latest.hasReader() || arrivedAfterPoll)
+	mayHaveEmptied := a.Latest.hasReader() || a.Backlog.cameAfterLastGet(&a.Latest)
+	return a.Habit.Polls() && mayHaveEmptied
 }
 
 // IsServed reports whether the readers take the messages in time.
@@ -155,6 +157,9 @@ func (a *Assessment) Report(l *Limits) formula.ServiceReport {
 		Polls:       a.emptiesByPolling(),
 		Leftovers:   a.Backlog.Leftovers,
 		AgeMisleads: a.Latest.OldestAge-a.Backlog.Wait >= l.MisleadingAge,
+	}
+	if a.Reason == RecentGet && a.Latest.Monitored { // without MONQ, a polling reader looks the same
+		report.ReaderJustLeft = !a.Habit.Polling
 	}
 	if a.State == behind {
 		report.Wait = a.Backlog.Wait.Truncate(time.Second)

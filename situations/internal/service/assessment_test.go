@@ -107,8 +107,11 @@ func TestAssess(t *testing.T) {
 		{"a steady reader leaves", "1/0/0g 0/1/1gD 0/0/0mD 1/0/0R", "ok LEFTx2 busy"},
 		{"the pulses do not judge a polling reader", "0/0/0 0/0/0g 1/1/0gx4 0/1/1gD", "NONE busyx6"},
 		{"half full is behind", "1/49/1gf 1/50/1gf 1/100/2gf 1/49/1gf", "ok behind behind ok"},
+		{"half full without a get", "1/0/0gf 1/60/9f 1/0/0mf", "ok HUNGx2"},
+		{"a batch has just filled half", "1/0/0gf 1/60/4f", "ok behind"},
+		{"half full, and a get came after the oldest message", "1/9/9Gf 1/60/19Gf", "ok behind"},
 		{"half full without a reader", "1/0/0gf 0/50/2gf", "ok NONE"},
-		{"leftovers do not fill the queue", "1/60/900/0gfw 1/79/910/0fh 1/80/920/0fh", "ok ok behind"},
+		{"leftovers do not fill the queue", "1/60/900/0gfw 1/79/910/0gfh 1/80/920/0gfh", "ok ok behind"},
 		{"uncommitted puts do not fill it", "1/0/0f 1/90/5Uf", "ok ok"},
 		{"without MONQ it is only busy", "1/90f", "busy"},
 
@@ -127,6 +130,9 @@ func TestAssess(t *testing.T) {
 		{"a reader's restart is not a poll", "1/0/0g 0/1/5 1/1/0gx7 0/0/0", "ok NONE busyx2 okx5 NONE"},
 		{"a connection without gets is not a poll", "1/0/0 0/0/0x2 1/0/0 0/0/0", "ok NONEx2 busy NONE"},
 		{"one poll takes a long time", "0/0/0 0/0/0g 1/1/0gx8 0/0/0", "NONE busyx7 okx2 busy"},
+		{"a long poll that ends with the backlog", "1/0/0g 0/1/5 0/2/15 1/3/14gx7 1/0/0gx2 0/1/1gD 0/2/11D", "ok NONEx2 busyx2 okx7 busyx2"},
+		{"a long stay that ends with a backlog", "1/0/0g 0/1/5 0/2/15 1/3/14gx9 0/3/14gD", "ok NONEx2 busyx2 okx7 LEFT"},
+		{"a long stay without a backlog", "1/0/0g 0/1/5 0/2/15 1/3/14gx6 1/1/0gx3 0/1/1gD", "ok NONEx2 busyx2 okx7 LEFT"},
 		{"a polling reader stays on the empty queue", "0/0/0 0/0/0g 1/0/0x3 0/0/0", "NONE busyx3 ok NONE"},
 		{"two samples catch a reader polling the empty queue", "0/0/0 0/0/0g 1/0/0x2 0/0/0", "NONE busyx4"},
 		{"a dead polling reader's messages expire", "0/0/0 0/0/0g 0/2/15 0/4/25 0/6/35 0/0/0", "NONE busyx3 MISSEDx2"},
@@ -226,5 +232,15 @@ func TestWaitClock_StartsWithTheServedHours(t *testing.T) {
 	c.advance(&a, true, true)
 	if c.wait != servicetest.Interval {
 		t.Errorf("messages from before the served hours have waited %s", c.wait)
+	}
+}
+
+func TestReport_ReaderJustLeft(t *testing.T) {
+	t.Parallel()
+	for samples, want := range map[string]bool{"1/0/0g 0/0/0g": true, "1/0/0g": false, "0/0/0 0/0/0g": false, "1/5 0/0": false} {
+		all := assessAll(samples)
+		if got := all[len(all)-1].Report(&minute).ReaderJustLeft; got != want {
+			t.Errorf("%s: ReaderJustLeft is %t", samples, got)
+		}
 	}
 }

@@ -27,6 +27,9 @@ func (b *Backlog) IsGrowing() bool { return b.rises >= growingRises }
 // isOld reports whether a message has waited too long for an instance that keeps pace.
 func (b *Backlog) isOld(l *Limits) bool { return b.Wait >= l.Behind }
 
+// cameAfterLastGet reports whether the last get had emptied the queue.
+func (b *Backlog) cameAfterLastGet(now *Reading) bool { return b.Wait <= now.SinceGet+ageRounding }
+
 func (b *Backlog) update(c change, l *Limits) {
 	if c.deepened() {
 		b.rises++

@@ -14,7 +14,7 @@ type standing struct {
 	// newStall is set if a connected reader stopped so recently that the peers' reports may not show the same stall yet.
 	newStall  bool
 	crashLoop bool
-	// fillDepth is the number of waiting messages if the instance is behind only because it is half full, and else 0.
+	// fillDepth is the number of waiting messages if they are not old, but fill half of the queue; else 0.
 	fillDepth int
 }
 
@@ -77,6 +77,12 @@ func noOtherKeepsUp(row *formula.Row, lever formula.Lever) bool {
 		return false
 	}
 	return formula.ReadyAmong(row, lever, (*formula.Instance).MayKeepUp) == 0
+}
+
+// othersAreOverloaded reports whether another instance is behind, and none keeps up.
+func othersAreOverloaded(row *formula.Row, lever formula.Lever) bool {
+	isBehind := func(x *formula.Instance) bool { return x.ServiceState() == behind }
+	return noOtherKeepsUp(row, lever) && formula.ReadyAmong(row, lever, isBehind) > 0
 }
 
 // othersPoll reports whether the reader of another instance polls, and none stays connected and keeps up. The local

@@ -32,7 +32,24 @@ type visit struct {
 	seenAt time.Time // the last time at which the reader was connected or got a message
 	// sawArrival is false if cameAt is merely the daemon's first sample.
 	sawArrival bool
+	// promptSamples counts the samples in a row at which no message had to wait. It stops at steadySamples.
+	promptSamples int
 }
+
+// keptPace reports whether the reader has stayed although it had no backlog. A poll would have ended then.
+func (v *visit) keptPace() bool { return v.promptSamples >= steadySamples }
+
+func (v *visit) countPrompt(backlog *Backlog) {
+	switch {
+	case v.keptPace():
+	case backlog.Wait == 0:
+		v.promptSamples++
+	default:
+		v.promptSamples = 0
+	}
+}
+
+func (v *visit) isLong(now *Reading, l *Limits) bool { return now.At.Sub(v.cameAt) >= l.LongStay }
 
 func (v *visit) length() time.Duration { return v.seenAt.Sub(v.cameAt) }
 
@@ -60,7 +77,7 @@ type absence struct {
 	stalled bool
 }
 
-func (h *Habit) update(c change, away absence, l *Limits) {
+func (h *Habit) update(c change, backlog *Backlog, away absence, l *Limits) {
 	now := c.now
 	if now.hasReader() || now.Triggered {
 		h.samplesToSettle = max(h.samplesToSettle-1, 0)
@@ -73,14 +90,17 @@ func (h *Habit) update(c change, away absence, l *Limits) {
 		h.forgetPolling()
 	case c.isFirst():
 		h.visit.cameAt = now.At
+		h.visit.countPrompt(backlog)
+	case c.before.hasReader() && now.hasReader():
+		h.continueVisit(c, backlog, l)
 	case c.before.hasReader():
-		h.continueVisit(c, l)
+		h.endVisit(now, backlog, l)
 	case got:
-		h.beginVisit(now, gotAt, away, l)
+		h.beginVisit(now, gotAt, backlog, away, l)
 	case now.hasReader():
-		h.beginVisit(now, now.At, away, l)
+		h.beginVisit(now, now.At, backlog, away, l)
 	}
-	h.overstays = now.hasReader() && now.At.Sub(h.visit.cameAt) >= l.LongStay
+	h.overstays = now.hasReader() && h.visit.isLong(now, l)
 	if now.hasReader() {
 		h.visit.seenAt = now.At
 	} else if got {
@@ -100,32 +120,44 @@ func timedGet(c change) (time.Time, bool) {
 }
 
 // beginVisit records a reader that was not there at the last sample, and has been there since the given time.
-func (h *Habit) beginVisit(now *Reading, since time.Time, away absence, l *Limits) {
+func (h *Habit) beginVisit(now *Reading, since time.Time, backlog *Backlog, away absence, l *Limits) {
 	h.learnPeriod(since.Sub(h.visit.seenAt), away, l)
 	h.previousStay = h.visit.length()
 	h.visit.cameAt = now.At
 	h.visit.sawArrival = true
+	h.visit.promptSamples = 0
+	h.visit.countPrompt(backlog)
 	if !now.hasReader() { // it came and went between two samples
 		h.Polling = true
 	}
 }
 
-// continueVisit follows a reader that was connected at the last sample.
-func (h *Habit) continueVisit(c change, l *Limits) {
-	isLong := c.now.At.Sub(h.visit.cameAt) >= l.LongStay
-	idles := !h.IsUnsettled() && c.before.Depth+c.now.Depth == 0
-	switch {
-	case !c.now.hasReader() && !isLong:
-		h.endShortVisit(c.now, l)
-	case isLong && !h.Polling:
-		h.forgetPolling()
-	case idles: // a polling reader would not stay connected to an empty queue
+// continueVisit follows a reader that is still connected.
+func (h *Habit) continueVisit(c change, backlog *Backlog, l *Limits) {
+	h.visit.countPrompt(backlog)
+	if !h.visit.keptPace() {
+		return
+	}
+	staysUnexpectedly := h.visit.isLong(c.now, l) && !h.Polling
+	idles := c.before.Depth+c.now.Depth == 0 // a polling reader would not stay connected to an empty queue
+	if staysUnexpectedly || idles {
 		h.forgetPolling()
 	}
 }
 
-// endShortVisit takes a short visit for a poll if it got messages, and followed a short absence.
-func (h *Habit) endShortVisit(now *Reading, l *Limits) {
+// endVisit follows a reader that has left. Under load a poll can be long, but it ends as soon as the queue is empty.
+func (h *Habit) endVisit(now *Reading, backlog *Backlog, l *Limits) {
+	leftOnceEmpty := !h.visit.keptPace() && backlog.cameAfterLastGet(now)
+	switch {
+	case !h.visit.isLong(now, l), leftOnceEmpty:
+		h.considerPolling(now, l)
+	case !h.Polling:
+		h.forgetPolling()
+	}
+}
+
+// considerPolling takes the last visit for a poll if it got messages, and followed a short absence.
+func (h *Habit) considerPolling(now *Reading, l *Limits) {
 	worked := now.lastGetAt().After(h.visit.cameAt.Add(-l.UnseenStay))
 	followedShortAbsence := h.Period > 0 && h.Period <= l.MaxWait
 	if worked && followedShortAbsence {

@@ -69,7 +69,7 @@ func (t *Tracker) standing(r *Rule) standing {
 		newStall:  a.Reason == HungReader && a.sinceActive() < r.StallReported,
 		crashLoop: a.crashLoop,
 	}
-	if a.Reason == HalfFull {
+	if a.fillsBehindReader() && !a.Backlog.isOld(&r.Limits) {
 		local.fillDepth = a.Backlog.Count
 	}
 	return local

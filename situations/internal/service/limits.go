@@ -22,6 +22,8 @@ type Limits struct {
 	Busy time.Duration
 	// Behind is the wait from which an instance is behind, or unserved if nothing was got in that time.
 	Behind time.Duration
+	// FullStall is the time without a get after which the reader of a half-full queue hangs.
+	FullStall time.Duration
 	// StallReported is the length of a stall after which the peers' reports would show that they share it.
 	StallReported time.Duration
 
@@ -67,6 +69,7 @@ func LimitsOf(maxWait time.Duration, ignoreAges bool) Limits {
 
 		Busy:          t / 4,
 		Behind:        t / 2,
+		FullStall:     t / 12,
 		StallReported: t - t/4,
 
 		LeftoverAge:   t / 4,

@@ -42,7 +42,7 @@ func (t *Tracker) NextStage(stage Stage, s *Sample, r *Rule) Stage {
 	if hasLasted || a.Backlog.isOld(&r.Limits) {
 		stage.Overdue = true
 	}
-	if a.Reason == HalfFull {
+	if a.fillsBehindReader() {
 		stage.HalfFull = true
 	}
 	if a.movesEarly(r) {

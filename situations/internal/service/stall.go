@@ -31,7 +31,7 @@ func (a *Assessment) updateStall(previous *Assessment, c change, l *Limits) {
 		stall.On = false
 	case c.got(), c.connected(), a.emptiedItself(previous, c):
 		stall.On = false
-	case a.hasWaitedInVain(l):
+	case a.hasWaitedInVain(l), a.fillsInVain(l):
 		stall.On = true
 	case now.Triggered:
 		stall.On = false
@@ -58,6 +58,17 @@ func (a *Assessment) hasWaitedInVain(l *Limits) bool {
 		return false
 	}
 	return !a.expectsReader() || a.sinceActive() >= patience
+}
+
+// fillsInVain reports whether the queue has become half full, and its steady reader has got nothing meanwhile. It would
+// be full long before its messages are old.
+func (a *Assessment) fillsInVain(l *Limits) bool {
+	hasSteadyReader := a.Latest.hasReader() && !a.Habit.Polls()
+	if !a.Backlog.Fills || !hasSteadyReader {
+		return false
+	}
+	gotNone := a.sinceActive()+ageRounding >= a.Backlog.Wait
+	return gotNone && a.Backlog.Wait >= l.FullStall
 }
 
 func (a *Assessment) sinceActive() time.Duration { return a.Latest.At.Sub(a.Stall.activeAt) }

@@ -20,6 +20,8 @@ type Trial struct {
 	// queue open then.
 	Waiting   int  `json:"waiting,omitempty"`
 	Connected bool `json:"connected,omitempty"`
+	// AwaitsPoll is set if the trial began because the reader probably polls. It then lasts max_wait.
+	AwaitsPoll bool `json:"awaits_poll,omitempty"`
 }
 
 func (tr *Trial) age(at time.Time) time.Duration { return at.Sub(time.Unix(0, tr.Since)) }
@@ -49,6 +51,7 @@ func (t *Tracker) awaitTrial(s *Sample, r *Rule) {
 	isMoving := waiting > 0 && waiting < t.scheduled.Backlog.Count // a trial would stop the move
 	if isDue && !isMoving {
 		*trial = Trial{Since: s.At.UnixNano(), On: true, Failures: trial.Failures, Waiting: waiting, Connected: s.hasReader()}
+		trial.AwaitsPoll = t.likelyPolls(s, r)
 		t.onlyOldAt = s.At
 	}
 }
@@ -67,7 +70,7 @@ func (t *Tracker) trialDelay(s *Sample, r *Rule) (delay time.Duration, isNeeded 
 		return r.TrialDelay, true
 	}
 	likelyPolls := t.likelyPolls(s, r)
-	isReaderUnknown := t.LastReader == formula.Reader{} || a.Habit.Brief
+	isReaderUnknown := t.isReaderUnknown()
 	switch {
 	case likelyPolls && isReaderUnknown && isFirst:
 		return 0, true
@@ -99,8 +102,18 @@ func (t *Tracker) mayPollUnseen(r *Rule) bool {
 	return hasNoReader && seesWaits && r.Moves
 }
 
+// isReaderUnknown reports whether no sample has shown a reader that stayed.
+func (t *Tracker) isReaderUnknown() bool {
+	return t.LastReader == formula.Reader{} || t.Newest.Habit.Brief
+}
+
+// likelyPolls reports whether the other instances suggest that an unseen reader polls here. Polling readers that are
+// overloaded never leave, so they look like slow ones.
 func (t *Tracker) likelyPolls(s *Sample, r *Rule) bool {
-	return t.mayPollUnseen(r) && othersPoll(s.Row)
+	if !t.mayPollUnseen(r) {
+		return false
+	}
+	return othersPoll(s.Row) || t.isReaderUnknown() && othersAreOverloaded(s.Row, r.Lever)
 }
 
 // judgeTrial ends a trial that has failed, or that is no longer needed.
@@ -143,7 +156,7 @@ func (t *Tracker) hasTrialFailed(s *Sample, r *Rule) bool {
 		wait = min(wait, s.At.Sub(t.onlyOldAt))
 	}
 	switch {
-	case t.likelyPolls(s, r):
+	case t.Trial.AwaitsPoll, t.likelyPolls(s, r):
 		return wait >= r.MaxWait
 	case a.Habit.Period > 0:
 		return wait >= a.patience(&r.Limits)
