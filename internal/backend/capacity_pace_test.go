@@ -228,3 +228,29 @@ func TestIBMQueue_SurveysOften_OnlyWhileAnInstanceMayReturnWithABacklog(t *testi
 		})
 	}
 }
+
+func TestIBMQueue_PostponesThePaths_OnlyBetweenTheUnitsOfALoneRun(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		change func(*ibmSource)
+		want   bool
+	}{
+		"between two units":      {func(*ibmSource) {}, true},
+		"it waits for arrivals":  {func(q *ibmSource) { q.unitFollows = false }, false},
+		"another run is active":  {func(q *ibmSource) { q.runs.join() }, false},
+		"the last read is old":   {func(*ibmSource) { time.Sleep(pathTTL) }, false},
+		"a target is new":        {func(q *ibmSource) { q.survey.targets = []string{"QM2", "QM3"} }, false},
+		"many are not confirmed": {func(q *ibmSource) { q.transit.recordSent(make([]api.Moved, maxUnwatched), time.Now()) }, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			q := &ibmSource{runs: newIBMRuns(), transit: new(transit), paths: map[string]*pathState{"QM2": {at: time.Now()}}, unitFollows: true}
+			q.survey.targets = []string{"QM2"}
+			q.runs.join()
+			q.transit.recordSent([]api.Moved{{QMgr: "QM2"}}, time.Now())
+			tt.change(q)
+			if got := q.mayPostponePaths(); got != tt.want {
+				t.Errorf("%s: got %t", name, got)
+			}
+		})
+	}
+}

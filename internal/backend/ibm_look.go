@@ -24,6 +24,9 @@ const (
 	depthTTL  = time.Second      // for the depth, if no unit of work has run since
 	// A paced run has many small units. It subtracts their messages from the depth for up to estimateTTL.
 	estimateTTL = 5 * time.Second
+	// Between its units, a paced run reads the paths after pathTTL, or when maxUnwatched messages are unconfirmed.
+	pathTTL      = 500 * time.Millisecond
+	maxUnwatched = 200
 	// A run waits up to channelStartTries times channelStartPause for a channel that is starting.
 	channelStartPause = 100 * time.Millisecond
 	channelStartTries = 20
@@ -57,9 +60,10 @@ func (q *ibmSource) routesInDoubt() bool {
 
 func (q *ibmSource) readState(ctx context.Context) (redistribute.State, error) {
 	err := q.readQueue(ctx)
-	if err == nil {
+	if err == nil && !q.mayPostponePaths() {
 		err = q.readPaths(ctx)
 	}
+	q.unitFollows = false
 	if err != nil {
 		return redistribute.State{Fate: q.transit.fate()}, wrapUnavailable(q.link, q.conn, err)
 	}
@@ -202,6 +206,20 @@ func (q *ibmSource) computeRoutes(ctx context.Context, sample *ibmmq.Sample, s *
 	s.targets = slices.DeleteFunc(slices.Sorted(maps.Keys(s.routes.Share)), func(name string) bool { return name == here })
 	s.starting = routing.ChannelStarting(choices)
 	return nil
+}
+
+// mayPostponePaths reports whether a paced run may issue its next unit without reading the paths. Runs that overlap
+// always read them: they share the commands, and could fill a transmission queue together.
+func (q *ibmSource) mayPostponePaths() bool {
+	if !q.unitFollows || !q.runs.hasOneRun() {
+		return false
+	}
+	for _, name := range q.survey.targets {
+		if p := q.paths[name]; p == nil || time.Since(p.at) >= pathTTL {
+			return false
+		}
+	}
+	return q.transit.fate().Transit < maxUnwatched
 }
 
 // readPaths reads the paths to the targets, and to the queue managers that have not yet confirmed all

@@ -46,6 +46,7 @@ type ibmSource struct {
 	earlierTransit *transit              // the unconfirmed messages of an earlier run, or nil
 	paths          map[string]*pathState // by queue manager
 	minPathRead    uint64                // a path is up to date only if its read number is higher
+	unitFollows    bool                  // a paced unit has just moved messages, and left more
 
 	lastSkipped *api.MoveKey // the last message that a unit of work skipped
 	examined    uint64       // the number of messages moved or skipped so far
@@ -230,6 +231,7 @@ func (q *ibmSource) MoveUnit(ctx context.Context, u redistribute.Unit) (redistri
 	if !u.DryRun {
 		q.recordUnit(res)
 		q.estimateDepth(res)
+		q.unitFollows = q.order.MaxWait > 0 && res.More && len(res.Moved) > 0
 	}
 	return q.toResult(res), nil
 }

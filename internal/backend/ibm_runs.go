@@ -76,6 +76,13 @@ func (s *ibmRuns) join() {
 	s.active++
 }
 
+// hasOneRun reports whether only one run or forecast is active.
+func (s *ibmRuns) hasOneRun() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.active == 1
+}
+
 func (s *ibmRuns) leave() {
 	s.mu.Lock()
 	var unused []ibmmq.Carrier
