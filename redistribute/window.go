@@ -163,7 +163,7 @@ func (p *Pace) Observe(l Look) {
 	p.standing = p.standingAt(l, wasIdle)
 	p.look = l
 	p.sent = 0
-	if p.waiting() == 0 {
+	if isFirst || p.waiting() == 0 {
 		p.rise = 0
 	}
 	if advanced || !p.head.showsOldest() {

@@ -138,6 +138,7 @@ func TestPace_StuckAndFilling(t *testing.T) {
 		"it has stalled":               {[]paceStep{empty, {0, 1, 5, 1}, {0, 10, 50, 11}}, true, true},
 		"it works, but too slowly":     {[]paceStep{empty, {0, 1, 5, 1}, {0, 10, 50, 5}}, false, true},
 		"new messages have not waited": {[]paceStep{empty, {0, 1, 5, 0}}, false, false},
+		"one look shows no rise":       {[]paceStep{{0, 0, 50, 9}}, false, false},
 		"it catches up":                {[]paceStep{{0, 0, 50, 9}, {0, 5, 30, 6}}, false, false},
 	} {
 		b := playPace(tt.steps...)
