@@ -207,7 +207,8 @@ func (d *Daemon) newSource(owner string) *backend.Source {
 		Acts: func() bool { return d.peerRole() == httpapi.PeerActs },
 	}
 	if d.peers != nil {
-		opt.AddPeerReport, opt.AddLiveReports, opt.LoweredQueues = d.peers.Describe, d.peers.DescribeLive, d.loweredQueues
+		opt.AddPeerReport, opt.AddLiveReports = d.peers.Describe, d.peers.DescribeLive
+		opt.LoweredQueues = func() map[string]bool { return loweredQueues(d.engine) } // the engine is wired later
 	}
 	if d.lease != nil {
 		opt.Automation, opt.OnRecords, opt.IsForeign = d.config.Automation, coordination{d}.applyRecords, d.lease.IsForeign
@@ -216,9 +217,9 @@ func (d *Daemon) newSource(owner string) *backend.Source {
 }
 
 // loweredQueues returns the queues with a value that the daemon has lowered.
-func (d *Daemon) loweredQueues() map[string]bool {
+func loweredQueues(engine *actions.Engine) map[string]bool {
 	queues := map[string]bool{}
-	for _, value := range d.engine.Lowered() {
+	for _, value := range engine.Lowered() {
 		queues[value.Target.Queue] = true
 	}
 	return queues

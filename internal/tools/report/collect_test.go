@@ -146,3 +146,27 @@ func TestCollector_QueueThatIsSeldomRead_HasANote(t *testing.T) {
 		t.Errorf("%s, notes %q", advice, r.Notes)
 	}
 }
+
+// A woken sample shows a gap between two scheduled samples, and says nothing about the queues that it lacks.
+func TestCollector_WokenSample(t *testing.T) {
+	t.Parallel()
+	p := hours(1)
+	served, deserted := testQueue{qmgrs: "QM1 QM2"}, testQueue{qmgrs: "QM1 QM2", down: only("QM1", func(int) int { return 1 })}
+	c := newCollector(p, newRuleIndex("QM1", rulesOf(t, surveyRules), false))
+	for minute := range 60 {
+		at := p.From.Add(time.Duration(minute) * time.Minute)
+		obs := &situations.Observation{At: at, Complete: true, Repository: true, Rows: []situations.Row{served.row("A", "QM1", 0, true), served.row("B", "QM1", 0, true)}}
+		c.add(&replay.Record{Sampled: situations.Sampled{Observation: obs, Every: time.Minute}, Changed: []bool{minute == 0, minute == 0}})
+		if minute == 10 {
+			obs = &situations.Observation{At: at.Add(15 * time.Second), Woken: true, Rows: []situations.Row{deserted.row("A", "QM1", 0, true)}}
+			c.add(&replay.Record{Sampled: situations.Sampled{Observation: obs, Kind: situations.WokenSample, Every: time.Minute}})
+		}
+	}
+	longest := map[string]string{}
+	for _, q := range merge(c.part(p, newTally(p))).Queues {
+		longest[q.Name] = q.Cells().Gaps + " " + q.Cells().Longest
+	}
+	if longest["A"] != "1 45s" || !strings.HasPrefix(longest["B"], "0 ") {
+		t.Errorf("gaps, and the longest: %q", longest)
+	}
+}
