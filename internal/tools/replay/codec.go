@@ -262,7 +262,7 @@ func (d *Decoder) Decode(data []byte) (*Record, error) {
 	case m.Err != "":
 		obs.Err = errors.New(m.Err)
 	case m.Kind == situations.WokenSample:
-		obs.Woken, obs.Rows = true, m.Woken
+		obs.Woken, obs.Rows = true, d.wokenRows(m.Woken)
 		r.data = bytes.TrimPrefix(r.data, []byte(noChanges))
 	default:
 		seconds := d.age(obs.At)
@@ -279,6 +279,17 @@ func (d *Decoder) Decode(data []byte) (*Record, error) {
 		return nil, fmt.Errorf("read the sample of %s: %w", obs.At.Format(time.RFC3339), r.err)
 	}
 	return out, nil
+}
+
+// wokenRows gives the rows of a woken sample the form of all other decoded rows.
+func (d *Decoder) wokenRows(rows []situations.Row) []situations.Row {
+	for i := range rows {
+		if attributes, ok := rows[i].Env.(situations.Attributes); ok {
+			rows[i].Env = &attributes
+			rows[i].Missing = append(rows[i].Missing, d.layouts[kindQueue].missing...)
+		}
+	}
+	return rows
 }
 
 func (d *Decoder) around(m *meta) *situations.Surroundings {

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
@@ -257,4 +258,31 @@ func FuzzDecode(f *testing.F) {
 			}
 		}
 	})
+}
+
+// A woken sample has its own rows. The next sample is compared with the one before it.
+func TestCodec_WokenSample(t *testing.T) {
+	t.Parallel()
+	e, d, at := NewEncoder(), testDecoder(t), time.Unix(1_700_000_000, 0)
+	deserted, doubted := queueRow("B", 6, 103), queueRow("B", 5, 110)
+	deserted.Pulse.Deserted, doubted.Evidence.HandlesRead = true, true
+	for _, want := range []situations.Sampled{
+		{Observation: &situations.Observation{At: at, Rows: []situations.Row{queueRow("A", 5, 100), queueRow("B", 5, 100)}}},
+		{Observation: &situations.Observation{At: at.Add(3 * time.Second), Woken: true, Rows: []situations.Row{deserted}}, Kind: situations.WokenSample},
+		{Observation: &situations.Observation{At: at.Add(10 * time.Second), Rows: []situations.Row{queueRow("A", 5, 110), doubted}}},
+	} {
+		data, err := e.Append(nil, &Record{Sampled: want})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := d.Decode(data)
+		if err != nil {
+			t.Fatal(err)
+		}
+		wantRows, _ := json.Marshal(want.Observation.Rows)
+		gotRows, _ := json.Marshal(got.Observation.Rows)
+		if string(gotRows) != string(wantRows) || got.Observation.Woken != want.Observation.Woken {
+			t.Errorf("at %v:\n%s, want\n%s", want.Observation.At, gotRows, wantRows)
+		}
+	}
 }

@@ -151,11 +151,15 @@ func TestCollector_QueueThatIsSeldomRead_HasANote(t *testing.T) {
 func TestCollector_WokenSample(t *testing.T) {
 	t.Parallel()
 	p := hours(1)
-	served, deserted := testQueue{qmgrs: "QM1 QM2"}, testQueue{qmgrs: "QM1 QM2", down: only("QM1", func(int) int { return 1 })}
+	served := testQueue{qmgrs: "QM1 QM2"}
+	deserted := testQueue{qmgrs: "QM1 QM2", define: func(a *situations.Attributes) { a.IPPROCS, a.CURDEPTH, a.MSGAGE = 0, 1, 1 }}
 	c := newCollector(p, newRuleIndex("QM1", rulesOf(t, surveyRules), false))
 	for minute := range 60 {
 		at := p.From.Add(time.Duration(minute) * time.Minute)
 		obs := &situations.Observation{At: at, Complete: true, Repository: true, Rows: []situations.Row{served.row("A", "QM1", 0, true), served.row("B", "QM1", 0, true)}}
+		for i := range obs.Rows {
+			obs.Rows[i].Env = new(obs.Rows[i].Env.(situations.Attributes)) // as the decoder returns it
+		}
 		c.add(&replay.Record{Sampled: situations.Sampled{Observation: obs, Every: time.Minute}, Changed: []bool{minute == 0, minute == 0}})
 		if minute == 10 {
 			obs = &situations.Observation{At: at.Add(15 * time.Second), Woken: true, Rows: []situations.Row{deserted.row("A", "QM1", 0, true)}}
