@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// The time between two looks at a target is QuickLook while the target takes most of what it holds. Otherwise it
+// The time between two looks at a target is QuickLook while the target takes its messages promptly. Otherwise it
 // doubles, up to LookInterval.
 const (
 	QuickLook    = 100 * time.Millisecond
@@ -173,8 +173,7 @@ func (p *Pace) Observe(l Look) {
 	if works || wasIdle {
 		p.workedAt = l.At
 	}
-	tookMost := gone > 0 && gone >= p.waiting()
-	if tookMost || isFirst {
+	if isFirst || p.mayRunDry(gone) {
 		p.interval = QuickLook
 	} else {
 		p.interval = min(2*p.interval, LookInterval)
@@ -185,6 +184,14 @@ func (p *Pace) Observe(l Look) {
 		// older ones at the source.
 		p.credit = max(p.credit, 1+int(busyShare*float64(l.Depth)))
 	}
+}
+
+// mayRunDry reports whether the target may be idle soon: it has taken half of what it held, or no message has waited a
+// second there. gone is the fall of its depth at the latest Look.
+func (p *Pace) mayRunDry(gone int) bool {
+	tookMost := gone > 0 && gone >= p.waiting()
+	allAreNew := p.look.showsOldest() && p.look.Oldest == 0
+	return tookMost || allAreNew
 }
 
 // standingAt returns the standing depth at a new Look. Without an age, messages that wait cannot be distinguished from

@@ -96,16 +96,17 @@ func TestPace_LookBeforeTheArrival_ProvesNothing(t *testing.T) {
 
 func TestPace_NextLook(t *testing.T) {
 	t.Parallel()
-	kept := paceStep{0, 1, 90, 0}
+	kept := paceStep{0, 1, 90, 9}
 	for name, tt := range map[string]struct {
 		steps []paceStep
 		want  time.Duration
 	}{
-		"after the first look":    {[]paceStep{{0, 0, 90, 0}}, QuickLook},
-		"it took half":            {[]paceStep{empty, {100, 1, 50, 0}}, QuickLook},
-		"it has work left":        {[]paceStep{empty, {100, 1, 51, 0}}, 2 * QuickLook},
-		"it takes nothing":        {[]paceStep{kept, kept, kept, kept, kept, kept}, LookInterval},
-		"it takes messages again": {[]paceStep{kept, kept, kept, kept, {0, 1, 0, 0}}, QuickLook},
+		"after the first look":       {[]paceStep{{0, 0, 90, 9}}, QuickLook},
+		"it took half":               {[]paceStep{empty, {100, 1, 50, 1}}, QuickLook},
+		"it has work left":           {[]paceStep{empty, {100, 1, 51, 1}}, 2 * QuickLook},
+		"new messages hide its work": {[]paceStep{{0, 0, 9, 0}, {0, 1, 12, 0}}, QuickLook},
+		"it takes nothing":           {[]paceStep{kept, kept, kept, kept, kept, kept}, LookInterval},
+		"it takes messages again":    {[]paceStep{kept, kept, kept, kept, {0, 1, 0, 0}}, QuickLook},
 	} {
 		if b := playPace(tt.steps...); b.NextLook().Sub(b.now) != tt.want {
 			t.Errorf("%s: the next look is due after %v, want %v", name, b.NextLook().Sub(b.now), tt.want)
