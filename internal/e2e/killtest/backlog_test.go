@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
 	"github.com/situationd/situationd/internal/httpapi"
@@ -56,7 +55,7 @@ func TestKill_MovesBesideAReader_NothingLostOrReadTwice(t *testing.T) {
 		arrived := show(target, "CURDEPTH")
 		proctest.Catch(t, "a move in progress, after an earlier one has arrived", func() (bool, error) {
 			if show(conn, "CURDEPTH") < 500 {
-				sent = append(sent, putOnQM2(t, conn, messageIDs(len(sent), 500, "m"))...)
+				sent = append(sent, putOnInstance(t, conn, messageIDs(len(sent), 500, "m"))...)
 			}
 			return show(target, "CURDEPTH") != arrived && show(conn, "IPPROCS") == 2, nil
 		})
@@ -84,10 +83,8 @@ func TestKill_MovesBesideAReader_NothingLostOrReadTwice(t *testing.T) {
 // right after another, and most kills hit one.
 func newBacklogCluster(t *testing.T) *watchedCluster {
 	t.Helper()
-	var standIn mqitest.Build
-	t.Cleanup(standIn.Remove)
 	library, helper, dir := standIn.Library(t), standIn.Helper(t), t.TempDir()
-	w := &watchedCluster{cluster: newCluster(t, dcq1+"ALTER QLOCAL(DCQ1) CLWLPRTY(5) MONQ(MEDIUM)\n"), queue: "DCQ1", config: filepath.Join(dir, "d2.yaml")}
+	w := &watchedCluster{cluster: newCluster(t, protectedQueue), queue: "DCQ1", config: filepath.Join(dir, "d2.yaml")}
 	conn, err := w.qm[2].Dial(t.Context(), "peer")
 	if err != nil {
 		t.Fatal(err)
@@ -107,10 +104,12 @@ func newBacklogCluster(t *testing.T) *watchedCluster {
 	return w
 }
 
-// putOnQM2 puts messages on QM2's instance, even while it is lowered, and returns their ids.
-func putOnQM2(t *testing.T, conn mqengine.Conn, ids []string) []string {
+// putOnInstance puts messages on the instance of the connection's queue manager, even while it is lowered, and returns
+// their ids.
+func putOnInstance(t *testing.T, conn mqengine.Conn, ids []string) []string {
 	t.Helper()
-	h, _, err := conn.Open(t.Context(), mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: "QM2"}, mqi.MQOO_OUTPUT)
+	qmgr, _ := conn.QMgr()
+	h, _, err := conn.Open(t.Context(), mqi.OD{ObjectName: "DCQ1", ObjectQMgrName: qmgr}, mqi.MQOO_OUTPUT)
 	for i := 0; err == nil && i < len(ids); i++ {
 		err = put(conn, h, ids[i], mqi.MQPMO_SYNCPOINT, bareID)
 	}

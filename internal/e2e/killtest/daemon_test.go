@@ -1,6 +1,7 @@
 package killtest
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"os"
@@ -15,13 +16,15 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// watchedCluster is a cluster with a daemon that watches QM2.
+// watchedCluster is a cluster with a daemon. Unless it is part of a service, the daemon watches QM2.
 type watchedCluster struct {
 	*cluster
 	queue  string
 	config string
 	daemon *proctest.Process
 	hosted string // address of the queue manager's listener if the daemon hosts it
+	// executable replaces the built program as the daemon, unless it is "".
+	executable string
 }
 
 // moveRules avoids an availability rule, which would double its wait for the reader in each round.
@@ -94,7 +97,9 @@ func newWatchedCluster(t *testing.T, rules string, hosted bool) *watchedCluster 
 
 func (w *watchedCluster) startDaemon(t *testing.T) {
 	t.Helper()
-	w.daemon = proctest.Spawn(t, program.Command(t, w.qm[1].Data, "situationd", "run", "--config", w.config))
+	cmd := program.Command(t, w.qm[1].Data, "situationd", "run", "--config", w.config)
+	cmd.Path = cmp.Or(w.executable, cmd.Path)
+	w.daemon = proctest.Spawn(t, cmd)
 }
 
 // waitPut waits until the PUT attribute of QM2's instance has the given value.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
 	"github.com/situationd/situationd/internal/e2e/proctest"
 )
 
@@ -15,10 +16,14 @@ var rounds = flag.Int("kill.rounds", 0, "kills per test; 0 is the short form")
 // program is the binary under test, built once.
 var program proctest.Program
 
+// standIn is the stand-in for IBM's library and the helper, built once.
+var standIn mqitest.Build
+
 func TestMain(m *testing.M) {
 	proctest.ExecIntercepted()
 	code := m.Run()
 	program.Remove()
+	standIn.Remove()
 	os.Exit(code)
 }
 

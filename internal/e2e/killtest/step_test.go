@@ -152,7 +152,13 @@ func (s *stepEnv) folder() string { return filepath.Join(s.qm2.Data, "daemon", "
 
 func (s *stepEnv) journal(t *testing.T) []journal.Entry {
 	t.Helper()
-	page, err := journal.Read(filepath.Join(s.folder(), "actions.jsonl"), "", 1000)
+	return readJournal(t, s.qm2)
+}
+
+// readJournal returns the journal of a queue manager's daemon.
+func readJournal(t *testing.T, m *proctest.QMgr) []journal.Entry {
+	t.Helper()
+	page, err := journal.Read(filepath.Join(m.Data, "daemon", m.Name, "actions.jsonl"), "", journal.MaxPage)
 	if err != nil {
 		t.Fatal(err)
 	}

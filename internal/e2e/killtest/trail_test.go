@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/situationd/situationd/ibmmq/mqi/mqitest"
 	"github.com/situationd/situationd/internal/backend/trail"
 	"github.com/situationd/situationd/internal/e2e/proctest"
 	"github.com/situationd/situationd/internal/e2e/testseed"
@@ -34,8 +33,6 @@ func TestKill_EveryArrivedMessageIsOnRecord(t *testing.T) {
 	if *rounds == 0 {
 		t.Skip("needs -kill.rounds; the script moved_messages has a short form")
 	}
-	var standIn mqitest.Build
-	t.Cleanup(standIn.Remove)
 	library, helper, err := standIn.Make()
 	if err != nil {
 		t.Fatal(err)

@@ -261,6 +261,14 @@ func getOne(conn mqengine.Conn, in mqengine.Handle, sync, wait int32) (string, e
 // browseAll returns the bodies of all messages on a queue.
 func browseAll(t *testing.T, m *proctest.QMgr, queue string) (bodies [][]byte) {
 	t.Helper()
+	for _, msg := range browseMessages(t, m, queue) {
+		bodies = append(bodies, msg.Body)
+	}
+	return bodies
+}
+
+func browseMessages(t *testing.T, m *proctest.QMgr, queue string) (messages []*mqengine.Message) {
+	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), proctest.Timeout)
 	defer cancel()
 	conn, err := m.Dial(ctx, "browser")
@@ -272,13 +280,13 @@ func browseAll(t *testing.T, m *proctest.QMgr, queue string) (bodies [][]byte) {
 	for err == nil {
 		var msg *mqengine.Message
 		if msg, err = conn.Get(ctx, h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_BROWSE_NEXT, MaxLength: -1}); err == nil {
-			bodies = append(bodies, msg.Body)
+			messages = append(messages, msg)
 		}
 	}
 	if !errors.Is(err, mqi.MQRC_NO_MSG_AVAILABLE) {
 		t.Fatalf("browse %s on %s: %v", queue, m.Name, err)
 	}
-	return bodies
+	return messages
 }
 
 // loggedIDs returns the bodies on a queue whose messages are bare ids, such as a log queue.
