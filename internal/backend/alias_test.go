@@ -107,7 +107,7 @@ func TestMove_Alias_FromItsBaseToTheOtherInstance(t *testing.T) {
 // the target queue manager.
 func TestMove_AliasLoweredByPriority(t *testing.T) {
 	t.Parallel()
-	for name, connect := range map[string]func(*testing.T, string) *pair{"embedded": newPair, "library": overLibrary} {
+	for name, connect := range map[string]func(testing.TB, string) *pair{"embedded": newPair, "library": overLibrary} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := connect(t, "CLWLPRTY(5)")

@@ -21,7 +21,7 @@ import (
 // onEngineAndLibrary runs a test twice: with the embedded engine's MOVE, and through IBM's MQI library.
 func onEngineAndLibrary(t *testing.T, attributes string, test func(*testing.T, *pair)) {
 	t.Helper()
-	for name, newPair := range map[string]func(*testing.T, string) *pair{"engine": newPair, "library": overLibrary} {
+	for name, newPair := range map[string]func(testing.TB, string) *pair{"engine": newPair, "library": overLibrary} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := newPair(t, attributes)
@@ -42,7 +42,7 @@ func (p *pair) ruleMover() *Mover {
 }
 
 // moveByRule runs a move as an availability rule of version 2 would.
-func moveByRule(t *testing.T, m *Mover, o actions.Order) actions.Moved {
+func moveByRule(t testing.TB, m *Mover, o actions.Order) actions.Moved {
 	o.Queue, o.Base, o.Type, o.Lever.Verb = "DCQ1", "DCQ1", "QLOCAL", situations.VerbPut
 	o.Version, o.MaxWait, o.Confirm = 2, time.Minute, actions.ConfirmUnlessUnserved
 	return m.Move(t.Context(), o, func() error { return nil }, func(actions.Moved) {})

@@ -61,7 +61,7 @@ func connectedLink(t *testing.T, qm *mqengine.QueueManager) *Link {
 }
 
 // run runs the link until the test ends, and waits for its first connection.
-func run(t *testing.T, link *Link) {
+func run(t testing.TB, link *Link) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
@@ -70,7 +70,7 @@ func run(t *testing.T, link *Link) {
 	eventually(t, "a connection", func() bool { _, _, err := link.Conn(); return err == nil })
 }
 
-func eventually(t *testing.T, what string, ok func() bool) {
+func eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
 	deadline := time.Now().Add(10 * time.Second)
 	tick := time.NewTicker(2 * time.Millisecond)
@@ -104,7 +104,7 @@ func row(t *testing.T, obs *situations.Observation, queue string) (situations.Ro
 }
 
 // connectApp connects an application to the queue manager.
-func connectApp(t *testing.T, qm *mqengine.QueueManager, owner string) mqengine.Conn {
+func connectApp(t testing.TB, qm *mqengine.QueueManager, owner string) mqengine.Conn {
 	t.Helper()
 	conn, err := qm.Connect(context.Background(), qmgr.Appl{Tag: "reader", Owner: owner})
 	if err != nil {
@@ -114,7 +114,7 @@ func connectApp(t *testing.T, qm *mqengine.QueueManager, owner string) mqengine.
 	return conn
 }
 
-func open(t *testing.T, conn mqengine.Conn, queue string, options int32) mqengine.Handle {
+func open(t testing.TB, conn mqengine.Conn, queue string, options int32) mqengine.Handle {
 	t.Helper()
 	h, _, err := conn.Open(context.Background(), mqi.OD{ObjectName: queue}, options)
 	if err != nil {

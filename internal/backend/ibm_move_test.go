@@ -33,11 +33,17 @@ func TestMain(m *testing.M) {
 }
 
 // overLibrary returns a pair in which the daemon connects to QM2 through the stand-in for IBM's library.
-func overLibrary(t *testing.T, attributes string) *pair {
+func overLibrary(t testing.TB, attributes string) *pair {
+	t.Helper()
+	return overLibraryWith(t, attributes)
+}
+
+// overLibraryWith is overLibrary with more environment variables for the stand-in.
+func overLibraryWith(t testing.TB, attributes string, environ ...string) *pair {
 	t.Helper()
 	o := library.Options{QMgr: "QM2", Library: standIn.Library(t), Helper: standIn.Helper(t), Appl: api.Appl{Tag: "situationd-" + token[:4], Owner: token}}
 	p := newPair(t, attributes)
-	o.Environ = mqitest.Environ(p.data)
+	o.Environ = mqitest.Environ(p.data, environ...)
 	p.link = NewLink(LinkOptions{
 		Dial: func(ctx context.Context) (Conn, error) {
 			run, err := library.Open(ctx, o)

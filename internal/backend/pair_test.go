@@ -31,7 +31,7 @@ type pair struct {
 	data     string // the data folder of QM2
 }
 
-func newPair(t *testing.T, attributes string) *pair {
+func newPair(t testing.TB, attributes string) *pair {
 	t.Helper()
 	p := &pair{data: t.TempDir(), ledger: redistribute.NewLedger(0, nil)}
 	p.qm2, p.qm3 = startListeningQMgr(t, p.data, "QM2"), startListeningQMgr(t, t.TempDir(), "QM3")
@@ -58,7 +58,7 @@ func newPair(t *testing.T, attributes string) *pair {
 }
 
 // startListeningQMgr creates and starts a queue manager that listens on loopback.
-func startListeningQMgr(t *testing.T, data, name string) *mqengine.QueueManager {
+func startListeningQMgr(t testing.TB, data, name string) *mqengine.QueueManager {
 	t.Helper()
 	ctx := context.Background()
 	if err := mqengine.Create(ctx, mqengine.CreateOptions{Data: data, Name: name}); err != nil {
@@ -85,7 +85,7 @@ func startListeningQMgr(t *testing.T, data, name string) *mqengine.QueueManager 
 	return q
 }
 
-func mqscRun(t *testing.T, conn mqengine.Conn, text string) {
+func mqscRun(t testing.TB, conn mqengine.Conn, text string) {
 	t.Helper()
 	cmd, bad := mqsc.Parse(text)
 	if bad != nil {
@@ -98,14 +98,14 @@ func mqscRun(t *testing.T, conn mqengine.Conn, text string) {
 }
 
 // lower disables puts on QM2's instance, and waits until QM2 knows another usable instance.
-func (p *pair) lower(t *testing.T) {
+func (p *pair) lower(t testing.TB) {
 	t.Helper()
 	mqscRun(t, p.c2, "ALTER QLOCAL(DCQ1) PUT(DISABLED)")
 	p.waitForRemote(t, "another instance", func(in *qmgr.Instance) bool { return in.Usable })
 }
 
 // waitForRemote waits until QM2 knows a remote instance for which ok returns true.
-func (p *pair) waitForRemote(t *testing.T, what string, ok func(*qmgr.Instance) bool) {
+func (p *pair) waitForRemote(t testing.TB, what string, ok func(*qmgr.Instance) bool) {
 	t.Helper()
 	eventually(t, what, func() bool {
 		res, err := p.c2.Instances(context.Background(), qmgr.InstancesReq{Queues: []string{"DCQ1"}, Subscribe: true})
@@ -158,12 +158,12 @@ func browseAll(t *testing.T, conn mqengine.Conn, queue string) []*mqengine.Messa
 }
 
 // depth returns the queue's CURDEPTH.
-func depth(t *testing.T, conn mqengine.Conn, queue string) int {
+func depth(t testing.TB, conn mqengine.Conn, queue string) int {
 	t.Helper()
 	return status(t, conn, queue).CurDepth
 }
 
-func status(t *testing.T, conn mqengine.Conn, queue string) mqengine.QueueStatus {
+func status(t testing.TB, conn mqengine.Conn, queue string) mqengine.QueueStatus {
 	t.Helper()
 	s, err := conn.Sample(context.Background(), 0)
 	if err != nil {
@@ -180,7 +180,7 @@ func status(t *testing.T, conn mqengine.Conn, queue string) mqengine.QueueStatus
 
 // waitForDelivery waits until all messages that left QM2 have arrived on QM3. It also checks UNCOM, because
 // CURDEPTH excludes the uncommitted batch that the channel is sending.
-func (p *pair) waitForDelivery(t *testing.T) {
+func (p *pair) waitForDelivery(t testing.TB) {
 	t.Helper()
 	eventually(t, "an empty transmission queue", func() bool {
 		q := status(t, p.c2, "SYSTEM.CLUSTER.TRANSMIT.QUEUE")
