@@ -169,11 +169,12 @@ func (r *runner) findReturned(ctx context.Context) error {
 }
 
 // dryRun scans the queue with dry-run units and passes every result to the callback. Messages that
-// arrive after the first unit are left out.
+// arrive after the first unit are left out. If the Queue has no positions, the first depth ends the scan.
 func (r *runner) dryRun(ctx context.Context, each func(Result)) error {
 	u := Unit{
 		Max: maxUnitSize, Group: maxUnitSize, DryRun: true, EvenIfBound: r.Rules.EvenIfBound, Until: r.plan.Horizon(), Skip: r.skip,
 	}
+	examined := 0
 	for ctx.Err() == nil {
 		res, err := r.runUnit(ctx, u)
 		if err != nil {
@@ -184,7 +185,9 @@ func (r *runner) dryRun(ctx context.Context, each func(Result)) error {
 			u.Until = res.Horizon
 			r.plan.Within(u.Until)
 		}
-		if !res.More || res.Next == u.After {
+		examined += len(res.Moved) + res.Skipped.Total()
+		isPastDepth := u.Until == 0 && examined >= r.first.Depth
+		if !res.More || res.Next == u.After || isPastDepth {
 			return nil
 		}
 		u.After = res.Next

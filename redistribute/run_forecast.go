@@ -17,6 +17,7 @@ func (j *Job) Foresee(ctx context.Context, getRoutes func(context.Context) (Rout
 		return Forecast{}, err
 	}
 	f := Forecast{Prevents: Prevented(j.Rules, s, routes), Depth: s.Depth, Share: routes.Share, To: map[string]int{}}
+	r.first = s
 	r.plan = &Plan{rules: j.Rules, horizon: s.Horizon}
 	if err := r.findReturned(ctx); err != nil {
 		return Forecast{}, err

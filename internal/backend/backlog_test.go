@@ -2,8 +2,10 @@ package backend
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -195,11 +197,14 @@ func TestMove_OverLibrary_OwnBackouts_DoNotCountAfterARestart(t *testing.T) {
 func TestOwnBackouts_UnitWithoutAnAnswer_CountsAsBackedOut(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	restarted := func() *ownBackouts {
+	restarted := func(dir string) *ownBackouts {
 		return &ownBackouts{dir: dir, logger: hclog.NewNullLogger(), queues: map[string][]api.MoveKey{}}
 	}
 	one, two := api.MoveKey{PutDateTime: 1}, api.MoveKey{PutDateTime: 2, MsgId: mqi.MsgId{23: 7}}
-	planned := []api.Moved{{Key: one}, {Key: two}}
+	gets, err := binary.Append(nil, binary.BigEndian, []api.MoveKey{one, two})
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, tt := range []struct {
 		name string
 		res  *api.TransferResult // nil if the MQI helper process dies
@@ -208,23 +213,51 @@ func TestOwnBackouts_UnitWithoutAnAnswer_CountsAsBackedOut(t *testing.T) {
 		{"a reader returned", &api.TransferResult{}, nil},
 		{"killed", nil, []api.MoveKey{one, two}},
 		{"backed out again", &api.TransferResult{Undone: []api.MoveKey{two}}, []api.MoveKey{one, two, two}},
-		{"moved", &api.TransferResult{Moved: planned[1:]}, []api.MoveKey{one}},
+		{"moved", &api.TransferResult{Moved: []api.Moved{{Key: two}}}, []api.MoveKey{one}},
 	} {
-		_, _ = restarted().during("A/B", planned, func() (*api.TransferResult, error) { // the result is tt.res
-			if got := restarted().of("A/B"); !slices.Equal(got[max(len(got)-2, 0):], []api.MoveKey{one, two}) {
-				t.Errorf("%s: a restart during the unit would load the backouts %v", tt.name, got)
+		before, crashed := restarted(dir).of("A/B"), t.TempDir()
+		_, _ = restarted(dir).during("A/B", func(getLog string) (*api.TransferResult, error) { // the result is tt.res
+			if err := errors.Join(os.WriteFile(getLog, gets, 0o600), os.CopyFS(crashed, os.DirFS(dir))); err != nil {
+				t.Fatal(err)
 			}
 			if tt.res == nil {
-				return nil, mqi.MQRC_CONNECTION_BROKEN
+				return nil, errors.New("killed")
 			}
 			return tt.res, nil
 		})
-		if got := restarted().of("A/B"); !slices.Equal(got, tt.want) {
-			t.Errorf("%s: %v", tt.name, got)
+		if got := restarted(dir).of("A/B"); !slices.Equal(got, tt.want) {
+			t.Errorf("%s: the backouts are %v", tt.name, got)
+		}
+		for range 2 { // the second restart must not count the gets again
+			if got := restarted(crashed).of("A/B"); !slices.Equal(got, append(slices.Clone(before), one, two)) {
+				t.Errorf("%s: a restart during the unit loads the backouts %v", tt.name, got)
+			}
 		}
 	}
-	b := restarted()
+	b := restarted(dir)
 	if b.set("Q", append(make([]api.MoveKey, maxOwnBackouts), two)); len(b.of("Q")) != maxOwnBackouts || !slices.Contains(b.of("Q"), two) {
 		t.Errorf("%d backouts are kept", len(b.of("Q")))
+	}
+}
+
+// The helper loses its connection before the commit, so the queue manager backs out the unit, and no result says so.
+func TestMove_OverLibrary_LostUnit_MovesInTheNextRun(t *testing.T) {
+	t.Parallel()
+	faults := t.TempDir()
+	p := overLibraryWith(t, "", "MQSTANDIN_FAULTS="+faults)
+	putMessages(t, p, 5, nil)
+	p.backOut(t, 1)
+	p.lower(t)
+	if err := os.WriteFile(filepath.Join(faults, "MQCMIT"), []byte("2009 before"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	mover := p.ruleMover()
+	mover.KeepBackoutsIn(t.TempDir(), hclog.NewNullLogger())
+	if m := moveByRule(t, mover, actions.Order{}); !m.Doubt {
+		t.Fatalf("the commit was not lost: %+v", m)
+	}
+	eventually(t, "the backout", func() bool { return depth(t, p.c2, "DCQ1") == 5 && status(t, p.c2, "DCQ1").Uncom == 0 })
+	if m := moveByRule(t, mover, actions.Order{}); m.Moved != 4 || m.Left.BackedOut != 1 {
+		t.Errorf("only the reader's backout may count: %+v", m)
 	}
 }

@@ -41,23 +41,38 @@ func (b *ownBackouts) path(queue string) string {
 	return filepath.Join(b.dir, url.PathEscape(queue)+".ids")
 }
 
+// getLogPath returns the file in which situationd-mqi lists the gets of the unit of work in progress.
+func (b *ownBackouts) getLogPath(queue string) string {
+	return filepath.Join(b.dir, url.PathEscape(queue)+".gets")
+}
+
 // of returns the backouts of a queue. The caller must not change the list.
 func (b *ownBackouts) of(queue string) []api.MoveKey {
 	b.mu.Lock()
-	defer b.mu.Unlock()
-	if keys, ok := b.queues[queue]; ok || b.dir == "" {
+	keys, isLoaded := b.queues[queue]
+	b.mu.Unlock()
+	if isLoaded || b.dir == "" {
 		return keys
 	}
-	data, err := os.ReadFile(b.path(queue))
+	keys = b.read(queue, b.path(queue))
+	b.mu.Lock()
+	b.queues[queue] = keys
+	b.mu.Unlock()
+	b.set(queue, slices.Concat(keys, b.takeGetLog(queue))) // of a unit during which the daemon died
+	return b.of(queue)
+}
+
+// read returns the last maxOwnBackouts keys of a file.
+func (b *ownBackouts) read(queue, path string) []api.MoveKey {
+	data, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		b.logger.Warn("cannot read which messages the mover has backed out; they stay on their queue", "queue", queue, "error", err)
 	}
-	keys := make([]api.MoveKey, min(len(data)/binary.Size(api.MoveKey{}), maxOwnBackouts))
+	keys := make([]api.MoveKey, len(data)/binary.Size(api.MoveKey{}))
 	if _, err := binary.Decode(data, binary.BigEndian, keys); err != nil {
-		keys = nil
+		return nil
 	}
-	b.queues[queue] = keys
-	return keys
+	return keys[max(len(keys)-maxOwnBackouts, 0):]
 }
 
 // set replaces the backouts of a queue.
@@ -90,21 +105,47 @@ func (b *ownBackouts) write(path string, keys []api.MoveKey) error {
 	return os.Rename(path+".new", path)
 }
 
-// during runs a unit of work that is expected to get the planned messages, and records its backouts. If the
-// helper or the daemon dies, there is no result that lists the backouts. The planned messages therefore count
-// as backed out until the result arrives.
-func (b *ownBackouts) during(queue string, planned []api.Moved, unit func() (*api.TransferResult, error)) (*api.TransferResult, error) {
+// during runs a unit of work, and records its backouts. If the helper or the daemon dies, there is no result that
+// lists them. The messages in the unit's log of gets then count as backed out.
+func (b *ownBackouts) during(queue string, unit func(getLog string) (*api.TransferResult, error)) (*api.TransferResult, error) {
 	before := b.of(queue)
-	presumed := slices.Clone(before)
-	for i := range planned {
-		presumed = append(presumed, planned[i].Key)
+	res, err := unit(b.createGetLog(queue))
+	got := b.takeGetLog(queue)
+	if err != nil {
+		b.set(queue, slices.Concat(before, got))
+		return res, err
 	}
-	b.set(queue, presumed)
-	res, err := unit()
+	b.set(queue, slices.DeleteFunc(slices.Concat(before, res.Undone), func(key api.MoveKey) bool {
+		return slices.ContainsFunc(res.Moved, func(m api.Moved) bool { return m.Key == key })
+	}))
+	return res, nil
+}
+
+// createGetLog returns the absolute path of an empty log of gets, or "" if there is none.
+func (b *ownBackouts) createGetLog(queue string) string {
+	if b.dir == "" {
+		return ""
+	}
+	path, err := filepath.Abs(b.getLogPath(queue))
 	if err == nil {
-		b.set(queue, slices.DeleteFunc(slices.Concat(before, res.Undone), func(key api.MoveKey) bool {
-			return slices.ContainsFunc(res.Moved, func(m api.Moved) bool { return m.Key == key })
-		}))
+		err = errors.Join(os.MkdirAll(b.dir, 0o700), os.WriteFile(path, nil, 0o600))
 	}
-	return res, err
+	if err != nil {
+		b.logger.Warn("cannot record which messages the mover gets; after a crash they stay on their queue", "queue", queue, "error", err)
+		return ""
+	}
+	return path
+}
+
+// takeGetLog reads and removes the log of gets. A log that cannot be removed is ignored, because counting it twice
+// would excuse a reader's backout.
+func (b *ownBackouts) takeGetLog(queue string) []api.MoveKey {
+	if b.dir == "" {
+		return nil
+	}
+	keys := b.read(queue, b.getLogPath(queue))
+	if os.Remove(b.getLogPath(queue)) != nil {
+		return nil
+	}
+	return keys
 }

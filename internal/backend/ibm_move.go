@@ -21,6 +21,10 @@ const (
 	ibmDefaultLimit = 10_000 // messages
 )
 
+// ibmUnitSize is the unit of work of a version 2 rule without a rate. Each unit costs two disk syncs and two
+// inquiries, whatever its size.
+const ibmUnitSize = 200
+
 // ibmSource is the source queue of one run on IBM MQ, where messages move by MQGET and MQPUT. Only one
 // call of MoveUnit or Look runs at a time.
 type ibmSource struct {
@@ -80,6 +84,9 @@ func (q *ibmSource) rules() redistribute.Rules {
 	r.Addressed = q.isAddressed()
 	if !ruleversion.Of(q.order.Version).MovesPromptly {
 		r.Rate, r.Limit = cmp.Or(r.Rate, ibmDefaultRate), cmp.Or(r.Limit, ibmDefaultLimit)
+	}
+	if r.Rate == 0 {
+		r.UnitSize = ibmUnitSize
 	}
 	return r
 }
@@ -236,48 +243,37 @@ func (q *ibmSource) MoveUnit(ctx context.Context, u redistribute.Unit) (redistri
 	return q.toResult(res), nil
 }
 
-// planAndTransfer runs a unit. A paced run first browses the messages that the unit would get. If there are
-// none, it does not open the queue for input. Otherwise it records them, in case the unit is backed out
-// without returning a result.
+// planAndTransfer runs a unit. A paced run first browses up to the first message that may move. If there is none, it
+// does not open the queue for input.
 func (q *ibmSource) planAndTransfer(ctx context.Context, req api.TransferReq) (*api.TransferResult, error) {
 	if req.DryRun {
 		return q.transfer(ctx, req)
 	}
-	unit := func() (*api.TransferResult, error) {
+	unit := func(getLog string) (*api.TransferResult, error) {
+		req.GetLog = getLog
 		end := q.times.beginUnit(q.order.Base)
 		res, err := q.transfer(ctx, req)
 		end(err != nil || len(res.Moved)+len(res.Rejections) > 0 || res.BackedOut)
 		return res, err
 	}
 	if q.order.MaxWait == 0 {
-		return unit()
+		return unit("")
 	}
-	plan, err := q.plan(ctx, &req)
-	if err != nil || len(plan.Moved) == 0 {
-		q.hops.settle(req.Release, nil)
-		return plan, err
+	browse := req
+	browse.DryRun, browse.Max, browse.ListKept = true, 1, q.hops.enabled
+	head, err := q.transfer(ctx, browse)
+	if err != nil {
+		return nil, err
 	}
-	res, err := q.runs.backouts.during(q.order.Base, plan.Moved, unit)
+	req.Release = q.hops.release(ctx, head.Kept)
+	if len(head.Moved)+len(req.Release) == 0 {
+		return head, nil
+	}
+	res, err := q.runs.backouts.during(q.order.Base, unit)
 	if err == nil {
 		q.hops.settle(req.Release, res.Moved)
 	}
 	return res, err
-}
-
-// plan browses the messages that a unit would get. It adds the backed-out messages that may move to req.
-func (q *ibmSource) plan(ctx context.Context, req *api.TransferReq) (*api.TransferResult, error) {
-	browse := *req
-	browse.DryRun, browse.ListKept = true, q.hops.enabled
-	plan, err := q.transfer(ctx, browse)
-	if err != nil {
-		return nil, err
-	}
-	req.Release = q.hops.release(ctx, plan.Kept)
-	if len(req.Release) == 0 {
-		return plan, nil
-	}
-	browse.Release = req.Release
-	return q.transfer(ctx, browse)
 }
 
 // transfer runs a unit. While a channel starts, the cluster briefly prefers the local instance,
@@ -316,6 +312,11 @@ func (q *ibmSource) buildRequest(ctx context.Context, u *redistribute.Unit) api.
 		req.After = q.lastSkipped
 	}
 	targets, mustBind := q.targets(ctx, u.Max)
+	// Messages that are fixed to a target wait if it fails. A rejected message backs out its whole unit.
+	isRisky := mustBind || q.isAddressed() || len(req.Rejections) > 0
+	if isRisky && !u.DryRun {
+		req.Max = min(req.Max, redistribute.UnitSize)
+	}
 	for _, t := range targets {
 		req.MaxLength = lowerLimit(req.MaxLength, t.maxMsgL) // a longer message would become a dead letter
 		if p := q.paths[t.qmgr]; p != nil {

@@ -40,7 +40,7 @@ func BenchmarkMove_OverLibrary(b *testing.B) {
 	var plain, mover moveCost
 	for b.Loop() {
 		plain.measure(b, p, counts, func() {
-			cmd := exec.CommandContext(b.Context(), loop, "QM2", "DCQ1", strconv.Itoa(redistribute.UnitSize))
+			cmd := exec.CommandContext(b.Context(), loop, "QM2", "DCQ1", strconv.Itoa(ibmUnitSize))
 			cmd.Env = mqitest.Environ(p.data, "MQSTANDIN_COUNTS="+counts)
 			if out, err := cmd.CombinedOutput(); err != nil {
 				b.Fatalf("%v: %s", err, out)

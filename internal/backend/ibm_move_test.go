@@ -259,7 +259,7 @@ func TestIBMQueue_Targets_AvoidUnsuitableInstances(t *testing.T) {
 		"one silent":          {&healthy, nil, actions.ConfirmUnlessUnserved, nil, 50},
 		"one unconfirmed":     {&healthy, nil, actions.ConfirmServed, []string{"QM2"}, 50},
 		"one unserved":        {&unserved, &healthy, actions.ConfirmServed, []string{"QM3"}, 50},
-		"unserved and silent": {&unserved, nil, actions.ConfirmUnlessUnserved, []string{"QM3"}, 80},
+		"unserved and silent": {&unserved, nil, actions.ConfirmUnlessUnserved, []string{"QM3"}, 50},
 		"one half full":       {&halfFull, &healthy, actions.ConfirmServed, []string{"QM3"}, 50},
 		"both paced":          {&paced, &paced, actions.ConfirmServed, nil, 2},
 		"one behind":          {&behind, &paced, actions.ConfirmServed, []string{"QM3"}, 1},

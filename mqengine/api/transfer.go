@@ -16,7 +16,8 @@ type TransferReq struct {
 	Nonpersistent bool
 	// Skip lists the messages that moved before and came back.
 	Skip []MoveKey
-	// DryRun only browses; Moved lists the messages that would move.
+	// DryRun only browses; Moved lists the messages that would move. They count as left on the queue, so the next
+	// unit continues after them.
 	DryRun bool
 	// ToQMgr addresses the messages to one queue manager; blank leaves the choice to the cluster.
 	ToQMgr string
@@ -44,6 +45,9 @@ type TransferReq struct {
 	ListKept bool
 	// Release lists messages that may move despite KeepBackedOut.
 	Release []MoveKey
+	// GetLog names an existing file, to which the unit appends each message's key before its get, in the big-endian
+	// form of encoding/binary. If the unit ends without a result, the file shows which messages it has backed out.
+	GetLog string
 }
 
 // TransferStep is the part of a unit of work that a TransferReq asks for.

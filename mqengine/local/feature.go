@@ -39,7 +39,7 @@ const (
 	// FeatureQTime is QueueCounts.QTime in samples.
 	FeatureQTime
 	// FeatureRelease moves chosen backed-out messages: ListKept and Release in MoveReq and TransferReq, and Kept in
-	// the results.
+	// the results. It also covers TransferReq.GetLog.
 	FeatureRelease
 
 	// AllFeatures are the features that this build supports.
@@ -85,7 +85,7 @@ func withoutRelease(req api.Request) api.Request {
 		q.ListKept, q.Release = false, nil
 		return q
 	case api.TransferReq:
-		q.ListKept, q.Release = false, nil
+		q.ListKept, q.Release, q.GetLog = false, nil, ""
 		return q
 	}
 	return req

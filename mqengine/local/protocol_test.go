@@ -85,6 +85,7 @@ func drawRequest(t *rapid.T) (req api.Request, body []byte) {
 			Step:          api.TransferStep(rapid.IntRange(0, 3).Draw(t, "step")),
 			KeepBackedOut: rapid.Bool().Draw(t, "keep"), BesideReaders: rapid.Bool().Draw(t, "beside"), ListUndone: rapid.Bool().Draw(t, "undone"),
 			ListKept: rapid.Bool().Draw(t, "list"), Release: rapid.SampledFrom([][]api.MoveKey{nil, {{PutDateTime: 4}}}).Draw(t, "release"),
+			GetLog:      rapid.SampledFrom([]string{"", "gets"}).Draw(t, "log"),
 			OwnBackouts: rapid.SampledFrom([][]api.MoveKey{nil, {{PutDateTime: 3}}}).Draw(t, "own"),
 			ToQMgr:      name, BindTo: []string{name, "QM3"}, After: &api.MoveKey{PutDateTime: 8}, MaxLength: int(n), Rejections: []api.Rejection{{Key: api.MoveKey{PutDateTime: 9}, Reason: mqi.MQRC_MD_ERROR}},
 		}, nil

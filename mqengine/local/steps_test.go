@@ -48,7 +48,7 @@ func TestWithoutRelease_KeepsBackedOutMessages(t *testing.T) {
 	release := make([]api.MoveKey, 1)
 	for _, pair := range [][2]api.Request{
 		{api.MoveReq{KeepBackedOut: true, ListKept: true, Release: release}, api.MoveReq{KeepBackedOut: true}},
-		{api.TransferReq{KeepBackedOut: true, ListKept: true, Release: release}, api.TransferReq{KeepBackedOut: true}},
+		{api.TransferReq{KeepBackedOut: true, ListKept: true, Release: release, GetLog: "gets"}, api.TransferReq{KeepBackedOut: true}},
 	} {
 		if got := withoutRelease(pair[0]); !reflect.DeepEqual(got, pair[1]) {
 			t.Errorf("%+v", got)

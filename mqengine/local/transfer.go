@@ -37,7 +37,7 @@ func appendTransfer(b []byte, q *api.TransferReq) []byte {
 	for _, name := range q.BindTo {
 		b = wire.AppendString(b, name)
 	}
-	hasRelease := q.ListKept || len(q.Release) > 0
+	hasRelease := q.ListKept || len(q.Release) > 0 || q.GetLog != ""
 	hasBacklog := q.KeepBackedOut || q.BesideReaders || q.ListUndone || len(q.OwnBackouts) > 0 || hasRelease
 	if q.Step != api.TransferWhole || hasBacklog { // only to a helper with FeatureSteps
 		b = append(b, byte(q.Step))
@@ -50,6 +50,7 @@ func appendTransfer(b []byte, q *api.TransferReq) []byte {
 	}
 	if hasRelease {
 		b = appendMoveKeys(wire.AppendBool(b, q.ListKept), q.Release)
+		b = wire.AppendString(b, q.GetLog)
 	}
 	return b
 }
@@ -126,7 +127,7 @@ func readTransfer(r *wire.Reader) api.TransferReq {
 		q.KeepBackedOut, q.BesideReaders, q.ListUndone, q.OwnBackouts = r.Bool(), r.Bool(), r.Bool(), readMoveKeys(r)
 	}
 	if r.Err() == nil && r.Len() > 0 {
-		q.ListKept, q.Release = r.Bool(), readMoveKeys(r)
+		q.ListKept, q.Release, q.GetLog = r.Bool(), readMoveKeys(r), r.String()
 	}
 	return q
 }

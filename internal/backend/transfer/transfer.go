@@ -14,6 +14,9 @@ const openNoReadAhead int32 = 524288 // MQOO_NO_READ_AHEAD
 // maxUnitMessages limits the messages in a unit of work, whose gets and puts both count towards MAXUMSGS.
 const maxUnitMessages = 10_000
 
+// maxUnitBytes ends a unit of long messages early, because the queue manager's log must hold the whole unit.
+const maxUnitBytes = 8 << 20
+
 // resumePoint is the last message that a unit of work skipped. The next unit continues after it.
 type resumePoint struct {
 	queue string
@@ -38,6 +41,8 @@ type transfer struct {
 	taken         map[api.MoveKey]bool // messages that this unit has read destructively
 	inHand        []api.MoveKey        // the messages read since the unit's last backout
 	undone        []api.MoveKey        // see api.TransferResult.Undone
+	getLog        getLog
+	bytes         int // the length of the messages in res.Moved
 	in, out       uint32
 	threshold     int32       // BOTHRESH, 0 for none
 	resumeAtStart resumePoint // the resume point when the unit began
@@ -81,8 +86,11 @@ func (m *Mover) start(req *api.TransferReq) (*api.TransferResult, error) {
 	case req.Start || m.resume.queue != req.From:
 		m.resume = resumePoint{queue: req.From}
 	}
+	t.getLog = openGetLog(req.GetLog)
+	defer t.getLog.close()
 	retry, err := t.runUnit()
 	for retry && err == nil {
+		t.bytes = 0
 		*t.res = api.TransferResult{Rejections: t.res.Rejections}
 		retry, err = t.runUnit()
 	}
@@ -114,7 +122,7 @@ func (t *transfer) runUnit() (retry bool, err error) {
 			return false, err
 		}
 	}
-	for t.res.Stopped == "" && len(t.res.Moved) < t.limit {
+	for t.res.Stopped == "" && !t.isFull() {
 		more, err := t.browse()
 		switch {
 		case err != nil:
@@ -132,6 +140,7 @@ func (t *transfer) runUnit() (retry bool, err error) {
 		}
 		if t.req.DryRun {
 			t.res.Moved = append(t.res.Moved, api.Moved{Key: key})
+			t.continueAfter(key)
 			continue
 		}
 		retry, err := t.move(key)
@@ -142,6 +151,8 @@ func (t *transfer) runUnit() (retry bool, err error) {
 	t.res.More = true
 	return false, t.complete()
 }
+
+func (t *transfer) isFull() bool { return len(t.res.Moved) >= t.limit || t.bytes >= maxUnitBytes }
 
 // openSource opens the queue to take messages off it, and checks that it has no other reader unless the
 // request allows one.
@@ -248,8 +259,11 @@ func (t *transfer) skipMessage(key api.MoveKey, count *int) {
 	if isKept && t.req.ListKept && len(t.res.Kept) < api.MaxKept {
 		t.res.Kept = append(t.res.Kept, key)
 	}
-	t.resume.key, t.resume.set = key, true
+	t.continueAfter(key)
 }
+
+// continueAfter makes the next unit begin behind a message that stays on the queue.
+func (t *transfer) continueAfter(key api.MoveKey) { t.resume.key, t.resume.set = key, true }
 
 // skipCounterFor returns nil if the message under the cursor may move. Otherwise it returns the result's
 // counter for the reason why the message is skipped.
@@ -283,6 +297,7 @@ func (t *transfer) skipCounterFor(key api.MoveKey) *int {
 
 // move gets the message under the cursor and puts it to the target.
 func (t *transfer) move(key api.MoveKey) (retry bool, err error) {
+	t.getLog.add(key)
 	err = t.conn.Get(t.in, t.desc.Length)
 	switch reason := mqi.ReasonOf(err); {
 	case tookEffect(err):
@@ -303,6 +318,7 @@ func (t *transfer) move(key api.MoveKey) (retry bool, err error) {
 	switch reason := mqi.ReasonOf(err); {
 	case tookEffect(err) && to != t.qmgr:
 		t.res.Moved = append(t.res.Moved, api.Moved{Key: key, QMgr: to})
+		t.bytes += t.desc.Length
 		return false, nil
 	case tookEffect(err):
 		t.res.Stopped = api.StoppedByLocalRoute

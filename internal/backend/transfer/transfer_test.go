@@ -226,3 +226,34 @@ func TestTransfer_SeeksOnlyToContinueAfterAMessage(t *testing.T) {
 		}
 	}
 }
+
+func TestTransfer_DryRun_ContinuesAfterTheListedMessages(t *testing.T) {
+	t.Parallel()
+	c := newFakeConn(5)
+	req := api.TransferReq{From: "Q", To: "Q", Max: 2, Start: true, DryRun: true}
+	var listed []int64
+	for more := true; more && len(listed) < 10; {
+		res, err := NewMover(c, "QM1").Transfer(&req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range res.Moved {
+			listed = append(listed, m.Key.PutDateTime)
+		}
+		more, req.After = res.More, res.Last
+	}
+	if !slices.Equal(listed, []int64{0, 1, 2, 3, 4}) {
+		t.Errorf("the units listed %v", listed)
+	}
+}
+
+func TestTransfer_LongMessages_EndTheUnitEarly(t *testing.T) {
+	t.Parallel()
+	c := newFakeConn(5)
+	for _, m := range c.messages {
+		m.Length = maxUnitBytes / 2
+	}
+	if res, err := NewMover(c, "QM1").Transfer(&api.TransferReq{From: "Q", To: "Q", Max: 50}); err != nil || len(res.Moved) != 2 || !res.More {
+		t.Errorf("%+v, %v", res, err)
+	}
+}
