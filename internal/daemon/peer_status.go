@@ -72,6 +72,7 @@ func (p *peerReporter) PeerLook(ctx context.Context, queue string) httpapi.PeerS
 	if len(out.Queues) != 1 {
 		return out
 	}
+	report := p.reporter.Service(queue) // now, because a sample during the look would no longer match out
 	q, rows := &out.Queues[0], p.reporter.Latest().Observation.Rows
 	base := q.Queue
 	row := peers.RowNamed(rows, base)
@@ -85,7 +86,6 @@ func (p *peerReporter) PeerLook(ctx context.Context, queue string) httpapi.PeerS
 		return p.Peer(ctx, []string{queue}, true)
 	}
 	peers.ApplyReading(q, row, look.Readers, look.GetDisabled)
-	report := p.reporter.Service(queue)
 	if report.ReaderJustLeft && look.Readers == 0 {
 		peers.MarkUnserved(q)
 	}

@@ -108,7 +108,9 @@ func serviceFromReaders(env *situations.Attributes, row *situations.Row) situati
 // ApplyReading corrects a report by a reading that is newer than its sample. row is the sampled queue, or nil. The
 // reader of a polling or triggered queue may leave without harm.
 func ApplyReading(q *httpapi.PeerQueue, row *situations.Row, readers int, getDisabled bool) {
-	readerLeft := q.IPProcs > 0 && readers == 0
+	// The verdict can be one sample older than IPProcs, while the rule still evaluates that sample.
+	hadReader := q.IPProcs > 0 || q.State == string(situations.StateKeepsUp)
+	readerLeft := hadReader && readers == 0
 	readerReturns := q.Polls || row != nil && row.CanTrigger()
 	if getDisabled || readerLeft && !readerReturns {
 		MarkUnserved(q)

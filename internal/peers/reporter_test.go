@@ -28,3 +28,12 @@ func TestApplyReading(t *testing.T) {
 		}
 	}
 }
+
+func TestApplyReading_VerdictOlderThanTheSample(t *testing.T) {
+	t.Parallel()
+	q := httpapi.PeerQueue{Service: "served", State: "keeps_up"}
+	ApplyReading(&q, &situations.Row{}, 0, false)
+	if q.State != "unserved" {
+		t.Errorf("%+v", q)
+	}
+}
