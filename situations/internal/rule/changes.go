@@ -19,11 +19,14 @@ type Digests map[string]string
 func (rs *Set) Digests() Digests {
 	out := Digests{}
 	for name, lines := range rs.Settings() {
-		sum := sha256.Sum256([]byte(strings.Join(lines, "\n")))
+		sum := sha256.Sum256([]byte(derivedTimes.Replace(strings.Join(lines, "\n"))))
 		out[name] = hex.EncodeToString(sum[:8])
 	}
 	return out
 }
+
+// derivedTimes uncomments the times of a quick rule, so that it keeps the digest that release 0.4.0 has stored.
+var derivedTimes = strings.NewReplacer("\n# sample: ", "\nsample: ", "\n# for: ", "\nfor: ", "\n# clear_for: ", "\nclear_for: ")
 
 // Settings returns the printed lines of each situation and probe, under the names that Digests uses.
 func (rs *Set) Settings() map[string][]string {
