@@ -124,9 +124,9 @@ func TestAvailability_UnknownReader_IsTriedBesideAnOverloadedInstance(t *testing
 		other         ServiceState
 		samples, want string
 	}{
-		{StateBehind, "0/0/0x2", ". Lt"},
-		{StateBusy, "0/0/0x2", ". L"},
-		{StateBehind, "1/0/0gx7 0/0/0x2", ".x8 L"},
+		{StateBehind, "0/0/0x8", ". L . LM! !x3 t!"},
+		{StateBusy, "0/0/0x8", ". L . LM! !x4"},
+		{StateBehind, "1/0/0gx7 0/0/0x9", ".x8 L LM! !x6"},
 	} {
 		b := newOutageBench(t, 2, "redistribute: true")
 		b.other.Peer = reporting(tc.other)

@@ -69,6 +69,7 @@ func TestAssess(t *testing.T) {
 		{"a get ends a stall", "1/2/10 1/4/20 1/6/30 1/5/35g", "ok busy HUNG behind"},
 		{"a new connection ends a stall", "1/2/20 1/6/30 1/6/40 0/0/0m 1/0/0", "busy behind HUNG NONE busy"},
 		{"expiry ends a stall", "1/2/20 1/6/30 1/6/40 1/0/0", "busy behind HUNG ok"},
+		{"expiry does not end a stall in a unit of work", "1/0/1gu 1/1/11u 1/2/21u 1/3/31u 1/0/41u", "ok ok busy HUNGx2"},
 		{"a move does not end a stall", "1/2/20 1/6/30 1/6/40 1/0/0m 1/0/0", "busy behind HUNGx3"},
 		{"a move does not make a slow reader count as hung", "1/9/30g 1/8/31mx5", "behindx6"},
 

@@ -44,10 +44,11 @@ func (a *Assessment) updateStall(previous *Assessment, c change, l *Limits) {
 }
 
 // emptiedItself reports whether the waiting messages of a connected reader are gone, as after their expiry. It does not
-// count if the daemon has moved them, or the reader has the oldest one in an open unit of work.
+// count if the daemon has moved them, or the reader still has one in an open unit of work.
 func (a *Assessment) emptiedItself(previous *Assessment, c change) bool {
 	emptied := previous.Backlog.Count > 0 && a.Backlog.Count == 0
-	hasOtherCause := c.moved() || c.keptOldest()
+	stillHolds := a.Stall.Held && c.now.Uncommitted > 0
+	hasOtherCause := c.moved() || c.keptOldest() || stillHolds
 	return c.now.hasReader() && emptied && !hasOtherCause
 }
 

@@ -69,14 +69,14 @@ func (t *Tracker) trialDelay(s *Sample, r *Rule) (delay time.Duration, isNeeded 
 		}
 		return r.TrialDelay, true
 	}
-	likelyPolls := t.likelyPolls(s, r)
 	isReaderUnknown := t.isReaderUnknown()
+	isBesidePollers := t.mayPollUnseen(r) && othersPoll(s.Row)
 	switch {
-	case likelyPolls && isReaderUnknown && isFirst:
+	case isBesidePollers && isReaderUnknown && isFirst:
 		return 0, true
 	case !isEmpty: // a polling reader would show up by getting these messages
 		return 0, false
-	case a.Reason == MissedPoll, likelyPolls: // under load, one poll can look like a long-lived reader
+	case a.Reason == MissedPoll, t.likelyPolls(s, r): // under load, one poll can look like a long-lived reader
 		return r.TrialDelay, true
 	case t.mayPollUnseen(r) && isReaderUnknown:
 		return r.UnknownReaderDelay, true
