@@ -51,7 +51,7 @@ func (d *Daemon) wireAPI(v6 bool) {
 		},
 		messageFinder: &messageFinder{qmgr: d.qmgr, trail: d.folder.trail},
 		peerReporter: &peerReporter{
-			qmgr: d.qmgr, link: d.link, looker: d.acting.mover.Looker(), hops: d.hopStore(), witness: d.acting.witness, drained: actions.DrainsOf(d.engine).Current,
+			qmgr: d.qmgr, link: d.link, looker: d.acting.mover.Looker(), hops: hopStore(d.dir), witness: d.acting.witness, drained: actions.DrainsOf(d.engine).Current,
 			notes: func() map[string]judgement.QueueNote { return d.server.console.QueueNotes() }, protector: d.checks.protector, stored: d.checks.member.Report,
 			reporter: &peers.Reporter{
 				QMgr: d.qmgr, Role: d.peerRole, MaxSampleAge: d.intervals.peerValidity, Intents: d.engine.Publishing, Latest: d.source.Latest, Service: d.runner.Service,

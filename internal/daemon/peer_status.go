@@ -101,7 +101,7 @@ func (p *peerReporter) PeerLook(ctx context.Context, queue string) httpapi.PeerS
 func (p *peerReporter) PeerHops(queue string) (hops.List, error) { return p.hops.Read(queue) }
 
 // hopStore returns the folder in which the daemon lists the backed-out messages that have moved once.
-func (d *Daemon) hopStore() hops.Store { return hops.Store{Dir: filepath.Join(d.dir, "hops")} }
+func hopStore(dir string) hops.Store { return hops.Store{Dir: filepath.Join(dir, "hops")} }
 
 // clusterBases returns the local queues to which other daemons may move messages.
 func clusterBases(rows []situations.Row) []string {

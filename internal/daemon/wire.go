@@ -91,7 +91,7 @@ func (d *Daemon) wireEngine(owner string, v6 bool, keeper actions.Keeper, state 
 		peerSource = d.peers
 		d.acting.mover.SetRooms(d.peers.Rooms)
 		d.acting.mover.SetLooks(d.peers.Looks)
-		d.acting.mover.SetHops(d.hopStore(), d.peers.Hops, d.logger)
+		d.acting.mover.SetHops(hopStore(d.dir), d.peers.Hops, d.logger)
 	}
 	d.acting.witness = &witness{qmgr: d.qmgr, link: d.link, peers: d.peers, logger: d.logger}
 	hooks, err := newWebhookClient(d.config)

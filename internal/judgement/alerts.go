@@ -44,7 +44,7 @@ func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) [
 	if j.Standby {
 		return nil
 	}
-	out := slices.Concat(j.lateAlerts(), j.unevenAlerts(), j.daemonAlerts(), j.protectionAlerts(), actions.ActionAlerts(f.Failing), actions.BlockedAlerts(j.Blocked))
+	out := slices.Concat(j.lateAlerts(), unevenAlerts(j), j.daemonAlerts(), j.protectionAlerts(), actions.ActionAlerts(f.Failing), actions.BlockedAlerts(j.Blocked))
 	for _, p := range f.Records {
 		key := situations.Key{QMgr: j.QMgr, Queue: p.Target.Queue}
 		alert := notify.OwnAlert(notify.AlertRecord, key, p.Since, "the daemon's namelist for "+notify.Place(key)+" was edited or deleted", p.Text)
@@ -78,7 +78,7 @@ func linkManual(alert *notify.Alert, heading string) {
 // lateAlerts returns MessagesLate for each instance with late messages.
 func (j *Judgement) lateAlerts() (out []notify.Alert) {
 	for _, it := range j.Items {
-		if !it.Late || !j.mayAlert(it) {
+		if !it.Late || !it.mayAlert(j.Observe) {
 			continue
 		}
 		since := j.Sample.At.Add(it.Rule.MaxWait - j.LongestWait(it.ItemStatus))
@@ -89,11 +89,11 @@ func (j *Judgement) lateAlerts() (out []notify.Alert) {
 }
 
 // mayAlert reports whether an item is under a rule that acts and alerts.
-func (j *Judgement) mayAlert(it *Item) bool {
+func (it *Item) mayAlert(daemonObserves bool) bool {
 	if it.Rule == nil || it.Row == nil {
 		return false
 	}
-	acts := !j.Observe && !it.observes()
+	acts := !daemonObserves && !it.observes()
 	return acts && it.Rule.Alert != nil
 }
 

@@ -20,9 +20,9 @@ func (it *Item) isUneven() bool {
 }
 
 // unevenAlerts returns UnevenBacklog for each instance that stays deep beside an empty one.
-func (j *Judgement) unevenAlerts() (out []notify.Alert) {
+func unevenAlerts(j *Judgement) (out []notify.Alert) {
 	for _, it := range j.Items {
-		if it.isUneven() && j.mayAlert(it) {
+		if it.isUneven() && it.mayAlert(j.Observe) {
 			alert := notify.OwnAlert(notify.AlertUneven, it.Key, it.Service.UnevenSince, describeUneven(it), unevenProblem)
 			out = append(out, withRuleLabels(alert, it))
 		}
