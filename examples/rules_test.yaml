@@ -14,6 +14,15 @@ tests:
       - {at: 7s, item: QM2/DCQ1, active: [], actions: [priority 5], alerts: []}
       - {at: 7s, item: QM3/DCQ1, active: [], actions: []}
 
+  - name: the pulse finds a steady reader's death, and its return
+    pulse: true
+    items:
+      QM2/DCQ1: {IPPROCS: 1x4 0 0 1, CURDEPTH: 0x4 50 100 0, CLWLPRTY: 5}
+      QM3/DCQ1: {IPPROCS: 1, CURDEPTH: 0, CLWLPRTY: 5}
+    expect:
+      - {at: 5s, item: QM2/DCQ1, actions: [priority 0, redistribute 100], alerts: []}
+      - {at: 6s, item: QM2/DCQ1, active: [], actions: [priority 5]}
+
   - name: a quick restart of the reader changes nothing
     items:
       QM2/DCQ1: {IPPROCS: 1 0 1 1, CURDEPTH: 0 10 0 0, CLWLPRTY: 5}

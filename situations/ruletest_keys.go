@@ -19,11 +19,13 @@ var testKeys = []KeyDoc{
 	rulefile.NewKey(placeTestFile, "sample", "duration", "the rules' shortest interval; 1m for version 1", "time between two columns"),
 	rulefile.NewKey(placeTestFile, "start", "date and time", "2000-01-01T00:00:00Z", "time of the first column"),
 	rulefile.NewKey(placeTestFile, "startup_grace", "duration", "0", "grace of the daemon, at the start of each test"),
+	rulefile.NewKey(placeTestFile, "pulse", "true or false", "false", "also simulate the pulse, half-full queues and short trials, as a daemon has them"),
 	rulefile.NewKey(placeTestFile, "tests", "list", "", "the tests"),
 
 	rulefile.NewKey(placeTest, "name", "text", "", "for the report"),
 	rulefile.NewKey(placeTest, "sample", "duration", "the file's", "time between two columns"),
 	rulefile.NewKey(placeTest, "start", "date and time", "the file's", "time of the first column"),
+	rulefile.NewKey(placeTest, "pulse", "true or false", "the file's", "also simulate the pulse, half-full queues and short trials, as a daemon has them"),
 	rulefile.NewKey(placeTest, "items", "map", "", "sampled values, by item and attribute; an item is QMGR/QUEUE, QMGR/CHANNEL(NAME), or QMGR for the queue manager itself"),
 	rulefile.NewKey(placeTest, "expect", "list", "", "expected results"),
 

@@ -33,6 +33,7 @@ type ruleTest struct {
 	start          time.Time
 	columnInterval time.Duration   // between columns
 	intervals      []time.Duration // see ruleIntervals
+	pulse          bool            // the daemons send pulses
 	items          []testItem      // by queue manager, then queue
 	columns        int
 	expectations   []expectation
@@ -68,6 +69,7 @@ type testLoader struct {
 	start        time.Time
 	sample       time.Duration // 0 if the file states none
 	grace        time.Duration
+	pulse        bool
 	tests        []ruleTest
 	used         testTotals
 }
@@ -82,6 +84,9 @@ func (l *testLoader) readFile() {
 	}
 	if n := top.Get("startup_grace"); n != nil {
 		l.grace = l.Duration(n, "startup_grace")
+	}
+	if n := top.Get("pulse"); n != nil {
+		l.pulse = l.Boolean(n, "pulse")
 	}
 	l.readRuleFiles(top)
 	l.start = testStart
@@ -139,7 +144,7 @@ func (l *testLoader) readTest(n *yaml.Node) {
 	if entries == nil {
 		return
 	}
-	t := ruleTest{line: n.Line, start: l.start, columnInterval: l.sample}
+	t := ruleTest{line: n.Line, start: l.start, columnInterval: l.sample, pulse: l.pulse}
 	if x := entries.Get("name"); x != nil {
 		t.name, _ = l.Scalar(x, "name", "")
 	}
@@ -153,6 +158,10 @@ func (l *testLoader) readTest(n *yaml.Node) {
 		t.columnInterval = t.intervals[0]
 	}
 	t.columnInterval = cmp.Or(t.columnInterval, defaultTestSample)
+	if x := entries.Get("pulse"); x != nil {
+		t.pulse = l.Boolean(x, "pulse")
+	}
+	t.addPulseInterval()
 	if x := entries.Get("items"); x != nil {
 		l.readItems(&t, x)
 		l.checkLength(&t, n)

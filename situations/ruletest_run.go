@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/situationd/situationd/internal/presence"
 	"github.com/situationd/situationd/situations/internal/rule"
 )
 
@@ -23,6 +24,7 @@ type testQueue struct {
 	item    Item
 	cluster string
 	current map[string]string // current values of the tracked attributes
+	reader  presence.Reader   // only in a test with pulses
 	movedAt int64             // Row.Moved
 }
 
@@ -124,6 +126,9 @@ func newTestCluster(l *testLoader, t *ruleTest) *testCluster {
 
 func (w *testCluster) newEvaluator(qmgr string) *evaluator {
 	ev := newEvaluator(qmgr, w.rules, w.test.start)
+	if w.test.pulse {
+		return ev
+	}
 	for _, s := range ev.live {
 		s.serviceRule = s.serviceRule.BySamplesOnly()
 	}
@@ -169,6 +174,10 @@ func (w *testCluster) runDaemon(d *testDaemon) {
 		if s.due {
 			s.nextDue = s.Schedule.Next(w.now, w.test.start)
 		}
+	}
+	if w.test.pulse && !w.sendPulse(d, obs) {
+		d.outcomes = nil
+		return
 	}
 	out := d.evaluator.tick(obs, w.now)
 	intents := slices.Concat(d.evaluator.unstored.intents, out.intents)

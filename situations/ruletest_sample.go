@@ -120,6 +120,7 @@ func (w *testCluster) addInstances(q *testQueue, row *Row) {
 		}
 		if i := slices.IndexFunc(w.daemons, func(d *testDaemon) bool { return d.qmgr == other.qmgr }); other != q && in.ReadersKnown {
 			in.Peer = PeerReport{ServiceReport: w.daemons[i].evaluator.service(other.queue), Known: true}
+			in.Peer.CurDepth = w.reportedDepth(other)
 		}
 		row.Instances = append(row.Instances, in)
 	}

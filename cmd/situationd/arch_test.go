@@ -99,15 +99,15 @@ var mayImport = map[string][]string{
 	"internal/daemon/probe":      {"situations", "actions/program", "internal/config/httpconfig"},
 	"internal/peers":             {"internal/backend/hops", "internal/protect/setup", "internal/util/lastgood", "internal/peers/members", "mqengine/object", "situations", "actions", "internal/backend", "internal/config", "internal/httpapi", "internal/config/httpconfig"},
 	"internal/backend": {
-		"situations", "actions", "actions/journal", "actions/program", "internal/backend/hops", "internal/backend/presence", "internal/backend/routing", "internal/backend/trail", "redistribute", "ibmmq", "mqengine", "mqengine/api", "mqengine/deadletter", "mqengine/mqi", "mqengine/object", "mqengine/mqsc", "mqengine/qmgr", "mqengine/workload",
+		"situations", "actions", "actions/journal", "actions/program", "internal/backend/hops", "internal/presence", "internal/backend/routing", "internal/backend/trail", "redistribute", "ibmmq", "mqengine", "mqengine/api", "mqengine/deadletter", "mqengine/mqi", "mqengine/object", "mqengine/mqsc", "mqengine/qmgr", "mqengine/workload",
 	},
-	"internal/util/atomicfile":  {},
-	"internal/util/filelock":    {},
-	"internal/util/cmdline":     {},
-	"internal/backend/hops":     {"mqengine/api", "internal/util/atomicfile"},
-	"internal/backend/presence": {"situations"},
-	"internal/backend/trail":    {"actions/journal"},
-	"internal/datadir":          {"internal/util/atomicfile", "internal/util/filelock", "mqengine"},
+	"internal/util/atomicfile": {},
+	"internal/util/filelock":   {},
+	"internal/util/cmdline":    {},
+	"internal/backend/hops":    {"mqengine/api", "internal/util/atomicfile"},
+	"internal/presence":        {},
+	"internal/backend/trail":   {"actions/journal"},
+	"internal/datadir":         {"internal/util/atomicfile", "internal/util/filelock", "mqengine"},
 	"internal/backend/connect": {
 		"internal/backend", "internal/config", "ibmmq", "ibmmq/mqi", "ibmmq/mqweb", "ibmmq/runmqsc", "mqengine", "mqengine/api", "mqengine/mqi", "mqengine/mqsc",
 	},
@@ -137,7 +137,7 @@ var mayImport = map[string][]string{
 	"situations/internal/rulefile":            {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule"},
 	"situations/internal/service/servicetest": {"situations/internal/formula"},
 	"situations/internal/service":             {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule"},
-	"situations":                              {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule", "situations/internal/rulefile", "situations/internal/service"},
+	"situations":                              {"situations/yamlfile", "situations/internal/formula", "situations/internal/rule", "situations/internal/rulefile", "situations/internal/service", "internal/presence"},
 
 	"internal/tools/importer/ruletext": {"situations/yamlfile"},
 	"internal/tools/importer/tivoli":   {"internal/util/textfile", "situations", "mqengine/mqsc", "internal/tools/importer/ruletext"},
@@ -181,8 +181,8 @@ var pure = map[string][]string{
 	"mqengine/qmgr":               nil,
 	"redistribute":                {"run"},
 
-	"actions/internal/decide":   nil,
-	"internal/backend/presence": nil,
+	"actions/internal/decide": nil,
+	"internal/presence":       nil,
 
 	"situations":                   {"runner"},
 	"situations/internal/formula":  nil,

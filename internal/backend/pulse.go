@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
-	"github.com/situationd/situationd/internal/backend/presence"
+	"github.com/situationd/situationd/internal/presence"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
-	"github.com/situationd/situationd/internal/backend/presence"
+	"github.com/situationd/situationd/internal/presence"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -136,7 +136,7 @@ func (p *pulseState) withMarks(rows []situations.Row) []situations.Row {
 		if q == nil || slices.Contains(rows[i].Missing, "IPPROCS") {
 			continue
 		}
-		marks := q.reader.Sample(len(rows[i].Readers) > 0)
+		marks := situations.PulseMarks(q.reader.Sample(len(rows[i].Readers) > 0))
 		if marks == (situations.PulseMarks{}) {
 			continue
 		}

@@ -1,10 +1,6 @@
 package presence
 
-import (
-	"time"
-
-	"github.com/situationd/situationd/situations"
-)
+import "time"
 
 const (
 	// MaxGap is the longest time between two pulses that can show one absence. A reader may come and go in a longer gap.
@@ -127,14 +123,17 @@ func (r *Reader) WantsInput(maxWait time.Duration) bool {
 // SetInput records how the present reader has opened the queue.
 func (r *Reader) SetInput(input Input) { r.input = input }
 
+// Marks has the fields of situations.PulseMarks, which describes them.
+type Marks struct{ Deserted, Exclusive, Returned bool }
+
 // Sample returns the marks for a sampled row. The row is newer than the last pulse, so its readers count.
-func (r *Reader) Sample(hasReader bool) situations.PulseMarks {
+func (r *Reader) Sample(hasReader bool) Marks {
 	switch {
 	case hasReader:
-		return situations.PulseMarks{Returned: r.returned || r.phase == deserted}
+		return Marks{Returned: r.returned || r.phase == deserted}
 	case r.phase == deserted:
 		r.sampled = true
-		return situations.PulseMarks{Deserted: true, Exclusive: r.input != Shared}
+		return Marks{Deserted: true, Exclusive: r.input != Shared}
 	}
-	return situations.PulseMarks{}
+	return Marks{}
 }
