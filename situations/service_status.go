@@ -124,7 +124,7 @@ func (it *item) serviceStatus() ServiceStatus {
 	a := &tracker.Newest
 	status := ServiceStatus{
 		State:          a.State,
-		Polls:          a.Habit.Polls(),
+		Polls:          a.Habit.PollsNow(),
 		PollsTooSeldom: a.Habit.PollsTooSeldom(&it.situation.serviceRule.Limits),
 		Leftovers:      a.Backlog.Leftovers,
 		UnevenSince:    tracker.UnevenSince(&it.situation.serviceRule.Limits),

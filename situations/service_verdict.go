@@ -74,7 +74,7 @@ func (t *tickRun) serviceSample(it *item, row *Row) service.Sample {
 		Interval:        s.tickInterval,
 		ReadersExpected: s.readersExpected,
 		Suspected:       it.state != nil && it.state.Phase != Inactive,
-		Open:            it.isOpen(),
+		Confirmed:       it.isOpen(),
 	}
 }
 

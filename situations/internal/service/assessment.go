@@ -53,14 +53,14 @@ func (a *Assessment) findReason(c change, l *Limits) Reason {
 		return HungReader
 	case a.Stall.On && now.Triggered:
 		return TriggerIdle
-	case a.Stall.On && a.Habit.Polling:
+	case a.Stall.On && a.Habit.KnownToPoll:
 		return MissedPoll
 	case a.Stall.On && isOld:
 		return Abandoned
 	case now.Deserted && !a.expectsReader():
 		return Deserted
 
-	case a.Backlog.Wait >= a.patience(l):
+	case a.Backlog.Wait >= a.allowedWait(l):
 		return SlowReader
 	case isOld && a.Habit.PollsTooSeldom(l):
 		return SeldomPoll
@@ -73,7 +73,7 @@ func (a *Assessment) findReason(c change, l *Limits) Reason {
 		return ReaderOpen
 	case c.got() && !a.Backlog.Fills:
 		return RecentGet
-	case a.Habit.Polling:
+	case a.Habit.KnownToPoll:
 		return PollingReader
 	}
 	return NoReader
@@ -81,7 +81,7 @@ func (a *Assessment) findReason(c change, l *Limits) Reason {
 
 // expectsReader reports whether a reader is connected, or comes without a person's help.
 func (a *Assessment) expectsReader() bool {
-	return a.Latest.hasReader() || a.Habit.Polling || a.Latest.Triggered
+	return a.Latest.hasReader() || a.Habit.KnownToPoll || a.Latest.Triggered
 }
 
 func (a *Assessment) fillsBehindReader() bool { return a.Backlog.Fills && a.expectsReader() }
@@ -102,7 +102,7 @@ func (a *Assessment) isBusy(l *Limits) bool {
 	case !a.Latest.Monitored, !l.AgesCount:
 		return a.Backlog.Count > 0
 	}
-	return a.Backlog.Wait >= l.Busy || a.Habit.Polls()
+	return a.Backlog.Wait >= l.Busy || a.Habit.PollsNow()
 }
 
 func (a *Assessment) findCrashLoop(c change) bool {
@@ -113,14 +113,14 @@ func (a *Assessment) findCrashLoop(c change) bool {
 	return a.crashLoop || gotInVain
 }
 
-// patience returns how long messages may wait before the instance counts as behind or unserved.
-func (a *Assessment) patience(l *Limits) time.Duration {
+// allowedWait returns how long messages may wait before the instance counts as behind or unserved.
+func (a *Assessment) allowedWait(l *Limits) time.Duration {
 	switch {
-	case a.Latest.Triggered:
+	case a.Latest.Triggered: // the reader must be started first
 		return l.MaxWait
-	case a.Habit.Period > 0 && a.emptiesByPolling():
+	case a.Habit.Period > 0 && a.emptiesByPolling(): // the next poll will take them all
 		return max(a.Habit.longestAbsence(l), l.Behind)
-	case a.Habit.Polls():
+	case a.Habit.PollsNow(): // its period is unknown, or its polls leave messages behind
 		return max(cmp.Or(a.Habit.Period, l.MaxWait), l.Behind)
 	}
 	return l.Behind
@@ -130,7 +130,7 @@ func (a *Assessment) patience(l *Limits) time.Duration {
 // also connects and disconnects, but it must not be sent a whole backlog at once.
 func (a *Assessment) emptiesByPolling() bool {
 	mayHaveEmptied := a.Latest.hasReader() || a.Backlog.cameAfterLastGet(&a.Latest)
-	return a.Habit.Polls() && mayHaveEmptied
+	return a.Habit.PollsNow() && mayHaveEmptied
 }
 
 // IsServed reports whether the readers take the messages in time.
@@ -159,7 +159,7 @@ func (a *Assessment) Report(l *Limits) formula.ServiceReport {
 		AgeMisleads: a.Latest.OldestAge-a.Backlog.Wait >= l.MisleadingAge,
 	}
 	if a.Reason == RecentGet && a.Latest.Monitored { // without MONQ, a polling reader looks the same
-		report.ReaderJustLeft = !a.Habit.Polling
+		report.ReaderJustLeft = !a.Habit.KnownToPoll
 	}
 	if a.State == behind {
 		report.Wait = a.Backlog.Wait.Truncate(time.Second)

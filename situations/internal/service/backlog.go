@@ -38,7 +38,7 @@ func (b *Backlog) update(c change, l *Limits) {
 	}
 	now := c.now
 	if !now.Monitored || !l.AgesCount {
-		b.Count = now.committed()
+		b.Count = now.estimateCommitted()
 		b.Leftovers = 0
 		b.Wait = 0
 		b.Fills = false
@@ -70,12 +70,12 @@ func (b *Backlog) findLeftovers(c change, l *Limits) {
 		b.Leftovers = 0
 	case c.isFirst():
 		b.findFirstLeftovers(now, l)
-	case now.mayBeStarved():
+	case now.mayBeStarved(): // no new leftovers: a reader may want these messages
 	case c.got() && now.showsOvertaking(l):
-		b.Leftovers = c.before.committed()
+		b.Leftovers = c.before.estimateCommitted()
 		b.clearAt = now.lastGetAt()
 	}
-	b.Leftovers = min(b.Leftovers, now.committed())
+	b.Leftovers = min(b.Leftovers, now.estimateCommitted())
 }
 
 // findFirstLeftovers handles old messages that are older than the daemon's samples.
@@ -87,7 +87,7 @@ func (b *Backlog) findFirstLeftovers(now *Reading, l *Limits) {
 	case isSkipped && now.mayBeStarved(): // one look at a busy reader proves nothing, so their wait starts now
 		b.clearAt = now.At
 	case isSkipped:
-		b.Leftovers = now.committed()
+		b.Leftovers = now.estimateCommitted()
 		b.clearAt = now.At
 	}
 }
@@ -99,5 +99,5 @@ func (b *Backlog) countWaiting(now *Reading, l *Limits) int {
 	case now.BelowTriggerDepth:
 		return 0
 	}
-	return now.committed() - b.Leftovers
+	return now.estimateCommitted() - b.Leftovers
 }

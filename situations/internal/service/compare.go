@@ -48,18 +48,22 @@ func (local standing) hasBetterInstance(row *formula.Row, lever formula.Lever) b
 	if local.state != unserved {
 		return formula.ReadyAmong(row, lever, local.isOutdoneBy) > 0
 	}
-	isAlone := true
 	for i := range row.Instances {
-		x := &row.Instances[i]
-		if !couldTakeOver(x) {
-			continue
-		}
-		if local.isOutdoneBy(x) {
+		if x := &row.Instances[i]; couldTakeOver(x) && local.isOutdoneBy(x) {
 			return true
 		}
-		isAlone = false
 	}
-	return isAlone // the guards decide about the last instance
+	return false
+}
+
+// isLastInstance reports whether no other instance could take over.
+func isLastInstance(row *formula.Row) bool {
+	for i := range row.Instances {
+		if couldTakeOver(&row.Instances[i]) {
+			return false
+		}
+	}
+	return true
 }
 
 // couldTakeOver reports whether another instance could get the messages of an unserved one. A lowered instance could:
@@ -90,7 +94,7 @@ func othersAreOverloaded(row *formula.Row, lever formula.Lever) bool {
 func othersPoll(row *formula.Row) bool {
 	polls := false
 	for i := range row.Instances {
-		report := &row.Instances[i].Peer
+		report := &row.Instances[i].Peer // blank for the local instance
 		if report.State == keepsUp {
 			return false
 		}

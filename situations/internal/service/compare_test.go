@@ -82,8 +82,8 @@ func TestHasBetterInstance_IgnoresInstancesThatGetNoMessages(t *testing.T) {
 		if edit(&row.Instances[1]); hasBetter(unserved) {
 			t.Errorf("%s: the instance counts as better", name)
 		}
-		if row.Instances = row.Instances[1:]; !hasBetter(unserved) || hasBetter(behind) {
-			t.Errorf("%s: the last instance must be lowered only if it is unserved", name)
+		if row.Instances = row.Instances[1:]; !isLastInstance(&row) || hasBetter(behind) {
+			t.Errorf("%s: the local instance must count as the last one", name)
 		}
 	}
 }

@@ -2,6 +2,9 @@
 // and when it is lowered, emptied, tried and restored. It is pure. T is the rule's max_wait; Limits names each
 // threshold that follows from it.
 //
+// Between samples, a pulse asks each second for the queues without a reader. It requests a sample when a steady reader
+// has left or returned, and marks the row. A Quick rule acts on these marks.
+//
 // Each sample passes four steps:
 //
 //  1. Read takes the values from a row (reading.go). DoubtsOf asks the sampler for evidence where they are ambiguous.

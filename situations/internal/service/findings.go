@@ -16,7 +16,7 @@ type Findings struct {
 // Findings returns the parts of the assessment that must be stored.
 func (a *Assessment) Findings() Findings {
 	return Findings{
-		Polling:   a.Habit.Polling,
+		Polling:   a.Habit.KnownToPoll,
 		Brief:     a.Habit.Brief,
 		Period:    a.Habit.Period,
 		Stalled:   a.Stall.On,
@@ -26,7 +26,7 @@ func (a *Assessment) Findings() Findings {
 }
 
 func (a *Assessment) adopt(f Findings) {
-	a.Habit.Polling = f.Polling
+	a.Habit.KnownToPoll = f.Polling
 	a.Habit.Brief = f.Brief
 	a.Habit.Period = f.Period
 	a.Stall.On = f.Stalled

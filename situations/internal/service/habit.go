@@ -10,8 +10,8 @@ const steadySamples = 3
 
 // Habit describes how the reader of an instance connects: it stays, or it polls, or it is too new to know.
 type Habit struct {
-	// Polling is set for a reader that opens the queue only from time to time.
-	Polling bool
+	// KnownToPoll is set for a reader that opens the queue only from time to time.
+	KnownToPoll bool
 	// Period is how long a polling reader stays away between two polls; 0 if unknown.
 	Period time.Duration
 	// Brief is set if a reader left soon after it was first seen, which suggests that it polls.
@@ -53,15 +53,15 @@ func (v *visit) isLong(now *Reading, l *Limits) bool { return now.At.Sub(v.cameA
 
 func (v *visit) length() time.Duration { return v.seenAt.Sub(v.cameAt) }
 
-// Polls reports whether the reader polls at present.
-func (h *Habit) Polls() bool { return h.Polling && !h.overstays }
+// PollsNow reports whether the reader is known to poll, and has not stayed too long for a poll.
+func (h *Habit) PollsNow() bool { return h.KnownToPoll && !h.overstays }
 
 // IsUnsettled reports whether one of the last samples found no reader. Such a reader may poll, or crash in a loop.
 func (h *Habit) IsUnsettled() bool { return h.samplesToSettle > 0 }
 
 // PollsTooSeldom reports whether the reader's period leaves no time to move its messages if it stays away.
 func (h *Habit) PollsTooSeldom(l *Limits) bool {
-	return l.AgesCount && h.Polls() && h.Period > l.LongestPeriod
+	return l.AgesCount && h.PollsNow() && h.Period > l.LongestPeriod
 }
 
 // longestAbsence returns how long a reader with a known period may stay away. A long poll can overrun a fixed
@@ -128,7 +128,7 @@ func (h *Habit) beginVisit(now *Reading, since time.Time, backlog *Backlog, away
 	h.visit.promptSamples = 0
 	h.visit.countPrompt(backlog)
 	if !now.hasReader() { // it came and went between two samples
-		h.Polling = true
+		h.KnownToPoll = true
 	}
 }
 
@@ -138,7 +138,7 @@ func (h *Habit) continueVisit(c change, backlog *Backlog, l *Limits) {
 	if !h.visit.keptPace() {
 		return
 	}
-	staysUnexpectedly := h.visit.isLong(c.now, l) && !h.Polling
+	staysUnexpectedly := h.visit.isLong(c.now, l) && !h.KnownToPoll
 	idles := c.before.Depth+c.now.Depth == 0 // a polling reader would not stay connected to an empty queue
 	if staysUnexpectedly || idles {
 		h.forgetPolling()
@@ -151,7 +151,7 @@ func (h *Habit) endVisit(now *Reading, backlog *Backlog, l *Limits) {
 	switch {
 	case !h.visit.isLong(now, l), leftOnceEmpty:
 		h.considerPolling(now, l)
-	case !h.Polling:
+	case !h.KnownToPoll:
 		h.forgetPolling()
 	}
 }
@@ -161,13 +161,13 @@ func (h *Habit) considerPolling(now *Reading, l *Limits) {
 	worked := now.lastGetAt().After(h.visit.cameAt.Add(-l.UnseenStay))
 	followedShortAbsence := h.Period > 0 && h.Period <= l.MaxWait
 	if worked && followedShortAbsence {
-		h.Polling = true
+		h.KnownToPoll = true
 	}
 	h.Brief = worked || h.visit.sawArrival
 }
 
 func (h *Habit) forgetPolling() {
-	h.Polling = false
+	h.KnownToPoll = false
 	h.Brief = false
 	h.Period = 0
 }
@@ -179,12 +179,15 @@ func (h *Habit) learnPeriod(length time.Duration, away absence, l *Limits) {
 	period := (length + ageRounding + l.PeriodStep - 1).Truncate(l.PeriodStep)
 	// A poll of an empty queue leaves no trace, so a longer absence counts only if messages have waited.
 	mayHavePolled := away.waited < length/2 && !away.stalled
-	switch {
-	case period < 0: // the clock was set back, so the absence is unknown
-	case period > known && mayHavePolled:
-	case h.Period > l.MaxWait: // that was an outage
-		h.Period = period
-	default: // a shorter absence may just follow a long poll, so Period shrinks by one step at a time
-		h.Period = max(period, h.Period-l.PeriodStep)
+	clockWasSetBack := period < 0
+	isUnproven := period > known && mayHavePolled
+	if clockWasSetBack || isUnproven {
+		return
 	}
+	if h.Period > l.MaxWait { // the old period came from an outage
+		h.Period = period
+		return
+	}
+	// A shorter absence may just follow a long poll, so Period shrinks by one step at a time.
+	h.Period = max(period, h.Period-l.PeriodStep)
 }

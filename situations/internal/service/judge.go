@@ -22,10 +22,11 @@ type Judgement struct {
 	Recheck time.Duration
 }
 
-// Judge decides on the sample that Observe has just added. It also sets Spared.
+// Judge decides on the sample that Observe has just added. It sets Spared for an instance with a problem.
+// Spared keeps that value while the instance is served again, because a spared instance needs no wait for its restore.
 func (t *Tracker) Judge(s *Sample, r *Rule) Judgement {
 	a := &t.Newest
-	isCatchingUp := s.Open && a.isCatchingUp(&r.Limits)
+	isCatchingUp := s.Confirmed && a.isCatchingUp(&r.Limits)
 	if a.IsServed() && !isCatchingUp {
 		return Judgement{Verdict: formula.False, Recheck: t.recheckWhenBehind(s, r)}
 	}
@@ -40,7 +41,7 @@ func (t *Tracker) Judge(s *Sample, r *Rule) Judgement {
 	if isCatchingUp {
 		return t.judgeCatchingUp()
 	}
-	t.Spared = t.whySpared(local, hasBetter, r)
+	t.Spared = t.whySpared(local, hasBetter, s, r)
 	if !s.ReadersExpected {
 		return Judgement{Verdict: formula.Hold}
 	}
@@ -50,7 +51,7 @@ func (t *Tracker) Judge(s *Sample, r *Rule) Judgement {
 // isCatchingUp reports whether an instance that was behind is served again, but still has a backlog.
 func (a *Assessment) isCatchingUp(l *Limits) bool {
 	hasBacklog := a.State == busy && a.Backlog.Wait >= l.Busy
-	return hasBacklog && !a.Habit.Polls() // a polling reader always has one
+	return hasBacklog && !a.Habit.PollsNow() // a polling reader always has one
 }
 
 // judgeCatchingUp keeps a lowered instance lowered. One that was spared has nothing to wait for.
@@ -76,7 +77,7 @@ func (t *Tracker) standing(r *Rule) standing {
 }
 
 // whySpared returns the reason why an instance with a problem must not be lowered, or "".
-func (t *Tracker) whySpared(local standing, hasBetter bool, r *Rule) string {
+func (t *Tracker) whySpared(local standing, hasBetter bool, s *Sample, r *Rule) string {
 	// The guards of put and rank require a served instance themselves, but they cannot see a shared stall.
 	guardsDecide := !r.ByPriority && !local.newStall
 	switch {
@@ -88,6 +89,8 @@ func (t *Tracker) whySpared(local standing, hasBetter bool, r *Rule) string {
 		return SparedNoneKeepsUp
 	case guardsDecide, r.AllowsLast:
 		return ""
+	case isLastInstance(s.Row): // the guards decide about the last instance
+		return ""
 	}
 	return SparedNoneServed
 }
@@ -96,13 +99,13 @@ func (t *Tracker) whySpared(local standing, hasBetter bool, r *Rule) string {
 // Waiting for the next scheduled sample could cost a third of the time for the move.
 func (t *Tracker) recheckWhenBehind(s *Sample, r *Rule) time.Duration {
 	a := &t.Newest
-	left := a.patience(&r.Limits) - a.Backlog.Wait
+	left := a.allowedWait(&r.Limits) - a.Backlog.Wait
 	if a.Backlog.Wait == 0 || left >= s.Interval {
 		return 0
 	}
 	mayBeAway := r.Moves && a.Habit.IsUnsettled()
 	couldMove := r.MovesBacklog || mayBeAway
-	if !couldMove || r.Observes {
+	if !couldMove || r.OnlyObserves {
 		return 0
 	}
 	if !(standing{state: behind}).hasBetterInstance(s.Row, r.Lever) {
@@ -116,7 +119,7 @@ func (t *Tracker) recheckWhenBehind(s *Sample, r *Rule) time.Duration {
 // It also requests them at the start of a hanging reader's trial.
 func (t *Tracker) recheckInOutage(s *Sample, r *Rule) time.Duration {
 	a := &t.Newest
-	mayMove := r.Moves && !r.Observes && t.Spared == ""
+	mayMove := r.Moves && !r.OnlyObserves && t.Spared == ""
 	isUrgent := a.Backlog.isOld(&r.Limits) && a.Backlog.Wait < r.MaxWait
 	if mayMove && isUrgent && a.Habit.IsUnsettled() {
 		return s.shortestGap()

@@ -20,7 +20,7 @@ type Limits struct {
 
 	// Busy is the wait from which an instance has no capacity to spare.
 	Busy time.Duration
-	// Behind is the wait from which an instance is behind, or unserved if nothing was got in that time.
+	// Behind is the usual wait from which an instance is behind, or unserved if nothing was got in that time.
 	Behind time.Duration
 	// FullStall is the time without a get after which the reader of a half-full queue hangs.
 	FullStall time.Duration

@@ -99,16 +99,16 @@ func (r *Reading) lastGetAt() time.Time {
 	return at
 }
 
-// committed returns the depth without uncommitted puts. UNCOM also counts uncommitted gets, which are not part of
-// the depth.
-func (r *Reading) committed() int {
+// estimateCommitted returns the depth without uncommitted puts. It is an estimate, because UNCOM also counts
+// uncommitted gets, which are not part of the depth.
+func (r *Reading) estimateCommitted() int {
 	isMoving := r.At.Sub(r.MovedAt) < 2*ageRounding
 	isBatchOfGets := r.Uncommitted > r.Depth || isMoving
 	if isBatchOfGets {
 		return r.Depth
 	}
-	getFollowedOldest := r.knowsLastGet() && r.OldestAge+ageRounding >= r.SinceGet
-	if getFollowedOldest { // each reader may have one uncommitted get
+	gotSinceOldestCame := r.knowsLastGet() && r.OldestAge+ageRounding >= r.SinceGet
+	if gotSinceOldestCame { // each reader may have one uncommitted get
 		return r.Depth - max(r.Uncommitted-r.Readers, 0)
 	}
 	return r.Depth - r.Uncommitted
@@ -137,7 +137,8 @@ func (r *Reading) mayBeStarved() bool { return r.HandlesRead && !r.ReaderWaited 
 // reader keeps backing out, the message returns, so the empty queue does not show progress.
 func (r *Reading) hasOldMessageInHand(l *Limits) bool {
 	isOldInHand := r.Depth == 0 && r.OldestAge >= l.Behind
-	return isOldInHand && r.SinceGet < l.RecentGet
+	hasJustGot := r.knowsLastGet() && r.SinceGet < l.RecentGet
+	return isOldInHand && hasJustGot
 }
 
 // change is a reading together with the one before it, which is zero if there is none to compare with.

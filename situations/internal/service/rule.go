@@ -15,9 +15,9 @@ type Rule struct {
 	Overdue time.Duration
 	Lever   formula.Lever
 	// ByPriority is set if the rule lowers CLWLPRTY. The other levers have guards that require a served instance.
-	ByPriority bool
-	AllowsLast bool
-	Observes   bool
+	ByPriority   bool
+	AllowsLast   bool
+	OnlyObserves bool
 	// Moves is set if the rule moves messages, and MovesBacklog if it also does so beside a connected reader.
 	Moves, MovesBacklog bool
 	// Quick is set if the rule states no times of its own, and so acts on the pulse. MovesEarly is its key `early`.
@@ -28,13 +28,13 @@ type Rule struct {
 func RuleOf(s *rule.Situation) Rule {
 	lower := &s.Actions[0]
 	r := Rule{
-		Limits:     LimitsOf(s.MaxWait, s.IgnoreBehind),
-		Overdue:    rule.OverdueAfter(s),
-		Lever:      rule.LeverOf(s),
-		ByPriority: lower.Verb == formula.VerbPriority,
-		AllowsLast: s.Guard.AllowsLast(lower),
-		Observes:   s.Observe,
-		Quick:      s.Quick,
+		Limits:       LimitsOf(s.MaxWait, s.IgnoreBehind),
+		Overdue:      rule.OverdueAfter(s),
+		Lever:        rule.LeverOf(s),
+		ByPriority:   lower.Verb == formula.VerbPriority,
+		AllowsLast:   s.Guard.AllowsLast(lower),
+		OnlyObserves: s.Observe,
+		Quick:        s.Quick,
 	}
 	if i := slices.IndexFunc(s.Actions, movesMessages); i >= 0 {
 		r.Moves = true
@@ -65,8 +65,8 @@ type Sample struct {
 	Interval time.Duration
 	// ReadersExpected is false outside the rule's served hours.
 	ReadersExpected bool
-	// Suspected is set from the first sample that finds a problem until the restore, and Open once it is confirmed.
-	Suspected, Open bool
+	// Suspected is set from the first sample that finds a problem until the restore, and Confirmed once the situation is open.
+	Suspected, Confirmed bool
 }
 
 // slack is added to a time that is measured in samples, because the interval may not divide it exactly.

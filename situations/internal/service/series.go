@@ -37,10 +37,11 @@ func (a *Assessment) isAtRest(c change) bool {
 	hasMessages := now.Depth > 0 || a.Backlog.Wait > 0
 	agesMatter := now.Monitored && hasMessages && a.Reason != Abandoned
 	mayForgetFindings := now.hasReader() && a.Findings() != Findings{}
+	isSettling := now.hasReader() && a.Habit.IsUnsettled()
 	isUnchanged := now.Readers == c.before.Readers && now.Depth == c.before.Depth
 	mayHaveGot := now.SinceGet == 0 || c.got()
 	switch {
-	case c.isFirst(), agesMatter, mayForgetFindings, mayHaveGot:
+	case c.isFirst(), agesMatter, mayForgetFindings, isSettling, mayHaveGot:
 		return false
 	}
 	return isUnchanged

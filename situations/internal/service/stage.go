@@ -6,7 +6,7 @@ type Stage struct {
 	Early bool
 	// HalfFull is set once the queue was half full behind a reader. The rule then alerts, and moves the messages.
 	HalfFull bool
-	// Overdue is set once the outage has lasted half of max_wait, or the messages have waited that long. The rule then
+	// Overdue is set once the outage has lasted Rule.Overdue, or the messages are old. The rule then
 	// alerts, and moves all messages that it may, including those under `backed_out: once`.
 	Overdue bool
 }
@@ -17,8 +17,8 @@ func (st Stage) Alerts() bool { return st.Overdue || st.HalfFull }
 // Moves reports whether a rule that moves messages does so now.
 func (st Stage) Moves() bool { return st.Alerts() || st.Early }
 
-// LowersAtOnce reports whether the problem that Judge has found needs no second sample to confirm it. It does once
-// messages come to harm.
+// LowersAtOnce reports whether the problem that Judge has found is confirmed by this one sample. One is enough
+// once messages come to harm.
 func (t *Tracker) LowersAtOnce(restarts Restarts, r *Rule) bool {
 	a := &t.Newest
 	switch {

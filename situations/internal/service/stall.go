@@ -54,17 +54,17 @@ func (a *Assessment) emptiedItself(previous *Assessment, c change) bool {
 
 // hasWaitedInVain reports whether messages have waited too long, and no reader has got one in that time.
 func (a *Assessment) hasWaitedInVain(l *Limits) bool {
-	patience := a.patience(l)
-	if a.Backlog.Wait < patience {
+	allowedWait := a.allowedWait(l)
+	if a.Backlog.Wait < allowedWait {
 		return false
 	}
-	return !a.expectsReader() || a.sinceActive() >= patience
+	return !a.expectsReader() || a.sinceActive() >= allowedWait
 }
 
 // fillsInVain reports whether the queue has become half full, and its steady reader has got nothing meanwhile. It would
 // be full long before its messages are old.
 func (a *Assessment) fillsInVain(l *Limits) bool {
-	hasSteadyReader := a.Latest.hasReader() && !a.Habit.Polls()
+	hasSteadyReader := a.Latest.hasReader() && !a.Habit.PollsNow()
 	if !a.Backlog.Fills || !hasSteadyReader {
 		return false
 	}

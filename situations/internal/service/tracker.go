@@ -76,7 +76,7 @@ func (t *Tracker) interruptAfterGap(s *Sample) {
 func (t *Tracker) hasJustLostMonitoring(s *Sample) bool {
 	last := &t.Newest
 	isLost := last.Latest.Monitored && !s.Monitored
-	isNeeded := last.Habit.Polls() || s.Open
+	isNeeded := last.Habit.PollsNow() || s.Confirmed
 	return isLost && isNeeded && s.isNextAfter(&last.Latest)
 }
 

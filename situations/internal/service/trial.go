@@ -10,7 +10,7 @@ import (
 
 // Trial is the state of a temporary restore. A lowered instance gets no messages, so samples cannot always show
 // that its reader works again. During a trial the instance is back in the balancing, but it counts as unserved
-// until a reader gets a message.
+// until a reader gets a message, or a connected reader has had no message for max_wait.
 type Trial struct {
 	// Since is the start of the trial if On is set, and otherwise the start of the wait for it, in Unix nanoseconds.
 	Since    int64 `json:"since,omitempty"`
@@ -131,7 +131,7 @@ func (t *Tracker) judgeTrial(s *Sample, r *Rule) {
 		*trial = Trial{Since: s.At.UnixNano(), Failures: min(trial.Failures+1, MaxDoublings)}
 	case oldMessagesLeft, readerLeft, s.GetDisabled, !s.Monitored:
 		*trial = Trial{Failures: trial.Failures}
-	case trial.Connected && gotNoMessage: // a standby instance would otherwise stay unserved forever
+	case trial.Connected && gotNoMessage: // the next sample finds it served, or a standby instance would stay unserved forever
 		a.Stall.On = false
 	}
 }
@@ -139,7 +139,7 @@ func (t *Tracker) judgeTrial(s *Sample, r *Rule) {
 // isTrialDecidedSoon reports whether a hanging reader's trial has just begun. Under load, it fails within seconds.
 func (t *Tracker) isTrialDecidedSoon(s *Sample, r *Rule) bool {
 	isHangingReaders := t.Trial.On && t.Trial.Connected
-	isQuick := r.Quick && !r.Observes
+	isQuick := r.Quick && !r.OnlyObserves
 	return isHangingReaders && isQuick && t.Trial.age(s.At) < s.Interval
 }
 
@@ -159,7 +159,7 @@ func (t *Tracker) hasTrialFailed(s *Sample, r *Rule) bool {
 	case t.Trial.AwaitsPoll, t.likelyPolls(s, r):
 		return wait >= r.MaxWait
 	case a.Habit.Period > 0:
-		return wait >= a.patience(&r.Limits)
+		return wait >= a.allowedWait(&r.Limits)
 	}
 	return wait >= r.Behind
 }
