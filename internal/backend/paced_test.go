@@ -140,9 +140,9 @@ func TestPacedMove_Targets(t *testing.T) {
 		reason string
 	}{
 		"keeps up":                                {30, func(*Room) {}, []int{1, 2, 4, 8, 16, 29}, ""},
-		"target's messages half as old":           {32, func(r *Room) { waited(r); r.Polls = true }, []int{50, 10}, ""},
+		"target's messages half as old":           {32, func(r *Room) { waited(r); r.Polls = true }, []int{60}, ""},
 		"target's messages more than half as old": {31, waited, nil, "have waited too long"},
-		"peer of an earlier release":              {30, func(r *Room) { r.Look = nil }, []int{50, 10}, ""},
+		"peer of an earlier release":              {30, func(r *Room) { r.Look = nil }, []int{60}, ""},
 		"unserved":                                {30, func(r *Room) { r.Unserved = true }, nil, "not served"},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -30,4 +30,6 @@ func unevenAlerts(j *Judgement) (out []notify.Alert) {
 	return out
 }
 
-func describeUneven(it *Item) string { return notify.Place(it.Key) + " stays deep beside an empty instance" }
+func describeUneven(it *Item) string {
+	return notify.Place(it.Key) + " stays deep beside an empty instance"
+}
