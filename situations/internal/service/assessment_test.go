@@ -102,6 +102,7 @@ func TestAssess(t *testing.T) {
 		{"an idle selective reader does not excuse a slow one", "1/9/20/18gw 1/9/30/28gw", "busy behind"},
 		{"a waiting reader that gets nothing proves nothing", "1/2/10/0 1/2/20/0w 1/2/30/0w", "ok busy HUNG"},
 		{"a long job in a reader's hand", "1/9/20/20guh@20 1/9/50/20guh@20 1/9/90/20guh@8", "busy busy ok"},
+		{"long jobs on an empty queue", "1/0/90/20guu 1/0/100/20guu", "okx2"},
 		{"a backlog beside a long job", "1/9/50/20guh@20 1/9/60/25guh@30", "busy behind"},
 		{"a hang counts from the first waiting message", "1/0/1gu 1/0/11u 1/1/21uh@2 1/2/31uh@12 1/3/41uh@22 1/4/51uh@32", "okx4 busy HUNG"},
 

@@ -136,7 +136,8 @@ func (r *Reading) mayBeStarved() bool { return r.HandlesRead && !r.ReaderWaited 
 // hasOldMessageInHand reports whether the queue is empty only because a reader has just got an old message. If the
 // reader keeps backing out, the message returns, so the empty queue does not show progress.
 func (r *Reading) hasOldMessageInHand(l *Limits) bool {
-	isOldInHand := r.Depth == 0 && r.OldestAge >= l.Behind
+	isOnlyOne := r.Depth == 0 && r.Uncommitted <= 1 // among several, the old one may be a long job
+	isOldInHand := isOnlyOne && r.OldestAge >= l.Behind
 	hasJustGot := r.knowsLastGet() && r.SinceGet < l.RecentGet
 	return isOldInHand && hasJustGot
 }
