@@ -2,6 +2,7 @@ package gameday
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -12,6 +13,7 @@ import (
 	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/mqengine"
+	"github.com/situationd/situationd/mqengine/mqi"
 )
 
 // alertmanagerHost is where the daemons of a play send their alerts. No fault cuts the link to it.
@@ -131,7 +133,23 @@ func (a *auditor) comparePager(h *host, o *console.Overview, own trueState) {
 	}
 }
 
-// ageWithoutHeld returns the age of the oldest waiting message. The queue's own age also counts a message that a
+// oldestAvailable returns the time since the put of the oldest message that a reader could get.
+func oldestAvailable(ctx context.Context, in *instance, queue string) (oldest time.Duration) {
+	_ = in.session(ctx, "observer", func(conn mqengine.Conn) error { // it ends with MQRC_NO_MSG_AVAILABLE
+		h, _, err := conn.Open(ctx, mqi.OD{ObjectName: queue}, mqi.MQOO_BROWSE)
+		for err == nil {
+			var msg *mqengine.Message
+			msg, err = conn.Get(ctx, h, mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_BROWSE_NEXT, MaxLength: -1})
+			if err == nil {
+				oldest = max(oldest, time.Since(time.UnixMilli(msg.MD.PutDateTime)))
+			}
+		}
+		return err
+	})
+	return oldest
+}
+
+// ageWithoutHeld returns a bound on the age of the oldest waiting message. The queue's own age also counts a message that a
 // reader is processing.
 func (a *auditor) ageWithoutHeld(r *reader, q *mqengine.QueueStatus) time.Duration {
 	if q.CurDepth == 0 {

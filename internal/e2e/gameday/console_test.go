@@ -148,7 +148,11 @@ func (a *auditor) trueStateOf(ctx context.Context, in *instance) trueState {
 	for _, reader := range in.readers {
 		q := queues[reader.queue]
 		age := oldestAge(&q)
-		if r.age = max(r.age, a.ageWithoutHeld(reader, &q)); q.Oldest != 0 {
+		if q.Uncom > 0 && age > a.site.maxWait { // that may be the age of a message in a reader's hand
+			age = min(age, oldestAvailable(ctx, in, reader.queue))
+		}
+		r.age = max(r.age, min(age, a.ageWithoutHeld(reader, &q)))
+		if q.Oldest != 0 {
 			r.held = max(r.held, time.Since(time.UnixMilli(q.Oldest)))
 		}
 		if reader.healthy() {
