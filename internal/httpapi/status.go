@@ -40,6 +40,8 @@ type Status struct {
 	Warnings []Warning `json:"warnings"`
 	// SilentPeers lists the peers whose last poll failed.
 	SilentPeers []SilentPeer `json:"silent_peers,omitempty"`
+	// StalledChannels lists the cluster channels for which messages have waited too long, worst first.
+	StalledChannels []StalledChannel `json:"stalled_channels,omitempty"`
 	// Attention summarizes the problems that need a person, regardless of the filter. Earlier releases leave it out.
 	Attention *Attention `json:"attention,omitempty"`
 	// Checks are the findings of situationd doctor. The list is empty while the daemon works normally.
