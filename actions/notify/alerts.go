@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/situationd/situationd/internal/util/alertlabel"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -110,21 +111,27 @@ func fingerprint(labels map[string]string) string {
 func cleanLabels(labels map[string]string) (clean map[string]string, ok bool) {
 	clean = make(map[string]string, len(labels))
 	for k, v := range labels {
-		if v != "" && validLabelName(k) {
+		if v != "" && alertlabel.IsName(k) {
 			clean[k] = v
 		}
 	}
 	return clean, clean[nameLabel] != ""
 }
 
-func validLabelName(s string) bool {
-	for i, r := range s {
-		letter := r == '_' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
-		if !letter && (i == 0 || r < '0' || r > '9') {
-			return false
-		}
+// withLabels returns the alerts with further labels. An alert's own value wins.
+func withLabels(alerts []Alert, labels map[string]string) []Alert {
+	if len(labels) == 0 {
+		return alerts
 	}
-	return s != ""
+	out := slices.Clone(alerts)
+	for i := range out {
+		merged := maps.Clone(labels)
+		for name, value := range out[i].Labels {
+			merged[name] = cmp.Or(value, labels[name])
+		}
+		out[i].Labels = merged
+	}
+	return out
 }
 
 // apiAlert is an alert in the format of Alertmanager's API.
@@ -135,7 +142,8 @@ type apiAlert struct {
 	EndsAt       time.Time         `json:"endsAt"`
 	GeneratorURL string            `json:"generatorURL,omitempty"`
 
-	id string
+	id       string
+	resolved bool
 }
 
 // update takes the open alerts and returns those to send now. changed reports that an alert has opened,
@@ -187,6 +195,7 @@ func (s *SentAlert) toAPI(id string, now time.Time) apiAlert {
 	}
 	if !s.ResolvedAt.IsZero() {
 		o.EndsAt = s.ResolvedAt.UTC()
+		o.resolved = true
 	}
 	if o.EndsAt.Before(o.StartsAt) { // the clock was set back; Alertmanager rejects an end before the start
 		o.StartsAt = o.EndsAt

@@ -318,7 +318,7 @@ func TestSenderQueueIsBounded(t *testing.T) {
 func TestAlertNames(t *testing.T) {
 	t.Parallel()
 	for name, want := range map[string]bool{"qmgr": true, "_x9": true, "9x": false, "bad-label": false, "": false, "ä": false} {
-		if validLabelName(name) != want {
+		if clean, _ := cleanLabels(map[string]string{name: "x"}); (clean[name] != "") != want {
 			t.Errorf("%q: %v", name, !want)
 		}
 	}

@@ -33,9 +33,11 @@ type Options struct {
 	// sent then, not even resolutions. It may be nil.
 	Paused   func() bool
 	Managers []Alertmanager
-	Source   Source
-	Store    Store // nil: alerts are not kept across restarts
-	Logger   hclog.Logger
+	// Labels are added to every alert that has no value of its own for them.
+	Labels map[string]string
+	Source Source
+	Store  Store // nil: alerts are not kept across restarts
+	Logger hclog.Logger
 }
 
 // Notifier sends the open alerts to every Alertmanager, repeats them while they are open, and resolves
@@ -157,7 +159,7 @@ const pausePollInterval = 5 * time.Second
 
 func (n *Notifier) tick(now time.Time) {
 	open, known := n.opt.Source.OpenAlerts(now)
-	send, changed := n.table.update(now, open, known)
+	send, changed := n.table.update(now, withLabels(open, n.opt.Labels), known)
 	if changed && n.opt.Store != nil {
 		if err := n.opt.Store.SaveAlerts(n.table.all()); err != nil {
 			n.log.Error("alerts could not be stored", "error", err)
@@ -183,6 +185,8 @@ type ManagerStats struct {
 	Queued   int
 	Latency  time.Duration // the duration of the last POST that got a response
 	Err      string        // the error of the last POST, or ""
+	// ClockOffset is not 0 while the times of alerts are corrected.
+	ClockOffset ClockOffset
 }
 
 // Stats returns a copy of the counters, in the order of the Alertmanagers.

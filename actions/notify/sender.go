@@ -108,10 +108,8 @@ func (s *sender) run(ctx context.Context) {
 	for {
 		batch := s.takeBatch()
 		if len(batch) == 0 {
-			select {
-			case <-ctx.Done():
+			if !s.awaitAlerts(ctx) {
 				return
-			case <-s.ready:
 			}
 			continue
 		}
@@ -129,6 +127,22 @@ func (s *sender) run(ctx context.Context) {
 		case <-timer.C:
 		}
 	}
+}
+
+// awaitAlerts waits until alerts may be queued. It returns false if ctx has ended.
+func (s *sender) awaitAlerts(ctx context.Context) bool {
+	var checkClock <-chan time.Time
+	if s.clockOffset() != 0 {
+		checkClock = time.After(clockCheckInterval)
+	}
+	select {
+	case <-ctx.Done():
+		return false
+	case <-s.ready:
+	case <-checkClock:
+		_, _ = s.postOnce(ctx, nil) // only the header of the answer matters
+	}
+	return true
 }
 
 // send posts a batch, and returns the alerts that must be posted again. It splits a batch that is too
@@ -173,11 +187,22 @@ func isRejection(status int) bool {
 	return status == http.StatusBadRequest || status == http.StatusUnprocessableEntity || status == http.StatusRequestEntityTooLarge
 }
 
+// post posts a batch. If the answer shows that its times were wrong, the Alertmanager may have taken the
+// alerts for expired, so post repeats it.
 func (s *sender) post(ctx context.Context, batch []apiAlert) (status int, err error) {
+	offset := s.clockOffset()
+	status, err = s.postOnce(ctx, batch)
+	if err == nil && s.clockOffset() != offset {
+		return s.postOnce(ctx, batch)
+	}
+	return status, err
+}
+
+func (s *sender) postOnce(ctx context.Context, batch []apiAlert) (status int, err error) {
 	defer func() { err = redact.Error(err, s.url) }()
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	body, err := json.Marshal(batch)
+	body, err := json.Marshal(s.clockOffset().correct(batch))
 	if err != nil {
 		return 0, err
 	}
@@ -193,7 +218,10 @@ func (s *sender) post(ctx context.Context, batch []apiAlert) (status int, err er
 	}
 	defer resp.Body.Close()
 	answer, err := io.ReadAll(io.LimitReader(resp.Body, 1024))
-	s.updateStats(func(st *ManagerStats) { st.Latency = time.Since(start) })
+	s.updateStats(func(st *ManagerStats) {
+		st.Latency = time.Since(start)
+		st.ClockOffset = st.ClockOffset.After(resp.Header, time.Now())
+	})
 	problem := checkAccepted(resp)
 	switch detail := strings.TrimSpace(strings.ToValidUTF8(string(answer), "?")); {
 	case problem == nil:
@@ -212,6 +240,8 @@ func (s *sender) updateStats(f func(*ManagerStats)) {
 	defer s.mu.Unlock()
 	f(&s.stats)
 }
+
+func (s *sender) clockOffset() ClockOffset { return s.snapshot().ClockOffset }
 
 func (s *sender) snapshot() ManagerStats {
 	s.mu.Lock()

@@ -85,7 +85,7 @@ var mayImport = map[string][]string{
 	"redistribute":               {},
 	"internal/config":            {"internal/config/httpconfig", "internal/util/lastgood", "internal/config/webconfig", "situations/yamlfile", "mqengine/object"},
 	"internal/httpapi":           {"internal/backend/hops", "internal/protect/setup", "internal/config/webconfig", "internal/backend/trail", "situations", "actions", "actions/journal", "redistribute"},
-	"internal/tools/doctor":      {"internal/datadir", "internal/util/lastgood", "internal/config/webconfig", "situations", "ibmmq", "ibmmq/mqi", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/backend/connect", "internal/httpapi", "internal/config/httpconfig", "internal/peers", "internal/protection", "internal/config/rulecheck", "internal/tools/accept"},
+	"internal/tools/doctor":      {"actions/notify", "internal/datadir", "internal/util/lastgood", "internal/config/webconfig", "situations", "ibmmq", "ibmmq/mqi", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/backend/connect", "internal/httpapi", "internal/config/httpconfig", "internal/peers", "internal/protection", "internal/config/rulecheck", "internal/tools/accept"},
 	"internal/tools/replay":      {"situations"},
 	"internal/tools/report":      {"internal/protect/setup", "situations", "situations/yamlfile", "actions/journal", "internal/tools/replay", "internal/backend/routing", "internal/backend/trail", "internal/tools/importer/ruletext", "mqengine/workload"},
 	"internal/tools/schema":      {"situations", "situations/yamlfile", "internal/config"},
@@ -152,13 +152,14 @@ var mayImport = map[string][]string{
 	"packaging":                   {},
 	"internal/util/wording":       {},
 	"internal/util/redact":        {},
+	"internal/util/alertlabel":    {},
 	"internal/config/ruleversion": {},
 	"internal/peers/estate":       {"internal/httpapi"},
 	"internal/tools/consumers":    {"ibmmq", "mqengine/mqsc"},
 	"internal/tools/clusterfile":  {"ibmmq", "situations/yamlfile", "mqengine", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/transport", "internal/util/atomicfile", "internal/util/filelock", "internal/backend/connect"},
 }
 
-var anyMayImport = []string{"internal/util/cmdline", "internal/util/wording", "internal/util/redact", "internal/config/ruleversion"}
+var anyMayImport = []string{"internal/util/alertlabel", "internal/util/cmdline", "internal/util/wording", "internal/util/redact", "internal/config/ruleversion"}
 
 // testOnly are packages that no shipped code may import.
 var testOnly = []string{"internal/e2e/testseed", "internal/e2e/testzone", "mqengine/enginetest", "mqengine/local/conntest", "ibmmq/mqi/mqitest", "mqengine/store/storetest", "mqengine/transport/tlstest", "internal/e2e/proctest", "internal/e2e/readback", "internal/e2e/ibmtest", "internal/e2e/killtest", "internal/e2e/simtest"}
@@ -202,6 +203,7 @@ var pure = map[string][]string{
 	"internal/tools/siteinit":     {"gather", "apply", "secrets"},
 	"internal/util/wording":       nil,
 	"internal/util/redact":        nil,
+	"internal/util/alertlabel":    nil,
 	"internal/config/ruleversion": nil,
 	"internal/protection":         nil,
 	"internal/protect/setup":      nil,

@@ -22,7 +22,7 @@ import (
 type initFlags struct {
 	request                  siteinit.Request
 	from, root, data, format string
-	members                  []string
+	members, labels          []string
 	yes, dryRun              bool
 }
 
@@ -54,6 +54,7 @@ func newInitCommand(env *cmdutil.Env) *cobra.Command {
 	flags.StringArrayVar(&f.members, "member", nil, "add a member or set its daemon's address: `QMGR[=HOST[:PORT]]`; HOST,HOST with a standby; can be repeated")
 	flags.StringSliceVar(&r.Without, "without", nil, "leave out or remove the members with these `names`")
 	flags.StringArrayVar(&r.Alertmanagers, "alertmanager", nil, "send alerts to this `URL`, and a test alert now; can be repeated")
+	flags.StringArrayVar(&f.labels, "alert-label", nil, "add the label `NAME=VALUE` to every alert; NAME= removes it; can be repeated")
 	flags.BoolVar(&r.Renew, "renew", false, "give all members new certificates, for two years")
 	flags.StringSliceVar(&r.Passwords, "new-password", nil, "give this `user` a new random password: admin, peer or prometheus")
 	flags.StringSliceVar(&r.QMgrs, "qmgr", nil, "set up only the queue managers of this host with these `names`")
@@ -82,6 +83,14 @@ func (f *initFlags) check(cmd *cobra.Command) error {
 		}
 		r.Members = append(r.Members, m)
 	}
+	r.AlertLabels = map[string]string{}
+	for _, text := range f.labels {
+		name, value, err := siteinit.ParseAlertLabel(text)
+		if err != nil {
+			return cmdutil.Usagef("init: --alert-label: %w", err)
+		}
+		r.AlertLabels[name] = value
+	}
 	for _, address := range r.Alertmanagers {
 		if err := siteinit.CheckAlertmanager(address); err != nil {
 			return cmdutil.Usagef("init: --alertmanager: %w", err)
@@ -97,7 +106,7 @@ func (f *initFlags) check(cmd *cobra.Command) error {
 	case f.from == "":
 		return nil
 	case r.ChangesSite() || r.Bundle != "":
-		return cmdutil.Usagef("init: --from installs the bundle as it is; change members, certificates, passwords and Alertmanagers on the first host")
+		return cmdutil.Usagef("init: --from installs the bundle as it is; change members, certificates, passwords, Alertmanagers and labels on the first host")
 	}
 	var err error
 	if r.From, err = siteinit.ReadBundle(f.from); err != nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -96,8 +97,10 @@ func (o *initOutput) finish(ctx context.Context, alertmanagers []string) (err er
 }
 
 func (o *initOutput) sendTestAlert(ctx context.Context, address string) error {
+	labels := map[string]string{"alertname": "SituationdTest", "severity": "warning", "qmgr": o.plan.Daemons[0].QMgr}
+	maps.Copy(labels, o.plan.AlertLabels())
 	err := notify.SendOnce(ctx, notify.Alertmanager{URL: address}, notify.Alert{
-		Labels:      map[string]string{"alertname": "SituationdTest", "severity": "warning", "qmgr": o.plan.Daemons[0].QMgr},
+		Labels:      labels,
 		Annotations: map[string]string{"summary": "A test by situationd init on " + o.host.Name + ". It ends by itself."},
 		StartsAt:    time.Now(),
 	})

@@ -22,14 +22,15 @@ const (
 type Config struct {
 	Path          string
 	QueueManager  QueueManager
-	Observe       bool       // decide and journal everything, change nothing
-	Automation    []string   // users whose changes come from scripts, not from a person
-	RulePatterns  []string   // as written, but absolute
-	Rules         []string   // the files that matched at load time, sorted within each pattern
-	Data          string     // "" if the environment decides
-	HTTP          *HTTP      // nil: no port is opened
-	Alertmanagers []Endpoint // each one receives every alert
-	Peers         []Endpoint // the other daemons of the cluster
+	Observe       bool              // decide and journal everything, change nothing
+	Automation    []string          // users whose changes come from scripts, not from a person
+	RulePatterns  []string          // as written, but absolute
+	Rules         []string          // the files that matched at load time, sorted within each pattern
+	Data          string            // "" if the environment decides
+	HTTP          *HTTP             // nil: no port is opened
+	Alertmanagers []Endpoint        // each one receives every alert
+	AlertLabels   map[string]string // added to every alert
+	Peers         []Endpoint        // the other daemons of the cluster
 	// Webhooks holds HTTP settings for webhook actions, matched by URL prefix. It is nil if the file
 	// lacks the key. Webhooks then fall back to the environment's proxy, for compatibility with the first release.
 	Webhooks  []Endpoint

@@ -44,6 +44,7 @@ http:
   external_url: https://mq.example.com/situationd
   proxy: {from: [10.0.0.5, "fd00::/8"], user_header: x-user, groups_header: X-Groups}
 alertmanagers: [{url: "http://127.0.0.1:9093/"}]
+alert_labels: {team: mq, tier: 1}
 peers: []
 journal: {path: journal/a.jsonl, on_failure: warn}
 samples: {keep: 2d, size: 500MB}
@@ -82,6 +83,7 @@ func TestParse_EveryKey_IsRead(t *testing.T) {
 				UserHeader: "X-User", GroupsHeader: "X-Groups",
 			},
 		},
+		AlertLabels:   map[string]string{"team": "mq", "tier": "1"},
 		Alertmanagers: []Endpoint{NewEndpoint("http://127.0.0.1:9093")},
 		Journal:       Journal{Path: "journal/a.jsonl", OnFailure: "warn"},
 		Samples:       Samples{Keep: 48 * time.Hour, Size: 500e6},
@@ -165,6 +167,11 @@ func TestParse_Mistakes_AreReportedWithPositionAndFix(t *testing.T) {
 		{good + "peers: [{}]\n", "3:9: error: a peer has no url [missing]"},
 		{good + "peers: [{url: \"http://h\"}, {url: \"http://h/\"}]\n", "3:28: error: http://h is listed twice [twice]"},
 		{good + "limits: {budget: many}\n", "3:18: error: budget is a whole number from 1 to 100000, not many [range]"},
+		{good + "alert_labels: [team]\n", "3:15: error: alert_labels is a map; this is a list [type]"},
+		{good + "alert_labels: {cost-center: 7}\n", "3:16: error: \"cost-center\" is not a label's name [label]"},
+		{good + "alert_labels: {severity: page}\n", "3:16: error: the label severity is reserved for situationd and Prometheus [label]"},
+		{good + "alert_labels: {team: \"\"}\n", "3:22: error: the label team has no value [label]"},
+		{good + "alert_labels: {team: a, team: b}\n", "3:25: error: the label team is listed twice [twice]"},
 		{good + "startup_grace: 10\n", "3:16: error: 10 has no unit [duration]"},
 		{good + "startup_grace: soon\n", "3:16: error: soon is not a duration [duration]"},
 		{good + "data: !x\n", "3:7: error: a value that starts with ! is a tag to YAML and would be lost; put it in quotes [yaml]"},

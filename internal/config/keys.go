@@ -48,6 +48,7 @@ var kind = &yamlfile.Kind{
 		entry(placeTop, "automation", "list", "", "users of automation on IBM MQ; the daemon repeats a change that they undo"),
 		entry(placeTop, "http", "map", "no port", "the port for the console, metrics, the API and peers"),
 		entry(placeTop, "alertmanagers", "list", "", "every alert goes to each of them"),
+		entry(placeTop, "alert_labels", "map", "", "labels for every alert, such as {team: mq}; a label of a rule wins"),
 		entry(placeTop, "peers", "list", "", "the daemons that act on other instances of the same queues"),
 		entry(placeTop, "webhooks", "list", "", "users, certificates and proxies for the addresses of webhook actions"),
 		entry(placeTop, "journal", "map", "", "the record of all actions"),

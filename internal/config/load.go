@@ -108,6 +108,7 @@ func (l *loader) top(n *yaml.Node) {
 		}},
 		key{"http", l.http},
 		key{"alertmanagers", l.alertmanagers},
+		key{"alert_labels", l.alertLabels},
 		key{"peers", l.peers},
 		key{"webhooks", l.webhooks},
 		key{"journal", l.journal},

@@ -25,6 +25,7 @@ type effective struct {
 	Data          string             `yaml:"data,omitempty"`
 	HTTP          *effectiveHTTP     `yaml:"http,omitempty"`
 	Alertmanagers []effectiveServer  `yaml:"alertmanagers"`
+	AlertLabels   map[string]string  `yaml:"alert_labels,omitempty"`
 	Peers         []effectiveServer  `yaml:"peers"`
 	Webhooks      *[]effectiveServer `yaml:"webhooks,omitempty"` // an empty list differs from a missing key
 	Journal       effectiveJournal   `yaml:"journal"`
@@ -126,6 +127,7 @@ func (c *Config) Print(w io.Writer) error {
 		out.StartupGrace = c.StartupGrace.String()
 	}
 	out.Alertmanagers, out.Peers = servers(c.Alertmanagers), servers(c.Peers)
+	out.AlertLabels = c.AlertLabels
 	if c.Webhooks != nil {
 		list := servers(c.Webhooks)
 		out.Webhooks = &list

@@ -38,7 +38,8 @@ func (d *Daemon) wireAlerts(state State) error {
 	var err error
 	d.checks.notifier, err = notify.New(notify.Options{
 		// On standby, the daemon on the active host sends the alerts.
-		Paused: d.link.Standby, Managers: managers, Source: d.checks.alerts, Store: state, Logger: d.logger.Named("alerts"),
+		Paused: d.link.Standby, Managers: managers, Labels: d.config.AlertLabels,
+		Source: d.checks.alerts, Store: state, Logger: d.logger.Named("alerts"),
 	})
 	d.checks.alerts.kick = d.checks.notifier.Kick
 	return err
@@ -113,4 +114,16 @@ func waitFamily(j *judgement.Judgement, items []situations.ItemStatus) httpapi.F
 		}
 	}
 	return f
+}
+
+// clockWarnings adds a warning for each Alertmanager whose clock differs from this host's.
+func clockWarnings(notifier *notify.Notifier, add addWarning) {
+	if notifier == nil {
+		return
+	}
+	for _, m := range notifier.Stats() {
+		if m.ClockOffset != 0 {
+			add(warnClock, "", "%s; fix: %s", m.ClockOffset.Finding(m.URL), notify.ClockFix)
+		}
+	}
 }

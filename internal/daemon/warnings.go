@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/rulecheck"
@@ -35,6 +36,7 @@ const (
 	warnLowered         = httpapi.LoweredWhileObserving
 	warnStateNotWritten = "state-not-written"
 	warnNoPulse         = httpapi.NoPulse
+	warnClock           = "clock-differs"
 	warnProtectWaits    = "protect-waits"
 	maxUnreadable       = 20 // lines for one sample; missing authority may affect thousands of queues
 	maxLoggedWarnings   = 20 // new warnings that get a line each; the rest are counted
@@ -52,6 +54,7 @@ type warningSources struct {
 	leftovers *leftovers    // nil unless the daemon only observes
 	peers     *peers.Client // nil without peers
 	protect   *protect.Member
+	notifier  *notify.Notifier // nil without Alertmanagers
 	// channels and changeLog are nil if their DISPLAY commands are missing or expensive.
 	channels, changeLog *backend.Link
 }
@@ -152,6 +155,7 @@ func (w *warnings) update(ctx context.Context, now time.Time) {
 		add(rulecheck.CodeAlertsNobody, "", "%s", rulecheck.AlertsNobody(names))
 		w.logUnsentAlerts()
 	}
+	clockWarnings(w.notifier, add)
 	if text := w.file.describeChange(); text != "" {
 		add(warnRestart, "", "%s", text)
 	}

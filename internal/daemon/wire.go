@@ -75,11 +75,11 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 	d.wireProtect()
 	d.applyRules(rules)
 	d.reloads.recordResult(nil)
-	d.wireChecks()
-	d.checks.deadLetters = &deadLetters{link: d.link, logger: d.logger}
 	if err := d.wireAlerts(state); err != nil {
 		return err
 	}
+	d.wireChecks()
+	d.checks.deadLetters = &deadLetters{link: d.link, logger: d.logger}
 	d.wireAPI(v6)
 	return nil
 }
@@ -166,6 +166,7 @@ func (d *Daemon) wireChecks() {
 	sources.engine, sources.leftovers = d.engine, d.acting.leftovers
 	sources.files = &fileWarnings{web: &d.server.web, peers: d.peers}
 	sources.protect = d.checks.member
+	sources.notifier = d.checks.notifier
 	d.checks.warnings = newWarnings(sources, d.logger.Named("warnings"))
 	d.checks.protector = &protector{
 		maintained: d.runner.Maintained, inactive: coordination{d}.inactiveReason, storage: func() (time.Time, error) { return d.checks.disk.current() },

@@ -9,9 +9,11 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"time"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/situationd/situationd/actions/notify"
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/config/httpconfig"
 	"github.com/situationd/situationd/internal/config/rulecheck"
@@ -58,9 +60,10 @@ func (x *examination) others(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	errs := make([]error, len(x.cfg.Alertmanagers))
+	offsets := make([]notify.ClockOffset, len(errs))
 	var wait sync.WaitGroup
 	for i := range x.cfg.Alertmanagers {
-		wait.Go(func() { errs[i] = isReady(ctx, &x.cfg.Alertmanagers[i]) })
+		wait.Go(func() { offsets[i], errs[i] = askReady(ctx, &x.cfg.Alertmanagers[i]) })
 	}
 	x.askPeers(ctx)
 	wait.Wait()
@@ -75,18 +78,22 @@ func (x *examination) others(ctx context.Context) {
 		} else {
 			x.report.Add(OK, "Alertmanager", "", "%s is ready", address)
 		}
+		if offsets[i] != 0 {
+			x.report.Add(Warning, "clock", notify.ClockFix, "%s", offsets[i].Finding(address))
+		}
 	}
 }
 
-func isReady(ctx context.Context, e *config.Endpoint) error {
+// askReady returns the offset of an Alertmanager's clock, or an error if it is not ready.
+func askReady(ctx context.Context, e *config.Endpoint) (notify.ClockOffset, error) {
 	client, err := httpconfig.NewClient(e.HTTP, "alertmanager")
 	if err != nil {
-		return err
+		return 0, err
 	}
 	defer client.CloseIdleConnections()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, e.URL+"/-/ready", http.NoBody)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	answer, err := client.Do(req)
 	if err != nil {
@@ -94,11 +101,11 @@ func isReady(ctx context.Context, e *config.Endpoint) error {
 		if errors.As(err, &op) {
 			err = op
 		}
-		return err
+		return 0, err
 	}
 	defer answer.Body.Close()
 	if answer.StatusCode != http.StatusOK {
-		return fmt.Errorf("it answers %s", answer.Status)
+		return 0, fmt.Errorf("it answers %s", answer.Status)
 	}
-	return nil
+	return notify.ClockOffset(0).After(answer.Header, time.Now()), nil
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/situationd/situationd/internal/util/alertlabel"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -92,7 +93,7 @@ var shared = node{
 	"clusters":       anyOf(node{"const": true}, oneOrMore(node{"allOf": []any{refTo("mq-name"), node{"not": node{"enum": []any{false, "false"}}}}})),
 	"http-url":       matching(`^[Hh][Tt][Tt][Pp][Ss]?://[^/@]+(/.*)?$`),
 	"host-port":      matching(`^(\[[^\]]*\]|[^:]*):[0-9]{1,5}$`),
-	"labels":         node{"type": "object", "propertyNames": node{"pattern": "^[a-zA-Z_][a-zA-Z0-9_]*$"}, "additionalProperties": refTo("text")},
+	"labels":         node{"type": "object", "propertyNames": node{"pattern": alertlabel.NamePattern}, "additionalProperties": refTo("text")},
 	"item":           matching(`^[A-Za-z0-9._%]+(/[A-Za-z0-9./_%]+|/CHANNEL\([A-Za-z0-9./_%]+\)|/QMGR\([A-Za-z0-9./_%]+\)|/(LISTENER|PROCESS|PROBE|HOST)\([^\s:()"'\\\x60]{1,200}\))?$`),
 	"loose-words":    anyOf(refTo("text"), listOf(refTo("text"))),
 }
@@ -211,6 +212,7 @@ var ownValues = map[string]node{
 	"the daemon file.rules":         nonEmptyList(refTo("some-text")),
 	"the daemon file.automation":    listOf(refTo("some-text")),
 	"the daemon file.alertmanagers": listOf(refTo("an alertmanager")),
+	"the daemon file.alert_labels":  siteLabels,
 	"the daemon file.peers":         listOf(refTo("a peer")),
 	"the daemon file.webhooks":      listOf(refTo("a webhook")),
 	"the daemon file.startup_grace": refTo("duration"),
@@ -238,4 +240,10 @@ var ownValues = map[string]node{
 	"oauth2.proxy_url":              proxyURL,
 	"mqweb.proxy_url":               proxyURL,
 	"oauth2.endpoint_params":        {"type": "object", "additionalProperties": refTo("some-text")},
+}
+
+// siteLabels is the value of alert_labels.
+var siteLabels = node{
+	"type": "object", "maxProperties": alertlabel.MaxLabels, "additionalProperties": refTo("some-text"),
+	"propertyNames": node{"pattern": alertlabel.NamePattern, "not": anyOf(node{"enum": alertlabel.Reserved()}, node{"pattern": "^__"})},
 }

@@ -99,5 +99,8 @@ func (s *Site) check() error {
 			return err
 		}
 	}
+	if err := checkAlertLabels(s.AlertLabels); err != nil {
+		return err
+	}
 	return s.checkMembers()
 }

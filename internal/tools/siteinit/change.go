@@ -19,10 +19,11 @@ type Request struct {
 	From *Site
 	// QMgrs limits the queue managers of this host that get a new daemon.
 	QMgrs []string
-	// Members, Without, Alertmanagers, Renew and Passwords change the site, which only the first host can do.
+	// Members, Without, Alertmanagers, AlertLabels, Renew and Passwords change the site, which only the first host can do.
 	Members       []Member
 	Without       []string
 	Alertmanagers []string
+	AlertLabels   map[string]string // an empty value removes the label
 	Renew         bool
 	Passwords     []string
 	// Bundle is the path to which the first host writes the bundle.
@@ -33,7 +34,7 @@ type Request struct {
 
 // ChangesSite reports whether the request needs the certificate authority.
 func (r *Request) ChangesSite() bool {
-	return r.Renew || len(r.Members)+len(r.Without)+len(r.Alertmanagers)+len(r.Passwords) > 0
+	return r.Renew || len(r.Members)+len(r.Without)+len(r.Alertmanagers)+len(r.AlertLabels)+len(r.Passwords) > 0
 }
 
 // maxNamed limits the names in one message.
@@ -123,6 +124,8 @@ func change(h *Host, r *Request) (next *State, err error) {
 	if len(r.Alertmanagers) > 0 {
 		s.Alertmanagers = slices.Compact(slices.Sorted(slices.Values(r.Alertmanagers)))
 	}
+	s.AlertLabels = changedLabels(s.AlertLabels, r.AlertLabels)
+	err = cmp.Or(err, checkAlertLabels(s.AlertLabels))
 	if !reflect.DeepEqual(*s, before) {
 		s.Serial++
 	}

@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/situationd/situationd/internal/peers/members"
 	"github.com/situationd/situationd/packaging"
 )
 
@@ -103,7 +102,7 @@ func (s *Site) membersFile() string {
 	b.WriteString("# The daemon of each queue manager; also a file for Prometheus' file_sd_configs.\n" +
 		"# To add one, run situationd init --member QMGR=HOST on the first host.\n")
 	for _, m := range s.Members {
-		fmt.Fprintf(&b, "- {targets: [%s], labels: {%s: %q}}\n", quoted(m.Targets()), members.QMgrLabel, m.QMgr)
+		fmt.Fprintf(&b, "- {targets: [%s], labels: {%s}}\n", quoted(m.Targets()), s.memberLabels(m.QMgr))
 	}
 	return b.String()
 }
@@ -161,6 +160,9 @@ peers:
 	}
 	for _, address := range s.Alertmanagers {
 		fmt.Fprintf(&b, "  - url: %q\n", address)
+	}
+	if len(s.AlertLabels) > 0 {
+		fmt.Fprintf(&b, "alert_labels: {%s}\n", s.labelList())
 	}
 	return b.String()
 }

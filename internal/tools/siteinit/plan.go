@@ -302,4 +302,7 @@ func (p *Plan) describeChanges(was *Site) {
 	if !slices.Equal(was.Alertmanagers, site.Alertmanagers) {
 		changef("Alerts go to %s.", wording.List(site.Alertmanagers, maxNamed))
 	}
+	if !maps.Equal(was.AlertLabels, site.AlertLabels) {
+		changef("Alerts get the labels {%s}.", site.labelList())
+	}
 }

@@ -45,6 +45,7 @@ type Site struct {
 	Hashes        map[string]string `json:"hashes"`
 	PeerPassword  string            `json:"peer_password"`
 	Alertmanagers []string          `json:"alertmanagers,omitempty"`
+	AlertLabels   map[string]string `json:"alert_labels,omitempty"`
 	// Keys has the certificate and key of each member, in PEM. A host that has joined keeps only its own.
 	Keys map[string]string `json:"keys"`
 }

@@ -3,19 +3,16 @@ package rulefile
 import (
 	"fmt"
 	"net/url"
-	"regexp"
 	"slices"
 	"sort"
-	"strings"
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/situationd/situationd/internal/util/alertlabel"
 	"github.com/situationd/situationd/situations/internal/formula"
 	"github.com/situationd/situationd/situations/internal/rule"
 	"github.com/situationd/situationd/situations/yamlfile"
 )
-
-var labelName = regexp.MustCompile(`^[a-zA-Z_][a-zA-Z0-9_]*$`)
 
 // reservedLabels are the labels that the daemon sets on every alert. A rule must not set them.
 var reservedLabels = []string{"alertname", "severity", "qmgr", "queue", "cluster"}
@@ -80,9 +77,9 @@ func (l *loader) readLabels(n *yaml.Node) []rule.Label {
 	for i := 0; i+1 < len(m.Content) && i < 2*maxListItems; i += 2 {
 		k, v := m.Content[i], m.Content[i+1]
 		name := k.Value
-		switch {
-		case !labelName.MatchString(name) || strings.HasPrefix(name, "__"):
-			l.Fail(l.At(k), "label", "a label has letters, digits and _, and does not begin with a digit or __", "%q is not a label's name", name)
+		switch p := alertlabel.CheckName(name); {
+		case p != nil:
+			l.Fail(l.At(k), "label", p.Help, "%s", p.Message)
 			continue
 		case slices.Contains(reservedLabels, name) || name == string(formula.GroupChannel) && l.group == formula.GroupChannel:
 			l.Fail(l.At(k), "label", "", "the label %s is set for every alert", name)

@@ -1,0 +1,28 @@
+package daemon
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/internal/httpapi"
+)
+
+func TestAlerts_SlowClock_Warns(t *testing.T) {
+	t.Parallel()
+	alertmanager := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Date", time.Now().Add(time.Hour).UTC().Format(http.TimeFormat))
+	}))
+	t.Cleanup(alertmanager.Close)
+	const rules = "version: 1\nsituations:\n  - {name: Idle, watch: {queue: Q}, sample: 100ms, formula: IPPROCS == 0, severity: critical}\n"
+	w := newFixture(t, hostedFile+"alertmanagers: [{url: '"+alertmanager.URL+"'}]\n", rules)
+	d := w.start(Options{})
+	w.eventually("a warning about the clock", func() bool {
+		return slices.ContainsFunc(d.checks.warnings.current(), func(w httpapi.Warning) bool {
+			return w.Code == warnClock && strings.Contains(w.Text, "behind that of the Alertmanager "+alertmanager.URL)
+		})
+	})
+}
