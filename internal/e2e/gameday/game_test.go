@@ -57,8 +57,9 @@ func (g *game) resultOf(c *contender) *result {
 }
 
 // playAll plays the games and fills in their results and misses.
-func playAll(t *testing.T, games ...*game) {
+func playAll(t *testing.T, games ...*game) *pageAudit {
 	var mu sync.Mutex
+	pages := &pageAudit{}
 	t.Run("play", func(t *testing.T) {
 		for _, g := range games {
 			for _, r := range g.rows {
@@ -72,6 +73,9 @@ func playAll(t *testing.T, games ...*game) {
 							defer mu.Unlock()
 							r.mergeWorst(&res)
 							r.played = true
+							if r.contender.targets != noTargets {
+								pages.add(&res)
+							}
 						})
 					})
 				}
@@ -81,6 +85,7 @@ func playAll(t *testing.T, games ...*game) {
 	for _, g := range games {
 		g.judge(t)
 	}
+	return pages
 }
 
 func (g *game) play(t *testing.T, c *contender, phase float64, record func(result)) {

@@ -147,10 +147,11 @@ func TestGameDay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	playAll(t, games...)
+	pages := playAll(t, games...)
 	for _, g := range games {
 		g.reportMisses(t.Errorf)
 	}
+	fmt.Println(pages)
 	if *format == "" {
 		return
 	}
@@ -177,7 +178,7 @@ func TestMixtures(t *testing.T) {
 	for seed := first; len(games) < n; seed++ {
 		games = append(games, newGame(kind.draw(seed), seed, players...))
 	}
-	playAll(t, games...)
+	fmt.Println(playAll(t, games...))
 	if i := slices.IndexFunc(games, (*game).missesMeanWait); i >= 0 && *mixtures > 0 { // one mixture at most
 		reference := newGame(games[i].outage, games[i].seed, ideal)
 		playAll(t, reference)
@@ -187,7 +188,7 @@ func TestMixtures(t *testing.T) {
 		g.reportMisses(printLine)
 	}
 	for _, c := range players {
-		for _, target := range []target{noHarm, meanWait, longestWait, promise, noDamage, nothingLost, restored, noFalsePage, truthful} {
+		for _, target := range []target{noHarm, meanWait, longestWait, promise, noDamage, nothingLost, restored, noFalsePage, paged, truthful} {
 			var ids []string
 			for _, g := range games {
 				if slices.ContainsFunc(g.rows, func(r *row) bool { return r.contender == c && missed(r.Misses, target) }) {

@@ -34,6 +34,8 @@ type result struct {
 	LostOrTwice int    `json:"lost_or_read_twice,omitempty"`
 	Premature   int    `json:"premature_changes,omitempty"` // see expectNoChange
 	Untruth     string `json:"untruth,omitempty"`           // see auditor.reject
+	// Unpaged is set if requests were late and no page came.
+	Unpaged silence `json:"unpaged,omitempty"`
 	alertCounts
 	faults
 
@@ -80,6 +82,7 @@ func (r *result) mergeWorst(o *result) {
 	r.Requests = o.Requests
 	r.faults = o.faults
 	r.Untruth = cmp.Or(r.Untruth, o.Untruth)
+	r.Unpaged = r.Unpaged.worse(o.Unpaged)
 	others := o.counters()
 	for i, n := range r.counters() {
 		*n = max(*n, *others[i])
@@ -138,6 +141,9 @@ func (l *ledger) summarize(begin, from, end time.Time, queued int) result {
 			res.Excused++
 		case !r.put.Before(from):
 			all.add(l, r)
+			if res.Pages == 0 {
+				res.Unpaged = res.Unpaged.worse(l.silenceOf(r))
+			}
 			if !r.backedOut {
 				notBackedOut.add(l, r)
 			}

@@ -20,6 +20,7 @@ const (
 	restored    target = "restored"
 	quick       target = "quick"
 	noFalsePage target = "no false page"
+	paged       target = "paged"
 	noPage      target = "no page"
 	warned      target = "warned"
 	truthful    target = "true console"
@@ -167,6 +168,7 @@ func (o *outage) speedMisses(c comparison) (out missList) {
 // truthMisses checks the pages and the consoles.
 func (r *result) truthMisses() (out missList) {
 	out.addIf(r.FalsePages > 0, noFalsePage, "%d of %d pages came without a late message", r.FalsePages, r.Pages)
+	out.addIf(r.Unpaged == unexplained, paged, "requests were late, and no page came")
 	out.addIf(r.Untruth != "", truthful, "%s", r.Untruth)
 	return out
 }

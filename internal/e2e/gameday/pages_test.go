@@ -1,0 +1,117 @@
+package gameday
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// silence is the reason why a late request caused no page. The guarantee in docs/how-it-works.md names each one.
+type silence string
+
+const (
+	unexplained   silence = "unexplained"
+	brieflyLate   silence = "late for less than a sample"
+	movedInTime   silence = "moved"
+	expiredUnread silence = "expired"
+	deadLetter    silence = "dead letter"
+	noDaemon      silence = "daemon down"
+)
+
+// longestUnseenWait is the longest wait on one queue that no sample may find late. MSGAGE has whole seconds.
+func (l *ledger) longestUnseenWait() time.Duration {
+	return l.maxWait + l.maxWait/samplesPerMaxWait + time.Second
+}
+
+// silenceOf returns the reason why a request may be late without a page, or "" if it is not late.
+func (l *ledger) silenceOf(r *request) silence {
+	wait := l.waitOf(r)
+	switch wasMoved := r.readAt != "" && r.readAt != r.to; {
+	case r.dead:
+		return deadLetter
+	case l.expired(r):
+		return expiredUnread
+	case wait <= l.maxWait:
+		return ""
+	case wait <= l.longestUnseenWait():
+		return brieflyLate
+	case wasMoved && wait <= 2*l.longestUnseenWait(): // a move resets MSGAGE
+		return movedInTime
+	case l.faults.DaemonDisturbed:
+		return noDaemon
+	}
+	return unexplained
+}
+
+// worse returns the reason that excuses less.
+func (s silence) worse(other silence) silence {
+	order := []silence{"", brieflyLate, movedInTime, expiredUnread, deadLetter, noDaemon, unexplained}
+	return order[max(slices.Index(order, s), slices.Index(order, other))]
+}
+
+// pageAudit counts the plays of situationd by their pages.
+type pageAudit struct {
+	plays, falsePage int
+	unpaged          map[silence]int
+}
+
+func (a *pageAudit) add(r *result) {
+	a.plays++
+	if r.FalsePages > 0 {
+		a.falsePage++
+	}
+	if r.Unpaged == "" {
+		return
+	}
+	if a.unpaged == nil {
+		a.unpaged = map[silence]int{}
+	}
+	a.unpaged[r.Unpaged]++
+}
+
+func (a *pageAudit) String() string {
+	total, reasons := 0, []string{}
+	for _, s := range slices.Sorted(maps.Keys(a.unpaged)) {
+		total += a.unpaged[s]
+		reasons = append(reasons, fmt.Sprintf("%s: %d", s, a.unpaged[s]))
+	}
+	text := fmt.Sprintf("Of %d plays of situationd, %d had a page and no late request, and %d had late requests and no page", a.plays, a.falsePage, total)
+	if total > 0 {
+		text += " (" + strings.Join(reasons, ", ") + ")"
+	}
+	return text + "."
+}
+
+func TestLedger_ExplainsALateRequestWithoutAPage(t *testing.T) {
+	t.Parallel()
+	put := time.Now().Add(-time.Hour)
+	read := func(after time.Duration, at string) request {
+		return request{put: put, to: "QM2", read: put.Add(after), readAt: at, reads: 1}
+	}
+	for name, c := range map[string]struct {
+		request request
+		ledger  func(*ledger)
+		want    silence
+	}{
+		"in time":             {request: read(time.Minute, "QM2")},
+		"between two samples": {request: read(71*time.Second, "QM2"), want: brieflyLate},
+		"over a sample":       {request: read(72*time.Second, "QM2"), want: unexplained},
+		"on two queues":       {request: read(2*time.Minute, "QM3"), want: movedInTime},
+		"late on one of them": {request: read(3*time.Minute, "QM3"), want: unexplained},
+		"still waiting":       {request: request{put: put, to: "QM2"}, want: unexplained},
+		"a dead letter":       {request: request{put: put, to: "QM2", dead: true}, want: deadLetter},
+		"expired":             {request{put: put, to: "QM2"}, func(l *ledger) { l.expiry = time.Second }, expiredUnread},
+		"no daemon":           {read(time.Hour, "QM2"), (*ledger).daemonDisturbed, noDaemon},
+	} {
+		l := &ledger{maxWait: time.Minute}
+		if c.ledger != nil {
+			c.ledger(l)
+		}
+		if got := l.silenceOf(&c.request); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
