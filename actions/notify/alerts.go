@@ -188,6 +188,18 @@ func (t *alertTable) update(now time.Time, open []Alert, known bool) (send []api
 	return send, changed
 }
 
+// resolveAll resolves the open alerts, and reports whether there were any.
+func (t *alertTable) resolveAll(now time.Time) (changed bool) {
+	for _, s := range t.m {
+		if s.ResolvedAt.IsZero() {
+			s.ResolvedAt = now
+			s.sentAt = time.Time{}
+			changed = true
+		}
+	}
+	return changed
+}
+
 func (s *SentAlert) toAPI(id string, now time.Time) apiAlert {
 	o := apiAlert{
 		Labels: s.Labels, Annotations: s.Annotations, StartsAt: s.StartsAt.UTC(),

@@ -208,6 +208,22 @@ func TestAlertsWhilePaused(t *testing.T) {
 	})
 }
 
+func TestAlerts_AfterAPause_DoNotFireAtARestart(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		store := &memAlerts{}
+		must(t, store.SaveAlerts([]SentAlert{{Labels: map[string]string{"alertname": "A"}, StartsAt: time.Now()}}))
+		m, src := &fakeAlertmanager{}, &fakeSource{unknown: true}
+		for _, isPaused := range []bool{true, false} {
+			_, stop := startNotifier(t, Options{Source: src, Store: store, Paused: func() bool { return isPaused }, Managers: onlyManager(m)})
+			stop()
+		}
+		if m.last("A").EndsAt.After(time.Now()) {
+			t.Error("the alert from before the pause fires")
+		}
+	})
+}
+
 func TestAlertsSurviveARestart(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

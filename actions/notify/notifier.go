@@ -145,6 +145,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 		case <-timer.C:
 		}
 		if n.opt.Paused != nil && n.opt.Paused() {
+			n.handOver(time.Now())
 			timer.Reset(pausePollInterval)
 			continue
 		}
@@ -160,10 +161,8 @@ const pausePollInterval = 5 * time.Second
 func (n *Notifier) tick(now time.Time) {
 	open, known := n.opt.Source.OpenAlerts(now)
 	send, changed := n.table.update(now, withLabels(open, n.opt.Labels), known)
-	if changed && n.opt.Store != nil {
-		if err := n.opt.Store.SaveAlerts(n.table.all()); err != nil {
-			n.log.Error("alerts could not be stored", "error", err)
-		}
+	if changed {
+		n.save()
 	}
 	for _, a := range open {
 		if _, ok := cleanLabels(a.Labels); !ok {
@@ -172,6 +171,23 @@ func (n *Notifier) tick(now time.Time) {
 	}
 	for _, s := range n.senders {
 		s.add(send)
+	}
+}
+
+// handOver marks the open alerts as resolved, and sends nothing. They are the other daemon's now, and must not
+// fire again after a restart.
+func (n *Notifier) handOver(now time.Time) {
+	if n.table.resolveAll(now) {
+		n.save()
+	}
+}
+
+func (n *Notifier) save() {
+	if n.opt.Store == nil {
+		return
+	}
+	if err := n.opt.Store.SaveAlerts(n.table.all()); err != nil {
+		n.log.Error("alerts could not be stored", "error", err)
 	}
 }
 

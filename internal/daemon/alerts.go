@@ -1,11 +1,14 @@
 package daemon
 
 import (
+	"context"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/notify"
+	"github.com/situationd/situationd/internal/backend"
 	"github.com/situationd/situationd/internal/console"
 	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
@@ -15,7 +18,7 @@ import (
 // wireAlerts builds the source of alerts, and the notifier if the daemon file names Alertmanagers.
 func (d *Daemon) wireAlerts(state State) error {
 	d.checks.alerts = &alerts{
-		runner: d.runner, engine: d.engine, itemLink: d.itemLink,
+		link: d.link, runner: d.runner, engine: d.engine, itemLink: d.itemLink,
 		judge: func() *judgement.Judgement { return d.server.console.Judgement() },
 		kick:  func() {},
 	}
@@ -37,8 +40,7 @@ func (d *Daemon) wireAlerts(state State) error {
 	}
 	var err error
 	d.checks.notifier, err = notify.New(notify.Options{
-		// On standby, the daemon on the active host sends the alerts.
-		Paused: d.link.Standby, Managers: managers, Labels: d.config.AlertLabels,
+		Paused: d.checks.alerts.isPaused, Managers: managers, Labels: d.config.AlertLabels,
 		Source: d.checks.alerts, Store: state, Logger: d.logger.Named("alerts"),
 	})
 	d.checks.alerts.kick = d.checks.notifier.Kick
@@ -47,18 +49,45 @@ func (d *Daemon) wireAlerts(state State) error {
 
 // alerts collects the facts from which package judgement derives the alerts.
 type alerts struct {
+	link     *backend.Link
 	runner   *situations.Runner
 	engine   *actions.Engine
 	hung     *hungReaders
 	judge    func() *judgement.Judgement
 	itemLink func(situations.Key) string
 	// kick makes the notifier check the alerts now. It does nothing without a notifier.
-	kick func()
+	kick      func()
+	standbyAt atomic.Int64 // when the daemon was last seen on standby, in Unix nanoseconds
+}
+
+// isPaused reports whether the daemon is on standby. The daemon on the active host then sends the alerts.
+func (a *alerts) isPaused() bool {
+	isStandby := a.link.Standby()
+	if isStandby {
+		a.standbyAt.Store(time.Now().UnixNano())
+	}
+	return isStandby
+}
+
+// send runs the notifier once the daemon knows whether it is on standby. Its stored alerts may be from
+// before a failover.
+func (a *alerts) send(ctx context.Context, notifier *notify.Notifier) error {
+	select {
+	case <-ctx.Done():
+		return nil
+	case <-a.link.Tried():
+		return notifier.Run(ctx)
+	}
 }
 
 func (a *alerts) facts() *judgement.AlertFacts {
+	var standbyAt time.Time
+	if at := a.standbyAt.Load(); at != 0 {
+		standbyAt = time.Unix(0, at)
+	}
 	return &judgement.AlertFacts{
-		Open: a.runner.Alerts(), Blind: a.runner.Blind(), Flapping: a.runner.FlappingItems(),
+		StandbyAt: standbyAt,
+		Open:      a.runner.Alerts(), Blind: a.runner.Blind(), Flapping: a.runner.FlappingItems(),
 		Failing: a.engine.Failing(), Records: a.engine.RecordProblems(),
 	}
 }

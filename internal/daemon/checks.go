@@ -31,7 +31,7 @@ func (c *checks) start(start startFunc, simulated bool) {
 	start("doctor", func(ctx context.Context) error { c.doctor.run(ctx); return nil })
 	start("warnings", func(ctx context.Context) error { c.warnings.run(ctx); return nil })
 	if c.notifier != nil {
-		start("alerts", c.notifier.Run)
+		start("alerts", func(ctx context.Context) error { return c.alerts.send(ctx, c.notifier) })
 	}
 }
 

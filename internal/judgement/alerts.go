@@ -19,10 +19,21 @@ type AlertFacts struct {
 	Records  []actions.RecordProblem
 	Blind    []situations.BlindItem
 	Flapping []situations.FlappingItem
+	// StandbyAt is when the daemon was last on standby, or zero.
+	StandbyAt time.Time
+}
+
+// outdates reports whether the queue manager has run on another host since a sample, which may be nil. The
+// states of the items are then history.
+func (f *AlertFacts) outdates(sample *situations.Observation) bool {
+	return !f.StandbyAt.IsZero() && (sample == nil || sample.At.Before(f.StandbyAt))
 }
 
 // RuleAlerts returns the alerts that rules define. link returns the URL of an item's page.
 func (j *Judgement) RuleAlerts(f *AlertFacts, link func(situations.Key) string) []notify.Alert {
+	if f.outdates(j.Sample) {
+		return nil
+	}
 	out, items := notify.SituationAlerts(f.Open, link), j.itemsByKey()
 	for i := range out {
 		open := &f.Open[i]
@@ -56,6 +67,9 @@ func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) [
 	for _, item := range f.Flapping {
 		alert := notify.OwnAlert(notify.AlertFlapping, item.Key, item.Since, item.Key.Situation+" of "+notify.Place(item.Key)+" changes too often", "")
 		out = append(out, withSteps(alert, "Custom rules stop lowering it; availability rules still act.", "Find out why the state keeps changing."))
+	}
+	if f.outdates(j.Sample) {
+		out = slices.DeleteFunc(out, func(a notify.Alert) bool { return itemOfAlert(&a).Queue != "" })
 	}
 	items := j.itemsByKey()
 	for i := range out {

@@ -84,6 +84,12 @@ func TestAlerts(t *testing.T) {
 		{"the rule observes", "observe: true", nil, "", ""},
 		{"the daemon observes", "", func(s *fixture) { s.Observe = true }, "", ""},
 		{"on standby", "", func(s *fixture) { s.Standby = true }, "", ""},
+		{"late before a failover", "", func(s *fixture) {
+			s.more.StandbyAt = s.At.Add(time.Hour)
+			s.more.Open = []situations.OpenAlert{{Key: s.item.Key, Labels: map[string]string{"alertname": "PAY.idle"}}}
+			s.more.Blind = []situations.BlindItem{{Key: situations.Key{QMgr: "QM2"}}}
+		}, "Blind:warning", ""},
+		{"late after a failback", "", func(s *fixture) { s.more.StandbyAt = s.At.Add(-time.Second) }, "MessagesLate:critical", ""},
 		{"moved between the samples", "", emptiedWithoutMonitoring, "", ""},
 		{"a reader hangs", "", looksHung(map[string]time.Time{"PAY": {}}), "MessagesLate:critical", "situationd stop-connection PAY"},
 		{"the reader's handles have not been read", "", looksHung(nil), "", ""},

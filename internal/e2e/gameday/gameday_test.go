@@ -211,6 +211,15 @@ func TestAudit_CountsEachOutageSeparately(t *testing.T) {
 	playAlone(t, mixture(seed), byPriority, phases[0], seed)
 }
 
+// In this mixture a daemon pages, fails over, and is restarted on standby with that page in its state.
+func TestPages_EndWithAFailover(t *testing.T) {
+	t.Parallel()
+	const seed = 362919993
+	if r := playAlone(t, productionMixture(seed), withBacklog, phases[0], seed); r.FalsePages > 0 {
+		t.Errorf("%d false pages", r.FalsePages)
+	}
+}
+
 // In these plays, one instance is restored with its backlog while another still moves messages. A request that
 // lands behind that backlog waits about 40 s longer than any does without a watchdog.
 func TestMove_AvoidsAnInstanceThatWasJustRestored(t *testing.T) {
