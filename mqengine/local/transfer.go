@@ -38,7 +38,9 @@ func appendTransfer(b []byte, q *api.TransferReq) []byte {
 		b = wire.AppendString(b, name)
 	}
 	hasRelease := q.ListKept || len(q.Release) > 0 || q.GetLog != ""
-	hasBacklog := q.KeepBackedOut || q.BesideReaders || q.ListUndone || len(q.OwnBackouts) > 0 || hasRelease
+	hasOwnBackouts := q.ListUndone || len(q.OwnBackouts) > 0
+	hasRuleKeys := q.KeepBackedOut || q.BesideReaders
+	hasBacklog := hasRuleKeys || hasOwnBackouts || hasRelease
 	if q.Step != api.TransferWhole || hasBacklog { // only to a helper with FeatureSteps
 		b = append(b, byte(q.Step))
 	}
