@@ -184,6 +184,9 @@ func (sb *sampleBuilder) addQueueInquiries(b *batch, name string) {
 	if sb.need.Created {
 		local = append(local, "CRDATE", "CRTIME")
 	}
+	if sb.need.Backout {
+		local = append(local, "BOQNAME")
+	}
 	addDefinitions("QLOCAL", local, sb.locals)
 	optionalForAlias := slices.DeleteFunc(slices.Clone(sb.optionalAttrs), func(a string) bool { return !slices.Contains(optionalAliasAttributes, a) })
 	addDefinitions("QALIAS", slices.Concat(aliasAttributes, optionalForAlias), sb.aliases)

@@ -32,6 +32,8 @@ type Need struct {
 	Triggers bool
 	// Created requests CRDATE and CRTIME of local queues.
 	Created bool
+	// Backout requests BOQNAME of local queues.
+	Backout bool
 	// Cluster asks for the instances of the queues on other queue managers.
 	Cluster bool
 	// NoSubscription keeps Cluster from opening queues, so that only the instances that the repository knows

@@ -126,6 +126,8 @@ func readTextAttribute(a *api.QueueAttributes, key, value string) {
 		a.TrigType = value
 	case "INITQ":
 		a.InitQ = strings.TrimSpace(value)
+	case "BOQNAME":
+		a.BoQName = strings.TrimSpace(value)
 	case "PROCESS":
 		a.Process = strings.TrimSpace(value)
 	case "SHARE":

@@ -119,6 +119,15 @@ type PulseMarks = formula.PulseMarks
 // Evidence is the result of a closer look at a queue whose status can be read in several ways.
 type Evidence = formula.Evidence
 
+// Units describes the open units of work of a queue's readers.
+type Units = formula.Units
+
+// Backout describes the queue that BOQNAME names.
+type Backout = formula.Backout
+
+// RejectRate is the number of messages that a backout queue has gained in the last samples with traffic.
+type RejectRate = formula.RejectRate
+
 // Service states whether applications take the messages of a queue instance.
 type Service = formula.Service
 

@@ -9,6 +9,12 @@ import (
 // Doubts names the closer looks that a row needs before an availability rule can judge it. A healthy queue needs none.
 type Doubts = service.Doubts
 
+// ReaderFailure describes a reader whose backout queue keeps growing, while that of another instance does not.
+type ReaderFailure = service.Failure
+
+// HeldGets describes messages that readers got more than max_wait ago, and have not committed.
+type HeldGets = service.HeldGets
+
 // DoubtsOf returns the doubts about a row of an availability rule with the given max_wait.
 func DoubtsOf(row *Row, maxWait time.Duration) Doubts { return service.DoubtsOf(row, maxWait) }
 

@@ -183,7 +183,7 @@ func labelTexts(list []map[string]string) []string {
 	return out
 }
 
-// checkService returns a message for each of the keys state and on_trial that is not met now.
+// checkService returns a message for each of the keys on the instance that is not met now.
 func (w *testCluster) checkService(x *expectation) (messages []string) {
 	var got ServiceStatus
 	for _, d := range w.daemons {
@@ -197,5 +197,5 @@ func (w *testCluster) checkService(x *expectation) (messages []string) {
 	if x.onTrial != nil && *x.onTrial != got.OnTrial {
 		messages = append(messages, fmt.Sprintf("on_trial: want [%t], got [%t]", *x.onTrial, got.OnTrial))
 	}
-	return messages
+	return append(messages, checkReaderFaults(x, &got)...)
 }

@@ -39,5 +39,7 @@ var testKeys = []KeyDoc{
 	rulefile.NewKey(placeExpect, "stale", "true or false", "", "whether the item is unknown"),
 	rulefile.NewKey(placeExpect, "state", "unserved, behind, busy or keeps_up", "", "state of the instance, as an availability rule of version 2 finds it"),
 	rulefile.NewKey(placeExpect, "on_trial", "true or false", "", "whether the instance is on trial"),
+	rulefile.NewKey(placeExpect, "fails", "true or false", "", "whether the daemon warns that the instance's backout queue keeps growing"),
+	rulefile.NewKey(placeExpect, "held", "none, warns or pages", "", "the daemon's alert about messages that readers hold without a commit"),
 	rulefile.NewKey(placeExpect, "note", "text", "", "for people"),
 }

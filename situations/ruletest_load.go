@@ -58,6 +58,8 @@ type expectation struct {
 	stale    *bool
 	state    ServiceState
 	onTrial  *bool
+	held     string
+	fails    *bool
 }
 
 // testLoader reads a rule-test file.
@@ -281,7 +283,8 @@ const applTag = "APPLTAG"
 // readSeries reads the values of one attribute.
 func (l *testLoader) readSeries(table *formula.Table, name, value *yaml.Node) []string {
 	a := table.Lookup(name.Value)
-	if parseHostRef(name.Value) != nil {
+	isReaderSeries := table == formula.QueueTable && slices.Contains(readerSeries, name.Value)
+	if isReaderSeries || parseHostRef(name.Value) != nil {
 		a = &Attribute{Name: name.Value, Type: formula.TypeNumber}
 	}
 	if a == nil && (name.Value != applTag || table != formula.QueueTable) {
@@ -526,7 +529,7 @@ func (l *testLoader) tableOf(item Item) *formula.Table {
 	return formula.TableOf(item.Group)
 }
 
-// readExpectedService reads the keys state and on_trial of an expectation.
+// readExpectedService reads the keys state, on_trial, fails and held of an expectation.
 func (l *testLoader) readExpectedService(x *expectation, entries yamlfile.Entries) {
 	state, onTrial := entries.Get("state"), entries.Get("on_trial")
 	if state != nil {
@@ -534,6 +537,15 @@ func (l *testLoader) readExpectedService(x *expectation, entries yamlfile.Entrie
 	}
 	if onTrial != nil {
 		x.onTrial = new(l.Boolean(onTrial, "on_trial"))
+	}
+	if fails := entries.Get("fails"); fails != nil {
+		x.fails = new(l.Boolean(fails, "fails"))
+	}
+	if held := entries.Get("held"); held != nil {
+		x.held = l.OneOf(held, "held", []string{heldNone, heldWarns, heldPages})
+	}
+	if x.item == "" && (x.fails != nil || x.held != "") {
+		l.Fail(x.position, "missing", "write: item: QM2/DCQ1", "fails and held need an item")
 	}
 	if x.item == "" && (state != nil || onTrial != nil) {
 		l.Fail(x.position, "missing", "write: item: QM2/DCQ1", "state and on_trial need an item")

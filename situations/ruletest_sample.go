@@ -69,6 +69,7 @@ func (w *testCluster) queueRow(q *testQueue) Row {
 		row.Readers = append(row.Readers, Reader{ApplTag: tag})
 	}
 	row.Env = a
+	w.addReaderFacts(q, &row)
 	w.addInstances(q, &row)
 	return row
 }

@@ -87,6 +87,9 @@ type ServiceStatus struct {
 	// UnevenSince is the time since which the queue has stayed deep beside an empty instance. It is zero until that has
 	// lasted max_wait.
 	UnevenSince time.Time
+	// Failure is set once the backout queue has kept growing for half of max_wait, while that of another instance has not.
+	Failure ReaderFailure
+	Held    HeldGets
 }
 
 // IsUneven reports whether the queue has stayed deep beside an empty instance for max_wait.
@@ -128,6 +131,8 @@ func (it *item) serviceStatus() ServiceStatus {
 		PollsTooSeldom: a.Habit.PollsTooSeldom(&it.situation.serviceRule.Limits),
 		Leftovers:      a.Backlog.Leftovers,
 		UnevenSince:    tracker.UnevenSince(&it.situation.serviceRule.Limits),
+		Failure:        tracker.LastingFailure(&it.situation.serviceRule.Limits),
+		Held:           a.Held,
 	}
 	if status.Polls {
 		status.Period = a.Habit.Period
@@ -166,7 +171,9 @@ func (it *item) isDoubtful() bool {
 // hasWorryingBacklog reports whether an item's messages need attention, even if its situation is not open.
 func (it *item) hasWorryingBacklog() bool {
 	isLate := it.longestWait() > it.situation.MaxWait
-	return isLate || it.isDoubtful() || it.serviceStatus().IsUneven()
+	status := it.serviceStatus()
+	hasReaderFault := status.Failure.IsOn() || status.Held.IsOn()
+	return isLate || it.isDoubtful() || status.IsUneven() || hasReaderFault
 }
 
 // longestWait implements ItemStatus.Wait.

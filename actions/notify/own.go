@@ -21,6 +21,8 @@ const (
 	AlertPeerSilent = "PeerSilent"    // the daemon of another instance does not answer
 	AlertStarved    = "Starved"       // a served instance gets no messages because of its priority
 	AlertUneven     = "UnevenBacklog" // a queue stays deep beside an empty instance
+	AlertFailing    = "ReaderFailing" // a backout queue keeps growing, and that of another instance does not
+	AlertHeld       = "MessagesHeld"  // readers have held messages for max_wait, perhaps for long jobs
 	AlertNoRule     = "RuleMissing"   // a daemon lacks a rule that situationd protect has stored
 )
 
@@ -35,7 +37,7 @@ const (
 func OwnAlertNames() []string {
 	return []string{
 		AlertBlocked, AlertFailed, AlertBlind, AlertConflict, AlertFlapping, AlertRecord, AlertLate, AlertCannotAct, AlertPeerSilent, AlertStarved, AlertNoRule,
-		AlertUneven,
+		AlertUneven, AlertFailing, AlertHeld,
 	}
 }
 

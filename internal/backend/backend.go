@@ -28,7 +28,7 @@ type backend interface {
 	// pulseObstacle returns the reason why pulses with these exact and generic names would do harm, or nil. It also
 	// returns the number of commands that it has sent.
 	pulseObstacle(ctx context.Context, names []string, isVisible func(queue string) bool) (_ *PulseObstacle, commands int, _ error)
-	// canLookCloser reports whether the connection can supply situations.Evidence.
+	// canLookCloser reports whether the connection can supply the situations.Evidence of handles and browses.
 	canLookCloser() bool
 	// withBrowseConn runs fn on a connection that can browse a local queue.
 	withBrowseConn(ctx context.Context, queue string, fn func(mqengine.Conn) error) error

@@ -24,6 +24,7 @@ type Room struct {
 	MaxDepth   int
 	MaxMsgL    int
 	Unserved   bool
+	Fails      bool // the reader passes its messages to the backout queue
 	// Remembered is set if the daemon is silent. The Room then has only the verdict Unserved, and no figures.
 	Remembered bool
 	// Expires is when the verdict Unserved ends, unless a later report repeats it. It is zero for other verdicts.
@@ -166,6 +167,8 @@ func (c *capacity) assess(qmgr string) target {
 		t.excluded = "the instance on " + qmgr + " refuses messages"
 	case report.Unserved && c.confirm != actions.ConfirmNone:
 		t.excluded = "the instance on " + qmgr + " is not served"
+	case report.Fails && c.readerWorks:
+		t.excluded = "the reader on " + qmgr + " fails its messages, and the one here works"
 	case reported:
 		t.room = max(c.runShare(&report)-c.unreported[qmgr]-c.reserved[qmgr], 0)
 		t.free = t.room

@@ -13,7 +13,7 @@ import (
 
 // Limits of the closer looks of one sample. A queue that is left out has no evidence, and goes first next time.
 const (
-	// lookTime limits each of the three kinds of looks. A call to the queue manager that has begun is not cancelled.
+	// lookTime limits each kind of look. A call to the queue manager that has begun is not cancelled.
 	lookTime      = 300 * time.Millisecond
 	maxPeerLooks  = 256
 	peerLookCalls = 8 // at the same time
@@ -29,6 +29,7 @@ type doubt struct {
 	evidence             situations.Evidence
 	handlesAt, browsedAt time.Time // of the last look
 	ages                 messageAges
+	units                unitAges
 }
 
 // doubtfulRow is a row of the current sample that needs a closer look.
@@ -51,6 +52,7 @@ func (s *Source) withEvidence(ctx context.Context, c connection, rows []situatio
 		s.lookAtHandles(ctx, c.conn, current, time.Now().Add(lookTime))
 		s.browseQueues(ctx, c, current, time.Now().Add(lookTime))
 	}
+	s.lookAtUnits(ctx, c.conn, current)
 	for _, row := range doubtful {
 		if d := s.doubts[row.Base]; d != nil {
 			row.Evidence = d.evidence
@@ -87,7 +89,8 @@ func (s *Source) findDoubts(rows []situations.Row) ([]situations.Row, []doubtful
 func (s *Source) trackDoubts(rows []situations.Row, doubtful []doubtfulRow, isAll bool) []*doubt {
 	current := map[string]*doubt{}
 	for _, row := range doubtful {
-		if !row.Handles && !row.Browse || current[row.Base] != nil {
+		needsLocalLook := row.Handles || row.Browse || row.Units
+		if !needsLocalLook || current[row.Base] != nil {
 			continue
 		}
 		d := cmp.Or(s.doubts[row.Base], &doubt{queue: row.Base})

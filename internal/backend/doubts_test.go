@@ -8,22 +8,26 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/situationd/situationd/mqengine"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/situations"
 )
 
 func (s *pulseSite) wantEvidence(queue string, want situations.Evidence) {
 	s.t.Helper()
-	if r, _ := row(s.t, sample(s.t, s.source), queue); r.Evidence != want {
+	r, _ := row(s.t, sample(s.t, s.source), queue)
+	r.Evidence.Units = situations.Units{} // see wantUnitsAfter
+	if r.Evidence != want {
 		s.t.Errorf("evidence of %s: %+v, want %+v", queue, r.Evidence, want)
 	}
 }
 
 // takeInHand gets the next message under syncpoint, and keeps the queue open.
-func (s *pulseSite) takeInHand(queue string) {
+func (s *pulseSite) takeInHand(queue string) mqengine.Conn {
 	conn := s.connect()
 	_, err := conn.Get(s.t.Context(), open(s.t, conn, queue, mqi.MQOO_INPUT_SHARED), mqi.NewMD(), mqi.GMO{Options: mqi.MQGMO_SYNCPOINT, MaxLength: -1})
 	s.must(err)
+	return conn
 }
 
 func TestEvidence_AReaderThatWaitsBetweenTwoSamplesIsSeen(t *testing.T) {
@@ -100,6 +104,7 @@ func TestEvidence_BrowseFindsTheOldestAvailableMessage(t *testing.T) {
 		time.Sleep(7 * time.Second)
 		s.put("Q", 9)
 		before, env := row(s.t, s.start(SourceOptions{}, "queue: Q"), "Q")
+		before.Evidence.Units = situations.Units{}
 		if want := (situations.Evidence{HandlesRead: true, Browsed: true, OldestAvailable: 7 * time.Second}); before.Evidence != want || env.MSGAGE != 47 {
 			s.t.Errorf("MSGAGE %d, evidence %+v, want %+v", env.MSGAGE, before.Evidence, want)
 		}

@@ -247,7 +247,11 @@ func isRefusal(err error) bool {
 // query runs a DISPLAY of some attributes, or of all if none is named. A missing object gives
 // no rows and no error.
 func query(ctx context.Context, conn Conn, noun, name string, show ...string) ([]map[string]string, error) {
-	cmd := &mqsc.Command{Verb: "DISPLAY", Noun: noun, Name: name, Show: show, All: len(show) == 0}
+	return queryCommand(ctx, conn, &mqsc.Command{Verb: "DISPLAY", Noun: noun, Name: name, Show: show, All: len(show) == 0})
+}
+
+// queryCommand is query for any DISPLAY command.
+func queryCommand(ctx context.Context, conn Conn, cmd *mqsc.Command) ([]map[string]string, error) {
 	result, err := conn.Command(ctx, cmd)
 	if err != nil {
 		return nil, err

@@ -28,7 +28,7 @@ func (s *Source) WantMetrics(now time.Time) bool {
 func toSampleNeed(n *situations.Needs) ibmmq.Need {
 	need := ibmmq.Need{
 		Queues: n.Queues, Aliases: n.Aliases, Attributes: n.Attributes, Cluster: n.Clustered, Times: n.Times,
-		Handles: n.Readers || n.Programs, ReaderNames: n.ReaderNames, Triggers: n.Triggers, Created: n.Created,
+		Handles: n.Readers || n.Programs, ReaderNames: n.ReaderNames, Triggers: n.Triggers, Created: n.Created, Backout: n.Backout,
 		Status: slices.ContainsFunc(n.Attributes, func(a string) bool {
 			return slices.Contains([]string{"UNCOM", "MSGAGE", "LGETAGE", "LPUTAGE", "QTIME"}, a)
 		}),

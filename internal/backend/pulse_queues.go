@@ -36,6 +36,8 @@ type pulsedQueue struct {
 // ruledQueues has the acting availability rule of version 2 for each row that one watches.
 type ruledQueues struct {
 	byName map[string]*situations.Situation
+	// backouts has the BOQNAME of those rows that have one.
+	backouts map[string]string
 	// wants and rows are the inputs. An unchanged table of the engine has the same slice.
 	wants *Wants
 	rows  []situations.Row
@@ -49,7 +51,7 @@ func (s *Source) selectQueues() {
 		return
 	}
 	rulesChanged := wants != last.wants
-	s.ruled = ruledQueues{byName: make(map[string]*situations.Situation, len(last.byName)), wants: wants, rows: s.rows}
+	s.ruled = ruledQueues{byName: make(map[string]*situations.Situation, len(last.byName)), backouts: map[string]string{}, wants: wants, rows: s.rows}
 	pulsed := make(map[string]*situations.Situation, len(s.pulse.queues)) // by local queue
 	for i := 0; wants.Availability != nil && i < len(s.rows); i++ {
 		row := &s.rows[i]
@@ -58,6 +60,9 @@ func (s *Source) selectQueues() {
 			continue
 		}
 		s.ruled.byName[row.Queue] = rule
+		if name := s.table.backoutName(row.Base); name != "" {
+			s.ruled.backouts[row.Queue] = name
+		}
 		if rule.Quick && !row.Triggered() && pulsed[row.Base] == nil { // a triggered queue has no reader while it is idle
 			pulsed[row.Base] = rule
 		}

@@ -3,6 +3,7 @@ package backend
 import (
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -78,12 +79,8 @@ func (c *Connections) displayReaders(ctx context.Context, queue string) ([]actio
 		return nil, fmt.Errorf("readers of %s: %w", queue, err)
 	}
 	var out []actions.ReaderConn
-	id := ""
-	for _, h := range handles {
-		if h["CONN"] != "" { // the handles may follow their connection in separate responses
-			id = h["CONN"]
-		}
-		if h["OBJNAME"] != queue || !strings.Contains(h["OPENOPTS"], "MQOO_INPUT_") {
+	for id, h := range inputHandlesOfConns(handles) {
+		if h["OBJNAME"] != queue {
 			continue
 		}
 		if i := slices.IndexFunc(out, func(r actions.ReaderConn) bool { return r.ID == id }); i >= 0 {
@@ -100,6 +97,21 @@ func (c *Connections) displayReaders(ctx context.Context, queue string) ([]actio
 		out = append(out, r)
 	}
 	return out, nil
+}
+
+// inputHandlesOfConns yields the input handles in an answer to DISPLAY CONN TYPE(HANDLE), with the ids of their connections.
+func inputHandlesOfConns(rows []map[string]string) iter.Seq2[string, map[string]string] {
+	return func(yield func(string, map[string]string) bool) {
+		id := ""
+		for _, h := range rows {
+			if h["CONN"] != "" { // the handles may follow their connection in separate responses
+				id = h["CONN"]
+			}
+			if strings.Contains(h["OPENOPTS"], "MQOO_INPUT_") && !yield(id, h) {
+				return
+			}
+		}
+	}
 }
 
 // addConnDetails fills in the application of a connection and its unit of work.

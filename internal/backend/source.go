@@ -112,6 +112,8 @@ type Source struct {
 	pulse         pulseState
 	doubts        map[string]*doubt    // by local queue
 	noBrowseUntil map[string]time.Time // likewise
+	noUnitsUntil  time.Time
+	backouts      backoutQueues
 
 	aliases []ibmmq.Alias // those that match Needs.Aliases
 
@@ -241,6 +243,7 @@ func (s *Source) Sample(ctx context.Context) (*situations.Observation, error) {
 		QMgr: s.qmgr, QMID: qmid, At: at, Connected: c.since,
 		Complete: s.table.full, Repository: s.reposReachable, Rows: s.completeRows(s.rows, at), Others: slices.Clone(s.others),
 	}
+	obs.Rows = s.withBackouts(ctx, conn, obs.Rows)
 	obs.Rows = s.withEvidence(ctx, c, obs.Rows, true)
 	if s.measureHost != nil {
 		var rows []situations.Row

@@ -210,7 +210,7 @@ func (d *Daemon) queueStatus(latest *backend.Latest, now time.Time, include func
 
 // reportedService returns the status of a peer's instance. A report has no period, and shows a trial as unserved.
 func reportedService(r *peers.Report) httpapi.ServiceStatus {
-	return httpapi.ServiceStatus{ServiceState: string(r.ServiceState()), Polls: r.Polls, Leftovers: r.Leftovers}
+	return httpapi.ServiceStatus{ServiceState: string(r.ServiceState()), Polls: r.Polls, Leftovers: r.Leftovers, Fails: r.Fails}
 }
 
 // servicesElsewhere lists the other instances of a queue with their peers' reports.

@@ -73,6 +73,13 @@ type PeerQueue struct {
 	Polls bool `json:"polls,omitempty"`
 	// Leftovers counts the old messages that no reader asks for.
 	Leftovers int `json:"leftovers,omitempty"`
+	// Fails is set while the reader passes its messages to the backout queue, and that of another instance does not.
+	Fails bool `json:"fails,omitempty"`
+	// Rejects is the number of messages that the backout queue has gained in the last RejectSamples samples with
+	// traffic. Releases up to 0.4.0 leave both out.
+	Rejects int `json:"rejects,omitempty"`
+	// RejectSamples is left out without a backout queue, or without traffic.
+	RejectSamples int `json:"reject_samples,omitempty"`
 	// Growing is set if the depth has risen at the last two samples.
 	Growing bool `json:"growing,omitempty"`
 	// Unsteady is set if the backlog is growing, or the queue has lately had no reader.

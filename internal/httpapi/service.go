@@ -30,6 +30,10 @@ type ServiceStatus struct {
 	Spared string `json:"spared,omitempty"`
 	// Uneven is set if the queue has stayed deep beside an empty instance for max_wait.
 	Uneven bool `json:"uneven,omitempty"`
+	// Fails is set while the reader passes its messages to the backout queue, and that of another instance does not.
+	Fails bool `json:"fails,omitempty"`
+	// Holders counts the connections that have held messages for max_wait without a commit, if that is unusual here.
+	Holders int `json:"holders,omitempty"`
 }
 
 // ServiceStatusOf converts the status of a local instance.
@@ -37,6 +41,7 @@ func ServiceStatusOf(s *situations.ServiceStatus) ServiceStatus {
 	return ServiceStatus{
 		ServiceState: string(s.State), Polls: s.Polls, PollPeriodS: s.Period.Seconds(), PollsTooSeldom: s.PollsTooSeldom,
 		Leftovers: s.Leftovers, CatchingUp: s.CatchingUp, OnTrial: s.OnTrial, Spared: s.Spared, Uneven: s.IsUneven(),
+		Fails: s.Failure.IsCertain(), Holders: s.Held.Connections,
 	}
 }
 
@@ -68,6 +73,12 @@ func (s *ServiceStatus) DescribeService() string {
 		words = append(words, "polls every "+period)
 	case s.Polls:
 		words = append(words, "polls")
+	}
+	if s.Fails {
+		words = append(words, "fails its messages")
+	}
+	if s.Holders > 0 {
+		words = append(words, wording.Count(s.Holders, "connection")+" without a commit")
 	}
 	if s.Leftovers > 0 {
 		words = append(words, wording.Count(s.Leftovers, "leftover"))

@@ -55,7 +55,7 @@ func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) [
 	if j.Standby {
 		return nil
 	}
-	out := slices.Concat(j.lateAlerts(), unevenAlerts(j), j.daemonAlerts(), j.protectionAlerts(), actions.ActionAlerts(f.Failing), actions.BlockedAlerts(j.Blocked))
+	out := slices.Concat(j.lateAlerts(), unevenAlerts(j), readerAlerts(j), j.daemonAlerts(), j.protectionAlerts(), actions.ActionAlerts(f.Failing), actions.BlockedAlerts(j.Blocked))
 	for _, p := range f.Records {
 		key := situations.Key{QMgr: j.QMgr, Queue: p.Target.Queue}
 		alert := notify.OwnAlert(notify.AlertRecord, key, p.Since, "the daemon's namelist for "+notify.Place(key)+" was edited or deleted", p.Text)

@@ -41,6 +41,8 @@ func (it *Item) Note() string {
 		return "cannot be evaluated"
 	case it.State == StateFailed:
 		return "cannot " + PhraseOf(it.Action.Intent).Infinitive
+	case it.diagnosis() != nil && !it.Late:
+		return it.diagnosis().note
 	case it.hasNoBetterInstance():
 		return string(it.Service.State) + ", and no other instance is better"
 	case it.State == StateHeld:

@@ -164,7 +164,8 @@ func (j *Judgement) judgeMessages(it *Item, active []*Item) {
 	} else if job := j.lastRun(it); job != nil && job.At.After(j.Sample.At) && actions.Outcome(job.State) == actions.MoveEmpty {
 		it.Waiting, it.Messages = 0, 0 // the run is newer than the sample
 	}
-	if it.Waiting > 0 {
+	areAllInHand := it.hasHeldGets() && it.Messages == 0
+	if it.Waiting > 0 && !areAllInHand {
 		it.stranded = moveOutlook{j, it, active}.obstacle()
 	}
 	if it.stranded != nil && it.IsBehind() && !it.Late {
@@ -230,7 +231,7 @@ func (j *Judgement) classify(it *Item) (State, Group) {
 		return StateHeld, GroupNeedsYou
 	}
 	switch {
-	case it.Late, it.isUneven():
+	case it.Late, it.isUneven(), it.diagnosis() != nil:
 		return StateOpen, GroupNeedsYou
 	case it.Phase == situations.Pending, it.Phase == situations.Recovering, it.Doubtful && it.Waiting > 0:
 		return StatePending, GroupPending

@@ -26,7 +26,7 @@ func (j *Judgement) Problem(it *Item) Text {
 	switch {
 	case !it.Late:
 		return j.describeCondition(it)
-	case it.Reason == "": // the rule has no verdict, or could not store it
+	case it.Reason == "" && it.diagnosis() == nil: // the rule has no verdict, or could not store it
 		return slices.Concat(Text{Strong("Messages are late."), Plain(" " + j.describeWait(it) + ".")}, j.describeBacklog(it))
 	}
 	return append(Text{Strong("Messages are late."), Plain(" ")}, j.describeCondition(it)...)
@@ -45,6 +45,8 @@ func (j *Judgement) describeCondition(it *Item) Text {
 	switch {
 	case it.Blind, it.Verdict == situations.Unknown:
 		return j.describeUnknown(it)
+	case it.diagnosis() != nil:
+		return it.diagnosis().problem
 	case it.isUneven():
 		return Text{Plain(unevenProblem)}
 	case it.Doubtful && it.Waiting > 0:

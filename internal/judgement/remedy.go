@@ -41,6 +41,9 @@ func (j *Judgement) Remedy(it *Item) Text {
 	if it.State == StateUnknown {
 		return j.diagnosisAdvice(it)
 	}
+	if d := it.diagnosis(); d != nil {
+		return d.remedy
+	}
 	for _, h := range it.Action.Holds {
 		if t := j.guardAdvice(it, h.Code); t != nil && it.State == StateHeld {
 			return t

@@ -36,6 +36,8 @@ func (j *Judgement) describeActions(it *Item) Text {
 	switch {
 	case it.State == StateUnknown:
 		return Text{Plain("Nothing. It does not act on unknown values.")}
+	case it.diagnosis() != nil && it.Phase == situations.Inactive:
+		return it.diagnosis().response
 	case it.isUneven():
 		return Text{Plain(unevenResponse)}
 	case it.observes() && it.Phase == situations.Open && hasRemedy(it.Rule):

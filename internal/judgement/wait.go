@@ -12,7 +12,7 @@ import (
 // the readers' handles.
 func (j *Judgement) LongestWait(it *situations.ItemStatus) time.Duration {
 	wait, row := it.Wait, j.Rows[it.Key.Queue]
-	if row == nil {
+	if row == nil || it.Service.Held.AreLate() { // the handles were read for that verdict
 		return wait
 	}
 	// Without MONQ the rule measures how long the queue has been non-empty, but a move may have emptied it

@@ -88,6 +88,7 @@ func toPeerQueue(rows []situations.Row, row *situations.Row, report situations.S
 		CurDepth: baseEnv.CURDEPTH, MaxDepth: baseEnv.MAXDEPTH, MaxMsgL: baseEnv.MAXMSGL,
 		Put: env.PUT, ClwlRank: env.CLWLRANK, ClwlPrty: env.CLWLPRTY, Service: string(report.Service), Growing: report.Growing,
 		Unsteady: report.Unsteady, State: string(report.State), WaitS: report.Wait.Seconds(), Polls: report.Polls, Leftovers: report.Leftovers,
+		Fails: report.Fails, Rejects: report.RejectRate.Rejects, RejectSamples: report.RejectRate.Samples,
 	}, true
 }
 

@@ -133,6 +133,7 @@ func (r *Report) describe(in *situations.Instance, known bool) {
 		ServiceReport: situations.ServiceReport{
 			Service: situations.Service(r.Service), Growing: r.Growing, Unsteady: r.Unsteady,
 			State: situations.ServiceState(r.State), Wait: seconds(r.WaitS), Polls: r.Polls, Leftovers: r.Leftovers,
+			Fails: r.Fails, RejectRate: situations.RejectRate{Rejects: r.Rejects, Samples: r.RejectSamples},
 		},
 		Known: known, CurDepth: r.CurDepth, MaxDepth: r.MaxDepth, Withdrawn: r.Withdrawn,
 		Inaction: r.Inaction, Lowered: r.Lowered != nil && *r.Lowered, MayBeLowered: known && r.Lowered == nil,
@@ -211,7 +212,7 @@ func (c *Client) rooms(ctx context.Context, queue string, qmgrs []string, live f
 		mayGet := r.instance().MayGetMoved(r.Look != nil) // only a look lets the mover compare the waits
 		room := backend.Room{
 			QMgr: r.QMgr, QMID: r.QMID, Free: r.MaxDepth - r.CurDepth, MaxDepth: r.MaxDepth, MaxMsgL: r.MaxMsgL,
-			Unserved: !mayGet, Look: r.look(asked), Polls: r.Polls,
+			Unserved: !mayGet, Fails: r.instance().Fails(), Look: r.look(asked), Polls: r.Polls,
 		}
 		if room.Unserved {
 			room.Expires = asked.Add(unservedMemory)

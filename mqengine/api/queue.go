@@ -44,6 +44,8 @@ type QueueAttributes struct {
 	TrigDepth                int
 	// Created is CRDATE and CRTIME of a local queue, blank if unknown.
 	Created string
+	// BoQName is blank from older queue managers.
+	BoQName string
 }
 
 // Triggered reports whether the queue is defined so that messages start its readers.

@@ -41,6 +41,8 @@ const (
 	// FeatureRelease moves chosen backed-out messages: ListKept and Release in MoveReq and TransferReq, and Kept in
 	// the results. It also covers TransferReq.GetLog.
 	FeatureRelease
+	// FeatureBackout is QueueAttributes.BoQName in samples.
+	FeatureBackout
 
 	// AllFeatures are the features that this build supports.
 	AllFeatures = 1<<iota - 1

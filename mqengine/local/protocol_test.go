@@ -481,6 +481,20 @@ func TestSampleRow_DetailsNeedFeature(t *testing.T) {
 	}
 }
 
+// A client without FeatureBackout would refuse the additional bytes.
+func TestSampleRow_BackoutNeedsFeature(t *testing.T) {
+	t.Parallel()
+	for backout, want := range map[bool]string{true: "FAILED", false: ""} {
+		var got QueueStatus
+		sent := &QueueStatus{Name: "Q", Attributes: &api.QueueAttributes{BoQName: "FAILED"}}
+		r := wire.NewReader((&SampleRows{Details: true, Triggers: true, Backout: backout}).appendRow(nil, sent, false))
+		newSharedParts().readRow(r, &got)
+		if err := r.Done(); err != nil || got.Attributes.BoQName != want {
+			t.Errorf("backout %v: %+v, %v", backout, got.Attributes, err)
+		}
+	}
+}
+
 // A client without FeatureTriggers would refuse the additional bytes.
 func TestSampleRow_TriggersNeedFeature(t *testing.T) {
 	t.Parallel()

@@ -23,6 +23,8 @@ type SampleRows struct {
 	Triggers bool
 	// QTime is set if the client has FeatureQTime.
 	QTime bool
+	// Backout is set if the client has FeatureBackout. That field follows those of Triggers.
+	Backout bool
 }
 
 // Bits of a row.
@@ -109,7 +111,7 @@ func (s *SampleRows) appendRow(b []byte, q *QueueStatus, known bool) []byte {
 	b = appendReaders(b, q.Readers, s.Details)
 	b = appendReaders(b, q.OwnOut, false)
 	if bits&rowAttributes != 0 {
-		b = appendSized(b, func(b []byte) []byte { return appendAttributes(b, q.Attributes, s.Details, s.Triggers) })
+		b = appendSized(b, func(b []byte) []byte { return s.appendAttributes(b, q.Attributes) })
 	}
 	return b
 }
@@ -221,7 +223,7 @@ func attributeFields(a *api.QueueAttributes) ([4]*bool, [8]*int, [8]*string) {
 		[8]*string{&a.ClwlUseQ, &a.DefBind, &a.DefPsist, &a.Usage, &a.DefType, &a.Cluster, &a.ClusNL, &a.Descr}
 }
 
-func appendAttributes(b []byte, a *api.QueueAttributes, details, triggers bool) []byte {
+func (s *SampleRows) appendAttributes(b []byte, a *api.QueueAttributes) []byte {
 	bools, ints, texts := attributeFields(a)
 	for _, v := range bools {
 		b = wire.AppendBool(b, *v)
@@ -234,14 +236,17 @@ func appendAttributes(b []byte, a *api.QueueAttributes, details, triggers bool) 
 	}
 	b = wire.AppendString(b, a.MonQ)
 	b = appendStrings(b, a.Clusters)
-	if details || triggers {
+	if s.Details || s.Triggers {
 		b = wire.AppendBool(b, a.DepthTrigger)
 	}
-	if triggers {
+	if s.Triggers {
 		for _, text := range [...]string{a.TrigType, a.InitQ, a.Process, a.Created} {
 			b = wire.AppendString(b, text)
 		}
 		b = wire.AppendInt(b, int64(a.TrigDepth))
+	}
+	if s.Triggers && s.Backout {
+		b = wire.AppendString(b, a.BoQName)
 	}
 	return b
 }
@@ -268,6 +273,9 @@ func (p *sharedParts) readAttributes(r *wire.Reader) *api.QueueAttributes {
 	a.DepthTrigger = in.Len() > 0 && in.Bool()
 	if in.Len() > 0 {
 		a.TrigType, a.InitQ, a.Process, a.Created, a.TrigDepth = in.String(), in.String(), in.String(), in.String(), int(in.Int32())
+	}
+	if in.Len() > 0 {
+		a.BoQName = in.String()
 	}
 	p.checkPart(r, in)
 	p.attrs[string(part)] = a

@@ -131,6 +131,9 @@ func (a *queueAttr) localAttributes(o *object.Object) {
 	p.DepthTrigger = p.TrigType == "DEPTH" && a.initQ != ""
 	p.Created = strings.TrimSpace(o.Str("CRDATE") + " " + o.Str("CRTIME"))
 	p.MaxDepth, p.MaxMsgL, p.BoThresh = a.maxDepth, a.maxMsgL, int(a.boThresh)
+	if o.Has("BOQNAME") {
+		p.BoQName = o.Str("BOQNAME")
+	}
 	p.QDepthHi, p.QDepthLo = o.Int("QDEPTHHI"), o.Int("QDEPTHLO")
 	p.Usage, p.DefType, p.MonQ = o.Str("USAGE"), defType, o.Str("MONQ")
 	if o.Has("CLWLUSEQ") {

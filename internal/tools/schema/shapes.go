@@ -76,7 +76,7 @@ var shapes = map[string]node{
 	"a test":           required("items", "expect"),
 	"an expectation": allOf(
 		required("at"),
-		when(anyRequired("active", "stale", "state", "on_trial"), required("item")),
+		when(anyRequired("active", "stale", "state", "on_trial", "fails", "held"), required("item")),
 	),
 
 	"the daemon file": required("queue_manager", "rules"),

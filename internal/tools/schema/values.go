@@ -138,6 +138,7 @@ var values = map[string]node{
 	"peer":                               words("peer"),
 	"lower or ignore":                    words("lower", "ignore"),
 	"unserved, behind, busy or keeps_up": words("unserved", "behind", "busy", "keeps_up"),
+	"none, warns or pages":               words("none", "warns", "pages"),
 	"never or map":                       anyOf(words("never"), refTo("alert")),
 	"date and time":                      matching(`^[0-9]{4}-[0-9]{2}-[0-9]{2}([T ][0-9]{2}:[0-9]{2}.*)?$`),
 	"any":                                words("any"),

@@ -23,4 +23,26 @@ type Evidence struct {
 	// messages in the readers' hands. OldestAvailable is the age of that message, and 0 if there is none.
 	Browsed         bool          `json:",omitempty"`
 	OldestAvailable time.Duration `json:",omitempty"`
+	Units           Units         `json:",omitzero"`
+}
+
+// Units describes the open units of work of a queue's readers. Its times are lower bounds.
+type Units struct {
+	// Read is set if the connections were read at this sample.
+	Read bool `json:",omitempty"`
+	// Open counts the units, and Overdue those that are older than max_wait.
+	Open, Overdue int `json:",omitempty"`
+	// Longest is the age of the oldest unit, and Host the CONNAME of its connection.
+	Longest time.Duration `json:",omitempty"`
+	Host    string        `json:",omitempty"`
+	// SinceCommit is the time since any reader has ended a unit of work.
+	SinceCommit time.Duration `json:",omitempty"`
+}
+
+// Backout describes the queue that BOQNAME names. It is the zero value if there is none, or its depth is unknown.
+type Backout struct {
+	Queue string
+	Depth int `json:",omitempty"`
+	// Shared is set if another queue has the same BOQNAME, or that is unknown.
+	Shared bool `json:",omitempty"`
 }

@@ -83,6 +83,8 @@ type Row struct {
 	// Pulse has the findings of the pulses between samples, and Evidence those of a closer look at a queue in doubt.
 	Pulse    PulseMarks `json:",omitzero"`
 	Evidence Evidence   `json:",omitzero"`
+	// Backout is set in the complete samples of a queue that an acting availability rule watches.
+	Backout Backout `json:",omitzero"`
 	// Created is CRDATE and CRTIME of a local queue. It is blank if unknown, and in recorded samples.
 	Created string `json:"-"`
 	// Host is the name of the daemon's host, for ${HOST}. Recorded samples and rule tests have none.

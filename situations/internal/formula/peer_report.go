@@ -38,7 +38,19 @@ type ServiceReport struct {
 	// Leftovers counts the old messages that readers skip. While there are any, MSGAGE does not measure a wait, and
 	// only a depth above Leftovers shows waiting messages.
 	Leftovers int `json:",omitempty"`
+	// Fails is set while the reader passes its messages to the backout queue, and that of another instance does not.
+	Fails      bool       `json:",omitempty"`
+	RejectRate RejectRate `json:",omitzero"`
 }
+
+// RejectRate is the number of messages that a backout queue has gained in the last samples with traffic. It is the zero
+// value without such samples, and in the reports of earlier releases.
+type RejectRate struct {
+	Rejects, Samples int
+}
+
+// PerSample returns the mean growth. Samples must not be 0.
+func (r RejectRate) PerSample() float64 { return float64(r.Rejects) / float64(r.Samples) }
 
 // PeerReport is the latest report of the daemon that acts for another instance. It is the zero
 // value if that daemon is not a peer or has not answered recently.
@@ -75,8 +87,8 @@ const (
 	StateUnserved ServiceState = "unserved"
 	// StateBehind is an instance whose oldest message has waited T/2.
 	StateBehind ServiceState = "behind"
-	// StateBusy is an instance whose oldest message has waited T/4, whose reader polls, or that has messages
-	// of unknown age.
+	// StateBusy is an instance whose oldest message has waited T/4, whose reader polls or fails, or that has
+	// messages of unknown age.
 	StateBusy ServiceState = "busy"
 	// StateKeepsUp is any other instance.
 	StateKeepsUp ServiceState = "keeps_up"
@@ -122,6 +134,9 @@ const (
 type Health struct {
 	State ServiceState
 	Basis Basis
+	// Fails is set if the reader passes its messages to the backout queue. Such an instance is busy at best: it takes over
+	// from an unserved one, and must get nothing from a working reader.
+	Fails bool
 }
 
 // Health returns the verdict on another instance. Without evidence the instance counts as busy: better than an
@@ -131,19 +146,22 @@ func (x *Instance) Health() Health {
 	hasOnlyReaders := x.ReadersKnown && !x.Peer.Known // as in the samples of the first release
 	switch {
 	case state == StateUnserved && !x.HasReport():
-		return Health{StateUnserved, BasisRemembered}
+		return Health{State: StateUnserved, Basis: BasisRemembered}
 	case state != "":
-		return Health{state, BasisReported}
+		return Health{State: state, Basis: BasisReported, Fails: x.Peer.Fails && state != StateUnserved}
 	case x.Readers > 0:
-		return Health{StateBusy, BasisReported}
+		return Health{State: StateBusy, Basis: BasisReported}
 	case hasOnlyReaders:
-		return Health{StateUnserved, BasisReported}
+		return Health{State: StateUnserved, Basis: BasisReported}
 	}
-	return Health{StateBusy, BasisNone}
+	return Health{State: StateBusy, Basis: BasisNone}
 }
 
 // ServiceState returns the state of Health.
 func (x *Instance) ServiceState() ServiceState { return x.Health().State }
+
+// Fails reports whether the reader of another instance passes its messages to the backout queue.
+func (x *Instance) Fails() bool { return x.Health().Fails }
 
 // HasReport reports whether the daemon of another instance has answered recently.
 func (x *Instance) HasReport() bool { return x.Peer.Known || x.ReadersKnown }

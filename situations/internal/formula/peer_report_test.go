@@ -33,22 +33,22 @@ func TestInstance_Health(t *testing.T) {
 		want    Health
 		answers string
 	}{
-		"keeps up":     {reported(1, ServiceReport{State: StateKeepsUp}), Health{StateKeepsUp, BasisReported}, all},
-		"polls":        {reported(0, ServiceReport{State: StateBusy}), Health{StateBusy, BasisReported}, busy},
-		"behind":       {reported(1, ServiceReport{State: StateBehind}), Health{StateBehind, BasisReported}, "gets-paced"},
-		"hangs":        {reported(1, ServiceReport{State: StateUnserved}), Health{StateUnserved, BasisReported}, ""},
-		"inconclusive": {reported(0, ServiceReport{}), Health{StateBusy, BasisNone}, "may-keep-up"},
-		"no daemon":    {Instance{}, Health{StateBusy, BasisNone}, "may-keep-up gets gets-paced"},
-		"remembered":   {Instance{Peer: PeerReport{ServiceReport: ServiceReport{State: StateUnserved}}}, Health{StateUnserved, BasisRemembered}, ""},
+		"keeps up":     {reported(1, ServiceReport{State: StateKeepsUp}), Health{State: StateKeepsUp, Basis: BasisReported}, all},
+		"polls":        {reported(0, ServiceReport{State: StateBusy}), Health{State: StateBusy, Basis: BasisReported}, busy},
+		"behind":       {reported(1, ServiceReport{State: StateBehind}), Health{State: StateBehind, Basis: BasisReported}, "gets-paced"},
+		"hangs":        {reported(1, ServiceReport{State: StateUnserved}), Health{State: StateUnserved, Basis: BasisReported}, ""},
+		"inconclusive": {reported(0, ServiceReport{}), Health{State: StateBusy, Basis: BasisNone}, "may-keep-up"},
+		"no daemon":    {Instance{}, Health{State: StateBusy, Basis: BasisNone}, "may-keep-up gets gets-paced"},
+		"remembered":   {Instance{Peer: PeerReport{ServiceReport: ServiceReport{State: StateUnserved}}}, Health{State: StateUnserved, Basis: BasisRemembered}, ""},
 
-		"0.4.0, corrected live":        {reported(1, ServiceReport{State: StateKeepsUp, Service: ServiceUnserved}), Health{StateUnserved, BasisReported}, ""},
-		"only Service, served":         {reported(1, ServiceReport{Service: ServiceServed}), Health{StateKeepsUp, BasisReported}, all},
-		"only Service, growing":        {reported(1, ServiceReport{Service: ServiceServed, Growing: true}), Health{StateBusy, BasisReported}, busy},
-		"only Service, behind":         {reported(1, ServiceReport{Service: ServiceBehind}), Health{StateBehind, BasisReported}, ""},
-		"only Service, behind, unread": {reported(0, ServiceReport{Service: ServiceBehind}), Health{StateUnserved, BasisReported}, ""},
-		"only Service, unserved":       {reported(1, ServiceReport{Service: ServiceUnserved}), Health{StateUnserved, BasisReported}, ""},
-		"only a count of readers":      {Instance{Readers: 2, ReadersKnown: true}, Health{StateBusy, BasisReported}, "served may-keep-up gets gets-paced"},
-		"only a count of none":         {Instance{ReadersKnown: true}, Health{StateUnserved, BasisReported}, ""},
+		"0.4.0, corrected live":        {reported(1, ServiceReport{State: StateKeepsUp, Service: ServiceUnserved}), Health{State: StateUnserved, Basis: BasisReported}, ""},
+		"only Service, served":         {reported(1, ServiceReport{Service: ServiceServed}), Health{State: StateKeepsUp, Basis: BasisReported}, all},
+		"only Service, growing":        {reported(1, ServiceReport{Service: ServiceServed, Growing: true}), Health{State: StateBusy, Basis: BasisReported}, busy},
+		"only Service, behind":         {reported(1, ServiceReport{Service: ServiceBehind}), Health{State: StateBehind, Basis: BasisReported}, ""},
+		"only Service, behind, unread": {reported(0, ServiceReport{Service: ServiceBehind}), Health{State: StateUnserved, Basis: BasisReported}, ""},
+		"only Service, unserved":       {reported(1, ServiceReport{Service: ServiceUnserved}), Health{State: StateUnserved, Basis: BasisReported}, ""},
+		"only a count of readers":      {Instance{Readers: 2, ReadersKnown: true}, Health{State: StateBusy, Basis: BasisReported}, "served may-keep-up gets gets-paced"},
+		"only a count of none":         {Instance{ReadersKnown: true}, Health{State: StateUnserved, Basis: BasisReported}, ""},
 	} {
 		if got := tt.in.Health(); got != tt.want || answers(&tt.in) != tt.answers {
 			t.Errorf("%s: %+v and %q, want %+v and %q", name, got, answers(&tt.in), tt.want, tt.answers)

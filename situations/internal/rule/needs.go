@@ -26,6 +26,8 @@ type Needs struct {
 	Clustered bool
 	// Triggers is set if a rule asks whether triggers can fire, and Created if one needs Row.Created.
 	Triggers, Created bool
+	// Backout is set if a rule needs Row.Backout.
+	Backout bool
 	// Channels and QMgr are set if situations watch channels or the queue manager.
 	Channels, QMgr bool
 	// Times is set if a formula over these groups uses an age, which needs the queue manager's time zone.
@@ -110,6 +112,7 @@ func (rs *Set) collectNeeds(qmgr string) Needs {
 			}
 			uses |= n.addFormulas(s) | attributesInTexts(s)
 			n.Triggers, n.Created = n.Triggers || ChecksService(s), n.Created || ChecksService(s) && !s.Observe
+			n.Backout = n.Backout || ChecksService(s) && !s.Observe
 			n.ReaderNames = n.ReaderNames || ChecksService(s) ||
 				s.Formula != nil && formula.InfoOf(s.Formula).UsedAttrs&formula.QueueTable.Bits("IPPROCS") != 0
 		case formula.GroupChannel:

@@ -27,6 +27,11 @@ type Assessment struct {
 	// crashLoop is set while an instance is behind because its reader repeatedly gets the oldest message, and then ends
 	// without committing.
 	crashLoop bool
+
+	// Only a Tracker sets the remaining fields.
+	Failure    Failure
+	Held       HeldGets
+	rejectRate formula.RejectRate
 }
 
 // Assess adds a reading to the previous assessment, and finds the state of the instance.
@@ -157,6 +162,8 @@ func (a *Assessment) Report(l *Limits) formula.ServiceReport {
 		Polls:       a.emptiesByPolling(),
 		Leftovers:   a.Backlog.Leftovers,
 		AgeMisleads: a.Latest.OldestAge-a.Backlog.Wait >= l.MisleadingAge,
+		Fails:       a.Failure.IsCertain(),
+		RejectRate:  a.rejectRate,
 	}
 	if a.Reason == RecentGet && a.Latest.Monitored { // without MONQ, a polling reader looks the same
 		report.ReaderJustLeft = !a.Habit.KnownToPoll

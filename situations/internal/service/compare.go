@@ -46,7 +46,7 @@ func (local standing) isOutdoneBy(x *formula.Instance) bool {
 // hasBetterInstance reports whether another instance that could get the messages is clearly better.
 func (local standing) hasBetterInstance(row *formula.Row, lever formula.Lever) bool {
 	if local.state != unserved {
-		return formula.ReadyAmong(row, lever, local.isOutdoneBy) > 0
+		return !anotherFails(row, lever) && formula.ReadyAmong(row, lever, local.isOutdoneBy) > 0
 	}
 	for i := range row.Instances {
 		if x := &row.Instances[i]; couldTakeOver(x) && local.isOutdoneBy(x) {
@@ -54,6 +54,12 @@ func (local standing) hasBetterInstance(row *formula.Row, lever formula.Lever) b
 		}
 	}
 	return false
+}
+
+// anotherFails reports whether a failing reader would get some of the messages of a lowered instance. The cluster
+// would spread them over all other instances, so one that keeps up is not enough.
+func anotherFails(row *formula.Row, lever formula.Lever) bool {
+	return formula.ReadyAmong(row, lever, (*formula.Instance).Fails) > 0
 }
 
 // isLastInstance reports whether no other instance could take over.

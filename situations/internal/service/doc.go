@@ -9,7 +9,8 @@
 //
 //  1. Read takes the values from a row (reading.go). DoubtsOf asks the sampler for evidence where they are ambiguous.
 //  2. Assess updates the Backlog, the reader's Habit and the Stall, and finds a Reason and a state: unserved, behind, busy
-//     or keeps up (assessment.go).
+//     or keeps up (assessment.go). The Tracker adds two faults that the ages do not show: a reader that passes its
+//     messages to the backout queue (rejects.go), and messages that readers hold without a commit (held.go).
 //  3. Tracker.Judge finds a problem if the instance is unserved, or is behind beside a better one (judge.go, compare.go).
 //     Tracker.Spared has the reason if lowering would not help, or a Trial runs.
 //  4. Package situations confirms the problem, by default with a second sample, and then lowers the instance unless it

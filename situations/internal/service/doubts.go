@@ -12,6 +12,8 @@ type Doubts struct {
 	Handles bool
 	// Browse is set if MSGAGE may be the age of a message in a reader's hand. It asks for Evidence.OldestAvailable.
 	Browse bool
+	// Units is set if a reader may have held a message for a long time. It asks for Evidence.Units.
+	Units bool
 	// Peers is set if the instance may be lowered at this sample. The polled reports may be too old for that.
 	Peers bool
 }
@@ -19,16 +21,22 @@ type Doubts struct {
 // DoubtsOf returns the doubts about a row of a rule with the given max_wait.
 func DoubtsOf(row *formula.Row, maxWait time.Duration) Doubts {
 	a, ok := row.Env.(formula.Attributes)
-	if !ok || a.CURDEPTH == 0 {
+	if !ok || a.CURDEPTH+a.UNCOM == 0 {
 		return Doubts{}
 	}
 	l := LimitsOf(maxWait, false)
+	reading := readingOfDoubts(row, &a)
+	mayHoldLong := reading.mayHoldLong(&l)
+	if a.CURDEPTH == 0 {
+		return Doubts{Units: mayHoldLong}
+	}
 	age := time.Duration(a.MSGAGE) * time.Second
 	isOldBesideReader := a.IPPROCS > 0 && age >= l.LeftoverAge
 	isHarmed := age >= l.Behind || takesHalf(a.CURDEPTH, a.MAXDEPTH)
 	return Doubts{
 		Handles: isOldBesideReader,
 		Browse:  isOldBesideReader && a.UNCOM > 0,
+		Units:   mayHoldLong,
 		Peers:   isHarmed || row.Pulse.Deserted,
 	}
 }

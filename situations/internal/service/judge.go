@@ -8,9 +8,10 @@ import (
 
 // The reasons why an instance stays in the balancing despite its problem.
 const (
-	SparedOnTrial     = "the instance is on trial: it gets messages again, to show whether a reader takes them"
-	SparedNoneServed  = "no other instance is served in time, so lowering this one would not help"
-	SparedNoneKeepsUp = "no other instance is known to keep up, so lowering this one would not help"
+	SparedOnTrial      = "the instance is on trial: it gets messages again, to show whether a reader takes them"
+	SparedNoneServed   = "no other instance is served in time, so lowering this one would not help"
+	SparedNoneKeepsUp  = "no other instance is known to keep up, so lowering this one would not help"
+	SparedAnotherFails = "the reader of another instance fails its messages, and lowering this one would send it more"
 )
 
 // Judgement is the result of one sample.
@@ -35,7 +36,7 @@ func (t *Tracker) Judge(s *Sample, r *Rule) Judgement {
 	// Beyond max_wait the rule alerts, even if lowering would not help.
 	isSlowButInTime := a.State != unserved && a.Backlog.Wait < r.MaxWait
 	if isSlowButInTime && !hasBetter {
-		t.Spared = SparedNoneKeepsUp
+		t.Spared = whySlowIsSpared(s, r)
 		return Judgement{Verdict: formula.False}
 	}
 	if isCatchingUp {
@@ -86,13 +87,20 @@ func (t *Tracker) whySpared(local standing, hasBetter bool, s *Sample, r *Rule) 
 	case hasBetter:
 		return ""
 	case local.state != unserved:
-		return SparedNoneKeepsUp
+		return whySlowIsSpared(s, r)
 	case guardsDecide, r.AllowsLast:
 		return ""
 	case isLastInstance(s.Row): // the guards decide about the last instance
 		return ""
 	}
 	return SparedNoneServed
+}
+
+func whySlowIsSpared(s *Sample, r *Rule) string {
+	if anotherFails(s.Row, r.Lever) {
+		return SparedAnotherFails
+	}
+	return SparedNoneKeepsUp
 }
 
 // recheckWhenBehind returns the time until a served instance will count as behind, if its backlog could then move.

@@ -53,6 +53,13 @@ type Limits struct {
 	// RestartMemory is how long restarts are counted after the last one.
 	RestartMemory time.Duration
 
+	// RejectMemory is how long rejects, and gets without rejects, count after the last one.
+	RejectMemory time.Duration
+	// FailureReported is the length of a reader's failure after which the peers' reports would show that they share it.
+	FailureReported time.Duration
+	// ShortJob is the time in a reader's hand up to which a job is far shorter than MaxWait.
+	ShortJob time.Duration
+
 	// TrialDelay is the time until the first trial.
 	TrialDelay time.Duration
 	// UnknownReaderDelay replaces TrialDelay if the instance never had a long-lived reader.
@@ -85,6 +92,10 @@ func LimitsOf(maxWait time.Duration, ignoreAges bool) Limits {
 
 		SteadyStay:    t / 2,
 		RestartMemory: 10 * t,
+
+		RejectMemory:    10 * t,
+		FailureReported: t / 2,
+		ShortJob:        t / 4,
 
 		TrialDelay:         t,
 		UnknownReaderDelay: 5 * t,

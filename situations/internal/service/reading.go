@@ -22,6 +22,7 @@ type Reading struct {
 	LastGet   int           // Attributes.LastGet
 	// MovedAt is the last time at which the daemon took messages off the queue.
 	MovedAt time.Time
+	Backout formula.Backout
 	formula.PulseMarks
 	formula.Evidence
 }
@@ -54,6 +55,7 @@ func Read(e *formula.Evaluation, at time.Time) (Reading, bool) {
 		OldestAge:         time.Duration(a.MSGAGE) * time.Second,
 		SinceGet:          -1,
 		QueueTime:         -1,
+		Backout:           row.Backout,
 		PulseMarks:        row.Pulse,
 		Evidence:          row.Evidence,
 	}

@@ -57,6 +57,12 @@ func (a *Assessment) String() string {
 	if a.Backlog.Leftovers > 0 {
 		text += "; no reader asks for " + wording.Count(a.Backlog.Leftovers, "old message")
 	}
+	if a.Failure.IsOn() {
+		text += fmt.Sprintf("; the backout queue %s has gained %s, unlike that of another instance", a.Failure.Queue, wording.Count(a.Failure.Rejects, "message"))
+	}
+	if a.Held.IsOn() {
+		text += fmt.Sprintf("; %s got messages up to %s ago, without a commit", wording.Count(a.Held.Connections, "connection"), formatAge(a.Held.For))
+	}
 	return text
 }
 

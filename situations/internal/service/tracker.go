@@ -18,6 +18,8 @@ type Tracker struct {
 	Spared string
 
 	clock       waitClock
+	rejects     rejects
+	jobs        jobs
 	unevenSince time.Time
 	// onlyOldAt is the last sample of a trial at which no new message waited.
 	onlyOldAt time.Time
@@ -46,6 +48,8 @@ func (t *Tracker) Observe(s *Sample, r *Rule) bool {
 	}
 	t.interruptAfterGap(s)
 	t.assess(&s.Reading, &r.Limits)
+	t.followRejects(s, r)
+	t.followJobs(s, r)
 	t.advanceTrial(s, r)
 	t.clock.advance(&t.Newest, r.AgesCount, s.ReadersExpected)
 	t.followUnevenBacklog(s, r)
@@ -90,7 +94,12 @@ func (t *Tracker) rememberReader(row *formula.Row) {
 }
 
 // LongestWait returns how long the oldest message has waited for a reader. It also works without MONQ.
-func (t *Tracker) LongestWait() time.Duration { return t.clock.wait }
+func (t *Tracker) LongestWait() time.Duration {
+	if held := t.Newest.Held; held.AreLate() {
+		return max(t.clock.wait, held.For)
+	}
+	return t.clock.wait
+}
 
 // IsDoubtful reports whether messages have waited for about an interval behind a reader that comes and goes.
 func (t *Tracker) IsDoubtful(interval time.Duration) bool {

@@ -1,6 +1,7 @@
 package servicetest
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -54,12 +55,20 @@ func Words(series string) (words []string) {
 //	R  the pulses have seen it return
 //	h  the handles were read, and no reader waited in MQGET
 //	w  a reader waited in MQGET
+//	S  other queues share the backout queue
 //
-// A last part @N is the age of the oldest message that a browse has found.
+// Three more parts may follow, in this order:
+//
+//	@N      the age of the oldest message that a browse has found
+//	#N/A/C  N readers have had a unit of work for A seconds, and the last commit was C seconds ago; C is A by default
+//	+N      the backout queue has gained N messages; set its name in the Sample before the first
+//
 // For example, "1/2/10g" is one reader, two messages, the oldest 10 s old, and a recent get. Next panics on other text.
 func (s *Sample) Next(text string) Sample {
+	text, rejects, _ := strings.Cut(text, "+")
+	text, units, _ := strings.Cut(text, "#")
 	text, browsedAge, isBrowsed := strings.Cut(text, "@")
-	figures := strings.TrimRight(text, "gGnmdtbuUfDERhw")
+	figures := strings.TrimRight(text, "gGnmdtbuUfDERhwS")
 	numbers, flags := parseNumbers(figures), flags(text[len(figures):])
 	next := Sample{At: Start}
 	if !s.At.IsZero() {
@@ -80,6 +89,10 @@ func (s *Sample) Next(text string) Sample {
 	if isBrowsed {
 		row.Evidence.OldestAvailable = time.Duration(parseNumbers(browsedAge)[0]) * time.Second
 	}
+	row.Evidence.Units = parseUnits(units)
+	row.Backout = s.Row.Backout
+	row.Backout.Depth += parseNumbers(cmp.Or(rejects, "0"))[0]
+	row.Backout.Shared = flags.has("S")
 	if flags.has("m") {
 		row.Moved = next.At.Add(-time.Second).UnixMilli()
 	}
@@ -116,6 +129,22 @@ func (s *Sample) fillAges(env *formula.Attributes, ages []int, flags flags) (mis
 	}
 	env.QTIME = ages[1] * int(time.Second/time.Microsecond)
 	return missing
+}
+
+// parseUnits reads the part after #, for a max_wait of one minute.
+func parseUnits(figures string) formula.Units {
+	if figures == "" {
+		return formula.Units{}
+	}
+	numbers := parseNumbers(figures)
+	units := formula.Units{
+		Read: true, Open: numbers[0],
+		Longest: time.Duration(numbers[1]) * time.Second, SinceCommit: time.Duration(numbers[len(numbers)-1]) * time.Second,
+	}
+	if units.Longest > time.Minute {
+		units.Overdue = units.Open
+	}
+	return units
 }
 
 func parseNumbers(figures string) (numbers []int) {

@@ -1,0 +1,178 @@
+package backend
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/mqengine/mqsc"
+	"github.com/situationd/situationd/situations"
+)
+
+const (
+	// maxBackoutNames limits the commands of one sample for the depths of backout queues. More names share a prefix.
+	maxBackoutNames = 8
+	// definitionsPause is how long the target of a backout queue's name, and the queues that share it, are remembered.
+	definitionsPause = 10 * time.Minute
+)
+
+// backoutQueues reads the backout queues (BOQNAME) of the queues that availability rules watch. A backout queue that
+// the sample has anyway costs no command. Source.turn guards it.
+type backoutQueues struct {
+	depths map[string]int // at the last sample, by BOQNAME
+	// detours has the names that are no local queue, or that the daemon may not display.
+	detours map[string]detour
+	// users counts the local queues that have each BOQNAME. It is read only once a backout queue has grown.
+	users      map[string]int
+	usersUntil time.Time
+}
+
+// detour is the target of an alias, or blank for a name whose depth cannot be read.
+type detour struct {
+	target string
+	until  time.Time
+}
+
+// withBackouts returns the rows with their backout queues. It copies the rows before it changes one.
+func (s *Source) withBackouts(ctx context.Context, conn Conn, rows []situations.Row) []situations.Row {
+	names, b := s.ruled.backouts, &s.backouts
+	if len(names) == 0 || !s.isActing() {
+		*b = backoutQueues{}
+		return rows
+	}
+	depths := b.readDepths(ctx, conn, &s.table, slices.Compact(slices.Sorted(maps.Values(names))))
+	if b.hasGrown(depths) && time.Now().After(b.usersUntil) {
+		b.readUsers(ctx, conn, slices.Collect(maps.Keys(depths)))
+	}
+	b.depths = depths
+	rows = slices.Clone(rows)
+	for i := range rows {
+		name := names[rows[i].Queue]
+		if depth, isKnown := depths[name]; isKnown {
+			rows[i].Backout = situations.Backout{Queue: name, Depth: depth, Shared: b.users[name] != 1}
+		}
+	}
+	return rows
+}
+
+// backoutName returns the BOQNAME of a local queue, or "".
+func (t *table) backoutName(queue string) string {
+	i := t.find(queue)
+	if i < 0 || t.queues[i].Attributes == nil {
+		return ""
+	}
+	if name := t.queues[i].Attributes.BoQName; name != queue {
+		return name
+	}
+	return ""
+}
+
+// localDepth returns the depth of a local queue, if the table has it.
+func (t *table) localDepth(queue string) (depth int, isKnown bool) {
+	i := t.find(queue)
+	if i < 0 || t.queues[i].Type != "QLOCAL" {
+		return 0, false
+	}
+	return t.queues[i].CurDepth, !slices.Contains(t.rows[i].Missing, "CURDEPTH")
+}
+
+// readDepths returns the depths of the backout queues that it can read within lookTime.
+func (b *backoutQueues) readDepths(ctx context.Context, conn Conn, t *table, names []string) map[string]int {
+	deadline := time.Now().Add(lookTime)
+	maps.DeleteFunc(b.detours, func(_ string, d detour) bool { return time.Now().After(d.until) })
+	depths := map[string]int{}
+	unsampled := map[string][]string{} // the names that lead to each local queue
+	for _, name := range names {
+		local := name
+		if d, ok := b.detours[name]; ok {
+			local = d.target
+		}
+		if depth, isKnown := t.localDepth(local); isKnown {
+			depths[name] = depth
+		} else if local != "" {
+			unsampled[local] = append(unsampled[local], name)
+		}
+	}
+	for _, generic := range ibmmq.Generic(slices.Collect(maps.Keys(unsampled)), maxBackoutNames) {
+		if !time.Now().Before(deadline) {
+			break
+		}
+		rows, err := query(ctx, conn, "QLOCAL", generic, "CURDEPTH")
+		if err != nil && !isRefusal(err) {
+			break
+		}
+		for _, row := range rows {
+			for _, name := range unsampled[row["QUEUE"]] {
+				depths[name] = numberOrZero(row["CURDEPTH"])
+			}
+		}
+		b.addDetours(ctx, conn, generic, unread(unsampled, generic, depths), err != nil)
+	}
+	return depths
+}
+
+// unread returns the names whose depth the inquiry for a generic name should have found.
+func unread(unsampled map[string][]string, generic string, depths map[string]int) (missing []string) {
+	for local, names := range unsampled {
+		if _, isRead := depths[names[0]]; !isRead && ibmmq.Covers(generic, local) {
+			missing = append(missing, names...)
+		}
+	}
+	return missing
+}
+
+// addDetours looks for aliases with the missing names. It leaves the other names out of the next samples, because IBM MQ
+// logs each refusal.
+func (b *backoutQueues) addDetours(ctx context.Context, conn Conn, generic string, missing []string, isRefused bool) {
+	if len(missing) == 0 {
+		return
+	}
+	until := time.Now().Add(forbiddenPause)
+	targets := map[string]string{}
+	if !isRefused {
+		until = time.Now().Add(definitionsPause)
+		aliases, _ := query(ctx, conn, "QALIAS", generic, "TARGET") // after a failure the names have no target
+		for _, alias := range aliases {
+			targets[alias["QUEUE"]] = strings.TrimSpace(alias["TARGET"])
+		}
+	}
+	if b.detours == nil {
+		b.detours = map[string]detour{}
+	}
+	for _, name := range missing {
+		b.detours[name] = detour{targets[name], until}
+	}
+}
+
+func (b *backoutQueues) hasGrown(depths map[string]int) bool {
+	for name, depth := range depths {
+		if before, isKnown := b.depths[name]; isKnown && depth > before {
+			return true
+		}
+	}
+	return false
+}
+
+// readUsers counts the queues that share each backout queue, also those that no rule watches.
+func (b *backoutQueues) readUsers(ctx context.Context, conn Conn, names []string) {
+	rows, err := queryCommand(ctx, conn, &mqsc.Command{
+		Verb: "DISPLAY", Noun: "QLOCAL", Name: "*", Show: []string{"BOQNAME"}, Where: whereCovers("BOQNAME", names),
+	})
+	switch {
+	case err == nil:
+		b.usersUntil = time.Now().Add(definitionsPause)
+	case isRefusal(err): // the answer has the queues that the daemon may display
+		b.usersUntil = time.Now().Add(forbiddenPause)
+	default:
+		return
+	}
+	b.users = map[string]int{}
+	for _, row := range rows {
+		if name := strings.TrimSpace(row["BOQNAME"]); name != row["QUEUE"] { // a copy made with LIKE names itself
+			b.users[name]++
+		}
+	}
+}

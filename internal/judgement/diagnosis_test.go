@@ -1,0 +1,57 @@
+package judgement
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/situations"
+)
+
+func TestReaderFaults(t *testing.T) {
+	t.Parallel()
+	fails := func(shared bool) func(*fixture) {
+		return func(s *fixture) {
+			s.item.Service.Failure = situations.ReaderFailure{Since: s.At.Add(-time.Minute), Queue: "PAY.FAILED", Rejects: 30, Shared: shared}
+		}
+	}
+	holds := func(shortJobs bool) func(*fixture) {
+		return func(s *fixture) {
+			s.item.Service.Held = situations.HeldGets{Connections: 8, For: 70 * time.Second, Host: "10.0.0.7", ShortJobs: shortJobs}
+			if shortJobs {
+				s.item.Wait = 70 * time.Second
+			}
+		}
+	}
+	const advice = `Check the client's host first: 10\.0\.0\.7.*stop-connection.*HBINT`
+	for _, c := range []struct {
+		name, keys   string
+		change       func(*fixture)
+		alerts, text string // text is a pattern for the description and the next step
+	}{
+		{"a failing reader", "", fails(false), "ReaderFailing:warning", `QM2 fails its messages.*PAY\.FAILED has gained 30 messages.*Read the log`},
+		{"a shared backout queue", "", fails(true), "ReaderFailing:warning", `may fail.*a BOQNAME of its own`},
+		{"a dead client host", "", holds(true), "MessagesLate:critical", `8 connections hold.*host may be dead.*` + advice},
+		{"its readers begin to look hung", "", func(s *fixture) { holds(true)(s); looksHung(nil)(s) }, "MessagesLate:critical", advice},
+		{"perhaps long jobs", "", holds(false), "MessagesHeld:warning", `A long job looks the same.*` + advice},
+		{"failing, without alerts", "alert: never", fails(false), "", ""},
+		{"dead, without alerts", "alert: never", holds(true), "", ""},
+	} {
+		s := newOutage(t, c.keys, inPhase(situations.Inactive, situations.False), withQueue(8, 0), waited(0), c.change)
+		s.item.Reason = ""
+		var names []string
+		text := ""
+		for _, a := range s.alerts() {
+			names = append(names, fmt.Sprint(a.Name(), ":", a.Labels["severity"]))
+			text += a.Annotations["description"] + " " + a.Annotations["next_step"]
+		}
+		if got := strings.Join(names, " "); got != c.alerts || !regexp.MustCompile(c.text).MatchString(text) {
+			t.Errorf("%s: got %q with %q, want %q with %q", c.name, got, text, c.alerts, c.text)
+		}
+		if j := Judge(&s.Facts, nil); j.Headline().Good || j.Items[0].Group != GroupNeedsYou {
+			t.Errorf("%s: the item is in %s under %q", c.name, j.Items[0].Group, j.Headline().Text)
+		}
+	}
+}

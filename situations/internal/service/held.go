@@ -1,0 +1,130 @@
+package service
+
+import (
+	"time"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+)
+
+// severalHolders is the number of connections from which held gets suggest a dead host, and not one long job.
+const severalHolders = 2
+
+// HeldGets describes messages that readers got under syncpoint more than max_wait ago, and have not committed. A dead
+// client host looks like this until its channel's heartbeat fails, and so do long jobs. The zero value means that there
+// is nothing unusual.
+type HeldGets struct {
+	// Connections is the number of connections that hold such messages, and For the longest of their times.
+	Connections int
+	For         time.Duration
+	// Host is the CONNAME of the connection that has held them longest; blank on the queue manager's own host.
+	Host string
+	// ShortJobs is set if the queue's jobs were seen to be far shorter, and OthersCommit if another reader has committed
+	// within max_wait.
+	ShortJobs, OthersCommit bool
+}
+
+// IsOn reports whether a person should look at the readers.
+func (h HeldGets) IsOn() bool { return h.Connections > 0 }
+
+// AreLate reports whether long jobs cannot explain the held messages, so that they count as waiting.
+func (h HeldGets) AreLate() bool { return h.haveAllStopped() && h.ShortJobs }
+
+func (h HeldGets) haveAllStopped() bool { return h.Connections >= severalHolders && !h.OthersCommit }
+
+// jobs learns how long the readers of an instance work on a message.
+type jobs struct {
+	sawShort  bool
+	longJobAt time.Time // the end of the last long job
+	// look is the last reading that has shown the readers' units of work, or that needed no look at them.
+	look Reading
+}
+
+// followJobs updates the verdict on the messages in the readers' hands.
+func (t *Tracker) followJobs(s *Sample, r *Rule) {
+	j, now := &t.jobs, &s.Reading
+	if endedShortJob(change{before: &t.scheduled.Latest, now: now}, &r.Limits) {
+		j.sawShort = true
+	}
+	isLookMissing := !now.Units.Read && now.mayHoldLong(&r.Limits)
+	if !isLookMissing {
+		j.compareUnits(change{before: &j.look, now: now}, &r.Limits)
+		j.look = *now
+	}
+	t.Newest.Held = HeldGets{}
+	if r.AgesCount && s.ReadersExpected {
+		t.Newest.Held = j.heldGets(&r.Limits)
+	}
+}
+
+// mayHoldLong reports whether a reader may have had a message in its hand for longer than a short job takes.
+func (r *Reading) mayHoldLong(l *Limits) bool {
+	if !r.hasReader() || r.Uncommitted == 0 {
+		return false
+	}
+	moverHidesGets := !r.MovedAt.IsZero()
+	return max(r.OldestAge, r.SinceGet) >= l.ShortJob || moverHidesGets
+}
+
+// endedShortJob reports whether the queue's status shows that a reader has got a message, and soon finished it.
+func endedShortJob(c change, l *Limits) bool {
+	before, now := c.before, c.now
+	mayHaveBackedOut := now.Readers < before.Readers
+	switch {
+	case !now.knowsLastGet(), !c.got(), mayHaveBackedOut:
+		return false
+	case now.Uncommitted == 0:
+		return now.SinceGet < l.ShortJob
+	}
+	// The readers are never idle. Their jobs are short if all messages of the last sample were young, and are gone.
+	hadGets := before.Uncommitted > before.Depth
+	areGone := now.OldestAge+ageRounding < c.elapsed()
+	wereYoung := before.OldestAge+c.elapsed() < l.Behind
+	return hadGets && areGone && wereYoung
+}
+
+// compareUnits learns from the end of the oldest unit of work.
+func (j *jobs) compareUnits(c change, l *Limits) {
+	before, now := c.before.Units, c.now.Units
+	oldestGoesOn := now.Longest >= before.Longest+c.elapsed()/2
+	mayHaveBackedOut := c.now.Readers < c.before.Readers || c.now.Returned
+	switch {
+	case before.Open == 0, oldestGoesOn, mayHaveBackedOut:
+	case before.Longest >= l.ShortJob:
+		j.longJobAt = c.now.At
+	case before.Longest+c.elapsed() < l.Behind:
+		j.sawShort = true
+	}
+}
+
+func (j *jobs) heldGets(l *Limits) HeldGets {
+	units := j.look.Units
+	held := HeldGets{
+		Connections:  units.Overdue,
+		For:          units.Longest,
+		Host:         units.Host,
+		ShortJobs:    j.sawShort && j.look.At.Sub(j.longJobAt) >= longJobMemory,
+		OthersCommit: units.SinceCommit < l.MaxWait,
+	}
+	isUnusual := held.ShortJobs || held.haveAllStopped()
+	if !held.IsOn() || !isUnusual {
+		return HeldGets{}
+	}
+	return held
+}
+
+// longJobMemory is how long one long job explains held messages. It covers a batch that runs every night.
+const longJobMemory = 25 * time.Hour
+
+// readingOfDoubts returns the values of a row that mayHoldLong needs.
+func readingOfDoubts(row *formula.Row, a *formula.Attributes) Reading {
+	r := Reading{
+		Readers:     a.IPPROCS,
+		Uncommitted: a.UNCOM,
+		OldestAge:   time.Duration(a.MSGAGE) * time.Second,
+		SinceGet:    time.Duration(a.LGETAGE) * time.Second,
+	}
+	if row.Moved != 0 {
+		r.MovedAt = time.UnixMilli(row.Moved)
+	}
+	return r
+}

@@ -1,0 +1,51 @@
+package service
+
+import (
+	"testing"
+
+	"github.com/situationd/situationd/situations/internal/formula"
+)
+
+// heldWord returns P if held messages count as late, and ! if the daemon only warns.
+func heldWord(b *trackerBench) string {
+	switch {
+	case b.LongestWait() > b.rule.MaxWait:
+		return "P"
+	case b.Newest.Held.IsOn():
+		return "!"
+	}
+	return "."
+}
+
+func TestHeldGets(t *testing.T) {
+	t.Parallel()
+	const (
+		short = "8/0/0g 8/0/0g "
+		// Eight listeners get a message each, and never commit.
+		dies    = "8/0/5gu 8/0/15u#8/11 8/0/25u#8/21 8/0/35u#8/31 8/0/45u#8/41 8/0/55u#8/51 8/0/65u#8/61 "
+		longJob = "8/0/5gu 8/0/15u#1/11 8/0/25u#1/21 8/0/0 "
+	)
+	for _, tc := range []struct{ name, samples, want string }{
+		{"short jobs", short + dies, ".x8 P"},
+		{"the heartbeat fails", short + dies + "0/8/0", ".x8 P ."},
+		{"a look is missing", short + dies + "8/0/75u", ".x8 P P"},
+		{"no job was seen", "8/0/0 " + dies, ".x7 !"},
+		{"short jobs of readers that are never idle", "8/0/1guu 8/0/1guu " + dies, ".x8 P"},
+		{"short jobs behind a backlog", "8/9/20gu#8/1/1 8/9/20gu#8/1/0 8/0/20u#8/11 8/0/70u#8/61", ". . . P"},
+		{"a long job was seen", short + longJob + dies, ".x12 !"},
+		{"a long job was seen yesterday", short + longJob + "8/0/0x8640 " + dies, ".x8652 !"},
+		{"a long job was seen long ago", short + longJob + "8/0/0x9000 " + dies, ".x9012 P"},
+		{"an earlier death is no long job", short + dies + "0/0/0 " + dies, ".x8 P .x7 P"},
+		{"a reader that ended with its message did no short job", "8/0/0 7/0/0g " + dies, ".x8 !"},
+		{"other readers commit", short + "8/0/65gu#4/61/0", ". . !"},
+		{"one connection", short + "8/0/65u#1/61", ". . !"},
+		{"one long job, as usual", "8/0/0 8/0/65u#1/61", ". ."},
+		{"long jobs end one by one", "8/0/0 8/0/65u#8/61/30", ". ."},
+		{"an old uncommitted put", short + "8/1/90u#0/0", ".x3"},
+	} {
+		newTrackerBench(formula.RejectRate{}).play(t, tc.name, tc.samples, tc.want, heldWord)
+	}
+	b := newTrackerBench(formula.RejectRate{})
+	b.rule.AgesCount = false
+	b.play(t, "behind: ignore", short+dies, ".x9", heldWord)
+}
