@@ -76,6 +76,7 @@ func (l *ledger) alerted(name, qmgr string) {
 	l.logger.Info("an alert fires", "name", name, "qmgr", qmgr)
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.readerCounts.addAlert(name, qmgr)
 	if name != notify.AlertLate {
 		l.alerts.Warnings++
 		return

@@ -196,7 +196,7 @@ func (a *auditor) contradictHeadline(h *host, o *console.Overview, states map[*i
 		return fmt.Sprintf("a message has waited %v for a failed reader", own.oldest)
 	case o.Headline.NeedYou == 0 && own.unreadFor > a.site.maxWait:
 		return fmt.Sprintf("a message has waited %v without a reader", own.unreadFor)
-	case !good && a.allHealthy && waited < a.site.doubtfulWait() && !admitsDoubt(o) &&
+	case !good && a.allHealthy && waited < a.site.doubtfulWait() && !admitsDoubt(o) && !a.ledger.hasJustFailed() &&
 		(o.Headline.NeedYou > 0 || !a.namesAbsentPeer(h, o.Headline.Text, states)):
 		return "all readers work"
 	}

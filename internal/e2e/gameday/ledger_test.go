@@ -42,6 +42,9 @@ type ledger struct {
 	alerts    alertCounts
 	untruth   string // the first statement of a console or pager that the auditor found wrong
 
+	readerCounts readerCounts
+	failedAt     time.Time // when a failing reader last rejected a request
+
 	isDead      map[string]bool // by queue manager: the script has ended its readers
 	movedToDead int
 

@@ -38,6 +38,7 @@ type outage struct {
 	within time.Duration
 	// aim is set if the targets on waits are only printed. It is the longest wait that we would like to see.
 	aim time.Duration
+	readerTargets
 }
 
 // cost determines which runs skip an outage, unless -outages names it.
@@ -97,7 +98,7 @@ var (
 	unselected = mqi.MsgId{'O', 'L', 'D'}
 )
 
-var outages = slices.Concat(failures, workloads, production, hazards)
+var outages = slices.Concat(failures, workloads, production, hazards, readerFaults)
 
 // failures are outages of readers, hosts and daemons at the usual load.
 var failures = []*outage{

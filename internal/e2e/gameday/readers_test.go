@@ -51,6 +51,7 @@ type behavior struct {
 	orderly bool          // the reader finishes its current message before it switches to this behavior
 	slower  float64       // the factor by which its work takes longer; 0 means 1
 	period  time.Duration // between two polls
+	rejects float64       // the share of the requests that it passes to the backout queue
 	left    int           // the number of threads that are alive; 0 means all
 }
 
@@ -223,6 +224,9 @@ func (t *thread) diesOf(msg *mqengine.Message) bool {
 func (t *thread) work(ctx context.Context, in input, msg *mqengine.Message) error {
 	t.busy.Store(true)
 	defer t.busy.Store(false)
+	if t.behavior.Load().isRejected(msg) {
+		return t.reject(ctx, in, msg)
+	}
 	ledger := &t.play.ledger
 	got := time.Now()
 	pause(ctx, t.workTime(ledger.take(msg, t.healthy())))

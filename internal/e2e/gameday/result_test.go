@@ -38,6 +38,7 @@ type result struct {
 	Unpaged silence `json:"unpaged,omitempty"`
 	alertCounts
 	faults
+	readerCounts
 
 	waits []float64 // for each second of the outage, the wait of the oldest request in seconds
 }
@@ -91,6 +92,7 @@ func (r *result) mergeWorst(o *result) {
 
 func (r *result) counters() []*int {
 	return []*int{
+		&r.Rejected, &r.NamedFirst, &r.NamedOthers,
 		&r.Excused, &r.FailedPuts, &r.DeadLetters, &r.DeadReaders, &r.PoisonHops, &r.Moved, &r.MovedToDead, &r.Alters,
 		&r.NeedPerson, &r.LostOrTwice, &r.Premature, &r.Pages, &r.FalsePages, &r.Warnings,
 	}
@@ -121,7 +123,7 @@ func (l *ledger) summarize(begin, from, end time.Time, queued int) result {
 	defer l.mu.Unlock()
 	res := result{
 		Requests: len(l.requests), Moved: l.moves, MovedToDead: l.movedToDead, Alters: l.alters, DeadReaders: len(l.killed),
-		PoisonHops: l.poisonHops, Untruth: l.untruth, alertCounts: l.alerts, faults: l.faults,
+		PoisonHops: l.poisonHops, Untruth: l.untruth, alertCounts: l.alerts, faults: l.faults, readerCounts: l.readerCounts,
 		waits: make([]float64, end.Sub(begin)/time.Second),
 	}
 	var all, notBackedOut tally

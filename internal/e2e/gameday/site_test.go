@@ -26,6 +26,8 @@ type site struct {
 	reserve   bool // the last instance has a lower CLWLPRTY, and never a reader
 	bystander bool // a second queue has little traffic on the same channels, and its readers never fail
 
+	backout backoutKind
+
 	maxWait      time.Duration // of the rule; 0 means a minute
 	publishDelay time.Duration // until a change reaches the full repositories
 
@@ -129,6 +131,7 @@ func (s site) define(maxDepth int, clustered string) []string {
 		} else {
 			out = append(out, fmt.Sprintf("DEFINE QLOCAL(%s) %s %s", s.queue(i), local, clustered))
 		}
+		out = append(out, s.backoutDefinitions(s.base(i))...)
 	}
 	return out
 }

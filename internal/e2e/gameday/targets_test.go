@@ -101,6 +101,7 @@ func (o *outage) misses(who *contender, c comparison) []miss {
 		out.addIf(o.simpleDeath && r.Pages > 0, noPage, "%d pages", r.Pages)
 		out.addIf(r.PoisonHops > 1, oneHop, "the poison message moved %d times", r.PoisonHops)
 	}
+	out = append(out, o.readerMisses(c)...)
 	out.addIf(r.Premature > 0, leftAlone, "%d changes while nothing was wrong", r.Premature)
 	out.addIf(o.maxAlters > 0 && r.Alters > o.maxAlters, leftAlone, "%d ALTERs, allowed %d", r.Alters, o.maxAlters)
 	out.addIf(o.sparesDead && r.MovedToDead > 0, noDamage, "%d of %d messages moved to a dead reader", r.MovedToDead, r.Moved)
