@@ -37,7 +37,7 @@ func (c carrier) Inquire(h uint32) (transfer.Queue, error) {
 
 func (c carrier) Seek(h uint32, key api.MoveKey) error {
 	q := api.GetReq{Handle: h, MD: mqi.NewMD(), GMO: mqi.GMO{
-		Options:      transfer.BrowseOptions | gmoNoProperties | mqi.MQGMO_BROWSE_FIRST,
+		Options:      transfer.BrowseOptions | mqi.MQGMO_NO_PROPERTIES | mqi.MQGMO_BROWSE_FIRST,
 		MatchOptions: mqi.MQMO_MATCH_MSG_ID | mqi.MQMO_MATCH_CORREL_ID,
 	}}
 	q.MD.MsgId, q.MD.CorrelId = key.MsgId, key.CorrelId
@@ -48,7 +48,7 @@ func (c carrier) Seek(h uint32, key api.MoveKey) error {
 }
 
 func (c carrier) Browse(h uint32) (transfer.Descriptor, error) {
-	q := api.GetReq{Handle: h, MD: mqi.NewMD(), GMO: mqi.GMO{Options: transfer.BrowseOptions | gmoNoProperties | mqi.MQGMO_BROWSE_NEXT}}
+	q := api.GetReq{Handle: h, MD: mqi.NewMD(), GMO: mqi.GMO{Options: transfer.BrowseOptions | mqi.MQGMO_NO_PROPERTIES | mqi.MQGMO_BROWSE_NEXT}}
 	if err := c.getInto(&q, 0, 0); failed(err) {
 		return transfer.Descriptor{}, err
 	}

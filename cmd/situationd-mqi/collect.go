@@ -15,7 +15,7 @@ const (
 	// a frame of up to 256 KiB with little copying.
 	collectMax = 240 << 10
 	// gmoReplies also converts numbers and texts to this machine's encoding.
-	gmoReplies = mqi.MQGMO_NO_SYNCPOINT | mqi.MQGMO_FAIL_IF_QUIESCING | gmoConvert | gmoNoProperties
+	gmoReplies = mqi.MQGMO_NO_SYNCPOINT | mqi.MQGMO_FAIL_IF_QUIESCING | gmoConvert | mqi.MQGMO_NO_PROPERTIES
 	gmoConvert = 16384 // MQGMO_CONVERT
 	// controlOffset is the offset of the Control field in an MQCFH. The field is 1 in the last reply, else 0.
 	controlOffset = 20

@@ -13,11 +13,8 @@ import (
 	"github.com/situationd/situationd/mqengine/mqi"
 )
 
-// MQGET options that the embedded engine does not define. gmoNoProperties saves the calls that read properties.
-const (
-	gmoNoProperties       int32 = 67108864  // MQGMO_NO_PROPERTIES
-	gmoPropertiesInHandle int32 = 134217728 // MQGMO_PROPERTIES_IN_HANDLE
-)
+// gmoPropertiesInHandle is an MQGET option that the embedded engine does not define.
+const gmoPropertiesInHandle int32 = 134217728 // MQGMO_PROPERTIES_IN_HANDLE
 
 // keepMin and keepMax bound the buffer that stays allocated between calls of MQGET.
 const (
@@ -98,7 +95,7 @@ func (c *connection) get(q *api.GetReq, wait time.Duration) (*api.GetResult, []b
 		return nil, nil, err
 	}
 	res := &api.GetResult{MD: c.md.md(), Length: int(c.lib.out.length), ResolvedQName: trim(c.gmo.resolvedQName[:])}
-	if q.GMO.Options&gmoNoProperties == 0 {
+	if q.GMO.Options&mqi.MQGMO_NO_PROPERTIES == 0 {
 		props, perr := c.properties(c.message)
 		if perr != nil {
 			return nil, nil, perr
@@ -145,7 +142,7 @@ func (c *connection) getInto(q *api.GetReq, wait time.Duration, size int) error 
 		c.gmo.options |= mqi.MQGMO_WAIT
 		c.gmo.wait = int32(wait / time.Millisecond)
 	}
-	if q.GMO.Options&gmoNoProperties == 0 {
+	if q.GMO.Options&mqi.MQGMO_NO_PROPERTIES == 0 {
 		c.gmo.options |= gmoPropertiesInHandle
 		c.gmo.msgHandle = c.message
 	}

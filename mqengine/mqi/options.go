@@ -64,6 +64,7 @@ const (
 	MQGMO_COMPLETE_MSG            int32 = 65536
 	MQGMO_ALL_MSGS_AVAILABLE      int32 = 131072
 	MQGMO_ALL_SEGMENTS_AVAILABLE  int32 = 262144
+	MQGMO_NO_PROPERTIES           int32 = 67108864
 )
 
 // Match options (MQMO_*) of MQGET; MQMO_NONE takes any message.

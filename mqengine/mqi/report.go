@@ -46,5 +46,6 @@ const (
 const (
 	MQFMT_DEAD_LETTER_HEADER = "MQDEAD"
 	MQFMT_TRIGGER            = "MQTRIG"
+	MQFMT_XMIT_Q_HEADER      = "MQXMIT"
 	MQFMT_EVENT              = "MQEVENT"
 )

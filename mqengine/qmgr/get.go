@@ -13,7 +13,7 @@ const (
 	cursorOptions = mqi.MQGMO_MSG_UNDER_CURSOR | mqi.MQGMO_BROWSE_MSG_UNDER_CURSOR
 
 	knownGetOptions = browseOptions | syncOptions | groupOptions | mqi.MQGMO_WAIT | mqi.MQGMO_ACCEPT_TRUNCATED_MSG |
-		mqi.MQGMO_MSG_UNDER_CURSOR | mqi.MQGMO_FAIL_IF_QUIESCING | mqi.MQGMO_LOCK
+		mqi.MQGMO_MSG_UNDER_CURSOR | mqi.MQGMO_FAIL_IF_QUIESCING | mqi.MQGMO_LOCK | mqi.MQGMO_NO_PROPERTIES
 	knownMatchOptions = mqi.MQMO_MATCH_MSG_ID | mqi.MQMO_MATCH_CORREL_ID | mqi.MQMO_MATCH_GROUP_ID |
 		mqi.MQMO_MATCH_MSG_SEQ_NUMBER | mqi.MQMO_MATCH_OFFSET
 )
@@ -62,6 +62,7 @@ func (ss *sessions) get(fx *Effects, c *conn, tag uint64, req *GetReq) {
 		options: req.GMO.Options, maxLength: req.GMO.MaxLength,
 	}
 	g.want.selection = h.selection
+	ss.selectChannel(&g)
 	msg, reason := ss.choose(fx, &g)
 	if reason == mqi.MQRC_NO_MSG_AVAILABLE && g.has(browseOptions) {
 		ss.queues.unlock(fx, h)
@@ -178,7 +179,7 @@ func (ss *sessions) answerGet(fx *Effects, c *conn, g *getCall, msg *message) {
 		c.fail(fx, g.tag, mqi.MQRC_SYNCPOINT_LIMIT_REACHED)
 		return
 	}
-	res := g.result(fx.now, parts)
+	res := g.result(fx.now, parts, ss.catalog.name)
 	if g.maxLength >= 0 && int(g.maxLength) < res.Length {
 		if reason = mqi.MQRC_TRUNCATED_MSG_ACCEPTED; !g.has(mqi.MQGMO_ACCEPT_TRUNCATED_MSG) {
 			// The message and the cursor are unchanged. The reply reports the full length.
@@ -235,7 +236,7 @@ func (ss *sessions) consume(fx *Effects, c *conn, msg *message, unit bool) {
 }
 
 // result assembles the message that the application receives from its segments.
-func (g *getCall) result(now time.Time, parts []*message) *GetResult {
+func (g *getCall) result(now time.Time, parts []*message, qmgr string) *GetResult {
 	msg := parts[0]
 	r := &GetResult{
 		Props: msg.props(), Head: msg.front(), Body: msg.body, Length: msg.length(),
@@ -254,10 +255,16 @@ func (g *getCall) result(now time.Time, parts []*message) *GetResult {
 		r.MD.MsgFlags &^= segmentFlags
 		r.MD.Offset, r.MD.OriginalLength = 0, -1
 	}
-	cut(r, int(g.maxLength))
 	r.MD.Expiry = mqi.MQEI_UNLIMITED
 	if expiresAt != 0 {
 		r.MD.Expiry = int32(min(max((expiresAt-now.UnixMilli()+99)/100, 1), 1<<31-1))
 	}
+	if g.has(mqi.MQGMO_NO_PROPERTIES) {
+		r.Props = nil
+	}
+	if g.has(browseOptions) && msg.channel() != "" {
+		wrapForTransmission(r, msg, qmgr)
+	}
+	cut(r, int(g.maxLength))
 	return r
 }

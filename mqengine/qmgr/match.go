@@ -21,10 +21,12 @@ type matcher struct {
 	offset   int32
 	// selection is the handle's compiled selection string, or nil.
 	selection *sel.Selector
+	// channel is set if only the messages of one cluster sender match.
+	channel *backlog
 }
 
 // any reports whether the matcher accepts every message.
-func (w *matcher) any() bool { return w.by == 0 && w.selection == nil }
+func (w *matcher) any() bool { return w.by == 0 && w.selection == nil && w.channel == nil }
 
 // matcherOf builds a matcher from match options. As in MQ, an id of MQMI_NONE matches any message.
 func matcherOf(options int32, md *mqi.MD) matcher {
@@ -44,6 +46,9 @@ func matcherOf(options int32, md *mqi.MD) matcher {
 }
 
 func (w *matcher) matches(msg *message) bool {
+	if w.channel != nil && msg.channel() != w.channel.key.channel {
+		return false
+	}
 	return w.any() ||
 		(w.by&mqi.MQMO_MATCH_MSG_ID == 0 || msg.md.MsgId == w.msgID) &&
 			(w.by&mqi.MQMO_MATCH_CORREL_ID == 0 || msg.md.CorrelId == w.correlID) &&
@@ -56,6 +61,9 @@ func (w *matcher) matches(msg *message) bool {
 // find returns the first available message after p that matches. It may return an expired message,
 // which the caller discards before it calls find again.
 func (q *queue) find(w *matcher, p position) *message {
+	if w.channel != nil {
+		return w.channel.find(w, p)
+	}
 	if w.any() && p == headOfQueue {
 		return q.firstAvailable()
 	}
