@@ -16,14 +16,15 @@ const (
 	AlertFailed   = "ActionFailed"  // an action failed three times in a row
 	AlertRecord   = "BadRecord"     // a record in the queue manager was edited or deleted
 
-	AlertLate       = "MessagesLate"  // a message has waited longer than max_wait
-	AlertCannotAct  = "CannotAct"     // the state or the journal cannot be written
-	AlertPeerSilent = "PeerSilent"    // the daemon of another instance does not answer
-	AlertStarved    = "Starved"       // a served instance gets no messages because of its priority
-	AlertUneven     = "UnevenBacklog" // a queue stays deep beside an empty instance
-	AlertFailing    = "ReaderFailing" // a backout queue keeps growing, and that of another instance does not
-	AlertHeld       = "MessagesHeld"  // readers have held messages for max_wait, perhaps for long jobs
-	AlertNoRule     = "RuleMissing"   // a daemon lacks a rule that situationd protect has stored
+	AlertLate       = "MessagesLate"   // a message has waited longer than max_wait
+	AlertCannotAct  = "CannotAct"      // the state or the journal cannot be written
+	AlertPeerSilent = "PeerSilent"     // the daemon of another instance does not answer
+	AlertStarved    = "Starved"        // a served instance gets no messages because of its priority
+	AlertUneven     = "UnevenBacklog"  // a queue stays deep beside an empty instance
+	AlertFailing    = "ReaderFailing"  // a backout queue keeps growing, and that of another instance does not
+	AlertHeld       = "MessagesHeld"   // readers have held messages for max_wait, perhaps for long jobs
+	AlertStalled    = "ChannelStalled" // messages wait for a cluster channel, and none is known to be late
+	AlertNoRule     = "RuleMissing"    // a daemon lacks a rule that situationd protect has stored
 )
 
 // The annotations that tell a person what situationd has done, and what to do.
@@ -37,7 +38,7 @@ const (
 func OwnAlertNames() []string {
 	return []string{
 		AlertBlocked, AlertFailed, AlertBlind, AlertConflict, AlertFlapping, AlertRecord, AlertLate, AlertCannotAct, AlertPeerSilent, AlertStarved, AlertNoRule,
-		AlertUneven, AlertFailing, AlertHeld,
+		AlertUneven, AlertFailing, AlertHeld, AlertStalled,
 	}
 }
 

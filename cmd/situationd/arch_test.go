@@ -85,12 +85,12 @@ var mayImport = map[string][]string{
 	"redistribute":               {},
 	"internal/config":            {"internal/config/httpconfig", "internal/util/lastgood", "internal/config/webconfig", "situations/yamlfile", "mqengine/object"},
 	"internal/httpapi":           {"internal/backend/hops", "internal/protect/setup", "internal/config/webconfig", "internal/backend/trail", "situations", "actions", "actions/journal", "redistribute"},
-	"internal/tools/doctor":      {"actions/notify", "internal/datadir", "internal/util/lastgood", "internal/config/webconfig", "situations", "ibmmq", "ibmmq/mqi", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/backend/connect", "internal/httpapi", "internal/config/httpconfig", "internal/peers", "internal/protection", "internal/config/rulecheck", "internal/tools/accept"},
+	"internal/tools/doctor":      {"internal/judgement", "internal/xmitq", "actions/notify", "internal/datadir", "internal/util/lastgood", "internal/config/webconfig", "situations", "ibmmq", "ibmmq/mqi", "mqengine/mqi", "mqengine/mqsc", "internal/backend", "internal/config", "internal/backend/connect", "internal/httpapi", "internal/config/httpconfig", "internal/peers", "internal/protection", "internal/config/rulecheck", "internal/tools/accept"},
 	"internal/tools/replay":      {"situations"},
 	"internal/tools/report":      {"internal/protect/setup", "situations", "situations/yamlfile", "actions/journal", "internal/tools/replay", "internal/backend/routing", "internal/backend/trail", "internal/tools/importer/ruletext", "mqengine/workload"},
 	"internal/tools/schema":      {"situations", "situations/yamlfile", "internal/config"},
 	"internal/tools/accept":      {"mqengine", "mqengine/mqi", "ibmmq", "internal/config", "internal/datadir"},
-	"internal/judgement":         {"mqengine/mqsc", "internal/config", "internal/protection", "situations", "situations/yamlfile", "actions", "actions/notify", "internal/httpapi", "internal/backend/routing"},
+	"internal/judgement":         {"internal/xmitq", "mqengine/mqsc", "internal/config", "internal/protection", "situations", "situations/yamlfile", "actions", "actions/notify", "internal/httpapi", "internal/backend/routing"},
 	"internal/console":           {"mqengine/mqsc", "internal/peers/estate", "internal/judgement", "internal/tools/report", "internal/util/atomicfile", "situations", "actions", "actions/journal", "internal/httpapi", "internal/backend/routing"},
 	"internal/peers/members":     {"internal/util/lastgood", "internal/util/textfile", "mqengine/object", "situations/yamlfile"},
 	"internal/backend/routing":   {"situations", "mqengine/api", "mqengine/mqi", "mqengine/workload"},
@@ -99,13 +99,14 @@ var mayImport = map[string][]string{
 	"internal/daemon/probe":      {"situations", "actions/program", "internal/config/httpconfig"},
 	"internal/peers":             {"internal/backend/hops", "internal/protect/setup", "internal/util/lastgood", "internal/peers/members", "mqengine/object", "situations", "actions", "internal/backend", "internal/config", "internal/httpapi", "internal/config/httpconfig"},
 	"internal/backend": {
-		"situations", "actions", "actions/journal", "actions/program", "internal/backend/hops", "internal/presence", "internal/backend/routing", "internal/backend/trail", "redistribute", "ibmmq", "mqengine", "mqengine/api", "mqengine/deadletter", "mqengine/mqi", "mqengine/object", "mqengine/mqsc", "mqengine/qmgr", "mqengine/workload",
+		"situations", "actions", "actions/journal", "actions/program", "internal/backend/hops", "internal/presence", "internal/xmitq", "internal/backend/routing", "internal/backend/trail", "redistribute", "ibmmq", "mqengine", "mqengine/api", "mqengine/deadletter", "mqengine/mqi", "mqengine/object", "mqengine/mqsc", "mqengine/qmgr", "mqengine/workload",
 	},
 	"internal/util/atomicfile": {},
 	"internal/util/filelock":   {},
 	"internal/util/cmdline":    {},
 	"internal/backend/hops":    {"mqengine/api", "internal/util/atomicfile"},
 	"internal/presence":        {},
+	"internal/xmitq":           {},
 	"internal/backend/trail":   {"actions/journal"},
 	"internal/datadir":         {"internal/util/atomicfile", "internal/util/filelock", "mqengine"},
 	"internal/backend/connect": {
@@ -184,6 +185,7 @@ var pure = map[string][]string{
 
 	"actions/internal/decide": nil,
 	"internal/presence":       nil,
+	"internal/xmitq":          nil,
 
 	"situations":                   {"runner"},
 	"situations/internal/formula":  nil,

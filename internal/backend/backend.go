@@ -30,6 +30,8 @@ type backend interface {
 	pulseObstacle(ctx context.Context, names []string, isVisible func(queue string) bool) (_ *PulseObstacle, commands int, _ error)
 	// canLookCloser reports whether the connection can supply the situations.Evidence of handles and browses.
 	canLookCloser() bool
+	// withMQI runs fn on the connection for calls of the MQI, or returns errors.ErrUnsupported.
+	withMQI(ctx context.Context, fn func(mqengine.Conn) error) error
 	// withBrowseConn runs fn on a connection that can browse a local queue.
 	withBrowseConn(ctx context.Context, queue string, fn func(mqengine.Conn) error) error
 	// queues samples all queues once. With an error, it returns those that it could read.

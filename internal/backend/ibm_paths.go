@@ -12,18 +12,13 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/ibmmq"
+	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 )
 
-const (
-	// sharedXmitQ is the transmission queue of all cluster channels that have none of their own.
-	sharedXmitQ = "SYSTEM.CLUSTER.TRANSMIT.QUEUE"
-	// xmitHeaderLength is the length that the MQXQH adds to a message on a transmission queue.
-	xmitHeaderLength = 428
-	// membersTTL is how long the cluster's members and the limits of its queues are cached.
-	membersTTL = time.Second
-)
+// membersTTL is how long the cluster's members and the limits of its queues are cached.
+const membersTTL = time.Second
 
 // pathState is the state of the transmission queues and cluster channels to one queue manager.
 type pathState struct {
@@ -122,7 +117,7 @@ func (r *pathReader) channelsTo(qmgr string) map[string]string {
 	channels := map[string]string{}
 	for _, m := range r.members {
 		if m["CLUSQMGR"] == qmgr {
-			channels[m["CHANNEL"]] = cmp.Or(r.xmitqs[m["CHANNEL"]], m["XMITQ"], sharedXmitQ)
+			channels[m["CHANNEL"]] = cmp.Or(r.xmitqs[m["CHANNEL"]], xmitqOf(m))
 		}
 	}
 	return channels
@@ -184,7 +179,7 @@ func (r *pathReader) readQueue(ctx context.Context, conn Conn, name string, p *p
 		p.halfFull = name
 	}
 	if maxMsgLength := numberOrZero(r.limits[name]["MAXMSGL"]); maxMsgLength > 0 {
-		p.maxLength = lowerLimit(p.maxLength, max(maxMsgLength-xmitHeaderLength, 1))
+		p.maxLength = lowerLimit(p.maxLength, max(maxMsgLength-xmitq.HeaderLength, 1))
 	}
 	return nil
 }
@@ -194,15 +189,12 @@ func (p *pathState) addChannels(statuses []map[string]string) {
 	p.channelKnown = len(statuses) > 0 && p.channelProblem == nil
 	p.running, p.idle = p.channelKnown, p.channelKnown
 	for _, row := range statuses {
-		inBatch := numberOrZero(row["CURMSGS"])
-		if row["INDOUBT"] == "YES" {
-			inBatch = max(inBatch, 1)
-		}
+		inBatch := unconfirmedIn(row)
 		p.msgCount += numberOrZero(row["MSGS"])
 		p.unconfirmed += inBatch
 		p.running = p.running && row["STATUS"] == "RUNNING"
 		p.idle = p.idle && p.running && inBatch == 0 && row["SUBSTATE"] == "MQGET"
-		p.rerouting = p.rerouting || row["STATUS"] != "RUNNING" && row["STATUS"] != "INACTIVE" && row["XMITQ"] != sharedXmitQ
+		p.rerouting = p.rerouting || row["STATUS"] != "RUNNING" && row["STATUS"] != "INACTIVE" && row["XMITQ"] != xmitq.Shared
 	}
 }
 

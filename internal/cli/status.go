@@ -314,6 +314,7 @@ func writeStatusHead(b *bytes.Buffer, s *httpapi.Status, width int) {
 		}
 		line("%s: %s: %s%s", c.State, c.Check, c.Text, fix)
 	}
+	writeStalls(s.StalledChannels, line)
 	for _, text := range silentPeerLines(s.SilentPeers) {
 		line("%s", text)
 	}

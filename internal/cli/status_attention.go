@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
@@ -30,6 +31,18 @@ func writeAttention(a *httpapi.Attention, line func(format string, args ...any))
 	}
 	if n := a.NeedYou + a.Elsewhere - len(shown); n > 0 {
 		line("needs you: %d more; the console lists them", n)
+	}
+}
+
+// writeStalls prints the stalled channels without late messages. The others are among the problems that need a person.
+func writeStalls(channels []httpapi.StalledChannel, line func(format string, args ...any)) {
+	channels = slices.DeleteFunc(slices.Clone(channels), func(c httpapi.StalledChannel) bool { return c.Level == httpapi.StallLate })
+	shown := channels[:min(len(channels), maxPrintedConcerns)]
+	for i := range shown {
+		line("%s: %s %s", shown[i].Level, shown[i].Problem, shown[i].Helps)
+	}
+	if n := len(channels) - len(shown); n > 0 {
+		line("warning: %d more channels are stalled; -o json lists them", n)
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 // wireAlerts builds the source of alerts, and the notifier if the daemon file names Alertmanagers.
 func (d *Daemon) wireAlerts(state State) error {
 	d.checks.alerts = &alerts{
-		link: d.link, runner: d.runner, engine: d.engine, itemLink: d.itemLink,
+		link: d.link, runner: d.runner, engine: d.engine, way: d.checks.way, itemLink: d.itemLink,
 		judge: func() *judgement.Judgement { return d.server.console.Judgement() },
 		kick:  func() {},
 	}
@@ -53,6 +53,7 @@ type alerts struct {
 	runner   *situations.Runner
 	engine   *actions.Engine
 	hung     *hungReaders
+	way      *wayWatch
 	judge    func() *judgement.Judgement
 	itemLink func(situations.Key) string
 	// kick makes the notifier check the alerts now. It does nothing without a notifier.
@@ -96,6 +97,7 @@ func (a *alerts) facts() *judgement.AlertFacts {
 // of the daemon does not resolve alerts that are still true.
 func (a *alerts) OpenAlerts(time.Time) (open []notify.Alert, known bool) {
 	_, known = a.hung.current()
+	known = known && a.way.ready()
 	f, j := a.facts(), a.judge()
 	return append(j.RuleAlerts(f, a.itemLink), j.OwnAlerts(f, a.itemLink)...), known
 }
@@ -126,7 +128,7 @@ func (a *alerts) families() []httpapi.Family {
 	if j.Sample != nil { // without a value, Prometheus keeps the one from before a reboot as the latest
 		drained.Add(httpapi.Truth(!j.Standby && j.IsDrainedAndEmpty()), j.QMgr)
 	}
-	return []httpapi.Family{own, person, drained, waitFamily(j, a.runner.Outline().Items)}
+	return []httpapi.Family{own, person, drained, stallFamily(j), waitFamily(j, a.runner.Outline().Items)}
 }
 
 // waitFamily returns the longest wait of each instance that an availability rule measures. An acting rule

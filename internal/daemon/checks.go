@@ -15,6 +15,7 @@ type checks struct {
 	doctor      *doctorChecks
 	disk        *diskWatch
 	deadLetters *deadLetters
+	way         *wayWatch
 	alerts      *alerts
 	notifier    *notify.Notifier // nil without Alertmanagers
 }
@@ -26,6 +27,7 @@ func (c *checks) start(start startFunc, simulated bool) {
 		start("dead letters", func(ctx context.Context) error { c.deadLetters.run(ctx); return nil })
 		start("protection", func(ctx context.Context) error { c.protector.run(ctx); return nil })
 	}
+	start("transmission queues", func(ctx context.Context) error { c.way.run(ctx); return nil })
 	start("protect", func(ctx context.Context) error { c.member.Run(ctx); return nil })
 	start("disk", func(ctx context.Context) error { c.disk.run(ctx); return nil })
 	start("doctor", func(ctx context.Context) error { c.doctor.run(ctx); return nil })
@@ -41,5 +43,6 @@ func (c *checks) notifySample() {
 	c.disk.notifySample()
 	c.protector.notifySample()
 	c.alerts.hung.notifySample()
+	c.way.notifySample()
 	c.alerts.kick()
 }

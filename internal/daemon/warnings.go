@@ -54,6 +54,7 @@ type warningSources struct {
 	leftovers *leftovers    // nil unless the daemon only observes
 	peers     *peers.Client // nil without peers
 	protect   *protect.Member
+	way       *wayWatch
 	notifier  *notify.Notifier // nil without Alertmanagers
 	// channels and changeLog are nil if their DISPLAY commands are missing or expensive.
 	channels, changeLog *backend.Link
@@ -164,6 +165,9 @@ func (w *warnings) update(ctx context.Context, now time.Time) {
 	}
 	if text := pulseWarning(w.source.PulseStatus()); text != "" {
 		add(warnNoPulse, "", "%s", text)
+	}
+	if text := w.way.warning(); text != "" {
+		add(warnUnreadable, "", "%s", text)
 	}
 	for _, p := range w.engine.RecordProblems() {
 		add(warnBadRecord, "", "%s", p.Text)

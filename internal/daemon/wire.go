@@ -73,6 +73,7 @@ func (d *Daemon) wire(data, binDir string, rules *situations.RuleSet) error {
 	}
 	d.runner.Assume(itemsThatLowered(d.folder.recovered))
 	d.wireProtect()
+	d.checks.way = newWayWatch(d)
 	d.applyRules(rules)
 	d.reloads.recordResult(nil)
 	if err := d.wireAlerts(state); err != nil {
@@ -166,6 +167,7 @@ func (d *Daemon) wireChecks() {
 	sources.engine, sources.leftovers = d.engine, d.acting.leftovers
 	sources.files = &fileWarnings{web: &d.server.web, peers: d.peers}
 	sources.protect = d.checks.member
+	sources.way = d.checks.way
 	sources.notifier = d.checks.notifier
 	d.checks.warnings = newWarnings(sources, d.logger.Named("warnings"))
 	d.checks.protector = &protector{

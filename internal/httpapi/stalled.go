@@ -4,9 +4,9 @@ package httpapi
 const (
 	// StallLate means that a protected queue's message has waited for its rule's max_wait.
 	StallLate = "late"
-	// StallUnknown means that old messages may wait, and the daemon could not read all their headers.
+	// StallUnknown means that old messages may wait, and the look has reached a limit before it knew their queues.
 	StallUnknown = "unknown"
-	// StallWarning means that messages have waited long, but none is late under a rule that alerts.
+	// StallWarning means that old messages wait for unprotected queues, or that the daemon cannot browse.
 	StallWarning = "warning"
 )
 
@@ -23,7 +23,7 @@ type StalledChannel struct {
 	Level string `json:"level"`
 	// Queues lists the protected queues whose messages wait, the longest wait first.
 	Queues []WaitingQueue `json:"queues"`
-	// Others counts the waiting messages of unprotected queues. The cluster's own messages never count.
+	// Others counts the messages of the unprotected queues that have waited too long. The cluster's own messages never count.
 	Others int `json:"others"`
 	// Problem and Helps are whole sentences.
 	Problem string `json:"problem"`

@@ -79,7 +79,8 @@ func (j *Judgement) OwnAlerts(f *AlertFacts, link func(situations.Key) string) [
 		}
 		linkManual(&out[i], out[i].Name())
 	}
-	return j.withoutExcused(out, func(i int) situations.Key { return itemOfAlert(&out[i]) })
+	out = j.withoutExcused(out, func(i int) situations.Key { return itemOfAlert(&out[i]) })
+	return append(out, stallAlerts(j, link)...)
 }
 
 // linkManual points an alert to a section of the manual, unless its rule has a runbook.
@@ -150,10 +151,8 @@ func (j *Judgement) daemonAlerts() (out []notify.Alert) {
 // silenceLimit returns how long a peer may be silent before an alert fires. The limit allows for a restart.
 func (j *Judgement) silenceLimit() time.Duration {
 	limit := 2 * time.Minute
-	for _, s := range j.RuleNamed {
-		if s.MaxWait > 0 && !s.Observe && s.Runs(j.QMgr) {
-			limit = min(limit, 2*s.MaxWait)
-		}
+	for _, s := range TimedRules(j.Rules, j.QMgr) {
+		limit = min(limit, 2*s.MaxWait)
 	}
 	return limit
 }

@@ -4,7 +4,8 @@
 //
 // The outcome counts most: late messages need a person, whatever the cause. An unknown state is never good.
 // judge.go has the states, headline.go the conclusion about the daemon, and alerts.go the alerts for the
-// Alertmanagers. problem.go, response.go and remedy.go build the three sentences about an item.
+// Alertmanagers. problem.go, response.go and remedy.go build the three sentences about an item. stalls.go judges
+// the messages that wait for cluster channels.
 //
 // Package protection answers a different question: what would happen if a reader failed now?
 //

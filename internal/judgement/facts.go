@@ -5,6 +5,7 @@ import (
 
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -61,6 +62,8 @@ type Facts struct {
 	// readers are not hung: their gets just do not match the messages on the queue. The map contains only the
 	// queues whose readers look hung. The time is zero if the readers were never all seen waiting.
 	ReadersAskedAt map[string]time.Time
+	// Way describes the messages on the cluster transmission queues. It is nil unless the daemon watches them.
+	Way *xmitq.Report
 	// HasPeers is set if the daemon's file names other daemons.
 	HasPeers bool
 	// Peers lists the other queue managers with an instance whose daemons do not answer or do not act.

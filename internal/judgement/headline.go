@@ -70,6 +70,8 @@ func (j *Judgement) Headline() Headline {
 	case len(j.WaitingOn) > 0:
 		h.Text, h.More = "Messages wait for a reader on "+wording.Series(j.WaitingOn), "situationd is still checking or moving them."
 		return h
+	case len(j.Stalls) > 0:
+		h.Text = describeStalls(j.Stalls)
 	case j.Drain.InEffect():
 		h.Text = j.QMgr + " is drained"
 	case len(j.Runner.Items)+j.OmittedItems == 0:

@@ -77,6 +77,7 @@ type Judgement struct {
 	Rows        map[string]*situations.Row
 	LoweredOn   map[string][]*actions.Standing // by item
 	Jobs        map[string]*actions.Job        // by queue
+	Stalls      []*Stall                       // worst first
 
 	blocked              map[situations.Key]*actions.Blocked
 	needsPersonElsewhere map[string]bool // by queue
@@ -115,6 +116,7 @@ func Judge(f *Facts, benign map[*situations.Situation]bool) *Judgement {
 		j.needsPersonElsewhere[f.Elsewhere[i].Item] = true
 	}
 	j.judgeItems()
+	j.Stalls = Stalls(f)
 	return j
 }
 

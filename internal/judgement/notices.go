@@ -43,6 +43,7 @@ func (j *Judgement) Notices() []Notice {
 	for _, t := range j.Tripped {
 		add(true, "bad", "Too many at once", Link(t.Situation, SituationPath(t.Situation)), Plain(" opened for "+wording.Number(t.Opened)+" of "+wording.Number(t.Items)+" objects within one interval. Its actions wait for a person."))
 	}
+	out = append(out, stallNotices(j)...)
 	out = append(append(out, warningNotices(j.Warnings)...), j.drainNotices()...)
 	if silent := j.peersIn(PeerSilent); len(silent) > 0 {
 		add(true, "warn", "Silent peer", Name(describeSilence(silent)+". "+silenceEffect+" "+j.silenceRemedy(silent)))

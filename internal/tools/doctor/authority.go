@@ -10,6 +10,7 @@ import (
 	"github.com/situationd/situationd/internal/config"
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/situations"
 )
 
@@ -71,7 +72,7 @@ func (l *grantList) generic(objType, profile, name, rights, purpose string) {
 }
 
 func (l *grantList) transmissionQueues(rights, purpose string) {
-	l.generic("QUEUE", "SYSTEM.CLUSTER.TRANSMIT.**", "SYSTEM.CLUSTER.TRANSMIT.QUEUE", rights, purpose)
+	l.generic("QUEUE", xmitq.Prefix+"**", xmitq.Shared, rights, purpose)
 }
 
 // grants lists the authorities that the daemon needs beyond those that the connection has proved.
@@ -85,6 +86,7 @@ func (f *Facts) grants() []grant {
 	if f.Config.QueueManager.Connect == config.MQI {
 		f.moveGrants(l)
 	}
+	f.wayGrants(l)
 	return l.list
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/situationd/situationd/internal/protection"
 	"github.com/situationd/situationd/internal/tools/accept"
 	"github.com/situationd/situationd/internal/util/cmdline"
+	"github.com/situationd/situationd/internal/xmitq"
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/mqsc"
 	"github.com/situationd/situationd/situations"
@@ -99,9 +100,9 @@ func (x *examination) inspect(ctx context.Context, link *backend.Link, ask conne
 		}
 		rows, err := backend.Display(ctx, link, "QLOCAL", lockQueue)
 		f.NoLockQueue = err == nil && len(rows) == 0
-		if x.moves {
-			f.OwnTransmissionQueues = ownTransmissionQueues(ctx, link)
-		}
+	}
+	if q.Features().Careful && (x.moves || f.watchesTheWay()) {
+		f.OwnTransmissionQueues = ownTransmissionQueues(ctx, link)
 	}
 	x.connection(f)
 	if q.Features().Careful {
@@ -162,14 +163,12 @@ func (x *examination) sample(ctx context.Context, link *backend.Link, f *Facts) 
 
 // ownTransmissionQueues returns the queues that CLCHNAME assigns to cluster senders.
 func ownTransmissionQueues(ctx context.Context, link *backend.Link) []string {
-	rows, _ := backend.Display(ctx, link, "CLUSQMGR", "*") // the sample has reported a refusal
-	var names []string
-	for _, row := range rows {
-		if name := row["XMITQ"]; name != "" && !strings.HasPrefix(name, "SYSTEM.CLUSTER.TRANSMIT.") {
-			names = append(names, name)
-		}
+	noDetails := func(*xmitq.Queue, time.Time) xmitq.Need { return xmitq.Need{} }
+	look, err := backend.LookAtChannels(ctx, link, backend.ChannelLookOptions{Need: noDetails})
+	if err != nil {
+		return nil // the next inquiry reports a lost connection
 	}
-	return distinct(names)
+	return xmitq.UserDefined(look.Senders)
 }
 
 // loweredQueues returns the lowered queues according to the daemons' records. It ignores a refusal, which the

@@ -62,6 +62,7 @@ func Judge(r *Report, f *Facts) {
 	j.protection()
 	j.earlyMoves()
 	j.pulse()
+	j.way()
 	j.commandEvents()
 	j.configEvents()
 	j.automation()
