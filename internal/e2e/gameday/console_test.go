@@ -93,7 +93,7 @@ func (a *auditor) compareAll(ctx context.Context) {
 			a.comparePager(h, o, states[in])
 			for i := range o.Queues.Rows {
 				row := &o.Queues.Rows[i]
-				if !strings.HasPrefix(row.Queue, "PAY.") {
+				if !strings.HasPrefix(row.Queue, "PAY.") || a.cutOff.Load() {
 					continue
 				}
 				if routes[row.Queue] == nil {

@@ -9,6 +9,7 @@
 //
 // At every sample, console_test.go compares the headline and the destinations of each console with the cluster.
 //
-// Start with outages_test.go, workloads_test.go, production_test.go, hazards_test.go and reader_faults_test.go, which
+// Start with outages_test.go, workloads_test.go, production_test.go, hazards_test.go, way_test.go and
+// reader_faults_test.go, which
 // list the outages. play_test.go plays one of them, and targets_test.go compares the plays.
 package gameday

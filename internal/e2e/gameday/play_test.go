@@ -44,6 +44,7 @@ type play struct {
 
 	repositories []*member
 	gateway      *member
+	gatewayHost  *instance // the gateway with its host; nil unless it has a daemon
 	instances    []*instance
 	lan          *lan
 	sender       sender
@@ -55,6 +56,8 @@ type play struct {
 	premature int          // see expectNoChange
 	deployed  atomic.Int64 // the runs of the site's script
 	poisonous atomic.Bool  // the poison message kills its reader
+	// cutOff is set while a channel of the gateway is stopped. The instances' daemons cannot know its routes then.
+	cutOff atomic.Bool
 }
 
 func newPlay(ctx context.Context, t *testing.T, s site, c *contender, dir string) *play {
@@ -180,6 +183,7 @@ func (p *play) build() {
 	p.lan = &lan{hosts: map[string]*host{}, cut: map[*instance]bool{}}
 	grants, err := p.site.authorities()
 	p.check(err)
+	p.equipGateway(grants)
 	for n := range p.site.instances {
 		in := &instance{index: n, priority: cmp.Or(p.contender.priority, 5)}
 		if p.site.reserve && n == p.site.instances-1 {
@@ -202,12 +206,12 @@ func (p *play) build() {
 // refers to its samples. The others start after random delays.
 func (p *play) startWatchdogs(random *rand.Rand) {
 	var hosts []*host
-	for _, in := range p.instances {
+	for _, in := range p.watched() {
 		hosts = append(hosts, in.hosts...)
 	}
 	start := time.Now()
-	for _, in := range p.instances {
-		if c := p.contender; c.model != nil {
+	for _, in := range p.watched() {
+		if c := p.contender; c.model != nil && in != p.gatewayHost {
 			in.model.start(p.ctx, func(ctx context.Context) { c.model(ctx, p, in) })
 		} else if c.rules != nil {
 			rules, err := c.rules(p.site)
@@ -222,14 +226,14 @@ func (p *play) startWatchdogs(random *rand.Rand) {
 		}
 		p.wait(time.Duration(random.Int64N(int64(sampleInterval))))
 	}
-	p.wait(time.Until(start.Add(time.Duration(len(p.instances)) * sampleInterval)))
+	p.wait(time.Until(start.Add(time.Duration(len(p.watched())) * sampleInterval)))
 }
 
 func (p *play) close() {
 	p.tracer.stop()
 	p.auditor.stop()
 	p.sender.stop()
-	for _, in := range p.instances {
+	for _, in := range p.watched() {
 		in.model.stop()
 		p.stopDaemons(in)
 		<-in.lastJob

@@ -62,10 +62,14 @@ func (p *play) send(ctx context.Context) {
 	calls, s := context.WithoutCancel(ctx), &p.sender
 	next := time.Now().Add(time.Duration(s.random.Int64N(int64(p.site.every))))
 	p.check(p.gateway.session(ctx, "sender", func(conn mqengine.Conn) error {
+		options := mqi.MQOO_OUTPUT
+		if p.site.bound {
+			options |= mqi.MQOO_BIND_ON_OPEN
+		}
 		handles := make([]mqengine.Handle, p.site.queues)
 		for i := range handles {
 			var err error
-			if handles[i], _, err = conn.Open(calls, mqi.OD{ObjectName: p.site.queue(i)}, mqi.MQOO_OUTPUT); err != nil {
+			if handles[i], _, err = conn.Open(calls, mqi.OD{ObjectName: p.site.queue(i)}, options); err != nil {
 				return err
 			}
 		}

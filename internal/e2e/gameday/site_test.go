@@ -28,6 +28,10 @@ type site struct {
 
 	backout backoutKind
 
+	watchedGateway bool // the gateway has a daemon
+	bound          bool // the sender binds to one instance when it opens a queue
+	split          bool // each channel of the gateway has its own transmission queue
+
 	maxWait      time.Duration // of the rule; 0 means a minute
 	publishDelay time.Duration // until a change reaches the full repositories
 
