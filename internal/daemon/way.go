@@ -116,6 +116,9 @@ func (w *wayWatch) look(ctx context.Context, maxWait time.Duration) error {
 		return err
 	}
 	w.senders = look.Senders
+	if len(look.Refusals) > 0 { // they may be incomplete, and the warning must not come and go
+		w.senders = nil
+	}
 	w.looks++
 	report := w.tracker.Add(look)
 	w.publish(report, w.tracker.IsSure() || w.looks > 1)
