@@ -155,7 +155,7 @@ var mayImport = map[string][]string{
 	"internal/util/redact":        {},
 	"internal/util/alertlabel":    {},
 	"internal/config/ruleversion": {},
-	"internal/peers/estate":       {"internal/httpapi"},
+	"internal/peers/estate":       {"internal/httpapi", "internal/judgement"},
 	"internal/tools/consumers":    {"ibmmq", "mqengine/mqsc"},
 	"internal/tools/clusterfile":  {"ibmmq", "situations/yamlfile", "mqengine", "mqengine/mqi", "mqengine/mqsc", "mqengine/object", "mqengine/transport", "internal/util/atomicfile", "internal/util/filelock", "internal/backend/connect"},
 }

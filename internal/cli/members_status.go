@@ -11,11 +11,12 @@ import (
 
 	"github.com/situationd/situationd/internal/cli/cmdutil"
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// statusOfMembers prints one row for each chosen queue manager.
+// statusOfMembers prints the protected queues of the chosen queue managers, and one row for each of these.
 func statusOfMembers(cmd *cobra.Command, env *cmdutil.Env, which *daemonFlags, format string) error {
 	if err := which.notWithMembers(cmd, "queue", "situation", "state", "watch", "wait"); err != nil {
 		return err
@@ -25,6 +26,7 @@ func statusOfMembers(cmd *cobra.Command, env *cmdutil.Env, which *daemonFlags, f
 		return err
 	}
 	table := estate.NewTable(answers)
+	table.Site = judgement.JudgeSite(estate.SiteMembers(answers))
 	switch format {
 	case "json":
 		err = writeJSON(env.Stdout, table)
@@ -43,6 +45,7 @@ func statusOfMembers(cmd *cobra.Command, env *cmdutil.Env, which *daemonFlags, f
 func writeMembersTable(w io.Writer, table *estate.Table) error {
 	var b bytes.Buffer
 	width, _ := cmdutil.TerminalSize(w)
+	writeSite(&b, table.Site, width)
 	b.WriteString(cmdutil.Folded(table.Summary+"\n", width))
 	t := cmdutil.NewTable(cmdutil.Column{Head: "QMGR"}, cmdutil.Column{Head: "DAEMON", Least: 12}, cmdutil.Column{Head: "RULES", Spare: true},
 		cmdutil.Column{Head: "NEED YOU"}, cmdutil.Column{Head: "LOWERED"}, cmdutil.Column{Head: "NOTE", Wrap: true})

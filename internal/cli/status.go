@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"net/url"
 	"os/signal"
 	"slices"
@@ -39,8 +40,8 @@ func newStatusCommand(env *cmdutil.Env) *cobra.Command {
 		Use:   "status [--queue Q] [--situation S] [--state S] [--watch] [--wait DURATION] [--members FILE] [-o table|json|jsonl]",
 		Short: "Show which queues need attention, and what the daemon is doing",
 		Long: "status shows the daemon's current view: the problems that need an operator, the state of each rule\n" +
-			"and queue, blocked actions, holds, moves in progress and warnings. With --members it summarizes the\n" +
-			"daemons of all members. It changes nothing.",
+			"and queue, blocked actions, holds, moves in progress and warnings. With --site or --members it shows the\n" +
+			"protected queues and the daemons of all members. It changes nothing.",
 		Example: "  situationd status\n" +
 			"  situationd status --queue ORDERS --watch\n" +
 			"  situationd status --members members.yaml",
@@ -172,9 +173,26 @@ func newStatusQuery(client *daemonClient, f httpapi.StatusFilter, notes io.Write
 	return &statusQuery{client: client, query: q, notes: notes}
 }
 
-// get reads the status. If the response is too large, it repeats the request without inactive items,
-// of which there may be hundreds of thousands.
+// get reads the status, with the headline of the whole site.
 func (q *statusQuery) get(ctx context.Context) (*httpapi.Status, error) {
+	status, err := q.getOwn(ctx)
+	if err != nil {
+		return status, err
+	}
+	var site httpapi.Attention
+	switch err := q.client.get(ctx, httpapi.AttentionPath, &site); {
+	case isStatus(err, http.StatusNotFound): // releases up to 0.4.0 judge only their own queues
+	case err != nil:
+		return status, err
+	case site.Headline != "":
+		status.Attention = &site
+	}
+	return status, nil
+}
+
+// getOwn reads the daemon's status. If the response is too large, it repeats the request without inactive
+// items, of which there may be hundreds of thousands.
+func (q *statusQuery) getOwn(ctx context.Context) (*httpapi.Status, error) {
 	var status httpapi.Status
 	err := q.client.get(ctx, "/api/v1/status?"+q.query.Encode(), &status)
 	if !errors.Is(err, errTooLong) || q.query.Get("state") != "" {

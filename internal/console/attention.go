@@ -5,8 +5,10 @@ import (
 	"github.com/situationd/situationd/internal/judgement"
 )
 
-// Attention returns the overview's summary of the problems that need a person, for use in the daemon's status.
-func (c *Console) Attention() *httpapi.Attention { return c.Judgement().Attention() }
+// Attention summarizes the daemon's own problems for its status. It asks no member, because members read the status.
+func (c *Console) Attention() *httpapi.Attention {
+	return c.snapshots.judgeWithProtection(c.source.BriefFacts()).Attention()
+}
 
 // Judgement evaluates the daemon's current state. It skips the items that are known to be normal.
 func (c *Console) Judgement() *judgement.Judgement { return c.snapshots.judge(c.source.BriefFacts()) }

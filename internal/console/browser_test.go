@@ -29,6 +29,8 @@ import (
 // on a busy one.
 var browserTime = flag.Duration("browser.time", 8*time.Minute, "how long the browser test may take")
 
+var shotsFolder = flag.String("shots", "", "an absolute path of a folder for pictures of the site and of the queue page")
+
 // incident returns a daemon during a large incident. One item has a unique problem, many share another, one is
 // being handled, and a channel is retrying. Some names are long or contain markup or right-to-left text.
 func incident(t testing.TB) *fakeDaemon {
@@ -109,22 +111,32 @@ func (c *changingDaemon) more(http.ResponseWriter, *http.Request) {
 // inBrowser serves the console on a port and runs a script from testdata/browser against it.
 func inBrowser(t *testing.T, w *changingDaemon, script string, spec map[string]any) {
 	t.Helper()
+	spec["base"] = serveConsole(t, w)
+	runInBrowser(t, script, spec)
+}
+
+// serveConsole serves a console to the operator alice until the test ends, and returns its URL.
+func serveConsole(t *testing.T, w *changingDaemon) string {
+	t.Helper()
+	c := New(w, w, "", hclog.NewNullLogger())
+	var running sync.WaitGroup
+	running.Go(func() { c.Run(t.Context()) })
+	mux := http.NewServeMux()
+	mux.HandleFunc("POST /test/more", w.more)
+	server := httptest.NewServer(c.Layer(mux, func(*http.Request) (string, bool) { return "alice", true }))
+	t.Cleanup(server.Close)
+	t.Cleanup(running.Wait)
+	return server.URL
+}
+
+func runInBrowser(t *testing.T, script string, spec map[string]any) {
+	t.Helper()
 	dir := filepath.Join("testdata", "browser")
 	if _, err := os.Stat(filepath.Join(dir, "node_modules")); err != nil {
 		t.Fatalf("the tools are missing; run: make browser (%v)", err)
 	}
-	c := New(w, w, "", hclog.NewNullLogger())
 	ctx, cancel := context.WithTimeout(context.Background(), *browserTime)
 	defer cancel()
-	var running sync.WaitGroup
-	running.Go(func() { c.Run(ctx) })
-	mux := http.NewServeMux()
-	mux.HandleFunc("POST /test/more", w.more)
-	server := httptest.NewServer(c.Layer(mux, func(*http.Request) (string, bool) { return "alice", true }))
-	defer server.Close()
-	defer running.Wait()
-	defer cancel()
-	spec["base"] = server.URL
 	text, err := json.Marshal(spec)
 	if err != nil {
 		t.Fatal(err)
@@ -148,4 +160,19 @@ func TestBrowser_EveryView(t *testing.T) {
 		},
 		"sorted": []string{"/?all=queues", "/situation/NoReader"},
 	})
+}
+
+// A real browser shows the site on a member without queues, and a queue's page in several states, also on a phone.
+func TestBrowser_SiteAndQueue(t *testing.T) {
+	var pages []map[string]any
+	add := func(kind, path string, cases []pageCase) {
+		for _, c := range cases {
+			url := serveConsole(t, &changingDaemon{fakeDaemon: c.daemon}) + path
+			pages = append(pages, map[string]any{"name": kind + "-" + c.name, "url": url, "has": c.has, "lacks": c.lacks})
+		}
+	}
+	add("site", "/", siteCases(t))
+	add("site", "/", []pageCase{{name: "large", daemon: repository(t, largeSite(10)...), has: []string{"and 2 more"}}})
+	add("queue", "/queue/PAY", queueCases(t))
+	runInBrowser(t, "site.mjs", map[string]any{"dir": *shotsFolder, "pages": pages})
 }

@@ -120,8 +120,7 @@ func pageAfterChange(snap *snapshot, item string) string {
 }
 
 func (s *site) renderConfirmation(w http.ResponseWriter, r *http.Request, kind change, item string, failure error) {
-	s.snapshots.invalidate() // the page must show a change that was just made
-	snap := s.snapshots.current()
+	snap := s.snapshots.rebuild() // the page must show a change that was just made
 	q, err := kind.confirmPage(s, r, snap, item)
 	if err != nil {
 		s.failPage(w, r, errors.Join(failure, err))
@@ -341,7 +340,7 @@ func (snap *snapshot) buttons(item string, user User) []Button {
 		out = append(out, Button{"Restore…", changeURL("revert", item)})
 	}
 	if h := snap.activeHold(item); h != nil {
-		out = append(out, Button{"Release the hold…", changeURL("release", h.Name)})
+		out = append(out, Button{releaseLabel, changeURL("release", h.Name)})
 	} else {
 		out = append(out, Button{"Hold…", changeURL("hold", item)})
 	}
@@ -350,7 +349,7 @@ func (snap *snapshot) buttons(item string, user User) []Button {
 	case job != nil && job.State == actions.RunMoving:
 		out = append(out, Button{"Stop moving…", changeURL("cancel", item)})
 	case isQueue && env.CURDEPTH > 0 && len(snap.Rows[item].Clusters) > 0 && !snap.Observe && snap.CannotMove == "":
-		out = append(out, Button{"Move messages…", changeURL("redistribute", item)})
+		out = append(out, Button{moveLabel, changeURL("redistribute", item)})
 	}
 	return out
 }

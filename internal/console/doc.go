@@ -9,5 +9,6 @@
 // Text from the queue manager is never trusted as markup. Templates escape it, names are isolated from
 // the surrounding text direction, and the Content-Security-Policy forbids inline scripts and styles.
 //
-// net/http owns the goroutines of the requests. The cluster page starts one more, and waits for it.
+// net/http owns the goroutines of the requests. The cluster page starts one more, and waits for it. A page may
+// start a round of requests to the members, which all pages share; Run waits for it.
 package console

@@ -152,6 +152,7 @@ func write(w http.ResponseWriter, text []byte) error {
 
 // Run sends events to open pages and records the history, until ctx ends.
 func (c *Console) Run(ctx context.Context) {
+	defer c.rounds.Close()
 	defer c.hub.closeAll()
 	c.loadHistory()
 	defer c.saveHistory()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/tools/report"
 	"github.com/situationd/situationd/situations"
@@ -19,6 +20,9 @@ type Source interface {
 	Facts() judgement.Facts
 	// BriefFacts is a cheaper Facts. It may omit Queues, and the inactive items that are certainly normal.
 	BriefFacts() judgement.Facts
+	// Protection returns the verdicts on the watched queues. Facts and BriefFacts leave them out, because alerts and
+	// peers need none.
+	Protection() []httpapi.Protection
 	// Tests counts the rule tests that name a situation, by file.
 	Tests(situation string) []TestFile
 	// ReadJournalBackwards yields the lines of the journal backwards from until, or from the end if until is zero. It
@@ -53,6 +57,9 @@ type snapshot struct {
 
 	once      sync.Once
 	queueRows []searchableQueue // see allQueues
+
+	ownOnce sync.Once
+	own     judgement.SiteMember // see ownMember
 }
 
 func newSnapshot(j *judgement.Judgement) *snapshot {
@@ -110,9 +117,20 @@ func (cache *snapshotCache) current() *snapshot {
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 	if cache.last == nil || time.Since(cache.last.At) > snapshotTTL {
-		cache.last = newSnapshot(cache.judge(cache.source.Facts()))
+		cache.last = newSnapshot(cache.judgeWithProtection(cache.source.Facts()))
 	}
 	return cache.last
+}
+
+// rebuild returns a snapshot that is not older than the call.
+func (cache *snapshotCache) rebuild() *snapshot {
+	cache.invalidate()
+	return cache.current()
+}
+
+func (cache *snapshotCache) judgeWithProtection(f judgement.Facts) *judgement.Judgement {
+	f.Protection = cache.source.Protection()
+	return cache.judge(f)
 }
 
 func (cache *snapshotCache) judge(f judgement.Facts) *judgement.Judgement {

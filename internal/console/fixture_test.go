@@ -30,8 +30,8 @@ type fakeDaemon struct {
 	// displays holds the queue manager's answers by noun. The noun is followed by " HANDLE" for open handles.
 	displays map[string][]map[string]string
 	peer     func(path string) json.RawMessage // returns another daemon's answer
-	members  func() *estate.Table              // nil for a daemon without members
-	done     []string                          // changes that were carried out
+	members  []estate.Member
+	done     []string // changes that were carried out
 	refuse   error
 	history  *History // nil for an empty one
 }
@@ -103,12 +103,11 @@ func (w *fakeDaemon) Route(_ context.Context, q RouteQuery) (*Route, error) {
 	}, nil
 }
 
-func (w *fakeDaemon) Members(context.Context) *estate.Table {
-	if w.members == nil {
-		return nil
-	}
-	return w.members()
-}
+func (w *fakeDaemon) Members() []estate.Member { return w.members }
+
+func (*fakeDaemon) OwnReply() *estate.Reply[estate.Facts] { return nil }
+
+func (w *fakeDaemon) Protection() []httpapi.Protection { return w.facts.Protection }
 
 func (*fakeDaemon) Neighbours() []string { return nil }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers/estate"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -28,7 +29,7 @@ var assetFiles embed.FS
 type Console struct {
 	snapshots   snapshotCache
 	answers     answerCache
-	members     membersCache
+	rounds      *estate.Rounds
 	source      Source
 	operations  Operations
 	logger      hclog.Logger
@@ -42,6 +43,7 @@ type Console struct {
 // New returns a Console that stores its history in file. If file is "", the history is not stored.
 func New(source Source, operations Operations, file string, logger hclog.Logger) *Console {
 	c := &Console{source: source, operations: operations, snapshots: snapshotCache{source: source}, file: file, logger: logger, renderSlots: make(chan struct{}, maxRenders)}
+	c.rounds = estate.NewRounds(source.Members, memberOptions)
 	c.reportSlots = make(chan struct{}, maxReports)
 	c.historyPtr.Store(newHistory())
 	return c
@@ -62,6 +64,8 @@ func (c *Console) Layer(next *http.ServeMux, caller httpapi.Caller) http.Handler
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", s.serveRoot)
 	mux.HandleFunc("GET /api/v1/overview", s.asJSON(overviewView))
+	mux.HandleFunc("GET /api/v1/attention", s.siteAttention)
+	mux.HandleFunc("GET /api/v1/instances", s.instances)
 	mux.HandleFunc("GET /queue/{queue}", s.page(queueView))
 	mux.HandleFunc("GET /api/v1/queues/{queue}", s.asJSON(queueView))
 	mux.HandleFunc("GET /routing", s.page(routingView))
@@ -98,13 +102,16 @@ type view struct {
 }
 
 var overviewView = &view{
-	name: "overview", nav: "overview", params: overviewParams, defaults: query{sort: "-messages", page: 1},
+	name: "overview", nav: "overview", params: overviewParams, defaults: query{sort: "-messages", page: 1}, queriesLive: true,
 	document: func(s *site, _ *http.Request, snap *snapshot, q *query) (any, string, error) {
+		whole, askedAt := s.judgeSite(snap, q.localOnly)
+		defer s.acquireRenderSlot()()
 		recent, err := s.latestActions(snap, "", recentActionRows)
 		if err != nil {
 			return nil, "", err
 		}
-		o := snap.overview(q, recent)
+		o := snap.overview(q, recent, whole)
+		o.Site = newSiteView(whole, askedAt, q)
 		title := "situationd " + snap.QMgr
 		if n := o.Headline.NeedYou; n > 0 {
 			title = "(" + wording.Number(n) + ") " + title

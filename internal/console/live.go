@@ -25,8 +25,10 @@ type Inquirer interface {
 	Neighbours() []string
 	// Peers requests a path from all other daemons of the cluster.
 	Peers(ctx context.Context, path string) []PeerAnswer
-	// Members asks all members and peers for their state. It returns nil if there are none.
-	Members(ctx context.Context) *estate.Table
+	// Members lists all members and peers.
+	Members() []estate.Member
+	// OwnReply returns this daemon's row for the table of members, or nil if Members lists its port.
+	OwnReply() *estate.Reply[estate.Facts]
 }
 
 // ErrElsewhere is wrapped when this daemon cannot query a queue manager.

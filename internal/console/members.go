@@ -1,9 +1,9 @@
 package console
 
 import (
-	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -13,14 +13,13 @@ import (
 	"github.com/situationd/situationd/internal/peers/estate"
 )
 
-const (
-	// membersTTL is how long the table of members is cached. While a page is open, every member is queried this often.
-	membersTTL = 10 * time.Second
-	// membersTimeout limits the queries. It must be shorter than the timeout of the page's own refresh request.
-	membersTimeout = 4 * time.Second
-)
+// membersPatience is how long the cluster page waits for members. It must be shorter than the timeout of the page's own
+// refresh request.
+const membersPatience = 4 * time.Second
 
-var errNotInTime = errors.New("no answer in time for this page; situationd status --members FILE waits longer")
+// memberOptions limit the requests to members. They are lower than those of the command line, because a page is waiting.
+// The requests run at once, so that members that hang delay no others.
+var memberOptions = estate.Options{Timeout: 2 * time.Second, Parallel: 256, MaxBytes: 4 << 20}
 
 // Daemons is the table of status --members, with the time at which the daemons were asked.
 type Daemons struct {
@@ -28,27 +27,21 @@ type Daemons struct {
 	At time.Time `json:"at"`
 }
 
-// membersCache holds the newest table. Only a request for the cluster page fills it.
-type membersCache struct {
-	mu      sync.Mutex
-	daemons *Daemons
-}
-
-// current returns a recent table, or nil if the daemon has no members and no peers. The queries do not use the
-// caller's context, because other requests may be waiting for the same table.
-func (c *membersCache) current(source Inquirer) *Daemons {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.daemons != nil && time.Since(c.daemons.At) < membersTTL {
-		return c.daemons
+// daemons returns the table of members, or nil if the daemon has no members and no peers.
+func (c *Console) daemons(qmgr string) *Daemons {
+	answers, at := c.rounds.Answers(membersPatience)
+	if len(answers) == 0 {
+		return nil
 	}
-	ctx, cancel := context.WithTimeoutCause(context.Background(), membersTimeout, errNotInTime)
-	defer cancel()
-	c.daemons = nil
-	if table := source.Members(ctx); table != nil {
-		c.daemons = &Daemons{Table: *table, At: time.Now().UTC()}
+	if own := c.source.OwnReply(); own != nil {
+		i := slices.IndexFunc(answers, func(a estate.Answer[estate.Facts]) bool { return a.QMgr == qmgr })
+		if i < 0 {
+			i = len(answers)
+			answers = append(answers, estate.Answer[estate.Facts]{QMgr: qmgr})
+		}
+		answers[i].Replies = append(slices.Clone(answers[i].Replies), *own) // other pages share the replies
 	}
-	return c.daemons
+	return &Daemons{Table: *estate.NewTable(answers), At: at.UTC()}
 }
 
 // clusterDocument builds the cluster page. The table of members does not depend on the local queue manager, so
@@ -59,7 +52,7 @@ func clusterDocument(s *site, _ *http.Request, snap *snapshot, q *query) (any, s
 		asking  sync.WaitGroup
 	)
 	if !q.localOnly {
-		asking.Go(func() { daemons = s.members.current(s.source) })
+		asking.Go(func() { daemons = s.daemons(snap.QMgr) })
 	}
 	v, err := s.cluster(snap, q)
 	asking.Wait()

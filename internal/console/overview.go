@@ -9,11 +9,13 @@ import (
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
-// Overview is the first page. It shows the problems that need a person, and the latest actions.
+// Overview is the first page. It shows the site's protected queues, the problems that need a person, and the daemon's
+// latest actions.
 type Overview struct {
 	Head
 	Headline judgement.Headline `json:"headline"`
 	Counts   []GroupCount       `json:"counts"`
+	Site     *SiteView          `json:"site"`
 	Show     judgement.Group    `json:"show"` // the group that problems lists
 	Start    []Step             `json:"start_here"`
 	Problems []Problem          `json:"problems"`
@@ -23,7 +25,6 @@ type Overview struct {
 	Actions   []Action          `json:"actions"`
 	Queues    QueueList         `json:"queues"`
 	Rules     SituationList     `json:"situations"`
-	showItems int
 	// Omitted is the number of problems that do not fit on the page.
 	Omitted         int       `json:"left_out"`
 	NothingHappened bool      `json:"nothing_happened_yet"`
@@ -35,10 +36,13 @@ type Overview struct {
 	DoctorCommand string          `json:"-"`
 }
 
-// GroupCount is the number of items in a group.
+// GroupCount is the size of a group.
 type GroupCount struct {
 	Group judgement.Group `json:"group"`
-	Items int             `json:"items"`
+	// Items counts the daemon's items. A queue is one item for each rule that watches it.
+	Items int `json:"items"`
+	// Queues counts the queues of the site, each once, in its worst group.
+	Queues int `json:"queues"`
 }
 
 // Problem is one item, or several items with the same situation, state and guard.
@@ -83,16 +87,17 @@ const (
 	recentActionRows = 3 // the number of recent actions that the overview shows
 )
 
-func (snap *snapshot) overview(q *query, recent []Action) *Overview {
+func (snap *snapshot) overview(q *query, recent []Action, whole *judgement.Site) *Overview {
 	o := &Overview{Head: snap.head(q.user), Show: judgement.GroupNeedsYou, Start: []Step{}, Problems: []Problem{}, Handled: []Problem{}, Actions: recent}
 	if q.state != "" {
 		o.Show = q.state
 	} else if snap.Counts[judgement.GroupNeedsYou] == 0 && slices.ContainsFunc(snap.Items, func(it *judgement.Item) bool { return it.Group == judgement.GroupPending && it.Waiting > 0 }) {
 		o.Show = judgement.GroupPending // the headline counts their waiting messages, so list them
 	}
+	queues := whole.CountQueues(snap.Judgement)
 	for _, g := range judgement.Groups {
-		if g != judgement.GroupObserved || snap.Counts[g] > 0 {
-			o.Counts = append(o.Counts, GroupCount{g, snap.Counts[g]})
+		if g != judgement.GroupObserved || snap.Counts[g]+queues[g] > 0 {
+			o.Counts = append(o.Counts, GroupCount{g, snap.Counts[g], queues[g]})
 		}
 	}
 	o.Counts[0].Items += len(snap.Elsewhere)              // problems on other queue managers also count as "need you"
@@ -102,18 +107,24 @@ func (snap *snapshot) overview(q *query, recent []Action) *Overview {
 			o.Handled, _ = snap.problems(judgement.GroupHandled)
 		}
 	}
-	o.showItems, o.Start = snap.Counts[o.Show], snap.firstSteps()
-	o.Headline = snap.Headline()
+	o.Start = snap.firstSteps()
+	o.Headline = whole.HeadlineOn(snap.Judgement)
 	o.Elsewhere = append([]httpapi.Concern{}, snap.Elsewhere[:min(len(snap.Elsewhere), judgement.MaxConcerns)]...)
 	o.Queues = snap.queues(q)
 	o.Rules = snap.situations(q)
-	o.NothingHappened = len(recent) == 0 && o.Headline.NeedYou+snap.Counts[judgement.GroupHandled] == 0 && !snap.Runner.SampledAt.IsZero() &&
-		!slices.ContainsFunc(snap.Peers, func(p judgement.Peer) bool { return p.State != judgement.PeerObserves }) // the page then suggests stopping a reader as a test, which is unsafe if a peer may act
+	o.NothingHappened = len(recent) == 0 && snap.isQuiet() && whole.IsCalm() // the page then suggests stopping a reader as a test
 	o.DoctorCommand = snap.DoctorCommand()
 	o.Unwatched = snap.unwatched()
 	o.Warnings = append([]httpapi.Warning{}, snap.Warnings...)
 	o.Missing = slices.DeleteFunc(append([]httpapi.Check{}, snap.Checks...), func(c httpapi.Check) bool { return c.State != "missing" })
 	return o
+}
+
+// isQuiet reports whether the daemon samples, has no open problem, and misses no peer that might act.
+func (snap *snapshot) isQuiet() bool {
+	missesPeer := slices.ContainsFunc(snap.Peers, func(p judgement.Peer) bool { return p.State != judgement.PeerObserves })
+	hasProblem := snap.NeedYou()+snap.Counts[judgement.GroupHandled] > 0
+	return !snap.Runner.SampledAt.IsZero() && !hasProblem && !missesPeer
 }
 
 // problems lists the items of a group, and merges similar items into one row. omitted is the number of

@@ -19,29 +19,14 @@ var groupLabels = map[judgement.Group][2]string{
 
 // Word returns the group's label in the row of counts.
 func (c GroupCount) Word() string {
-	if c.Group == judgement.GroupNeedsYou && c.Items == 1 {
-		return "needs you"
+	if c.Group == judgement.GroupNeedsYou { // the first counter names the unit
+		return wording.Agree(c.Queues, "queue needs you", "queues need you")
 	}
 	return groupLabels[c.Group][0]
 }
 
 // ShowTitle returns the heading of the list of problems.
 func (o *Overview) ShowTitle() string { return groupLabels[o.Show][1] }
-
-// ShowItems returns the number of items in the list of problems.
-func (o *Overview) ShowItems() int { return o.showItems }
-
-// HandledItems returns the number of handled problems.
-func (o *Overview) HandledItems() int { return o.items(judgement.GroupHandled) }
-
-func (o *Overview) items(g judgement.Group) int {
-	for _, c := range o.Counts {
-		if c.Group == g {
-			return c.Items
-		}
-	}
-	return 0
-}
 
 // column is the header of a sortable column.
 type column struct {

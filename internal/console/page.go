@@ -25,7 +25,7 @@ var pageFiles embed.FS
 // sets are parsed at first use, so that other commands start faster.
 var templates = sync.OnceValue(func() map[string]*template.Template {
 	sets := map[string]*template.Template{}
-	frame := template.Must(template.ParseFS(pageFiles, "pages/frame.html", "pages/parts.html"))
+	frame := template.Must(template.ParseFS(pageFiles, "pages/frame.html", "pages/parts.html", "pages/site.html"))
 	views, err := pageFiles.ReadDir("pages/views")
 	if err != nil {
 		panic(err)

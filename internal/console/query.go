@@ -80,8 +80,8 @@ func sortParam[T any](columns map[string]func(x, y *T) int) param {
 
 // overviewParams are the parameters of the overview.
 var overviewParams = map[string]param{
-	"state": stateParam, "q": findParam, "page": pageParam, "sort": sortParam(queueSorts),
-	"all":     func(q *query, v string) error { return parseChoice("all", v, &q.all, "queues", "situations") },
+	"state": stateParam, "q": findParam, "page": pageParam, "sort": sortParam(queueSorts), "first_hand": firstHandParam,
+	"all":     func(q *query, v string) error { return parseChoice("all", v, &q.all, "site", "queues", "situations") },
 	"watched": func(q *query, v string) error { return parseChoice("watched", v, &q.watched, "no") },
 }
 

@@ -19,13 +19,15 @@ import (
 // QueueView is a queue with all its instances.
 type QueueView struct {
 	Head
-	Queue       string          `json:"queue"`
-	Descr       string          `json:"description"`
-	Clusters    []string        `json:"clusters"`
-	State       judgement.State `json:"state"`
-	Problem     judgement.Text  `json:"problem"`
-	ActionTaken judgement.Text  `json:"did"`
-	Advice      judgement.Text  `json:"helps"`
+	Queue    string          `json:"queue"`
+	Descr    string          `json:"description"`
+	Clusters []string        `json:"clusters"`
+	State    judgement.State `json:"state"`
+	// Summary is one short sentence. Problem, did and helps give the details.
+	Summary     string         `json:"summary"`
+	Problem     judgement.Text `json:"problem"`
+	ActionTaken judgement.Text `json:"did"`
+	Advice      judgement.Text `json:"helps"`
 	// Instances lists all instances, each with its source: own, peer (another daemon) or repository. A
 	// repository reports neither readers nor depths. Unknown values are null.
 	Instances []Instance `json:"instances"`
@@ -40,8 +42,14 @@ type QueueView struct {
 	AppsKnown bool     `json:"applications_known"`
 	Hold      *HoldRow `json:"hold"`
 	// Past is the history of the instances. It is null if the request has first_hand=yes.
-	Past    *QueuePast `json:"history"`
-	Buttons []Button   `json:"-"`
+	Past *QueuePast `json:"history"`
+	// Watchers lists the local rules that watch the queue.
+	Watchers []judgement.QueueRule `json:"watched_by"`
+
+	SummaryClass string   `json:"-"`
+	Buttons      []Button `json:"-"`
+	FirstHelps   bool     `json:"-"` // the first button is the one that helps
+	OnlyObserved bool     `json:"-"` // the local problem is under a rule that only observes
 }
 
 // Instance is one instance of a queue.
@@ -118,17 +126,17 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 	if row == nil {
 		return nil, notFound("%s has no queue %s; names are case-sensitive", snap.QMgr, name)
 	}
-	v := &QueueView{Head: snap.head(q.user), Queue: name, Clusters: row.Clusters, Destinations: []Way{}, Applications: []Application{}, Hold: snap.activeHold(name), Buttons: snap.buttons(name, q.user)}
+	v := &QueueView{Head: snap.head(q.user), Queue: name, Clusters: row.Clusters, Destinations: []Way{}, Applications: []Application{}, Hold: snap.activeHold(name)}
 	if v.Clusters == nil {
 		v.Clusters = []string{}
 	}
 	v.Descr, _ = valueOf(row, "DESCR").(string)
 	if items := snap.Find(func(it *judgement.Item) bool { return it.Key.Queue == name }); len(items) > 0 {
 		v.State = items[0].State
-		if v.State != judgement.StateNormal {
-			v.Problem, v.ActionTaken, v.Advice = snap.Problem(items[0]), snap.Response(items[0]), snap.Advice(items[0])
-		}
+		v.OnlyObserved = items[0].Group == judgement.GroupObserved
 	}
+	whole, _ := s.judgeSite(snap, q.localOnly || len(row.Clusters) == 0)
+	v.addBrief(snap, whole.BriefOn(snap.Judgement, name))
 	v.Instances = snap.instances(row, v.State)
 	v.Instances[0].Lowerings = s.history().loweringsOf(name)
 	if job := snap.Jobs[name]; job != nil && job.Moved+job.Remaining > 0 {
@@ -137,7 +145,6 @@ func (s *site) queue(snap *snapshot, q *query, name string) (*QueueView, error) 
 	v.Applications, v.AppsKnown = s.applications(snap, row)
 	v.Instances[0].countOwnHandles(v.Applications)
 	v.State = snap.QueueState(v.Queue, v.State)
-	v.addElsewhere(snap.Elsewhere)
 	v.Flow, v.LastReaders = snap.FlowOf(row), []InstanceReader{}
 	if r := snap.LastReaderOf(name); r != nil {
 		v.LastReaders = append(v.LastReaders, InstanceReader{snap.QMgr, *r})
@@ -406,15 +413,10 @@ func (v *QueueView) HasServiceStates() bool {
 	return slices.ContainsFunc(v.Instances, func(in Instance) bool { return in.ServiceState != "" })
 }
 
-// addElsewhere adds the other instances that need a person to the top of a queue's page.
-func (v *QueueView) addElsewhere(concerns []httpapi.Concern) {
-	for i := range concerns {
-		if concerns[i].Item != v.Queue {
-			continue
-		}
-		if len(v.Problem) > 0 {
-			v.Problem = append(v.Problem, judgement.Plain(" "))
-		}
-		v.Problem = append(v.Problem, judgement.Name(concerns[i].Problem))
-	}
+// addBrief fills in the top of the page.
+func (v *QueueView) addBrief(snap *snapshot, b judgement.QueueBrief) {
+	v.Summary, v.SummaryClass = b.Summary, b.Class()
+	v.Problem, v.ActionTaken, v.Advice = b.Problem, b.Did, b.Helps
+	v.Buttons, v.FirstHelps = queueButtons(snap, v.Queue, b.Step, v.User)
+	v.Watchers = judgement.RulesOf(snap.Judgement, v.Queue)
 }

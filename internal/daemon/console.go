@@ -6,6 +6,7 @@ import (
 	"github.com/situationd/situationd/actions"
 	"github.com/situationd/situationd/actions/journal"
 	"github.com/situationd/situationd/internal/console"
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/situations"
 )
@@ -43,6 +44,12 @@ func (s consoleSource) BriefFacts() judgement.Facts {
 	f := s.factsWith(runner, engine)
 	f.OmittedItems = omitted
 	return f
+}
+
+// Protection returns the verdicts on all watched queues.
+func (s consoleSource) Protection() []httpapi.Protection {
+	d := s.daemon
+	return d.checks.protector.current(nil, d.settledItems(d.engine.Snapshot().Items))
 }
 
 // factsWith adds the state of the other parts to that of the runner and the engine.

@@ -2,14 +2,20 @@ package httpapi
 
 // Attention summarizes whether a person needs to intervene. The console's headline shows the same summary.
 type Attention struct {
-	// Good is set only if no problem needs a person, no message waits on an unserved instance, and nothing is unknown.
-	Good     bool   `json:"good"`
+	// Good is set only if no problem needs a person, no message waits on an unserved instance, every acting rule can
+	// work, and nothing is unknown.
+	Good bool `json:"good"`
+	// Idle is set if the only reason against Good is that no rule watches anything.
+	Idle     bool   `json:"idle,omitempty"`
 	Headline string `json:"headline"`
 	More     string `json:"more"`
 	// NeedYou counts the problems of this queue manager and its daemon that need a person.
 	NeedYou int `json:"need_you"`
-	// Elsewhere counts the other instances of this queue manager's queues that need a person.
+	// Elsewhere counts the other instances of this queue manager's queues that need a person. In
+	// /api/v1/attention it counts the problems of all other members.
 	Elsewhere int `json:"elsewhere"`
+	// DrainedPeers lists the peers that were drained before they stopped answering.
+	DrainedPeers []string `json:"drained_peers,omitempty"`
 	// Problems lists up to 50 of these problems, local ones first.
 	Problems []Concern `json:"problems"`
 }

@@ -15,8 +15,8 @@ const MaxConcerns = 50
 func (j *Judgement) Attention() *httpapi.Attention {
 	h := j.Headline()
 	out := &httpapi.Attention{
-		Good: h.Good, Headline: h.Text, More: h.More, NeedYou: h.NeedYou - len(j.Elsewhere), Elsewhere: len(j.Elsewhere),
-		Problems: []httpapi.Concern{},
+		Good: h.Good, Idle: h.Idle, Headline: h.Text, More: h.More, NeedYou: h.NeedYou - len(j.Elsewhere), Elsewhere: len(j.Elsewhere),
+		Problems: []httpapi.Concern{}, DrainedPeers: j.peersIn(PeerDrained),
 	}
 	for _, n := range j.Notices() {
 		if n.NeedsYou {

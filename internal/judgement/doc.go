@@ -7,6 +7,9 @@
 // Alertmanagers. problem.go, response.go and remedy.go build the three sentences about an item. stalls.go judges
 // the messages that wait for cluster channels.
 //
+// JudgeSite combines the reports of all members into the table of the site: instances.go has one daemon's report,
+// site_queues.go the rows, and site_headline.go the conclusion. queue_brief.go has the top of a queue's page.
+//
 // Package protection answers a different question: what would happen if a reader failed now?
 //
 // The package is pure.

@@ -48,6 +48,8 @@ type Facts struct {
 	// daemon cannot work.
 	Warnings []httpapi.Warning
 	Checks   []httpapi.Check
+	// Protection has the verdicts on the watched queues. Only the headline and the table of the site need it.
+	Protection []httpapi.Protection
 
 	// Sample is the last successful sample, or nil.
 	Sample *situations.Observation

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/situationd/situationd/internal/httpapi"
 	"github.com/situationd/situationd/internal/util/cmdline"
 	"github.com/situationd/situationd/internal/util/wording"
 	"github.com/situationd/situationd/situations"
@@ -13,12 +14,17 @@ import (
 
 // Headline states whether anything needs a person.
 type Headline struct {
-	// Good is set only if no problem needs a person, no message waits on an unserved instance, and nothing is unknown.
+	// Good is set only if no problem needs a person, no message waits on an unserved instance, every acting rule can
+	// work, and nothing is unknown.
 	Good bool   `json:"good"`
 	Text string `json:"text"`
 	More string `json:"more"`
 	// NeedYou counts the problems that need a person: items, notices, and other instances of the queues.
 	NeedYou int `json:"need_you"`
+	// Idle is set if the only reason against Good is that no rule watches anything.
+	Idle bool `json:"idle,omitempty"`
+	// Unprotected is set if the only reason against Good is that an acting rule cannot work.
+	Unprotected bool `json:"unprotected,omitempty"`
 }
 
 // Class returns the CSS class of the headline.
@@ -62,7 +68,7 @@ func (j *Judgement) Headline() Headline {
 		h.Text, h.More = j.QMgr+" does not answer", "The data below is from the last successful sample."
 		return h
 	case h.NeedYou > 0:
-		h.Text = wording.NumberOf(h.NeedYou, "problem") + wording.Agree(h.NeedYou, " needs you", " need you")
+		h.Text = describeNeed(h.NeedYou)
 	case waiting > 0:
 		h.Text = wording.NumberOf(waiting, "message") + wording.Agree(waiting, " waits", " wait") + " for a reader"
 		h.More = "situationd is still checking or moving them."
@@ -76,6 +82,7 @@ func (j *Judgement) Headline() Headline {
 		h.Text = j.QMgr + " is drained"
 	case len(j.Runner.Items)+j.OmittedItems == 0:
 		h.Text, h.More = "Nothing is watched", "No rule matches anything on "+j.QMgr+"."
+		h.Idle = len(missingChecks(j.Checks)) == 0
 		if j.HasPeers {
 			if absent := j.absentQueues(); len(absent) > 0 {
 				h.More += " It has rules for " + wording.List(absent, 5) + ", but no instance."
@@ -85,6 +92,10 @@ func (j *Judgement) Headline() Headline {
 		return h
 	case doubt != "":
 		h.Text = doubt
+	case len(unprotectedQueues(&j.Facts)) > 0:
+		return unprotectedHeadline(j)
+	case len(missingChecks(j.Checks)) > 0:
+		h.Text = "situationd lacks a requirement"
 	default:
 		h.Good, h.Text = true, "Nothing needs you"
 	}
@@ -93,6 +104,25 @@ func (j *Judgement) Headline() Headline {
 		h.More = "situationd has watched " + j.QMgr + " for " + wording.Duration(j.At.Sub(j.Started)) + "."
 	}
 	return h
+}
+
+// unprotectedHeadline names the queues whose acting rules cannot work, with the reason of the first.
+func unprotectedHeadline(j *Judgement) Headline {
+	queues := unprotectedQueues(&j.Facts)
+	names := make([]string, len(queues))
+	for i, p := range queues {
+		names[i] = p.Queue
+	}
+	more := otherCounts(j, 0)
+	if gap := mainGap(queues[0]); gap != nil {
+		more = slices.Insert(more, 0, "The rule of "+names[0]+" cannot work: "+gap.Text+".")
+	}
+	return Headline{Text: describeUnprotected(names), More: strings.Join(more, " "), Unprotected: true}
+}
+
+// missingChecks returns the requirements without which the daemon cannot work.
+func missingChecks(checks []httpapi.Check) []httpapi.Check {
+	return slices.DeleteFunc(slices.Clone(checks), func(c httpapi.Check) bool { return c.State != "missing" })
 }
 
 // absentQueues returns the queues that rules name and this queue manager lacks.

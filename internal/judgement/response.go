@@ -105,10 +105,11 @@ func MoveRemarks(s *situations.Situation) []string {
 	var out []string
 	for i := range s.Actions {
 		if s.Actions[i].Early && s.Quick {
-			out = append(out, "messages move as soon as a steady reader has left")
+			out = append(out, "with early, messages move as soon as a steady reader has left, not after half of max_wait")
 		}
 		if s.Actions[i].BackedOutOnce {
-			out = append(out, "a backed-out message moves one hop, after half of max_wait, if the daemons of all other instances answer and none is unserved")
+			out = append(out, "with backed_out: once, a backed-out message moves to another instance after half of max_wait, but not a second time; "+
+				"it stays while another instance is unserved, or its daemon is silent")
 		}
 	}
 	return out

@@ -221,6 +221,9 @@ func (a *auditor) namesAbsentPeer(h *host, text string, states map[*instance]tru
 // admitsDoubt reports whether an overview states that the daemon is unsure: the queue manager of a silent peer may
 // still be running, or a reader may poll between samples.
 func admitsDoubt(o *console.Overview) bool {
+	if o.Headline.Unprotected { // healthy readers do not contradict it: another instance may still be lowered
+		return true
+	}
 	if o.Headline.NeedYou == 1 && len(o.Notices) > 0 && strings.Contains(o.Notices[0].Text.String(), "if the queue manager is down") {
 		return true
 	}
@@ -264,14 +267,14 @@ func wrongDestinations(f *judgement.Flow, actual []string, connected bool) (stat
 	return statements
 }
 
-// overview returns the first page of the host's console, or nil if no daemon runs.
+// overview returns the first page of the host's console with the daemon's own headline, or nil if no daemon runs.
 func (h *host) overview() *console.Overview {
 	handler := h.handler.Load()
 	if handler == nil {
 		return nil
 	}
 	rec := httptest.NewRecorder()
-	(*handler).ServeHTTP(rec, httptest.NewRequest(http.MethodGet, "/api/v1/overview", http.NoBody))
+	(*handler).ServeHTTP(rec, httptest.NewRequest(http.MethodGet, "/api/v1/overview?first_hand=yes", http.NoBody))
 	var o console.Overview
 	if err := json.Unmarshal(rec.Body.Bytes(), &o); err != nil || rec.Code != http.StatusOK {
 		o.Headline.Text = fmt.Sprintf("status %d: %v", rec.Code, err)

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/util/wording"
 )
 
 // maxText limits the length, in characters, of a member's text that is quoted in an error or a note.
@@ -119,9 +120,21 @@ func (d *Daemon) Post(ctx context.Context, path string, request, value any) erro
 }
 
 func (d *Daemon) call(ctx context.Context, method, path string, request io.Reader, value any) error {
-	req, err := http.NewRequestWithContext(ctx, method, d.URL+path, request)
+	body, err := d.fetch(ctx, method, path, request)
 	if err != nil {
 		return err
+	}
+	if err := json.Unmarshal(body, value); err != nil {
+		return fmt.Errorf("the answer is not that of a daemon: %s", clip(err.Error()))
+	}
+	return nil
+}
+
+// fetch returns the body of a successful response.
+func (d *Daemon) fetch(ctx context.Context, method, path string, request io.Reader) ([]byte, error) {
+	req, err := http.NewRequestWithContext(ctx, method, d.URL+path, request)
+	if err != nil {
+		return nil, err
 	}
 	client := *d.HTTP
 	client.Timeout = 0 // ctx sets the deadline
@@ -131,24 +144,21 @@ func (d *Daemon) call(ctx context.Context, method, path string, request io.Reade
 	}
 	response, err := client.Do(req)
 	if err != nil {
-		return transportError(ctx, err)
+		return nil, transportError(ctx, err)
 	}
 	defer response.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(response.Body, d.maxBytes+1))
 	switch {
 	case err != nil:
-		return transportError(ctx, err)
+		return nil, transportError(ctx, err)
 	case int64(len(body)) > d.maxBytes:
-		return fmt.Errorf("the answer is longer than %d MiB", d.maxBytes>>20)
+		return nil, fmt.Errorf("the answer is longer than %d MiB", d.maxBytes>>20)
 	case response.StatusCode != http.StatusOK:
-		return &StatusError{Code: response.StatusCode, Text: refusalText(response, body)}
+		return nil, &StatusError{Code: response.StatusCode, Text: refusalText(response, body)}
 	case httpapi.IsWebPage(body):
-		return errors.New("the answer is a web page, not that of a daemon")
+		return nil, errors.New("the answer is a web page, not that of a daemon")
 	}
-	if err := json.Unmarshal(body, value); err != nil {
-		return fmt.Errorf("the answer is not that of a daemon: %s", clip(err.Error()))
-	}
-	return nil
+	return body, nil
 }
 
 // identify reads the daemon's status, and checks the name of its queue manager. An empty qmgr matches any name.
@@ -214,12 +224,4 @@ func transportError(ctx context.Context, err error) error {
 }
 
 // clip truncates text to maxText characters.
-func clip(text string) string {
-	n := 0
-	for i := range text {
-		if n++; n > maxText {
-			return text[:i] + "…"
-		}
-	}
-	return text
-}
+func clip(text string) string { return wording.Clip(text, maxText) }

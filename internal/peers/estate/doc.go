@@ -6,10 +6,12 @@
 // manager, never receives the request itself. A highly available queue manager has several daemons: Ask
 // queries all of them, and Answer picks the best informed one.
 //
-// NewTable does no I/O. It turns the results of ReadFacts into the table for status --members and the console.
+// NewTable and SiteMembers do no I/O. They turn the results of ReadFacts into the table of members, and into the
+// input for the table of the site, which package judgement decides. Rounds shares these results among open pages.
 //
 // Text from a member is untrusted. This package truncates error messages, and callers must escape them for
 // the terminal or for HTML.
 //
-// Ask starts one goroutine for each daemon that it queries, and waits for them.
+// Ask starts one goroutine for each daemon that it queries, and waits for them. A round of Rounds may outlast the
+// call that began it; Close waits for it.
 package estate

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/util/redact"
 	"github.com/situationd/situationd/internal/util/wording"
 )
@@ -96,6 +97,9 @@ func newRow(a *Answer[Facts]) Row {
 		r.note("%s", d.Summary())
 	}
 	r.addFacts(&best.Value)
+	if queues := judgement.UnprotectedOn(new(siteMember(a))); len(queues) > 0 {
+		r.note("unprotected: %s", wording.List(queues, 3))
+	}
 	r.noteDaemons(a, best)
 	r.noteHolds()
 	return r

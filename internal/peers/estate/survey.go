@@ -14,6 +14,10 @@ type Facts struct {
 	// Attention lists the problems that need a person.
 	Attention *httpapi.Attention
 	Lowered   []httpapi.LoweredItem
+	// Instances is the daemon's share of the table of the site. Earlier is set if its release reports none, so that the
+	// share is derived from other answers.
+	Instances []httpapi.GuardedInstance
+	Earlier   bool
 }
 
 // ReadFacts is a Request that fetches a daemon's Facts, for NewTable.
@@ -24,10 +28,13 @@ func ReadFacts(ctx context.Context, d *Daemon) (f Facts, err error) {
 	if f.Lowered, err = ReadLowered(ctx, d); err != nil && !IsStatus(err, http.StatusNotFound) && !errors.Is(err, errNoList) {
 		return f, err
 	}
-	if f.Attention = d.Status.Attention; f.Attention != nil {
-		return f, nil
+	f.Attention = d.Status.Attention
+	if f.Attention == nil {
+		if f.Attention, err = attentionFromOverview(ctx, d); err != nil {
+			return f, err
+		}
 	}
-	f.Attention, err = attentionFromOverview(ctx, d)
+	err = readInstances(ctx, d, &f)
 	return f, err
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
 	"github.com/situationd/situationd/internal/util/wording"
 )
 
@@ -23,6 +24,8 @@ type Table struct {
 	Revisions int `json:"revisions"`
 	// Members is sorted worst first: unreachable queue managers at the top, normal ones at the end.
 	Members []Row `json:"members"`
+	// Site has the protected queues of all members. Only the command status sets it.
+	Site *judgement.Site `json:"site,omitempty"`
 }
 
 // NewTable builds the table from the answers to ReadFacts.

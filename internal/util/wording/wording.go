@@ -27,3 +27,15 @@ func Agree(n int, one, many string) string {
 	}
 	return many
 }
+
+// Clip shortens a text to at most the given number of characters, followed by an ellipsis.
+func Clip(text string, most int) string {
+	n := 0
+	for i := range text {
+		if n == most {
+			return text[:i] + "…"
+		}
+		n++
+	}
+	return text
+}

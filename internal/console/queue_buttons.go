@@ -1,0 +1,58 @@
+package console
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/situations"
+)
+
+const (
+	moveLabel    = "Move messages…"
+	releaseLabel = "Release the hold…"
+)
+
+// queueButtons returns the buttons of a queue's page. If one helps, it is the first, and helps is set. Otherwise the
+// first one changes nothing.
+func queueButtons(snap *snapshot, queue string, step judgement.Step, user User) (buttons []Button, helps bool) {
+	changes := snap.buttons(queue, user)
+	routing := Button{"Explain routing", "routing?queue=" + url.QueryEscape(queue)}
+	if step.Kind == judgement.StepChange && !user.Operator {
+		step.Kind = judgement.StepReaders
+	}
+	first := helpfulButton(snap.QMgr, queue, step)
+	if first.To == "" {
+		return slices.Concat([]Button{routing}, changes), false
+	}
+	changes = slices.DeleteFunc(changes, func(b Button) bool { return b.Text == first.Text })
+	return slices.Concat([]Button{first}, changes, []Button{routing}), true
+}
+
+// helpfulButton returns the button of a step. It has no address if there is none.
+func helpfulButton(qmgr, queue string, step judgement.Step) Button {
+	switch step.Kind {
+	case judgement.StepChange:
+		return Button{changeLabel(step.To), step.To}
+	case judgement.StepReaders:
+		return Button{"Show the readers", judgement.QueuePath(queue) + "#apps"}
+	case judgement.StepCause:
+		return Button{"Show the cause", judgement.ItemPath(situations.Key{QMgr: qmgr, Queue: queue})}
+	case judgement.StepElsewhere:
+		return Button{"Open the console of " + step.At.QMgr, addressAt(step.At, step.To)}
+	case judgement.StepNone:
+	}
+	return Button{}
+}
+
+// changeLabel returns the label of the button for a change that advice links to.
+func changeLabel(to string) string {
+	switch {
+	case strings.HasPrefix(to, "change/redistribute"):
+		return moveLabel
+	case strings.HasPrefix(to, "change/release?situation="):
+		return "Continue the actions…"
+	}
+	return releaseLabel
+}

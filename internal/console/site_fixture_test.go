@@ -1,0 +1,227 @@
+package console
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/situationd/situationd/actions"
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/situations"
+)
+
+// mockMember answers as the daemon of another member. It is an http.RoundTripper, so it needs no network.
+type mockMember struct {
+	status    httpapi.Status
+	instances []httpapi.GuardedInstance
+	lowered   []httpapi.LoweredItem
+	// metrics is set for a daemon of release 0.4.0, which has no route for its instances.
+	metrics  string
+	hangs    bool
+	refuses  bool
+	requests atomic.Int32
+}
+
+func (m *mockMember) RoundTrip(r *http.Request) (*http.Response, error) {
+	m.requests.Add(1)
+	w := httptest.NewRecorder()
+	var answer any
+	switch path := r.URL.Path; {
+	case m.hangs:
+		<-r.Context().Done()
+		return nil, r.Context().Err()
+	case m.refuses:
+		return nil, fmt.Errorf("connection refused")
+	case path == "/api/v1/status":
+		answer = m.status
+	case path == "/api/v1/lowered":
+		answer = httpapi.Lowered{Lowered: append([]httpapi.LoweredItem{}, m.lowered...)}
+	case path == httpapi.InstancesPath && m.metrics == "":
+		answer = httpapi.Instances{Instances: append([]httpapi.GuardedInstance{}, m.instances...)}
+	case path == "/metrics":
+		fmt.Fprint(w, m.metrics)
+		return w.Result(), nil
+	default:
+		w.WriteHeader(http.StatusNotFound)
+	}
+	err := json.NewEncoder(w).Encode(answer)
+	return w.Result(), err
+}
+
+// memberOf returns a mock that answers as a fake daemon does.
+func memberOf(w *fakeDaemon) *mockMember {
+	own := judgement.OwnMember(judgement.Judge(&w.facts, nil))
+	return &mockMember{status: httpapi.Status{QMgr: own.QMgr, Ready: true, Attention: own.Attention, Drained: own.Drained}, instances: own.Instances}
+}
+
+// repository returns the daemon of FR1, a member without queues, in a site with the given members.
+func repository(t testing.TB, members ...*mockMember) *fakeDaemon {
+	t.Helper()
+	w := newFakeDaemon(t, "version: 1\nsituations: []")
+	w.facts.QMgr, w.facts.HasPeers = "FR1", true
+	w.join(members...)
+	return w
+}
+
+func (w *fakeDaemon) join(members ...*mockMember) {
+	for _, m := range members {
+		endpoint := estate.Endpoint{URL: "https://" + strings.ToLower(m.status.QMgr) + ".example.com:9420", HTTP: &http.Client{Transport: m}}
+		w.members = append(w.members, estate.Member{QMgr: m.status.QMgr, Endpoints: []estate.Endpoint{endpoint}})
+	}
+}
+
+// shop returns the daemon of a member whose queues ORDERS, PAY and STOCK are served and protected. others have
+// instances too. keys is YAML to append to the rule of PAY.
+func shop(t testing.TB, qmgr, keys string, others ...string) *fakeDaemon {
+	t.Helper()
+	w := newFakeDaemon(t, `version: 2
+situations:
+  - availability: {queue: ORDERS, by: priority, max_wait: 30s, redistribute: true}
+  - availability: {queue: PAY, by: priority, max_wait: 1m`+keys+`}
+  - availability: {queue: STOCK, by: priority, max_wait: 5m, redistribute: true}
+`)
+	w.facts.QMgr = qmgr
+	for i, name := range []string{"ORDERS", "PAY", "STOCK"} {
+		w.queue(name, func(a *situations.Attributes) { a.CURDEPTH, a.CLWLPRTY, a.CLWLUSEQ = 3*i, 5, "ANY" }, others...)
+		row := &w.facts.Sample.Rows[i]
+		row.Instances[0].QMgr = qmgr
+		for k := range row.Instances {
+			row.Instances[k].ClwlPrty = 5
+			if k > 0 {
+				row.Instances[k].Peer = situations.PeerReport{Known: true, ServiceReport: situations.ServiceReport{Service: situations.ServiceServed}}
+			}
+		}
+		w.facts.Protection = append(w.facts.Protection, httpapi.Protection{Queue: name, State: "protected"})
+	}
+	w.judge()
+	for i := range w.facts.Runner.Items {
+		it := &w.facts.Runner.Items[i]
+		it.Verdict, it.Phase, it.Wait = situations.False, situations.Inactive, time.Duration(i)*time.Second
+		it.Service.State = situations.StateKeepsUp
+	}
+	return w
+}
+
+// loseReader makes PAY unserved and lowered, with messages of which the oldest has the given age.
+func (w *fakeDaemon) loseReader(depth int, wait time.Duration) *fakeDaemon {
+	row, it := &w.facts.Sample.Rows[1], &w.facts.Runner.Items[1]
+	env, _ := judgement.EnvOf(row)
+	env.IPPROCS, env.CURDEPTH, env.CLWLPRTY, env.MSGAGE = 0, depth, 0, int(wait.Seconds())
+	row.Env, row.Instances[0].ClwlPrty = env, 0
+	it.Verdict, it.Phase, it.Opened, it.Wait = situations.True, situations.Open, w.facts.At.Add(-3*time.Minute), wait
+	it.Values, it.Reason, it.Service.State = map[string]any{"IPPROCS": 0}, "no application has the queue open for input", situations.StateUnserved
+	target := actions.Target{QMgr: w.facts.QMgr, Queue: "PAY"}
+	w.facts.Lowered = []actions.Standing{{Claimed: true, Out: actions.Out{Target: target, Attr: "CLWLPRTY", Before: "5", After: "0", Action: "priority 0", At: it.Opened}}}
+	return w
+}
+
+// earlierMember answers as a daemon of release 0.4.0 on which messages of PAY are late.
+func earlierMember(t testing.TB, qmgr string) *mockMember {
+	t.Helper()
+	m := &mockMember{
+		lowered: []httpapi.LoweredItem{{Queue: "PAY", Attribute: "CLWLPRTY", Back: "clear"}},
+		metrics: strings.ReplaceAll(`# TYPE situationd_queue_wait_seconds gauge
+situationd_queue_wait_seconds{qmgr="QM",queue="ORDERS"} 4
+situationd_queue_wait_seconds{qmgr="QM",queue="PAY"} 95
+`, "QM", qmgr),
+	}
+	err := json.Unmarshal([]byte(strings.ReplaceAll(`{"qmgr":"QM","ready":true,
+"attention":{"good":false,"headline":"1 problem needs you","need_you":1,"problems":[{"qmgr":"QM","item":"PAY","note":"12 messages stranded (no rule moves them)",
+ "problem":"Messages are late. No application reads the instance on QM. 12 messages wait.","did":"Lowered the priority to 0.","helps":"Start the reader on QM."}]},
+"protection":[{"queue":"ORDERS","state":"protected"},{"queue":"PAY","state":"protected"}],
+"items":[{"situation":"PAY.idle","queue":"PAY","state":"open","verdict":"true","service_state":"unserved"}],
+"queues":[{"queue":"ORDERS","qmgr":"QM","source":"own","CURDEPTH":2,"service_state":"busy"},{"queue":"PAY","qmgr":"QM","source":"own","CURDEPTH":12,"service_state":"unserved"}]}`,
+		"QM", qmgr)), &m.status)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+// stalledGateway answers as a gateway on whose transmission queue messages of ORDERS are late.
+func stalledGateway() *mockMember {
+	const problem = "337 messages for ORDERS wait for the channel C1.QM3 to QM3, which is STOPPED."
+	attention := &httpapi.Attention{NeedYou: 1, Problems: []httpapi.Concern{{QMgr: "GW1", Problem: problem + " Start it."}}}
+	return &mockMember{status: httpapi.Status{QMgr: "GW1", Ready: true, Attention: attention, StalledChannels: []httpapi.StalledChannel{{
+		Channel: "C1.QM3", State: "STOPPED", Member: "QM3", Level: httpapi.StallLate,
+		Queues:  []httpapi.WaitingQueue{{Queue: "ORDERS", Messages: 337, WaitS: 170, MaxWaitS: 30, Late: true}},
+		Problem: problem, Helps: "Unless it was stopped on purpose: START CHANNEL(C1.QM3).",
+	}}}}
+}
+
+// pageCase is a console in a known state, with texts that a page must and must not show.
+type pageCase struct {
+	name       string
+	daemon     *fakeDaemon
+	class      string // of the headline, or of a queue's summary
+	has, lacks []string
+	// button is the first button of a queue's page, for an operator.
+	button string
+}
+
+const experiment = "Stop a reader"
+
+// siteCases returns a member without queues in several sites.
+func siteCases(t testing.TB) []pageCase {
+	t.Helper()
+	const moves = ", redistribute: true"
+	well := func(qmgr string, others ...string) *mockMember { return memberOf(shop(t, qmgr, moves, others...)) }
+	silent, drained, bound := well("QM3"), well("QM4", "QM2", "QM3"), shop(t, "QM3", moves, "QM2")
+	silent.refuses = true
+	drained.status.Drained = &httpapi.Drained{By: "bruno", Since: time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)}
+	bound.facts.Protection[2] = httpapi.Protection{Queue: "STOCK", State: "unprotected", Gaps: []httpapi.Gap{
+		{Reason: "defbind", Level: "missing", Text: "DEFBIND(OPEN) binds messages to one instance, so none is moved", Fix: "use DEFBIND(NOTFIXED)"},
+	}}
+	return []pageCase{
+		{name: "healthy", daemon: repository(t, well("QM2", "QM3"), well("QM3", "QM2")), class: "good",
+			has: []string{"Nothing needs you", "0 queues need you", "3 normal", "PAY normal protected 1m 1s QM2 keeps up 3 QM3 keeps up 3", experiment}},
+		{name: "handled", daemon: repository(t, well("QM2", "QM3", "QM4"), memberOf(shop(t, "QM3", moves, "QM2", "QM4").loseReader(0, 0)), well("QM4", "QM2", "QM3")), class: "good",
+			has: []string{"has handled an outage of PAY", "1 handled", "2 normal", "QM3 unserved, lowered 0"}, lacks: []string{experiment}},
+		{name: "late", daemon: repository(t, well("QM2", "QM3"), memberOf(shop(t, "QM3", "", "QM2").loseReader(337, 170*time.Second))), class: "open",
+			has:   []string{"1 problem needs you", "Messages are late for PAY", "1 queue needs you", "PAY late protected 1m 2m50s on QM3 QM3 late, unserved, lowered 337", "Start the reader on QM3"},
+			lacks: []string{experiment}},
+		{name: "silent", daemon: repository(t, well("QM2", "QM3", "QM4"), silent, drained), class: "warn",
+			has: []string{"QM3 does not answer", "QM3 silent –", "1s+", "connection refused", "QM4 : drained by bruno"}, lacks: []string{experiment}},
+		{name: "earlier", daemon: repository(t, well("QM2", "QM3"), earlierMember(t, "QM3")), class: "open",
+			has:   []string{"PAY late protected 1m 1m35s on QM3 QM3 late, unserved, lowered 12", "QM3 busy 2", "earlier release QM3"},
+			lacks: []string{experiment}},
+		{name: "stalled", daemon: repository(t, well("QM2", "QM3"), well("QM3", "QM2"), stalledGateway()), class: "open",
+			has: []string{"ORDERS late protected 30s 2m50s on GW1, for C1.QM3", "stalled channel C1.QM3 on GW1", "START CHANNEL"}, lacks: []string{experiment, "on other members"}},
+		{name: "unprotected", daemon: repository(t, well("QM2", "QM3"), memberOf(bound)), class: "warn",
+			has: []string{"STOCK is not protected", "unprotected QM3: DEFBIND(OPEN)", "What helps: use DEFBIND(NOTFIXED)"}, lacks: []string{experiment}},
+	}
+}
+
+// queueCases returns the daemon of QM2 with the queue PAY in several states.
+func queueCases(t testing.TB) []pageCase {
+	t.Helper()
+	const moves = ", redistribute: true"
+	held := shop(t, "QM2", moves, "QM3").loseReader(40, 20*time.Second)
+	held.facts.Holds = []actions.PersonHold{{Queue: "PAY", By: "bruno", Reason: "reader update"}}
+	uneven := shop(t, "QM2", moves, "QM3")
+	uneven.facts.Runner.Items[1].Service.UnevenSince = uneven.facts.At.Add(-2 * time.Minute)
+	observed := shop(t, "QM2", moves+", observe: true", "QM3").loseReader(0, 0)
+	observed.facts.Lowered = nil
+	beside := shop(t, "QM2", moves, "QM3")
+	beside.join(memberOf(shop(t, "QM3", "", "QM2").loseReader(337, 170*time.Second)))
+	return []pageCase{
+		{name: "normal", daemon: shop(t, "QM2", ", redistribute: {early: true, backed_out: once}", "QM3"), class: "good", button: "Explain routing",
+			has: []string{"The queue is served and protected.", "as soon as a steady reader has left", "With backed_out: once"}, lacks: []string{"What helps"}},
+		{name: "handled", daemon: shop(t, "QM2", moves, "QM3").loseReader(0, 0), class: "handled", button: "Show the readers",
+			has: []string{"The instance on QM2 has no reader, and situationd has lowered it. Problem No application", "What situationd did Lowered", "What helps Start the reader"}},
+		{name: "late", daemon: shop(t, "QM2", "", "QM3").loseReader(337, 170*time.Second), class: "open", button: "Move messages…",
+			has: []string{"Messages are late on QM2. Problem", "no rule moves them"}},
+		{name: "held", daemon: held, class: "open", button: "Release the hold…", has: []string{"the queue is on hold"}},
+		{name: "uneven", daemon: uneven, class: "open", button: "Show the readers", has: []string{"keeps a backlog.", "keep max_wait below"}},
+		{name: "observed", daemon: observed, class: "warn", button: "Show the readers", has: []string{"has no reader; its rule only observes.", "Only observes. It changes nothing."}},
+		{name: "observing", daemon: shop(t, "QM2", moves+", observe: true", "QM3"), class: "normal", button: "Explain routing", has: []string{"its rule only observes."}},
+		{name: "elsewhere", daemon: beside, class: "open", button: "Open the console of QM3", has: []string{"Messages are late on QM3. Problem", "What helps Start the reader on QM3"}},
+	}
+}

@@ -1,0 +1,52 @@
+package console
+
+import (
+	"html"
+	"html/template"
+
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/situations"
+)
+
+// addressAt returns the address of a page on a member's console, or "". Only the path may contain a peer's text, and
+// it is escaped.
+func addressAt(at judgement.Place, path string) string {
+	if at.Console == "" {
+		return ""
+	}
+	return at.Console + "/" + path
+}
+
+// linkAt links a name to a page on a member's console.
+func (p *page) linkAt(at judgement.Place, path, name string) template.HTML {
+	switch {
+	case at.Local && path != "":
+		return p.anchor(path, p.Name(name))
+	case at.Console == "":
+		return p.Name(name)
+	}
+	return template.HTML(`<a href="`+html.EscapeString(addressAt(at, path))+`">`) + p.Name(name) + "</a>"
+}
+
+// MemberLink formats a queue manager's name, with a link to the page of a queue on its console. For any other item
+// the link leads to the overview.
+func (p *page) MemberLink(at judgement.Place, item string) template.HTML {
+	path := ""
+	if queue := situations.ParseItem(item).Queue(); queue != "" {
+		path = judgement.QueuePath(queue)
+	}
+	return p.linkAt(at, path, at.QMgr)
+}
+
+// SiteQueueLink formats a queue's name, with a link to its page here, or else beside its worst instance.
+func (p *page) SiteQueueLink(row judgement.SiteQueue) template.HTML {
+	if p.snap.Rows[row.Queue] != nil {
+		return p.QueueLink(row.Queue)
+	}
+	for _, in := range row.Instances {
+		if in.Console != "" {
+			return p.linkAt(in.Place, judgement.QueuePath(row.Queue), row.Queue)
+		}
+	}
+	return p.Name(row.Queue)
+}

@@ -1,0 +1,230 @@
+package console
+
+import (
+	"fmt"
+	"html"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/peers/estate"
+	"github.com/situationd/situationd/situations"
+)
+
+var tagPattern = regexp.MustCompile(`<[^>]*>`)
+
+// visibleText returns the words of a page, with single spaces between them.
+func visibleText(page string) string {
+	page = tagPattern.ReplaceAllString(strings.ReplaceAll(page, "<wbr>", ""), " ")
+	return strings.Join(strings.Fields(html.UnescapeString(page)), " ")
+}
+
+func load(t testing.TB, handler http.Handler, path string) string {
+	t.Helper()
+	r, rec := httptest.NewRequest(http.MethodGet, path, http.NoBody), httptest.NewRecorder()
+	r.Header.Set("Accept", "text/html")
+	if handler.ServeHTTP(rec, r); rec.Code != http.StatusOK {
+		t.Errorf("%s: status %d: %s", path, rec.Code, rec.Body)
+	}
+	return rec.Body.String()
+}
+
+func (c *pageCase) check(t *testing.T, page string) {
+	t.Helper()
+	text := visibleText(page)
+	for _, want := range c.has {
+		if !strings.Contains(text, want) {
+			t.Errorf("%s: the page lacks %q: %s", c.name, want, text)
+		}
+	}
+	for _, unwanted := range c.lacks {
+		if strings.Contains(text, unwanted) {
+			t.Errorf("%s: the page has %q", c.name, unwanted)
+		}
+	}
+	if class := regexp.MustCompile(`(?:<h1>|"lead">)<span class="st (\w+)"`).FindStringSubmatch(page); class == nil || class[1] != c.class {
+		t.Errorf("%s: the headline has the class %q, want %s", c.name, class, c.class)
+	}
+}
+
+func TestSite_OnAMemberWithoutQueues(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for _, c := range siteCases(t) {
+			handler := c.daemon.handler("")
+			page := load(t, handler, "/")
+			c.check(t, page)
+			if !strings.Contains(page, `<a href="https://qm2.example.com:9420/queue/PAY"><bdi>QM2</bdi></a>`) {
+				t.Errorf("%s: the instance on QM2 has no link to its console", c.name)
+			}
+			if status := load(t, handler, httpapi.AttentionPath); strings.Contains(status, `"idle":true`) != (c.class == "good") || strings.Contains(status, `"good":true`) {
+				t.Errorf("%s: the headline of status is %s", c.name, status)
+			}
+		}
+	})
+}
+
+func TestQueuePage_OpensWithOneSentenceAndTheHelpfulButton(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		first := regexp.MustCompile(`class="ops"><a [^>]*>([^<]*)<`)
+		for _, c := range queueCases(t) {
+			page := load(t, c.daemon.handler("alice"), "/queue/PAY")
+			c.check(t, page)
+			if got := first.FindStringSubmatch(page); got == nil || got[1] != c.button {
+				t.Errorf("%s: the first button is %q, want %s", c.name, got, c.button)
+			}
+			if page := load(t, c.daemon.handler(""), "/queue/PAY"); strings.Contains(page, "change/") {
+				t.Errorf("%s: a user who may only read is offered a change", c.name)
+			}
+		}
+	})
+}
+
+func TestCounters_CountQueuesNotRules(t *testing.T) {
+	t.Parallel()
+	w := largeDaemon(t, 2) // six rules watch each of 1,000 queues
+	if _, page := w.get(t, "/"); !strings.Contains(visibleText(page), "2 queues need you 0 handled 0 pending 0 unknown 998 normal") {
+		t.Errorf("the page begins with %.400s", visibleText(page))
+	}
+}
+
+func TestSite_TextFromAPeerStaysText(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const markup = `"><script>x</script>`
+		m := stalledGateway()
+		m.status.Drained = &httpapi.Drained{By: markup}
+		m.status.StalledChannels[0] = httpapi.StalledChannel{Channel: markup, Level: markup, Problem: markup, Helps: markup, Queues: []httpapi.WaitingQueue{{Queue: markup, WaitS: 1e300}}}
+		m.status.Attention.Problems = []httpapi.Concern{{QMgr: "GW1", Item: "PAY", Problem: markup, Did: markup, Helps: markup}, {QMgr: "javascript:x", Item: markup}}
+		m.instances = []httpapi.GuardedInstance{{
+			Queue: "//evil.example/" + markup, Condition: markup, Service: markup, Protection: markup, Others: []string{"javascript:x", markup},
+			Gap: &httpapi.Gap{Text: strings.Repeat(markup, 50_000)},
+		}}
+		w := shop(t, "QM2", "", "GW1")
+		w.join(m)
+		for _, path := range []string{"/", "/queue/PAY", "/cluster"} {
+			page := load(t, w.handler("alice"), path)
+			if strings.Contains(page, "<script>x") || len(page) > maxPageBytes {
+				t.Errorf("%s has a peer's markup, or %d bytes", path, len(page))
+			}
+			for _, link := range regexp.MustCompile(`href="([a-z]*:|//)[^"]*`).FindAllString(page, -1) {
+				if !strings.HasPrefix(link, `href="https://gw1.example.com:9420/`) {
+					t.Errorf("%s has the link %s", path, link)
+				}
+			}
+		}
+	})
+}
+
+// largeSite returns 200 members with 1,000 queues, each with the given number of instances. Every tenth member hangs.
+func largeSite(instances int) []*mockMember {
+	members := make([]*mockMember, 200)
+	for i := range members {
+		members[i] = &mockMember{status: httpapi.Status{QMgr: fmt.Sprintf("QM%03d", i), Ready: true, Attention: &httpapi.Attention{Good: true}}, hangs: i%10 == 9}
+	}
+	for q := range 1000 {
+		var names []string
+		for k := range instances {
+			names = append(names, members[(q+k)%len(members)].status.QMgr)
+		}
+		for k := range instances {
+			m := members[(q+k)%len(members)]
+			m.instances = append(m.instances, httpapi.GuardedInstance{
+				Queue: fmt.Sprintf("DEPARTMENT.APPLICATION.QUEUE.%04d", q), Condition: "normal", Service: string(situations.StateKeepsUp), Protection: "protected",
+				Depth: new(q), WaitS: new(1.0), MaxWaitS: new(60.0), Others: names[:min(len(names), 16)],
+			})
+		}
+	}
+	return members
+}
+
+func TestSite_MembersThatHangDelayNoPage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		handler := repository(t, largeSite(3)...).handler("")
+		begin := time.Now()
+		first := visibleText(load(t, handler, "/"))
+		if waited := time.Since(begin); waited != sitePatience || !strings.Contains(first, "and 17 more have not answered yet") || !strings.Contains(first, "All 1,000 queues") {
+			t.Errorf("after %v: %.600s", waited, first)
+		}
+		time.Sleep(estate.RoundInterval) // during the next round, the previous answers count
+		if page := load(t, handler, "/?all=site&page=2"); !strings.Contains(page, "and 17 more do not answer") || len(page) > maxPageBytes {
+			t.Errorf("%d bytes: %.600s", len(page), visibleText(page))
+		}
+		time.Sleep(estate.RoundInterval) // the round ends
+	})
+}
+
+func TestSite_TenBrowsersCostTheMembersNoMoreThanOne(t *testing.T) {
+	const refresh, loads = 5 * time.Second, 6 // as in live.js
+	requests := func(browsers int) (n int32) {
+		synctest.Test(t, func(t *testing.T) {
+			m := memberOf(shop(t, "QM2", ""))
+			handler := repository(t, m).handler("")
+			var open sync.WaitGroup
+			for i := range browsers {
+				open.Go(func() {
+					time.Sleep(time.Duration(i) * refresh / 10)
+					for range loads {
+						load(t, handler, []string{"/", "/cluster", httpapi.AttentionPath}[i%3])
+						time.Sleep(refresh)
+					}
+				})
+			}
+			open.Wait()
+			load(t, handler, "/?first_hand=yes")
+			load(t, handler, "/api/v1/cluster?first_hand=yes")
+			load(t, handler, httpapi.InstancesPath)
+			n = m.requests.Load()
+		})
+		return n
+	}
+	const perRound = 3
+	if one, ten := requests(1), requests(10); one != loads*perRound || ten != one {
+		t.Errorf("one browser causes %d requests and ten cause %d, want %d", one, ten, loads*perRound)
+	}
+}
+
+func TestCluster_ListsTheDaemons(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		liar := memberOf(shop(t, "QM17", ""))
+		w := repository(t, liar, memberOf(shop(t, "QM3", "", "QM2").loseReader(5, time.Hour)))
+		liar.status.QMgr = "<script>"
+		page := load(t, w.handler(""), "/cluster")
+		for _, want := range []string{"1 of 2 queue managers answer.", "answers as &lt;script&gt;", `href="https://qm3.example.com:9420/"`, `"Need you">1<`, `"Need you">–<`} {
+			if !strings.Contains(page, want) {
+				t.Errorf("the page lacks %s", want)
+			}
+		}
+	})
+}
+
+// BenchmarkSite_200Members measures the first page, for which all members are asked. 20 of them hang.
+func BenchmarkSite_200Members(b *testing.B) {
+	for _, instances := range []int{3, 20} {
+		b.Run(fmt.Sprint(instances, " instances"), func(b *testing.B) {
+			w := repository(b, largeSite(instances)...)
+			for i := range w.members { // over real connections
+				e := &w.members[i].Endpoints[0]
+				mock := e.HTTP.Transport
+				server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+					if answer, err := mock.RoundTrip(r); err == nil {
+						defer answer.Body.Close()
+						_, _ = io.Copy(w, answer.Body) // the console reports an incomplete answer
+					}
+				}))
+				b.Cleanup(server.Close)
+				e.URL, e.HTTP = server.URL, server.Client()
+			}
+			for b.Loop() {
+				if page := load(b, w.handler(""), "/"); !strings.Contains(page, "All 1,000 queues") {
+					b.Error("the table is incomplete")
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,116 @@
+package console
+
+import (
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/judgement"
+	"github.com/situationd/situationd/internal/peers/estate"
+)
+
+// sitePatience is how long a page waits for members that hang. It leaves time to show the page within a second.
+const sitePatience = 500 * time.Millisecond
+
+// Limits of the table of the site, and of each list below it.
+const (
+	defaultSiteRows = 12
+	maxSiteRows     = 40
+	maxSiteNotes    = 20
+)
+
+// SiteView is one page of the table of the site, with the lists below it. Each list has at most 20 entries.
+type SiteView struct {
+	judgement.Site
+	// AskedAt is when the members were asked. It is null if there are no others.
+	AskedAt *time.Time `json:"asked_at"`
+	Total   int        `json:"total"` // the number of queues that match the filter
+	Page    int        `json:"page"`
+	Pages   int        `json:"pages"`
+	// Omitted counts the entries that do not fit their lists, by the key of the list.
+	Omitted map[string]int `json:"left_out"`
+}
+
+// judgeSite combines the members' answers with the daemon's own, newer state. With localOnly it asks nobody.
+func (c *Console) judgeSite(snap *snapshot, localOnly bool) (*judgement.Site, *time.Time) {
+	own := snap.ownMember()
+	if localOnly {
+		return judgement.JudgeSite([]judgement.SiteMember{own}), nil
+	}
+	answers, at := c.rounds.Answers(sitePatience)
+	members := estate.SiteMembers(answers)
+	i := slices.IndexFunc(members, func(m judgement.SiteMember) bool { return m.QMgr == own.QMgr })
+	switch {
+	case i < 0:
+		members = append(members, own)
+	case !snap.Standby || members[i].Silence != "": // otherwise the daemon on the active host has answered
+		members[i] = own
+	}
+	if len(answers) == 0 {
+		at = time.Time{}
+	}
+	return judgement.JudgeSite(members), optionalTime(at)
+}
+
+// ownMember returns the daemon's own report for the site. It is built once per snapshot.
+func (snap *snapshot) ownMember() judgement.SiteMember {
+	snap.ownOnce.Do(func() { snap.own = judgement.OwnMember(snap.Judgement) })
+	return snap.own
+}
+
+// Instances returns the daemon's share of the table. It asks no member.
+func (c *Console) Instances() []httpapi.GuardedInstance {
+	return c.snapshots.current().ownMember().Instances
+}
+
+func (s *site) instances(w http.ResponseWriter, _ *http.Request) {
+	s.json(w, http.StatusOK, httpapi.Instances{Instances: s.Instances()})
+}
+
+// siteAttention serves the headline and the problems of the whole site, for the command status.
+func (s *site) siteAttention(w http.ResponseWriter, _ *http.Request) {
+	snap := s.snapshots.rebuild() // the command shows it beside a status that is not cached
+	whole, _ := s.judgeSite(snap, false)
+	s.json(w, http.StatusOK, whole.AttentionOn(snap.Judgement))
+}
+
+func newSiteView(whole *judgement.Site, askedAt *time.Time, q *query) *SiteView {
+	v := &SiteView{Site: *whole, AskedAt: askedAt, Omitted: map[string]int{}}
+	rows := slices.DeleteFunc(slices.Clone(whole.Queues), func(row judgement.SiteQueue) bool { return !q.picks(&row) })
+	v.Total = len(rows)
+	if q.all == "site" {
+		v.Queues, v.Page, v.Pages = paginate(rows, q.page, maxSiteRows, true)
+	} else {
+		v.Queues, v.Page, v.Pages = paginate(rows, 1, defaultSiteRows, false)
+	}
+	others := slices.DeleteFunc(slices.Clone(whole.Problems), func(p judgement.SiteProblem) bool { return p.Local || p.OfChannel })
+	v.Problems, v.Omitted["problems"] = firstOf(others)
+	v.Silent, v.Omitted["silent"] = firstOf(whole.Silent)
+	v.Drained, v.Omitted["drained"] = firstOf(whole.Drained)
+	v.Earlier, v.Omitted["earlier_release"] = firstOf(whole.Earlier)
+	v.Stalled, v.Omitted["stalled_channels"] = firstOf(whole.Stalled)
+	return v
+}
+
+func firstOf[T any](list []T) (first []T, omitted int) {
+	n := min(len(list), maxSiteNotes)
+	return list[:n], len(list) - n
+}
+
+// picks reports whether a row of the site matches the filters of the request.
+func (q *query) picks(row *judgement.SiteQueue) bool {
+	if q.state != "" && row.Condition.Group() != q.state {
+		return false
+	}
+	isOn := func(in judgement.SiteInstance) bool { return q.matchesSearch(in.QMgr) }
+	return q.matchesSearch(row.Queue) || slices.ContainsFunc(row.Instances, isOn)
+}
+
+// More reports whether the table shows only the first queues.
+func (v *SiteView) More() bool { return v.Pages == 1 && len(v.Queues) < v.Total }
+
+// HasUnknown reports whether a row lacks a value.
+func (v *SiteView) HasUnknown() bool {
+	return slices.ContainsFunc(v.Queues, func(row judgement.SiteQueue) bool { return row.WaitIsPartial || row.MaxWaitS == nil })
+}

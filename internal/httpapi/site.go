@@ -1,0 +1,33 @@
+package httpapi
+
+// The routes that the views of the site use.
+const (
+	InstancesPath = "/api/v1/instances"
+	AttentionPath = "/api/v1/attention"
+)
+
+// Instances is the answer of /api/v1/instances: one daemon's share of the table of the site.
+type Instances struct {
+	Instances []GuardedInstance `json:"instances"`
+}
+
+// GuardedInstance is a local instance of a queue whose rule lowers it or moves its messages, or would if it did not
+// only observe. Unknown values are null.
+type GuardedInstance struct {
+	Queue string `json:"queue"`
+	// Condition is late, need-you, unknown, pending, handled, observed or normal.
+	Condition string `json:"condition"`
+	// Service is unserved, behind, busy or keeps_up. It is left out if it is unknown.
+	Service string `json:"service_state,omitempty"`
+	Lowered bool   `json:"lowered,omitempty"`
+	Depth   *int   `json:"CURDEPTH"`
+	// WaitS is how long the oldest message has waited for a reader, in seconds.
+	WaitS    *float64 `json:"wait_s"`
+	MaxWaitS *float64 `json:"max_wait_s"`
+	// Protection is protected, partly, unprotected, off or unknown.
+	Protection string `json:"protection"`
+	// Gap is the gap that determines Protection. It is left out for a protected instance.
+	Gap *Gap `json:"gap,omitempty"`
+	// Others names up to 16 other queue managers that have an instance.
+	Others []string `json:"others,omitempty"`
+}

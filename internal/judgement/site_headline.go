@@ -1,0 +1,248 @@
+package judgement
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/situationd/situationd/internal/httpapi"
+	"github.com/situationd/situationd/internal/protection"
+	"github.com/situationd/situationd/internal/util/wording"
+	"github.com/situationd/situationd/situations"
+)
+
+// siteHeadline returns the conclusion about the site. The most serious finding is its text, and the others follow.
+func siteHeadline(s *Site, members []SiteMember, needYou int) Headline {
+	h := Headline{NeedYou: needYou}
+	findings := slices.DeleteFunc([]string{
+		describeNeed(needYou), s.describeLate(), s.describeSilent(), s.describeAwaited(), s.describeStalled(), s.describeDrained(),
+		describeObserving(members), describeUnprotected(s.queuesWith(isUnprotected)),
+	}, func(finding string) bool { return finding == "" })
+	if len(findings) == 0 {
+		findings = s.otherDoubts(members)
+	}
+	switch {
+	case len(findings) > 0:
+		h.Text = findings[0]
+		findings = findings[1:]
+	case !slices.ContainsFunc(members, func(m SiteMember) bool { return !m.isIdle() }):
+		h.Text = "No queue is protected"
+		h.Idle = true
+	default:
+		h.Text = "Nothing needs you"
+		h.Good = true
+	}
+	if handled := s.queuesWith(isHandled); len(handled) > 0 {
+		findings = append(findings, "situationd has handled "+wording.Agree(len(handled), "an outage of ", "outages of ")+wording.Series(handled)+
+			wording.Agree(len(handled), "; its cause is", "; their causes are")+" still there")
+	}
+	if h.Good && len(findings) == 0 {
+		findings = []string{describeAnswering(len(members))}
+	}
+	if len(findings) > 0 {
+		h.More = strings.Join(findings, ". ") + "."
+	}
+	return h
+}
+
+func describeAnswering(members int) string {
+	return wording.NumberOf(members, "member") + wording.Agree(members, " answers", " answer") + ", and no message is late"
+}
+
+func describeNeed(problems int) string {
+	if problems == 0 {
+		return ""
+	}
+	return wording.NumberOf(problems, "problem") + wording.Agree(problems, " needs you", " need you")
+}
+
+func describeUnprotected(queues []string) string {
+	if len(queues) == 0 {
+		return ""
+	}
+	return wording.Series(queues) + wording.Agree(len(queues), " is", " are") + " not protected"
+}
+
+func isUnprotected(q *SiteQueue) bool { return q.Protection == protection.Unprotected }
+func isHandled(q *SiteQueue) bool     { return q.Condition == ConditionHandled }
+func isLate(q *SiteQueue) bool        { return q.Condition == ConditionLate }
+
+func (s *Site) queuesWith(match func(*SiteQueue) bool) (names []string) {
+	for i := range s.Queues {
+		if match(&s.Queues[i]) {
+			names = append(names, s.Queues[i].Queue)
+		}
+	}
+	return names
+}
+
+func (s *Site) describeLate() string {
+	late := s.queuesWith(isLate)
+	if len(late) == 0 {
+		return ""
+	}
+	return "Messages are late for " + wording.Series(late)
+}
+
+func (s *Site) describeSilent() string {
+	silent := slices.DeleteFunc(namesOf(s.Silent), func(qmgr string) bool { return slices.Contains(s.awaited, qmgr) })
+	if len(silent) == 0 {
+		return ""
+	}
+	return wording.Series(silent) + wording.Agree(len(silent), " does", " do") + " not answer"
+}
+
+func (s *Site) describeAwaited() string {
+	if len(s.awaited) == 0 {
+		return ""
+	}
+	return wording.Series(s.awaited) + wording.Agree(len(s.awaited), " has", " have") + " not answered yet"
+}
+
+func (s *Site) describeStalled() string {
+	if len(s.Stalled) == 0 {
+		return ""
+	}
+	return wording.NumberOf(len(s.Stalled), "channel") + wording.Agree(len(s.Stalled), " is", " are") + " stalled"
+}
+
+func (s *Site) describeDrained() string {
+	if len(s.Drained) == 0 {
+		return ""
+	}
+	return wording.Series(namesOf(s.Drained)) + wording.Agree(len(s.Drained), " is", " are") + " drained"
+}
+
+func describeObserving(members []SiteMember) string {
+	var names []string
+	for i := range members {
+		if m := &members[i]; m.answers() && m.Observes && !m.isIdle() {
+			names = append(names, clipName(m.QMgr))
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return daemonsOf(names) + wording.Agree(len(names), " only observes", " only observe")
+}
+
+// otherDoubts returns the headline of a member that is not well for another reason, such as messages that wait for a
+// reader. It prefers a member with an instance in the worst row.
+func (s *Site) otherDoubts(members []SiteMember) []string {
+	var unwell []*SiteMember
+	for i := range members {
+		if m := &members[i]; !m.isIdle() && (m.Attention == nil || !m.Attention.Good) {
+			unwell = append(unwell, m)
+		}
+	}
+	if len(unwell) == 0 {
+		return nil
+	}
+	m := unwell[max(0, slices.IndexFunc(unwell, s.hasWorstInstance))]
+	if m.Attention == nil || m.Attention.Headline == "" {
+		return []string{"The daemon of " + clipName(m.QMgr) + " does not report whether all is well"}
+	}
+	return []string{clipName(m.QMgr) + ": " + clipSentence(m.Attention.Headline)}
+}
+
+func (s *Site) hasWorstInstance(m *SiteMember) bool {
+	return len(s.Queues) > 0 && len(s.Queues[0].Instances) > 0 && s.Queues[0].Instances[0].QMgr == m.QMgr
+}
+
+// isIdle reports whether the member's rules watch nothing, as on a full repository.
+func (m *SiteMember) isIdle() bool {
+	if m.Attention == nil {
+		return len(m.Instances) == 0
+	}
+	if m.Earlier {
+		return len(m.Instances) == 0 && !m.Attention.Good
+	}
+	return m.Attention.Idle
+}
+
+func namesOf(notes []MemberNote) []string {
+	names := make([]string, len(notes))
+	for i := range notes {
+		names[i] = notes[i].QMgr
+	}
+	return names
+}
+
+// HeadlineOn returns the headline that one member shows. It is good only if both the member and the site are well. The
+// member's own words are more exact, so they stay unless the site has worse news.
+func (s *Site) HeadlineOn(j *Judgement) Headline {
+	own, site := j.Headline(), s.Headline
+	switch {
+	case s.Members <= 1, own.Idle && site.Idle:
+		return own
+	case !seesQueueManager(j) && site.NeedYou > 0:
+		own.More += " Elsewhere, " + describeNeed(site.NeedYou) + "."
+		own.NeedYou += site.NeedYou
+	case site.NeedYou > own.NeedYou, own.Good, own.Idle:
+		return site
+	}
+	if late := s.describeLate(); late != "" {
+		own.More = strings.TrimSpace(own.More + " " + late + ".")
+	}
+	return own
+}
+
+// AttentionOn returns a member's summary with the site's headline, and with the problems of all other members.
+func (s *Site) AttentionOn(j *Judgement) *httpapi.Attention {
+	out, h := j.Attention(), s.HeadlineOn(j)
+	if out.Idle && h.NeedYou == 0 { // the status has no table that would explain the site's headline
+		if !h.Good && !h.Idle {
+			out.More += " " + h.Text + "."
+			out.Idle = false
+		}
+		return out
+	}
+	out.Good, out.Headline, out.More, out.Idle = h.Good, h.Text, h.More, h.Idle
+	out.Elsewhere = h.NeedYou - out.NeedYou
+	listed := map[[2]string]bool{}
+	for _, c := range out.Problems {
+		listed[[2]string{c.QMgr, c.Item}] = true
+	}
+	for _, p := range s.Problems {
+		if p.Local || listed[[2]string{p.QMgr, p.Item}] || len(out.Problems) >= MaxConcerns {
+			continue
+		}
+		out.Problems = append(out.Problems, httpapi.Concern{
+			QMgr: p.QMgr, Item: p.Item, Note: "on " + p.QMgr, Problem: "On " + p.QMgr + ": " + p.Problem, Did: p.Did, Helps: p.Helps,
+		})
+	}
+	return out
+}
+
+// IsCalm reports whether every member answers, nothing needs a person, and every queue is normal and has working rules.
+// Only then may a page suggest an experiment.
+func (s *Site) IsCalm() bool {
+	troubled := s.queuesWith(func(q *SiteQueue) bool { return q.Condition != ConditionNormal || isUnprotected(q) })
+	return s.Headline.NeedYou+len(troubled)+len(s.Silent)+len(s.Drained)+len(s.Stalled) == 0
+}
+
+// CountQueues counts the queues of each group. A queue counts once, in its worst group, however many rules watch it and
+// however many instances it has. The count covers the table of the site, and all other queues that j watches.
+func (s *Site) CountQueues(j *Judgement) map[Group]int {
+	worst := worstByQueue{}
+	for i := range s.Queues {
+		worst.add(s.Queues[i].Queue, s.Queues[i].Condition)
+	}
+	for _, it := range j.Items {
+		if it.Key.Item().Queue() != "" {
+			worst.add(it.Key.Queue, conditionOf(it))
+		}
+	}
+	for i := range s.Problems {
+		if queue := queueOf(s.Problems[i].Item); queue != "" {
+			worst.add(queue, ConditionNeedsYou)
+		}
+	}
+	counts := map[Group]int{}
+	for _, c := range worst {
+		counts[c.Group()]++
+	}
+	return counts
+}
+
+// queueOf returns the name of an item if it is a queue, or else "".
+func queueOf(item string) string { return situations.ParseItem(item).Queue() }

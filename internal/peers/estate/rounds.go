@@ -1,0 +1,159 @@
+package estate
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+)
+
+// RoundInterval is the least time between the starts of two rounds, on average. Rounds are aligned to the clock, so
+// that their number does not depend on how many callers there are, or on when they call.
+const RoundInterval = 5 * time.Second
+
+const (
+	// roundLimit ends a round before the next one is due.
+	roundLimit = 4 * time.Second
+	// maxAnswerAge is how long a member's answer stands in for the next one.
+	maxAnswerAge = 4 * RoundInterval
+)
+
+var (
+	// ErrAwaited is the error of a member that has not answered yet, and has no recent answer.
+	ErrAwaited   = errors.New("no answer yet")
+	errNotInTime = errors.New("no answer in time for this page; situationd status --members FILE waits longer")
+	errClosed    = errors.New("the daemon is ending")
+)
+
+// Rounds reads the Facts of all members on demand, and shares them among its callers. While nobody calls, it sends
+// nothing.
+type Rounds struct {
+	members func() []Member
+	options Options
+	running sync.WaitGroup
+
+	mu     sync.Mutex
+	latest *round
+	closed bool
+}
+
+// round is one request to all members.
+type round struct {
+	began   time.Time
+	answers []Answer[Facts] // guarded by Rounds.mu; each is replaced when its member has answered
+	done    chan struct{}
+	cancel  context.CancelCauseFunc
+}
+
+// NewRounds returns Rounds for the members that the function lists at the start of each round.
+func NewRounds(members func() []Member, o Options) *Rounds {
+	return &Rounds{members: members, options: o}
+}
+
+// Answers returns an answer for each member, and the start of their round. It starts a round if one is due. It waits
+// until all members have answered, or the round has lasted for patience. A member that is still being asked then has its
+// previous answer, or ErrAwaited.
+func (r *Rounds) Answers(patience time.Duration) ([]Answer[Facts], time.Time) {
+	current := r.current()
+	timer := time.NewTimer(patience - time.Since(current.began))
+	defer timer.Stop()
+	select {
+	case <-current.done:
+	case <-timer.C:
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(current.answers), current.began
+}
+
+// Close ends a running round and waits for it. Later rounds send nothing.
+func (r *Rounds) Close() {
+	r.mu.Lock()
+	r.closed = true
+	if r.latest != nil {
+		r.latest.cancel(errClosed)
+	}
+	r.mu.Unlock()
+	r.running.Wait()
+}
+
+func (r *Rounds) current() *round {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if now := time.Now(); r.latest == nil || r.latest.isOver(now) {
+		r.latest = r.start(now)
+	}
+	return r.latest
+}
+
+// isOver reports whether the round has ended, and began in an earlier interval.
+func (r *round) isOver(now time.Time) bool {
+	select {
+	case <-r.done:
+		return !now.Truncate(RoundInterval).Equal(r.began.Truncate(RoundInterval))
+	default:
+		return false
+	}
+}
+
+// start begins a round. It does not use a caller's context, because other callers wait for the same answers.
+func (r *Rounds) start(now time.Time) *round {
+	members := r.members()
+	ctx, cancel := context.WithCancelCause(context.Background())
+	next := &round{began: now, answers: r.standIns(members, now), done: make(chan struct{}), cancel: cancel}
+	if r.closed || len(members) == 0 {
+		close(next.done)
+		return next
+	}
+	places := make([]int, len(members))
+	for i := range places {
+		places[i] = i
+	}
+	r.running.Go(func() {
+		defer close(next.done)
+		ctx, stop := context.WithTimeoutCause(ctx, roundLimit, errNotInTime)
+		defer stop()
+		o := r.options
+		forEach(places, &o, func(i *int) struct{} {
+			answer := askMember(ctx, &members[*i], &o, ReadFacts)
+			answer.adoptName()
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			next.answers[*i] = answer
+			return struct{}{}
+		})
+	})
+	return next
+}
+
+// standIns returns the answers that count until the members have answered.
+func (r *Rounds) standIns(members []Member, now time.Time) []Answer[Facts] {
+	recent := map[string]Answer[Facts]{} // by the URL of the first daemon
+	if r.latest != nil && now.Sub(r.latest.began) <= maxAnswerAge {
+		for _, a := range r.latest.answers {
+			recent[a.Replies[0].URL] = a
+		}
+	}
+	answers := make([]Answer[Facts], len(members))
+	for i, m := range members {
+		a, ok := recent[m.Endpoints[0].URL]
+		if !ok {
+			a = Answer[Facts]{QMgr: m.QMgr, Labels: m.Labels, Replies: []Reply[Facts]{{Daemon: Daemon{Endpoint: m.Endpoints[0]}, Err: ErrAwaited}}}
+			a.adoptName()
+		}
+		answers[i] = a
+	}
+	return answers
+}
+
+// adoptName names a member that is known only by its URL.
+func (a *Answer[T]) adoptName() {
+	switch best := a.BestInformed(); {
+	case a.QMgr != "":
+	case best != nil:
+		a.QMgr = clip(best.Status.QMgr)
+	default:
+		a.QMgr = a.Replies[0].Address()
+	}
+}
