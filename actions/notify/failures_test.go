@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"testing/iotest"
 	"time"
 
@@ -115,4 +116,22 @@ func TestNotifier_StoreFails_AlertIsSent(t *testing.T) {
 	if queued := n.senders[0].takeBatch(); len(queued) != 1 {
 		t.Errorf("queued: %+v", queued)
 	}
+}
+
+type panickingSource struct{}
+
+func (panickingSource) OpenAlerts(time.Time) ([]Alert, bool) { panic("a fault in the source") }
+
+func TestNotifier_PanicEndsRun(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) { // fails if Run blocks
+		n, err := New(Options{Source: panickingSource{}, Managers: onlyManager(&fakeAlertmanager{})})
+		must(t, err)
+		defer func() {
+			if recover() == nil {
+				t.Error("Run has hidden the panic")
+			}
+		}()
+		_ = n.Run(t.Context())
+	})
 }

@@ -131,10 +131,12 @@ func (n *Notifier) Kick() {
 // daemon does not come back.
 func (n *Notifier) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
+	defer wg.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel() // otherwise a panic would wait for the senders, and the daemon would live on without alerts
 	for _, s := range n.senders {
 		wg.Go(func() { s.run(ctx) })
 	}
-	defer wg.Wait()
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
