@@ -21,9 +21,10 @@ const (
 	noDaemon      silence = "daemon down"
 )
 
-// longestUnseenWait is the longest wait on one queue that no sample may find late. MSGAGE has whole seconds.
+// longestUnseenWait is the longest wait on one queue that no sample may find late. MSGAGE has whole seconds, and
+// lacks the way from the sender.
 func (l *ledger) longestUnseenWait() time.Duration {
-	return l.maxWait + l.maxWait/samplesPerMaxWait + time.Second
+	return l.maxWait + l.maxWait/samplesPerMaxWait + 2*time.Second
 }
 
 // silenceOf returns the reason why a request may be late without a page, or "" if it is not late.
@@ -97,8 +98,8 @@ func TestLedger_ExplainsALateRequestWithoutAPage(t *testing.T) {
 		want    silence
 	}{
 		"in time":             {request: read(time.Minute, "QM2")},
-		"between two samples": {request: read(71*time.Second, "QM2"), want: brieflyLate},
-		"over a sample":       {request: read(72*time.Second, "QM2"), want: unexplained},
+		"between two samples": {request: read(72*time.Second, "QM2"), want: brieflyLate},
+		"over a sample":       {request: read(73*time.Second, "QM2"), want: unexplained},
 		"on two queues":       {request: read(2*time.Minute, "QM3"), want: movedInTime},
 		"late on one of them": {request: read(3*time.Minute, "QM3"), want: unexplained},
 		"still waiting":       {request: request{put: put, to: "QM2"}, want: unexplained},

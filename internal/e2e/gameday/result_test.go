@@ -114,6 +114,9 @@ func (p *play) finish(from time.Time) result {
 	res.NeedPerson = lowered
 	res.DeadLetters = deadLetters
 	res.Premature = p.premature
+	if p.contender.rules == nil { // only a daemon can page
+		res.Unpaged = ""
+	}
 	return res
 }
 
