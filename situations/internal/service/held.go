@@ -6,8 +6,12 @@ import (
 	"github.com/situationd/situationd/situations/internal/formula"
 )
 
-// severalHolders is the number of connections from which held gets suggest a dead host, and not one long job.
-const severalHolders = 2
+const (
+	// severalHolders is the number of connections from which held gets suggest a dead host, and not one long job.
+	severalHolders = 2
+	// longJobMemory is how long one long job explains held messages. It covers a batch that runs every night.
+	longJobMemory = 25 * time.Hour
+)
 
 // HeldGets describes messages that readers got under syncpoint more than max_wait ago, and have not committed. A dead
 // client host looks like this until its channel's heartbeat fails, and so do long jobs. The zero value means that there
@@ -35,6 +39,9 @@ func (h HeldGets) haveAllStopped() bool { return h.Connections >= severalHolders
 type jobs struct {
 	sawShort  bool
 	longJobAt time.Time // the end of the last long job
+	// longest is the length of the longest recent job, and longestAt its end.
+	longest   time.Duration
+	longestAt time.Time
 	// look is the last reading that has shown the readers' units of work, or that needed no look at them.
 	look Reading
 }
@@ -62,7 +69,8 @@ func (r *Reading) mayHoldLong(l *Limits) bool {
 		return false
 	}
 	moverHidesGets := !r.MovedAt.IsZero()
-	return max(r.OldestAge, r.SinceGet) >= l.ShortJob || moverHidesGets
+	othersMayHideIt := r.Readers > 1 && r.OldestAge >= l.ShortJob // a lone reader got its message at the last get
+	return r.SinceGet >= l.ShortJob || moverHidesGets || othersMayHideIt
 }
 
 // endedShortJob reports whether the queue's status shows that a reader has got a message, and soon finished it.
@@ -90,7 +98,7 @@ func (j *jobs) compareUnits(c change, l *Limits) {
 	switch {
 	case before.Open == 0, oldestGoesOn, mayHaveBackedOut:
 	case before.Longest >= l.ShortJob:
-		j.longJobAt = c.now.At
+		j.addLongJob(before.Longest, c.now.At)
 	case before.Longest+c.elapsed() < l.Behind:
 		j.sawShort = true
 	}
@@ -105,15 +113,26 @@ func (j *jobs) heldGets(l *Limits) HeldGets {
 		ShortJobs:    j.sawShort && j.look.At.Sub(j.longJobAt) >= longJobMemory,
 		OthersCommit: units.SinceCommit < l.MaxWait,
 	}
-	isUnusual := held.ShortJobs || held.haveAllStopped()
+	isUnusual := held.ShortJobs || held.haveAllStopped() && !j.isUsual(held.For)
 	if !held.IsOn() || !isUnusual {
 		return HeldGets{}
 	}
 	return held
 }
 
-// longJobMemory is how long one long job explains held messages. It covers a batch that runs every night.
-const longJobMemory = 25 * time.Hour
+func (j *jobs) addLongJob(length time.Duration, at time.Time) {
+	j.longJobAt = at
+	if length >= j.longest || at.Sub(j.longestAt) >= longJobMemory {
+		j.longest = length
+		j.longestAt = at
+	}
+}
+
+// isUsual reports whether a recent job took about that long. A queue of long jobs would otherwise warn all day.
+func (j *jobs) isUsual(length time.Duration) bool {
+	isRecent := j.look.At.Sub(j.longestAt) < longJobMemory
+	return isRecent && length <= j.longest+j.longest/4
+}
 
 // readingOfDoubts returns the values of a row that mayHoldLong needs.
 func readingOfDoubts(row *formula.Row, a *formula.Attributes) Reading {

@@ -33,6 +33,7 @@ func TestHeldGets(t *testing.T) {
 		{"short jobs of readers that are never idle", "8/0/1guu 8/0/1guu " + dies, ".x8 P"},
 		{"short jobs behind a backlog", "8/9/20gu#8/1/1 8/9/20gu#8/1/0 8/0/20u#8/11 8/0/70u#8/61", ". . . P"},
 		{"a long job was seen", short + longJob + dies, ".x12 !"},
+		{"jobs as long as these were seen", dies + "8/0/0 " + dies + "8/0/75u#8/71 8/0/85u#8/81", ".x6 ! .x9 !"},
 		{"a long job was seen yesterday", short + longJob + "8/0/0x8640 " + dies, ".x8652 !"},
 		{"a long job was seen long ago", short + longJob + "8/0/0x9000 " + dies, ".x9012 P"},
 		{"an earlier death is no long job", short + dies + "0/0/0 " + dies, ".x8 P .x7 P"},
