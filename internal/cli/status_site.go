@@ -74,7 +74,7 @@ func writeSiteGaps(b *bytes.Buffer, queues []judgement.SiteQueue, width int) {
 	}
 	t := cmdutil.NewTable(cmdutil.Column{Head: "PROTECTION"}, cmdutil.Column{Head: "QUEUE", Least: 12}, cmdutil.Column{Head: "WHY, AND WHAT HELPS", Wrap: true})
 	for _, q := range first {
-		t.Add(q.ProtectionWord(), wording.List(named[q.Reason()], 2), strings.TrimSuffix("on "+q.Reason()+": "+q.Gap.Fix, ": "))
+		t.Add(q.ProtectionWord(), wording.List(named[q.Reason()], 2), strings.TrimSuffix(q.Reason()+": "+q.Fix(), ": "))
 	}
 	b.WriteByte('\n')
 	_ = t.Write(b, width) // writing to a buffer cannot fail

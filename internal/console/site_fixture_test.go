@@ -179,11 +179,18 @@ func siteCases(t testing.TB) []pageCase {
 	bound.facts.Protection[2] = httpapi.Protection{Queue: "STOCK", State: "unprotected", Gaps: []httpapi.Gap{
 		{Reason: "defbind", Level: "missing", Text: "DEFBIND(OPEN) binds messages to one instance, so none is moved", Fix: "use DEFBIND(NOTFIXED)"},
 	}}
+	alone := shop(t, "QM2", moves, "QM3")
+	alone.facts.Protection[1] = httpapi.Protection{Queue: "PAY", State: "unprotected", Gaps: []httpapi.Gap{
+		{Reason: "none_served", Level: "missing", Text: "the instance on QM3 is not served", Fix: "start a reader there"},
+	}}
+	alone.facts.Protection[2] = httpapi.Protection{Queue: "STOCK", State: "partly", Gaps: []httpapi.Gap{{Level: "limit", Text: "nonpersistent messages do not move"}}}
 	return []pageCase{
 		{name: "healthy", daemon: repository(t, well("QM2", "QM3"), well("QM3", "QM2")), class: "good",
 			has: []string{"Nothing needs you", "0 queues need you", "3 normal", "PAY normal protected 1m 1s QM2 keeps up 3 QM3 keeps up 3", experiment}},
 		{name: "handled", daemon: repository(t, well("QM2", "QM3", "QM4"), memberOf(shop(t, "QM3", moves, "QM2", "QM4").loseReader(0, 0)), well("QM4", "QM2", "QM3")), class: "good",
 			has: []string{"has handled an outage of PAY", "1 handled", "2 normal", "QM3 unserved, lowered 0"}, lacks: []string{experiment}},
+		{name: "handled-of-two", daemon: repository(t, memberOf(alone), memberOf(shop(t, "QM3", moves, "QM2").loseReader(0, 0))), class: "warn",
+			has: []string{"PAY is not protected", "has handled an outage of PAY", "QM2 has no fallback", "STOCK normal partly"}, lacks: []string{experiment, "start a reader there"}},
 		{name: "late", daemon: repository(t, well("QM2", "QM3"), memberOf(shop(t, "QM3", "", "QM2").loseReader(337, 170*time.Second))), class: "open",
 			has:   []string{"1 problem needs you", "Messages are late for PAY", "1 queue needs you", "PAY late protected 1m 2m50s on QM3 QM3 late, unserved, lowered 337", "Start the reader on QM3"},
 			lacks: []string{experiment}},
@@ -195,7 +202,7 @@ func siteCases(t testing.TB) []pageCase {
 		{name: "stalled", daemon: repository(t, well("QM2", "QM3"), well("QM3", "QM2"), stalledGateway()), class: "open",
 			has: []string{"ORDERS late protected 30s 2m50s on GW1, for C1.QM3", "stalled channel C1.QM3 on GW1", "START CHANNEL"}, lacks: []string{experiment, "on other members"}},
 		{name: "unprotected", daemon: repository(t, well("QM2", "QM3"), memberOf(bound)), class: "warn",
-			has: []string{"STOCK is not protected", "unprotected QM3: DEFBIND(OPEN)", "What helps: use DEFBIND(NOTFIXED)"}, lacks: []string{experiment}},
+			has: []string{"STOCK is not protected", "unprotected on QM3: DEFBIND(OPEN)", "What helps: use DEFBIND(NOTFIXED)"}, lacks: []string{experiment}},
 	}
 }
 

@@ -203,7 +203,7 @@ func (s *Site) addProblem(at Place, c *httpapi.Concern, stalled []httpapi.Stalle
 	problem := cmp.Or(c.Problem, Sentence(c.Note)) // the first releases have only a note
 	s.Problems = append(s.Problems, SiteProblem{
 		Place: at, Item: clipName(c.Item), Problem: clipSentence(problem), Did: clipSentence(c.Did), Helps: clipSentence(c.Helps),
-		OfChannel: slices.ContainsFunc(stalled, repeats),
+		OfChannel: c.Item == "" && slices.ContainsFunc(stalled, repeats),
 	})
 }
 

@@ -276,10 +276,27 @@ func (q *SiteQueue) ProtectionWord() string {
 
 // Reason explains a protection that is not complete, or returns "".
 func (q *SiteQueue) Reason() string {
-	if q.Gap == nil || q.OnlyObserved() {
+	switch {
+	case q.Gap == nil, q.OnlyObserved():
+		return ""
+	case q.lacksFallback():
+		return q.GapOn + " has no fallback: " + q.Gap.Text
+	}
+	return "on " + q.GapOn + ": " + q.Gap.Text
+}
+
+// Fix returns the step that closes the gap, or "". The outage of another instance has its own advice.
+func (q *SiteQueue) Fix() string {
+	if q.Gap == nil || q.lacksFallback() {
 		return ""
 	}
-	return q.GapOn + ": " + q.Gap.Text
+	return q.Gap.Fix
+}
+
+// lacksFallback reports whether the gap only follows from an outage of the other instances.
+func (q *SiteQueue) lacksFallback() bool {
+	code := protection.Code(q.Gap.Reason)
+	return code == protection.NoneServed || code == protection.Lowered
 }
 
 // MaxWait formats max_wait as a rule states it.

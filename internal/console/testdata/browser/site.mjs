@@ -7,6 +7,17 @@ import { audit, launch } from "./browser.mjs";
 const { dir, pages } = JSON.parse(readFileSync(0, "utf8"));
 const height = 800;
 let faults = 0;
+
+// The table goes on refreshing after a click on a reason, which stays open and keeps the focus.
+async function refreshesAroundReason(page, name) {
+  await page.locator("#site summary").first().click();
+  const before = await page.locator("#site caption").textContent();
+  await page.waitForFunction((old) => document.querySelector("#site caption").textContent !== old, before, { timeout: 30000 });
+  if (await page.evaluate(() => document.activeElement.matches("#site details[open] > summary"))) return;
+  faults++;
+  console.log(`${name}: a refresh closes a reason, or takes its focus`);
+}
+
 const browser = await launch();
 try {
   const page = await browser.newPage();
@@ -27,6 +38,7 @@ try {
       if (first.y + first.height > height) fault("the worst queue, or the first button, is below the first screen");
       if (dir) await page.screenshot({ path: join(dir, `${name}-${width}.png`), fullPage: true });
     }
+    if (await page.locator("#site summary").count()) await refreshesAroundReason(page, name);
   }
 } finally {
   await browser.close();
