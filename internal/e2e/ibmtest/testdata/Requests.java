@@ -28,14 +28,15 @@ public class Requests implements CMQC, CMQCFC {
         "LISTENER", new Inquiry(MQCMD_INQUIRE_LISTENER, MQCACH_LISTENER_NAME, MQIACF_LISTENER_ATTRS, "listenerAttrs"),
         "LSSTATUS", new Inquiry(MQCMD_INQUIRE_LISTENER_STATUS, MQCACH_LISTENER_NAME, MQIACF_LISTENER_STATUS_ATTRS, "listenerStatusAttrs"));
     static final Map<String, Integer> QUEUE_TYPES = Map.of("QLOCAL", MQQT_LOCAL, "QALIAS", MQQT_ALIAS, "QCLUSTER", MQQT_CLUSTER);
-    static final Map<String, Integer> OPERATORS = Map.of("EQ", MQCFOP_EQUAL, "NE", MQCFOP_NOT_EQUAL, "GT", MQCFOP_GREATER);
+    static final Map<String, Integer> OPERATORS = Map.of("EQ", MQCFOP_EQUAL, "NE", MQCFOP_NOT_EQUAL, "GT", MQCFOP_GREATER, "LK", MQCFOP_LIKE);
+    static final Map<String, Integer> VALUES = Map.of("UOWSTATE NONE", MQUOWST_NONE, "CHLTYPE CLUSSDR", MQConstants.MQCHT_CLUSSDR);
     static final Pattern WORD = Pattern.compile("(\\w+)(?:\\(([^)]*)\\))?");
     static final Map<String, String> NAMES = new HashMap<>();
 
     public static void main(String[] args) throws Exception {
         for (String line : Files.readAllLines(Path.of(args[0]))) {
             String[] sides = line.split(" = ");
-            if (sides.length == 2) NAMES.put(sides[0], sides[1].split(" ")[0]);
+            if (sides.length == 2) NAMES.put(sides[0], sides[1].replaceAll(".* ", "")); // of two numbers, the last is sent
         }
         for (String line : new BufferedReader(new InputStreamReader(System.in, "UTF-8")).lines().toList()) {
             var bytes = new ByteArrayOutputStream();
@@ -79,7 +80,7 @@ public class Requests implements CMQC, CMQCFC {
                     String[] w = value.split(" ", 3);
                     int id = attribute(q, w[0]);
                     if (id >= MQCA_FIRST) m.addFilterParameter(id, OPERATORS.get(w[1]), w[2]);
-                    else m.addFilterParameter(id, OPERATORS.get(w[1]), Integer.parseInt(w[2]));
+                    else m.addFilterParameter(id, OPERATORS.get(w[1]), number(w[0], w[2]));
                 }
                 default -> wanted.add(attribute(q, word.group(1)));
             }
@@ -87,6 +88,11 @@ public class Requests implements CMQC, CMQCFC {
         // The classes write the elements of a list big-endian, whatever encoding is asked for.
         if (!wanted.isEmpty()) m.addParameter(q.list, wanted.stream().mapToInt(Integer::reverseBytes).toArray());
         return m;
+    }
+
+    static int number(String keyword, String value) {
+        Integer named = VALUES.get(keyword + " " + value);
+        return named != null ? named : Integer.parseInt(value);
     }
 
     static int attribute(Inquiry q, String keyword) {
