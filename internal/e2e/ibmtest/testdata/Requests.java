@@ -36,7 +36,10 @@ public class Requests implements CMQC, CMQCFC {
     public static void main(String[] args) throws Exception {
         for (String line : Files.readAllLines(Path.of(args[0]))) {
             String[] sides = line.split(" = ");
-            if (sides.length == 2) NAMES.put(sides[0], sides[1].replaceAll(".* ", "")); // of two numbers, the last is sent
+            if (sides.length != 2) continue;
+            // A row may go on with a width, or with a second name, which is the one that requests use.
+            var names = Arrays.stream(sides[1].split(" ")).filter(name -> name.matches("MQ[BCI]A.*")).toList();
+            if (!names.isEmpty()) NAMES.put(sides[0], names.get(names.size() - 1));
         }
         for (String line : new BufferedReader(new InputStreamReader(System.in, "UTF-8")).lines().toList()) {
             var bytes = new ByteArrayOutputStream();
