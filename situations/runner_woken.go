@@ -18,6 +18,9 @@ type Waker interface {
 	SampleWoken(ctx context.Context) (*Observation, error)
 }
 
+// ChecksService reports whether s is the situation of an availability rule of version 2 that judges the readers.
+func ChecksService(s *Situation) bool { return rule.ChecksService(s) }
+
 // AvailabilityOf returns a function that finds the acting availability rule of version 2 for a queue, or nil. It
 // returns nil itself if the queue manager has no such rule.
 func AvailabilityOf(rules *RuleSet, qmgr string) func(*Row) *Situation {

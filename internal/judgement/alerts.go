@@ -151,8 +151,10 @@ func (j *Judgement) daemonAlerts() (out []notify.Alert) {
 // silenceLimit returns how long a peer may be silent before an alert fires. The limit allows for a restart.
 func (j *Judgement) silenceLimit() time.Duration {
 	limit := 2 * time.Minute
-	for _, s := range TimedRules(j.Rules, j.QMgr) {
-		limit = min(limit, 2*s.MaxWait)
+	for _, s := range j.RuleNamed {
+		if s.MaxWait > 0 && !s.Observe && s.Runs(j.QMgr) { // a custom rule can have max_wait too
+			limit = min(limit, 2*s.MaxWait)
+		}
 	}
 	return limit
 }

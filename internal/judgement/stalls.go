@@ -33,13 +33,13 @@ type StalledQueue struct {
 	Late     bool
 }
 
-// TimedRules returns the acting availability rules of a queue manager that have a max_wait.
+// TimedRules returns the acting availability rules of version 2 on a queue manager.
 func TimedRules(rules *situations.RuleSet, qmgr string) (list []*situations.Situation) {
 	if rules == nil {
 		return nil
 	}
 	for _, s := range rules.Situations {
-		if s.MaxWait > 0 && !s.Observe && s.Runs(qmgr) {
+		if situations.ChecksService(s) && !s.Observe && s.Runs(qmgr) {
 			list = append(list, s)
 		}
 	}
