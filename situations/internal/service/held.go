@@ -113,8 +113,7 @@ func (j *jobs) heldGets(l *Limits) HeldGets {
 		ShortJobs:    j.sawShort && j.look.At.Sub(j.longJobAt) >= longJobMemory,
 		OthersCommit: units.SinceCommit < l.MaxWait,
 	}
-	isUnusual := held.ShortJobs || held.haveAllStopped() && !j.isUsual(held.For)
-	if !held.IsOn() || !isUnusual {
+	if !held.IsOn() || j.isUsual(held.For) {
 		return HeldGets{}
 	}
 	return held

@@ -40,8 +40,8 @@ func TestHeldGets(t *testing.T) {
 		{"a reader that ended with its message did no short job", "8/0/0 7/0/0g " + dies, ".x8 !"},
 		{"other readers commit", short + "8/0/65gu#4/61/0", ". . !"},
 		{"one connection", short + "8/0/65u#1/61", ". . !"},
-		{"one long job, as usual", "8/0/0 8/0/65u#1/61", ". ."},
-		{"long jobs end one by one", "8/0/0 8/0/65u#8/61/30", ". ."},
+		{"one long job, and then another", "8/0/0 8/0/65u#1/61 8/0/0 8/0/65u#1/61", ". ! . ."},
+		{"a dead client beside a working one, after a restart", "8/0/0 8/0/65u#8/61/30", ". !"},
 		{"an old uncommitted put", short + "8/1/90u#0/0", ".x3"},
 	} {
 		newTrackerBench(formula.RejectRate{}).play(t, tc.name, tc.samples, tc.want, heldWord)
