@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -25,7 +26,8 @@ type backoutQueues struct {
 	depths map[string]int // at the last sample, by BOQNAME
 	// detours has the names that are no local queue, or that the daemon may not display.
 	detours map[string]detour
-	// users counts the local queues that have each BOQNAME. It is read only once a backout queue has grown.
+	// users counts, for each BOQNAME, the queues whose rejects reach the same local queue. The channels count as
+	// one user of the dead-letter queue. It is read only once a backout queue has grown.
 	users      map[string]int
 	usersUntil time.Time
 }
@@ -156,23 +158,72 @@ func (b *backoutQueues) hasGrown(depths map[string]int) bool {
 	return false
 }
 
+// localName returns the local queue to which a BOQNAME leads.
+func (b *backoutQueues) localName(name string) string { return cmp.Or(b.detours[name].target, name) }
+
 // readUsers counts the queues that share each backout queue, also those that no rule watches.
 func (b *backoutQueues) readUsers(ctx context.Context, conn Conn, names []string) {
-	rows, err := queryCommand(ctx, conn, &mqsc.Command{
-		Verb: "DISPLAY", Noun: "QLOCAL", Name: "*", Show: []string{"BOQNAME"}, Where: whereCovers("BOQNAME", names),
-	})
-	switch {
-	case err == nil:
-		b.usersUntil = time.Now().Add(definitionsPause)
-	case isRefusal(err): // the answer has the queues that the daemon may display
-		b.usersUntil = time.Now().Add(forbiddenPause)
-	default:
+	inquiry := usersInquiry{conn: conn, locals: map[string]string{}}
+	for _, name := range names {
+		local := b.localName(name)
+		inquiry.locals[name] = local
+		inquiry.locals[local] = local
+	}
+	users, err := inquiry.count(ctx)
+	if err != nil {
 		return
 	}
+	b.usersUntil = time.Now().Add(definitionsPause)
+	if inquiry.wasRefused {
+		b.usersUntil = time.Now().Add(forbiddenPause)
+	}
 	b.users = map[string]int{}
-	for _, row := range rows {
-		if name := strings.TrimSpace(row["BOQNAME"]); name != row["QUEUE"] { // a copy made with LIKE names itself
-			b.users[name]++
+	for _, name := range names {
+		b.users[name] = users[b.localName(name)]
+	}
+}
+
+// usersInquiry finds the users of some backout queues.
+type usersInquiry struct {
+	conn       Conn
+	locals     map[string]string // the local queue to which each of their names leads
+	wasRefused bool
+}
+
+// count returns the number of users of each local queue.
+func (u *usersInquiry) count(ctx context.Context) (map[string]int, error) {
+	aliases, err := u.display(ctx, "QALIAS", "*", "TARGET", whereCovers("TARGET", slices.Collect(maps.Values(u.locals))))
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range aliases {
+		if local, isWanted := u.locals[strings.TrimSpace(row["TARGET"])]; isWanted {
+			u.locals[row["QUEUE"]] = local
 		}
 	}
+	queues, err := u.display(ctx, "QLOCAL", "*", "BOQNAME", whereCovers("BOQNAME", slices.Collect(maps.Keys(u.locals))))
+	if err != nil {
+		return nil, err
+	}
+	users := map[string]int{}
+	for _, row := range queues {
+		if local := u.locals[strings.TrimSpace(row["BOQNAME"])]; local != row["QUEUE"] { // a copy made with LIKE names itself
+			users[local]++
+		}
+	}
+	qmgr, err := u.display(ctx, "QMGR", "", "DEADQ", nil)
+	for _, row := range qmgr {
+		users[u.locals[strings.TrimSpace(row["DEADQ"])]]++
+	}
+	return users, err
+}
+
+// display accepts a refusal, whose answer has the objects that the daemon may display.
+func (u *usersInquiry) display(ctx context.Context, noun, name, show string, where *mqsc.Where) ([]map[string]string, error) {
+	rows, err := queryCommand(ctx, u.conn, &mqsc.Command{Verb: "DISPLAY", Noun: noun, Name: name, Show: []string{show}, Where: where})
+	if err != nil && isRefusal(err) {
+		u.wasRefused = true
+		return rows, nil
+	}
+	return rows, err
 }
