@@ -30,7 +30,7 @@ func (l *ledger) longestUnseenWait() time.Duration {
 // silenceOf returns the reason why a request may be late without a page, or "" if it is not late.
 func (l *ledger) silenceOf(r *request) silence {
 	wait := l.waitOf(r)
-	switch wasMoved := r.readAt != "" && r.readAt != r.to; {
+	switch {
 	case r.dead:
 		return deadLetter
 	case l.expired(r):
@@ -39,7 +39,7 @@ func (l *ledger) silenceOf(r *request) silence {
 		return ""
 	case wait <= l.longestUnseenWait():
 		return brieflyLate
-	case wasMoved && wait <= 2*l.longestUnseenWait(): // a move resets MSGAGE
+	case wait <= time.Duration(1+r.moves)*l.longestUnseenWait(): // a move resets MSGAGE
 		return movedInTime
 	case l.faults.DaemonDisturbed:
 		return noDaemon
@@ -89,23 +89,23 @@ func (a *pageAudit) String() string {
 func TestLedger_ExplainsALateRequestWithoutAPage(t *testing.T) {
 	t.Parallel()
 	put := time.Now().Add(-time.Hour)
-	read := func(after time.Duration, at string) request {
-		return request{put: put, to: "QM2", read: put.Add(after), readAt: at, reads: 1}
+	read := func(after time.Duration, moves int) request {
+		return request{put: put, to: "QM2", read: put.Add(after), moves: moves, reads: 1}
 	}
 	for name, c := range map[string]struct {
 		request request
 		ledger  func(*ledger)
 		want    silence
 	}{
-		"in time":             {request: read(time.Minute, "QM2")},
-		"between two samples": {request: read(72*time.Second, "QM2"), want: brieflyLate},
-		"over a sample":       {request: read(73*time.Second, "QM2"), want: unexplained},
-		"on two queues":       {request: read(2*time.Minute, "QM3"), want: movedInTime},
-		"late on one of them": {request: read(3*time.Minute, "QM3"), want: unexplained},
+		"in time":             {request: read(time.Minute, 0)},
+		"between two samples": {request: read(72*time.Second, 0), want: brieflyLate},
+		"over a sample":       {request: read(73*time.Second, 0), want: unexplained},
+		"on two queues":       {request: read(2*time.Minute, 1), want: movedInTime},
+		"late on one of them": {request: read(3*time.Minute, 1), want: unexplained},
 		"still waiting":       {request: request{put: put, to: "QM2"}, want: unexplained},
 		"a dead letter":       {request: request{put: put, to: "QM2", dead: true}, want: deadLetter},
 		"expired":             {request{put: put, to: "QM2"}, func(l *ledger) { l.expiry = time.Second }, expiredUnread},
-		"no daemon":           {read(time.Hour, "QM2"), (*ledger).daemonDisturbed, noDaemon},
+		"no daemon":           {read(time.Hour, 0), (*ledger).daemonDisturbed, noDaemon},
 	} {
 		l := &ledger{maxWait: time.Minute}
 		if c.ledger != nil {
