@@ -56,6 +56,30 @@ func TestBackout_BehindAnAlias(t *testing.T) {
 	})
 }
 
+func TestBackout_SharedUnderAnotherName(t *testing.T) {
+	t.Parallel()
+	for name, commands := range map[string][]string{
+		"through an alias":         {"DEFINE QALIAS(OTHER.FAILED) TARGET(STORE)", "DEFINE QLOCAL(OTHER) BOQNAME(OTHER.FAILED)"},
+		"by the target's name":     {"DEFINE QLOCAL(OTHER) BOQNAME(STORE)"},
+		"as the dead-letter queue": {"ALTER QMGR DEADQ(STORE)"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onBothSites(t, func(s *pulseSite) {
+				s.mqsc("DEFINE QLOCAL(Q) BOQNAME(FAILED)")
+				s.mqsc("DEFINE QALIAS(FAILED) TARGET(STORE)")
+				s.mqsc("DEFINE QLOCAL(STORE)")
+				for _, command := range commands {
+					s.mqsc("%s", command)
+				}
+				s.start(SourceOptions{}, "queue: Q")
+				sample(s.t, s.source)
+				s.put("STORE", 0)
+				s.wantBackout("Q", situations.Backout{Queue: "FAILED", Depth: 1, Shared: true})
+			})
+		})
+	}
+}
+
 func TestBackout_Cost(t *testing.T) {
 	onIBM(t, func(s *pulseSite) {
 		for queue, backout := range map[string]string{"Q.A": "Q.FAILED", "Q.B": "FAILED.B", "Q.C": "FAILED.MISSING", "Q.D": "FAILED.SECRET"} {

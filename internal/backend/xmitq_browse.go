@@ -22,6 +22,11 @@ const (
 	maxBrowseTime = 3 * time.Second
 )
 
+// shareUntil returns the end of the first of n equal shares of the time until a deadline.
+func shareUntil(deadline time.Time, n int) time.Time {
+	return time.Now().Add(time.Until(deadline) / time.Duration(n))
+}
+
 // readBacklogs browses a transmission queue. A browse that fails leaves a gap, unless the connection is lost.
 func (l *channelLook) readBacklogs(ctx context.Context, q *xmitq.Queue, deadline time.Time) error {
 	senders := slices.DeleteFunc(slices.Clone(l.Senders), func(s xmitq.Sender) bool { return s.XmitQ != q.Name })
@@ -116,7 +121,12 @@ func (b *xmitqBrowse) run(ctx context.Context, senders []xmitq.Sender) (err erro
 // gap is the reason why the first browse has ended.
 func (b *xmitqBrowse) browseEach(ctx context.Context, senders []xmitq.Sender, gap xmitq.Gap) error {
 	found := 0
-	for _, channel := range b.channelsInTurn(senders) {
+	deadline := b.deadline
+	channels, suspects := b.channelsInTurn(senders)
+	for i, channel := range channels {
+		// Each suspect gets an equal share of the time. The others are mostly empty, and need one share together.
+		shares := min(max(suspects-i, 1)+1, len(channels)-i)
+		b.deadline = shareUntil(deadline, shares)
 		own := map[string]*xmitq.Tally{channel: {}}
 		ownGap, err := b.browse(ctx, b.example.For(channel), maxHeaders, own)
 		if err != nil {
@@ -136,8 +146,9 @@ func (b *xmitqBrowse) browseEach(ctx context.Context, senders []xmitq.Sender, ga
 	return nil
 }
 
-// channelsInTurn lists the senders, and the channels that only messages name. Blocked ones come first.
-func (b *xmitqBrowse) channelsInTurn(senders []xmitq.Sender) []string {
+// channelsInTurn lists the senders, and the channels that only messages name. The suspects come first: the channels that
+// are blocked or unknown.
+func (b *xmitqBrowse) channelsInTurn(senders []xmitq.Sender) (channels []string, suspects int) {
 	var blocked, others []string
 	unknown := maps.Clone(b.tallies)
 	delete(unknown, "")
@@ -150,7 +161,7 @@ func (b *xmitqBrowse) channelsInTurn(senders []xmitq.Sender) []string {
 			others = append(others, s.Channel)
 		}
 	}
-	return slices.Concat(blocked, slices.Sorted(maps.Keys(unknown)), others)
+	return slices.Concat(blocked, slices.Sorted(maps.Keys(unknown)), others), len(blocked) + len(unknown)
 }
 
 func (b *xmitqBrowse) setGap(channel string, gap xmitq.Gap) {

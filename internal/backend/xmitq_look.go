@@ -144,11 +144,9 @@ func (l *channelLook) readDetails(ctx context.Context) error {
 		return err
 	}
 	deadline := time.Now().Add(maxBrowseTime)
-	for _, q := range shallowFirst(l.Queues) {
-		if !q.Read.Headers {
-			continue
-		}
-		if err := l.readBacklogs(ctx, q, deadline); err != nil {
+	queues := slices.DeleteFunc(shallowFirst(l.Queues), func(q *xmitq.Queue) bool { return !q.Read.Headers })
+	for i, q := range queues {
+		if err := l.readBacklogs(ctx, q, shareUntil(deadline, len(queues)-i)); err != nil {
 			return err
 		}
 	}
@@ -156,7 +154,7 @@ func (l *channelLook) readDetails(ctx context.Context) error {
 	return nil
 }
 
-// shallowFirst orders the queues so that a deep one does not use up the time of all.
+// shallowFirst orders the queues so that the deep ones get the time that the others leave.
 func shallowFirst(queues []xmitq.Queue) []*xmitq.Queue {
 	list := make([]*xmitq.Queue, len(queues))
 	for i := range queues {

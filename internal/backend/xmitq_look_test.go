@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/situationd/situationd/internal/xmitq"
@@ -169,6 +170,41 @@ func TestLookAtChannels_ADeepBacklogHidesNoOtherChannel(t *testing.T) {
 	if limit := 2 * (maxHeaders + 2*surveyHeaders); spy.gets > limit || depth(t, p.c2, xmitq.Shared) < before {
 		t.Errorf("%d gets, allowed %d; the depth was %d", spy.gets, limit, before)
 	}
+}
+
+// endlessConn has ever more messages for each channel, and needs 5 ms for a get.
+type endlessConn struct{ mqengine.Conn }
+
+func (endlessConn) Get(_ context.Context, _ mqengine.Handle, md mqi.MD, _ mqi.GMO) (*mqengine.Message, error) {
+	time.Sleep(5 * time.Millisecond)
+	md.Format = mqi.MQFMT_XMIT_Q_HEADER
+	return &mqengine.Message{MD: md}, nil
+}
+
+func TestLookAtChannels_DeepChannelsShareTheTime(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var senders []xmitq.Sender
+		for i := range 10 {
+			senders = append(senders, xmitq.Sender{Channel: fmt.Sprint("TO.QM", i), State: "RETRYING"})
+		}
+		senders[9].State = "RUNNING"
+		link, _ := spiedLink(t, endlessConn{})
+		conn, err := link.current()
+		if err != nil {
+			t.Fatal(err)
+		}
+		deadline := time.Now().Add(maxBrowseTime)
+		b := &xmitqBrowse{conn: conn, queue: &xmitq.Queue{}, deadline: deadline, tallies: map[string]*xmitq.Tally{}, gaps: map[string]xmitq.Gap{}}
+		if err := b.browseEach(t.Context(), senders, xmitq.TooMany); err != nil || time.Since(deadline) > time.Second {
+			t.Fatalf("%v, %s after the deadline", err, time.Since(deadline))
+		}
+		for _, s := range senders {
+			if n := b.tallies[s.Channel].Messages; n < 50 {
+				t.Errorf("%s: %d messages were read", s.Channel, n)
+			}
+		}
+	})
 }
 
 func TestLookAtChannels_UnreadableMessagesLeaveAGap(t *testing.T) {

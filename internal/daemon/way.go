@@ -22,16 +22,20 @@ const (
 	lookPauseFactor = 4
 	// lookTimeout is as long as that of a sample, because a cancelled call may end the connection.
 	lookTimeout = 30 * time.Second
+	// maxFailedLooks is the number of looks that may fail in a row, while samples work, without a warning.
+	maxFailedLooks = 2
 )
 
 // wayWatch looks at the cluster transmission queues while the daemon has an acting availability rule.
 type wayWatch struct {
 	link *backend.Link
 	// facts returns the facts that judgement.Stalls reads, without Way.
-	facts   func() judgement.Facts
-	changed func()
-	logger  hclog.Logger
-	sampled chan struct{} // signals a new sample
+	facts func() judgement.Facts
+	// isSampled reports whether the last sample has succeeded.
+	isSampled func() bool
+	changed   func()
+	logger    hclog.Logger
+	sampled   chan struct{} // signals a new sample
 
 	report  atomic.Pointer[xmitq.Report] // nil while nothing is watched
 	isReady atomic.Bool                  // see ready
@@ -39,6 +43,7 @@ type wayWatch struct {
 	// Only the goroutine of run uses these:
 	tracker   xmitq.Tracker
 	looks     int
+	failures  int // of looks in a row
 	senders   []xmitq.Sender
 	sendersAt time.Time
 	logged    map[stallKey]bool
@@ -54,7 +59,14 @@ func newWayWatch(d *Daemon) *wayWatch {
 		}
 		return f
 	}
-	return &wayWatch{link: d.link, facts: facts, changed: func() { d.checks.alerts.kick() }, logger: d.logger.Named("channels"), sampled: make(chan struct{}, 1)}
+	isSampled := func() bool {
+		latest := d.source.Latest()
+		return latest != nil && !latest.Stale
+	}
+	return &wayWatch{
+		link: d.link, facts: facts, isSampled: isSampled, changed: func() { d.checks.alerts.kick() },
+		logger: d.logger.Named("channels"), sampled: make(chan struct{}, 1),
+	}
 }
 
 func (w *wayWatch) notifySample() {
@@ -95,9 +107,7 @@ func (w *wayWatch) step(ctx context.Context) time.Duration {
 		return 0
 	}
 	began := time.Now()
-	if err := w.look(ctx, maxWait); err != nil { // the samples report it, and the last report stays
-		w.logger.Debug("cannot look at the transmission queues", "error", err)
-	}
+	w.recordResult(w.look(ctx, maxWait))
 	interval := min(max(maxWait/looksPerMaxWait, minLookInterval), maxLookInterval)
 	took := min(time.Since(began), maxLookInterval/lookPauseFactor)
 	return max(interval-took, lookPauseFactor*took)
@@ -123,6 +133,26 @@ func (w *wayWatch) look(ctx context.Context, maxWait time.Duration) error {
 	report := w.tracker.Add(look)
 	w.publish(report, w.tracker.IsSure() || w.looks > 1)
 	return nil
+}
+
+// recordResult reports looks that keep failing. The backlogs of the last report stay. If the samples fail too, they
+// report the cause.
+func (w *wayWatch) recordResult(err error) {
+	if err == nil || !w.isSampled() {
+		w.failures = 0
+		return
+	}
+	w.logger.Debug("cannot look at the transmission queues", "error", err)
+	w.failures++
+	if w.failures != maxFailedLooks+1 { // one text for the whole warning
+		return
+	}
+	var report xmitq.Report
+	if last := w.report.Load(); last != nil {
+		report = *last
+	}
+	report.Refusals = []string{err.Error()}
+	w.publish(&report, true)
 }
 
 // publish stores a report, logs the stalls that have begun or ended, and has the alerts checked.

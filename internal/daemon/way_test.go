@@ -8,7 +8,9 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -183,6 +185,8 @@ func TestWay_OnlyAProtectedQueuesMessagePages(t *testing.T) {
 		}
 
 		s.must(s.daemon.stop())
+		// A look at the very instant of the channel's retry could see OTHER's message and no longer PAY's, and warn.
+		time.Sleep(time.Second / 2)
 		s.startDaemon()
 		log.expect(t, 2*time.Minute)
 
@@ -216,5 +220,42 @@ func TestWay_ARestartDoesNotResolveThePageOfARunningChannel(t *testing.T) {
 		s.must(s.daemon.stop())
 		s.startDaemon()
 		log.expect(t, 2*time.Minute)
+	})
+}
+
+// noStatusConn fails the inquiry with which a look begins.
+type noStatusConn struct {
+	mqengine.Conn
+	fails *atomic.Bool
+}
+
+func (c noStatusConn) Command(ctx context.Context, cmd *mqsc.Command) (mqsc.Result, error) {
+	if c.fails.Load() && cmd.Noun == "QSTATUS" && strings.HasPrefix(cmd.Name, xmitq.Prefix) {
+		return mqsc.Result{}, errors.New("no reply in time")
+	}
+	return c.Conn.Command(ctx, cmd)
+}
+
+func TestWay_LooksThatKeepFailingWarn(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newGatewaySite(t, "http://alerts.example", &alertLog{firing: map[string]bool{}})
+		s.must(s.daemon.stop())
+		var fails atomic.Bool
+		fails.Store(true)
+		dial := func(ctx context.Context, appl qmgr.Appl) (mqengine.Conn, error) {
+			conn, err := s.running["GW"].Connect(ctx, appl)
+			return noStatusConn{conn, &fails}, err
+		}
+		way := s.start(Options{Outside: &Outside{Dial: dial, HTTP: s.alerts}}).checks.way
+		time.Sleep(time.Minute)
+		if !strings.Contains(way.warning(), "no reply in time") || !way.ready() {
+			t.Errorf("the warning is %q; alerts can resolve: %t", way.warning(), way.ready())
+		}
+		fails.Store(false)
+		time.Sleep(time.Minute)
+		if way.warning() != "" {
+			t.Errorf("the warning stays: %s", way.warning())
+		}
 	})
 }

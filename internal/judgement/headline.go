@@ -145,6 +145,8 @@ func (j *Judgement) doubt() string {
 		return "situationd only observes"
 	case len(observing) > 0:
 		return daemonsOf(observing) + wording.Agree(len(observing), " only observes", " only observe")
+	case j.Way != nil && len(j.Way.Refusals) > 0:
+		return "The cluster transmission queues cannot be seen"
 	case j.Counts[GroupUnknown] > 0:
 		return "Not everything is known"
 	}

@@ -36,20 +36,26 @@ func TestStalls(t *testing.T) {
 		change change
 		want   string // the level, and the alerts
 	}{
-		"late":                    {want: page},
-		"in time":                 {change: func(s *fixture, b *xmitq.Backlog) { b.Waiting[0].Since = s.At.Add(-time.Minute) }},
-		"behind a running one":    {change: func(_ *fixture, b *xmitq.Backlog) { b.State = "RUNNING" }, want: page},
-		"another queue":           {change: other, want: warning},
-		"the rule's cluster":      {keys: "cluster: C1", want: page},
-		"another cluster":         {keys: "cluster: C2", want: warning},
-		"an unknown channel":      {keys: "cluster: C2", change: func(_ *fixture, b *xmitq.Backlog) { b.Sender = xmitq.Sender{Channel: "GONE"} }, want: page},
-		"an alias of the queue":   {change: func(_ *fixture, b *xmitq.Backlog) { b.Waiting[0].Queue, b.Waiting[0].Target = "A", "PAY" }, want: page},
-		"alert: never":            {keys: "alert: never", want: "late"},
-		"never, another queue":    {keys: "alert: never", change: other, want: "warning"},
-		"outside served":          {keys: `served: "Mon-Sun 02:00-03:00"`},
-		"served has just begun":   {keys: `served: "Mon-Sun 12:00-13:00"`},
-		"served for max_wait":     {keys: `served: "Mon-Sun 11:59-13:00"`, want: page},
-		"the rule observes":       {keys: "observe: true"},
+		"late":                  {want: page},
+		"in time":               {change: func(s *fixture, b *xmitq.Backlog) { b.Waiting[0].Since = s.At.Add(-time.Minute) }},
+		"behind a running one":  {change: func(_ *fixture, b *xmitq.Backlog) { b.State = "RUNNING" }, want: page},
+		"another queue":         {change: other, want: warning},
+		"the rule's cluster":    {keys: "cluster: C1", want: page},
+		"another cluster":       {keys: "cluster: C2", want: warning},
+		"an unknown channel":    {keys: "cluster: C2", change: func(_ *fixture, b *xmitq.Backlog) { b.Sender = xmitq.Sender{Channel: "GONE"} }, want: page},
+		"an alias of the queue": {change: func(_ *fixture, b *xmitq.Backlog) { b.Waiting[0].Queue, b.Waiting[0].Target = "A", "PAY" }, want: page},
+		"alert: never":          {keys: "alert: never", want: "late"},
+		"never, another queue":  {keys: "alert: never", change: other, want: "warning"},
+		"outside served":        {keys: `served: "Mon-Sun 02:00-03:00"`},
+		"served has just begun": {keys: `served: "Mon-Sun 12:00-13:00"`},
+		"served for max_wait":   {keys: `served: "Mon-Sun 11:59-13:00"`, want: page},
+		"the rule observes":     {keys: "observe: true"},
+		"only a custom rule has max_wait": {change: func(s *fixture, _ *xmitq.Backlog) {
+			const text = "version: 2\nsituations:\n  - {name: Idle, watch: {queue: PAY}, formula: IPPROCS == 0, max_wait: 1m, severity: warning}\n"
+			if s.Rules, _ = situations.Load(situations.File{Name: "r.yaml", Data: []byte(text)}); s.Rules == nil {
+				t.Fatal("the custom rule does not load")
+			}
+		}},
 		"the daemon observes":     {change: func(s *fixture, _ *xmitq.Backlog) { s.Observe = true }},
 		"on standby":              {change: func(s *fixture, _ *xmitq.Backlog) { s.Standby = true }},
 		"drained":                 {change: func(s *fixture, _ *xmitq.Backlog) { s.Drain = &actions.Drain{} }, want: page},
@@ -107,5 +113,15 @@ func TestStalls_ThePageNamesChannelStateDestinationAndNextStep(t *testing.T) {
 	b.State = "RETRYING"
 	if a = s.alerts()[0]; fmt.Sprint(a.Labels) != labels || !strings.Contains(a.Annotations["next_step"], "QM3 and its listener") {
 		t.Errorf("in another state: %+v", a)
+	}
+}
+
+func TestHeadline_IsNotGreenWithoutALookAtTheChannels(t *testing.T) {
+	t.Parallel()
+	s, _ := newGateway(t, "")
+	s.OmittedItems = 1
+	s.Way = &xmitq.Report{At: s.At, Refusals: []string{"not authorized"}}
+	if h := Judge(&s.Facts, nil).Headline(); h.Good || !strings.Contains(h.Text, "transmission queues") {
+		t.Errorf("the headline is %+v", h)
 	}
 }
