@@ -38,7 +38,7 @@ func TestPulse_WakesOnlyTheQueuesOfALostReader(t *testing.T) {
 		stops := []func(){s.read("BASE", mqi.MQOO_INPUT_SHARED), s.read("APP.ALONE", mqi.MQOO_INPUT_EXCLUSIVE), s.read("APP.IDLE", mqi.MQOO_INPUT_SHARED)}
 		s.read("APP.WELL", mqi.MQOO_INPUT_SHARED)
 		first := s.start(SourceOptions{}, `queue: "APP.*"`)
-		time.Sleep(steadyAfter)
+		s.during(steadyAfter)
 		for _, stop := range stops {
 			stop()
 		}
@@ -69,7 +69,7 @@ func TestPulse_TheMoversHandleIsNoReader(t *testing.T) {
 		stop := s.read("Q", mqi.MQOO_INPUT_SHARED)
 		var moving atomic.Bool
 		s.start(SourceOptions{OpenedSince: func(string, time.Time) bool { return moving.Load() }}, "queue: Q")
-		time.Sleep(steadyAfter)
+		s.during(steadyAfter)
 		synctest.Wait()
 		stop()
 		s.put("Q", 0)
