@@ -248,8 +248,16 @@ func (p *Pace) Helps(source Look) bool {
 
 // MakesLate reports whether the wait at the target could take a message beyond max_wait that is still in time.
 // The Look describes its own queue. If a reader works there, that message is the next one that it gets.
-func (p *Pace) MakesLate(source Look) bool {
-	waitThere := time.Duration(nextWaitRatio * float64(p.Oldest()))
+func (p *Pace) MakesLate(source Look) bool { return p.makesLateWithin(source, 0) }
+
+// MayMakeLate is MakesLate with a margin, for a message that its own reader is about to get. The ages are rounded down,
+// and where messages wait, those of a window add their own wait.
+func (p *Pace) MayMakeLate(source Look) bool {
+	return p.Oldest() > 0 && p.makesLateWithin(source, p.limits.window)
+}
+
+func (p *Pace) makesLateWithin(source Look, margin time.Duration) bool {
+	waitThere := time.Duration(nextWaitRatio*float64(p.Oldest())) + margin
 	return source.Oldest < p.limits.late && source.Oldest+waitThere > p.limits.late
 }
 

@@ -180,6 +180,15 @@ func TestPace_Helps(t *testing.T) {
 	}
 }
 
+func TestPace_MayMakeLate(t *testing.T) {
+	t.Parallel()
+	for ages, want := range map[[2]int]bool{{40, 10}: false, {41, 10}: true, {59, 0}: false, {54, 1}: true, {60, 10}: false} {
+		if playPace(paceStep{depth: 5, age: ages[1]}).MayMakeLate(lookWithAge(5, ages[0])) != want {
+			t.Errorf("ages here and there %v: want %v", ages, want)
+		}
+	}
+}
+
 func TestPace_MakesLate(t *testing.T) {
 	t.Parallel()
 	for ages, want := range map[[2]int]bool{{45, 10}: false, {46, 10}: true, {59, 0}: false, {59, 1}: true, {60, 10}: false} {

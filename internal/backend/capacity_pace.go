@@ -75,10 +75,11 @@ func (c *capacity) applyPace(t *target, report *Room) {
 // whyNoMessage returns the reason why a paced target gets no message now, whatever its window, or "". The caller
 // holds c.mu.
 func (c *capacity) whyNoMessage(qmgr string, pace *redistribute.Pace, polls bool) string {
+	makesLate := pace.MakesLate(c.source) || c.readerWorks && pace.MayMakeLate(c.source)
 	switch {
 	case !pace.Helps(c.source):
 		return "the messages on " + qmgr + " have waited too long, compared with those here"
-	case c.besideReader && pace.MakesLate(c.source):
+	case c.besideReader && makesLate:
 		return "the next message would be late on " + qmgr + ", and the reader here may still get it in time"
 	case polls: // its depth rises until the next poll
 		return ""
