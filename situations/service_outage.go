@@ -137,6 +137,7 @@ func (it *item) nextOutage(after *State, edge Edge, stage service.Stage) outage 
 	}
 	if after.Phase == Pending || after.Phase == Open {
 		next.LastServedAt = tracker.LastServedAt
+		next.Stranding = tracker.Stranding()
 	}
 	switch {
 	case !after.Acted:

@@ -47,3 +47,24 @@ func (c *waitClock) measure(a *Assessment, agesCount bool) time.Duration {
 	}
 	return now.At.Sub(c.strandedAt)
 }
+
+// Stranding records whether messages wait in an outage, because without MONQ a restarted daemon cannot see since when.
+// The zero value means unknown, as in the state of 0.4.0.
+type Stranding struct {
+	Since time.Time
+	None  bool
+}
+
+// Stranding returns the state of the last sample.
+func (t *Tracker) Stranding() Stranding {
+	return Stranding{Since: t.clock.strandedAt.Round(0).UTC(), None: t.clock.strandedAt.IsZero()}
+}
+
+// start returns the time since which messages may have waited, or zero.
+func (s Stranding) start(lastServedAt time.Time) time.Time {
+	isKnown := s.None || !s.Since.IsZero()
+	if isKnown {
+		return s.Since
+	}
+	return lastServedAt
+}

@@ -31,13 +31,14 @@ type Memory struct {
 	Trial        Trial
 	LastServedAt time.Time      // zero while the instance is served
 	LastReader   formula.Reader // zero while nothing is suspected
+	Stranding    Stranding
 }
 
 // NewTracker returns a Tracker that continues from a stored Memory, which may be zero.
 func NewTracker(m Memory) *Tracker {
 	t := &Tracker{LastServedAt: m.LastServedAt, LastReader: m.LastReader, Trial: m.Trial}
 	t.scheduled.adopt(m.Findings)
-	t.clock.strandedAt = m.LastServedAt
+	t.clock.strandedAt = m.Stranding.start(m.LastServedAt)
 	return t
 }
 
