@@ -78,6 +78,8 @@ func (j *Judgement) Headline() Headline {
 		return h
 	case len(j.Stalls) > 0:
 		h.Text = describeStalls(j.Stalls)
+	case j.Way != nil && len(j.Way.Refusals) > 0: // also on a gateway, which watches nothing else
+		h.Text = "The cluster transmission queues cannot be seen"
 	case j.Drain.InEffect():
 		h.Text = j.QMgr + " is drained"
 	case len(j.Runner.Items)+j.OmittedItems == 0:
@@ -145,8 +147,6 @@ func (j *Judgement) doubt() string {
 		return "situationd only observes"
 	case len(observing) > 0:
 		return daemonsOf(observing) + wording.Agree(len(observing), " only observes", " only observe")
-	case j.Way != nil && len(j.Way.Refusals) > 0:
-		return "The cluster transmission queues cannot be seen"
 	case j.Counts[GroupUnknown] > 0:
 		return "Not everything is known"
 	}

@@ -119,9 +119,14 @@ func TestStalls_ThePageNamesChannelStateDestinationAndNextStep(t *testing.T) {
 func TestHeadline_IsNotGreenWithoutALookAtTheChannels(t *testing.T) {
 	t.Parallel()
 	s, _ := newGateway(t, "")
-	s.OmittedItems = 1
 	s.Way = &xmitq.Report{At: s.At, Refusals: []string{"not authorized"}}
-	if h := Judge(&s.Facts, nil).Headline(); h.Good || !strings.Contains(h.Text, "transmission queues") {
-		t.Errorf("the headline is %+v", h)
+	for _, items := range []int{0, 1} {
+		s.OmittedItems = items
+		j := Judge(&s.Facts, nil)
+		for _, h := range []Headline{j.Headline(), JudgeSite([]SiteMember{OwnMember(j)}).Headline} {
+			if h.Good || h.Idle || !strings.Contains(h.Text, "transmission queues") {
+				t.Errorf("with %d items, the headline is %+v", items, h)
+			}
+		}
 	}
 }
