@@ -44,6 +44,10 @@ type Options struct {
 	// Reserve is the number of bytes of disk that stay free; below it puts get 2056. 0 means
 	// the store's default, a negative value no reserve.
 	Reserve int64
+	// ClusterDelay makes the queue manager complete cluster changes later, as IBM MQ does. SUSPEND QMGR, RESUME QMGR
+	// and changes of cluster queues are accepted at once. They are displayed in CLUSQMGR and QCLUSTER, and
+	// published, after this time and in their order. It is meant for tests.
+	ClusterDelay time.Duration
 
 	// creating is set while Create runs its scripts.
 	creating bool

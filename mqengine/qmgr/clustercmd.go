@@ -78,7 +78,7 @@ func (cc *clusterCommands) suspendQMgr(fx *Effects, cmd *mqsc.Command) mqsc.Resu
 	}
 	fx.Unit.Sync = true
 	for _, c := range clusters {
-		cc.member.withRepository(fx, func(rx *repository.Effects) { cc.member.repo.Suspend(fx.now, c, on, rx) })
+		cc.member.accept(fx, clusterChange{cluster: c, suspend: on})
 		if on && param(cmd, "MODE") == "FORCE" {
 			cc.endClusterReceivers(fx, c)
 		}

@@ -40,6 +40,9 @@ type Config struct {
 	MaxConns int
 	// ExpiryInterval is the time between scans for expired messages. The default is five minutes, as in MQ.
 	ExpiryInterval time.Duration
+	// ClusterDelay is the time after which SUSPEND QMGR, RESUME QMGR and changes of cluster queues reach the
+	// repository. The default is at once.
+	ClusterDelay time.Duration
 }
 
 // Defaults of Config.

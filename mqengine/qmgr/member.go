@@ -25,6 +25,8 @@ type member struct {
 	unsentAt   time.Time
 	lost       map[string]bool // clusters for which a command was dropped
 
+	delayed []clusterChange // accepted changes that wait for Config.ClusterDelay, oldest first
+
 	answered []string // names whose waiting opens must be tried again
 }
 
@@ -79,13 +81,11 @@ func (mb *member) queueChanged(fx *Effects, name string, before, after *object.O
 	if len(mb.catalog.clustersOf(before)) == 0 && len(mb.catalog.clustersOf(after)) == 0 {
 		return
 	}
-	mb.withRepository(fx, func(rx *repository.Effects) {
-		mb.repo.SetQueue(fx.now, name, after, mb.catalog.clustersOf(after), rx)
-	})
+	mb.accept(fx, clusterChange{queue: name, definition: after, clusters: mb.catalog.clustersOf(after)})
 }
 
-// publishQueues publishes the queues that which selects, and withdraws published queues that no longer exist.
-func (mb *member) publishQueues(fx *Effects, which func(*queue) bool) {
+// publishQueues publishes all queues at the start, and withdraws published queues that no longer exist.
+func (mb *member) publishQueues(fx *Effects) {
 	mb.withRepository(fx, func(rx *repository.Effects) {
 		for _, name := range mb.repo.OwnQueues() {
 			if mb.catalog.queues[name] == nil {
@@ -93,7 +93,7 @@ func (mb *member) publishQueues(fx *Effects, which func(*queue) bool) {
 			}
 		}
 		for _, q := range mb.catalog.sortedQueues() {
-			if q.def.Kind() == object.QModel || !which(q) {
+			if q.def.Kind() == object.QModel {
 				continue
 			}
 			if clusters := mb.catalog.clustersOf(q.def); len(clusters) > 0 || len(mb.repo.Instances(fx.now, q.name)) > 0 {
@@ -101,6 +101,15 @@ func (mb *member) publishQueues(fx *Effects, which func(*queue) bool) {
 			}
 		}
 	})
+}
+
+// namelistChanged publishes the queues whose CLUSNL is the changed namelist.
+func (mb *member) namelistChanged(fx *Effects, namelist string) {
+	for _, q := range mb.catalog.sortedQueues() {
+		if q.def.Kind() != object.QModel && q.attr.public.ClusNL == namelist {
+			mb.accept(fx, clusterChange{queue: q.name, definition: q.def, clusters: mb.catalog.clustersOf(q.def)})
+		}
+	}
 }
 
 // withRepository makes one call to the repository and applies its effects.

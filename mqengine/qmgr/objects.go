@@ -1,8 +1,6 @@
 package qmgr
 
 import (
-	"slices"
-
 	"github.com/situationd/situationd/mqengine/mqi"
 	"github.com/situationd/situationd/mqengine/object"
 )
@@ -173,9 +171,7 @@ func (ds *definitions) objectChanged(fx *Effects, before, after *object.Object) 
 		}
 	case k == object.Namelist:
 		ds.member.membershipChanged(fx)
-		if uses := func(q *queue) bool { return q.attr.public.ClusNL == o.Name }; slices.ContainsFunc(ds.catalog.sortedQueues(), uses) {
-			ds.member.publishQueues(fx, uses)
-		}
+		ds.member.namelistChanged(fx, o.Name)
 	case k == object.Sender:
 		ds.channels.refreshSenders(fx.now, true)
 		if after == nil {

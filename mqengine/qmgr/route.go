@@ -287,6 +287,12 @@ func (rs *resolver) localCandidate(now time.Time, q *queue) workload.Candidate {
 			}
 		}
 	}
+	if rs.member.isDelayed(q.name) {
+		// The algorithm reads the repository, which still has the earlier values.
+		if rec := rs.member.repo.Instance(c.Cluster, q.name, c.QMID); rec != nil {
+			c.QRank, c.QPrty = rec.Workload.Rank, rec.Workload.Priority
+		}
+	}
 	rs.counters.Fill(&c)
 	return c
 }

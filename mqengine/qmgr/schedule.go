@@ -35,7 +35,7 @@ func (m *Machine) clusterStart(fx *Effects) {
 	m.channels.init()
 	m.member.revision = 1
 	for _, r := range m.member.records {
-		if err := m.restoreCluster(r); err != nil {
+		if err := m.restoreCluster(fx.now, r); err != nil {
 			// Skip an unreadable record. The full repositories still have the records of other queue managers,
 			// and local ones are published again. An unsent command is lost.
 			fx.Log = append(fx.Log, LogEntry{ID: "AMQ9422E", Text: "Repository manager error: " + err.Error()})
@@ -45,7 +45,7 @@ func (m *Machine) clusterStart(fx *Effects) {
 	m.member.repo.Begin(m.member.membership())
 	m.channels.restoreChannels(fx)
 	m.member.withRepository(fx, func(rx *repository.Effects) { m.member.repo.SetMembership(fx.now, m.member.membership(), rx) })
-	m.member.publishQueues(fx, func(*queue) bool { return true })
+	m.member.publishQueues(fx)
 	m.member.withRepository(fx, func(rx *repository.Effects) {
 		m.member.repo.CatchUp(fx.now, uint64(fx.now.UnixNano())^m.catalog.cfg.IDSeed, rx)
 	})
@@ -54,7 +54,11 @@ func (m *Machine) clusterStart(fx *Effects) {
 	m.clusterTick(fx)
 }
 
-func (m *Machine) restoreCluster(r restored) error {
+func (m *Machine) restoreCluster(now time.Time, r restored) error {
+	if cluster, ok := strings.CutPrefix(r.key, delayedPrefix); ok {
+		m.member.restoreDelayed(now, cluster, r.value)
+		return nil
+	}
 	if strings.HasPrefix(r.key, unsentPrefix) {
 		return m.member.restoreUnsent(r)
 	}
@@ -82,6 +86,7 @@ func (m *Machine) clusterDeadline() time.Time {
 	}
 	if !m.schedule.known {
 		m.schedule.deadline = earlier(m.member.repo.NextDeadline(), m.schedule.channels)
+		m.schedule.deadline = earlier(m.schedule.deadline, m.member.nextChange())
 		if len(m.member.unsent)+len(m.member.lost) > 0 {
 			m.schedule.deadline = earlier(m.schedule.deadline, m.member.unsentAt)
 		}
@@ -106,6 +111,7 @@ func (m *Machine) clusterTick(fx *Effects) {
 	if d := m.member.repo.NextDeadline(); !d.IsZero() && !d.After(fx.now) {
 		m.member.withRepository(fx, func(rx *repository.Effects) { m.member.repo.Tick(fx.now, rx) })
 	}
+	m.member.applyDue(fx)
 	m.member.sendUnsent(fx)
 	if passed(m.schedule.channels, fx.now) {
 		m.channels.channelTick(fx)

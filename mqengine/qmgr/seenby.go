@@ -19,7 +19,11 @@ func (mb *member) seenBy(now time.Time, name string) (seenBy, notYet []string) {
 		audience = append(audience, mb.repo.Audience(now, cluster, name)...)
 	}
 	slices.Sort(audience)
-	for _, qmgr := range slices.Compact(audience) {
+	audience = slices.Compact(audience)
+	if mb.isDelayed(name) {
+		return nil, audience
+	}
+	for _, qmgr := range audience {
 		waits := mb.queues.commandsTo[qmgr] > 0 || slices.ContainsFunc(mb.unsent, func(u unsentCommand) bool { return u.QMgr == qmgr })
 		if waits {
 			notYet = append(notYet, qmgr)

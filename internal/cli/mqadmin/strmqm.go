@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/cobra"
@@ -35,6 +36,7 @@ type strmqmRun struct {
 	systemObjects bool
 	noListeners   bool
 	rest          restAPI
+	clusterDelay  time.Duration
 }
 
 // NewStrmqmCommand returns the command that hosts a queue manager in the foreground. Called through a
@@ -64,8 +66,9 @@ func NewStrmqmCommand(env *cmdutil.Env) *cobra.Command {
 	flags.StringArrayVar(&r.files, "mqsc", nil, "with --create: file of MQSC commands to run once; may be repeated")
 	flags.StringVar(&r.logLevel, "log", "warn", "log level on stderr: error, warn, info or debug")
 	flags.BoolVar(&r.detached, "detached", false, "")
-	if err := flags.MarkHidden("detached"); err != nil {
-		panic(err) // the flag was defined in the line above
+	flags.DurationVar(&r.clusterDelay, "cluster-delay", 0, "for tests: complete cluster changes this much later")
+	if err := errors.Join(flags.MarkHidden("detached"), flags.MarkHidden("cluster-delay")); err != nil {
+		panic(err) // the flags were defined in the lines above
 	}
 	order := cmdutil.WorkloadFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
@@ -102,6 +105,9 @@ func (r *strmqmRun) check() error {
 	}
 	if hclog.LevelFromString(r.logLevel) == hclog.NoLevel {
 		return cmdutil.Usagef("strmqm: --log is error, warn, info or debug, not %q", r.logLevel)
+	}
+	if r.clusterDelay < 0 {
+		return cmdutil.Usagef("strmqm: --cluster-delay must not be negative")
 	}
 	if len(r.files) > 0 && !r.create {
 		return cmdutil.Usagef("strmqm: --mqsc files are run when a queue manager is created; add --create, or use mqsc")
@@ -174,6 +180,7 @@ func (r *strmqmRun) start(ctx context.Context) (*mqengine.QueueManager, error) {
 	}
 	return mqengine.Start(ctx, mqengine.Options{
 		Name: r.name, Folder: info.Folder, Listen: r.address(info.Folder), ListenYields: r.listen == "", NoListeners: r.noListeners || r.systemObjects, Workload: order, Logger: r.logger(),
+		ClusterDelay: r.clusterDelay,
 	})
 }
 

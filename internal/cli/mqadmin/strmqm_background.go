@@ -81,6 +81,9 @@ func (r *strmqmRun) arguments() []string {
 	if r.noListeners {
 		args = append(args, "--no-listeners")
 	}
+	if r.clusterDelay > 0 {
+		args = append(args, "--cluster-delay", r.clusterDelay.String())
+	}
 	if r.salvage {
 		args = append(args, "--salvage")
 	}

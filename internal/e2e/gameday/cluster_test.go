@@ -26,25 +26,21 @@ type member struct {
 	name    string
 	network *transport.Memory
 	store   *store.Memory
+	delay   time.Duration // of its cluster changes
 
 	mu     sync.Mutex
 	qm     *mqengine.QueueManager // nil while it is down
 	active int                    // the host that runs it
 }
 
-// defineChannel returns the MQSC for a cluster channel to a queue manager. A channel to a full
-// repository keeps each batch open for the site's publication delay.
-func (s site) defineChannel(kind, qmgr string) string {
-	text := fmt.Sprintf("DEFINE CHANNEL(TO.%s) CHLTYPE(%s) CLUSTER(C1) CONNAME('%[1]s') %[3]s", qmgr, kind, channelRetry)
-	if strings.HasPrefix(qmgr, "FR") {
-		text += fmt.Sprintf(" BATCHINT(%d)", s.publishDelay.Milliseconds())
-	}
-	return text
+// defineChannel returns the MQSC for a cluster channel to a queue manager.
+func defineChannel(kind, qmgr string) string {
+	return fmt.Sprintf("DEFINE CHANNEL(TO.%s) CHLTYPE(%s) CLUSTER(C1) CONNAME('%[1]s') %[3]s", qmgr, kind, channelRetry)
 }
 
 // newMember creates a queue manager, starts it and joins it to the cluster through a full repository.
 func (s site) newMember(ctx context.Context, network *transport.Memory, name, repository string, commands ...string) (*member, error) {
-	m := &member{name: name, network: network, store: store.NewMemory()}
+	m := &member{name: name, network: network, store: store.NewMemory(), delay: s.publishDelay}
 	var fx qmgr.Effects
 	if err := qmgr.Create(time.Now(), name, object.QMID(name, time.Now()), &fx); err != nil {
 		return nil, err
@@ -58,12 +54,12 @@ func (s site) newMember(ctx context.Context, network *transport.Memory, name, re
 	}
 	return m, m.run(ctx, append(commands,
 		"DEFINE QLOCAL("+deadLetterQueue+")", "ALTER QMGR DEADQ("+deadLetterQueue+") MAXHANDS(10000)",
-		s.defineChannel("CLUSRCVR", name), s.defineChannel("CLUSSDR", repository))...)
+		defineChannel("CLUSRCVR", name), defineChannel("CLUSSDR", repository))...)
 }
 
 func (m *member) start(ctx context.Context) error {
 	m.store = m.store.Reopen()
-	qm, err := mqengine.Start(ctx, mqengine.Options{Name: m.name, Store: m.store, Network: m.network, Listen: m.name + ":1414"})
+	qm, err := mqengine.Start(ctx, mqengine.Options{Name: m.name, Store: m.store, Network: m.network, Listen: m.name + ":1414", ClusterDelay: m.delay})
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.qm = qm

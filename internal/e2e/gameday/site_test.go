@@ -33,7 +33,7 @@ type site struct {
 	split          bool // each channel of the gateway has its own transmission queue
 
 	maxWait      time.Duration // of the rule; 0 means a minute
-	publishDelay time.Duration // until a change reaches the full repositories
+	publishDelay time.Duration // until a SUSPEND, a RESUME or a change of a cluster queue takes effect
 
 	every          time.Duration // between two requests to one queue
 	randomArrivals bool          // every is the mean of an exponential distribution
