@@ -57,7 +57,7 @@ func (n *node) permit(queue string) permitted {
 	if !n.s.cfg.modern {
 		left = keepBest(keepBest(left, func(d *destination) int { return d.chlRank }), func(d *destination) int { return d.qRank })
 	}
-	if active := keepIf(left, func(d *destination) bool { return !d.suspended }); len(active) > 0 {
+	if active := keepIf(left, func(d *destination) bool { return d.local || !d.suspended }); len(active) > 0 {
 		left = active
 	}
 	left = keepBest(left, (*destination).reachability)

@@ -215,12 +215,17 @@ func (c *choice) local() int {
 	return found
 }
 
+// isAvoided reports whether a suspension counts against the candidate. A suspension is advice to the other queue
+// managers, so it does not count against the local instance.
+func isAvoided(x *Candidate) bool { return x.Suspended && !x.Local }
+
 // notSuspended prefers resumed queue managers; suspended ones are used when nothing else is left.
 func (c *choice) notSuspended() {
 	active, suspended := false, false
 	for i := range c.cands {
 		if c.in(i) {
-			active, suspended = active || !c.cands[i].Suspended, suspended || c.cands[i].Suspended
+			active = active || !isAvoided(&c.cands[i])
+			suspended = suspended || isAvoided(&c.cands[i])
 		}
 	}
 	before := c.snapshot()
@@ -228,7 +233,7 @@ func (c *choice) notSuspended() {
 		if !active || !suspended {
 			break
 		}
-		if c.in(i) && c.cands[i].Suspended {
+		if c.in(i) && isAvoided(&c.cands[i]) {
 			c.drop(i)
 		}
 	}

@@ -56,6 +56,9 @@ func TestSteps(t *testing.T) {
 		{"from a cluster channel, put-disabled here", Request{FromCluster: true}, []Candidate{at("A"), at("B", local, disabled)}, "TO.A"},
 		{"suspend", Request{}, []Candidate{at("A", suspended, prty(9)), at("B")}, "TO.B"},
 		{"suspend before channel status", Request{}, []Candidate{at("A", suspended), at("B", status(mqi.MQCHS_RETRYING))}, "TO.B"},
+		{"a suspension does not steer local puts", Request{}, []Candidate{at("A", local, suspended), at("B", prty(9))}, "TO.A"},
+		{"nor with CLWLUSEQ(ANY)", Request{UseAny: true}, []Candidate{at("A", local, suspended, prty(9)), at("B")}, "TO.A"},
+		{"but a lower priority does", Request{UseAny: true}, []Candidate{at("A", local, suspended), at("B", prty(9))}, "TO.B"},
 		{"all suspended", Request{}, []Candidate{at("A", suspended), at("B", suspended, prty(1))}, "TO.B"},
 		{"inactive is as good as running", Request{}, []Candidate{at("A", factor(1)), at("B", status(mqi.MQCHS_INACTIVE))}, "TO.B"},
 		{"starting beats retrying", Request{}, []Candidate{at("A", status(mqi.MQCHS_RETRYING), prty(9)), at("B", status(mqi.MQCHS_BINDING))}, "TO.B"},
@@ -192,19 +195,19 @@ func TestChooseRespectsRankPutSuspendAndPriority(t *testing.T) {
 			}
 			return
 		}
-		if w.Suspended {
+		if isAvoided(w) {
 			for i := range cands {
-				if open(&cands[i]) && !cands[i].Suspended {
+				if open(&cands[i]) && !isAvoided(&cands[i]) {
 					t.Fatalf("chose suspended %s, %s is not", w.QMgr, cands[i].QMgr)
 				}
 			}
 		}
 		for i := range cands {
 			c := &cands[i]
-			if open(c) && c.Suspended == w.Suspended && statusGroup(c) > statusGroup(w) {
+			if open(c) && isAvoided(c) == isAvoided(w) && statusGroup(c) > statusGroup(w) {
 				t.Fatalf("chose %s %v, %s is %v", w.QMgr, w.Status, c.QMgr, c.Status)
 			}
-			same := open(c) && c.Suspended == w.Suspended && statusGroup(c) == statusGroup(w) && c.NetPrty == w.NetPrty
+			same := open(c) && isAvoided(c) == isAvoided(w) && statusGroup(c) == statusGroup(w) && c.NetPrty == w.NetPrty
 			if same && c.QMID != w.QMID && c.ChlPrty > w.ChlPrty && !beaten(cands, open, c) {
 				t.Fatalf("chose %s with CLWLPRTY %d, %s has %d", w.QMgr, w.ChlPrty, c.QMgr, c.ChlPrty)
 			}
@@ -216,7 +219,7 @@ func TestChooseRespectsRankPutSuspendAndPriority(t *testing.T) {
 func beaten(cands []Candidate, open func(*Candidate) bool, c *Candidate) bool {
 	for i := range cands {
 		d := &cands[i]
-		if open(d) && d.QMID == c.QMID && d.NetPrty > c.NetPrty && d.Suspended == c.Suspended && statusGroup(d) == statusGroup(c) {
+		if open(d) && d.QMID == c.QMID && d.NetPrty > c.NetPrty && isAvoided(d) == isAvoided(c) && statusGroup(d) == statusGroup(c) {
 			return true
 		}
 	}

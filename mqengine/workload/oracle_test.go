@@ -122,7 +122,7 @@ var (
 	oraclePut   = stage{StepPut, preferring(enabled)}
 	oracleUse   = stage{StepLocal, oracleLocal}
 	oracleAfter = []stage{
-		{StepSuspend, preferring(func(c Candidate) bool { return !c.Suspended })},
+		{StepSuspend, preferring(func(c Candidate) bool { return c.Local || !c.Suspended })},
 		{StepChannelStatus, highest(groupOf, noneExempt)},
 		{StepNetPriority, oracleNet},
 		{StepChannelPriority, highest(func(c Candidate) int { return c.ChlPrty }, noneExempt)},
